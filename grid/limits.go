@@ -1,6 +1,11 @@
 package grid
 
-import "github.com/thronggrid/throng/grid/fault"
+import (
+	"cmp"
+	"math"
+
+	"github.com/thronggrid/throng/grid/fault"
+)
 
 // A Bound identifies a limit that operators can set below its built-in maximum.
 type Bound uint8
@@ -23,6 +28,11 @@ const (
 	// how many bytes of recent messages the channel keeps in memory.
 	TailBytesBound         // chat_tail_bytes
 	StorageValueBytesBound // storage_value_bytes_max
+	DataBytesBound         // match_data_bytes_max
+	MetadataBytesBound     // metadata_bytes_max
+	TicketsBound           // matchmaker_tickets_max, per player
+	// PatienceBound never rejects a request. It is the default of a ticket, in nanoseconds.
+	PatienceBound // matchmaker_patience
 	bounds
 )
 
@@ -44,7 +54,22 @@ var boundTexts = [bounds]struct{ key, text string }{
 		"this would be the first message in room %d, of at most %d: use a room that has messages"},
 	TailBytesBound:         {key: "chat_tail_bytes"},
 	StorageValueBytesBound: {"storage_value_bytes_max", "a value of %d bytes: use up to %d"},
+	DataBytesBound:         {"match_data_bytes_max", "data is too large (%d bytes); use up to %d"},
+	MetadataBytesBound: {"metadata_bytes_max",
+		"metadata or content is too large (%d bytes); use up to %d"},
+	TicketsBound:  {key: "matchmaker_tickets_max"},
+	PatienceBound: {key: "matchmaker_patience"},
 }
+
+// The defaults and maximums of the bounds that several features share.
+const (
+	// DataBytesDefault is the default of DataBytesBound. DataBytesCeiling is its maximum, which
+	// leaves room for Base64 in the largest frame.
+	DataBytesDefault, DataBytesCeiling = 4 << 20, 12 << 20
+	// MetadataBytesDefault is the default of MetadataBytesBound. MetadataBytesCeiling is its
+	// maximum, at which a notification still fits one value of a snapshot.
+	MetadataBytesDefault, MetadataBytesCeiling = 256 << 10, 960 << 10
+)
 
 // Key returns the configuration key that sets the bound.
 func (b Bound) Key() string { return boundTexts[b].key }
@@ -52,7 +77,7 @@ func (b Bound) Key() string { return boundTexts[b].key }
 // Limit describes how a feature's Bound can be configured.
 type Limit struct {
 	Bound
-	Doc string // help text; the word `size` in it marks the value as a byte count
+	Doc string // help text; `size` in it marks a byte count, and `time` a duration
 	Max int    // highest allowed value
 	Min int    // lowest allowed value; 0 means 1
 	// Default applies when the limit is not configured. Zero means Max.
@@ -80,8 +105,19 @@ func (l *Limits) Of(b Bound) int {
 }
 
 // Check returns an error if n exceeds the bound.
-func (l *Limits) Check(b Bound, n int) error {
-	if most := l.Of(b); most > 0 && n > most {
+func (l *Limits) Check(b Bound, n int) error { return l.CheckOr(b, n, math.MaxInt) }
+
+// CheckData returns an error if n bytes are too many for a match, party or stream message.
+func (l *Limits) CheckData(n int) error { return l.CheckOr(DataBytesBound, n, DataBytesDefault) }
+
+// CheckMetadata returns an error if n bytes are too many for a document that server code stores.
+func (l *Limits) CheckMetadata(n int) error {
+	return l.CheckOr(MetadataBytesBound, n, MetadataBytesDefault)
+}
+
+// CheckOr is like Check, with a limit for when the bound is not set.
+func (l *Limits) CheckOr(b Bound, n, unset int) error {
+	if most := cmp.Or(l.Of(b), unset); n > most {
 		return b.Exceeded(fault.InvalidArgument, n, most)
 	}
 	return nil
@@ -90,5 +126,7 @@ func (l *Limits) Check(b Bound, n int) error {
 // Exceeded returns the error for a value n that is above the given maximum.
 func (b Bound) Exceeded(code fault.Code, n, most int) error {
 	t := &boundTexts[b]
-	return fault.New(code, t.text+" (the server's %s)", n, most, t.key)
+	e := fault.New(code, t.text+" (the server's %s)", n, most, t.key)
+	e.Setting = t.key
+	return e
 }

@@ -12,8 +12,8 @@ import (
 func TestLimits(t *testing.T) {
 	var none *Limits
 	for b := range bounds {
-		if b == TailBytesBound {
-			continue // this limit never rejects a request
+		if b == TailBytesBound || b == PatienceBound || b == TicketsBound {
+			continue // these travel in a command, and Check is never called
 		}
 		if b.Key() == "" || !strings.HasSuffix(b.Key(), "_max") {
 			t.Errorf("bound %d has the key %q", b, b.Key())

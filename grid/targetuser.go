@@ -43,3 +43,23 @@ func (c *Caller) Whom(user ID) (ID, error) {
 	}
 	return c.User, nil
 }
+
+// SystemUser stands for Nakama's system user, whose id is zero, as the owner of a wallet, a profile
+// or a score. It has no account.
+var SystemUser = ID{10: 's', 'y', 's', 't', 'e', 'm'}
+
+// OrSystem returns id, or SystemUser if id is zero.
+func (id ID) OrSystem() ID {
+	if id == (ID{}) {
+		return SystemUser
+	}
+	return id
+}
+
+// ForNakama reverses OrSystem.
+func (id ID) ForNakama() ID {
+	if id == SystemUser {
+		return ID{}
+	}
+	return id
+}

@@ -40,7 +40,7 @@ func (v *vm) thrownError(thrown *goja.Exception) *script.Error {
 			text = message
 		}
 		if code := o.Get("code"); slices.Contains(keys, "code") && goja.IsNumber(code) {
-			e.Code = script.CodeOf(code.ToFloat())
+			e.SetCode(code.ToFloat())
 		}
 	}
 	e.Message = shorten(text.String())

@@ -29,7 +29,7 @@ func (m *modules) errorOf(err error) *script.Error {
 		trace, e.Message = raised.StackTrace, messageOf(raised.Object)
 		if t, ok := raised.Object.(*glua.LTable); ok {
 			code, _ := t.RawGetInt(2).(glua.LNumber)
-			e.Code = script.CodeOf(float64(code))
+			e.SetCode(float64(code))
 		}
 	}
 	e.At, e.Trace = line.FindString(trace), moduleFrames(trace)

@@ -117,7 +117,7 @@ func TestMatchMistakes(t *testing.T) {
 		`function M.match_init() return {function() end}, 1, "" end`:             "a function cannot be saved",
 		`function M.match_loop() error("wrong") end`:                             "match_loop: game.lua:7: wrong",
 		`function M.match_loop(_, d) d.match_kick({{}}) end`:                     "a valid session_id",
-		`function M.match_loop(_, d) d.broadcast_message(1, ("x"):rep(1e5)) end`: "up to 65536 bytes",
+		`function M.match_loop(_, d) d.broadcast_message(1, ("x"):rep(5e6)) end`: "data is too large",
 		`function M.match_join_attempt(_, _, _, state) return state end`:         "true or false",
 	} {
 		open, _ := openMatch(t, some)

@@ -120,6 +120,10 @@ func TestWarningsAboutMissingNames(t *testing.T) {
 		`for _, n in pairs({}) do n.nothing() end local function f(io) io.x(f()) end`: "",
 		`repeat local f = print until f() -- n.get_satori()`:                          "",
 		`for k, v in pairs({}) do _G[k] = v end made()`:                               "",
+
+		`local q = "SELECT a " .. #n .. " FROM users" n.sql_query(q)`: "a.lua:1: Throng does not keep",
+		`n.sql_exec("DELETE FROM game.users")`:                        "",
+		`print("Select one from groups")`:                             "",
 	} {
 		m, err := luatest.Read(dirOf("a.lua", `local n = require("nakama") `+code,
 			"lib/shop.lua", other, "items.json", ""))

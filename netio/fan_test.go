@@ -238,11 +238,11 @@ func TestRelaysInFlight(t *testing.T) {
 // An overloaded stream drops pushes and sends its members KindMissed. Requests to relay more messages to that stream
 // fail.
 func TestTooMuchOnAStream(t *testing.T) {
-	const fit = broadcast.StreamBytesMax / 60_000
+	const fit = broadcast.StreamBytesMax / 18_000
 	// The output buffer is large enough that the test never counts as a slow reader.
 	s := serve(t, func(o *Options) { o.OutBytesMax = 8 * broadcast.StreamBytesMax })
 	p, server := s.loginOn(0, playerHello(1)), s.loginOn(0, helloWith(wire.ProviderServer, testKey))
-	lobby, large := roomKey("lobby"), string(make([]byte, 60_000))
+	lobby, large := roomKey("lobby"), string(make([]byte, 18_000))
 	p.track(lobby)
 	free := s.hold(lobby)
 	var ids []uint32

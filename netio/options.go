@@ -14,6 +14,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/netio/credential"
 	"github.com/thronggrid/throng/netio/internal/conns"
 	"github.com/thronggrid/throng/netio/internal/requests"
@@ -48,6 +49,8 @@ type Options struct {
 
 	// SingleSession makes each login end the player's earlier sessions.
 	SingleSession bool
+	// Only limits each player to one session, match or party.
+	Only session.Only
 
 	// Detect, if set, recognises WebSocket clients that use another protocol, such as Nakama's.
 	Detect conns.Detect
@@ -210,6 +213,7 @@ func (s *Server) connOptions(p *websocket.Policy) conns.Options {
 		TLS:             withProtocols(o.TLS, "http/1.1", "h2"),
 		HTTPIdleTimeout: o.HTTPIdleTimeout,
 		Now:             s.calls.Now, Logger: o.Logger, KernelEndsUnread: listen.KernelEndsUnread,
+		Refused: s.calls.LogRefusal,
 	}
 	if a, is := s.GRPCAddr().(*net.TCPAddr); is {
 		c.GRPCTLS, c.GRPCPort = withProtocols(o.TLS, "h2", "http/1.1"), a.Port
@@ -233,7 +237,7 @@ func (s *Server) sessionOptions() sessions.Options {
 		ServerKey: o.ServerKey, Tokens: o.Tokens, Logins: o.Logins, BackendJWT: o.BackendJWT,
 		Workers: o.Workers, Grace: o.Grace, ReconnectAfter: o.ReconnectAfter,
 		SingleSession: o.SingleSession, PendingMax: o.PendingMax, HelloTimeout: o.HelloTimeout,
-		Agent: o.Agent, RolledBackAt: o.RolledBackAt, Exited: o.Exited,
+		Agent: o.Agent, RolledBackAt: o.RolledBackAt, Exited: o.Exited, Only: o.Only,
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/netio/websocket"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
@@ -145,7 +146,7 @@ func TestWebSocketMisuse(t *testing.T) {
 	unmasked[1] = 0
 	reserved := webFrame(ws.OpBinary, true, []byte("a"))
 	reserved[0] |= 0x40
-	large := webFrame(ws.OpBinary, true, make([]byte, 1<<20+1))[:14]
+	large := webFrame(ws.OpBinary, true, make([]byte, websocket.MessageBytesMax+1))[:14]
 	for name, c := range map[string]struct {
 		bytes []byte
 		code  ws.StatusCode

@@ -35,30 +35,39 @@ type Summary struct {
 
 // Write writes s to w as a backup file. After writing each shard, it clears the shard's Encode
 // function, so that the shard's memory can be freed.
-func Write(w io.Writer, s *Source) (sum Summary, err error) {
-	to, err := NewWriter(w, s.Made)
+func Write(w io.Writer, s *Source) (Summary, error) {
+	to, err := WriteShards(w, s)
 	if err != nil {
-		return sum, err
+		return Summary{}, err
 	}
-	if err := to.writeSmall(KindNode, s.Node.Encode()); err != nil {
-		return sum, err
+	return to.Finish(s)
+}
+
+// WriteShards is the first half of Write. It ends with the last shard.
+func WriteShards(w io.Writer, s *Source) (*Writer, error) {
+	to, err := NewWriter(w, s.Made)
+	if err == nil {
+		err = to.writeSmall(KindNode, s.Node.Encode())
 	}
-	for i := range s.Shards {
-		if err := to.writeShard(uint64(i), &s.Shards[i]); err != nil {
-			return sum, err
-		}
+	for i := 0; i < len(s.Shards) && err == nil; i++ {
+		err = to.writeShard(uint64(i), &s.Shards[i])
 		s.Shards[i].Encode = nil
 	}
-	if err := to.writeRows(s); err != nil {
+	return to, err
+}
+
+// Finish is the second half of Write. It begins with the record tables.
+func (w *Writer) Finish(s *Source) (sum Summary, err error) {
+	if err := w.writeRows(s); err != nil {
 		return sum, err
 	}
 	if len(s.Secrets) > 0 {
-		if err := to.writeSmall(KindKeys, encodeSecrets(s.Secrets)); err != nil {
+		if err := w.writeSmall(KindKeys, encodeSecrets(s.Secrets)); err != nil {
 			return sum, err
 		}
 	}
-	parts, err := to.Close()
-	return Summary{Made: s.Made, Node: s.Node, Parts: parts, Bytes: to.Bytes()}, err
+	parts, err := w.Close()
+	return Summary{Made: s.Made, Node: s.Node, Parts: parts, Bytes: w.Bytes()}, err
 }
 
 func (w *Writer) writeShard(number uint64, s *Shard) error {

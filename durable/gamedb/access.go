@@ -50,8 +50,32 @@ func (d *Database) inspect(ctx context.Context, conn *pgx.Conn) error {
 	return err
 }
 
+// isCopy tells whether the database has the table by which 'throng export nakama' marks its copy.
+const isCopy = `(to_regclass('public.throng_export') IS NOT NULL)`
+
+// IsCopy implements gamesql.Copy. It returns true if the database is unavailable, so that the
+// statement reports that failure.
+func (d *Database) IsCopy(ctx context.Context) bool {
+	p := d.pool.Load()
+	if p == nil || p.isCopy.Load() {
+		return p != nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, d.options.Timeout)
+	defer cancel()
+	var is bool
+	if err := p.QueryRow(ctx, "SELECT "+isCopy).Scan(&is); err != nil {
+		return true
+	}
+	if is {
+		p.Reset() // connections from before the first export do not know Nakama's tables
+		p.isCopy.Store(true)
+	}
+	return is
+}
+
 // checkStale fails if the open transaction has read or written one of Nakama's old tables. Unlike
-// gamesql.CheckTables, it notices views, functions and triggers that use them.
+// gamesql.CheckTables, it notices views, functions and triggers that use them. An exported copy may
+// be read.
 func checkStale(ctx context.Context, conn *pgx.Conn) error {
 	stale := conn.PgConn().CustomData()[staleKey]
 	if stale == nil {
@@ -60,7 +84,8 @@ func checkStale(ctx context.Context, conn *pgx.Conn) error {
 	var table *string
 	err := conn.QueryRow(ctx, `SELECT min(relname::text) FROM pg_locks
 		JOIN pg_class c ON c.oid = relation WHERE pid = pg_backend_pid()
-		AND c.oid = ANY ($1::oid[]) AND mode IN ('AccessShareLock', 'RowExclusiveLock')`,
+		AND c.oid = ANY ($1::oid[]) AND (mode = 'RowExclusiveLock'
+		OR mode = 'AccessShareLock' AND NOT `+isCopy+`)`,
 		stale).Scan(&table)
 	if table != nil {
 		return gamesql.NakamaTableError(*table)

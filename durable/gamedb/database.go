@@ -48,6 +48,7 @@ type pool struct {
 	*pgxpool.Pool
 	url    string
 	budget *budget.Budget
+	isCopy atomic.Bool // the database is known to be an exported copy
 }
 
 // New returns a Database, which fails with gamesql.ErrNone until SetURL is called.
@@ -93,7 +94,7 @@ func (d *Database) open(url string) (*pool, error) {
 	c.MaxConnLifetime, c.MaxConnLifetimeJitter = time.Minute, 10*time.Second
 	c.AfterConnect = d.inspect
 	conns, err := pgxpool.NewWithConfig(context.Background(), c)
-	return &pool{conns, url, o.Budgets.Get(budget.Options{Name: "game database",
+	return &pool{Pool: conns, url: url, budget: o.Budgets.Get(budget.Options{Name: "game database",
 		Running: o.Connections, Wait: 2 * time.Second, Stall: time.Second})}, err
 }
 

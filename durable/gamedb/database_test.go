@@ -199,6 +199,12 @@ func testStale(t *testing.T, url string) {
 	c.gives("groups_list", "SELECT found()")
 	c.gives("done", "ALTER TABLE game_users DROP CONSTRAINT old")
 	c.gives("done 1", "INSERT INTO game_users (users) VALUES (1)")
+
+	// An exported copy may be read, but a write would never reach the game.
+	administer(t, url, "CREATE TABLE throng_export ()")
+	c.gives("done 0", "SELECT * FROM users")
+	c.gives("done 0", "SELECT * FROM players")
+	c.gives("users_search", "INSERT INTO users VALUES (1)")
 }
 
 // TestUnavailable uses a server that never answers, and then one that is gone.

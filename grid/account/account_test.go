@@ -196,6 +196,9 @@ func TestTokens(t *testing.T) {
 // overloaded is a fake grid.Calls that is always too busy to hash a password.
 type overloaded struct{ grid.Calls }
 
+func (overloaded) Query(context.Context, grid.Slot, grid.Kind, []byte) ([]byte, error) {
+	return nil, fault.New(fault.Unimplemented, "there is no import")
+}
 func (overloaded) Random([]byte)                        {}
 func (overloaded) Compute(context.Context, func()) bool { return false }
 

@@ -18,6 +18,8 @@ const (
 	// BcryptCostMax is the highest cost of an imported bcrypt hash. Each step doubles the CPU time
 	// of a login attempt. Nakama uses 10 or 13.
 	BcryptCostMax = 15
+	// bcryptCost is the cost of the hashes that are made during a move. It is OWASP's minimum.
+	bcryptCost = 10
 	// bcryptPasswordBytes is how much of a password bcrypt uses.
 	bcryptPasswordBytes = 72
 	// rehashedFormat is the version byte of an Argon2id hash that replaced a bcrypt hash. Like
@@ -40,7 +42,8 @@ func CheckBcrypt(hash []byte) error {
 	return nil
 }
 
-func isBcrypt(secret []byte) bool { return len(secret) > 0 && secret[0] == '$' }
+// IsBcrypt reports whether a stored password hash is one that Nakama can check.
+func IsBcrypt(secret []byte) bool { return len(secret) > 0 && secret[0] == '$' }
 
 func isRehashed(secret []byte) bool {
 	return len(secret) == 1+saltBytes+hashBytes && secret[0] == rehashedFormat
@@ -54,13 +57,22 @@ func bcryptPrefix(password string) string {
 // The value is the replacement's version byte and salt, which is derived from the bcrypt hash.
 func passwordID(secret []byte) []byte {
 	switch {
-	case isBcrypt(secret):
+	case IsBcrypt(secret):
 		sum := sha256.Sum256(secret)
 		return append([]byte{rehashedFormat}, sum[:saltBytes]...)
 	case isRehashed(secret):
 		return secret[:1+saltBytes]
 	}
 	return secret
+}
+
+func (c *Client) hashBcrypt(ctx context.Context, password string) (secret []byte, err error) {
+	if !c.Calls.Compute(ctx, func() {
+		secret, err = bcrypt.GenerateFromPassword([]byte(bcryptPrefix(password)), bcryptCost)
+	}) {
+		return nil, errBusy
+	}
+	return secret, err
 }
 
 func (c *Client) verifyBcrypt(ctx context.Context, password string, secret []byte) error {
@@ -77,12 +89,16 @@ func (c *Client) verifyBcrypt(ctx context.Context, password string, secret []byt
 }
 
 // Authenticate returns an error if the password is wrong for the account. If it is right and the
-// account has a bcrypt hash, Authenticate replaces that hash with an Argon2id hash.
+// account has a bcrypt hash, Authenticate replaces that hash with an Argon2id hash, unless the
+// move from Nakama is unfinished.
 func (c *Client) Authenticate(ctx context.Context, x *Account, password string) error {
-	if err := c.VerifyPassword(ctx, password, x.Secret); err != nil || !isBcrypt(x.Secret) {
+	if err := c.VerifyPassword(ctx, password, x.Secret); err != nil || !IsBcrypt(x.Secret) {
 		return err
 	}
 	// A failure from here on does not prevent the login. The next login tries again.
+	if moving, err := c.moving(ctx); moving || err != nil {
+		return nil
+	}
 	id := passwordID(x.Secret)
 	if hash, err := c.hash(ctx, bcryptPrefix(password), id[1:]); err == nil {
 		r := body{user: x.User, secret: append(id, hash...)}

@@ -45,8 +45,20 @@ func CheckPassword(password string) error {
 	return nil
 }
 
-// HashPassword returns the salted hash to store for a password.
+// HashPassword returns the salted hash to store for a player's password. During a move from Nakama
+// it is a bcrypt hash, and otherwise the result of HashArgon2.
 func (c *Client) HashPassword(ctx context.Context, password string) (secret []byte, err error) {
+	switch moving, err := c.moving(ctx); {
+	case err != nil:
+		return nil, err
+	case moving:
+		return c.hashBcrypt(ctx, password)
+	}
+	return c.HashArgon2(ctx, password)
+}
+
+// HashArgon2 returns a salted Argon2id hash of a password.
+func (c *Client) HashArgon2(ctx context.Context, password string) (secret []byte, err error) {
 	secret = make([]byte, 1+saltBytes, 1+saltBytes+hashBytes)
 	secret[0] = hashFormat
 	c.Calls.Random(secret[1:])
@@ -58,7 +70,7 @@ func (c *Client) HashPassword(ctx context.Context, password string) (secret []by
 // as returned by HashPassword or imported from Nakama.
 func (c *Client) VerifyPassword(ctx context.Context, password string, secret []byte) error {
 	switch {
-	case isBcrypt(secret):
+	case IsBcrypt(secret):
 		return c.verifyBcrypt(ctx, password, secret)
 	case isRehashed(secret):
 		password = bcryptPrefix(password)

@@ -20,10 +20,13 @@ var (
 )
 
 func (g gateway) create(
-	ctx context.Context, _ *grid.Caller, r *CreateRequest,
+	ctx context.Context, c *grid.Caller, r *CreateRequest,
 ) (CreateReply, error) {
 	if g.Matches == nil {
 		return CreateReply{}, errNoHosts
+	}
+	if err := c.Limits.CheckData(len(r.Params)); err != nil {
+		return CreateReply{}, err
 	}
 	id := g.Matches.Place(ctx)
 	_, err := g.Matches.Ask(ctx, id, r.Append(newMessage(askCreate, id, r.Fields())))
@@ -31,10 +34,13 @@ func (g gateway) create(
 }
 
 func (g gateway) signal(
-	ctx context.Context, _ *grid.Caller, r *SignalRequest,
+	ctx context.Context, c *grid.Caller, r *SignalRequest,
 ) (SignalReply, error) {
 	if g.Matches == nil {
 		return SignalReply{}, errNotFound
+	}
+	if err := c.Limits.CheckData(len(r.Data)); err != nil {
+		return SignalReply{}, err
 	}
 	answer, err := g.Matches.Ask(ctx, r.ID,
 		pack.AppendString(newMessage(askSignal, r.ID, 1), r.Data))

@@ -40,7 +40,7 @@ type Open func(module string, id grid.ID, d Dispatcher) (Handler, error)
 // Dispatcher lets a handler act on its match. It may only be used during a call to the handler.
 type Dispatcher interface {
 	// Broadcast sends e to the listed sessions, or to all players if the list is nil. It fills in
-	// e.Kind and e.ID. The data may be up to BroadcastBytesMax long.
+	// e.Kind and e.ID. The caller limits the size of the data.
 	Broadcast(e match.DataEvent, to []grid.SessionID)
 	// Kick takes a session out of the match.
 	Kick(grid.SessionID)

@@ -1,6 +1,7 @@
 package authoritative
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"sync"
@@ -34,14 +35,16 @@ type Cluster interface {
 	Call(node uint32, message []byte, done func(answer []byte, err error))
 }
 
-// Options configures NewHost. All fields are required, except that Gateways may be nil if no player
-// ever joins.
+// Options configures NewHost. Gateways may be nil if no player ever joins.
 type Options struct {
 	Cluster  Cluster
 	Gateways grid.Gateways
 	Open     Open
 	Clock    clock.Clock
 	Log      *slog.Logger
+
+	EmptyTime time.Duration // how long a match may run without players; 0 means for ever
+	InputsMax int           // a session's queued messages; 0 means InputsPerPlayerMax
 }
 
 // Host runs matches on one node. It runs a match if the node leads the match's slot, and otherwise
@@ -58,6 +61,7 @@ type Host struct {
 	// load is the estimated time, in µs per second, that this node spends running matches.
 	load                                  atomic.Int64
 	ticks, slow, dropped, resumed, failed atomic.Uint64
+	overflows                             atomic.Uint64 // messages dropped because of a full queue
 	lateness                              meter.Histogram
 
 	mu     sync.RWMutex
@@ -69,6 +73,7 @@ var _ grid.Matches = (*Host)(nil)
 
 // NewHost returns a host with no running matches.
 func NewHost(o Options) *Host {
+	o.InputsMax = cmp.Or(o.InputsMax, InputsPerPlayerMax)
 	h := &Host{Options: o, rescan: make(chan struct{}, 1), loops: make(map[grid.ID]*loop)}
 	h.ctx, h.cancel = context.WithCancel(context.Background())
 	return h

@@ -52,14 +52,17 @@ func (s *inputs) all(yield func(Input, []byte) bool) {
 
 // inbox holds the pending work for a match's goroutine. It is safe for concurrent use.
 type inbox struct {
-	wake chan struct{} // signals that work is pending
+	wake     chan struct{} // signals that work is pending
+	countMax int64         // how many inputs of one session may wait
 
 	mu       sync.Mutex
 	notices  notices
 	requests []request
 	inputs   inputs
-	counts   map[grid.SessionID]grid.Size // queued inputs per session
-	closed   error                        // set when the loop ends; all requests then fail with it
+	counts   map[grid.SessionID]queued // queued inputs per session
+	// bytes of the queued inputs that count against LargeInputBytesMax
+	large  int
+	closed error // set when the loop ends; all requests then fail with it
 }
 
 func (b *inbox) wakeUp() {
@@ -102,16 +105,34 @@ func (b *inbox) add(from grid.SessionID, event []byte, came int64) bool {
 	return b.put(from, event, came)
 }
 
+// queued describes one session's waiting inputs.
+type queued struct {
+	grid.Size     // Bytes counts only the ordinary ones
+	large     int // the bytes of the others
+}
+
+// largeEventBytes is above the size of any event with up to match.DataBytesMax bytes of data.
+const largeEventBytes = match.DataBytesMax + 1<<10
+
 // put queues an event, or returns false if the queue has no room. The caller must hold mu.
 func (b *inbox) put(from grid.SessionID, event []byte, came int64) bool {
-	own := b.counts[from]
-	own = grid.Size{Count: own.Count + 1, Bytes: own.Bytes + int64(len(event))}
-	if own.Count > InputsPerPlayerMax || own.Bytes > PlayerBytesMax ||
-		len(b.inputs.events)+len(event) > InputBytesMax {
+	own, large := b.counts[from], b.large
+	// Large messages have their own quota, so that they do not displace ordinary ones.
+	if own.Count++; len(event) > largeEventBytes {
+		if own.large >= LargeInputBytesMax/32 {
+			return false
+		}
+		large, own.large = large+len(event), own.large+len(event)
+	} else {
+		own.Bytes += int64(len(event))
+	}
+	if own.Count > b.countMax || own.Bytes > PlayerBytesMax*max(1, b.countMax/InputsPerPlayerMax) ||
+		large > LargeInputBytesMax || len(b.inputs.events)+len(event)-large > InputBytesMax {
 		return false
 	}
+	b.large = large
 	if b.counts == nil {
-		b.counts = make(map[grid.SessionID]grid.Size)
+		b.counts = make(map[grid.SessionID]queued)
 	}
 	b.counts[from] = own
 	b.inputs.add(event, came)
@@ -124,7 +145,7 @@ func (b *inbox) putBack(early inputs) (dropped uint64) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	since := b.inputs
-	b.inputs = inputs{}
+	b.inputs, b.large = inputs{}, 0
 	clear(b.counts)
 	for _, part := range []inputs{early, since} {
 		for in, event := range part.all {
@@ -154,7 +175,7 @@ func (b *inbox) swap(before inputs) inputs {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	now := b.inputs
-	b.inputs = inputs{before.events[:0], before.came[:0]}
+	b.inputs, b.large = inputs{before.events[:0], before.came[:0]}, 0
 	clear(b.counts)
 	return now
 }

@@ -7,18 +7,21 @@ const (
 	RateMax            = 60        // ticks per second
 	LabelBytesMax      = 2048      // size of a label, as in Nakama
 	ModuleBytesMax     = 255       // length of a handler's module name
-	ParamsBytesMax     = 256 << 10 // size of a match's creation parameters, or of a signal
 	StateBytesMax      = 256 << 10 // size of a saved match state
-	BroadcastBytesMax  = 64 << 10  // size of a message sent by a handler
 	MetadataBytesMax   = 4 << 10   // size of a player's join metadata
 	PlayersMax         = 1000      // players per match
 	MatchesPerSlotMax  = 4096
 	MatchesPerNodeMax  = 50_000    // matches per node, above which it creates no more
-	InputsPerPlayerMax = 128       // messages per session queued for the next tick
+	InputsPerPlayerMax = 128       // default number of a session's queued messages
 	PlayerBytesMax     = 128 << 10 // bytes per session queued for the next tick
 	InputBytesMax      = 4 << 20   // bytes per match queued for the next tick
+	LargeInputBytesMax = 32 << 20  // bytes per match of queued messages above match.DataBytesMax
 	RequestsMax        = 1024      // queued joins and signals per match
 )
+
+// Any server accepts parameters and signals of ParamsBytesMax, and lets a handler send
+// BroadcastBytesMax. The setting match_data_bytes_max usually allows more.
+const ParamsBytesMax, BroadcastBytesMax = 256 << 10, 64 << 10
 
 const (
 	// arrivalMax is how long an accepted session may take to appear on the stream.

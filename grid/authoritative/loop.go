@@ -36,6 +36,7 @@ type loop struct {
 	lastLeased int64 // when the node last held the leader lease
 	claimed    int64 // time at which a takeover by another node was detected, or 0
 	load       int64 // estimated µs of work per second, included in Host.load
+	emptyTicks int64 // ticks in a row without players
 	slow       int   // how many ticks took too long
 	inputs     inputs
 	messages   []Input
@@ -49,7 +50,7 @@ var errNotOwner = errors.New("this node no longer owns the match")
 func newLoop(h *Host, r record) *loop {
 	key := match.Key(r.ID)
 	return &loop{host: h, key: key, slot: grid.SlotOf(key), record: r,
-		inbox: inbox{wake: make(chan struct{}, 1)}, players: players{
+		inbox: inbox{wake: make(chan struct{}, 1), countMax: int64(h.InputsMax)}, players: players{
 			present: map[grid.SessionID]Player{}, expected: map[grid.SessionID]arrival{},
 			kicked: map[grid.SessionID]Player{}}}
 }
@@ -173,6 +174,7 @@ func (l *loop) doTick(began int64) (now int64) {
 		l.endErr = l.handler.Loop(l.tick, inputs)
 	}
 	l.tick++
+	l.endIfEmpty()
 	now, period := l.host.Clock.Micros(), l.period()
 	if l.due += period; l.due < now {
 		missed := (now - l.due) / period
@@ -189,6 +191,20 @@ func (l *loop) doTick(began int64) (now int64) {
 		}
 	}
 	return now
+}
+
+// endIfEmpty ends a match that has had no players for Options.EmptyTime. Like Nakama, it counts
+// ticks and does not call the handler. The count starts again when the match moves.
+func (l *loop) endIfEmpty() {
+	if l.emptyTicks++; len(l.present)+len(l.expected) > 0 {
+		l.emptyTicks = 0
+	}
+	limit := l.host.EmptyTime
+	if l.endErr == nil && limit > 0 && l.emptyTicks >= int64(limit.Seconds()*float64(l.Rate)) {
+		l.host.Log.Info("ending a match that was empty for match_empty_timeout",
+			"module", l.Module, "match", match.Name(l.ID))
+		l.endErr = ErrOver
+	}
 }
 
 // noteLoad adds a tick's duration, in µs, to the moving average of the host's load.
@@ -234,7 +250,7 @@ func (l *loop) signal(data string) ([]byte, error) {
 		return nil, fault.New(fault.FailedPrecondition, "the match has failed: %s",
 			fault.Of(err).Message)
 	}
-	return []byte(answer), checkSize("an answer", len(answer), ParamsBytesMax)
+	return []byte(answer), checkSize("an answer", len(answer), grid.DataBytesCeiling)
 }
 
 // Broadcast implements Dispatcher.

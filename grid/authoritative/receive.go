@@ -39,7 +39,14 @@ func (h *Host) takeData(events []byte) {
 			h.dropped.Add(1)
 			return
 		}
-		if l := h.loop(e.ID); l == nil || !l.inbox.add(e.Session, events[from:in.Offset()], now) {
+		if l := h.loop(e.ID); l == nil {
+			h.dropped.Add(1)
+		} else if !l.inbox.add(e.Session, events[from:in.Offset()], now) {
+			// A flood can last, so log only the 1st, 2nd, 4th, 8th… message.
+			if n := h.overflows.Add(1); n&(n-1) == 0 {
+				h.Log.Warn("a match's input queue is full, so a player's message was dropped",
+					"setting", "match_inputs_max", "match", match.Name(e.ID), "times", n)
+			}
 			h.dropped.Add(1)
 		}
 	}

@@ -40,7 +40,7 @@ type CreateRequest struct {
 
 func (r *CreateRequest) validate() error {
 	return cmp.Or(checkSize("a module's name", len(r.Module), ModuleBytesMax),
-		checkSize("params", len(r.Params), ParamsBytesMax))
+		checkSize("params", len(r.Params), grid.DataBytesCeiling))
 }
 
 // CreateReply holds the id of the new match.
@@ -107,11 +107,11 @@ type JoinReply struct {
 //codec:generate request read=readSignal
 type SignalRequest struct {
 	ID   grid.ID `codec:"id"`
-	Data string  // the string to pass, up to ParamsBytesMax bytes
+	Data string  // the string to pass
 }
 
 func (r *SignalRequest) validate() error {
-	return checkSize("a signal", len(r.Data), ParamsBytesMax)
+	return checkSize("a signal", len(r.Data), grid.DataBytesCeiling)
 }
 
 // SignalReply holds the match handler's answer to a signal.

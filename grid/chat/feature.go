@@ -41,7 +41,7 @@ var Feature = grid.Feature{
 	Things: [2]string{"channels", "messages"},
 	Limits: []grid.Limit{
 		{Bound: grid.ContentBytesBound, Doc: "maximum `size` of a chat message or signal",
-			Max: ContentBytesMax},
+			Default: ContentBytesMax, Max: ImportedBytesMax},
 		{Bound: grid.ChannelsBound, Of: "channels",
 			Doc: "maximum `number` of chat channels with messages on the node, including " +
 				"evicted ones"},

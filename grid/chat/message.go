@@ -263,6 +263,9 @@ func errContentLength(length, limit int) error {
 // upgrade is finalised. It returns the same errors as replicas that run those releases.
 func checkAtLevel(t *grid.Turn, key, content []byte) error {
 	const contentBytes = 4096
+	if t.FeatureLevel < 4 && len(content) > ContentBytesMax {
+		return errContentLength(len(content), ContentBytesMax)
+	}
 	if t.FeatureLevel < 3 && len(content) > contentBytes {
 		return errContentLength(len(content), contentBytes)
 	}
@@ -271,8 +274,8 @@ func checkAtLevel(t *grid.Turn, key, content []byte) error {
 
 // checkContent validates the content of a message or signal.
 func checkContent(content string) error {
-	if len(content) == 0 || len(content) > ContentBytesMax {
-		return errContentLength(len(content), ContentBytesMax)
+	if len(content) == 0 || len(content) > ImportedBytesMax {
+		return errContentLength(len(content), ContentBytesMax) // replicas store this text
 	}
 	if !utf8.ValidString(content) {
 		return fault.New(fault.InvalidArgument,

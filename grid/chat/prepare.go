@@ -209,7 +209,7 @@ func readContent(c *grid.Caller, in *pack.Cursor) ([]byte, error) {
 	if err := in.Err(); err != nil {
 		return nil, err
 	}
-	if err := c.Limits.Check(grid.ContentBytesBound, len(content)); err != nil {
+	if err := c.Limits.CheckOr(grid.ContentBytesBound, len(content), ContentBytesMax); err != nil {
 		return nil, err
 	}
 	return content, checkContent(pack.View(content))

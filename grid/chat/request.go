@@ -45,7 +45,7 @@ const (
 //codec:generate request
 type SendRequest struct {
 	Key     string `is:"stream"`
-	Content string // 1 to ContentBytesMax bytes of UTF-8
+	Content string // UTF-8, not empty, and by default up to ContentBytesMax bytes
 }
 
 // UpdateRequest replaces a message's content. Players may update their own messages while these are
@@ -55,7 +55,7 @@ type SendRequest struct {
 type UpdateRequest struct {
 	Key     string `is:"stream"`
 	Seq     uint64
-	Content string // 1 to ContentBytesMax bytes of UTF-8
+	Content string // UTF-8, not empty, and by default up to ContentBytesMax bytes
 	// ImportedID is optional. If the message is no longer in memory, the push that announces the
 	// change carries this value as its Message.ImportedID. Only backends may set it.
 	ImportedID grid.ID `codec:"omitempty"`
@@ -77,7 +77,7 @@ type RemoveRequest struct {
 //codec:generate request
 type SignalRequest struct {
 	Key     string `is:"stream"`
-	Content string // 1 to ContentBytesMax bytes of UTF-8
+	Content string // UTF-8, not empty, and by default up to ContentBytesMax bytes
 	// Time is an optional timestamp by which receivers can identify the signal.
 	Time int64 `codec:"omitempty"`
 	// Edits is 0 for a new signal. To replace an earlier signal from the same user, set it to that

@@ -2,8 +2,8 @@ package chat
 
 // The limits on chat messages and channels.
 const (
-	ContentBytesMax    = 16 << 10  // the longest content of a message or signal
-	ImportedBytesMax   = 256 << 10 // the longest content of an imported message
+	ContentBytesMax    = 16 << 10  // the default limit on the content of a message or signal
+	ImportedBytesMax   = 256 << 10 // the highest such limit; also for imported messages
 	TailMessages       = 256       // messages that a channel keeps in memory after archiving
 	TailBytes          = 256 << 10 // default size of a channel's in-memory messages
 	KeepBytesMin       = 4 << 10   // lowest configurable size of the in-memory messages

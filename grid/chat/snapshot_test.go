@@ -56,7 +56,7 @@ func TestDecodeRefuses(t *testing.T) {
 	amends := func(seq, revision uint64) Message { return Message{Seq: seq, Revision: revision, Content: "x"} }
 	status := string(grid.StatusKey(nil, person(1)))
 	long, empty := m(1, 0), m(1, 0)
-	long.Content, empty.Content = strings.Repeat("x", ContentBytesMax+1), ""
+	long.Content, empty.Content = strings.Repeat("x", ImportedBytesMax+1), ""
 	var many []Message
 	const tooMany = TailBytesMax/ContentBytesMax + 1
 	for i := range tooMany {
@@ -88,7 +88,7 @@ func TestDecodeRefuses(t *testing.T) {
 		"another message":       {stored(lobby, [9]uint64{2, 2}, m(1, 0), m(3, 0)), "want 2"},
 		"amendment in the tail": {stored(lobby, [9]uint64{1, 1}, amends(1, 0)), "of time 0"},
 		"revision too high":     {stored(lobby, [9]uint64{1, 1}, m(1, 1)), "revision 1 of 0"},
-		"long content":          {stored(lobby, [9]uint64{1, 1}, long), "content of 16385"},
+		"long content":          {stored(lobby, [9]uint64{1, 1}, long), "content of 262145"},
 		"no content":            {stored(lobby, [9]uint64{1, 1}, empty), "content of 0"},
 		"tail too long":         {stored(lobby, [9]uint64{tooMany, tooMany}, many...), "a tail of more than"},
 		"wanted too high":       {stored(lobby, [9]uint64{1, 1, 0, 2}, m(1, 0)), "0 of 2 messages"},

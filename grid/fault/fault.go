@@ -64,12 +64,24 @@ type Error struct {
 
 	// Reason is a stable name for the cause, such as "party.full". Most errors have none.
 	Reason string
-	former string // the message that earlier releases have for this error, if it differs
+	// OwnCode is a script's error code that is not one of gRPC's. Only Nakama's API reports it.
+	OwnCode int32
+	// Setting names the configuration key whose limit the request exceeded. It is not sent.
+	Setting string
+	former  string // the message that earlier releases have for this error, if it differs
 }
 
 // New returns an error with a code and a formatted message.
 func New(c Code, format string, args ...any) *Error {
 	return &Error{Code: c, Message: fmt.Sprintf(format, args...)}
+}
+
+// Number returns OwnCode if it is set, and otherwise Code.
+func (e *Error) Number() int32 {
+	if e.OwnCode != 0 {
+		return e.OwnCode
+	}
+	return int32(e.Code)
 }
 
 // Error returns the code, the message and the trace, if any.

@@ -1,6 +1,7 @@
 package friend
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
@@ -34,4 +35,14 @@ func (l *ImportedList) BlockedRow(e Entry) *record.Row {
 // CountRow returns the user's row of Counts, and reports whether a count exceeds RelationsMax.
 func (l *ImportedList) CountRow() (row *record.Row, overLimit bool) {
 	return (&counters{l.User, l.counts.in}).row(), slices.Max(l.counts.in[:]) > RelationsMax
+}
+
+// Exported decodes a row of Table, and returns the time by which Nakama's lists are ordered. The
+// entry is nil for the row that only mirrors another player's block.
+func Exported(row *record.Row) (user grid.ID, e *Entry, created int64, _ error) {
+	s, err := parseSide(row)
+	if err == nil && s.state != blockedByOther {
+		e = &Entry{s.other, s.state, cmp.Or(s.changed, s.updated), s.metadata}
+	}
+	return s.user, e, s.updated, err
 }

@@ -23,6 +23,9 @@ func (s *service) create(
 	if !c.Server && r.Metadata != "" {
 		return reply, errMetadata
 	}
+	if err := c.Limits.CheckMetadata(len(r.Metadata)); err != nil {
+		return reply, err
+	}
 	user, err := c.Whom(r.User)
 	if err != nil {
 		return reply, err

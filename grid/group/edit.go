@@ -20,8 +20,13 @@ var (
 
 // edit serves an UpdateRequest.
 func (s *service) edit(ctx context.Context, c *grid.Caller, r *UpdateRequest) (Done, error) {
-	if !c.Server && r.Metadata != nil {
-		return Done{}, errMetadata
+	if r.Metadata != nil {
+		if !c.Server {
+			return Done{}, errMetadata
+		}
+		if err := c.Limits.CheckMetadata(len(*r.Metadata)); err != nil {
+			return Done{}, err
+		}
 	}
 	if r.Creator != (grid.ID{}) && !c.Server {
 		return Done{}, fault.New(fault.PermissionDenied,

@@ -55,9 +55,6 @@ func (g *Group) check() error {
 		return errNoName
 	case err != nil:
 		return err
-	case len(g.Metadata) > MetadataBytesMax:
-		return fault.New(fault.InvalidArgument,
-			"metadata is too large (%d bytes); use up to %d", len(g.Metadata), MetadataBytesMax)
 	case !grid.IsObject([]byte(g.Metadata)):
 		return fault.New(fault.InvalidArgument, "metadata must be a JSON object")
 	case g.Most < 0:

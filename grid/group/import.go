@@ -18,6 +18,19 @@ func ImportedMemberRow(group grid.ID, s Standing) *record.Row {
 	return (&membership{s, group}).row()
 }
 
+// Exported decodes a row of Groups.
+func Exported(row *record.Row) (Group, error) {
+	s, err := parseStored(row)
+	s.Most = s.capacity()
+	return s.Group, err
+}
+
+// ExportedMember decodes a row of Members.
+func ExportedMember(row *record.Row) (group grid.ID, _ Standing) {
+	m := membershipOf(row)
+	return m.group, m.Standing
+}
+
 // positionOf converts a cursor that Nakama issued to the position after which the search continues.
 // Where Nakama's order differs from ours, the search repeats groups instead of missing any.
 func (r *ListRequest) positionOf(old oldcursor.Cursor) []byte {

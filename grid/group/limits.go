@@ -12,7 +12,8 @@ const (
 	BannedMax = 10_000
 	// GroupsOfUserMax is the maximum number of memberships and join requests per user.
 	GroupsOfUserMax = 500
-	// MetadataBytesMax is how large the metadata of a group may be.
+	// MetadataBytesMax is the size of metadata that any server accepts. The setting
+	// metadata_bytes_max usually allows more.
 	MetadataBytesMax = 32 << 10
 	// UsersMax is the maximum number of users in one request.
 	UsersMax = 100

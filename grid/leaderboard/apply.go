@@ -40,6 +40,7 @@ func (b *Boards) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte, 
 var commands = grid.Handlers[*Boards]{
 	KindCreate:        (*Boards).applyCreate,
 	KindDelete:        grid.Command((*Boards).delete),
+	KindKeep:          grid.Command((*Boards).setKeep),
 	kindCorrect:       (*Boards).correct,
 	kindStripe:        grid.Action((*Boards).addStripe),
 	kindUnstripe:      grid.Action((*Boards).dropStripe),
@@ -76,6 +77,9 @@ func (b *Boards) applyCreate(t *grid.Turn, body, out []byte) ([]byte, error) {
 	if _, err := r.decode(in, n); err != nil {
 		return out, err
 	}
+	if r.Keep > KeepMax && t.FeatureLevel < KeepLevel {
+		return out, errKeep(keepForever)
+	}
 	if err := checkSizesAtLevel(t, r.Board, "board's metadata", r.Metadata); err != nil {
 		return out, err
 	}
@@ -109,6 +113,9 @@ func (b *Boards) create(
 		return out, err
 	}
 	if x, ok := b.byName.Get(r.Board); ok {
+		if t.FeatureLevel >= KeepLevel && set.schedule != "" {
+			set.keep = x.keep // SetKeep may have changed it since a backend first sent this request
+		}
 		switch {
 		case x.leaving != 0:
 			return out, notYet("board %q was just deleted and is not gone from all its slots: "+

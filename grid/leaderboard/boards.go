@@ -28,6 +28,10 @@ type Boards struct {
 	// hashCursors is set once a command has run at feature level 2 or above. Pagination cursors
 	// then include a hash of the board's name, so that other boards can reject them.
 	hashCursors bool
+
+	freezer    freezer
+	hasCold    bool  // a board has had a cold period
+	savedBytes int64 // the memory that cold periods saved at the last sweep
 }
 
 // board is a whole leaderboard, one stripe of a leaderboard, or the hidden "shadow board" that
@@ -119,6 +123,7 @@ func (x *board) isStriped() bool { return x.stripes > 0 || x.part.of > 0 }
 // add inserts a board, updates the slot's size counters and schedules the board's timer.
 func (b *Boards) add(x *board) {
 	b.byName.Set(x.name, x)
+	b.hasCold = b.hasCold || x.hasCold()
 	b.records += x.records()
 	b.extraBytes += x.extraBytes()
 	b.texts += x.texts()

@@ -180,6 +180,97 @@ func (importBatch) Codec() pack.Codec[importBatch] {
 }
 
 // Fields returns the number of fields that Append appends.
+func (r *KeepRequest) Fields() int {
+	return 2
+}
+
+// Append appends the fields of the request to b, without an array header.
+func (r *KeepRequest) Append(b []byte) []byte {
+	b = pack.AppendString(b, r.Board)
+	b = pack.AppendInt(b, r.Seconds)
+	return b
+}
+
+// read decodes a request of n fields whose array header has already been read.
+func (r *KeepRequest) read(in *pack.Cursor, n int) (err error) {
+	*r = KeepRequest{}
+	if err = grid.CheckFields(n, 2); err != nil {
+		return err
+	}
+	if r.Board, err = readBoardName(in); err != nil {
+		return err
+	}
+	r.Seconds = in.Int()
+	if err = in.Err(); err != nil {
+		return err
+	}
+	return r.validate()
+}
+
+// appendKeepRequest appends r to b as a msgpack array.
+func appendKeepRequest(b []byte, r KeepRequest) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendString(b, r.Board)
+	b = pack.AppendInt(b, r.Seconds)
+	return b
+}
+
+// decodeKeepRequest decodes one KeepRequest, skipping any fields that a later version added.
+func decodeKeepRequest(in *pack.Cursor) (r KeepRequest, err error) {
+	more := in.Fields(2)
+	if r.Board, err = readBoardName(in); err != nil {
+		return r, err
+	}
+	r.Seconds = in.Int()
+	if err = in.End(more); err != nil {
+		return r, err
+	}
+	err = r.validate()
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (KeepRequest) Codec() pack.Codec[KeepRequest] {
+	return pack.Codec[KeepRequest]{
+		Append: appendKeepRequest,
+		Parse: func(b []byte) (r KeepRequest, err error) {
+			in := pack.NewCursor(b)
+			return decodeKeepRequest(&in)
+		},
+		Read: func(in *pack.Cursor, n int) (r KeepRequest, err error) {
+			err = r.read(in, n)
+			return r, err
+		},
+	}
+}
+
+// appendKeepReply appends r to b as a msgpack array.
+func appendKeepReply(b []byte, r KeepReply) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendInt(b, int64(r.Records))
+	return b
+}
+
+// decodeKeepReply decodes one KeepReply, skipping any fields that a later version added.
+func decodeKeepReply(in *pack.Cursor) (r KeepReply, err error) {
+	more := in.Fields(1)
+	r.Records = int(in.Int())
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (KeepReply) Codec() pack.Codec[KeepReply] {
+	return pack.Codec[KeepReply]{
+		Append: appendKeepReply,
+		Parse: func(b []byte) (r KeepReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeKeepReply(&in)
+		},
+	}
+}
+
+// Fields returns the number of fields that Append appends.
 func (r *ListRequest) Fields() int {
 	return 3
 }

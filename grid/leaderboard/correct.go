@@ -86,19 +86,28 @@ func (b *Boards) correct(t *grid.Turn, body, out []byte) ([]byte, error) {
 	due := x.due()
 	x = b.writable(x)
 	x.past = slices.Clone(x.past)
-	p := x.openPeriod(r.End)
-	place, old, _ := p.locate(&r.Owner)
+	var old ranking.Record
+	change := func(p *period) {
+		var place ranking.Ordinal
+		if place, old, _ = p.locate(&r.Owner); r.Remove {
+			b.removeFrom(p, &r.Owner)
+		} else {
+			b.replaceScore(t, x, p, place, &r.Correction)
+		}
+	}
+	if r.End == x.now.end {
+		change(&x.now)
+	} else {
+		x.edit(x.period(r.End), &r.Owner, change)
+	}
 	if r.Remove {
-		b.removeFrom(p, &r.Owner)
-		if p == &x.now {
+		if r.End == x.now.end {
 			x.countEntrant(-1)
 			t.Events().Add(boardRemoved, x.inEvent(), event.ID(r.Owner))
 		}
-		x.past = slices.DeleteFunc(x.past, func(p period) bool { return p.set.Len() == 0 })
+		x.past = slices.DeleteFunc(x.past, func(p period) bool { return p.len() == 0 })
 		b.setTimer(x, due)
 		b.dropEmptyShadow(x)
-	} else {
-		b.replaceScore(t, x, p, place, &r.Correction)
 	}
 	out = pack.AppendInt(pack.AppendArray(out, 2), x.sort.key(old.Score))
 	return pack.AppendInt(out, x.sort.key(old.Sub)), nil
@@ -109,7 +118,7 @@ func (x *board) hasRecord(end int64, owner *grid.ID) (found bool) {
 	if end == x.now.end {
 		_, found = x.now.set.Find(owner)
 	} else if i, retained := x.findPast(end); retained {
-		_, found = x.past[i].set.Find(owner)
+		found = x.past[i].has(owner)
 	}
 	return found
 }

@@ -22,8 +22,8 @@ func (b *Boards) boardsOf(owner *grid.ID, after string, limit int) (all []*board
 }
 
 func (x *board) has(owner *grid.ID) bool {
-	in := func(p *period) bool { _, found := p.set.Find(owner); return found }
-	return in(&x.now) || slices.ContainsFunc(x.past, func(p period) bool { return in(&p) })
+	return x.now.has(owner) ||
+		slices.ContainsFunc(x.past, func(p period) bool { return p.has(owner) })
 }
 
 // DeleteUser removes the user's records from all boards, including past periods. It implements
@@ -35,11 +35,10 @@ func (b *Boards) DeleteUser(_ *grid.Turn, user grid.ID) {
 		b.removeFrom(&x.now, &user)
 		past := make([]period, 0, len(x.past))
 		for _, p := range x.past {
-			if _, found := p.set.Find(&user); found {
-				p.fork(b.gen)
-				b.removeFrom(&p, &user)
+			if p.has(&user) {
+				x.edit(&p, &user, func(p *period) { b.removeFrom(p, &user) })
 			}
-			if p.set.Len() > 0 { // empty periods are not retained
+			if p.len() > 0 { // empty periods are not retained
 				past = append(past, p)
 			}
 		}

@@ -104,6 +104,7 @@ func requests() map[grid.Kind]request {
 	return map[grid.Kind]request{
 		KindCreate: &CreateRequest{Board: "new", Sort: Ascending, Operator: Decr,
 			Authoritative: true, Schedule: "0 0 * * MON", Keep: time.Hour, Metadata: "{}"},
+		KindKeep:   &KeepRequest{Board: "none", Seconds: 60},
 		KindDelete: &DeleteRequest{"season"},
 		KindSubmit: &SubmitRequest{"arena", person(2), 7, -1 << 40, "a note"},
 		KindRemove: &RemoveRequest{"rüben", person(1)},

@@ -57,7 +57,7 @@ func (b *Boards) importBoard(t *grid.Turn, r *ImportedBoard, deleted bool) {
 		return
 	}
 	x := &board{gen: b.gen, name: r.Name, settings: r.settings(), entrants: r.Entrants}
-	x.keep = int64(DefaultKeep(x.schedule, t.Stamp/second) / time.Second)
+	x.keep = int64(NakamaKeep(x.schedule, t.Stamp/second, t.FeatureLevel) / time.Second)
 	x.now = period{end: x.endAfter(t.Stamp), set: ranking.New(b.gen)}
 	x.window = x.windowAt(t.Stamp)
 	x.updateCatalog(t, true)
@@ -75,7 +75,7 @@ func (b *Boards) importBoard(t *grid.Turn, r *ImportedBoard, deleted bool) {
 // adoptPeriods gives a new board the records of the board that it replaces.
 func (x *board) adoptPeriods(old *board) {
 	for _, p := range append(slices.Clip(old.past), old.now) {
-		if p.set.Len() == 0 {
+		if p.len() == 0 {
 			continue
 		}
 		to := x.openPeriod(x.importedEnd(p.end))
@@ -83,10 +83,13 @@ func (x *board) adoptPeriods(old *board) {
 			to.set.Len() == 0 {
 			p.end = to.end
 			*to = p
-			to.fork(x.gen)
+			if to.cold == nil {
+				to.fork(x.gen)
+			}
 			continue
 		}
 		// The settings change how records are stored, so each record is converted.
+		old.thaw(&p)
 		var lines [batch]ranking.Line
 		for from := 0; from < p.set.Len(); from += batch {
 			for i := range p.set.Read(from, lines[:]) {

@@ -106,7 +106,7 @@ func (b *Boards) checkChanges(changes []recordChange, total int) error {
 		}
 		p := x.period(x.importedEnd(r.End))
 		if p == nil && len(x.past) >= ImportedPeriodsMax+PeriodsMax ||
-			p != nil && p.set.Len()+total > BoardRecordsMax {
+			p != nil && p.len()+total > BoardRecordsMax {
 			return fault.New(fault.ResourceExhausted,
 				"board %q would exceed %d periods, or %d records in one period",
 				r.Board, ImportedPeriodsMax, BoardRecordsMax)
@@ -132,7 +132,7 @@ func (b *Boards) applyChanges(x *board, changes []recordChange) {
 			p.remove(o)
 		}
 	}
-	x.past = slices.DeleteFunc(x.past, func(p period) bool { return p.set.Len() == 0 })
+	x.past = slices.DeleteFunc(x.past, func(p period) bool { return p.len() == 0 })
 	b.records += x.records() - records
 	b.extraBytes += x.extraBytes() - extraBytes
 	b.setTimer(x, due)
@@ -170,8 +170,8 @@ func (x *board) exportRecord(p *period, l *ranking.Line) ImportedRecord {
 // is none.
 func (x *board) findImported(r *ImportedRecord) (*period, ranking.Ordinal) {
 	if p := x.period(x.importedEnd(r.End)); p != nil {
-		if o, found := p.set.Find(&r.Owner); found {
-			return p, o
+		if in, o, found := x.findIn(p, &r.Owner); found {
+			return in.period, o
 		}
 	}
 	return nil, 0

@@ -58,15 +58,15 @@ func (b *Boards) owned(r walk.Request) (page walk.Page, _ error) {
 
 // appendOwned appends the record that an owner has in a period, if there is one.
 func (x *board) appendOwned(items [][]byte, p *period, owner *grid.ID) [][]byte {
-	o, found := p.set.Find(owner)
+	in, o, found := x.findIn(p, owner)
 	if !found {
 		return items
 	}
 	rank := 0
 	if !x.isStriped() && !isShadow(x.name) {
-		rank = p.set.Rank(o) + 1
+		rank = in.before + in.set.Rank(o) + 1
 	}
-	line := p.set.Line(o)
+	line := in.set.Line(o)
 	item := pack.AppendInt(pack.AppendString(pack.AppendArray(nil, 3), displayName(x.name)), p.end)
-	return append(items, x.appendRecord(item, p, &line, rank))
+	return append(items, x.appendRecord(item, in.period, &line, rank))
 }

@@ -18,6 +18,7 @@ import (
 type period struct {
 	end        int64 // in Unix seconds, or 0 if the period never ends
 	set        *ranking.Set
+	cold       *coldRecords        // if set, it replaces set and notes; see cold.go
 	notes      *btree.BTreeG[note] // record metadata; allocated on first use
 	extraBytes int                 // bytes of record metadata and optional fields
 	pinned     bool                // the period has imported records, so it never expires
@@ -74,6 +75,7 @@ func (x *board) openPeriod(end int64) *period {
 	}
 	i, found := x.findPast(end)
 	if found {
+		x.thaw(&x.past[i])
 		x.past[i].fork(x.gen)
 	} else {
 		x.past = slices.Insert(x.past, i, period{end: end, set: ranking.New(x.gen)})
@@ -85,7 +87,7 @@ func (x *board) openPeriod(end int64) *period {
 func (x *board) records() int {
 	n := x.now.set.Len()
 	for i := range x.past {
-		n += x.past[i].set.Len()
+		n += x.past[i].len()
 	}
 	return n
 }
@@ -105,8 +107,8 @@ func (x *board) due() int64 {
 
 // expires returns the logical time at which a past period is dropped.
 func (x *board) expires(p *period) int64 {
-	if x.rules != nil && p.end == x.rules.End {
-		return math.MaxInt64 // a tournament's last round is kept forever
+	if x.keep == keepForever || x.rules != nil && p.end == x.rules.End {
+		return math.MaxInt64 // a tournament's last round is always kept
 	}
 	return (p.end + x.keep) * second
 }
@@ -135,6 +137,7 @@ func (b *Boards) nextPeriod(x *board, stamp int64) *board {
 	x.window = x.windowAt(stamp)
 	if i, found := x.findPast(x.now.end); found { // an import has already filled the new period
 		x.now, x.past = x.past[i], slices.Concat(x.past[:i], x.past[i+1:])
+		x.thaw(&x.now)
 		x.now.fork(b.gen)
 	}
 	if over.set.Len() > 0 {
@@ -158,15 +161,23 @@ func (b *Boards) writableHead(x *board) *board {
 	return &c
 }
 
+// periodsMax returns how many past periods the board retains, besides imported ones.
+func (x *board) periodsMax() int {
+	if x.keep == keepForever {
+		return ImportedPeriodsMax
+	}
+	return PeriodsMax
+}
+
 // expire drops the board's expired past periods, and the oldest ones if there are more than
-// PeriodsMax. It ignores imported periods. The board must not be shared with a snapshot clone.
+// periodsMax. It ignores imported periods. The board must not be shared with a snapshot clone.
 func (b *Boards) expire(x *board, stamp int64) {
 	var kept []period
-	room := PeriodsMax
+	room := x.periodsMax()
 	for _, p := range slices.Backward(x.past) {
 		if !p.pinned {
 			if room--; room < 0 || x.expires(&p) <= stamp {
-				b.records -= p.set.Len()
+				b.records -= p.len()
 				b.extraBytes -= p.extraBytes
 				continue
 			}

@@ -14,6 +14,7 @@ func Ops() []grid.Op {
 	return []grid.Op{
 		Create.PreparedBy(prepareCreate),
 		grid.Prepared(Delete, prepareDelete),
+		grid.Prepared(SetKeep, prepareKeep),
 		Submit.PreparedBy(r.prepareSubmit).ScatteredOver(stripes(KindSubmit)),
 		Write.PreparedBy(r.prepareWrite).ScatteredOver(stripes(KindWrite)),
 		Remove.PreparedBy(r.prepareRemove).ScatteredOver(stripes(KindRemove)),

@@ -74,7 +74,7 @@ func AppendInfoReply(b []byte, r *InfoReply) []byte { return r.append(b) }
 func appendKeep(b []byte, d time.Duration) []byte { return pack.AppendInt(b, int64(d/time.Second)) }
 
 func readKeep(in *pack.Cursor) time.Duration {
-	return time.Duration(min(in.Uint(), uint64(KeepMax/time.Second))) * time.Second
+	return time.Duration(min(in.Uint(), uint64(keepForever))) * time.Second
 }
 
 // readOptionalRules reads tournament rules. If the next value is not an array, it skips the value

@@ -18,6 +18,7 @@ const (
 	KindAttempt     grid.Kind = 0x0107
 	KindAddAttempts grid.Kind = 0x0108
 	KindWithdraw    grid.Kind = 0x0109
+	KindKeep        grid.Kind = 0x010A
 	KindInfo        grid.Kind = 0x0110
 	KindPage        grid.Kind = 0x0111
 	KindAround      grid.Kind = 0x0112
@@ -63,7 +64,7 @@ type CreateRequest struct {
 	// If it is empty, the board never resets.
 	Schedule string
 	// Keep is how long a past period remains readable, in whole seconds. At most PeriodsMax periods
-	// are retained.
+	// are retained. The special value of 3,651 days (KeepForever in Go) retains all periods.
 	Keep     time.Duration
 	Metadata string // game-defined text, such as JSON
 	// Stripes is the number of slots over which the records are partitioned. Use it for a board

@@ -87,16 +87,23 @@ func decodeBoard(d *pack.Decoder, gen uint64) (*board, error) {
 		return nil, err
 	}
 	if !x.isImported() &&
-		(periods > PeriodsMax || !x.hasPeriods() && (x.now.end != 0 || periods > 0)) {
+		(periods > uint64(x.periodsMax()) || !x.hasPeriods() && (x.now.end != 0 || periods > 0)) {
 		return nil, fmt.Errorf("%q: %d periods: at most %d, and none without a schedule",
-			x.name, periods, PeriodsMax)
+			x.name, periods, x.periodsMax())
 	}
-	if err := x.decodeRecords(d, &x.now, records); err != nil {
+	if err := x.decodeRecords(d.Next, &x.now, records); err != nil {
 		return nil, fmt.Errorf("%q, %w", x.name, err)
 	}
+	size := boardCodec{}.Size(x)
 	for i := range periods {
 		if err := x.decodePeriod(d); err != nil {
 			return nil, fmt.Errorf("%q, period %d of %d: %w", x.name, i+1, periods, err)
+		}
+		p := &x.past[i]
+		size += int64(p.len()*recordBytes + p.extraBytes)
+		isOld := i+1 < periods && (p.end < x.now.end || x.now.end == 0)
+		if isOld && size > swappedBytesMax && !isShadow(x.name) {
+			x.freezeRestored(p)
 		}
 	}
 	return x, x.checkEnds()
@@ -112,7 +119,7 @@ func (x *board) decodePeriod(d *pack.Decoder) error {
 		return errors.New("no records")
 	}
 	p := period{end: head.end, pinned: head.pinned}
-	err = x.decodeRecords(d, &p, head.records)
+	err = x.decodeRecords(d.Next, &p, head.records)
 	x.past = append(x.past, p)
 	return err
 }
@@ -155,10 +162,10 @@ func (x *board) checkEnds() error {
 }
 
 // decodeRecords reads the records of a period.
-func (x *board) decodeRecords(d *pack.Decoder, p *period, count uint64) (err error) {
+func (x *board) decodeRecords(next func() *pack.Cursor, p *period, count uint64) (err error) {
 	set := ranking.NewBuilder(x.gen)
 	for i := range count {
-		r, note, err := x.decodeRow(d.Next())
+		r, note, err := x.decodeRow(next())
 		if err == nil {
 			err = set.Add(&r)
 		}

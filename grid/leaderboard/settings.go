@@ -21,18 +21,18 @@ const (
 	BoardMetadataBytesMax  = 32 << 10           // a board's metadata
 	RecordMetadataBytesMax = 14 << 10           // a record's metadata; a full page must fit a reply
 	ScheduleBytesMax       = cron.BytesMax      // the longest reset schedule
-	PeriodsMax             = 100                // past periods that a board retains
+	PeriodsMax             = 100                // past periods of a board, unless it keeps all
 	KeepMax                = 3650 * 24 * time.Hour
 	PageRecordsMax         = 1000 // records in one reply
 	OwnersMax              = 1000 // owners named in one OwnersRequest
 	CursorBytesMax         = 64   // the longest cursor
 
 	ImportedMetadataBytesMax = 256 << 10 // the metadata of an imported board or record
-	ImportedPeriodsMax       = 100_000   // imported periods of one board
+	ImportedPeriodsMax       = 100_000   // periods of an imported board, or one that keeps all
 )
 
-// settings is a board's configuration, which is fixed at creation. The tags select the fields that
-// a stripeCommand holds.
+// settings is a board's configuration, which is fixed at creation, except for keep. The tags select
+// the fields that a stripeCommand holds.
 type settings struct {
 	sort          Sort
 	operator      Operator
@@ -65,7 +65,7 @@ func (s *settings) metadataLimit(usual int) int {
 	return usual
 }
 
-// DefaultKeep returns how long boards from scripts and imports retain a finished period: two
+// DefaultKeep returns how long a board made in the console retains a finished period: two
 // periods or one week, whichever is longer, up to KeepMax. Reset callbacks need the previous
 // period, and games often show last week's results. The time now is in Unix seconds.
 func DefaultKeep(schedule string, now int64) time.Duration {
@@ -106,9 +106,8 @@ func (s *settings) check() error {
 			"there is no sort %d: use 0 (%v) or 1 (%v)", s.sort, Descending, Ascending)
 	case s.operator.check() != nil:
 		return s.operator.check()
-	case s.keep < 0 || s.keep > int64(KeepMax/time.Second):
-		return fault.New(fault.InvalidArgument,
-			"to keep periods for %d seconds: use 0 to %d", s.keep, KeepMax/time.Second)
+	case s.keep < 0 || s.keep > int64(KeepMax/time.Second) && s.keep != keepForever:
+		return errKeep(s.keep)
 	case s.keep > 0 && s.schedule == "":
 		return fault.New(fault.InvalidArgument,
 			"a board that is never reset has no periods to keep: give a schedule too")

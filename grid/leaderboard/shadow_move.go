@@ -74,15 +74,19 @@ func (b *Boards) moveAll(t *grid.Turn, from, to *board, owner *grid.ID) {
 	}
 	from.past, to.past = slices.Clone(from.past), slices.Clone(to.past)
 	for i := range from.past {
-		p := &from.past[i]
-		o, found := p.set.Find(owner)
-		if !found {
+		if !from.past[i].has(owner) {
 			continue
 		}
-		p.fork(b.gen)
-		moveRecord(p, to.openPeriod(p.end), o)
+		from.edit(&from.past[i], owner, func(p *period) {
+			o, _ := p.set.Find(owner)
+			if old := to.period(p.end); old != nil && old.cold != nil {
+				to.edit(old, owner, func(old *period) { moveRecord(p, old, o) })
+			} else {
+				moveRecord(p, to.openPeriod(p.end), o)
+			}
+		})
 	}
-	from.past = slices.DeleteFunc(from.past, func(p period) bool { return p.set.Len() == 0 })
+	from.past = slices.DeleteFunc(from.past, func(p period) bool { return p.len() == 0 })
 	b.expire(to, t.Stamp) // the destination may now have more than PeriodsMax past periods
 	b.setTimer(from, fromDue)
 	b.setTimer(to, toDue)

@@ -15,9 +15,9 @@ const (
 func (b *Boards) Sizes() (boards, records grid.Size) {
 	n, swapped := int64(b.byName.Len()), b.byName.Swapped()
 	inMemory := (n*boardBytes + int64(b.texts)) * (n - swapped.Count) / max(1, n)
+	all := int64(b.records)*recordBytes + int64(b.extraBytes)
 	return grid.Size{Count: n - int64(b.shadows), Bytes: inMemory + swapped.Index},
-		grid.Size{Count: int64(b.records),
-			Bytes: int64(b.records)*recordBytes + int64(b.extraBytes) - swapped.Freed}
+		grid.Size{Count: int64(b.records), Bytes: max(0, all-swapped.Freed-b.savedBytes)}
 }
 
 // extraBytes returns the size of the records' metadata and optional fields in all periods.

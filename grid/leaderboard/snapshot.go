@@ -78,7 +78,7 @@ func (x *board) encode(e *pack.Encoder) {
 	x.encodeRecords(e, &x.now)
 	for i := range x.past {
 		p := &x.past[i]
-		e.End(appendPeriodHead(e.Begin(), periodHead{p.end, uint64(p.set.Len()), p.pinned}))
+		e.End(appendPeriodHead(e.Begin(), periodHead{p.end, uint64(p.len()), p.pinned}))
 		x.encodeRecords(e, p)
 	}
 }
@@ -93,6 +93,14 @@ type periodHead struct {
 }
 
 func (x *board) encodeRecords(e *pack.Encoder, p *period) {
+	if p.cold != nil {
+		for i := 0; i < len(p.cold.chunks) && e.Err() == nil; i++ {
+			for in := pack.NewCursor(p.cold.chunks[i].rows.Bytes()); len(in.Rest()) > 0; {
+				e.End(append(e.Begin(), in.Raw()...))
+			}
+		}
+		return
+	}
 	var records [batch]ranking.Line
 	for from := 0; from < p.set.Len() && e.Err() == nil; from += batch {
 		for i := range records[:p.set.Read(from, records[:])] {

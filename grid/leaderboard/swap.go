@@ -16,21 +16,29 @@ import (
 // milliseconds.
 const swappedBytesMax = 1 << 20
 
-// SwapIdle moves some idle boards to disk, and reports whether it must be called again.
-func (b *Boards) SwapIdle(s paged.Sweep) bool { return b.byName.SwapIdle(s) }
+// SwapIdle moves some idle boards or old periods to disk, and reports whether it must be called
+// again.
+func (b *Boards) SwapIdle(s paged.Sweep) bool {
+	return b.freezer.board == "" && b.byName.SwapIdle(s) || b.freezeSome(s.Disk)
+}
 
-// Swap moves the small boards of a restored slot to disk. It implements grid.SwappedState.
-func (b *Boards) Swap(disk swap.Disk) { b.byName.SwapAll(disk) }
+// Swap moves the small boards and old periods of a restored slot to disk. It implements
+// grid.SwappedState.
+func (b *Boards) Swap(disk swap.Disk) {
+	for b.byName.SwapAll(disk); b.freezeSome(disk); {
+		continue
+	}
+}
 
 // Missing returns a Miss that loads the boards which a query needs from disk, or nil if they are in
 // memory. It also returns nil for queries that scan a whole slot, because these never run on an
 // event loop and so may block.
 func (b *Boards) Missing(kind grid.Kind, body []byte) *paged.Miss {
-	if kind > kindTally || b.byName.Swapped().Index == 0 {
+	if kind > kindTally || b.byName.Swapped().Index == 0 && !b.hasCold {
 		return nil
 	}
 	in := pack.NewCursor(body)
-	_, _, _ = readReader(&in, in.Array()) // Query reports a malformed body
+	reader, fields, _ := readReader(&in, in.Array()) // Query reports a malformed body
 	keys := append(make([]string, 0, 4), pack.View(in.String()))
 	if s, ok := parseStripe(keys[0]); ok && s.number == 0 {
 		keys = append(keys, s.name)
@@ -40,7 +48,11 @@ func (b *Boards) Missing(kind grid.Kind, body []byte) *paged.Miss {
 			keys = append(keys, key+shadowSuffix)
 		}
 	}
-	return b.byName.Missing(keys...)
+	miss := b.byName.Missing(keys...)
+	if miss == nil && b.hasCold && b.readsColdPeriod(kind, keys[0], &in, fields, &reader) {
+		return new(paged.Miss)
+	}
+	return miss
 }
 
 // boardItem is a board in memory or on disk.
@@ -54,8 +66,8 @@ func ownerTag(owner *grid.ID) paged.Tag { return paged.TagOf(pack.View(owner[:])
 
 func (boardCodec) Size(x *board) int64 { return int64(x.records()*recordBytes + x.extraBytes()) }
 
-func (c boardCodec) Encode(_ string, x *board) (data []byte, owners []paged.Tag, ok bool) {
-	if c.Size(x) > swappedBytesMax {
+func (boardCodec) Encode(_ string, x *board) (data []byte, owners []paged.Tag, ok bool) {
+	if x.isLarge() {
 		return nil, nil, false
 	}
 	for _, p := range append([]period{x.now}, x.past...) {

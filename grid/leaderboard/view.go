@@ -11,16 +11,21 @@ import (
 // periodView is a board's period as one reader sees it: the public records, plus the reader's own
 // hidden record if the reader is shadow-banned.
 type periodView struct {
-	*period              // the public records, or nil if the period does not exist
-	shadow  *period      // the hidden board's period, if it has the reader's record; otherwise nil
-	own     ranking.Line // the shadow-banned reader's own record
-	at      int          // number of public records that rank before the reader's own
+	// period has the public records, or is nil if it does not exist. Its set is nil if it is cold,
+	// so use the view's methods.
+	*period
+	shadow *period      // the hidden board's period, if it has the reader's record; otherwise nil
+	own    ranking.Line // the shadow-banned reader's own record
+	at     int          // number of public records that rank before the reader's own
+
+	board *board
+	part  part // the public records that were last used: all of them, unless the period is cold
 }
 
 // view returns a board's period, identified by its end time, as one reader sees it. The reader id
 // is set only for a shadow-banned player, whose own hidden record is then included.
 func (b *Boards) view(x *board, ends int64, reader *grid.ID) (s periodView) {
-	s.period = x.period(ends)
+	s.board, s.period = x, x.period(ends)
 	if *reader == (grid.ID{}) {
 		return s
 	}
@@ -43,7 +48,7 @@ func (b *Boards) view(x *board, ends int64, reader *grid.ID) (s periodView) {
 		s.period = &period{end: ends, set: ranking.New(0)}
 	}
 	s.shadow, s.own = p, p.set.Line(o)
-	s.at, _ = s.set.Seek(&s.own.Record)
+	s.at, _ = s.seekPublic(&s.own.Record)
 	return s
 }
 
@@ -73,22 +78,55 @@ func (b *Boards) ends(x *board, reader *grid.ID) []int64 {
 // len returns the number of records that the reader can see.
 func (s *periodView) len() int {
 	if s.shadow != nil {
-		return s.set.Len() + 1
+		return s.period.len() + 1
 	}
-	return s.set.Len()
+	return s.period.len()
+}
+
+// useChunk makes s.part a chunk of the cold period.
+func (s *periodView) useChunk(i int) {
+	if s.part.period == nil || s.part.number != i {
+		s.part = s.board.loadChunk(s.period, i)
+	}
+}
+
+// readPublic is like ranking.Set.Read for the public records, but stops at the end of a chunk.
+func (s *periodView) readPublic(from int, dst []ranking.Line) int {
+	if s.cold == nil {
+		return s.set.Read(from, dst)
+	}
+	for i := range s.cold.chunks {
+		if n := s.cold.chunks[i].count; from >= n {
+			from -= n
+			continue
+		}
+		s.useChunk(i)
+		return s.part.set.Read(from, dst)
+	}
+	return 0
+}
+
+// seekPublic is like ranking.Set.Seek for the public records.
+func (s *periodView) seekPublic(k *ranking.Record) (before int, there bool) {
+	if s.cold == nil {
+		return s.set.Seek(k)
+	}
+	s.useChunk(s.cold.chunkOf(k))
+	before, there = s.part.set.Seek(k)
+	return s.part.before + before, there
 }
 
 // read copies records into dst, starting at a zero-based rank, and returns how many it copied. A
-// shadow-banned reader's own record is included. It may stop early at that record, so callers must
-// loop.
+// shadow-banned reader's own record is included. It may stop early, so callers must loop, and
+// append the records before they read more.
 func (s *periodView) read(from int, dst []ranking.Line) int {
 	switch {
 	case s.shadow == nil:
-		return s.set.Read(from, dst)
+		return s.readPublic(from, dst)
 	case from < s.at:
-		return s.set.Read(from, dst[:min(len(dst), s.at-from)])
+		return s.readPublic(from, dst[:min(len(dst), s.at-from)])
 	case from > s.at:
-		return s.set.Read(from-1, dst)
+		return s.readPublic(from-1, dst)
 	}
 	dst[0] = s.own
 	return 1
@@ -99,6 +137,8 @@ func (s *periodView) append(x *board, out []byte, l *ranking.Line, position int)
 	p := s.period
 	if s.shadow != nil && position == s.at {
 		p = s.shadow
+	} else if s.cold != nil {
+		p = s.part.period
 	}
 	return x.appendRecord(out, p, l, position+1)
 }
@@ -106,7 +146,7 @@ func (s *periodView) append(x *board, out []byte, l *ranking.Line, position int)
 // seek returns how many records rank before k, and whether k itself is present. A shadow-banned
 // reader's own record is included.
 func (s *periodView) seek(k *ranking.Record) (before int, there bool) {
-	before, there = s.set.Seek(k)
+	before, there = s.seekPublic(k)
 	if s.shadow != nil {
 		there = there || s.own.Record == *k
 		if s.own.Before(k) {
@@ -121,15 +161,15 @@ func (s *periodView) find(owner *grid.ID) (l ranking.Line, before int, found boo
 	if s.shadow != nil && s.own.Owner == *owner {
 		return s.own, s.at, true
 	}
-	o, found := s.set.Find(owner)
+	in, o, found := s.board.findIn(s.period, owner)
 	if !found {
 		return l, 0, false
 	}
-	before = s.set.Rank(o)
+	s.part, before = in, in.before+in.set.Rank(o)
 	if s.shadow != nil && s.at <= before {
 		before++
 	}
-	return s.set.Line(o), before, true
+	return in.set.Line(o), before, true
 }
 
 // readReader reads the user id that precedes the fields of a shadow-banned player's query. It

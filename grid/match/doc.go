@@ -15,6 +15,6 @@
 //	I2  Only addressed sessions on the stream receive a message. The sender receives its own
 //	    message only if it lists itself.
 //
-// The package has no state. A message is limited to DataBytesMax bytes of data and grid.AudienceMax
+// The package has no state. A message is limited by grid.DataBytesBound, and to grid.AudienceMax
 // listed sessions.
 package match

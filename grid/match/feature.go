@@ -41,6 +41,10 @@ var Feature = grid.Feature{
 	},
 	Closed: []grid.StreamKind{grid.StreamMatch},
 	Admit:  admit,
+	Limits: []grid.Limit{{Bound: grid.DataBytesBound, Min: DataBytesMax,
+		Default: grid.DataBytesDefault, Max: grid.DataBytesCeiling,
+		Doc: "maximum `size` of the data in a match, party or stream message, and of a match's " +
+			"parameters or signal; frame_bytes_max also limits what players send"}},
 }
 
 var errJoin = fault.New(fault.PermissionDenied,

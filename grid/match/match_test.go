@@ -57,7 +57,7 @@ func TestSendRefuses(t *testing.T) {
 	for name, r := range map[string]SendRequest{
 		"a room":            {Key: "\x02lobby"},
 		"a group":           {Key: string(grid.AppendKey(nil, grid.StreamGroup, make([]byte, 16)))},
-		"too much data":     {Key: aMatch, Data: make([]byte, DataBytesMax+1)},
+		"too much data":     {Key: aMatch, Data: make([]byte, grid.DataBytesDefault+1)},
 		"too many sessions": {Key: aMatch, To: make([]grid.SessionID, grid.AudienceMax+1)},
 	} {
 		if _, _, _, err := prepare(&r); fault.CodeOf(err) != fault.InvalidArgument {

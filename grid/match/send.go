@@ -6,7 +6,8 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// DataBytesMax is how much data one message may have.
+// DataBytesMax is how much data one message may have on any server. The setting
+// match_data_bytes_max usually allows more.
 const DataBytesMax = 16 << 10
 
 // SendRequest sends data to the players of a match or party. The caller's session must be on the
@@ -16,7 +17,7 @@ const DataBytesMax = 16 << 10
 type SendRequest struct {
 	Key    string `is:"stream"` // stream key of the match or party
 	OpCode int64  // game-defined message type
-	Data   []byte // the payload, up to DataBytesMax bytes
+	Data   []byte // the payload, within the server's limit on frames
 	// up to grid.AudienceMax recipients; if empty, everyone except the sender
 	To []grid.SessionID `nakama:"presences"`
 	// Reliable is passed on to the recipients. It does not affect delivery.
@@ -52,9 +53,8 @@ func prepareSend(
 	if err := in.Err(); err != nil {
 		return nil, out, err
 	}
-	if len(e.Data) > DataBytesMax {
-		return nil, out, fault.New(fault.InvalidArgument,
-			"data is too large (%d bytes); use up to %d", len(e.Data), DataBytesMax)
+	if err := c.Limits.CheckData(len(e.Data)); err != nil {
+		return nil, out, err
 	}
 	if body, err = appendAudience(out, c, in, n > 3); err != nil {
 		return nil, out, err

@@ -11,9 +11,6 @@ var (
 	errNoTicket = fault.Define(fault.NotFound, "matchmaker.no_ticket",
 		"this session has no such waiting ticket: it was matched or removed").
 		Formerly("this session waits by no such ticket: it was matched, or has ended")
-	errTooMany = fault.Define(fault.ResourceExhausted, "matchmaker.too_many",
-		"a player has reached the limit of %d tickets: remove one first", TicketsPerPlayerMax).
-		Formerly("a player has 3 tickets, the most there may be: remove one first")
 	errFull = fault.Define(fault.ResourceExhausted, "matchmaker.full",
 		"the matchmaker is full: add the ticket later").
 		Formerly("as many tickets wait as the matchmaker holds: add this one later")
@@ -23,6 +20,13 @@ var (
 		"a player has tickets in a newer session: remove those tickets first").
 		Formerly("a player waits in a later session: remove those tickets first")
 )
+
+func tooMany(most int) error {
+	return fault.Define(fault.ResourceExhausted, "matchmaker.too_many",
+		"a player has reached the limit of %d tickets: remove one first (the server's %s)",
+		most, grid.TicketsBound.Key()).
+		Formerly("a player has 3 tickets, the most there may be: remove one first")
+}
 
 var commands = grid.Handlers[*pool]{
 	KindAdd:          grid.Action((*pool).add),
@@ -51,6 +55,8 @@ type addCommand struct {
 	origin grid.Origin // with conn, the caller's connection
 	conn   uint64
 	entry  *entry `codec:"entry"`
+	// tickets per player, unless it is the default
+	most int `codec:"uint=ticketsCeiling,omitempty"`
 }
 
 func (p *pool) add(t *grid.Turn, c addCommand) error {
@@ -58,7 +64,10 @@ func (p *pool) add(t *grid.Turn, c addCommand) error {
 	if x, _ := p.playerOf(e.members[0]); p.waiting(x, e.ID) != nil || p.matchedBy(x, e.ID) {
 		return nil // this is a retry, and the ticket was already added
 	}
-	if err := p.admit(e); err != nil {
+	if c.most == 0 || t.FeatureLevel < 4 {
+		c.most = TicketsPerPlayerMax
+	}
+	if err := p.admit(e, c.most); err != nil {
 		return err
 	}
 	e.number = t.Stamp
@@ -89,7 +98,7 @@ func (p *pool) add(t *grid.Turn, c addCommand) error {
 }
 
 // admit returns an error if the pool cannot accept the ticket.
-func (p *pool) admit(e *entry) error {
+func (p *pool) admit(e *entry, most int) error {
 	if p.tickets.Len() >= TicketsMax || p.bytes+e.size() > PoolBytesMax {
 		return errFull
 	}
@@ -103,8 +112,8 @@ func (p *pool) admit(e *entry) error {
 		// in quick succession could each be matched.
 		case x.match != 0:
 			return errMatched
-		case len(x.tickets) >= TicketsPerPlayerMax:
-			return errTooMany
+		case len(x.tickets) >= most:
+			return tooMany(most)
 		}
 	}
 	return nil

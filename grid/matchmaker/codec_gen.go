@@ -10,13 +10,20 @@ import (
 
 // appendAddCommand appends r to b as a msgpack array.
 func appendAddCommand(b []byte, r addCommand) []byte {
-	b = pack.AppendArray(b, 3)
+	n := 3
+	if r.most != 0 {
+		n = 4
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendUint(b, uint64(r.origin))
 	b = pack.AppendUint(b, r.conn)
 	if r.entry != nil {
 		b = (*r.entry).append(b)
 	} else {
 		b = pack.AppendNil(b)
+	}
+	if n > 3 {
+		b = pack.AppendUint(b, uint64(r.most))
 	}
 	return b
 }
@@ -28,6 +35,10 @@ func decodeAddCommand(in *pack.Cursor) (r addCommand, err error) {
 	r.conn = in.Uint()
 	if r.entry, err = readEntry(in); err != nil {
 		return r, err
+	}
+	if more >= 1 {
+		more -= 1
+		r.most = int(min(in.Uint(), uint64(ticketsCeiling)))
 	}
 	err = in.End(more)
 	return r, err

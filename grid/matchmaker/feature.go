@@ -1,6 +1,8 @@
 package matchmaker
 
 import (
+	"time"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/event"
 )
@@ -105,6 +107,13 @@ var Feature = grid.Feature{
 		{Kind: kindPut, Name: "matchmaker.put", Write: true},
 		{Kind: kindTake, Name: "matchmaker.take", Write: true, Idempotent: true, Frees: true},
 		{Kind: kindName, Name: "matchmaker.name", Write: true, Idempotent: true, Frees: true},
+	},
+	Limits: []grid.Limit{
+		{Bound: grid.TicketsBound, Default: TicketsPerPlayerMax, Max: ticketsCeiling,
+			Doc: "maximum `number` of a player's waiting tickets, including party tickets"},
+		{Bound: grid.PatienceBound, Min: int(time.Millisecond), Default: int(PatienceDefault),
+			Max: int(WaitMax), Doc: "`time` for which a ticket waits for a full match before it " +
+				"accepts fewer players, unless the ticket sets its own patience"},
 	},
 	HasSeat: hasSeat,
 	State:   grid.StateOf(newPool, decodePool),

@@ -4,7 +4,7 @@ import "time"
 
 // The limits of the matchmaker.
 const (
-	TicketsPerPlayerMax = 3         // waiting tickets per player, including party tickets
+	TicketsPerPlayerMax = 3         // default number of waiting tickets per player
 	TicketsMax          = 1 << 20   // waiting tickets in the cluster
 	PoolBytesMax        = 512 << 20 // total size of all waiting tickets
 	CountMax            = 256       // players in a match
@@ -21,5 +21,9 @@ const (
 	UnconfirmedMax = 10 * time.Minute
 )
 
-// PatienceDefault is how long a ticket waits for a full match by default.
+// ticketsCeiling is the highest setting of matchmaker_tickets_max.
+const ticketsCeiling = 1000
+
+// PatienceDefault is how long a ticket waits for a full match, unless it or the server's
+// matchmaker_patience says otherwise.
 const PatienceDefault = 15 * time.Second

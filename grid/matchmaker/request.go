@@ -1,8 +1,10 @@
 package matchmaker
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
@@ -79,9 +81,16 @@ func prepareAdd(c *grid.Caller, in *pack.Cursor, n int, out []byte) (key, body [
 	return []byte(homeKey), e.appendCommand(out, c), nil
 }
 
-// appendCommand appends the command that adds a ticket.
+// appendCommand appends the command that adds a ticket, with the node's settings applied.
 func (e *entry) appendCommand(b []byte, by *grid.Caller) []byte {
-	return appendAddCommand(b, addCommand{by.Origin, by.Conn, e})
+	c := addCommand{origin: by.Origin, conn: by.Conn, entry: e}
+	if most := by.Limits.Of(grid.TicketsBound); most != TicketsPerPlayerMax {
+		c.most = most
+	}
+	if wait := time.Duration(by.Limits.Of(grid.PatienceBound)); wait != PatienceDefault {
+		e.Patience = cmp.Or(e.Patience, wait)
+	}
+	return appendAddCommand(b, c)
 }
 
 func readPartyRequest(in *pack.Cursor, n int) (r *PartyRequest, err error) {

@@ -14,11 +14,13 @@ import (
 	"unicode/utf8"
 
 	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/storage"
 )
 
 // ErrTooLarge is Nakama's error for a request body that exceeds the size limit.
-var ErrTooLarge = invalid("http: request body too large")
+var ErrTooLarge error = &fault.Error{Code: fault.InvalidArgument,
+	Message: "http: request body too large", Setting: "request_bytes_max"}
 
 var errNotObject = errors.New("want a JSON object")
 

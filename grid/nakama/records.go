@@ -40,7 +40,7 @@ type Period struct {
 // binary protocol's Submit does not count submissions.
 func NewLeaderboardRecord(p Period, r *leaderboard.Record) LeaderboardRecord {
 	out := LeaderboardRecord{
-		LeaderboardID: p.Board, OwnerID: r.Owner.String(), Username: r.Username,
+		LeaderboardID: p.Board, OwnerID: r.Owner.ForNakama().String(), Username: r.Username,
 		DisplayName: r.DisplayName, Score: r.Score, Subscore: r.Subscore, Rank: r.Rank,
 		NumScore: r.Writes, Metadata: metadataOf(r.Metadata),
 		MaxNumScore: leaderboard.UnlimitedAttempts + r.ExtraAttempts,
@@ -159,6 +159,9 @@ func (q *recordPage) list(
 // parseOwners parses owner IDs and removes duplicates.
 func parseOwners(texts []string) ([]grid.ID, error) {
 	owners, err := parseIDs(texts, "One or more owner IDs are invalid.")
+	if err == nil && len(owners) < len(texts) {
+		owners = append(owners, grid.SystemUser)
+	}
 	slices.SortFunc(owners, func(a, b grid.ID) int { return slices.Compare(a[:], b[:]) })
 	return slices.Compact(owners), err
 }
@@ -191,7 +194,8 @@ func (q *aroundPage) around(
 		return out, nil
 	}
 	page, err := do(c, leaderboard.Around, &leaderboard.AroundRequest{
-		Board: board, Owner: owner, Limit: limit, Period: valueOr(q.Expiry, 0), ExtraBehind: true})
+		Board: board, Owner: owner.OrSystem(), Limit: limit, Period: valueOr(q.Expiry, 0),
+		ExtraBehind: true})
 	if fault.CodeOf(err) == fault.NotFound {
 		return out, nil
 	}

@@ -99,11 +99,11 @@ type readObjectsRequest struct {
 }
 
 // ReadsOneObject reports whether a request reads a single storage object, which the limits keep to
-// a quarter of the size that other replies of a Large method can have.
+// half of the size that other replies of a Large method can have.
 func ReadsOneObject(request any, l *grid.Limits) bool {
 	q, ok := request.(*readObjectsRequest)
 	return ok && len(q.ObjectIDs) == 1 &&
-		l.Of(grid.StorageValueBytesBound) <= storage.ReplyBytesMax/4
+		l.Of(grid.StorageValueBytesBound) <= storage.ReplyBytesMax/2
 }
 
 // readObjects returns the requested objects, sorted and without duplicates.

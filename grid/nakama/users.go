@@ -45,6 +45,10 @@ type User struct {
 // NewUser converts a profile to Nakama's form. It leaves Online and EdgeCount unset, because those
 // fields need separate lookups.
 func NewUser(u *profile.User) User {
+	if u.ID == grid.SystemUser {
+		return User{ID: grid.ID{}.String(), LangTag: "en", Metadata: JSON(cmp.Or(u.Metadata, "{}")),
+			AvatarURL: u.AvatarURL, CreateTime: exactTime(0), UpdateTime: exactTime(u.Updated)}
+	}
 	return User{
 		ID: u.ID.String(), Username: u.Username, DisplayName: u.DisplayName, AvatarURL: u.AvatarURL,
 		LangTag: u.Language, Location: u.Location, Timezone: u.Timezone,
@@ -53,12 +57,6 @@ func NewUser(u *profile.User) User {
 		AppleID:    u.Social.Apple, FacebookID: u.Social.Facebook, GoogleID: u.Social.Google,
 		FacebookInstantGameID: u.Social.FacebookInstant, GameCenterID: u.Social.GameCenter,
 		SteamID: u.Social.Steam}
-}
-
-// SystemUser returns the user with the zero ID, which represents the server itself in Nakama.
-func SystemUser() User {
-	return User{ID: grid.ID{}.String(), LangTag: "en", Metadata: "{}",
-		CreateTime: exactTime(0), UpdateTime: exactTime(0)}
 }
 
 // usersMax is the maximum number of users in one GetUsers request.
@@ -90,7 +88,7 @@ func getUsers(c *Call, q *getUsersRequest) (out userList, err error) {
 		return out, err
 	}
 	if len(ids) < len(q.IDs) {
-		out.Users = []User{SystemUser()}
+		ids = append(ids, grid.SystemUser)
 	}
 	linked, err := c.Accounts.UsersOf(c.Context(), account.Facebook, q.FacebookIDs)
 	if err != nil {

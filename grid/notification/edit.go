@@ -34,11 +34,11 @@ func (c *Change) apply(n *Notification) {
 //codec:generate reply
 type EditReply struct{}
 
-func prepareEdit(_ *grid.Caller, r EditRequest) (_ EditRequest, err error) {
+func prepareEdit(by *grid.Caller, r EditRequest) (_ EditRequest, err error) {
 	for _, c := range r.Changes {
 		valid := Notification{Subject: "any", Content: "{}", Code: 1}
 		c.apply(&valid)
-		err = cmp.Or(err, valid.check())
+		err = cmp.Or(err, by.Limits.CheckMetadata(len(c.Content)), valid.check())
 	}
 	return r, err
 }

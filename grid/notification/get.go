@@ -71,10 +71,12 @@ func (s reader) get(
 	return reply, nil
 }
 
-// errAmbiguous rejects a request that names a notification with several recipients, but no user. A
+// ErrAmbiguous rejects a request that names a notification with several recipients, but no user. A
 // change that is meant for one recipient must not affect another.
+var ErrAmbiguous = errAmbiguous(grid.ID{})
+
 func errAmbiguous(id grid.ID) error {
-	return fault.New(fault.InvalidArgument,
+	return fault.Define(fault.InvalidArgument, "notification.ambiguous",
 		"several users have the notification %v: name the user", id)
 }
 

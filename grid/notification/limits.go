@@ -6,7 +6,8 @@ const (
 	// KeptMax is the maximum number of stored notifications per user, counted separately for the
 	// backend, for player actions and for broadcasts.
 	KeptMax = 1000
-	// ContentBytesMax is the maximum content size of a notification from a backend.
+	// ContentBytesMax is the size of content that any server accepts. The setting
+	// metadata_bytes_max usually allows more.
 	ContentBytesMax = 32 << 10
 	// PageMax is the maximum number of notifications per page.
 	PageMax = 100
@@ -21,9 +22,6 @@ const (
 	sentAtOnce = 100
 	// pushedAtOnce is about how many online users a stored broadcast notifies per transaction.
 	pushedAtOnce = 2000
-	// fewAccounts limits a GetRequest that names a broadcast but no user. Such a request must
-	// search every account, so it fails if there are more accounts than this.
-	fewAccounts = 16
 	// slotsAtOnce is the number of slots that a broadcast covers between checks of its time limit.
 	slotsAtOnce = 16
 	// sendingMax is how long one request spends on a broadcast before it returns a cursor to

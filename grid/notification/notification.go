@@ -39,17 +39,18 @@ func DecodeEvent(in *pack.Cursor) (all []Notification, err error) {
 	return push.all, err
 }
 
+// IsGameCode reports whether a game may send a notification with this code. Nakama leaves -2000 to
+// -1000 to libraries.
+func IsGameCode(code int) bool { return code > 0 || code >= -2000 && code <= -1000 }
+
 // check validates a notification from a backend.
 func (n *Notification) check() error {
 	switch {
 	case n.Subject == "":
 		return fault.New(fault.InvalidArgument, "a notification needs a subject")
-	case n.Code <= 0:
+	case !IsGameCode(n.Code):
 		return fault.New(fault.InvalidArgument,
 			"notification code %d is reserved; use one above 0", n.Code)
-	case len(n.Content) > ContentBytesMax:
-		return fault.New(fault.InvalidArgument,
-			"content is too large (%d bytes); use up to %d", len(n.Content), ContentBytesMax)
 	case !grid.IsObject([]byte(n.Content)):
 		return fault.New(fault.InvalidArgument, "content must be a JSON object")
 	}

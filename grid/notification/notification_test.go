@@ -276,8 +276,8 @@ func TestRefusals(t *testing.T) {
 		"needs a subject":           send(backend, func(n *notification.Notification) { n.Subject = "" }),
 		"use one above 0":           send(backend, func(n *notification.Notification) { n.Code = -8 }),
 		"must be a JSON object":     send(backend, func(n *notification.Notification) { n.Content = "[]" }),
-		"use up to 32768": send(backend, func(n *notification.Notification) {
-			n.Content = `{"a":"` + strings.Repeat("x", notification.ContentBytesMax) + `"}`
+		"metadata_bytes_max": send(backend, func(n *notification.Notification) {
+			n.Content = `{"a":"` + strings.Repeat("x", grid.MetadataBytesDefault) + `"}`
 		}),
 		"between 1 and 100.": list(notification.ListRequest{Limit: 101}),
 		"Cursor is invalid.": list(notification.ListRequest{Cursor: []byte("x")}),

@@ -41,17 +41,17 @@ func (s reader) recipients(
 	return found, err
 }
 
-// findBroadcast looks up a broadcast in a user's inbox. If user is zero, it looks in every user's
-// inbox, which is an error if the game has more than fewAccounts accounts.
+// findBroadcast looks up a broadcast in a user's inbox. If user is zero, the game must have only
+// one account. The last player who has not deleted a broadcast need not be the one that is meant.
 func (s reader) findBroadcast(ctx context.Context, user, id grid.ID) ([]Kept, error) {
 	if user != (grid.ID{}) {
 		return s.recipients(ctx, id, []grid.ID{user})
 	}
-	users, err := (&account.Client{Calls: s.calls}).After(ctx, user, fewAccounts+1)
+	users, err := (&account.Client{Calls: s.calls}).After(ctx, user, 2)
 	if err != nil {
 		return nil, err
 	}
-	if len(users) > fewAccounts {
+	if len(users) > 1 {
 		return nil, errAmbiguous(id)
 	}
 	return s.recipients(ctx, id, users)

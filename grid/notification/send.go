@@ -66,7 +66,13 @@ type SendReply struct {
 type sender struct{ services *grid.Services }
 
 func (s sender) send(ctx context.Context, c *grid.Caller, r *SendRequest) (SendReply, error) {
-	n := r.Notification
+	n, largest := r.Notification, len(r.Notification.Content)
+	for i := range r.More {
+		largest = max(largest, len(r.More[i].Content))
+	}
+	if err := c.Limits.CheckMetadata(largest); err != nil {
+		return SendReply{}, err
+	}
 	if n.Created = s.services.Clock.Micros(); n.ID == (grid.ID{}) {
 		s.services.Calls.Random(n.ID[:])
 	}
@@ -84,9 +90,15 @@ func (s sender) send(ctx context.Context, c *grid.Caller, r *SendRequest) (SendR
 	return s.pushToAll(ctx, &n, r.Cursor, c.User)
 }
 
-// add notifies users, in transactions of up to sentAtOnce recipients.
+// PerTransaction returns how many notifications with content of the given size one transaction can
+// store and push.
+func PerTransaction(contentBytes int) int {
+	return max(1, sentAtOnce*ContentBytesMax/max(contentBytes, ContentBytesMax))
+}
+
+// add notifies users, in as few transactions as possible.
 func (s sender) add(ctx context.Context, n *Notification, users []grid.ID) error {
-	parts := slices.Collect(slices.Chunk(users, sentAtOnce))
+	parts := slices.Collect(slices.Chunk(users, PerTransaction(len(n.Content))))
 	return call.Each(len(parts), func(i int) error {
 		return s.deliver(ctx, delivery{n, parts[i]})
 	})

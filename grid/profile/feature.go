@@ -27,6 +27,10 @@ var Feature = grid.Feature{
 	Kinds:  0x0700,
 	Scopes: "players",
 	Events: []*event.Type{profileUpdated},
+	Limits: []grid.Limit{{Bound: grid.MetadataBytesBound, Min: MetadataBytesMax,
+		Default: grid.MetadataBytesDefault, Max: grid.MetadataBytesCeiling,
+		Doc: "maximum `size` of the metadata of a player, group or wallet update, and of a " +
+			"notification's content; only server code writes these"}},
 	Ops: func(s grid.Services) []grid.Op {
 		from := reader{s.Records, &account.Client{Calls: s.Calls}}
 		change := Update.CommittedBy(prepareUpdate, update)

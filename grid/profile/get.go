@@ -78,6 +78,9 @@ func (s reader) get(
 	if err != nil {
 		return reply, err
 	}
+	if slices.Contains(r.Users, grid.SystemUser) {
+		accounts = append(accounts, &account.Account{User: grid.SystemUser})
+	}
 	ids := make([]grid.ID, len(accounts))
 	for i, x := range accounts {
 		ids[i] = x.User

@@ -61,11 +61,7 @@ func (p *Profile) texts() [texts]*string {
 // field's index.
 func checkText(which int, text []byte) error {
 	if which == metadata {
-		switch {
-		case len(text) > MetadataBytesMax:
-			return fault.New(fault.InvalidArgument,
-				"metadata of %d bytes: use up to %d", len(text), MetadataBytesMax)
-		case len(text) > 0 && !grid.IsObject(text):
+		if len(text) > 0 && !grid.IsObject(text) {
 			return fault.New(fault.InvalidArgument, "metadata must be a JSON object")
 		}
 		return nil

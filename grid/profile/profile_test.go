@@ -127,8 +127,8 @@ func TestRefusals(t *testing.T) {
 		"must specify a user": {studio, profile.UpdateRequest{Location: other}, fault.InvalidArgument},
 		"must be a JSON object": {studio, profile.UpdateRequest{User: w.ann.User, Metadata: other},
 			fault.InvalidArgument},
-		"use up to 32768": {studio, profile.UpdateRequest{User: w.ann.User,
-			Metadata: new(`{"a":"` + strings.Repeat("x", profile.MetadataBytesMax) + `"}`)}, fault.InvalidArgument},
+		"metadata_bytes_max": {studio, profile.UpdateRequest{User: w.ann.User,
+			Metadata: new(`{"a":"` + strings.Repeat("x", grid.MetadataBytesDefault) + `"}`)}, fault.InvalidArgument},
 	} {
 		err := w.update(c.by, c.r)
 		if fault.CodeOf(err) != c.want || !strings.Contains(fmt.Sprint(err), why) {

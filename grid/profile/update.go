@@ -79,6 +79,9 @@ func prepareUpdate(
 		if i == metadata && !c.Server {
 			return nil, out, errMetadata
 		}
+		if err := c.Limits.CheckMetadata(len(text)); i == metadata && err != nil {
+			return nil, out, err
+		}
 		body, some = pack.AppendString(body, text), true
 	}
 	if !some {

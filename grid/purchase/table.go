@@ -34,6 +34,9 @@ func tableOf(subscriptions bool) *record.Table {
 // Row returns p as a row of Purchases or Subscriptions.
 func (p *Purchase) Row() *record.Row { return p.row() }
 
+// Exported decodes a row of Purchases or Subscriptions.
+func Exported(row *record.Row) (Purchase, error) { return parsePurchase(row) }
+
 // parse decodes a row of table t. It returns nil for a nil row.
 func parse(t *record.Table, row *record.Row) (*Purchase, error) {
 	if row == nil {

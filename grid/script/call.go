@@ -85,7 +85,11 @@ func (c *invocation) run(ctx context.Context, vm VM, results int, args ...any) (
 		c.Limits.Steps = min(limits.Steps, probationSteps)
 		c.Limits.Bytes = min(limits.Bytes, probationBytes)
 	}
-	module.Refused, module.TimedOut = nil, false
+	var player grid.ID
+	if by := c.Origin().Caller; by != nil && !by.Server {
+		player = by.User
+	}
+	module.BeginCall(player)
 	all, err := vm.Run(ctx, &c.Call)
 	took := time.Duration(e.nanos() - began)
 	c.Limits, c.timedOut = limits, err != nil && (module.TimedOut || took >= limits.Time)

@@ -27,10 +27,11 @@ func (s *Site) Variables(yield func(name, value string) bool) {
 	}
 }
 
-// Origin holds the caller, execution mode and query string from which a call's context is built.
+// Origin holds the caller, execution mode, registered name and query string from which a call's
+// context is built.
 type Origin struct {
-	Caller      *grid.Caller
-	Mode, Query string
+	Caller            *grid.Caller
+	Mode, Name, Query string
 }
 
 // ContextWriter builds the context argument of a script function. Names are spelled as in Lua.
@@ -62,6 +63,11 @@ func WriteContext[W ContextWriter](w W, o Origin) {
 	}
 	if c := o.Caller; c.User != (grid.ID{}) && !c.Server {
 		writePlayer(w, c, peer)
+		// After a login without variables, Nakama's hooks get an empty table.
+		if len(peer.Vars) == 0 && o.Mode == nk.After && strings.HasPrefix(o.Name, "authenticate") &&
+			w.Wants("vars") {
+			w.SetStrings("vars", nil)
+		}
 	}
 	if peer.Addr != "" {
 		host, port, _ := net.SplitHostPort(peer.Addr)

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math"
 	"strings"
 
 	"github.com/thronggrid/throng/grid"
@@ -17,6 +18,7 @@ var ErrModules = fault.New(fault.Internal, "the server's modules failed: see the
 type Error struct {
 	Message    string     // the message for the client, without file and line
 	Code       fault.Code // OK unless the script raised the error with a code
+	OwnCode    int32      // the script's code if it is not one of gRPC's; Code is then Internal
 	At         string     // where the error was raised, as file:line
 	Trace      []string   // the script's stack, innermost call first
 	Stopped    error      // the limit that ended the call, if any
@@ -28,12 +30,13 @@ type Error struct {
 	refusal *fault.Error // set if the client can safely retry the call
 }
 
-// CodeOf converts an error code that a script chose. An invalid code becomes Internal.
-func CodeOf(n float64) fault.Code {
-	if n >= 1 && n <= float64(fault.Unauthenticated) {
-		return fault.Code(n)
+// SetCode records the error code that a script chose. An invalid code becomes Internal.
+func (e *Error) SetCode(n float64) {
+	if e.Code = fault.Internal; n >= 1 && n <= float64(fault.Unauthenticated) {
+		e.Code = fault.Code(n)
+	} else if n >= 1 && n <= math.MaxInt32 {
+		e.OwnCode = int32(n)
 	}
-	return fault.Internal
 }
 
 func errorOf(err error) *Error {
@@ -74,7 +77,7 @@ func (r *Runtime) Fail(function string, err error) error {
 		return e.refusal
 	}
 	if e.Code != fault.OK && e.Message != "" {
-		return thrown(e.Code, e.Message)
+		return &fault.Error{Code: e.Code, OwnCode: e.OwnCode, Message: e.Message, Thrown: true}
 	}
 	log := r.options.Log.With("function", function, "at", e.At,
 		"trace", strings.Join(e.Trace, " < "))

@@ -113,4 +113,6 @@ type Call struct {
 }
 
 // Origin returns the data from which the call's context argument is built.
-func (c *Call) Origin() Origin { return Origin{Caller: c.Caller, Mode: c.Key.Mode, Query: c.Query} }
+func (c *Call) Origin() Origin {
+	return Origin{Caller: c.Caller, Mode: c.Key.Mode, Name: c.Key.Name, Query: c.Query}
+}

@@ -100,6 +100,9 @@ func (e entry) mayEnter(t *grid.Turn, key []byte, hidden bool, most int) error {
 		default:
 			return nil
 		}
+		if most == StreamsMax && t.FeatureLevel >= 4 {
+			most = SocketStreamsMax
+		}
 	}
 	if n >= most {
 		return grid.StreamsPerSessionBound.Exceeded(fault.ResourceExhausted, n, most)
@@ -113,6 +116,7 @@ func (s *Sessions) addStream(
 	t *grid.Turn, e entry, key, status []byte, hidden bool,
 ) (added bool) {
 	if added = e.streams.find(key) < 0; added {
+		e = s.leaveOthers(t, e, key)
 		var room [rowRoom]byte
 		next := e
 		next.streams = e.streams.with(room[:0], key)

@@ -75,9 +75,11 @@ func (r *OpenRequest) decode(body []byte) (err error) {
 	if n > 11 {
 		r.Single = in.Bool()
 		r.Left, err = sessionOrNil(in)
-		return err
 	}
-	return in.Err()
+	if n > 12 {
+		r.Only = Only(in.Uint()) & onlyAll
+	}
+	return cmp.Or(err, in.Err())
 }
 
 func sessionOrNil(in *pack.Cursor) (grid.SessionID, error) {

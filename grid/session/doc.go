@@ -67,7 +67,7 @@
 // With OpenRequest.Single, opening a session ends the user's other sessions and revokes their
 // logins (grid.Users). single.go lists the exceptions. An HTTP login ends sessions through
 // grid.Sessions. Either kind of login does so in one command, so it cannot end a session that opens
-// later.
+// later. OpenRequest.Only limits a player to one session, match or party in a similar way.
 //
 // # Invariants
 //

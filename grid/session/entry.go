@@ -15,7 +15,7 @@ import (
 //	bytes  16    8   8       8     8     4         1        0, 16 or 32    the rest
 //	       user  id  origin  conn  ends  removals  secrets  secret, prior  streams
 //
-// The secrets field is the number of secrets that follow it.
+// The low two bits of the secrets field count the secrets that follow it. The others hold only.
 type entry struct {
 	user     grid.ID
 	id       grid.SessionID
@@ -26,6 +26,7 @@ type entry struct {
 	ends     int64       // logical time at which the grace period ends; 0 while attached
 	streams  streams     // refers to the row, which later writes do not change
 	hasPrior bool
+	only     Only
 	// removals counts how often the session was removed from streams that require permission; see
 	// enter.go.
 	removals uint32
@@ -48,13 +49,13 @@ func (e *entry) value(b []byte) string {
 	b = binary.BigEndian.AppendUint64(b, e.conn)
 	b = binary.BigEndian.AppendUint64(b, uint64(e.ends))
 	b = binary.BigEndian.AppendUint32(b, e.removals)
-	switch {
+	switch only := byte(e.only << 2); {
 	case e.hasPrior:
-		b = append(append(append(b, 2), e.secret[:]...), e.prior[:]...)
+		b = append(append(append(b, only|2), e.secret[:]...), e.prior[:]...)
 	case e.resumable():
-		b = append(append(b, 1), e.secret[:]...)
+		b = append(append(b, only|1), e.secret[:]...)
 	default:
-		b = append(b, 0)
+		b = append(b, only)
 	}
 	return pack.View(append(b, e.streams...))
 }
@@ -69,7 +70,8 @@ func entryOf(row string) (e entry) {
 	e.origin = grid.Origin(binary.BigEndian.Uint64(b[24:]))
 	e.conn = binary.BigEndian.Uint64(b[32:])
 	e.ends, e.removals = int64(binary.BigEndian.Uint64(b[40:])), binary.BigEndian.Uint32(b[48:])
-	secrets, rest := b[52], row[53:]
+	secrets, rest := b[52]&3, row[53:]
+	e.only = Only(b[52] >> 2)
 	if secrets > 0 {
 		rest = rest[copy(e.secret[:], rest):]
 	}

@@ -47,7 +47,8 @@ var Feature = grid.Feature{
 	State:   grid.StateOf(New, Decode),
 	Things:  [2]string{"sessions", "tokens"},
 	Limits: []grid.Limit{{Bound: grid.StreamsPerSessionBound, Max: StreamsMax,
-		Doc: "maximum `number` of streams per session"}},
+		Doc: "maximum `number` of streams per session; at its highest value, a session of " +
+			"Nakama's realtime socket may have 1,000"}},
 	Subject: grid.Subject{Name: "user", Key: (*pack.Cursor).Bytes, Text: func(key string) string {
 		var id grid.ID
 		copy(id[:], key)

@@ -6,12 +6,14 @@ const (
 	SessionsOfServersMax = 4096    // sessions of all backends, which share one user
 	SessionsPerSlotMax   = 1 << 18 // sessions of all users who share a slot
 	StreamsMax           = 128     // streams that one session is on
-	FollowedMax          = 1000    // extra followed users for a session that cannot resume
-	SpentPerUserMax      = 256     // used, unexpired refresh tokens per user
-	SpentPerSlotMax      = 1 << 18 // used, unexpired refresh tokens per slot
-	ListMax              = 100     // sessions in one ListReply
-	OnlineMax            = 100     // users per OnlineRequest, which is rate limited as one request
-	TickMax              = 256     // sessions, streams and tokens that one Tick ends or drops
+	// the same for a realtime socket, unless a lower limit is configured
+	SocketStreamsMax = 1000
+	FollowedMax      = 1000    // extra followed users for a session that cannot resume
+	SpentPerUserMax  = 256     // used, unexpired refresh tokens per user
+	SpentPerSlotMax  = 1 << 18 // used, unexpired refresh tokens per slot
+	ListMax          = 100     // sessions in one ListReply
+	OnlineMax        = 100     // users per OnlineRequest, which is rate limited as one request
+	TickMax          = 256     // sessions, streams and tokens that one Tick ends or drops
 
 	// LinksPerUserMax is how many matches and parties are remembered per user, so that the user can
 	// rejoin them after a session ends. It also limits the user's remembered requests to join

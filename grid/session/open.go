@@ -44,6 +44,9 @@ func (s *Sessions) open(t *grid.Turn, body, out []byte) ([]byte, error) {
 	if t.Users == nil { // replicas without account support ignore single-login mode, so do the same
 		r.Single = false
 	}
+	if t.FeatureLevel < onlyLevel {
+		r.Only = 0
+	}
 	var called calledAs
 	if r.Known != ByNothing && t.Users != nil {
 		user, names, err := t.Users.Enter(r.User, r.Known == ByIdentity)
@@ -72,7 +75,7 @@ func (s *Sessions) open(t *grid.Turn, body, out []byte) ([]byte, error) {
 	}
 	full := count >= SessionsPerUserMax && !r.Server || count >= SessionsOfServersMax
 	switch {
-	case r.Single && count > 0:
+	case r.EndsOthers() && count > 0:
 		s.EndAll(t, r.User, grid.LoggedInElsewhere)
 	case lost.id != 0:
 		s.end(t, lost, Replaced)
@@ -94,7 +97,8 @@ func (s *Sessions) open(t *grid.Turn, body, out []byte) ([]byte, error) {
 		s.spent.use(token{r.User, r.SpendUntil, r.Spend, id}, t.Stamp)
 		s.spent.confirm(&r.User, issuedIn(&r.Spend))
 	}
-	s.put(entry{user: r.User, id: id, secret: r.Secret, origin: r.Origin, conn: r.Conn})
+	s.put(entry{user: r.User, id: id, secret: r.Secret, origin: r.Origin, conn: r.Conn,
+		only: r.Only})
 	t.Events().Add(sessionStarted, event.ID(r.User), id.InEvent(), event.Bool(r.Server))
 	return appendOpened(out, id, r.User, called), nil
 }

@@ -170,8 +170,9 @@ type OpenRequest struct {
 	// Single allows the player only one login at a time; see single.go.
 	Single bool
 	// Left is the id of the client's previous session, if the client is reconnecting automatically
-	// but cannot resume. It is 0 for a new login, and is used only if Single is set.
+	// but cannot resume. It is 0 for a new login, and is used only if EndsOthers is true.
 	Left grid.SessionID
+	Only Only
 }
 
 // Login identifies the HTTP login that issued a token.
@@ -196,6 +197,8 @@ const (
 // Fields is the number of fields that Append appends.
 func (r *OpenRequest) Fields() int {
 	switch {
+	case r.Only != 0:
+		return 13
 	case r.Single:
 		return 12
 	case r.Known == ByLogin:
@@ -223,6 +226,9 @@ func (r *OpenRequest) Append(b []byte) []byte {
 	}
 	if n > 10 {
 		b = appendSession(pack.AppendBool(b, r.Single), r.Left)
+	}
+	if n > 12 {
+		b = pack.AppendUint(b, uint64(r.Only))
 	}
 	return b
 }

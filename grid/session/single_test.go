@@ -1,6 +1,8 @@
 package session
 
 import (
+	"errors"
+	"slices"
 	"testing"
 
 	"github.com/thronggrid/throng/grid"
@@ -90,4 +92,38 @@ func TestWhichTokensALoginEnds(t *testing.T) {
 	o.opens(refresh, fault.Unauthenticated)
 	refresh.Spend = TokenID(next, [8]byte{tokenTwo})
 	o.isAlone(o.opens(refresh, fault.OK))
+}
+
+func TestOnlyOneSessionMatchAndParty(t *testing.T) {
+	w := newWorld()
+	open := func(conn uint64, left grid.SessionID) (grid.SessionID, error) {
+		out, err := w.do(KindOpen, bodyOf(&OpenRequest{User: alice, Origin: gateway, Conn: conn, Only: onlyAll,
+			Left: left}))
+		if err != nil {
+			return 0, err
+		}
+		return gridtest.Whole(out, DecodeOpenReply).Session, nil
+	}
+	w.level = onlyLevel - 1
+	phone, _ := open(1, 0)
+	if _, err := open(2, 0); err != nil || len(w.list(alice)) != 2 {
+		t.Fatal("the rule applies while older replicas ignore it", err)
+	}
+	w.level = onlyLevel
+	tablet, _ := open(3, 0)
+	if _, err := open(4, phone); !errors.Is(err, errElsewhere) {
+		t.Errorf("a displaced client has reconnected by itself: %v", err)
+	}
+	key := func(kind grid.StreamKind, n byte) string { return string(grid.AppendKey(nil, kind, []byte{15: n})) }
+	for _, k := range []string{key(grid.StreamMatch, 1), key(grid.StreamParty, 1), room("a"), room("b"),
+		key(grid.StreamMatch, 2), key(grid.StreamParty, 2), key(grid.StreamMatch, 2)} {
+		w.Sessions = gridtest.Recode(t, Decode, w.Sessions)
+		if _, err := w.do(KindAdmit, AdmitCommand(alice, tablet, k, StreamsMax)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	kept := []string{room("a"), room("b"), key(grid.StreamMatch, 2), key(grid.StreamParty, 2)}
+	if all := w.list(alice); len(all) != 1 || all[0].ID != tablet || !slices.Equal(all[0].Keys, kept) {
+		t.Errorf("sessions %+v", all)
+	}
 }

@@ -13,7 +13,7 @@ import (
 //
 //	head     [sessions, tokens], then lost seats and party requests if there are any
 //	session  [user, id, secret, prior or nil, origin, conn, ends, streams]   by user and id,
-//	         optionally followed by the unacknowledged rename flag and the removal count
+//	         optionally followed by the unacknowledged rename flag, the removal count and Only
 //	token    [user, until, id, opened or nil]   used tokens, sorted by these fields
 //
 // streams is one byte field in the format of type streams. Equal states give equal bytes. Encode is
@@ -41,6 +41,8 @@ func (s *Sessions) Encode(e *pack.Encoder) {
 func (e entry) append(b []byte, untold bool) []byte {
 	fields := 8
 	switch {
+	case e.only != 0:
+		fields = 11
 	case e.removals > 0:
 		fields = 10
 	case untold:
@@ -63,6 +65,9 @@ func (e entry) append(b []byte, untold bool) []byte {
 	}
 	if fields > 9 {
 		b = pack.AppendUint(b, uint64(e.removals))
+	}
+	if fields > 10 {
+		b = pack.AppendUint(b, uint64(e.only))
 	}
 	return b
 }
@@ -157,6 +162,9 @@ func decodeEntry(in *pack.Cursor) (x entry, untold bool, err error) {
 	}
 	if more > 0 {
 		x.removals, more = uint32(min(in.Uint(), math.MaxUint32)), more-1
+	}
+	if more > 0 {
+		x.only, more = Only(in.Uint())&onlyAll, more-1
 	}
 	if untold && x.ends != 0 {
 		return x, false, errors.New("detached session has an unacknowledged rename")

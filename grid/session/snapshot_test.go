@@ -106,7 +106,7 @@ func TestDecodeRefuses(t *testing.T) {
 		"stream of no bytes":  {stored(1, 0, sessionRow(1, 1, 0, "\x00")), "without a kind"},
 		"stream of no kind":   {stored(1, 0, sessionRow(1, 1, 0, "\x02\x07a")), "kind of stream"},
 		"stream twice":        {stored(1, 0, sessionRow(1, 1, 0, a+a)), "twice"},
-		"too many streams":    {stored(1, 0, sessionRow(1, 1, 0, many(1129))), "more than 1128"},
+		"too many streams":    {stored(1, 0, sessionRow(1, 1, 0, many(2001))), "more than 2000"},
 		"tokens not in order": {stored(0, 2, tokenRow(1, 5, 1), tokenRow(1, 4, 2)), "does not follow"},
 		"token of no session": {stored(0, 1, append(tokenRow(1, 5, 1)[:40], make([]byte, 8)...)), "zeros"},
 		"token twice":         {stored(0, 2, tokenRow(1, 5, 1), tokenRow(1, 5, 1)), "does not follow"},
@@ -121,8 +121,8 @@ func TestDecodeRefuses(t *testing.T) {
 
 func TestDecodePassesOverLaterFields(t *testing.T) {
 	x, y := untold(sessionRow(1, 1, 0, many(128))), tokenRow(1, 5, 1)
-	x = append(x, 9) // append the optional removal count
-	x[0]++
+	x = append(x, 9, byte(OnlyMatch)) // append the optional removal count and Only
+	x[0] += 2
 	data := stored(1, 1, x, y)
 	for _, row := range []*[]byte{&x, &y} {
 		*row = append(bytes.Clone(*row), 0x81, 0xa1, 'k', 0x93, 1, 2, 3)

@@ -81,7 +81,7 @@ func (s streams) without(b []byte, at int) streams {
 func readStreams(b []byte) (streams, error) {
 	s, n := streams(pack.View(b)), 0
 	for rest := s; rest != ""; n++ {
-		if n == StreamsMax+FollowedMax {
+		if n == SocketStreamsMax+FollowedMax {
 			return "", fmt.Errorf("more than %d streams", n)
 		}
 		if len(rest) < 1+int(rest[0]) {

@@ -47,6 +47,7 @@ func bodyOf(r message) []byte { return r.Append(pack.AppendArray(nil, r.Fields()
 type world struct {
 	*Sessions
 	stamp  int64
+	level  uint64 // the feature level, if it is above 2
 	fences grid.Fences
 	sent   []string     // outbox messages sent by the last command
 	last   []byte       // body of the last outbox message
@@ -120,7 +121,7 @@ func (w *world) turn() *grid.Turn {
 	w.sent = nil
 	w.pushes.Reset()
 	t := &grid.Turn{Slot: here, Stamp: w.stamp, Fences: w.fences, Outbox: w, Effects: &w.pushes,
-		FeatureLevel: 2}
+		FeatureLevel: max(2, w.level)}
 	if w.users != nil {
 		t.Users = accounts{w.users, w.since, w.shadowed}
 	}

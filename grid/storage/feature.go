@@ -26,7 +26,8 @@ var Feature = grid.Feature{
 	DeleteUser: DeleteUser,
 	Limits: []grid.Limit{{Bound: grid.StorageValueBytesBound, Max: ValueBytesMax,
 		Default: ValueBytesDefault,
-		Doc:     "maximum `size` of a storage object's value; frame_bytes_max also limits it"}},
+		Doc: "maximum `size` of a storage object's value; frame_bytes_max and " +
+			"request_bytes_max also limit what players send"}},
 }
 
 // The operations that write, read, delete and list storage objects.

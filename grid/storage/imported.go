@@ -22,6 +22,12 @@ func ImportedRow(o *Object) *record.Row {
 	return &record.Row{Key: keyOf(o.Owner, o.Collection, o.Key), Doc: s.appendDocument(nil)}
 }
 
+// Exported decodes a row of Objects.
+func Exported(row *record.Row) (Object, error) {
+	s, err := parseStored(row)
+	return s.object(row.Key), err
+}
+
 // writeImported stores or deletes objects, and updates the public index and the change journals.
 func writeImported(ctx context.Context, s *grid.Services, items []bulk.Item) (err error) {
 	rows, all := make([]*record.Row, len(items)), make([]change, len(items))

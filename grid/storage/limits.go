@@ -10,7 +10,7 @@ const (
 	oldValueBytesMax = 1<<20 - 1<<10
 	largeValueLevel  = 3
 	// ValueBytesDefault is the default limit on an object's value.
-	ValueBytesDefault = 256 << 10
+	ValueBytesDefault = 2 << 20
 	// BatchObjectsMax is how many objects one request may write, read or delete.
 	BatchObjectsMax = 128
 	// PageObjectsMax is the maximum page size of a list.

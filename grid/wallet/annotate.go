@@ -1,6 +1,10 @@
 package wallet
 
 import (
+	"cmp"
+	"encoding/json"
+	"strings"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/record"
@@ -16,6 +20,8 @@ type AnnotateRequest struct {
 	Metadata string  // a JSON object
 	// ID selects an imported entry by its UUID, instead of by User and Number.
 	ID grid.ID `codec:"omitempty"`
+	// Merge keeps the entry's members that Metadata does not have, as Nakama does.
+	Merge bool `codec:"omitempty"`
 }
 
 func (r *AnnotateRequest) validate() error {
@@ -27,11 +33,7 @@ func (r *AnnotateRequest) validate() error {
 
 // checkMetadata validates a ledger entry's metadata.
 func checkMetadata(metadata []byte) error {
-	switch {
-	case len(metadata) > MetadataBytesMax:
-		return fault.New(fault.InvalidArgument,
-			"metadata of %d bytes: use up to %d", len(metadata), MetadataBytesMax)
-	case len(metadata) > 0 && !grid.IsObject(metadata):
+	if len(metadata) > 0 && !grid.IsObject(metadata) {
 		return fault.New(fault.InvalidArgument, "metadata must be a JSON object")
 	}
 	return nil
@@ -45,7 +47,26 @@ type AnnotateReply struct {
 	User  grid.ID `codec:"omitempty"` // the wallet's owner; set only for imported entries
 }
 
-func prepareAnnotate(_ *grid.Caller, r AnnotateRequest) (AnnotateRequest, error) { return r, nil }
+func prepareAnnotate(c *grid.Caller, r AnnotateRequest) (AnnotateRequest, error) {
+	return r, c.Limits.CheckMetadata(len(r.Metadata))
+}
+
+// merge returns a JSON object with the members of old and of changes, which takes precedence.
+func merge(old, changes string) (string, error) {
+	var members map[string]json.RawMessage
+	if json.Unmarshal([]byte(old), &members) != nil || len(members) == 0 {
+		return changes, nil
+	}
+	_ = json.Unmarshal([]byte(changes), &members) // it is an object, or empty
+	var out strings.Builder
+	e := json.NewEncoder(&out)
+	e.SetEscapeHTML(false)
+	if err := e.Encode(members); err != nil || out.Len() > grid.MetadataBytesCeiling {
+		return "", cmp.Or[error](err, fault.New(fault.InvalidArgument,
+			"the merged metadata has %d bytes: use up to %d", out.Len(), grid.MetadataBytesCeiling))
+	}
+	return strings.TrimSpace(out.String()), nil
+}
 
 func annotateReads(r AnnotateRequest, want func(*record.Table, ...record.Value)) {
 	if r.ID != (grid.ID{}) {
@@ -75,6 +96,11 @@ func annotate(tx record.Tx, now int64, r AnnotateRequest) (reply AnnotateReply, 
 	e, err := parseLedgerRow(row)
 	if err != nil {
 		return reply, err
+	}
+	if r.Merge {
+		if r.Metadata, err = merge(e.Metadata, r.Metadata); err != nil {
+			return reply, err
+		}
 	}
 	if e.Metadata = r.Metadata; e.ID != (grid.ID{}) {
 		e.Updated, reply.User = now, r.User

@@ -17,6 +17,9 @@ func (r *AnnotateRequest) Fields() int {
 	if r.ID != (grid.ID{}) {
 		n = 4
 	}
+	if r.Merge {
+		n = 5
+	}
 	return n
 }
 
@@ -31,6 +34,9 @@ func (r *AnnotateRequest) Append(b []byte) []byte {
 	b = pack.AppendString(b, r.Metadata)
 	if r.Fields() > 3 {
 		b = pack.AppendBytes(b, r.ID[:])
+	}
+	if r.Fields() > 4 {
+		b = pack.AppendBool(b, r.Merge)
 	}
 	return b
 }
@@ -53,6 +59,9 @@ func (r *AnnotateRequest) read(in *pack.Cursor, n int) (err error) {
 			return err
 		}
 	}
+	if n >= 5 {
+		r.Merge = in.Bool()
+	}
 	if err = in.Err(); err != nil {
 		return err
 	}
@@ -65,6 +74,9 @@ func appendAnnotateRequest(b []byte, r AnnotateRequest) []byte {
 	if r.ID != (grid.ID{}) {
 		n = 4
 	}
+	if r.Merge {
+		n = 5
+	}
 	b = pack.AppendArray(b, n)
 	if r.User != (grid.ID{}) {
 		b = pack.AppendBytes(b, r.User[:])
@@ -75,6 +87,9 @@ func appendAnnotateRequest(b []byte, r AnnotateRequest) []byte {
 	b = pack.AppendString(b, r.Metadata)
 	if n > 3 {
 		b = pack.AppendBytes(b, r.ID[:])
+	}
+	if n > 4 {
+		b = pack.AppendBool(b, r.Merge)
 	}
 	return b
 }
@@ -93,6 +108,10 @@ func decodeAnnotateRequest(in *pack.Cursor) (r AnnotateRequest, err error) {
 		more -= 1
 		if r.ID, err = grid.ReadID(in); err != nil {
 			return r, err
+		}
+		if more >= 1 {
+			more -= 1
+			r.Merge = in.Bool()
 		}
 	}
 	if err = in.End(more); err != nil {
@@ -502,10 +521,17 @@ func parseLedgerRow(row *record.Row) (r ledgerRow, err error) {
 
 // append appends r to b as a msgpack array.
 func (r *Change) append(b []byte) []byte {
-	b = pack.AppendArray(b, 3)
+	n := 3
+	if r.NoLedger {
+		n = 4
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.User[:])
 	b = r.Amounts.append(b)
 	b = pack.AppendString(b, r.Metadata)
+	if n > 3 {
+		b = pack.AppendBool(b, r.NoLedger)
+	}
 	return b
 }
 
@@ -519,6 +545,10 @@ func readChange(in *pack.Cursor) (r Change, err error) {
 		return r, err
 	}
 	r.Metadata = string(in.String())
+	if more >= 1 {
+		more -= 1
+		r.NoLedger = in.Bool()
+	}
 	if err = in.End(more); err != nil {
 		return r, err
 	}

@@ -12,13 +12,13 @@ import (
 	"github.com/thronggrid/throng/grid/record/memory"
 )
 
-var sample = Change{grid.ID{1}, Amounts{"coins": 5, "gems": -1}, `{"for":"a win"}`}
+var sample = Change{grid.ID{1}, Amounts{"coins": 5, "gems": -1}, `{"for":"a win"}`, true}
 
 // FuzzRequests checks that arbitrary requests never cause an internal error.
 func FuzzRequests(f *testing.F) {
 	for i, r := range []grid.Request{&GetRequest{User: grid.ID{1}}, &UpdateRequest{[]Change{sample, sample}},
 		&LedgerRequest{User: grid.ID{1}, Limit: 1, Cursor: []byte("cursor")},
-		&AnnotateRequest{grid.ID{1}, 1, `{"for":"a win"}`, grid.ID{}}} {
+		&AnnotateRequest{grid.ID{1}, 1, `{"for":"a win"}`, grid.ID{}, true}} {
 		f.Add(byte(i), r.Append(nil))
 	}
 	f.Fuzz(func(t *testing.T, which byte, fields []byte) {

@@ -3,6 +3,7 @@ package wallet
 import (
 	"cmp"
 	"context"
+	"strconv"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
@@ -28,6 +29,21 @@ func ImportedRow(user grid.ID, balances Amounts, entries uint64) *record.Row {
 // ImportedEntryRows returns the rows of Entries and EntryIDs for an imported ledger entry.
 func ImportedEntryRows(user grid.ID, e *Entry) (entryRow, idRow *record.Row) {
 	return (&ledgerRow{user, *e}).row(), (&entryID{e.ID, user, e.Number}).row()
+}
+
+// Exported decodes a row of Table.
+func Exported(row *record.Row) (user grid.ID, _ Amounts, _ error) {
+	w, err := parseWallet(row)
+	return w.user, w.amounts, err
+}
+
+// ExportedEntry decodes a row of Entries. An entry that was not imported gets a derived UUID.
+func ExportedEntry(row *record.Row) (user grid.ID, _ Entry, _ error) {
+	r, err := parseLedgerRow(row)
+	if r.ID == (grid.ID{}) {
+		r.ID = grid.ClientID(r.user, strconv.AppendUint([]byte("ledger "), r.Number, 10))
+	}
+	return r.user, r.Entry, err
 }
 
 // findEntry returns the owner and number of the imported ledger entry with the given UUID.

@@ -9,7 +9,8 @@ const (
 	CurrenciesMax = 1000
 	// CurrencyBytesMax is how long the name of a currency may be.
 	CurrencyBytesMax = 255
-	// MetadataBytesMax is how large the metadata of a change may be.
+	// MetadataBytesMax is the size of metadata that any server accepts. The setting
+	// metadata_bytes_max usually allows more.
 	MetadataBytesMax = 32 << 10
 	// ChangesMax is how many changes one request may have.
 	ChangesMax = 100

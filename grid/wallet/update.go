@@ -17,6 +17,7 @@ type Change struct {
 	User     grid.ID `codec:"user"`
 	Amounts  Amounts `codec:"amounts"` // amounts to add; negative amounts are deducted
 	Metadata string  // optional JSON object to store in the ledger
+	NoLedger bool    `codec:"omitempty"` // change the balances without a ledger entry
 }
 
 // UpdateRequest applies wallet changes atomically and in order. Encoding: [[change, …]], each
@@ -54,6 +55,11 @@ type UpdateReply struct {
 }
 
 func prepareUpdate(c *grid.Caller, r updateCommand) (updateCommand, error) {
+	for i := range r.changes {
+		if err := c.Limits.CheckMetadata(len(r.changes[i].Metadata)); err != nil {
+			return r, err
+		}
+	}
 	return updateCommand{r.changes, r.whole && c.Script}, nil
 }
 
@@ -88,7 +94,8 @@ func (l limits) update(tx record.Tx, now int64, u updateCommand) (reply UpdateRe
 		w := all[c.User]
 		// Check that the account exists only when creating a wallet. An existing wallet implies an
 		// account, because both are deleted together.
-		if accounts, can := tx.(accountChecker); can && w.entries == 0 {
+		if accounts, can := tx.(accountChecker); can && w.entries == 0 &&
+			c.User != grid.SystemUser {
 			if err := accounts.CheckAccount(c.User); err != nil {
 				return reply, err
 			}
@@ -107,8 +114,10 @@ func (l limits) update(tx record.Tx, now int64, u updateCommand) (reply UpdateRe
 		}
 	}
 	for i, c := range changes {
-		if err := tx.Put(Entries, (&ledgerRow{c.User, entries[i]}).row()); err != nil {
-			return reply, err
+		if !c.NoLedger {
+			if err := tx.Put(Entries, (&ledgerRow{c.User, entries[i]}).row()); err != nil {
+				return reply, err
+			}
 		}
 		c.emitEvent(event.Of(tx), entries[i].Number, amounts[i])
 	}

@@ -45,8 +45,8 @@ func TestRefusals(t *testing.T) {
 		"use up to 100":                  {make([]wallet.Change, wallet.ChangesMax+1), fault.InvalidArgument},
 		"must be a JSON object": {[]wallet.Change{{User: grid.ID{1}, Amounts: wallet.Amounts{"coins": 1},
 			Metadata: "[]"}}, fault.InvalidArgument},
-		"use up to 32768": {[]wallet.Change{{User: grid.ID{1}, Amounts: wallet.Amounts{"coins": 1},
-			Metadata: `{"a":"` + text(wallet.MetadataBytesMax) + `"}`}}, fault.InvalidArgument},
+		"metadata_bytes_max": {[]wallet.Change{{User: grid.ID{1}, Amounts: wallet.Amounts{"coins": 1},
+			Metadata: `{"a":"` + text(grid.MetadataBytesDefault) + `"}`}}, fault.InvalidArgument},
 		"invalid currency name": {[]wallet.Change{{User: grid.ID{1},
 			Amounts: wallet.Amounts{text(wallet.CurrencyBytesMax + 1): 1}}}, fault.InvalidArgument},
 	} {

@@ -1,4 +1,5 @@
-// Package lint finds calls to nk functions that do not exist, without running the program.
+// Package lint finds calls to functions that do not exist, and SQL on Nakama's tables, without
+// running the program.
 //
 // It recognizes the nk object by its name, so it misses calls through other variables and computed
 // names. Any goroutine may call it.
@@ -8,6 +9,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/dop251/goja/ast"
 	"github.com/dop251/goja/parser"
@@ -27,7 +29,7 @@ var (
 
 // MissingFunctions returns a warning for each call to an nk function that does not exist. There is
 // no warning if the program checks for the function, as in "if (nk.f)", or assigns it.
-// It also reports enum members that do not exist.
+// It also reports enum members that do not exist, and what missing.go finds.
 //
 // The code must already have compiled with sandbox.Compile.
 func MissingFunctions(name, code string, sourceMap []byte) (warnings []string) {
@@ -39,10 +41,11 @@ func MissingFunctions(name, code string, sourceMap []byte) (warnings []string) {
 		p.File.SetSourceMap(positions)
 	}
 	s := search{uses: map[string]int{"hasOwnProperty": 1}} // every object has that method
-	alias := ""
+	alias, m := "", missing{declared: map[string]bool{}}
 	sandbox.Walk(p, func(node any, children func()) {
 		outer := alias
 		alias = s.visit(node, outer)
+		m.visit(node)
 		children()
 		alias = outer
 	})
@@ -59,6 +62,17 @@ func MissingFunctions(name, code string, sourceMap []byte) (warnings []string) {
 		why := nk.JavaScriptWhyMissing(name.Name.String())
 		if why != "" && s.uses[name.Name.String()] == 0 {
 			warn(name, why)
+		}
+	}
+	for _, name := range m.globals {
+		file := p.File.Position(int(name.Idx) - p.File.Base()).Filename
+		if !m.declared[name.Name.String()] && !strings.Contains(file, "node_modules/") {
+			warn(name, name.Name.String()+" does not exist: "+absentGlobals[name.Name.String()])
+		}
+	}
+	if slices.ContainsFunc(s.calls, isSQL) {
+		for _, statement := range m.statements {
+			warn(ast.Identifier{Idx: statement.at}, statement.problem)
 		}
 	}
 	return slices.Compact(warnings)

@@ -22,6 +22,11 @@ func (d declarations) add(node any, name *ast.Identifier) {
 	case *ast.Binding:
 		variable, _ := n.Target.(*ast.Identifier)
 		d.add(n.Initializer, variable)
+	case *ast.CallExpression: // esbuild's wrapper that keeps a function's name
+		if f, ok := n.Callee.(*ast.Identifier); ok && f.Name == "__name" &&
+			len(n.ArgumentList) > 0 {
+			d.add(n.ArgumentList[0], name)
+		}
 	case *ast.FunctionLiteral:
 		source, own = n.Source, n.Name
 	case *ast.ClassLiteral:

@@ -41,7 +41,8 @@ func TestAccounts(t *testing.T) {
 		done, err = pcall(nk.account_get_id, bob)
 		assert(not done and err:find("User account not found", 1, true), err)
 		assert(not pcall(nk.account_get_id, "bob"), "no id")
-		assert(not pcall(nk.account_update_id, bob, {level = 1}), "no account")
+		nk.account_update_id(bob, {level = 1})
+		assert(#nk.users_get_id({bob}) == 0, "an update has revived the account")
 	`)
 }
 

@@ -33,7 +33,8 @@ func TestLocalcache(t *testing.T) {
 		end
 		refuse("ttl must be 0 or more", nk.localcache_put, "key", 1, -1)
 		refuse("a function has no JSON", nk.localcache_put, "key", print)
-		refuse("at most", nk.localcache_put, "key", string.rep("x", 1024 * 1024))
+		nk.localcache_put("large", string.rep("x", 2e6))
+		assert(#nk.localcache_get("large") == 2e6)
 		nk.localcache_put("key", 1, 1e18)
 		assert(nk.localcache_get("key") == 1)
 	`)

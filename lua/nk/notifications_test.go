@@ -49,7 +49,7 @@ func TestNotifications(t *testing.T) {
 		assert(#nk.notifications_get_id({id}) == 0)
 
 		refused("expects id to be supplied", nk.notifications_update, {{subject = "a"}})
-		refused("use up to 32768", nk.notifications_update, {{id = id, content = {a = ("x"):rep(33000)}}})
+		refused("metadata_bytes_max", nk.notifications_update, {{id = id, content = {a = ("x"):rep(3e5)}}})
 		refused("expects subject to be supplied", nk.notifications_send, {{user_id = user, content = {}, code = 1}})
 		refused("expects content to be provided", nk.notifications_send, {{user_id = user, subject = "a", code = 1}})
 		refused("a number above 0", nk.notifications_send, {{user_id = user, subject = "a", content = {}}})
@@ -68,7 +68,8 @@ func TestNotifyAll(t *testing.T) {
 		refused("several users have", nk.notifications_delete_id, ids)
 		refused("several users have", nk.notifications_update, {{id = ids[1], subject = "Bye"}})
 		nk.notifications_delete_id(ids, ann)
-		assert(nk.notifications_get_id(ids)[1].user_id == bob)`)
+		refused("several users have", nk.notifications_delete_id, ids) -- a repeat must not delete Bob's
+		assert(#nk.notifications_get_id(ids, ann) == 0 and nk.notifications_get_id(ids, bob)[1].user_id == bob)`)
 }
 
 // TestNotifyAllGoesOn checks that notification_send_all notifies the first batch of users, and then continues with the

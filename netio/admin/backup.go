@@ -39,12 +39,7 @@ func backup(c *route.Call) (any, error) {
 	default:
 		return nil, fault.New(fault.InvalidArgument, "keys=%q: want 0 or 1", keys)
 	}
-	out := &stream{w: c.Attach("throng.backup", "application/octet-stream"),
-		control: http.NewResponseController(c.Writer),
-		stall:   cmp.Or(s.options.Node.BackupStall, BackupStall)}
-	// A backup can take arbitrarily long, so clear the read deadline. If clearing it fails, the
-	// server's default deadline still applies.
-	_ = out.control.SetReadDeadline(time.Time{})
+	out := newStream(c, "throng.backup")
 	err := s.options.Node.Backup(r.Context(), out, q)
 	switch {
 	case err == nil:
@@ -62,6 +57,16 @@ type stream struct {
 	control *http.ResponseController
 	stall   time.Duration
 	bytes   int64
+}
+
+func newStream(c *route.Call, name string) *stream {
+	out := &stream{w: c.Attach(name, "application/octet-stream"),
+		control: http.NewResponseController(c.Writer),
+		stall:   cmp.Or(serverOf(c).options.Node.BackupStall, BackupStall)}
+	// A download can take arbitrarily long, so clear the read deadline. If clearing it fails, the
+	// server's default deadline still applies.
+	_ = out.control.SetReadDeadline(time.Time{})
+	return out
 }
 
 func (s *stream) Write(b []byte) (int, error) {

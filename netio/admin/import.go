@@ -49,3 +49,20 @@ func importBatch(c *route.Call) (any, error) {
 	_, _ = w.Write(reply) // fails only if the client has disconnected
 	return nil, nil
 }
+
+// The snapshot has every player's password hash, so it needs the admin token too.
+var exportRoute = route.Raw[route.Empty, route.File](route.Spec{
+	Name: "export.snapshot", Pattern: "POST /admin/export", Scope: route.TokenOnly, Slow: true,
+	Doc: "Download the snapshot for an export to Nakama", Export: true}, exportSnapshot)
+
+func exportSnapshot(c *route.Call) (any, error) {
+	s := serverOf(c)
+	if s.options.Node.Export == nil {
+		return nil, fault.New(fault.Unimplemented, "this node does not support exports")
+	}
+	err := s.options.Node.Export(c.Request.Context(), newStream(c, "throng.export"))
+	if err != nil && c.Sent() {
+		s.options.Logger.Warn("the snapshot for an export ended early", "error", err)
+	}
+	return nil, err
+}

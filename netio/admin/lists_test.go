@@ -43,6 +43,7 @@ var listBounds = map[string]string{
 	"game.LiveParty.members":              "party.MembersMax",
 	"game.LiveParty.requests":             "party.RequestsMax",
 	"game.MatchmakerStats.recent_seconds": "a fixed number",
+	"game.MissedResets.callbacks":         "game.MissedResetsMax",
 	"game.Player.logins":                  "account.IdentitiesMax, or ImportedIdentitiesMax",
 	"game.PlayerSession.streams":          "session.StreamsMax and FollowedMax",
 	"game.WaitingTicket.players":          "party.MembersMax",

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"net"
 	"net/http"
@@ -80,6 +81,8 @@ type Node struct {
 	Recovery Recovery
 	// Import serves the requests of "throng import".
 	Import Import
+	// Export writes the snapshot that "throng export" reads.
+	Export func(context.Context, io.Writer) error
 	// Backup writes a backup of the node.
 	Backup Backup
 	// BackupStall, if nonzero, overrides the default write timeout for backups.

@@ -22,7 +22,7 @@ var Routes = slices.Concat(
 	develop.Routes,
 	operator.Routes,
 	nodeRoutes,
-	route.List(importRoute),
+	route.List(importRoute, exportRoute),
 )
 
 // probeRoutes lists the routes for monitoring systems.

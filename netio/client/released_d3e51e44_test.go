@@ -96,7 +96,7 @@ var (
 	_ [grid.Leader]grid.Level   = [0]grid.Level{}
 	_                           = grid.Level(*new(uint8))
 	_ map[grid.Level]bool
-	_ = grid.Limits(*new([11]int))
+	_ = grid.Limits{10: *new(int)}
 	_ map[grid.Limits]bool
 	_ func(*grid.Limits, grid.Bound) int        = (*grid.Limits).Of
 	_ func(*grid.Limits, grid.Bound, int) error = (*grid.Limits).Check

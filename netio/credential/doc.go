@@ -28,7 +28,8 @@
 // of its purpose under the node's key. A refresh token is reusable until it expires, as the SDKs
 // expect.
 //
-// After an import, Logins can also verify the tokens that Nakama issued; see NakamaKeys.
+// After an import, Logins can also verify the tokens that Nakama issued, and sign with Nakama's
+// keys; see NakamaKeys.
 //
 // # Match tokens
 //

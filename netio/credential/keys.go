@@ -97,10 +97,13 @@ func (k Keys) Lines() (lines []string) {
 func (k *keySet) add(secret []byte) {
 	sum := sha256.Sum256(secret)
 	id := hex.EncodeToString(sum[:8])
-	header := `{"alg":"HS256","kid":"` + id + `","typ":"JWT"}`
-	k.list = append(k.list, signingKey{id: id, secret: secret,
+	k.list = append(k.list, newSigningKey(id, secret, `{"alg":"HS256","kid":"`+id+`","typ":"JWT"}`))
+}
+
+func newSigningKey(id string, secret []byte, header string) signingKey {
+	return signingKey{id: id, secret: secret,
 		signers: &sync.Pool{New: func() any { return &signer{mac: hmac.New(sha256.New, secret)} }},
-		header:  base64.RawURLEncoding.EncodeToString([]byte(header))})
+		header:  base64.RawURLEncoding.EncodeToString([]byte(header))}
 }
 
 // derive returns separate keys for one purpose, such as match tokens. A token signed with them is

@@ -40,6 +40,8 @@ type Logins struct {
 	options                  Options
 	sessionKeys, refreshKeys Keys
 	session, refresh         *verifier
+
+	nakamaSession, nakamaRefresh nakamaSigner
 }
 
 // NewLogins validates o and returns a Logins. It may share its keys with Tokens.
@@ -74,8 +76,9 @@ func (l *Logins) Issue(g Login) (w wire.Tokens, err error) {
 		}
 	}
 	var buf [256]byte
-	w.Session = l.sessionKeys.signJSON(g.encode(buf[:0], now, w.SessionUntil))
-	w.Refresh = l.refreshKeys.signJSON(g.encode(buf[:0], now, w.RefreshUntil))
+	sessionKeys, refreshKeys := l.signingKeys()
+	w.Session = sessionKeys.signJSON(g.encode(buf[:0], now, w.SessionUntil))
+	w.Refresh = refreshKeys.signJSON(g.encode(buf[:0], now, w.RefreshUntil))
 	if n := max(len(w.Session), len(w.Refresh)); n > wire.TokenBytesMax {
 		return w, fault.New(fault.InvalidArgument,
 			"the session variables make a token of %d bytes: at most %d are allowed, "+
@@ -102,8 +105,15 @@ func (l *Logins) Lifetimes() Lifetimes { return l.options.Lifetimes }
 
 // Session verifies a session token and returns its claims.
 func (l *Logins) Session(token string) (Login, error) {
-	if payload, ok := l.sessionKeys.open(token); ok {
-		if g, ok := scanLogin(payload, l.options.Now().Unix()); ok {
+	payload, signed := l.sessionKeys.open(token)
+	own := signed
+	if !signed {
+		if k := l.nakamaSession.of(l.options.NakamaKeys().Session); k != nil {
+			payload, signed = k.open(token)
+		}
+	}
+	if signed {
+		if g, ok := scanLogin(payload, l.options.Now().Unix()); ok && (own || g.Version != 0) {
 			return g, nil
 		}
 	}
@@ -128,6 +138,11 @@ func readLogin(v *verifier, token string) (Login, error) {
 	if _, err := v.read(token, c, &c.claims); err != nil {
 		return Login{}, err
 	}
+	return c.login(v)
+}
+
+// login converts the verified claims of a token that this server issued.
+func (c *loginClaims) login(v *verifier) (Login, error) {
 	g := Login{Username: c.Username, Vars: c.Vars, Version: c.Version}
 	if c.ExpiresAt != nil {
 		g.Expires = c.ExpiresAt.Unix()

@@ -95,7 +95,7 @@ func (m Method) streamHandler(log *slog.Logger) grpc.StreamHandler {
 		reply, err := m(&Call{stream.Context().Value(requestKey{}).(*http.Request), stream})
 		if err != nil {
 			e := fault.Of(err)
-			return status.Error(codes.Code(e.Code), e.Message)
+			return status.Error(codes.Code(e.Number()), e.Message)
 		}
 		return stream.SendMsg(reply)
 	}

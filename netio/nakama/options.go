@@ -47,6 +47,8 @@ type Options struct {
 	BackendJWT *credential.BackendJWT
 	// BodyBytesMax is the maximum size of a request body, both before and after decompression.
 	BodyBytesMax int
+	// Headers are added to each REST response. They replace only Cache-Control.
+	Headers http.Header
 	// SingleSession makes a login end the player's earlier sessions.
 	SingleSession bool
 	// Level returns the active feature level, by default the newest. It must be safe for concurrent

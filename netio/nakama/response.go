@@ -12,8 +12,8 @@ import (
 
 // failure is the body of an error response.
 type failure struct {
-	Code    fault.Code `json:"code"`
-	Message string     `json:"message"`
+	Code    int32  `json:"code"`
+	Message string `json:"message"`
 }
 
 // fail writes an error response.
@@ -23,13 +23,13 @@ func (s *Server) fail(w http.ResponseWriter, r *http.Request, err error) {
 		w.Header().Set("Www-Authenticate", e.Message)
 	}
 	setRetryAfter(w, e)
-	s.answer(w, r, e.Code.HTTP(), failure{e.Code, e.Message})
+	s.answer(w, r, e.Code.HTTP(), failure{e.Number(), e.Message})
 }
 
 // clientError returns the error that a client receives. Internal errors are logged and replaced
 // with a generic message.
 func (s *Server) clientError(r *http.Request, err error) *fault.Error {
-	e := *fault.Of(err)
+	e := *fault.Of(s.options.Calls.NoteError(err))
 	switch e.Code {
 	case fault.Internal, fault.DataLoss, fault.Unknown:
 		if e.Thrown {

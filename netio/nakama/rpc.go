@@ -127,7 +127,7 @@ func (q *request) payload(raw bool) (text string, err error) {
 // failRPC writes an error response in the format that Nakama uses for RPCs.
 func (s *Server) failRPC(w http.ResponseWriter, r *http.Request, err error) {
 	e := fault.Of(err)
-	a := rpcFailure{failure{e.Code, e.Message}, e.Message}
+	a := rpcFailure{failure{e.Number(), e.Message}, e.Message}
 	if e.Thrown {
 		a.Error = api.Empty{}
 	}

@@ -9,7 +9,7 @@ import (
 
 // Size limits for messages and control frames from clients, in bytes.
 const (
-	MessageBytesMax = 1 << 20 // total payload of a message's fragments
+	MessageBytesMax = 16 << 20 // total payload of a message's fragments
 	ControlBytesMax = ws.MaxControlFramePayloadSize
 )
 

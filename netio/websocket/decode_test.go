@@ -254,7 +254,7 @@ var cases = []struct {
 	{"7 close 124", frame(ws.OpClose, true, "\x03\xe8"+long(124)), seen{end: ProtocolError}},
 	{"7 close not UTF-8", frame(ws.OpClose, true, "\x03\xe8\xff"), seen{end: ProtocolError}},
 
-	{"9 1 MiB", message(long(MessageBytesMax)), seen{payload: []byte(long(MessageBytesMax))}},
+	{"9 the maximum", message(long(MessageBytesMax)), seen{payload: []byte(long(MessageBytesMax))}},
 	{"9 more", message(long(MessageBytesMax + 1)), seen{end: TooBig}},
 	{"9 much more", announced(1 << 62), seen{end: TooBig}},
 	{"9 a negative length", append([]byte{0x82, 0xff}, bytes.Repeat([]byte{0xff}, 12)...), seen{end: ProtocolError}},

@@ -135,6 +135,9 @@ func seasonVectors(w *world) goldens {
 	w.ask(all, "board_owners_period", "the record of an owner, in a period that is over",
 		&w.alice, readOf(leaderboard.KindOwners, grid.Leader, 10, owners),
 		names("board", "owners", "period"), names("total", "records"))
+	w.ask(all, "board_keep", "the board keeps all its periods from now on", &w.server,
+		writeOf(leaderboard.KindKeep, 11, 9, 9, &leaderboard.KeepRequest{Board: "season", Seconds: -1}),
+		names("seq", "low", "board", "seconds"), names("records"))
 	return all
 }
 

@@ -160,7 +160,11 @@ func (w *world) writeAt(at grid.Slot, kind grid.Kind, body []byte) (reply []byte
 
 func (w *world) command(c *slot.Command) (outcome []byte) {
 	var effects grid.Effects
-	outcome = w.slot.Apply(&grid.Turn{Effects: &effects, FeatureLevel: 2}, w.at, c, nil)
+	level := uint64(2)
+	if c.Kind == leaderboard.KindKeep {
+		level = leaderboard.KeepLevel
+	}
+	outcome = w.slot.Apply(&grid.Turn{Effects: &effects, FeatureLevel: level}, w.at, c, nil)
 	for i := range effects.Pushes {
 		h := &effects.Pushes[i]
 		if h.Kind != presence.KindChange {

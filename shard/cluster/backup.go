@@ -34,7 +34,8 @@ func (n *Node) Backup(
 	ctx context.Context, w io.Writer, version string, secrets []backup.Secret,
 ) (backup.Summary, error) {
 	var sum backup.Summary
-	err := n.cutFor(ctx, true, func(_ *clusterBackup, source *backup.Source) (err error) {
+	b := &clusterBackup{Node: n, ctx: ctx, urgent: true}
+	err := b.run(func(source *backup.Source) (err error) {
 		source.Node.Version, source.Secrets = version, secrets
 		sum, err = backup.Write(w, source)
 		return err
@@ -45,18 +46,16 @@ func (n *Node) Backup(
 // Cut calls f with the state of all shards at one point in time. The nodes keep that state until f
 // returns. A concurrent call to Backup has priority, and makes them discard the state early.
 func (n *Node) Cut(ctx context.Context, f func(*backup.Source) error) error {
-	return n.cutFor(ctx, false, func(_ *clusterBackup, s *backup.Source) error { return f(s) })
+	return (&clusterBackup{Node: n, ctx: ctx}).run(f)
 }
 
-func (n *Node) cutFor(
-	ctx context.Context, urgent bool, f func(*clusterBackup, *backup.Source) error,
-) error {
-	b := clusterBackup{Node: n, ctx: ctx, urgent: urgent}
+// run takes a cut, and passes it to f.
+func (b *clusterBackup) run(f func(*backup.Source) error) error {
 	defer b.end()
 	source, err := b.cut()
 	for range cutTries - 1 {
 		if err == nil || fault.CodeOf(err) != fault.Unavailable ||
-			clock.Sleep(ctx, n.clock, cutPause) != nil {
+			clock.Sleep(b.ctx, b.clock, cutPause) != nil {
 			break
 		}
 		b.end()
@@ -70,7 +69,7 @@ func (n *Node) cutFor(
 	keeps.Go(func() { b.keep(written) })
 	defer keeps.Wait()
 	defer close(written)
-	return f(&b, source)
+	return f(source)
 }
 
 // urgentID is the bit in a backup's ID that marks it as urgent, meaning that a user is waiting for
@@ -85,6 +84,9 @@ type clusterBackup struct {
 	// urgent is true if this backup may abort a non-urgent one. See urgentID.
 	urgent bool
 	nodes  []uint32 // the nodes that take part in the backup
+	// paused, if set, is called while all shards are paused.
+	paused func() error
+	table  *shard.Table // the slot table at the time of the cut
 }
 
 // askAll sends a backup step to all nodes concurrently, and fails if any node fails.
@@ -158,6 +160,11 @@ func (b *clusterBackup) cut() (*backup.Source, error) {
 	}
 	if t.Table.Restore() != nil {
 		return nil, fault.New(fault.Unavailable, "the cluster is still restoring a checkpoint")
+	}
+	if b.table = t.Table; b.paused != nil {
+		if err := b.paused(); err != nil {
+			return nil, err
+		}
 	}
 	made := b.clock.Micros()
 	shards := make([]backup.Shard, len(t.Shards))

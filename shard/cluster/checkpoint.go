@@ -23,7 +23,8 @@ const writtenPoll = 50 * time.Millisecond
 // Cut, it does not transfer the state to this node: each node writes its slots to the database. It
 // needs feature level checkpoint.SlotFormatLevel.
 func (n *Node) CutSlots(ctx context.Context, f func(*checkpoint.Cut) error) error {
-	return n.cutFor(ctx, false, func(b *clusterBackup, source *backup.Source) error {
+	b := &clusterBackup{Node: n, ctx: ctx}
+	return b.run(func(source *backup.Source) error {
 		return f(&checkpoint.Cut{Made: source.Made, Node: source.Node,
 			Level: n.meta.Topology().Level, Write: b.writeSlots})
 	})

@@ -14,7 +14,7 @@ import (
 // Limits of this package.
 const (
 	MessageBytesMax = 256 << 10 // maximum size of a message with several pushes
-	InboundBytesMax = 4 << 20   // maximum size of a received message
+	InboundBytesMax = 16 << 20  // maximum size of a received message
 	SetsMax         = 1 << 18   // maximum number of cached node sets
 )
 

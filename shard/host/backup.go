@@ -11,11 +11,14 @@ import (
 	"github.com/thronggrid/throng/shard"
 )
 
-// BackupOptions supplies the contents of a backup other than the shards. Only Secrets is optional.
+// BackupOptions supplies the contents of a backup other than the shards. Secrets and Settings
+// are optional.
 type BackupOptions struct {
 	Version string // program version
 	Records Records
 	Secrets []backup.Secret
+	// Settings are added to the node's own.
+	Settings []backup.Setting
 }
 
 // Records gives read access to record tables. Package durable/record implements it.
@@ -38,6 +41,7 @@ func (h *Host) Backup(
 	if source.Node, err = h.backupNode(o.Version); err != nil {
 		return sum, err
 	}
+	source.Node.Settings = append(source.Node.Settings, o.Settings...)
 	c, err := h.Hold(ctx)
 	if err != nil {
 		return sum, err
@@ -61,6 +65,18 @@ func (h *Host) Backup(
 	})
 	return sum, err
 }
+
+// CheckSettled returns an error while slots migrate, when two shards can hold the same slot.
+func CheckSettled(t *shard.Table) error {
+	if len(t.Migrations()) > 0 {
+		return fault.New(fault.Unavailable, "slots are migrating; retry when that has finished")
+	}
+	return nil
+}
+
+// Pacer returns a function that limits its caller's CPU use like a snapshot's, by sleeping now and
+// then. The function fails once the node stops.
+func (h *Host) Pacer() func() error { return newTimeSlices(h.clock, h.stop).pause }
 
 // backupNode returns the settings for a backup of a single node.
 func (h *Host) backupNode(version string) (n backup.Node, err error) {

@@ -18,6 +18,7 @@ import (
 type result struct {
 	Rows, Written, Deleted int64
 	Resumed, Verified      bool
+	Seconds                float64
 }
 
 // progress reads the importer's progress lines, and notices when it has written half of the items.
@@ -39,13 +40,17 @@ func (p *progress) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// runImport runs the importer, and kills the victim halfway through the writes. A killed server is
-// restarted. If the importer is killed, the result is empty.
 func (b *bench) runImport(ctx context.Context, victim string) (result, error) {
+	return b.run(ctx, []string{"import", "nakama", "--from", b.from}, victim)
+}
+
+// run runs the importer or the exporter, and kills the victim halfway through the writes. A killed
+// server is restarted. If the command is killed, the result is empty.
+func (b *bench) run(ctx context.Context, command []string, victim string) (result, error) {
 	var report bytes.Buffer
 	var p progress
 	flags, release := b.Server.AdminFlags(), func() {}
-	if victim != "none" {
+	if victim != "none" && victim != "exporter" {
 		addr := &flags[slices.Index(flags, "--http-addr")+1]
 		g, err := b.openGate(*addr)
 		if err != nil {
@@ -53,8 +58,7 @@ func (b *bench) runImport(ctx context.Context, victim string) (result, error) {
 		}
 		*addr, release = g.addr, func() { close(g.killed) }
 	}
-	args := append([]string{"import", "nakama", "--from", b.from, "-o", "json",
-		"--temp-dir", b.Config.Dir}, flags...)
+	args := slices.Concat(command, []string{"-o", "json", "--temp-dir", b.Config.Dir}, flags)
 	cmd := exec.Command(b.Config.Program, args...)
 	cmd.Stdout, cmd.Stderr = &report, io.MultiWriter(&p, b.Config.Progress)
 	child, err := process.Launch(cmd, nil, nil)
@@ -72,7 +76,7 @@ func (b *bench) runImport(ctx context.Context, victim string) (result, error) {
 		if victim == "none" || !p.halfway.Load() {
 			continue
 		}
-		if b.Logf("killing the %s", victim); victim == "importer" {
+		if b.Logf("killing the %s", victim); victim != "server" {
 			return result{}, nil
 		}
 		b.Server.Kill()
@@ -87,6 +91,8 @@ func (b *bench) runImport(ctx context.Context, victim string) (result, error) {
 		return result{}, ctx.Err()
 	case child.Wait() != nil:
 		return result{}, child.Ended()
+	case victim == "exporter": // no gate can hold it, because it writes without the server
+		b.Logf("the export ended before the kill")
 	case victim != "none":
 		return result{}, errors.New("the import ended before the kill, because it wrote nothing")
 	}

@@ -1,4 +1,5 @@
-// Package imports measures "throng import nakama" on a generated database, across a crash.
+// Package imports measures "throng import nakama" and "throng export nakama" on a generated
+// database, across a crash.
 package imports
 
 import (
@@ -36,7 +37,7 @@ type bench struct {
 	cpu    time.Duration // of all importers
 }
 
-// Run generates a game, imports it, changes it and imports it again.
+// Run generates a game, imports it, changes it, imports it again and exports it.
 func (o *Options) Run(ctx context.Context, r *runner.Runner) error {
 	b := &bench{Runner: r}
 	if err := b.prepare(ctx, o); err != nil {
@@ -66,7 +67,7 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) error {
 		r.Metric("importer peak memory", float64(b.peak>>20), "MiB")
 		r.Metric("server peak memory", float64(m.Peak>>20), "MiB")
 	}
-	return nil
+	return b.export(ctx, o)
 }
 
 // Seed starts the servers and imports a generated game, for another benchmark. The SQL script extra

@@ -3,10 +3,14 @@ package config
 import (
 	"errors"
 	"fmt"
+	"net/http"
 	"strings"
 	"time"
 	"unicode"
 
+	"golang.org/x/net/http/httpguts"
+
+	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/netio/websocket"
 )
 
@@ -16,6 +20,11 @@ type Clients struct {
 	GRPCAddr         string // empty disables the extra port
 	SessionGrace     time.Duration
 	SingleSession    bool
+	SingleSocket     bool
+	SingleMatch      bool
+	SingleParty      bool
+	PingAfter        time.Duration
+	ResponseHeaders  []string // Name=value
 	WebsocketOrigins []string
 	TLSCertFile      string // empty disables TLS
 	TLSKeyFile       string
@@ -49,6 +58,29 @@ func (c *Clients) keys() []Key {
 		Doc: "whether a login closes the player's other connections and revokes earlier " +
 			"tokens; must be the same on all nodes",
 		value: &yesNo{at: &c.SingleSession},
+	}, {
+		Name: "single_socket",
+		Doc: "whether a new connection closes the player's others, whose tokens stay valid; " +
+			"must be the same on all nodes",
+		value: &yesNo{at: &c.SingleSocket},
+	}, {
+		Name:  "single_match",
+		Doc:   "whether a session that joins a match leaves its previous one",
+		value: &yesNo{at: &c.SingleMatch},
+	}, {
+		Name:  "single_party",
+		Doc:   "whether a session that joins a party leaves its previous one",
+		value: &yesNo{at: &c.SingleParty},
+	}, {
+		Name: "ping_after",
+		Doc: "`time` of silence after which a client is pinged; it is disconnected after twice " +
+			"as long. Nakama's realtime socket gets half of both times",
+		value: span(&c.PingAfter, 30*time.Second, 2*time.Second, time.Hour, ""),
+	}, {
+		Name: "response_headers",
+		Doc: "`headers` to add to the responses of Nakama's REST API, each as Name=value; a " +
+			"value with a comma needs a YAML or JSON list. They replace only Cache-Control",
+		value: &list{at: &c.ResponseHeaders, check: checkHeader, commas: true},
 	}, {
 		Name: "websocket_origins",
 		Doc: "`origins` of web pages that may connect, such as " +
@@ -84,6 +116,36 @@ func (c *Clients) keys() []Key {
 		Reloadable: true,
 		value:      &list{at: &c.ExtraAPIKeys, check: checkAPIKey},
 	}}
+}
+
+// Only returns what each player may have only one of.
+func (c *Clients) Only() (o session.Only) {
+	return o.With(session.OnlySession, c.SingleSocket).With(session.OnlyMatch, c.SingleMatch).
+		With(session.OnlyParty, c.SingleParty)
+}
+
+// Headers returns response_headers, or nil if there are none.
+func (c *Clients) Headers() (h http.Header) {
+	for _, item := range c.ResponseHeaders {
+		if h == nil {
+			h = http.Header{}
+		}
+		name, value, _ := strings.Cut(item, "=")
+		h.Set(name, value)
+	}
+	return h
+}
+
+func checkHeader(item string) error {
+	name, value, found := strings.Cut(item, "=")
+	if !found || !httpguts.ValidHeaderFieldName(name) || !httpguts.ValidHeaderFieldValue(value) {
+		return errors.New("want Name=value, such as X-Frame-Options=DENY")
+	}
+	switch http.CanonicalHeaderKey(name) {
+	case "Connection", "Content-Encoding", "Content-Length", "Transfer-Encoding":
+		return fmt.Errorf("%s describes each response, so the server sets it", name)
+	}
+	return nil
 }
 
 const apiKeyBytesMax = 1024

@@ -40,9 +40,8 @@ func (l *Limits) keys() []Key {
 		value: size(&l.FrameBytesMax, wire.FrameBytesMax,
 			wire.HelloBytesMax, wire.ReplyBytesMax, ""),
 	}, {
-		Name: "realtime_message_bytes_max",
-		Doc: "maximum `size` of a client message on Nakama's realtime socket; frame_bytes_max " +
-			"also applies",
+		Name:  "realtime_message_bytes_max",
+		Doc:   "maximum `size` of a client message on Nakama's realtime socket",
 		value: size(&l.MessageBytesMax, wire.MessageBytesMax, 1<<10, wire.ReplyBytesMax, ""),
 	}, {
 		Name: "request_bytes_max",

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/script"
 )
 
@@ -13,6 +14,8 @@ type Scripts struct {
 	Dir                 string // the module directory; may be empty
 	Entrypoint          string // the JavaScript entry file, relative to Dir; may be empty
 	Timeout, JobTimeout time.Duration
+	MatchEmptyTimeout   time.Duration // 0 means never
+	MatchInputsMax      int
 	InstructionsMax     int
 	BytesMax            int
 	HTTPHosts           []string // hosts that modules may send requests to
@@ -38,6 +41,16 @@ func (s *Scripts) keys() []Key {
 		Name: "script_timeout", OldName: "lua_timeout",
 		Doc:   "maximum `time` for a function or hook call, including time spent waiting",
 		value: span(&s.Timeout, script.DefaultTime, 10*time.Millisecond, time.Minute, ""),
+	}, {
+		Name: "match_empty_timeout",
+		Doc: "`time` after which an authoritative match without players ends, without a call of " +
+			"its handler",
+		value: span(&s.MatchEmptyTimeout, 0, time.Second, 365*24*time.Hour, "never"),
+	}, {
+		Name: "match_inputs_max",
+		Doc: "maximum `number` of a player's messages that wait for an authoritative match's " +
+			"next tick",
+		value: whole(&s.MatchInputsMax, authoritative.InputsPerPlayerMax, 1, 1<<16, ""),
 	}, {
 		Name: "script_job_timeout", OldName: "lua_job_timeout",
 		Doc:   "maximum `time` for a job, which is a scheduled or leaderboard reset callback",

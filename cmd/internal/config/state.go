@@ -27,7 +27,9 @@ func (s *State) keys() (all []Key) {
 		}
 		v := whole(at, def, least, most, zero)
 		if strings.Contains(l.Doc, "`size`") {
-			v = size(at, def, least, most, zero)
+			v.notation = sizes
+		} else if strings.Contains(l.Doc, "`time`") {
+			v.notation = durations
 		}
 		all = append(all, Key{Name: l.Key(), Doc: l.Doc, Reloadable: true, value: v})
 	}

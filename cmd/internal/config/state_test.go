@@ -12,10 +12,14 @@ import (
 func TestEveryBoundHasItsKey(t *testing.T) {
 	for b := range grid.Bound(len(grid.Limits{})) {
 		set := 3
-		if b == grid.TailBytesBound {
-			set = 5000
+		unit := ""
+		switch b {
+		case grid.TailBytesBound, grid.DataBytesBound, grid.MetadataBytesBound:
+			set = 50_000
+		case grid.PatienceBound:
+			set, unit = 3e9, "ns"
 		}
-		c, err := Load(Sources{Flags: []Setting{{b.Key(), strconv.Itoa(set)}}})
+		c, err := Load(Sources{Flags: []Setting{{b.Key(), strconv.Itoa(set) + unit}}})
 		if err != nil {
 			t.Error(err)
 			continue

@@ -17,6 +17,7 @@ type Tokens struct {
 
 	NakamaSessionKeyFile string
 	NakamaRefreshKeyFile string
+	NakamaKeysVerifyOnly bool
 
 	JWTKeyFile      string
 	ExtraJWTKeyFile string
@@ -47,16 +48,22 @@ func (t *Tokens) keys() []Key {
 			credential.RefreshLifeMin, credential.RefreshLifeMax, ""),
 	}, {
 		Name: "nakama_session_key_file",
-		Doc: "`file` with Nakama's session.encryption_key, to accept the session " +
-			"tokens that Nakama issued before an import",
+		Doc: "`file` with Nakama's session.encryption_key, to share session tokens " +
+			"with Nakama and your own servers",
 		Secret: true, Reloadable: true,
 		value: file(&t.NakamaSessionKeyFile),
 	}, {
 		Name: "nakama_refresh_key_file",
-		Doc: "`file` with Nakama's session.refresh_encryption_key, to accept the refresh " +
-			"tokens that Nakama issued before an import",
+		Doc: "`file` with Nakama's session.refresh_encryption_key, to share refresh " +
+			"tokens with Nakama",
 		Secret: true, Reloadable: true,
 		value: file(&t.NakamaRefreshKeyFile),
+	}, {
+		Name: "nakama_keys_verify_only",
+		Doc: "stop signing new tokens with Nakama's keys, so that the keys can be removed " +
+			"after refresh_token_life",
+		Reloadable: true,
+		value:      &yesNo{&t.NakamaKeysVerifyOnly},
 	}, {
 		Name: "jwt_key_file",
 		Doc: "`file` with the key that verifies JWTs from your account service: a PEM public key " +

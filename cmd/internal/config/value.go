@@ -100,6 +100,7 @@ type list struct {
 	plain  func(string) string // normalizes each item; may be nil
 	check  func(string) error
 	secret bool // items are KEY=value, and the values are redacted
+	commas bool // items may contain commas, as secret ones may
 	opaque bool // if secret is also set, redact whole items, not just values
 }
 
@@ -150,7 +151,7 @@ func (v *list) setAll(texts []string) error {
 		if t == "" {
 			return errors.New("the list has an empty item")
 		}
-		if strings.Contains(t, ",") && !v.secret {
+		if strings.Contains(t, ",") && !v.secret && !v.commas {
 			return fmt.Errorf("list items must not contain commas: %s", v.quote(t))
 		}
 		if v.check != nil {

@@ -1,4 +1,6 @@
-// Package importer copies a game from Nakama's database into a running node or cluster.
+// Package importer copies a game from Nakama's database into a running node or cluster, and back.
+//
+// # Import
 //
 // Each Table converts Nakama's rows to the items of sets, which are key-value views of Throng's
 // data (package grid/core/bulk). A run has four phases:
@@ -23,4 +25,17 @@
 //
 // Memory holds a fixed sort buffer and a few batches. The comparison and the write are separate
 // steps, so players must not use the server while an import runs.
+//
+// # Export
+//
+// An export is one transaction in the target database, so readers see either the old or the new
+// copy, and an interruption changes nothing. The files export*.go have its phases:
+//
+//	claim     check that the database is empty or this game's, and unchanged since it was copied
+//	download  store a snapshot of the shards and record tables, in the format of a backup
+//	convert   decode the snapshot, fit its values to Nakama's columns, and fill temporary tables
+//	write     join each table with the rows that it should have, and write the differences
+//	verify    read every table back, and compare counts and checksums
+//
+// Memory holds one slot, the chat messages that are not archived yet, and a batch for each table.
 package importer

@@ -63,7 +63,7 @@ func (g *sourceGroup) put(r *Reader) {
 		r.Note(label, fmt.Sprintf("the group has more than %d join requests or %d bans",
 			group.RequestsMax, group.BannedMax), "all are imported, but their number cannot grow")
 	}
-	noteLargeJSON(r, g.ID, g.metadata, group.MetadataBytesMax)
+	noteLargeJSON(r, g.ID, g.metadata, grid.MetadataBytesDefault)
 	g.Metadata = string(g.metadata)
 	groupRow, nameRow := group.ImportedRows(g.Group, g.requests, g.banned)
 	r.PutRow(groupRows, groupRow)

@@ -136,7 +136,7 @@ func readBoardRecords(r *Reader) error {
 	seconds := func(t Time) uint32 { return uint32(min(boardSeconds(t), math.MaxUint32)) }
 	return r.Each(query, dest, func() error {
 		x.End, x.Created, x.Updated = boardSeconds(end), max(seconds(created), 1), seconds(updated)
-		x.Metadata = recordMetadata(x.Metadata)
+		x.Owner, x.Metadata = x.Owner.OrSystem(), recordMetadata(x.Metadata)
 		key, value, err := x.Item()
 		switch latest, tooMany := excess[x.Board]; {
 		case skipped[x.Board]:

@@ -91,14 +91,14 @@ func TestBoardAndMessageMisfits(t *testing.T) {
 	src := playerSource(t, 1)
 	src.Exec(`insert into leaderboard (id, reset_schedule) values ('good', null), ('bad', 'sometimes');
 		insert into leaderboard_record (leaderboard_id, owner_id, metadata) values ('bad', p(1), '{}'),
-			('good', p(1), to_jsonb(repeat('x', 300000))), ('good', '00000000-0000-0000-0000-000000000000', '{}')`)
+			('good', p(1), to_jsonb(repeat('x', 300000)))`)
 	addMessages(src, `values (1, 0, 0, to_jsonb(repeat('x', 300000))), (2, 0, 0, '{}')`)
 	src.Exec(`update message set stream_mode = 9 where id = p(2)`)
 	report, count := importtest.DryRun(t, src), int64(0)
 	for _, m := range report.Misfits {
 		count += m.Count
 	}
-	if count != 6 {
-		t.Errorf("got %d misfits, want 6: %+v", count, report.Misfits)
+	if count != 5 {
+		t.Errorf("got %d misfits, want 5: %+v", count, report.Misfits)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"math/rand/v2"
 
 	"github.com/thronggrid/throng/cmd/internal/importer/spool"
+	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/core/bulk"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -26,6 +27,8 @@ type state struct {
 	Blocks   map[string]int `json:"blocks"`
 	Writing  bool           `json:"writing"`  // some changes in the manifest may not be written yet
 	Finished bool           `json:"finished"` // Finish has deleted the manifest
+	// Digest summarizes the source's items, so that an export can tell whether they have changed.
+	Digest Digest `json:"digest"`
 }
 
 // entry is a manifest's record of one item. A zero hash means that the item is absent.
@@ -124,7 +127,7 @@ func (x *run) saveManifest(ctx context.Context) error {
 		}
 	}
 	x.state = state{Run: x.state.Run, Source: x.source, Manifest: x.state.Run, Blocks: blocks,
-		Writing: true}
+		Writing: true, Digest: x.digest}
 	return x.saveAndPrune(ctx)
 }
 
@@ -142,7 +145,8 @@ func (x *run) saveAndPrune(ctx context.Context) error {
 }
 
 // Finish ends a move. It deletes the server's manifest, whose keys contain personal data, and makes
-// later runs fail unless they set Options.Overwrite. It does not use the source.
+// later runs fail unless they set Options.Overwrite. From then on, passwords get hashes that Nakama
+// cannot check. It does not use the source.
 func Finish(ctx context.Context, o Options) error {
 	x := newRun(o)
 	switch err := x.loadState(ctx); {
@@ -153,6 +157,20 @@ func Finish(ctx context.Context, o Options) error {
 	case x.state.Writing || x.state.Run != x.state.Manifest:
 		return errors.New("the last import is incomplete: run 'throng import nakama' again first")
 	}
-	x.state = state{Finished: true}
-	return x.saveAndPrune(ctx)
+	x.state = state{Finished: true, Source: x.state.Source, Digest: x.state.Digest}
+	if err := x.saveAndPrune(ctx); err != nil {
+		return err
+	}
+	return x.markMove(ctx, false)
+}
+
+// markMove tells the server whether the game could still go back to Nakama.
+func (x *run) markMove(ctx context.Context, moving bool) error {
+	marker := account.MoveMarker()
+	if !moving {
+		marker.Value = nil
+	}
+	_, err := x.send(ctx, bulk.Request{Action: bulk.WriteItems,
+		Set: account.ImportedTombstones.Name, Items: []bulk.Item{marker}})
+	return err
 }

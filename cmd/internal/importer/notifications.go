@@ -34,7 +34,7 @@ func readNotifications(r *Reader) error {
 				putNotificationCounts(r, &list)
 				list = notification.ImportedList{User: user}
 			}
-			noteLargeJSON(r, n.ID, content, notification.ContentBytesMax)
+			noteLargeJSON(r, n.ID, content, grid.MetadataBytesDefault)
 			n.Content = string(content)
 			r.PutRow(notificationRows, list.Add(&n))
 			return nil

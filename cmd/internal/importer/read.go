@@ -40,7 +40,10 @@ func (x *run) read(ctx context.Context, address *pgx.ConnConfig) error {
 	}
 	defer conn.Close(ctx)
 	r := &Reader{ctx: ctx, run: x, conn: conn, columns: map[string][]string{}}
-	if err := r.readSchema(); err != nil {
+	if err := r.listColumns(); err != nil {
+		return err
+	}
+	if err := r.checkSchema(); err != nil {
 		return err
 	}
 	if err := x.checkSource(); err != nil {
@@ -52,7 +55,7 @@ func (x *run) read(ctx context.Context, address *pgx.ConnConfig) error {
 		}
 	}
 	x.report.OtherTables, x.report.OtherColumns = r.notImported()
-	return nil
+	return r.noteForeignKeys()
 }
 
 func (r *Reader) readTable(t Table) error {

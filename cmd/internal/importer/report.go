@@ -3,9 +3,11 @@ package importer
 import (
 	"fmt"
 	"slices"
+	"time"
 )
 
-// Report is the result of a run.
+// Report is the result of a run. In an export, the source is Throng, the server is the database,
+// and each table has one set.
 type Report struct {
 	Schema string         `json:"schema"` // the source's last migration
 	Rows   int64          `json:"rows"`   // in all imported tables of the source
@@ -24,6 +26,16 @@ type Report struct {
 	Deleted  int64   `json:"deleted"`
 	Verified bool    `json:"verified"`
 	Seconds  float64 `json:"seconds"`
+	// SnapshotTime is the moment whose data an export has copied.
+	SnapshotTime time.Time `json:"snapshot_time,omitzero"`
+}
+
+// clearChanges resets the counts of an export that was rolled back.
+func (r *Report) clearChanges() {
+	r.Written, r.Deleted = 0, 0
+	for _, t := range r.Tables {
+		t.Sets[0].Written, t.Sets[0].Deleted = 0, 0
+	}
 }
 
 // TableReport describes a table of the source, and the sets that its rows were converted to. A set

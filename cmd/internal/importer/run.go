@@ -9,6 +9,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/thronggrid/throng/cmd/internal/importer/spool"
 	"github.com/thronggrid/throng/grid/core/bulk"
 )
@@ -20,6 +22,7 @@ type Options struct {
 
 	SkipMisfits      bool     // import the other rows although some do not fit
 	Overwrite        bool     // replace conflicting data on the server
+	VerifyOnly       bool     // compare the server with the source, and write nothing
 	IgnoreMigrations []string // unknown migrations to accept
 
 	Examples int           // how many rows the report lists for each finding
@@ -35,6 +38,7 @@ type run struct {
 	progress progress
 	plans    []*plan
 	source   int64  // see state.Source
+	digest   Digest // of all items in the source
 	state    state  // as stored on the server
 	rawState []byte // the encoding of state
 
@@ -61,25 +65,17 @@ func Run(ctx context.Context, o Options) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	file, err := spool.Create(o.TempDir)
-	if err != nil {
-		return nil, err
-	}
-	defer file.Close()
 	x := newRun(o)
-	for _, set := range Sets() {
-		x.plans = append(x.plans, &plan{Set: set, report: SetReport{Name: set.Name},
-			items:    file.NewSorter(),
-			manifest: file.NewList(), deletes: file.NewList(), puts: file.NewList()})
-	}
 	if o.Server != nil {
 		if err := x.loadState(ctx); err != nil {
 			return nil, err
 		}
 	}
-	if err := x.read(ctx, address); err != nil {
+	release, err := x.readAll(ctx, address)
+	if err != nil {
 		return nil, err
 	}
+	defer release()
 	err = x.apply(ctx)
 	x.report.Seconds = time.Since(start).Seconds()
 	return x.report, err
@@ -90,24 +86,57 @@ func newRun(o Options) *run {
 		progress: progress{out: cmp.Or(o.Progress, io.Discard), printed: time.Now()}}
 }
 
-// apply runs the phases that follow the reading of the source.
-func (x *run) apply(ctx context.Context) error {
-	var items int64
+// readAll makes the plans, and reads the source's items into them. Unless it fails, the caller must
+// call release, which discards the items.
+func (x *run) readAll(ctx context.Context, address *pgx.ConnConfig) (release func(), _ error) {
+	file, err := spool.Create(x.TempDir)
+	if err != nil {
+		return nil, err
+	}
+	for _, set := range Sets() {
+		x.plans = append(x.plans, &plan{Set: set, report: SetReport{Name: set.Name},
+			items:    file.NewSorter(),
+			manifest: file.NewList(), deletes: file.NewList(), puts: file.NewList()})
+	}
+	if err := x.read(ctx, address); err != nil {
+		file.Close()
+		return nil, err
+	}
+	return file.Close, nil
+}
+
+// sum sets the digest of each set's items in the source, and of all of them.
+func (x *run) sum(ctx context.Context) error {
 	for _, p := range x.plans {
 		err := p.eachItem(func(key, value []byte) error {
-			p.report.Source.add(p.Hash(key, value))
+			hash := p.Hash(key, value)
+			p.report.Source.add(hash)
+			x.digest.add(hash)
 			return ctx.Err()
 		})
-		if items += p.report.Source.Items; err != nil {
+		if err != nil {
 			return err
 		}
 	}
-	if n := Count(x.report.Misfits); n > 0 && !x.SkipMisfits {
+	return nil
+}
+
+// apply runs the phases that follow the reading of the source.
+func (x *run) apply(ctx context.Context) error {
+	if err := x.sum(ctx); err != nil {
+		return err
+	}
+	items := x.digest.Items
+	if n := Count(x.report.Misfits); n > 0 && !x.SkipMisfits && !x.VerifyOnly {
 		return fmt.Errorf("nothing was written, because some rows do not fit (%d): apply the "+
 			"remedies in the report, or leave these rows out with --skip-misfits", n)
 	}
 	if x.Server == nil {
 		return nil
+	}
+	if x.VerifyOnly {
+		x.progress.begin("verify", items)
+		return x.verifyOnly(ctx)
 	}
 	x.progress.begin("compare", items)
 	for _, p := range x.plans {
@@ -130,7 +159,7 @@ func (x *run) apply(ctx context.Context) error {
 // checkSource prevents a mistyped address from deleting everything that was imported before.
 func (x *run) checkSource() error {
 	switch {
-	case x.Overwrite || len(x.rawState) == 0:
+	case x.Overwrite || x.VerifyOnly || len(x.rawState) == 0:
 		return nil
 	case x.state.Finished:
 		return errors.New("the move to this server was ended with 'throng import finish', and " +

@@ -288,3 +288,31 @@ func TestRunChecksTheSchema(t *testing.T) {
 	s.Exec(`drop table migration_info`)
 	expectFailure(t, o, "not a Nakama database")
 }
+
+func TestVerifyOnly(t *testing.T) {
+	src, n := importtest.NewSource(t), importtest.StartNode(t)
+	setObjects(src, "a1 b1 c1")
+	importtest.Import(t, src, n)
+	o := intercept(importtest.Options(src, n), func(q *bulk.Request) error {
+		if !slices.Contains([]bulk.Action{bulk.GetState, bulk.GetBlock, bulk.HashItems}, q.Action) {
+			t.Errorf("the action %d writes", q.Action)
+		}
+		return nil
+	})
+	if o.VerifyOnly = true; !importtest.Run(t, o).Verified {
+		t.Error("not verified")
+	}
+	setObjects(src, "a1 b2 d1")
+	expectFailure(t, o, "differs from Nakama in 3 of the items")
+}
+
+func TestForeignKeysAreReported(t *testing.T) {
+	src := importtest.NewSource(t)
+	src.Exec(`create table "My Orders" (buyer uuid references users);
+		alter table storage add foreign key (user_id) references users`)
+	notes := importtest.DryRun(t, src).Notes
+	want := []string{`ALTER TABLE "My Orders" DROP CONSTRAINT "My Orders_buyer_fkey";`}
+	if len(notes) != 1 || !slices.Equal(notes[0].Examples, want) {
+		t.Errorf("got %+v", notes)
+	}
+}

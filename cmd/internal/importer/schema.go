@@ -8,13 +8,36 @@ import (
 	"strings"
 )
 
-// migrations lists the timestamps that start the names of Nakama's migrations, up to version 3.40.
+// migrations lists the names of Nakama's migrations, up to version 3.40.
 var migrations = []string{
-	"20180103142001", "20180805174141", "20200116134800", "20200615102232", "20201005180855",
-	"20210416090601", "20220426122825", "20221027145900", "20230222172540", "20230706095800",
-	"20240715155039", "20240725115145", "20240801100859", "20250113112512", "20250703094700",
-	"20250926112031", "20251015150737", "20260319134532",
+	"20180103142001_initial_schema.sql",
+	"20180805174141-tournaments.sql",
+	"20200116134800-facebook-instant-games.sql",
+	"20200615102232-apple.sql",
+	"20201005180855-console.sql",
+	"20210416090601-purchase.sql",
+	"20220426122825-subscription.sql",
+	"20221027145900-subscription-raw-columns.sql",
+	"20230222172540-purchases-not-null-uid-1.sql",
+	"20230222172540-purchases-not-null-uid-2.sql",
+	"20230706095800-leaderboard-list-index.sql",
+	"20240715155039-leaderboard-rank-enable.sql",
+	"20240725115145-purchase-index-change.sql",
+	"20240801100859-add-console-user-mfa.sql",
+	"20250113112512_add_user_edge_metadata.sql",
+	"20250703094700-add-console-settings.sql",
+	"20250926112031-console-fine-grained-acl.sql",
+	"20251015150737-add-user-notes-audit-acl-templates.sql",
+	"20260319134532-add-display-name-index.sql",
 }
+
+const (
+	// migrationTimeBytes is the length of the timestamp that starts a migration's name.
+	migrationTimeBytes = len("20180103142001")
+	// oldestExported is the timestamp of the last migration that added a column which an export
+	// writes.
+	oldestExported = "20250113112512"
+)
 
 // knownColumns lists the columns of the imported tables. Nakama 2.1 has the required columns, and
 // later versions added the others.
@@ -47,8 +70,8 @@ var knownColumns = map[string]struct{ required, added string }{
 		"update_time"},
 }
 
-// readSchema loads the source's tables and columns, and rejects a schema that is not known.
-func (r *Reader) readSchema() error {
+// listColumns loads the database's tables and columns.
+func (r *Reader) listColumns() error {
 	// Unlike information_schema, the catalog also lists tables that the user may not read.
 	const query = `SELECT CASE WHEN pg_table_is_visible(c.oid) THEN c.relname::text
 			ELSE n.nspname::text || '.' || c.relname::text END, a.attname::text, now()
@@ -63,8 +86,13 @@ func (r *Reader) readSchema() error {
 		return nil
 	})
 	if err != nil {
-		return fmt.Errorf("list the source's tables: %w", err)
+		return fmt.Errorf("list the database's tables: %w", err)
 	}
+	return nil
+}
+
+// checkSchema rejects a schema that is not known.
+func (r *Reader) checkSchema() error {
 	if !r.Has("migration_info") {
 		return errors.New("this is not a Nakama database, because the table migration_info is " +
 			"missing: check the database name and search_path in the address")
@@ -91,7 +119,8 @@ func (r *Reader) readMigrations() error {
 	var unknown []string
 	const query = "SELECT id, applied_at::timestamptz FROM migration_info ORDER BY id"
 	err := r.Each(query, []any{&name, &applied}, func() error {
-		switch i := slices.Index(migrations, name[:min(len(name), len(migrations[0]))]); {
+		known := func(m string) bool { return strings.HasPrefix(name, m[:migrationTimeBytes]) }
+		switch i := slices.IndexFunc(migrations, known); {
 		case i == 0:
 			r.run.source, r.run.report.Schema = int64(applied), name
 		case i > 0:
@@ -112,6 +141,24 @@ func (r *Reader) readMigrations() error {
 		return errors.New("unknown schema: migration_info lists none of Nakama's migrations")
 	}
 	return nil
+}
+
+// noteForeignKeys reports the game's own tables that refer to imported ones. After the switch, such
+// a key rejects every row for a new player or group.
+func (r *Reader) noteForeignKeys() error {
+	const query = `SELECT conrelid::regclass::text, quote_ident(conname), confrelid::regclass::text
+		FROM pg_constraint WHERE contype = 'f' ORDER BY 1, 2`
+	var table, name, target string
+	return r.Each(query, []any{&table, &name, &target}, func() error {
+		if report := r.run.report; report.table(table) == nil && report.table(target) != nil &&
+			table != "users_notes" {
+			r.run.addFinding(&report.Notes, target,
+				fmt.Sprintf("ALTER TABLE %s DROP CONSTRAINT %s;", table, name),
+				"one of the game's own tables has a foreign key to this table",
+				"run these statements at the switch, or inserts for new rows of it will fail")
+		}
+		return nil
+	})
 }
 
 // notImported returns the source's tables and columns that no Table reads.

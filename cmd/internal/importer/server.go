@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -16,22 +17,35 @@ import (
 type Server func(ctx context.Context, request []byte) ([]byte, error)
 
 // send sends a request, and retries temporary failures for up to Options.Patience.
-func (x *run) send(ctx context.Context, q bulk.Request) ([]byte, error) {
+func (x *run) send(ctx context.Context, q bulk.Request) (reply []byte, err error) {
 	q.State = x.rawState
 	size := 64 + len(q.State) + len(q.Data)
 	for _, item := range q.Items {
 		size += len(item.Key) + len(item.Value) + 10
 	}
-	body, start := q.Append(make([]byte, 0, size)), time.Now()
+	body := q.Append(make([]byte, 0, size))
+	// If the first request gets no reply, the address is probably wrong.
+	err = x.retry(ctx, q.Action != bulk.GetState, func() (err error) {
+		reply, err = x.Server(ctx, body)
+		return err
+	})
+	return reply, err
+}
+
+// retry repeats a request while the server reports a temporary failure, for up to Options.Patience.
+// If the server has been reached before, a request without a reply is repeated too.
+func (x *run) retry(ctx context.Context, reached bool, request func() error) error {
+	var start time.Time // of the first failure
 	for pause := 20 * time.Millisecond; ; pause = min(2*pause, time.Second) {
-		reply, err := x.Server(ctx, body)
-		// If the first request gets no reply, the address is probably wrong.
-		temporary := q.Action != bulk.GetState
+		err := request()
+		start = cmp.Or(start, time.Now())
+		_, refused := errors.AsType[RefusedError](err)
+		temporary := reached && !refused
 		if refusal, ok := errors.AsType[*fault.Error](err); ok {
 			temporary = refusal.Code.Again() != fault.Never
 		}
 		if err == nil || !temporary || ctx.Err() != nil || time.Since(start) >= x.Patience {
-			return reply, err
+			return err
 		}
 		x.progress.retrying(err)
 		select {

@@ -53,8 +53,9 @@ func readUsers(r *Reader) error {
 		) d on user_id = id`, dest, func() error {
 		if u.id != (grid.ID{}) {
 			u.putAccount(r)
-		} else if objectText(u.metadata) != "" {
-			r.Misfit("the system user", "the system user has metadata", remedySystemUser)
+		} else if text := objectText(u.metadata); text != "" {
+			r.PutRow(profileRows, (&profile.Profile{Language: "en",
+				Metadata: text}).Row(grid.SystemUser))
 		}
 		return nil
 	})
@@ -63,9 +64,6 @@ func readUsers(r *Reader) error {
 	}
 	return noteDeviceSettings(r)
 }
-
-const remedySystemUser = "Throng has no account for the system user: move the data to a " +
-	"storage object"
 
 func userLabel(id grid.ID) string { return "user " + id.String() }
 
@@ -110,7 +108,7 @@ func (u *sourceUser) putProfile(r *Reader) {
 		r.Note(userLabel(u.id), "the language tag is empty", `Throng reports it as "en"`)
 	}
 	if p != (profile.Profile{Language: "en"}) {
-		noteLargeJSON(r, u.id, u.metadata, profile.MetadataBytesMax)
+		noteLargeJSON(r, u.id, u.metadata, grid.MetadataBytesDefault)
 		r.PutRow(profileRows, p.Row(u.id))
 	}
 }

@@ -63,13 +63,22 @@ func TestAccounts(t *testing.T) {
 	})
 }
 
-func TestPasswordsAreRehashed(t *testing.T) {
+func TestPasswordsAreRehashedAfterTheMove(t *testing.T) {
 	src, c := playerSource(t, 1), gameClient{t: t, node: importtest.StartNode(t)}
+	o := importtest.Options(src, c.node)
+	o.Overwrite = true
+	hasBcrypt := func(want bool) {
+		t.Helper()
+		x, err := (&account.Client{Calls: c.node.Services.Calls}).Get(t.Context(), playerID(1))
+		if err != nil || account.IsBcrypt(x.Secret) != want {
+			t.Fatalf("the hash is %q, %v; want bcrypt: %v", x.Secret, err, want)
+		}
+	}
 	setPassword := func(password string) {
 		hash, err := bcrypt.GenerateFromPassword([]byte(password), bcrypt.MinCost)
 		program.Must(t, err)
 		src.Exec(`update users set email = 'ann@example.com', password = $1 where id = p(1)`, hash)
-		importtest.Import(t, src, c.node)
+		importtest.Run(t, o)
 	}
 	login := func(status int, password string) {
 		t.Helper()
@@ -78,13 +87,15 @@ func TestPasswordsAreRehashed(t *testing.T) {
 	long := strings.Repeat("x", 72)
 	setPassword(long)
 	login(401, long[1:])
+	login(200, long)
+	hasBcrypt(true)
+	program.Must(t, importer.Finish(t.Context(), o))
 	login(200, long+"a typing error")
 	src.Exec(`update users set display_name = 'Ann' where id = p(1)`)
-	importtest.Import(t, src, c.node) // the new hash is not a conflict, and it stays
-	x, err := (&account.Client{Calls: c.node.Services.Calls}).Get(t.Context(), playerID(1))
-	if err != nil || account.CheckBcrypt(x.Secret) == nil {
-		t.Fatalf("the bcrypt hash was not replaced: %v", err)
+	if r := importtest.Run(t, o); r.Written != 1 {
+		t.Errorf("wrote %d items", r.Written)
 	}
+	hasBcrypt(false) // an import keeps the new hash
 	login(200, long+"the real end")
 	login(401, long[1:])
 	setPassword("changed in Nakama")

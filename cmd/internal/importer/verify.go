@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 )
@@ -15,7 +16,7 @@ func (x *run) verify(ctx context.Context) error {
 		}
 		p.report.Server, equal = &digest, equal && digest == p.report.Source
 	}
-	if !x.lostWrites { // otherwise the next run repeats the writes
+	if !x.lostWrites && !x.VerifyOnly { // otherwise the next run repeats the writes
 		x.state.Writing = false
 		if err := x.saveState(ctx); err != nil {
 			return err
@@ -29,6 +30,22 @@ func (x *run) verify(ctx context.Context) error {
 	return nil
 }
 
+// verifyOnly reads back every item of the source, and every imported item that the source no longer
+// has.
+func (x *run) verifyOnly(ctx context.Context) error {
+	for _, p := range x.plans {
+		err := x.eachCandidate(ctx, p, func(c candidate) error {
+			c.stored = c.wanted // nothing is to be written
+			p.add(&c)
+			return nil
+		})
+		if err := cmp.Or(err, p.manifest.Flush()); err != nil {
+			return err
+		}
+	}
+	return x.verify(ctx)
+}
+
 // readBack returns the digest of a set's items on the server, and reports the items that differ.
 func (x *run) readBack(ctx context.Context, p *plan) (digest Digest, err error) {
 	b := batcher[*entry]{atOnce: batchesAtOnce}
@@ -40,7 +57,10 @@ func (x *run) readBack(ctx context.Context, p *plan) (digest Digest, err error) 
 			}
 			problem := "changed or deleted on Throng after it was imported, and left as it is"
 			remedy := "--overwrite restores Nakama's data, which undoes players' progress on Throng"
-			if e.written {
+			if x.VerifyOnly {
+				problem = "different on Throng and in Nakama"
+				remedy = "before the switch, run the import again"
+			} else if e.written {
 				x.lostWrites = true
 				problem = "written by this run, but different when read back"
 				remedy = "keep players and scripts off Throng, and run the import again"

@@ -29,17 +29,13 @@ func readWallets(r *Reader) error {
 		select user_id, count(*) as entries from wallet_ledger group by user_id
 		) l on user_id = id where wallet <> '{}' or entries > 0`,
 		[]any{&user, &balances, &entries}, func() error {
-			if user == (grid.ID{}) {
-				r.Misfit("the system user", "the system user has a wallet", remedySystemUser)
-				return nil
-			}
 			amounts := parseAmounts(r, "wallet of user", user, balances)
 			if len(amounts) > wallet.CurrenciesMax {
 				r.Note(userLabel(user),
 					fmt.Sprintf("the wallet has more than %d currencies", wallet.CurrenciesMax),
 					"all are imported and usable, but their number cannot grow")
 			}
-			r.PutRow(walletRows, wallet.ImportedRow(user, amounts, uint64(entries)))
+			r.PutRow(walletRows, wallet.ImportedRow(user.OrSystem(), amounts, uint64(entries)))
 			return nil
 		})
 	if err != nil {
@@ -56,14 +52,12 @@ func readLedgers(r *Reader) error {
 		from wallet_ledger order by user_id, create_time, id`,
 		[]any{&user, &e.ID, &changes, &metadata, (*Time)(&e.Time), (*Time)(&e.Updated)},
 		func() error {
-			if user == (grid.ID{}) { // reported with the wallet
-				return nil
-			}
+			user = user.OrSystem()
 			if e.Number++; user != previous {
 				previous, e.Number = user, 1
 			}
 			e.Amounts, e.Metadata = parseAmounts(r, "entry", e.ID, changes), string(metadata)
-			noteLargeJSON(r, e.ID, metadata, wallet.MetadataBytesMax)
+			noteLargeJSON(r, e.ID, metadata, grid.MetadataBytesDefault)
 			entryRow, idRow := wallet.ImportedEntryRows(user, &e)
 			r.PutRow(ledgerRows, entryRow)
 			r.PutRow(ledgerIDRows, idRow)

@@ -40,7 +40,7 @@ func (x *run) write(ctx context.Context) error {
 			return fmt.Errorf("finish %s: %w", p.Name, err)
 		}
 	}
-	return nil
+	return x.markMove(ctx, true)
 }
 
 // writeList sends a list of changes to the server, and adds the acknowledged items to count.

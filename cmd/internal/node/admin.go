@@ -41,7 +41,7 @@ func (n *Node) startAdmin() (err error) {
 			Survey: n.survey, ShardOf: func(s grid.Slot) int { return n.core.Shards.ShardOf(s) },
 			Finalise: n.finalise, Forget: n.forget, Controller: orders{n}, Verify: n.verify,
 			Recovery: admin.Recovery{Assess: n.planRecovery, Order: n.startRecovery},
-			Hot:      n.hot, Backup: n.backup, Import: n.Import,
+			Hot:      n.hot, Backup: n.backup, Import: n.Import, Export: n.Export,
 			Checked: n.checks.passed, Checkpoints: nodeCheckpoints{n}, Modules: n.modules},
 	})
 	if err != nil {

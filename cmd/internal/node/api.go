@@ -43,6 +43,7 @@ func (n *Node) openAPI(
 		Calls: calls, Keys: n.secrets.tokenKeys, Lifetimes: tokenLifetimes(&c.Tokens),
 		ServerKey: n.secrets.serverKeys, NamedKeys: n.guard, Gateways: gateways,
 		BodyBytesMax: c.Limits.RequestBytesMax,
+		Headers:      c.Clients.Headers(),
 		APIKey:       apiKeys(c), Refuse: a.refusal, Level: level,
 		Stores:             n.stores,
 		StoreNotifications: n.stores.Notifications(),

@@ -10,9 +10,9 @@ import (
 	"github.com/thronggrid/throng/netio/credential"
 )
 
-// loadNakamaKeys reads the keys that verify the tokens that Nakama issued before an import.
+// loadNakamaKeys reads the keys with which Nakama signed its tokens before an import.
 func (n *Node) loadNakamaKeys(c *config.Config) (err error) {
-	var k credential.NakamaKeys
+	k := credential.NakamaKeys{Sign: !c.Tokens.NakamaKeysVerifyOnly}
 	if k.Session, err = readNakamaKey(c.Tokens.NakamaSessionKeyFile); err != nil {
 		return fmt.Errorf("read nakama_session_key_file: %w", err)
 	}
@@ -45,10 +45,13 @@ func readNakamaKey(file string) ([]byte, error) {
 }
 
 // nakamaKeysAt returns the keys for Nakama's tokens. There are none below the feature level of
-// imports, because older replicas would open sessions for players who have no account.
+// imports, because older replicas would open sessions for players who have no account. They sign
+// from level 4, because an older node would ignore the version in such a token.
 func (s *secrets) nakamaKeysAt(level uint64) credential.NakamaKeys {
 	if level < 3 {
 		return credential.NakamaKeys{}
 	}
-	return *s.nakamaKeys.Load()
+	k := *s.nakamaKeys.Load()
+	k.Sign = k.Sign && level >= 4
+	return k
 }

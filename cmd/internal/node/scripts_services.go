@@ -37,10 +37,10 @@ func scriptConfig(started, latest *config.Config) nk.Config {
 	host, port, _ := net.SplitHostPort(started.Clients.Addr)
 	x := nk.Config{Address: host, Env: started.Scripts.Env,
 		SessionLife: started.Tokens.SessionLife, RefreshLife: started.Tokens.RefreshLife,
-		SingleSession: started.Clients.SingleSession,
-		LogLevel:      strings.ToLower(latest.Logs.Level().String()),
-		APIKey:        cmp.Or(latest.Clients.APIKey, DefaultAPIKey),
-		HTTPKey:       cmp.Or(latest.Clients.HTTPKeys...)}
+		SingleSession: started.Clients.SingleSession, Only: started.Clients.Only(),
+		LogLevel: strings.ToLower(latest.Logs.Level().String()),
+		APIKey:   cmp.Or(latest.Clients.APIKey, DefaultAPIKey),
+		HTTPKey:  cmp.Or(latest.Clients.HTTPKeys...)}
 	x.Name, _ = os.Hostname() // empty on error
 	x.Port, _ = strconv.Atoi(port)
 	return x

@@ -169,7 +169,8 @@ func (n *Node) serveClients(ctx context.Context, s *grid.Services) (err error) {
 	n.scripts = n.newScripts()
 	n.matches = n.core.HostMatches(
 		authoritative.Options{Open: n.scripts.OpenMatch, Clock: n.clock,
-			Log: n.scriptLog.Tee(n.log)})
+			EmptyTime: n.config.Scripts.MatchEmptyTimeout, Log: n.scriptLog.Tee(n.log),
+			InputsMax: n.config.Scripts.MatchInputsMax})
 	s.FeatureLevel, s.Indexes, s.Gateways = n.level, n.indexes.Serve, n.core.Forwarder
 	s.Functions, s.Matches = n.scripts, n.matches
 	edge := n.edgeOptions(s)
@@ -258,6 +259,8 @@ func (n *Node) edgeOptions(s *grid.Services) netio.Options {
 		HTTPPaths: nakama.Prefixes(),
 		Origins:   c.Clients.WebsocketOrigins, Grace: c.Clients.SessionGrace,
 		SingleSession:      c.Clients.SingleSession,
+		Only:               c.Clients.Only(),
+		PingAfter:          c.Clients.PingAfter,
 		FrameBytesMax:      c.Limits.FrameBytesMax,
 		MessageBytesMax:    c.Limits.MessageBytesMax,
 		ConnectionsMax:     c.Limits.ConnectionsMax,

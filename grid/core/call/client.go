@@ -42,6 +42,7 @@ type Client struct {
 	ops         map[grid.Kind]*grid.Op    // the operations in c.list, by kind
 	hooks       atomic.Pointer[hookTable] // nil if there are no hooks
 	repeats     repeats
+	refusals    refusals
 	stateLimits atomic.Pointer[grid.Limits]
 	rates       atomic.Pointer[Rates]
 
@@ -221,12 +222,13 @@ func (c *Client) run(
 	}
 	caller.Limits = c.StateLimits()
 	if op.Serve != nil {
-		return c.serve(ctx, caller, op, q)
+		reply, err := c.serve(ctx, caller, op, q)
+		return reply, c.NoteError(err)
 	}
 	in := pack.NewCursor(q.fields)
 	key, body, err := op.Accept(caller, &in, q.n, make([]byte, 0, len(q.fields)+requestBytes))
 	if err != nil {
-		return nil, err
+		return nil, c.NoteError(err)
 	}
 	if op.Closes(caller, key) {
 		// The operation is only for members of the stream. A caller without a connection cannot be

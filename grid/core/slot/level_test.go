@@ -25,6 +25,7 @@ func TestLevelOne(t *testing.T) {
 		0x0184:                "boards have no command 0x0184",
 		0x0185:                "boards have no command 0x0185",
 		0x0186:                "boards have no command 0x0186",
+		0x010a:                "boards have no command 0x010a",
 		0x0187:                "boards have no command 0x0187",
 		session.KindJoin:      "sessions have no command 0x0205",
 		session.KindLeave:     "sessions have no command 0x0206",

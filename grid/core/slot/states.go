@@ -58,6 +58,9 @@ func (s states) feature(kind grid.Kind) grid.State {
 	return s.at(int(at) - 1)
 }
 
+// State returns a feature's state for reading.
+func (s states) State(f *grid.Feature) grid.State { return s.feature(f.Kinds) }
+
 // at returns the read-only state of feature i.
 func (s states) at(i int) grid.State {
 	if s != nil && s[i] != nil {

@@ -46,12 +46,14 @@ func TestSubject(t *testing.T) {
 	entry := leaderboard.JoinRequest{Board: "b", Owner: grid.ID{1}}
 	more := leaderboard.AttemptsRequest{Board: "b", Owner: grid.ID{1}}
 	gone := leaderboard.DeleteRequest{Board: "b"}
+	keep := leaderboard.KeepRequest{Board: "b", Seconds: 1}
 	end := session.EndRequest{Session: 9}
 	join := session.JoinRequest{User: caller.User, Key: string(grid.AppendKey(nil, grid.StreamRoom, "lobby"))}
 	leave := session.LeaveRequest{User: join.User, Key: join.Key}
 	requests := map[grid.Kind]subjectOf{
 		leaderboard.KindCreate:      {board.Fields(), []func([]byte) []byte{board.Append}, "b"},
 		leaderboard.KindDelete:      {gone.Fields(), []func([]byte) []byte{gone.Append}, "b"},
+		leaderboard.KindKeep:        {keep.Fields(), []func([]byte) []byte{keep.Append}, "b"},
 		leaderboard.KindSubmit:      {score.Fields(), []func([]byte) []byte{score.Append}, "b"},
 		leaderboard.KindWrite:       {write.Fields(), []func([]byte) []byte{write.Append}, "b"},
 		leaderboard.KindAttempt:     {write.Fields(), []func([]byte) []byte{write.Append}, "b"},

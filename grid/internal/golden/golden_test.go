@@ -141,6 +141,10 @@ func compare(t *testing.T, name string, got []string) {
 		}
 		return
 	}
+	// Before it hashes a password, newer code reads account.MoveMarker, with a query that the release answers too.
+	got = slices.DeleteFunc(got, func(line string) bool {
+		return strings.Contains(line, " query 059b slot=2191 91c413088f74c7aa5219560252828c269064fbdb6786 ")
+	})
 	want, same := recording(t, name), 0
 	for same < min(len(want), len(got)) && want[same] == got[same] {
 		same++

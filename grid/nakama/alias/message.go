@@ -11,11 +11,13 @@ import (
 )
 
 // OfMessage returns a message's UUID, derived from its stream key and sequence number.
-func OfMessage(key string, seq uint64) string {
-	var id grid.ID
+func OfMessage(key string, seq uint64) string { return MessageID(key, seq).String() }
+
+// MessageID is like OfMessage, but does not format the UUID.
+func MessageID(key string, seq uint64) (id grid.ID) {
 	binary.BigEndian.PutUint64(id[:], xxhash.Sum64String(key))
 	binary.BigEndian.PutUint64(id[8:], seq)
-	return id.String()
+	return id
 }
 
 // Message returns the sequence number in a message ID, or 0 if the ID is not from this channel.
@@ -94,9 +96,12 @@ func Object(content string) string {
 }
 
 // OfSender formats a sender's ID. Messages from a backend get the zero UUID.
-func OfSender(id grid.ID) string {
+func OfSender(id grid.ID) string { return SenderID(id).String() }
+
+// SenderID is like OfSender, but does not format the UUID.
+func SenderID(id grid.ID) grid.ID {
 	if id == grid.ServersUser() {
-		id = grid.ID{}
+		return grid.ID{}
 	}
-	return id.String()
+	return id
 }

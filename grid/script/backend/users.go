@@ -11,15 +11,14 @@ import (
 )
 
 // Users looks up users by ID and by username, omitting duplicates and unknown users. The zero ID
-// selects the system user, which comes last.
+// selects the system user.
 func (c Client) Users(ctx context.Context, ids []grid.ID, names []string) ([]nakama.User, error) {
-	isSystem := func(id grid.ID) bool { return id == grid.ID{} }
-	players := slices.DeleteFunc(slices.Clone(ids), isSystem)
+	players := slices.Clone(ids)
+	for i := range players {
+		players[i] = players[i].OrSystem()
+	}
 	users, _, err := nakama.LoadUsers(nakama.ReadingUsers(ctx), c.Calls,
 		grid.Caller{Server: true, Script: c.Script}, players, names, true)
-	if err == nil && len(players) < len(ids) {
-		users = append(users, nakama.SystemUser())
-	}
 	return users, err
 }
 
@@ -38,7 +37,7 @@ func JoinUsers[T, R any](
 		byID[users[i].ID] = &users[i]
 	}
 	for i := range items {
-		if u := byID[ids[i].String()]; u != nil {
+		if u := byID[ids[i].ForNakama().String()]; u != nil {
 			out = append(out, join(&items[i], *u))
 		}
 	}

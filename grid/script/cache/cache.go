@@ -17,7 +17,7 @@ const (
 	// BytesMax is the maximum total size of all keys and values.
 	BytesMax = 64 << 20
 	// EntryBytesMax is the maximum size of one key and its value.
-	EntryBytesMax = 1 << 20
+	EntryBytesMax = 16 << 20
 )
 
 // Value is an immutable cached value.

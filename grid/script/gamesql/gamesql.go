@@ -32,6 +32,12 @@ type Database interface {
 	Run(ctx context.Context, s Statement) (Result, error)
 }
 
+// Copy is a Database that may hold Nakama's tables, as 'throng export nakama' writes them.
+type Copy interface {
+	// IsCopy reports whether it does. Scripts may then read those tables.
+	IsCopy(ctx context.Context) bool
+}
+
 // Statement is SQL text with the values of $1, $2 and so on.
 type Statement struct {
 	// Text may hold several statements if there are no parameters and WantsRows is false.
@@ -104,7 +110,9 @@ func (Offline) Run(context.Context, Statement) (Result, error) { return Result{}
 // Run executes a script's statement. The database may be nil.
 func Run(ctx context.Context, db Database, s Statement) (Result, error) {
 	if err := CheckTables(s.Text); err != nil {
-		return Result{}, err
+		if c, can := db.(Copy); !can || !c.IsCopy(ctx) {
+			return Result{}, err
+		}
 	}
 	if db == nil {
 		return Result{}, ErrNone

@@ -2,6 +2,7 @@ package gamesql
 
 import (
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -32,8 +33,25 @@ func NakamaTables() []string { return slices.Collect(maps.Keys(replacements)) }
 // NakamaTableError returns the error for a statement that uses one of NakamaTables.
 func NakamaTableError(table string) error {
 	return fault.New(fault.FailedPrecondition, "Throng does not keep Nakama's table %s: use %s. "+
-		"A table of your own needs another name, or a schema as in game.%[1]s",
+		"If script_sql_url names a copy from 'throng export nakama', you can read it but not "+
+		"write it. A table of your own needs another name, or a schema as in game.%[1]s",
 		table, replacements[table])
+}
+
+// copyMark is the SQL comment by which a module says that a query is for an exported copy.
+const copyMark = "/* copy */"
+
+var statementStart = regexp.MustCompile(`(?i)^[\s(]*(select|insert|update|delete|with)\s`)
+
+// CheckLiteral returns a warning if a string in a module is a statement on one of NakamaTables, or
+// else "".
+func CheckLiteral(text string) string {
+	if statementStart.MatchString(text) && !strings.Contains(text, copyMark) {
+		if err := CheckTables(text); err != nil {
+			return fault.Of(err).Message + ". Add " + copyMark + " to a query on the copy"
+		}
+	}
+	return ""
 }
 
 // depthMax is the deepest nesting of parentheses that CheckTables examines.

@@ -73,9 +73,7 @@ func (w *World) send(c nk.Call) {
 	m, by := w.member(c)
 	e := match.DataEvent{Kind: grid.StreamMatch, ID: m.id, Session: by.Session, Sender: by.User,
 		Username: by.Username, OpCode: c.CheckInt64(3), Data: []byte(payload(c, 4)), Reliable: true}
-	if len(e.Data) > match.DataBytesMax {
-		c.RaiseError("a player can send at most %d bytes at once", match.DataBytesMax)
-	}
+	raise(c, w.calls.StateLimits().CheckData(len(e.Data)))
 	dropped := w.host.Stats().Dropped
 	w.host.Send(grid.SlotOf(match.Key(m.id)), e.Append(nil))
 	if w.host.Stats().Dropped > dropped {

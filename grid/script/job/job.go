@@ -1,6 +1,7 @@
 package job
 
 import (
+	"context"
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
@@ -71,6 +72,12 @@ func Add(t *grid.Turn, j Job) {
 	if t.FeatureLevel >= 2 {
 		t.Outbox.Send(home(), kindAdd, appendJob(nil, j))
 	}
+}
+
+// Enqueue is like Add, for a caller outside the slots.
+func Enqueue(ctx context.Context, calls grid.Calls, j Job) error {
+	_, err := calls.Command(ctx, home(), kindAdd, appendJob(nil, j))
+	return err
 }
 
 // Plan lists the jobs that the modules handle.

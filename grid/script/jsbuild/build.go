@@ -74,7 +74,7 @@ func (b *builder) build(files []string) error {
 	case strings.TrimSpace(entry.text) == "":
 		return fmt.Errorf("%s is empty: the entry point must declare InitModule", b.Name)
 	case entry.isModule:
-		return b.bundle(fmt.Sprintf(exposeExported, "./"+b.Name), "")
+		return b.bundle(fmt.Sprintf(exposeExported, "./"+b.Name), "", files)
 	case isTypeScript(b.Name):
 		return b.join(files)
 	}
@@ -90,7 +90,11 @@ func Test(dir fs.FS, file, library string) (Program, error) {
 		if err := b.parse(file).err; err != nil {
 			return err
 		}
-		return b.bundle(fmt.Sprintf("import %q", "./"+file), library)
+		files, err := source.List(dir)
+		if err != nil {
+			return err
+		}
+		return b.bundle(fmt.Sprintf("import %q", "./"+file), library, files.Other)
 	})
 }
 
@@ -99,8 +103,9 @@ type builder struct {
 	Program
 	root string // the module directory's absolute path, without symbolic links
 
-	mu    sync.Mutex // guards Inputs and bytes, because esbuild reads files concurrently
-	bytes int        // source bytes read so far; limited to SourceBytesMax
+	mu       sync.Mutex        // guards Inputs and bytes, because esbuild reads files concurrently
+	bytes    int               // source bytes read so far; limited to SourceBytesMax
+	declared map[string]string // the file of each constant that is declared without a value
 }
 
 // run calls build with a builder for dir. Since esbuild resolves imports on disk, a directory that
@@ -111,7 +116,7 @@ func run(dir fs.FS, build func(*builder) error) (Program, error) {
 		return Program{}, err
 	}
 	defer top.Close()
-	var b builder
+	b := builder{declared: make(map[string]string)}
 	if f, ok := top.(*os.File); ok {
 		b.root, err = filepath.Abs(f.Name())
 	} else if b.root, err = os.MkdirTemp("", "throng-build"); err == nil {
@@ -160,7 +165,11 @@ func (b *builder) read(file string) (string, error) {
 		return "", fmt.Errorf("with %s, the source files exceed %d MiB: keep large data in storage",
 			file, SourceBytesMax>>20)
 	}
-	return decode(file, content)
+	text, err := decode(file, content)
+	if isTypeScript(file) && !source.IsDependency(file) {
+		b.noteDeclared(file, text)
+	}
+	return text, err
 }
 
 // decode converts a file's content to text, and rejects what esbuild cannot safely parse.

@@ -1,9 +1,13 @@
 package jsbuild
 
 import (
+	"cmp"
+	_ "embed" // for web.js
 	"errors"
 	"fmt"
+	"maps"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -29,9 +33,14 @@ const (
 	errorsMax = 10
 )
 
+//go:embed web.js
+var webGlobals string
+
+var webGlobalName = regexp.MustCompile(`\b(TextEncoder|TextDecoder|atob|btoa)\b`)
+
 // options returns esbuild's options for translating code to the syntax that goja supports.
-func (b *builder) options(name, code string) api.BuildOptions {
-	return api.BuildOptions{
+func (b *builder) options(name, code string, c *tsconfig) api.BuildOptions {
+	o := api.BuildOptions{
 		Stdin:         &api.StdinOptions{Sourcefile: name, Contents: code, Loader: loaderOf(name)},
 		AbsWorkingDir: b.root, Outfile: "<program>", LegalComments: api.LegalCommentsNone,
 		Sourcemap: api.SourceMapExternal, SourcesContent: api.SourcesContentExclude,
@@ -39,6 +48,10 @@ func (b *builder) options(name, code string) api.BuildOptions {
 		Supported: map[string]bool{"async-generator": false, "for-await": false,
 			"top-level-await": false, "import-meta": false, "dynamic-import": false},
 	}
+	for name, value := range c.Throng.Define {
+		o.Define[name] = string(value)
+	}
+	return o
 }
 
 func loaderOf(file string) api.Loader {
@@ -53,15 +66,26 @@ func loaderOf(file string) api.Loader {
 
 // bundle builds the program from the source code in root and everything that it imports. The
 // library argument is the code of the "throng/test" module, or empty unless a test is being built.
-func (b *builder) bundle(root, library string) error {
-	o := b.options("<entry>.js", root)
+// The files are searched for declarations of global enums.
+func (b *builder) bundle(root, library string, files []string) error {
+	// This also records the tsconfig.json files as build inputs. esbuild reports their errors.
+	config, _ := b.findConfig()
+	enums := b.globalEnums(files)
+	if enums != "" {
+		root = "import 'throng:enums';" + root
+	}
+	o := b.options("<entry>.js", root, config)
 	o.Stdin.ResolveDir = b.root
 	o.Bundle, o.Format, o.IgnoreAnnotations = true, api.FormatIIFE, library != ""
 	o.ResolveExtensions = []string{".ts", ".tsx", ".js", ".mjs", ".cjs", ".json", ".d.ts"}
-	o.Define["process.env.NODE_ENV"], o.Define["global"] = `"production"`, "globalThis"
-	o.Define["process.env"] = "{}"
+	for name, value := range map[string]string{
+		"process.env.NODE_ENV": `"production"`, "global": "globalThis", "process.env": "{}"} {
+		o.Define[name] = cmp.Or(o.Define[name], value)
+	}
 	o.Plugins = []api.Plugin{{Name: "throng", Setup: func(p api.PluginBuild) {
 		provide(p, "nkruntime", typesPackage, enumsModule())
+		provide(p, "enums", "^throng:enums$", enums)
+		provide(p, "web", "^throng:web$", webGlobals)
 		if library != "" {
 			provide(p, "test", "^"+TestLibrary+"$", library)
 		}
@@ -72,22 +96,24 @@ func (b *builder) bundle(root, library string) error {
 		p.OnLoad(api.OnLoadOptions{Filter: ".", Namespace: "file"},
 			func(a api.OnLoadArgs) (api.OnLoadResult, error) { return b.load(a, library == "") })
 	}}}
-	r := api.Build(o)
+	r := b.translate(&o)
+	if outputMatches(r, webGlobalName) {
+		o.Stdin.Contents = "import 'throng:web';" + root
+		r = b.translate(&o)
+	}
 	// Imports are resolved from a file's real path, as Node.js does and pnpm requires. But a link
 	// that leaves the directory, or enters a Kubernetes ConfigMap's "..data", can have a different
 	// target on each node. In that case, prefer a build that uses the paths of the links.
 	if slices.ContainsFunc(b.Inputs, func(f string) bool { return strings.HasPrefix(f, "..") }) {
-		o.PreserveSymlinks, b.bytes = true, 0
-		if linked := api.Build(o); len(linked.Errors) <= len(r.Errors) {
+		o.PreserveSymlinks = true
+		if linked := b.translate(&o); len(linked.Errors) <= len(r.Errors) {
 			r = linked
 		}
 	}
-	// Record the tsconfig.json files as build inputs. esbuild has already read and applied them.
-	_, _ = b.findConfig()
 	err := b.finish(r, nil, nil)
 	if strings.Contains(b.Code, "define_process_env_default.") { // esbuild's name for the object
 		b.warn("%s or an import reads process.env, which is empty: use ctx.env for the "+
-			"variables of script_env", b.Name)
+			"variables of script_env, or throng.define in tsconfig.json", b.Name)
 	}
 	return err
 }
@@ -149,20 +175,27 @@ func (b *builder) finish(r api.BuildResult, files []string, starts []int) (err e
 	}
 	var positions []byte
 	for _, f := range r.OutputFiles {
-		switch filepath.Ext(f.Path) {
-		case "":
+		switch {
+		case isProgram(f):
 			b.Code = string(f.Contents)
-		case ".map":
+		case filepath.Ext(f.Path) == ".map":
 			positions = f.Contents
 		default:
 			return fmt.Errorf("%s: server code cannot import style sheets", b.Name)
 		}
+	}
+	missing := b.undefinedConstants()
+	for _, name := range slices.Sorted(maps.Keys(missing)) {
+		b.warn("%s declares %s, but nothing defines it: give it a value under throng.define in "+
+			"tsconfig.json", missing[name], name)
 	}
 	if positions != nil {
 		b.Map, err = convertMap(positions, b.Code, ".", files, starts)
 	}
 	return err
 }
+
+func isProgram(f api.OutputFile) bool { return filepath.Ext(f.Path) == "" }
 
 // describeErrors formats esbuild's errors with their positions. It returns nil if there are none.
 func describeErrors(messages []api.Message) error {

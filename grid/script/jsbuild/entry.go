@@ -70,7 +70,7 @@ func (b *builder) parse(file string) *sourceFile {
 	if f.text, f.err = b.read(file); f.err != nil {
 		return f
 	}
-	o := b.options(file, f.text)
+	o := b.options(file, f.text, new(tsconfig))
 	o.Metafile, o.Sourcemap = true, api.SourceMapNone
 	o.TsconfigRaw = `{"compilerOptions": {"experimentalDecorators": true}}` // allow decorators
 	o.Supported["template-literal"] = false
@@ -113,7 +113,7 @@ func (b *builder) candidates(files []string) (found, rest []string) {
 			continue
 		}
 		// a separate builder, so that the file is not added to Inputs
-		probe := builder{root: b.root}
+		probe := builder{root: b.root, declared: b.declared}
 		text, err := probe.read(file)
 		if err != nil {
 			b.warn("%v", err)

@@ -1,6 +1,7 @@
 package jsbuild
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"path"
@@ -9,20 +10,14 @@ import (
 	"sort"
 	"strings"
 
-	"github.com/evanw/esbuild/pkg/api"
-
 	"github.com/thronggrid/throng/grid/script/source"
 )
 
 var (
-	reference   = regexp.MustCompile(`(?m)^\s*///\s*<reference\s+path\s*=\s*["']([^"']+)`)
-	ambientEnum = regexp.MustCompile(`(?m)^(export )?declare( const enum )`)
+	reference = regexp.MustCompile(`(?m)^\s*///\s*<reference\s+path\s*=\s*["']([^"']+)`)
 
 	functionStart = regexp.MustCompile(`(\bfunction[ \w]*\([\w, ]*\)|=>) \{\n`)
 )
-
-// defineEnums removes "declare" from const enums, whose values tsc would inline but esbuild drops.
-func defineEnums(code string) string { return ambientEnum.ReplaceAllString(code, "$1       $2") }
 
 // A joiner concatenates TypeScript files that share one global scope. Translating them as a single
 // file lets esbuild merge namespaces and inline enums across files.
@@ -45,18 +40,28 @@ func (b *builder) join(all []string) error {
 	if !slices.Contains(files, b.Name) {
 		files = append(files, b.Name)
 	}
+	// Declaration files come first, so that top-level code can use their enums.
+	slices.SortStableFunc(files, func(x, y string) int { return cmp.Compare(order(x), order(y)) })
 	j := joiner{builder: b, seen: map[string]bool{}}
 	for _, file := range files {
 		if err := j.add(file, file == b.Name || slices.Contains(config.Files, file)); err != nil {
 			return err
 		}
 	}
-	o := b.options("joined.ts", j.code.String())
+	code := j.code.String()
+	if webGlobalName.MatchString(code) {
+		code, j.files = webGlobals+code, slices.Insert(j.files, 0, "web.js")
+		for i := range j.starts {
+			j.starts[i] += strings.Count(webGlobals, "\n")
+		}
+		j.starts = slices.Insert(j.starts, 0, 0)
+	}
+	o := b.options("joined.ts", code, config)
 	raw, _ := json.Marshal(map[string]any{"compilerOptions": config.CompilerOptions})
 	o.TsconfigRaw = string(raw)
 	es5 := strings.EqualFold(fmt.Sprint(config.CompilerOptions["target"]), "es5")
 	o.Supported["template-literal"] = !es5
-	r := api.Build(o)
+	r := b.translate(&o)
 	for _, m := range r.Errors {
 		if at := m.Location; at != nil && at.File == o.Stdin.Sourcefile {
 			i, line := locate(j.starts, at.Line-1)
@@ -67,6 +72,13 @@ func (b *builder) join(all []string) error {
 		b.Code = hoistVariables(b.Code)
 	}
 	return err
+}
+
+func order(file string) int {
+	if strings.HasSuffix(file, ".d.ts") {
+		return 0
+	}
+	return 1
 }
 
 // hoistVariables replaces let and const with var wherever both have the same scope: at the top
@@ -107,7 +119,7 @@ func (j *joiner) add(file string, required bool) error {
 	case !required && (testPath.MatchString(file) || isTest(f.text) || f.hasInit):
 		j.Inputs = j.Inputs[:len(j.Inputs)-1]
 		return nil
-	case types && (f.isModule || !ambientEnum.MatchString(f.text)):
+	case types && (f.isModule || defineEnums(f.text) == f.text):
 		return nil
 	case f.err != nil:
 		return f.err

@@ -28,6 +28,7 @@ var (
 type tsconfig struct {
 	Files, Include, Exclude []string
 	CompilerOptions         map[string]any
+	Throng                  buildSettings
 
 	read int // the number of files merged so far
 }
@@ -86,6 +87,10 @@ func (b *builder) mergeConfig(c *tsconfig, file string) error {
 		}
 	}
 	maps.Copy(c.CompilerOptions, own.CompilerOptions)
+	if c.Throng.Define == nil {
+		c.Throng = own.Throng
+	}
+	maps.Copy(c.Throng.Define, own.Throng.Define)
 	for merged, paths := range map[*[]string][]string{
 		&c.Files: own.Files, &c.Include: own.Include, &c.Exclude: own.Exclude} {
 		for i, p := range paths {

@@ -1,6 +1,8 @@
 package nk
 
 import (
+	"slices"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/fault"
@@ -11,13 +13,16 @@ import (
 )
 
 // nk.account_get_id(userId: string): Account - Returns an account, or throws if it does not exist.
-// Differs: only imported accounts have a `verify_time`; the system user has no account
+// Differs: only imported accounts have a `verify_time`
 func accountGet(c Call) {
 	user := c.id(1, "user ID")
 	c.returnAccount("failed to get account for user_id "+user.String(), user)
 }
 
 func (c Call) account(failure string, user grid.ID) *account.Account {
+	if user.OrSystem() == grid.SystemUser {
+		return &account.Account{User: grid.SystemUser}
+	}
 	a, err := c.accounts.Get(c.CallContext(), user)
 	c.check(failure, err)
 	return a
@@ -31,7 +36,7 @@ func (c Call) returnAccount(failure string, user grid.ID) {
 
 // nk.accounts_get_id(userIds?: string[], deviceIds?: string[]): Account[] - Returns the accounts
 // that exist.
-// Differs: only imported accounts have a `verify_time`; the system user has no account
+// Differs: only imported accounts have a `verify_time`
 func accountsGet(c Call) {
 	const failure = "failed to get accounts"
 	ctx, users := c.CallContext(), c.ids(1, "user ID")
@@ -42,8 +47,12 @@ func accountsGet(c Call) {
 			users = append(users, a.User)
 		}
 	}
-	all, err := c.accounts.Many(ctx, users, nil)
-	c.check(failure, err)
+	players := slices.DeleteFunc(slices.Clone(users),
+		func(id grid.ID) bool { return id == grid.ID{} })
+	all, err := c.accounts.Many(ctx, players, nil)
+	if c.check(failure, err); len(players) < len(users) {
+		all = append(all, c.account(failure, grid.SystemUser))
+	}
 	c.Return(c.accountList(all...))
 }
 
@@ -78,7 +87,7 @@ func (c Call) accountList(all ...*account.Account) []any {
 // leave a partial update
 func accountUpdate(c Call) {
 	const failure = "error while trying to update user"
-	user := c.id(1, "user ID")
+	user := c.id(1, "user ID").OrSystem()
 	metadata, texts := 2, 3 // the positions of the metadata and of the first string
 	if c.JavaScript {
 		metadata, texts = 8, 2
@@ -87,7 +96,13 @@ func accountUpdate(c Call) {
 		Location: c.optionalString(texts + 3), Language: c.optionalString(texts + 4),
 		AvatarURL: c.optionalString(texts + 5), Metadata: pointerIfSet(c.metadata(metadata))}
 	username, displayName := c.optionalString(texts), c.optionalString(texts+1)
-	c.account(failure, user)
+	_, err := c.accounts.Get(c.CallContext(), user)
+	if fault.CodeOf(err) != fault.NotFound {
+		c.check(failure, err)
+	} else if user != grid.SystemUser { // Nakama raises no error either
+		c.warn("a script updated an account that does not exist", "user", user)
+		return
+	}
 	c.check(failure, r.Check())
 	if displayName != nil {
 		c.check(failure, grid.Names{DisplayName: *displayName}.Check())

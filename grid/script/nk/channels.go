@@ -59,10 +59,10 @@ func (c Call) speaker(n int) grid.Caller {
 
 // nk.channel_message_send(channelId: string, content?: Data, senderId?: string, username?: string,
 // persist?: boolean): ChannelMessageSendAck - Sends a chat message, and by default stores it.
-// Differs in Lua: content is limited to 16 KiB; as on Nakama, a message is stored only if the fifth
-// argument is true
-// Differs in JavaScript: content is limited to 16 KiB; the result's `code` and `persistent` are
-// plain values, not wrapper objects
+// Differs in Lua: content is limited by `chat_content_bytes_max`; as on Nakama, a message is stored
+// only if the fifth argument is true
+// Differs in JavaScript: content is limited by `chat_content_bytes_max`; the result's `code` and
+// `persistent` are plain values, not wrapper objects
 func messageSend(c Call) {
 	key, content, by := c.channelKey(), c.messageContent(2), c.speaker(3)
 	if persist := c.OptBool(5, c.JavaScript); !persist { // as on Nakama, Lua defaults to false
@@ -76,10 +76,8 @@ func messageSend(c Call) {
 // sendUnstored sends a non-persistent chat message, or an edit of such a message, and returns the
 // acknowledgement to the script.
 func (c Call) sendUnstored(e *chat.SignalEvent) {
-	if len(e.Content) > chat.ContentBytesMax {
-		c.RaiseError("%s: it has %d bytes, and may have %d",
-			sendFailure, len(e.Content), chat.ContentBytesMax)
-	}
+	c.check(sendFailure,
+		c.limits().CheckOr(grid.ContentBytesBound, len(e.Content), chat.ContentBytesMax))
 	e.Time = c.Now().UnixMicro()
 	c.toStream([]byte(e.Key), chat.KindSignaled, e.Append(nil))
 	c.Return(messageAck(e.Key, alias.Brief(e), false))

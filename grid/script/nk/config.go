@@ -1,12 +1,17 @@
 package nk
 
-import "time"
+import (
+	"time"
+
+	"github.com/thronggrid/throng/grid/session"
+)
 
 // Config holds the node's settings that get_config reports.
 type Config struct {
 	Name, LogLevel           string
 	SessionLife, RefreshLife time.Duration
 	SingleSession            bool
+	Only                     session.Only
 	Address                  string // the host on which the node listens for clients
 	Port                     int
 	APIKey, HTTPKey          string
@@ -32,8 +37,10 @@ func getConfig(c Call) {
 		{"logger", Dictionary{{"level", x.LogLevel}}},
 		{"session", Dictionary{{"token_expiry_sec", x.SessionLife.Seconds()},
 			{"refresh_token_expiry_sec", x.RefreshLife.Seconds()},
-			{"single_session", x.SingleSession}, {"single_socket", x.SingleSession},
-			{"single_match", false}, {"single_party", false}}},
+			{"single_session", x.SingleSession},
+			{"single_socket", x.SingleSession || x.Only&session.OnlySession != 0},
+			{"single_match", x.Only&session.OnlyMatch != 0},
+			{"single_party", x.Only&session.OnlyParty != 0}}},
 		{"socket", Dictionary{{"server_key", x.APIKey}, {"address", x.Address}, {"port", x.Port},
 			{"protocol", "tcp"}}},
 		{"runtime", Dictionary{{"env", env}, {"http_key", x.HTTPKey}}},

@@ -6,8 +6,8 @@ import (
 	"github.com/thronggrid/throng/grid/match"
 )
 
-// deferredMax is how many broadcasts one match callback may defer.
-const deferredMax = 128
+// One match callback may defer this many broadcasts, with this much data.
+const deferredMax, deferredBytesMax = 16_384, 32 << 20
 
 // DispatcherFunctions are the functions of the dispatcher that match callbacks receive. They
 // require a prior call to Module.AttachMatch.
@@ -24,6 +24,7 @@ type runningMatch struct {
 	id       grid.ID
 	context  Value
 	deferred []broadcast
+	bytes    int       // of the deferred data
 	scratch  [16]Value // lets presenceSessions read a short list without allocating
 }
 
@@ -43,7 +44,7 @@ func (m *Module) SendDeferred() {
 	for _, b := range m.match.deferred {
 		m.match.Broadcast(b.event, b.to)
 	}
-	m.match.deferred = nil
+	m.match.deferred, m.match.bytes = nil, 0
 }
 
 func broadcastNow(c Call) {
@@ -55,7 +56,11 @@ func broadcastLater(c Call) {
 	if len(c.match.deferred) == deferredMax {
 		c.RaiseError("error deferring message broadcast: more than %d", deferredMax)
 	}
-	c.match.deferred = append(c.match.deferred, c.readBroadcast())
+	b := c.readBroadcast()
+	if c.match.bytes+len(b.event.Data) > deferredBytesMax {
+		c.RaiseError("error deferring message broadcast: more than %d bytes", deferredBytesMax)
+	}
+	c.match.deferred, c.match.bytes = append(c.match.deferred, b), c.match.bytes+len(b.event.Data)
 }
 
 func matchKick(c Call) {
@@ -77,7 +82,7 @@ func (c Call) readBroadcast() broadcast {
 	e := match.DataEvent{OpCode: c.CheckInt64(1), Data: c.optionalBytes(2),
 		Reliable: c.OptBool(5, true)}
 	to := c.presenceSessions(3)
-	c.expect(len(e.Data) <= authoritative.BroadcastBytesMax, 2, "expects data of up to 65536 bytes")
+	c.check("", c.limits().CheckData(len(e.Data)))
 	if c.has(4) {
 		f := fields{c.table(4).Table, c, 4}
 		e.Session, e.Sender, e.Username = f.matchSession(), f.user(), f.Field("username").Text()

@@ -78,6 +78,12 @@ func (f fields) user() grid.ID {
 	return user
 }
 
+// holder returns the required user_id field of a wallet or profile, which may be the system user.
+func (f fields) holder() grid.ID {
+	f.expect(f.Field("user_id").Kind != KindNil, "user_id", "a valid ID")
+	return f.owner().OrSystem()
+}
+
 // session returns the session_id field. If the field is not a UUID, it raises an error with the
 // given message.
 func (f fields) session(message string) grid.SessionID {

@@ -41,13 +41,11 @@ func (c Call) boardID() string { return c.nonEmpty(1, "a leaderboard ID string")
 // nk.leaderboard_create(id: string, authoritative?: boolean, sortOrder?: SortOrderName,
 // operator?: OperatorName, resetSchedule?: string, metadata?: Data, enableRanks?: boolean): void -
 // Creates a leaderboard, unless it exists.
-// Differs: finished periods are kept for a week or two periods, whichever is longer, up to 100
-// periods
 func boardCreate(c Call) {
 	r := leaderboard.CreateRequest{Board: c.boardID(), Authoritative: c.OptBool(2, false),
 		Operator: c.operator(4, c.OptString(4, "best")), Schedule: c.schedule(5),
 		Metadata: c.tableJSON(6), Unranked: !c.OptBool(7, false), Sort: c.sortOrder(3)}
-	r.Keep = leaderboard.DefaultKeep(r.Schedule, seconds(c.Clock.Micros()))
+	r.Keep = leaderboard.NakamaKeep(r.Schedule, seconds(c.Clock.Micros()), c.Level())
 	if _, err := try(c, leaderboard.Create, &r); fault.CodeOf(err) == fault.AlreadyExists {
 		c.warnOfIgnoredSettings(&r)
 	} else {
@@ -90,7 +88,7 @@ func boardList(c Call) {
 func boardsGet(c Call) {
 	names := c.stringsIn(1, c.table(1), "each leaderboard id must be a string")
 	c.Return(list(names, func(name *string) Record {
-		if info := c.findBoard(*name); info != nil {
+		if info := c.findBoard(*name); info != nil && info.Tournament == nil {
 			return Leaderboard(*name, info)
 		}
 		return nil

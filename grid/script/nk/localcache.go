@@ -46,9 +46,9 @@ func cacheGet(c Call) {
 
 // nk.localcache_put(key: string, value: any, ttlSeconds?: number): void - Stores a value in this
 // node's cache.
-// Differs in Lua: stores a copy of up to 1 MiB, which cannot contain functions; a full cache evicts
-// the least recently used entries
-// Differs in JavaScript: also accepts objects, and stores a copy of up to 1 MiB; a full cache
+// Differs in Lua: stores a copy of up to 16 MiB, which cannot contain functions; a full cache
+// evicts the least recently used entries
+// Differs in JavaScript: also accepts objects, and stores a copy of up to 16 MiB; a full cache
 // evicts the least recently used entries
 func cachePut(c Call) {
 	key, ttl := c.cacheKey(), min(c.OptInt64(3, 0), math.MaxInt64/int64(time.Second))

@@ -76,6 +76,9 @@ func matchList(c Call) {
 		Query: c.OptString(6, ""), Authoritative: c.optionalBool(2)}
 	maxSize, label := c.OptInt(5, -1), c.OptString(3, "")
 	match.Narrow(&s, label, max(maxSize, 0), maxSize >= 0)
+	if c.has(3) && label == "" && !c.has(6) && s.Authoritative != nil && *s.Authoritative {
+		s.Label = &label
+	}
 	var all []directory.Entry
 	if s.Limit > 0 && (maxSize < 0 || maxSize >= s.Min) {
 		all, _ = c.search("failed to list matches", match.List, s)

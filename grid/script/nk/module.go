@@ -30,6 +30,7 @@ import (
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/account/signin"
 	"github.com/thronggrid/throng/grid/core/budget"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/index"
@@ -68,6 +69,14 @@ type Host struct {
 	Senders chan struct{}
 }
 
+// limits returns the node's configured limits, or nil if it has none.
+func (h *Host) limits() *grid.Limits {
+	if c, is := h.Calls.(*call.Client); is {
+		return c.StateLimits()
+	}
+	return nil
+}
+
 // Module is the state of the "nakama" module in one VM.
 type Module struct {
 	*Host
@@ -92,9 +101,13 @@ type Module struct {
 	Indexes []index.Definition
 
 	// Refused is the last retryable error that a function raised in the script. TimedOut is set
-	// when an HTTP request times out. The runtime resets both before each call.
+	// when an HTTP request times out. BeginCall resets both.
 	Refused  *fault.Error
 	TimedOut bool
+	player   grid.ID // the user on whose behalf the call in progress runs, or zero
+	// listed holds the recipient of each notification that the call has listed. It is zero for one
+	// that was listed for several users.
+	listed map[grid.ID]grid.ID
 
 	// backend and accounts are clients whose calls go through VM.Wait, so that other scripts can
 	// run during a call.
@@ -108,6 +121,11 @@ func New(vm VM, h *Host) *Module {
 	calls := grid.Calls(waitingCalls{h.Calls, vm})
 	return &Module{Host: h, VM: vm, backend: backend.Client{Calls: calls, Script: true},
 		accounts: account.Client{Calls: calls}}
+}
+
+// BeginCall resets the state that the module keeps for one call. The player may be zero.
+func (m *Module) BeginCall(player grid.ID) {
+	m.Refused, m.TimedOut, m.player, m.listed = nil, false, player, nil
 }
 
 // replayable returns a source of randomness that repeats its values when a job is replayed.

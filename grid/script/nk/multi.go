@@ -19,6 +19,7 @@ func multiUpdate(c Call) {
 		Writes:  readList(c, 2, c.optionalTable(2), "data", readObject),
 		Deletes: readList(c, 3, c.optionalTable(3), "storage data", readObjectID),
 	}
+	c.applyLedgerFlag(5, b.Wallets)
 	accounts := readList(c, 1, c.optionalTable(1), "account update data", readAccountChange)
 	for _, a := range accounts {
 		if a.UpdateRequest != (profile.UpdateRequest{User: a.User}) {
@@ -55,7 +56,7 @@ type accountChange struct {
 }
 
 func readAccountChange(f fields) accountChange {
-	r := profile.UpdateRequest{User: f.user(), Timezone: f.nullable("timezone"),
+	r := profile.UpdateRequest{User: f.holder(), Timezone: f.nullable("timezone"),
 		Location: f.nullable("location"), Language: f.nullable("lang_tag"),
 		AvatarURL: f.nullable("avatar_url"), Metadata: pointerIfSet(f.metadata("metadata"))}
 	return accountChange{r, f.nullable("username"), f.nullable("display_name")}

@@ -1,6 +1,7 @@
 package nk
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
@@ -29,7 +30,40 @@ func notificationsList(c Call) {
 			r.Cursor = nil
 		}
 	}
+	c.noteListed(user, all)
 	c.returnPage("notifications", list(all, listedNotification), r.Cursor)
+}
+
+// On Nakama each recipient's copy of a notification has its own ID, so scripts name no user. Here
+// the copies share an ID. A script then means the user whose notifications it has listed during
+// this call, or else the calling player.
+
+func (c Call) noteListed(user grid.ID, all []notification.Notification) {
+	if c.listed == nil {
+		c.listed = make(map[grid.ID]grid.ID)
+	}
+	for i := range all {
+		if other, found := c.listed[all[i].ID]; found && other != user {
+			c.listed[all[i].ID] = grid.ID{}
+		} else {
+			c.listed[all[i].ID] = user
+		}
+	}
+}
+
+// findNotification looks up a notification for which the script has named no user.
+func (c Call) findNotification(failure string, id grid.ID) []notification.Kept {
+	r := notification.GetRequest{IDs: []grid.ID{id}}
+	reply, err := try(c, notification.Get, &r)
+	user, listed := c.listed[id]
+	if !listed {
+		user = c.player
+	}
+	if r.User = user; errors.Is(err, notification.ErrAmbiguous) && user != (grid.ID{}) {
+		reply, err = try(c, notification.Get, &r)
+	}
+	c.check(failure, err)
+	return reply.Notifications
 }
 
 // storedNotifications loads the notifications whose IDs are in the script's first argument. The
@@ -37,7 +71,16 @@ func notificationsList(c Call) {
 func (c Call) storedNotifications(failure string) (all []notification.Kept) {
 	r := notification.GetRequest{User: c.optionalID(2, "user_id")}
 	for r.IDs = range slices.Chunk(c.ids(1, "notification id"), notification.PageMax) {
-		for _, n := range must(c, failure, notification.Get, &r).Notifications {
+		reply, err := try(c, notification.Get, &r)
+		if errors.Is(err, notification.ErrAmbiguous) {
+			reply, err = notification.GetReply{}, nil
+			for _, id := range r.IDs {
+				reply.Notifications = append(reply.Notifications,
+					c.findNotification(failure, id)...)
+			}
+		}
+		c.check(failure, err)
+		for _, n := range reply.Notifications {
 			c.spendBytes(len(n.Content))
 			all = append(all, n)
 		}
@@ -47,13 +90,15 @@ func (c Call) storedNotifications(failure string) (all []notification.Kept) {
 
 // nk.notifications_get_id(ids: string[], userId?: string): Notification[] - Looks up stored
 // notifications.
-// Differs: a notification sent to all users has a single ID, so the user ID is required for it
+// Differs: the copies of a notification to all users [share an
+// ID](../howto/notifications.md#broadcasts)
 func notificationsGet(c Call) {
 	c.Return(list(c.storedNotifications("failed to get notifications"), c.notificationRecord))
 }
 
 // nk.notifications_delete_id(ids: string[], userId?: string): void - Deletes notifications by ID.
-// Differs: a notification sent to all users has a single ID, so the user ID is required for it
+// Differs: the copies of a notification to all users [share an
+// ID](../howto/notifications.md#broadcasts)
 func notificationsDeleteID(c Call) {
 	if user := c.optionalID(2, "user_id"); user != (grid.ID{}) {
 		c.deleteNotifications(user, c.ids(1, "notification id"))
@@ -97,9 +142,10 @@ func notificationWithdraw(c Call) {
 }
 
 // nk.notifications_update(updates: NotificationUpdate[]): void - Changes stored notifications.
-// Differs: a notification sent to all users requires `user_id` in the update; updates are applied
-// in batches of 100
+// Differs: the copies of a notification to all users [share an
+// ID](../howto/notifications.md#broadcasts); updates are applied in batches of 100
 func notificationsUpdate(c Call) {
+	const failure = "failed to update notifications"
 	all := readList(c, 1, c.table(1), "data", func(f fields) notification.Change {
 		change := notification.Change{User: f.owner(), Subject: f.optional("subject"),
 			ID:      c.idFrom(1, f.required("id"), "expects id to be a valid ID"),
@@ -110,7 +156,28 @@ func notificationsUpdate(c Call) {
 		return change
 	})
 	for chunk := range slices.Chunk(all, notification.PageMax) {
-		must(c, "failed to update notifications", notification.Edit,
-			&notification.EditRequest{Changes: chunk})
+		_, err := try(c, notification.Edit, &notification.EditRequest{Changes: chunk})
+		if errors.Is(err, notification.ErrAmbiguous) {
+			r := notification.EditRequest{Changes: c.withRecipients(failure, chunk)}
+			_, err = try(c, notification.Edit, &r)
+		}
+		c.check(failure, err)
 	}
+}
+
+// withRecipients fills in the users of changes, and drops changes to missing notifications.
+func (c Call) withRecipients(
+	failure string, all []notification.Change,
+) (out []notification.Change) {
+	for _, change := range all {
+		if change.User == (grid.ID{}) {
+			found := c.findNotification(failure, change.ID)
+			if len(found) == 0 {
+				continue
+			}
+			change.User = found[0].User
+		}
+		out = append(out, change)
+	}
+	return out
 }

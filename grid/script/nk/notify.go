@@ -17,7 +17,7 @@ const SendersMax = 8
 
 // nk.notification_send(userId: string, subject: string, content: Data, code: number,
 // senderId?: string, persistent?: boolean): void - Notifies a player.
-// Differs: the recipient need not have an account; the code must be above 0
+// Differs: the recipient need not have an account
 func notificationSend(c Call) {
 	user, n := c.id(1, "user_id"), c.notification(2)
 	n.Sender, n.Persistent = c.optionalID(5, "sender_id"), c.Arg(6).Truthy
@@ -40,7 +40,8 @@ func (c Call) notification(first int) notification.Notification {
 	n := notification.Notification{Subject: c.CheckString(first), Content: c.metadata(first + 1),
 		Code: c.CheckInt(first + 2)}
 	c.expect(n.Subject != "", first, "expects subject to be a non-empty string")
-	c.require(n.Code > 0, first+2, "expects code number to be a positive integer")
+	c.require(notification.IsGameCode(n.Code), first+2,
+		"expects code number to be a positive integer")
 	return n
 }
 
@@ -48,11 +49,14 @@ func (c Call) notification(first int) notification.Notification {
 // nk.notifications_send(notifications: NotificationRequest[]): void - Sends several notifications.
 func notificationsSend(c Call) {
 	all := readList(c, 1, c.table(1), "notifications", readNotification)
+	largest := 0
 	for i := range all {
+		largest = max(largest, len(all[i].Notification.Content))
 		c.replayable().Random(all[i].Notification.ID[:])
 	}
 	failure, sent := "failed to send notifications", 0
-	for some := range slices.Chunk(all, 1+notification.MoreMax) {
+	c.check(failure, c.limits().CheckMetadata(largest))
+	for some := range slices.Chunk(all, notification.PerTransaction(largest)) {
 		r := some[0]
 		for _, next := range some[1:] {
 			r.More = append(r.More,
@@ -69,7 +73,7 @@ func readNotification(f fields) notification.SendRequest {
 	f.expect(content != "", "content", "provided and be valid JSON")
 	n := notification.Notification{Subject: f.required("subject"), Content: content,
 		Code: int(f.number("code", 0)), Persistent: f.Field("persistent").Truthy}
-	f.expect(n.Code > 0, "code", "provided and be a number above 0")
+	f.expect(notification.IsGameCode(n.Code), "code", "provided and be a number above 0")
 	if sender := f.Field("sender_id").Text(); sender != "" {
 		n.Sender = f.c.idFrom(f.n, sender, "expects sender_id to be a valid UUID")
 	}

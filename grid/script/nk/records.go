@@ -2,10 +2,12 @@ package nk
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"strings"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/nakama/alias"
 )
@@ -13,7 +15,8 @@ import (
 // nk.leaderboard_record_write(id: string, ownerId: string, username?: string, score?: number,
 // subscore?: number, metadata?: Data, operator?: OperatorName): LeaderboardRecord - Submits a
 // score, which must be a whole number.
-// Differs: metadata is limited to 14 KiB; without a username, the record gets the owner's
+// Differs: metadata is limited to 14 KiB; without a username, the record gets the owner's; a
+// tournament must be open and have room
 func recordWrite(c Call) {
 	r := c.writeRequest(c.boardID())
 	c.require(r.Score >= 0, 4, "expects score to be >= 0")
@@ -24,13 +27,51 @@ func recordWrite(c Call) {
 		}
 		r.Override, r.Operator = true, c.operator(7, name)
 	}
-	reply := must(c, "error writing leaderboard record", leaderboard.Write, r)
-	c.Return(scoreRecord(r.Board, reply.End, nil, &reply.Record))
+	reply, err := try(c, leaderboard.Write, r)
+	rules := c.rulesAfter(err, r.Board)
+	if rules != nil {
+		reply, err = c.forceAttempt(r)
+	}
+	c.check("error writing leaderboard record", err)
+	c.Return(scoreRecord(r.Board, reply.End, rules, &reply.Record))
 }
+
+// rulesAfter returns a tournament's rules if err may mean that the board is one, or else nil.
+func (c Call) rulesAfter(err error, board string) *leaderboard.Rules {
+	if fault.CodeOf(err) == fault.FailedPrecondition {
+		if info := c.findBoard(board); info != nil {
+			return info.Tournament
+		}
+	}
+	return nil
+}
+
+// forceAttempt writes a tournament's record as Nakama's leaderboard function does: the owner need
+// not have joined, or have an attempt left.
+func (c Call) forceAttempt(r *leaderboard.WriteRequest) (leaderboard.WriteReply, error) {
+	reply, err := try(c, leaderboard.Attempt, r)
+	switch {
+	case errors.Is(err, leaderboard.ErrNotJoined):
+		_, err = try(c, leaderboard.Join,
+			&leaderboard.JoinRequest{Board: r.Board, Owner: r.Owner, Names: r.Names})
+	case errors.Is(err, leaderboard.ErrNoAttempts):
+		_, err = try(c, leaderboard.AddAttempts,
+			&leaderboard.AttemptsRequest{Board: r.Board, Owner: r.Owner, Count: 1})
+	default:
+		return reply, err
+	}
+	if err != nil {
+		return reply, err
+	}
+	return try(c, leaderboard.Attempt, r)
+}
+
+// owner reads the ID of a record's owner, which may be the system user.
+func (c Call) owner(n int) grid.ID { return c.id(n, "owner ID").OrSystem() }
 
 // writeRequest reads the arguments that leaderboard and tournament writes have in common.
 func (c Call) writeRequest(board string) *leaderboard.WriteRequest {
-	return &leaderboard.WriteRequest{Board: board, Owner: c.id(2, "owner ID"),
+	return &leaderboard.WriteRequest{Board: board, Owner: c.owner(2),
 		Names: grid.Names{Username: c.OptString(3, "")}, Score: c.score(4),
 		Subscore: c.score(5), Metadata: c.tableJSON(6)}
 }
@@ -46,8 +87,12 @@ func (c Call) score(n int) int64 {
 
 // nk.leaderboard_record_delete(id: string, ownerId: string): void - Deletes a record.
 func recordDelete(c Call) {
-	must(c, "error deleting leaderboard record", leaderboard.Remove,
-		&leaderboard.RemoveRequest{Board: c.boardID(), Owner: c.id(2, "owner ID")})
+	r := &leaderboard.RemoveRequest{Board: c.boardID(), Owner: c.owner(2)}
+	_, err := try(c, leaderboard.Remove, r)
+	if c.rulesAfter(err, r.Board) != nil {
+		_, err = try(c, leaderboard.Withdraw, r)
+	}
+	c.check("error deleting leaderboard record", err)
 }
 
 // listing identifies the leaderboard, and the period between resets, from which a script function
@@ -124,6 +169,9 @@ func (l *listing) page(c Call, limit int, cursor string) (all leaderboard.PageRe
 // Differs in Lua: an empty table of owners is treated as nil, so the page is still listed
 func recordsList(c Call) {
 	owners := c.ids(2, "owner ID")
+	for i := range owners {
+		owners[i] = owners[i].OrSystem()
+	}
 	limit := c.intBetween(3, 0, 0, 10_000, "expects limit to be 0-10000")
 	cursor, l := c.OptString(4, ""), c.listing(5, "error listing leaderboard records")
 	var p leaderboard.PageReply
@@ -171,7 +219,8 @@ func recordsAround(c Call) {
 		p = l.page(c, limit, cursor)
 	} else {
 		p, _ = find(c, l.failure, leaderboard.Around, &leaderboard.AroundRequest{
-			Board: l.board, Owner: owner, Limit: limit, Period: l.period, ExtraBehind: true})
+			Board: l.board, Owner: owner.OrSystem(), Limit: limit, Period: l.period,
+			ExtraBehind: true})
 	}
 	l.returnRecords(c, &p, nil)
 }

@@ -1,6 +1,7 @@
 package nk
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -68,14 +69,22 @@ func (c Call) keysToRead() []storage.ObjectID {
 		return readList(c, 1, c.table(1), "keys", readObjectID)
 	}
 	ids := readList(c, 1, c.table(1), "keys", func(f fields) storage.ObjectID {
-		key := f.nullable("key")
-		f.expect(key != nil, "key", "supplied")
+		key := cmp.Or(f.nullable("key"), new(string))
 		return storage.ObjectID{Collection: f.required("collection"), Key: *key, Owner: f.owner()}
 	})
 	return slices.DeleteFunc(ids, func(id storage.ObjectID) bool { return id.Key == "" })
 }
 
+// loadObjects reads objects. Like Nakama, it returns an object once, however often it is named.
 func (c Call) loadObjects(ids []storage.ObjectID) (out []any) {
+	if len(ids) > 1 {
+		seen := make(map[storage.ObjectID]bool, len(ids))
+		ids = slices.DeleteFunc(slices.Clone(ids), func(id storage.ObjectID) (again bool) {
+			id.Version = ""
+			again, seen[id] = seen[id], true
+			return again
+		})
+	}
 	for chunk := range slices.Chunk(ids, storage.BatchObjectsMax) {
 		r := storage.ReadRequest{Objects: chunk}
 		found := must(c, "failed to read storage objects", storage.Read, &r)

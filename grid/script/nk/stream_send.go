@@ -9,7 +9,6 @@ import (
 	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/push"
-	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/nakama/alias"
 )
@@ -18,7 +17,7 @@ import (
 // the sender is not a member and nothing is stored.
 // nk.stream_send(stream: Stream, data: string, presences?: Presence[], reliable?: boolean): void -
 // Sends data to a stream, or to the listed presences.
-// Differs: up to 16 KiB of data; always reliable
+// Differs: always reliable
 func streamSend(c Call) {
 	key, data := string(c.streamKey(1)), c.streamData(c.CheckString(2))
 	by := chat.Speaker(grid.ID{}, grid.Names{})
@@ -27,13 +26,13 @@ func streamSend(c Call) {
 
 // rawEnvelopes lists the envelope types that stream_send_raw accepts.
 var rawEnvelopes = []string{"stream_data", "stream_presence_event", "status_presence_event",
-	"channel_message", "channel_presence_event", "notifications"}
+	"channel_message", "channel_presence_event", "notifications", "match_data",
+	"match_presence_event", "party_data", "party_presence_event", "rpc"}
 
 // nk.stream_send_raw(stream: Stream, envelope: Data, presences?: Presence[],
 // reliable?: boolean): void - Sends a complete socket message to a stream.
-// Differs: up to 16 KiB; always reliable; the envelope must be `stream_data`,
-// `stream_presence_event`, `status_presence_event`, `channel_message`, `channel_presence_event` or
-// `notifications`
+// Differs: always reliable; the envelope must be `rpc`, `notifications`, `channel_message`, or the
+// data or a presence event of a stream, channel, match or party
 func streamSendRaw(c Call) {
 	key, envelope := string(c.streamKey(1)), c.table(2)
 	name, _ := envelope.Table.Next(Value{})
@@ -48,7 +47,7 @@ func streamSendRaw(c Call) {
 
 // streamData returns data after checking it against the size limit of match messages.
 func (c Call) streamData(data string) string {
-	c.expect(len(data) <= match.DataBytesMax, 2, "expects data of up to 16 KiB")
+	c.check("", c.limits().CheckData(len(data)))
 	return data
 }
 

@@ -151,7 +151,7 @@ func (c Call) presenceMeta(m *presence.Member, hidden bool) Record {
 	r := Record{{"hidden", hidden}, {"persistence", persistent}, {"status", status},
 		{"username", m.Username}}
 	if c.JavaScript {
-		r = append(r, Field{"reason", 0})
+		r = append(r, Field{"reason", 1}) // joined
 	}
 	return r
 }
@@ -177,10 +177,13 @@ func streamList(c Call) {
 			out = append(out, v.Native)
 		}
 	}
-	if includeVisible := c.OptBool(3, true); includeVisible {
-		c.eachVisible(add(false))
+	includeHidden, includeVisible := c.OptBool(2, true), c.OptBool(3, true)
+	// Nakama hides the presences on a notification stream.
+	if hidden := c.stream(1).Mode == alias.ModeNotifications; hidden && includeHidden ||
+		!hidden && includeVisible {
+		c.eachVisible(add(hidden))
 	}
-	if includeHidden := c.OptBool(2, true); includeHidden {
+	if includeHidden {
 		c.eachHidden(add(true))
 	}
 	c.Return(out)

@@ -60,9 +60,12 @@ func publishEvent(c Call) {
 	c.expect(len(r.Properties) <= custom.PropertiesMax, 2, "too many properties")
 	// Cap the timestamp at tooLate, so that converting it to microseconds cannot overflow. The
 	// operation still rejects that value as out of range.
-	const missing, tooLate = -1, 1 << 40
+	const missing, tooLate, year10000 = -1, 1 << 40, 253_402_300_800
 	if at := c.OptInt64(3, missing); at != missing {
 		c.expect(at > 0, 3, "timestamp must be numeric UTC seconds when provided")
+		if at >= year10000 { // Nakama accepts Date.now(), which is in milliseconds
+			at /= 1000
+		}
 		r.Timestamp = min(at, tooLate) * 1_000_000
 	}
 	must(c, "failed to send event", custom.Publish, r)

@@ -26,8 +26,6 @@ func (c Call) findTournament(name string) (tournament.Tournament, bool) {
 // title?: string, description?: string, category?: number, startTime?: number, endTime?: number,
 // maxSize?: number, maxAttempts?: number, joinRequired?: boolean, enableRanks?: boolean): void -
 // Creates a tournament, unless it exists.
-// Differs: finished rounds are kept for a week or two rounds, whichever is longer, and the last
-// round is kept forever; see [tournaments](../howto/tournaments.md)
 func tournamentCreate(c Call) {
 	r := leaderboard.CreateRequest{Board: c.tournamentID(), Authoritative: c.OptBool(2, true),
 		Sort: c.sortOrder(3), Operator: c.operator(4, c.OptString(4, "best")),
@@ -36,7 +34,7 @@ func tournamentCreate(c Call) {
 			Description: c.OptString(9, ""), Category: c.OptInt(10, 0), Start: c.OptInt64(11, 0),
 			End: c.OptInt64(12, 0), MaxSize: c.OptInt(13, 0), MaxAttempts: c.OptInt(14, 0),
 			JoinRequired: c.OptBool(15, false)}}
-	r.Keep = leaderboard.DefaultKeep(r.Schedule, seconds(c.Clock.Micros()))
+	r.Keep = leaderboard.NakamaKeep(r.Schedule, seconds(c.Clock.Micros()), c.Level())
 	_, err := try(c, leaderboard.Create, &r)
 	if fault.CodeOf(err) == fault.AlreadyExists {
 		if _, ok := c.findTournament(r.Board); ok {
@@ -105,14 +103,14 @@ func tournamentRanksDisable(c Call) { c.tournament("error disabling tournament r
 // tournament.
 func tournamentJoin(c Call) {
 	must(c, "error joining tournament", leaderboard.Join, &leaderboard.JoinRequest{
-		Board: c.tournamentID(), Owner: c.id(2, "user ID"),
+		Board: c.tournamentID(), Owner: c.id(2, "user ID").OrSystem(),
 		Names: grid.Names{Username: c.OptString(3, "")}})
 }
 
 // nk.tournament_add_attempt(id: string, ownerId: string, count: number): void - Changes how many
 // scores an owner may submit.
 func tournamentAddAttempts(c Call) {
-	r := leaderboard.AttemptsRequest{Board: c.tournamentID(), Owner: c.id(2, "owner ID"),
+	r := leaderboard.AttemptsRequest{Board: c.tournamentID(), Owner: c.owner(2),
 		Count: c.CheckInt64(3)}
 	c.expect(r.Count != 0, 3, "expects an attempt count number != 0")
 	must(c, "error adding tournament attempts", leaderboard.AddAttempts, &r)
@@ -137,7 +135,7 @@ func tournamentRecordWrite(c Call) {
 // nk.tournament_record_delete(id: string, ownerId: string): void - Deletes a record.
 func tournamentRecordDelete(c Call) {
 	must(c, "error deleting tournament record", leaderboard.Withdraw,
-		&leaderboard.RemoveRequest{Board: c.tournamentID(), Owner: c.id(2, "owner ID")})
+		&leaderboard.RemoveRequest{Board: c.tournamentID(), Owner: c.owner(2)})
 }
 
 // tournamentRecords lists a tournament's records. If the tournament has ended, the script must pass

@@ -11,20 +11,29 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/nakama/alias"
 	"github.com/thronggrid/throng/grid/script/backend"
+	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/wallet"
 )
 
-// Every wallet change is recorded in the ledger, so Nakama's update_ledger argument is ignored.
+// applyLedgerFlag reads Nakama's update_ledger argument. A job always writes the ledger, because
+// its request must match the one that any release recorded.
+func (c Call) applyLedgerFlag(n int, changes []wallet.Change) []wallet.Change {
+	if c.has(n) && !c.Arg(n).Truthy && !job.Recorded(c.CallContext()) {
+		for i := range changes {
+			changes[i].NoLedger = true
+		}
+	}
+	return changes
+}
 
 // nk.wallet_update(userId: string, changeset: Wallet, metadata?: Data,
 // updateLedger?: boolean): WalletUpdateResult - Adds whole amounts to a wallet, or throws if a
 // balance would be negative.
-// Differs in Lua: every change is recorded in the ledger, regardless of the last argument
-// Differs in JavaScript: every change is recorded in the ledger, regardless of the last argument;
+// Differs: the ledger is written unless the last argument is false, and always in a job;
 // `previous` has 0 for a new currency
 func walletUpdate(c Call) {
-	b := c.changeWallets([]wallet.Change{
-		{User: c.id(1, "user_id"), Amounts: c.amounts(2, c.table(2)), Metadata: c.metadata(3)}})[0]
+	b := c.changeWallets(c.applyLedgerFlag(4, []wallet.Change{{User: c.id(1, "user_id").OrSystem(),
+		Amounts: c.amounts(2, c.table(2)), Metadata: c.metadata(3)}}))[0]
 	if c.JavaScript {
 		c.Return(b.record())
 		return
@@ -35,11 +44,11 @@ func walletUpdate(c Call) {
 
 // nk.wallets_update(updates: WalletUpdate[], updateLedger?: boolean): WalletUpdateResult[] -
 // Changes several wallets atomically.
-// Differs: every change is recorded in the ledger; an unknown user fails the whole call, whereas
-// Nakama skips that user; up to 10,000 changes per call
+// Differs: the ledger is written as in `wallet_update`; an unknown user fails the whole call,
+// whereas Nakama skips that user; up to 10,000 changes per call
 func walletsUpdate(c Call) {
 	changes := readList(c, 1, c.table(1), "updates", readWalletChange)
-	c.Return(list(c.changeWallets(changes), (*balance).record))
+	c.Return(list(c.changeWallets(c.applyLedgerFlag(2, changes)), (*balance).record))
 }
 
 func (c Call) amounts(n int, changeset Value) wallet.Amounts {
@@ -55,7 +64,7 @@ func (c Call) amounts(n int, changeset Value) wallet.Amounts {
 
 func readWalletChange(f fields) wallet.Change {
 	changeset := f.table("changeset")
-	return wallet.Change{User: f.user(), Amounts: f.c.amounts(f.n, changeset),
+	return wallet.Change{User: f.holder(), Amounts: f.c.amounts(f.n, changeset),
 		Metadata: f.metadata("metadata")}
 }
 
@@ -67,7 +76,7 @@ type balance struct {
 
 func (b *balance) record() Record {
 	return Record{{"previous", NewDictionary(b.previous)}, {"updated", NewDictionary(b.updated)},
-		{"user_id", b.user.String()}}
+		{"user_id", b.user.ForNakama().String()}}
 }
 
 // changeWallets applies wallet changes atomically.
@@ -117,7 +126,7 @@ func (c Call) balances(failure string, changes []wallet.Change, r backend.BatchR
 // a wallet's changes, newest first.
 // Differs: entry IDs are not UUIDs, unless imported from Nakama
 func ledgerList(c Call) {
-	r := wallet.LedgerRequest{User: c.id(1, "user_id"), Cursor: c.cursor(3),
+	r := wallet.LedgerRequest{User: c.id(1, "user_id").OrSystem(), Cursor: c.cursor(3),
 		Limit: c.intBetween(2, 100, 0, wallet.PageEntriesMax, "expects limit to be 0-100")}
 	page := must(c, "failed to retrieve user wallet ledger", wallet.Ledger, &r)
 	all := list(page.Entries, func(e *wallet.Entry) Record { return ledgerRecord(r.User, e) })
@@ -125,9 +134,9 @@ func ledgerList(c Call) {
 	c.returnFields(Field{"items", all}, Field{"cursor", ByLanguage{next, nullIfZero(next)}})
 }
 
-// nk.wallet_ledger_update(id: string, metadata: Data): WalletLedgerResult - Changes a ledger
+// nk.wallet_ledger_update(id: string, metadata: Data): WalletLedgerResult - Adds to a ledger
 // entry's metadata.
-// Differs: takes an ID from `wallet_ledger_list`
+// Differs: takes an ID from `wallet_ledger_list`; in a job it replaces the metadata
 func ledgerUpdate(c Call) {
 	id := c.CheckString(1)
 	name, digits, _ := strings.Cut(id, ".")
@@ -139,7 +148,7 @@ func ledgerUpdate(c Call) {
 	} else {
 		c.expect(number != 0 && ledgerID(user, number) == id, 1, "expects a valid id")
 	}
-	r.Metadata = c.encode(c.table(2))
+	r.Metadata, r.Merge = c.encode(c.table(2)), !job.Recorded(c.CallContext())
 	reply := must(c, "failed to update user wallet ledger", wallet.Annotate, &r)
 	c.Return(ledgerRecord(cmp.Or(reply.User, user), &reply.Entry))
 }
@@ -154,5 +163,6 @@ func ledgerRecord(user grid.ID, e *wallet.Entry) Record {
 	return Record{{"changeset", NewDictionary(e.Amounts)}, {"create_time", seconds(e.Time)},
 		{"id", cmp.Or(alias.IDText(e.ID), ledgerID(user, e.Number))},
 		{"metadata", JSON(e.Metadata)},
-		{"update_time", seconds(cmp.Or(e.Updated, e.Time))}, {"user_id", user.String()}}
+		{"update_time", seconds(cmp.Or(e.Updated, e.Time))},
+		{"user_id", user.ForNakama().String()}}
 }

@@ -299,7 +299,7 @@ declare namespace nkruntime {
     walletsUpdate(updates: WalletUpdate[], updateLedger?: boolean | null): WalletUpdateResult[];
     /** Lists a wallet's changes, newest first. */
     walletLedgerList(userId: string, limit?: number | null, cursor?: string | null): WalletLedgerList;
-    /** Changes a ledger entry's metadata. */
+    /** Adds to a ledger entry's metadata. */
     walletLedgerUpdate(id: string, metadata: Data): WalletLedgerResult;
     /** Changes profiles, objects and wallets atomically. */
     multiUpdate(accounts?: UserUpdateAccount[] | null, writes?: StorageWriteRequest[] | null, deletes?: StorageDeleteRequest[] | null, wallets?: WalletUpdate[] | null, updateLedger?: boolean | null): MultiUpdateResult;
@@ -485,6 +485,8 @@ declare namespace nkruntime {
     subscriptionsList(userId?: string | null, limit?: number | null, cursor?: string | null): SubscriptionList;
     /** Records a purchase and grants its goods atomically. Returns false if it was already recorded. */
     purchaseGrant(purchase: ValidatedPurchase, changeset?: {[currency: string]: number}, writes?: StorageWriteRequest[] | null): boolean;
+    /** Changes how long a board or tournament keeps its past periods. */
+    boardKeep(board?: string | null, seconds?: number | null): { records: number };
   }
 
   // Registration

@@ -114,6 +114,10 @@ func (s *Set) problem(f *File, u use, r Runtime) string {
 	target := s.resolve(u.ref)
 	named := u.argument != "" && !u.protected
 	switch {
+	case u.sql != "":
+		if called := s.Called(); called["sql_query"] || called["sql_exec"] {
+			return u.sql
+		}
 	case s.defines(target):
 	case named && target == ref{root: "require"}:
 		if !s.preloads {

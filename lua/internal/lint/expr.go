@@ -4,6 +4,8 @@ import (
 	"strings"
 
 	"github.com/yuin/gopher-lua/ast"
+
+	"github.com/thronggrid/throng/grid/script/gamesql"
 )
 
 // expr walks an expression, which may be nil, and returns the global, module or field that the
@@ -23,6 +25,7 @@ func (w *walker) expr(e ast.Expr) ref {
 		return first
 	case *ast.StringExpr:
 		w.literals[e.Value] = true
+		w.checkSQL(e)
 	case *ast.FunctionExpr:
 		w.block(e.Stmts, append([]string{"self", "arg"}, e.ParList.Names...)...)
 	case *ast.TableExpr:
@@ -37,6 +40,7 @@ func (w *walker) expr(e ast.Expr) ref {
 	case *ast.UnaryNotOpExpr:
 		w.test(e.Expr)
 	case *ast.StringConcatOpExpr:
+		w.checkSQL(e)
 		w.read(e.Lhs, e.Rhs)
 	case *ast.ArithmeticOpExpr:
 		w.read(e.Lhs, e.Rhs)
@@ -46,6 +50,24 @@ func (w *walker) expr(e ast.Expr) ref {
 		w.read(e.Expr)
 	}
 	return ref{}
+}
+
+// checkSQL records a string that is a statement on one of Nakama's tables.
+func (w *walker) checkSQL(e ast.Expr) {
+	if problem := gamesql.CheckLiteral(knownText(e)); problem != "" {
+		w.uses = append(w.uses, use{line: e.Line(), sql: problem})
+	}
+}
+
+// knownText returns the value of a string or concatenation, with ? for each computed part.
+func knownText(e ast.Expr) string {
+	switch e := e.(type) {
+	case *ast.StringExpr:
+		return e.Value
+	case *ast.StringConcatOpExpr:
+		return knownText(e.Lhs) + knownText(e.Rhs)
+	}
+	return "?"
 }
 
 // test walks expressions that check whether something exists, such as the condition in "if nk.f

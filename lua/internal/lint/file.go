@@ -44,6 +44,7 @@ type use struct {
 	called    bool
 	protected bool   // called through pcall
 	argument  string // the first argument of the call, if it is a string literal
+	sql       string // if set, the line has SQL with this problem instead
 }
 
 type function struct {

@@ -37,7 +37,7 @@ func hashPassword(c *route.Call, password string) ([]byte, error) {
 			"a password must have at least %d characters and at most %d bytes",
 			PasswordLengthMin, account.PasswordBytesMax)
 	}
-	return (&account.Client{Calls: c.Calls}).HashPassword(c, password)
+	return (&account.Client{Calls: c.Calls}).HashArgon2(c, password)
 }
 
 // throttleAddress counts a login attempt from the caller's network. Call refund if it succeeds. A
@@ -101,7 +101,7 @@ func verifyPassword(c *route.Call, name, password string) (found member, err err
 		return found, err
 	}
 	if found.Password == nil {
-		_, _ = hasher.HashPassword(c, password) // take as long as a real check
+		_, _ = hasher.HashArgon2(c, password) // take as long as a real check
 		return found, c.Refuse(errPassword)
 	}
 	err = hasher.VerifyPassword(c, password, found.Password)

@@ -27,7 +27,8 @@ var (
 		Doc: "Delete a leaderboard or tournament", Scope: route.BoardsManage, Changes: true},
 		deleteBoard)
 
-	boardRoutes = route.List(ListBoards, ListTournaments, GetBoard, CreateBoard, DeleteBoard)
+	boardRoutes = route.List(ListBoards, ListTournaments, GetBoard, CreateBoard, DeleteBoard,
+		RunResets)
 )
 
 // BoardRequest names a leaderboard or tournament.

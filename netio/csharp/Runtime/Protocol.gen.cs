@@ -72,12 +72,15 @@ namespace Throng
         public const string MatchmakerNewerSession = "matchmaker.newer_session";
 /// <summary>This session has no such waiting ticket: it was matched or removed.</summary>
         public const string MatchmakerNoTicket = "matchmaker.no_ticket";
-/// <summary>A player has reached the limit of … tickets: remove one first.</summary>
+/// <summary>A player has reached the limit of … tickets: remove one first (the server's
+        /// …).</summary>
         public const string MatchmakerTooMany = "matchmaker.too_many";
 /// <summary>A player was matched, and has not confirmed that: see matchmaker.get.</summary>
         public const string MatchmakerUnconfirmed = "matchmaker.unconfirmed";
 /// <summary>This version of the modules is neither staged nor active.</summary>
         public const string ModuleGone = "module.gone";
+/// <summary>Several users have the notification …: name the user.</summary>
+        public const string NotificationAmbiguous = "notification.ambiguous";
 /// <summary>A party with this id already exists: choose another id.</summary>
         public const string PartyExists = "party.exists";
 /// <summary>The party is full.</summary>
@@ -2630,7 +2633,7 @@ namespace Throng
 
 /// <summary>Sends a message to a channel. A player's session must be present on the
         /// stream.</summary>
-/// <param name="content">1 to 16384 bytes of UTF-8.</param>
+/// <param name="content">UTF-8, not empty, and by default up to 16384 bytes.</param>
         public Task<ChatSendReply> SendAsync(StreamId stream, string content, CancellationToken cancel = default) =>
             _sender.Send("chat.send", 0x0401, Mode.Numbered, w =>
             {
@@ -2642,7 +2645,7 @@ namespace Throng
 
 /// <summary>Replaces a message's content. Players may update their own messages while these are in
         /// memory. A backend may update any stored message.</summary>
-/// <param name="content">1 to 16384 bytes of UTF-8.</param>
+/// <param name="content">UTF-8, not empty, and by default up to 16384 bytes.</param>
 /// <param name="importedId"><c>importedId</c> is optional. If the message is no longer in memory,
         /// the push that announces the change carries this value as its <c>importedId</c>. Only
         /// backends may set it.</param>
@@ -2672,7 +2675,7 @@ namespace Throng
 
 /// <summary>Pushes a message to the sessions on a stream without storing it. The sender's session
         /// must be present on the stream.</summary>
-/// <param name="content">1 to 16384 bytes of UTF-8.</param>
+/// <param name="content">UTF-8, not empty, and by default up to 16384 bytes.</param>
 /// <param name="time"><c>time</c> is an optional timestamp by which receivers can identify the
         /// signal.</param>
 /// <param name="edits"><c>edits</c> is 0 for a new signal. To replace an earlier signal from the
@@ -3299,7 +3302,7 @@ namespace Throng
 /// <summary>Sends data to the sessions in a match or party.</summary>
 /// <param name="stream">Stream key of the match or party.</param>
 /// <param name="opCode">Game-defined message type.</param>
-/// <param name="data">The payload, up to 16384 bytes.</param>
+/// <param name="data">The payload, within the server's limit on frames.</param>
 /// <param name="to">Up to 252 recipients; if empty, everyone except the sender.</param>
 /// <param name="reliable"><c>reliable</c> is passed on to the recipients. It does not affect
         /// delivery.</param>

@@ -33,6 +33,7 @@ type segment struct {
 	key    string
 	slot   grid.Slot
 	lost   bool   // later frames for this stream were dropped
+	large  bool   // the backlog has had a message above largeBytes
 	loops  uint64 // bitmap of the event loops that may have members of the stream
 	count  int    // number of frames
 	frames []byte
@@ -113,7 +114,7 @@ func (b *batch) holdExcess(held *batch, share int) {
 		n.frames, s.frames = append(n.frames, s.frames[cut:]...), s.frames[:cut]
 		s.chosen.cut(count, &n.chosen)
 		n.acks, s.acks = s.acks, n.acks
-		n.lost, s.lost = s.lost, false
+		n.lost, s.lost, n.large = s.lost, false, s.large
 		n.count, s.count = s.count-count, count
 		held.frames += n.count
 		held.bytes += n.size()
@@ -147,7 +148,7 @@ func (b *batch) move(key string, to *batch) {
 	n.frames, s.frames = s.frames, n.frames
 	n.acks, s.acks = s.acks, n.acks
 	n.chosen, s.chosen = s.chosen, n.chosen
-	n.lost, n.count = s.lost, s.count
+	n.lost, n.count, n.large = s.lost, s.count, s.large
 	to.frames += n.count
 	to.bytes += n.size()
 	to.hasAcks = to.hasAcks || len(n.acks) > 0

@@ -51,6 +51,7 @@ type FanOut struct {
 		held     *batch   // frames that wait for their stream's active batch to finish
 		active   []*batch // batches being written, oldest first; at most ActiveMax
 		unused   []*batch // finished batches, kept for reuse
+		large    int      // at least the pending bytes of streams that have a large message
 		last     pace
 		resumeAt time.Time // when the pause timer fires; zero if stopped
 		closed   bool
@@ -104,7 +105,13 @@ func (f *FanOut) add(
 ) bool {
 	size := wire.HeadBytes + len(body) + len(to)
 	pending := f.mu.next.bytes + f.mu.held.bytes
-	if pending+size > PendingBytesMax || s.size()+size > StreamBytesMax {
+	f.mu.large = min(f.mu.large, pending)
+	if s.large = s.large || size > largeBytes; s.large {
+		if f.mu.large+size > LargePendingBytesMax || s.size()+size > LargeStreamBytesMax {
+			return false
+		}
+		f.mu.large += size
+	} else if pending-f.mu.large+size > PendingBytesMax || s.size()+size > StreamBytesMax {
 		return false
 	}
 	b.add(s, to, kind, body)

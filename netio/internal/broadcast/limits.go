@@ -11,6 +11,12 @@ const (
 	// PendingBytesMax limits the total size of the queued pushes for streams. Pushes for single
 	// connections have a separate limit of the same size.
 	PendingBytesMax = 16 << 20
+	// LargeStreamBytesMax replaces StreamBytesMax while a stream's backlog has a large message.
+	LargeStreamBytesMax = 32 << 20
+	// LargePendingBytesMax limits the backlogs of all such streams, apart from PendingBytesMax.
+	LargePendingBytesMax = 64 << 20
+	// largeBytes is the size above which a message is large. Few games send such messages often.
+	largeBytes = 18 << 10
 	// StreamsPendingMax limits the number of streams with pending pushes.
 	StreamsPendingMax = 1 << 16
 	// ActiveMax is how many broadcasts of pushes may be under way at a time.

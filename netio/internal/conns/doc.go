@@ -84,7 +84,7 @@
 //	I4  Buffered input is at most twice FrameBytesMax (plus as much unmasked WebSocket
 //	    payload), or greetingBytesMax before the welcome. Buffered output is at most
 //	    OutBytesMax plus one reply. Pushes may fill a quarter of OutBytesMax, plus the
-//	    frames from one TakePush call.
+//	    frames from one TakePush call. Large pushes add up to allowanceBytesMax to both.
 //	I5  JobsMax, ConnectionsMax, UnauthenticatedMax and RejectedMax bound the server's jobs
 //	    and its open, unauthenticated and rejected connections.
 //	I6  Quotas bound the HTTP requests in flight, and the memory of incomplete requests

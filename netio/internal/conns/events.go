@@ -48,6 +48,7 @@ func (k *Conn) Closed() {
 	}
 	l.handler.Closed(k)
 	k.State = Gone
+	k.endAllowance()
 	if c, is := k.socket.(*secure.Conn); is {
 		c.Abort()
 		delete(l.handshakes.running, k)

@@ -50,6 +50,8 @@ func (k *Conn) FrameMax() int {
 	most := k.loop.server.options.FrameBytesMax
 	if k.Is(IsServer) {
 		most = max(most, wire.ServerFrameBytesMax)
+	} else if k.Protocol() != nil { // its messages have their own limit, and a frame adds little
+		most = max(most, k.loop.server.options.MessageBytesMax+1<<10)
 	}
 	return most
 }

@@ -67,9 +67,11 @@ type Loop struct {
 	// unpolled is the time spent running posted work since the loop could last read its sockets.
 	unpolled time.Duration
 
-	Budget  int       // reads still allowed in this loop iteration
-	parked  connQueue // connections whose input waits for the next iteration
-	stalled connQueue // connections whose client does not read
+	Budget     int           // reads still allowed in this loop iteration
+	parked     connQueue     // connections whose input waits for the next iteration
+	stalled    connQueue     // connections whose client does not read
+	allowances map[*Conn]int // bytes of large pushes that each connection may have unread
+	allowed    int           // the sum of the allowances
 
 	http       httpLoop
 	handshakes handshakeLoop

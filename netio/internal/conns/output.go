@@ -79,7 +79,8 @@ func (k *Conn) write(b []byte) {
 	// may exceed that limit. Skip connections that were sent a goodbye, since a timeout will close
 	// them anyway.
 	switch waiting := k.Unread(); {
-	case before > l.server.options.OutBytesMax && k.State < Leaving:
+	case before > l.server.options.OutBytesMax && k.State < Leaving &&
+		before > l.server.options.OutBytesMax+l.allowances[k]:
 		l.Counts.SlowReaders.Add(1)
 		k.close()
 	case waiting > l.server.ChokeBytes() && !k.Is(Choked):
@@ -103,6 +104,9 @@ func (k *Conn) writePushes() {
 		frames, count := l.handler.TakePush(k)
 		if len(frames) == 0 {
 			continue // the client's protocol has no equivalent message
+		}
+		if len(frames) > int(count)*flushBytes { // large messages, not many small ones
+			k.allow(len(frames))
 		}
 		if len(b) > 0 && len(b)+len(frames) > most {
 			if k.write(b); k.State == Gone {

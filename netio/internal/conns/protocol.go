@@ -131,7 +131,7 @@ func (k *Conn) refuse(g *wire.Goodbye) bool {
 // welcome.
 func (k *Conn) greetingMax() int {
 	if k.Protocol() != nil {
-		return k.loop.server.options.FrameBytesMax
+		return k.FrameMax()
 	}
 	return greetingBytesMax
 }
@@ -161,6 +161,7 @@ func (k *Conn) translate(e *websocket.Event) {
 	}
 	if most := l.server.options.MessageBytesMax; len(text) > most {
 		l.Counts.BadFrames.Add(1)
+		l.server.logRefusal("realtime_message_bytes_max", "a socket sent a larger message")
 		k.hangUp(websocket.TooBig,
 			fmt.Sprintf("a message may have %d bytes: realtime_message_bytes_max", most))
 		return

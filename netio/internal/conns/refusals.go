@@ -59,6 +59,14 @@ func (k *Conn) badFrame(err error) string {
 		return fmt.Sprintf("a hello of %d bytes, which has %d to %d: does this speak the "+
 			"protocol of Throng? See docs/protocol.md", e.Bytes, wire.FrameBytesMin, e.Max)
 	}
+	k.loop.server.logRefusal("frame_bytes_max", err.Error())
 	return fmt.Sprintf("a frame of %d bytes, and frame_bytes_max allows %d to %d: see "+
 		"docs/protocol.md", e.Bytes, wire.FrameBytesMin, e.Max)
+}
+
+// logRefusal reports that the limit with the given configuration key was exceeded.
+func (s *Server) logRefusal(setting, message string) {
+	if s.options.Refused != nil {
+		s.options.Refused(setting, message)
+	}
 }

@@ -38,6 +38,8 @@ type Options struct {
 	// GRPCTLS, if set, replaces TLS for the connections that were accepted on GRPCPort.
 	GRPCTLS  *tls.Config
 	GRPCPort int
+
+	Refused func(setting, message string) // logs that a limit was exceeded; may be nil
 }
 
 // Limits holds the limits that can change at run time.

@@ -15,6 +15,9 @@ func (k *Conn) checkStalled() {
 		return
 	}
 	waiting := k.Unread()
+	if waiting <= l.server.ChokeBytes() {
+		k.endAllowance()
+	}
 	if k.Is(Choked) && waiting <= l.server.ChokeBytes() {
 		k.Mark(Choked, false)
 		if k.Is(parked) {
@@ -62,11 +65,40 @@ func (k *Conn) mayPush(bytes int) bool {
 	if k.State != Open {
 		return false
 	}
-	if !k.Is(Missed) && k.Unread()+bytes <= k.loop.server.ChokeBytes() {
-		return true
+	if !k.Is(Missed) {
+		over := k.Unread() + bytes - k.loop.server.ChokeBytes()
+		if over <= 0 || over <= k.loop.allowances[k] {
+			return true
+		}
+		k.loop.server.logRefusal("outgoing_bytes_max", "pushes to a slow client were dropped")
 	}
 	k.Miss()
 	return false
+}
+
+// These limit the large pushes that may wait for one connection, and for a loop's connections.
+const allowanceBytesMax, allowancesBytesMax = 32 << 20, 256 << 20
+
+func (k *Conn) endAllowance() {
+	k.loop.allowed -= k.loop.allowances[k]
+	delete(k.loop.allowances, k)
+}
+
+// allow lets a large push, such as a match's whole state, wait for the client without counting
+// against OutBytesMax. Otherwise the pushes behind it would be dropped. The allowance ends when the
+// client has caught up, and StallTicks still applies.
+func (k *Conn) allow(bytes int) {
+	l := k.loop
+	if bytes <= flushBytes || k.State != Open || l.allowed+bytes > allowancesBytesMax {
+		return
+	}
+	if l.allowances == nil {
+		l.allowances = make(map[*Conn]int)
+	}
+	bytes = min(bytes, allowanceBytesMax-l.allowances[k])
+	l.allowances[k] += bytes
+	l.allowed += bytes
+	k.stall()
 }
 
 // Miss records a dropped push. Later pushes are dropped too, until the client has read its backlog
@@ -94,7 +126,7 @@ func (k *Conn) tellMissed() {
 
 // Push sends a push frame to k, or drops it if the client is too far behind.
 func (k *Conn) Push(kind grid.Kind, body []byte) {
-	if !k.mayPush(wire.HeadBytes + len(body)) {
+	if k.allow(len(body)); !k.mayPush(wire.HeadBytes + len(body)) {
 		return
 	}
 	k.loop.Counts.Pushes.Add(1)

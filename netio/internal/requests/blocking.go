@@ -105,6 +105,11 @@ func (l *Loop) refuseBlocked(k *Conn, f wire.Frame, waiting int) bool {
 
 // answer sends the result of a request that ran on a worker.
 func (l *Loop) answer(k *Conn, q *telemetry.Request, reply []byte, err error) {
+	if len(reply) > wire.ReplyBytesMax-wire.HeadBytes {
+		err = fault.New(fault.ResourceExhausted,
+			"the reply has %d bytes, which is too large for a frame: request less at once",
+			len(reply))
+	}
 	if err != nil {
 		l.Fail(&k.Client, q, err)
 		return

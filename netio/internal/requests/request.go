@@ -3,6 +3,7 @@ package requests
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -217,6 +218,11 @@ func (l *Loop) read(
 func (l *Loop) readSwapped(
 	k *Conn, op *grid.Op, q telemetry.Request, level grid.Level, body []byte, miss *paged.Miss,
 ) error {
+	if miss.Blocks() {
+		return l.readInWorker(k, q, func(ctx context.Context) ([]byte, error) {
+			return l.server.options.Calls.Query(ctx, q.Slot, op.Kind, body)
+		})
+	}
 	if err := l.checkPending(k); err != nil {
 		return err
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/telemetry"
+	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/netio/credential"
 	"github.com/thronggrid/throng/netio/internal/broadcast"
 	"github.com/thronggrid/throng/netio/internal/conns"
@@ -29,6 +30,7 @@ type Options struct {
 	Workers    int                    // goroutines that verify JWTs
 
 	SingleSession  bool          // a login ends the player's other sessions
+	Only           session.Only  // what a player may have only one of
 	HelloTimeout   time.Duration // time limit for the handshake
 	Grace          time.Duration // how long a session outlives its connection
 	ReconnectAfter time.Duration // retry delay for temporary rejections

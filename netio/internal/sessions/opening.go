@@ -118,7 +118,10 @@ func (l *Loop) openSession(k *Client) {
 			Server: k.Is(conns.IsServer), Spend: o.spend, SpendUntil: o.spendUntil, Known: o.known,
 			Login: o.shown, Single: l.server.options.SingleSession && !k.Is(conns.IsServer),
 		}
-		if r.Single && o.comesBack && o.ended != nil {
+		if !r.Server {
+			r.Only = l.server.options.Only
+		}
+		if r.EndsOthers() && o.comesBack && o.ended != nil {
 			r.Left = o.ended.Session
 		}
 		if err = l.command(k.Number(), &k.User, session.KindOpen, &r); err == nil {

@@ -3,7 +3,6 @@ package envelope
 import (
 	"cmp"
 	"encoding/base64"
-	"fmt"
 	"math"
 	"strconv"
 	"strings"
@@ -34,8 +33,6 @@ var (
 	// error handler.
 	errDataMatch = badInput(errMatch.Message)
 	errSession   = badInput("A presence has an invalid session_id.")
-	errData      = badInput(fmt.Sprintf("Too much data: send up to %d bytes at a time.",
-		match.DataBytesMax))
 )
 
 // toMax is the number of recipients that the fast path supports. Matches rarely have more.
@@ -112,7 +109,7 @@ func (m *dataSend) scanPresences(s *scan) {
 func (m *dataSend) append(frames []byte) ([]byte, bool) {
 	var room [1 << 10]byte
 	data, err := base64.StdEncoding.AppendDecode(room[:0], m.Data)
-	if err != nil || len(data) > match.DataBytesMax {
+	if err != nil {
 		return frames, false
 	}
 	with := appendSend(frames, m.ID, match.SendRequest{
@@ -145,9 +142,6 @@ type dataMessage struct {
 
 // append validates the message and appends its frame.
 func (m *dataMessage) append(frames []byte) ([]byte, *failure) {
-	if len(m.Data) > match.DataBytesMax {
-		return frames, errData
-	}
 	r := match.SendRequest{OpCode: int64(m.OpCode), Data: m.Data, Reliable: m.Reliable}
 	for _, p := range m.Presences {
 		to, is := sessionOf([]byte(strings.ToLower(p.Session)))

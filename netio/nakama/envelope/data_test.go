@@ -126,20 +126,24 @@ func TestDataMakesNoGarbage(t *testing.T) {
 	}
 }
 
-// TestTooMuchData: oversized match data gets an error, although data normally has no reply.
-func TestTooMuchData(t *testing.T) {
+// TestLargeData: oversized match data gets an error, although data normally has no reply.
+func TestLargeData(t *testing.T) {
 	var s Socket
 	of := func(size int) wire.Frame {
 		return ask(t, &s, `{"match_data_send":{"match_id":"`+aMatch+`.","op_code":"1","data":"`+
 			base64.StdEncoding.EncodeToString(make([]byte, size))+`"}}`)
 	}
-	if f := of(match.DataBytesMax); f.Kind != match.KindSend {
-		t.Errorf("data of the maximum size was rejected: %v", f)
+	f := of(3 * match.DataBytesMax)
+	if f.Kind != match.KindSend {
+		t.Errorf("the data was rejected before the configured limit is checked: %#x", f.Kind)
 	}
-	f := refused(of(match.DataBytesMax+1), fault.New(fault.Unimplemented, "no such request"))
-	want := `{"error":{"code":3,"message":"Too much data: send up to 16384 bytes at a time."}}`
-	if got := s.AppendFrame(nil, f); string(got) != want {
+	const want = `{"error":{"code":3,"message":"too large"}}`
+	got := s.AppendFrame(nil, refused(f, fault.New(fault.InvalidArgument, "too large")))
+	if string(got) != want {
 		t.Errorf("got %s, want %s", got, want)
+	}
+	if got := s.AppendFrame(nil, refused(f, fault.New(fault.NotFound, "no match"))); got != nil {
+		t.Errorf("got %s, but Nakama silently drops data for a match that has ended", got)
 	}
 }
 

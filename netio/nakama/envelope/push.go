@@ -27,6 +27,7 @@ type push struct {
 	Notifications   *notifications      `json:"notifications,omitempty" pb:"23"`
 	MatchPresences  *matchPresences     `json:"match_presence_event,omitempty" pb:"18"`
 	MatchData       *matchData          `json:"match_data,omitempty" pb:"14"`
+	RPC             *api.RPC            `json:"rpc,omitempty" pb:"24"` // only from scripts
 
 	Party          *api.PartyState    `json:"party,omitempty" pb:"34"`
 	PartyLeader    *partyLed          `json:"party_leader,omitempty" pb:"39"`

@@ -305,6 +305,12 @@ func (s *Socket) AppendFrame(text []byte, f wire.Frame) []byte {
 				s.session = w.Session
 			}
 		}
+		// Match data has no reply, but its sender should learn that it was invalid or too large.
+		if f.Kind == match.KindSend && f.Flags&wire.Error != 0 {
+			if e := failureOf(f.Body); e.Code == codeBadInput {
+				return s.Format.append(text, &reply{Error: e})
+			}
+		}
 		return text
 	}
 	if m, is := q.message.(*turnCall); is {

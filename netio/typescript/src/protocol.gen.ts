@@ -88,12 +88,14 @@ export type Reason =
   | "matchmaker.newer_session"
   /** This session has no such waiting ticket: it was matched or removed. */
   | "matchmaker.no_ticket"
-  /** A player has reached the limit of … tickets: remove one first. */
+  /** A player has reached the limit of … tickets: remove one first (the server's …). */
   | "matchmaker.too_many"
   /** A player was matched, and has not confirmed that: see matchmaker.get. */
   | "matchmaker.unconfirmed"
   /** This version of the modules is neither staged nor active. */
   | "module.gone"
+  /** Several users have the notification …: name the user. */
+  | "notification.ambiguous"
   /** A party with this id already exists: choose another id. */
   | "party.exists"
   /** The party is full. */
@@ -719,7 +721,7 @@ function readChatSendReply(r: Reader): ChatSendReply {
 /** Sends a message to a channel. A player's session must be present on the stream. */
 export interface ChatSendRequest {
   stream: StreamId;
-  /** 1 to 16384 bytes of UTF-8. */
+  /** UTF-8, not empty, and by default up to 16384 bytes. */
   content: Json;
 }
 
@@ -773,7 +775,7 @@ function readChatSignalEvent(r: Reader): ChatSignalEvent {
  */
 export interface ChatSignalRequest {
   stream: StreamId;
-  /** 1 to 16384 bytes of UTF-8. */
+  /** UTF-8, not empty, and by default up to 16384 bytes. */
   content: Json;
   /** `time` is an optional timestamp by which receivers can identify the signal. */
   time?: number;
@@ -804,7 +806,7 @@ function writeChatSignalRequest(w: Writer, v: ChatSignalRequest): void {
 export interface ChatUpdateRequest {
   stream: StreamId;
   seq: number;
-  /** 1 to 16384 bytes of UTF-8. */
+  /** UTF-8, not empty, and by default up to 16384 bytes. */
   content: Json;
   /**
 * `importedId` is optional. If the message is no longer in memory, the push that announces the
@@ -2045,7 +2047,7 @@ export interface MatchSendRequest {
   stream: StreamId;
   /** Game-defined message type. */
   opCode: Int64;
-  /** The payload, up to 16384 bytes. */
+  /** The payload, within the server's limit on frames. */
   data: Uint8Array;
   /** Up to 252 recipients; if empty, everyone except the sender. */
   to?: readonly string[];

@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/admin"
 )
 
@@ -23,4 +24,13 @@ func (t *Client) Import(ctx context.Context, request []byte) ([]byte, error) {
 	}
 	defer body.Close()
 	return io.ReadAll(io.LimitReader(body, replyBytesMax))
+}
+
+// Export starts to download the snapshot for an export.
+func (t *Client) Export(ctx context.Context) (io.ReadCloser, error) {
+	body, err := t.order(ctx, http.MethodPost, "/admin/export", nil)
+	if errors.Is(err, admin.ErrNoRoute) {
+		err = fault.New(fault.Unimplemented, "the node's version is too old to export: upgrade it")
+	}
+	return body, err
 }

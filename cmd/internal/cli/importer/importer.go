@@ -1,4 +1,4 @@
-// Package importer implements "throng import", which moves a game from Nakama.
+// Package importer implements "throng import", which moves a game from Nakama, and "throng export".
 package importer
 
 import (
@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
@@ -31,7 +32,7 @@ func Command() *cobra.Command {
 		"Move a game's data and configuration from Nakama.\n\n"+
 			"The guide docs/operate/migrate.md goes from the first dry run to the switch.")
 	cmd.Example = "  throng import nakama --from postgres@localhost:5432/nakama --dry-run"
-	cmd.AddCommand(newNakama(), newFinish(), configcmd.New())
+	cmd.AddCommand(newNakama(), newResets(), newFinish(), configcmd.New())
 	return cmd
 }
 
@@ -69,15 +70,22 @@ func newNakama() *cobra.Command {
 	f, o := cmd.Flags(), &c.options
 	f.StringVar(&o.From, "from", "", "`URL` of Nakama's database, or Nakama's database.address")
 	f.BoolVar(&c.dryRun, "dry-run", false, "only count and check the rows; needs no running node")
-	f.BoolVar(&o.SkipMisfits, "skip-misfits", false, "leave out the rows that do not fit")
+	f.BoolVar(&o.VerifyOnly, "verify-only", false, "compare Throng with Nakama, and write nothing")
 	f.BoolVar(&o.Overwrite, "overwrite", false, "replace conflicting data on Throng")
+	addSharedFlags(f, o)
+	cmd.MarkFlagsMutuallyExclusive("dry-run", "verify-only")
+	c.Join(cmd, c.run)
+	return cmd
+}
+
+// addSharedFlags adds the flags that an import and an export have in common.
+func addSharedFlags(f *pflag.FlagSet, o *importer.Options) {
+	f.BoolVar(&o.SkipMisfits, "skip-misfits", false, "leave out the rows that do not fit")
 	f.StringSliceVar(&o.IgnoreMigrations, "ignore-migration", nil,
 		"accept the unknown migration with this `name`; can be repeated")
 	f.IntVar(&o.Examples, "examples", 20, "`number` of rows to list for each problem")
 	f.StringVar(&o.TempDir, "temp-dir", "", "`directory` for the temporary copy of the data")
 	f.DurationVar(&o.Patience, "retry-for", patience, "how long to wait for an unavailable node")
-	c.Join(cmd, c.run)
-	return cmd
 }
 
 func (c *nakamaCommand) run(cmd *cobra.Command, _ []string) error {
@@ -111,14 +119,19 @@ func newFinish() *cobra.Command {
 
 This deletes the list of imported rows, which contains usernames and login ids.
 The imported data stays. Without the list, an import cannot tell what has
-changed or been deleted in Nakama, so run this only after the switch.`,
+changed or been deleted in Nakama, so run this only after the switch.
+
+From then on, passwords get Argon2id hashes at their next use. Nakama cannot
+check those, so finish only once you are sure that you will not go back.`,
 		Example: "  throng import finish",
 	}
 	var c adminclient.Command
 	yes := cmd.Flags().Bool("yes", false, "do not ask for confirmation")
 	c.Join(cmd, func(cmd *cobra.Command, _ []string) error {
 		if !*yes {
-			if err := cli.Confirm(cmd, "Later changes in Nakama cannot be imported."); err != nil {
+			const consequence = "Later changes in Nakama cannot be imported, and passwords will " +
+				"stop working on Nakama."
+			if err := cli.Confirm(cmd, consequence); err != nil {
 				return err
 			}
 		}

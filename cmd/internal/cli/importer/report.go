@@ -28,23 +28,38 @@ func printReport(out io.Writer, r *importer.Report, dryRun bool) error {
 		printFindings(w, "Conflict", r.Conflicts)
 	}
 	printFindings(w, "Mismatch", r.Mismatches)
-	misfits := importer.Count(r.Misfits)
 	switch {
 	case dryRun:
 		fmt.Fprintf(w, "\nDry run: %d rows checked, %d do not fit. Nothing was written.\n",
-			r.Rows, misfits)
+			r.Rows, importer.Count(r.Misfits))
 	case r.Verified:
 		if r.Resumed {
 			fmt.Fprint(w, "\nResumed an interrupted import.")
 		}
-		fmt.Fprintf(w, "\nRead %d rows, wrote %d items and deleted %d, in %.1f s (%.0f rows/s).\n",
-			r.Rows, r.Written, r.Deleted, r.Seconds, float64(r.Rows)/r.Seconds)
-		if misfits > 0 {
-			fmt.Fprintf(w, "Left out %s that did not fit.\n", cli.Plural(int(misfits), "row"))
-		}
-		fmt.Fprintln(w, "Verified: all counts and checksums match.")
+		printTotals(w, r, "items")
 	}
 	return w.Flush()
+}
+
+// printTotals ends the report of a verified run. The unit is what the run writes.
+func printTotals(w io.Writer, r *importer.Report, unit string) {
+	fmt.Fprintf(w, "\nRead %d rows, wrote %d %s and deleted %d, in %.1f s (%.0f rows/s).\n",
+		r.Rows, r.Written, unit, r.Deleted, r.Seconds, float64(r.Rows)/r.Seconds)
+	if misfits := importer.Count(r.Misfits); misfits > 0 {
+		fmt.Fprintf(w, "Left out %s that did not fit.\n", cli.Plural(int(misfits), "row"))
+	}
+	fmt.Fprintln(w, "Verified: all counts and checksums match.")
+}
+
+// verdict describes the result of reading a set back.
+func verdict(s *importer.SetReport) string {
+	switch {
+	case s.Server == nil:
+		return "-"
+	case *s.Server == s.Source:
+		return "equal"
+	}
+	return fmt.Sprintf("DIFFERENT: %d, %016x", s.Server.Items, s.Server.Checksum)
 }
 
 func printTables(w *bufio.Writer, tables []*importer.TableReport) {
@@ -56,14 +71,8 @@ func printTables(w *bufio.Writer, tables []*importer.TableReport) {
 			fmt.Fprintf(t, "%s\t(included above)\t-\t-\t-\t-\t-\n", start)
 		}
 		for _, s := range table.Sets {
-			result := "-"
-			if s.Server != nil && *s.Server == s.Source {
-				result = "equal"
-			} else if s.Server != nil {
-				result = fmt.Sprintf("DIFFERENT: %d, %016x", s.Server.Items, s.Server.Checksum)
-			}
 			fmt.Fprintf(t, "%s\t%s\t%d\t%016x\t%d\t%d\t%s\n",
-				start, s.Name, s.Source.Items, s.Source.Checksum, s.Written, s.Deleted, result)
+				start, s.Name, s.Source.Items, s.Source.Checksum, s.Written, s.Deleted, verdict(s))
 			start = "\t"
 		}
 	}

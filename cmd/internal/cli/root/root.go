@@ -57,7 +57,7 @@ func newRoot(v versionInfo) *cobra.Command {
 		serve.New(), serve.NewConfig(), cluster.New(), keys.New(), health.New(), operators,
 		backup.New("throng"), backup.NewRestore("throng"), database.NewRecords(),
 		database.NewMigrate(), script.NewInit(), scripts, script.NewLua(), dump.New(), demo.New(),
-		bench.New(), importer.Command(), newVersion(v), newDescribe())
+		bench.New(), importer.Command(), importer.ExportCommand(), newVersion(v), newDescribe())
 	return root
 }
 

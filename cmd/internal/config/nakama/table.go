@@ -9,10 +9,11 @@ func Keys() []Key {
 
 func nodeKeys() []Key {
 	return []Key{
-		{Names: "name", Dropped: "nodes have numbers, which the cluster assigns"},
+		{Names: "name", Dropped: "nodes have numbers, which the cluster assigns, and ctx.node " +
+			"is the host name"},
 		{Names: "config", Review: true,
 			Dropped: "a file cannot include others; pass all of them to 'throng import config'"},
-		{Names: "data_dir", To: "data_dir", Review: true,
+		{Names: "data_dir", To: "data_dir",
 			Dropped: "Throng stores game data in its data_dir, so it needs its own directory"},
 		{Names: "shutdown_grace_sec", To: "shutdown_timeout",
 			Dropped: "a node finishes its work within shutdown_timeout, and in a cluster its " +
@@ -49,15 +50,16 @@ func clientKeys() []Key {
 		{Names: "socket.idle_timeout_ms", To: "http_idle_timeout", Unit: "ms"},
 		{Names: "socket.ssl_certificate", To: "tls_cert_file"},
 		{Names: "socket.ssl_private_key", To: "tls_key_file"},
-		{Names: "socket.outgoing_queue_size", To: "outgoing_bytes_max",
-			Dropped: "outgoing_bytes_max limits the queue by size instead of by messages"},
+		{Names: "socket.outgoing_queue_size", To: "outgoing_bytes_max"},
+		{Names: "socket.write_timeout_ms", To: "script_timeout", Unit: "ms"},
+		{Names: "socket.pong_wait_ms", To: "ping_after", Unit: "ms"},
 		{Names: "socket.read_buffer_size_bytes socket.write_buffer_size_bytes",
 			Dropped: "connections share their buffers"},
-		{Names: "socket.read_timeout_ms socket.write_timeout_ms socket.write_wait_ms " +
-			"socket.pong_wait_ms socket.ping_period_ms socket.ping_backoff_threshold " +
-			"socket.close_ack_wait_ms",
-			Dropped: "network timeouts and pings are fixed; script_timeout limits a function call"},
-		{Names: "socket.response_headers", Review: true, Dropped: "add the headers in your proxy"},
+		{Names: "socket.ping_period_ms socket.ping_backoff_threshold", To: "ping_after",
+			Dropped: "a socket is pinged when it has been silent for half of ping_after"},
+		{Names: "socket.read_timeout_ms socket.write_wait_ms socket.close_ack_wait_ms",
+			Dropped: "the timeouts for slow senders and readers are fixed"},
+		{Names: "socket.response_headers", To: "response_headers"},
 		{Names: "socket.proxy_count", To: "trusted_proxies", Review: true,
 			Dropped: "list the addresses of your proxies in trusted_proxies"},
 		{Names: "session.encryption_key", To: "nakama_session_key_file",
@@ -67,11 +69,9 @@ func clientKeys() []Key {
 		{Names: "session.token_expiry_sec", To: "session_token_life", Unit: "s"},
 		{Names: "session.refresh_token_expiry_sec", To: "refresh_token_life", Unit: "s"},
 		{Names: "session.single_session", To: "single_session"},
-		{Names: "session.single_socket", To: "single_session", Review: true,
-			Dropped: "single_session also closes a player's other sockets, but it does so at " +
-				"login, and revokes their tokens"},
-		{Names: "session.single_match session.single_party", Review: true,
-			Dropped: "a player may be in several at once, unless your hooks refuse the join"},
+		{Names: "session.single_socket", To: "single_socket"},
+		{Names: "session.single_match", To: "single_match"},
+		{Names: "session.single_party", To: "single_party"},
 	}
 }
 
@@ -92,21 +92,19 @@ func gameKeys() []Key {
 			Dropped: "modules may always change their own variables"},
 		{Names: "runtime.lua_api_stacktrace", Dropped: "stack traces go only to the log"},
 		{Names: "runtime.event_queue_size runtime.event_queue_workers tracker.event_queue_size " +
-			"match.input_queue_size match.call_queue_size match.signal_queue_size " +
+			"match.call_queue_size match.signal_queue_size " +
 			"match.join_attempt_queue_size match.deferred_queue_size " +
 			"leaderboard.callback_queue_size leaderboard.callback_queue_workers",
 			Dropped: "these queues and workers have fixed limits (docs/reference/limits.md)"},
 		{Names: "match.join_marker_deadline_ms match.label_update_interval_ms " +
 			"party.label_update_interval_ms party.idle_check_interval_ms",
 			Dropped: "the timing of joins, labels and cleanup is fixed"},
-		{Names: "match.max_empty_sec", Review: true,
-			Dropped: "an empty match runs until its loop ends it, so count empty ticks there"},
+		{Names: "match.max_empty_sec", To: "match_empty_timeout", Unit: "s"},
+		{Names: "match.input_queue_size", To: "match_inputs_max"},
 		{Names: "leaderboard.blacklist_rank_cache leaderboard.rank_cache_workers",
 			Dropped: "ranks are always exact, and need no cache"},
-		{Names: "matchmaker.max_tickets", Review: true, Dropped: "a player may have 3 tickets"},
-		{Names: "matchmaker.interval_sec matchmaker.max_intervals",
-			Dropped: "the matchmaker runs continuously, and a ticket waits 15 seconds for a full " +
-				"match unless it sets throng.patience"},
+		{Names: "matchmaker.max_tickets", To: "matchmaker_tickets_max"},
+		{Names: "matchmaker.interval_sec matchmaker.max_intervals", To: "matchmaker_patience"},
 		{Names: "matchmaker.rev_precision matchmaker.rev_threshold",
 			Dropped: "matching is always mutual"},
 		{Names: "storage.disable_index_only",

@@ -383,7 +383,7 @@ var withoutTripCase = regexp.MustCompile(`^(` + strings.Join([]string{
 	`(Authenticate|Link|Unlink).*|nk\.(authenticate|link|unlink)_.*`,
 	// These use slots, or the chat archive.
 	`Session.*|.*(Leaderboard|Tournament|Channel).*|Event|ListMatches|ListParties|GetMatchmakerStats`,
-	`nk\.(session|leaderboards?|tournaments?|channel|stream|status|match|party|turn)_.*|nk\.storage_index_list`,
+	`nk\.(session|board|leaderboards?|tournaments?|channel|stream|status|match|party|turn)_.*|nk\.storage_index_list`,
 	// These do not use players' data.
 	`nk\.(register|json|base\d+(url)?|uuid|aes\d+|bcrypt|logger|metrics|cron|localcache|get|sql)_.*|nk\..*_hash`,
 	`nk\.(run_once|secure_random_bytes|jwt_generate|event|time|file_read|http_request)`,

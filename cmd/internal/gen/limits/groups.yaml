@@ -34,6 +34,10 @@ keys:
   page_records_max: INVALID_ARGUMENT
   stripes_max: INVALID_ARGUMENT
   storage_value_bytes_max: INVALID_ARGUMENT
+  match_data_bytes_max: INVALID_ARGUMENT
+  metadata_bytes_max: INVALID_ARGUMENT
+  matchmaker_tickets_max: RESOURCE_EXHAUSTED
+  matchmaker_patience: a smaller match is accepted
   streams_per_session_max: RESOURCE_EXHAUSTED
   boards_max: RESOURCE_EXHAUSTED
   channels_max: RESOURCE_EXHAUSTED
@@ -111,6 +115,7 @@ groups:
       - {limit: grid/session.SessionsOfServersMax, bounds: "backend sessions in total", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/session.SessionsPerSlotMax, hit: RESOURCE_EXHAUSTED}
       - {limit: grid/session.StreamsMax, hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/session.SocketStreamsMax, bounds: "streams that a realtime socket is on, unless streams_per_session_max is lowered", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/session.FollowedMax, bounds: "users that a realtime socket follows, besides its streams", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/presence/follow.FollowersMax, bounds: "realtime sockets of one node that follow users", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/presence/follow.RequestUsersMax, bounds: "users in one presence.follow or presence.unfollow", hit: INVALID_ARGUMENT}
@@ -190,12 +195,10 @@ groups:
     limits:
       - {limit: grid.TextCharactersMax, bounds: "characters in a display name, and in each profile text field except the avatar URL", hit: INVALID_ARGUMENT}
       - {limit: grid.URLCharactersMax, bounds: "characters of the avatar URL of a user or group", hit: INVALID_ARGUMENT}
-      - {limit: grid/profile.MetadataBytesMax, hit: INVALID_ARGUMENT}
       - {limit: grid/profile.UsersMax, bounds: "users per request", hit: INVALID_ARGUMENT}
       - {limit: grid/wallet.AmountMax, hit: OUT_OF_RANGE}
       - {limit: grid/wallet.CurrenciesMax, hit: RESOURCE_EXHAUSTED}
       - {limit: grid/wallet.CurrencyBytesMax, hit: INVALID_ARGUMENT}
-      - {limit: grid/wallet.MetadataBytesMax, bounds: "the metadata of a wallet update", hit: INVALID_ARGUMENT}
       - {limit: grid/wallet.ChangesMax, bounds: "wallet updates per request", hit: INVALID_ARGUMENT}
       - {limit: grid/wallet.PageEntriesMax, bounds: "changes in one reply to wallet.ledger", hit: INVALID_ARGUMENT}
       - {limit: grid/bundle.WritesMax, hit: INVALID_ARGUMENT}
@@ -222,7 +225,6 @@ groups:
       - {limit: grid/friend.OfFriendsMax, bounds: "friends of friends in one reply", hit: INVALID_ARGUMENT}
       - {limit: grid/friend.MetadataBytesMax, bounds: "a user's metadata about a friend", hit: INVALID_ARGUMENT}
       - {limit: grid/notification.KeptMax, hit: "the oldest is deleted"}
-      - {limit: grid/notification.ContentBytesMax, bounds: "the content of a notification from the backend", hit: INVALID_ARGUMENT}
       - {limit: grid/notification.PageMax, bounds: "notifications in one reply", hit: INVALID_ARGUMENT}
       - {limit: grid/notification.DeletedMax, bounds: "notifications that one request deletes", hit: INVALID_ARGUMENT}
       - {limit: grid/notification.UsersMax, bounds: "recipients of one notification.send", hit: INVALID_ARGUMENT}
@@ -234,7 +236,6 @@ groups:
       - {limit: grid/group.RequestsMax, hit: RESOURCE_EXHAUSTED}
       - {limit: grid/group.BannedMax, hit: RESOURCE_EXHAUSTED}
       - {limit: grid/group.GroupsOfUserMax, hit: RESOURCE_EXHAUSTED}
-      - {limit: grid/group.MetadataBytesMax, hit: INVALID_ARGUMENT}
       - {limit: grid/group.UsersMax, hit: INVALID_ARGUMENT}
       - {limit: grid/group.PageMax, hit: INVALID_ARGUMENT}
 
@@ -250,8 +251,7 @@ groups:
 
   - title: Chat
     limits:
-      - {limit: grid/chat.ContentBytesMax, hit: INVALID_ARGUMENT}
-      - {limit: grid/chat.ImportedBytesMax, hit: "the import reports the row"}
+      - {limit: grid/chat.ImportedBytesMax, bounds: "the content of an imported message; also the maximum of chat_content_bytes_max", hit: "the import reports the row"}
       - {limit: grid/chat.TailBytesMax, bounds: "a room's messages waiting to be archived", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/chat.AmendmentsBytesMax, bounds: "a room's pending edits to archived messages", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/chat.ChannelsPerSlotMax, hit: RESOURCE_EXHAUSTED}
@@ -263,7 +263,6 @@ groups:
 
   - title: Matches
     limits:
-      - {limit: grid/match.DataBytesMax, bounds: "the data in one match message", hit: INVALID_ARGUMENT}
       - {limit: grid.AudienceMax, bounds: "recipients listed in one match message", hit: INVALID_ARGUMENT}
 
   - title: Authoritative matches
@@ -271,14 +270,12 @@ groups:
       - {limit: grid/authoritative.RateMax, bounds: "ticks per second", hit: FAILED_PRECONDITION}
       - {limit: grid/authoritative.LabelBytesMax, bounds: "the label of a match", hit: INVALID_ARGUMENT}
       - {limit: grid/authoritative.ModuleBytesMax, bounds: "the name of a match module", hit: INVALID_ARGUMENT}
-      - {limit: grid/authoritative.ParamsBytesMax, bounds: "match parameters, a signal, or the reply to a signal", hit: INVALID_ARGUMENT}
       - {limit: grid/authoritative.MetadataBytesMax, bounds: "the metadata of a join", hit: INVALID_ARGUMENT}
-      - {limit: grid/authoritative.BroadcastBytesMax, bounds: "data that a handler sends", hit: an error in the script}
       - {limit: grid/authoritative.StateBytesMax, bounds: "the saved state of a match", hit: "the checkpoint is skipped, which is logged"}
       - {limit: grid/authoritative.PlayersMax, bounds: "sessions in a match", hit: RESOURCE_EXHAUSTED}
-      - {limit: grid/authoritative.InputsPerPlayerMax, bounds: "a session's messages waiting for the next tick", hit: dropped and counted}
-      - {limit: grid/authoritative.PlayerBytesMax, bounds: "the total size of a session's waiting messages", hit: dropped and counted}
-      - {limit: grid/authoritative.InputBytesMax, bounds: "the total size of all waiting messages in a match", hit: dropped and counted}
+      - {limit: grid/authoritative.PlayerBytesMax, bounds: "the total size of a session's waiting messages of up to 16 KiB each, per 128 of match_inputs_max", hit: dropped and counted}
+      - {limit: grid/authoritative.InputBytesMax, bounds: "the total size of all such messages in a match", hit: dropped and counted}
+      - {limit: grid/authoritative.LargeInputBytesMax, bounds: "the total size of the larger waiting messages in a match; a session that has 1 MiB of them can add no more", hit: dropped and counted}
       - {limit: grid/authoritative.RequestsMax, bounds: "queued joins and signals per match", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/authoritative.MatchesPerSlotMax, bounds: "matches per slot", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/authoritative.MatchesPerNodeMax, bounds: "matches per node, checked when a match is created", hit: RESOURCE_EXHAUSTED}
@@ -307,7 +304,6 @@ groups:
 
   - title: Matchmaker
     limits:
-      - {limit: grid/matchmaker.TicketsPerPlayerMax, bounds: "tickets per player, including party tickets", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/matchmaker.TicketsMax, bounds: "waiting tickets in the cluster", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/matchmaker.PoolBytesMax, bounds: "the total size of waiting tickets", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/matchmaker.CountMax, hit: INVALID_ARGUMENT}
@@ -363,7 +359,7 @@ groups:
       - {limit: grid/leaderboard.BoardMetadataBytesMax, hit: INVALID_ARGUMENT}
       - {limit: grid/leaderboard.RecordMetadataBytesMax, hit: INVALID_ARGUMENT}
       - {limit: grid/leaderboard.ScheduleBytesMax, hit: INVALID_ARGUMENT}
-      - {limit: grid/leaderboard.PeriodsMax, bounds: "past periods that a board keeps", hit: "the oldest is deleted"}
+      - {limit: grid/leaderboard.PeriodsMax, bounds: "past periods of a board that does not keep all", hit: "the oldest is deleted"}
       - {limit: grid/leaderboard.ImportedMetadataBytesMax, hit: "the import reports the row"}
       - {limit: grid/leaderboard.ImportedPeriodsMax, hit: "the import reports the oldest records"}
       - {limit: grid/leaderboard.KeepMax, bounds: "how long a board keeps its periods", hit: INVALID_ARGUMENT}
@@ -387,7 +383,9 @@ groups:
     limits:
       - {limit: netio/internal/broadcast.BytesMax}
       - {limit: netio/internal/broadcast.StreamBytesMax, bounds: "pending pushes for one stream", hit: "pushes are dropped; a signal fails with RESOURCE_EXHAUSTED"}
-      - {limit: netio/internal/broadcast.PendingBytesMax, bounds: "pending pushes for all streams", hit: "pushes are dropped; a signal fails with RESOURCE_EXHAUSTED"}
+      - {limit: netio/internal/broadcast.LargeStreamBytesMax, bounds: "pending pushes for one stream, if one of them is above 18 KiB", hit: "pushes are dropped"}
+      - {limit: netio/internal/broadcast.LargePendingBytesMax, bounds: "pending pushes for all such streams", hit: "pushes are dropped"}
+      - {limit: netio/internal/broadcast.PendingBytesMax, bounds: "pending pushes for all other streams", hit: "pushes are dropped; a signal fails with RESOURCE_EXHAUSTED"}
       - {limit: netio/internal/broadcast.StreamsPendingMax, bounds: "streams with pending pushes", hit: "pushes are dropped; a signal fails with RESOURCE_EXHAUSTED"}
       - {limit: netio/internal/broadcast.RepairMessagesMax, bounds: "missed room messages that a gateway fetches for realtime sockets", hit: "the affected sockets are closed"}
       - {limit: netio/internal/broadcast.ActiveMax}
@@ -460,6 +458,7 @@ groups:
       - {limit: grid/core/bulk.BatchItemsMax, bounds: "items in one batch", hit: INVALID_ARGUMENT}
       - {limit: grid/core/bulk.ItemBytesMax, bounds: "one imported item", hit: the row is reported as not fitting}
       - {limit: netio/admin.ImportBytesMax, bounds: "a request to /admin/import", hit: INVALID_ARGUMENT}
+      - {limit: netio/admin/game.MissedResetsMax, bounds: "callbacks in one run of `throng import resets`", hit: INVALID_ARGUMENT}
 
   - title: Record tables and file formats
     limits:
@@ -485,6 +484,16 @@ groups:
 
 none:
   - grid/chat.KeepBytesMax
+  - grid/profile.MetadataBytesMax
+  - grid/wallet.MetadataBytesMax
+  - grid/notification.ContentBytesMax
+  - grid/group.MetadataBytesMax
+  - grid/chat.ContentBytesMax
+  - grid/match.DataBytesMax
+  - grid/authoritative.ParamsBytesMax
+  - grid/authoritative.BroadcastBytesMax
+  - grid/authoritative.InputsPerPlayerMax
+  - grid/matchmaker.TicketsPerPlayerMax
   - grid/chat.KeepBytesMin
   - grid/leaderboard/cron.BytesMax
   - grid/leaderboard/ranking.RecordsMax

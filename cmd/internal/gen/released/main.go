@@ -235,6 +235,9 @@ func (l *listing) useType(o *types.TypeName, full string) {
 			}
 		}
 		l.add("_ = %s{%s}", full, strings.Join(fields, ", "))
+	} else if a, ok := t.Underlying().(*types.Array); ok && full == "grid.Limits" {
+		// It has an element for each configurable limit, so it grows when one is added.
+		l.add("_ = %s{%d: *new(%s)}", full, a.Len()-1, l.name(a.Elem()))
 	} else {
 		l.add("_ = %s(*new(%s))", full, l.name(t.Underlying()))
 	}

@@ -20,6 +20,11 @@ func boards() []rule {
 		}),
 		sdk: "DeleteBoard",
 	}, {
+		what: "change how long a board keeps its periods", may: backend,
+		ask: ask(leaderboard.SetKeep, func(s *fixture) *leaderboard.KeepRequest {
+			return &leaderboard.KeepRequest{Board: s.official(), Seconds: 3600}
+		}),
+	}, {
 		what: "list all boards", may: backend,
 		ask: ask(leaderboard.List, func(s *fixture) *leaderboard.ListRequest {
 			return &leaderboard.ListRequest{Prefix: s.name + "-"}

@@ -82,7 +82,7 @@ func (s *liveFixture) createData(t *testing.T) {
 	ctx, backend := t.Context(), s.callers[backend].sdk
 	for _, board := range []string{s.board(), s.official()} {
 		_, err := backend.CreateBoard(ctx,
-			leaderboard.CreateRequest{Board: board, Authoritative: board == s.official()})
+			leaderboard.CreateRequest{Board: board, Authoritative: board == s.official(), Schedule: "0 0 29 2 *"})
 		program.Must(t, err)
 		_, err = backend.Submit(ctx, leaderboard.SubmitRequest{Board: board, Owner: s.user, Score: 1})
 		program.Must(t, err)

@@ -72,8 +72,9 @@ func describe(declared []nk.Family, source string) (all []family, _ error) {
 	if err != nil {
 		return nil, err
 	}
+	derived := map[string]*function{}
 	for _, o := range nk.Exposed {
-		found[nk.NameOf(o)] = derive(o)
+		derived[nk.NameOf(o)] = derive(o)
 	}
 	var wrong []error
 	for _, d := range declared {
@@ -84,6 +85,8 @@ func describe(declared []nk.Family, source string) (all []family, _ error) {
 				why := nk.WhyUnsupported(name)
 				*f = function{Signature: "(...args: any[]): any", LuaNote: why, JavaScriptNote: why,
 					Doc: "@deprecated Always throws: " + why + ".", Missing: true}
+			} else if derived[name] != nil {
+				*f = *derived[name]
 			} else if found[name] != nil {
 				*f = *found[name]
 				delete(found, name)

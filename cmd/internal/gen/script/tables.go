@@ -67,7 +67,8 @@ var luaName = regexp.MustCompile("`[a-z0-9_]+`")
 // the names of settings and metrics.
 func camelCase(note string) string {
 	return luaName.ReplaceAllStringFunc(note, func(name string) string {
-		if strings.HasPrefix(name, "`script_") || strings.HasPrefix(name, "`throng_") {
+		if strings.HasPrefix(name, "`script_") || strings.HasPrefix(name, "`throng_") ||
+			strings.HasSuffix(name, "_max`") {
 			return name
 		}
 		return nakama.CamelCase(name)

@@ -4,6 +4,7 @@ package importtest
 import (
 	"context"
 	"encoding/json"
+	"io"
 	"testing"
 	"time"
 
@@ -29,13 +30,19 @@ type Source struct {
 // NewSource returns a database that has only the system user. It exists until the test ends.
 func NewSource(t *testing.T) *Source {
 	t.Helper()
+	s := NewEmpty(t)
+	s.Exec(nakamadb.Schema)
+	return s
+}
+
+// NewEmpty returns a database without tables.
+func NewEmpty(t *testing.T) *Source {
+	t.Helper()
 	url := postgres.Start(t).Empty(t)
 	conn, err := pgx.Connect(t.Context(), url)
 	program.Must(t, err)
 	t.Cleanup(func() { _ = conn.Close(context.Background()) })
-	s := &Source{url, conn, t}
-	s.Exec(nakamadb.Schema)
-	return s
+	return &Source{url, conn, t}
 }
 
 // Exec runs a statement, or several statements if there are no arguments.
@@ -81,6 +88,16 @@ func EachStore(t *testing.T, test func(*testing.T, *Node)) {
 // Options returns the options for importing a source into a node.
 func Options(s *Source, n *Node) importer.Options {
 	return importer.Options{From: s.URL, Server: n.Import, Examples: 20, Patience: 20 * time.Second}
+}
+
+// ExportOptions returns the options for exporting a node's game into a database.
+func ExportOptions(to *Source, n *Node) importer.ExportOptions {
+	return importer.ExportOptions{Options: Options(to, n), To: to.URL,
+		Snapshot: func(ctx context.Context) (io.ReadCloser, error) {
+			r, w := io.Pipe()
+			go func() { w.CloseWithError(n.Export(ctx, w)) }()
+			return r, nil
+		}}
 }
 
 // Import imports a source into a node, and fails the test unless the result is verified.

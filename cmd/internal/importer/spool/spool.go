@@ -24,21 +24,31 @@ type File struct {
 	buf  []byte
 }
 
-// Create creates a File in dir, or in the system's temporary directory if dir is empty. Where the
-// operating system allows it, the file is unlinked at once, so that a crash leaves no data behind.
+// Create creates a File with CreateTemp.
 func Create(dir string) (*File, error) {
+	f, err := CreateTemp(dir)
+	return &File{file: f}, err
+}
+
+// Close discards the file.
+func (f *File) Close() { Remove(f.file) }
+
+// CreateTemp creates a file in dir, or in the system's temporary directory if dir is empty. Where
+// the operating system allows it, the file is unlinked at once, so that a crash leaves no data
+// behind.
+func CreateTemp(dir string) (*os.File, error) {
 	f, err := os.CreateTemp(dir, "throng-import-")
 	if err != nil {
 		return nil, fmt.Errorf("create a temporary file: %w", err)
 	}
-	_ = os.Remove(f.Name()) // fails on Windows, where Close removes the file
-	return &File{file: f}, nil
+	_ = os.Remove(f.Name()) // fails on Windows, where Remove deletes the file
+	return f, nil
 }
 
-// Close discards the file.
-func (f *File) Close() {
-	_ = f.file.Close()
-	_ = os.Remove(f.file.Name())
+// Remove closes and deletes a file from CreateTemp.
+func Remove(f *os.File) {
+	_ = f.Close()
+	_ = os.Remove(f.Name())
 }
 
 // List is a sequence of pairs in a File.

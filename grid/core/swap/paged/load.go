@@ -13,6 +13,10 @@ func (m *Miss) Load() {
 	}
 }
 
+// Blocks reports whether there is nothing to load, because the query reads the disk itself. It must
+// then be repeated on a goroutine that may block.
+func (m *Miss) Blocks() bool { return len(m.loads) == 0 }
+
 func (*Miss) Error() string { return "the data is in the swap file" }
 
 // lookup is the result of searching a page for a key. It is valid until the page is replaced.

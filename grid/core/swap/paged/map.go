@@ -202,3 +202,10 @@ func (d *swapped[V]) ascend(from string, tag Tag, each func(row) bool) {
 		return true
 	})
 }
+
+// AscendInMemory is like Ascend, but visits only the entries in memory. They stay idle.
+func (m *Map[V, C]) AscendInMemory(from string, each func(key string, v V) bool) {
+	m.entries.Ascend(from, func(key string, e *entry[V]) bool {
+		return e.deleted || each(key, e.value)
+	})
+}

@@ -812,6 +812,16 @@ export interface MessagesRequest {
   cursor?: string | undefined;
 }
 
+export interface MissedReset {
+  board: string;
+  callback: string;
+  due: string;
+}
+
+export interface MissedResets {
+  callbacks: MissedReset[];
+}
+
 export interface ModuleFile {
   path: string;
   bytes: number;
@@ -1103,6 +1113,13 @@ export interface RefundRequest {
 export interface ReplicaMove {
   shard: number;
   to: number;
+}
+
+export interface ResetsRequest {
+  from: string;
+  until: string;
+  prefix?: string | undefined;
+  dry_run?: boolean | undefined;
 }
 
 export interface ReshardQuery {
@@ -1531,6 +1548,8 @@ export const api = {
   boardCreate: json<BoardSettings, Record<string, never>>("POST", "/admin/boards/create", "boards.manage", false),
   /** Delete a leaderboard or tournament. */
   boardDelete: json<BoardRequest, Record<string, never>>("POST", "/admin/boards/delete", "boards.manage", false),
+  /** Run the reset callbacks that fell into a move's downtime. */
+  importResets: json<ResetsRequest, MissedResets>("POST", "/admin/import/resets", "boards.manage", false),
   /** List a board's scores. */
   scoreList: json<ScoresRequest, ScoreList>("GET", "/admin/scores", "boards.read", true),
   /** List a player's scores. */
@@ -1635,4 +1654,6 @@ export const api = {
   operationCall: download<Record<string, never>>("POST", "/admin/call", "self", false),
   /** Import data (its start and end are audited). */
   importRun: download<Record<string, never>>("POST", "/admin/import", "token", false),
+  /** Download the snapshot for an export to Nakama. */
+  exportSnapshot: download<Record<string, never>>("POST", "/admin/export", "token", false),
 };

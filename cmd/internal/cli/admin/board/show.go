@@ -133,7 +133,11 @@ func (v *details) print(w io.Writer) error {
 	fmt.Fprintf(t, "board\t%s\nsort\t%s\noperator\t%s\n", cli.Cell(v.Board), v.Sort, v.Operator)
 	fmt.Fprintf(t, "authoritative\t%s\nschedule\t%s\n", cli.Yes(v.Authoritative),
 		cli.Dash(v.Schedule))
-	fmt.Fprintf(t, "keep\t%s\n", days(time.Duration(v.Keep)*time.Second))
+	if keep := time.Duration(v.Keep) * time.Second; keep == leaderboard.KeepForever {
+		fmt.Fprint(t, "keep\tall periods\n")
+	} else {
+		fmt.Fprintf(t, "keep\t%s\n", days(keep))
+	}
 	fmt.Fprintf(t, "stripes\t%d\nunranked\t%s\nmetadata\t%s\n", v.Stripes, cli.Yes(v.Unranked),
 		cli.Cell(v.Metadata))
 	if v.Tournament != nil {

@@ -14,7 +14,6 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/cmd/internal/config/nakama"
 	"github.com/thronggrid/throng/cmd/internal/secret"
-	"github.com/thronggrid/throng/grid/storage"
 )
 
 // A conversion is a Throng configuration that is being built from Nakama's.
@@ -41,6 +40,8 @@ func convert(from settings, keysDir string) (*conversion, error) {
 	c.convertDefaults()
 	c.convertAddresses()
 	c.convertProviders()
+	c.convertPatience()
+	queue := c.takeNumber("socket.outgoing_queue_size", 64)
 	for _, name := range slices.Sorted(maps.Keys(c.from)) {
 		c.convertKey(name)
 	}
@@ -48,9 +49,10 @@ func convert(from settings, keysDir string) (*conversion, error) {
 		t.RefreshLife = t.SessionLife
 		c.warn("refresh_token_life: raised to session_token_life, which it must not be below")
 	}
-	l := &c.to.Limits
-	l.FrameBytesMax = max(l.FrameBytesMax, l.MessageBytesMax) // both limit a message
-	c.convertStorage(from.text("socket.max_request_size_bytes"))
+	c.raiseLimits(queue)
+	const dir = "throng-data" // both servers default to "data", where Nakama keeps its modules
+	c.set("data_dir", "data_dir", dir)
+	c.warn("data_dir: set to %s, which must be on a persistent disk", dir)
 	c.to.Node.ServerKeyFile = filepath.Join(keysDir, secret.Server.Base)
 	c.to.Tokens.KeysFile = filepath.Join(keysDir, secret.TokenKeys)
 	c.to.HTTP.AdminTokenFile = filepath.Join(keysDir, secret.Admin.Base)
@@ -83,6 +85,7 @@ func (c *conversion) set(name, key string, values ...string) {
 // convertDefaults handles the keys that the file omits, but whose defaults a game depends on.
 func (c *conversion) convertDefaults() {
 	c.from.put("socket.server_key", cmp.Or(c.from.text("socket.server_key"), "defaultkey"))
+	c.from.put("socket.write_timeout_ms", cmp.Or(c.from.text("socket.write_timeout_ms"), "10000"))
 	if dir := c.from.text("data_dir"); dir != "" && c.from.text("runtime.path") == "" {
 		c.from.put("runtime.path", filepath.Join(dir, "modules"))
 	}
@@ -96,17 +99,6 @@ func (c *conversion) convertDefaults() {
 			c.warn("%s: not set, and Nakama's default is public, so %s. To keep the default, "+
 				"end the command with: -- --%[1]s %[3]s", d.name, d.effect, d.value)
 		}
-	}
-}
-
-// convertStorage sets the data directory, and the size limit of storage values. Nakama limits a
-// value only by requestBytes, the maximum size of a request.
-func (c *conversion) convertStorage(requestBytes string) {
-	const dir = "throng-data" // both servers default to "data", where Nakama keeps its modules
-	c.set("data_dir", "data_dir", dir)
-	c.warn("data_dir: set to %s, which must be on a persistent disk", dir)
-	if n, _ := strconv.Atoi(requestBytes); n > storage.ValueBytesDefault {
-		c.set("the size limit of storage values", "storage_value_bytes_max", requestBytes)
 	}
 }
 
@@ -145,6 +137,8 @@ func (c *conversion) convertKey(name string) {
 	case k.File != "":
 		c.secrets[k.File] = text + "\n"
 		c.set(name, k.To, filepath.Join(c.keysDir, k.File))
+	case name == "socket.response_headers":
+		c.set(name, k.To, c.from[name]...)
 	case name == "runtime.env":
 		c.set(name, k.To, variables(c.from[name])...)
 	case strings.HasPrefix(name, "logger."):

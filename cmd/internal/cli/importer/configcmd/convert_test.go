@@ -52,7 +52,11 @@ iap:
 
 func TestConvert(t *testing.T) {
 	t.Chdir(t.TempDir())
-	out, notes, err := execute(t, game, "--", "--session.single_session", "--runtime.env", "MODE=live")
+	out, notes, err := execute(t, game, "--", "--session.single_session", "--runtime.env", "MODE=live",
+		"--session.single_socket", "--session.single_match", "--matchmaker.interval_sec", "2",
+		"--matchmaker.max_intervals", "4",
+		"--matchmaker.max_tickets", "7", "--match.max_empty_sec", "90", "--socket.response_headers", "X-A=b,c",
+		"--socket.pong_wait_ms", "60000", "--socket.outgoing_queue_size", "128")
 	program.Must(t, err, os.WriteFile("throng.yaml", []byte(out), 0o600))
 	c, err := config.Load(config.Sources{File: "throng.yaml"})
 	program.Must(t, err)
@@ -63,6 +67,10 @@ func TestConvert(t *testing.T) {
 		"api_key": "007", "client_addr": ":8350", "grpc_addr": ":8349", "log_level": "debug",
 		"session_token_life": "720h", "refresh_token_life": "720h", "realtime_message_bytes_max": "16MiB",
 		"frame_bytes_max": "16MiB", "single_session": "true", "database_url": "", "http_key": "",
+		"single_socket": "true", "single_match": "true", "single_party": "false", "matchmaker_patience": "6s",
+		"matchmaker_tickets_max": "7", "match_empty_timeout": "1m30s", "response_headers": `["X-A=b,c"]`,
+		"ping_after":         "1m",
+		"outgoing_bytes_max": "32MiB", "match_data_bytes_max": "12MiB", "script_timeout": "10s",
 		"apple_client_ids": "com.example.game", "iap_apple_bundle_ids": "com.example.game",
 	} {
 		if got := c.Key(key).Text(); got != want {
@@ -82,7 +90,7 @@ func TestConvert(t *testing.T) {
 		t.Errorf("the service account is %v", account)
 	}
 	for _, want := range []string{
-		"name: nodes have numbers", "database.address: dropped", "match.max_empty_sec: dropped",
+		"name: nodes have numbers", "database.address: dropped",
 		"socket.max_message_size_bytes: changed to 16MiB", "did you mean socket.max_message_size_bytes?",
 		"runtime.http_key: not set", "refresh_token_life: raised", "logger.format: dropped",
 	} {

@@ -129,7 +129,7 @@ function Settings({ b }: { b: Board }) {
             "Written by": b.authoritative ? "Server code only" : "Players and server code",
             "Reset schedule": b.schedule ?? "Never",
             "Period ends": <Time seconds={b.current.end} />,
-            "Past periods kept": b.keep_seconds ? formatDuration(b.keep_seconds) : null,
+            "Past periods kept": keptText(b.keep_seconds),
             Stripes: b.stripes,
           }}
         />
@@ -161,4 +161,10 @@ function Rules({ rules }: { rules: TournamentRules }) {
       />
     </Panel>
   );
+}
+
+/** A board that keeps all its periods reports more than the longest duration, which is 3,650 days. */
+function keptText(seconds?: number): string | null {
+  if (!seconds) return null;
+  return seconds > 3650 * 86_400 ? "All" : formatDuration(seconds);
 }

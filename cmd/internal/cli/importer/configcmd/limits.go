@@ -1,0 +1,52 @@
+package configcmd
+
+import (
+	"strconv"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+)
+
+// takeNumber is like take for a positive number, with Nakama's default.
+func (c *conversion) takeNumber(name string, def int) int {
+	text := c.take(name)
+	n, err := strconv.ParseInt(text, 10, 32)
+	if err == nil && n > 0 {
+		return int(n)
+	}
+	if text != "" {
+		c.warn("%s: dropped, because it is not a positive number", name)
+	}
+	return def
+}
+
+// convertPatience converts the matchmaker's intervals. In Nakama a ticket waits for the next
+// interval to begin, and accepts a smaller match in its last one.
+func (c *conversion) convertPatience() {
+	seconds := float64(c.takeNumber("matchmaker.interval_sec", 15))
+	intervals := float64(c.takeNumber("matchmaker.max_intervals", 2))
+	wait := min(seconds*max(intervals-1, 0.5), 365*24*60*60)
+	c.set("matchmaker.interval_sec, matchmaker.max_intervals", "matchmaker_patience",
+		time.Duration(wait*float64(time.Second)).String())
+}
+
+// raiseLimits lets everything pass that Nakama would accept. Nakama limits only the size of a whole
+// message or request, and the number of messages that are queued for a client.
+func (c *conversion) raiseLimits(queued int) {
+	raise := func(name, key string, is, want int) {
+		if want > is {
+			c.set(name, key, strconv.Itoa(want))
+		}
+	}
+	l, s := &c.to.Limits, &c.to.State
+	raise("the size of a frame", "frame_bytes_max", l.FrameBytesMax, l.MessageBytesMax)
+	raise("the size of match data", "match_data_bytes_max", s[grid.DataBytesBound],
+		l.MessageBytesMax)
+	raise("the size of a chat message", "chat_content_bytes_max", s[grid.ContentBytesBound],
+		l.MessageBytesMax)
+	raise("the size of a storage value", "storage_value_bytes_max", s[grid.StorageValueBytesBound],
+		l.RequestBytesMax)
+	// Pushes may fill a quarter of the queue.
+	raise("socket.outgoing_queue_size", "outgoing_bytes_max", l.OutgoingBytesMax,
+		4*queued*min(l.MessageBytesMax, 64<<10))
+}

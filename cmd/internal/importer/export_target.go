@@ -1,0 +1,185 @@
+package importer
+
+import (
+	_ "embed"
+	"errors"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/thronggrid/throng/grid"
+)
+
+var (
+	//go:embed nakama_tables.sql
+	createTables string
+	//go:embed nakama_keys.sql
+	createKeys string
+)
+
+// RefusedError is a failure that a later attempt would have too, such as a database that an export
+// must not overwrite.
+type RefusedError struct{ error }
+
+func refusedf(format string, args ...any) error { return RefusedError{fmt.Errorf(format, args...)} }
+
+// markerTable marks a database that an export has written. Its only row is a lastExport.
+const markerTable = "throng_export"
+
+// lastExport describes the last export into a database.
+type lastExport struct {
+	cluster grid.ID
+	digests map[string]Digest // of each table afterwards
+}
+
+// exportLock is the key of the advisory lock that an export holds.
+const exportLock = 0x7468726f6e67
+
+// begin starts the export's transaction, after any other export has ended.
+func (x *export) begin() error {
+	var version int
+	err := x.conn.QueryRow(x.ctx, "SELECT current_setting('server_version_num')::int").
+		Scan(&version)
+	if err == nil && (version < 14_00_00 || x.conn.PgConn().ParameterStatus("crdb_version") != "") {
+		return refusedf("an export needs PostgreSQL 14 or later")
+	}
+	for locked := false; err == nil; {
+		err = x.exec(`BEGIN ISOLATION LEVEL REPEATABLE READ; SET LOCAL row_security = off;
+			SET LOCAL statement_timeout = 0; SET LOCAL idle_in_transaction_session_timeout = 0;
+			SET LOCAL work_mem = '64MB'; SET LOCAL jit = off`)
+		if err == nil {
+			// Waiting for the lock would fix the transaction's snapshot before the other's commit.
+			err = x.conn.QueryRow(x.ctx, "SELECT pg_try_advisory_xact_lock($1)", exportLock).
+				Scan(&locked)
+		}
+		if err != nil || locked {
+			break
+		}
+		x.progress.retrying(errors.New("another export is writing to the database"))
+		err = x.exec("ROLLBACK; SELECT pg_sleep(0.2)")
+	}
+	if err != nil {
+		return fmt.Errorf("begin a transaction: %w", err)
+	}
+	return nil
+}
+
+// claim creates the tables in an empty database. Otherwise it checks that the database belongs to
+// this game, and has no data that Throng has not seen.
+func (x *export) claim(address *pgx.ConnConfig) error {
+	r := &Reader{ctx: x.ctx, run: x.run, conn: x.conn, columns: map[string][]string{}}
+	if err := r.listColumns(); err != nil {
+		return err
+	}
+	if len(r.columns) == 0 {
+		return x.create()
+	}
+	const foreign = "the database is not empty, and this server has neither exported to it nor " +
+		"imported from it: check --to, or create an empty database"
+	if !r.Has("migration_info") {
+		return refusedf(foreign)
+	}
+	if err := r.checkSchema(); err != nil {
+		return RefusedError{err}
+	}
+	if x.report.Schema < oldestExported {
+		return refusedf("the database has an old schema (%s): upgrade it with 'nakama migrate up' "+
+			"of Nakama 3.26 or later, or export into an empty database", x.report.Schema)
+	}
+	var rows int64
+	x.stored = map[string]Digest{}
+	for _, t := range copiedTables {
+		d, err := x.digestOf(t, t.name)
+		if x.stored[t.name], rows = d, rows+d.Items; err != nil {
+			return fmt.Errorf("read the table %s: %w", t.name, err)
+		}
+	}
+	switch {
+	case r.Has(markerTable):
+		return x.checkLastExport()
+	case x.state.Source != 0 && x.state.Source == x.source:
+		return x.checkImported(address)
+	case rows > 1: // after 'nakama migrate up', there is only the system user
+		return refusedf(foreign)
+	}
+	return nil
+}
+
+func (x *export) create() error {
+	x.created, x.stored = true, map[string]Digest{}
+	x.report.Schema = migrations[len(migrations)-1]
+	err := x.exec(createTables)
+	if err == nil {
+		err = x.exec("INSERT INTO migration_info (id) SELECT unnest($1::text[])", migrations)
+	}
+	if err != nil {
+		return fmt.Errorf("create Nakama's tables: %w", err)
+	}
+	return nil
+}
+
+// checkLastExport prevents an export from undoing what Nakama has done since a move back.
+func (x *export) checkLastExport() error {
+	x.last = new(lastExport)
+	err := x.conn.QueryRow(x.ctx, "SELECT cluster, checksums FROM "+markerTable).
+		Scan((*scannedID)(&x.last.cluster), &x.last.digests)
+	if err != nil && !errors.Is(err, pgx.ErrNoRows) {
+		return fmt.Errorf("read the table %s: %w", markerTable, err)
+	}
+	for _, t := range copiedTables {
+		if x.stored[t.name] != x.last.digests[t.name] && !x.Overwrite {
+			return refusedf("the table %s has changed since the last export, perhaps because "+
+				"Nakama has run on this database: pass --overwrite to discard such changes", t.name)
+		}
+	}
+	return nil
+}
+
+// checkCluster prevents a test server from replacing the copy of the live game.
+func (x *export) checkCluster() error {
+	if x.last != nil && x.last.cluster != x.cluster && !x.Overwrite {
+		return refusedf("the database holds an export from another cluster, %v: check --to and "+
+			"--http-addr, or pass --overwrite to replace it", x.last.cluster)
+	}
+	return nil
+}
+
+// checkImported checks that the source of the import has no data that the server is missing.
+func (x *export) checkImported(address *pgx.ConnConfig) error {
+	if x.Overwrite {
+		return nil
+	}
+	source := newRun(x.Options)
+	source.Overwrite = true // it only reads
+	release, err := source.readAll(x.ctx, address)
+	if err != nil {
+		return err
+	}
+	defer release()
+	if err := source.sum(x.ctx); err != nil {
+		return err
+	}
+	if source.digest != x.state.Digest || x.state.Writing || len(source.report.Misfits) > 0 {
+		return refusedf("the database has changed since the last import, or has rows that were " +
+			"not imported: stop Nakama, and pass --overwrite to discard such data")
+	}
+	return nil
+}
+
+// commit records the export in the database, and commits it.
+func (x *export) commit() error {
+
+	err := x.exec(`CREATE TABLE IF NOT EXISTS ` + markerTable + ` (cluster uuid NOT NULL,
+		snapshot_time timestamptz NOT NULL, checksums jsonb NOT NULL); DELETE FROM ` + markerTable)
+	if err == nil {
+		err = x.exec("INSERT INTO "+markerTable+" VALUES ($1, $2, $3)",
+			[16]byte(x.cluster), x.report.SnapshotTime, x.stored)
+	}
+	if err == nil {
+		err = x.exec("COMMIT")
+	}
+	if err != nil {
+		return fmt.Errorf("commit: %w", err)
+	}
+	return nil
+}

@@ -1,0 +1,200 @@
+package leaderboard
+
+import (
+	"bytes"
+	"fmt"
+	"math/rand/v2"
+	"testing"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/gridtest"
+	"github.com/thronggrid/throng/grid/core/swap/paged"
+	"github.com/thronggrid/throng/grid/core/walk"
+	"github.com/thronggrid/throng/grid/fault"
+)
+
+// history returns a board that keeps all its periods, with the given number of finished minutes.
+func history(t testing.TB, periods, players int) *Boards {
+	b := atLevel{New(), KeepLevel}
+	_, err := b.write(&server, KindCreate, minute(0),
+		&CreateRequest{Board: "b", Schedule: "* * * * *", Keep: KeepForever})
+	for p := range periods {
+		for i := 0; i < players && err == nil; i++ {
+			c := grid.Caller{User: person(i), Names: grid.Names{Username: fmt.Sprint("player", i)}}
+			r := WriteRequest{Board: "b", Score: int64(i * (p + 3) % 500)}
+			if i%7 == 0 {
+				r.Metadata = fmt.Sprintf(`{"n":%d}`, i)
+			}
+			_, err = b.write(&c, KindWrite, minute(p), &r)
+		}
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	tick(b.Boards, minute(periods))
+	return b.Boards
+}
+
+func sweep(b *Boards, disk *gridtest.Disk, number int) {
+	for b.SwapIdle(paged.Sweep{Disk: disk, Number: uint32(number), Idle: 1 << 20}) {
+		continue
+	}
+}
+
+// TestColdPeriodsChangeNoResult runs the same reads and changes on two boards, of which one has its old periods on
+// disk.
+func TestColdPeriodsChangeNoResult(t *testing.T) {
+	const periods, players = 5, 2600
+	warm, cold, disk := history(t, periods, players), history(t, periods, players), new(gridtest.Disk)
+	sweep(cold, disk, 1)
+	if x, _ := cold.get("b"); x.past[0].cold == nil || x.past[periods-1].cold != nil {
+		t.Fatal("all periods but the latest must be cold")
+	}
+	clone, before := cold.Clone(), digest(cold)
+	random, turn := rand.New(rand.NewPCG(1, 2)),
+		&grid.Turn{Stamp: minute(periods), FeatureLevel: KeepLevel, Outbox: nowhere{}}
+	var cursor []byte
+	for step := range 1500 {
+		// A few players are used often, so that their changes build on each other.
+		owner, end := person(random.IntN([]int{12, players + 5}[step%2])), minute(1+random.IntN(periods))/second
+		by := grid.Caller{User: person(random.IntN(12)), Shadowed: random.IntN(2) == 0}
+		correction := Correction{Board: "b", Owner: owner, End: end, Remove: random.IntN(4) == 0,
+			Score: random.Int64N(600), Metadata: []string{"", `{"by":"staff"}`}[random.IntN(2)]}
+		kind, r := KindInfo, request(&InfoRequest{Board: "b"})
+		change := func(*Boards) {}
+		switch random.IntN(9) {
+		case 0:
+			kind, r = KindPage, &PageRequest{Board: "b", Period: end, Rank: 1 + random.IntN(players), Limit: 1 +
+				random.IntN(600)}
+		case 1:
+			kind, r = KindPage, &PageRequest{Board: "b", Cursor: cursor, Limit: 300}
+		case 2:
+			kind, r = KindAround, &AroundRequest{Board: "b", Period: end, Owner: owner, Limit: 40}
+		case 3:
+			kind, r = KindOwners, &OwnersRequest{Board: "b", Period: end, Owners: []grid.ID{owner, by.User, person(77)}}
+		case 4:
+			change = func(b *Boards) { _, _ = b.Apply(turn, kindCorrect, correction.encode(), nil) }
+		case 5:
+			change = func(b *Boards) { _ = b.place(turn, placeCommand{owner, by.Shadowed}) }
+		case 6:
+			if step%2 == 1 {
+				change = func(b *Boards) { b.DeleteUser(turn, owner) }
+			}
+		case 7:
+			sweep(cold, disk, 2+step)
+		}
+		change(warm)
+		change(cold)
+		_, body, _ := prepare(&by, kind, r)
+		blocks := cold.Missing(kind, body) != nil
+		disk.Reads.Store(0)
+		got, err := cold.Query(kind, body, nil)
+		if reads := disk.Reads.Load(); reads > 0 && !blocks || reads > 8 {
+			t.Fatalf("step %d: %+v read the disk %d times; announced: %v", step, r, reads, blocks)
+		}
+		if want, wanted := warm.Query(kind, body, nil); !bytes.Equal(got, want) ||
+			fault.CodeOf(err) != fault.CodeOf(wanted) {
+			t.Fatalf("step %d: the replies to %+v differ: %v, %v", step, r, err, wanted)
+		}
+		if kind == KindPage && err == nil {
+			page := gridtest.Whole(got, DecodePageReply)
+			cursor = [][]byte{page.Next, page.Previous}[step%2]
+		}
+		a, _ := warm.owned(walk.Request{User: owner})
+		if b, _ := cold.owned(walk.Request{User: owner}); fmt.Sprint(a) != fmt.Sprint(b) {
+			t.Fatalf("step %d: the records of %v differ", step, owner)
+		}
+	}
+	again, err := gridtest.Restore(Decode, gridtest.Encode(cold))
+	if err != nil || digest(again) != digest(warm) || digest(cold) != digest(warm) || digest(clone) != before {
+		t.Fatal("the snapshots differ", err)
+	}
+	if cold.records != warm.records || cold.extraBytes != warm.extraBytes || again.extraBytes != warm.extraBytes {
+		t.Error("the counts differ")
+	}
+	var exported [2]int64
+	for i, b := range []*Boards{warm, cold} {
+		b.Export(0, func(*ImportedBoard) {}, func(r *ImportedRecord, _ bool) { exported[i] += r.Score + r.End })
+	}
+	if exported[0] != exported[1] {
+		t.Error("the exports differ")
+	}
+}
+
+func TestOldPeriodsLeaveMemory(t *testing.T) {
+	const periods, players = 20, 5000
+	empty := gridtest.Heap()
+	b, disk := history(t, periods, players), new(gridtest.Disk)
+	all := gridtest.Heap() - empty
+	sweep(b, disk, 1)
+	disk.Erase()
+	left := gridtest.Heap() - empty
+	t.Logf("a record takes %.0f bytes, and %.1f on disk", all/periods/players, (left-all/periods)/(periods-1)/players)
+	if _, size := b.Sizes(); left > all/6 || float64(size.Bytes) > all/6 || size.Count != periods*players {
+		t.Errorf("%.0f of %.0f bytes stay; the reported size is %+v", left, all, size)
+	}
+}
+
+func TestKeepCanChange(t *testing.T) {
+	const periods = 3 * PeriodsMax
+	b := history(t, periods, 1)
+	tick(b, minute(periods)+int64(2*KeepMax/time.Microsecond))
+	if b = gridtest.Recode(t, Decode, b); b.records != periods {
+		t.Fatalf("%d periods are left", b.records)
+	}
+	b = history(t, periods, 1)
+	for _, c := range []struct {
+		r       KeepRequest
+		deleted int
+		code    fault.Code
+	}{
+		{KeepRequest{"b", 0}, 0, fault.InvalidArgument},
+		{KeepRequest{"none", 600}, 0, fault.NotFound},
+		{KeepRequest{"b", 600}, periods - 10, fault.OK},
+		{KeepRequest{"b", -1}, 0, fault.OK},
+	} {
+		got, err := do(atLevel{b, KeepLevel}, &server, KindKeep, minute(periods), &c.r, decodeKeepReply)
+		if got.Records != c.deleted || fault.CodeOf(err) != c.code {
+			t.Errorf("%+v: %+v, %v", c, got, err)
+		}
+	}
+	if tick(b, minute(10*periods)); b.records != 10 || info(t, b, "b").Keep != KeepForever {
+		t.Errorf("%d periods are left", b.records)
+	}
+	r := &CreateRequest{Board: "b", Schedule: "* * * * *", Keep: time.Hour}
+	if _, err := (atLevel{b, KeepLevel}).write(&server, KindCreate, minute(0), r); err != nil {
+		t.Error("the board cannot be created again:", err)
+	}
+	r = &CreateRequest{Board: "c", Schedule: "@daily", Keep: KeepForever}
+	if _, err := (atLevel{b, KeepLevel - 1}).write(&server, KindCreate, minute(0), r); err == nil {
+		t.Error("a board keeps all periods while older replicas would refuse it")
+	}
+}
+
+func BenchmarkColdPeriods(b *testing.B) {
+	boards, disk := history(b, 8000, 1), new(gridtest.Disk)
+	snapshot := gridtest.Encode(boards)
+	b.Run("restore 8000 periods", func(b *testing.B) {
+		for b.Loop() {
+			restored, _ := gridtest.Restore(Decode, snapshot)
+			restored.Swap(disk)
+		}
+	})
+	boards = history(b, 2, 20_000)
+	boards.Swap(disk)
+	owners := OwnersRequest{Board: "b", Period: minute(1) / second}
+	for i := range OwnersMax {
+		owners.Owners = append(owners.Owners, person(20*i+20))
+	}
+	for name, kind := range map[string]grid.Kind{"1000 owners": KindOwners, "a page": KindPage} {
+		r := map[grid.Kind]request{KindOwners: &owners, KindPage: &PageRequest{Board: "b", Period: owners.Period}}[kind]
+		b.Run(name, func(b *testing.B) {
+			for b.Loop() {
+				if _, err := boards.read(&player, kind, r); err != nil {
+					b.Fatal(err)
+				}
+			}
+		})
+	}
+}
