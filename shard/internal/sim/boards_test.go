@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/leaderboard"
@@ -11,7 +12,8 @@ import (
 // boardCycle repeatedly creates, uses and deletes one board. It is the only writer, so all replies are predictable.
 type boardCycle struct {
 	*client
-	name int // suffix of the board's name; incremented after a failed cycle
+	name   int // suffix of the board's name; incremented after a failed cycle
+	cycles int
 }
 
 func (w *world) newBoardCycle() *boardCycle {
@@ -26,7 +28,10 @@ func (l *boardCycle) run() bool {
 	if l.rand.IntN(3) > 0 {
 		r.Stripes = 2 + l.rand.IntN(3)
 	}
-	ok := l.make(&r) && l.fill(r.Board) && l.delete(r.Board)
+	if l.cycles++; l.cycles%4 == 0 {
+		r.Schedule, r.Keep = "0 0 1 7 *", time.Hour // no reset falls into a run
+	}
+	ok := l.make(&r) && l.fill(r.Board) && (r.Schedule == "" || l.keep(r.Board)) && l.delete(r.Board)
 	if !ok {
 		l.name++
 	}
@@ -69,6 +74,20 @@ func (l *boardCycle) fill(board string) bool {
 	}
 	l.w.failIf(!right, "board %q has %+v, %v: wanted are the first %d owners, once", board, page, err, n)
 	return true
+}
+
+// keep changes how long the board keeps its periods, and reads the setting back.
+func (l *boardCycle) keep(board string) bool {
+	a, fate := l.write(leaderboard.KindKeep, &leaderboard.KeepRequest{Board: board, Seconds: 60})
+	if fate != done {
+		return false
+	}
+	reply, ok := l.read(grid.Leader, leaderboard.KindInfo, &leaderboard.InfoRequest{Board: board})
+	in := pack.NewCursor(reply)
+	info, err := leaderboard.DecodeInfoReply(&in)
+	l.w.failIf(ok && (a.status != 0 || err != nil || info.Keep != time.Minute),
+		"board %q keeps periods for %v, want a minute: status %d %q, %v", board, info.Keep, a.status, a.body, err)
+	return ok
 }
 
 func (l *boardCycle) delete(board string) bool {
