@@ -61,7 +61,7 @@ func TestDecodeRefuses(t *testing.T) {
 	const tooMany = TailBytesMax/ContentBytesMax + 1
 	for i := range tooMany {
 		many = append(many, m(uint64(i+1), 0))
-		many[i].Content = long.Content[1:]
+		many[i].Content = long.Content[:ContentBytesMax]
 	}
 	more := append([]Message{}, many[:17]...)
 	for i := range more {
