@@ -15,7 +15,7 @@ import (
 const (
 	NameBytesMax    = 128      // the name of an RPC function
 	PayloadBytesMax = 16 << 20 // the payload of an RPC call, if the limit on requests allows it
-	ReplyBytesMax   = 2 << 20  // the result of an RPC call
+	ReplyBytesMax   = 12 << 20 // the result of an RPC call
 )
 
 // KindCall is the kind of Call.
