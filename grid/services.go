@@ -28,6 +28,10 @@ type Services struct {
 	HasSeat func(ctx context.Context, user ID, key []byte) (bool, error)
 	// Events receives the events that are emitted outside a command or transaction. It may be nil.
 	Events *event.Stream
+	// Published, if set, receives each custom event. The time is in Unix microseconds, or 0. The
+	// function must not block or retain the caller.
+	Published func(ctx context.Context, c *Caller, name string, properties map[string]string,
+		at int64)
 	// Clock is used by operations that wait. If it is nil, they skip the wait.
 	Clock clock.Clock
 	// Gateways delivers messages for package push. If it is nil, they are dropped.

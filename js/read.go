@@ -54,7 +54,7 @@ func Read(d script.Directory, files source.Listing) (*script.Program, error) {
 			p.Literals = append(p.Literals, m[1])
 		}
 	}
-	p.Warnings = func(map[string][]byte) []string {
+	p.Warnings = func(map[string][]byte, func(string) bool) []string {
 		return lint.MissingFunctions(name, built.Code, built.Map)
 	}
 	compiled, err = sandbox.Compile(name, built.Code, built.Map)

@@ -130,7 +130,7 @@ func TestWarningsAboutMissingNames(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := m.Warnings(); len(got) != min(len(want), 1) || !strings.Contains(fmt.Sprint(got), want) {
+		if got := m.Warnings(nil); len(got) != min(len(want), 1) || !strings.Contains(fmt.Sprint(got), want) {
 			t.Errorf("%s: got %q, want %q", code, got, want)
 		}
 	}

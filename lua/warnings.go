@@ -16,7 +16,7 @@ import (
 
 // warnings returns the problems that can be found in the source code without running it. Each
 // starts with a file and a line.
-func (m *modules) warnings(files map[string][]byte) (all []string) {
+func (m *modules) warnings(files map[string][]byte, hasMatch func(string) bool) (all []string) {
 	r := &interpreter{Environment: &script.Environment{Host: new(nk.Host)}, modules: m,
 		sandbox: sandbox.NewHost(time.Now)}
 	s := r.newEnvironment(false)
@@ -36,7 +36,9 @@ func (m *modules) warnings(files map[string][]byte) (all []string) {
 			}
 			return m.notFound(name)
 		},
-		ForeignMatch: func(name string) bool { return quotedInJavaScript(files, name) },
+		ForeignMatch: func(name string) bool {
+			return quotedInJavaScript(files, name) || hasMatch != nil && hasMatch(name)
+		},
 		File: func(path string) string {
 			if _, err := nk.FindFile(files, path); err != nil {
 				return err.Error()

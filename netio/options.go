@@ -46,6 +46,9 @@ type Options struct {
 
 	// Exited lists the gateways that have exited and are not yet declared dead. It may be nil.
 	Exited func() grid.Fences
+	// Sockets, if set, is called when a player's socket has got its session, and again with the
+	// same caller when the socket closes. It runs on an event loop, so it must not block.
+	Sockets func(c *grid.Caller, open bool)
 
 	// SingleSession makes each login end the player's earlier sessions.
 	SingleSession bool
@@ -238,6 +241,7 @@ func (s *Server) sessionOptions() sessions.Options {
 		Workers: o.Workers, Grace: o.Grace, ReconnectAfter: o.ReconnectAfter,
 		SingleSession: o.SingleSession, PendingMax: o.PendingMax, HelloTimeout: o.HelloTimeout,
 		Agent: o.Agent, RolledBackAt: o.RolledBackAt, Exited: o.Exited, Only: o.Only,
+		Sockets: o.Sockets,
 	}
 }
 

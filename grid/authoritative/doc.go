@@ -23,6 +23,8 @@
 // (takeover.go), claims it, and requests the current state from the previous host. If that host
 // does not respond, the match resumes from its checkpoint, or ends if it has none (resume.go).
 //
+// A match whose handler is Pinned cannot move. Planned moves of its slot wait for it (pinned.go).
+//
 // # Invariants
 //
 //	I1  A tick starts only while the node holds the leader lease for the match's slot.

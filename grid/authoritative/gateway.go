@@ -28,7 +28,7 @@ func (g gateway) create(
 	if err := c.Limits.CheckData(len(r.Params)); err != nil {
 		return CreateReply{}, err
 	}
-	id := g.Matches.Place(ctx)
+	id := g.Matches.Place(context.WithValue(ctx, moduleKey{}, r.Module))
 	_, err := g.Matches.Ask(ctx, id, r.Append(newMessage(askCreate, id, r.Fields())))
 	return CreateReply{id}, err
 }

@@ -9,7 +9,8 @@ import (
 )
 
 // Handler is the game logic of one match. Init or Restore is called first. The tick argument is the
-// number of the next Loop call, starting at 0. Any error ends the match.
+// number of the next Loop call, starting at 0. Any error ends the match. A Handler that is an
+// io.Closer is closed once the match has ended or moved.
 type Handler interface {
 	// Init sets up a new match. params comes from the CreateRequest that started the match.
 	Init(params []byte) (Settings, error)

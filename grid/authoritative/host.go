@@ -40,10 +40,13 @@ type Options struct {
 	Cluster  Cluster
 	Gateways grid.Gateways
 	Open     Open
-	Clock    clock.Clock
-	Log      *slog.Logger
+	// reports whether Open can succeed; optional, and must not block
+	Has   func(module string) bool
+	Clock clock.Clock
+	Log   *slog.Logger
 
 	EmptyTime time.Duration // how long a match may run without players; 0 means for ever
+	Grace     time.Duration // how long End lets a pinned match go on
 	InputsMax int           // a session's queued messages; 0 means InputsPerPlayerMax
 }
 
@@ -57,6 +60,7 @@ type Host struct {
 	rescan chan struct{} // signals that leadership may have changed
 	done   sync.WaitGroup
 	staged staged
+	pins   [grid.Slots]pins
 
 	// load is the estimated time, in µs per second, that this node spends running matches.
 	load                                  atomic.Int64

@@ -22,9 +22,11 @@ type loop struct {
 
 	record      // the match's current record, without the checkpoint
 	handler     Handler
-	endErr      error // why the match ended, or nil while it runs
-	unconfirmed bool  // ownership of the match must be rechecked, as the leader may have changed
-	stopping    bool  // the node is stopping
+	pinned      Pinned // the handler, if its match cannot move
+	endsAt      int64  // when a pinned match that has been warned must end
+	endErr      error  // why the match ended, or nil while it runs
+	unconfirmed bool   // ownership of the match must be rechecked, as the leader may have changed
+	stopping    bool   // the node is stopping
 	// on exit, make the host look for matches to take over, as it may own this one
 	rescan bool
 	players
@@ -58,6 +60,7 @@ func newLoop(h *Host, r record) *loop {
 // run calls begin to initialize the match. It then runs ticks and serves requests until the match
 // ends or moves to another node.
 func (l *loop) run(begin func(*loop) error) {
+	defer l.release()
 	l.guarded(func() {
 		if l.endErr = begin(l); l.endErr != nil {
 			return
@@ -116,7 +119,8 @@ func (l *loop) step() time.Duration {
 	case leased && l.stopping:
 		l.stop()
 	case leased:
-		if l.lastLeased = now; now >= l.due {
+		l.checkGrace(now)
+		if l.lastLeased = now; now >= l.due && l.endErr == nil {
 			now = l.doTick(now)
 		}
 		l.update(now)

@@ -67,7 +67,11 @@ func (h *Host) takeRequest(message []byte, done answer) error {
 	r := request{done: done}
 	switch message[0] {
 	case askLoad:
-		done(pack.AppendInt(nil, h.load.Load()), nil)
+		var module string
+		if n > 1 { // earlier releases do not send it
+			module = string(in.String())
+		}
+		done(pack.AppendInt(nil, h.loadFor(id, module)), nil)
 		return nil
 	case askCreate:
 		var q *CreateRequest

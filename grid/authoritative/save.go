@@ -48,6 +48,7 @@ func (l *loop) create(params []byte) (err error) {
 	if l.handler, err = l.host.Open(l.Module, l.ID, l); err != nil {
 		return err
 	}
+	l.pin()
 	s, err := l.handler.Init(params)
 	if err != nil {
 		return err

@@ -39,13 +39,13 @@ func (s *service) act(ctx context.Context, c *grid.Caller, r *UsersRequest, a ac
 	} else {
 		p.Scan(Members, adminsOf(r.Group))
 	}
-	return s.update(ctx, p, errDenied, func(x *change) error {
+	return s.update(ctx, p, ErrDenied, func(x *change) error {
 		by, err := x.roleOf(c)
 		if err != nil {
 			return err
 		}
 		if by != Superadmin && by != Admin {
-			return errDenied
+			return ErrDenied
 		}
 		for _, user := range r.Users {
 			names, known := called[user]
@@ -53,7 +53,7 @@ func (s *service) act(ctx context.Context, c *grid.Caller, r *UsersRequest, a ac
 				continue
 			}
 			if a.adds && !known {
-				return errUsers
+				return ErrUsers
 			}
 			done, err := x.do(&a, by, user, names)
 			if err == nil && done && a.adds {

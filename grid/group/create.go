@@ -35,7 +35,7 @@ func (s *service) create(
 		return reply, err
 	}
 	if _, known := called[user]; !known {
-		return reply, errUsers
+		return reply, ErrUsers
 	}
 	id := r.ID
 	if id == (grid.ID{}) {

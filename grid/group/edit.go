@@ -11,7 +11,8 @@ import (
 )
 
 var (
-	errUpdate = fault.New(fault.NotFound, "Group not found or you're not allowed to update.")
+	// ErrUpdate means that the group does not exist, or that the caller may not change it.
+	ErrUpdate = fault.New(fault.NotFound, "Group not found or you're not allowed to update.")
 	// ErrDelete means that the caller may not delete the group. Nakama also returns it if the group
 	// does not exist.
 	ErrDelete = fault.New(fault.InvalidArgument,
@@ -36,13 +37,13 @@ func (s *service) edit(ctx context.Context, c *grid.Caller, r *UpdateRequest) (D
 	if r.Name != nil {
 		p.Get(Names, record.String(*r.Name))
 	}
-	return Done{}, s.update(ctx, p, errUpdate, func(x *change) error {
+	return Done{}, s.update(ctx, p, ErrUpdate, func(x *change) error {
 		by, err := x.roleOf(c)
 		if err != nil {
 			return err
 		}
 		if by != Superadmin && by != Admin {
-			return errUpdate
+			return ErrUpdate
 		}
 		was := x.Group
 		if r.apply(&x.Group); x.Name != was.Name {

@@ -18,11 +18,12 @@ type service struct {
 	accounts *account.Client
 }
 
+// The errors of changes to a group's members.
 var (
-	errNoGroup = fault.New(fault.NotFound, "Group not found.")
-	errDenied  = fault.New(fault.NotFound, "Group not found or permission denied.")
-	errUsers   = fault.New(fault.InvalidArgument, "One or more users not found.")
-	errLast    = fault.New(fault.InvalidArgument,
+	ErrNoGroup        = fault.New(fault.NotFound, "Group not found.")
+	ErrDenied         = fault.New(fault.NotFound, "Group not found or permission denied.")
+	ErrUsers          = fault.New(fault.InvalidArgument, "One or more users not found.")
+	ErrLastSuperadmin = fault.New(fault.InvalidArgument,
 		"Cannot leave group when you are the last superadmin.")
 	errGroups = fault.New(fault.ResourceExhausted, "the user has reached the limit of %d groups, "+
 		"including join requests; leave some first", GroupsOfUserMax)
@@ -59,7 +60,7 @@ func (s *service) join(ctx context.Context, c *grid.Caller, r *OneRequest) (Done
 	p := newPlan(r.Group, user)
 	p.Scan(Members, groupsOf(user))
 	p.thenAdmins(user, func(g *stored, is State) bool { return !g.Open && is == None })
-	return Done{}, s.update(ctx, p, errNoGroup, func(x *change) error {
+	return Done{}, s.update(ctx, p, ErrNoGroup, func(x *change) error {
 		is, err := find(x, x.ID, user)
 		if err != nil {
 			return err
@@ -70,7 +71,7 @@ func (s *service) join(ctx context.Context, c *grid.Caller, r *OneRequest) (Done
 		case to == is.State:
 			return nil
 		case !known:
-			return errUsers
+			return ErrUsers
 		case x.Members >= x.capacity():
 			return errFull
 		}
@@ -150,7 +151,7 @@ func (s *service) leave(ctx context.Context, c *grid.Caller, r *OneRequest) (Don
 			if last, err := hasOneSuperadmin(x, x.ID); err != nil {
 				return err
 			} else if last {
-				return errLast
+				return ErrLastSuperadmin
 			}
 		}
 		if is.State.In() {

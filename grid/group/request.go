@@ -60,11 +60,12 @@ func (r *UpdateRequest) apply(g *Group) {
 	g.setDefaults()
 }
 
-var errNothing = fault.New(fault.InvalidArgument, "Specify at least one field to update.")
+// ErrNoChange is returned for an update without any field.
+var ErrNoChange = fault.New(fault.InvalidArgument, "Specify at least one field to update.")
 
 func (r *UpdateRequest) validate() error {
 	if *r == (UpdateRequest{Group: r.Group}) {
-		return errNothing
+		return ErrNoChange
 	}
 	valid := Group{Name: "any"}
 	r.apply(&valid)

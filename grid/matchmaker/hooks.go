@@ -3,6 +3,9 @@ package matchmaker
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
+	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
@@ -14,6 +17,8 @@ const (
 	HooksMax = 64
 	// ChoicesMax is the maximum number of groups per ticket in one call to Hooks.Override.
 	ChoicesMax = 8
+	// OfferedMax is how many of the oldest tickets one call receives if Hooks.All is set.
+	OfferedMax = 100_000
 )
 
 // Hooks lets scripts customise matchmaking. Either function may be nil. The functions must log
@@ -28,6 +33,21 @@ type Hooks struct {
 	// the candidates. If a player is in several returned groups, only the first is used. Unmatched
 	// tickets are offered again later.
 	Override func(ctx context.Context, tickets []Entrant, groups [][]int) [][]int
+	// All turns the Matcher's own search off. Once a second, Override then receives every waiting
+	// ticket as a group of its own.
+	All bool
+}
+
+// allTickets returns the candidates for Hooks.All, oldest first, or nil if they are not due.
+func (m *Matcher) allTickets() (groups [][]*waiter) {
+	if now := m.Clock.Micros(); now >= m.nextOffer {
+		m.nextOffer = now + time.Second.Microseconds()
+		numbers := slices.Sorted(maps.Keys(m.tickets))
+		for _, number := range numbers[:min(len(numbers), OfferedMax)] {
+			groups = append(groups, []*waiter{m.tickets[number]})
+		}
+	}
+	return groups
 }
 
 // override offers candidate groups of tickets to Hooks.Override. It returns the groups that the
@@ -43,6 +63,7 @@ func (m *Matcher) override(
 			if _, is := places[w]; !is {
 				places[w] = len(waiters)
 				waiters, shown = append(waiters, w), append(shown, w.entrant())
+				shown[len(shown)-1].Created = w.number
 			}
 			offered[i] = append(offered[i], places[w])
 		}

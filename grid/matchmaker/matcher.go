@@ -62,6 +62,7 @@ type Matcher struct {
 	unnamed         int64         // number of the last match that needs Hooks.Matched
 	named           int64         // number of the last match passed to Hooks.Matched
 	naming          chan struct{} // semaphore for calls to Hooks.Matched
+	nextOffer       int64         // when Hooks.All is next due
 	skipBlocksUntil int64         // blocks between players are ignored until this time
 }
 

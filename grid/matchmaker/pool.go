@@ -80,7 +80,9 @@ func (e *entry) has(user grid.ID) bool {
 	return slices.ContainsFunc(e.members, func(m Member) bool { return m.User == user })
 }
 
-func (e *entry) entrant() Entrant { return Entrant{e.ID, e.party, e.Properties, e.members} }
+func (e *entry) entrant() Entrant {
+	return Entrant{Ticket: e.ID, Party: e.party, Properties: e.Properties, Members: e.members}
+}
 
 // readEntry decodes a ticket that does not alias the input.
 func readEntry(in *pack.Cursor) (*entry, error) {

@@ -17,6 +17,8 @@ type Entrant struct {
 	Party      grid.ID `codec:"id"` // zero for a single player
 	Properties string
 	Members    []Member // the member who added the ticket comes first
+	// Created is when the ticket was added, in Unix microseconds. Only Hooks.Override receives it.
+	Created int64 `codec:"-"`
 }
 
 // Matched notifies a player of a match.

@@ -35,7 +35,12 @@ func (m *Matcher) round(ctx context.Context) (more bool, _ error) {
 		return false, err
 	}
 	hooks := m.Hooks()
-	groups, more := m.searchDue(hooks.Override != nil)
+	var groups [][]*waiter
+	if hooks.All {
+		groups = m.allTickets()
+	} else {
+		groups, more = m.searchDue(hooks.Override != nil)
+	}
 	if hooks.Override != nil && len(groups) > 0 {
 		groups = m.override(ctx, hooks, groups)
 	}
@@ -44,8 +49,9 @@ func (m *Matcher) round(ctx context.Context) (more bool, _ error) {
 			m.schedule(w, 0) // search again if the group is rejected
 		}
 	}
-	if groups = m.unblocked(ctx, groups); len(groups) > 0 {
-		if err := m.propose(ctx, groups, hooks.Matched != nil); err != nil {
+	groups = m.unblocked(ctx, groups)
+	for some := range slices.Chunk(groups, roundPlayersMax) { // only a hook makes more than that
+		if err := m.propose(ctx, some, hooks.Matched != nil); err != nil {
 			return false, err
 		}
 	}

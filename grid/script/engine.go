@@ -11,6 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid/account/signin"
 	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/script/backend"
 	"github.com/thronggrid/throng/grid/script/cache"
 	"github.com/thronggrid/throng/grid/script/gamesql"
 	"github.com/thronggrid/throng/grid/script/limit"
@@ -41,6 +42,9 @@ type Options struct {
 	Cores   int              // the node's CPU cores, which limit bcrypt hashes; optional
 	Social  signin.Providers // verifies social logins; optional
 	Site    Site
+	// Go is the module that is compiled into the server, or nil. It takes precedence over scripts.
+	Go *Program
+
 	// Level returns the cluster's active feature level. If it is nil, all features are active.
 	Level func() uint64
 	// Failed, if set, receives the details of each error that a client gets from a script.
@@ -76,10 +80,10 @@ func NewEngine(o Options) *Engine {
 		o.Level = func() uint64 { return math.MaxUint64 }
 	}
 	return &Engine{options: o, nanos: clock.Nanos(), shared: nk.Host{
-		Now: o.Now, Log: o.Log, Cache: cache.New(o.Now), Series: o.Series, SQL: o.SQL,
-		Web: web.New(o.Web, o.Budgets), Bcrypt: o.Budgets.Get(bcryptBudget(o.Cores)),
-		Senders: make(chan struct{}, nk.SendersMax), Clock: clock.Real(), Level: o.Level,
-		Social: o.Social, Config: o.Config}}
+		Node: backend.Node{Now: o.Now, Log: o.Log, Clock: clock.Real(), Level: o.Level,
+			Social: o.Social, Senders: make(chan struct{}, backend.SendersMax)},
+		Cache: cache.New(o.Now), Series: o.Series, SQL: o.SQL, Config: o.Config,
+		Web: web.New(o.Web, o.Budgets), Bcrypt: o.Budgets.Get(bcryptBudget(o.Cores))}}
 }
 
 // Sending reports whether a notification to everyone is still being sent in the background.

@@ -36,7 +36,7 @@ type Directory struct {
 
 // Program is the compiled, immutable form of one language's modules.
 type Program struct {
-	Language  string // "Lua" or "JavaScript"
+	Language  string // "Lua", "JavaScript" or "Go"
 	Since     uint64 // the feature level that a cluster needs to run the language
 	CamelCase bool   // hooks receive messages in JavaScript's form; see hook.Script
 
@@ -56,7 +56,7 @@ type Program struct {
 
 	// Warnings, if set, returns problems that can be found without running the code. It receives
 	// all files of the archive.
-	Warnings func(files map[string][]byte) []string
+	Warnings func(files map[string][]byte, hasMatch func(name string) bool) []string
 	// New returns an Interpreter for the program, without running any code.
 	New func(*Environment) Interpreter
 }
@@ -89,7 +89,7 @@ type Registered struct {
 
 // VM runs one call at a time.
 type VM interface {
-	// Module returns the state of the nk functions in this VM.
+	// Module returns the state of the nk functions in this VM. For Go, its field VM is nil.
 	Module() *nk.Module
 	// Run calls a registered function, and returns exactly c.Results values. The slice is valid
 	// until the next Run. If the script fails, the error is an *Error.
@@ -107,7 +107,8 @@ type Call struct {
 	// Payload is the only argument of an RPC, and Query is the query string of its URL.
 	Payload, Query string
 	// Args holds the arguments of any other function. For before and after hooks they have the
-	// types that hook.Script lists, and otherwise the types that nk.VM.Convert accepts.
+	// types that hook.Script lists, and otherwise the types that nk.VM.Convert accepts, or for Go
+	// the types that package callback lists.
 	Args    []any
 	Results int // how many values the caller reads
 }

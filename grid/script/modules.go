@@ -25,6 +25,9 @@ type Modules struct {
 	tooNew   error
 }
 
+// NoModules is the warning about a directory without scripts.
+const NoModules = "the directory contains no modules"
+
 // Read compiles the modules in a directory tree, except for tests. It also loads the data files
 // that the modules can read. The error names every module that does not compile.
 func (all Languages) Read(d Directory) (*Modules, error) {
@@ -53,7 +56,7 @@ func (all Languages) Read(d Directory) (*Modules, error) {
 		}
 	}
 	if len(m.names) == 0 {
-		m.skip("the directory contains no modules")
+		m.skip(NoModules)
 	}
 	if err := errors.Join(append(errs, m.readData(d.FS, list.Other))...); err != nil {
 		return nil, err
@@ -88,11 +91,11 @@ func (m *Modules) Tests() []string { return m.tests }
 func (m *Modules) Skipped() []string { return m.skipped }
 
 // Warnings returns the problems that can be found in the source code without running it. Each
-// starts with a file and a line.
-func (m *Modules) Warnings() (all []string) {
+// starts with a file and a line. The optional function reports whether a match handler exists.
+func (m *Modules) Warnings(hasMatch func(name string) bool) (all []string) {
 	for _, p := range m.programs {
 		if p.Warnings != nil {
-			all = append(all, p.Warnings(m.files)...)
+			all = append(all, p.Warnings(m.files, hasMatch)...)
 		}
 	}
 	return all

@@ -37,6 +37,9 @@ func (e *Engine) New(m *Modules) *Runtime {
 	r.Set = callback.Set{Runtime: r, Host: &r.services, Registered: make(map[nk.Key]bool),
 		Schedules: make(map[string]string), JobTime: e.options.JobTime}
 	env := &Environment{&r.services, e.options.Limits, e.options.Site, e}
+	if p := e.options.Go; p != nil {
+		r.languages = append(r.languages, &language{p, p.New(env)})
+	}
 	for _, p := range m.programs {
 		r.languages = append(r.languages, &language{p, p.New(env)})
 	}
@@ -126,5 +129,20 @@ func (r *Runtime) Enter(ctx context.Context, k nk.Key, f func(nk.VM, callback.Ru
 			c.Key, c.handler = k, r.handlers[k]
 			return c.run(ctx, vm, results, args...)
 		})
+	})
+}
+
+// Invoke calls a function of the Go module with one argument, on behalf of the given caller. It
+// does nothing if the function is not registered. Errors are logged.
+func (r *Runtime) Invoke(ctx context.Context, k nk.Key, by *grid.Caller, arg any) error {
+	c := r.newInvocation(k, by)
+	if ctx = onBehalfOf(ctx, by); c.handler == nil {
+		return nil
+	}
+	return c.enter(ctx, func(vm VM) error {
+		if _, err := c.run(ctx, vm, 0, arg); err != nil {
+			return r.Fail(k.Mode+" "+k.Name, err)
+		}
+		return nil
 	})
 }

@@ -24,6 +24,8 @@ type ModulesNode struct {
 	Node    uint32 `json:"node"`
 	Version uint64 `json:"version"`
 	Error   string `json:"error,omitempty"` // why the deployed version failed to load
+	// Build identifies the node's program by the start of its SHA-256, if it has a Go module.
+	Build string `json:"build,omitempty"`
 }
 
 // DeployModules deploys an uploaded archive of modules to all nodes or to none.

@@ -98,7 +98,9 @@ type Options struct {
 	Guard     *Guard
 	Console   http.Handler   // serves the files below /console/
 	Level     *slog.LevelVar // the node's log level; nil if it is fixed
-	Logger    *slog.Logger   // if nil, log messages are discarded
+	// Custom, if set, returns the game's own handler for a request, or nil.
+	Custom func(*http.Request) http.Handler
+	Logger *slog.Logger // if nil, log messages are discarded
 }
 
 func (o *Options) validate() error {

@@ -40,6 +40,15 @@ const consolePath = "/console/"
 var consoleRoute = pageRoute((*Server).console, route.Spec{Name: "console.load",
 	Pattern: "GET " + consolePath, Doc: "Load the console's files", Scope: route.Public})
 
+// customRoute serves the handlers that a Go module has registered, at paths of its choice.
+var customRoute = route.Raw[route.Empty, route.File](route.Spec{Name: "module.http",
+	Pattern: "POST /", Scope: route.FunctionsCall, Changes: true, Slow: true,
+}, func(c *route.Call) (any, error) {
+	c.Target(c.Request.Method + " " + c.Request.URL.Path)
+	serverOf(c).options.Custom(c.Request).ServeHTTP(c.Writer, c.Request)
+	return nil, nil
+})
+
 // pageRoute declares a route that is served by a plain HTTP handler.
 func pageRoute(
 	serve func(*Server, http.ResponseWriter, *http.Request), spec route.Spec,

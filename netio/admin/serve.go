@@ -24,6 +24,9 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	head.Set("Cross-Origin-Resource-Policy", "same-origin")
 	head.Set("Referrer-Policy", "same-origin")
 	to, methods := findRoute(r)
+	if to == nil && s.options.Custom != nil && s.options.Custom(r) != nil {
+		to = customRoute.Route
+	}
 	if to == nil {
 		s.serveUnrouted(w, r, methods)
 		return

@@ -64,6 +64,9 @@ type Options struct {
 	Now    func() time.Time // default: time.Now
 	// Stores verifies receipts. If it is nil, no app store is configured.
 	Stores purchase.Stores
+	// Custom, if set, returns the game's own handler for a request, or nil.
+	Custom func(*http.Request) http.Handler
+
 	// StoreNotifications, if set, serves the notifications that app stores send to /v2/console/.
 	StoreNotifications http.Handler
 }

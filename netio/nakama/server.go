@@ -117,6 +117,12 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		s.serveHealth(w, r)
 		return
 	}
+	if s.options.Custom != nil && !strings.HasPrefix(r.URL.Path, apiPath+"rpc/") {
+		if h := s.options.Custom(r); h != nil {
+			h.ServeHTTP(w, r)
+			return
+		}
+	}
 	if err := s.options.Refuse(); err != nil {
 		s.fail(w, r, err)
 		return

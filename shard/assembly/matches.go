@@ -34,6 +34,20 @@ func (n *Node) wakeMatchHost() {
 	}
 }
 
+// eachSlot returns a function that calls vacate for all slots of a shard, and reports whether they
+// are all free to move.
+func (n *Node) eachSlot(vacate func(*authoritative.Host, grid.Slot) bool) func(shard int) bool {
+	return func(shard int) bool {
+		h, free := n.matches.Load(), true
+		for s := range grid.Slot(grid.Slots) {
+			if h != nil && n.Shards.ShardOf(s) == shard {
+				free = vacate(h, s) && free
+			}
+		}
+		return free
+	}
+}
+
 // hosts adapts a Node to the authoritative.Cluster interface.
 type hosts struct{ *Node }
 

@@ -24,7 +24,8 @@ import (
 
 // Options configures Open. All fields are required.
 type Options struct {
-	// Host configures the shard host. Open sets its Meta, Transport, Leads and OnIncoming fields.
+	// Host configures the shard host. Open sets its Meta, Transport, Leads, OnIncoming and
+	// MayHandOver fields.
 	Host host.Options
 	// Peers opens the connections to other nodes once the data directory is open. A single node
 	// returns peer.NoPeers.
@@ -63,6 +64,7 @@ func Open(o Options) (*Node, error) {
 	h := o.Host
 	h.Meta, h.Leads = n.Topology, n.leads
 	h.OnIncoming = n.slotArriving
+	h.MayHandOver = n.eachSlot((*authoritative.Host).End)
 	h.Transport = func(group uint32) raft.Transport {
 		return n.rafts.Transport(n.Shards.Origin().Node(), group)
 	}
@@ -94,6 +96,7 @@ func (n *Node) Join(ctx context.Context, o cluster.Options) (err error) {
 		begin(id)
 	}
 	o.Host, o.Meta, o.Changed, o.Peers = n.Shards, n.Topology, n.changed, n.peers
+	o.MayBalance = n.eachSlot((*authoritative.Host).Vacate)
 	o.Leader, o.TableChanged = n.Router.Leader, n.tableChanged
 	if n.Cluster, err = cluster.Open(ctx, o); err != nil {
 		return err
@@ -147,11 +150,13 @@ func (n *Node) replicas(number int, out []uint32) []uint32 {
 	return out
 }
 
-// ready reports whether a migration's target shard has at least as many voters as its source.
-func (n *Node) ready(from, to int) bool {
-	t := n.Topology.Topology()
+// ready reports whether a migration's target shard has at least as many voters as its source, and
+// whether the slot's matches can follow it.
+func (n *Node) ready(s grid.Slot, from, to int) bool {
+	t, h := n.Topology.Topology(), n.matches.Load()
 	return max(from, to) < len(t.Shards) &&
-		len(t.Shards[to].Voters) >= len(t.Shards[from].Voters)
+		len(t.Shards[to].Voters) >= len(t.Shards[from].Voters) &&
+		(h == nil || n.Router.Leader(to) == n.Shards.Origin().Node() || h.End(s))
 }
 
 // slotArriving is called twice for a slot that migrates to a shard led by this node: when the

@@ -467,7 +467,11 @@ func (proposeRequest) Codec() pack.Codec[proposeRequest] {
 
 // Fields returns the number of fields that Append appends.
 func (r *joinRequest) Fields() int {
-	return 4
+	n := 4
+	if r.goModule {
+		n = 5
+	}
+	return n
 }
 
 // Append appends the fields of the request to b, without an array header.
@@ -476,6 +480,9 @@ func (r *joinRequest) Append(b []byte) []byte {
 	b = pack.AppendUint(b, r.passed)
 	b = pack.AppendUint(b, uint64(r.expected.Shards))
 	b = pack.AppendUint(b, uint64(r.expected.Replicas))
+	if r.Fields() > 4 {
+		b = pack.AppendBool(b, r.goModule)
+	}
 	return b
 }
 
@@ -489,6 +496,9 @@ func (r *joinRequest) read(in *pack.Cursor, n int) (err error) {
 	r.passed = in.Uint()
 	r.expected.Shards = int(min(in.Uint(), uint64(math.MaxInt32)))
 	r.expected.Replicas = int(min(in.Uint(), uint64(math.MaxInt32)))
+	if n >= 5 {
+		r.goModule = in.Bool()
+	}
 	return in.Err()
 }
 

@@ -102,7 +102,7 @@ func TestRecordedRequests(t *testing.T) {
 	n.recovery = somePlan()
 	b := clusterBackup{Node: n, ctx: ctx, id: 1 << 63, nodes: []uint32{1}}
 	for name, send := range map[string]func(){
-		"join":         func() { peers.last = encode(&joinRequest{[]byte("c"), 0, Shape{300, 3}}) },
+		"join":         func() { peers.last = encode(&joinRequest{[]byte("c"), 0, Shape{300, 3}, false}) },
 		"transfer":     func() { peers.last = encode(&transfer{group: 1024, term: 1 << 40, to: 3}) },
 		"propose":      func() { n.propose(&meta.Forget{Number: 300}, func([]byte, error) {}) },
 		"status":       func() { _, _ = n.Survey(ctx, true) },

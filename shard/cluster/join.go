@@ -60,7 +60,8 @@ func (n *Node) joinReply(answer []byte) []byte {
 // permanently rejected.
 func (n *Node) join(ctx context.Context) error {
 	r := meta.Join{Profile: n.profile()}
-	command := encode(&joinRequest{command: r.Append(nil), expected: n.options.Expected})
+	command := encode(&joinRequest{command: r.Append(nil), expected: n.options.Expected,
+		goModule: n.options.GoModule})
 	for {
 		refusals, reasons := 0, []string{}
 		for _, address := range n.options.Join {

@@ -80,7 +80,7 @@ func TestGolden(t *testing.T) {
 		want string
 	}{
 		"transfer": {encode(&order), "940502cd012c03"},
-		"join":     {encode(&joinRequest{[]byte("c"), 1, Shape{7, 3}}), "9501c40163010703"},
+		"join":     {encode(&joinRequest{[]byte("c"), 1, Shape{7, 3}, false}), "9501c40163010703"},
 		"propose":  {encode(&proposeRequest{0x0f01, []byte("c")}), "9302cd0f01c40163"},
 		"beat": {someBeat().append(nil),
 			"93cf0000020000000007cd012c9298" + "0003c364650992010291" + "0398cd040004c20000009090"},

@@ -41,6 +41,8 @@ type Options struct {
 	Replicas int
 	// Expected is the shard and replica count that a cluster must have for this node to join.
 	Expected Shape
+	// GoModule is set if the program has the game's Go module. A node without one cannot join then.
+	GoModule bool
 	// Keys are the cluster's initial secrets. They are stored in the topology, unless the topology
 	// already has keys or this is a single node.
 	Keys meta.Keys
@@ -58,6 +60,9 @@ type Options struct {
 	Isolate func(bool)
 	// Waits, if set, is called whenever the reason that blocks startup changes. It must not block.
 	Waits func(reason string)
+	// MayBalance, if set, reports whether this node may give up a shard's leadership only to
+	// balance the leaders. It is asked again every few seconds, and must not block.
+	MayBalance func(shard int) bool
 	// Sessions returns how many sessions this gateway has.
 	Sessions func() int
 	// Full, if set, reports whether the node is rejecting writes because disk or memory is low.

@@ -113,6 +113,7 @@ type joinRequest struct {
 	command  []byte `codec:"view"` // an encoded meta.Join
 	passed   uint64 // 1 if a member is forwarding the request to the meta leader, or else 0
 	expected Shape  `codec:"inline"`
+	goModule bool   `codec:"omitempty"`
 }
 
 // takeJoin handles a join request, forwarding it to the meta leader if necessary. A redirect would
@@ -127,6 +128,10 @@ func (n *Node) takeJoin(r joinRequest, answer func([]byte)) {
 				answer(refused(err))
 				return
 			}
+		}
+		if n.options.GoModule && !r.goModule {
+			answer(refused(ErrNoGoModule))
+			return
 		}
 		n.takeProposal(proposeRequest{meta.KindJoin, r.command},
 			func(reply []byte) { answer(n.joinReply(reply)) })

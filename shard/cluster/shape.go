@@ -24,3 +24,7 @@ func (s Shape) Check(t *meta.Topology) error {
 	}
 	return nil
 }
+
+// ErrNoGoModule refuses a node that would serve players without the game's hooks.
+var ErrNoGoModule = fault.New(fault.FailedPrecondition, "the cluster runs a Go module and this "+
+	"program has none, so it would skip the game's hooks: start the binary from 'throng build'")

@@ -79,6 +79,10 @@ func (n *Node) runTransfers() {
 		if s, ok := n.host.Status(t.group); !ok || !s.Serves || t.term != 0 && s.Term != t.term {
 			continue
 		}
+		// Only the transfers that balance leaders name a term.
+		if may := n.options.MayBalance; t.term != 0 && may != nil && !may(t.group) {
+			continue
+		}
 		n.running.Go(func() {
 			if err := n.host.Transfer(t.group, t.to); err != nil {
 				n.log.Debug("leadership transfer failed", "shard", t.group, "to", t.to,

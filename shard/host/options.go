@@ -56,6 +56,9 @@ type Options struct {
 	// leadership. MayLead is called after winning an election and then once a second. A group's
 	// only voter leads regardless. MayLead must be safe for concurrent use.
 	MayLead func() bool
+	// MayHandOver, if set, reports whether a leader whose replica is being removed may transfer its
+	// leadership now. It is asked until it agrees, and must not block.
+	MayHandOver func(group int) bool
 
 	// Archive, if set, stores messages so that they can be evicted from memory. Its methods must
 	// eventually return, because Close waits for them.

@@ -123,6 +123,9 @@ func (g *Group) steer() bool {
 		stored, _ := g.lease.stored(id)
 		return stored >= now.index && g.follows(id) // the server has the current configuration
 	})
+	if may := g.host.options.MayHandOver; does == handOver && may != nil && !may(g.number) {
+		return true
+	}
 	if does != nothing {
 		g.step(func() error { return g.change(does, id, now.index) })
 	}

@@ -19,6 +19,8 @@ type Options struct {
 	Authoritative bool
 	// JavaScript runs the authoritative matches in JavaScript instead of Lua.
 	JavaScript bool
+	// Go runs them in Go, in a server that the benchmark builds.
+	Go bool
 }
 
 const (

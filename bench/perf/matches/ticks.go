@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"sync/atomic"
 
+	"github.com/thronggrid/throng/bench/internal/gomodule"
 	"github.com/thronggrid/throng/bench/internal/player"
 	"github.com/thronggrid/throng/bench/load"
 	"github.com/thronggrid/throng/bench/runner"
@@ -62,6 +63,12 @@ func (b *ticking) start(ctx context.Context) error {
 		return err
 	}
 	args := []string{"--lua-dir", filepath.Dir(module)}
+	if o.Go {
+		args = []string{"--script-env", fmt.Sprint("RATE=", o.Rate)}
+		if err := gomodule.Server(ctx, b.Runner); err != nil {
+			return err
+		}
+	}
 	if o.Nodes > 1 {
 		args = append(args, runner.Shards(o.Nodes)...)
 	}

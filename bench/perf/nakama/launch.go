@@ -3,6 +3,7 @@ package nakama
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -10,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/thronggrid/throng/bench/internal/gomodule"
 	"github.com/thronggrid/throng/bench/process"
 )
 
@@ -37,6 +39,11 @@ func (o *Options) program() (string, error) {
 // launch starts Nakama on a new database and free ports, unless the run uses a running one.
 func (b *run) launch(ctx context.Context, modules string) error {
 	program, err := b.program()
+	if err == nil && b.Go && program == "" {
+		err = errors.New("--go must start its own Nakama: pass its executable as --nakama")
+	} else if err == nil && b.Go {
+		err = gomodule.Plugin(ctx, b.r, program, modules)
+	}
 	if err != nil || program == "" {
 		return err
 	}

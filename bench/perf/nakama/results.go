@@ -75,7 +75,9 @@ func (b *run) record(w row) {
 // mean returns the geometric mean of a server's advantage over the workloads that remain
 // without one language's, at full speed and at the fixed rate. It returns false if one is missing.
 func (b *run) mean(server, without string) (full, paced float64, ok bool) {
-	skip := func(w workload) bool { return w.social || strings.HasSuffix(w.name, without) }
+	skip := func(w workload) bool {
+		return w.social || strings.HasSuffix(w.name, without) || strings.HasSuffix(w.name, "-go")
+	}
 	n, count := 0.0, float64(len(slices.DeleteFunc(workloads(), skip)))
 	for _, w := range b.rows {
 		if !skip(w.workload) && w.full[Nakama] != nil && b.DatabaseDelay == 0 {
@@ -103,7 +105,7 @@ func (b *run) delayTargets(s *server) {
 // targets compares one Throng server with the project's goals.
 func (b *run) targets(s *server) {
 	const unit = "× less CPU than Nakama"
-	goals := map[string]float64{"mean": 8, "friends": 5}
+	goals := map[string]float64{"mean": 8, "friends": 5, "script-go": 5}
 	if s.name == Postgres {
 		goals = map[string]float64{"mean": 7, "friends": 5, "script-lua": 6, "script-js": 6}
 	}

@@ -20,6 +20,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/thronggrid/throng/bench/internal/gomodule"
 	"github.com/thronggrid/throng/bench/internal/player"
 	"github.com/thronggrid/throng/bench/load"
 	"github.com/thronggrid/throng/bench/runner"
@@ -51,6 +52,7 @@ type Options struct {
 	Rounds   int
 	Seconds  float64 // the length of each measurement
 	Report   string  // optional directory for the plot and the profiles
+	Go       bool    // build the Go module, and add its workloads
 	Profile  bool    // record Throng's CPU profile for each workload
 
 	Summary string // set by Run: the table that ends the text output
@@ -111,7 +113,14 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) error {
 	}
 	b := &run{Options: new(*o), r: r, id: strings.ToLower(rand.Text()[:8])}
 	defer func() { o.Summary = b.Summary }()
-	selected := slices.DeleteFunc(workloads(), func(w workload) bool {
+	all := workloads()
+	if o.Go {
+		all = append(goWorkloads(), all...)
+		if err := gomodule.Server(ctx, r); err != nil {
+			return err
+		}
+	}
+	selected := slices.DeleteFunc(all, func(w workload) bool {
 		return len(o.Only) > 0 && !slices.Contains(o.Only, w.name)
 	})
 	if err := b.start(ctx); err != nil {

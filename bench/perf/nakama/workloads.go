@@ -82,9 +82,18 @@ func workloads() []workload {
 	}
 }
 
+// goWorkloads returns the workloads that Options.Go adds. They count in no mean.
+func goWorkloads() []workload {
+	return []workload{
+		{name: "script-go", title: "Go: read, save, pay, score", needs: saves | scores,
+			connect: rest(play("bench_play_go")), stored: (*client).readProgress},
+		{name: "echo-go", title: "Go echo over the socket", connect: echo("bench_echo_go")},
+	}
+}
+
 // Workloads returns the names that Options.Only accepts.
 func Workloads() (names []string) {
-	for _, w := range workloads() {
+	for _, w := range append(workloads(), goWorkloads()...) {
 		names = append(names, w.name)
 	}
 	return names

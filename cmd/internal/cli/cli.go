@@ -77,6 +77,16 @@ func Args(n int, message string) cobra.PositionalArgs {
 	}
 }
 
+// OptionalArg returns a validator that allows at most one argument, which must not be empty.
+func OptionalArg(message string) cobra.PositionalArgs {
+	return func(_ *cobra.Command, args []string) error {
+		if len(args) > 1 || slices.Contains(args, "") {
+			return exit.Usagef("%s", message)
+		}
+		return nil
+	}
+}
+
 // OneFile requires exactly one argument, a file name.
 func OneFile(cmd *cobra.Command, args []string) error {
 	if len(args) != 1 || args[0] == "" {

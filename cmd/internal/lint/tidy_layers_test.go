@@ -20,8 +20,9 @@ var layers = map[string][]string{
 	"netio":   {"grid"},
 	"lua":     {"grid"},
 	"js":      {"grid"},
+	"golang":  {"grid", "netio/nakama/protobuf"},
 	"bench":   {"grid", "netio/client", "netio/wire"},
-	"cmd":     {"grid", "durable", "shard", "netio", "lua", "js", "bench"},
+	"cmd":     {"grid", "durable", "shard", "netio", "lua", "js", "golang", "bench"},
 	"docs":    {"grid", "netio/client"}, // the example programs in docs use the SDK
 }
 

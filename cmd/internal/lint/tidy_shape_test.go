@@ -23,6 +23,7 @@ const (
 // long lists the files ("dir/file.go") and functions ("dir/file.go Func") that may exceed the size limits, each with
 // the reason.
 var long = map[string]string{
+	"golang/nk/module_gen.go":                "generated: all methods of Nakama's interface",
 	"grid/leaderboard/codec_gen.go":          "generated: the codecs of all messages in the package",
 	"grid/matchmaker/codec_gen.go":           "generated: the codecs of all messages in the package",
 	"grid/session/codec_gen.go":              "generated: the codecs of all messages in the package",

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"net/http"
 	"path/filepath"
 	"strings"
 
@@ -32,11 +33,15 @@ func (n *Node) startAdmin() (err error) {
 	if whole, err := filepath.Abs(tokenFile); err == nil {
 		tokenFile = whole // clients may have a different working directory
 	}
+	var custom func(*http.Request) http.Handler
+	if n.goModule != nil {
+		custom = n.goModule.ConsoleHandler
+	}
 	n.admin, err = admin.Start(admin.Options{
 		Addr: c.HTTP.Addr, Token: n.secrets.adminTokens,
 		TokenFile: tokenFile, Guard: n.guard,
 		Level: n.logs.level, Logger: n.log,
-		Console: console.Handler(),
+		Console: console.Handler(), Custom: custom,
 		Node: admin.Node{Health: n.health, Metrics: n.metrics, CustomMetrics: n.series,
 			Survey: n.survey, ShardOf: func(s grid.Slot) int { return n.core.Shards.ShardOf(s) },
 			Finalise: n.finalise, Forget: n.forget, Controller: orders{n}, Verify: n.verify,

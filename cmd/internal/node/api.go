@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"net/http"
 	"strings"
 	"sync/atomic"
 
@@ -39,6 +40,10 @@ func (n *Node) openAPI(
 		exposed: config.BeyondLoopback(c.Clients.Addr, config.Resolver(ctx)) ||
 			config.BeyondLoopback(c.Clients.GRPCAddr, config.Resolver(ctx))}
 	a.reload(c)
+	var custom func(*http.Request) http.Handler
+	if n.goModule != nil {
+		custom = n.goModule.ClientHandler
+	}
 	a.Server, err = nakama.New(nakama.Options{
 		Calls: calls, Keys: n.secrets.tokenKeys, Lifetimes: tokenLifetimes(&c.Tokens),
 		ServerKey: n.secrets.serverKeys, NamedKeys: n.guard, Gateways: gateways,
@@ -49,7 +54,7 @@ func (n *Node) openAPI(
 		StoreNotifications: n.stores.Notifications(),
 		NakamaKeys:         func() credential.NakamaKeys { return n.secrets.nakamaKeysAt(level()) },
 		BackendJWT:         n.secrets.studio, SingleSession: c.Clients.SingleSession,
-		Social: n.social, Ready: n.answersHealthCheck, Logger: n.log})
+		Social: n.social, Ready: n.answersHealthCheck, Logger: n.log, Custom: custom})
 	if err != nil {
 		return nil, fmt.Errorf("serve the HTTP API: %w", err)
 	}

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/grid/core/clock"
 )
 
@@ -29,6 +30,10 @@ func (n *Node) stopPlan() stopPlan {
 	}
 	return p
 }
+
+// matchGrace returns how long a match that cannot move may take to end. A stop must still have time
+// to dismiss the sockets afterwards.
+func matchGrace(c *config.Config) time.Duration { return c.Node.ShutdownTimeout * 2 / 5 }
 
 const (
 	// checkedWithin is how recent a health check must be for a stop to wait for load balancers.
@@ -68,7 +73,10 @@ func (n *Node) drain(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, plan.work)
 	defer cancel()
 	n.finishing.Store(true)
+	var pinned sync.WaitGroup // these matches end first, while their players are still connected
+	pinned.Go(func() { n.matches.EndPinned(ctx) })
 	n.announceStop(ctx, plan.notice)
+	pinned.Wait()
 	n.edge.StopAccepting()
 	var background sync.WaitGroup // work that other nodes take on from here
 	background.Go(func() { n.stores.Drain(ctx) })
@@ -82,7 +90,9 @@ func (n *Node) drain(ctx context.Context) {
 	}
 	err := n.edge.Shutdown(ctx)
 	n.matcher.Finish(ctx) // last, because no other node matches players while this one leads
-	background.Wait()
+	if background.Wait(); n.goModule != nil {
+		n.goModule.AwaitEvents(ctx)
+	}
 	n.scripts.AwaitJobs(ctx)
 	if ctx.Err() != nil {
 		n.log.Warn("the stop cut off work in progress; consider raising shutdown_timeout",

@@ -26,6 +26,7 @@ import (
 	"github.com/thronggrid/throng/durable/disk"
 	"github.com/thronggrid/throng/durable/gamedb"
 	records "github.com/thronggrid/throng/durable/record"
+	"github.com/thronggrid/throng/golang"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/core/budget"
@@ -100,6 +101,8 @@ type Node struct {
 	matches   *authoritative.Host
 	clientTLS *clientTLS // nil without TLS
 
+	goModule     *golang.Module // nil unless the server was built with one
+	programID    string         // set only with a Go module
 	gameDatabase *gamedb.Database
 	scriptConfig atomic.Pointer[nk.Config]
 	stores       *purchase.Stores

@@ -15,11 +15,18 @@ const (
 	topicFunctions = "functions"
 	topicJobs      = "jobs"
 	topicLogs      = "logs"
+	topicBuild     = "build"
+	topicGo        = "go" // a message for the Go module
 )
 
 // report answers a call of gather on any node. It must not block.
 func (n *Node) report(topic string, request []byte) ([]byte, error) {
-	if !n.ready.Load() {
+	switch { // InitModule may already be waiting for a fleet's answer
+	case topic == topicGo && n.goModule != nil:
+		return []byte("{}"), n.goModule.Receive(request)
+	case topic == topicBuild && (n.goModule != nil || n.ready.Load()):
+		return json.Marshal(n.build())
+	case !n.ready.Load():
 		return nil, n.errNotReady()
 	}
 	switch topic {
@@ -46,7 +53,7 @@ func serveReport[Q, R any](request []byte, serve func(Q) R) ([]byte, error) {
 }
 
 // gather returns the report of each live node by node number, and the nodes that did not send one.
-// The node must be ready, and the request must be encodable as JSON.
+// The node must have joined, and the request must be encodable as JSON.
 func gather[R any](
 	ctx context.Context, n *Node, topic string, request any,
 ) (reports map[uint32]R, missing []uint32) {

@@ -27,10 +27,10 @@ func (n *Node) newScripts() *deploy.Node {
 	c, o := &n.config.Scripts, ScriptOptions(n.config, n.version)
 	o.Log, o.Series, o.Budgets, o.Cores = n.scriptLog.Tee(n.log), n.series, n.budgets, n.cores
 	o.SQL, o.Config = n.gameDatabase, func() nk.Config { return *n.scriptConfig.Load() }
-	o.Social = n.social
+	o.Social, o.Go = n.social, n.attachGo()
 	return deploy.New(deploy.Options{Dir: c.Dir, Cluster: scriptCluster{n, c.Dir != ""},
 		Languages: Languages(), Entrypoint: c.Entrypoint, Clock: n.clock, Indexes: n.indexes,
-		Scripts: o})
+		Scripts: o, Builds: n.builds})
 }
 
 // ScriptOptions returns the script settings that do not depend on a running node. These settings
@@ -112,5 +112,6 @@ func (n *Node) modules(ctx context.Context, reload bool) (m admin.Modules, err e
 		}
 		m.Nodes = append(m.Nodes, x)
 	}
+	n.describeBuilds(ctx, &m)
 	return m, err
 }

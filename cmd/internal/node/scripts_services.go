@@ -35,7 +35,7 @@ func (n *Node) configureScripts(c *config.Config) error {
 // configuration, and the others from the one at startup.
 func scriptConfig(started, latest *config.Config) nk.Config {
 	host, port, _ := net.SplitHostPort(started.Clients.Addr)
-	x := nk.Config{Address: host, Env: started.Scripts.Env,
+	x := nk.Config{Address: host, Env: started.Scripts.Env, MatchGrace: matchGrace(started),
 		SessionLife: started.Tokens.SessionLife, RefreshLife: started.Tokens.RefreshLife,
 		SingleSession: started.Clients.SingleSession, Only: started.Clients.Only(),
 		LogLevel: strings.ToLower(latest.Logs.Level().String()),

@@ -17,6 +17,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/network"
 	"github.com/thronggrid/throng/durable/backup"
 	"github.com/thronggrid/throng/durable/disk"
+	"github.com/thronggrid/throng/golang"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/authoritative"
@@ -50,6 +51,8 @@ type Options struct {
 	// Fatal is called when the disk fails or the log is corrupt. It must not return, because the
 	// node must not acknowledge anything more. If it is nil, the node panics.
 	Fatal func(error)
+	// Go is the game's Go module, or nil. The caller closes it after its last node has stopped.
+	Go *golang.Module
 	// Transport lets a benchmark replace client sockets with in-memory connections. It is normally
 	// nil.
 	Transport netio.Transport
@@ -76,6 +79,9 @@ func Start(ctx context.Context, o Options) (*Node, error) {
 		logs: o.Logs, log: o.Logs.Logger, series: series.New(), started: time.Now(),
 		scriptLog:      develop.NewLogBuffer(),
 		stopBackground: func() {}, done: make(chan struct{}),
+	}
+	if n.goModule = o.Go; o.Go != nil {
+		n.programID = programID()
 	}
 	n.clock = clock.Watched(n.logClockJump)
 	n.budgets = budget.NewSet(n.clock)
@@ -144,6 +150,9 @@ func (n *Node) start(ctx context.Context) error {
 	if err := n.join(ctx); err != nil {
 		return err
 	}
+	if err := n.checkGoModule(ctx); err != nil {
+		return err
+	}
 	if err := n.openBackups(ctx); err != nil {
 		return err
 	}
@@ -168,11 +177,14 @@ func (n *Node) serveClients(ctx context.Context, s *grid.Services) (err error) {
 	}
 	n.scripts = n.newScripts()
 	n.matches = n.core.HostMatches(
-		authoritative.Options{Open: n.scripts.OpenMatch, Clock: n.clock,
+		authoritative.Options{Open: n.scripts.OpenMatch, Has: n.scripts.HasMatch, Clock: n.clock,
 			EmptyTime: n.config.Scripts.MatchEmptyTimeout, Log: n.scriptLog.Tee(n.log),
-			InputsMax: n.config.Scripts.MatchInputsMax})
+			InputsMax: n.config.Scripts.MatchInputsMax, Grace: matchGrace(n.config)})
 	s.FeatureLevel, s.Indexes, s.Gateways = n.level, n.indexes.Serve, n.core.Forwarder
 	s.Functions, s.Matches = n.scripts, n.matches
+	if n.goModule != nil {
+		s.Published = n.goModule.Published
+	}
 	edge := n.edgeOptions(s)
 	n.calls, s.Calls = edge.Calls, edge.Calls
 	n.matches.Connect(n.calls)
@@ -189,7 +201,9 @@ func (n *Node) serveClients(ctx context.Context, s *grid.Services) (err error) {
 	if err != nil {
 		return ModulesError{err}
 	}
-	n.matches.Follow()
+	if n.matches.Follow(); n.goModule != nil {
+		edge.Sockets = n.goModule.Sockets()
+	}
 	n.edge, err = netio.Start(edge)
 	return err
 }

@@ -49,8 +49,10 @@ var Feature = grid.Feature{
 	Kinds: 0x1500,
 	Since: 2,
 	Ops: func(s grid.Services) []grid.Op {
-		serve := func(_ context.Context, c *grid.Caller, r *Request) (Reply, error) {
-			r.publish(s.Events.NewBatch(), c)
+		serve := func(ctx context.Context, c *grid.Caller, r *Request) (Reply, error) {
+			if r.publish(s.Events.NewBatch(), c); s.Published != nil {
+				s.Published(ctx, c, r.Name, r.Properties, r.Timestamp)
+			}
 			return Reply{}, nil
 		}
 		return []grid.Op{Publish.ServedBy(read, serve,

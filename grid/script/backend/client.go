@@ -1,8 +1,9 @@
 // Package backend implements tasks that combine several grid operations and need backend
-// permissions: user lookups, large atomic writes, and account export and import.
+// permissions. API has the logic of the functions that server code calls, in any language.
 //
-// Script functions use it, but it needs no script runtime, so a console or an importer can call it
-// too. A Client is safe for concurrent use if its Calls are.
+// Client has user lookups, large atomic writes, and account export and import. It needs no script
+// runtime, so a console or an importer can call it too. A Client is safe for concurrent use if its
+// Calls are.
 package backend
 
 import (

@@ -1,9 +1,16 @@
 package backend
 
 import (
+	"cmp"
 	"context"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/nakama/alias"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/wallet"
@@ -36,4 +43,92 @@ func (c Client) UpdateWallets(ctx context.Context, changes []wallet.Change) (Bat
 	}
 	r, err := Do(ctx, c, wallet.Update, q)
 	return BatchResult{Wallets: r.Wallets}, err
+}
+
+// SkipLedger keeps changes out of the ledger. A job always writes the ledger, because its request
+// must match the one that any release recorded.
+func SkipLedger(ctx context.Context, changes []wallet.Change) {
+	for i := range changes {
+		changes[i].NoLedger = !job.Recorded(ctx)
+	}
+}
+
+// Balance is a wallet's content before and after one change.
+type Balance struct {
+	User              grid.ID
+	Previous, Updated wallet.Amounts
+}
+
+// ChangeWallets applies any number of wallet changes atomically.
+func (a *API) ChangeWallets(ctx context.Context, changes []wallet.Change) (_ []Balance, err error) {
+	var result BatchResult
+	if len(changes) == 0 || len(changes) > wallet.ChangesMax ||
+		slices.ContainsFunc(changes, IsEmptyChange) {
+		result, err = a.Commit(ctx, &Batch{Wallets: changes})
+	} else {
+		result, err = a.UpdateWallets(ctx, changes)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return a.Balances(ctx, changes, result)
+}
+
+// Balances returns each wallet's full contents before and after its change. Currencies that the
+// update's result omits are read from the current wallet.
+func (a *API) Balances(
+	ctx context.Context, changes []wallet.Change, r BatchResult,
+) ([]Balance, error) {
+	all, results, dropped := make([]Balance, len(changes)), r.Wallets, false
+	for i, change := range changes {
+		b, empty := &all[i], IsEmptyChange(change)
+		b.User = change.User
+		// The results are missing if a resumed job lost the write's reply (see job.ReplyDropped).
+		// Leave the balances empty in that case.
+		if dropped = dropped || !empty && len(results) == 0; dropped {
+			continue
+		}
+		if r.Whole && !empty {
+			b.Updated, results = results[0], results[1:]
+		} else {
+			current, err := Do(ctx, a.Client, wallet.Get, &wallet.GetRequest{User: b.User})
+			if err != nil {
+				return nil, err
+			}
+			b.Updated = wallet.Amounts{}
+			if maps.Copy(b.Updated, current.Amounts); !empty {
+				maps.Copy(b.Updated, results[0])
+				results = results[1:]
+			}
+		}
+		b.Previous = maps.Clone(b.Updated)
+		for currency, n := range change.Amounts {
+			b.Previous[currency] -= n
+		}
+	}
+	return all, nil
+}
+
+// LedgerID returns the ID that modules use for a ledger entry.
+func LedgerID(user grid.ID, e *wallet.Entry) string {
+	return cmp.Or(alias.IDText(e.ID), user.String()+"."+strconv.FormatUint(e.Number, 10))
+}
+
+// ErrLedgerID is returned by Annotate for an ID that LedgerID cannot have returned.
+var ErrLedgerID = fault.New(fault.InvalidArgument, "expects a valid id")
+
+// Annotate adds to the metadata of a ledger entry. In a job it replaces the metadata.
+func (a *API) Annotate(ctx context.Context, id, metadata string) (grid.ID, wallet.Entry, error) {
+	name, digits, _ := strings.Cut(id, ".")
+	user, _ := grid.ParseID(name)
+	number, _ := strconv.ParseUint(digits, 10, 64)
+	r := wallet.AnnotateRequest{User: user, Number: number}
+	if imported, err := grid.ParseID(id); err == nil {
+		r = wallet.AnnotateRequest{ID: imported}
+	} else if number == 0 || LedgerID(user, &wallet.Entry{Number: number}) != id {
+		return user, wallet.Entry{}, ErrLedgerID
+	}
+	r.Metadata, r.Merge = metadata, !job.Recorded(ctx)
+	reply, err := Do(ctx, a.Client, wallet.Annotate, &r)
+	return cmp.Or(reply.User, user), reply.Entry, err
 }

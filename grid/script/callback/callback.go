@@ -18,6 +18,9 @@ import (
 type Runtime interface {
 	// Enter reserves a VM for calling the registered function that k identifies, and passes the VM
 	// to f. Script values must not be used after f returns.
+	//
+	// The VM is nil for a function in Go. Such a function takes one argument, which is not
+	// converted: a *storage.Object, []matchmaker.Entrant, *Choice, *purchase.Notification or *Due.
 	Enter(ctx context.Context, k nk.Key, f func(vm nk.VM, run Run) error) error
 	// Fail logs a function's error, and returns the error to send to the client.
 	Fail(function string, err error) error

@@ -44,8 +44,12 @@ func (s *Set) Indexes() ([]index.Definition, error) {
 func (s *Set) filter(k nk.Key) func(context.Context, *storage.Object) bool {
 	failures := 0
 	return func(ctx context.Context, o *storage.Object) (include bool) {
-		err := s.Runtime.Enter(ctx, k, func(_ nk.VM, run Run) error {
-			out, err := run(k, 1, nk.StorageObject(o))
+		err := s.Runtime.Enter(ctx, k, func(vm nk.VM, run Run) error {
+			var arg any = o
+			if vm != nil {
+				arg = nk.StorageObject(o)
+			}
+			out, err := run(k, 1, arg)
 			if err == nil && out[0].Kind != nk.KindBool {
 				err = fmt.Errorf("it returned a %s instead of a boolean", out[0].Kind)
 			}

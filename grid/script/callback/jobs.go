@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/script/backend"
 	"github.com/thronggrid/throng/grid/script/job"
@@ -50,33 +49,58 @@ func (s *Set) RunJob(ctx context.Context, j job.Job) error {
 	case turn.JobEnded:
 		return s.ended(ctx, j)
 	case job.Scheduled:
-		return s.runJob(ctx, j, j.Subject, func(nk.VM) ([]any, error) { return []any{j.At}, nil })
+		return s.runJob(ctx, j, j.Subject,
+			func(vm nk.VM) ([]any, error) { return (&Due{At: j.At}).arguments(vm), nil })
 	}
-	return s.runJob(ctx, j, "", func(vm nk.VM) (args []any, err error) {
-		vm.Wait(func() { args, err = s.boardArguments(ctx, j) })
-		return args, err
+	return s.runJob(ctx, j, "", func(vm nk.VM) (_ []any, err error) {
+		var due *Due
+		if read := func() { due, err = s.boardDue(ctx, j) }; vm == nil {
+			read()
+		} else {
+			vm.Wait(read)
+		}
+		return due.arguments(vm), err
 	})
 }
 
-// boardArguments returns the arguments for the script function that handles a leaderboard or
-// tournament job. It returns nil if the board has been deleted.
-func (s *Set) boardArguments(ctx context.Context, j job.Job) ([]any, error) {
+// Due describes a job to its function. For a schedule, only At is set.
+type Due struct {
+	At         int64 // in Unix seconds
+	Board      *backend.Board
+	Tournament *tournament.Tournament
+}
+
+func (d *Due) arguments(vm nk.VM) []any {
+	switch {
+	case d == nil:
+		return nil
+	case vm == nil:
+		return []any{d}
+	case d.Board != nil:
+		return []any{nk.Leaderboard(d.Board), d.At}
+	case d.Tournament != nil:
+		return []any{nk.Tournament(d.Tournament), d.Tournament.Round.Closes,
+			d.Tournament.Round.Reset}
+	}
+	return []any{d.At}
+}
+
+// boardDue describes a leaderboard or tournament job. It returns nil if the board has been deleted.
+func (s *Set) boardDue(ctx context.Context, j job.Job) (*Due, error) {
 	r := leaderboard.InfoRequest{Board: j.Subject}
 	info, err := backend.Do(ctx, s.backend(), leaderboard.Info, &r)
 	switch {
-	case fault.CodeOf(err) == fault.NotFound:
-		return nil, nil
 	case err != nil:
-		return nil, err
+		return nil, backend.IgnoreMissing(err)
 	case j.Handler == job.BoardReset:
-		return []any{nk.Leaderboard(j.Subject, &info), j.At}, nil
+		return &Due{At: j.At, Board: &backend.Board{Name: j.Subject, InfoReply: info}}, nil
 	case info.Tournament == nil || info.Tournament.Created >= j.At: // the tournament was replaced
 		return nil, nil
 	}
-	// Give the script the tournament's state at the last second of the round, even if the job runs
-	// much later.
+	// Give the function the tournament's state at the last second of the round, even if the job
+	// runs much later.
 	t := tournament.Tournament{Board: j.Subject, Info: info}.At(j.At - 1)
-	return []any{nk.Tournament(&t), t.Round.Closes, t.Round.Reset}, nil
+	return &Due{At: j.At, Tournament: &t}, nil
 }
 
 // runJob calls the script function registered for the job's type and the given name. The callback

@@ -19,8 +19,14 @@ func (s *Set) Matchmaker() (h matchmaker.Hooks) {
 	if s.Registered[matchedKey] {
 		h.Matched = s.matched
 	}
-	if s.Registered[overrideKey] {
-		h.Override = s.override
+	for _, k := range []nk.Key{overrideKey, {Mode: nk.Processor}} { // the processor wins
+		if s.Registered[k] {
+			h.All = k.Mode == nk.Processor
+			h.Override = func(ctx context.Context, all []matchmaker.Entrant,
+				groups [][]int) [][]int {
+				return s.override(ctx, k, all, groups)
+			}
+		}
 	}
 	return h
 }
@@ -28,12 +34,16 @@ func (s *Set) Matchmaker() (h matchmaker.Hooks) {
 // matched calls the script's matchmaker_matched hook, and returns the ID of the match that the hook
 // chose. If the script fails, the players get a relayed match, as on Nakama.
 func (s *Set) matched(ctx context.Context, tickets []matchmaker.Entrant) (id grid.ID) {
-	var entries []any
-	for i := range tickets {
-		entries = append(entries, nk.MatchmakerEntries(&tickets[i])...)
-	}
-	err := s.Runtime.Enter(ctx, matchedKey, func(_ nk.VM, run Run) error {
-		out, err := run(matchedKey, 1, entries)
+	err := s.Runtime.Enter(ctx, matchedKey, func(vm nk.VM, run Run) error {
+		var arg any = tickets
+		if vm != nil {
+			var entries []any
+			for i := range tickets {
+				entries = append(entries, nk.MatchmakerEntries(&tickets[i])...)
+			}
+			arg = entries
+		}
+		out, err := run(matchedKey, 1, arg)
 		if err != nil || out[0].Kind == nk.KindNil {
 			return err
 		}
@@ -49,12 +59,24 @@ func (s *Set) matched(ctx context.Context, tickets []matchmaker.Entrant) (id gri
 	return id
 }
 
+// Choice is the argument of a Go function that chooses matches. A group lists indexes of tickets.
+type Choice struct {
+	Tickets         []matchmaker.Entrant
+	Offered, Chosen [][]int
+}
+
 // override lets the script choose which candidate groups of tickets become matches. If the script
 // fails, no match is formed, because the script may exist to forbid certain matches.
 func (s *Set) override(
-	ctx context.Context, tickets []matchmaker.Entrant, groups [][]int,
+	ctx context.Context, k nk.Key, tickets []matchmaker.Entrant, groups [][]int,
 ) (chosen [][]int) {
-	err := s.Runtime.Enter(ctx, overrideKey, func(vm nk.VM, run Run) error {
+	err := s.Runtime.Enter(ctx, k, func(vm nk.VM, run Run) error {
+		if vm == nil {
+			c := Choice{Tickets: tickets, Offered: groups}
+			_, err := run(k, 0, &c)
+			chosen = c.Chosen
+			return err
+		}
 		ticketOf, entries := make(map[nk.Table]int), make([][]any, len(tickets))
 		for i := range tickets {
 			for _, e := range nk.MatchmakerEntries(&tickets[i]) {
@@ -70,14 +92,14 @@ func (s *Set) override(
 			}
 			candidates[i] = members
 		}
-		out, err := run(overrideKey, 1, candidates)
+		out, err := run(k, 1, candidates)
 		if err == nil && out[0].Kind != nk.KindNil {
 			chosen, err = readGroups(out[0].Table, ticketOf)
 		}
 		return err
 	})
 	if err != nil && ctx.Err() == nil {
-		_ = s.Runtime.Fail(nk.Override, err) // logs the error; clients do not see it
+		_ = s.Runtime.Fail(k.Mode, err) // logs the error; clients do not see it
 	}
 	return chosen
 }

@@ -15,7 +15,11 @@ func (s *Set) PurchaseCallback(store purchase.Store, subscription bool) purchase
 		return nil
 	}
 	return func(ctx context.Context, n *purchase.Notification) error {
-		err := s.Runtime.Enter(ctx, k, func(_ nk.VM, run Run) error {
+		err := s.Runtime.Enter(ctx, k, func(vm nk.VM, run Run) error {
+			if vm == nil {
+				_, err := run(k, 0, n)
+				return err
+			}
 			_, err := run(k, 0, s.Host.StoredPurchase(&n.Purchase), n.Payload, n.Type,
 				n.Key().String(), n.PaymentKey().String())
 			return err

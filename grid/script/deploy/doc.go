@@ -8,6 +8,8 @@
 // directory. Reload replaces the modules on all nodes or on none; see package grid/script/module.
 // Until an upgrade is finalised the cluster cannot store modules, so each node runs its own.
 //
+// A Go module is compiled into the node, so it is part of every version (builds.go).
+//
 // # Concurrency
 //
 // One goroutine polls the cluster, once a second and more often during a reload. It loads versions,

@@ -56,7 +56,7 @@ func (n *Node) look(ctx context.Context) (reloads bool) {
 	}
 	switch runs, tried := n.current.Load(), n.tried.Load(); {
 	// A server upgrade was just finalised, so the cluster can now store modules. Publish ours.
-	case s.Version == 0 && runs != nil:
+	case s.Version == 0 && runs != nil && runs.archive != nil:
 		err := n.publish(ctx, 0, runs)
 		if err != nil && n.since(n.refused) > time.Minute {
 			n.refused = n.options.Clock.Micros()
@@ -76,6 +76,7 @@ func (n *Node) look(ctx context.Context) (reloads bool) {
 	if s.Staged != 0 {
 		n.try(ctx, s.Staged)
 	} else {
+		n.planJobs(ctx)
 		n.startJobs(ctx)
 	}
 	n.report(ctx, &s)
@@ -166,6 +167,9 @@ func (n *Node) runJob(ctx context.Context) bool {
 	finish := func(error) {}
 	j, err := runner.RunNext(ctx, v.number, func(ctx context.Context, j job.Job) error {
 		dropped, finish = job.ReplayOf(ctx).Dropped, n.trackJob(j)
+		if err := n.checkHandler(ctx, v, j); err != nil {
+			return err
+		}
 		return v.runtime.RunJob(ctx, j)
 	})
 	finish(err)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -44,6 +45,9 @@ type Options struct {
 	Indexes    *index.Indexes // the node's storage indexes
 	Cluster    Cluster
 	Clock      clock.Clock
+	// Builds returns the build of each live node, and the nodes that did not report theirs. It is
+	// required if Scripts.Go is set.
+	Builds func(context.Context) (_ map[uint32]Build, missing []uint32)
 }
 
 // Node runs the modules on one node. It is safe for concurrent use.
@@ -61,6 +65,7 @@ type Node struct {
 	own      atomic.Pointer[directory]      // script_dir as it was last read
 	wake     chan struct{}
 	jobs     jobs
+	planned  planned
 	failing  int64 // when the cluster's modules first failed during startup
 	refused  int64 // when a failure to publish the modules was last logged
 
@@ -125,6 +130,12 @@ func (n *Node) OpenMatch(
 		return nil, fault.New(fault.NotFound, "there is no module %q: the node runs none", module)
 	}
 	return r.OpenMatch(module, id, d)
+}
+
+// HasMatch reports whether OpenMatch may succeed. It does not block.
+func (n *Node) HasMatch(module string) bool {
+	v := n.current.Load()
+	return n.starting.Load() != nil || v != nil && v.runtime.HasMatch(module)
 }
 
 // Start loads the node's modules. Until Close, the node then switches to each version of the
@@ -197,12 +208,16 @@ func (n *Node) begin(ctx context.Context) error {
 		n.log.Error("the cluster's modules failed to load; replacing them with script_dir",
 			"error", v.err)
 	}
-	if wrong != nil || own == nil && status.Version == 0 {
+	noScripts := own == nil && status.Version == 0
+	if wrong != nil || noScripts && n.options.Scripts.Go == nil {
 		return wrong
 	}
 	v := n.load(0, own)
 	if v.err != nil {
 		return v.err
+	}
+	if noScripts { // publish nothing, so that a node with a script_dir still can
+		return n.switchTo(v)
 	}
 	return n.publish(ctx, status.Version, v)
 }
@@ -257,6 +272,11 @@ func (n *Node) read(complete bool) ([]byte, error) {
 		return nil, fmt.Errorf("read the modules in %s: %w", n.options.Dir, err)
 	}
 	own := &directory{modules.Archive(), modules.Skipped()}
+	if n.options.Scripts.Go != nil {
+		own.skipped = slices.DeleteFunc(own.skipped, func(warning string) bool {
+			return warning == script.NoModules || strings.HasSuffix(warning, source.GoNotRun)
+		})
+	}
 	n.own.Store(own)
 	script.LogWarnings(n.log, own.skipped)
 	return own.archive, nil
@@ -268,12 +288,12 @@ func (n *Node) load(number uint64, archive []byte) *version {
 	modules, err := n.options.Languages.Unpack(archive)
 	if err == nil {
 		v.names, v.runtime = modules.Names(), n.engine.New(modules)
-		v.warnings = modules.Warnings()
-		script.LogWarnings(n.log, v.warnings)
 		services := n.services
 		services.Starting = func() { n.starting.Store(v.runtime) }
 		err = v.runtime.Start(services)
 		n.starting.Store(nil)
+		v.warnings = modules.Warnings(v.runtime.HasMatch) // a Go module has registered by now
+		script.LogWarnings(n.log, v.warnings)
 	}
 	if err == nil {
 		v.hooks, err = v.runtime.Hooks()
@@ -309,7 +329,18 @@ func (n *Node) switchTo(v *version) error {
 func (n *Node) Shutdown(ctx context.Context) {
 	n.jobs.stopping.Store(true)
 	if v := n.current.Load(); v != nil {
-		v.runtime.Shutdown(ctx)
+		await(ctx, func() { v.runtime.Shutdown(ctx) })
+	}
+}
+
+// await runs f, and waits until it returns or ctx ends. Go code cannot be stopped, and must
+// not keep the node from handing over its shards.
+func await(ctx context.Context, f func()) {
+	done := make(chan struct{})
+	go func() { f(); close(done) }()
+	select {
+	case <-done:
+	case <-ctx.Done():
 	}
 }
 
@@ -326,7 +357,12 @@ func (n *Node) Close() {
 		return
 	}
 	n.stop()
-	n.done.Wait()
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	if n.options.Scripts.Go != nil {
+		defer n.options.Clock.AfterFunc(askMax, cancel).Stop()
+	}
+	await(ctx, n.done.Wait)
 	n.stop = nil
 }
 

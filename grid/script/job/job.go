@@ -96,6 +96,35 @@ type Schedule struct{ Name, Cron string }
 // call Send.
 func (p *Plan) Send(t *grid.Turn) { t.Outbox.Send(home(), kindPlan, p.Append(nil)) }
 
+// PlanLevel is the feature level from which a node may call Plan.Set.
+const PlanLevel = 4
+
+// Set replaces the active plan, unless that is for a newer version of the modules.
+func (p *Plan) Set(ctx context.Context, calls grid.Calls) error {
+	_, err := calls.Repeat(ctx, home(), kindPlan, p.Append(nil))
+	return err
+}
+
+// Handles reports whether the plan lists a job's handler or schedule.
+func (p *Plan) Handles(j Job) bool {
+	named := func(s Schedule) bool { return j.Handler == Scheduled && s.Name == j.Subject }
+	return slices.Contains(p.Handlers, j.Handler) || slices.ContainsFunc(p.Schedules, named)
+}
+
+// Include adds the other plan's handlers and schedules that p does not have.
+func (p *Plan) Include(other *Plan) {
+	for _, h := range other.Handlers {
+		if !p.Handles(Job{Handler: h}) {
+			p.Handlers = append(p.Handlers, h)
+		}
+	}
+	for _, s := range other.Schedules {
+		if !p.Handles(Job{Handler: Scheduled, Subject: s.Name}) {
+			p.Schedules = append(p.Schedules, s)
+		}
+	}
+}
+
 // AtLevel converts each cron expression to the form that is stored at the given feature level.
 func (p *Plan) AtLevel(level uint64) (err error) {
 	for i := 0; i < len(p.Schedules) && err == nil; i++ {

@@ -1,15 +1,10 @@
 package nk
 
 import (
-	"slices"
-
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
-	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/profile"
 	"github.com/thronggrid/throng/grid/script/backend"
-	"github.com/thronggrid/throng/grid/wallet"
 )
 
 // nk.account_get_id(userId: string): Account - Returns an account, or throws if it does not exist.
@@ -20,10 +15,7 @@ func accountGet(c Call) {
 }
 
 func (c Call) account(failure string, user grid.ID) *account.Account {
-	if user.OrSystem() == grid.SystemUser {
-		return &account.Account{User: grid.SystemUser}
-	}
-	a, err := c.accounts.Get(c.CallContext(), user)
+	a, err := c.api.FindAccount(c.CallContext(), user)
 	c.check(failure, err)
 	return a
 }
@@ -38,48 +30,29 @@ func (c Call) returnAccount(failure string, user grid.ID) {
 // that exist.
 // Differs: only imported accounts have a `verify_time`
 func accountsGet(c Call) {
-	const failure = "failed to get accounts"
-	ctx, users := c.CallContext(), c.ids(1, "user ID")
-	for _, device := range c.stringList(2, "device ID") {
-		a, err := c.accounts.Of(ctx, account.Identity{Provider: account.Device, ID: device})
-		if fault.CodeOf(err) != fault.NotFound {
-			c.check(failure, err)
-			users = append(users, a.User)
-		}
-	}
-	players := slices.DeleteFunc(slices.Clone(users),
-		func(id grid.ID) bool { return id == grid.ID{} })
-	all, err := c.accounts.Many(ctx, players, nil)
-	if c.check(failure, err); len(players) < len(users) {
-		all = append(all, c.account(failure, grid.SystemUser))
-	}
+	users, devices := c.ids(1, "user ID"), c.stringList(2, "device ID")
+	all, err := c.api.FindAccounts(c.CallContext(), users, devices)
+	c.check("failed to get accounts", err)
 	c.Return(c.accountList(all...))
 }
 
 // accountList converts accounts for scripts. In Lua, each result also has the user's profile fields
 // at its top level.
 func (c Call) accountList(all ...*account.Account) []any {
-	c = c.readingUsers(wallet.Table)
-	id := func(a *account.Account) grid.ID { return a.User }
-	return joinUsers(c, all, id, func(item **account.Account, u nakama.User) any {
-		a := *item
-		full, err := c.backend.Account(c.CallContext(), a, u)
-		c.check("", err)
-		r := accountFields(&full)
+	full, err := c.api.Describe(c.CallContext(), all...)
+	c.check("", err)
+	return list(full, func(a *backend.FullAccount) Record {
+		r := accountFields(&a.Account)
 		if !c.JavaScript {
-			r = append(userRecord(&u), r...)
+			r = append(userRecord(&a.User), r...)
 		}
-		// Approximate the time of the ban with a.Version, the time at which the account's tokens
-		// were last revoked. A logout after the ban moves that time forward.
 		if a.Banned {
-			r = append(r, Field{"disable_time", seconds(int64(a.Version))})
+			r = append(r, Field{"disable_time", a.BanTime})
 		}
 		return r
 	})
 }
 
-// accountUpdate validates all fields before it changes any. It changes the username first, because
-// that step fails if the name is already in use.
 // nk.account_update_id(userId: string, username?: string, displayName?: string, timezone?: string,
 // location?: string, langTag?: string, avatarUrl?: string, metadata?: Data): void - Changes a
 // profile. Null keeps a field, and an empty string clears any field except the username.
@@ -95,32 +68,10 @@ func accountUpdate(c Call) {
 	r := profile.UpdateRequest{User: user, Timezone: c.optionalString(texts + 2),
 		Location: c.optionalString(texts + 3), Language: c.optionalString(texts + 4),
 		AvatarURL: c.optionalString(texts + 5), Metadata: pointerIfSet(c.metadata(metadata))}
-	username, displayName := c.optionalString(texts), c.optionalString(texts+1)
-	_, err := c.accounts.Get(c.CallContext(), user)
-	if fault.CodeOf(err) != fault.NotFound {
-		c.check(failure, err)
-	} else if user != grid.SystemUser { // Nakama raises no error either
+	found, err := c.api.UpdateAccount(c.CallContext(), &backend.AccountChange{UpdateRequest: r,
+		Username: c.optionalString(texts), DisplayName: c.optionalString(texts + 1)})
+	if c.check(failure, err); !found {
 		c.warn("a script updated an account that does not exist", "user", user)
-		return
-	}
-	c.check(failure, r.Check())
-	if displayName != nil {
-		c.check(failure, grid.Names{DisplayName: *displayName}.Check())
-	}
-	c.rename(failure, user, username, displayName)
-	if r != (profile.UpdateRequest{User: user}) {
-		must(c, failure, profile.Update, &r)
-	}
-}
-
-// rename sets the username and display name, skipping either one if it is nil. An empty username is
-// also skipped.
-func (c Call) rename(failure string, user grid.ID, username, display *string) {
-	if username != nil && *username != "" {
-		must(c, failure, account.Rename, &account.RenameRequest{User: user, Name: *username})
-	}
-	if display != nil {
-		must(c, failure, account.DisplayName, &account.RenameRequest{User: user, Name: *display})
 	}
 }
 
@@ -134,7 +85,7 @@ func accountDelete(c Call) {
 // nk.account_export_id(userId: string): string - Returns all of a player's data as JSON.
 // Differs: up to 8 MiB; [`throng admin user export`](commands.md) has no such limit
 func accountExport(c Call) {
-	data, err := c.backend.ExportAccount(c.CallContext(), c.id(1, "user ID"), StringBytesMax)
+	data, err := c.api.ExportAccount(c.CallContext(), c.id(1, "user ID"), StringBytesMax)
 	c.check("error exporting account", err)
 	c.spendBytes(len(data))
 	c.ReturnString(string(data))
@@ -147,7 +98,7 @@ func accountExport(c Call) {
 func accountImport(c Call) {
 	const failure = "error importing account"
 	data, user := c.input(1, "data to be present"), c.optionalID(2, "user ID")
-	user, err := c.backend.ImportAccount(c.CallContext(), []byte(data), user)
+	user, err := c.api.ImportAccount(c.CallContext(), []byte(data), user)
 	c.expect(err != backend.ErrExportFormat, 1, "expects data to be a valid account export format")
 	c.check(failure, err)
 	c.returnAccount(failure, user)

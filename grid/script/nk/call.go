@@ -1,7 +1,7 @@
 package nk
 
 import (
-	"context"
+	"errors"
 	"strings"
 
 	"github.com/thronggrid/throng/grid"
@@ -13,20 +13,11 @@ import (
 type Call struct {
 	*Module
 	Frame
-	ctx context.Context // set by readingUsers
-}
-
-// CallContext returns the context for the operations that the function calls.
-func (c Call) CallContext() context.Context {
-	if c.ctx != nil {
-		return c.ctx
-	}
-	return c.Module.CallContext()
 }
 
 // try calls an operation with backend permissions.
 func try[Q grid.Request, R any](c Call, op grid.Operation[Q, R], q Q) (R, error) {
-	return backend.Do(c.CallContext(), c.backend, op, q)
+	return backend.Do(c.CallContext(), c.api.Client, op, q)
 }
 
 // must calls an operation with backend permissions. If the operation fails, it raises a script
@@ -40,7 +31,7 @@ func must[Q grid.Request, R any](c Call, failure string, op grid.Operation[Q, R]
 func mustAs[Q grid.Request, R any](
 	c Call, by grid.Caller, failure string, op grid.Operation[Q, R], q Q,
 ) R {
-	r, err := backend.DoAs(c.CallContext(), c.backend, by, op, q)
+	r, err := backend.DoAs(c.CallContext(), c.api.Client, by, op, q)
 	c.check(failure, err)
 	return r
 }
@@ -147,4 +138,12 @@ func (c Call) checkLength(n int) {
 	if n > StringBytesMax {
 		c.RaiseError("a string of %d bytes: at most %d", n, StringBytesMax)
 	}
+}
+
+// checkFirst is like check, but blames the first argument for a backend.ArgumentError.
+func (c Call) checkFirst(failure string, err error) {
+	if errors.As(err, new(backend.ArgumentError)) {
+		c.checkArgument(1, failure, err)
+	}
+	c.check(failure, err)
 }

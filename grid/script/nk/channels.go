@@ -65,38 +65,10 @@ func (c Call) speaker(n int) grid.Caller {
 // `persistent` are plain values, not wrapper objects
 func messageSend(c Call) {
 	key, content, by := c.channelKey(), c.messageContent(2), c.speaker(3)
-	if persist := c.OptBool(5, c.JavaScript); !persist { // as on Nakama, Lua defaults to false
-		c.sendUnstored(chat.SignalBy(&by, key, content, 0))
-		return
-	}
-	r := mustAs(c, by, sendFailure, chat.Send, &chat.SendRequest{Key: key, Content: content})
-	c.Return(messageAck(key, &chat.Message{Names: by.Names, Seq: r.Seq, Time: r.Time}, true))
-}
-
-// sendUnstored sends a non-persistent chat message, or an edit of such a message, and returns the
-// acknowledgement to the script.
-func (c Call) sendUnstored(e *chat.SignalEvent) {
-	c.check(sendFailure,
-		c.limits().CheckOr(grid.ContentBytesBound, len(e.Content), chat.ContentBytesMax))
-	e.Time = c.Now().UnixMicro()
-	c.toStream([]byte(e.Key), chat.KindSignaled, e.Append(nil))
-	c.Return(messageAck(e.Key, alias.Brief(e), false))
-}
-
-// messageSeq returns the sequence number for the message ID in the second argument. If the message
-// was imported from Nakama, it also returns that ID.
-func (c Call) messageSeq(key string) (seq uint64, imported grid.ID) {
-	name := c.CheckString(2)
-	id, err := grid.ParseID(name)
-	c.expect(err == nil, 2, "Invalid message identifier")
-	if seq = alias.Message(key, name); seq != 0 {
-		return seq, grid.ID{}
-	}
-	seq = must(c, sendFailure, chat.Find, &chat.FindRequest{Key: key, ImportedID: id}).Seq
-	if seq == 0 {
-		c.RaiseError("%s: channel message not found", sendFailure)
-	}
-	return seq, id
+	persist := c.OptBool(5, c.JavaScript) // as on Nakama, Lua defaults to false
+	ack, err := c.api.SendMessage(c.CallContext(), by, key, content, persist)
+	c.check(sendFailure, err)
+	c.Return(messageAck(key, &ack.Message, ack.Persistent))
 }
 
 // messageUpdate replaces a message's content, regardless of its sender.
@@ -105,47 +77,22 @@ func (c Call) messageSeq(key string) (seq uint64, imported grid.ID) {
 // message.
 // Differs: the last argument has no effect: the change is stored only if the original message was
 // stored
-func messageUpdate(c Call) {
-	key := c.channelKey()
-	seq, imported := c.messageSeq(key)
-	r := chat.UpdateRequest{Key: key, Seq: seq, Content: c.messageContent(3), ImportedID: imported}
-	by := c.speaker(4)
-	e := chat.SignalBy(&by, key, r.Content, 0)
-	if e.Edits = alias.BriefTime(by.User, r.Seq); e.Edits != 0 {
-		c.sendUnstored(e)
-		return
-	}
-	mustAs(c, by, sendFailure, chat.Update, &r)
-	c.returnEdited(key, r.Seq)
-}
+func messageUpdate(c Call) { c.editMessage(c.messageContent(3), c.speaker(4)) }
 
 // messageRemove removes a message's content, regardless of its sender.
 // nk.channel_message_remove(channelId: string, messageId: string, senderId?: string,
 // username?: string, persist?: boolean): ChannelMessageSendAck - Removes a chat message.
 // Differs: the last argument has no effect: the change is stored only if the original message was
 // stored
-func messageRemove(c Call) {
-	key := c.channelKey()
-	seq, imported := c.messageSeq(key)
-	r, by := chat.RemoveRequest{Key: key, Seq: seq, ImportedID: imported}, c.speaker(3)
-	e := chat.SignalBy(&by, key, "{}", 0)
-	if e.Edits, e.Removes = alias.BriefTime(by.User, r.Seq), true; e.Edits != 0 {
-		c.sendUnstored(e)
-		return
-	}
-	mustAs(c, by, sendFailure, chat.Remove, &r)
-	c.returnEdited(key, r.Seq)
-}
+func messageRemove(c Call) { c.editMessage("", c.speaker(3)) }
 
-// returnEdited gives the script the acknowledgement for a stored chat message that was just updated
-// or removed.
-func (c Call) returnEdited(key string, seq uint64) {
-	r := chat.HistoryRequest{Key: key, From: seq, Limit: 1}
-	all := must(c, sendFailure, chat.History, &r).Messages
-	if len(all) == 0 || all[0].Seq != seq {
-		all = []chat.Message{{Seq: seq}} // the message is no longer in the channel's history
-	}
-	c.Return(messageAck(key, &all[0], true))
+func (c Call) editMessage(content string, by grid.Caller) {
+	key := c.channelKey()
+	id, err := grid.ParseID(c.CheckString(2))
+	c.expect(err == nil, 2, "Invalid message identifier")
+	ack, err := c.api.EditMessage(c.CallContext(), by, key, id, content)
+	c.check(sendFailure, err)
+	c.Return(messageAck(key, &ack.Message, ack.Persistent))
 }
 
 // nk.channel_messages_list(channelId: string, limit?: number, forward?: boolean,
@@ -155,10 +102,7 @@ func messagesList(c Call) {
 	r := alias.HistoryRequest{Channel: c.CheckString(1), Key: c.channelKey(),
 		Limit:   c.intBetween(2, 100, 1, 100, "limit must be 1-100"),
 		Forward: c.OptBool(3, true), Cursor: c.OptString(4, "")}
-	r.Ask = func(q *chat.HistoryRequest) (chat.HistoryReply, error) {
-		return try(c, chat.History, q)
-	}
-	page, err := r.Read()
+	page, err := c.api.Messages(c.CallContext(), r)
 	c.check("failed to list channel messages", err)
 	all := list(page.Messages, func(m *chat.Message) Record { return messageRecord(r.Key, m) })
 	c.returnFields(Field{"messages", all},

@@ -10,6 +10,7 @@ import (
 type Config struct {
 	Name, LogLevel           string
 	SessionLife, RefreshLife time.Duration
+	MatchGrace               time.Duration // how long a match that cannot move may take to end
 	SingleSession            bool
 	Only                     session.Only
 	Address                  string // the host on which the node listens for clients

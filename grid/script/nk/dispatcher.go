@@ -82,7 +82,7 @@ func (c Call) readBroadcast() broadcast {
 	e := match.DataEvent{OpCode: c.CheckInt64(1), Data: c.optionalBytes(2),
 		Reliable: c.OptBool(5, true)}
 	to := c.presenceSessions(3)
-	c.check("", c.limits().CheckData(len(e.Data)))
+	c.check("", c.Limits().CheckData(len(e.Data)))
 	if c.has(4) {
 		f := fields{c.table(4).Table, c, 4}
 		e.Session, e.Sender, e.Username = f.matchSession(), f.user(), f.Field("username").Text()

@@ -96,7 +96,7 @@ func randomBytes(c Call) {
 // Differs in JavaScript: Nakama's JavaScript has `uuidv4`, but not the two conversions
 func uuidV4(c Call) {
 	var id uuid.UUID
-	c.replayable().Random(id[:])
+	c.api.Replayable(c.CallContext()).Random(id[:])
 	id[6] = id[6]&0x0f | 4<<4 // set the UUID version to 4
 	id[8] = id[8]&0x3f | 0x80 // set the standard UUID variant bits
 	c.ReturnString(id.String())

@@ -1,11 +1,8 @@
 package nk
 
 import (
-	"slices"
-
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/friend"
-	"github.com/thronggrid/throng/grid/nakama"
 )
 
 // nk.friends_add(userId: string, username: string, ids?: string[], usernames?: string[],
@@ -46,46 +43,30 @@ func friendMetadataUpdate(c Call) {
 // nk.friends_list(userId: string, limit?: number, state?: number,
 // cursor?: string): Required<FriendList> - Lists a player's friends, requests and blocks.
 func friendsList(c Call) {
-	c = c.readingUsers()
 	r := friend.ListRequest{User: c.id(1, "user ID"), Limit: c.limit(2, friend.PageMax),
 		Cursor: c.cursor(4)}
 	if state := c.stateFilter(3, int(friend.Blocked)); state >= 0 {
 		r.State = new(friend.State(state))
 	}
-	page := must(c, "error while trying to list friends for a user", friend.List, &r)
-	c.returnPageOmitEmpty("friends", c.friendRecords(page.Entries), page.Next)
+	all, next, err := c.api.Friends(c.CallContext(), &r)
+	c.check("error while trying to list friends for a user", err)
+	c.returnPageOmitEmpty("friends", list(all, friendRecord), next)
 }
 
 // nk.users_get_friend_status(userId: string, otherIds: string[]): Friend[] - Returns a player's
 // relationships with the listed players.
 func friendStatus(c Call) {
-	c = c.readingUsers()
-	r := friend.ListRequest{User: c.id(1, "user ID")}
-	var all []friend.Entry
-	for r.Among = range slices.Chunk(c.requiredIDs(2, "user ID"), friend.UsersMax) {
-		all = append(all, must(c, "failed to get users friend status", friend.List, &r).Entries...)
-	}
-	c.Return(c.friendRecords(all))
-}
-
-func (c Call) friendRecords(all []friend.Entry) []any {
-	id := func(e friend.Entry) grid.ID { return e.User }
-	return list(joinUsers(c, all, id, nakama.NewFriend), friendRecord)
+	all, err := c.api.FriendStatus(c.CallContext(), c.id(1, "user ID"), c.requiredIDs(2, "user ID"))
+	c.check("failed to get users friend status", err)
+	c.Return(list(all, friendRecord))
 }
 
 // nk.friends_of_friends_list(userId: string, limit?: number,
 // cursor?: string): Required<FriendsOfFriendsList> - Lists the friends of a player's friends.
 // Differs: ordered by when the friendships began; omits players who have blocked the user
 func friendsOfFriends(c Call) {
-	const failure = "error while trying to list friends of friends for a user"
-	user := c.id(1, "user ID")
-	all, next := collect(c.limit(2, friendsMax), friend.OfFriendsMax, c.cursor(3),
-		func(limit int, cursor []byte) ([]friend.Acquaintance, []byte) {
-			page := must(c, failure, friend.OfFriends,
-				&friend.OfFriendsRequest{User: user, Limit: limit, Cursor: cursor})
-			return page.All, page.Next
-		})
-	id := func(a friend.Acquaintance) grid.ID { return a.User }
-	c.returnPageOmitEmpty("friends_of_friends",
-		list(joinUsers(c, all, id, nakama.NewFriendOfFriend), friendOfFriendRecord), next)
+	all, next, err := c.api.FriendsOfFriends(c.CallContext(), c.id(1, "user ID"),
+		c.limit(2, friendsMax), c.cursor(3))
+	c.check("error while trying to list friends of friends for a user", err)
+	c.returnPageOmitEmpty("friends_of_friends", list(all, friendOfFriendRecord), next)
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/thronggrid/throng/grid/directory"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/party"
-	"github.com/thronggrid/throng/grid/presence"
 )
 
 // nk.match_create(name: string, params?: Data): string - Starts an authoritative match and returns
@@ -54,17 +53,11 @@ func matchSignal(c Call) {
 // Differs: results are ordered by ID, not by query score
 func matchGet(c Call) {
 	const failure = "failed to get match"
-	e := directory.Entry{ID: c.matchID(failure)}
-	if match.SortOf(e.ID) == match.Relayed {
-		r := presence.CountRequest{Key: match.Key(e.ID)}
-		e.Size = must(c, failure, presence.Count, &r).Count
-	} else {
-		e, _ = find(c, failure, authoritative.Get, &authoritative.GetRequest{ID: e.ID})
-	}
-	if e.Size == 0 && e.Rate == 0 {
+	e, err := c.api.Match(c.CallContext(), c.matchID(failure))
+	if c.check(failure, err); e == nil {
 		c.Return(nil)
 	} else {
-		c.Return(matchRecord(&e))
+		c.Return(matchRecord(e))
 	}
 }
 
@@ -75,14 +68,11 @@ func matchList(c Call) {
 	s := directory.Search{Limit: c.OptInt(1, 1), Min: max(c.OptInt(4, 0), 0),
 		Query: c.OptString(6, ""), Authoritative: c.optionalBool(2)}
 	maxSize, label := c.OptInt(5, -1), c.OptString(3, "")
-	match.Narrow(&s, label, max(maxSize, 0), maxSize >= 0)
 	if c.has(3) && label == "" && !c.has(6) && s.Authoritative != nil && *s.Authoritative {
 		s.Label = &label
 	}
-	var all []directory.Entry
-	if s.Limit > 0 && (maxSize < 0 || maxSize >= s.Min) {
-		all, _ = c.search("failed to list matches", match.List, s)
-	}
+	all, err := c.api.Matches(c.CallContext(), s, label, maxSize)
+	c.check("failed to list matches", err)
 	c.Return(list(all, matchRecord))
 }
 
@@ -91,22 +81,9 @@ func matchList(c Call) {
 // Differs in Lua: never lists hidden parties; each result also has `party_id` and `max_size`
 // Differs in JavaScript: never lists hidden parties
 func partyList(c Call) {
-	all, next := c.search("failed to list parties", party.List, directory.Search{
+	all, next, err := c.api.Search(c.CallContext(), party.List, directory.Search{
 		Limit: c.intBetween(1, 10, 1, directory.PageMax, "expects limit to be 1-100"),
 		Query: c.OptString(4, ""), Cursor: c.cursor(5), Open: c.optionalBool(2)})
+	c.check("failed to list parties", err)
 	c.returnPageOmitEmpty("parties", list(all, c.partyRecord), next)
-}
-
-// search returns up to s.Limit matches or parties that fit the search, fetching as many pages as
-// needed.
-func (c Call) search(
-	failure string, op grid.Operation[*directory.Search, directory.Page], s directory.Search,
-) ([]directory.Entry, []byte) {
-	return collect(s.Limit, directory.PageMax, s.Cursor,
-		func(limit int, cursor []byte) ([]directory.Entry, []byte) {
-			s.Limit, s.Cursor = limit, cursor
-			page := must(c, failure, op, &s)
-			c.Spend(len(page.Entries))
-			return page.Entries, page.Next
-		})
 }

@@ -3,7 +3,6 @@ package nk
 import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/group"
-	"github.com/thronggrid/throng/grid/nakama"
 )
 
 // nk.group_user_join(groupId: string, userId: string, username: string): void - Joins an open
@@ -51,19 +50,6 @@ func membersRank(up bool, verb string) func(Call) {
 	}
 }
 
-// members lists a group's members with the given membership state. group.None selects all except
-// banned users.
-func (c Call) members(
-	id grid.ID, state group.State, limit int, cursor []byte,
-) ([]group.Standing, []byte) {
-	return collect(limit, group.PageMax, cursor,
-		func(limit int, cursor []byte) ([]group.Standing, []byte) {
-			page := must(c, "error while trying to list users in a group", group.ListMembers,
-				&group.MembersRequest{Group: id, State: state, Limit: limit, Cursor: cursor})
-			return page.Members, page.Next
-		})
-}
-
 // memberState reads the script's optional argument n as a group membership state to filter by.
 func (c Call) memberState(n int) group.State {
 	state := group.None
@@ -76,12 +62,10 @@ func (c Call) memberState(n int) group.State {
 // nk.group_users_list(groupId: string, limit?: number, state?: number,
 // cursor?: string): Required<GroupUserList> - Lists a group's members.
 func groupUsersList(c Call) {
-	c = c.readingUsers()
-	id := c.id(1, "group ID")
-	all, next := c.members(id, c.memberState(3), c.limit(2, membersMax), c.cursor(4))
-	user := func(s group.Standing) grid.ID { return s.User }
-	c.returnPage("group_users",
-		list(joinUsers(c, all, user, nakama.NewGroupUser), groupUserRecord), next)
+	all, next, err := c.api.Members(c.CallContext(), c.id(1, "group ID"), c.memberState(3),
+		c.limit(2, membersMax), c.cursor(4))
+	c.check("error while trying to list users in a group", err)
+	c.returnPage("group_users", list(all, groupUserRecord), next)
 }
 
 // nk.user_groups_list(userId: string, limit?: number, state?: number,

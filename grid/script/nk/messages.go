@@ -11,12 +11,12 @@ import (
 	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/directory"
 	"github.com/thronggrid/throng/grid/leaderboard"
-	"github.com/thronggrid/throng/grid/leaderboard/cron"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/matchmaker"
 	"github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/nakama/alias"
 	"github.com/thronggrid/throng/grid/notification"
+	"github.com/thronggrid/throng/grid/script/backend"
 	"github.com/thronggrid/throng/grid/storage"
 )
 
@@ -99,11 +99,6 @@ func ackList(objects []storage.Object, acks []storage.Ack) (out []any) {
 	return out
 }
 
-func scoreRecord(board string, end int64, rules *leaderboard.Rules, r *leaderboard.Record) Record {
-	period := nakama.Period{Board: board, Expiry: end, Rules: rules}
-	return scoreFields(new(nakama.NewLeaderboardRecord(period, r)))
-}
-
 // partyRecord converts a party for scripts. It adds the fields match_id and maxSize, which are the
 // names that Nakama's Lua runtime uses for party_id and max_size.
 func (c Call) partyRecord(e *directory.Entry) Record {
@@ -141,20 +136,19 @@ func messageAck(key string, m *chat.Message, persistent bool) Record {
 
 // Leaderboard converts a leaderboard's definition to the table that scripts receive. The REST API
 // has no equivalent.
-func Leaderboard(name string, info *leaderboard.InfoReply) Record {
-	order, previous := int64(1), any(nil)
-	if info.Sort == leaderboard.Ascending {
+func Leaderboard(b *backend.Board) Record {
+	order := int64(1)
+	if b.Sort == leaderboard.Ascending {
 		order = 0
 	}
-	if info.End != 0 {
-		if start, ok := cron.Prev(info.Schedule, info.End); ok {
-			previous = start
-		}
+	var previous any
+	if b.End != 0 {
+		previous = b.PreviousReset()
 	}
-	return Record{{"authoritative", info.Authoritative},
-		{"create_time", nilIfZero(info.Created)}, {"id", name},
-		{"metadata", JSON(alias.Object(cmp.Or(info.Metadata, "{}")))},
-		{"next_reset", nilIfZero(info.End)}, {"operator", operatorNames[info.Operator]},
+	return Record{{"authoritative", b.Authoritative},
+		{"create_time", nilIfZero(b.Created)}, {"id", b.Name},
+		{"metadata", JSON(alias.Object(cmp.Or(b.Metadata, "{}")))},
+		{"next_reset", nilIfZero(b.End)}, {"operator", operatorNames[b.Operator]},
 		{"prev_reset", previous}, {"sort_order", sortOrderValue(order)}}
 }
 

@@ -5,7 +5,6 @@ import (
 	"github.com/thronggrid/throng/grid/script/backend"
 )
 
-// multiUpdate changes names after its transaction, because they are stored outside it.
 // nk.multi_update(accounts?: UserUpdateAccount[], writes?: StorageWriteRequest[],
 // deletes?: StorageDeleteRequest[], wallets?: WalletUpdate[],
 // updateLedger?: boolean): MultiUpdateResult - Changes profiles, objects and wallets atomically.
@@ -21,15 +20,8 @@ func multiUpdate(c Call) {
 	}
 	c.applyLedgerFlag(5, b.Wallets)
 	accounts := readList(c, 1, c.optionalTable(1), "account update data", readAccountChange)
-	for _, a := range accounts {
-		if a.UpdateRequest != (profile.UpdateRequest{User: a.User}) {
-			b.Profiles = append(b.Profiles, a.UpdateRequest)
-		}
-	}
-	result := c.commit(failure, &b)
-	for _, a := range accounts {
-		c.rename(failure+": all is done but names", a.User, a.username, a.displayName)
-	}
+	result, err := c.api.MultiUpdate(c.CallContext(), &b, accounts)
+	c.check(failure, err)
 	var acks, wallets any
 	if c.JavaScript {
 		acks, wallets = []any{}, []any{}
@@ -38,26 +30,17 @@ func multiUpdate(c Call) {
 		acks = ackList(b.Writes, result.Acks)
 	}
 	if len(b.Wallets) > 0 {
-		wallets = list(c.balances(failure, b.Wallets, result), (*balance).record)
+		balances, err := c.api.Balances(c.CallContext(), b.Wallets, result)
+		c.check(failure, err)
+		wallets = list(balances, balanceRecord)
 	}
 	c.returnFields(Field{"storage_write_acks", acks}, Field{"wallet_update_acks", wallets})
 }
 
-func (c Call) commit(failure string, b *backend.Batch) backend.BatchResult {
-	result, err := c.backend.Commit(c.CallContext(), b)
-	c.check(failure, err)
-	return result
-}
-
-// accountChange is one account update of multi_update. Nil fields stay unchanged.
-type accountChange struct {
-	profile.UpdateRequest
-	username, displayName *string
-}
-
-func readAccountChange(f fields) accountChange {
+func readAccountChange(f fields) backend.AccountChange {
 	r := profile.UpdateRequest{User: f.holder(), Timezone: f.nullable("timezone"),
 		Location: f.nullable("location"), Language: f.nullable("lang_tag"),
 		AvatarURL: f.nullable("avatar_url"), Metadata: pointerIfSet(f.metadata("metadata"))}
-	return accountChange{r, f.nullable("username"), f.nullable("display_name")}
+	return backend.AccountChange{UpdateRequest: r, Username: f.nullable("username"),
+		DisplayName: f.nullable("display_name")}
 }

@@ -1,19 +1,11 @@
 package nk
 
 import (
-	"context"
 	"fmt"
-	"slices"
-	"time"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/notification"
-	"github.com/thronggrid/throng/grid/script/backend"
 )
-
-// SendersMax is how many notification_send_all calls may continue in the background on a node.
-const SendersMax = 8
 
 // nk.notification_send(userId: string, subject: string, content: Data, code: number,
 // senderId?: string, persistent?: boolean): void - Notifies a player.
@@ -49,23 +41,11 @@ func (c Call) notification(first int) notification.Notification {
 // nk.notifications_send(notifications: NotificationRequest[]): void - Sends several notifications.
 func notificationsSend(c Call) {
 	all := readList(c, 1, c.table(1), "notifications", readNotification)
-	largest := 0
-	for i := range all {
-		largest = max(largest, len(all[i].Notification.Content))
-		c.replayable().Random(all[i].Notification.ID[:])
+	sent, err := c.api.NotifyEach(c.CallContext(), all)
+	if err != nil && sent > 0 {
+		c.check(fmt.Sprintf("failed to send notifications after the first %d", sent), err)
 	}
-	failure, sent := "failed to send notifications", 0
-	c.check(failure, c.limits().CheckMetadata(largest))
-	for some := range slices.Chunk(all, notification.PerTransaction(largest)) {
-		r := some[0]
-		for _, next := range some[1:] {
-			r.More = append(r.More,
-				notification.Kept{User: next.Users[0], Notification: next.Notification})
-		}
-		must(c, failure, notification.Send, &r)
-		sent += len(some)
-		failure = fmt.Sprintf("failed to send notifications after the first %d", sent)
-	}
+	c.check("failed to send notifications", err)
 }
 
 func readNotification(f fields) notification.SendRequest {
@@ -80,41 +60,6 @@ func readNotification(f fields) notification.SendRequest {
 	return notification.SendRequest{Users: []grid.ID{f.user()}, Notification: n}
 }
 
-// notify sends a notification. Sending to all users of a large game takes longer than a script call
-// may run. After the first batch, sending therefore continues in the background, unless SendersMax
-// such sends are already running.
 func (c Call) notify(r notification.SendRequest) {
-	c.replayable().Random(r.Notification.ID[:])
-	for {
-		r.Cursor = must(c, "failed to send notifications", notification.Send, &r).Next
-		if r.Cursor == nil {
-			return
-		}
-		select {
-		case c.Senders <- struct{}{}:
-			go c.notifyRest(r)
-			return
-		default:
-		}
-	}
-}
-
-// notifyRest sends a notification to the users after r.Cursor, and then releases the h.Senders
-// semaphore.
-func (h *Host) notifyRest(r notification.SendRequest) {
-	const attempts, pause = 10, time.Second // keep retrying long enough for a leader election
-	defer func() { <-h.Senders }()
-	client := backend.Client{Calls: h.Calls, Script: true}
-	for failed := 0; r.Cursor != nil; {
-		reply, err := backend.Do(context.Background(), client, notification.Send, &r)
-		if err == nil {
-			r.Cursor, failed = reply.Next, 0
-		} else if failed++; failed < attempts {
-			clock.Wait(h.Clock, pause, nil)
-		} else {
-			h.Log.Error("notification_send_all did not reach all users", "id", r.Notification.ID,
-				"subject", r.Notification.Subject, "error", err)
-			return
-		}
-	}
+	c.check("failed to send notifications", c.api.Notify(c.CallContext(), r))
 }

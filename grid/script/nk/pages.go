@@ -45,18 +45,3 @@ func (c Call) returnPage(name string, page []any, next []byte) {
 func (c Call) returnPageOmitEmpty(name string, page []any, next []byte) {
 	c.returnFields(Field{name, page}, Field{"cursor", nilIfZero(alias.OfCursor(next))})
 }
-
-// collect fetches pages of at most pageSize items until it has the requested number of items or the
-// list ends.
-func collect[T any](
-	limit, pageSize int, cursor []byte, fetch func(limit int, cursor []byte) ([]T, []byte),
-) (all []T, next []byte) {
-	for {
-		var page []T
-		page, cursor = fetch(min(limit-len(all), pageSize), cursor)
-		all = append(all, page...)
-		if cursor == nil || len(all) >= limit {
-			return all, cursor
-		}
-	}
-}

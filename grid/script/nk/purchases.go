@@ -1,16 +1,12 @@
 package nk
 
 import (
-	"encoding/json"
-	"errors"
 	"reflect"
 	"slices"
 
 	"github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/nakama/alias"
 	"github.com/thronggrid/throng/grid/purchase"
-	"github.com/thronggrid/throng/grid/script/backend"
-	"github.com/thronggrid/throng/grid/wallet"
 )
 
 // The names that scripts see for the values of purchase.Store and purchase.Environment.
@@ -103,10 +99,7 @@ func validateReceipt(store purchase.Store, subscription bool) func(Call) {
 		r.Data = c.nonEmpty(data, "receipt")
 		c.spendBytes(len(r.Data))
 		persist := c.OptBool(flag, true)
-		var all []purchase.Purchase
-		var err error
-		ctx, client := c.CallContext(), purchase.Client{Calls: c.Calls, Stores: c.Stores}
-		c.Wait(func() { all, err = client.Validate(ctx, &r, persist) })
+		all, err := c.api.Validate(c.CallContext(), &r, persist)
 		c.check("error validating "+store.Title()+" receipt", err)
 		if subscription {
 			c.Return(Record{{"validated_subscription", c.Purchase(&all[0])}})
@@ -132,7 +125,7 @@ func purchaseGet(c Call) {
 // Returns a player's subscription, and throws if there is none.
 // Differs: a refunded subscription is not active
 func subscriptionGet(c Call) {
-	p, err := purchase.Client{Calls: c.backend.Calls}.Subscription(c.CallContext(),
+	p, err := purchase.Client{Calls: c.api.Calls}.Subscription(c.CallContext(),
 		c.id(1, "user id"), c.nonEmpty(2, "a product ID string"), c.Now().UnixMicro())
 	c.check("error retrieving subscription", err)
 	c.Return(c.Purchase(p))
@@ -159,29 +152,10 @@ func listPurchases(what string) func(Call) {
 // Differs: Throng only: records a purchase and [grants its
 // goods](../howto/purchases.md#grant-the-goods) in one transaction
 func purchaseGrant(c Call) {
-	const failure = "error granting purchase"
-	p := readPurchase(fields{c.table(1).Table, c, 1})
-	_, err := c.backend.Commit(c.CallContext(), &backend.Batch{
-		Purchase: p,
-		Wallets: []wallet.Change{
-			{User: p.User, Amounts: c.amounts(2, c.optionalTable(2)), Metadata: ledgerNote(p)}},
-		Writes: readList(c, 3, c.optionalTable(3), "data", readObject),
-	})
-	seen := errors.Is(err, purchase.ErrSeen)
-	if !seen {
-		c.check(failure, err)
-	}
-	if ctx := c.CallContext(); c.Stores != nil {
-		c.Wait(func() { c.Stores.Acknowledge(ctx, p, new(purchase.Receipt)) })
-	}
-	c.Return(!seen)
-}
-
-// ledgerNote returns the metadata that links a wallet change to its purchase.
-func ledgerNote(p *purchase.Purchase) string {
-	note, _ := json.Marshal(map[string]string{ // strings always encode
-		"product_id": p.Product, "transaction_id": p.Transaction})
-	return string(note)
+	granted, err := c.api.Grant(c.CallContext(), readPurchase(fields{c.table(1).Table, c, 1}),
+		c.amounts(2, c.optionalTable(2)), readList(c, 3, c.optionalTable(3), "data", readObject))
+	c.check("error granting purchase", err)
+	c.Return(granted)
 }
 
 // readPurchase reads an element of validated_purchases.

@@ -32,6 +32,7 @@ const (
 	IndexFilter = "storage_index_filter"
 	Matched     = "matchmaker"
 	Override    = "matchmaker_override"
+	Processor   = "matchmaker_processor" // only in Go
 	TurnInit    = "turn_init"
 	TurnMove    = "turn_move"
 	TurnView    = "turn_view"

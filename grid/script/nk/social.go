@@ -1,8 +1,6 @@
 package nk
 
 import (
-	"context"
-
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/account/signin"
 )
@@ -26,15 +24,6 @@ func (c Call) credential(provider string, n int) (_ signin.Credential, next int)
 		PlayerID: c.OptString(n, ""), BundleID: c.OptString(n+1, ""), Timestamp: c.OptInt64(n+2, 0),
 		Salt: c.OptString(n+3, ""), Signature: c.OptString(n+4, ""), KeyURL: c.OptString(n+5, ""),
 	}}, n + 6
-}
-
-// withSignin runs f while other scripts continue. f must not use script values.
-func (c Call) withSignin(f func(signin.Client) error) (err error) {
-	ctx := c.CallContext()
-	client := signin.Client{Providers: c.Social, Accounts: &account.Client{Calls: c.Calls},
-		Level: c.Level(), Context: func() context.Context { return ctx }}
-	c.Wait(func() { err = f(client) })
-	return err
 }
 
 // nk.authenticate_apple(token: string, username?: string, create?: boolean): AuthResult - Verifies
@@ -62,13 +51,7 @@ func (c Call) authenticateSocial(provider string) {
 		n++
 	}
 	o.Username, o.Create = c.newUsername(n), c.OptBool(n+1, true)
-	var a *account.Account
-	var created bool
-	err := c.withSignin(func(s signin.Client) (err error) {
-		a, created, err = s.Login(proof, o)
-		return err
-	})
-	c.returnLogin(a, created, err)
+	c.returnLogin(c.api.AuthenticateSocial(c.CallContext(), proof, o))
 }
 
 // nk.link_apple(userId: string, token: string): void - Verifies a credential from Apple and adds
@@ -93,8 +76,7 @@ func (c Call) linkSocial(provider string) {
 	}
 	proof, n := c.credential(provider, n)
 	importFriends := hasFriends(provider) && c.OptBool(n, true)
-	c.check("error linking",
-		c.withSignin(func(s signin.Client) error { return s.Link(user, proof, importFriends) }))
+	c.check("error linking", c.api.LinkSocial(c.CallContext(), user, proof, importFriends))
 }
 
 // nk.unlink_apple(userId: string, token?: string): void - Removes an account's Apple login.
@@ -110,6 +92,5 @@ func (c Call) linkSocial(provider string) {
 func (c Call) unlinkSocial(provider string) {
 	user := c.id(1, "user ID")
 	proof, _ := c.credential(provider, 2)
-	c.check("error unlinking",
-		c.withSignin(func(s signin.Client) error { return s.Unlink(user, proof) }))
+	c.check("error unlinking", c.api.UnlinkSocial(c.CallContext(), user, proof))
 }

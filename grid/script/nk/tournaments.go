@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/nakama/alias"
 	"github.com/thronggrid/throng/grid/tournament"
@@ -15,10 +14,6 @@ func (c Call) tournamentID() string { return c.nonEmpty(1, "a tournament ID stri
 // tournament looks up the tournament named by the first argument.
 func (c Call) tournament(failure string) tournament.Tournament {
 	return must(c, failure, tournament.Get, &tournament.GetRequest{Board: c.tournamentID()})
-}
-
-func (c Call) findTournament(name string) (tournament.Tournament, bool) {
-	return find(c, "error reading tournament", tournament.Get, &tournament.GetRequest{Board: name})
 }
 
 // nk.tournament_create(id: string, authoritative: boolean, sortOrder: SortOrderName,
@@ -34,24 +29,13 @@ func tournamentCreate(c Call) {
 			Description: c.OptString(9, ""), Category: c.OptInt(10, 0), Start: c.OptInt64(11, 0),
 			End: c.OptInt64(12, 0), MaxSize: c.OptInt(13, 0), MaxAttempts: c.OptInt(14, 0),
 			JoinRequired: c.OptBool(15, false)}}
-	r.Keep = leaderboard.NakamaKeep(r.Schedule, seconds(c.Clock.Micros()), c.Level())
-	_, err := try(c, leaderboard.Create, &r)
-	if fault.CodeOf(err) == fault.AlreadyExists {
-		if _, ok := c.findTournament(r.Board); ok {
-			c.warnOfIgnoredSettings(&r)
-			return
-		}
-	}
-	c.check("error creating tournament", err)
+	c.check("error creating tournament", c.api.CreateBoard(c.CallContext(), &r, c.warn))
 }
 
 // tournamentDelete deletes a tournament, but never a plain leaderboard with that name.
 // nk.tournament_delete(id: string): void - Deletes a tournament and its records.
 func tournamentDelete(c Call) {
-	if t, ok := c.findTournament(c.tournamentID()); ok {
-		must(c, "error deleting tournament", leaderboard.Delete,
-			&leaderboard.DeleteRequest{Board: t.Board})
-	}
+	c.check("error deleting tournament", c.api.DeleteTournament(c.CallContext(), c.tournamentID()))
 }
 
 // nk.tournament_list(categoryStart?: number, categoryEnd?: number, startTime?: number,
@@ -67,31 +51,18 @@ func tournamentList(c Call) {
 	r := tournament.ListRequest{FirstCategory: first, LastCategory: &last,
 		StartsFrom: c.OptInt64(3, 0), EndsBy: c.OptInt64(4, -1), Cursor: cursor,
 		Limit: c.intBetween(5, 10, 1, tournament.PageMax, "limit must be 1-100")}
-	switch {
-	case r.EndsBy < 0:
-		r.EndsBy = 0
-	case r.EndsBy == 0:
-		r.EndsBy = tournament.NoEnd
-	}
-	page := must(c, "error listing tournaments", tournament.List, &r)
+	page, err := c.api.ListTournaments(c.CallContext(), r)
+	c.check("error listing tournaments", err)
 	c.returnPage("tournaments", list(page.Tournaments, Tournament), page.Next)
 }
 
 // tournamentsGet returns the listed tournaments that exist, without duplicates.
 // nk.tournaments_get_id(ids: string[]): Tournament[] - Returns the tournaments that exist.
 func tournamentsGet(c Call) {
-	var out []any
-	seen := make(map[string]bool)
-	for _, name := range c.stringsIn(1, c.table(1), "each tournament id must be a string") {
-		if seen[name] {
-			continue
-		}
-		seen[name] = true
-		if t, ok := c.findTournament(name); ok {
-			out = append(out, Tournament(&t))
-		}
-	}
-	c.Return(out)
+	names := c.stringsIn(1, c.table(1), "each tournament id must be a string")
+	all, err := c.api.Tournaments(c.CallContext(), names)
+	c.check("error reading tournament", err)
+	c.Return(list(all, Tournament))
 }
 
 // nk.tournament_ranks_disable(id: string): void - Exists for compatibility.
@@ -127,9 +98,9 @@ func tournamentRecordWrite(c Call) {
 	if name := strings.ToLower(c.OptString(7, "")); name != "" && name != "no_override" {
 		r.Override, r.Operator = true, c.operator(7, name)
 	}
-	t := c.tournament(failure) // read first, so that nothing can fail after the write
-	reply := must(c, failure, leaderboard.Attempt, r)
-	c.Return(scoreRecord(r.Board, reply.End, t.Info.Tournament, &reply.Record))
+	record, err := c.api.Attempt(c.CallContext(), r)
+	c.check(failure, err)
+	c.Return(scoreFields(&record))
 }
 
 // nk.tournament_record_delete(id: string, ownerId: string): void - Deletes a record.
@@ -144,10 +115,8 @@ func tournamentRecordDelete(c Call) {
 // expiry?: number): Required<TournamentRecordList> - Returns the owners' records and, if a limit is
 // given, a page of the ranking.
 func tournamentRecords(c Call) {
-	const failure = "error listing tournament records"
-	if t := c.tournament(failure); c.lenientInt(5) == 0 && t.Info.Tournament.Ended(t.Now) {
-		c.RaiseError("%s: the tournament has ended: give its end_time as the expiry", failure)
-	}
+	c.check("error listing tournament records",
+		c.api.CheckListable(c.CallContext(), c.tournamentID(), c.lenientInt(5)))
 	recordsList(c)
 }
 

@@ -37,7 +37,7 @@ func turnCreate(c Call) {
 		sum := sha256.Sum256([]byte(r.Game + "\x00" + key))
 		copy(r.Key[:], sum[:])
 	} else {
-		c.replayable().Random(r.Key[:])
+		c.api.Replayable(c.CallContext()).Random(r.Key[:])
 	}
 	mustWithCode(c, turn.Create, &r)
 	c.ReturnString(match.Name(match.NewID(match.TurnBased, r.Key)))
@@ -67,7 +67,7 @@ func turnGet(c Call) {
 	r := turn.Request{Match: c.turnMatchID(), User: c.optionalID(2, "user_id")}
 	var out any
 	if r.User == (grid.ID{}) {
-		m, err := turn.Read(c.CallContext(), c.backend.Calls, r.Match)
+		m, err := turn.Read(c.CallContext(), c.api.Calls, r.Match)
 		if err == nil {
 			out, err = TurnMatch(c.VM, m)
 		}

@@ -2,26 +2,19 @@ package nk
 
 import (
 	"cmp"
-	"maps"
+	"errors"
 	"math"
-	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/nakama/alias"
 	"github.com/thronggrid/throng/grid/script/backend"
-	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/wallet"
 )
 
-// applyLedgerFlag reads Nakama's update_ledger argument. A job always writes the ledger, because
-// its request must match the one that any release recorded.
+// applyLedgerFlag reads Nakama's update_ledger argument.
 func (c Call) applyLedgerFlag(n int, changes []wallet.Change) []wallet.Change {
-	if c.has(n) && !c.Arg(n).Truthy && !job.Recorded(c.CallContext()) {
-		for i := range changes {
-			changes[i].NoLedger = true
-		}
+	if c.has(n) && !c.Arg(n).Truthy {
+		backend.SkipLedger(c.CallContext(), changes)
 	}
 	return changes
 }
@@ -35,11 +28,11 @@ func walletUpdate(c Call) {
 	b := c.changeWallets(c.applyLedgerFlag(4, []wallet.Change{{User: c.id(1, "user_id").OrSystem(),
 		Amounts: c.amounts(2, c.table(2)), Metadata: c.metadata(3)}}))[0]
 	if c.JavaScript {
-		c.Return(b.record())
+		c.Return(balanceRecord(&b))
 		return
 	}
-	c.Return(NewDictionary(b.updated))
-	c.Return(NewDictionary(b.previous))
+	c.Return(NewDictionary(b.Updated))
+	c.Return(NewDictionary(b.Previous))
 }
 
 // nk.wallets_update(updates: WalletUpdate[], updateLedger?: boolean): WalletUpdateResult[] -
@@ -48,7 +41,7 @@ func walletUpdate(c Call) {
 // whereas Nakama skips that user; up to 10,000 changes per call
 func walletsUpdate(c Call) {
 	changes := readList(c, 1, c.table(1), "updates", readWalletChange)
-	c.Return(list(c.changeWallets(c.applyLedgerFlag(2, changes)), (*balance).record))
+	c.Return(list(c.changeWallets(c.applyLedgerFlag(2, changes)), balanceRecord))
 }
 
 func (c Call) amounts(n int, changeset Value) wallet.Amounts {
@@ -68,56 +61,14 @@ func readWalletChange(f fields) wallet.Change {
 		Metadata: f.metadata("metadata")}
 }
 
-// balance is a wallet's content before and after one change.
-type balance struct {
-	user              grid.ID
-	previous, updated wallet.Amounts
+func balanceRecord(b *backend.Balance) Record {
+	return Record{{"previous", NewDictionary(b.Previous)}, {"updated", NewDictionary(b.Updated)},
+		{"user_id", b.User.ForNakama().String()}}
 }
 
-func (b *balance) record() Record {
-	return Record{{"previous", NewDictionary(b.previous)}, {"updated", NewDictionary(b.updated)},
-		{"user_id", b.user.ForNakama().String()}}
-}
-
-// changeWallets applies wallet changes atomically.
-func (c Call) changeWallets(changes []wallet.Change) []balance {
-	const failure = "failed to update user wallet"
-	if len(changes) == 0 || len(changes) > wallet.ChangesMax ||
-		slices.ContainsFunc(changes, backend.IsEmptyChange) {
-		return c.balances(failure, changes, c.commit(failure, &backend.Batch{Wallets: changes}))
-	}
-	result, err := c.backend.UpdateWallets(c.CallContext(), changes)
-	c.check(failure, err)
-	return c.balances(failure, changes, result)
-}
-
-// balances returns each wallet's full contents before and after its change. Currencies that the
-// update's result omits are read from the current wallet.
-func (c Call) balances(failure string, changes []wallet.Change, r backend.BatchResult) []balance {
-	all, results, dropped := make([]balance, len(changes)), r.Wallets, false
-	for i, change := range changes {
-		b, empty := &all[i], backend.IsEmptyChange(change)
-		b.user = change.User
-		// The results are missing if a resumed job lost the write's reply (see job.ReplyDropped).
-		// Leave the balances empty in that case.
-		if dropped = dropped || !empty && len(results) == 0; dropped {
-			continue
-		}
-		if r.Whole && !empty {
-			b.updated, results = results[0], results[1:]
-		} else {
-			b.updated = wallet.Amounts{}
-			current := must(c, failure, wallet.Get, &wallet.GetRequest{User: b.user})
-			if maps.Copy(b.updated, current.Amounts); !empty {
-				maps.Copy(b.updated, results[0])
-				results = results[1:]
-			}
-		}
-		b.previous = maps.Clone(b.updated)
-		for currency, n := range change.Amounts {
-			b.previous[currency] -= n
-		}
-	}
+func (c Call) changeWallets(changes []wallet.Change) []backend.Balance {
+	all, err := c.api.ChangeWallets(c.CallContext(), changes)
+	c.check("failed to update user wallet", err)
 	return all
 }
 
@@ -138,30 +89,15 @@ func ledgerList(c Call) {
 // entry's metadata.
 // Differs: takes an ID from `wallet_ledger_list`; in a job it replaces the metadata
 func ledgerUpdate(c Call) {
-	id := c.CheckString(1)
-	name, digits, _ := strings.Cut(id, ".")
-	user, _ := grid.ParseID(name)
-	number, _ := strconv.ParseUint(digits, 10, 64)
-	r := wallet.AnnotateRequest{User: user, Number: number}
-	if imported, err := grid.ParseID(id); err == nil {
-		r = wallet.AnnotateRequest{ID: imported}
-	} else {
-		c.expect(number != 0 && ledgerID(user, number) == id, 1, "expects a valid id")
-	}
-	r.Metadata, r.Merge = c.encode(c.table(2)), !job.Recorded(c.CallContext())
-	reply := must(c, "failed to update user wallet ledger", wallet.Annotate, &r)
-	c.Return(ledgerRecord(cmp.Or(reply.User, user), &reply.Entry))
-}
-
-// ledgerID returns the ID that scripts use for a ledger entry, unless the entry has a UUID from
-// Nakama.
-func ledgerID(user grid.ID, number uint64) string {
-	return user.String() + "." + strconv.FormatUint(number, 10)
+	user, entry, err := c.api.Annotate(c.CallContext(), c.CheckString(1), c.encode(c.table(2)))
+	c.expect(!errors.Is(err, backend.ErrLedgerID), 1, backend.ErrLedgerID.Message)
+	c.check("failed to update user wallet ledger", err)
+	c.Return(ledgerRecord(user, &entry))
 }
 
 func ledgerRecord(user grid.ID, e *wallet.Entry) Record {
 	return Record{{"changeset", NewDictionary(e.Amounts)}, {"create_time", seconds(e.Time)},
-		{"id", cmp.Or(alias.IDText(e.ID), ledgerID(user, e.Number))},
+		{"id", backend.LedgerID(user, e)},
 		{"metadata", JSON(e.Metadata)},
 		{"update_time", seconds(cmp.Or(e.Updated, e.Time))},
 		{"user_id", user.ForNakama().String()}}

@@ -5,14 +5,17 @@ import (
 	"strings"
 )
 
+// GoNotRun ends the warnings about Go files.
+const GoNotRun = "Go code runs only in a server from 'throng build'"
+
 // whyNotRun explains why a file that looks like server code is not loaded. It returns "" for a file
 // that does not look like code.
 func whyNotRun(file string) string {
 	switch Ext(file) {
 	case ".go":
-		return "Go modules are not supported"
+		return GoNotRun
 	case ".so", ".dll", ".dylib", ".wasm":
-		return "compiled plugins are not supported"
+		return "compiled plugins are not supported: 'throng build' compiles a Go module"
 	case ".luac", ".luau", ".moon", ".tl", ".fnl":
 		return "only Lua 5.1 source files (.lua) are supported"
 	}

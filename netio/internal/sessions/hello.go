@@ -91,6 +91,11 @@ func (l *Loop) welcome(k *Client, o *opening, streams []string) {
 	if k.State == conns.Gone {
 		return
 	}
+	if notify := l.server.options.Sockets; notify != nil && !k.Is(conns.IsServer) {
+		c := *l.Caller(k)
+		c.Peer, l.watched[k] = l.Peer(k), &c
+		notify(&c, true)
+	}
 	for _, key := range streams {
 		l.Enter(&k.Member, []byte(key))
 	}

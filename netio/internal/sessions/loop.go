@@ -37,6 +37,8 @@ type Options struct {
 
 	// Exited lists the gateways that have exited and are not yet declared dead. It may be nil.
 	Exited func() grid.Fences
+	// Sockets is told of the players' sockets. It may be nil.
+	Sockets func(c *grid.Caller, open bool)
 
 	// The following fields are sent to clients in the handshake.
 	PendingMax   int
@@ -103,6 +105,7 @@ type Loop struct {
 
 	shadows map[*Client]struct{}          // shadow-banned clients; too rare for a Client field
 	vars    map[*Client]map[string]string // the variables of the HTTP login tokens that have any
+	watched map[*Client]*grid.Caller      // the clients that were passed to Options.Sockets
 
 	Recorder *telemetry.Recorder
 	Hellos   atomic.Uint64 // successful handshakes
@@ -123,6 +126,7 @@ func (l *Loop) Init(
 	l.window = newOpenWindow()
 	l.detaching = make(map[uint64]*detach)
 	l.vars = make(map[*Client]map[string]string)
+	l.watched = make(map[*Client]*grid.Caller)
 	l.shadows = make(map[*Client]struct{})
 	l.Recorder = s.options.Calls.Telemetry.NewRecorder()
 	l.Shards = shards.Open(l.Deliver)
@@ -162,6 +166,10 @@ func (l *Loop) EndClient(k *Client) {
 	l.End(&k.Member)
 	l.shadow(k, false)
 	delete(l.vars, k)
+	if c := l.watched[k]; c != nil {
+		delete(l.watched, k)
+		l.server.options.Sockets(c, false)
+	}
 	k.opening = nil
 }
 

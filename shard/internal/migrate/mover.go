@@ -37,9 +37,9 @@ type Options struct {
 	Open   func(grid.Deliver) grid.ShardClient
 	Clock  clock.Clock
 	Logger *slog.Logger
-	// Ready reports whether a migration's target shard has as many replicas as its source. A newly
-	// created shard may still be adding replicas.
-	Ready func(from, to int) bool
+	// Ready reports whether a slot may start to migrate. A newly created target may still be adding
+	// replicas, and the slot may have matches that must end first.
+	Ready func(s grid.Slot, from, to int) bool
 	// Propose has the meta group execute a command.
 	Propose func(context.Context, meta.Command) error
 }
@@ -171,7 +171,7 @@ func due(t *shard.Table, number int, x shard.Moving) (kind grid.Kind, wanted boo
 }
 
 // begin starts sending batches of slots to their target shards, up to batchesMax at a time. It
-// returns false if a migration is waiting for its target to get enough replicas.
+// returns false if a migration is waiting for Options.Ready.
 func (m *Mover) begin(t *shard.Table) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -184,7 +184,7 @@ func (m *Mover) begin(t *shard.Table) bool {
 		if t.Pace().Paused || frozen[x.Slot] {
 			return false
 		}
-		is := m.Ready(t.Shard(x.Slot), x.To)
+		is := m.Ready(x.Slot, t.Shard(x.Slot), x.To)
 		ready = ready && is
 		return is
 	})

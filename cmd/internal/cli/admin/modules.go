@@ -112,6 +112,9 @@ func printModules(w io.Writer, m *admin.Modules) error {
 	fmt.Fprintf(w, "version %d: %s\n", m.Version, cli.Dash(strings.Join(m.Modules, ", ")))
 	for _, n := range m.Nodes {
 		fmt.Fprintf(w, "node %d runs version %d\n", n.Node, n.Version)
+		if n.Build != "" {
+			fmt.Fprintf(w, "  with the Go module of build %s\n", n.Build)
+		}
 		if n.Error != "" {
 			fmt.Fprintf(w, "  it cannot run version %d: %q\n", m.Version, n.Error)
 		}

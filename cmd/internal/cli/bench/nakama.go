@@ -52,6 +52,12 @@ func newNakama() *cobra.Command {
 	f.StringVar(&o.Report, "report", "", "`directory` for nakama.json and the plot cpu.svg")
 	f.BoolVar(&o.Profile, "profile", false,
 		"also save Throng's CPU profile of each workload in the --report directory")
+	f.BoolVar(&o.Go, "go", false,
+		"add script-go and echo-go; needs Go, and a Nakama that was built with cgo")
+	c.reject("--only: script-go and echo-go need --go", func() bool {
+		return !o.Go && slices.ContainsFunc(o.Only,
+			func(name string) bool { return strings.HasSuffix(name, "-go") })
+	})
 	modules := f.String("write-modules", "", "write Nakama's modules to this `directory` and exit")
 	c.check(func() error { return oneOf("servers", nakama.Defaults().Servers, o.Servers...) })
 	c.check(func() error { return oneOf("only", nakama.Workloads(), o.Only...) })

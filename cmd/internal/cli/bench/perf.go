@@ -253,6 +253,8 @@ func newMatch() *cobra.Command {
 		"", "--matches 1000 --rate 1 -o json", "--nodes 3 --matches 10 --rate 60",
 		"--authoritative -o json")
 	c.Flags().BoolVar(&o.Authoritative, "authoritative", false, "measure authoritative matches")
+	c.Flags().BoolVar(&o.Go, "go", false, "with --authoritative, build and use a handler in Go")
+	c.reject("--go needs --authoritative", func() bool { return o.Go && !o.Authoritative })
 	c.intFlag(&o.Nodes, "nodes", 1, process.NodesMax, "`number` of nodes that each match spans")
 	c.intFlag(&o.Matches, "matches", 1, matches.MatchesMax, "`number` of matches")
 	c.rateFlag(&o.Rate, load.RateMin, matches.RateMax,

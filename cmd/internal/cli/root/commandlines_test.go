@@ -38,7 +38,7 @@ var quoted = regexp.MustCompile(`"[^"]*"|'[^']*'`)
 // checkCommandLine validates the arguments of a throng command.
 func checkCommandLine(text string) error {
 	text = quoted.ReplaceAllString(text, "quoted") // a quoted string is one argument
-	cmd, rest, err := newRoot(versionInfo{}).Find(strings.Fields(text))
+	cmd, rest, err := newRoot(versionInfo{}, nil).Find(strings.Fields(text))
 	if err != nil {
 		return err
 	}

@@ -8,7 +8,7 @@ import (
 // TestCommandsAreExplained checks that every command has a description and valid examples. It also checks that every
 // flag's help names the kind of value that the flag takes.
 func TestCommandsAreExplained(t *testing.T) {
-	all := described(newRoot(versionInfo{}))
+	all := described(newRoot(versionInfo{}, nil))
 	if len(all) < 20 {
 		t.Errorf("there are %d commands only", len(all))
 	}

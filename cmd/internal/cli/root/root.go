@@ -12,6 +12,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli/admin"
 	"github.com/thronggrid/throng/cmd/internal/cli/backup"
 	"github.com/thronggrid/throng/cmd/internal/cli/bench"
+	"github.com/thronggrid/throng/cmd/internal/cli/build"
 	"github.com/thronggrid/throng/cmd/internal/cli/cluster"
 	"github.com/thronggrid/throng/cmd/internal/cli/database"
 	"github.com/thronggrid/throng/cmd/internal/cli/demo"
@@ -23,19 +24,20 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli/script"
 	"github.com/thronggrid/throng/cmd/internal/cli/serve"
 	"github.com/thronggrid/throng/cmd/internal/config"
+	"github.com/thronggrid/throng/golang"
 )
 
 const rootHelp = `Throng is a game server with accounts, chat, leaderboards, storage and
 multiplayer.
 
 It works with Nakama's client SDKs and with server code in TypeScript,
-JavaScript and Lua. It runs as a single binary or as a replicated cluster. A
+JavaScript, Lua and Go. It runs as a single binary or as a replicated cluster. A
 write is on disk before it is acknowledged.
 
 Exit codes: 0 done, 1 failed, 2 wrong usage, 3 the cluster is degraded, 4 it is
 critical, 74 the disk failed, 130 interrupted by Ctrl-C.`
 
-func newRoot(v versionInfo) *cobra.Command {
+func newRoot(v versionInfo, init golang.InitModule) *cobra.Command {
 	root := cli.Group("throng", "A game server that works with Nakama's SDKs", rootHelp)
 	root.Example = `  throng demo
   throng init mygame
@@ -54,10 +56,11 @@ func newRoot(v versionInfo) *cobra.Command {
 	admin.AddModuleCommands(scripts, "throng script", true)
 	scripts.AddCommand(admin.NewDeploy(script.Archive))
 	root.AddCommand(
-		serve.New(), serve.NewConfig(), cluster.New(), keys.New(), health.New(), operators,
+		serve.New(init), serve.NewConfig(), cluster.New(), keys.New(), health.New(), operators,
 		backup.New("throng"), backup.NewRestore("throng"), database.NewRecords(),
 		database.NewMigrate(), script.NewInit(), scripts, script.NewLua(), dump.New(), demo.New(),
-		bench.New(), importer.Command(), importer.ExportCommand(), newVersion(v), newDescribe())
+		bench.New(), importer.Command(), importer.ExportCommand(), build.New(), newVersion(v),
+		newDescribe())
 	return root
 }
 

@@ -11,13 +11,19 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
 	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/cmd/internal/logging"
+	"github.com/thronggrid/throng/golang"
 	"github.com/thronggrid/throng/grid/core/jsontext"
 )
 
 // Run executes a command line and returns the exit code. If version is empty, it is taken from the
 // build information.
 func Run(version string, args []string, stdout, stderr io.Writer) int {
-	root := newRoot(readVersion(version))
+	return RunWith(nil, version, args, stdout, stderr)
+}
+
+// RunWith is Run for a program that has a game's Go module.
+func RunWith(init golang.InitModule, version string, args []string, stdout, stderr io.Writer) int {
+	root := newRoot(readVersion(version), init)
 	root.SetArgs(args)
 	root.SetOut(stdout)
 	root.SetErr(stderr)

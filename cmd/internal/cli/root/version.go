@@ -52,6 +52,12 @@ func readVersion(version string) versionInfo {
 	if !ok {
 		return v
 	}
+	for _, m := range build.Deps {
+		if m.Path == "github.com/thronggrid/throng" { // the main module is a game
+			v.Version = cmp.Or(version, cmp.Or(m.Replace, m).Version, v.Version)
+			return v
+		}
+	}
 	v.Version = cmp.Or(version, build.Main.Version, v.Version)
 	for _, s := range build.Settings {
 		switch s.Key {

@@ -107,7 +107,8 @@ func (t *target) check(cmd *cobra.Command, r *checkReport) error {
 	log := slog.NewJSONHandler(&logged, &slog.HandlerOptions{Level: slog.LevelWarn})
 	err = harness.Check(t.options(cmd, modules, log), time.Now())
 	r.Modules = append(r.Modules, modules.Names()...)
-	r.Warnings = append(r.Warnings, slices.Concat(modules.Skipped(), modules.Warnings(), logged)...)
+	r.Warnings = append(r.Warnings, slices.Concat(modules.Skipped(), modules.Warnings(nil),
+		logged)...)
 	return err
 }
 

@@ -15,6 +15,7 @@ import (
 
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
+	"github.com/thronggrid/throng/cmd/internal/gobuild"
 )
 
 const initHelp = `Create a small browser game in DIR, by default the current directory.
@@ -27,8 +28,13 @@ No file is ever overwritten: if one is in the way, nothing is created. There are
 two exceptions. An existing .gitignore is kept, and if web already exists, the
 server code is created without the page.`
 
-const nextSteps = `  throng script test      runs the tests
-  throng serve --watch    starts a server that reloads the code when you save,
+const testStep = "  throng script test      runs the tests\n"
+
+const goTestStep = `  go mod tidy             fetches the dependencies
+  go test ./...           runs the tests
+`
+
+const nextSteps = `  throng serve --watch    starts a server that reloads the code when you save,
                           and prints a link to its web console
 `
 
@@ -42,18 +48,27 @@ var templates embed.FS
 
 // NewInit returns the init command.
 func NewInit() *cobra.Command {
-	var language, output string
+	var language, checkout, output string
 	cmd := &cobra.Command{Use: "init [DIR]", Short: "Create a small browser game with tests",
 		Long: initHelp, Example: "  throng init mygame\n  throng init --lang lua",
-		Args: optionalArg("want one directory")}
-	cmd.Flags().StringVar(&language, "lang", "typescript", "the `language`: typescript or lua")
+		Args: cli.OptionalArg("want one directory")}
+	cmd.Flags().StringVar(&language, "lang", "typescript", "the `language`: typescript, lua or go")
+	cmd.Flags().StringVar(&checkout, "throng", "",
+		"with --lang go, use the checkout of Throng in this `directory`")
 	cli.AddOutput(cmd, &output)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		files, err := projectFiles(language)
 		if err := errors.Join(err, cli.CheckOutput(output)); err != nil {
 			return err
 		}
-		dir := filepath.Clean(strings.Join(args, ""))
+		dir, steps := filepath.Clean(strings.Join(args, "")), testStep+nextSteps
+		if strings.EqualFold(language, "go") {
+			if files["go.mod"], err = gobuild.NewGoMod(checkout, cmd.Root().Version); err != nil {
+				return err
+			}
+			files[".gitignore"] += "/throng-server*\n"
+			steps = goTestStep + nextSteps
+		}
 		keepsIgnore := exists(dir, ".gitignore")
 		if keepsIgnore {
 			delete(files, ".gitignore")
@@ -80,7 +95,7 @@ func NewInit() *cobra.Command {
 			return cli.PrintJSON(cmd.OutOrStdout(), written{paths})
 		}
 		_, err = fmt.Fprintf(cmd.OutOrStdout(), "Created:\n  %s\n\nNext steps:\n%s%s%s",
-			strings.Join(paths, "\n  "), changeTo(dir), nextSteps, play)
+			strings.Join(paths, "\n  "), changeTo(dir), steps, play)
 		return err
 	}
 	return cmd
@@ -102,10 +117,10 @@ func projectFiles(language string) (files map[string]string, err error) {
 	switch strings.ToLower(language) {
 	case "typescript", "ts":
 		language, files = "typescript", declarations(typesDir)
-	case "lua":
-		language, files = "lua", make(map[string]string)
+	case "lua", "go":
+		language, files = strings.ToLower(language), make(map[string]string)
 	default:
-		return nil, exit.Usagef("--lang %q: want typescript or lua", language)
+		return nil, exit.Usagef("--lang %q: want typescript, lua or go", language)
 	}
 	if files[webDir+"/throng.js"], err = bundleSDK(); err != nil {
 		return nil, err

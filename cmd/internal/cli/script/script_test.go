@@ -57,7 +57,7 @@ func TestInit(t *testing.T) {
 		expect(t, "script check modules/"+file, false, "is a test")
 		expect(t, "lua test", false, "want one directory")
 	}
-	expect(t, "init --lang go", false, "want typescript or lua")
+	expect(t, "init --lang rust", false, "want typescript, lua or go")
 }
 
 func TestInitNamesThePageAndTheConsole(t *testing.T) {

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"log/slog"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -49,7 +48,7 @@ func (t *target) declare(cmd *cobra.Command) {
 		cmd.Long = fmt.Sprintf("This is the older form of 'throng script %s'.", cmd.Name())
 		cmd.Example = fmt.Sprintf("  throng lua %s modules", cmd.Name())
 	} else {
-		cmd.Use, cmd.Args = cmd.Use+" [PATH]", optionalArg(wantPath)
+		cmd.Use, cmd.Args = cmd.Use+" [PATH]", cli.OptionalArg(wantPath)
 		flags.StringVar(&t.configFile, "config", "",
 			"YAML configuration `file` (default $THRONG_CONFIG, or throng.yaml)")
 		flags.StringVar(&t.entrypoint, "script-entrypoint", "",
@@ -62,16 +61,6 @@ func (t *target) declare(cmd *cobra.Command) {
 	flags.StringVar(&t.sqlURL, "test-sql-url", "",
 		"`URL` of a PostgreSQL database that the modules' SQL may change")
 	cli.AddOutput(cmd, &t.output)
-}
-
-// optionalArg returns a validator that allows at most one argument, which must not be empty.
-func optionalArg(message string) cobra.PositionalArgs {
-	return func(_ *cobra.Command, args []string) error {
-		if len(args) > 1 || slices.Contains(args, "") {
-			return exit.Usagef("%s", message)
-		}
-		return nil
-	}
 }
 
 // find loads the configuration, and locates the modules that the optional argument names.

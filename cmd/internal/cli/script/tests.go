@@ -83,7 +83,7 @@ func (t *target) report(cmd *cobra.Command, filter *regexp.Regexp) error {
 	switch {
 	case len(all) == 0:
 		return fmt.Errorf(`%s has no matching tests: test files import "throng/test", or end `+
-			"with _test.lua", filepath.Join(t.dir.Path, t.dir.File))
+			"with _test.lua; for Go code, run 'go test'", filepath.Join(t.dir.Path, t.dir.File))
 	case failed > 0:
 		return fmt.Errorf("%d of %d failed", failed, len(all))
 	}
@@ -106,7 +106,7 @@ func (t *target) test(cmd *cobra.Command, filter *regexp.Regexp, each func(harne
 		return jstests.Compile(whole.FS, file)
 	}
 	script.LogWarnings(o.Scripts.Log,
-		slices.Concat(modules.Skipped(), modules.Warnings(), foreignTests(whole, modules)))
+		slices.Concat(modules.Skipped(), modules.Warnings(nil), foreignTests(whole, modules)))
 	return harness.Run(cmd.Context(), o, each)
 }
 

@@ -40,7 +40,8 @@ type written struct {
 func newTypes() *cobra.Command {
 	var output string
 	cmd := &cobra.Command{Use: "types [DIR]", Short: "Write or refresh the TypeScript declarations",
-		Long: typesHelp, Example: "  throng script types", Args: optionalArg("want one directory")}
+		Long: typesHelp, Example: "  throng script types",
+		Args: cli.OptionalArg("want one directory")}
 	cli.AddOutput(cmd, &output)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if err := cli.CheckOutput(output); err != nil {

@@ -19,8 +19,10 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli/progress"
 	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/cmd/internal/datadir"
+	"github.com/thronggrid/throng/cmd/internal/gobuild"
 	"github.com/thronggrid/throng/cmd/internal/logging"
 	"github.com/thronggrid/throng/cmd/internal/node"
+	"github.com/thronggrid/throng/golang"
 	"github.com/thronggrid/throng/netio"
 	"github.com/thronggrid/throng/shard/meta"
 )
@@ -48,8 +50,9 @@ change at runtime, and logs the changes.
 
 Development: With --watch, the node reloads the modules in script_dir whenever
 you save a file. A broken edit prints its error and leaves the previous version
-running. --watch also makes ./throng.yaml the default configuration file, and
-prints a link that logs in to the web console.
+running. A Go module is built as by 'throng build', and the server restarts with
+each build that compiles. --watch also makes ./throng.yaml the default
+configuration file, and prints a link that logs in to the web console.
 
 Secrets: The first start generates these files. Protect them like passwords.
 
@@ -84,11 +87,13 @@ const serveExample = `  throng serve
   throng serve --jwt-key-file studio.pem --jwt-algorithms ES256 --jwt-audience game
   throng serve --log-level debug --log-format text`
 
-// New returns the serve command.
-func New() *cobra.Command { return WithTransport(nil) }
+// New returns the serve command. The argument is nil unless the program has a game's Go module.
+func New(init golang.InitModule) *cobra.Command { return newServe(init, nil) }
 
 // WithTransport returns a serve command whose clients connect through t; see node.Options.
-func WithTransport(t netio.Transport) *cobra.Command {
+func WithTransport(t netio.Transport) *cobra.Command { return newServe(nil, t) }
+
+func newServe(init golang.InitModule, t netio.Transport) *cobra.Command {
 	var flags *config.Flags
 	var restore restoreFlags
 	var watch, link bool
@@ -102,7 +107,12 @@ func WithTransport(t netio.Transport) *cobra.Command {
 			if !cmd.Flags().Changed("console-link") {
 				link = watch
 			}
-			return run(cmd, flags, restore, watch, link, t)
+			o := node.Options{Version: cmd.Root().Version, Transport: t}
+			if init != nil {
+				o.Go = golang.New(init)
+				defer o.Go.Close()
+			}
+			return run(cmd, flags, restore, watch, link, o)
 		},
 	}
 	flags = config.AddFlags(cmd.Flags())
@@ -126,7 +136,7 @@ type restoreFlags struct {
 
 func run(
 	cmd *cobra.Command, flags *config.Flags, restore restoreFlags, watch, link bool,
-	t netio.Transport,
+	o node.Options,
 ) error {
 	stdout, stderr := queueOutput(cmd)
 	abortOnPanic()
@@ -141,10 +151,20 @@ func run(
 	if err != nil {
 		return err
 	}
+	if watch && o.Go == nil {
+		if dir, err := findGoModule(c); err != nil {
+			return err
+		} else if dir != "" {
+			r := &rebuilder{stdout: stdout,
+				Options: gobuild.Options{Dir: dir, Version: o.Version, Log: stderr}}
+			return r.run(ctx)
+		} else if c.Scripts.Dir == "" {
+			return exit.Usagef(
+				"--watch needs modules: set --script-dir, or run 'throng init' first")
+		}
+	}
 	var w *watcher
-	if watch && c.Scripts.Dir == "" {
-		return exit.Usagef("--watch needs modules: set --script-dir, or run 'throng init' first")
-	} else if watch {
+	if watch && c.Scripts.Dir != "" {
 		w = newWatcher(c, stdout, stderr)
 	}
 	logs := node.NewLogs(stderr, &c.Logs)
@@ -158,16 +178,17 @@ func run(
 			return err
 		}
 	}
-	o := node.Options{Logs: logs, Version: cmd.Root().Version, Cores: raiseProcs(), Transport: t,
-		Fatal: func(err error) {
-			exit.DiskFailure(logs.Logger, err, func() { stderr.Flush(logging.ExitTimeout) })
-		}}
-	tuneGC(ctx, c.Scripts.Dir != "")
+	o.Logs, o.Cores = logs, raiseProcs()
+	o.Fatal = func(err error) {
+		exit.DiskFailure(logs.Logger, err, func() { stderr.Flush(logging.ExitTimeout) })
+	}
+	tuneGC(ctx, c.Scripts.Dir != "" || o.Go != nil)
 	r := &reloader{load: load, now: c, log: logs.Logger}
 	for ctx.Err() == nil {
 		o.Config = r.now
 		err := serveOnce(ctx, o, stdout, hangups, r, w, link)
-		if mistake, ok := errors.AsType[node.ModulesError](err); ok && watch && len(w.files) > 0 {
+		if mistake, ok := errors.AsType[node.ModulesError](err); ok && w != nil &&
+			len(w.files) > 0 {
 			w.awaitFix(ctx, mistake)
 		} else if !node.NeedsRestart(err) {
 			return asUsage(err)

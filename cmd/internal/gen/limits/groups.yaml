@@ -156,7 +156,7 @@ groups:
       - {limit: grid/script/hook.DepthMax, bounds: "levels of nesting in a hook's result", hit: the request fails}
       - {limit: grid/script/hook.ValuesMax, bounds: "values in a hook's result", hit: the request fails}
       - {limit: grid/script/nk.StringBytesMax, bounds: "a string created by a script function", hit: an error in the script}
-      - {limit: grid/script/nk.SendersMax, bounds: "`notification_send_all` calls running in the background on a node", hit: the call keeps sending in the foreground}
+      - {limit: grid/script/backend.SendersMax, bounds: "`notification_send_all` calls running in the background on a node", hit: the call keeps sending in the foreground}
       - {limit: grid/script/series.SeriesMax, bounds: "custom metric series per node", hit: the update is dropped and logged}
       - {limit: grid/script/series.TagsMax, bounds: "tags per custom metric series", hit: the update is dropped and logged}
       - {limit: grid/script/series.TextBytesMax, bounds: "a custom metric's name, tag name or tag value", hit: the update is dropped and logged}
@@ -316,6 +316,7 @@ groups:
       - {limit: grid/matchmaker.WaitMax, bounds: "a ticket's `patience`, and the delay before a wider query applies", hit: INVALID_ARGUMENT}
       - {limit: grid/matchmaker.UnconfirmedMax, bounds: "how long a match waits for a player's confirmation", hit: "it is dropped"}
       - {limit: grid/matchmaker.HooksMax, bounds: "concurrent calls of `register_matchmaker_matched`", hit: "the matchmaker waits"}
+      - {limit: grid/matchmaker.OfferedMax, bounds: "tickets in one call of a Go module's matchmaker processor", hit: "the oldest are offered"}
       - {limit: grid/matchmaker.ChoicesMax, bounds: "candidate groups per ticket in one call of `register_matchmaker_override`", hit: "the rest are offered later"}
 
   - title: Lists of matches and parties

@@ -843,6 +843,7 @@ export interface ModulesNode {
   node: number;
   version: number;
   error?: string | undefined;
+  build?: string | undefined;
 }
 
 export interface Moves {

@@ -176,6 +176,7 @@ function Nodes({ nodes, version }: Modules) {
       columns={[
         { title: "Node", value: (n) => `Node ${n.node}` },
         { title: "Version", value: (n) => n.version || undefined },
+        ...(nodes.some((n) => n.build) ? [{ title: "Go build", value: (n: Modules["nodes"][number]) => n.build }] : []),
         {
           title: "State",
           render: (n) =>

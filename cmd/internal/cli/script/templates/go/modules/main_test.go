@@ -1,0 +1,90 @@
+package main
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"github.com/thronggrid/throng/cmd/servertest"
+	"github.com/thronggrid/throng/grid/matchmaker"
+	"github.com/thronggrid/throng/netio/client"
+)
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestVisitsAreCounted(t *testing.T) {
+	ada := servertest.Start(t, InitModule).Player(t, "ada")
+	_, err := ada.CallFunction(t.Context(), "greet", "")
+	must(t, err)
+	reply, err := ada.CallFunction(t.Context(), "greet", "")
+	if want := `{"message":"Hello, ada.","visits":2}`; reply != want {
+		t.Errorf("got %s, %v; want %s", reply, err, want)
+	}
+}
+
+func TestReservedNamesAreRejected(t *testing.T) {
+	ada := servertest.Start(t, InitModule).Player(t, "ada")
+	must(t, ada.SetDisplayName(t.Context(), ada.User(), "Ada"))
+	err := ada.SetDisplayName(t.Context(), ada.User(), "Admin")
+	if err == nil || !strings.Contains(err.Error(), "That name is reserved.") {
+		t.Errorf("got %v, want a refusal", err)
+	}
+}
+
+func TestRaceIsRewardedOnce(t *testing.T) {
+	s := servertest.Start(t, InitModule)
+	ada, bo := s.Player(t, "ada").User().String(), s.Player(t, "bo").User().String()
+	for _, user := range []string{ada, ada, bo} {
+		if winner, err := reward(t.Context(), s.Nakama, "a race", user); winner != ada {
+			t.Fatalf("the winner is %q, %v; want %s", winner, err, ada)
+		}
+	}
+	records, _, _, _, err := s.Nakama.LeaderboardRecordsList(t.Context(), leaderboard, nil, 10, "", 0)
+	if len(records) != 1 || records[0].Score != 1 {
+		t.Errorf("got %v, %v; want one record with one win", records, err)
+	}
+}
+
+func TestRedLightSetsAPlayerBackOnce(t *testing.T) {
+	s := &state{view: view{Steps: map[string]int{"ada": 2 * penalty}}}
+	s.setLight(0, "red", 1)
+	s.step(1, "ada")
+	s.step(2, "ada")
+	if s.Steps["ada"] != penalty {
+		t.Errorf("ada has %d steps, want %d", s.Steps["ada"], penalty)
+	}
+}
+
+func TestMatchedPlayersRace(t *testing.T) {
+	s, ctx := servertest.Start(t, InitModule), t.Context()
+	players := []*client.Client{s.Player(t, "ada"), s.Player(t, "bo")}
+	for _, p := range players {
+		_, err := p.AddTicket(ctx, matchmaker.Ticket{Min: 2, Max: 2})
+		must(t, err)
+	}
+	var match *client.Match
+	for _, p := range players {
+		found, err := p.Matched(ctx)
+		must(t, err)
+		match, err = p.JoinMatch(ctx, found.Match)
+		must(t, err)
+	}
+	if _, err := s.Player(t, "cy").JoinMatch(ctx, match.ID()); err == nil {
+		t.Error("a third player joined the race")
+	}
+	for v := (view{}); v.Steps[players[1].User().String()] == 0; {
+		event, err := match.Next(ctx)
+		must(t, err)
+		if event.Kind == client.DataReceived {
+			must(t, json.Unmarshal(event.Data.Data, &v))
+		}
+		if v.Light == "green" {
+			must(t, match.Send(ctx, opStep, nil))
+		}
+	}
+}

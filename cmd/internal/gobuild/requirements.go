@@ -1,0 +1,160 @@
+package gobuild
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+
+	"golang.org/x/mod/modfile"
+	"golang.org/x/mod/semver"
+)
+
+const (
+	throngPath = "github.com/thronggrid/throng"
+	commonPath = "github.com/heroiclabs/nakama-common"
+
+	// CommonVersion is the version of nakama-common that the server implements. A test compares it
+	// and goVersion with go.mod.
+	CommonVersion = "v1.47.0"
+	nakamaVersion = "3.40" // the Nakama that has CommonVersion
+	goVersion     = "1.26.5"
+)
+
+// requirements is the temporary copy of the game's go.mod.
+type requirements struct {
+	*modfile.File
+	common string // the game's version of nakama-common, if it names one
+}
+
+func (r *requirements) version(path string) string {
+	for _, m := range r.Require {
+		if m.Mod.Path == path {
+			return m.Mod.Version
+		}
+	}
+	return ""
+}
+
+// require writes the temporary go.mod and go.sum.
+func (b *builder) require(ctx context.Context) error {
+	path := filepath.Join(b.root, "go.mod")
+	text, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		text = []byte("module game\n")
+		err = b.replace(path, string(text)) // -modfile does not mark the module's root
+	}
+	if err != nil {
+		return err
+	}
+	f, err := modfile.Parse(path, text, nil)
+	if err != nil {
+		return err
+	}
+	b.mod = &requirements{File: f}
+	b.mod.common = b.mod.version(commonPath)
+	if err := checkCommon(b.mod.common, path); err != nil {
+		return err
+	}
+	f.DropToolchainStmt()
+	if f.Go == nil || semver.Compare("v"+f.Go.Version, "v"+goVersion) < 0 {
+		err = f.AddGoStmt(goVersion)
+	}
+	if err = cmp.Or(err, b.useWorkspace(ctx)); err != nil {
+		return err
+	}
+	sums, _ := os.ReadFile(filepath.Join(b.root, "go.sum")) // go adds what is missing
+	if b.Source != "" || b.mod.version(throngPath) == "" {
+		source, err := locate(b.Source, b.Version)
+		if err = cmp.Or(err, source.addTo(f)); err != nil {
+			return err
+		}
+	}
+	for _, r := range f.Replace {
+		if dir := r.New.Path; r.Old.Path == throngPath && r.New.Version == "" {
+			more, _ := os.ReadFile(filepath.Join(resolve(b.root, dir), "go.sum"))
+			sums = append(append(sums, '\n'), more...)
+		}
+	}
+	f.Cleanup()
+	return errors.Join(os.WriteFile(filepath.Join(b.work, "go.sum"), sums, 0o600),
+		os.WriteFile(filepath.Join(b.work, "go.mod"), modfile.Format(f.Syntax), 0o600))
+}
+
+// useWorkspace turns the game's go.work into replacements, because -modfile excludes a workspace.
+func (b *builder) useWorkspace(ctx context.Context) error {
+	cmd := exec.CommandContext(ctx, "go", "env", "GOWORK")
+	cmd.Dir = b.Dir
+	out, _ := cmd.Output() // the next go command reports a failure
+	path := strings.TrimSpace(string(out))
+	if !filepath.IsAbs(path) {
+		return nil
+	}
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	work, err := modfile.ParseWork(path, text, nil)
+	if err != nil {
+		return err
+	}
+	for _, use := range work.Use {
+		dir := resolve(filepath.Dir(path), use.Path)
+		if name := moduleIn(dir); dir != b.root && name != "" {
+			err = cmp.Or(err, b.mod.AddReplace(name, "", dir, ""))
+		}
+	}
+	for _, r := range work.Replace {
+		if r.New.Version == "" {
+			r.New.Path = resolve(filepath.Dir(path), r.New.Path)
+		}
+		err = cmp.Or(err, b.mod.AddReplace(r.Old.Path, r.Old.Version, r.New.Path, r.New.Version))
+	}
+	return err
+}
+
+func resolve(base, path string) string {
+	if filepath.IsAbs(path) {
+		return path
+	}
+	return filepath.Join(base, path)
+}
+
+// moduleIn returns the path of the module whose root is dir, or "".
+func moduleIn(dir string) string {
+	text, _ := os.ReadFile(filepath.Join(dir, "go.mod"))
+	return modfile.ModulePath(text)
+}
+
+func checkCommon(version, who string) error {
+	if semver.Compare(version, CommonVersion) <= 0 {
+		return nil
+	}
+	return fmt.Errorf("%s requires nakama-common %s, but this Throng implements %s, as Nakama %s "+
+		"does: run 'go get %s@%[3]s'", who, version, CommonVersion, nakamaVersion, commonPath)
+}
+
+// explain returns the error for a failed go command that printed these messages.
+func (r *requirements) explain(messages string) error {
+	switch {
+	case strings.Contains(messages, "go: "+throngPath+"@") ||
+		strings.Contains(messages, ": "+throngPath+"@"):
+		return errors.New("the source of Throng is not available: pass a checkout as --throng DIR")
+	case strings.Contains(messages, "as golang.InitModule value"):
+		return errors.New("InitModule must be a func(context.Context, runtime.Logger, *sql.DB, " +
+			"runtime.NakamaModule, runtime.Initializer) error")
+	case semver.Compare(r.common, CommonVersion) < 0 && r.common != "" &&
+		(strings.Contains(messages, "runtime.") || strings.Contains(messages, "api.") ||
+			strings.Contains(messages, "arguments in call") || strings.Contains(messages, "nk.")):
+		return fmt.Errorf("the build failed. The module was written for nakama-common %s, and "+
+			"Throng implements %s, in which some signatures differ. Nakama %s needs the same "+
+			"changes: run 'go get %s@%[2]s', and fix the errors above", r.common, CommonVersion,
+			nakamaVersion, commonPath)
+	}
+	return errors.New("the build failed")
+}

@@ -1,0 +1,59 @@
+package nk
+
+import (
+	"cmp"
+
+	"github.com/heroiclabs/nakama-common/api"
+	"github.com/heroiclabs/nakama-common/runtime"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/directory"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/nakama/alias"
+	"github.com/thronggrid/throng/grid/party"
+)
+
+func matchID(name string) grid.ID {
+	id, valid := match.ParseName(name)
+	if !valid {
+		check(runtime.ErrMatchIdInvalid)
+	}
+	return id
+}
+
+func (c *call) matchCreate(handler string, params map[string]any) string {
+	expect(handler != "", "expects module name")
+	r := authoritative.CreateRequest{Module: handler,
+		Params: ok(c.game.MatchParams(handler, params))}
+	return match.Name(do(c, authoritative.Create, &r).ID)
+}
+
+func (c *call) matchGet(name string) *api.Match {
+	if e := ok(c.api.Match(c.ctx, matchID(name))); e != nil {
+		return toMatch(e)
+	}
+	return nil
+}
+
+func (c *call) matchList(
+	limit int, authoritative bool, label string, minSize, maxSize *int, query string,
+) []*api.Match {
+	s := directory.Search{Limit: limit, Authoritative: &authoritative, Query: query,
+		Min: max(*cmp.Or(minSize, new(0)), 0)}
+	return each(ok(c.api.Matches(c.ctx, s, label, *cmp.Or(maxSize, new(-1)))), toMatch)
+}
+
+func (c *call) matchSignal(name, data string) string {
+	c.missing = runtime.ErrMatchNotFound
+	r := authoritative.SignalRequest{ID: matchID(name), Data: data}
+	return do(c, authoritative.Signal, &r).Data
+}
+
+func (c *call) partyList(
+	limit int, open *bool, _ bool, query, cursor string,
+) ([]*api.Party, string) {
+	all, next, err := c.api.Search(c.ctx, party.List, directory.Search{Query: query, Open: open,
+		Limit: between("limit", limit, 1, directory.PageMax), Cursor: cursorOf(cursor, errCursor)})
+	return each(ok(all, err), toParty), alias.OfCursor(next)
+}

@@ -1,0 +1,185 @@
+package backend
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/grid/nakama"
+	"github.com/thronggrid/throng/grid/nakama/alias"
+)
+
+// WriteRecord submits a score. As on Nakama, it also writes to a tournament, which the owner need
+// not have joined and in which the owner need not have an attempt left.
+func (a *API) WriteRecord(
+	ctx context.Context, r *leaderboard.WriteRequest,
+) (nakama.LeaderboardRecord, error) {
+	reply, err := Do(ctx, a.Client, leaderboard.Write, r)
+	rules, err := a.rulesAfter(ctx, err, r.Board)
+	if rules != nil {
+		reply, err = a.forceAttempt(ctx, r)
+	}
+	return writtenRecord(r.Board, rules, &reply), err
+}
+
+func writtenRecord(
+	board string, rules *leaderboard.Rules, r *leaderboard.WriteReply,
+) nakama.LeaderboardRecord {
+	period := nakama.Period{Board: board, Expiry: r.End, Rules: rules}
+	return nakama.NewLeaderboardRecord(period, &r.Record)
+}
+
+// rulesAfter returns a tournament's rules if err may mean that the board is one. Otherwise it
+// returns the error.
+func (a *API) rulesAfter(ctx context.Context, err error, board string) (*leaderboard.Rules, error) {
+	if fault.CodeOf(err) != fault.FailedPrecondition {
+		return nil, err
+	}
+	b, failed := a.findBoard(ctx, board)
+	if b == nil || b.Tournament == nil {
+		return nil, cmp.Or(failed, err)
+	}
+	return b.Tournament, nil
+}
+
+func (a *API) forceAttempt(
+	ctx context.Context, r *leaderboard.WriteRequest,
+) (leaderboard.WriteReply, error) {
+	reply, err := Do(ctx, a.Client, leaderboard.Attempt, r)
+	switch {
+	case errors.Is(err, leaderboard.ErrNotJoined):
+		err = run(ctx, a, leaderboard.Join,
+			&leaderboard.JoinRequest{Board: r.Board, Owner: r.Owner, Names: r.Names})
+	case errors.Is(err, leaderboard.ErrNoAttempts):
+		err = run(ctx, a, leaderboard.AddAttempts,
+			&leaderboard.AttemptsRequest{Board: r.Board, Owner: r.Owner, Count: 1})
+	default:
+		return reply, err
+	}
+	if err != nil {
+		return reply, err
+	}
+	return Do(ctx, a.Client, leaderboard.Attempt, r)
+}
+
+// DeleteRecord deletes a record from a leaderboard or a tournament.
+func (a *API) DeleteRecord(ctx context.Context, board string, owner grid.ID) error {
+	r := &leaderboard.RemoveRequest{Board: board, Owner: owner}
+	rules, err := a.rulesAfter(ctx, run(ctx, a, leaderboard.Remove, r), board)
+	if rules != nil {
+		return run(ctx, a, leaderboard.Withdraw, r)
+	}
+	return err
+}
+
+// Ranking lists the records of one period of a leaderboard.
+type Ranking struct {
+	nakama.Period
+	api    *API
+	period int64 // the requested expiry time, or 0 for the current period
+	info   leaderboard.InfoReply
+}
+
+// RecordPage is a page of a Ranking.
+type RecordPage struct {
+	Records, Owned []leaderboard.Record
+	Next, Previous string // empty if there is no such page
+	Total          int    // the number of ranked records
+}
+
+// Ranking selects a board's period by its expiry time, or the current period by 0.
+func (a *API) Ranking(ctx context.Context, board string, expiry int64) (*Ranking, error) {
+	info, err := Do(ctx, a.Client, leaderboard.Info, &leaderboard.InfoRequest{Board: board})
+	p := nakama.Period{Board: board, Expiry: cmp.Or(expiry, info.End), Rules: info.Tournament}
+	return &Ranking{p, a, expiry, info}, err
+}
+
+func (l *Ranking) cursor(position []byte) string {
+	if position == nil {
+		return ""
+	}
+	return alias.OfBoardCursor(l.Board, l.Expiry, position)
+}
+
+func (l *Ranking) pageOf(p *leaderboard.PageReply, owned []leaderboard.Record) RecordPage {
+	if l.info.Unranked {
+		p.Total = 0
+	}
+	return RecordPage{p.Records, owned, l.cursor(p.Next), l.cursor(p.Previous), p.Total}
+}
+
+// List returns up to limit records from a cursor, and the records of the given owners.
+func (l *Ranking) List(
+	ctx context.Context, owners []grid.ID, limit int, cursor string,
+) (_ RecordPage, err error) {
+	var p leaderboard.PageReply
+	if limit > 0 {
+		if p, err = l.page(ctx, limit, cursor); err != nil {
+			return RecordPage{}, err
+		}
+	}
+	for i := range owners {
+		owners[i] = owners[i].OrSystem()
+	}
+	var owned []leaderboard.Record
+	for chunk := range slices.Chunk(owners, leaderboard.OwnersMax) {
+		found, err := Do(ctx, l.api.Client, leaderboard.Owners,
+			&leaderboard.OwnersRequest{Board: l.Board, Owners: chunk, Period: l.period})
+		if err != nil {
+			return RecordPage{}, err
+		}
+		p.Total, owned = found.Total, append(owned, found.Records...)
+	}
+	slices.SortFunc(owned, func(a, b leaderboard.Record) int { return a.Rank - b.Rank })
+	return l.pageOf(&p, owned), nil
+}
+
+func (l *Ranking) page(
+	ctx context.Context, limit int, cursor string,
+) (all leaderboard.PageReply, _ error) {
+	from, ok := alias.BoardCursor(l.Board, &l.info, l.Expiry, cursor)
+	if !ok {
+		return all, invalid("leaderboard cursor invalid")
+	}
+	for r := (leaderboard.PageRequest{Board: l.Board, Period: l.period, Cursor: from}); ; {
+		r.Limit = min(limit-len(all.Records), leaderboard.PageRecordsMax)
+		p, err := Do(ctx, l.api.Client, leaderboard.Page, &r)
+		if l.api.vm.Spend(len(p.Records)); len(all.Records) == 0 {
+			all.Previous = p.Previous
+		}
+		all.Total, all.Next, all.Records = p.Total, p.Next, append(all.Records, p.Records...)
+		if r.Cursor = p.Next; err != nil || r.Cursor == nil || len(all.Records) >= limit {
+			return all, err
+		}
+	}
+}
+
+// Around returns the records around an owner's record, or none if the owner has no record. With a
+// cursor it continues from there instead.
+func (l *Ranking) Around(
+	ctx context.Context, owner grid.ID, limit int, cursor string,
+) (RecordPage, error) {
+	if cursor != "" {
+		return l.List(ctx, nil, limit, cursor)
+	}
+	p, err := Do(ctx, l.api.Client, leaderboard.Around, &leaderboard.AroundRequest{
+		Board: l.Board, Owner: owner.OrSystem(), Limit: limit, Period: l.period, ExtraBehind: true})
+	return l.pageOf(&p, nil), IgnoreMissing(err)
+}
+
+// CursorAt returns the cursor of the page that starts at a rank, or "" for rank 1.
+func (l *Ranking) CursorAt(ctx context.Context, rank int) (string, error) {
+	if rank == 1 {
+		return "", nil
+	}
+	p, err := Do(ctx, l.api.Client, leaderboard.Page,
+		&leaderboard.PageRequest{Board: l.Board, Period: l.period, Rank: rank - 1, Limit: 1})
+	if err == nil && p.Next == nil {
+		err = invalid("no record has the rank %d", rank)
+	}
+	return l.cursor(p.Next), err
+}

@@ -1,0 +1,79 @@
+package backend
+
+import (
+	"context"
+
+	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/grid/nakama"
+	"github.com/thronggrid/throng/grid/tournament"
+)
+
+// Tournament returns a tournament, or a NotFound error.
+func (a *API) Tournament(ctx context.Context, name string) (tournament.Tournament, error) {
+	return Do(ctx, a.Client, tournament.Get, &tournament.GetRequest{Board: name})
+}
+
+// Tournaments returns the named tournaments that exist, without duplicates.
+func (a *API) Tournaments(
+	ctx context.Context, names []string,
+) (all []tournament.Tournament, _ error) {
+	seen := make(map[string]bool)
+	for _, name := range names {
+		if seen[name] {
+			continue
+		}
+		seen[name] = true
+		if t, err := a.Tournament(ctx, name); err == nil {
+			all = append(all, t)
+		} else if IgnoreMissing(err) != nil {
+			return nil, err
+		}
+	}
+	return all, nil
+}
+
+// DeleteTournament deletes a tournament if it exists, but never a plain leaderboard with that name.
+func (a *API) DeleteTournament(ctx context.Context, name string) error {
+	if _, err := a.Tournament(ctx, name); err != nil {
+		return IgnoreMissing(err)
+	}
+	return run(ctx, a, leaderboard.Delete, &leaderboard.DeleteRequest{Board: name})
+}
+
+// ListTournaments reads r.EndsBy as Nakama does: a negative time selects all, and 0 selects the
+// tournaments that never end.
+func (a *API) ListTournaments(
+	ctx context.Context, r tournament.ListRequest,
+) (tournament.Page, error) {
+	switch {
+	case r.EndsBy < 0:
+		r.EndsBy = 0
+	case r.EndsBy == 0:
+		r.EndsBy = tournament.NoEnd
+	}
+	return Do(ctx, a.Client, tournament.List, &r)
+}
+
+// Attempt submits a score to a tournament.
+func (a *API) Attempt(
+	ctx context.Context, r *leaderboard.WriteRequest,
+) (nakama.LeaderboardRecord, error) {
+	t, err := a.Tournament(ctx, r.Board) // read first, so that nothing can fail after the write
+	if err != nil {
+		return nakama.LeaderboardRecord{}, err
+	}
+	reply, err := Do(ctx, a.Client, leaderboard.Attempt, r)
+	return writtenRecord(r.Board, t.Info.Tournament, &reply), err
+}
+
+// CheckListable returns an error unless a tournament's records can be listed. Once it has ended,
+// an expiry time must select the period.
+func (a *API) CheckListable(ctx context.Context, name string, expiry int64) error {
+	t, err := a.Tournament(ctx, name)
+	if err == nil && expiry == 0 && t.Info.Tournament.Ended(t.Now) {
+		ended := *leaderboard.ErrEnded
+		ended.Message = "the tournament has ended: give its end_time as the expiry"
+		return &ended
+	}
+	return err
+}
