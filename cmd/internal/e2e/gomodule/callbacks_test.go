@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -17,6 +18,7 @@ import (
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/cmd/servertest"
 	"github.com/thronggrid/throng/durable/recordtest/postgres"
+	"github.com/thronggrid/throng/grid/script/function"
 )
 
 type rpc = func(Ctx, Log, *sql.DB, Nakama, string) (string, error)
@@ -62,6 +64,25 @@ func TestCalls(t *testing.T) {
 	g.got(fetch(t, "GET", g.AdminAddr+"/metrics", ""))(`throng_\w+{[^}]*coded`)
 	g.got(g.admin("GET", "/admin/modules/functions"))("^200", "coded")
 	g.got(g.admin("GET", "/admin/lua"))("^200", `\(Go\)`, "build:[0-9a-f]{12}", "!not found")
+}
+
+func TestLargestResult(t *testing.T) {
+	largest := strings.Repeat("x", function.ReplyBytesMax)
+	g, _, ctx := start(t, func(_ *game, i runtime.Initializer) error {
+		return i.RegisterRpc("large", func(_ Ctx, _ Log, _ *sql.DB, _ Nakama, more string) (string, error) {
+			return largest + more, nil
+		})
+	})
+	ada := g.connect("ada")
+	binary, err := g.Player(t, "bob").CallFunction(ctx, "large", "")
+	g.ok(err)
+	for way, reply := range map[string]string{"binary": binary, "HTTP": ada.rest("POST", "rpc/large?unwrap", ""),
+		"socket": ada.ask(`"rpc":{"id":"large"}`)} {
+		if !strings.Contains(reply, largest) {
+			t.Errorf("%s: got %.200s", way, reply)
+		}
+	}
+	g.got(ada.rest("POST", "rpc/large?unwrap", "x"))("^500", "it may return 12582912")
 }
 
 func TestTimeLimitCancelsTheContext(t *testing.T) {
