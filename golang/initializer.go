@@ -87,6 +87,16 @@ func (i *initializer) RegisterShutdown(fn func(Context, Logger, *sql.DB, Nakama)
 	})
 }
 
+// RegisterMail makes a function send the e-mails of account recovery. Nakama does not have this
+// method.
+func (i *initializer) RegisterMail(
+	fn func(Context, Logger, *sql.DB, Nakama, map[string]string) error,
+) error {
+	return i.register(nk.Mail, "", fn, func(c *call) (any, error) {
+		return nil, fn(c.ctx, c.log, c.db, c.nk, c.Args[0].(map[string]string))
+	})
+}
+
 // RegisterCron runs a job whenever a schedule is due, on one node of the cluster. The function
 // receives the due time in Unix seconds. Nakama does not have this method.
 func (i *initializer) RegisterCron(

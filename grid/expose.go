@@ -4,8 +4,8 @@ package grid
 // also available over the binary protocol, and as JSON for backends.
 type Exposure uint8
 
-// The derived APIs, with the names that they give to an operation "inventory.grant". All but SDK
-// call the operation with a backend's rights, so its request must name the player.
+// The derived APIs, with the names that they give to an operation "inventory.grant". Script, Admin
+// and Export call the operation with a backend's rights, so its request must name the player.
 const (
 	// Script adds the function nk.inventory_grant, or nk.inventoryGrant with its TypeScript
 	// declaration. Its arguments are the request's fields in order.
@@ -19,6 +19,12 @@ const (
 	// the reply's first field is the list. A paged list also has the []byte fields Cursor and Next.
 	// A feature can export one operation.
 	Export
+	// Function adds the built-in RPC function "throng.inventory.grant" for Nakama's SDKs. Its
+	// payload and result are the operation's JSON.
+	Function
+	// Guest lets a client call the built-in function before it logs in, with the game's API key.
+	// The caller's User is then zero.
+	Guest
 )
 
 // Mutates reports whether the operation has an effect, such as a write or a message to a stream.

@@ -75,6 +75,9 @@ type Feature struct {
 	// BeforeDeleteUser, if set, runs before DeleteUser. It is for cleanup that needs access to
 	// slots as well as tables.
 	BeforeDeleteUser func(context.Context, *Services, ID) error
+	// Expire deletes the rows of Tables that are no longer needed at the given time, in Unix
+	// microseconds. One node calls it every few minutes. It is idempotent.
+	Expire func(ctx context.Context, s record.Store, now int64) error
 	// ShadowUser hides or reveals a user's existing data in slots when a shadow ban is set or
 	// lifted. Data whose visibility is decided once, when it is written, does not need this. The
 	// function is idempotent.

@@ -32,6 +32,9 @@ type Caller struct {
 	// Shadowed is set for a shadow-banned user, whose messages and scores are hidden from others
 	// without the user's knowledge.
 	Shadowed bool
+	// MutedUntil is when the user's mute ends, in Unix microseconds. It is 0 unless the user is
+	// muted now.
+	MutedUntil int64
 	// Script is set when a script calls on the user's behalf. Such calls run no hooks.
 	Script bool
 	// Heard makes the operation skip script hooks. It is set when the transport or an enclosing
@@ -50,6 +53,15 @@ func (c *Caller) CheckSession() error {
 			"this connection has no session: reconnect and send hello")
 	}
 	return nil
+}
+
+// CheckMute returns an error if the caller may not write in chat.
+func (c *Caller) CheckMute() error {
+	if c.MutedUntil == 0 {
+		return nil
+	}
+	return fault.Define(fault.PermissionDenied, "chat.muted", "You are muted until %s.",
+		time.UnixMicro(c.MutedUntil).UTC().Format(time.RFC3339))
 }
 
 // Op is one kind of request.

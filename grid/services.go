@@ -5,6 +5,7 @@ import (
 
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/event"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -38,6 +39,15 @@ type Services struct {
 	Gateways Gateways
 	// Functions calls the game's custom functions. It may be nil.
 	Functions Functions
+	// Ops returns the operations of all features. slot.Ops sets this field.
+	Ops func() []Op
+	// Mailer sends e-mail. It is nil if the node cannot.
+	Mailer Mailer
+	// Gifts delivers gifts. It may be nil.
+	Gifts Gifts
+	// Renamed, if set, is called with a user's former username after one of the user's names has
+	// changed. It must not block.
+	Renamed func(user ID, was string)
 	// Indexes serves storage.find from the node's indexes. It is nil if there are none.
 	Indexes Serve
 	// Matches gives access to authoritative matches. It is nil if none can run.
@@ -55,10 +65,34 @@ func (s *Services) AtLevel(level uint64) bool {
 	return s.FeatureLevel == nil || s.FeatureLevel() >= level
 }
 
+// RequireLevel returns an error that names an action unless the given feature level is active.
+func (s *Services) RequireLevel(level uint64, action string) error {
+	if s.AtLevel(level) {
+		return nil
+	}
+	return fault.New(fault.Unimplemented,
+		"%s is unavailable until you run: throng admin finalise", action)
+}
+
 // Functions calls the custom functions that a game adds to the server. See package function.
 type Functions interface {
 	// Call calls the named function. query holds extra parameters as a URL query string.
 	Call(ctx context.Context, c *Caller, name, payload, query string) (string, error)
+}
+
+// Gifts delivers the gifts that players have not received yet. See package gift.
+type Gifts interface {
+	// Offer starts the delivery to a user who is active on this node. It does not block.
+	Offer(user ID)
+	// Await delivers a user's gifts before it returns. A failed delivery is retried later.
+	Await(ctx context.Context, user ID)
+}
+
+// AwaitGifts lets a player who has just logged in see the gifts in the wallet or the notifications.
+func (s *Services) AwaitGifts(ctx context.Context, c *Caller) {
+	if s.Gifts != nil && !c.Server {
+		s.Gifts.Await(ctx, c.User)
+	}
 }
 
 // Matches gives access to authoritative matches running on any node. See package authoritative.

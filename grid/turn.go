@@ -73,6 +73,14 @@ type Users interface {
 	EndLogins(user ID, before int64)
 }
 
+// MutedUntil returns when the mute of a user in this slot ends, in Unix microseconds, or 0.
+func MutedUntil(users Users, user ID) int64 {
+	if mutes, is := users.(interface{ MutedUntil(ID) int64 }); is {
+		return mutes.MutedUntil(user)
+	}
+	return 0
+}
+
 // Ending is the reason for ending all of a user's sessions.
 type Ending uint8
 

@@ -4,6 +4,7 @@ import (
 	"crypto/sha1"
 	"encoding/hex"
 	"fmt"
+	"log/slog"
 
 	"github.com/cespare/xxhash/v2"
 )
@@ -59,6 +60,9 @@ func (id ID) String() string {
 	b[8], b[13], b[18], b[23] = '-', '-', '-', '-'
 	return string(b[:])
 }
+
+// LogValue makes a JSON log show the id as text instead of 16 numbers.
+func (id ID) LogValue() slog.Value { return slog.StringValue(id.String()) }
 
 // SessionID uniquely identifies a session. It combines the user's slot with that slot's logical
 // time when the session was opened.

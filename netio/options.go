@@ -49,6 +49,8 @@ type Options struct {
 	// Sockets, if set, is called when a player's socket has got its session, and again with the
 	// same caller when the socket closes. It runs on an event loop, so it must not block.
 	Sockets func(c *grid.Caller, open bool)
+	// Gifts, if set, is told of each player whose socket has got its session.
+	Gifts grid.Gifts
 
 	// SingleSession makes each login end the player's earlier sessions.
 	SingleSession bool
@@ -241,7 +243,7 @@ func (s *Server) sessionOptions() sessions.Options {
 		Workers: o.Workers, Grace: o.Grace, ReconnectAfter: o.ReconnectAfter,
 		SingleSession: o.SingleSession, PendingMax: o.PendingMax, HelloTimeout: o.HelloTimeout,
 		Agent: o.Agent, RolledBackAt: o.RolledBackAt, Exited: o.Exited, Only: o.Only,
-		Sockets: o.Sockets,
+		Sockets: o.Sockets, Gifts: o.Gifts,
 	}
 }
 

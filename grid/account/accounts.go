@@ -39,7 +39,7 @@ type Accounts struct {
 	// due sorts the reservations by the time at which Tick must next check them. Each key is that
 	// time, encoded by textOf, followed by the reserved username or identity.
 	due btree.Set[string]
-	// bans sorts the temporary bans by their end. Its keys come from banKey.
+	// bans sorts the temporary bans and the mutes by their end. Its keys come from banKey.
 	bans btree.Set[string]
 	// byName indexes the slot's users for searches, by username and by display name.
 	byName [2]nameIndex

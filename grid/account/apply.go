@@ -43,6 +43,11 @@ const (
 
 	KindSetDisplayName grid.Kind = 0x058e // sets the display name to body.text
 	KindSetShadowed    grid.Kind = 0x058f // shadow-bans if body.flag is set, otherwise unbans
+
+	kindSetMuted     grid.Kind = 0x05a1
+	kindConfirm      grid.Kind = 0x05a2
+	kindTakeIdentity grid.Kind = 0x05a3
+	kindRecreate     grid.Kind = 0x05a4
 )
 
 // unknownCommandPrefix is the prefix of the error message for unknown commands.
@@ -82,6 +87,10 @@ var commands = grid.Handlers[*Accounts]{
 	KindSetShadowed:    changing((*Accounts).setShadowed),
 	KindRemove:         changing((*Accounts).delete),
 	KindSpend:          grid.Action((*Accounts).spend),
+	kindSetMuted:       changing((*Accounts).setMuted),
+	kindConfirm:        changing((*Accounts).confirm),
+	kindTakeIdentity:   changing((*Accounts).takeIdentity),
+	kindRecreate:       grid.Action((*Accounts).recreate),
 	kindImport:         (*Accounts).applyImport,
 	kindDisplace:       grid.Action((*Accounts).displace),
 	kindRehash:         grid.Action((*Accounts).rehash),
@@ -250,7 +259,9 @@ func (a *Accounts) removeIdentity(t *grid.Turn, x *Account, r body) error {
 func unlink(t *grid.Turn, x *Account, at int) {
 	release(t, x.User, idHandle(x.Identities[at].User()), Identity{})
 	if x.Identities[at].Provider == Email {
-		x.Secret = nil
+		if x.Secret = nil; t.FeatureLevel >= SupportLevel {
+			x.Verified = 0
+		}
 	}
 	x.Identities = slices.Delete(x.Identities, at, at+1)
 }

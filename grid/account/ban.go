@@ -60,18 +60,22 @@ func (a *Accounts) setBanned(t *grid.Turn, x *Account, r body) error {
 	return nil
 }
 
-// banKey returns the key in Accounts.bans for an encoded account: the end of its ban, followed by
-// the user id. It returns "" if the row is empty or has no temporary ban.
+// banKey returns the key in Accounts.bans for an encoded account: the end of its ban or mute,
+// whichever is first, followed by the user id. It returns "" if neither ends.
 func banKey(user grid.ID, row string) string {
 	in := pack.NewCursor(unsafe.Slice(unsafe.StringData(row), len(row)))
 	if row == "" || in.Fields(accountFields) < banFields {
 		return ""
 	}
 	x, err := parseAccount(user, row)
-	if err != nil || x.BanUntil <= 0 {
+	if err != nil || x.BanUntil <= 0 && x.MutedUntil <= 0 {
 		return ""
 	}
-	return textOf(x.BanUntil) + string(user[:])
+	end := x.BanUntil
+	if end <= 0 || x.MutedUntil > 0 && x.MutedUntil < end {
+		end = x.MutedUntil
+	}
+	return textOf(end) + string(user[:])
 }
 
 // scheduleBan updates the list of temporary bans when a user's encoded account is replaced.
@@ -84,7 +88,7 @@ func (a *Accounts) scheduleBan(user grid.ID, oldRow, newRow string) {
 	}
 }
 
-// liftExpiredBans lifts up to tickMax bans. The tokens that a ban revoked stay revoked.
+// liftExpiredBans lifts up to tickMax bans and mutes. Revoked tokens stay revoked.
 func (a *Accounts) liftExpiredBans(t *grid.Turn) {
 	for range tickMax {
 		key, found := a.bans.Min()
@@ -92,6 +96,10 @@ func (a *Accounts) liftExpiredBans(t *grid.Turn) {
 			return
 		}
 		x := a.account(grid.ID([]byte(key[8:])))
+		if timeOf(key) == x.MutedUntil {
+			a.storeMute(t, x, "", 0)
+			continue
+		}
 		x.Banned, x.BanReason, x.BanUntil = false, "", 0
 		a.setAccount(x)
 		t.Events().Add(accountBanned, event.ID(x.User), event.Bool(false))

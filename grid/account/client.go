@@ -57,6 +57,11 @@ func (c *Client) lookUp(ctx context.Context, i Identity) (*Account, error) {
 	return x, err
 }
 
+// WithEmail returns the account with an e-mail address that a person has typed.
+func (c *Client) WithEmail(ctx context.Context, address string) (*Account, error) {
+	return c.lookUp(ctx, Identity{Email, address})
+}
+
 // Never reports whether the user has never had an account, as is the case for users who last logged
 // in before accounts were introduced.
 func (c *Client) Never(ctx context.Context, user grid.ID) (bool, error) {

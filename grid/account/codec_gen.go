@@ -247,6 +247,38 @@ func (someReply) Codec() pack.Codec[someReply] {
 	}
 }
 
+// Fields returns the number of fields that Append appends.
+func (r *MuteRequest) Fields() int {
+	return 3
+}
+
+// Append appends the fields of the request to b, without an array header.
+func (r *MuteRequest) Append(b []byte) []byte {
+	b = pack.AppendBytes(b, r.User[:])
+	b = pack.AppendInt(b, r.Seconds)
+	b = pack.AppendString(b, r.Reason)
+	return b
+}
+
+// readMute decodes a request of n fields whose array header has already been read.
+func readMute(in *pack.Cursor, n int) (r *MuteRequest, err error) {
+	r = new(MuteRequest)
+	if err = grid.CheckFields(n, 2); err != nil {
+		return r, err
+	}
+	if r.User, err = grid.ReadUser(in); err != nil {
+		return r, err
+	}
+	r.Seconds = in.Int()
+	if n >= 3 {
+		r.Reason = string(in.String())
+	}
+	if err = in.Err(); err != nil {
+		return r, err
+	}
+	return r, r.validate()
+}
+
 // appendFindQuery appends r to b as a msgpack array.
 func appendFindQuery(b []byte, r findQuery) []byte {
 	b = pack.AppendArray(b, 1)
@@ -271,6 +303,67 @@ func (findQuery) Codec() pack.Codec[findQuery] {
 		Parse: func(b []byte) (r findQuery, err error) {
 			in := pack.NewCursor(b)
 			return decodeFindQuery(&in)
+		},
+	}
+}
+
+// Fields returns the number of fields that Append appends.
+func (r *MoveLoginRequest) Fields() int {
+	return 3
+}
+
+// Append appends the fields of the request to b, without an array header.
+func (r *MoveLoginRequest) Append(b []byte) []byte {
+	b = pack.AppendBytes(b, r.User[:])
+	b = pack.AppendString(b, r.Identity.Provider)
+	b = pack.AppendString(b, r.Identity.ID)
+	return b
+}
+
+// readMoveLogin decodes a request of n fields whose array header has already been read.
+func readMoveLogin(in *pack.Cursor, n int) (r *MoveLoginRequest, err error) {
+	r = new(MoveLoginRequest)
+	if err = grid.CheckFields(n, 3); err != nil {
+		return r, err
+	}
+	if r.User, err = grid.ReadUser(in); err != nil {
+		return r, err
+	}
+	r.Identity.Provider = string(in.String())
+	r.Identity.ID = string(in.String())
+	return r, in.Err()
+}
+
+// appendMoveLoginReply appends r to b as a msgpack array.
+func appendMoveLoginReply(b []byte, r MoveLoginReply) []byte {
+	b = pack.AppendArray(b, 1)
+	if r.From != (grid.ID{}) {
+		b = pack.AppendBytes(b, r.From[:])
+	} else {
+		b = pack.AppendNil(b)
+	}
+	return b
+}
+
+// decodeMoveLoginReply decodes one MoveLoginReply, skipping any fields that a later version added.
+func decodeMoveLoginReply(in *pack.Cursor) (r MoveLoginReply, err error) {
+	more := in.Fields(1)
+	if !in.Nil() {
+		if r.From, err = grid.ReadUser(in); err != nil {
+			return r, err
+		}
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (MoveLoginReply) Codec() pack.Codec[MoveLoginReply] {
+	return pack.Codec[MoveLoginReply]{
+		Append: appendMoveLoginReply,
+		Parse: func(b []byte) (r MoveLoginReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeMoveLoginReply(&in)
 		},
 	}
 }
@@ -343,6 +436,12 @@ func appendFindReply(b []byte, r FindReply) []byte {
 	if len(r.BanReason) > 0 {
 		n = 9
 	}
+	if r.MutedUntil != 0 {
+		n = 10
+	}
+	if r.Verified != 0 {
+		n = 11
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.User[:])
 	b = pack.AppendString(b, r.Names.Username)
@@ -361,6 +460,12 @@ func appendFindReply(b []byte, r FindReply) []byte {
 	if n > 7 {
 		b = pack.AppendString(b, r.BanReason)
 		b = pack.AppendInt(b, r.BanUntil)
+	}
+	if n > 9 {
+		b = pack.AppendInt(b, r.MutedUntil)
+	}
+	if n > 10 {
+		b = pack.AppendInt(b, r.Verified)
 	}
 	return b
 }
@@ -397,6 +502,14 @@ func decodeFindReply(in *pack.Cursor) (r FindReply, err error) {
 				more -= 2
 				r.BanReason = string(in.String())
 				r.BanUntil = in.Int()
+				if more >= 1 {
+					more -= 1
+					r.MutedUntil = in.Int()
+					if more >= 1 {
+						more -= 1
+						r.Verified = in.Int()
+					}
+				}
 			}
 		}
 	}
@@ -582,7 +695,11 @@ func (holdReply) Codec() pack.Codec[holdReply] {
 
 // Fields returns the number of fields that Append appends.
 func (r *SearchRequest) Fields() int {
-	return 4
+	n := 4
+	if r.Inside {
+		n = 5
+	}
+	return n
 }
 
 // Append appends the fields of the request to b, without an array header.
@@ -590,6 +707,9 @@ func (r *SearchRequest) Append(b []byte) []byte {
 	b = pack.AppendString(b, r.Text)
 	b = pack.AppendString(b, r.Field)
 	b = grid.AppendPage(b, r.Limit, r.Cursor)
+	if r.Fields() > 4 {
+		b = pack.AppendBool(b, r.Inside)
+	}
 	return b
 }
 
@@ -603,6 +723,9 @@ func readSearch(in *pack.Cursor, n int) (r *SearchRequest, err error) {
 	r.Field = string(in.String())
 	if r.Limit, r.Cursor, err = grid.ReadPage(in, SearchPageMax); err != nil {
 		return r, err
+	}
+	if n >= 5 {
+		r.Inside = in.Bool()
 	}
 	if err = in.Err(); err != nil {
 		return r, err
@@ -650,12 +773,19 @@ func decodeSearchReply(in *pack.Cursor) (r SearchReply, err error) {
 
 // appendSlotSearch appends r to b as a msgpack array.
 func appendSlotSearch(b []byte, r slotSearch) []byte {
-	b = pack.AppendArray(b, 5)
+	n := 5
+	if r.inside {
+		n = 6
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendString(b, r.prefix)
 	b = pack.AppendString(b, r.field)
 	b = pack.AppendUint(b, uint64(r.limit))
 	b = pack.AppendBytes(b, []byte(r.after))
 	b = pack.AppendBytes(b, []byte(r.before))
+	if n > 5 {
+		b = pack.AppendBool(b, r.inside)
+	}
 	return b
 }
 
@@ -667,6 +797,10 @@ func decodeSlotSearch(in *pack.Cursor) (r slotSearch, err error) {
 	r.limit = int(min(in.Uint(), uint64(math.MaxInt32)))
 	r.after = string(in.Bytes())
 	r.before = string(in.Bytes())
+	if more >= 1 {
+		more -= 1
+		r.inside = in.Bool()
+	}
 	err = in.End(more)
 	return r, err
 }

@@ -17,8 +17,11 @@ var (
 		"a ban was set, or lifted")
 	accountShadowed = event.NewType("account.shadowed", "user shadowed",
 		"a shadow ban was set, or lifted")
+	accountMuted    = event.NewType("account.muted", "user muted", "a mute was set, or has ended")
+	accountVerified = event.NewType("account.verified", "user",
+		"the player has entered a code that was sent to the account's e-mail address")
 	accountDeleted = event.NewType("account.deleted", "user", "an account was deleted")
 
 	events = []*event.Type{accountCreated, accountRenamed, accountLinked, accountUnlinked,
-		accountBanned, accountShadowed, accountDeleted}
+		accountBanned, accountShadowed, accountMuted, accountVerified, accountDeleted}
 )

@@ -48,7 +48,8 @@ func (k handlers) find(
 		return reply, err
 	}
 	reply = FindReply{User: x.User, Names: x.Names, Created: x.Created * 1_000_000,
-		Banned: x.Banned, Identities: x.Identities}
+		Banned: x.Banned, Identities: x.Identities, MutedUntil: x.MutedUntil,
+		Verified: x.Verified * 1_000_000}
 	if c.Server {
 		reply.Shadowed, reply.BanReason, reply.BanUntil = x.Shadowed, x.BanReason, x.BanUntil
 	}

@@ -4,11 +4,8 @@ import (
 	"iter"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/tidwall/btree"
-	"golang.org/x/text/cases"
-	"golang.org/x/text/unicode/norm"
 
 	"github.com/thronggrid/throng/grid"
 )
@@ -22,24 +19,12 @@ const (
 	namePageBytes = 512
 )
 
-// nameIndex is a sorted set for finding users by name prefix. An entry is a case-folded name (see
-// foldName), a zero byte, and the first tagBytes of the user's id. The index is not part of
+// nameIndex is a sorted set for finding users by name. An entry is a folded name (see Fold), a zero
+// byte, and the first tagBytes of the user's id. The index is not part of
 // snapshots: each replica derives it from the accounts.
 type nameIndex struct {
 	pages btree.Set[string] // each page is a concatenation of consecutive entries
 	bytes int64
-}
-
-// foldName returns the form in which names are compared. It removes differences in case and in
-// Unicode composition, and keeps accents.
-func foldName(name string) string {
-	name = strings.ReplaceAll(name, "\x00", " ") // a zero byte would end the name in its entry
-	// Unlike case folding, ToLower maps the Turkish İ to a plain i.
-	name = strings.ToLower(name)
-	if !strings.ContainsFunc(name, func(r rune) bool { return r >= utf8.RuneSelf }) {
-		return name
-	}
-	return norm.NFC.String(cases.Fold().String(name))
 }
 
 func nameEntry(folded string, user grid.ID) string {
@@ -91,12 +76,16 @@ func (x *nameIndex) addPages(entries string) {
 	}
 }
 
-// from iterates in order over the entries that are >= key.
-func (x *nameIndex) from(key string) iter.Seq[string] {
+// from iterates in order over the entries that are >= key. It skips the pages that do not contain
+// the given part, so a search inside names needs no index of its own.
+func (x *nameIndex) from(key, part string) iter.Seq[string] {
 	return func(yield func(string) bool) {
 		start, at := x.locate(key)
 		x.pages.Ascend(start, func(page string) bool {
-			for page, at = page[at:], 0; page != ""; {
+			if page, at = page[at:], 0; !strings.Contains(page, part) {
+				return true
+			}
+			for page != "" {
 				entry := firstEntry(page)
 				if !yield(entry) {
 					return false
@@ -136,14 +125,14 @@ func (a *Accounts) reindex(user grid.ID, before, after grid.Names) {
 	for i, was := range indexedNames(before) {
 		now := indexedNames(after)[i]
 		if was != now && was != "" {
-			folded, shared := foldName(was), false
+			folded, shared := Fold(was), false
 			for _, names := range a.tagged(string(user[:tagBytes])) {
-				shared = shared || foldName(indexedNames(names)[i]) == folded
+				shared = shared || Fold(indexedNames(names)[i]) == folded
 			}
 			a.byName[i].set(nameEntry(folded, user), shared)
 		}
 		if was != now && now != "" {
-			a.byName[i].set(nameEntry(foldName(now), user), true)
+			a.byName[i].set(nameEntry(Fold(now), user), true)
 		}
 	}
 }
@@ -156,7 +145,7 @@ func (a *Accounts) buildIndexes() {
 		a.users.all(func(row string) bool {
 			user, names := splitRow(row)
 			if name := indexedNames(names)[i]; name != "" {
-				entries = append(entries, nameEntry(foldName(name), user))
+				entries = append(entries, nameEntry(Fold(name), user))
 			}
 			return true
 		})

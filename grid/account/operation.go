@@ -14,10 +14,11 @@ const (
 	KindDisplayName    grid.Kind = 0x0508
 	KindShadowAccount  grid.Kind = 0x0509
 	KindSearchAccounts grid.Kind = 0x050a
+	KindMuteAccount    grid.Kind = 0x050b
+	KindMoveLogin      grid.Kind = 0x050c
 )
 
-// The account operations. Search, Ban and Shadow are for backends only. Players can use the others
-// on their own account.
+// The account operations. Players can use those that are not ServerOnly on their own account.
 var (
 	Find = grid.Operation[*FindRequest, FindReply]{
 		Op: grid.Op{Kind: KindFindAccount, Name: "account.find",
@@ -33,6 +34,16 @@ var (
 		Op: grid.Op{Kind: KindShadowAccount, Name: "account.shadow", Changes: true,
 			ServerOnly: true},
 		Decode: decodeDone}
+	// Mute stops a player's chat for a while, or lifts a mute.
+	Mute = grid.Operation[*MuteRequest, Done]{
+		Op: grid.Op{Kind: KindMuteAccount, Name: "account.mute", Changes: true, ServerOnly: true,
+			Expose: grid.Script | grid.SDK},
+		Decode: decodeDone}
+	// MoveLogin moves a login from one account to another.
+	MoveLogin = grid.Operation[*MoveLoginRequest, MoveLoginReply]{
+		Op: grid.Op{Kind: KindMoveLogin, Name: "account.move_login", Changes: true,
+			ServerOnly: true, Scope: "players.link", Expose: grid.Script | grid.SDK},
+		Decode: decodeMoveLoginReply}
 	Delete = grid.Operation[*DeleteRequest, Done]{
 		Op: grid.Op{Kind: KindDeleteAccount, Name: "account.delete", Changes: true,
 			Scope: "players.delete"},
@@ -66,6 +77,8 @@ func operations(s grid.Services) []grid.Op {
 		Search.ServedBy(readSearch, of.search, appendSearchReply),
 		Ban.ServedBy(readBan, of.ban, appendDone),
 		Shadow.ServedBy(readShadow, of.shadow, appendDone),
+		Mute.ServedBy(readMute, of.mute, appendDone),
+		MoveLogin.ServedBy(readMoveLogin, of.moveLogin, appendMoveLoginReply),
 		Delete.ServedBy(readDelete, of.delete, appendDone),
 		LogoutAll.ServedBy(readLogout, of.logout, appendDone),
 		Rename.ServedBy(readRename, of.rename, appendDone),

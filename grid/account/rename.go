@@ -47,32 +47,39 @@ func readUserTexts(in *pack.Cursor, n, want int, user *grid.ID, texts ...*string
 	return in.Err()
 }
 
-func (k handlers) rename(
-	ctx context.Context, c *grid.Caller, r *RenameRequest,
-) (done Done, err error) {
-	user, err := c.Whom(r.User)
-	if err != nil {
-		return done, err
-	}
-	if err := k.Rename(ctx, user, r.Name); err != nil {
-		return done, err
-	}
-	k.awaitGateways(ctx, user)
-	return done, nil
+func (k handlers) rename(ctx context.Context, c *grid.Caller, r *RenameRequest) (Done, error) {
+	return Done{}, k.changeName(ctx, c, r, k.Rename,
+		func(x *Account) string { return x.Username })
 }
 
 func (k handlers) setDisplayName(
 	ctx context.Context, c *grid.Caller, r *RenameRequest,
-) (done Done, err error) {
+) (Done, error) {
+	return Done{}, k.changeName(ctx, c, r, k.SetDisplayName,
+		func(x *Account) string { return x.DisplayName })
+}
+
+// changeName sets one of a user's names, and has the copies of the old name replaced.
+func (k handlers) changeName(
+	ctx context.Context, c *grid.Caller, r *RenameRequest,
+	set func(context.Context, grid.ID, string) error, get func(*Account) string,
+) error {
 	user, err := c.Whom(r.User)
 	if err != nil {
-		return done, err
+		return err
 	}
-	if err := k.SetDisplayName(ctx, user, r.Name); err != nil {
-		return done, err
+	var was *Account
+	if k.services.Renamed != nil {
+		was, _ = k.Get(ctx, user) // set reports why this failed
 	}
-	k.awaitGateways(ctx, user)
-	return done, nil
+	if err := set(ctx, user, r.Name); err != nil {
+		return err
+	}
+	// Some games set the same name at every login.
+	if k.awaitGateways(ctx, user); was != nil && get(was) != r.Name {
+		k.services.Renamed(user, was.Username)
+	}
+	return nil
 }
 
 // namedWithin is roughly how long a rename waits for the user's gateways to acknowledge the new

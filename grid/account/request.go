@@ -35,6 +35,7 @@ func (r *FindRequest) validate() error {
 // FindReply is an account without its secrets. Encoding: [user, name, created, banned, [[provider,
 // id], …], display name]. For a backend, true is appended if the user is shadow-banned.
 // If a ban has a reason or an end, the shadow ban flag, the reason and the end are appended.
+// The end of a mute and the time of the verification follow, unless both are 0.
 //
 //codec:generate append=appendFindReply decode=decodeFindReply required=5
 //codec:generate order=User,Username,Created,Banned,Identities,DisplayName,Shadowed
@@ -50,6 +51,10 @@ type FindReply struct {
 	BanReason string `codec:"omitempty"`
 	// when the ban ends, in Unix microseconds; 0 if it is permanent
 	BanUntil int64 `codec:"grouped"`
+	// when the user's mute ends, in Unix microseconds; 0 if the user is not muted
+	MutedUntil int64 `codec:"omitempty"`
+	// when the e-mail address was verified, in Unix microseconds; 0 if it was not
+	Verified int64 `codec:"omitempty"`
 }
 
 // BanRequest bans or unbans a user. It ends the user's sessions and revokes all tokens. A ban

@@ -17,7 +17,7 @@ func FuzzRequests(f *testing.F) {
 	f.Add((&LinkRequest{grid.ID{1}, Identity{"email", "ann@example.com"}, "correct horse"}).Append(nil))
 	f.Add((&UnlinkRequest{Identity: Identity{Provider: "custom"}}).Append(nil))
 	f.Add(appendFindReply(nil, FindReply{grid.ID{1}, grid.Names{Username: "ann", DisplayName: "Ann"}, 5, true,
-		[]Identity{{"custom", "player-0001"}}, true, "spam", 9}))
+		[]Identity{{"custom", "player-0001"}}, true, "spam", 9, 8, 7}))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		n, in := 0, pack.NewCursor(b)
 		for ; in.Err() == nil && len(in.Rest()) > 0; n++ {

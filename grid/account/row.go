@@ -40,10 +40,13 @@ type Account struct {
 	Renamed    int64  // Unix seconds of the last username or display name change, or 0
 	// Shadowed is set if the player is shadow-banned. Replies to players never reveal it.
 	Shadowed bool
-	Verified int64 // when Nakama marked the account as verified, in Unix seconds, or 0
+	Verified int64 // when the e-mail address was verified, in Unix seconds, or 0
 
 	BanReason string // a note for staff, which clients never receive
 	BanUntil  int64  // when the ban ends, in Unix microseconds; 0 if it is permanent
+
+	MuteReason string // a note for staff, which clients never receive
+	MutedUntil int64  // when the mute ends, in Unix microseconds; 0 if the player is not muted
 
 	// Version is the version that valid tokens must carry. It is the logical time at which all
 	// logins were last revoked, or FirstVersion if they never were.
@@ -82,6 +85,12 @@ func (x *Account) of(provider string) (i Identity, found bool) {
 	return x.Identities[at], true
 }
 
+// Email returns the account's e-mail address, or "".
+func (x *Account) Email() string {
+	i, _ := x.of(Email)
+	return i.ID
+}
+
 // has reports whether the account owns the given username or identity.
 func (x *Account) has(h handle) bool {
 	if h[0] == aName {
@@ -104,11 +113,15 @@ const (
 	verifiedFields = shadowedFields + 1
 	// banFields is the number of fields added to an encoded account whose ban has a reason or end.
 	banFields = verifiedFields + 2
+	// muteFields is the number of fields added to the encoded account of a muted user.
+	muteFields = banFields + 2
 )
 
 // fields returns the number of fields in the account's encoding.
 func (x *Account) fields() int {
 	switch {
+	case x.MutedUntil != 0:
+		return accountFields + muteFields
 	case x.BanReason != "" || x.BanUntil != 0:
 		return accountFields + banFields
 	case x.Verified != 0:
@@ -150,6 +163,9 @@ func (x *Account) append(b []byte) []byte {
 	if x.fields() >= accountFields+banFields {
 		b = pack.AppendInt(pack.AppendString(b, x.BanReason), x.BanUntil)
 	}
+	if x.fields() >= accountFields+muteFields {
+		b = pack.AppendInt(pack.AppendString(b, x.MuteReason), x.MutedUntil)
+	}
 	return b
 }
 
@@ -187,6 +203,10 @@ func (x *Account) decode(in *pack.Cursor, more int) (err error) {
 	}
 	if more >= 2 {
 		x.BanReason, x.BanUntil = string(in.String()), in.Int()
+		more -= 2
+	}
+	if more >= 2 {
+		x.MuteReason, x.MutedUntil = string(in.String()), in.Int()
 		more -= 2
 	}
 	if err := in.End(more); err != nil {

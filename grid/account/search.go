@@ -19,8 +19,8 @@ const (
 	// searchLevel is the feature level from which all nodes answer kindSearch.
 	searchLevel = 3
 	// positionBytes is an upper bound on the length of a search result's sort key. It allows for
-	// case folding, which can triple a name's length.
-	positionBytes = 4 << 10
+	// folding, which turns one character into up to 33 bytes.
+	positionBytes = 9 << 10
 )
 
 // The values of SearchRequest.Field.
@@ -31,8 +31,8 @@ const (
 	ByEmail       = "email"
 )
 
-// SearchRequest finds users by the beginning of a name, or by a whole e-mail address, ignoring
-// case.
+// SearchRequest finds users by a part of a name, ignoring case and accents, or by a whole e-mail
+// address.
 //
 //codec:generate request read=readSearch
 type SearchRequest struct {
@@ -40,6 +40,8 @@ type SearchRequest struct {
 	Field  string // "username", "display_name", "name" for both (the default), or "email"
 	Limit  int    `codec:"page=SearchPageMax"` // page size; the default and maximum is 100
 	Cursor []byte // Next from the previous page, or nil
+	// also list the names that contain the text, after those that begin with it
+	Inside bool `codec:"omitempty"`
 }
 
 func (r *SearchRequest) validate() error {
@@ -72,7 +74,9 @@ func (k handlers) search(
 			"searching for players is unavailable until you run: throng admin finalise")
 	}
 	// Ask for one extra result, to learn whether there is another page.
-	q := slotSearch{prefix: foldName(r.Text), field: cmp.Or(r.Field, ByName), limit: r.Limit + 1}
+	// The slots remove the accents, because the index of a node of an older release has them.
+	q := slotSearch{prefix: foldCase(r.Text), field: cmp.Or(r.Field, ByName), limit: r.Limit + 1,
+		inside: r.Inside}
 	list := []byte(q.field + " " + q.prefix)
 	after, err := grid.PositionOf(list, r.Cursor)
 	if err != nil || len(after) > positionBytes {
@@ -97,7 +101,7 @@ func (k handlers) search(
 }
 
 func (c *Client) searchEmail(ctx context.Context, address string) (reply SearchReply, _ error) {
-	x, err := c.lookUp(ctx, Identity{Email, address})
+	x, err := c.WithEmail(ctx, address)
 	if err == nil {
 		reply.Users = []SearchResult{{x.User, x.Names}}
 	} else if fault.CodeOf(err) != fault.NotFound {

@@ -45,7 +45,7 @@ func TestSearchAgainstScan(t *testing.T) {
 			}
 		}
 		for _, a := range []*Accounts{a, clone, gridtest.Recode(t, Decode, a)} {
-			q := slotSearch{prefix: foldName(rapid.StringOfN(letters, 0, 2, -1).Draw(t, "prefix")),
+			q := slotSearch{prefix: Fold(rapid.StringOfN(letters, 0, 2, -1).Draw(t, "prefix")),
 				field: rapid.SampledFrom([]string{ByName, ByUsername, ByDisplayName}).Draw(t, "field"),
 				limit: rapid.IntRange(1, 5).Draw(t, "limit")}
 			var got, want []string

@@ -63,8 +63,9 @@ func TestSearch(t *testing.T) {
 	finds("an", "display_name", "[bob Ann][ANTON]")
 	finds("BOB@example.com", "email", "[bob]")
 	finds("bob@", "email", "[]")
-	for text, want := range map[string]string{"JÖ": "Jörg", "jo\u0308": "Jörg", "jo": "", "STRASS": "Jörg",
-		"οδυς": "odysseus", "ip": "İpek", "王": "İpek", "%": "", "50%": "50%", "bob@example.com": ""} {
+	for text, want := range map[string]string{"JÖ": "Jörg", "jo\u0308": "Jörg", "jo": "Jörg",
+		"STRASS": "Jörg",
+		"οδυς":   "odysseus", "ip": "İpek", "王": "İpek", "%": "", "50%": "50%", "bob@example.com": ""} {
 		finds(text, "", "["+want+"]")
 	}
 	if err := cmp.Or(accounts.Rename(ctx, users["anna"], "zoe"), accounts.Delete(ctx, users["Ann"]),

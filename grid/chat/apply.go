@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/chat/revision"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -177,6 +178,8 @@ func (c *Channels) change(t *grid.Turn, r *changeCommand) (reply ChangeReply, _ 
 	case m.Removed:
 		return ChangeReply{m.Revision}, nil
 	}
+	earlier := revision.Text{Sender: m.Sender, Key: pack.View(r.key), Seq: r.seq,
+		Content: m.Content}
 	m.Note = 0
 	m.Revision, m.Content, m.Removed = x.changes+1, pack.View(r.content), r.removed
 	m.Changed = changedAt(t, r)
@@ -186,6 +189,9 @@ func (c *Channels) change(t *grid.Turn, r *changeCommand) (reply ChangeReply, _ 
 	grown := len(message) - len(was)
 	if r.archive && grown > 0 && x.tail.bytes+grown > tailBytesMax(t) {
 		return reply, errArchiveBehind
+	}
+	if !r.server {
+		revision.Keep(t, earlier)
 	}
 	x = c.writable(x)
 	x.tail.set(c.gen, i, message, t.Swap)

@@ -20,7 +20,8 @@ var (
 		Op:     grid.Op{Kind: KindSignal, Name: "chat.signal", Relay: KindSignaled, Once: true},
 		Decode: grid.DecodeNothing}
 	History = grid.Operation[*HistoryRequest, HistoryReply]{
-		Op:     grid.Op{Kind: KindHistory, Name: "chat.history", OfStream: true},
+		Op: grid.Op{Kind: KindHistory, Name: "chat.history", OfStream: true,
+			Open: grid.StreamDirect}, // see checkDirect
 		Decode: DecodeHistoryReply}
 	Info = grid.Operation[*InfoRequest, InfoReply]{
 		Op: grid.Op{Kind: KindInfo, Name: "chat.info", OfStream: true}, Decode: DecodeInfoReply}

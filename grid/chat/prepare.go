@@ -2,6 +2,7 @@ package chat
 
 import (
 	"bytes"
+	"cmp"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
@@ -142,6 +143,7 @@ func (p preparer) history(
 	if q.key, err = readChannelKey(in, n, 3, buf[:0]); err == nil {
 		q.from = in.Uint()
 		q.limit, err = readLimit(in)
+		err = cmp.Or(err, checkDirect(c, q.key))
 	}
 	if err == nil && n > 3 {
 		q.backward, err = in.Bool(), in.Err()
@@ -163,6 +165,16 @@ func (p preparer) info(
 	}
 	body = q.append(out)
 	return keyIn(body, len(out), len(q.key)), body, nil
+}
+
+// checkDirect lets only its two players read a direct chat. They need not be able to join it, so a
+// block or a deletion does not take away the history.
+func checkDirect(c *grid.Caller, key []byte) error {
+	if grid.StreamKind(key[0]) == grid.StreamDirect && !c.Server &&
+		grid.ID(key[1:]) != c.User && grid.ID(key[1+len(c.User):]) != c.User {
+		return grid.ErrOutside
+	}
+	return nil
 }
 
 // readKeyAsSender reads the channel's key from a request that sends or changes a message. The
@@ -204,9 +216,10 @@ func keepOf(l *grid.Limits) int {
 	return 0
 }
 
+// readContent reads the text of a message, an edit or a signal, which a muted player cannot send.
 func readContent(c *grid.Caller, in *pack.Cursor) ([]byte, error) {
 	content := in.String()
-	if err := in.Err(); err != nil {
+	if err := cmp.Or(in.Err(), c.CheckMute()); err != nil {
 		return nil, err
 	}
 	if err := c.Limits.CheckOr(grid.ContentBytesBound, len(content), ContentBytesMax); err != nil {

@@ -248,10 +248,10 @@ const revisionsMax = 64
 // or after a later edit of the same message. At most revisionsMax edits are remembered. Once that
 // limit is reached, an edit older than all of them is assumed to have been delivered.
 type revisions struct {
-	latest []revision // each message's latest delivered revision, oldest first
+	latest []revised // each message's latest delivered revision, oldest first
 }
 
-type revision struct{ seq, number uint64 }
+type revised struct{ seq, number uint64 }
 
 // add records a revision of message seq, and reports whether the revision is new and should be
 // delivered. It returns false for revision 0, which means that the message was never edited.
@@ -259,7 +259,7 @@ func (r *revisions) add(seq, number uint64) bool {
 	if number == 0 {
 		return false
 	}
-	if i := slices.IndexFunc(r.latest, func(x revision) bool { return x.seq == seq }); i >= 0 {
+	if i := slices.IndexFunc(r.latest, func(x revised) bool { return x.seq == seq }); i >= 0 {
 		if number <= r.latest[i].number {
 			return false
 		}
@@ -275,6 +275,6 @@ func (r *revisions) add(seq, number uint64) bool {
 	for i > 0 && r.latest[i-1].number > number {
 		i--
 	}
-	r.latest = slices.Insert(r.latest, i, revision{seq, number})
+	r.latest = slices.Insert(r.latest, i, revised{seq, number})
 	return true
 }

@@ -61,8 +61,8 @@ type UpdateRequest struct {
 	ImportedID grid.ID `codec:"omitempty"`
 }
 
-// RemoveRequest permanently erases a message's content. It has the same permissions as an update.
-// Removing a message again has no effect.
+// RemoveRequest permanently removes a message's content. It has the same permissions as an update.
+// Removing a message again has no effect. Moderators can read what a player has removed for a week.
 //
 //codec:generate request
 type RemoveRequest struct {

@@ -48,7 +48,8 @@ func entered(ctx context.Context, s grid.Services, c *grid.Caller, key []byte) e
 		other = grid.ID(key[17:])
 	}
 	there, err := members(ctx, &s, key)
-	if err != nil || other == c.User || c.Shadowed || slices.Contains(there, other) {
+	if err != nil || other == c.User || c.Shadowed || c.MutedUntil != 0 ||
+		slices.Contains(there, other) {
 		return err
 	}
 	n, p := notification.Chat(c.User, c.Username), new(record.Plan)

@@ -41,6 +41,8 @@ var commands = grid.Handlers[*Boards]{
 	KindCreate:        (*Boards).applyCreate,
 	KindDelete:        grid.Command((*Boards).delete),
 	KindKeep:          grid.Command((*Boards).setKeep),
+	KindEdit:          grid.Command((*Boards).editRules),
+	kindRename:        grid.Action((*Boards).rename),
 	kindCorrect:       (*Boards).correct,
 	kindStripe:        grid.Action((*Boards).addStripe),
 	kindUnstripe:      grid.Action((*Boards).dropStripe),

@@ -8,12 +8,17 @@ import (
 	"math"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
 // appendCorrectCommand appends r to b as a msgpack array.
 func appendCorrectCommand(b []byte, r correctCommand) []byte {
-	b = pack.AppendArray(b, 8)
+	n := 8
+	if r.old != nil {
+		n = 9
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendString(b, r.Correction.Board)
 	b = pack.AppendBytes(b, r.Correction.Owner[:])
 	b = pack.AppendInt(b, r.Correction.End)
@@ -26,6 +31,15 @@ func appendCorrectCommand(b []byte, r correctCommand) []byte {
 		b = pack.AppendNil(b)
 	}
 	b = pack.AppendBool(b, r.hasSubscore)
+	if n > 8 {
+		if r.old != nil {
+			b = pack.AppendArray(b, 2)
+			b = pack.AppendInt(b, (*r.old).Score)
+			b = pack.AppendInt(b, (*r.old).Subscore)
+		} else {
+			b = pack.AppendNil(b)
+		}
+	}
 	return b
 }
 
@@ -47,6 +61,18 @@ func decodeCorrectCommand(in *pack.Cursor) (r correctCommand, err error) {
 		(*r.Correction.Subscore) = in.Int()
 	}
 	r.hasSubscore = in.Bool()
+	if more >= 1 {
+		more -= 1
+		if !in.Nil() {
+			r.old = new(OldScore)
+			more2 := in.Fields(2)
+			(*r.old).Score = in.Int()
+			(*r.old).Subscore = in.Int()
+			if err = in.End(more2); err != nil {
+				return r, err
+			}
+		}
+	}
 	if err = in.End(more); err != nil {
 		return r, err
 	}
@@ -61,6 +87,140 @@ func (correctCommand) Codec() pack.Codec[correctCommand] {
 		Parse: func(b []byte) (r correctCommand, err error) {
 			in := pack.NewCursor(b)
 			return decodeCorrectCommand(&in)
+		},
+	}
+}
+
+// Fields returns the number of fields that Append appends.
+func (r *EditRequest) Fields() int {
+	return 4
+}
+
+// Append appends the fields of the request to b, without an array header.
+func (r *EditRequest) Append(b []byte) []byte {
+	b = pack.AppendString(b, r.Board)
+	if r.Title != nil {
+		b = pack.AppendString(b, (*r.Title))
+	} else {
+		b = pack.AppendNil(b)
+	}
+	if r.Description != nil {
+		b = pack.AppendString(b, (*r.Description))
+	} else {
+		b = pack.AppendNil(b)
+	}
+	b = pack.AppendInt(b, r.End)
+	return b
+}
+
+// read decodes a request of n fields whose array header has already been read.
+func (r *EditRequest) read(in *pack.Cursor, n int) (err error) {
+	*r = EditRequest{}
+	if err = grid.CheckFields(n, 1); err != nil {
+		return err
+	}
+	if r.Board, err = readBoardName(in); err != nil {
+		return err
+	}
+	if n >= 2 {
+		if !in.Nil() {
+			r.Title = new(string)
+			(*r.Title) = string(in.String())
+		}
+	}
+	if n >= 3 {
+		if !in.Nil() {
+			r.Description = new(string)
+			(*r.Description) = string(in.String())
+		}
+	}
+	if n >= 4 {
+		r.End = in.Int()
+	}
+	return in.Err()
+}
+
+// appendEditRequest appends r to b as a msgpack array.
+func appendEditRequest(b []byte, r EditRequest) []byte {
+	b = pack.AppendArray(b, 4)
+	b = pack.AppendString(b, r.Board)
+	if r.Title != nil {
+		b = pack.AppendString(b, (*r.Title))
+	} else {
+		b = pack.AppendNil(b)
+	}
+	if r.Description != nil {
+		b = pack.AppendString(b, (*r.Description))
+	} else {
+		b = pack.AppendNil(b)
+	}
+	b = pack.AppendInt(b, r.End)
+	return b
+}
+
+// decodeEditRequest decodes one EditRequest, skipping any fields that a later version added.
+func decodeEditRequest(in *pack.Cursor) (r EditRequest, err error) {
+	more := in.Fields(1)
+	if r.Board, err = readBoardName(in); err != nil {
+		return r, err
+	}
+	if more >= 1 {
+		more -= 1
+		if !in.Nil() {
+			r.Title = new(string)
+			(*r.Title) = string(in.String())
+		}
+		if more >= 1 {
+			more -= 1
+			if !in.Nil() {
+				r.Description = new(string)
+				(*r.Description) = string(in.String())
+			}
+			if more >= 1 {
+				more -= 1
+				r.End = in.Int()
+			}
+		}
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (EditRequest) Codec() pack.Codec[EditRequest] {
+	return pack.Codec[EditRequest]{
+		Append: appendEditRequest,
+		Parse: func(b []byte) (r EditRequest, err error) {
+			in := pack.NewCursor(b)
+			return decodeEditRequest(&in)
+		},
+		Read: func(in *pack.Cursor, n int) (r EditRequest, err error) {
+			err = r.read(in, n)
+			return r, err
+		},
+	}
+}
+
+// appendEditReply appends r to b as a msgpack array.
+func appendEditReply(b []byte, r EditReply) []byte {
+	b = pack.AppendArray(b, 0)
+	return b
+}
+
+// decodeEditReply decodes one EditReply, skipping any fields that a later version added.
+func decodeEditReply(in *pack.Cursor) (r EditReply, err error) {
+	more := in.Fields(0)
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (EditReply) Codec() pack.Codec[EditReply] {
+	return pack.Codec[EditReply]{
+		Append: appendEditReply,
+		Parse: func(b []byte) (r EditReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeEditReply(&in)
 		},
 	}
 }
@@ -492,6 +652,60 @@ func (r *OwnersRequest) Append(b []byte) []byte {
 		b = pack.AppendInt(b, r.Period)
 	}
 	return b
+}
+
+// appendRenames appends r to b as a msgpack array.
+func appendRenames(b []byte, r renames) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendArray(b, len(r.all))
+	for i := range r.all {
+		b = pack.AppendArray(b, 3)
+		b = pack.AppendBytes(b, r.all[i].Owner[:])
+		b = pack.AppendString(b, r.all[i].Was)
+		b = r.all[i].Names.Append(b)
+	}
+	return b
+}
+
+// decodeRenames decodes one renames, skipping any fields that a later version added.
+func decodeRenames(in *pack.Cursor) (r renames, err error) {
+	more := in.Fields(1)
+	count := in.Array()
+	if count > RenamesMax {
+		return r, fault.New(fault.InvalidArgument,
+			"%d all in one request: use up to %d", count, RenamesMax)
+	}
+	list := make([]Renaming, 0, count)
+	for range count {
+		var e Renaming
+		more2 := in.Fields(3)
+		if e.Owner, err = readOwnerID(in); err != nil {
+			return r, err
+		}
+		e.Was = string(in.String())
+		e.Names = grid.ReadNames(in).Clone()
+		if err = in.End(more2); err != nil {
+			return r, err
+		}
+		list = append(list, e)
+	}
+	r.all = list
+	if err = in.End(more); err != nil {
+		return r, err
+	}
+	err = r.validate()
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (renames) Codec() pack.Codec[renames] {
+	return pack.Codec[renames]{
+		Append: appendRenames,
+		Parse: func(b []byte) (r renames, err error) {
+			in := pack.NewCursor(b)
+			return decodeRenames(&in)
+		},
+	}
 }
 
 // appendCreateReply appends r to b as a msgpack array.

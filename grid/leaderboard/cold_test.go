@@ -52,18 +52,18 @@ func TestColdPeriodsChangeNoResult(t *testing.T) {
 		t.Fatal("all periods but the latest must be cold")
 	}
 	clone, before := cold.Clone(), digest(cold)
-	random, turn := rand.New(rand.NewPCG(1, 2)),
-		&grid.Turn{Stamp: minute(periods), FeatureLevel: KeepLevel, Outbox: nowhere{}}
-	var cursor []byte
+	random, cursor := rand.New(rand.NewPCG(1, 2)), []byte(nil)
+	turn := &grid.Turn{Stamp: minute(periods), FeatureLevel: KeepLevel, Outbox: nowhere{}}
 	for step := range 1500 {
 		// A few players are used often, so that their changes build on each other.
 		owner, end := person(random.IntN([]int{12, players + 5}[step%2])), minute(1+random.IntN(periods))/second
 		by := grid.Caller{User: person(random.IntN(12)), Shadowed: random.IntN(2) == 0}
 		correction := Correction{Board: "b", Owner: owner, End: end, Remove: random.IntN(4) == 0,
-			Score: random.Int64N(600), Metadata: []string{"", `{"by":"staff"}`}[random.IntN(2)]}
+			Score: random.Int64N(600), Metadata: []string{"", `{"by":"staff"}`}[random.IntN(2)],
+			Old: []*OldScore{nil, nil, {Score: 1}}[step%3]}
 		kind, r := KindInfo, request(&InfoRequest{Board: "b"})
 		change := func(*Boards) {}
-		switch random.IntN(9) {
+		switch random.IntN(10) {
 		case 0:
 			kind, r = KindPage, &PageRequest{Board: "b", Period: end, Rank: 1 + random.IntN(players), Limit: 1 +
 				random.IntN(600)}
@@ -81,6 +81,9 @@ func TestColdPeriodsChangeNoResult(t *testing.T) {
 			if step%2 == 1 {
 				change = func(b *Boards) { b.DeleteUser(turn, owner) }
 			}
+		case 8:
+			to := grid.Names{Username: fmt.Sprint("renamed", step)}
+			change = func(b *Boards) { _ = b.rename(turn, renames{[]Renaming{{Owner: owner, Names: to}}}) }
 		case 7:
 			sweep(cold, disk, 2+step)
 		}

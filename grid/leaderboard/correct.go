@@ -8,6 +8,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/event"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard/ranking"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -25,16 +26,27 @@ type Correction struct {
 	Score    int64
 	Subscore *int64 `codec:"default=new(int64)"` // nil keeps the subscore
 	Metadata string // "" keeps the metadata
+	// Old, if set, makes the correction fail with ErrChanged unless the record has this score. It
+	// requires EditLevel.
+	Old *OldScore `codec:"-"`
 }
+
+// OldScore is the score that a moderator has seen.
+type OldScore struct{ Score, Subscore int64 }
+
+// ErrChanged rejects a Correction of a score that is no longer its Old score.
+var ErrChanged = fault.Define(fault.FailedPrecondition, "board.score_changed",
+	"the score has changed since it was loaded: look at the new score, and try again")
 
 //codec:generate command order=Board,Owner,End,Remove,Score,Metadata
 type correctCommand struct {
 	Correction  `codec:"inline"`
 	hasSubscore bool
+	old         *OldScore `codec:"omitempty"`
 }
 
 func (r *Correction) encode() []byte {
-	return appendCorrectCommand(nil, correctCommand{*r, r.Subscore != nil})
+	return appendCorrectCommand(nil, correctCommand{*r, r.Subscore != nil, r.Old})
 }
 
 func (c *correctCommand) validate() error {
@@ -83,6 +95,9 @@ func (b *Boards) correct(t *grid.Turn, body, out []byte) ([]byte, error) {
 			return out, noRecord(&r.Owner, displayName(r.Board))
 		}
 	}
+	if r.old != nil && t.FeatureLevel >= EditLevel && x.scoreOf(r.End, &r.Owner) != *r.old {
+		return out, ErrChanged
+	}
 	due := x.due()
 	x = b.writable(x)
 	x.past = slices.Clone(x.past)
@@ -121,6 +136,25 @@ func (x *board) hasRecord(end int64, owner *grid.ID) (found bool) {
 		found = x.past[i].has(owner)
 	}
 	return found
+}
+
+// scoreOf returns the score of a record that exists.
+func (x *board) scoreOf(end int64, owner *grid.ID) OldScore {
+	_, r, _ := x.periodWith(end, owner).locate(owner)
+	return OldScore{x.sort.key(r.Score), x.sort.key(r.Sub)}
+}
+
+// periodWith returns a readable period that has the owner's existing record of the given period.
+func (x *board) periodWith(end int64, owner *grid.ID) *period {
+	if end == x.now.end {
+		return &x.now
+	}
+	p := x.period(end)
+	if p.cold == nil {
+		return p
+	}
+	r, _ := p.cold.find(owner)
+	return x.decodeRows(p, r.rows[r.from:r.to], 1)
 }
 
 // replaceScore stores a correction's values in a record of the writable period p. The record keeps

@@ -44,10 +44,10 @@
 // was reached (the stamp). A submit that changes neither score nor subscore keeps the stamp, and so
 // the rank. Ranks start at 1. Boards and records can have game-defined metadata.
 //
-// A record's ranking.Detail stores the owner's names as of the last write. A WriteRequest also
-// stores times and a write count there. Its records break ties by owner id, using a synthetic stamp
-// that sorts after all real ones. A board may mix both kinds of record, but once a WriteRequest has
-// written a record, that record always breaks ties by owner id.
+// A record's ranking.Detail stores the owner's names as of the last write or Rename. A WriteRequest
+// also stores times and a write count there. Its records break ties by owner id, using a synthetic
+// stamp that sorts after all real ones. A board may mix both kinds of record, but once a
+// WriteRequest has written a record, that record always breaks ties by owner id.
 //
 // # Request flow
 //

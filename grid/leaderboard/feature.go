@@ -22,6 +22,7 @@ var Feature = grid.Feature{
 		{Kind: kindPlace, Name: "board.place", Write: true, Idempotent: true, Since: 2},
 		{Kind: kindCorrect, Name: "board.correct", Write: true, Frees: true,
 			Since: CorrectionLevel},
+		{Kind: kindRename, Name: "board.rename", Write: true, Idempotent: true, Since: EditLevel},
 		{Kind: kindImportBoards, Name: "board.import", Write: true, Idempotent: true, Since: 3},
 		{Kind: kindImportRecords, Name: "board.import_records", Write: true, Idempotent: true,
 			Since: 3},

@@ -169,6 +169,17 @@ func TestImportedTournamentContinues(t *testing.T) {
 	}
 }
 
+func TestEditRefusesTheEndOfAnImportedPeriod(t *testing.T) {
+	s := newImportTarget(t, ImportedBoard{Rules: &Rules{Start: hour, End: hour + 3600, Duration: 3600}})
+	s.put(oldRecord(hour+7200, 1, 1))
+	for end, want := range map[int64]fault.Code{hour + 7200: fault.FailedPrecondition, hour + 7201: fault.OK} {
+		if _, err := s.b.editRules(s.turn(), EditRequest{Board: "s", End: end}); fault.CodeOf(err) != want {
+			t.Errorf("end %d: %v, want %v", end, err, want)
+		}
+		s.b = gridtest.Recode(t, Decode, s.b)
+	}
+}
+
 func TestImportKeepsShadowedRecordsHidden(t *testing.T) {
 	s := newImportTarget(t, ImportedBoard{Schedule: "@hourly"})
 	s.put(oldRecord(5000, 1, 1))

@@ -15,6 +15,7 @@ func Ops() []grid.Op {
 		Create.PreparedBy(prepareCreate),
 		grid.Prepared(Delete, prepareDelete),
 		grid.Prepared(SetKeep, prepareKeep),
+		grid.Prepared(Edit, prepareEdit),
 		Submit.PreparedBy(r.prepareSubmit).ScatteredOver(stripes(KindSubmit)),
 		Write.PreparedBy(r.prepareWrite).ScatteredOver(stripes(KindWrite)),
 		Remove.PreparedBy(r.prepareRemove).ScatteredOver(stripes(KindRemove)),

@@ -21,6 +21,7 @@ var errReplySize = fault.New(fault.ResourceExhausted,
 var queries = grid.Handlers[*Boards]{
 	kindListed:        grid.Query((*Boards).list),
 	kindOwned:         grid.Query((*Boards).owned),
+	kindMisnamed:      grid.Query((*Boards).hasMisnamed),
 	kindMisplaced:     grid.Query((*Boards).hasMisplaced),
 	kindExportBoards:  grid.Query((*Boards).exportBoards),
 	kindExportRecords: grid.Query((*Boards).exportRecords),

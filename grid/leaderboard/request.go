@@ -19,6 +19,7 @@ const (
 	KindAddAttempts grid.Kind = 0x0108
 	KindWithdraw    grid.Kind = 0x0109
 	KindKeep        grid.Kind = 0x010A
+	KindEdit        grid.Kind = 0x010B
 	KindInfo        grid.Kind = 0x0110
 	KindPage        grid.Kind = 0x0111
 	KindAround      grid.Kind = 0x0112
@@ -40,6 +41,9 @@ const (
 	// kindMisplaced queries whether a slot has any records that must be hidden or shown after a
 	// user's shadow ban is set or lifted.
 	kindMisplaced grid.Kind = 0x0193
+
+	kindRename   grid.Kind = 0x0188 // replaces owners' names in their records
+	kindMisnamed grid.Kind = 0x0196 // queries whether a kindRename is needed
 
 	kindImportBoards  grid.Kind = 0x0185 // command: write items of ImportedBoards
 	kindImportRecords grid.Kind = 0x0186 // command: write items of ImportedRecords

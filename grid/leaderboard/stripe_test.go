@@ -34,6 +34,8 @@ func TestClientsCannotNameStripes(t *testing.T) {
 			r.Board = key
 		case *AttemptsRequest:
 			r.Board = key
+		case *EditRequest:
+			r.Board = key
 		case *KeepRequest:
 			r.Board = key
 		case *InfoRequest:

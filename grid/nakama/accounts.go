@@ -66,7 +66,11 @@ func getAccount(c *Call, _ *Empty) (out Account, err error) {
 	if !c.hasAccounts() {
 		return out, errNoAccounts
 	}
-	ctx := ReadingUsers(c.Context(), wallet.Table)
+	ctx := c.Context()
+	if c.Gifts != nil {
+		c.Gifts.Await(ctx, c.Caller.User) // first, because the wallet is read with the profile
+	}
+	ctx = ReadingUsers(ctx, wallet.Table)
 	users, _, err := c.loadUsers(ctx, []grid.ID{c.Caller.User}, nil, withEdgeCounts)
 	if err != nil {
 		return out, err

@@ -1,13 +1,10 @@
 package nakama
 
 import (
-	"cmp"
-	"slices"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/chat"
-	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/nakama/alias"
 )
@@ -118,9 +115,6 @@ func listMessages(c *Call, q *listMessagesRequest) (out messageList, err error) 
 		Forward: valueOr(q.Forward, true)}
 	r.Ask = func(r *chat.HistoryRequest) (chat.HistoryReply, error) {
 		reply, err := do(c, chat.History, r)
-		if fault.CodeOf(err) == fault.InvalidArgument && isOwnDirectChat(c.Caller.User, key) {
-			reply, err = importedHistory(c, r, err)
-		}
 		return reply, historyError(key, err)
 	}
 	page, err := r.Read()
@@ -129,34 +123,6 @@ func listMessages(c *Call, q *listMessagesRequest) (out messageList, err error) 
 		listed.Content = normalize(listed.Content)
 		return *listed
 	}), page.Next, page.Prev, page.Cacheable}, err
-}
-
-// isOwnDirectChat reports whether the key names a direct chat between the user and anyone else.
-func isOwnDirectChat(user grid.ID, key string) bool {
-	return grid.StreamKind(key[0]) == grid.StreamDirect &&
-		(key[1:17] == string(user[:]) || key[17:] == string(user[:]))
-}
-
-// importedHistory reads a direct chat that a block or an account's deletion has closed. Nakama lets
-// players read such a chat, so its imported messages stay visible, and all others appear as
-// removed. If the chat was not imported, it returns the error in the closed argument.
-func importedHistory(c *Call, r *chat.HistoryRequest, closed error) (chat.HistoryReply, error) {
-	read := func(r *chat.HistoryRequest) (chat.HistoryReply, error) {
-		backend := grid.Caller{Server: true, Heard: true}
-		return call.Do(c.Context(), c.Calls, backend, chat.History, r)
-	}
-	imported := func(m chat.Message) bool { return m.ImportedID != grid.ID{} }
-	oldest, err := read(&chat.HistoryRequest{Key: r.Key, Limit: 1})
-	if !slices.ContainsFunc(oldest.Messages, imported) {
-		return chat.HistoryReply{}, cmp.Or(err, closed)
-	}
-	page, err := read(r)
-	for i, m := range page.Messages {
-		if !imported(m) || m.Shadowed && m.Sender != c.Caller.User {
-			page.Messages[i].Removed = true
-		}
-	}
-	return page, err
 }
 
 // historyError returns "not found" if the caller may not read a direct or group channel, as Nakama

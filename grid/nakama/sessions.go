@@ -61,6 +61,7 @@ func (c *Call) Authorize(claims Claims) error {
 	}
 	c.setClaims(&claims)
 	c.setAccount(x)
+	c.offerGifts(x.User)
 	return nil
 }
 
@@ -97,6 +98,7 @@ func (c *Call) tokenAccount(t *Claims, refresh bool) (*account.Account, error) {
 
 func issueTokens(c *Call, x *account.Account, claims Claims) (Session, error) {
 	claims.User, claims.Username, claims.Version = x.User, x.Username, x.Version
+	c.offerGifts(x.User)
 	out, err := c.Tokens.Issue(&claims, c.ASCIITokens)
 	c.setClaims(&claims)
 	return out, err

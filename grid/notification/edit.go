@@ -38,7 +38,7 @@ func prepareEdit(by *grid.Caller, r EditRequest) (_ EditRequest, err error) {
 	for _, c := range r.Changes {
 		valid := Notification{Subject: "any", Content: "{}", Code: 1}
 		c.apply(&valid)
-		err = cmp.Or(err, by.Limits.CheckMetadata(len(c.Content)), valid.check())
+		err = cmp.Or(err, by.Limits.CheckMetadata(len(c.Content)), valid.Check())
 	}
 	return r, err
 }

@@ -1,6 +1,8 @@
 package notification
 
 import (
+	"context"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/record"
 )
@@ -51,8 +53,16 @@ var Feature = grid.Feature{
 		change := grid.Committed(Edit, prepareEdit, edit)
 		drop.Reads, drop.SharedReads = grid.Reading(removeReads), rosterReads
 		change.Reads = grid.Reading(editReads)
+		list := func(ctx context.Context, c *grid.Caller, r *ListRequest) (ListReply, error) {
+			s.AwaitGifts(ctx, c)
+			page, err := reader{s.Records, s.Calls}.list(ctx, c, r)
+			if err == nil {
+				err = useCurrentNames(ctx, s.Calls, page.Notifications)
+			}
+			return page, err
+		}
 		return []grid.Op{
-			List.ServedBy(readList, reader{s.Records, s.Calls}.list, appendListReply),
+			List.ServedBy(readList, list, appendListReply),
 			drop,
 			Send.ServedBy(readSend, sender{&s}.send, appendSendReply),
 			Get.ServedBy(readGet, reader{s.Records, s.Calls}.get, appendGetReply),

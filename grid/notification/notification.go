@@ -43,8 +43,8 @@ func DecodeEvent(in *pack.Cursor) (all []Notification, err error) {
 // -1000 to libraries.
 func IsGameCode(code int) bool { return code > 0 || code >= -2000 && code <= -1000 }
 
-// check validates a notification from a backend.
-func (n *Notification) check() error {
+// Check validates a notification from a backend.
+func (n *Notification) Check() error {
 	switch {
 	case n.Subject == "":
 		return fault.New(fault.InvalidArgument, "a notification needs a subject")

@@ -11,6 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/slot/slottest"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/notification"
 	"github.com/thronggrid/throng/grid/record/outbox"
@@ -235,7 +236,8 @@ func TestPlayersPushOutNothing(t *testing.T) {
 	w.send(sample("reward"), ann.User)
 	chat := func(by int) {
 		t.Helper()
-		n := notification.Chat(grid.ID{2, byte(by), byte(by >> 8)}, fmt.Sprint(by))
+		from := slottest.SignUp(t, w.services.Calls, fmt.Sprint(by))
+		n := notification.Chat(from.User, from.Username)
 		err := outbox.Update(t.Context(), &w.services, nil, func(tx *outbox.Tx) error {
 			return notification.Add(tx, n, ann.User)
 		})

@@ -45,10 +45,10 @@ func (r *SendRequest) validate() error {
 			"%d, with one user", len(r.More), len(r.Users), MoreMax)
 	}
 	r.Notification.Created = 0
-	err := r.Notification.check()
+	err := r.Notification.Check()
 	for i := range r.More {
 		r.More[i].Created = 0
-		err = cmp.Or(err, r.More[i].check())
+		err = cmp.Or(err, r.More[i].Check())
 	}
 	return err
 }

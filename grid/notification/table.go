@@ -90,7 +90,7 @@ func stored(id grid.ID, row *record.Row) (Notification, error) {
 	return n, err
 }
 
-// DeleteUser deletes all of a user's notifications, in batches. It is safe to retry.
+// DeleteUser deletes the notifications to and from a user, in batches. It is safe to retry.
 func DeleteUser(ctx context.Context, store record.Store, user grid.ID) error {
 	owned := record.Range{Prefix: []record.Value{record.UUID(user)}, Limit: rowsAtOnce}
 	err := tables.Drain(ctx, store, copiesTable, owned, func(tx record.Tx, page record.Page) error {
@@ -99,6 +99,9 @@ func DeleteUser(ctx context.Context, store record.Store, user grid.ID) error {
 		}
 		return tables.Delete(tx, copiesTable, page.Rows)
 	})
+	if err == nil {
+		err = deleteSent(ctx, store, user)
+	}
 	if err != nil {
 		return err
 	}

@@ -516,6 +516,9 @@ func (r *KnowsRequest) Fields() int {
 	if r.Shadowed {
 		n = 6
 	}
+	if r.MutedUntil != 0 {
+		n = 7
+	}
 	return n
 }
 
@@ -529,6 +532,9 @@ func (r *KnowsRequest) Append(b []byte) []byte {
 	if r.Fields() > 5 {
 		b = pack.AppendBool(b, r.Shadowed)
 	}
+	if r.Fields() > 6 {
+		b = pack.AppendInt(b, r.MutedUntil)
+	}
 	return b
 }
 
@@ -538,6 +544,9 @@ func appendKnowsRequest(b []byte, r KnowsRequest) []byte {
 	if r.Shadowed {
 		n = 6
 	}
+	if r.MutedUntil != 0 {
+		n = 7
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.ConfirmRequest.User[:])
 	b = grid.AppendSession(b, r.ConfirmRequest.Session)
@@ -546,6 +555,9 @@ func appendKnowsRequest(b []byte, r KnowsRequest) []byte {
 	b = pack.AppendString(b, r.Name)
 	if n > 5 {
 		b = pack.AppendBool(b, r.Shadowed)
+	}
+	if n > 6 {
+		b = pack.AppendInt(b, r.MutedUntil)
 	}
 	return b
 }
@@ -565,6 +577,10 @@ func decodeKnowsRequest(in *pack.Cursor) (r KnowsRequest, err error) {
 	if more >= 1 {
 		more -= 1
 		r.Shadowed = in.Bool()
+		if more >= 1 {
+			more -= 1
+			r.MutedUntil = in.Int()
+		}
 	}
 	err = in.End(more)
 	return r, err
@@ -780,6 +796,10 @@ func DecodeBoundReply(in *pack.Cursor) (r BoundReply, err error) {
 				if more >= 1 {
 					more -= 1
 					r.Shadowed = in.Bool()
+					if more >= 1 {
+						more -= 1
+						r.MutedUntil = in.Int()
+					}
 				}
 			}
 		}
@@ -809,6 +829,10 @@ func DecodeOpenReply(in *pack.Cursor) (r OpenReply, err error) {
 			if more >= 1 {
 				more -= 1
 				r.Shadowed = in.Bool()
+				if more >= 1 {
+					more -= 1
+					r.MutedUntil = in.Int()
+				}
 			}
 		}
 	}
@@ -835,6 +859,10 @@ func DecodeResumeReply(in *pack.Cursor) (r ResumeReply, err error) {
 		if more >= 1 {
 			more -= 1
 			r.Shadowed = in.Bool()
+			if more >= 1 {
+				more -= 1
+				r.MutedUntil = in.Int()
+			}
 		}
 	}
 	err = in.End(more)
@@ -897,6 +925,9 @@ func appendResumed(b []byte, r resumed) []byte {
 	if r.calledAs.shadowed {
 		n = 3
 	}
+	if r.calledAs.mutedUntil != 0 {
+		n = 4
+	}
 	b = pack.AppendArray(b, n)
 	b = r.streams.append(b)
 	if n > 1 {
@@ -904,6 +935,9 @@ func appendResumed(b []byte, r resumed) []byte {
 	}
 	if n > 2 {
 		b = pack.AppendBool(b, r.calledAs.shadowed)
+	}
+	if n > 3 {
+		b = pack.AppendInt(b, r.calledAs.mutedUntil)
 	}
 	return b
 }
@@ -920,6 +954,9 @@ func appendStillBound(b []byte, r stillBound) []byte {
 	if r.calledAs.shadowed {
 		n = 5
 	}
+	if r.calledAs.mutedUntil != 0 {
+		n = 6
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendUint(b, uint64(r.why))
 	b = r.streams.append(b)
@@ -932,6 +969,9 @@ func appendStillBound(b []byte, r stillBound) []byte {
 	if n > 4 {
 		b = pack.AppendBool(b, r.calledAs.shadowed)
 	}
+	if n > 5 {
+		b = pack.AppendInt(b, r.calledAs.mutedUntil)
+	}
 	return b
 }
 
@@ -943,6 +983,9 @@ func appendOpenedAs(b []byte, r opened) []byte {
 	}
 	if r.calledAs.shadowed {
 		n = 4
+	}
+	if r.calledAs.mutedUntil != 0 {
+		n = 5
 	}
 	b = pack.AppendArray(b, n)
 	if r.session != 0 {
@@ -960,6 +1003,9 @@ func appendOpenedAs(b []byte, r opened) []byte {
 	}
 	if n > 3 {
 		b = pack.AppendBool(b, r.calledAs.shadowed)
+	}
+	if n > 4 {
+		b = pack.AppendInt(b, r.calledAs.mutedUntil)
 	}
 	return b
 }

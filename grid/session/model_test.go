@@ -196,7 +196,7 @@ func (m *model) resume(r *ResumeRequest, stamp int64) (ResumeReply, fault.Code) 
 	}
 	same := x.origin == r.Origin && x.conn == r.Conn
 	if same && x.secret == r.Next {
-		return ResumeReply{slices.Clone(x.keys), m.users[x.user], m.isShadowed(x.user)}, fault.OK
+		return ResumeReply{slices.Clone(x.keys), m.users[x.user], m.isShadowed(x.user), 0}, fault.OK
 	}
 	if x.secret != r.Secret && !(x.hasPrior && x.prior == r.Secret) {
 		return ResumeReply{}, fault.NotFound
@@ -220,7 +220,7 @@ func (m *model) resume(r *ResumeRequest, stamp int64) (ResumeReply, fault.Code) 
 			m.sent = append(m.sent, enters(key, x.id, x.user, x.origin, x.conn, rebound, m.users[x.user]))
 		}
 	}
-	return ResumeReply{slices.Clone(x.keys), m.users[x.user], m.isShadowed(x.user)}, fault.OK
+	return ResumeReply{slices.Clone(x.keys), m.users[x.user], m.isShadowed(x.user), 0}, fault.OK
 }
 
 func (m *model) renamed(user grid.ID) {
@@ -685,7 +685,7 @@ func (p *play) knowsOne() {
 	x := p.some()
 	r := KnowsRequest{ConfirmRequest{x.user, x.id, x.origin, x.conn},
 		rapid.SampledFrom([]string{"ann", "größe"}).Draw(p.draws, "known"),
-		rapid.Bool().Draw(p.draws, "known to be shadowed")}
+		rapid.Bool().Draw(p.draws, "known to be shadowed"), 0}
 	_, err := p.do(KindKnows, bodyOf(&r))
 	is, code := p.model.get(x.user, x.id), fault.OK
 	switch {

@@ -53,7 +53,7 @@ func (s *Sessions) open(t *grid.Turn, body, out []byte) ([]byte, error) {
 		if err != nil || user != r.User {
 			return appendOpened(out, 0, user, called), err
 		}
-		called.Names, called.shadowed = names, t.Users.Shadowed(user)
+		called = newCalledAs(t.Users, user, names)
 	}
 	own, oldest, count := s.survey(r)
 	if own.id != 0 {
@@ -169,7 +169,7 @@ func (s *Sessions) resume(t *grid.Turn, body, out []byte) ([]byte, error) {
 		if _, called.Names, err = t.Users.Enter(r.User, false); err != nil {
 			return out, err
 		}
-		called.shadowed = t.Users.Shadowed(r.User)
+		called = newCalledAs(t.Users, r.User, called.Names)
 	}
 	switch {
 	case e.isOf(r.Origin, r.Conn) && e.secret == r.Next:

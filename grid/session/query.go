@@ -58,7 +58,7 @@ func (s withUsers) queryBound(_ *grid.Turn, body, out []byte) ([]byte, error) {
 	}
 	reply := stillBound{streams: e.streams}
 	if s.users != nil {
-		reply.calledAs = calledAs{s.users.Names(r.User), s.users.Shadowed(r.User)}
+		reply.calledAs = newCalledAs(s.users, r.User, s.users.Names(r.User))
 	}
 	reply.untold = reply.calledAs != calledAs{} && s.untold.Has(e)
 	return appendStillBound(out, reply), nil

@@ -11,8 +11,8 @@ import (
 // Gateways cache their users' names, so an old name stays reserved until all of the user's gateways
 // acknowledge the new one. Each gateway receives a KindNamed push, fetches the name with KindBound,
 // and acknowledges with KindKnows. A gateway also fetches the name after losing pushes. The push
-// itself carries no name, so a delayed push cannot restore an old name. Shadow bans propagate the
-// same way.
+// itself carries no name, so a delayed push cannot restore an old name. Shadow bans and mutes
+// propagate the same way.
 
 // SendOnceKnown sends a message to another slot, but only if all of the user's gateways have
 // acknowledged the user's latest rename. Otherwise it notifies the gateways again and drops the
@@ -31,17 +31,18 @@ type forward struct {
 	body []byte `codec:"view"`
 }
 
-// KnowsRequest is a gateway's acknowledgement of a rename or shadow ban. It is encoded as the
+// KnowsRequest is a gateway's acknowledgement of a rename, shadow ban or mute. It is encoded as the
 // fields of a ConfirmRequest, which identify the session and its connection, followed by Name and,
-// if true, Shadowed. Its reply is empty.
+// if set, Shadowed and MutedUntil. Its reply is empty.
 //
 //codec:generate request command
 type KnowsRequest struct {
 	ConfirmRequest `codec:"inline"`
 	// Name is the username that the gateway has cached. The display name is not checked, because it
 	// need not be unique.
-	Name     string
-	Shadowed bool `codec:"omitempty"`
+	Name       string
+	Shadowed   bool  `codec:"omitempty"`
+	MutedUntil int64 `codec:"omitempty"`
 }
 
 // Renamed propagates a user's new username and display name to the user's gateways, streams,
@@ -86,7 +87,7 @@ func (s *Sessions) knows(t *grid.Turn, r KnowsRequest) error {
 		return err
 	}
 	if t.Users != nil && t.Users.Names(e.user).Username == r.Name &&
-		t.Users.Shadowed(e.user) == r.Shadowed {
+		t.Users.Shadowed(e.user) == r.Shadowed && grid.MutedUntil(t.Users, e.user) == r.MutedUntil {
 		s.untold.Delete(entry{user: e.user, id: e.id})
 	}
 	return nil

@@ -54,7 +54,7 @@ type OnlineReply struct {
 }
 
 // BoundReply describes a session's current state to its gateway, in answer to KindBound. It is
-// encoded as [reason, [stream, …]], optionally followed by the fields Untold, Names and Shadowed.
+// encoded as [reason, [stream, …]], optionally followed by Untold, Names, Shadowed and MutedUntil.
 //
 //codec:generate decode=DecodeBoundReply required=1 order=Why,Keys,Untold,Names,Shadowed
 type BoundReply struct {
@@ -65,11 +65,12 @@ type BoundReply struct {
 	Shadowed   bool
 	// Untold is set if the user was renamed and the gateway has yet to acknowledge it with
 	// KindKnows.
-	Untold bool
+	Untold     bool
+	MutedUntil int64
 }
 
 // OpenReply answers an OpenRequest. Encoding: [session or nil, user or nil], optionally followed by
-// Names and Shadowed.
+// Names, Shadowed and MutedUntil.
 //
 //codec:generate decode=DecodeOpenReply required=1
 type OpenReply struct {
@@ -78,17 +79,19 @@ type OpenReply struct {
 	Session grid.SessionID `codec:"nil"`
 	User    grid.ID        `codec:"user,nil"`
 	grid.Names
-	Shadowed bool
+	Shadowed   bool
+	MutedUntil int64
 }
 
-// ResumeReply answers a ResumeRequest. Encoding: [[stream, …]], optionally followed by Names and
-// Shadowed.
+// ResumeReply answers a ResumeRequest. Encoding: [[stream, …]], optionally followed by Names,
+// Shadowed and MutedUntil.
 //
 //codec:generate decode=DecodeResumeReply required=1
 type ResumeReply struct {
 	Keys []string `codec:"stream,cap=StreamsMax"` // the session's streams
 	grid.Names
-	Shadowed bool
+	Shadowed   bool
+	MutedUntil int64
 }
 
 // DecodeAddresses decodes the reply to KindAddresses. Encoding: [[[session, gateway, connection
@@ -149,5 +152,10 @@ type listed struct {
 // calledAs holds the optional fields at the end of replies to gateways.
 type calledAs struct {
 	grid.Names `codec:"omitempty"`
-	shadowed   bool `codec:"omitempty"`
+	shadowed   bool  `codec:"omitempty"`
+	mutedUntil int64 `codec:"omitempty"`
+}
+
+func newCalledAs(users grid.Users, user grid.ID, names grid.Names) calledAs {
+	return calledAs{names, users.Shadowed(user), grid.MutedUntil(users, user)}
 }

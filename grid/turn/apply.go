@@ -32,6 +32,7 @@ var commands = grid.Handlers[*Matches]{
 var queries = grid.Handlers[*Matches]{
 	KindGet:   grid.Query((*Matches).get),
 	kindRead:  grid.Query((*Matches).read),
+	kindKeys:  (*Matches).keys,
 	kindSeats: grid.Query((*Matches).querySeats),
 }
 

@@ -29,6 +29,7 @@ const (
 	kindDismiss  grid.Kind = 0x2185 // removes an ended match from a user's list
 	kindRead     grid.Kind = 0x2191 // a query for the complete Match
 	kindSeats    grid.Kind = 0x2192 // a query for a user's match list
+	kindKeys     grid.Kind = 0x2193 // a query for walk.Keys
 )
 
 // The handler names of the jobs that slots schedule. A job's subject is the match id.

@@ -208,14 +208,14 @@ func readGet(in *pack.Cursor, n int) (r *GetRequest, err error) {
 // appendGetReply appends r to b as a msgpack array.
 func appendGetReply(b []byte, r GetReply) []byte {
 	b = pack.AppendArray(b, 1)
-	b = r.Amounts.append(b)
+	b = AppendAmounts(b, r.Amounts)
 	return b
 }
 
 // decodeGetReply decodes one GetReply, skipping any fields that a later version added.
 func decodeGetReply(in *pack.Cursor) (r GetReply, err error) {
 	more := in.Fields(1)
-	if r.Amounts, err = readAmounts(in); err != nil {
+	if r.Amounts, err = DecodeAmounts(in); err != nil {
 		return r, err
 	}
 	err = in.End(more)
@@ -268,7 +268,7 @@ func (r *Entry) append(b []byte) []byte {
 	b = pack.AppendArray(b, n)
 	b = pack.AppendUint(b, r.Number)
 	b = pack.AppendInt(b, r.Time)
-	b = r.Amounts.append(b)
+	b = AppendAmounts(b, r.Amounts)
 	b = pack.AppendString(b, r.Metadata)
 	if n > 4 {
 		b = pack.AppendBytes(b, r.ID[:])
@@ -282,7 +282,7 @@ func readEntry(in *pack.Cursor) (r Entry, err error) {
 	more := in.Fields(4)
 	r.Number = in.Uint()
 	r.Time = in.Int()
-	if r.Amounts, err = readAmounts(in); err != nil {
+	if r.Amounts, err = DecodeAmounts(in); err != nil {
 		return r, err
 	}
 	r.Metadata = string(in.String())
@@ -527,7 +527,7 @@ func (r *Change) append(b []byte) []byte {
 	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.User[:])
-	b = r.Amounts.append(b)
+	b = AppendAmounts(b, r.Amounts)
 	b = pack.AppendString(b, r.Metadata)
 	if n > 3 {
 		b = pack.AppendBool(b, r.NoLedger)
@@ -541,7 +541,7 @@ func readChange(in *pack.Cursor) (r Change, err error) {
 	if r.User, err = grid.ReadUser(in); err != nil {
 		return r, err
 	}
-	if r.Amounts, err = readAmounts(in); err != nil {
+	if r.Amounts, err = DecodeAmounts(in); err != nil {
 		return r, err
 	}
 	r.Metadata = string(in.String())
@@ -667,7 +667,7 @@ func appendUpdateReply(b []byte, r UpdateReply) []byte {
 	b = pack.AppendArray(b, 1)
 	b = pack.AppendArray(b, len(r.Wallets))
 	for i := range r.Wallets {
-		b = r.Wallets[i].append(b)
+		b = AppendAmounts(b, r.Wallets[i])
 	}
 	return b
 }
@@ -679,7 +679,7 @@ func decodeUpdateReply(in *pack.Cursor) (r UpdateReply, err error) {
 	var list []Amounts
 	for range count {
 		var e Amounts
-		if e, err = readAmounts(in); err != nil {
+		if e, err = DecodeAmounts(in); err != nil {
 			return r, err
 		}
 		list = append(list, e)

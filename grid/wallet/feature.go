@@ -1,6 +1,8 @@
 package wallet
 
 import (
+	"context"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/record"
@@ -44,8 +46,12 @@ var Feature = grid.Feature{
 		pay := grid.Committed(served, prepareUpdate, update)
 		note := grid.Committed(Annotate, prepareAnnotate, annotate)
 		pay.Reads, note.Reads = updateReads, grid.Reading(annotateReads)
+		get := func(ctx context.Context, c *grid.Caller, r *GetRequest) (GetReply, error) {
+			s.AwaitGifts(ctx, c)
+			return from.get(ctx, c, r)
+		}
 		return []grid.Op{
-			Get.ServedBy(readGet, from.get, appendGetReply),
+			Get.ServedBy(readGet, get, appendGetReply),
 			pay,
 			Ledger.ServedBy(readLedger, from.ledger, appendLedgerReply),
 			note,

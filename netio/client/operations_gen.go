@@ -3,10 +3,106 @@
 package client
 
 import "context"
+import "github.com/thronggrid/throng/grid/account"
+import "github.com/thronggrid/throng/grid/gift"
 import "github.com/thronggrid/throng/grid/leaderboard"
+import "github.com/thronggrid/throng/grid/note"
+import "github.com/thronggrid/throng/grid/recovery"
+import "github.com/thronggrid/throng/grid/report"
 
 // BoardKeep changes how long a board or tournament keeps its past periods. It deletes older ones at
 // once, including those that were imported. It requires the server key.
 func (c *Client) BoardKeep(ctx context.Context, r leaderboard.KeepRequest) (leaderboard.KeepReply, error) {
 	return do(ctx, c, &leaderboard.SetKeep, &r)
+}
+
+// TournamentEdit corrects a tournament's texts, or moves its end. Its scores stay. It requires the
+// server key.
+func (c *Client) TournamentEdit(ctx context.Context, r leaderboard.EditRequest) error {
+	return exec(ctx, c, &leaderboard.Edit, &r)
+}
+
+// AccountMute stops a player's chat for a while, or lifts a mute. It requires the server key.
+func (c *Client) AccountMute(ctx context.Context, r account.MuteRequest) error {
+	return exec(ctx, c, &account.Mute, &r)
+}
+
+// AccountMoveLogin moves a login from one account to another. It requires the server key.
+func (c *Client) AccountMoveLogin(ctx context.Context, r account.MoveLoginRequest) (account.MoveLoginReply, error) {
+	return do(ctx, c, &account.MoveLogin, &r)
+}
+
+// ReportCreate reports a player or a chat message.
+func (c *Client) ReportCreate(ctx context.Context, r report.CreateRequest) error {
+	return exec(ctx, c, &report.Create, &r)
+}
+
+// ReportQueue lists the players with open reports. It requires the server key.
+func (c *Client) ReportQueue(ctx context.Context, r report.QueueRequest) (report.QueueReply, error) {
+	return do(ctx, c, &report.Queue, &r)
+}
+
+// ReportList lists the reports about a player. It requires the server key.
+func (c *Client) ReportList(ctx context.Context, r report.ListRequest) (report.ListReply, error) {
+	return do(ctx, c, &report.List, &r)
+}
+
+// ReportClose closes the reports about a player. It requires the server key.
+func (c *Client) ReportClose(ctx context.Context, r report.CloseRequest) error {
+	return exec(ctx, c, &report.Close, &r)
+}
+
+// ReportSent lists the reports that a player has filed.
+func (c *Client) ReportSent(ctx context.Context, r report.SentRequest) (report.SentReply, error) {
+	return do(ctx, c, &report.Sent, &r)
+}
+
+// NoteAdd adds a note to an account. It requires the server key.
+func (c *Client) NoteAdd(ctx context.Context, r note.AddRequest) error {
+	return exec(ctx, c, &note.Add, &r)
+}
+
+// NoteList lists the notes on an account, newest first. It requires the server key.
+func (c *Client) NoteList(ctx context.Context, r note.ListRequest) (note.ListReply, error) {
+	return do(ctx, c, &note.List, &r)
+}
+
+// NoteRemove deletes a note. It requires the server key.
+func (c *Client) NoteRemove(ctx context.Context, r note.RemoveRequest) error {
+	return exec(ctx, c, &note.Remove, &r)
+}
+
+// RecoverySendReset e-mails a code that resets a password.
+func (c *Client) RecoverySendReset(ctx context.Context, r recovery.SendResetRequest) error {
+	return exec(ctx, c, &recovery.SendReset, &r)
+}
+
+// RecoveryReset sets a new password, and ends all of the account's sessions and logins.
+func (c *Client) RecoveryReset(ctx context.Context, r recovery.ResetRequest) error {
+	return exec(ctx, c, &recovery.Reset, &r)
+}
+
+// RecoverySendVerification e-mails a code that verifies the account's address.
+func (c *Client) RecoverySendVerification(ctx context.Context, r recovery.SendVerificationRequest) error {
+	return exec(ctx, c, &recovery.SendVerification, &r)
+}
+
+// RecoveryVerify marks the account's address as verified.
+func (c *Client) RecoveryVerify(ctx context.Context, r recovery.VerifyRequest) error {
+	return exec(ctx, c, &recovery.Verify, &r)
+}
+
+// GiftSend sends a gift to all players, or to a list. It requires the server key.
+func (c *Client) GiftSend(ctx context.Context, r gift.SendRequest) (gift.Gift, error) {
+	return do(ctx, c, &gift.Send, &r)
+}
+
+// GiftList lists the gifts, newest first. It requires the server key.
+func (c *Client) GiftList(ctx context.Context, r gift.ListRequest) (gift.ListReply, error) {
+	return do(ctx, c, &gift.List, &r)
+}
+
+// GiftStop ends a gift. Players who have received it keep it. It requires the server key.
+func (c *Client) GiftStop(ctx context.Context, r gift.StopRequest) (gift.Gift, error) {
+	return do(ctx, c, &gift.Stop, &r)
 }

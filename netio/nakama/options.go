@@ -64,6 +64,8 @@ type Options struct {
 	Now    func() time.Time // default: time.Now
 	// Stores verifies receipts. If it is nil, no app store is configured.
 	Stores purchase.Stores
+	// Gifts is told of each player who logs in or sends a request. It may be nil.
+	Gifts grid.Gifts
 	// Custom, if set, returns the game's own handler for a request, or nil.
 	Custom func(*http.Request) http.Handler
 

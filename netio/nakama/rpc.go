@@ -95,6 +95,9 @@ func (s *Server) authorizeRPC(q *request, key string) error {
 	}
 	if given {
 		q.Caller.Server = s.serverKeys.Has(key) || s.httpKeys.Has(key)
+		if !q.Caller.Server && function.IsBuiltIn(q.PathValue("id")) && s.apiKeys.Has(key) {
+			return s.admitLogin(q) // a player who cannot log in; see grid.Guest
+		}
 		if !q.Caller.Server && !s.takeNamedKey(q, key) {
 			return errHTTPKeyInvalid
 		}

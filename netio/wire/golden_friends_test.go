@@ -32,9 +32,10 @@ func (gateway) Flush()                                           {}
 func friendVectors(w *world) goldens {
 	all := goldens{}
 	accounts := account.Client{Calls: calls{world: w}}
-	for _, i := range []account.Identity{{Provider: ProviderCustom, ID: "player-0001"},
-		{Provider: ProviderDevice, ID: "a-device-0001"}} {
-		if _, _, err := accounts.Login(w.Context(), account.Registration{Identity: i, Name: i.ID}, true); err != nil {
+	for _, r := range []account.Registration{
+		{Identity: account.Identity{Provider: ProviderCustom, ID: "player-0001"}, Name: "Ada"},
+		{Identity: account.Identity{Provider: ProviderDevice, ID: "a-device-0001"}, Name: "a-device-0001"}} {
+		if _, _, err := accounts.Login(w.Context(), r, true); err != nil {
 			w.Fatal(err)
 		}
 	}

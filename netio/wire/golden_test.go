@@ -76,6 +76,7 @@ func allVectors(t *testing.T) goldens {
 		indexVectors(newWorld(t)),
 		publishVectors(newWorld(t)),
 		shadowVectors(newWorld(t)),
+		supportVectors(newWorld(t)),
 	} {
 		for name := range more {
 			if _, double := all[name]; double {

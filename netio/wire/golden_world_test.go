@@ -32,7 +32,8 @@ type world struct {
 	alice, bob, server grid.Caller
 
 	pushed  map[grid.Kind][]byte // the pushes caused by the latest command
-	changes presence.Events      // accumulated joins and leaves
+	mail    mailbox
+	changes presence.Events // accumulated joins and leaves
 }
 
 // staleBy is the staleness in µs reported for reads at level grid.Stale.
@@ -56,7 +57,7 @@ func newWorld(t *testing.T) *world {
 	w.records = records
 	ops := slot.Ops(&grid.Services{
 		Archive: archive{}, Calls: calls{world: w}, Records: records, Clock: w, Gateways: gateway{w},
-		Functions: functions{}, Indexes: indexes, Matches: newHosts(w)})
+		Functions: functions{}, Indexes: indexes, Matches: newHosts(w), Mailer: &w.mail})
 	for i := range ops {
 		w.ops[ops[i].Kind] = &ops[i]
 	}
@@ -161,8 +162,10 @@ func (w *world) writeAt(at grid.Slot, kind grid.Kind, body []byte) (reply []byte
 func (w *world) command(c *slot.Command) (outcome []byte) {
 	var effects grid.Effects
 	level := uint64(2)
-	if c.Kind == leaderboard.KindKeep {
-		level = leaderboard.KeepLevel
+	for _, op := range slot.Commands() {
+		if op.Kind == c.Kind && op.Since == 4 {
+			level = op.Since
+		}
 	}
 	outcome = w.slot.Apply(&grid.Turn{Effects: &effects, FeatureLevel: level}, w.at, c, nil)
 	for i := range effects.Pushes {

@@ -27,7 +27,7 @@ var notLists = []string{
 // the sample value of that parameter.
 var filters = map[string][]string{
 	"player.search": {"q=p", "q=player9", "q=captain", "q=nobody", "q=player10@example.com",
-		"q=$user_id", "q=device-of-player-7"},
+		"q=$user_id", "q=device-of-player-7", "q=layer", "q=yer4711"},
 	"storage.list":      {"collection=saves", "collection=inventory100", "user_id=$user_id"},
 	"notification.list": {"user_id=$user_id"},
 	"purchase.list":     {"user_id=$user_id", "subscriptions=true"},

@@ -57,6 +57,10 @@ func (b *bench) addLiveData(ctx context.Context) error {
 	if _, err := b.send(ctx, http.MethodPost, "/admin/keys/create", key); err != nil {
 		return err
 	}
+	note := fmt.Sprintf(`{"user_id":%q,"text":"Refunded","request_id":"1"}`, b.samples["user_id"])
+	if _, err := b.send(ctx, http.MethodPost, "/admin/note/add", note); err != nil {
+		return err
+	}
 	return load.Each(ctx, auditedCalls, 4, func(int) error {
 		_, err := b.send(ctx, http.MethodPost, "/admin/explorer", `{"endpoint":"rpc/log"}`)
 		return err

@@ -17,6 +17,7 @@ type Config struct {
 	Scripts   Scripts
 	Events    Events
 	Purchases Purchases
+	Mail      Mail
 	HTTP      HTTP
 	Console   Console
 	Limits    Limits
@@ -47,6 +48,7 @@ func (c *Config) Sections() []Section {
 		{"Scripts", append(c.Scripts.keys(), c.Scripts.sqlKeys()...)},
 		{"The event stream", c.Events.keys()},
 		{"Purchases", c.Purchases.keys()},
+		{"E-mail", c.Mail.keys()},
 		{"The HTTP port", c.HTTP.keys()},
 		{"Staff logins", c.Console.keys()},
 		{"Limits", c.Limits.keys()},

@@ -86,7 +86,8 @@ func checkIssuer(text string) error {
 
 func checkRolePair(text string) error {
 	if !rolePair.MatchString(text) {
-		return errors.New("want VALUE=ROLE, with the role viewer, support, developer or admin")
+		return errors.New(
+			"want VALUE=ROLE, with the role observer, viewer, support, developer or admin")
 	}
 	return nil
 }

@@ -70,6 +70,9 @@ func (c *converter) account(x *account.Account) {
 	if x.Banned && x.BanUntil != 0 {
 		note("Nakama has no temporary bans", "the ban does not end there")
 	}
+	if x.MutedUntil != 0 {
+		note("Nakama has no mutes", "the player can chat there")
+	}
 	if x.Shadowed {
 		note("Nakama has no shadow bans", "the player is not banned there")
 	}

@@ -92,7 +92,7 @@ func checkSavedChatCursors(c gameClient) {
 	}
 }
 
-func TestClosedDirectChatShowsOnlyImportedMessages(t *testing.T) {
+func TestClosedDirectChatKeepsItsMessages(t *testing.T) {
 	src, node := playerSource(t, 3), importtest.StartNode(t)
 	addMessages(src, `values (2, 0, 0, '{}'), (9, 0, 0, '{}')`) // player 9 was deleted
 	src.Exec(`update message set stream_mode = 4, stream_subject = p(1), stream_descriptor = id, stream_label = ''`)
@@ -105,9 +105,9 @@ func TestClosedDirectChatShowsOnlyImportedMessages(t *testing.T) {
 	program.Must(t, err)
 	c.wantList(with(2), "username", "m2 new")
 	c.want(200, "POST /v2/friend/block?usernames=p2&usernames=p3", "")
-	c.wantList(with(2), "username", "m2")
+	c.wantList(with(2), "username", "m2 new")
 	c.wantList(with(9), "username", "m9")
-	c.want(400, "GET "+with(3), "")
+	c.wantList(with(3), "username", "")
 	guest.as(3).want(400, "GET "+with(9), "")
 }
 

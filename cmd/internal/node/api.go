@@ -50,7 +50,7 @@ func (n *Node) openAPI(
 		BodyBytesMax: c.Limits.RequestBytesMax,
 		Headers:      c.Clients.Headers(),
 		APIKey:       apiKeys(c), Refuse: a.refusal, Level: level,
-		Stores:             n.stores,
+		Stores: n.stores, Gifts: n.gifts,
 		StoreNotifications: n.stores.Notifications(),
 		NakamaKeys:         func() credential.NakamaKeys { return n.secrets.nakamaKeysAt(level()) },
 		BackendJWT:         n.secrets.studio, SingleSession: c.Clients.SingleSession,

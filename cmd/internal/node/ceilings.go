@@ -7,6 +7,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/directory"
+	"github.com/thronggrid/throng/grid/gift"
 	"github.com/thronggrid/throng/grid/index"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/matchmaker"
@@ -43,10 +44,11 @@ type usage struct {
 	edge    netio.Stats
 	matches authoritative.Stats
 	indexes []index.Stats
+	gifts   *gift.Deliverer
 }
 
 func (n *Node) usage() *usage {
-	return &usage{n.edge.Stats(), n.matches.Stats(), n.indexes.Stats()}
+	return &usage{n.edge.Stats(), n.matches.Stats(), n.indexes.Stats(), n.gifts}
 }
 
 // ceilingsOf declares the ceilings, given the node's usage and the combined sizes of its slots.
@@ -61,6 +63,9 @@ func ceilingsOf(u *usage, z *slot.Sizes) (all []ceiling) {
 		fullest("listed_matches")+fullest("listed_parties"))
 	add("tournaments", catalog.EntriesMax, fullest("tournaments"))
 	add("jobs", job.WaitingMax, fullest("jobs"))
+	gifts, listed := u.gifts.Active()
+	add("gifts", gift.ActiveMax, gifts)
+	add("gift_lists", gift.ListedMax, listed)
 	add("backend_sessions", session.SessionsOfServersMax, z.Backends)
 
 	add("request_ids", slot.ClientsMax, z.FullestRequests.Count)

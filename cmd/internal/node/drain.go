@@ -42,6 +42,8 @@ const (
 	peerPollInterval = 200 * time.Millisecond
 	// callWaitMax is how long the last node's matches wait for running functions and hooks.
 	callWaitMax = 10 * time.Second
+	// mailWaitMax is how long a stop waits for queued e-mails.
+	mailWaitMax = 5 * time.Second
 )
 
 // healthChecks tells whether a load balancer watches the node. It is safe for concurrent use.
@@ -89,6 +91,12 @@ func (n *Node) drain(ctx context.Context) {
 		n.matches.Close(ctx)
 	}
 	err := n.edge.Shutdown(ctx)
+	background.Go(func() { n.renamer.Drain(ctx) })
+	background.Go(func() { // briefly, so that a mail server that hangs does not hold up a deploy
+		mailing, cancel := context.WithTimeout(ctx, mailWaitMax)
+		defer cancel()
+		n.mailer.Drain(mailing)
+	})
 	n.matcher.Finish(ctx) // last, because no other node matches players while this one leads
 	if background.Wait(); n.goModule != nil {
 		n.goModule.AwaitEvents(ctx)

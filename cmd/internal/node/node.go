@@ -33,7 +33,9 @@ import (
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/gate"
+	"github.com/thronggrid/throng/grid/gift"
 	"github.com/thronggrid/throng/grid/index"
+	"github.com/thronggrid/throng/grid/leaderboard/renamer"
 	"github.com/thronggrid/throng/grid/matchmaker"
 	"github.com/thronggrid/throng/grid/record/outbox"
 	"github.com/thronggrid/throng/grid/script/deploy"
@@ -44,6 +46,7 @@ import (
 	"github.com/thronggrid/throng/netio/admin/develop"
 	"github.com/thronggrid/throng/netio/admin/operator"
 	"github.com/thronggrid/throng/netio/credential"
+	"github.com/thronggrid/throng/netio/mail"
 	"github.com/thronggrid/throng/netio/purchase"
 	"github.com/thronggrid/throng/netio/social"
 	"github.com/thronggrid/throng/shard/assembly"
@@ -106,6 +109,9 @@ type Node struct {
 	gameDatabase *gamedb.Database
 	scriptConfig atomic.Pointer[nk.Config]
 	stores       *purchase.Stores
+	mailer       *mail.Mailer
+	gifts        *gift.Deliverer
+	renamer      *renamer.Renamer
 
 	secrets     secrets
 	tokens      *credential.Tokens

@@ -199,3 +199,15 @@ func (n *Node) maintainDatabase(ctx context.Context, level uint64) {
 		}
 	}
 }
+
+// expireRows deletes expired rows, such as old reports, while this node leads the first slot.
+func (n *Node) expireRows(ctx context.Context, records record.Store) {
+	for clock.Sleep(ctx, n.clock, 5*time.Minute) == nil {
+		if !n.core.LeadsSlot(0) {
+			continue
+		}
+		if err := slot.Expire(ctx, records, n.clock.Micros()); err != nil && ctx.Err() == nil {
+			n.log.Warn("deleting expired rows failed, and is retried", "error", err)
+		}
+	}
+}

@@ -29,8 +29,9 @@ type secrets struct {
 	peerTLS *tls.Config // nil without TLS between nodes
 	files   fileWatch
 
-	stores purchase.Settings
-	social map[string][]string // the login providers' secrets, by configuration key
+	stores       purchase.Settings
+	smtpPassword string
+	social       map[string][]string // the login providers' secrets, by configuration key
 
 	nakamaKeys atomic.Pointer[credential.NakamaKeys]
 	published  atomic.Pointer[cluster.Secrets] // nil until the node serves clients
@@ -107,6 +108,7 @@ func (n *Node) fingerprints(c *config.Config) map[string][]string {
 		"iap_google_credentials_file":      nonEmpty([]byte(s.stores.Google.Secret)),
 		"iap_huawei_client_secret_file":    nonEmpty([]byte(s.stores.HuaweiSecret)),
 		"iap_facebook_instant_secret_file": s.stores.FacebookSecrets,
+		"smtp_password_file":               nonEmpty([]byte(s.smtpPassword)),
 
 		"jwt_key_file":        s.jwtKeys,
 		"events_secret_file":  s.eventKeys,

@@ -3,6 +3,7 @@ package node
 import (
 	"errors"
 	"io/fs"
+	"slices"
 
 	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/cmd/internal/secret"
@@ -59,5 +60,5 @@ func CheckSecrets(c *config.Config) (wrong config.Mistakes) {
 			wrong = append(wrong, c.FileError(one.key, err))
 		}
 	}
-	return append(wrong, checkStoreSecrets(c)...)
+	return slices.Concat(wrong, checkStoreSecrets(c), checkMailFiles(c))
 }

@@ -19,7 +19,7 @@ func (n *Node) reloadSecrets(c *config.Config) (changed bool) {
 	for _, reload := range []func(*config.Config) error{
 		n.reloadServerKeys, n.reloadAdminTokens, n.reloadTokenKeys, n.reloadJWTKeys,
 		n.loadNakamaKeys,
-		n.configureStores,
+		n.configureStores, n.configureMailer,
 		n.reloadEventKeys, n.reloadPeerCredentials, n.reloadDatabaseCredentials, n.configureScripts,
 		n.configureSocial, n.reloadClientTLS,
 	} {

@@ -25,7 +25,9 @@ import (
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/slot"
+	"github.com/thronggrid/throng/grid/gift"
 	"github.com/thronggrid/throng/grid/index"
+	"github.com/thronggrid/throng/grid/leaderboard/renamer"
 	"github.com/thronggrid/throng/grid/matchmaker"
 	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/grid/record/commit"
@@ -124,6 +126,9 @@ func (n *Node) prepare() error {
 	if err := n.openStores(); err != nil {
 		return err
 	}
+	if err := n.openMailer(); err != nil {
+		return err
+	}
 	return n.readSecrets()
 }
 
@@ -185,6 +190,8 @@ func (n *Node) serveClients(ctx context.Context, s *grid.Services) (err error) {
 	if n.goModule != nil {
 		s.Published = n.goModule.Published
 	}
+	n.gifts, n.renamer = gift.NewDeliverer(s, n.log), renamer.New(s, n.log)
+	s.Mailer, s.Gifts, s.Renamed = n.mailer, n.gifts, n.renamer.Add
 	edge := n.edgeOptions(s)
 	n.calls, s.Calls = edge.Calls, edge.Calls
 	n.matches.Connect(n.calls)
@@ -204,6 +211,9 @@ func (n *Node) serveClients(ctx context.Context, s *grid.Services) (err error) {
 	if n.matches.Follow(); n.goModule != nil {
 		edge.Sockets = n.goModule.Sockets()
 	}
+	if s.Records != nil {
+		n.gifts.Refresh(ctx)
+	}
 	n.edge, err = netio.Start(edge)
 	return err
 }
@@ -216,7 +226,11 @@ func (n *Node) startBackground(s grid.Services) {
 		n.outbox = outbox.Start(s, n.log)
 		n.background.Go(func() { n.indexSenders(ctx, s.Archive) })
 		n.background.Go(func() { n.stores.Run(ctx) })
+		n.background.Go(func() { n.mailer.Run(ctx) })
+		n.background.Go(func() { n.gifts.Run(ctx, n.core.Router.Origin()) })
+		n.background.Go(func() { n.expireRows(ctx, s.Records) })
 	}
+	n.background.Go(func() { n.renamer.Run(ctx) })
 	n.matcher = matchmaker.Start(matchmaker.Options{Calls: n.calls, Clock: n.clock, Log: n.log,
 		Records: s.Records, Hooks: n.scripts.Matchmaker,
 		Leads: func() bool { return n.core.LeadsSlot(matchmaker.Home()) }})
@@ -263,7 +277,7 @@ func (n *Node) edgeOptions(s *grid.Services) netio.Options {
 		Logger: n.log, ShardOf: n.core.Shards.ShardOf, Budgets: n.budgets, Cores: n.cores})
 	accounts.Calls = calls
 	return netio.Options{
-		Calls:  calls,
+		Calls: calls, Gifts: n.gifts,
 		Limits: &limits, Transport: n.transport,
 		Addr: c.Clients.Addr, GRPCAddr: c.Clients.GRPCAddr, Loops: n.cores, Ops: calls.Ops(),
 		Shards: shards, Relays: n.core.Forwarder, Matches: n.matches, Exited: n.core.Exited,

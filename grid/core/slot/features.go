@@ -3,6 +3,7 @@ package slot
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
@@ -26,6 +27,7 @@ func Ops(s *grid.Services) (all []grid.Op) {
 	s.DeleteUser = func(ctx context.Context, user grid.ID) error {
 		return deleteUser(ctx, s, user)
 	}
+	s.Ops = func() []grid.Op { return all }
 	s.ShadowUser = func(ctx context.Context, user grid.ID, shadowed bool) error {
 		return shadowUser(ctx, s.Calls, user, shadowed)
 	}
@@ -159,6 +161,16 @@ func Recover(ctx context.Context, store record.Store, of func(grid.Slot) *Slot) 
 		}
 	}
 	return nil
+}
+
+// Expire deletes the rows that features no longer need at the given time, in Unix microseconds.
+func Expire(ctx context.Context, store record.Store, now int64) (err error) {
+	for i := range features.All {
+		if expire := features.All[i].Expire; expire != nil {
+			err = errors.Join(err, expire(ctx, store, now))
+		}
+	}
+	return err
 }
 
 // OnlyStored describes some data that exists only in the record tables and would be lost without

@@ -47,6 +47,7 @@ func TestSubject(t *testing.T) {
 	more := leaderboard.AttemptsRequest{Board: "b", Owner: grid.ID{1}}
 	gone := leaderboard.DeleteRequest{Board: "b"}
 	keep := leaderboard.KeepRequest{Board: "b", Seconds: 1}
+	edit := leaderboard.EditRequest{Board: "b"}
 	end := session.EndRequest{Session: 9}
 	join := session.JoinRequest{User: caller.User, Key: string(grid.AppendKey(nil, grid.StreamRoom, "lobby"))}
 	leave := session.LeaveRequest{User: join.User, Key: join.Key}
@@ -54,6 +55,7 @@ func TestSubject(t *testing.T) {
 		leaderboard.KindCreate:      {board.Fields(), []func([]byte) []byte{board.Append}, "b"},
 		leaderboard.KindDelete:      {gone.Fields(), []func([]byte) []byte{gone.Append}, "b"},
 		leaderboard.KindKeep:        {keep.Fields(), []func([]byte) []byte{keep.Append}, "b"},
+		leaderboard.KindEdit:        {edit.Fields(), []func([]byte) []byte{edit.Append}, "b"},
 		leaderboard.KindSubmit:      {score.Fields(), []func([]byte) []byte{score.Append}, "b"},
 		leaderboard.KindWrite:       {write.Fields(), []func([]byte) []byte{write.Append}, "b"},
 		leaderboard.KindAttempt:     {write.Fields(), []func([]byte) []byte{write.Append}, "b"},

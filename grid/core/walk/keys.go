@@ -63,12 +63,21 @@ func Keys(ctx context.Context, c grid.Calls, kind grid.Kind, r KeyRange) ([]stri
 
 // AppendKeys answers a query from Keys with the keys of one slot's map.
 func AppendKeys[V any](out, query []byte, m *btree.Map[string, V]) ([]byte, error) {
+	return AppendKeysOf(out, query, func(from string, yield func(string) bool) {
+		m.Ascend(from, func(key string, _ V) bool { return yield(key) })
+	})
+}
+
+// AppendKeysOf is like AppendKeys. The function lists the keys that are >= from, in order.
+func AppendKeysOf(
+	out, query []byte, ascend func(from string, yield func(string) bool),
+) ([]byte, error) {
 	q, err := decodeKeysQuery(new(pack.NewCursor(query)))
 	if err != nil {
 		return out, fault.Of(err)
 	}
 	var keys []string
-	m.Ascend(max(q.prefix, q.after+"\x00"), func(key string, _ V) bool {
+	ascend(max(q.prefix, q.after+"\x00"), func(key string) bool {
 		if !strings.HasPrefix(key, q.prefix) || q.before != "" && key >= q.before {
 			return false
 		}

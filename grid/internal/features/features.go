@@ -8,22 +8,27 @@ import (
 	"github.com/thronggrid/throng/grid/bundle"
 	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/chat/history"
+	"github.com/thronggrid/throng/grid/chat/revision"
 	"github.com/thronggrid/throng/grid/core/audit"
 	"github.com/thronggrid/throng/grid/core/bulk"
 	"github.com/thronggrid/throng/grid/core/staff"
 	"github.com/thronggrid/throng/grid/directory"
 	"github.com/thronggrid/throng/grid/event/custom"
 	"github.com/thronggrid/throng/grid/friend"
+	"github.com/thronggrid/throng/grid/gift"
 	"github.com/thronggrid/throng/grid/group"
 	"github.com/thronggrid/throng/grid/index"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/matchmaker"
+	"github.com/thronggrid/throng/grid/note"
 	"github.com/thronggrid/throng/grid/notification"
 	"github.com/thronggrid/throng/grid/party"
 	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/grid/profile"
 	"github.com/thronggrid/throng/grid/purchase"
+	"github.com/thronggrid/throng/grid/recovery"
+	"github.com/thronggrid/throng/grid/report"
 	"github.com/thronggrid/throng/grid/script/function"
 	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/script/module"
@@ -64,4 +69,9 @@ var All = []grid.Feature{
 	staff.Feature,
 	audit.Feature,
 	purchase.Feature,
+	revision.Feature,
+	report.Feature,
+	note.Feature,
+	recovery.Feature,
+	gift.Feature,
 }

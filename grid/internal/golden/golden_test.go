@@ -145,12 +145,22 @@ func compare(t *testing.T, name string, got []string) {
 	got = slices.DeleteFunc(got, func(line string) bool {
 		return strings.Contains(line, " query 059b slot=2191 91c413088f74c7aa5219560252828c269064fbdb6786 ")
 	})
-	want, same := recording(t, name), 0
+	// Deleting an account now also deletes its rows in newer tables, and the friend requests that it has sent. A list
+	// of notifications reads the current names of their senders.
+	declared := recording(t, "declared")
+	changed := func(line string) bool {
+		f := strings.Fields(line)
+		return f[1] == "delete" && !slices.Contains(declared, f[2]+" table") ||
+			name == "friends" && f[0] == "32:account.delete" && strings.HasPrefix(f[2], "notification") ||
+			strings.Contains(line, ":notification.list query 058d ")
+	}
+	got = slices.DeleteFunc(got, changed)
+	want, same := slices.DeleteFunc(recording(t, name), changed), 0
 	for same < min(len(want), len(got)) && want[same] == got[same] {
 		same++
 	}
 	if same < max(len(want), len(got)) {
 		from := func(lines []string) string { return strings.Join(lines[same:min(same+3, len(lines))], "\n\t") }
-		t.Errorf("%s:%d: d3e51e44 has\n\t%s\nbut this code has\n\t%s", pathOf(name), same+1, from(want), from(got))
+		t.Errorf("%s: d3e51e44 has\n\t%s\nbut this code has\n\t%s", pathOf(name), from(want), from(got))
 	}
 }

@@ -124,27 +124,37 @@ func (c Client) importNew(ctx context.Context, x *imported) (grid.ID, error) {
 	return a.User, err
 }
 
-// restore replaces a user's metadata, wallet and storage objects, and applies the profile update p,
-// all in one transaction. It reads the current wallet and objects before that transaction, so
-// anything that the user gains in between is kept.
 func (c Client) restore(ctx context.Context, x *imported, p profile.UpdateRequest) error {
 	p.Metadata = new(cmp.Or(x.Account.User.Metadata, "{}"))
+	var objects []storage.Object
+	for _, o := range x.Objects {
+		objects = append(objects, storage.Object{Collection: o.Collection, Key: o.Key,
+			Owner: p.User, Value: o.Value, Read: storage.AccessOf(o.Read),
+			Write: storage.AccessOf(o.Write)})
+	}
+	return c.Restore(ctx, p, x.amounts, objects)
+}
+
+// Restore replaces a user's wallet and storage objects, and applies the profile update p, all in
+// one transaction. It reads the current wallet and objects before that transaction, so anything
+// that the user gains in between is kept.
+func (c Client) Restore(
+	ctx context.Context, p profile.UpdateRequest, amounts wallet.Amounts, objects []storage.Object,
+) error {
 	current, err := Do(ctx, c, wallet.Get, &wallet.GetRequest{User: p.User})
 	if err != nil {
 		return err
 	}
 	delta := make(wallet.Amounts)
-	maps.Copy(delta, x.amounts)
+	maps.Copy(delta, amounts)
 	for currency, n := range current.Amounts {
 		delta[currency] -= n
 	}
-	b := Batch{Profiles: []profile.UpdateRequest{p},
+	b := Batch{Profiles: []profile.UpdateRequest{p}, Writes: objects,
 		Wallets: []wallet.Change{{User: p.User, Amounts: delta, Metadata: `{"reason":"import"}`}}}
 	keep := make(map[storage.ObjectID]bool)
-	for _, o := range x.Objects {
-		object := storage.Object{Collection: o.Collection, Key: o.Key, Owner: p.User,
-			Value: o.Value, Read: storage.AccessOf(o.Read), Write: storage.AccessOf(o.Write)}
-		b.Writes, keep[object.ID()] = append(b.Writes, object), true
+	for _, o := range objects {
+		keep[o.ID()] = true
 	}
 	for r, more := (storage.ListRequest{Owner: p.User}), true; more; more = r.Cursor != nil {
 		page, err := Do(ctx, c, storage.List, &r)

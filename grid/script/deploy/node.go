@@ -22,6 +22,7 @@ import (
 	"github.com/thronggrid/throng/grid/matchmaker"
 	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/grid/script"
+	"github.com/thronggrid/throng/grid/script/callback"
 	"github.com/thronggrid/throng/grid/script/function"
 	"github.com/thronggrid/throng/grid/script/module"
 	"github.com/thronggrid/throng/grid/script/source"
@@ -398,6 +399,14 @@ func (n *Node) Matchmaker() matchmaker.Hooks {
 func (n *Node) PurchaseCallback(store purchase.Store, subscription bool) purchase.Callback {
 	if v := n.current.Load(); v != nil {
 		return v.runtime.PurchaseCallback(store, subscription)
+	}
+	return nil
+}
+
+// MailCallback returns the current modules' function that sends e-mails, or nil.
+func (n *Node) MailCallback() callback.MailFunc {
+	if v := n.current.Load(); v != nil {
+		return v.runtime.MailCallback()
 	}
 	return nil
 }

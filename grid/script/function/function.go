@@ -1,6 +1,6 @@
 // Package function defines the operation that calls a game's custom RPC functions by name. Players,
 // backends and scripts can call them over any protocol. grid.Services.Functions implements them; a
-// node without scripts has none.
+// node without scripts has only the built-in functions.
 package function
 
 import (
@@ -60,11 +60,15 @@ var Feature = grid.Feature{
 	Kinds: 0x0F00,
 	Since: 2,
 	Ops: func(s grid.Services) []grid.Op {
+		builtIn := newBuiltIns(&s)
 		serve := func(ctx context.Context, c *grid.Caller, r *Request) (Reply, error) {
-			if s.Functions == nil {
-				return Reply{}, ErrNone
+			payload, err := "", error(ErrNone)
+			if s.Functions != nil && !(isGuest(c) && IsBuiltIn(r.Name)) {
+				payload, err = s.Functions.Call(ctx, c, r.Name, r.Payload, r.Query)
 			}
-			payload, err := s.Functions.Call(ctx, c, r.Name, r.Payload, r.Query)
+			if err == error(ErrNone) && IsBuiltIn(r.Name) {
+				payload, err = builtIn.call(ctx, c, r)
+			}
 			if err == nil && len(payload) > ReplyBytesMax {
 				err = fault.New(fault.Internal, "the function returned %d bytes: it may return %d",
 					len(payload), ReplyBytesMax)

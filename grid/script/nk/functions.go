@@ -59,6 +59,7 @@ var Families = append([]Family{
 		whileLoading("register_storage_index", registerIndex),
 		whileLoading("register_storage_index_filter", registerIndexFilter),
 		whileLoading("register_shutdown", registerSingle(Shutdown)),
+		whileLoading("register_mail", registerSingle(Mail)),
 	}},
 	{"Server", []Function{
 		{"get_context", getContext},

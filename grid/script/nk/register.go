@@ -29,6 +29,7 @@ const (
 	Before      = "before"
 	After       = "after"
 	Shutdown    = "shutdown"
+	Mail        = "mail"
 	IndexFilter = "storage_index_filter"
 	Matched     = "matchmaker"
 	Override    = "matchmaker_override"
@@ -77,6 +78,9 @@ func (c Call) register(mode, name string, fn Value) {
 // nk.register_matchmaker_override
 // Differs: Nakama offers it only in Go; it [chooses among candidate
 // groups](../howto/matchmaker.md#lua)
+//
+// nk.register_mail
+// Differs: Throng only: the function sends [the e-mails with codes](../howto/recovery.md)
 //
 // nk.register_shutdown
 // Differs: has the normal time limit of a call; clients are still served while it runs

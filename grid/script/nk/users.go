@@ -24,14 +24,14 @@ func usersGetUsername(c Call) {
 func usersGetRandom(c Call) { c.returnUsers(c.api.RandomUsers(c.CallContext(), c.randomCount())) }
 
 // nk.users_search(text: string, field?: "name" | "username" | "display_name" | "email",
-// limit?: number, cursor?: string): Users & Page - Finds players by the beginning of a name, or by
-// email address.
-// Differs: Throng only: `(text, field, limit, cursor)` [finds
+// limit?: number, cursor?: string, inside?: boolean): Users & Page - Finds players by the beginning
+// or any part of a name, or by email address.
+// Differs: Throng only: `(text, field, limit, cursor, inside)` [finds
 // players](../howto/sql.md#search-for-players) by name or email address
 func usersSearch(c Call) {
 	page := must(c, "failed to search users", account.Search, &account.SearchRequest{
 		Text: c.CheckString(1), Field: c.OptString(2, ""),
-		Limit: c.limit(3, account.SearchPageMax), Cursor: c.cursor(4)})
+		Limit: c.limit(3, account.SearchPageMax), Cursor: c.cursor(4), Inside: c.OptBool(5, false)})
 	users, err := backend.JoinUsers(c.CallContext(), c.api.Client, page.Users,
 		func(r account.SearchResult) grid.ID { return r.User },
 		func(_ *account.SearchResult, u nakama.User) nakama.User { return u })

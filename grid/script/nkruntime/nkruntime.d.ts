@@ -207,8 +207,8 @@ declare namespace nkruntime {
     accountExportId(userId: string): string;
     /** Restores exported data into a new or existing account. */
     accountImportId(data: string, userId?: string | null): Account;
-    /** Finds players by the beginning of a name, or by email address. */
-    usersSearch(text: string, field?: "name" | "username" | "display_name" | "email" | null, limit?: number | null, cursor?: string | null): Users & Page;
+    /** Finds players by the beginning or any part of a name, or by email address. */
+    usersSearch(text: string, field?: "name" | "username" | "display_name" | "email" | null, limit?: number | null, cursor?: string | null, inside?: boolean | null): Users & Page;
     /** Looks up public profiles by ID. */
     usersGetId(userIds: string[] | null, facebookIds?: string[] | null): User[];
     /** Looks up public profiles by username. */
@@ -487,6 +487,40 @@ declare namespace nkruntime {
     purchaseGrant(purchase: ValidatedPurchase, changeset?: {[currency: string]: number}, writes?: StorageWriteRequest[] | null): boolean;
     /** Changes how long a board or tournament keeps its past periods. */
     boardKeep(board?: string | null, seconds?: number | null): { records: number };
+    /** Corrects a tournament's texts, or moves its end. */
+    tournamentEdit(board?: string | null, title?: string | null, description?: string | null, end?: number | null): void;
+    /** Stops a player's chat for a while, or lifts a mute. */
+    accountMute(user?: string | null, seconds?: number | null, reason?: string | null): void;
+    /** Moves a login from one account to another. */
+    accountMoveLogin(user?: string | null, identity?: { provider?: string; id?: string }): { from: string };
+    /** Reports a player or a chat message. */
+    reportCreate(user?: string | null, reason?: string | null, details?: string | null, channel?: string | null, message?: string | null, by?: string | null): void;
+    /** Lists the players with open reports. */
+    reportQueue(limit?: number | null, cursor?: string | null): { players: Array<{ user: string; username: string; open: number; since: number; reason: string; last: number }>; next: string | null };
+    /** Lists the reports about a player. */
+    reportList(user?: string | null, limit?: number | null, cursor?: string | null): { reports: Array<{ number: number; expires: number; reporter: string; created: number; reason: string; details: string; username: string; displayName: string; channel: string; seq: number; messages: Array<{ seq: number; time: number; sender: string; username: string; content: string; removed: boolean; earlier: Array<string> }> }>; closed: number; last: number; next: string | null };
+    /** Closes the reports about a player. */
+    reportClose(user?: string | null, last?: number | null): void;
+    /** Adds a note to an account. */
+    noteAdd(user?: string | null, text?: string | null, author?: string | null, id?: string | null): void;
+    /** Lists the notes on an account, newest first. */
+    noteList(user?: string | null, limit?: number | null, cursor?: string | null): { notes: Array<{ id: string; created: number; author: string; text: string }>; next: string | null };
+    /** Deletes a note. */
+    noteRemove(user?: string | null, id?: string | null): void;
+    /** E-mails a code that resets a password. */
+    recoverySendReset(email?: string | null, language?: string | null): void;
+    /** Sets a new password, and ends all of the account's sessions and logins. */
+    recoveryReset(email?: string | null, code?: string | null, password?: string | null): void;
+    /** E-mails a code that verifies the account's address. */
+    recoverySendVerification(user?: string | null, language?: string | null): void;
+    /** Marks the account's address as verified. */
+    recoveryVerify(user?: string | null, code?: string | null): void;
+    /** Sends a gift to all players, or to a list. */
+    giftSend(name?: string | null, amounts?: Record<string, number> | null, subject?: string | null, content?: string | null, code?: number | null, days?: number | null, users?: Array<string> | null, everyone?: boolean | null, dryRun?: boolean | null): { name: string; ends: number; number: number; amounts: Record<string, number>; subject: string; content: string; code: number; listed: number; sent: number; stopped: boolean };
+    /** Lists the gifts, newest first. */
+    giftList(limit?: number | null, cursor?: string | null): { gifts: Array<{ name: string; ends: number; number: number; amounts: Record<string, number>; subject: string; content: string; code: number; listed: number; sent: number; stopped: boolean }>; next: string | null };
+    /** Ends a gift. */
+    giftStop(name?: string | null): { name: string; ends: number; number: number; amounts: Record<string, number>; subject: string; content: string; code: number; listed: number; sent: number; stopped: boolean };
   }
 
   // Registration
@@ -510,6 +544,18 @@ declare namespace nkruntime {
   type StorageIndexFilterFunction = Handler<[object: StorageObject], boolean>;
   type CronFunction = Handler<[due: number]>;
   type ShutdownFunction = Handler<[]>;
+  /** An e-mail with a one-time code. The subject and the body come from its template. */
+  interface Mail {
+    purpose: "reset" | "verify";
+    to: string;
+    language: string;
+    code: string;
+    user: string;
+    username: string;
+    subject: string;
+    body: string;
+  }
+  type MailFunction = Handler<[mail: Mail]>;
 
   /** Registers handlers. It works only while InitModule runs. */
   interface Initializer {
@@ -538,6 +584,8 @@ declare namespace nkruntime {
     registerStorageIndexFilter(index: string, fn: StorageIndexFilterFunction): void;
     /** Runs on a node that is about to stop. */
     registerShutdown(fn: ShutdownFunction): void;
+    /** Throng only: sends the e-mails of account recovery, in place of the SMTP server. */
+    registerMail(fn: MailFunction): void;
     /** Returns the server's settings, without secrets. */
     getConfig(): Config;
     /** Checks or changes a socket message before the server handles it. */

@@ -8,7 +8,7 @@ import (
 	"github.com/thronggrid/throng/netio/admin/route"
 )
 
-// The routes that ban players.
+// The routes that ban and mute players.
 var (
 	BanPlayer = route.New(route.Spec{Name: "player.ban", Pattern: "POST /admin/players/ban",
 		Doc: "Ban a player", Scope: route.PlayersWrite, Changes: true}, banPlayer)
@@ -21,7 +21,10 @@ var (
 		Pattern: "POST /admin/players/unshadow", Doc: "Lift a shadow ban",
 		Scope: route.PlayersWrite, Changes: true}, setShadowed(false))
 
-	banRoutes = route.List(BanPlayer, UnbanPlayer, ShadowPlayer, UnshadowPlayer)
+	MutePlayer = route.New(route.Spec{Name: "player.mute", Pattern: "POST /admin/players/mute",
+		Doc: "Mute a player, or lift a mute", Scope: route.PlayersWrite, Changes: true}, mutePlayer)
+
+	banRoutes = route.List(BanPlayer, UnbanPlayer, ShadowPlayer, UnshadowPlayer, MutePlayer)
 )
 
 // BanRequest bans a player, and replaces the reason and end of any earlier ban.
@@ -48,4 +51,19 @@ func setShadowed(shadowed bool) func(*route.Call, *PlayerRequest) (route.Empty, 
 		return changePlayer(c, q.User, account.Shadow,
 			&account.ShadowRequest{User: grid.ID(q.User), Shadowed: shadowed})
 	}
+}
+
+// MuteRequest stops a player's chat, and replaces any earlier mute.
+type MuteRequest struct {
+	User    route.ID `json:"user_id" audit:"target"`
+	Seconds *int     `json:"seconds" audit:"detail"` // 0 lifts the mute
+	Reason  string   `json:"reason,omitempty" audit:"detail"`
+}
+
+func mutePlayer(c *route.Call, q *MuteRequest) (route.Empty, error) {
+	if q.Seconds == nil {
+		return route.Empty{}, invalid("seconds is required")
+	}
+	return changePlayer(c, q.User, account.Mute,
+		&account.MuteRequest{User: grid.ID(q.User), Seconds: int64(*q.Seconds), Reason: q.Reason})
 }

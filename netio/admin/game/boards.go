@@ -23,12 +23,16 @@ var (
 	CreateBoard = route.New(route.Spec{Name: "board.create", Pattern: "POST /admin/boards/create",
 		Doc: "Create a leaderboard or tournament", Scope: route.BoardsManage, Changes: true,
 		BodyBytes: 8 * leaderboard.BoardMetadataBytesMax}, createBoard)
+	CreateTournament = route.New(route.Spec{Name: "tournament.create",
+		Pattern: "POST /admin/tournaments/create", Doc: "Create a tournament",
+		Scope: route.TournamentsWrite, Changes: true,
+		BodyBytes: 8 * leaderboard.BoardMetadataBytesMax}, createTournament)
 	DeleteBoard = route.New(route.Spec{Name: "board.delete", Pattern: "POST /admin/boards/delete",
 		Doc: "Delete a leaderboard or tournament", Scope: route.BoardsManage, Changes: true},
 		deleteBoard)
 
 	boardRoutes = route.List(ListBoards, ListTournaments, GetBoard, CreateBoard, DeleteBoard,
-		RunResets)
+		CreateTournament, RunResets)
 )
 
 // BoardRequest names a leaderboard or tournament.
@@ -228,6 +232,13 @@ func createBoard(c *route.Call, q *BoardSettings) (done route.Empty, err error) 
 		err = fault.New(fault.AlreadyExists, "%.128q already exists: choose another id", q.Board)
 	}
 	return done, err
+}
+
+func createTournament(c *route.Call, q *BoardSettings) (route.Empty, error) {
+	if q.Tournament == nil {
+		return route.Empty{}, invalid("tournament is required")
+	}
+	return createBoard(c, q)
 }
 
 func deleteBoard(c *route.Call, q *BoardRequest) (route.Empty, error) {

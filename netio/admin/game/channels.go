@@ -26,13 +26,21 @@ type ChannelRequest struct {
 	Channel string `json:"channel" audit:"target"`
 }
 
-// key returns the channel's stream key.
-func (q *ChannelRequest) key() (string, error) {
+// key returns the channel's stream key, if the caller may read the channel.
+func (q *ChannelRequest) key(c *route.Call) (string, error) {
 	key, ok := jsonform.ParseStream(q.Channel)
 	if !ok {
 		return "", invalid("channel must be room:NAME, group:ID or direct:ID:ID")
 	}
-	return key, nil
+	return key, checkPrivate(c, grid.StreamKind(key[0]))
+}
+
+// checkPrivate returns an error if the caller may not read the channels of a kind.
+func checkPrivate(c *route.Call, kind grid.StreamKind) error {
+	if kind == grid.StreamRoom {
+		return nil
+	}
+	return c.Require(route.PrivateRead)
 }
 
 // ChatChannel describes a chat channel.
@@ -68,7 +76,7 @@ func readChannel(c *route.Call, key string) (ChatChannel, error) {
 }
 
 func getChannel(c *route.Call, q *ChannelRequest) (ChatChannel, error) {
-	key, err := q.key()
+	key, err := q.key(c)
 	if err != nil {
 		return ChatChannel{}, err
 	}
@@ -92,6 +100,8 @@ func listChannels(c *route.Call, q *ChannelsRequest) (list ChannelList, _ error)
 	kind, known := grid.StreamKindOf(q.Kind)
 	if !known {
 		return list, invalid("unknown kind %.32q: use room, group or direct", q.Kind)
+	} else if err := checkPrivate(c, kind); err != nil {
+		return list, err
 	} else if len(q.Prefix) > grid.StreamNameBytesMax {
 		return list, nil // no channel has such a long name
 	}

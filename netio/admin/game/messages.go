@@ -8,8 +8,9 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/chat"
+	"github.com/thronggrid/throng/grid/chat/revision"
 	"github.com/thronggrid/throng/grid/core/call"
-	"github.com/thronggrid/throng/grid/core/walk"
+	"github.com/thronggrid/throng/grid/core/jsonform"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/admin/route"
 )
@@ -20,12 +21,16 @@ var (
 		Doc: "Read a channel's history", Scope: route.SocialRead}, listMessages)
 	PlayerMessages = route.New(route.Spec{Name: "player.messages",
 		Pattern: "GET /admin/players/messages", Doc: "List a player's chat messages",
-		Scope: route.SocialRead}, playerMessages)
+		Scope: route.SocialRead, Slow: true}, playerMessages)
 	RemoveMessage = route.New(route.Spec{Name: "message.remove",
 		Pattern: "POST /admin/messages/remove", Doc: "Remove a chat message",
 		Scope: route.SocialWrite, Changes: true}, removeMessage)
+	RemoveMessages = route.New(route.Spec{Name: "player.remove_messages",
+		Pattern: "POST /admin/players/messages/remove",
+		Doc:     "Remove several of a player's messages",
+		Scope:   route.SocialWrite, Changes: true, Slow: true, BodyBytes: 1 << 20}, removeMessages)
 
-	messageRoutes = route.List(ListMessages, PlayerMessages, RemoveMessage)
+	messageRoutes = route.List(ListMessages, PlayerMessages, RemoveMessage, RemoveMessages)
 )
 
 // MessageRequest names a chat message.
@@ -42,10 +47,14 @@ type ChatMessage struct {
 	Username     string    `json:"username"`                // at the time of sending
 	Time         time.Time `json:"time"`
 	Content      string    `json:"content"`
-	Event        string    `json:"event,omitempty"` // a group's event, such as "joined"
-	Edited       bool      `json:"edited"`
-	Removed      bool      `json:"removed"`
-	Shadowed     bool      `json:"shadowed"` // hidden from other players by a shadow ban
+	// Earlier holds what the sender wrote before editing or removing the message, oldest first. It
+	// needs the scope reports.read.
+	Earlier       []string `json:"earlier,omitempty"`
+	SenderDeleted bool     `json:"sender_deleted,omitempty"`
+	Event         string   `json:"event,omitempty"` // a group's event, such as "joined"
+	Edited        bool     `json:"edited"`
+	Removed       bool     `json:"removed"`
+	Shadowed      bool     `json:"shadowed"` // hidden from other players by a shadow ban
 }
 
 func chatMessage(key string, m *chat.Message) ChatMessage {
@@ -53,7 +62,7 @@ func chatMessage(key string, m *chat.Message) ChatMessage {
 		Edited: m.Revision > 0 && !m.Removed, Removed: m.Removed, Shadowed: m.Shadowed}
 	x.Channel, x.Seq = grid.StreamText([]byte(key)), m.Seq
 	if m.Sender != grid.ServersUser() {
-		x.Sender = route.ID(m.Sender)
+		x.Sender, x.SenderDeleted = route.ID(m.Sender), m.Sender == grid.ID{}
 	}
 	if events := m.Note.Words(); m.Note > 0 && int(m.Note) < len(events) {
 		x.Event = events[m.Note]
@@ -75,7 +84,7 @@ type MessageList struct {
 }
 
 func listMessages(c *route.Call, q *MessagesRequest) (list MessageList, _ error) {
-	key, badKey := q.key()
+	key, badKey := q.key(c)
 	from, err := numberCursor(q.Cursor)
 	if err = cmp.Or(badKey, err); err != nil {
 		return list, err
@@ -88,7 +97,24 @@ func listMessages(c *route.Call, q *MessagesRequest) (list MessageList, _ error)
 	if len(page.Messages) > 0 && page.Messages[0].Seq > max(page.First, 1) {
 		list.Cursor = strconv.FormatUint(page.Messages[0].Seq-1, 10)
 	}
-	return list, err
+	return list, cmp.Or(err, addEarlier(c, list.Messages))
+}
+
+// addEarlier adds the earlier texts to the messages that were edited or removed.
+func addEarlier(c *route.Call, all []ChatMessage) (err error) {
+	texts := map[route.ID]revision.List{}
+	for i := 0; i < len(all) && err == nil && c.Actor.Has(route.ReportsRead); i++ {
+		m := &all[i]
+		if !m.Edited && !m.Removed || m.Sender == (route.ID{}) {
+			continue
+		}
+		if _, known := texts[m.Sender]; !known {
+			texts[m.Sender], err = revision.By(c, c.Calls, grid.ID(m.Sender))
+		}
+		key, _ := jsonform.ParseStream(m.Channel)
+		m.Earlier = texts[m.Sender].Of(key, m.Seq)
+	}
+	return err
 }
 
 func readMessage(c *route.Call, key string, seq uint64) (*chat.Message, error) {
@@ -101,28 +127,8 @@ func readMessage(c *route.Call, key string, seq uint64) (*chat.Message, error) {
 	return &page.Messages[0], nil
 }
 
-func playerMessages(c *route.Call, q *PlayerPageRequest) (MessageList, error) {
-	sent, cursor, err := walkPage(q, func(r *walk.Request) ([]chat.SentMessage, []byte, error) {
-		page, err := route.Do(c, chat.Sent, r)
-		return page.Messages, page.Next, err
-	})
-	if err != nil {
-		return MessageList{}, err
-	}
-	// Read each message from its channel, because the archive may not have a recent removal yet.
-	all, err := fetchEach(sent, func(s chat.SentMessage) (x ChatMessage, _ error) {
-		m, err := readMessage(c, s.Key, s.Seq)
-		if err == nil {
-			x = chatMessage(s.Key, m)
-			x.ChannelTitle = channelTitle(c, s.Key)
-		}
-		return x, err
-	})
-	return MessageList{all, cursor}, err
-}
-
 func removeMessage(c *route.Call, q *MessageRequest) (done route.Empty, _ error) {
-	key, err := q.key()
+	key, err := q.key(c)
 	if err != nil {
 		return done, err
 	}
@@ -132,7 +138,11 @@ func removeMessage(c *route.Call, q *MessageRequest) (done route.Empty, _ error)
 	}
 	c.Detail("sender_id", route.ID(m.Sender))
 	c.Detail("player", m.Username)
-	_, err = call.Do(c, c.Calls, chat.Speaker(grid.ID{}, grid.Names{}), chat.Remove,
-		&chat.RemoveRequest{Key: key, Seq: q.Seq, ImportedID: m.ImportedID})
-	return done, err
+	return done, remove(c, key, m)
+}
+
+func remove(c *route.Call, key string, m *chat.Message) error {
+	_, err := call.Do(c, c.Calls, chat.Speaker(grid.ID{}, grid.Names{}), chat.Remove,
+		&chat.RemoveRequest{Key: key, Seq: m.Seq, ImportedID: m.ImportedID})
+	return err
 }

@@ -2,12 +2,11 @@ package game
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
-	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/profile"
 	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/netio/admin/game/export"
@@ -25,9 +24,12 @@ var (
 		Doc: "Add a login, or set a password", Scope: route.PlayersLink, Changes: true}, linkLogin)
 	UnlinkLogin = route.New(route.Spec{Name: "player.unlink", Pattern: "POST /admin/players/unlink",
 		Doc: "Remove a login", Scope: route.PlayersWrite, Changes: true}, unlinkLogin)
+	MoveLogin = route.New(route.Spec{Name: "player.move_login",
+		Pattern: "POST /admin/players/move-login", Doc: "Move a login from another account",
+		Scope: route.PlayersLink, Changes: true, Slow: true}, moveLogin)
 
 	playerRoutes = route.List(
-		SearchPlayers, FindPlayer, GetPlayer, UpdatePlayer, LinkLogin, UnlinkLogin)
+		SearchPlayers, FindPlayer, GetPlayer, UpdatePlayer, LinkLogin, UnlinkLogin, MoveLogin)
 )
 
 // PlayerSummary is the part of an account that lists show.
@@ -40,21 +42,26 @@ type PlayerSummary struct {
 	BanReason   string    `json:"ban_reason,omitempty"`
 	BanUntil    time.Time `json:"ban_until,omitzero"` // omitted for a permanent ban
 	Shadowed    bool      `json:"shadowed"`
+	MutedUntil  time.Time `json:"muted_until,omitzero"` // omitted unless the player is muted
+	MuteReason  string    `json:"mute_reason,omitempty"`
 }
 
 func summaryOf(x *account.Account) PlayerSummary {
 	return PlayerSummary{User: route.ID(x.User), Username: x.Username, DisplayName: x.DisplayName,
 		Created: time.Unix(x.Created, 0).UTC(), Banned: x.Banned, BanReason: x.BanReason,
-		BanUntil: timeOf(x.BanUntil), Shadowed: x.Shadowed}
+		BanUntil: timeOf(x.BanUntil), Shadowed: x.Shadowed, MutedUntil: timeOf(x.MutedUntil),
+		MuteReason: x.MuteReason}
 }
 
 // Player is an account with its logins and profile. Device ids and custom ids are enough to log in,
-// so they are empty unless the caller has the scope players.export.
+// so they are empty unless the caller has the scope players.export. All logins
+// need private.read.
 type Player struct {
 	PlayerSummary
-	Online  bool              `json:"online"`
-	Logins  []export.Identity `json:"logins"`
-	Profile *export.Profile   `json:"profile,omitempty"` // omitted in a cluster without a database
+	Verified time.Time         `json:"verified,omitzero"` // when the e-mail address was verified
+	Online   bool              `json:"online"`
+	Logins   []export.Identity `json:"logins"`
+	Profile  *export.Profile   `json:"profile,omitempty"` // omitted in a cluster without a database
 }
 
 func getPlayer(c *route.Call, q *PlayerRequest) (p Player, _ error) {
@@ -62,10 +69,10 @@ func getPlayer(c *route.Call, q *PlayerRequest) (p Player, _ error) {
 	if err != nil {
 		return p, err
 	}
-	p.PlayerSummary = summaryOf(x)
+	p.PlayerSummary, p.Verified = summaryOf(x), timeOf(x.Verified*1e6)
 	for _, i := range x.Identities {
 		secret := i.Provider == account.Device || i.Provider == account.Custom
-		if secret && !c.Actor.Has(route.PlayersExport) {
+		if secret && !c.Actor.Has(route.PlayersExport) || !c.Actor.Has(route.PrivateRead) {
 			i.ID = ""
 		}
 		p.Logins = append(p.Logins, export.Identity(i))
@@ -129,10 +136,23 @@ func updatePlayer(c *route.Call, q *UpdatePlayerRequest) (route.Empty, error) {
 		_, err = route.Do(c, account.DisplayName,
 			&account.RenameRequest{User: id, Name: *q.DisplayName})
 	}
+	if err == nil && (q.Username != nil || q.DisplayName != nil) {
+		err = renameOnBoards(c, id)
+	}
 	if err == nil && edit != (profile.UpdateRequest{User: id}) {
 		_, err = route.Do(c, profile.Update, &edit)
 	}
 	return route.Empty{}, err
+}
+
+// renameOnBoards puts a player's current names on all of the player's scores. Unlike a player's own
+// rename, it takes effect at once, and also replaces older names.
+func renameOnBoards(c *route.Call, user grid.ID) error {
+	x, err := accounts(c).Get(c, user)
+	if err != nil || c.Level() < leaderboard.EditLevel {
+		return err
+	}
+	return leaderboard.Rename(c, c.Calls, leaderboard.Renaming{Owner: user, Names: x.Names})
 }
 
 // check validates the display name, and compares OldMetadata with the stored metadata.
@@ -148,41 +168,4 @@ func (q *UpdatePlayerRequest) check(c *route.Call) (err error) {
 		return errChanged("metadata")
 	}
 	return err
-}
-
-// PlayerLoginRequest names a player's login. The id is not audited, because it may be enough to
-// log in.
-type PlayerLoginRequest struct {
-	User     route.ID `json:"user_id" audit:"target"`
-	Provider string   `json:"provider" audit:"detail"`
-	ID       string   `json:"id"`
-}
-
-// AddLoginRequest adds a device id, or sets the custom id or the e-mail address and password.
-type AddLoginRequest struct {
-	PlayerLoginRequest
-	Password string `json:"password,omitempty"`
-}
-
-func linkLogin(c *route.Call, q *AddLoginRequest) (route.Empty, error) {
-	return changePlayer(c, q.User, account.Link, &account.LinkRequest{User: grid.ID(q.User),
-		Identity: account.Identity{Provider: q.Provider, ID: q.ID}, Password: q.Password})
-}
-
-func unlinkLogin(c *route.Call, q *PlayerLoginRequest) (done route.Empty, _ error) {
-	x, err := affected(c, q.User)
-	i := account.Identity{Provider: q.Provider, ID: q.ID}
-	switch {
-	case err != nil:
-		return done, err
-	case !slices.Contains(x.Identities, i):
-		return done, fault.New(fault.NotFound, "the player does not have this login")
-	case i.Provider == account.Email:
-		i.ID = "" // selects the stored address, even if it has capitals
-	}
-	_, err = route.Do(c, account.Unlink, &account.UnlinkRequest{User: x.User, Identity: i})
-	if fault.CodeOf(err) == fault.PermissionDenied {
-		err = invalid("this is the player's last way to log in: add another login first")
-	}
-	return done, err
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/thronggrid/throng/netio/admin/route"
 )
 
-// The routes that export and delete all of a player's data. Both accept a user id without an
+// The routes that export, delete and restore a player's data. They accept a user id without an
 // account, because data can be written for a player after the deletion.
 var (
 	ExportPlayer = route.Download(route.Spec{Name: "player.export",
@@ -22,8 +22,11 @@ var (
 	DeletePlayer = route.New(route.Spec{Name: "player.delete",
 		Pattern: "POST /admin/players/delete", Doc: "Delete a player and all their data",
 		Scope: route.PlayersDelete, Changes: true, Slow: true}, deletePlayer)
+	ImportPlayer = route.New(route.Spec{Name: "player.import",
+		Pattern: "POST /admin/players/import", Doc: "Restore a player from an export",
+		Scope: route.PlayersLink, Changes: true, Slow: true, BodyBytes: 32 << 20}, importPlayer)
 
-	privacyRoutes = route.List(ExportPlayer, DeletePlayer)
+	privacyRoutes = route.List(ExportPlayer, DeletePlayer, ImportPlayer)
 )
 
 // exportPageTimeout limits the time to read and send one page of an export. The whole export has no

@@ -18,7 +18,8 @@ var Routes = slices.Concat(
 	playerRoutes, banRoutes, privacyRoutes, sessionRoutes, walletRoutes, storageRoutes,
 	friendRoutes, notificationRoutes, purchaseRoutes,
 	groupRoutes, memberRoutes, boardRoutes, scoreRoutes, channelRoutes, messageRoutes,
-	matchRoutes, partyRoutes, matchmakerRoutes, exposedRoutes(),
+	matchRoutes, partyRoutes, matchmakerRoutes, turnRoutes, reportRoutes, noteRoutes, giftRoutes,
+	exposedRoutes(),
 )
 
 // exposedRoutes derives the routes of the operations that are declared with grid.Admin.

@@ -30,11 +30,14 @@ var (
 
 // Score is one owner's record in one period of a board.
 type Score struct {
-	Board    string    `json:"board"`
-	Period   int       `json:"period"` // see BoardPeriod.End
-	Owner    route.ID  `json:"owner_id"`
-	Username string    `json:"username"`
-	IsPlayer bool      `json:"is_player"`      // false for other owners, such as groups
+	Board    string   `json:"board"`
+	Period   int      `json:"period"` // see BoardPeriod.End
+	Owner    route.ID `json:"owner_id"`
+	Username string   `json:"username"`
+	IsPlayer bool     `json:"is_player"` // false for other owners, such as groups
+	Banned   bool     `json:"banned,omitempty"`
+	// ShownAs is the name that players see with the score, if it is not the current username.
+	ShownAs  string    `json:"shown_as,omitempty"`
 	Rank     int       `json:"rank,omitempty"` // 0 if unknown
 	Score    int64     `json:"score,string"`
 	Subscore int64     `json:"subscore,string"`
@@ -50,13 +53,21 @@ type ScoreList struct {
 
 func scoreList(c *route.Call, all []leaderboard.OwnedRecord, cursor string) (ScoreList, error) {
 	owners := convert(all, func(o leaderboard.OwnedRecord) grid.ID { return o.Record.Owner })
-	names, err := usernames(c, slices.Compact(owners))
+	players, err := accounts(c).Many(c, slices.Compact(owners), nil)
 	return ScoreList{convert(all, func(o leaderboard.OwnedRecord) Score {
 		r := &o.Record
-		name, isPlayer := names[r.Owner]
-		return Score{Board: o.Board, Period: int(o.End), Owner: route.ID(r.Owner),
-			Username: cmp.Or(name, r.Username), IsPlayer: isPlayer, Rank: r.Rank, Score: r.Score,
+		s := Score{Board: o.Board, Period: int(o.End), Owner: route.ID(r.Owner),
+			Username: r.Username, Rank: r.Rank, Score: r.Score,
 			Subscore: r.Subscore, Metadata: r.Metadata, Updated: timeOf(r.Stamp)}
+		for _, x := range players {
+			if x.User == r.Owner {
+				s.Username, s.IsPlayer, s.Banned = x.Username, true, x.Banned
+			}
+		}
+		if s.Username != r.Username {
+			s.ShownAs = r.Username
+		}
+		return s
 	}), cursor}, err
 }
 
@@ -124,9 +135,13 @@ type ScoreRequest struct {
 
 // correct applies a change to the named score on board b, and audits the previous score.
 func (q *ScoreRequest) correct(c *route.Call, b *Board, change leaderboard.Correction) error {
-	if c.Level() < leaderboard.CorrectionLevel {
+	level := uint64(leaderboard.CorrectionLevel)
+	if change.Old != nil {
+		level = leaderboard.EditLevel
+	}
+	if c.Level() < level {
 		return fault.New(fault.FailedPrecondition, "changing a score needs feature level %d: "+
-			"run 'throng admin finalise'", leaderboard.CorrectionLevel)
+			"run 'throng admin finalise'", level)
 	}
 	change.Board, change.Owner = q.Board, grid.ID(q.Owner)
 	change.End = int64(*cmp.Or(q.Period, &b.Current.End))
@@ -149,6 +164,9 @@ type SetScoreRequest struct {
 	Score    *route.Int64 `json:"score" audit:"detail"`
 	Subscore *route.Int64 `json:"subscore,omitempty" audit:"detail"` // unchanged if omitted
 	Metadata string       `json:"metadata,omitempty"`                // unchanged if omitted
+	// OldScore, if set, makes the request fail unless the record still has it and OldSubscore.
+	OldScore    *route.Int64 `json:"old_score,omitempty"`
+	OldSubscore route.Int64  `json:"old_subscore,omitempty"`
 }
 
 func setScore(c *route.Call, q *SetScoreRequest) (done route.Empty, _ error) {
@@ -160,9 +178,14 @@ func setScore(c *route.Call, q *SetScoreRequest) (done route.Empty, _ error) {
 		return done, err
 	}
 	score, subscore := int64(*q.Score), (*int64)(q.Subscore)
-	err = q.correct(c, &b,
-		leaderboard.Correction{Score: score, Subscore: subscore, Metadata: q.Metadata})
-	if fault.CodeOf(err) != fault.NotFound || q.Period != nil && *q.Period != b.Current.End {
+	change := leaderboard.Correction{Score: score, Subscore: subscore, Metadata: q.Metadata}
+	if q.OldScore != nil {
+		change.Old = &leaderboard.OldScore{Score: int64(*q.OldScore),
+			Subscore: int64(q.OldSubscore)}
+	}
+	err = q.correct(c, &b, change)
+	if fault.CodeOf(err) != fault.NotFound || change.Old != nil ||
+		q.Period != nil && *q.Period != b.Current.End {
 		return done, err
 	}
 	write := leaderboard.Write

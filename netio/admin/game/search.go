@@ -11,7 +11,7 @@ import (
 	"github.com/thronggrid/throng/netio/admin/route"
 )
 
-// SearchPlayers finds players by the beginning of a name, or by a whole e-mail address or id.
+// SearchPlayers finds players by a part of a name, or by a whole e-mail address or id.
 var SearchPlayers = route.New(route.Spec{Name: "player.search", Pattern: "GET /admin/players",
 	Doc: "Search for players", Scope: route.PlayersRead}, searchPlayers)
 
@@ -28,6 +28,11 @@ type FindPlayerRequest struct {
 }
 
 func findPlayer(c *route.Call, q *FindPlayerRequest) (Player, error) {
+	if q.ID != "" {
+		if err := c.Require(route.PrivateRead); err != nil {
+			return Player{}, err
+		}
+	}
 	who, err := route.Do(c, account.Find, &account.FindRequest{User: grid.ID(q.User),
 		Name: q.Username, Identity: account.Identity{Provider: q.Provider, ID: q.ID}})
 	if err != nil {
@@ -42,8 +47,9 @@ type PlayerSearchRequest struct {
 	route.Page
 }
 
-// PlayerList is a page of search results, ordered by name. On the first page, the players with a
-// matching id or address come first, in addition to the requested number of results.
+// PlayerList is a page of search results: the names that begin with the text, and then those that
+// contain it. On the first page, the players with a matching id or address come first, in addition
+// to the requested number of results.
 type PlayerList struct {
 	Players []FoundPlayer `json:"players"`
 	Cursor  string        `json:"cursor,omitempty"`
@@ -76,7 +82,7 @@ func searchPlayers(c *route.Call, q *PlayerSearchRequest) (list PlayerList, _ er
 		}
 	}
 	if grid.CheckText("name", text) == nil { // a transaction id can be too long for a name
-		search := account.SearchRequest{Text: text, Limit: q.Limit, Cursor: cursor}
+		search := account.SearchRequest{Text: text, Limit: q.Limit, Cursor: cursor, Inside: true}
 		if text == "" { // sort the list of all players by one name, not by a mix of both
 			search.Field = account.ByUsername
 		}
@@ -101,6 +107,9 @@ func searchPlayers(c *route.Call, q *PlayerSearchRequest) (list PlayerList, _ er
 func findByID(c *route.Call, text string) (hits []playerHit, _ error) {
 	if id, err := grid.ParseID(strings.ToLower(text)); err == nil {
 		hits = append(hits, playerHit{id, "user id"})
+	}
+	if !c.Actor.Has(route.PrivateRead) {
+		return hits, nil
 	}
 	for _, i := range possibleLogins(c, text) {
 		if x, err := accounts(c).Of(c, i); err == nil {

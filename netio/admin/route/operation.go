@@ -24,7 +24,7 @@ func OperationScopes(op *grid.Op) (all []Scope) {
 func (c *Call) AllowRequest(op *grid.Op, q grid.Request) error {
 	c.Action = op.Name
 	c.describeRequest(op, q)
-	for _, s := range OperationScopes(op) {
+	for _, s := range append(OperationScopes(op), PrivateRead) { // replies are not redacted
 		if !c.Actor.Has(s) && !c.Actor.Has(OperationsAll) {
 			return c.Require(s)
 		}

@@ -18,6 +18,12 @@ const (
 	BoardsRead         Scope = "boards.read"
 	SocialRead         Scope = "social.read"
 	MatchesRead        Scope = "matches.read"
+	PrivateRead        Scope = "private.read"
+	ReportsRead        Scope = "reports.read"
+	ReportsWrite       Scope = "reports.write"
+	NotesRead          Scope = "notes.read"
+	NotesWrite         Scope = "notes.write"
+	TournamentsWrite   Scope = "tournaments.write"
 	PlayersWrite       Scope = "players.write"
 	PlayersLink        Scope = "players.link"
 	PlayersExport      Scope = "players.export"
@@ -53,6 +59,7 @@ type Role string
 
 // The roles of staff accounts.
 const (
+	Observer  Role = "observer"
 	Viewer    Role = "viewer"
 	Support   Role = "support"
 	Developer Role = "developer"
@@ -60,7 +67,7 @@ const (
 )
 
 // Roles lists the roles. Each one has all the scopes of the roles before it.
-var Roles = []Role{Viewer, Support, Developer, Admin}
+var Roles = []Role{Observer, Viewer, Support, Developer, Admin}
 
 // Grant describes a scope and names the lowest role that has it.
 type Grant struct {
@@ -71,18 +78,24 @@ type Grant struct {
 
 // Grants lists the scopes that roles have.
 var Grants = []Grant{
-	{ClusterRead, Viewer, "See nodes, shards and charts"},
-	{PlayersRead, Viewer, "Find players, and see their accounts and sessions"},
-	{WalletsRead, Viewer, "See wallets, ledgers and purchases"},
-	{StorageRead, Viewer, "See storage objects"},
-	{BoardsRead, Viewer, "See leaderboards and tournaments"},
-	{SocialRead, Viewer, "See friends, groups, chat and notifications"},
-	{MatchesRead, Viewer, "See matches, parties and the matchmaker"},
-	{PlayersWrite, Support, "Edit, ban and log out players"},
+	{ClusterRead, Observer, "See nodes, shards and charts"},
+	{PlayersRead, Observer, "Find players, and see their accounts and sessions"},
+	{WalletsRead, Observer, "See wallets, ledgers and purchases"},
+	{StorageRead, Observer, "See storage objects"},
+	{BoardsRead, Observer, "See leaderboards and tournaments"},
+	{SocialRead, Observer, "See friends, groups, chat and notifications"},
+	{MatchesRead, Observer, "See matches, parties and the matchmaker"},
+	{PrivateRead, Viewer, "See e-mail addresses, login ids, and direct and group chats"},
+	{PlayersWrite, Support, "Edit, mute, ban and log out players"},
+	{ReportsRead, Support, "See reports, and what players wrote before editing a message"},
+	{ReportsWrite, Support, "File and close reports"},
+	{NotesRead, Support, "See the notes on a player, and what staff have done to the player"},
+	{NotesWrite, Support, "Add and remove notes on a player"},
+	{TournamentsWrite, Support, "Create and edit tournaments"},
 	{PlayersLink, Support, "Add logins and set passwords, which allows logging in as any player"},
 	{PlayersExport, Support, "Export players' data, including the ids that log in as them"},
 	{PlayersDelete, Support, "Delete players"},
-	{WalletsWrite, Support, "Change wallets and purchases"},
+	{WalletsWrite, Support, "Change wallets and purchases, and send gifts"},
 	{StorageWrite, Support, "Write and delete storage objects"},
 	{BoardsWrite, Support, "Write and remove scores"},
 	{SocialWrite, Support, "Change friends, groups, chat and notifications"},
@@ -114,7 +127,8 @@ func (r Role) Scopes() (all []Scope) {
 // Check returns an error if the role is unknown.
 func (r Role) Check() error {
 	if !slices.Contains(Roles, r) {
-		return invalid("unknown role %.32q: want viewer, support, developer or admin", r)
+		return invalid("unknown role %.32q: want observer, viewer, support, developer or admin",
+			r)
 	}
 	return nil
 }
@@ -136,10 +150,11 @@ type Actor struct {
 	Scopes []Scope `json:"scopes"`
 }
 
-// Has reports whether the actor has a scope.
+// Has reports whether the actor has a scope. Every named key has PrivateRead, because keys are
+// older than that scope; it adds nothing without another one.
 func (a *Actor) Has(s Scope) bool {
 	return s == Public || s == Self && a.Kind != "" || a.Kind == ByToken ||
-		slices.Contains(a.Scopes, s)
+		s == PrivateRead && a.Kind == ByKey || slices.Contains(a.Scopes, s)
 }
 
 // String returns the actor's name in the audit log, such as "staff:ann".

@@ -101,7 +101,7 @@ namespace Throng
         {
             var (body, stream, lost) = (default(object), default(StreamId?), kind == Frames.Missed);
             try { (body, stream) = Pushes.Read((PushKind)kind, r); }
-            catch (ThrongException e) { lost = Report(e); }
+            catch (ThrongException e) { lost = ReportError(e); }
             if (lost)
             {
                 foreach (var joined in Streams.Values.ToArray()) joined.Missed();
@@ -121,7 +121,7 @@ namespace Throng
         internal void Announce(UserStatus status) => Loop.Raise(StatusChanged, status);
 
         /// <summary>Raises the Error event, and returns false if the client is closing.</summary>
-        internal bool Report(ThrongException error)
+        internal bool ReportError(ThrongException error)
         {
             if (_closing || State == ConnectionState.Closed) return false;
             if (Error == null) System.Diagnostics.Trace.TraceWarning(error.ToString());
@@ -133,7 +133,7 @@ namespace Throng
         internal async Task Background(Task task, bool mayFail = false)
         {
             try { await task; }
-            catch (Exception e) { if (!mayFail) Report(ThrongException.Of(e)); }
+            catch (Exception e) { if (!mayFail) ReportError(ThrongException.Of(e)); }
         }
     }
 }

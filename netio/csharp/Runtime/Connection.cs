@@ -184,7 +184,7 @@ namespace Throng
         public void Frame(int kind, int flags, uint id, Reader body)
         {
             if ((flags & Frames.Reply) == 0) Client.Receive(kind, body);
-            else if (Requests.Answer(kind, flags, id, body) is { } error) Client.Report(error);
+            else if (Requests.Answer(kind, flags, id, body) is { } error) Client.ReportError(error);
             if (_link!.Goodbye != null && Requests.InFlight == 0) _link.End(_link.Goodbye);
         }
     }

@@ -58,6 +58,11 @@ namespace Throng
         public const string AccountReservationExpired = "account.reservation_expired";
 /// <summary>There is no board …: create it first, with board.create and a server key.</summary>
         public const string BoardNotFound = "board.not_found";
+/// <summary>The score has changed since it was loaded: look at the new score, and try
+        /// again.</summary>
+        public const string BoardScoreChanged = "board.score_changed";
+/// <summary>You are muted until ….</summary>
+        public const string ChatMuted = "chat.muted";
 /// <summary>Players cannot change a group's system messages.</summary>
         public const string ChatSystemMessage = "chat.system_message";
 /// <summary>Group is full.</summary>
@@ -93,6 +98,10 @@ namespace Throng
         public const string PartyRemovesLeader = "party.removes_leader";
 /// <summary>The purchase is already recorded.</summary>
         public const string PurchaseSeen = "purchase.seen";
+/// <summary>The code is wrong, has expired or was already used.</summary>
+        public const string RecoveryWrongCode = "recovery.wrong_code";
+/// <summary>A player can send … reports a day.</summary>
+        public const string ReportTooMany = "report.too_many";
 /// <summary>This request number was used for another request of the same client: use the next
         /// number, or start over with a new nonce.</summary>
         public const string RequestReused = "request.reused";
@@ -216,7 +225,8 @@ namespace Throng
 
 /// <summary>Is an account without its secrets. For a backend, true is appended if the user is
     /// shadow-banned. If a ban has a reason or an end, the shadow ban flag, the reason and the end
-    /// are appended.</summary>
+    /// are appended. The end of a mute and the time of the verification follow, unless both are
+    /// 0.</summary>
     public sealed partial class AccountFindReply
     {
         public Guid User { get; internal set; } = Guid.Empty;
@@ -235,6 +245,10 @@ namespace Throng
         public string BanReason { get; internal set; } = "";
 /// <summary>When the ban ends, in Unix microseconds; 0 if it is permanent.</summary>
         public long BanUntil { get; internal set; } = 0;
+/// <summary>When the user's mute ends, in Unix microseconds; 0 if the user is not muted.</summary>
+        public long MutedUntil { get; internal set; } = 0;
+/// <summary>When the e-mail address was verified, in Unix microseconds; 0 if it was not.</summary>
+        public long Verified { get; internal set; } = 0;
 
         internal static AccountFindReply Decode(Reader r)
         {
@@ -249,7 +263,9 @@ namespace Throng
             if (n > 6) v.Shadowed = r.Bool();
             if (n > 7) v.BanReason = r.String();
             if (n > 8) v.BanUntil = r.Number();
-            r.Skip(n - 9);
+            if (n > 9) v.MutedUntil = r.Number();
+            if (n > 10) v.Verified = r.Number();
+            r.Skip(n - 11);
             return v;
         }
     }
@@ -1785,6 +1801,47 @@ namespace Throng
         }
     }
 
+/// <summary>Is a page of a player's own reports. A short page need not be the last.</summary>
+    public sealed partial class ReportSentReply
+    {
+        public IReadOnlyList<ReportSentReport> Reports { get; internal set; } = Array.Empty<ReportSentReport>();
+/// <summary>Null on the last page.</summary>
+        public byte[]? Next { get; internal set; } = null;
+
+        internal static ReportSentReply Decode(Reader r)
+        {
+            var n = r.Array(2);
+            var v = new ReportSentReply();
+            v.Reports = r.List(static r => global::Throng.ReportSentReport.Decode(r));
+            if (!r.Nil()) v.Next = r.Bytes();
+            r.Skip(n - 2);
+            return v;
+        }
+    }
+
+/// <summary>Is what its reporter can see of a report: neither names nor evidence.</summary>
+    public sealed partial class ReportSentReport
+    {
+/// <summary>The reported player.</summary>
+        public Guid User { get; internal set; } = Guid.Empty;
+/// <summary>Unix time in microseconds.</summary>
+        public long Created { get; internal set; } = 0;
+        public string Reason { get; internal set; } = "";
+        public string Details { get; internal set; } = "";
+
+        internal static ReportSentReport Decode(Reader r)
+        {
+            var n = r.Array(4);
+            var v = new ReportSentReport();
+            v.User = r.Id();
+            v.Created = r.Number();
+            v.Reason = r.String();
+            v.Details = r.String();
+            r.Skip(n - 4);
+            return v;
+        }
+    }
+
 /// <summary>Is one session of a ListReply.</summary>
     public sealed partial class Session
     {
@@ -2276,6 +2333,8 @@ namespace Throng
             Event = new EventOperations(sender);
             Turn = new TurnOperations(sender);
             Matchmaker = new MatchmakerOperations(sender);
+            Recovery = new RecoveryOperations(sender);
+            Report = new ReportOperations(sender);
         }
 
         public BoardOperations Board { get; }
@@ -2296,6 +2355,8 @@ namespace Throng
         public EventOperations Event { get; }
         public TurnOperations Turn { get; }
         public MatchmakerOperations Matchmaker { get; }
+        public RecoveryOperations Recovery { get; }
+        public ReportOperations Report { get; }
     }
 
     public sealed class BoardOperations
@@ -2660,8 +2721,9 @@ namespace Throng
                 if (n > 3) w.Field("importedId").Id(importedId ?? Guid.Empty);
             }, ChatChangeReply.Decode, stream, cancel);
 
-/// <summary>Permanently erases a message's content. It has the same permissions as an update.
-        /// Removing a message again has no effect.</summary>
+/// <summary>Permanently removes a message's content. It has the same permissions as an update.
+        /// Removing a message again has no effect. Moderators can read what a player has removed
+        /// for a week.</summary>
 /// <param name="importedId">See <c>chat.update</c> request.</param>
         public Task<ChatChangeReply> RemoveAsync(StreamId stream, long seq, Guid? importedId = null, CancellationToken cancel = default) =>
             _sender.Send("chat.remove", 0x0403, Mode.Numbered, w =>
@@ -3714,5 +3776,108 @@ namespace Throng
                 var n = 0;
                 w.Array(n);
             }, MatchmakerStats.Decode, null, cancel);
+    }
+
+    public sealed class RecoveryOperations
+    {
+        private readonly Sender _sender;
+
+        internal RecoveryOperations(Sender sender) => _sender = sender;
+
+/// <summary>E-mails a code that resets a password.</summary>
+/// <param name="email">The account's e-mail address.</param>
+/// <param name="language">The e-mail's language, such as "de"; defaults to the account's.</param>
+/// <param name="idempotent">Lets the SDK resend the request if its reply is lost.</param>
+        public Task SendResetAsync(string email, string? language = null, bool? idempotent = null, CancellationToken cancel = default) =>
+            _sender.Send("recovery.send_reset", 0x3601, idempotent == true ? Mode.Repeatable : Mode.Once, w =>
+            {
+                var n = language != null ? 2 : 1;
+                w.Array(n);
+                w.Field("email").String(email);
+                if (n > 1) w.Field("language").String(language ?? "");
+            }, static _ => true, "recovery", cancel);
+
+/// <summary>Sets a new password, and ends all of the account's sessions and logins.</summary>
+/// <param name="code">Case, spaces and dashes do not matter.</param>
+/// <param name="password">The new password.</param>
+/// <param name="idempotent">Lets the SDK resend the request if its reply is lost.</param>
+        public Task ResetAsync(string email, string code, string password, bool? idempotent = null, CancellationToken cancel = default) =>
+            _sender.Send("recovery.reset", 0x3602, idempotent == true ? Mode.Repeatable : Mode.Once, w =>
+            {
+                var n = 3;
+                w.Array(n);
+                w.Field("email").String(email);
+                w.Field("code").String(code);
+                w.Field("password").String(password);
+            }, static _ => true, "recovery", cancel);
+
+/// <summary>E-mails a code that verifies the account's address.</summary>
+/// <param name="language">The e-mail's language, such as "de"; defaults to the account's.</param>
+/// <param name="user">Defaults to the caller.</param>
+/// <param name="idempotent">Lets the SDK resend the request if its reply is lost.</param>
+        public Task SendVerificationAsync(string? language = null, Guid? user = null, bool? idempotent = null, CancellationToken cancel = default) =>
+            _sender.Send("recovery.send_verification", 0x3603, idempotent == true ? Mode.Repeatable : Mode.Once, w =>
+            {
+                var n = language != null ? 2 : user != null ? 1 : 0;
+                w.Array(n);
+                if (n > 0) _ = user is { } v0 ? w.Field("user").Id(v0) : w.Nil();
+                if (n > 1) w.Field("language").String(language ?? "");
+            }, static _ => true, "recovery", cancel);
+
+/// <summary>Marks the account's address as verified.</summary>
+/// <param name="code">Case, spaces and dashes do not matter.</param>
+/// <param name="user">Defaults to the caller.</param>
+/// <param name="idempotent">Lets the SDK resend the request if its reply is lost.</param>
+        public Task VerifyAsync(string code, Guid? user = null, bool? idempotent = null, CancellationToken cancel = default) =>
+            _sender.Send("recovery.verify", 0x3604, idempotent == true ? Mode.Repeatable : Mode.Once, w =>
+            {
+                var n = 2;
+                w.Array(n);
+                _ = user is { } v0 ? w.Field("user").Id(v0) : w.Nil();
+                w.Field("code").String(code);
+            }, static _ => true, "recovery", cancel);
+    }
+
+    public sealed class ReportOperations
+    {
+        private readonly Sender _sender;
+
+        internal ReportOperations(Sender sender) => _sender = sender;
+
+/// <summary>Reports a player or a chat message.</summary>
+/// <param name="reason">A short word that the game defines, such as "insult".</param>
+/// <param name="details">The reporter's own words, up to 1,000 characters.</param>
+/// <param name="channel">The message's channel: such as "room:lobby", or Nakama's channel
+        /// id.</param>
+/// <param name="message">The message's number in its channel, or Nakama's message id.</param>
+/// <param name="user">The reported player; may be omitted for a message.</param>
+/// <param name="by">The reporter; defaults to the caller, and a backend may name any player or
+        /// none.</param>
+        public Task CreateAsync(string reason, string? details = null, string? channel = null, string? message = null, Guid? user = null, Guid? by = null, CancellationToken cancel = default) =>
+            _sender.Send("report.create", 0x3701, Mode.Repeatable, w =>
+            {
+                var n = by != null ? 6 : message != null ? 5 : channel != null ? 4 : details != null ? 3 : 2;
+                w.Array(n);
+                _ = user is { } v0 ? w.Field("user").Id(v0) : w.Nil();
+                w.Field("reason").String(reason);
+                if (n > 2) w.Field("details").String(details ?? "");
+                if (n > 3) w.Field("channel").String(channel ?? "");
+                if (n > 4) w.Field("message").String(message ?? "");
+                if (n > 5) _ = by is { } v5 ? w.Field("by").Id(v5) : w.Nil();
+            }, static _ => true, "report", cancel);
+
+/// <summary>Lists the reports that a player has filed.</summary>
+/// <param name="limit">Page size; the default and maximum is 100.</param>
+/// <param name="cursor"><c>next</c> from the previous page, or null.</param>
+/// <param name="user">Defaults to the caller.</param>
+        public Task<ReportSentReply> SentAsync(long? limit = null, byte[]? cursor = null, Guid? user = null, CancellationToken cancel = default) =>
+            _sender.Send("report.sent", 0x3705, Mode.Read, w =>
+            {
+                var n = 3;
+                w.Array(n);
+                _ = user is { } v0 ? w.Field("user").Id(v0) : w.Nil();
+                w.Field("limit").Number(limit ?? 0);
+                _ = cursor is { } v2 ? w.Field("cursor").Bytes(v2) : w.Nil();
+            }, ReportSentReply.Decode, null, cancel);
     }
 }

@@ -120,7 +120,7 @@ namespace Throng
                 {
                     log.Stale = true;
                     if (!IsClosed && !ThrongException.Of(e).Transient && epoch == Client.Epoch)
-                        Client.Report(ThrongException.Of(e));
+                        Client.ReportError(ThrongException.Of(e));
                 }
                 if (!IsClosed) await _retry.Wait(500); // the fetch made no progress
             }

@@ -113,7 +113,7 @@ namespace Throng
                 catch (ThrongException e)
                 {
                     if (e.Transient) _stale.UnionWith(users);
-                    else _client.Report(e);
+                    else _client.ReportError(e);
                     await _retry.Wait(1000);
                 }
             }

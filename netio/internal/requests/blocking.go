@@ -44,7 +44,8 @@ func (l *Loop) block(k *Conn, op *grid.Op, q *telemetry.Request, f wire.Frame) {
 		l.flushLingering(k)
 	}
 	late, caller, body := *q, *l.Caller(&k.Client), bytes.Clone(f.Body)
-	if op.Kind == function.KindCall || op.Kind == authoritative.KindJoin {
+	if op.Kind == function.KindCall || op.Kind == authoritative.KindJoin ||
+		op.Expose&grid.Function != 0 { // built-in functions may have limits per network
 		caller.Peer = l.Peer(&k.Client)
 	}
 	l.await(k, q, op.Kind == function.KindCall, func(ctx context.Context) func() {

@@ -36,10 +36,10 @@ func sessionOf(k *conns.Conn) *Client {
 
 // Caller returns k's user and session as a grid.Caller, which is valid until the next call.
 func (l *Loop) Caller(k *Client) *grid.Caller {
-	o := &l.server.options
+	o, s := &l.server.options, l.sanctionOf(k)
 	l.sender = grid.Caller{
 		User: k.User, Client: k.ID, Server: k.Is(conns.IsServer), Limits: o.Calls.StateLimits(),
-		Names: k.Names, Shadowed: l.Shadowed(k), Heard: true,
+		Names: k.Names, Shadowed: s.shadowed, MutedUntil: s.mutedUntil, Heard: true,
 		Address: grid.Address{Session: k.Session, Origin: o.Origin, Conn: k.Number()},
 	}
 	return &l.sender
@@ -51,20 +51,26 @@ func (l *Loop) binding(k *Client) session.ConfirmRequest {
 		User: k.User, Session: k.Session, Origin: l.server.options.Origin, Conn: k.Number()}
 }
 
-// shadow records whether the connection's user is shadow-banned.
-func (l *Loop) shadow(k *Client, is bool) {
-	if is {
-		l.shadows[k] = struct{}{}
-	} else if len(l.shadows) > 0 {
-		delete(l.shadows, k)
+// sanction holds what moderators have imposed on a connection's user.
+type sanction struct {
+	shadowed   bool
+	mutedUntil int64
+}
+
+func (l *Loop) sanction(k *Client, s sanction) {
+	if s != (sanction{}) {
+		l.sanctions[k] = s
+	} else if len(l.sanctions) > 0 {
+		delete(l.sanctions, k)
 	}
 }
 
-// Shadowed reports whether the connection's user is shadow-banned.
-func (l *Loop) Shadowed(k *Client) bool {
-	if len(l.shadows) == 0 {
-		return false
+func (l *Loop) sanctionOf(k *Client) sanction {
+	if len(l.sanctions) == 0 {
+		return sanction{}
 	}
-	_, is := l.shadows[k]
-	return is
+	return l.sanctions[k]
 }
+
+// Shadowed reports whether the connection's user is shadow-banned.
+func (l *Loop) Shadowed(k *Client) bool { return l.sanctionOf(k).shadowed }

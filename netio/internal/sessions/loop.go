@@ -39,6 +39,7 @@ type Options struct {
 	Exited func() grid.Fences
 	// Sockets is told of the players' sockets. It may be nil.
 	Sockets func(c *grid.Caller, open bool)
+	Gifts   grid.Gifts // may be nil
 
 	// The following fields are sent to clients in the handshake.
 	PendingMax   int
@@ -103,9 +104,9 @@ type Loop struct {
 	exited      grid.Fences // gateways known to have exited, from Options.Exited
 	exitNoticed int64       // when the list of exited gateways changed, in Unix µs
 
-	shadows map[*Client]struct{}          // shadow-banned clients; too rare for a Client field
-	vars    map[*Client]map[string]string // the variables of the HTTP login tokens that have any
-	watched map[*Client]*grid.Caller      // the clients that were passed to Options.Sockets
+	sanctions map[*Client]sanction          // too rare for a Client field
+	vars      map[*Client]map[string]string // the variables of the HTTP login tokens that have any
+	watched   map[*Client]*grid.Caller      // the clients that were passed to Options.Sockets
 
 	Recorder *telemetry.Recorder
 	Hellos   atomic.Uint64 // successful handshakes
@@ -127,7 +128,7 @@ func (l *Loop) Init(
 	l.detaching = make(map[uint64]*detach)
 	l.vars = make(map[*Client]map[string]string)
 	l.watched = make(map[*Client]*grid.Caller)
-	l.shadows = make(map[*Client]struct{})
+	l.sanctions = make(map[*Client]sanction)
 	l.Recorder = s.options.Calls.Telemetry.NewRecorder()
 	l.Shards = shards.Open(l.Deliver)
 	l.Loop.Init(f, s.conns, e, h, h)
@@ -164,7 +165,7 @@ func (l *Loop) EndClient(k *Client) {
 		l.detach(k)
 	}
 	l.End(&k.Member)
-	l.shadow(k, false)
+	l.sanction(k, sanction{})
 	delete(l.vars, k)
 	if c := l.watched[k]; c != nil {
 		delete(l.watched, k)

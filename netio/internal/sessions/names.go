@@ -12,16 +12,16 @@ func (l *Loop) renamed(k *Client) {
 	l.FollowSession(k)
 }
 
-// named copies the user's current names and shadow ban flag to the connection. If the user's slot
+// named copies the user's current names and sanctions to the connection. If the user's slot
 // is waiting for this gateway to acknowledge the change, named sends the acknowledgement.
 func (l *Loop) named(k *Client, r *session.BoundReply) {
 	k.Names = r.Names
 	k.TranslateAs(r.Username)
-	l.shadow(k, r.Shadowed)
+	l.sanction(k, sanction{r.Shadowed, r.MutedUntil})
 	if !r.Untold {
 		return
 	}
-	q := session.KnowsRequest{Name: r.Username, Shadowed: r.Shadowed}
+	q := session.KnowsRequest{Name: r.Username, Shadowed: r.Shadowed, MutedUntil: r.MutedUntil}
 	q.ConfirmRequest = l.binding(k)
 	l.nameAcknowledged(k, l.command(k.Number(), &k.User, session.KindKnows, &q))
 }

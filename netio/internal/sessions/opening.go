@@ -223,7 +223,7 @@ func (l *Loop) opened(k *Client, kind grid.Kind, reply []byte, err error) {
 		var r session.ResumeReply
 		r, err = session.DecodeResumeReply(&in)
 		k.Session, k.Names, streams = o.resume.Session, r.Names, r.Keys
-		l.shadow(k, r.Shadowed)
+		l.sanction(k, sanction{r.Shadowed, r.MutedUntil})
 		l.Resumed.Add(1)
 	default:
 		var r session.OpenReply
@@ -233,7 +233,7 @@ func (l *Loop) opened(k *Client, kind grid.Kind, reply []byte, err error) {
 			return
 		}
 		k.Session, k.Names = r.Session, r.Names
-		l.shadow(k, r.Shadowed)
+		l.sanction(k, sanction{r.Shadowed, r.MutedUntil})
 	}
 	if err != nil {
 		l.refuseHello(k, err)

@@ -31,6 +31,10 @@ type failure struct {
 
 func badInput(text string) *failure { return &failure{Code: codeBadInput, Message: text} }
 
+func (f *failure) isMute() bool {
+	return f.cause != nil && fault.Of(f.cause).Reason == "chat.muted"
+}
+
 // failureOf converts the body of an error frame to a Nakama error.
 func failureOf(body []byte) *failure {
 	in := pack.NewCursor(body)

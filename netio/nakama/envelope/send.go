@@ -49,7 +49,7 @@ func (m *messageSend) answered(s *Socket, in *pack.Cursor, r *reply) ([]*call, b
 
 // failed returns errNotJoined if the session was removed from the channel.
 func (m *messageSend) failed(f *failure) *failure {
-	if f.of == fault.PermissionDenied || f.of == fault.FailedPrecondition {
+	if f.of == fault.PermissionDenied && !f.isMute() || f.of == fault.FailedPrecondition {
 		return errNotJoined
 	}
 	return f
@@ -113,9 +113,9 @@ func (m *change) acknowledge(in *pack.Cursor) (*api.ChannelMessage, error) {
 }
 
 // hideCause replaces f with the given "not found" error, to hide whether the message exists or who
-// owns it. Errors with retry information pass through.
+// owns it. Mutes and errors with retry information pass through.
 func hideCause(f, missing *failure) *failure {
-	if f.Context != nil {
+	if f.Context != nil || f.isMute() {
 		return f
 	}
 	return missing

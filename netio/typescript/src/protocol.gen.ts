@@ -74,6 +74,10 @@ export type Reason =
   | "account.reservation_expired"
   /** There is no board …: create it first, with board.create and a server key. */
   | "board.not_found"
+  /** The score has changed since it was loaded: look at the new score, and try again. */
+  | "board.score_changed"
+  /** You are muted until …. */
+  | "chat.muted"
   /** Players cannot change a group's system messages. */
   | "chat.system_message"
   /** Group is full. */
@@ -108,6 +112,10 @@ export type Reason =
   | "party.removes_leader"
   /** The purchase is already recorded. */
   | "purchase.seen"
+  /** The code is wrong, has expired or was already used. */
+  | "recovery.wrong_code"
+  /** A player can send … reports a day. */
+  | "report.too_many"
   /**
 * This request number was used for another request of the same client: use the next number, or start
    * over with a new nonce.
@@ -194,7 +202,8 @@ function writeAccountDeleteRequest(w: Writer, v: AccountDeleteRequest): void {
 
 /**
 * Is an account without its secrets. For a backend, true is appended if the user is shadow-banned.
- * If a ban has a reason or an end, the shadow ban flag, the reason and the end are appended.
+ * If a ban has a reason or an end, the shadow ban flag, the reason and the end are appended. The
+ * end of a mute and the time of the verification follow, unless both are 0.
  */
 export interface AccountFindReply {
   user: string;
@@ -213,6 +222,10 @@ export interface AccountFindReply {
   banReason: string;
   /** When the ban ends, in Unix microseconds; 0 if it is permanent. */
   banUntil: number;
+  /** When the user's mute ends, in Unix microseconds; 0 if the user is not muted. */
+  mutedUntil: number;
+  /** When the e-mail address was verified, in Unix microseconds; 0 if it was not. */
+  verified: number;
 }
 
 function readAccountFindReply(r: Reader): AccountFindReply {
@@ -227,8 +240,10 @@ function readAccountFindReply(r: Reader): AccountFindReply {
     shadowed: n <= 6 ? false : r.bool(),
     banReason: n <= 7 ? "" : r.string(),
     banUntil: n <= 8 ? 0 : r.number(),
+    mutedUntil: n <= 9 ? 0 : r.number(),
+    verified: n <= 10 ? 0 : r.number(),
   };
-  r.skip(n - 9);
+  r.skip(n - 11);
   return value;
 }
 
@@ -681,8 +696,8 @@ function readChatMessageEvent(r: Reader): ChatMessageEvent {
 }
 
 /**
-* Permanently erases a message's content. It has the same permissions as an update. Removing a
- * message again has no effect.
+* Permanently removes a message's content. It has the same permissions as an update. Removing a
+ * message again has no effect. Moderators can read what a player has removed for a week.
  */
 export interface ChatRemoveRequest {
   stream: StreamId;
@@ -2902,6 +2917,161 @@ function readProfileUser(r: Reader): ProfileUser {
   return value;
 }
 
+/** Sets a new password with an e-mailed code. */
+export interface RecoveryResetRequest {
+  email: string;
+  /** Case, spaces and dashes do not matter. */
+  code: string;
+  /** The new password. */
+  password: string;
+}
+
+function writeRecoveryResetRequest(w: Writer, v: RecoveryResetRequest): void {
+  checkNames(v, "email code password");
+  const n = 3;
+  w.array(n);
+  w.field("email").string(v.email);
+  w.field("code").string(v.code);
+  w.field("password").string(v.password);
+}
+
+/**
+* Asks for a code that resets the password of the account with an address. It succeeds whether or
+ * not there is such an account.
+ */
+export interface RecoverySendResetRequest {
+  /** The account's e-mail address. */
+  email: string;
+  /** The e-mail's language, such as "de"; defaults to the account's. */
+  language?: string;
+}
+
+function writeRecoverySendResetRequest(w: Writer, v: RecoverySendResetRequest): void {
+  checkNames(v, "email language");
+  const n = v.language !== undefined ? 2 : 1;
+  w.array(n);
+  w.field("email").string(v.email);
+  if (n > 1) w.field("language").string(v.language ?? "");
+}
+
+/** Asks for a code that verifies an account's e-mail address. */
+export interface RecoverySendVerificationRequest {
+  /** Defaults to the caller. */
+  user?: string | null;
+  /** The e-mail's language, such as "de"; defaults to the account's. */
+  language?: string;
+}
+
+function writeRecoverySendVerificationRequest(w: Writer, v: RecoverySendVerificationRequest): void {
+  checkNames(v, "user language");
+  const n = v.language !== undefined ? 2 : v.user !== undefined ? 1 : 0;
+  w.array(n);
+  if (n > 0) v.user == null ? w.nil() : w.field("user").id(v.user);
+  if (n > 1) w.field("language").string(v.language ?? "");
+}
+
+/** Verifies an account's e-mail address with an e-mailed code. */
+export interface RecoveryVerifyRequest {
+  /** Defaults to the caller. */
+  user?: string | null;
+  /** Case, spaces and dashes do not matter. */
+  code: string;
+}
+
+function writeRecoveryVerifyRequest(w: Writer, v: RecoveryVerifyRequest): void {
+  checkNames(v, "user code");
+  const n = 2;
+  w.array(n);
+  v.user == null ? w.nil() : w.field("user").id(v.user);
+  w.field("code").string(v.code);
+}
+
+/** Reports a player, or one of a player's stored chat messages. */
+export interface ReportCreateRequest {
+  /** The reported player; may be omitted for a message. */
+  user?: string | null;
+  /** A short word that the game defines, such as "insult". */
+  reason: string;
+  /** The reporter's own words, up to 1,000 characters. */
+  details?: string;
+  /** The message's channel: such as "room:lobby", or Nakama's channel id. */
+  channel?: string;
+  /** The message's number in its channel, or Nakama's message id. */
+  message?: string;
+  /** The reporter; defaults to the caller, and a backend may name any player or none. */
+  by?: string | null;
+}
+
+function writeReportCreateRequest(w: Writer, v: ReportCreateRequest): void {
+  checkNames(v, "user reason details channel message by");
+  const n = v.by !== undefined ? 6 : v.message !== undefined ? 5 : v.channel !== undefined ? 4 : v.details !== undefined ? 3 : 2;
+  w.array(n);
+  v.user == null ? w.nil() : w.field("user").id(v.user);
+  w.field("reason").string(v.reason);
+  if (n > 2) w.field("details").string(v.details ?? "");
+  if (n > 3) w.field("channel").string(v.channel ?? "");
+  if (n > 4) w.field("message").string(v.message ?? "");
+  if (n > 5) v.by == null ? w.nil() : w.field("by").id(v.by);
+}
+
+/** Is a page of a player's own reports. A short page need not be the last. */
+export interface ReportSentReply {
+  reports: ReportSentReport[];
+  /** Null on the last page. */
+  next: Uint8Array | null;
+}
+
+function readReportSentReply(r: Reader): ReportSentReply {
+  const n = r.array(2);
+  const value: ReportSentReply = {
+    reports: r.list(() => readReportSentReport(r)),
+    next: r.nil() ? null : r.bytes(),
+  };
+  r.skip(n - 2);
+  return value;
+}
+
+/** Is what its reporter can see of a report: neither names nor evidence. */
+export interface ReportSentReport {
+  /** The reported player. */
+  user: string;
+  /** Unix time in microseconds. */
+  created: number;
+  reason: string;
+  details: string;
+}
+
+function readReportSentReport(r: Reader): ReportSentReport {
+  const n = r.array(4);
+  const value: ReportSentReport = {
+    user: r.id(),
+    created: r.number(),
+    reason: r.string(),
+    details: r.string(),
+  };
+  r.skip(n - 4);
+  return value;
+}
+
+/** Asks for the reports that a player has filed, oldest first. */
+export interface ReportSentRequest {
+  /** Defaults to the caller. */
+  user?: string | null;
+  /** Page size; the default and maximum is 100. */
+  limit?: number;
+  /** `next` from the previous page, or null. */
+  cursor?: Uint8Array | null;
+}
+
+function writeReportSentRequest(w: Writer, v: ReportSentRequest): void {
+  checkNames(v, "user limit cursor");
+  const n = 3;
+  w.array(n);
+  v.user == null ? w.nil() : w.field("user").id(v.user);
+  w.field("limit").number(v.limit ?? 0);
+  v.cursor == null ? w.nil() : w.field("cursor").bytes(v.cursor);
+}
+
 /** Is one session of a ListReply. */
 export interface Session {
   id: string;
@@ -4051,6 +4221,36 @@ export const MATCHMAKER_STATS: Operation<object, MatchmakerStats> = {
   name: "matchmaker.stats", kind: 0x2206, mode: "read", write: (w) => w.array(0), read: readMatchmakerStats,
 };
 
+/** @internal */
+export const RECOVERY_SEND_RESET: Operation<RecoverySendResetRequest, void> = {
+  name: "recovery.send_reset", kind: 0x3601, mode: "once", write: writeRecoverySendResetRequest, read: () => {},
+};
+
+/** @internal */
+export const RECOVERY_RESET: Operation<RecoveryResetRequest, void> = {
+  name: "recovery.reset", kind: 0x3602, mode: "once", write: writeRecoveryResetRequest, read: () => {},
+};
+
+/** @internal */
+export const RECOVERY_SEND_VERIFICATION: Operation<RecoverySendVerificationRequest, void> = {
+  name: "recovery.send_verification", kind: 0x3603, mode: "once", write: writeRecoverySendVerificationRequest, read: () => {},
+};
+
+/** @internal */
+export const RECOVERY_VERIFY: Operation<RecoveryVerifyRequest, void> = {
+  name: "recovery.verify", kind: 0x3604, mode: "once", write: writeRecoveryVerifyRequest, read: () => {},
+};
+
+/** @internal */
+export const REPORT_CREATE: Operation<ReportCreateRequest, void> = {
+  name: "report.create", kind: 0x3701, mode: "repeatable", write: writeReportCreateRequest, read: () => {},
+};
+
+/** @internal */
+export const REPORT_SENT: Operation<ReportSentRequest, ReportSentReply> = {
+  name: "report.sent", kind: 0x3705, mode: "read", write: writeReportSentRequest, read: readReportSentReply,
+};
+
 /** The operations that players can call, grouped by feature. */
 export class Operations {
   readonly #send: Send;
@@ -4174,8 +4374,8 @@ export class Operations {
     update: (request: ChatUpdateRequest, options?: CallOptions): Promise<ChatChangeReply> =>
       this.#send(CHAT_UPDATE, request, options, request?.stream),
     /**
-* Permanently erases a message's content. It has the same permissions as an update. Removing a
-     * message again has no effect.
+* Permanently removes a message's content. It has the same permissions as an update. Removing a
+     * message again has no effect. Moderators can read what a player has removed for a week.
      */
     remove: (request: ChatRemoveRequest, options?: CallOptions): Promise<ChatChangeReply> =>
       this.#send(CHAT_REMOVE, request, options, request?.stream),
@@ -4440,5 +4640,29 @@ export class Operations {
     /** Returns the number of waiting tickets and recent wait times. */
     stats: (request: object = {}, options?: CallOptions): Promise<MatchmakerStats> =>
       this.#send(MATCHMAKER_STATS, request, options),
+  };
+
+  readonly recovery = {
+    /** E-mails a code that resets a password. */
+    sendReset: (request: RecoverySendResetRequest, options?: CallOptions): Promise<void> =>
+      this.#send(RECOVERY_SEND_RESET, request, options, "recovery"),
+    /** Sets a new password, and ends all of the account's sessions and logins. */
+    reset: (request: RecoveryResetRequest, options?: CallOptions): Promise<void> =>
+      this.#send(RECOVERY_RESET, request, options, "recovery"),
+    /** E-mails a code that verifies the account's address. */
+    sendVerification: (request: RecoverySendVerificationRequest = {}, options?: CallOptions): Promise<void> =>
+      this.#send(RECOVERY_SEND_VERIFICATION, request, options, "recovery"),
+    /** Marks the account's address as verified. */
+    verify: (request: RecoveryVerifyRequest, options?: CallOptions): Promise<void> =>
+      this.#send(RECOVERY_VERIFY, request, options, "recovery"),
+  };
+
+  readonly report = {
+    /** Reports a player or a chat message. */
+    create: (request: ReportCreateRequest, options?: CallOptions): Promise<void> =>
+      this.#send(REPORT_CREATE, request, options, "report"),
+    /** Lists the reports that a player has filed. */
+    sent: (request: ReportSentRequest = {}, options?: CallOptions): Promise<ReportSentReply> =>
+      this.#send(REPORT_SENT, request, options),
   };
 }

@@ -31,7 +31,13 @@ func (l *boardCycle) run() bool {
 	if l.cycles++; l.cycles%4 == 0 {
 		r.Schedule, r.Keep = "0 0 1 7 *", time.Hour // no reset falls into a run
 	}
-	ok := l.make(&r) && l.fill(r.Board) && (r.Schedule == "" || l.keep(r.Board)) && l.delete(r.Board)
+	var ok bool
+	if l.cycles%4 == 2 {
+		r.Tournament = &leaderboard.Rules{Duration: 1 << 30}
+		ok = l.make(&r) && l.edit(r.Board) && l.delete(r.Board)
+	} else {
+		ok = l.make(&r) && l.fill(r.Board) && (r.Schedule == "" || l.keep(r.Board)) && l.delete(r.Board)
+	}
 	if !ok {
 		l.name++
 	}
@@ -87,6 +93,21 @@ func (l *boardCycle) keep(board string) bool {
 	info, err := leaderboard.DecodeInfoReply(&in)
 	l.w.failIf(ok && (a.status != 0 || err != nil || info.Keep != time.Minute),
 		"board %q keeps periods for %v, want a minute: status %d %q, %v", board, info.Keep, a.status, a.body, err)
+	return ok
+}
+
+// edit moves a tournament's end, and reads it back.
+func (l *boardCycle) edit(board string) bool {
+	const end = 1 << 35
+	a, fate := l.write(leaderboard.KindEdit, &leaderboard.EditRequest{Board: board, End: end})
+	if fate != done {
+		return false
+	}
+	reply, ok := l.read(grid.Leader, leaderboard.KindInfo, &leaderboard.InfoRequest{Board: board})
+	in := pack.NewCursor(reply)
+	info, err := leaderboard.DecodeInfoReply(&in)
+	l.w.failIf(ok && (a.status != 0 || err != nil || info.End != end),
+		"tournament %q ends at %d, want %d: status %d %q, %v", board, info.End, end, a.status, a.body, err)
 	return ok
 }
 

@@ -146,7 +146,11 @@ func (r *roomLog) history(from uint64) (*chat.HistoryReply, bool) {
 // settleRooms checks the chat history of all rooms after the faults have ended.
 func (w *world) settleRooms() {
 	for n := range rooms {
-		others, own := w.players[0].rooms[n].whole(), w.players[shadowed].rooms[n].whole()
+		others := w.players[0].rooms[n].whole()
+		own := others
+		if grid.StreamKind(roomKey(n)[0]) != grid.StreamDirect { // only its two players can read a direct chat
+			own = w.players[shadowed].rooms[n].whole()
+		}
 		if w.failed() != nil {
 			return
 		}

@@ -1,6 +1,9 @@
 package sim
 
 import (
+	"slices"
+	"strings"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/pack"
@@ -51,6 +54,8 @@ func (p *player) lookAtCup() {
 	if reply, err := p.serve(tournament.KindList, &tournament.ListRequest{}); err == nil {
 		in := pack.NewCursor(reply)
 		page, err := tournament.List.Decode(&in)
+		page.Tournaments = slices.DeleteFunc(page.Tournaments,
+			func(t tournament.Tournament) bool { return strings.HasPrefix(t.Board, "brief-") }) // see boardCycle
 		p.w.failIf(err != nil || len(page.Tournaments) > 1, "listed are %+v: %v", page, err)
 		p.w.count("tournaments listed", len(page.Tournaments))
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/score"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/staff"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/storage"
+	"github.com/thronggrid/throng/cmd/internal/cli/admin/support"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/user"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/wallet"
 	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
@@ -47,6 +48,7 @@ func New() *cobra.Command {
 		board.New(), score.New(), match.New(), user.New())
 	group.AddCommand(storage.New(), wallet.New())
 	group.AddCommand(staff.Commands()...)
+	group.AddCommand(support.Commands()...)
 	exposed.AddCommands(group, admin.Routes)
 	return group
 }

@@ -169,6 +169,7 @@ func (k *secretServer) configure(more string) {
 		// A tiny slow_request threshold makes the server log every request.
 		"hello_timeout: 4s", "ballast_bytes: 1MiB", "slow_request: 1us",
 		"events_url: " + k.webhook, "events_file: " + filepath.Join(k.dir, "events.jsonl"),
+		"smtp_url: smtp://game@" + strings.TrimPrefix(k.webhook, "http://"), "mail_from: game@example.com",
 	}
 	tokens := credential.GenerateKeys() + credential.GenerateKeys()
 	for _, s := range []struct{ key, base, text string }{
@@ -181,6 +182,7 @@ func (k *secretServer) configure(more string) {
 		{"nakama_session_key_file", "nakama-session.key", secret.Generate()},
 		{"nakama_refresh_key_file", "nakama-refresh.key", secret.Generate()},
 		{"oidc_client_secret_file", "oidc.secret", secret.Generate()},
+		{"smtp_password_file", "smtp.password", secret.Generate()},
 		{"events_secret_file", "events.secret", "whsec_" + base64.StdEncoding.EncodeToString([]byte(rand.Text()))},
 	} {
 		k.write(k.key(s.base), s.text)
@@ -192,7 +194,7 @@ func (k *secretServer) configure(more string) {
 	text := strings.Join(append(lines, k.configureProviders()...), "\n")
 	for _, key := range config.Default().Keys() {
 		if key.File() && !strings.Contains(text, key.Name+": ") &&
-			key.Name != "provider_roots_file" && // holds only public certificates
+			key.Name != "provider_roots_file" && key.Name != "smtp_ca_file" && // hold only public certificates
 			// Skip TLS files, because a PEM key is not a single word that the test could search for.
 			!strings.Contains(key.Name, "tls_") {
 			k.Fatalf("the key %s names a secret: set it here, so that it is looked for", key.Name)

@@ -302,5 +302,6 @@ func (n *tripNode) measure(t *testing.T, index int, c tripCase) []trip {
 	default:
 		f.send(request, "Bearer "+f.token)
 	}
-	return n.take()
+	// Each node polls for new gifts in the background.
+	return slices.DeleteFunc(n.take(), func(x trip) bool { return strings.Contains(fmt.Sprint(x), "gift_version") })
 }

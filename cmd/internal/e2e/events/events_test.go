@@ -31,6 +31,8 @@ import (
 	"github.com/thronggrid/throng/grid/party"
 	"github.com/thronggrid/throng/grid/profile"
 	"github.com/thronggrid/throng/grid/purchase"
+	"github.com/thronggrid/throng/grid/recovery"
+	"github.com/thronggrid/throng/grid/report"
 	"github.com/thronggrid/throng/grid/storage"
 	"github.com/thronggrid/throng/grid/turn"
 	"github.com/thronggrid/throng/grid/wallet"
@@ -45,6 +47,7 @@ nk.register_rpc(function(context)
   nk.event("paid", {what = "sword"}, 86400, true)
   nk.wallet_update(context.user_id, {coins = 10}, {why = "gift"}, true)
 end, "pay")
+nk.register_mail(function(_, mail) nk.recovery_verify(mail.user, mail.code) end)
 local function over() end
 local function first(_, match) return {}, match.players[1] end
 nk.register_turn_based({init = first, move = first, view = function() return {} end,
@@ -136,6 +139,7 @@ func TestEachFeatureTells(t *testing.T) {
 	s.groups()
 	s.together()
 	s.play()
+	s.support()
 	s.accounts()
 
 	all := strings.Join(s.lines(), "")
@@ -265,6 +269,16 @@ func (s *story) play() {
 	must(s.ada.PlayTurn(ctx, turn.PlayRequest{Match: id, Turn: 1, Data: []byte("hush")}))
 	program.Must(s, s.bob.LeaveTurnMatch(ctx, turn.Request{Match: id}))
 	s.want("turn.created T duel", "turn.played T 1 ada", "turn.left T 2 bob", "turn.timed_out T 3", "turn.ended T duel")
+}
+
+func (s *story) support() {
+	ctx, bob := s.Context(), s.bob.User()
+	program.Must(s, s.ada.ReportCreate(ctx, report.CreateRequest{User: bob, Reason: "spam", Details: "hush"}),
+		s.studio.AccountMute(ctx, account.MuteRequest{User: bob, Seconds: 3600}),
+		s.studio.Link(ctx, bob, account.Identity{Provider: account.Email, ID: "hush@example.com"}, "hush password"),
+		s.bob.RecoverySendVerification(ctx, recovery.SendVerificationRequest{}))
+	s.want("report.created bob 1 ada spam", "account.muted bob true", "account.linked bob email",
+		"account.verified bob")
 }
 
 func (s *story) accounts() {

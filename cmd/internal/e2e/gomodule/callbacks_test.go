@@ -169,6 +169,27 @@ type scheduler interface {
 	RegisterCron(name, schedule string, fn func(Ctx, Log, *sql.DB, Nakama, int64) error) error
 }
 
+func TestMail(t *testing.T) {
+	t.Parallel()
+	type mailer interface {
+		RegisterMail(func(Ctx, Log, *sql.DB, Nakama, map[string]string) error) error
+	}
+	sent := make(chan map[string]string, 1)
+	s := servertest.Start(t, func(_ Ctx, _ Log, _ *sql.DB, _ Nakama, i runtime.Initializer) error {
+		return i.(mailer).RegisterMail(func(_ Ctx, _ Log, _ *sql.DB, _ Nakama, mail map[string]string) error {
+			sent <- mail
+			return nil
+		})
+	})
+	ann := s.Player(t, "ann")
+	program.Must(t, s.Nakama.LinkEmail(t.Context(), ann.User().String(), "ann@example.com", "a password"))
+	_, err := ann.CallFunction(t.Context(), "throng.recovery.send_verification", "")
+	program.Must(t, err)
+	if mail := <-sent; mail["to"] != "ann@example.com" || !strings.Contains(mail["body"], mail["code"]) {
+		t.Errorf("got %v", mail)
+	}
+}
+
 func TestHandlers(t *testing.T) {
 	g, _, _ := start(t, func(_ *game, i runtime.Initializer) error {
 		serve := func(w http.ResponseWriter, r *http.Request) {

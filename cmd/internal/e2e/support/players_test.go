@@ -95,7 +95,7 @@ func (f fixture) search(t *testing.T) {
 			PlayerLoginRequest: game.PlayerLoginRequest{User: id, Provider: l[0], ID: l[1]}})
 	}
 	for text, want := range map[string]string{
-		"ZO": "zoe by name;Zora by name;", " Z@Example.com ": "Zora by email;",
+		"ZO": "zoe by name;Zora by name;phone-of-zora by name;", " Z@Example.com ": "Zora by email;",
 		"custom-Zora": "Zora by custom;", "device:phone-of-zora": "Zora by device;",
 		"phone-of-zora":              "Zora by device;phone-of-zora by name;",
 		strings.ToUpper(id.String()): "Zora by user id;",
@@ -103,7 +103,7 @@ func (f fixture) search(t *testing.T) {
 	} {
 		expect(t, found(t, f.staff, text), want)
 	}
-	expect(t, f.Audited(t, audit.OK, "player.link Zora email").Details, "provider=email player=Zora")
+	expect(t, f.Audited(t, audit.OK, "player.link Zora email").Details, "provider=email player=Zora change=address")
 	admintest.Expect(t, 400, f.staff, game.SearchPlayers, &game.PlayerSearchRequest{Page: route.Page{Cursor: "?"}})
 }
 

@@ -70,6 +70,8 @@ func (p *protocol) applyFormat(f *field, e grid.Element) {
 	switch {
 	case name == "" || strings.EqualFold(name, strings.TrimSuffix(f.Type, "[]")):
 		return
+	case words == nil && p.source.wires[strings.TrimPrefix(e.Type.String(), "[]")] != nil:
+		return // the type has the directive
 	case words == nil:
 		p.err = fmt.Errorf("the format %s needs a %sline on its encoder", name, wireDirective)
 	case len(words) > 1 && e.Type.Kind() == reflect.Slice:

@@ -230,6 +230,25 @@ groups:
       - {limit: grid/notification.UsersMax, bounds: "recipients of one notification.send", hit: INVALID_ARGUMENT}
       - {limit: grid/notification.MoreMax, bounds: "further notifications in one notification.send", hit: INVALID_ARGUMENT}
 
+  - title: Support
+    limits:
+      - {limit: grid/recovery.MailsMax, hit: the e-mail is not sent}
+      - {limit: netio/mail.WaitingMax, bounds: "e-mails that wait on one node", hit: UNAVAILABLE}
+      - {limit: grid/report.PerDayMax, hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/report.OpenMax, hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/report.DetailsCharactersMax, bounds: "characters in a report's details", hit: INVALID_ARGUMENT}
+      - {limit: grid/report.PageMax, hit: INVALID_ARGUMENT}
+      - {limit: grid/chat/revision.TextBytesMax, bounds: "one edited or removed text that moderators can read", hit: the rest is cut off}
+      - {limit: grid/chat/revision.UserBytesMax, bounds: "such texts of one player", hit: the longest is deleted}
+      - {limit: grid/chat/revision.SlotBytesMax, bounds: "such texts in one slot", hit: the oldest is deleted}
+      - {limit: grid/note.CharactersMax, bounds: "characters in a note", hit: INVALID_ARGUMENT}
+      - {limit: grid/note.PageMax, hit: INVALID_ARGUMENT}
+      - {limit: grid/gift.UsersMax, hit: INVALID_ARGUMENT}
+      - {limit: grid/gift.ActiveMax, hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/gift.ListedMax, hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/gift.DaysMax, bounds: "days for which a gift waits for its players", hit: INVALID_ARGUMENT}
+      - {limit: grid/gift.PageMax, hit: INVALID_ARGUMENT}
+
   - title: Groups
     limits:
       - {limit: grid/group.MembersMax, hit: INVALID_ARGUMENT}
@@ -484,6 +503,7 @@ groups:
       - {limit: shard.ShardsMax, bounds: "shards of a node", hit: the server does not start}
 
 none:
+  - grid/leaderboard.RenamesMax
   - grid/chat.KeepBytesMax
   - grid/profile.MetadataBytesMax
   - grid/wallet.MetadataBytesMax

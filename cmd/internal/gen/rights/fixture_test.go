@@ -55,6 +55,7 @@ func (v *testServer) fixture(t *testing.T) *liveFixture {
 	s.joinRooms(t)
 	s.createParties(t)
 	s.createTurnMatch(t)
+	s.createTickets(t, v)
 	s.state = v.snapshot(s)
 	v.set = s
 	return s

@@ -29,6 +29,7 @@ func groups() []group {
 		{"Functions", functions()},
 		{"Purchases", purchases()},
 		{"Events", events()},
+		{"Support", slices.Concat(recoveries(), moderation(), gifts())},
 	}
 }
 

@@ -29,7 +29,7 @@ func relationTables() []relationTable {
 		[]relationRule{
 			{"send a friend request", "ynnn"},
 			{"send a direct message", "yynn"},
-			{"read the direct message history", "yynn"},
+			{"read the direct message history", "yyyy"},
 			{"join the other's relayed match", "yynn"},
 			{"join the other's authoritative match", "yynn"},
 			{"join the other's party", "yynn"},

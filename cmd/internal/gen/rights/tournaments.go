@@ -34,6 +34,18 @@ func tournaments() []rule {
 		}),
 		sdk: "Tournament", idle: true,
 	}, {
+		what: "read a tournament's rules", may: anyone,
+		ask: ask(leaderboard.Info, func(s *fixture) *leaderboard.InfoRequest {
+			return &leaderboard.InfoRequest{Board: s.cup()}
+		}),
+		sdk: "BoardInfo", shows: "Tournament:",
+	}, {
+		what: "edit a tournament", may: backend,
+		ask: ask(leaderboard.Edit, func(s *fixture) *leaderboard.EditRequest {
+			return &leaderboard.EditRequest{Board: s.cup(), Title: new("Cup")}
+		}),
+		sdk: "TournamentEdit",
+	}, {
 		what: "read the records of a tournament", may: anyone,
 		ask: ask(leaderboard.Page, func(s *fixture) *leaderboard.PageRequest {
 			return &leaderboard.PageRequest{Board: s.cup()}

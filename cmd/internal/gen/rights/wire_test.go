@@ -11,6 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/netio/wire"
@@ -58,6 +59,9 @@ func (w *wireClient) ask(r *request, s *fixture) (string, error) {
 		return "", err
 	}
 	reply, err := r.decode(&in)
+	if info, is := reply.(leaderboard.InfoReply); is && info.Tournament != nil {
+		return fmt.Sprintf("Tournament:%+v", *info.Tournament), err // not its address
+	}
 	return fmt.Sprintf("%+v", reply), err
 }
 

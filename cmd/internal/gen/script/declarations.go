@@ -46,7 +46,7 @@ func declarations(families []family) (string, error) {
 	return b.String(), err
 }
 
-var optionalType = regexp.MustCompile(`\?: [^,(){}]+[,)]`)
+var optionalType = regexp.MustCompile(`\?: (<[^<>]*>|[^,(){}])+[,)]`)
 
 // Declaration returns the signature with null added to the type of each optional parameter.
 func (f function) Declaration() string {

@@ -2,8 +2,10 @@ package slottest
 
 import (
 	"math"
+	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/slot"
 )
 
@@ -40,4 +42,15 @@ func (s *Shards) Tick(micros int64) {
 			s.apply(&slot.Command{Slot: n, Kind: slot.KindDue, Body: slot.AppendDue(nil)})
 		}
 	}
+}
+
+// Timed makes operations that functions serve use the time that SetTime and Tick set. Pass it to
+// Client.
+func (s *Shards) Timed(services *grid.Services) { services.Clock = timed{written{s}} }
+
+// timed has real timers, so that timeouts work.
+type timed struct{ written }
+
+func (timed) AfterFunc(d time.Duration, f func()) clock.Timer {
+	return clock.Real().AfterFunc(d, f)
 }

@@ -21,6 +21,8 @@ type Account struct {
 	BanReason   string         `json:"ban_reason,omitempty"`
 	BanUntil    time.Time      `json:"ban_until,omitzero"`
 	Shadowed    bool           `json:"shadowed"`
+	MutedUntil  time.Time      `json:"muted_until,omitzero"`
+	Verified    time.Time      `json:"verified,omitzero"`
 	Identities  []Identity     `json:"identities"`
 	Sessions    *int           `json:"sessions,omitempty"`
 	Profile     *Profile       `json:"profile,omitempty"`
@@ -49,6 +51,12 @@ func NewAccount(who *account.FindReply) *Account {
 		BanReason: who.BanReason, Identities: []Identity{}}
 	if who.BanUntil != 0 {
 		v.BanUntil = time.UnixMicro(who.BanUntil).UTC()
+	}
+	if who.MutedUntil != 0 {
+		v.MutedUntil = time.UnixMicro(who.MutedUntil).UTC()
+	}
+	if who.Verified != 0 {
+		v.Verified = time.UnixMicro(who.Verified).UTC()
 	}
 	if who.Created != 0 { // zero if there is no account
 		v.Created = time.UnixMicro(who.Created).UTC()

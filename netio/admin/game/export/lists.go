@@ -55,8 +55,10 @@ func (o exporter) objects(cursor []byte) (items []any, next []byte, err error) {
 			Value      json.RawMessage `json:"value"`
 			Created    time.Time       `json:"created"`
 			Updated    time.Time       `json:"updated"`
+			Read       string          `json:"read"`
+			Write      string          `json:"write"`
 		}{x.Collection, x.Key, json.RawMessage(x.Value), time.UnixMicro(x.Created).UTC(),
-			time.UnixMicro(x.Updated).UTC()})
+			time.UnixMicro(x.Updated).UTC(), x.Read.Words()[x.Read], x.Write.Words()[x.Write]})
 	}
 	return items, page.Next, err
 }

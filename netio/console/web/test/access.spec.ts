@@ -50,7 +50,7 @@ test("an admin adds, edits and removes an account, and finds that in the audit l
 test("a key works until it is revoked, and the log shows its input as text", async ({ page, open, request }) => {
   await open("/keys");
   await click(page, "Create key");
-  await input(page, "Name").fill("web-shop");
+  await page.getByRole("dialog").getByRole("textbox", { name: "Name" }).fill("web-shop");
   await input(page, "cluster.read").check();
   await screenshot(page, "key-create");
   await click(page, "Create key");

@@ -1,7 +1,7 @@
 import { expect, test } from "@playwright/test";
 import { toCsv } from "../src/ui/csv";
 import { formatNumber, revealHidden } from "../src/ui/format";
-import { compactJson, indentJson } from "../src/ui/jsontext";
+import { compactJson, indentJson, plainText } from "../src/ui/jsontext";
 
 test("formatting JSON changes only whitespace", () => {
   const text = String.raw`{"b":9007199254740993,"2":[1.10,-0,1e999,{},[]],"1":"a \" {,\\","__proto__":null}`;
@@ -16,7 +16,18 @@ test("spreadsheets neither run nor round CSV cells", () => {
     expect(toCsv([[cell]])).toBe(`\ufeff"'${cell}"\r\n`);
   }
   expect(toCsv([["a;=1+1;b", "a\n @b"]])).toBe(`\ufeff"a;'=1+1;b","a\n '@b"\r\n`);
-  expect(toCsv([[-5, "12", 'a",\n', undefined]])).toBe('\ufeff"-5","12","a"",\n",""\r\n');
+  expect(toCsv([[-5, "12", 'a",\n', undefined]], [false, true])).toBe('\ufeff"-5","12","a"",\n",""\r\n');
+});
+
+test("spreadsheets do not convert names", () => {
+  for (const name of ["007", "1e5", "3/4", "MAR1", "TRUE"]) expect(toCsv([[name]])).toContain(`"'${name}"`);
+  for (const name of ["Mario", "e", "R2D2", "2030-01-31T14:05:09Z"]) expect(toCsv([[name]])).toContain(`"${name}"`);
+});
+
+test("a chat message is shown as plain text that hides nothing", () => {
+  expect(plainText(String.raw`{"text":"\u0442\u044b"}`)).toBe("ты");
+  expect(plainText(String.raw`{"text":"hi", "text":"\u0442"}`)).toBe('{"text":"hi","text":"т"}');
+  expect(plainText("{not JSON")).toBe("{not JSON");
 });
 
 test("large integers and hidden characters are shown exactly", () => {

@@ -9,7 +9,9 @@ import (
 	"net/url"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -49,11 +51,13 @@ func newCommand(r *route.Route, feature, verb string) *cobra.Command {
 	comments := operations.Comments()
 	cmd := &cobra.Command{Use: verb, Short: r.Doc, Long: cmp.Or(comments[r.Name], r.Doc),
 		Example: "  throng admin " + feature + " " + verb}
-	for _, m := range r.Operation.Request.Fields() {
+	for i, m := range r.Operation.Request.Fields() {
 		what := strings.NewReplacer("string", "text", "object", "JSON", "array", "JSON").
 			Replace(m.Schema["type"].(string))
 		if m.Name == "user" {
 			what, cmd.Example = "player", cmd.Example+" --user ann"
+		} else if i == 0 && what == "text" {
+			cmd.Example += " --" + dashed(m.Name) + " " + strings.ToUpper(m.Name)
 		}
 		comment := strings.ReplaceAll(cmp.Or(comments[m.Field], m.Name), "`", "")
 		cmd.Flags().String(dashed(m.Name), "", comment+" (`"+what+"`)")
@@ -99,33 +103,40 @@ func send(cmd *cobra.Command, t *adminclient.Client, r *route.Route) (json.RawMe
 
 // printReply prints a list of objects as a table, and any other member as a name and a value.
 func printReply(w io.Writer, f *jsonform.Form, reply json.RawMessage) {
+	comments := operations.Comments()
 	var values map[string]json.RawMessage
 	_ = json.Unmarshal(reply, &values) // a member that is missing is printed as "-"
 	for _, m := range f.Fields() {
 		if m.Items == nil || m.Items.Members == nil {
-			fmt.Fprintf(w, "%s\t%s\n", m.Name, cell(values[m.Name]))
+			fmt.Fprintf(w, "%s\t%s\n", m.Name, cell(comments[m.Field], values[m.Name]))
 			continue
 		}
 		var rows []map[string]json.RawMessage
 		_ = json.Unmarshal(values[m.Name], &rows)
-		printRow(w, m.Items, strings.ToUpper)
+		printRow(w, m.Items, func(name, _ string) string { return strings.ToUpper(name) })
 		for _, row := range rows {
-			printRow(w, m.Items, func(name string) string { return cell(row[name]) })
+			printRow(w, m.Items,
+				func(name, field string) string { return cell(comments[field], row[name]) })
 		}
 	}
 }
 
-func printRow(w io.Writer, f *jsonform.Form, cellOf func(name string) string) {
+func printRow(w io.Writer, f *jsonform.Form, cellOf func(name, field string) string) {
 	var cells []string
 	for _, m := range f.Fields() {
-		cells = append(cells, cellOf(m.Name))
+		cells = append(cells, cellOf(m.Name, m.Field))
 	}
 	fmt.Fprintln(w, strings.Join(cells, "\t"))
 }
 
-func cell(value json.RawMessage) (text string) {
+// cell formats the value of a field. The field's comment tells whether a number is a time.
+func cell(comment string, value json.RawMessage) (text string) {
 	if json.Unmarshal(value, &text) != nil {
 		text = string(value)
+	}
+	if n, _ := strconv.ParseInt(text, 10, 64); n > 0 && strings.Contains(comment, "Unix") &&
+		strings.Contains(comment, "microseconds") {
+		return time.UnixMicro(n).UTC().Format(time.RFC3339)
 	}
 	return cli.Cell(text)
 }

@@ -66,5 +66,5 @@ func newConsole() *cobra.Command {
 
 func addRole(cmd *cobra.Command, role *route.Role, preset route.Role) {
 	cmd.Flags().StringVar((*string)(role), "role", string(preset),
-		"`role`: viewer, support, developer or admin")
+		"`role`: observer, viewer, support, developer or admin")
 }

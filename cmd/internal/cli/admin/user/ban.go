@@ -88,3 +88,33 @@ func newShadow() *cobra.Command {
 	})
 	return cmd
 }
+
+const muteHelp = `Stop a player from sending and editing chat messages for a while. The mute
+applies immediately, and replaces any earlier one.`
+
+func newMute() *cobra.Command {
+	var o command
+	cmd := &cobra.Command{Use: "mute", Short: "Mute a player",
+		Long: muteHelp,
+		Example: "  throng admin user mute ann --expires-in 3d --reason insults\n" +
+			"  throng admin user mute ann --lift"}
+	reason := cmd.Flags().String("reason", "", "`note` for staff, which the game does not show")
+	length := adminclient.ExpiresIn(cmd, "`time` until the mute ends, such as 12h or 7d")
+	lift := cmd.Flags().Bool("lift", false, "lift the mute")
+	o.setUp(cmd, func(cmd *cobra.Command, who *account.FindReply) error {
+		if *lift == (*length >= time.Second) {
+			return exit.Usagef("give either --lift or an --expires-in of at least 1s")
+		}
+		_, err := adminclient.Send(cmd.Context(), &o.Client, game.MutePlayer, &game.MuteRequest{
+			User: route.ID(who.User), Seconds: new(int(length.Seconds())), Reason: *reason})
+		if err != nil {
+			return err
+		} else if who.MutedUntil = 0; *lift {
+			return o.changed(cmd, who, "may chat again")
+		}
+		until := time.Now().Add(*length).UTC()
+		who.MutedUntil = until.UnixMicro()
+		return o.changed(cmd, who, "is muted until "+until.Format(time.RFC3339))
+	})
+	return cmd
+}

@@ -3,9 +3,13 @@ package user
 import (
 	"fmt"
 	"io"
+	"os"
 
 	"github.com/spf13/cobra"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 
+	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/netio/admin/game"
@@ -16,7 +20,8 @@ legal data access request.
 
 The object has the same fields as 'throng admin user show -o json', plus the
 lists "ledger", "objects", "friends", "groups", "notifications", "records",
-"messages", "matches" (turn-based only), "purchases" and "subscriptions".
+"messages", "matches" (turn-based only), "purchases", "subscriptions" and
+"report" (the reports that the player has filed).
 
 Changes made during the export may or may not be included. A user id works even
 if it has no account.`
@@ -41,4 +46,33 @@ func (o *command) export(cmd *cobra.Command, who *account.FindReply) error {
 		return fmt.Errorf("the export is incomplete: %w", err)
 	}
 	return nil
+}
+
+const importHelp = `Put a player's account back into the state of an export, also after a deletion.
+
+This replaces the names, profile, wallet and storage objects, and adds missing
+logins and current scores. A deleted account also gets its friends and groups
+back. Passwords, the ledger, messages, notifications and purchases are not
+restored.`
+
+func newImport() *cobra.Command {
+	cmd := &cobra.Command{Use: "import FILE", Short: "Restore a player from an export",
+		Long: importHelp, Args: cli.OneFile, Example: "  throng admin user import ann.json"}
+	return adminclient.NewCommand(cmd,
+		func(c *cobra.Command, t *adminclient.Client, args []string) (game.ImportedPlayer, error) {
+			file, err := os.ReadFile(args[0])
+			if err == nil { // Windows PowerShell redirects output as UTF-16
+				file, _, err = transform.Bytes(unicode.BOMOverride(transform.Nop), file)
+			}
+			if err != nil {
+				return game.ImportedPlayer{}, err
+			}
+			return adminclient.Send(c.Context(), t, game.ImportPlayer,
+				&game.ImportPlayerRequest{Export: string(file)})
+		}, func(w io.Writer, p game.ImportedPlayer) {
+			fmt.Fprintf(w, "%s is restored\n", p.User)
+			for _, what := range p.Skipped {
+				fmt.Fprintf(w, "not restored: %s\n", cli.Plain(what))
+			}
+		})
 }

@@ -23,7 +23,8 @@ func lookUp(
 	found := account.FindReply{User: grid.ID(p.User), Created: p.Created.UnixMicro(),
 		Names:  grid.Names{Username: p.Username, DisplayName: p.DisplayName},
 		Banned: p.Banned, BanReason: p.BanReason, BanUntil: max(p.BanUntil.UnixMicro(), 0),
-		Shadowed: p.Shadowed}
+		Shadowed: p.Shadowed, MutedUntil: max(p.MutedUntil.UnixMicro(), 0),
+		Verified: max(p.Verified.UnixMicro(), 0)}
 	for _, login := range p.Logins {
 		found.Identities = append(found.Identities, account.Identity(login))
 	}

@@ -15,9 +15,9 @@ import (
 	"github.com/thronggrid/throng/netio/admin/route"
 )
 
-const searchHelp = `Search for players by the beginning of a username or display name,
-ignoring case. The text can also be a whole e-mail address, user id, device id,
-custom id, social login id or purchase transaction id.`
+const searchHelp = `Search for players by a part of a username or display name,
+ignoring case and accents. The text can also be a whole e-mail address, user id,
+device id, custom id, social login id or purchase transaction id.`
 
 func newSearch() *cobra.Command {
 	var q game.PlayerSearchRequest

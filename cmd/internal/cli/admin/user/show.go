@@ -74,6 +74,9 @@ func (v *details) print(w io.Writer) error {
 	if !v.BanUntil.IsZero() {
 		fmt.Fprintf(t, "ban ends\t%s\n", v.BanUntil.Format(time.RFC3339))
 	}
+	if !v.MutedUntil.IsZero() {
+		fmt.Fprintf(t, "mute ends\t%s\n", v.MutedUntil.Format(time.RFC3339))
+	}
 	for _, i := range v.Identities {
 		fmt.Fprintf(t, "logs in with\t%s\n", cli.Cell(i.Provider+":"+i.ID))
 	}

@@ -27,11 +27,11 @@ name:NAME for the username or id:ID for the user id.`
 
 // New returns the user command group.
 func New() *cobra.Command {
-	group := cli.Group("user", "Find, show, ban, export and delete players", help)
+	group := cli.Group("user", "Find, mute, ban, export and delete players", help)
 	group.Example = `  throng admin user show ann
   throng admin user ban email:ann@example.com`
 	group.AddCommand(newFind(), newShow(), newBan(), newUnban(), newShadow(), newExport(),
-		newDelete(), newSearch())
+		newDelete(), newSearch(), newMute(), newMoveLogin(), newImport())
 	return group
 }
 

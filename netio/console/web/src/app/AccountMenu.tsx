@@ -1,4 +1,4 @@
-import { Badge, Button, Menu } from "@mantine/core";
+import { Badge, Box, Button, Menu } from "@mantine/core";
 import { notifications } from "@mantine/notifications";
 import { ChevronDown, LogOut, Scale, UserRound } from "lucide-react";
 import { Link } from "react-router";
@@ -31,9 +31,12 @@ export function AccountMenu() {
           c="var(--mantine-color-text)"
           px="xs"
           lh={1.5}
+          flex="none"
           rightSection={<ChevronDown size={14} />}
         >
-          <UserText width={180}>{kind === "link" ? "Login link" : name}</UserText>
+          <Box component="span" visibleFrom="xs">
+            <UserText width={180}>{kind === "link" ? "Login link" : name}</UserText>
+          </Box>
           <Badge component="span" ml="xs">
             {role}
           </Badge>

@@ -1,7 +1,9 @@
 import { Container } from "@mantine/core";
+import { useState } from "react";
 import { Navigate, useLocation } from "react-router";
-import { api } from "../api.gen";
+import { api, type Me } from "../api.gen";
 import { isLoggedOut, Loaded, sessionKey, useData } from "../ui/data";
+import { Editing } from "../ui/editing";
 import { Session } from "../ui/session";
 import { Login, useReturnFromSso } from "./Login";
 import { Shell } from "./Shell";
@@ -21,19 +23,34 @@ export function App() {
   const atLogin = pathname === "/login";
   const session = useData(sessionKey, loadSession, { every: 30_000, enabled: !atLogin });
   useReturnFromSso(!!session.data);
-  if (atLogin || session.data === null) return <Login />;
-  if (!session.data)
-    return (
-      <Container size="xs" mt="20vh">
-        <Loaded query={session} errorTitle="The server is unavailable">
-          {() => null}
-        </Loaded>
-      </Container>
-    );
-  if (session.data.must_enroll && pathname !== "/account") return <Navigate to="/account" replace />;
+  const [unsaved, setUnsaved] = useState(false);
+  const [last, setLast] = useState<Me>();
+  if (session.data && session.data !== last) setLast(session.data);
+  // After the login has expired, the console stays in place behind the form if it has an unsaved edit.
+  const me = atLogin ? undefined : (session.data ?? (unsaved ? last : undefined));
+  if (me?.must_enroll && pathname !== "/account") return <Navigate to="/account" replace />;
   return (
-    <Session value={session.data}>
-      <Shell />
-    </Session>
+    <>
+      {atLogin || session.data === null ? (
+        <Login ended={!!last} unsaved={unsaved} />
+      ) : (
+        !session.data && (
+          <Container size="xs" mt="20vh">
+            <Loaded query={session} errorTitle="The server is unavailable">
+              {() => null}
+            </Loaded>
+          </Container>
+        )
+      )}
+      {me && (
+        <div hidden={!session.data}>
+          <Session value={me}>
+            <Editing value={{ unsaved, setUnsaved, locked: !session.data }}>
+              <Shell key={`${me.kind}:${me.name}`} />
+            </Editing>
+          </Session>
+        </div>
+      )}
+    </>
   );
 }

@@ -1,4 +1,4 @@
-import { Button, Center, Code, Divider, PasswordInput, Stack, Text, TextInput, Title } from "@mantine/core";
+import { Alert, Button, Center, Code, Divider, PasswordInput, Stack, Text, TextInput, Title } from "@mantine/core";
 import { useDocumentTitle, useInputState } from "@mantine/hooks";
 import { useMutation } from "@tanstack/react-query";
 import { useEffect, useState } from "react";
@@ -23,7 +23,7 @@ export function useReturnFromSso(loggedIn: boolean) {
 }
 
 /** Logs in with a password, with single sign-on, or with the secret of a login link. */
-export function Login() {
+export function Login({ ended, unsaved }: { ended: boolean; unsaved: boolean }) {
   const { pathname, search, hash } = useLocation();
   const navigate = useNavigate();
   const target = pathname === "/login" ? "/" : pathname + search;
@@ -51,6 +51,11 @@ export function Login() {
       <Stack className="panel" w={400} p="xl">
         <Brand />
         <Title order={1}>Log in to the console</Title>
+        {ended && (
+          <Alert role="status" color="yellow" title="Your session has ended">
+            {unsaved && "Your edit was not saved. Log in again to return to it."}
+          </Alert>
+        )}
         {error && <Failure title="The login link did not work" error={error} />}
         {failed && (
           <Failure error={new Error("Single sign-on failed. An admin can find the reason in the audit log.")} />

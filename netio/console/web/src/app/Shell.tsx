@@ -66,8 +66,8 @@ export function Shell() {
         </Group>
       </AppShell.Header>
       <AppShell.Main tabIndex={-1}>
-        <Boundary key={pathname}>
-          <Dialogs>
+        <Dialogs>
+          <Boundary key={pathname}>
             <Routes>
               {pages.map((page) => (
                 <Route key={page.path} path={page.path} element={<Guarded page={page} />} />
@@ -81,8 +81,8 @@ export function Shell() {
                 }
               />
             </Routes>
-          </Dialogs>
-        </Boundary>
+          </Boundary>
+        </Dialogs>
       </AppShell.Main>
     </AppShell>
   );

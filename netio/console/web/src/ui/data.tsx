@@ -50,9 +50,13 @@ export function useData<T>(
 }
 
 /** Fetches a form's preview whenever its values change, but never in the background. */
-export function usePreview<Values, Plan>(load?: (values: Values) => Promise<Plan>, values?: Values) {
+export function usePreview<Values, Plan>(
+  load?: (values: Values) => Promise<Plan>,
+  values?: Values,
+  key = (all: Values): unknown => all,
+) {
   return useQuery({
-    queryKey: ["preview", useId(), load && values],
+    queryKey: ["preview", useId(), load && values && key(values)],
     queryFn: load && values ? () => load(values) : skipToken,
     staleTime: "static",
     gcTime: 0,

@@ -1,6 +1,8 @@
-import { ActionIcon, Button, Menu, Modal, Tooltip } from "@mantine/core";
+import { ActionIcon, Alert, Button, Menu, Modal, Tooltip } from "@mantine/core";
 import { Ellipsis, type LucideIcon } from "lucide-react";
 import { createContext, use, useRef, useState, type ReactNode } from "react";
+import { useLocation } from "react-router";
+import { Editing } from "./editing";
 import { Form, type FormProps } from "./form";
 import { useCan, type Right } from "./session";
 import { Value } from "./values";
@@ -22,14 +24,23 @@ export const useDialog = () => use(OpenDialog);
 /** Holds the open dialog, so that it stays open when the row that opened it is refreshed. */
 export function Dialogs({ children }: { children: ReactNode }) {
   const [dialog, setDialog] = useState<Dialog>();
+  const { unsaved, locked } = use(Editing);
+  const [asked, setAsked] = useState<Dialog>();
+  const { pathname } = useLocation();
+  const [shownAt, setShownAt] = useState(pathname);
+  if (shownAt !== pathname) {
+    setShownAt(pathname);
+    if (!unsaved) setDialog(undefined);
+  }
   // A slow request may finish after its dialog was dismissed, and must not close a newer one.
   const close = () => setDialog((current) => (current === dialog ? undefined : current));
   return (
     <OpenDialog value={setDialog}>
       {children}
       <Modal
-        opened={!!dialog}
-        onClose={close}
+        opened={!!dialog && !locked}
+        keepMounted={unsaved}
+        onClose={unsaved ? () => setAsked(dialog) : close}
         title={<Value wrap>{dialog?.title}</Value>}
         size={dialog?.wide ? 760 : 500}
         padding="lg"
@@ -37,6 +48,11 @@ export function Dialogs({ children }: { children: ReactNode }) {
         closeButtonProps={{ "aria-label": "Close dialog" }}
         transitionProps={{ duration: 0 }}
       >
+        {unsaved && asked === dialog && (
+          <Alert color="yellow" mb="md">
+            Your changes are not saved. Choose Cancel to discard them.
+          </Alert>
+        )}
         {dialog?.content(close)}
       </Modal>
     </OpenDialog>

@@ -54,6 +54,46 @@ export function text(label: string, s: TextSettings & { type?: "password" | "dat
   };
 }
 
+/** The name of a collection, key or currency. A pasted space would make it a different name. */
+export function name(label: string, s: TextSettings = {}): Field<string> {
+  const check = (value: string) =>
+    value === value.trim() || value === s.initial ? s.check?.(value) : "Remove the space at the beginning or end.";
+  return text(label, { ...s, check });
+}
+
+const lengths = { "1 hour": 3600, "1 day": 86_400, "3 days": 3 * 86_400, "7 days": 7 * 86_400, "30 days": 30 * 86_400 };
+
+/** One of the usual lengths of a sanction, in seconds, or one of the further options. */
+export function duration(label: string, more: { value: string; label: string }[] = [], s: Settings<string> = {}) {
+  const usual = Object.entries(lengths).map(([label, seconds]) => ({ label, value: String(seconds) }));
+  return select(label, [...usual, ...more], s);
+}
+
+/** A file, which is submitted as a data URL. */
+export function file(label: string, s: TextSettings = {}): Field<string> {
+  function read(chosen: File | undefined, set: (value: string) => void) {
+    if (!chosen) return set("");
+    const reader = new FileReader();
+    reader.onload = () => set(reader.result as string);
+    reader.readAsDataURL(chosen);
+  }
+  return {
+    ...text(label, s),
+    render: (_, set, error) => (
+      <TextInput
+        {...inputProps(label, s)}
+        type="file"
+        styles={{ input: { alignContent: "center" } }}
+        error={error}
+        onChange={(e) => read(e.target.files?.[0], set)}
+      />
+    ),
+  };
+}
+
+/** Returns the contents of a file field in base64. */
+export const base64Of = (dataUrl: string) => dataUrl.slice(dataUrl.lastIndexOf(",") + 1);
+
 export function multiline(label: string, s: TextSettings = {}): Field<string> {
   return {
     ...text(label, s),
@@ -88,12 +128,15 @@ export function time(label: string, s: TextSettings = {}): Field<string> {
   };
 }
 
+/** A larger document opens with only its outer levels indented. */
+const editorLinesMax = 500;
+
 /** JSON text. It is indented for editing and submitted without whitespace. */
 export function json(label: string, s: TextSettings = {}): Field<string> {
   return {
     ...text(label, {
       ...s,
-      initial: indentJson(s.initial ?? ""),
+      initial: indentJson(s.initial ?? "", editorLinesMax),
       check: (value) => jsonError(value) ?? s.check?.(value),
     }),
     finish: compactJson,

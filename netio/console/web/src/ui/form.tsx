@@ -2,8 +2,9 @@ import { Alert, Button, Group, SimpleGrid, Stack } from "@mantine/core";
 import { notifications } from "@mantine/notifications";
 import { useMutation } from "@tanstack/react-query";
 import { TriangleAlert } from "lucide-react";
-import { useState, type ReactNode, type SyntheticEvent } from "react";
+import { use, useLayoutEffect, useState, type ReactNode, type SyntheticEvent } from "react";
 import { Loaded, refresh, usePreview } from "./data";
+import { Editing } from "./editing";
 import type { Field } from "./field";
 import { Failure } from "./states";
 
@@ -19,6 +20,8 @@ export interface FormProps<Values, Result, Plan> {
   fields?: { [Name in keyof Values]: Field<Values[Name]> };
   /** Asks the server what the action would do. The form can be submitted once that is shown. */
   preview?: (values: Values) => Promise<Plan>;
+  /** Picks the values that the preview depends on. The default is all of them. */
+  previewKey?: (values: Values) => unknown;
   renderPreview?: (plan: Plan) => ReactNode;
   /**
    * Makes the change. Afterwards, all data on the page is fetched again. The request id stays the
@@ -45,9 +48,10 @@ function useFields<Values>(fields: Record<string, Field<unknown>>, showErrors: b
       {field.render(value, (next) => setEdits((old) => ({ ...old, [name]: next })), showErrors ? error : undefined)}
     </div>
   ));
-  if (all.some(({ error }) => error)) return { inputs };
+  const edited = all.some(({ field, value }) => value !== field.initial);
+  if (all.some(({ error }) => error)) return { inputs, edited };
   const entries = all.map(({ name, field, value }) => [name, field.finish?.(value) ?? value]);
-  return { inputs, values: Object.fromEntries(entries) as Values };
+  return { inputs, edited, values: Object.fromEntries(entries) as Values };
 }
 
 /** Makes the dialog focus the first input, or Cancel if the form has no inputs. */
@@ -59,8 +63,8 @@ function markFirstInput(form: HTMLFormElement | null) {
 export function Form<Values, Result, Plan>(props: FormProps<Values, Result, Plan> & { close: () => void }) {
   const { description, danger, preview, renderResult, close } = props;
   const [submitted, setSubmitted] = useState(false);
-  const { inputs, values } = useFields<Values>(props.fields ?? {}, submitted || !!preview);
-  const plan = usePreview(preview, values);
+  const { inputs, edited, values } = useFields<Values>(props.fields ?? {}, submitted || !!preview);
+  const plan = usePreview(preview, values, props.previewKey);
   const [requestId] = useState(() => crypto.getRandomValues(new BigUint64Array(1))[0]!.toString(36));
   const change = useMutation({
     mutationFn: (valid: Values) => props.run(valid, plan.data as Plan, requestId),
@@ -75,6 +79,13 @@ export function Form<Values, Result, Plan>(props: FormProps<Values, Result, Plan
     // Let a page that onDone has left unmount first, so that it does not fetch a deleted object.
     onSettled: () => void setTimeout(refresh),
   });
+  const { setUnsaved } = use(Editing);
+  const unsaved = edited && !change.isSuccess;
+  // Before the next key press, which may be Escape.
+  useLayoutEffect(() => {
+    setUnsaved(unsaved);
+    return () => setUnsaved(false);
+  }, [unsaved, setUnsaved]);
   function submit(event: SyntheticEvent<HTMLFormElement>) {
     event.preventDefault();
     setSubmitted(true);

@@ -7,7 +7,7 @@ export * as field from "./field";
 export * from "./filters";
 export * from "./format";
 export * from "./json";
-export { compactJson, indentJson, jsonError } from "./jsontext";
+export { compactJson, indentJson, jsonError, plainText } from "./jsontext";
 export * from "./layout";
 export { definePage, type PageDeclaration } from "./page";
 export { useCan, useSession } from "./session";

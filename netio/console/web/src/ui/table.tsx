@@ -116,6 +116,8 @@ interface PagedProps<Row> extends TableProps<Row> {
   param?: `${string}cursor`;
   /** The refresh interval in milliseconds. */
   every?: number;
+  /** Controls above the table that act on the rows of the current page. */
+  toolbar?: (rows: Row[]) => ReactNode;
   /** Replaces the CSV export, for a table that the server can export itself. */
   exportAll?: () => Promise<void>;
 }
@@ -133,7 +135,8 @@ async function exportCsv<Row>({ name, columns, load }: PagedProps<Row>) {
     for (const row of rows ?? []) lines.push(exported.map((c) => c.value?.(row)));
     cursor = next ?? "";
   } while (cursor && lines.length < exportRowsMax && ++pages < exportPagesMax);
-  download(`${name.toLowerCase()}.csv`, toCsv([exported.map((c) => c.title), ...lines]));
+  const numeric = exported.map((c) => !!c.numeric);
+  download(`${name.toLowerCase()}.csv`, toCsv([exported.map((c) => c.title), ...lines], numeric));
   if (cursor) {
     const message = `The file has only the first ${plural(lines.length, "row")}. Use filters to export other rows.`;
     notifications.show({ color: "yellow", autoClose: false, message });
@@ -173,6 +176,11 @@ export function PagedTable<Row>(props: PagedProps<Row>) {
   const empty = next ? "No matches so far. Choose Next to search further." : cursor ? "No more rows" : props.empty;
   return (
     <div className="panel">
+      {rows.length > 0 && props.toolbar && (
+        <Group px="sm" pt="sm" gap="xs">
+          {props.toolbar(rows)}
+        </Group>
+      )}
       <Loaded query={page}>{() => <Rows {...props} rows={rows} empty={empty} />}</Loaded>
       {(rows.length > 0 || cursor || next) && (
         <Group className="table-footer" px="sm" py={8} gap="xs">

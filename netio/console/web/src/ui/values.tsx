@@ -24,7 +24,9 @@ interface UserTextProps {
 /** Shows untrusted text, such as a name, so that it cannot disturb the text and layout around it. */
 export function UserText({ children, wrap, width = 320, mono }: UserTextProps) {
   if (!children) return <None />;
-  const text = revealHidden(wrap ? children : children.slice(0, 1000));
+  // A space at either end of a name would be invisible.
+  const shown = wrap ? children : children.slice(0, 1000).replace(/^[^\S\n]|[^\S\n]$/g, "␣");
+  const text = revealHidden(shown);
   return (
     <span className={mono ? "user-text mono" : "user-text"} data-wrap={wrap || undefined}>
       {wrap ? (

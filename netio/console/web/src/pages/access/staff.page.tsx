@@ -14,6 +14,7 @@ export default definePage({
 
 const roles: { value: Role; label: string }[] = [
   { value: "viewer", label: "Viewer: sees players, game data and the cluster" },
+  { value: "observer", label: "Observer: a viewer without addresses and private chats" },
   { value: "support", label: "Support: also changes players and game data" },
   { value: "developer", label: "Developer: also manages modules and leaderboards" },
   { value: "admin", label: "Admin: also manages the cluster, staff and keys" },

@@ -1,5 +1,5 @@
 import { Group, SimpleGrid } from "@mantine/core";
-import { Plus, Trash2 } from "lucide-react";
+import { Pencil, Plus, Trash2 } from "lucide-react";
 import { useNavigate } from "react-router";
 import { api, type Board, type TournamentRules } from "../../api.gen";
 import {
@@ -81,6 +81,7 @@ function Actions({ b }: { b: Board }) {
         run={(v) => api.scoreSet({ board, ...v })}
         done="Score saved"
       />
+      {b.tournament && <EditTournament board={board} rules={b.tournament} />}
       <Action
         label="Delete"
         title={`Delete ${board}`}
@@ -92,6 +93,27 @@ function Actions({ b }: { b: Board }) {
         onDone={() => navigate(listOf(b).to)}
       />
     </>
+  );
+}
+
+function EditTournament({ board, rules }: { board: string; rules: TournamentRules }) {
+  const seconds = (time = "") => (time ? String(Date.parse(time) / 1000) : undefined);
+  return (
+    <Action
+      label="Edit"
+      title="Edit tournament"
+      submit="Save"
+      icon={Pencil}
+      right={api.tournamentEdit.scope}
+      description="The scores stay. The end can be moved while the tournament is not over."
+      fields={{
+        title: field.text("Title", { initial: rules.title }),
+        description: field.multiline("Description", { initial: rules.description }),
+        end: field.time("End", { initial: rules.end, required: !!rules.end }),
+      }}
+      run={(v) => api.tournamentEdit({ board, ...v, end: seconds(v.end) })}
+      done="Tournament saved"
+    />
   );
 }
 

@@ -25,7 +25,7 @@ type Values = Record<keyof typeof ranking | "board" | "metadata", string> & { au
 async function create(v: Values, tournament?: TournamentRules, stripes?: number) {
   const { board, sort, operator, schedule, authoritative, metadata } = v;
   const keep_seconds = v.days ? Number(v.days) * 86_400 : undefined;
-  await api.boardCreate({
+  await (tournament ? api.tournamentCreate : api.boardCreate)({
     board,
     sort,
     operator,
@@ -68,6 +68,8 @@ export function CreateTournament() {
     <Action
       {...shared}
       label="Create tournament"
+      right={api.tournamentCreate.scope}
+      description="Only the title, the description and the end can be changed later."
       fields={{
         board,
         title: field.text("Title", { half }),

@@ -1,3 +1,4 @@
+import { Badge, Group } from "@mantine/core";
 import { api, type Score } from "../../api.gen";
 import {
   Action,
@@ -43,13 +44,21 @@ function scoreActions(s: Score) {
         label="Correct"
         title={`Correct the score of ${owner}`}
         right={api.scoreSet.scope}
-        description="The new score replaces the old one, even if it is worse."
+        description="The new score replaces the old one, even if it is worse. Saving fails if the score has changed meanwhile."
         fields={{
           score: field.integer("Score", { initial: s.score, required: true, half: true }),
           subscore: field.integer("Subscore", { initial: s.subscore, required: true, half: true }),
           metadata,
         }}
-        run={(v) => api.scoreSet({ ...target, ...v, metadata: v.metadata === unchanged ? undefined : v.metadata })}
+        run={(v) =>
+          api.scoreSet({
+            ...target,
+            ...v,
+            old_score: s.score,
+            old_subscore: s.subscore,
+            metadata: v.metadata === unchanged ? undefined : v.metadata,
+          })
+        }
         done="Score corrected"
       />
       <Action
@@ -70,7 +79,18 @@ function scoreActions(s: Score) {
 }
 
 function owner(s: Score) {
-  if (s.is_player) return <PlayerLink id={s.owner_id} name={s.username} />;
+  if (s.is_player)
+    return (
+      <Group gap={6}>
+        <PlayerLink id={s.owner_id} name={s.username} />
+        {s.banned && <Badge color="red">Banned</Badge>}
+        {s.shown_as && (
+          <span>
+            shown as <UserText width={160}>{s.shown_as}</UserText>
+          </span>
+        )}
+      </Group>
+    );
   return (
     <>
       {s.username && <UserText width={160}>{s.username}</UserText>} <Id value={s.owner_id} />
@@ -90,6 +110,7 @@ export function BoardScores(props: { board: string; period: number; owner: strin
       columns={[
         rank,
         { title: "Player", value: (s) => s.username, render: owner },
+        { title: "Banned", value: (s) => !!s.banned, exportOnly: true },
         { title: "Owner id", value: (s) => s.owner_id, exportOnly: true },
         ...values,
       ]}

@@ -27,8 +27,8 @@ function Chat() {
       <UrlTabs
         tabs={[
           { id: "rooms", label: "Rooms", content: rooms },
-          { id: "groups", label: "Groups", content: <Channels kind="group" /> },
-          { id: "direct", label: "Direct", content: <Channels kind="direct" /> },
+          { id: "groups", label: "Groups", right: "private.read", content: <Channels kind="group" /> },
+          { id: "direct", label: "Direct", right: "private.read", content: <Channels kind="direct" /> },
         ]}
       />
     </Page>

@@ -40,6 +40,7 @@ export function Account({ player }: { player: Player }) {
             Username: player.username,
             "Display name": player.display_name,
             "E-mail address": player.logins.find((login) => login.provider === "email")?.id,
+            "Address verified": <Time value={player.verified} />,
             Created: <Time value={player.created} />,
             Language: profile?.lang_tag,
             "Time zone": profile?.timezone,

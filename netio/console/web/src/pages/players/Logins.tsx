@@ -1,10 +1,22 @@
 import { api, type Player } from "../../api.gen";
-import { Action, field, Id, PagedTable } from "../../ui";
+import { Action, field, Id, PagedTable, Time } from "../../ui";
 import { Name, Toolbar } from "./parts";
 
 const pageRows = 50;
+const providers = [
+  "device",
+  "custom",
+  "email",
+  "apple",
+  "facebook",
+  "facebookinstant",
+  "gamecenter",
+  "google",
+  "steam",
+];
 
 export function Logins({ player: { user_id, username, logins } }: { player: Player }) {
+  const email = logins.find((l) => l.provider === "email")?.id;
   // The account holds all logins, and an imported one can have thousands of devices.
   function load(cursor: string) {
     const end = Number(cursor) + pageRows;
@@ -21,7 +33,7 @@ export function Logins({ player: { user_id, username, logins } }: { player: Play
           fields={{
             id: field.text("E-mail address", {
               required: true,
-              initial: logins.find((l) => l.provider === "email")?.id,
+              initial: email,
             }),
             password: field.text("New password", { required: true, type: "password" }),
           }}
@@ -39,6 +51,44 @@ export function Logins({ player: { user_id, username, logins } }: { player: Play
           run={(v) => api.playerLink({ user_id, ...v })}
           done="The login is added"
         />
+        <Action
+          label="Move login here"
+          submit="Move"
+          right={api.playerMoveLogin.scope}
+          description="This takes a login from the account that has it, such as the empty account of a new phone."
+          fields={{
+            provider: field.select("Provider", providers),
+            id: field.name("Login id", { required: true }),
+          }}
+          preview={(v) => api.playerFind(v)}
+          renderPreview={(from) =>
+            from.user_id === user_id ? (
+              "This player already has the login."
+            ) : (
+              <div>
+                It belongs to <Name>{from.username}</Name>, created <Time value={from.created} />. That account is
+                logged out{from.logins.length === 1 && ", and is left without a login"}.
+              </div>
+            )
+          }
+          run={(v) => api.playerMoveLogin({ user_id, ...v })}
+          done="The login is moved"
+        />
+        {email && (
+          <Action
+            label="Send reset code"
+            submit="Send"
+            right={api.recoverySendReset.scope}
+            description={
+              <>
+                This e-mails a code to <Name>{email}</Name>, with which the player can choose a new password in the
+                game.
+              </>
+            }
+            run={() => api.recoverySendReset({ email })}
+            done="The e-mail is on its way"
+          />
+        )}
       </Toolbar>
       <PagedTable
         name="Logins"

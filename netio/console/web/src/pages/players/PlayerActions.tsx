@@ -1,11 +1,13 @@
 import { Button } from "@mantine/core";
-import { Ban, Download, Eye, EyeOff, ScrollText, Trash2 } from "lucide-react";
+import { Ban, Download, Eye, EyeOff, MicOff, ScrollText, Trash2 } from "lucide-react";
 import { Link, useNavigate } from "react-router";
 import { api, type Player } from "../../api.gen";
 import { Action, ActionMenu, download, field, href, useCan } from "../../ui";
 import { Name } from "./parts";
 
-/** The buttons that ban, export and delete a player, and that show earlier changes. */
+const fromNow = (seconds: string) => new Date(Date.now() + Number(seconds) * 1000).toISOString();
+
+/** The buttons that mute, ban, export and delete a player, and that show earlier changes. */
 export function PlayerActions({ player }: { player: Player }) {
   const navigate = useNavigate();
   const can = useCan();
@@ -22,6 +24,28 @@ export function PlayerActions({ player }: { player: Player }) {
         >
           History
         </Button>
+      )}
+      {player.muted_until ? (
+        <Action
+          label="Unmute"
+          right={api.playerMute.scope}
+          description={<>{name} will be able to chat again.</>}
+          run={() => api.playerMute({ ...who, seconds: 0 })}
+          done="The mute is lifted"
+        />
+      ) : (
+        <Action
+          label="Mute"
+          icon={MicOff}
+          right={api.playerMute.scope}
+          description={<>{name} cannot send or edit chat messages until the mute ends, and can keep playing.</>}
+          fields={{
+            reason: field.text("Reason", { required: true, description: "Only staff see it." }),
+            seconds: field.duration("Duration", [], { initial: "86400" }),
+          }}
+          run={(v) => api.playerMute({ ...who, reason: v.reason, seconds: Number(v.seconds) })}
+          done="The player is muted"
+        />
       )}
       {player.banned && (
         <Action
@@ -45,9 +69,12 @@ export function PlayerActions({ player }: { player: Player }) {
             initial: player.ban_reason,
             description: "The game does not show it, but the player's data export includes it.",
           }),
+          seconds: field.duration("Duration", [{ value: "", label: "Permanent, or as set below" }], { initial: "" }),
           until: field.time("Until", { initial: player.ban_until, description: "Leave it empty for a permanent ban." }),
         }}
-        run={(v) => api.playerBan({ ...who, reason: v.reason, until: v.until || undefined })}
+        run={({ reason, seconds, until }) =>
+          api.playerBan({ ...who, reason, until: seconds ? fromNow(seconds) : until || undefined })
+        }
         done="The player is banned"
       />
       <ActionMenu>
@@ -89,8 +116,8 @@ export function PlayerActions({ player }: { player: Player }) {
           danger={
             <>
               This disconnects {name} and permanently deletes the account, wallet, ledger, storage objects, friends,
-              group memberships, notifications, scores and chat messages. Purchases stay, without an owner. It cannot be
-              undone.
+              group memberships, notifications, scores and chat messages. Purchases stay, without an owner. Only an
+              earlier export can undo a part of it.
             </>
           }
           fields={{

@@ -30,7 +30,7 @@ function changeText({ amounts }: LedgerEntry) {
 
 /** Asks for a currency, and shows its balance or warns that it is new, which may be a typing error. */
 function currencyField(balances: Record<string, string> | undefined): field.Field<string> {
-  const input = field.text("Currency", { required: true, half: true, placeholder: Object.keys(balances ?? {})[0] });
+  const input = field.name("Currency", { required: true, half: true, placeholder: Object.keys(balances ?? {})[0] });
   return {
     ...input,
     render: (currency, set, error) => {
@@ -89,6 +89,13 @@ export function Wallet({ player: { user_id, username } }: { player: Player }) {
           { title: "Entry", value: (e) => e.number, numeric: true, width: 1 },
           { title: "Time", value: (e) => e.time, render: (e) => <Time value={e.time} /> },
           { title: "Change", value: changeText },
+          // A column of numbers for each currency, which a spreadsheet can add up.
+          ...Object.keys(wallet.data?.balances ?? {}).map((currency) => ({
+            title: currency,
+            value: (e: LedgerEntry) => (Object.hasOwn(e.amounts, currency) ? e.amounts[currency] : ""),
+            numeric: true,
+            exportOnly: true,
+          })),
           {
             title: "Metadata",
             value: (e) => e.metadata,

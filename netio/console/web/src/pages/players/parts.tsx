@@ -46,10 +46,11 @@ export function JsonCell({ title, text, width }: { title: string; text: string; 
   );
 }
 
-export function BanBadges({ player }: { player: Pick<Player, "banned" | "shadowed"> }) {
+export function BanBadges({ player }: { player: Pick<Player, "banned" | "shadowed" | "muted_until"> }) {
   return (
     <>
       {player.banned && <Badge color="red">Banned</Badge>}
+      {player.muted_until && <Badge color="yellow">Muted</Badge>}
       {player.shadowed && <Badge color="orange">Shadow-banned</Badge>}
     </>
   );

@@ -1,17 +1,19 @@
 import { Alert, Badge } from "@mantine/core";
-import { Ban } from "lucide-react";
+import { Ban, MicOff, UserX } from "lucide-react";
 import { useParams } from "react-router";
-import { api, type Player } from "../../api.gen";
-import { definePage, Id, Loaded, Page, Time, UrlTabs, useData, UserText } from "../../ui";
+import { api, ApiError, type Player } from "../../api.gen";
+import { definePage, Empty, Id, Loaded, Page, Time, UrlTabs, useData, UserText } from "../../ui";
 import { PlayerScores } from "../boards/scores";
 import { PlayerMessages } from "../chat/messages";
 import { PlayerGroups } from "../groups/members";
 import { PlayerNotifications } from "../notifications/Notifications";
 import { Purchases } from "../purchases/Purchases";
+import { PlayerReports } from "../reports/Reports";
 import { PlayerStorage } from "../storage/Objects";
 import { Account } from "./Account";
 import { Friends } from "./Friends";
 import { Logins } from "./Logins";
+import { Notes } from "./Notes";
 import { BanBadges } from "./parts";
 import { PlayerActions } from "./PlayerActions";
 import { Sessions } from "./Sessions";
@@ -56,9 +58,29 @@ function PlayerPage() {
           <UserText wrap>{player.ban_reason ?? "No reason was given."}</UserText>
         </Alert>
       )}
-      <Loaded query={query} errorTitle="Could not load the player">
-        {(loaded) => <PlayerTabs player={loaded} />}
-      </Loaded>
+      {player?.muted_until && (
+        <Alert
+          role="note"
+          color="yellow"
+          icon={<MicOff size={18} />}
+          title={
+            <>
+              Muted until <Time value={player.muted_until} />
+            </>
+          }
+        >
+          <UserText wrap>{player.mute_reason ?? "No reason was given."}</UserText>
+        </Alert>
+      )}
+      {query.error instanceof ApiError && query.error.status === 404 ? (
+        <Empty icon={UserX} title="There is no such player">
+          The account was deleted, or the id is wrong. An export of the account can be imported on the Players page.
+        </Empty>
+      ) : (
+        <Loaded query={query} errorTitle="Could not load the player">
+          {(loaded) => <PlayerTabs player={loaded} />}
+        </Loaded>
+      )}
     </Page>
   );
 }
@@ -79,6 +101,8 @@ function PlayerTabs({ player }: { player: Player }) {
         { id: "notifications", label: "Notifications", content: <PlayerNotifications id={id} /> },
         { id: "purchases", label: "Purchases", content: <Purchases buyer={id} /> },
         { id: "sessions", label: "Sessions", content: <Sessions player={player} /> },
+        { id: "reports", label: "Reports", right: api.reportList.scope, content: <PlayerReports id={id} /> },
+        { id: "notes", label: "Notes", right: api.noteList.scope, content: <Notes id={id} /> },
       ]}
     />
   );

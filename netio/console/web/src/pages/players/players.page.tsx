@@ -2,6 +2,7 @@ import { Badge, Group } from "@mantine/core";
 import { Users } from "lucide-react";
 import { api } from "../../api.gen";
 import { definePage, Empty, Id, Page, PagedTable, PlayerLink, TextFilter, Time, useParam, UserText } from "../../ui";
+import { ImportPlayer } from "./ImportPlayer";
 import { BanBadges } from "./parts";
 
 export default definePage({
@@ -18,7 +19,8 @@ function Players() {
   return (
     <Page
       title="Players"
-      description="Search by the beginning of a name, or by an e-mail address, user id, login id or transaction id."
+      description="Search by any part of a name, or by an e-mail address, user id, login id or transaction id."
+      actions={<ImportPlayer />}
     >
       <TextFilter param="q" label="Name, e-mail address or id" width={420} />
       <PagedTable
@@ -49,7 +51,11 @@ function Players() {
             title: "Status",
             render: (p) => (
               <Group gap={4}>
-                {p.banned || p.shadowed ? <BanBadges player={p} /> : <Badge color="gray">Active</Badge>}
+                {p.banned || p.shadowed || p.muted_until ? (
+                  <BanBadges player={p} />
+                ) : (
+                  <Badge color="gray">Active</Badge>
+                )}
                 {p.matched !== "name" && <Badge>Found by {p.matched}</Badge>}
               </Group>
             ),

@@ -31,8 +31,8 @@ export function NewObject({ owner, collection }: { owner?: string; collection?: 
       right={api.storageWrite.scope}
       description={!owner && "A global object has no owner. To give a player an object, use the player's Storage tab."}
       fields={{
-        collection: field.text("Collection", { initial: collection, required: true, half: true }),
-        key: field.text("Key", { required: true, half: true }),
+        collection: field.name("Collection", { initial: collection, required: true, half: true }),
+        key: field.name("Key", { required: true, half: true }),
         ...contentFields({ value: "{}", read: owner ? "owner" : "none", write: owner ? "owner" : "none" }),
       }}
       run={(v) => api.storageWrite({ user_id: owner, ...v })}

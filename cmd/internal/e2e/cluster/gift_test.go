@@ -1,0 +1,121 @@
+package cluster_test
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"net/http"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/thronggrid/throng/bench/load"
+	"github.com/thronggrid/throng/bench/process"
+	"github.com/thronggrid/throng/bench/process/program"
+	"github.com/thronggrid/throng/durable/recordtest/postgres"
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account"
+	gifts "github.com/thronggrid/throng/grid/gift"
+	"github.com/thronggrid/throng/grid/wallet"
+	"github.com/thronggrid/throng/netio/client"
+)
+
+var (
+	giftAccounts = flag.Int("gift.accounts", 1000, "accounts in TestGiftWhileANodeIsKilled")
+	giftLogins   = flag.Int("gift.logins", 300, "players who log in during that test")
+)
+
+// TestGiftWhileANodeIsKilled sends a gift to everyone. Players then log in on two nodes at once, while a third of
+// those logins go to a node that is killed. Others stay connected throughout.
+func TestGiftWhileANodeIsKilled(t *testing.T) {
+	ctx := t.Context()
+	places, err := process.Loopback(3)
+	program.Must(t, err)
+	c, err := process.NewCluster(ctx, process.ClusterOptions{Program: program.Path(t), Places: places,
+		Dir:  filepath.Join(t.TempDir(), "cluster"),
+		Args: []string{"--shards", "3", "--database-url", postgres.Start(t).Empty(t)}})
+	program.Must(t, err)
+	t.Cleanup(c.Kill)
+	program.Must(t, c.Start(ctx), c.Ready(ctx))
+	program.Eventually(t, "the cluster can lose a node", func() bool { return c.Replicated(ctx) == nil })
+	dial := func(node int, as client.Credential) (*client.Client, error) {
+		return program.Dial(ctx, process.Prefer(c.Addrs(), node),
+			client.Options{Credential: as, Patience: program.Patience})
+	}
+	backend, err := dial(0, client.ServerKey(c.Key))
+	program.Must(t, err)
+	defer backend.Close()
+	id := func(i int) string { return fmt.Sprint("gift-player-", i) }
+	post := httpLogins(t, c.Addrs())
+	logIn := func(node, i int) error { return post(node, id(i)) }
+	program.Must(t, load.Each(ctx, *giftAccounts, 128, func(i int) error { return logIn(i, i) }))
+	const connected = 30
+	for i := range connected {
+		p, err := dial(i%3, client.Custom(id(i)))
+		program.Must(t, err)
+		defer p.Close()
+	}
+	for _, text := range []string{"a", "xq", "zzqx", "nobody here"} {
+		began := time.Now()
+		page, err := backend.SearchAccounts(ctx, account.SearchRequest{Text: text, Inside: true})
+		program.Must(t, err)
+		t.Logf("a search for %q finds %d in %v", text, len(page.Users), time.Since(began))
+	}
+
+	began := time.Now()
+	_, err = backend.GiftSend(ctx, gifts.SendRequest{Name: "outage", Amounts: wallet.Amounts{"gems": 50},
+		Subject: "Sorry", Everyone: true})
+	program.Must(t, err)
+	t.Logf("the gift to %d accounts was sent in %v", *giftAccounts, time.Since(began))
+	delivered := func(players int) { // a backend's reads deliver nothing
+		for i := range players {
+			program.Eventually(t, id(i)+" has the gift", func() bool {
+				has, _ := backend.Wallet(ctx, grid.UserID(account.Custom, id(i)))
+				return has["gems"] > 0
+			})
+		}
+	}
+	delivered(connected)
+	program.Must(t, load.Each(ctx, *giftLogins, 32, func(i int) error {
+		if i == *giftLogins/3 {
+			c.Nodes[2].Kill()
+		}
+		return load.Each(ctx, 2, 2, func(device int) error { return logIn(i+device, connected+i) })
+	}))
+	active := connected + *giftLogins
+	delivered(active)
+	program.Must(t, c.Nodes[2].Start(ctx), c.Ready(ctx))
+	program.Must(t, load.Each(ctx, active, 32, func(i int) error { return logIn(2, i) }))
+	program.Must(t, load.Each(ctx, active+1, 32, func(i int) error {
+		has, err := backend.Wallet(ctx, grid.UserID(account.Custom, id(i)))
+		if want := int64(min(active-i, 1)) * 50; err == nil && has["gems"] != want {
+			err = fmt.Errorf("player %d has %d gems, want %d", i, has["gems"], want)
+		}
+		return err
+	}))
+	t.Logf("%d players have the gift once", active)
+}
+
+// httpLogins returns a function that logs a custom id in. After a failure, it tries the next node.
+func httpLogins(t *testing.T, addrs []string) func(node int, id string) error {
+	web := &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 128}, Timeout: program.Patience}
+	t.Cleanup(web.CloseIdleConnections)
+	return func(node int, id string) error {
+		for try := 0; ; try++ {
+			r, err := web.Post("http://defaultkey:@"+addrs[(node+try)%len(addrs)]+"/v2/account/authenticate/custom",
+				"application/json", strings.NewReader(`{"id":"`+id+`"}`))
+			if err == nil {
+				_, err = io.Copy(io.Discard, r.Body)
+				if r.Body.Close(); r.StatusCode == http.StatusOK {
+					return err
+				}
+				err = errors.New(r.Status)
+			}
+			if process.Pause(t.Context(), 100*time.Millisecond); try == 600 {
+				return err
+			}
+		}
+	}
+}

@@ -1,0 +1,1 @@
+require("nakama").register_mail(function() end)

@@ -1,0 +1,110 @@
+package leaderboard
+
+import (
+	"context"
+	"slices"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
+)
+
+// RenamesMax is the maximum number of renames in one call of Rename.
+const RenamesMax = 200
+
+// Renaming gives an owner's records the owner's current names.
+type Renaming struct {
+	Owner grid.ID `codec:"ownerID"`
+	// Was, unless it is empty, selects the records with this username. A backend may have stored
+	// another label with a record, which then stays.
+	Was string
+	grid.Names
+}
+
+// renames is the body of kindRename and kindMisnamed.
+//
+//codec:generate command
+type renames struct {
+	all []Renaming `codec:"max=RenamesMax"`
+}
+
+func (r *renames) validate() (err error) {
+	for i := 0; i < len(r.all) && err == nil; i++ {
+		err = r.all[i].Names.Check()
+	}
+	return err
+}
+
+// Rename replaces the names in records of all boards and periods. It queries every slot, and
+// requires EditLevel.
+func Rename(ctx context.Context, calls grid.Calls, all ...Renaming) error {
+	empty, body := appendRenames(nil, renames{}), appendRenames(nil, renames{all})
+	return call.EachSlot(func(slot grid.Slot) error {
+		// Most slots have no boards, and need not receive the list.
+		for _, query := range [][]byte{empty, body} {
+			reply, err := call.Reply[call.BoolReply](calls.Query(ctx, slot, kindMisnamed, query))
+			if err != nil || !reply.Yes {
+				return err
+			}
+		}
+		_, err := calls.Repeat(ctx, slot, kindRename, body)
+		return err
+	})
+}
+
+// hasMisnamed reports whether a kindRename would change anything. For an empty list, it reports
+// whether the slot has records.
+func (b *Boards) hasMisnamed(c renames) (call.BoolReply, error) {
+	found := len(c.all) == 0 && b.records > 0
+	for i := 0; i < len(c.all) && !found; i++ {
+		found = slices.ContainsFunc(b.boardsOf(&c.all[i].Owner, "", b.byName.Len()),
+			func(x *board) bool { return len(c.all[i].outdated(x)) > 0 })
+	}
+	return call.BoolReply{Yes: found}, nil
+}
+
+// namesFor returns the names that replace a record's. A record without a display name gets none.
+func (r *Renaming) namesFor(p *period) (names grid.Names, differ bool) {
+	o, _, _ := p.locate(&r.Owner)
+	d := p.set.Detail(o)
+	if d == nil || d.Username == "" || r.Was != "" && d.Username != r.Was {
+		return names, false
+	}
+	if names = r.Names; d.DisplayName == "" {
+		names.DisplayName = ""
+	}
+	return names, names != d.Names
+}
+
+// outdated returns the ends of a board's periods in which the owner's record has other names.
+func (r *Renaming) outdated(x *board) (ends []int64) {
+	for _, p := range append([]period{x.now}, x.past...) {
+		if !p.has(&r.Owner) {
+			continue
+		}
+		if _, differ := r.namesFor(x.periodWith(p.end, &r.Owner)); differ {
+			ends = append(ends, p.end)
+		}
+	}
+	return ends
+}
+
+func (b *Boards) rename(_ *grid.Turn, c renames) error {
+	for _, r := range c.all {
+		change := func(p *period) {
+			names, _ := r.namesFor(p)
+			o, _, _ := p.locate(&r.Owner)
+			b.extraBytes += p.setNames(o, names)
+		}
+		for _, x := range b.boardsOf(&r.Owner, "", b.byName.Len()) {
+			for _, end := range r.outdated(x) {
+				if x = b.writable(x); end == x.now.end {
+					change(&x.now)
+				} else {
+					x.past = slices.Clone(x.past)
+					x.edit(x.period(end), &r.Owner, change)
+				}
+			}
+		}
+	}
+	return nil
+}

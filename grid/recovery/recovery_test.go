@@ -1,0 +1,182 @@
+package recovery_test
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/core/slot"
+	"github.com/thronggrid/throng/grid/core/slot/slottest"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/record"
+	"github.com/thronggrid/throng/grid/recovery"
+)
+
+// world is a server whose e-mails are sent at once.
+type world struct {
+	*testing.T
+	*slottest.Shards
+	calls    *call.Client
+	accounts account.Client
+	records  record.Store
+	mails    []*grid.Mail
+	now      int64
+}
+
+func newWorld(t *testing.T) *world {
+	w := &world{T: t, Shards: slottest.New()}
+	w.wait(1e6 * time.Minute)
+	w.calls = w.Client(w.Timed, func(s *grid.Services) { s.Mailer, w.records = w, s.Records })
+	w.accounts.Calls = w.calls
+	return w
+}
+
+func (w *world) Queue(compose func(context.Context) (*grid.Mail, error)) error {
+	if m, err := compose(w.Context()); m != nil && err == nil {
+		w.mails = append(w.mails, m)
+	}
+	return nil
+}
+
+func (w *world) wait(d time.Duration) {
+	w.now += d.Microseconds()
+	w.Tick(w.now)
+}
+
+// send asks for a code as a backend, and returns the latest code.
+func (w *world) send(address string) string {
+	_, err := call.Do(w.Context(), w.calls, grid.Caller{Server: true}, recovery.SendReset,
+		&recovery.SendResetRequest{Email: address})
+	must(w.T, err)
+	return w.mails[len(w.mails)-1].Code
+}
+
+func (w *world) reset(address, code string) error {
+	_, err := call.Do(w.Context(), w.calls, grid.Caller{}, recovery.Reset,
+		&recovery.ResetRequest{Email: address, Code: code, Password: "new password"})
+	return err
+}
+
+func (w *world) rows() (n int) {
+	must(w.T, w.records.View(w.Context(), func(v record.Reader) error {
+		page, err := v.Scan(recovery.Feature.Tables[0], record.Range{Limit: 100})
+		n = len(page.Rows)
+		return err
+	}))
+	return n
+}
+
+func TestReset(t *testing.T) {
+	w := newWorld(t)
+	ann := slottest.SignUp(t, w.calls, "ann")
+	slottest.SignUp(t, w.calls, "bob")
+	before, _ := w.accounts.Get(t.Context(), ann.User)
+	expired := w.send("ann@example.com")
+	w.wait(recovery.CodeLife)
+	first, second, bobs := w.send("Ann@Example.com"), w.send("ann@example.com"), w.send("bob@example.com")
+	w.send("nobody@example.com")
+	equal(t, len(w.mails), 4)
+	equal(t, w.mails[1].To+w.mails[1].Language, "ann@example.comen")
+	for _, code := range []string{expired, bobs, "", first[1:]} {
+		equal(t, w.reset("ann@example.com", code), error(recovery.ErrCode))
+	}
+	equal(t, w.reset("nobody@example.com", first), error(recovery.ErrCode))
+
+	must(t, w.reset("ann@example.com", strings.NewReplacer("-", " ", "0", "o").Replace(strings.ToLower(first))))
+	after, _ := w.accounts.Get(t.Context(), ann.User)
+	must(t, w.accounts.VerifyPassword(t.Context(), "new password", after.Secret))
+	equal(t, after.Good(before.Version, grid.ID{}, false), false)
+	equal(t, after.Verified, w.now/1e6)
+	for _, code := range []string{first, second} {
+		equal(t, w.reset("ann@example.com", code), error(recovery.ErrCode))
+	}
+
+	must(t, slot.Expire(t.Context(), w.records, w.now))
+	must(t, w.reset("bob@example.com", bobs))
+	must(t, slot.Expire(t.Context(), w.records, w.now+(recovery.MailsMax*recovery.CodeLife).Microseconds()))
+	equal(t, w.rows(), 0)
+}
+
+func TestVerify(t *testing.T) {
+	w := newWorld(t)
+	ann := slottest.SignUp(t, w.calls, "ann")
+	send := func() string {
+		_, err := call.Do(t.Context(), w.calls, ann, recovery.SendVerification, new(recovery.SendVerificationRequest))
+		must(t, err)
+		return w.mails[len(w.mails)-1].Code
+	}
+	verifies := func(code string) bool {
+		_, err := call.Do(t.Context(), w.calls, ann, recovery.Verify, &recovery.VerifyRequest{Code: code})
+		x, _ := w.accounts.Get(t.Context(), ann.User)
+		return err == nil && x.Verified != 0
+	}
+	code, unused := send(), send()
+	equal(t, w.reset("ann@example.com", code), error(recovery.ErrCode))
+	equal(t, verifies(w.send("ann@example.com")), false)
+	equal(t, verifies(code), true)
+	equal(t, verifies(code), false)
+
+	must(t, w.accounts.Link(t.Context(), ann.User, account.Identity{Provider: account.Email, ID: "a@example.org"}, nil))
+	x, _ := w.accounts.Get(t.Context(), ann.User)
+	equal(t, x.Verified, 0)
+	equal(t, verifies(unused), false)
+}
+
+func TestLimits(t *testing.T) {
+	w := newWorld(t)
+	ann := slottest.SignUp(t, w.calls, "ann")
+	flood := func(address func(i int) string) int {
+		before := len(w.mails)
+		for i := range 3 * recovery.MailsMax {
+			w.send(address(i))
+		}
+		return len(w.mails) - before
+	}
+	equal(t, flood(func(int) string { return "ann@example.com" }), recovery.MailsMax)
+	w.wait(recovery.CodeLife)
+	equal(t, flood(func(int) string { return "ann@example.com" }), 1)
+	equal(t, flood(func(i int) string { // one account, many addresses
+		address := account.Identity{Provider: account.Email, ID: fmt.Sprint(i, "@example.org")}
+		must(t, w.accounts.Link(t.Context(), ann.User, address, nil))
+		return address.ID
+	}), 0)
+	equal(t, flood(func(i int) string { // many accounts, one mailbox
+		return slottest.SignUp(t, w.calls, fmt.Sprint("victim+", i)).Username + "@example.com"
+	}), recovery.MailsMax)
+
+	for _, by := range []grid.Caller{ann, {Peer: &grid.Peer{Addr: "192.0.2.1:1"}}} {
+		var err error
+		for i := 0; i < 50 && fault.CodeOf(err) != fault.ResourceExhausted; i++ {
+			_, err = call.Do(t.Context(), w.calls, by, recovery.Reset, &recovery.ResetRequest{Password: "a password"})
+		}
+		equal(t, fault.CodeOf(err), fault.ResourceExhausted)
+	}
+}
+
+func FuzzRequests(f *testing.F) {
+	slottest.FuzzServed(f, map[grid.Kind]grid.Request{
+		recovery.KindSendReset:        &recovery.SendResetRequest{Email: "player@example.com"},
+		recovery.KindReset:            &recovery.ResetRequest{Email: "player@example.com", Password: "a password"},
+		recovery.KindSendVerification: &recovery.SendVerificationRequest{User: slottest.Player()},
+		recovery.KindVerify:           &recovery.VerifyRequest{User: slottest.Player(), Code: "0"},
+	})
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func equal[T comparable](t *testing.T, got, want T) {
+	t.Helper()
+	if got != want {
+		t.Fatalf("got %+v, want %+v", got, want)
+	}
+}

@@ -1,0 +1,172 @@
+package game
+
+import (
+	"cmp"
+	"encoding/base64"
+	"fmt"
+	"slices"
+	"strings"
+	"sync/atomic"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/gift"
+	"github.com/thronggrid/throng/netio/admin/game/playerlist"
+	"github.com/thronggrid/throng/netio/admin/route"
+)
+
+// The routes that send gifts. Those that list and stop them are derived from their operations.
+var (
+	PreviewGift = route.New(route.Spec{Name: "gift.preview", Pattern: "POST /admin/gift/preview",
+		Doc: "Check and count a gift's players", Scope: route.WalletsWrite, Export: true,
+		Slow: true, BodyBytes: giftBytesMax}, previewGift)
+	SendGift = route.New(route.Spec{Name: "gift.send", Pattern: "POST /admin/gift/send",
+		Doc: "Send a gift to all players, or to a list", Scope: route.WalletsWrite, Changes: true,
+		Slow: true, BodyBytes: giftBytesMax}, sendGift)
+
+	giftRoutes = route.List(PreviewGift, SendGift)
+)
+
+const (
+	giftBytesMax = 32 << 20
+	// unknownMax is how many of a list's unknown players a preview names.
+	unknownMax = 100
+)
+
+// GiftRequest describes a gift. It has either Everyone or List, so that a missing list cannot
+// select everyone by accident. A preview without a name checks only those two.
+type GiftRequest struct {
+	Everyone bool `json:"everyone,omitempty" audit:"detail"`
+	// List is a text or CSV file in base64, with a column of user ids or of usernames.
+	List    string                 `json:"list,omitempty"`
+	Name    string                 `json:"name,omitempty" audit:"target"` // a retry has no effect
+	Amounts map[string]route.Int64 `json:"amounts,omitempty" audit:"detail"`
+	Subject string                 `json:"subject,omitempty" audit:"detail"`
+	Content string                 `json:"content,omitempty"` // a JSON object as text
+	Code    int32                  `json:"code,omitempty"`
+	Days    int                    `json:"days,omitempty" audit:"detail"`
+	// SkipUnknown sends the gift although some of the listed players have no account.
+	SkipUnknown bool `json:"skip_unknown,omitempty" audit:"detail"`
+}
+
+// GiftPreview tells who gets a gift.
+type GiftPreview struct {
+	Players int `json:"players"`
+	// Column names the column of the list that was read.
+	Column     string `json:"column,omitempty"`
+	Duplicates int    `json:"duplicates"` // players who are listed again, and get the gift once
+	Unknown    int    `json:"unknown"`    // rows that name no account
+	// UnknownRows describes the first of those rows, such as `line 7: "ann"`.
+	UnknownRows []string `json:"unknown_rows"`
+}
+
+func previewGift(c *route.Call, q *GiftRequest) (GiftPreview, error) {
+	users, p, err := q.find(c)
+	if err == nil && q.Name != "" && (q.Everyone || p.Players > 0) {
+		err = q.send(c, users, true)
+	}
+	return p, err
+}
+
+func sendGift(c *route.Call, q *GiftRequest) (GiftPreview, error) {
+	users, p, err := q.find(c)
+	switch c.Detail("players", p.Players); {
+	case err != nil:
+	case p.Unknown > 0 && !q.SkipUnknown:
+		err = fault.New(fault.NotFound,
+			"nothing was sent: correct or skip the rows without an account (%d), such as %s",
+			p.Unknown, strings.Join(p.UnknownRows[:min(len(p.UnknownRows), 5)], ", "))
+	case !q.Everyone && p.Players == 0:
+		err = invalid("none of the listed players has an account")
+	default:
+		err = q.send(c, users, false)
+	}
+	return p, err
+}
+
+func (q *GiftRequest) send(c *route.Call, users []grid.ID, dryRun bool) error {
+	for currency := range q.Amounts {
+		if currency != strings.TrimSpace(currency) {
+			return invalid("the currency %.64q begins or ends with a space", currency)
+		}
+	}
+	_, err := route.Do(c, gift.Send, &gift.SendRequest{Name: q.Name, Subject: q.Subject,
+		Amounts: convertAmounts[int64](q.Amounts), Content: q.Content, Code: int(q.Code),
+		Days: q.Days, Users: users, Everyone: q.Everyone, DryRun: dryRun})
+	return err
+}
+
+// find counts the recipients, and returns the listed ones.
+func (q *GiftRequest) find(c *route.Call) (users []grid.ID, p GiftPreview, err error) {
+	if q.Everyone == (q.List != "") {
+		return nil, p, invalid("choose either everyone or a list with at least one player")
+	} else if q.Everyone {
+		p.Players, err = countAccounts(c)
+		return nil, p, err
+	}
+	file, err := base64.StdEncoding.DecodeString(q.List)
+	if err != nil {
+		return nil, p, invalid("list must be in base64")
+	}
+	list, err := playerlist.Parse(file, gift.UsersMax)
+	if err != nil {
+		return nil, p, invalid("the list cannot be read: %v", err)
+	}
+	p.Column = list.Column
+	users, err = p.resolve(c, list.Rows)
+	return users, p, err
+}
+
+func countAccounts(c *route.Call) (int, error) {
+	var n atomic.Int64
+	err := call.EachSlot(func(slot grid.Slot) error {
+		census, err := accounts(c).Census(c, slot, nil, 0)
+		n.Add(int64(census.Accounts))
+		return err
+	})
+	return int(n.Load()), err
+}
+
+// resolve returns the distinct users that rows name, and counts the rows.
+func (p *GiftPreview) resolve(c *route.Call, rows []playerlist.Row) (users []grid.ID, _ error) {
+	seen := map[grid.ID]bool{}
+	for some := range slices.Chunk(rows, 1000) {
+		var ids []grid.ID
+		var names []string
+		for _, row := range some {
+			if row.Name != "" {
+				// Some programs save an accent as a separate character.
+				forms := []string{row.Name, norm.NFC.String(row.Name)}
+				names = append(names, slices.Compact(forms)...)
+			} else if row.ID != (grid.ID{}) {
+				ids = append(ids, row.ID)
+			}
+		}
+		found, err := accounts(c).Many(c, ids, names)
+		if err != nil {
+			return nil, err
+		}
+		exists, named := map[grid.ID]bool{}, map[string]grid.ID{}
+		for _, x := range found {
+			exists[x.User], named[x.Username] = true, x.User
+		}
+		for _, row := range some {
+			switch user := cmp.Or(row.ID, named[row.Name], named[norm.NFC.String(row.Name)]); {
+			case !exists[user]:
+				if p.Unknown++; p.Unknown <= unknownMax {
+					p.UnknownRows = append(p.UnknownRows,
+						fmt.Sprintf("line %d: %.64q", row.Line, row.Text))
+				}
+			case seen[user]:
+				p.Duplicates++
+			default:
+				seen[user], users = true, append(users, user)
+			}
+		}
+	}
+	p.Players = len(users)
+	return users, nil
+}

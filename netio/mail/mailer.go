@@ -1,0 +1,179 @@
+// Package mail sends the e-mails of account recovery, through an SMTP server or the game's own
+// function.
+//
+// Requests only queue an e-mail, so a mail server that hangs delays none of them. A few workers
+// send the queue, and retry after a temporary failure. The queue is in memory: if a node crashes,
+// its players must ask for a code again. A Mailer is safe for concurrent use.
+package mail
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/metrics"
+	"github.com/thronggrid/throng/grid/fault"
+)
+
+// WaitingMax is how many e-mails may wait on one node.
+const WaitingMax = 1000
+
+const (
+	workers     = 8
+	attemptsMax = 3
+	timeout     = 30 * time.Second // for one attempt
+	retryAfter  = 2 * time.Second  // before the second attempt; four times as long before the third
+)
+
+// Letter is an e-mail with the text that its template has produced.
+type Letter struct {
+	grid.Mail
+	Subject, Body string
+}
+
+// Sender sends one e-mail.
+type Sender func(context.Context, *Letter) error
+
+// Settings configures a Mailer.
+type Settings struct {
+	SMTP      *SMTP // may be nil
+	Templates *Templates
+}
+
+// Mailer implements grid.Mailer.
+type Mailer struct {
+	log      *slog.Logger
+	game     func() Sender
+	settings atomic.Pointer[Settings]
+	queue    chan func(context.Context) (*grid.Mail, error)
+
+	pending, sent, failed, limited atomic.Int64
+}
+
+// New returns a Mailer, which needs Configure and Run. The function returns the game's own sender,
+// which replaces the SMTP server, or nil.
+func New(game func() Sender, log *slog.Logger) *Mailer {
+	return &Mailer{log: log, game: game,
+		queue: make(chan func(context.Context) (*grid.Mail, error), WaitingMax)}
+}
+
+// Configure replaces the settings.
+func (m *Mailer) Configure(s *Settings) { m.settings.Store(s) }
+
+// Metrics reports the e-mails.
+func (m *Mailer) Metrics(r *metrics.Registry) {
+	if m == nil {
+		m = new(Mailer)
+	}
+	r.Gauge("throng_mail_waiting", "E-mails that are queued or being sent.", m.pending.Load())
+	r.Counter("throng_mail_sent_total", "E-mails that were accepted for delivery.", m.sent.Load())
+	r.Counter("throng_mail_failed_total", "E-mails that could not be sent.", m.failed.Load())
+	r.Counter("throng_mail_limited_total",
+		"E-mails that were not sent because the account or address has had too many.",
+		m.limited.Load())
+}
+
+var (
+	errUnset = fault.New(fault.FailedPrecondition,
+		"this server cannot send e-mail: set smtp_url, or call register_mail in a module")
+	errBusy = &fault.Error{Code: fault.Unavailable, Retry: time.Minute,
+		Message: "Too many e-mails are waiting: try again later."}
+)
+
+func (m *Mailer) sender() Sender {
+	if send := m.game(); send != nil {
+		return send
+	} else if s := m.settings.Load().SMTP; s != nil {
+		return s.send
+	}
+	return nil
+}
+
+// Queue implements grid.Mailer.
+func (m *Mailer) Queue(compose func(context.Context) (*grid.Mail, error)) error {
+	if m.sender() == nil {
+		return errUnset
+	}
+	m.pending.Add(1)
+	select {
+	case m.queue <- compose:
+		return nil
+	default:
+		m.pending.Add(-1)
+		return errBusy
+	}
+}
+
+// Run sends e-mails until ctx ends.
+func (m *Mailer) Run(ctx context.Context) {
+	var running sync.WaitGroup
+	for range workers {
+		running.Go(func() {
+			for {
+				select {
+				case compose := <-m.queue:
+					m.handle(ctx, compose)
+					m.pending.Add(-1)
+				case <-ctx.Done():
+					return
+				}
+			}
+		})
+	}
+	running.Wait()
+}
+
+// Drain waits until the queue is sent, or ctx ends.
+func (m *Mailer) Drain(ctx context.Context) {
+	for m.pending.Load() > 0 && clock.Sleep(ctx, clock.Real(), 10*time.Millisecond) == nil {
+	}
+}
+
+func (m *Mailer) handle(ctx context.Context, compose func(context.Context) (*grid.Mail, error)) {
+	composing, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	mail, err := compose(composing)
+	switch {
+	case mail != nil && fault.CodeOf(err) == fault.ResourceExhausted:
+		m.limited.Add(1)
+	case err != nil:
+		m.failed.Add(1)
+		m.log.Error("an e-mail was not sent, because its code could not be stored", "error", err)
+	case mail == nil:
+	default:
+		if err := m.send(ctx, mail); err != nil {
+			m.failed.Add(1)
+			m.log.Error("an e-mail was not sent", "user", mail.User, "error", err)
+		} else {
+			m.sent.Add(1)
+		}
+	}
+}
+
+// permanent marks a failure that a retry would repeat.
+type permanent struct{ error }
+
+func (m *Mailer) send(ctx context.Context, mail *grid.Mail) error {
+	letter, err := m.settings.Load().Templates.Render(mail)
+	if err != nil {
+		return err
+	}
+	for attempt, pause := 1, retryAfter; ; attempt, pause = attempt+1, 4*pause {
+		send := m.sender()
+		if send == nil {
+			return errUnset
+		}
+		sending, cancel := context.WithTimeout(ctx, timeout)
+		err = send(sending, letter)
+		cancel()
+		if err == nil || attempt == attemptsMax || errors.As(err, new(permanent)) ||
+			clock.Sleep(ctx, clock.Real(), pause) != nil {
+			return err
+		}
+	}
+}
