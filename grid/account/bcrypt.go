@@ -96,7 +96,7 @@ func (c *Client) Authenticate(ctx context.Context, x *Account, password string) 
 		return err
 	}
 	// A failure from here on does not prevent the login. The next login tries again.
-	if moving, err := c.moving(ctx); moving || err != nil {
+	if moving, err := c.Moving(ctx); moving || err != nil {
 		return nil
 	}
 	id := passwordID(x.Secret)

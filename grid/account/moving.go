@@ -16,8 +16,8 @@ func MoveMarker() bulk.Item {
 	return bulk.Item{Key: key, Value: value}
 }
 
-// moving reports whether the game could still go back to Nakama.
-func (c *Client) moving(ctx context.Context) (bool, error) {
+// Moving reports whether the game could still go back to Nakama.
+func (c *Client) Moving(ctx context.Context) (bool, error) {
 	values, err := readItems(ctx, &grid.Services{Calls: c.Calls}, [][]byte{MoveMarker().Key})
 	if fault.CodeOf(err) == fault.Unimplemented { // the slot's node is too old to import
 		return false, nil

@@ -48,7 +48,7 @@ func CheckPassword(password string) error {
 // HashPassword returns the salted hash to store for a player's password. During a move from Nakama
 // it is a bcrypt hash, and otherwise the result of HashArgon2.
 func (c *Client) HashPassword(ctx context.Context, password string) (secret []byte, err error) {
-	switch moving, err := c.moving(ctx); {
+	switch moving, err := c.Moving(ctx); {
 	case err != nil:
 		return nil, err
 	case moving:

@@ -1,6 +1,7 @@
 package notification_test
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"slices"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/core/bulk"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/slot/slottest"
 	"github.com/thronggrid/throng/grid/fault"
@@ -323,5 +325,20 @@ func TestSendMore(t *testing.T) {
 		if _, err := do(w, backend, notification.Send, r); fault.CodeOf(err) != fault.InvalidArgument {
 			t.Errorf("an invalid request got %v", err)
 		}
+	}
+}
+
+func TestImportedNamesStayDuringTheMove(t *testing.T) {
+	w, marker := newWorld(t), account.MoveMarker()
+	n := notification.Chat(grid.ID{2}, "gone")
+	n.ID = grid.ID{1} // as from Nakama
+	err := outbox.Update(t.Context(), &w.services, nil,
+		func(tx *outbox.Tx) error { return notification.Add(tx, n, ann.User) })
+	for _, want := range []string{"gone", "A deleted player"} {
+		err = cmp.Or(err, account.ImportedTombstones.Write(t.Context(), &w.services, []bulk.Item{marker}))
+		if got, _ := w.list(ann, 0, nil); err != nil || got != want+" wants to chat " {
+			t.Errorf("got %q, %v, want the name %q", got, err, want)
+		}
+		marker.Value = nil // finishes the move
 	}
 }

@@ -29,24 +29,34 @@ func (n *Notification) namesSender() bool {
 }
 
 // useCurrentNames replaces the senders' names in notifications that are being read. Imported ones
-// cannot be found by their sender, so they are not rewritten when a name changes.
+// cannot be found by their sender, so they are not rewritten when a name changes. Until the move
+// from Nakama is finished, they stay as they were, so that the two servers can be compared.
 func useCurrentNames(ctx context.Context, calls grid.Calls, all []Notification) error {
+	accounts, moving := &account.Client{Calls: calls}, false
+	imported := func(n Notification) bool { return n.namesSender() && !n.ID.IsDerived() }
+	if slices.ContainsFunc(all, imported) {
+		var err error
+		if moving, err = accounts.Moving(ctx); err != nil {
+			return err
+		}
+	}
+	follows := func(n *Notification) bool { return n.namesSender() && !(moving && imported(*n)) }
 	var senders []grid.ID
 	for i := range all {
-		if all[i].namesSender() {
+		if follows(&all[i]) {
 			senders = append(senders, all[i].Sender)
 		}
 	}
 	if len(senders) == 0 {
 		return nil
 	}
-	found, err := (&account.Client{Calls: calls}).Many(ctx, senders, nil)
+	found, err := accounts.Many(ctx, senders, nil)
 	names := make(map[grid.ID]string, len(found))
 	for _, x := range found {
 		names[x.User] = x.Username
 	}
 	for i := range all {
-		if n := &all[i]; n.namesSender() {
+		if n := &all[i]; follows(n) {
 			n.rename(cmp.Or(names[n.Sender], deletedSender))
 		}
 	}
