@@ -180,6 +180,7 @@ type slotCalls struct {
 
 // Random implements grid.Calls.
 func (c slotCalls) Random(b []byte) {
+	defer c.takeTurn()()
 	for i := range b {
 		b[i] = byte(c.rand.Uint32())
 	}
@@ -189,6 +190,7 @@ func (c slotCalls) Random(b []byte) {
 func (c slotCalls) Query(
 	_ context.Context, s grid.Slot, kind grid.Kind, body []byte,
 ) (reply []byte, err error) {
+	defer c.takeTurn()()
 	for until := time.Now().Add(giveUp / 4); time.Now().Before(until); c.nextNode() {
 		reply, err = c.query(grid.Leader, s, kind, body)
 		if fault.CodeOf(err) != fault.Unavailable {
@@ -202,6 +204,7 @@ func (c slotCalls) Query(
 func (c slotCalls) Call(
 	_ context.Context, caller grid.Caller, kind grid.Kind, q grid.Request,
 ) ([]byte, error) {
+	defer c.takeTurn()()
 	was := c.caller
 	c.caller = caller
 	defer func() { c.caller = was }()
@@ -224,6 +227,7 @@ func (c slotCalls) Repeat(
 func (c slotCalls) Command(
 	_ context.Context, s grid.Slot, kind grid.Kind, body []byte,
 ) ([]byte, error) {
+	defer c.takeTurn()()
 	if (kind == account.KindCreate || kind == account.KindSetName) && !c.patient && c.rand.IntN(16) == 0 {
 		return nil, errDown
 	}

@@ -17,7 +17,6 @@ import (
 // accounts must list exactly the notifications that were sent since the account was created, in order.
 type announcer struct {
 	slotCalls
-	turn    chan struct{} // semaphore: a client makes one call at a time
 	readers []*inboxModel
 }
 
@@ -37,7 +36,7 @@ func (m *inboxModel) remove(id grid.ID) {
 
 // announce sends notifications while faults are injected, and then checks each recipient's inbox.
 func (w *world) announce() {
-	a := &announcer{slotCalls: slotCalls{client: w.newClient(97, newNumbers(97))}, turn: make(chan struct{}, 1)}
+	a := &announcer{slotCalls: slotCalls{client: w.newClient(97, newNumbers(97))}}
 	services := w.services(a.client)
 	services.Calls = a
 	for _, op := range notification.Feature.Ops(services) {
@@ -61,8 +60,6 @@ func (a *announcer) Query(ctx context.Context, s grid.Slot, kind grid.Kind, body
 	if !slices.ContainsFunc(a.readers, func(m *inboxModel) bool { return grid.SlotOf(m.user[:]) == s }) {
 		return account.New().Query(kind, body, nil)
 	}
-	a.turn <- struct{}{}
-	defer func() { <-a.turn }()
 	return a.slotCalls.Query(ctx, s, kind, body)
 }
 

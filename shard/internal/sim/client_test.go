@@ -41,6 +41,8 @@ type client struct {
 	// name is the client's ID in the linearizability history. The client gets a new ID after an unknown outcome,
 	// because that operation may still be running.
 	name int
+	// turn is a semaphore for the code under test, which may call one client from several goroutines.
+	turn chan struct{}
 
 	mu sync.Mutex
 	// asked maps the attempt number of each unanswered command to the node that received it.
@@ -68,7 +70,7 @@ type answer struct {
 
 func (w *world) newClient(n uint64, s *numbers) *client {
 	c := &client{w: w, numbers: s, rand: rand.New(rand.NewPCG(w.seed, 100+n)),
-		inbox: make(chan answer, 64), opened: make(map[*node]shardsOf), name: w.name(),
+		inbox: make(chan answer, 64), opened: make(map[*node]shardsOf), name: w.name(), turn: make(chan struct{}, 1),
 		asked: make(map[uint32]lifeOf), ops: make(map[grid.Kind]grid.Op),
 		caller: grid.Caller{User: grid.ID{0xee, byte(n)}, Client: s.id, Server: true}}
 	services := w.services(c)
@@ -76,6 +78,12 @@ func (w *world) newClient(n uint64, s *numbers) *client {
 		c.ops[o.Kind] = o
 	}
 	return c
+}
+
+// takeTurn waits until no other goroutine uses the client.
+func (c *client) takeTurn() (give func()) {
+	c.turn <- struct{}{}
+	return func() { <-c.turn }
 }
 
 // shards returns a shard client for a node's current process, or nil if it is down.

@@ -49,6 +49,7 @@ type edgeMatches struct{ *client }
 
 // host returns the match host of the client's node, or nil if the node is not serving.
 func (c edgeMatches) host() *authoritative.Host {
+	defer c.takeTurn()()
 	n := c.w.nodes[c.node]
 	if l := n.gateway(); l != nil && c.reaches(n) {
 		return l.matches

@@ -74,22 +74,19 @@ func (r *records) Update(ctx context.Context, f func(record.Tx) error) error {
 // services returns the grid.Services of a simulated edge.
 func (w *world) services(c *client) grid.Services {
 	return grid.Services{Archive: w.archive, Records: w.records, Clock: clock.Real(), Functions: counting{},
-		Matches: edgeMatches{c}, Calls: edgeCalls{slotCalls{client: c}, make(chan struct{}, 1)}}
+		Matches: edgeMatches{c}, Calls: edgeCalls{slotCalls{client: c}}}
 }
 
 // edgeCalls simulates an edge that may crash after a record transaction, before it notifies the slots.
-type edgeCalls struct {
-	slotCalls
-	turn chan struct{} // semaphore: a client makes one call at a time
-}
+type edgeCalls struct{ slotCalls }
 
 // Repeat implements grid.Calls.
 func (c edgeCalls) Repeat(
 	ctx context.Context, s grid.Slot, kind grid.Kind, body []byte,
 ) ([]byte, error) {
-	c.turn <- struct{}{}
-	defer func() { <-c.turn }()
-	if c.dying || c.w.faulty() && c.rand.IntN(6) == 0 {
+	give := c.takeTurn()
+	dies := c.dying || c.w.faulty() && c.rand.IntN(6) == 0
+	if give(); dies {
 		return nil, errDown
 	}
 	return c.slotCalls.Repeat(ctx, s, kind, body)

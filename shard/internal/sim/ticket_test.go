@@ -27,20 +27,16 @@ type matcherCalls struct {
 	grid.Calls
 	client *client
 	node   int
-	turn   chan struct{} // semaphore: a client makes one call at a time
 }
 
 func (c matcherCalls) take() (give func()) {
-	c.turn <- struct{}{}
+	give = c.client.takeTurn()
 	c.client.node = c.node
-	return func() { <-c.turn }
+	return give
 }
 
 // Random implements grid.Calls.
-func (c matcherCalls) Random(b []byte) {
-	defer c.take()()
-	slotCalls{client: c.client}.Random(b)
-}
+func (c matcherCalls) Random(b []byte) { slotCalls{client: c.client}.Random(b) }
 
 // Query implements grid.Calls.
 func (c matcherCalls) Query(_ context.Context, s grid.Slot, kind grid.Kind, body []byte) ([]byte, error) {
@@ -69,7 +65,7 @@ func (n *node) match(l *life, leads func(grid.Slot) bool) {
 	}
 	c := w.newClient(1000+w.conn(), newNumbers(4))
 	m := matchmaker.Start(matchmaker.Options{Clock: l.clock, Log: w.log, Records: w.records,
-		Calls: matcherCalls{client: c, node: n.index, turn: make(chan struct{}, 1)},
+		Calls: matcherCalls{client: c, node: n.index},
 		Leads: func() bool { return leads(matchmaker.Home()) }, Hooks: func() matchmaker.Hooks { return hooks }})
 	<-l.ctx.Done()
 	m.Close()
