@@ -38,7 +38,8 @@ func locate(dir, version string) (source, error) {
 			return source{dir: root}, nil
 		}
 	}
-	if info, ok := debug.ReadBuildInfo(); ok && info.Main.Path == throngPath {
+	if info, ok := debug.ReadBuildInfo(); ok && info.Main.Path == throngPath &&
+		semver.IsValid(info.Main.Version) { // a build without Git knows only the linker's version
 		version = info.Main.Version
 	}
 	if !semver.IsValid(version) || semver.Build(version) != "" {

@@ -1,4 +1,4 @@
-// The module of the cluster tests. They add a file that declares the constant build.
+// Arena is the module of the cluster tests. They add a file that declares the constant build.
 package main
 
 import (
