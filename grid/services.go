@@ -45,9 +45,6 @@ type Services struct {
 	Mailer Mailer
 	// Gifts delivers gifts. It may be nil.
 	Gifts Gifts
-	// Renamed, if set, is called with a user's former username after one of the user's names has
-	// changed. It must not block.
-	Renamed func(user ID, was string)
 	// Indexes serves storage.find from the node's indexes. It is nil if there are none.
 	Indexes Serve
 	// Matches gives access to authoritative matches. It is nil if none can run.

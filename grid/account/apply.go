@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account/renames"
 	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
@@ -178,6 +179,7 @@ func (a *Accounts) setName(t *grid.Turn, x *Account, r body) error {
 		return err
 	}
 	release(t, x.User, nameHandle(x.Username), Identity{})
+	renames.Add(t, x.User, x.Username)
 	x.Username = string(r.handle[1:])
 	a.storeRenamed(t, x)
 	return nil
@@ -187,6 +189,7 @@ func (a *Accounts) setDisplayName(t *grid.Turn, x *Account, r body) error {
 	if err := (grid.Names{DisplayName: r.text}).Check(); err != nil || x.DisplayName == r.text {
 		return err
 	}
+	renames.Add(t, x.User, x.Username)
 	x.DisplayName = r.text
 	a.storeRenamed(t, x)
 	return nil

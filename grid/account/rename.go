@@ -48,38 +48,28 @@ func readUserTexts(in *pack.Cursor, n, want int, user *grid.ID, texts ...*string
 }
 
 func (k handlers) rename(ctx context.Context, c *grid.Caller, r *RenameRequest) (Done, error) {
-	return Done{}, k.changeName(ctx, c, r, k.Rename,
-		func(x *Account) string { return x.Username })
+	return Done{}, k.changeName(ctx, c, r, k.Rename)
 }
 
 func (k handlers) setDisplayName(
 	ctx context.Context, c *grid.Caller, r *RenameRequest,
 ) (Done, error) {
-	return Done{}, k.changeName(ctx, c, r, k.SetDisplayName,
-		func(x *Account) string { return x.DisplayName })
+	return Done{}, k.changeName(ctx, c, r, k.SetDisplayName)
 }
 
-// changeName sets one of a user's names, and has the copies of the old name replaced.
+// changeName sets one of a user's names.
 func (k handlers) changeName(
 	ctx context.Context, c *grid.Caller, r *RenameRequest,
-	set func(context.Context, grid.ID, string) error, get func(*Account) string,
+	set func(context.Context, grid.ID, string) error,
 ) error {
 	user, err := c.Whom(r.User)
 	if err != nil {
 		return err
 	}
-	var was *Account
-	if k.services.Renamed != nil {
-		was, _ = k.Get(ctx, user) // set reports why this failed
+	if err = set(ctx, user, r.Name); err == nil {
+		k.awaitGateways(ctx, user)
 	}
-	if err := set(ctx, user, r.Name); err != nil {
-		return err
-	}
-	// Some games set the same name at every login.
-	if k.awaitGateways(ctx, user); was != nil && get(was) != r.Name {
-		k.services.Renamed(user, was.Username)
-	}
-	return nil
+	return err
 }
 
 // namedWithin is roughly how long a rename waits for the user's gateways to acknowledge the new

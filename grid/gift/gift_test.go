@@ -62,38 +62,38 @@ func (w *world) receives(player grid.Caller, want string, nodes ...*gift.Deliver
 	}
 	logins.Wait()
 	has, err := call.Do(w.Context(), w.calls, player, wallet.Get, new(wallet.GetRequest))
-	must(w.T, err)
+	slottest.Must(w.T, err)
 	inbox, err := call.Do(w.Context(), w.calls, player, notification.List, new(notification.ListRequest))
-	must(w.T, err)
+	slottest.Must(w.T, err)
 	got := fmt.Sprint(has.Amounts["gems"])
 	for _, n := range inbox.Notifications {
 		got += " " + n.Subject
 	}
-	equal(w.T, got, want)
+	slottest.Equal(w.T, got, want)
 }
 
 func TestEachPlayerOnce(t *testing.T) {
 	w := newWorld(t)
 	ann, bob, late := slottest.SignUp(t, w.calls, "ann"), slottest.SignUp(t, w.calls, "bob"),
 		slottest.SignUp(t, w.calls, "late")
-	must(t, w.send("all", 1))
-	must(t, w.send("all", 1))
-	equal(t, fault.CodeOf(w.send("all", 2)), fault.AlreadyExists)
+	slottest.Must(t, w.send("all", 1))
+	slottest.Must(t, w.send("all", 1))
+	slottest.Equal(t, fault.CodeOf(w.send("all", 2)), fault.AlreadyExists)
 	outdated, newcomer := w.node(), slottest.SignUp(t, w.calls, "newcomer")
-	equal(t, fault.CodeOf(w.send("unknown", 1, ann.User, grid.ID{1})), fault.NotFound)
-	must(t, w.send("listed", 10, newcomer.User, ann.User, ann.User))
-	must(t, w.send("listed", 10, ann.User, newcomer.User))
-	equal(t, fault.CodeOf(w.send("listed", 10, ann.User, bob.User)), fault.AlreadyExists)
+	slottest.Equal(t, fault.CodeOf(w.send("unknown", 1, ann.User, grid.ID{1})), fault.NotFound)
+	slottest.Must(t, w.send("listed", 10, newcomer.User, ann.User, ann.User))
+	slottest.Must(t, w.send("listed", 10, ann.User, newcomer.User))
+	slottest.Equal(t, fault.CodeOf(w.send("listed", 10, ann.User, bob.User)), fault.AlreadyExists)
 	w.receives(ann, "11 all listed", outdated)
 	w.receives(ann, "11 all listed")
 	w.receives(newcomer, "10 listed", outdated)
 
-	must(t, w.send("stopped", 100))
+	slottest.Must(t, w.send("stopped", 100))
 	unaware := w.node()
 	w.receives(ann, "111 all listed stopped", unaware)
 	_, err := call.Do(t.Context(), w.calls, grid.Caller{Server: true}, gift.Stop, &gift.StopRequest{Name: "stopped"})
-	must(t, err)
-	equal(t, fault.CodeOf(w.send("stopped", 100)), fault.AlreadyExists)
+	slottest.Must(t, err)
+	slottest.Equal(t, fault.CodeOf(w.send("stopped", 100)), fault.AlreadyExists)
 	w.wait(31 * 24 * time.Hour)
 	w.receives(bob, "1 all", unaware)
 	w.wait(10 * 24 * time.Hour)
@@ -104,22 +104,22 @@ func TestFullWalletForfeitsOnlyThatGift(t *testing.T) {
 	w := newWorld(t)
 	ann := slottest.SignUp(t, w.calls, "ann")
 	for i, gems := range []int64{wallet.AmountMax - 1, 2, 1} {
-		must(t, w.send(fmt.Sprint("gift", i), gems))
+		slottest.Must(t, w.send(fmt.Sprint("gift", i), gems))
 	}
 	w.receives(ann, fmt.Sprint(wallet.AmountMax, " gift0 gift2"))
 }
 
 func TestRefusals(t *testing.T) {
 	w := newWorld(t)
-	equal(t, fault.CodeOf(w.send("", 1)), fault.InvalidArgument)
-	equal(t, fault.CodeOf(w.send("a fine", -1)), fault.InvalidArgument)
-	equal(t, fault.CodeOf(w.send("no winners", 1, []grid.ID{}...)), fault.InvalidArgument)
+	slottest.Equal(t, fault.CodeOf(w.send("", 1)), fault.InvalidArgument)
+	slottest.Equal(t, fault.CodeOf(w.send("a fine", -1)), fault.InvalidArgument)
+	slottest.Equal(t, fault.CodeOf(w.send("no winners", 1, []grid.ID{}...)), fault.InvalidArgument)
 	for i := range gift.ActiveMax {
-		must(t, w.send(fmt.Sprint(i), 1))
+		slottest.Must(t, w.send(fmt.Sprint(i), 1))
 	}
-	equal(t, fault.CodeOf(w.send("too many", 1)), fault.ResourceExhausted)
+	slottest.Equal(t, fault.CodeOf(w.send("too many", 1)), fault.ResourceExhausted)
 	w.SetLevel(3)
-	equal(t, fault.CodeOf(w.send("too early", 1)), fault.Unimplemented)
+	slottest.Equal(t, fault.CodeOf(w.send("too early", 1)), fault.Unimplemented)
 }
 
 // BenchmarkOffer measures what an active gift adds to the request of a player who has received it.
@@ -147,18 +147,4 @@ func FuzzRequests(f *testing.F) {
 		gift.KindList: &gift.ListRequest{Cursor: []byte("a")},
 		gift.KindStop: &gift.StopRequest{Name: "a"},
 	})
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
-func equal[T comparable](t *testing.T, got, want T) {
-	t.Helper()
-	if got != want {
-		t.Fatalf("got %+v, want %+v", got, want)
-	}
 }

@@ -52,7 +52,7 @@ func (w *world) wait(d time.Duration) {
 func (w *world) send(address string) string {
 	_, err := call.Do(w.Context(), w.calls, grid.Caller{Server: true}, recovery.SendReset,
 		&recovery.SendResetRequest{Email: address})
-	must(w.T, err)
+	slottest.Must(w.T, err)
 	return w.mails[len(w.mails)-1].Code
 }
 
@@ -63,7 +63,7 @@ func (w *world) reset(address, code string) error {
 }
 
 func (w *world) rows() (n int) {
-	must(w.T, w.records.View(w.Context(), func(v record.Reader) error {
+	slottest.Must(w.T, w.records.View(w.Context(), func(v record.Reader) error {
 		page, err := v.Scan(recovery.Feature.Tables[0], record.Range{Limit: 100})
 		n = len(page.Rows)
 		return err
@@ -80,26 +80,27 @@ func TestReset(t *testing.T) {
 	w.wait(recovery.CodeLife)
 	first, second, bobs := w.send("Ann@Example.com"), w.send("ann@example.com"), w.send("bob@example.com")
 	w.send("nobody@example.com")
-	equal(t, len(w.mails), 4)
-	equal(t, w.mails[1].To+w.mails[1].Language, "ann@example.comen")
+	slottest.Equal(t, len(w.mails), 4)
+	slottest.Equal(t, w.mails[1].To+w.mails[1].Language, "ann@example.comen")
 	for _, code := range []string{expired, bobs, "", first[1:]} {
-		equal(t, w.reset("ann@example.com", code), error(recovery.ErrCode))
+		slottest.Equal(t, w.reset("ann@example.com", code), error(recovery.ErrCode))
 	}
-	equal(t, w.reset("nobody@example.com", first), error(recovery.ErrCode))
+	slottest.Equal(t, w.reset("nobody@example.com", first), error(recovery.ErrCode))
 
-	must(t, w.reset("ann@example.com", strings.NewReplacer("-", " ", "0", "o").Replace(strings.ToLower(first))))
+	slottest.Must(t, w.reset("ann@example.com",
+		strings.NewReplacer("-", " ", "0", "o").Replace(strings.ToLower(first))))
 	after, _ := w.accounts.Get(t.Context(), ann.User)
-	must(t, w.accounts.VerifyPassword(t.Context(), "new password", after.Secret))
-	equal(t, after.Good(before.Version, grid.ID{}, false), false)
-	equal(t, after.Verified, w.now/1e6)
+	slottest.Must(t, w.accounts.VerifyPassword(t.Context(), "new password", after.Secret))
+	slottest.Equal(t, after.Good(before.Version, grid.ID{}, false), false)
+	slottest.Equal(t, after.Verified, w.now/1e6)
 	for _, code := range []string{first, second} {
-		equal(t, w.reset("ann@example.com", code), error(recovery.ErrCode))
+		slottest.Equal(t, w.reset("ann@example.com", code), error(recovery.ErrCode))
 	}
 
-	must(t, slot.Expire(t.Context(), w.records, w.now))
-	must(t, w.reset("bob@example.com", bobs))
-	must(t, slot.Expire(t.Context(), w.records, w.now+(recovery.MailsMax*recovery.CodeLife).Microseconds()))
-	equal(t, w.rows(), 0)
+	slottest.Must(t, slot.Expire(t.Context(), w.records, w.now))
+	slottest.Must(t, w.reset("bob@example.com", bobs))
+	slottest.Must(t, slot.Expire(t.Context(), w.records, w.now+(recovery.MailsMax*recovery.CodeLife).Microseconds()))
+	slottest.Equal(t, w.rows(), 0)
 }
 
 func TestVerify(t *testing.T) {
@@ -107,7 +108,7 @@ func TestVerify(t *testing.T) {
 	ann := slottest.SignUp(t, w.calls, "ann")
 	send := func() string {
 		_, err := call.Do(t.Context(), w.calls, ann, recovery.SendVerification, new(recovery.SendVerificationRequest))
-		must(t, err)
+		slottest.Must(t, err)
 		return w.mails[len(w.mails)-1].Code
 	}
 	verifies := func(code string) bool {
@@ -116,15 +117,16 @@ func TestVerify(t *testing.T) {
 		return err == nil && x.Verified != 0
 	}
 	code, unused := send(), send()
-	equal(t, w.reset("ann@example.com", code), error(recovery.ErrCode))
-	equal(t, verifies(w.send("ann@example.com")), false)
-	equal(t, verifies(code), true)
-	equal(t, verifies(code), false)
+	slottest.Equal(t, w.reset("ann@example.com", code), error(recovery.ErrCode))
+	slottest.Equal(t, verifies(w.send("ann@example.com")), false)
+	slottest.Equal(t, verifies(code), true)
+	slottest.Equal(t, verifies(code), false)
 
-	must(t, w.accounts.Link(t.Context(), ann.User, account.Identity{Provider: account.Email, ID: "a@example.org"}, nil))
+	slottest.Must(t, w.accounts.Link(t.Context(), ann.User,
+		account.Identity{Provider: account.Email, ID: "a@example.org"}, nil))
 	x, _ := w.accounts.Get(t.Context(), ann.User)
-	equal(t, x.Verified, 0)
-	equal(t, verifies(unused), false)
+	slottest.Equal(t, x.Verified, 0)
+	slottest.Equal(t, verifies(unused), false)
 }
 
 func TestLimits(t *testing.T) {
@@ -137,15 +139,15 @@ func TestLimits(t *testing.T) {
 		}
 		return len(w.mails) - before
 	}
-	equal(t, flood(func(int) string { return "ann@example.com" }), recovery.MailsMax)
+	slottest.Equal(t, flood(func(int) string { return "ann@example.com" }), recovery.MailsMax)
 	w.wait(recovery.CodeLife)
-	equal(t, flood(func(int) string { return "ann@example.com" }), 1)
-	equal(t, flood(func(i int) string { // one account, many addresses
+	slottest.Equal(t, flood(func(int) string { return "ann@example.com" }), 1)
+	slottest.Equal(t, flood(func(i int) string { // one account, many addresses
 		address := account.Identity{Provider: account.Email, ID: fmt.Sprint(i, "@example.org")}
-		must(t, w.accounts.Link(t.Context(), ann.User, address, nil))
+		slottest.Must(t, w.accounts.Link(t.Context(), ann.User, address, nil))
 		return address.ID
 	}), 0)
-	equal(t, flood(func(i int) string { // many accounts, one mailbox
+	slottest.Equal(t, flood(func(i int) string { // many accounts, one mailbox
 		return slottest.SignUp(t, w.calls, fmt.Sprint("victim+", i)).Username + "@example.com"
 	}), recovery.MailsMax)
 
@@ -154,7 +156,7 @@ func TestLimits(t *testing.T) {
 		for i := 0; i < 50 && fault.CodeOf(err) != fault.ResourceExhausted; i++ {
 			_, err = call.Do(t.Context(), w.calls, by, recovery.Reset, &recovery.ResetRequest{Password: "a password"})
 		}
-		equal(t, fault.CodeOf(err), fault.ResourceExhausted)
+		slottest.Equal(t, fault.CodeOf(err), fault.ResourceExhausted)
 	}
 }
 
@@ -165,18 +167,4 @@ func FuzzRequests(f *testing.F) {
 		recovery.KindSendVerification: &recovery.SendVerificationRequest{User: slottest.Player()},
 		recovery.KindVerify:           &recovery.VerifyRequest{User: slottest.Player(), Code: "0"},
 	})
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
-func equal[T comparable](t *testing.T, got, want T) {
-	t.Helper()
-	if got != want {
-		t.Fatalf("got %+v, want %+v", got, want)
-	}
 }

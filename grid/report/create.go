@@ -103,7 +103,10 @@ func (s service) copyMessages(
 		return page.Messages, err
 	}
 	after, err := read(contextAfter, false)
-	if err != nil {
+	if fault.CodeOf(err) == fault.PermissionDenied {
+		return fault.New(fault.PermissionDenied,
+			"Only players who can read a channel can report its messages.")
+	} else if err != nil {
 		return err
 	} else if len(after) == 0 || after[0].Seq != seq || after[0].Note > 0 ||
 		after[0].Sender == (grid.ID{}) || after[0].Sender == grid.ServersUser() {

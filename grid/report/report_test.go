@@ -35,7 +35,7 @@ func TestModel(t *testing.T) {
 	for range 1500 {
 		now += []time.Duration{time.Minute, 25 * 24 * time.Hour}[random.IntN(120)/119].Microseconds()
 		shards.SetTime(now)
-		must(t, slot.Expire(t.Context(), records, now))
+		slottest.Must(t, slot.Expire(t.Context(), records, now))
 		next, recent, repeated := filed{random.IntN(3), random.IntN(3), random.IntN(40), now, false}, 0, false
 		for _, f := range all {
 			if f.by == next.by && now-f.at < 24*time.Hour.Microseconds() {
@@ -47,22 +47,22 @@ func TestModel(t *testing.T) {
 			&report.CreateRequest{User: user, Reason: fmt.Sprint(next.reason)})
 		switch {
 		case next.by == next.about:
-			equal(t, fault.CodeOf(err), fault.InvalidArgument)
+			slottest.Equal(t, fault.CodeOf(err), fault.InvalidArgument)
 		case !repeated && recent == report.PerDayMax:
-			equal(t, fault.CodeOf(err), fault.ResourceExhausted)
+			slottest.Equal(t, fault.CodeOf(err), fault.ResourceExhausted)
 			refused++
 		case !repeated:
 			all = append(all, next)
 			fallthrough
 		default:
-			must(t, err)
+			slottest.Must(t, err)
 		}
 
 		list, err := call.Do(t.Context(), calls, staff, report.List, &report.ListRequest{User: user, Limit: 2})
-		if must(t, err); random.IntN(60) == 0 && len(list.Reports) == 2 { // leave the newest open
+		if slottest.Must(t, err); random.IntN(60) == 0 && len(list.Reports) == 2 { // leave the newest open
 			_, err = call.Do(t.Context(), calls, staff, report.Close,
 				&report.CloseRequest{User: user, Last: list.Reports[1].Number})
-			must(t, err)
+			slottest.Must(t, err)
 			for i, f := range all {
 				all[i].closed = f.closed || f.about == next.about && f.at <= list.Reports[1].Created
 			}
@@ -81,11 +81,11 @@ func TestModel(t *testing.T) {
 			want += fmt.Sprintln(players[i].Username, open[i], since[i])
 		}
 		queue, err := call.Do(t.Context(), calls, staff, report.Queue, new(report.QueueRequest))
-		must(t, err)
+		slottest.Must(t, err)
 		for _, p := range queue.Players {
 			got += fmt.Sprintln(p.Username, p.Open, p.Since)
 		}
-		equal(t, got, want)
+		slottest.Equal(t, got, want)
 	}
 	if refused == 0 || now < report.KeptFor.Microseconds() {
 		t.Errorf("the test must reach the limit and the expiry: %d refused by %d", refused, now)
@@ -97,15 +97,16 @@ func TestModel(t *testing.T) {
 func checkErasure(t *testing.T, calls grid.Calls, records record.Store, player grid.Caller, now int64) {
 	staff := grid.Caller{Server: true}
 	_, err := call.Do(t.Context(), calls, staff, account.Delete, &account.DeleteRequest{User: player.User})
-	must(t, err)
+	slottest.Must(t, err)
 	queue, _ := call.Do(t.Context(), calls, staff, report.Queue, new(report.QueueRequest))
 	sent, _ := call.Do(t.Context(), calls, player, report.Sent, new(report.SentRequest))
 	evidence, _ := call.Do(t.Context(), calls, staff, report.List, &report.ListRequest{User: player.User})
-	equal(t, fmt.Sprintln(len(queue.Players), len(sent.Reports), evidence.Reports[0].Username), "2 0 player0\n")
-	must(t, slot.Expire(t.Context(), records, now+report.KeptFor.Microseconds()))
+	slottest.Equal(t, fmt.Sprintln(len(queue.Players), len(sent.Reports), evidence.Reports[0].Username),
+		"2 0 player0\n")
+	slottest.Must(t, slot.Expire(t.Context(), records, now+report.KeptFor.Microseconds()))
 	left, err := slot.OnlyStored(t.Context(), grid.Services{Records: records, Calls: calls})
-	must(t, err)
-	equal(t, left, "")
+	slottest.Must(t, err)
+	slottest.Equal(t, left, "")
 }
 
 func FuzzRequests(f *testing.F) {
@@ -117,18 +118,4 @@ func FuzzRequests(f *testing.F) {
 		report.KindClose:  &report.CloseRequest{User: user, Last: 1},
 		report.KindSent:   &report.SentRequest{User: user},
 	})
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
-func equal[T comparable](t *testing.T, got, want T) {
-	t.Helper()
-	if got != want {
-		t.Fatalf("got %+v, want %+v", got, want)
-	}
 }

@@ -77,21 +77,14 @@ func annotateReads(r AnnotateRequest, want func(*record.Table, ...record.Value))
 }
 
 func annotate(tx record.Tx, now int64, r AnnotateRequest) (reply AnnotateReply, err error) {
-	var row *record.Row
 	if r.ID != (grid.ID{}) {
 		if r.User, r.Number, err = findEntry(tx, r.ID); err != nil {
 			return reply, err
 		}
 	}
-	if r.Number <= record.UintMax {
-		row, err = tx.Get(Entries, record.UUID(r.User), record.Uint(r.Number))
-		if err != nil {
-			return reply, err
-		}
-	}
-	if row == nil {
-		return reply, fault.New(fault.NotFound,
-			"the ledger of %v has no entry %d: see wallet.ledger", r.User, r.Number)
+	row, err := entryRow(tx, r.User, r.Number)
+	if err != nil {
+		return reply, err
 	}
 	e, err := parseLedgerRow(row)
 	if err != nil {

@@ -362,6 +362,89 @@ func decodeLedgerReply(in *pack.Cursor) (r LedgerReply, err error) {
 	return r, err
 }
 
+// Fields returns the number of fields that Append appends.
+func (r *RemoveEntryRequest) Fields() int {
+	return 2
+}
+
+// Append appends the fields of the request to b, without an array header.
+func (r *RemoveEntryRequest) Append(b []byte) []byte {
+	b = pack.AppendBytes(b, r.User[:])
+	b = pack.AppendUint(b, r.Number)
+	return b
+}
+
+// read decodes a request of n fields whose array header has already been read.
+func (r *RemoveEntryRequest) read(in *pack.Cursor, n int) (err error) {
+	*r = RemoveEntryRequest{}
+	if err = grid.CheckFields(n, 2); err != nil {
+		return err
+	}
+	if r.User, err = grid.ReadUser(in); err != nil {
+		return err
+	}
+	r.Number = in.Uint()
+	return in.Err()
+}
+
+// appendRemoveEntryRequest appends r to b as a msgpack array.
+func appendRemoveEntryRequest(b []byte, r RemoveEntryRequest) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendBytes(b, r.User[:])
+	b = pack.AppendUint(b, r.Number)
+	return b
+}
+
+// decodeRemoveEntryRequest decodes one RemoveEntryRequest, skipping any fields that a later version added.
+func decodeRemoveEntryRequest(in *pack.Cursor) (r RemoveEntryRequest, err error) {
+	more := in.Fields(2)
+	if r.User, err = grid.ReadUser(in); err != nil {
+		return r, err
+	}
+	r.Number = in.Uint()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (RemoveEntryRequest) Codec() pack.Codec[RemoveEntryRequest] {
+	return pack.Codec[RemoveEntryRequest]{
+		Append: appendRemoveEntryRequest,
+		Parse: func(b []byte) (r RemoveEntryRequest, err error) {
+			in := pack.NewCursor(b)
+			return decodeRemoveEntryRequest(&in)
+		},
+		Read: func(in *pack.Cursor, n int) (r RemoveEntryRequest, err error) {
+			err = r.read(in, n)
+			return r, err
+		},
+	}
+}
+
+// appendRemoveEntryReply appends r to b as a msgpack array.
+func appendRemoveEntryReply(b []byte, r RemoveEntryReply) []byte {
+	b = pack.AppendArray(b, 0)
+	return b
+}
+
+// decodeRemoveEntryReply decodes one RemoveEntryReply, skipping any fields that a later version added.
+func decodeRemoveEntryReply(in *pack.Cursor) (r RemoveEntryReply, err error) {
+	more := in.Fields(0)
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (RemoveEntryReply) Codec() pack.Codec[RemoveEntryReply] {
+	return pack.Codec[RemoveEntryReply]{
+		Append: appendRemoveEntryReply,
+		Parse: func(b []byte) (r RemoveEntryReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeRemoveEntryReply(&in)
+		},
+	}
+}
+
 // table returns t with the key and the columns of wallet.
 func (r wallet) table(t record.Table) *record.Table {
 	t.Key = append(t.Key, record.Column{Name: "user_id", Type: record.TypeUUID})

@@ -15,6 +15,8 @@ const (
 	KindLedger grid.Kind = 0x0803
 	// KindAnnotate replaces a ledger entry's metadata. Older releases do not support it.
 	KindAnnotate grid.Kind = 0x0804
+	// KindRemoveEntry deletes a ledger entry. Older releases do not support it.
+	KindRemoveEntry grid.Kind = 0x0805
 )
 
 // The wallet operations. Players can use only Get, on their own wallet.
@@ -30,6 +32,11 @@ var (
 	Annotate = grid.Operation[*AnnotateRequest, AnnotateReply]{
 		Op:     grid.Op{Kind: KindAnnotate, Name: "wallet.annotate", Write: true, ServerOnly: true},
 		Decode: decodeAnnotateReply}
+	// RemoveEntry deletes a ledger entry, and leaves the balances as they are.
+	RemoveEntry = grid.Operation[*RemoveEntryRequest, RemoveEntryReply]{
+		Op: grid.Op{Kind: KindRemoveEntry, Name: "wallet.remove_entry", Write: true,
+			ServerOnly: true, Expose: grid.Admin | grid.SDK},
+		Decode: decodeRemoveEntryReply}
 )
 
 // Feature declares the wallet feature.
@@ -45,7 +52,9 @@ var Feature = grid.Feature{
 		served := grid.Operation[*updateCommand, UpdateReply]{Op: Update.Typed()}
 		pay := grid.Committed(served, prepareUpdate, update)
 		note := grid.Committed(Annotate, prepareAnnotate, annotate)
+		remove := grid.Committed(RemoveEntry, prepareRemoveEntry, removeEntry)
 		pay.Reads, note.Reads = updateReads, grid.Reading(annotateReads)
+		remove.Reads = grid.Reading(removeEntryReads)
 		get := func(ctx context.Context, c *grid.Caller, r *GetRequest) (GetReply, error) {
 			s.AwaitGifts(ctx, c)
 			return from.get(ctx, c, r)
@@ -55,6 +64,7 @@ var Feature = grid.Feature{
 			pay,
 			Ledger.ServedBy(readLedger, from.ledger, appendLedgerReply),
 			note,
+			remove,
 		}
 	},
 	Tables:     []*record.Table{Table, Entries, EntryIDs},

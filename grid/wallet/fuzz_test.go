@@ -18,7 +18,7 @@ var sample = Change{grid.ID{1}, Amounts{"coins": 5, "gems": -1}, `{"for":"a win"
 func FuzzRequests(f *testing.F) {
 	for i, r := range []grid.Request{&GetRequest{User: grid.ID{1}}, &UpdateRequest{[]Change{sample, sample}},
 		&LedgerRequest{User: grid.ID{1}, Limit: 1, Cursor: []byte("cursor")},
-		&AnnotateRequest{grid.ID{1}, 1, `{"for":"a win"}`, grid.ID{}, true}} {
+		&AnnotateRequest{grid.ID{1}, 1, `{"for":"a win"}`, grid.ID{}, true}, &RemoveEntryRequest{grid.ID{1}, 1}} {
 		f.Add(byte(i), r.Append(nil))
 	}
 	f.Fuzz(func(t *testing.T, which byte, fields []byte) {

@@ -25,6 +25,22 @@ type Entry struct {
 	Updated int64 `codec:"grouped" doc:"updated,grouped"`
 }
 
+// entryRow returns the row of a ledger entry, or a NOT_FOUND error.
+func entryRow(r record.Reader, user grid.ID, number uint64) (row *record.Row, err error) {
+	if number <= record.UintMax {
+		row, err = r.Get(Entries, record.UUID(user), record.Uint(number))
+	}
+	if row == nil && err == nil {
+		err = errNoEntry(user, number)
+	}
+	return row, err
+}
+
+func errNoEntry(user grid.ID, number uint64) error {
+	return fault.New(fault.NotFound,
+		"the ledger of %v has no entry %d: see wallet.ledger", user, number)
+}
+
 // LedgerRequest asks for the changes of a user's wallet, the latest first.
 //
 //codec:generate request read=readLedger required=1

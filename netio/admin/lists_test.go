@@ -14,6 +14,7 @@ var listBounds = map[string]string{
 	"access.KeyPage.scopes":               "one per scope",
 	"access.Me.scopes":                    "one per scope",
 	"access.RecoveryCodes.codes":          "a fixed number",
+	"access.StaffAccount.scopes":          "one per scope",
 	"admin.Cluster.nodes":                 "one per node",
 	"admin.Cluster.problems":              "a few per node and shard",
 	"admin.Cluster.shards":                "one per shard",

@@ -9,6 +9,7 @@ import "github.com/thronggrid/throng/grid/leaderboard"
 import "github.com/thronggrid/throng/grid/note"
 import "github.com/thronggrid/throng/grid/recovery"
 import "github.com/thronggrid/throng/grid/report"
+import "github.com/thronggrid/throng/grid/wallet"
 
 // BoardKeep changes how long a board or tournament keeps its past periods. It deletes older ones at
 // once, including those that were imported. It requires the server key.
@@ -30,6 +31,12 @@ func (c *Client) AccountMute(ctx context.Context, r account.MuteRequest) error {
 // AccountMoveLogin moves a login from one account to another. It requires the server key.
 func (c *Client) AccountMoveLogin(ctx context.Context, r account.MoveLoginRequest) (account.MoveLoginReply, error) {
 	return do(ctx, c, &account.MoveLogin, &r)
+}
+
+// WalletRemoveEntry deletes a ledger entry, and leaves the balances as they are. It requires the
+// server key.
+func (c *Client) WalletRemoveEntry(ctx context.Context, r wallet.RemoveEntryRequest) error {
+	return exec(ctx, c, &wallet.RemoveEntry, &r)
 }
 
 // ReportCreate reports a player or a chat message.

@@ -94,5 +94,15 @@ func supportVectors(w *world) goldens {
 		names("email", "code", "password"), nil)
 	ask("account_move_login", "a device moves to another account", &w.server, account.KindMoveLogin,
 		&account.MoveLoginRequest{User: alice, Identity: phone}, names("user", "provider", "id"), names("from"))
+	addLedgerVector(w, all, bob)
 	return all
+}
+
+func addLedgerVector(w *world, all goldens, bob grid.ID) {
+	pay := &wallet.UpdateRequest{Changes: []wallet.Change{{User: bob, Amounts: wallet.Amounts{"gems": 5}}}}
+	w.ask(goldens{}, "not recorded", "", &w.server, writeOf(wallet.KindUpdate, 298, 98, 98, pay),
+		names("seq", "low", "changes"), names("wallets"))
+	w.ask(all, "wallet_remove_entry", "a change is removed from the ledger", &w.server,
+		writeOf(wallet.KindRemoveEntry, 299, 99, 99, &wallet.RemoveEntryRequest{User: bob, Number: 1}),
+		names("seq", "low", "user", "number"), nil)
 }

@@ -61,6 +61,10 @@ func (b *bench) addLiveData(ctx context.Context) error {
 	if _, err := b.send(ctx, http.MethodPost, "/admin/note/add", note); err != nil {
 		return err
 	}
+	const stranger = `{"user_id":"00000000-0000-4000-8000-000000000001"}`
+	if _, err := b.send(ctx, http.MethodPost, "/admin/players/delete", stranger); err != nil {
+		return err
+	}
 	return load.Each(ctx, auditedCalls, 4, func(int) error {
 		_, err := b.send(ctx, http.MethodPost, "/admin/explorer", `{"endpoint":"rpc/log"}`)
 		return err

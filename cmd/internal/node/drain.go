@@ -91,7 +91,6 @@ func (n *Node) drain(ctx context.Context) {
 		n.matches.Close(ctx)
 	}
 	err := n.edge.Shutdown(ctx)
-	background.Go(func() { n.renamer.Drain(ctx) })
 	background.Go(func() { // briefly, so that a mail server that hangs does not hold up a deploy
 		mailing, cancel := context.WithTimeout(ctx, mailWaitMax)
 		defer cancel()

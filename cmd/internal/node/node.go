@@ -35,7 +35,6 @@ import (
 	"github.com/thronggrid/throng/grid/core/gate"
 	"github.com/thronggrid/throng/grid/gift"
 	"github.com/thronggrid/throng/grid/index"
-	"github.com/thronggrid/throng/grid/leaderboard/renamer"
 	"github.com/thronggrid/throng/grid/matchmaker"
 	"github.com/thronggrid/throng/grid/record/outbox"
 	"github.com/thronggrid/throng/grid/script/deploy"
@@ -111,7 +110,6 @@ type Node struct {
 	stores       *purchase.Stores
 	mailer       *mail.Mailer
 	gifts        *gift.Deliverer
-	renamer      *renamer.Renamer
 
 	secrets     secrets
 	tokens      *credential.Tokens

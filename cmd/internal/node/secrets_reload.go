@@ -24,7 +24,8 @@ func (n *Node) reloadSecrets(c *config.Config) (changed bool) {
 		n.configureSocial, n.reloadClientTLS,
 	} {
 		if err := reload(c); err != nil {
-			n.log.Error("a secret was not reloaded, and its old value stays in use", "error", err)
+			n.log.Error("a secret or file was not reloaded, and its old value stays in use",
+				"error", err)
 			failed = true
 		}
 	}

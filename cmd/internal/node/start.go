@@ -20,6 +20,7 @@ import (
 	"github.com/thronggrid/throng/golang"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/account/renames"
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/call"
@@ -190,8 +191,8 @@ func (n *Node) serveClients(ctx context.Context, s *grid.Services) (err error) {
 	if n.goModule != nil {
 		s.Published = n.goModule.Published
 	}
-	n.gifts, n.renamer = gift.NewDeliverer(s, n.log), renamer.New(s, n.log)
-	s.Mailer, s.Gifts, s.Renamed = n.mailer, n.gifts, n.renamer.Add
+	n.gifts = gift.NewDeliverer(s, n.log)
+	s.Mailer, s.Gifts = n.mailer, n.gifts
 	edge := n.edgeOptions(s)
 	n.calls, s.Calls = edge.Calls, edge.Calls
 	n.matches.Connect(n.calls)
@@ -230,7 +231,9 @@ func (n *Node) startBackground(s grid.Services) {
 		n.background.Go(func() { n.gifts.Run(ctx, n.core.Router.Origin()) })
 		n.background.Go(func() { n.expireRows(ctx, s.Records) })
 	}
-	n.background.Go(func() { n.renamer.Run(ctx) })
+	n.background.Go(func() {
+		renamer.Run(ctx, &s, func() bool { return n.core.LeadsSlot(renames.Home()) }, n.log)
+	})
 	n.matcher = matchmaker.Start(matchmaker.Options{Calls: n.calls, Clock: n.clock, Log: n.log,
 		Records: s.Records, Hooks: n.scripts.Matchmaker,
 		Leads: func() bool { return n.core.LeadsSlot(matchmaker.Home()) }})

@@ -4,6 +4,7 @@ package features
 import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/account/renames"
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/bundle"
 	"github.com/thronggrid/throng/grid/chat"
@@ -74,4 +75,5 @@ var All = []grid.Feature{
 	note.Feature,
 	recovery.Feature,
 	gift.Feature,
+	renames.Feature,
 }

@@ -1,9 +1,8 @@
 // Package renamer updates the names on leaderboards after players have changed them.
 //
 // Finding a player's records takes a query to every slot, and many games rename each new player.
-// A node therefore collects its renames, and sends them together at most every two seconds. It
-// retries after a failure. Renames that are waiting when a node crashes are lost, and those records
-// keep the old name until their next score. A Renamer is safe for concurrent use.
+// The node that leads the slot of package renames therefore sends the queue in batches. A batch
+// leaves the queue once the boards have it, so it is sent again after a failure or a crash.
 package renamer
 
 import (
@@ -13,99 +12,70 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/account/renames"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/leaderboard"
 )
 
 const (
-	waitingMax = 1 << 14 // renames that wait on one node
-	pause      = 2 * time.Second
-	timeout    = 30 * time.Second
+	pause   = time.Second
+	timeout = 30 * time.Second // for one batch
 )
 
-// Renamer holds the renames that a node has yet to send to the boards.
-type Renamer struct {
-	services *grid.Services
-	log      *slog.Logger
-	waiting  chan leaderboard.Renaming
-}
-
-// New returns a Renamer. The services must be complete before Run is called.
-func New(s *grid.Services, log *slog.Logger) *Renamer {
-	return &Renamer{s, log, make(chan leaderboard.Renaming, waitingMax)}
-}
-
-// Add implements grid.Services.Renamed.
-func (r *Renamer) Add(user grid.ID, was string) {
-	if !r.services.AtLevel(leaderboard.EditLevel) {
-		return
-	}
-	select {
-	case r.waiting <- leaderboard.Renaming{Owner: user, Was: was}:
-	default:
-		r.log.Warn("too many renames are waiting, so a player's scores keep the old name",
-			"user", user)
-	}
-}
-
-// Run sends renames until ctx ends.
-func (r *Renamer) Run(ctx context.Context) {
-	for {
-		select {
-		case first := <-r.waiting:
-			r.flush(ctx, []leaderboard.Renaming{first})
-			_ = clock.Sleep(ctx, r.services.Clock, pause)
-		case <-ctx.Done():
-			return
-		}
-	}
-}
-
-// Drain sends the renames that are waiting.
-func (r *Renamer) Drain(ctx context.Context) { r.flush(ctx, nil) }
-
-func (r *Renamer) flush(ctx context.Context, batch []leaderboard.Renaming) {
-	for more := true; more; batch = nil {
-		for more && len(batch) < leaderboard.RenamesMax {
-			select {
-			case next := <-r.waiting:
-				batch = append(batch, next)
-			default:
-				more = false
+// Run sends renames whenever leads reports that this node leads renames.Home, until ctx ends.
+func Run(ctx context.Context, s *grid.Services, leads func() bool, log *slog.Logger) {
+	for more := false; more || clock.Sleep(ctx, s.Clock, pause) == nil; {
+		if more = leads() && s.AtLevel(renames.Level); more {
+			var err error
+			if more, err = sendBatch(ctx, s, log); err != nil && ctx.Err() == nil && leads() {
+				log.Warn("updating names on leaderboards failed, and is retried", "error", err)
 			}
 		}
-		if err := r.send(ctx, batch); err != nil {
-			r.log.Warn("updating names on leaderboards failed, and is retried", "error", err)
-			for _, x := range batch {
-				r.Add(x.Owner, x.Was)
-			}
-			return
-		}
 	}
 }
 
-// send looks up the current names, so that renames may arrive in any order.
-func (r *Renamer) send(ctx context.Context, batch []leaderboard.Renaming) error {
-	if len(batch) == 0 {
-		return nil
-	}
-	ctx, cancel := clock.WithTimeout(ctx, r.services.Clock, timeout)
+// sendBatch sends the start of the queue, and reports whether a full batch may follow.
+func sendBatch(ctx context.Context, s *grid.Services, log *slog.Logger) (more bool, _ error) {
+	ctx, cancel := clock.WithTimeout(ctx, s.Clock, timeout)
 	defer cancel()
+	page, err := renames.Next(ctx, s.Calls)
+	batch := page.Renames
+	if err != nil || len(batch) == 0 {
+		return false, err
+	} else if page.Full {
+		log.Warn("too many renames are waiting, so some players' scores keep the old name")
+	}
+	if more = len(batch) == renames.PageMax; !more {
+		_ = clock.Sleep(ctx, s.Clock, pause) // a score with the old name may still be on its way
+	}
+	if err = send(ctx, s.Calls, batch); err == nil {
+		err = renames.Remove(ctx, s.Calls, batch[len(batch)-1])
+	}
+	return more && err == nil, err
+}
+
+// send looks up the current names, so that repeating it does no harm.
+func send(ctx context.Context, calls grid.Calls, batch []renames.Rename) error {
 	users := make([]grid.ID, len(batch))
 	for i := range batch {
-		users[i] = batch[i].Owner
+		users[i] = batch[i].User
 	}
-	accounts, err := (&account.Client{Calls: r.services.Calls}).Many(ctx, users, nil)
+	accounts, err := (&account.Client{Calls: calls}).Many(ctx, users, nil)
 	if err != nil {
 		return err
 	}
-	var all []leaderboard.Renaming
+	names := make(map[grid.ID]grid.Names, len(accounts))
 	for _, x := range accounts {
-		for _, b := range batch {
-			if b.Names = x.Names; b.Owner == x.User {
-				all = append(all, b)
-			}
+		names[x.User] = x.Names
+	}
+	var all []leaderboard.Renaming
+	for _, r := range batch {
+		if now, exists := names[r.User]; exists {
+			all = append(all, leaderboard.Renaming{Owner: r.User, Was: r.Was, Names: now})
 		}
 	}
-	return leaderboard.Rename(ctx, r.services.Calls, all...)
+	if len(all) == 0 {
+		return nil
+	}
+	return leaderboard.Rename(ctx, calls, all...)
 }

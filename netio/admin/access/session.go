@@ -31,6 +31,8 @@ type member struct {
 	Sessions  []session  `json:"sessions,omitempty"` // oldest first
 	Browsers  []string   `json:"browsers,omitempty"` // hashes of browserCookie values
 
+	Scopes []route.Scope `json:"scopes,omitempty"` // see StaffAccount.Scopes
+
 	Password []byte `json:"password,omitempty"` // an Argon2id hash
 	// Throttle grows by attemptInterval with each failed login; see chargeAttempt.
 	Throttle time.Time `json:"throttle,omitzero"`
@@ -47,7 +49,9 @@ type session struct {
 }
 
 func (m *member) actor() route.Actor {
-	return route.Actor{Kind: m.Kind, Name: m.Name, Role: m.Role, Scopes: m.Role.Scopes()}
+	scopes := slices.DeleteFunc(m.Role.Scopes(),
+		func(s route.Scope) bool { return len(m.Scopes) > 0 && !slices.Contains(m.Scopes, s) })
+	return route.Actor{Kind: m.Kind, Name: m.Name, Role: m.Role, Scopes: scopes}
 }
 
 // SessionOf returns the secret in a request's session cookie, or "" if there is none.

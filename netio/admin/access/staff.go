@@ -2,8 +2,11 @@ package access
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/admin/route"
 )
 
@@ -32,11 +35,30 @@ type StaffAccount struct {
 	CodeEnabled bool       `json:"code_enabled"`
 	Created     time.Time  `json:"created"`
 	LastLogin   time.Time  `json:"last_login,omitzero"`
+	// Scopes, unless it is empty, lists which of its role's scopes the account has.
+	Scopes []route.Scope `json:"scopes,omitempty"`
 }
 
 func (m *member) describe() StaffAccount {
 	return StaffAccount{
-		m.Name, m.Kind, m.Role, m.Disabled, m.Codes.enabled(), m.Created, m.LastLogin}
+		m.Name, m.Kind, m.Role, m.Disabled, m.Codes.enabled(), m.Created, m.LastLogin, m.Scopes}
+}
+
+// scopesLevel is the feature level from which accounts can be limited. Older nodes ignore a limit.
+const scopesLevel = 4
+
+// limit sets the account's Scopes.
+func (m *member) limit(c *route.Call, scopes []route.Scope) error {
+	for _, s := range scopes {
+		if !slices.Contains(m.Role.Scopes(), s) || s == route.StaffManage {
+			return fault.New(fault.InvalidArgument, "a limited %s account cannot have the scope "+
+				"%.32q: 'throng admin key scopes' shows the role that each one needs", m.Role, s)
+		}
+	}
+	if m.Scopes = slices.Compact(slices.Sorted(slices.Values(scopes))); len(scopes) == 0 {
+		return nil
+	}
+	return (&grid.Services{FeatureLevel: c.Level}).RequireLevel(scopesLevel, "limiting an account")
 }
 
 // StaffPolicy holds the rules for all staff accounts.
@@ -68,9 +90,10 @@ func listStaff(c *route.Call, q *route.Page) (page StaffPage, err error) {
 
 // CreateStaffRequest describes a new staff account.
 type CreateStaffRequest struct {
-	Name     string     `json:"name" audit:"target"`
-	Role     route.Role `json:"role" audit:"detail"`
-	Password string     `json:"password"`
+	Name     string        `json:"name" audit:"target"`
+	Role     route.Role    `json:"role" audit:"detail"`
+	Password string        `json:"password"`
+	Scopes   []route.Scope `json:"scopes,omitempty" audit:"detail"` // see StaffAccount.Scopes
 }
 
 func createStaff(c *route.Call, q *CreateStaffRequest) (StaffAccount, error) {
@@ -79,6 +102,9 @@ func createStaff(c *route.Call, q *CreateStaffRequest) (StaffAccount, error) {
 		return StaffAccount{}, err
 	}
 	m := member{Name: q.Name, Kind: route.ByPassword, Role: q.Role, Created: now(c), Password: hash}
+	if err := m.limit(c, q.Scopes); err != nil {
+		return StaffAccount{}, err
+	}
 	return m.describe(), members.create(c, q.Name, m)
 }
 
@@ -91,6 +117,8 @@ type UpdateStaffRequest struct {
 	Disabled   *bool      `json:"disabled,omitempty" audit:"detail"`
 	ResetCodes bool       `json:"reset_codes,omitempty" audit:"detail"`
 	Logout     bool       `json:"logout,omitempty" audit:"detail"` // end all sessions
+	// Scopes replaces StaffAccount.Scopes. An empty list removes the limit.
+	Scopes *[]route.Scope `json:"scopes,omitempty" audit:"detail"`
 }
 
 func updateStaff(c *route.Call, q *UpdateStaffRequest) (updated StaffAccount, err error) {
@@ -115,8 +143,12 @@ func updateStaff(c *route.Call, q *UpdateStaffRequest) (updated StaffAccount, er
 		if hash != nil || q.ResetCodes || q.Logout || m.Disabled {
 			m.Sessions = nil
 		}
+		err := m.Role.Check()
+		if err == nil && q.Scopes != nil {
+			err = m.limit(c, *q.Scopes)
+		}
 		updated = m.describe()
-		return m.Role.Check()
+		return err
 	})
 	return updated, err
 }

@@ -2,7 +2,6 @@ package game
 
 import (
 	"cmp"
-	"encoding/base64"
 	"fmt"
 	"slices"
 	"strings"
@@ -107,9 +106,9 @@ func (q *GiftRequest) find(c *route.Call) (users []grid.ID, p GiftPreview, err e
 		p.Players, err = countAccounts(c)
 		return nil, p, err
 	}
-	file, err := base64.StdEncoding.DecodeString(q.List)
+	file, err := uploaded("list", q.List)
 	if err != nil {
-		return nil, p, invalid("list must be in base64")
+		return nil, p, err
 	}
 	list, err := playerlist.Parse(file, gift.UsersMax)
 	if err != nil {

@@ -144,7 +144,9 @@ func (r *restorer) recreate() error {
 	}
 	err := accounts(r.Call).Recreate(r, r.user, r.Username, first)
 	if fault.CodeOf(err) == fault.AlreadyExists {
-		err = accounts(r.Call).Recreate(r, r.user, account.LettersOf(r.user), first)
+		name := account.LettersOf(r.user)
+		r.Skipped = append(r.Skipped, "the username is taken, so the account is now called "+name)
+		err = accounts(r.Call).Recreate(r, r.user, name, first)
 	}
 	return err
 }

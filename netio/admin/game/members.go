@@ -2,6 +2,7 @@ package game
 
 import (
 	"cmp"
+	"encoding/json"
 	"slices"
 	"strings"
 	"time"
@@ -21,8 +22,11 @@ var (
 	SetGroupRole = route.New(route.Spec{Name: "group.set_role", Pattern: "POST /admin/groups/role",
 		Doc:   "Add, promote, demote, remove or ban a group's member",
 		Scope: route.SocialWrite, Changes: true}, setGroupRole)
+	ExportGroup = route.Download(route.Spec{Name: "group.export",
+		Pattern: "GET /admin/groups/export", Doc: "Export a group with its members",
+		Scope: route.SocialRead, Export: true, Slow: true}, exportGroup)
 
-	memberRoutes = route.List(ListMembers, PlayerGroups, SetGroupRole)
+	memberRoutes = route.List(ListMembers, PlayerGroups, SetGroupRole, ExportGroup)
 )
 
 // groupRoles holds the names of the values of group.State.
@@ -85,6 +89,28 @@ func listMembers(c *route.Call, q *MembersRequest) (list MembershipList, err err
 		return Membership{Group: q.Group, User: route.ID(m.User), Name: names[m.User],
 			Role: groupRoles[m.State], Since: timeOf(m.Since)}
 	}), encodeCursor(page.Next)}, err
+}
+
+// exportGroup writes a JSON object with the group, and with its members, join requests and bans.
+func exportGroup(c *route.Call, q *GroupRequest) error {
+	g, err := getGroup(c, q)
+	if err != nil {
+		return err
+	}
+	c.Detail("group", g.Name)
+	members := []Membership{}
+	for _, role := range []string{"", groupRoles[group.Banned]} {
+		r := MembersRequest{*q, MembershipPage{role, route.Page{Limit: group.PageMax}}}
+		for more := true; more; more = r.Cursor != "" {
+			page, err := listMembers(c, &r)
+			if err != nil {
+				return err
+			}
+			members, r.Cursor = append(members, page.Memberships...), page.Cursor
+		}
+	}
+	file := c.Attach(q.Group.String()+".json", "application/json")
+	return json.NewEncoder(file).Encode(map[string]any{"group": g, "members": members})
 }
 
 // PlayerGroupsRequest asks for a player's groups.

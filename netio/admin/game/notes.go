@@ -18,8 +18,11 @@ var (
 	PlayerHistory = route.New(route.Spec{Name: "player.history",
 		Pattern: "GET /admin/players/history", Doc: "List what staff have done to a player",
 		Scope: route.NotesRead}, playerHistory)
+	DeletedPlayers = route.New(route.Spec{Name: "player.deleted",
+		Pattern: "GET /admin/players/deleted", Doc: "List the players that staff have deleted",
+		Scope: route.NotesRead}, deletedPlayers)
 
-	noteRoutes = route.List(AddNote, PlayerHistory)
+	noteRoutes = route.List(AddNote, PlayerHistory, DeletedPlayers)
 )
 
 // NoteRequest adds a note in the caller's name.
@@ -41,25 +44,41 @@ type StaffAction struct {
 	Time    time.Time `json:"time"`
 	Actor   string    `json:"actor"`
 	Action  string    `json:"action"`
+	Target  string    `json:"target"`
 	Details string    `json:"details"`
 }
 
-// StaffActions is a page of a player's history, newest first. A short page need not be the last.
+// StaffActions is a page of actions, newest first. A short page need not be the last.
 type StaffActions struct {
 	Actions []StaffAction `json:"actions"`
 	Cursor  string        `json:"cursor,omitempty"`
 }
 
-func playerHistory(c *route.Call, q *PlayerPageRequest) (list StaffActions, err error) {
+func playerHistory(c *route.Call, q *PlayerPageRequest) (StaffActions, error) {
+	return staffActions(c, audit.Query{Text: q.User.String()}, q.Page)
+}
+
+// DeletedPlayersRequest selects deletions by words such as a user id or a part of a username.
+type DeletedPlayersRequest struct {
+	Query string `json:"q,omitempty"`
+	route.Page
+}
+
+func deletedPlayers(c *route.Call, q *DeletedPlayersRequest) (StaffActions, error) {
+	return staffActions(c, audit.Query{Text: q.Query, Action: DeletePlayer.Name}, q.Page)
+}
+
+func staffActions(c *route.Call, q audit.Query, p route.Page) (list StaffActions, err error) {
 	if err := c.CheckStaffStore(); err != nil {
 		return list, err
 	}
 	var found []audit.Entry
-	found, list.Cursor, err = audit.Search(c, c.Calls,
-		audit.Query{Text: q.User.String(), Result: audit.OK, Before: q.Cursor, Limit: q.Limit})
+	q.Result, q.Before, q.Limit = audit.OK, p.Cursor, p.Limit
+	found, list.Cursor, err = audit.Search(c, c.Calls, q)
 	for _, e := range found {
 		if !strings.HasPrefix(e.Action, "console.") { // only names a page that shows the player
-			list.Actions = append(list.Actions, StaffAction{e.Time, e.Actor, e.Action, e.Details})
+			list.Actions = append(list.Actions,
+				StaffAction{e.Time, e.Actor, e.Action, e.Target, e.Details})
 		}
 	}
 	return list, err

@@ -25,8 +25,12 @@ var (
 	DeleteObject = route.New(route.Spec{Name: "storage.delete",
 		Pattern: "POST /admin/storage/delete", Doc: "Delete a storage object",
 		Scope: route.StorageWrite, Changes: true}, deleteObject)
+	ImportObjects = route.New(route.Spec{Name: "storage.import",
+		Pattern: "POST /admin/storage/import", Doc: "Import storage objects from a file",
+		Scope: route.StorageWrite, Changes: true, Slow: true, BodyBytes: 32 << 20}, importObjects)
 
-	storageRoutes = route.List(ListCollections, ListObjects, GetObject, WriteObject, DeleteObject)
+	storageRoutes = route.List(ListCollections, ListObjects, GetObject, WriteObject, DeleteObject,
+		ImportObjects)
 )
 
 // CollectionsRequest asks for the collections whose names begin with a prefix.

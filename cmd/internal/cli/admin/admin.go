@@ -23,6 +23,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/support"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/user"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/wallet"
+	"github.com/thronggrid/throng/cmd/internal/cli/admin/wipe"
 	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
 	"github.com/thronggrid/throng/grid/core/clock"
@@ -46,7 +47,7 @@ func New() *cobra.Command {
 		newFinalise(), newForget(), newRecover(), newReshard(), newWatch(), newPause(), newResume(),
 		newCancel(), newNode(), newTransfer(), newVerify(), newCheckpoint(), newLua(),
 		board.New(), score.New(), match.New(), user.New())
-	group.AddCommand(storage.New(), wallet.New())
+	group.AddCommand(storage.New(), wallet.New(), wipe.New())
 	group.AddCommand(staff.Commands()...)
 	group.AddCommand(support.Commands()...)
 	exposed.AddCommands(group, admin.Routes)

@@ -193,7 +193,7 @@ func TestRotateAllSecrets(t *testing.T) {
 	overwrite := func(name, text string) func() {
 		return func() { program.Must(t, os.WriteFile(b.path(name), []byte(text), 0o600)) }
 	}
-	b.reload(t, "a secret was not reloaded", overwrite("server.key", "broken"))
+	b.reload(t, "a secret or file was not reloaded", overwrite("server.key", "broken"))
 	load.round(a, b, next, "", true)
 	b.reload(t, `"key":"token_keys_file"`, overwrite("token.keys", secret.Generate()))
 	a.awaitStatus(t, "DEGRADED: the keys in token_keys_file differ", 1)

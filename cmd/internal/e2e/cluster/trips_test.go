@@ -178,6 +178,9 @@ var tripCases = []tripCase{
 	writes(2, "wallet.update", paid, func(f *fixture) error {
 		return second(f.backend.UpdateWallets(f.ctx, wallet.Change{User: f.a, Amounts: wallet.Amounts{"coins": 1}}))
 	}),
+	writes(2, "wallet.remove_entry", paid, func(f *fixture) error {
+		return f.backend.WalletRemoveEntry(f.ctx, wallet.RemoveEntryRequest{User: f.a, Number: 1})
+	}),
 	writes(2, "wallet.annotate", paid, func(f *fixture) error {
 		return second(f.backend.Annotate(f.ctx, wallet.AnnotateRequest{User: f.a, Number: 1, Metadata: `{"seen":1}`}))
 	}),

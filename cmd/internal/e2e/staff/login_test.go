@@ -60,13 +60,13 @@ func TestSessionsEnd(t *testing.T) {
 func TestInvalidAccounts(t *testing.T) {
 	n := admintest.Start(t)
 	n.Staff(t, "ann", route.Viewer)
-	for q, status := range map[access.CreateStaffRequest]int{
+	for q, status := range map[*access.CreateStaffRequest]int{
 		{Name: "ann", Role: route.Admin, Password: admintest.Password}: 409,
 		{Name: "<b>", Role: route.Admin, Password: admintest.Password}: 400,
 		{Name: "bob", Role: "root", Password: admintest.Password}:      400,
 		{Name: "bob", Role: route.Admin, Password: "short"}:            400,
 	} {
-		admintest.Expect(t, status, n.Token, access.CreateStaff, &q)
+		admintest.Expect(t, status, n.Token, access.CreateStaff, q)
 	}
 	admintest.Expect(t, 404, n.Token, access.RemoveStaff, &access.NameRequest{Name: "an"})
 }

@@ -30,7 +30,8 @@ func TestTickets(t *testing.T) {
 	for name, test := range map[string]func(*testing.T){
 		"report and mute": f.reportAndMute, "direct chat": f.directChat, "messages": f.playerMessages,
 		"move a login": f.moveLogin, "import": f.importPlayer, "old names": f.oldNames,
-		"tournament": f.editTournament, "gift commands": f.giftCommands,
+		"tournament": f.editTournament, "gift commands": f.giftCommands, "import objects": f.importObjects,
+		"remove a ledger entry": f.removeEntry, "export a group": f.exportGroup, "deleted players": f.deletedPlayers,
 	} {
 		t.Run(name, test)
 	}
@@ -139,7 +140,7 @@ func (f fixture) directChat(t *testing.T) {
 	contains(t, get(t, ada.http, history), "private words")
 	contains(t, get(t, eve.http, history), "Channel not found")
 	request := fmt.Sprintf(`{"channel":%q,"message":"1","reason":"threat"}`, channel)
-	contains(t, builtIn(t, eve.http, "report.create", "%s", request), "403")
+	contains(t, builtIn(t, eve.http, "report.create", "%s", request), "403", "who can read a channel")
 	expect(t, builtIn(t, ada.http, "report.create", "%s", request), "200 {}")
 
 	admintest.Must(t, f.staff, game.LinkLogin, &game.AddLoginRequest{Password: "a password",

@@ -243,6 +243,8 @@ groups:
       - {limit: grid/chat/revision.SlotBytesMax, bounds: "such texts in one slot", hit: the oldest is deleted}
       - {limit: grid/note.CharactersMax, bounds: "characters in a note", hit: INVALID_ARGUMENT}
       - {limit: grid/note.PageMax, hit: INVALID_ARGUMENT}
+      - {limit: grid/account/renames.WaitingMax, hit: "scores keep the old name until their next write, and the node logs a warning"}
+      - {limit: netio/admin/game.ImportObjectsMax, hit: INVALID_ARGUMENT}
       - {limit: grid/gift.UsersMax, hit: INVALID_ARGUMENT}
       - {limit: grid/gift.ActiveMax, hit: RESOURCE_EXHAUSTED}
       - {limit: grid/gift.ListedMax, hit: RESOURCE_EXHAUSTED}
@@ -504,6 +506,7 @@ groups:
 
 none:
   - grid/leaderboard.RenamesMax
+  - grid/account/renames.PageMax
   - grid/chat.KeepBytesMax
   - grid/profile.MetadataBytesMax
   - grid/wallet.MetadataBytesMax

@@ -135,6 +135,12 @@ func profiles() []rule {
 		}),
 		sdk: "Annotate",
 	}, {
+		what: "remove an entry from a ledger", may: backend,
+		ask: ask(wallet.RemoveEntry, func(s *fixture) *wallet.RemoveEntryRequest {
+			return &wallet.RemoveEntryRequest{User: s.user, Number: 1}
+		}),
+		sdk: "WalletRemoveEntry",
+	}, {
 		what: "change objects, profiles and wallets atomically", may: backend,
 		ask: ask(bundle.Write, func(s *fixture) *bundle.Request {
 			pay := wallet.Change{User: s.user, Amounts: wallet.Amounts{"coins": 1}}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/account/renames"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/gridtest"
 	"github.com/thronggrid/throng/grid/core/slot/slottest"
@@ -70,7 +71,13 @@ func TestDepartedPlayersLeaveOnlyAccounts(t *testing.T) {
 		}
 	}
 	holds(0, "accounts", "listed_parties", "matchmaker_players", "names", "parties", "party_members", "presences",
-		"sessions", "streams", "tickets", "tokens")
+		"renames", "sessions", "streams", "tickets", "tokens")
+	page, err := renames.Next(t.Context(), accounts.Calls) // as the renamer does
+	if err != nil || len(page.Renames) != players {
+		t.Fatalf("%d renames wait: %v", len(page.Renames), err)
+	} else if err := renames.Remove(t.Context(), accounts.Calls, page.Renames[players-1]); err != nil {
+		t.Fatal(err)
+	}
 	holds(2*minute, "accounts", "names", "sessions", "tokens") // the right to rejoin counts as a part of sessions
 	holds(11*minute, "accounts", "names", "sessions", "tokens")
 	holds(13*minute, "accounts", "names", "tokens")

@@ -6,9 +6,7 @@
 package playerlist
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/csv"
 	"errors"
 	"fmt"
 	"io"
@@ -16,14 +14,11 @@ import (
 	"slices"
 	"strings"
 	"unicode"
-	"unicode/utf8"
 
 	"github.com/google/uuid"
-	"golang.org/x/text/encoding/charmap"
-	utf "golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/netio/admin/game/sheet"
 )
 
 // List holds the rows of a file that are not empty.
@@ -55,7 +50,7 @@ func (l *line) cell(i int) string {
 // Parse reads a file of at most the given number of players.
 func Parse(file []byte, rowsMax int) (l List, _ error) {
 	const headingLinesMax = 20
-	text, err := decode(file)
+	text, err := sheet.Decode(file)
 	if err != nil {
 		return l, err
 	}
@@ -88,45 +83,10 @@ func Parse(file []byte, rowsMax int) (l List, _ error) {
 	return l, nil
 }
 
-// decode converts UTF-16 with a byte order mark, or else Windows-1252, to UTF-8.
-func decode(file []byte) (string, error) {
-	if bytes.HasPrefix(file, []byte("PK\x03\x04")) || bytes.HasPrefix(file, []byte("\xd0\xcf")) {
-		return "", errors.New("it is a workbook: save the sheet as CSV")
-	}
-	fallback := charmap.Windows1252.NewDecoder()
-	if utf8.Valid(file) {
-		fallback = utf.UTF8.NewDecoder()
-	}
-	b, _, err := transform.Bytes(utf.BOMOverride(fallback), file)
-	if err != nil || bytes.IndexByte(b, 0) >= 0 {
-		return "", errors.New("it is not text: save it as CSV in UTF-8")
-	}
-	return strings.NewReplacer("\r\n", "\n", "\r", "\n", "\x1a", "").Replace(string(b)), nil
-}
-
-var quoted = regexp.MustCompile(`"[^"]*"`)
-
-// separatorOf returns the separator that occurs on the most lines outside quotes.
-func separatorOf(text string) (separator rune) {
-	if len(text) > 5 && strings.EqualFold(text[:4], "sep=") && text[5] == '\n' {
-		return rune(text[4])
-	}
-	sample := strings.Split(quoted.ReplaceAllString(text[:min(len(text), 1<<14)], ""), "\n")
-	most := 0
-	for _, r := range "\t;|," {
-		without := func(line string) bool { return !strings.ContainsRune(line, r) }
-		if n := len(slices.DeleteFunc(slices.Clone(sample), without)); n > most {
-			separator, most = r, n
-		}
-	}
-	return cmp.Or(separator, ',')
-}
-
 // split returns the lines that are not empty.
 func split(text string, linesMax int) (lines []line, _ error) {
-	r := csv.NewReader(strings.NewReader(text))
-	r.Comma, r.FieldsPerRecord = separatorOf(text), -1
-	r.TrimLeadingSpace = r.Comma != '\t'
+	r := sheet.NewReader(text)
+	r.FieldsPerRecord = -1
 	for len(lines) <= linesMax {
 		cells, err := r.Read()
 		if err == io.EOF {

@@ -384,6 +384,7 @@ export interface CreateStaffRequest {
   name: string;
   role: Role;
   password: string;
+  scopes?: Scope[] | undefined;
 }
 
 export interface CreatedKey {
@@ -410,6 +411,12 @@ export interface DeleteObjectRequest {
   collection: string;
   key: string;
   version: string;
+}
+
+export interface DeletedPlayersRequest {
+  q?: string | undefined;
+  limit?: number | undefined;
+  cursor?: string | undefined;
 }
 
 export interface DeployRequest {
@@ -622,8 +629,16 @@ export interface Identity {
   id: string;
 }
 
+export interface ImportObjectsRequest {
+  file: string;
+}
+
 export interface ImportPlayerRequest {
   export: string;
+}
+
+export interface ImportedObjects {
+  objects: number;
 }
 
 export interface ImportedPlayer {
@@ -1324,12 +1339,14 @@ export interface StaffAccount {
   code_enabled: boolean;
   created: string;
   last_login?: string | undefined;
+  scopes?: Scope[] | undefined;
 }
 
 export interface StaffAction {
   time: string;
   actor: string;
   action: string;
+  target: string;
   details: string;
 }
 
@@ -1474,6 +1491,7 @@ export interface UpdateStaffRequest {
   disabled?: boolean | undefined;
   reset_codes?: boolean | undefined;
   logout?: boolean | undefined;
+  scopes?: Scope[] | undefined;
 }
 
 export interface UpdateWalletRequest {
@@ -1634,6 +1652,8 @@ export const api = {
   storageWrite: json<WriteObjectRequest, StoredObject>("POST", "/admin/storage/write", "storage.write", false),
   /** Delete a storage object. */
   storageDelete: json<DeleteObjectRequest, Record<string, never>>("POST", "/admin/storage/delete", "storage.write", false),
+  /** Import storage objects from a file. */
+  storageImport: json<ImportObjectsRequest, ImportedObjects>("POST", "/admin/storage/import", "storage.write", false),
   /** List a player's friends, requests and blocks. */
   friendList: json<PlayerPageRequest, FriendList>("GET", "/admin/friends", "social.read", true),
   /** Make two players friends. */
@@ -1672,6 +1692,8 @@ export const api = {
   playerGroups: json<PlayerGroupsRequest, MembershipList>("GET", "/admin/players/groups", "social.read", true),
   /** Add, promote, demote, remove or ban a group's member. */
   groupSetRole: json<GroupRoleRequest, Record<string, never>>("POST", "/admin/groups/role", "social.write", false),
+  /** Export a group with its members. */
+  groupExport: download<GroupRequest>("GET", "/admin/groups/export", "social.read", true),
   /** List leaderboards. */
   boardList: json<BoardsRequest, BoardList>("GET", "/admin/boards", "boards.read", true),
   /** List tournaments. */
@@ -1732,12 +1754,16 @@ export const api = {
   noteAdd: json<NoteRequest, Record<string, never>>("POST", "/admin/note/add", "notes.write", false),
   /** List what staff have done to a player. */
   playerHistory: json<PlayerPageRequest, StaffActions>("GET", "/admin/players/history", "notes.read", true),
+  /** List the players that staff have deleted. */
+  playerDeleted: json<DeletedPlayersRequest, StaffActions>("GET", "/admin/players/deleted", "notes.read", true),
   /** Check and count a gift's players. */
   giftPreview: json<GiftRequest, GiftPreview>("POST", "/admin/gift/preview", "wallets.write", false),
   /** Send a gift to all players, or to a list. */
   giftSend: json<GiftRequest, GiftPreview>("POST", "/admin/gift/send", "wallets.write", false),
   /** Corrects a tournament's texts, or moves its end. */
   tournamentEdit: json<{ board?: string; title?: string | null; description?: string | null; end?: string }, Record<string, never>>("POST", "/admin/tournament/edit", "tournaments.write", false),
+  /** Deletes a ledger entry, and leaves the balances as they are. */
+  walletRemoveEntry: json<{ user?: string; number?: string }, Record<string, never>>("POST", "/admin/wallet/remove_entry", "wallets.write", false),
   /** Lists the players with open reports. */
   reportQueue: json<{ limit?: number; cursor?: string | null }, { players: Array<{ user: string; username: string; open: number; since: string; reason: string; last: string }>; next: string | null }>("GET", "/admin/report/queue", "reports.read", true),
   /** Lists the reports about a player. */

@@ -266,3 +266,55 @@ test("ticket: a weekend event is started and corrected", async ({ page, open }) 
   await expect(page.getByRole("main")).toContainText(/Weekend.*until 2099-01-05 23:00:00/);
   await expect(row(page, "Entrant")).toContainText("77");
 });
+
+test("storage objects are imported from a file, and a ledger entry is deleted", async ({ page, open }) => {
+  const p = await player("Hoarder");
+  await op("wallet.update", { changes: [{ user: p.id, amounts: { gems: 12 } }] });
+  await open("/storage", "support");
+  await button(page, "Import objects").click();
+  const table = `collection,key,user_id,value,permission_read,permission_write\nhoard,axe,${p.id},{},1,0\n`;
+  await input(page, "JSON or CSV").setInputFiles({ name: "a.csv", mimeType: "text/csv", buffer: Buffer.from(table) });
+  await button(page, "Import").click();
+  await expect(page.getByRole("dialog")).toContainText("Imported 1 object.");
+  await open(`/players/${p.id}`, "support");
+  await tab(page, "Storage");
+  await expect(row(page, "hoard")).toContainText("axe");
+  await tab(page, "Wallet");
+  await button(row(page, "gems +12"), "Delete").click();
+  await submit(page);
+  await expect(page.getByText("The ledger has no entries")).toBeVisible();
+  expect(await wallet(p)).toEqual({ gems: 12 });
+});
+
+test("a group is exported, and its deleted founder is listed", async ({ page, open }) => {
+  const p = await player("Founder");
+  const { id } = await p.call<{ id: string }>("/v2/group", { name: "Short-lived" });
+  await open(`/groups/${id}`, "support");
+  await button(page, "Export").click();
+  const file = await readFile(await saved(page, () => submit(page)), "utf8");
+  expect(JSON.parse(file)).toMatchObject({ group: { name: "Short-lived" }, members: [{ name: "Founder" }] });
+  await admin("/admin/players/delete", { user_id: p.id });
+  await open("/players", "support");
+  await page.getByRole("link", { name: "Deleted players" }).click();
+  await expect(async () => {
+    await page.reload(); // the audit entry is completed after the reply
+    await expect(row(page, "Founder")).toContainText(p.id, { timeout: 2000 });
+  }).toPass();
+});
+
+test("a staff account is limited to some rights of its role", async ({ page, open }) => {
+  const account = { name: "chat-moderator", password: "correct horse battery" };
+  await admin("/admin/staff/create", { ...account, role: "support" });
+  const p = await player("Watched");
+  await open("/staff");
+  await button(row(page, account.name), "More actions").click();
+  await page.getByRole("menuitem", { name: "Limit rights" }).click();
+  await input(page, "wallets.read").uncheck();
+  await submit(page);
+  await expect(row(page, account.name)).toContainText("support, limited");
+  await expect(await page.request.post("/admin/login", { data: account })).toBeOK();
+  await page.goto(`/console/players/${p.id}`);
+  await expect(page.getByRole("tab", { name: "Messages" })).toBeVisible();
+  await expect(page.getByRole("tab", { name: "Wallet" })).toBeHidden();
+  await admin("/admin/staff/remove", { name: account.name });
+});

@@ -106,6 +106,9 @@ func printReply(w io.Writer, f *jsonform.Form, reply json.RawMessage) {
 	comments := operations.Comments()
 	var values map[string]json.RawMessage
 	_ = json.Unmarshal(reply, &values) // a member that is missing is printed as "-"
+	if len(f.Fields()) == 0 {
+		fmt.Fprintln(w, "done")
+	}
 	for _, m := range f.Fields() {
 		if m.Items == nil || m.Items.Members == nil {
 			fmt.Fprintf(w, "%s\t%s\n", m.Name, cell(comments[m.Field], values[m.Name]))

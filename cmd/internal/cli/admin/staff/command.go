@@ -5,6 +5,7 @@ package staff
 import (
 	"fmt"
 	"io"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -68,3 +69,17 @@ func addRole(cmd *cobra.Command, role *route.Role, preset route.Role) {
 	cmd.Flags().StringVar((*string)(role), "role", string(preset),
 		"`role`: observer, viewer, support, developer or admin")
 }
+
+// addScopes adds the --scopes flag, and returns a function that reads it.
+func addScopes(cmd *cobra.Command, usage string) func() []route.Scope {
+	names := cmd.Flags().StringSlice("scopes", nil, usage)
+	return func() []route.Scope {
+		scopes := []route.Scope{}
+		for _, name := range *names {
+			scopes = append(scopes, route.Scope(name))
+		}
+		return scopes
+	}
+}
+
+func scopesText(all []route.Scope) string { return cli.Cell(strings.Trim(fmt.Sprint(all), "[]")) }

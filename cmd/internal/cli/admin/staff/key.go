@@ -3,7 +3,6 @@ package staff
 import (
 	"fmt"
 	"io"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -42,14 +41,11 @@ func newCreateKey() *cobra.Command {
 	cmd := &cobra.Command{Use: "create NAME", Short: "Create an API key", Args: oneName,
 		Long:    "Create an API key and print its secret. The secret cannot be shown again.",
 		Example: keyExample}
-	scopes := cmd.Flags().StringSlice("scopes", nil, "`scopes` from 'throng admin key scopes'")
+	scopes := addScopes(cmd, "`scopes` from 'throng admin key scopes'")
 	life := adminclient.ExpiresIn(cmd, "`time` until the key expires, such as 30d")
 	return adminclient.NewCommand(cmd,
 		func(cmd *cobra.Command, t *adminclient.Client, args []string) (access.CreatedKey, error) {
-			q := access.CreateKeyRequest{Name: args[0]}
-			for _, s := range *scopes {
-				q.Scopes = append(q.Scopes, route.Scope(s))
-			}
+			q := access.CreateKeyRequest{Name: args[0], Scopes: scopes()}
 			if *life != 0 {
 				q.Expires = time.Now().Add(*life).UTC().Round(time.Second)
 			}
@@ -71,7 +67,7 @@ func printKeys(w io.Writer, all []access.APIKey) {
 	fmt.Fprintln(w, "NAME\tCREATED\tBY\tEXPIRES\tSCOPES")
 	for _, k := range all {
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", k.Name, timeText(k.Created), k.CreatedBy,
-			timeText(k.Expires), strings.Trim(fmt.Sprint(k.Scopes), "[]"))
+			timeText(k.Expires), scopesText(k.Scopes))
 	}
 }
 
@@ -81,8 +77,8 @@ func listScopes(cmd *cobra.Command, t *adminclient.Client, _ []string) ([]route.
 }
 
 func printScopes(w io.Writer, all []route.Grant) {
-	fmt.Fprintln(w, "SCOPE\tALLOWS")
+	fmt.Fprintln(w, "SCOPE\tLOWEST ROLE\tALLOWS")
 	for _, g := range all {
-		fmt.Fprintf(w, "%s\t%s\n", g.Scope, g.Doc)
+		fmt.Fprintf(w, "%s\t%s\t%s\n", g.Scope, g.Role, g.Doc)
 	}
 }

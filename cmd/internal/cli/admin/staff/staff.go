@@ -47,10 +47,11 @@ func listStaff(cmd *cobra.Command, t *adminclient.Client, _ []string) (access.St
 }
 
 func printStaff(w io.Writer, all access.StaffPage) {
-	fmt.Fprintln(w, "NAME\tROLE\tKIND\tONE-TIME CODES\tDISABLED\tLAST LOGIN")
+	fmt.Fprintln(w, "NAME\tROLE\tKIND\tONE-TIME CODES\tDISABLED\tLAST LOGIN\tLIMITED TO")
 	for _, a := range all.Staff {
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\n", a.Name, a.Role, a.Kind,
-			cli.Yes(a.CodeEnabled), cli.Yes(a.Disabled), timeText(a.LastLogin))
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\n", a.Name, a.Role, a.Kind,
+			cli.Yes(a.CodeEnabled), cli.Yes(a.Disabled), timeText(a.LastLogin),
+			scopesText(a.Scopes))
 	}
 }
 
@@ -92,16 +93,19 @@ func (c *changed) choosePassword(cmd *cobra.Command, file string) (string, error
 	return strings.TrimPrefix(lines.Text(), "\uFEFF"), nil
 }
 
+const limitUsage = "limit the account to these `scopes` of its role"
+
 func newAdd() *cobra.Command {
 	var q access.CreateStaffRequest
 	cmd := &cobra.Command{Use: "add NAME", Short: "Add a staff account", Args: oneName,
 		Long:    "Add a staff account. Without --password-file, a random password is printed once.",
 		Example: "  throng admin staff add ann --role support"}
 	addRole(cmd, &q.Role, route.Viewer)
+	scopes := addScopes(cmd, limitUsage)
 	file := addPasswordFile(cmd)
 	return adminclient.NewCommand(cmd,
 		func(cmd *cobra.Command, t *adminclient.Client, args []string) (c changed, err error) {
-			q.Name = args[0]
+			q.Name, q.Scopes = args[0], scopes()
 			if q.Password, err = c.choosePassword(cmd, *file); err == nil {
 				c.StaffAccount, err = adminclient.Send(cmd.Context(), t, access.CreateStaff, &q)
 			}
@@ -117,6 +121,7 @@ func newUpdate() *cobra.Command {
 		Example: "  throng admin staff update ann --role developer\n" +
 			"  throng admin staff update ann --reset-password --reset-codes"}
 	addRole(cmd, &q.Role, "")
+	scopes := addScopes(cmd, limitUsage+"; --scopes= removes the limit")
 	flags, file := cmd.Flags(), addPasswordFile(cmd)
 	reset := flags.Bool("reset-password", false, "set a random password and print it")
 	disabled := flags.Bool("disabled", false, "refuse logins; --disabled=false allows them again")
@@ -126,6 +131,9 @@ func newUpdate() *cobra.Command {
 		func(cmd *cobra.Command, t *adminclient.Client, args []string) (c changed, err error) {
 			if flags.Changed("disabled") {
 				q.Disabled = disabled
+			}
+			if flags.Changed("scopes") {
+				q.Scopes = new(scopes())
 			}
 			if *reset || *file != "" {
 				if q.Password, err = c.choosePassword(cmd, *file); err != nil {

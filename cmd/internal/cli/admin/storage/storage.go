@@ -27,7 +27,7 @@ is a string, so that large numbers in it stay exact.`
 func New() *cobra.Command {
 	group := cli.Group("storage", "List and edit storage objects", help)
 	group.Example = listExample
-	group.AddCommand(newCollections(), newList(), newGet(), newPut(), newDelete())
+	group.AddCommand(newCollections(), newList(), newGet(), newPut(), newDelete(), newImport())
 	return group
 }
 

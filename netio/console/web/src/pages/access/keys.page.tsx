@@ -1,8 +1,9 @@
-import { Badge, Checkbox, Group, SimpleGrid } from "@mantine/core";
+import { Badge, Group } from "@mantine/core";
 import { KeyRound, Plus } from "lucide-react";
-import { api, type Grant, type Scope } from "../../api.gen";
-import { Action, definePage, field, href, Page, PagedTable, PageLink, Time, useData } from "../../ui";
+import { api } from "../../api.gen";
+import { Action, definePage, field, href, Page, PagedTable, PageLink, Time } from "../../ui";
 import { nameField } from "./fields";
+import { scopesField, useGrants } from "./scopes";
 import { Secret } from "./Secret";
 
 export default definePage({
@@ -66,27 +67,9 @@ function Keys() {
   );
 }
 
-function scopesField(grants: Grant[]): field.Field<Scope[]> {
-  return {
-    initial: [],
-    check: (value) => (value.length === 0 ? "Choose at least one." : undefined),
-    render: (value, set, error) => (
-      <Checkbox.Group label="Scopes" withAsterisk value={value} error={error} onChange={(next) => set(next as Scope[])}>
-        <SimpleGrid cols={3} spacing="xs" my="xs">
-          {grants
-            .toSorted((a, b) => a.scope.localeCompare(b.scope))
-            .map((g) => (
-              <Checkbox size="xs" radius="sm" key={g.scope} value={g.scope} label={g.scope} description={g.doc} />
-            ))}
-        </SimpleGrid>
-      </Checkbox.Group>
-    ),
-  };
-}
-
 function CreateKey() {
-  const { data } = useData(["key scopes"], () => api.keyList({ limit: 1 }));
-  if (!data) return null;
+  const grants = useGrants();
+  if (!grants) return null;
   return (
     <Action
       primary
@@ -96,7 +79,7 @@ function CreateKey() {
       fields={{
         name: { ...nameField, half: true },
         expires: field.time("Expires", { half: true, description: "Leave it empty for a key that never expires." }),
-        scopes: scopesField(data.scopes),
+        scopes: scopesField(grants),
       }}
       run={(values) => api.keyCreate({ ...values, expires: values.expires || undefined })}
       renderResult={({ secret }) => <Secret value={secret}>Copy the key now. It cannot be shown again.</Secret>}

@@ -3,6 +3,7 @@ import { Plus, ShieldCheck } from "lucide-react";
 import { api, type Role, type StaffAccount } from "../../api.gen";
 import { Action, ActionMenu, definePage, field, href, Page, PagedTable, PageLink, Time, useData } from "../../ui";
 import { loginMethods, nameField, newPasswordField } from "./fields";
+import { scopesField, useGrants } from "./scopes";
 
 export default definePage({
   path: "/staff",
@@ -19,6 +20,8 @@ const roles: { value: Role; label: string }[] = [
   { value: "developer", label: "Developer: also manages modules and leaderboards" },
   { value: "admin", label: "Admin: also manages the cluster, staff and keys" },
 ];
+
+const rank = (role: Role) => ["observer", "viewer", "support", "developer", "admin"].indexOf(role);
 
 function Staff() {
   return (
@@ -50,7 +53,7 @@ function Staff() {
             value: (a) => a.name,
             render: (a) => <PageLink to={href("/audit", { actor: `${a.kind}:${a.name}` })}>{a.name}</PageLink>,
           },
-          { title: "Role", value: (a) => a.role },
+          { title: "Role", value: (a) => (a.scopes ? `${a.role}, limited` : a.role) },
           {
             title: "Status",
             value: (a) => (a.disabled ? "Disabled" : "Active"),
@@ -82,7 +85,10 @@ function RequireCodes() {
   );
 }
 
-function AccountActions({ account: { name, kind, role, disabled, code_enabled } }: { account: StaffAccount }) {
+function AccountActions({ account }: { account: StaffAccount }) {
+  const { name, kind, role, disabled, code_enabled, scopes } = account;
+  const grants = useGrants()?.filter((g) => rank(g.role) <= rank(role)) ?? [];
+  const allowed = grants.map((g) => g.scope).filter((s) => scopes?.includes(s) ?? true);
   return (
     <>
       <Action
@@ -103,6 +109,26 @@ function AccountActions({ account: { name, kind, role, disabled, code_enabled } 
         done="The account is saved"
       />
       <ActionMenu>
+        {grants.length > 0 && (
+          <Action
+            wide
+            label="Limit rights"
+            title={`Limit the rights of ${name}`}
+            submit="Save"
+            description="The account keeps only the chosen scopes of its role. It can no longer manage staff and keys."
+            fields={{ scopes: scopesField(grants, allowed) }}
+            run={(values) => api.staffUpdate({ name, ...values })}
+            done="The account is limited"
+          />
+        )}
+        {scopes && (
+          <Action
+            label="Remove the limit"
+            description={`This gives ${name} all rights of the ${role} role.`}
+            run={() => api.staffUpdate({ name, scopes: [] })}
+            done="The limit is removed"
+          />
+        )}
         <Action
           label="Set password"
           title={`Set a password for ${name}`}

@@ -1,11 +1,12 @@
 import { Badge, SimpleGrid } from "@mantine/core";
-import { Pencil, Trash2 } from "lucide-react";
+import { Download, Pencil, Trash2 } from "lucide-react";
 import { useNavigate, useParams } from "react-router";
 import { api, type GroupInfo } from "../../api.gen";
 import {
   Action,
   compactJson,
   definePage,
+  download,
   Facts,
   field,
   Id,
@@ -80,6 +81,14 @@ function Actions({ g }: { g: GroupInfo }) {
         }}
         run={(v) => save(g, { ...v, max_members: Number(v.max_members) })}
         done="Group saved"
+      />
+      <Action
+        label="Export"
+        title={`Export ${g.name}`}
+        icon={Download}
+        right={api.groupExport.scope}
+        description="Download the group with its members, join requests and bans as a JSON file."
+        run={async () => download(`${g.group_id}.json`, await (await api.groupExport({ group_id: g.group_id })).blob())}
       />
       <Action
         label="Delete"

@@ -103,16 +103,26 @@ export function Wallet({ player: { user_id, username } }: { player: Player }) {
           },
         ]}
         actions={({ number, metadata }) => (
-          <Action
-            label="Edit"
-            title={`Edit ledger entry ${number}`}
-            submit="Save"
-            right={api.walletAnnotate.scope}
-            description="This replaces the entry's metadata. To correct an amount, change the balance."
-            fields={{ metadata: field.json("Metadata", { initial: metadata || "{}", required: true }) }}
-            run={(v) => api.walletAnnotate({ user_id, number, ...v })}
-            done="The entry is saved"
-          />
+          <>
+            <Action
+              label="Edit"
+              title={`Edit ledger entry ${number}`}
+              submit="Save"
+              right={api.walletAnnotate.scope}
+              description="This replaces the entry's metadata. To correct an amount, change the balance."
+              fields={{ metadata: field.json("Metadata", { initial: metadata || "{}", required: true }) }}
+              run={(v) => api.walletAnnotate({ user_id, number, ...v })}
+              done="The entry is saved"
+            />
+            <Action
+              label="Delete"
+              title={`Delete ledger entry ${number}`}
+              right={api.walletRemoveEntry.scope}
+              danger="This permanently deletes the entry. The balances stay as they are."
+              run={() => api.walletRemoveEntry({ user: user_id, number })}
+              done="The entry is deleted"
+            />
+          </>
         )}
       />
     </>

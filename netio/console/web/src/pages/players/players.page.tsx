@@ -1,7 +1,20 @@
-import { Badge, Group } from "@mantine/core";
+import { Badge, Button, Group } from "@mantine/core";
 import { Users } from "lucide-react";
+import { Link } from "react-router";
 import { api } from "../../api.gen";
-import { definePage, Empty, Id, Page, PagedTable, PlayerLink, TextFilter, Time, useParam, UserText } from "../../ui";
+import {
+  definePage,
+  Empty,
+  Id,
+  Page,
+  PagedTable,
+  PlayerLink,
+  TextFilter,
+  Time,
+  useCan,
+  useParam,
+  UserText,
+} from "../../ui";
 import { ImportPlayer } from "./ImportPlayer";
 import { BanBadges } from "./parts";
 
@@ -16,11 +29,21 @@ export default definePage({
 
 function Players() {
   const [q] = useParam("q");
+  const can = useCan();
   return (
     <Page
       title="Players"
       description="Search by any part of a name, or by an e-mail address, user id, login id or transaction id."
-      actions={<ImportPlayer />}
+      actions={
+        <>
+          {can(api.playerDeleted.scope) && (
+            <Button component={Link} to="/deleted-players" variant="default">
+              Deleted players
+            </Button>
+          )}
+          <ImportPlayer />
+        </>
+      }
     >
       <TextFilter param="q" label="Name, e-mail address or id" width={420} />
       <PagedTable

@@ -1,6 +1,18 @@
-import { Database } from "lucide-react";
+import { Database, Upload } from "lucide-react";
 import { api } from "../../api.gen";
-import { definePage, Empty, href, Page, PagedTable, PageLink, TextFilter, useParam } from "../../ui";
+import {
+  Action,
+  definePage,
+  Empty,
+  field,
+  href,
+  Page,
+  PagedTable,
+  PageLink,
+  plural,
+  TextFilter,
+  useParam,
+} from "../../ui";
 import { NewObject } from "./actions";
 
 export default definePage({
@@ -17,7 +29,12 @@ function Storage() {
     <Page
       title="Storage"
       description="Your game's JSON objects, such as inventories and saved games, by collection."
-      actions={<NewObject />}
+      actions={
+        <>
+          <ImportObjects />
+          <NewObject />
+        </>
+      }
     >
       <TextFilter param="q" label="Beginning of the name" />
       <PagedTable
@@ -40,5 +57,21 @@ function Storage() {
         ]}
       />
     </Page>
+  );
+}
+
+function ImportObjects() {
+  return (
+    <Action
+      label="Import objects"
+      submit="Import"
+      icon={Upload}
+      right={api.storageImport.scope}
+      description="The fields are collection, key, user_id, value, permission_read and permission_write."
+      danger="This replaces existing objects with the same owner, collection and key. If the file has an error, nothing is written."
+      fields={{ file: field.file("JSON or CSV file", { required: true }) }}
+      run={(v) => api.storageImport({ file: field.base64Of(v.file) })}
+      renderResult={({ objects }) => `Imported ${plural(objects, "object")}.`}
+    />
   );
 }

@@ -1,0 +1,165 @@
+package game
+
+import (
+	"cmp"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/script/backend"
+	"github.com/thronggrid/throng/grid/storage"
+	"github.com/thronggrid/throng/netio/admin/game/sheet"
+	"github.com/thronggrid/throng/netio/admin/route"
+)
+
+// ImportObjectsMax is the maximum number of storage objects in an imported file.
+const ImportObjectsMax = 10_000
+
+// ImportObjectsRequest creates or replaces storage objects in one transaction.
+type ImportObjectsRequest struct {
+	// File is a JSON array or a CSV table in base64, with the same fields as for Nakama's console.
+	File string `json:"file"`
+}
+
+// ImportedObjects is the result of an import.
+type ImportedObjects struct {
+	Objects int `json:"objects"`
+}
+
+// objectRow is an object in a file.
+type objectRow struct {
+	Collection, Key string
+	User            string `json:"user_id"`
+	Value           json.RawMessage
+	Read            json.Number `json:"permission_read"`
+	Write           json.Number `json:"permission_write"`
+
+	place string // such as "line 3"
+}
+
+var objectColumns = []string{
+	"collection", "key", "user_id", "value", "permission_read", "permission_write"}
+
+func importObjects(c *route.Call, q *ImportObjectsRequest) (ImportedObjects, error) {
+	file, err := uploaded("file", q.File)
+	if err != nil {
+		return ImportedObjects{}, err
+	}
+	rows, err := parseObjects(file)
+	if err != nil {
+		return ImportedObjects{}, invalid("the file cannot be read: %v", err)
+	} else if len(rows) == 0 || len(rows) > ImportObjectsMax {
+		return ImportedObjects{}, invalid("the file must have 1 to %d objects", ImportObjectsMax)
+	}
+	objects := make([]storage.Object, len(rows))
+	places, collections := map[storage.ObjectID]string{}, map[string]bool{}
+	for i, row := range rows {
+		if objects[i], err = row.object(); err == nil && places[objects[i].ID()] != "" {
+			err = fmt.Errorf("%s has the same object", places[objects[i].ID()])
+		}
+		if err != nil {
+			return ImportedObjects{}, invalid("%s: %v", row.place, err)
+		}
+		places[objects[i].ID()], collections[row.Collection] = row.place, true
+	}
+	c.Target(strings.Join(slices.Sorted(maps.Keys(collections)), " "))
+	c.Detail("objects", len(objects))
+	if err = checkOwners(c, objects, rows); err == nil {
+		_, err = backend.Client{Calls: c.Calls}.Commit(c, &backend.Batch{Writes: objects})
+	}
+	return ImportedObjects{len(objects)}, err
+}
+
+func checkOwners(c *route.Call, objects []storage.Object, rows []objectRow) error {
+	names, err := usernames(c, convert(objects, func(o storage.Object) grid.ID { return o.Owner }))
+	for i := 0; i < len(objects) && err == nil; i++ {
+		if owner := objects[i].Owner; owner != (grid.ID{}) && names[owner] == "" {
+			err = invalid("%s: the user %v has no account", rows[i].place, owner)
+		}
+	}
+	return err
+}
+
+// parseObjects stops reading after one row more than ImportObjectsMax.
+func parseObjects(file []byte) (rows []objectRow, _ error) {
+	text, err := sheet.Decode(file)
+	if start := strings.TrimSpace(text); err != nil || start == "" {
+		return nil, err
+	} else if start[0] == '[' || start[0] == '{' {
+		return parseJSONObjects(text)
+	}
+	r := sheet.NewReader(text)
+	heading, err := r.Read()
+	heading = convert(convert(heading, strings.TrimSpace), strings.ToLower)
+	for _, name := range objectColumns {
+		if err == nil && !slices.Contains(heading, name) {
+			return nil, fmt.Errorf("its first line lacks the column %s", name)
+		}
+	}
+	for err == nil && len(rows) <= ImportObjectsMax {
+		var cells []string
+		if cells, err = r.Read(); err == nil && strings.Join(cells, "") != "" {
+			cell := func(i int) string { return cells[slices.Index(heading, objectColumns[i])] }
+			line, _ := r.FieldPos(0)
+			rows = append(rows, objectRow{cell(0), cell(1), cell(2), []byte(cell(3)),
+				json.Number(cell(4)), json.Number(cell(5)), fmt.Sprint("line ", line)})
+		}
+	}
+	if err == io.EOF {
+		err = nil
+	}
+	return rows, err
+}
+
+func parseJSONObjects(text string) (rows []objectRow, _ error) {
+	if err := json.Unmarshal([]byte(text), new(json.RawMessage)); err != nil {
+		return nil, err
+	}
+	in := json.NewDecoder(strings.NewReader(text))
+	if start, _ := in.Token(); start != json.Delim('[') {
+		return nil, errors.New("want an array of objects")
+	}
+	for in.More() && len(rows) <= ImportObjectsMax {
+		row := objectRow{place: fmt.Sprint("object ", len(rows)+1)}
+		if err := in.Decode(&row); err != nil {
+			return nil, fmt.Errorf("%s: %w", row.place, err)
+		}
+		rows = append(rows, row)
+	}
+	return rows, nil
+}
+
+func (r *objectRow) object() (o storage.Object, err error) {
+	// Nakama numbers the permissions in this order. A missing one is 0, as there.
+	access := []storage.Access{storage.ByNone, storage.ByOwner, storage.ByAll}
+	read := slices.Index([]json.Number{"0", "1", "2"}, cmp.Or(r.Read, "0"))
+	write := slices.Index([]json.Number{"0", "1"}, cmp.Or(r.Write, "0"))
+	switch o.Owner, err = grid.ParseID(strings.ToLower(r.User)); {
+	case err != nil:
+		return o, fmt.Errorf("user_id must be a user id, or %v for a global object", grid.ID{})
+	case r.Collection == "" || r.Key == "" ||
+		r.Collection != strings.TrimSpace(r.Collection) || r.Key != strings.TrimSpace(r.Key):
+		return o, errors.New("the collection or key is empty, or begins or ends with a space")
+	case !grid.IsObject(r.Value):
+		return o, errors.New("the value must be a JSON object")
+	case read < 0 || write < 0:
+		return o, errors.New("permission_read must be 0, 1 or 2, and permission_write 0 or 1")
+	}
+	return storage.Object{Collection: r.Collection, Key: r.Key, Owner: o.Owner,
+		Value: string(r.Value), Read: access[read], Write: access[write]}, nil
+}
+
+// uploaded decodes a field that holds a file.
+func uploaded(field, text string) ([]byte, error) {
+	file, err := base64.StdEncoding.DecodeString(text)
+	if err != nil {
+		return nil, invalid("%s must be in base64", field)
+	}
+	return file, nil
+}
