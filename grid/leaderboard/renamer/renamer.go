@@ -45,11 +45,12 @@ func sendBatch(ctx context.Context, s *grid.Services, log *slog.Logger) (more bo
 	} else if page.Full {
 		log.Warn("too many renames are waiting, so some players' scores keep the old name")
 	}
-	if more = len(batch) == renames.PageMax; !more {
+	last, more := batch[len(batch)-1], len(batch) == renames.PageMax
+	if !more || s.Clock.Micros()-last.Stamp < pause.Microseconds() {
 		_ = clock.Sleep(ctx, s.Clock, pause) // a score with the old name may still be on its way
 	}
 	if err = send(ctx, s.Calls, batch); err == nil {
-		err = renames.Remove(ctx, s.Calls, batch[len(batch)-1])
+		err = renames.Remove(ctx, s.Calls, last)
 	}
 	return more && err == nil, err
 }

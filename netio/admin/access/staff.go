@@ -52,7 +52,7 @@ func (m *member) limit(c *route.Call, scopes []route.Scope) error {
 	for _, s := range scopes {
 		if !slices.Contains(m.Role.Scopes(), s) || s == route.StaffManage {
 			return fault.New(fault.InvalidArgument, "a limited %s account cannot have the scope "+
-				"%.32q: 'throng admin key scopes' shows the role that each one needs", m.Role, s)
+				"%.32q: 'throng admin key scopes' lists the scopes and their roles", m.Role, s)
 		}
 	}
 	if m.Scopes = slices.Compact(slices.Sorted(slices.Values(scopes))); len(scopes) == 0 {

@@ -67,7 +67,11 @@ func exportPlayer(c *route.Call, q *PlayerRequest) error {
 
 func deletePlayer(c *route.Call, q *PlayerRequest) (route.Empty, error) {
 	_, err := affected(c, q.User)
-	if err == nil || fault.CodeOf(err) == fault.NotFound {
+	if fault.CodeOf(err) == fault.NotFound { // an earlier attempt may have left data behind
+		c.Detail("account", "absent")
+		err = nil
+	}
+	if err == nil {
 		_, err = route.Do(c, account.Delete, &account.DeleteRequest{User: grid.ID(q.User)})
 	}
 	return route.Empty{}, err

@@ -55,6 +55,9 @@ func resolveReports(c *route.Call, q *ResolveRequest) (done Decision, _ error) {
 		return done, err
 	} else if len(newest.Reports) == 0 || newest.Reports[0].Number < q.Last {
 		return done, fault.New(fault.NotFound, "there is no report %d about this player", q.Last)
+	} else if q.Last <= newest.Closed { // or two moderators would overrule each other unawares
+		return done, fault.New(fault.FailedPrecondition,
+			"report %d is already closed: the player's notes show the decision", q.Last)
 	}
 	id := grid.ClientID(x.User, fmt.Appendf(nil, "%d %s %s", q.Last, q.Action, q.Reason))
 	done.Text, err = q.act(c, x, id)

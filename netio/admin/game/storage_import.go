@@ -3,6 +3,7 @@ package game
 import (
 	"cmp"
 	"encoding/base64"
+	"encoding/csv"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -10,8 +11,10 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/script/backend"
 	"github.com/thronggrid/throng/grid/storage"
 	"github.com/thronggrid/throng/netio/admin/game/sheet"
@@ -37,8 +40,8 @@ type objectRow struct {
 	Collection, Key string
 	User            string `json:"user_id"`
 	Value           json.RawMessage
-	Read            json.Number `json:"permission_read"`
-	Write           json.Number `json:"permission_write"`
+	Read            json.RawMessage `json:"permission_read"`
+	Write           json.RawMessage `json:"permission_write"`
 
 	place string // such as "line 3"
 }
@@ -70,8 +73,13 @@ func importObjects(c *route.Call, q *ImportObjectsRequest) (ImportedObjects, err
 	}
 	c.Target(strings.Join(slices.Sorted(maps.Keys(collections)), " "))
 	c.Detail("objects", len(objects))
-	if err = checkOwners(c, objects, rows); err == nil {
-		_, err = backend.Client{Calls: c.Calls}.Commit(c, &backend.Batch{Writes: objects})
+	if err = checkOwners(c, objects, rows); err != nil {
+		return ImportedObjects{}, err
+	}
+	_, err = backend.Client{Calls: c.Calls}.Commit(c, &backend.Batch{Writes: objects})
+	if fault.CodeOf(err) == fault.InvalidArgument { // only the values' sizes have not been checked
+		r := slices.MaxFunc(rows, func(a, b objectRow) int { return len(a.Value) - len(b.Value) })
+		err = invalid("%s: %s", r.place, fault.Of(err).Message)
 	}
 	return ImportedObjects{len(objects)}, err
 }
@@ -89,6 +97,7 @@ func checkOwners(c *route.Call, objects []storage.Object, rows []objectRow) erro
 // parseObjects stops reading after one row more than ImportObjectsMax.
 func parseObjects(file []byte) (rows []objectRow, _ error) {
 	text, err := sheet.Decode(file)
+	err = cmp.Or(err, sheet.CheckUnicode(file)) // a wrong guess would be stored for good
 	if start := strings.TrimSpace(text); err != nil || start == "" {
 		return nil, err
 	} else if start[0] == '[' || start[0] == '{' {
@@ -104,11 +113,15 @@ func parseObjects(file []byte) (rows []objectRow, _ error) {
 	}
 	for err == nil && len(rows) <= ImportObjectsMax {
 		var cells []string
-		if cells, err = r.Read(); err == nil && strings.Join(cells, "") != "" {
+		cells, err = r.Read()
+		blank := strings.TrimSpace(strings.Join(cells, "")) == ""
+		if blank && errors.Is(err, csv.ErrFieldCount) {
+			err = nil
+		} else if err == nil && !blank {
 			cell := func(i int) string { return cells[slices.Index(heading, objectColumns[i])] }
 			line, _ := r.FieldPos(0)
 			rows = append(rows, objectRow{cell(0), cell(1), cell(2), []byte(cell(3)),
-				json.Number(cell(4)), json.Number(cell(5)), fmt.Sprint("line ", line)})
+				[]byte(cell(4)), []byte(cell(5)), fmt.Sprint("line ", line)})
 		}
 	}
 	if err == io.EOF {
@@ -118,8 +131,9 @@ func parseObjects(file []byte) (rows []objectRow, _ error) {
 }
 
 func parseJSONObjects(text string) (rows []objectRow, _ error) {
-	if err := json.Unmarshal([]byte(text), new(json.RawMessage)); err != nil {
-		return nil, err
+	err := json.Unmarshal([]byte(text), new(json.RawMessage))
+	if bad, ok := errors.AsType[*json.SyntaxError](err); ok {
+		return nil, fmt.Errorf("line %d: %w", 1+strings.Count(text[:bad.Offset], "\n"), err)
 	}
 	in := json.NewDecoder(strings.NewReader(text))
 	if start, _ := in.Token(); start != json.Delim('[') {
@@ -127,8 +141,8 @@ func parseJSONObjects(text string) (rows []objectRow, _ error) {
 	}
 	for in.More() && len(rows) <= ImportObjectsMax {
 		row := objectRow{place: fmt.Sprint("object ", len(rows)+1)}
-		if err := in.Decode(&row); err != nil {
-			return nil, fmt.Errorf("%s: %w", row.place, err)
+		if in.Decode(&row) != nil {
+			return nil, fmt.Errorf("%s: collection, key and user_id must be strings", row.place)
 		}
 		rows = append(rows, row)
 	}
@@ -136,20 +150,26 @@ func parseJSONObjects(text string) (rows []objectRow, _ error) {
 }
 
 func (r *objectRow) object() (o storage.Object, err error) {
-	// Nakama numbers the permissions in this order. A missing one is 0, as there.
+	// Nakama numbers the permissions in this order. A default of 0 would lock owners out.
 	access := []storage.Access{storage.ByNone, storage.ByOwner, storage.ByAll}
-	read := slices.Index([]json.Number{"0", "1", "2"}, cmp.Or(r.Read, "0"))
-	write := slices.Index([]json.Number{"0", "1"}, cmp.Or(r.Write, "0"))
+	read := slices.Index([]string{"0", "1", "2"}, strings.Trim(string(r.Read), `" `))
+	write := slices.Index([]string{"0", "1"}, strings.Trim(string(r.Write), `" `))
+	longest := max(utf8.RuneCountInString(r.Collection), utf8.RuneCountInString(r.Key))
 	switch o.Owner, err = grid.ParseID(strings.ToLower(r.User)); {
 	case err != nil:
 		return o, fmt.Errorf("user_id must be a user id, or %v for a global object", grid.ID{})
 	case r.Collection == "" || r.Key == "" ||
 		r.Collection != strings.TrimSpace(r.Collection) || r.Key != strings.TrimSpace(r.Key):
 		return o, errors.New("the collection or key is empty, or begins or ends with a space")
+	case longest > storage.NameCharactersMax || strings.Contains(r.Collection+r.Key, "\x00"):
+		return o, fmt.Errorf("the collection and key can have up to %d characters, and no U+0000",
+			storage.NameCharactersMax)
 	case !grid.IsObject(r.Value):
 		return o, errors.New("the value must be a JSON object")
-	case read < 0 || write < 0:
-		return o, errors.New("permission_read must be 0, 1 or 2, and permission_write 0 or 1")
+	case read < 0:
+		return o, fmt.Errorf("permission_read must be 0, 1 or 2, not %.16q", r.Read)
+	case write < 0:
+		return o, fmt.Errorf("permission_write must be 0 or 1, not %.16q", r.Write)
 	}
 	return storage.Object{Collection: r.Collection, Key: r.Key, Owner: o.Owner,
 		Value: string(r.Value), Read: access[read], Write: access[write]}, nil

@@ -1,6 +1,7 @@
 package support_test
 
 import (
+	"bufio"
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
@@ -43,34 +44,50 @@ func (f fixture) importObjects(t *testing.T) {
 		}
 		return heading + rows.String()
 	}
+	large := func(n, size int) (rows string) {
+		for i := range n {
+			rows += fmt.Sprintf(`loot,%d,$u,"{""a"":""%s""}",1,1`+"\n", i, strings.Repeat("x", size))
+		}
+		return rows
+	}
+	long := strings.Repeat("k", 129)
 	for file, want := range map[string]string{
-		"\n":                                 "1 to 10000 objects",
-		many(game.ImportObjectsMax + 1):      "1 to 10000 objects",
-		"collection,key\nloot,a":             "lacks the column user_id",
-		heading + good + "loot,a,$u,{}":      "line 3: wrong number of fields",
-		heading + good + "loot,a,$u,[],1,1":  "line 3: the value must be a JSON object",
-		heading + good + "loot,a,$u,{},1,2":  "line 3: permission_read must be",
-		heading + good + "loot ,a,$u,{},1,1": "line 3: the collection or key is empty, or",
-		heading + good + "loot,a,ann,{},1,1": "line 3: user_id must be",
-		heading + good + "loot,a,$x,{},1,1":  "line 3: the user $x has no account",
-		heading + good + good:                "line 3: line 2 has the same object",
-		heading + good + "loot," + strings.Repeat("k", 129) + ",$u,{},1,1": "a key of 129 characters",
+		"\n":                                           "1 to 10000 objects",
+		many(game.ImportObjectsMax + 1):                "1 to 10000 objects",
+		"collection,key\nloot,a":                       "lacks the column user_id",
+		heading + good + "loot,a,$u,{}":                "line 3: wrong number of fields",
+		heading + good + "loot,a,$u,[],1,1":            "line 3: the value must be a JSON object",
+		heading + good + "loot,a,$u,{},1,2":            `line 3: permission_write must be 0 or 1, not \"2\"`,
+		heading + good + "loot,a,$u,{},,1":             "line 3: permission_read must be",
+		heading + good + "loot,\xcc\xe5\xf7,$u,{},1,1": "line 3 is not valid UTF-8",
+		"\ufeff" + heading + "loot,\xe9,$u,{},1,1":     "line 2 is not valid UTF-8",
+		heading + good + large(1, 5<<20):               "line 3: a value of",
+		heading + good + "loot ,a,$u,{},1,1":           "line 3: the collection or key is empty, or",
+		heading + good + "loot,a,ann,{},1,1":           "line 3: user_id must be",
+		heading + good + "loot,a,$x,{},1,1":            "line 3: the user $x has no account",
+		heading + good + good:                          "line 3: line 2 has the same object",
+		heading + "loot," + long + ",$u,{},1,1":        "line 2: the collection and key can have up to 128",
+
+		`[{"collection":"a","key":"b","user_id":"$0","value":{},"permissionRead":2}]`: "1: permission_read must",
+
 		`{"collection":"loot"}`: "want an array",
-		`[{"collection":"loot"`: "unexpected end",
-		`[{"key":5}]`:           "object 1: json: cannot",
+		"[\n{},\n{,}]":          "line 3: invalid character",
+		`[{"key":5}]`:           "object 1: collection, key and user_id must",
 		"PK\x03\x04":            "it is a workbook",
 	} {
 		contains(t, send(ids.Replace(file)), "400 ", ids.Replace(want))
 	}
+	contains(t, send(ids.Replace(heading+large(90, 100_000))), "a transaction of more than")
 	expect(t, stored(), "")
 
-	contains(t, send(ids.Replace(`[{"collection":"loot","key":"a","user_id":"$0","value":{"n":9007199254740993}},
+	contains(t, send(ids.Replace(`[{"collection":"loot","key":"a","user_id":"$0","value":{"n":9007199254740993},
+		"permission_read":0,"permission_write":0},
 		{"collection":"loot","key":"b","user_id":"$u","value":{},"permission_read":1,"permission_write":1}]`)),
 		`200 {"objects":2}`)
 	expect(t, stored(), " a {\"n\":9007199254740993} none none\ncollector b {} owner owner\n")
 	excel, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(ids.Replace("sep=;\r\n" +
 		"Key;Collection;user_id;value;permission_write;permission_read\r\n" +
-		`b;loot;$u;"{""é"":1,""a"":"";""}";0;2` + "\r\n;;;;;\r\n"))
+		`b;loot;$u;"{""é"":1,""a"":"";""}";0;2` + "\r\n;;;;;\r\n  \r\n"))
 	file := filepath.Join(t.TempDir(), "loot.csv")
 	program.Must(t, os.WriteFile(file, []byte(excel), 0o600))
 	f.run(t, "storage import "+file, 0, "objects imported: 1")
@@ -119,6 +136,8 @@ func (f fixture) deletedPlayers(t *testing.T) {
 	found := admintest.Must(t, f.staff, game.DeletedPlayers, &game.DeletedPlayersRequest{Query: "FOR_GOOD"}).Actions
 	expect(t, len(found), 1)
 	expect(t, found[0].Actor+" "+found[0].Target, "staff:sam "+gone.String())
+	admintest.Must(t, f.staff, game.DeletePlayer, &game.PlayerRequest{User: gone})
+	f.Audited(t, audit.OK, "player.delete account=absent "+gone.String())
 }
 
 func TestWipe(t *testing.T) {
@@ -135,7 +154,20 @@ func TestWipe(t *testing.T) {
 	f.run(t, "wipe everything", 2, "name some of: all, storage")
 	f.run(t, "wipe all", 1, fmt.Sprintf("Permanently delete storage: %d, groups: 1, boards: 2, players: 1?",
 		route.PageMax+1))
-	f.run(t, "wipe storage --yes -o json", 0, fmt.Sprintf(`{"storage":%d}`, route.PageMax+1))
+
+	// The game may write while the question is on the screen.
+	cmd := f.command(t, "wipe storage -o json")
+	var out strings.Builder
+	cmd.Stdout = &out
+	answer, _ := cmd.StdinPipe()
+	question, _ := cmd.StderrPipe()
+	program.Must(t, cmd.Start())
+	_, err := bufio.NewReader(question).ReadString('?')
+	program.Must(t, err)
+	f.backend(t, "storage.write", `{"objects":[{"collection":"a","key":"0","value":"{\"n\":1}"}]}`)
+	fmt.Fprintln(answer, "yes")
+	program.Must(t, cmd.Wait())
+	contains(t, out.String(), fmt.Sprintf(`{"storage":%d}`, route.PageMax+1))
 	f.run(t, "wipe all --yes", 0, "deleted storage: 0, groups: 1, boards: 2, players: 1")
 	f.run(t, "wipe all --yes", 0, "deleted storage: 0, groups: 0, boards: 0, players: 0")
 
@@ -162,6 +194,7 @@ func TestLimitedStaff(t *testing.T) {
 	}
 	f.run(t, "staff update mo --scopes modules.write", 2, "a limited support account cannot have")
 	f.run(t, "staff add boss --role admin --scopes staff.manage", 2, "cannot have the scope")
+	f.run(t, "staff add clerk --scopes=", 2, "--scopes is empty")
 	f.run(t, "staff add clerk --scopes wallets.read", 0, "wallets.read")
 	expect(t, statuses(), "200 200")
 	f.run(t, "staff update mo --scopes players.write,players.read", 0, "players.read players.write")

@@ -12,13 +12,17 @@ import (
 // run runs "throng admin" with hugeValue as its input, and checks its exit code and a part of its output.
 func (f fixture) run(t *testing.T, line string, code int, want string) {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), "throng", append(strings.Fields("admin "+line),
-		"--http-addr", f.Token.Addr, "--admin-token-file", secret.Admin.In("", f.Dir))...)
+	cmd := f.command(t, line)
 	cmd.Stdin = strings.NewReader(hugeValue + "\n")
 	out, err := cmd.CombinedOutput()
 	if cmd.ProcessState.ExitCode() != code || !strings.Contains(string(out), want) {
 		t.Errorf("%s: %v, want exit code %d and %q:\n%s", line, err, code, want, out)
 	}
+}
+
+func (f fixture) command(t *testing.T, line string) *exec.Cmd {
+	return exec.CommandContext(t.Context(), "throng", append(strings.Fields("admin "+line),
+		"--http-addr", f.Token.Addr, "--admin-token-file", secret.Admin.In("", f.Dir))...)
 }
 
 func (f fixture) dataCommands(t *testing.T) {

@@ -281,6 +281,9 @@ func (f fixture) oldNames(t *testing.T) {
 	admintest.Must(t, f.staff, game.ResolveReports, &decision)
 	contains(t, seen(), "!third_name")
 	decision.Action = "ban"
+	f.run(t, "report resolve "+rude.id.String()+" ban --last 1 --reason late", 1, "report 1 is already closed")
+	program.Must(t, other.ReportCreate(ctx, report.CreateRequest{User: rude.User(), Reason: "cheating"}))
+	decision.Last = 2
 	admintest.Must(t, f.staff, game.ResolveReports, &decision)
 	contains(t, get(t, f.staff, "/admin/scores?board=named"), `"banned":true`)
 	admintest.Must(t, f.staff, game.DeletePlayer, &game.PlayerRequest{User: rude.id})

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"encoding/csv"
 	"errors"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -30,6 +31,20 @@ func Decode(file []byte) (string, error) {
 		return "", errors.New("it is not text: save it as CSV in UTF-8")
 	}
 	return strings.NewReplacer("\r\n", "\n", "\r", "\n", "\x1a", "").Replace(string(b)), nil
+}
+
+// CheckUnicode refuses a file whose encoding Decode would have to guess.
+func CheckUnicode(file []byte) error {
+	if bytes.HasPrefix(file, []byte("\xff\xfe")) || bytes.HasPrefix(file, []byte("\xfe\xff")) {
+		return nil
+	}
+	number := 0
+	for line := range bytes.Lines(file) {
+		if number++; !utf8.Valid(line) {
+			return fmt.Errorf("line %d is not valid UTF-8: save the file in that encoding", number)
+		}
+	}
+	return nil
 }
 
 // NewReader returns a reader that has detected the text's separator.

@@ -56,7 +56,7 @@ func newCommand(r *route.Route, feature, verb string) *cobra.Command {
 			Replace(m.Schema["type"].(string))
 		if m.Name == "user" {
 			what, cmd.Example = "player", cmd.Example+" --user ann"
-		} else if i == 0 && what == "text" {
+		} else if i == 0 && what == "text" || m.Name == "number" {
 			cmd.Example += " --" + dashed(m.Name) + " " + strings.ToUpper(m.Name)
 		}
 		comment := strings.ReplaceAll(cmp.Or(comments[m.Field], m.Name), "`", "")

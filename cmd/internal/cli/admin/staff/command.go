@@ -76,7 +76,7 @@ func addScopes(cmd *cobra.Command, usage string) func() []route.Scope {
 	return func() []route.Scope {
 		scopes := []route.Scope{}
 		for _, name := range *names {
-			scopes = append(scopes, route.Scope(name))
+			scopes = append(scopes, route.Scope(strings.TrimSpace(name)))
 		}
 		return scopes
 	}

@@ -106,6 +106,9 @@ func newAdd() *cobra.Command {
 	return adminclient.NewCommand(cmd,
 		func(cmd *cobra.Command, t *adminclient.Client, args []string) (c changed, err error) {
 			q.Name, q.Scopes = args[0], scopes()
+			if len(q.Scopes) == 0 && cmd.Flags().Changed("scopes") {
+				return c, exit.Usagef("--scopes is empty: omit it to give all of the role's scopes")
+			}
 			if q.Password, err = c.choosePassword(cmd, *file); err == nil {
 				c.StaffAccount, err = adminclient.Send(cmd.Context(), t, access.CreateStaff, &q)
 			}

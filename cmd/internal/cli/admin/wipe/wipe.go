@@ -108,8 +108,7 @@ func (w *wiper) list(kind string, p route.Page) (all []deletion, next string, _ 
 	case "storage":
 		r, err := adminclient.Send(ctx, t, game.ListObjects, &game.ObjectsRequest{Page: p})
 		for _, o := range r.Objects {
-			all = append(all, deleter(w, game.DeleteObject,
-				game.DeleteObjectRequest{ObjectName: o.ObjectName, Version: o.Version}))
+			all = append(all, func() error { return w.deleteObject(o.ObjectName) })
 		}
 		return all, r.Cursor, err
 	case "groups":
@@ -130,6 +129,16 @@ func (w *wiper) list(kind string, p route.Page) (all []deletion, next string, _ 
 		all = append(all, deleter(w, game.DeleteBoard, b.BoardRequest))
 	}
 	return all, r.Cursor, err
+}
+
+// deleteObject deletes the current version, because the object may have changed since the count.
+func (w *wiper) deleteObject(name game.ObjectName) error {
+	o, err := adminclient.Send(w.cmd.Context(), w.client, game.GetObject, &name)
+	if err != nil {
+		return err
+	}
+	q := game.DeleteObjectRequest{ObjectName: name, Version: o.Version}
+	return deleter(w, game.DeleteObject, q)()
 }
 
 func deleter[Q any](w *wiper, to route.Typed[Q, route.Empty], q Q) deletion {
