@@ -160,14 +160,22 @@ func archived(t testing.TB, h *Host, s *fakeArchive, rooms int) {
 	}
 }
 
+// openIdle opens a host whose archiver stores the next message at once.
+func openIdle(t *testing.T, s *fakeArchive) *Host {
+	t.Helper()
+	h := open(t, vfs.NewMem(), func(o *Options) { o.Archive = s })
+	// If a shard was elected before the dispatcher started, the archiver has just scanned its slots and now waits.
+	time.Sleep(archiveEvery)
+	synctest.Wait()
+	return h
+}
+
 // TestMessagesAreArchivedInBatches checks that the first message is archived immediately and the rest in one batch.
 func TestMessagesAreArchivedInBatches(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newFakeArchive()
-		h := open(t, vfs.NewMem(), func(o *Options) { o.Archive = s })
+		h := openIdle(t, s)
 		c := newCaller(t, h)
-		// If a shard was elected before the dispatcher started, the archiver has just scanned its slots and now waits.
-		time.Sleep(archiveEvery)
 		const rooms, each = 20, 5
 		for i := range rooms * each {
 			c.say(i%rooms, fmt.Sprint(i))
@@ -196,7 +204,7 @@ func TestMessagesAreArchivedInBatches(t *testing.T) {
 func TestMuchIsArchivedSoon(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newFakeArchive()
-		h := open(t, vfs.NewMem(), func(o *Options) { o.Archive = s })
+		h := openIdle(t, s)
 		c := newCaller(t, h)
 		c.say(0, "a little")
 		synctest.Wait()
@@ -273,7 +281,7 @@ func TestAnArchiveThatFailsIsTriedAgain(t *testing.T) {
 func TestAnArchiveThatStallsHoldsNothingElse(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newFakeArchive()
-		h := open(t, vfs.NewMem(), func(o *Options) { o.Archive = s })
+		h := openIdle(t, s)
 		stall := make(chan struct{})
 		s.set(nil, stall)
 		c := newCaller(t, h)
