@@ -50,6 +50,7 @@ func (f fixture) importObjects(t *testing.T) {
 		}
 		return rows
 	}
+	const misspelt = `[{"collection":"a","key":"b","user_id":"$0","value":{},"permissionRead":2}]`
 	long := strings.Repeat("k", 129)
 	for file, want := range map[string]string{
 		"\n":                                           "1 to 10000 objects",
@@ -68,9 +69,9 @@ func (f fixture) importObjects(t *testing.T) {
 		heading + good + good:                          "line 3: line 2 has the same object",
 		heading + "loot," + long + ",$u,{},1,1":        "line 2: the collection and key can have up to 128",
 
-		`[{"collection":"a","key":"b","user_id":"$0","value":{},"permissionRead":2}]`: "1: permission_read must",
-
+		misspelt:                "object 1: permission_read must be",
 		`{"collection":"loot"}`: "want an array",
+		`[{"collection":"loot"`: "line 1: unexpected end",
 		"[\n{},\n{,}]":          "line 3: invalid character",
 		`[{"key":5}]`:           "object 1: collection, key and user_id must",
 		"PK\x03\x04":            "it is a workbook",
