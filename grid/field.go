@@ -99,6 +99,14 @@ func readIDs(in *pack.Cursor, most int, read func(*pack.Cursor) (ID, error)) ([]
 	return ids, in.Err()
 }
 
+// Routed returns the results of a Prepare function whose command or query starts with its routing
+// key, as bytes. The body is out with that command or query appended.
+func Routed(out, body []byte) (key, _ []byte, _ error) {
+	in := pack.NewCursor(body[len(out):])
+	in.Array()
+	return in.Bytes(), body, nil
+}
+
 // CheckKey validates a stream key.
 func CheckKey(key []byte) error {
 	if len(key) == 0 {

@@ -39,8 +39,16 @@ func (k StreamKind) ids() int {
 	return 0
 }
 
-// StreamNameBytesMax bounds the name of a stream.
-const StreamNameBytesMax = 128
+// StreamNameBytesMax bounds the name of a stream. A socket's longest list of streams must fit one
+// value of a snapshot.
+const StreamNameBytesMax = 512
+
+// shortNameBytes is the limit on a stream's name below feature level 4.
+const shortNameBytes = 128
+
+// KeyBuffer is a stack buffer for a stream key of the usual size. Appending moves a longer key to
+// the heap.
+type KeyBuffer [1 + shortNameBytes]byte
 
 // A stream key is one kind byte followed by the stream's name. It is also the routing key, so a
 // stream's presences and chat channel share a slot.
@@ -107,7 +115,7 @@ func ReadStream(in *pack.Cursor, b []byte) ([]byte, error) {
 
 // ReadStreamKey decodes a stream in its wire form, and returns the stream's key as a new string.
 func ReadStreamKey(in *pack.Cursor) (string, error) {
-	var buf [1 + StreamNameBytesMax]byte
+	var buf KeyBuffer
 	key, err := ReadStream(in, buf[:0])
 	return string(key), err
 }
@@ -139,19 +147,26 @@ func errNoKind(kind StreamKind) error {
 		kind, StreamStatus, StreamRoom, StreamCustom)
 }
 
-// CheckStream rejects direct, group, match and party streams while the feature level is below 2,
-// because replicas running an older release do not know these kinds.
+// CheckStream rejects the streams that replicas running an older release would reject: long names
+// below feature level 4, and direct, group, match and party streams below level 2.
 func (t *Turn) CheckStream(key []byte) error {
+	if t.FeatureLevel < 4 && len(key) > 1+shortNameBytes {
+		return errNameLength(len(key)-1, shortNameBytes)
+	}
 	if t.FeatureLevel < 2 && len(key) > 0 && StreamKind(key[0]).Closed() {
 		return errNoKind(StreamKind(key[0]))
 	}
 	return nil
 }
 
+func errNameLength(length, limit int) error {
+	return fault.New(fault.InvalidArgument,
+		"a stream's name of %d bytes: use 1 to %d", length, limit)
+}
+
 func checkStreamName(name []byte) error {
 	if len(name) == 0 || len(name) > StreamNameBytesMax {
-		return fault.New(fault.InvalidArgument,
-			"a stream's name of %d bytes: use 1 to %d", len(name), StreamNameBytesMax)
+		return errNameLength(len(name), StreamNameBytesMax)
 	}
 	for rest := name; len(rest) > 0; {
 		r, n := utf8.DecodeRune(rest)

@@ -141,8 +141,10 @@ func TestTimeoutNamesTheWaitingLine(t *testing.T) {
 func TestContext(t *testing.T) {
 	by := &grid.Caller{User: grid.ID{1}, Names: grid.Names{Username: "ann"}, Peer: &grid.Peer{Addr: "127.0.0.1:5",
 		Expires: 9, Vars: map[string]string{"a_b": "c"}, Header: map[string][]string{"X-Y": {"z"}}}}
-	got, _ := start(t, rpc(`return JSON.stringify(ctx)`)).Runtime.Call(t.Context(), by, "f", "", "q_r=1")
-	equal(t, got, `{"node":"n1","version":"1","env":{"A":"b"},"executionMode":"rpc","headers":{"X-Y":["z"]},`+
+	w := start(t, rpc(`ctx.traceId = ctx.traceId.length; return JSON.stringify(ctx)`))
+	got, _ := w.Runtime.Call(t.Context(), by, "f", "", "q_r=1")
+	equal(t, got, `{"node":"n1","version":"1","env":{"A":"b"},"executionMode":"rpc","traceId":36,`+
+		`"headers":{"X-Y":["z"]},`+
 		`"queryParams":{"q_r":["1"]},"userId":"`+by.User.String()+`","username":"ann","userSessionExp":9,`+
 		`"vars":{"a_b":"c"},"clientIp":"127.0.0.1","clientPort":"5"}`)
 }

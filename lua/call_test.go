@@ -46,3 +46,15 @@ func TestProbation(t *testing.T) {
 		}
 	})
 }
+
+func TestRPCWithTwoResults(t *testing.T) {
+	for results, want := range map[string]string{
+		`pcall(nk.json_encode, {a = 1})`: `{"a":1}`, `nil, "problem"`: "problem", `("a"):gsub("a", "b")`: "b",
+	} {
+		w := luatest.New(t, map[string]string{"a.lua": `local nk = require("nakama")
+			nk.register_rpc(function() return ` + results + ` end, "f")`})
+		if got, err := w.Runtime.Call(t.Context(), &grid.Caller{Server: true}, "f", "", ""); got != want {
+			t.Errorf("%s: %q, %v", results, got, err)
+		}
+	}
+}

@@ -21,7 +21,7 @@ func siteOf(l *glua.LState, s *script.Site) site {
 }
 
 // contextMembersMax is the maximum number of fields in a script's context table.
-const contextMembersMax = 14
+const contextMembersMax = 15
 
 // context implements nk.get_context. It returns the current call's context table with all fields.
 // While the modules are loading, it returns a context whose execution mode is "run_once".

@@ -87,12 +87,20 @@ func (s vm) Run(ctx context.Context, c *script.Call) ([]nk.Value, error) {
 		args = append(args, v)
 	}
 	s.origin = c.Origin()
-	all, err := s.State.Run(ctx, c.Limits, s.functions[c.Key], c.Results, args...)
+	results := c.Results
+	if c.Key.Mode == nk.RPC {
+		results = 2
+	}
+	all, err := s.State.Run(ctx, c.Limits, s.functions[c.Key], results, args...)
 	s.origin = script.Origin{}
 	if err != nil {
 		e := s.interpreter.modules.errorOf(err)
 		e.OverBudget = s.OverBudget()
 		return nil, e
+	}
+	// Nakama takes an RPC's last result, so "return pcall(nk.json_encode, x)" works there.
+	if c.Key.Mode == nk.RPC && all[1].Type() == glua.LTString {
+		all[0] = all[1]
 	}
 	s.results = s.results[:0]
 	for _, v := range all {

@@ -44,7 +44,7 @@ func (c client) gives(want, sql string, parameters ...any) {
 	s := gamesql.Statement{Text: sql, Parameters: parameters, WantsRows: strings.HasPrefix(sql, "SELECT")}
 	r, err := gamesql.Run(c.t.Context(), c, s)
 	got := fmt.Sprint("done ", r.Affected)
-	for _, cell := range r.Cells {
+	for _, cell := range r.Cells[:min(len(r.Cells), 100)] {
 		got += fmt.Sprintf(" %T(%[1]v)", cell.Value())
 	}
 	if err != nil {
@@ -150,10 +150,10 @@ func testSchema(t *testing.T, url string) {
 
 func testLimits(t *testing.T, url string) {
 	c := connect(t, url)
-	c.gives("done 10000", "SELECT generate_series(1, 10000)")
-	c.gives("10000 rows", "SELECT generate_series(1, 1e12)")
-	c.gives("8388608 bytes", "SELECT repeat('x', 9000000)")
-	c.gives("8388608 bytes", "SELECT repeat('x', 9000) FROM generate_series(1, 1000)")
+	c.gives("done 250000", "SELECT generate_series(1, 250000)")
+	c.gives("250000 rows", "SELECT generate_series(1, 1e12)")
+	c.gives("33554432 bytes", "SELECT repeat('x', 34000000)")
+	c.gives("33554432 bytes", "SELECT repeat('x', 34000) FROM generate_series(1, 1000)")
 	c.gives("done", "CREATE TABLE t (n int)")
 	c.options.Timeout = 500 * time.Millisecond
 	c.gives("(script_sql_timeout is 500ms); nothing was stored", "INSERT INTO t VALUES (1); SELECT pg_sleep(600)")

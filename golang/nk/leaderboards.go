@@ -47,8 +47,9 @@ func (c *call) leaderboardsGetId(ids []string) []*api.Leaderboard {
 	return each(ok(c.api.Boards(c.ctx, ids...)), Leaderboard)
 }
 
-// leaderboardRanksDisable changes nothing, because ranks use no extra memory.
-func (c *call) leaderboardRanksDisable(id string) { c.ranking(id, 0) }
+func (c *call) leaderboardRanksDisable(id string) {
+	do(c, leaderboard.SetRanks, &leaderboard.RanksRequest{Board: boardID(id)})
+}
 
 func writeRequest(
 	id, owner, username string, score, subscore int64, metadata map[string]any, operator *int,

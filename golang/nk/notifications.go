@@ -46,7 +46,7 @@ func (c *call) notificationsList(
 ) ([]*api.Notification, string) {
 	r := notification.ListRequest{User: idOf(userID, "user"), Cursor: cursorOf(cursor, errCursor),
 		Limit: cmp.Or(between("limit", limit, 0, 1000), 1000)}
-	all, next, err := c.api.Notifications(c.ctx, c.recipients(), r, true)
+	all, next, err := c.api.Notifications(c.ctx, c.recipients(), r)
 	return each(ok(all, err), toNotification), alias.OfCursor(next)
 }
 

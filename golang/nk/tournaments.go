@@ -60,8 +60,10 @@ func (c *call) tournamentList(first, last, start, end, limit int, text string) *
 		Cursor: alias.OfCursor(page.Next)}
 }
 
-// tournamentRanksDisable changes nothing, because ranks use no extra memory.
-func (c *call) tournamentRanksDisable(id string) { ok(c.api.Tournament(c.ctx, c.tournamentID(id))) }
+func (c *call) tournamentRanksDisable(id string) {
+	ok(c.api.Tournament(c.ctx, c.tournamentID(id)))
+	do(c, leaderboard.SetRanks, &leaderboard.RanksRequest{Board: id})
+}
 
 // tournamentRecordsList returns the cursors in the opposite order to leaderboardRecordsList.
 func (c *call) tournamentRecordsList(

@@ -105,11 +105,11 @@ func (c *call) walletLedgerList(
 	userID string, limit int, cursor string,
 ) ([]runtime.WalletLedgerItem, string) {
 	user := parseID(userID, "expects a valid user id").OrSystem()
-	page := do(c, wallet.Ledger, &wallet.LedgerRequest{User: user,
-		Limit:  between("limit", limit, 0, wallet.PageEntriesMax),
+	entries, next, err := c.api.Ledger(c.ctx, wallet.LedgerRequest{User: user,
+		Limit:  between("limit", limit, 0, backend.LedgerEntriesMax),
 		Cursor: cursorOf(cursor, runtime.ErrWalletLedgerInvalidCursor)})
 	convert := func(e *wallet.Entry) runtime.WalletLedgerItem { return newLedgerItem(user, e) }
-	return each(page.Entries, convert), alias.OfCursor(page.Next)
+	return each(ok(entries, err), convert), alias.OfCursor(next)
 }
 
 func (c *call) walletLedgerUpdate(id string, metadata map[string]any) runtime.WalletLedgerItem {

@@ -226,6 +226,8 @@ func (a *Accounts) link(t *grid.Turn, x *Account, r body) error {
 	limit := IdentitiesMax
 	if !x.User.IsDerived() {
 		limit = ImportedIdentitiesMax
+	} else if t.FeatureLevel < 4 {
+		limit = 50 // as on older replicas
 	}
 	if isNew && !replaces && len(x.Identities) >= limit {
 		return fault.New(fault.ResourceExhausted,

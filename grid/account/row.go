@@ -12,7 +12,7 @@ import (
 
 const (
 	// IdentitiesMax is the maximum number of identities per account.
-	IdentitiesMax = 50
+	IdentitiesMax = 500
 	// ImportedIdentitiesMax is the maximum number of identities of an account from Nakama.
 	ImportedIdentitiesMax = 3000
 	// IdentityBytesMax is the maximum length of an identity's id.

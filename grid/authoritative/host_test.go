@@ -106,8 +106,9 @@ func TestFlood(t *testing.T) {
 			time.Sleep(tick)
 			w.want("pushed", w.pushed.take(), "7 here")
 		}
-		w.is(id, fmt.Sprint("count ", authoritative.InputsPerPlayerMax+2+7))
-		w.want("dropped", w.hosts[1].Stats().Dropped, fmt.Sprint(2000-authoritative.InputsPerPlayerMax-7))
+		const large = authoritative.PlayerBytesMax/match.DataBytesMax - 1 // each message has a header
+		w.is(id, fmt.Sprint("count ", authoritative.InputsPerPlayerMax+2+large))
+		w.want("dropped", w.hosts[1].Stats().Dropped, fmt.Sprint(2000-authoritative.InputsPerPlayerMax-large))
 	})
 }
 

@@ -8,12 +8,12 @@ const (
 	LabelBytesMax      = 2048      // size of a label, as in Nakama
 	ModuleBytesMax     = 255       // length of a handler's module name
 	StateBytesMax      = 256 << 10 // size of a saved match state
-	MetadataBytesMax   = 4 << 10   // size of a player's join metadata
+	MetadataBytesMax   = 64 << 10  // size of a player's join metadata
 	PlayersMax         = 1000      // players per match
 	MatchesPerSlotMax  = 4096
 	MatchesPerNodeMax  = 50_000    // matches per node, above which it creates no more
 	InputsPerPlayerMax = 128       // default number of a session's queued messages
-	PlayerBytesMax     = 128 << 10 // bytes per session queued for the next tick
+	PlayerBytesMax     = 640 << 10 // bytes per session queued for the next tick
 	InputBytesMax      = 4 << 20   // bytes per match queued for the next tick
 	LargeInputBytesMax = 32 << 20  // bytes per match of queued messages above match.DataBytesMax
 	RequestsMax        = 1024      // queued joins and signals per match

@@ -40,13 +40,10 @@ type preparer struct {
 	archive bool // the cluster has an archive
 }
 
-// keyBytesMax is the maximum length of a stream key.
-const keyBytesMax = 1 + grid.StreamNameBytesMax
-
 func (p preparer) send(
 	c *grid.Caller, in *pack.Cursor, n int, out []byte,
 ) (key, body []byte, err error) {
-	var buf [keyBytesMax]byte
+	var buf grid.KeyBuffer
 	r := sendCommand{user: c.User, session: c.Session, server: c.Server, archive: p.archive,
 		channelLimit: c.Limits.Of(grid.ChannelsBound), keep: keepOf(c.Limits), names: c.Names,
 		shadowed: c.Shadowed}
@@ -56,8 +53,7 @@ func (p preparer) send(
 	if err != nil {
 		return nil, out, err
 	}
-	body = r.append(out)
-	return keyIn(body, len(out), len(r.key)), body, nil
+	return grid.Routed(out, r.append(out))
 }
 
 func (p preparer) update(
@@ -81,7 +77,7 @@ func (p preparer) change(
 	if removed {
 		want = 2
 	}
-	var buf [keyBytesMax]byte
+	var buf grid.KeyBuffer
 	r := changeCommand{removed: removed, user: c.User, server: c.Server, archive: p.archive,
 		shadowed: c.Shadowed, keep: keepOf(c.Limits)}
 	if r.key, err = readKeyAsSender(c, in, n, want, buf[:0]); err == nil {
@@ -96,8 +92,7 @@ func (p preparer) change(
 	if err != nil {
 		return nil, out, err
 	}
-	body = r.append(out)
-	return keyIn(body, len(out), len(r.key)), body, nil
+	return grid.Routed(out, r.append(out))
 }
 
 // editsMax is the highest timestamp that a client may use to refer to an earlier signal: the year
@@ -110,7 +105,7 @@ const editsMax = 1 << 52
 func (p preparer) signal(
 	c *grid.Caller, in *pack.Cursor, n int, out []byte,
 ) (key, body []byte, err error) {
-	var buf [keyBytesMax]byte
+	var buf grid.KeyBuffer
 	var content []byte
 	stream, err := readKeyAsSender(c, in, n, 2, buf[:0])
 	if err == nil {
@@ -138,7 +133,7 @@ func (p preparer) signal(
 func (p preparer) history(
 	c *grid.Caller, in *pack.Cursor, n int, out []byte,
 ) (key, body []byte, err error) {
-	var buf [keyBytesMax]byte
+	var buf grid.KeyBuffer
 	q := historyQuery{archive: p.archive, viewer: viewer{c.User, c.Server}}
 	if q.key, err = readChannelKey(in, n, 3, buf[:0]); err == nil {
 		q.from = in.Uint()
@@ -151,20 +146,18 @@ func (p preparer) history(
 	if err != nil {
 		return nil, out, err
 	}
-	body = q.append(out)
-	return keyIn(body, len(out), len(q.key)), body, nil
+	return grid.Routed(out, q.append(out))
 }
 
 func (p preparer) info(
 	_ *grid.Caller, in *pack.Cursor, n int, out []byte,
 ) (key, body []byte, err error) {
-	var buf [keyBytesMax]byte
+	var buf grid.KeyBuffer
 	q := infoQuery{archive: p.archive}
 	if q.key, err = readChannelKey(in, n, 1, buf[:0]); err != nil {
 		return nil, out, err
 	}
-	body = q.append(out)
-	return keyIn(body, len(out), len(q.key)), body, nil
+	return grid.Routed(out, q.append(out))
 }
 
 // checkDirect lets only its two players read a direct chat. They need not be able to join it, so a
@@ -197,14 +190,6 @@ func readChannelKey(in *pack.Cursor, n, want int, buf []byte) ([]byte, error) {
 		return nil, err
 	}
 	return key, checkKind(key) // ReadStream has already validated the rest of the key
-}
-
-// keyIn returns the stream key from the first field of the command body at body[from:]. The n
-// argument is the key's length.
-func keyIn(body []byte, from, n int) []byte {
-	const heads = 1 + 2 // bytes of msgpack array and binary headers before the key
-	from += heads
-	return body[from : from+n : from+n]
 }
 
 // keepOf returns how many bytes of messages a channel should keep in memory: the configured value,

@@ -1,6 +1,7 @@
 package friend
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -67,7 +68,7 @@ func (s changer) change(
 	others ...grid.ID,
 ) error {
 	user, err := c.Whom(r.For)
-	switch {
+	switch err = cmp.Or(checkMetadata(c, r.Metadata), err); {
 	case err != nil:
 		return err
 	case r.Provider != "" && !c.Server:

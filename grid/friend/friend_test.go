@@ -208,7 +208,7 @@ func TestRefusals(t *testing.T) {
 		{change(friend.Add, friend.ChangeRequest{}), ""},
 		{change(friend.Add, friend.ChangeRequest{Metadata: "[]"}), "must be a JSON object"},
 		{change(friend.Add, friend.ChangeRequest{For: p.all[1].User}), "about another user"},
-		{change(friend.Add, friend.ChangeRequest{Users: make([]grid.ID, 101)}), "name up to 100"},
+		{change(friend.Add, friend.ChangeRequest{Users: make([]grid.ID, 1001)}), "name up to 1000"},
 		{list(friend.ListRequest{Limit: 1001}), "limit must be between 1 and 1000."},
 		{list(friend.ListRequest{State: new(friend.State(4))}), "state must be between 0 and 3."},
 		{list(friend.ListRequest{Cursor: []byte("x")}), "Cursor is invalid."},

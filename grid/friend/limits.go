@@ -5,12 +5,12 @@ const (
 	// blocked users.
 	RelationsMax = 10_000
 	// UsersMax is how many users one request may name.
-	UsersMax = 100
+	UsersMax = 1000
 	// PageMax is how many rows List returns at a time.
 	PageMax = 1000
 	// OfFriendsMax is how many rows OfFriends returns at a time.
 	OfFriendsMax = 100
-	// MetadataBytesMax is how large the metadata of a friend may be.
+	// MetadataBytesMax limits a player's metadata about a friend; server code may store more.
 	MetadataBytesMax = 32 << 10
 
 	// examinedMax limits how many friends of friends the server examines to fill one page.

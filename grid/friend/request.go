@@ -56,13 +56,22 @@ func readChange(in *pack.Cursor, n int) (r *ChangeRequest, err error) {
 	switch {
 	case in.Err() != nil:
 		return nil, in.Err()
-	case len(r.Metadata) > MetadataBytesMax:
-		return nil, fault.New(fault.InvalidArgument,
-			"metadata is too large (%d bytes); use up to %d", len(r.Metadata), MetadataBytesMax)
 	case r.Metadata != "" && !grid.IsObject([]byte(r.Metadata)):
 		return nil, fault.New(fault.InvalidArgument, "metadata must be a JSON object")
 	}
 	return r, nil
+}
+
+// checkMetadata limits the size of a friend's metadata. Server code may store more than players.
+func checkMetadata(c *grid.Caller, metadata string) error {
+	switch {
+	case c.Server:
+		return c.Limits.CheckMetadata(len(metadata))
+	case len(metadata) > MetadataBytesMax:
+		return fault.New(fault.InvalidArgument,
+			"metadata is too large (%d bytes); use up to %d", len(metadata), MetadataBytesMax)
+	}
+	return nil
 }
 
 // ChangeReply is the empty reply to a ChangeRequest.

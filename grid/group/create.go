@@ -56,7 +56,7 @@ func (s *service) create(
 			}
 			return nil // this is a retry, and the group was already created
 		}
-		if err := x.create(user); err != nil {
+		if err := x.create(c, user); err != nil {
 			return err
 		}
 		reply.Group = x.Group
@@ -65,10 +65,12 @@ func (s *service) create(
 	return reply, err
 }
 
-func (x *change) create(user grid.ID) error {
+func (x *change) create(c *grid.Caller, user grid.ID) error {
 	is := membership{Standing{User: user}, x.ID}
-	if err := x.checkGroups(is); err != nil {
-		return err
+	if !c.Server { // some games create all their groups for one system account
+		if err := x.checkGroups(is); err != nil {
+			return err
+		}
 	}
 	if err := x.takeName(); err != nil {
 		return err

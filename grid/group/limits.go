@@ -7,7 +7,7 @@ const (
 	// MembersDefault is a group's default member limit.
 	MembersDefault = 100
 	// RequestsMax is the maximum number of pending join requests per group.
-	RequestsMax = 1000
+	RequestsMax = 10_000
 	// BannedMax is the maximum number of banned users per group.
 	BannedMax = 10_000
 	// GroupsOfUserMax is the maximum number of memberships and join requests per user.
@@ -16,7 +16,7 @@ const (
 	// metadata_bytes_max usually allows more.
 	MetadataBytesMax = 32 << 10
 	// UsersMax is the maximum number of users in one request.
-	UsersMax = 100
+	UsersMax = 1000
 	// PageMax is the maximum number of groups or members per page.
 	PageMax = 100
 )

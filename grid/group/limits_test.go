@@ -119,4 +119,8 @@ func TestGroupsOfUser(t *testing.T) {
 	if err := create(-1); err != nil {
 		t.Errorf("after one was left: %v", err)
 	}
+	backend := &grid.Caller{User: ann.User, Names: ann.Names, Server: true}
+	if _, err := s.create(t.Context(), backend, &CreateRequest{User: ann.User, Name: "official"}); err != nil {
+		t.Errorf("a backend's group: %v", err)
+	}
 }

@@ -41,6 +41,7 @@ var commands = grid.Handlers[*Boards]{
 	KindCreate:        (*Boards).applyCreate,
 	KindDelete:        grid.Command((*Boards).delete),
 	KindKeep:          grid.Command((*Boards).setKeep),
+	KindRanks:         grid.Command((*Boards).setRanks),
 	KindEdit:          grid.Command((*Boards).editRules),
 	kindRename:        grid.Action((*Boards).rename),
 	kindCorrect:       (*Boards).correct,
@@ -82,7 +83,7 @@ func (b *Boards) applyCreate(t *grid.Turn, body, out []byte) ([]byte, error) {
 	if r.Keep > KeepMax && t.FeatureLevel < KeepLevel {
 		return out, errKeep(keepForever)
 	}
-	if err := checkSizesAtLevel(t, r.Board, "board's metadata", r.Metadata); err != nil {
+	if err := ofBoard.checkAtLevel(t, r.Board, r.Metadata); err != nil {
 		return out, err
 	}
 	boardLimit := 0
@@ -162,7 +163,7 @@ func (b *Boards) create(
 
 func (b *Boards) delete(t *grid.Turn, r DeleteRequest) (DeleteReply, error) {
 	x, found := b.get(r.Board)
-	if err := checkSizesAtLevel(t, r.Board, "", ""); err != nil || !found {
+	if err := checkNameAtLevel(t, r.Board); err != nil || !found {
 		return DeleteReply{}, err
 	}
 	t.Events().Add(boardDeleted, x.inEvent())
@@ -274,7 +275,7 @@ func (b *Boards) submit(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]byt
 	if _, err := r.decode(in, n); err != nil {
 		return out, err
 	}
-	if err := checkSizesAtLevel(t, r.Board, "record's metadata", r.Metadata); err != nil {
+	if err := ofRecord.checkAtLevel(t, r.Board, r.Metadata); err != nil {
 		return out, err
 	}
 	by, err := decodeSender(in, n, submitFields)
@@ -380,7 +381,7 @@ func (b *Boards) remove(
 	if _, err := r.decode(in, n); err != nil {
 		return out, err
 	}
-	if err := checkSizesAtLevel(t, r.Board, "", ""); err != nil {
+	if err := checkNameAtLevel(t, r.Board); err != nil {
 		return out, err
 	}
 	by, err := decodeSender(in, n, r.Fields())

@@ -1,10 +1,12 @@
 package leaderboard
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/gridtest"
 	"github.com/thronggrid/throng/grid/fault"
 )
 
@@ -74,5 +76,74 @@ func TestBoardsBound(t *testing.T) {
 	c.Limits = nil
 	if err := create(CreateRequest{Board: "new", Metadata: "m"}); err != nil {
 		t.Error(err)
+	}
+}
+
+// TestLargeMetadata fills a board with more metadata than fits one reply.
+func TestLargeMetadata(t *testing.T) {
+	const records = 150
+	b, c, large := New(), server, strings.Repeat("x", RecordMetadataBytesMax)
+	create, score := &CreateRequest{Board: "b", Metadata: large}, &SubmitRequest{Board: "b", Metadata: large}
+	if _, err := (atLevel{b, 4}).write(&c, KindSubmit, 1, score); fault.Of(err).Setting != "record_metadata_bytes_max" {
+		t.Errorf("above the default: %v", err)
+	}
+	c.Limits = &grid.Limits{grid.RecordMetadataBytesBound: len(large)}
+	for want, r := range map[string]struct {
+		kind grid.Kind
+		request
+	}{"at most 32768": {KindCreate, create}, "at most 14336": {KindSubmit, score}} {
+		if _, err := (atLevel{b, 3}).write(&c, r.kind, 1, r.request); err == nil ||
+			!strings.HasSuffix(err.Error(), want) {
+			t.Errorf("at level 3: %v, want the older replicas' %q", err, want)
+		}
+	}
+	_, err := atLevel{b, 4}.write(&c, KindCreate, 1, create)
+	for i := 0; i < records && err == nil; i++ {
+		score.Owner, score.Score = person(i), int64(records-i)
+		_, err = atLevel{b, 4}.write(&c, KindSubmit, 2, score)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	b = gridtest.Recode(t, Decode, b)
+	var got []grid.ID
+	for r := (PageRequest{Board: "b", Rank: 1, Limit: PageRecordsMax}); len(got) == 0 || r.Cursor != nil; {
+		page, err := ask(b, &player, KindPage, &r, DecodePageReply)
+		if err != nil || page.Records[0].Metadata != large {
+			t.Fatal(err)
+		}
+		for _, x := range page.Records {
+			got = append(got, x.Owner)
+		}
+		r.Cursor = page.Next
+	}
+	if !slices.Equal(got, owners(records)) {
+		t.Errorf("the pages have %d records, or are out of order", len(got))
+	}
+	page, err := ask(b, &player, KindAround, &AroundRequest{Board: "b", Owner: person(99), Limit: 140}, DecodePageReply)
+	if !slices.ContainsFunc(page.Records, func(r Record) bool { return r.Owner == person(99) }) {
+		t.Errorf("the page around an owner does not have the owner: %v", err)
+	}
+	if _, err = b.read(&player, KindOwners, &OwnersRequest{Board: "b", Owners: got}); err != error(errReplySize) {
+		t.Errorf("the records of all owners: %v", err)
+	}
+}
+
+func TestSetRanks(t *testing.T) {
+	s, _ := spread(t, 4, 0, nil)
+	for _, enabled := range []bool{false, true} {
+		if _, err := s.write(&server, KindRanks, 3, &RanksRequest{"big", enabled}); err != nil {
+			t.Fatal(err)
+		}
+		s.deliver(4)
+		for _, owner := range owners(20) { // so that every stripe gets one
+			r := &WriteRequest{Board: "big", Owner: owner, Score: 1}
+			if got, err := do(s, &server, KindWrite, 5, r, DecodeWriteReply); err != nil || got.Unranked == enabled {
+				t.Fatalf("enabled %v: %+v, %v", enabled, got, err)
+			}
+		}
+	}
+	if _, err := s.write(&server, KindRanks, 6, &RanksRequest{Board: "none"}); fault.CodeOf(err) != fault.NotFound {
+		t.Errorf("a missing board: %v", err)
 	}
 }

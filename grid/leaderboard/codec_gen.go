@@ -622,6 +622,89 @@ func decodeOwnedReply(in *pack.Cursor) (r OwnedReply, err error) {
 }
 
 // Fields returns the number of fields that Append appends.
+func (r *RanksRequest) Fields() int {
+	return 2
+}
+
+// Append appends the fields of the request to b, without an array header.
+func (r *RanksRequest) Append(b []byte) []byte {
+	b = pack.AppendString(b, r.Board)
+	b = pack.AppendBool(b, r.Enabled)
+	return b
+}
+
+// read decodes a request of n fields whose array header has already been read.
+func (r *RanksRequest) read(in *pack.Cursor, n int) (err error) {
+	*r = RanksRequest{}
+	if err = grid.CheckFields(n, 2); err != nil {
+		return err
+	}
+	if r.Board, err = readBoardName(in); err != nil {
+		return err
+	}
+	r.Enabled = in.Bool()
+	return in.Err()
+}
+
+// appendRanksRequest appends r to b as a msgpack array.
+func appendRanksRequest(b []byte, r RanksRequest) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendString(b, r.Board)
+	b = pack.AppendBool(b, r.Enabled)
+	return b
+}
+
+// decodeRanksRequest decodes one RanksRequest, skipping any fields that a later version added.
+func decodeRanksRequest(in *pack.Cursor) (r RanksRequest, err error) {
+	more := in.Fields(2)
+	if r.Board, err = readBoardName(in); err != nil {
+		return r, err
+	}
+	r.Enabled = in.Bool()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (RanksRequest) Codec() pack.Codec[RanksRequest] {
+	return pack.Codec[RanksRequest]{
+		Append: appendRanksRequest,
+		Parse: func(b []byte) (r RanksRequest, err error) {
+			in := pack.NewCursor(b)
+			return decodeRanksRequest(&in)
+		},
+		Read: func(in *pack.Cursor, n int) (r RanksRequest, err error) {
+			err = r.read(in, n)
+			return r, err
+		},
+	}
+}
+
+// appendRanksReply appends r to b as a msgpack array.
+func appendRanksReply(b []byte, r RanksReply) []byte {
+	b = pack.AppendArray(b, 0)
+	return b
+}
+
+// decodeRanksReply decodes one RanksReply, skipping any fields that a later version added.
+func decodeRanksReply(in *pack.Cursor) (r RanksReply, err error) {
+	more := in.Fields(0)
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (RanksReply) Codec() pack.Codec[RanksReply] {
+	return pack.Codec[RanksReply]{
+		Append: appendRanksReply,
+		Parse: func(b []byte) (r RanksReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeRanksReply(&in)
+		},
+	}
+}
+
+// Fields returns the number of fields that Append appends.
 func (r *InfoRequest) Fields() int {
 	return 1
 }

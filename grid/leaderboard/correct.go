@@ -82,6 +82,9 @@ func (b *Boards) correct(t *grid.Turn, body, out []byte) ([]byte, error) {
 	if err != nil {
 		return out, err
 	}
+	if err := ofRecord.checkAtLevel(t, r.Board, r.Metadata); err != nil {
+		return out, err
+	}
 	x, ok := b.get(r.Board)
 	if !ok {
 		return out, noBoard(r.Board)

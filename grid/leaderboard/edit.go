@@ -7,7 +7,8 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 )
 
-// EditLevel is the feature level from which Edit, Rename and Correction.Old are available.
+// EditLevel is the feature level from which Edit, SetRanks, Rename and Correction.Old are
+// available.
 const EditLevel = 4
 
 // stripedNotice is how many seconds before a striped tournament's round closes an edit must move

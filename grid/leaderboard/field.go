@@ -2,6 +2,7 @@ package leaderboard
 
 import (
 	"bytes"
+	"cmp"
 	"math"
 	"strings"
 	"unicode"
@@ -143,19 +144,38 @@ func limit(in *pack.Cursor) (int, error) {
 	return int(n), in.Err()
 }
 
-// checkSizesAtLevel limits board names to 128 bytes and metadata to 4,096 bytes below feature level
-// 3, as older replicas do. Replicas store the errors, so the order of the checks and the error
-// texts must match the previous release.
-func checkSizesAtLevel(t *grid.Turn, name, what, metadata string) error {
-	const nameBytes, metadataBytes = 128, 4096
+// A metadataKind names a kind of metadata in errors, and has its limit at feature level 3.
+type metadataKind struct {
+	name  string
+	bytes int
+}
+
+var (
+	ofBoard  = metadataKind{"board's metadata", 32 << 10}
+	ofRecord = metadataKind{"record's metadata", 14 << 10}
+)
+
+// checkAtLevel applies the lower limits of older replicas to a board's name and to metadata of this
+// kind. Replicas store the errors, so their order and texts must match the earlier releases.
+func (m metadataKind) checkAtLevel(t *grid.Turn, name, metadata string) error {
+	const bytesAtLevel2 = 4096
 	switch {
-	case t.FeatureLevel >= 3:
+	case t.FeatureLevel >= 4:
 		return nil
+	case t.FeatureLevel == 3 || len(metadata) > m.bytes:
+		return checkText(m.name, metadata, m.bytes)
+	}
+	return cmp.Or(checkNameAtLevel(t, name), checkText(m.name, metadata, bytesAtLevel2))
+}
+
+// checkNameAtLevel limits board names to 128 bytes below feature level 3, as older replicas do.
+func checkNameAtLevel(t *grid.Turn, name string) error {
+	const nameBytes = 128
 	// Stripe keys, which contain a zero byte, are exempt from the length limit.
-	case len(name) > nameBytes && strings.IndexByte(name, 0) < 0:
+	if t.FeatureLevel < 3 && len(name) > nameBytes && strings.IndexByte(name, 0) < 0 {
 		return errNameLength(len(name), nameBytes)
 	}
-	return checkText(what, metadata, metadataBytes)
+	return nil
 }
 
 func errNameLength(length, limit int) error {

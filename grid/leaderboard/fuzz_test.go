@@ -105,6 +105,7 @@ func requests() map[grid.Kind]request {
 		KindCreate: &CreateRequest{Board: "new", Sort: Ascending, Operator: Decr,
 			Authoritative: true, Schedule: "0 0 * * MON", Keep: time.Hour, Metadata: "{}"},
 		KindKeep:   &KeepRequest{Board: "none", Seconds: 60},
+		KindRanks:  &RanksRequest{Board: "arena"},
 		KindEdit:   &EditRequest{Board: "cup", Title: new("Cup")},
 		KindDelete: &DeleteRequest{"season"},
 		KindSubmit: &SubmitRequest{"arena", person(2), 7, -1 << 40, "a note"},
@@ -168,6 +169,8 @@ func decodeReply(kind grid.Kind, in *pack.Cursor) (err error) {
 		_, err = DecodeSubmitReply(in)
 	case KindJoin:
 		_, err = decodeJoinReply(in)
+	case KindRanks:
+		_, err = decodeRanksReply(in)
 	case KindEdit:
 		_, err = decodeEditReply(in)
 	case KindAddAttempts:

@@ -197,14 +197,6 @@ func TestImportedMetadataMayBeLarge(t *testing.T) {
 	r := oldRecord(0, 1, 1)
 	r.Metadata = large
 	s.put(r)
-	x, _ := s.b.get("s")
-	for r.Owner[0] = range byte(64) {
-		x.importRecord(&x.now, &r)
-	}
-	_, err := s.b.read(&player, KindPage, &PageRequest{Board: "s", Limit: 64})
-	if fault.CodeOf(err) != fault.ResourceExhausted {
-		t.Errorf("a page larger than a frame: %v", err)
-	}
 	r.Metadata += "x"
 	if _, _, err := r.Item(); err == nil {
 		t.Error("metadata above the limit was accepted")

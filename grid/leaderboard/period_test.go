@@ -332,9 +332,9 @@ func TestTextsAreLimited(t *testing.T) {
 		want string
 	}{
 		"longest of a board":  {KindCreate, &CreateRequest{Board: "x", Metadata: long}, ""},
-		"too long":            {KindCreate, &CreateRequest{Board: "x", Metadata: strings.Repeat(long, 9)}, "32768"},
+		"too long":            {KindCreate, &CreateRequest{Board: "x", Metadata: strings.Repeat(long, 65)}, "262144"},
 		"longest of a record": {KindSubmit, &SubmitRequest{Board: "x", Metadata: long}, ""},
-		"too long of one":     {KindSubmit, &SubmitRequest{Board: "x", Metadata: strings.Repeat(long, 4)}, "14336"},
+		"too long of one":     {KindSubmit, &SubmitRequest{Board: "x", Metadata: strings.Repeat(long, 17)}, "65536"},
 		"no text":             {KindSubmit, &SubmitRequest{Board: "x", Metadata: "\xff"}, "UTF-8"},
 		"no text of a board":  {KindCreate, &CreateRequest{Board: "x", Metadata: "\xff"}, "UTF-8"},
 		"keep without reset":  {KindCreate, &CreateRequest{Board: "x", Keep: time.Hour}, "never reset"},

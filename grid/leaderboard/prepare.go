@@ -15,6 +15,7 @@ func Ops() []grid.Op {
 		Create.PreparedBy(prepareCreate),
 		grid.Prepared(Delete, prepareDelete),
 		grid.Prepared(SetKeep, prepareKeep),
+		grid.Prepared(SetRanks, prepareRanks),
 		grid.Prepared(Edit, prepareEdit),
 		Submit.PreparedBy(r.prepareSubmit).ScatteredOver(stripes(KindSubmit)),
 		Write.PreparedBy(r.prepareWrite).ScatteredOver(stripes(KindWrite)),
@@ -67,7 +68,7 @@ func (e *routes) prepareSubmit(
 		err = onlyOwn(c, &r.Owner)
 	}
 	if err == nil {
-		err = c.Limits.Check(grid.RecordMetadataBytesBound, len(r.Metadata))
+		err = checkRecordMetadata(c, r.Metadata)
 	}
 	if err != nil {
 		return nil, out, err
@@ -87,6 +88,10 @@ func (e *routes) prepareSubmit(
 	r.Board = pack.View(s.append(room[:0]))
 	body = r.appendBody(out, by)
 	return keyOf(body[len(out):]), body, nil
+}
+
+func checkRecordMetadata(c *grid.Caller, metadata string) error {
+	return c.Limits.CheckOr(grid.RecordMetadataBytesBound, len(metadata), recordMetadataDefault)
 }
 
 func (e *routes) prepareRemove(

@@ -23,8 +23,8 @@ func TestOpsAreComplete(t *testing.T) {
 		}
 		names[op.Name], kinds[op.Kind] = true, true
 	}
-	if len(names) != 15 || len(kinds) != 15 {
-		t.Errorf("%d names, %d kinds, want 15", len(names), len(kinds))
+	if len(names) != 16 || len(kinds) != 16 {
+		t.Errorf("%d names, %d kinds, want 16", len(names), len(kinds))
 	}
 }
 

@@ -1,6 +1,7 @@
 package leaderboard
 
 import (
+	"strings"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -9,9 +10,11 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// replyBytes is the size of the largest page that fits into a frame of the binary protocol. Only
-// imported records have enough metadata to exceed it.
+// replyBytes is the size of the largest page that fits into a frame of the binary protocol.
 const replyBytes = 16<<20 - 4<<10
+
+// shortPageRecords is how many records fit a reply, however large their metadata and names are.
+const shortPageRecords = replyBytes / (RecordMetadataBytesMax + 4<<10)
 
 var errReplySize = fault.New(fault.ResourceExhausted,
 	"the records have too much metadata for one reply: request fewer records")
@@ -70,7 +73,12 @@ func (b *Boards) query(
 		if asOwner := r.readOptions(in, n); asOwner {
 			reader = &r.Owner
 		}
-		return b.around(&r, reader, out)
+		reply, err := b.around(&r, reader, out)
+		if mustShorten(r.Board, len(reply)-len(out)) {
+			r.Limit = shortPageRecords
+			return b.around(&r, reader, out)
+		}
+		return reply, err
 	case KindOwners:
 		return b.owners(in, n, reader, out)
 	case KindPage:
@@ -78,7 +86,12 @@ func (b *Boards) query(
 		if _, err := r.decode(in, n); err != nil {
 			return out, err
 		}
-		return b.page(&r, reader, out)
+		reply, err := b.page(&r, reader, out)
+		if mustShorten(r.Board, len(reply)-len(out)) {
+			r.Limit = shortPageRecords
+			return b.page(&r, reader, out)
+		}
+		return reply, err
 	case KindInfo:
 		var r InfoRequest
 		if _, err := r.decode(in, n); err != nil {
@@ -89,6 +102,12 @@ func (b *Boards) query(
 		return b.tally(in, n, reader, out)
 	}
 	return out, grid.NoCommand(unknownQuery, kind)
+}
+
+// mustShorten reports whether a page of the given size must be read again with fewer records. A
+// stripe's page fails instead, because the merge takes a short page for the end of the stripe.
+func mustShorten(key string, size int) bool {
+	return size > replyBytes && strings.IndexByte(key, 0) < 0
 }
 
 func (b *Boards) info(r *InfoRequest, reader *grid.ID, out []byte) ([]byte, error) {
@@ -142,19 +161,19 @@ func (b *Boards) page(r *PageRequest, reader *grid.ID, out []byte) ([]byte, erro
 const batch = 32
 
 // page appends a PageReply that starts at the given zero-based rank. If the period does not exist,
-// the page is empty.
+// the page is empty. Once the page exceeds replyBytes, it stops and leaves it incomplete.
 func (x *board) page(p *periodView, boardHash uint32, from, limit int, out []byte) []byte {
 	if p.period == nil {
 		return pack.AppendArray(pack.AppendUint(pack.AppendArray(out, 2), 0), 0)
 	}
-	total := p.len()
+	total, full := p.len(), len(out)+replyBytes
 	count := max(0, min(limit, total-from))
 	previous, next := total > 0 && from > 0, count > 0 && from+count < total
 	out = pack.AppendUint(pack.AppendArray(out, pageFields(next, previous)), uint64(total))
 	out = pack.AppendArray(out, count)
 	var records [batch]ranking.Line
 	first, last := beyond, ranking.Record{}
-	for at, end := from, from+count; at < end; {
+	for at, end := from, from+count; at < end && len(out) <= full; {
 		n := p.read(at, records[:min(batch, end-at)])
 		for i := range records[:n] {
 			out = p.append(x, out, &records[i], at+i)
@@ -229,7 +248,11 @@ func (b *Boards) owners(
 func (x *board) appendOwners(
 	p *periodView, in pack.Cursor, count int, out []byte,
 ) (_ []byte, found int, err error) {
+	full := len(out) + replyBytes
 	for range count {
+		if len(out) > full {
+			return out, 0, errReplySize
+		}
 		var id grid.ID
 		if err := readOwner(&in, &id); err != nil {
 			return out, 0, err

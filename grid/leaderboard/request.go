@@ -20,6 +20,7 @@ const (
 	KindWithdraw    grid.Kind = 0x0109
 	KindKeep        grid.Kind = 0x010A
 	KindEdit        grid.Kind = 0x010B
+	KindRanks       grid.Kind = 0x010C
 	KindInfo        grid.Kind = 0x0110
 	KindPage        grid.Kind = 0x0111
 	KindAround      grid.Kind = 0x0112

@@ -216,5 +216,5 @@ func (x *board) decodeRow(in *pack.Cursor) (r ranking.Line, note string, err err
 	if r.Detail != nil && !r.Detail.HasTimes() && r.Detail.Username == "" && r.Detail.Extra == 0 {
 		return r, "", errors.New("a record with a detail that says nothing")
 	}
-	return r, note, checkText("record's metadata", note, x.metadataLimit(RecordMetadataBytesMax))
+	return r, note, checkText("record's metadata", note, RecordMetadataBytesMax)
 }

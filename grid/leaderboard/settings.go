@@ -18,8 +18,8 @@ const (
 	StripedPerSlotMax      = 64                 // striped boards whose root is in one slot
 	StripesPerSlotMax      = 1 << 16            // non-root stripes in one slot
 	BoardRecordsMax        = ranking.RecordsMax // records of one board in one period
-	BoardMetadataBytesMax  = 32 << 10           // a board's metadata
-	RecordMetadataBytesMax = 14 << 10           // a record's metadata; a full page must fit a reply
+	BoardMetadataBytesMax  = 256 << 10          // a board's metadata
+	RecordMetadataBytesMax = 256 << 10          // a record's metadata
 	ScheduleBytesMax       = cron.BytesMax      // the longest reset schedule
 	PeriodsMax             = 100                // past periods of a board, unless it keeps all
 	KeepMax                = 3650 * 24 * time.Hour
@@ -27,12 +27,17 @@ const (
 	OwnersMax              = 1000 // owners named in one OwnersRequest
 	CursorBytesMax         = 64   // the longest cursor
 
-	ImportedMetadataBytesMax = 256 << 10 // the metadata of an imported board or record
-	ImportedPeriodsMax       = 100_000   // periods of an imported board, or one that keeps all
+	ImportedMetadataBytesMax = RecordMetadataBytesMax // the metadata of an imported board or record
+
+	ImportedPeriodsMax = 100_000 // periods of an imported board, or one that keeps all
 )
 
-// settings is a board's configuration, which is fixed at creation, except for keep. The tags select
-// the fields that a stripeCommand holds.
+// recordMetadataDefault is the default of record_metadata_bytes_max. It is below the maximum
+// because players write this metadata, and it stays in memory.
+const recordMetadataDefault = 64 << 10
+
+// settings is a board's configuration, which is fixed at creation, except for keep and the options.
+// The tags select the fields that a stripeCommand holds.
 type settings struct {
 	sort          Sort
 	operator      Operator
@@ -56,14 +61,6 @@ type options struct {
 }
 
 func (s *settings) isImported() bool { return s.created != 0 }
-
-// metadataLimit returns the given size limit, or the higher one that applies to imported boards.
-func (s *settings) metadataLimit(usual int) int {
-	if s.isImported() {
-		return ImportedMetadataBytesMax
-	}
-	return usual
-}
 
 // DefaultKeep returns how long a board made in the console retains a finished period: two
 // periods or one week, whichever is longer, up to KeepMax. Reset callbacks need the previous
@@ -124,7 +121,7 @@ func (s *settings) check() error {
 			return err
 		}
 	}
-	return checkText("board's metadata", s.metadata, s.metadataLimit(BoardMetadataBytesMax))
+	return checkText("board's metadata", s.metadata, BoardMetadataBytesMax)
 }
 
 // Sort is a board's sort order.

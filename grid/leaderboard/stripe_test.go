@@ -36,6 +36,8 @@ func TestClientsCannotNameStripes(t *testing.T) {
 			r.Board = key
 		case *EditRequest:
 			r.Board = key
+		case *RanksRequest:
+			r.Board = key
 		case *KeepRequest:
 			r.Board = key
 		case *InfoRequest:

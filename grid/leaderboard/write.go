@@ -19,9 +19,9 @@ func (b *Boards) writeRecord(
 		return out, err
 	}
 	if t.FeatureLevel < 3 && len(r.Username) > grid.NameBytesMax { // fail as older replicas do
-		return out, cmp.Or(checkSizesAtLevel(t, r.Board, "", ""), grid.NameTooLong(r.Username))
+		return out, cmp.Or(checkNameAtLevel(t, r.Board), grid.NameTooLong(r.Username))
 	}
-	if err := checkSizesAtLevel(t, r.Board, "record's metadata", r.Metadata); err != nil {
+	if err := ofRecord.checkAtLevel(t, r.Board, r.Metadata); err != nil {
 		return out, err
 	}
 	by, err := decodeSender(in, n, writeFields)

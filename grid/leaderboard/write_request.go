@@ -85,7 +85,7 @@ func (e *routes) prepareWrite(
 ) (key, body []byte, err error) {
 	var r WriteRequest
 	if key, err = refuseStripeKey(r.decode(in, n)); err == nil {
-		err = c.Limits.Check(grid.RecordMetadataBytesBound, len(r.Metadata))
+		err = checkRecordMetadata(c, r.Metadata)
 	}
 	if err != nil {
 		return nil, out, err

@@ -41,7 +41,7 @@ func (e *DataEvent) Key() []byte { return grid.AppendKey(nil, e.Kind, e.ID[:]) }
 
 // DecodeDataEvent reads a DataEvent.
 func DecodeDataEvent(in *pack.Cursor) (e DataEvent, err error) {
-	var room [1 + grid.StreamNameBytesMax]byte
+	var room grid.KeyBuffer
 	more := in.Fields(6)
 	key, err := grid.ReadStream(in, room[:0])
 	if err != nil {

@@ -38,7 +38,7 @@ func prepareSend(
 	if err := grid.CheckFields(n, 3); err != nil {
 		return nil, out, err
 	}
-	var room [1 + grid.StreamNameBytesMax]byte
+	var room grid.KeyBuffer
 	stream, err := grid.ReadStream(in, room[:0])
 	if err != nil {
 		return nil, out, err

@@ -37,7 +37,8 @@
 //	I3  A ticket is removed when the session of any of its players ends. A party's ticket is
 //	    also removed when the party's members change.
 //	I4  In a proposed group, every ticket accepts the group's size, and its query matches all
-//	    the other tickets. Hooks.Override is exempt from this rule.
+//	    the other tickets. With Options.OneSided, only the seed's query must. Hooks.Override is
+//	    exempt from this rule.
 //
 // # Concurrency, failure and limits
 //

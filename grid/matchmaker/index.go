@@ -23,6 +23,7 @@ type index struct {
 	recent    []posting // tickets not indexed yet, ordered by number
 	listsMade int
 	sizes
+	oneSided bool // see Options.OneSided
 
 	// These slices are indexed by waiter.place. Postings store that index instead of a pointer, so
 	// the garbage collector need not scan them.

@@ -8,7 +8,7 @@ const (
 	TicketsMax          = 1 << 20   // waiting tickets in the cluster
 	PoolBytesMax        = 512 << 20 // total size of all waiting tickets
 	CountMax            = 256       // players in a match
-	PropertiesMax       = 64        // properties per ticket
+	PropertiesMax       = 256       // properties per ticket
 	PropertiesBytesMax  = 4 << 10   // size of a ticket's properties as JSON
 	// MatchBytesMax limits the size of a ticket's properties multiplied by its maximum player
 	// count, because each player receives the properties of all players.

@@ -41,6 +41,8 @@ type Options struct {
 	Records record.Store // used to look up blocked players; may be nil
 	Hooks   func() Hooks // returns the current hooks; may be nil
 	Log     *slog.Logger
+	// OneSided requires only one ticket's query to accept the other tickets of a match.
+	OneSided bool
 }
 
 // Matcher groups tickets into matches while its node leads the ticket pool's slot (Home).
@@ -123,7 +125,7 @@ func (m *Matcher) Close() {
 
 func (m *Matcher) reset() {
 	m.index, m.backlog, m.count, m.last = newIndex(m.sizes), nil, -1, 0
-	m.cut = make(map[int64]bool)
+	m.cut, m.oneSided = make(map[int64]bool), m.OneSided
 	m.due = btree.NewBTreeGOptions(func(a, b *waiter) bool {
 		return a.due < b.due || a.due == b.due && a.number < b.number
 	}, btree.Options{NoLocks: true})
@@ -219,7 +221,7 @@ func (m *Matcher) nextDue(now int64) *waiter {
 		if w.due != 0 || w.searched || w.number >= now-newTicketAge.Microseconds() {
 			return w
 		}
-		m.schedule(w, w.nextSearch(now))
+		m.schedule(w, m.nextSearch(w, now))
 		m.backlog = append(m.backlog, w.number)
 	}
 	for n := len(m.backlog); n > 0; n-- {
@@ -237,7 +239,7 @@ func (m *Matcher) nextDue(now int64) *waiter {
 //
 // Removing other tickets does not trigger a retry, even if the last search hit a limit and missed a
 // possible group.
-func (w *waiter) nextSearch(now int64) int64 {
+func (m *Matcher) nextSearch(w *waiter, now int64) int64 {
 	at := int64(never)
 	if w.stage < len(w.Wider) {
 		at = w.number + w.Wider[w.stage].After.Microseconds()
@@ -247,6 +249,11 @@ func (w *waiter) nextSearch(now int64) int64 {
 	}
 	if w.resume != nil {
 		at = min(at, now+time.Second.Microseconds())
+	}
+	// A newer ticket's search does not find this one unless its own query accepts it. So this one
+	// keeps searching while its patience lasts, as on Nakama, with pauses that double.
+	if end := w.patienceEnd(); m.OneSided && end > now {
+		at = min(at, end, now+max(now-w.number, time.Second.Microseconds()))
 	}
 	return at
 }

@@ -334,3 +334,65 @@ func TestAScriptChooses(t *testing.T) {
 	}
 	t.Errorf("pushed %+v", all)
 }
+
+func TestOneSided(t *testing.T) {
+	const second = time.Second
+	picky := func(size, skill int) Ticket { return skilled(size, skill, 99, 99) }
+	for name, steps := range map[string][]step{
+		"the newer ticket accepts": {{who(1), picky(2, 5), 0, ""}, {who(2), skilled(2, 1, 5, 5), 0, "[1 2]"}},
+		"the older ticket accepts": {{who(1), skilled(2, 1, 5, 5), 0, ""}, {who(2), picky(2, 5), 0, ""},
+			{pass: second, want: "[1 2]"}},
+		"until its patience ends": {{who(1), skilled(2, 1, 5, 5), 0, ""}, {pass: PatienceDefault},
+			{who(2), picky(2, 5), 0, ""}, {pass: 2 * PatienceDefault}},
+		"partners need not agree": {{who(1), picky(3, 5), 0, ""}, {who(2), picky(3, 6), 0, ""},
+			{who(3), picky(3, 7), 0, ""}, {who(4), skilled(3, 1, 6, 7), 0, "[2 3 4]"}},
+		"sizes must agree": {{who(1), picky(3, 5), 0, ""}, {who(2), skilled(2, 1, 5, 5), second, ""}},
+	} {
+		w := newWorld(t)
+		w.matcher.OneSided = true
+		for i, s := range steps {
+			if len(s.who) > 0 {
+				_, err := w.add(s.t, s.who...)
+				w.must(err)
+			}
+			if got := fmt.Sprint(w.groups(w.pass(s.pass))); got != "["+s.want+"]" {
+				t.Errorf("%s, step %d: %s, want [%s]", name, i, got, s.want)
+			}
+		}
+	}
+}
+
+// TestNoOneSidedPairIsWrongOrMissed checks that the index hides no ticket that rejects the searching one.
+func TestNoOneSidedPairIsWrongOrMissed(t *testing.T) {
+	either := func(a, b *entry) bool {
+		return suit([]*entry{a, b.acceptingAll()}) || suit([]*entry{a.acceptingAll(), b})
+	}
+	rapid.Check(t, func(t *rapid.T) {
+		w, added := newWorld(t), map[grid.ID]*entry{}
+		w.matcher.OneSided = true
+		for s := range grid.SessionID(14) {
+			x := drawTicket(t)
+			x.Min, x.Max, x.Query = 2, 2, x.Query+" +properties.r:x"
+			id, err := w.add(x, s+1)
+			w.must(err)
+			_, added[id], _ = w.pool.tickets.Max()
+			for _, m := range w.pass(0) {
+				if !either(added[m.Entrants[0].Ticket], added[m.Entrants[1].Ticket]) {
+					t.Fatalf("a wrong match: %+v", m)
+				}
+			}
+		}
+		w.pass(time.Second + time.Millisecond)
+		left := w.pool.tickets.Values()
+		for i, a := range left {
+			if slices.ContainsFunc(left[:i], func(b *entry) bool { return either(a, b) }) {
+				t.Fatalf("%+v has a partner, and still waits", a.Ticket)
+			}
+		}
+	})
+}
+
+func (e entry) acceptingAll() *entry {
+	e.Query = "*"
+	return &e
+}

@@ -235,7 +235,7 @@ func TestRefusedTickets(t *testing.T) {
 		"together":              {Min: 2, Max: 2, Query: long(QueriesBytesMax)},
 		"must be a JSON object": {Min: 2, Max: 2, Properties: "[1]"},
 		"strings or numbers":    {Min: 2, Max: 2, Properties: `{"a":[1]}`},
-		"properties (65)":       {Min: 2, Max: 2, Properties: "{" + many + `"a":1}`},
+		"properties (257)":      {Min: 2, Max: 2, Properties: "{" + many + `"a":1}`},
 		"up to 4096":            {Min: 2, Max: 2, Properties: long(PropertiesBytesMax)},
 		"up to 1024":            {Min: 2, Max: CountMax, Properties: long(1024)},
 	} {

@@ -90,7 +90,7 @@ func (m *Matcher) searchDue(choice bool) (groups [][]*waiter, more bool) {
 			m.cut[w.number] = true
 			m.totals.cutOff.Add(1)
 		}
-		next := w.nextSearch(s.now)
+		next := m.nextSearch(w, s.now)
 		if choice && len(some) > 0 {
 			next = min(next, s.now+time.Second.Microseconds()<<min(w.tries, 2))
 			w.tries++

@@ -21,6 +21,7 @@ type scan struct {
 	seed  *waiter
 	steps int
 
+	offers  uint64 // the seed's Bloom filter, or all bits if other tickets need not accept the seed
 	take    func(*waiter) bool
 	reading int // number of the set of posting lists being read
 	room    int // how many more tickets this set of posting lists may contribute
@@ -43,6 +44,9 @@ func (s *scan) each(limit int, take func(*waiter) (taken bool)) {
 	s.seed.resume, s.take, s.looked = nil, take, 0
 	s.shapes.search++
 	s.steps += s.seed.parse()
+	if s.offers = s.seed.offers; s.oneSided {
+		s.offers = math.MaxUint64
+	}
 	for _, l := range s.lists {
 		if s.reading, s.room = l.number, limit; l.number >= from.lists && s.seed.resume == nil {
 			s.read(l, from)
@@ -76,7 +80,7 @@ func (s *scan) read(l *lists, resume position) {
 }
 
 func (s *scan) readRecent(resume position) {
-	offers, needs, recent := s.seed.offers, s.seed.needs, s.recent
+	offers, needs, recent := s.offers, s.seed.needs, s.recent
 	if resume.lists == amongRecent {
 		next, _ := s.findRecent(resume.number)
 		recent = recent[next:]
@@ -105,7 +109,7 @@ func (s *scan) cutsOff(p *posting) bool {
 // look adds a ticket to the batch of possible partners, unless a cheap check rules it out. The
 // check uses the ticket's Bloom filters and the cached result for its kind of query.
 func (s *scan) look(p *posting) {
-	if s.looked++; p.suits(s.seed.offers, s.seed.needs) && p.place != s.seed.place &&
+	if s.looked++; p.suits(s.offers, s.seed.needs) && p.place != s.seed.place &&
 		!s.shapes.refuses(p.shape) {
 		if s.batch = append(s.batch, *p); len(s.batch) == batchMax {
 			s.sift()
@@ -114,6 +118,9 @@ func (s *scan) look(p *posting) {
 }
 
 func (s *scan) holds(shape int32) bool {
+	if s.oneSided {
+		return true
+	}
 	is, steps := s.shapes.holds(shape, s.seed)
 	s.steps += steps
 	return is
@@ -130,7 +137,8 @@ func (s *scan) sift() {
 	}
 	for i := 0; i < len(batch) && s.room > 0; i++ {
 		p, other := &batch[i], &s.sifted[i]
-		if other.refuses(own) || own.refuses(other) || s.cutsOff(p) || !s.holds(p.shape) {
+		if !s.oneSided && other.refuses(own) || own.refuses(other) || s.cutsOff(p) ||
+			!s.holds(p.shape) {
 			continue
 		}
 		// Keep the ticket parsed, because it is likely to be a candidate again.

@@ -129,15 +129,22 @@ func (s *search) compatible(a, b *waiter) (score float64, is bool) {
 	if max(a.Min, b.Min, len(a.members)+len(b.members)) > min(a.Max, b.Max) {
 		return 0, false
 	}
-	s.steps += a.query.Cost(b.properties)
-	if score, is = a.query.Match(b.properties); !is {
+	if score, is = s.match(a, b); !is {
 		return 0, false
 	}
-	s.steps += b.query.Cost(a.properties)
-	if _, is = b.query.Match(a.properties); !is {
+	if _, is = s.match(b, a); !is {
 		return 0, false
 	}
 	return score, !a.excludes(b) && !b.excludes(a)
+}
+
+// match evaluates a's query on b. In a one-sided search, only the seed's query can reject a ticket.
+func (s *search) match(a, b *waiter) (score float64, is bool) {
+	if s.oneSided && a != s.seed {
+		return 0, true
+	}
+	s.steps += a.query.Cost(b.properties)
+	return a.query.Match(b.properties)
 }
 
 func (w *waiter) excludes(other *waiter) bool {
@@ -284,11 +291,10 @@ func (s *search) rivals(a, b *waiter) bool {
 	if n := len(a.members); n == len(b.members) && 2*n > s.seed.Max {
 		return true
 	}
-	s.steps += 1 + a.query.Cost(b.properties)
-	if _, is := a.query.Match(b.properties); is {
+	s.steps++
+	if _, is := s.match(a, b); is {
 		return false
 	}
-	s.steps += b.query.Cost(a.properties)
-	_, is := b.query.Match(a.properties)
+	_, is := s.match(b, a)
 	return !is
 }

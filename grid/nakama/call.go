@@ -28,6 +28,7 @@ type Service struct {
 	Social signin.Providers
 	// SingleSession makes a login end the player's earlier sessions.
 	SingleSession bool
+	Unranked      Unranked
 	// HookResultBytesMax limits the size of a request that a before hook returns.
 	HookResultBytesMax int
 	// Context returns the context for one operation. A call may run several operations, and each

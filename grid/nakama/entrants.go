@@ -25,6 +25,7 @@ func getTournament(c *Call, name string) (tournament.Tournament, error) {
 
 func tournamentInfo(c *Call, name string) (leaderboard.InfoReply, error) {
 	t, err := getTournament(c, name)
+	t.Info.Unranked = t.Info.Unranked || c.Unranked.Has(name)
 	return t.Info, err
 }
 

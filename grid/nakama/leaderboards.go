@@ -34,6 +34,7 @@ func boardInfo(c *Call, board string) (leaderboard.InfoReply, error) {
 	if isMissing(err) {
 		err = errNoBoard
 	}
+	info.Unranked = info.Unranked || c.Unranked.Has(board)
 	return info, err
 }
 

@@ -93,10 +93,19 @@ func (q *recordPage) period(board string, info *leaderboard.InfoReply) Period {
 	return Period{board, cmp.Or(valueOr(q.Expiry, 0), info.End), info.Tournament}
 }
 
-// omitsRanks reports whether the period is a past or unranked one of an imported board. Nakama does
-// not count the records of such a period, and reports their ranks only in pages from the top.
+// Unranked lists the boards whose ranks are hidden from Nakama's API and from modules, whatever
+// the boards' own settings are. The name "*" stands for all boards.
+type Unranked []string
+
+// Has reports whether the list includes a board.
+func (u Unranked) Has(board string) bool {
+	return slices.Contains(u, board) || slices.Contains(u, "*")
+}
+
+// omitsRanks reports whether the board is unranked, or the period is a past one of an imported
+// board. Nakama does not count such records, and reports their ranks only in pages from the top.
 func (p Period) omitsRanks(info *leaderboard.InfoReply) bool {
-	return info.Created != 0 && (info.Unranked || p.Expiry != info.End)
+	return info.Unranked || info.Created != 0 && p.Expiry != info.End
 }
 
 // clearRanks removes the ranks of records that were looked up by owner, if Nakama omits them.
@@ -111,7 +120,7 @@ func (p Period) clearRanks(info *leaderboard.InfoReply, records []leaderboard.Re
 func newRecordList(
 	c *Call, p Period, page *leaderboard.PageReply, info *leaderboard.InfoReply,
 ) recordList {
-	if info.Unranked || p.omitsRanks(info) {
+	if p.omitsRanks(info) {
 		page.Total = 0
 	}
 	return recordList{

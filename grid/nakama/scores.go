@@ -43,7 +43,9 @@ func (s *score) request(board string) (*leaderboard.WriteRequest, error) {
 // the write.
 func writtenRecord(c *Call, p Period, reply *leaderboard.WriteReply) LeaderboardRecord {
 	r := &reply.Record
-	if r.Rank == 0 && !reply.Unranked {
+	if c.Unranked.Has(p.Board) {
+		r.Rank = 0
+	} else if r.Rank == 0 && !reply.Unranked {
 		r = cmp.Or(ownRecord(c, p.Board), r)
 	}
 	return recordFor(c, p, r)

@@ -43,7 +43,7 @@ func Add(tx *outbox.Tx, n *Notification, users ...grid.ID) (err error) {
 }
 
 // store stores a notification for each user, and returns the users to notify. A backend
-// notification is skipped for users who already have it. If a user then has more than KeptMax
+// notification is skipped for users who already have it. If a user then has too many
 // notifications from the same origin (backend or players), the oldest is evicted.
 func (n *Notification) store(tx record.Tx, users []grid.ID) (fresh []grid.ID, err error) {
 	keys, from := make([][]record.Value, len(users)), n.origin()
@@ -67,7 +67,7 @@ func (n *Notification) store(tx record.Tx, users []grid.ID) (fresh []grid.ID, er
 		if c.last++; there[i] == nil {
 			c.kept[from]++
 		}
-		if c.kept[from] > KeptMax {
+		if int(c.kept[from]) > from.keptMax() {
 			c.kept[from]--
 			oldest, err := tx.Scan(Table, record.Range{Index: byOrigin, Limit: 1,
 				Prefix: []record.Value{record.UUID(user), record.Uint(uint64(from))}})

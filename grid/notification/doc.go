@@ -37,9 +37,9 @@
 //
 //	I1  Sequence numbers are never reused while the account exists, so a client that continues
 //	    from its last cursor misses nothing.
-//	I2  A user has at most KeptMax stored notifications per origin. A new one evicts the oldest
-//	    of the same origin, so players cannot displace a reward from the backend. A user who was
-//	    imported with more keeps that many.
+//	I2  A user has at most KeptMax or BackendKeptMax stored notifications per origin. A new one
+//	    evicts the oldest of the same origin, so players cannot displace a reward from the
+//	    backend. A user who was imported with more keeps that many.
 //	I3  Ids are unique per user. Resending a backend notification has no effect. Repeating a
 //	    player action replaces its notification and makes it the newest, so there is at most one
 //	    per sender, code and group.

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"slices"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/internal/tables"
@@ -27,10 +26,11 @@ func (l *ImportedList) Add(n *Notification) *record.Row {
 	return n.row(l.User, l.count.last)
 }
 
-// CountRow returns the user's row of Counts, and reports whether a count exceeds KeptMax.
+// CountRow returns the user's row of Counts, and reports whether a count exceeds its limit.
 func (l *ImportedList) CountRow() (row *record.Row, overLimit bool) {
 	l.count.user = l.User
-	return l.count.row(), slices.Max(l.count.kept[:]) > KeptMax
+	return l.count.row(),
+		l.count.kept[fromBackend] > BackendKeptMax || l.count.kept[fromPlayers] > KeptMax
 }
 
 // lastSeen converts a cursor that Nakama issued to the sequence number after which the list

@@ -3,9 +3,11 @@ package notification
 import "time"
 
 const (
-	// KeptMax is the maximum number of stored notifications per user, counted separately for the
-	// backend, for player actions and for broadcasts.
+	// KeptMax is the maximum number of stored notifications per user, counted separately for
+	// player actions and for broadcasts.
 	KeptMax = 1000
+	// BackendKeptMax is the maximum number of a user's stored notifications from the backend.
+	BackendKeptMax = 10_000
 	// ContentBytesMax is the size of content that any server accepts. The setting
 	// metadata_bytes_max usually allows more.
 	ContentBytesMax = 32 << 10

@@ -200,10 +200,10 @@ func TestKeptForAll(t *testing.T) {
 	}
 }
 
-// TestOldestGo checks that only the newest KeptMax notifications are kept.
+// TestOldestGo checks that only the newest BackendKeptMax notifications are kept.
 func TestOldestGo(t *testing.T) {
 	w := newWorld(t)
-	for i := range notification.KeptMax + 2 {
+	for i := range notification.BackendKeptMax + 2 {
 		w.send(sample(fmt.Sprint(i)), ann.User)
 	}
 	count, from := 0, ""
@@ -218,7 +218,7 @@ func TestOldestGo(t *testing.T) {
 		count += strings.Count(got, " ")
 		cursor = next
 	}
-	if count != notification.KeptMax || from != "2" {
+	if count != notification.BackendKeptMax || from != "2" {
 		t.Errorf("%d are left, from %s on", count, from)
 	}
 	for range 2 {

@@ -28,6 +28,14 @@ const (
 	fromPlayers origin = 1
 )
 
+// keptMax returns how many of a user's notifications from this origin are stored.
+func (o origin) keptMax() int {
+	if o == fromBackend {
+		return BackendKeptMax
+	}
+	return KeptMax
+}
+
 func (n *Notification) origin() origin {
 	if n.Code < 0 {
 		return fromPlayers

@@ -69,7 +69,7 @@ func appendID(b []byte, party grid.ID) []byte {
 
 // readID reads a party id, which is encoded as the party's stream.
 func readID(in *pack.Cursor) (party grid.ID, err error) {
-	var room [1 + grid.StreamNameBytesMax]byte
+	var room grid.KeyBuffer
 	key, err := grid.ReadStream(in, room[:0])
 	if err != nil {
 		return party, err

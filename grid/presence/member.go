@@ -2,6 +2,7 @@ package presence
 
 import (
 	"encoding/binary"
+	"strings"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/pack"
@@ -33,7 +34,7 @@ const (
 
 // The sizes of the stack buffers in which rows are built. Longer values use the heap.
 const (
-	keyRoom   = 1 + grid.StreamNameBytesMax + 10
+	keyRoom   = len(grid.KeyBuffer{}) + 10
 	valueRoom = 256
 )
 
@@ -48,11 +49,20 @@ func memberKey(b, key []byte, in part, session grid.SessionID) string {
 // value builds the rest of the row of a presence on the given stream, in the empty buffer b.
 func (m *member) value(b, key []byte) string {
 	b = binary.BigEndian.AppendUint64(append(b, m.user[:]...), uint64(m.origin))
-	return pack.View(append(append(b, m.text...), byte(len(key))))
+	return pack.View(append(append(b, m.text...), byte(min(len(key), longKey))))
 }
 
+// longKey, as the key length in a row's last byte, means that the key ends at the first zero byte.
+// Only text names are so long, and they have no control characters.
+const longKey = 255
+
 // streamOf returns the stream key in a presence's row.
-func streamOf(row string) string { return row[:row[len(row)-1]] }
+func streamOf(row string) string {
+	if n := row[len(row)-1]; n < longKey {
+		return row[:n]
+	}
+	return row[:strings.IndexByte(row, 0)]
+}
 
 // isOn reports whether row, which may be "", is a presence on the stream with the given key.
 func isOn(row string, key []byte) bool { return row != "" && streamOf(row) == string(key) }

@@ -171,7 +171,7 @@ func TestOpsAreReads(t *testing.T) {
 // TestRefusals checks that invalid messages return a descriptive error and change nothing.
 func TestRefusals(t *testing.T) {
 	const none = "c0"
-	longName := hex.EncodeToString(pack.AppendString([]byte{0x92, 2}, strings.Repeat("n", 129)))
+	longName := hex.EncodeToString(pack.AppendString([]byte{0x92, 2}, strings.Repeat("n", 513)))
 	status := hex.EncodeToString(pack.AppendString(nil, strings.Repeat("s", StatusBytesMax+1)))
 	for _, c := range []struct {
 		kind grid.Kind
@@ -183,7 +183,7 @@ func TestRefusals(t *testing.T) {
 		{KindList, "93" + hexStream + none + "65", "ask for 1 to 100"},
 		{KindList, "93" + hexStream + "c40101" + "01", "session id"},
 		{KindList, "93" + hexStream + "05" + "01", "want bytes"},
-		{KindList, "93" + longName + none + "01", "use 1 to 128"},
+		{KindList, "93" + longName + none + "01", "use 1 to 512"},
 		{KindList, "93" + hexStream, "got the end"},
 		{KindCount, "90", "needs at least 1"},
 		{KindCount, "919207a26562", "no kind of stream 7"},
@@ -196,7 +196,7 @@ func TestRefusals(t *testing.T) {
 		{KindEnter, "96" + hexKey + hexSession + hexUser + "0101" + "a1ff", "not UTF-8"},
 		{KindEnter, "96" + hexKey + hexSession + hexUser[:len(hexUser)-2] + "0b" + "0101c0", "cannot be so as"},
 		{KindLeave, "91" + hexKey, "at least 2 elements"},
-		{KindLeave, "92c40102" + hexSession, "use 1 to 128"},
+		{KindLeave, "92c40102" + hexSession, "use 1 to 512"},
 		{KindLeave, "92" + hexKey + "c0", "want bytes"},
 		{KindLeave, "c0", "want an array"},
 		{0x0303, "90", "no query 0x0303"},

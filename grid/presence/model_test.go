@@ -42,6 +42,7 @@ type clone struct {
 
 func (w *world) step(t *rapid.T) {
 	key := rapid.SampledFrom([][]byte{room("hall"), room("größe"), status(1),
+		room(strings.Repeat("a", 253)), room(strings.Repeat("a", 254)), room(strings.Repeat("a", 510)),
 		grid.AppendKey(nil, grid.StreamCustom, "hall")}).Draw(t, "stream")
 	who := rapid.IntRange(0, w.people-1).Draw(t, "who")
 	// Mass joins and leaves split and merge the pages that hold a stream's members.

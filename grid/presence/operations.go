@@ -39,8 +39,7 @@ func prepareList(
 	if err = cmp.Or(grid.CheckFields(n, 3), err); err != nil {
 		return nil, out, err
 	}
-	body = appendListQuery(out, q)
-	return body[len(out)+keyAt:][:len(q.key)], body, nil
+	return grid.Routed(out, appendListQuery(out, q))
 }
 
 func prepareCount(
@@ -50,9 +49,5 @@ func prepareCount(
 	if err = cmp.Or(grid.CheckFields(n, 1), err); err != nil {
 		return nil, out, err
 	}
-	body = appendCountQuery(out, countQuery{stream})
-	return body[len(out)+keyAt:], body, nil
+	return grid.Routed(out, appendCountQuery(out, countQuery{stream}))
 }
-
-// keyAt is the offset of the stream key in a query, after the array header and the key's own.
-const keyAt = 1 + 2

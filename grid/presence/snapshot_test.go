@@ -74,7 +74,7 @@ func TestDecodeRefuses(t *testing.T) {
 		"no array":             {chunk("07"), "want an array"},
 		"stream without kind":  {chunk("9101", "92c40001"), "without a kind"},
 		"stream of no kind":    {chunk("9101", "92c4020761", "01"), "no kind of stream 7"},
-		"stream unnamed":       {chunk("9101", "92c40102", "01"), "use 1 to 128"},
+		"stream unnamed":       {chunk("9101", "92c40102", "01"), "use 1 to 512"},
 		"empty stream":         {chunk("9101", "92"+hexKey+"00"), "from 1 to"},
 		"too large stream":     {chunk("9101", "92"+hexKey+"ce00100001"), "from 1 to 1048576"},
 		"streams not sorted":   {chunk("9102", one, member, "92c40302656101", member), "does not follow"},

@@ -51,7 +51,10 @@ func (s *Streams) Present(key []byte, session grid.SessionID) bool {
 		s.lookUp(key, hiddenPart, session).session != 0
 }
 
-func countsKey(b, key []byte) string { return pack.View(append(append(b, byte(len(key))), key...)) }
+// countsKey starts with the length, because no key of a packed.Table may be a prefix of another.
+func countsKey(b, key []byte) string {
+	return pack.View(append(binary.AppendUvarint(b, uint64(len(key))), key...))
+}
 
 // several returns a stream that has more than one presence, or else the zero stream.
 func (s *Streams) several(key []byte) (x stream) {

@@ -43,8 +43,13 @@ type invocation struct {
 }
 
 func (r *Runtime) newInvocation(k nk.Key, by *grid.Caller) *invocation {
-	return &invocation{Call: Call{Key: k, Caller: by, Limits: r.options.Limits},
+	c := &invocation{Call: Call{Key: k, Caller: by, Limits: r.options.Limits},
 		runtime: r, handler: r.handlers[k]}
+	// Only requests have a trace id, as on Nakama. A repeated job must see the same values.
+	if k.Mode == nk.Before || k.Mode == nk.After {
+		c.trace = r.traces.next()
+	}
+	return c
 }
 
 // player returns the ID of the player who made the call, or zero for the backend.

@@ -32,6 +32,7 @@ func (s *Site) Variables(yield func(name, value string) bool) {
 type Origin struct {
 	Caller            *grid.Caller
 	Mode, Name, Query string
+	trace             trace
 }
 
 // ContextWriter builds the context argument of a script function. Names are spelled as in Lua.
@@ -50,6 +51,9 @@ type ContextWriter interface {
 func WriteContext[W ContextWriter](w W, o Origin) {
 	peer := cmp.Or(o.Caller.Peer, new(grid.Peer))
 	writeText(w, "execution_mode", o.Mode)
+	if o.trace.of != nil && w.Wants("trace_id") {
+		w.SetText("trace_id", o.trace.id())
+	}
 	if w.Wants("headers") {
 		var headers map[string][]string
 		if o.Mode == nk.RPC {

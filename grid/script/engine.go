@@ -11,6 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid/account/signin"
 	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/script/backend"
 	"github.com/thronggrid/throng/grid/script/cache"
 	"github.com/thronggrid/throng/grid/script/gamesql"
@@ -42,6 +43,12 @@ type Options struct {
 	Cores   int              // the node's CPU cores, which limit bcrypt hashes; optional
 	Social  signin.Providers // verifies social logins; optional
 	Site    Site
+	// Unranked lists boards whose ranks modules do not see.
+	Unranked nakama.Unranked
+	// WholeObjects makes storage indexes return whole objects, even if registered as index-only.
+	WholeObjects bool
+	// ErrorTraces adds a failed script's stack trace to the error that its client gets.
+	ErrorTraces bool
 	// Go is the module that is compiled into the server, or nil. It takes precedence over scripts.
 	Go *Program
 
@@ -57,6 +64,7 @@ type Engine struct {
 	options Options
 	shared  nk.Host
 	counts  counts
+	traces  traces
 	nanos   func() int64 // a monotonic clock
 	values  sync.Map     // the node-wide values created by the Shared function, keyed by type
 }
@@ -81,7 +89,8 @@ func NewEngine(o Options) *Engine {
 	}
 	return &Engine{options: o, nanos: clock.Nanos(), shared: nk.Host{
 		Node: backend.Node{Now: o.Now, Log: o.Log, Clock: clock.Real(), Level: o.Level,
-			Social: o.Social, Senders: make(chan struct{}, backend.SendersMax)},
+			Social: o.Social, Unranked: o.Unranked,
+			Senders: make(chan struct{}, backend.SendersMax)},
 		Cache: cache.New(o.Now), Series: o.Series, SQL: o.SQL, Config: o.Config,
 		Web: web.New(o.Web, o.Budgets), Bcrypt: o.Budgets.Get(bcryptBudget(o.Cores))}}
 }

@@ -89,6 +89,9 @@ func (r *Runtime) Fail(function string, err error) error {
 		return thrown(e.Code, "")
 	}
 	log.Warn("a script failed", "error", e.Error())
+	if r.options.ErrorTraces {
+		return thrown(fault.Internal, Explain(e).Error())
+	}
 	return thrown(fault.Internal, e.Message)
 }
 

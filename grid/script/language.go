@@ -111,9 +111,12 @@ type Call struct {
 	// the types that package callback lists.
 	Args    []any
 	Results int // how many values the caller reads
+
+	trace trace
 }
 
 // Origin returns the data from which the call's context argument is built.
 func (c *Call) Origin() Origin {
-	return Origin{Caller: c.Caller, Mode: c.Key.Mode, Name: c.Key.Name, Query: c.Query}
+	return Origin{Caller: c.Caller, Mode: c.Key.Mode, Name: c.Key.Name, Query: c.Query,
+		trace: c.trace}
 }

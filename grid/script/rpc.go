@@ -36,7 +36,8 @@ func (r *Runtime) Call(
 		return "", function.ErrNone
 	}
 	c := idleRPCs.Get().(*rpc)
-	c.Call = Call{Key: k, Caller: by, Limits: r.options.Limits, Payload: payload, Query: query}
+	c.Call = Call{Key: k, Caller: by, Limits: r.options.Limits, Payload: payload, Query: query,
+		trace: r.traces.next()}
 	c.runtime, c.handler, c.ctx, c.name = r, h, onBehalfOf(ctx, by), name
 	err := c.enter(c.ctx, c.use)
 	reply := c.reply

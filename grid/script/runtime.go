@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/grid/script/callback"
 	"github.com/thronggrid/throng/grid/script/job"
@@ -35,7 +36,8 @@ func (e *Engine) New(m *Modules) *Runtime {
 	r := &Runtime{Engine: e, services: e.shared, handlers: make(map[nk.Key]*handler)}
 	r.services.Files, r.services.CheckMatch = m.files, r.checkMatch
 	r.Set = callback.Set{Runtime: r, Host: &r.services, Registered: make(map[nk.Key]bool),
-		Schedules: make(map[string]string), JobTime: e.options.JobTime}
+		Schedules: make(map[string]string), JobTime: e.options.JobTime,
+		WholeObjects: e.options.WholeObjects}
 	env := &Environment{&r.services, e.options.Limits, e.options.Site, e}
 	if p := e.options.Go; p != nil {
 		r.languages = append(r.languages, &language{p, p.New(env)})
@@ -69,6 +71,9 @@ type Node struct {
 // as storage writes.
 func (r *Runtime) Start(n Node) error {
 	r.services.Calls = job.WithHistory(n.Calls)
+	if c, is := n.Calls.(*call.Client); is {
+		r.services.StateLimits = c.StateLimits
+	}
 	r.services.Logins, r.services.Gateways = n.Logins, n.Gateways
 	r.services.Stores = n.Stores
 	if n.Starting != nil {

@@ -64,7 +64,7 @@ func prepareJoin(
 	if err = cmp.Or(err, c.Limits.Check(grid.StatusBytesBound, len(r.status))); err != nil {
 		return nil, out, err
 	}
-	return routed(out, appendJoinBody(out, r))
+	return grid.Routed(out, appendJoinBody(out, r))
 }
 
 // StreamsOf returns the maximum number of streams per session under the given limits.
@@ -79,7 +79,7 @@ func prepareLeave(
 	if err != nil {
 		return nil, out, err
 	}
-	return routed(out, appendLeaveBody(out, r))
+	return grid.Routed(out, appendLeaveBody(out, r))
 }
 
 // readLeave reads the user, session and stream that start a JoinRequest or LeaveRequest. The
@@ -112,6 +112,7 @@ func (s *Sessions) named(r *leaveBody) (all []entry, err error) {
 
 func (s *Sessions) join(t *grid.Turn, r joinBody) (JoinReply, error) {
 	all, err := s.named(&r.leaveBody)
+	err = cmp.Or(t.CheckStream(r.key), err)
 	for _, e := range all {
 		if err == nil && r.removals != uncounted && r.removals != uint64(e.removals) {
 			err = errRemoved
@@ -136,7 +137,7 @@ var errLeft = fault.New(fault.PermissionDenied,
 
 func (s *Sessions) leaveFor(t *grid.Turn, r leaveBody) (JoinReply, error) {
 	all, err := s.named(&r)
-	if err != nil {
+	if err = cmp.Or(t.CheckStream(r.key), err); err != nil {
 		return JoinReply{}, err
 	}
 	left := 0

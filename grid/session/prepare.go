@@ -31,7 +31,7 @@ func prepareList(c *grid.Caller, r ListRequest) (ListRequest, error) {
 
 // keyRoom is a stack buffer for a stream key. The requests that join and leave streams are read by
 // hand, because a generated decoder would allocate the key.
-type keyRoom [1 + grid.StreamNameBytesMax]byte
+type keyRoom grid.KeyBuffer
 
 func prepareTrack(
 	c *grid.Caller, in *pack.Cursor, n int, out []byte,
@@ -50,7 +50,7 @@ func prepareTrack(
 	if err != nil {
 		return nil, out, err
 	}
-	return routed(out, appendTrackBody(out, r))
+	return grid.Routed(out, appendTrackBody(out, r))
 }
 
 // checkTrack validates a join to any stream. A player must be hidden on another user's status
@@ -75,7 +75,7 @@ func prepareUntrack(
 	if err != nil {
 		return nil, out, err
 	}
-	return routed(out, appendUntrackBody(out, r))
+	return grid.Routed(out, appendUntrackBody(out, r))
 }
 
 // readUntrack reads the stream that starts a TrackRequest or UntrackRequest, and adds the caller.
@@ -99,14 +99,6 @@ func prepareEnd(c *grid.Caller, r EndRequest) (b endBody, err error) {
 			"specify which of the user's sessions to end: see session.list")
 	}
 	return endBody{r.User, r.Session, 0, c.Origin, c.Conn}, nil
-}
-
-// routed returns the results of a grid.Prepare that has appended a command to out, giving body. The
-// routing key is the user id that starts the command.
-func routed(out, body []byte) (key, _ []byte, _ error) {
-	in := pack.NewCursor(body[len(out):])
-	in.Array()
-	return in.Bytes(), body, nil
 }
 
 // onlyOwn sets *user to the caller if it is zero. It returns an error if a player names another

@@ -2,6 +2,7 @@ package session
 
 import (
 	"bytes"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"unsafe"
@@ -10,14 +11,25 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// streams holds a session's stream keys in join order, each prefixed by a length byte.
+// streams holds a session's stream keys in join order, each prefixed by a length byte. After the
+// byte longKey, two more bytes hold the length.
 type streams string
+
+const longKey = 255
+
+// span returns where the first stream key starts and ends.
+func (s streams) span() (from, to int) {
+	if s[0] != longKey {
+		return 1, 1 + int(s[0])
+	}
+	return 3, 3 + int(s[1])<<8 + int(s[2])
+}
 
 // first returns the first stream key and the remaining keys. The key aliases s and must not be
 // modified.
 func (s streams) first() (key []byte, rest streams) {
-	n := 1 + int(s[0])
-	return unsafe.Slice(unsafe.StringData(string(s[1:n])), n-1), s[n:]
+	from, to := s.span()
+	return unsafe.Slice(unsafe.StringData(string(s[from:to])), to-from), s[to:]
 }
 
 // all yields the stream keys in join order. The keys alias s and must not be modified.
@@ -34,7 +46,8 @@ func (s streams) all(yield func(key []byte) bool) {
 func (s streams) count() int {
 	n := 0
 	for ; s != ""; n++ {
-		s = s[1+int(s[0]):]
+		_, to := s.span()
+		s = s[to:]
 	}
 	return n
 }
@@ -67,14 +80,26 @@ func (s streams) find(key []byte) int {
 
 // with returns a copy of s with key appended, which it builds in the empty buffer b.
 func (s streams) with(b, key []byte) streams {
-	b = append(append(b, s...), byte(len(key)))
+	if b = append(append(b, s...), byte(min(len(key), longKey))); len(key) >= longKey {
+		b = binary.BigEndian.AppendUint16(b, uint16(len(key)))
+	}
 	return streams(pack.View(append(b, key...)))
 }
 
 // without returns a copy of s without the key at the given offset, which it builds in the empty
 // buffer b.
 func (s streams) without(b []byte, at int) streams {
-	return streams(pack.View(append(append(b, s[:at]...), s[at+1+int(s[at]):]...)))
+	_, rest := s[at:].first()
+	return streams(pack.View(append(append(b, s[:at]...), rest...)))
+}
+
+// isCutOff reports whether s ends within its first stream key.
+func (s streams) isCutOff() bool {
+	if s[0] == longKey && len(s) < 3 {
+		return true
+	}
+	_, to := s.span()
+	return len(s) < to
 }
 
 // readStreams validates a stream list from a snapshot. The result aliases b.
@@ -84,7 +109,7 @@ func readStreams(b []byte) (streams, error) {
 		if n == SocketStreamsMax+FollowedMax {
 			return "", fmt.Errorf("more than %d streams", n)
 		}
-		if len(rest) < 1+int(rest[0]) {
+		if rest.isCutOff() {
 			return "", errors.New("streams that are cut off")
 		}
 		at := len(s) - len(rest)

@@ -33,6 +33,12 @@ var (
 // IsVersionError reports whether a write failed its version check.
 func IsVersionError(err error) bool { return errors.Is(err, errVersion) }
 
+var errReplySize = fault.Define(fault.ResourceExhausted, "storage.reply_size",
+	"these objects have more than %d bytes: ask for fewer at a time", ReplyBytesMax)
+
+// IsReplySizeError reports whether a read failed because its objects do not fit one reply.
+func IsReplySizeError(err error) bool { return errors.Is(err, errReplySize) }
+
 var errReplaced = fault.New(fault.ResourceExhausted, "the objects that are replaced or deleted "+
 	"have more than %d bytes: take fewer at a time", ReplacedBytesMax)
 

@@ -12,7 +12,7 @@ const (
 	// ValueBytesDefault is the default limit on an object's value.
 	ValueBytesDefault = 2 << 20
 	// BatchObjectsMax is how many objects one request may write, read or delete.
-	BatchObjectsMax = 128
+	BatchObjectsMax = 1000
 	// PageObjectsMax is the maximum page size of a list.
 	PageObjectsMax = 100
 	// ReplyBytesMax limits the total size of the values in a reply.

@@ -49,8 +49,7 @@ func (s reader) read(
 		var done int
 		reply.Objects, done, err = find(r, c, keys)
 		if err == nil && done < len(keys) {
-			return fault.New(fault.ResourceExhausted, "these objects have more than %d bytes: "+
-				"ask for fewer at a time", ReplyBytesMax)
+			return errReplySize
 		}
 		return err
 	})

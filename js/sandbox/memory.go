@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	stringLengthMax = 8 << 20 // the most characters in a string that a script creates
-	bigIntBitsMax   = 1 << 19 // the most bits in a BigInt
+	stringLengthMax = 16 << 20 // the most characters in a string that a script creates
+	bigIntBitsMax   = 1 << 19  // the most bits in a BigInt
 )
 
 // Estimated sizes in bytes. The first three affect only how often a VM's memory is measured.
@@ -85,7 +85,7 @@ func (vm *VM) fit(n float64, most int, description string) {
 }
 
 func (vm *VM) fitBytes(n float64) {
-	vm.fit(n, vm.meter.Limits.Bytes, "a value would need more than %d bytes")
+	vm.fit(n, vm.meter.Limits.Bytes, "a value would need more than %d bytes (script_memory_max)")
 }
 
 func (vm *VM) fitText(n float64) {
@@ -98,7 +98,8 @@ func (vm *VM) fitBigInt(bits float64) {
 
 // fitArray stops the call if an array of the given length, without holes, would be too large.
 func (vm *VM) fitArray(length float64) {
-	vm.fit(length, vm.meter.Limits.Bytes/elementBytes, "an array's length is more than %d")
+	vm.fit(length, vm.meter.Limits.Bytes/elementBytes,
+		"an array's length is more than %d (script_memory_max)")
 	if length > limit.QuickSteps && vm.meter.Running() {
 		vm.meter.Demote() // the built-in may take long, and cannot be paused
 		vm.check()

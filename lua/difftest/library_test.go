@@ -37,7 +37,7 @@ var library = grammar{
 	"format": `string.format("%‹flags›‹width›‹precision›‹integer›", ‹whole›)
 		string.format("<%‹flags›‹width›‹precision›‹fraction›>", printable(‹real›))
 		string.format("%‹width›‹precision›s|%-‹width›s%%", ‹word›, ‹word›) | string.format("%‹width›c", 6‹digit›)
-		string.format("%q", ‹word›) | string.format("%d %5.1f"‹range›) | string.format("%‹bad›", 1)`,
+		string.format("%q", ‹word›) | string.format("%d %5.1f", ‹small›, "‹small›") | string.format("%‹bad›", 1)`,
 	"flags":     ` | ‹flag› | ‹some flag›`,
 	"flag":      `- | + | # | 0 | \032`,
 	"width":     ` | ‹small› | 1‹digit›`,
@@ -46,7 +46,7 @@ var library = grammar{
 	"fraction":  `e | E | f | g | G`,
 	"whole":     `‹int› | ‹some digit› | 2^53 | -2^40 | 0 | 2^63 | 1e19`,
 	"word":      `"" | "word" | 'a"b\\' | "é" | 12 | 0.1 + 0.2 | 1e100`,
-	"bad":       ` | y | 100d | .100f | ------d | ld | *d`,
+	"bad":       `100d | .100f | ------d`,
 
 	"math": `math.‹exact›(‹num›) | math.‹exact›(‹num›) | math.fmod(‹num›, ‹num›) | math.mod(‹num›, ‹num›)
 		math.max(‹num›‹range›) | math.min(‹num›, ‹num›, 0/0) | math.ldexp(‹num›, ‹int›) | math.max()

@@ -62,7 +62,7 @@ func TestHTTPRequest(t *testing.T) {
 		refuse("certificate", nk.http_request, tls, "get", {})
 		assert(nk.http_request(tls, "get", {}, "", 5000, true) == 418)
 
-		refuse("more than 8388608 bytes", nk.http_request, url .. "/long", "get", {})
+		refuse("more than 16777216 bytes", nk.http_request, url .. "/long", "get", {})
 		refuse("deadline exceeded", nk.http_request, url .. "/slow", "get", {}, "", 50)
 		refuse("expects URL string", nk.http_request, "", "get", {})
 		refuse("expects method to be one of", nk.http_request, url, "connect", {})

@@ -19,6 +19,9 @@ func TestCallsThatNakamaAccepts(t *testing.T) {
 		"lists as metadata": `assert(nk.wallet_update(user, {coins = 1}, {"gift"}).coins == 1)
 			nk.notification_send(user, "hello", {"a"}, 1) nk.account_update_id(user, {1})
 			refused("{items = list}", nk.storage_write, {{collection = "c", key = "k", value = {1}}})`,
+		"math.huge in JSON": `local text = nk.json_encode({math.huge, -math.huge})
+			assert(text == "[1.7976931348623157e+308,-1.7976931348623157e+308]", text)
+			assert(nk.json_decode(text)[1] == math.huge and nk.json_decode(text)[2] == -math.huge)`,
 		"functions in JSON": `assert(nk.json_encode({f = print}) == '{"f":"function"}')`,
 		"large JSON": `local tiles = nk.json_decode("[" .. ("1,"):rep(60000) .. "2]")
 			local o = {collection = "c", key = "k", value = {tiles = tiles}}

@@ -24,7 +24,7 @@ func TestNotifications(t *testing.T) {
 		local all, cursor = nk.notifications_list(user)
 		assert(#all == 2 and all[1].subject == "One" and nk.json_decode(all[1].content).n == 1)
 		assert(all[1].code == 7 and all[1].senderId == other and all[1].persistent and all[1].createTime)
-		assert(all[2].senderId == "" and #nk.notifications_list(user, 10, cursor) == 0)
+		assert(all[2].senderId == "" and cursor == nil)
 		assert(#nk.notifications_list(user, 1) == 1)
 
 		local found = nk.notifications_get_id({all[2].id, other}, user)

@@ -56,7 +56,7 @@ func TestStreams(t *testing.T) {
 		refused("expects a valid stream", nk.stream_user_join, user, session, {})
 		refused("stream subject must be a valid identifier", nk.stream_count, {mode = 1, subject = "x"})
 		refused("stream mode must be a number", nk.stream_count, {mode = "1"})
-		refused("use 1 to 128", nk.stream_count, {mode = 123, label = ("x"):rep(200)})
+		refused("use 1 to 512", nk.stream_count, {mode = 123, label = ("x"):rep(600)})
 	`))
 	w.CallAs(w.Connect(grid.UserID("custom", "ann"), 1), "test", "")
 }

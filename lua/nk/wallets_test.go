@@ -45,7 +45,7 @@ func TestWallets(t *testing.T) {
 		refused("expects a valid id", nk.wallet_ledger_update, "nothing", {})
 		refused("no ledger has the entry", nk.wallet_ledger_update, user, {})
 		refused("failed to update user wallet ledger: ", nk.wallet_ledger_update, user .. ".99", {})
-		refused("expects limit to be 0-100", nk.wallet_ledger_list, user, 101)
+		refused("expects limit to be 0-10000", nk.wallet_ledger_list, user, 10001)
 	`)
 }
 

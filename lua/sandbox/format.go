@@ -1,6 +1,7 @@
 package sandbox
 
 import (
+	"encoding/hex"
 	"math"
 	"strconv"
 	"strings"
@@ -14,8 +15,9 @@ type directive struct {
 	width, precision int // precision is -1 if absent
 }
 
-// format implements string.format. gopher-lua's version uses Go's fmt, which writes text such as
-// "%!d" into the result instead of raising an error.
+// format implements string.format. gopher-lua's version uses Go's fmt, whose verbs and flags differ
+// from C's. Like that version, it marks a wrong directive or argument with "%!" instead of raising
+// an error, because modules that work on Nakama have such mistakes in their log lines.
 func (s *State) format(l *lua.LState) int {
 	var b strings.Builder
 	write := func(text string) {
@@ -29,7 +31,10 @@ func (s *State) format(l *lua.LState) int {
 			break
 		}
 		var d directive
-		if d, rest = cutDirective(l, behind); rest[0] == '%' {
+		if d, rest = cutDirective(l, behind); rest == "" {
+			write("%!(NOVERB)")
+			break
+		} else if rest[0] == '%' {
 			write("%")
 			continue
 		}
@@ -61,22 +66,17 @@ func cutDirective(l *lua.LState, text string) (directive, string) {
 		rest = rest[1:]
 		d.precision = digits()
 	}
-	if rest == "" {
-		l.RaiseError("invalid option '%%' to 'format'")
-	}
 	return d, rest
 }
 
 func (s *State) formatted(l *lua.LState, d directive, letter byte, argument int) string {
-	switch letter {
-	case 'd', 'i', 'u', 'o', 'x', 'X':
-		return d.integer(letter, checkNumber(l, argument))
-	case 'c':
-		return d.pad("", string([]byte{byte(int64(checkNumber(l, argument)))}))
-	case 'e', 'E', 'f', 'F', 'g', 'G':
-		return d.float(letter, checkNumber(l, argument))
-	case 's', 'v', 'q': // as on Nakama, accept any type, support %v, and quote as Go's %q does
-		text := toString(displayed(l, l.CheckAny(argument)))
+	wrong := func(text string) string { return "%!" + string([]byte{letter}) + "(" + text + ")" }
+	if argument > l.GetTop() {
+		return wrong("MISSING")
+	}
+	v := l.Get(argument)
+	if strings.IndexByte("svqt", letter) >= 0 { // as on Nakama, accept any type and Go's verbs
+		text := toString(displayed(l, v))
 		if d.precision >= 0 {
 			text = text[:min(d.precision, len(text))]
 		}
@@ -86,8 +86,19 @@ func (s *State) formatted(l *lua.LState, d directive, letter byte, argument int)
 		}
 		return d.pad("", text)
 	}
-	l.RaiseError("invalid option '%%%c' to 'format'", letter)
-	return ""
+	n, isNumber := toNumber(l, v)
+	switch {
+	case isNumber && strings.IndexByte("diuobxX", letter) >= 0:
+		return d.integer(letter, n)
+	case isNumber && letter == 'c':
+		return d.pad("", string([]byte{byte(int64(n))}))
+	case isNumber && strings.IndexByte("eEfFgG", letter) >= 0:
+		return d.float(letter, n)
+	case v.Type() == lua.LTString && (letter == 'x' || letter == 'X'):
+		s.size(l, 2*len(toString(v)))
+		return inCaseOf(letter, d.pad("", hex.EncodeToString([]byte(toString(v)))))
+	}
+	return wrong(toString(displayed(l, v)))
 }
 
 func (d directive) has(flag string) bool { return strings.Contains(d.flags, flag) }
@@ -108,6 +119,8 @@ func (d directive) sign(negative bool) string {
 func (d directive) integer(letter byte, value float64) string {
 	n, base, prefix := uint64(truncate(value)), 10, ""
 	switch letter {
+	case 'b':
+		base = 2
 	case 'o':
 		base = 8
 	case 'x', 'X':

@@ -16,7 +16,7 @@ import (
 
 const (
 	// StringBytesMax is the longest string that a library function may create.
-	StringBytesMax = 8 << 20
+	StringBytesMax = 16 << 20
 	callsMax       = 200     // the maximum call depth
 	registersMax   = 1 << 16 // the stack size for locals, arguments and temporaries
 	registersFirst = 1 << 10

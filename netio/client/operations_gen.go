@@ -17,6 +17,12 @@ func (c *Client) BoardKeep(ctx context.Context, r leaderboard.KeepRequest) (lead
 	return do(ctx, c, &leaderboard.SetKeep, &r)
 }
 
+// BoardRanks enables or disables the ranks of a board or tournament. Its records keep their order.
+// It requires the server key.
+func (c *Client) BoardRanks(ctx context.Context, r leaderboard.RanksRequest) error {
+	return exec(ctx, c, &leaderboard.SetRanks, &r)
+}
+
 // TournamentEdit corrects a tournament's texts, or moves its end. Its scores stay. It requires the
 // server key.
 func (c *Client) TournamentEdit(ctx context.Context, r leaderboard.EditRequest) error {

@@ -15,7 +15,6 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/thronggrid/throng/grid/core/invariant"
-	"github.com/thronggrid/throng/netio/wire"
 )
 
 // segment encodes a token's header, claims or signature in base64url.
@@ -147,10 +146,10 @@ func TestHugeTokens(t *testing.T) {
 		most = 8
 	}
 	for _, token := range []string{
-		strings.Repeat(".", 1<<20), strings.Repeat("A", 1<<20), strings.Repeat("A", wire.TokenBytesMax+1),
+		strings.Repeat(".", 1<<20), strings.Repeat("A", 1<<20), strings.Repeat("A", TokenBytesMax+1),
 	} {
 		_, err := server.Verify(token)
-		wantRefused(t, err, "at most 3072 are allowed")
+		wantRefused(t, err, "at most 6144 are allowed")
 		if n := testing.AllocsPerRun(10, func() { _, _ = server.Verify(token) }); n > most {
 			t.Errorf("refusing %d bytes allocates %v times", len(token), n)
 		}

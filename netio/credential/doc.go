@@ -55,7 +55,7 @@
 //
 // # Limits
 //
-// A token has at most wire.TokenBytesMax bytes, which is checked first, and MembersMax claims.
+// A token has at most TokenBytesMax bytes, which is checked first, and MembersMax claims.
 // Verification takes about 6 µs for server-issued tokens, 100 µs for RSA, Ed25519 or P-256, and
 // milliseconds for P-384 or P-521, which is too slow for an event loop.
 //

@@ -15,7 +15,6 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/jsontext"
-	"github.com/thronggrid/throng/netio/wire"
 )
 
 // claimSet is a set of JWT claims that can be decoded from JSON and validated.
@@ -44,7 +43,7 @@ func (k Keys) open(token string) (payload string, ok bool) {
 	end := max(0, strings.LastIndexByte(token, '.'))
 	header, _, found := strings.Cut(token[:end], ".")
 	for _, key := range k.current().list {
-		if found && key.header == header && len(token) <= wire.TokenBytesMax {
+		if found && key.header == header && len(token) <= TokenBytesMax {
 			return key.open(token, end)
 		}
 	}

@@ -79,11 +79,11 @@ func (l *Logins) Issue(g Login) (w wire.Tokens, err error) {
 	sessionKeys, refreshKeys := l.signingKeys()
 	w.Session = sessionKeys.signJSON(g.encode(buf[:0], now, w.SessionUntil))
 	w.Refresh = refreshKeys.signJSON(g.encode(buf[:0], now, w.RefreshUntil))
-	if n := max(len(w.Session), len(w.Refresh)); n > wire.TokenBytesMax {
+	if n := max(len(w.Session), len(w.Refresh)); n > TokenBytesMax {
 		return w, fault.New(fault.InvalidArgument,
 			"the session variables make a token of %d bytes: at most %d are allowed, "+
 				"so use less data",
-			n, wire.TokenBytesMax)
+			n, TokenBytesMax)
 	}
 	return w, nil
 }

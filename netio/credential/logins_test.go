@@ -168,7 +168,7 @@ func TestLongVars(t *testing.T) {
 	for i := range MembersMax + 1 {
 		many[strings.Repeat("x", i)] = ""
 	}
-	for _, vars := range []map[string]string{many, {"x": strings.Repeat("x", wire.TokenBytesMax)}} {
+	for _, vars := range []map[string]string{many, {"x": strings.Repeat("x", TokenBytesMax)}} {
 		if _, err := l.Issue(Login{Vars: vars}); fault.CodeOf(err) != fault.InvalidArgument {
 			t.Errorf("%d variables: %v", len(vars), err)
 		}

@@ -10,8 +10,12 @@ import (
 	"github.com/thronggrid/throng/grid/core/jsontext"
 )
 
+// TokenBytesMax is the longest token. It leaves room for other headers in a WebSocket upgrade. A
+// hello of the binary protocol has a lower limit.
+const TokenBytesMax = 6 << 10
+
 // MembersMax is how many claims, and how many header fields, a token may have.
-const MembersMax = 64
+const MembersMax = 256
 
 var errNoObject = errors.New("not a JSON object")
 

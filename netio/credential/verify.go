@@ -10,7 +10,6 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/netio/wire"
 )
 
 // Leeway is how far a signer's clock may be from this server's.
@@ -75,9 +74,9 @@ func (v *verifier) verify(token string) (*claims, error) {
 // trusted. The c argument must point to the standard claims embedded in that claimSet. For an
 // expired token, read returns both true and an error.
 func (v *verifier) read(token string, all claimSet, c *claims) (trusted bool, err error) {
-	if len(token) > wire.TokenBytesMax {
+	if len(token) > TokenBytesMax {
 		return false, refused("the %s has %d bytes: at most %d are allowed",
-			v.what, len(token), wire.TokenBytesMax)
+			v.what, len(token), TokenBytesMax)
 	}
 	if !plain(token) {
 		return false, v.malformed(

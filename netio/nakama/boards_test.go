@@ -100,7 +100,7 @@ func TestWrites(t *testing.T) {
 	}
 }
 
-// TestUnranked checks that as in Nakama, unranked boards report neither the rank after a write nor the record count.
+// TestUnranked checks that as in Nakama, unranked boards have ranks only in pages from the top, and no record count.
 func TestUnranked(t *testing.T) {
 	l := newLeague(t)
 	for _, board := range []string{"unranked", "unranked-wide"} {
@@ -109,7 +109,7 @@ func TestUnranked(t *testing.T) {
 		l.as("ann", "POST /v2/leaderboard/"+board, `{"score":"10"}`)(200, written)
 		listed := line(board, "ann", "10", "", 1, nil)
 		l.as("bob", "GET /v2/leaderboard/"+board, "")(200, object{"records": []any{listed}})
-		l.as("bob", "GET /v2/leaderboard/"+board+"/owner/"+id("ann"), "")(200, object{"records": []any{listed}})
+		l.as("bob", "GET /v2/leaderboard/"+board+"/owner/"+id("ann"), "")(200, object{"records": []any{written}})
 	}
 }
 
@@ -178,7 +178,7 @@ func TestRefusedWrites(t *testing.T) {
 		{"POST /v2/leaderboard/best", `{"score":"ten"}`, 400, failed(3, "*")},
 		{"POST /v2/leaderboard/best", `{"score":"1","metadata":"[1]"}`, 400, metadata},
 		{"POST /v2/leaderboard/best", `{"score":"1","metadata":"{"}`, 400, metadata},
-		{"POST /v2/leaderboard/best", `{"score":"1","metadata":"{\"a\":\"` + strings.Repeat("x", 14336) + `\"}"}`,
+		{"POST /v2/leaderboard/best", `{"score":"1","metadata":"{\"a\":\"` + strings.Repeat("x", 64<<10) + `\"}"}`,
 			400, failed(3, "*")},
 		{"POST /v2/leaderboard/best", `{"score":"1","operator":9}`, 400, failed(3, "*")},
 		{"DELETE /v2/leaderboard/nope", ``, 404, noBoard},

@@ -139,7 +139,7 @@ func TestText(t *testing.T) {
 
 // TestLongVars checks that session variables too large for a token are rejected.
 func TestLongVars(t *testing.T) {
-	refuses(t, `{"id":"custom-ann","vars":{"a":"`+strings.Repeat("x", 4000)+`"}}`, "use less")
+	refuses(t, `{"id":"custom-ann","vars":{"a":"`+strings.Repeat("x", 5000)+`"}}`, "use less")
 }
 
 func TestNumbers(t *testing.T) {

@@ -133,7 +133,7 @@ func TestEmail(t *testing.T) {
 // TestVarsAreCheckedFirst checks that a login with invalid session variables does not create an account.
 func TestVarsAreCheckedFirst(t *testing.T) {
 	w := newWorld(t)
-	w.enters("custom", `{"id":"custom-dan","vars":{"a":"`+long(2000)+`"}}`, 400, failed(3, "*"))
+	w.enters("custom", `{"id":"custom-dan","vars":{"a":"`+long(4300)+`"}}`, 400, failed(3, "*"))
 	w.enters("custom?create=false", `{"id":"custom-dan"}`, 404, failed(5, "User account not found."))
 }
 

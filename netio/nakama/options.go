@@ -9,6 +9,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account/signin"
 	"github.com/thronggrid/throng/grid/core/call"
+	api "github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/netio/credential"
 )
@@ -51,6 +52,8 @@ type Options struct {
 	Headers http.Header
 	// SingleSession makes a login end the player's earlier sessions.
 	SingleSession bool
+	// Unranked lists boards whose replies have no ranks.
+	Unranked api.Unranked
 	// Level returns the active feature level, by default the newest. It must be safe for concurrent
 	// use.
 	Level func() uint64

@@ -138,6 +138,9 @@ func seasonVectors(w *world) goldens {
 	w.ask(all, "board_keep", "the board keeps all its periods from now on", &w.server,
 		writeOf(leaderboard.KindKeep, 11, 9, 9, &leaderboard.KeepRequest{Board: "season", Seconds: -1}),
 		names("seq", "low", "board", "seconds"), names("records"))
+	w.ask(all, "board_ranks", "the board's replies have no ranks from now on", &w.server,
+		writeOf(leaderboard.KindRanks, 12, 9, 9, &leaderboard.RanksRequest{Board: "season"}),
+		names("seq", "low", "board", "enabled"), nil)
 	return all
 }
 

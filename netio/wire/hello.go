@@ -36,7 +36,7 @@ const (
 	DeviceIDBytesMin   = account.DeviceIDBytesMin
 	DeviceIDBytesMax   = account.DeviceIDBytesMax
 	ServerKeyBytesMax  = 1024
-	TokenBytesMax      = 3 << 10 // applies to every provider's tokens
+	TokenBytesMax      = 3 << 10 // applies to every provider except ProviderLogin
 	NonceBytesMin      = 8
 	NonceBytesMax      = 32
 	AgentBytesMax      = 128
@@ -150,8 +150,10 @@ func (h *Hello) Decode(c *pack.Cursor) error {
 // Check validates a hello's fields; the error is a *fault.Error.
 // It checks neither the credential itself nor the versions.
 func (h *Hello) Check() error {
+	// Only the frame's size limits a token of Nakama's API, which holds the session variables.
+	tooLong := len(h.Credential) > credentialBytesMax && h.Provider != ProviderLogin
 	switch {
-	case len(h.Provider) > providerBytesMax || len(h.Credential) > credentialBytesMax:
+	case len(h.Provider) > providerBytesMax || tooLong:
 		return bad("provider and credential may have %d and %d bytes",
 			providerBytesMax, credentialBytesMax)
 	case len(h.Nonce) < NonceBytesMin || len(h.Nonce) > NonceBytesMax:

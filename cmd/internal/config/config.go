@@ -15,6 +15,7 @@ type Config struct {
 	Social    Social
 	Providers Providers
 	Scripts   Scripts
+	Game      Game
 	Events    Events
 	Purchases Purchases
 	Mail      Mail
@@ -46,6 +47,7 @@ func (c *Config) Sections() []Section {
 		{"Social login", c.Social.keys()},
 		{"Mock providers", c.Providers.keys()},
 		{"Scripts", append(c.Scripts.keys(), c.Scripts.sqlKeys()...)},
+		{"Game features", c.Game.keys()},
 		{"The event stream", c.Events.keys()},
 		{"Purchases", c.Purchases.keys()},
 		{"E-mail", c.Mail.keys()},

@@ -24,6 +24,13 @@ type Node struct {
 // lagging replicas can catch up.
 func (n *Node) RetainedLogBytes() int64 { return n.SnapshotLogBytes / 4 }
 
+// MatchGrace returns how long a match that cannot move may take to end. A stop must still have time
+// to dismiss the sockets afterwards.
+func (n *Node) MatchGrace() time.Duration { return n.ShutdownTimeout * 2 / 5 }
+
+// TimeoutForGrace returns the shutdown_timeout that results in the given MatchGrace.
+func TimeoutForGrace(grace time.Duration) time.Duration { return grace / 2 * 5 }
+
 func (n *Node) keys() []Key {
 	return []Key{{
 		Name:  "data_dir",

@@ -21,7 +21,9 @@ type Scripts struct {
 	HTTPHosts           []string // hosts that modules may send requests to
 	HTTPPrivate         bool     // allow HTTPHosts to resolve to private addresses
 	Env                 []string // KEY=value
-	SQLURL              string   // the database of the game's own tables; may be empty
+	NodeName            string   // empty selects the host name
+	ErrorTraces         bool
+	SQLURL              string // the database of the game's own tables; may be empty
 	SQLTimeout          time.Duration
 	SQLConnections      int
 }
@@ -78,6 +80,15 @@ func (s *Scripts) keys() []Key {
 		Doc: "KEY=value `variables` for context.env; the values may be secrets and are never " +
 			"shown (default none)",
 		value: &list{at: &s.Env, check: checkVariable, secret: true},
+	}, {
+		Name:  "script_node_name",
+		Doc:   "`name` that modules see as context.node (default the host name)",
+		value: &text{at: &s.NodeName},
+	}, {
+		Name: "script_error_traces",
+		Doc: "whether the client of a failed module also gets the stack trace, which reveals " +
+			"file and function names",
+		value: &yesNo{at: &s.ErrorTraces},
 	}}
 }
 

@@ -149,10 +149,6 @@ func readBoardRecords(r *Reader) error {
 			r.Misfit(fmt.Sprintf("%s (%v)", name(), err), "the record has an unsupported value",
 				"change or delete the record in Nakama")
 		default:
-			if len(x.Metadata) > leaderboard.RecordMetadataBytesMax {
-				r.Note(name(), "the metadata is imported, but exceeds the limit for new writes",
-					"make the game store large data in storage objects")
-			}
 			r.Put(leaderboard.ImportedRecords, key, value)
 		}
 		return nil

@@ -50,7 +50,8 @@ func putNotificationCounts(r *Reader, list *notification.ImportedList) {
 	row, overLimit := list.CountRow()
 	if overLimit {
 		r.Note(userLabel(list.User),
-			fmt.Sprintf("the player has more than %d notifications", notification.KeptMax),
+			fmt.Sprintf("the player has more than %d notifications, or %d from other players",
+				notification.BackendKeptMax, notification.KeptMax),
 			"all are imported, but each new notification replaces the oldest one")
 	}
 	r.PutRow(notificationCountRows, row)

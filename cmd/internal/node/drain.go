@@ -7,7 +7,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/grid/core/clock"
 )
 
@@ -30,10 +29,6 @@ func (n *Node) stopPlan() stopPlan {
 	}
 	return p
 }
-
-// matchGrace returns how long a match that cannot move may take to end. A stop must still have time
-// to dismiss the sockets afterwards.
-func matchGrace(c *config.Config) time.Duration { return c.Node.ShutdownTimeout * 2 / 5 }
 
 const (
 	// checkedWithin is how recent a health check must be for a stop to wait for load balancers.

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"os"
 	"slices"
@@ -37,12 +38,19 @@ func (n *Node) newScripts() *deploy.Node {
 // give scripts no access to the configured SQL database.
 func ScriptOptions(all *config.Config, version string) script.Options {
 	c := &all.Scripts
-	host, _ := os.Hostname() // empty on error
 	return script.Options{JobTime: c.JobTimeout, Now: time.Now, SQL: gamesql.Offline{},
-		Config: func() nk.Config { return scriptConfig(all, all) },
-		Limits: limit.Limits{Time: c.Timeout, Steps: c.InstructionsMax, Bytes: c.BytesMax},
-		Site:   script.Site{Node: host, Version: version, Env: c.Env},
-		Web:    web.Options{Hosts: c.HTTPHosts, Private: c.HTTPPrivate}}
+		Config:   func() nk.Config { return scriptConfig(all, all) },
+		Limits:   limit.Limits{Time: c.Timeout, Steps: c.InstructionsMax, Bytes: c.BytesMax},
+		Site:     script.Site{Node: nodeName(c), Version: version, Env: c.Env},
+		Web:      web.Options{Hosts: c.HTTPHosts, Private: c.HTTPPrivate},
+		Unranked: all.Game.UnrankedBoards, WholeObjects: all.Game.WholeObjects,
+		ErrorTraces: c.ErrorTraces}
+}
+
+// nodeName returns the name of this node in modules.
+func nodeName(c *config.Scripts) string {
+	host, _ := os.Hostname() // empty on error
+	return cmp.Or(c.NodeName, host)
 }
 
 // scriptCluster adapts a Node to deploy.Cluster.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"log/slog"
 	"net"
-	"os"
 	"strconv"
 	"strings"
 
@@ -35,13 +34,13 @@ func (n *Node) configureScripts(c *config.Config) error {
 // configuration, and the others from the one at startup.
 func scriptConfig(started, latest *config.Config) nk.Config {
 	host, port, _ := net.SplitHostPort(started.Clients.Addr)
-	x := nk.Config{Address: host, Env: started.Scripts.Env, MatchGrace: matchGrace(started),
+	x := nk.Config{Address: host, Env: started.Scripts.Env, MatchGrace: started.Node.MatchGrace(),
 		SessionLife: started.Tokens.SessionLife, RefreshLife: started.Tokens.RefreshLife,
 		SingleSession: started.Clients.SingleSession, Only: started.Clients.Only(),
 		LogLevel: strings.ToLower(latest.Logs.Level().String()),
 		APIKey:   cmp.Or(latest.Clients.APIKey, DefaultAPIKey),
 		HTTPKey:  cmp.Or(latest.Clients.HTTPKeys...)}
-	x.Name, _ = os.Hostname() // empty on error
+	x.Name = nodeName(&started.Scripts)
 	x.Port, _ = strconv.Atoi(port)
 	return x
 }

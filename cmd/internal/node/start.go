@@ -185,7 +185,7 @@ func (n *Node) serveClients(ctx context.Context, s *grid.Services) (err error) {
 	n.matches = n.core.HostMatches(
 		authoritative.Options{Open: n.scripts.OpenMatch, Has: n.scripts.HasMatch, Clock: n.clock,
 			EmptyTime: n.config.Scripts.MatchEmptyTimeout, Log: n.scriptLog.Tee(n.log),
-			InputsMax: n.config.Scripts.MatchInputsMax, Grace: matchGrace(n.config)})
+			InputsMax: n.config.Scripts.MatchInputsMax, Grace: n.config.Node.MatchGrace()})
 	s.FeatureLevel, s.Indexes, s.Gateways = n.level, n.indexes.Serve, n.core.Forwarder
 	s.Functions, s.Matches = n.scripts, n.matches
 	if n.goModule != nil {
@@ -235,7 +235,7 @@ func (n *Node) startBackground(s grid.Services) {
 		renamer.Run(ctx, &s, func() bool { return n.core.LeadsSlot(renames.Home()) }, n.log)
 	})
 	n.matcher = matchmaker.Start(matchmaker.Options{Calls: n.calls, Clock: n.clock, Log: n.log,
-		Records: s.Records, Hooks: n.scripts.Matchmaker,
+		Records: s.Records, Hooks: n.scripts.Matchmaker, OneSided: n.config.Game.OneSidedMatching,
 		Leads: func() bool { return n.core.LeadsSlot(matchmaker.Home()) }})
 	if n.database != nil {
 		checkpoints, level := n.newCheckpoints(), n.level()

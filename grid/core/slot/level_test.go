@@ -23,6 +23,7 @@ func TestLevelOne(t *testing.T) {
 		0x0108:                "boards have no command 0x0108",
 		0x0109:                "boards have no command 0x0109",
 		0x010b:                "boards have no command 0x010b",
+		0x010c:                "boards have no command 0x010c",
 		0x0188:                "boards have no command 0x0188",
 		0x0184:                "boards have no command 0x0184",
 		0x0185:                "boards have no command 0x0185",

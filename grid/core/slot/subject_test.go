@@ -2,6 +2,7 @@ package slot
 
 import (
 	"maps"
+	"strings"
 	"testing"
 
 	"github.com/thronggrid/throng/grid"
@@ -33,10 +34,13 @@ func partySubjects() map[grid.Kind]subjectOf {
 	return all
 }
 
+// lobby is so long that its length takes two bytes in a command.
+var lobby = strings.Repeat("l", grid.StreamNameBytesMax)
+
 // Command.Subject must return the same key that Prepare used to route the command.
 func TestSubject(t *testing.T) {
 	caller := grid.Caller{User: grid.ID{1}, Server: true, Address: grid.Address{Session: 9}}
-	room := func(b []byte) []byte { return grid.AppendStream(b, grid.AppendKey(nil, grid.StreamRoom, "lobby")) }
+	room := func(b []byte) []byte { return grid.AppendStream(b, grid.AppendKey(nil, grid.StreamRoom, lobby)) }
 	number := func(b []byte) []byte { return pack.AppendUint(b, 1) }
 	text := func(b []byte) []byte { return pack.AppendString(b, "hi") }
 	board := leaderboard.CreateRequest{Board: "b"}
@@ -47,7 +51,7 @@ func TestSubject(t *testing.T) {
 	more := leaderboard.AttemptsRequest{Board: "b", Owner: grid.ID{1}}
 	gone := leaderboard.DeleteRequest{Board: "b"}
 	keep := leaderboard.KeepRequest{Board: "b", Seconds: 1}
-	edit := leaderboard.EditRequest{Board: "b"}
+	edit, ranks := leaderboard.EditRequest{Board: "b"}, leaderboard.RanksRequest{Board: "b"}
 	end := session.EndRequest{Session: 9}
 	join := session.JoinRequest{User: caller.User, Key: string(grid.AppendKey(nil, grid.StreamRoom, "lobby"))}
 	leave := session.LeaveRequest{User: join.User, Key: join.Key}
@@ -55,6 +59,7 @@ func TestSubject(t *testing.T) {
 		leaderboard.KindCreate:      {board.Fields(), []func([]byte) []byte{board.Append}, "b"},
 		leaderboard.KindDelete:      {gone.Fields(), []func([]byte) []byte{gone.Append}, "b"},
 		leaderboard.KindKeep:        {keep.Fields(), []func([]byte) []byte{keep.Append}, "b"},
+		leaderboard.KindRanks:       {ranks.Fields(), []func([]byte) []byte{ranks.Append}, "b"},
 		leaderboard.KindEdit:        {edit.Fields(), []func([]byte) []byte{edit.Append}, "b"},
 		leaderboard.KindSubmit:      {score.Fields(), []func([]byte) []byte{score.Append}, "b"},
 		leaderboard.KindWrite:       {write.Fields(), []func([]byte) []byte{write.Append}, "b"},
@@ -68,9 +73,9 @@ func TestSubject(t *testing.T) {
 		session.KindEnd:             {end.Fields(), []func([]byte) []byte{end.Append}, caller.User.String()},
 		session.KindJoin:            {join.Fields(), []func([]byte) []byte{join.Append}, caller.User.String()},
 		session.KindLeave:           {leave.Fields(), []func([]byte) []byte{leave.Append}, caller.User.String()},
-		chat.KindSend:               {2, []func([]byte) []byte{room, text}, "lobby"},
-		chat.KindUpdate:             {3, []func([]byte) []byte{room, number, text}, "lobby"},
-		chat.KindRemove:             {2, []func([]byte) []byte{room, number}, "lobby"},
+		chat.KindSend:               {2, []func([]byte) []byte{room, text}, lobby},
+		chat.KindUpdate:             {3, []func([]byte) []byte{room, number, text}, lobby},
+		chat.KindRemove:             {2, []func([]byte) []byte{room, number}, lobby},
 	}
 	maps.Copy(requests, partySubjects())
 	for _, op := range Ops(new(grid.Services)) {

@@ -17,9 +17,9 @@ import (
 
 // The limits of this feature.
 const (
-	NameBytesMax       = 128     // length of an event's name
-	PropertiesMax      = 100     // properties per event
-	PropertiesBytesMax = 8 << 10 // total size of an event's property names and values
+	NameBytesMax       = 128      // length of an event's name
+	PropertiesMax      = 500      // properties per event
+	PropertiesBytesMax = 32 << 10 // total size of an event's property names and values
 )
 
 // timeEnd is the end of year 9999, the limit of RFC 3339, in Unix microseconds.

@@ -97,8 +97,8 @@ func TestParseRefuses(t *testing.T) {
 		"a:/(a{100}){100}/":        "character 3: a regular expression",
 		"a:/" + "(abc){400}" + "/": "character 3: a regular expression of",
 		"\xff":                     "not UTF-8",
-		strings.Repeat("x", 2049):  "2049 bytes: use up to 2048",
-		strings.Repeat("x ", 65):   "character 129: there are more than 64 terms",
+		strings.Repeat("x", 8193):  "8193 bytes: use up to 8192",
+		strings.Repeat("x ", 257):  "character 513: there are more than 256 terms",
 	} {
 		_, err := Parse(query)
 		if fault.CodeOf(err) != fault.InvalidArgument || !strings.Contains(err.Error(), want) {

@@ -8,9 +8,9 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/account/signin"
-	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/grid/script/job"
 )
@@ -24,6 +24,9 @@ type Node struct {
 	Clock    clock.Clock      // the real clock, which script tests do not override
 	Level    func() uint64    // returns the cluster's active feature level
 	Social   signin.Providers // may be nil
+	Unranked nakama.Unranked
+	// StateLimits returns the configured limits. If it is nil, the defaults apply.
+	StateLimits func() *grid.Limits
 
 	// Stores verifies receipts. If it is nil, no app store is configured.
 	Stores purchase.Stores
@@ -34,10 +37,10 @@ type Node struct {
 
 // Limits returns the node's configured limits, or nil if it has none.
 func (n *Node) Limits() *grid.Limits {
-	if c, is := n.Calls.(*call.Client); is {
-		return c.StateLimits()
+	if n.StateLimits == nil {
+		return nil
 	}
-	return nil
+	return n.StateLimits()
 }
 
 // VM is the interpreter on whose behalf an API works.

@@ -49,11 +49,10 @@ func (r *Recipients) of(id grid.ID) grid.ID {
 	return r.Player
 }
 
-// Notifications returns up to r.Limit of a user's stored notifications, oldest first. The last
-// page's cursor can be used later to fetch newer notifications. If endCursor is false, the last
-// page has no cursor.
+// Notifications returns up to r.Limit of a user's stored notifications, oldest first. As on
+// Nakama, the last page has no cursor.
 func (a *API) Notifications(
-	ctx context.Context, to *Recipients, r notification.ListRequest, endCursor bool,
+	ctx context.Context, to *Recipients, r notification.ListRequest,
 ) (all []notification.Notification, next []byte, _ error) {
 	limit := r.Limit
 	for more := true; more && len(all) < limit; {
@@ -65,9 +64,7 @@ func (a *API) Notifications(
 		all = append(all, page.Notifications...)
 		r.Cursor, more = page.Next, len(page.Notifications) >= r.Limit
 	}
-	if to.note(r.User, all); endCursor {
-		return all, r.Cursor, nil
-	} else if len(all) < limit {
+	if to.note(r.User, all); len(all) < limit {
 		return all, nil, nil
 	}
 	r.Limit = 1

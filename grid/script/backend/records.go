@@ -23,12 +23,15 @@ func (a *API) WriteRecord(
 	if rules != nil {
 		reply, err = a.forceAttempt(ctx, r)
 	}
-	return writtenRecord(r.Board, rules, &reply), err
+	return a.writtenRecord(r.Board, rules, &reply), err
 }
 
-func writtenRecord(
+func (a *API) writtenRecord(
 	board string, rules *leaderboard.Rules, r *leaderboard.WriteReply,
 ) nakama.LeaderboardRecord {
+	if a.node.Unranked.Has(board) {
+		r.Record.Rank = 0
+	}
 	period := nakama.Period{Board: board, Expiry: r.End, Rules: rules}
 	return nakama.NewLeaderboardRecord(period, &r.Record)
 }
@@ -94,6 +97,7 @@ type RecordPage struct {
 // Ranking selects a board's period by its expiry time, or the current period by 0.
 func (a *API) Ranking(ctx context.Context, board string, expiry int64) (*Ranking, error) {
 	info, err := Do(ctx, a.Client, leaderboard.Info, &leaderboard.InfoRequest{Board: board})
+	info.Unranked = info.Unranked || a.node.Unranked.Has(board)
 	p := nakama.Period{Board: board, Expiry: cmp.Or(expiry, info.End), Rules: info.Tournament}
 	return &Ranking{p, a, expiry, info}, err
 }
@@ -121,6 +125,8 @@ func (l *Ranking) List(
 		if p, err = l.page(ctx, limit, cursor); err != nil {
 			return RecordPage{}, err
 		}
+	} else if l.Expiry == l.info.End {
+		p.Total = l.info.Records
 	}
 	for i := range owners {
 		owners[i] = owners[i].OrSystem()
@@ -135,7 +141,16 @@ func (l *Ranking) List(
 		p.Total, owned = found.Total, append(owned, found.Records...)
 	}
 	slices.SortFunc(owned, func(a, b leaderboard.Record) int { return a.Rank - b.Rank })
-	return l.pageOf(&p, owned), nil
+	return l.pageOf(&p, l.withoutRanks(owned)), nil
+}
+
+// withoutRanks clears the ranks of an unranked board's records that were found by their owner. As
+// on Nakama, a page from the top still numbers its records.
+func (l *Ranking) withoutRanks(records []leaderboard.Record) []leaderboard.Record {
+	for i := 0; i < len(records) && l.info.Unranked; i++ {
+		records[i].Rank = 0
+	}
+	return records
 }
 
 func (l *Ranking) page(
@@ -168,6 +183,7 @@ func (l *Ranking) Around(
 	}
 	p, err := Do(ctx, l.api.Client, leaderboard.Around, &leaderboard.AroundRequest{
 		Board: l.Board, Owner: owner.OrSystem(), Limit: limit, Period: l.period, ExtraBehind: true})
+	p.Records = l.withoutRanks(p.Records)
 	return l.pageOf(&p, nil), IgnoreMissing(err)
 }
 

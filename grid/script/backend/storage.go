@@ -53,12 +53,18 @@ func (a *API) ReadObjects(ctx context.Context, ids []storage.ObjectID, visit Vis
 			return again
 		})
 	}
-	for chunk := range slices.Chunk(ids, storage.BatchObjectsMax) {
-		found, err := Do(ctx, a.Client, storage.Read, &storage.ReadRequest{Objects: chunk})
-		if err != nil {
+	for size := storage.BatchObjectsMax; len(ids) > 0; {
+		size = min(size, len(ids))
+		found, err := Do(ctx, a.Client, storage.Read, &storage.ReadRequest{Objects: ids[:size]})
+		switch {
+		case storage.IsReplySizeError(err): // a single object always fits
+			size = (size + 1) / 2
+		case err != nil:
 			return err
+		default:
+			visit.each(found.Objects)
+			ids = ids[size:]
 		}
-		visit.each(found.Objects)
 	}
 	return nil
 }

@@ -51,7 +51,15 @@ func (a *API) ListTournaments(
 	case r.EndsBy == 0:
 		r.EndsBy = tournament.NoEnd
 	}
-	return Do(ctx, a.Client, tournament.List, &r)
+	// Tournaments with much metadata make short pages.
+	all, next, err := collect(r.Limit, tournament.PageMax, r.Cursor,
+		func(limit int, cursor []byte) ([]tournament.Tournament, []byte, error) {
+			r.Limit, r.Cursor = limit, cursor
+			page, err := Do(ctx, a.Client, tournament.List, &r)
+			a.vm.Spend(len(page.Tournaments))
+			return page.Tournaments, page.Next, err
+		})
+	return tournament.Page{Tournaments: all, Next: next}, err
 }
 
 // Attempt submits a score to a tournament.
@@ -63,7 +71,7 @@ func (a *API) Attempt(
 		return nakama.LeaderboardRecord{}, err
 	}
 	reply, err := Do(ctx, a.Client, leaderboard.Attempt, r)
-	return writtenRecord(r.Board, t.Info.Tournament, &reply), err
+	return a.writtenRecord(r.Board, t.Info.Tournament, &reply), err
 }
 
 // CheckListable returns an error unless a tournament's records can be listed. Once it has ended,

@@ -132,3 +132,17 @@ func (a *API) Annotate(ctx context.Context, id, metadata string) (grid.ID, walle
 	reply, err := Do(ctx, a.Client, wallet.Annotate, &r)
 	return cmp.Or(reply.User, user), reply.Entry, err
 }
+
+// Ledger returns up to r.Limit of a wallet's changes, newest first. A limit of 0 selects one page.
+func (a *API) Ledger(ctx context.Context, r wallet.LedgerRequest) ([]wallet.Entry, []byte, error) {
+	return collect(cmp.Or(r.Limit, wallet.PageEntriesMax), wallet.PageEntriesMax, r.Cursor,
+		func(limit int, cursor []byte) ([]wallet.Entry, []byte, error) {
+			r.Limit, r.Cursor = limit, cursor
+			page, err := Do(ctx, a.Client, wallet.Ledger, &r)
+			a.vm.Spend(len(page.Entries))
+			return page.Entries, page.Next, err
+		})
+}
+
+// LedgerEntriesMax is the highest limit of Ledger.
+const LedgerEntriesMax = 10_000

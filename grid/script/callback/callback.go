@@ -34,12 +34,13 @@ type Run func(k nk.Key, results int, args ...any) ([]nk.Value, error)
 
 // Set holds the functions, schedules and indexes that one version of the modules has registered.
 type Set struct {
-	Runtime     Runtime
-	Host        *nk.Host
-	Registered  map[nk.Key]bool
-	Schedules   map[string]string  // cron expressions by name
-	Definitions []index.Definition // storage indexes, without their filters
-	JobTime     time.Duration      // the time limit that Runtime applies to jobs
+	Runtime      Runtime
+	Host         *nk.Host
+	Registered   map[nk.Key]bool
+	Schedules    map[string]string  // cron expressions by name
+	Definitions  []index.Definition // storage indexes, without their filters
+	WholeObjects bool               // ignore Definition.Only
+	JobTime      time.Duration      // the time limit that Runtime applies to jobs
 }
 
 func (s *Set) backend() backend.Client { return backend.Client{Calls: s.Host.Calls, Script: true} }

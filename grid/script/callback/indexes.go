@@ -25,6 +25,9 @@ func (s *Set) SetIndexes(indexes *index.Indexes) error {
 func (s *Set) Indexes() ([]index.Definition, error) {
 	all := slices.Clone(s.Definitions)
 	slices.SortFunc(all, func(a, b index.Definition) int { return strings.Compare(a.Name, b.Name) })
+	for i := range all {
+		all[i].Only = all[i].Only && !s.WholeObjects
+	}
 	for k := range s.Registered {
 		if k.Mode != nk.IndexFilter {
 			continue

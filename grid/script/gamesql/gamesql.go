@@ -17,10 +17,10 @@ import (
 
 const (
 	// RowsMax is the maximum number of rows in the result of sql_query.
-	RowsMax = 10_000
+	RowsMax = 250_000
 	// BytesMax is the maximum size of a result, and of a statement with its parameters. Each value
 	// counts as its length plus ValueBytes.
-	BytesMax = 8 << 20
+	BytesMax = 32 << 20
 	// ValueBytes is the approximate memory overhead of one value.
 	ValueBytes = 32
 )

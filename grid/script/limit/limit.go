@@ -23,6 +23,6 @@ type Limits struct {
 // The errors of scripts that go beyond a limit.
 var (
 	ErrTime   = errors.New("the script took too long")
-	ErrSteps  = errors.New("the script executed too many instructions")
-	ErrMemory = errors.New("the script uses too much memory")
+	ErrSteps  = errors.New("the script executed too many instructions (script_instructions_max)")
+	ErrMemory = errors.New("the script uses too much memory (script_memory_max)")
 )

@@ -83,7 +83,7 @@ func accountDelete(c Call) {
 }
 
 // nk.account_export_id(userId: string): string - Returns all of a player's data as JSON.
-// Differs: up to 8 MiB; [`throng admin user export`](commands.md) has no such limit
+// Differs: up to 16 MiB; [`throng admin user export`](commands.md) has no such limit
 func accountExport(c Call) {
 	data, err := c.api.ExportAccount(c.CallContext(), c.id(1, "user ID"), StringBytesMax)
 	c.check("error exporting account", err)

@@ -7,7 +7,7 @@ import (
 )
 
 // StringBytesMax is the longest string that a function may create.
-const StringBytesMax = 8 << 20
+const StringBytesMax = 16 << 20
 
 // VM is a script interpreter that runs one call at a time.
 type VM interface {

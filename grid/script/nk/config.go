@@ -34,7 +34,7 @@ func getConfig(c Call) {
 	}
 	c.Return(append(Dictionary{
 		{"name", x.Name},
-		{"shutdown_grace_sec", 0},
+		{"shutdown_grace_sec", int(x.MatchGrace.Seconds())},
 		{"logger", Dictionary{{"level", x.LogLevel}}},
 		{"session", Dictionary{{"token_expiry_sec", x.SessionLife.Seconds()},
 			{"refresh_token_expiry_sec", x.RefreshLife.Seconds()},

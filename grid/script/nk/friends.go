@@ -7,13 +7,13 @@ import (
 
 // nk.friends_add(userId: string, username: string, ids?: string[], usernames?: string[],
 // metadata?: Data): void - Sends or accepts friend requests for a player.
-// Differs: up to 100 users per call; adding a friend again replaces the metadata
+// Differs: up to 1,000 users per call; adding a friend again replaces the metadata
 //
 // nk.friends_delete(userId: string, username: string, ids?: string[], usernames?: string[]): void -
 // Removes a player's friends, requests or blocks.
 // nk.friends_block(userId: string, username: string, ids?: string[], usernames?: string[]): void -
 // Blocks others for a player.
-// Differs: up to 100 users per call
+// Differs: up to 1,000 users per call
 func friendsChange(
 	op grid.Operation[*friend.ChangeRequest, friend.ChangeReply], failure string,
 ) func(Call) {

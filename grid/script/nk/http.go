@@ -22,7 +22,7 @@ var httpMethods = []string{"GET", "POST", "PUT", "PATCH", "DELETE", "HEAD"}
 // timeoutMs?: number, insecure?: boolean): HttpResponse - Sends an HTTP request and waits for the
 // response.
 // Differs in Lua: reaches only the hosts in [`script_http_hosts`](configuration.md); a host name
-// may resolve to a private address only with `script_http_private`; responses are limited to 8 MiB;
+// may resolve to a private address only with `script_http_private`; a response has up to 16 MiB;
 // to catch a timeout with `pcall`, pass a timeout shorter than `script_timeout`
 // Differs in JavaScript: reaches only the hosts in [`script_http_hosts`](configuration.md); a host
 // name may resolve to a private address only with `script_http_private`; responses are limited to 8

@@ -65,9 +65,8 @@ func boardsGet(c Call) {
 	c.Return(list(all, Leaderboard))
 }
 
-// nk.leaderboard_ranks_disable(id: string): void - Exists for compatibility.
-// Differs: does nothing, because ranks use no extra memory
+// nk.leaderboard_ranks_disable(id: string): void - Disables a leaderboard's ranks.
 func boardRanksDisable(c Call) {
-	must(c, "error disabling leaderboard ranks", leaderboard.Info,
-		&leaderboard.InfoRequest{Board: c.boardID()})
+	must(c, "error disabling leaderboard ranks", leaderboard.SetRanks,
+		&leaderboard.RanksRequest{Board: c.boardID()})
 }

@@ -25,7 +25,7 @@ func ownMembership(op grid.Operation[*group.OneRequest, group.Done], verb string
 // and prevents them from joining again.
 // nk.group_users_kick(groupId: string, userIds: string[], callerId?: string): void - Removes
 // members.
-// Differs: up to 100 users per call
+// Differs: up to 1,000 users per call
 func membersChange(op grid.Operation[*group.UsersRequest, group.Done], verb string) func(Call) {
 	return func(c Call) {
 		r := group.UsersRequest{Group: c.id(1, "group ID"), Users: c.requiredIDs(2, "user ID")}
@@ -39,7 +39,7 @@ func membersChange(op grid.Operation[*group.UsersRequest, group.Done], verb stri
 // members by one role.
 // nk.group_users_demote(groupId: string, userIds: string[], callerId?: string): void - Lowers
 // members by one role.
-// Differs: up to 100 users per call
+// Differs: up to 1,000 users per call
 func membersRank(up bool, verb string) func(Call) {
 	return func(c Call) {
 		id, users, by := c.id(1, "group ID"), c.requiredIDs(2, "user ID"), c.caller(3)

@@ -5,8 +5,6 @@ import (
 	"github.com/thronggrid/throng/grid/script/backend"
 )
 
-// notificationsList returns a user's stored notifications, oldest first. In Lua, the last page's
-// cursor can be used later to fetch newer notifications. In JavaScript it is null.
 // nk.notifications_list(userId: string, limit?: number, cursor?: string): NotificationsList - Lists
 // a player's stored notifications, oldest first.
 func notificationsList(c Call) {
@@ -14,7 +12,7 @@ func notificationsList(c Call) {
 	user := c.id(1, "user_id")
 	limit := c.intBetween(2, 100, 1, 1000, "expects limit to be value between 1 and 1000")
 	r := notification.ListRequest{User: user, Limit: limit, Cursor: c.cursor(3)}
-	all, next, err := c.api.Notifications(c.CallContext(), &c.recipients, r, !c.JavaScript)
+	all, next, err := c.api.Notifications(c.CallContext(), &c.recipients, r)
 	c.check(failure, err)
 	c.returnPage("notifications", list(all, listedNotification), next)
 }

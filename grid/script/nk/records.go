@@ -13,8 +13,8 @@ import (
 // nk.leaderboard_record_write(id: string, ownerId: string, username?: string, score?: number,
 // subscore?: number, metadata?: Data, operator?: OperatorName): LeaderboardRecord - Submits a
 // score, which must be a whole number.
-// Differs: metadata is limited to 14 KiB; without a username, the record gets the owner's; a
-// tournament must be open and have room
+// Differs: metadata is limited by `record_metadata_bytes_max`; without a username, the record gets
+// the owner's; a tournament must be open and have room
 func recordWrite(c Call) {
 	r := c.writeRequest(c.boardID())
 	c.require(r.Score >= 0, 4, "expects score to be >= 0")

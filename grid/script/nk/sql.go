@@ -19,7 +19,7 @@ type ByteArray []byte
 // nk.sql_exec(query: string, args?: any[]): SqlExecResult - Runs a statement on the game's own
 // database.
 // Differs: reach only [the game's own tables](../howto/sql.md#run-sql); each call is one
-// transaction; results are limited to 10,000 rows and 8 MiB
+// transaction; results are limited to 250,000 rows and 32 MiB
 func sqlExec(c Call) {
 	c.returnFields(Field{"rows_affected", c.runSQL("sql exec error", false).Affected})
 }
@@ -27,7 +27,7 @@ func sqlExec(c Call) {
 // nk.sql_query(query: string, args?: any[]): SqlQueryResult - Runs a query on the game's own
 // database and returns the rows.
 // Differs: reach only [the game's own tables](../howto/sql.md#run-sql); each call is one
-// transaction; results are limited to 10,000 rows and 8 MiB
+// transaction; results are limited to 250,000 rows and 32 MiB
 func sqlQuery(c Call) {
 	r := c.runSQL("sql query error", true)
 	var rows []any
@@ -78,7 +78,7 @@ func (c Call) runSQL(failure string, wantsRows bool) (r gamesql.Result) {
 // sqlParameters reads the SQL parameters in the script's second argument. It raises an error if
 // their total size in bytes exceeds room.
 func (c Call) sqlParameters(room int) (all []any) {
-	const tooLarge = "expects a query and params of up to 8 MiB in total"
+	const tooLarge = "expects a query and params of up to 32 MiB in total"
 	c.expect(room >= 0, 1, tooLarge)
 	for key, v := range c.optionalTable(2).entries {
 		// Use the keys, because iteration skips the nil elements of a Lua list.

@@ -65,10 +65,13 @@ func tournamentsGet(c Call) {
 	c.Return(list(all, Tournament))
 }
 
-// nk.tournament_ranks_disable(id: string): void - Exists for compatibility.
+// nk.tournament_ranks_disable(id: string): void - Disables a tournament's ranks.
 // nk.tournaments_ranks_disable(id: string): void - Another name for tournamentRanksDisable.
-// Differs: does nothing, because ranks use no extra memory
-func tournamentRanksDisable(c Call) { c.tournament("error disabling tournament ranks") }
+func tournamentRanksDisable(c Call) {
+	const failure = "error disabling tournament ranks"
+	c.tournament(failure)
+	must(c, failure, leaderboard.SetRanks, &leaderboard.RanksRequest{Board: c.tournamentID()})
+}
 
 // nk.tournament_join(id: string, userId: string, username?: string): void - Enters a player into a
 // tournament.

@@ -78,10 +78,11 @@ func (c Call) changeWallets(changes []wallet.Change) []backend.Balance {
 // Differs: entry IDs are not UUIDs, unless imported from Nakama
 func ledgerList(c Call) {
 	r := wallet.LedgerRequest{User: c.id(1, "user_id").OrSystem(), Cursor: c.cursor(3),
-		Limit: c.intBetween(2, 100, 0, wallet.PageEntriesMax, "expects limit to be 0-100")}
-	page := must(c, "failed to retrieve user wallet ledger", wallet.Ledger, &r)
-	all := list(page.Entries, func(e *wallet.Entry) Record { return ledgerRecord(r.User, e) })
-	next := alias.OfCursor(page.Next)
+		Limit: c.intBetween(2, 100, 0, backend.LedgerEntriesMax, "expects limit to be 0-10000")}
+	entries, cursor, err := c.api.Ledger(c.CallContext(), r)
+	c.check("failed to retrieve user wallet ledger", err)
+	all := list(entries, func(e *wallet.Entry) Record { return ledgerRecord(r.User, e) })
+	next := alias.OfCursor(cursor)
 	c.returnFields(Field{"items", all}, Field{"cursor", ByLanguage{next, nullIfZero(next)}})
 }
 

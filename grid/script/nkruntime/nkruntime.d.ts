@@ -86,6 +86,8 @@ declare namespace nkruntime {
     executionMode: string;
     node: string;
     version: string;
+    /** A UUID that is unique to this call of an RPC or hook. */
+    traceId: string;
     /** The calling player. It is undefined for a backend's call, in jobs and in most match handlers. */
     userId: string;
     username: string;
@@ -311,7 +313,7 @@ declare namespace nkruntime {
     leaderboardList(limit?: number | null, cursor?: string | null): Required<LeaderboardList>;
     /** Returns the leaderboards that exist. */
     leaderboardsGetId(ids: string[]): Leaderboard[];
-    /** Exists for compatibility. */
+    /** Disables a leaderboard's ranks. */
     leaderboardRanksDisable(id: string): void;
     /** Submits a score, which must be a whole number. */
     leaderboardRecordWrite(id: string, ownerId: string, username?: string | null, score?: number | null, subscore?: number | null, metadata?: Data | null, operator?: OperatorName | null): LeaderboardRecord;
@@ -441,7 +443,7 @@ declare namespace nkruntime {
     tournamentCreate(id: string, authoritative: boolean, sortOrder: SortOrderName, operator: OperatorName, durationSeconds: number, resetSchedule?: string | null, metadata?: Data | null, title?: string | null, description?: string | null, category?: number | null, startTime?: number | null, endTime?: number | null, maxSize?: number | null, maxAttempts?: number | null, joinRequired?: boolean | null, enableRanks?: boolean | null): void;
     /** Lists tournaments. */
     tournamentList(categoryStart?: number | null, categoryEnd?: number | null, startTime?: number | null, endTime?: number | null, limit?: number | null, cursor?: string | null): Required<TournamentList>;
-    /** Exists for compatibility. */
+    /** Disables a tournament's ranks. */
     tournamentRanksDisable(id: string): void;
     /** Another name for tournamentRanksDisable. */
     tournamentsRanksDisable(id: string): void;

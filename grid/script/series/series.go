@@ -21,7 +21,7 @@ const (
 	// SeriesMax is the maximum number of combinations of name and tags on a node.
 	SeriesMax = 10_000
 	// TagsMax is how many tags a series may have.
-	TagsMax = 10
+	TagsMax = 32
 	// TextBytesMax is the maximum length of a metric name, tag name or tag value.
 	TextBytesMax = 128
 )

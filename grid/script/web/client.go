@@ -28,7 +28,7 @@ import (
 
 const (
 	// BodyBytesMax is the maximum size of a decompressed response body.
-	BodyBytesMax = 8 << 20
+	BodyBytesMax = 16 << 20
 	// HeaderBytesMax is the maximum size of a response's headers.
 	HeaderBytesMax = 256 << 10
 	// RequestsMax is how many requests to one host and port may be in progress on a node.

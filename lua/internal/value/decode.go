@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"strconv"
 	"strings"
 	"unicode"
@@ -100,6 +101,9 @@ func (d *reader) read(l *lua.LState, token []byte, depth int) (lua.LValue, error
 	n, err := strconv.ParseFloat(string(token), 64)
 	if err != nil {
 		return nil, fmt.Errorf("the number %.40s is too large", token)
+	}
+	if math.Abs(n) == math.MaxFloat64 { // the encoding of math.huge
+		n *= math.Inf(1)
 	}
 	return lua.LNumber(n), nil
 }

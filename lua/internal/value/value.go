@@ -71,8 +71,10 @@ func (w *writer) write(v lua.LValue, depth int) error {
 func (w *writer) number(n float64) error {
 	const whole = 1 << 63
 	switch {
-	case math.IsNaN(n) || math.IsInf(n, 0):
+	case math.IsNaN(n):
 		return fmt.Errorf("the number %v has no JSON", n)
+	case math.IsInf(n, 0): // Nakama's math.huge is the largest finite number, so games store it
+		return w.number(math.Copysign(math.MaxFloat64, n))
 	case n == math.Trunc(n) && math.Abs(n) < whole:
 		w.b = strconv.AppendInt(w.b, int64(n), 10)
 	default:

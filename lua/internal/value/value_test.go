@@ -40,7 +40,7 @@ func TestJSON(t *testing.T) {
 	}
 	itself := l.NewTable()
 	itself.RawSetString("me", itself)
-	for _, v := range []lua.LValue{itself, l.NewFunction(nil), lua.LNumber(math.Inf(1))} {
+	for _, v := range []lua.LValue{itself, l.NewFunction(nil), lua.LNumber(math.NaN())} {
 		if _, err := AppendJSON(nil, v, 1000, true); err == nil {
 			t.Errorf("%v has JSON", v)
 		}

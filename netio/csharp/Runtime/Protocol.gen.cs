@@ -126,6 +126,8 @@ namespace Throng
 /// <summary>The user has too many connections: close one of them, or end its session with
         /// session.end.</summary>
         public const string SessionTooMany = "session.too_many";
+/// <summary>These objects have more than … bytes: ask for fewer at a time.</summary>
+        public const string StorageReplySize = "storage.reply_size";
 /// <summary>Storage write rejected - version check failed.</summary>
         public const string StorageVersion = "storage.version";
 /// <summary>The record counts the attempts that its owner has used: only a server may remove
@@ -3035,7 +3037,7 @@ namespace Throng
         internal FriendOperations(Sender sender) => _sender = sender;
 
 /// <summary>Invites players, or accepts their invitations.</summary>
-/// <param name="names">Usernames; at most 100 together with <c>users</c>.</param>
+/// <param name="names">Usernames; at most 1000 together with <c>users</c>.</param>
 /// <param name="metadata"><c>metadata</c> is a JSON object that <c>friend.add</c> stores in the
         /// user's friend list. The other player cannot see it. If empty, the stored metadata is
         /// unchanged.</param>
@@ -3061,7 +3063,7 @@ namespace Throng
             }, static _ => true, "friend", cancel);
 
 /// <summary>Ends friendships, declines or withdraws invitations, and lifts blocks.</summary>
-/// <param name="names">Usernames; at most 100 together with <c>users</c>.</param>
+/// <param name="names">Usernames; at most 1000 together with <c>users</c>.</param>
 /// <param name="metadata"><c>metadata</c> is a JSON object that <c>friend.add</c> stores in the
         /// user's friend list. The other player cannot see it. If empty, the stored metadata is
         /// unchanged.</param>
@@ -3087,7 +3089,7 @@ namespace Throng
             }, static _ => true, "friend", cancel);
 
 /// <summary>Blocks players.</summary>
-/// <param name="names">Usernames; at most 100 together with <c>users</c>.</param>
+/// <param name="names">Usernames; at most 1000 together with <c>users</c>.</param>
 /// <param name="metadata"><c>metadata</c> is a JSON object that <c>friend.add</c> stores in the
         /// user's friend list. The other player cannot see it. If empty, the stored metadata is
         /// unchanged.</param>
@@ -3116,7 +3118,7 @@ namespace Throng
 /// <param name="state">Optional filter by relationship state.</param>
 /// <param name="limit">Page size; the default and maximum is 1000.</param>
 /// <param name="cursor"><c>next</c> from the previous page, or null.</param>
-/// <param name="users"><c>users</c> optionally restricts the list to the given users, at most 100.
+/// <param name="users"><c>users</c> optionally restricts the list to the given users, at most 1000.
         /// They are returned on one page, in the order given.</param>
 /// <param name="user">Defaults to the caller; only a backend may name another user.</param>
         public Task<FriendListReply> ListAsync(FriendState? state = null, long? limit = null, byte[]? cursor = null, IReadOnlyList<Guid>? users = null, Guid? user = null, CancellationToken cancel = default) =>
@@ -3409,7 +3411,7 @@ namespace Throng
             }, DirectoryPage.Decode, null, cancel);
 
 /// <summary>Joins a match.</summary>
-/// <param name="metadata">Passed to the handler; up to 4096 bytes.</param>
+/// <param name="metadata">Passed to the handler; up to 65536 bytes.</param>
         public Task<AuthoritativeJoinReply> JoinAsync(Guid id, IReadOnlyDictionary<string, string>? metadata = null, CancellationToken cancel = default) =>
             _sender.Send("match.join", 0x2002, Mode.Repeatable, w =>
             {

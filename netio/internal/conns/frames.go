@@ -2,6 +2,7 @@ package conns
 
 import (
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/netio/websocket"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
@@ -39,10 +40,13 @@ func (k *Conn) frames(b []byte) (used int) {
 
 // frameMax returns the size limit for the next frame.
 func (k *Conn) frameMax() int {
-	if k.State == Fresh {
-		return wire.HelloBytesMax
+	switch {
+	case k.State != Fresh:
+		return k.FrameMax()
+	case k.Protocol() != nil: // the server builds this hello from the upgrade request
+		return websocket.HandshakeBytesMax
 	}
-	return k.FrameMax()
+	return wire.HelloBytesMax
 }
 
 // FrameMax returns the frame size limit that applies after hello.

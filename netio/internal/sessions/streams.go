@@ -65,7 +65,7 @@ func (l *Loop) moved(k *Client, body []byte) {
 func (l *Loop) FollowPresence(k *Client, kind grid.Kind, reply []byte) {
 	in := pack.NewCursor(reply)
 	in.Array()
-	var room [1 + grid.StreamNameBytesMax]byte
+	var room grid.KeyBuffer
 	key, err := grid.ReadStream(&in, room[:0])
 	switch {
 	case err != nil:

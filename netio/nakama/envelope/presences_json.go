@@ -72,7 +72,7 @@ func endList(b []byte, start int) []byte {
 // appendChanged appends the push for a presence.ChangedEvent on a status stream or in a channel. It
 // returns false for other streams, and for a channel's event that has no joins or leaves.
 func appendChanged(text, body []byte) (b []byte, done bool) {
-	var room [1 + grid.StreamNameBytesMax]byte
+	var room grid.KeyBuffer
 	in := pack.NewCursor(body)
 	in.Fields(8)
 	key, err := grid.ReadStream(&in, room[:0])

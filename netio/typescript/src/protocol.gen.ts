@@ -142,6 +142,8 @@ export type Reason =
   | "session.token_used"
   /** The user has too many connections: close one of them, or end its session with session.end. */
   | "session.too_many"
+  /** These objects have more than … bytes: ask for fewer at a time. */
+  | "storage.reply_size"
   /** Storage write rejected - version check failed. */
   | "storage.version"
   /** The record counts the attempts that its owner has used: only a server may remove it. */
@@ -419,7 +421,7 @@ function readAuthoritativeJoinReply(r: Reader): AuthoritativeJoinReply {
 /** Joins a match. */
 export interface AuthoritativeJoinRequest {
   id: string;
-  /** Passed to the handler; up to 4096 bytes. */
+  /** Passed to the handler; up to 65536 bytes. */
   metadata?: Record<string, string>;
 }
 
@@ -975,7 +977,7 @@ export interface FriendChangeRequest {
    */
   user?: string | null;
   users?: readonly string[];
-  /** Usernames; at most 100 together with `users`. */
+  /** Usernames; at most 1000 together with `users`. */
   names?: readonly string[];
   /**
 * `metadata` is a JSON object that `friend.add` stores in the user's friend list. The other player
@@ -1083,7 +1085,7 @@ export interface FriendListRequest {
   /** `next` from the previous page, or null. */
   cursor?: Uint8Array | null;
   /**
-* `users` optionally restricts the list to the given users, at most 100. They are returned on one
+* `users` optionally restricts the list to the given users, at most 1000. They are returned on one
    * page, in the order given.
    */
   users?: readonly string[];

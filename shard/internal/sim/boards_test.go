@@ -36,7 +36,8 @@ func (l *boardCycle) run() bool {
 		r.Tournament = &leaderboard.Rules{Duration: 1 << 30}
 		ok = l.make(&r) && l.edit(r.Board) && l.delete(r.Board)
 	} else {
-		ok = l.make(&r) && l.fill(r.Board) && (r.Schedule == "" || l.keep(r.Board)) && l.delete(r.Board)
+		ok = l.make(&r) && l.fill(r.Board) && (r.Schedule == "" || l.keep(r.Board) && l.unrank(r.Board)) &&
+			l.delete(r.Board)
 	}
 	if !ok {
 		l.name++
@@ -93,6 +94,20 @@ func (l *boardCycle) keep(board string) bool {
 	info, err := leaderboard.DecodeInfoReply(&in)
 	l.w.failIf(ok && (a.status != 0 || err != nil || info.Keep != time.Minute),
 		"board %q keeps periods for %v, want a minute: status %d %q, %v", board, info.Keep, a.status, a.body, err)
+	return ok
+}
+
+// unrank disables the board's ranks, and reads the setting back.
+func (l *boardCycle) unrank(board string) bool {
+	a, fate := l.write(leaderboard.KindRanks, &leaderboard.RanksRequest{Board: board})
+	if fate != done {
+		return false
+	}
+	reply, ok := l.read(grid.Leader, leaderboard.KindInfo, &leaderboard.InfoRequest{Board: board})
+	in := pack.NewCursor(reply)
+	info, err := leaderboard.DecodeInfoReply(&in)
+	l.w.failIf(ok && (a.status != 0 || err != nil || !info.Unranked),
+		"board %q has ranks: status %d %q, %v", board, a.status, a.body, err)
 	return ok
 }
 

@@ -17,6 +17,8 @@ type Key struct {
 	To string
 	// Unit is appended to Nakama's number to make a duration, such as "s".
 	Unit string
+	// List marks a list whose items are copied unchanged.
+	List bool
 	// File, if set, names the file that the value is saved in. The key To then holds its path.
 	File string
 	// Dropped, if set, explains why the value is not converted.

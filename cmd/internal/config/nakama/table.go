@@ -9,15 +9,12 @@ func Keys() []Key {
 
 func nodeKeys() []Key {
 	return []Key{
-		{Names: "name", Dropped: "nodes have numbers, which the cluster assigns, and ctx.node " +
-			"is the host name"},
+		{Names: "name", To: "script_node_name"},
 		{Names: "config", Review: true,
 			Dropped: "a file cannot include others; pass all of them to 'throng import config'"},
 		{Names: "data_dir", To: "data_dir",
 			Dropped: "Throng stores game data in its data_dir, so it needs its own directory"},
-		{Names: "shutdown_grace_sec", To: "shutdown_timeout",
-			Dropped: "a node finishes its work within shutdown_timeout, and in a cluster its " +
-				"matches move on"},
+		{Names: "shutdown_grace_sec", To: "shutdown_timeout"},
 		{Names: "database.address", To: "database_url", Review: true,
 			Dropped: "pass this address to 'throng import nakama --from'. A cluster needs a " +
 				"database of its own in database_url, and a single node needs none"},
@@ -59,7 +56,7 @@ func clientKeys() []Key {
 			Dropped: "a socket is pinged when it has been silent for half of ping_after"},
 		{Names: "socket.read_timeout_ms socket.write_wait_ms socket.close_ack_wait_ms",
 			Dropped: "the timeouts for slow senders and readers are fixed"},
-		{Names: "socket.response_headers", To: "response_headers"},
+		{Names: "socket.response_headers", To: "response_headers", List: true},
 		{Names: "socket.proxy_count", To: "trusted_proxies", Review: true,
 			Dropped: "list the addresses of your proxies in trusted_proxies"},
 		{Names: "session.encryption_key", To: "nakama_session_key_file",
@@ -90,7 +87,7 @@ func gameKeys() []Key {
 		{Names: "runtime.read_only_globals runtime.lua_read_only_globals " +
 			"runtime.js_read_only_globals",
 			Dropped: "modules may always change their own variables"},
-		{Names: "runtime.lua_api_stacktrace", Dropped: "stack traces go only to the log"},
+		{Names: "runtime.lua_api_stacktrace", To: "script_error_traces"},
 		{Names: "runtime.event_queue_size runtime.event_queue_workers tracker.event_queue_size " +
 			"match.call_queue_size match.signal_queue_size " +
 			"match.join_attempt_queue_size match.deferred_queue_size " +
@@ -101,14 +98,14 @@ func gameKeys() []Key {
 			Dropped: "the timing of joins, labels and cleanup is fixed"},
 		{Names: "match.max_empty_sec", To: "match_empty_timeout", Unit: "s"},
 		{Names: "match.input_queue_size", To: "match_inputs_max"},
-		{Names: "leaderboard.blacklist_rank_cache leaderboard.rank_cache_workers",
-			Dropped: "ranks are always exact, and need no cache"},
+		{Names: "leaderboard.blacklist_rank_cache", To: "unranked_boards", List: true},
+		{Names: "leaderboard.rank_cache_workers", Dropped: "ranks need no cache"},
 		{Names: "matchmaker.max_tickets", To: "matchmaker_tickets_max"},
 		{Names: "matchmaker.interval_sec matchmaker.max_intervals", To: "matchmaker_patience"},
-		{Names: "matchmaker.rev_precision matchmaker.rev_threshold",
-			Dropped: "matching is always mutual"},
-		{Names: "storage.disable_index_only",
-			Dropped: "set index_only where your module registers the index"},
+		{Names: "matchmaker.rev_precision", To: "matchmaker_one_sided"},
+		{Names: "matchmaker.rev_threshold",
+			Dropped: "mutual matching stays mutual, however long a search takes"},
+		{Names: "storage.disable_index_only", To: "storage_index_whole_objects"},
 		{Names: "satori.url satori.api_key_name satori.api_key satori.signing_key " +
 			"satori.server_key satori.cache_enabled satori.cache_disabled satori.cache_mode " +
 			"satori.cache_ttl_sec satori.http_timeout_ms satori.retry_count", Review: true,

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/bench/process/program"
+	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/fault"
@@ -128,7 +129,7 @@ func requestLimits(a *abuser) {
 			create(func(r *leaderboard.CreateRequest, n int) {
 				r.Schedule, r.Keep = "@daily", time.Duration(n)*time.Second
 			})},
-		{leaderboard.KindSubmit, leaderboard.RecordMetadataBytesMax, func(n int) []byte {
+		{leaderboard.KindSubmit, config.Default().State[grid.RecordMetadataBytesBound], func(n int) []byte {
 			return encodeWrite(&leaderboard.SubmitRequest{Board: "b", Owner: grid.ID{1}, Metadata: text(n)})
 		}},
 		{leaderboard.KindPage, leaderboard.PageRecordsMax, func(n int) []byte {

@@ -220,7 +220,7 @@ func TestProtocolLimits(t *testing.T) {
 		"users of a request about friends": {friend.UsersMax},
 		"friend.list":                      {friend.PageMax, friend.OfFriendsMax},
 		"friends":                          {friend.RelationsMax, friend.MetadataBytesMax},
-		"notifications":                    {notification.KeptMax, notification.PageMax},
+		"notifications":                    {notification.BackendKeptMax, notification.KeptMax, notification.PageMax},
 		"notification.send":                {notification.UsersMax, notification.ContentBytesMax},
 		"groups of a user":                 {group.GroupsOfUserMax},
 		"members of a group":               {group.MembersMax, group.RequestsMax, group.BannedMax},

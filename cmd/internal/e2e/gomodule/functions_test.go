@@ -164,7 +164,7 @@ func TestBoards(t *testing.T) {
 	g.got(nk.LeaderboardList(10, ""))("id:top", "map")
 	g.got(nk.LeaderboardsGetId(ctx, []string{"top", "none"}))("id:top", "authoritative:true", "sort_order:1")
 	g.ok(nk.LeaderboardRecordDelete(ctx, "top", ada), nk.LeaderboardRanksDisable(ctx, "top"))
-	g.got(nk.LeaderboardRecordWrite(ctx, "top", bob, "bob", 9, 0, nil, nil))("rank:1")
+	g.got(nk.LeaderboardRecordWrite(ctx, "top", bob, "bob", 9, 0, nil, nil))("score:9", "!rank:1")
 	g.got(nk.LeaderboardRecordsList(ctx, "top", nil, 10, "", 0))("value:bob", "!value:ada")
 	g.ok(nk.LeaderboardDelete(ctx, "top"))
 	g.got(nk.LeaderboardsGetId(ctx, []string{"top"}))("!top")

@@ -2,6 +2,7 @@ package server_test
 
 import (
 	"encoding/base64"
+	"io"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -30,6 +31,7 @@ function InitModule(ctx, logger, nk, initializer) {
   initializer.registerMatch("world", {matchInit, matchJoinAttempt: attempt, matchJoin: join, matchLeave: same,
     matchLoop: loop, matchTerminate: same, matchSignal: same})
   initializer.registerRpc("run", run)
+  initializer.registerStorageIndex("cards", "cards", "", ["suit"], [], 10, true)
 }`
 
 // TestNakamaSettings runs a game with the settings and sizes that it had on Nakama.
@@ -44,7 +46,9 @@ func TestNakamaSettings(t *testing.T) {
 		"--single-socket=true",
 		"--single-match=true", "--single-party=true", "--match-empty-timeout=3s", "--realtime-message-bytes-max=6MiB",
 		"--response-headers=X-Game=a=b", "--response-headers=Cache-Control=public", "--matchmaker-tickets-max=1",
-		"--matchmaker-patience=10ms")
+		"--match-data-bytes-max=4400000", "--script-memory-max=256MiB",
+		"--matchmaker-patience=10ms", "--matchmaker-one-sided=true", "--unranked-boards=hidden",
+		"--storage-index-whole-objects=true", "--script-node-name=eu1", "--script-error-traces=true")
 	token := login(t, addr, "custom-ann")
 	old := openSocket(t, addr, "token="+token)
 	old.hears(`{"ping":{}}`, `"pong"`)
@@ -76,11 +80,17 @@ func TestNakamaSettings(t *testing.T) {
 	})
 
 	const ticket = `{"cid":"3","matchmaker_add":{"min_count":2,"max_count":4,"query":"*"}}`
-	ann.hears(ticket, `"matchmaker_ticket"`)
+	ann.hears(strings.Replace(ticket, "*", "+properties.nobody:1", 1), `"matchmaker_ticket"`)
 	ann.hears(ticket, `"error"`)
 	bob.hears(ticket, `"matchmaker_matched"`)
 
 	checkScriptFunctions(ann, bob)
+	checkModuleSettings(ann)
+	checkRanks(ann, addr, token)
+	checkLongNamesAndMetadata(ann, bob)
+	checkBatches(ann)
+	long := bob.run(`nk.authenticateTokenGenerate(ctx.userId,'bob',0,{v:'x'.repeat(4000)}).token`)
+	openSocket(t, addr, "token="+regexp.MustCompile(`eyJ[-\w.]+`).FindString(long)).run(`ctx.vars.v.length`, "4000")
 
 	a, err := http.Get("http://" + addr + "/healthcheck")
 	if err != nil {
@@ -129,4 +139,83 @@ func checkScriptFunctions(ann, bob *socket) {
 		`for (const i of [1,2]) nk.notificationsDeleteId(['`+gift+`']);`+
 		`was+nk.notificationsList(ctx.userId).notifications.length+`+
 		`nk.notificationsList('`+bobs+`').notifications.length`, "gift01")
+}
+
+func checkModuleSettings(ann *socket) {
+	ann.run(`ctx.node+' '+nk.getConfig().name`, "eu1 eu1")
+	ann.run(`(function deep(){null.x})()`, "index.js:", "deep")
+	ann.run(`nk.storageWrite([{collection:'cards',key:'k',userId:ctx.userId,value:{suit:'hearts',pips:7}}]);`+
+		`'pips '+nk.storageIndexList('cards','*',1).objects[0].value.pips`, "pips 7")
+	if a, b := firstID(ann.run(`ctx.traceId`)), firstID(ann.run(`ctx.traceId`)); a == "" || a == b {
+		ann.Errorf("two calls have the trace ids %q and %q", a, b)
+	}
+}
+
+// checkRanks reads a board with ranks, one whose ranks a module disables, and one that is in unranked_boards.
+func checkRanks(ann *socket, addr, token string) {
+	for board, rank := range map[string]string{"shown": "1", "disabled": "0", "hidden": "0"} {
+		ann.run(`const b='`+board+`', u=ctx.userId; nk.leaderboardCreate(b,false,'desc','best',null,{},true);`+
+			`if (b=='disabled') nk.leaderboardRanksDisable(b);`+
+			`const w=nk.leaderboardRecordWrite(b,u,'ann',1), l=nk.leaderboardRecordsList(b,[u],1);`+
+			`'ranks '+[w.rank,l.ownerRecords[0].rank,l.rankCount,nk.leaderboardRecordsHaystack(b,u,1).records[0].rank,`+
+			`l.records[0].rank].join('')`, "ranks "+strings.Repeat(rank, 4)+"1")
+		id := firstID(ann.run(`ctx.userId`))
+		for path, method := range map[string]string{"": "POST", "?owner_ids=" + id: "GET", "/owner/" + id: "GET"} {
+			got := rest(ann, method, "http://"+addr+"/v2/leaderboard/"+board+path, token, `{"score":2}`)
+			if !strings.Contains(got, id) || strings.Contains(got, `"rank`) != (rank == "1") {
+				ann.Errorf("%s %s%s: %s", method, board, path, got)
+			}
+		}
+	}
+	ann.run(`nk.tournamentsRanksDisable('cup'); 'rank '+nk.leaderboardRecordWrite('cup',ctx.userId,'ann',9).rank`,
+		"rank 0")
+}
+
+func rest(t testing.TB, method, url, token, body string) string {
+	r, _ := http.NewRequestWithContext(t.Context(), method, url, strings.NewReader(body))
+	r.Header.Set("Authorization", "Bearer "+token)
+	reply, err := http.DefaultClient.Do(r)
+	program.Must(t, err)
+	defer reply.Body.Close()
+	text, err := io.ReadAll(reply.Body)
+	program.Must(t, err)
+	return string(text)
+}
+
+func checkLongNamesAndMetadata(ann, bob *socket) {
+	const stream = `{mode:99,subject:ctx.userId,subcontext:ctx.userId,label:'l'.repeat(400)}`
+	ann.run(`nk.streamUserJoin(ctx.userId,ctx.sessionId,` + stream + `)`)
+	ann.hears(`{"rpc":{"id":"run","payload":"nk.streamSend(`+stream+`,'news')"}}`, strings.Repeat("l", 400), "news")
+	join := `{"cid":"4","channel_join":{"type":1,"target":"` + strings.Repeat("🐉", 64) + `"}}`
+	ann.hears(join, `"cid":"4"`, `"self"`)
+	bob.hears(join, `"cid":"4"`, `"presences"`)
+	bob.send(`{"channel_message_send":{"channel_id":"2...` + strings.Repeat("🐉", 64) + `","content":"{\"roar\":1}"}}`)
+	ann.until("roar")
+	ann.run(`nk.channelMessagesList('2...'+'🐉'.repeat(64)).messages[0].content`, "roar")
+	friend := firstID(bob.run(`ctx.userId`))
+	ann.run(`const m={m:'x'.repeat(2e5)}, u=ctx.userId; nk.leaderboardCreate('large',false,'desc','best',null,m);`+
+		`nk.friendsAdd(u,'ann',['`+friend+`'],[],m);`+
+		`[nk.leaderboardsGetId(['large'])[0],nk.friendsList(u).friends[0],`+
+		`nk.leaderboardRecordWrite('large',u,'ann',1,0,{m:'x'.repeat(6e4)})].map(x=>x.metadata.m.length)+''`,
+		"200000,200000,60000")
+	ann.run(`nk.leaderboardRecordWrite('large',ctx.userId,'ann',2,0,{m:'x'.repeat(7e4)})`, "record_metadata_bytes_max")
+}
+
+// checkBatches uses counts and sizes that need several requests or a raised setting.
+func checkBatches(ann *socket) {
+	ann.run(`for (let i=0;i<150;i++) nk.walletUpdate(ctx.userId,{gems:1},{},true);`+
+		`const p=nk.walletLedgerList(ctx.userId,120);`+
+		`'pages '+[p.items.length,nk.walletLedgerList(ctx.userId,120,p.cursor).items.length]`, "pages 120,30")
+	ann.run(`const ids=[1,2,3].map(i=>({collection:'saves',key:'k'+i,userId:ctx.userId}));`+
+		`for (const id of ids) nk.storageWrite([Object.assign({value:{v:'x'.repeat(2e6)}},id)]);`+
+		`'keys '+nk.storageRead(ids).map(o=>o.key)`, "keys k1,k2,k3")
+	ann.run(`const ids=[]; for (let i=0;i<150;i++) ids.push(nk.authenticateCustom('member-'+i,null,true).userId);`+
+		`const g=nk.groupCreate(ctx.userId,'big',ctx.userId,'en','','',true,{},200).id; nk.groupUsersAdd(g,ids);`+
+		`nk.friendsAdd(ctx.userId,'ann',ids,[]);`+
+		`'counts '+[nk.groupsGetId([g])[0].edgeCount,nk.friendsList(ctx.userId,1000).friends.length]`, "counts 151,151")
+	ann.run(`for (let i=0;i<5;i++) nk.tournamentCreate('t'+i,false,'desc','best',600,'',{m:'x'.repeat(1e5)},'','',9)`)
+	program.Eventually(ann, "a page has all tournaments", func() bool {
+		return strings.Contains(ann.run(`'listed '+nk.tournamentList(9,9,0,-1,10).tournaments.length`), "listed 5")
+	})
+	ann.run(`nk.streamSend({mode:99},'x'.repeat(44e5)); 'sent'`, "sent")
 }

@@ -96,7 +96,8 @@ groups:
       - {limit: grid/account.DeviceIDBytesMin, bounds: "a device id", hit: INVALID_ARGUMENT}
       - {limit: grid/account.DeviceIDBytesMax, bounds: "a device id", hit: INVALID_ARGUMENT}
       - {limit: netio/wire.ServerKeyBytesMax, bounds: "the server key", hit: "the server does not start"}
-      - {limit: netio/wire.TokenBytesMax, bounds: "a token of any kind", hit: INVALID_ARGUMENT}
+      - {limit: netio/wire.TokenBytesMax, bounds: "a token in a hello", hit: INVALID_ARGUMENT}
+      - {limit: netio/credential.TokenBytesMax, bounds: "a token in Nakama's API", hit: UNAUTHENTICATED}
       - {limit: netio/credential.SubjectBytesMax, hit: UNAUTHENTICATED}
       - {limit: netio/credential.MembersMax, hit: UNAUTHENTICATED}
       - {limit: netio/credential.SecretBytesMin, bounds: "the secret with which your account service signs tokens", hit: the server does not start}
@@ -160,6 +161,7 @@ groups:
       - {limit: grid/script/series.SeriesMax, bounds: "custom metric series per node", hit: the update is dropped and logged}
       - {limit: grid/script/series.TagsMax, bounds: "tags per custom metric series", hit: the update is dropped and logged}
       - {limit: grid/script/series.TextBytesMax, bounds: "a custom metric's name, tag name or tag value", hit: the update is dropped and logged}
+      - {limit: grid/script/backend.LedgerEntriesMax, bounds: "entries in one call of `wallet_ledger_list`", hit: "an error in the script"}
       - {limit: grid/script/gamesql.RowsMax, bounds: "rows in the result of `sql_query`", hit: an error in the script}
       - {limit: grid/script/gamesql.BytesMax, bounds: "the result of `sql_query`, and a statement with its parameters", hit: an error in the script}
       - {limit: grid/script/web.BodyBytesMax, bounds: "the decompressed response body of `http_request`", hit: an error in the script}
@@ -223,7 +225,8 @@ groups:
       - {limit: grid/friend.UsersMax, bounds: "players per request", hit: INVALID_ARGUMENT}
       - {limit: grid/friend.PageMax, bounds: "friends in one reply to friend.list", hit: INVALID_ARGUMENT}
       - {limit: grid/friend.OfFriendsMax, bounds: "friends of friends in one reply", hit: INVALID_ARGUMENT}
-      - {limit: grid/friend.MetadataBytesMax, bounds: "a user's metadata about a friend", hit: INVALID_ARGUMENT}
+      - {limit: grid/friend.MetadataBytesMax, bounds: "a player's own metadata about a friend; server code may store up to metadata_bytes_max", hit: INVALID_ARGUMENT}
+      - {limit: grid/notification.BackendKeptMax, hit: "the oldest is deleted"}
       - {limit: grid/notification.KeptMax, hit: "the oldest is deleted"}
       - {limit: grid/notification.PageMax, bounds: "notifications in one reply", hit: INVALID_ARGUMENT}
       - {limit: grid/notification.DeletedMax, bounds: "notifications that one request deletes", hit: INVALID_ARGUMENT}

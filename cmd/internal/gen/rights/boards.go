@@ -25,6 +25,11 @@ func boards() []rule {
 			return &leaderboard.KeepRequest{Board: s.official(), Seconds: 3600}
 		}),
 	}, {
+		what: "enable or disable a board's ranks", may: backend,
+		ask: ask(leaderboard.SetRanks, func(s *fixture) *leaderboard.RanksRequest {
+			return &leaderboard.RanksRequest{Board: s.official()}
+		}),
+	}, {
 		what: "list all boards", may: backend,
 		ask: ask(leaderboard.List, func(s *fixture) *leaderboard.ListRequest {
 			return &leaderboard.ListRequest{Prefix: s.name + "-"}

@@ -139,7 +139,7 @@ func TestRefused(t *testing.T) {
 	o.says(2, "is not UTF-8", "create", "\xff")
 	o.says(2, "of 513 bytes: use 1 to 512", "create", strings.Repeat("x", 513))
 	o.says(2, "the limit is 65536", "show", strings.Repeat("x", 100_000))
-	o.says(2, "use at most 32768", "create", "x", "--metadata", strings.Repeat("x", 32769))
+	o.says(2, "not UTF-8", "create", "x", "--metadata", "\xff")
 	o.says(2, "--sort", "create", "x", "--sort", "up")
 	o.says(2, "--operator", "create", "x", "--operator", "add")
 	o.says(2, "--keep", "create", "x", "--keep", "7")

@@ -41,6 +41,8 @@ func convert(from settings, keysDir string) (*conversion, error) {
 	c.convertAddresses()
 	c.convertProviders()
 	c.convertPatience()
+	c.convertPrecision()
+	c.convertGrace()
 	queue := c.takeNumber("socket.outgoing_queue_size", 64)
 	for _, name := range slices.Sorted(maps.Keys(c.from)) {
 		c.convertKey(name)
@@ -137,7 +139,7 @@ func (c *conversion) convertKey(name string) {
 	case k.File != "":
 		c.secrets[k.File] = text + "\n"
 		c.set(name, k.To, filepath.Join(c.keysDir, k.File))
-	case name == "socket.response_headers":
+	case k.List:
 		c.set(name, k.To, c.from[name]...)
 	case name == "runtime.env":
 		c.set(name, k.To, variables(c.from[name])...)

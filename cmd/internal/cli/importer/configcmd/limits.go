@@ -1,10 +1,13 @@
 package configcmd
 
 import (
+	"cmp"
 	"strconv"
 	"time"
 
+	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/leaderboard"
 )
 
 // takeNumber is like take for a positive number, with Nakama's default.
@@ -30,6 +33,30 @@ func (c *conversion) convertPatience() {
 		time.Duration(wait*float64(time.Second)).String())
 }
 
+// convertPrecision converts matchmaker.rev_precision, whose default is the opposite of Throng's.
+func (c *conversion) convertPrecision() {
+	const name = "matchmaker.rev_precision"
+	mutual, err := strconv.ParseBool(cmp.Or(c.take(name), "false"))
+	if err != nil {
+		c.warn("%s: treated as false, because it is not true or false", name)
+	}
+	c.set(name, "matchmaker_one_sided", strconv.FormatBool(!mutual))
+}
+
+// convertGrace raises shutdown_timeout until matches have at least Nakama's time to end.
+func (c *conversion) convertGrace() {
+	const name = "shutdown_grace_sec"
+	if c.from.text(name) == "0" {
+		c.take(name)
+	}
+	grace := time.Duration(c.takeNumber(name, 0)) * time.Second
+	if grace > c.to.Node.MatchGrace() {
+		c.set(name, "shutdown_timeout", config.TimeoutForGrace(grace).String())
+		c.warn("shutdown_timeout: raised to %v, so that matches have %v to end; your service "+
+			"manager must wait for longer", c.to.Node.ShutdownTimeout, c.to.Node.MatchGrace())
+	}
+}
+
 // raiseLimits lets everything pass that Nakama would accept. Nakama limits only the size of a whole
 // message or request, and the number of messages that are queued for a client.
 func (c *conversion) raiseLimits(queued int) {
@@ -46,6 +73,13 @@ func (c *conversion) raiseLimits(queued int) {
 		l.MessageBytesMax)
 	raise("the size of a storage value", "storage_value_bytes_max", s[grid.StorageValueBytesBound],
 		l.RequestBytesMax)
+	raise("the size of a record's metadata", "record_metadata_bytes_max",
+		s[grid.RecordMetadataBytesBound],
+		min(l.RequestBytesMax, leaderboard.RecordMetadataBytesMax))
+	// Nakama limits only a call's time. These still stop a runaway module.
+	c.set("the memory of a call", "script_memory_max", "256MiB")
+	c.set("the instructions of a call", "script_instructions_max", "1000000000")
+	c.set("the time of an SQL statement", "script_sql_timeout", c.to.Scripts.Timeout.String())
 	// Pushes may fill a quarter of the queue.
 	raise("socket.outgoing_queue_size", "outgoing_bytes_max", l.OutgoingBytesMax,
 		4*queued*min(l.MessageBytesMax, 64<<10))

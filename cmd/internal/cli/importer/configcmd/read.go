@@ -11,6 +11,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/thronggrid/throng/cmd/internal/config"
+	"github.com/thronggrid/throng/cmd/internal/config/nakama"
 	"github.com/thronggrid/throng/cmd/internal/spelling"
 )
 
@@ -94,8 +95,10 @@ func (s settings) flatten(name string, n *yaml.Node, budget *int) error {
 	return nil
 }
 
-// readFlags adds Nakama's command-line flags, such as --socket.port 7350.
+// readFlags adds Nakama's command-line flags, such as --socket.port 7350. A list takes one flag for
+// each item.
 func (s settings) readFlags(args []string) error {
+	seen := map[string]bool{}
 	for i := 0; i < len(args); i++ {
 		if !strings.HasPrefix(args[i], "-") {
 			return fmt.Errorf("argument %d after -- is not a flag", i+1)
@@ -108,7 +111,12 @@ func (s settings) readFlags(args []string) error {
 				value = args[i]
 			}
 		}
-		s.put(name, value)
+		if k, _ := nakama.Find(name); k.List && seen[name] {
+			s[name] = append(s[name], value)
+		} else {
+			s.put(name, value)
+		}
+		seen[name] = true
 	}
 	return nil
 }

@@ -1,0 +1,30 @@
+package script
+
+import (
+	"encoding/binary"
+	"sync"
+	"sync/atomic"
+
+	"github.com/google/uuid"
+)
+
+// traces issues the trace ids of a node's calls. Few modules read them, so a call only takes a
+// number, and its id is derived on demand.
+type traces struct {
+	calls atomic.Uint64
+	once  sync.Once
+	base  uuid.UUID // random, so that ids differ between nodes and restarts
+}
+
+// A trace identifies one call. The zero value has no id.
+type trace struct {
+	of     *traces
+	number uint64
+}
+
+func (t *traces) next() trace { return trace{t, t.calls.Add(1)} }
+
+func (t trace) id() string {
+	t.of.once.Do(func() { t.of.base = uuid.New() })
+	return uuid.NewSHA1(t.of.base, binary.BigEndian.AppendUint64(nil, t.number)).String()
+}
