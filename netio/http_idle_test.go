@@ -193,6 +193,15 @@ func TestHTTPTimeouts(t *testing.T) {
 	})
 }
 
+func TestLongerReadTimeout(t *testing.T) {
+	s := serveHTTP(t, false, func(o *Options) { o.HTTPReadTimeout = time.Hour })
+	c := s.send("POST /v2/ HTTP/1.1\r\nHost: a\r\nContent-Length: 8\r\n\r\nhalf")
+	s.until("the request has begun", func() bool { return s.Stats().HTTPBytes > 0 })
+	s.laps(10) // the default ends after two
+	io.WriteString(c, "half")
+	s.expect(c, 200)
+}
+
 // TestIdleHTTPMakesRoom checks the order of eviction at the connection limit.
 func TestIdleHTTPMakesRoom(t *testing.T) {
 	s := serveHTTP(t, false, func(o *Options) { o.ConnectionsMax = 4 })

@@ -81,6 +81,7 @@ type Options struct {
 	HTTPPaths []string
 
 	HTTPBodyBytesMax int           // size limit of a request body; default 1 MiB
+	HTTPReadTimeout  time.Duration // time limit for receiving a request; default 30 s
 	HTTPIdleTimeout  time.Duration // time limit between requests; default 2 min
 
 	Limits *Limits // if nil, DefaultLimits is used
@@ -150,6 +151,7 @@ func (o *Options) Validate() error {
 		o.Loops, o.ConnectionsMax, o.FrameBytesMax, o.MessageBytesMax, o.OutBytesMax,
 		o.ReadsPerTurn, o.UnauthenticatedMax, o.Workers, o.PendingMax,
 		int(o.PingAfter), int(o.Grace), o.HTTPBodyBytesMax, int(o.HTTPIdleTimeout),
+		int(o.HTTPReadTimeout),
 	} {
 		if n < 0 {
 			return fmt.Errorf("a limit of %d: leave it 0 for the default", n)
@@ -189,6 +191,7 @@ func (o *Options) defaults() {
 	o.HelloTimeout = cmp.Or(o.HelloTimeout, 10*time.Second)
 	o.PingAfter = cmp.Or(o.PingAfter, 30*time.Second)
 	o.HTTPBodyBytesMax = cmp.Or(o.HTTPBodyBytesMax, 1<<20)
+	o.HTTPReadTimeout = cmp.Or(o.HTTPReadTimeout, 30*time.Second)
 	o.HTTPIdleTimeout = cmp.Or(o.HTTPIdleTimeout, 2*time.Minute)
 	o.Grace = cmp.Or(o.Grace, time.Minute)
 	o.ReconnectAfter = cmp.Or(o.ReconnectAfter, 500*time.Millisecond)
@@ -216,8 +219,8 @@ func (s *Server) connOptions(p *websocket.Policy) conns.Options {
 		DismissTime: o.DismissTime, WebSocket: p, Detect: o.Detect, HTTP: s.http,
 		// gRPC clients offer only h2. Browsers offer both, and need HTTP/1.1 for WebSockets.
 		TLS:             withProtocols(o.TLS, "http/1.1", "h2"),
-		HTTPIdleTimeout: o.HTTPIdleTimeout,
-		Now:             s.calls.Now, Logger: o.Logger, KernelEndsUnread: listen.KernelEndsUnread,
+		HTTPIdleTimeout: o.HTTPIdleTimeout, HTTPReadTimeout: o.HTTPReadTimeout,
+		Now: s.calls.Now, Logger: o.Logger, KernelEndsUnread: listen.KernelEndsUnread,
 		Refused: s.calls.LogRefusal,
 	}
 	if a, is := s.GRPCAddr().(*net.TCPAddr); is {

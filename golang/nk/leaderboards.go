@@ -47,9 +47,7 @@ func (c *call) leaderboardsGetId(ids []string) []*api.Leaderboard {
 	return each(ok(c.api.Boards(c.ctx, ids...)), Leaderboard)
 }
 
-func (c *call) leaderboardRanksDisable(id string) {
-	do(c, leaderboard.SetRanks, &leaderboard.RanksRequest{Board: boardID(id)})
-}
+func (c *call) leaderboardRanksDisable(id string) { check(c.api.DisableRanks(c.ctx, boardID(id))) }
 
 func writeRequest(
 	id, owner, username string, score, subscore int64, metadata map[string]any, operator *int,

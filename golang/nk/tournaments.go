@@ -62,7 +62,7 @@ func (c *call) tournamentList(first, last, start, end, limit int, text string) *
 
 func (c *call) tournamentRanksDisable(id string) {
 	ok(c.api.Tournament(c.ctx, c.tournamentID(id)))
-	do(c, leaderboard.SetRanks, &leaderboard.RanksRequest{Board: id})
+	check(c.api.DisableRanks(c.ctx, id))
 }
 
 // tournamentRecordsList returns the cursors in the opposite order to leaderboardRecordsList.

@@ -97,8 +97,8 @@ func (b *inbox) addRequest(r request) error {
 }
 
 // add queues a copy of an event for the next tick, or returns false if the queue has no room. Each
-// session has its own quota, so it would take dozens of flooding sessions to make other players
-// lose data.
+// session has its own quota, so by default it would take dozens of flooding sessions to make other
+// players lose data.
 func (b *inbox) add(from grid.SessionID, event []byte, came int64) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -126,7 +126,8 @@ func (b *inbox) put(from grid.SessionID, event []byte, came int64) bool {
 	} else {
 		own.Bytes += int64(len(event))
 	}
-	if own.Count > b.countMax || own.Bytes > PlayerBytesMax*max(1, b.countMax/InputsPerPlayerMax) ||
+	quota := min(PlayerBytesMax*max(1, b.countMax/InputsPerPlayerMax), InputBytesMax/4)
+	if own.Count > b.countMax || own.Bytes > quota ||
 		large > LargeInputBytesMax || len(b.inputs.events)+len(event)-large > InputBytesMax {
 		return false
 	}

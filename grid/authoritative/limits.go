@@ -14,7 +14,7 @@ const (
 	MatchesPerNodeMax  = 50_000    // matches per node, above which it creates no more
 	InputsPerPlayerMax = 128       // default number of a session's queued messages
 	PlayerBytesMax     = 640 << 10 // bytes per session queued for the next tick
-	InputBytesMax      = 4 << 20   // bytes per match queued for the next tick
+	InputBytesMax      = 20 << 20  // bytes per match queued for the next tick
 	LargeInputBytesMax = 32 << 20  // bytes per match of queued messages above match.DataBytesMax
 	RequestsMax        = 1024      // queued joins and signals per match
 )

@@ -23,7 +23,7 @@ var Feature = grid.Feature{
 	Events: events,
 	Lacks:  unknownCommand,
 	Ops: func(s grid.Services) []grid.Op {
-		return append(timedOps(s.Archive, s.Clock), serveSent(&sentReader{s.Calls, s.Archive}),
+		return append(opsOf(&s), serveSent(&sentReader{s.Calls, s.Archive}),
 			serveFind(s.Archive))
 	},
 	Internal: []grid.Op{

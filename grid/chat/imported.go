@@ -121,12 +121,7 @@ func (c *Channels) released(r releaseCommand) (call.BoolReply, error) {
 
 // release applies kindRelease. It evicts the channels that are fully archived, even if they have
 // members, and schedules the others for archiving.
-func (c *Channels) release(t *grid.Turn, r releaseCommand) (call.BoolReply, error) {
-	for _, named := range r.channels {
-		if err := t.CheckStream(named.key); err != nil {
-			return call.BoolReply{}, err
-		}
-	}
+func (c *Channels) release(_ *grid.Turn, r releaseCommand) (call.BoolReply, error) {
 	c.evictions.epoch++
 	for _, named := range r.channels {
 		switch x, found := c.byKey.Get(pack.View(named.key)); {

@@ -168,9 +168,6 @@ type recallCommand struct {
 // recall applies kindRecall. If the channel has members and has dropped messages while idle, it
 // makes the leader load them from the archive.
 func (c *Channels) recall(t *grid.Turn, command recallCommand) error {
-	if err := t.CheckStream(command.key); err != nil {
-		return err
-	}
 	r := loadRequest{key: command.key, keep: TailBytes, whole: true}
 	x, found := c.byKey.Get(pack.View(r.key))
 	if found {

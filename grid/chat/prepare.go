@@ -5,7 +5,6 @@ import (
 	"cmp"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -13,15 +12,15 @@ import (
 // Ops returns the chat operations. The archive is nil if the cluster keeps messages only in memory.
 // All nodes must agree on whether there is an archive, because each node copies its own archive
 // setting into the commands that it creates.
-func Ops(archive grid.Archive) []grid.Op { return timedOps(archive, nil) }
+func Ops(archive grid.Archive) []grid.Op { return opsOf(&grid.Services{Archive: archive}) }
 
-// timedOps returns the chat operations. If the clock c is not nil, reading an evicted channel from
-// the archive has a timeout.
-func timedOps(archive grid.Archive, c clock.Clock) []grid.Op {
-	p := preparer{archive: archive != nil}
+// opsOf returns the chat operations. If s has a clock, reading an evicted channel from the archive
+// has a timeout.
+func opsOf(s *grid.Services) []grid.Op {
+	p := preparer{archive: s.Archive != nil, services: s}
 	history, info := History.PreparedBy(p.history), Info.PreparedBy(p.info)
-	if archive != nil {
-		from := completer{archive, c}
+	if p.archive {
+		from := completer{s.Archive, s.Clock}
 		history.Complete, info.Complete = from.history, from.info
 	}
 	return []grid.Op{
@@ -37,7 +36,8 @@ func timedOps(archive grid.Archive, c clock.Clock) []grid.Op {
 // preparer validates requests and encodes the bodies of commands and queries. It reads requests by
 // hand, because a generated decoder would allocate the stream key.
 type preparer struct {
-	archive bool // the cluster has an archive
+	archive  bool // the cluster has an archive
+	services *grid.Services
 }
 
 func (p preparer) send(
@@ -47,7 +47,7 @@ func (p preparer) send(
 	r := sendCommand{user: c.User, session: c.Session, server: c.Server, archive: p.archive,
 		channelLimit: c.Limits.Of(grid.ChannelsBound), keep: keepOf(c.Limits), names: c.Names,
 		shadowed: c.Shadowed}
-	if r.key, err = readKeyAsSender(c, in, n, 2, buf[:0]); err == nil {
+	if r.key, err = p.readKeyAsSender(c, in, n, 2, buf[:0]); err == nil {
 		r.content, err = readContent(c, in)
 	}
 	if err != nil {
@@ -80,7 +80,7 @@ func (p preparer) change(
 	var buf grid.KeyBuffer
 	r := changeCommand{removed: removed, user: c.User, server: c.Server, archive: p.archive,
 		shadowed: c.Shadowed, keep: keepOf(c.Limits)}
-	if r.key, err = readKeyAsSender(c, in, n, want, buf[:0]); err == nil {
+	if r.key, err = p.readKeyAsSender(c, in, n, want, buf[:0]); err == nil {
 		r.seq, err = in.Uint(), in.Err()
 	}
 	if err == nil && !removed {
@@ -107,7 +107,7 @@ func (p preparer) signal(
 ) (key, body []byte, err error) {
 	var buf grid.KeyBuffer
 	var content []byte
-	stream, err := readKeyAsSender(c, in, n, 2, buf[:0])
+	stream, err := p.readKeyAsSender(c, in, n, 2, buf[:0])
 	if err == nil {
 		content, err = readContent(c, in)
 	}
@@ -172,11 +172,14 @@ func checkDirect(c *grid.Caller, key []byte) error {
 
 // readKeyAsSender reads the channel's key from a request that sends or changes a message. The
 // caller must have a session, because every message stores its sender's session id.
-func readKeyAsSender(c *grid.Caller, in *pack.Cursor, n, want int, buf []byte) ([]byte, error) {
+func (p preparer) readKeyAsSender(
+	c *grid.Caller, in *pack.Cursor, n, want int, buf []byte,
+) ([]byte, error) {
 	if err := c.CheckSession(); err != nil {
 		return nil, err
 	}
-	return readChannelKey(in, n, want, buf)
+	key, err := readChannelKey(in, n, want, buf)
+	return key, cmp.Or(err, p.services.CheckStreamName(key))
 }
 
 // readChannelKey checks a request's field count, reads the stream from the first field, and appends

@@ -68,7 +68,7 @@ func (s changer) change(
 	others ...grid.ID,
 ) error {
 	user, err := c.Whom(r.For)
-	switch err = cmp.Or(checkMetadata(c, r.Metadata), err); {
+	switch err = cmp.Or(checkMetadata(c, r), err); {
 	case err != nil:
 		return err
 	case r.Provider != "" && !c.Server:

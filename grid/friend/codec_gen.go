@@ -158,7 +158,7 @@ func readList(in *pack.Cursor, n int) (r *ListRequest, err error) {
 		return r, err
 	}
 	if n >= 5 {
-		if r.Among, err = grid.ReadUsers(in, UsersMax); err != nil {
+		if r.Among, err = grid.ReadUsers(in, AmongMax); err != nil {
 			return r, err
 		}
 	}

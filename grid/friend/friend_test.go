@@ -208,6 +208,8 @@ func TestRefusals(t *testing.T) {
 		{change(friend.Add, friend.ChangeRequest{}), ""},
 		{change(friend.Add, friend.ChangeRequest{Metadata: "[]"}), "must be a JSON object"},
 		{change(friend.Add, friend.ChangeRequest{For: p.all[1].User}), "about another user"},
+		{change(friend.Add, friend.ChangeRequest{Names: make([]string, 1000),
+			Metadata: `{"a":"` + strings.Repeat("x", 4000) + `"}`}), "use up to 3276"},
 		{change(friend.Add, friend.ChangeRequest{Users: make([]grid.ID, 1001)}), "name up to 1000"},
 		{list(friend.ListRequest{Limit: 1001}), "limit must be between 1 and 1000."},
 		{list(friend.ListRequest{State: new(friend.State(4))}), "state must be between 0 and 3."},

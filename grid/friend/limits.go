@@ -6,6 +6,10 @@ const (
 	RelationsMax = 10_000
 	// UsersMax is how many users one request may name.
 	UsersMax = 1000
+	// AmongMax is how many users a ListRequest may select, each with its metadata.
+	AmongMax = 100
+	// addedBytesMax limits the metadata that a player stores with one request, over all its users.
+	addedBytesMax = 100 * MetadataBytesMax
 	// PageMax is how many rows List returns at a time.
 	PageMax = 1000
 	// OfFriendsMax is how many rows OfFriends returns at a time.

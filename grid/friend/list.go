@@ -21,9 +21,9 @@ type ListRequest struct {
 	State  *State  `codec:"state"`        // optional filter by relationship state
 	Limit  int     `codec:"page=PageMax"` // page size; the default and maximum is PageMax
 	Cursor []byte  // Next from the previous page, or nil
-	// Among optionally restricts the list to the given users, at most UsersMax. They are returned
+	// Among optionally restricts the list to the given users, at most AmongMax. They are returned
 	// on one page, in the order given.
-	Among []grid.ID `codec:"users=UsersMax,omitempty"`
+	Among []grid.ID `codec:"users=AmongMax,omitempty"`
 }
 
 var errState = fault.New(fault.InvalidArgument,

@@ -63,13 +63,14 @@ func readChange(in *pack.Cursor, n int) (r *ChangeRequest, err error) {
 }
 
 // checkMetadata limits the size of a friend's metadata. Server code may store more than players.
-func checkMetadata(c *grid.Caller, metadata string) error {
+func checkMetadata(c *grid.Caller, r *ChangeRequest) error {
+	limit := min(MetadataBytesMax, addedBytesMax/max(1, len(r.Users)+len(r.Names)))
 	switch {
 	case c.Server:
-		return c.Limits.CheckMetadata(len(metadata))
-	case len(metadata) > MetadataBytesMax:
+		return c.Limits.CheckMetadata(len(r.Metadata))
+	case len(r.Metadata) > limit:
 		return fault.New(fault.InvalidArgument,
-			"metadata is too large (%d bytes); use up to %d", len(metadata), MetadataBytesMax)
+			"metadata is too large (%d bytes); use up to %d", len(r.Metadata), limit)
 	}
 	return nil
 }

@@ -10,7 +10,8 @@ const (
 	RequestsMax = 10_000
 	// BannedMax is the maximum number of banned users per group.
 	BannedMax = 10_000
-	// GroupsOfUserMax is the maximum number of memberships and join requests per user.
+	// GroupsOfUserMax is the maximum number of memberships and join requests per user. A backend
+	// may create more groups for a user.
 	GroupsOfUserMax = 500
 	// MetadataBytesMax is the size of metadata that any server accepts. The setting
 	// metadata_bytes_max usually allows more.

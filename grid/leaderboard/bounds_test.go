@@ -147,3 +147,19 @@ func TestSetRanks(t *testing.T) {
 		t.Errorf("a missing board: %v", err)
 	}
 }
+
+func TestStripedReplyIsLimited(t *testing.T) {
+	s, _ := spread(t, 4, 0, nil)
+	s.level = 4
+	for i, owner := range owners(300) {
+		r := &SubmitRequest{Board: "big", Owner: owner, Score: int64(i), Metadata: strings.Repeat("x", 64<<10)}
+		if _, err := s.write(&server, KindSubmit, 5, r); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for limit, want := range map[int]error{200: nil, 300: errReplySize} {
+		if _, err := s.read(&player, KindPage, &PageRequest{Board: "big", Rank: 1, Limit: limit}); err != want {
+			t.Errorf("%d records: %v", limit, err)
+		}
+	}
+}

@@ -27,6 +27,9 @@ func (s *scatter) Gather(body, part []byte, read grid.Read, out []byte) ([]byte,
 	if err = cmp.Or(in.Err(), err); err == nil {
 		reply, err = s.gather(&in, n, part, forReader{read, reader}, out)
 	}
+	if err == nil && len(reply)-len(out) > replyBytes {
+		err = errReplySize
+	}
 	if err != nil {
 		return out, fault.Of(err)
 	}
@@ -99,7 +102,12 @@ type gather struct {
 	stripes   []stripeState
 	body      []byte // buffer for queries
 	reply     []byte // buffer for replies
+	bytes     int    // the size of the records read so far
 }
+
+// gatheredBytesMax limits what one request reads from the stripes. A merge reads over twice as many
+// records as it returns.
+const gatheredBytesMax = 4 * replyBytes
 
 // stripeState holds a stripe's key, slot and last known record count.
 type stripeState struct {
@@ -153,6 +161,9 @@ func (g *gather) records(i int, kind grid.Kind, q grid.Request) (PageReply, erro
 	in, there, err := g.ask(i, kind, q)
 	if err != nil || !there {
 		return PageReply{}, err
+	}
+	if g.bytes += len(in.Rest()); g.bytes > gatheredBytesMax {
+		return PageReply{}, errReplySize
 	}
 	page, err := DecodePageReply(&in)
 	g.stripes[i].total = page.Total

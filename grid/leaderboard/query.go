@@ -1,7 +1,6 @@
 package leaderboard
 
 import (
-	"strings"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -17,7 +16,7 @@ const replyBytes = 16<<20 - 4<<10
 const shortPageRecords = replyBytes / (RecordMetadataBytesMax + 4<<10)
 
 var errReplySize = fault.New(fault.ResourceExhausted,
-	"the records have too much metadata for one reply: request fewer records")
+	"the records have too much metadata for one reply: request fewer records or owners")
 
 // queries lists the queries about a whole slot. Reads of one board are not in a table, because they
 // are hot and their replies may be partial.
@@ -74,7 +73,7 @@ func (b *Boards) query(
 			reader = &r.Owner
 		}
 		reply, err := b.around(&r, reader, out)
-		if mustShorten(r.Board, len(reply)-len(out)) {
+		if len(reply)-len(out) > replyBytes {
 			r.Limit = shortPageRecords
 			return b.around(&r, reader, out)
 		}
@@ -87,7 +86,7 @@ func (b *Boards) query(
 			return out, err
 		}
 		reply, err := b.page(&r, reader, out)
-		if mustShorten(r.Board, len(reply)-len(out)) {
+		if len(reply)-len(out) > replyBytes {
 			r.Limit = shortPageRecords
 			return b.page(&r, reader, out)
 		}
@@ -102,12 +101,6 @@ func (b *Boards) query(
 		return b.tally(in, n, reader, out)
 	}
 	return out, grid.NoCommand(unknownQuery, kind)
-}
-
-// mustShorten reports whether a page of the given size must be read again with fewer records. A
-// stripe's page fails instead, because the merge takes a short page for the end of the stripe.
-func mustShorten(key string, size int) bool {
-	return size > replyBytes && strings.IndexByte(key, 0) < 0
 }
 
 func (b *Boards) info(r *InfoRequest, reader *grid.ID, out []byte) ([]byte, error) {

@@ -251,8 +251,8 @@ func (m *Matcher) nextSearch(w *waiter, now int64) int64 {
 		at = min(at, now+time.Second.Microseconds())
 	}
 	// A newer ticket's search does not find this one unless its own query accepts it. So this one
-	// keeps searching while its patience lasts, as on Nakama, with pauses that double.
-	if end := w.patienceEnd(); m.OneSided && end > now {
+	// keeps searching, with pauses that double. Twice its patience covers Nakama's last interval.
+	if end := 2*w.patienceEnd() - w.number; m.OneSided && end > now {
 		at = min(at, end, now+max(now-w.number, time.Second.Microseconds()))
 	}
 	return at

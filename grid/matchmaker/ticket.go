@@ -21,8 +21,9 @@ import (
 //codec:generate request read=.read
 type Ticket struct {
 	ID grid.ID `codec:"id"` // a random id chosen by the client
-	// Query must match every other ticket in the match. It refers to their properties as
-	// "properties.NAME"; see package query. An empty query matches all tickets.
+	// Query must match every other ticket in the match, unless the server's matching is one-sided.
+	// It refers to their properties as "properties.NAME"; see package query. An empty query matches
+	// all tickets.
 	Query string `codec:"view"`
 	// Properties is an optional JSON object of strings and numbers.
 	Properties string `codec:"view"`

@@ -12,8 +12,8 @@ import (
 type Streams struct {
 	members packed.Table // one row per presence; see member.go
 	// counts has a row for each stream with several presences. Its key is the length of the
-	// stream's key (1 byte) and that key. Its value is the numbers of all and of visible presences
-	// (4 bytes each), and the shares.
+	// stream's key (a uvarint) and that key. Its value is the numbers of all and of visible
+	// presences (4 bytes each), and the shares.
 	counts  packed.Table
 	streams int
 	keys    int // total size of the streams' keys

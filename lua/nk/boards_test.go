@@ -3,6 +3,8 @@ package nk_test
 import (
 	"testing"
 
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/lua/luatest"
 )
 
@@ -83,4 +85,21 @@ func TestRecords(t *testing.T) {
 		refused("error writing leaderboard record: ", nk.leaderboard_record_write, "none", user(1), "", 1)
 		refused("error deleting leaderboard record: ", nk.leaderboard_record_delete, "none", user(1))
 	`)
+}
+
+// TestRanksDisableDuringAnUpgrade checks that the call succeeds without effect while older nodes may still run.
+func TestRanksDisableDuringAnUpgrade(t *testing.T) {
+	for level, want := range map[uint64]string{3: "1 1", 4: "0 0"} {
+		w := luatest.New(t, luatest.Function(`
+			local user = "4c2ae592-b2a7-445e-98ec-000000000001"
+			nk.leaderboard_create("race", false, "desc", "best", "", {}, true)
+			nk.leaderboard_ranks_disable("race")
+			local written = nk.leaderboard_record_write("race", user, "ann", 1)
+			local _, owned = nk.leaderboard_records_list("race", {user}, 1)
+			return written.rank .. " " .. owned[1].rank`),
+			func(o *script.Options) { o.Level = func() uint64 { return level } })
+		if got, err := w.Runtime.Call(t.Context(), &grid.Caller{Server: true}, "test", "", ""); got != want {
+			t.Errorf("level %d: %q, %v", level, got, err)
+		}
+	}
 }

@@ -18,7 +18,7 @@ func (c *Client) BoardKeep(ctx context.Context, r leaderboard.KeepRequest) (lead
 }
 
 // BoardRanks enables or disables the ranks of a board or tournament. Its records keep their order.
-// It requires the server key.
+// A Create that is repeated afterwards must have the new setting. It requires the server key.
 func (c *Client) BoardRanks(ctx context.Context, r leaderboard.RanksRequest) error {
 	return exec(ctx, c, &leaderboard.SetRanks, &r)
 }

@@ -16,6 +16,7 @@ type Limits struct {
 	ConnectionsMax     int // 0 derives it from the open file limit
 	UnauthenticatedMax int
 	HelloTimeout       time.Duration
+	HTTPReadTimeout    time.Duration
 	HTTPIdleTimeout    time.Duration
 	OutgoingBytesMax   int
 	PendingRequestsMax int
@@ -63,6 +64,10 @@ func (l *Limits) keys() []Key {
 		Name:  "hello_timeout",
 		Doc:   "`time` that a client has to authenticate after connecting",
 		value: span(&l.HelloTimeout, 10*time.Second, time.Second, 5*time.Minute, ""),
+	}, {
+		Name:  "http_read_timeout",
+		Doc:   "`time` that a client has to send a whole HTTP request or gRPC message",
+		value: span(&l.HTTPReadTimeout, 30*time.Second, time.Second, time.Hour, ""),
 	}, {
 		Name:  "http_idle_timeout",
 		Doc:   "`time` that a client's HTTP connection stays open between requests",

@@ -297,6 +297,7 @@ func (n *Node) edgeOptions(s *grid.Services) netio.Options {
 		ConnectionsMax:     c.Limits.ConnectionsMax,
 		UnauthenticatedMax: c.Limits.UnauthenticatedMax,
 		HelloTimeout:       c.Limits.HelloTimeout,
+		HTTPReadTimeout:    c.Limits.HTTPReadTimeout,
 		HTTPIdleTimeout:    c.Limits.HTTPIdleTimeout,
 		HTTPBodyBytesMax:   c.Limits.RequestBytesMax,
 		OutBytesMax:        c.Limits.OutgoingBytesMax,

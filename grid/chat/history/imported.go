@@ -32,7 +32,8 @@ var Imported = &bulk.Set{Name: "chat_messages", Read: readImported, Write: write
 	}}
 
 // ImportedItem returns a message's key and value in Imported, or an error if it exceeds a limit.
-// The key consists of the slot, the channel's key with its length, the time and the id.
+// The key consists of the slot, the channel's key after the low byte of its length,
+// the time and the id.
 func ImportedItem(channel string, m *chat.Message) (key, value []byte, err error) {
 	key = append(append(make([]byte, 0, 64), byte(len(channel))), channel...)
 	key = append(binary.BigEndian.AppendUint64(key, uint64(m.Time)), m.ImportedID[:]...)
@@ -149,7 +150,8 @@ func writeImported(ctx context.Context, s *grid.Services, items []bulk.Item) (er
 		if *m, err = parseItemKey(item.Key); err == nil && item.Value != nil {
 			m.Message, err = chat.Unmarshal(item.Value)
 		}
-		if err := cmp.Or(err, chat.CheckImported(m.channel, &m.Message)); err != nil {
+		err = cmp.Or(err, chat.CheckImported(m.channel, &m.Message))
+		if err := cmp.Or(err, s.CheckStreamName([]byte(m.channel))); err != nil {
 			return err
 		}
 	}

@@ -48,7 +48,7 @@ func eachTerm(text string, f func(t term, steps int)) error {
 	case !utf8.ValidString(text):
 		return fault.New(fault.InvalidArgument, "the query %q is not UTF-8: send text", text)
 	}
-	in, n := scanner{text: text}, 0
+	in, n, total := scanner{text: text}, 0, 0
 	for in.skipSpace(); in.at < len(text); in.skipSpace() {
 		if n++; n > TermsMax {
 			return in.wrong(in.at, "there are more than %d terms", TermsMax)
@@ -56,6 +56,9 @@ func eachTerm(text string, f func(t term, steps int)) error {
 		t, steps, err := in.term()
 		if err != nil {
 			return err
+		}
+		if total += steps; total > stepsMax {
+			return in.wrong(in.at, "the patterns have more than %d steps together", stepsMax)
 		}
 		f(t, steps)
 	}

@@ -3,8 +3,9 @@ package commit
 const (
 	// QueueBytesMax is how many bytes of writes may wait for record tables.
 	QueueBytesMax = 32 << 20
-	// OutcomeBytesMax is the size of the largest outcome that is stored for retries.
-	OutcomeBytesMax = 12 << 10
+	// OutcomeBytesMax is the size of the largest outcome that is stored for retries. The
+	// acknowledgements of the largest storage write must fit.
+	OutcomeBytesMax = 56 << 10
 
 	groupWritesMax = 256     // maximum number of writes in one transaction
 	groupBytesMax  = 1 << 20 // maximum total body size of a batch with several writes

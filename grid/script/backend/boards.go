@@ -27,6 +27,19 @@ var SortOrders = map[string]leaderboard.Sort{
 const ignoredSettings = "a module's settings for an existing leaderboard or tournament are " +
 	"ignored: use a new id, or delete the board and its records with 'throng admin board delete'"
 
+const ignoredRanks = "a board's ranks stay as they are, although a module creates it with the " +
+	"opposite setting: to change them, use 'throng admin board ranks'"
+
+// DisableRanks turns a board's ranks off. During an upgrade it only warns, because modules that
+// call it must still load.
+func (a *API) DisableRanks(ctx context.Context, board string) error {
+	if a.node.Level() >= leaderboard.EditLevel {
+		return run(ctx, a, leaderboard.SetRanks, &leaderboard.RanksRequest{Board: board})
+	}
+	a.node.Log.Warn("a module cannot disable ranks until the upgrade is finalised", "board", board)
+	return run(ctx, a, leaderboard.Info, &leaderboard.InfoRequest{Board: board})
+}
+
 // CreateBoard creates a leaderboard or a tournament. As on Nakama, an existing one keeps its
 // settings and causes no error. If they differ from the request, warn is called.
 func (a *API) CreateBoard(
@@ -45,7 +58,9 @@ func (a *API) CreateBoard(
 	info, err := Do(ctx, a.Client, leaderboard.Info, &leaderboard.InfoRequest{Board: r.Board})
 	if err != nil {
 		warn(ignoredSettings, "board", r.Board, "error", err)
-	} else if names := differentSettings(r, &info); len(names) > 0 {
+	} else if names := differentSettings(r, &info); slices.Equal(names, []string{"ranks"}) {
+		warn(ignoredRanks, "board", r.Board)
+	} else if len(names) > 0 {
 		warn(ignoredSettings, "board", r.Board, "settings", strings.Join(names, ", "))
 	}
 	return nil

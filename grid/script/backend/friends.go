@@ -27,7 +27,7 @@ func (a *API) FriendStatus(
 ) ([]nakama.Friend, error) {
 	ctx = nakama.ReadingUsers(ctx)
 	var all []friend.Entry
-	for chunk := range slices.Chunk(others, friend.UsersMax) {
+	for chunk := range slices.Chunk(others, friend.AmongMax) {
 		page, err := Do(ctx, a.Client, friend.List, &friend.ListRequest{User: user, Among: chunk})
 		if err != nil {
 			return nil, err

@@ -67,6 +67,5 @@ func boardsGet(c Call) {
 
 // nk.leaderboard_ranks_disable(id: string): void - Disables a leaderboard's ranks.
 func boardRanksDisable(c Call) {
-	must(c, "error disabling leaderboard ranks", leaderboard.SetRanks,
-		&leaderboard.RanksRequest{Board: c.boardID()})
+	c.check("error disabling leaderboard ranks", c.api.DisableRanks(c.CallContext(), c.boardID()))
 }

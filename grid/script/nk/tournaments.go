@@ -70,7 +70,7 @@ func tournamentsGet(c Call) {
 func tournamentRanksDisable(c Call) {
 	const failure = "error disabling tournament ranks"
 	c.tournament(failure)
-	must(c, failure, leaderboard.SetRanks, &leaderboard.RanksRequest{Board: c.tournamentID()})
+	c.check(failure, c.api.DisableRanks(c.CallContext(), c.tournamentID()))
 }
 
 // nk.tournament_join(id: string, userId: string, username?: string): void - Enters a player into a

@@ -21,7 +21,8 @@ var (
 	PlayerScores = route.New(route.Spec{Name: "player.scores", Pattern: "GET /admin/players/scores",
 		Doc: "List a player's scores", Scope: route.BoardsRead}, playerScores)
 	SetScore = route.New(route.Spec{Name: "score.set", Pattern: "POST /admin/scores/set",
-		Doc: "Correct or add a score", Scope: route.BoardsWrite, Changes: true}, setScore)
+		Doc: "Correct or add a score", Scope: route.BoardsWrite, Changes: true,
+		BodyBytes: 8 * leaderboard.RecordMetadataBytesMax}, setScore)
 	RemoveScore = route.New(route.Spec{Name: "score.remove", Pattern: "POST /admin/scores/remove",
 		Doc: "Remove a score", Scope: route.BoardsWrite, Changes: true}, removeScore)
 

@@ -3118,7 +3118,7 @@ namespace Throng
 /// <param name="state">Optional filter by relationship state.</param>
 /// <param name="limit">Page size; the default and maximum is 1000.</param>
 /// <param name="cursor"><c>next</c> from the previous page, or null.</param>
-/// <param name="users"><c>users</c> optionally restricts the list to the given users, at most 1000.
+/// <param name="users"><c>users</c> optionally restricts the list to the given users, at most 100.
         /// They are returned on one page, in the order given.</param>
 /// <param name="user">Defaults to the caller; only a backend may name another user.</param>
         public Task<FriendListReply> ListAsync(FriendState? state = null, long? limit = null, byte[]? cursor = null, IReadOnlyList<Guid>? users = null, Guid? user = null, CancellationToken cancel = default) =>
@@ -3682,8 +3682,9 @@ namespace Throng
 
 /// <summary>Adds a ticket for the caller's session.</summary>
 /// <param name="id">A random id chosen by the client.</param>
-/// <param name="query"><c>query</c> must match every other ticket in the match. It refers to their
-        /// properties as "properties.NAME". An empty query matches all tickets.</param>
+/// <param name="query"><c>query</c> must match every other ticket in the match, unless the server's
+        /// matching is one-sided. It refers to their properties as "properties.NAME". An empty
+        /// query matches all tickets.</param>
 /// <param name="properties"><c>properties</c> is an optional JSON object of strings and
         /// numbers.</param>
 /// <param name="min"><c>min</c> and <c>max</c> limit the total number of players in the match, from
@@ -3712,8 +3713,9 @@ namespace Throng
 
 /// <summary>Adds one ticket for all members of a party that the caller leads.</summary>
 /// <param name="id">A random id chosen by the client.</param>
-/// <param name="query"><c>query</c> must match every other ticket in the match. It refers to their
-        /// properties as "properties.NAME". An empty query matches all tickets.</param>
+/// <param name="query"><c>query</c> must match every other ticket in the match, unless the server's
+        /// matching is one-sided. It refers to their properties as "properties.NAME". An empty
+        /// query matches all tickets.</param>
 /// <param name="properties"><c>properties</c> is an optional JSON object of strings and
         /// numbers.</param>
 /// <param name="min"><c>min</c> and <c>max</c> limit the total number of players in the match, from

@@ -42,7 +42,8 @@ func (h *fakeHandler) TakePush(k *Conn) (frames []byte, count int) {
 
 // newFakeLoop returns a loop that serves no sockets.
 func newFakeLoop(t testing.TB) (*Loop, *fakeHandler) {
-	o := Options{Loops: 1, ConnectionsMax: 100, UnauthenticatedMax: 100, FrameBytesMax: wire.FrameBytesMax,
+	o := Options{HTTPReadTimeout: 30 * time.Second,
+		Loops: 1, ConnectionsMax: 100, UnauthenticatedMax: 100, FrameBytesMax: wire.FrameBytesMax,
 		MessageBytesMax: wire.MessageBytesMax, OutBytesMax: 1 << 20, ReadsPerTurn: 100, HelloTimeout: time.Hour,
 		PingAfter: time.Minute, Logger: slog.New(slog.DiscardHandler)}
 	l, h := new(Loop), &fakeHandler{make(map[*Conn][][]byte)}

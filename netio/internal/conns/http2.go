@@ -56,8 +56,9 @@ func (k *Conn) beginHTTP2() {
 		notify: c.post}
 	c.changed.L = &c.mu
 	c.server = &http.Server{Handler: c, Protocols: new(http.Protocols),
-		IdleTimeout: s.options.HTTPIdleTimeout, ReadTimeout: httpRequestTimeout,
-		WriteTimeout:   httpRequestTimeout + httpResponseTimeout, // counts from the request's start
+		IdleTimeout: s.options.HTTPIdleTimeout, ReadTimeout: s.options.HTTPReadTimeout,
+		// The write timeout counts from the request's start.
+		WriteTimeout:   s.options.HTTPReadTimeout + httpResponseTimeout,
 		MaxHeaderBytes: httpserver.HeaderBytesMax, DisableGeneralOptionsHandler: true,
 		ErrorLog: slog.NewLogLogger(s.options.Logger.Handler(), slog.LevelDebug),
 		HTTP2: &http.HTTP2Config{

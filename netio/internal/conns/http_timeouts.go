@@ -7,8 +7,7 @@ import (
 )
 
 const (
-	httpRequestTimeout  = 30 * time.Second // time limit for receiving a whole request
-	httpResponseTimeout = time.Minute      // time limit for sending a whole response
+	httpResponseTimeout = time.Minute // time limit for sending a whole response
 
 	// excessMax is how far the connection count may exceed ConnectionsMax while other event loops
 	// close idle connections. listen.FilesReserve must cover excessMax plus RejectedMax file
@@ -30,7 +29,7 @@ func (k *Conn) waitOn(list waitList) {
 		l.Counts.HTTPIdle.Add(1)
 		k.deadline = l.after(l.server.options.HTTPIdleTimeout)
 	case receivingList:
-		k.deadline = l.after(httpRequestTimeout)
+		k.deadline = l.after(l.server.options.HTTPReadTimeout)
 	}
 }
 
@@ -111,7 +110,7 @@ func (l *Loop) evictExcess() {
 // time, provided that is at least graceTicks. It reports whether it closed a connection.
 func (l *Loop) evictSlowSender() bool {
 	k := l.table.first(receivingList)
-	if k == nil || l.after(httpRequestTimeout)-k.deadline < graceTicks {
+	if k == nil || l.after(l.server.options.HTTPReadTimeout)-k.deadline < graceTicks {
 		return false
 	}
 	l.Counts.HTTPEvicted.Add(1)

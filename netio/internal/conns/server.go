@@ -30,6 +30,7 @@ type Options struct {
 	Detect             Detect             // recognises other WebSocket protocols
 	TLS                *tls.Config        // if set, all clients must use TLS
 	HTTP               *httpserver.Server // serves HTTP requests; if nil, they are rejected
+	HTTPReadTimeout    time.Duration      // time limit for receiving a whole HTTP request
 	HTTPIdleTimeout    time.Duration      // how long an HTTP connection stays open between requests
 	KernelEndsUnread   bool               // the kernel ends connections whose clients do not read
 	Now                func() int64       // nanoseconds since an arbitrary epoch; never 0

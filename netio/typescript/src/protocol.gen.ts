@@ -1085,7 +1085,7 @@ export interface FriendListRequest {
   /** `next` from the previous page, or null. */
   cursor?: Uint8Array | null;
   /**
-* `users` optionally restricts the list to the given users, at most 1000. They are returned on one
+* `users` optionally restricts the list to the given users, at most 100. They are returned on one
    * page, in the order given.
    */
   users?: readonly string[];
@@ -2138,8 +2138,8 @@ export interface MatchmakerPartyRequest {
   /** A random id chosen by the client. */
   id: string;
   /**
-* `query` must match every other ticket in the match. It refers to their properties as
-   * "properties.NAME". An empty query matches all tickets.
+* `query` must match every other ticket in the match, unless the server's matching is one-sided. It
+   * refers to their properties as "properties.NAME". An empty query matches all tickets.
    */
   query?: string;
   /** `properties` is an optional JSON object of strings and numbers. */
@@ -2267,8 +2267,8 @@ export interface MatchmakerTicket {
   /** A random id chosen by the client. */
   id: string;
   /**
-* `query` must match every other ticket in the match. It refers to their properties as
-   * "properties.NAME". An empty query matches all tickets.
+* `query` must match every other ticket in the match, unless the server's matching is one-sided. It
+   * refers to their properties as "properties.NAME". An empty query matches all tickets.
    */
   query?: string;
   /** `properties` is an optional JSON object of strings and numbers. */

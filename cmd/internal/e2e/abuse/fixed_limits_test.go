@@ -139,7 +139,7 @@ func requestLimits(a *abuser) {
 			return read(&leaderboard.AroundRequest{Board: "b", Owner: grid.ID{1}, Limit: n})
 		}},
 		{leaderboard.KindOwners, leaderboard.OwnersMax, func(n int) []byte {
-			return read(&leaderboard.OwnersRequest{Board: "b", Owners: slices.Repeat([]grid.ID{{1}}, n)})
+			return read(&leaderboard.OwnersRequest{Board: "b", Owners: slices.Repeat([]grid.ID{{2}}, n)})
 		}},
 		{session.KindTrack, presence.StatusBytesMax, func(n int) []byte {
 			return encodeWrite(&session.TrackRequest{Key: roomKey("s"), Status: text(n)})

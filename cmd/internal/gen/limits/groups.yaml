@@ -17,6 +17,7 @@ keys:
   connections_max: goodbye 1001
   unauthenticated_max: the oldest connection gets goodbye 1004
   hello_timeout: goodbye 1004
+  http_read_timeout: the connection is closed
   http_idle_timeout: the connection is closed
   outgoing_bytes_max: the connection is closed
   connections_per_ip_max: goodbye 1001, or HTTP status 503
@@ -224,6 +225,7 @@ groups:
       - {limit: grid/friend.RelationsMax, bounds: "a user's friends, sent requests, received requests and blocked players, each counted separately", hit: "RESOURCE_EXHAUSTED; for received requests, the oldest is dropped"}
       - {limit: grid/friend.UsersMax, bounds: "players per request", hit: INVALID_ARGUMENT}
       - {limit: grid/friend.PageMax, bounds: "friends in one reply to friend.list", hit: INVALID_ARGUMENT}
+      - {limit: grid/friend.AmongMax, bounds: "players that one friend.list selects", hit: INVALID_ARGUMENT}
       - {limit: grid/friend.OfFriendsMax, bounds: "friends of friends in one reply", hit: INVALID_ARGUMENT}
       - {limit: grid/friend.MetadataBytesMax, bounds: "a player's own metadata about a friend; server code may store up to metadata_bytes_max", hit: INVALID_ARGUMENT}
       - {limit: grid/notification.BackendKeptMax, hit: "the oldest is deleted"}

@@ -1760,8 +1760,6 @@ export const api = {
   giftPreview: json<GiftRequest, GiftPreview>("POST", "/admin/gift/preview", "wallets.write", false),
   /** Send a gift to all players, or to a list. */
   giftSend: json<GiftRequest, GiftPreview>("POST", "/admin/gift/send", "wallets.write", false),
-  /** Enables or disables the ranks of a board or tournament. */
-  boardRanks: json<{ board?: string; enabled?: boolean }, Record<string, never>>("POST", "/admin/board/ranks", "boards.manage", false),
   /** Corrects a tournament's texts, or moves its end. */
   tournamentEdit: json<{ board?: string; title?: string | null; description?: string | null; end?: string }, Record<string, never>>("POST", "/admin/tournament/edit", "tournaments.write", false),
   /** Deletes a ledger entry, and leaves the balances as they are. */

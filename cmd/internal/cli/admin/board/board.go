@@ -21,7 +21,7 @@ func New() *cobra.Command {
 	group.Example = `  throng admin board create weekly --schedule @weekly --keep 28d
   throng admin board list
   throng admin board show weekly`
-	group.AddCommand(newCreate(), newList(), newShow(), newKeep(), newDelete())
+	group.AddCommand(newCreate(), newList(), newShow(), newKeep(), newRanks(), newDelete())
 	return group
 }
 

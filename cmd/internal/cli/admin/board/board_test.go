@@ -101,6 +101,11 @@ func TestListShowDelete(t *testing.T) {
 			program.Must(t, err)
 		}
 	}
+	for _, state := range []string{"off", "on"} {
+		o.says(0, "are "+state, "ranks", "cc", state)
+		o.says(0, fmt.Sprint(`"unranked":`, state == "off"), "show", "cc", "-o", "json")
+	}
+	o.says(2, "on or off", "ranks", "cc")
 	said, _ := o.run("", "list")
 	var names []string
 	for line := range strings.Lines(said) {

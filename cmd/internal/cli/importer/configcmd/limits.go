@@ -2,6 +2,7 @@ package configcmd
 
 import (
 	"cmp"
+	"fmt"
 	"strconv"
 	"time"
 
@@ -54,6 +55,9 @@ func (c *conversion) convertGrace() {
 		c.set(name, "shutdown_timeout", config.TimeoutForGrace(grace).String())
 		c.warn("shutdown_timeout: raised to %v, so that matches have %v to end; your service "+
 			"manager must wait for longer", c.to.Node.ShutdownTimeout, c.to.Node.MatchGrace())
+	} else if grace > 0 {
+		c.dropped = append(c.dropped, fmt.Sprintf("%s: with the default shutdown_timeout, "+
+			"matches already have %v to end", name, c.to.Node.MatchGrace()))
 	}
 }
 
