@@ -10,10 +10,7 @@ import (
 	"github.com/thronggrid/throng/grid/script/limit"
 )
 
-const (
-	stringLengthMax = 16 << 20 // the most characters in a string that a script creates
-	bigIntBitsMax   = 1 << 19  // the most bits in a BigInt
-)
+const bigIntBitsMax = 1 << 19 // the most bits in a BigInt
 
 // Estimated sizes in bytes. The first three affect only how often a VM's memory is measured.
 const (
@@ -89,7 +86,7 @@ func (vm *VM) fitBytes(n float64) {
 }
 
 func (vm *VM) fitText(n float64) {
-	vm.fit(n, stringLengthMax, "a string would have more than %d characters")
+	vm.fit(n, vm.meter.Limits.StringLength(), "a string would have more than %d characters")
 }
 
 func (vm *VM) fitBigInt(bits float64) {

@@ -20,8 +20,8 @@ func TestSQLWithoutDatabase(t *testing.T) {
 		refused("expects a list", "SELECT $1", {a = 1})
 		refused("expects a list", "SELECT $1", {[1e9] = 1})
 		refused("invalid SQL parameter", "SELECT $1", {print})
-		local large = ("x"):rep(12e6)
-		refused("32 MiB", "SELECT $1, $2, $3", {large, large, large})
+		local large = ("x"):rep(7e6)
+		refused("32 MiB", "SELECT $1, $2, $3, $4, $5", {large, large, large, large, large})
 	`)
 }
 

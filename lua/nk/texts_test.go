@@ -60,7 +60,7 @@ func TestTexts(t *testing.T) {
 		local one, other = nk.uuid_v4(), nk.uuid_v4()
 		assert(one ~= other and one:match("^%x+%-%x%x%x%x%-4%x%x%x%-[89ab]%x%x%x%-%x+$"), one)
 
-		refuse("at most", nk.base64_encode, string.rep("x", 13 * 1024 * 1024))
+		refuse("at most", nk.base16_encode, nk.base64_encode(string.rep("x", 7e6)))
 	`)
 }
 

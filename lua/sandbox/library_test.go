@@ -88,7 +88,7 @@ func TestFormat(t *testing.T) {
 		{`return ("%y"):format(1)`, "%!y(1)"},
 		{`return ("100%"):format(1)`, "100%!(NOVERB)"},
 		{`return ("%t %b %x"):format(true, 5, "ab")`, "true 101 6162"},
-		{`local s = ("x"):rep(6e6) return ("%s%s%s"):format(s, s, s)`, "!a string of"},
+		{`local s = ("x"):rep(3e6) return ("%s%s%s"):format(s, s, s)`, "!a string of"},
 		{`return ("%.2f %d%%"):format("1.5", 5, 6)`, "1.50 5%"},
 		{`return ("%i %u %+d %04X %x %.3d"):format(3.9, 4, 5, 255, -1, 7)`, "3 4 +5 00FF ffffffffffffffff 007"},
 		{`return ("%g %g %e %f"):format(1/3, 1e5, 1, 1/0)`, "0.333333 100000 1.000000e+00 inf"},

@@ -15,8 +15,9 @@ import (
 )
 
 const (
-	// StringBytesMax is the longest string that a library function may create.
-	StringBytesMax = 16 << 20
+	// StringBytesMax is the longest string that a library function may create, if the call has
+	// enough memory.
+	StringBytesMax = limit.StringLengthMax
 	callsMax       = 200     // the maximum call depth
 	registersMax   = 1 << 16 // the stack size for locals, arguments and temporaries
 	registersFirst = 1 << 10

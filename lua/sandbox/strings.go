@@ -18,7 +18,9 @@ func (s *State) size(l *lua.LState, bytes int) {
 }
 
 // stringMax returns the maximum string length, which is at most half the call's memory limit.
-func (s *State) stringMax() int { return min(StringBytesMax, s.budget.limits.Bytes/2) }
+func (s *State) stringMax() int {
+	return min(s.budget.limits.StringLength(), s.budget.limits.Bytes/2)
+}
 
 // openStrings sets the functions of the string library.
 func (s *State) openStrings(t *lua.LTable) {

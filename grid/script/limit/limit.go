@@ -20,6 +20,13 @@ type Limits struct {
 	Quick int
 }
 
+// StringLength returns the length of the longest string that a script may build. It grows with the
+// memory limit, because a call holds several copies while it builds one.
+func (l Limits) StringLength() int { return min(max(l.Bytes/4, 8<<20), StringLengthMax) }
+
+// StringLengthMax is the highest result of Limits.StringLength.
+const StringLengthMax = 16 << 20
+
 // The errors of scripts that go beyond a limit.
 var (
 	ErrTime   = errors.New("the script took too long")

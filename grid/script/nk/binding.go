@@ -4,10 +4,11 @@ import (
 	"context"
 
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/script/limit"
 )
 
 // StringBytesMax is the longest string that a function may create.
-const StringBytesMax = 16 << 20
+const StringBytesMax = limit.StringLengthMax
 
 // VM is a script interpreter that runs one call at a time.
 type VM interface {

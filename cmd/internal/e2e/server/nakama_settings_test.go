@@ -217,5 +217,6 @@ func checkBatches(ann *socket) {
 	program.Eventually(ann, "a page has all tournaments", func() bool {
 		return strings.Contains(ann.run(`'listed '+nk.tournamentList(9,9,0,-1,10).tournaments.length`), "listed 5")
 	})
+	ann.run(`'length '+nk.base64Encode('x'.repeat(12e6)).length`, "length 16000000")
 	ann.run(`nk.streamSend({mode:99},'x'.repeat(44e5)); 'sent'`, "sent")
 }

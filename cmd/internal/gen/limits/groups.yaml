@@ -157,6 +157,7 @@ groups:
       - {limit: grid/script/cache.EntryBytesMax, bounds: "one cache key and its value", hit: an error in the script}
       - {limit: grid/script/hook.DepthMax, bounds: "levels of nesting in a hook's result", hit: the request fails}
       - {limit: grid/script/hook.ValuesMax, bounds: "values in a hook's result", hit: the request fails}
+      - {limit: grid/script/limit.StringLengthMax, bounds: "a string that a script builds, if script_memory_max is at least four times as much; otherwise down to 8 MiB", hit: "an error in the script"}
       - {limit: grid/script/nk.StringBytesMax, bounds: "a string created by a script function", hit: an error in the script}
       - {limit: grid/script/backend.SendersMax, bounds: "`notification_send_all` calls running in the background on a node", hit: the call keeps sending in the foreground}
       - {limit: grid/script/series.SeriesMax, bounds: "custom metric series per node", hit: the update is dropped and logged}
