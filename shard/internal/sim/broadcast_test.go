@@ -92,7 +92,7 @@ func (a *announcer) execute(kind grid.Kind, r request) (reply []byte) {
 	a.retry(func() (err error) {
 		in := pack.NewCursor(r.Append(nil))
 		if op.Serve != nil {
-			reply, err = op.Serve(context.Background(), &a.caller, &in, r.Fields(), nil)
+			reply, err = op.Serve(context.Background(), new(a.caller), &in, r.Fields(), nil)
 			return err
 		}
 		_, body, err := op.Accept(&a.caller, &in, r.Fields(), nil)

@@ -69,11 +69,12 @@ func transient(err error) bool {
 	return code == fault.Unavailable || code == fault.Aborted
 }
 
-// serve runs an operation that the gateway serves itself.
+// serve runs an operation that the gateway serves itself. The operation gets a copy of the caller, because its
+// concurrent calls replace p.caller while they run.
 func (p *player) serve(kind grid.Kind, r request) ([]byte, error) {
 	op, in := p.ops[kind], pack.NewCursor(r.Append(nil))
 	p.w.count(op.Name, 1)
-	reply, err := op.Serve(context.Background(), &p.caller, &in, r.Fields(), nil)
+	reply, err := op.Serve(context.Background(), new(p.caller), &in, r.Fields(), nil)
 	p.w.log.Debug("player", "user", p.number, "asks", op.Name, "request", fmt.Sprintf("%x", r.Append(nil)),
 		"error", err)
 	return reply, err

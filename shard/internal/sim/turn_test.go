@@ -46,7 +46,7 @@ func (w *world) newDuelist(n int) *duelist {
 func (d *duelist) serve(kind grid.Kind, r request) ([]byte, error) {
 	op, in := d.ops[kind], pack.NewCursor(r.Append(nil))
 	d.w.count(op.Name, 1)
-	return op.Serve(context.Background(), &d.caller, &in, r.Fields(), nil)
+	return op.Serve(context.Background(), new(d.caller), &in, r.Fields(), nil)
 }
 
 // sees checks the player's view after the given number of moves.
