@@ -21,6 +21,9 @@ import (
 // they stay in order.
 const eventWorkers, eventsMax = 8, 8192
 
+// eventBytesMax limits the approximate memory of the properties of all waiting events.
+const eventBytesMax = 256 << 20
+
 // The names of the functions for events, whose mode is "event".
 const customEvent, sessionStart, sessionEnd = "custom", "session_start", "session_end"
 
@@ -58,11 +61,20 @@ type queuedEvent struct {
 	event *api.Event
 }
 
+func (e queuedEvent) bytes() (n int64) {
+	const overhead = 64
+	for name, value := range e.event.Properties {
+		n += int64(len(name) + len(value) + overhead)
+	}
+	return n
+}
+
 // events holds the events whose functions have not run yet.
 type events struct {
 	start            sync.Once
 	queues           [eventWorkers]chan queuedEvent
 	pending, dropped atomic.Int64
+	bytes            atomic.Int64
 }
 
 func (m *Module) handles(name string) bool {
@@ -82,12 +94,17 @@ func (m *Module) queueEvent(e queuedEvent) {
 	if e.by.User != (grid.ID{}) {
 		n = uint64(e.by.User[len(e.by.User)-1])
 	}
-	select {
-	case q.queues[n%eventWorkers] <- e:
-	default:
-		q.pending.Add(-1)
-		m.dropEvent(e, errors.New("too many events are waiting"))
+	size := e.bytes()
+	if q.bytes.Add(size) <= eventBytesMax {
+		select {
+		case q.queues[n%eventWorkers] <- e:
+			return
+		default:
+		}
 	}
+	q.bytes.Add(-size)
+	q.pending.Add(-1)
+	m.dropEvent(e, errors.New("too many events are waiting"))
 }
 
 func (m *Module) dropEvent(e queuedEvent, why error) {
@@ -101,6 +118,7 @@ func (m *Module) runEvents(queue <-chan queuedEvent) {
 	for {
 		select {
 		case e := <-queue:
+			m.events.bytes.Add(-e.bytes())
 			// Invoke has logged the function's own errors, which are Internal.
 			err := m.node.Load().Invoke(m.ctx, e.key, e.by, e.event)
 			if fault.CodeOf(err) == fault.Unavailable {

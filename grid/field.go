@@ -87,7 +87,7 @@ func ReadUsers(in *pack.Cursor, most int) ([]ID, error) { return readIDs(in, mos
 func readIDs(in *pack.Cursor, most int, read func(*pack.Cursor) (ID, error)) ([]ID, error) {
 	n := in.Array()
 	if n > most {
-		return nil, fault.New(fault.InvalidArgument, "%d ids: name up to %d at a time", n, most)
+		return nil, fault.OverLimit("%d ids: name up to %d at a time", n, most)
 	}
 	ids := make([]ID, n)
 	for i := range ids {

@@ -3,6 +3,7 @@ package grid
 import (
 	"cmp"
 	"math"
+	"strings"
 
 	"github.com/thronggrid/throng/grid/fault"
 )
@@ -32,7 +33,9 @@ const (
 	MetadataBytesBound     // metadata_bytes_max
 	TicketsBound           // matchmaker_tickets_max, per player
 	// PatienceBound never rejects a request. It is the default of a ticket, in nanoseconds.
-	PatienceBound // matchmaker_patience
+	PatienceBound         // matchmaker_patience
+	TransactionBytesBound // transaction_bytes_max
+	CurrenciesBound       // wallet_currencies_max
 	bounds
 )
 
@@ -59,6 +62,9 @@ var boundTexts = [bounds]struct{ key, text string }{
 		"metadata or content is too large (%d bytes); use up to %d"},
 	TicketsBound:  {key: "matchmaker_tickets_max"},
 	PatienceBound: {key: "matchmaker_patience"},
+	TransactionBytesBound: {"transaction_bytes_max",
+		"the request writes, replaces or deletes at least %d bytes; use up to %d"},
+	CurrenciesBound: {"wallet_currencies_max", "a wallet would have %d currencies, of at most %d"},
 }
 
 // The defaults and maximums of the bounds that several features share.
@@ -69,6 +75,9 @@ const (
 	// MetadataBytesDefault is the default of MetadataBytesBound. MetadataBytesCeiling is its
 	// maximum, at which a notification still fits one value of a snapshot.
 	MetadataBytesDefault, MetadataBytesCeiling = 256 << 10, 960 << 10
+	// TransactionBytesDefault is the default of TransactionBytesBound. TransactionBytesCeiling is
+	// its maximum, which leaves room for index entries in record.TransactionBytesMax.
+	TransactionBytesDefault, TransactionBytesCeiling = 32 << 20, 64 << 20
 )
 
 // Key returns the configuration key that sets the bound.
@@ -129,4 +138,17 @@ func (b Bound) Exceeded(code fault.Code, n, most int) error {
 	e := fault.New(code, t.text+" (the server's %s)", n, most, t.key)
 	e.Setting = t.key
 	return e
+}
+
+// SettingOf returns the configuration key that an error from Exceeded names, or fault.NoSetting.
+// It reads the message, for an error that was encoded and has lost its Setting.
+func SettingOf(e *fault.Error) string {
+	rest, closed := strings.CutSuffix(e.Message, ")")
+	key := rest[strings.LastIndexByte(rest, ' ')+1:]
+	for b := range bounds {
+		if closed && key == b.Key() {
+			return key
+		}
+	}
+	return fault.NoSetting
 }

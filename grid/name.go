@@ -66,8 +66,7 @@ func (n Names) Check() error {
 
 // NameTooLong returns the error for a username that exceeds NameBytesMax.
 func NameTooLong(name string) error {
-	return fault.New(fault.InvalidArgument,
-		"the name of a user has %d bytes: at most %d", len(name), NameBytesMax)
+	return fault.OverLimit("the name of a user has %d bytes: at most %d", len(name), NameBytesMax)
 }
 
 // CheckText validates a short text that other users see. The first argument is the field's name,
@@ -82,8 +81,7 @@ func CheckText(what, text string) error {
 		limit = URLCharactersMax
 	}
 	if n := utf8.RuneCountInString(text); n > limit {
-		return fault.New(fault.InvalidArgument,
-			"the %s has %d characters: use up to %d", what, n, limit)
+		return fault.OverLimit("the %s has %d characters: use up to %d", what, n, limit)
 	}
 	return nil
 }

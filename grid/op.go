@@ -1,6 +1,7 @@
 package grid
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -156,7 +157,14 @@ func (o *Op) Accept(
 	if err := o.Allow(c); err != nil {
 		return nil, out, err
 	}
-	return o.Prepare(c, in, n, out)
+	if key, body, err = o.Prepare(c, in, n, out); err != nil || o.Commit == nil {
+		return key, body, err
+	}
+	most := cmp.Or(c.Limits.Of(TransactionBytesBound), TransactionBytesDefault)
+	if size := len(body) - len(out); size > most {
+		return nil, out, TransactionBytesBound.Exceeded(fault.ResourceExhausted, size, most)
+	}
+	return key, body, nil
 }
 
 // Allow returns an error if the caller may not use this operation at all.

@@ -1,6 +1,7 @@
 package grid
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/thronggrid/throng/grid/core/clock"
@@ -53,6 +54,17 @@ type Services struct {
 	Calls Calls
 	// FeatureLevel returns the feature level in force. Read it through AtLevel.
 	FeatureLevel func() uint64
+	// Limits returns the configured limits, for a Commit function, which has no Caller. Read it
+	// through LimitOr.
+	Limits func() *Limits
+}
+
+// LimitOr returns the configured value of a bound, or unset if it has none.
+func (s *Services) LimitOr(b Bound, unset int) int {
+	if s.Limits == nil {
+		return unset
+	}
+	return cmp.Or(s.Limits().Of(b), unset)
 }
 
 // AtLevel reports whether a feature level is active, which means that every node supports it. If

@@ -169,8 +169,7 @@ func (s *Services) CheckStreamName(key []byte) error {
 }
 
 func errNameLength(length, limit int) error {
-	return fault.New(fault.InvalidArgument,
-		"a stream's name of %d bytes: use 1 to %d", length, limit)
+	return fault.OverLimit("a stream's name of %d bytes: use 1 to %d", length, limit)
 }
 
 func checkStreamName(name []byte) error {

@@ -12,7 +12,7 @@ import (
 // its own transaction.
 const (
 	batchRowsMax  = record.RowsMax
-	batchBytesMax = record.TransactionBytesMax / 4
+	batchBytesMax = 2 << 20
 )
 
 // rowRestorer puts rows into the record tables of a new data directory.

@@ -122,7 +122,12 @@ func (d *deliverer) readBatch(
 		d.raw = make([]byte, BatchBytesMax+headBytes)
 	}
 	raw := d.raw[:min(in.to-at, int64(len(d.raw)))]
-	n, err := d.readAt(d.path(nameOf(in.from)), raw, at-in.from)
+	name := d.path(nameOf(in.from))
+	n, err := d.readAt(name, raw, at-in.from)
+	if size := recordSize(raw[:n]); size > len(raw) && size <= LineBytesMax+headBytes {
+		raw = make([]byte, min(in.to-at, int64(size))) // a long line is a batch of its own
+		n, err = d.readAt(name, raw, at-in.from)
+	}
 	lines, next = buf[:0], in.to
 	for rest := raw[:n]; ; {
 		record, micros, size := cutRecord(rest)

@@ -84,16 +84,19 @@ func appendRecord(b, lines []byte, micros int64) []byte {
 	return b
 }
 
+// recordSize returns the size that the record at the start of b claims to have, or 0.
+func recordSize(b []byte) int {
+	if len(b) < headBytes {
+		return 0
+	}
+	return headBytes + int(min(binary.BigEndian.Uint32(b), 1<<30))
+}
+
 // cutRecord decodes the record at the start of b. size is 0 if it is incomplete or damaged.
 func cutRecord(b []byte) (lines []byte, micros int64, size int) {
-	if len(b) < headBytes {
+	if size = recordSize(b); size <= headBytes || size > len(b) {
 		return nil, 0, 0
 	}
-	n := binary.BigEndian.Uint32(b)
-	if n == 0 || uint64(n) > uint64(len(b)-headBytes) {
-		return nil, 0, 0
-	}
-	size = headBytes + int(n)
 	if crc32.Checksum(b[8:size], castagnoli) != binary.BigEndian.Uint32(b[4:]) {
 		return nil, 0, 0
 	}

@@ -19,8 +19,11 @@ import (
 const (
 	// WaitingBytesMax limits the lines buffered in memory before they are written to disk.
 	WaitingBytesMax = 16 << 20
-	// BatchBytesMax is the maximum size of a delivered batch, and so also of a single line.
+	// BatchBytesMax is the maximum size of a batch of several lines.
 	BatchBytesMax = 256 << 10
+	// LineBytesMax is the maximum size of a line. It fits the largest custom event, even if every
+	// byte has to be escaped.
+	LineBytesMax = 6 << 20
 	// DiskLowBytesMax limits the backlog while disk space is low.
 	DiskLowBytesMax = 1 << 20
 

@@ -82,7 +82,7 @@ func (w *world) receive(ctx context.Context, lines []byte) error {
 		<-ctx.Done()
 		return ctx.Err()
 	}
-	if w.away.Load() || len(lines) > BatchBytesMax {
+	if w.away.Load() || len(lines) > BatchBytesMax && count(lines) > 1 {
 		return errors.New("away")
 	}
 	w.mu.Lock()
@@ -202,6 +202,18 @@ func TestNeverWaitsForTheDisk(t *testing.T) {
 	})
 }
 
+func TestLongLine(t *testing.T) {
+	inWorld(t, func(w *world) {
+		long := append(bytes.Repeat([]byte("x"), 4*BatchBytesMax), '\n')
+		w.away.Store(true)
+		w.send(2)
+		w.Take(long)
+		w.send(2)
+		w.away.Store(false)
+		w.want(lines(0, 2), long, lines(2, 4))
+	})
+}
+
 func TestGoesOnAfterFailures(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.send(1)
@@ -209,7 +221,7 @@ func TestGoesOnAfterFailures(t *testing.T) {
 		w.send(2)
 		w.send(1)
 		w.broken.Store(false)
-		w.Take(append(make([]byte, BatchBytesMax), '\n'))
+		w.Take(append(make([]byte, LineBytesMax), '\n'))
 		w.send(1)
 		w.want(lines(0, 1), lines(4, 5))
 		if s := w.Stats(); s.Dropped != 4 || s.BacklogBytes != 0 {

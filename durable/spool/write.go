@@ -97,7 +97,7 @@ func (w *writer) writeAll() {
 // write appends lines to the current segment file, as one checksummed record.
 func (w *writer) write(lines []byte) error {
 	switch backlog := w.backlog() + int64(headBytes+len(lines)); {
-	case len(lines) > BatchBytesMax:
+	case len(lines) > LineBytesMax:
 		return errLong
 	case backlog > w.o.BytesMax:
 		return errFull

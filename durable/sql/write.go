@@ -145,18 +145,29 @@ func (x *tx) flush(b *pgx.Batch, s *shape) {
 		slices.SortFunc(all, func(a, b *record.Row) int {
 			return slices.CompareFunc(a.Key, b.Key, record.Value.Compare)
 		})
-		b.Queue(s.add, s.lists(all)...)
+		s.queue(b, s.add, all)
 	}
 	delete(x.kept, s)
 	delete(x.added, s)
-	if len(gone) > 0 {
-		b.Queue(s.remove, lists(s.Key, gone)...)
+	for some := range slices.Chunk(gone, statementBytes/record.KeyBytesMax) {
+		b.Queue(s.remove, lists(s.Key, some)...)
 	}
-	if len(rows) > 0 {
-		b.Queue(s.put, s.lists(rows)...)
-	}
-	if len(added) > 0 {
-		b.Queue(s.add, s.lists(added)...)
+	s.queue(b, s.put, rows)
+	s.queue(b, s.add, added)
+}
+
+// statementBytes is the size of the rows after which a statement ends. CockroachDB refuses a
+// statement of more than 16 MiB, and documents grow when they are converted to JSON.
+const statementBytes = 4 << 20
+
+// queue queues a statement that writes rows, as many times as their size requires.
+func (s *shape) queue(b *pgx.Batch, statement string, rows []*record.Row) {
+	from, size := 0, 0
+	for i, r := range rows {
+		if size += r.Bytes(); size >= statementBytes || i == len(rows)-1 {
+			b.Queue(statement, s.lists(rows[from:i+1])...)
+			from, size = i+1, 0
+		}
 	}
 }
 

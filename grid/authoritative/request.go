@@ -25,7 +25,7 @@ func readID(in *pack.Cursor) (grid.ID, error) {
 // checkSize returns an error if a size exceeds its limit.
 func checkSize(what string, bytes, limit int) error {
 	if bytes > limit {
-		return fault.New(fault.InvalidArgument, "%s of %d bytes: use up to %d", what, bytes, limit)
+		return fault.OverLimit("%s of %d bytes: use up to %d", what, bytes, limit)
 	}
 	return nil
 }

@@ -18,7 +18,8 @@ import (
 	"github.com/thronggrid/throng/grid/wallet"
 )
 
-// WritesMax is the maximum number of writes in a bundle.
+// WritesMax is the maximum number of writes in a backend's bundle. A script's bundle is limited
+// only by its size.
 const WritesMax = 100
 
 // KindWrite is the message kind of a bundle.write request.
@@ -76,9 +77,8 @@ func (b bundles) prepare(
 		return nil, out, err
 	}
 	count := in.Array()
-	if in.Err() == nil && (count == 0 || count > WritesMax) {
-		return nil, out, fault.New(fault.InvalidArgument,
-			"%d writes in one request: use 1 to %d", count, WritesMax)
+	if in.Err() == nil && (count == 0 || count > WritesMax && !c.Script) {
+		return nil, out, fault.OverLimit("%d writes in one request: use 1 to %d", count, WritesMax)
 	}
 	body = pack.AppendArray(out, 2*count)
 	for range count {

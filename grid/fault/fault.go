@@ -66,7 +66,8 @@ type Error struct {
 	Reason string
 	// OwnCode is a script's error code that is not one of gRPC's. Only Nakama's API reports it.
 	OwnCode int32
-	// Setting names the configuration key whose limit the request exceeded. It is not sent.
+	// Setting names the configuration key whose limit the request exceeded, or is NoSetting for a
+	// fixed limit. The node logs such errors. It is not sent.
 	Setting string
 	former  string // the message that earlier releases have for this error, if it differs
 }
@@ -74,6 +75,16 @@ type Error struct {
 // New returns an error with a code and a formatted message.
 func New(c Code, format string, args ...any) *Error {
 	return &Error{Code: c, Message: fmt.Sprintf(format, args...)}
+}
+
+// NoSetting is the Setting of an error about a limit that cannot be configured.
+const NoSetting = "none"
+
+// OverLimit returns INVALID_ARGUMENT for a request that exceeds a fixed size limit.
+func OverLimit(format string, args ...any) *Error {
+	e := New(InvalidArgument, format, args...)
+	e.Setting = NoSetting
+	return e
 }
 
 // Number returns OwnCode if it is set, and otherwise Code.

@@ -40,8 +40,7 @@ func readChange(in *pack.Cursor, n int) (r *ChangeRequest, err error) {
 	}
 	names := in.Array()
 	if n := len(r.Users) + names; n > UsersMax {
-		return nil, fault.New(fault.InvalidArgument,
-			"too many users (%d); use up to %d", n, UsersMax)
+		return nil, fault.OverLimit("too many users (%d); use up to %d", n, UsersMax)
 	}
 	for range names {
 		r.Names = append(r.Names, string(in.String()))
@@ -69,7 +68,7 @@ func checkMetadata(c *grid.Caller, r *ChangeRequest) error {
 	case c.Server:
 		return c.Limits.CheckMetadata(len(r.Metadata))
 	case len(r.Metadata) > limit:
-		return fault.New(fault.InvalidArgument,
+		return fault.OverLimit(
 			"metadata is too large (%d bytes); use up to %d", len(r.Metadata), limit)
 	}
 	return nil

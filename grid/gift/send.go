@@ -44,8 +44,7 @@ func (r *SendRequest) check(s *grid.Services) error {
 	} else if len(r.Amounts) == 0 || slices.Min(slices.Collect(maps.Values(r.Amounts))) <= 0 {
 		return fault.New(fault.InvalidArgument, "a gift needs amounts, which must be above 0")
 	} else if len(r.Content) > notification.ContentBytesMax {
-		return fault.New(fault.InvalidArgument,
-			"a gift's content has up to %d bytes", notification.ContentBytesMax)
+		return fault.OverLimit("a gift's content has up to %d bytes", notification.ContentBytesMax)
 	}
 	return cmp.Or(s.RequireLevel(account.SupportLevel, "sending a gift"),
 		grid.CheckText("name", r.Name), wallet.CheckGrant(s, r.Amounts),

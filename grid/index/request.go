@@ -67,8 +67,7 @@ type FindRequest struct {
 func readOrder(in *pack.Cursor) (order []string, err error) {
 	fields := in.Array()
 	if fields > OrderFieldsMax {
-		return nil, fault.New(fault.InvalidArgument,
-			"an order by %d fields: use up to %d", fields, OrderFieldsMax)
+		return nil, fault.OverLimit("an order by %d fields: use up to %d", fields, OrderFieldsMax)
 	}
 	for range fields {
 		order = append(order, string(in.String()))
@@ -79,8 +78,7 @@ func readOrder(in *pack.Cursor) (order []string, err error) {
 func (r *FindRequest) validate() error {
 	switch {
 	case len(r.Index) > NameBytesMax:
-		return fault.New(fault.InvalidArgument,
-			"the name of an index may have up to %d bytes", NameBytesMax)
+		return fault.OverLimit("the name of an index may have up to %d bytes", NameBytesMax)
 	case r.Limit < 0 || r.Limit > PageObjectsMax:
 		return fault.New(fault.InvalidArgument,
 			"a limit of %d: use 1 to %d", r.Limit, PageObjectsMax)

@@ -755,7 +755,7 @@ func decodeRenames(in *pack.Cursor) (r renames, err error) {
 	more := in.Fields(1)
 	count := in.Array()
 	if count > RenamesMax {
-		return r, fault.New(fault.InvalidArgument,
+		return r, fault.OverLimit(
 			"%d all in one request: use up to %d", count, RenamesMax)
 	}
 	list := make([]Renaming, 0, count)

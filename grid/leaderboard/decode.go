@@ -256,7 +256,7 @@ func decodeOwners(in *pack.Cursor, n int) (name []byte, count int, ends int64, e
 	}
 	count = in.Array()
 	if in.Err() == nil && (count < 1 || count > OwnersMax) {
-		return nil, 0, 0, fault.New(fault.InvalidArgument,
+		return nil, 0, 0, fault.OverLimit(
 			"the request has %d owners: use 1 to %d", count, OwnersMax)
 	}
 	if n > 2 {

@@ -114,8 +114,7 @@ func readOwner(in *pack.Cursor, id *grid.ID) error {
 // checkText validates the length and UTF-8 encoding of a game-defined string.
 func checkText(what, text string, most int) error {
 	if len(text) > most {
-		return fault.New(fault.InvalidArgument,
-			"%d bytes of a %s: use at most %d", len(text), what, most)
+		return fault.OverLimit("%d bytes of a %s: use at most %d", len(text), what, most)
 	}
 	if !utf8.ValidString(text) {
 		return fault.New(fault.InvalidArgument, "the %s is not UTF-8: send text", what)
@@ -179,6 +178,5 @@ func checkNameAtLevel(t *grid.Turn, name string) error {
 }
 
 func errNameLength(length, limit int) error {
-	return fault.New(fault.InvalidArgument,
-		"a board's name of %d bytes: use 1 to %d", length, limit)
+	return fault.OverLimit("a board's name of %d bytes: use 1 to %d", length, limit)
 }

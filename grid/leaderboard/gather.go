@@ -247,7 +247,7 @@ const talliesMax = 4096
 func (g *gather) owners(in pack.Cursor, count int, out []byte) ([]byte, error) {
 	of := len(g.stripes)
 	if count*of > talliesMax {
-		return out, fault.New(fault.InvalidArgument,
+		return out, fault.OverLimit(
 			"the request has %d owners: use at most %d for board %q, which has %d stripes",
 			count, talliesMax/of, g.name, of)
 	}

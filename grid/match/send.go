@@ -84,7 +84,7 @@ func appendAudience(out []byte, c *grid.Caller, in *pack.Cursor, listed bool) ([
 	case count == 0:
 		return grid.AllBut(out, c.Session), nil
 	case count > grid.AudienceMax:
-		return out, fault.New(fault.InvalidArgument,
+		return out, fault.OverLimit(
 			"too many recipients (%d); list up to %d, or none for all others",
 			count, grid.AudienceMax)
 	}

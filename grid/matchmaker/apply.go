@@ -99,7 +99,11 @@ func (p *pool) add(t *grid.Turn, c addCommand) error {
 
 // admit returns an error if the pool cannot accept the ticket.
 func (p *pool) admit(e *entry, most int) error {
-	if p.tickets.Len() >= TicketsMax || p.bytes+e.size() > PoolBytesMax {
+	room := PoolBytesMax
+	if len(e.Properties) > PropertiesBytesMax { // a few players must not be able to fill the pool
+		room /= 2
+	}
+	if p.tickets.Len() >= TicketsMax || p.bytes+e.size() > room {
 		return errFull
 	}
 	for _, m := range e.members {

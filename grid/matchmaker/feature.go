@@ -94,9 +94,8 @@ var Feature = grid.Feature{
 	Events: []*event.Type{playerMatched},
 	Ops: func(s grid.Services) []grid.Op {
 		return []grid.Op{
-			Add.PreparedBy(prepareAdd),
-			AddParty.ServedBy(readPartyRequest, partyService{s.Calls, s.Clock}.addParty,
-				grid.AppendNothing),
+			Add.PreparedBy(adder{&s}.prepareAdd),
+			AddParty.ServedBy(readPartyRequest, adder{&s}.addParty, grid.AppendNothing),
 			Remove.PreparedBy(prepareTicket),
 			Get.PreparedBy(prepareGet),
 			Confirm.PreparedBy(prepareTicket),

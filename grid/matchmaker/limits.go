@@ -9,10 +9,15 @@ const (
 	PoolBytesMax        = 512 << 20 // total size of all waiting tickets
 	CountMax            = 256       // players in a match
 	PropertiesMax       = 256       // properties per ticket
-	PropertiesBytesMax  = 4 << 10   // size of a ticket's properties as JSON
+	// PropertiesBytesMax is the size of a ticket's properties, as JSON, that any server accepts.
+	// From feature level 4, metadata_bytes_max applies instead.
+	PropertiesBytesMax = 4 << 10
 	// MatchBytesMax limits the size of a ticket's properties multiplied by its maximum player
-	// count, because each player receives the properties of all players.
-	MatchBytesMax   = 256 << 10
+	// count, below feature level 4.
+	MatchBytesMax = 256 << 10
+	// PushedBytesMax limits the size of a ticket's properties multiplied by the square of its
+	// maximum player count, because each player receives the properties of all players.
+	PushedBytesMax  = MatchBytesMax * CountMax
 	StagesMax       = 16             // entries in a ticket's Wider list
 	QueriesBytesMax = 8 << 10        // total size of a ticket's queries
 	QueryStepsMax   = 512            // cost of a query's terms, wildcards and regular expressions

@@ -19,11 +19,17 @@ type Waiting struct {
 func ListWaiting(
 	ctx context.Context, calls grid.Calls, after int64, limit int,
 ) (all []Waiting, _ error) {
-	r, err := call.Query[waitingReply](ctx, calls, Home(), kindWaiting, waitingQuery{after, limit})
-	for _, e := range r.page {
-		all = append(all, Waiting{e.Ticket, e.number, e.party, e.members})
+	for len(all) < limit { // a page of large tickets ends early
+		q := waitingQuery{after, limit - len(all)}
+		r, err := call.Query[waitingReply](ctx, calls, Home(), kindWaiting, q)
+		if err != nil || len(r.page) == 0 {
+			return all, err
+		}
+		for _, e := range r.page {
+			all, after = append(all, Waiting{e.Ticket, e.number, e.party, e.members}), e.number
+		}
 	}
-	return all, err
+	return all, nil
 }
 
 //codec:generate command
@@ -38,9 +44,10 @@ type waitingReply struct {
 }
 
 func (p *pool) listWaiting(q waitingQuery) (r waitingReply, _ error) {
+	bytes := 0
 	p.tickets.Ascend(q.after+1, func(_ int64, e *entry) bool {
-		r.page = append(r.page, e)
-		return len(r.page) < q.limit
+		r.page, bytes = append(r.page, e), bytes+e.size()
+		return len(r.page) < q.limit && bytes < pageBytes
 	})
 	return r, nil
 }

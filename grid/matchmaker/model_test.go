@@ -218,6 +218,28 @@ func TestATicketThatIsSentAgain(t *testing.T) {
 	}
 }
 
+// TestLargeTickets checks that tickets above 4 KiB wait for feature level 4, and that a list has all of them although
+// they need several pages.
+func TestLargeTickets(t *testing.T) {
+	x := Ticket{Min: 2, Max: 2, Query: "+properties.b:1", Properties: `{"a":"` + strings.Repeat("x", 200_000) + `"}`}
+	in, old := pack.NewCursor(x.Append(nil)), adder{&grid.Services{FeatureLevel: func() uint64 { return 3 }}}
+	if _, _, err := old.prepareAdd(callerOf(1), &in, x.Fields(), nil); err == nil ||
+		!strings.Contains(err.Error(), "up to 4096") {
+		t.Errorf("at level 3: %v", err)
+	}
+	w := newWorld(t)
+	for session := range grid.SessionID(9) {
+		if _, err := w.add(x, session+1); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for limit, want := range map[int]int{7: 7, 100: 9} {
+		if all, err := ListWaiting(t.Context(), w, 0, limit); len(all) != want || err != nil {
+			t.Errorf("a list of up to %d has %d tickets, %v; want %d", limit, len(all), err, want)
+		}
+	}
+}
+
 func TestRefusedTickets(t *testing.T) {
 	long := func(n int) string { return `{"a":"` + strings.Repeat("x", n) + `"}` }
 	var many string
@@ -236,7 +258,8 @@ func TestRefusedTickets(t *testing.T) {
 		"must be a JSON object": {Min: 2, Max: 2, Properties: "[1]"},
 		"strings or numbers":    {Min: 2, Max: 2, Properties: `{"a":[1]}`},
 		"properties (257)":      {Min: 2, Max: 2, Properties: "{" + many + `"a":1}`},
-		"up to 4096":            {Min: 2, Max: 2, Properties: long(PropertiesBytesMax)},
+		"metadata_bytes_max":    {Min: 2, Max: 2, Properties: long(grid.MetadataBytesDefault)},
+		"up to 6710":            {Min: 2, Max: 100, Properties: long(7000)},
 		"up to 1024":            {Min: 2, Max: CountMax, Properties: long(1024)},
 	} {
 		in := pack.NewCursor(x.Append(nil))

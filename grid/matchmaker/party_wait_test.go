@@ -5,6 +5,7 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
 )
 
@@ -20,7 +21,7 @@ func TestAPartyWaitsForConfirmations(t *testing.T) {
 		"elsewhere": {[]error{errElsewhere}, errElsewhere},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			err := partyService{clock: clock.Real()}.retryWhileMatched(t.Context(), func() (err error) {
+			err := adder{&grid.Services{Clock: clock.Real()}}.retryWhileMatched(t.Context(), func() (err error) {
 				if len(x.errs) > 0 {
 					err, x.errs = x.errs[0], x.errs[1:]
 				}

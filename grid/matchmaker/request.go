@@ -68,10 +68,15 @@ func readTicket(in *pack.Cursor, n, want int) (t Ticket, err error) {
 	return t, t.checkTexts()
 }
 
-func prepareAdd(c *grid.Caller, in *pack.Cursor, n int, out []byte) (key, body []byte, err error) {
+// adder validates and serves the requests that add tickets.
+type adder struct{ *grid.Services }
+
+func (s adder) prepareAdd(
+	c *grid.Caller, in *pack.Cursor, n int, out []byte,
+) (key, body []byte, err error) {
 	t, err := readTicket(in, n, ticketFields)
 	if err == nil {
-		err = c.CheckSession()
+		err = cmp.Or(t.checkAllowed(s.Services, c), c.CheckSession())
 	}
 	if err != nil {
 		return nil, out, err
@@ -108,16 +113,10 @@ func readPartyRequest(in *pack.Cursor, n int) (r *PartyRequest, err error) {
 // putsMax is the maximum number of attempts to add a party's ticket.
 const putsMax = 4
 
-// partyService serves AddParty.
-type partyService struct {
-	calls grid.Calls
-	clock clock.Clock // times the retries of AddParty; nil disables them
-}
-
 // addParty adds a ticket for a party's current members. If the members change in the meantime, the
 // party's slot cancels the ticket. A retry with the same ticket id has no effect while the ticket
 // is waiting or its match is unconfirmed. Any later retry adds a new ticket.
-func (s partyService) addParty(
+func (s adder) addParty(
 	ctx context.Context, c *grid.Caller, r *PartyRequest,
 ) (_ struct{}, _ error) {
 	return struct{}{}, s.retryWhileMatched(ctx, func() error { return s.put(ctx, c, r) })
@@ -126,22 +125,22 @@ func (s partyService) addParty(
 // retryWhileMatched briefly retries f while a player has an unconfirmed match. Confirmations are
 // delayed for batching, so a party leader's next ticket can arrive before the other members'
 // confirmations.
-func (s partyService) retryWhileMatched(ctx context.Context, f func() error) error {
+func (s adder) retryWhileMatched(ctx context.Context, f func() error) error {
 	for tries := 1; ; tries++ {
 		err := f()
 		if !errors.Is(err, errMatched) || tries == putsMax ||
-			s.clock == nil || clock.Sleep(ctx, s.clock, grid.LingerTime) != nil {
+			s.Clock == nil || clock.Sleep(ctx, s.Clock, grid.LingerTime) != nil {
 			return err
 		}
 	}
 }
 
-func (s partyService) put(ctx context.Context, c *grid.Caller, r *PartyRequest) error {
-	if err := c.CheckSession(); err != nil {
+func (s adder) put(ctx context.Context, c *grid.Caller, r *PartyRequest) error {
+	if err := cmp.Or(r.checkAllowed(s.Services, c), c.CheckSession()); err != nil {
 		return err
 	}
 	backend := grid.Caller{User: c.User, Server: true, Address: c.Address}
-	p, err := call.Do(ctx, s.calls, backend, party.Get, &party.Request{Party: r.Party})
+	p, err := call.Do(ctx, s.Calls, backend, party.Get, &party.Request{Party: r.Party})
 	if err != nil {
 		return err
 	}
@@ -158,7 +157,7 @@ func (s partyService) put(ctx context.Context, c *grid.Caller, r *PartyRequest) 
 	if r.NeverAlone && len(e.members) == e.Max {
 		e.Properties = neverAlone
 	}
-	_, err = s.calls.Command(ctx, Home(), kindPut, e.appendCommand(nil, c))
+	_, err = s.Calls.Command(ctx, Home(), kindPut, e.appendCommand(nil, c))
 	return err
 }
 

@@ -73,7 +73,7 @@ func invalid(format string, args ...any) error {
 func readStages(in *pack.Cursor) (all []Stage, _ error) {
 	n := in.Array()
 	if n > StagesMax {
-		return nil, invalid("a ticket with %d wider queries: use up to %d", n, StagesMax)
+		return nil, fault.OverLimit("a ticket with %d wider queries: use up to %d", n, StagesMax)
 	}
 	for range n {
 		more := in.Fields(2)
@@ -104,7 +104,7 @@ func (t *Ticket) copyStrings() {
 func (t *Ticket) checkCounts() error {
 	switch step := max(t.Multiple, 1); {
 	case t.Min < 2 || t.Max < t.Min || t.Max > CountMax:
-		return invalid("a match of %d to %d players: use 2 to %d, the least count first",
+		return fault.OverLimit("a match of %d to %d players: use 2 to %d, the least count first",
 			t.Min, t.Max, CountMax)
 	case t.Multiple < 0 || t.Min%step != 0 || t.Max%step != 0:
 		return invalid("a multiple of %d: it must divide %d and %d", t.Multiple, t.Min, t.Max)
@@ -113,15 +113,31 @@ func (t *Ticket) checkCounts() error {
 }
 
 func (t *Ticket) checkSizes() error {
-	limit := min(PropertiesBytesMax, MatchBytesMax/max(t.Max, 1))
-	switch queries := t.bytes() - len(t.Properties); {
-	case len(t.Properties) > limit:
-		return invalid("properties of %d bytes: use up to %d for a match of %d",
-			len(t.Properties), limit, t.Max)
-	case queries > QueriesBytesMax:
-		return invalid("queries of %d bytes together: use up to %d", queries, QueriesBytesMax)
+	players := min(max(t.Max, 1), CountMax)
+	if err := t.limitProperties(PushedBytesMax / (players * players)); err != nil {
+		return err
+	}
+	if queries := t.bytes() - len(t.Properties); queries > QueriesBytesMax {
+		return fault.OverLimit(
+			"queries of %d bytes together: use up to %d", queries, QueriesBytesMax)
 	}
 	return nil
+}
+
+func (t *Ticket) limitProperties(most int) error {
+	if len(t.Properties) > most {
+		return fault.OverLimit("properties of %d bytes: use up to %d for a match of %d",
+			len(t.Properties), most, t.Max)
+	}
+	return nil
+}
+
+// checkAllowed applies the limits that depend on the feature level and the configuration.
+func (t *Ticket) checkAllowed(s *grid.Services, c *grid.Caller) error {
+	if !s.AtLevel(4) { // earlier releases cannot decode larger tickets
+		return t.limitProperties(min(PropertiesBytesMax, MatchBytesMax/t.Max))
+	}
+	return c.Limits.CheckMetadata(len(t.Properties))
 }
 
 func (t *Ticket) checkTimes() error {
@@ -166,8 +182,8 @@ func (t *Ticket) checkTexts() error {
 			return err
 		}
 		if steps > QueryStepsMax {
-			return invalid("query is too complex (%d steps, including wildcards and regexps); "+
-				"use up to %d", steps, QueryStepsMax)
+			return fault.OverLimit("query is too complex (%d steps, including wildcards and "+
+				"regexps); use up to %d", steps, QueryStepsMax)
 		}
 	}
 	return checkProperties(t.Properties)
@@ -199,7 +215,7 @@ func checkProperties(text string) error {
 		n++
 	}
 	if n > PropertiesMax {
-		return invalid("too many properties (%d); use up to %d", n, PropertiesMax)
+		return fault.OverLimit("too many properties (%d); use up to %d", n, PropertiesMax)
 	}
 	return nil
 }

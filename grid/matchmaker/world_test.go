@@ -212,3 +212,5 @@ func (w *world) groups(all []told) (groups [][]grid.SessionID) {
 	slices.SortFunc(groups, slices.Compare)
 	return groups
 }
+
+var prepareAdd = adder{new(grid.Services)}.prepareAdd

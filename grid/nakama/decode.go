@@ -189,7 +189,7 @@ func decodeObjects(b []byte, fields []Field, v reflect.Value) error {
 	}
 	for item, rest := jsontext.Next(b[1:]); item != nil; item, rest = jsontext.Next(rest) {
 		n := v.Len()
-		if n == storage.BatchObjectsMax {
+		if n == storage.ChangedObjectsMax {
 			return fmt.Errorf("more than %d objects: send fewer at a time", n)
 		}
 		v.Grow(1)

@@ -43,7 +43,7 @@
 //   - Scores may be negative. A score submitted over the binary protocol wins ties and counts as
 //     written once (see package leaderboard).
 //   - A request names at most friend.UsersMax friends, group.UsersMax group members or
-//     storage.BatchObjectsMax objects.
+//     storage.ChangedObjectsMax objects.
 //   - In single-session mode, a login also closes the player's existing sockets.
 //
 // Until a cluster's upgrade to feature level 2 is finalised, there are no accounts: every ID can

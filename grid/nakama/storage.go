@@ -2,6 +2,7 @@ package nakama
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"unicode/utf8"
 
@@ -123,14 +124,22 @@ func readObjects(c *Call, q *readObjectsRequest) (out objectList, err error) {
 	return newObjectList(found, nil), err
 }
 
-// readAll reads storage objects. If they do not fit into one reply, it reads each half of the list
-// separately. It stops splitting and fails once the byte budget is used up.
+var errReadSize = &fault.Error{Code: fault.ResourceExhausted, Message: fmt.Sprintf(
+	"these objects have more than %d bytes: ask for fewer at a time", replyBytesMax)}
+
+// readAll reads storage objects. If they do not fit into one request or reply, it reads each half
+// of the list separately. It fails once the byte budget is used up.
 func readAll(
 	c *Call, ids []storage.ObjectID, budget int,
 ) (all []storage.Object, err error) {
-	found, err := do(c, storage.Read, &storage.ReadRequest{Objects: ids})
-	if fault.CodeOf(err) != fault.ResourceExhausted || len(ids) < 2 || budget <= 0 {
-		return found.Objects, err
+	if len(ids) <= storage.BatchObjectsMax {
+		found, err := do(c, storage.Read, &storage.ReadRequest{Objects: ids})
+		if !storage.IsReplySizeError(err) { // a single object always fits
+			return found.Objects, err
+		}
+	}
+	if budget <= 0 {
+		return nil, errReadSize
 	}
 	half := len(ids) / 2
 	if all, err = readAll(c, ids[:half], budget); err != nil {

@@ -81,7 +81,7 @@ func getUsers(c *Call, q *getUsersRequest) (out userList, err error) {
 		return out, errNoAccounts
 	}
 	if n := len(q.IDs) + len(q.Usernames) + len(q.FacebookIDs); n > usersMax {
-		return out, invalid("%d users requested: the maximum is %d.", n, usersMax)
+		return out, fault.OverLimit("%d users requested: the maximum is %d.", n, usersMax)
 	}
 	ids, err := parseIDs(q.IDs, "ID '{id}' is not a valid system ID.")
 	if err != nil {

@@ -234,7 +234,7 @@ func (r *EditRequest) read(in *pack.Cursor, n int) (err error) {
 	}
 	count := in.Array()
 	if count > PageMax {
-		return fault.New(fault.InvalidArgument,
+		return fault.OverLimit(
 			"%d notifications in one request: use up to %d", count, PageMax)
 	}
 	list := make([]Change, 0, count)
@@ -293,7 +293,7 @@ func decodeEditRequest(in *pack.Cursor) (r EditRequest, err error) {
 	more := in.Fields(1)
 	count := in.Array()
 	if count > PageMax {
-		return r, fault.New(fault.InvalidArgument,
+		return r, fault.OverLimit(
 			"%d notifications in one request: use up to %d", count, PageMax)
 	}
 	list := make([]Change, 0, count)

@@ -41,7 +41,7 @@ type SendRequest struct {
 // validate checks the notifications and discards any creation time that the sender supplied.
 func (r *SendRequest) validate() error {
 	if len(r.More) > MoreMax || len(r.More) > 0 && len(r.Users) != 1 {
-		return fault.New(fault.InvalidArgument, "%d further notifications and %d users: use up to "+
+		return fault.OverLimit("%d further notifications and %d users: use up to "+
 			"%d, with one user", len(r.More), len(r.Users), MoreMax)
 	}
 	r.Notification.Created = 0

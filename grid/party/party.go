@@ -22,11 +22,9 @@ type Settings struct {
 func (s *Settings) validate() error {
 	switch {
 	case s.Size > MembersMax:
-		return fault.New(fault.InvalidArgument,
-			"a party of %d members: use up to %d", s.Size, MembersMax)
+		return fault.OverLimit("a party of %d members: use up to %d", s.Size, MembersMax)
 	case len(s.Label) > LabelBytesMax:
-		return fault.New(fault.InvalidArgument,
-			"a label of %d bytes: use up to %d", len(s.Label), LabelBytesMax)
+		return fault.OverLimit("a label of %d bytes: use up to %d", len(s.Label), LabelBytesMax)
 	case !utf8.ValidString(s.Label):
 		return fault.New(fault.InvalidArgument, "the label %q is not UTF-8: send text", s.Label)
 	}

@@ -303,7 +303,7 @@ func TestEventsRefuse(t *testing.T) {
 		"another sort":  append([]byte{0x95, 3}, good[2:]...),
 		"session short": append([]byte{0x95, 2, 3, 0xc4, 1, 9}, good[13:]...),
 		"no text":       changeOf(updated, 3, 1, "\xff"),
-		"long text":     changeOf(updated, 3, 1, strings.Repeat("x", StatusBytesMax+1)),
+		"long text":     changeOf(updated, 3, 1, strings.Repeat("x", StatusBytesCeiling+1)),
 	} {
 		if err := e.Add(body); fault.CodeOf(err) != fault.InvalidArgument {
 			t.Errorf("%s: %v", name, err)

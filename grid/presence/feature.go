@@ -22,6 +22,8 @@ var Feature = grid.Feature{
 	},
 	State:  grid.StateOf(New, Decode),
 	Things: [2]string{"streams", "presences"},
-	Limits: []grid.Limit{{Bound: grid.StatusBytesBound, Max: StatusBytesMax,
-		Doc: "maximum `size` of a presence's status"}},
+	Limits: []grid.Limit{{Bound: grid.StatusBytesBound, Default: StatusBytesDefault,
+		Max: StatusBytesCeiling,
+		Doc: "maximum `size` of a presence's status; a player's own status is also " +
+			"limited to 2KiB"}},
 }

@@ -135,7 +135,7 @@ func ReadStatus(in *pack.Cursor) (status []byte, hidden bool, err error) {
 // errStatus returns the error for a status that is too long. The error text must never change,
 // because all replicas store it as the request's result and some may run an older release.
 func errStatus(bytes, most int) error {
-	return fault.New(fault.InvalidArgument, "a status of %d bytes: use up to %d", bytes, most)
+	return fault.OverLimit("a status of %d bytes: use up to %d", bytes, most)
 }
 
 // CheckStatus limits a status to 512 bytes while the feature level is below 2, to match older
@@ -148,11 +148,19 @@ func CheckStatus(t *grid.Turn, status []byte) error {
 	return nil
 }
 
+// CheckShortStatus limits a status to StatusBytesMax.
+func CheckShortStatus(status []byte) error {
+	if len(status) > StatusBytesMax {
+		return errStatus(len(status), StatusBytesMax)
+	}
+	return nil
+}
+
 // checkText validates the status of a visible presence.
 func checkText(status string) error {
 	switch {
-	case len(status) > StatusBytesMax:
-		return errStatus(len(status), StatusBytesMax)
+	case len(status) > StatusBytesCeiling:
+		return errStatus(len(status), StatusBytesCeiling)
 	case !utf8.ValidString(status):
 		return fault.New(fault.InvalidArgument, "the status %q is not UTF-8: send text", status)
 	}

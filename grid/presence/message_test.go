@@ -172,7 +172,7 @@ func TestOpsAreReads(t *testing.T) {
 func TestRefusals(t *testing.T) {
 	const none = "c0"
 	longName := hex.EncodeToString(pack.AppendString([]byte{0x92, 2}, strings.Repeat("n", 513)))
-	status := hex.EncodeToString(pack.AppendString(nil, strings.Repeat("s", StatusBytesMax+1)))
+	status := hex.EncodeToString(pack.AppendString(nil, strings.Repeat("s", StatusBytesCeiling+1)))
 	for _, c := range []struct {
 		kind grid.Kind
 		data string
@@ -192,7 +192,7 @@ func TestRefusals(t *testing.T) {
 		{KindEnter, "96" + hexKey + "c40101" + hexUser + "0101c0", "session id"},
 		{KindEnter, "96" + hexKey + hexSession + "c40101" + "0101c0", "user id"},
 		{KindEnter, "96" + hexKey + hexSession + hexUser + "01ffc0", "not negative"},
-		{KindEnter, "96" + hexKey + hexSession + hexUser + "0101" + status, "use up to 2048"},
+		{KindEnter, "96" + hexKey + hexSession + hexUser + "0101" + status, "use up to 65536"},
 		{KindEnter, "96" + hexKey + hexSession + hexUser + "0101" + "a1ff", "not UTF-8"},
 		{KindEnter, "96" + hexKey + hexSession + hexUser[:len(hexUser)-2] + "0b" + "0101c0", "cannot be so as"},
 		{KindLeave, "91" + hexKey, "at least 2 elements"},

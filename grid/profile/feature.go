@@ -29,8 +29,9 @@ var Feature = grid.Feature{
 	Events: []*event.Type{profileUpdated},
 	Limits: []grid.Limit{{Bound: grid.MetadataBytesBound, Min: MetadataBytesMax,
 		Default: grid.MetadataBytesDefault, Max: grid.MetadataBytesCeiling,
-		Doc: "maximum `size` of the metadata of a player, group, friend or wallet update, and " +
-			"of a notification's content, as server code writes them"}},
+		Doc: "maximum `size` of the metadata of a player, group, friend or wallet update and of " +
+			"a notification's content, as server code writes them; also of the properties of a " +
+			"custom event or matchmaker ticket"}},
 	Ops: func(s grid.Services) []grid.Op {
 		from := reader{s.Records, &account.Client{Calls: s.Calls}}
 		change := Update.CommittedBy(prepareUpdate, update)

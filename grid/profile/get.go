@@ -52,8 +52,7 @@ func readGet(in *pack.Cursor, n int) (*GetRequest, error) {
 
 func checkCount(users int) error {
 	if users > UsersMax {
-		return fault.New(fault.InvalidArgument,
-			"%d users: ask for up to %d at a time", users, UsersMax)
+		return fault.OverLimit("%d users: ask for up to %d at a time", users, UsersMax)
 	}
 	return nil
 }

@@ -415,7 +415,7 @@ func (r *RecordRequest) read(in *pack.Cursor, n int) (err error) {
 	}
 	count := in.Array()
 	if count > BatchMax {
-		return fault.New(fault.InvalidArgument,
+		return fault.OverLimit(
 			"%d purchases in one request: use up to %d", count, BatchMax)
 	}
 	list := make([]Purchase, 0, count)
@@ -449,7 +449,7 @@ func decodeRecordRequest(in *pack.Cursor) (r RecordRequest, err error) {
 	more := in.Fields(1)
 	count := in.Array()
 	if count > BatchMax {
-		return r, fault.New(fault.InvalidArgument,
+		return r, fault.OverLimit(
 			"%d purchases in one request: use up to %d", count, BatchMax)
 	}
 	list := make([]Purchase, 0, count)

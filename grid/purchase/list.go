@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/nakama/oldcursor"
 	"github.com/thronggrid/throng/grid/record"
@@ -31,7 +32,8 @@ func (r *ListRequest) validate() error {
 	case r.Product != "" && !(ofUser && r.Subscriptions):
 		return invalid("only one user's subscriptions can be selected by product")
 	case !isText(r.Transaction, IDBytesMax) || !isText(r.Product, IDBytesMax):
-		return invalid("a transaction or product ID must be text of at most %d bytes", IDBytesMax)
+		return fault.OverLimit(
+			"a transaction or product ID must be text of at most %d bytes", IDBytesMax)
 	}
 	return nil
 }

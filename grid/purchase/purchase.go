@@ -100,11 +100,12 @@ func (p *Purchase) Check() error {
 	case p.Transaction == "" || !isText(p.Transaction, IDBytesMax):
 		return invalid("a transaction ID must be text of 1 to %d bytes", IDBytesMax)
 	case !isText(p.Product, IDBytesMax):
-		return invalid("a product ID must be text of at most %d bytes", IDBytesMax)
+		return fault.OverLimit("a product ID must be text of at most %d bytes", IDBytesMax)
 	case int(p.Store) >= len(StoreNames) || p.Environment > Production:
 		return invalid("unknown store %d or environment %d", p.Store, p.Environment)
 	case !isText(p.Response, ResponseBytesMax) || !isText(p.Notification, ResponseBytesMax):
-		return invalid("a store's response must be text of at most %d bytes", ResponseBytesMax)
+		return fault.OverLimit(
+			"a store's response must be text of at most %d bytes", ResponseBytesMax)
 	}
 	for _, t := range []int64{
 		p.Purchased, p.Created, p.Updated, p.Refunded, p.Reversed, p.Expires, p.Period, p.AsOf,

@@ -11,7 +11,7 @@ const (
 	ValueBytesMax       = 5 << 8        // a value of bytes or text
 	KeyBytesMax         = 5 << 8        // an encoded key; the encoded columns of an index
 	DocumentBytesMax    = 4 << 20       // a document
-	TransactionBytesMax = 8 << 20       // all rows that an Update puts and deletes
+	TransactionBytesMax = 96 << 20      // all rows that an Update puts and deletes
 	RowsMax             = 1000          // rows of a GetMany, and of a page
 	PageBytesMax        = 1 << 20       // all rows of a page, unless it is a single row
 )

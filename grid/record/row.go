@@ -111,7 +111,7 @@ func checkValue(c Column, v Value) error {
 	switch v.typ {
 	case TypeUint:
 		if v.num > UintMax {
-			return fault.New(fault.InvalidArgument, "%s is %d: at most %d",
+			return fault.OverLimit("%s is %d: at most %d",
 				c.Name, v.num, uint64(UintMax))
 		}
 		return nil
@@ -122,15 +122,14 @@ func checkValue(c Column, v Value) error {
 		}
 	}
 	if len(v.data) > ValueBytesMax {
-		return fault.New(fault.InvalidArgument,
-			"%s has %d bytes: at most %d", c.Name, len(v.data), ValueBytesMax)
+		return fault.OverLimit("%s has %d bytes: at most %d", c.Name, len(v.data), ValueBytesMax)
 	}
 	return nil
 }
 
 func (t *Table) checkSize(what string, size int) error {
 	if size > KeyBytesMax {
-		return fault.New(fault.InvalidArgument, "the columns of %s of the table %s take %d bytes: "+
+		return fault.OverLimit("the columns of %s of the table %s take %d bytes: "+
 			"at most %d, and a zero byte counts twice", what, t.Name, size, KeyBytesMax)
 	}
 	return nil
@@ -138,7 +137,7 @@ func (t *Table) checkSize(what string, size int) error {
 
 func (t *Table) checkDocument(doc []byte) error {
 	if len(doc) > DocumentBytesMax {
-		return fault.New(fault.InvalidArgument,
+		return fault.OverLimit(
 			"a document of %d bytes for the table %s: at most %d",
 			len(doc), t.Name, DocumentBytesMax)
 	}

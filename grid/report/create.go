@@ -46,7 +46,7 @@ func (r *CreateRequest) validate() error {
 	case strings.TrimSpace(r.Reason) == "":
 		return fault.New(fault.InvalidArgument, "a report needs a reason")
 	case !utf8.ValidString(r.Details) || utf8.RuneCountInString(r.Details) > DetailsCharactersMax:
-		return fault.New(fault.InvalidArgument,
+		return fault.OverLimit(
 			"the details must be text of up to %d characters", DetailsCharactersMax)
 	case (r.Channel == "") != (r.Message == ""), r.Channel == "" && r.User == grid.ID{}:
 		return fault.New(fault.InvalidArgument,

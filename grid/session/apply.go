@@ -100,8 +100,12 @@ func (e entry) mayEnter(t *grid.Turn, key []byte, hidden bool, most int) error {
 		default:
 			return nil
 		}
-		if most == StreamsMax && t.FeatureLevel >= 4 {
-			most = SocketStreamsMax
+		if most == StreamsMax && t.FeatureLevel >= 4 { // the setting cannot raise this limit
+			if n < SocketStreamsMax {
+				return nil
+			}
+			return fault.New(fault.ResourceExhausted,
+				"the socket has reached the limit of %d streams: leave some first", n)
 		}
 	}
 	if n >= most {

@@ -13,13 +13,15 @@ var errClosed = fault.New(fault.PermissionDenied,
 	"this stream requires permission: enter it with presence.enter")
 
 // Ops returns the client operations that are executed directly by a user's slot.
-func Ops() []grid.Op {
+func Ops() []grid.Op { return opsOf(new(grid.Services)) }
+
+func opsOf(s *grid.Services) []grid.Op {
 	return []grid.Op{
 		grid.Prepared(List, prepareList),
 		grid.Prepared(End, prepareEnd),
 		Track.PreparedBy(prepareTrack),
 		Untrack.PreparedBy(prepareUntrack),
-		Join.PreparedBy(prepareJoin),
+		Join.PreparedBy(joiner{s}.prepare),
 		Leave.PreparedBy(prepareLeave),
 	}
 }
@@ -65,7 +67,8 @@ func checkTrack(c *grid.Caller, key, status []byte, hidden bool) error {
 	if string(status) == presence.NotKept {
 		return nil
 	}
-	return c.Limits.Check(grid.StatusBytesBound, len(status))
+	return cmp.Or(presence.CheckShortStatus(status),
+		c.Limits.Check(grid.StatusBytesBound, len(status)))
 }
 
 func prepareUntrack(

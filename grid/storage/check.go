@@ -39,9 +39,6 @@ var errReplySize = fault.Define(fault.ResourceExhausted, "storage.reply_size",
 // IsReplySizeError reports whether a read failed because its objects do not fit one reply.
 func IsReplySizeError(err error) bool { return errors.Is(err, errReplySize) }
 
-var errReplaced = fault.New(fault.ResourceExhausted, "the objects that are replaced or deleted "+
-	"have more than %d bytes: take fewer at a time", ReplacedBytesMax)
-
 // checkNames validates an object's collection and key.
 func checkNames(collection, key []byte) error {
 	if len(collection) == 0 || len(key) == 0 {
@@ -56,8 +53,7 @@ func checkNames(collection, key []byte) error {
 func checkName(what string, name []byte) error {
 	switch n := utf8.RuneCount(name); {
 	case n > NameCharactersMax:
-		return fault.New(fault.InvalidArgument,
-			"a %s of %d characters: use up to %d", what, n, NameCharactersMax)
+		return fault.OverLimit("a %s of %d characters: use up to %d", what, n, NameCharactersMax)
 	case !utf8.Valid(name) || bytes.IndexByte(name, 0) >= 0:
 		return fault.New(fault.InvalidArgument,
 			"the %s %q: use UTF-8 without the character U+0000", what, name)
@@ -68,12 +64,11 @@ func checkName(what string, name []byte) error {
 // checkValue checks that value is a JSON object within the size limits.
 func (w writer) checkValue(value []byte, l *grid.Limits) error {
 	limit := ValueBytesMax
-	if len(value) > oldValueBytesMax && !w.atLevel(largeValueLevel) {
+	if len(value) > oldValueBytesMax && !w.AtLevel(largeValueLevel) {
 		limit = oldValueBytesMax
 	}
 	if len(value) > limit {
-		return fault.New(fault.InvalidArgument,
-			"a value of %d bytes: use up to %d", len(value), limit)
+		return fault.OverLimit("a value of %d bytes: use up to %d", len(value), limit)
 	}
 	if err := l.Check(grid.StorageValueBytesBound, len(value)); err != nil {
 		return err
@@ -85,15 +80,14 @@ func (w writer) checkValue(value []byte, l *grid.Limits) error {
 }
 
 // beginBatch returns the number of objects in a storage request. It fails if there are more than
-// BatchObjectsMax.
-func beginBatch(in *pack.Cursor, n int) (objects int, err error) {
+// most.
+func beginBatch(in *pack.Cursor, n, most int) (objects int, err error) {
 	if err := grid.CheckFields(n, 1); err != nil {
 		return 0, err
 	}
 	objects = in.Array()
-	if objects > BatchObjectsMax {
-		return 0, fault.New(fault.InvalidArgument,
-			"%d objects in one request: use up to %d", objects, BatchObjectsMax)
+	if objects > most {
+		return 0, fault.OverLimit("%d objects in one request: use up to %d", objects, most)
 	}
 	return objects, in.Err()
 }

@@ -11,9 +11,9 @@ var Feature = grid.Feature{
 	Scopes: "storage",
 	Events: events,
 	Ops: func(s grid.Services) []grid.Op {
-		from := reader{s.Records, s.AtLevel}
-		put := Write.CommittedBy(prepareEach(writer{s.AtLevel}.prepareWrite), write)
-		drop := Delete.CommittedBy(prepareEach(prepareDelete), remove)
+		from, to := reader{s.Records, s.AtLevel}, writer{&s}
+		put := Write.CommittedBy(prepareEach(to.prepareWrite), to.write)
+		drop := Delete.CommittedBy(prepareEach(prepareDelete), to.remove)
 		put.Reads, drop.Reads = changed, changed
 		put.SharedReads, drop.SharedReads = laneHeads, laneHeads
 		return []grid.Op{
@@ -27,7 +27,11 @@ var Feature = grid.Feature{
 	Limits: []grid.Limit{{Bound: grid.StorageValueBytesBound, Max: ValueBytesMax,
 		Default: ValueBytesDefault,
 		Doc: "maximum `size` of a storage object's value; frame_bytes_max and " +
-			"request_bytes_max also limit what players send"}},
+			"request_bytes_max also limit what players send"},
+		{Bound: grid.TransactionBytesBound, Min: 8 << 20, Max: grid.TransactionBytesCeiling,
+			Default: grid.TransactionBytesDefault,
+			Doc: "maximum `size` of the data that one request stores, and of the storage objects " +
+				"that it replaces or deletes; a player may replace or delete a quarter of this"}},
 }
 
 // The operations that write, read, delete and list storage objects.

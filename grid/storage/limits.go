@@ -1,5 +1,7 @@
 package storage
 
+import "github.com/thronggrid/throng/grid"
+
 const (
 	// NameCharactersMax is how long a collection and a key may be.
 	NameCharactersMax = 128
@@ -11,8 +13,11 @@ const (
 	largeValueLevel  = 3
 	// ValueBytesDefault is the default limit on an object's value.
 	ValueBytesDefault = 2 << 20
-	// BatchObjectsMax is how many objects one request may write, read or delete.
+	// BatchObjectsMax is how many objects one request may read. A write of more objects is too
+	// large for its reply to be stored, so a retry fails with ABORTED.
 	BatchObjectsMax = 1000
+	// ChangedObjectsMax is how many objects one request may write or delete.
+	ChangedObjectsMax = 10_000
 	// PageObjectsMax is the maximum page size of a list.
 	PageObjectsMax = 100
 	// ReplyBytesMax limits the total size of the values in a reply.
@@ -20,8 +25,10 @@ const (
 	// PageBytesMax limits the total size of the values in one page of a list.
 	PageBytesMax = 1 << 20
 
-	// ReplacedBytesMax limits the total size of the objects that one request replaces or deletes.
-	ReplacedBytesMax = 8 << 20
+	// ReplacedBytesMax is the default limit on the total size of the objects that a player's
+	// request replaces or deletes. It is a quarter of transaction_bytes_max.
+	ReplacedBytesMax = grid.TransactionBytesDefault / playerShare
+	playerShare      = 4
 
 	// JournalsMax is the maximum number of collections with a journal.
 	JournalsMax = 256

@@ -54,7 +54,7 @@ func (t *target) rowKey() []record.Value {
 // prepareEach returns a Prepare that calls prepare to append each object to the command.
 func prepareEach(prepare func(*grid.Caller, *pack.Cursor, []byte) ([]byte, error)) grid.Prepare {
 	return func(c *grid.Caller, in *pack.Cursor, n int, out []byte) (key, body []byte, err error) {
-		count, err := beginBatch(in, n)
+		count, err := beginBatch(in, n, ChangedObjectsMax)
 		if err != nil {
 			return nil, out, err
 		}
@@ -76,10 +76,8 @@ func openCommand(body []byte) (server bool, n int, in pack.Cursor) {
 	return server, n, in
 }
 
-// writer validates write requests.
-type writer struct {
-	atLevel func(uint64) bool // reports whether a feature level is active
-}
+// writer validates and executes writes and deletes.
+type writer struct{ *grid.Services }
 
 // prepareWrite validates one object to be written. The checks run in the same order as Nakama's.
 func (w writer) prepareWrite(c *grid.Caller, in *pack.Cursor, b []byte) ([]byte, error) {

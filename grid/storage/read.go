@@ -21,7 +21,7 @@ func mayRead(c *grid.Caller, owner grid.ID, a Access) bool {
 }
 
 func readNames(in *pack.Cursor, n int) (*ReadRequest, error) {
-	count, err := beginBatch(in, n)
+	count, err := beginBatch(in, n, BatchObjectsMax)
 	if err != nil {
 		return nil, err
 	}

@@ -3,18 +3,22 @@ package storage
 import (
 	"cmp"
 
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/event"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
 
 // change describes one object that a request writes or deletes.
 type change struct {
+	id     ObjectID // aliases the command
 	key    []record.Value
 	wanted []byte // the expected version
 	to     stored // the new object; it has no value in a delete
 
-	was *stored // the existing object, or nil
+	was     *stored // the existing object, or nil
+	earlier *change // the request's previous change of the same object, or nil
 }
 
 // replaces reports whether the existing object matches the version that the request expects.
@@ -39,7 +43,9 @@ func changed(body []byte, want func(*record.Table, ...record.Value)) {
 }
 
 // changesOf decodes a write or delete command, and loads the existing objects.
-func changesOf(tx record.Reader, now int64, body []byte) (server bool, all []change, _ error) {
+func (w writer) changesOf(
+	tx record.Reader, now int64, body []byte,
+) (server bool, all []change, _ error) {
 	server, n, in := openCommand(body)
 	all = make([]change, n)
 	for i := range all {
@@ -48,15 +54,21 @@ func changesOf(tx record.Reader, now int64, body []byte) (server bool, all []cha
 			return false, nil, err
 		}
 		all[i] = change{key: t.rowKey(), wanted: t.wanted,
+			id: ObjectID{pack.View(t.collection), pack.View(t.key), t.owner, ""},
 			to: stored{t.version, now, now, t.read, t.write, t.value}}
 	}
-	return server, all, cmp.Or(in.Err(), load(tx, all))
+	linkRepeats(all)
+	most := w.LimitOr(grid.TransactionBytesBound, grid.TransactionBytesDefault)
+	if !server { // a small request must not be able to cause much reading
+		most = max(most/playerShare, len(body))
+	}
+	return server, all, cmp.Or(in.Err(), load(tx, all, most))
 }
 
 // load reads the existing objects that a request writes or deletes. It fails if they total more
-// than ReplacedBytesMax, because other writes have to wait during the read. The loaded objects do
+// than most bytes, because other writes have to wait during the read. The loaded objects do
 // not reflect earlier changes in the same request.
-func load(tx record.Reader, all []change) error {
+func load(tx record.Reader, all []change, most int) error {
 	found := make([]stored, len(all))
 	size := 0
 	for from := 0; from < len(all); from += loadObjects {
@@ -73,8 +85,8 @@ func load(tx record.Reader, all []change) error {
 			if row == nil {
 				continue
 			}
-			if size += len(row.Doc); size > ReplacedBytesMax {
-				return errReplaced
+			if size += len(row.Doc); size > most {
+				return grid.TransactionBytesBound.Exceeded(fault.ResourceExhausted, size, most)
 			}
 			if found[from+i], err = parseStored(row); err != nil {
 				return err
@@ -85,35 +97,28 @@ func load(tx record.Reader, all []change) error {
 	return nil
 }
 
-// before returns the latest change before all[i] that affects the same object, or nil.
-func before(all []change, i int) *change {
-	for j := i - 1; j >= 0; j-- {
-		if sameKey(all[j].key, all[i].key) {
-			return &all[j]
-		}
+// linkRepeats sets the earlier field of each change.
+func linkRepeats(all []change) {
+	if len(all) < 2 {
+		return
 	}
-	return nil
-}
-
-func sameKey(a, b []record.Value) bool {
-	for i := len(a) - 1; i >= 0; i-- { // compare backwards: the last column differs most often
-		if a[i].Compare(b[i]) != 0 {
-			return false
-		}
+	latest := make(map[ObjectID]*change, len(all))
+	for i := range all {
+		c := &all[i]
+		c.earlier, latest[c.id] = latest[c.id], c
 	}
-	return true
 }
 
 // write stores a batch of objects in a transaction.
-func write(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
-	server, all, err := changesOf(tx, now, body)
+func (w writer) write(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
+	server, all, err := w.changesOf(tx, now, body)
 	if err != nil {
 		return out, err
 	}
 	for i := range all {
 		c := &all[i]
-		if earlier := before(all, i); earlier != nil {
-			c.was = &earlier.to
+		if c.earlier != nil {
+			c.was = &c.earlier.to
 		}
 		switch {
 		case !c.replaces():
@@ -153,8 +158,8 @@ func (c *change) publish(tx record.Tx, public bool) error {
 }
 
 // remove deletes a batch of objects in a transaction.
-func remove(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
-	server, all, err := changesOf(tx, now, body)
+func (w writer) remove(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
+	server, all, err := w.changesOf(tx, now, body)
 	if err != nil {
 		return out, err
 	}
@@ -164,7 +169,7 @@ func remove(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
 			continue
 		}
 		if c.was == nil || !c.replaces() || c.was.write != ByOwner && !server ||
-			before(all, i) != nil { // this request has already deleted the object
+			c.earlier != nil { // this request has already deleted the object
 			return out, errDelete
 		}
 	}
@@ -176,7 +181,7 @@ func remove(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
 		if err := c.publish(tx, false); err != nil {
 			return out, err
 		}
-		if c.was != nil && before(all, i) == nil {
+		if c.was != nil && c.earlier == nil {
 			c.emitEvent(event.Of(tx), objectDeleted)
 		}
 	}

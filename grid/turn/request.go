@@ -48,7 +48,7 @@ func (r *CreateRequest) validate() error {
 
 func checkData(data string) error {
 	if len(data) > DataBytesMax {
-		return fault.New(fault.InvalidArgument,
+		return fault.OverLimit(
 			"data is too large (%d bytes); use up to %d", len(data), DataBytesMax)
 	}
 	return nil

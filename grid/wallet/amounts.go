@@ -6,6 +6,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -37,7 +38,7 @@ func (a Amounts) append(b []byte) []byte {
 // wallet may exceed them.
 func readAmounts(in *pack.Cursor) (Amounts, error) {
 	n := in.Array()
-	a := make(Amounts, min(n, CurrenciesMax))
+	a := make(Amounts, min(n, 1024))
 	for range n {
 		more := in.Fields(2)
 		currency := string(in.String())
@@ -107,9 +108,13 @@ func (a Amounts) add(change Amounts, l limits) error {
 	if len(a) > room { // too many currencies: drop the ones with a zero balance
 		maps.DeleteFunc(a, func(_ string, has int64) bool { return has == 0 })
 	}
-	if max(len(a), len(change)) > room {
+	switch n := max(len(a), len(change)); {
+	case n <= room:
+		return nil
+	case l.fixed:
 		return fault.New(fault.ResourceExhausted,
 			"a wallet has at most %d currencies", l.currencies)
+	default:
+		return grid.CurrenciesBound.Exceeded(fault.ResourceExhausted, n, l.currencies)
 	}
-	return nil
 }

@@ -62,7 +62,7 @@ func merge(old, changes string) (string, error) {
 	e := json.NewEncoder(&out)
 	e.SetEscapeHTML(false)
 	if err := e.Encode(members); err != nil || out.Len() > grid.MetadataBytesCeiling {
-		return "", cmp.Or[error](err, fault.New(fault.InvalidArgument,
+		return "", cmp.Or[error](err, fault.OverLimit(
 			"the merged metadata has %d bytes: use up to %d", out.Len(), grid.MetadataBytesCeiling))
 	}
 	return strings.TrimSpace(out.String()), nil

@@ -676,7 +676,7 @@ func (r *updateCommand) read(in *pack.Cursor, n int) (err error) {
 	}
 	count := in.Array()
 	if count > ChangesMax {
-		return fault.New(fault.InvalidArgument,
+		return fault.OverLimit(
 			"%d changes in one request: use up to %d", count, ChangesMax)
 	}
 	list := make([]Change, 0, count)
@@ -710,7 +710,7 @@ func decodeUpdateCommand(in *pack.Cursor) (r updateCommand, err error) {
 	more := in.Fields(1)
 	count := in.Array()
 	if count > ChangesMax {
-		return r, fault.New(fault.InvalidArgument,
+		return r, fault.OverLimit(
 			"%d changes in one request: use up to %d", count, ChangesMax)
 	}
 	list := make([]Change, 0, count)

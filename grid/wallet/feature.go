@@ -69,4 +69,6 @@ var Feature = grid.Feature{
 	},
 	Tables:     []*record.Table{Table, Entries, EntryIDs},
 	DeleteUser: DeleteUser,
+	Limits: []grid.Limit{{Bound: grid.CurrenciesBound, Default: CurrenciesMax,
+		Max: currenciesCeiling, Doc: "maximum `number` of currencies in a wallet"}},
 }

@@ -5,8 +5,10 @@ import "github.com/thronggrid/throng/grid"
 const (
 	// AmountMax is the maximum balance.
 	AmountMax = 1<<63 - 1
-	// CurrenciesMax is the maximum number of currencies in a wallet.
-	CurrenciesMax = 1000
+	// CurrenciesMax is the default maximum number of currencies in a wallet.
+	CurrenciesMax = 10_000
+	// currenciesCeiling is the highest setting of wallet_currencies_max.
+	currenciesCeiling = 100_000
 	// CurrencyBytesMax is how long the name of a currency may be.
 	CurrencyBytesMax = 255
 	// MetadataBytesMax is the size of metadata that any server accepts. The setting
@@ -18,16 +20,18 @@ const (
 	PageEntriesMax = 100
 )
 
-// limits holds the limits that depend on the feature level.
+// limits holds the limits that depend on the feature level or the configuration.
 type limits struct {
 	amount                    int64
 	currencies, currencyBytes int
+	fixed                     bool // no setting raises the number of currencies
 }
 
 // limitsOf returns the limits in force. Nodes of earlier releases cannot read larger wallets.
 func limitsOf(s *grid.Services) limits {
 	if !s.AtLevel(3) {
-		return limits{1<<53 - 1, 100, 64}
+		return limits{1<<53 - 1, 100, 64, true}
 	}
-	return limits{AmountMax, CurrenciesMax, CurrencyBytesMax}
+	currencies := s.LimitOr(grid.CurrenciesBound, CurrenciesMax)
+	return limits{AmountMax, currencies, CurrencyBytesMax, false}
 }

@@ -39,7 +39,7 @@ func TestRefusals(t *testing.T) {
 	}{
 		"negative value at path 'coins'": {[]wallet.Change{coins(2, 1), coins(1, -6)}, fault.FailedPrecondition},
 		"up to 9223372036854775807":      {[]wallet.Change{coins(1, wallet.AmountMax)}, fault.OutOfRange},
-		"at most 1000 currencies":        {[]wallet.Change{{User: grid.ID{1}, Amounts: many}}, fault.ResourceExhausted},
+		"wallet_currencies_max":          {[]wallet.Change{{User: grid.ID{1}, Amounts: many}}, fault.ResourceExhausted},
 		"no currencies":                  {[]wallet.Change{{User: grid.ID{1}}}, fault.InvalidArgument},
 		"zero UUID":                      {[]wallet.Change{coins(0, 1)}, fault.InvalidArgument},
 		"use up to 100":                  {make([]wallet.Change, wallet.ChangesMax+1), fault.InvalidArgument},

@@ -63,8 +63,7 @@ func (l *Logins) Issue(g Login) (w wire.Tokens, err error) {
 		g.ID = grid.ID(uuid.New())
 	}
 	if len(g.Vars) > MembersMax {
-		return w, fault.New(fault.InvalidArgument,
-			"%d session variables: use up to %d", len(g.Vars), MembersMax)
+		return w, fault.OverLimit("%d session variables: use up to %d", len(g.Vars), MembersMax)
 	}
 	now := l.options.Now().Truncate(time.Second)
 	w.SessionUntil = now.Add(l.options.Lifetimes.Session)
@@ -80,7 +79,7 @@ func (l *Logins) Issue(g Login) (w wire.Tokens, err error) {
 	w.Session = sessionKeys.signJSON(g.encode(buf[:0], now, w.SessionUntil))
 	w.Refresh = refreshKeys.signJSON(g.encode(buf[:0], now, w.RefreshUntil))
 	if n := max(len(w.Session), len(w.Refresh)); n > TokenBytesMax {
-		return w, fault.New(fault.InvalidArgument,
+		return w, fault.OverLimit(
 			"the session variables make a token of %d bytes: at most %d are allowed, "+
 				"so use less data",
 			n, TokenBytesMax)

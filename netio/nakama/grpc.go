@@ -99,7 +99,7 @@ func newProtoBinding(s *Server, m api.Method) (*protoBinding, error) {
 	}
 	request, requestErr := protobuf.New(m.Request)
 	reply, replyErr := protobuf.New(m.Reply)
-	request.LimitLists(storage.BatchObjectsMax)
+	request.LimitLists(storage.ChangedObjectsMax)
 	return &protoBinding{m, s, request, reply}, errors.Join(requestErr, replyErr)
 }
 

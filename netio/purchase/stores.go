@@ -118,8 +118,7 @@ func (s session) verify(ctx context.Context, r *purchase.Receipt) ([]purchase.Pu
 	case r.Data == "":
 		return nil, errEmpty(verifiers[s.store].field)
 	case len(r.Data)+len(r.Signature) > ReceiptBytesMax:
-		return nil, fault.New(fault.InvalidArgument,
-			"A receipt must have at most %d bytes.", ReceiptBytesMax)
+		return nil, fault.OverLimit("A receipt must have at most %d bytes.", ReceiptBytesMax)
 	}
 	all, err := verifiers[s.store].verify(s, ctx, r)
 	if err != nil {

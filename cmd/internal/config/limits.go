@@ -61,8 +61,9 @@ func (l *Limits) keys() []Key {
 			"above it, the oldest are closed",
 		value: whole(&l.UnauthenticatedMax, 65536, 16, 1<<20, ""),
 	}, {
-		Name:  "hello_timeout",
-		Doc:   "`time` that a client has to authenticate after connecting",
+		Name: "hello_timeout",
+		Doc: "`time` that a client has to authenticate after connecting, and that a slow reader " +
+			"has to catch up",
 		value: span(&l.HelloTimeout, 10*time.Second, time.Second, 5*time.Minute, ""),
 	}, {
 		Name:  "http_read_timeout",

@@ -16,6 +16,8 @@ func TestEveryBoundHasItsKey(t *testing.T) {
 		switch b {
 		case grid.TailBytesBound, grid.DataBytesBound, grid.MetadataBytesBound:
 			set = 50_000
+		case grid.TransactionBytesBound:
+			set = 10 << 20
 		case grid.PatienceBound:
 			set, unit = 3e9, "ns"
 		}

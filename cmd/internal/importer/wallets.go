@@ -33,7 +33,7 @@ func readWallets(r *Reader) error {
 			if len(amounts) > wallet.CurrenciesMax {
 				r.Note(userLabel(user),
 					fmt.Sprintf("the wallet has more than %d currencies", wallet.CurrenciesMax),
-					"all are imported and usable, but their number cannot grow")
+					"all are imported and usable; raise wallet_currencies_max to add more")
 			}
 			r.PutRow(walletRows, wallet.ImportedRow(user.OrSystem(), amounts, uint64(entries)))
 			return nil

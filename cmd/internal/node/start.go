@@ -265,6 +265,8 @@ func (n *Node) edgeOptions(s *grid.Services) netio.Options {
 	c := n.config
 	limits := c.Edge()
 	var accounts account.Client
+	var calls *call.Client
+	s.Limits = func() *grid.Limits { return calls.StateLimits() }
 	queue := commit.Options{Ops: slot.Ops(new(*s)), Records: s.Records, Clock: n.clock,
 		Gate: &n.gate, Logger: n.log, FindAccount: accounts.Check, Budgets: n.budgets,
 		Linger: commit.DefaultLinger, FeatureLevel: n.level}
@@ -275,7 +277,7 @@ func (n *Node) edgeOptions(s *grid.Services) netio.Options {
 	if s.Records != nil {
 		s.Records = shards.Records()
 	}
-	calls := call.New(call.Options{Shards: shards, Ops: slot.Ops, Services: *s,
+	calls = call.New(call.Options{Shards: shards, Ops: slot.Ops, Services: *s,
 		Random: func(b []byte) { rand.Read(b) }, Now: clock.Nanos(),
 		Logger: n.log, ShardOf: n.core.Shards.ShardOf, Budgets: n.budgets, Cores: n.cores})
 	accounts.Calls = calls

@@ -130,8 +130,8 @@ func (s *suite) tooLarge() {
 			return nil
 		}
 	}
-	const rows = record.TransactionBytesMax / 1_000_100
-	err := s.store.Update(s.Context(), fill(rows+1))
+	const rows = 20 // enough for several SQL statements
+	err := s.store.Update(s.Context(), fill(record.TransactionBytesMax/1_000_000+1))
 	s.wantCode("a transaction that is too large", err, fault.ResourceExhausted)
 	s.want("after it", s.scanAll(s.items, record.Range{Limit: 9}), nil)
 	s.update(fill(rows))

@@ -37,7 +37,7 @@ var Archived = grid.Archived{Table: Table, Others: []*record.Table{Revisions, ID
 // exceed the byte limit.
 const (
 	batchRowsMax  = 4 * record.RowsMax
-	batchBytesMax = record.TransactionBytesMax / 4
+	batchBytesMax = 2 << 20
 )
 
 // Archive stores chat messages in a record table. It implements grid.Archive.

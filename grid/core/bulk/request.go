@@ -52,8 +52,7 @@ func DecodeRequest(b []byte) (*Request, error) {
 		Manifest: in.Int(), Block: in.Int(), Data: in.Bytes()}
 	n := in.Array()
 	if n > BatchItemsMax {
-		return nil, fault.New(fault.InvalidArgument,
-			"a batch has %d items, and the limit is %d", n, BatchItemsMax)
+		return nil, fault.OverLimit("a batch has %d items, and the limit is %d", n, BatchItemsMax)
 	}
 	q.Items = make([]Item, n)
 	for i := range q.Items {

@@ -245,9 +245,9 @@ func (c *Client) run(
 	if err == grid.ErrPartial && op.Complete != nil {
 		// Complete may be slow and may call other operations, so it must not hold a worker.
 		r.Class = telemetry.Archive
-		return c.Complete(ctx, op, body, reply, nil)
+		reply, err = c.Complete(ctx, op, body, reply, nil)
 	}
-	return reply, err
+	return reply, c.NoteError(err)
 }
 
 // ask sends a command or query to r.Slot, and waits for the reply.

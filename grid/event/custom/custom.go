@@ -17,9 +17,11 @@ import (
 
 // The limits of this feature.
 const (
-	NameBytesMax       = 128      // length of an event's name
-	PropertiesMax      = 500      // properties per event
-	PropertiesBytesMax = 32 << 10 // total size of an event's property names and values
+	NameBytesMax  = 128    // length of an event's name
+	PropertiesMax = 10_000 // properties per event
+	// PropertiesBytesMax is the total size of property names and values that any server accepts.
+	// The setting metadata_bytes_max usually allows more.
+	PropertiesBytesMax = 32 << 10
 )
 
 // timeEnd is the end of year 9999, the limit of RFC 3339, in Unix microseconds.
@@ -50,6 +52,13 @@ var Feature = grid.Feature{
 	Since: 2,
 	Ops: func(s grid.Services) []grid.Op {
 		serve := func(ctx context.Context, c *grid.Caller, r *Request) (Reply, error) {
+			size := 0
+			for name, value := range r.Properties {
+				size += len(name) + len(value)
+			}
+			if err := c.Limits.CheckMetadata(size); err != nil {
+				return Reply{}, err
+			}
 			if r.publish(s.Events.NewBatch(), c); s.Published != nil {
 				s.Published(ctx, c, r.Name, r.Properties, r.Timestamp)
 			}
@@ -80,8 +89,7 @@ type Reply struct{}
 func (r *Request) validate() error {
 	switch {
 	case r.Name == "" || len(r.Name) > NameBytesMax || !utf8.ValidString(r.Name):
-		return fault.New(fault.InvalidArgument,
-			"an event name must be 1 to %d bytes of UTF-8", NameBytesMax)
+		return fault.OverLimit("an event name must be 1 to %d bytes of UTF-8", NameBytesMax)
 	case r.Timestamp < 0 || r.Timestamp >= timeEnd:
 		return fault.New(fault.InvalidArgument,
 			"an event timestamp must be in the years 1970 to 9999")
@@ -92,16 +100,12 @@ func (r *Request) validate() error {
 func readProperties(in *pack.Cursor) (map[string]string, error) {
 	n := in.Array()
 	if n%2 != 0 || n > 2*PropertiesMax {
-		return nil, fault.New(fault.InvalidArgument,
+		return nil, fault.OverLimit(
 			"an event may have up to %d properties, each with a name and a value", PropertiesMax)
 	}
-	all, size := make(map[string]string, n/2), 0
+	all := make(map[string]string, n/2)
 	for range n / 2 {
 		name, value := in.String(), in.String()
-		if size += len(name) + len(value); size > PropertiesBytesMax {
-			return nil, fault.New(fault.InvalidArgument,
-				"an event's properties may total at most %d bytes", PropertiesBytesMax)
-		}
 		all[string(name)] = string(value)
 	}
 	return all, in.Err()

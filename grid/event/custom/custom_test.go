@@ -20,7 +20,6 @@ func TestRefusals(t *testing.T) {
 	}
 	for i, r := range []Request{{}, {Name: strings.Repeat("n", NameBytesMax+1)}, {Name: "\xff"},
 		{Name: "n", Timestamp: -1}, {Name: "n", Timestamp: timeEnd}, {Name: "n", Properties: many},
-		{Name: "n", Properties: map[string]string{"k": strings.Repeat("v", PropertiesBytesMax)}},
 	} {
 		in := pack.NewCursor(r.Append(nil))
 		if _, err := read(&in, r.Fields()); fault.CodeOf(err) != fault.InvalidArgument {

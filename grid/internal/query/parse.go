@@ -43,15 +43,14 @@ func Check(text string) (steps int, err error) {
 func eachTerm(text string, f func(t term, steps int)) error {
 	switch {
 	case len(text) > BytesMax:
-		return fault.New(fault.InvalidArgument,
-			"a query of %d bytes: use up to %d", len(text), BytesMax)
+		return fault.OverLimit("a query of %d bytes: use up to %d", len(text), BytesMax)
 	case !utf8.ValidString(text):
 		return fault.New(fault.InvalidArgument, "the query %q is not UTF-8: send text", text)
 	}
 	in, n, total := scanner{text: text}, 0, 0
 	for in.skipSpace(); in.at < len(text); in.skipSpace() {
 		if n++; n > TermsMax {
-			return in.wrong(in.at, "there are more than %d terms", TermsMax)
+			return in.overLimit(in.at, "there are more than %d terms", TermsMax)
 		}
 		t, steps, err := in.term()
 		if err != nil {
@@ -77,6 +76,11 @@ func (s *scanner) wrong(at int, format string, args ...any) error {
 	e.Message = "the query is wrong at character " +
 		strconv.Itoa(1+utf8.RuneCountInString(s.text[:at])) + ": " + e.Message
 	return e
+}
+
+// overLimit is like wrong, for a query that is too large.
+func (s *scanner) overLimit(at int, format string, args ...any) error {
+	return fault.OverLimit("%s", fault.Of(s.wrong(at, format, args...)).Message)
 }
 
 func (s *scanner) skipSpace() {
@@ -168,7 +172,9 @@ func (t *term) find(s *scanner, w word) (steps int, err error) {
 	case len(t.text) > 1 && t.text[0] == '/' && t.text[len(t.text)-1] == '/':
 		t.test = matches
 		t.regexp, steps, err = compile(t.text[1 : len(t.text)-1])
-		if err != nil {
+		if steps > RegexpStepsMax {
+			return 0, s.overLimit(w.at, "%v", err)
+		} else if err != nil {
 			return 0, s.wrong(w.at, "%v", err)
 		}
 	case w.has&wildcard != 0:

@@ -111,7 +111,7 @@ func compile(text string) (r *regexp.Regexp, steps int, err error) {
 		return nil, 0, fmt.Errorf("a regular expression cannot be read: %s: %q", e.Code, e.Expr)
 	}
 	if steps = stepsOf(tree); steps > RegexpStepsMax {
-		return nil, 0, fmt.Errorf(
+		return nil, steps, fmt.Errorf(
 			"a regular expression of %d steps, as often as they are repeated: use up to %d",
 			steps, RegexpStepsMax)
 	}

@@ -1,10 +1,11 @@
 package commit
 
 const (
-	// QueueBytesMax is how many bytes of writes may wait for record tables.
+	// QueueBytesMax is how many bytes of writes may wait for record tables. One very large write
+	// can exceed it.
 	QueueBytesMax = 32 << 20
 	// OutcomeBytesMax is the size of the largest outcome that is stored for retries. The
-	// acknowledgements of the largest storage write must fit.
+	// acknowledgements of storage.BatchObjectsMax objects must fit.
 	OutcomeBytesMax = 56 << 10
 
 	groupWritesMax = 256     // maximum number of writes in one transaction

@@ -32,7 +32,7 @@ func (c *committer) enqueue(r *request) error {
 	r.owners, r.came = r.plan.AppendOwners(r.owners, false), c.options.Clock.Micros()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.mu.bytes+r.bytes() > QueueBytesMax {
+	if c.mu.bytes+min(r.bytes(), QueueBytesMax/2) > QueueBytesMax { // any size must be able to pass
 		return errQueueFull
 	}
 	saturated := c.mu.groups >= c.options.Groups()

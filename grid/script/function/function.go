@@ -46,7 +46,7 @@ func (r *Request) validate() error {
 		return fault.New(fault.InvalidArgument,
 			"the name of a function has 1 to %d bytes of UTF-8", NameBytesMax)
 	case len(r.Payload)+len(r.Query) > PayloadBytesMax:
-		return fault.New(fault.InvalidArgument, "a payload of %d bytes: use up to %d",
+		return fault.OverLimit("a payload of %d bytes: use up to %d",
 			len(r.Payload)+len(r.Query), PayloadBytesMax)
 	}
 	return nil

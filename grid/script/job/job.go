@@ -138,7 +138,7 @@ func (p *Plan) validate() error { return p.Check() }
 // Check validates the plan's handler names and cron schedules.
 func (p *Plan) Check() error {
 	if n := max(len(p.Schedules), len(p.Handlers)); n > SchedulesMax {
-		return fault.New(fault.InvalidArgument, "%d schedules: at most %d", n, SchedulesMax)
+		return fault.OverLimit("%d schedules: at most %d", n, SchedulesMax)
 	}
 	for _, h := range p.Handlers {
 		if err := checkName(h, NameBytesMax); err != nil {

@@ -9,8 +9,8 @@ import (
 // deletes?: StorageDeleteRequest[], wallets?: WalletUpdate[],
 // updateLedger?: boolean): MultiUpdateResult - Changes profiles, objects and wallets atomically.
 // Differs: usernames and display names change last, one at a time, so the rest may be committed
-// even if a name is rejected; wallets behave as in `wallets_update`; up to 100 parts per call,
-// where a part is one account, 1,000 objects or 100 wallets
+// even if a name is rejected; wallets behave as in `wallets_update`; `transaction_bytes_max`
+// limits a call
 func multiUpdate(c Call) {
 	const failure = "error running multi update"
 	b := backend.Batch{

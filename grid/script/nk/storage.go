@@ -13,10 +13,10 @@ import (
 
 // nk.storage_write(objects: StorageWriteRequest[]): StorageWriteAck[] - Writes objects atomically.
 // Differs in Lua: a value that is a list raises an error, whereas Nakama loses the data; a
-// `permission_write` of 2 is stored as 0; up to 100,000 objects and 8 MiB per call; an owner need
+// `permission_write` of 2 is stored as 0; `transaction_bytes_max` limits a call; an owner need
 // not have an account
-// Differs in JavaScript: a `permissionWrite` of 2 is stored as 0; up to 100,000 objects and 8 MiB
-// per call; an owner need not have an account
+// Differs in JavaScript: a `permissionWrite` of 2 is stored as 0; `transaction_bytes_max` limits a
+// call; an owner need not have an account
 func storageWrite(c Call) {
 	objects := readList(c, 1, c.table(1), "data", readObject)
 	acks, err := c.api.WriteObjects(c.CallContext(), objects)
@@ -121,10 +121,10 @@ func storageIndexList(c Call) {
 
 // nk.storage_delete(keys: StorageDeleteRequest[]): void - Deletes objects atomically.
 // Differs in Lua: a value that is a list raises an error, whereas Nakama loses the data; a
-// `permission_write` of 2 is stored as 0; up to 100,000 objects and 8 MiB per call; an owner need
+// `permission_write` of 2 is stored as 0; `transaction_bytes_max` limits a call; an owner need
 // not have an account
-// Differs in JavaScript: a `permissionWrite` of 2 is stored as 0; up to 100,000 objects and 8 MiB
-// per call; an owner need not have an account
+// Differs in JavaScript: a `permissionWrite` of 2 is stored as 0; `transaction_bytes_max` limits a
+// call; an owner need not have an account
 func storageDelete(c Call) {
 	ids := readList(c, 1, c.table(1), "object IDs", readObjectID)
 	c.check("failed to remove storage", c.api.DeleteObjects(c.CallContext(), ids))

@@ -53,7 +53,7 @@ func (c Call) metricDone(err error) {
 // nk.event(name: string, properties?: Strings, timestamp?: number, external?: boolean): void -
 // Publishes a custom event.
 // Differs: publishes to [the event stream](../howto/events.md) as `custom.studio` and ignores
-// `external`; up to 500 properties, 32 KiB in total
+// `external`; `metadata_bytes_max` limits the properties
 func publishEvent(c Call) {
 	r := &custom.Request{Name: c.nonEmpty(1, "name string"), Properties: c.stringMap(2,
 		"properties keys must be strings", "properties values must be strings")}

@@ -38,7 +38,7 @@ func walletUpdate(c Call) {
 // nk.wallets_update(updates: WalletUpdate[], updateLedger?: boolean): WalletUpdateResult[] -
 // Changes several wallets atomically.
 // Differs: the ledger is written as in `wallet_update`; an unknown user fails the whole call,
-// whereas Nakama skips that user; up to 10,000 changes per call
+// whereas Nakama skips that user; `transaction_bytes_max` limits a call
 func walletsUpdate(c Call) {
 	changes := readList(c, 1, c.table(1), "updates", readWalletChange)
 	c.Return(list(c.changeWallets(c.applyLedgerFlag(2, changes)), balanceRecord))

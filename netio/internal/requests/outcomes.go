@@ -3,6 +3,7 @@ package requests
 import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/netio/wire"
 )
@@ -63,6 +64,9 @@ func (l *Loop) settleRequest(k *Conn, op *grid.Op, o *grid.Outcomes, i int) {
 		k.Answer(q.Kind, wire.Reply|wire.Error, q.ID, l.failure)
 		return
 	case status != byte(fault.OK):
+		if fault.Code(status) == fault.ResourceExhausted {
+			_ = l.server.options.Calls.NoteError(fault.Read(new(pack.NewCursor(body))))
+		}
 		l.Replied(q, fault.Code(status))
 		k.Answer(q.Kind, wire.Reply|wire.Error, q.ID, body)
 		return

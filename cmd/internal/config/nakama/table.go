@@ -55,8 +55,9 @@ func clientKeys() []Key {
 		{Names: "socket.ping_period_ms socket.ping_backoff_threshold", To: "ping_after",
 			Dropped: "a socket is pinged when it has been silent for half of ping_after"},
 		{Names: "socket.read_timeout_ms", To: "http_read_timeout", Unit: "ms"},
-		{Names: "socket.write_wait_ms socket.close_ack_wait_ms",
-			Dropped: "a slow reader is disconnected at outgoing_bytes_max, not after a time"},
+		{Names: "socket.write_wait_ms", To: "hello_timeout", Unit: "ms"},
+		{Names: "socket.close_ack_wait_ms", To: "hello_timeout",
+			Dropped: "a closing socket stays open for up to a fifth of hello_timeout"},
 		{Names: "socket.response_headers", To: "response_headers", List: true},
 		{Names: "socket.proxy_count", To: "trusted_proxies", Review: true,
 			Dropped: "list the addresses of your proxies in trusted_proxies"},
@@ -94,9 +95,12 @@ func gameKeys() []Key {
 			"match.join_attempt_queue_size match.deferred_queue_size " +
 			"leaderboard.callback_queue_size leaderboard.callback_queue_workers",
 			Dropped: "these queues and workers have fixed limits (docs/reference/limits.md)"},
-		{Names: "match.join_marker_deadline_ms match.label_update_interval_ms " +
-			"party.label_update_interval_ms party.idle_check_interval_ms",
-			Dropped: "the timing of joins, labels and cleanup is fixed"},
+		{Names: "match.join_marker_deadline_ms",
+			Dropped: "a match's join handler is called only for players who have completed the " +
+				"join, so none has to be removed after a deadline"},
+		{Names: "match.label_update_interval_ms party.label_update_interval_ms " +
+			"party.idle_check_interval_ms",
+			Dropped: "labels are updated and empty parties removed at once"},
 		{Names: "match.max_empty_sec", To: "match_empty_timeout", Unit: "s"},
 		{Names: "match.input_queue_size", To: "match_inputs_max"},
 		{Names: "leaderboard.blacklist_rank_cache", To: "unranked_boards", List: true},

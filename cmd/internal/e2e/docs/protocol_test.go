@@ -227,13 +227,14 @@ func TestProtocolLimits(t *testing.T) {
 		"text of a group":                  {grid.TextCharactersMax, grid.URLCharactersMax, group.MetadataBytesMax},
 		"users of a request about a group": {group.UsersMax},
 		"groups or members in a list":      {group.PageMax},
-		"objects of a request":             {storage.BatchObjectsMax, storage.PageObjectsMax},
-		"collection, key":                  {storage.NameCharactersMax},
-		"value of an object":               {storage.ValueBytesDefault},
-		"values in a reply":                {storage.ReplyBytesMax >> 20},
-		"room without an archive":          {chat.TailMessages, chat.TailBytes >> 10},
-		"token":                            {wire.TokenBytesMax},
-		"unanswered requests":              {grid.RequestsMax, grid.RequestsMax},
+		"objects of a request": {
+			storage.ChangedObjectsMax, storage.BatchObjectsMax, storage.PageObjectsMax},
+		"collection, key":         {storage.NameCharactersMax},
+		"value of an object":      {storage.ValueBytesDefault},
+		"values in a reply":       {storage.ReplyBytesMax >> 20},
+		"room without an archive": {chat.TailMessages, chat.TailBytes >> 10},
+		"token":                   {wire.TokenBytesMax},
+		"unanswered requests":     {grid.RequestsMax, grid.RequestsMax},
 	}
 	for _, cells := range rows(between(t, readProtocol(t), "## Limits\n", "\n## "), `.*`) {
 		what := cells[0]

@@ -181,7 +181,7 @@ func (w *writer) readSlice(f field, elem typ) {
 	w.line("%s := in.Array()", count)
 	if limit := f.tag["max"]; limit != "" {
 		noun := cmp.Or(f.tag["of"], strings.ToLower(lastName(f.value)))
-		w.line("if %s > %s {\nreturn %sfault.New(fault.InvalidArgument,\n%q, %[1]s, %[2]s)\n}",
+		w.line("if %s > %s {\nreturn %sfault.OverLimit(\n%q, %[1]s, %[2]s)\n}",
 			count, limit, w.result, "%d "+noun+" in one request: use up to %d")
 		w.line("%s := make([]%s, 0, %s)", list, w.typeName(elem), count)
 	} else if f.tag.has("cap") {

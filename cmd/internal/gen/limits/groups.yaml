@@ -37,6 +37,8 @@ keys:
   storage_value_bytes_max: INVALID_ARGUMENT
   match_data_bytes_max: INVALID_ARGUMENT
   metadata_bytes_max: INVALID_ARGUMENT
+  transaction_bytes_max: RESOURCE_EXHAUSTED
+  wallet_currencies_max: RESOURCE_EXHAUSTED
   matchmaker_tickets_max: RESOURCE_EXHAUSTED
   matchmaker_patience: a smaller match is accepted
   streams_per_session_max: RESOURCE_EXHAUSTED
@@ -173,10 +175,10 @@ groups:
     limits:
       - {limit: grid/event/custom.NameBytesMax, hit: INVALID_ARGUMENT}
       - {limit: grid/event/custom.PropertiesMax, hit: INVALID_ARGUMENT}
-      - {limit: grid/event/custom.PropertiesBytesMax, bounds: "the total size of an event's property names and values", hit: INVALID_ARGUMENT}
       - {limit: durable/spool.WaitingBytesMax, bounds: "events in memory waiting to be written to the disk buffer", hit: new ones are dropped}
       - {limit: durable/spool.DiskLowBytesMax, bounds: "buffered events while the disk is low on space", hit: new ones are dropped}
-      - {limit: durable/spool.BatchBytesMax, bounds: "the events of one batch"}
+      - {limit: durable/spool.BatchBytesMax, bounds: "a batch of several events"}
+      - {limit: durable/spool.LineBytesMax, bounds: "one event, as JSON", hit: the event is dropped and logged}
       - {limit: netio/webhook.AttemptMax, bounds: "the webhook timeout for one batch", hit: "the batch is retried"}
 
   - title: Accounts
@@ -201,11 +203,10 @@ groups:
       - {limit: grid.URLCharactersMax, bounds: "characters of the avatar URL of a user or group", hit: INVALID_ARGUMENT}
       - {limit: grid/profile.UsersMax, bounds: "users per request", hit: INVALID_ARGUMENT}
       - {limit: grid/wallet.AmountMax, hit: OUT_OF_RANGE}
-      - {limit: grid/wallet.CurrenciesMax, hit: RESOURCE_EXHAUSTED}
       - {limit: grid/wallet.CurrencyBytesMax, hit: INVALID_ARGUMENT}
       - {limit: grid/wallet.ChangesMax, bounds: "wallet updates per request", hit: INVALID_ARGUMENT}
       - {limit: grid/wallet.PageEntriesMax, bounds: "changes in one reply to wallet.ledger", hit: INVALID_ARGUMENT}
-      - {limit: grid/bundle.WritesMax, hit: INVALID_ARGUMENT}
+      - {limit: grid/bundle.WritesMax, bounds: "writes in a backend's bundle", hit: INVALID_ARGUMENT}
 
   - title: Purchases
     limits:
@@ -335,8 +336,7 @@ groups:
       - {limit: grid/matchmaker.PoolBytesMax, bounds: "the total size of waiting tickets", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/matchmaker.CountMax, hit: INVALID_ARGUMENT}
       - {limit: grid/matchmaker.PropertiesMax, bounds: "properties of a ticket", hit: INVALID_ARGUMENT}
-      - {limit: grid/matchmaker.PropertiesBytesMax, bounds: "the properties of a ticket, as JSON", hit: INVALID_ARGUMENT}
-      - {limit: grid/matchmaker.MatchBytesMax, bounds: "the size of a ticket's properties multiplied by its maximum player count", hit: INVALID_ARGUMENT}
+      - {limit: grid/matchmaker.PushedBytesMax, bounds: "the size of a ticket's properties multiplied by the square of its maximum player count", hit: INVALID_ARGUMENT}
       - {limit: grid/matchmaker.StagesMax, hit: INVALID_ARGUMENT}
       - {limit: grid/matchmaker.QueriesBytesMax, bounds: "all queries of a ticket", hit: INVALID_ARGUMENT}
       - {limit: grid/matchmaker.QueryStepsMax, bounds: "the combined cost of the terms, wildcards and regular expressions in a ticket's query", hit: INVALID_ARGUMENT}
@@ -360,9 +360,9 @@ groups:
     limits:
       - {limit: grid/storage.NameCharactersMax, bounds: "characters in a collection name or key", hit: INVALID_ARGUMENT}
       - {limit: grid/storage.ValueBytesMax, bounds: "the maximum of storage_value_bytes_max", hit: INVALID_ARGUMENT}
-      - {limit: grid/storage.BatchObjectsMax, bounds: "objects that one request writes, reads or deletes", hit: INVALID_ARGUMENT}
+      - {limit: grid/storage.BatchObjectsMax, bounds: "objects in one storage.read", hit: INVALID_ARGUMENT}
+      - {limit: grid/storage.ChangedObjectsMax, bounds: "objects that one request writes or deletes, or reads through Nakama's API", hit: INVALID_ARGUMENT}
       - {limit: grid/storage.PageObjectsMax, bounds: "objects in one reply to storage.list", hit: INVALID_ARGUMENT}
-      - {limit: grid/storage.ReplacedBytesMax, bounds: "the objects that one request replaces or deletes", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/storage.ReplyBytesMax, bounds: "the values in one reply; a single value may be larger", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/storage.PageBytesMax, bounds: "the values in one reply to storage.list; a single value may be larger", hit: "the list continues on the next page"}
       - {limit: grid/storage.JournalsMax, bounds: "collections that have an index, or had one in the last day", hit: RESOURCE_EXHAUSTED}
@@ -496,7 +496,7 @@ groups:
       - {limit: grid/record.ValueBytesMax, hit: INVALID_ARGUMENT}
       - {limit: grid/record.KeyBytesMax, hit: INVALID_ARGUMENT}
       - {limit: grid/record.DocumentBytesMax, hit: INVALID_ARGUMENT}
-      - {limit: grid/record.TransactionBytesMax, bounds: "the rows that one transaction writes and deletes", hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/record.TransactionBytesMax, bounds: "the rows and index entries that one transaction writes and deletes", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/record.RowsMax, bounds: "rows per batch read or page"}
       - {limit: grid/record.PageBytesMax}
       - {limit: grid/pack.ChunkBytesMax, bounds: "a chunk of a snapshot"}
@@ -511,6 +511,11 @@ groups:
       - {limit: shard.ShardsMax, bounds: "shards of a node", hit: the server does not start}
 
 none:
+  - grid/event/custom.PropertiesBytesMax
+  - grid/matchmaker.PropertiesBytesMax
+  - grid/matchmaker.MatchBytesMax
+  - grid/storage.ReplacedBytesMax
+  - grid/wallet.CurrenciesMax
   - grid/leaderboard.RenamesMax
   - grid/account/renames.PageMax
   - grid/chat.KeepBytesMax

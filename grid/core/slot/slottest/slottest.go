@@ -58,7 +58,9 @@ func New() *Shards {
 
 // Client returns a client for all operations. The optional callbacks can modify its grid.Services.
 func (s *Shards) Client(change ...func(*grid.Services)) *call.Client {
-	services := grid.Services{Records: s.records, Clock: clock.Real(), FeatureLevel: s.Level}
+	var calls *call.Client
+	services := grid.Services{Records: s.records, Clock: clock.Real(), FeatureLevel: s.Level,
+		Limits: func() *grid.Limits { return calls.StateLimits() }}
 	for _, f := range change {
 		f(&services)
 	}
@@ -68,7 +70,7 @@ func (s *Shards) Client(change ...func(*grid.Services)) *call.Client {
 		options.FindAccount = accounts.Check
 	}
 	shards := commit.Over(s, options)
-	calls := call.New(call.Options{Shards: shards, Ops: slot.Ops,
+	calls = call.New(call.Options{Shards: shards, Ops: slot.Ops,
 		Services: services, Random: s.draw,
 		Now: clock.Nanos()})
 	accounts.Calls = calls

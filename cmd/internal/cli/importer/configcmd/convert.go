@@ -43,6 +43,7 @@ func convert(from settings, keysDir string) (*conversion, error) {
 	c.convertPatience()
 	c.convertPrecision()
 	c.convertGrace()
+	c.convertWriteWait()
 	queue := c.takeNumber("socket.outgoing_queue_size", 64)
 	for _, name := range slices.Sorted(maps.Keys(c.from)) {
 		c.convertKey(name)

@@ -57,7 +57,7 @@ func TestConvert(t *testing.T) {
 		"--matchmaker.max_intervals", "4",
 		"--matchmaker.max_tickets", "7", "--match.max_empty_sec", "90", "--socket.response_headers", "X-A=b,c",
 		"--socket.pong_wait_ms", "60000", "--socket.outgoing_queue_size", "128", "--name", "eu1",
-		"--socket.read_timeout_ms", "90000",
+		"--socket.read_timeout_ms", "90000", "--socket.write_wait_ms", "40000",
 		"--shutdown_grace_sec", "60", "--storage.disable_index_only", "--runtime.lua_api_stacktrace",
 		"--leaderboard.blacklist_rank_cache", "a", "--leaderboard.blacklist_rank_cache", "b")
 	program.Must(t, err, os.WriteFile("throng.yaml", []byte(out), 0o600))
@@ -74,7 +74,7 @@ func TestConvert(t *testing.T) {
 		"matchmaker_tickets_max": "7", "match_empty_timeout": "1m30s", "response_headers": `["X-A=b,c"]`,
 		"ping_after": "1m", "matchmaker_one_sided": "true", "unranked_boards": "a,b", "shutdown_timeout": "2m30s",
 		"storage_index_whole_objects": "true", "script_error_traces": "true", "script_node_name": "eu1",
-		"http_read_timeout":         "1m30s",
+		"http_read_timeout": "1m30s", "hello_timeout": "40s", "metadata_bytes_max": "960KiB",
 		"record_metadata_bytes_max": "256KiB", "script_memory_max": "256MiB", "script_sql_timeout": "10s",
 		"outgoing_bytes_max": "32MiB", "match_data_bytes_max": "12MiB", "script_timeout": "10s",
 		"apple_client_ids": "com.example.game", "iap_apple_bundle_ids": "com.example.game",

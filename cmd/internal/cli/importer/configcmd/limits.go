@@ -61,6 +61,18 @@ func (c *conversion) convertGrace() {
 	}
 }
 
+// convertWriteWait gives a slow reader at least Nakama's time to catch up.
+func (c *conversion) convertWriteWait() {
+	const name = "socket.write_wait_ms"
+	wait := time.Duration(c.takeNumber(name, 0)) * time.Millisecond
+	if is := c.to.Limits.HelloTimeout; wait > is {
+		c.set(name, "hello_timeout", wait.String())
+	} else if wait > 0 {
+		c.dropped = append(c.dropped, fmt.Sprintf(
+			"%s: with the default hello_timeout, a slow reader already has %v", name, is))
+	}
+}
+
 // raiseLimits lets everything pass that Nakama would accept. Nakama limits only the size of a whole
 // message or request, and the number of messages that are queued for a client.
 func (c *conversion) raiseLimits(queued int) {
@@ -75,6 +87,8 @@ func (c *conversion) raiseLimits(queued int) {
 		l.MessageBytesMax)
 	raise("the size of a chat message", "chat_content_bytes_max", s[grid.ContentBytesBound],
 		l.MessageBytesMax)
+	raise("the size of a ticket or event", "metadata_bytes_max", s[grid.MetadataBytesBound],
+		min(max(l.MessageBytesMax, l.RequestBytesMax), grid.MetadataBytesCeiling))
 	raise("the size of a storage value", "storage_value_bytes_max", s[grid.StorageValueBytesBound],
 		l.RequestBytesMax)
 	raise("the size of a record's metadata", "record_metadata_bytes_max",
