@@ -46,8 +46,8 @@ func playerOf(p runtime.Presence) (authoritative.Player, error) {
 		return authoritative.Player{}, errors.New("presence contains an invalid Session ID")
 	}
 	user, _ := grid.ParseID(p.GetUserId()) // only the session selects a recipient
-	return authoritative.Player{Session: alias.Session(id), User: user, Username: p.GetUsername()},
-		nil
+	return authoritative.Player{
+		Session: alias.AnySession(id), User: user, Username: p.GetUsername()}, nil
 }
 
 // sessionsOf returns nil only for nil, which means everyone.

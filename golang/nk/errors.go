@@ -8,33 +8,17 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/group"
 	"github.com/thronggrid/throng/grid/script/backend"
 )
 
-// byReason maps the reasons of Throng's errors to the values that Nakama returns.
-var byReason = map[string]error{
-	"storage.version":          runtime.ErrStorageRejectedVersion,
-	"board.not_found":          runtime.ErrLeaderboardNotFound,
-	"tournament.ended":         runtime.ErrTournamentOutsideDuration,
-	"tournament.closed":        runtime.ErrTournamentOutsideDuration,
-	"tournament.full":          runtime.ErrTournamentMaxSizeReached,
-	"tournament.not_joined":    runtime.ErrTournamentWriteJoinRequired,
-	"tournament.no_attempts":   runtime.ErrTournamentWriteMaxNumScoreReached,
-	"tournament.attempts_used": runtime.ErrTournamentWriteMaxNumScoreReached,
-	"group.name_taken":         runtime.ErrGroupNameInUse,
-	"group.full":               runtime.ErrGroupFull,
-}
-
-// byValue is like byReason, for errors without a reason.
-var byValue = [][2]error{
-	{backend.ErrRetries, runtime.ErrStorageWriteExhaustedRetries},
-	{group.ErrNoGroup, runtime.ErrGroupNotFound},
-	{group.ErrDenied, runtime.ErrGroupPermissionDenied},
-	{group.ErrUpdate, runtime.ErrGroupPermissionDenied},
-	{group.ErrUsers, runtime.ErrGroupUserNotFound},
-	{group.ErrLastSuperadmin, runtime.ErrGroupLastSuperadmin},
-	{group.ErrNoChange, runtime.ErrGroupNoUpdateOps},
+// values lists Nakama's error for each result of backend.Cause.
+var values = []error{
+	runtime.ErrStorageRejectedVersion, runtime.ErrStorageWriteExhaustedRetries,
+	runtime.ErrLeaderboardNotFound, runtime.ErrTournamentOutsideDuration,
+	runtime.ErrTournamentMaxSizeReached, runtime.ErrTournamentWriteJoinRequired,
+	runtime.ErrTournamentWriteMaxNumScoreReached, runtime.ErrGroupNameInUse, runtime.ErrGroupFull,
+	runtime.ErrGroupNotFound, runtime.ErrGroupPermissionDenied, runtime.ErrGroupUserNotFound,
+	runtime.ErrGroupLastSuperadmin, runtime.ErrGroupNoUpdateOps,
 }
 
 // translate returns Nakama's value for an error, if it has one. Modules compare those with ==.
@@ -45,12 +29,11 @@ func (c *call) translate(err error) error {
 		return err
 	case e.Code == fault.NotFound && c.missing != nil:
 		return c.missing
-	case byReason[e.Reason] != nil:
-		return byReason[e.Reason]
 	}
-	for _, pair := range byValue {
-		if errors.Is(e, pair[0]) {
-			return pair[1]
+	cause := backend.Cause(e)
+	for _, value := range values {
+		if value.Error() == cause {
+			return value
 		}
 	}
 	return Error{e}

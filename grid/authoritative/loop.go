@@ -264,7 +264,9 @@ func (l *loop) Broadcast(e match.DataEvent, to []grid.SessionID) {
 	if len(nodes) == 0 {
 		return
 	}
-	e.Kind, e.ID = grid.StreamMatch, l.ID
+	if e.Kind, e.ID = grid.StreamMatch, l.ID; e.Sender == (grid.ID{}) {
+		e.Session, e.Username = 0, "" // the protocol has no session without a user
+	}
 	push := func() {
 		l.effects.PushNodes(&grid.Turn{Slot: l.slot}, nodes, l.key, match.KindData,
 			e.Append(l.effects.Begin()))

@@ -7,9 +7,11 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/directory"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/session"
 )
 
 // saveState tracks the commands that update a running match's record in its slot. At most one such
@@ -167,13 +169,28 @@ func (l *loop) end() {
 	}
 	l.inbox.close(errNotFound)
 	there, _ := l.onStream() // on an error, the sessions just stay on the unused stream
-	for session, a := range l.expected {
-		there[session] = a.Player
+	for id, a := range l.expected {
+		there[id] = a.Player
 	}
 	_, err := l.host.command(kindEnd, &change{l.record, sorted(there)})
 	if fault.CodeOf(err) == fault.FailedPrecondition {
 		// Another node has taken the match over, so only that node can delete the record. Wait
 		// until it asks for the match's state, so that this node can reply that the match is over.
 		l.rescan = l.host.pause(l.host.ctx, unreachableMax)
+	} else if err == nil && !errors.Is(l.endErr, ErrOver) {
+		l.host.disconnect(sorted(there))
+	}
+}
+
+// disconnect closes the realtime sockets of a failed match's players, as Nakama does. Their games
+// would otherwise wait for the match forever.
+func (h *Host) disconnect(all []Player) {
+	ctx, cancel := context.WithTimeout(h.ctx, commandTimeout)
+	defer cancel()
+	err := call.Each(len(all), func(i int) error {
+		return session.Disconnect(ctx, h.slots(), all[i].User, all[i].Session)
+	})
+	if err != nil && fault.CodeOf(err) != fault.Unimplemented {
+		h.Log.Warn("cannot disconnect the players of a failed match", "error", err)
 	}
 }

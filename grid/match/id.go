@@ -48,15 +48,16 @@ func NodeOf(id grid.ID) string {
 // Name returns the match id in the "id.node" form that Nakama's clients and modules use.
 func Name(id grid.ID) string { return id.String() + "." + NodeOf(id) }
 
-// ParseName extracts the match id from an "id.node" name. If the name is well formed but has the
-// wrong node suffix for its id, ParseName returns a zero id and true.
+// ParseName extracts the match id from an "id.node" name. It accepts any node name, because
+// modules may use context.node. If the name is well formed, but has a node although the match is
+// relayed or lacks one although it is not, ParseName returns a zero id and true.
 func ParseName(name string) (id grid.ID, wellFormed bool) {
 	text, node, is := strings.Cut(name, ".")
 	id, err := grid.ParseID(text)
 	if !is || err != nil {
 		return grid.ID{}, false
 	}
-	if node != NodeOf(id) {
+	if (node == "") != (NodeOf(id) == "") {
 		return grid.ID{}, true
 	}
 	return id, true

@@ -19,14 +19,16 @@ type Waiting struct {
 func ListWaiting(
 	ctx context.Context, calls grid.Calls, after int64, limit int,
 ) (all []Waiting, _ error) {
-	for len(all) < limit { // a page of large tickets ends early
+	for bytes := pageBytes; bytes >= pageBytes && len(all) < limit; { // a large page ends early
 		q := waitingQuery{after, limit - len(all)}
 		r, err := call.Query[waitingReply](ctx, calls, Home(), kindWaiting, q)
-		if err != nil || len(r.page) == 0 {
+		if err != nil {
 			return all, err
 		}
+		bytes = 0
 		for _, e := range r.page {
-			all, after = append(all, Waiting{e.Ticket, e.number, e.party, e.members}), e.number
+			all = append(all, Waiting{e.Ticket, e.number, e.party, e.members})
+			after, bytes = e.number, bytes+e.size()
 		}
 	}
 	return all, nil

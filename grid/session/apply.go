@@ -36,6 +36,7 @@ var commands = grid.Handlers[*Sessions]{
 	KindKnows:     grid.Action((*Sessions).knows),
 	KindOnceKnown: grid.Action((*Sessions).onceKnown),
 
+	kindDisconnect:       grid.Action((*Sessions).disconnect),
 	presence.KindDropped: grid.Action((*Sessions).dropped),
 }
 

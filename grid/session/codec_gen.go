@@ -152,6 +152,38 @@ func (endBody) Codec() pack.Codec[endBody] {
 	}
 }
 
+// appendDisconnectCommand appends r to b as a msgpack array.
+func appendDisconnectCommand(b []byte, r disconnectCommand) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendBytes(b, r.user[:])
+	b = grid.AppendSession(b, r.session)
+	return b
+}
+
+// decodeDisconnectCommand decodes one disconnectCommand, skipping any fields that a later version added.
+func decodeDisconnectCommand(in *pack.Cursor) (r disconnectCommand, err error) {
+	more := in.Fields(2)
+	if r.user, err = grid.ReadUser(in); err != nil {
+		return r, err
+	}
+	if r.session, err = grid.ReadSession(in); err != nil {
+		return r, err
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (disconnectCommand) Codec() pack.Codec[disconnectCommand] {
+	return pack.Codec[disconnectCommand]{
+		Append: appendDisconnectCommand,
+		Parse: func(b []byte) (r disconnectCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodeDisconnectCommand(&in)
+		},
+	}
+}
+
 // appendRemovalsQuery appends r to b as a msgpack array.
 func appendRemovalsQuery(b []byte, r removalsQuery) []byte {
 	b = pack.AppendArray(b, 2)

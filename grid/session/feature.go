@@ -42,6 +42,8 @@ var Feature = grid.Feature{
 		{Kind: KindSeek, Name: "session.seek", Write: true, Since: 2},
 		{Kind: KindRelease, Name: "session.release", Write: true, Idempotent: true, Frees: true,
 			Since: 3},
+		{Kind: kindDisconnect, Name: "session.disconnect", Write: true, Idempotent: true,
+			Frees: true, Since: 4},
 	},
 	HasSeat: hasSeat,
 	State:   grid.StateOf(New, Decode),

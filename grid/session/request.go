@@ -54,6 +54,8 @@ const (
 	// KindSeek tells a user's slot that a session is waiting to join a party. If the session has
 	// ended, the party's slot receives a presence.LeaveRequest. The body is a leaveBody.
 	KindSeek grid.Kind = 0x028f
+	// kindDisconnect ends a session unless it can be resumed; see Disconnect.
+	kindDisconnect grid.Kind = 0x0292
 )
 
 // Requests that a gateway creates are sent to the user's slot unchanged. Requests from clients are

@@ -26,12 +26,7 @@ type Change struct {
 //codec:generate request
 type UpdateRequest struct{ Changes []Change }
 
-func (c *Change) validate() error {
-	if len(c.Amounts) == 0 {
-		return fault.New(fault.InvalidArgument, "the change for %v has no currencies", c.User)
-	}
-	return checkMetadata([]byte(c.Metadata))
-}
+func (c *Change) validate() error { return checkMetadata([]byte(c.Metadata)) }
 
 // updateCommand is an UpdateRequest as the server reads and executes it.
 //
@@ -55,8 +50,12 @@ type UpdateReply struct {
 }
 
 func prepareUpdate(c *grid.Caller, r updateCommand) (updateCommand, error) {
-	for i := range r.changes {
-		if err := c.Limits.CheckMetadata(len(r.changes[i].Metadata)); err != nil {
+	for _, change := range r.changes {
+		if len(change.Amounts) == 0 && !c.Script { // scripts use the ledger for notes, too
+			return r, fault.New(fault.InvalidArgument,
+				"the change for %v has no currencies", change.User)
+		}
+		if err := c.Limits.CheckMetadata(len(change.Metadata)); err != nil {
 			return r, err
 		}
 	}

@@ -79,7 +79,8 @@ var library = grammar{
 		out((table.remove(t))); | out((table.remove(t, ‹int›))); | t[#t] = nil; | table.sort(t); | table.insert(t, nil);
 		table.sort(t, function(a, b) return a > b end); | for k in pairs(t) do t[k] = nil end;
 		for k in pairs(t) do if k == #t then table.remove(t) elseif k == "n" then t.n = 2 end end;`,
-	"tables": `unpack(t‹range›) | table.concat(t, ‹str›‹range›) | table.concat(t) | table.maxn(t) | table.getn(t)
+	"tables": `unpack(t‹range›) | table.concat(t, ‹str›, ‹int›) | table.concat(t) | table.maxn(t) | table.getn(t)
+		table.concat(t, ‹str›) | table.concat(t, ‹str›, ‹int›, #t - 1)
 		table.foreachi(t, out) | table.foreach({x = 1}, out) | table.insert(t) | table.sort(t, ‹wrong›)
 		table.insert(t, ‹int›, 1), t | table.maxn{[2^30] = 1} | table.getn(‹wrong›)`,
 

@@ -29,7 +29,22 @@ func TestCallsThatNakamaAccepts(t *testing.T) {
 		"keys in the cache": `nk.localcache_put("k", {"a", [0] = "\255", [5000000] = 2, name = 3})
 			local t = nk.localcache_get("k") assert(t[1] .. t[0] .. t[5000000] .. t.name == "a\25523")
 			nk.localcache_put("k", setmetatable({a = 1}, {__call = print})) assert(nk.localcache_get("k").a == 1)`,
-		"a match without params": `nk.match_create("arena")`,
+		"table.concat past the end": `assert(table.concat({1, 2}, ",", 1, 5) == "1,2")
+			refused("at index 2", table.concat, {1, {}, 3}, ",", 1, 5)`,
+		"no collection": `nk.storage_write({{collection = "c", key = "k", user_id = user, value = {}}})
+			assert(#nk.storage_list(user, "") == 0 and #nk.storage_list(user, "c") == 1)`,
+		"a note in the ledger": `nk.wallet_update(user, {coins = 1}, nil, false)
+			nk.wallet_update(user, {}) nk.wallet_update(user, {}, {}, true) nk.wallet_update(user, {}, {a = 1}, false)
+			assert(nk.wallet_update(user, {}, {why = "note"}, true).coins == 1)
+			local all = nk.wallet_ledger_list(user) assert(#all == 1 and all[1].metadata.why == "note")`,
+		"causes of errors": `nk.group_create(user, "g", user) refused("group name in use", nk.group_create, user, "g", user)
+			refused("leaderboard not found", nk.leaderboard_record_write, "none", user)
+			refused("tournament not found", nk.tournament_join, "none", user, "ada")
+			refused("match not found", nk.match_signal, nk.uuid_v4() .. ".node")
+			nk.tournament_create("cup", false, "desc", "best", 3600, nil, {}, "", "", 1, 0, 0, 9, 1, true)
+			refused("required to join", nk.tournament_record_write, "cup", user, "ada", 1)`,
+		"context.node in a match id": `assert(nk.match_get(nk.match_create("arena"):sub(1, 37) .. "eu1").authoritative)`,
+		"a match without params":     `nk.match_create("arena")`,
 		"package": `package.path = package.path .. ";lib/?.lua" collectgarbage()
 			package.preload.made = function(name) package.loaded[name] = 7 end
 			assert(require("made") == 7 and package.loaded.nakama == nk)`,

@@ -132,6 +132,9 @@ func (s *State) concat(l *lua.LState) int {
 	size := -len(separator)
 	for i := from; i <= to; i++ {
 		v := listItem(t, i)
+		if v == lua.LNil && i > listLength(t) {
+			break // as on Nakama, the range may go past the end of the list
+		}
 		if !lua.LVCanConvToString(v) {
 			l.RaiseError("invalid value (%s) at index %d in table for concat", v.Type(), i)
 		}

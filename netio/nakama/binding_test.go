@@ -39,7 +39,7 @@ func (p *player) wantStatus(line, body string, status int) {
 
 func TestValuesAreCheckedAfterTheBeforeHook(t *testing.T) {
 	const item = `{"collection":"c","key":"k","value":"{}"}`
-	batch := `{"objects":[` + strings.Repeat(item+",", storage.ChangedObjectsMax) + item + `]}`
+	batch := `{"objects":[` + item + strings.Repeat(",{}", storage.ChangedObjectsMax) + `]}`
 	for _, x := range []struct {
 		name, line, body string
 		repair           func(object) // makes the request valid; nil if passing through a hook is enough

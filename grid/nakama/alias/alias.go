@@ -4,7 +4,9 @@
 package alias
 
 import (
+	"cmp"
 	"encoding/binary"
+	"math"
 
 	"github.com/thronggrid/throng/grid"
 )
@@ -22,4 +24,10 @@ func Session(id grid.ID) grid.SessionID {
 		return 0
 	}
 	return grid.SessionID(binary.BigEndian.Uint64(id[8:]))
+}
+
+// AnySession is like Session, but never returns 0. Modules make up presences for their bots, whose
+// UUIDs then stay distinct and belong to no real session.
+func AnySession(id grid.ID) grid.SessionID {
+	return grid.SessionID(cmp.Or(binary.BigEndian.Uint64(id[8:]), math.MaxUint64))
 }

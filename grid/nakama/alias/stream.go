@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/match"
 )
 
 // Stream identifies a stream in Nakama's form, which modules and clients use.
@@ -30,6 +31,7 @@ const (
 	modeGroup  = 3
 	modeDirect = 4
 	modeMatch  = 5
+	modeHosted = 6 // a match that the server runs
 	modeParty  = 7
 	// modeCustom is the Nakama stream mode reported for the grid's own custom streams, whose names
 	// do not start with "nakama:".
@@ -53,8 +55,12 @@ func (s Stream) Key() ([]byte, error) {
 		key = grid.AppendKey(nil, grid.StreamGroup, s.Subject[:])
 	case modeDirect:
 		key = []byte(grid.DirectKey(s.Subject, s.Subcontext))
-	case modeMatch:
-		key = grid.AppendKey(nil, grid.StreamMatch, s.Subject[:])
+	case modeMatch, modeHosted:
+		key = match.Key(s.Subject)
+		// The label is the name of the match's node, which modules take from several sources.
+		if match.SortOfKey(key) != match.Relayed && s.Subcontext == (grid.ID{}) {
+			return key, nil
+		}
 	case modeParty:
 		key = grid.AppendKey(nil, grid.StreamParty, s.Subject[:])
 	case modeCustom:
@@ -98,6 +104,9 @@ func OfStream[T string | []byte](key T) Stream {
 		return Stream{Mode: modeDirect, Subject: grid.ID([]byte(name[:16])),
 			Subcontext: grid.ID([]byte(name[16:]))}
 	case grid.StreamMatch:
+		if match.SortOfKey(key) != match.Relayed {
+			return Stream{Mode: modeHosted, Subject: grid.ID([]byte(name)), Label: match.Node}
+		}
 		return Stream{Mode: modeMatch, Subject: grid.ID([]byte(name))}
 	case grid.StreamParty:
 		return Stream{Mode: modeParty, Subject: grid.ID([]byte(name))}

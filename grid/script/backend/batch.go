@@ -8,6 +8,7 @@ import (
 	"github.com/thronggrid/throng/grid/bundle"
 	"github.com/thronggrid/throng/grid/profile"
 	"github.com/thronggrid/throng/grid/purchase"
+	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/storage"
 	"github.com/thronggrid/throng/grid/wallet"
 )
@@ -26,14 +27,20 @@ type Batch struct {
 // BatchResult is the result of Commit. It is empty if a job's write succeeded but the reply was
 // lost (see job.ReplyDropped).
 type BatchResult struct {
-	Wallets []wallet.Amounts // the new amounts, one entry for each non-empty wallet change
+	Wallets []wallet.Amounts // the new amounts, one entry for each change that is not skipped
 	Whole   bool             // Wallets also lists the currencies that did not change
 	Acks    []storage.Ack
 }
 
-// IsEmptyChange reports whether a wallet change has no amounts. The grid rejects such changes, so
-// Commit skips them.
-func IsEmptyChange(c wallet.Change) bool { return len(c.Amounts) == 0 }
+// skipped returns a function that reports whether a wallet change is left out because it has no
+// amounts and nothing to tell the ledger. Modules read a wallet with such a change. A job leaves
+// out all changes without amounts, because its request must match the one that any release recorded.
+func (c Client) skipped(ctx context.Context) func(wallet.Change) bool {
+	notes := c.Script && !job.Recorded(ctx)
+	return func(c wallet.Change) bool {
+		return len(c.Amounts) == 0 && (!notes || c.NoLedger || len(c.Metadata) <= len("{}"))
+	}
+}
 
 // Commit applies all writes of a batch in one transaction.
 func (c Client) Commit(ctx context.Context, b *Batch) (result BatchResult, err error) {
@@ -43,7 +50,7 @@ func (c Client) Commit(ctx context.Context, b *Batch) (result BatchResult, err e
 			&purchase.RecordRequest{Purchases: []purchase.Purchase{*b.Purchase}, OnlyNew: true}))
 	}
 	walletsStart := len(parts)
-	changes := slices.DeleteFunc(slices.Clone(b.Wallets), IsEmptyChange)
+	changes := slices.DeleteFunc(slices.Clone(b.Wallets), c.skipped(ctx))
 	result.Whole = c.asksWhole(ctx, changes)
 	for chunk := range slices.Chunk(changes, wallet.ChangesMax) {
 		if q := (&wallet.UpdateRequest{Changes: chunk}); result.Whole {

@@ -63,7 +63,7 @@ type Balance struct {
 func (a *API) ChangeWallets(ctx context.Context, changes []wallet.Change) (_ []Balance, err error) {
 	var result BatchResult
 	if len(changes) == 0 || len(changes) > wallet.ChangesMax ||
-		slices.ContainsFunc(changes, IsEmptyChange) {
+		slices.ContainsFunc(changes, a.skipped(ctx)) {
 		result, err = a.Commit(ctx, &Batch{Wallets: changes})
 	} else {
 		result, err = a.UpdateWallets(ctx, changes)
@@ -81,7 +81,7 @@ func (a *API) Balances(
 ) ([]Balance, error) {
 	all, results, dropped := make([]Balance, len(changes)), r.Wallets, false
 	for i, change := range changes {
-		b, empty := &all[i], IsEmptyChange(change)
+		b, empty := &all[i], a.skipped(ctx)(change)
 		b.User = change.User
 		// The results are missing if a resumed job lost the write's reply (see job.ReplyDropped).
 		// Leave the balances empty in that case.

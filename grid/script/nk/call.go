@@ -1,6 +1,7 @@
 package nk
 
 import (
+	"cmp"
 	"errors"
 	"strings"
 
@@ -59,21 +60,24 @@ func (c Call) check(failure string, err error) {
 	if e.Retry > 0 && !e.Unknown {
 		c.Refused = e
 	}
-	if c.JavaScript && e.Code == fault.NotFound && !strings.Contains(e.Message, "not found") {
-		failure += notFoundPhrase(failure)
+	if cause := causeOf(e, failure); !strings.Contains(e.Message, cause) {
+		failure += cause + ": "
 	}
 	c.RaiseError("%s%s", failure, e.Message)
 }
 
-// notFoundPhrase returns Nakama's words for a missing object, given the start of the error message.
-// A GoError has no code, so a game can recognize this case only by its message.
-func notFoundPhrase(failure string) string {
+// causeOf returns Nakama's words for an error, or "". The start of the error message tells which
+// kind of object is missing.
+func causeOf(e *fault.Error, failure string) string {
+	if e.Code != fault.NotFound {
+		return backend.Cause(e)
+	}
 	for _, object := range []string{"leaderboard", "tournament", "match"} {
 		if strings.Contains(failure, object) {
-			return object + " not found: "
+			return object + " not found"
 		}
 	}
-	return "not found: "
+	return cmp.Or(backend.Cause(e), "not found")
 }
 
 // checkArgument raises err, unless it is nil, as an error caused by the script's argument n.

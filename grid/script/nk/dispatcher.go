@@ -4,6 +4,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/nakama/alias"
 )
 
 // One match callback may defer this many broadcasts, with this much data.
@@ -85,7 +86,7 @@ func (c Call) readBroadcast() broadcast {
 	c.check("", c.Limits().CheckData(len(e.Data)))
 	if c.has(4) {
 		f := fields{c.table(4).Table, c, 4}
-		e.Session, e.Sender, e.Username = f.matchSession(), f.user(), f.Field("username").Text()
+		e.Session, e.Sender, e.Username = f.matchSession(), f.owner(), f.Field("username").Text()
 	}
 	const steps = 100 // approximate cost of a broadcast, in script instructions
 	c.Spend(steps + len(e.Data)/16 + len(to))
@@ -102,6 +103,11 @@ func (c Call) presenceSessions(n int) []grid.SessionID {
 	defer clear(c.match.scratch[:])
 	all := make([]grid.SessionID, len(presences))
 	for i, v := range presences {
+		if v.Kind != KindTable && !c.JavaScript && c.table(n).Table.Len() == 0 {
+			// Nakama reads this as an empty list, whereas an error would end the match.
+			c.warn("a module passes one presence instead of a list, which selects nobody")
+			return all[:0]
+		}
 		c.expect(v.Kind == KindTable, n, "expects a valid set of presences")
 		all[i] = fields{v.Table, c, n}.matchSession()
 	}
@@ -109,8 +115,7 @@ func (c Call) presenceSessions(n int) []grid.SessionID {
 }
 
 func (f fields) matchSession() grid.SessionID {
-	const message = "expects each presence to have a valid session_id"
-	id := f.session(message)
-	f.c.expect(id != 0, f.n, message)
-	return id
+	id, err := grid.ParseID(f.Field("session_id").Text())
+	f.c.expect(err == nil, f.n, "expects each presence to have a valid session_id")
+	return alias.AnySession(id)
 }

@@ -94,6 +94,10 @@ func storageList(c Call) {
 	r, ok := backend.NewObjectList(by, owner, collection, limit, c.OptString(4, ""))
 	c.expect(ok, 4, "expects cursor to be valid when provided")
 	var all []any
+	if collection == "" { // storage.list would read all collections
+		c.returnPage("objects", all, nil)
+		return
+	}
 	next, err := c.api.ListObjects(c.CallContext(), by, r,
 		func(o *storage.Object) { all = append(all, c.convertObject(o)) })
 	c.check("failed to list storage objects", err)
