@@ -60,11 +60,11 @@ var boundTexts = [bounds]struct{ key, text string }{
 	DataBytesBound:         {"match_data_bytes_max", "data is too large (%d bytes); use up to %d"},
 	MetadataBytesBound: {"metadata_bytes_max",
 		"metadata or content is too large (%d bytes); use up to %d"},
-	TicketsBound:  {key: "matchmaker_tickets_max"},
-	PatienceBound: {key: "matchmaker_patience"},
-	TransactionBytesBound: {"transaction_bytes_max",
-		"the request writes, replaces or deletes at least %d bytes; use up to %d"},
-	CurrenciesBound: {"wallet_currencies_max", "a wallet would have %d currencies, of at most %d"},
+	TicketsBound:          {key: "matchmaker_tickets_max"},
+	PatienceBound:         {key: "matchmaker_patience"},
+	TransactionBytesBound: {"transaction_bytes_max", "the request writes %d bytes; use up to %d"},
+	CurrenciesBound: {"wallet_currencies_max",
+		"a wallet would have %d currencies, of at most %d"},
 }
 
 // The defaults and maximums of the bounds that several features share.

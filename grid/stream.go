@@ -169,7 +169,8 @@ func (s *Services) CheckStreamName(key []byte) error {
 }
 
 func errNameLength(length, limit int) error {
-	return fault.OverLimit("a stream's name of %d bytes: use 1 to %d", length, limit)
+	return fault.InvalidOrOver(length > 0,
+		"a stream's name of %d bytes: use 1 to %d", length, limit)
 }
 
 func checkStreamName(name []byte) error {

@@ -209,6 +209,9 @@ func TestLongLine(t *testing.T) {
 		w.send(2)
 		w.Take(long)
 		w.send(2)
+		if n := len(w.disk.segments); n != 2 {
+			w.Errorf("%d files, want a new one after the long line", n)
+		}
 		w.away.Store(false)
 		w.want(lines(0, 2), long, lines(2, 4))
 	})

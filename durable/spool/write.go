@@ -122,6 +122,11 @@ func (w *writer) write(lines []byte) error {
 	w.disk.end += int64(len(w.record))
 	w.disk.segments[len(w.disk.segments)-1].to = w.disk.end
 	w.disk.Unlock()
+	if len(lines) > BatchBytesMax {
+		// Release d3e51e44 takes such a record for damage, and skips the rest of its file.
+		w.endSegment()
+		w.record = nil
+	}
 	wake(w.wrote)
 	return nil
 }

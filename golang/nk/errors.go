@@ -23,6 +23,9 @@ var values = []error{
 
 // translate returns Nakama's value for an error, if it has one. Modules compare those with ==.
 func (c *call) translate(err error) error {
+	if c.attached != nil {
+		c.api.Note(err)
+	}
 	e, is := errors.AsType[*fault.Error](err)
 	switch {
 	case !is || errors.As(err, new(Error)): // the second is from a nested call

@@ -185,12 +185,14 @@ func (l *loop) end() {
 // disconnect closes the realtime sockets of a failed match's players, as Nakama does. Their games
 // would otherwise wait for the match forever.
 func (h *Host) disconnect(all []Player) {
-	ctx, cancel := context.WithTimeout(h.ctx, commandTimeout)
-	defer cancel()
-	err := call.Each(len(all), func(i int) error {
-		return session.Disconnect(ctx, h.slots(), all[i].User, all[i].Session)
+	errs := make([]error, len(all))
+	_ = call.Each(len(all), func(i int) error { // one unavailable slot must not stop the others
+		ctx, cancel := context.WithTimeout(h.ctx, commandTimeout)
+		defer cancel()
+		errs[i] = session.Disconnect(ctx, h.slots(), all[i].User, all[i].Session)
+		return nil
 	})
-	if err != nil && fault.CodeOf(err) != fault.Unimplemented {
+	if err := cmp.Or(errs...); err != nil && fault.CodeOf(err) != fault.Unimplemented {
 		h.Log.Warn("cannot disconnect the players of a failed match", "error", err)
 	}
 }

@@ -87,6 +87,15 @@ func OverLimit(format string, args ...any) *Error {
 	return e
 }
 
+// InvalidOrOver is for a message that has several causes. It is like OverLimit if over is set, and
+// otherwise returns a plain INVALID_ARGUMENT.
+func InvalidOrOver(over bool, format string, args ...any) *Error {
+	if over {
+		return OverLimit(format, args...)
+	}
+	return New(InvalidArgument, format, args...)
+}
+
 // Number returns OwnCode if it is set, and otherwise Code.
 func (e *Error) Number() int32 {
 	if e.OwnCode != 0 {

@@ -178,5 +178,6 @@ func checkNameAtLevel(t *grid.Turn, name string) error {
 }
 
 func errNameLength(length, limit int) error {
-	return fault.OverLimit("a board's name of %d bytes: use 1 to %d", length, limit)
+	return fault.InvalidOrOver(length > 0,
+		"a board's name of %d bytes: use 1 to %d", length, limit)
 }

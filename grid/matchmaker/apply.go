@@ -100,8 +100,9 @@ func (p *pool) add(t *grid.Turn, c addCommand) error {
 // admit returns an error if the pool cannot accept the ticket.
 func (p *pool) admit(e *entry, most int) error {
 	room := PoolBytesMax
-	if len(e.Properties) > PropertiesBytesMax { // a few players must not be able to fill the pool
-		room /= 2
+	// A few players must not be able to fill the pool, or to hold much in unconfirmed matches.
+	if len(e.Properties) > PropertiesBytesMax {
+		room = room/2 - p.held
 	}
 	if p.tickets.Len() >= TicketsMax || p.bytes+e.size() > room {
 		return errFull

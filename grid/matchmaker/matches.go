@@ -75,6 +75,7 @@ func countPlayers(tickets []*entry) int {
 // createMatch stores a new match, assigns it to its players and removes all their tickets.
 func (p *pool) createMatch(t *grid.Turn, m pendingMatch) {
 	p.made++
+	p.held += m.propertyBytes()
 	p.matches.Set(p.made, m)
 	p.unnamed.Insert(p.made)
 	var ending []int64

@@ -23,6 +23,7 @@ type pool struct {
 
 	// The remaining fields are derived, and are not in snapshots.
 	bytes   int               // total size of the waiting tickets
+	held    int               // total size of the properties in matches
 	due     btree.Set[string] // schedule for resending matches; see player.dueKey
 	unnamed btree.Set[int64]  // matches that wait for Hooks.Matched
 
@@ -48,6 +49,13 @@ type pendingMatch struct {
 	time    int64 // when the match was announced; 0 while waiting for Hooks.Matched
 	tickets []*entry
 	left    int // number of players yet to confirm
+}
+
+func (m *pendingMatch) propertyBytes() (n int) {
+	for _, e := range m.tickets {
+		n += len(e.Properties)
+	}
+	return n
 }
 
 func newPool() *pool { return &pool{players: newPlayers()} }
@@ -166,6 +174,7 @@ func (p *pool) release(x player) {
 		m.left--
 		p.matches.Set(x.match, m)
 	} else {
+		p.held -= m.propertyBytes()
 		p.matches.Delete(x.match)
 		p.unnamed.Delete(x.match)
 	}

@@ -136,6 +136,7 @@ func (p *pool) decodeMatch(d *pack.Decoder) (err error) {
 	if number <= last || number > p.made || countPlayers(m.tickets) == 0 {
 		return errInconsistent
 	}
+	p.held += m.propertyBytes()
 	if p.matches.Set(number, m); m.time == 0 {
 		p.unnamed.Insert(number)
 	}

@@ -104,7 +104,8 @@ func (t *Ticket) copyStrings() {
 func (t *Ticket) checkCounts() error {
 	switch step := max(t.Multiple, 1); {
 	case t.Min < 2 || t.Max < t.Min || t.Max > CountMax:
-		return fault.OverLimit("a match of %d to %d players: use 2 to %d, the least count first",
+		return fault.InvalidOrOver(t.Max > CountMax,
+			"a match of %d to %d players: use 2 to %d, the least count first",
 			t.Min, t.Max, CountMax)
 	case t.Multiple < 0 || t.Min%step != 0 || t.Max%step != 0:
 		return invalid("a multiple of %d: it must divide %d and %d", t.Multiple, t.Min, t.Max)

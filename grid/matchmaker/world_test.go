@@ -52,7 +52,10 @@ func newWorld(t gridtest.TB) *world {
 func (w *world) failOver() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.pool = gridtest.Recode(w, decodePool, w.pool)
+	held := w.pool.held
+	if w.pool = gridtest.Recode(w, decodePool, w.pool); w.pool.held != held {
+		w.Fatal("matches hold ", held, " bytes, but after a snapshot ", w.pool.held)
+	}
 	w.matcher = newMatcher(Options{Calls: w, Clock: w, Log: slog.New(slog.DiscardHandler),
 		Hooks: func() Hooks { return w.hooks }})
 	w.matcher.sizes = sizes{recentMax: 2, ownListsMin: 2}

@@ -68,9 +68,16 @@ func decode(b []byte, fields []Field, v reflect.Value, body string) (err error) 
 	if value, ok := errors.AsType[notStringError](err); ok {
 		return value.locate(b)
 	} else if err != nil {
-		return invalid("invalid request body: %v", err)
+		return fault.InvalidOrOver(errors.As(err, new(listError)), "invalid request body: %v", err)
 	}
 	return nil
+}
+
+// listError reports a list that is longer than its value.
+type listError int
+
+func (e listError) Error() string {
+	return fmt.Sprintf("more than %d objects: send fewer at a time", int(e))
 }
 
 // notStringError reports a map value that is not a string. It is the slice of the request body that
@@ -190,7 +197,7 @@ func decodeObjects(b []byte, fields []Field, v reflect.Value) error {
 	for item, rest := jsontext.Next(b[1:]); item != nil; item, rest = jsontext.Next(rest) {
 		n := v.Len()
 		if n == storage.ChangedObjectsMax {
-			return fmt.Errorf("more than %d objects: send fewer at a time", n)
+			return listError(n)
 		}
 		v.Grow(1)
 		v.SetLen(n + 1)

@@ -168,6 +168,26 @@ func (w *world) compareScan(t *rapid.T) {
 	}
 }
 
+func TestLongStatusesEndAPage(t *testing.T) {
+	for _, c := range []struct{ bytes, pages int }{{StatusBytesMax, 1}, {StatusBytesCeiling, 13}} {
+		s, r := New(), ListRequest{Key: room("hall"), Limit: PageMembersMax}
+		for i := range PageMembersMax {
+			enter(s, r.Key, i+1, strings.Repeat("s", c.bytes))
+		}
+		listed, pages := 0, 0
+		for more := true; more; more = r.After != 0 {
+			page, err := ask(s, KindList, &r, DecodeListReply)
+			if err != nil {
+				t.Fatal(err)
+			}
+			listed, pages, r.After = listed+len(page.Members), pages+1, page.Next
+		}
+		if listed != PageMembersMax || pages != c.pages {
+			t.Errorf("statuses of %d bytes: %d presences in %d pages, want %d pages", c.bytes, listed, pages, c.pages)
+		}
+	}
+}
+
 // TestCloneBesideWrites encodes a clone while the original is being modified, so that the race detector can find unsafe
 // sharing.
 func TestCloneBesideWrites(t *testing.T) {

@@ -38,6 +38,9 @@ type listQuery struct {
 	limit int            `codec:"limit"`
 }
 
+// pageBytes ends a page of long statuses early. A page of players' own statuses always fits.
+const pageBytes = 512 << 10
+
 // list appends a ListReply with a page of the presences in this part of a stream.
 func (in part) list(s *Streams, _ *grid.Turn, body, out []byte) ([]byte, error) {
 	q, err := decodeListQuery(new(pack.NewCursor(body)))
@@ -50,16 +53,16 @@ func (in part) list(s *Streams, _ *grid.Turn, body, out []byte) ([]byte, error) 
 		count = x.len - x.seen
 	}
 	var page [PageMembersMax]string
-	n, more := 0, false
+	n, bytes, more := 0, 0, false
 	if count > 0 && q.after < math.MaxUint64 {
 		var room [keyRoom]byte
 		from := memberKey(room[:0], q.key, in, q.after+1)
 		s.members.Ascend(from, func(row string) bool {
 			more = strings.HasPrefix(row, from[:len(q.key)+2])
-			if !more || n == q.limit {
+			if !more || n == q.limit || bytes > pageBytes {
 				return false
 			}
-			page[n], n, more = row, n+1, false
+			page[n], n, bytes, more = row, n+1, bytes+len(row), false
 			return true
 		})
 	}

@@ -49,6 +49,8 @@ type Options struct {
 	WholeObjects bool
 	// ErrorTraces adds a failed script's stack trace to the error that its client gets.
 	ErrorTraces bool
+	// CheckEnvelope validates the JSON that stream_send_raw sends. It is optional.
+	CheckEnvelope func(string) error
 	// Go is the module that is compiled into the server, or nil. It takes precedence over scripts.
 	Go *Program
 
@@ -89,7 +91,7 @@ func NewEngine(o Options) *Engine {
 	}
 	return &Engine{options: o, nanos: clock.Nanos(), shared: nk.Host{
 		Node: backend.Node{Now: o.Now, Log: o.Log, Clock: clock.Real(), Level: o.Level,
-			Social: o.Social, Unranked: o.Unranked,
+			Social: o.Social, Unranked: o.Unranked, CheckEnvelope: o.CheckEnvelope,
 			Senders: make(chan struct{}, backend.SendersMax)},
 		Cache: cache.New(o.Now), Series: o.Series, SQL: o.SQL, Config: o.Config,
 		Web: web.New(o.Web, o.Budgets), Bcrypt: o.Budgets.Get(bcryptBudget(o.Cores))}}

@@ -72,7 +72,7 @@ type Node struct {
 func (r *Runtime) Start(n Node) error {
 	r.services.Calls = job.WithHistory(n.Calls)
 	if c, is := n.Calls.(*call.Client); is {
-		r.services.StateLimits = c.StateLimits
+		r.services.StateLimits, r.services.NoteError = c.StateLimits, c.NoteError
 	}
 	r.services.Logins, r.services.Gateways = n.Logins, n.Gateways
 	r.services.Stores = n.Stores

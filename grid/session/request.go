@@ -98,7 +98,7 @@ type JoinRequest struct {
 	User    grid.ID
 	Session grid.SessionID `codec:"nil"` // 0 means all sessions of the user
 	Key     string         `is:"stream"` // the stream key
-	// at most presence.StatusBytesMax bytes of UTF-8
+	// UTF-8 text, limited by the server's status_bytes_max
 	Status string `codec:"presence.status,with=Hidden"`
 	Hidden bool   // receive the stream's pushes without being visible to others
 }

@@ -11,7 +11,8 @@ import (
 func TestLargeValueNeedsFeatureLevel(t *testing.T) {
 	value := []byte(`{"a":"` + strings.Repeat("x", oldValueBytesMax) + `"}`)
 	for _, finalised := range []bool{false, true} {
-		w := writer{&grid.Services{FeatureLevel: func() uint64 { return map[bool]uint64{false: 2, true: 3}[finalised] }}}
+		level := map[bool]uint64{false: largeValueLevel - 1, true: largeValueLevel}[finalised]
+		w := writer{&grid.Services{FeatureLevel: func() uint64 { return level }}}
 		if err := w.checkValue(value, nil); (err == nil) != finalised {
 			t.Errorf("finalised %v: got %v", finalised, err)
 		}

@@ -2,6 +2,7 @@ package storage
 
 import (
 	"cmp"
+	"errors"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/event"
@@ -45,7 +46,7 @@ func changed(body []byte, want func(*record.Table, ...record.Value)) {
 // changesOf decodes a write or delete command, and loads the existing objects.
 func (w writer) changesOf(
 	tx record.Reader, now int64, body []byte,
-) (server bool, all []change, _ error) {
+) (server bool, all []change, err error) {
 	server, n, in := openCommand(body)
 	all = make([]change, n)
 	for i := range all {
@@ -58,15 +59,22 @@ func (w writer) changesOf(
 			to: stored{t.version, now, now, t.read, t.write, t.value}}
 	}
 	linkRepeats(all)
-	most := w.LimitOr(grid.TransactionBytesBound, grid.TransactionBytesDefault)
+	most, share := w.LimitOr(grid.TransactionBytesBound, grid.TransactionBytesDefault), ""
 	if !server { // a small request must not be able to cause much reading
-		most = max(most/playerShare, len(body))
+		most, share = max(most/playerShare, len(body)), "a player's share of "
 	}
-	return server, all, cmp.Or(in.Err(), load(tx, all, most))
+	if err = cmp.Or(in.Err(), load(tx, all, most)); err == errReplaced {
+		err = fault.New(fault.ResourceExhausted, "the objects that are replaced or deleted have "+
+			"more than %d bytes: take fewer at a time (%sthe server's %s)",
+			most, share, grid.TransactionBytesBound.Key())
+	}
+	return server, all, err
 }
 
-// load reads the existing objects that a request writes or deletes. It fails if they total more
-// than most bytes, because other writes have to wait during the read. The loaded objects do
+var errReplaced = errors.New("too much is replaced")
+
+// load reads the existing objects that a request writes or deletes. It returns errReplaced if they
+// exceed most bytes, because other writes have to wait during the read. The loaded objects do
 // not reflect earlier changes in the same request.
 func load(tx record.Reader, all []change, most int) error {
 	found := make([]stored, len(all))
@@ -86,7 +94,7 @@ func load(tx record.Reader, all []change, most int) error {
 				continue
 			}
 			if size += len(row.Doc); size > most {
-				return grid.TransactionBytesBound.Exceeded(fault.ResourceExhausted, size, most)
+				return errReplaced
 			}
 			if found[from+i], err = parseStored(row); err != nil {
 				return err

@@ -57,7 +57,7 @@ func readAmounts(in *pack.Cursor) (Amounts, error) {
 func (l limits) checkCurrency(name string) error {
 	if name == "" || len(name) > l.currencyBytes || !utf8.ValidString(name) ||
 		strings.Contains(name, "\x00") {
-		return fault.New(fault.InvalidArgument,
+		return fault.InvalidOrOver(len(name) > l.currencyBytes,
 			"invalid currency name %.100q: use 1 to %d bytes of UTF-8 without the "+
 				"character U+0000", name, l.currencyBytes)
 	}

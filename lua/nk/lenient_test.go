@@ -37,14 +37,16 @@ func TestCallsThatNakamaAccepts(t *testing.T) {
 			nk.wallet_update(user, {}) nk.wallet_update(user, {}, {}, true) nk.wallet_update(user, {}, {a = 1}, false)
 			assert(nk.wallet_update(user, {}, {why = "note"}, true).coins == 1)
 			local all = nk.wallet_ledger_list(user) assert(#all == 1 and all[1].metadata.why == "note")`,
-		"causes of errors": `nk.group_create(user, "g", user) refused("group name in use", nk.group_create, user, "g", user)
+		"causes of errors": `nk.group_create(user, "g", user)
+			refused("group name in use", nk.group_create, user, "g", user)
 			refused("leaderboard not found", nk.leaderboard_record_write, "none", user)
 			refused("tournament not found", nk.tournament_join, "none", user, "ada")
 			refused("match not found", nk.match_signal, nk.uuid_v4() .. ".node")
 			nk.tournament_create("cup", false, "desc", "best", 3600, nil, {}, "", "", 1, 0, 0, 9, 1, true)
 			refused("required to join", nk.tournament_record_write, "cup", user, "ada", 1)`,
-		"context.node in a match id": `assert(nk.match_get(nk.match_create("arena"):sub(1, 37) .. "eu1").authoritative)`,
-		"a match without params":     `nk.match_create("arena")`,
+		"context.node in a match id": `local id = nk.match_create("arena"):sub(1, 37) .. "eu1"
+			assert(nk.match_get(id).authoritative)`,
+		"a match without params": `nk.match_create("arena")`,
 		"package": `package.path = package.path .. ";lib/?.lua" collectgarbage()
 			package.preload.made = function(name) package.loaded[name] = 7 end
 			assert(require("made") == 7 and package.loaded.nakama == nk)`,

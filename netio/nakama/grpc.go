@@ -81,7 +81,8 @@ func (q *request) readMessage(codec *protobuf.Codec, p any) error {
 		return err
 	}
 	if err := codec.Read(b, p); err != nil {
-		return fault.New(fault.InvalidArgument, "invalid request message: %v", err)
+		return fault.InvalidOrOver(errors.Is(err, protobuf.ErrLongList),
+			"invalid request message: %v", err)
 	}
 	return nil
 }

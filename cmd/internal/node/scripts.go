@@ -17,6 +17,7 @@ import (
 	"github.com/thronggrid/throng/js"
 	"github.com/thronggrid/throng/lua"
 	"github.com/thronggrid/throng/netio/admin"
+	"github.com/thronggrid/throng/netio/nakama/envelope"
 	"github.com/thronggrid/throng/shard/meta"
 )
 
@@ -44,7 +45,7 @@ func ScriptOptions(all *config.Config, version string) script.Options {
 		Site:     script.Site{Node: nodeName(c), Version: version, Env: c.Env},
 		Web:      web.Options{Hosts: c.HTTPHosts, Private: c.HTTPPrivate},
 		Unranked: all.Game.UnrankedBoards, WholeObjects: all.Game.WholeObjects,
-		ErrorTraces: c.ErrorTraces}
+		ErrorTraces: c.ErrorTraces, CheckEnvelope: envelope.CheckComposed}
 }
 
 // nodeName returns the name of this node in modules.

@@ -89,7 +89,8 @@ type Reply struct{}
 func (r *Request) validate() error {
 	switch {
 	case r.Name == "" || len(r.Name) > NameBytesMax || !utf8.ValidString(r.Name):
-		return fault.OverLimit("an event name must be 1 to %d bytes of UTF-8", NameBytesMax)
+		return fault.InvalidOrOver(len(r.Name) > NameBytesMax,
+			"an event name must be 1 to %d bytes of UTF-8", NameBytesMax)
 	case r.Timestamp < 0 || r.Timestamp >= timeEnd:
 		return fault.New(fault.InvalidArgument,
 			"an event timestamp must be in the years 1970 to 9999")

@@ -356,6 +356,17 @@ func TestGate(t *testing.T) {
 }
 
 // TestQueue checks that the queue is bounded and that every accepted write executes.
+// TestHugeWrite checks that a write larger than the queue is admitted, and leaves room for others.
+func TestHugeWrite(t *testing.T) {
+	w := newWorld(t)
+	for i, name := range []string{strings.Repeat("a", commit.QueueBytesMax+1), "b"} {
+		if err := w.client.Write(0, kindAdd, grid.RequestID{}, addBody(name, 1), grid.Ref{ID: uint32(i)}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	w.answers(t, 2)
+}
+
 func TestQueue(t *testing.T) {
 	w := newWorld(t)
 	large, n := addBody(strings.Repeat("a", 1<<20), 1), 0

@@ -23,8 +23,11 @@ type request struct {
 	came   int64          // arrival time in microseconds
 }
 
+// bytes returns a write's share of the queue. A very large write counts as a quarter, so that it is
+// admitted and leaves room for others.
 func (r *request) bytes() int {
-	return len(r.body) + requestBytes + rowBytes*(len(r.plan.Rows)+len(r.plan.Ranges))
+	n := len(r.body) + requestBytes + rowBytes*(len(r.plan.Rows)+len(r.plan.Ranges))
+	return min(n, QueueBytesMax/4)
 }
 
 // enqueue adds a write to the queue. It does not start a transaction.
@@ -32,7 +35,7 @@ func (c *committer) enqueue(r *request) error {
 	r.owners, r.came = r.plan.AppendOwners(r.owners, false), c.options.Clock.Micros()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.mu.bytes+min(r.bytes(), QueueBytesMax/2) > QueueBytesMax { // any size must be able to pass
+	if c.mu.bytes+r.bytes() > QueueBytesMax {
 		return errQueueFull
 	}
 	saturated := c.mu.groups >= c.options.Groups()

@@ -37,6 +37,8 @@ type Options struct {
 	// FindAccount returns NOT_FOUND if a user has no account. If FindAccount is nil, every user is
 	// assumed to have an account.
 	FindAccount func(context.Context, grid.ID) error
+	// Failed, if set, receives the error of each write before it is encoded.
+	Failed func(error)
 }
 
 // committer executes the record writes of all shard clients.

@@ -27,6 +27,10 @@ type Node struct {
 	Unranked nakama.Unranked
 	// StateLimits returns the configured limits. If it is nil, the defaults apply.
 	StateLimits func() *grid.Limits
+	// NoteError logs an error if it comes from a limit. It may be nil.
+	NoteError func(error) error
+	// CheckEnvelope returns an error if sockets cannot send an envelope's JSON. It may be nil.
+	CheckEnvelope func(string) error
 
 	// Stores verifies receipts. If it is nil, no app store is configured.
 	Stores purchase.Stores
@@ -41,6 +45,13 @@ func (n *Node) Limits() *grid.Limits {
 		return nil
 	}
 	return n.StateLimits()
+}
+
+// Note logs an error if it comes from a limit, even though the module may catch it.
+func (a *API) Note(err error) {
+	if a.node.NoteError != nil {
+		_ = a.node.NoteError(err)
+	}
 }
 
 // VM is the interpreter on whose behalf an API works.

@@ -34,7 +34,7 @@ type BatchResult struct {
 
 // skipped returns a function that reports whether a wallet change is left out because it has no
 // amounts and nothing to tell the ledger. Modules read a wallet with such a change. A job leaves
-// out all changes without amounts, because its request must match the one that any release recorded.
+// out all changes without amounts, because its request must match what any release recorded.
 func (c Client) skipped(ctx context.Context) func(wallet.Change) bool {
 	notes := c.Script && !job.Recorded(ctx)
 	return func(c wallet.Change) bool {

@@ -2,6 +2,8 @@ package backend
 
 import (
 	"errors"
+	"maps"
+	"slices"
 
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/group"
@@ -44,4 +46,13 @@ func Cause(e *fault.Error) string {
 		}
 	}
 	return causeByReason[e.Reason]
+}
+
+// Causes returns all results of Cause, so that a binding can check that it handles them.
+func Causes() []string {
+	all := slices.Collect(maps.Values(causeByReason))
+	for _, x := range causeByValue {
+		all = append(all, x.cause)
+	}
+	return all
 }

@@ -45,6 +45,12 @@ func (a *API) SendEnvelope(ctx context.Context, s Stream, text string, to []grid
 	if err := a.node.Limits().CheckData(len(text)); err != nil {
 		return err
 	}
+	if check := a.node.CheckEnvelope; check != nil {
+		// Not an error, which would end a match: Nakama accepts a few more forms of some values.
+		if err := check(text); err != nil {
+			a.node.Log.Warn("a module's envelope cannot be sent to Nakama's sockets", "error", err)
+		}
+	}
 	e := chat.EnvelopeEvent{Key: string(s.key), Envelope: text}
 	return a.send(ctx, s, to, chat.KindEnvelope, e.Append(nil))
 }

@@ -6,9 +6,10 @@ package cache
 
 import (
 	"container/list"
-	"fmt"
 	"sync"
 	"time"
+
+	"github.com/thronggrid/throng/grid/fault"
 )
 
 const (
@@ -71,7 +72,7 @@ func (c *Cache) Get(key string) (Value, bool) {
 func (c *Cache) Put(key string, v Value, ttl time.Duration) error {
 	e := &entry{key: key, value: v}
 	if e.bytes() > EntryBytesMax {
-		return fmt.Errorf("%d bytes for one key: at most %d", e.bytes(), EntryBytesMax)
+		return fault.OverLimit("%d bytes for one key: at most %d", e.bytes(), EntryBytesMax)
 	}
 	if ttl > 0 {
 		e.ends = c.now().Add(ttl)

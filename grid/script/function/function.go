@@ -70,9 +70,9 @@ var Feature = grid.Feature{
 				payload, err = builtIn.call(ctx, c, r)
 			}
 			if err == nil && len(payload) > ReplyBytesMax {
-				err = fault.New(fault.Internal, "the function returned %d bytes: it may return %d",
+				e := fault.OverLimit("the function returned %d bytes: it may return %d",
 					len(payload), ReplyBytesMax)
-				payload = ""
+				e.Code, payload, err = fault.Internal, "", e
 			}
 			return Reply{payload}, err
 		}

@@ -56,6 +56,7 @@ func (c Call) check(failure string, err error) {
 	if failure != "" {
 		failure += ": "
 	}
+	c.api.Note(err)
 	e := fault.Of(err)
 	if e.Retry > 0 && !e.Unknown {
 		c.Refused = e

@@ -25,7 +25,7 @@ var httpMethods = []string{"GET", "POST", "PUT", "PATCH", "DELETE", "HEAD"}
 // may resolve to a private address only with `script_http_private`; a response has up to 16 MiB;
 // to catch a timeout with `pcall`, pass a timeout shorter than `script_timeout`
 // Differs in JavaScript: reaches only the hosts in [`script_http_hosts`](configuration.md); a host
-// name may resolve to a private address only with `script_http_private`; responses are limited to 8
+// name may resolve to a private address only with `script_http_private`; a response has up to 16
 // MiB; to catch a timeout, make it shorter than `script_timeout`
 func httpRequest(c Call) {
 	const failure = "HTTP request error"

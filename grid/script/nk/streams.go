@@ -126,6 +126,7 @@ func (c Call) stream(n int) backend.Stream {
 		Subject:    f.streamID("subject"),
 		Subcontext: f.streamID("subcontext"), Label: f.streamString("label").Text()})
 	if err != nil {
+		c.api.Note(err)
 		c.ArgError(n, fault.Of(err).Message)
 	}
 	return s

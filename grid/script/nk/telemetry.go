@@ -57,7 +57,6 @@ func (c Call) metricDone(err error) {
 func publishEvent(c Call) {
 	r := &custom.Request{Name: c.nonEmpty(1, "name string"), Properties: c.stringMap(2,
 		"properties keys must be strings", "properties values must be strings")}
-	c.expect(len(r.Properties) <= custom.PropertiesMax, 2, "too many properties")
 	// Cap the timestamp at tooLate, so that converting it to microseconds cannot overflow. The
 	// operation still rejects that value as out of range.
 	const missing, tooLate, year10000 = -1, 1 << 40, 253_402_300_800

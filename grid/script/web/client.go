@@ -24,6 +24,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid/core/budget"
+	"github.com/thronggrid/throng/grid/fault"
 )
 
 const (
@@ -176,7 +177,7 @@ func (c *Client) Do(ctx context.Context, r *http.Request, insecure bool) (*Respo
 		return nil, fmt.Errorf("the body: %w", err)
 	}
 	if len(body) > BodyBytesMax {
-		return nil, fmt.Errorf("the body has more than %d bytes", BodyBytesMax)
+		return nil, fault.OverLimit("the body has more than %d bytes", BodyBytesMax)
 	}
 	return &Response{got.StatusCode, got.Header, body}, nil
 }

@@ -123,7 +123,7 @@ func (l *Loop) nextTokens(k *Client) *wire.Tokens {
 
 // refuseHello rejects a hello after an authentication or session error.
 func (l *Loop) refuseHello(k *Client, err error) {
-	f := *fault.Of(err)
+	f := *fault.Of(l.server.options.Calls.NoteError(err))
 	r := wire.ReasonOf(f.Code)
 	if r.Reconnect() && f.Retry == 0 {
 		f.Retry = l.server.options.ReconnectAfter

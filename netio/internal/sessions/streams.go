@@ -2,6 +2,7 @@ package sessions
 
 import (
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/grid/session"
@@ -33,6 +34,7 @@ func (l *Loop) Pushed(c *conns.Conn, to grid.Address, kind grid.Kind, body []byt
 		in := pack.NewCursor(body)
 		if r, err := session.DecodeRefused(&in); err == nil {
 			l.Leave(&k.Member, []byte(r.Key))
+			_ = l.server.options.Calls.NoteError(&fault.Error{Code: r.Code, Message: r.Message})
 		}
 		k.Push(kind, body)
 	default:

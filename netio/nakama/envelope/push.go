@@ -3,6 +3,7 @@ package envelope
 import (
 	"cmp"
 	"encoding/json"
+	"regexp"
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
@@ -156,11 +157,25 @@ func (p Format) appendStructs(text []byte, f wire.Frame) []byte {
 	return p.appendParty(text, f)
 }
 
+// numericOpCode finds an op code that is a number, whereas the envelope's JSON has a string.
+var numericOpCode = regexp.MustCompile(`("op_code":)(-?\d+)`)
+
+func parseComposed(envelope string) (e push, err error) {
+	snake := numericOpCode.ReplaceAll(snakeNames([]byte(envelope)), []byte(`$1"$2"`))
+	err = json.Unmarshal(snake, &e)
+	return e, err
+}
+
+// CheckComposed returns an error if a JSON envelope that a script built has an invalid value.
+func CheckComposed(envelope string) error {
+	_, err := parseComposed(envelope)
+	return err
+}
+
 // appendComposed appends a JSON envelope that a script built, converted to format p. Messages of
 // unknown types are dropped.
 func (p Format) appendComposed(text []byte, envelope string) []byte {
-	var e push
-	err := json.Unmarshal(snakeNames([]byte(envelope)), &e)
+	e, err := parseComposed(envelope)
 	if err != nil || e == (push{}) {
 		return text
 	}

@@ -112,6 +112,9 @@ func addNumbers(numbers map[string]string, tag string) {
 	}
 }
 
+// ErrLongList is wrapped by the error for a list that exceeds the limit of LimitLists.
+var ErrLongList = errors.New("send fewer at a time")
+
 // LimitLists makes Read reject a list of more than n messages, because many empty messages use far
 // more memory than their encoding. Call it before the codec is used.
 func (c *Codec) LimitLists(n int) {

@@ -107,7 +107,7 @@ func (s *shape) read(v *Value, to reflect.Value) error {
 		to.SetString(t.Format(time.RFC3339Nano))
 		return err
 	case s.form == list && s.limit > 0 && to.Len() == s.limit:
-		return fmt.Errorf("more than %d objects: send fewer at a time", s.limit)
+		return fmt.Errorf("more than %d objects: %w", s.limit, ErrLongList)
 	case s.form == list:
 		one := reflect.New(to.Type().Elem()).Elem()
 		if err := s.element.read(v, one); err != nil {

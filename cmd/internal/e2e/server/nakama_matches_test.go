@@ -27,6 +27,7 @@ function M.match_loop(ctx, d, _, state, messages)
       d.broadcast_message(2, "", nil, {user_id = zero, session_id = zero})
       local stream = {mode = 6, subject = ctx.match_id:sub(1, 36), label = ctx.node}
       nk.stream_send(stream, nk.stream_count(stream) .. " " .. nk.stream_user_list(stream)[1].user_id)
+      nk.stream_send_raw(stream, {match_data = {match_id = ctx.match_id, op_code = 9, data = "eA=="}})
     elseif m.op_code == 2 then
       d.broadcast_message(3, "")
       return nil
@@ -58,6 +59,7 @@ func TestNakamaMatches(t *testing.T) {
 	ann.hears(send+`1}}`, `"op_code":"1"`, `"username":"bot"`, "11111111-1111-4111-8111-111111111111")
 	ann.until(`"op_code":"2"`)
 	ann.until(`"mode":6`, `"data":"1 `+user)
+	ann.until(`"op_code":"9"`, "eA==")
 	ann.hears(send+`2}}`, `"op_code":"3"`)
 	ann.send(join() + `3}}`)
 	for {
