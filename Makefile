@@ -51,6 +51,7 @@ image: ## Build the container image for ARCH as dist/throng-image.tar, without D
 
 test-needs:
 	@.ci/test-needs
+	@go mod download # the tutorial's test runs go mod tidy offline
 	@echo "compiling the server (a few minutes the first time)"
 	@go list -export -deps ./cmd/throng >/dev/null # or several tests would compile it at once
 

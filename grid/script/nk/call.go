@@ -61,10 +61,15 @@ func (c Call) check(failure string, err error) {
 	if e.Retry > 0 && !e.Unknown {
 		c.Refused = e
 	}
-	if cause := causeOf(e, failure); !strings.Contains(e.Message, cause) {
-		failure += cause + ": "
+	message := e.Message
+	switch cause := causeOf(e, failure); {
+	case strings.Contains(message, cause):
+	case c.JavaScript && e.Code == fault.NotFound:
+		message = cause + ": " + message
+	default: // last, because modules extract the part after the prefix
+		message += ": " + cause
 	}
-	c.RaiseError("%s%s", failure, e.Message)
+	c.RaiseError("%s%s", failure, message)
 }
 
 // causeOf returns Nakama's words for an error, or "". The start of the error message tells which

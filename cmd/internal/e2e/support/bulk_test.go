@@ -78,7 +78,7 @@ func (f fixture) importObjects(t *testing.T) {
 	} {
 		contains(t, send(ids.Replace(file)), "400 ", ids.Replace(want))
 	}
-	contains(t, send(ids.Replace(heading+large(90, 100_000))), "a transaction of more than")
+	contains(t, send(ids.Replace(heading+large(90, 100_000))), "transaction_bytes_max")
 	expect(t, stored(), "")
 
 	contains(t, send(ids.Replace(`[{"collection":"loot","key":"a","user_id":"$0","value":{"n":9007199254740993},

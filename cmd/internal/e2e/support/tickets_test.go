@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/bench/process/program"
+	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/cmd/internal/e2e/admintest"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/audit"
@@ -25,7 +26,7 @@ import (
 // TestTickets runs the tests of reports, mutes, logins, imports and erasure on one node.
 func TestTickets(t *testing.T) {
 	t.Parallel()
-	n := admintest.Start(t)
+	n := admintest.Start(t, func(c *config.Config) { c.State[grid.TransactionBytesBound] = 8 << 20 })
 	f := fixture{Node: n, staff: n.Staff(t, "sam", route.Support)}
 	for name, test := range map[string]func(*testing.T){
 		"report and mute": f.reportAndMute, "direct chat": f.directChat, "messages": f.playerMessages,

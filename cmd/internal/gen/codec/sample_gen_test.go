@@ -357,7 +357,7 @@ func decodeLimited(in *pack.Cursor) (r limited, err error) {
 	r.Items = list
 	count2 := in.Array()
 	if count2 > 2 {
-		return r, fault.New(fault.InvalidArgument,
+		return r, fault.OverLimit(
 			"%d names in one request: use up to %d", count2, 2)
 	}
 	list2 := make([]int, 0, count2)
@@ -369,7 +369,7 @@ func decodeLimited(in *pack.Cursor) (r limited, err error) {
 	r.Names = list2
 	count3 := in.Array()
 	if count3 > 1 {
-		return r, fault.New(fault.InvalidArgument,
+		return r, fault.OverLimit(
 			"%d sacks in one request: use up to %d", count3, 1)
 	}
 	list3 := make([]int, 0, count3)
