@@ -14,6 +14,7 @@ import (
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/nakama/alias"
+	"github.com/thronggrid/throng/grid/script/backend"
 )
 
 // player is a presence in a match. It keeps its parsed IDs, so that a broadcast need not parse
@@ -89,9 +90,9 @@ var errStopped = errors.New("match stopped")
 // the match's callbacks its work waits for the next one, because the match's goroutine owns the
 // authoritative.Dispatcher then.
 type dispatcher struct {
-	to     authoritative.Dispatcher
-	limits *grid.Limits
-	label  atomic.Pointer[string]
+	to    authoritative.Dispatcher
+	node  *backend.Node // has the limits
+	label atomic.Pointer[string]
 
 	mu              sync.Mutex
 	inside, stopped bool // inside is set while a callback runs
@@ -153,7 +154,8 @@ func (d *dispatcher) broadcast(
 		p, err = playerOf(sender)
 		e.Session, e.Sender, e.Username = p.Session, p.User, p.Username
 	}
-	if err = cmp.Or(err, d.limits.CheckData(len(e.Data))); err != nil {
+	if err = cmp.Or(err, d.node.Limits().CheckData(len(e.Data))); err != nil {
+		d.node.Note(err)
 		return err
 	}
 	d.mu.Lock()

@@ -41,7 +41,7 @@ func (i interpreter) OpenMatch(
 	m := i.Module
 	h := &handler{module: m, name: name, players: make(map[grid.SessionID]*player),
 		log: m.env.Load().log.WithField("match", match.Name(id))}
-	h.dispatcher = dispatcher{to: d, limits: m.env.Load().Host.Limits()}
+	h.dispatcher = dispatcher{to: d, node: &m.env.Load().Host.Node}
 	ctx, cancel := context.WithCancel(m.ctx)
 	h.cancel = cancel
 	h.ctx = matchContext{m.newContext(ctx, script.Origin{Caller: &grid.Caller{Server: true},

@@ -48,11 +48,14 @@ func (n *Node) Limits() *grid.Limits {
 }
 
 // Note logs an error if it comes from a limit, even though the module may catch it.
-func (a *API) Note(err error) {
-	if a.node.NoteError != nil {
-		_ = a.node.NoteError(err)
+func (n *Node) Note(err error) {
+	if n.NoteError != nil {
+		_ = n.NoteError(err)
 	}
 }
+
+// Note calls Node.Note.
+func (a *API) Note(err error) { a.node.Note(err) }
 
 // VM is the interpreter on whose behalf an API works.
 type VM interface {
