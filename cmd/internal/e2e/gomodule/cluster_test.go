@@ -162,8 +162,8 @@ func TestCluster(t *testing.T) {
 
 	t.Run("a slot waits for its matches", func(t *testing.T) {
 		a := arena{t, c, backend}
+		program.Must(t, c.AwaitBalanced(ctx, 3)) // first, because a pinned match can hold up a leader's move
 		pinned := a.play("pinned", 1)[0]
-		program.Must(t, c.AwaitBalanced(ctx, 3))
 		for shard := range 3 { // one of them is led by another node than the match's
 			slot := fmt.Sprint(grid.SlotOf(match.Key(pinned.ID())))
 			_, _ = c.Nodes[0].Admin(ctx, "reshard", "--slots", slot, "--to", fmt.Sprint(shard), "--yes")
