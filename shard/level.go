@@ -5,7 +5,7 @@ import "github.com/thronggrid/throng/grid"
 // Level returns the highest feature level of commands that this program knows.
 func Level() uint64 {
 	if grid.NextRelease != "" {
-		return 5
+		return 6
 	}
-	return 4
+	return 5
 }
