@@ -13,10 +13,10 @@ TARGETS  ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
 
 # All checks use the same flags as bench/process/program, so each package is compiled once. Only the
 # race detector needs cgo; the tag keeps Pebble from compiling zstd's C code then.
-check test test-long race mutants: export CGO_ENABLED = 0
+check generate test test-long race mutants: export CGO_ENABLED = 0
 # By default, a program built with the race detector sleeps for a second before it exits.
 race: export GORACE = atexit_sleep_ms=0
-check test test-long race mutants: export GOFLAGS := -trimpath -tags=pebblegozstd $(GOFLAGS)
+check generate test test-long race mutants: export GOFLAGS := -trimpath -tags=pebblegozstd $(GOFLAGS)
 # Without root, .ci/test-needs links valkey-server and dotnet here.
 check test test-long race: export PATH := $(PATH):$(HOME)/.local/bin
 
@@ -113,8 +113,9 @@ screenshots: build ## Save every console page to netio/console/web/build/screens
 	CONSOLE_NODES=3 CONSOLE_SCREENSHOTS=1 npm --prefix netio/console/web test
 	cp netio/console/web/build/screenshots/readme-dark.png docs/operate/console.png
 
+# Later generators compile or read the output of those that are named first. Each runs once.
 generate: ## Regenerate the reference pages and generated Go files
-	go generate ./...
+	go generate ./cmd/internal/gen/{errors,codec,golang,api,script,sdk} ./...
 
 profile: ## Record the CPU profile for profile-guided optimisation, under a mixed player load
 	go run ./cmd/internal/gen/pgo cmd/throng/cpu.pgo
