@@ -52,7 +52,7 @@ func TestAHigherLevelIsInForceFromItsFirstEntryOn(t *testing.T) {
 	for i, step := range []struct {
 		level uint64
 		want  string
-	}{{5, " away "}, {6, "away"}, {5, "away"}} {
+	}{{Level() - 1, " away "}, {Level(), "away"}, {Level() - 1, "away"}} {
 		if got := enter(step.level, grid.SessionID(i+1)); got != step.want {
 			t.Errorf("step %d: %q", i, got)
 		}
@@ -62,7 +62,7 @@ func TestAHigherLevelIsInForceFromItsFirstEntryOn(t *testing.T) {
 			t.Error("the digest changes with a snapshot")
 		}
 	}
-	if m.Level() != 6 {
+	if m.Level() != Level() {
 		t.Errorf("level %d", m.Level())
 	}
 	low := m.Clone()

@@ -79,9 +79,9 @@ func isStatus(key []byte) bool { return grid.StreamKind(key[0]) == grid.StreamSt
 
 // statusOf returns the status to store for a member. Upgrade tests need a rule that visibly differs
 // between releases, so the simulated next release (grid.NextRelease) trims spaces around the status
-// at feature level 6 and above.
+// at its own feature level.
 func statusOf(t *grid.Turn, r *EnterRequest) []byte {
-	if grid.NextRelease != "" && t.FeatureLevel >= 6 {
+	if grid.NextRelease != "" && t.FeatureLevel > uint64(len(grid.FeatureLevels)) {
 		return bytes.TrimSpace(r.Status)
 	}
 	return r.Status
