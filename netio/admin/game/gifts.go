@@ -7,8 +7,6 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"golang.org/x/text/unicode/norm"
-
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
@@ -62,6 +60,12 @@ type GiftPreview struct {
 	UnknownRows []string `json:"unknown_rows"`
 }
 
+// Limit implements route.Limited.
+func (*GiftRequest) Limit() string {
+	return fmt.Sprintf("a list has up to %d players and %d MiB",
+		gift.UsersMax, giftBytesMax*3/4>>20)
+}
+
 func previewGift(c *route.Call, q *GiftRequest) (GiftPreview, error) {
 	users, p, err := q.find(c)
 	if err == nil && q.Name != "" && (q.Everyone || p.Players > 0) {
@@ -112,7 +116,13 @@ func (q *GiftRequest) find(c *route.Call) (users []grid.ID, p GiftPreview, err e
 	}
 	list, err := playerlist.Parse(file, gift.UsersMax)
 	if err != nil {
-		return nil, p, invalid("the list cannot be read: %v", err)
+		return nil, p, invalid("the list (up to %d players) cannot be read: %v", gift.UsersMax, err)
+	}
+	if _, taken := accounts(c).Named(c, list.Column); taken == nil {
+		if above, err := accounts(c).Many(c, nil, list.Above); err != nil || len(above) > 0 {
+			return nil, p, cmp.Or(err, invalid("%q is ambiguous, because it is also a username: "+
+				"put the heading on the first line", list.Column))
+		}
 	}
 	p.Column = list.Column
 	users, err = p.resolve(c, list.Rows)
@@ -136,11 +146,8 @@ func (p *GiftPreview) resolve(c *route.Call, rows []playerlist.Row) (users []gri
 		var ids []grid.ID
 		var names []string
 		for _, row := range some {
-			if row.Name != "" {
-				// Some programs save an accent as a separate character.
-				forms := []string{row.Name, norm.NFC.String(row.Name)}
-				names = append(names, slices.Compact(forms)...)
-			} else if row.ID != (grid.ID{}) {
+			names = append(names, slices.Compact(slices.Concat(row.Names()))...)
+			if row.ID != (grid.ID{}) {
 				ids = append(ids, row.ID)
 			}
 		}
@@ -153,7 +160,10 @@ func (p *GiftPreview) resolve(c *route.Call, rows []playerlist.Row) (users []gri
 			exists[x.User], named[x.Username] = true, x.User
 		}
 		for _, row := range some {
-			switch user := cmp.Or(row.ID, named[row.Name], named[norm.NFC.String(row.Name)]); {
+			switch user, ambiguous := choose(row, named); {
+			case ambiguous || exists[user] && exists[row.ID] && row.ID != user:
+				return nil, invalid("line %d: %.64q is ambiguous, because it can mean two "+
+					"players: list user ids instead", row.Line, row.Text)
 			case !exists[user]:
 				if p.Unknown++; p.Unknown <= unknownMax {
 					p.UnknownRows = append(p.UnknownRows,
@@ -168,4 +178,20 @@ func (p *GiftPreview) resolve(c *route.Call, rows []playerlist.Row) (users []gri
 	}
 	p.Players = len(users)
 	return users, nil
+}
+
+// choose returns the user that a row names, if any.
+func choose(row playerlist.Row, named map[string]grid.ID) (user grid.ID, ambiguous bool) {
+	exact, similar := row.Names()
+	if exact == nil {
+		return row.ID, false
+	}
+	for i, name := range append(exact, similar...) {
+		if i == len(exact) && user != (grid.ID{}) {
+			break
+		} else if id, found := named[name]; found {
+			user, ambiguous = id, ambiguous || cmp.Or(user, id) != id
+		}
+	}
+	return user, ambiguous
 }

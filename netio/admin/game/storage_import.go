@@ -3,11 +3,9 @@ package game
 import (
 	"cmp"
 	"encoding/base64"
-	"encoding/csv"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"slices"
 	"strings"
@@ -96,42 +94,38 @@ func checkOwners(c *route.Call, objects []storage.Object, rows []objectRow) erro
 
 // parseObjects stops reading after one row more than ImportObjectsMax.
 func parseObjects(file []byte) (rows []objectRow, _ error) {
+	notUnicode := sheet.CheckUnicode(file) // a wrong guess would be stored for good
 	text, err := sheet.Decode(file)
-	err = cmp.Or(err, sheet.CheckUnicode(file)) // a wrong guess would be stored for good
+	err = cmp.Or(err, notUnicode)
 	if start := strings.TrimSpace(text); err != nil || start == "" {
 		return nil, err
 	} else if start[0] == '[' || start[0] == '{' {
 		return parseJSONObjects(text)
 	}
 	r := sheet.NewReader(text)
-	heading, err := r.Read()
-	heading = convert(convert(heading, strings.TrimSpace), strings.ToLower)
-	for _, name := range objectColumns {
-		if err == nil && !slices.Contains(heading, name) {
-			return nil, fmt.Errorf("its first line lacks the column %s", name)
+	if !r.Next() {
+		return nil, r.Err
+	}
+	heading := convert(convert(r.Cells, sheet.Unquote), strings.TrimSpace)
+	columns := convert(objectColumns, func(name string) int {
+		return slices.IndexFunc(heading, func(h string) bool { return strings.EqualFold(h, name) })
+	})
+	if i := slices.Index(columns, -1); i >= 0 {
+		return nil, fmt.Errorf("its first line lacks the column %s", objectColumns[i])
+	}
+	cell := func(i int) string { return sheet.Unquote(strings.TrimLeft(r.Cells[columns[i]], " ")) }
+	for len(rows) <= ImportObjectsMax && r.Next() {
+		if len(r.Cells) != len(heading) {
+			return nil, fmt.Errorf("line %d: wrong number of fields", r.Line)
 		}
+		rows = append(rows, objectRow{cell(0), cell(1), cell(2), []byte(cell(3)),
+			[]byte(cell(4)), []byte(cell(5)), fmt.Sprint("line ", r.Line)})
 	}
-	for err == nil && len(rows) <= ImportObjectsMax {
-		var cells []string
-		cells, err = r.Read()
-		blank := strings.TrimSpace(strings.Join(cells, "")) == ""
-		if blank && errors.Is(err, csv.ErrFieldCount) {
-			err = nil
-		} else if err == nil && !blank {
-			cell := func(i int) string { return cells[slices.Index(heading, objectColumns[i])] }
-			line, _ := r.FieldPos(0)
-			rows = append(rows, objectRow{cell(0), cell(1), cell(2), []byte(cell(3)),
-				[]byte(cell(4)), []byte(cell(5)), fmt.Sprint("line ", line)})
-		}
-	}
-	if err == io.EOF {
-		err = nil
-	}
-	return rows, err
+	return rows, r.Err
 }
 
 func parseJSONObjects(text string) (rows []objectRow, _ error) {
-	err := json.Unmarshal([]byte(text), new(json.RawMessage))
+	err := json.Unmarshal([]byte(text), new(struct{})) // only checks the syntax
 	if bad, ok := errors.AsType[*json.SyntaxError](err); ok {
 		return nil, fmt.Errorf("line %d: %w", 1+strings.Count(text[:bad.Offset], "\n"), err)
 	}

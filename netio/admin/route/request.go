@@ -1,7 +1,6 @@
 package route
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -12,6 +11,9 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/transform"
 )
 
 // Encode returns the path, with its query, and the body of a request to the route.
@@ -64,20 +66,24 @@ func ReadBody(body io.Reader) ([]byte, error) {
 	return b, nil
 }
 
+// Limited is a request that can describe its size limit in its user's terms.
+type Limited interface{ Limit() string }
+
 func decodeBody(body io.Reader, q any) error {
-	b, err := ReadBody(body)
-	switch {
-	case len(b) == 0:
-		return err
-	case !utf8.Valid(b) || !json.Valid(b):
-		return invalid("the body is not valid JSON")
-	}
-	in := json.NewDecoder(bytes.NewReader(b))
+	in := json.NewDecoder(transform.NewReader(body, encoding.UTF8Validator))
 	in.DisallowUnknownFields()
-	err = in.Decode(q)
-	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+	err := in.Decode(q)
+	_, end := in.Token()
+	if large, ok := errors.AsType[*http.MaxBytesError](errors.Join(err, end)); ok {
+		if upload, is := q.(Limited); is {
+			return invalid("the request has more than %d bytes: %s", large.Limit, upload.Limit())
+		}
+		return invalid("the request has more than %d bytes", large.Limit)
+	} else if end != io.EOF {
+		return invalid("the body is not valid JSON")
+	} else if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
 		return invalid("%.64s cannot be a JSON %.32s", cmp.Or(wrong.Field, "the body"), wrong.Value)
-	} else if err != nil {
+	} else if err != nil && err != io.EOF { // the body may be empty
 		return invalid("invalid request: %.200s", strings.TrimPrefix(err.Error(), "json: "))
 	}
 	return nil

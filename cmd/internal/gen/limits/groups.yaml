@@ -252,6 +252,8 @@ groups:
       - {limit: grid/note.PageMax, hit: INVALID_ARGUMENT}
       - {limit: grid/account/renames.WaitingMax, hit: "scores keep the old name until their next write, and the node logs a warning"}
       - {limit: netio/admin/game.ImportObjectsMax, hit: INVALID_ARGUMENT}
+      - {limit: netio/admin/game/sheet.ColumnsMax, hit: INVALID_ARGUMENT}
+      - {limit: netio/admin/game/sheet.CellsMax, hit: INVALID_ARGUMENT}
       - {limit: grid/gift.UsersMax, hit: INVALID_ARGUMENT}
       - {limit: grid/gift.ActiveMax, hit: RESOURCE_EXHAUSTED}
       - {limit: grid/gift.ListedMax, hit: RESOURCE_EXHAUSTED}

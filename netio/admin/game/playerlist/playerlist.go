@@ -7,15 +7,13 @@ package playerlist
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
-	"io"
 	"regexp"
-	"slices"
 	"strings"
 	"unicode"
 
 	"github.com/google/uuid"
+	"golang.org/x/text/unicode/norm"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/netio/admin/game/sheet"
@@ -25,91 +23,111 @@ import (
 type List struct {
 	Column string // the heading of the column that was read, or "column 1"
 	Rows   []Row
+	// Above holds the lines above the heading of a single column of usernames.
+	Above []string
 }
 
-// Row names one player. It has neither an ID nor a Name if its cell is invalid.
+// Row names one player. It has neither an ID nor Names if its cell is invalid.
 type Row struct {
 	Line int
-	Text string // the cell, or the whole row if the cell is empty
-	ID   grid.ID
-	Name string
+	Text string  // the cell, or another one if it is empty
+	ID   grid.ID // if the row also has Names, it may be a username that looks like an id
+
+	named bool
+	rival string // another reading of a cell whose quotes, spaces or separators are in doubt
 }
 
-type line struct {
-	number int
-	cells  []string
-}
+// cellBytesMax is more than any name, id or heading needs. Longer cells are not examined.
+const cellBytesMax = 1 << 10
 
-func (l *line) cell(i int) string {
-	if i < len(l.cells) {
-		return l.cells[i]
+// An export puts an apostrophe before text that a spreadsheet would run or convert.
+var escaped = regexp.MustCompile(`(?i)((?:^|;)[\pZ\pC"]*)'([\pZ\pC]*[=+\-@＝＋－＠])|` +
+	`^'(true|false|` + datePart + `*\d` + datePart + `*)$`)
+
+const datePart = `(?:[\d\s.,:/%$€()e+-]|[ap]m|` +
+	`(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]{0,6})`
+
+func unescape(text string) string {
+	if !strings.Contains(text, "'") {
+		return text
 	}
-	return ""
+	return escaped.ReplaceAllString(text, "$1$2$3")
 }
 
-// Parse reads a file of at most the given number of players.
+// Names returns the usernames that a row can mean. The similar ones apply only if no player has an
+// exact one. The row is ambiguous if several players match.
+func (r *Row) Names() (exact, similar []string) {
+	if !r.named {
+		return nil, nil
+	}
+	plain := unescape(trim(r.Text))
+	return []string{r.Text, unescape(r.Text), cmp.Or(r.rival, r.Text)}, []string{
+		strings.Trim(r.Text, " \t"), trim(r.Text), plain, norm.NFC.String(plain)}
+}
+
+func trim(text string) string {
+	return strings.TrimFunc(text,
+		func(r rune) bool { return unicode.IsSpace(r) || unicode.Is(unicode.Cf, r) })
+}
+
+// textAt returns the beginning of a cell, or "" if the row is too short.
+func textAt(cells []string, i int) string {
+	if i >= len(cells) {
+		return ""
+	}
+	return sheet.Unquote(cells[i][:min(len(cells[i]), cellBytesMax)])
+}
+
+// Parse reads a file of at most the given number of players. It takes ownership of file.
 func Parse(file []byte, rowsMax int) (l List, _ error) {
-	const headingLinesMax = 20
 	text, err := sheet.Decode(file)
 	if err != nil {
 		return l, err
 	}
-	lines, err := split(text, rowsMax+headingLinesMax)
+	c, err := findColumn(sheet.NewReader(text))
 	if err != nil {
 		return l, err
 	}
-	c, err := findColumn(lines)
-	if err != nil {
-		return l, err
-	}
-	if l.Column = fmt.Sprintf("column %d", c.index+1); c.first > 0 {
-		l.Column = cmp.Or(lines[c.first-1].cell(c.index), l.Column)
-	}
-	for _, x := range lines[c.first:] {
-		if c.names && len(lines[c.first-1].cells) == 1 && strings.Join(x.cells[1:], "") != "" {
-			return l, fmt.Errorf("line %d has several names: put one player on each line", x.number)
+	l.Column = cmp.Or(trim(textAt(c.heading, c.index)), fmt.Sprintf("column %d", c.index+1))
+	single, in := c.names && len(c.heading) == 1, sheet.NewReader(text)
+	for len(l.Rows) <= rowsMax && in.Next() {
+		switch {
+		case c.names && c.index > 0 && in.Line > c.line &&
+			strings.Join(in.Cells[min(len(in.Cells), len(c.heading)):], "") != "":
+			return l, fmt.Errorf("line %d has more cells than the heading: put quotes around "+
+				"text that contains %q", in.Line, in.Separator)
+		case in.Line > c.line:
+			l.Rows = append(l.Rows, c.read(in))
+		case single && in.Line == c.line:
+			in.Separator = "" // a name can contain any separator
+		case single:
+			l.Above = append(l.Above, textAt(in.Cells, 0))
 		}
-		r := Row{Line: x.number, Text: cmp.Or(x.cell(c.index), strings.Join(x.cells, " "))}
-		if c.names {
-			r.Name = x.cell(c.index)
-		} else {
-			r.ID = idOf(x.cell(c.index))
-		}
-		l.Rows = append(l.Rows, r)
 	}
-	if len(l.Rows) == 0 || len(l.Rows) > rowsMax {
+	if in.Err == nil && (len(l.Rows) == 0 || len(l.Rows) > rowsMax) {
 		return l, fmt.Errorf("it must name 1 to %d players", rowsMax)
 	}
-	return l, nil
+	return l, in.Err
 }
 
-// split returns the lines that are not empty.
-func split(text string, linesMax int) (lines []line, _ error) {
-	r := sheet.NewReader(text)
-	r.FieldsPerRecord = -1
-	for len(lines) <= linesMax {
-		cells, err := r.Read()
-		if err == io.EOF {
-			break
-		} else if err != nil { // a stray quote would swallow the following rows
-			return nil, err
-		}
-		number, _ := r.FieldPos(0)
-		for i, cell := range cells {
-			// The console's export puts an apostrophe before text that looks like a number.
-			cells[i] = strings.TrimPrefix(strings.TrimFunc(cell, func(r rune) bool {
-				return unicode.IsSpace(r) || unicode.Is(unicode.Cf, r)
-			}), "'")
-		}
-		if strings.Join(cells, "") != "" {
-			lines = append(lines, line{number, cells})
-		}
+func (c *column) read(in *sheet.Reader) Row {
+	text := textAt(in.Cells, c.index)
+	r := Row{Line: in.Line, Text: text, ID: idOf(text), named: c.names && text != ""}
+	switch extra := len(in.Cells) - len(c.heading); {
+	case !r.named:
+		r.Text = cmp.Or(text, textAt(in.Cells, 0), textAt(in.Cells, 1))
+	case extra > 0:
+		r.rival = strings.Join(in.Cells[c.index:][:1+extra], in.Separator)
+	case strings.Trim(c.heading[c.index], " ") != c.heading[c.index]: // the file pads its cells
+		r.rival = strings.Trim(text, " ")
+	case c.heading[c.index][0] != '"': // the quotes may be part of the name
+		r.rival = in.Cells[c.index]
 	}
-	return lines, nil
+	return r
 }
 
 func idOf(cell string) grid.ID {
-	id, err := uuid.Parse(strings.Trim(cell, `="'`)) // a spreadsheet may write text as ="text"
+	id, err := uuid.Parse(trim(strings.Trim(trim(cell), `="'`))) // a spreadsheet may write ="text"
 	if err != nil {
 		return grid.ID{}
 	}
@@ -118,8 +136,10 @@ func idOf(cell string) grid.ID {
 
 // column locates the players in a file.
 type column struct {
-	index, first int // first is the index of the first line with a player
-	names        bool
+	index   int
+	line    int      // the last line before the players
+	heading []string // the cells of that line
+	names   bool
 }
 
 var (
@@ -129,31 +149,34 @@ var (
 	damagedID = regexp.MustCompile(`(?i)^[0-9a-f]{6}.*-`)
 )
 
-func findColumn(lines []line) (c column, _ error) {
+// findColumn uses the first heading, because a later one is a player's name.
+func findColumn(in *sheet.Reader) (c column, _ error) {
+	const titleLinesMax = 100
 	isID := func(cell string) bool { return idOf(cell) != grid.ID{} }
-	first := slices.IndexFunc(lines,
-		func(l line) bool { return slices.ContainsFunc(l.cells, isID) })
-	headings := lines
-	if first >= 0 {
-		headings = lines[:first]
-	}
-	for _, heading := range []*regexp.Regexp{idHeading, nameHeading} {
-		for i, l := range headings {
-			if at := slices.IndexFunc(l.cells, heading.MatchString); at >= 0 {
-				return column{at, i + 1, heading == nameHeading}, nil
+	find := func(from int, matches func(string) bool) int {
+		for i := from; i < len(in.Cells); i++ {
+			if text := trim(textAt(in.Cells, i)); text != "" && matches(text) {
+				return i
 			}
 		}
+		return -1
 	}
-	if first < 0 {
-		return c, errors.New(`it has no user ids, and no column with the heading "username"`)
+	for n, damaged := 0, false; n < titleLinesMax && in.Next(); n++ {
+		if c.index = find(0, isID); c.index >= 0 && find(c.index+1, isID) >= 0 {
+			return c, fmt.Errorf(`line %d has several ids: give the players' column the heading `+
+				`"user id", and put one player on each line`, in.Line)
+		} else if c.index >= 0 {
+			return c, nil
+		}
+		for _, heading := range []*regexp.Regexp{idHeading, nameHeading} {
+			if at := find(0, heading.MatchString); at >= 0 {
+				return column{at, in.Line, in.Cells, heading == nameHeading}, nil
+			}
+		}
+		if damaged = damaged || find(0, damagedID.MatchString) >= 0; !damaged {
+			c.line, c.heading = in.Line, append(c.heading[:0], in.Cells...)
+		}
 	}
-	c = column{index: slices.IndexFunc(lines[first].cells, isID), first: first}
-	if slices.ContainsFunc(lines[first].cells[c.index+1:], isID) {
-		return c, fmt.Errorf(`line %d has several ids: give the players' column the heading `+
-			`"user id", and put one player on each line`, lines[first].number)
-	}
-	for c.first > 0 && damagedID.MatchString(lines[c.first-1].cell(c.index)) {
-		c.first--
-	}
-	return c, nil
+	return c, cmp.Or(in.Err, fmt.Errorf(`it has no user ids, and no column with the heading `+
+		`"username", in its first %d lines`, titleLinesMax))
 }

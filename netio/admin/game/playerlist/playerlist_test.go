@@ -2,6 +2,8 @@ package playerlist
 
 import (
 	"fmt"
+	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"unicode/utf16"
@@ -29,9 +31,9 @@ func read(file string) string {
 	}
 	var rows []string
 	for _, r := range l.Rows {
-		switch {
-		case r.Name != "":
-			rows = append(rows, r.Name)
+		switch exact, _ := r.Names(); {
+		case exact != nil:
+			rows = append(rows, strings.Join(slices.Compact(slices.Sorted(slices.Values(exact))), " or "))
 		case r.ID == grid.ID{}:
 			rows = append(rows, fmt.Sprint("invalid line ", r.Line))
 		default:
@@ -50,21 +52,43 @@ func TestParse(t *testing.T) {
 		"Order,User ID\n$B,\"$A\"\n$A,'$B":             "A,B",
 		"{" + strings.ToUpper(ann) + "}":               "A",
 		inUTF16("id\tx\r\n" + ann + "\t1\r\n"):         "A",
-		"Username;Score\nZo\xeb;1,5\n'007;2":           "Zoë,007",
+		"Username;Score\nZo\xeb;1,5\n'007;2":           "Zoë,'007 or 007",
 		"username\n$A\n":                               ann,
 		ann[:30] + "\n$A\nann\n":                       "invalid line 1,A,invalid line 3",
 		"name,user_id\nAnn,$A\nBob,\n":                 "A,invalid line 3",
 		"$A,$B":                                        "error: line 1 has several ids",
-		"username\nann,bob":                            "error: line 2 has several names",
+		"n,username\n1,ann,bob":                        "error: line 2 has more cells",
+		"username\n'kim\nlee|\n[a|b]c":                 "'kim,lee|,[a|b]c",
+		"username\nann\nPlayerID\nUsername":            "ann,PlayerID,Username",
+		"username\na\"b\n\"c\"\n\u200b":                "a\"b,\"c\" or c,\u200b",
+		"\"username\"\n\"'=a;'+b\"\n\"'kim2\"":         "'=a;'+b or =a;+b,'kim2",
+		"n, username\n1, kim":                          " kim or kim",
+		"n|username\n1|lee|":                           "lee or lee|",
 		"ann\nbob":                                     "error: it has no user ids",
 		"user id\n":                                    "error: it must name 1 to 3",
 		"$A\n$A\n$A\n$A":                               "error: it must name 1 to 3",
-		"$A,\"x\n$B,y\n":                               "error: record on line 1",
+		"$A,\"x\n$B,y\n":                               "error: line 1 has a stray",
 		"PK\x03\x04\x14":                               "error: it is a workbook",
 		"\x89PNG\x00\x00":                              "error: it is not text",
 	} {
 		if got := read(file); got != want && !(strings.HasPrefix(want, "error") && strings.HasPrefix(got, want)) {
 			t.Errorf("%q gives %q, want %q", file, got, want)
+		}
+	}
+}
+
+func TestLargeFilesTakeLittleMemory(t *testing.T) {
+	const size = 11 << 20
+	for part, want := range map[string]string{
+		",": "16384 columns", "\r\n,,,,,,,,,,,,,,,,,,,": "10000000 cells", "\na": "1 to 1000 players", "a": "<nil>",
+	} {
+		file := []byte("username,n\n" + strings.Repeat(part, size/len(part)))
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		_, err := Parse(file, 1000)
+		runtime.ReadMemStats(&after)
+		if used := after.TotalAlloc - before.TotalAlloc; used > size || !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%q allocates %d bytes, and gives %v", part, used, err)
 		}
 	}
 }

@@ -4,7 +4,6 @@ package sheet
 import (
 	"bytes"
 	"cmp"
-	"encoding/csv"
 	"errors"
 	"fmt"
 	"regexp"
@@ -15,22 +14,35 @@ import (
 	"golang.org/x/text/encoding/charmap"
 	utf "golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
+
+	"github.com/thronggrid/throng/grid/pack"
 )
 
-// Decode converts UTF-16 with a byte order mark, or else Windows-1252, to UTF-8.
+// Decode converts UTF-16 with a byte order mark, or else Windows-1252, to UTF-8. It takes
+// ownership of file.
 func Decode(file []byte) (string, error) {
 	if bytes.HasPrefix(file, []byte("PK\x03\x04")) || bytes.HasPrefix(file, []byte("\xd0\xcf")) {
 		return "", errors.New("it is a workbook: save the sheet as CSV")
 	}
-	fallback := charmap.Windows1252.NewDecoder()
+	var err error
 	if utf8.Valid(file) {
-		fallback = utf.UTF8.NewDecoder()
+		file = bytes.TrimPrefix(file, []byte("\ufeff"))
+	} else {
+		file, _, err = transform.Bytes(utf.BOMOverride(charmap.Windows1252.NewDecoder()), file)
 	}
-	b, _, err := transform.Bytes(utf.BOMOverride(fallback), file)
-	if err != nil || bytes.IndexByte(b, 0) >= 0 {
+	if err != nil || bytes.IndexByte(file, 0) >= 0 {
 		return "", errors.New("it is not text: save it as CSV in UTF-8")
 	}
-	return strings.NewReplacer("\r\n", "\n", "\r", "\n", "\x1a", "").Replace(string(b)), nil
+	text, previous := file[:0], byte(0)
+	for _, b := range file { // in place, because the file may be large
+		if b == '\r' {
+			text = append(text, '\n')
+		} else if b != '\x1a' && (b != '\n' || previous != '\r') {
+			text = append(text, b)
+		}
+		previous = b
+	}
+	return pack.View(text), nil
 }
 
 // CheckUnicode refuses a file whose encoding Decode would have to guess.
@@ -47,15 +59,73 @@ func CheckUnicode(file []byte) error {
 	return nil
 }
 
+// The limits on an uploaded table. Empty cells count too.
+const (
+	ColumnsMax = 1 << 14    // cells in one row of an uploaded table
+	CellsMax   = 10_000_000 // cells in an uploaded table
+)
+
+// Reader reads a table row by row. Unlike encoding/csv, it limits the number of cells, and provides
+// them as they were written.
+type Reader struct {
+	Separator string
+	Line      int      // where the row begins
+	Cells     []string // valid until the next row; Unquote decodes them
+	Err       error
+
+	rest         string
+	lines, cells int // read so far
+}
+
 // NewReader returns a reader that has detected the text's separator.
-func NewReader(text string) *csv.Reader {
-	comma := separatorOf(text)
+func NewReader(text string) *Reader {
 	if len(text) > 5 && strings.EqualFold(text[:4], "sep=") && text[5] == '\n' {
-		comma, text = rune(text[4]), text[5:] // the empty line keeps the line numbers
+		return &Reader{Separator: text[4:5], rest: text[5:]}
 	}
-	r := csv.NewReader(strings.NewReader(text))
-	r.Comma, r.TrimLeadingSpace = comma, comma != '\t'
-	return r
+	return &Reader{Separator: string(separatorOf(text)), rest: text}
+}
+
+// Next reads the next row that is not blank. It returns false at the end, or after setting Err.
+func (r *Reader) Next() bool {
+	ends, blank := r.Separator+"\n", true
+	for blank && r.rest != "" && r.Err == nil {
+		r.lines++
+		r.Line, r.Cells = r.lines, r.Cells[:0]
+		for more := true; more && r.Err == nil; {
+			cell := r.rest[:r.cellEnd(ends)]
+			more = len(cell) < len(r.rest) && r.rest[len(cell)] != '\n'
+			r.Cells, r.rest = append(r.Cells, cell), r.rest[min(len(cell)+1, len(r.rest)):]
+			r.lines += strings.Count(cell, "\n")
+			blank = blank && strings.TrimSpace(Unquote(cell)) == ""
+			if r.cells++; len(r.Cells) > ColumnsMax || r.cells > CellsMax {
+				r.Err = fmt.Errorf("line %d exceeds the limit of %d columns or %d cells: "+
+					"delete the unused ones", r.Line, ColumnsMax, CellsMax)
+			}
+		}
+	}
+	return !blank && r.Err == nil
+}
+
+func (r *Reader) cellEnd(ends string) int {
+	after := strings.TrimLeft(r.rest, " ")
+	for closed := false; strings.HasPrefix(after, `"`); {
+		_, after, closed = strings.Cut(after[1:], `"`)
+		if !closed || after != "" && after[0] != '"' && !strings.Contains(ends, after[:1]) {
+			r.Err = fmt.Errorf("line %d has a stray or missing quote", r.Line)
+		}
+	}
+	if i := strings.IndexAny(after, ends); i >= 0 {
+		return len(r.rest) - len(after) + i
+	}
+	return len(r.rest)
+}
+
+// Unquote returns the text of a cell.
+func Unquote(cell string) string {
+	if text := strings.TrimLeft(cell, " "); len(text) > 1 && text[0] == '"' {
+		return strings.ReplaceAll(text[1:len(text)-1], `""`, `"`)
+	}
+	return cell
 }
 
 var quoted = regexp.MustCompile(`"[^"]*"`)

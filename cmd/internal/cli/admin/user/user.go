@@ -88,11 +88,14 @@ const (
 func (o *command) find(cmd *cobra.Command, text string) (*account.FindReply, error) {
 	r := requestOf(text)
 	found, err := o.ask(cmd, r)
-	if r.Name == "" && !strings.HasPrefix(text, byID) {
-		// A player can choose a username that looks like another player's id.
-		named, _ := o.ask(cmd, &account.FindRequest{Name: text})
+	if r.Name != text && !strings.HasPrefix(text, byID) {
+		// A player can choose a username that looks like another player's id, or like name:NAME.
+		named, unread := o.ask(cmd, &account.FindRequest{Name: text})
 		if named != nil && (found == nil || named.User != found.User) {
 			return nil, ambiguousPlayer(text, named, found)
+		} else if code := fault.CodeOf(unread); unread != nil && code != fault.NotFound &&
+			code != fault.InvalidArgument {
+			return nil, unread
 		}
 	}
 	if o.leftovers && r.User != (grid.ID{}) && fault.CodeOf(err) == fault.NotFound {
@@ -129,7 +132,7 @@ func requestOf(text string) *account.FindRequest {
 	if name, is := strings.CutPrefix(text, byName); is && name != "" {
 		return &account.FindRequest{Name: name}
 	}
-	if user, err := grid.ParseID(strings.TrimPrefix(text, byID)); err == nil {
+	if user, err := grid.ParseID(strings.ToLower(strings.TrimPrefix(text, byID))); err == nil {
 		return &account.FindRequest{User: user}
 	}
 	provider, id, is := strings.Cut(text, ":")
