@@ -85,6 +85,7 @@ var commands = grid.Handlers[*Accounts]{
 	KindRemoveIdentity: changing((*Accounts).removeIdentity),
 	KindEndLogins:      changing((*Accounts).logout),
 	KindSetBanned:      changing((*Accounts).setBanned),
+	kindSanction:       grid.Action((*Accounts).sanction),
 	KindSetShadowed:    changing((*Accounts).setShadowed),
 	KindRemove:         changing((*Accounts).delete),
 	KindSpend:          grid.Action((*Accounts).spend),

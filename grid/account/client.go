@@ -186,13 +186,18 @@ func (c *Client) Delete(ctx context.Context, user grid.ID) error {
 // r.handle. Then it sends the user's slot a command of the given kind, which uses the reservation.
 // It returns the reply to that command.
 func (c *Client) reserve(ctx context.Context, kind grid.Kind, r *body) ([]byte, error) {
-	held, err := call.Reply[holdReply](
-		c.Calls.Command(ctx, r.handle.slot(), KindHold, r.append(nil)))
-	if err != nil {
+	if err := c.hold(ctx, r); err != nil {
 		return nil, err
 	}
-	r.until = held.until
 	return c.command(ctx, kind, r)
+}
+
+// hold reserves r.handle, and sets r.until to the reservation's expiry.
+func (c *Client) hold(ctx context.Context, r *body) error {
+	held, err := call.Reply[holdReply](
+		c.Calls.Command(ctx, r.handle.slot(), KindHold, r.append(nil)))
+	r.until = held.until
+	return err
 }
 
 // command sends a command to the user's slot.

@@ -693,6 +693,73 @@ func (holdReply) Codec() pack.Codec[holdReply] {
 	}
 }
 
+// append appends r to b as a msgpack array.
+func (r *sanctionCommand) append(b []byte) []byte {
+	n := 10
+	if len(r.body.text) > 0 {
+		n = 11
+	}
+	b = pack.AppendArray(b, n)
+	b = pack.AppendBytes(b, r.id[:])
+	b = pack.AppendUint(b, uint64(r.kind))
+	b = pack.AppendBool(b, r.shorten)
+	b = pack.AppendBytes(b, r.body.user[:])
+	b = pack.AppendBytes(b, []byte(r.body.handle))
+	b = pack.AppendInt(b, r.body.until)
+	b = pack.AppendBool(b, r.body.flag)
+	b = pack.AppendString(b, r.body.identity.Provider)
+	b = pack.AppendString(b, r.body.identity.ID)
+	b = pack.AppendBytes(b, r.body.secret)
+	if n > 10 {
+		b = pack.AppendString(b, r.body.text)
+	}
+	return b
+}
+
+// decodeSanctionCommand decodes one sanctionCommand, skipping any fields that a later version added.
+func decodeSanctionCommand(in *pack.Cursor) (r sanctionCommand, err error) {
+	more := in.Fields(10)
+	if r.id, err = grid.ReadID(in); err != nil {
+		return r, err
+	}
+	r.kind = uint16(min(in.Uint(), math.MaxUint16))
+	r.shorten = in.Bool()
+	if r.body.user, err = grid.ReadUser(in); err != nil {
+		return r, err
+	}
+	if r.body.handle, err = readHandle(in); err != nil {
+		return r, err
+	}
+	r.body.until = in.Int()
+	r.body.flag = in.Bool()
+	r.body.identity.Provider = string(in.String())
+	r.body.identity.ID = string(in.String())
+	r.body.secret = bytes.Clone(in.Bytes())
+	if more >= 1 {
+		more -= 1
+		r.body.text = string(in.String())
+	}
+	if err = in.Err(); err != nil {
+		return r, err
+	}
+	if err = r.body.validate(); err != nil {
+		return r, err
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (sanctionCommand) Codec() pack.Codec[sanctionCommand] {
+	return pack.Codec[sanctionCommand]{
+		Append: func(b []byte, r sanctionCommand) []byte { return r.append(b) },
+		Parse: func(b []byte) (r sanctionCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodeSanctionCommand(&in)
+		},
+	}
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *SearchRequest) Fields() int {
 	n := 4

@@ -23,6 +23,8 @@ var Feature = grid.Feature{
 		{Kind: KindRemoveIdentity, Name: "account.remove_identity", Write: true, Frees: true},
 		{Kind: KindEndLogins, Name: "account.end_logins", Write: true, Frees: true},
 		{Kind: KindSetBanned, Name: "account.set_banned", Write: true, Frees: true},
+		{Kind: kindSanction, Name: "account.sanction", Write: true, Frees: true, Idempotent: true,
+			Since: sanctionLevel},
 		{Kind: KindRemove, Name: "account.remove", Write: true, Frees: true},
 		{Kind: KindEndOthers, Name: "account.end_others", Write: true, Idempotent: true,
 			Enters: true},

@@ -144,6 +144,11 @@ func (s notes) add(ctx context.Context, _ *grid.Caller, r *AddRequest) (Done, er
 	return Done{}, s.Records.Update(ctx, func(tx record.Tx) error { return tx.Put(table, n.row()) })
 }
 
+// Put stores a note in another feature's transaction.
+func Put(tx record.Tx, user grid.ID, n Note) error {
+	return tx.Put(table, (&stored{user, n}).row())
+}
+
 func (s notes) list(ctx context.Context, _ *grid.Caller, r *ListRequest) (ListReply, error) {
 	page, err := tables.Scan(ctx, s.Records, table, record.Range{Index: byTime, Backward: true,
 		Prefix: []record.Value{record.UUID(r.User)}, After: r.Cursor, Limit: r.Limit})

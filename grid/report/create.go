@@ -1,8 +1,10 @@
 package report
 
 import (
+	"bytes"
 	"cmp"
 	"context"
+	"encoding/binary"
 	"fmt"
 	"slices"
 	"strconv"
@@ -158,13 +160,13 @@ func (s service) locate(
 
 // file stores a new report and opens its case.
 func (r stored) file(tx record.Tx) error {
-	from, repeated, err := r.countSender(tx)
-	if err != nil || repeated {
-		return err
-	}
 	row, err := tx.Get(cases, record.UUID(r.user))
 	f := caseFileOf(row)
 	if err != nil {
+		return err
+	}
+	from, repeated, err := r.countSender(tx, f)
+	if err != nil || repeated {
 		return err
 	} else if f.last-f.closed >= OpenMax {
 		return fault.New(fault.ResourceExhausted, "This player has already been reported.")
@@ -179,8 +181,8 @@ func (r stored) file(tx record.Tx) error {
 	return cmp.Or(err, tx.Put(cases, f.row()), tx.Put(reports, r.row()))
 }
 
-// countSender returns the reporter's recent reports including r, unless r is among them.
-func (r *stored) countSender(tx record.Tx) (from sender, repeated bool, _ error) {
+// countSender returns the reporter's recent reports including r, unless r repeats an open one.
+func (r *stored) countSender(tx record.Tx, open caseFile) (from sender, repeated bool, _ error) {
 	if r.Reporter == (grid.ID{}) {
 		return from, false, nil
 	}
@@ -190,8 +192,12 @@ func (r *stored) countSender(tx record.Tx) (from sender, repeated bool, _ error)
 	}
 	day := 24 * time.Hour.Microseconds()
 	recent := slices.DeleteFunc(from.recent, func(f filed) bool { return f.at+day <= r.Created })
-	about := grid.ClientID(r.user, fmt.Appendf(nil, "%q %q %d", r.Reason, r.Channel, r.Seq))
-	if err != nil || slices.ContainsFunc(recent, func(f filed) bool { return f.about == about }) {
+	about := r.digest()
+	binary.BigEndian.PutUint64(about[8:], open.last+1)
+	if err != nil || slices.ContainsFunc(recent, func(f filed) bool {
+		return bytes.Equal(f.about[:8], about[:8]) &&
+			binary.BigEndian.Uint64(f.about[8:]) > open.closed
+	}) {
 		return from, true, err
 	}
 	if len(recent) >= PerDayMax {
@@ -199,4 +205,15 @@ func (r *stored) countSender(tx record.Tx) (from sender, repeated bool, _ error)
 			"A player can send %d reports a day.", PerDayMax)
 	}
 	return sender{r.Reporter, r.Created + day, append(recent, filed{about, r.Created})}, false, nil
+}
+
+// digest hashes a report without the surrounding messages, which may change between two attempts.
+func (r *stored) digest() grid.ID {
+	parts := []string{r.Reason, r.Details, r.Username, r.DisplayName, r.Channel}
+	for _, m := range r.Messages {
+		if m.Seq == r.Seq {
+			parts = append(append(parts, m.Content), m.Earlier...)
+		}
+	}
+	return grid.ClientID(r.user, fmt.Appendf(nil, "%q %d", parts, r.Seq))
 }

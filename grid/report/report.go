@@ -17,8 +17,9 @@
 //	I1  A report's evidence never changes, and is deleted after KeptFor, also if the report is
 //	    still open. It outlives the accounts that it names. Only staff can read it.
 //	I2  A player can report only a message that the player can read.
-//	I3  Repeating a report within a day has no effect.
+//	I3  An acknowledged report is stored, unless an identical one of the past day is still open.
 //	I4  Closing leaves the reports open that have arrived since staff loaded the list.
+//	I5  Decide closes reports, adds the note and imposes the sanction, or does none of these.
 package report
 
 import (
@@ -155,7 +156,7 @@ type sender struct {
 }
 
 type filed struct {
-	about grid.ID // a hash of the reported player and message
+	about grid.ID // half of a hash of the report's contents, and then the report's number
 	at    int64
 }
 

@@ -39,12 +39,12 @@ func TestModel(t *testing.T) {
 		next, recent, repeated := filed{random.IntN(3), random.IntN(3), random.IntN(40), now, false}, 0, false
 		for _, f := range all {
 			if f.by == next.by && now-f.at < 24*time.Hour.Microseconds() {
-				recent, repeated = recent+1, repeated || f.about == next.about && f.reason == next.reason
+				recent, repeated = recent+1, repeated || f.about == next.about && f.reason == next.reason && !f.closed
 			}
 		}
 		user := players[next.about].User
 		_, err := call.Do(t.Context(), calls, players[next.by], report.Create,
-			&report.CreateRequest{User: user, Reason: fmt.Sprint(next.reason)})
+			&report.CreateRequest{User: user, Reason: fmt.Sprint(next.reason % 4), Details: fmt.Sprint(next.reason / 4)})
 		switch {
 		case next.by == next.about:
 			slottest.Equal(t, fault.CodeOf(err), fault.InvalidArgument)

@@ -32,18 +32,31 @@ type BanRequest struct {
 	User   route.ID  `json:"user_id" audit:"target"`
 	Until  time.Time `json:"until,omitzero" audit:"detail"` // omitted for a permanent ban
 	Reason string    `json:"reason,omitempty" audit:"detail"`
+	// Shorten allows replacing a ban that lasts longer.
+	Shorten bool `json:"shorten,omitempty" audit:"detail"`
 }
 
 func banPlayer(c *route.Call, q *BanRequest) (route.Empty, error) {
-	ban := account.BanRequest{User: grid.ID(q.User), Banned: true, Reason: q.Reason}
+	ban := account.Sanction{User: grid.ID(q.User), Reason: q.Reason, Shorten: q.Shorten}
 	if !q.Until.IsZero() {
-		ban.Until = max(q.Until.UnixMicro(), 1) // 0 would make the ban permanent
+		ban.BanUntil = max(q.Until.UnixMicro(), 1) // 0 would make the ban permanent
 	}
-	return changePlayer(c, q.User, account.Ban, &ban)
+	return impose(c, ban)
+}
+
+func impose(c *route.Call, s account.Sanction) (_ route.Empty, err error) {
+	if _, err = affected(c, route.ID(s.User)); err == nil {
+		err = s.Impose(c, services(c))
+	}
+	return route.Empty{}, err
 }
 
 func unbanPlayer(c *route.Call, q *PlayerRequest) (route.Empty, error) {
-	return changePlayer(c, q.User, account.Ban, &account.BanRequest{User: grid.ID(q.User)})
+	x, err := affected(c, q.User)
+	if err == nil && x.Banned { // the operation would also log out a player who is not banned
+		_, err = route.Do(c, account.Ban, &account.BanRequest{User: x.User})
+	}
+	return route.Empty{}, err
 }
 
 func setShadowed(shadowed bool) func(*route.Call, *PlayerRequest) (route.Empty, error) {
@@ -58,11 +71,16 @@ type MuteRequest struct {
 	User    route.ID `json:"user_id" audit:"target"`
 	Seconds *int     `json:"seconds" audit:"detail"` // 0 lifts the mute
 	Reason  string   `json:"reason,omitempty" audit:"detail"`
+	// Shorten allows replacing a mute that lasts longer.
+	Shorten bool `json:"shorten,omitempty" audit:"detail"`
 }
 
 func mutePlayer(c *route.Call, q *MuteRequest) (route.Empty, error) {
 	if q.Seconds == nil {
 		return route.Empty{}, invalid("seconds is required")
+	} else if *q.Seconds > 0 {
+		return impose(c, account.Sanction{User: grid.ID(q.User), MuteSeconds: int64(*q.Seconds),
+			Reason: q.Reason, Shorten: q.Shorten})
 	}
 	return changePlayer(c, q.User, account.Mute,
 		&account.MuteRequest{User: grid.ID(q.User), Seconds: int64(*q.Seconds), Reason: q.Reason})

@@ -6,6 +6,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/admin/route"
 )
@@ -45,6 +46,11 @@ func timeOf(micros int64) time.Time {
 }
 
 func accounts(c *route.Call) *account.Client { return &account.Client{Calls: c.Calls} }
+
+func services(c *route.Call) *grid.Services {
+	return &grid.Services{Calls: c.Calls, Records: c.Records, Gateways: c.Gateways,
+		Clock: clock.Real(), FeatureLevel: c.Level}
+}
 
 // usernames returns the current usernames of users. It omits ids that have no account.
 func usernames(c *route.Call, users []grid.ID) (map[grid.ID]string, error) {

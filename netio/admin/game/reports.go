@@ -2,7 +2,9 @@ package game
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -36,6 +38,8 @@ type ResolveRequest struct {
 	// Username is the new name for "rename", which also clears the display name. It defaults to
 	// random letters.
 	Username string `json:"username,omitempty" audit:"detail"`
+	// Shorten allows replacing a ban or mute that lasts longer. Otherwise that one stays.
+	Shorten bool `json:"shorten,omitempty" audit:"detail"`
 }
 
 // Decision is the result of a ResolveRequest.
@@ -44,36 +48,42 @@ type Decision struct {
 	Text     string `json:"text"`     // such as "Banned"
 }
 
-// resolveReports closes the reports last, so that they stay in the queue if a step fails.
 func resolveReports(c *route.Call, q *ResolveRequest) (done Decision, _ error) {
+	s, reports := services(c), report.CloseRequest{User: grid.ID(q.User), Last: q.Last}
 	x, err := affected(c, q.User)
-	if err = cmp.Or(err, q.check(c)); err != nil {
+	if err = cmp.Or(q.check(c), err); q.Action == "dismiss" && fault.CodeOf(err) == fault.NotFound {
+		// A report can arrive while its player is being deleted.
+		return Decision{Text: "Dismissed"}, report.Decide(c, s, reports, nil, nil)
+	} else if err != nil {
 		return done, err
 	}
-	newest, err := route.Do(c, report.List, &report.ListRequest{User: x.User, Limit: 1})
-	if err != nil {
+	n := note.Note{Created: s.Clock.Micros(), Author: c.Actor.String()}
+	c.Calls.Random(n.ID[:])
+	sanction, text := q.sanction(n.ID)
+	var commands []account.Command
+	if q.Action != "dismiss" {
+		commands, err = sanction.Prepare(c, s)
+	}
+	if errors.Is(err, account.ErrLonger) {
+		commands, text = nil, "Kept the longer "+q.Action
+		c.Detail("kept_longer", true)
+	} else if err != nil {
 		return done, err
-	} else if len(newest.Reports) == 0 || newest.Reports[0].Number < q.Last {
-		return done, fault.New(fault.NotFound, "there is no report %d about this player", q.Last)
-	} else if q.Last <= newest.Closed { // or two moderators would overrule each other unawares
-		return done, fault.New(fault.FailedPrecondition,
-			"report %d is already closed: the player's notes show the decision", q.Last)
 	}
-	id := grid.ClientID(x.User, fmt.Appendf(nil, "%d %s %s", q.Last, q.Action, q.Reason))
-	done.Text, err = q.act(c, x, id)
-	if done.Username = x.Username; err == nil {
-		_, err = route.Do(c, note.Add, &note.AddRequest{User: x.User, ID: id,
-			Author: c.Actor.String(),
-			Text:   fmt.Sprintf("%s after report %d: %s", done.Text, q.Last, q.Reason)})
+	n.Text = fmt.Sprintf("%s after report %d: %s", text, q.Last, q.Reason)
+	if err := report.Decide(c, s, reports, &n, commands); err != nil {
+		return done, err
 	}
-	if err == nil {
-		_, err = route.Do(c, report.Close, &report.CloseRequest{User: x.User, Last: q.Last})
+	if sanction.Await(c, s); q.Action == "rename" && renameOnBoards(c, x.User) != nil {
+		text += ", but scores may still show an older name"
 	}
-	return done, err
+	return Decision{cmp.Or(sanction.Username, x.Username), text}, nil
 }
 
 func (q *ResolveRequest) check(c *route.Call) error {
 	switch {
+	case !slices.Contains([]string{"mute", "ban", "rename", "dismiss"}, q.Action):
+		return invalid("action must be mute, ban, rename or dismiss")
 	case q.Last == 0:
 		return invalid("last must be the number of a report")
 	case q.Seconds < 0 || q.Seconds == 0 && q.Action == "mute":
@@ -86,36 +96,22 @@ func (q *ResolveRequest) check(c *route.Call) error {
 	return grid.CheckText("reason", q.Reason)
 }
 
-// act carries out a decision and describes it. It updates x.Username.
-func (q *ResolveRequest) act(c *route.Call, x *account.Account, id grid.ID) (_ string, err error) {
+// sanction returns the decision's sanction, and describes it.
+func (q *ResolveRequest) sanction(random grid.ID) (s account.Sanction, text string) {
 	until := time.Now().Add(time.Duration(q.Seconds) * time.Second).UTC()
 	// The staff's own words stay in the note. They may name the reporter, and a player's export has
 	// the reason of a ban.
-	reason := "reported by players"
-	switch q.Action {
-	case "dismiss":
-		return "Dismissed", nil
-	case "mute":
-		_, err = route.Do(c, account.Mute,
-			&account.MuteRequest{User: x.User, Seconds: int64(q.Seconds), Reason: reason})
-		return "Muted until " + until.Format(time.RFC3339), err
-	case "ban":
-		ban, text := account.BanRequest{User: x.User, Banned: true, Reason: reason}, "Banned"
-		if q.Seconds > 0 {
-			ban.Until, text = until.UnixMicro(), "Banned until "+until.Format(time.RFC3339)
-		}
-		_, err = route.Do(c, account.Ban, &ban)
-		return text, err
-	case "rename":
-		x.Username = cmp.Or(strings.TrimSpace(q.Username), account.LettersOf(id))
-		_, err = route.Do(c, account.Rename, &account.RenameRequest{User: x.User, Name: x.Username})
-		if err == nil {
-			_, err = route.Do(c, account.DisplayName, &account.RenameRequest{User: x.User})
-		}
-		if err == nil {
-			err = renameOnBoards(c, x.User)
-		}
-		return "Renamed", err
+	s = account.Sanction{User: grid.ID(q.User), Reason: "reported by players", Shorten: q.Shorten}
+	switch text = "Banned"; {
+	case q.Action == "dismiss":
+		text = "Dismissed"
+	case q.Action == "rename":
+		text = "Renamed"
+		s.Username = cmp.Or(strings.TrimSpace(q.Username), account.LettersOf(random))
+	case q.Action == "mute":
+		s.MuteSeconds, text = int64(q.Seconds), "Muted until "+until.Format(time.RFC3339)
+	case q.Seconds > 0:
+		s.BanUntil, text = until.UnixMicro(), "Banned until "+until.Format(time.RFC3339)
 	}
-	return "", invalid("action must be mute, ban, rename or dismiss")
+	return s, text
 }

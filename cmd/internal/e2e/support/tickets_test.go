@@ -114,7 +114,7 @@ func (f fixture) reportAndMute(t *testing.T) {
 			expect(t, fault.Of(err).Reason, "chat.muted")
 		}
 	}
-	admintest.Must(t, f.staff, game.MutePlayer, &game.MuteRequest{User: troll.id, Seconds: new(1)})
+	admintest.Must(t, f.staff, game.MutePlayer, &game.MuteRequest{User: troll.id, Seconds: new(1), Shorten: true})
 	for _, r := range []*client.Room{room, second} {
 		program.Eventually(t, "the mute has ended", func() bool { return errorOf(r.Send(ctx, "sorry")) == nil })
 	}

@@ -49,6 +49,7 @@ func newResolve() *cobra.Command {
 	cmd.Flags().Uint64Var(&q.Last, "last", 0, "`number` of the last report to close")
 	cmd.Flags().StringVar(&q.Reason, "reason", "", "`note` for staff")
 	cmd.Flags().StringVar(&q.Username, "username", "", "new `name` (default random letters)")
+	cmd.Flags().BoolVar(&q.Shorten, "shorten", false, "replace a ban or mute that lasts longer")
 	length := adminclient.ExpiresIn(cmd, "`time` until the mute or ban ends, such as 12h or 7d")
 	return adminclient.NewCommand(cmd,
 		func(cmd *cobra.Command, t *adminclient.Client, args []string) (game.Decision, error) {

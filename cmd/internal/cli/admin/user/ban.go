@@ -17,7 +17,8 @@ tokens, except session tokens of the binary protocol, which last until they expi
 (session_token_life). Scores, messages and objects stay. 'throng admin user unban'
 lets the player log in again.
 
-The ban is permanent unless you set --expires-in. It replaces any earlier ban.`
+The ban is permanent unless you set --expires-in. It replaces an earlier ban, but
+a longer one only with --shorten.`
 
 func newBan() *cobra.Command {
 	var o command
@@ -26,8 +27,10 @@ func newBan() *cobra.Command {
 			"  throng admin user ban 8f2a8b2f-9989-5439-aa68-fd8aed9ae1c1"}
 	reason := cmd.Flags().String("reason", "", "`note` for staff, which the game does not show")
 	length := adminclient.ExpiresIn(cmd, "`time` until the ban ends, such as 12h or 7d")
+	shorten := cmd.Flags().Bool("shorten", false, "replace a ban that lasts longer")
 	o.setUp(cmd, func(cmd *cobra.Command, who *account.FindReply) error {
-		q, done := game.BanRequest{User: route.ID(who.User), Reason: *reason}, "is banned"
+		q := game.BanRequest{User: route.ID(who.User), Reason: *reason, Shorten: *shorten}
+		done := "is banned"
 		who.Banned, who.BanReason, who.BanUntil = true, *reason, 0
 		if cmd.Flags().Changed("expires-in") {
 			if *length < time.Second {
@@ -90,7 +93,8 @@ func newShadow() *cobra.Command {
 }
 
 const muteHelp = `Stop a player from sending and editing chat messages for a while. The mute
-applies immediately, and replaces any earlier one.`
+applies immediately. It replaces an earlier mute, but a longer one only with
+--shorten.`
 
 func newMute() *cobra.Command {
 	var o command
@@ -101,12 +105,14 @@ func newMute() *cobra.Command {
 	reason := cmd.Flags().String("reason", "", "`note` for staff, which the game does not show")
 	length := adminclient.ExpiresIn(cmd, "`time` until the mute ends, such as 12h or 7d")
 	lift := cmd.Flags().Bool("lift", false, "lift the mute")
+	shorten := cmd.Flags().Bool("shorten", false, "replace a mute that lasts longer")
 	o.setUp(cmd, func(cmd *cobra.Command, who *account.FindReply) error {
 		if *lift == (*length >= time.Second) {
 			return exit.Usagef("give either --lift or an --expires-in of at least 1s")
 		}
 		_, err := adminclient.Send(cmd.Context(), &o.Client, game.MutePlayer, &game.MuteRequest{
-			User: route.ID(who.User), Seconds: new(int(length.Seconds())), Reason: *reason})
+			User: route.ID(who.User), Seconds: new(int(length.Seconds())), Reason: *reason,
+			Shorten: *shorten})
 		if err != nil {
 			return err
 		} else if who.MutedUntil = 0; *lift {
