@@ -179,3 +179,23 @@ func (s service) stop(ctx context.Context, _ *grid.Caller, r *StopRequest) (g Gi
 	})
 	return g, err
 }
+
+// Waiting reports whether a gift is still being delivered, and returns the players on its list.
+func Waiting(
+	ctx context.Context, s *grid.Services, name string,
+) (active bool, users []grid.ID, err error) {
+	var l list
+	err = s.Records.View(ctx, func(v record.Reader) error {
+		g, err := v.Get(gifts, record.String(name))
+		row, unread := v.Get(lists, record.String(name))
+		active = giftOf(g).Ends > s.Clock.Micros()
+		if err = cmp.Or(err, unread); err == nil {
+			l, err = parseList(row)
+		}
+		return err
+	})
+	for id := range slices.Chunk(l.users, len(grid.ID{})) {
+		users = append(users, grid.ID(id))
+	}
+	return active, users, err
+}

@@ -141,7 +141,13 @@ func (s notes) add(ctx context.Context, _ *grid.Caller, r *AddRequest) (Done, er
 	if n.ID == (grid.ID{}) {
 		s.Calls.Random(n.ID[:])
 	}
-	return Done{}, s.Records.Update(ctx, func(tx record.Tx) error { return tx.Put(table, n.row()) })
+	return Done{}, s.Records.Update(ctx, func(tx record.Tx) error {
+		row, err := tx.Get(table, n.key()...)
+		if was, _ := parseStored(row); err != nil || was.Text == n.Text && was.Author == n.Author {
+			return err
+		}
+		return tx.Put(table, n.row())
+	})
 }
 
 // Put stores a note in another feature's transaction.

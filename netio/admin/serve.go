@@ -10,6 +10,7 @@ import (
 
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/admin/access"
+	"github.com/thronggrid/throng/netio/admin/game"
 	"github.com/thronggrid/throng/netio/admin/route"
 	"github.com/thronggrid/throng/netio/credential"
 )
@@ -40,7 +41,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithTimeout(r.Context(), timeout)
 	defer cancel()
 	c := s.options.Guard.newCall(ctx, r, to.Name)
-	c.Writer, c.Services = w, append(c.Services, s)
+	c.Writer, c.Services, c.Observe = w, append(c.Services, s), game.Observe
 	var reply any
 	err := s.admit(c, to)
 	if c.Actor.Kind != "" && c.Actor.Kind != route.ByToken {

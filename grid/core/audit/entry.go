@@ -42,11 +42,12 @@ const (
 	Logins                 // logins, changes to the caller's own account, and audited reads
 	Refusals               // refused requests of identified callers
 	Anonymous              // refused requests of unidentified callers
+	Lists                  // copies of changes, which hold their Players
 	classes
 )
 
 // classBytes holds the size limit of each class. Changing it needs a new feature level.
-var classBytes = [classes]int64{32 << 20, 8 << 20, 4 << 20, 2 << 20, 1 << 20}
+var classBytes = [classes]int64{32 << 20, 8 << 20, 4 << 20, 2 << 20, 1 << 20, 32 << 20}
 
 // Entry records one action.
 type Entry struct {
@@ -60,6 +61,9 @@ type Entry struct {
 	Details string    `json:"details"`
 	Result  string    `json:"result"`
 	Error   string    `json:"error"`
+	// Players holds the 16-byte ids of further players that the action concerns. A search for one
+	// of them finds the entry.
+	Players string `json:"-"`
 }
 
 // Recorded is the event that a node publishes for each finished action.
@@ -87,14 +91,22 @@ func (e *Entry) Truncate() {
 	}
 }
 
-// entryFields is the length of an encoded entry: [class, id, time, texts...].
+// entryFields is the length of an encoded entry: [class, id, time, texts...]. The class Lists
+// adds the players.
 const entryFields = 11
 
 func appendEntry(b []byte, class Class, e *Entry) []byte {
-	b = pack.AppendUint(pack.AppendArray(b, entryFields), uint64(class))
+	count := entryFields
+	if class == Lists {
+		count++
+	}
+	b = pack.AppendUint(pack.AppendArray(b, count), uint64(class))
 	b = pack.AppendInt(pack.AppendString(b, e.ID), e.Time.UnixMicro())
 	for _, text := range e.Texts() {
 		b = pack.AppendString(b, *text)
+	}
+	if class == Lists {
+		b = pack.AppendBytes(b, []byte(e.Players))
 	}
 	return b
 }
@@ -108,10 +120,13 @@ func decodeEntry(b []byte) (_ Class, e Entry, err error) {
 	for _, text := range e.Texts() {
 		*text = pack.View(in.String())
 	}
+	if class == uint64(Lists) && more > 0 {
+		e.Players, more = pack.View(in.Bytes()), more-1
+	}
 	if err = cmp.Or(in.End(more), in.Done()); err != nil {
 		return 0, e, err
 	}
-	if class >= uint64(classes) || e.ID == "" || len(b) > entryFields*FieldBytesMax {
+	if class >= uint64(classes) || e.ID == "" || len(b)-len(e.Players) > entryFields*FieldBytesMax {
 		return 0, e, fault.New(fault.InvalidArgument, "invalid audit entry")
 	}
 	return Class(class), e, nil

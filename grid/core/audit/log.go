@@ -8,6 +8,7 @@ import (
 	"github.com/tidwall/btree"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/staff"
 	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/fault"
@@ -38,8 +39,11 @@ var Feature = grid.Feature{
 
 // Store adds an entry to the log, or replaces the entry with the same id if its result is Unknown.
 func Store(ctx context.Context, calls grid.Calls, class Class, e *Entry) error {
-	_, err := calls.Repeat(ctx, staff.Home(), kindStore, appendEntry(nil, class, e))
-	return err
+	parts := e.parts(class)
+	return call.Each(len(parts), func(i int) error {
+		_, err := calls.Repeat(ctx, staff.Home(), kindStore, parts[i])
+		return err
+	})
 }
 
 // log is the slot's state. Encoded entries are immutable, and were validated when they were added.

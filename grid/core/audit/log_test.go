@@ -3,9 +3,11 @@ package audit
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 	"unicode/utf8"
@@ -21,9 +23,12 @@ type local struct {
 	grid.Calls
 	log     *log
 	queries int
+	mu      sync.Mutex
 }
 
 func (l *local) Repeat(_ context.Context, _ grid.Slot, kind grid.Kind, body []byte) ([]byte, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
 	return l.log.Apply(nil, kind, body, nil)
 }
 
@@ -97,6 +102,27 @@ func TestFloodEvictsOnlyItsOwnClass(t *testing.T) {
 	found, next, err := Search(t.Context(), l, Query{Text: "cheater", Limit: 10})
 	if len(found) != 1 || next != "" || err != nil || l.queries < 2 {
 		t.Errorf("found %v with cursor %q in %d queries: %v", found, next, l.queries, err)
+	}
+}
+
+func TestListedPlayersAreFoundOnce(t *testing.T) {
+	var users []grid.ID
+	for i := range 2*partPlayers + 9 {
+		users = append(users, grid.UserID("test", fmt.Sprint(i)))
+	}
+	l := &local{log: &log{}}
+	for _, result := range []string{Unknown, OK} {
+		e := entryAt(1, "prize/"+users[1].String(), result)
+		e.SetPlayers(users[1:])
+		Store(t.Context(), l, Changes, e)
+	}
+	l.log, _ = decodeLog(pack.NewDecoder(snapshot(l.log)))
+	for i, user := range append(users[:200], grid.ID{}) {
+		text := strings.TrimPrefix(user.String(), grid.ID{}.String()) + " prize"
+		found, _, err := Search(t.Context(), l, Query{Text: text, Limit: 9})
+		if err != nil || len(found) != min(i, 1) || i > 0 && found[0].Result != OK {
+			t.Fatalf("%s: found %v: %v", text, found, err)
+		}
 	}
 }
 

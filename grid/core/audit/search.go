@@ -75,18 +75,23 @@ func (l *log) search(q *Query) (found [][]byte, next string) {
 		if id == q.Before || id < q.From {
 			return id >= q.From
 		}
-		_, e, _ := decodeEntry(encoded)
-		matches := q.matches(&e, words)
+		class, e, _ := decodeEntry(encoded)
+		matches := (class != Lists || e.narrow(words)) && q.matches(&e, words)
 		if scanned == scanMax || matches && len(found) == q.Limit {
 			next = last
 			return false
 		}
 		if scanned, last = scanned+1, id; matches {
-			found = append(found, encoded)
+			found = append(found, appendEntry(nil, class, &e))
 		}
 		return true
 	})
 	return found, next
+}
+
+// Matches reports whether an entry has the query's words, actor, action and result.
+func (q *Query) Matches(e *Entry) bool {
+	return q.matches(e, strings.Fields(strings.ToLower(q.Text)))
 }
 
 func (q *Query) matches(e *Entry, words []string) bool {

@@ -83,6 +83,9 @@ func (q *EndpointCall) authorize(c *route.Call) (m *nakama.Method, err error) {
 		err = fault.New(fault.InvalidArgument, "only a player can call %s: set user_id", m.Name)
 	default:
 		asPlayer, err = asPlayer || m.Login, c.Require(scopeOf(m))
+		if err == nil && (area(m) == "channel" || m.Name == "GetAccount") {
+			err = c.Require(route.PrivateRead) // replies are not redacted
+		}
 	}
 	if err == nil && asPlayer {
 		err = c.Require(route.PlayersImpersonate)

@@ -85,7 +85,10 @@ func sendGift(c *route.Call, q *GiftRequest) (GiftPreview, error) {
 	case !q.Everyone && p.Players == 0:
 		err = invalid("none of the listed players has an account")
 	default:
-		err = q.send(c, users, false)
+		c.Concerns(users...)
+		if err = c.BeginChange(); err == nil {
+			err = q.send(c, users, false)
+		}
 	}
 	return p, err
 }

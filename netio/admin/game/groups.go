@@ -20,7 +20,7 @@ var (
 		Doc: "Edit a group", Scope: route.SocialWrite, Changes: true,
 		BodyBytes: 8 * group.MetadataBytesMax}, updateGroup)
 	DeleteGroup = route.New(route.Spec{Name: "group.delete", Pattern: "POST /admin/groups/delete",
-		Doc: "Delete a group", Scope: route.SocialWrite, Changes: true}, deleteGroup)
+		Doc: "Delete a group", Scope: route.SocialWrite, Changes: true, Slow: true}, deleteGroup)
 
 	groupRoutes = route.List(SearchGroups, GetGroup, UpdateGroup, DeleteGroup)
 )

@@ -42,7 +42,7 @@ func linkLogin(c *route.Call, q *AddLoginRequest) (done route.Empty, _ error) {
 		return done, err
 	}
 	owner, unknown := route.Do(c, account.Find, &account.FindRequest{Identity: i})
-	if unknown == nil {
+	if unknown == nil && c.Actor.Has(route.PrivateRead) {
 		err = fault.New(fault.AlreadyExists, "this login belongs to %q (%v): move it from there",
 			owner.Username, owner.User)
 	}

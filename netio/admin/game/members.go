@@ -98,19 +98,28 @@ func exportGroup(c *route.Call, q *GroupRequest) error {
 		return err
 	}
 	c.Detail("group", g.Name)
+	members, err := allMembers(c, q.Group)
+	if err != nil {
+		return err
+	}
+	file := c.Attach(q.Group.String()+".json", "application/json")
+	return json.NewEncoder(file).Encode(map[string]any{"group": g, "members": members})
+}
+
+func allMembers(c *route.Call, id route.ID) ([]Membership, error) {
 	members := []Membership{}
 	for _, role := range []string{"", groupRoles[group.Banned]} {
-		r := MembersRequest{*q, MembershipPage{role, route.Page{Limit: group.PageMax}}}
+		r := MembersRequest{GroupRequest{id},
+			MembershipPage{role, route.Page{Limit: group.PageMax}}}
 		for more := true; more; more = r.Cursor != "" {
 			page, err := listMembers(c, &r)
 			if err != nil {
-				return err
+				return nil, err
 			}
 			members, r.Cursor = append(members, page.Memberships...), page.Cursor
 		}
 	}
-	file := c.Attach(q.Group.String()+".json", "application/json")
-	return json.NewEncoder(file).Encode(map[string]any{"group": g, "members": members})
+	return members, nil
 }
 
 // PlayerGroupsRequest asks for a player's groups.

@@ -138,6 +138,7 @@ func removeMessage(c *route.Call, q *MessageRequest) (done route.Empty, _ error)
 	}
 	c.Detail("sender_id", route.ID(m.Sender))
 	c.Detail("player", m.Username)
+	c.Unchanged(m.Removed)
 	return done, remove(c, key, m)
 }
 

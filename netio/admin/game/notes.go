@@ -1,6 +1,7 @@
 package game
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -39,13 +40,16 @@ func addNote(c *route.Call, q *NoteRequest) (route.Empty, error) {
 		Author: c.Actor.String(), ID: grid.ClientID(user, []byte(q.RequestID))})
 }
 
-// StaffAction is an entry of the audit log, without the actor's network address.
+// StaffAction is an entry of the audit log, without the actor's network address. Target and
+// Details are empty unless the caller may read the data that the action concerns.
 type StaffAction struct {
 	Time    time.Time `json:"time"`
 	Actor   string    `json:"actor"`
 	Action  string    `json:"action"`
 	Target  string    `json:"target"`
 	Details string    `json:"details"`
+	// Result is "ok", "unchanged" if there was nothing to do, "failed" or "unknown".
+	Result string `json:"result"`
 }
 
 // StaffActions is a page of actions, newest first. A short page need not be the last.
@@ -55,7 +59,41 @@ type StaffActions struct {
 }
 
 func playerHistory(c *route.Call, q *PlayerPageRequest) (StaffActions, error) {
-	return staffActions(c, audit.Query{Text: q.User.String()}, q.Page)
+	return staffActions(c, audit.Query{Text: q.User.String()}, q.Page,
+		func(e *audit.Entry) bool {
+			if e.Result == audit.Refused || !slices.Contains(e.IDs(), grid.ID(q.User)) {
+				return false
+			} else if !mayRead(c, e) {
+				e.Target, e.Details = "", ""
+			}
+			// A reset would confirm that an address is the player's.
+			return !strings.HasPrefix(e.Action, "console.") &&
+				(e.Action != "recovery.send_reset" || c.Actor.Has(route.PrivateRead))
+		})
+}
+
+// readScopes holds the scope that reads the data of an action, by the first word of its name.
+var readScopes = map[string]route.Scope{
+	"player": route.PlayersRead, "message": route.SocialRead, "score": route.BoardsRead,
+	"tournament": route.BoardsRead, "explorer": route.FunctionsCall,
+}
+
+// mayRead reports whether the caller could read the data in an entry through other routes.
+func mayRead(c *route.Call, e *audit.Entry) bool {
+	area, _, _ := strings.Cut(e.Action, ".")
+	if e.Action == RemoveMessages.Name {
+		area = "message"
+	}
+	i := slices.IndexFunc(c.Ops,
+		func(o grid.Op) bool { return strings.HasPrefix(o.Name, area+".") })
+	scope, listed := readScopes[area]
+	if !listed && i >= 0 && area != "bundle" { // a bundle has data of several scopes
+		data, _, _ := strings.Cut(c.Ops[i].Scope, ".")
+		scope = route.Scope(data + ".read")
+	}
+	private := area == "chat" || area == "message" && !strings.HasPrefix(e.Target, "room:")
+	return c.Actor.Has(route.AuditRead) ||
+		c.Actor.Has(scope) && (!private || c.Actor.Has(route.PrivateRead))
 }
 
 // DeletedPlayersRequest selects deletions by words such as a user id or a part of a username.
@@ -65,20 +103,31 @@ type DeletedPlayersRequest struct {
 }
 
 func deletedPlayers(c *route.Call, q *DeletedPlayersRequest) (StaffActions, error) {
-	return staffActions(c, audit.Query{Text: q.Query, Action: DeletePlayer.Name}, q.Page)
+	query := audit.Query{Text: q.Query, Action: DeletePlayer.Name, Result: audit.OK}
+	return staffActions(c, query, q.Page, func(e *audit.Entry) bool {
+		e.Address = "" // or a search would reveal it
+		return query.Matches(e)
+	})
 }
 
-func staffActions(c *route.Call, q audit.Query, p route.Page) (list StaffActions, err error) {
+// staffActions lists the entries that show accepts. That function can also redact them.
+func staffActions(
+	c *route.Call, q audit.Query, p route.Page, show func(*audit.Entry) bool,
+) (list StaffActions, err error) {
 	if err := c.CheckStaffStore(); err != nil {
 		return list, err
 	}
 	var found []audit.Entry
-	q.Result, q.Before, q.Limit = audit.OK, p.Cursor, p.Limit
+	q.Before, q.Limit = p.Cursor, p.Limit
 	found, list.Cursor, err = audit.Search(c, c.Calls, q)
 	for _, e := range found {
-		if !strings.HasPrefix(e.Action, "console.") { // only names a page that shows the player
+		unchanged := strings.HasPrefix(e.Details, route.NoChange)
+		if show(&e) {
+			if unchanged {
+				e.Result = "unchanged"
+			}
 			list.Actions = append(list.Actions,
-				StaffAction{e.Time, e.Actor, e.Action, e.Target, e.Details})
+				StaffAction{e.Time, e.Actor, e.Action, e.Target, e.Details, e.Result})
 		}
 	}
 	return list, err

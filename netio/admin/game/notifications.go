@@ -111,7 +111,13 @@ type NotifyRequest struct {
 }
 
 func sendNotification(c *route.Call, q *NotifyRequest) (route.Empty, error) {
-	return changePlayer(c, q.User, notification.Send, q.request(grid.ID(q.User)))
+	r := q.request(grid.ID(q.User))
+	if q.Persistent {
+		had, _ := route.Do(c, notification.Get,
+			&notification.GetRequest{User: r.Users[0], IDs: []grid.ID{r.Notification.ID}})
+		c.Unchanged(len(had.Notifications) > 0)
+	}
+	return changePlayer(c, q.User, notification.Send, r)
 }
 
 func broadcast(c *route.Call, q *NewNotification) (route.Empty, error) {
@@ -142,6 +148,8 @@ func editNotification(c *route.Call, q *EditNotificationRequest) (route.Empty, e
 		return route.Empty{}, cmp.Or[error](err,
 			fault.New(fault.NotFound, "the player does not have this notification"))
 	}
+	was := found.Notifications[0]
+	c.Unchanged(was.Subject == q.Subject && was.Content == q.Content)
 	return changePlayer(c, q.User, notification.Edit,
 		&notification.EditRequest{Changes: []notification.Change{change}})
 }

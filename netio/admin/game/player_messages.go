@@ -120,6 +120,7 @@ func removeMessages(c *route.Call, q *RemoveMessagesRequest) (done route.Empty, 
 		}
 		found[i] = chat.SentMessage{Key: key, Message: *m}
 	}
+	c.Unchanged(!slices.ContainsFunc(found, func(m chat.SentMessage) bool { return !m.Removed }))
 	for _, m := range found {
 		if err := remove(c, m.Key, &m.Message); err != nil {
 			return done, err

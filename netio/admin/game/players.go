@@ -91,6 +91,7 @@ func affected(c *route.Call, id route.ID) (*account.Account, error) {
 	x, err := accounts(c).Get(c, grid.ID(id))
 	if err == nil {
 		c.Detail("player", x.Username)
+		c.Concerns(x.User)
 	}
 	return x, err
 }

@@ -41,6 +41,13 @@ func sourceOf(c *route.Call) export.Source {
 }
 
 func exportPlayer(c *route.Call, q *PlayerRequest) error {
+	for _, s := range []route.Scope{route.PlayersRead, route.PrivateRead, route.WalletsRead,
+		route.StorageRead, route.BoardsRead, route.SocialRead, route.MatchesRead, route.ReportsRead,
+	} {
+		if !c.Actor.Sees(s) {
+			return c.Require(s)
+		}
+	}
 	who, err := route.Do(c, account.Find, &account.FindRequest{User: grid.ID(q.User)})
 	if err != nil && fault.CodeOf(err) != fault.NotFound {
 		return err

@@ -104,6 +104,7 @@ func markRefund(c *route.Call, q *RefundRequest) (done route.Empty, _ error) {
 	_, _ = affected(c, route.ID(p.User)) // only names the buyer, who may be unknown or deleted
 	switch {
 	case q.Refunded == (p.Refunded != 0):
+		c.Unchanged(true)
 		return done, nil
 	case q.Refunded: // a refund counts only if it is later than the last reversal
 		p.Refunded = max(time.Now().UnixMicro(), p.Reversed+1)

@@ -115,3 +115,14 @@ func (q *ResolveRequest) sanction(random grid.ID) (s account.Sanction, text stri
 	}
 	return s, text
 }
+
+// redactEvidence removes from reports the chats that the caller may not read.
+func redactEvidence(c *route.Call, reply any) {
+	list, _ := reply.(report.ListReply)
+	for i, r := range list.Reports {
+		kind, _, _ := strings.Cut(r.Channel, ":")
+		if !c.Actor.Sees(route.SocialRead) || kind != "room" && !c.Actor.Has(route.PrivateRead) {
+			list.Reports[i].Channel, list.Reports[i].Messages = kind, nil
+		}
+	}
+}

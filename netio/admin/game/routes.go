@@ -25,7 +25,8 @@ var Routes = slices.Concat(
 // exposedRoutes derives the routes of the operations that are declared with grid.Admin.
 func exposedRoutes() (all []*route.Route) {
 	for _, o := range jsonform.Exposed(slot.Ops(new(grid.Services)), grid.Admin, jsonform.Quoted) {
-		all = append(all, route.Of(o, operations.Summary(o.Name, operations.Comments()[o.Name])))
+		doc := operations.Summary(o.Name, operations.Comments()[o.Name])
+		all = append(all, route.Of(o, doc, redactEvidence))
 	}
 	return all
 }

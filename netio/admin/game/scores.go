@@ -62,7 +62,8 @@ func scoreList(c *route.Call, all []leaderboard.OwnedRecord, cursor string) (Sco
 			Subscore: r.Subscore, Metadata: r.Metadata, Updated: timeOf(r.Stamp)}
 		for _, x := range players {
 			if x.User == r.Owner {
-				s.Username, s.IsPlayer, s.Banned = x.Username, true, x.Banned
+				s.Username, s.IsPlayer = x.Username, true
+				s.Banned = x.Banned && c.Actor.Sees(route.PlayersRead)
 			}
 		}
 		if s.Username != r.Username {
@@ -154,6 +155,8 @@ func (q *ScoreRequest) correct(c *route.Call, b *Board, change leaderboard.Corre
 	} else if err == nil {
 		c.Detail("old_score", score)
 		c.Detail("old_subscore", subscore)
+		c.Unchanged(!change.Remove && change.Metadata == "" && change.Score == score &&
+			*cmp.Or(change.Subscore, &subscore) == subscore)
 	}
 	return err
 }

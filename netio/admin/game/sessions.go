@@ -2,6 +2,7 @@ package game
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"time"
 
@@ -47,6 +48,14 @@ func listSessions(c *route.Call, q *PlayerPageRequest) (list PlayerSessionList, 
 	page, err := route.Do(c, session.List,
 		&session.ListRequest{User: grid.ID(q.User), After: grid.SessionID(after)})
 	for _, s := range page.Sessions[:min(len(page.Sessions), q.Limit)] {
+		s.Keys = slices.DeleteFunc(s.Keys, func(key string) bool {
+			kind, scope := grid.StreamKind(key[0]), route.SocialRead
+			if kind == grid.StreamMatch || kind == grid.StreamParty {
+				scope = route.MatchesRead
+			}
+			return !c.Actor.Sees(scope) ||
+				kind == grid.StreamDirect && !c.Actor.Has(route.PrivateRead)
+		})
 		streams := convert(s.Keys, func(key string) string { return grid.StreamText([]byte(key)) })
 		list.Sessions = append(list.Sessions,
 			PlayerSession{uint64(s.ID), timeOf(s.Opened), s.Attached, streams})

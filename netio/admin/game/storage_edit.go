@@ -39,10 +39,12 @@ func writeObject(c *route.Call, q *WriteObjectRequest) (reply StoredObject, err 
 	if err != nil {
 		return reply, err
 	}
+	was := *o
 	if err := cmp.Or(setAccess(&o.Read, q.Read), setAccess(&o.Write, q.Write)); err != nil {
 		return reply, err
 	}
 	o.Value, o.Version = q.Value, version
+	c.Unchanged(*o == was)
 	written, err := route.Do(c, storage.Write, &storage.WriteRequest{Objects: []storage.Object{*o}})
 	switch conflict := storage.IsVersionError(err); {
 	case conflict && isNew:

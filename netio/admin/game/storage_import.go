@@ -68,10 +68,11 @@ func importObjects(c *route.Call, q *ImportObjectsRequest) (ImportedObjects, err
 			return ImportedObjects{}, invalid("%s: %v", row.place, err)
 		}
 		places[objects[i].ID()], collections[row.Collection] = row.place, true
+		c.Concerns(objects[i].Owner)
 	}
 	c.Target(strings.Join(slices.Sorted(maps.Keys(collections)), " "))
 	c.Detail("objects", len(objects))
-	if err = checkOwners(c, objects, rows); err != nil {
+	if err = cmp.Or(checkOwners(c, objects, rows), c.BeginChange()); err != nil {
 		return ImportedObjects{}, err
 	}
 	_, err = backend.Client{Calls: c.Calls}.Commit(c, &backend.Batch{Writes: objects})

@@ -98,7 +98,7 @@ func updateWallet(c *route.Call, q *UpdateWalletRequest) (Wallet, error) {
 		return Wallet{}, err
 	}
 	applied, err := q.inLedger(c)
-	if applied {
+	if c.Unchanged(applied); applied {
 		c.Detail("already_applied", true)
 	} else if err == nil {
 		note, _ := json.Marshal(ledgerNote{q.Reason, q.RequestID}) // strings always encode
@@ -109,7 +109,7 @@ func updateWallet(c *route.Call, q *UpdateWalletRequest) (Wallet, error) {
 		_, err = route.Service[*call.Client](c).CallOnce(
 			c, grid.Caller{Server: true}, wallet.Update.Kind, update, key)
 	}
-	if err != nil {
+	if err != nil || !c.Actor.Sees(route.WalletsRead) {
 		return Wallet{}, err
 	}
 	balances, err := getWallet(c, &PlayerRequest{q.User})

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/audit"
 	"github.com/thronggrid/throng/grid/fault"
 )
@@ -32,7 +33,9 @@ func NewEntry() audit.Entry {
 
 // Target adds a part, such as a user id, to the target of the request's audit entry.
 func (c *Call) Target(part string) {
-	if c.entry.Target != "" && part != "" {
+	if len(c.entry.Target) > audit.FieldBytesMax {
+		return
+	} else if c.entry.Target != "" && part != "" {
 		c.entry.Target += "/"
 	}
 	c.entry.Target += part
@@ -78,6 +81,31 @@ func (c *Call) describeTagged(tag, name string, value any) {
 	}
 }
 
+// Concerns puts a change into the history of players that its target does not name. Calling
+// BeginChange afterwards makes that survive a crash.
+func (c *Call) Concerns(users ...grid.ID) { c.players = append(c.players, users...) }
+
+// NoChange begins the details of a request that succeeded without changing anything.
+const NoChange = "changed=false"
+
+// Unchanged records that the request has nothing to do, if the condition holds.
+func (c *Call) Unchanged(condition bool) {
+	if condition {
+		c.unchanged = func() bool { return true }
+	}
+}
+
+// Watch calls read now and after the request. Equal results other than nil mean that the request
+// has changed nothing.
+func (c *Call) Watch(read func() (any, error)) {
+	if before, err := read(); before != nil && err == nil {
+		c.unchanged = func() bool {
+			after, err := read()
+			return err == nil && reflect.DeepEqual(before, after)
+		}
+	}
+}
+
 // Refuse marks the request as refused for the audit log, and returns err, which may be nil.
 func (c *Call) Refuse(err error) error {
 	c.refused = true
@@ -94,6 +122,9 @@ func (c *Call) RecordFailure(e *fault.Error) {
 // trace even if the node crashes. Only a route that does not set Spec.Changes, because just some of
 // its requests are changes, needs to call it. After an error the change must not be made.
 func (c *Call) BeginChange() error {
+	if !c.begun && c.Observe != nil && c.NotReady == nil {
+		c.Observe(c, new(c.entryWith(audit.Unknown)), &c.fields)
+	}
 	c.audited, c.begun, c.class = true, true, audit.Changes
 	if c.Backend {
 		c.class = audit.Backend
@@ -116,6 +147,8 @@ func (c *Call) Finish(err error) {
 		if f.Unknown {
 			result = audit.Unknown
 		}
+	} else if c.unchanged != nil && c.unchanged() {
+		c.entry.Details = strings.TrimSpace(NoChange + " " + c.entry.Details)
 	}
 	if c.refused {
 		result = audit.Refused
@@ -141,5 +174,8 @@ func (c *Call) entryWith(result string) audit.Entry {
 		e.Address = host
 	}
 	e.Truncate()
+	if len(c.players) > 0 && c.begun && !c.Backend && c.Level() >= audit.PlayersLevel {
+		e.SetPlayers(c.players)
+	}
 	return e
 }

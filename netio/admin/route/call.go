@@ -17,6 +17,7 @@ import (
 	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/nakama"
+	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -55,6 +56,13 @@ type Call struct {
 	Recorder Recorder
 	// Backend is set for a request to the client port.
 	Backend bool
+	// Observe, if set, runs before a change, and can call Concerns, Unchanged and Watch. The cursor
+	// has the fields of an operation's request, and is empty for a hand-written route.
+	Observe func(*Call, *audit.Entry, *pack.Cursor)
+
+	fields    pack.Cursor // for Observe
+	players   []grid.ID   // set by Concerns
+	unchanged func() bool
 
 	entry   audit.Entry
 	class   audit.Class

@@ -13,7 +13,8 @@ import (
 
 // Of derives the route of an operation that is exposed with grid.Admin. Its request and reply have
 // the operation's JSON form, so this package's rules for tags and required fields do not apply.
-func Of(o *jsonform.Operation, doc string) *Route {
+// The function redact removes from a reply what the caller may not see.
+func Of(o *jsonform.Operation, doc string, redact func(*Call, any)) *Route {
 	scopes := OperationScopes(&o.Op)
 	if len(scopes) != 1 {
 		panic(o.Name + " must have one scope to be exposed as a route")
@@ -40,6 +41,7 @@ func Of(o *jsonform.Operation, doc string) *Route {
 			if err != nil {
 				return nil, err
 			}
+			redact(c, reply)
 			return json.RawMessage(o.Reply.Append(nil, reflect.ValueOf(reply))), nil
 		}}
 }

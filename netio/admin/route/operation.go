@@ -44,14 +44,15 @@ func (c *Call) describeRequest(op *grid.Op, q grid.Request) {
 	if op.Types != nil {
 		of.Type = op.Types.Request
 	}
-	c.describeArray(pack.NewCursor(q.Append(nil)), q.Fields(), of, 0)
+	c.fields = pack.NewCursor(q.Append(nil))
+	c.describeArray(c.fields, q.Fields(), of, 0)
 }
 
 // describeArray describes the count elements that encode the value of a field.
 func (c *Call) describeArray(in pack.Cursor, count int, of reflect.StructField, depth int) {
 	const depthMax = 5
 	fields, others := elementsOf(of)
-	for i := 0; i < count && in.Err() == nil && len(c.entry.Target) < audit.FieldBytesMax; i++ {
+	for i := 0; i < count && in.Err() == nil; i++ {
 		value, f := pack.NewCursor(in.Raw()), others
 		if i < len(fields) {
 			f = fields[i].StructField
@@ -64,6 +65,7 @@ func (c *Call) describeArray(in pack.Cursor, count int, of reflect.StructField, 
 		case kind == pack.KindBytes && f.Type != reflect.TypeFor[[]byte]():
 			if id, err := grid.ReadID(&value); err == nil && id != (grid.ID{}) {
 				c.Target(id.String())
+				c.Concerns(id) // the target may be full
 			}
 		case kind == pack.KindBool && depth == 0 && f.Type == reflect.TypeFor[bool]():
 			c.Detail(strings.ToLower(f.Name), value.Bool())

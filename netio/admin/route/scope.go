@@ -157,6 +157,10 @@ func (a *Actor) Has(s Scope) bool {
 		s == PrivateRead && a.Kind == ByKey || slices.Contains(a.Scopes, s)
 }
 
+// Sees reports whether a reply may include data of another scope than its route's. Named keys get
+// whole replies, on which programs depend.
+func (a *Actor) Sees(s Scope) bool { return a.Kind == ByKey || a.Has(s) }
+
 // String returns the actor's name in the audit log, such as "staff:ann".
 func (a *Actor) String() string {
 	return strings.TrimSuffix(cmp.Or(a.Kind, "anonymous")+":"+a.Name, ":")

@@ -51,6 +51,7 @@ export function Notes({ id }: { id: string }) {
           { title: "Time", value: (a) => a.time, render: (a) => <Time value={a.time} />, width: 170 },
           { title: "By", value: (a) => a.actor, width: 200 },
           { title: "Action", value: (a) => a.action },
+          { title: "Result", value: (a) => a.result },
           { title: "Details", value: (a) => a.details, render: (a) => <UserText wrap>{a.details}</UserText> },
         ]}
       />

@@ -71,9 +71,10 @@ export function PlayerActions({ player }: { player: Player }) {
           }),
           seconds: field.duration("Duration", [{ value: "", label: "Permanent, or as set below" }], { initial: "" }),
           until: field.time("Until", { initial: player.ban_until, description: "Leave it empty for a permanent ban." }),
+          shorten: field.checkbox("Shorten a ban that lasts longer"),
         }}
-        run={({ reason, seconds, until }) =>
-          api.playerBan({ ...who, reason, until: seconds ? fromNow(seconds) : until || undefined })
+        run={({ reason, seconds, until, shorten }) =>
+          api.playerBan({ ...who, reason, shorten, until: seconds ? fromNow(seconds) : until || undefined })
         }
         done="The player is banned"
       />

@@ -19,6 +19,7 @@ function Evidence({ report: { messages, seq, channel, details, username, display
           </>
         )}
       </Box>
+      {channel && messages.length === 0 && <Box c="dimmed">Your role may not read this chat.</Box>}
       {messages.map((m) => (
         <Group key={m.seq} gap="xs" align="start" wrap="nowrap" opacity={m.seq === seq ? 1 : 0.75}>
           <Box flex="none">
@@ -39,22 +40,24 @@ function Evidence({ report: { messages, seq, channel, details, username, display
 /** The decisions. Each closes the reports up to the last one on the screen, and adds a note. */
 function Decisions({ user_id, last }: { user_id: string; last: string }) {
   const reason = field.text("Reason", { required: true });
+  const shorten = (what: string) =>
+    field.checkbox(`Shorten a ${what} that lasts longer`, { description: `Otherwise the longer ${what} stays.` });
   const shared = { right: api.reportResolve.scope, done: "The reports are closed" };
-  const resolve = (action: string) => (v: { reason: string; seconds?: string; username?: string }) =>
+  const resolve = (action: string) => (v: { reason: string; seconds?: string; username?: string; shorten?: boolean }) =>
     api.reportResolve({ user_id, last, action, ...v, seconds: Number(v.seconds ?? 0) });
   return (
     <>
       <Action
         {...shared}
         label="Mute and close"
-        fields={{ reason, seconds: field.duration("Duration", [], { initial: "86400" }) }}
+        fields={{ reason, seconds: field.duration("Duration", [], { initial: "86400" }), shorten: shorten("mute") }}
         run={resolve("mute")}
       />
       <Action
         {...shared}
         label="Ban and close"
         danger="The player will be disconnected, and cannot log in until the ban ends."
-        fields={{ reason, seconds: field.duration("Duration", [{ value: "", label: "Permanent" }]) }}
+        fields={{ reason, seconds: field.duration("Duration", [{ value: "", label: "Permanent" }]), shorten: shorten("ban") }}
         run={resolve("ban")}
       />
       <Action
