@@ -95,6 +95,18 @@ func (c *call) mayChange() bool { return c.write || c.changes }
 // uncertain reports whether the call may have changed server state, or still might.
 func (c *call) uncertain() bool { return c.mayChange() && (c.maybeDone || c.inFlight) }
 
+// settledBy reports whether an error is the outcome of the call's earlier attempts too. Only the
+// stored result of a request id is. Hooks, permissions and limits refuse a retry before the id is
+// looked up, and a call without an id can fail because its first attempt succeeded.
+func (c *call) settledBy(e *fault.Error) bool {
+	switch e.Code {
+	case fault.InvalidArgument, fault.NotFound, fault.AlreadyExists, fault.FailedPrecondition,
+		fault.OutOfRange:
+		return c.write && !c.idempotent && !e.Thrown
+	}
+	return false
+}
+
 // giveUp returns the error of a call that ends without an answer.
 func (c *call) giveUp(code fault.Code, why string) *fault.Error {
 	e := fault.New(code, "%s", why)

@@ -366,16 +366,15 @@ func (c *Client) refused(w *window, k *call, f wire.Frame, now time.Time) {
 	case k.write && e.Unknown:
 		again = max(again, c.options.BackoffMin) // retry with the same id to learn the outcome
 	}
-	if k.write && k.maybeDone && (e.Thrown || e.Code == fault.PermissionDenied) {
-		e.Unknown = true // hooks and permissions can reject the retry of a write that was applied
-	}
 	if again > 0 && !k.abandoned {
 		if left := c.timeLeft(w, k, e, now); left > 0 {
 			k.maybeDone, k.last = k.maybeDone || e.Unknown, e
 			c.scheduleRetry(k, min(again, left))
 			return
 		}
-		e.Unknown = e.Unknown || k.uncertain()
+	}
+	if k.uncertain() && (again > 0 || !k.settledBy(e)) {
+		e.Unknown = true
 	}
 	w.remove(k)
 	k.finish(nil, e)

@@ -11,6 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/grid/party"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
@@ -220,5 +221,39 @@ func TestErrorsNameMethods(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), method) {
 			t.Errorf("%v: it does not name %s", err, method)
 		}
+	}
+}
+
+// After an attempt with an unknown outcome, an error is definite only if it is the stored result of a request id.
+func TestRefusedRetry(t *testing.T) {
+	promote := func(ctx context.Context, c *Client) error {
+		return exec(ctx, c, &party.Promote, &party.MemberRequest{})
+	}
+	accept := func(ctx context.Context, c *Client) error { return exec(ctx, c, &party.Accept, &party.MemberRequest{}) }
+	leave := func(ctx context.Context, c *Client) error { return exec(ctx, c, &party.Leave, &party.Request{}) }
+	for name, c := range map[string]struct {
+		call    func(context.Context, *Client) error
+		refusal fault.Error
+		unknown bool
+	}{
+		"stored result": {promote, fault.Error{Code: fault.NotFound}, false},
+		"permission":    {promote, fault.Error{Code: fault.PermissionDenied}, true},
+		"hook":          {promote, *grid.ErrRefused, true},
+		"limit":         {promote, fault.Error{Code: fault.ResourceExhausted}, true},
+		"older node":    {promote, fault.Error{Code: fault.Unimplemented}, true},
+		"several steps": {accept, fault.Error{Code: fault.NotFound}, true},
+		"no request id": {leave, fault.Error{Code: fault.NotFound}, true},
+		"read":          {read, fault.Error{Code: fault.PermissionDenied}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			next := fault.Error{Code: fault.Unavailable, Unknown: true, Retry: time.Millisecond}
+			s := &script{serve: func(k *scripted, f wire.Frame) {
+				k.fail(f, next)
+				next = c.refusal
+			}}
+			cl := connect(t, startScript(t, s), Custom("player-0001"))
+			check(t, c.call(within(t), cl), c.refusal.Code, c.unknown)
+			check(t, c.call(within(t), cl), c.refusal.Code, false) // refused at the first attempt
+		})
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/slot"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
@@ -142,7 +143,7 @@ func (r *Router) retried(o *grid.Outcomes) {
 			continue
 		}
 		if o.Err != nil {
-			t.client.fail(t.ref, o.Err)
+			t.fail(o.Err)
 			continue
 		}
 		status, body := o.Body(i)
@@ -151,7 +152,21 @@ func (r *Router) retried(o *grid.Outcomes) {
 	o.Release()
 }
 
+// fail reports that a retry was refused, which says nothing about the earlier attempts.
+func (t *task) fail(err error) {
+	if t.unknown {
+		e := *fault.Of(err)
+		e.Unknown, err = true, &e
+	}
+	t.client.fail(t.ref, err)
+}
+
 func (t *task) answer(status byte, body []byte) {
+	if t.unknown && status == byte(fault.ResourceExhausted) { // another node may have refused it
+		in := pack.NewCursor(body)
+		t.fail(fault.Read(&in))
+		return
+	}
 	b := append(append(make([]byte, 0, 1+len(body)), status), body...)
 	ends := []uint32{uint32(len(b))}
 	t.client.deliver(&grid.Outcomes{Refs: []grid.Ref{t.ref}, Ends: ends, Bytes: b})

@@ -211,6 +211,29 @@ func TestTimeoutWithoutALeader(t *testing.T) {
 	})
 }
 
+// A write that the old leader may have applied stays unknown if the new leader, local or remote, refuses its retry.
+func TestRefusedRetryStaysUnknown(t *testing.T) {
+	for _, next := range []uint32{1, 3} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newWorld(3)
+			defer w.end()
+			w.full, w.flaky = next, func() int { return 1 }
+			w.lead(w.table.Shard(0), 2)
+			synctest.Wait()
+			c := w.caller(1)
+			id := c.write(t, 0, 1, 1)
+			c.client.Flush()
+			time.Sleep(time.Second)
+			w.lead(w.table.Shard(0), next)
+			time.Sleep(time.Second)
+			synctest.Wait()
+			if f := fault.Of(c.err(id)); len(w.done) != 1 || f.Code != fault.ResourceExhausted || !f.Unknown {
+				t.Errorf("node %d leads: %d writes were applied, and the error is %#v", next, len(w.done), f)
+			}
+		})
+	}
+}
+
 // A node that is cut off from its cluster fails waiting and new requests immediately, until it reconnects.
 func TestACutOffNodeAnswersWhatWaits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -34,6 +34,7 @@ type state struct {
 	flaky   func() int
 	routers map[uint32]*Router
 	replica uint32 // a follower that serves stale reads, or 0 for none
+	full    uint32 // a node that refuses all writes, or 0 for none
 }
 
 func newState() *state {
@@ -97,6 +98,9 @@ func (c *fakeClient) Write(
 ) error {
 	if !c.host.leads(c.host.node, s) {
 		return errNotHere
+	}
+	if c.host.node == c.host.full {
+		return &fault.Error{Code: fault.ResourceExhausted, Retry: time.Second, Message: "full"}
 	}
 	c.commands = append(c.commands, slot.Command{Slot: s, Kind: k, ID: id, Body: append([]byte(nil), body...)})
 	c.refs = append(c.refs, ref)
