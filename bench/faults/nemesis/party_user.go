@@ -99,10 +99,13 @@ func (c *partyUser) leave(ctx context.Context) error {
 }
 
 // refusedByParty reports whether err is an ordinary rejection, such as for a party that has ended.
+// The rejection of a retry has an unknown outcome, and is just as ordinary.
 func refusedByParty(err error) bool {
 	switch fault.CodeOf(err) {
 	case fault.NotFound, fault.PermissionDenied, fault.FailedPrecondition, fault.InvalidArgument,
-		fault.AlreadyExists, fault.Aborted, fault.Cancelled:
+		fault.AlreadyExists:
+		return true
+	case fault.Aborted, fault.Cancelled:
 		return !fault.Of(err).Unknown
 	}
 	return false

@@ -1,6 +1,10 @@
 package nemesis
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/thronggrid/throng/grid/fault"
+)
 
 // A simulated group member reads the number in each chat message, in Throng's and in Nakama's format. It counts
 // messages that arrive twice or out of order.
@@ -39,5 +43,21 @@ func TestPartyUserReceives(t *testing.T) {
 	}
 	if c.receive(1, 0); c.takeTwice() != 1 {
 		t.Error("data that comes again is not noticed")
+	}
+}
+
+// Members who do not lead the party try to promote others on purpose. The refusal is expected even if it answers a
+// retry, but a forgotten request id is not.
+func TestRefusedPartyRetryIsExpected(t *testing.T) {
+	for code, unexpected := range map[fault.Code]int{
+		fault.PermissionDenied: 0, fault.NotFound: 0, fault.Unavailable: 0, fault.Aborted: 1, fault.Internal: 1,
+	} {
+		w := newWatch()
+		if err := ignoreRefusal(&fault.Error{Code: code, Unknown: true}); err != nil {
+			w.failed(partyName, err)
+		}
+		if w.unexpectedCount != unexpected {
+			t.Errorf("%v: %d unexpected errors, want %d", code, w.unexpectedCount, unexpected)
+		}
 	}
 }
