@@ -9,6 +9,7 @@ using Throng;
 using Throng.Conformance;
 
 if (args[0] == "check-references") return CheckReferences();
+if (args[0] == "check-released") return Released.Check(args[1]);
 
 // Like Unity, "main-thread" has a synchronization context that one thread runs.
 var mainThread = args[0] == "main-thread" ? new MainThread() : null;

@@ -3,20 +3,18 @@ package deploy_test
 import (
 	"encoding/json"
 	"fmt"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
-	"github.com/thronggrid/throng/bench/needs"
 	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/netio/admin"
 )
 
-// releasedChart is the commit of the last released chart.
-const releasedChart = "d3e51e44"
+// unguardedLevel is the feature level of the last release whose chart has no admission policies.
+const unguardedLevel = 3
 
 // A release is an installation of the chart, named "game".
 type release struct {
@@ -33,25 +31,24 @@ func TestChartOnKubernetes(t *testing.T) {
 	r := release{newKubelet(startKubernetes(t), image), chart}
 	r.deleted = r.checkWhole
 	r.installReleasedChart()
-	r.adoptCurrentChart()
+	release{r.kubelet, program.Released(t, program.LastRelease, "docs/deploy/helm")}.adoptChart()
 	r.upgradeThroughFailures()
 	r.rollBack()
 	r.startCold()
 }
 
 func (r release) installReleasedChart() {
-	needs.Met(r, exec.Command("git", "-C", repo, "archive", "-o", r.dir+"/released.tgz", "--prefix=throng/",
-		releasedChart+":docs/deploy/helm").Run())
+	chart := program.Released(r, unguardedLevel, "docs/deploy/helm")
 	program.Run(r, "keys", r.dir+"/keys")
 	r.finish(r.start("kubectl", "create", "secret", "generic", "throng-keys", "--from-file=keys"))
 	r.storeModules("first")
-	r.finish(r.start("helm", "install", "game", "./released.tgz", "--wait", "--set", "bootstrap=true,image=throng:v1",
+	r.finish(r.start("helm", "install", "game", chart, "--wait", "--set", "bootstrap=true,image=throng:v1",
 		"--set", "modules.configMap=throng-modules,config.http_key={key},config.shutdown_timeout=8s"))
 	r.serves("throng:v1", "first")
 }
 
-// adoptCurrentChart upgrades a release that has no policies yet, and whose values lack the newer defaults.
-func (r release) adoptCurrentChart() {
+// adoptChart upgrades a release that has no policies yet, and whose values lack the newer defaults.
+func (r release) adoptChart() {
 	r.crash("game-0")
 	r.until("Kubernetes counts two ready pods", func() bool { return r.status().ReadyReplicas == 2 })
 	refused := r.upgrade("bootstrap=false")

@@ -1,6 +1,5 @@
 // Package game fills a server with every kind of durable state, and checks that all of it survives
-// a restore or an upgrade. It uses only operations that the last release (commit d3e51e44)
-// supports.
+// a restore or an upgrade. It uses only operations that the last release supports.
 package game
 
 import (
@@ -53,6 +52,9 @@ var (
 		`purchase.record {"purchases":[{"transaction":"$name-order","user":"$ada","product":"sword"},` +
 			`{"subscription":true,"transaction":"$name-plan","user":"$ada","product":"pass",` +
 			`"expires":4000000000000000}]}`,
+		`account.mute {"user":"$shadowed","seconds":86400,"reason":"spam"}`,
+		`note.add {"user":"$ada","text":"asked for a refund"}`,
+		`report.create {"user":"$bob","by":"$ada","reason":"cheating","details":"sees through walls"}`,
 		`account.ban {"user":"$banned","banned":true,"reason":"speed hack"}`,
 		`account.delete {"user":"$deleted"}`,
 	}
@@ -82,6 +84,8 @@ var (
 		`friend.list {"user":"$ada"}`:                              "$banned",
 		`group.members {"group":"$group"}`:                         "$bob",
 		`notification.list {"user":"$ada"}`:                        "gift",
+		`note.list {"user":"$ada"}`:                                "refund",
+		`report.list {"user":"$bob"}`:                              "walls",
 		`purchase.list {"user":"$ada"}`:                            "sword",
 		`purchase.list {"user":"$ada","subscriptions":true}`:       "pass",
 	}

@@ -18,7 +18,7 @@ import (
 )
 
 func TestFailures(t *testing.T) {
-	runScenarios(t, []scenario{
+	runScenarios(t, sdks, []scenario{
 		{"resumed session", sdks, resumedSession},
 		{"lost replies", sdks, lostReplies},
 		{"lost session", sdks, lostSession},

@@ -38,14 +38,14 @@ type scenario struct {
 }
 
 // runScenarios runs the scenarios on one server, with one driver for each SDK.
-func runScenarios(t *testing.T, all []scenario) {
+func runScenarios(t *testing.T, with []sdk, all []scenario) {
 	s, dir := &server{stores: storetest.New(t)}, t.TempDir()
 	s.addr = program.Serve(t, dir, append(s.stores.Flags(t), "--script-dir", modules, "--log-level", "error",
 		"--session-grace", "10m",
 		"--jwt-key-file", writeFile(t, t.TempDir(), "jwt", jwtSecret),
 		"--facebook-instant-secret-file", writeFile(t, t.TempDir(), "instant", socialtest.Secret))...)
 	s.backend = program.DialBackend(t, s.addr, dir)
-	each(t, sdks, func(t *testing.T, d *driver) {
+	each(t, with, func(t *testing.T, d *driver) {
 		for _, c := range all {
 			if len(c.sdks) == len(sdks) || d.command != nil {
 				t.Run(c.name, func(t *testing.T) { c.run(t, d, s) })
@@ -54,8 +54,11 @@ func runScenarios(t *testing.T, all []scenario) {
 	})
 }
 
-func TestFeatures(t *testing.T) {
-	runScenarios(t, []scenario{
+func TestFeatures(t *testing.T) { runScenarios(t, sdks, releasedFeatures()) }
+
+// releasedFeatures lists the scenarios that the SDKs of the last release pass too.
+func releasedFeatures() []scenario {
+	return []scenario{
 		{"logins", sdks, logins},
 		{"logins over HTTP", gameSDKs, httpLogins},
 		{"storage and scores", sdks, storageAndScores},
@@ -72,7 +75,7 @@ func TestFeatures(t *testing.T) {
 		{"purchases", gameSDKs, purchases},
 		{"profiles", gameSDKs, profiles},
 		{"default fields", gameSDKs, defaultFields},
-	})
+	}
 }
 
 func signedJWT(t *testing.T, subject string, life time.Duration) string {

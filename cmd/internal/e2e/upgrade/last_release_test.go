@@ -1,13 +1,13 @@
 package upgrade_test
 
 import (
+	"fmt"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
 
-	"github.com/thronggrid/throng/bench/needs"
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/cmd/internal/e2e/game"
 	"github.com/thronggrid/throng/durable/recordtest/postgres"
@@ -16,8 +16,7 @@ import (
 // TestLastRelease writes every kind of state with the last release, and checks that this version can use it.
 func TestLastRelease(t *testing.T) {
 	t.Parallel()
-	old, missing := buildRelease(t, lastRelease)
-	needs.Met(t, missing)
+	old := build(t, program.Released(t, program.LastRelease, ""))
 	for name, test := range map[string]func(*testing.T, string){
 		"single node": singleNode, "stopped node with a database": stoppedNode, "cluster": mixedCluster,
 	} {
@@ -104,7 +103,7 @@ func mixedCluster(t *testing.T, old string) {
 	games[0].Check(t, at(0))
 	u.roll(next, nodes[:1])
 	u.roll(next, nodes[2:])
-	u.says("raised from 3 to ", "finalise", "--dry-run")
+	u.says(fmt.Sprintf("raised from %d to ", program.LastRelease), "finalise", "--dry-run")
 	u.says("from now on", "finalise")
 	program.Eventually(u, "the new rule", func() bool { return !strings.HasPrefix(u.status(), " ") })
 	t.Run("checkpoint after finalising", func(t *testing.T) {

@@ -54,7 +54,8 @@ func TestReleasedData(t *testing.T) {
 		makeReleased(t, *releasedMake)
 		return
 	}
-	for _, format := range []string{"format-1", "format-2", "format-3"} {
+	for _, level := range grid.FeatureLevels[:program.LastRelease] {
+		format := fmt.Sprint("format-", level.Number)
 		t.Run(format, func(t *testing.T) {
 			t.Parallel()
 			checkReleased(t, "testdata/released/"+format+".tar.gz")
@@ -174,7 +175,7 @@ func readBoard(t *testing.T, c *client.Client, board string) keptBoard {
 // connected, so the data consists of a snapshot and later log entries.
 func makeReleased(t *testing.T, dir string) {
 	data := filepath.Join(dir, "data")
-	serve := exec.Command(build(t, root), "serve", "--data-dir", data, "--client-addr", "127.0.0.1:7490",
+	serve := exec.Command(build(t, ""), "serve", "--data-dir", data, "--client-addr", "127.0.0.1:7490",
 		"--http-addr", "127.0.0.1:7491", "--shards", "2", "--snapshot-log-bytes", "16KiB", "--ballast-bytes", "1MiB")
 	serve.Stderr = os.Stderr
 	if err := serve.Start(); err != nil {

@@ -11,7 +11,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/thronggrid/throng/bench/needs"
 	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/grid"
@@ -25,8 +24,7 @@ import (
 // equal after each step.
 func TestUpgradeFromRelease(t *testing.T) {
 	t.Parallel()
-	old, missing := buildRelease(t, firstRelease)
-	needs.Met(t, missing)
+	old := build(t, program.Released(t, 1, ""))
 	next := program.Path(t)
 	u := newUpgrade(t, old)
 	u.writeScoreCode = fault.Unimplemented
