@@ -164,6 +164,7 @@ export interface BanRequest {
   user_id: string;
   until?: string | undefined;
   reason?: string | undefined;
+  shorten?: boolean | undefined;
 }
 
 export interface Board {
@@ -930,6 +931,7 @@ export interface MuteRequest {
   user_id: string;
   seconds: (number | null);
   reason?: string | undefined;
+  shorten?: boolean | undefined;
 }
 
 export interface NameFilter {
@@ -1235,6 +1237,7 @@ export interface ResolveRequest {
   reason: string;
   seconds?: number | undefined;
   username?: string | undefined;
+  shorten?: boolean | undefined;
 }
 
 export interface Score {
@@ -1348,6 +1351,7 @@ export interface StaffAction {
   action: string;
   target: string;
   details: string;
+  result: string;
 }
 
 export interface StaffActions {
