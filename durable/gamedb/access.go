@@ -72,23 +72,3 @@ func (d *Database) IsCopy(ctx context.Context) bool {
 	}
 	return is
 }
-
-// checkStale fails if the open transaction has read or written one of Nakama's old tables. Unlike
-// gamesql.CheckTables, it notices views, functions and triggers that use them. An exported copy may
-// be read.
-func checkStale(ctx context.Context, conn *pgx.Conn) error {
-	stale := conn.PgConn().CustomData()[staleKey]
-	if stale == nil {
-		return nil
-	}
-	var table *string
-	err := conn.QueryRow(ctx, `SELECT min(relname::text) FROM pg_locks
-		JOIN pg_class c ON c.oid = relation WHERE pid = pg_backend_pid()
-		AND c.oid = ANY ($1::oid[]) AND (mode = 'RowExclusiveLock'
-		OR mode = 'AccessShareLock' AND NOT `+isCopy+`)`,
-		stale).Scan(&table)
-	if table != nil {
-		return gamesql.NakamaTableError(*table)
-	}
-	return err
-}

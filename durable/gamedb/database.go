@@ -4,6 +4,7 @@
 //	G1  A connection is used only if its role has no access to Throng's tables (access.go).
 //	G2  Each call has its own transaction, and leaves no state in the session (run.go).
 //	G3  No error contains the database's address, and nothing logs its password.
+//	G4  A transaction that has used one of Nakama's old tables does not commit (guard.go).
 //
 // A Database is safe for concurrent use. It connects on demand, so a node starts without it.
 // Package gamesql defines the limits.

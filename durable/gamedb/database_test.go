@@ -72,7 +72,8 @@ func TestPostgreSQL(t *testing.T) {
 	pooler := server.Bouncer(t)
 	for name, test := range map[string]func(*testing.T, string){"types": testTypes, "limits": testLimits,
 		"sessions": testSessions, "pooled_sessions": testSessions, "schema": testSchema, "pooled_schema": testSchema,
-		"access": testAccess, "stale": testStale, "retries": testRetries} {
+		"access": testAccess, "stale": testStale, "retries": testRetries, "guard": testGuard, "driver": testDriver,
+		"pooled_driver": testDriver} {
 		t.Run(name, func(t *testing.T) {
 			url := server.URL()
 			if administer(t, url, "CREATE DATABASE db_"+name); strings.HasPrefix(name, "pooled") {
@@ -196,7 +197,7 @@ func testStale(t *testing.T, url string) {
 	c.gives("users_search", "SELECT * FROM users")
 	c.gives("users_search", "SELECT * FROM players")
 	c.gives("users_search", "SELECT *, 'drop rate' FROM players")
-	c.gives("groups_list", "SELECT found()")
+	c.gives("group_update", "SELECT found()")
 	c.gives("done", "ALTER TABLE game_users DROP CONSTRAINT old")
 	c.gives("done 1", "INSERT INTO game_users (users) VALUES (1)")
 
@@ -204,7 +205,7 @@ func testStale(t *testing.T, url string) {
 	administer(t, url, "CREATE TABLE throng_export ()")
 	c.gives("done 0", "SELECT * FROM users")
 	c.gives("done 0", "SELECT * FROM players")
-	c.gives("users_search", "INSERT INTO users VALUES (1)")
+	c.gives("authenticate_custom", "INSERT INTO users VALUES (1)")
 }
 
 // TestUnavailable uses a server that never answers, and then one that is gone.

@@ -4,17 +4,18 @@ import (
 	"cmp"
 	"context"
 	"database/sql/driver"
-	"regexp"
+	"net"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/stdlib"
 
 	"github.com/thronggrid/throng/grid/script/gamesql"
 )
 
-// Connect opens a connection for database/sql, which Go modules use. It keeps G1, but the module
-// controls the transactions and sees the driver's own errors. Without a URL, every statement on the
-// connection fails with an explanation.
+// Connect opens a connection for database/sql, which Go modules use. It keeps G1 and G4, but the
+// module controls the transactions and sees the driver's own errors. Without a URL, every statement
+// on the connection fails with an explanation.
 func (d *Database) Connect(ctx context.Context) (driver.Conn, error) {
 	p := d.pool.Load()
 	if p == nil {
@@ -29,56 +30,127 @@ func (d *Database) Connect(ctx context.Context) (driver.Conn, error) {
 	return checkedConn{c.(*stdlib.Conn), d}, nil
 }
 
-// checkedConn rejects statements that were written for Nakama's tables.
+// checkedConn rejects statements that use Nakama's tables.
 type checkedConn struct {
 	*stdlib.Conn
 	database *Database
 }
 
-var (
-	reads  = regexp.MustCompile(`(?is)^(\s|\(|/\*.*?\*/|--[^\n]*)*(select|with)\b`)
-	writes = regexp.MustCompile(`(?i)\b(insert|update|delete|merge|truncate)\b`)
-)
+func (c checkedConn) guard() *guard {
+	return &guard{pg: c.Conn.Conn().PgConn(), language: gamesql.Go}
+}
 
-func (c checkedConn) check(ctx context.Context, text string) error {
-	err := gamesql.CheckTables(text)
-	if err != nil && reads.MatchString(text) && !writes.MatchString(text) &&
-		c.database.IsCopy(ctx) {
-		return nil
+// start runs a module's SQL. Pass its result to finish.
+func (c checkedConn) start(
+	ctx context.Context, g *guard, text string, execute func(string) error,
+) error {
+	if err := gamesql.Check(ctx, c.database, text, gamesql.Go); err != nil {
+		return err
+	}
+	ran, started := "", 0
+	err := g.run(ctx, text, func(part string) error {
+		ran, started = part, started+1
+		return execute(part)
+	})
+	switch {
+	case g.owns && ran == text && forbidsTransaction(err):
+		_ = g.finish(ctx, err)
+		return execute(text)
+	case started > 1 && err == driver.ErrBadConn: // database/sql would repeat the earlier parts
+		return cmp.Or(ctx.Err(), net.ErrClosed)
+	case started == 0 && pgconn.SafeToRetry(err):
+		return driver.ErrBadConn
 	}
 	return err
 }
 
-func (c checkedConn) PrepareContext(ctx context.Context, text string) (driver.Stmt, error) {
-	if err := c.check(ctx, text); err != nil {
-		return nil, err
+// finish checks the SQL that ended with err, and ends the guard's own transaction.
+func (g *guard) finish(ctx context.Context, err error) error {
+	if err == nil {
+		err = g.check(ctx, g.owns)
 	}
-	return c.Conn.PrepareContext(ctx, text)
+	if g.owns && err == nil && g.pg.TxStatus() != 'I' {
+		err = g.pg.Exec(ctx, "COMMIT").Close()
+	}
+	if g.owns && g.pg.TxStatus() != 'I' && g.pg.Exec(ctx, "ROLLBACK").Close() != nil {
+		_ = g.pg.Close(ctx)
+	}
+	return err
 }
 
 func (c checkedConn) ExecContext(
 	ctx context.Context, text string, args []driver.NamedValue,
-) (driver.Result, error) {
-	if err := c.check(ctx, text); err != nil {
-		return nil, err
-	}
-	return c.Conn.ExecContext(ctx, text, args)
+) (r driver.Result, err error) {
+	g := c.guard()
+	g.many = len(args) == 0
+	err = c.start(ctx, g, text, func(part string) error {
+		r, err = c.Conn.ExecContext(ctx, part, args)
+		return err
+	})
+	return r, g.finish(ctx, err)
 }
 
 func (c checkedConn) QueryContext(
 	ctx context.Context, text string, args []driver.NamedValue,
-) (driver.Rows, error) {
-	if err := c.check(ctx, text); err != nil {
+) (rows driver.Rows, err error) {
+	g := c.guard()
+	err = c.start(ctx, g, text, func(string) error {
+		rows, err = c.Conn.QueryContext(ctx, text, args)
+		return err
+	})
+	if err != nil || !g.needed() {
+		return rows, g.finish(ctx, err)
+	}
+	return checkRows(rows.(*stdlib.Rows), func(err error) error { return g.finish(ctx, err) })
+}
+
+func (c checkedConn) PrepareContext(ctx context.Context, text string) (driver.Stmt, error) {
+	if err := gamesql.Check(ctx, c.database, text, gamesql.Go); err != nil {
 		return nil, err
 	}
-	return c.Conn.QueryContext(ctx, text, args)
+	s, err := c.Conn.PrepareContext(ctx, text)
+	return checkedStmt{s, c, text}, err
+}
+
+// checkedStmt runs through its connection, which finds the prepared statement by its text.
+type checkedStmt struct {
+	driver.Stmt
+	conn checkedConn
+	text string
+}
+
+func (s checkedStmt) ExecContext(c context.Context, v []driver.NamedValue) (driver.Result, error) {
+	return s.conn.ExecContext(c, s.text, v)
+}
+
+func (s checkedStmt) QueryContext(c context.Context, v []driver.NamedValue) (driver.Rows, error) {
+	return s.conn.QueryContext(c, s.text, v)
+}
+
+func (c checkedConn) BeginTx(ctx context.Context, o driver.TxOptions) (driver.Tx, error) {
+	tx, err := c.Conn.BeginTx(ctx, o)
+	return checkedTx{tx, func() error { return c.guard().check(ctx, true) }}, err
+}
+
+// checkedTx does not commit after the module has ignored a guard's error.
+type checkedTx struct {
+	driver.Tx
+	check func() error
+}
+
+func (t checkedTx) Commit() error {
+	if err := t.check(); err != nil {
+		_ = t.Rollback() // a failure closes the connection
+		return err
+	}
+	return t.Tx.Commit()
 }
 
 // noConn is the connection of a Database without a URL.
 type noConn struct{}
 
 func (noConn) Prepare(text string) (driver.Stmt, error) {
-	return nil, cmp.Or[error](gamesql.CheckTables(text), gamesql.ErrNone)
+	return nil, cmp.Or[error](gamesql.FindUse(text).Explain(gamesql.Go), gamesql.ErrNone)
 }
 func (noConn) Begin() (driver.Tx, error)  { return nil, gamesql.ErrNone }
 func (noConn) Ping(context.Context) error { return gamesql.ErrNone }

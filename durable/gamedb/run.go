@@ -37,7 +37,6 @@ type attempt struct {
 	result           gamesql.Result
 	began            bool // the connection has answered
 	hasBegin         bool // the script's SQL contains BEGIN
-	mayHaveAltered   bool // the script's SQL has run a command that can change the schema
 	mayHaveCommitted bool
 }
 
@@ -76,30 +75,33 @@ func (a *attempt) execute(ctx context.Context) (err error) {
 	if a.began, a.mayHaveCommitted = err == nil, a.bare; a.began && changesSchema && !a.bare {
 		err = pg.Exec(ctx, lockSchema).Close()
 	}
-	switch {
-	case err != nil:
-	case a.WantsRows || len(a.Parameters) > 0:
-		err = a.executeOne(ctx)
-	default:
-		err = a.executeMany(ctx)
+	g := guard{pg: pg, language: a.Language, many: !a.WantsRows && len(a.Parameters) == 0}
+	execute := func(part string) error {
+		if !g.many {
+			return a.executeOne(ctx)
+		}
+		return a.executeMany(ctx, part)
+	}
+	if a.bare {
+		err = execute(a.Text)
+	} else if err == nil {
+		err = g.run(ctx, a.Text, execute)
 	}
 	switch {
 	case err != nil:
 		return err
-	case a.hasBegin && pg.TxStatus() != 'I':
+	case a.hasBegin && !g.owns && pg.TxStatus() != 'I':
 		return errOpen
-	case changesSchema && a.mayHaveAltered: // allow dropping a foreign key to a Nakama table
-		return nil
 	}
-	return checkStale(ctx, a.conn)
+	return g.check(ctx, true)
 }
 
 // commitWord matches SQL that may commit its own transaction.
 var commitWord = regexp.MustCompile(`(?i)\bcommit\b|;\s*(end|rollback|abort)\b`)
 
 // executeMany runs any number of statements without parameters, and discards their rows.
-func (a *attempt) executeMany(ctx context.Context) error {
-	results := a.conn.PgConn().Exec(ctx, a.Text)
+func (a *attempt) executeMany(ctx context.Context, text string) error {
+	results := a.conn.PgConn().Exec(ctx, text)
 	for results.NextResult() {
 		tag, _ := results.ResultReader().Close() // results.Close returns the error too
 		a.completed(tag)
@@ -140,9 +142,6 @@ func (a *attempt) executeOne(ctx context.Context) error {
 // completed records that the database has finished one of the script's statements.
 func (a *attempt) completed(tag pgconn.CommandTag) {
 	a.result.Affected = tag.RowsAffected()
-	if !tag.Select() && !tag.Insert() && !tag.Update() && !tag.Delete() {
-		a.mayHaveAltered = true
-	}
 	switch tag.String() {
 	case "BEGIN", "START TRANSACTION":
 		a.hasBegin = true

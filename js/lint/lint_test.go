@@ -17,7 +17,7 @@ func TestMissingFunctions(t *testing.T) {
 		"'nk.a()'; /* nk.b() */ tank.c(); (a, b, c, d) => c.e()": "",
 
 		"const q = 'SELECT id ' + x +\n' FROM users'; nk.sqlQuery(q)": "a.js:1: Throng does not keep",
-		"nk.sqlExec(`delete from storage where key = ${k}`)":          "table storage",
+		"nk.sqlExec(`delete from storage where key = ${k}`)":          "table storage: use storageDelete",
 		"nk.sqlQuery('select 1 from game.users'); 'pick from users'":  "",
 		"const hint = 'Select one from groups'":                       "",
 		"nk.sqlQuery('select /* copy */ 1 from users')":               "",

@@ -68,7 +68,7 @@ func (m *missing) visit(node any) {
 		}
 	case *ast.StringLiteral, *ast.TemplateLiteral, *ast.BinaryExpression:
 		e := n.(ast.Expression)
-		if problem := gamesql.CheckLiteral(knownText(e, 0)); problem != "" {
+		if problem := gamesql.CheckLiteral(knownText(e, 0), gamesql.JavaScript); problem != "" {
 			m.statements = append(m.statements, statement{e.Idx0(), problem})
 		}
 	}

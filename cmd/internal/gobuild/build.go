@@ -10,9 +10,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
@@ -83,7 +85,13 @@ func (b *builder) run(ctx context.Context, command string, args ...string) ([]by
 	var messages strings.Builder
 	cmd.Dir, cmd.Env, cmd.Stderr = b.Dir, append(os.Environ(), b.env...), &messages
 	out, err := cmd.Output()
-	if err != nil {
+	if err != nil && oldGenproto.MatchString(messages.String()) &&
+		b.mod.version(genprotoPath) != genprotoVersion {
+		if err := cmp.Or(b.mod.AddRequire(genprotoPath, genprotoVersion), b.saveMod()); err != nil {
+			return nil, err
+		}
+		return b.run(ctx, command, args...)
+	} else if err != nil {
 		fmt.Fprint(b.Log, messages.String())
 		return nil, cmp.Or(ctx.Err(), b.mod.explain(messages.String()))
 	}
@@ -100,6 +108,7 @@ type module struct {
 // inspect resolves the dependencies, checks them and the game's SQL, and returns Throng's module.
 func (b *builder) inspect(ctx context.Context) (throng module, _ error) {
 	out, err := b.run(ctx, "list", "-deps", "-json=Dir,GoFiles,Module", ".")
+	places := map[string][]string{}
 	for in := json.NewDecoder(bytes.NewReader(out)); err == nil && in.More(); {
 		var p struct {
 			Dir     string
@@ -114,9 +123,12 @@ func (b *builder) inspect(ctx context.Context) (throng module, _ error) {
 			err = checkCommon(cmp.Or(m.Replace, &m).Version, "a dependency of the module")
 		case m.Main || m.Replace != nil && m.Replace.Version == "":
 			for _, name := range p.GoFiles {
-				b.warnAboutSQL(filepath.Join(p.Dir, name))
+				b.findSQL(filepath.Join(p.Dir, name), places)
 			}
 		}
+	}
+	for _, warning := range slices.Sorted(maps.Keys(places)) {
+		fmt.Fprintf(b.Log, "warning: %s: %s\n", strings.Join(places[warning], ", "), warning)
 	}
 	return throng, err
 }

@@ -3,12 +3,14 @@ package gobuild
 import (
 	"cmp"
 	"context"
+	_ "embed"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 
 	"golang.org/x/mod/modfile"
@@ -24,7 +26,32 @@ const (
 	CommonVersion = "v1.47.0"
 	nakamaVersion = "3.40" // the Nakama that has CommonVersion
 	goVersion     = "1.26.5"
+
+	// Older versions of genproto contain packages that gRPC now gets from another module.
+	genprotoPath    = "google.golang.org/genproto"
+	genprotoVersion = "v0.0.0-20230530153820-e85fd2cbaebc"
 )
+
+var oldGenproto = regexp.MustCompile(`ambiguous import: found package ` + genprotoPath)
+
+//go:embed signatures.txt
+var signatures string
+
+// fixes returns a line for each changed signature that the compiler's messages mention.
+func (r *requirements) fixes(messages string) (lines string) {
+	for line := range strings.Lines(signatures) {
+		f := strings.SplitN(strings.TrimSpace(line), " ", 3)
+		if !semver.IsValid(f[0]) {
+			continue
+		}
+		// If go.mod is current, it was probably updated before the code.
+		name := regexp.MustCompile(`\b(` + f[1] + `)\b`).FindString(messages)
+		if name != "" && (semver.Compare(r.common, f[0]) < 0 || r.common == CommonVersion) {
+			lines += fmt.Sprintf("\n  %s, since %s: %s", name, f[0], f[2])
+		}
+	}
+	return lines
+}
 
 // requirements is the temporary copy of the game's go.mod.
 type requirements struct {
@@ -81,9 +108,13 @@ func (b *builder) require(ctx context.Context) error {
 			sums = append(append(sums, '\n'), more...)
 		}
 	}
-	f.Cleanup()
 	return errors.Join(os.WriteFile(filepath.Join(b.work, "go.sum"), sums, 0o600),
-		os.WriteFile(filepath.Join(b.work, "go.mod"), modfile.Format(f.Syntax), 0o600))
+		f.AddRequire(commonPath, CommonVersion), b.saveMod())
+}
+
+func (b *builder) saveMod() error {
+	b.mod.Cleanup()
+	return os.WriteFile(filepath.Join(b.work, "go.mod"), modfile.Format(b.mod.Syntax), 0o600)
 }
 
 // useWorkspace turns the game's go.work into replacements, because -modfile excludes a workspace.
@@ -141,20 +172,23 @@ func checkCommon(version, who string) error {
 
 // explain returns the error for a failed go command that printed these messages.
 func (r *requirements) explain(messages string) error {
-	switch {
+	switch fixes := r.fixes(messages); {
 	case strings.Contains(messages, "go: "+throngPath+"@") ||
 		strings.Contains(messages, ": "+throngPath+"@"):
 		return errors.New("the source of Throng is not available: pass a checkout as --throng DIR")
 	case strings.Contains(messages, "as golang.InitModule value"):
 		return errors.New("InitModule must be a func(context.Context, runtime.Logger, *sql.DB, " +
 			"runtime.NakamaModule, runtime.Initializer) error")
-	case semver.Compare(r.common, CommonVersion) < 0 && r.common != "" &&
-		(strings.Contains(messages, "runtime.") || strings.Contains(messages, "api.") ||
-			strings.Contains(messages, "arguments in call") || strings.Contains(messages, "nk.")):
+	case semver.Compare(r.common, CommonVersion) < 0 && r.common != "" && (fixes != "" ||
+		strings.Contains(messages, "runtime.") || strings.Contains(messages, "api.") ||
+		strings.Contains(messages, "arguments in call") || strings.Contains(messages, "nk.")):
 		return fmt.Errorf("the build failed. The module was written for nakama-common %s, and "+
 			"Throng implements %s, in which some signatures differ. Nakama %s needs the same "+
-			"changes: run 'go get %s@%[2]s', and fix the errors above", r.common, CommonVersion,
-			nakamaVersion, commonPath)
+			"changes: run 'go get %s@%[2]s', and fix the errors above%[5]s", r.common,
+			CommonVersion, nakamaVersion, commonPath, fixes)
+	case fixes != "":
+		return errors.New("the build failed. These signatures of nakama-common have changed:" +
+			fixes)
 	}
 	return errors.New("the build failed")
 }

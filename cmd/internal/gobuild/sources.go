@@ -123,8 +123,8 @@ func (b *builder) replace(path, text string) error {
 	return os.WriteFile(b.overlay[path], []byte(text), 0o600)
 }
 
-// warnAboutSQL reports the string literals in a file that query Nakama's tables.
-func (b *builder) warnAboutSQL(path string) {
+// findSQL adds a file's string literals that use Nakama's tables to the places of each warning.
+func (b *builder) findSQL(path string, places map[string][]string) {
 	positions := token.NewFileSet()
 	f, err := parser.ParseFile(positions, path, nil, parser.SkipObjectResolution)
 	if err != nil {
@@ -132,10 +132,10 @@ func (b *builder) warnAboutSQL(path string) {
 	}
 	ast.Inspect(f, func(n ast.Node) bool {
 		text, whole := literal(n)
-		if warning := gamesql.CheckLiteral(text); warning != "" {
+		if warning := gamesql.CheckLiteral(text, gamesql.Go); warning != "" {
 			name, _ := filepath.Rel(b.root, path)
-			fmt.Fprintf(b.Log, "warning: %s:%d: %s\n", name, positions.Position(n.Pos()).Line,
-				warning)
+			places[warning] = append(places[warning],
+				fmt.Sprintf("%s:%d", name, positions.Position(n.Pos()).Line))
 			return false
 		}
 		return !whole

@@ -44,6 +44,7 @@ type Statement struct {
 	Text       string
 	Parameters []any // each is nil, a bool, float64, string, []byte or json.RawMessage
 	WantsRows  bool
+	Language   Language
 }
 
 // Result is the outcome of a Statement.
@@ -107,12 +108,19 @@ type Offline struct{}
 // Run returns ErrOffline.
 func (Offline) Run(context.Context, Statement) (Result, error) { return Result{}, ErrOffline }
 
+// Check fails if the SQL names one of Nakama's tables, unless it only reads an exported copy.
+func Check(ctx context.Context, db Database, sql string, l Language) error {
+	use := FindUse(sql)
+	if c, can := db.(Copy); can && use.Table != "" && !use.writes() && c.IsCopy(ctx) {
+		return nil
+	}
+	return use.Explain(l)
+}
+
 // Run executes a script's statement. The database may be nil.
 func Run(ctx context.Context, db Database, s Statement) (Result, error) {
-	if err := CheckTables(s.Text); err != nil {
-		if c, can := db.(Copy); !can || !c.IsCopy(ctx) {
-			return Result{}, err
-		}
+	if err := Check(ctx, db, s.Text, s.Language); err != nil {
+		return Result{}, err
 	}
 	if db == nil {
 		return Result{}, ErrNone

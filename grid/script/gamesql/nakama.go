@@ -1,41 +1,97 @@
 package gamesql
 
 import (
+	"cmp"
 	"maps"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/nakama"
 )
 
-// replacements maps Nakama's tables to the functions that provide their data.
-var replacements = map[string]string{
-	"users":              "users_search (usersSearch in JavaScript) or users_get_id",
-	"groups":             "groups_list (groupsList in JavaScript), groups_get_id or group_update",
-	"user_device":        "account_get_id (accountGetId in JavaScript) or authenticate_device",
-	"user_edge":          "friends_list (friendsList in JavaScript)",
-	"user_tombstone":     "users_get_id (usersGetId in JavaScript), which omits deleted users",
-	"group_edge":         "group_users_list (groupUsersList in JavaScript) or user_groups_list",
-	"storage":            "storage_list (storageList in JavaScript) or storage_index_list",
-	"message":            "channel_messages_list (channelMessagesList in JavaScript)",
-	"notification":       "notifications_list (notificationsList in JavaScript)",
-	"leaderboard":        "leaderboard_list (leaderboardList in JavaScript) or tournament_list",
-	"leaderboard_record": "leaderboard_records_list (leaderboardRecordsList in JavaScript)",
-	"wallet_ledger":      "wallet_ledger_list (walletLedgerList in JavaScript)",
-	"purchase":           "purchases_list (purchasesList in JavaScript)",
-	"subscription":       "subscriptions_list (subscriptionsList in JavaScript)",
+// replacements maps Nakama's tables to the functions that replace SELECT, INSERT, UPDATE and
+// DELETE. Those for INSERT also apply if an entry is empty.
+var replacements = map[string][4]string{
+	"users": {"users_search users_get_id", "authenticate_custom",
+		"account_update_id account_metadata_merge wallet_update", "account_delete_id"},
+	"groups":         {"groups_list groups_get_id", "group_create", "group_update", "group_delete"},
+	"user_device":    {"account_get_id accounts_get_id", "link_device", "", "unlink_device"},
+	"user_edge":      {"friends_list", "friends_add friends_block", "", "friends_delete"},
+	"user_tombstone": {"users_get_id", "account_delete_id"},
+	"group_edge": {"group_users_list user_groups_list", "group_users_add",
+		"group_users_promote group_users_demote", "group_users_kick"},
+	"storage": {"storage_read storage_list storage_index_list", "storage_write", "",
+		"storage_delete"},
+	"message": {"channel_messages_list", "channel_message_send", "channel_message_update",
+		"channel_message_remove"},
+	"notification": {"notifications_list", "notification_send", "notifications_update",
+		"notifications_delete"},
+	"leaderboard": {"leaderboard_list tournament_list", "leaderboard_create tournament_create", "",
+		"leaderboard_delete tournament_delete"},
+	"leaderboard_record": {"leaderboard_records_list", "leaderboard_record_write", "",
+		"leaderboard_record_delete"},
+	"wallet_ledger": {"wallet_ledger_list", "wallet_update", "wallet_ledger_update"},
+	"purchase":      {"purchases_list", "purchase_validate_apple purchase_validate_google"},
+	"subscription": {"subscriptions_list",
+		"subscription_validate_apple subscription_validate_google"},
 }
+
+// verbs gives the index in replacements. A "write" is a change of unknown kind.
+var verbs = map[string]int{"insert": 1, "update": 2, "merge": 2, "write": 2, "delete": 3,
+	"truncate": 3, "drop": 3}
+
+// setters maps columns of users to the functions that change them.
+var setters = map[string]string{"metadata": "account_metadata_merge", "wallet": "wallet_update",
+	"disable_time": "users_ban_id users_unban_id", "email": "link_email", "password": "link_email",
+	"custom_id": "link_custom"}
 
 // NakamaTables returns the names of the tables in which Nakama keeps players' data.
 func NakamaTables() []string { return slices.Collect(maps.Keys(replacements)) }
 
-// NakamaTableError returns the error for a statement that uses one of NakamaTables.
-func NakamaTableError(table string) error {
-	return fault.New(fault.FailedPrecondition, "Throng does not keep Nakama's table %s: use %s. "+
-		"If script_sql_url names a copy from 'throng export nakama', you can read it but not "+
-		"write it. A table of your own needs another name, or a schema as in game.%[1]s",
-		table, replacements[table])
+// Language selects the spelling of function names in errors.
+type Language int
+
+// The languages of modules.
+const (
+	Lua Language = iota
+	JavaScript
+	Go
+)
+
+// Use is a statement's use of one of NakamaTables. The zero Use means that there is none.
+type Use struct {
+	Table  string
+	Verb   string // "create", a key of verbs, or "" for a read
+	column string // the first one that an UPDATE sets
+}
+
+func (u Use) writes() bool { return verbs[u.Verb] > 0 }
+
+// Explain returns an error that names the functions to call instead, or nil for the zero Use.
+func (u Use) Explain(l Language) error {
+	all, found := replacements[u.Table]
+	if !found {
+		return nil
+	}
+	names := strings.Fields(cmp.Or(all[verbs[u.Verb]], all[1]))
+	if u.Table == "users" && u.column != "" {
+		names = strings.Fields(cmp.Or(setters[u.column], "account_update_id"))
+	}
+	for i, name := range names {
+		if l == Go { // which cannot search
+			name = "_" + strings.Replace(name, "search", "get_username", 1)
+		}
+		if l != Lua {
+			names[i] = nakama.CamelCase(name)
+		}
+	}
+	if u.Verb == "create" {
+		names = []string{"another name", "a schema, as in game." + u.Table}
+	}
+	return fault.New(fault.FailedPrecondition, "Throng does not keep Nakama's table %s: use %s",
+		u.Table, strings.Join(names, " or "))
 }
 
 // copyMark is the SQL comment by which a module says that a query is for an exported copy.
@@ -45,42 +101,61 @@ var statementStart = regexp.MustCompile(`(?i)^[\s(]*(select|insert|update|delete
 
 // CheckLiteral returns a warning if a string in a module is a statement on one of NakamaTables, or
 // else "".
-func CheckLiteral(text string) string {
-	if statementStart.MatchString(text) && !strings.Contains(text, copyMark) {
-		if err := CheckTables(text); err != nil {
-			return fault.Of(err).Message + ". Add " + copyMark + " to a query on the copy"
-		}
+func CheckLiteral(text string, l Language) string {
+	if !statementStart.MatchString(text) {
+		return ""
+	}
+	switch use := FindUse(text); {
+	case use.writes():
+		return fault.Of(use.Explain(l)).Message
+	case use.Table != "" && !strings.Contains(text, copyMark):
+		return fault.Of(use.Explain(l)).Message + " (for an exported copy, add " + copyMark + ")"
 	}
 	return ""
 }
 
-// depthMax is the deepest nesting of parentheses that CheckTables examines.
+var setsColumn = regexp.MustCompile(`(?i)^(?:\s+\w+){0,2}?\s+set\s+"?(\w+)`)
+
+// depthMax is the deepest nesting of parentheses that FindUse examines.
 const depthMax = 200
 
-// scope is what CheckTables knows about one level of parentheses.
+// scope is what FindUse knows about one level of parentheses.
 type scope struct {
 	query bool // FROM introduces tables here, unlike in EXTRACT(year FROM column)
 	list  bool // a comma is followed by another table
 }
 
-// CheckTables returns an error if the SQL names one of NakamaTables as a table, either without a
-// schema or in the schema public. It helps with porting a game, and is not an access control.
-func CheckTables(sql string) error {
+// FindUse finds one of NakamaTables that the SQL names as a table, without a schema or in the
+// schema public. It prefers a write. It helps with porting a game, and is not an access control.
+func FindUse(sql string) (found Use) {
 	scopes, defined := []scope{{}}, map[string]bool{}
-	previous, isTable := "", false // isTable: a table's name may come next
+	verb, previous, isTable := "", "", false // isTable: a table's name may come next
 	for token, rest := nextToken(sql); token != ""; token, rest = nextToken(rest) {
-		if name := strings.Trim(token, `"`); replacements[name] != "" {
+		if name := strings.Trim(token, `"`); replacements[name][0] != "" {
 			switch following, _ := nextToken(rest); {
 			case definesQuery(rest) && !isTable:
 				defined[name] = true
 			case following == "(" && (previous == "from" || previous == "join"): // a function
 			case isTable && following != "." && (!defined[name] || previous == "."):
-				return NakamaTableError(name)
+				use := Use{Table: name, Verb: verb}
+				if set := setsColumn.FindStringSubmatch(rest); set != nil {
+					use.column = strings.ToLower(set[1])
+				}
+				if found = cmp.Or(found, use); use.writes() {
+					return use
+				}
 			}
+		}
+		// After SELECT or a comma, these words are the names of columns.
+		if (verbs[token] > 0 || token == "create") && previous != "select" && previous != "," &&
+			previous != "." {
+			verb = token
+		} else if slices.Contains([]string{"select", "set", "using", "references", ";"}, token) {
+			verb = ""
 		}
 		switch {
 		case token == "(" && len(scopes) == depthMax:
-			return nil
+			return found
 		case token == "(":
 			isTable = isTable && previous != "using" // JOIN … USING (column)
 			scopes = append(scopes, scope{})
@@ -91,7 +166,7 @@ func CheckTables(sql string) error {
 		}
 		previous = token
 	}
-	return nil
+	return found
 }
 
 // advance reads a token and reports whether a table's name may follow it. The isTable argument is

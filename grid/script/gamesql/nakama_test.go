@@ -12,13 +12,20 @@ import (
 var statements = map[string][]string{
 	"users_search": {
 		`SELECT id FROM users WHERE username ILIKE $1`, `select * from PUBLIC . "users" u`,
-		"SELECT 1 FROM -- x\n /* a /* b */ */ ONLY Users", `UPDATE users SET a = 1`, `DELETE FROM users`,
-		`INSERT INTO users (id) VALUES ($1)`, `SELECT 1 FROM a LEFT JOIN users ON true`,
+		"SELECT 1 FROM -- x\n /* a /* b */ */ ONLY Users", `SELECT 1 FROM a LEFT JOIN users ON true`,
 		`SELECT 1 FROM a JOIN b USING (id), (SELECT 1, 2) c, users`, `SELECT (SELECT count(*) FROM users)`,
-		`DELETE FROM a USING users`, `SELECT 1 FROM (users JOIN a ON true)`, `SELECT 'it''s'; TRUNCATE users`,
+		`DELETE FROM a USING users`, `SELECT 1 FROM (users JOIN a ON true)`, `UPDATE a SET n = 1 FROM users`,
 		`CREATE TABLE a (id uuid REFERENCES users (id))`, `ALTER TABLE IF EXISTS users ADD a int`,
+		`INSERT INTO a SELECT id FROM users FOR UPDATE`, `SELECT merge, drop FROM users`,
 		`WITH users AS (SELECT * FROM public.users) SELECT 1`, `SELECT a AS users, '\' FROM users`,
 	},
+	"use account_metadata_merge": {"UPDATE\n users AS u\nSET\n metadata = u.metadata || $1",
+		`WITH a AS (SELECT 1 FROM storage) UPDATE public.users SET "metadata" = $1`},
+	"use wallet_update":        {`UPDATE users SET wallet = $1`},
+	"use account_update_id":    {`UPDATE users SET location = $1 WHERE metadata = $2`},
+	"account_delete_id":        {`DELETE FROM users`, `SELECT 'it''s'; TRUNCATE users`},
+	"storage_write":            {`INSERT INTO storage (key) VALUES ($1)`, `UPDATE storage SET value = $1`},
+	"game.message":             {`CREATE TABLE IF NOT EXISTS message ()`},
 	"groups_list":              {`SELECT * FROM groups AS g`},
 	"leaderboard_records_list": {`WITH top AS (SELECT * FROM leaderboard_record) SELECT * FROM top`},
 	"": {
@@ -34,10 +41,10 @@ var statements = map[string][]string{
 	},
 }
 
-func TestCheckTables(t *testing.T) {
+func TestFindUse(t *testing.T) {
 	for want, all := range statements {
 		for _, sql := range all {
-			err := CheckTables(sql)
+			err := FindUse(sql).Explain(Lua)
 			if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 				t.Errorf("%s: got %v, want %q", sql, err, want)
 			}
@@ -50,8 +57,15 @@ func FuzzDecoders(f *testing.F) {
 		f.Add(sql)
 	}
 	f.Add(string(appendResult(nil, Result{1, []string{"a"}, []Cell{{Type: Text, Data: "b"}}})))
-	f.Fuzz(func(_ *testing.T, text string) {
-		_ = CheckTables(text)
+	f.Fuzz(func(t *testing.T, text string) {
+		_ = FindUse(text).Explain(Go)
+		joined := ""
+		for _, part := range Split(text, func(verb, _ string) string { return verb }) {
+			joined += part
+		}
+		if joined != text {
+			t.Errorf("the parts of %q add up to %q", text, joined)
+		}
 		_, _ = decodeResult(new(pack.NewCursor([]byte(text))))
 	})
 }

@@ -1,6 +1,49 @@
 package gamesql
 
-import "strings"
+import (
+	"iter"
+	"strings"
+)
+
+// Split yields the runs of consecutive statements that have the same class. The verb is a
+// statement's first token. There is at least one run, and together they equal the SQL.
+func Split[C comparable](sql string, class func(verb, statement string) C) iter.Seq2[C, string] {
+	return func(yield func(C, string) bool) {
+		var current C
+		start, some := 0, false
+		for at, n := 0, 0; at < len(sql); at += n {
+			n = statementLength(sql[at:])
+			if verb, _ := nextToken(sql[at:]); verb != "" && verb != ";" {
+				next := class(verb, sql[at:at+n])
+				if some && next != current {
+					if !yield(current, sql[start:at]) {
+						return
+					}
+					start = at
+				}
+				current, some = next, true
+			}
+		}
+		yield(current, sql[start:])
+	}
+}
+
+// statementLength returns the length of the first statement, with its semicolon.
+func statementLength(sql string) int {
+	depth, previous := 0, "" // the bodies of rules and functions can contain semicolons
+	for token, rest := nextToken(sql); token != ""; token, rest = nextToken(rest) {
+		switch {
+		case token == "(", token == "atomic" && previous == "begin":
+			depth++
+		case token == ")", token == "end" && (previous == ";" || previous == "atomic"):
+			depth--
+		case token == ";" && depth <= 0:
+			return len(sql) - len(rest)
+		}
+		previous = token
+	}
+	return len(sql)
+}
 
 // nextToken splits off the first token of PostgreSQL text, skipping spaces and comments. A token is
 // a word in lower case, an identifier with its quotes, "'" for any string literal, or one other

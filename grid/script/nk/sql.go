@@ -60,6 +60,9 @@ func columnValue(cell gamesql.Cell) any {
 func (c Call) runSQL(failure string, wantsRows bool) (r gamesql.Result) {
 	s := gamesql.Statement{Text: c.input(1, "query string"), WantsRows: wantsRows}
 	s.Parameters = c.sqlParameters(gamesql.BytesMax - len(s.Text))
+	if c.JavaScript {
+		failure, s.Language = "failed to exec db query", gamesql.JavaScript
+	}
 	ctx := c.CallContext()
 	var err error
 	c.Wait(func() { r, err = gamesql.Run(ctx, c.SQL, s) })
@@ -67,9 +70,6 @@ func (c Call) runSQL(failure string, wantsRows bool) (r gamesql.Result) {
 		c.warn("a module runs SQL while it loads, which is skipped because " +
 			gamesql.ErrOffline.Message)
 		return r
-	}
-	if c.JavaScript {
-		failure = "failed to exec db query"
 	}
 	c.check(failure, err)
 	return r

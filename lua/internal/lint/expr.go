@@ -54,7 +54,7 @@ func (w *walker) expr(e ast.Expr) ref {
 
 // checkSQL records a string that is a statement on one of Nakama's tables.
 func (w *walker) checkSQL(e ast.Expr) {
-	if problem := gamesql.CheckLiteral(knownText(e)); problem != "" {
+	if problem := gamesql.CheckLiteral(knownText(e), gamesql.Lua); problem != "" {
 		w.uses = append(w.uses, use{line: e.Line(), sql: problem})
 	}
 }
