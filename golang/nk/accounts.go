@@ -1,6 +1,8 @@
 package nk
 
 import (
+	"cmp"
+	"context"
 	"errors"
 	"slices"
 
@@ -57,6 +59,17 @@ func (c *call) accountUpdateId(
 	if !ok(c.api.UpdateAccount(c.ctx, &change)) {
 		c.Host.Log.Warn("a module updated an account that does not exist", "user", userID)
 	}
+}
+
+// AccountMetadataMerge sets keys of a player's metadata atomically, and keeps the others. It
+// returns false if there is no such player. Nakama does not have this method.
+func (m *Module) AccountMetadataMerge(
+	ctx context.Context, userID string, metadata map[string]any,
+) (found bool, err error) {
+	c := m.begin(ctx)
+	defer c.end(&err)
+	keys := cmp.Or(objectOf(metadata), "{}")
+	return ok(c.api.MergeMetadata(c.ctx, idOf(userID, "user"), keys)), nil
 }
 
 func (c *call) accountDeleteId(userID string, _ bool) {

@@ -106,6 +106,97 @@ func decodeGetReply(in *pack.Cursor) (r GetReply, err error) {
 	return r, err
 }
 
+// Fields returns the number of fields that Append appends.
+func (r *MergeRequest) Fields() int {
+	return 2
+}
+
+// Append appends the fields of the request to b, without an array header.
+func (r *MergeRequest) Append(b []byte) []byte {
+	b = pack.AppendBytes(b, r.User[:])
+	b = pack.AppendString(b, r.Metadata)
+	return b
+}
+
+// read decodes a request of n fields whose array header has already been read.
+func (r *MergeRequest) read(in *pack.Cursor, n int) (err error) {
+	*r = MergeRequest{}
+	if err = grid.CheckFields(n, 2); err != nil {
+		return err
+	}
+	if r.User, err = grid.ReadUser(in); err != nil {
+		return err
+	}
+	r.Metadata = string(in.String())
+	return in.Err()
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (MergeRequest) Codec() pack.Codec[MergeRequest] {
+	return pack.Codec[MergeRequest]{
+		Read: func(in *pack.Cursor, n int) (r MergeRequest, err error) {
+			err = r.read(in, n)
+			return r, err
+		},
+	}
+}
+
+// appendMergeReply appends r to b as a msgpack array.
+func appendMergeReply(b []byte, r MergeReply) []byte {
+	b = pack.AppendArray(b, 0)
+	return b
+}
+
+// decodeMergeReply decodes one MergeReply, skipping any fields that a later version added.
+func decodeMergeReply(in *pack.Cursor) (r MergeReply, err error) {
+	more := in.Fields(0)
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (MergeReply) Codec() pack.Codec[MergeReply] {
+	return pack.Codec[MergeReply]{
+		Append: appendMergeReply,
+		Parse: func(b []byte) (r MergeReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeMergeReply(&in)
+		},
+	}
+}
+
+// appendMergeCommand appends r to b as a msgpack array.
+func appendMergeCommand(b []byte, r mergeCommand) []byte {
+	b = pack.AppendArray(b, 3)
+	b = pack.AppendBytes(b, r.User[:])
+	b = pack.AppendString(b, r.Metadata)
+	b = pack.AppendInt(b, int64(r.BytesMax))
+	return b
+}
+
+// decodeMergeCommand decodes one mergeCommand, skipping any fields that a later version added.
+func decodeMergeCommand(in *pack.Cursor) (r mergeCommand, err error) {
+	more := in.Fields(3)
+	if r.User, err = grid.ReadID(in); err != nil {
+		return r, err
+	}
+	r.Metadata = string(in.String())
+	r.BytesMax = int(in.Int())
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (mergeCommand) Codec() pack.Codec[mergeCommand] {
+	return pack.Codec[mergeCommand]{
+		Append: appendMergeCommand,
+		Parse: func(b []byte) (r mergeCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodeMergeCommand(&in)
+		},
+	}
+}
+
 // appendDocument appends the document of the row that stores r.
 func (r *Profile) appendDocument(b []byte) []byte {
 	n := 6

@@ -4,6 +4,7 @@
 //
 //	Get      returns profiles by user id or username
 //	Update   changes the given fields and keeps the rest
+//	Merge    changes the given keys of the metadata and keeps the rest
 //
 // The whole profile is public. Players can edit their own, except for its metadata. A backend can
 // edit any field of any profile.

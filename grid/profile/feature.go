@@ -11,6 +11,7 @@ import (
 const (
 	KindGet    grid.Kind = 0x0701
 	KindUpdate grid.Kind = 0x0702
+	KindMerge  grid.Kind = 0x0703
 )
 
 // The operations that read and update profiles.
@@ -20,6 +21,9 @@ var (
 	Update = grid.Operation[*UpdateRequest, UpdateReply]{
 		Op:     grid.Op{Kind: KindUpdate, Name: "profile.update", Write: true},
 		Decode: decodeUpdateReply}
+	// Merge sets keys of a player's metadata atomically, and keeps the other keys.
+	Merge = grid.Operation[*MergeRequest, MergeReply]{Decode: decodeMergeReply,
+		Op: grid.Op{Kind: KindMerge, Name: "profile.merge", Write: true, ServerOnly: true}}
 )
 
 // Feature declares the profile feature.
@@ -35,10 +39,12 @@ var Feature = grid.Feature{
 	Ops: func(s grid.Services) []grid.Op {
 		from := reader{s.Records, &account.Client{Calls: s.Calls}}
 		change := Update.CommittedBy(prepareUpdate, update)
-		change.Reads = updateReads
+		merging := grid.Committed(Merge, prepareMerge, merge)
+		change.Reads, merging.Reads = updateReads, updateReads
 		return []grid.Op{
 			Get.ServedDirectlyBy(readGet, from.get, appendGetReply),
 			change,
+			merging,
 		}
 	},
 	Tables:     []*record.Table{Table},

@@ -27,6 +27,7 @@ func FuzzRequests(f *testing.F) {
 		if _, err := readGet(&in, n); fault.CodeOf(err) > fault.InvalidArgument {
 			t.Errorf("%x: %v", fields, err)
 		}
+		_ = new(MergeRequest).read(new(pack.NewCursor(fields)), n)
 		in = pack.NewCursor(fields)
 		_, body, err := prepareUpdate(&grid.Caller{User: grid.ID{9}, Server: true}, &in, n, nil)
 		if err != nil {

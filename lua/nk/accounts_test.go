@@ -30,6 +30,10 @@ func TestAccounts(t *testing.T) {
 		assert(not done and err:find("Username is already in use", 1, true), err)
 		assert(nk.account_get_id(ann).metadata.level == 3, "all or nothing")
 		nk.account_update_id(ann)
+		assert(nk.account_metadata_merge(ann, {seen = 5}) == true and nk.account_metadata_merge(ann, {}))
+		assert(not pcall(nk.account_metadata_merge, ann, {1}) and not pcall(nk.account_metadata_merge, ann))
+		a = nk.account_get_id(ann)
+		assert(a.metadata.level == 3 and a.metadata.seen == 5)
 
 		local all = nk.accounts_get_id({bob, "4c2ae592-b2a7-445e-98ec-697694478b1c"},
 			{"a-phone-of-ann", "no-such-phone"})

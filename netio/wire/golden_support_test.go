@@ -8,6 +8,7 @@ import (
 	"github.com/thronggrid/throng/grid/gift"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/note"
+	"github.com/thronggrid/throng/grid/profile"
 	"github.com/thronggrid/throng/grid/recovery"
 	"github.com/thronggrid/throng/grid/report"
 	"github.com/thronggrid/throng/grid/wallet"
@@ -105,4 +106,7 @@ func addLedgerVector(w *world, all goldens, bob grid.ID) {
 	w.ask(all, "wallet_remove_entry", "a change is removed from the ledger", &w.server,
 		writeOf(wallet.KindRemoveEntry, 299, 99, 99, &wallet.RemoveEntryRequest{User: bob, Number: 1}),
 		names("seq", "low", "user", "number"), nil)
+	w.ask(all, "profile_merge", "the backend sets one key of a player's metadata", &w.server,
+		writeOf(profile.KindMerge, 399, 100, 100, &profile.MergeRequest{User: bob, Metadata: `{"rank":2}`}),
+		names("seq", "low", "user", "metadata"), nil)
 }

@@ -95,6 +95,12 @@ func (a *API) UpdateAccount(ctx context.Context, c *AccountChange) (found bool, 
 	return true, err
 }
 
+// MergeMetadata merges a JSON object into an account's metadata, if the account exists.
+func (a *API) MergeMetadata(ctx context.Context, user grid.ID, keys string) (found bool, _ error) {
+	err := run(ctx, a, profile.Merge, &profile.MergeRequest{User: user.OrSystem(), Metadata: keys})
+	return err == nil, IgnoreMissing(err)
+}
+
 func (a *API) rename(ctx context.Context, c *AccountChange) (err error) {
 	if c.Username != nil && *c.Username != "" {
 		err = run(ctx, a, account.Rename, &account.RenameRequest{User: c.User, Name: *c.Username})

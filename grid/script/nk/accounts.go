@@ -75,6 +75,18 @@ func accountUpdate(c Call) {
 	}
 }
 
+// nk.account_metadata_merge(userId: string, metadata: Data): boolean - Sets keys of a player's
+// metadata atomically, and keeps the others. Returns false if there is no such player.
+// Differs: Throng only: `(user_id, metadata)` [merges keys](../howto/sql.md#merge-metadata) into a
+// player's metadata
+func accountMetadataMerge(c Call) {
+	user, keys := c.id(1, "user ID"), c.object(2, c.table(2))
+	c.expect(keys.Table.Len() == 0, 2, "expects a table with string keys")
+	found, err := c.api.MergeMetadata(c.CallContext(), user, c.encode(keys))
+	c.check("error while trying to update user", err)
+	c.Return(found)
+}
+
 // nk.account_delete_id(userId: string, recorded?: boolean): void - Deletes an account and its data.
 // Differs: the second argument has no effect: deletions are not recorded
 func accountDelete(c Call) {

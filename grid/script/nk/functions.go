@@ -116,6 +116,7 @@ var Families = append([]Family{
 		{"account_get_id", accountGet},
 		{"accounts_get_id", accountsGet},
 		{"account_update_id", accountUpdate},
+		{"account_metadata_merge", accountMetadataMerge},
 		{"account_delete_id", accountDelete},
 		{"account_export_id", accountExport},
 		{"account_import_id", accountImport},

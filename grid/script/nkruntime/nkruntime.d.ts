@@ -203,6 +203,8 @@ declare namespace nkruntime {
     accountsGetId(userIds?: string[] | null, deviceIds?: string[] | null): Account[];
     /** Changes a profile. Null keeps a field, and an empty string clears any field except the username. */
     accountUpdateId(userId: string, username?: string | null, displayName?: string | null, timezone?: string | null, location?: string | null, langTag?: string | null, avatarUrl?: string | null, metadata?: Data | null): void;
+    /** Sets keys of a player's metadata atomically, and keeps the others. Returns false if there is no such player. */
+    accountMetadataMerge(userId: string, metadata: Data): boolean;
     /** Deletes an account and its data. */
     accountDeleteId(userId: string, recorded?: boolean | null): void;
     /** Returns all of a player's data as JSON. */

@@ -139,6 +139,8 @@ function accounts(nk, {opaque, only, bob}) {
   nk.accountUpdateId(id, "", "", null, "");
   nk.accountUpdateId(id, null, null, null, null, null, null, []);
   nk.accountUpdateId(id, "ann");
+  nk.accountMetadataMerge(id, {last_online: 5, gone: null});
+  nk.accountMetadataMerge(id, []);
   nk.linkCustom(id, "dan-0001");
   nk.linkEmail(id, "dan@example.com", "password");
   nk.unlinkDevice(id, "device-of-dan");

@@ -123,6 +123,8 @@ var tripCases = []tripCase{
 	writes(0, "nk.users_ban_id", "", `nk.users_ban_id({b})`),
 	writes(0, "nk.users_unban_id", `nk.users_ban_id({b})`, `nk.users_unban_id({b})`),
 	reads(1, "profile.get", profiled, `{"users":["$a","$b"]}`),
+	writes(2, "nk.account_metadata_merge", "", `nk.account_metadata_merge(a, {seen = 1})`),
+	writes(2, "profile.merge", profiled, `nk.account_metadata_merge(a, {seen = 2})`),
 	writes(2, "profile.update", profiled, func(f *fixture) error {
 		return f.player.UpdateProfile(f.ctx, profile.UpdateRequest{Location: new("Oslo")})
 	}),

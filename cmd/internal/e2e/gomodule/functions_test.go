@@ -5,6 +5,8 @@ import (
 	"errors"
 	"io"
 	"reflect"
+	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -13,6 +15,7 @@ import (
 	"github.com/heroiclabs/nakama-common/runtime"
 
 	"github.com/thronggrid/throng/bench/process/program"
+	"github.com/thronggrid/throng/grid/script/gamesql"
 	"github.com/thronggrid/throng/netio/purchase/storetest"
 	"github.com/thronggrid/throng/netio/social/socialtest"
 )
@@ -66,6 +69,42 @@ func TestLogins(t *testing.T) {
 	g.got(nk.AuthenticateDevice(ctx, "device-of-bob", "bob", true))(" bob true$")
 	expires := time.Now().Unix() + 600
 	g.got(nk.AuthenticateTokenGenerate(ada, "ada", expires, nil))(`^ey.*\..* ` + describe(expires) + "$")
+}
+
+func TestMetadataMerge(t *testing.T) {
+	g, nk, ctx := start(t, nil, "--metadata-bytes-max", "40000")
+	merge := nk.(interface {
+		AccountMetadataMerge(Ctx, string, map[string]any) (bool, error)
+	}).AccountMetadataMerge
+	ada := g.user("ada")
+	g.got(merge(ctx, ada, object{"big": uint64(1<<64 - 1), "deep": object{"a": 1}, "gone": 1}))("true")
+	g.got(merge(ctx, ada, object{"deep": object{"b": 2}, "gone": nil}))("true")
+	g.got(merge(ctx, ada, nil))("true")
+	g.got(nk.AccountGetId(ctx, ada))("metadata:{big:18446744073709551615,deep:{b:2},gone:null}")
+	var callers sync.WaitGroup
+	for i := range 30 {
+		callers.Go(func() { g.got(merge(ctx, ada, object{"key" + describe(i): strings.Repeat("x", 1000)}))("true") })
+	}
+	callers.Wait()
+	g.got(merge(ctx, ada, object{"more": strings.Repeat("x", 10000)}))("error: .*metadata_bytes_max")
+	g.got(nk.AccountGetId(ctx, ada))(`(,key\d+:x+){30}}`)
+	g.ok(nk.AccountDeleteId(ctx, ada, false))
+	g.got(merge(ctx, ada, object{"late": 1}))("^false$")
+	g.got(nk.AccountGetId(ctx, g.user("ada")))("metadata:{}")
+}
+
+func TestSQLAdviceNamesMethods(t *testing.T) {
+	_, nk, _ := start(t, nil)
+	for _, table := range gamesql.NakamaTables() {
+		for _, verb := range []string{"", "insert", "update", "delete"} {
+			_, names, _ := strings.Cut(gamesql.Use{Table: table, Verb: verb}.Explain(gamesql.Go).Error(), ": use ")
+			for name := range strings.SplitSeq(names, " or ") {
+				if !reflect.ValueOf(nk).MethodByName(name).IsValid() {
+					t.Errorf("%s %s: there is no method %q", verb, table, name)
+				}
+			}
+		}
+	}
 }
 
 func TestAccounts(t *testing.T) {

@@ -110,6 +110,11 @@ func profiles() []rule {
 		}),
 		sdk: "UpdateProfile",
 	}, {
+		what: "merge keys into the metadata of a profile", may: backend,
+		ask: ask(profile.Merge, func(s *fixture) *profile.MergeRequest {
+			return &profile.MergeRequest{User: s.user, Metadata: `{"rank": 2}`}
+		}),
+	}, {
 		what: "see a wallet", may: own | backend,
 		ask: ask(wallet.Get, func(s *fixture) *wallet.GetRequest {
 			return &wallet.GetRequest{User: s.user}
