@@ -11,6 +11,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/core/jsontext"
 	"github.com/thronggrid/throng/grid/fault"
 	api "github.com/thronggrid/throng/grid/nakama"
 )
@@ -47,18 +48,29 @@ var errNotUTF8 = errors.New("text is not valid UTF-8")
 // serve decodes an HTTP request and calls the API method. If hook is not nil, its script functions
 // run before and after the method.
 func (b *binding) serve(q *request, hook *call.Hook) (reply any, err error) {
-	var body, encoded []byte
+	var body []byte
 	if b.Body != "" {
-		body, err = q.body()
+		if body, err = q.body(); err != nil {
+			return nil, err
+		}
 	}
+	return b.serveBody(q, hook, body)
+}
+
+func (b *binding) serveBody(q *request, hook *call.Hook, body []byte) (reply any, err error) {
 	var message any
-	if err == nil && (hook == nil || hook.Before == nil) {
+	var encoded []byte
+	if hook == nil || hook.Before == nil {
 		message, err = b.decode(q, body)
 	}
 	if err == nil && hook != nil {
 		encoded, err = b.encodeForHook(q, body)
 	}
 	if err != nil {
+		// Nakama ignores whatever follows the JSON, such as the zero byte that ends a C string.
+		if value, rest := jsontext.Next(body); value != nil && len(rest) > 0 {
+			return b.serveBody(q, hook, body[:len(body)-len(rest)])
+		}
 		return nil, err
 	}
 	return b.Serve(&q.Call, hook, message, encoded)

@@ -97,8 +97,18 @@ func TestHalfJSON(t *testing.T) {
 	for i := 1; i < len(whole); i++ {
 		refuses(t, whole[:i], "invalid request body")
 	}
-	refuses(t, whole+"{}", "after top-level value")
-	refuses(t, whole+"]", "after top-level value")
+}
+
+// Like Nakama, the server reads only the first JSON value of a body.
+func TestTextAfterJSON(t *testing.T) {
+	w := newWorld(t)
+	for _, rest := range []string{"\x00", "\n\x00\x00", "\x00\xff\"}", `{"id":""}`, "]"} {
+		if got := w.ask(loginLine, `{"id":"custom-}ann"}`+rest, "Authorization", basic(apiKey)); got.Code != 200 {
+			t.Errorf("%q: %d %s", rest, got.Code, got.Body)
+		}
+		refuses(t, `{"id":5}`+rest, "cannot unmarshal number")
+	}
+	refuses(t, "\x00", "invalid request body")
 }
 
 func TestDeepJSON(t *testing.T) {
