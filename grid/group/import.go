@@ -21,7 +21,6 @@ func ImportedMemberRow(group grid.ID, s Standing) *record.Row {
 // Exported decodes a row of Groups.
 func Exported(row *record.Row) (Group, error) {
 	s, err := parseStored(row)
-	s.Most = s.capacity()
 	return s.Group, err
 }
 

@@ -38,7 +38,9 @@ func (x *board) exportPart(p *period, record func(r *ImportedRecord, hidden bool
 				r.End = 0
 			}
 			if d := lines[i].Detail; d == nil || !d.HasTimes() {
-				r.Writes = 1 // a submit does not count its writes
+				if r.Stamp = lines[i].Stamp; x.rules == nil {
+					r.Writes = 1 // a submit does not count its writes, and a join has none
+				}
 			}
 			record(&r, isShadow(x.name))
 		}

@@ -83,6 +83,8 @@ type ImportedRecord struct {
 	Created, Updated uint32
 	Writes           int `codec:"size"` // 0 if the owner has only joined a tournament
 	Attempts         int `codec:"size"` // the owner's limit on Writes, including extra attempts
+	// Stamp is set by Export if the record breaks ties by this logical time, and not by Owner.
+	Stamp int64 `codec:"-"`
 }
 
 // Item returns the record's key and value in ImportedRecords, or an error if it exceeds a limit.

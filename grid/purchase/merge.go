@@ -9,9 +9,9 @@ import (
 // unclaimed reports whether p is known only from notifications that named no player.
 func (p *Purchase) unclaimed() bool { return p.User == (grid.ID{}) && p.Response == "" }
 
-// redeemable reports whether p is a one-time purchase that no validation has recorded, and that is
+// Redeemable reports whether p is a one-time purchase that no validation has recorded, and that is
 // known only because it was refunded and the refund was reversed.
-func (p *Purchase) redeemable() bool {
+func (p *Purchase) Redeemable() bool {
 	return !p.Subscription && p.Response == "" && p.Refunded == 0 && p.Reversed != 0
 }
 

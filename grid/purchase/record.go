@@ -65,7 +65,7 @@ func (p *Purchase) save(tx record.Tx, now int64, onlyNew bool) error {
 	if p.Notification == "" {
 		p.Response = cmp.Or(p.Response, "{}")
 	}
-	if old != nil && p.Notification == "" && old.redeemable() && old.Store == p.Store {
+	if old != nil && p.Notification == "" && old.Redeemable() && old.Store == p.Store {
 		p.mergeRefund(old)
 		old = nil
 	}

@@ -3,7 +3,7 @@ package wallet
 import (
 	"cmp"
 	"context"
-	"strconv"
+	"fmt"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
@@ -41,7 +41,8 @@ func Exported(row *record.Row) (user grid.ID, _ Amounts, _ error) {
 func ExportedEntry(row *record.Row) (user grid.ID, _ Entry, _ error) {
 	r, err := parseLedgerRow(row)
 	if r.ID == (grid.ID{}) {
-		r.ID = grid.ClientID(r.user, strconv.AppendUint([]byte("ledger "), r.Number, 10))
+		// The number alone could repeat, because an import of the copy numbers the entries again.
+		r.ID = grid.ClientID(r.user, fmt.Append(nil, "ledger ", r.Number, r.Time))
 	}
 	return r.user, r.Entry, err
 }

@@ -59,7 +59,7 @@ func Export(ctx context.Context, o ExportOptions) (*Report, error) {
 	if err := x.begin(); err != nil {
 		return nil, err
 	}
-	if err := x.claim(address); err != nil {
+	if err := x.claim(); err != nil {
 		return nil, err
 	}
 	snapshot, err := spool.CreateTemp(o.TempDir)

@@ -14,6 +14,8 @@ import (
 	"github.com/thronggrid/throng/grid/friend"
 	"github.com/thronggrid/throng/grid/group"
 	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/grid/leaderboard/cron"
+	"github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/nakama/alias"
 	"github.com/thronggrid/throng/grid/notification"
 	"github.com/thronggrid/throng/grid/profile"
@@ -67,6 +69,10 @@ func (c *converter) account(x *account.Account) {
 	if x.Banned {
 		banned = max(int64(x.Version), x.CreatedMicros()) // a ban sets the version to its time
 	}
+	if x.Version > account.FirstVersion && int64(x.Version) > c.pending.OldestToken {
+		note("Nakama accepts tokens that a ban, a password reset or a logout has revoked",
+			"if Throng has Nakama's session keys, start Nakama with new ones")
+	}
 	if x.Banned && x.BanUntil != 0 {
 		note("Nakama has no temporary bans", "the ban does not end there")
 	}
@@ -81,7 +87,11 @@ func (c *converter) account(x *account.Account) {
 		micros(banned))...)
 }
 
-const remedyLogin = "the account is exported without that login"
+const (
+	remedyLogin  = "the account is exported without that login"
+	remedyOmit   = "the row is left out"
+	remedyChange = "change or delete it on Throng" // the row does not fit
+)
 
 // loginColumn returns a provider's index in loginColumns, or -1.
 func loginColumn(provider string) int {
@@ -135,7 +145,7 @@ func (c *converter) group(row *record.Row) error {
 	if g.Open {
 		state = 0
 	}
-	c.put(groupStage, g.ID, g.Name, g.Creator, optional(g.Description), optional(g.AvatarURL),
+	c.put(groupStage, g.ID, g.Name, g.Creator, g.Description, g.AvatarURL,
 		g.Language, g.Metadata, state, g.Members, max(g.Most, g.Members), micros(g.Created),
 		micros(g.Updated), micros(0))
 	return err
@@ -188,6 +198,7 @@ func (c *converter) object(row *record.Row) error {
 const boardSizeDefault = 100_000_000
 
 func (c *converter) board(b *leaderboard.ImportedBoard) {
+	note := func(problem, remedy string) { c.note(boardStage.table, b.Name, problem, remedy) }
 	order, size, rules := 1, 0, leaderboard.Rules{Start: b.Created, MaxSize: boardSizeDefault}
 	if b.Sort == leaderboard.Ascending {
 		order = 0
@@ -197,24 +208,59 @@ func (c *converter) board(b *leaderboard.ImportedBoard) {
 			size = b.Entrants.Records
 		}
 	}
-	c.put(boardStage, b.Name, optional(b.Schedule), b.Authoritative, order, int(b.Operator),
-		!b.Unranked, b.Metadata, seconds(b.Created), rules.Title, rules.Description, rules.Category,
-		int(rules.Duration), seconds(rules.Start), seconds(rules.End), rules.JoinRequired, size,
-		cmp.Or(rules.MaxSize, math.MaxInt32),
+	schedule, ok := cron.ForNakama(b.Schedule)
+	now := c.report.SnapshotTime.Unix()
+	round := rules.Round(b.Schedule, now)
+	next, resets := cron.Next(b.Schedule, max(now, round.Opens))
+	_, again := cron.Next(b.Schedule, next)
+	// Before a tournament starts, Nakama crashes unless two scheduled times follow the start.
+	if !ok || resets && !again && now < rules.Start && round.Opens == rules.Start {
+		c.addFinding(&c.report.Misfits, boardStage.table, b.Name,
+			"Nakama cannot follow the reset schedule", remedyChange)
+		return
+	} else if schedule != "" && !resets {
+		note("Nakama cannot use a schedule that has run out", "the board has no schedule there")
+		if schedule = ""; b.Rules != nil {
+			rules.Start, rules.Duration = round.Opens, max(round.Closes-round.Opens, 1)
+		}
+	}
+	if rules.JoinRequired && order == 0 && b.Operator == leaderboard.Best && !rules.Ended(now) {
+		note("on Nakama, joining gives the score 0, which no score beats in ascending order",
+			"write each player's first score with the operator set")
+	}
+	if b.Created <= 1 { // an import stores 1 for "not set"
+		note("Throng does not store when a board was created", "its create_time is in 1970")
+	}
+	c.put(boardStage, b.Name, optional(schedule), b.Authoritative, order, int(b.Operator),
+		!b.Unranked, object(b.Metadata), seconds(b.Created), rules.Title, rules.Description,
+		rules.Category, int(rules.Duration), seconds(rules.Start), seconds(rules.End),
+		rules.JoinRequired, size, cmp.Or(rules.MaxSize, math.MaxInt32),
 		cmp.Or(rules.MaxAttempts, leaderboard.UnlimitedAttempts))
+}
+
+// object wraps JSON that Nakama's modules could not read as metadata, as Throng's API does.
+func object(metadata string) string {
+	if metadata == "" || metadata[0] == '{' || metadata == "null" || !json.Valid([]byte(metadata)) {
+		return metadata // fitJSON handles and reports other text
+	}
+	return alias.Object(metadata)
 }
 
 const hiddenProblem = "a shadow-banned player wrote it, and Nakama cannot hide it"
 
 func (c *converter) score(r *leaderboard.ImportedRecord, hidden bool) {
 	if hidden {
-		c.note(scoreStage.table, fmt.Sprint(r.Board, " ", r.Owner), hiddenProblem,
-			"the row is left out")
+		c.note(scoreStage.table, fmt.Sprint(r.Board, " ", r.Owner), hiddenProblem, remedyOmit)
 		return
 	}
+	if r.Attempts < 1 {
+		c.note(scoreStage.table, fmt.Sprint(r.Board, " ", r.Owner),
+			"Nakama cannot store a limit of 0 attempts", "the player has used their one attempt")
+		r.Attempts, r.Writes = 1, max(r.Writes, 1)
+	}
 	c.put(scoreStage, r.Board, r.Owner, seconds(r.End), optional(r.Username), r.Score, r.Subscore,
-		min(r.Writes, math.MaxInt32), min(max(r.Attempts, 1), math.MaxInt32), r.Metadata,
-		seconds(int64(r.Created)), seconds(int64(r.Updated)))
+		min(r.Writes, math.MaxInt32), min(r.Attempts, math.MaxInt32), object(r.Metadata),
+		seconds(int64(r.Created)), seconds(int64(r.Updated)), r.Stamp)
 }
 
 func (c *converter) message(channel string, m *chat.Message) {
@@ -222,10 +268,13 @@ func (c *converter) message(channel string, m *chat.Message) {
 	if id == (grid.ID{}) {
 		id = alias.MessageID(channel, m.Seq)
 	}
-	switch {
+	switch _, readable := alias.Channel(s.String()); {
 	case m.Removed:
+	case !readable && m.ImportedID == grid.ID{}:
+		c.note(messageStage.table, id.String(),
+			"the name of the room is not valid on Nakama", remedyOmit)
 	case m.Shadowed:
-		c.note(messageStage.table, id.String(), hiddenProblem, "the row is left out")
+		c.note(messageStage.table, id.String(), hiddenProblem, remedyOmit)
 	default:
 		c.put(messageStage, id, int(s.Mode), s.Subject, s.Subcontext, s.Label,
 			alias.SenderID(m.Sender), m.Username, int(m.Note), alias.Content(m), micros(m.Time),
@@ -241,12 +290,28 @@ func receipt(p *purchase.Purchase) []any {
 
 func (c *converter) purchase(row *record.Row) error {
 	p, err := purchase.Exported(row)
+	if p.Redeemable() {
+		c.note(purchaseStage.table, p.Transaction, "no player has redeemed the purchase",
+			"it is left out, so that its receipt counts as new")
+		return err
+	}
 	c.put(purchaseStage, receipt(&p)...)
 	return err
 }
 
 func (c *converter) subscription(row *record.Row) error {
 	p, err := purchase.Exported(row)
+	switch {
+	case p.AsOf == 0 || p.Expires <= c.report.SnapshotTime.UnixMicro(): // as imported, or over
+	case p.User == grid.ID{}:
+		c.note(subscriptionStage.table, p.Transaction, "the subscription has no owner",
+			"on Nakama, validating it does not give it one")
+	case p.Refunded != 0:
+		c.note(subscriptionStage.table, p.Transaction, "Nakama's GetSubscription ignores refunds",
+			"that call shows the subscription as active until it expires")
+	}
+	shown := nakama.NewValidatedSubscription(&p, 0) // Nakama stores the messages as JSON strings
+	p.Response, p.Notification = shown.ProviderResponse, shown.ProviderNotification
 	c.put(subscriptionStage, append(receipt(&p), micros(p.Expires), p.Notification)...)
 	return err
 }

@@ -2,6 +2,7 @@ package importer
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -21,19 +22,28 @@ import (
 	"github.com/thronggrid/throng/grid/profile"
 	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/grid/record"
+	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/storage"
 	"github.com/thronggrid/throng/grid/turn"
 	"github.com/thronggrid/throng/grid/wallet"
 	"github.com/thronggrid/throng/shard"
 )
 
-// ClusterSetting is the setting of a snapshot that holds the cluster's ID.
-const ClusterSetting = "exported_cluster"
+// The settings of a snapshot, which hold the cluster's ID, and Pending as JSON.
+const ClusterSetting, PendingSetting = "exported_cluster", "exported_pending"
+
+// Pending describes what is under way on Throng, and does not continue on Nakama.
+type Pending struct {
+	Gifts       []string // the names of the active gifts
+	Stores      []string // the app stores whose notifications are waiting
+	OldestToken int64    // tokens from before this time have expired; in Unix microseconds
+}
 
 // converter turns a snapshot into the rows of stages.
 type converter struct {
 	*export
 	messages history.Exporter
+	pending  Pending
 }
 
 // rowConverters lists the record tables that an export reads.
@@ -104,7 +114,17 @@ func (c *converter) part(r *backup.Reader) error {
 		for _, s := range n.Settings {
 			if s.Key == ClusterSetting {
 				copy(c.cluster[:], s.Value)
+			} else if s.Key == PendingSetting {
+				err = cmp.Or(err, json.Unmarshal(s.Value, &c.pending))
 			}
+		}
+		for _, name := range c.pending.Gifts {
+			c.note("gifts", name, "the gift is active, and Nakama has no gifts",
+				"players who have not received it yet do not get it there")
+		}
+		for _, name := range c.pending.Stores {
+			c.note("purchase", name, "notifications from this store are waiting",
+				"Nakama does not run their callbacks")
 		}
 		return cmp.Or(err, c.checkCluster())
 	case backup.KindShard:
@@ -123,6 +143,11 @@ func (c *converter) slot(number int, s *slot.Slot) {
 		Export(c.report.SnapshotTime.Unix(), c.board, c.score)
 	backlog, _ := s.Backlog(math.MaxInt)
 	c.messages.Unarchived(backlog)
+	jobs, _ := s.State(&job.Feature).Sizes()
+	for range jobs.Count {
+		c.note("jobs", fmt.Sprint("a job in slot ", number),
+			"a job or a board's callback has not finished", "Nakama does not run it")
+	}
 	matches, _ := s.State(&turn.Feature).Sizes()
 	for range matches.Count {
 		c.note("turn-based matches", fmt.Sprint("a match in slot ", number),

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/jackc/pgx/v5"
@@ -19,6 +20,9 @@ const (
 	stageRowsMax  = 5000
 	stageBytesMax = 2 << 20
 )
+
+// secondsMax is the last Unix time that Nakama can put into a reply.
+const secondsMax = 253402300799
 
 // stage is a temporary table that receives one kind of data from a snapshot.
 type stage struct {
@@ -66,6 +70,10 @@ func (x *export) put(s *stage, values ...any) {
 			values[i] = v.ForNakama()
 		case int:
 			problem = fitNumber(f, v)
+		case time.Time:
+			if altered = v.Unix() > secondsMax; altered {
+				values[i], problem = seconds(secondsMax), "is after the year 9999"
+			}
 		case string:
 			var fitted string
 			if fitted, problem = fitText(f, v); fitted != "" && i >= s.exact {
@@ -77,7 +85,7 @@ func (x *export) put(s *stage, values ...any) {
 			x.note(s.table, name(), b.fields[i].Name+" "+problem, "it is changed to fit")
 		} else if problem != "" {
 			x.addFinding(&x.report.Misfits, s.table, name(), b.fields[i].Name+" "+problem,
-				"change or delete it on Throng")
+				remedyChange)
 			return
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/thronggrid/throng/grid/notification"
+	"github.com/thronggrid/throng/grid/purchase"
 )
 
 // The stages. export_rows.go fills them, with values in the order of their columns.
@@ -38,8 +39,7 @@ var (
 	boardStage = whole("leaderboard", "id, reset_schedule, authoritative, sort_order, operator, "+
 		"enable_ranks, metadata, create_time, title, description, category, duration, "+
 		"start_time, end_time, join_required, size, max_size, max_num_score", 1, 2)
-	scoreStage = whole("leaderboard_record", "leaderboard_id, owner_id, expiry_time, username, "+
-		"score, subscore, num_score, max_num_score, metadata, create_time, update_time", 3, 3)
+	scoreStage   = whole("leaderboard_record", scoreColumns+", 0::int8 AS stamp", 3, 3)
 	messageStage = whole("message", "id, stream_mode, stream_subject, stream_descriptor, "+
 		"stream_label, sender_id, username, code, content, create_time, update_time", 1, 5)
 	purchaseStage     = whole("purchase", "transaction_id, "+receiptColumns, 2, 3)
@@ -51,6 +51,8 @@ const (
 	notificationColumns = "subject, content, code, sender_id, create_time"
 	receiptColumns      = "user_id, product_id, store, environment, raw_response, purchase_time, " +
 		"refund_time, create_time, update_time"
+	scoreColumns = "leaderboard_id, owner_id, expiry_time, username, score, subscore, num_score, " +
+		"max_num_score, metadata, create_time, update_time"
 )
 
 var stages = []*stage{accountStage, profileStage, walletStage, deviceStage, tombstoneStage,
@@ -85,16 +87,15 @@ type copiedTable struct {
 	unique, parked string
 }
 
-// filter removes the rows from a stage that Nakama's constraints would reject.
+// filter reports rows of a stage. With remedyOmit or remedyChange, it also removes them.
 type filter struct {
-	stage          *stage
-	where, problem string
-	misfit         bool
+	stage                  *stage
+	where, problem, remedy string
 }
 
 // without returns the filter for rows whose column names a row that is not in the parent.
 func without(parent, s *stage, column, problem string) filter {
-	return filter{stage: s, problem: problem,
+	return filter{stage: s, problem: problem, remedy: remedyOmit,
 		where: fmt.Sprintf("NOT EXISTS (SELECT FROM %s p WHERE p.id = s.%s)", parent.temp(),
 			column)}
 }
@@ -111,28 +112,44 @@ func copyOf(s *stage, key string, filters ...filter) *copiedTable {
 }
 
 // receipts returns the table of purchases or subscriptions. As on Nakama, deleted players' rows
-// go to the system user.
+// go to the system user. Nakama knows a Google purchase of several products only by its token, so
+// one of them gets that id. Otherwise the receipt could be redeemed again.
 func receipts(s *stage, key string) *copiedTable {
-	t := copyOf(s, key)
+	item := fmt.Sprintf("store = %d AND strpos(%s, '#') > 0", purchase.Google, key)
+	t := copyOf(s, key, filter{s, item, "Nakama has one product for each Google purchase token",
+		"it lists the other products, but does not refund or renew them"})
 	t.prepare = "UPDATE " + s.temp() + " s SET user_id = '00000000-0000-0000-0000-000000000000' " +
-		"WHERE " + unowned(s, "user_id").where
+		"WHERE " + unowned(s, "user_id").where + fmt.Sprintf(`; UPDATE %[1]s SET %[2]s = token
+		FROM (SELECT split_part(%[2]s, '#', 1) AS token, min(%[2]s) AS first FROM %[1]s
+			WHERE %[3]s GROUP BY 1) i
+		WHERE %[2]s = first AND NOT EXISTS (SELECT FROM %[1]s WHERE %[2]s = token)`,
+		s.temp(), key, item)
 	return t
 }
 
-// edges returns a table whose key includes position, which must not repeat in a list. The staged
-// positions are in microseconds, and Nakama's in nanoseconds.
+// edges returns a table whose key includes position, which must not repeat in a list, even
+// after a change of state. The staged positions are in microseconds, and Nakama's in nanoseconds.
 func edges(name, others, rows string, filters ...filter) *copiedTable {
 	const key = "source_id, destination_id"
 	return &copiedTable{name: name, key: key, columns: key + ", state, position, " + others,
 		filters: filters, unique: "state, position", parked: "t.state, -t.position",
 		prepare: derived(name, "SELECT "+key+`, state, position * 1000 - 1 + row_number() OVER (
-			PARTITION BY source_id, state, position ORDER BY destination_id) AS position, `+
+			PARTITION BY source_id, position ORDER BY destination_id) AS position, `+
 			others+" FROM "+rows)}
 }
 
 func derived(name, query string) string {
 	return "CREATE TEMP TABLE throng_" + name + " ON COMMIT DROP AS " + query
 }
+
+// wonByTime selects the records that Nakama ranks behind an equal record which came later.
+const wonByTime = `stamp > 0 AND ctid IN (SELECT place FROM (
+	SELECT r.ctid AS place, (sort_order = 0) = (owner_id > lead(owner_id) OVER (
+		PARTITION BY id, expiry_time, score, subscore ORDER BY nullif(stamp, 0),
+		CASE sort_order WHEN 0 THEN owner_id END, owner_id DESC)) AS overtaken
+	FROM throng_leaderboard_record r JOIN throng_leaderboard ON id = leaderboard_id
+	WHERE id IN (SELECT leaderboard_id FROM throng_leaderboard_record WHERE stamp > 0)
+	) t WHERE overtaken)`
 
 // copiedTables lists the tables that an export writes. A table follows those that it refers to.
 var copiedTables = []*copiedTable{
@@ -156,23 +173,31 @@ var copiedTables = []*copiedTable{
 	copyOf(ledgerStage, "id", unowned(ledgerStage, "user_id")),
 	edges("user_edge", "update_time, metadata", "throng_friends"),
 	{name: "groups", key: "id", columns: groupStage.columns,
-		filters: []filter{{groupStage, "edge_count < 1", "the group has no members", true}},
-		unique:  "name", parked: "gen_random_uuid()::text"},
+		filters: []filter{unowned(memberStage, "destination_id"), {groupStage,
+			"NOT EXISTS (SELECT FROM throng_members m WHERE source_id = s.id AND m.state < 3)",
+			"the group has no members", remedyChange}},
+		prepare: `UPDATE throng_groups SET edge_count = n FROM (SELECT source_id, count(*) AS n
+			FROM throng_members WHERE state < 3 GROUP BY 1) m
+			WHERE source_id = id AND edge_count > n`,
+		unique: "name", parked: "gen_random_uuid()::text"},
 	// Nakama stores each edge in both directions, except for a ban.
 	edges("group_edge", "update_time", `(SELECT * FROM throng_members UNION ALL
 		SELECT destination_id, source_id, state, position, update_time FROM throng_members
-		WHERE state <> 4) e`, unowned(memberStage, "destination_id"),
+		WHERE state <> 4) e`,
 		without(groupStage, memberStage, "source_id", "the group is not exported")),
 	// Nakama's ids are unique across players. On Throng, the recipients of a notification share
-	// one.
+	// one. The time keeps a new id apart from one that an earlier move back has made.
 	{name: "notification", key: "id", columns: personalStage.columns,
-		filters: []filter{unowned(personalStage, "user_id")},
+		filters: []filter{unowned(personalStage, "user_id"), {personalStage,
+			`code < 0 AND content->>'username' <> '' AND NOT EXISTS (SELECT FROM throng_accounts a
+				WHERE a.id = s.sender_id AND a.username = s.content->>'username')`,
+			"the sender has been renamed or deleted", "Nakama shows the earlier name"}},
 		prepare: derived("notification", fmt.Sprintf(`SELECT CASE count(*) OVER (PARTITION BY id)
-			WHEN 1 THEN id ELSE md5(id::text || user_id)::uuid END AS id, user_id, %s
-			FROM throng_personal UNION ALL
-			SELECT md5(b.id::text || a.id)::uuid, a.id, coalesce(c.subject, b.subject),
-			coalesce(c.content, b.content), b.code, coalesce(c.sender_id, b.sender_id),
-				b.create_time
+			WHEN 1 THEN id ELSE md5(id::text || user_id || extract(epoch FROM create_time))::uuid
+			END AS id, user_id, %s FROM throng_personal UNION ALL
+			SELECT md5(b.id::text || a.id || extract(epoch FROM b.create_time))::uuid, a.id,
+			coalesce(c.subject, b.subject), coalesce(c.content, b.content), b.code,
+			coalesce(c.sender_id, b.sender_id), b.create_time
 			FROM throng_broadcasts b
 			JOIN throng_accounts a ON a.create_time <= b.create_time AND a.username <> ''
 			LEFT JOIN throng_marks m ON m.user_id = a.id AND m.number = b.number
@@ -180,9 +205,13 @@ var copiedTables = []*copiedTable{
 			WHERE m.deleted IS NOT TRUE`, notificationColumns, notification.KeptMax))},
 	copyOf(storageStage, "collection, key, user_id", unowned(storageStage, "user_id")),
 	copyOf(boardStage, "id"),
-	copyOf(scoreStage, "leaderboard_id, owner_id, expiry_time",
-		without(boardStage, scoreStage, "leaderboard_id", "the board is not exported"),
-		filter{scoreStage, "score < 0 OR subscore < 0", "the score or subscore is negative", true}),
+	{name: scoreStage.table, key: "leaderboard_id, owner_id, expiry_time", columns: scoreColumns,
+		filters: []filter{
+			without(boardStage, scoreStage, "leaderboard_id", "the board is not exported"),
+			{scoreStage, "score < 0 OR subscore < 0", "the score or subscore is negative",
+				remedyChange},
+			{scoreStage, wonByTime, "the record wins a tie by its time",
+				"Nakama breaks ties by owner id, so the ranks differ"}}},
 	copyOf(messageStage, "id", unowned(messageStage, "sender_id")),
 	receipts(purchaseStage, "transaction_id"),
 	receipts(subscriptionStage, "original_transaction_id"),

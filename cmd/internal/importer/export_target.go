@@ -66,7 +66,7 @@ func (x *export) begin() error {
 
 // claim creates the tables in an empty database. Otherwise it checks that the database belongs to
 // this game, and has no data that Throng has not seen.
-func (x *export) claim(address *pgx.ConnConfig) error {
+func (x *export) claim() error {
 	r := &Reader{ctx: x.ctx, run: x.run, conn: x.conn, columns: map[string][]string{}}
 	if err := r.listColumns(); err != nil {
 		return err
@@ -97,10 +97,9 @@ func (x *export) claim(address *pgx.ConnConfig) error {
 	switch {
 	case r.Has(markerTable):
 		return x.checkLastExport()
-	case x.state.Source != 0 && x.state.Source == x.source:
-		return x.checkImported(address)
-	case rows > 1: // after 'nakama migrate up', there is only the system user
-		return refusedf(foreign)
+	// After 'nakama migrate up', there is only the system user.
+	case rows > 1 || x.state.Source != 0 && x.state.Source == x.source:
+		return x.unlessImported(refusedf(foreign))
 	}
 	return nil
 }
@@ -128,8 +127,9 @@ func (x *export) checkLastExport() error {
 	}
 	for _, t := range copiedTables {
 		if x.stored[t.name] != x.last.digests[t.name] && !x.Overwrite {
-			return refusedf("the table %s has changed since the last export, perhaps because "+
-				"Nakama has run on this database: pass --overwrite to discard such changes", t.name)
+			return x.unlessImported(refusedf("the table %s has changed since the last export, "+
+				"perhaps because Nakama has run on this database: pass --overwrite to discard "+
+				"such changes", t.name))
 		}
 	}
 	return nil
@@ -138,20 +138,23 @@ func (x *export) checkLastExport() error {
 // checkCluster prevents a test server from replacing the copy of the live game.
 func (x *export) checkCluster() error {
 	if x.last != nil && x.last.cluster != x.cluster && !x.Overwrite {
-		return refusedf("the database holds an export from another cluster, %v: check --to and "+
-			"--http-addr, or pass --overwrite to replace it", x.last.cluster)
+		return x.unlessImported(refusedf("the database holds an export from another cluster, %v: "+
+			"check --to and --http-addr, or pass --overwrite to replace it", x.last.cluster))
 	}
 	return nil
 }
 
-// checkImported checks that the source of the import has no data that the server is missing.
-func (x *export) checkImported(address *pgx.ConnConfig) error {
-	if x.Overwrite {
+// unlessImported returns the refusal, unless the database is the source of the last import and has
+// no data that the server is missing. Any earlier export into it then no longer matters.
+func (x *export) unlessImported(refusal error) error {
+	if x.state.Source == 0 || x.state.Source != x.source {
+		return refusal
+	} else if x.Overwrite {
 		return nil
 	}
 	source := newRun(x.Options)
 	source.Overwrite = true // it only reads
-	release, err := source.readAll(x.ctx, address)
+	release, err := source.readAll(x.ctx, x.conn.Config())
 	if err != nil {
 		return err
 	}
@@ -159,18 +162,33 @@ func (x *export) checkImported(address *pgx.ConnConfig) error {
 	if err := source.sum(x.ctx); err != nil {
 		return err
 	}
-	if source.digest != x.state.Digest || x.state.Writing || len(source.report.Misfits) > 0 {
-		return refusedf("the database has changed since the last import, or has rows that were " +
-			"not imported: stop Nakama, and pass --overwrite to discard such data")
+	changed := source.digest != x.state.Digest ||
+		x.state.Misfits != nil && Count(source.report.Misfits) > *x.state.Misfits
+	switch {
+	case x.state.Writing:
+		return refusedf("the last import is incomplete, so the export would delete data: run " +
+			"'throng import nakama' again, or pass --overwrite")
+	case changed && source.exported != x.state.Exported: // an export came after the import
+		return refusal
+	case changed:
+		return refusedf("the database has changed since the last import: stop Nakama, and pass " +
+			"--overwrite to discard the changes")
 	}
+	for _, f := range source.report.Misfits {
+		f.Problem = "the import left it out, because " + f.Problem
+		f.Remedy = "save it elsewhere if you need it; --skip-misfits deletes it from the database"
+		x.report.Misfits = append(x.report.Misfits, f)
+	}
+	x.last = nil
 	return nil
 }
 
 // commit records the export in the database, and commits it.
 func (x *export) commit() error {
-
+	// Whichever role the modules have, a node reads the table to recognise its own copy.
 	err := x.exec(`CREATE TABLE IF NOT EXISTS ` + markerTable + ` (cluster uuid NOT NULL,
-		snapshot_time timestamptz NOT NULL, checksums jsonb NOT NULL); DELETE FROM ` + markerTable)
+		snapshot_time timestamptz NOT NULL, checksums jsonb NOT NULL);
+		GRANT SELECT ON ` + markerTable + ` TO PUBLIC; DELETE FROM ` + markerTable)
 	if err == nil {
 		err = x.exec("INSERT INTO "+markerTable+" VALUES ($1, $2, $3)",
 			[16]byte(x.cluster), x.report.SnapshotTime, x.stored)

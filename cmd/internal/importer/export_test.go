@@ -95,7 +95,8 @@ func TestExportInvertsImport(t *testing.T) {
 		}
 		expectRows(t, to, `select tablename from pg_tables where schemaname = current_schema`, "")
 		o.DryRun = false
-		if r := export(t, o); len(r.Notes) > 0 || r.Written != want.Rows {
+		// The one note is about the banned player's tokens.
+		if r := export(t, o); importer.Count(r.Notes) != 1 || r.Written != want.Rows {
 			t.Errorf("wrote %d of %d rows, with the notes %+v", r.Written, want.Rows, r.Notes)
 		}
 		for i, table := range importtest.DryRun(t, to).Tables {
@@ -251,7 +252,7 @@ func TestExportReportsWhatNakamaCannotHold(t *testing.T) {
 		&r.Misfits: {"leaderboard id exceeds 128", "leaderboard_record leaderboard_id exceeds 128", "score is negative",
 			"notification code exceeds 32767", "storage value has a number"},
 		&r.Notes: {"users Nakama cannot check the password", "storage value has a character",
-			"leaderboard metadata is not JSON", "storage the user has no account"},
+			"leaderboard metadata is not JSON", "storage the user has no account", "when a board was created"},
 	} {
 		var got []string
 		for _, f := range *list {

@@ -22,14 +22,16 @@ func of(table, columns string) string {
 func (x *export) prepare(t *copiedTable) error {
 	for _, f := range t.filters {
 		key := strings.Join(strings.Split(f.stage.columns, ", ")[:f.stage.key], ", ")
-		rows, _ := x.conn.Query(x.ctx, fmt.Sprintf(
-			"DELETE FROM %s s WHERE %s RETURNING concat_ws(' ', %s)", f.stage.temp(), f.where, key))
-		list, remedy, row := &x.report.Notes, "the row is left out", ""
-		if f.misfit {
-			list, remedy = &x.report.Misfits, "change or delete it on Throng"
+		query, list, row := "DELETE FROM %s s WHERE %s RETURNING %s", &x.report.Notes, ""
+		if f.remedy == remedyChange {
+			list = &x.report.Misfits
+		} else if f.remedy != remedyOmit {
+			query = "SELECT %[3]s FROM %[1]s s WHERE %[2]s"
 		}
+		rows, _ := x.conn.Query(x.ctx,
+			fmt.Sprintf(query, f.stage.temp(), f.where, "concat_ws(' ', "+key+")"))
 		_, err := pgx.ForEachRow(rows, []any{&row}, func() error {
-			x.addFinding(list, f.stage.table, row, f.problem, remedy)
+			x.addFinding(list, f.stage.table, row, f.problem, f.remedy)
 			return nil
 		})
 		if err != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/core/bulk"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/record"
 )
 
 // state is the importer's record of its last run. The server stores it as JSON.
@@ -29,6 +30,10 @@ type state struct {
 	Finished bool           `json:"finished"` // Finish has deleted the manifest
 	// Digest summarizes the source's items, so that an export can tell whether they have changed.
 	Digest Digest `json:"digest"`
+	// Misfits counts the source's rows that were left out. Earlier releases did not store it.
+	Misfits *int64 `json:"misfits"`
+	// Exported is the snapshot time of the last export into the source, or 0. See IsLiveCopy.
+	Exported Time `json:"exported"`
 }
 
 // entry is a manifest's record of one item. A zero hash means that the item is absent.
@@ -127,7 +132,8 @@ func (x *run) saveManifest(ctx context.Context) error {
 		}
 	}
 	x.state = state{Run: x.state.Run, Source: x.source, Manifest: x.state.Run, Blocks: blocks,
-		Writing: true, Digest: x.digest}
+		Writing: true, Digest: x.digest, Misfits: new(Count(x.report.Misfits)),
+		Exported: x.exported}
 	return x.saveAndPrune(ctx)
 }
 
@@ -157,7 +163,7 @@ func Finish(ctx context.Context, o Options) error {
 	case x.state.Writing || x.state.Run != x.state.Manifest:
 		return errors.New("the last import is incomplete: run 'throng import nakama' again first")
 	}
-	x.state = state{Finished: true, Source: x.state.Source, Digest: x.state.Digest}
+	x.state.Finished, x.state.Run, x.state.Manifest, x.state.Blocks = true, 0, 0, nil
 	if err := x.saveAndPrune(ctx); err != nil {
 		return err
 	}
@@ -173,4 +179,15 @@ func (x *run) markMove(ctx context.Context, moving bool) error {
 	_, err := x.send(ctx, bulk.Request{Action: bulk.WriteItems,
 		Set: account.ImportedTombstones.Name, Items: []bulk.Item{marker}})
 	return err
+}
+
+// IsLiveCopy reports whether a server's export with the given snapshot time still follows the game.
+// It does not once the server has imported it, because Nakama has then run on that database.
+func IsLiveCopy(ctx context.Context, server record.Store, snapshot int64) (bool, error) {
+	var s state
+	raw, err := bulk.State(ctx, server)
+	if len(raw) > 0 {
+		err = json.Unmarshal(raw, &s)
+	}
+	return int64(s.Exported) != snapshot, err
 }

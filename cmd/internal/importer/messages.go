@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"encoding/binary"
 	"fmt"
 
 	"github.com/thronggrid/throng/grid"
@@ -14,14 +15,21 @@ import (
 var messageTable = Table{Name: "message", Sets: []*bulk.Set{history.Imported}, Read: readMessages}
 
 func readMessages(r *Reader) error {
-	const query = `SELECT id, code, sender_id, username, stream_mode, stream_subject,
-		stream_descriptor, stream_label, content, create_time, update_time FROM message`
+	number := "0" // the number that the message gets in its channel
+	if r.Has(markerTable) {
+		number = `row_number() OVER (PARTITION BY stream_mode, stream_subject, stream_descriptor,
+			stream_label ORDER BY create_time, id)`
+	}
+	query := `SELECT id, code, sender_id, username, stream_mode, stream_subject,
+		stream_descriptor, stream_label, content, create_time, update_time, ` + number +
+		` FROM message`
 	var m chat.Message
 	var stream alias.Stream
 	var code int64
 	var content JSON
 	dest := []any{&m.ImportedID, &code, &m.Sender, &m.Username, &stream.Mode, &stream.Subject,
-		&stream.Subcontext, &stream.Label, &content, (*Time)(&m.Time), (*Time)(&m.Changed)}
+		&stream.Subcontext, &stream.Label, &content, (*Time)(&m.Time), (*Time)(&m.Changed),
+		&m.Seq}
 	return r.Each(query, dest, func() error {
 		speaker := chat.Speaker(m.Sender, m.Names)
 		m.Sender, m.Session, m.Content = speaker.User, speaker.Session, pack.View(content)
@@ -45,6 +53,13 @@ func putMessage(r *Reader, stream alias.Stream, m *chat.Message, code int64) {
 		r.Misfit(name(), "the channel is not a valid room, group chat or direct chat",
 			"move the messages to another channel in Nakama, or delete them")
 		return
+	}
+	// An id that Throng made contains a number, which must not belong to another message.
+	if was := alias.Message(pack.View(channel), m.ImportedID.String()); was != 0 && was != m.Seq {
+		r.Note(name(), "the message was sent on Throng, and its place in the channel has changed",
+			"it gets a new id")
+		id := m.ImportedID[:]
+		binary.BigEndian.PutUint64(id, binary.BigEndian.Uint64(id)^uint64(m.Time))
 	}
 	key, value, err := history.ImportedItem(pack.View(channel), m)
 	if err != nil {

@@ -55,7 +55,12 @@ func (x *run) read(ctx context.Context, address *pgx.ConnConfig) error {
 		}
 	}
 	x.report.OtherTables, x.report.OtherColumns = r.notImported()
-	return r.noteForeignKeys()
+	if err := r.noteForeignKeys(); err != nil || !r.Has(markerTable) {
+		return err
+	}
+	// This comes last, so that a role without access to the table does not fail the import.
+	_ = conn.QueryRow(ctx, "SELECT snapshot_time FROM "+markerTable).Scan(&x.exported)
+	return nil
 }
 
 func (r *Reader) readTable(t Table) error {

@@ -38,6 +38,7 @@ type run struct {
 	progress progress
 	plans    []*plan
 	source   int64  // see state.Source
+	exported Time   // see state.Exported
 	digest   Digest // of all items in the source
 	state    state  // as stored on the server
 	rawState []byte // the encoding of state

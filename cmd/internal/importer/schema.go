@@ -166,7 +166,7 @@ func (r *Reader) notImported() (tables, columns []string) {
 	tables, columns = []string{}, []string{}
 	for _, table := range slices.Sorted(maps.Keys(r.columns)) {
 		if r.run.report.table(table) == nil {
-			if table != "migration_info" {
+			if table != "migration_info" && table != markerTable {
 				tables = append(tables, table)
 			}
 			continue

@@ -2,6 +2,7 @@ package bulk
 
 import (
 	"bytes"
+	"context"
 
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/internal/tables"
@@ -43,6 +44,15 @@ func (q *Request) serveManifest(tx record.Tx) ([]byte, error) {
 
 var errStateChanged = fault.New(fault.Aborted, "another import has started on this server, or "+
 	"the server's data was replaced: run one import at a time")
+
+// State returns the importer's state, or nil.
+func State(ctx context.Context, s record.Store) (state []byte, _ error) {
+	err := s.View(ctx, func(r record.Reader) (err error) {
+		state, err = getData(r, stateKey)
+		return err
+	})
+	return state, err
+}
 
 // checkState returns an error unless the stored state equals the request's.
 func (q *Request) checkState(r record.Reader) error {

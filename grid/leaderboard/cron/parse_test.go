@@ -58,3 +58,19 @@ func TestInvalidSchedules(t *testing.T) {
 		}
 	}
 }
+
+func TestForNakama(t *testing.T) {
+	for text, want := range map[string]string{
+		"": "", " @DAILY": "@daily", "00 04 1,L JAN-jun ?": "00 04 1,L JAN-jun ?",
+		"*/59 */23 * * 7L":      "*/59 */23 * * 7L",
+		"*/60 3/24 */32 */13 *": "0 3 1 1 *", "0 0 * * 5-7": "0 0 * * 5,6,7", "0 0 * * 1/7": "0 0 * * 1",
+		"000 0 * 03-10 01,02#01": "00 0 * 3-10 1,2#1", "*/60 0 0 1 1 * 02030/60": "0 0 0 1 1 * 2030,2090",
+	} {
+		if got, ok := ForNakama(text); got != want || !ok {
+			t.Errorf("%q: got %q, %v, want %q", text, got, ok, want)
+		}
+	}
+	if _, ok := ForNakama("0 0 */2 * 1"); ok {
+		t.Error("Nakama would reset on odd days and on Mondays, instead of on odd Mondays")
+	}
+}
