@@ -1,17 +1,16 @@
 package lint_test
 
 import (
-	"encoding/json"
-	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"runtime/debug"
-	"slices"
 	"strings"
 	"testing"
+
+	"github.com/thronggrid/throng/bench/needs"
+	"github.com/thronggrid/throng/bench/process/program"
 )
 
 const contributing = "CONTRIBUTING.md"
@@ -26,14 +25,16 @@ var derived = map[string]string{
 		"count?: number | null): { count: number }",
 	"netio/console/web/src/api.gen.ts": "inventoryGrant: json<{ user?: string; item?: string; count?: string }, " +
 		`{ count: string }>("POST", "/admin/inventory/grant", "wallets.write", false)`,
-	"docs/protocol.md":             "| 0x1101 | inventory.grant | W [user, item, count] | [count] |",
-	"docs/reference/protocol.json": `"description": "how many to add; negative to take away"`,
-	"docs/reference/lua.md":        "inventory_grant",
-	"docs/reference/roles.md":      "| `GET /admin/inventory/list` | `inventory.list` |",
+	"docs/protocol.md":                     "| 0x1101 | inventory.grant | W [user, item, count] | [count] |",
+	"docs/reference/protocol.json":         `"description": "how many to add; negative to take away"`,
+	"netio/typescript/src/protocol.gen.ts": "inventory.list",
+	"docs/reference/commands.md":           "throng admin inventory grant",
+	"docs/reference/lua.md":                "inventory_grant",
+	"docs/reference/roles.md":              "| `GET /admin/inventory/list` | `inventory.list` |",
 }
 
-// TestContributing adds the code in CONTRIBUTING.md to the source tree through a build overlay, and runs the
-// generators. It then runs the tests in testdata and in grid/core/slot against that tree.
+// TestContributing adds the code in CONTRIBUTING.md to a copy of the source tree, and runs make generate once.
+// It then runs the tests in testdata and in grid/core/slot against that tree.
 func TestContributing(t *testing.T) {
 	if testing.Short() {
 		t.Skip("recompiles much of the server")
@@ -59,9 +60,13 @@ func TestContributing(t *testing.T) {
 	texts["grid/internal/features/features.go"] = withExamples(readFile(t, "grid/internal/features/features.go"))
 	methods := readFile(t, "grid/nakama/methods.go")
 	texts["grid/nakama/methods.go"] = strings.Replace(methods, "Concat(", "Concat(counterMethods,", 1)
-	generate(t, texts, "codec", "api", "script", "admin")
+	t.Chdir(copyTree(t))
+	for name, text := range texts {
+		writeFile(t, name, text)
+	}
+	run(t, "make", "generate")
 	for file, want := range derived {
-		if !strings.Contains(texts[file], want) {
+		if !strings.Contains(readFile(t, file), want) {
 			t.Errorf("%s does not get %s", file, want)
 		}
 	}
@@ -70,20 +75,12 @@ func TestContributing(t *testing.T) {
 		modules[m[1]] = m[2]
 	}
 	const drivers = "cmd/internal/e2e/admintest/"
-	texts[drivers+"modules_test.go"] = fmt.Sprintf("package admintest_test\nvar modules = %#v\n", modules)
+	writeFile(t, drivers+"modules_test.go", fmt.Sprintf("package admintest_test\nvar modules = %#v\n", modules))
 	for _, name := range []string{"counter_test.go", "inventory_test.go"} {
-		texts[drivers+name] = readFile(t, "cmd/internal/lint/testdata/"+name)
+		writeFile(t, drivers+name, readFile(t, "cmd/internal/lint/testdata/"+name))
 	}
-	// Run the tests of grid/core/slot, which check every registered feature. Skip the outbox tests, which are slow.
-	args := []string{"test", "-vet=off", "-overlay", overlay(t, texts), "-skip=Outbox",
-		"./grid/core/slot", "./" + drivers}
-	if info, ok := debug.ReadBuildInfo(); ok &&
-		slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
-		args = slices.Insert(args, 1, "-race") // match this test's build, to reuse the build cache
-	}
-	if out, err := exec.CommandContext(t.Context(), "go", args...).CombinedOutput(); err != nil {
-		t.Errorf("%v\n%s", err, out)
-	}
+	// The tests in grid check every registered feature, and its level. Skip the outbox tests, which are slow.
+	run(t, "go", "test", "-vet=off", "-skip=Outbox", "./grid/core/slot", "./grid/internal/features", "./"+drivers)
 }
 
 func readFile(t *testing.T, name string) string {
@@ -103,64 +100,31 @@ func withExamples(text string) string {
 	return text[:end] + "\tcounter.Feature, inventory.Feature,\n" + text[end:]
 }
 
-// overlay writes the files to a temporary directory, and returns the path for go's -overlay flag.
-func overlay(t *testing.T, texts map[string]string) string {
+// copyTree copies the repository's files, without those that Git ignores, and returns the copy's path.
+func copyTree(t *testing.T) string {
 	t.Helper()
-	root, err := os.Getwd()
-	if err != nil {
-		t.Fatal(err)
-	}
-	dir, replace := t.TempDir(), map[string]string{}
-	write := func(name string, text []byte) string {
-		at := filepath.Join(dir, name)
-		if err := os.WriteFile(at, text, 0o600); err != nil {
-			t.Fatal(err)
+	names, err := exec.Command("git", "ls-files", "-z", "--cached", "--others", "--exclude-standard").Output()
+	needs.Met(t, err)
+	dir := t.TempDir()
+	for name := range strings.SplitSeq(string(names), "\x00") {
+		if info, err := os.Stat(name); err == nil && !info.IsDir() { // Git also lists deleted files
+			writeFile(t, filepath.Join(dir, name), readFile(t, name))
 		}
-		return at
 	}
-	for name, text := range texts {
-		replace[filepath.Join(root, name)] = write(strings.ReplaceAll(name, "/", "-"), []byte(text))
-	}
-	list, err := json.Marshal(map[string]any{"Replace": replace})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return write("overlay.json", list)
+	return dir
 }
 
-// generate runs generators in a copy of the files that they use, and adds what they write to texts. They are built with
-// the overlay, because the build cache would not be used for a copy.
-func generate(t *testing.T, texts map[string]string, generators ...string) {
+func writeFile(t *testing.T, name, text string) {
 	t.Helper()
-	tree := t.TempDir()
-	var failed []error
-	for _, dir := range []string{"grid", "shard", "durable", "docs/reference", "cmd/internal/gen",
-		"netio/operations", "netio/client", "netio/console/web/src"} {
-		failed = append(failed, os.CopyFS(filepath.Join(tree, dir), os.DirFS(dir)))
-	}
-	texts["docs/protocol.md"] = readFile(t, "docs/protocol.md")
-	for name, text := range texts {
-		name = filepath.Join(tree, name)
-		failed = append(failed, os.MkdirAll(filepath.Dir(name), 0o700), os.WriteFile(name, []byte(text), 0o600))
-	}
-	if err := errors.Join(failed...); err != nil {
-		t.Fatal(err)
-	}
-	for _, name := range generators {
-		source, program := "./cmd/internal/gen/"+name, filepath.Join(tree, name+".exe")
-		build := exec.CommandContext(t.Context(), "go", "build", "-overlay", overlay(t, texts), "-o", program, source)
-		run := exec.CommandContext(t.Context(), program)
-		run.Dir = filepath.Join(tree, source)
-		out, err := build.CombinedOutput()
-		if err == nil {
-			out, err = run.CombinedOutput()
-		}
-		if err != nil {
-			t.Fatalf("%s: %v\n%s", source, err, out)
-		}
-		for line := range strings.Lines(string(out)) {
-			file := strings.TrimSpace(strings.TrimPrefix(line, "wrote "))
-			texts[file] = readFile(t, filepath.Join(tree, file))
-		}
+	program.Must(t, os.MkdirAll(filepath.Dir(name), 0o700), os.WriteFile(name, []byte(text), 0o600))
+}
+
+// run runs a command with the Makefile's build flags. Their -trimpath lets a copy of the tree use the build cache.
+func run(t *testing.T, args ...string) {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), args[0], args[1:]...)
+	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOFLAGS="+program.Flags)
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%q: %v\n%s", args, err, out)
 	}
 }
