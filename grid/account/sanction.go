@@ -76,10 +76,11 @@ func (n *Sanction) Prepare(ctx context.Context, s *grid.Services) (all []Command
 		add(KindSetName, r)
 		add(KindSetDisplayName, body{})
 	case n.MuteSeconds > 0:
-		err = s.RequireLevel(SupportLevel, "muting")
+		err = s.RequireLevel(SupportLevel, "muting") // released level: mutes
 		add(kindSetMuted, body{text: n.Reason, until: n.MuteSeconds})
 	default:
 		if n.Reason != "" || n.BanUntil != 0 {
+			// released level: reasons and ends of bans
 			err = s.RequireLevel(banLevel, "a ban with a reason or an end")
 		}
 		add(KindSetBanned, body{flag: true, text: n.Reason, until: n.BanUntil})
