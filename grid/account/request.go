@@ -26,8 +26,9 @@ func (r *FindRequest) validate() error {
 	case ways > 1:
 		return fault.New(fault.InvalidArgument,
 			"an account is found by a user id, by a name, or by an identity: send one of them")
-	case r.Identity != Identity{}:
-		return r.Identity.check()
+	case r.Identity != Identity{} && r.Identity.check() != nil: // whose error quotes the login id
+		return fault.New(fault.InvalidArgument,
+			"a login needs a provider, and an id of at most %d bytes", IdentityBytesMax)
 	}
 	return nil
 }
