@@ -10,11 +10,11 @@
 // # Tables
 //
 //	wallets         user_id, a UUID    key
-//	                entries, a uint    number of ledger entries
+//	                entries, a uint    number of changes
 //	                doc                {currency: amount, …}
 //
 //	wallet_ledger   user_id, a UUID    key
-//	                number, a uint     key: from 1, without gaps
+//	                number, a uint     key: the change's number, from 1
 //	                time, an int       Unix microseconds
 //	                doc                {"changes": {currency: amount, …}, "metadata"}
 //
@@ -23,8 +23,8 @@
 // # Invariants
 //
 //	I1  No change makes a balance negative or above AmountMax.
-//	I2  The changes in a user's ledger add up to the wallet, unless the wallet was imported:
-//	    Nakama can change a wallet without writing to its ledger.
+//	I2  The changes in a user's ledger add up to the wallet, unless a change had NoLedger, an
+//	    entry was removed, or the wallet was imported.
 //	I3  A request is atomic, and executes once even if the client retries it.
 //
 // # Failure and limits
