@@ -11,6 +11,8 @@ type Mail struct {
 	Minutes  int // how long the code is valid
 	User     ID
 	Names
+	// Logins lists the account's other logins for a reset, such as "device (2), google".
+	Logins string
 }
 
 // Mailer sends e-mail in the background. Package netio/mail implements it.

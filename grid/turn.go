@@ -59,16 +59,12 @@ type Users interface {
 	// credential, and Enter returns the user that the credential is linked to. That user id may
 	// differ from id, and is zero if the credential has no account.
 	Enter(id ID, byIdentity bool) (user ID, called Names, err error)
-	// Good reports whether an HTTP login token issued at the given account version is still valid.
-	// A logout, for example, revokes it.
-	Good(user, login ID, version uint64) bool
+	// Accepts reports whether a credential of the user is still valid.
+	Accepts(user ID, g Grant) bool
 	// Names returns the username and display name of a user in this slot.
 	Names(user ID) Names
 	// Shadowed reports whether a user in this slot is shadow-banned.
 	Shadowed(user ID) bool
-	// Since returns the logical time at which all of a user's logins were last revoked. A result of
-	// 0 or 1 means that they have never been revoked.
-	Since(user ID) int64
 	// EndLogins revokes all of a user's logins made before the given logical time.
 	EndLogins(user ID, before int64)
 }

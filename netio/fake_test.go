@@ -180,10 +180,9 @@ func (c called) Enter(id grid.ID, _ bool) (grid.ID, grid.Names, error) { return 
 
 func (c called) Names(user grid.ID) grid.Names { return c[user] }
 
-func (called) Good(grid.ID, grid.ID, uint64) bool { return true }
-func (called) Since(grid.ID) int64                { return 0 }
-func (called) Shadowed(grid.ID) bool              { return false }
-func (called) EndLogins(grid.ID, int64)           {}
+func (called) Accepts(grid.ID, grid.Grant) bool { return true }
+func (called) Shadowed(grid.ID) bool            { return false }
+func (called) EndLogins(grid.ID, int64)         {}
 
 type fakeMessage struct {
 	to   grid.Slot

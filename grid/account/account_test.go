@@ -140,9 +140,10 @@ func TestTokens(t *testing.T) {
 	good := func(login grid.ID, session, refresh bool) {
 		t.Helper()
 		x := account()
-		if x.Good(version, login, false) != session || x.Good(version, login, true) != refresh {
-			t.Errorf("tokens of %v are good: %v, %v; want %v, %v", login[0],
-				x.Good(version, login, false), x.Good(version, login, true), session, refresh)
+		got := [2]bool{x.Accepts(grid.Grant{Login: login, Version: version}),
+			x.Accepts(grid.Grant{Login: login, Version: version, Refresh: true})}
+		if got != [2]bool{session, refresh} {
+			t.Errorf("tokens of %v are good: %v; want %v, %v", login[0], got, session, refresh)
 		}
 	}
 	logout := func(login []byte, refresh bool) {
@@ -154,7 +155,7 @@ func TestTokens(t *testing.T) {
 		t.Helper()
 		good(one, false, false)
 		good(two, false, false)
-		if since := w.places[grid.SlotOf(user[:])].Since(user); since != w.places[grid.SlotOf(user[:])].stamp {
+		if since := int64(account().Version); since != w.places[grid.SlotOf(user[:])].stamp {
 			t.Errorf("the logins before %d were revoked, want all up to now", since)
 		}
 		version = account().Version

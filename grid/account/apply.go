@@ -49,6 +49,7 @@ const (
 	kindConfirm      grid.Kind = 0x05a2
 	kindTakeIdentity grid.Kind = 0x05a3
 	kindRecreate     grid.Kind = 0x05a4
+	kindReclaim      grid.Kind = 0x05a9
 )
 
 // unknownCommandPrefix is the prefix of the error message for unknown commands.
@@ -91,6 +92,7 @@ var commands = grid.Handlers[*Accounts]{
 	KindSpend:          grid.Action((*Accounts).spend),
 	kindSetMuted:       changing((*Accounts).setMuted),
 	kindConfirm:        changing((*Accounts).confirm),
+	kindReclaim:        grid.Command((*Accounts).reclaim),
 	kindTakeIdentity:   changing((*Accounts).takeIdentity),
 	kindRecreate:       grid.Action((*Accounts).recreate),
 	kindImport:         (*Accounts).applyImport,
@@ -106,10 +108,14 @@ func (a *Accounts) Apply(t *grid.Turn, kind grid.Kind, b, out []byte) ([]byte, e
 // changing returns the Handler of a command that modifies an existing account.
 func changing(change func(*Accounts, *grid.Turn, *Account, body) error) grid.Handler[*Accounts] {
 	return grid.Action(func(a *Accounts, t *grid.Turn, r body) error {
-		if x := a.account(r.user); x != nil {
-			return change(a, t, x, r)
+		x := a.account(r.user)
+		switch {
+		case x == nil:
+			return errNone
+		case r.grant != grid.Grant{} && t.FeatureLevel >= grid.GrantLevel && !x.Accepts(r.grant):
+			return grid.ErrRevoked
 		}
-		return errNone
+		return change(a, t, x, r)
 	})
 }
 
@@ -151,24 +157,6 @@ func (a *Accounts) create(t *grid.Turn, b, out []byte) ([]byte, error) {
 	a.setOwner(id, r.user)
 	t.Events().Add(accountCreated, event.ID(x.User), event.Text(x.Username),
 		event.Text(r.identity.Provider))
-	return x.appendReply(out), nil
-}
-
-// endOthers ends all of a user's sessions and revokes all logins except the one in progress.
-func (a *Accounts) endOthers(t *grid.Turn, b, out []byte) ([]byte, error) {
-	r, err := decodeBody(new(pack.NewCursor(b)))
-	x := a.account(r.user)
-	switch {
-	case err != nil:
-		return out, err
-	case x == nil:
-		return out, errNone
-	case x.Banned:
-		return out, ErrBanned
-	}
-	x.endLogins(t.Stamp)
-	a.setAccount(x)
-	t.Sessions.EndAll(t, r.user, grid.LoggedInElsewhere)
 	return x.appendReply(out), nil
 }
 
@@ -270,24 +258,6 @@ func unlink(t *grid.Turn, x *Account, at int) {
 		}
 	}
 	x.Identities = slices.Delete(x.Identities, at, at+1)
-}
-
-// logout revokes the tokens of one login, identified by r.secret. If r.flag is set, it revokes only
-// that login's refresh tokens. If r.secret is empty, it revokes all of the account's tokens.
-func (a *Accounts) logout(t *grid.Turn, x *Account, r body) error {
-	over := revocation{refresh: r.flag, until: r.until}
-	copy(over.login[:], r.secret)
-	x.revoked = slices.DeleteFunc(x.revoked, func(was revocation) bool {
-		over.refresh = over.refresh && (was.login != over.login || was.refresh)
-		return was.until <= t.Stamp || was.login == over.login
-	})
-	if len(r.secret) == 0 || len(x.revoked) == revokedMax {
-		x.endLogins(t.Stamp)
-	} else {
-		x.revoked = append(x.revoked, over)
-	}
-	a.setAccount(x)
-	return nil
 }
 
 func (a *Accounts) delete(t *grid.Turn, x *Account, _ body) error {

@@ -51,8 +51,9 @@ func (a *Accounts) setBanned(t *grid.Turn, x *Account, r body) error {
 		}
 		why, x.BanReason, x.BanUntil = grid.Banned, r.text, r.until
 	}
-	x.endLogins(t.Stamp)
-	t.Sessions.EndAll(t, x.User, why)
+	if x.Banned || wasBanned || t.FeatureLevel < grid.GrantLevel {
+		x.lockOut(t, why)
+	}
 	a.setAccount(x)
 	if x.Banned != wasBanned {
 		t.Events().Add(accountBanned, event.ID(x.User), event.Bool(x.Banned))

@@ -16,6 +16,9 @@ type body struct {
 	identity Identity `codec:"inline"`
 	secret   []byte   // password hash
 	text     string   `codec:"omitempty"` // a display name, or the reason for a ban
+	// grant is the authority of the player who asks for the change. It is checked again when the
+	// command is applied, so that a request in flight cannot undo a password reset.
+	grant grid.Grant `codec:"omitempty"`
 }
 
 func (r *body) validate() error {

@@ -1,6 +1,7 @@
 package account
 
 import (
+	"bytes"
 	"context"
 	"slices"
 
@@ -136,9 +137,15 @@ func (c *Client) SetDisplayName(ctx context.Context, user grid.ID, name string) 
 // provider, except that an account can have several devices. The secret argument is the password
 // hash, if the identity has a password.
 func (c *Client) Link(ctx context.Context, user grid.ID, i Identity, secret []byte) error {
-	h := idHandle(i.User())
+	return c.LinkWith(ctx, grid.Grant{}, user, i, secret)
+}
+
+// LinkWith is like Link, but fails if the player's grant has been revoked.
+func (c *Client) LinkWith(
+	ctx context.Context, g grid.Grant, user grid.ID, i Identity, secret []byte,
+) error {
 	_, err := c.reserve(ctx, KindAddIdentity,
-		&body{user: user, handle: h, identity: i, secret: secret})
+		&body{user: user, handle: idHandle(i.User()), identity: i, secret: secret, grant: g})
 	return err
 }
 
@@ -165,6 +172,17 @@ func (c *Client) Logout(
 func (c *Client) EndOthers(ctx context.Context, user grid.ID) (*Account, error) {
 	r := body{user: user}
 	return accountIn(c.Calls.Repeat(ctx, grid.SlotOf(user[:]), KindEndOthers, r.append(nil)))
+}
+
+// LoginAlone calls EndOthers for a player who has authenticated against the account x. It fails if
+// x has since lost its password or a login, which may be the one that the player used.
+func (c *Client) LoginAlone(ctx context.Context, x *Account) (*Account, error) {
+	now, err := c.EndOthers(ctx, x.User)
+	if err == nil && (!bytes.Equal(passwordID(now.Secret), passwordID(x.Secret)) ||
+		slices.ContainsFunc(x.Identities, func(i Identity) bool { return now.identity(i) < 0 })) {
+		return nil, fault.New(fault.Aborted, "the account's logins have just changed: log in again")
+	}
+	return now, err
 }
 
 // Ban bans or unbans a user. It ends the user's sessions and revokes all tokens.

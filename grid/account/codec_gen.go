@@ -16,6 +16,9 @@ func (r *body) append(b []byte) []byte {
 	if len(r.text) > 0 {
 		n = 8
 	}
+	if r.grant != (grid.Grant{}) {
+		n = 9
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.user[:])
 	b = pack.AppendBytes(b, []byte(r.handle))
@@ -26,6 +29,22 @@ func (r *body) append(b []byte) []byte {
 	b = pack.AppendBytes(b, r.secret)
 	if n > 7 {
 		b = pack.AppendString(b, r.text)
+	}
+	if n > 8 {
+		b = pack.AppendArray(b, 5)
+		if r.grant.Login != (grid.ID{}) {
+			b = pack.AppendBytes(b, r.grant.Login[:])
+		} else {
+			b = pack.AppendNil(b)
+		}
+		b = pack.AppendUint(b, r.grant.Version)
+		b = pack.AppendInt(b, r.grant.Opened)
+		if r.grant.Identity != (grid.ID{}) {
+			b = pack.AppendBytes(b, r.grant.Identity[:])
+		} else {
+			b = pack.AppendNil(b)
+		}
+		b = pack.AppendBool(b, r.grant.Refresh)
 	}
 	return b
 }
@@ -47,6 +66,26 @@ func decodeBody(in *pack.Cursor) (r body, err error) {
 	if more >= 1 {
 		more -= 1
 		r.text = string(in.String())
+		if more >= 1 {
+			more -= 1
+			more2 := in.Fields(5)
+			if !in.Nil() {
+				if r.grant.Login, err = grid.ReadUser(in); err != nil {
+					return r, err
+				}
+			}
+			r.grant.Version = in.Uint()
+			r.grant.Opened = in.Int()
+			if !in.Nil() {
+				if r.grant.Identity, err = grid.ReadUser(in); err != nil {
+					return r, err
+				}
+			}
+			r.grant.Refresh = in.Bool()
+			if err = in.End(more2); err != nil {
+				return r, err
+			}
+		}
 	}
 	if err = in.End(more); err != nil {
 		return r, err
@@ -72,6 +111,9 @@ func appendClaim(b []byte, r claim) []byte {
 	if len(r.body.text) > 0 {
 		n = 8
 	}
+	if r.body.grant != (grid.Grant{}) {
+		n = 9
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.body.user[:])
 	b = pack.AppendBytes(b, []byte(r.body.handle))
@@ -82,6 +124,22 @@ func appendClaim(b []byte, r claim) []byte {
 	b = pack.AppendBytes(b, r.body.secret)
 	if n > 7 {
 		b = pack.AppendString(b, r.body.text)
+	}
+	if n > 8 {
+		b = pack.AppendArray(b, 5)
+		if r.body.grant.Login != (grid.ID{}) {
+			b = pack.AppendBytes(b, r.body.grant.Login[:])
+		} else {
+			b = pack.AppendNil(b)
+		}
+		b = pack.AppendUint(b, r.body.grant.Version)
+		b = pack.AppendInt(b, r.body.grant.Opened)
+		if r.body.grant.Identity != (grid.ID{}) {
+			b = pack.AppendBytes(b, r.body.grant.Identity[:])
+		} else {
+			b = pack.AppendNil(b)
+		}
+		b = pack.AppendBool(b, r.body.grant.Refresh)
 	}
 	return b
 }
@@ -103,6 +161,26 @@ func decodeClaim(in *pack.Cursor) (r claim, err error) {
 	if more >= 1 {
 		more -= 1
 		r.body.text = string(in.String())
+		if more >= 1 {
+			more -= 1
+			more2 := in.Fields(5)
+			if !in.Nil() {
+				if r.body.grant.Login, err = grid.ReadUser(in); err != nil {
+					return r, err
+				}
+			}
+			r.body.grant.Version = in.Uint()
+			r.body.grant.Opened = in.Int()
+			if !in.Nil() {
+				if r.body.grant.Identity, err = grid.ReadUser(in); err != nil {
+					return r, err
+				}
+			}
+			r.body.grant.Refresh = in.Bool()
+			if err = in.End(more2); err != nil {
+				return r, err
+			}
+		}
 	}
 	if err = in.Err(); err != nil {
 		return r, err
@@ -303,6 +381,49 @@ func (findQuery) Codec() pack.Codec[findQuery] {
 		Parse: func(b []byte) (r findQuery, err error) {
 			in := pack.NewCursor(b)
 			return decodeFindQuery(&in)
+		},
+	}
+}
+
+// appendReclaimReply appends r to b as a msgpack array.
+func appendReclaimReply(b []byte, r reclaimReply) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendArray(b, len(r.others))
+	for i := range r.others {
+		b = pack.AppendArray(b, 2)
+		b = pack.AppendString(b, r.others[i].Provider)
+		b = pack.AppendString(b, r.others[i].ID)
+	}
+	return b
+}
+
+// decodeReclaimReply decodes one reclaimReply, skipping any fields that a later version added.
+func decodeReclaimReply(in *pack.Cursor) (r reclaimReply, err error) {
+	more := in.Fields(1)
+	count := in.Array()
+	var list []Identity
+	for range count {
+		var e Identity
+		more2 := in.Fields(2)
+		e.Provider = string(in.String())
+		e.ID = string(in.String())
+		if err = in.End(more2); err != nil {
+			return r, err
+		}
+		list = append(list, e)
+	}
+	r.others = list
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (reclaimReply) Codec() pack.Codec[reclaimReply] {
+	return pack.Codec[reclaimReply]{
+		Append: appendReclaimReply,
+		Parse: func(b []byte) (r reclaimReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeReclaimReply(&in)
 		},
 	}
 }
@@ -699,6 +820,9 @@ func (r *sanctionCommand) append(b []byte) []byte {
 	if len(r.body.text) > 0 {
 		n = 11
 	}
+	if r.body.grant != (grid.Grant{}) {
+		n = 12
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.id[:])
 	b = pack.AppendUint(b, uint64(r.kind))
@@ -712,6 +836,22 @@ func (r *sanctionCommand) append(b []byte) []byte {
 	b = pack.AppendBytes(b, r.body.secret)
 	if n > 10 {
 		b = pack.AppendString(b, r.body.text)
+	}
+	if n > 11 {
+		b = pack.AppendArray(b, 5)
+		if r.body.grant.Login != (grid.ID{}) {
+			b = pack.AppendBytes(b, r.body.grant.Login[:])
+		} else {
+			b = pack.AppendNil(b)
+		}
+		b = pack.AppendUint(b, r.body.grant.Version)
+		b = pack.AppendInt(b, r.body.grant.Opened)
+		if r.body.grant.Identity != (grid.ID{}) {
+			b = pack.AppendBytes(b, r.body.grant.Identity[:])
+		} else {
+			b = pack.AppendNil(b)
+		}
+		b = pack.AppendBool(b, r.body.grant.Refresh)
 	}
 	return b
 }
@@ -738,6 +878,26 @@ func decodeSanctionCommand(in *pack.Cursor) (r sanctionCommand, err error) {
 	if more >= 1 {
 		more -= 1
 		r.body.text = string(in.String())
+		if more >= 1 {
+			more -= 1
+			more2 := in.Fields(5)
+			if !in.Nil() {
+				if r.body.grant.Login, err = grid.ReadUser(in); err != nil {
+					return r, err
+				}
+			}
+			r.body.grant.Version = in.Uint()
+			r.body.grant.Opened = in.Int()
+			if !in.Nil() {
+				if r.body.grant.Identity, err = grid.ReadUser(in); err != nil {
+					return r, err
+				}
+			}
+			r.body.grant.Refresh = in.Bool()
+			if err = in.End(more2); err != nil {
+				return r, err
+			}
+		}
 	}
 	if err = in.Err(); err != nil {
 		return r, err

@@ -54,10 +54,11 @@
 //
 // # Tokens
 //
-// An HTTP token carries the account version at which it was issued. A ban, a global logout or an
-// exclusive login raises the version, which revokes all earlier tokens. The logout of a single
-// login is stored until its tokens expire. Revocation is immediate, because the account is checked
-// on every HTTP request and whenever a session opens.
+// Every token and connection has a grid.Grant, which dates it. A ban, a password reset, a global
+// logout or an exclusive login sets the account's version to the current time, which revokes all
+// earlier grants. The logout of a single login is stored until its tokens expire. The grant is
+// checked on every HTTP request, when a session opens or resumes, when it asks for tokens, and in
+// each command with which a player changes the account's logins. See revoke.go.
 //
 // # Releasing a username
 //

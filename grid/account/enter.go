@@ -41,35 +41,6 @@ func (a *Accounts) Enter(id grid.ID, byIdentity bool) (
 	return id, x.Names, nil
 }
 
-// Good reports whether a login's token is still valid. It implements grid.Users.
-//
-// A token from before accounts were introduced is accepted although its user has no account. A
-// token from Nakama is not: its user was deleted before the import, or has not been imported yet.
-func (a *Accounts) Good(user, login grid.ID, version uint64) bool {
-	x := a.account(user)
-	if x == nil {
-		return version == 0 || user.IsDerived()
-	}
-	return x.Good(version, login, false)
-}
-
-// Since returns the logical time at which all of the user's logins were last revoked. It implements
-// grid.Users.
-func (a *Accounts) Since(user grid.ID) int64 {
-	if x := a.account(user); x != nil {
-		return int64(x.Version)
-	}
-	return 0
-}
-
-// EndLogins revokes the user's tokens issued before the given time. It implements grid.Users.
-func (a *Accounts) EndLogins(user grid.ID, before int64) {
-	if x := a.account(user); x != nil {
-		x.endLogins(before)
-		a.setAccount(x)
-	}
-}
-
 // Shadowed reports whether the user is shadow-banned. It implements grid.Users.
 func (a *Accounts) Shadowed(user grid.ID) bool {
 	row, found := a.users.get(string(user[:]))

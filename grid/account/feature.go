@@ -34,6 +34,7 @@ var Feature = grid.Feature{
 		{Kind: kindSetMuted, Name: "account.set_muted", Write: true, Frees: true,
 			Since: SupportLevel},
 		{Kind: kindConfirm, Name: "account.confirm", Write: true, Since: SupportLevel},
+		{Kind: kindReclaim, Name: "account.reclaim", Write: true, Since: grid.GrantLevel},
 		{Kind: kindTakeIdentity, Name: "account.take_identity", Write: true, Since: SupportLevel},
 		{Kind: kindRecreate, Name: "account.recreate", Write: true, Since: SupportLevel},
 	},

@@ -72,7 +72,14 @@ func (k handlers) link(ctx context.Context, c *grid.Caller, r *LinkRequest) (don
 	if err != nil {
 		return done, err
 	}
-	return done, k.Link(ctx, user, i, secret)
+	return done, k.LinkWith(ctx, grantOf(c), user, i, secret)
+}
+
+func grantOf(c *grid.Caller) grid.Grant {
+	if c.Peer == nil {
+		return grid.Grant{}
+	}
+	return c.Peer.Grant
 }
 
 // hashNew validates and hashes a new password.
@@ -113,5 +120,6 @@ func (k handlers) unlink(
 		i.Provider != Email {
 		return done, errLast
 	}
-	return done, k.Unlink(ctx, user, i)
+	return done, k.change(ctx, KindRemoveIdentity,
+		&body{user: user, identity: i, grant: grantOf(c)})
 }

@@ -2,9 +2,11 @@ package account
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/fault"
@@ -34,12 +36,48 @@ func (a *Accounts) confirm(t *grid.Turn, x *Account, r body) error {
 	}
 	if len(r.secret) > 0 {
 		x.Secret = r.secret
-		x.endLogins(t.Stamp)
-		t.Sessions.EndAll(t, x.User, grid.LoggedOut)
+		x.lockOut(t, grid.LoggedOut)
 		t.Events().Add(accountLinked, event.ID(x.User), event.Text(Email))
 	}
 	a.setAccount(x)
 	return nil
+}
+
+// OtherLogins returns the logins that an intruder may have linked, and that a new password does not
+// affect. That excludes the game's own account service, which players cannot link.
+func (x *Account) OtherLogins() []Identity {
+	return slices.DeleteFunc(slices.Clone(x.Identities),
+		func(i Identity) bool { return i.Provider == Email || i.Provider == JWT })
+}
+
+// Reclaim is like Confirm with a new password, and returns the account's other logins. If unlink is
+// set, the same command removes them.
+func (c *Client) Reclaim(
+	ctx context.Context, user grid.ID, address string, secret []byte, unlink bool,
+) ([]Identity, error) {
+	r, err := call.Reply[reclaimReply](c.command(ctx, kindReclaim,
+		&body{user: user, identity: Identity{Email, address}, secret: secret, flag: unlink}))
+	return r.others, err
+}
+
+//codec:generate reply
+type reclaimReply struct{ others []Identity }
+
+func (a *Accounts) reclaim(t *grid.Turn, r body) (reply reclaimReply, _ error) {
+	x := a.account(r.user)
+	switch {
+	case x == nil || x.identity(r.identity) < 0:
+		return reply, errNone
+	case r.flag && x.Banned: // the devices would be free to start new accounts
+		return reply, ErrBanned
+	}
+	if reply.others = x.OtherLogins(); r.flag {
+		for _, i := range reply.others {
+			unlink(t, x, x.identity(i))
+			t.Events().Add(accountUnlinked, event.ID(x.User), event.Text(i.Provider))
+		}
+	}
+	return reply, a.confirm(t, x, r)
 }
 
 // MoveLoginRequest moves a login from the account that has it to another account, where it
@@ -89,6 +127,9 @@ func (k handlers) moveLogin(
 	}
 	// Only now, because a device that logs in between the two steps would create a third account.
 	_, err = k.EndOthers(ctx, from.User)
+	if code := fault.CodeOf(err); code == fault.PermissionDenied || code == fault.NotFound {
+		err = nil // a banned or deleted account has no sessions
+	}
 	return MoveLoginReply{from.User}, err
 }
 
@@ -113,6 +154,9 @@ func (a *Accounts) takeIdentity(t *grid.Turn, x *Account, r body) error {
 		return errRace
 	}
 	unlink(t, x, at)
+	if t.FeatureLevel >= grid.GrantLevel { // in case the node dies before the move's last step
+		x.endLogins(t.Stamp)
+	}
 	a.setAccount(x)
 	t.Events().Add(accountUnlinked, event.ID(x.User), event.Text(r.identity.Provider))
 	return nil

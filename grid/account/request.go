@@ -86,7 +86,7 @@ type DeleteRequest struct {
 	User grid.ID `codec:"user,nil"` // defaults to the caller; only a backend may name another user
 }
 
-// LogoutRequest revokes all tokens from a user's HTTP logins. Open sessions continue.
+// LogoutRequest revokes all of a user's tokens. Open sessions continue.
 //
 //codec:generate request read=readLogout required=0
 type LogoutRequest struct {

@@ -19,9 +19,6 @@ const (
 	IdentityBytesMax = 255
 	// SecretBytesMax is the maximum length of a password hash.
 	SecretBytesMax = 128
-	// revokedMax is how many individually revoked logins an account remembers until their tokens
-	// expire. If the limit is exceeded, all of the account's logins are revoked.
-	revokedMax = 16
 
 	providerBytesMax = 16
 )
@@ -54,23 +51,6 @@ type Account struct {
 	revoked  []revocation
 	fraction int64 // sub-second part of the creation time, in microseconds
 }
-
-// revocation records that the tokens of one login are revoked.
-type revocation struct {
-	login   grid.ID
-	refresh bool  // only the refresh tokens are revoked
-	until   int64 // logical time by which the tokens have expired
-}
-
-// Good reports whether a token is still valid, given the account version and login id that the
-// token carries. Set refresh for a refresh token.
-func (x *Account) Good(version uint64, login grid.ID, refresh bool) bool {
-	void := func(r revocation) bool { return r.login == login && (refresh || !r.refresh) }
-	return version == x.Version && !x.Banned && !slices.ContainsFunc(x.revoked, void)
-}
-
-// endLogins revokes all tokens issued before the given logical time.
-func (x *Account) endLogins(before int64) { x.Version, x.revoked = uint64(before), nil }
 
 // identity returns the index of i in x.Identities, or -1.
 func (x *Account) identity(i Identity) int { return slices.Index(x.Identities, i) }

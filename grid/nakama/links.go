@@ -6,6 +6,7 @@ import (
 
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/account/signin"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 )
 
@@ -46,8 +47,9 @@ func linkMethodsOf[Link, Unlink credential](name, provider, inUse string) []Meth
 		if proof, ok := signin.OIDC(c.Social, provider, id); ok {
 			return Empty{}, c.signin().Link(c.Caller.User, proof, false)
 		}
-		_, err := do(c, account.Link, &account.LinkRequest{
-			Identity: account.Identity{Provider: provider, ID: id}, Password: password})
+		_, err := call.Do(c.Context(), c.Calls, c.CallerWithPeer(), account.Link,
+			&account.LinkRequest{Identity: account.Identity{Provider: provider, ID: id},
+				Password: password})
 		switch fault.CodeOf(err) {
 		case fault.InvalidArgument:
 			err = invalid("%s", strings.Replace(fault.Of(err).Message,
@@ -62,7 +64,7 @@ func linkMethodsOf[Link, Unlink credential](name, provider, inUse string) []Meth
 		if proof, ok := signin.OIDC(c.Social, provider, id); ok {
 			return Empty{}, c.signin().Unlink(c.Caller.User, proof)
 		}
-		return noReply(do(c, account.Unlink,
+		return noReply(call.Do(c.Context(), c.Calls, c.CallerWithPeer(), account.Unlink,
 			&account.UnlinkRequest{Identity: account.Identity{Provider: provider, ID: id}}))
 	})
 	end := strings.ToLower(name)

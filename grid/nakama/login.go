@@ -95,7 +95,7 @@ func startSession(
 	// In single-session mode, end the player's other sessions. Skip this for a new account or a
 	// temporary one (version 0), which has no recorded sessions.
 	if c.SingleSession && !created && x.Version > 0 {
-		if x, err = c.Accounts.EndOthers(c.Context(), x.User); err != nil {
+		if x, err = c.Accounts.LoginAlone(c.Context(), x); err != nil {
 			return out, err
 		}
 	}

@@ -3,6 +3,7 @@ package nakama
 import (
 	"cmp"
 	"context"
+	"errors"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
@@ -34,6 +35,10 @@ type Claims struct {
 	FromNakama bool
 }
 
+func (c *Claims) grant(refresh bool) grid.Grant {
+	return grid.Grant{Login: c.ID, Version: c.Version, Refresh: refresh}
+}
+
 // Tokens issues, verifies and revokes players' tokens.
 type Tokens interface {
 	// Issue returns new tokens and sets c.Expires. If ascii is set, it escapes non-ASCII text.
@@ -61,6 +66,7 @@ func (c *Call) Authorize(claims Claims) error {
 	}
 	c.setClaims(&claims)
 	c.setAccount(x)
+	c.Peer.Grant = claims.grant(false)
 	c.offerGifts(x.User)
 	return nil
 }
@@ -76,24 +82,16 @@ func (c *Call) tokenAccount(t *Claims, refresh bool) (*account.Account, error) {
 	if !c.hasAccounts() {
 		return &account.Account{User: t.User, Names: grid.Names{Username: t.Username}}, nil
 	}
-	ctx := c.Context()
-	x, err := c.Accounts.Get(ctx, t.User)
-	switch {
-	case t.FromNakama && refresh && (err != nil || x.Banned): // give the reason, as Nakama does
-		return nil, cmp.Or[error](err, account.ErrBanned)
-	case err == nil && !x.Good(t.Version, t.ID, refresh):
-		return nil, nil
-	case fault.CodeOf(err) != fault.NotFound:
+	x, err := c.Accounts.Authorize(c.Context(), t.User, t.grant(refresh))
+	if !errors.Is(err, grid.ErrRevoked) {
 		return x, err
-	case t.Version > 0:
-		return nil, nil
 	}
-	if never, err := c.Accounts.Never(ctx, t.User); err != nil || !never {
-		return nil, err
+	if t.FromNakama && refresh { // give the reason, as Nakama does
+		if x, err = c.Accounts.Get(c.Context(), t.User); err != nil || x.Banned {
+			return nil, cmp.Or[error](err, account.ErrBanned)
+		}
 	}
-	// The token is from a release without accounts. Ignore its username, which may now belong to
-	// another player.
-	return &account.Account{User: t.User}, nil
+	return nil, nil
 }
 
 func issueTokens(c *Call, x *account.Account, claims Claims) (Session, error) {

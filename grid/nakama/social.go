@@ -123,7 +123,7 @@ func friendProviderMethods(provider, name, linkBody string) []Method {
 
 func (c *Call) signin() signin.Client {
 	return signin.Client{Providers: c.Social, Accounts: &c.Accounts, Level: c.Level(),
-		Context: c.Context}
+		Context: c.Context, Grant: c.Peer.Grant}
 }
 
 // signIn serves a login with a provider's credential.

@@ -4,6 +4,7 @@ package recovery
 
 import (
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
@@ -90,6 +91,78 @@ func readReset(in *pack.Cursor, n int) (r *ResetRequest, err error) {
 	r.Code = string(in.String())
 	r.Password = string(in.String())
 	return r, in.Err()
+}
+
+// Fields returns the number of fields that Append appends.
+func (r *ReclaimRequest) Fields() int {
+	return 4
+}
+
+// Append appends the fields of the request to b, without an array header.
+func (r *ReclaimRequest) Append(b []byte) []byte {
+	b = pack.AppendString(b, r.Email)
+	b = pack.AppendString(b, r.Code)
+	b = pack.AppendString(b, r.Password)
+	b = pack.AppendBool(b, r.Unlink)
+	return b
+}
+
+// readReclaim decodes a request of n fields whose array header has already been read.
+func readReclaim(in *pack.Cursor, n int) (r *ReclaimRequest, err error) {
+	r = new(ReclaimRequest)
+	if err = grid.CheckFields(n, 3); err != nil {
+		return r, err
+	}
+	r.Email = string(in.String())
+	r.Code = string(in.String())
+	r.Password = string(in.String())
+	if n >= 4 {
+		r.Unlink = in.Bool()
+	}
+	return r, in.Err()
+}
+
+// appendReclaimReply appends r to b as a msgpack array.
+func appendReclaimReply(b []byte, r ReclaimReply) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendArray(b, len(r.Logins))
+	for i := range r.Logins {
+		b = pack.AppendArray(b, 2)
+		b = pack.AppendString(b, r.Logins[i].Provider)
+		b = pack.AppendString(b, r.Logins[i].ID)
+	}
+	return b
+}
+
+// decodeReclaimReply decodes one ReclaimReply, skipping any fields that a later version added.
+func decodeReclaimReply(in *pack.Cursor) (r ReclaimReply, err error) {
+	more := in.Fields(1)
+	count := in.Array()
+	var list []account.Identity
+	for range count {
+		var e account.Identity
+		more2 := in.Fields(2)
+		e.Provider = string(in.String())
+		e.ID = string(in.String())
+		if err = in.End(more2); err != nil {
+			return r, err
+		}
+		list = append(list, e)
+	}
+	r.Logins = list
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (ReclaimReply) Codec() pack.Codec[ReclaimReply] {
+	return pack.Codec[ReclaimReply]{
+		Append: appendReclaimReply,
+		Parse: func(b []byte) (r ReclaimReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeReclaimReply(&in)
+		},
+	}
 }
 
 // Fields returns the number of fields that Append appends.

@@ -3,6 +3,9 @@ package recovery
 import (
 	"context"
 	"crypto/sha256"
+	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 	"unicode"
@@ -10,6 +13,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/pack"
@@ -53,15 +57,19 @@ func hash(parts ...string) grid.ID {
 	return grid.ID(sum[:])
 }
 
-// codeID returns the key under which a code is stored. It forgives the usual typing errors.
+// codeID returns the key under which a code is stored. It ignores the usual typing errors, and
+// the separators and invisible characters that come with pasted text.
 func codeID(purpose string, x *account.Account, code string) grid.ID {
 	code = strings.Map(func(r rune) rune {
+		if r >= '！' && r <= '～' { // the full-width forms of ASCII
+			r -= '！' - '!'
+		}
 		switch r = unicode.ToUpper(r); {
 		case r == 'O':
 			return '0'
 		case r == 'I' || r == 'L':
 			return '1'
-		case unicode.Is(unicode.Dash, r) || unicode.IsSpace(r):
+		case !strings.ContainsRune(alphabet, r):
 			return -1
 		}
 		return r
@@ -81,12 +89,30 @@ func limitIDs(purpose string, x *account.Account) []grid.ID {
 	return ids
 }
 
+// describe lists the providers of logins. It omits the ids, which are enough to log in.
+func describe(logins []account.Identity) string {
+	counts := map[string]int{}
+	for _, i := range logins {
+		counts[i.Provider]++
+	}
+	names := slices.Sorted(maps.Keys(counts))
+	for i, name := range names {
+		if counts[name] > 1 {
+			names[i] = fmt.Sprintf("%s (%d)", name, counts[name])
+		}
+	}
+	return strings.Join(names, ", ")
+}
+
 // issue stores a new code, and returns its e-mail. A rate limit makes it RESOURCE_EXHAUSTED.
 func (s *service) issue(
 	ctx context.Context, purpose string, x *account.Account, language string,
 ) (*grid.Mail, error) {
 	m := &grid.Mail{Purpose: purpose, To: x.Email(), Code: newCode(s.Calls.Random),
 		Minutes: int(CodeLife / time.Minute), User: x.User, Names: x.Names, Language: language}
+	if purpose == ForReset {
+		m.Logins = describe(x.OtherLogins())
+	}
 	if language == "" {
 		found, err := call.Do(ctx, s.Calls, grid.Caller{Server: true}, profile.Get,
 			&profile.GetRequest{Users: []grid.ID{x.User}})
@@ -124,8 +150,14 @@ func (s *service) check(from record.Reader, id grid.ID) error {
 	return err
 }
 
-// redeem uses up a code, and then confirms the account's address with an optional new password.
-func (s *service) redeem(ctx context.Context, id grid.ID, x *account.Account, secret []byte) error {
+const redeemTimeout = 15 * time.Second
+
+// redeem uses up a code, and then changes the account. It finishes even if the caller leaves.
+func (s *service) redeem(
+	ctx context.Context, id grid.ID, change func(context.Context) error,
+) error {
+	ctx, cancel := clock.WithTimeout(context.WithoutCancel(ctx), s.Clock, redeemTimeout)
+	defer cancel()
 	err := s.Records.Update(ctx, func(tx record.Tx) error {
 		if err := s.check(tx, id); err != nil {
 			return err
@@ -133,7 +165,7 @@ func (s *service) redeem(ctx context.Context, id grid.ID, x *account.Account, se
 		return tx.Delete(table, record.UUID(id))
 	})
 	if err == nil {
-		err = s.accounts.Confirm(ctx, x.User, x.Email(), secret)
+		err = change(ctx)
 	}
 	if fault.CodeOf(err) == fault.NotFound {
 		return ErrCode

@@ -1,6 +1,6 @@
 // Package recovery lets players reset a password and verify an e-mail address with a one-time code.
 //
-//	SendReset, Reset           for a player who cannot log in
+//	SendReset, Reset, Reclaim  for a player who cannot log in
 //	SendVerification, Verify   for a player who is logged in
 //
 // # Invariants
@@ -50,6 +50,7 @@ const (
 	KindReset            grid.Kind = 0x3602
 	KindSendVerification grid.Kind = 0x3603
 	KindVerify           grid.Kind = 0x3604
+	KindReclaim          grid.Kind = 0x3605
 )
 
 const everywhere = grid.Script | grid.SDK | grid.Function
@@ -59,10 +60,14 @@ var (
 	SendReset = grid.Operation[*SendResetRequest, Done]{Decode: decodeDone, Op: grid.Op{
 		Kind: KindSendReset, Name: "recovery.send_reset", Changes: true, Once: true,
 		Expose: everywhere | grid.Guest | grid.Admin}}
-	// Reset sets a new password, and ends all of the account's sessions and logins.
+	// Reset sets a new password, and ends all of the account's sessions and tokens.
 	Reset = grid.Operation[*ResetRequest, Done]{Decode: decodeDone, Op: grid.Op{
 		Kind: KindReset, Name: "recovery.reset", Changes: true, Once: true,
 		Expose: everywhere | grid.Guest}}
+	// Reclaim resets a password, and lists or removes the account's other logins.
+	Reclaim = grid.Operation[*ReclaimRequest, ReclaimReply]{Decode: decodeReclaimReply, Op: grid.Op{
+		Kind: KindReclaim, Name: "recovery.reclaim", Changes: true, Once: true,
+		Since: grid.GrantLevel, Expose: everywhere | grid.Guest}}
 	// SendVerification e-mails a code that verifies the account's address.
 	SendVerification = grid.Operation[*SendVerificationRequest, Done]{Decode: decodeDone,
 		Op: grid.Op{Kind: KindSendVerification, Name: "recovery.send_verification", Changes: true,
@@ -83,6 +88,7 @@ var Feature = grid.Feature{
 			Reset.ServedBy(readReset, r.reset, appendDone),
 			SendVerification.ServedBy(readSendVerification, r.sendVerification, appendDone),
 			Verify.ServedBy(readVerify, r.verify, appendDone),
+			Reclaim.ServedBy(readReclaim, r.reclaim, appendReclaimReply),
 		}
 	},
 	Tables: []*record.Table{table},
@@ -107,6 +113,24 @@ type ResetRequest struct {
 	Email    string
 	Code     string // case, spaces and dashes do not matter
 	Password string // the new password
+}
+
+// ReclaimRequest sets a new password with an e-mailed code, and can remove all other logins in the
+// same step. That leaves an intruder who has linked a device no time to come back.
+//
+//codec:generate request read=readReclaim required=3
+type ReclaimRequest struct {
+	Email    string
+	Code     string // case, spaces and dashes do not matter
+	Password string // the new password
+	Unlink   bool   // remove the other logins
+}
+
+// ReclaimReply lists the logins that the account had besides its address.
+//
+//codec:generate reply
+type ReclaimReply struct {
+	Logins []account.Identity // they still work, unless the request has removed them
 }
 
 // SendVerificationRequest asks for a code that verifies an account's e-mail address.
@@ -230,24 +254,51 @@ func (s *service) accountOf(
 }
 
 func (s *service) reset(ctx context.Context, c *grid.Caller, r *ResetRequest) (Done, error) {
-	if err := cmp.Or(account.CheckPassword(r.Password), s.admit(c)); err != nil {
-		return Done{}, err
-	}
-	x, err := s.owner(ctx, r.Email)
+	x, secret, err := s.prepareReset(ctx, c, r)
 	if err != nil {
 		return Done{}, err
+	}
+	return Done{}, s.redeem(ctx, codeID(ForReset, x, r.Code), func(ctx context.Context) error {
+		return s.accounts.Confirm(ctx, x.User, x.Email(), secret)
+	})
+}
+
+func (s *service) reclaim(
+	ctx context.Context, c *grid.Caller, r *ReclaimRequest,
+) (reply ReclaimReply, _ error) {
+	if err := s.RequireLevel(grid.GrantLevel, Reclaim.Name); err != nil {
+		return reply, err
+	}
+	x, secret, err := s.prepareReset(ctx, c, &ResetRequest{r.Email, r.Code, r.Password})
+	if err != nil {
+		return reply, err
+	} else if x.Banned && r.Unlink { // before the code is used up
+		return reply, account.ErrBanned
+	}
+	err = s.redeem(ctx, codeID(ForReset, x, r.Code), func(ctx context.Context) (err error) {
+		reply.Logins, err = s.accounts.Reclaim(ctx, x.User, x.Email(), secret, r.Unlink)
+		return err
+	})
+	return reply, err
+}
+
+// prepareReset checks a code, and returns its account and the hash of the new password.
+func (s *service) prepareReset(
+	ctx context.Context, c *grid.Caller, r *ResetRequest,
+) (x *account.Account, secret []byte, err error) {
+	if err := cmp.Or(account.CheckPassword(r.Password), s.admit(c)); err != nil {
+		return nil, nil, err
+	}
+	if x, err = s.owner(ctx, r.Email); err != nil {
+		return nil, nil, err
 	}
 	// Only a valid code is worth a password hash, and a busy node must not use up the code.
 	id := codeID(ForReset, x, r.Code)
 	err = s.Records.View(ctx, func(v record.Reader) error { return s.check(v, id) })
-	if err != nil {
-		return Done{}, err
+	if err == nil {
+		secret, err = s.accounts.HashPassword(ctx, r.Password)
 	}
-	secret, err := s.accounts.HashPassword(ctx, r.Password)
-	if err != nil {
-		return Done{}, err
-	}
-	return Done{}, s.redeem(ctx, id, x, secret)
+	return x, secret, err
 }
 
 func (s *service) verify(ctx context.Context, c *grid.Caller, r *VerifyRequest) (Done, error) {
@@ -258,5 +309,7 @@ func (s *service) verify(ctx context.Context, c *grid.Caller, r *VerifyRequest) 
 	if err != nil {
 		return Done{}, err
 	}
-	return Done{}, s.redeem(ctx, codeID(ForVerify, x, r.Code), x, nil)
+	return Done{}, s.redeem(ctx, codeID(ForVerify, x, r.Code), func(ctx context.Context) error {
+		return s.accounts.Confirm(ctx, x.User, x.Email(), nil)
+	})
 }

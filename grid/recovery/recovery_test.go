@@ -2,10 +2,13 @@ package recovery_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
 	"time"
+
+	"golang.org/x/text/width"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
@@ -91,7 +94,7 @@ func TestReset(t *testing.T) {
 		strings.NewReplacer("-", " ", "0", "o").Replace(strings.ToLower(first))))
 	after, _ := w.accounts.Get(t.Context(), ann.User)
 	slottest.Must(t, w.accounts.VerifyPassword(t.Context(), "new password", after.Secret))
-	slottest.Equal(t, after.Good(before.Version, grid.ID{}, false), false)
+	slottest.Equal(t, after.Accepts(grid.Grant{Version: before.Version}), false)
 	slottest.Equal(t, after.Verified, w.now/1e6)
 	for _, code := range []string{first, second} {
 		slottest.Equal(t, w.reset("ann@example.com", code), error(recovery.ErrCode))
@@ -167,4 +170,55 @@ func FuzzRequests(f *testing.F) {
 		recovery.KindSendVerification: &recovery.SendVerificationRequest{User: slottest.Player()},
 		recovery.KindVerify:           &recovery.VerifyRequest{User: slottest.Player(), Code: "0"},
 	})
+}
+
+func TestPastedCodes(t *testing.T) {
+	w := newWorld(t)
+	slottest.SignUp(t, w.calls, "ann")
+	for _, paste := range []func(string) string{
+		func(code string) string { return "\ufeff\u202a" + code + "\u202c\u200b\u00a0\u3164\ufe0f\r\n" },
+		func(code string) string { return strings.ReplaceAll(code, "-", "\u00adー") },
+		width.Widen.String,
+		func(code string) string { return width.Widen.String(strings.ToLower(code)) },
+	} {
+		slottest.Must(t, w.reset("ann@example.com", paste(w.send("ann@example.com"))))
+	}
+}
+
+func TestReclaim(t *testing.T) {
+	w, ctx := newWorld(t), t.Context()
+	ann := slottest.SignUp(t, w.calls, "ann")
+	others := []account.Identity{{Provider: "google", ID: "1"}, {Provider: "device", ID: "2"},
+		{Provider: "device", ID: "3"}}
+	for _, i := range others {
+		slottest.Must(t, w.accounts.Link(ctx, ann.User, i, nil))
+	}
+	r := &recovery.ReclaimRequest{Email: "ann@example.com", Code: w.send("ann@example.com"), Password: "new password",
+		Unlink: true}
+	slottest.Equal(t, w.mails[0].Logins, "device (2), google")
+
+	slottest.Must(t, w.accounts.Ban(ctx, ann.User, true))
+	_, err := call.Do(ctx, w.calls, grid.Caller{}, recovery.Reclaim, r)
+	slottest.Equal(t, err, error(account.ErrBanned))
+	slottest.Must(t, w.accounts.Ban(ctx, ann.User, false))
+	reply, err := call.Do(ctx, w.calls, grid.Caller{}, recovery.Reclaim, r)
+	slottest.Must(t, err)
+	slottest.Equal(t, fmt.Sprint(reply.Logins), fmt.Sprint(others))
+	w.send("ann@example.com")
+	slottest.Equal(t, w.mails[1].Logins, "")
+}
+
+// An intruder's requests have passed their checks before the reset, and reach the account after it.
+func TestRequestsInFlightCannotUndoAReset(t *testing.T) {
+	w, ctx := newWorld(t), t.Context()
+	intruder := slottest.SignUp(t, w.calls, "ann")
+	before, _ := w.accounts.Get(ctx, intruder.User)
+	intruder.Peer = &grid.Peer{Grant: grid.Grant{Login: grid.ID{1}, Version: before.Version}}
+	slottest.Must(t, w.reset("ann@example.com", w.send("ann@example.com")))
+
+	_, err := call.Do(ctx, w.calls, intruder, account.Link,
+		&account.LinkRequest{Identity: before.Identities[0], Password: "the intruder's"})
+	slottest.Equal(t, errors.Is(err, grid.ErrRevoked), true)
+	_, err = w.accounts.LoginAlone(ctx, before)
+	slottest.Equal(t, fault.CodeOf(err), fault.Aborted)
 }

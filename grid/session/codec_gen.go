@@ -1280,9 +1280,52 @@ func readOnline(in *pack.Cursor, n int) (r *OnlineRequest, err error) {
 	return r, in.Err()
 }
 
+// appendGrantField appends r to b as a msgpack array.
+func appendGrantField(b []byte, r grantField) []byte {
+	b = pack.AppendArray(b, 5)
+	if r.Grant.Login != (grid.ID{}) {
+		b = pack.AppendBytes(b, r.Grant.Login[:])
+	} else {
+		b = pack.AppendNil(b)
+	}
+	b = pack.AppendUint(b, r.Grant.Version)
+	b = pack.AppendInt(b, r.Grant.Opened)
+	if r.Grant.Identity != (grid.ID{}) {
+		b = pack.AppendBytes(b, r.Grant.Identity[:])
+	} else {
+		b = pack.AppendNil(b)
+	}
+	b = pack.AppendBool(b, r.Grant.Refresh)
+	return b
+}
+
+// decodeGrantField decodes one grantField, skipping any fields that a later version added.
+func decodeGrantField(in *pack.Cursor) (r grantField, err error) {
+	more := in.Fields(5)
+	if !in.Nil() {
+		if r.Grant.Login, err = grid.ReadUser(in); err != nil {
+			return r, err
+		}
+	}
+	r.Grant.Version = in.Uint()
+	r.Grant.Opened = in.Int()
+	if !in.Nil() {
+		if r.Grant.Identity, err = grid.ReadUser(in); err != nil {
+			return r, err
+		}
+	}
+	r.Grant.Refresh = in.Bool()
+	err = in.End(more)
+	return r, err
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *ResumeRequest) Fields() int {
-	return 8
+	n := 8
+	if r.Grant != (grid.Grant{}) {
+		n = 9
+	}
+	return n
 }
 
 // Append appends the fields of the request to b, without an array header.
@@ -1299,12 +1342,32 @@ func (r *ResumeRequest) Append(b []byte) []byte {
 		b = pack.AppendNil(b)
 	}
 	b = pack.AppendInt(b, r.RefreshUntil)
+	if r.Fields() > 8 {
+		b = pack.AppendArray(b, 5)
+		if r.Grant.Login != (grid.ID{}) {
+			b = pack.AppendBytes(b, r.Grant.Login[:])
+		} else {
+			b = pack.AppendNil(b)
+		}
+		b = pack.AppendUint(b, r.Grant.Version)
+		b = pack.AppendInt(b, r.Grant.Opened)
+		if r.Grant.Identity != (grid.ID{}) {
+			b = pack.AppendBytes(b, r.Grant.Identity[:])
+		} else {
+			b = pack.AppendNil(b)
+		}
+		b = pack.AppendBool(b, r.Grant.Refresh)
+	}
 	return b
 }
 
 // appendResumeRequest appends r to b as a msgpack array.
 func appendResumeRequest(b []byte, r ResumeRequest) []byte {
-	b = pack.AppendArray(b, 8)
+	n := 8
+	if r.Grant != (grid.Grant{}) {
+		n = 9
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.User[:])
 	b = grid.AppendSession(b, r.Session)
 	b = pack.AppendUint(b, uint64(r.Origin))
@@ -1317,6 +1380,22 @@ func appendResumeRequest(b []byte, r ResumeRequest) []byte {
 		b = pack.AppendNil(b)
 	}
 	b = pack.AppendInt(b, r.RefreshUntil)
+	if n > 8 {
+		b = pack.AppendArray(b, 5)
+		if r.Grant.Login != (grid.ID{}) {
+			b = pack.AppendBytes(b, r.Grant.Login[:])
+		} else {
+			b = pack.AppendNil(b)
+		}
+		b = pack.AppendUint(b, r.Grant.Version)
+		b = pack.AppendInt(b, r.Grant.Opened)
+		if r.Grant.Identity != (grid.ID{}) {
+			b = pack.AppendBytes(b, r.Grant.Identity[:])
+		} else {
+			b = pack.AppendNil(b)
+		}
+		b = pack.AppendBool(b, r.Grant.Refresh)
+	}
 	return b
 }
 
@@ -1345,6 +1424,26 @@ func decodeResumeRequest(in *pack.Cursor) (r ResumeRequest, err error) {
 			}
 		}
 		r.RefreshUntil = in.Int()
+		if more >= 1 {
+			more -= 1
+			more2 := in.Fields(5)
+			if !in.Nil() {
+				if r.Grant.Login, err = grid.ReadUser(in); err != nil {
+					return r, err
+				}
+			}
+			r.Grant.Version = in.Uint()
+			r.Grant.Opened = in.Int()
+			if !in.Nil() {
+				if r.Grant.Identity, err = grid.ReadUser(in); err != nil {
+					return r, err
+				}
+			}
+			r.Grant.Refresh = in.Bool()
+			if err = in.End(more2); err != nil {
+				return r, err
+			}
+		}
 	}
 	err = in.End(more)
 	return r, err

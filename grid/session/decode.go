@@ -79,6 +79,11 @@ func (r *OpenRequest) decode(body []byte) (err error) {
 	if n > 12 {
 		r.Only = Only(in.Uint()) & onlyAll
 	}
+	if n > 13 && err == nil {
+		var f grantField
+		f, err = decodeGrantField(in)
+		r.Grant = f.Grant
+	}
 	return cmp.Or(err, in.Err())
 }
 

@@ -23,11 +23,6 @@ var (
 			"session with session.end")
 	errSlotFull = &fault.Error{Code: fault.ResourceExhausted, Retry: time.Minute,
 		Message: "too many sessions share this user's slot: connect again in a minute"}
-	errRevoked = fault.Define(fault.Unauthenticated, "session.revoked",
-		"the token was revoked because the player logged out, or logged in elsewhere: log in "+
-			"again").
-		Formerly("the token is of a login that is over, because the player has logged out, or " +
-			"in elsewhere: log in again")
 	errUnknown = fault.Define(fault.NotFound, "session.not_found",
 		"the resume token is invalid or has expired: open a new session").
 		Formerly("the resume token is not, or no longer, that of a session: open another one")
@@ -47,11 +42,17 @@ func (s *Sessions) open(t *grid.Turn, body, out []byte) ([]byte, error) {
 	if t.FeatureLevel < onlyLevel {
 		r.Only = 0
 	}
+	if t.FeatureLevel < grid.GrantLevel {
+		r.Grant = grid.Grant{}
+	}
 	var called calledAs
 	if r.Known != ByNothing && t.Users != nil {
 		user, names, err := t.Users.Enter(r.User, r.Known == ByIdentity)
 		if err != nil || user != r.User {
 			return appendOpened(out, 0, user, called), err
+		}
+		if r.lostIdentity(t) {
+			return appendOpened(out, 0, grid.ID{}, called), nil
 		}
 		called = newCalledAs(t.Users, user, names)
 	}
@@ -70,7 +71,7 @@ func (s *Sessions) open(t *grid.Turn, body, out []byte) ([]byte, error) {
 			return out, err
 		}
 	}
-	if err := r.checkLogin(t, count, lost.id != 0); err != nil {
+	if err := r.checkLogin(t, count, lost.id); err != nil {
 		return out, err
 	}
 	full := count >= SessionsPerUserMax && !r.Server || count >= SessionsOfServersMax
@@ -95,7 +96,7 @@ func (s *Sessions) open(t *grid.Turn, body, out []byte) ([]byte, error) {
 	id := grid.SessionIDOf(t.Stamp, t.Slot)
 	if spends {
 		s.spent.use(token{r.User, r.SpendUntil, r.Spend, id}, t.Stamp)
-		s.spent.confirm(&r.User, issuedIn(&r.Spend))
+		s.spent.confirm(&r.User, IssuedIn(&r.Spend))
 	}
 	s.put(entry{user: r.User, id: id, secret: r.Secret, origin: r.Origin, conn: r.Conn,
 		only: r.Only})
@@ -169,6 +170,9 @@ func (s *Sessions) resume(t *grid.Turn, body, out []byte) ([]byte, error) {
 		if _, called.Names, err = t.Users.Enter(r.User, false); err != nil {
 			return out, err
 		}
+		if r.isRevoked(t) { // the gateway then tries to open a session with the credential
+			return out, errUnknown
+		}
 		called = newCalledAs(t.Users, r.User, called.Names)
 	}
 	switch {
@@ -180,7 +184,7 @@ func (s *Sessions) resume(t *grid.Turn, body, out []byte) ([]byte, error) {
 			if _, err := s.checkToken(&r.User, &r.Refresh, r.RefreshUntil, t.Stamp); err != nil {
 				return out, err
 			}
-			s.spent.confirm(&r.User, issuedIn(&r.Refresh))
+			s.spent.confirm(&r.User, IssuedIn(&r.Refresh))
 		}
 		s.bind(t, e, &r)
 	default:

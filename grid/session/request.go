@@ -138,7 +138,7 @@ func SecretOf(secret []byte) Secret {
 	return Secret(sum[:])
 }
 
-// TokenID builds a refresh token's id from the issuing session's id and eight random bytes. The
+// TokenID builds a token's id from the issuing session's id and eight random bytes. A refresh
 // token is sent in that session's welcome message, so a client that uses the token must have
 // received the message.
 func TokenID(in grid.SessionID, random [8]byte) (id grid.ID) {
@@ -147,8 +147,8 @@ func TokenID(in grid.SessionID, random [8]byte) (id grid.ID) {
 	return id
 }
 
-// issuedIn returns the session in which a refresh token was issued.
-func issuedIn(id *grid.ID) grid.SessionID {
+// IssuedIn returns the session in which the token with this id was issued.
+func IssuedIn(id *grid.ID) grid.SessionID {
 	return grid.SessionID(binary.BigEndian.Uint64(id[:]))
 }
 
@@ -175,6 +175,13 @@ type OpenRequest struct {
 	// but cannot resume. It is 0 for a new login, and is used only if EndsOthers is true.
 	Left grid.SessionID
 	Only Only
+	// Grant is the grant of the token or linked identity, if Known == ByAccount.
+	Grant grid.Grant
+}
+
+//codec:generate append=appendGrantField decode=decodeGrantField
+type grantField struct {
+	grid.Grant `codec:"inline"`
 }
 
 // Login identifies the HTTP login that issued a token.
@@ -199,6 +206,8 @@ const (
 // Fields is the number of fields that Append appends.
 func (r *OpenRequest) Fields() int {
 	switch {
+	case r.Grant != grid.Grant{}:
+		return 14
 	case r.Only != 0:
 		return 13
 	case r.Single:
@@ -232,12 +241,15 @@ func (r *OpenRequest) Append(b []byte) []byte {
 	if n > 12 {
 		b = pack.AppendUint(b, uint64(r.Only))
 	}
+	if n > 13 {
+		b = appendGrantField(b, grantField{r.Grant})
+	}
 	return b
 }
 
 // ResumeRequest binds a session to another connection:
-// [user, session, origin, conn, secret, next, refresh or nil, refresh until]. The last
-// two may be missing.
+// [user, session, origin, conn, secret, next, refresh or nil, refresh until, grant]. The last
+// three may be missing.
 //
 //codec:generate request command required=6
 type ResumeRequest struct {
@@ -251,6 +263,8 @@ type ResumeRequest struct {
 	// not consumed. RefreshUntil is its expiry in Unix microseconds.
 	Refresh      grid.ID `codec:"user,nil"`
 	RefreshUntil int64   `codec:"grouped"`
+	// Grant is the grant of the token that authenticated the client, if any.
+	Grant grid.Grant `codec:"omitempty"`
 }
 
 // ConfirmRequest reports that the client received the welcome message after opening or resuming a

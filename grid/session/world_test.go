@@ -74,10 +74,17 @@ type accounts struct {
 	shadowed map[grid.ID]bool
 }
 
-func (a accounts) Good(user, _ grid.ID, version uint64) bool { return int64(version) == a.since[user] }
-func (a accounts) Shadowed(user grid.ID) bool                { return a.shadowed[user] }
-func (a accounts) Since(user grid.ID) int64                  { return a.since[user] }
-func (a accounts) EndLogins(user grid.ID, before int64)      { a.since[user] = before }
+func (a accounts) Accepts(user grid.ID, g grid.Grant) bool {
+	switch {
+	case g.Identity != grid.ID{}:
+		return g.Identity == user
+	case g.Opened != 0:
+		return g.Opened >= a.since[user]
+	}
+	return int64(g.Version) == a.since[user]
+}
+func (a accounts) Shadowed(user grid.ID) bool           { return a.shadowed[user] }
+func (a accounts) EndLogins(user grid.ID, before int64) { a.since[user] = before }
 
 func newWorld() *world {
 	return &world{Sessions: New(), stamp: 1_700_000_000 * second, since: map[grid.ID]int64{},

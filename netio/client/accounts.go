@@ -76,9 +76,8 @@ func (c *Client) Unlink(ctx context.Context, user grid.ID, i account.Identity) e
 	return exec(ctx, c, &account.Unlink, &account.UnlinkRequest{User: user, Identity: i})
 }
 
-// LogoutAll revokes a user's tokens, but does not end open sessions. The binary protocol's session
-// tokens cannot be revoked; they expire after an hour by default. Players pass their own id or the
-// zero id.
+// LogoutAll revokes a user's tokens, but does not end open sessions. Players pass their own id or
+// the zero id.
 func (c *Client) LogoutAll(ctx context.Context, user grid.ID) error {
 	return exec(ctx, c, &account.LogoutAll, &account.LogoutRequest{User: user})
 }

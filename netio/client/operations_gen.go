@@ -90,7 +90,7 @@ func (c *Client) RecoverySendReset(ctx context.Context, r recovery.SendResetRequ
 	return exec(ctx, c, &recovery.SendReset, &r)
 }
 
-// RecoveryReset sets a new password, and ends all of the account's sessions and logins.
+// RecoveryReset sets a new password, and ends all of the account's sessions and tokens.
 func (c *Client) RecoveryReset(ctx context.Context, r recovery.ResetRequest) error {
 	return exec(ctx, c, &recovery.Reset, &r)
 }
@@ -103,6 +103,11 @@ func (c *Client) RecoverySendVerification(ctx context.Context, r recovery.SendVe
 // RecoveryVerify marks the account's address as verified.
 func (c *Client) RecoveryVerify(ctx context.Context, r recovery.VerifyRequest) error {
 	return exec(ctx, c, &recovery.Verify, &r)
+}
+
+// RecoveryReclaim resets a password, and lists or removes the account's other logins.
+func (c *Client) RecoveryReclaim(ctx context.Context, r recovery.ReclaimRequest) (recovery.ReclaimReply, error) {
+	return do(ctx, c, &recovery.Reclaim, &r)
 }
 
 // GiftSend sends a gift to all players, or to a list. It requires the server key.

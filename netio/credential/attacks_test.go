@@ -230,7 +230,7 @@ func FuzzSession(f *testing.F) {
 		if err != nil {
 			return
 		}
-		again, err := tokens.sign(r.User, typeRefresh, segment(r.ID[:]), start, p.RefreshUntil)
+		again, err := tokens.sign(r, typeRefresh, start, p.RefreshUntil)
 		if err != nil || token != again {
 			t.Errorf("%q was taken for a refresh token", token)
 		}

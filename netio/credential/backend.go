@@ -115,7 +115,7 @@ func (s *BackendJWT) Verify(token string) (i account.Identity, err error) {
 	}
 	i = account.Identity{Provider: wire.ProviderJWT, ID: c.Subject}
 	if err != nil {
-		return i, &Expired{i.User(), err}
+		return i, &Expired{User: i.User(), why: err}
 	}
 	return i, nil
 }

@@ -12,10 +12,11 @@
 //
 //	header   alg HS256 · kid the key's id
 //	claims   iss, aud "throng" · sub user id · typ "session" or "refresh" · iat, exp
-//	         jti (refresh only) the issuing session and 8 random bytes, base64url
+//	         jti the issuing session and 8 random bytes, base64url
+//	         tid the login token's tid, if the session descends from one
 //
-// Two keys allow rotation: the first signs and both verify. Session tokens are stateless and cannot
-// be revoked. The user's slot records each refresh token's jti to enforce single use.
+// Two keys allow rotation: the first signs and both verify. The user's slot decides from jti and
+// tid whether a token is revoked, and records each refresh token's jti to enforce single use.
 //
 // # Login tokens
 //
@@ -49,7 +50,7 @@
 //	    algorithm. "none" is never allowed.
 //	I2  A token of one type is never accepted as another type.
 //	I3  A public key is never used as an HMAC secret.
-//	I4  Refresh.Until is later than the last moment the token is accepted, so a slot
+//	I4  Token.Until is later than the last moment the token is accepted, so a slot
 //	    that remembers it until then detects every reuse.
 //	I5  Duplicate claims are rejected, and claim names are case-sensitive.
 //

@@ -76,12 +76,13 @@ type Tokens struct {
 	refresh *verifier
 }
 
-// Refresh is a refresh token with a valid signature. The slot that holds the user's data must still
-// check that the token has not been used before.
-type Refresh struct {
+// Token is a token with a valid signature. The user's slot must still check that it has not been
+// revoked, and that a refresh token has not been used before.
+type Token struct {
 	User  grid.ID
+	Grant grid.Grant
 	ID    grid.ID   // the token's unique id, built by session.TokenID
-	Until time.Time // a used token must be remembered until this time, to detect reuse
+	Until time.Time // a used refresh token must be remembered until this time, to detect reuse
 }
 
 // complete applies the defaults and validates o.
@@ -120,9 +121,9 @@ const (
 	refreshToken, loginAgain = "refresh token", "log in again"
 )
 
-// Issue returns tokens for the caller's user. It fails for a backend, because tokens do not carry
-// backend rights.
-func (t *Tokens) Issue(c *grid.Caller) (wire.Tokens, error) {
+// Issue returns tokens for the caller's session, which descends from the given login over the HTTP
+// API unless that is zero. It fails for a backend, because tokens do not carry backend rights.
+func (t *Tokens) Issue(c *grid.Caller, login grid.ID) (wire.Tokens, error) {
 	if c.Server {
 		return wire.Tokens{}, fault.New(fault.FailedPrecondition,
 			"there are no tokens for the server's key: connect with the key itself")
@@ -134,65 +135,82 @@ func (t *Tokens) Issue(c *grid.Caller) (wire.Tokens, error) {
 	}
 	var random [8]byte
 	rand.Read(random[:]) // never fails
-	id := session.TokenID(c.Session, random)
+	token := Token{User: c.User, Grant: grid.Grant{Login: login},
+		ID: session.TokenID(c.Session, random)}
 	var err error
-	if w.Session, err = t.sign(c.User, typeSession, "", now, w.SessionUntil); err != nil {
+	if w.Session, err = t.sign(token, typeSession, now, w.SessionUntil); err != nil {
 		return wire.Tokens{}, err
 	}
-	w.Refresh, err = t.sign(c.User, typeRefresh, base64.RawURLEncoding.EncodeToString(id[:]),
-		now, w.RefreshUntil)
+	w.Refresh, err = t.sign(token, typeRefresh, now, w.RefreshUntil)
 	return w, err
 }
 
-func (t *Tokens) sign(user grid.ID, kind, id string, now, until time.Time) (string, error) {
-	return t.options.Keys.sign(&claims{
-		Issuer: self, Audience: jwt.ClaimStrings{self}, Subject: user.String(), Type: kind, ID: id,
+func (t *Tokens) sign(token Token, kind string, now, until time.Time) (string, error) {
+	c := struct {
+		claims
+		Login string `json:"tid,omitempty"`
+	}{claims: claims{
+		Issuer: self, Audience: jwt.ClaimStrings{self}, Subject: token.User.String(), Type: kind,
+		ID:       base64.RawURLEncoding.EncodeToString(token.ID[:]),
 		IssuedAt: jwt.NewNumericDate(now), ExpiresAt: jwt.NewNumericDate(until),
-	})
+	}}
+	if token.Grant.Login != (grid.ID{}) {
+		c.Login = token.Grant.Login.String()
+	}
+	return t.options.Keys.sign(&c)
 }
 
-// Session verifies a session token and returns its user. An expired token yields an *Expired error.
-func (t *Tokens) Session(token string) (grid.ID, error) {
-	c, user, err := t.verify(t.session, token)
+// Session verifies a session token. An expired one yields an *Expired error.
+func (t *Tokens) Session(text string) (Token, error) {
+	kind, token, err := verify(t.session, text)
 	switch {
-	case c == nil:
-		return grid.ID{}, err
-	case c.Type != typeSession:
-		return grid.ID{}, refused(
+	case token.User == grid.ID{}:
+		return Token{}, err
+	case kind != typeSession:
+		return Token{}, refused(
 			"this is a refresh token, not a session token: use the provider refresh")
 	case err != nil:
-		return grid.ID{}, &Expired{user, err}
+		return Token{}, &Expired{token.User, token.Grant, err}
 	}
-	return user, nil
+	return token, nil
 }
 
 // Refresh verifies a refresh token.
-func (t *Tokens) Refresh(token string) (Refresh, error) {
-	c, user, err := t.verify(t.refresh, token)
-	if err == nil && c.Type != typeRefresh {
-		err = refused("this is a session token, not a refresh token: use the provider token")
+func (t *Tokens) Refresh(text string) (Token, error) {
+	kind, token, err := verify(t.refresh, text)
+	switch {
+	case err != nil:
+		return Token{}, err
+	case kind != typeRefresh:
+		return Token{}, refused(
+			"this is a session token, not a refresh token: use the provider token")
+	case token.ID == grid.ID{}:
+		return Token{}, refused("the refresh token has no id (jti) of %d bytes: log in again",
+			len(token.ID))
 	}
-	if err != nil {
-		return Refresh{}, err
-	}
-	r := Refresh{User: user, Until: c.ExpiresAt.Add(Leeway + spentSlack)}
-	id, err := base64.RawURLEncoding.Strict().DecodeString(c.ID)
-	if err != nil || len(id) != len(r.ID) {
-		return Refresh{}, refused("the refresh token has no id (jti) of %d bytes: log in again",
-			len(r.ID))
-	}
-	copy(r.ID[:], id)
-	return r, nil
+	return token, nil
 }
 
-func (t *Tokens) verify(v *verifier, token string) (*claims, grid.ID, error) {
-	c, err := v.verify(token)
-	if c == nil {
-		return nil, grid.ID{}, err
+// verify returns a token's type and contents. For an expired token it also returns an error.
+func verify(v *verifier, text string) (kind string, t Token, err error) {
+	c := new(loginClaims)
+	trusted, err := v.read(text, c, &c.claims)
+	if !trusted {
+		return "", t, err
 	}
-	user, nobody := grid.ParseID(c.Subject)
-	if nobody != nil {
-		return nil, grid.ID{}, refused("the %s names no user (sub): log in again", v.what)
+	if t.User, _ = grid.ParseID(c.Subject); t.User == (grid.ID{}) {
+		return "", t, refused("the %s names no user (sub): log in again", v.what)
 	}
-	return c, user, err
+	if c.Login != "" {
+		t.Grant.Login, _ = grid.ParseID(c.Login) // this server has signed it
+	}
+	id, invalid := base64.RawURLEncoding.Strict().DecodeString(c.ID)
+	if invalid == nil && len(id) == len(t.ID) {
+		t.ID = grid.ID(id)
+		t.Grant.Opened = session.IssuedIn(&t.ID).Opened()
+	} else if c.IssuedAt != nil { // session tokens up to release 94fec2e8 have no id
+		t.Grant.Opened = c.IssuedAt.UnixMicro()
+	}
+	t.Until = c.ExpiresAt.Add(Leeway + spentSlack)
+	return c.Type, t, err
 }

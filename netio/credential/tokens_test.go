@@ -51,7 +51,7 @@ func aPlayer() *grid.Caller { return &grid.Caller{User: grid.UserID("custom", "p
 
 func issue(t testing.TB, tokens *Tokens) wire.Tokens {
 	t.Helper()
-	p, err := tokens.Issue(aPlayer())
+	p, err := tokens.Issue(aPlayer(), grid.ID{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -76,7 +76,7 @@ func TestTokensRoundTrip(t *testing.T) {
 	if !p.SessionUntil.Equal(start.Add(lives.Session)) || !p.RefreshUntil.Equal(start.Add(lives.Refresh)) {
 		t.Errorf("the tokens last until %v and %v", p.SessionUntil, p.RefreshUntil)
 	}
-	if user, err := tokens.Session(p.Session); err != nil || user != aPlayer().User {
+	if user, err := tokens.Session(p.Session); err != nil || user.User != aPlayer().User {
 		t.Errorf("the session token is of %v, %v", user, err)
 	}
 	r, err := tokens.Refresh(p.Refresh)
@@ -92,7 +92,7 @@ func TestTokensRoundTrip(t *testing.T) {
 // TestTheServersKeyGetsNoTokens checks that a backend cannot obtain tokens, which would carry only a player's rights.
 func TestTheServersKeyGetsNoTokens(t *testing.T) {
 	tokens, _ := someTokens(t)
-	_, err := tokens.Issue(&grid.Caller{Server: true})
+	_, err := tokens.Issue(&grid.Caller{Server: true}, grid.ID{})
 	if fault.CodeOf(err) != fault.FailedPrecondition {
 		t.Errorf("got %v", err)
 	}
@@ -223,7 +223,7 @@ func TestOnlyOurUsersAreNamed(t *testing.T) {
 	ours := func(change func(*claims)) string {
 		c := &claims{
 			Issuer: self, Audience: jwt.ClaimStrings{self}, Subject: user, Type: typeRefresh,
-			ID:       base64.RawURLEncoding.EncodeToString(make([]byte, 16)),
+			ID:       base64.RawURLEncoding.EncodeToString([]byte("sixteen bytes id")),
 			IssuedAt: jwt.NewNumericDate(start), ExpiresAt: jwt.NewNumericDate(start.Add(time.Hour)),
 		}
 		change(c)
@@ -270,5 +270,14 @@ func BenchmarkSession(b *testing.B) {
 		if _, err := tokens.Session(p.Session); err != nil {
 			b.Fatal(err)
 		}
+	}
+}
+
+func TestASessionTokenWithoutAnIDIsDatedByItsIssue(t *testing.T) {
+	tokens, _ := someTokens(t)
+	text, _ := tokens.options.Keys.sign(&claims{Issuer: self, Audience: jwt.ClaimStrings{self}, Type: typeSession,
+		Subject: aPlayer().User.String(), IssuedAt: jwt.NewNumericDate(start), ExpiresAt: jwt.NewNumericDate(start)})
+	if got, err := tokens.Session(text); err != nil || got.Grant != (grid.Grant{Opened: start.Unix() * 1e6}) {
+		t.Errorf("got %+v, %v", got, err)
 	}
 }

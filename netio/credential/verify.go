@@ -52,8 +52,9 @@ func newVerifier(
 // Expired is the error for an expired but otherwise valid token. It identifies the user but does
 // not authorise a login.
 type Expired struct {
-	User grid.ID
-	why  error
+	User  grid.ID
+	Grant grid.Grant // zero for a backend's JWT
+	why   error
 }
 
 func (e *Expired) Error() string { return e.why.Error() }

@@ -104,3 +104,23 @@ func TestInvalidTemplates(t *testing.T) {
 		}
 	}
 }
+
+func TestLanguageFallback(t *testing.T) {
+	dir := t.TempDir()
+	for _, tag := range []string{"zh", "zh-TW", "zh-Hans"} {
+		if err := os.WriteFile(filepath.Join(dir, "reset."+tag+".txt"), []byte(tag+"\n{{.Code}}"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	templates, err := LoadTemplates(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for tag, want := range map[string]string{"zh-Hant-TW": "zh-TW", "zh_Hans_TW": "zh-Hans", "zh-Hant-HK": "zh",
+		"fr": "device (2)"} {
+		l, err := templates.Render(&grid.Mail{Purpose: "reset", Language: tag, Logins: "device (2)"})
+		if err != nil || l.Subject != want && !strings.Contains(l.Body, want) {
+			t.Errorf("%s: got %+v, %v; want %s", tag, l, err, want)
+		}
+	}
+}

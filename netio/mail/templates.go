@@ -67,28 +67,40 @@ func (t *Templates) add(dir fs.FS, file string) error {
 		return err
 	}
 	const sample = "0000-1111-2222"
-	l, err := t.Render(&grid.Mail{Purpose: purpose, Language: language, Code: sample})
+	l, err := t.Render(&grid.Mail{Purpose: purpose, Language: language, Code: sample,
+		Logins: "device"})
 	if err == nil && (l.Subject == "" || !strings.Contains(l.Body, sample)) {
 		err = errors.New("want a subject on the first line, and {{.Code}} in the text below it")
 	}
 	return err
 }
 
-// Render returns a mail's text in its language. "pt-BR" falls back to "pt", and then to "en".
+// find returns the closest template. "zh-Hant-TW" falls back to "zh-Hant", "zh-TW", "zh" and "en".
+func (t *Templates) find(purpose, language string) *template.Template {
+	parts := strings.Split(normal(language), "-")
+	var tags []string
+	for n := len(parts); n > 1; n-- {
+		tags = append(tags, strings.Join(parts[:n], "-"))
+	}
+	if len(parts) > 2 {
+		tags = append(tags, parts[0]+"-"+parts[2])
+	}
+	for _, tag := range append(tags, parts[0]) {
+		if found := t.byName[purpose+"."+tag]; found != nil {
+			return found
+		}
+	}
+	return t.byName[purpose+".en"]
+}
+
+// Render returns a mail's text in its language, or in the closest one that has a template.
 func (t *Templates) Render(m *grid.Mail) (*Letter, error) {
-	name := m.Purpose + "." + normal(m.Language)
-	for t.byName[name] == nil && strings.Contains(name, "-") {
-		name = name[:strings.LastIndex(name, "-")]
-	}
-	if t.byName[name] == nil {
-		name = m.Purpose + ".en"
-	}
 	// A line break in a name would end the subject, or let the name pose as the game's own text.
 	safe := *m
 	safe.Username, safe.DisplayName = oneLine(m.Username), oneLine(m.DisplayName)
 	safe.Language = oneLine(m.Language)
 	var b bytes.Buffer
-	if err := t.byName[name].Execute(&b, safe); err != nil {
+	if err := t.find(m.Purpose, m.Language).Execute(&b, safe); err != nil {
 		return nil, err
 	}
 	subject, body, _ := strings.Cut(b.String(), "\n")

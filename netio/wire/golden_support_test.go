@@ -96,6 +96,7 @@ func supportVectors(w *world) goldens {
 	ask("account_move_login", "a device moves to another account", &w.server, account.KindMoveLogin,
 		&account.MoveLoginRequest{User: alice, Identity: phone}, names("user", "provider", "id"), names("from"))
 	addLedgerVector(w, all, bob)
+	addReclaimVector(w, all, address)
 	return all
 }
 
@@ -109,4 +110,14 @@ func addLedgerVector(w *world, all goldens, bob grid.ID) {
 	w.ask(all, "profile_merge", "the backend sets one key of a player's metadata", &w.server,
 		writeOf(profile.KindMerge, 399, 100, 100, &profile.MergeRequest{User: bob, Metadata: `{"rank":2}`}),
 		names("seq", "low", "user", "metadata"), nil)
+}
+
+func addReclaimVector(w *world, all goldens, address string) {
+	w.ask(goldens{}, "not recorded", "", &w.bob,
+		readOf(recovery.KindSendReset, grid.Leader, 296, &recovery.SendResetRequest{Email: address}),
+		names("email", "language"), nil)
+	r := &recovery.ReclaimRequest{Email: address, Code: w.mail.Code, Password: "correct horse", Unlink: true}
+	w.ask(all, "recovery_reclaim", "a player sets a new password and removes the other logins", &w.bob,
+		readOf(recovery.KindReclaim, grid.Leader, 297, r), names("email", "code", "password", "unlink"),
+		names("logins"))
 }

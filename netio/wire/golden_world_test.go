@@ -163,7 +163,7 @@ func (w *world) command(c *slot.Command) (outcome []byte) {
 	var effects grid.Effects
 	level := uint64(2)
 	for _, op := range slot.Commands() {
-		if op.Kind == c.Kind && op.Since == 4 {
+		if op.Kind == c.Kind && op.Since >= 4 {
 			level = op.Since
 		}
 	}

@@ -36,8 +36,7 @@ func (t *Tokens) keys() []Key {
 		value:  file(&t.KeysFile),
 	}, {
 		Name: "session_token_life",
-		Doc: "`lifetime` of a session token; the binary protocol's session tokens cannot be " +
-			"revoked",
+		Doc:  "`lifetime` of a session token",
 		value: span(&t.SessionLife, lives.Session,
 			credential.SessionLifeMin, credential.SessionLifeMax, ""),
 	}, {

@@ -17,6 +17,7 @@ type Client struct {
 	Accounts  *account.Client
 	Level     uint64                 // the cluster's active feature level
 	Context   func() context.Context // returns the context for one step of the request
+	Grant     grid.Grant             // the authority of the player who asks; zero for server code
 }
 
 // LoginOptions configures Client.Login.
@@ -27,7 +28,11 @@ type LoginOptions struct {
 }
 
 func do[Q grid.Request, R any](c Client, op grid.Operation[Q, R], r Q) (R, error) {
-	return call.Do(c.Context(), c.Accounts.Calls, grid.Caller{Server: true, Heard: true}, op, r)
+	by := grid.Caller{Server: true, Heard: true}
+	if c.Grant != (grid.Grant{}) {
+		by.Peer = &grid.Peer{Grant: c.Grant}
+	}
+	return call.Do(c.Context(), c.Accounts.Calls, by, op, r)
 }
 
 // OIDC reports whether a custom ID is really a token from a configured OpenID Connect issuer.
@@ -147,7 +152,7 @@ func (c Client) Link(user grid.ID, proof Credential, importFriends bool) error {
 		if err != nil && fault.CodeOf(err) != fault.NotFound {
 			return err
 		}
-		return c.Accounts.Link(c.Context(), user, id, nil)
+		return c.Accounts.LinkWith(c.Context(), c.Grant, user, id, nil)
 	})
 	if fault.CodeOf(err) == fault.AlreadyExists {
 		return fault.New(fault.AlreadyExists, "%s ID is already in use.", Label(provider))

@@ -21,7 +21,7 @@ func (s *Set) MailCallback() MailFunc {
 	return func(ctx context.Context, m *grid.Mail, subject, body string) error {
 		fields := map[string]string{"purpose": m.Purpose, "to": m.To, "language": m.Language,
 			"code": m.Code, "user": m.User.String(), "username": m.Username, "subject": subject,
-			"body": body}
+			"body": body, "logins": m.Logins}
 		var record nk.Record
 		for _, name := range slices.Sorted(maps.Keys(fields)) {
 			record = append(record, nk.Field{Name: name, Value: fields[name]})

@@ -513,12 +513,14 @@ declare namespace nkruntime {
     noteRemove(user?: string | null, id?: string | null): void;
     /** E-mails a code that resets a password. */
     recoverySendReset(email?: string | null, language?: string | null): void;
-    /** Sets a new password, and ends all of the account's sessions and logins. */
+    /** Sets a new password, and ends all of the account's sessions and tokens. */
     recoveryReset(email?: string | null, code?: string | null, password?: string | null): void;
     /** E-mails a code that verifies the account's address. */
     recoverySendVerification(user?: string | null, language?: string | null): void;
     /** Marks the account's address as verified. */
     recoveryVerify(user?: string | null, code?: string | null): void;
+    /** Resets a password, and lists or removes the account's other logins. */
+    recoveryReclaim(email?: string | null, code?: string | null, password?: string | null, unlink?: boolean | null): { logins: Array<{ provider: string; id: string }> };
     /** Sends a gift to all players, or to a list. */
     giftSend(name?: string | null, amounts?: Record<string, number> | null, subject?: string | null, content?: string | null, code?: number | null, days?: number | null, users?: Array<string> | null, everyone?: boolean | null, dryRun?: boolean | null): { name: string; ends: number; number: number; amounts: Record<string, number>; subject: string; content: string; code: number; listed: number; sent: number; stopped: boolean };
     /** Lists the gifts, newest first. */
@@ -556,6 +558,8 @@ declare namespace nkruntime {
     code: string;
     user: string;
     username: string;
+    /** For a reset, the account's other logins, such as "device (2), google". */
+    logins?: string;
     subject: string;
     body: string;
   }

@@ -52,6 +52,9 @@ namespace Throng
     {
 /// <summary>This token's account was deleted: log in again to get a new token.</summary>
         public const string AccountDeleted = "account.deleted";
+/// <summary>The player's current ban or mute lasts longer: use the option shorten to replace
+        /// it.</summary>
+        public const string AccountLongerSanction = "account.longer_sanction";
 /// <summary>Username is already in use.</summary>
         public const string AccountNameTaken = "account.name_taken";
 /// <summary>The reservation of the username or identity expired: retry.</summary>
@@ -1803,6 +1806,22 @@ namespace Throng
         }
     }
 
+/// <summary>Lists the logins that the account had besides its address.</summary>
+    public sealed partial class RecoveryReclaimReply
+    {
+/// <summary>They still work, unless the request has removed them.</summary>
+        public IReadOnlyList<AccountIdentity> Logins { get; internal set; } = Array.Empty<AccountIdentity>();
+
+        internal static RecoveryReclaimReply Decode(Reader r)
+        {
+            var n = r.Array(1);
+            var v = new RecoveryReclaimReply();
+            v.Logins = r.List(static r => global::Throng.AccountIdentity.Decode(r));
+            r.Skip(n - 1);
+            return v;
+        }
+    }
+
 /// <summary>Is a page of a player's own reports. A short page need not be the last.</summary>
     public sealed partial class ReportSentReply
     {
@@ -2824,7 +2843,7 @@ namespace Throng
                 if (n > 0) _ = user is { } v0 ? w.Field("user").Id(v0) : w.Nil();
             }, static _ => true, "account", cancel);
 
-/// <summary>Revokes all tokens from a user's HTTP logins. Open sessions continue.</summary>
+/// <summary>Revokes all of a user's tokens. Open sessions continue.</summary>
 /// <param name="user">Defaults to the caller; only a backend may name another user.</param>
         public Task LogoutAsync(Guid? user = null, CancellationToken cancel = default) =>
             _sender.Send("account.logout", 0x0504, Mode.Repeatable, w =>
@@ -3801,7 +3820,7 @@ namespace Throng
                 if (n > 1) w.Field("language").String(language ?? "");
             }, static _ => true, "recovery", cancel);
 
-/// <summary>Sets a new password, and ends all of the account's sessions and logins.</summary>
+/// <summary>Sets a new password, and ends all of the account's sessions and tokens.</summary>
 /// <param name="code">Case, spaces and dashes do not matter.</param>
 /// <param name="password">The new password.</param>
 /// <param name="idempotent">Lets the SDK resend the request if its reply is lost.</param>
@@ -3840,6 +3859,22 @@ namespace Throng
                 _ = user is { } v0 ? w.Field("user").Id(v0) : w.Nil();
                 w.Field("code").String(code);
             }, static _ => true, "recovery", cancel);
+
+/// <summary>Resets a password, and lists or removes the account's other logins.</summary>
+/// <param name="code">Case, spaces and dashes do not matter.</param>
+/// <param name="password">The new password.</param>
+/// <param name="unlink">Remove the other logins.</param>
+/// <param name="idempotent">Lets the SDK resend the request if its reply is lost.</param>
+        public Task<RecoveryReclaimReply> ReclaimAsync(string email, string code, string password, bool? unlink = null, bool? idempotent = null, CancellationToken cancel = default) =>
+            _sender.Send("recovery.reclaim", 0x3605, idempotent == true ? Mode.Repeatable : Mode.Once, w =>
+            {
+                var n = unlink != null ? 4 : 3;
+                w.Array(n);
+                w.Field("email").String(email);
+                w.Field("code").String(code);
+                w.Field("password").String(password);
+                if (n > 3) w.Field("unlink").Bool(unlink ?? false);
+            }, RecoveryReclaimReply.Decode, "recovery", cancel);
     }
 
     public sealed class ReportOperations

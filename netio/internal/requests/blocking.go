@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/core/telemetry"
 	"github.com/thronggrid/throng/grid/fault"
@@ -45,6 +46,7 @@ func (l *Loop) block(k *Conn, op *grid.Op, q *telemetry.Request, f wire.Frame) {
 	}
 	late, caller, body := *q, *l.Caller(&k.Client), bytes.Clone(f.Body)
 	if op.Kind == function.KindCall || op.Kind == authoritative.KindJoin ||
+		op.Kind == account.KindLinkAccount || op.Kind == account.KindUnlinkAccount ||
 		op.Expose&grid.Function != 0 { // built-in functions may have limits per network
 		caller.Peer = l.Peer(&k.Client)
 	}

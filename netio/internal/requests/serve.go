@@ -1,6 +1,8 @@
 package requests
 
 import (
+	"context"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/telemetry"
 	"github.com/thronggrid/throng/grid/fault"
@@ -91,7 +93,11 @@ func (l *Loop) control(k *Conn, q *telemetry.Request) {
 		l.Replied(q, fault.OK)
 		k.AnswerEmpty(q.Kind, wire.Reply, q.ID)
 	case wire.KindToken:
-		l.IssueTokens(&k.Client, q)
+		late, issue := *q, l.TokenIssuer(&k.Client)
+		l.await(k, q, false, func(ctx context.Context) func() {
+			reply, err := issue(ctx)
+			return func() { l.answer(k, &late, reply, err) }
+		})
 	case wire.KindHello:
 		l.Fail(&k.Client, q, fault.New(fault.FailedPrecondition,
 			"hello was already sent: open another connection to change user"))

@@ -19,7 +19,7 @@ type identity struct {
 	// login is the player's login identity, such as a device id. It is set only for
 	// session.ByIdentity.
 	login account.Identity
-	shown session.Login // the HTTP login's id and version; only for session.ByLogin
+	grant grid.Grant // zero unless the credential is a token
 	// spend is the id of a single-use refresh token, or zero. The token is used up if this hello
 	// opens a new session. spendUntil is the token's expiry in Unix microseconds.
 	spend      grid.ID
@@ -36,7 +36,7 @@ func (o *opening) allowExpired(id identity, err error) (identity, error) {
 		return id, err
 	}
 	o.expired = err
-	return identity{user: old.User, known: session.ByAccount}, nil
+	return identity{user: old.User, known: session.ByAccount, grant: old.Grant}, nil
 }
 
 // authenticate verifies a credential and passes the result to l.authenticated. Slow checks run on a
@@ -90,7 +90,7 @@ func (s *Server) identify(h *wire.Hello) (id identity, err error) {
 		}
 		login, err := s.options.Logins.Session(h.Credential)
 		return identity{user: login.User, known: session.ByLogin,
-			shown: session.Login{ID: login.ID, Version: login.Version},
+			grant: grid.Grant{Login: login.ID, Version: login.Version},
 			token: token{login.Vars, login.Expires}}, err
 	default:
 		return id, fault.New(fault.Unauthenticated,
@@ -101,18 +101,18 @@ func (s *Server) identify(h *wire.Hello) (id identity, err error) {
 
 // identifyToken verifies a session token or refresh token that Throng issued.
 func (s *Server) identifyToken(h *wire.Hello) (id identity, err error) {
-	id.known = session.ByAccount
+	var t credential.Token
 	switch tokens := s.options.Tokens; {
 	case tokens == nil:
 		return id, fault.New(fault.Unauthenticated,
 			"this server does not accept tokens: use another credential")
 	case h.Provider == wire.ProviderToken:
-		id.user, err = tokens.Session(h.Credential)
+		t, err = tokens.Session(h.Credential)
 	default:
-		var r credential.Refresh
-		r, err = tokens.Refresh(h.Credential)
-		id.user, id.spend, id.spendUntil = r.User, r.ID, r.Until.UnixMicro()
+		t, err = tokens.Refresh(h.Credential)
+		id.spend, id.spendUntil = t.ID, t.Until.UnixMicro()
 	}
+	id.user, id.known, id.grant = t.User, session.ByAccount, t.Grant
 	return id, err
 }
 

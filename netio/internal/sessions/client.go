@@ -45,6 +45,14 @@ func (l *Loop) Caller(k *Client) *grid.Caller {
 	return &l.sender
 }
 
+// grant returns the authority of a player's connection.
+func (l *Loop) grant(k *Client) grid.Grant {
+	if k.Is(conns.IsServer) {
+		return grid.Grant{}
+	}
+	return grid.Grant{Login: l.logins[k], Opened: k.Session.Opened()}
+}
+
 // binding returns the request fields that identify k's session and connection to the user's slot.
 func (l *Loop) binding(k *Client) session.ConfirmRequest {
 	return session.ConfirmRequest{

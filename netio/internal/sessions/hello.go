@@ -1,6 +1,7 @@
 package sessions
 
 import (
+	"context"
 	"crypto/rand"
 
 	"github.com/thronggrid/throng/grid"
@@ -59,7 +60,10 @@ func (l *Loop) authenticated(k *Client, id identity, err error) {
 	}
 	k.Mark(conns.IsServer, id.server)
 	o.spend, o.spendUntil = id.spend, id.spendUntil
-	o.known, o.login, o.shown = id.known, id.login, id.shown
+	o.known, o.login, o.grant = id.known, id.login, id.grant
+	if id.grant.Login != (grid.ID{}) && k.Protocol() == nil {
+		l.logins[k] = id.grant.Login
+	}
 	if k.expires = id.token.expires; len(id.token.vars) > 0 {
 		l.vars[k] = id.token.vars
 	}
@@ -113,7 +117,7 @@ func (l *Loop) welcome(k *Client, o *opening, streams []string) {
 // nextTokens issues the replacement for a used refresh token. On failure it returns nil, and the
 // old token stays valid.
 func (l *Loop) nextTokens(k *Client) *wire.Tokens {
-	t, err := l.server.options.Tokens.Issue(l.Caller(k))
+	t, err := l.server.options.Tokens.Issue(l.Caller(k), l.logins[k])
 	if err != nil {
 		l.server.options.Logger.Error("failed to issue tokens for a welcome", "error", err)
 		return nil
@@ -147,18 +151,22 @@ func (l *Loop) refuse(k *Client, q *telemetry.Request, r wire.Reason, err error)
 	k.GoodbyeWith(g)
 }
 
-// IssueTokens answers a request for tokens.
-func (l *Loop) IssueTokens(k *Client, q *telemetry.Request) {
-	if l.server.options.Tokens == nil {
-		l.Fail(k, q, fault.New(fault.Unimplemented,
-			"this server does not issue tokens: use the original credential"))
-		return
+// TokenIssuer returns a function that answers k's request for tokens. That function blocks, because
+// a session stays open after a logout, so it must ask the user's slot.
+func (l *Loop) TokenIssuer(k *Client) func(context.Context) (reply []byte, _ error) {
+	s, c, g := l.server, *l.Caller(k), l.grant(k)
+	return func(ctx context.Context) ([]byte, error) {
+		if s.options.Tokens == nil {
+			return nil, fault.New(fault.Unimplemented,
+				"this server does not issue tokens: use the original credential")
+		}
+		t, err := s.options.Tokens.Issue(&c, g.Login)
+		if err == nil {
+			_, err = s.accounts.Authorize(ctx, c.User, g)
+		}
+		if err != nil && fault.CodeOf(err) != fault.Unimplemented { // level 1 has no accounts
+			return nil, err
+		}
+		return t.Append(nil), nil
 	}
-	t, err := l.server.options.Tokens.Issue(l.Caller(k))
-	if err != nil {
-		l.Fail(k, q, err)
-		return
-	}
-	l.Replied(q, fault.OK)
-	k.End(t.Append(k.Head(q.Kind, wire.Reply, q.ID)))
 }

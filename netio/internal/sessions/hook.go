@@ -21,9 +21,10 @@ type token struct {
 	expires int64 // seconds since 1970
 }
 
-// Peer returns the client information that is exposed to scripts.
+// Peer returns the details of a client's connection and token.
 func (l *Loop) Peer(k *Client) *grid.Peer {
-	return &grid.Peer{Addr: k.Addr(), Vars: l.vars[k], Expires: k.expires, Lang: k.Lang()}
+	return &grid.Peer{Addr: k.Addr(), Vars: l.vars[k], Expires: k.expires, Lang: k.Lang(),
+		Grant: l.grant(k)}
 }
 
 // hookedLogin is a hello in the form that authentication hooks expect.

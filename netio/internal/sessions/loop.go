@@ -107,6 +107,9 @@ type Loop struct {
 	sanctions map[*Client]sanction          // too rare for a Client field
 	vars      map[*Client]map[string]string // the variables of the HTTP login tokens that have any
 	watched   map[*Client]*grid.Caller      // the clients that were passed to Options.Sockets
+	// logins holds grid.Grant.Login for the binary protocol's connections. Other protocols can
+	// neither get tokens nor link logins.
+	logins map[*Client]grid.ID
 
 	Recorder *telemetry.Recorder
 	Hellos   atomic.Uint64 // successful handshakes
@@ -127,6 +130,7 @@ func (l *Loop) Init(
 	l.window = newOpenWindow()
 	l.detaching = make(map[uint64]*detach)
 	l.vars = make(map[*Client]map[string]string)
+	l.logins = make(map[*Client]grid.ID)
 	l.watched = make(map[*Client]*grid.Caller)
 	l.sanctions = make(map[*Client]sanction)
 	l.Recorder = s.options.Calls.Telemetry.NewRecorder()
@@ -167,6 +171,7 @@ func (l *Loop) EndClient(k *Client) {
 	l.End(&k.Member)
 	l.sanction(k, sanction{})
 	delete(l.vars, k)
+	delete(l.logins, k)
 	if c := l.watched[k]; c != nil {
 		delete(l.watched, k)
 		l.server.options.Sockets(c, false)

@@ -26,7 +26,7 @@ type opening struct {
 	secret     [16]byte // the new resume secret
 	known      session.Known
 	login      account.Identity // the player's login identity, such as a device id
-	shown      session.Login    // the id and version of the player's HTTP login
+	grant      grid.Grant       // of the token, or of a login identity that is linked
 	comesBack  bool             // the client is reconnecting automatically
 	// ended is a resume token for which no session was found. It is kept for a second attempt, in
 	// case the player's login turns out to belong to a different user id.
@@ -54,7 +54,7 @@ func (l *Loop) openAs(k *Client, user grid.ID) {
 func (l *Loop) openElsewhere(k *Client, user grid.ID) {
 	o := k.opening
 	k.Mark(bound, false)
-	o.known = session.ByAccount
+	o.known, o.grant = session.ByAccount, grid.Grant{Identity: o.login.User()}
 	if user != (grid.ID{}) {
 		o.resume, o.ended = o.ended, nil
 		l.openAs(k, user)
@@ -109,14 +109,19 @@ func (l *Loop) openSession(k *Client) {
 		r := session.ResumeRequest{
 			User: k.User, Session: o.resume.Session, Origin: l.server.options.Origin,
 			Conn: k.Number(), Secret: session.SecretOf(o.resume.Secret[:]), Next: next,
-			Refresh: o.spend, RefreshUntil: o.spendUntil,
+			Refresh: o.spend, RefreshUntil: o.spendUntil, Grant: o.grant,
 		}
 		err = l.command(k.Number(), &k.User, session.KindResume, &r)
 	} else {
 		r := session.OpenRequest{
 			User: k.User, Origin: l.server.options.Origin, Conn: k.Number(), Secret: next,
 			Server: k.Is(conns.IsServer), Spend: o.spend, SpendUntil: o.spendUntil, Known: o.known,
-			Login: o.shown, Single: l.server.options.SingleSession && !k.Is(conns.IsServer),
+			Single: l.server.options.SingleSession && !k.Is(conns.IsServer),
+		}
+		if o.known == session.ByLogin {
+			r.Login = session.Login{ID: o.grant.Login, Version: o.grant.Version}
+		} else {
+			r.Grant = o.grant
 		}
 		if !r.Server {
 			r.Only = l.server.options.Only

@@ -68,6 +68,8 @@ export const GOODBYE_CODES: Record<number, Code> = {
 export type Reason =
   /** This token's account was deleted: log in again to get a new token. */
   | "account.deleted"
+  /** The player's current ban or mute lasts longer: use the option shorten to replace it. */
+  | "account.longer_sanction"
   /** Username is already in use. */
   | "account.name_taken"
   /** The reservation of the username or identity expired: retry. */
@@ -312,7 +314,7 @@ function writeAccountLinkRequest(w: Writer, v: AccountLinkRequest): void {
   v.password == null ? w.nil() : w.field("password").string(v.password);
 }
 
-/** Revokes all tokens from a user's HTTP logins. Open sessions continue. */
+/** Revokes all of a user's tokens. Open sessions continue. */
 export interface AccountLogoutRequest {
   /** Defaults to the caller; only a backend may name another user. */
   user?: string | null;
@@ -2919,6 +2921,45 @@ function readProfileUser(r: Reader): ProfileUser {
   return value;
 }
 
+/** Lists the logins that the account had besides its address. */
+export interface RecoveryReclaimReply {
+  /** They still work, unless the request has removed them. */
+  logins: AccountIdentity[];
+}
+
+function readRecoveryReclaimReply(r: Reader): RecoveryReclaimReply {
+  const n = r.array(1);
+  const value: RecoveryReclaimReply = {
+    logins: r.list(() => readAccountIdentity(r)),
+  };
+  r.skip(n - 1);
+  return value;
+}
+
+/**
+* Sets a new password with an e-mailed code, and can remove all other logins in the same step. That
+ * leaves an intruder who has linked a device no time to come back.
+ */
+export interface RecoveryReclaimRequest {
+  email: string;
+  /** Case, spaces and dashes do not matter. */
+  code: string;
+  /** The new password. */
+  password: string;
+  /** Remove the other logins. */
+  unlink?: boolean;
+}
+
+function writeRecoveryReclaimRequest(w: Writer, v: RecoveryReclaimRequest): void {
+  checkNames(v, "email code password unlink");
+  const n = v.unlink !== undefined ? 4 : 3;
+  w.array(n);
+  w.field("email").string(v.email);
+  w.field("code").string(v.code);
+  w.field("password").string(v.password);
+  if (n > 3) w.field("unlink").bool(v.unlink ?? false);
+}
+
 /** Sets a new password with an e-mailed code. */
 export interface RecoveryResetRequest {
   email: string;
@@ -4244,6 +4285,11 @@ export const RECOVERY_VERIFY: Operation<RecoveryVerifyRequest, void> = {
 };
 
 /** @internal */
+export const RECOVERY_RECLAIM: Operation<RecoveryReclaimRequest, RecoveryReclaimReply> = {
+  name: "recovery.reclaim", kind: 0x3605, mode: "once", write: writeRecoveryReclaimRequest, read: readRecoveryReclaimReply,
+};
+
+/** @internal */
 export const REPORT_CREATE: Operation<ReportCreateRequest, void> = {
   name: "report.create", kind: 0x3701, mode: "repeatable", write: writeReportCreateRequest, read: () => {},
 };
@@ -4411,7 +4457,7 @@ export class Operations {
      */
     delete: (request: AccountDeleteRequest = {}, options?: CallOptions): Promise<void> =>
       this.#send(ACCOUNT_DELETE, request, options, "account"),
-    /** Revokes all tokens from a user's HTTP logins. Open sessions continue. */
+    /** Revokes all of a user's tokens. Open sessions continue. */
     logout: (request: AccountLogoutRequest = {}, options?: CallOptions): Promise<void> =>
       this.#send(ACCOUNT_LOGOUT, request, options, "account"),
     /** Changes a user's username. */
@@ -4648,7 +4694,7 @@ export class Operations {
     /** E-mails a code that resets a password. */
     sendReset: (request: RecoverySendResetRequest, options?: CallOptions): Promise<void> =>
       this.#send(RECOVERY_SEND_RESET, request, options, "recovery"),
-    /** Sets a new password, and ends all of the account's sessions and logins. */
+    /** Sets a new password, and ends all of the account's sessions and tokens. */
     reset: (request: RecoveryResetRequest, options?: CallOptions): Promise<void> =>
       this.#send(RECOVERY_RESET, request, options, "recovery"),
     /** E-mails a code that verifies the account's address. */
@@ -4657,6 +4703,9 @@ export class Operations {
     /** Marks the account's address as verified. */
     verify: (request: RecoveryVerifyRequest, options?: CallOptions): Promise<void> =>
       this.#send(RECOVERY_VERIFY, request, options, "recovery"),
+    /** Resets a password, and lists or removes the account's other logins. */
+    reclaim: (request: RecoveryReclaimRequest, options?: CallOptions): Promise<RecoveryReclaimReply> =>
+      this.#send(RECOVERY_RECLAIM, request, options, "recovery"),
   };
 
   readonly report = {

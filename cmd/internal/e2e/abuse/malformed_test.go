@@ -123,7 +123,7 @@ func (a *abuser) tokensAt(text string, at time.Time, user string) wire.Tokens {
 	if err != nil {
 		a.Fatal(err)
 	}
-	issued, err := tokens.Issue(&grid.Caller{User: grid.UserID("custom", user)})
+	issued, err := tokens.Issue(&grid.Caller{User: grid.UserID("custom", user)}, grid.ID{})
 	if err != nil {
 		a.Fatal(err)
 	}

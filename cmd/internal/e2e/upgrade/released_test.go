@@ -117,7 +117,7 @@ func checkReleasedTokens(t *testing.T, text string, want *kept) {
 	}
 	user, err := tokens.Session(want.Tokens.Session)
 	refresh, err2 := tokens.Refresh(want.Tokens.Refresh)
-	if err != nil || err2 != nil || user != want.User || refresh.User != want.User {
+	if err != nil || err2 != nil || user.User != want.User || refresh.User != want.User {
 		t.Errorf("tokens of %v are of %v (%v) and %v (%v)", want.User, user, err, refresh.User, err2)
 	}
 }

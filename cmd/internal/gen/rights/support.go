@@ -25,6 +25,12 @@ func recoveries() []rule {
 		}),
 		sdk: "RecoveryReset", refused: fault.InvalidArgument,
 	}, {
+		what: "reclaim an account with a wrong code", may: 0,
+		ask: ask(recovery.Reclaim, func(s *fixture) *recovery.ReclaimRequest {
+			return &recovery.ReclaimRequest{Email: s.email(), Code: "0", Password: "my password"}
+		}),
+		sdk: "RecoveryReclaim", refused: fault.InvalidArgument,
+	}, {
 		what: "ask for a code that verifies an address", may: own | backend,
 		ask: ask(recovery.SendVerification, func(s *fixture) *recovery.SendVerificationRequest {
 			return &recovery.SendVerificationRequest{User: s.user}

@@ -8,7 +8,8 @@ var required = []string{"board", "score", "collection", "key", "value", "content
 	"provider", "objects", "owners", "groups", "ids", "turn", "seq", "id", "op_code", "data",
 	"session.OnlineRequest.users", "friend.CountRequest.users", "group.UsersRequest.users",
 	"group.RankRequest.users", "email", "recovery.ResetRequest.code",
-	"recovery.ResetRequest.password", "recovery.VerifyRequest.code", "report.CreateRequest.reason"}
+	"recovery.ResetRequest.password", "recovery.VerifyRequest.code", "report.CreateRequest.reason",
+	"recovery.ReclaimRequest.code", "recovery.ReclaimRequest.password"}
 
 // random is the default of an id that makes a request safe to resend.
 const random = "random"
