@@ -44,7 +44,8 @@ func TestModel(t *testing.T) {
 		}
 		user := players[next.about].User
 		_, err := call.Do(t.Context(), calls, players[next.by], report.Create,
-			&report.CreateRequest{User: user, Reason: fmt.Sprint(next.reason % 4), Details: fmt.Sprint(next.reason / 4)})
+			&report.CreateRequest{User: user, Reason: fmt.Sprint(next.reason % 4),
+				Details: fmt.Sprint(next.reason / 4)})
 		switch {
 		case next.by == next.about:
 			slottest.Equal(t, fault.CodeOf(err), fault.InvalidArgument)

@@ -147,7 +147,7 @@ test("ticket: a report from nakama-js ends in a mute, which expires", async ({ p
     expect(speak()).rejects.toMatchObject({ message: expect.stringContaining("muted until") }),
   ).toPass();
 
-  await admin("/admin/players/mute", { user_id: troll.session.user_id, seconds: 2 }); // three days are too long
+  await admin("/admin/players/mute", { user_id: troll.session.user_id, seconds: 2, shorten: true }); // three days are too long
   await expect(speak).toPass();
   await page.reload();
   await expect(button(page, "Mute")).toBeVisible();

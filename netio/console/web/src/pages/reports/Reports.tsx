@@ -57,7 +57,11 @@ function Decisions({ user_id, last }: { user_id: string; last: string }) {
         {...shared}
         label="Ban and close"
         danger="The player will be disconnected, and cannot log in until the ban ends."
-        fields={{ reason, seconds: field.duration("Duration", [{ value: "", label: "Permanent" }]), shorten: shorten("ban") }}
+        fields={{
+          reason,
+          seconds: field.duration("Duration", [{ value: "", label: "Permanent" }]),
+          shorten: shorten("ban"),
+        }}
         run={resolve("ban")}
       />
       <Action
