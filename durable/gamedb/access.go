@@ -2,8 +2,11 @@ package gamedb
 
 import (
 	"context"
+	"strconv"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/thronggrid/throng/grid/script/gamesql"
 )
@@ -50,11 +53,29 @@ func (d *Database) inspect(ctx context.Context, conn *pgx.Conn) error {
 	return err
 }
 
-// isCopy tells whether the database has the table by which 'throng export nakama' marks its copy.
-const isCopy = `(to_regclass('public.throng_export') IS NOT NULL)`
+// isCopy reports whether 'throng export nakama' keeps a copy of this game in the database. Its
+// marker table alone does not show that, because it stays there when the game moves to Nakama.
+func (d *Database) isCopy(ctx context.Context, pg *pgconn.PgConn) (bool, error) {
+	query := func(sql string) *pgconn.Result {
+		return pg.ExecParams(ctx, sql, nil, nil, nil, nil).Read()
+	}
+	r := query(`SELECT has_table_privilege(marker, 'SELECT')
+		FROM to_regclass('public.throng_export') marker WHERE marker IS NOT NULL`)
+	// Earlier releases did not grant access to the marker.
+	if len(r.Rows) == 0 || string(r.Rows[0][0]) != "t" || d.options.IsLive == nil {
+		return len(r.Rows) > 0, r.Err
+	}
+	r = query(`SELECT cluster, (extract(epoch FROM snapshot_time) * 1e6)::int8
+		FROM public.throng_export`)
+	if len(r.Rows) == 0 {
+		return false, r.Err
+	}
+	snapshot, _ := strconv.ParseInt(string(r.Rows[0][1]), 10, 64) // an int8 always parses
+	return d.options.IsLive(ctx, string(r.Rows[0][0]), snapshot)
+}
 
 // IsCopy implements gamesql.Copy. It returns true if the database is unavailable, so that the
-// statement reports that failure.
+// statement reports that failure. It remembers a copy, because a guard checks each read again.
 func (d *Database) IsCopy(ctx context.Context) bool {
 	p := d.pool.Load()
 	if p == nil || p.isCopy.Load() {
@@ -63,7 +84,10 @@ func (d *Database) IsCopy(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, d.options.Timeout)
 	defer cancel()
 	var is bool
-	if err := p.QueryRow(ctx, "SELECT "+isCopy).Scan(&is); err != nil {
+	if p.AcquireFunc(ctx, func(c *pgxpool.Conn) (err error) {
+		is, err = d.isCopy(ctx, c.Conn().PgConn())
+		return err
+	}) != nil {
 		return true
 	}
 	if is {

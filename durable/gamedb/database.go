@@ -28,7 +28,7 @@ import (
 	"github.com/thronggrid/throng/grid/script/gamesql"
 )
 
-// Options configures New. All fields are required.
+// Options configures New. All fields except IsLive are required.
 type Options struct {
 	Connections int           // the size of the pool
 	Timeout     time.Duration // the time limit of a call, including the wait for a connection
@@ -36,6 +36,9 @@ type Options struct {
 	Budgets     *budget.Set
 	Clock       clock.Clock
 	Logger      *slog.Logger
+	// IsLive reports whether an export follows this game, given the ID of its cluster and its time
+	// in Unix microseconds. If it is nil, every export does.
+	IsLive func(ctx context.Context, cluster string, snapshot int64) (bool, error)
 }
 
 // Database implements gamesql.Database.
@@ -126,7 +129,7 @@ func (d *Database) retry(
 		if err != nil {
 			return gamesql.Result{}, d.unreachable(ctx, err)
 		}
-		a := attempt{Statement: s, conn: conn.Conn(), bare: bare}
+		a := attempt{Statement: s, database: d, conn: conn.Conn(), bare: bare}
 		err = a.run(ctx)
 		conn.Release()
 		again := n < attemptsMax && !a.mayHaveCommitted && ctx.Err() == nil

@@ -37,7 +37,7 @@ type checkedConn struct {
 }
 
 func (c checkedConn) guard() *guard {
-	return &guard{pg: c.Conn.Conn().PgConn(), language: gamesql.Go}
+	return &guard{database: c.database, pg: c.Conn.Conn().PgConn(), language: gamesql.Go}
 }
 
 // start runs a module's SQL. Pass its result to finish.

@@ -14,6 +14,7 @@ import (
 // so it also notices views, functions and triggers. A commit releases the locks, so the guard opens
 // a transaction if there is none, and splits the SQL before each COMMIT.
 type guard struct {
+	database *Database
 	pg       *pgconn.PgConn
 	language gamesql.Language
 	many     bool // the call accepts several statements
@@ -91,12 +92,12 @@ const (
 	// allowLocks makes findLock ignore these locks until the transaction ends.
 	allowLocks = staleLocks + `SELECT set_config('throng.locks', string_agg(id, ''), true)
 		FROM stale`
-	// findLock returns a table that was used, and how. An exported copy may be read. RowShareLock
+	// findLock returns a table that was used, and how, with writes first. RowShareLock
 	// comes from SELECT FOR UPDATE, but also from the check of a foreign key, which is allowed.
 	findLock = staleLocks + `SELECT relname, CASE WHEN writes THEN 'write' END
 		FROM stale JOIN pg_class c ON c.oid = relation
 		WHERE strpos(coalesce(current_setting('throng.locks', true), ''), id) = 0
-		AND (writes OR NOT ` + isCopy + ` AND (mode = 'AccessShareLock' OR mode = 'RowShareLock'
+		AND (writes OR (mode = 'AccessShareLock' OR mode = 'RowShareLock'
 			AND NOT EXISTS (SELECT FROM pg_constraint JOIN held ON held.relation = conrelid
 				WHERE confrelid = c.oid AND held.mode = 'RowExclusiveLock')))
 		ORDER BY 2, 1 LIMIT 1`
@@ -124,5 +125,10 @@ func (g *guard) check(ctx context.Context, beforeCommit bool) error {
 		return err
 	}
 	row := results[len(results)-1].Rows[0]
+	if len(row[1]) == 0 { // an exported copy may be read
+		if is, err := g.database.isCopy(ctx, g.pg); is || err != nil {
+			return err
+		}
+	}
 	return gamesql.Use{Table: string(row[0]), Verb: string(row[1])}.Explain(g.language)
 }

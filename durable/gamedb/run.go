@@ -31,8 +31,9 @@ var schemaChange = regexp.MustCompile(`(?i)\b(create|alter|drop|grant|revoke)\s`
 // attempt is one execution of a statement.
 type attempt struct {
 	gamesql.Statement
-	conn *pgx.Conn
-	bare bool // run without a transaction block
+	database *Database
+	conn     *pgx.Conn
+	bare     bool // run without a transaction block
 
 	result           gamesql.Result
 	began            bool // the connection has answered
@@ -75,7 +76,8 @@ func (a *attempt) execute(ctx context.Context) (err error) {
 	if a.began, a.mayHaveCommitted = err == nil, a.bare; a.began && changesSchema && !a.bare {
 		err = pg.Exec(ctx, lockSchema).Close()
 	}
-	g := guard{pg: pg, language: a.Language, many: !a.WantsRows && len(a.Parameters) == 0}
+	g := guard{database: a.database, pg: pg, language: a.Language,
+		many: !a.WantsRows && len(a.Parameters) == 0}
 	execute := func(part string) error {
 		if !g.many {
 			return a.executeOne(ctx)

@@ -63,6 +63,15 @@ func (n *Node) pending(ctx context.Context) (_ []byte, err error) {
 	return text, err
 }
 
+// isLiveCopy implements gamedb.Options.IsLive.
+func (n *Node) isLiveCopy(ctx context.Context, cluster string, snapshot int64) (bool, error) {
+	records := n.ImportServices().Records
+	if records == nil || cluster != n.core.Topology.Topology().Cluster.String() {
+		return false, nil
+	}
+	return importer.IsLiveCopy(ctx, records, snapshot)
+}
+
 // exportedTables hides the record tables that an export does not need.
 type exportedTables struct{ host.Records }
 

@@ -2,6 +2,7 @@ package node
 
 import (
 	"cmp"
+	"context"
 	"log/slog"
 	"net"
 	"strconv"
@@ -15,9 +16,12 @@ import (
 )
 
 // NewGameDatabase returns the client for the scripts' SQL. The caller sets its URL.
-func NewGameDatabase(c *config.Scripts, budgets *budget.Set, log *slog.Logger) *gamedb.Database {
+func NewGameDatabase(
+	c *config.Scripts, budgets *budget.Set, log *slog.Logger,
+	isLive func(context.Context, string, int64) (bool, error),
+) *gamedb.Database {
 	o := gamedb.Options{Connections: c.SQLConnections, Timeout: c.SQLTimeout, Budgets: budgets,
-		Clock: clock.Real(), Logger: log}
+		Clock: clock.Real(), Logger: log, IsLive: isLive}
 	for _, t := range DatabaseTables() {
 		o.Protected = append(o.Protected, t.Name)
 	}

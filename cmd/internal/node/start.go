@@ -177,7 +177,7 @@ func (n *Node) start(ctx context.Context) error {
 func (n *Node) serveClients(ctx context.Context, s *grid.Services) (err error) {
 	n.indexes = index.New(index.Options{Records: s.Records, Clock: n.clock, Log: n.log,
 		FeatureLevel: n.level})
-	n.gameDatabase = NewGameDatabase(&n.config.Scripts, n.budgets, n.log)
+	n.gameDatabase = NewGameDatabase(&n.config.Scripts, n.budgets, n.log, n.isLiveCopy)
 	if err := n.configureScripts(n.config); err != nil {
 		return err
 	}
