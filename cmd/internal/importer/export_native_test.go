@@ -2,14 +2,19 @@ package importer_test
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/cmd/internal/importer"
 	"github.com/thronggrid/throng/cmd/internal/importer/importtest"
+	"github.com/thronggrid/throng/durable/recordtest/postgres"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/chat"
@@ -54,6 +59,7 @@ func TestExportNativeBoards(t *testing.T) {
 				JoinRequired: true}},
 		{Board: "ties", Schedule: "0 */24 1 01 *", Stripes: 2, Metadata: "[1]"},
 		{Board: "last", Schedule: "0 0 1 1 * 2020", Tournament: &leaderboard.Rules{Start: 1e9, Duration: 60}},
+		{Board: "soon", Schedule: "@Daily", Tournament: &leaderboard.Rules{Start: 4e9, Duration: 86400}},
 		{Board: "crash", Schedule: "0 0 1 1 * 2096,2097", Tournament: &leaderboard.Rules{Start: 4e9, Duration: 1e8}},
 	} {
 		backendCall(c, leaderboard.Create, &q)
@@ -74,11 +80,11 @@ func TestExportNativeBoards(t *testing.T) {
 	expectRows(t, to, `select distinct num_score, metadata from leaderboard_record where leaderboard_id = 'ties'`,
 		"(1,{text: 5})")
 	expectRows(t, to, `select id, reset_schedule, size, metadata, start_time = '2020-01-01 0:00Z' from leaderboard`,
-		"(cup,,4,{},f) (last,,0,{},t) (ties,0 0 1 1 *,0,{text: [1]},f)")
+		"(cup,,4,{},f) (last,,0,{},t) (soon,@daily,0,{},f) (ties,0 0 1 1 *,0,{text: [1]},f)")
 	expectOnly(t, r.Misfits, "reset schedule", "crash")
 	for problem, row := range map[string]string{"0 attempts": playerID(4).String(), "run out": "last",
 		"wins a tie": "ties " + playerID(2).String(), "ascending": "cup", "end_time is after": "cup",
-		"created": "ties"} {
+		"created": "ties", "during a round": "soon"} {
 		expectOnly(t, r.Notes, problem, row)
 	}
 }
@@ -179,4 +185,36 @@ func TestExportAfterSkippedMisfits(t *testing.T) {
 		src.Exec(`delete from user_edge where position = 2`)
 	}
 	export(t, o)
+}
+
+// After Nakama has run on a copy, its tables are outdated until the next export.
+func TestModulesReadOnlyLiveCopy(t *testing.T) {
+	t.Parallel()
+	db, dir := &importtest.Source{URL: postgres.StartOwn(t).URL()}, t.TempDir()
+	conn, err := pgx.Connect(t.Context(), db.URL)
+	program.Must(t, err)
+	defer conn.Close(t.Context())
+	program.Must(t, os.WriteFile(filepath.Join(dir, "main.lua"), []byte(`local nk = require("nakama")
+		nk.register_rpc(function(_, sql) return tostring(pcall(nk.sql_query, sql)) end, "query")`), 0o600))
+	flags := []string{"--script-dir", dir, "--script-sql-url", strings.Replace(db.URL, "throng@", "game@", 1)}
+	first, second := importtest.StartNode(t, flags...), importtest.StartNode(t, flags...)
+	reads := func(n *importtest.Node, want string) {
+		t.Helper()
+		for _, table := range []string{"players", "users"} {
+			gameClient{t: t, node: n}.as(1).want(200, "POST /v2/rpc/query?unwrap", "SELECT id FROM "+table, want)
+		}
+	}
+	signUp(gameClient{t: t, node: first}, 1)
+	export(t, importtest.ExportOptions(db, first))
+	_, err = conn.Exec(t.Context(), `create view players as select id from users; create role game login;
+		grant select on users, players to game`)
+	program.Must(t, err)
+	reads(first, "true")
+	importtest.Import(t, db, second)
+	reads(second, "false")
+	export(t, importtest.ExportOptions(db, second))
+	reads(second, "true")
+	reads(first, "false")
+	importtest.Import(t, db, second)
+	reads(second, "false")
 }

@@ -213,11 +213,16 @@ func (c *converter) board(b *leaderboard.ImportedBoard) {
 	round := rules.Round(b.Schedule, now)
 	next, resets := cron.Next(b.Schedule, max(now, round.Opens))
 	_, again := cron.Next(b.Schedule, next)
-	// Before a tournament starts, Nakama crashes unless two scheduled times follow the start.
-	if !ok || resets && !again && now < rules.Start && round.Opens == rules.Start {
+	// Until a tournament starts, Nakama skips a round that includes the start. It crashes unless
+	// another whole round follows.
+	skips := resets && now < rules.Start && round.Opens == rules.Start
+	if !ok || skips && !again {
 		c.addFinding(&c.report.Misfits, boardStage.table, b.Name,
 			"Nakama cannot follow the reset schedule", remedyChange)
 		return
+	} else if skips {
+		note("the tournament will start during a round",
+			"until then, Nakama shows the next round, and players join that one")
 	} else if schedule != "" && !resets {
 		note("Nakama cannot use a schedule that has run out", "the board has no schedule there")
 		if schedule = ""; b.Rules != nil {
