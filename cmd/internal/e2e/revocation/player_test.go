@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"encoding/json"
 	"encoding/pem"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -17,6 +18,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gobwas/ws"
 	"github.com/gobwas/ws/wsutil"
 	"github.com/golang-jwt/jwt/v5"
 	"google.golang.org/grpc"
@@ -188,12 +190,20 @@ func (p *player) keep(c net.Conn, err error) net.Conn {
 	return c
 }
 
+// dialNakama returns nil if the token is refused.
 func (p *player) dialNakama(token string) net.Conn {
-	return p.keep(program.DialWebSocket(p.Context(), "ws://"+p.node().ClientAddr+"/ws?token="+token))
+	c, err := program.DialWebSocket(p.Context(), "ws://"+p.node().ClientAddr+"/ws?token="+token)
+	if errors.Is(err, ws.StatusError(http.StatusUnauthorized)) {
+		return nil
+	}
+	return p.keep(c, err)
 }
 
 // answers reports whether one of Nakama's sockets serves a request.
 func answers(c net.Conn) bool {
+	if c == nil {
+		return false
+	}
 	var reply []byte
 	err := wsutil.WriteClientText(c, []byte(`{"cid":"1","status_update":{"status":"here"}}`))
 	for err == nil && !bytes.Contains(reply, []byte(`"cid"`)) {
