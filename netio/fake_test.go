@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/presence"
@@ -545,6 +546,8 @@ func (s *fakeShards) read(kind grid.Kind, body, out []byte) ([]byte, error) {
 		key = string(in.String())
 	}
 	switch kind {
+	case account.KindGet, account.KindFind:
+		return account.New().Query(kind, body, out)
 	case kindTrap:
 		panic("planted in Read")
 	case session.KindList:

@@ -207,8 +207,9 @@ func (c *Client) requestTokens(now time.Time) {
 	k.hook = func(err error) {
 		in := pack.NewCursor(k.reply)
 		t := new(wire.Tokens)
-		switch {
-		case fault.CodeOf(err) == fault.Unimplemented: // this server does not issue tokens
+		switch code := fault.CodeOf(err); {
+		case code == fault.Unimplemented, // this server does not issue tokens
+			code == fault.Unauthenticated: // the player has logged out
 			g.askAt = time.Time{}
 		case err == nil && t.Decode(&in) == nil:
 			g.received = t

@@ -4,7 +4,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
 )
 
@@ -35,7 +34,7 @@ func TestToken(t *testing.T) {
 			t.Error(err)
 		}
 		now, err := w.service.Accounts.Get(t.Context(), x.User)
-		if err != nil || now.Accepts(grid.Grant{Login: login.ID, Version: login.Version}) {
+		if err != nil || now.Good(login.Version, login.ID, false) {
 			t.Errorf("the token is good after the logout: %v", err)
 		}
 	}
