@@ -96,6 +96,8 @@ var commands = grid.Handlers[*Accounts]{
 	kindTakeIdentity:   changing((*Accounts).takeIdentity),
 	kindRecreate:       grid.Action((*Accounts).recreate),
 	kindImport:         (*Accounts).applyImport,
+	kindRestore:        grid.Action((*Accounts).restore),
+	kindSetVerified:    changing((*Accounts).setVerified),
 	kindDisplace:       grid.Action((*Accounts).displace),
 	kindRehash:         grid.Action((*Accounts).rehash),
 }

@@ -814,6 +814,27 @@ func (holdReply) Codec() pack.Codec[holdReply] {
 	}
 }
 
+// AppendSanctions appends r to b as a msgpack array.
+func AppendSanctions(b []byte, r Sanctions) []byte {
+	b = pack.AppendArray(b, 4)
+	b = pack.AppendBool(b, r.Banned)
+	b = pack.AppendBool(b, r.Shadowed)
+	b = pack.AppendInt(b, r.BanUntil)
+	b = pack.AppendInt(b, r.MutedUntil)
+	return b
+}
+
+// DecodeSanctions decodes one Sanctions, skipping any fields that a later version added.
+func DecodeSanctions(in *pack.Cursor) (r Sanctions, err error) {
+	more := in.Fields(4)
+	r.Banned = in.Bool()
+	r.Shadowed = in.Bool()
+	r.BanUntil = in.Int()
+	r.MutedUntil = in.Int()
+	err = in.End(more)
+	return r, err
+}
+
 // append appends r to b as a msgpack array.
 func (r *sanctionCommand) append(b []byte) []byte {
 	n := 10

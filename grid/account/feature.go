@@ -30,6 +30,8 @@ var Feature = grid.Feature{
 			Enters: true},
 		{Kind: kindImport, Name: "account.import", Write: true, Idempotent: true, Since: 3},
 		{Kind: kindDisplace, Name: "account.displace", Write: true, Since: 3},
+		{Kind: kindRestore, Name: "account.restore", Write: true, Since: RestoreLevel},
+		{Kind: kindSetVerified, Name: "account.set_verified", Write: true, Since: RestoreLevel},
 		{Kind: kindRehash, Name: "account.rehash", Write: true, Idempotent: true, Since: 3},
 		{Kind: kindSetMuted, Name: "account.set_muted", Write: true, Frees: true,
 			Since: SupportLevel},

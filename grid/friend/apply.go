@@ -1,6 +1,7 @@
 package friend
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/thronggrid/throng/grid"
@@ -18,13 +19,14 @@ type requester struct {
 	user     grid.ID
 	name     string
 	metadata string
-	provider string // see ChangeRequest.Provider
+	provider string           // see ChangeRequest.Provider
+	absent   map[grid.ID]bool // the targets without an account, for which only marks change
 }
 
 // apply changes the relationship between two users and sends the resulting notifications.
 func apply(tx *outbox.Tx, by requester, other grid.ID, do change) error {
 	mine, theirs, err := load(tx, by.user, other)
-	if err != nil {
+	if err = cmp.Or(err, changeMarks(tx, by.user, other, do)); err != nil || by.absent[other] {
 		return err
 	}
 	wasMine, wasTheirs := mine.state, theirs.state
@@ -150,7 +152,11 @@ func DeleteUser(ctx context.Context, store record.Store, user grid.ID) error {
 			return err
 		}
 		for _, row := range page.Rows {
-			if err := end(tx, user, sideOf(row).other); err != nil {
+			mine, theirs, err := load(tx, user, sideOf(row).other)
+			if err == nil && mine.state != Sent && mine.state != Received {
+				err = putMark(tx, user, mine.other, mine.state, theirs.state)
+			}
+			if err = cmp.Or(err, end(tx, user, mine.other)); err != nil {
 				return err
 			}
 		}

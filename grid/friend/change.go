@@ -93,6 +93,14 @@ func (s changer) change(
 		others = append(others, x.User)
 	}
 	by := requester{user: user, name: c.Username, metadata: r.Metadata, provider: r.Provider}
+	if to, _, _ := do(Friend, Friend); to == Blocked { // a deleted friend may be restored
+		by.absent = map[grid.ID]bool{}
+		for _, id := range r.Users {
+			if !slices.Contains(others, id) {
+				others, by.absent[id] = append(others, id), true
+			}
+		}
+	}
 	if by.name == "" || c.User != user {
 		x, err := s.accounts.Get(ctx, user)
 		if err != nil {

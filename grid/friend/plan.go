@@ -7,6 +7,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/notification"
 	"github.com/thronggrid/throng/grid/record"
+	"github.com/thronggrid/throng/grid/tombstone"
 )
 
 // planChanges declares what apply reads for each of the other players.
@@ -23,6 +24,8 @@ func planChanges(by requester, others []grid.ID, do change) *record.Plan {
 	p := new(record.Plan)
 	for _, other := range others {
 		planPair(p, by.user, other)
+		tombstone.Of(by.user, tombstone.Friend, other).Plan(p)
+		tombstone.Of(other, tombstone.Friend, by.user).Plan(p)
 		notification.Plan(p, other, ids...)
 	}
 	if _, theirs, _ := do(unrelated, unrelated); theirs == Received {

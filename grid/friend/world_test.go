@@ -14,6 +14,7 @@ import (
 	"github.com/thronggrid/throng/grid/notification"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record/outbox"
+	"github.com/thronggrid/throng/grid/tombstone"
 )
 
 var backend = grid.Caller{User: grid.ID{9}, Server: true}
@@ -55,6 +56,7 @@ type world struct {
 
 func (p *players) world(t failer) *world {
 	tables := append(friend.Feature.Tables, outbox.Table)
+	tables = append(tables, tombstone.Feature.Tables...)
 	store, err := stores.New(append(tables, notification.Feature.Tables...)...)
 	if err != nil {
 		t.Fatal(err)

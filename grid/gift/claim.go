@@ -81,13 +81,17 @@ func (d *Deliverer) deliver(ctx context.Context, due []*Gift, user grid.ID) erro
 	} else if err != nil {
 		return err
 	}
-	due = slices.DeleteFunc(due, func(g *Gift) bool { return g.Sent < x.CreatedMicros() })
-	if len(due) == 0 {
-		return nil
+	sentSince := func(g *Gift) bool { return g.Sent >= x.CreatedMicros() }
+	if x.Version == account.FirstVersion && !slices.ContainsFunc(due, sentSince) {
+		return nil // a new account, because a restored one has a later version
 	}
 	rows, err := tables.GetMany(ctx, s.Records, claims, []record.Value{record.UUID(user)})
+	if err != nil {
+		return err
+	}
+	c, err := parseClaim(rows[0])
 	for i := 0; i < len(due) && err == nil; i++ {
-		if due[i].Number > claimOf(rows[0]).last {
+		if due[i].Number > c.last && due[i].Sent >= cmp.Or(c.since, x.CreatedMicros()) {
 			err = d.claim(ctx, due[i], user)
 		}
 	}
@@ -126,7 +130,8 @@ func (d *Deliverer) claim(ctx context.Context, g *Gift, user grid.ID) error {
 		if err != nil {
 			return err
 		}
-		return tx.Put(claims, (&claim{user, g.Number}).row())
+		c, err := parseClaim(claimed)
+		return cmp.Or(err, tx.Put(claims, (&claim{user, g.Number, c.since}).row()))
 	})
 	if err == nil && granted {
 		d.delivered.Add(1)

@@ -286,6 +286,7 @@ func (r *claim) row() *record.Row {
 		Columns: []record.Value{
 			record.Uint(r.last),
 		},
+		Doc: r.appendDocument(nil),
 	}
 }
 
@@ -297,6 +298,52 @@ func claimOf(row *record.Row) (r claim) {
 	r.user = row.Key[0].UUID()
 	r.last = row.Columns[0].Uint()
 	return r
+}
+
+// appendDocument appends the document of the row that stores r.
+func (r *claim) appendDocument(b []byte) []byte {
+	n := 1
+	if !(r.since != 0) {
+		n--
+	}
+	if n == 0 {
+		return b
+	}
+	b = pack.AppendMap(slices.Grow(b, 15), n)
+	if r.since != 0 {
+		b = pack.AppendString(b, "since")
+		b = pack.AppendInt(b, r.since)
+	}
+	return b
+}
+
+// decodeDocument sets the fields that a document holds, and skips unknown ones.
+func (r *claim) decodeDocument(doc []byte) (err error) {
+	if len(doc) == 0 {
+		return nil
+	}
+	in := new(pack.NewCursor(doc))
+	for range in.Map() {
+		switch string(in.String()) {
+		case "since":
+			r.since = in.Int()
+		default:
+			in.Skip()
+		}
+	}
+	return in.Done()
+}
+
+// parseClaim decodes a row with its document. A nil row gives the zero value.
+func parseClaim(row *record.Row) (r claim, err error) {
+	if row == nil {
+		return r, nil
+	}
+	r = claimOf(row)
+	if err = r.decodeDocument(row.Doc); err != nil {
+		err = fault.New(fault.Internal, "decode the gift row %v: %v", row.Key, err)
+	}
+	return r, err
 }
 
 // Fields returns the number of fields that Append appends.

@@ -14,7 +14,8 @@
 //
 //	I1  A player receives a gift at most once: the claim, the wallet and the notification
 //	    change in one transaction. Gifts are delivered in the order of their numbers.
-//	I2  Only accounts that existed when a gift was sent receive it.
+//	I2  Only accounts that existed when a gift was sent receive it. A restored account counts
+//	    from its first creation.
 //	I3  Nobody receives a gift once Stop has returned, or after its end.
 package gift
 
@@ -72,11 +73,8 @@ var Feature = grid.Feature{
 			List.ServedBy(readList, g.list, appendListReply),
 			Stop.ServedBy(readStop, g.stop, appendGift)}
 	},
-	Tables: []*record.Table{gifts, lists, versions, claims},
-	DeleteUser: func(ctx context.Context, s record.Store, user grid.ID) error {
-		return s.Update(ctx,
-			func(tx record.Tx) error { return tx.Delete(claims, record.UUID(user)) })
-	},
+	Tables:     []*record.Table{gifts, lists, versions, claims},
+	DeleteUser: deleteUser,
 	Expire: func(ctx context.Context, s record.Store, now int64) error {
 		return tables.Expire(ctx, s, lists, now)
 	},
@@ -114,8 +112,9 @@ type version struct {
 
 //codec:generate row
 type claim struct {
-	user grid.ID `key:"user_id"`
-	last uint64  `column:"last"`
+	user  grid.ID `key:"user_id"`
+	last  uint64  `column:"last"`
+	since int64   `doc:"since,omitempty"` // when a restored account was first created
 }
 
 const byNumber = "by_number"

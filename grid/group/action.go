@@ -1,6 +1,7 @@
 package group
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/thronggrid/throng/grid"
@@ -71,6 +72,7 @@ func (s *service) act(ctx context.Context, c *grid.Caller, r *UsersRequest, a ac
 // It does nothing if the user is the group's only superadmin.
 func (x *change) do(a *action, by State, user grid.ID, called grid.Names) (done bool, err error) {
 	is, err := find(x, x.ID, user)
+	err = cmp.Or(err, x.changeMark(user, func(s State) State { return a.becomes(by, s) }))
 	to := a.becomes(by, is.State)
 	if err != nil || to == is.State {
 		return false, err

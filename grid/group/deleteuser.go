@@ -40,6 +40,11 @@ func DeleteUser(ctx context.Context, store record.Store, user grid.ID) error {
 // otherwise makes sure that the group still has a superadmin.
 func deleteMembership(tx record.Tx, s membership) error {
 	was := s.State
+	if was != Request {
+		if err := putMark(tx, s.group, s.User, was); err != nil {
+			return err
+		}
+	}
 	s.State = None
 	s.addEvent(event.Of(tx), was)
 	if err := s.put(tx); err != nil {

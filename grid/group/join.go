@@ -1,6 +1,7 @@
 package group
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/thronggrid/throng/grid"
@@ -143,6 +144,7 @@ func (s *service) leave(ctx context.Context, c *grid.Caller, r *OneRequest) (Don
 	p.thenAdmins(user, func(_ *stored, is State) bool { return is == Request })
 	return Done{}, s.update(ctx, p, nil, func(x *change) error {
 		is, err := find(x, x.ID, user)
+		err = cmp.Or(err, x.changeMark(user, leaves))
 		to := leaves(is.State)
 		if err != nil || to == is.State {
 			return err

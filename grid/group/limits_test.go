@@ -13,6 +13,7 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/record/outbox"
+	"github.com/thronggrid/throng/grid/tombstone"
 )
 
 // taker is a grid.Calls that accepts and counts all commands.
@@ -91,7 +92,7 @@ func TestFullGroup(t *testing.T) {
 
 // TestGroupsOfUser checks that a user in GroupsOfUserMax groups must leave one before creating another.
 func TestGroupsOfUser(t *testing.T) {
-	store, err := stores.New(append([]*record.Table{outbox.Table}, Feature.Tables...)...)
+	store, err := stores.New(append([]*record.Table{outbox.Table, tombstone.Marks}, Feature.Tables...)...)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,6 +5,7 @@ import (
 	"github.com/thronggrid/throng/grid/friend"
 	"github.com/thronggrid/throng/grid/notification"
 	"github.com/thronggrid/throng/grid/record"
+	"github.com/thronggrid/throng/grid/tombstone"
 )
 
 // plan declares the reads of a transaction that changes a group.
@@ -19,6 +20,7 @@ func newPlan(group grid.ID, users ...grid.ID) *plan {
 	p.Get(Groups, record.UUID(group))
 	for _, user := range users {
 		p.Get(Members, record.UUID(group), record.UUID(user))
+		tombstone.Of(user, tombstone.Group, group).Plan(&p.Plan)
 	}
 	return p
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/record/outbox"
 	"github.com/thronggrid/throng/grid/session"
+	"github.com/thronggrid/throng/grid/tombstone"
 )
 
 // failer is a testing.TB or a *rapid.T.
@@ -57,7 +58,8 @@ func (s *slots) Repeat(ctx context.Context, at grid.Slot, kind grid.Kind, body [
 func newWorld(t failer, players int) *world {
 	t.Helper()
 	store, err := stores.New(slices.Concat(
-		[]*record.Table{outbox.Table}, friend.Feature.Tables, group.Feature.Tables, notification.Feature.Tables)...)
+		[]*record.Table{outbox.Table}, friend.Feature.Tables, group.Feature.Tables, notification.Feature.Tables,
+		tombstone.Feature.Tables)...)
 	if err != nil {
 		t.Fatal(err)
 	}

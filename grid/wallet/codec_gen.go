@@ -655,7 +655,11 @@ func (r *UpdateRequest) Append(b []byte) []byte {
 
 // Fields returns the number of fields that Append appends.
 func (r *updateCommand) Fields() int {
-	return 2
+	n := 2
+	if r.replace {
+		n = 3
+	}
+	return n
 }
 
 // Append appends the fields of the request to b, without an array header.
@@ -665,6 +669,9 @@ func (r *updateCommand) Append(b []byte) []byte {
 		b = r.changes[i].append(b)
 	}
 	b = pack.AppendBool(b, r.whole)
+	if r.Fields() > 2 {
+		b = pack.AppendBool(b, r.replace)
+	}
 	return b
 }
 
@@ -691,17 +698,27 @@ func (r *updateCommand) read(in *pack.Cursor, n int) (err error) {
 	if n >= 2 {
 		r.whole = readFlag(in)
 	}
+	if n >= 3 {
+		r.replace = readFlag(in)
+	}
 	return in.Err()
 }
 
 // appendUpdateCommand appends r to b as a msgpack array.
 func appendUpdateCommand(b []byte, r updateCommand) []byte {
-	b = pack.AppendArray(b, 2)
+	n := 2
+	if r.replace {
+		n = 3
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendArray(b, len(r.changes))
 	for i := range r.changes {
 		b = r.changes[i].append(b)
 	}
 	b = pack.AppendBool(b, r.whole)
+	if n > 2 {
+		b = pack.AppendBool(b, r.replace)
+	}
 	return b
 }
 
@@ -725,6 +742,10 @@ func decodeUpdateCommand(in *pack.Cursor) (r updateCommand, err error) {
 	if more >= 1 {
 		more -= 1
 		r.whole = readFlag(in)
+		if more >= 1 {
+			more -= 1
+			r.replace = readFlag(in)
+		}
 	}
 	err = in.End(more)
 	return r, err

@@ -36,6 +36,8 @@ type updateCommand struct {
 	// whole makes the reply list all currencies of each wallet. Only a script can set it, by adding
 	// the field to its request.
 	whole bool `codec:"flag"`
+	// replace makes the amounts the new contents of each wallet. It is set in the same way.
+	replace bool `codec:"flag,omitempty"`
 }
 
 // readFlag reads a last field in which clients may have put anything.
@@ -59,7 +61,7 @@ func prepareUpdate(c *grid.Caller, r updateCommand) (updateCommand, error) {
 			return r, err
 		}
 	}
-	return updateCommand{r.changes, r.whole && c.Script}, nil
+	return updateCommand{r.changes, r.whole && c.Script, r.replace && c.Script}, nil
 }
 
 // updateReads implements grid.Op.Reads. It runs on an event loop, so it decodes only the users.
@@ -72,6 +74,18 @@ func updateReads(body []byte, want func(*record.Table, ...record.Value)) {
 			want(Table, record.UUID(user))
 		}
 	}
+}
+
+// ChangeTo returns the change that turns these balances into the target.
+func (a Amounts) ChangeTo(target Amounts) Amounts {
+	change := Amounts{}
+	maps.Copy(change, target)
+	for currency, n := range a {
+		if change[currency] -= n; change[currency] == 0 {
+			delete(change, currency)
+		}
+	}
+	return change
 }
 
 // accountChecker is a transaction that can check whether a user has an account. The transactions of
@@ -98,6 +112,9 @@ func (l limits) update(tx record.Tx, now int64, u updateCommand) (reply UpdateRe
 			if err := accounts.CheckAccount(c.User); err != nil {
 				return reply, err
 			}
+		}
+		if u.replace {
+			c.Amounts = w.amounts.ChangeTo(c.Amounts)
 		}
 		if err := w.amounts.add(c.Amounts, l); err != nil {
 			return reply, err

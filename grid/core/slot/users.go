@@ -9,6 +9,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/internal/features"
 	"github.com/thronggrid/throng/grid/record"
+	"github.com/thronggrid/throng/grid/tombstone"
 )
 
 // kindHasUser queries whether the slot has any data that KindDeleteUser would remove. The body of
@@ -17,6 +18,9 @@ const kindHasUser grid.Kind = 0x00F6
 
 // deleteUser deletes a user's data from all slots, the archive and the record tables.
 func deleteUser(ctx context.Context, s *grid.Services, user grid.ID) error {
+	if err := tombstone.Write(ctx, s, user); err != nil {
+		return err
+	}
 	body := call.AppendUserQuery(nil, call.UserQuery{User: user})
 	err := call.EachSlot(func(slot grid.Slot) error {
 		has, err := call.Reply[call.BoolReply](s.Calls.Query(ctx, slot, kindHasUser, body))

@@ -35,6 +35,7 @@ import (
 	"github.com/thronggrid/throng/grid/script/module"
 	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/grid/storage"
+	"github.com/thronggrid/throng/grid/tombstone"
 	"github.com/thronggrid/throng/grid/tournament"
 	"github.com/thronggrid/throng/grid/turn"
 	"github.com/thronggrid/throng/grid/wallet"
@@ -76,4 +77,5 @@ var All = []grid.Feature{
 	recovery.Feature,
 	gift.Feature,
 	renames.Feature,
+	tombstone.Feature,
 }

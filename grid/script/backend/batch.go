@@ -22,6 +22,8 @@ type Batch struct {
 	Writes   []storage.Object
 	Deletes  []storage.ObjectID
 	Profiles []profile.UpdateRequest
+
+	replacement *wallet.Change // if set, it is sent in place of the only change in Wallets
 }
 
 // BatchResult is the result of Commit. It is empty if a job's write succeeded but the reply was
@@ -53,7 +55,10 @@ func (c Client) Commit(ctx context.Context, b *Batch) (result BatchResult, err e
 	changes := slices.DeleteFunc(slices.Clone(b.Wallets), c.skipped(ctx))
 	result.Whole = c.asksWhole(ctx, changes)
 	for chunk := range slices.Chunk(changes, wallet.ChangesMax) {
-		if q := (&wallet.UpdateRequest{Changes: chunk}); result.Whole {
+		if q := (&wallet.UpdateRequest{Changes: chunk}); b.replacement != nil {
+			q.Changes[0] = *b.replacement
+			parts = append(parts, bundle.Of(replaceWallet, replaceRequest{wholeRequest{q}}))
+		} else if result.Whole {
 			parts = append(parts, bundle.Of(updateWhole, wholeRequest{q}))
 		} else {
 			parts = append(parts, bundle.Of(wallet.Update, q))

@@ -5,13 +5,14 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"maps"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/nakama"
+	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/profile"
+	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/storage"
 	"github.com/thronggrid/throng/grid/wallet"
 )
@@ -132,42 +133,68 @@ func (c Client) restore(ctx context.Context, x *imported, p profile.UpdateReques
 			Owner: p.User, Value: o.Value, Read: storage.AccessOf(o.Read),
 			Write: storage.AccessOf(o.Write)})
 	}
-	return c.Restore(ctx, p, x.amounts, objects)
+	b, err := c.PlanRestore(ctx, p, x.amounts, objects, func(int, *storage.Object) {})
+	if err == nil {
+		_, err = c.Commit(ctx, b)
+	}
+	return err
 }
 
-// Restore replaces a user's wallet and storage objects, and applies the profile update p, all in
-// one transaction. It reads the current wallet and objects before that transaction, so anything
-// that the user gains in between is kept.
-func (c Client) Restore(
+// replaceWallet is wallet.Update with balances for amounts, so that two imports do not add up.
+var replaceWallet = grid.Operation[replaceRequest, wallet.UpdateReply]{Op: wallet.Update.Op}
+
+type replaceRequest struct{ whole wholeRequest }
+
+func (r replaceRequest) Fields() int            { return r.whole.Fields() + 1 }
+func (r replaceRequest) Append(b []byte) []byte { return pack.AppendBool(r.whole.Append(b), true) }
+
+// PlanRestore returns the batch that replaces a user's wallet and storage objects, and applies the
+// profile update p. It calls found for each of the objects that exists, which may then change it.
+// An object that the user creates before the batch commits is kept.
+func (c Client) PlanRestore(
 	ctx context.Context, p profile.UpdateRequest, amounts wallet.Amounts, objects []storage.Object,
-) error {
+	found func(i int, current *storage.Object),
+) (*Batch, error) {
 	current, err := Do(ctx, c, wallet.Get, &wallet.GetRequest{User: p.User})
 	if err != nil {
-		return err
+		return nil, err
 	}
-	delta := make(wallet.Amounts)
-	maps.Copy(delta, amounts)
-	for currency, n := range current.Amounts {
-		delta[currency] -= n
+	change := wallet.Change{User: p.User, Amounts: current.Amounts.ChangeTo(amounts),
+		Metadata: `{"reason":"import"}`}
+	b := &Batch{Profiles: []profile.UpdateRequest{p}}
+	inJob := job.Recorded(ctx) // its request must match the one that any release recorded
+	if inJob {
+		for currency, n := range current.Amounts {
+			change.Amounts[currency] = amounts[currency] - n
+		}
+	} else if change.NoLedger = len(change.Amounts) == 0; c.Script {
+		b.replacement = &wallet.Change{User: p.User, Amounts: amounts, Metadata: change.Metadata}
 	}
-	b := Batch{Profiles: []profile.UpdateRequest{p}, Writes: objects,
-		Wallets: []wallet.Change{{User: p.User, Amounts: delta, Metadata: `{"reason":"import"}`}}}
-	keep := make(map[storage.ObjectID]bool)
-	for _, o := range objects {
-		keep[o.ID()] = true
+	b.Wallets = []wallet.Change{change}
+	index, same := make(map[storage.ObjectID]int), make([]bool, len(objects))
+	for i, o := range objects {
+		index[o.ID()] = i
 	}
 	for r, more := (storage.ListRequest{Owner: p.User}), true; more; more = r.Cursor != nil {
 		page, err := Do(ctx, c, storage.List, &r)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		for _, o := range page.Objects {
-			if o.Version = ""; !keep[o.ID()] {
+			o.Version, o.Created, o.Updated = "", 0, 0
+			if i, listed := index[o.ID()]; listed {
+				found(i, &o)
+				same[i] = o == objects[i]
+			} else {
 				b.Deletes = append(b.Deletes, o.ID())
 			}
 		}
 		r.Cursor = page.Next
 	}
-	_, err = c.Commit(ctx, &b)
-	return err
+	for i, o := range objects {
+		if !same[i] || inJob {
+			b.Writes = append(b.Writes, o)
+		}
+	}
+	return b, nil
 }

@@ -3,253 +3,397 @@ package game
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/core/walk"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/friend"
+	"github.com/thronggrid/throng/grid/gift"
 	"github.com/thronggrid/throng/grid/group"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/profile"
+	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/script/backend"
 	"github.com/thronggrid/throng/grid/storage"
+	"github.com/thronggrid/throng/grid/tombstone"
 	"github.com/thronggrid/throng/netio/admin/game/export"
 	"github.com/thronggrid/throng/netio/admin/route"
 )
 
-// ImportPlayerRequest puts a player's account back into the state of an export. After a failure it
-// can be repeated.
+// ImportPlayerRequest restores a player's data from an export, without undoing later decisions.
+// After a failure it can be repeated.
 type ImportPlayerRequest struct {
 	Export string `json:"export"` // the file that ExportPlayer has written
+	// Trust restores a deleted account's names, logins and scores even if there is no tombstone to
+	// check them against.
+	Trust bool `json:"trust,omitempty" audit:"detail"`
 }
 
 // ImportedPlayer describes the result of an import.
 type ImportedPlayer struct {
 	User      route.ID `json:"user_id"`
 	Recreated bool     `json:"recreated"` // the account had been deleted
-	// Skipped describes what could not be restored, apart from what an import never restores.
-	Skipped []string `json:"skipped"`
+	Changes   []string `json:"changes"`
+	Skipped   []string `json:"skipped"` // what is not restored, and why
 }
-
-// skippedMax limits ImportedPlayer.Skipped.
-const skippedMax = 100
 
 // exported is the part of an export that an import uses.
 type exported struct {
 	export.Account
-	Objects []struct {
-		Collection, Key, Read, Write string
-		Value                        json.RawMessage
-	}
-	Records []struct {
+	Objects []export.Object
+	Scores  []struct {
 		Board, Metadata string
 		Ends            time.Time
 		Score, Subscore int64
-	}
-	Friends []struct {
-		User  route.ID
-		State string
-	}
-	Groups []struct {
-		Group       route.ID
-		Name, State string
-	}
+	} `json:"records"`
+	Friends, Groups []exportedRelation
+
+	Ledger, Notifications, Messages, Matches, Purchases, Subscriptions, Report []struct{}
 }
 
-// restorer imports one export.
+type exportedRelation struct {
+	User, Group route.ID
+	Name, State string
+	Metadata    json.RawMessage
+}
+
+// restorer imports one export. A preview takes the same steps, but do and update write nothing.
 type restorer struct {
 	*route.Call
 	exported
 	ImportedPlayer
-	user grid.ID
+	user    grid.ID
+	preview bool
+
+	current *account.Account
+	stone   tombstone.Tombstone
+	unknown bool // the account was deleted, and has no tombstone
+	trust   bool // only if unknown
 }
 
-func importPlayer(c *route.Call, q *ImportPlayerRequest) (_ ImportedPlayer, err error) {
-	r := restorer{Call: c}
+var (
+	errOutdated = invalid("it has changed since the export")
+	errUnknown  = invalid("there is no tombstone to show whether it changed before the deletion")
+	errPreview  = errors.New("roll back the preview")
+)
+
+func importPlayer(c *route.Call, q *ImportPlayerRequest) (ImportedPlayer, error) {
+	return (&restorer{Call: c}).run(q)
+}
+
+func previewImport(c *route.Call, q *ImportPlayerRequest) (ImportedPlayer, error) {
+	return (&restorer{Call: c, preview: true}).run(q)
+}
+
+func (r *restorer) run(q *ImportPlayerRequest) (none ImportedPlayer, err error) {
 	file := []byte(strings.TrimPrefix(q.Export, "\ufeff"))
 	if err = json.Unmarshal(file, &r.exported); err != nil {
-		return r.ImportedPlayer, invalid("the file is not a complete export: %v", err)
+		return none, invalid("the file is not a complete export: %v", err)
 	}
 	r.user, err = grid.ParseID(r.Account.User)
 	if err != nil || r.Username == "" || r.Objects == nil || r.Profile == nil {
-		return r.ImportedPlayer, invalid("the file is not the export of an existing account")
+		return none, invalid("the file is not the export of an existing account")
 	}
-	r.ImportedPlayer.User = route.ID(r.user)
-	c.Target(r.user.String())
-	c.Detail("player", r.Username)
+	r.ImportedPlayer.User, r.trust = route.ID(r.user), q.Trust
+	r.Target(r.user.String())
+	r.Detail("player", r.Username)
 	for _, s := range []route.Scope{route.PlayersWrite, route.WalletsWrite, route.StorageWrite,
 		route.BoardsWrite, route.SocialWrite} {
-		if err := c.Require(s); err != nil {
-			return r.ImportedPlayer, err
+		if err := r.Require(s); err != nil {
+			return none, err
 		}
 	}
-	for _, step := range []func() error{r.account, r.data, r.logins, r.scores, r.relations} {
-		if err := step(); err != nil {
-			return r.ImportedPlayer, err
+	// The logins come late, so that the player cannot act before the blocks and bans are back.
+	for _, step := range []func() error{r.account, r.names, r.friends, r.groups, r.data, r.scores,
+		r.gifts, r.logins, r.finish} {
+		if err == nil {
+			err = step()
 		}
 	}
-	return r.ImportedPlayer, nil
+	r.Detail("changes", len(r.Changes))
+	r.Unchanged(r.preview || len(r.Changes) == 0)
+	return r.ImportedPlayer, err
+}
+
+func (r *restorer) changed(format string, args ...any) {
+	r.Changes = append(r.Changes, fmt.Sprintf(format, args...))
+}
+
+func (r *restorer) skipped(format string, args ...any) {
+	r.Skipped = append(r.Skipped, fmt.Sprintf(format, args...))
 }
 
 // skip notes a part that the server has refused, and returns nil. It returns any other error.
 func (r *restorer) skip(what string, err error) error {
-	if err == nil || fault.Of(err).Unknown || fault.Of(err).Retry > 0 ||
-		fault.CodeOf(err) >= fault.Internal {
+	code := fault.CodeOf(err)
+	if err == nil || fault.Of(err).Unknown || fault.Of(err).Retry > 0 || code >= fault.Internal ||
+		code == fault.Aborted || r.Err() != nil {
 		return err
 	}
-	if len(r.Skipped) < skippedMax {
-		r.Skipped = append(r.Skipped, what+": "+fault.Of(err).Message)
-	}
+	r.skipped("%s: %s", what, fault.Of(err).Message)
 	return nil
 }
 
-func try[Q grid.Request, R any](r *restorer, what string, op grid.Operation[Q, R], q Q) error {
-	_, err := route.Do(r.Call, op, q)
+func (r *restorer) do(write func() error) error {
+	if r.preview {
+		return nil
+	}
+	return write()
+}
+
+func (r *restorer) update(write func(tx record.Tx, now int64) error) error {
+	err := r.Records.Update(r, func(tx record.Tx) error {
+		if err := write(tx, time.Now().UnixMicro()); err != nil || !r.preview {
+			return err
+		}
+		return errPreview
+	})
+	if errors.Is(err, errPreview) {
+		return nil
+	}
+	return err
+}
+
+// outdated returns the reason why a part of the export cannot be relied on.
+func (r *restorer) outdated() error {
+	if r.unknown {
+		return errUnknown
+	}
+	return errOutdated
+}
+
+// restore brings back a fact that was still true at the deletion, unless there is an obstacle. It
+// first removes the fact from the tombstone, so that no other import can bring it back again.
+func (r *restorer) restore(
+	what string, f tombstone.Fact, obstacle error, write func() error,
+) error {
+	if !r.trust && !r.stone.Has(f) {
+		return r.skip(what, r.outdated())
+	} else if obstacle != nil {
+		return r.skip(what, obstacle)
+	}
+	set := func(to bool) (had bool, err error) {
+		err = tombstone.Edit(r, r.Records, r.user, func(t *tombstone.Tombstone) {
+			had = t.Has(f)
+			t.Set(f, to)
+		})
+		return had, err
+	}
+	err := r.do(func() error {
+		if had, err := set(false); err != nil || !had && !r.trust {
+			return cmp.Or(err, invalid("another import is restoring it"))
+		}
+		err := write()
+		if err != nil {
+			_, _ = set(true) // for a retry, which otherwise lists the fact as not restored
+		}
+		return err
+	})
+	if err == nil {
+		r.changed("restore %s", what)
+	}
 	return r.skip(what, err)
 }
 
-// account restores the names. A deleted account comes back with its sanctions.
-func (r *restorer) account() error {
-	x, err := accounts(r.Call).Get(r, r.user)
-	if r.Recreated = fault.CodeOf(err) == fault.NotFound; r.Recreated {
-		err = r.recreate()
-	} else if err == nil { // an earlier attempt may have failed after recreating it
-		r.Recreated = !r.Created.IsZero() && x.CreatedMicros() > r.Created.UnixMicro()
-	}
-	if err == nil && r.Recreated {
-		err = r.sanctions()
-	}
-	if err != nil {
-		return err
-	}
-	return cmp.Or(
-		try(r, "the username", account.Rename,
-			&account.RenameRequest{User: r.user, Name: r.Username}),
-		try(r, "the display name", account.DisplayName,
-			&account.RenameRequest{User: r.user, Name: r.DisplayName}))
-}
-
-func (r *restorer) recreate() error {
-	s := grid.Services{FeatureLevel: r.Level}
-	if err := s.RequireLevel(account.SupportLevel, "restoring a deleted account"); err != nil {
-		return err
-	}
-	var first account.Identity
-	if len(r.Identities) > 0 {
-		first = account.Identity(r.Identities[0])
-	}
-	err := accounts(r.Call).Recreate(r, r.user, r.Username, first)
-	if fault.CodeOf(err) == fault.AlreadyExists {
-		name := account.LettersOf(r.user)
-		r.Skipped = append(r.Skipped, "the username is taken, so the account is now called "+name)
-		err = accounts(r.Call).Recreate(r, r.user, name, first)
-	}
-	return err
-}
-
-func (r *restorer) sanctions() (err error) {
-	if r.Banned && (r.BanUntil.IsZero() || r.BanUntil.After(time.Now())) {
-		_, err = route.Do(r.Call, account.Ban, &account.BanRequest{User: r.user, Banned: true,
-			Reason: r.BanReason, Until: max(r.BanUntil.UnixMicro(), 0)})
-	}
-	if left := time.Until(r.MutedUntil); err == nil && left > 0 {
-		_, err = route.Do(r.Call, account.Mute,
-			&account.MuteRequest{User: r.user, Seconds: int64(left.Seconds())})
-	}
-	if err == nil && r.Shadowed {
-		_, err = route.Do(r.Call, account.Shadow,
-			&account.ShadowRequest{User: r.user, Shadowed: true})
-	}
-	return err
-}
-
 // data replaces the profile, the wallet and the storage objects.
-func (r *restorer) data() (err error) {
+func (r *restorer) data() error {
 	objects := make([]storage.Object, len(r.Objects))
+	was, err := sourceOf(r.Call).Profile(r.user)
 	for i, x := range r.Objects {
 		o := &objects[i]
-		*o = storage.Object{Collection: x.Collection, Key: x.Key, Owner: r.user,
-			Value: string(x.Value)}
+		*o = storage.Object{Collection: x.Collection, Key: x.Key, Owner: r.user, Value: x.Stored()}
 		err = cmp.Or(err, setAccess(&o.Read, x.Read), setAccess(&o.Write, cmp.Or(x.Write, "none")))
-		if x.Write == "" && i == 0 {
-			r.Skipped = append(r.Skipped, "the objects' permissions: the export is too old to "+
-				"have them, so the player can now read all objects and write none")
-		}
 	}
 	if err != nil {
 		return err
 	}
-	p := r.Profile
-	return backend.Client{Calls: r.Calls}.Restore(r, profile.UpdateRequest{User: r.user,
-		AvatarURL: &p.AvatarURL, Language: &p.Language, Location: &p.Location,
-		Timezone: &p.Timezone, Metadata: new(cmp.Or(p.Metadata, "{}"))}, r.Wallet, objects)
-}
-
-// logins adds the missing logins. An export has no password.
-func (r *restorer) logins() error {
-	x, err := accounts(r.Call).Get(r, r.user)
-	for n := 0; n < len(r.Identities) && err == nil; n++ {
-		i := account.Identity(r.Identities[n])
-		if slices.Contains(x.Identities, i) {
-			continue
-		}
-		refusal := invalid("the provider or the id is invalid")
-		if account.Known(i.Provider) && i.ID != "" {
-			refusal = accounts(r.Call).Link(r, r.user, i, nil)
-		}
-		if fault.CodeOf(refusal) == fault.AlreadyExists {
-			refusal = invalid("another account has it: move the login to this one")
-		} else if refusal == nil && i.Provider == account.Email {
-			r.Skipped = append(r.Skipped, "the password: set a new one, or let the player reset it")
-		}
-		err = r.skip(fmt.Sprintf("login %d (%.16s)", n+1, i.Provider), refusal)
+	p, server := r.Profile, backend.Client{Calls: r.Calls, Script: true}
+	kept := make([]bool, len(objects))
+	b, err := server.PlanRestore(r, profile.UpdateRequest{User: r.user, AvatarURL: &p.AvatarURL,
+		Language: &p.Language, Location: &p.Location, Timezone: &p.Timezone,
+		Metadata: new(cmp.Or(p.Metadata, "{}"))}, r.Wallet, objects,
+		func(i int, current *storage.Object) { // has what an older export lacks
+			if x := &r.Objects[i]; x.Version == "" && x.Equals(current.Value) {
+				objects[i].Value = current.Value
+			}
+			if r.Objects[i].Write == "" {
+				objects[i].Read, objects[i].Write = current.Read, current.Write
+			}
+			kept[i] = objects[i].Value == current.Value
+		})
+	if err != nil {
+		return err
 	}
-	return err
+	for i, x := range r.Objects {
+		if lost := x.Lost(objects[i].Value); lost != "" && !kept[i] {
+			r.skipped("the object %q in %q: %s", x.Key, x.Collection, lost)
+		}
+	}
+	if r.Recreated || was == nil || *was != *p {
+		r.changed("set the profile to %+v", *p)
+	}
+	delta := b.Wallets[0].Amounts
+	for _, currency := range slices.Sorted(maps.Keys(delta)) {
+		if n := r.Wallet[currency]; delta[currency] != 0 {
+			r.changed("change %q in the wallet from %d to %d", currency, n-delta[currency], n)
+		}
+	}
+	for _, o := range b.Writes {
+		r.changed("write the object %q in %q", o.Key, o.Collection)
+	}
+	for _, o := range b.Deletes {
+		r.changed("delete the object %q in %q", o.Key, o.Collection)
+	}
+	return r.do(func() error { return errorOf(server.Commit(r, b)) })
 }
 
-// scores adds the missing scores of the leaderboards' current periods.
+func errorOf[T any](_ T, err error) error { return err }
+
+// scores restores the scores that the deletion has removed from current periods.
 func (r *restorer) scores() (err error) {
-	for i := 0; i < len(r.Records) && err == nil; i++ {
-		x := &r.Records[i]
-		what := fmt.Sprintf("the score on %.64q", x.Board)
-		b, missing := getBoard(r.Call, &BoardRequest{x.Board})
-		if missing != nil || int64(b.Current.End) != max(x.Ends.Unix(), 0) {
-			err = r.skip(what, missing)
+	current := map[string]leaderboard.Record{}
+	for q, more := (walk.Request{User: r.user}), len(r.Scores) > 0; more; more = q.Cursor != nil {
+		var page leaderboard.OwnedReply
+		page, err = route.Do(r.Call, leaderboard.Owned, &q)
+		for _, o := range page.Records {
+			current[fmt.Sprintln(o.End, o.Board)] = o.Record
+		}
+		q.Cursor = page.Next
+	}
+	for i := 0; i < len(r.Scores) && err == nil; i++ {
+		x := &r.Scores[i]
+		what, end := fmt.Sprintf("the score %d on %q", x.Score, x.Board), max(x.Ends.Unix(), 0)
+		now, found := current[fmt.Sprintln(end, x.Board)]
+		if found && now.Score == x.Score && now.Subscore == x.Subscore {
 			continue
 		}
-		_, err = route.Do(r.Call, leaderboard.Around,
-			&leaderboard.AroundRequest{Board: x.Board, Limit: 1, Owner: r.user})
-		if fault.CodeOf(err) == fault.NotFound {
-			err = try(r, what, leaderboard.Write, &leaderboard.WriteRequest{Board: x.Board,
-				Owner: r.user, Score: x.Score, Subscore: x.Subscore, Metadata: x.Metadata,
-				Override: true, Operator: leaderboard.Set})
+		b, obstacle := getBoard(r.Call, &BoardRequest{x.Board})
+		if obstacle != nil || int64(b.Current.End) != end {
+			err = r.skip(what, cmp.Or(obstacle, invalid("its period has ended")))
+			continue
+		} else if found {
+			obstacle = errOutdated
+		} else if b.Tournament != nil {
+			obstacle = invalid("a tournament takes only new attempts")
 		}
+		err = r.restore(what, tombstone.Score(x.Board, end, x.Score, x.Subscore, x.Metadata),
+			obstacle, func() error {
+				return errorOf(route.Do(r.Call, leaderboard.Write, &leaderboard.WriteRequest{
+					Board: x.Board, Owner: r.user, Score: x.Score, Subscore: x.Subscore,
+					Metadata: x.Metadata, Override: true, Operator: leaderboard.Set}))
+			})
 	}
 	return err
 }
 
-// relations gives a recreated account its friends, blocks and memberships back. For another
-// account, that would undo what other players have decided since.
-func (r *restorer) relations() (err error) {
-	for i := 0; i < len(r.Friends) && err == nil && r.Recreated; i++ {
-		other, what := grid.ID(r.Friends[i].User), "the friend "+r.Friends[i].User.String()
-		own := &friend.ChangeRequest{For: r.user, Users: []grid.ID{other}}
-		if r.Friends[i].State == "blocked" {
-			err = try(r, what, friend.Block, own)
-		} else if r.Friends[i].State == "friend" {
-			back := &friend.ChangeRequest{For: other, Users: []grid.ID{r.user}}
-			err = cmp.Or(try(r, what, friend.Add, own), try(r, what, friend.Add, back))
-		}
+// relations restores the export's friends or groups, and the blocks or bans that it lacks. The
+// function returns the resulting state, in the export's words, and a description of its change.
+func (r *restorer) relations(
+	kind, noun string, listed []exportedRelation,
+	restore func(grid.ID, exportedRelation) (is, change string, _ error),
+) error {
+	others, err := tombstone.Others(r, r.Records, r.user, kind)
+	for _, id := range others {
+		listed = append(listed, exportedRelation{User: route.ID(id)})
 	}
-	for i := 0; i < len(r.Groups) && err == nil && r.Recreated; i++ {
-		if g := &r.Groups[i]; slices.Contains([]string{"member", "admin", "superadmin"}, g.State) {
-			err = try(r, fmt.Sprintf("the group %.64q", g.Name), group.Add,
-				&group.UsersRequest{Group: grid.ID(g.Group), Users: []grid.ID{r.user}})
+	seen := map[grid.ID]bool{{}: true, r.user: kind == tombstone.Friend}
+	for _, x := range listed {
+		id := grid.ID(cmp.Or(x.User, x.Group))
+		if seen[id] || err != nil {
+			continue
 		}
+		seen[id] = true
+		what := strings.TrimSuffix(fmt.Sprintf("%s %v %q", noun, id, x.Name), ` ""`)
+		is, change, refusal := restore(id, x)
+		if refusal == nil && change != "" {
+			r.changed("restore %s: %s", what, change)
+		}
+		switch {
+		case refusal != nil || is == x.State || x.State == "":
+		case slices.Contains([]string{"friend", "blocked", "member", "banned"}, x.State):
+			refusal = r.outdated()
+		default:
+			refusal = invalid("ranks and open requests are never restored")
+		}
+		err = r.skip(fmt.Sprintf("%s (%s)", what, cmp.Or(x.State, "a block or ban")), refusal)
 	}
 	return err
+}
+
+func (r *restorer) friends() error {
+	return r.relations(tombstone.Friend, "the player", r.Friends,
+		func(other grid.ID, x exportedRelation) (is, change string, _ error) {
+			missing := accounts(r.Call).Check(r, other)
+			if missing != nil && fault.CodeOf(missing) != fault.NotFound {
+				return "", "", missing
+			} else if x.Metadata != nil && !grid.IsObject(x.Metadata) {
+				x.Metadata = nil
+			}
+			q := friend.Restoration{User: r.user, Other: other, Metadata: string(x.Metadata),
+				Block: r.unknown && r.Recreated && x.State == "blocked", Deleted: missing != nil}
+			var state friend.State
+			err := r.update(func(tx record.Tx, now int64) (err error) {
+				state, change, err = q.Apply(tx, now)
+				return err
+			})
+			return export.FriendStates[state], change, cmp.Or(err, missing)
+		})
+}
+
+func (r *restorer) groups() error {
+	return r.relations(tombstone.Group, "the group", r.Groups,
+		func(id grid.ID, x exportedRelation) (_, change string, _ error) {
+			var unmarked, was, is group.State
+			if r.unknown && r.Recreated && x.State == "banned" {
+				unmarked = group.Banned
+			}
+			err := r.update(func(tx record.Tx, now int64) (err error) {
+				was, is, err = group.Restore(tx, now, id, r.user, unmarked)
+				return err
+			})
+			if is != was {
+				change = export.Ranks[is]
+			}
+			return export.Ranks[is], change, err
+		})
+}
+
+func (r *restorer) gifts() error {
+	var restored bool
+	err := r.update(func(tx record.Tx, _ int64) (err error) {
+		restored, err = gift.Restore(tx, r.user)
+		return err
+	})
+	if restored {
+		r.changed("restore any gifts that are waiting for the player")
+	} else if r.unknown {
+		r.skipped("any waiting gifts: there is no tombstone to show which were paid")
+	}
+	return err
+}
+
+// finish names the lists that a deletion loses for good.
+func (r *restorer) finish() error {
+	lists := map[string][]struct{}{"ledger": r.Ledger, "notifications": r.Notifications,
+		"messages": r.Messages, "matches": r.Matches, "purchases": r.Purchases,
+		"subscriptions": r.Subscriptions, "reports": r.Report}
+	for _, name := range slices.Sorted(maps.Keys(lists)) {
+		if n := len(lists[name]); n > 0 && r.Recreated {
+			r.skipped("the %s (%d in the export): never restored", name, n)
+		}
+	}
+	return r.do(func() error {
+		return tombstone.Edit(r, r.Records, r.user, func(t *tombstone.Tombstone) {
+			if t.Created == r.stone.Created { // otherwise another deletion has begun
+				t.Clear()
+			}
+		})
+	})
 }

@@ -24,10 +24,18 @@ var (
 		Scope: route.PlayersDelete, Changes: true, Slow: true}, deletePlayer)
 	ImportPlayer = route.New(route.Spec{Name: "player.import",
 		Pattern: "POST /admin/players/import", Doc: "Restore a player from an export",
-		Scope: route.PlayersLink, Changes: true, Slow: true, BodyBytes: 32 << 20}, importPlayer)
+		Scope: route.PlayersLink, Changes: true, Slow: true,
+		BodyBytes: exportBytesMax}, importPlayer)
+	PreviewImport = route.New(route.Spec{Name: "player.import_preview",
+		Pattern: "POST /admin/players/import/preview", Doc: "List what restoring a player changes",
+		Scope: route.PlayersLink, Export: true, Slow: true,
+		BodyBytes: exportBytesMax}, previewImport)
 
-	privacyRoutes = route.List(ExportPlayer, DeletePlayer, ImportPlayer)
+	privacyRoutes = route.List(ExportPlayer, DeletePlayer, ImportPlayer, PreviewImport)
 )
+
+// exportBytesMax limits an imported file, which can have each stored value twice.
+const exportBytesMax = 80 << 20
 
 // exportPageTimeout limits the time to read and send one page of an export. The whole export has no
 // time limit, because it must be complete.

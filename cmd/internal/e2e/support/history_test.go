@@ -72,7 +72,8 @@ var staffActions = []struct{ name, request, results, scope string }{
 	{"explorer.call", `$u,"endpoint":"ListFriends","body":"{}"`, "ok", "audit"},
 	{"player.export", "", "ok", "players"},
 	{"player.delete", `$u`, "ok", "players"},
-	{"player.import", `"export":$export`, "ok", "players"},
+	{"player.import", `"export":$export`, "ok unchanged", "players"},
+	{"player.import_preview", `"export":$export`, "unchanged", "players"},
 }
 
 // impersonal lists the audited routes for game data that change no particular player.

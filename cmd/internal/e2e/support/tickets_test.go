@@ -244,6 +244,7 @@ func (f fixture) importPlayer(t *testing.T) {
 	}
 	file := filepath.Join(t.TempDir(), "export.json")
 	program.Must(t, os.WriteFile(file, []byte(export), 0o600))
+	f.run(t, "user import --dry-run "+file, 0, `change: delete the object "b" in "junk"`)
 	f.run(t, "user import "+file, 0, "is restored")
 	restored()
 
@@ -252,7 +253,7 @@ func (f fixture) importPlayer(t *testing.T) {
 	admintest.Expect(t, 400, f.staff, game.ImportPlayer,
 		&game.ImportPlayerRequest{Export: strings.Replace(export, `"read":"all"`, `"read":"?"`, 1)})
 	result := admintest.Must(t, f.staff, game.ImportPlayer, &game.ImportPlayerRequest{Export: export})
-	expect(t, fmt.Sprint(result.Recreated, result.Skipped), "true []")
+	contains(t, fmt.Sprint(result.Recreated, result.Skipped), "true [the ledger (1 in", "!changed")
 	restored()
 	expect(t, p.http.Do(t, http.MethodGet, "/v2/account", "").Status, 401)
 }

@@ -104,7 +104,7 @@ func (w *document) begin(list string) {
 }
 
 func (w *document) add(item any) {
-	b, err := json.Marshal(item)
+	b, err := marshal(item)
 	if err != nil && w.err == nil {
 		w.err = err
 	}

@@ -49,16 +49,7 @@ func (o exporter) objects(cursor []byte) (items []any, next []byte, err error) {
 	page, err := read(o.source, storage.List,
 		&storage.ListRequest{Owner: o.user, Cursor: cursor})
 	for _, x := range page.Objects {
-		items = append(items, struct {
-			Collection string          `json:"collection"`
-			Key        string          `json:"key"`
-			Value      json.RawMessage `json:"value"`
-			Created    time.Time       `json:"created"`
-			Updated    time.Time       `json:"updated"`
-			Read       string          `json:"read"`
-			Write      string          `json:"write"`
-		}{x.Collection, x.Key, json.RawMessage(x.Value), time.UnixMicro(x.Created).UTC(),
-			time.UnixMicro(x.Updated).UTC(), x.Read.Words()[x.Read], x.Write.Words()[x.Write]})
+		items = append(items, newObject(&x))
 	}
 	return items, page.Next, err
 }
@@ -100,8 +91,8 @@ func (o exporter) messages(cursor []byte) (items []any, next []byte, err error) 
 	return items, page.Next, err
 }
 
-// states maps each friend.State to its name in the export.
-var states = [...]string{
+// FriendStates maps each friend.State to its name in the export.
+var FriendStates = map[friend.State]string{
 	friend.Friend: "friend", friend.Sent: "invited", friend.Received: "has invited the player",
 	friend.Blocked: "blocked"}
 
@@ -114,7 +105,7 @@ func (o exporter) friends(cursor []byte) (items []any, next []byte, err error) {
 			State    string          `json:"state"`
 			Since    time.Time       `json:"since"`
 			Metadata json.RawMessage `json:"metadata,omitempty"`
-		}{e.User.String(), states[e.State], time.UnixMicro(e.Updated).UTC(),
+		}{e.User.String(), FriendStates[e.State], time.UnixMicro(e.Updated).UTC(),
 			json.RawMessage(e.Metadata)})
 	}
 	return items, page.Next, err
@@ -137,8 +128,8 @@ func (o exporter) notifications(cursor []byte) (items []any, next []byte, err er
 	return items, page.Next, err
 }
 
-// ranks maps each group.State to its name in the export.
-var ranks = [...]string{
+// Ranks maps each group.State to its name in the export.
+var Ranks = [...]string{
 	group.Superadmin: "superadmin", group.Admin: "admin", group.Member: "member",
 	group.Request: "wants to join", group.Banned: "banned"}
 
@@ -156,7 +147,7 @@ func (o exporter) groups(cursor []byte) (items []any, next []byte, err error) {
 				Name  string    `json:"name"`
 				State string    `json:"state"`
 				Since time.Time `json:"since"`
-			}{p.Group.ID.String(), p.Group.Name, ranks[p.State], time.UnixMicro(p.Since).UTC()})
+			}{p.Group.ID.String(), p.Group.Name, Ranks[p.State], time.UnixMicro(p.Since).UTC()})
 		}
 		switch r.Cursor = page.Next; {
 		case page.Next != nil && r.State == group.None:

@@ -636,6 +636,7 @@ export interface ImportObjectsRequest {
 
 export interface ImportPlayerRequest {
   export: string;
+  trust?: boolean | undefined;
 }
 
 export interface ImportedObjects {
@@ -645,6 +646,7 @@ export interface ImportedObjects {
 export interface ImportedPlayer {
   user_id: string;
   recreated: boolean;
+  changes: string[];
   skipped: string[];
 }
 
@@ -1632,6 +1634,8 @@ export const api = {
   playerDelete: json<PlayerRequest, Record<string, never>>("POST", "/admin/players/delete", "players.delete", false),
   /** Restore a player from an export. */
   playerImport: json<ImportPlayerRequest, ImportedPlayer>("POST", "/admin/players/import", "players.link", false),
+  /** List what restoring a player changes. */
+  playerImportPreview: json<ImportPlayerRequest, ImportedPlayer>("POST", "/admin/players/import/preview", "players.link", false),
   /** List a player's live sessions. */
   sessionList: json<PlayerPageRequest, PlayerSessionList>("GET", "/admin/sessions", "players.read", true),
   /** Disconnect a session. */

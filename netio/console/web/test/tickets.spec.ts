@@ -248,6 +248,7 @@ test("ticket: a player's data is exported and deleted, and the deletion undone",
   await open("/players", "support");
   await button(page, "Import player").click();
   await input(page, "Exported file").setInputFiles(file);
+  await expect(page.getByRole("dialog")).toContainText('change "gems" in the wallet from 0 to 12');
   await button(page, "Import").click();
   await expect(page.getByRole("dialog")).toContainText("is restored.");
   const again = await player("Leaver");

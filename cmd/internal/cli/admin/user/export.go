@@ -48,16 +48,19 @@ func (o *command) export(cmd *cobra.Command, who *account.FindReply) error {
 	return nil
 }
 
-const importHelp = `Put a player's account back into the state of an export, also after a deletion.
+const importHelp = `Restore a player from an export, also after a deletion.
 
-This replaces the names, profile, wallet and storage objects, and adds missing
-logins and current scores. A deleted account also gets its friends and groups
-back. Passwords, the ledger, messages, notifications and purchases are not
-restored.`
+This replaces the profile, wallet and storage objects. A deleted account also
+gets back the names, logins, scores, sanctions, friends, blocks and groups that
+it still had when it was deleted. Later decisions about these are never undone.
+The command lists every change, and everything that it does not restore.`
 
 func newImport() *cobra.Command {
 	cmd := &cobra.Command{Use: "import FILE", Short: "Restore a player from an export",
 		Long: importHelp, Args: cli.OneFile, Example: "  throng admin user import ann.json"}
+	dryRun := cmd.Flags().Bool("dry-run", false, "only list the changes")
+	trust := cmd.Flags().Bool("trust", false,
+		"restore a deleted account's names, logins and scores even if it has no tombstone")
 	return adminclient.NewCommand(cmd,
 		func(c *cobra.Command, t *adminclient.Client, args []string) (game.ImportedPlayer, error) {
 			file, err := os.ReadFile(args[0])
@@ -67,10 +70,21 @@ func newImport() *cobra.Command {
 			if err != nil {
 				return game.ImportedPlayer{}, err
 			}
-			return adminclient.Send(c.Context(), t, game.ImportPlayer,
-				&game.ImportPlayerRequest{Export: string(file)})
+			to := game.ImportPlayer
+			if *dryRun {
+				to = game.PreviewImport
+			}
+			return adminclient.Send(c.Context(), t, to,
+				&game.ImportPlayerRequest{Export: string(file), Trust: *trust})
 		}, func(w io.Writer, p game.ImportedPlayer) {
-			fmt.Fprintf(w, "%s is restored\n", p.User)
+			if *dryRun {
+				fmt.Fprintf(w, "%s would be restored\n", p.User)
+			} else {
+				fmt.Fprintf(w, "%s is restored\n", p.User)
+			}
+			for _, what := range p.Changes {
+				fmt.Fprintf(w, "change: %s\n", cli.Plain(what))
+			}
 			for _, what := range p.Skipped {
 				fmt.Fprintf(w, "not restored: %s\n", cli.Plain(what))
 			}

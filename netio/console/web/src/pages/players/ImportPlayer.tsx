@@ -1,10 +1,29 @@
-import { List } from "@mantine/core";
+import { List, ScrollArea } from "@mantine/core";
 import { Upload } from "lucide-react";
-import { api } from "../../api.gen";
+import { api, type ImportedPlayer } from "../../api.gen";
 import { Action, field, PlayerLink, UserText } from "../../ui";
 
 function textOf(dataUrl: string) {
   return new TextDecoder().decode(Uint8Array.from(atob(field.base64Of(dataUrl)), (c) => c.charCodeAt(0)));
+}
+
+const request = (v: { file: string; trust: boolean }) => ({ export: textOf(v.file), trust: v.trust });
+
+function Outcome({ changes, skipped }: ImportedPlayer) {
+  return Object.entries({ Changes: changes, "Not restored": skipped }).map(([title, lines]) => (
+    <div key={title}>
+      <b>{title}:</b> {lines.length}
+      <ScrollArea.Autosize mah={200} type="auto">
+        <List size="sm">
+          {lines.map((text) => (
+            <List.Item key={text}>
+              <UserText wrap>{text}</UserText>
+            </List.Item>
+          ))}
+        </List>
+      </ScrollArea.Autosize>
+    </div>
+  ));
 }
 
 /** Restores a player from the file that "Export data" has saved. */
@@ -15,21 +34,21 @@ export function ImportPlayer() {
       submit="Import"
       icon={Upload}
       right={api.playerImport.scope}
-      danger="This replaces the names, profile, wallet and storage objects of the player in the file. What the player has gained since the export is lost. A deleted account is created again."
-      fields={{ file: field.file("Exported file", { required: true }) }}
-      run={(v) => api.playerImport({ export: textOf(v.file) })}
-      renderResult={({ user_id, skipped }) => (
+      danger="This replaces the profile, wallet and storage objects of the player in the file. What the player has gained since the export is lost. A deleted account is created again."
+      wide
+      fields={{
+        file: field.file("Exported file", { required: true }),
+        trust: field.checkbox("Trust the file's names, logins and scores if the deleted account has no tombstone"),
+      }}
+      preview={(v) => api.playerImportPreview(request(v))}
+      renderPreview={(plan) => <Outcome {...plan} />}
+      run={(v) => api.playerImport(request(v))}
+      renderResult={(result) => (
         <>
           <div>
-            <PlayerLink id={user_id} name="The player" /> is restored{skipped.length > 0 ? ", except for:" : "."}
+            <PlayerLink id={result.user_id} name="The player" /> is restored.
           </div>
-          <List size="sm">
-            {skipped.map((text) => (
-              <List.Item key={text}>
-                <UserText wrap>{text}</UserText>
-              </List.Item>
-            ))}
-          </List>
+          <Outcome {...result} />
         </>
       )}
     />
