@@ -94,7 +94,14 @@ func previewImport(c *route.Call, q *ImportPlayerRequest) (ImportedPlayer, error
 
 func (r *restorer) run(q *ImportPlayerRequest) (none ImportedPlayer, err error) {
 	file := []byte(strings.TrimPrefix(q.Export, "\ufeff"))
-	if err = json.Unmarshal(file, &r.exported); err != nil {
+	// Millions of empty entries would take far more memory than the file, so count them first.
+	const entryBytesMin = 24
+	var n struct{ Objects, Records, Friends, Groups, Identities []struct{} }
+	_ = json.Unmarshal(file, &n) // the next call reports errors
+	entries := len(n.Objects) + len(n.Records) + len(n.Friends) + len(n.Groups) + len(n.Identities)
+	if entries > len(file)/entryBytesMin {
+		return none, invalid("the file is not an export: most of its %d entries are empty", entries)
+	} else if err = json.Unmarshal(file, &r.exported); err != nil {
 		return none, invalid("the file is not a complete export: %v", err)
 	}
 	r.user, err = grid.ParseID(r.Account.User)
@@ -109,6 +116,9 @@ func (r *restorer) run(q *ImportPlayerRequest) (none ImportedPlayer, err error) 
 		if err := r.Require(s); err != nil {
 			return none, err
 		}
+	}
+	if err := requireAllData(r.Call); err != nil { // the reply describes the current data
+		return none, err
 	}
 	// The logins come late, so that the player cannot act before the blocks and bans are back.
 	for _, step := range []func() error{r.account, r.names, r.friends, r.groups, r.data, r.scores,

@@ -48,13 +48,21 @@ func sourceOf(c *route.Call) export.Source {
 	}
 }
 
-func exportPlayer(c *route.Call, q *PlayerRequest) error {
+// requireAllData refuses staff who may not read some part of an export.
+func requireAllData(c *route.Call) error {
 	for _, s := range []route.Scope{route.PlayersRead, route.PrivateRead, route.WalletsRead,
 		route.StorageRead, route.BoardsRead, route.SocialRead, route.MatchesRead, route.ReportsRead,
 	} {
 		if !c.Actor.Sees(s) {
 			return c.Require(s)
 		}
+	}
+	return nil
+}
+
+func exportPlayer(c *route.Call, q *PlayerRequest) error {
+	if err := requireAllData(c); err != nil {
+		return err
 	}
 	who, err := route.Do(c, account.Find, &account.FindRequest{User: grid.ID(q.User)})
 	if err != nil && fault.CodeOf(err) != fault.NotFound {

@@ -80,6 +80,9 @@ func (f fixture) importObjects(t *testing.T) {
 	}
 	contains(t, send(ids.Replace(heading+large(90, 100_000))), "transaction_bytes_max")
 	expect(t, stored(), "")
+	_, hollow := admintest.Send(t, f.staff, game.ImportPlayer,
+		&game.ImportPlayerRequest{Export: `{"objects":[{}` + strings.Repeat(",{}", 999) + "]}"})
+	contains(t, hollow.Body, "1000 entries are empty")
 
 	contains(t, send(ids.Replace(`[{"collection":"loot","key":"a","user_id":"$0","value":{"n":9007199254740993},
 		"permission_read":0,"permission_write":0},
