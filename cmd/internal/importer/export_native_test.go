@@ -171,7 +171,7 @@ func TestMoveBackAndForth(t *testing.T) {
 // Rows that the import left out are named, and do not hide a change.
 func TestExportAfterSkippedMisfits(t *testing.T) {
 	t.Parallel()
-	src, n := playerSource(t, 2), importtest.StartNode(t)
+	src, n := playerSource(t, 3), importtest.StartNode(t)
 	src.Exec(`insert into user_edge (source_id, destination_id, state, position) values (p(1), p(2), 9, 1)`)
 	o := importtest.ExportOptions(src, n)
 	o.SkipMisfits = true
@@ -180,7 +180,7 @@ func TestExportAfterSkippedMisfits(t *testing.T) {
 	r := expectRefusal(t, importtest.ExportOptions(src, n), "--skip-misfits")
 	expectOnly(t, r.Misfits, "the import left it out", playerID(1).String())
 	for _, state := range []int{1, 9} {
-		src.Exec(`insert into user_edge (source_id, destination_id, state, position) values (p(2), p(1), $1, 2)`, state)
+		src.Exec(`insert into user_edge (source_id, destination_id, state, position) values (p(1), p(3), $1, 2)`, state)
 		expectRefusal(t, o, "has changed since the last import")
 		src.Exec(`delete from user_edge where position = 2`)
 	}
