@@ -149,11 +149,6 @@ func (c *Client) LinkWith(
 	return err
 }
 
-// Unlink removes an identity from an account. The last identity cannot be removed.
-func (c *Client) Unlink(ctx context.Context, user grid.ID, i Identity) error {
-	return c.change(ctx, KindRemoveIdentity, &body{user: user, identity: i})
-}
-
 // Logout revokes the tokens of one login, or only its refresh tokens if refreshOnly is set. The
 // until argument is the time by which all of these tokens expire, in Unix microseconds. A zero
 // login id revokes all of the user's tokens.
