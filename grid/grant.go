@@ -7,8 +7,8 @@ import "github.com/thronggrid/throng/grid/fault"
 const GrantLevel = 5
 
 // Grant says where a player's credential or connection got its authority. The account decides from
-// it whether the credential has been revoked (account.Account.Accepts). One of Version, Opened and
-// Identity is set.
+// it whether the credential has been revoked (account.Account.Accepts). At least one of Version,
+// Opened and Identity is set, and each one that is set must hold.
 type Grant struct {
 	// Login is the login over the HTTP API that the credential descends from, or zero. It is passed
 	// on from token to session to token, so that a logout reaches all of them.

@@ -30,14 +30,12 @@ func (x *Account) Accepts(g grid.Grant) bool {
 	renews := g.Refresh || g.Opened != 0
 	revokes := func(r revocation) bool { return r.login == g.Login && (renews || !r.refresh) }
 	switch {
-	case x.Banned || slices.ContainsFunc(x.revoked, revokes):
+	case x.Banned, slices.ContainsFunc(x.revoked, revokes),
+		g.Identity != grid.ID{} && !x.has(idHandle(g.Identity)),
+		g.Opened != 0 && g.Opened < int64(x.Version):
 		return false
-	case g.Identity != grid.ID{}:
-		return x.has(idHandle(g.Identity))
-	case g.Opened != 0:
-		return g.Opened >= int64(x.Version)
 	}
-	return g.Version == x.Version
+	return g.Version == x.Version || g.Version == 0 && (g.Opened != 0 || g.Identity != grid.ID{})
 }
 
 // Good is Accepts for a token of the HTTP API. Set refresh for a refresh token.

@@ -104,9 +104,10 @@ func describe(logins []account.Identity) string {
 	return strings.Join(names, ", ")
 }
 
-// issue stores a new code, and returns its e-mail. A rate limit makes it RESOURCE_EXHAUSTED.
+// issue stores a new code, and returns its e-mail. A rate limit makes it RESOURCE_EXHAUSTED. Staff
+// and backends (trusted) have limits of their own, which an intruder cannot use up.
 func (s *service) issue(
-	ctx context.Context, purpose string, x *account.Account, language string,
+	ctx context.Context, purpose string, x *account.Account, language string, trusted bool,
 ) (*grid.Mail, error) {
 	m := &grid.Mail{Purpose: purpose, To: x.Email(), Code: newCode(s.Calls.Random),
 		Minutes: int(CodeLife / time.Minute), User: x.User, Names: x.Names, Language: language}
@@ -122,6 +123,9 @@ func (s *service) issue(
 		m.Language = found.Users[0].Profile.Language
 	}
 	now, life, limits := s.Clock.Micros(), CodeLife.Microseconds(), limitIDs(purpose, x)
+	if trusted {
+		limits = limitIDs("trusted "+purpose, x)
+	}
 	limited := false
 	err := s.Records.Update(ctx, func(tx record.Tx) error {
 		rows, err := tx.GetMany(table, tables.Keys(limits)...)

@@ -11,8 +11,8 @@
 //	I2  A code is stored only as a hash. It works once, for CodeLife, and only while the
 //	    account has the same address and password.
 //	I3  An account or address gets at most MailsMax codes at once, and then one per CodeLife,
-//	    for each purpose. Requests beyond that are dropped. A new code leaves earlier ones
-//	    valid, so a stranger's requests cannot lock the owner out.
+//	    for each purpose, and as many again from staff and backends. Further requests are
+//	    dropped. A new code leaves earlier ones valid, so a stranger cannot lock the owner out.
 //
 // The table recovery_codes holds hashes and expiry times, of codes and of rate limits. It names
 // neither users nor addresses. Requests fail if the node has no grid.Mailer.
@@ -206,12 +206,13 @@ func (s *service) sendReset(_ context.Context, c *grid.Caller, r *SendResetReque
 	if _, err := account.NewIdentity(account.Email, r.Email); err != nil {
 		return Done{}, err
 	}
+	trusted := c.Server && !c.Script
 	return Done{}, s.queue(c, r.Language, func(ctx context.Context) (*grid.Mail, error) {
 		x, err := s.owner(ctx, r.Email)
 		if err != nil || x.Email() == "" {
 			return nil, err
 		}
-		return s.issue(ctx, ForReset, x, r.Language)
+		return s.issue(ctx, ForReset, x, r.Language, trusted)
 	})
 }
 
@@ -224,8 +225,9 @@ func (s *service) sendVerification(
 	} else if x.Email() == "" {
 		return Done{}, fault.New(fault.FailedPrecondition, "The account has no e-mail address.")
 	}
+	trusted := c.Server && !c.Script
 	return Done{}, s.queue(c, r.Language, func(ctx context.Context) (*grid.Mail, error) {
-		return s.issue(ctx, ForVerify, x, r.Language)
+		return s.issue(ctx, ForVerify, x, r.Language, trusted)
 	})
 }
 

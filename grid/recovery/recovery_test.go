@@ -167,6 +167,7 @@ func FuzzRequests(f *testing.F) {
 	slottest.FuzzServed(f, map[grid.Kind]grid.Request{
 		recovery.KindSendReset:        &recovery.SendResetRequest{Email: "player@example.com"},
 		recovery.KindReset:            &recovery.ResetRequest{Email: "player@example.com", Password: "a password"},
+		recovery.KindReclaim:          &recovery.ReclaimRequest{Email: "player@example.com", Password: "a password"},
 		recovery.KindSendVerification: &recovery.SendVerificationRequest{User: slottest.Player()},
 		recovery.KindVerify:           &recovery.VerifyRequest{User: slottest.Player(), Code: "0"},
 	})
@@ -221,4 +222,16 @@ func TestRequestsInFlightCannotUndoAReset(t *testing.T) {
 	slottest.Equal(t, errors.Is(err, grid.ErrRevoked), true)
 	_, err = w.accounts.LoginAlone(ctx, before)
 	slottest.Equal(t, fault.CodeOf(err), fault.Aborted)
+}
+
+func TestAnIntruderCannotUseUpTheCodesOfStaff(t *testing.T) {
+	w := newWorld(t)
+	intruder := slottest.SignUp(t, w.calls, "ann")
+	for range recovery.MailsMax + 2 {
+		_, err := call.Do(t.Context(), w.calls, intruder, recovery.SendReset,
+			&recovery.SendResetRequest{Email: "ann@example.com"})
+		slottest.Must(t, err)
+	}
+	w.send("ann@example.com")
+	slottest.Equal(t, len(w.mails), recovery.MailsMax+1)
 }

@@ -35,7 +35,7 @@ func (r *OpenRequest) isRevoked(t *grid.Turn, others int, lost grid.SessionID) b
 		g.Opened = lost.Opened()
 	case r.Spend != grid.ID{}:
 		g.Opened = IssuedIn(&r.Spend).Opened()
-	case g.Opened == 0: // not a token
+	case g.Opened == 0 && g.Version == 0: // not a token
 		return false
 	}
 	return !t.Users.Accepts(r.User, g)

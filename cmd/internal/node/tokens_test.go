@@ -38,11 +38,11 @@ func tokensIn(t *testing.T, dir string) *credential.Tokens {
 func TestTokenKeysAreMadeOnce(t *testing.T) {
 	dir := t.TempDir()
 	user := grid.UserID("custom", "player-0001")
-	issued, err := tokensIn(t, dir).Issue(&grid.Caller{User: user})
+	issued, err := tokensIn(t, dir).Issue(&grid.Caller{User: user}, grid.ID{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got, err := tokensIn(t, dir).Session(issued.Session); err != nil || got != user {
+	if got, err := tokensIn(t, dir).Session(issued.Session); err != nil || got.User != user {
 		t.Errorf("after a restart the token is of %v, %v", got, err)
 	}
 	info, err := os.Stat(filepath.Join(dir, "token.keys"))
@@ -58,7 +58,7 @@ func TestTokenKeysAreMadeOnce(t *testing.T) {
 func TestTokenKeysRotate(t *testing.T) {
 	dir := t.TempDir()
 	file := filepath.Join(dir, "token.keys")
-	issued, err := tokensIn(t, dir).Issue(&grid.Caller{})
+	issued, err := tokensIn(t, dir).Issue(&grid.Caller{User: grid.ID{1}}, grid.ID{})
 	if err != nil {
 		t.Fatal(err)
 	}

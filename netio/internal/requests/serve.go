@@ -1,8 +1,6 @@
 package requests
 
 import (
-	"context"
-
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/telemetry"
 	"github.com/thronggrid/throng/grid/fault"
@@ -93,11 +91,13 @@ func (l *Loop) control(k *Conn, q *telemetry.Request) {
 		l.Replied(q, fault.OK)
 		k.AnswerEmpty(q.Kind, wire.Reply, q.ID)
 	case wire.KindToken:
-		late, issue := *q, l.TokenIssuer(&k.Client)
-		l.await(k, q, false, func(ctx context.Context) func() {
-			reply, err := issue(ctx)
-			return func() { l.answer(k, &late, reply, err) }
-		})
+		err := l.checkPending(k)
+		if err == nil {
+			err = l.readInWorker(k, *q, l.TokenIssuer(&k.Client))
+		}
+		if err != errLater {
+			l.Fail(&k.Client, q, err)
+		}
 	case wire.KindHello:
 		l.Fail(&k.Client, q, fault.New(fault.FailedPrecondition,
 			"hello was already sent: open another connection to change user"))

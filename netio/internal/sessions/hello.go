@@ -160,6 +160,8 @@ func (l *Loop) TokenIssuer(k *Client) func(context.Context) (reply []byte, _ err
 			return nil, fault.New(fault.Unimplemented,
 				"this server does not issue tokens: use the original credential")
 		}
+		ctx, cancel := context.WithTimeout(ctx, accountTimeout)
+		defer cancel()
 		t, err := s.options.Tokens.Issue(&c, g.Login)
 		if err == nil {
 			_, err = s.accounts.Authorize(ctx, c.User, g)

@@ -82,7 +82,7 @@ func (l *Loop) openElsewhere(k *Client, user grid.ID) {
 }
 
 const (
-	// accountTimeout is how long it may take to make an account.
+	// accountTimeout is how long it may take to create or check an account.
 	accountTimeout = 10 * time.Second
 	// accountsAtOnce limits concurrent logins that create an account or run a script hook. Each
 	// hook and shard has a much lower limit of its own, so a slow one cannot block other logins.

@@ -87,7 +87,7 @@ var credentials = slices.Concat(
 		}),
 		login("Email", password, func(p *player) object { return object{"email": p.email(), "password": p.name} }),
 		// This one is last, because using it revokes the others.
-		{"a reset code", password, "", func(p *player) func() bool {
+		{"a reset code", password, "recovery.reset recovery.reclaim", func(p *player) func() bool {
 			r := recovery.ResetRequest{Email: p.email(), Code: p.code(), Password: "the intruder's"}
 			return func() bool {
 				return p.backend().RecoveryReset(p.Context(), r) == nil &&

@@ -13,7 +13,9 @@ import (
 
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/cmd/internal/e2e/admintest"
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/recovery"
 	"github.com/thronggrid/throng/netio/admin/game"
@@ -135,13 +137,13 @@ func TestRevocation(t *testing.T) {
 	}
 }
 
-// TestEveryCredentialIsListed finds the ways to authenticate: the providers of hello, the HTTP API's logins, and the
-// methods of package credential that verify a text.
+// TestEveryCredentialIsListed finds the ways to authenticate: the providers of hello, the HTTP API's logins, the
+// operations that need no login, and the methods of package credential that verify a text.
 func TestEveryCredentialIsListed(t *testing.T) {
 	var kinds []string
 	for dir, pattern := range map[string]string{
 		"wire":       `(Provider)(\w+) += "`,
-		"credential": `func \(\w+ \*?([A-Z]\w*)\) ([A-Z]\w*)\(\w+ string\) \(`,
+		"credential": `func \(\w+ \*?([A-Z]\w*)\) ([A-Z]\w*)\([^)]* string\b[^)]*\) \(`,
 	} {
 		files, _ := filepath.Glob(filepath.Join(program.Root(t), "netio", dir, "*.go"))
 		for _, file := range files {
@@ -157,7 +159,12 @@ func TestEveryCredentialIsListed(t *testing.T) {
 			kinds = append(kinds, m.Name)
 		}
 	}
-	listed := []string{"Provider.Server", "Matches.Match"} // these do not identify a player
+	for _, op := range slot.Ops(new(grid.Services)) {
+		if op.Expose&grid.Guest != 0 {
+			kinds = append(kinds, op.Name)
+		}
+	}
+	listed := []string{"Provider.Server", "Matches.Match", "recovery.send_reset"} // these identify no player
 	for _, c := range credentials {
 		listed = append(listed, strings.Fields(c.covers)...)
 	}
