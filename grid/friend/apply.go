@@ -26,7 +26,8 @@ type requester struct {
 // apply changes the relationship between two users and sends the resulting notifications.
 func apply(tx *outbox.Tx, by requester, other grid.ID, do change) error {
 	mine, theirs, err := load(tx, by.user, other)
-	if err = cmp.Or(err, changeMarks(tx, by.user, other, do)); err != nil || by.absent[other] {
+	absent := by.absent[other]
+	if err = cmp.Or(err, changeMarks(tx, by.user, other, absent, do)); err != nil || absent {
 		return err
 	}
 	wasMine, wasTheirs := mine.state, theirs.state

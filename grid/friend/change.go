@@ -93,7 +93,7 @@ func (s changer) change(
 		others = append(others, x.User)
 	}
 	by := requester{user: user, name: c.Username, metadata: r.Metadata, provider: r.Provider}
-	if to, _, _ := do(Friend, Friend); to == Blocked { // a deleted friend may be restored
+	if to, _, _ := do(Friend, Friend); to == Blocked { // a deleted player may be restored
 		by.absent = map[grid.ID]bool{}
 		for _, id := range r.Users {
 			if !slices.Contains(others, id) {

@@ -29,15 +29,16 @@ func loadMark(r record.Reader, user, other grid.ID) (mine, theirs State, err err
 	return State(m.State >> 8), State(m.State), err
 }
 
-// changeMarks applies a user's change to a relationship that a deletion has ended.
-func changeMarks(tx record.Tx, user, other grid.ID, do change) error {
+// changeMarks applies a user's change to a relationship that a deletion has ended. If absent is
+// set, the other player has no account, and even a stranger's block is remembered.
+func changeMarks(tx record.Tx, user, other grid.ID, absent bool, do change) error {
 	mine, theirs, err := loadMark(tx, user, other)
 	if mine != unrelated {
 		mine, theirs, _ = do(mine, theirs)
 		err = putMark(tx, user, other, mine, theirs)
 	}
 	theirs, mine, unread := loadMark(tx, other, user)
-	if err != nil || mine == unrelated {
+	if err != nil || unread != nil || mine == unrelated && !absent {
 		return cmp.Or(err, unread)
 	}
 	mine, theirs, _ = do(mine, theirs)

@@ -156,9 +156,6 @@ func Write(ctx context.Context, s *grid.Services, user grid.ID) error {
 	old, err := Load(ctx, s.Records, user)
 	// A deletion that is under way has already removed the scores.
 	underWay := old.Created == t.Created && t.expires-old.expires < 10*time.Minute.Microseconds()
-	if underWay {
-		t.scores = old.scores
-	}
 	for q, more := (walk.Request{User: user}), !underWay; more && err == nil; {
 		var page leaderboard.OwnedReply
 		page, err = call.Do(ctx, s.Calls, grid.Caller{Server: true}, leaderboard.Owned, &q)
@@ -172,6 +169,9 @@ func Write(ctx context.Context, s *grid.Services, user grid.ID) error {
 	}
 	if err != nil {
 		return err
+	}
+	if old.Created == t.Created && len(t.scores) == 0 {
+		t.scores = old.scores
 	}
 	return Edit(ctx, s.Records, user, func(stored *Tombstone) { *stored = t })
 }

@@ -27,7 +27,7 @@ func Observe(c *route.Call, e *audit.Entry, in *pack.Cursor) {
 	ids := e.IDs()
 	first := cmp.Or(ids...)
 	switch e.Action {
-	case "recovery.send_reset", "recovery.reset":
+	case "recovery.send_reset", "recovery.reset", "recovery.reclaim":
 		c.Unchanged(!addOwner(c, "user_id", account.Email, string(in.String())))
 	case "account.move_login":
 		in.Skip()

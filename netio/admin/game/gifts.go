@@ -58,6 +58,8 @@ type GiftPreview struct {
 	Unknown    int    `json:"unknown"`    // rows that name no account
 	// UnknownRows describes the first of those rows, such as `line 7: "ann"`.
 	UnknownRows []string `json:"unknown_rows"`
+	// Repeated is set if the same gift had been sent before, so that nobody gets it again.
+	Repeated bool `json:"repeated,omitempty"`
 }
 
 // Limit implements route.Limited.
@@ -88,6 +90,7 @@ func sendGift(c *route.Call, q *GiftRequest) (GiftPreview, error) {
 		c.Concerns(users...)
 		if err = c.BeginChange(); err == nil {
 			err = q.send(c, users, false)
+			p.Repeated = c.IsUnchanged()
 		}
 	}
 	return p, err

@@ -1,7 +1,9 @@
 package game
 
 import (
+	"bytes"
 	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -12,17 +14,17 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/walk"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/friend"
 	"github.com/thronggrid/throng/grid/gift"
-	"github.com/thronggrid/throng/grid/group"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/profile"
 	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/script/backend"
 	"github.com/thronggrid/throng/grid/storage"
 	"github.com/thronggrid/throng/grid/tombstone"
+	"github.com/thronggrid/throng/grid/wallet"
 	"github.com/thronggrid/throng/netio/admin/game/export"
 	"github.com/thronggrid/throng/netio/admin/route"
 )
@@ -54,8 +56,6 @@ type exported struct {
 		Score, Subscore int64
 	} `json:"records"`
 	Friends, Groups []exportedRelation
-
-	Ledger, Notifications, Messages, Matches, Purchases, Subscriptions, Report []struct{}
 }
 
 type exportedRelation struct {
@@ -71,6 +71,7 @@ type restorer struct {
 	ImportedPlayer
 	user    grid.ID
 	preview bool
+	lost    []string // describes the export's lists that no step restores
 
 	current *account.Account
 	stone   tombstone.Tombstone
@@ -84,7 +85,14 @@ var (
 	errPreview  = errors.New("roll back the preview")
 )
 
+const importTimeout = time.Minute
+
 func importPlayer(c *route.Call, q *ImportPlayerRequest) (ImportedPlayer, error) {
+	// Finish even if the client leaves, so that no account stays half restored.
+	request := c.Context
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(request), importTimeout)
+	defer func() { cancel(); c.Context = request }()
+	c.Context = ctx
 	return (&restorer{Call: c}).run(q)
 }
 
@@ -94,13 +102,8 @@ func previewImport(c *route.Call, q *ImportPlayerRequest) (ImportedPlayer, error
 
 func (r *restorer) run(q *ImportPlayerRequest) (none ImportedPlayer, err error) {
 	file := []byte(strings.TrimPrefix(q.Export, "\ufeff"))
-	// Millions of empty entries would take far more memory than the file, so count them first.
-	const entryBytesMin = 24
-	var n struct{ Objects, Records, Friends, Groups, Identities []struct{} }
-	_ = json.Unmarshal(file, &n) // the next call reports errors
-	entries := len(n.Objects) + len(n.Records) + len(n.Friends) + len(n.Groups) + len(n.Identities)
-	if entries > len(file)/entryBytesMin {
-		return none, invalid("the file is not an export: most of its %d entries are empty", entries)
+	if err = r.survey(file); err != nil {
+		return none, err
 	} else if err = json.Unmarshal(file, &r.exported); err != nil {
 		return none, invalid("the file is not a complete export: %v", err)
 	}
@@ -130,6 +133,36 @@ func (r *restorer) run(q *ImportPlayerRequest) (none ImportedPlayer, err error) 
 	r.Detail("changes", len(r.Changes))
 	r.Unchanged(r.preview || len(r.Changes) == 0)
 	return r.ImportedPlayer, err
+}
+
+// survey counts a file's entries before they are decoded, because millions of tiny ones would take
+// far more memory than the file. It leaves errors of syntax to the decoding.
+func (r *restorer) survey(file []byte) error {
+	const entryBytesMin = 24
+	restored := []string{"identities", "objects", "records", "friends", "groups"}
+	currenciesMax := wallet.CurrenciesMax
+	if c, is := r.Calls.(*call.Client); is {
+		currenciesMax = cmp.Or(c.StateLimits().Of(grid.CurrenciesBound), currenciesMax)
+	}
+	in, entries, currencies := json.NewDecoder(bytes.NewReader(file)), 0, 0
+	for _, err := in.Token(); err == nil && in.More(); {
+		key, _ := in.Token()
+		var value json.RawMessage
+		var list []struct{}
+		name, _ := key.(string)
+		if err = in.Decode(&value); strings.EqualFold(name, "wallet") {
+			currencies += bytes.Count(value, []byte(","))
+		}
+		_ = json.Unmarshal(value, &list)
+		if entries += len(list); entries > len(file)/entryBytesMin {
+			return invalid("the file is not an export: most of its %d entries are empty", entries)
+		} else if currencies >= currenciesMax {
+			return grid.CurrenciesBound.Exceeded(fault.InvalidArgument, currencies+1, currenciesMax)
+		} else if len(list) > 0 && !slices.Contains(restored, name) {
+			r.lost = append(r.lost, fmt.Sprintf("the %.64s (%d in the export)", name, len(list)))
+		}
+	}
+	return nil
 }
 
 func (r *restorer) changed(format string, args ...any) {
@@ -189,8 +222,10 @@ func (r *restorer) restore(
 	} else if obstacle != nil {
 		return r.skip(what, obstacle)
 	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(r), 2*importTimeout)
+	defer cancel()
 	set := func(to bool) (had bool, err error) {
-		err = tombstone.Edit(r, r.Records, r.user, func(t *tombstone.Tombstone) {
+		err = tombstone.Edit(ctx, r.Records, r.user, func(t *tombstone.Tombstone) {
 			had = t.Has(f)
 			t.Set(f, to)
 		})
@@ -247,7 +282,8 @@ func (r *restorer) data() error {
 		}
 	}
 	if r.Recreated || was == nil || *was != *p {
-		r.changed("set the profile to %+v", *p)
+		text, _ := json.Marshal(p) // cannot fail
+		r.changed("set the profile to %s", text)
 	}
 	delta := b.Wallets[0].Amounts
 	for _, currency := range slices.Sorted(maps.Keys(delta)) {
@@ -303,78 +339,6 @@ func (r *restorer) scores() (err error) {
 	return err
 }
 
-// relations restores the export's friends or groups, and the blocks or bans that it lacks. The
-// function returns the resulting state, in the export's words, and a description of its change.
-func (r *restorer) relations(
-	kind, noun string, listed []exportedRelation,
-	restore func(grid.ID, exportedRelation) (is, change string, _ error),
-) error {
-	others, err := tombstone.Others(r, r.Records, r.user, kind)
-	for _, id := range others {
-		listed = append(listed, exportedRelation{User: route.ID(id)})
-	}
-	seen := map[grid.ID]bool{{}: true, r.user: kind == tombstone.Friend}
-	for _, x := range listed {
-		id := grid.ID(cmp.Or(x.User, x.Group))
-		if seen[id] || err != nil {
-			continue
-		}
-		seen[id] = true
-		what := strings.TrimSuffix(fmt.Sprintf("%s %v %q", noun, id, x.Name), ` ""`)
-		is, change, refusal := restore(id, x)
-		if refusal == nil && change != "" {
-			r.changed("restore %s: %s", what, change)
-		}
-		switch {
-		case refusal != nil || is == x.State || x.State == "":
-		case slices.Contains([]string{"friend", "blocked", "member", "banned"}, x.State):
-			refusal = r.outdated()
-		default:
-			refusal = invalid("ranks and open requests are never restored")
-		}
-		err = r.skip(fmt.Sprintf("%s (%s)", what, cmp.Or(x.State, "a block or ban")), refusal)
-	}
-	return err
-}
-
-func (r *restorer) friends() error {
-	return r.relations(tombstone.Friend, "the player", r.Friends,
-		func(other grid.ID, x exportedRelation) (is, change string, _ error) {
-			missing := accounts(r.Call).Check(r, other)
-			if missing != nil && fault.CodeOf(missing) != fault.NotFound {
-				return "", "", missing
-			} else if x.Metadata != nil && !grid.IsObject(x.Metadata) {
-				x.Metadata = nil
-			}
-			q := friend.Restoration{User: r.user, Other: other, Metadata: string(x.Metadata),
-				Block: r.unknown && r.Recreated && x.State == "blocked", Deleted: missing != nil}
-			var state friend.State
-			err := r.update(func(tx record.Tx, now int64) (err error) {
-				state, change, err = q.Apply(tx, now)
-				return err
-			})
-			return export.FriendStates[state], change, cmp.Or(err, missing)
-		})
-}
-
-func (r *restorer) groups() error {
-	return r.relations(tombstone.Group, "the group", r.Groups,
-		func(id grid.ID, x exportedRelation) (_, change string, _ error) {
-			var unmarked, was, is group.State
-			if r.unknown && r.Recreated && x.State == "banned" {
-				unmarked = group.Banned
-			}
-			err := r.update(func(tx record.Tx, now int64) (err error) {
-				was, is, err = group.Restore(tx, now, id, r.user, unmarked)
-				return err
-			})
-			if is != was {
-				change = export.Ranks[is]
-			}
-			return export.Ranks[is], change, err
-		})
-}
-
 func (r *restorer) gifts() error {
 	var restored bool
 	err := r.update(func(tx record.Tx, _ int64) (err error) {
@@ -391,13 +355,14 @@ func (r *restorer) gifts() error {
 
 // finish names the lists that a deletion loses for good.
 func (r *restorer) finish() error {
-	lists := map[string][]struct{}{"ledger": r.Ledger, "notifications": r.Notifications,
-		"messages": r.Messages, "matches": r.Matches, "purchases": r.Purchases,
-		"subscriptions": r.Subscriptions, "reports": r.Report}
-	for _, name := range slices.Sorted(maps.Keys(lists)) {
-		if n := len(lists[name]); n > 0 && r.Recreated {
-			r.skipped("the %s (%d in the export): never restored", name, n)
+	if r.Recreated {
+		for _, list := range r.lost {
+			r.skipped("%s: never restored", list)
 		}
+	}
+	if r.Recreated && len(r.current.Identities) == 0 { // keep the tombstone for the right export
+		r.skipped("the account has no login: import a newer export, or add a login")
+		return nil
 	}
 	return r.do(func() error {
 		return tombstone.Edit(r, r.Records, r.user, func(t *tombstone.Tombstone) {

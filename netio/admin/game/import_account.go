@@ -197,7 +197,10 @@ func (r *restorer) logins() (err error) {
 		err = r.restore(fmt.Sprintf("login %d (%.16s)", n+1, i.Provider),
 			tombstone.Text(i.Provider, i.ID), obstacle,
 			func() error { return accounts(r.Call).Link(r, r.user, i, nil) })
-		if len(r.Changes) > before && i.Provider == account.Email {
+		if len(r.Changes) == before {
+			continue
+		}
+		if r.current.Identities = append(r.current.Identities, i); i.Provider == account.Email {
 			err = r.address(i)
 		}
 	}

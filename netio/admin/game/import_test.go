@@ -1,6 +1,7 @@
 package game
 
 import (
+	"context"
 	"strings"
 	"testing"
 	"time"
@@ -21,8 +22,9 @@ func TestImportWithoutTombstone(t *testing.T) {
 		shards := slottest.New()
 		shards.SetLevel(level)
 		c := &route.Call{Context: t.Context(), Env: route.Env{Level: shards.Level}}
-		c.Actor.Scopes = []route.Scope{route.PlayersWrite, route.WalletsWrite, route.StorageWrite,
-			route.BoardsWrite, route.SocialWrite}
+		for _, g := range route.Grants {
+			c.Actor.Scopes = append(c.Actor.Scopes, g.Scope)
+		}
 		calls := shards.Client(func(s *grid.Services) { c.Records = s.Records })
 		c.Calls = calls
 		ann, bob := slottest.SignUp(t, calls, "ann").User, slottest.SignUp(t, calls, "bob").User
@@ -40,7 +42,10 @@ func TestImportWithoutTombstone(t *testing.T) {
 		slottest.Must(t, errorOf(route.Do(c, account.Delete, &account.DeleteRequest{User: ann})))
 		slottest.Must(t, slot.Expire(c, c.Records, time.Now().Add(age).UnixMicro()))
 		for _, trust := range []bool{false, true} {
-			slottest.Must(t, errorOf(importPlayer(c, &ImportPlayerRequest{Export: file, Trust: trust})))
+			left, cancel := context.WithCancel(c) // the client has gone
+			cancel()
+			call := &route.Call{Context: left, Env: c.Env, Actor: c.Actor}
+			slottest.Must(t, errorOf(importPlayer(call, &ImportPlayerRequest{Export: file, Trust: trust})))
 			now := exported()
 			for part, want := range map[string]bool{`"ann"`: trust, `"provider"`: trust, `"banned":true`: true,
 				bob.String(): false} {

@@ -106,6 +106,9 @@ func (c *Call) Watch(read func() (any, error)) {
 	}
 }
 
+// IsUnchanged reports whether the request is known to have changed nothing so far.
+func (c *Call) IsUnchanged() bool { return c.unchanged != nil && c.unchanged() }
+
 // Refuse marks the request as refused for the audit log, and returns err, which may be nil.
 func (c *Call) Refuse(err error) error {
 	c.refused = true
@@ -147,7 +150,7 @@ func (c *Call) Finish(err error) {
 		if f.Unknown {
 			result = audit.Unknown
 		}
-	} else if c.unchanged != nil && c.unchanged() {
+	} else if c.IsUnchanged() {
 		c.entry.Details = strings.TrimSpace(NoChange + " " + c.entry.Details)
 	}
 	if c.refused {

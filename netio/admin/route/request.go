@@ -83,6 +83,8 @@ func decodeBody(body io.Reader, q any) error {
 		return invalid("the body is not valid JSON")
 	} else if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
 		return invalid("%.64s cannot be a JSON %.32s", cmp.Or(wrong.Field, "the body"), wrong.Value)
+	} else if err != nil && strings.Contains(err.Error(), ",string struct tag") { // has no type
+		return invalid(`a 64-bit number must be a JSON string of digits, such as "5"`)
 	} else if err != nil && err != io.EOF { // the body may be empty
 		return invalid("invalid request: %.200s", strings.TrimPrefix(err.Error(), "json: "))
 	}

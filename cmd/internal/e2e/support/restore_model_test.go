@@ -88,7 +88,7 @@ type restoreModel struct {
 func TestRestoreModel(t *testing.T) {
 	t.Parallel()
 	n := admintest.Start(t)
-	for seed := range uint64(2) {
+	for seed := range uint64(4) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { fixture{Node: n, staff: n.Token}.restoreModel(t, seed) })
 	}
 }
@@ -167,7 +167,7 @@ func (m *restoreModel) changeRelation(p, other *modelPlayer) {
 	mine, theirs, friends := other.id.String(), p.id.String(), ""
 	blocked := p.decided["blocked "+mine]+other.decided["blocked "+theirs] != ""
 	switch n := m.IntN(5); {
-	case n == 0 && (!other.deleted || blocked || p.decided["friend "+mine] != ""):
+	case n == 0:
 		send("friend.block", p, other)
 		p.decide("blocked "+mine, "true")
 	case n == 1 || blocked || other.deleted:

@@ -3,6 +3,7 @@ package support_test
 import (
 	"fmt"
 	"regexp"
+	"strings"
 	"sync"
 	"testing"
 
@@ -11,6 +12,8 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/e2e/admintest"
 	"github.com/thronggrid/throng/durable/recordtest/postgres"
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/wallet"
 	"github.com/thronggrid/throng/netio/admin/game"
 	"github.com/thronggrid/throng/netio/admin/route"
 )
@@ -36,6 +39,7 @@ func (f fixture) restores(t *testing.T) {
 	t.Run("stored bytes", f.restoreBytes)
 	t.Run("gifts", f.restoreGifts)
 	t.Run("at once", f.restoreAtOnce)
+	t.Run("the wrong export first", f.restoreWrongExport)
 	t.Run("from another server", f.restoreForeign)
 }
 
@@ -123,4 +127,18 @@ func (f fixture) restoreForeign(t *testing.T) {
 	contains(t, fmt.Sprint(f.importFile(t, game.ImportPlayerRequest{Export: file}).Skipped), other.id.String())
 	f.deleteAndImport(t, user, file)
 	contains(t, f.export(t, user), verified, `"ban_reason":"fraud"`, "far@example.com", "!"+other.id.String())
+}
+
+func (f fixture) restoreWrongExport(t *testing.T) {
+	p := f.player(t, "mover")
+	f.backend(t, "wallet.update", `{"changes":[{"user":%q,"amounts":{"gems":5}}]}`, p.id)
+	older := f.export(t, p.id)
+	program.Must(t, p.Link(t.Context(), p.User(), account.Identity{Provider: "custom", ID: "a-later-id"}, ""))
+	newer := f.export(t, p.id)
+	admintest.Must(t, f.staff, game.LogOutPlayer, &game.PlayerRequest{User: p.id}) // or the name stays reserved
+	contains(t, f.deleteAndImport(t, p.id, older), "has no login", "the ledger (1 in the export): never restored")
+	admintest.Expect(t, 400, f.staff, game.PreviewImport, &game.ImportPlayerRequest{
+		Export: strings.Replace(newer, `"gems":5`, strings.Repeat(`"a":1,`, wallet.CurrenciesMax)+`"b":1`, 1)})
+	contains(t, fmt.Sprint(f.importFile(t, game.ImportPlayerRequest{Export: newer})), "!has no login")
+	contains(t, f.export(t, p.id), "a-later-id")
 }

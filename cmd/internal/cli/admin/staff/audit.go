@@ -20,7 +20,8 @@ import (
 
 const auditHelp = `Search the audit log, newest entries first. It records changes, exports and
 refusals through the console, the admin commands and named API keys. An entry
-must contain all the given words, such as a user id or part of an action's name.`
+must contain all the given words, such as a user id or part of an action's name.
+To find every action on a player, give the user id: some entries have no name.`
 
 const auditExample = `  throng admin audit
   throng admin audit ban --actor staff:ann --since 24h

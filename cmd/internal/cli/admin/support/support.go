@@ -146,6 +146,8 @@ func printGift(w io.Writer, p game.GiftPreview, dryRun bool) {
 	verb := "sent"
 	if dryRun {
 		verb = "would be sent"
+	} else if p.Repeated {
+		verb = "nothing changed: it was already sent"
 	}
 	fmt.Fprintf(w, "%s to %s\n", verb, cli.Plural(p.Players, "player"))
 	if p.Column != "" {

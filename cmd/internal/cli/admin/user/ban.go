@@ -13,9 +13,8 @@ import (
 )
 
 const banHelp = `Ban a player. This closes the player's connections on all nodes and revokes all
-tokens, except session tokens of the binary protocol, which last until they expire
-(session_token_life). Scores, messages and objects stay. 'throng admin user unban'
-lets the player log in again.
+tokens. Scores, messages and objects stay. 'throng admin user unban' lets the
+player log in again.
 
 The ban is permanent unless you set --expires-in. It replaces an earlier ban, but
 a longer one only with --shorten.`
@@ -56,6 +55,8 @@ func newUnban() *cobra.Command {
 		_, err := adminclient.Send(cmd.Context(), &o.Client, game.UnbanPlayer, playerRequest(who))
 		if err != nil {
 			return err
+		} else if !who.Banned {
+			return o.changed(cmd, who, "was not banned")
 		}
 		who.Banned, who.BanReason, who.BanUntil = false, "", 0
 		return o.changed(cmd, who, "may log in again")

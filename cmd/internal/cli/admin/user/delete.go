@@ -17,9 +17,9 @@ time of each message remain. With many millions of messages the command may
 time out, and the deletion then continues in the background.
 
 The command asks for confirmation; use --yes in scripts. A deleted player can
-only be restored from a backup, and logging in with the same id creates a new
-account. Given a user id without an account, the command deletes any remaining
-data.`
+only be restored from an export or a backup, and logging in with the same id
+creates a new account. Given a user id without an account, the command deletes
+any remaining data.`
 
 func newDelete() *cobra.Command {
 	o := command{leftovers: true}
