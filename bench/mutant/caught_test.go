@@ -20,6 +20,8 @@ type catch struct{ bug, dir, test, finding string }
 
 var catches = []catch{
 	{"ackearly", sim, "TestSim", `is Illegal|acknowledged twice|a move is lost|went back behind a checkpoint`},
+	{"applyunsynced", sim, "TestPowerFailsBetweenSendAndSync", `score was acknowledged`},
+	{"commitunsynced", sim, "TestPowerFailsBetweenSendAndSync", `has committed a minority's score`},
 	{"leaseforever", sim, "TestAnswersThatComeLate", `by a lease that is over`},
 	{"leaseanswer", sim, "TestAnswersThatComeLate", `by a lease that is over`},
 	{"nobarrier", sim, "TestANewLeaderHasAll", `answers without the score`},

@@ -117,7 +117,7 @@ func (g *Group) confirm() error {
 		return errNotServing
 	}
 	now := g.host.clock.Micros()
-	index := g.raft.Load().CommitIndex()
+	index := g.commitIndex()
 	if !g.lease.sole() {
 		if g.host.db.Stalled() > diskStallMax {
 			return errLeaseOver // a leader with a stalled disk sends no heartbeats

@@ -71,7 +71,7 @@ func readDropped(log *wal.Log) (logEnd, error) {
 func (g *Group) end() logEnd {
 	last := g.raft.Load().LastIndex()
 	var l raft.Log
-	if g.log.GetLog(last, &l) == nil {
+	if g.entry(last, &l) == nil {
 		return logEnd{l.Term, last}
 	}
 	if all, err := g.snapshots.List(); err == nil && len(all) > 0 {

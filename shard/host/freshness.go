@@ -90,7 +90,7 @@ func (g *Group) newest() uint64 {
 	if r == nil {
 		return 0
 	}
-	index := g.raft.Load().CommitIndex()
+	index := g.commitIndex()
 	if !g.lease.holds(r.term) || !g.leads(r) {
 		return 0
 	}
@@ -113,7 +113,7 @@ func (g *Group) hasApplied(index uint64) bool { return g.unapplied(index) == 0 }
 func (g *Group) unapplied(index uint64) uint64 {
 	for i := index; i > g.fsm.applied(); i-- {
 		var l raft.Log
-		err := g.log.GetLog(i, &l)
+		err := g.entry(i, &l)
 		if errors.Is(err, raft.ErrLogNotFound) && i <= g.raft.Load().AppliedIndex() {
 			return 0
 		}

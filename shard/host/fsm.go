@@ -3,6 +3,7 @@ package host
 import (
 	"fmt"
 	"io"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -64,6 +65,19 @@ func newFSM(g *Group) *fsm {
 
 // ApplyBatch applies committed entries.
 func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
+	last := logs[len(logs)-1].Index
+	synced := f.g.unsynced.limit(last)
+	// The synced entries must not wait, because reads depend on them even if the disk hangs.
+	n := max(0, slices.IndexFunc(logs, func(l *raft.Log) bool { return l.Index > synced }))
+	if n > 0 {
+		f.applyAll(logs[:n])
+	}
+	f.g.unsynced.await(last) // a failure is fatal, so applyAll skips the entries
+	f.applyAll(logs[n:])
+	return make([]any, len(logs))
+}
+
+func (f *fsm) applyAll(logs []*raft.Log) {
 	f.took = f.g.host.clock.Micros()
 	for _, l := range logs {
 		switch {
@@ -80,7 +94,6 @@ func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 	if f.sinceSnapshot.Load() > f.logBytesMax() {
 		f.askSnapshot()
 	}
-	return make([]any, len(logs))
 }
 
 // logBytesMax returns the log growth, in bytes, that triggers a snapshot.
@@ -207,6 +220,9 @@ func (f *fsm) close() {
 
 // Snapshot quickly clones the state. The clone is written to disk while new entries are applied.
 func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
+	if f.g.host.dead.Load() { // Raft counts entries as applied that the state does not have
+		return nil, errDead
+	}
 	f.sinceSnapshot.Store(0)
 	return &frozen{g: f.g, write: f.g.state.Snapshot()}, nil
 }

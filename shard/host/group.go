@@ -19,11 +19,12 @@ import (
 
 // Group is this node's replica of one Raft group: a shard or the meta group.
 type Group struct {
-	host    *Host
-	number  int
-	state   Machine        // the replicated state machine
-	machine *shard.Machine // same value as the state field, but nil for the meta group
-	log     *wal.Log
+	host     *Host
+	number   int
+	state    Machine        // the replicated state machine
+	machine  *shard.Machine // same value as the state field, but nil for the meta group
+	log      *wal.Log
+	unsynced unsynced
 	// snapshots is Raft's snapshot store.
 	snapshots *snapshot.Store
 	lease     *lease

@@ -111,8 +111,8 @@ func (g *Group) start(snapshots raft.SnapshotStore, founders []uint32) error {
 		conf.HeartbeatTimeout, conf.ElectionTimeout = never, never
 	}
 	g.trans = newTransport(h.innerTransport(g.number), g.lease, h.db.Stalled,
-		h.options.HeartbeatTimeout, dropped, g.log, &h.dead)
-	g.trans.leaving, g.trans.beat = g.stop, &h.beat
+		h.options.HeartbeatTimeout, dropped, log, &h.dead)
+	g.trans.leaving, g.trans.beat, g.trans.unsynced = g.stop, &h.beat, &g.unsynced
 	g.trans.leads = func(term uint64) bool { return g.leads(&leadership{term}) }
 	g.trans.applied = func() uint64 {
 		if r := g.raft.Load(); r != nil {

@@ -44,7 +44,7 @@ func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest,
 	if chans.Closed(p.broken) {
 		return nil, raft.ErrPipelineShutdown
 	}
-	at, err := p.t.sending(args.Term)
+	at, err := p.t.sending(args)
 	if err != nil {
 		return nil, err
 	}

@@ -162,7 +162,7 @@ func (p *gated) hasAll(args *raft.AppendEntriesRequest) bool {
 
 func (p *gated) send(args *raft.AppendEntriesRequest,
 	resp *raft.AppendEntriesResponse) (_ raft.AppendFuture, err error) {
-	if p.sent, err = p.t.sending(args.Term); err != nil {
+	if p.sent, err = p.t.sending(args); err != nil {
 		return nil, err
 	}
 	p.commit = args.LeaderCommitIndex

@@ -22,7 +22,7 @@ var (
 
 // GetLog reads an entry. After a fatal error it returns a no-op instead of failing.
 func (l raftLog) GetLog(index uint64, e *raft.Log) error {
-	err := l.Log.GetLog(index, e)
+	err := l.g.entry(index, e)
 	if err != nil && l.g.host.dead.Load() {
 		*e = raft.Log{Index: index, Type: raft.LogNoop}
 		return nil
@@ -42,9 +42,14 @@ func (l raftLog) note(e *raft.Log) {
 // StoreLog stores an entry.
 func (l raftLog) StoreLog(e *raft.Log) error { return l.StoreLogs([]*raft.Log{e}) }
 
-// StoreLogs stores entries.
+// StoreLogs stores entries. On a leader they may not be durable yet; see unsynced.go.
 func (l raftLog) StoreLogs(all []*raft.Log) error {
-	if err := l.Log.StoreLogs(all); err != nil {
+	if !l.g.unsynced.awaitAll() {
+		return errDead
+	}
+	if l.g.syncsInBackground(all) {
+		l.g.startSync(all)
+	} else if err := l.Log.StoreLogs(all); err != nil {
 		return err
 	}
 	for _, e := range all {
@@ -59,6 +64,7 @@ func (l raftLog) StoreLogs(all []*raft.Log) error {
 // DeleteRange deletes compacted or conflicting entries. If that removes the latest configuration,
 // Raft falls back to the last committed one.
 func (l raftLog) DeleteRange(from, to uint64) error {
+	l.g.unsynced.awaitAll()
 	last, err := l.LastIndex()
 	if err == nil {
 		err = l.Log.DeleteRange(from, to)
@@ -71,6 +77,7 @@ func (l raftLog) DeleteRange(from, to uint64) error {
 
 // SetUint64 stores a number. After a fatal error it ignores failures.
 func (l raftLog) SetUint64(key []byte, v uint64) error {
+	l.g.unsynced.awaitAll()
 	err := l.Log.SetUint64(key, v)
 	if err != nil && l.g.host.dead.Load() {
 		return nil

@@ -46,6 +46,7 @@ type transport struct {
 	// leaderCommit is the first commit index received from a leader, or 0 if there was none yet.
 	leaderCommit atomic.Uint64
 	log          logBounds
+	unsynced     *unsynced
 	// applied, if set, returns the last index that Raft has applied.
 	applied func() uint64
 
@@ -70,7 +71,8 @@ func newTransport(
 	dropped logEnd, log logBounds, dead *atomic.Bool,
 ) *transport {
 	t := &transport{Transport: inner, lease: l, clock: l.clock, stalled: stalled,
-		dropped: dropped, log: log, dead: dead, timeout: timeout, stop: make(chan struct{})}
+		dropped: dropped, log: log, dead: dead, timeout: timeout, stop: make(chan struct{}),
+		unsynced: new(unsynced)}
 	if timeout > 0 { // use a timer, which wall clock changes do not affect
 		t.quiet.Store(true)
 		t.clock.AfterFunc(timeout, func() { t.quiet.Store(false) })
@@ -203,7 +205,7 @@ func (t *transport) AppendEntries(id raft.ServerID, target raft.ServerAddress,
 		t.quiescence.wait(id)
 	}
 	for {
-		sent, err := t.sending(args.Term)
+		sent, err := t.sending(args)
 		if err != nil {
 			return err
 		}
@@ -219,13 +221,16 @@ func (t *transport) AppendEntries(id raft.ServerID, target raft.ServerAddress,
 }
 
 // sending returns the send time (µs) for a request, or an error if this node must not act as leader
-// in the given term.
-func (t *transport) sending(term uint64) (at int64, err error) {
-	if err := t.silent(term); err != nil {
+// in the request's term. It limits the request's commit index to this node's synced entries.
+func (t *transport) sending(args *raft.AppendEntriesRequest) (at int64, err error) {
+	if err := t.silent(args.Term); err != nil {
 		return 0, err
 	}
+	if commit := t.unsynced.limit(args.LeaderCommitIndex); commit != args.LeaderCommitIndex {
+		args.LeaderCommitIndex = commit // a request that is sent again must not be written to
+	}
 	at = t.clock.Micros()
-	t.lease.enter(term)
+	t.lease.enter(args.Term)
 	return at, nil
 }
 
