@@ -116,7 +116,7 @@ func testDriver(t *testing.T, url string) {
 	db.SetMaxOpenConns(1)
 	want := func(want string, got ...any) {
 		t.Helper()
-		if !strings.Contains(fmt.Sprint(got), want) {
+		if !strings.Contains(fmt.Sprintf("%v", got[:]), want) {
 			t.Errorf("got %v, want %s", got, want)
 		}
 	}

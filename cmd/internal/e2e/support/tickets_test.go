@@ -340,6 +340,7 @@ func (f fixture) giftCommands(t *testing.T) {
 	contains(t, get(t, listed.http, "/v2/account"), "!crowns")
 	f.run(t, send+" --skip-unknown", 0, "sent to 1 player")
 	f.Audited(t, audit.OK, "gift.send prize players=1")
+	f.run(t, send+" --skip-unknown", 0, "already sent")
 	contains(t, get(t, listed.http, "/v2/account"), `crowns\": 3`)
 	contains(t, get(t, other.http, "/v2/account"), "!crowns")
 	f.run(t, "gift stop --name prize", 0, "true")

@@ -550,6 +550,7 @@ export interface GiftPreview {
   duplicates: number;
   unknown: number;
   unknown_rows: string[];
+  repeated?: boolean | undefined;
 }
 
 export interface GiftRequest {
