@@ -42,7 +42,7 @@ func userAt(i int) (id grid.ID) {
 // TestFullGroup fills a group to its limits of members, join requests and bans. The group must reject more users, and
 // deleting it must still work.
 func TestFullGroup(t *testing.T) {
-	store, err := stores.New(append([]*record.Table{outbox.Table}, Feature.Tables...)...)
+	store, err := stores.New(append([]*record.Table{outbox.Table, tombstone.Marks}, Feature.Tables...)...)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/importer/importtest"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
@@ -94,7 +95,12 @@ func (c gameClient) as(player int) gameClient {
 func backendCall[Q grid.Request, R any](c gameClient, op grid.Operation[Q, R], q Q) R {
 	c.t.Helper()
 	backend := grid.Caller{User: wire.ServersUser(), Server: true}
-	reply, err := call.Do(c.t.Context(), c.node.Services.Calls, backend, op, q)
+	var reply R
+	var err error
+	program.Eventually(c.t, op.Name+" is served", func() bool { // a new striped board is not ready at once
+		reply, err = call.Do(c.t.Context(), c.node.Services.Calls, backend, op, q)
+		return fault.CodeOf(err) != fault.Unavailable || fault.Of(err).Unknown
+	})
 	program.Must(c.t, err)
 	return reply
 }

@@ -74,7 +74,7 @@ func accounts() []rule {
 		ask: ask(account.Ban, func(s *fixture) *account.BanRequest {
 			return &account.BanRequest{User: s.user}
 		}),
-		sdk: "Unban",
+		sdk: "Unban", idle: true, // the player is not banned
 	}, {
 		what: "shadow-ban a player, or lift the shadow ban", may: backend,
 		ask: ask(account.Shadow, func(s *fixture) *account.ShadowRequest {
