@@ -25,6 +25,9 @@ func takenOver(err error) bool {
 
 // commit sends the buffered writes and commits the transaction.
 func (x *tx) commit() error {
+	if x.appended != nil && x.reads+len(x.kept)+len(x.added) > 0 {
+		return x.refuseAppend()
+	}
 	b, err := x.batch()
 	if err != nil {
 		return err
@@ -46,7 +49,11 @@ func (x *tx) commit() error {
 		}
 	}
 	us.number++
-	x.store.queueCommitRecord(b, us)
+	if x.appended != nil {
+		x.queueAppend(b, us)
+	} else {
+		x.store.queueCommitRecord(b, us)
+	}
 	b.Queue("COMMIT")
 	// Ignore cancellation from here on, because interrupting COMMIT would leave the outcome
 	// unknown.
@@ -54,6 +61,9 @@ func (x *tx) commit() error {
 	defer cancel(nil)
 	began := x.store.options.Clock.Micros()
 	if err = x.exec(ctx, b); err == nil {
+		if x.appended != nil && x.needs.noAppend {
+			return x.refuseAppend()
+		}
 		x.store.pool.observe(began)
 		x.store.trimCommits(us)
 	} else if classify(err) == interrupted {

@@ -29,6 +29,7 @@
 //	View    that preloads all it reads: one, shared by concurrent Views (preload.go)
 //	View    otherwise: one per read, and one to commit if there are several (query.go)
 //	Update  one for a record.Plan (prefetch.go), one per other read, and one to write and commit
+//	Append  one for the whole transaction, if its conditions hold (append.go)
 //	Add     three, because new rows use COPY (copy.go), which halves the database's work
 //
 // If the reply to a COMMIT is lost, the transaction's row in throng_commits decides the outcome

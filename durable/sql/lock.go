@@ -53,7 +53,7 @@ const (
 )
 
 // errRestart restarts a write transaction at once, because it has learnt more about its needs.
-var errRestart = errors.New("the transaction needs other locks")
+var errRestart = errors.New("the transaction must restart")
 
 // needs records what the attempts at a write transaction have used so far.
 type needs struct {
@@ -61,6 +61,8 @@ type needs struct {
 	bulk   bool                  // a table without owners
 	wide   bool                  // rows of unknown owners, or of too many
 	last   *shape                // the table with owners that was used last, if any
+
+	noAppend bool // an Append was refused
 }
 
 // isolation returns the isolation that the transaction needs, as far as is known.
@@ -197,7 +199,7 @@ func (x *tx) lock(b *pgx.Batch, begins bool) error {
 	return nil
 }
 
-// restarts reports whether the attempt has failed only because of its locks.
+// restarts reports whether the attempt has failed only because of its locks or a refused Append.
 func (x *tx) restarts() bool {
 	switch code := codeOf(x.broken); {
 	case code == "53200" && x.began == locking: // the server's lock table is full

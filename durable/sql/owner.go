@@ -21,8 +21,8 @@ const (
 
 	// These statements insert a transaction's row into throng_commits. If another cluster owns the
 	// database, the subquery yields NULL for a NOT NULL column, which fails the transaction.
-	recordCommit = `INSERT INTO throng_commits VALUES ($1, $2, ` +
-		`(SELECT FALSE FROM throng_owner WHERE one AND cluster = $3))`
+	recordCommit         = `INSERT INTO throng_commits VALUES ($1, $2, ` + falseIfOwner + `)`
+	falseIfOwner         = `(SELECT FALSE FROM throng_owner WHERE one AND cluster = $3)`
 	recordCommitWithCopy = `INSERT INTO throng_commits VALUES ($1, $2, ` +
 		`(SELECT FALSE FROM throng_owner_copies WHERE number = $4 AND cluster = $3))`
 )

@@ -36,7 +36,8 @@ type tx struct {
 	unlocked []record.Owner // owners to lock in the next round trip
 	owners   []record.Owner // a reusable buffer
 
-	scratch []byte
+	appended *record.Append // sent with the commit; see append.go
+	scratch  []byte
 
 	broken  error // first database error
 	unknown bool  // the transaction may have committed despite the error
@@ -61,7 +62,7 @@ func (x *tx) do(f func(*tx) error) error {
 }
 
 // writes reports whether the transaction has sent or buffered any write.
-func (x *tx) writes() bool { return x.wrote || len(x.kept)+len(x.added) > 0 }
+func (x *tx) writes() bool { return x.wrote || x.appended != nil || len(x.kept)+len(x.added) > 0 }
 
 // batch returns the start of the next round trip's statements, which begin the transaction and take
 // locks as necessary. If search_path must be set first, it begins the transaction immediately.

@@ -94,6 +94,9 @@ type farTx struct{ record.Tx }
 
 func (farTx) Prefetch(*record.Plan) error { return nil }
 
+func (farTx) CanAppend() bool             { return false }
+func (farTx) Append(*record.Append) error { return nil }
+
 func TestOnlyWhatIsCommitted(t *testing.T) {
 	for _, c := range []struct {
 		store twice

@@ -35,11 +35,28 @@ func Add(tx *outbox.Tx, n *Notification, users ...grid.ID) (err error) {
 			return err
 		}
 	}
-	sent.addEvents(tx.Events(), users...)
-	for _, user := range users {
-		tx.Push(user, KindNotified, sent.Event())
-	}
+	sent.notify(tx, users...)
 	return nil
+}
+
+// notify queues the events and pushes that are sent if this attempt of the transaction commits.
+func (n *Notification) notify(tx *outbox.Tx, users ...grid.ID) {
+	n.addEvents(tx.Events(), users...)
+	for _, user := range users {
+		tx.Push(user, KindNotified, n.Event())
+	}
+}
+
+// asAppend is the equivalent of n.store for an unused id and a user who is below the quota.
+func (n *Notification) asAppend(user grid.ID) *record.Append {
+	first, from := count{user: user, last: 1}, n.origin()
+	first.kept[from] = 1
+	kept := [...]string{fromBackend: "kept_studio", fromPlayers: "kept_players"}
+	return &record.Append{Table: Table, Row: n.row(user, 0), Number: "number",
+		Counters: Counts, Counter: first.row(),
+		Last: "last", Count: kept[from], CountMax: from.keptMax(),
+		Absent: []record.PlannedRow{
+			{Table: broadcastsTable, Key: []record.Value{record.UUID(n.ID)}, Shared: true}}}
 }
 
 // store stores a notification for each user, and returns the users to notify. A backend

@@ -137,7 +137,14 @@ func (s sender) deliver(ctx context.Context, all ...delivery) error {
 			}
 		}
 	}
+	p.Appends = len(all) == 1 && all[0].Persistent && len(all[0].users) == 1
 	send := func(tx *outbox.Tx) error {
+		if to, is := tx.Tx.(record.Appender); is && p.Appends && to.CanAppend() {
+			n, user := all[0].Notification, all[0].users[0]
+			err := to.Append(n.asAppend(user))
+			n.notify(tx, user)
+			return err
+		}
 		rows, err := tx.GetMany(broadcastsTable, tables.Keys(ids)...)
 		if slices.ContainsFunc(rows, func(row *record.Row) bool { return row != nil }) {
 			return errBroadcast
@@ -160,7 +167,7 @@ func (s sender) deliver(ctx context.Context, all ...delivery) error {
 			return err
 		}
 	}
-	ids = nil // the broadcasts have been dealt with
+	ids, p.Appends = nil, false // the broadcasts have been dealt with
 	return outbox.Update(ctx, s.services, p, send)
 }
 

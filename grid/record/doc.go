@@ -51,7 +51,8 @@
 // A Store is safe for concurrent use. A Reader or Tx is not, and is valid only in the function that
 // receives it. Transactions cannot be nested. The function may be retried, so it must change only
 // its Tx and variables that it resets each time. Returned rows belong to the caller, unless a Plan
-// or Preload declared them. Rows passed in may be reused after the call, except with Adder.
+// or Preload declared them. Rows passed in may be reused after the call, except with Adder and
+// Appender.
 //
 // Errors that a client can cause, such as a long name or a forged cursor, are a *fault.Error with
 // INVALID_ARGUMENT or RESOURCE_EXHAUSTED. Programming errors are INTERNAL.

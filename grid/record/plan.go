@@ -13,6 +13,9 @@ type Plan struct {
 	Ranges []PlannedRange
 	// Then, if set, declares the reads that depend on these, for a second round trip.
 	Then func(r Reader, next *Plan) error
+	// Appends declares that the write reads nothing if it can use an Appender. A Batcher offers one
+	// to a write that is alone in its batch.
+	Appends bool
 }
 
 // PlannedRow is a lookup in a Plan.
@@ -70,6 +73,7 @@ type Prefetcher interface {
 	// Prefetch reads a plan's rows and ranges in one round trip, and ignores Plan.Then. Later reads
 	// share the prefetched rows, which must not be modified.
 	Prefetch(*Plan) error
+	Appender
 }
 
 // Batcher is a Store that can run several callers' functions in one transaction. A function then

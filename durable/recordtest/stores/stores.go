@@ -5,10 +5,9 @@ package stores
 
 import (
 	"context"
-	"crypto/rand"
 	"fmt"
 	"math"
-	mathrand "math/rand/v2"
+	"math/rand/v2"
 	"net/url"
 	"os"
 
@@ -35,7 +34,7 @@ func New(tables ...*record.Table) (record.Store, error) {
 		return nil, err
 	}
 	ctx := context.Background()
-	schema := fmt.Sprintf("s%x", mathrand.Uint64())
+	schema := fmt.Sprintf("s%x", rand.Uint64())
 	for range 10 { // retry, because injected faults can hit this statement too
 		if err = create(ctx, address, schema); err == nil {
 			break
@@ -50,14 +49,17 @@ func New(tables ...*record.Table) (record.Store, error) {
 	q.Set("pool_max_conn_idle_time", "1s") // free connections early: a test may open many stores
 	q.Set("pool_health_check_period", "1s")
 	u.RawQuery = q.Encode()
-	s, err := sql.Open(ctx, sql.Options{URL: u.String(), Tables: tables, Clock: clock.Real(),
-		Random: mathrand.Int64N})
+	return Open(ctx, u.String(), tables...)
+}
+
+// Open returns a store on the given database. Several stores can share one, like a cluster's nodes.
+func Open(ctx context.Context, address string, tables ...*record.Table) (*sql.Store, error) {
+	s, err := sql.Open(ctx, sql.Options{URL: address, Tables: tables, Clock: clock.Real(),
+		Random: rand.Int64N})
 	if err != nil {
 		return nil, err
 	}
-	var owner grid.ID
-	rand.Read(owner[:])
-	s.SetOwner(owner)
+	s.SetOwner(grid.ID{1})
 	return s, s.Raise(ctx, math.MaxInt32) // the newest schema, as in memory
 }
 

@@ -126,6 +126,10 @@ func (g *group) load(tx record.Tx) error {
 	if g.database = is; !is {
 		return cmp.Or(g.rows.load(tx), g.read.load(tx))
 	}
+	if len(running) == 1 && running[0].plan.Appends && database.CanAppend() {
+		g.read.appender = database
+		return nil
+	}
 	for _, key := range g.rows.keys {
 		g.read.plan.Get(Outcomes, key...)
 	}
@@ -288,6 +292,13 @@ func (x *trackedTx) Put(t *record.Table, r *record.Row) error {
 	x.touched = true
 	x.read.forget(t, r.Key)
 	return x.Tx.Put(t, r)
+}
+
+func (x *trackedTx) CanAppend() bool { return x.read.appender != nil && !x.touched }
+
+func (x *trackedTx) Append(a *record.Append) error {
+	x.touched = true
+	return x.read.appender.Append(a)
 }
 
 func (x *trackedTx) Delete(t *record.Table, key ...record.Value) error {

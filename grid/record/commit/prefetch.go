@@ -18,7 +18,8 @@ type prefetch struct {
 	rows map[place]*record.Row // a nil value means that the row does not exist
 	key  []byte                // reusable buffer for encoding keys
 
-	plan record.Plan // the plans of all writes, merged
+	plan     record.Plan     // the plans of all writes, merged
+	appender record.Appender // set if the only write appends, so that nothing is prefetched
 }
 
 // place identifies a row by table and encoded key.
@@ -48,7 +49,7 @@ func (a *prefetch) begin(now int64, requests []*request) {
 	}
 	clear(a.rows)
 	clear(a.plan.Rows)
-	a.plan = record.Plan{Rows: a.plan.Rows[:0]}
+	a.plan, a.appender = record.Plan{Rows: a.plan.Rows[:0]}, nil
 	share := a.share // each method value is an allocation
 	for _, r := range requests {
 		if r.op != nil && r.op.SharedReads != nil {

@@ -39,6 +39,9 @@ func (x strictTx) Prefetch(p *record.Plan) error {
 	return nil
 }
 
+func (strictTx) CanAppend() bool             { return false }
+func (strictTx) Append(*record.Append) error { return nil }
+
 func (x strictTx) Get(t *record.Table, key ...record.Value) (*record.Row, error) {
 	rows, err := x.GetMany(t, key)
 	return append(rows, nil)[0], err

@@ -166,6 +166,9 @@ func (x *widestTx) Prefetch(p *record.Plan) error {
 	return nil
 }
 
+func (*widestTx) CanAppend() bool             { return false }
+func (*widestTx) Append(*record.Append) error { return nil }
+
 // TestWideGroupsAreSplit queues writes whose many locks become known only once they are in a group.
 func TestWideGroupsAreSplit(t *testing.T) {
 	for _, dependent := range []bool{false, true} {

@@ -316,8 +316,8 @@ var tripCases = []tripCase{
 	// Personal notifications
 	reads(1, "ListNotifications", notified, "GET /v2/notification?limit=10"),
 	writes(2, "DeleteNotifications", notified, "DELETE /v2/notification?ids=$id"),
-	writes(2, "nk.notification_send, first", "", `nk.notification_send(a, "gift", {}, 1, nil, true)`),
-	writes(2, "nk.notification_send", notified, `nk.notification_send(a, "gift", {}, 1, b, true)`),
+	writes(1, "nk.notification_send, first", "", `nk.notification_send(a, "gift", {}, 1, nil, true)`),
+	writes(1, "nk.notification_send", notified, `nk.notification_send(a, "gift", {}, 1, b, true)`),
 	writes(0, "nk.notification_send, not stored", "", `nk.notification_send(a, "gift", {}, 1, nil, false)`),
 	writes(2, "nk.notifications_send", notified, `nk.notifications_send({`+
 		`{user_id = a, subject = "won", content = {}, code = 1, persistent = true}, `+
@@ -330,6 +330,7 @@ var tripCases = []tripCase{
 	writes(2, "nk.notifications_delete", notified, `nk.notifications_delete({{user_id = a, notification_id = id}})`),
 	writes(2, "nk.notifications_delete_id", notified, `nk.notifications_delete_id({id}, a)`),
 	writes(3, "nk.notifications_delete_id, no user", notified, `nk.notifications_delete_id({id})`, findsUser),
+	writes(1, "notification.send, one user", notified, `{"users":["$a"],`+gift+`}`),
 	writes(2, "notification.send", notified, `{"users":["$a","$b"],`+gift+`}`),
 	reads(1, "notification.list", notified, `{"user":"$a"}`),
 	reads(1, "notification.get", notified, `{"user":"$a","ids":["$id"]}`),
