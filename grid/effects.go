@@ -15,6 +15,8 @@ type Effects struct {
 	// Due lists the slots that have new outbox messages to deliver, or new chat messages to
 	// archive. It may contain duplicates.
 	Due []Slot
+	// Accounts lists the users whose accounts have changed; see Turn.AccountChanged.
+	Accounts []ID
 	// The Comes flag is set when a slot starts migrating to this shard. The Arrived flag is set
 	// when this shard starts serving a migrated slot.
 	Comes, Arrived bool
@@ -112,5 +114,15 @@ func (e *Effects) Push(to Address, kind Kind, b []byte) {
 // Reset empties e so that it can be reused for the next log entry.
 func (e *Effects) Reset() {
 	*e = Effects{Pushes: e.Pushes[:0], Bytes: e.Bytes[:0], Nodes: e.Nodes[:0], Due: e.Due[:0],
-		Events: e.Events}
+		Accounts: e.Accounts[:0], Events: e.Events}
+}
+
+// AllAccounts stands for every user in Turn.AccountChanged.
+var AllAccounts ID
+
+// AccountChanged holds the command's reply until no gateway has an older copy of the account.
+func (t *Turn) AccountChanged(user ID) {
+	if t.Effects != nil {
+		t.Effects.Accounts = append(t.Effects.Accounts, user)
+	}
 }

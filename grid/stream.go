@@ -51,7 +51,7 @@ const shortNameBytes = 128
 type KeyBuffer [1 + shortNameBytes]byte
 
 // A stream key is one kind byte followed by the stream's name. It is also the routing key, so a
-// stream's presences and chat channel share a slot.
+// stream's presences and chat channel share a slot. SlotOfStream has the exception.
 
 // AppendKey appends the key of a stream.
 func AppendKey[T string | []byte](b []byte, kind StreamKind, name T) []byte {
@@ -60,6 +60,18 @@ func AppendKey[T string | []byte](b []byte, kind StreamKind, name T) []byte {
 
 // StatusKey appends the key of a user's status stream.
 func StatusKey(b []byte, user ID) []byte { return AppendKey(b, StreamStatus, user[:]) }
+
+// StatusLevel is the feature level from which a status stream is stored in its user's slot, so that
+// one command opens a session and shows its status. Package session moves the older presences.
+const StatusLevel = 5
+
+// SlotOfStream returns the slot that stores a stream's presences. Set moved from StatusLevel.
+func SlotOfStream(key []byte, moved bool) Slot {
+	if moved && StreamKind(key[0]) == StreamStatus {
+		key = key[1:]
+	}
+	return SlotOf(key)
+}
 
 // DirectKey returns the stream key of the direct chat between two users.
 func DirectKey(a, b ID) string {

@@ -12,6 +12,8 @@ type Turn struct {
 	// FeatureLevel is the active feature level. It selects between old and new rules in Apply.
 	FeatureLevel uint64
 	Outbox       Outbox
+	// Local executes a command of another feature in this slot.
+	Local Local
 	// Members looks up the presences on this slot's streams.
 	Members Members
 	// Channels looks up the latest message numbers of this slot's chat channels.
@@ -43,6 +45,12 @@ type Outbox interface {
 	Send(to Slot, kind Kind, body []byte)
 }
 
+// Local is like an Outbox for the current slot, but needs no further log entry.
+type Local interface {
+	// Execute runs a command before it returns, ahead of any that wait in the outbox.
+	Execute(t *Turn, kind Kind, body []byte)
+}
+
 // Members looks up the presences on a stream.
 type Members interface {
 	// Present reports whether a session is on the stream.
@@ -65,7 +73,8 @@ type Users interface {
 	Names(user ID) Names
 	// Shadowed reports whether a user in this slot is shadow-banned.
 	Shadowed(user ID) bool
-	// EndLogins revokes all of a user's logins made before the given logical time.
+	// EndLogins revokes all of a user's logins made before the given logical time. The caller must
+	// call Turn.AccountChanged.
 	EndLogins(user ID, before int64)
 }
 

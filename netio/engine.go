@@ -7,7 +7,8 @@ import (
 	"github.com/panjf2000/gnet/v2"
 )
 
-// Transport wraps the server's event handler, to serve connections that are not sockets.
+// Transport wraps the server's event handler, to serve connections that are not sockets. If
+// Options.Addr is empty, it must also provide the event loops, as the simulation does.
 type Transport func(gnet.EventHandler) gnet.EventHandler
 
 // startLoops starts the event loops, without connections.
@@ -15,6 +16,9 @@ func (s *Server) startLoops() error {
 	var handler gnet.EventHandler = &events{Server: s}
 	if s.options.Transport != nil {
 		handler = s.options.Transport(handler)
+	}
+	if s.options.Addr == "" {
+		return nil
 	}
 	// gnet's client mode runs loops without a listener.
 	engine, err := gnet.NewClient(handler,

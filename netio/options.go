@@ -120,7 +120,7 @@ type Options struct {
 // Validate returns an error if the options are invalid.
 func (o *Options) Validate() error {
 	_, port, err := net.SplitHostPort(o.Addr)
-	if err != nil {
+	if err != nil && (o.Addr != "" || o.Transport == nil) {
 		return fmt.Errorf("invalid address %q: want host:port: %w", o.Addr, err)
 	}
 	if _, err := net.LookupPort("tcp", port); err != nil {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/presence/follow"
 	"github.com/thronggrid/throng/netio/internal/broadcast"
 	"github.com/thronggrid/throng/netio/internal/conns"
 	"github.com/thronggrid/throng/netio/internal/httpserver"
@@ -81,7 +82,8 @@ func Start(o Options) (*Server, error) {
 	s.sessions = sessions.New(s.conns, s.sessionOptions())
 	s.fan = broadcast.NewFanOut(s.conns, o.Shards.Origin(), o.Loops,
 		broadcast.History(s.running, o.Calls), o.Logger)
-	s.fan.TrackFollows(s.running, o.Shards)
+	s.fan.TrackFollows(s.running, o.Shards,
+		func() bool { return o.Calls.AtLevel(grid.StatusLevel) })
 	s.requests = requests.New(s.conns, s.requestOptions())
 	s.storeLimits(o.Limits)
 	s.options.Shards.Listen(s.fan.HandlePushes) // subscribe before any client can connect
@@ -187,7 +189,9 @@ func (s *events) OnShutdown(gnet.Engine) {
 func (s *Server) stop() {
 	s.end.Do(func() {
 		s.closePorts() // first, because closing a port needs running event loops
-		if err := s.engine.Stop(); err != nil {
+		if s.engine == nil {
+			(&events{Server: s}).OnShutdown(gnet.Engine{})
+		} else if err := s.engine.Stop(); err != nil {
 			s.options.Logger.Warn("the event loops have ended with an error", "error", err)
 		}
 		s.fan.Close()
@@ -215,4 +219,11 @@ func (s *Server) Recheck(chosen func(grid.Slot) bool) {
 	for _, l := range s.mu.loops {
 		l.Recheck(chosen)
 	}
+}
+
+// MirrorStatuses makes a node of a cluster copy the other nodes' statuses, so that a follow needs
+// no message. From now on, the caller must report all lost pushes to Recheck.
+func (s *Server) MirrorStatuses() *follow.Tracker {
+	s.fan.Follows.Mirror()
+	return s.fan.Follows
 }

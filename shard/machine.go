@@ -34,6 +34,9 @@ type Machine struct {
 	// due is a time, in µs, before which no slot's timer expires. It is atomic because the Due
 	// method updates it while holding only the read lock.
 	due atomic.Int64
+	// expected is the feature level of the entries that this node would propose.
+	expected atomic.Uint64
+	sending  atomic.Bool // a slot is migrating to another shard
 
 	turn grid.Turn // used only by the goroutine that applies entries
 	run  run       // used only by the goroutine that applies entries
@@ -90,11 +93,27 @@ func (m *Machine) setLevel(level uint64) {
 	m.lowerDue(0) // recheck the timers, since a new feature level may enable more of them
 }
 
+// Expect sets the feature level of future entries, so that Due lists the slots that need an upgrade
+// even if the shard is idle. It is safe for concurrent use.
+func (m *Machine) Expect(level uint64) {
+	if m.expected.Swap(level) != level {
+		m.mu.Lock()
+		defer m.mu.Unlock()
+		m.lowerDue(0)
+	}
+}
+
 // apply executes a command on its slot and appends the outcome to out.
 func (m *Machine) apply(at int64, c *slot.Command, out []byte) []byte {
 	if slot.IsMove(c.Kind) && m.level >= 2 { // migration requires feature level 2
 		m.lowerDue(0) // an arriving slot may have timers
-		return m.applyMove(c, out)
+		// Another shard will report the slot's changes, so gateways must stop caching it first.
+		if c.Kind == slot.KindMoveBegin {
+			m.turn.AccountChanged(grid.AllAccounts)
+		}
+		out = m.applyMove(c, out)
+		m.noteSending()
+		return out
 	}
 	p := &m.slots.page(c.Slot)[c.Slot%slotsPerPage]
 	if x := p.move; x != nil {
@@ -110,7 +129,10 @@ func (m *Machine) apply(at int64, c *slot.Command, out []byte) []byte {
 	}
 	out = p.slot.Apply(&m.turn, at, c, out)
 	p.due, p.expiry = p.slot.Due(), p.slot.ExpiryDue()
-	m.lowerDue(p.dueAt(m.level))
+	if p.upgrade || m.level < grid.StatusLevel {
+		p.upgrade = p.slot.NeedsUpgrade()
+	}
+	m.lowerDue(m.dueAt(p))
 	return out
 }
 
@@ -226,7 +248,7 @@ func (m *Machine) Due(now int64, out []grid.Slot) []grid.Slot {
 			continue
 		}
 		for k := range p {
-			due := p[k].dueAt(m.level)
+			due := m.dueAt(&p[k])
 			if first = min(first, due); due <= now {
 				out = append(out, grid.Slot(i*slotsPerPage+k))
 			}
@@ -391,6 +413,7 @@ func (m *Machine) take(from *Machine) {
 	defer m.mu.Unlock()
 	m.slots.close()
 	m.slots, m.fences, m.level, m.applied = from.slots, from.fences, from.level, from.applied
+	m.noteSending()
 	m.lowerDue(0)
 }
 

@@ -149,3 +149,14 @@ func (m *Machine) Moving() (all []Moving) {
 	}
 	return all
 }
+
+// Sending reports whether a slot is migrating to another shard. It is safe for concurrent use.
+func (m *Machine) Sending() bool { return m.sending.Load() }
+
+func (m *Machine) noteSending() {
+	sending := false
+	for _, x := range m.slots.allMoves() {
+		sending = sending || x.out != nil
+	}
+	m.sending.Store(sending)
+}

@@ -26,12 +26,17 @@ type pageEntry struct {
 	due    int64      // time of the slot's next timer; caches slot.Due()
 	expiry int64      // when request ids next expire; caches slot.ExpiryDue()
 	move   *move      // nil if the slot has never migrated
+	// upgrade caches slot.NeedsUpgrade().
+	upgrade bool
 }
 
-// dueAt returns when the slot's next timer expires. The feature level determines whether the expiry
-// of request ids counts as a timer.
-func (e *pageEntry) dueAt(level uint64) int64 {
-	if level < slot.ExpiryLevel {
+// dueAt returns when a slot's next timer expires. The feature level determines whether an upgrade
+// and the expiry of request ids count as timers.
+func (m *Machine) dueAt(e *pageEntry) int64 {
+	if e.upgrade && m.expected.Load() >= grid.StatusLevel {
+		return 0
+	}
+	if m.level < slot.ExpiryLevel {
 		return e.due
 	}
 	return min(e.due, e.expiry)
@@ -61,7 +66,7 @@ func (s *slots) page(at grid.Slot) *page {
 // put stores a slot, which may be nil, and caches the time of its next timer.
 func (p *page) put(at int, one *slot.Slot) {
 	p[at].slot, p[at].due, p[at].expiry = one, math.MaxInt64, math.MaxInt64
-	if one != nil {
+	if p[at].upgrade = one != nil && one.NeedsUpgrade(); one != nil {
 		p[at].due, p[at].expiry = one.Due(), one.ExpiryDue()
 	}
 }

@@ -21,6 +21,10 @@ type catch struct{ bug, dir, test, finding string }
 var catches = []catch{
 	{"ackearly", sim, "TestSim", `is Illegal|acknowledged twice|a move is lost|went back behind a checkpoint`},
 	{"applyunsynced", sim, "TestPowerFailsBetweenSendAndSync", `score was acknowledged`},
+	{"banunconfirmed", sim, "TestBanReachesAPartitionedGateway", `ban was acknowledged`},
+	{"bannewleader", sim, "TestBanReachesAPartitionedGateway", `ban was acknowledged`},
+	{"banrepeated", sim, "TestBanReachesAPartitionedGateway", `ban was acknowledged`},
+	{"banmoved", sim, "TestBanAfterAMigration", `ban was acknowledged`},
 	{"commitunsynced", sim, "TestPowerFailsBetweenSendAndSync", `has committed a minority's score`},
 	{"leaseforever", sim, "TestAnswersThatComeLate", `by a lease that is over`},
 	{"leaseanswer", sim, "TestAnswersThatComeLate", `by a lease that is over`},

@@ -279,7 +279,7 @@ func TestName(t *testing.T) {
 		if x.Shadowed = !x.Shadowed; !x.Shadowed {
 			x.DisplayName, x.Renamed = "Ånne 🎮 王", 7
 		}
-		at.setAccount(x)
+		at.setAccount(new(grid.Turn), x)
 		at.Accounts = gridtest.Recode(t, Decode, at.Accounts)
 	}
 }

@@ -92,13 +92,16 @@ func (a *Accounts) account(user grid.ID) *Account {
 	return x
 }
 
-func (a *Accounts) setAccount(x *Account) {
-	a.setRow(x.User, string(x.encode()))
+func (a *Accounts) setAccount(t *grid.Turn, x *Account) {
+	a.setRow(t, x.User, string(x.encode()))
 }
 
 // setRow stores a user's encoded account. An empty row deletes the account.
-func (a *Accounts) setRow(user grid.ID, row string) {
+func (a *Accounts) setRow(t *grid.Turn, user grid.ID, row string) {
 	old, _ := a.users.get(string(user[:]))
+	if old != "" && old != row { // gateways do not cache the absence of an account
+		t.AccountChanged(user)
+	}
 	a.users.set(string(user[:]), row)
 	a.reindex(user, namesIn(old), namesIn(row))
 	a.scheduleBan(user, old, row)

@@ -155,7 +155,7 @@ func (a *Accounts) create(t *grid.Turn, b, out []byte) ([]byte, error) {
 	if t.FeatureLevel >= ExactCreationLevel {
 		x.fraction = t.Stamp % 1_000_000
 	}
-	a.setAccount(x)
+	a.setAccount(t, x)
 	a.setOwner(id, r.user)
 	t.Events().Add(accountCreated, event.ID(x.User), event.Text(x.Username),
 		event.Text(r.identity.Provider))
@@ -189,7 +189,7 @@ func (a *Accounts) setDisplayName(t *grid.Turn, x *Account, r body) error {
 // storeRenamed stores an account whose username or display name has changed, and announces it.
 func (a *Accounts) storeRenamed(t *grid.Turn, x *Account) {
 	x.Renamed = t.Stamp / 1_000_000
-	a.setAccount(x)
+	a.setAccount(t, x)
 	t.Events().Add(accountRenamed, event.ID(x.User), event.Text(x.Username),
 		event.Text(x.DisplayName))
 	t.Sessions.Renamed(t, x.User)
@@ -198,7 +198,7 @@ func (a *Accounts) storeRenamed(t *grid.Turn, x *Account) {
 func (a *Accounts) setShadowed(t *grid.Turn, x *Account, r body) error {
 	if x.Shadowed != r.flag {
 		x.Shadowed = r.flag
-		a.setAccount(x)
+		a.setAccount(t, x)
 		t.Events().Add(accountShadowed, event.ID(x.User), event.Bool(x.Shadowed))
 		t.Sessions.Renamed(t, x.User) // also propagates the shadow ban flag
 	}
@@ -236,7 +236,7 @@ func (a *Accounts) link(t *grid.Turn, x *Account, r body) error {
 	if len(r.secret) > 0 {
 		x.Secret = r.secret
 	}
-	a.setAccount(x)
+	a.setAccount(t, x)
 	t.Events().Add(accountLinked, event.ID(x.User), event.Text(r.identity.Provider))
 	return nil
 }
@@ -247,7 +247,7 @@ func (a *Accounts) removeIdentity(t *grid.Turn, x *Account, r body) error {
 		return errLast
 	}
 	unlink(t, x, at)
-	a.setAccount(x)
+	a.setAccount(t, x)
 	t.Events().Add(accountUnlinked, event.ID(x.User), event.Text(r.identity.Provider))
 	return nil
 }
@@ -278,7 +278,7 @@ func (a *Accounts) remove(t *grid.Turn, x *Account) {
 		heir = x.Identities[0]
 	}
 	release(t, x.User, nameHandle(x.Username), heir)
-	a.setRow(x.User, "")
+	a.setRow(t, x.User, "")
 	// The user id was derived from a login identity. Mark that identity as released, so that the id
 	// is not reused. Skip this if another account now owns the identity.
 	first := idHandle(x.User)

@@ -54,7 +54,7 @@ func (a *Accounts) setBanned(t *grid.Turn, x *Account, r body) error {
 	if x.Banned || wasBanned || t.FeatureLevel < grid.GrantLevel {
 		x.lockOut(t, why)
 	}
-	a.setAccount(x)
+	a.setAccount(t, x)
 	if x.Banned != wasBanned {
 		t.Events().Add(accountBanned, event.ID(x.User), event.Bool(x.Banned))
 	}
@@ -102,7 +102,7 @@ func (a *Accounts) liftExpiredBans(t *grid.Turn) {
 			continue
 		}
 		x.Banned, x.BanReason, x.BanUntil = false, "", 0
-		a.setAccount(x)
+		a.setAccount(t, x)
 		t.Events().Add(accountBanned, event.ID(x.User), event.Bool(false))
 	}
 }

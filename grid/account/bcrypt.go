@@ -108,10 +108,10 @@ func (c *Client) Authenticate(ctx context.Context, x *Account, password string) 
 }
 
 // rehash applies kindRehash.
-func (a *Accounts) rehash(_ *grid.Turn, r body) error {
+func (a *Accounts) rehash(t *grid.Turn, r body) error {
 	if x := a.account(r.user); x != nil && bytes.Equal(passwordID(x.Secret), passwordID(r.secret)) {
 		x.Secret = r.secret
-		a.setAccount(x)
+		a.setAccount(t, x)
 	}
 	return nil
 }

@@ -20,8 +20,12 @@ type Client struct {
 
 // Get returns a user's account. The error is NOT_FOUND if there is none.
 func (c *Client) Get(ctx context.Context, user grid.ID) (*Account, error) {
-	return accountIn(c.Calls.Query(ctx, grid.SlotOf(user[:]), KindGet,
-		call.AppendUserQuery(make([]byte, 0, 24), call.UserQuery{User: user})))
+	return accountIn(c.query(ctx, user))
+}
+
+func (c *Client) query(ctx context.Context, user grid.ID) ([]byte, error) {
+	return c.Calls.Query(ctx, grid.SlotOf(user[:]), KindGet,
+		call.AppendUserQuery(make([]byte, 0, 24), call.UserQuery{User: user}))
 }
 
 // accountIn decodes the account in a slot's reply. If err is not nil, it returns err instead.
@@ -76,6 +80,7 @@ func (c *Client) Never(ctx context.Context, user grid.ID) (bool, error) {
 // find returns the account that owns a username or identity. isNew is true if there is no record of
 // any owner, past or present.
 func (c *Client) find(ctx context.Context, h handle) (x *Account, isNew bool, err error) {
+	f := c.fetch(h.slot())
 	reply, err := c.Calls.Query(ctx, h.slot(), KindFind, appendFindQuery(nil, findQuery{h}))
 	if err != nil {
 		return nil, false, err
@@ -85,10 +90,11 @@ func (c *Client) find(ctx context.Context, h handle) (x *Account, isNew bool, er
 	case err != nil:
 		return nil, false, err
 	case x.Username != "":
+		f.keep(x, reply)
 	case x.User == nobody:
 		return nil, isNew, errNone
 	default: // the reply holds only a user id, so fetch the account from its own slot
-		x, err = c.Get(ctx, x.User)
+		x, err = c.fetch(grid.SlotOf(x.User[:])).account(c.query(ctx, x.User))
 	}
 	// The ownership record that led to this account may be stale. The account itself is always up
 	// to date, so check that it really has this username or identity.
@@ -232,7 +238,25 @@ func (c *Client) change(ctx context.Context, kind grid.Kind, r *body) error {
 func (c *Client) Many(
 	ctx context.Context, users []grid.ID, names []string,
 ) ([]*Account, error) {
+	return c.many(ctx, users, names, false)
+}
+
+func (c *Client) many(
+	ctx context.Context, users []grid.ID, names []string, useCache bool,
+) ([]*Account, error) {
 	all := make([]*Account, len(users)+len(names))
+	type miss struct {
+		at int
+		fetch
+	}
+	misses := make([]miss, 0, len(users))
+	for i, user := range users {
+		if !useCache {
+			misses = append(misses, miss{at: i})
+		} else if all[i] = c.cached(user); all[i] == nil {
+			misses = append(misses, miss{i, c.fetch(grid.SlotOf(user[:]))})
+		}
+	}
 	keep := func(i int, x *Account, err error) error {
 		if code := fault.CodeOf(err); code == fault.NotFound || code == fault.InvalidArgument {
 			return nil
@@ -240,13 +264,14 @@ func (c *Client) Many(
 		all[i] = x
 		return err
 	}
-	err := call.QueryMany(ctx, c.Calls, call.Queries{Kind: KindGet, Count: len(users),
+	err := call.QueryMany(ctx, c.Calls, call.Queries{Kind: KindGet, Count: len(misses),
 		Body: func(i int, b []byte) (grid.Slot, []byte) {
-			return grid.SlotOf(users[i][:]), call.AppendUserQuery(b, call.UserQuery{User: users[i]})
+			user := users[misses[i].at]
+			return grid.SlotOf(user[:]), call.AppendUserQuery(b, call.UserQuery{User: user})
 		},
 		Result: func(i int, reply []byte, err error) error {
-			x, err := accountIn(reply, err)
-			return keep(i, x, err)
+			x, err := misses[i].account(reply, err)
+			return keep(misses[i].at, x, err)
 		}})
 	if err == nil {
 		err = call.Each(len(names), func(i int) error {
@@ -269,6 +294,6 @@ func (c *Client) Many(
 
 // Check returns NOT_FOUND if a user has no account.
 func (c *Client) Check(ctx context.Context, user grid.ID) error {
-	_, err := c.Get(ctx, user)
+	_, err := c.Cached(ctx, user)
 	return err
 }

@@ -104,11 +104,11 @@ func (a *Accounts) displace(t *grid.Turn, r claim) error {
 	case x == nil || !x.has(r.handle):
 	case r.handle[0] == anID:
 		unlink(t, x, slices.Index(x.handles()[1:], r.handle))
-		a.setAccount(x)
+		a.setAccount(t, x)
 	default:
 		x.Username, x.Renamed = a.unusedName(t.Slot, x.User), t.Stamp/1_000_000
 		a.setOwner(nameHandle(x.Username), x.User)
-		a.setAccount(x)
+		a.setAccount(t, x)
 		t.Sessions.Renamed(t, x.User)
 	}
 	return nil
@@ -132,7 +132,7 @@ func (a *Accounts) importAccount(t *grid.Turn, was, x *Account) {
 	case was != nil:
 		a.remove(t, was)
 	case x != nil:
-		a.setAccount(x)
+		a.setAccount(t, x)
 	}
 }
 
@@ -154,7 +154,7 @@ func (a *Accounts) replace(t *grid.Turn, was, x *Account) {
 			release(t, x.User, h, Identity{})
 		}
 	}
-	a.setAccount(x)
+	a.setAccount(t, x)
 	if x.Banned {
 		t.Sessions.EndAll(t, x.User, grid.Banned)
 	} else if x.Names != was.Names {

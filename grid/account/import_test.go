@@ -41,7 +41,7 @@ func FuzzImport(f *testing.F) {
 
 func TestLateRehashKeepsANewPassword(t *testing.T) {
 	a, user := New(), grid.ID{1}
-	a.setAccount(&Account{User: user, Names: grid.Names{Username: "ann"}, Secret: []byte("$new")})
+	a.setAccount(new(grid.Turn), &Account{User: user, Names: grid.Names{Username: "ann"}, Secret: []byte("$new")})
 	r := body{user: user, secret: append(passwordID([]byte("$old")), make([]byte, hashBytes)...)}
 	_, err := a.Apply(new(grid.Turn), kindRehash, r.append(nil), nil)
 	if got := a.account(user).Secret; err != nil || string(got) != "$new" {

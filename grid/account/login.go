@@ -29,6 +29,16 @@ func (c *Client) Login(
 	ctx context.Context, n Registration, create bool,
 ) (x *Account, created bool, err error) {
 	var unknown error // error from an earlier attempt that may have taken effect anyway
+	// Skip the lookup for a new player. If the replica was wrong, the leader refuses the command.
+	if create && c.SeemsNew(n.Identity) {
+		if x, err = c.create(ctx, n.User(), n); err == nil {
+			return x, true, nil
+		} else if fault.Of(err).Unknown {
+			unknown = err
+		} else if fault.CodeOf(err) == fault.Unavailable {
+			return nil, false, err
+		}
+	}
 	for range racesMax {
 		x, created, err = c.tryLogin(ctx, n, create)
 		switch {
@@ -68,15 +78,16 @@ func (c *Client) tryLogin(
 // create creates an account with the requested username or a random one.
 func (c *Client) create(ctx context.Context, user grid.ID, n Registration) (*Account, error) {
 	r := &body{user: user, identity: n.Identity, secret: n.Secret}
+	f := c.fetch(grid.SlotOf(user[:]))
 	if n.Name != "" {
 		r.handle = nameHandle(n.Name)
-		return accountIn(c.reserve(ctx, KindCreate, r))
+		return f.account(c.reserve(ctx, KindCreate, r))
 	}
 	var x *Account
 	var err error
 	for range drawsMax {
 		r.handle = nameHandle(c.drawn.take(grid.SlotOf(user[:]), c.Calls.Random))
-		x, err = accountIn(c.command(ctx, KindCreate, r))
+		x, err = f.account(c.command(ctx, KindCreate, r))
 		if fault.CodeOf(err) != fault.AlreadyExists {
 			break
 		}

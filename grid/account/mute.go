@@ -55,7 +55,7 @@ func (a *Accounts) setMuted(t *grid.Turn, x *Account, r body) error {
 
 func (a *Accounts) storeMute(t *grid.Turn, x *Account, reason string, until int64) {
 	x.MuteReason, x.MutedUntil = reason, until
-	a.setAccount(x)
+	a.setAccount(t, x)
 	t.Events().Add(accountMuted, event.ID(x.User), event.Bool(until != 0))
 	t.Sessions.Renamed(t, x.User) // also propagates the mute to the user's gateways
 }

@@ -23,7 +23,7 @@ func (a *Accounts) Query(kind grid.Kind, b, out []byte) ([]byte, error) {
 	return queries.Run(a, "accounts have no query", nil, kind, b, out)
 }
 
-// get answers a query for a user's account. Every HTTP request makes this query, so for speed the
+// get answers a query for a user's account. Token checks make this query, so for speed the
 // encoded account is copied into the reply without being decoded.
 func (a *Accounts) get(_ *grid.Turn, b, out []byte) ([]byte, error) {
 	q, err := call.DecodeUserQuery(new(pack.NewCursor(b)))

@@ -39,7 +39,7 @@ func (a *Accounts) confirm(t *grid.Turn, x *Account, r body) error {
 		x.lockOut(t, grid.LoggedOut)
 		t.Events().Add(accountLinked, event.ID(x.User), event.Text(Email))
 	}
-	a.setAccount(x)
+	a.setAccount(t, x)
 	return nil
 }
 
@@ -157,7 +157,7 @@ func (a *Accounts) takeIdentity(t *grid.Turn, x *Account, r body) error {
 	if t.FeatureLevel >= grid.GrantLevel { // in case the node dies before the move's last step
 		x.endLogins(t.Stamp)
 	}
-	a.setAccount(x)
+	a.setAccount(t, x)
 	t.Events().Add(accountUnlinked, event.ID(x.User), event.Text(r.identity.Provider))
 	return nil
 }
@@ -194,7 +194,7 @@ func (a *Accounts) recreate(t *grid.Turn, r claim) error {
 	x := &Account{User: r.user, Names: grid.Names{Username: string(r.handle[1:])}}
 	x.setCreation(-t.Stamp)
 	x.endLogins(t.Stamp)
-	a.setAccount(x)
+	a.setAccount(t, x)
 	t.Events().Add(accountCreated, event.ID(x.User), event.Text(x.Username), event.Text("import"))
 	return nil
 }

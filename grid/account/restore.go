@@ -60,10 +60,10 @@ func (c *Client) SetVerified(ctx context.Context, user grid.ID, address Identity
 	return c.change(ctx, kindSetVerified, &body{user: user, identity: address, until: at})
 }
 
-func (a *Accounts) setVerified(_ *grid.Turn, x *Account, r body) error {
+func (a *Accounts) setVerified(t *grid.Turn, x *Account, r body) error {
 	if x.identity(r.identity) >= 0 && x.Verified == 0 {
 		x.Verified = r.until
-		a.setAccount(x)
+		a.setAccount(t, x)
 	}
 	return nil
 }

@@ -58,7 +58,7 @@ func (a *Accounts) Accepts(user grid.ID, g grid.Grant) bool {
 // Authorize returns the account of a credential's user, or grid.ErrRevoked. A user who last logged
 // in before accounts were introduced gets an account that has only the user id.
 func (c *Client) Authorize(ctx context.Context, user grid.ID, g grid.Grant) (*Account, error) {
-	x, err := c.Get(ctx, user)
+	x, err := c.Cached(ctx, user)
 	switch {
 	case err == nil && !x.Accepts(g):
 		return nil, grid.ErrRevoked
@@ -87,7 +87,7 @@ func (x *Account) lockOut(t *grid.Turn, why grid.Ending) {
 func (a *Accounts) EndLogins(user grid.ID, before int64) {
 	if x := a.account(user); x != nil {
 		x.endLogins(before)
-		a.setAccount(x)
+		a.setAccount(new(grid.Turn), x)
 	}
 }
 
@@ -104,7 +104,7 @@ func (a *Accounts) endOthers(t *grid.Turn, b, out []byte) ([]byte, error) {
 		return out, ErrBanned
 	}
 	x.lockOut(t, grid.LoggedInElsewhere)
-	a.setAccount(x)
+	a.setAccount(t, x)
 	return x.appendReply(out), nil
 }
 
@@ -126,6 +126,6 @@ func (a *Accounts) logout(t *grid.Turn, x *Account, r body) error {
 	} else {
 		x.revoked = append(x.revoked, over)
 	}
-	a.setAccount(x)
+	a.setAccount(t, x)
 	return nil
 }

@@ -36,9 +36,10 @@ func TestSearchAgainstScan(t *testing.T) {
 		for step := range 120 {
 			n := byte(rapid.IntRange(1, 60).Draw(t, "user"))
 			if user := (grid.ID{2: n%3 - 1, 9: n}); step%5 == 0 {
-				a.setRow(user, "")
+				a.setRow(new(grid.Turn), user, "")
 			} else {
-				a.setAccount(&Account{User: user, Names: grid.Names{Username: name(1), DisplayName: name(0)}})
+				a.setAccount(new(grid.Turn),
+					&Account{User: user, Names: grid.Names{Username: name(1), DisplayName: name(0)}})
 			}
 			if step == 60 {
 				clone = a.Clone()
@@ -70,7 +71,7 @@ func crowdedSlot(users int) *Accounts {
 	a := New()
 	for i := range users {
 		user := grid.UserID(Custom, fmt.Sprint(i))
-		a.setAccount(&Account{User: user, Names: grid.Names{Username: LettersOf(user)}})
+		a.setAccount(new(grid.Turn), &Account{User: user, Names: grid.Names{Username: LettersOf(user)}})
 	}
 	return a
 }

@@ -78,7 +78,7 @@ func (s changer) change(
 	case slices.Contains(r.Names, ""):
 		return errNoName
 	}
-	all, err := s.accounts.Many(ctx, r.Users, r.Names)
+	all, err := s.accounts.CachedMany(ctx, r.Users, r.Names)
 	if err != nil {
 		return err
 	}

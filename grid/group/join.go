@@ -37,7 +37,7 @@ func (s *service) namesOf(
 	if len(users) == 1 && users[0] == c.User && c.Username != "" {
 		return map[grid.ID]grid.Names{c.User: c.Names}, nil
 	}
-	accounts, err := s.accounts.Many(ctx, users, nil)
+	accounts, err := s.accounts.CachedMany(ctx, users, nil)
 	if err != nil {
 		return nil, err
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/rate"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/presence/follow"
 	"github.com/thronggrid/throng/grid/purchase"
 )
 
@@ -44,6 +45,8 @@ type Service struct {
 	Stores purchase.Stores
 	// Gifts is told of each player who logs in or sends a request. It may be nil.
 	Gifts grid.Gifts
+	// Statuses is the node's copy of other nodes' statuses. It holds nil on a single node.
+	Statuses atomic.Pointer[follow.Tracker]
 
 	passwordAttempts rate.Buckets
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/friend"
 	"github.com/thronggrid/throng/grid/internal/tables"
+	"github.com/thronggrid/throng/grid/presence/follow"
 	"github.com/thronggrid/throng/grid/profile"
 	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/session"
@@ -113,6 +114,67 @@ func ReadingUsers(ctx context.Context, more ...*record.Table) context.Context {
 func LoadUsers(
 	ctx context.Context, calls grid.Calls, by grid.Caller, ids []grid.ID, names []string,
 	countEdges bool,
+) (users []User, index map[grid.ID]int, err error) {
+	return userLoader{calls: calls, by: by, countEdges: countEdges}.load(ctx, ids, names)
+}
+
+// userLoader holds the options of a lookup of users.
+type userLoader struct {
+	calls      grid.Calls
+	by         grid.Caller
+	countEdges bool
+	statuses   *follow.Tracker // if set, it is asked before the users' slots
+}
+
+func (l userLoader) load(
+	ctx context.Context, ids []grid.ID, names []string,
+) (users []User, index map[grid.ID]int, err error) {
+	var online []grid.ID
+	if len(names) == 0 && l.statuses == nil && call.AccountsOf(l.calls) != nil {
+		// In a cluster, ask the users' leaders during the round trip to the database.
+		err = call.Each(2, func(i int) (err error) {
+			if i == 0 {
+				users, index, err = l.profiles(ctx, ids, nil)
+			} else {
+				online, err = l.online(ctx, ids)
+			}
+			return err
+		})
+	} else if users, index, err = l.profiles(ctx, ids, names); err == nil {
+		found := make([]grid.ID, len(users))
+		for id, at := range index {
+			found[at] = id
+		}
+		online, err = l.online(ctx, found)
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	for _, id := range online {
+		if at, found := index[id]; found {
+			users[at].Online = true
+		}
+	}
+	return users, index, nil
+}
+
+// online returns the users who are online.
+func (l *userLoader) online(ctx context.Context, ids []grid.ID) (online []grid.ID, _ error) {
+	if l.statuses != nil {
+		online, ids = l.statuses.Online(ctx, ids)
+	}
+	for chunk := range slices.Chunk(ids, session.OnlineMax) {
+		r, err := call.Do(ctx, l.calls, l.by, session.Online, &session.OnlineRequest{Users: chunk})
+		if online = append(online, r.Users...); err != nil {
+			return nil, err
+		}
+	}
+	return online, nil
+}
+
+// profiles returns the users without their online status.
+func (l *userLoader) profiles(
+	ctx context.Context, ids []grid.ID, names []string,
 ) (users []User, index map[grid.ID]int, _ error) {
 	n := len(ids) + len(names)
 	users, index = make([]User, 0, n), make(map[grid.ID]int, n)
@@ -121,7 +183,7 @@ func LoadUsers(
 		r := &profile.GetRequest{Users: ids[:min(len(ids), profile.UsersMax)]}
 		r.Names = names[:min(len(names), profile.UsersMax-len(r.Users))]
 		ids, names = ids[len(r.Users):], names[len(r.Names):]
-		reply, err := call.Do(ctx, calls, by, profile.Get, r)
+		reply, err := call.Do(ctx, l.calls, l.by, profile.Get, r)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -133,18 +195,11 @@ func LoadUsers(
 			}
 		}
 	}
-	for chunk := range slices.Chunk(found, min(session.OnlineMax, friend.UsersMax)) {
-		online, err := call.Do(ctx, calls, by, session.Online, &session.OnlineRequest{Users: chunk})
-		if err != nil {
-			return nil, nil, err
-		}
-		for _, id := range online.Users {
-			users[index[id]].Online = true
-		}
-		if !countEdges {
-			continue
-		}
-		reply, err := call.Do(ctx, calls, by, friend.Count, &friend.CountRequest{Users: chunk})
+	if !l.countEdges {
+		return users, index, nil
+	}
+	for chunk := range slices.Chunk(found, friend.UsersMax) {
+		reply, err := call.Do(ctx, l.calls, l.by, friend.Count, &friend.CountRequest{Users: chunk})
 		// FailedPrecondition means that there are no record tables, and therefore no friends.
 		if err != nil && fault.CodeOf(err) != fault.FailedPrecondition {
 			return nil, nil, err
@@ -160,7 +215,10 @@ func LoadUsers(
 func (c *Call) loadUsers(
 	ctx context.Context, ids []grid.ID, names []string, countEdges bool,
 ) ([]User, map[grid.ID]int, error) {
-	users, index, err := LoadUsers(ctx, c.Calls, c.Caller, ids, names, countEdges)
+	return normalized(LoadUsers(ctx, c.Calls, c.Caller, ids, names, countEdges))
+}
+
+func normalized(users []User, index map[grid.ID]int, err error) ([]User, map[grid.ID]int, error) {
 	for i := range users {
 		users[i].Metadata = normalize(users[i].Metadata)
 	}
@@ -174,7 +232,9 @@ func joinUsers[T, U any](
 	userID func(*T) grid.ID,
 ) (out []U, err error) {
 	ids := convertAll(entries, userID)
-	users, index, err := c.loadUsers(ctx, ids, nil, countEdges)
+	// The profiles came with the entries, so asking the users' leaders would add a round trip.
+	l := userLoader{c.Calls, c.Caller, countEdges, c.Statuses.Load()}
+	users, index, err := normalized(l.load(ctx, ids, nil))
 	out = slices.Grow(out, len(users))
 	for i, id := range ids {
 		if at, found := index[id]; found {

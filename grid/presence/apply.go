@@ -4,11 +4,13 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/directory"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
 )
 
 var commands = grid.Handlers[*Streams]{
 	KindEnter: grid.Action((*Streams).enter),
 	KindLeave: grid.Action((*Streams).leave),
+	KindCopy:  grid.Action((*Streams).copy),
 }
 
 // Apply executes a join or leave sent by a user's slot, and replies with an empty array. It does
@@ -25,6 +27,9 @@ func (s *Streams) enter(t *grid.Turn, r EnterRequest) error {
 	old := s.find(r.Key, x, r.Session)
 	if old.session == 0 {
 		s.join(t, x, &r)
+		return nil
+	}
+	if r.Mode == Copying {
 		return nil
 	}
 	if old.user != r.User {
@@ -92,6 +97,13 @@ func (s *Streams) join(t *grid.Turn, x stream, r *EnterRequest) {
 	if fresh && x.len > 0 {
 		s.pushNodes(t, r.Key, 0)
 	}
+	switch r.Mode {
+	case Copying: // the other members know this presence
+		pushStatusChange(t, r.Key, &m)
+		return
+	case Listing:
+		s.pushFirstPage(t, r)
+	}
 	pushEntered(t, r, count)
 	pushNews(t, r.Key, unseen, &m, count)
 }
@@ -112,7 +124,7 @@ func came(t *grid.Turn, r *EnterRequest) *fault.Error {
 // pushEntered sends a session the confirmation that it is on the stream. The count argument is the
 // number of visible members.
 func pushEntered(t *grid.Turn, r *EnterRequest, count int) {
-	if t.Effects == nil {
+	if t.Effects == nil || r.Mode == Opening {
 		return
 	}
 	event := EnteredEvent{Key: r.Key, Count: count}
@@ -124,6 +136,17 @@ func pushEntered(t *grid.Turn, r *EnterRequest, count int) {
 	}
 	to := grid.Address{Session: r.Session, Origin: r.Origin, Conn: r.Conn}
 	t.Effects.Push(to, KindEntered, event.append(t.Effects.Begin()))
+}
+
+// pushFirstPage saves the gateway of a new member a request for the list of members.
+func (s *Streams) pushFirstPage(t *grid.Turn, r *EnterRequest) {
+	if t.Effects != nil {
+		b := pack.AppendBytes(pack.AppendArray(t.Effects.Begin(), 2), r.Key)
+		q := listQuery{key: r.Key, limit: PageMembersMax}
+		b = shownPart.appendPage(b, s, q, pushedPageBytes)
+		to := grid.Address{Session: r.Session, Origin: r.Origin, Conn: r.Conn}
+		t.Effects.Push(to, KindFirstPage, b)
+	}
 }
 
 // full returns an error if the stream x or its slot has no room for another presence.
@@ -156,7 +179,7 @@ func (s *Streams) leave(t *grid.Turn, r LeaveRequest) error {
 	count := x.seen - m.text.seen()
 	m.emitEvent(t, r.Key, matchLeft)
 	s.replace(r.Key, x, m, member{})
-	if tell {
+	if tell && !r.Silent {
 		pushNews(t, r.Key, m.text, &member{session: m.session, user: m.user, text: unseen}, count)
 	}
 	if x.len > 1 && !s.get(r.Key).on(m.origin) {

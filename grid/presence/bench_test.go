@@ -60,7 +60,7 @@ func (x *bench) come(i int) {
 }
 
 func (x *bench) part(i int) {
-	x.leave = LeaveRequest{x.key, session(i)}
+	x.leave = LeaveRequest{x.key, session(i), false}
 	x.apply(KindLeave, &x.leave)
 }
 

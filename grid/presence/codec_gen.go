@@ -219,6 +219,9 @@ func (r *EnterRequest) Fields() int {
 	if r.Names != (grid.Names{}) {
 		n = 7
 	}
+	if r.Mode != 0 {
+		n = 8
+	}
 	return n
 }
 
@@ -232,6 +235,9 @@ func (r *EnterRequest) Append(b []byte) []byte {
 	b = appendNewStatus(b, r.Status, r.HasStatus, r.Hidden)
 	if r.Fields() > 6 {
 		b = r.Names.Append(b)
+	}
+	if r.Fields() > 7 {
+		b = pack.AppendUint(b, uint64(r.Mode))
 	}
 	return b
 }
@@ -259,6 +265,9 @@ func (r *EnterRequest) read(in *pack.Cursor, n int) (err error) {
 	if n >= 7 {
 		r.Names = grid.ReadNames(in)
 	}
+	if n >= 8 {
+		r.Mode = Mode(min(in.Uint(), math.MaxUint8))
+	}
 	if err = in.Err(); err != nil {
 		return err
 	}
@@ -271,6 +280,9 @@ func appendEnterRequest(b []byte, r EnterRequest) []byte {
 	if r.Names != (grid.Names{}) {
 		n = 7
 	}
+	if r.Mode != 0 {
+		n = 8
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.Key)
 	b = grid.AppendSession(b, r.Session)
@@ -280,6 +292,9 @@ func appendEnterRequest(b []byte, r EnterRequest) []byte {
 	b = appendNewStatus(b, r.Status, r.HasStatus, r.Hidden)
 	if n > 6 {
 		b = r.Names.Append(b)
+	}
+	if n > 7 {
+		b = pack.AppendUint(b, uint64(r.Mode))
 	}
 	return b
 }
@@ -305,6 +320,10 @@ func (r *EnterRequest) decode(in *pack.Cursor) (err error) {
 	if more >= 1 {
 		more -= 1
 		r.Names = grid.ReadNames(in)
+		if more >= 1 {
+			more -= 1
+			r.Mode = Mode(min(in.Uint(), math.MaxUint8))
+		}
 	}
 	if err = in.End(more); err != nil {
 		return err
@@ -331,13 +350,20 @@ func (EnterRequest) Codec() pack.Codec[EnterRequest] {
 
 // Fields returns the number of fields that Append appends.
 func (r *LeaveRequest) Fields() int {
-	return 2
+	n := 2
+	if r.Silent {
+		n = 3
+	}
+	return n
 }
 
 // Append appends the fields of the request to b, without an array header.
 func (r *LeaveRequest) Append(b []byte) []byte {
 	b = pack.AppendBytes(b, r.Key)
 	b = grid.AppendSession(b, r.Session)
+	if r.Fields() > 2 {
+		b = pack.AppendBool(b, r.Silent)
+	}
 	return b
 }
 
@@ -353,14 +379,24 @@ func (r *LeaveRequest) read(in *pack.Cursor, n int) (err error) {
 	if r.Session, err = grid.ReadSession(in); err != nil {
 		return err
 	}
+	if n >= 3 {
+		r.Silent = in.Bool()
+	}
 	return in.Err()
 }
 
 // appendLeaveRequest appends r to b as a msgpack array.
 func appendLeaveRequest(b []byte, r LeaveRequest) []byte {
-	b = pack.AppendArray(b, 2)
+	n := 2
+	if r.Silent {
+		n = 3
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.Key)
 	b = grid.AppendSession(b, r.Session)
+	if n > 2 {
+		b = pack.AppendBool(b, r.Silent)
+	}
 	return b
 }
 
@@ -373,6 +409,10 @@ func (r *LeaveRequest) decode(in *pack.Cursor) (err error) {
 	}
 	if r.Session, err = grid.ReadSession(in); err != nil {
 		return err
+	}
+	if more >= 1 {
+		more -= 1
+		r.Silent = in.Bool()
 	}
 	err = in.End(more)
 	return err
@@ -743,10 +783,17 @@ func (r *CountRequest) Append(b []byte) []byte {
 
 // appendStatusChange appends r to b as a msgpack array.
 func appendStatusChange(b []byte, r StatusChange) []byte {
-	b = pack.AppendArray(b, 3)
+	n := 3
+	if r.Moved {
+		n = 4
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendInt(b, r.Stamp)
 	b = pack.AppendBool(b, r.Visible)
 	b = appendMember(b, r.Member)
+	if n > 3 {
+		b = pack.AppendBool(b, r.Moved)
+	}
 	return b
 }
 
@@ -758,6 +805,38 @@ func DecodeStatusChange(in *pack.Cursor) (r StatusChange, err error) {
 	if r.Member, err = readMember(in, 3); err != nil {
 		return r, err
 	}
+	if more >= 1 {
+		more -= 1
+		r.Moved = in.Bool()
+	}
 	err = in.End(more)
 	return r, err
+}
+
+// Append appends r to b as a msgpack array.
+func (r *StatusesQuery) Append(b []byte) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendUint(b, uint64(r.Slot))
+	b = pack.AppendUint(b, uint64(r.BytesMax))
+	return b
+}
+
+// decodeStatusesQuery decodes one StatusesQuery, skipping any fields that a later version added.
+func decodeStatusesQuery(in *pack.Cursor) (r StatusesQuery, err error) {
+	more := in.Fields(2)
+	r.Slot = grid.Slot(min(in.Uint(), math.MaxUint16))
+	r.BytesMax = int(min(in.Uint(), uint64(math.MaxInt32)))
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (StatusesQuery) Codec() pack.Codec[StatusesQuery] {
+	return pack.Codec[StatusesQuery]{
+		Append: func(b []byte, r StatusesQuery) []byte { return r.Append(b) },
+		Parse: func(b []byte) (r StatusesQuery, err error) {
+			in := pack.NewCursor(b)
+			return decodeStatusesQuery(&in)
+		},
+	}
 }

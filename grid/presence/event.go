@@ -15,6 +15,9 @@ const (
 	// KindChange reports one presence change to gateways. Clients never receive it, because
 	// gateways merge these changes into a ChangedEvent.
 	KindChange grid.Kind = 0x03F1
+	// KindFirstPage precedes KindEntered for a new member of Nakama's protocol. It may be left out.
+	// Encoding: [raw stream key, ListReply].
+	KindFirstPage grid.Kind = 0x03F5
 )
 
 // EnteredEvent confirms that a session has joined a stream or moved to another gateway. Trailing

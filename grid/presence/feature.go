@@ -19,6 +19,7 @@ var Feature = grid.Feature{
 	Internal: []grid.Op{
 		{Kind: KindEnter, Name: "presence.enter", Write: true},
 		{Kind: KindLeave, Name: "presence.leave", Write: true},
+		{Kind: KindCopy, Name: "presence.copy", Write: true, Since: grid.StatusLevel},
 	},
 	State:  grid.StateOf(New, Decode),
 	Things: [2]string{"streams", "presences"},

@@ -68,7 +68,7 @@ func TestFull(t *testing.T) {
 			t.Errorf("%s: bound again: %v, %v, %v", name, pushes, sent, err)
 		}
 		r.HasStatus = true
-		if _, _, err := do(c.s, KindLeave, &LeaveRequest{c.there, 1}); err != nil {
+		if _, _, err := do(c.s, KindLeave, &LeaveRequest{c.there, 1, false}); err != nil {
 			t.Fatal(err)
 		}
 		if pushes, sent, err := do(c.s, KindEnter, &r); len(pushes) != 2 || sent != nil || err != nil {

@@ -32,7 +32,7 @@ func Lookup(
 	ctx context.Context, calls grid.Calls, key []byte, session grid.SessionID,
 ) (Standing, error) {
 	body := appendLookupQuery(nil, lookupQuery{key, session})
-	return call.Reply[Standing](calls.Query(ctx, grid.SlotOf(key), kindLookup, body))
+	return call.Reply[Standing](calls.Query(ctx, call.SlotOfStream(calls, key), kindLookup, body))
 }
 
 func (s *Streams) lookup(q lookupQuery) (reply Standing, _ error) {

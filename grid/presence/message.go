@@ -16,6 +16,10 @@ const (
 	// KindDropped tells a user's slot that a stream rejected one of the user's sessions. Its body
 	// is a DroppedRequest, which package session handles.
 	KindDropped grid.Kind = 0x0291
+	// KindCopy asks a status stream's former slot for a presence. The user's slot gets the answer
+	// as KindCopied. Both bodies are an EnterRequest.
+	KindCopy   grid.Kind = 0x0383
+	KindCopied grid.Kind = 0x0293
 )
 
 // Keys and statuses in decoded messages alias the body.
@@ -39,11 +43,22 @@ type EnterRequest struct {
 	// is ignored.
 	Hidden     bool
 	grid.Names `codec:"omitempty,view"` // the user's current username and display name
+	Mode       Mode                     `codec:"omitempty"`
 }
+
+// Mode selects a variant of an EnterRequest. All but zero need grid.StatusLevel.
+type Mode uint8
+
+// The variants of an EnterRequest.
+const (
+	Listing Mode = iota + 1 // also push the stream's first members (KindFirstPage)
+	Opening                 // push no confirmation, because the session is only being opened
+	Copying                 // add a copy of a presence, unless a newer one is here
+)
 
 // Decode reads the request from its n encoded fields.
 func (r *EnterRequest) Decode(in *pack.Cursor, n int) error {
-	return cmp.Or(r.read(in, n), in.End(max(0, n-7)))
+	return cmp.Or(r.read(in, n), in.End(max(0, n-8)))
 }
 
 func (r *EnterRequest) validate() error { return r.Names.Check() }
@@ -69,11 +84,12 @@ func readNewStatus(in *pack.Cursor) (status []byte, has, hidden bool, err error)
 type LeaveRequest struct {
 	Key     []byte `codec:"rawKey"` // the stream key
 	Session grid.SessionID
+	Silent  bool `codec:"omitempty"` // notify nobody; needs grid.StatusLevel
 }
 
 // Decode reads the request from its n encoded fields.
 func (r *LeaveRequest) Decode(in *pack.Cursor, n int) error {
-	return cmp.Or(r.read(in, n), in.End(max(0, n-2)))
+	return cmp.Or(r.read(in, n), in.End(max(0, n-3)))
 }
 
 // DroppedRequest reports that a stream rejected a session.

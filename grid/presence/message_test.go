@@ -38,17 +38,20 @@ type message interface {
 
 // TestRequestBytes pins the encoding of client requests and outbox messages.
 func TestRequestBytes(t *testing.T) {
-	enter := EnterRequest{goldKey, goldSession, goldUser, grid.OriginOf(3, 7), 300, nil, false, false, grid.Names{}}
+	enter := EnterRequest{goldKey, goldSession, goldUser, grid.OriginOf(3, 7), 300, nil, false, false, grid.Names{}, 0}
 	const place = "cf0000030000000007" + "cd012c"
 	for want, r := range map[string]request{
 		hexKey + hexSession + hexUser + place + "c0": &enter,
 		hexKey + hexSession + hexUser + place + "a461776179" + "92" + "a3416461" + "a141": &EnterRequest{
 			goldKey, goldSession, goldUser, enter.Origin, 300, []byte("away"), true, false,
-			grid.Names{Username: "Ada", DisplayName: "A"}},
+			grid.Names{Username: "Ada", DisplayName: "A"}, 0},
 		hexKey + hexSession + hexUser + place + "c3" + "92" + "a3416461" + "a141": &EnterRequest{
 			goldKey, goldSession, goldUser, enter.Origin, 300, nil, true, true,
-			grid.Names{Username: "Ada", DisplayName: "A"}},
-		hexKey + hexSession: &LeaveRequest{goldKey, goldSession},
+			grid.Names{Username: "Ada", DisplayName: "A"}, 0},
+		hexKey + hexSession + hexUser + place + "c3" + "a3416461" + "03": &EnterRequest{
+			goldKey, goldSession, goldUser, enter.Origin, 300, nil, true, true, grid.Names{Username: "Ada"}, Copying},
+		hexKey + hexSession:        &LeaveRequest{goldKey, goldSession, false},
+		hexKey + hexSession + "c3": &LeaveRequest{goldKey, goldSession, true},
 		hexUser + hexSession + hexKey + "08" + "a466756c6c": &DroppedRequest{
 			goldUser, goldSession, goldKey, fault.ResourceExhausted, "full"},
 		hexStream + "c0" + "64":       &ListRequest{goldKey, 0, 100},
@@ -63,7 +66,7 @@ func TestRequestBytes(t *testing.T) {
 		if !ok {
 			continue
 		}
-		if r != &enter { // add an unknown trailing field, unless it would be read as a username
+		if n := r.Fields(); n == 3 || n == 5 || n == 8 { // add an unknown field to a request that has all its own
 			body = append(body, 0x81, 1, 2)
 			body[0]++
 		}
@@ -91,14 +94,14 @@ func (key lastOf) Last(of []byte) (message, change uint64) {
 func TestEventBytes(t *testing.T) {
 	s := New()
 	r := EnterRequest{goldKey, goldSession, goldUser, grid.OriginOf(3, 7), 300, []byte("away"), true, false,
-		grid.Names{Username: "Ada"}}
+		grid.Names{Username: "Ada"}, 0}
 	turn := newTurn()
 	turn.Channels = lastOf(goldKey)
 	if _, err := s.Apply(&turn.Turn, KindEnter, bodyOf(&r), nil); err != nil {
 		t.Fatal(err)
 	}
 	var e Events
-	if _, err := s.Apply(&turn.Turn, KindLeave, bodyOf(&LeaveRequest{goldKey, goldSession}), nil); err != nil {
+	if _, err := s.Apply(&turn.Turn, KindLeave, bodyOf(&LeaveRequest{goldKey, goldSession, false}), nil); err != nil {
 		t.Fatal(err)
 	}
 	want := []string{
@@ -133,7 +136,7 @@ func TestReplyBytes(t *testing.T) {
 	s := New()
 	for i := range 2 {
 		r := EnterRequest{goldKey, goldSession + grid.SessionID(i), goldUser, 1, 1, []byte("away"), true, false,
-			grid.Names{}}
+			grid.Names{}, 0}
 		if _, _, err := do(s, KindEnter, &r); err != nil {
 			t.Fatal(err)
 		}
@@ -200,10 +203,10 @@ func TestRefusals(t *testing.T) {
 		{KindLeave, "92" + hexKey + "c0", "want bytes"},
 		{KindLeave, "c0", "want an array"},
 		{0x0303, "90", "no query 0x0303"},
-		{0x0383, "90", "no command 0x0383"},
+		{0x0384, "90", "no command 0x0384"},
 	} {
 		s := New()
-		r := EnterRequest{goldKey, goldSession, goldUser, 1, 1, nil, true, false, grid.Names{}}
+		r := EnterRequest{goldKey, goldSession, goldUser, 1, 1, nil, true, false, grid.Names{}, 0}
 		if _, _, err := do(s, KindEnter, &r); err != nil {
 			t.Fatal(err)
 		}

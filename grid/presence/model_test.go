@@ -56,7 +56,7 @@ func (w *world) step(t *rapid.T) {
 		w.query(t, key, who)
 	case 4, 5, 6:
 		for i := range crowd {
-			r := LeaveRequest{key, session((who + i) % w.people)}
+			r := LeaveRequest{key, session((who + i) % w.people), false}
 			w.apply(t, KindLeave, &r, w.model.leave(&r))
 		}
 	default:

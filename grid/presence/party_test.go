@@ -55,11 +55,12 @@ func TestParty(t *testing.T) {
 	if out := come(3); len(out.sent) != 1 || out.sent[0].kind != KindDropped || told(out) {
 		t.Errorf("who is not invited: %+v", out.sent)
 	}
-	if !told(do(KindLeave, &LeaveRequest{key, session(1)})) || !slices.Equal(g.here, []grid.SessionID{session(2)}) {
+	if !told(do(KindLeave,
+		&LeaveRequest{key, session(1), false})) || !slices.Equal(g.here, []grid.SessionID{session(2)}) {
 		t.Errorf("one has left, and here are %v", g.here)
 	}
 	g.over = true
-	if told(do(KindLeave, &LeaveRequest{key, session(2)})) || len(g.here) > 0 {
+	if told(do(KindLeave, &LeaveRequest{key, session(2), false})) || len(g.here) > 0 {
 		t.Error("the party is over, and somebody hears who leaves")
 	}
 }

@@ -13,6 +13,7 @@ var queries = grid.Handlers[*Streams]{
 	kindListHidden: hiddenPart.list,
 	KindCount:      grid.Query((*Streams).count),
 	kindLookup:     grid.Query((*Streams).lookup),
+	KindStatuses:   (*Streams).statuses,
 }
 
 // Query lists, counts or looks up presences. On failure it returns the out buffer unchanged and a
@@ -41,12 +42,19 @@ type listQuery struct {
 // pageBytes ends a page of long statuses early. A page of players' own statuses always fits.
 const pageBytes = 512 << 10
 
+// pushedPageBytes is the same for KindFirstPage, of which one log entry can make hundreds.
+const pushedPageBytes = 8 << 10
+
 // list appends a ListReply with a page of the presences in this part of a stream.
 func (in part) list(s *Streams, _ *grid.Turn, body, out []byte) ([]byte, error) {
 	q, err := decodeListQuery(new(pack.NewCursor(body)))
 	if err != nil {
 		return out, err
 	}
+	return in.appendPage(out, s, q, pageBytes), nil
+}
+
+func (in part) appendPage(out []byte, s *Streams, q listQuery, bytesMax int) []byte {
 	x := s.get(q.key)
 	count := x.seen
 	if in == hiddenPart {
@@ -59,7 +67,7 @@ func (in part) list(s *Streams, _ *grid.Turn, body, out []byte) ([]byte, error) 
 		from := memberKey(room[:0], q.key, in, q.after+1)
 		s.members.Ascend(from, func(row string) bool {
 			more = strings.HasPrefix(row, from[:len(q.key)+2])
-			if !more || n == q.limit || bytes > pageBytes {
+			if !more || n == q.limit || bytes > bytesMax {
 				return false
 			}
 			page[n], n, bytes, more = row, n+1, bytes+len(row), false
@@ -72,9 +80,9 @@ func (in part) list(s *Streams, _ *grid.Turn, body, out []byte) ([]byte, error) 
 		out = appendMember(out, m.public())
 	}
 	if !more {
-		return pack.AppendNil(out), nil
+		return pack.AppendNil(out)
 	}
-	return grid.AppendSession(out, memberOf(page[n-1]).session), nil
+	return grid.AppendSession(out, memberOf(page[n-1]).session)
 }
 
 // public returns the presence as clients see it. Its strings alias m.text.

@@ -111,7 +111,7 @@ func enter(s *Streams, key []byte, i int, text string) {
 }
 
 func leave(s *Streams, key []byte, i int) {
-	if _, _, err := do(s, KindLeave, &LeaveRequest{key, session(i)}); err != nil {
+	if _, _, err := do(s, KindLeave, &LeaveRequest{key, session(i), false}); err != nil {
 		panic(err)
 	}
 }

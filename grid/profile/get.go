@@ -73,7 +73,7 @@ type reader struct {
 func (s reader) get(
 	ctx context.Context, _ *grid.Caller, r *GetRequest,
 ) (reply GetReply, err error) {
-	accounts, err := s.accounts.Many(ctx, r.Users, r.Names)
+	accounts, err := s.accounts.CachedMany(ctx, r.Users, r.Names)
 	if err != nil {
 		return reply, err
 	}

@@ -38,6 +38,7 @@ var commands = grid.Handlers[*Sessions]{
 
 	kindDisconnect:       grid.Action((*Sessions).disconnect),
 	presence.KindDropped: grid.Action((*Sessions).dropped),
+	presence.KindCopied:  grid.Action((*Sessions).copied),
 }
 
 // Apply executes one session command. On failure it returns the out buffer unchanged. It does not
@@ -127,9 +128,18 @@ func (s *Sessions) addStream(
 		next.streams = e.streams.with(room[:0], key)
 		s.put(next)
 	}
-	s.enter(t, e, presence.EnterRequest{
-		Key: key, Status: status, HasStatus: true, Hidden: hidden})
+	r := presence.EnterRequest{Key: key, Status: status, HasStatus: true, Hidden: hidden}
+	if t.FeatureLevel >= grid.StatusLevel && !e.resumable() && isListed(key) {
+		r.Mode = presence.Listing
+	}
+	s.enter(t, e, r)
 	return added
+}
+
+// isListed reports whether Nakama's protocol answers a join of the stream with its presences.
+func isListed(key []byte) bool {
+	kind := grid.StreamKind(key[0])
+	return kind >= grid.StreamRoom && kind <= grid.StreamMatch && grid.MatchSort(key) == 0
 }
 
 // removeStream takes a session off a stream. It returns false if the session was not on the stream.
@@ -193,18 +203,19 @@ func (s *Sessions) end(t *grid.Turn, e entry, why Reason) {
 // enter sends an EnterRequest for the session to the stream's slot.
 func (s *Sessions) enter(t *grid.Turn, e entry, r presence.EnterRequest) {
 	r.Session, r.User, r.Origin, r.Conn = e.id, e.user, e.origin, e.conn
-	if t.Users != nil {
+	if t.Users != nil && r.Mode != presence.Copying {
 		r.Names = t.Users.Names(e.user)
 	}
 	t.Scratch = r.Append(pack.AppendArray(t.Scratch[:0], r.Fields()))
-	t.Outbox.Send(grid.SlotOf(r.Key), presence.KindEnter, t.Scratch)
+	s.send(t, e, r.Key, presence.KindEnter)
 }
 
 // leave sends a LeaveRequest for the session to the stream's slot.
 func (s *Sessions) leave(t *grid.Turn, e entry, key []byte) {
+	s.leaveFormer(t, e, key)
 	r := presence.LeaveRequest{Key: key, Session: e.id}
 	t.Scratch = r.Append(pack.AppendArray(t.Scratch[:0], r.Fields()))
-	t.Outbox.Send(grid.SlotOf(key), presence.KindLeave, t.Scratch)
+	s.send(t, e, key, presence.KindLeave)
 }
 
 // pushEnded asks a gateway to close the connection of a session.

@@ -84,6 +84,9 @@ func (r *OpenRequest) decode(body []byte) (err error) {
 		f, err = decodeGrantField(in)
 		r.Grant = f.Grant
 	}
+	if n > 14 {
+		r.Status = Status(min(in.Uint(), uint64(Shown)))
+	}
 	return cmp.Or(err, in.Err())
 }
 

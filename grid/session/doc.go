@@ -18,7 +18,7 @@
 // A session is an id and a set of streams that survive a lost connection. It is either bound to one
 // connection on one gateway, or detached until its grace period ends. The user's slot is the only
 // authority on a session, and notifies the streams' slots with the outbox messages of package
-// presence.
+// presence. It also stores the user's status stream, which changes within the session's command.
 //
 //	gateway         OpenRequest, ResumeRequest, ConfirmRequest, DetachRequest
 //	client          TrackRequest, UntrackRequest, EndRequest, ListRequest: see Ops
@@ -75,7 +75,7 @@
 //	    outbox messages and Encode output, regardless of clones, snapshots and restores.
 //	I2  A command that fails has changed nothing and sent nothing.
 //	I3  A clone never changes.
-//	I4  A session is on a stream exactly if the last outbox message for the pair is an
+//	I4  A session is on a stream exactly if the last message for the pair is an
 //	    EnterRequest. That request carries the session's latest origin.
 //	I5  The waiting index holds exactly the detached sessions. Each user with used tokens has
 //	    one entry in the expiry index. Only attached sessions await a rename acknowledgement.

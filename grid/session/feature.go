@@ -35,6 +35,7 @@ var Feature = grid.Feature{
 		{Kind: KindConfirm, Name: "session.confirm", Write: true, Frees: true},
 		{Kind: KindDetach, Name: "session.detach", Write: true, Idempotent: true, Frees: true},
 		{Kind: presence.KindDropped, Name: "session.dropped", Write: true},
+		{Kind: presence.KindCopied, Name: "session.copied", Write: true, Since: grid.StatusLevel},
 		{Kind: KindKnows, Name: "session.knows", Write: true, Idempotent: true, Frees: true,
 			Since: 2},
 		{Kind: KindOnceKnown, Name: "session.once_known", Write: true, Since: 2},

@@ -17,7 +17,7 @@ func (s onlineHandler) online(
 	ctx context.Context, c *grid.Caller, r *OnlineRequest,
 ) (reply OnlineReply, err error) {
 	online := make([]bool, len(r.Users))
-	queries := haveStatus
+	queries := s.haveStatus
 	if c.Server {
 		queries = haveSession
 	}
@@ -32,11 +32,11 @@ func (s onlineHandler) online(
 
 // haveStatus returns the queries that set online[i] if users[i] publishes a status. Players see
 // only those users online.
-func haveStatus(users []grid.ID, online []bool) call.Queries {
+func (s onlineHandler) haveStatus(users []grid.ID, online []bool) call.Queries {
 	return call.Queries{Kind: presence.KindCount, Count: len(users),
 		Body: func(i int, b []byte) (grid.Slot, []byte) {
 			key := grid.StatusKey(make([]byte, 0, 1+len(grid.ID{})), users[i])
-			return grid.SlotOf(key), pack.AppendBytes(pack.AppendArray(b, 1), key)
+			return call.SlotOfStream(s.calls, key), pack.AppendBytes(pack.AppendArray(b, 1), key)
 		},
 		Result: func(i int, reply []byte, err error) error {
 			r, err := call.Reply[presence.CountReply](reply, err)

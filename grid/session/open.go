@@ -56,6 +56,9 @@ func (s *Sessions) open(t *grid.Turn, body, out []byte) ([]byte, error) {
 		}
 		called = newCalledAs(t.Users, user, names)
 	}
+	if r.endsLogins() {
+		t.AccountChanged(r.User) // also in a retry, which must not be answered sooner
+	}
 	own, oldest, count := s.survey(r)
 	if own.id != 0 {
 		return appendOpened(out, own.id, r.User, called), nil
@@ -98,10 +101,24 @@ func (s *Sessions) open(t *grid.Turn, body, out []byte) ([]byte, error) {
 		s.spent.use(token{r.User, r.SpendUntil, r.Spend, id}, t.Stamp)
 		s.spent.confirm(&r.User, IssuedIn(&r.Spend))
 	}
-	s.put(entry{user: r.User, id: id, secret: r.Secret, origin: r.Origin, conn: r.Conn,
-		only: r.Only})
+	s.add(t, r, id)
 	t.Events().Add(sessionStarted, event.ID(r.User), id.InEvent(), event.Bool(r.Server))
 	return appendOpened(out, id, r.User, called), nil
+}
+
+// add stores a new session, and puts it on its user's status stream if the request asks for that.
+// It needs no feature level, because gateways ask only when every replica supports it.
+func (s *Sessions) add(t *grid.Turn, r *OpenRequest, id grid.SessionID) {
+	e := entry{user: r.User, id: id, secret: r.Secret, origin: r.Origin, conn: r.Conn, only: r.Only}
+	if r.Status == NoStatus {
+		s.put(e)
+		return
+	}
+	key := grid.StatusKey(make([]byte, 0, 1+len(r.User)), r.User)
+	e.streams = e.streams.with(make([]byte, 0, 2+len(r.User)), key)
+	s.put(e)
+	s.enter(t, e, presence.EnterRequest{Key: key, HasStatus: true, Hidden: r.Status != Shown,
+		Mode: presence.Opening})
 }
 
 // appendOpened appends the reply to a request to open a session. Gateways running an older release
@@ -240,7 +257,11 @@ func (s *Sessions) onConnection(user *grid.ID, origin grid.Origin, conn uint64) 
 
 func (s *Sessions) detachOne(t *grid.Turn, r DetachRequest) (call.BoolReply, error) {
 	found := s.onConnection(&r.User, r.Origin, r.Conn)
-	if found.id != 0 {
+	switch {
+	case found.id == 0:
+	case !found.resumable() && t.FeatureLevel >= grid.StatusLevel:
+		s.end(t, found, Ended)
+	default:
 		s.detach(t, found, r.Grace)
 	}
 	return call.BoolReply{Yes: found.id != 0}, nil

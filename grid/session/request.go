@@ -9,7 +9,7 @@ import (
 )
 
 // The kinds of this feature's requests, commands and queries. Sessions.Apply also handles
-// presence.KindDropped.
+// presence.KindDropped and presence.KindCopied.
 const (
 	KindList    grid.Kind = 0x0201
 	KindTrack   grid.Kind = 0x0202
@@ -177,7 +177,19 @@ type OpenRequest struct {
 	Only Only
 	// Grant is the grant of the token or linked identity, if Known == ByAccount.
 	Grant grid.Grant
+	// Status needs grid.StatusLevel, unless it is NoStatus.
+	Status Status
 }
+
+// Status selects whether and how a new session joins its user's status stream.
+type Status uint8
+
+// The values of Status.
+const (
+	NoStatus Status = iota
+	Hidden          // the user does not appear online
+	Shown
+)
 
 //codec:generate append=appendGrantField decode=decodeGrantField
 type grantField struct {
@@ -206,6 +218,8 @@ const (
 // Fields is the number of fields that Append appends.
 func (r *OpenRequest) Fields() int {
 	switch {
+	case r.Status != NoStatus:
+		return 15
 	case r.Grant != grid.Grant{}:
 		return 14
 	case r.Only != 0:
@@ -243,6 +257,9 @@ func (r *OpenRequest) Append(b []byte) []byte {
 	}
 	if n > 13 {
 		b = appendGrantField(b, grantField{r.Grant})
+	}
+	if n > 14 {
+		b = pack.AppendUint(b, uint64(r.Status))
 	}
 	return b
 }

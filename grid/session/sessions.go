@@ -26,6 +26,8 @@ type Sessions struct {
 
 	lostSeats links // matches and parties that users may rejoin (see seats.go); session ids are 0
 	requests  links // requests to join parties, possibly already answered
+
+	movedAt int64 // logical time of MoveStatuses, or 0
 }
 
 // deadline records when a disconnected session's grace period ends.
@@ -49,7 +51,7 @@ func New() *Sessions {
 // exclusive access to s.
 func (s *Sessions) Clone() *Sessions {
 	return &Sessions{rows: s.rows.Clone(), spent: spent{byUser: s.spent.byUser.Copy()},
-		untold: s.untold.Copy(), lostSeats: s.lostSeats, requests: s.requests}
+		untold: s.untold.Copy(), lostSeats: s.lostSeats, requests: s.requests, movedAt: s.movedAt}
 }
 
 // Due returns the logical time of the next expiry, or math.MaxInt64 if there is none. Detached

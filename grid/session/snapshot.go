@@ -11,7 +11,7 @@ import (
 
 // Encode writes the state:
 //
-//	head     [sessions, tokens], then lost seats and party requests if there are any
+//	head     [sessions, tokens], then lost seats, party requests and movedAt if needed
 //	session  [user, id, secret, prior or nil, origin, conn, ends, streams]   by user and id,
 //	         optionally followed by the unacknowledged rename flag, the removal count and Only
 //	token    [user, until, id, opened or nil]   used tokens, sorted by these fields
@@ -20,12 +20,17 @@ import (
 // read-only, and on a clone it needs no lock.
 func (s *Sessions) Encode(e *pack.Encoder) {
 	fields := 2
-	if len(s.lostSeats)+len(s.requests) > 0 {
+	if s.movedAt != 0 {
+		fields = 5
+	} else if len(s.lostSeats)+len(s.requests) > 0 {
 		fields = 4
 	}
 	head := pack.AppendUint(pack.AppendArray(e.Begin(), fields), uint64(s.rows.Len()))
 	if head = pack.AppendUint(head, uint64(s.spent.byUser.Len())); fields > 2 {
 		head = s.requests.append(s.lostSeats.append(head))
+	}
+	if fields > 4 {
+		head = pack.AppendInt(head, s.movedAt)
 	}
 	e.End(head)
 	s.ascend(new(grid.ID), 0, func(x entry) bool {
@@ -90,7 +95,9 @@ func Decode(d *pack.Decoder) (*Sessions, error) {
 	if more >= 2 {
 		s.lostSeats, errs[0] = readLinks(in)
 		s.requests, errs[1] = readLinks(in)
-		more -= 2
+		if more -= 2; more > 0 {
+			s.movedAt, more = in.Int(), more-1
+		}
 	}
 	if err := errors.Join(errs[0], errs[1], in.End(more)); err != nil {
 		return nil, fmt.Errorf("the head of sessions: %w", err)

@@ -15,6 +15,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/telemetry"
 	api "github.com/thronggrid/throng/grid/nakama"
+	"github.com/thronggrid/throng/grid/presence/follow"
 	"github.com/thronggrid/throng/netio/credential"
 	"github.com/thronggrid/throng/netio/grpc"
 	"github.com/thronggrid/throng/netio/internal/deadline"
@@ -138,3 +139,6 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	s.routes.ServeHTTP(w, r)
 }
+
+// UseStatuses lets lists of users take their online flags from the node's copy of all statuses.
+func (s *Server) UseStatuses(t *follow.Tracker) { s.service.Statuses.Store(t) }

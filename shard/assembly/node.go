@@ -9,8 +9,10 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/shard"
+	"github.com/thronggrid/throng/shard/accountcache"
 	"github.com/thronggrid/throng/shard/cluster"
 	"github.com/thronggrid/throng/shard/forward"
 	"github.com/thronggrid/throng/shard/host"
@@ -52,6 +54,10 @@ type Node struct {
 	rafts   *raftnet.Net
 	mover   atomic.Pointer[migrate.Mover]      // nil until Join has returned
 	matches atomic.Pointer[authoritative.Host] // nil until HostMatches
+
+	// Both are nil on a single node.
+	accounts    *accountcache.Cache
+	invalidator *accountcache.Invalidator
 }
 
 // Open opens the data directory and creates the parts that do not need the node's identity.
@@ -81,7 +87,22 @@ func Open(o Options) (*Node, error) {
 	n.peers.Watch(n.peerChanged)
 	n.peers.Serve(peer.Matches, n.serveMatches)
 	n.Shards.UseClients(n.Router.OpenInternal)
+	if _, single := n.peers.(peer.NoPeers); !single {
+		o := accountcache.Options{Host: n.Shards, Peers: n.peers, Clock: h.Clock, Level: n.level}
+		n.accounts, n.invalidator = accountcache.NewCache(o), accountcache.NewInvalidator(o)
+		n.Shards.UseInvalidate(n.invalidator.Invalidate)
+	}
 	return n, nil
+}
+
+func (n *Node) level() uint64 { return n.Topology.Topology().Level }
+
+// Accounts returns the node's account cache, or nil on a single node.
+func (n *Node) Accounts() call.AccountCache {
+	if n.accounts == nil {
+		return nil
+	}
+	return n.accounts
 }
 
 // Join joins the cluster or starts a single node. The caller describes the node in o, and Join
@@ -90,8 +111,7 @@ func (n *Node) Join(ctx context.Context, o cluster.Options) (err error) {
 	begin := o.Begin
 	o.Begin = func(id cluster.Identity) {
 		n.Forwarder = forward.New(forward.Options{Self: id.Origin, Peers: n.peers, State: n.Shards,
-			Clock: o.Clock, Logger: o.Logger, Leader: n.slotLeader,
-			Level: func() uint64 { return n.Topology.Topology().Level }})
+			Clock: o.Clock, Logger: o.Logger, Leader: n.slotLeader, Level: n.level})
 		n.Shards.Listen(n.pushed)
 		begin(id)
 	}
@@ -115,6 +135,7 @@ func (n *Node) Metrics(r *metrics.Registry) {
 	}
 	n.Shards.Metrics(r)
 	n.mover.Load().Metrics(r)
+	n.accounts.Metrics(r)
 }
 
 // Close stops all of the node's components. Every pending command receives a result.
@@ -128,6 +149,10 @@ func (n *Node) Close() error {
 	}
 	if n.Forwarder != nil {
 		n.Forwarder.Close()
+	}
+	if n.accounts != nil {
+		n.accounts.Close()
+		n.invalidator.Close()
 	}
 	n.Router.Close()
 	return errors.Join(append(errs, n.Shards.Close())...)
@@ -175,6 +200,9 @@ func (n *Node) slotArriving(number int, served bool) {
 func (n *Node) leads(group int, term uint64, leads bool) {
 	if group == host.MetaGroup {
 		return
+	}
+	if n.invalidator != nil {
+		n.invalidator.Leads(group, term, leads)
 	}
 	n.Router.Leads(group, term, leads)
 	n.Forwarder.Leads(group, term, leads)

@@ -5,7 +5,8 @@
 //
 // An entry's effects go unchanged to the local listener. Pushes for remote sessions are encoded
 // once and batched into one message per node. A push for a session goes to its gateway, and a push
-// for a stream goes to every node with members (grid.Push.Nodes).
+// for a stream goes to every node with members (grid.Push.Nodes). A push for a user goes to the
+// leader of the user's slot, which knows the sessions.
 //
 // # Relays
 //

@@ -43,6 +43,8 @@ type State interface {
 	// and whether more streams may follow.
 	Announce(slot grid.Slot, after string, limit int, effects *grid.Effects,
 		recipients func(nodes []uint32) []uint32) (next string, more bool)
+	// Query answers a query from the local replica.
+	Query(slot grid.Slot, kind grid.Kind, body []byte) ([]byte, error)
 	// ShardOf returns the number of the shard that serves a slot.
 	ShardOf(slot grid.Slot) int
 }
@@ -152,13 +154,17 @@ func (f *Forwarder) takePushes(from grid.Origin, body []byte, answer func([]byte
 	if in == nil {
 		return
 	}
+	defer f.close(in)
+	if body[0] == toUser {
+		f.pushToUsers(in)
+		return
+	}
 	for i := range in.Pushes {
 		if p := &in.Pushes[i]; p.Kind == grid.KindNodes {
 			f.keep(in, p)
 		}
 	}
 	f.deliver(&in.Effects)
-	f.close(in)
 }
 
 // keep caches the list of nodes that have members on a stream. The list is the body of push p,

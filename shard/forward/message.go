@@ -25,6 +25,7 @@ const (
 const (
 	push   byte = 1 // deliver the pushes
 	passOn byte = 2 // deliver the pushes and forward them to their streams' other nodes
+	toUser byte = 3 // each key is a user id: forward the push to that user's sessions
 )
 
 // sizeOf returns the encoded size of a push in bytes.
@@ -61,7 +62,7 @@ func decode(b []byte, e *grid.Effects) error {
 	switch {
 	case len(b) > InboundBytesMax:
 		return fmt.Errorf("a message of %d bytes: at most %d", len(b), InboundBytesMax)
-	case len(b) == 0 || b[0] != push && b[0] != passOn:
+	case len(b) == 0 || b[0] < push || b[0] > toUser:
 		return fmt.Errorf("invalid message type %q",
 			b[:min(1, len(b))])
 	}

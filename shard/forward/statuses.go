@@ -40,10 +40,11 @@ type statusPeer struct {
 	missed bool // the node must be told that it has missed changes
 }
 
-// sharesStatuses reports whether the active feature level allows sending status changes to all
-// nodes.
-func (f *Forwarder) sharesStatuses() bool {
-	return f.options.Level != nil && f.options.Level() >= statusLevel
+// sharesStatuses reports whether all nodes accept status changes.
+func (f *Forwarder) sharesStatuses() bool { return f.atLevel(statusLevel) }
+
+func (f *Forwarder) atLevel(level uint64) bool {
+	return f.options.Level != nil && f.options.Level() >= level
 }
 
 // trackPeer updates the list of connected nodes. If any status changed before a node connected,

@@ -93,6 +93,8 @@ func (n *node) Nodes(_ grid.Slot, key []byte, out []uint32) []uint32 {
 	return append(out, n.world.members[string(key)]...)
 }
 
+func (n *node) Query(grid.Slot, grid.Kind, []byte) ([]byte, error) { return nil, grid.ErrRemote }
+
 // ShardOf assigns slots to four shards round-robin.
 func (n *node) ShardOf(s grid.Slot) int { return int(s) % 4 }
 

@@ -115,7 +115,7 @@ func (a *archiver) ready() bool {
 // round writes one batch of pending chat messages to the archive.
 func (a *archiver) round() {
 	a.at = a.host.clock.Micros() + archiveEvery.Microseconds()
-	a.gather()
+	bytes := a.gather()
 	if len(a.acks) == 0 {
 		return
 	}
@@ -127,6 +127,9 @@ func (a *archiver) round() {
 		}
 	}
 	a.client.Flush()
+	if bytes >= archiveBytesSoon { // the slots may have more
+		a.host.hurryAcks()
+	}
 	a.in.note(&again, 0)
 }
 
@@ -146,8 +149,8 @@ func (a *archiver) store() error {
 }
 
 // gather collects up to archiveBytesMax of unarchived rows from the slots that this node leads. The
-// rest stays queued for the next round.
-func (a *archiver) gather() {
+// rest stays queued for the next round. It returns the size of the rows.
+func (a *archiver) gather() int {
 	clear(a.acks)
 	a.rows, a.acks = a.rows[:0], a.acks[:0]
 	pending, bytes := a.in.take(), 0
@@ -161,11 +164,13 @@ func (a *archiver) gather() {
 		switch g := a.host.leader(s); {
 		case g == nil: // no longer led here; the next leader archives the slot
 		case a.inFlight.has(s): // the slot is requeued when its acknowledgement completes
+			g.hurryAcks()
 		default:
 			bytes += a.gatherFrom(g, s, archiveBytesMax-bytes)
 		}
 	}
 	a.in.note(&pending, archiveBytesSoon)
+	return bytes
 }
 
 // gatherFrom collects one slot's unarchived rows and returns their approximate size.

@@ -153,6 +153,8 @@ func archived(t testing.TB, h *Host, s *fakeArchive, rooms int) {
 			t.Errorf("%d messages of room %d are archived, of %d", got, room, want)
 		}
 	}
+	time.Sleep(ackDelayMax)
+	synctest.Wait()
 	for _, g := range h.Groups() {
 		if pending := g.machine.Pending(nil); len(pending) > 0 {
 			t.Errorf("shard %d: slots %v still have something to archive", g.number, pending)

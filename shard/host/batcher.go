@@ -16,8 +16,9 @@ const (
 	roundWaitMax = 200 * time.Millisecond
 )
 
-// ackDelayMax is how long outbox acknowledgements wait to share a log entry with another command.
-const ackDelayMax = 100 * time.Millisecond
+// ackDelayMax is how long the acknowledgements of outbox messages and archived chat wait to share
+// a log entry with another command.
+const ackDelayMax = 5 * time.Second
 
 // batcher decides when each group's batch becomes a log entry. Raft's cost is per entry and per
 // fsync, so the small batches of all groups are proposed together in rounds and share one fsync. A

@@ -223,6 +223,8 @@ func TestTheDispatcherWaitsWhileAQueueIsFull(t *testing.T) {
 		if n := len(present(t, h, room)); n != 1 {
 			t.Errorf("%d sessions in the room, want 1", n)
 		}
+		time.Sleep(ackDelayMax)
+		synctest.Wait()
 		if got := h.dispatcher.sources[s.slot()].pause; got != 0 {
 			t.Errorf("the pause is %v after a success", got)
 		}

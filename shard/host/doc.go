@@ -55,7 +55,8 @@
 //	I1  A batch is answered exactly once, by the goroutine that removes it from pending:
 //	    the applier with outcomes, or the watcher with "failed" or "unknown".
 //	I2  No command is acknowledged before its entry is committed and applied. No entry is
-//	    applied before a majority, including the leader, has synced it (unsynced.go).
+//	    applied before a majority, including the leader, has synced it (unsynced.go). A change
+//	    to an account also waits for the gateways' caches (invalidate.go).
 //	I3  A batch is reported as "failed" only if Raft never accepted it. Any other error
 //	    is reported as "unknown".
 //	I4  A read at level Leader succeeds only if the lease held after the state was read.

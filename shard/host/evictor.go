@@ -60,6 +60,9 @@ func (e *evictor) run(stop <-chan struct{}) {
 		if idle == 0 || now-last < idle/passesPerIdle || e.host.level.Load() < grid.EvictionLevel {
 			continue
 		}
+		if idle < 2*ackDelayMax.Microseconds() { // only what counts as archived can be evicted
+			e.host.hurryAcks()
+		}
 		err := e.pass(now - idle)
 		if err != nil && !failed {
 			e.host.options.Logger.Warn("idle data stays in memory until the archive is available",

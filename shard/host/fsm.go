@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/shard"
 )
 
@@ -149,6 +150,7 @@ func (f *fsm) apply(term, index uint64, data []byte) {
 	if w := f.g.host.watcher.Load(); w != nil && f.g.machine != nil {
 		w.note(f.g.number, data)
 	}
+	var held []part
 	if b != nil {
 		parks := len(f.collect.missed) > 0 && f.g.host.evictor != nil
 		if parks { // park before settling the batch, so that later commands cannot overtake
@@ -159,11 +161,12 @@ func (f *fsm) apply(term, index uint64, data []byte) {
 		f.g.host.batcher.settled(f.g, b)
 		f.g.host.count.applied(b, &f.collect.tally, f.took, now)
 		steps, pushes := b.steps(f.took, now), effects != nil && len(effects.Pushes) > 0
+		held = f.hold(b, steps)
 		for i := range b.parts {
-			if f.collect.moving || parks {
+			if f.collect.moving || parks || len(held) > 0 {
 				b.parts[i].returnMoving(f.g.host, b)
 			}
-			if len(b.parts[i].out.Refs) == 0 { // all its commands were returned or parked
+			if len(b.parts[i].out.Refs) == 0 { // all its commands were returned, parked or held
 				b.parts[i].out.Release()
 				continue
 			}
@@ -172,6 +175,7 @@ func (f *fsm) apply(term, index uint64, data []byte) {
 		}
 		f.g.host.putBatch(b)
 	}
+	f.invalidate(term, effects, held)
 	f.emit(effects, len(data))
 }
 
@@ -296,10 +300,13 @@ type collector struct {
 	moving  bool // a command was rejected because its slot is migrating
 	effects *grid.Effects
 	missed  []missed // the commands that needed evicted objects
+
+	changes  int      // the length of effects.Accounts after the previous command
+	accounts []result // the commands that may have changed accounts
 }
 
 func (c *collector) begin(b *batch, effects *grid.Effects) {
-	c.effects, c.missed = effects, nil
+	c.effects, c.missed, c.changes, c.accounts = effects, nil, 0, c.accounts[:0]
 	c.batch, c.part, c.tally, c.moving = b, 0, tally{}, false
 }
 
@@ -330,6 +337,10 @@ func (c *collector) Done(b []byte) {
 			status = grid.StatusRedirect // for the statistics: the command will be retried
 		}
 		e.Miss = nil
+	}
+	if e := c.effects; e != nil && status != shard.StatusMoving &&
+		(len(e.Accounts) > c.changes || account.MayChange(o.Refs[len(o.Ends)].Kind)) {
+		c.changes, c.accounts = len(e.Accounts), append(c.accounts, result{c.part, len(o.Ends)})
 	}
 	c.tally.note(status)
 	c.moving = c.moving || status == shard.StatusMoving

@@ -7,7 +7,7 @@ import (
 
 // returnMoving splits off the commands that were rejected because their slots are migrating, and
 // returns them to the client for rerouting. It also drops the outcomes of commands that are waiting
-// for an evicted object, since those commands will run again.
+// for an evicted object or for the account caches, since those commands are answered later.
 func (p *part) returnMoving(h *Host, b *batch) {
 	back, rest := h.takeOutcomes(), h.takeOutcomes()
 	commands := b.commands[p.from:p.to]
@@ -24,9 +24,7 @@ func (p *part) returnMoving(h *Host, b *batch) {
 			back.Bytes = append(back.Bytes, commands[from:in.Offset()]...)
 			continue
 		}
-		rest.Refs = append(rest.Refs, ref)
-		rest.Bytes = append(append(rest.Bytes, status), body...)
-		rest.Ends = append(rest.Ends, uint32(len(rest.Bytes)))
+		addOutcome(rest, ref, status, body)
 	}
 	p.out.Release()
 	p.out = rest

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/shard"
 )
@@ -32,7 +33,7 @@ type batch struct {
 	// in µs, at which commands give up waiting for that object.
 	deadlines map[string]int64
 
-	// urgent is false while the batch holds only outbox acknowledgements. They wait up to
+	// urgent is false while the batch holds only acknowledgements. They wait up to
 	// ackDelayMax to share the log entry of the group's next command; see Group.hurryAcks.
 	urgent bool
 
@@ -50,7 +51,9 @@ func (b *batch) part(c *client) *part {
 	return &b.parts[len(b.parts)-1]
 }
 
-func isUrgent(r grid.Ref) bool { return r.Kind != slot.KindAcknowledged }
+func isUrgent(r grid.Ref) bool {
+	return r.Kind != slot.KindAcknowledged && r.Kind != chat.KindArchived
+}
 
 // hurry makes the batch urgent. The time that acknowledgements have waited is not counted as
 // latency.
@@ -231,6 +234,12 @@ func (g *Group) hurryAcks() {
 	if len(q.batches) > 0 && !q.batches[0].urgent {
 		q.batches[0].hurry(g.host.clock.Micros)
 		g.host.batcher.kick()
+	}
+}
+
+func (h *Host) hurryAcks() {
+	for _, g := range h.Groups() {
+		g.hurryAcks()
 	}
 }
 

@@ -44,7 +44,9 @@ func (h *Host) SetFences(f grid.Fences) {
 // SetLevel sets the feature level of future entries, initially 1. It also enables the log file
 // format of that level.
 func (h *Host) SetLevel(level uint64) {
-	h.level.Store(level)
+	if h.level.Swap(level) != level {
+		h.dispatcher.in.kick()
+	}
 	if err := h.db.Raise(level); err != nil && !errors.Is(err, wal.ErrClosed) {
 		h.options.Logger.Error("failed to upgrade the log's file format", "error", err)
 	}

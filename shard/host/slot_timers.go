@@ -28,6 +28,7 @@ func (d *dispatcher) tickAll(now int64) int64 {
 	d.firstDue.Store(neverAt) // any timer added during the scan must wake the dispatcher
 	first, looks := now+dueIdle.Microseconds(), now >= d.lookAt
 	for _, g := range d.led {
+		g.machine.Expect(d.host.level.Load())
 		if looks && g.machine.FirstDue() <= now {
 			d.tick(g, now)
 			d.lookAt = now + dueEvery.Microseconds()

@@ -22,6 +22,14 @@ func (h *Host) Announce(
 	return "", false
 }
 
+// Query answers a query from the local replica, which may be out of date.
+func (h *Host) Query(s grid.Slot, kind grid.Kind, body []byte) ([]byte, error) {
+	if g := h.group(s); g != nil {
+		return g.machine.Query(s, kind, body, nil)
+	}
+	return nil, errNotServing
+}
+
 // ShardOf returns the number of the shard that serves a slot; -1 while there is no table.
 func (h *Host) ShardOf(s grid.Slot) int {
 	if t := h.table.Load(); t != nil {

@@ -20,8 +20,9 @@ const (
 	Relays   Channel = 6 // stream messages that bypass the Raft log
 	Members  Channel = 7 // membership: joins, heartbeats, leaders
 	Matches  Channel = 8 // requests and data for authoritative matches
+	Accounts Channel = 9 // leases on cached accounts, from feature level 5
 	// ChannelsEnd is one more than the highest channel number.
-	ChannelsEnd = 9
+	ChannelsEnd = 10
 )
 
 const (

@@ -96,7 +96,12 @@ func (b *run) delayTargets(s *server) {
 		if w.writes() {
 			goal = 2
 		}
-		b.r.AtMost(id+", p50", relative(w.paced, s.name, p50Of), 1, "× Nakama's with one in flight")
+		const unit = "× Nakama's with one in flight"
+		if p50 := relative(w.paced, s.name, p50Of); b.Nodes <= 1 {
+			b.r.AtMost(id+", p50", p50, 1, unit)
+		} else if w.name != "relay" { // players on two nodes are a hop apart
+			b.r.AtMost(id+", p50", p50, 1.1, unit)
+		}
 		b.r.AtLeast(id+", rate", relative(w.full, s.name, rateOf), goal,
 			fmt.Sprintf("× Nakama's with %d in flight", b.InFlight))
 	}

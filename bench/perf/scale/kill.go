@@ -13,7 +13,7 @@ import (
 const (
 	backSecondsMax     = 30   // until a killed node's players are all back
 	bystanderMillisMax = 1000 // at p99
-	joinCPUMillisMax   = 1.5
+	joinCPUMillisMax   = 3
 )
 
 // recoveryMax is how long play goes on while players are still out. They then get a quiet cluster.

@@ -191,10 +191,37 @@ func (b *bench) measure(ctx context.Context, players int) (c cost, err error) {
 	return c, err
 }
 
+var workCounters = [...]struct{ name, metric string }{
+	{"log entries", "throng_entry_commands_count"},
+	{"fsyncs", "throng_log_commits_total"},
+	{"messages between nodes", "throng_peer_messages_sent_total"},
+}
+
+// countWork adds up the workCounters of the nodes that the benchmark has started.
+func (b *bench) countWork(ctx context.Context) (sums [len(workCounters)]float64, _ error) {
+	for _, s := range b.Servers {
+		if !s.Owned() {
+			continue
+		}
+		metrics, err := s.Metrics(ctx)
+		if err != nil {
+			return sums, err
+		}
+		for i, c := range workCounters {
+			sums[i] += metrics[c.metric]
+		}
+	}
+	return sums, nil
+}
+
 // measureJoins grows the population, and returns the nodes' CPU time per join.
 func (b *bench) measureJoins(
 	ctx context.Context, prefix string, players int,
 ) (time.Duration, error) {
+	workBefore, err := b.countWork(ctx)
+	if err != nil {
+		return 0, err
+	}
 	before := b.usage()
 	s, err := b.fill(ctx, "join", players)
 	if err != nil {
@@ -206,6 +233,13 @@ func (b *bench) measureJoins(
 	b.Metric(prefix+"load CPU per join", (after.loadCPU-before.loadCPU).Seconds()*1e6/joins, "µs")
 	if b.Server.Owned() {
 		b.Metric(prefix+"server CPU per join", (after.cpu-before.cpu).Seconds()*1e6/joins, "µs")
+		work, err := b.countWork(ctx)
+		if err != nil {
+			return 0, err
+		}
+		for i, c := range workCounters {
+			b.Metric(prefix+c.name+" per join", (work[i]-workBefore[i])/joins, "")
+		}
 	}
 	return time.Duration(float64(after.cpu-before.cpu) / joins), b.meet(ctx)
 }

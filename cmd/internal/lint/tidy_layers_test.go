@@ -33,7 +33,8 @@ func checkLayers(t *tree) []finding {
 		for _, imp := range s.ast.Imports {
 			to, ok := strings.CutPrefix(importPath(imp), module)
 			if !ok || mayImport(folder, to) || to == "netio/client" && s.isExample() ||
-				testSupport.MatchString(to) && s.isTest() || testSupport.MatchString(s.path) {
+				testSupport.MatchString(to) && s.isTest() || testSupport.MatchString(s.path) ||
+				s.path == "shard/internal/sim/edge_test.go" { // runs the real edge on simulated nodes
 				continue
 			}
 			out = append(out, finding{t.at(imp), fmt.Sprintf(

@@ -168,7 +168,9 @@ func (n *Node) start(ctx context.Context) error {
 	n.services = services
 	n.startBackground(services)
 	n.publishSecrets(n.config)
-	n.ready.Store(true)
+	if n.ready.Store(true); n.clustered {
+		n.api.UseStatuses(n.edge.MirrorStatuses())
+	}
 	return nil
 }
 
@@ -279,7 +281,7 @@ func (n *Node) edgeOptions(s *grid.Services) netio.Options {
 		s.Records = shards.Records()
 	}
 	calls = call.New(call.Options{Shards: shards, Ops: slot.Ops, Services: *s,
-		Random: func(b []byte) { rand.Read(b) }, Now: clock.Nanos(),
+		Random: func(b []byte) { rand.Read(b) }, Now: clock.Nanos(), Accounts: n.core.Accounts(),
 		Logger: n.log, ShardOf: n.core.Shards.ShardOf, Budgets: n.budgets, Cores: n.cores})
 	accounts.Calls = calls
 	return netio.Options{

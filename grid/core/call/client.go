@@ -31,6 +31,8 @@ type Options struct {
 	Budgets *budget.Set         // where the client creates its concurrency limits; optional
 	Cores   int                 // the node's CPU cores; 0 means GOMAXPROCS
 
+	// Accounts is nil on a single node.
+	Accounts AccountCache
 	// Services are the dependencies passed to operations. New sets Services.Calls to the client.
 	Services grid.Services
 }
@@ -237,7 +239,7 @@ func (c *Client) run(
 			return nil, err
 		}
 	}
-	r.Slot = grid.SlotOf(key)
+	r.Slot = c.SlotOf(op, key)
 	if op.Write && q.id.Seq == 0 {
 		q.id.Mark = grid.MarkOf(q.fields)
 	}

@@ -16,3 +16,17 @@ func Query[R message[R], Q message[Q]](
 ) (R, error) {
 	return Reply[R](c.Query(ctx, slot, kind, query.Codec().Append(nil, query)))
 }
+
+// SlotOfStream returns the slot that stores a stream's presences at the active feature level.
+func SlotOfStream(calls grid.Calls, key []byte) grid.Slot {
+	c, ok := calls.(*Client)
+	return grid.SlotOfStream(key, !ok || c.AtLevel(grid.StatusLevel))
+}
+
+// SlotOf returns the slot that serves an operation, given the routing key from Op.Accept.
+func (c *Client) SlotOf(op *grid.Op, key []byte) grid.Slot {
+	if op.OfStream {
+		return SlotOfStream(c, key)
+	}
+	return grid.SlotOf(key)
+}

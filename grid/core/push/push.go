@@ -43,6 +43,17 @@ func (s Sender) User(
 	return len(all), nil
 }
 
+// Tell is like User, but does not wait for another node that leads the user's slot. A node's events
+// for one user stay in order while that leader does not change.
+func (s Sender) Tell(ctx context.Context, user grid.ID, kind grid.Kind, body []byte) {
+	g, ok := s.Gateways.(interface {
+		PushUser(grid.ID, grid.Kind, []byte) bool
+	})
+	if !ok || !g.PushUser(user, kind, body) {
+		_, _ = s.User(ctx, user, kind, body) // pushes may be lost
+	}
+}
+
 // To sends an event, one msgpack array, to connections.
 func (s Sender) To(all []grid.Address, kind grid.Kind, body []byte) {
 	if s.Gateways == nil || len(all) == 0 {

@@ -109,14 +109,19 @@ func (s *Slot) deliver(t *grid.Turn, body, out []byte) ([]byte, error) {
 		applied = d.number
 		s.stamp++
 		t.Stamp = s.stamp
-		s.touch(d.kind)
-		if f := s.writable(d.kind); f != nil {
-			// An error means that the message is obsolete, for example because its session ended.
-			_, _ = f.Apply(t, d.kind, d.body, nil)
-		}
+		s.Execute(t, d.kind, d.body)
 	}
 	s.outbox.applied.Set(uint16(source), applied)
 	return pack.AppendArray(out, 0), nil
+}
+
+// Execute implements grid.Local.
+func (s *Slot) Execute(t *grid.Turn, kind grid.Kind, body []byte) {
+	s.touch(kind)
+	if f := s.writable(kind); f != nil {
+		// An error means that the message is obsolete, for example because its session ended.
+		_, _ = f.Apply(t, kind, body, nil)
+	}
 }
 
 // checkMessages checks that all n messages can be decoded, so that a malformed batch is not partly

@@ -38,6 +38,8 @@ func TestLevelOne(t *testing.T) {
 		session.KindAdmit:     "sessions have no command 0x028e",
 		session.KindSeek:      "sessions have no command 0x028f",
 		0x0292:                "sessions have no command 0x0292",
+		0x0293:                "sessions have no command 0x0293",
+		0x0383:                "presences have no command 0x0383",
 		0x0494:                "chat has no command 0x0494",
 		0x0495:                "chat has no command 0x0495",
 		0x0496:                "chat has no command 0x0496",

@@ -13,6 +13,7 @@ import (
 	"github.com/thronggrid/throng/grid/internal/features"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/presence"
+	"github.com/thronggrid/throng/grid/session"
 )
 
 // Slot is the state of one hash slot.
@@ -38,7 +39,7 @@ func (s *Slot) Apply(t *grid.Turn, at int64, c *Command, out []byte) []byte {
 	s.outbox.begin(s.stamp, t.FeatureLevel)
 	t.Slot, t.Stamp, t.Outbox, t.Members, t.Channels = c.Slot, s.stamp, &s.outbox, s, s
 	t.Users, t.Sessions, t.Parties = nil, s, s
-	t.Tickets, t.Addresses = s, s
+	t.Tickets, t.Addresses, t.Local = s, s, s
 	if t.FeatureLevel >= features.All[usersAt].Since {
 		t.Users = s.at(usersAt).(grid.Users)
 	}
@@ -84,6 +85,11 @@ func (s *Slot) execute(t *grid.Turn, c *Command, out []byte) (_ []byte, final bo
 
 func (s *Slot) dispatch(t *grid.Turn, c *Command, out []byte) ([]byte, error) {
 	s.touch(c.Kind)
+	if t.FeatureLevel >= grid.StatusLevel &&
+		(c.Kind == session.KindOpen || c.Kind == KindDue && s.NeedsUpgrade()) {
+		s.touch(session.KindOpen)
+		s.writable(session.KindOpen).(*session.Sessions).MoveStatuses(t)
+	}
 	if c.Kind>>8 == 0 {
 		return internalCommands.Run(s, lacks, t, c.Kind, c.Body, out)
 	}
@@ -114,8 +120,12 @@ func (s *Slot) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
 	}
 	f := s.feature(kind)
 	switch {
+	case s.awaitsStatus(kind, body):
+		return out, errStatusMoving
 	case kind == presence.KindStampedList:
-		return s.stampedList(body, out)
+		return s.stamped(presence.KindList, body, out)
+	case kind == presence.KindStatuses:
+		return s.stamped(kind, body, out)
 	case kind == presence.KindStatusPending, f == nil:
 		return internalQueries.Run(s, lacks, nil, kind, body, out)
 	}

@@ -10,6 +10,18 @@ import (
 
 // pushed handles a push on a status stream.
 func (t *Tracker) pushed(key []byte, to grid.Audience, kind grid.Kind, body []byte) {
+	if kind == presence.KindStatusChange {
+		c, err := viewChange(body)
+		if c.Moved && !t.moved { // another node has seen the level first
+			t.move()
+		}
+		if err == nil && t.moved && !c.Moved && grid.SlotOf(key) != grid.SlotOfStream(key, true) {
+			return // from the stream's former slot
+		}
+		if t.mirror != nil && t.moved {
+			t.mirrorChange(grid.ID(key[1:]), body)
+		}
+	}
 	switch i := t.users.find(grid.ID(key[1:])); {
 	case i == 0:
 	case kind == presence.KindStatusChange:

@@ -6,6 +6,8 @@
 // once, and then applies the status changes that every gateway receives. If changes may have been
 // lost, it reads the sessions again. Every event is the difference between two cached states.
 //
+// In a cluster, those reads normally go to a local copy of all statuses (mirror.go).
+//
 // # Invariants
 //
 //	I1  The reply to a follow, with the later events applied in order, equals the cache.
@@ -21,9 +23,9 @@
 //
 // # Concurrency
 //
-// The exported methods add to an inbox and never block. One goroutine, Run, owns all other state
-// and makes all callbacks. Work that grows with the number of players, such as rereading statuses
-// or ending the follows of closed connections, is spread over many iterations of Run.
+// The exported methods add to an inbox, and only Online blocks. One goroutine, Run, owns all other
+// state and makes all callbacks. Work that grows with the number of players, such as rereading
+// statuses or ending the follows of closed connections, is spread over many iterations of Run.
 //
 // # Limits
 //

@@ -70,10 +70,15 @@ func (t *Tracker) answered(ref grid.Ref, reply []byte, err error) {
 	if err != nil {
 		reply = nil
 	}
-	if ref.Kind == presence.KindStatusPending {
+	switch i := userID(ref.ID); {
+	case ref.Kind == presence.KindStatuses:
+		t.loaded(ref.Slot, reply, err)
+	case ref.Kind == presence.KindStatusPending:
 		t.checked(ref.Conn, int(ref.ID), reply)
-	} else {
-		t.finishRead(userID(ref.ID), reply, err)
+	case err != nil:
+		t.finishRead(i, err)
+	default:
+		t.finishRead(i, t.store(i, reply))
 	}
 }
 
@@ -89,24 +94,25 @@ func (t *Tracker) startRead(i userID) {
 	if u.reading {
 		return
 	}
-	u.reading, u.stale = true, false
+	if u.reading, u.stale = true, false; t.readMirror(i) {
+		t.finishRead(i, nil)
+		return
+	}
 	key := t.keyOf(i)
 	t.query = pack.AppendBytes(pack.AppendArray(t.query[:0], 3), key)
 	t.query = pack.AppendInt(pack.AppendNil(t.query), presence.PageMembersMax)
-	t.ask(grid.Ref{ID: uint32(i), Kind: presence.KindStampedList, Slot: grid.SlotOf(key)})
+	t.ask(grid.Ref{ID: uint32(i), Kind: presence.KindStampedList,
+		Slot: grid.SlotOfStream(key, t.moved)})
 }
 
-// finishRead caches the result of a read, and continues the changes and requests that waited.
-func (t *Tracker) finishRead(i userID, reply []byte, err error) {
+// finishRead continues the changes and requests that waited for a read.
+func (t *Tracker) finishRead(i userID, err error) {
 	w, u := t.waiting[i], t.users.at(i)
 	delete(t.waiting, i)
 	if u.reread {
 		t.rereads--
 	}
 	u.reading, u.reread = false, false
-	if err == nil {
-		err = t.store(i, reply)
-	}
 	if err != nil {
 		t.markStale(i)
 	}
@@ -164,7 +170,8 @@ func (t *Tracker) scanSome() {
 	}
 	for end := min(t.scanAt+scanTurn, t.users.last()); t.scanAt <= end; t.scanAt++ {
 		i := t.scanAt
-		if t.users.at(i).id != (grid.ID{}) && t.scanSlots.has(grid.SlotOf(t.keyOf(i))) {
+		if t.users.at(i).id != (grid.ID{}) &&
+			t.scanSlots.has(grid.SlotOfStream(t.keyOf(i), t.moved)) {
 			t.markStale(i)
 		}
 	}

@@ -13,11 +13,11 @@ import (
 
 // request is a call of Follow that waits for the users' statuses.
 //
-// The reply should include every acknowledged connect and status update, but these reach the status
-// stream slightly after they are acknowledged. A request therefore polls the users' slots until no
-// change is pending. It reads the statuses that are not cached together with its first poll, and
-// reads those that had a pending change again after its last. A change that the reply still misses,
-// because its push was slower than the poll, follows as an event.
+// Below grid.StatusLevel, a connect or status update reaches the status stream slightly after it is
+// acknowledged. A request then polls the users' slots until no change is pending. It reads the
+// statuses that are not cached together with its first poll, and reads those that had a pending
+// change again after its last. At any level, a change that the reply misses, because its push is
+// still on its way, follows as an event.
 type request struct {
 	conn    uint64
 	users   Users
@@ -137,7 +137,9 @@ func (t *Tracker) check(r *request) {
 	case t.isAbandoned(r):
 	case r.round == 0:
 		for n := range r.users {
-			ask(n)
+			if !t.moved {
+				ask(n)
+			}
 			// Stale users go ahead of the others. Any difference follows as an event.
 			i := t.users.find(r.users[n])
 			if u := t.users.at(i); i != 0 && (u.version == 0 || u.stale && !t.isThrottled(i)) {

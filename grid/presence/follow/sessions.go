@@ -50,6 +50,9 @@ func viewChange(body []byte) (c presence.StatusChange, err error) {
 	more := in.Fields(3)
 	c.Stamp, c.Visible = in.Int(), in.Bool()
 	c.Member, err = presence.ViewMember(&in, 3)
+	if more > 0 {
+		c.Moved, more = in.Bool(), more-1
+	}
 	return c, cmp.Or(err, in.End(more))
 }
 

@@ -26,8 +26,9 @@ type Tracker struct {
 	open    func(grid.Deliver) grid.ShardClient
 	gateway Gateway
 	clock   clock.Clock
+	atLevel func() bool // reports whether grid.StatusLevel is active
 	wake    chan struct{}
-	used    atomic.Bool // Follow has been called; until then, pushes are ignored
+	used    atomic.Bool // Follow or Mirror has been called; until then, pushes are ignored
 
 	mu struct {
 		sync.Mutex
@@ -38,6 +39,8 @@ type Tracker struct {
 
 	// The remaining fields belong to Run.
 	graph
+	mirror  *mirror          // nil on a single node
+	moved   bool             // statuses are read from their users' slots; see grid.StatusLevel
 	shards  grid.ShardClient // nil until the first query
 	spare   inbox
 	now     int64 // start of Run's current iteration, in µs
@@ -65,8 +68,8 @@ type Tracker struct {
 	scanSlots   slotSet            // slots whose users the current scan marks as stale
 	scanAt      userID             // the next user to scan, or zero between scans
 
-	key, query, reply, event, packed []byte // reusable buffers
-	conns                            []uint64
+	key, query, reply, event, packed, row []byte // reusable buffers
+	conns                                 []uint64
 }
 
 // inbox holds the input queued for the next iteration of Run.
@@ -95,18 +98,21 @@ type Stats struct {
 	Followers int    // connections that follow somebody
 	Follows   int    // pairs of a connection and a user that it follows
 	Users     int    // cached users
+	Mirrored  int64  // bytes in the copy of other nodes' statuses
 	Rate      int    // pushes received in the last full second, even about unfollowed users
 	Skipped   uint64 // pushes dropped under load; the affected statuses are fetched again
 }
 
 // Metrics adds the sizes and counters to r.
 func (s *Stats) Metrics(r *metrics.Registry) {
-	r.Gauge("throng_status_change_rate",
-		"Status changes of the whole cluster in the last second; 0 until a socket follows.", s.Rate)
+	r.Gauge("throng_status_change_rate", "Status changes of the whole cluster in the last "+
+		"second; on a single node, 0 until a socket follows.", s.Rate)
 	r.Gauge("throng_following_sockets", "Realtime sockets that follow at least one user.",
 		s.Followers)
 	r.Gauge("throng_follows", "Follows that this node holds for realtime sockets.", s.Follows)
 	r.Gauge("throng_followed_users", "Users whose status this node caches for followers.", s.Users)
+	r.Gauge("throng_status_mirror_bytes", "Encoded size of this node's copy of the statuses "+
+		"that other nodes store.", s.Mirrored)
 	r.Counter("throng_status_pushes_skipped_total", "Pushes to followers skipped in a burst or "+
 		"overload; the last status still arrives.", s.Skipped)
 }
@@ -128,9 +134,11 @@ func (r *rate) add(micros int64, n int) {
 }
 
 // New returns a Tracker, which does nothing until Run is called. The open argument is
-// grid.Shards.Open.
-func New(open func(grid.Deliver) grid.ShardClient, g Gateway, c clock.Clock) *Tracker {
-	return &Tracker{open: open, gateway: g, clock: c, wake: make(chan struct{}, 1),
+// grid.Shards.Open, and moved reports whether grid.StatusLevel is active.
+func New(
+	open func(grid.Deliver) grid.ShardClient, g Gateway, c clock.Clock, moved func() bool,
+) *Tracker {
+	return &Tracker{open: open, gateway: g, clock: c, atLevel: moved, wake: make(chan struct{}, 1),
 		graph: newGraph(), checking: map[uint64]*request{}, waiting: map[userID]waiters{}}
 }
 
@@ -156,7 +164,8 @@ func (t *Tracker) HandlePush(key []byte, to grid.Audience, kind grid.Kind, body 
 	case kind == presence.KindStatusesLost:
 		t.mu.lost.addAll(body)
 	case len(e.Bytes)+len(body) > InboxBytesMax:
-		t.mu.lost.add(grid.SlotOf(key))
+		t.mu.lost.add(grid.SlotOfStream(key, true))
+		t.mu.lost.add(grid.SlotOfStream(key, t.atLevel()))
 		t.mu.drops++
 	default:
 		e.PushNodes(&grid.Turn{}, nil, key, kind, append(e.Begin(), body...))
@@ -174,7 +183,7 @@ func (t *Tracker) Recheck(chosen func(grid.Slot) bool) {
 			slots.add(s)
 		}
 	}
-	t.post(func() { t.lost.addAll(slots[:]) })
+	t.post(func() { t.lose(slots[:]) })
 }
 
 // post makes Run call a function. Tasks run in order.
@@ -212,15 +221,18 @@ func (t *Tracker) Run(ctx context.Context) {
 // of other work.
 func (t *Tracker) turn() {
 	t.now = t.clock.Micros()
+	if !t.moved && t.atLevel() {
+		t.move()
+	}
 	t.handleInbox()
 	t.disconnectSome()
 	t.scanSome()
 	t.startSome()
-	t.flush(t.refreshSome())
+	t.flush(t.loadSome() + t.refreshSome())
 	if t.users.len() == 0 && t.users.last() > usersKept { // release the memory
 		t.graph, t.due, t.dueLeft, t.scanAt = newGraph(), nil, 0, 0
 	}
-	scans := t.scanAt != 0 || t.lost != (slotSet{})
+	scans := t.scanAt != 0 || t.lost != (slotSet{}) || t.canLoad()
 	if scans || len(t.closed) > 0 || len(t.queued) > 0 && t.hasRoom() || t.canRefresh() {
 		t.signal()
 	}
@@ -228,10 +240,20 @@ func (t *Tracker) turn() {
 		t.timerSet = true
 		t.postAfter(refreshPause, t.beginRefresh)
 	}
+	if t.mirror != nil {
+		t.stats.Mirrored = t.mirror.bytes
+	}
 	t.stats.Followers, t.stats.Follows, t.stats.Users = t.followers.len(), t.follows, t.users.len()
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.mu.stats = t.stats
+}
+
+// move switches to the users' slots. Their logical times cannot be compared with the cached ones,
+// so every status is read again.
+func (t *Tracker) move() {
+	t.moved = true
+	t.lose(allSlots())
 }
 
 func (t *Tracker) handleInbox() {
@@ -241,7 +263,7 @@ func (t *Tracker) handleInbox() {
 	t.mu.Unlock()
 	in, e := &t.spare, &t.spare.pushes
 	if in.lost != (slotSet{}) {
-		t.lost.addAll(in.lost[:])
+		t.lose(in.lost[:])
 	}
 	t.stats.Skipped += in.drops
 	for i := range e.Pushes {

@@ -19,8 +19,15 @@ import (
 // receive consistent events that end at the true status, and nothing may remain after all have left.
 func TestFollowersConverge(t *testing.T) {
 	const conns = 4
+	var used [grid.Slots]bool
+	for n := range 31 {
+		used[grid.SlotOf(new(userN(n))[:])] = true
+	}
 	for seed := range uint64(120) {
 		w, r := newWorld(t), rand.New(rand.NewPCG(seed, 0))
+		if seed%3 == 0 {
+			w.mirrorAll()
+		}
 		take := func(queue *[]func()) (f func()) {
 			if len(*queue) == 0 {
 				return func() {}
@@ -48,7 +55,7 @@ func TestFollowersConverge(t *testing.T) {
 			case 12:
 				if seed%2 == 0 {
 					take(&w.pushes)
-					w.Recheck(func(grid.Slot) bool { return true })
+					w.Recheck(func(s grid.Slot) bool { return !w.level5 || used[s] })
 				}
 			case 13:
 				w.remote, w.congested, w.pending = r.IntN(3) > 0, r.IntN(6) == 0, r.IntN(6) == 0

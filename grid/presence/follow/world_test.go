@@ -25,6 +25,7 @@ type world struct {
 	streams           *presence.Streams
 	stamp, micros     int64
 	remote, congested bool
+	level5            bool
 	pending           bool // the reply to KindStatusPending
 	deliver           grid.Deliver
 	timers            []timer
@@ -44,7 +45,8 @@ type timer struct {
 
 func newWorld(t testing.TB) *world {
 	w := &world{t: t, streams: presence.New(), views: map[uint64]map[grid.ID]view{}, nodes: map[grid.Slot]bool{}}
-	w.Tracker = New(func(d grid.Deliver) grid.ShardClient { w.deliver = d; return w }, w, w)
+	w.Tracker = New(func(d grid.Deliver) grid.ShardClient { w.deliver = d; return w }, w, w,
+		func() bool { return w.level5 })
 	return w
 }
 
@@ -67,8 +69,10 @@ func (w *world) answer(kind grid.Kind, body, out []byte) ([]byte, error) {
 	if kind == presence.KindStatusPending {
 		return pack.AppendBool(pack.AppendArray(out, 1), w.pending), nil
 	}
-	w.lists++
-	return w.streams.Query(presence.KindList, body, pack.AppendInt(pack.AppendArray(out, 2), w.stamp))
+	if kind == presence.KindStampedList {
+		w.lists, kind = w.lists+1, presence.KindList
+	}
+	return w.streams.Query(kind, body, pack.AppendInt(pack.AppendArray(out, 2), w.stamp))
 }
 
 func (w *world) Read(_ grid.Slot, _ grid.Level, kind grid.Kind, body, out []byte) ([]byte, error) {
@@ -127,7 +131,7 @@ func (w *world) set(user grid.ID, session grid.SessionID, status string) {
 	e := new(grid.Effects)
 	r := presence.EnterRequest{Key: grid.StatusKey(nil, user), Session: session, User: user, Origin: 1,
 		Status: []byte(status), HasStatus: true, Hidden: status == "", Names: grid.Names{Username: "a username"}}
-	turn := &grid.Turn{Stamp: w.stamp, FeatureLevel: 3, Effects: e}
+	turn := &grid.Turn{Slot: grid.SlotOfStream(r.Key, w.level5), Stamp: w.stamp, FeatureLevel: 3, Effects: e}
 	body := r.Append(pack.AppendArray(nil, r.Fields()))
 	if _, err := w.streams.Apply(turn, presence.KindEnter, body, nil); err != nil {
 		w.t.Fatal(err)

@@ -73,7 +73,7 @@ func Update(ctx context.Context, s *grid.Services, p *record.Plan, f func(*Tx) e
 		// The call for a user's first push sends them all, so that they stay in order.
 		if user := all[i].user; i == 0 || all[i-1].user != user {
 			for ; i < len(all) && all[i].user == user; i++ {
-				_, _ = to.User(ctx, user, all[i].kind, all[i].body)
+				to.Tell(ctx, user, all[i].kind, all[i].body)
 			}
 		}
 		return nil

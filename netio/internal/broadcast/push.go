@@ -38,7 +38,8 @@ func (f *FanOut) gather(e *grid.Effects) *batch {
 				f.wakeLater(n)
 			}
 		case p.Kind == presence.KindChange:
-			f.change(p.Slot, key, e.Of(p.Body))
+			// Subscriptions are indexed by their key's hash, which for a status is not p.Slot.
+			f.change(grid.SlotOf(key), key, e.Of(p.Body))
 		case !p.Kind.ForGateways():
 			if f.admit(key, p.Kind, e.Of(p.Body)) {
 				f.pushChangesOf(key)

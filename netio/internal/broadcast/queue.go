@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/netio/internal/conns"
 )
@@ -61,7 +62,8 @@ func joins(o *grid.Outcomes) bool {
 		return false
 	}
 	for i := range o.Refs {
-		if k := o.Refs[i].Kind; k == session.KindTrack || k == session.KindResume {
+		switch o.Refs[i].Kind {
+		case session.KindTrack, session.KindResume, session.KindOpen:
 			return true
 		}
 	}
@@ -90,6 +92,9 @@ func (l *Loop) enqueuePush(p *grid.Push, body []byte) bool {
 		return false
 	}
 	from := uint32(len(l.queue.pushBytes))
+	if p.Kind == presence.KindFirstPage && int(from) > PendingBytesMax/4 {
+		return false // the gateway can ask for the page, so leave the room to other pushes
+	}
 	full := len(l.queue.pushes) >= QueuedPushesMax || int(from)+len(body) > PendingBytesMax
 	if full && !movesSession(p.Kind) {
 		if l.queue.missed == nil {

@@ -136,6 +136,14 @@ func (k *Conn) greetingMax() int {
 	return greetingBytesMax
 }
 
+// Translator returns the translator of a client of another protocol, or nil.
+func (k *Conn) Translator() Translator {
+	if k.ws == nil {
+		return nil
+	}
+	return k.ws.translator
+}
+
 // greet opens a session for a client of another protocol, using the hello derived from its upgrade
 // request.
 func (k *Conn) greet(h *wire.Hello) {

@@ -158,7 +158,7 @@ func (l *Loop) readRequest(k *Conn, op *grid.Op, q *telemetry.Request, f wire.Fr
 			return
 		}
 	}
-	q.Slot = grid.SlotOf(key)
+	q.Slot = l.server.options.Calls.SlotOf(op, key)
 	switch level := f.Flags.Level(); level {
 	case grid.Leader, grid.Stale:
 		l.read(k, op, q, level, body)

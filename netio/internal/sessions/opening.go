@@ -45,6 +45,11 @@ func isGatewayKind(kind grid.Kind) bool {
 // openAs opens or resumes a session for the given user.
 func (l *Loop) openAs(k *Client, user grid.ID) {
 	k.User, k.ID = user, grid.ClientID(user, k.opening.nonce)
+	if o := k.opening; o.known == session.ByIdentity && o.resume == nil &&
+		l.server.options.Calls.AtLevel(grid.StatusLevel) && l.server.accounts.SeemsNew(o.login) {
+		l.openElsewhere(k, grid.ID{}) // saves the log entry of an attempt without an account
+		return
+	}
 	l.openSession(k)
 }
 
@@ -117,6 +122,7 @@ func (l *Loop) openSession(k *Client) {
 			User: k.User, Origin: l.server.options.Origin, Conn: k.Number(), Secret: next,
 			Server: k.Is(conns.IsServer), Spend: o.spend, SpendUntil: o.spendUntil, Known: o.known,
 			Single: l.server.options.SingleSession && !k.Is(conns.IsServer),
+			Status: openingStatus(k),
 		}
 		if o.known == session.ByLogin {
 			r.Login = session.Login{ID: o.grant.Login, Version: o.grant.Version}
@@ -139,6 +145,13 @@ func (l *Loop) openSession(k *Client) {
 		return
 	}
 	k.Mark(bound, true)
+}
+
+func openingStatus(k *Client) session.Status {
+	if t, has := k.Translator().(interface{ OpeningStatus() session.Status }); has {
+		return t.OpeningStatus()
+	}
+	return session.NoStatus
 }
 
 // command queues one of the gateway's session commands for a user's slot.
@@ -236,6 +249,9 @@ func (l *Loop) opened(k *Client, kind grid.Kind, reply []byte, err error) {
 		if err == nil && r.Session == 0 {
 			l.openElsewhere(k, r.User)
 			return
+		}
+		if openingStatus(k) != session.NoStatus {
+			streams = []string{string(grid.StatusKey(nil, k.User))}
 		}
 		k.Session, k.Names = r.Session, r.Names
 		l.sanction(k, sanction{r.Shadowed, r.MutedUntil})

@@ -29,6 +29,12 @@ func (l *Loop) Pushed(c *conns.Conn, to grid.Address, kind grid.Kind, body []byt
 		l.moved(k, body)
 	case kind == session.KindNamed:
 		l.renamed(k)
+	case kind == presence.KindFirstPage:
+		// Without a subscription, the client could miss the changes that follow the page.
+		in := pack.NewCursor(body)
+		if in.Array(); k.Protocol() != nil && l.IsIn(&k.Member, in.Bytes()) {
+			k.Push(kind, body)
+		}
 	case kind.ForGateways():
 	case kind == session.KindRefused:
 		in := pack.NewCursor(body)

@@ -1,6 +1,7 @@
 package envelope
 
 import (
+	"bytes"
 	"slices"
 	"time"
 
@@ -25,9 +26,7 @@ type enterer interface {
 func (s *Socket) entered(text []byte, kind grid.Kind, in *pack.Cursor) []byte {
 	if kind == presence.KindEntered {
 		if e, err := presence.DecodeEnteredEvent(in); err == nil {
-			if id, m := s.enters(string(e.Key)); m != nil {
-				s.ask(id, m.arrived(string(e.Key)))
-			}
+			return s.confirmed(text, string(e.Key))
 		}
 		return text
 	}
@@ -41,6 +40,35 @@ func (s *Socket) entered(text []byte, kind grid.Kind, in *pack.Cursor) []byte {
 		return text
 	}
 	return s.reply(text, id, &reply{CID: s.waiting[id].cid, Error: &failure{Message: e.Message}})
+}
+
+// confirmed continues a join, and answers it if the stream's members have been pushed.
+func (s *Socket) confirmed(text []byte, key string) []byte {
+	id, m := s.enters(key)
+	if m == nil {
+		return text
+	}
+	next := m.arrived(key)
+	if l, is := m.(lister); is && len(next) > 0 && *l.firstPage() != nil {
+		q := s.waiting[id]
+		return s.advance(text, id, q, new(pack.NewCursor(*l.firstPage())), &reply{CID: q.cid})
+	}
+	s.ask(id, next)
+	return text
+}
+
+// lister is an enterer that lists one stream's members.
+type lister interface{ firstPage() *[]byte }
+
+func (e *entry) firstPage() *[]byte { return &e.pushed }
+
+// keepFirstPage handles presence.KindFirstPage.
+func (s *Socket) keepFirstPage(in *pack.Cursor) {
+	in.Array()
+	_, m := s.enters(string(in.Bytes()))
+	if l, is := m.(lister); is {
+		*l.firstPage() = bytes.Clone(in.Rest())
+	}
 }
 
 // enters returns the oldest message that is waiting to join a stream, or nil.
@@ -79,9 +107,10 @@ func (s *Socket) Overdue() {
 type entry struct {
 	basicMessage
 	key     string
-	again   bool // the session had already joined
-	asked   bool // the session's slot has accepted the join
-	entered bool // the stream's slot has confirmed the join
+	again   bool   // the session had already joined
+	asked   bool   // the session's slot has accepted the join
+	entered bool   // the stream's slot has confirmed the join
+	pushed  []byte // the first presence.ListReply, if it came with the confirmation
 	there   []presence.Member
 }
 
@@ -108,8 +137,10 @@ func (e *entry) list(after grid.SessionID) []*call {
 // shard call, and reports whether the presence list is complete.
 func (e *entry) take(in *pack.Cursor) (next []*call, done bool, err error) {
 	if !e.asked {
-		e.asked = true
-		return e.list(0), false, nil
+		if e.asked = true; !e.entered || e.pushed == nil {
+			return e.list(0), false, nil
+		}
+		in = new(pack.NewCursor(e.pushed))
 	}
 	page, err := presence.DecodeListReply(in)
 	if err != nil {

@@ -38,6 +38,9 @@ type Socket struct {
 	Format   Format
 	User     grid.ID
 	Shown    bool // the user appears online as soon as the socket opens
+	// OpensStatus is set if opening the session also joins the user's status stream. It requires
+	// grid.StatusLevel.
+	OpensStatus bool
 	// Tracked is set if the socket follows users through the node's follow.Tracker, instead of
 	// joining their status streams. It requires feature level 3.
 	Tracked bool
@@ -112,9 +115,23 @@ type call struct {
 // Protocol implements conns.Translator.
 func (s *Socket) Protocol() conns.Protocol { return s.Format }
 
-// AppendOpening appends the request that joins the user's own status stream. The client gets no
-// reply to that request. AppendOpening implements conns.Translator.
+// OpeningStatus returns the socket's session.OpenRequest.Status.
+func (s *Socket) OpeningStatus() session.Status {
+	switch {
+	case !s.OpensStatus:
+		return session.NoStatus
+	case s.Shown:
+		return session.Shown
+	}
+	return session.Hidden
+}
+
+// AppendOpening appends the request that joins the user's own status stream, if one is needed. The
+// client gets no reply to that request. AppendOpening implements conns.Translator.
 func (s *Socket) AppendOpening(frames []byte) []byte {
+	if s.OpensStatus {
+		return frames
+	}
 	r := session.TrackRequest{Key: string(grid.StatusKey(nil, s.User)), Hidden: !s.Shown}
 	return s.append(frames, 0, new(request),
 		&call{kind: session.KindTrack, writes: true, again: true, fields: &r})
@@ -281,6 +298,9 @@ func (s *Socket) AppendFrame(text []byte, f wire.Frame) []byte {
 		switch f.Kind {
 		case presence.KindEntered, session.KindRefused:
 			return s.entered(text, f.Kind, &in)
+		case presence.KindFirstPage:
+			s.keepFirstPage(&in)
+			return text
 		case matchmaker.KindMatched:
 			return s.matched(text, &in)
 		case matchmaker.KindQueued:

@@ -32,7 +32,7 @@ func (c *client) prepare(kind grid.Kind, r request) (slot grid.Slot, key, body [
 	key, body, err := op.Accept(&c.caller, &in, r.Fields(), nil)
 	c.w.failIf(err != nil, "prepare %s: %v", op.Name, err)
 	c.w.count(op.Name, 1)
-	return grid.SlotOf(key), key, body
+	return grid.SlotOfStream(key, op.OfStream), key, body
 }
 
 // write runs one command of a client.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"math/rand/v2"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -15,6 +16,8 @@ var errDisk = errors.New("the simulated disk failed")
 // make writes fail with ENOSPC (see space_test.go).
 type simDisk struct {
 	mem *vfs.MemFS
+
+	syncs atomic.Int64
 
 	mu   sync.Mutex
 	fail bool
@@ -130,6 +133,7 @@ func (d *simDisk) arrive() (slow time.Duration, hang chan struct{}, still *pause
 
 // gate applies the configured faults to a sync.
 func (d *simDisk) gate() error {
+	d.syncs.Add(1)
 	slow, hang, still, cut := d.arrive()
 	if cut != nil {
 		cut()

@@ -20,6 +20,7 @@
 //   - client histories are linearizable (history_test.go) against a simple board model
 //     (model_test.go), whose periods end on time;
 //   - usernames are unique at all times, and each account is created once;
+//   - no node accepts a token after its logout was acknowledged;
 //   - writes succeed within ten seconds, and the cluster converges to its topology;
 //   - all replicas of a shard have equal digests;
 //   - a room's presences match the players' sessions;
@@ -33,6 +34,8 @@
 //   - the tournament accepts no score against its rules;
 //   - every player receives every message once and in order, no push is duplicated, and signals
 //     reach the whole room.
+//
+// TestCosts also runs the real edge (edge_test.go), and counts the work of each operation.
 //
 // A run with too little activity fails (stats_test.go), and so does a suite that misses a planted
 // bug (bench/mutant).

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"bytes"
 	"encoding/binary"
 	"slices"
 	"time"
@@ -259,6 +260,7 @@ func (s *endpoint) send(node uint32, only *link, p message, done ...peer.Done) e
 	if at := time.Now().Add(delay); at.After(*due) {
 		*due = at
 	}
+	n.sent.Add(p.count())
 	to.enqueue(s, item{link: l, due: *due, message: p})
 	return nil
 }
@@ -353,4 +355,21 @@ func lastPiece(piece []byte) bool {
 		piece = piece[max(n, 0):]
 	}
 	return len(piece) == 1 && piece[0] == 3
+}
+
+// count returns the number of messages that p adds to an operation's cost. On Raft's channel, a request with entries
+// also counts for its reply, and heartbeats do not count.
+func (p *message) count() int64 {
+	if p.channel != peer.Raft {
+		return 1
+	}
+	var fields [9]uint64 // group, kind, two of freshness, four of the log's state, and the number of entries
+	in := bytes.NewReader(p.body)
+	for i := range fields {
+		fields[i], _ = binary.ReadUvarint(in)
+	}
+	if p.answer || fields[8] == 0 {
+		return 0
+	}
+	return 2
 }

@@ -36,9 +36,10 @@ type follower struct {
 
 // start runs the tracker until the process ends.
 func (f *follower) start(w *world, l *life, at *assembly.Node) {
-	t := follow.New(at.Router.Open, f, l.clock)
+	t := follow.New(at.Router.Open, f, l.clock, func() bool { return true })
 	f.w = w
 	f.tracker.Store(t)
+	t.Mirror()
 	go t.Run(l.ctx)
 	f.follow()
 }

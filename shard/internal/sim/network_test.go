@@ -22,6 +22,7 @@ type network struct {
 	stop chan struct{}
 	// snapshots counts the snapshots sent between nodes.
 	snapshots atomic.Int32
+	sent      atomic.Int64 // messages between nodes, including replies; see message.count
 	torn      atomic.Int32 // number of snapshot connections that broke on their own
 
 	mu        sync.Mutex

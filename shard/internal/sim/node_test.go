@@ -293,7 +293,7 @@ func (n *node) prepare(l *life) (o assembly.Options, err error) {
 	if l.space, err = d.watch("/", l.clock, g); err != nil {
 		return o, err
 	}
-	return assembly.Options{
+	o = assembly.Options{
 		Host: host.Options{
 			FS: countingFS{d.fs(), n.w}, Dir: "data", Clock: l.clock, Gate: g, Space: l.space,
 			Logger: n.w.log.With("node", n.index), SessionGrace: grace, Archive: processArchive{n.w.archive, l},
@@ -314,7 +314,11 @@ func (n *node) prepare(l *life) (o assembly.Options, err error) {
 		Peers:      func(*host.Host) (peer.Peers, error) { return l.on, nil },
 		Random:     n.w.dice,
 		PushesLost: l.pushesLost,
-	}, nil
+	}
+	if n.w.calm {
+		o.Host.LogBytesMax, o.Host.SwapAfter, o.Host.EvictAfter = 0, 0, nil
+	}
+	return o, nil
 }
 
 // crash simulates a power loss, which drops unsynced data, and schedules a restart. The old process is isolated and

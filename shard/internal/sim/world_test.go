@@ -74,6 +74,8 @@ type world struct {
 	stats        stats
 	over         bool // the run is ending, so no node may start
 
+	calm bool // nodes take snapshots and evict chat as rarely as a real server
+
 	checkpoints *checkpoints // nil unless the test takes checkpoints
 
 	alone atomic.Bool // start nodes in single-node mode
@@ -323,6 +325,7 @@ func (w *world) live() {
 		w.background.Go(func() { w.sweep(uint64(30 + i)) })
 	}
 	busy.Go(w.changeStatuses)
+	busy.Go(w.revokeTokens)
 	busy.Go(w.checkAges)
 	busy.Go(w.announce)
 	w.faults()

@@ -104,7 +104,7 @@ func mixedCluster(t *testing.T, old string) {
 	u.roll(next, nodes[:1])
 	u.roll(next, nodes[2:])
 	u.says(fmt.Sprintf("raised from %d to ", program.LastRelease), "finalise", "--dry-run")
-	u.says("from now on", "finalise")
+	u.statusesSurvive(func() { u.says("from now on", "finalise") })
 	program.Eventually(u, "the new rule", func() bool { return !strings.HasPrefix(u.status(), " ") })
 	t.Run("checkpoint after finalising", func(t *testing.T) {
 		_, err := nodes[0].Admin(t.Context(), "checkpoint", "now")

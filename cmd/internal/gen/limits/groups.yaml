@@ -125,6 +125,8 @@ groups:
       - {limit: grid/presence/follow.RequestUsersMax, bounds: "users in one presence.follow or presence.unfollow", hit: INVALID_ARGUMENT}
       - {limit: grid/presence/follow.ReplyBytesMax, bounds: "statuses in the reply to one `status_follow`", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/presence/follow.InboxBytesMax, bounds: "status changes that wait on a node; beyond it, the statuses are read again"}
+      - {limit: grid/presence/follow.MirrorBytesMax, bounds: "a node's copy of the statuses that other nodes store", hit: follows ask the other nodes}
+      - {limit: shard/accountcache.BytesMax, bounds: "accounts that a node caches for token checks", hit: new accounts displace others}
       - {limit: netio/nakama/envelope.PresencesMax, bounds: "presences in the reply to a join on the realtime socket", hit: the others are not listed}
       - {limit: netio/wire.StreamsMax, bounds: "streams listed in a welcome"}
       - {limit: grid/session.SpentPerUserMax, bounds: "used refresh tokens of one user that have not expired", hit: UNAUTHENTICATED}

@@ -1,0 +1,177 @@
+package accountcache
+
+import (
+	"slices"
+	"sync"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/shard/peer"
+)
+
+const (
+	// changesKept is how far a Cache may fall behind before it must drop everything.
+	changesKept = 8192
+	// leaseTicks is the number of ticks that take at least leaseWait, if the first is imminent.
+	leaseTicks = int(leaseWait/tick) + 2
+)
+
+// Invalidator grants leases on the shards that this node leads, and reports changed accounts.
+type Invalidator struct {
+	o Options
+
+	mu       sync.Mutex
+	ticks    int
+	timer    clock.Timer
+	closed   bool
+	latest   uint64    // number of the newest change
+	changes  []grid.ID // the newest changes
+	terms    map[int]term
+	gateways map[grid.Origin]*gateway // the caches that may have a lease
+	waits    []*wait
+}
+
+// term is this node's leadership of a shard.
+type term struct {
+	number uint64
+	began  int // in ticks
+}
+
+// gateway is another node's Cache.
+type gateway struct {
+	seen   position
+	polled int          // in ticks
+	answer func([]byte) // nil unless a poll is waiting
+}
+
+// wait is a call of Invalidate that has not finished.
+type wait struct {
+	number uint64 // the change that all caches must confirm
+	after  int    // the tick by which the leases of earlier leaders have ended
+	timer  clock.Timer
+	late   bool // leaseWait has passed
+	done   func(ok bool)
+}
+
+// NewInvalidator returns an Invalidator, which serves the channel peer.Accounts.
+func NewInvalidator(o Options) *Invalidator {
+	v := &Invalidator{o: o, terms: map[int]term{}, gateways: map[grid.Origin]*gateway{}}
+	o.Peers.Serve(peer.Accounts, v.polled)
+	v.tick()
+	return v
+}
+
+// Leads records that this node has started or stopped leading a shard.
+func (v *Invalidator) Leads(shard int, number uint64, leads bool) {
+	v.mu.Lock()
+	defer v.finish(leads)
+	if delete(v.terms, shard); leads {
+		v.terms[shard] = term{number, v.ticks}
+	}
+}
+
+// Invalidate reports the accounts that a log entry has changed, which may be none. It calls done
+// once no cache can miss these or any earlier changes. The argument is false after Close.
+func (v *Invalidator) Invalidate(shard int, term uint64, users []grid.ID, done func(ok bool)) {
+	v.mu.Lock()
+	defer v.finish(false)
+	v.latest += uint64(len(users))
+	if v.changes = append(v.changes, users...); len(v.changes) > 2*changesKept {
+		v.changes = slices.Clone(v.changes[len(v.changes)-changesKept:])
+	}
+	w := &wait{number: v.latest, after: v.ticks + leaseTicks, done: done}
+	if t := v.terms[shard]; t.number == term {
+		w.after = t.began + leaseTicks
+	}
+	w.timer = v.o.Clock.AfterFunc(leaseWait, func() {
+		v.mu.Lock()
+		defer v.finish(false)
+		w.late = true
+	})
+	v.waits = append(v.waits, w)
+}
+
+// Close ends all waits.
+func (v *Invalidator) Close() {
+	v.mu.Lock()
+	defer v.finish(true)
+	v.closed = true
+	v.timer.Stop()
+}
+
+func (v *Invalidator) polled(from grid.Origin, body []byte, answer func([]byte)) {
+	if answer == nil {
+		return
+	}
+	seen, err := position{}.Codec().Parse(body)
+	if err != nil || from == 0 {
+		answer(nil)
+		return
+	}
+	v.mu.Lock()
+	was := v.gateways[from]
+	v.gateways[from] = &gateway{seen, v.ticks, answer}
+	if v.finish(false); was != nil && was.answer != nil {
+		was.answer(nil) // its connection has ended
+	}
+}
+
+func (v *Invalidator) tick() {
+	v.mu.Lock()
+	defer v.finish(true)
+	if v.ticks++; !v.closed {
+		v.timer = v.o.Clock.AfterFunc(tick, v.tick)
+	}
+	for from, g := range v.gateways {
+		if v.ticks >= g.polled+leaseTicks {
+			delete(v.gateways, from)
+		}
+	}
+}
+
+// finish releases mu, ends the waits that are over, and answers the polls that have changes to
+// receive. If renewAll is set, it answers the other polls too.
+func (v *Invalidator) finish(renewAll bool) {
+	var calls []func()
+	confirmed := v.latest
+	for _, g := range v.gateways {
+		now := position{v.o.Host.Origin(), v.latest}
+		if g.seen.origin != now.origin {
+			confirmed = 0
+		}
+		confirmed = min(confirmed, g.seen.number)
+		if answer := g.answer; answer != nil && (renewAll || g.seen != now) {
+			reply := v.renewal(g.seen, now)
+			g.answer, calls = nil, append(calls, func() { answer(reply) })
+		}
+	}
+	v.waits = slices.DeleteFunc(v.waits, func(w *wait) bool {
+		ok := w.late || w.number <= confirmed && w.after <= v.ticks
+		if ok || v.closed {
+			w.timer.Stop()
+			calls = append(calls, func() { w.done(ok) })
+		}
+		return ok || v.closed
+	})
+	v.mu.Unlock()
+	for _, call := range calls {
+		call()
+	}
+}
+
+// renewal encodes the reply to a poll.
+func (v *Invalidator) renewal(seen, now position) []byte {
+	r, changes := renewal{at: now}, []grid.ID{grid.AllAccounts}
+	if n := now.number - seen.number; seen.origin == now.origin && n <= uint64(len(v.changes)) {
+		changes = v.changes[len(v.changes)-int(n):]
+	}
+	for _, user := range changes {
+		r.changed = append(r.changed, user[:]...)
+	}
+	for shard, t := range v.terms {
+		if v.o.Host.MayGrant(shard) {
+			r.grants = append(r.grants, grant{uint16(shard), t.number})
+		}
+	}
+	return appendRenewal(nil, r)
+}
