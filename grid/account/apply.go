@@ -99,6 +99,7 @@ var commands = grid.Handlers[*Accounts]{
 	kindRestore:        grid.Action((*Accounts).restore),
 	kindSetVerified:    changing((*Accounts).setVerified),
 	kindDisplace:       grid.Action((*Accounts).displace),
+	kindBarrier:        grid.Action(func(*Accounts, *grid.Turn, struct{}) error { return nil }),
 	kindRehash:         grid.Action((*Accounts).rehash),
 }
 

@@ -5,6 +5,8 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
 )
 
 // MayChange reports whether a command may change an existing account. Its reply waits for the
@@ -16,12 +18,33 @@ func MayChange(kind grid.Kind) bool {
 }
 
 // Cached is like Get, but usually asks no other node. The account has every acknowledged change.
-// Code that reacts to a change, or skips one that seems done, must use Get.
+// Code that reacts to a change before its acknowledgement must use Get.
 func (c *Client) Cached(ctx context.Context, user grid.ID) (*Account, error) {
 	if x := c.cached(user); x != nil {
 		return x, nil
 	}
+	return c.refresh(ctx, user)
+}
+
+// refresh is like Get, and caches the account.
+func (c *Client) refresh(ctx context.Context, user grid.ID) (*Account, error) {
 	return c.fetch(grid.SlotOf(user[:])).account(c.query(ctx, user))
+}
+
+// kindBarrier changes nothing, but its reply waits like that of a change.
+const (
+	kindBarrier  grid.Kind = 0x05ba
+	barrierLevel           = 5
+)
+
+// AwaitCaches waits until every gateway has the changes to an account that Get has shown. Call it
+// before reporting success for a change that was skipped because another caller has made it.
+func AwaitCaches(ctx context.Context, calls grid.Calls, user grid.ID) error {
+	_, err := calls.Repeat(ctx, grid.SlotOf(user[:]), kindBarrier, pack.AppendArray(nil, 0))
+	if fault.CodeOf(err) == fault.Unimplemented { // below barrierLevel
+		return nil
+	}
+	return err
 }
 
 // CachedMany is to Many as Cached is to Get.
@@ -71,7 +94,7 @@ func (f fetch) keep(x *Account, reply []byte) {
 }
 
 // SeemsNew reports whether a login identity has never had an account, as far as this node of a
-// cluster can tell by itself. It never blocks.
+// cluster can tell by itself. An event loop may call it.
 func (c *Client) SeemsNew(i Identity) bool {
 	if call.AccountsOf(c.Calls) == nil {
 		return false

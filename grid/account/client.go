@@ -94,7 +94,7 @@ func (c *Client) find(ctx context.Context, h handle) (x *Account, isNew bool, er
 	case x.User == nobody:
 		return nil, isNew, errNone
 	default: // the reply holds only a user id, so fetch the account from its own slot
-		x, err = c.fetch(grid.SlotOf(x.User[:])).account(c.query(ctx, x.User))
+		x, err = c.refresh(ctx, x.User)
 	}
 	// The ownership record that led to this account may be stale. The account itself is always up
 	// to date, so check that it really has this username or identity.
@@ -292,7 +292,7 @@ func (c *Client) many(
 	}), nil
 }
 
-// Check returns NOT_FOUND if a user has no account.
+// Check returns NOT_FOUND if a user has no account. It reads the account as Cached does.
 func (c *Client) Check(ctx context.Context, user grid.ID) error {
 	_, err := c.Cached(ctx, user)
 	return err

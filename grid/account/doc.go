@@ -60,6 +60,10 @@
 // checked on every HTTP request, when a session opens or resumes, when it asks for tokens, and in
 // each command with which a player changes the account's logins. See revoke.go.
 //
+// In a cluster, gateways check tokens against cached accounts (cache.go). Accounts.setRow reports
+// each change, whose reply then waits for those caches. A command that revokes something must
+// therefore go straight to the user's slot, not through a slot's outbox, and satisfy MayChange.
+//
 // # Releasing a username
 //
 // Messages, presences and records include usernames, and gateways cache the names of their

@@ -25,6 +25,8 @@ var Feature = grid.Feature{
 		{Kind: KindSetBanned, Name: "account.set_banned", Write: true, Frees: true},
 		{Kind: kindSanction, Name: "account.sanction", Write: true, Frees: true, Idempotent: true,
 			Since: sanctionLevel},
+		{Kind: kindBarrier, Name: "account.barrier", Write: true, Frees: true, Idempotent: true,
+			Since: barrierLevel},
 		{Kind: KindRemove, Name: "account.remove", Write: true, Frees: true},
 		{Kind: KindEndOthers, Name: "account.end_others", Write: true, Idempotent: true,
 			Enters: true},

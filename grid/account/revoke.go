@@ -58,7 +58,11 @@ func (a *Accounts) Accepts(user grid.ID, g grid.Grant) bool {
 // Authorize returns the account of a credential's user, or grid.ErrRevoked. A user who last logged
 // in before accounts were introduced gets an account that has only the user id.
 func (c *Client) Authorize(ctx context.Context, user grid.ID, g grid.Grant) (*Account, error) {
-	x, err := c.Cached(ctx, user)
+	// Only the leader refuses a token, which may be newer than the cached account.
+	if x := c.cached(user); x != nil && x.Accepts(g) {
+		return x, nil
+	}
+	x, err := c.refresh(ctx, user)
 	switch {
 	case err == nil && !x.Accepts(g):
 		return nil, grid.ErrRevoked
@@ -87,7 +91,7 @@ func (x *Account) lockOut(t *grid.Turn, why grid.Ending) {
 func (a *Accounts) EndLogins(user grid.ID, before int64) {
 	if x := a.account(user); x != nil {
 		x.endLogins(before)
-		a.setAccount(new(grid.Turn), x)
+		a.setAccount(new(grid.Turn), x) // the caller reports the change on its own Turn
 	}
 }
 

@@ -85,6 +85,9 @@ func (n *Sanction) Prepare(ctx context.Context, s *grid.Services) (all []Command
 		}
 		add(KindSetBanned, body{flag: true, text: n.Reason, until: n.BanUntil})
 	}
+	if errors.Is(err, ErrLonger) { // the caller may rely on the longer sanction
+		err = cmp.Or(AwaitCaches(ctx, s.Calls, n.User), err)
+	}
 	return all, err
 }
 

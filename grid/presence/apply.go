@@ -1,6 +1,8 @@
 package presence
 
 import (
+	"bytes"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/directory"
 	"github.com/thronggrid/throng/grid/fault"
@@ -99,7 +101,9 @@ func (s *Streams) join(t *grid.Turn, x stream, r *EnterRequest) {
 	}
 	switch r.Mode {
 	case Copying: // the other members know this presence
-		pushStatusChange(t, r.Key, &m)
+		if pushStatusChange(t, r.Key, &m); m.text == unseen && !bytes.Equal(r.Key[1:], r.User[:]) {
+			pushEntered(t, r, count) // a follower may have missed changes, as after a reconnect
+		}
 		return
 	case Listing:
 		s.pushFirstPage(t, r)

@@ -202,6 +202,10 @@ func (c *Cache) renew(r *renewal, until int64) {
 		c.bytes.Add(-int64(len(s.rows.Delete(pack.View(user)))))
 		s.Unlock()
 	}
+	// With an outdated table, a slot that has moved could be cached under its former shard's lease.
+	if t := c.o.Host.Table(); t == nil || t.Version < r.table {
+		return
+	}
 	for _, g := range r.grants {
 		if int(g.shard) >= len(c.leases) {
 			continue

@@ -2,6 +2,7 @@ package accountcache
 
 import (
 	"encoding/binary"
+	"math"
 	"slices"
 	"sync/atomic"
 	"testing"
@@ -104,9 +105,22 @@ func TestAGatewayThatHasGoneDelaysChangesOnlyAtFirst(t *testing.T) {
 	withPair(t, func(p *pair) {
 		p.Close()
 		first := p.change(grid.ID{1})
-		time.Sleep(time.Second)
+		time.Sleep(2 * time.Second)
 		if later := p.change(grid.ID{1}); first != leaseWait || later != 0 {
 			t.Errorf("the changes took %v and %v", first, later)
+		}
+	})
+}
+
+func TestNoLeaseWithAnOutdatedTable(t *testing.T) {
+	withPair(t, func(p *pair) {
+		p.Close()
+		time.Sleep(time.Minute)
+		for _, version := range []uint64{2, 1} {
+			p.renew(&renewal{table: version, grants: []grant{{0, 1}}}, math.MaxInt64)
+			if leased := p.Version(0) != 0; leased != (version == p.table.Version) {
+				t.Errorf("a grant for table %d gives a lease: %v", version, leased)
+			}
 		}
 	})
 }
@@ -127,7 +141,7 @@ func TestASlotKeepsToItsShare(t *testing.T) {
 
 func FuzzMessages(f *testing.F) {
 	f.Add(appendPosition(nil, position{2, 9}))
-	f.Add(appendRenewal(nil, renewal{position{2, 1}, make([]byte, 32), []grant{{0, 1}, {65535, 1}}}))
+	f.Add(appendRenewal(nil, renewal{position{2, 1}, make([]byte, 32), 1, []grant{{0, 1}, {65535, 1}}}))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		withPair(t, func(p *pair) {
 			answered := make(chan struct{})

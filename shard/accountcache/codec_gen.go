@@ -39,9 +39,10 @@ func (position) Codec() pack.Codec[position] {
 
 // appendRenewal appends r to b as a msgpack array.
 func appendRenewal(b []byte, r renewal) []byte {
-	b = pack.AppendArray(b, 3)
+	b = pack.AppendArray(b, 4)
 	b = appendPosition(b, r.at)
 	b = pack.AppendBytes(b, r.changed)
+	b = pack.AppendUint(b, r.table)
 	b = pack.AppendArray(b, len(r.grants))
 	for i := range r.grants {
 		b = pack.AppendArray(b, 2)
@@ -53,11 +54,12 @@ func appendRenewal(b []byte, r renewal) []byte {
 
 // decodeRenewal decodes one renewal, skipping any fields that a later version added.
 func decodeRenewal(in *pack.Cursor) (r renewal, err error) {
-	more := in.Fields(3)
+	more := in.Fields(4)
 	if r.at, err = decodePosition(in); err != nil {
 		return r, err
 	}
 	r.changed = in.Bytes()
+	r.table = in.Uint()
 	count := in.Array()
 	var list []grant
 	for range count {

@@ -3,6 +3,7 @@ package accountcache
 import (
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
@@ -13,7 +14,7 @@ const (
 	// changesKept is how far a Cache may fall behind before it must drop everything.
 	changesKept = 8192
 	// leaseTicks is the number of ticks that take at least leaseWait, if the first is imminent.
-	leaseTicks = int(leaseWait/tick) + 2
+	leaseTicks = int(leaseWait/tickMin) + 2
 )
 
 // Invalidator grants leases on the shards that this node leads, and reports changed accounts.
@@ -120,7 +121,8 @@ func (v *Invalidator) tick() {
 	v.mu.Lock()
 	defer v.finish(true)
 	if v.ticks++; !v.closed {
-		v.timer = v.o.Clock.AfterFunc(tick, v.tick)
+		past := time.Duration(v.o.Clock.Micros()) * time.Microsecond % tick
+		v.timer = v.o.Clock.AfterFunc(max(tick-past, tickMin), v.tick)
 	}
 	for from, g := range v.gateways {
 		if v.ticks >= g.polled+leaseTicks {
@@ -172,6 +174,9 @@ func (v *Invalidator) renewal(seen, now position) []byte {
 		if v.o.Host.MayGrant(shard) {
 			r.grants = append(r.grants, grant{uint16(shard), t.number})
 		}
+	}
+	if t := v.o.Host.Table(); t != nil {
+		r.table = t.Version
 	}
 	return appendRenewal(nil, r)
 }

@@ -14,8 +14,11 @@ const (
 	// part of the protocol, because one node grants a lease and another may wait for its end.
 	leaseTime = 1350 * time.Millisecond
 	leaseWait = 1500 * time.Millisecond
-	// tick is the longest wait of a poll for a change. A lease must outlast two polls.
-	tick = 400 * time.Millisecond
+	// A poll waits for a change until the next tick, and a lease must outlast two polls. Ticks fall
+	// on multiples of this interval, like Raft's idle heartbeats, so that they share wakeups.
+	tick = 500 * time.Millisecond
+	// tickMin is the shortest interval, whatever the clock does.
+	tickMin = 400 * time.Millisecond
 )
 
 // position is a place in one node's sequence of changes. As the body of a poll, it confirms the
@@ -33,6 +36,7 @@ type position struct {
 type renewal struct {
 	at      position
 	changed []byte `codec:"view"` // concatenated user ids; grid.AllAccounts may be among them
+	table   uint64 // version of the slot table to which the grants apply
 	grants  []grant
 }
 

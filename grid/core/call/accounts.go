@@ -23,8 +23,8 @@ func AccountsOf(calls grid.Calls) AccountCache {
 	return nil
 }
 
-// Peek answers a query from this node's replica, which may be out of date. It never blocks, and
-// returns nil if the query fails or the node has no replica.
+// Peek answers a query from this node's replica, which may be out of date. It sends no message,
+// and returns nil if the query fails or the node has no replica.
 func Peek(calls grid.Calls, slot grid.Slot, kind grid.Kind, body []byte) []byte {
 	c, ok := calls.(*Client)
 	if !ok {

@@ -19,8 +19,14 @@ func Query[R message[R], Q message[Q]](
 
 // SlotOfStream returns the slot that stores a stream's presences at the active feature level.
 func SlotOfStream(calls grid.Calls, key []byte) grid.Slot {
-	c, ok := calls.(*Client)
-	return grid.SlotOfStream(key, !ok || c.AtLevel(grid.StatusLevel))
+	return grid.SlotOfStream(key, AtLevel(calls, grid.StatusLevel))
+}
+
+// AtLevel reports whether a feature level is active. A wrapper around a Client must have the method
+// AtLevel too. A test's fake need not, and is at every level.
+func AtLevel(calls grid.Calls, level uint64) bool {
+	c, ok := calls.(interface{ AtLevel(uint64) bool })
+	return !ok || c.AtLevel(level)
 }
 
 // SlotOf returns the slot that serves an operation, given the routing key from Op.Accept.

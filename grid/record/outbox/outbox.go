@@ -108,7 +108,7 @@ func (tx *Tx) SendLast(key []byte, kind grid.Kind, body []byte) error {
 }
 
 // Push queues an event, one msgpack array, for all of a user's sessions. Each user's pushes stay
-// in order. Push retains body.
+// in order, unless the leader of the user's slot changes meanwhile. Push retains body.
 func (tx *Tx) Push(user grid.ID, kind grid.Kind, body []byte) {
 	tx.pushes = append(tx.pushes, pushed{user, kind, body})
 }

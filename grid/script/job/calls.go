@@ -9,6 +9,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 )
 
 // WithHistory wraps a grid.Calls so that a job's operations and queries are recorded, and are
@@ -22,6 +23,9 @@ func WithoutHistory(ctx context.Context) context.Context {
 }
 
 type withHistory struct{ grid.Calls }
+
+// AtLevel serves call.AtLevel.
+func (c withHistory) AtLevel(level uint64) bool { return call.AtLevel(c.Calls, level) }
 
 type historyKey struct{}
 

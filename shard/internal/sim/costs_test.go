@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"os"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -21,7 +22,7 @@ import (
 
 // cost is the work of one operation in an otherwise idle cluster.
 type cost struct {
-	entries, fsyncs, messages int // in the whole cluster, including what follows the reply
+	entries, fsyncs, messages int // in the whole cluster, with what follows the reply at once (for entries, in 4 s)
 	hops, syncs, trips        int // one after the other before the reply: messages, fsyncs and database round trips
 }
 
@@ -95,6 +96,9 @@ var visitSteps = map[string]func(*visit){
 
 func (v *visit) do(steps string) {
 	for step := range strings.FieldsSeq(steps) {
+		if visitSteps[step] == nil {
+			panic("visitSteps has no step " + step)
+		}
 		visitSteps[step](v)
 	}
 }
@@ -128,7 +132,7 @@ func TestCosts(t *testing.T) {
 func TestCostOfAJoinGrowsOnlyByItsStatus(t *testing.T) {
 	const nodes = 7
 	withMeter(t, nodes, func(m *meter) {
-		c := costCases[len(costCases)-1]
+		c := costCases[slices.IndexFunc(costCases, func(c costCase) bool { return c.name == "a whole join, returning" })]
 		if got := m.count(c); got.entries != c.entries || got.messages != c.messages+nodes-3 {
 			t.Errorf("%+v on %d nodes, and %+v on three", got, nodes, c.cost)
 		}

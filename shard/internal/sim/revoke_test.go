@@ -9,6 +9,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/shard/assembly"
 	"github.com/thronggrid/throng/shard/host"
 	"github.com/thronggrid/throng/shard/meta"
@@ -37,6 +38,7 @@ func TestBanReachesAPartitionedGateway(t *testing.T) {
 		"new leader":      func(s scene) { cutOff(s); handOver(s) },
 		"leader crashes":  func(s scene) { cutOff(s); _, life := s.leader.running(); s.leader.crash(life) },
 		"second ban":      func(s scene) { cutOff(s); go s.ban(); time.Sleep(50 * time.Millisecond) },
+		"shorter ban":     func(s scene) { cutOff(s); go s.ban(); time.Sleep(50 * time.Millisecond) },
 		"ban is repeated": func(s scene) { cutOff(s); time.AfterFunc(50*time.Millisecond, func() { handOver(s) }) },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -58,7 +60,14 @@ func TestBanReachesAPartitionedGateway(t *testing.T) {
 				began := time.Now()
 				e.must(token, call)
 				w.failIf(time.Since(began) > 0, "the gateway has not cached the account")
-				err := s.ban()
+				var err error
+				if name == "shorter ban" {
+					short := account.Sanction{User: userOf(id), BanUntil: time.Now().Add(time.Hour).UnixMicro()}
+					refusal := short.Impose(context.Background(), &grid.Services{Calls: staff, Clock: clock.Real()})
+					w.failIf(refusal != account.ErrLonger, "the shorter ban: %v", refusal)
+				} else {
+					err = s.ban()
+				}
 				t.Logf("the ban took %v", time.Since(began))
 				w.failIf(err != nil || name == "healthy" && time.Since(began) > 10*time.Millisecond, "ban: %v", err)
 				for range 2 {
