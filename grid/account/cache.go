@@ -31,7 +31,7 @@ func (c *Client) refresh(ctx context.Context, user grid.ID) (*Account, error) {
 	return c.fetch(grid.SlotOf(user[:])).account(c.query(ctx, user))
 }
 
-// kindBarrier changes nothing, but its reply waits like that of a change.
+// kindBarrier changes nothing, but its reply waits as if an account had changed.
 const (
 	kindBarrier  grid.Kind = 0x05ba
 	barrierLevel           = 5

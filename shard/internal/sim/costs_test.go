@@ -132,7 +132,8 @@ func TestCosts(t *testing.T) {
 func TestCostOfAJoinGrowsOnlyByItsStatus(t *testing.T) {
 	const nodes = 7
 	withMeter(t, nodes, func(m *meter) {
-		c := costCases[slices.IndexFunc(costCases, func(c costCase) bool { return c.name == "a whole join, returning" })]
+		isJoin := func(c costCase) bool { return c.name == "a whole join, returning" }
+		c := costCases[slices.IndexFunc(costCases, isJoin)]
 		if got := m.count(c); got.entries != c.entries || got.messages != c.messages+nodes-3 {
 			t.Errorf("%+v on %d nodes, and %+v on three", got, nodes, c.cost)
 		}
