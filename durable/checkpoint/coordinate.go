@@ -1,10 +1,11 @@
 package checkpoint
 
 import (
-	"cmp"
 	"context"
+	"slices"
 
 	"github.com/thronggrid/throng/durable/backup"
+	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -30,7 +31,7 @@ func (s *Saver) SaveCut(ctx context.Context, c *Cut, rate int64) (Saved, error) 
 	if err := s.begin(ctx); err != nil {
 		return Saved{}, err
 	}
-	next := &last{run: s.run, number: s.last.number + 1, made: c.Made, node: c.Node, level: c.Level}
+	next := last{number: s.last.number + 1, made: c.Made, node: c.Node, level: c.Level}
 	all, err := c.Write(Job{Run: s.run, Rate: rate})
 	if err != nil {
 		return Saved{}, err
@@ -42,15 +43,17 @@ func (s *Saver) SaveCut(ctx context.Context, c *Cut, rate int64) (Saved, error) 
 	if u.flush(); u.err != nil {
 		return Saved{}, u.err
 	}
-	list := all.Encode()
+	list := all.appendSlots(pack.AppendArray(nil, 4))
 	next.bytes, next.roots = all.Bytes, sumOf(list)
-	if err := s.update(ctx, func(tx record.Tx) error {
-		return cmp.Or(tx.Put(pagesTable, &record.Row{Key: next.rootsKey(), Doc: wrap(list)}),
-			tx.Put(lastTable, next.row()))
+	uploads := slices.Concat(all.uploads, u.part.uploads)
+	if err := s.commit(ctx, next, func(tx record.Tx) error {
+		if err := checkUploads(tx, next.number, uploads); err != nil {
+			return err
+		}
+		return tx.Put(pagesTable, &record.Row{Key: next.rootsKey(), Doc: wrap(list)})
 	}); err != nil {
 		return Saved{}, err
 	}
-	s.last = next
 	_ = s.sweep(ctx) // the next checkpoint starts with the same cleanup, and reports its error
-	return Saved{Number: next.number, Stats: all.Stats}, nil
+	return Saved{Number: next.number, Repaired: all.repaired, Stats: all.Stats}, nil
 }

@@ -27,4 +27,8 @@
 //	I3  Every unreferenced chunk is listed in checkpoint_loose. A Saver empties that table before
 //	    any node writes, so no chunk is deleted while a checkpoint is being written.
 //	I4  A Writer skips a section only if the database has all its chunks.
+//	I5  Each write checks that the same node's previous write is still there, and the final one
+//	    checks every node's last write. An attempt therefore fails if a database failover loses
+//	    any of its transactions.
+//	I6  A Writer verifies a slot's chunks before it reuses them, unless it wrote them itself.
 package checkpoint

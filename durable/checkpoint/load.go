@@ -14,6 +14,13 @@ import (
 // ErrNone means that there is no checkpoint.
 var ErrNone = errors.New("the database has no checkpoint")
 
+// errDamaged means that a part of the latest checkpoint is missing or corrupt.
+var errDamaged = errors.New("the checkpoint is damaged")
+
+func damagedf(format string, args ...any) error {
+	return fmt.Errorf("%w: %s", errDamaged, fmt.Sprintf(format, args...))
+}
+
 // source returns the checkpoint as a backup source. The source lists no shards if the checkpoint is
 // stored per slot. A shard is read from the database when its Encode function runs.
 func (l *last) source(ctx context.Context, store record.Store) *backup.Source {
@@ -83,16 +90,13 @@ func chunks(
 		}
 		for i, row := range rows {
 			if row == nil {
-				return fmt.Errorf("the chunk %v is missing", some[i])
+				return damagedf("the chunk %v is missing", some[i])
 			}
 			chunk, err := unwrap(row.Doc)
-			if err == nil && hash(chunk) != some[i] {
-				err = errors.New("checksum mismatch")
+			if err != nil || hash(chunk) != some[i] {
+				return damagedf("the chunk %v: checksum mismatch", some[i])
 			}
-			if err == nil {
-				err = each(chunk)
-			}
-			if err != nil {
+			if err := each(chunk); err != nil {
 				return fmt.Errorf("the chunk %v: %w", some[i], err)
 			}
 		}

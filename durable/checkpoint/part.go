@@ -22,11 +22,25 @@ type Stats struct {
 // gives the whole checkpoint.
 type Part struct {
 	Stats
-	roots [grid.Slots]root
+	roots    [grid.Slots]root
+	uploads  []uint64 // each node's last batch in checkpoint_loose
+	repaired int      // slots that were damaged in the previous checkpoint
 }
 
-// Encode serializes p as [Bytes, Encoded, Stored, [slot, tree height, root hash, …]].
+// Encode serializes p for the coordinator: the fields of appendSlots, repaired, and [uploads].
+// Older releases neither send nor read the last two.
 func (p *Part) Encode() []byte {
+	b := pack.AppendInt(p.appendSlots(pack.AppendArray(nil, 6)), int64(p.repaired))
+	b = pack.AppendArray(b, len(p.uploads))
+	for _, batch := range p.uploads {
+		b = pack.AppendUint(b, batch)
+	}
+	return b
+}
+
+// appendSlots appends the four fields that the database stores: Bytes, Encoded, Stored, and
+// [slot, tree height, root hash, …].
+func (p *Part) appendSlots(b []byte) []byte {
 	var list []byte
 	count := 0
 	for at, r := range &p.roots {
@@ -36,7 +50,7 @@ func (p *Part) Encode() []byte {
 			count++
 		}
 	}
-	b := pack.AppendInt(pack.AppendArray(nil, 4), p.Bytes)
+	b = pack.AppendInt(b, p.Bytes)
 	b = pack.AppendInt(pack.AppendInt(b, p.Encoded), p.Stored)
 	return append(pack.AppendArray(b, 3*count), list...)
 }
@@ -53,6 +67,13 @@ func (p *Part) Merge(b []byte) error {
 			return fmt.Errorf("decode a checkpoint's slot list: invalid or repeated slot %d", at)
 		}
 		p.roots[at] = root{sum(hash), uint8(height)}
+	}
+	if more >= 2 {
+		more -= 2
+		p.repaired += int(in.Int())
+		for range in.Array() {
+			p.uploads = append(p.uploads, in.Uint())
+		}
 	}
 	return cmp.Or(in.End(more), in.Done())
 }
@@ -72,14 +93,11 @@ func loadRoots(ctx context.Context, store record.Store) (l *last, all *Part, err
 		}
 		row, err := r.Get(pagesTable, l.rootsKey()...)
 		if err != nil || row == nil {
-			return cmp.Or(err, fmt.Errorf("the slot list of checkpoint %d is missing", l.number))
+			return cmp.Or(err, damagedf("the slot list of checkpoint %d is missing", l.number))
 		}
 		b, err := unwrap(row.Doc)
-		if err != nil {
-			return err
-		}
-		if sumOf(b) != l.roots {
-			return fmt.Errorf("the slot list of checkpoint %d: checksum mismatch", l.number)
+		if err != nil || sumOf(b) != l.roots {
+			return damagedf("the slot list of checkpoint %d: checksum mismatch", l.number)
 		}
 		return all.Merge(b)
 	})

@@ -41,11 +41,13 @@ type Saver struct {
 type Saved struct {
 	Number      uint64
 	Chunks, New int // total and newly written chunks; counted only in the shard format
+	Repaired    int // slots that were damaged in the previous checkpoint
 	Stats
 }
 
-// errOtherWriter aborts a checkpoint because another writer has taken over.
-var errOtherWriter = errors.New("another node has taken over writing checkpoints")
+// errOtherWriter aborts a checkpoint because the database has a different writer ID.
+var errOtherWriter = errors.New("another node has taken over writing checkpoints, or the " +
+	"database has lost recent transactions")
 
 // Save writes source as a new checkpoint in the shard format. After storing each shard, it clears
 // the shard's Encode function, so that the shard's memory can be freed.
@@ -62,7 +64,7 @@ func (s *Saver) Save(ctx context.Context, source *backup.Source) (out Saved, err
 		return out, fmt.Errorf("the last checkpoint is from feature level %d, which this node has "+
 			"not reached", s.last.level)
 	}
-	next := &last{run: s.run, number: s.last.number + 1, made: source.Made, node: source.Node}
+	next := &last{number: s.last.number + 1, made: source.Made, node: source.Node}
 	out.Number = next.number
 	fresh := map[sum]bool{} // chunks of the new checkpoint
 	for i := range source.Shards {
@@ -76,12 +78,10 @@ func (s *Saver) Save(ctx context.Context, source *backup.Source) (out Saved, err
 	if err := s.markUnused(ctx, fresh); err != nil {
 		return out, err
 	}
-	if err := s.update(ctx, func(tx record.Tx) error {
-		return tx.Put(lastTable, next.row())
-	}); err != nil {
+	if err := s.commit(ctx, *next, func(record.Tx) error { return nil }); err != nil {
 		return out, err
 	}
-	s.last, s.has, out.Encoded = next, fresh, out.Bytes
+	s.has, out.Encoded = fresh, out.Bytes
 	if s.sweep(ctx) != nil {
 		s.has = nil // the next Save retries the cleanup
 	}
@@ -156,7 +156,23 @@ func (s *Saver) begin(ctx context.Context) (err error) {
 
 // update runs f in a transaction, or returns errOtherWriter if another writer has taken over.
 func (s *Saver) update(ctx context.Context, f func(record.Tx) error) error {
-	return updateAs(ctx, s.Store, s.run, f)
+	return s.commit(ctx, *s.last, f)
+}
+
+// commit runs f in a transaction that also stores next as the latest checkpoint's metadata. It
+// changes the writer ID, so that the following transaction fails if the database loses this one.
+func (s *Saver) commit(ctx context.Context, next last, f func(record.Tx) error) error {
+	s.Random(next.run[:])
+	err := updateAs(ctx, s.Store, s.run, func(tx record.Tx) error {
+		if err := f(tx); err != nil {
+			return err
+		}
+		return tx.Put(lastTable, next.row())
+	})
+	if err == nil {
+		s.run, s.last = next.run, &next
+	}
+	return err
 }
 
 // updateAs runs f in a transaction. It returns errOtherWriter unless the run argument is the ID of
@@ -326,7 +342,7 @@ func (s *Saver) unused(row *record.Row, sums []sum) []sum {
 // writes concurrently, its write is either included in the page or fails.
 func (s *Saver) scan(ctx context.Context, t *record.Table, r record.Range) (record.Page, error) {
 	var page record.Page
-	err := s.update(ctx, func(from record.Tx) (err error) {
+	err := updateAs(ctx, s.Store, s.run, func(from record.Tx) (err error) {
 		page, err = from.Scan(t, r)
 		return err
 	})

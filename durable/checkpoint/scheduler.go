@@ -171,6 +171,10 @@ func (s *Scheduler) save(parent context.Context, rate int64) {
 		return
 	}
 	s.status = Status{Took: s.since(began), Written: saved.Stored, Encoded: saved.Encoded}
+	if saved.Repaired > 0 {
+		s.o.Logger.Warn("the previous checkpoint was damaged, and the new one repairs it",
+			"number", saved.Number, "slots", saved.Repaired)
+	}
 	s.o.Logger.Debug("wrote a checkpoint", "number", saved.Number, "bytes", saved.Bytes,
 		"written", saved.Stored, "took", s.status.Took)
 }

@@ -3,6 +3,7 @@ package checkpoint
 import (
 	"cmp"
 	"context"
+	"errors"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/record"
@@ -58,12 +59,18 @@ func (u *upload) flush() {
 		u.batches++
 		if u.err = updateAs(u.ctx, u.store, u.run, u.write); u.err == nil {
 			u.part.Stored += int64(u.size)
+			if u.part.uploads = []uint64{u.batch(0)}; len(u.rows) == 0 {
+				u.part.uploads[0] = u.batch(droppedBit)
+			}
 		}
 	}
 	u.rows, u.size, u.dropped = nil, 0, nil
 }
 
 func (u *upload) write(tx record.Tx) error {
+	if err := checkUploads(tx, u.number, u.part.uploads); err != nil {
+		return err
+	}
 	var added []sum
 	for _, r := range u.rows {
 		added = append(added, r.Key[0].UUID())
@@ -80,5 +87,22 @@ func (u *upload) list(tx record.Tx, sums []sum, kind uint64) error {
 		return nil
 	}
 	return tx.Put(looseTable, &record.Row{Doc: wrap(joinSums(sums)), Key: []record.Value{
-		record.Uint(u.number), record.Uint(uint64(u.node)<<40 | u.batches<<1 | kind)}})
+		record.Uint(u.number), record.Uint(u.batch(kind))}})
+}
+
+// batch returns the batch column of the current transaction's row in checkpoint_loose.
+func (u *upload) batch(kind uint64) uint64 { return uint64(u.node)<<40 | u.batches<<1 | kind }
+
+var errUploadLost = errors.New("the database has lost a part of this checkpoint that it had " +
+	"acknowledged, as happens in a failover to a replica that lags")
+
+// checkUploads returns errUploadLost unless the database has the given batches of a checkpoint.
+func checkUploads(tx record.Tx, number uint64, batches []uint64) error {
+	for _, batch := range batches {
+		row, err := tx.Get(looseTable, record.Uint(number), record.Uint(batch))
+		if err != nil || row == nil {
+			return cmp.Or(err, errUploadLost)
+		}
+	}
+	return nil
 }

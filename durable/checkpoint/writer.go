@@ -3,6 +3,7 @@ package checkpoint
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -43,6 +44,9 @@ type written struct {
 	section
 	root  root
 	index []sum
+	// repair is set if the slot was damaged. The attempt may have failed since, so an equal root
+	// does not prove that the slot is whole.
+	repair bool
 }
 
 // NewWriter returns a writer that has not seen any slot yet.
@@ -75,8 +79,12 @@ func (w *Writer) Write(
 		return nil, context.Cause(ctx)
 	}
 	l, base, err := loadRoots(ctx, w.store)
-	if err != nil || l.run != j.Run {
-		return nil, cmp.Or(err, errOtherWriter)
+	listLost := errors.Is(err, errDamaged) // base is then empty, so every slot is written again
+	if err != nil && !listLost {
+		return nil, err
+	}
+	if l.run != j.Run {
+		return nil, errOtherWriter
 	}
 	maps.DeleteFunc(w.slots, func(at grid.Slot, _ *written) bool { return slots[at] == nil })
 	u := &upload{ctx: ctx, store: w.store, pause: throttle(w.clock, j.Rate), run: j.Run,
@@ -94,6 +102,9 @@ func (w *Writer) Write(
 		if now != nil {
 			w.slots[at], u.part.roots[at] = now, now.root
 			u.part.Bytes += now.bytes
+			if listLost || now.repair {
+				u.part.repaired++
+			}
 		}
 	}
 	u.flush()
@@ -106,17 +117,21 @@ func (w *Writer) Write(
 func (w *Writer) writeSlot(u *upload, at grid.Slot, s State, base root) (now *written, err error) {
 	was := w.slots[at]
 	var index, leaves []sum
-	if was != nil && was.root == base {
+	if was != nil && was.root == base && !was.repair {
 		if v := s.Version(); v.Owner != nil && v == was.version {
 			return was, nil
 		}
 		index, leaves = was.index, was.sums
-	} else if index, leaves, err = base.expand(u.ctx, u.store, at); err != nil {
+	} else {
+		index, leaves, err = u.verify(at, base)
+	}
+	damaged := errors.Is(err, errDamaged)
+	if err != nil && !damaged {
 		return nil, err
 	}
 	e := &slotEncoder{upload: u, at: at, known: map[pack.Version]*section{}, stored: map[sum]bool{}}
 	for _, k := range slices.Concat(index, leaves) {
-		e.stored[k] = true
+		e.stored[k] = !damaged // a chunk that is false is written again, or dropped
 	}
 	if was != nil {
 		was.collect(e.known)
@@ -125,6 +140,7 @@ func (w *Writer) writeSlot(u *upload, at grid.Slot, s State, base root) (now *wr
 		if now, err = e.encode(s); err != nil {
 			return nil, err
 		}
+		now.repair = damaged
 		for _, k := range slices.Concat(now.index, now.sums) {
 			delete(e.stored, k)
 		}
@@ -133,6 +149,18 @@ func (w *Writer) writeSlot(u *upload, at grid.Slot, s State, base root) (now *wr
 		u.drop(k)
 	}
 	return now, u.err
+}
+
+// verify reads all chunks of a slot, and returns their hashes. With errDamaged, it returns the
+// hashes only if the slot's index is whole.
+func (u *upload) verify(at grid.Slot, r root) (index, leaves []sum, err error) {
+	if index, leaves, err = r.expand(u.ctx, u.store, at); err != nil {
+		return nil, nil, err
+	}
+	return index, leaves, slotChunks(u.ctx, u.store, at, leaves, func(chunk []byte) error {
+		u.throttle(len(chunk))
+		return u.err
+	})
 }
 
 // encode splits a slot's state into chunks, and stores them together with their index.

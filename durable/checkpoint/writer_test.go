@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"reflect"
 	"slices"
 	"strconv"
 	"testing"
@@ -88,15 +89,15 @@ func (v *values) Value(b []byte) error {
 }
 
 // checkSlots compares a checkpoint with the given slots, and returns how many chunks it uses.
-func checkSlots(t *rapid.T, r *Reader, slots [4]fakeSlot) int {
+func checkSlots(t rapid.TB, r *Reader, slots [4]fakeSlot) int {
 	used := map[sum]bool{}
 	for at, s := range slots {
 		var got, want values
 		if s.version.Owner != nil {
 			s.Encode(pack.NewSectionEncoder(&want))
 		}
-		index, leaves, err := r.all.roots[at].expand(t.Context(), r.store, grid.Slot(at))
-		err = cmp.Or(err, slotChunks(t.Context(), r.store, grid.Slot(at), leaves, got.Value))
+		index, leaves, err := r.all.roots[at].expand(context.Background(), r.store, grid.Slot(at))
+		err = cmp.Or(err, slotChunks(context.Background(), r.store, grid.Slot(at), leaves, got.Value))
 		if err != nil || got.String() != want.String() {
 			t.Fatalf("slot %d has %d bytes, want %d: %v", at, got.Len(), want.Len(), err)
 		}
@@ -204,7 +205,7 @@ func FuzzMetadata(f *testing.F) {
 	f.Fuzz(func(t *testing.T, b []byte) {
 		_ = (&last{number: 1}).decode(b)
 		var p, again Part
-		if p.Merge(b) == nil && (again.Merge(p.Encode()) != nil || again != p) {
+		if p.Merge(b) == nil && (again.Merge(p.Encode()) != nil || !reflect.DeepEqual(again, p)) {
 			t.Error("a part changed in a round trip")
 		}
 	})
