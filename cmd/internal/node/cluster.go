@@ -74,6 +74,7 @@ func (n *Node) join(ctx context.Context) error {
 			n.mesh.Start()
 		}
 	}
+	defer n.watchPeerFiles()()
 	table := shard.NewTable(cmp.Or(c.Node.Shards, n.defaultShards()))
 	err = n.core.Join(ctx, cluster.Options{
 		Begin: begin, Clock: n.clock, Logger: n.log, Random: func(b []byte) { rand.Read(b) },

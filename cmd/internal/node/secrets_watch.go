@@ -7,10 +7,12 @@ import (
 	"net/url"
 	"os"
 	"regexp"
+	"sync"
 	"time"
 
 	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/cmd/internal/secret"
+	"github.com/thronggrid/throng/grid/core/clock"
 )
 
 // FilePollInterval is how often PollFiles must be called.
@@ -50,6 +52,29 @@ func (n *Node) PollFiles() {
 		n.reloadSecrets(c)
 	case w.polls%expiryPolls == 0:
 		n.noteExpiry()
+	}
+}
+
+// watchPeerFiles reloads the peer credentials when a file changes, until stop is called. A node may
+// need new ones to reach its cluster, and PollFiles runs only after it has.
+func (n *Node) watchPeerFiles() (stop func()) {
+	done, w := make(chan struct{}), n.secrets.files // a copy, so that PollFiles sees the change too
+	var running sync.WaitGroup
+	running.Go(func() {
+		for clock.Wait(n.clock, FilePollInterval, done) {
+			sums, pipe := sumFiles(n.config)
+			if !pipe && maps.Equal(sums, w.seen) && !maps.Equal(sums, w.loaded) {
+				w.loaded = sums
+				if err := n.reloadPeerCredentials(n.config); err != nil {
+					n.log.Error("the peer credentials were not reloaded", "error", err)
+				}
+			}
+			w.seen = sums
+		}
+	})
+	return func() {
+		close(done)
+		running.Wait()
 	}
 }
 

@@ -3,6 +3,7 @@ package cluster_test
 import (
 	"encoding/base64"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -86,6 +87,11 @@ func (n *rotatingNode) write(t *testing.T, first, extra secretSet) {
 }
 
 func (n *rotatingNode) start(t *testing.T) {
+	n.launch(t)
+	n.awaitLog(t, "ready client=")
+}
+
+func (n *rotatingNode) launch(t *testing.T) {
 	log, err := os.Create(n.path("log"))
 	program.Must(t, err)
 	defer log.Close()
@@ -96,11 +102,14 @@ func (n *rotatingNode) start(t *testing.T) {
 	end := sync.OnceValue(wait)
 	n.process, n.stop = cmd.Process, func() { program.Must(t, cmd.Process.Signal(os.Interrupt), end()) }
 	t.Cleanup(func() { _, _ = cmd.Process.Kill(), end() })
-	program.Eventually(t, "the node serves", func() bool {
+}
+
+func (n *rotatingNode) awaitLog(t *testing.T, text string) {
+	program.Eventually(t, "the log has "+text, func() bool {
 		if strings.Contains(n.log(), "throng: ") {
 			t.Fatal(n.log())
 		}
-		return strings.Contains(n.log(), "ready client=")
+		return strings.Contains(n.log(), text)
 	})
 }
 
@@ -134,6 +143,25 @@ func (n *rotatingNode) awaitStatus(t *testing.T, text string, differing int) (st
 		return strings.Contains(status, text) && strings.Count(status, "the keys in") == differing
 	})
 	return status
+}
+
+func TestWaitingNodeLoadsANewCertificate(t *testing.T) {
+	t.Parallel()
+	good, other := newSecretSet(t), newSecretSet(t)
+	a := newRotatingNode(t, "--bootstrap")
+	b := newRotatingNode(t, "--join", a.peer)
+	for _, n := range []*rotatingNode{a, b} {
+		n.write(t, good, nil)
+		n.start(t)
+	}
+	b.stop()
+	refused := maps.Clone(good)
+	refused["peer.pem"], refused["peer.key"], refused["ca.pem"] = other["peer.pem"], other["peer.key"], other["ca.pem"]
+	b.write(t, refused, nil)
+	b.launch(t)
+	b.awaitLog(t, "waiting")
+	b.write(t, good, nil)
+	b.awaitLog(t, "ready client=")
 }
 
 // TestRotateAllSecrets follows the rotation steps in docs/howto/secrets.md under load. In each step, node 1 reloads,
