@@ -151,7 +151,7 @@ func (c *Cluster) noLeaderRemedy(absent []uint32) string {
 		named("node", absent), c.Asked)
 }
 
-// checkNode reports a node that is unreachable or out of disk or memory.
+// checkNode reports a node that is dead, unreachable, or out of disk or memory.
 func (c *Cluster) checkNode(n *ClusterNode) {
 	if n.DiskFull {
 		c.add(StatusDegraded, "disk", fmt.Sprintf("node %d takes no new data: its disk has too "+
@@ -160,6 +160,11 @@ func (c *Cluster) checkNode(n *ClusterNode) {
 	if n.MemoryFull {
 		c.add(StatusDegraded, "memory", fmt.Sprintf("node %d takes no new data: the memory in use "+
 			"is above memory_limit", n.Node), "raise memory_limit, or delete what is not needed")
+	}
+	if n.Answers && n.State == "dead" {
+		c.add(StatusDegraded, "nodes", fmt.Sprintf("node %d (%s) answers node %d, but counts as "+
+			"dead and takes no players", n.Node, n.Peer, c.Asked), "wait if it is starting; "+
+			"otherwise fix the network between it and the leader of the meta group")
 	}
 	if n.Answers || n.State != "live" && n.Replicas == 0 {
 		return

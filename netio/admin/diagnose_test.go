@@ -47,6 +47,8 @@ func TestDiagnose(t *testing.T) {
 		"a node is dead": {func(c *Cluster) { c.without(3); c.Shards[2].Leader = 1; c.Nodes[2].State = "dead" },
 			StatusDegraded, "nodes replicas", []string{"is dead since 1970-01-01 00:00:00 UTC, with 3 replicas",
 				"start 1 node more, with --join"}},
+		"a dead node answers": {func(c *Cluster) { c.Nodes[2].State = "dead" }, StatusDegraded, "nodes",
+			[]string{"node 3 () answers node 1, but counts as dead", "fix the network"}},
 		"a dead node holds nothing": {func(c *Cluster) {
 			c.Nodes = append(c.Nodes, ClusterNode{Node: 4, State: "dead"})
 		}, StatusOK, "", nil},
