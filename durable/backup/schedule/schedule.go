@@ -112,8 +112,7 @@ func (s *Scheduler) Run(ctx context.Context) {
 		case err != nil:
 			wait, retry = min(retry, s.o.Interval), min(2*retry, retryMax)
 			s.failures.Add(1)
-			s.o.Logger.Error("scheduled backups are failing; check backup_url",
-				"error", err, "retry_in", wait)
+			s.o.Logger.Error("scheduled backups are failing", "error", err, "retry_in", wait)
 		case due > 0:
 			wait, retry = min(wait, due), retryMin
 		}
