@@ -170,7 +170,7 @@ func (c *Cache) poll(p *poller) {
 	retry := func() { c.o.Clock.AfterFunc(tick, func() { c.poll(p) }) }
 	if !connected {
 		return
-	} else if c.o.Level() < level {
+	} else if c.o.Level() < peer.Accounts.Since() {
 		retry()
 		return
 	}

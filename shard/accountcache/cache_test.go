@@ -45,7 +45,7 @@ func withPair(t *testing.T, f func(*pair)) {
 	synctest.Test(t, func(*testing.T) {
 		p := &pair{table: shard.NewTable(1)}
 		p.origin.Store(2)
-		o := Options{Host: p, Peers: p, Clock: clock.Real(), Level: func() uint64 { return level }}
+		o := Options{Host: p, Peers: p, Clock: clock.Real(), Level: func() uint64 { return peer.Accounts.Since() }}
 		p.Cache, p.leader = NewCache(o), NewInvalidator(o)
 		p.leader.Leads(0, 1, true)
 		p.nodeChanged(peer.Event{State: peer.Up})

@@ -7,8 +7,6 @@ import (
 )
 
 const (
-	// level is the feature level from which all nodes answer polls.
-	level = 5
 
 	// leaseTime is the length of a lease, and leaseWait adds an allowance for clock drift. They are
 	// part of the protocol, because one node grants a lease and another may wait for its end.

@@ -20,10 +20,19 @@ const (
 	Relays   Channel = 6 // stream messages that bypass the Raft log
 	Members  Channel = 7 // membership: joins, heartbeats, leaders
 	Matches  Channel = 8 // requests and data for authoritative matches
-	Accounts Channel = 9 // leases on cached accounts, from feature level 5
+	Accounts Channel = 9 // leases on cached accounts
 	// ChannelsEnd is one more than the highest channel number.
 	ChannelsEnd = 10
 )
+
+// Since returns the feature level that added the channel. A node without that level closes its
+// connection on such a message, so Peers treats the node as unreachable on this channel.
+func (c Channel) Since() uint64 {
+	if c == Accounts {
+		return 5
+	}
+	return 0
+}
 
 const (
 	// BodyBytesMax is the maximum size of a message body or a reply.

@@ -250,7 +250,7 @@ func TestOptions(t *testing.T) {
 		"short secret":  func(o *Options) { o.Secret = []byte("short") },
 		"no secret":     func(o *Options) { o.Secret = nil },
 		"one-sided TLS": func(o *Options) { o.TLS = &tls.Config{} },
-		"levels":        func(o *Options) { o.LevelMin = 2 },
+		"levels":        func(o *Options) { o.LevelMin = 6 },
 		"number":        func(o *Options) { o.Number = numberMax + 1 },
 		"address":       func(o *Options) { o.Address = string(make([]byte, AddressBytesMax+1)) },
 		"queue":         func(o *Options) { o.QueueBytesMax = -1 },

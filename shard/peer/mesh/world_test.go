@@ -40,7 +40,7 @@ var testCluster = grid.ID{1, 2, 3}
 func options(number uint32) Options {
 	return Options{Network: loopback{}, Random: draw, Clock: clock.Real(),
 		Logger: slog.New(slog.NewTextHandler(io.Discard, nil)), Listen: "127.0.0.1:0",
-		Number: number, Cluster: testCluster, Incarnation: 1, LevelMin: 1, LevelMax: 1,
+		Number: number, Cluster: testCluster, Incarnation: 1, LevelMin: 1, LevelMax: 5,
 		Secret: []byte("the secret of all of the tests")}
 }
 
