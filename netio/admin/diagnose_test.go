@@ -98,17 +98,13 @@ func TestDiagnose(t *testing.T) {
 			at := three()
 			c.change(at)
 			at.diagnose()
-			var checks, said []string
-			for _, p := range at.Problems {
-				checks = append(checks, p.Check)
-				said = append(said, p.Text, p.Do)
-			}
-			if got := strings.Join(checks, " "); at.Status != c.status || got != c.checks {
-				t.Errorf("%s for %q, want %s for %q", at.Status, got, c.status, c.checks)
+			checks, said := describe(at.Problems)
+			if at.Status != c.status || checks != c.checks {
+				t.Errorf("%s for %q, want %s for %q", at.Status, checks, c.status, c.checks)
 			}
 			for _, want := range c.say {
-				if all := strings.Join(said, "\n"); !strings.Contains(all, want) {
-					t.Errorf("it does not say %q:\n%s", want, all)
+				if !strings.Contains(said, want) {
+					t.Errorf("it does not say %q:\n%s", want, said)
 				}
 			}
 		})
@@ -131,4 +127,13 @@ func TestTooFewShardsWarn(t *testing.T) {
 	if c.Status != StatusOK || len(c.Problems) != 1 || !strings.Contains(c.Problems[0].Do, "--add-shards 1") {
 		t.Errorf("%s: %+v", c.Status, c.Problems)
 	}
+}
+
+// describe returns the names of the failed checks, and the problems' texts and remedies.
+func describe(problems []Problem) (checks, said string) {
+	for _, p := range problems {
+		checks += " " + p.Check
+		said += p.Text + "\n" + p.Do + "\n"
+	}
+	return strings.TrimSpace(checks), said
 }

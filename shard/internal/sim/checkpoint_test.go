@@ -81,8 +81,10 @@ func (c *checkpoints) take() map[grid.Slot]uint64 {
 	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second)
 	defer cancel()
 	var run grid.ID
-	saver := checkpoint.Saver{Store: c, Random: func(b []byte) { c.w.draw(b); run = grid.ID(b) }}
+	saver := checkpoint.Saver{Store: c, Random: c.w.draw}
 	if at.Cluster.CutSlots(ctx, func(cut *checkpoint.Cut) error {
+		write := cut.Write
+		cut.Write = func(j checkpoint.Job) (*checkpoint.Part, error) { run = j.Run; return write(j) }
 		_, err := saver.SaveCut(ctx, cut, 1<<20)
 		return err
 	}) != nil {
