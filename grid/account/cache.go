@@ -32,10 +32,10 @@ func (c *Client) refresh(ctx context.Context, user grid.ID) (*Account, error) {
 }
 
 // kindBarrier changes nothing, but its reply waits as if an account had changed.
-const (
-	kindBarrier  grid.Kind = 0x05ba
-	barrierLevel           = 5
-)
+const kindBarrier grid.Kind = 0x05ba
+
+// barrierLevel is the feature level that added kindBarrier.
+const barrierLevel = 5
 
 // AwaitCaches waits until every gateway has the changes to an account that Get has shown. Call it
 // before reporting success for a change that was skipped because another caller has made it.
