@@ -236,8 +236,9 @@ func (s *Sessions) EndAll(t *grid.Turn, user grid.ID, why grid.Ending) {
 		s.end(t, e, endings[why])
 	}
 	// Also forget the matches and parties that the user could rejoin. The account may have been
-	// deleted, and then none of its data may remain.
-	if why != grid.LoggedInElsewhere {
+	// deleted, and then none of its data may remain. Slots without sessions share one empty state,
+	// which must not be written to.
+	if why != grid.LoggedInElsewhere && len(s.lostSeats) > 0 {
 		s.lostSeats = s.lostSeats.without(func(l link) bool { return l.user == user })
 	}
 }
