@@ -361,6 +361,8 @@ func (c *Client) refused(w *window, k *call, f wire.Frame, now time.Time) {
 		e.Unknown = true // the request id has expired on the server
 	case !k.write && e.Code == fault.FailedPrecondition && c.mu.rejoining > 0:
 		again = c.options.BackoffMin // the call may succeed once streams are rejoined
+	case k.awaitsGoodbye(e):
+		again = goodbyeWait
 	case k.once && k.kind == function.KindCall && e.Unknown:
 		again = 0
 	case k.write && e.Unknown:

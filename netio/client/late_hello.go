@@ -1,6 +1,11 @@
 package client
 
-import "github.com/thronggrid/throng/netio/wire"
+import (
+	"time"
+
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/netio/wire"
+)
 
 // unanswered is the error for a hello that timed out. A paused server may still process that hello
 // later and move the session to the abandoned connection.
@@ -32,4 +37,14 @@ func (a *addresses) replacedByLateHello(r wire.Reason) bool {
 	}
 	a.lateHellos--
 	return true
+}
+
+// goodbyeWait is how long a call that found its session elsewhere waits for the goodbye.
+const goodbyeWait = time.Second
+
+// awaitsGoodbye reports whether to retry a call, once, because a late hello may have taken its
+// session. The error can overtake the goodbye, after which the client resumes and resends the call.
+func (c *call) awaitsGoodbye(e *fault.Error) bool {
+	const notBound = "session.not_bound"
+	return c.idempotent && e.Reason == notBound && (c.last == nil || c.last.Reason != notBound)
 }

@@ -8,6 +8,8 @@ import (
 
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
@@ -58,5 +60,29 @@ func TestSessionTakenByALateHello(t *testing.T) {
 	}
 	if err := submit(within(t), c); fault.CodeOf(err) != fault.FailedPrecondition {
 		t.Errorf("replaced by somebody else: %v", err)
+	}
+}
+
+// After a late hello, a call's error can arrive before the goodbye. The call must survive the reconnect.
+func TestCallIsRefusedBeforeTheGoodbye(t *testing.T) {
+	for _, reconnects := range []bool{true, false} {
+		s := &script{serve: func(c *scripted, f wire.Frame) {
+			switch {
+			case f.Kind != session.KindUntrack:
+			case c.number > 1:
+				c.reply(f, []byte{0x90})
+			default:
+				c.fail(f, fault.Error{Code: fault.FailedPrecondition, Reason: "session.not_bound"})
+				if reconnects {
+					c.Close()
+				}
+			}
+		}}
+		c := connectWith(t, startScript(t, s),
+			Options{Credential: Custom("player-x"), HelloIn: patience, PingEvery: time.Hour})
+		_, err := finish(within(t), c, c.untrack("\x01room"), func(*pack.Cursor) (bool, error) { return true, nil })
+		if reconnects && err != nil || !reconnects && fault.CodeOf(err) != fault.FailedPrecondition {
+			t.Errorf("with a reconnect (%t): %v", reconnects, err)
+		}
 	}
 }
