@@ -279,3 +279,20 @@ func TestJoinEvictedRoom(t *testing.T) {
 		}
 	}
 }
+
+// A message can be queued before a busy loop handles the join that preceded it. A repair must not push it again.
+func TestMessageQueuedDuringAJoin(t *testing.T) {
+	r := newLossyRoom(t)
+	clear(r.fan.mu.translated)
+	r.send(bystander)
+	r.deliver(0)
+	x := r.fan.track(r.key)
+	x.members++
+	x.messages.begin(0) // as HandleEntered does
+	r.send(bystander)
+	r.deliver(0)
+	r.repair()
+	if shown, missed := r.screen(bystander); len(shown) != 2 || missed {
+		t.Errorf("the member sees %q; missed: %t", shown, missed)
+	}
+}

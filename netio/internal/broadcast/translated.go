@@ -1,10 +1,13 @@
 package broadcast
 
 import (
+	"math"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/presence"
+	"github.com/thronggrid/throng/netio/wire"
 )
 
 // Clients of other protocols, such as Nakama's, can neither detect nor fetch missed pushes. A
@@ -100,11 +103,41 @@ func (f *FanOut) countTranslated(k *Member, key []byte) (counts bool) {
 	defer f.mu.Unlock()
 	x := f.mu.translated[string(key)]
 	if x == nil {
-		x = &translated{key: string(key)}
-		f.mu.translated[x.key] = x
+		x = f.track(key)
 	}
 	x.members++
 	return true
+}
+
+// track starts tracking delivery on a stream. The first member receives the messages that are
+// already queued, so they must not count as missed. The caller holds mu.
+func (f *FanOut) track(key []byte) *translated {
+	x := &translated{key: string(key)}
+	f.mu.translated[x.key] = x
+	last := max(f.mu.next.lastMessage(key), f.mu.held.lastMessage(key))
+	for _, b := range f.mu.active {
+		last = max(last, b.lastMessage(key))
+	}
+	if last > 0 {
+		x.messages.begin(last)
+	}
+	return x
+}
+
+// lastMessage returns the highest number of a stream's chat messages in the batch, or 0.
+func (b *batch) lastMessage(key []byte) (last uint64) {
+	s := b.find(key)
+	if s == nil {
+		return 0
+	}
+	for rest := s.frames; len(rest) > 0; {
+		frame, size, _ := wire.Next(rest, math.MaxInt32) // this node encoded the frames
+		if rest = rest[size:]; frame.Kind == chat.KindMessage {
+			seq, _ := chat.NumbersOf(frame.Body)
+			last = max(last, seq)
+		}
+	}
+	return last
 }
 
 // uncountTranslated undoes countTranslated. When the last member using another protocol leaves, the
