@@ -247,7 +247,8 @@ func TestTrackOnlyOnesOwnStatus(t *testing.T) {
 		t.Fatal(err)
 	}
 	for e := next(t, s, PresenceChanged); ; e = next(t, s, PresenceChanged) {
-		if u := e.Presence.Updated; len(u) == 1 && u[0].Status == "busy" {
+		// The gateway merges a change into a join that it has not announced yet.
+		if u := append(e.Presence.Updated, e.Presence.Joined...); len(u) == 1 && u[0].Status == "busy" {
 			break
 		}
 	}
