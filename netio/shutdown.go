@@ -37,6 +37,7 @@ func (s *Server) Shutdown(ctx context.Context) (err error) {
 	if ctx.Err() == nil {
 		s.StopAccepting()
 	}
+	s.awaitBroadcasts(ctx)
 	s.conns.Leave()
 	s.awaitIdleUnused(ctx)
 	s.conns.CloseIdle()
@@ -46,6 +47,17 @@ func (s *Server) Shutdown(ctx context.Context) (err error) {
 	}
 	s.stop()
 	return err
+}
+
+// awaitBroadcasts lets queued pushes, such as a match's last message, precede the goodbyes. A busy
+// server always has some, so the wait is limited.
+func (s *Server) awaitBroadcasts(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	s.await(ctx, func() bool {
+		b := s.fan.Stats()
+		return b.Active+b.Waits == 0
+	})
 }
 
 // awaitIdleUnused waits for as long as requests keep arriving on idle HTTP connections. Each

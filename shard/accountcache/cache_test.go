@@ -87,7 +87,7 @@ func TestWhatDropsAnAccount(t *testing.T) {
 			inFlight := p.Version(grid.SlotOf(ann[:]))
 			c.event(p)
 			p.cut.Store(false)
-			time.Sleep(time.Second)
+			time.Sleep(3*tick + tick/2) // a retry and a poll, ending between two ticks
 			if kept := p.Get(ann) != nil; kept != c.kept {
 				t.Errorf("after %s, the account is cached: %v", name, kept)
 			}

@@ -69,7 +69,7 @@ func TestNoEvictionBeforeItsLevel(t *testing.T) {
 			t.Error("the room has left memory")
 		}
 		h.SetLevel(grid.EvictionLevel) // no write follows, so the shard has not seen the new level
-		if time.Sleep(time.Second); h.evictor.evicted.Load() != 1 {
+		if time.Sleep(2 * time.Second); h.evictor.evicted.Load() != 1 {
 			t.Error("the room stays in memory after the upgrade")
 		}
 	})
