@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"math"
 	"slices"
 	"sync"
 	"time"
@@ -156,6 +157,16 @@ func (db *DB) Stalled() time.Duration {
 		return 0
 	}
 	return time.Duration(max(0, db.options.Clock.Micros()-since)) * time.Microsecond
+}
+
+// SyncTimes returns the shortest and longest duration of the last few commits. It takes no lock.
+func (db *DB) SyncTimes() (shortest, longest time.Duration) {
+	shortest = math.MaxInt64
+	for i := range db.commits.recent {
+		took := time.Duration(db.commits.recent[i].Load()) * time.Microsecond
+		shortest, longest = min(shortest, took), max(longest, took)
+	}
+	return shortest, longest
 }
 
 // Close waits for running writes and rejects later calls. It records the exact extent of each log,

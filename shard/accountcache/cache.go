@@ -93,7 +93,7 @@ func (c *Cache) lock(at grid.Slot) *cachedSlot {
 		return nil
 	}
 	l, s := c.leases[t.Shard(at)].Load(), &c.slots[at]
-	if l == nil || c.o.Clock.Micros() >= l.until.Load() {
+	if l == nil || clock.Latest(c.o.Clock) >= l.until.Load() {
 		return nil
 	}
 	if s.Lock(); s.lease != l || s.moved != t.Since(at) {

@@ -10,6 +10,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/shard"
 	"github.com/thronggrid/throng/shard/accountcache"
@@ -69,6 +70,11 @@ func Open(o Options) (*Node, error) {
 	})
 	h := o.Host
 	h.Meta, h.Leads = n.Topology, n.leads
+	// The node may have slept, or started with a fast clock. It must not stamp entries then.
+	h.MayLead = func() bool {
+		return clock.Step(h.Clock) <= clock.OffsetMax && !clock.SetBack(h.Clock) &&
+			(o.Host.MayLead == nil || o.Host.MayLead())
+	}
 	h.OnIncoming = n.slotArriving
 	h.MayHandOver = n.eachSlot((*authoritative.Host).End)
 	h.Transport = func(group uint32) raft.Transport {

@@ -314,6 +314,27 @@ func (r *heartbeat) decode(in *pack.Cursor) (err error) {
 	return err
 }
 
+// appendProblem appends r to b as a msgpack array.
+func appendProblem(b []byte, r Problem) []byte {
+	b = pack.AppendArray(b, 4)
+	b = pack.AppendString(b, r.Check)
+	b = pack.AppendString(b, r.Text)
+	b = pack.AppendString(b, r.Remedy)
+	b = pack.AppendBool(b, r.Warning)
+	return b
+}
+
+// decodeProblem decodes one Problem, skipping any fields that a later version added.
+func decodeProblem(in *pack.Cursor) (r Problem, err error) {
+	more := in.Fields(4)
+	r.Check = string(in.String())
+	r.Text = string(in.String())
+	r.Remedy = string(in.String())
+	r.Warning = in.Bool()
+	err = in.End(more)
+	return r, err
+}
+
 // append appends r to b as a msgpack array.
 func (r *recovery) append(b []byte) []byte {
 	b = pack.AppendArray(b, 4)
@@ -555,7 +576,11 @@ func (statusRequest) Codec() pack.Codec[statusRequest] {
 
 // append appends r to b as a msgpack array.
 func (r *statusReply) append(b []byte) []byte {
-	b = pack.AppendArray(b, 10)
+	n := 10
+	if len(r.problems) > 0 {
+		n = 11
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendString(b, r.version)
 	b = r.heartbeat.append(b)
 	b = pack.AppendArray(b, len(r.digests))
@@ -572,6 +597,12 @@ func (r *statusReply) append(b []byte) []byte {
 	b = pack.AppendBool(b, r.databaseDown)
 	b = appendFingerprints(b, r.fingerprints)
 	b = pack.AppendBool(b, r.finishing)
+	if n > 10 {
+		b = pack.AppendArray(b, len(r.problems))
+		for i3 := range r.problems {
+			b = appendProblem(b, r.problems[i3])
+		}
+	}
 	return b
 }
 
@@ -612,6 +643,19 @@ func (r *statusReply) decode(in *pack.Cursor) (err error) {
 						if more >= 1 {
 							more -= 1
 							r.finishing = in.Bool()
+							if more >= 1 {
+								more -= 1
+								count2 := in.Array()
+								var list2 []Problem
+								for range count2 {
+									var e2 Problem
+									if e2, err = decodeProblem(in); err != nil {
+										return err
+									}
+									list2 = append(list2, e2)
+								}
+								r.problems = list2
+							}
 						}
 					}
 				}

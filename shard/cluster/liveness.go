@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/shard"
@@ -35,7 +36,7 @@ type liveness struct {
 	answered    atomic.Int64  // send time of the last acknowledged heartbeat, in µs
 	dead        atomic.Bool   // a heartbeat reply reported this incarnation as dead
 
-	cut bool // clients are refused because this node may be declared dead
+	cut atomic.Bool // clients are refused because this node may be declared dead
 }
 
 func (l *liveness) begin(n *Node) {
@@ -48,6 +49,8 @@ func (n *Node) keepAlive() {
 	for {
 		pause := n.liveness.every
 		switch {
+		case n.judge.verdict.Load().excluded:
+			// Stay silent, so that the cluster takes over this node's sessions and replicas.
 		case n.liveness.registered.Load():
 			n.sendHeartbeat()
 			n.reconcile()
@@ -218,16 +221,15 @@ func (n *Node) takeHeartbeat(in *pack.Cursor, answer func([]byte)) {
 	answer(done(pack.AppendBool(pack.AppendArray(nil, 1), alive)))
 }
 
-// fence stops serving clients when this node may have been declared dead. It resumes serving once
-// the meta leader acknowledges a heartbeat.
+// fence stops serving clients when this node is unfit or may have been declared dead. It resumes
+// serving once the meta leader acknowledges a heartbeat.
 func (n *Node) fence() {
 	l := &n.liveness
-	silent := time.Duration(n.clock.Micros()-l.answered.Load()) * time.Microsecond
-	cut := l.dead.Load() || silent > n.options.DeadAfter/2
-	if cut == l.cut {
+	silent := micros(clock.Latest(n.clock) - l.answered.Load())
+	cut := l.dead.Load() || silent > n.options.DeadAfter/2 || n.judge.verdict.Load().excluded
+	if l.cut.Swap(cut) == cut {
 		return
 	}
-	l.cut = cut
 	if cut {
 		n.log.Error("cut off from the cluster: sessions are closed, so that they can be resumed "+
 			"on another node", "silent", silent.Round(time.Millisecond))

@@ -25,6 +25,7 @@ const (
 	aboutSlots     grid.Kind = 10 // the digests of a shard's slots
 	aboutCut       grid.Kind = 11 // a step of a backup
 	aboutReport    grid.Kind = 12 // request a report for the admin API
+	aboutFitness   grid.Kind = 13 // request a fitness.Message: [13]
 )
 
 // request is a struct that holds the fields of a request.

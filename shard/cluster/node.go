@@ -14,6 +14,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/shard/host"
 	"github.com/thronggrid/throng/shard/internal/chans"
+	"github.com/thronggrid/throng/shard/internal/fitness"
 	"github.com/thronggrid/throng/shard/meta"
 	"github.com/thronggrid/throng/shard/peer"
 )
@@ -55,6 +56,8 @@ type Node struct {
 	transfers  transfers
 	heartbeats heartbeats
 	rec        reconciler
+	gossip     gossip
+	judge      judge
 
 	stop    chan struct{}
 	stopped sync.Once
@@ -87,6 +90,8 @@ func Open(ctx context.Context, o Options) (*Node, error) {
 		proposals:  make(chan proposal, 1), cuts: make(chan cutRequest, 4)}
 	n.ended.done = make(chan struct{})
 	n.transfers.wake = make(chan struct{}, 1)
+	n.gossip.nodes = make(map[uint32]*observed)
+	n.judge.verdict.Store(&verdict{View: new(fitness.View)})
 	var nonce [8]byte
 	o.Random(nonce[:])
 	n.nonce = binary.BigEndian.Uint64(nonce[:])
@@ -143,7 +148,11 @@ func (n *Node) begin() error {
 	n.running.Go(n.keepAlive)
 	n.running.Go(n.serveCuts)
 	if !n.self.alone {
+		if kept, is := n.clock.(clock.Kept); is {
+			kept.Keeper().Hold()
+		}
 		n.running.Go(n.keepDiscovering)
+		n.running.Go(n.keepJudging)
 	}
 	n.kick()
 	return nil
@@ -192,10 +201,13 @@ func (n *Node) end(err error) {
 	})
 }
 
+// FollowSetBack ends the node with ErrSetBack. A single node has no peers to confirm its clock.
+func (n *Node) FollowSetBack() { n.end(ErrSetBack) }
+
 // Done is closed when the node cannot go on; Err explains why.
 func (n *Node) Done() <-chan struct{} { return n.ended.done }
 
-// Err returns ErrDead, ErrRemoved or ErrRecovering once Done is closed.
+// Err returns ErrDead, ErrSetBack, ErrRemoved or ErrRecovering once Done is closed.
 func (n *Node) Err() error { return n.ended.err }
 
 // Close stops the membership goroutines. The caller closes the host and the peers.

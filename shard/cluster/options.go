@@ -69,6 +69,8 @@ type Options struct {
 	Full func() (disk, memory bool)
 	// DatabaseDown, if set, reports whether the node's database is unavailable.
 	DatabaseDown func() bool
+	// Problems, if set, returns the faults of other components. It must do no I/O.
+	Problems func() []Problem
 	// Finishing, if set, provides NodeStatus.Finishing.
 	Finishing func() bool
 	// Report, if set, answers Gather. It is called concurrently and must not block.
@@ -85,6 +87,9 @@ var (
 	// incarnation.
 	ErrDead = errors.New("the cluster has declared this node dead because it was silent for " +
 		"dead_after: the node restarts and its clients must reconnect")
+	// ErrSetBack means that the node's time is ahead of its corrected system clock. It must restart
+	// with a new clock.Clock.
+	ErrSetBack = errors.New("the system clock was set back: the node restarts to follow it")
 	// ErrRecovering means that the node has agreed to a forced recovery and must restart to execute
 	// it.
 	ErrRecovering = errors.New("the node is restarting for a forced recovery of the cluster")

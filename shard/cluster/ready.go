@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -26,7 +27,8 @@ func (n *Node) sinceStart() time.Duration {
 
 // readiness tracks why the node cannot serve clients yet.
 type readiness struct {
-	check atomic.Pointer[func() error] // returns nil if the node is ready; set by Node.follow
+	check   atomic.Pointer[func() error] // returns nil if the node is ready; set by Node.follow
+	reached atomic.Bool                  // Ready has succeeded
 }
 
 // update makes later readiness checks use the given topology.
@@ -76,9 +78,11 @@ func (n *Node) Ready(ctx context.Context) error {
 		err := errors.New("the cluster topology is not known yet, which requires a majority " +
 			"of its nodes")
 		if check := n.ready.check.Load(); check != nil {
-			if err = (*check)(); err == nil {
-				return nil
-			}
+			err = (*check)()
+		}
+		if err = cmp.Or(n.checkFit(), err); err == nil {
+			n.ready.reached.Store(true)
+			return nil
 		}
 		text := err.Error()
 		if text != said {

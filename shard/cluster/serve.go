@@ -52,6 +52,8 @@ func (n *Node) take(from grid.Origin, body []byte, answer func([]byte)) {
 		serve(&in, more, answer, n.takeCut)
 	case aboutReport:
 		serve(&in, more, answer, n.takeReport)
+	case aboutFitness:
+		n.takePoll(answer)
 	case aboutAddress:
 		answer(done(n.address()))
 	default:

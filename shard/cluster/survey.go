@@ -43,6 +43,7 @@ type NodeStatus struct {
 	Fingerprints map[string][]string
 	// Finishing reports that the node is stopping, and may still have work that needs the shards.
 	Finishing bool
+	Problems  []Problem
 }
 
 // versionBytesMax is the length to which a node's version string is truncated.
@@ -68,6 +69,7 @@ type statusReply struct {
 	databaseDown bool
 	fingerprints map[string][]string `codec:"fingerprints"`
 	finishing    bool
+	problems     []Problem `codec:"omitempty"`
 }
 
 // readSizes ignores a value that is not an array.
@@ -92,7 +94,8 @@ func (n *Node) takeStatus(r statusRequest, answer func([]byte)) {
 	d, _ := n.host.Database() // disk errors are reported elsewhere
 	s := statusReply{version: o.Version, heartbeat: *n.heartbeat(), database: d.ID,
 		databaseDown: o.DatabaseDown != nil && o.DatabaseDown(),
-		fingerprints: n.secrets().Fingerprints, finishing: o.Finishing != nil && o.Finishing()}
+		fingerprints: n.secrets().Fingerprints, finishing: o.Finishing != nil && o.Finishing(),
+		problems: n.Problems()}
 	if o.Full != nil {
 		s.diskFull, s.memoryFull = o.Full()
 	}
@@ -113,7 +116,7 @@ func (s *NodeStatus) decode(body []byte) error {
 	*s = NodeStatus{Answered: true, Version: r.version[:min(len(r.version), versionBytesMax)],
 		Sessions: r.heartbeat.sessions, Replicas: r.heartbeat.replicas, DiskFull: r.diskFull,
 		MemoryFull: r.memoryFull, Database: r.database, DatabaseDown: r.databaseDown,
-		Fingerprints: r.fingerprints, Finishing: r.finishing}
+		Fingerprints: r.fingerprints, Finishing: r.finishing, Problems: r.problems}
 	for i := range min(len(s.Replicas), len(r.digests)/2) {
 		s.Replicas[i].Digest = host.Digest{Index: r.digests[2*i], Sum: r.digests[2*i+1]}
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/thronggrid/throng/durable/snapshot"
 	"github.com/thronggrid/throng/durable/wal"
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/shard"
@@ -179,7 +180,7 @@ func (g *Group) readLeader(s grid.Slot, kind grid.Kind, body, out []byte) ([]byt
 // readStale answers a query from the local replica. It fails until the replica's staleness is
 // known, which requires catching up with a leader once.
 func (g *Group) readStale(s grid.Slot, kind grid.Kind, body, out []byte) ([]byte, error) {
-	now := g.host.clock.Micros()
+	now := clock.Latest(g.host.clock)
 	asOf := g.asOf(now)
 	if asOf == 0 || !g.machine.SawMigration(s, g.host.table.Load().Since(s)) {
 		return out, errNotUpToDate

@@ -213,7 +213,7 @@ func (l *lease) alive() bool { return !l.mu.closed && l.term.Load() > l.mu.ended
 // holds reports whether the leader lease for the given Raft term is still valid.
 func (l *lease) holds(term uint64) bool {
 	until := l.until.Load()
-	return l.term.Load() == term && (until == forever || l.clock.Micros() < until)
+	return l.term.Load() == term && (until == forever || clock.Latest(l.clock) < until)
 }
 
 // quorumSent returns the latest time T such that a quorum, counting this node, has accepted

@@ -15,7 +15,8 @@ type Transfer struct {
 // differ by at most one where replica placement allows. It skips shards whose replicas are moving
 // or whose leader is unknown.
 func Leaders(t *Topology, w World) []Transfer {
-	l := &leaders{candidates: newCandidates(t, w.lives),
+	fit := func(n *Node) bool { return w.lives(n) && (w.Unfit == nil || !w.Unfit(n.Number)) }
+	l := &leaders{candidates: newCandidates(t, fit),
 		by: map[uint32][]int{}, load: map[uint32]int{}}
 	for i := range t.Shards {
 		n := w.Leaders[i]

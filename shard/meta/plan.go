@@ -1,6 +1,10 @@
 package meta
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/thronggrid/throng/grid/core/clock"
+)
 
 // movesMax limits how many shards are rebalanced at once, because each sends a snapshot. Repairs of
 // under-replicated shards are exempt.
@@ -18,6 +22,8 @@ type World struct {
 	Seen map[uint32]int64
 	// Leaders maps each shard to its leader. Shards with an unknown leader are omitted.
 	Leaders map[int]uint32
+	// Unfit, if set, reports whether a node should get no leaderships.
+	Unfit func(node uint32) bool
 }
 
 // A node without a heartbeat for DeadAfter/suspectDivisor is suspect. It gets no new replicas, and
@@ -27,6 +33,9 @@ const suspectDivisor = 4
 // lastSeen returns the time (µs) from which a node's silence is measured.
 func (w *World) lastSeen(n *Node) int64 {
 	seen := max(n.Since, w.Began)
+	if n.Since > w.Now+clock.LeadMax.Microseconds() { // a wrong clock has written it
+		seen = w.Began
+	}
 	if n.State == Left {
 		return seen
 	}

@@ -55,36 +55,6 @@ func Sleep(ctx context.Context, c Clock, d time.Duration) error {
 	return nil
 }
 
-// Keeper computes a time that never decreases and keeps counting while the system is suspended. The
-// monotonic clock may stop during a suspend, so Keeper adds any forward jump of the wall clock to
-// it. Backward jumps are ignored. The zero value is ready and safe for concurrent use.
-type Keeper struct {
-	// Jumped, if set, is called for each forward jump. It must not block, because callers of Micros
-	// may hold locks.
-	Jumped func(by time.Duration)
-	missed atomic.Int64
-}
-
-// missedMin is the largest forward jump that Keeper ignores, in microseconds. Small wall clock
-// adjustments are routine, and leases tolerate more than this.
-const missedMin = 50_000
-
-// Micros returns the current time, given readings of the monotonic and wall clocks. All values are
-// in microseconds.
-func (k *Keeper) Micros(counted, wall int64) int64 {
-	missed := k.missed.Load()
-	for wall-counted > missed+missedMin {
-		if k.missed.CompareAndSwap(missed, wall-counted) {
-			if k.Jumped != nil {
-				k.Jumped(time.Duration(wall-counted-missed) * time.Microsecond)
-			}
-			return wall
-		}
-		missed = k.missed.Load()
-	}
-	return counted + missed
-}
-
 // Real returns a Clock backed by the system clock, or by the fake clock inside a testing/synctest
 // bubble.
 func Real() Clock { return Watched(nil) }
@@ -98,20 +68,35 @@ func Nanos() func() int64 {
 
 // Watched returns a Clock backed by the system clock. It calls the given function whenever the wall
 // clock jumps forward; see Keeper.Jumped.
-func Watched(jumped func(by time.Duration)) Clock {
-	return &real{start: time.Now(), keeper: Keeper{Jumped: jumped}}
+func Watched(jumped func(by time.Duration)) Clock { return Skewed(jumped, new(atomic.Int64)) }
+
+// Skewed is like Watched, but adds an error in µs to the system clock. It is for fault injection.
+func Skewed(jumped func(by time.Duration), skew *atomic.Int64) Clock {
+	start := time.Now()
+	return &real{start: start, base: start.UnixMicro() + skew.Load(), skew: skew,
+		keeper: Keeper{Jumped: jumped}}
 }
 
 type real struct {
+	base   int64 // the system clock at start, in µs
+	skew   *atomic.Int64
 	start  time.Time
 	keeper Keeper
 }
 
-// Micros reads both the wall clock and the monotonic clock. The extra 20 ns is necessary because
-// Linux stops the monotonic clock during suspend.
 func (r *real) Micros() int64 {
-	now := time.Now()
-	return r.keeper.Micros(r.start.UnixMicro()+now.Sub(r.start).Microseconds(), now.UnixMicro())
+	now, _ := r.Read()
+	return now
 }
+
+// Read reads both the wall clock and the monotonic clock. The extra 20 ns is necessary because
+// Linux stops the monotonic clock during suspend.
+func (r *real) Read() (now, system int64) {
+	t := time.Now()
+	system = t.UnixMicro() + r.skew.Load()
+	return r.keeper.Micros(r.base+t.Sub(r.start).Microseconds(), system), system
+}
+
+func (r *real) Keeper() *Keeper { return &r.keeper }
 
 func (r *real) AfterFunc(d time.Duration, f func()) Timer { return time.AfterFunc(d, f) }

@@ -2,45 +2,56 @@ package sim
 
 import (
 	"encoding/binary"
+	"math"
 	"math/rand/v2"
+	"sync/atomic"
 	"time"
 
 	"github.com/thronggrid/throng/grid/core/clock"
 )
 
 const (
-	// offMax is the maximum offset of a node's clock at startup.
+	// offMax is the maximum offset of a correct clock. Its drift reverses there, as if NTP had noticed.
 	offMax = 200 * time.Millisecond
 	// driftMax is the maximum relative clock drift. Two nodes stay within the 10% that leases allow.
 	driftMax = 0.02
 )
 
-// apart returns the largest possible difference between two nodes' clocks at this time.
-func (w *world) apart() time.Duration {
-	return 2 * (offMax + time.Duration(driftMax*float64(time.Since(w.began))))
-}
+// apart returns the largest possible difference between two correct clocks.
+func (w *world) apart() time.Duration { return 2 * offMax }
 
 // driftingClock is the simulated clock with an offset and drift.
 type driftingClock struct {
 	clock.Clock
-	start  int64 // when the clock was created, in µs
-	off    time.Duration
-	drift  float64 // clock error per unit of elapsed time
-	still  *pausedProcess
-	keeper *clock.Keeper
+	start        int64 // when the clock was created, in µs
+	off          time.Duration
+	drift        float64 // clock error per unit of elapsed time
+	still        *pausedProcess
+	keeper       *clock.Keeper
+	wrong        *atomic.Int64 // error of the system clock in µs
+	wrongAtStart int64
 }
 
-func newDriftingClock(r *rand.Rand, still *pausedProcess) driftingClock {
+func newDriftingClock(r *rand.Rand, still *pausedProcess, wrong *atomic.Int64) driftingClock {
 	c := clock.Real()
 	return driftingClock{c, c.Micros(), between(r, -offMax, offMax),
-		driftMax * (2*r.Float64() - 1), still, new(clock.Keeper)}
+		driftMax * (2*r.Float64() - 1), still, new(clock.Keeper), wrong, wrong.Load()}
 }
 
 func (c driftingClock) Micros() int64 {
-	now := c.Clock.Micros()
-	wall := now + c.off.Microseconds() + int64(c.drift*float64(now-c.start))
-	return c.keeper.Micros(wall-c.still.uncounted().Microseconds(), wall)
+	now, _ := c.Read()
+	return now
 }
+
+func (c driftingClock) Read() (now, system int64) {
+	now, most := c.Clock.Micros(), float64(offMax.Microseconds())
+	off := float64(c.off.Microseconds()) + c.drift*float64(now-c.start)
+	now += int64(math.Abs(math.Remainder(off+most, 4*most)) - most)
+	system = now + c.wrong.Load()
+	return c.keeper.Micros(now+c.wrongAtStart-c.still.uncounted().Microseconds(), system), system
+}
+
+func (c driftingClock) Keeper() *clock.Keeper { return c.keeper }
 
 func between(r *rand.Rand, from, to time.Duration) time.Duration {
 	return from + time.Duration(r.Int64N(int64(to-from)))

@@ -205,10 +205,13 @@ func withMeter(t *testing.T, nodes int, f func(*meter)) {
 }
 
 // withCluster runs f on a healthy cluster that takes no snapshots, has no latency, and whose leaders are balanced.
-func withCluster(t *testing.T, seed uint64, of size, f func(*world)) {
+func withCluster(t *testing.T, seed uint64, of size, f func(*world), setUp ...func(*world)) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, seed, of)
 		w.calm = true
+		for _, f := range setUp {
+			f(w)
+		}
 		go w.net.run()
 		for _, n := range w.nodes {
 			n.start()

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -12,11 +13,12 @@ import (
 
 // endpoint implements peer.Peers for one process. The network's lock guards all fields that change after it joins.
 type endpoint struct {
-	net      *network
-	address  string
-	stop     chan struct{}
-	handlers [peer.ChannelsEnd]peer.Handler
-	watchers []func(peer.Event)
+	net        *network
+	address    string
+	wrongClock *atomic.Int64
+	stop       chan struct{}
+	handlers   [peer.ChannelsEnd]peer.Handler
+	watchers   []func(peer.Event)
 
 	origin grid.Origin // node number and incarnation; 0 until the node is reachable
 	closed bool
@@ -69,8 +71,8 @@ func (b *inQueue) kick() {
 }
 
 // join creates the endpoint of a new process. Call Serve and Watch next, then begin.
-func (n *network) join(address string) *endpoint {
-	s := &endpoint{net: n, address: address, stop: make(chan struct{}),
+func (n *network) join(address string, wrongClock *atomic.Int64) *endpoint {
+	s := &endpoint{net: n, address: address, wrongClock: wrongClock, stop: make(chan struct{}),
 		boxes: make(map[source]*inQueue), calls: make(map[uint64]call)}
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"math/rand/v2"
+	"slices"
 	"time"
 )
 
@@ -45,6 +46,8 @@ var faults = []faultKind{
 	{"one-way partitions", 2, func(w *world, n *node, _ int, r *rand.Rand) bool {
 		return w.isolate(n, fromIt+directions(r.IntN(2)), between(r, time.Second, 2*deadAfter))
 	}},
+	{"broken links", 2, breakLink},
+	{"wrong clocks", 1, wrongClock},
 	{"times of a bad network", 1, badNetwork},
 	{"pauses", 1, func(w *world, n *node, _ int, r *rand.Rand) bool {
 		return w.pause(n, between(r, time.Second, 2*deadAfter), false)
@@ -144,6 +147,25 @@ func (w *world) isolate(n *node, which directions, d time.Duration) bool {
 	set(true)
 	w.later(d, func() { set(false) })
 	return len(w.nodes) > 1
+}
+
+// breakLink drops the packets from one node to one other.
+func breakLink(w *world, n *node, _ int, r *rand.Rand) bool {
+	to := w.nodes[r.IntN(len(w.nodes))]
+	w.net.setCut(n.addr, to.addr, to != n)
+	w.later(between(r, time.Second, 3*deadAfter), func() { w.net.setCut(n.addr, to.addr, false) })
+	return to != n
+}
+
+// wrongClock sets one system clock of a complete cluster days ahead or back.
+func wrongClock(w *world, n *node, _ int, r *rand.Rand) bool {
+	wrong := func(o *node) bool { return o.wrongClock.Load() != 0 }
+	if len(w.nodes) == 1 || slices.ContainsFunc(w.nodes, wrong) || w.unsettled() != "" {
+		return false
+	}
+	n.wrongClock.Store(between(r, -10*day, 40*day).Microseconds())
+	w.later(between(r, time.Second, 2*deadAfter), func() { n.wrongClock.Store(0) })
+	return true
 }
 
 // badNetwork randomizes the network's latency and the probability that a message breaks its connection.

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/shard/peer"
 )
 
@@ -117,6 +118,9 @@ func (n *network) connect(a, b *endpoint) {
 	if n.links[key] != nil || a.closed || b.closed || a.origin == 0 || b.origin == 0 ||
 		n.blocked(a.address, b.address) || !a.knows(b) || !b.knows(a) {
 		return
+	}
+	if apart := a.wrongClock.Load() - b.wrongClock.Load(); max(apart, -apart) > clock.OffsetMax.Microseconds() {
+		return // the handshake fails
 	}
 	l := n.open(key)
 	a.enqueue(b, item{event: peer.Up, link: l})

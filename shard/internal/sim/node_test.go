@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"strings"
@@ -28,6 +29,8 @@ type node struct {
 	w     *world
 	index int
 	addr  string
+
+	wrongClock atomic.Int64 // error of the system clock in µs
 
 	mu    sync.Mutex
 	disk  *simDisk
@@ -128,7 +131,7 @@ func (n *node) start() {
 	n.life++
 	n.w.log.Info("start", "node", n.index, "life", n.life)
 	l := &life{number: n.life, still: new(pausedProcess), disk: n.disk}
-	l.clock = newDriftingClock(n.w.chance(), l.still)
+	l.clock = newDriftingClock(n.w.chance(), l.still, &n.wrongClock)
 	l.ctx, l.end = context.WithCancel(context.Background())
 	n.now = l
 	o, err := n.prepare(l)
@@ -167,7 +170,7 @@ func (n *node) open(l *life, o assembly.Options, err error) {
 		n.w.background.Go(closed)
 		n.w.background.Go(func() { n.crash(l.number) })
 	default:
-		n.w.failIf(!disk.IsFull(err) && !errors.Is(err, cluster.ErrDead),
+		n.w.failIf(!disk.IsFull(err) && !restarts(err),
 			"node %d does not start: %v", n.index, err)
 		n.w.count("starts ended for want of space", 1)
 		n.w.background.Go(func() {
@@ -200,7 +203,7 @@ func (n *node) join(l *life, at *assembly.Node) error {
 		Logger:    w.log.With("node", n.index),
 		Random:    w.draw,
 		Addresses: cluster.Addresses{Peer: n.addr},
-		Table:     shard.NewTable(w.shards), Replicas: meta.ReplicasDefault,
+		Table:     shard.NewTable(w.shards), Replicas: cmp.Or(w.replicas, meta.ReplicasDefault),
 		Keys:      meta.Keys{Server: []byte("server"), Tokens: [][]byte{[]byte("token")}},
 		DeadAfter: deadAfter,
 		Isolate:   l.setCut,
@@ -231,6 +234,10 @@ func (n *node) join(l *life, at *assembly.Node) error {
 	return at.Restore(l.ctx, w.checkpoints, func(status string) { o.Logger.Info(status) })
 }
 
+func restarts(err error) bool {
+	return errors.Is(err, cluster.ErrDead) || errors.Is(err, cluster.ErrSetBack)
+}
+
 // supervise watches a running process and restarts it if it is declared dead.
 func (n *node) supervise(l *life, at *assembly.Node) {
 	select {
@@ -243,7 +250,7 @@ func (n *node) supervise(l *life, at *assembly.Node) {
 			n.crash(l.number) // does nothing if the process has already crashed
 			return
 		}
-		n.w.failIf(!errors.Is(err, cluster.ErrDead), "node %d ends: %v", n.index, err)
+		n.w.failIf(!restarts(err), "node %d ends: %v", n.index, err)
 		n.w.count("nodes that learned of their death", 1)
 		n.stop(l)
 	case <-l.ctx.Done():
@@ -288,7 +295,7 @@ func (n *node) prepare(l *life) (o assembly.Options, err error) {
 	if n.w.faulty() && r.IntN(3) == 0 {
 		d.cutAt(1+r.IntN(60), func() { n.crash(l.number) })
 	}
-	l.on = n.w.net.join(n.addr)
+	l.on = n.w.net.join(n.addr, &n.wrongClock)
 	g := new(gate.Gate)
 	if l.space, err = d.watch("/", l.clock, g); err != nil {
 		return o, err

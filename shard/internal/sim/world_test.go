@@ -38,13 +38,14 @@ const (
 
 // world is the state of one simulation run.
 type world struct {
-	seed    uint64
-	began   time.Time
-	shards  int
-	log     *slog.Logger
-	logFile string
-	net     *network
-	nodes   []*node
+	seed     uint64
+	began    time.Time
+	shards   int
+	replicas int // 0 for the default
+	log      *slog.Logger
+	logFile  string
+	net      *network
+	nodes    []*node
 	// background tracks the goroutines that restart nodes, end faults and shut down old processes.
 	background *tasks
 	pushes     *pushDelivery

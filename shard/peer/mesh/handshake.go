@@ -7,6 +7,7 @@ import (
 	"net"
 	"time"
 
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/shard/peer"
 )
 
@@ -63,7 +64,7 @@ func (m *Mesh) secure(ctx context.Context, raw net.Conn, address string) (net.Co
 // caller must close the connection if the handshake fails or takes too long.
 func (m *Mesh) dialHandshake(g *handshake, check func(*hello) *peer.Refusal) error {
 	var hellos [2][]byte
-	sent := m.o.Clock.Micros()
+	sent := clock.System(m.o.Clock)
 	g.us.clock = sent
 	hellos[0] = g.us.encode()
 	if _, err := g.stream.Write(hellos[0]); err != nil {
@@ -74,7 +75,7 @@ func (m *Mesh) dialHandshake(g *handshake, check func(*hello) *peer.Refusal) err
 		// If the peer rejected our certificate, the error may only appear on this first read.
 		return explainVersion(explainTLS(err))
 	}
-	g.measure(sent, m.o.Clock.Micros(), g.them.clock)
+	g.measure(sent, clock.System(m.o.Clock), g.them.clock)
 	refusal := checkCompatible(&g.us, &g.them, g.offset, g.roundTrip/2)
 	if refusal == nil && g.them.purpose != g.us.purpose {
 		return errGarbage
@@ -82,7 +83,7 @@ func (m *Mesh) dialHandshake(g *handshake, check func(*hello) *peer.Refusal) err
 	if refusal == nil {
 		refusal = check(&g.them)
 	}
-	ours := verdictOf(refusal, m.o.Clock.Micros())
+	ours := verdictOf(refusal, clock.System(m.o.Clock))
 	secret := m.credentials.Load().secrets[0]
 	if _, err = g.stream.Write(ours.encode(secret, dialler, hellos, true)); err != nil {
 		return err
@@ -118,7 +119,7 @@ func (m *Mesh) acceptHandshake(g *handshake) (
 		return nil, nil, explainVersion(err)
 	}
 	g.us = m.newHello(g.them.purpose)
-	sent := m.o.Clock.Micros()
+	sent := clock.System(m.o.Clock)
 	g.us.clock = sent
 	hellos[1] = g.us.encode()
 	if _, err = g.stream.Write(hellos[1]); err != nil {
@@ -129,9 +130,9 @@ func (m *Mesh) acceptHandshake(g *handshake) (
 		return nil, nil, err
 	}
 	seal = func(r *peer.Refusal) []byte {
-		return verdictOf(r, m.o.Clock.Micros()).encode(theirs.key, accepter, hellos, proven)
+		return verdictOf(r, clock.System(m.o.Clock)).encode(theirs.key, accepter, hellos, proven)
 	}
-	g.measure(sent, m.o.Clock.Micros(), theirs.clock)
+	g.measure(sent, clock.System(m.o.Clock), theirs.clock)
 	switch {
 	case !proven:
 		refusal = wrongSecret()
@@ -150,11 +151,11 @@ func (g *handshake) measure(sent, received, theirs int64) {
 	g.offset = time.Duration(theirs-(sent+received)/2) * time.Microsecond
 }
 
-func verdictOf(r *peer.Refusal, clock int64) *verdict {
+func verdictOf(r *peer.Refusal, now int64) *verdict {
 	if r == nil {
-		return &verdict{clock: clock}
+		return &verdict{clock: now}
 	}
-	return &verdict{reason: r.Reason, clock: clock, text: r.Text}
+	return &verdict{reason: r.Reason, clock: now, text: r.Text}
 }
 
 // explainVersion converts a protocol version mismatch into a peer.Refusal that advises an upgrade.

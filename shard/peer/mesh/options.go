@@ -85,7 +85,6 @@ const (
 	pingAfter      = time.Second      // ping a peer that has been silent for this long
 	measureEvery   = 5 * time.Second  // maximum interval between clock comparisons
 	bulkIdleMax    = 30 * time.Second // idle timeout of the snapshot connection
-	clockOffMax    = 500 * time.Millisecond
 
 	pauseMin = 50 * time.Millisecond // initial backoff between dials
 	pauseMax = 2 * time.Second

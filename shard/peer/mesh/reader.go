@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/invariant"
 	"github.com/thronggrid/throng/shard/peer"
 )
@@ -88,7 +89,7 @@ func (c *conn) handle(h head, body []byte) error {
 	switch h.frameType {
 	case framePing:
 		pong := binary.BigEndian.AppendUint64(append(make([]byte, 0, pongBytes), body...),
-			uint64(c.link.mesh.o.Clock.Micros()))
+			uint64(clock.System(c.link.mesh.o.Clock)))
 		c.control(head{frameType: framePong}, pong)
 		return nil
 	case framePong:
@@ -160,6 +161,6 @@ func (c *conn) measure(body []byte) error {
 	}
 	var g handshake
 	g.measure(int64(sent), now, int64(theirs))
-	c.link.node.measured(g.offset, g.roundTrip)
+	c.link.node.measured(g.offset-clock.Step(c.link.mesh.o.Clock), g.roundTrip)
 	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/shard/peer"
 )
 
@@ -74,11 +75,10 @@ func checkCompatible(us, them *hello, offset, margin time.Duration) *peer.Refusa
 		return refuse(peer.BadLevel, "node %d runs feature levels %d to %d, node %d %d to %d: "+
 			"upgrade the older one, by one release at a time", us.number, us.levelMin,
 			us.levelMax, them.number, them.levelMin, them.levelMax)
-	case offset.Abs()-margin > clockOffMax:
+	case offset.Abs()-margin > clock.OffsetMax:
 		return refuse(peer.BadClock, "the clocks of node %d and node %d are %v apart, at most %v "+
-			"are allowed: synchronize them with NTP or chrony, then restart the node whose "+
-			"clock was wrong", us.number, them.number,
-			offset.Abs().Round(time.Millisecond), clockOffMax)
+			"are allowed: synchronize them with NTP or chrony", us.number, them.number,
+			offset.Abs().Round(time.Millisecond), clock.OffsetMax)
 	}
 	return nil
 }
@@ -97,8 +97,9 @@ func unknown(h *hello) *peer.Refusal {
 }
 
 func wrongNode(want uint32, h *hello) *peer.Refusal {
-	return refuse(peer.WrongNode, "the address of node %d is answered by node %d: check "+
-		"`advertise_peer_addr` on both", want, h.number)
+	return refuse(peer.WrongNode, "the address of node %d is answered by node %d: this is "+
+		"normal if that node replaces it; otherwise check `advertise_peer_addr` on both",
+		want, h.number)
 }
 
 func wrongSecret() *peer.Refusal {

@@ -1,0 +1,93 @@
+package fitness
+
+import (
+	"slices"
+	"time"
+)
+
+// Report is a node's description of itself. A new field must come last, and be omitempty.
+//
+//codec:generate append=appendReport decode=decodeReport
+type Report struct {
+	Node uint32
+	// Age is the report's age in µs when it is passed on.
+	Age int64
+	// Missing lists the nodes to which there is no working connection.
+	Missing []uint32
+
+	Serving   bool // the node takes players and reaches a majority
+	LeadsMeta bool
+
+	ClockShared bool // a majority of the nodes agrees with its system clock
+	ClockWrong  bool
+
+	SyncMin, SyncMax int64 // the shortest and longest recent sync of its log, in µs
+	DiskSlow         bool
+}
+
+// Impaired reports whether the node should not lead, whatever its links.
+func (r *Report) Impaired() bool { return r.ClockWrong || r.DiskSlow }
+
+// Message is a node's reply to a poll.
+//
+//codec:generate append=.Append decode=.Decode
+type Message struct {
+	System  int64    // the sender's system clock, in µs
+	Reports []Report // the sender's own, and any others that list a missing node
+}
+
+// Reports holds the current reports, by node.
+type Reports map[uint32]*Report
+
+const (
+	// A disk is slow if all its recent syncs took at least slowSync, and slowFactor times as long
+	// as any on half of the other nodes.
+	slowSync   = 100 * time.Millisecond
+	slowFactor = 4
+)
+
+// SlowDisk reports whether a node's disk is much slower than the others at the moment.
+func (all Reports) SlowDisk(node uint32) bool {
+	own, faster := all[node].SyncMin, 0
+	for _, r := range all {
+		if r.SyncMax*slowFactor < own {
+			faster++
+		}
+	}
+	return own >= slowSync.Microseconds() && faster > 0 && 2*faster >= len(all)-1
+}
+
+// NeedsSyncs reports whether any disk may be slow, so that idle nodes must measure theirs.
+func (all Reports) NeedsSyncs() bool {
+	for _, r := range all {
+		if r.SyncMax >= slowSync.Microseconds() {
+			return true
+		}
+	}
+	return false
+}
+
+// Broken returns the running nodes to which a node's link is broken. Both ends must say so, because
+// nodes notice a crash at different times.
+func (all Reports) Broken(node uint32) []uint32 {
+	return slices.DeleteFunc(slices.Clone(all[node].Missing),
+		func(other uint32) bool { return all[other] == nil || all.reaches(other, node) })
+}
+
+func (all Reports) reaches(from, to uint32) bool {
+	return all[from] != nil && !slices.Contains(all[from].Missing, to)
+}
+
+// HasQuorum reports whether a node reaches a majority of the voters.
+func (all Reports) HasQuorum(node uint32, voters []uint32) bool {
+	return 2*count(voters, func(v uint32) bool { return all.reaches(node, v) }) > len(voters)
+}
+
+func count[T any](all []T, is func(T) bool) (n int) {
+	for _, x := range all {
+		if is(x) {
+			n++
+		}
+	}
+	return n
+}
