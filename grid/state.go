@@ -36,6 +36,14 @@ type TimedState interface {
 	Tick(t *Turn)
 }
 
+// RewoundState is a State that holds logical times. Every TimedState must be one.
+type RewoundState interface {
+	// Rewind is called when an operator has set the slot's time back to t.Stamp. It was ahead by
+	// the given number of µs, which differs between slots. Shift deadlines that players see by that
+	// amount, clamp other timers, and drop things whose time is their id or their order.
+	Rewind(t *Turn, by int64)
+}
+
 // PrefetchedState is a State so large that its commands spend most of their time on CPU cache
 // misses. Prefetching lets the CPU load the memory for many commands in parallel.
 type PrefetchedState interface {

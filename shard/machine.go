@@ -332,6 +332,16 @@ func (m *Machine) Backlog(s grid.Slot, bytesMax int) (rows []grid.ArchiveRow, do
 	return nil, nil
 }
 
+// Redo calls slot.Slot.Redo, if the slot is here.
+func (m *Machine) Redo(s grid.Slot, since int64) (r slot.Redo) {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	if at := m.slots.get(s); at != nil {
+		r = at.Redo(since)
+	}
+	return r
+}
+
 // Applied returns the last applied log index, which snapshots preserve. Call it only on the
 // goroutine that applies entries.
 func (m *Machine) Applied() uint64 { return m.applied }

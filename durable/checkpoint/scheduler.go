@@ -148,7 +148,7 @@ func (s *Scheduler) due(ctx context.Context) bool {
 		s.lastMade.Store(last.Made)
 	}
 	return s.o.Interval > 0 && s.o.IsLeader() &&
-		(errors.Is(err, ErrNone) || err == nil && s.since(last.Made) >= s.o.Interval)
+		(errors.Is(err, ErrNone) || err == nil && s.since(last.Made).Abs() >= s.o.Interval)
 }
 
 func (s *Scheduler) save(parent context.Context, rate int64) {

@@ -65,6 +65,7 @@ func (x *tx) commit() error {
 			return x.refuseAppend()
 		}
 		x.store.pool.observe(began)
+		x.store.recent.add(us)
 		x.store.trimCommits(us)
 	} else if classify(err) == interrupted {
 		// Close the connection. If it were reused, it could delete the throng_commits row that

@@ -11,6 +11,7 @@
 //	document     doc (JSONB), or _doc (msgpack in BYTEA) if it contains bytes or U+0000
 //
 // throng_tables holds each table's schema version, and throng_owner the owning cluster.
+// throng_marks shows a node that the database has gone back in time (rollback.go).
 //
 // # Connections
 //

@@ -37,11 +37,11 @@ func (s *Store) makeBase(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if s.expected != (grid.ID{}) && !slices.Contains(existing, "throng_owner") {
+	if s.expectedID() != (grid.ID{}) && !slices.Contains(existing, "throng_owner") {
 		return errEmpty
 	}
 	type table struct{ name, create string }
-	base := []table{{"throng_commits", commits},
+	base := []table{{"throng_commits", commits}, {"throng_marks", marks},
 		{"throng_tables", tables}, {"throng_owner", owner}, {"throng_seen", seen}}
 	if s.pool.cockroach.Load() {
 		base = append(base, table{"throng_owner_copies", ownerCopies})
@@ -161,7 +161,7 @@ func (s *Store) own(ctx context.Context) error {
 	}
 	err := read()
 	takes, empty := s.takes.Load(), errors.Is(err, pgx.ErrNoRows)
-	if empty && s.expected != (grid.ID{}) {
+	if empty && s.expectedID() != (grid.ID{}) {
 		return errEmpty
 	}
 	if empty || err == nil && takes {
@@ -182,9 +182,9 @@ func (s *Store) own(ctx context.Context) error {
 		return fmt.Errorf("%w: it has the records of the cluster %v, but this is cluster %v; "+
 			"each cluster needs its own database or schema; if all nodes of that cluster are "+
 			"lost, run throng serve --restore with an empty data directory", errUnusable, has, *us)
-	case s.expected != grid.ID{} && s.expected != id:
+	case s.expectedID() != grid.ID{} && s.expectedID() != id:
 		return fmt.Errorf("%w: its ID is %v, but this cluster has its records in %v", errUnusable,
-			id, s.expected)
+			id, s.expectedID())
 	}
 	if err := s.copyOwner(ctx); err != nil {
 		return err

@@ -360,9 +360,9 @@ func testCleanup(t *testing.T, server *postgres.Server) {
 	for range commitsKept + 1 {
 		must(t, putHot(s, 1))
 	}
-	await(t, "the connection has deleted its own rows only", rows("301"))
+	await(t, "the connection has deleted its own rows only", rows("302"))
 	must(t, s.Heartbeat(t.Context()))
-	await(t, "the rows of closed connections are deleted", rows("1"))
+	await(t, "the rows of closed connections are deleted", rows("2"))
 }
 
 // testDeepPages checks that resuming a paginated scan in the middle of a large table reads only a few database blocks.

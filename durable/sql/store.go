@@ -42,6 +42,7 @@ type Store struct {
 	away      atomic.Bool // the last transaction found the database unavailable
 	noCopy    atomic.Bool // the database rejects our COPY statements
 	rounds    rounds
+	recent    recentCommits
 	upgraded  sync.Map // the set of owners whose shared rows get written; see tx.useWritten
 
 	running   context.Context // cancelled by Close
@@ -69,7 +70,7 @@ func Open(ctx context.Context, o Options) (*Store, error) {
 	}
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	s := &Store{options: o, migrating: make(chan struct{}, 1)}
-	s.rounds.store = s
+	s.rounds.store, s.recent.last = s, make(map[[16]byte]int64)
 	s.level.Store(1)
 	for _, t := range o.Tables {
 		if err := t.Check(); err != nil {
@@ -96,6 +97,9 @@ func (s *Store) TakeOver(cluster grid.ID) {
 
 // Expect makes the store reject any database whose ID is not id. A zero ID accepts any database.
 func (s *Store) Expect(id grid.ID) { s.expected = id }
+
+// expectedID returns the ID that the database must have, or zero.
+func (s *Store) expectedID() grid.ID { return cmp.Or(s.expected, s.ID()) }
 
 // ID returns the database's random ID, or zero until the store has connected and read it.
 func (s *Store) ID() grid.ID {

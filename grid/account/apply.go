@@ -265,6 +265,7 @@ func unlink(t *grid.Turn, x *Account, at int) {
 
 func (a *Accounts) delete(t *grid.Turn, x *Account, _ body) error {
 	a.remove(t, x)
+	a.rememberDeletion(t, x.User)
 	t.Events().Add(accountDeleted, event.ID(x.User))
 	return nil
 }

@@ -1,6 +1,10 @@
 package chat
 
-import "cmp"
+import (
+	"cmp"
+
+	"github.com/thronggrid/throng/grid"
+)
 
 // changesAhead is a safety margin that recovery adds to a channel's revision counter. Recovery
 // reads only the newest archived messages, so it can miss a recent edit of an old message. The
@@ -97,4 +101,17 @@ func (c *Channels) mergeTail(x *channel, row []byte) error {
 		x.tail.set(c.gen, at, merged, nil)
 	}
 	return err
+}
+
+// Archived returns the messages in memory that belong in the archive, with their edits applied.
+func (c *Channels) Archived() (rows []grid.ArchiveRow) {
+	for _, x := range c.byKey.Values() {
+		for i, message := range x.tail.from(0) {
+			if seq := x.first() + uint64(i); seq <= x.messages.wanted {
+				rows = append(rows, grid.ArchiveRow{
+					Key: x.key, Seq: seq, Revision: revisionOf(message), Message: message})
+			}
+		}
+	}
+	return rows
 }

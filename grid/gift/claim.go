@@ -21,7 +21,8 @@ import (
 // roster is a node's immutable copy of the active gifts.
 type roster struct {
 	version
-	entries []entry // in the order of their numbers
+	entries []entry        // in the order of their numbers
+	served  func() *served // shared by successive rosters
 }
 
 type entry struct {
@@ -39,7 +40,7 @@ func (e *entry) includes(user grid.ID) bool {
 // loadRoster returns the current roster, which is old itself if nothing has changed.
 func loadRoster(from record.Reader, old *roster, now int64) (*roster, error) {
 	row, err := from.Get(versions, record.Uint(0))
-	r := &roster{version: versionOf(row)}
+	r := &roster{version: versionOf(row), served: old.served}
 	ended := func(e entry) bool { return e.Ends <= now }
 	if err != nil || r.version == old.version && !slices.ContainsFunc(old.entries, ended) {
 		return old, err
@@ -48,7 +49,7 @@ func loadRoster(from record.Reader, old *roster, now int64) (*roster, error) {
 	slices.SortFunc(all, func(a, b Gift) int { return cmp.Compare(a.Number, b.Number) })
 	for i := 0; i < len(all) && err == nil; i++ {
 		var l list
-		same := func(e entry) bool { return e.Number == all[i].Number }
+		same := func(e entry) bool { return e.Number == all[i].Number && e.Ends == all[i].Ends }
 		if at := slices.IndexFunc(old.entries, same); at >= 0 {
 			l.users = old.entries[at].users
 		} else if all[i].Listed > 0 {

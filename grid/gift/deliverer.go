@@ -38,7 +38,6 @@ type Deliverer struct {
 
 	refreshing       sync.Mutex
 	roster           atomic.Pointer[roster]
-	served           func() *served
 	offered, retries chan grid.ID
 	revisit          atomic.Bool // a connected player may be missing a gift
 
@@ -48,10 +47,17 @@ type Deliverer struct {
 // NewDeliverer returns a Deliverer that has no gifts until Refresh or Run is called.
 func NewDeliverer(s *grid.Services, log *slog.Logger) *Deliverer {
 	d := &Deliverer{services: s, log: log, offered: make(chan grid.ID, waitingMax),
-		retries: make(chan grid.ID, waitingMax),
-		served:  sync.OnceValue(func() *served { return new(served) })}
-	d.roster.Store(new(roster))
+		retries: make(chan grid.ID, waitingMax)}
+	d.Forget()
 	return d
+}
+
+// Forget drops the gifts and who has them, because the database has gone back in time. The next
+// Refresh reads them again.
+func (d *Deliverer) Forget() {
+	d.refreshing.Lock()
+	defer d.refreshing.Unlock()
+	d.roster.Store(&roster{served: sync.OnceValue(func() *served { return new(served) })})
 }
 
 // Metrics reports the deliveries.
@@ -77,7 +83,7 @@ func (d *Deliverer) Active() (gifts, listed int64) {
 
 // pending returns the roster if the user may be missing one of its gifts, and otherwise nil.
 func (d *Deliverer) pending(user grid.ID) *roster {
-	if r := d.roster.Load(); len(r.entries) > 0 && !d.served().has(user, r.gifts) {
+	if r := d.roster.Load(); len(r.entries) > 0 && !r.served().has(user, r.gifts) {
 		return r
 	}
 	return nil
@@ -107,12 +113,12 @@ func (d *Deliverer) Await(ctx context.Context, user grid.ID) {
 	// The user's own last gift is remembered too, so that a gift for others costs no read.
 	if due := r.giftsFor(user); len(due) > 0 {
 		last := due[len(due)-1].Number
-		if !d.served().has(user, last) && !d.tryDelivery(ctx, due, user) {
+		if !r.served().has(user, last) && !d.tryDelivery(ctx, due, user) {
 			return
 		}
-		d.served().add(user, last)
+		r.served().add(user, last)
 	}
-	d.served().add(user, r.gifts)
+	r.served().add(user, r.gifts)
 }
 
 // tryDelivery reports whether a delivery has succeeded, and otherwise queues a retry.

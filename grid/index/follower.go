@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/thronggrid/throng/grid/fault"
@@ -21,6 +22,7 @@ type follower struct {
 	journal storage.Journal
 	stop    context.CancelFunc
 	wake    chan struct{}
+	stale   atomic.Bool // the index must be rebuilt
 
 	mu    sync.Mutex
 	next  *round // the next index update, which new queries wait for
@@ -109,7 +111,7 @@ func (f *follower) run(ctx context.Context) {
 }
 
 func (f *follower) catchUp(ctx context.Context) error {
-	if f.entries != nil {
+	if !f.stale.Swap(false) && f.entries != nil {
 		if err := f.follow(ctx); !errors.Is(err, storage.ErrBehind) {
 			return err
 		}

@@ -115,3 +115,12 @@ func (x *Indexes) Close() {
 	x.mu.Unlock()
 	x.running.Wait()
 }
+
+// Rebuild reads all indexes again, because the database has gone back in time.
+func (x *Indexes) Rebuild() {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	for _, f := range x.byName {
+		f.stale.Store(true)
+	}
+}

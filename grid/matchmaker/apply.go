@@ -159,3 +159,18 @@ func (p *pool) confirm(_ *grid.Turn, own ownTicket) error {
 	}
 	return nil
 }
+
+// Rewind implements grid.RewoundState. The matcher reads tickets by rising number, so those from
+// the future must go.
+func (p *pool) Rewind(t *grid.Turn, _ int64) {
+	for _, n := range p.tickets.Keys() {
+		if n > t.Stamp {
+			p.remove(t, n)
+		}
+	}
+	for _, key := range p.due.Keys() {
+		x, _ := p.players.get(grid.ID([]byte(key[8:])))
+		p.release(x)
+	}
+	p.last, p.journal = nil, journal{count: p.count + 1} // makes the matcher start again
+}

@@ -70,3 +70,13 @@ func (s *Parties) renameRequester(t *grid.Turn, r session.RequesterRenamed) erro
 	}
 	return nil
 }
+
+// Rewind implements grid.RewoundState.
+func (s *Parties) Rewind(t *grid.Turn, _ int64) {
+	for _, key := range s.due.Keys() {
+		p, _ := s.byKey.Get(key[8:])
+		next := *p
+		next.due = min(p.due, t.Stamp)
+		s.put(t, []byte(key[8:]), &next)
+	}
+}

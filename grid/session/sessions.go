@@ -216,3 +216,27 @@ func (s *Sessions) Sizes() (sessions, tokens grid.Size) {
 	return grid.Size{Count: n, Bytes: s.rows.Memory() + waiting*deadlineBytes + extra},
 		grid.Size{Count: used, Bytes: used * spentBytes}
 }
+
+// Rewind implements grid.RewoundState. It ends the sessions that were opened in the future, because
+// their ids would outrank newer sessions and outlive revocations.
+func (s *Sessions) Rewind(t *grid.Turn, by int64) {
+	var all []entry
+	s.ascend(new(grid.ID), 0, func(e entry) bool {
+		all = append(all, entry{user: e.user, id: e.id})
+		return true
+	})
+	for _, k := range all {
+		switch e, _ := s.find(&k.user, k.id); {
+		case e.id.Opened() > t.Stamp:
+			pushEnded(t, e, Detached) // so that the client reconnects
+			s.end(t, e, Ended)
+		case e.ends > t.Stamp:
+			e.ends = max(e.ends-by, t.Stamp)
+			s.put(e)
+		}
+	}
+	s.movedAt, s.lostSeats = min(s.movedAt, t.Stamp), slices.Clone(s.lostSeats)
+	for i, l := range s.lostSeats {
+		s.lostSeats[i].until = min(l.until, t.Stamp+seatLife.Microseconds())
+	}
+}

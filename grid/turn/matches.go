@@ -121,3 +121,24 @@ func (s *Matches) Tick(t *grid.Turn) {
 		s.put(m)
 	}
 }
+
+// Rewind implements grid.RewoundState. A turn keeps the time that it had left.
+func (s *Matches) Rewind(t *grid.Turn, by int64) {
+	var ids []grid.ID
+	s.rows.Ascend(timerRow, paged.Any, func(r row) bool {
+		ids = append(ids, grid.ID([]byte(r.Key[len(r.Key)-idBytes:])))
+		return true
+	})
+	for _, id := range ids {
+		s.rows.Maintain(t.Swap, matchKey(id), func() {
+			m := s.find(id).clone()
+			if m.Deadline > t.Stamp+by {
+				m.Deadline -= by
+			} else if m.late && m.Deadline > t.Stamp {
+				m.late, m.Deadline = false, min(m.Deadline, t.Stamp+TimeDefault.Microseconds())
+			}
+			m.retry = min(m.retry, t.Stamp)
+			s.store(t, m) // stops the retries of a timeout that is no longer due
+		})
+	}
+}

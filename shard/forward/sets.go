@@ -51,7 +51,8 @@ func (s *sets) keep(key []byte, now *grid.NodeSet) {
 		if len(s.mu.byKey) > SetsMax {
 			s.forget(s.mu.order.Front())
 		}
-	case at == nil || now.Stamp < at.Value.(*set).stamp:
+	case at == nil:
+	case now.Stamp < at.Value.(*set).stamp && !grid.Rewound(at.Value.(*set).stamp, now.Stamp):
 	case useful:
 		x := at.Value.(*set)
 		x.stamp, x.nodes = now.Stamp, append(x.nodes[:0], now.Nodes...)

@@ -43,6 +43,9 @@ var errDeposed = errors.New("this node no longer leads the cluster")
 
 // Options configures New. All fields are required.
 type Options struct {
+	// Inherits is set if backups of another cluster are to be expected, as after a restore.
+	Inherits bool
+
 	Store    *store.Store
 	Cluster  grid.ID
 	Interval time.Duration // at least a second
@@ -151,7 +154,7 @@ func (s *Scheduler) Refresh(ctx context.Context) (own []store.Entry, err error) 
 	var last int64
 	for _, e := range slices.Backward(all) {
 		switch {
-		case e.Cluster != s.o.Cluster.String() && !e.Unfinished && !s.warned:
+		case e.Cluster != s.o.Cluster.String() && !e.Unfinished && !s.warned && !s.o.Inherits:
 			s.warned = true
 			s.o.Logger.Warn("backup_url has backups of another cluster, which are never pruned; "+
 				"if this node has lost its data, stop it and restore",

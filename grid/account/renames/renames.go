@@ -115,7 +115,10 @@ func (q *queue) add(t *grid.Turn, r Rename) error {
 
 func (q *queue) push(r Rename) { q.all, q.bytes = append(q.all, r), q.bytes+r.bytes() }
 
-func (q *queue) remove(_ *grid.Turn, last Rename) error {
+func (q *queue) remove(t *grid.Turn, last Rename) error {
+	if t != nil && grid.Rewound(last.Stamp, t.Stamp) {
+		return nil // last was read before a Rewind, and its stamp would cover the whole queue
+	}
 	for len(q.all) > 0 && q.all[0].Stamp <= last.Stamp {
 		q.all, q.bytes = q.all[1:], q.bytes-q.all[0].bytes()
 	}
@@ -168,4 +171,12 @@ func decode(d *pack.Decoder) (*queue, error) {
 		q.push(r)
 	}
 	return q, err
+}
+
+// Rewind implements grid.RewoundState.
+func (q *queue) Rewind(t *grid.Turn, _ int64) {
+	q.all = slices.Clone(q.all)
+	for i, r := range q.all {
+		q.all[i].Stamp = min(r.Stamp, t.Stamp-int64(len(q.all)-i))
+	}
 }

@@ -181,3 +181,11 @@ func decode(d *pack.Decoder) (*texts, error) {
 	l, err := decodeList(d.Next())
 	return &texts{l}, err
 }
+
+// Rewind implements grid.RewoundState.
+func (s *texts) Rewind(t *grid.Turn, _ int64) {
+	s.all = slices.Clone(s.all)
+	for i, x := range s.all {
+		s.all[i].Replaced = min(x.Replaced, t.Stamp)
+	}
+}

@@ -124,3 +124,79 @@ func (settlement) Codec() pack.Codec[settlement] {
 		},
 	}
 }
+
+// appendAheadQuery appends r to b as a msgpack array.
+func appendAheadQuery(b []byte, r aheadQuery) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendInt(b, r.now)
+	return b
+}
+
+// decodeAheadQuery decodes one aheadQuery, skipping any fields that a later version added.
+func decodeAheadQuery(in *pack.Cursor) (r aheadQuery, err error) {
+	more := in.Fields(1)
+	r.now = in.Int()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (aheadQuery) Codec() pack.Codec[aheadQuery] {
+	return pack.Codec[aheadQuery]{
+		Append: appendAheadQuery,
+		Parse: func(b []byte) (r aheadQuery, err error) {
+			in := pack.NewCursor(b)
+			return decodeAheadQuery(&in)
+		},
+	}
+}
+
+// appendAhead appends r to b as a msgpack array.
+func appendAhead(b []byte, r Ahead) []byte {
+	b = pack.AppendArray(b, 3)
+	b = pack.AppendInt(b, r.Stamp)
+	b = pack.AppendArray(b, len(r.Boards))
+	for i := range r.Boards {
+		b = pack.AppendString(b, r.Boards[i])
+	}
+	b = pack.AppendArray(b, len(r.Tournaments))
+	for i2 := range r.Tournaments {
+		b = pack.AppendString(b, r.Tournaments[i2])
+	}
+	return b
+}
+
+// decodeAhead decodes one Ahead, skipping any fields that a later version added.
+func decodeAhead(in *pack.Cursor) (r Ahead, err error) {
+	more := in.Fields(3)
+	r.Stamp = in.Int()
+	count := in.Array()
+	var list []string
+	for range count {
+		var e string
+		e = string(in.String())
+		list = append(list, e)
+	}
+	r.Boards = list
+	count2 := in.Array()
+	var list2 []string
+	for range count2 {
+		var e2 string
+		e2 = string(in.String())
+		list2 = append(list2, e2)
+	}
+	r.Tournaments = list2
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (Ahead) Codec() pack.Codec[Ahead] {
+	return pack.Codec[Ahead]{
+		Append: appendAhead,
+		Parse: func(b []byte) (r Ahead, err error) {
+			in := pack.NewCursor(b)
+			return decodeAhead(&in)
+		},
+	}
+}

@@ -19,7 +19,7 @@
 //	I1  The same commands with the same entry times give the same Encode output,
 //	    regardless of batching, snapshots and restores.
 //	I2  Logical time increases with every command, even if entry times do not:
-//	    stamp = max(stamp+1, entry time in µs).
+//	    stamp = max(stamp+1, entry time in µs). Only an operator sets it back (rewind.go).
 //	I3  A request id executes at most once until RowLife after its client's last write, in
 //	    logical time, less up to a second. This holds even if the client's row is evicted.
 //	I4  Outbox messages are applied exactly once, in order per source and destination.

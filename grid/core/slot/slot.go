@@ -46,6 +46,10 @@ func (s *Slot) Apply(t *grid.Turn, at int64, c *Command, out []byte) []byte {
 	if c.Kind == KindDue && t.FeatureLevel >= ExpiryLevel {
 		s.requests.expire(s.stamp, expiresDueMax)
 	}
+	if c.Kind == kindRewind && t.FeatureLevel >= RewindLevel {
+		s.rewind(t, at)
+		return pack.AppendArray(append(out, byte(fault.OK)), 0)
+	}
 	if c.ID.Seq == 0 {
 		out, _ = s.execute(t, c, out)
 		return out
@@ -137,6 +141,7 @@ func (s *Slot) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
 
 var internalQueries = grid.Handlers[*Slot]{
 	presence.KindStatusPending: grid.Query((*Slot).statusPending),
+	kindAhead:                  grid.Query((*Slot).ahead),
 	kindHasUser:                grid.Query((*Slot).hasUser),
 }
 

@@ -63,7 +63,7 @@ func (t *Tracker) apply(i userID, body []byte) {
 	case err != nil:
 		t.skip(i)
 	case u.version == 0: // the first read is still to come, and will include the change
-	case v < u.version && u.version.isRead(): // the last read included the change
+	case u.version.includes(v):
 	case v < u.version, // a change from a new leader has overtaken this one
 		len(members) == presence.PageMembersMax, t.isThrottled(i), t.gateway.Congested():
 		t.skip(i)

@@ -40,7 +40,11 @@ type version int64
 
 func changedAt(stamp int64) version { return version(2 * stamp) }
 func readAt(stamp int64) version    { return version(2*stamp + 1) }
-func (v version) isRead() bool      { return v%2 == 1 }
+
+// includes reports whether v is a read that has seen a change.
+func (v version) includes(change version) bool {
+	return v%2 == 1 && change < v && !grid.Rewound(int64(v/2), int64(change/2))
+}
 
 // follower is a connection that follows at least one user.
 type follower struct {

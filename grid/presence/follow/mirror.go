@@ -133,7 +133,7 @@ func (t *Tracker) mirrorChange(user grid.ID, body []byte) {
 		s.held = pack.AppendBytes(pack.AppendBytes(s.held, user[:]), body)
 	case s.loading, err != nil:
 		t.reload(at, reloadPause)
-	case s.version == 0, v < s.version && s.version.isRead():
+	case s.version == 0, s.version.includes(v):
 	case v < s.version: // a change from a new leader has overtaken this one
 		t.reload(at, reloadPause)
 	default:

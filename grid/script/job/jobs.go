@@ -263,3 +263,19 @@ func (s *Jobs) piece(q pieceQuery) (pieceReply, error) {
 	}
 	return pieceReply{w.history[q.place]}, nil
 }
+
+// Rewind implements grid.RewoundState.
+func (s *Jobs) Rewind(t *grid.Turn, _ int64) {
+	s.timers = slices.Clone(s.timers)
+	for i, x := range s.timers {
+		if at := s.plan.Schedules[i].after(t.Stamp); x.at == 0 || at != 0 && at < x.at {
+			s.timers[i].at = at
+		}
+	}
+	for _, id := range s.byID.Keys() {
+		was, _ := s.byID.Get(id)
+		w := *was
+		w.until = min(w.until, t.Stamp+lease.Microseconds())
+		s.put(id, &w)
+	}
+}

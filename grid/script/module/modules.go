@@ -273,3 +273,12 @@ func Decode(d *pack.Decoder) (*Modules, error) {
 	}
 	return s, nil
 }
+
+// Rewind implements grid.RewoundState.
+func (s *Modules) Rewind(t *grid.Turn, _ int64) {
+	end := t.Stamp + StagedMax.Microseconds()
+	s.expires, s.uploads = min(s.expires, end), slices.Clone(s.uploads)
+	for i, u := range s.uploads {
+		s.uploads[i].expires = min(u.expires, end)
+	}
+}

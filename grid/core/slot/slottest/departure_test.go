@@ -100,7 +100,10 @@ func TestDepartedPlayersLeaveOnlyAccounts(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	holds(70*minute, "names")
+	holds(70*minute, "accounts", "names")
+	if z := s.Sizes().Of("accounts"); z.Count != 0 || z.Bytes > 100*players { // the times of the deletions
+		t.Errorf("%d deleted accounts leave %+v", players, z)
+	}
 	if z := s.Sizes().Of("names"); z.Count != players || z.Bytes > 50*players {
 		t.Errorf("%d deleted accounts leave %+v", players, z)
 	}

@@ -1,0 +1,100 @@
+package slot
+
+import (
+	"context"
+	"slices"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// RewindLevel is the feature level from which a slot's time can be set back.
+const RewindLevel = 5
+
+const (
+	// kindRewind sets the slot's logical time back to the time of its log entry.
+	kindRewind grid.Kind = 0x00E0
+	// kindAhead compares the slot's logical time with the time in an aheadQuery.
+	kindAhead grid.Kind = 0x00E1
+	// rewindMin is the lead in µs that kindRewind ignores, which makes it idempotent.
+	rewindMin = 5_000_000
+)
+
+//codec:generate command
+type aheadQuery struct{ now int64 }
+
+// Ahead describes stored time that is in the future.
+//
+//codec:generate reply
+type Ahead struct {
+	Stamp int64 // the newest logical time, or 0 if none is ahead
+	// Boards and Tournaments name those whose current period or round has ended early.
+	Boards, Tournaments []string
+}
+
+// FindAhead compares all slots with a time in µs.
+func FindAhead(ctx context.Context, calls grid.Calls, now int64) (all Ahead, err error) {
+	found, body := make([]Ahead, grid.Slots), appendAheadQuery(nil, aheadQuery{now})
+	err = call.EachSlot(func(s grid.Slot) (err error) {
+		found[s], err = call.Reply[Ahead](calls.Query(ctx, s, kindAhead, body))
+		return err
+	})
+	for _, a := range found {
+		all = Ahead{max(all.Stamp, a.Stamp), append(all.Boards, a.Boards...),
+			append(all.Tournaments, a.Tournaments...)}
+	}
+	slices.Sort(all.Boards)
+	slices.Sort(all.Tournaments)
+	return all, err
+}
+
+// Rewind sets every slot's logical time back to its leader's clock.
+func Rewind(ctx context.Context, calls grid.Calls) error {
+	return call.EachSlot(func(s grid.Slot) error {
+		_, err := calls.Repeat(ctx, s, kindRewind, pack.AppendArray(nil, 0))
+		return err
+	})
+}
+
+func (s *Slot) ahead(q aheadQuery) (a Ahead, _ error) {
+	if s.stamp-q.now > rewindMin {
+		a.Stamp = s.stamp
+		a.Boards, a.Tournaments = s.feature(leaderboard.KindKeep).(*leaderboard.Boards).Early(q.now)
+	}
+	return a, nil
+}
+
+// rewind applies kindRewind.
+func (s *Slot) rewind(t *grid.Turn, at int64) {
+	by := s.stamp - at
+	if by <= rewindMin {
+		return
+	}
+	// Message numbers must keep rising, also past those that KindSettle has reported.
+	s.outbox.last = max(s.outbox.last, uint64(s.stamp))
+	s.stamp, t.Stamp = at, at
+	s.outbox.begin(at, t.FeatureLevel)
+	s.versions.stamp, s.versions.touched = -1, allFeatures
+	s.requests.rewind(at)
+	for _, f := range s.states {
+		if f, ok := f.(grid.RewoundState); ok {
+			f.Rewind(t, by)
+		}
+	}
+	if t.Effects != nil {
+		t.Effects.Due = append(t.Effects.Due, t.Slot)
+	}
+}
+
+// rewind keeps the rows and buckets ordered by time, as their encoding requires.
+func (t *requests) rewind(at int64) {
+	for o := t.newest; o != 0 && t.at(o-1).used > at; o = t.at(o - 1).prev {
+		t.writable(o - 1).used = at
+	}
+	for i := range t.evicted.buckets {
+		b := &t.evicted.buckets[i]
+		b.expiry = min(b.expiry, at+RowLife+bucketSpan+int64(i))
+	}
+}
