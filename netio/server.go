@@ -29,6 +29,7 @@ type Server struct {
 	options     Options
 	connections int            // the connection limit
 	ports       []*listen.Port // for Options.Addr, and then for Options.GRPCAddr if it is set
+	accepting   accepting
 	engine      *gnet.Client
 	running     context.Context    // done once the event loops have stopped
 	stopped     context.CancelFunc // cancels the running context
@@ -110,12 +111,6 @@ func (s *Server) openPorts() error {
 		s.ports = append(s.ports, port)
 	}
 	return nil
-}
-
-func (s *Server) closePorts() {
-	for _, port := range s.ports {
-		port.Close()
-	}
 }
 
 // Addr returns the address that the server is listening on.

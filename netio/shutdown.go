@@ -14,14 +14,6 @@ const (
 	shutdownPoll = 2 * time.Millisecond
 )
 
-// StopAccepting closes the listeners. Open connections are served as before.
-func (s *Server) StopAccepting() {
-	for _, port := range s.ports {
-		port.Quiesce()
-	}
-	s.closePorts()
-}
-
 // AwaitRequests waits for a moment at which no HTTP handler, function or hook is running, or until
 // ctx ends.
 func (s *Server) AwaitRequests(ctx context.Context) {

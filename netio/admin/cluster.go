@@ -72,6 +72,8 @@ type ClusterNode struct {
 	// fingerprints of the secret's accepted values. The active value comes first. Keys is absent if
 	// the node does not report fingerprints.
 	Keys map[string][]string `json:"keys,omitempty"`
+	// Problems holds the faults that the node reports. Each text continues "node 2 …".
+	Problems []Problem `json:"-"`
 }
 
 // ClusterShard is one shard, or the meta group.
@@ -141,7 +143,7 @@ func (s *Server) cluster(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.diagnose()
+	c.Diagnose()
 	return c, nil
 }
 

@@ -42,15 +42,17 @@ type Counts struct {
 	Sessions int `json:"sessions"`
 }
 
-// diagnose runs all cluster health checks, and fills in Status, Problems and Counts.
-func (c *Cluster) diagnose() {
+// Diagnose runs all cluster health checks, and fills in Status, Problems and Counts.
+func (c *Cluster) Diagnose() {
 	c.count()
 	c.Status, c.Problems = StatusOK, []Problem{}
 	c.checkLeaders()
 	for i := range c.Nodes {
 		c.checkNode(&c.Nodes[i])
 	}
+	c.checkReported()
 	c.checkReplicas()
+	c.checkQuorums()
 	c.checkCopies()
 	c.checkShardCount()
 	c.checkDigests()
@@ -138,9 +140,20 @@ func (c *Cluster) checkLeaders() {
 	}
 }
 
+// reports returns whether a check fails on the asked node.
+func (c *Cluster) reports(check string) bool {
+	return slices.ContainsFunc(c.Nodes, func(n ClusterNode) bool {
+		return n.Node == c.Asked &&
+			slices.ContainsFunc(n.Problems, func(p Problem) bool { return p.Check == check })
+	})
+}
+
 // noLeaderRemedy returns advice for the operator when a Raft group has no leader. The absent
 // argument lists the nodes whose voters are unreachable.
 func (c *Cluster) noLeaderRemedy(absent []uint32) string {
+	if c.reports("links") || c.reports("clock") {
+		return "ask another node, because this one may be cut off from a leader that still serves"
+	}
 	if len(absent) == 0 {
 		return "wait a few seconds for the election; if it does not finish, check the node logs"
 	}
@@ -163,20 +176,47 @@ func (c *Cluster) checkNode(n *ClusterNode) {
 	}
 	if n.Answers && n.State == "dead" {
 		c.add(StatusDegraded, "nodes", fmt.Sprintf("node %d (%s) answers node %d, but counts as "+
-			"dead and takes no players", n.Node, n.Peer, c.Asked), "wait if it is starting; "+
-			"otherwise fix the network between it and the leader of the meta group")
+			"dead and takes no players", n.Node, n.Peer, c.Asked), "it rejoins by itself once "+
+			"its links to the other nodes and its clock are right")
 	}
 	if n.Answers || n.State != "live" && n.Replicas == 0 {
 		return
 	}
 	since := n.Since.UTC().Format(time.DateTime)
 	text, do := fmt.Sprintf("node %d (%s) is %s since %s UTC, with %s", n.Node, n.Peer, n.State,
-		since, plural(n.Replicas, "replica")), "start it again, or replace it with another node"
+		since, plural(n.Replicas, "replica")), "start it again, or replace it with another node; "+
+		"if it is running, fix the network between the nodes"
 	if n.State == "live" {
 		text = fmt.Sprintf("node %d (%s) does not answer node %d", n.Node, n.Peer, c.Asked)
-		do = "start it again if it is down; otherwise fix the network between the nodes"
+		do = "start it again if it is down; otherwise fix the network between the nodes, or the " +
+			"clock or certificate that the log names"
 	}
 	c.add(StatusDegraded, "nodes", text, do)
+}
+
+// checkReported adds the problems that nodes have found in themselves. A warning that several
+// nodes give is listed once.
+func (c *Cluster) checkReported() {
+	warned := map[string]bool{}
+	for i := range c.Nodes {
+		for _, p := range c.Nodes[i].Problems {
+			if p.Status != StatusWarning || !warned[p.Text] {
+				c.add(p.Status, p.Check, fmt.Sprintf("node %d %s", c.Nodes[i].Node, p.Text), p.Do)
+			}
+			warned[p.Text] = true
+		}
+	}
+}
+
+// checkQuorums reports a group that would lose its majority with one more node, although the shards
+// have all their replicas. That happens while voters are added or replaced.
+func (c *Cluster) checkQuorums() {
+	atRisk := func(s *ClusterShard) bool { return s.present()-1 <= len(s.absent())+1 }
+	if c.Replicas > 1 && c.Counts.Present == c.Counts.Wanted &&
+		slices.ContainsFunc(c.Groups(), atRisk) {
+		c.add(StatusDegraded, "replicas", "a shard or the meta group has no voter to spare",
+			"start any missing node, and wait until 'throng admin shards' shows all voters")
+	}
 }
 
 // checkReplicas looks for shards with too few replicas, and replicas that are behind.
@@ -193,7 +233,9 @@ func (c *Cluster) checkReplicas() {
 	}
 	if len(few) > 0 {
 		do := "wait: replicas are rebuilt on other nodes unless the nodes above come back"
-		if lack := c.Replicas - c.Counts.Live; lack > 0 {
+		if lack := c.Replicas - c.Counts.Live; c.reports("links") {
+			do = "fix the broken link first"
+		} else if lack > 0 {
 			do = fmt.Sprintf("start %s more, with --join", plural(lack, "node"))
 		}
 		c.add(StatusDegraded, "replicas", fmt.Sprintf("%s fewer than %d replicas: %d of %d are "+

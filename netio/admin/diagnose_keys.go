@@ -9,7 +9,7 @@ import (
 )
 
 // mayDiffer lists the secrets that can differ between nodes without making requests fail.
-var mayDiffer = []string{"admin_token_file", "peer_tls_ca_file", "events_secret_file"}
+var mayDiffer = []string{"admin_token_file", "events_secret_file"}
 
 // keyGroup is a set of nodes that have identical values for one secret.
 type keyGroup struct {

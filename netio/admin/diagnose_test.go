@@ -48,7 +48,9 @@ func TestDiagnose(t *testing.T) {
 			StatusDegraded, "nodes replicas", []string{"is dead since 1970-01-01 00:00:00 UTC, with 3 replicas",
 				"start 1 node more, with --join"}},
 		"a dead node answers": {func(c *Cluster) { c.Nodes[2].State = "dead" }, StatusDegraded, "nodes",
-			[]string{"node 3 () answers node 1, but counts as dead", "fix the network"}},
+			[]string{"node 3 () answers node 1, but counts as dead", "rejoins by itself"}},
+		"the meta group has two voters": {func(c *Cluster) { c.Meta.Replicas[2].Voter = false }, StatusDegraded,
+			"replicas", []string{"no voter to spare"}},
 		"a dead node holds nothing": {func(c *Cluster) {
 			c.Nodes = append(c.Nodes, ClusterNode{Node: 4, State: "dead"})
 		}, StatusOK, "", nil},
@@ -97,7 +99,7 @@ func TestDiagnose(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			at := three()
 			c.change(at)
-			at.diagnose()
+			at.Diagnose()
 			checks, said := describe(at.Problems)
 			if at.Status != c.status || checks != c.checks {
 				t.Errorf("%s for %q, want %s for %q", at.Status, checks, c.status, c.checks)
@@ -123,7 +125,7 @@ func TestTooFewShardsWarn(t *testing.T) {
 	c := three()
 	c.Nodes = append(c.Nodes, ClusterNode{Node: 4, State: "live", Answers: true},
 		ClusterNode{Node: 5, State: "live", Answers: true, Drains: true})
-	c.diagnose()
+	c.Diagnose()
 	if c.Status != StatusOK || len(c.Problems) != 1 || !strings.Contains(c.Problems[0].Do, "--add-shards 1") {
 		t.Errorf("%s: %+v", c.Status, c.Problems)
 	}
@@ -136,4 +138,25 @@ func describe(problems []Problem) (checks, said string) {
 		said += p.Text + "\n" + p.Do + "\n"
 	}
 	return strings.TrimSpace(checks), said
+}
+
+func TestDiagnoseListsWhatNodesReport(t *testing.T) {
+	c, warning := three(), Problem{StatusWarning, "database_rollback", "found a loss", ""}
+	c.Nodes[1].Problems = []Problem{warning, {StatusDegraded, "links", "has no link", "fix it"}}
+	c.Nodes[2].Problems = []Problem{warning}
+	c.Diagnose()
+	checks, said := describe(c.Problems)
+	if c.Status != StatusDegraded || checks != "links database_rollback" || !strings.Contains(said, "node 2 has no") {
+		t.Errorf("%s for %q: %s", c.Status, checks, said)
+	}
+}
+
+func TestACutOffNodeDoesNotAdviseARecovery(t *testing.T) {
+	c := three()
+	c.without(2)
+	c.Nodes[0].Problems = []Problem{{StatusDegraded, "links", "has no link", ""}}
+	c.Diagnose()
+	if _, said := describe(c.Problems); strings.Contains(said, "recover") || !strings.Contains(said, "ask another") {
+		t.Error(said)
+	}
 }

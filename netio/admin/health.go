@@ -15,6 +15,8 @@ type Health struct {
 	DiskFull   bool // writes are refused until there is space
 	MemoryFull bool // new data and sessions are refused until memory is freed
 	EdgeFull   bool // the connection limit has been reached
+	CutOff     bool // the node refuses players, because of its links or its clock
+	NoDatabase bool // most other nodes reach the database, but this one does not
 	Shards     []ShardHealth
 	// Behind explains why the node has not caught up with its cluster. It is empty if it has.
 	Behind string
@@ -53,6 +55,9 @@ func (h *Health) dead() (out []Reason) {
 	return out
 }
 
+// Ready reports whether clients should be sent to the node.
+func (h *Health) Ready() bool { return len(h.unready()) == 0 }
+
 // unready returns the reasons why the readiness check fails. If there are any, no clients should be
 // sent to the node.
 func (h *Health) unready() []Reason {
@@ -62,6 +67,12 @@ func (h *Health) unready() []Reason {
 	}
 	if h.Stopping {
 		out = append(out, Reason{"stop", "the node is stopping"})
+	}
+	if h.CutOff {
+		out = append(out, Reason{"cluster", "the node is cut off: see 'throng admin status'"})
+	}
+	if h.NoDatabase {
+		out = append(out, Reason{"database", "the database answers other nodes, but not this one"})
 	}
 	if h.DiskFull {
 		out = append(out, Reason{"disk", "the disk is full, and writes are refused: free space"})

@@ -31,6 +31,8 @@ var listBounds = map[string]string{
 	"admin.Modules.warnings":              "the mistakes in the deployed code",
 	"admin.Moves.steps":                   "one per migration phase",
 	"admin.Plan.shards":                   "one per shard",
+	"admin.TimeRepair.boards":             "one name per scheduled board",
+	"admin.TimeRepair.tournaments":        "one name per tournament",
 	"admin.Verified.differ":               "one per slot",
 	"admin.Verified.missing":              "one per node",
 	"develop.Endpoints.endpoints":         "the API methods and the RPC functions in the deployed code",

@@ -66,6 +66,8 @@ type Node struct {
 	Finalise func(_ context.Context, level uint64) error
 	// Forget removes a dead node from the cluster.
 	Forget func(_ context.Context, node uint32) error
+	// RepairTime sets stored time that is ahead back to the clock.
+	RepairTime func(_ context.Context, dryRun bool) (TimeRepair, error)
 	// Verify compares a shard's replicas.
 	Verify Verify
 	// Controller reshards, drains nodes and transfers leadership.

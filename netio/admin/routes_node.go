@@ -21,6 +21,12 @@ var nodeRoutes = route.List(
 	nodeRoute[featureLevel, featureLevel]((*Server).finalise, route.Spec{
 		Name: "cluster.finalise", Pattern: "POST /admin/finalise", Scope: route.ClusterWrite,
 		Doc: "Raise the feature level", Changes: true}),
+	nodeRoute[route.Empty, TimeRepair]((*Server).repairTime, route.Spec{
+		Name: "time.plan", Pattern: "GET /admin/repair-time", Scope: route.ClusterRead,
+		Doc: "Preview a repair of the stored time", Slow: true}),
+	nodeRoute[route.Empty, TimeRepair]((*Server).repairTime, route.Spec{
+		Name: "time.repair", Pattern: "POST /admin/repair-time", Scope: route.ClusterWrite,
+		Doc: "Set the stored time back to the clock", Changes: true, Slow: true}),
 	nodeRoute[route.Empty, Loss]((*Server).recovery, route.Spec{
 		Name: "recovery.plan", Pattern: "GET /admin/recover", Scope: route.ClusterRead,
 		Doc: "Preview a forced recovery"}),

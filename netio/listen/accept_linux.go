@@ -36,17 +36,19 @@ type socket struct {
 }
 
 // open binds addr exclusively, then enables SO_REUSEPORT for the other loops' sockets.
-func (p *Port) open(addr string) error {
+func (p *Port) open(addr string) (net.Addr, error) {
 	s, at, err := p.listen(addr, false)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if err := unix.SetsockoptInt(s.fd, unix.SOL_SOCKET, unix.SO_REUSEPORT, 1); err != nil {
 		unix.Close(s.fd)
-		return os.NewSyscallError("setsockopt", err)
+		return nil, os.NewSyscallError("setsockopt", err)
 	}
-	p.addr, p.sockets = at, []socket{s}
-	return nil
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.sockets = []socket{s}
+	return at, nil
 }
 
 // listen creates a listening socket. Accepted connections inherit its options, which saves five

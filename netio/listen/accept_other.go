@@ -21,11 +21,13 @@ type acceptor struct {
 	runs     sync.WaitGroup
 }
 
-func (p *Port) open(addr string) (err error) {
-	if p.listener, err = p.config.Listen(context.Background(), "tcp", addr); err == nil {
-		p.addr = p.listener.Addr()
+func (p *Port) open(addr string) (net.Addr, error) {
+	l, err := p.config.Listen(context.Background(), "tcp", addr)
+	if err != nil {
+		return nil, err
 	}
-	return err
+	p.listener = l
+	return l.Addr(), nil
 }
 
 // Serve accepts connections in the background and enrolls each in a running engine's least loaded

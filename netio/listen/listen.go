@@ -13,6 +13,8 @@ import (
 	"log/slog"
 	"net"
 	"time"
+
+	"github.com/panjf2000/gnet/v2"
 )
 
 const (
@@ -33,7 +35,17 @@ type Port struct {
 func Open(addr string, pingAfter time.Duration, log *slog.Logger) (*Port, error) {
 	p := &Port{log: log, config: net.ListenConfig{KeepAliveConfig: keepAlive(pingAfter)}}
 	p.config.SetMultipathTCP(false) // MPTCP does not support TCP_USER_TIMEOUT; see keepalive.go
-	return p, p.open(addr)
+	var err error
+	p.addr, err = p.open(addr)
+	return p, err
+}
+
+// Reopen listens on the same address again after Close.
+func (p *Port) Reopen(engine *gnet.Client) error {
+	if _, err := p.open(p.addr.String()); err != nil {
+		return err
+	}
+	return p.Serve(engine)
 }
 
 // Addr returns the listening address.

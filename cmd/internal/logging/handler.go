@@ -32,6 +32,12 @@ func handlerTo(w io.Writer, level slog.Leveler, text bool) slog.Handler {
 	if text {
 		return slog.NewTextHandler(w, options)
 	}
+	options.ReplaceAttr = func(_ []string, a slog.Attr) slog.Attr {
+		if a.Value.Kind() == slog.KindDuration { // the default is a bare number of nanoseconds
+			a.Value = slog.StringValue(a.Value.Duration().String())
+		}
+		return a
+	}
 	return slog.NewJSONHandler(printable{w}, options)
 }
 

@@ -141,3 +141,11 @@ func TestQueueCounts(t *testing.T) {
 		}
 	})
 }
+
+func TestDurationsHaveUnits(t *testing.T) {
+	var out bytes.Buffer
+	slog.New(handlerTo(&out, nil, false)).Info("waited", "for", 1500*time.Millisecond)
+	if !strings.Contains(out.String(), `"for":"1.5s"`) {
+		t.Errorf("logged %s", &out)
+	}
+}

@@ -38,7 +38,7 @@ func (n *Node) startAdmin() (err error) {
 		custom = n.goModule.ConsoleHandler
 	}
 	n.admin, err = admin.Start(admin.Options{
-		Addr: c.HTTP.Addr, Token: n.secrets.adminTokens,
+		Addr: cmp.Or(n.addrs.HTTP, c.HTTP.Addr), Token: n.secrets.adminTokens,
 		TokenFile: tokenFile, Guard: n.guard,
 		Level: n.logs.level, Logger: n.log,
 		Console: console.Handler(), Custom: custom,
@@ -47,7 +47,8 @@ func (n *Node) startAdmin() (err error) {
 			Finalise: n.finalise, Forget: n.forget, Controller: orders{n}, Verify: n.verify,
 			Recovery: admin.Recovery{Assess: n.planRecovery, Order: n.startRecovery},
 			Hot:      n.hot, Backup: n.backup, Import: n.Import, Export: n.Export,
-			Checked: n.checks.passed, Checkpoints: nodeCheckpoints{n}, Modules: n.modules},
+			Checked: n.checks.passed, Checkpoints: nodeCheckpoints{n}, Modules: n.modules,
+			RepairTime: n.repairTime},
 	})
 	if err != nil {
 		return cannotListen("serve HTTP", "http_addr", err)
@@ -57,7 +58,7 @@ func (n *Node) startAdmin() (err error) {
 
 // health returns the node's health. It also works during startup and shutdown.
 func (n *Node) health() admin.Health {
-	h := admin.Health{Stopping: n.stopping.Load()}
+	h := admin.Health{Stopping: n.stopping.Load(), CutOff: n.isolated.Load()}
 	if !n.ready.Load() {
 		h.Starting = n.startupStatus()
 		return h

@@ -130,6 +130,14 @@ func nodeOf(
 		LevelMin: n.LevelMin, LevelMax: n.LevelMax, Sessions: seen.Sessions,
 		DiskFull: seen.DiskFull, MemoryFull: seen.MemoryFull,
 		DatabaseAway: seen.DatabaseDown, Drains: n.Drains, Keys: seen.Fingerprints}
+	for _, p := range seen.Problems {
+		status := admin.StatusDegraded
+		if p.Warning {
+			status = admin.StatusWarning
+		}
+		out.Problems = append(out.Problems,
+			admin.Problem{Status: status, Check: p.Check, Text: p.Text, Do: p.Remedy})
+	}
 	if seen.Silent >= 0 {
 		out.Silent = new(seen.Silent.Seconds())
 	}

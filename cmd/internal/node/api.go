@@ -54,7 +54,7 @@ func (n *Node) openAPI(
 		StoreNotifications: n.stores.Notifications(),
 		NakamaKeys:         func() credential.NakamaKeys { return n.secrets.nakamaKeysAt(level()) },
 		BackendJWT:         n.secrets.studio, SingleSession: c.Clients.SingleSession,
-		Social: n.social, Ready: n.answersHealthCheck, Logger: n.log, Custom: custom})
+		Social: n.social, Ready: n.answersHealthCheck, Now: n.now, Logger: n.log, Custom: custom})
 	if err != nil {
 		return nil, fmt.Errorf("serve the HTTP API: %w", err)
 	}

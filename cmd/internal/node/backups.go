@@ -27,10 +27,16 @@ func (n *Node) openBackups(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("open backup_url: %w", err)
 	}
+	restoredAt, err := n.core.Shards.RolledBackAt()
+	if err != nil {
+		return err
+	}
 	n.backups = schedule.New(schedule.Options{
 		Store: to, Cluster: n.core.Topology.Topology().Cluster, Interval: c.Interval, Kept: c.Kept,
 		Clock: n.clock, Logger: n.log,
-		Leads: func() bool { return n.core.Cluster.Leads() && !n.stopping.Load() },
+		// Only the first node of a cluster can have been started empty by mistake.
+		Inherits: restoredAt != 0 || n.core.Cluster.Number() != 1,
+		Leads:    func() bool { return n.core.Cluster.Leads() && !n.stopping.Load() },
 		Write: func(ctx context.Context, w io.Writer) error {
 			return n.writeBackup(ctx, w, admin.BackupQuery{Keys: true})
 		},

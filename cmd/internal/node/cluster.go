@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime/debug"
+	"time"
 
 	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/cmd/internal/datadir"
@@ -86,6 +87,7 @@ func (n *Node) join(ctx context.Context) error {
 		Secrets:      n.secrets.published.Load,
 		Report:       n.report,
 		DatabaseDown: func() bool { return n.database != nil && n.database.fails.Load() },
+		Problems:     n.problems,
 		Finishing:    n.finishing.Load,
 		Checkpoints:  n.partWriter(),
 		Waits:        func(reason string) { n.waits.Store(&reason) },
@@ -177,6 +179,11 @@ func (w routedShards) Listen(pushes func(*grid.Effects)) { w.forwarder.Listen(pu
 // setIsolated is called with true when the node loses contact with its cluster. The node then
 // answers pending requests and closes all sessions. A call with false resumes serving.
 func (n *Node) setIsolated(off bool) {
+	n.isolated.Store(off)
+	if n.recheckHealth(); off && n.ready.Load() && n.behindProxy() {
+		// Let the proxy use up its open connections, well before the node can be declared dead.
+		time.Sleep(min(time.Second, n.config.Cluster.DeadAfter/8))
+	}
 	n.core.Router.Cut(off)
 	if n.ready.Load() {
 		n.edge.Isolate(off)

@@ -8,7 +8,6 @@ import (
 
 	records "github.com/thronggrid/throng/durable/record"
 	"github.com/thronggrid/throng/durable/sql"
-	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/meter"
 	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/fault"
@@ -22,7 +21,9 @@ type database struct {
 		views, updates          meter.Histogram
 		failed, retried, broken atomic.Uint64
 	}
-	fails atomic.Bool // the last heartbeat write failed
+	fails    atomic.Bool  // the last heartbeat write failed
+	checked  atomic.Bool  // the last search for lost commits has succeeded, or is hopeless
+	unmarked atomic.Int64 // such searches that have failed in a row, although heartbeats work
 }
 
 func openDatabase(ctx context.Context, o sql.Options) (*database, error) {
@@ -100,16 +101,11 @@ func (d *database) available() bool {
 // heartbeatInterval is the interval of the heartbeat that marks the database as in use.
 const heartbeatInterval = time.Second
 
-// heartbeat periodically marks the database as in use by this cluster, until ctx is done. It
-// records in d.fails whether the last attempt failed.
+// heartbeat marks the database as in use by this cluster, and records a failure in d.fails.
 func (d *database) heartbeat(ctx context.Context) {
-	for ctx.Err() == nil {
-		try, cancel := context.WithTimeout(ctx, pingTimeout)
-		err := d.Heartbeat(try)
-		cancel()
-		d.fails.Store(err != nil && ctx.Err() == nil)
-		clock.Wait(clock.Real(), heartbeatInterval, ctx.Done())
-	}
+	try, cancel := context.WithTimeout(ctx, pingTimeout)
+	defer cancel()
+	d.fails.Store(d.Heartbeat(try) != nil && ctx.Err() == nil)
 }
 
 // Metrics adds the database's metrics to r.

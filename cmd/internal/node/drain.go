@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/thronggrid/throng/grid/core/clock"
@@ -40,28 +39,6 @@ const (
 	// mailWaitMax is how long a stop waits for queued e-mails.
 	mailWaitMax = 5 * time.Second
 )
-
-// healthChecks tells whether a load balancer watches the node. It is safe for concurrent use.
-type healthChecks struct {
-	last, previous atomic.Int64 // the times of the last two checks that passed, in Unix seconds
-}
-
-func (h *healthChecks) passed() { h.previous.Store(h.last.Swap(time.Now().Unix())) }
-
-// regular reports whether the node is checked repeatedly. A script that waits for the node to start
-// makes only one check that passes.
-func (h *healthChecks) regular() bool {
-	return time.Since(time.Unix(h.previous.Load(), 0)) < checkedWithin
-}
-
-// answersHealthCheck reports whether a health check on the client port passes. It does not block.
-func (n *Node) answersHealthCheck() bool {
-	if n.stopping.Load() {
-		return false
-	}
-	n.checks.passed()
-	return true
-}
 
 // drain moves the clients to other nodes, and finishes the work that the node has accepted. The
 // tasks in n.background keep running, and are cancelled afterwards.

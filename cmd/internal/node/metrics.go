@@ -21,6 +21,7 @@ func (n *Node) metrics(r *metrics.Registry) {
 	r.Gauge("throng_start_time_seconds", "When the process began to serve, in seconds since 1970.",
 		float64(n.started.UnixMilli())/1000)
 	n.logs.lines.Metrics(r)
+	n.problemMetrics(r)
 
 	// Startup is still setting the fields of n, so use components that are all nil. Metrics that
 	// are added to running have no series until then.

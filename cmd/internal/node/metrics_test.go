@@ -22,8 +22,11 @@ func TestMetricsWhileStarting(t *testing.T) {
 			labelled = append(labelled, fmt.Sprint(m.Name, " ", len(m.Series)))
 		}
 	}
-	want := []string{"throng_build_info 1", "throng_command_seconds 4", "throng_commands_total 6",
-		"throng_connections_closed_total 6", "throng_deliveries 2", "throng_records_seconds 2",
+	want := []string{"throng_build_info 1", "throng_cluster_problem 4",
+		"throng_command_seconds 4", "throng_commands_total 6",
+		"throng_connections_closed_total 6", "throng_deliveries 2",
+		"throng_node_problem 8",
+		"throng_records_seconds 2",
 		"throng_requests_total 3"}
 	if !slices.Equal(labelled, want) {
 		t.Errorf("the labelled metrics and their numbers of series are %q", labelled)

@@ -59,6 +59,7 @@ type Node struct {
 	config  *config.Config // the configuration at startup; Reload does not replace it
 	version string
 	cores   int
+	addrs   Addrs
 	onFatal func(error)
 	files   vfs.FS
 	clock   clock.Clock
@@ -76,6 +77,7 @@ type Node struct {
 	records *records.Store // local record tables; nil in a cluster or with a database
 	// database holds the record tables if database_url is set, and is nil otherwise.
 	database    *database
+	rollbacks   rollbacks
 	checkpoints atomic.Pointer[checkpoint.Scheduler] // nil without a database
 	backups     *schedule.Scheduler                  // nil without backup_url
 
@@ -129,6 +131,10 @@ type Node struct {
 	finishing atomic.Bool // the stop is finishing the work that the node has accepted
 	drained   atomic.Bool // the stop has reached the point at which the node must not lead
 	checks    healthChecks
+	isolated  atomic.Bool // the node is cut off from its cluster
+
+	checkConfig func() error
+	nextStart   atomic.Pointer[cluster.Problem] // nil if the node could start again
 
 	traffic  operator.History
 	reloaded atomic.Pointer[config.Config] // the argument of the latest Reload, if any
@@ -185,7 +191,8 @@ func (n *Node) watchMembership(ctx context.Context) {
 
 // NeedsRestart reports whether an error from Start or Err means that the node should be started
 // again. That is the case if the cluster declared the node dead while it was paused or partitioned,
-// or if the node is taking part in a forced recovery.
+// if its clock was set back, or if the node is taking part in a forced recovery.
 func NeedsRestart(err error) bool {
-	return errors.Is(err, cluster.ErrDead) || errors.Is(err, cluster.ErrRecovering)
+	return errors.Is(err, cluster.ErrDead) || errors.Is(err, cluster.ErrRecovering) ||
+		errors.Is(err, cluster.ErrSetBack)
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/netio/admin"
+	"github.com/thronggrid/throng/shard/cluster"
 )
 
 // How often a node compares itself with its cluster: often while it is catching up, and then
@@ -21,6 +22,11 @@ const (
 type standing struct {
 	behind  string // why the node cannot be relied on for a majority; empty if it can
 	allFull bool   // every reachable node is low on disk or memory
+	// noDatabase is set if this node does not reach the database, but most others do.
+	noDatabase bool
+	mostWell   bool            // see mostAreWell
+	lost       []int           // shards that no other node serves either
+	problems   []admin.Problem // of the whole cluster
 }
 
 // watchStanding updates n.standing until ctx ends. A rolling restart stops the next node once this
@@ -30,7 +36,14 @@ func (n *Node) watchStanding(ctx context.Context) {
 	for pause := compareCatchingUp; ; {
 		if survey, err := n.core.Cluster.QuickSurvey(ctx); err == nil {
 			now := clusterOf(survey, false)
-			s := standing{laggingReplica(cmp.Or(before, now), now), allFull(now.Nodes)}
+			now.Diagnose()
+			s := standing{behind: laggingReplica(cmp.Or(before, now), now),
+				allFull: allFull(now.Nodes), problems: now.Problems,
+				mostWell: mostAreWell(now)}
+			if pause == compareEvery { // ask twice, because some nodes notice a fault late
+				s.noDatabase = onlyAway(before) && onlyAway(now) && n.database.Unavailable()
+				s.lost = lostShards(before, now)
+			}
 			if pause == compareCatchingUp {
 				if s.behind = cmp.Or(missingReplica(now), s.behind); s.behind == "" {
 					pause = compareEvery
@@ -39,6 +52,7 @@ func (n *Node) watchStanding(ctx context.Context) {
 			n.standing.Store(&s)
 			before = now
 		}
+		n.recheckHealth()
 		select {
 		case <-ctx.Done():
 			return
@@ -47,9 +61,45 @@ func (n *Node) watchStanding(ctx context.Context) {
 	}
 }
 
+// takesPlayers reports whether a node is running, and neither starting, stopping nor cut off.
+func takesPlayers(n *admin.ClusterNode) bool {
+	return n.Answers && !slices.ContainsFunc(n.Problems, func(p admin.Problem) bool {
+		return p.Check == checkServing || p.Check == cluster.CheckCutOff
+	})
+}
+
+// mostAreWell reports whether most running nodes could take the players of one that is not.
+func mostAreWell(c *admin.Cluster) bool {
+	balance := 0
+	for i := range c.Nodes {
+		if n := &c.Nodes[i]; takesPlayers(n) && !n.DiskFull && !n.MemoryFull && !n.DatabaseAway {
+			balance++
+		} else if n.Answers {
+			balance--
+		}
+	}
+	return balance > 0
+}
+
+// onlyAway reports whether the asked node is missing the database, unlike most nodes.
+func onlyAway(c *admin.Cluster) bool {
+	return mostAreWell(c) && slices.Contains(c.WithoutDatabase(), c.Asked)
+}
+
+// lostShards returns the shards that had no leader in two surveys of a working cluster.
+func lostShards(before, now *admin.Cluster) (lost []int) {
+	for _, s := range now.Shards {
+		same := func(o admin.ClusterShard) bool { return o.Shard == s.Shard && o.Leader == 0 }
+		if s.Leader == 0 && now.Meta.Leader != 0 && slices.ContainsFunc(before.Shards, same) {
+			lost = append(lost, s.Shard)
+		}
+	}
+	return lost
+}
+
 func allFull(nodes []admin.ClusterNode) bool {
 	return !slices.ContainsFunc(nodes,
-		func(n admin.ClusterNode) bool { return n.Answers && !n.DiskFull && !n.MemoryFull })
+		func(n admin.ClusterNode) bool { return takesPlayers(&n) && !n.DiskFull && !n.MemoryFull })
 }
 
 // missingReplica describes a Raft group that needs this node's vote and does not have it yet. That
@@ -111,7 +161,9 @@ func (s *standing) apply(h *admin.Health) {
 		h.Behind = "the node has not compared its replicas with the cluster yet"
 		return
 	}
-	h.Behind = s.behind
+	h.Behind, h.NoDatabase = s.behind, s.noDatabase
+	h.Shards = slices.DeleteFunc(h.Shards,
+		func(x admin.ShardHealth) bool { return slices.Contains(s.lost, x.Shard) })
 	if s.allFull {
 		h.DiskFull, h.MemoryFull = false, false
 	}

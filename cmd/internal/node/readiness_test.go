@@ -71,3 +71,22 @@ func TestFullNodeIsReadyIfNoneHasRoom(t *testing.T) {
 		}
 	}
 }
+
+// A node sends its players away only if most others would serve them better.
+func TestOnlyAMinorityStepsAside(t *testing.T) {
+	well := admin.ClusterNode{Node: 2, Answers: true}
+	away := admin.ClusterNode{Node: 1, Answers: true, DatabaseAway: true}
+	cut := admin.ClusterNode{Node: 3, Answers: true, Problems: []admin.Problem{{Check: "cut_off"}}}
+	for i, third := range []admin.ClusterNode{well, away, cut, {}} {
+		if got := onlyAway(&admin.Cluster{Asked: 1, Nodes: []admin.ClusterNode{away, well, third}}); got != (i == 0) {
+			t.Errorf("next to %+v, the node steps aside: %v", third, got)
+		}
+	}
+	c := &admin.Cluster{Meta: &admin.ClusterShard{Leader: 1}, Shards: []admin.ClusterShard{{}, {Shard: 1, Leader: 2}}}
+	for number, want := range []bool{true, false} {
+		h := admin.Health{Shards: []admin.ShardHealth{{Shard: number}}}
+		if (&standing{lost: lostShards(c, c)}).apply(&h); h.Ready() != want {
+			t.Errorf("without shard %d, the node is ready: %v", number, !want)
+		}
+	}
+}

@@ -185,7 +185,7 @@ func (n *Node) checkRecords(ctx context.Context) (err error) {
 
 // maintainDatabase runs until ctx is done. It migrates the record tables when another node raises
 // the feature level. If the database was unavailable at startup, it also saves the database's id in
-// the data directory once the id is known.
+// the data directory once the id is known. It repairs a database that has gone back in time.
 func (n *Node) maintainDatabase(ctx context.Context, level uint64) {
 	for clock.Wait(n.clock, time.Second, ctx.Done()) {
 		if now := n.level(); now > level {
@@ -196,6 +196,9 @@ func (n *Node) maintainDatabase(ctx context.Context, level uint64) {
 		}
 		if err := n.recordDatabase(); err != nil {
 			n.log.Error("failed to store the database id", "error", err)
+		}
+		if err := n.repairLoss(ctx); err != nil && ctx.Err() == nil {
+			n.log.Warn("repairing the database failed, and is retried", "error", err)
 		}
 	}
 }

@@ -16,7 +16,8 @@ const (
 	topicJobs      = "jobs"
 	topicLogs      = "logs"
 	topicBuild     = "build"
-	topicGo        = "go" // a message for the Go module
+	topicLoss      = "loss" // a message that the database has gone back in time
+	topicGo        = "go"   // a message for the Go module
 )
 
 // report answers a call of gather on any node. It must not block.
@@ -38,6 +39,8 @@ func (n *Node) report(topic string, request []byte) ([]byte, error) {
 		return json.Marshal(n.scripts.Functions())
 	case topicJobs:
 		return json.Marshal(n.scripts.Jobs())
+	case topicLoss:
+		return serveReport(request, n.noteLoss)
 	case topicLogs:
 		return serveReport(request, n.readScriptLog)
 	}

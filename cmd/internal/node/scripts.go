@@ -29,7 +29,7 @@ func (n *Node) newScripts() *deploy.Node {
 	c, o := &n.config.Scripts, ScriptOptions(n.config, n.version)
 	o.Log, o.Series, o.Budgets, o.Cores = n.scriptLog.Tee(n.log), n.series, n.budgets, n.cores
 	o.SQL, o.Config = n.gameDatabase, func() nk.Config { return *n.scriptConfig.Load() }
-	o.Social, o.Go = n.social, n.attachGo()
+	o.Social, o.Go, o.Now = n.social, n.attachGo(), n.now
 	return deploy.New(deploy.Options{Dir: c.Dir, Cluster: scriptCluster{n, c.Dir != ""},
 		Languages: Languages(), Entrypoint: c.Entrypoint, Clock: n.clock, Indexes: n.indexes,
 		Scripts: o, Builds: n.builds})

@@ -47,7 +47,7 @@ func (n *Node) openSharedKeys() (err error) {
 		}
 	}
 	n.tokens, err = credential.New(
-		credential.Options{Keys: s.tokenKeys, Lifetimes: tokenLifetimes(&c.Tokens)})
+		credential.Options{Keys: s.tokenKeys, Lifetimes: tokenLifetimes(&c.Tokens), Now: n.now})
 	return err
 }
 

@@ -2,6 +2,7 @@ package node
 
 import (
 	"crypto/sha256"
+	"errors"
 	"io/fs"
 	"maps"
 	"net/url"
@@ -34,13 +35,18 @@ type fileWatch struct {
 }
 
 // PollFiles reloads the secrets and certificates once their files have changed and then stayed the
-// same for one poll, which lets a writer finish a file or a pair. It does not reread the
-// configuration.
+// same for one poll, which lets a writer finish a file or a pair. It checks the
+// configuration, but does not apply it.
 func (n *Node) PollFiles() {
 	c, w := n.currentConfig(), &n.secrets.files
 	sums, pipe := sumFiles(c)
+	var configErr error
+	if n.checkConfig != nil && !pipe {
+		configErr = n.checkConfig()
+	}
 	n.lifecycle.Lock()
 	defer n.lifecycle.Unlock()
+	defer n.noteNextStart(configErr)
 	settled := maps.Equal(sums, w.seen)
 	w.seen, w.polls = sums, w.polls+1
 	retry := n.secrets.stale.Load() && w.polls%retryPolls == 0
@@ -55,8 +61,8 @@ func (n *Node) PollFiles() {
 	}
 }
 
-// watchPeerFiles reloads the peer credentials when a file changes, until stop is called. A node may
-// need new ones to reach its cluster, and PollFiles runs only after it has.
+// watchPeerFiles reloads the credentials for peers and the database when a file changes, until stop
+// is called. A node may need new ones to start, and PollFiles runs only after it has.
 func (n *Node) watchPeerFiles() (stop func()) {
 	done, w := make(chan struct{}), n.secrets.files // a copy, so that PollFiles sees the change too
 	var running sync.WaitGroup
@@ -65,8 +71,10 @@ func (n *Node) watchPeerFiles() (stop func()) {
 			sums, pipe := sumFiles(n.config)
 			if !pipe && maps.Equal(sums, w.seen) && !maps.Equal(sums, w.loaded) {
 				w.loaded = sums
-				if err := n.reloadPeerCredentials(n.config); err != nil {
-					n.log.Error("the peer credentials were not reloaded", "error", err)
+				err := errors.Join(n.reloadPeerCredentials(n.config),
+					n.reloadDatabaseCredentials(n.config))
+				if err != nil {
+					n.log.Error("the credentials were not reloaded", "error", err)
 				}
 			}
 			w.seen = sums

@@ -87,6 +87,7 @@ func TestCertificatesReload(t *testing.T) {
 		expectMetric(t, n, when, fmt.Sprintf(expiry, "tls_cert_file"), served.expires)
 		expectMetric(t, n, when, fmt.Sprintf(expiry, "peer_tls_cert_file"), served.expires)
 		expectMetric(t, n, when, "throng_secrets_stale", stale)
+		expectMetric(t, n, when, `throng_node_problem{check="next_start"}`, stale)
 	}
 	expect("at the start", old, 0)
 	for name, p := range map[string]keyPair{
@@ -117,6 +118,27 @@ func TestCertificatesReload(t *testing.T) {
 	n.secrets.stale.Store(true) // as after an error that does not show in the files
 	poll(n, retryPolls)
 	expect("retried", next, 0)
+}
+
+// Open connections outlive a certificate, so nothing else would show that the node cannot come back.
+func TestExpiredPeerCertificateIsAProblem(t *testing.T) {
+	c, dir, expired := testConfig(t), t.TempDir(), newKeyPair(t, -2, -1)
+	mount(t, dir, map[string]string{"cert": expired.cert, "key": expired.key})
+	c.Cluster.TLSCertFile, c.Cluster.TLSKeyFile = filepath.Join(dir, "cert"), filepath.Join(dir, "key")
+	c.Cluster.TLSCAFile, c.Cluster.Bootstrap = c.Cluster.TLSCertFile, true
+	n := startNode(t, c)
+	poll(n, 1)
+	expectMetric(t, n, "expired", `throng_node_problem{check="next_start"}`, 1)
+}
+
+func TestEachCheckHasAnAlert(t *testing.T) {
+	alerts, err := os.ReadFile(filepath.Join(program.Root(t), "docs/deploy/grafana/alerts.yaml"))
+	program.Must(t, err)
+	for _, check := range alertedChecks {
+		if !strings.Contains(string(alerts), fmt.Sprintf("check=%q", check)) {
+			t.Errorf("the check %s has no alert", check)
+		}
+	}
 }
 
 func TestExpiryWarning(t *testing.T) {

@@ -56,10 +56,19 @@ type Options struct {
 	Fatal func(error)
 	// Go is the game's Go module, or nil. The caller closes it after its last node has stopped.
 	Go *golang.Module
+	// Addrs, where set, replaces the configured addresses.
+	Addrs Addrs
+	// CheckConfig, if set, reports whether the configuration would still be valid at a new start.
+	CheckConfig func() error
+	// Faults is nil except in tests and benchmarks.
+	Faults *Faults
 	// Transport lets a benchmark replace client sockets with in-memory connections. It is normally
 	// nil.
 	Transport netio.Transport
 }
+
+// Addrs holds the addresses of a node's client, gRPC and admin ports.
+type Addrs struct{ Client, GRPC, HTTP string }
 
 // ModulesError is the cause of a failed Start if the script modules could not be built or loaded.
 type ModulesError struct{ error }
@@ -77,7 +86,7 @@ func Start(ctx context.Context, o Options) (*Node, error) {
 	}
 	n := &Node{
 		config: o.Config, version: o.Version, cores: cmp.Or(o.Cores, runtime.GOMAXPROCS(0)),
-		onFatal:   o.Fatal,
+		onFatal: o.Fatal, addrs: o.Addrs, checkConfig: o.CheckConfig,
 		transport: o.Transport, files: disk.Owned(vfs.Default, o.Config.Node.DataDir),
 		logs: o.Logs, log: o.Logs.Logger, series: series.New(), started: time.Now(),
 		scriptLog:      develop.NewLogBuffer(),
@@ -86,7 +95,10 @@ func Start(ctx context.Context, o Options) (*Node, error) {
 	if n.goModule = o.Go; o.Go != nil {
 		n.programID = programID()
 	}
-	n.clock = clock.Watched(n.logClockJump)
+	if n.clock = clock.Watched(n.logClockJump); o.Faults != nil {
+		o.Faults.inject(n)
+	}
+	n.checks.wake = make(chan struct{}, 1)
 	n.budgets = budget.NewSet(n.clock)
 	if err := n.prepare(); err != nil {
 		return nil, withAdvice(err)
@@ -156,6 +168,9 @@ func (n *Node) start(ctx context.Context) error {
 	if err := n.join(ctx); err != nil {
 		return err
 	}
+	if err := n.loadDatabaseHistory(); err != nil {
+		return err
+	}
 	if err := n.checkGoModule(ctx); err != nil {
 		return err
 	}
@@ -171,6 +186,7 @@ func (n *Node) start(ctx context.Context) error {
 	if n.ready.Store(true); n.clustered {
 		n.api.UseStatuses(n.edge.MirrorStatuses())
 	}
+	n.recheckHealth()
 	return nil
 }
 
@@ -243,7 +259,7 @@ func (n *Node) startBackground(s grid.Services) {
 		checkpoints, level := n.newCheckpoints(), n.level()
 		n.checkpoints.Store(checkpoints)
 		n.background.Go(func() { checkpoints.Run(ctx) })
-		n.background.Go(func() { n.database.heartbeat(ctx) })
+		n.background.Go(func() { n.watchDatabase(ctx) })
 		n.background.Go(func() { n.maintainDatabase(ctx, level) })
 	}
 	if n.backups != nil {
@@ -258,6 +274,8 @@ func (n *Node) startBackground(s grid.Services) {
 	if n.clustered {
 		n.background.Go(func() { n.watchStanding(ctx) })
 	}
+	n.background.Go(func() { n.watchHealth(ctx) })
+	n.background.Go(func() { n.logProblems(ctx) })
 	n.background.Go(func() { n.watchMembership(ctx) })
 }
 
@@ -287,7 +305,8 @@ func (n *Node) edgeOptions(s *grid.Services) netio.Options {
 	return netio.Options{
 		Calls: calls, Gifts: n.gifts,
 		Limits: &limits, Transport: n.transport,
-		Addr: c.Clients.Addr, GRPCAddr: c.Clients.GRPCAddr, Loops: n.cores, Ops: calls.Ops(),
+		Addr:     cmp.Or(n.addrs.Client, c.Clients.Addr),
+		GRPCAddr: cmp.Or(n.addrs.GRPC, c.Clients.GRPCAddr), Loops: n.cores, Ops: calls.Ops(),
 		Shards: shards, Relays: n.core.Forwarder, Matches: n.matches, Exited: n.core.Exited,
 		Logger: n.log, Agent: "throng/" + n.version,
 		ServerKey: n.secrets.serverKeys, Tokens: n.tokens, BackendJWT: n.secrets.studio,
@@ -309,14 +328,6 @@ func (n *Node) edgeOptions(s *grid.Services) netio.Options {
 		PendingMax:         c.Limits.PendingRequestsMax,
 		DismissTime:        n.stopPlan().dismiss,
 	}
-}
-
-// logClockJump logs a forward jump of the clock. It must not block. Logging is safe here because
-// log output is queued.
-func (n *Node) logClockJump(by time.Duration) {
-	n.log.Warn("the node's time jumped forward with the system clock and will not go back: "+
-		"leaderboards may have reset and sessions may have expired; unless the machine was "+
-		"suspended, check its time synchronization", "by", by.Round(time.Millisecond))
 }
 
 // checkFree returns an error if addr cannot be listened on. The check runs before any data is

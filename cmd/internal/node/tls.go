@@ -90,7 +90,16 @@ func peerTLS(c *config.Cluster) (_ *tls.Config, authorities []string, err error)
 	for block, rest := pem.Decode(bundle); block != nil; block, rest = pem.Decode(rest) {
 		authorities = append(authorities, string(block.Bytes))
 	}
+	// The issuer comes first, like an active key, so the status shows if a node is missing it.
 	slices.Sort(authorities)
+	chain := parseCertificates(nonEmpty(own.Certificate...))
+	for i, der := range authorities {
+		ca, err := x509.ParseCertificate([]byte(der))
+		if err == nil && chain[len(chain)-1].CheckSignatureFrom(ca) == nil {
+			authorities[0], authorities[i] = der, authorities[0]
+			break
+		}
+	}
 	return &tls.Config{
 		Certificates: []tls.Certificate{own}, RootCAs: signers, ClientCAs: signers,
 		ClientAuth: tls.RequireAndVerifyClientCert, MinVersion: tls.VersionTLS13,

@@ -61,9 +61,10 @@ type Server struct {
 	http       httpQuotas
 	Counts     ServerCounts
 
-	left       atomic.Bool  // Leave has been called
-	closesIdle atomic.Bool  // CloseIdle has been called
-	cut        atomic.Bool  // the node is cut off from its cluster; see Isolate
+	left       atomic.Bool // Leave has been called
+	closesIdle atomic.Bool // CloseIdle has been called
+	cut        atomic.Bool // the node is cut off from its cluster; see Isolate
+	deflects   atomic.Bool
 	working    atomic.Int64 // goroutines that are running jobs for any Workers
 
 	mu struct {
@@ -115,7 +116,10 @@ func (s *Server) Isolate(isolated bool) {
 }
 
 // closing reports whether HTTP connections must close after their current response.
-func (s *Server) closing() bool { return s.left.Load() || s.cut.Load() }
+func (s *Server) closing() bool { return s.left.Load() || s.cut.Load() || s.deflects.Load() }
+
+// Deflect sets whether each HTTP connection closes after its next response.
+func (s *Server) Deflect(on bool) { s.deflects.Store(on) }
 
 // Settle adds n, which may be negative, to the count of pending cleanups for closed connections.
 func (s *Server) Settle(n int) { s.Counts.Unsettled.Add(int64(n)) }

@@ -46,7 +46,7 @@ func New() *cobra.Command {
 	group.AddCommand(newStatus(), newNodes(), newShards(), newLocate(), newCheck(), newLevel(),
 		newFinalise(), newForget(), newRecover(), newReshard(), newWatch(), newPause(), newResume(),
 		newCancel(), newNode(), newTransfer(), newVerify(), newCheckpoint(), newLua(),
-		board.New(), score.New(), match.New(), user.New())
+		newHot(), newRepairTime(), board.New(), score.New(), match.New(), user.New())
 	group.AddCommand(storage.New(), wallet.New(), wipe.New())
 	group.AddCommand(staff.Commands()...)
 	group.AddCommand(support.Commands()...)
@@ -136,7 +136,13 @@ func fetchStatusOnce(
 func fetch[T any](
 	ctx context.Context, t *adminclient.Client, method, path, what string,
 ) (*T, error) {
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	return fetchWithin[T](ctx, requestTimeout, t, method, path, what)
+}
+
+func fetchWithin[T any](
+	ctx context.Context, timeout time.Duration, t *adminclient.Client, method, path, what string,
+) (*T, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	said, err := t.AdminRequest(ctx, method, path)
 	if fault.CodeOf(err) == fault.InvalidArgument {
@@ -171,10 +177,10 @@ func newStatus() *cobra.Command {
 		long: `Show a summary of the cluster's health, with any problems and how to fix them.
 
 Exit codes:
-  0  healthy
+  0  healthy: in a cluster with replicas, it is safe to stop one node
   1  the node could not be queried
-  3  degraded: all slots are served, but redundancy is reduced, a node is low on
-     disk or memory, the database is unavailable, or nodes have mismatched keys
+  3  degraded: all slots are served, but a node, a link, a clock, a disk, a key
+     or the database needs attention
   4  critical: part of the data is unavailable`,
 		json: func(c *admin.Cluster) any {
 			short := *c

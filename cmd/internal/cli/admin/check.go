@@ -37,6 +37,8 @@ type checkResult struct {
 type verdict struct {
 	Status admin.Status  `json:"status"`
 	Checks []checkResult `json:"checks"`
+
+	covered []string // the kinds of problems that Checks reflects
 }
 
 // verdictOf evaluates all health checks against the cluster's status. It compares the replicas'
@@ -83,6 +85,11 @@ func verdictOf(c *admin.Cluster, digests bool) *verdict {
 		}
 		v.add(c, "database", answers, 1, "it "+databaseText(c), "database")
 	}
+	for _, p := range c.Problems {
+		if p.Check != "shards" && !slices.Contains(v.covered, p.Check) {
+			v.add(c, p.Check, 1, 0, p.Text, p.Check)
+		}
+	}
 	return v
 }
 
@@ -92,6 +99,7 @@ func (v *verdict) add(
 	c *admin.Cluster, name string, value, want uint64, text string, kinds ...string,
 ) {
 	status := admin.StatusOK
+	v.covered = append(v.covered, kinds...)
 	for _, p := range c.Problems { // sorted by severity, worst first
 		if slices.Contains(kinds, p.Check) {
 			status = p.Status

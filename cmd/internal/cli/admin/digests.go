@@ -13,6 +13,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
 	"github.com/thronggrid/throng/netio/admin"
+	"github.com/thronggrid/throng/shard/cluster"
 )
 
 const (
@@ -72,10 +73,15 @@ func digestsReady(before, now *admin.Cluster) bool {
 	if len(was) != len(is) {
 		return false
 	}
+	// A replica behind a broken link answers, but never receives the request.
+	broken := slices.ContainsFunc(now.Problems, func(p admin.Problem) bool {
+		return p.Check == cluster.CheckLinks || p.Check == cluster.CheckCutOff
+	})
 	for i, s := range is {
 		var at uint64
 		for _, r := range s.Replicas {
-			if !r.Answers || s.Leader == 0 {
+			if !r.Answers || s.Leader == 0 ||
+				broken && r.Lag > 0 && r.Applied <= was[i].Applied {
 				continue
 			}
 			if r.DigestAt <= was[i].Applied || at != 0 && at != r.DigestAt {

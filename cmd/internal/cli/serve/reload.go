@@ -1,6 +1,7 @@
 package serve
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"log/slog"
@@ -73,5 +74,23 @@ func (r *reloader) logRejected(err error) {
 	}
 	for _, m := range wrong {
 		r.log.Error(said, "error", m.String())
+	}
+}
+
+// configCheck returns a function that validates the configuration file whenever it has changed. It
+// returns nil unless there is a regular file.
+func configCheck(s config.Sources) func() error {
+	if info, err := os.Stat(s.File); err != nil || !info.Mode().IsRegular() {
+		return nil
+	}
+	var valid []byte
+	return func() error {
+		now, err := os.ReadFile(s.File)
+		if err == nil && !bytes.Equal(now, valid) {
+			if _, err = config.Load(s); err == nil {
+				valid = now
+			}
+		}
+		return err
 	}
 }

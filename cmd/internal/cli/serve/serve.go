@@ -24,6 +24,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/node"
 	"github.com/thronggrid/throng/golang"
 	"github.com/thronggrid/throng/netio"
+	"github.com/thronggrid/throng/shard/cluster"
 	"github.com/thronggrid/throng/shard/meta"
 )
 
@@ -97,6 +98,7 @@ func newServe(init golang.InitModule, t netio.Transport) *cobra.Command {
 	var flags *config.Flags
 	var restore restoreFlags
 	var watch, link bool
+	var faults string
 	cmd := &cobra.Command{
 		Use:     "serve",
 		Short:   "Run a node",
@@ -108,6 +110,9 @@ func newServe(init golang.InitModule, t netio.Transport) *cobra.Command {
 				link = watch
 			}
 			o := node.Options{Version: cmd.Root().Version, Transport: t}
+			if faults != "" {
+				o.Faults = node.WatchFaults(cmd.Context(), faults)
+			}
 			if init != nil {
 				o.Go = golang.New(init)
 				defer o.Go.Close()
@@ -125,6 +130,8 @@ func newServe(init golang.InitModule, t netio.Transport) *cobra.Command {
 		"restore a lost cluster from the last checkpoint in database_url")
 	cmd.Flags().IntVar(&restore.nodes, "restore-nodes", 1,
 		"with --restore, wait for this `number` of nodes, which each load only their share")
+	cmd.Flags().StringVar(&faults, "test-faults", "", "`file` with faults to inject, for tests")
+	cmd.Flag("test-faults").Hidden = true
 	return cmd
 }
 
@@ -178,7 +185,7 @@ func run(
 			return err
 		}
 	}
-	o.Logs, o.Cores = logs, raiseProcs()
+	o.Logs, o.Cores, o.CheckConfig = logs, raiseProcs(), configCheck(sources)
 	o.Fatal = func(err error) {
 		exit.DiskFailure(logs.Logger, err, func() { stderr.Flush(logging.ExitTimeout) })
 	}
@@ -186,7 +193,7 @@ func run(
 	r := &reloader{load: load, now: c, log: logs.Logger}
 	for ctx.Err() == nil {
 		o.Config = r.now
-		err := serveOnce(ctx, o, stdout, hangups, r, w, link)
+		err := serveOnce(ctx, &o, stdout, hangups, r, w, link)
 		if mistake, ok := errors.AsType[node.ModulesError](err); ok && w != nil &&
 			len(w.files) > 0 {
 			w.awaitFix(ctx, mistake)
@@ -200,11 +207,11 @@ func run(
 // serveOnce starts a node, runs it until ctx is done or the node fails, and stops it. The
 // watcher may be nil.
 func serveOnce(
-	ctx context.Context, o node.Options, stdout io.Writer, hangups <-chan os.Signal, r *reloader,
+	ctx context.Context, o *node.Options, stdout io.Writer, hangups <-chan os.Signal, r *reloader,
 	w *watcher, consoleLink bool,
 ) error {
 	datadir.RemoveStalePID(o.Config.Node.DataDir)
-	n, err := node.Start(ctx, o)
+	n, err := node.Start(ctx, *o)
 	if err != nil {
 		if errors.Is(err, ctx.Err()) { // a signal interrupted the start
 			return nil
@@ -221,7 +228,7 @@ func serveOnce(
 	}
 	fmt.Fprintln(stdout, ready)
 	if consoleLink {
-		printConsoleLink(ctx, stdout, n, &o)
+		printConsoleLink(ctx, stdout, n, o)
 	}
 
 	r.apply, r.poll = n.Reload, n.PollFiles
@@ -239,6 +246,9 @@ func serveOnce(
 	case <-n.Done():
 		err = n.Err()
 		o.Logs.Error("stopping", "reason", err)
+	}
+	if errors.Is(err, cluster.ErrSetBack) { // "admin repair-time" waits at the same address
+		o.Addrs = node.Addrs{Client: n.ClientAddr(), GRPC: n.GRPCAddr(), HTTP: n.HTTPAddr()}
 	}
 	stopReloading()
 	stopped := make(chan error, 1)

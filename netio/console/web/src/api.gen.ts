@@ -1405,6 +1405,13 @@ export interface TicketList {
   cursor?: string | undefined;
 }
 
+export interface TimeRepair {
+  ahead_seconds: number;
+  boards: string[];
+  tournaments: string[];
+  restarting?: boolean | undefined;
+}
+
 export interface TournamentRules {
   title?: string | undefined;
   start?: string | undefined;
@@ -1817,6 +1824,10 @@ export const api = {
   clusterHot: json<HotQuery, Hot>("GET", "/admin/hot", "cluster.read", true),
   /** Raise the feature level. */
   clusterFinalise: json<FeatureLevel, FeatureLevel>("POST", "/admin/finalise", "cluster.write", true),
+  /** Preview a repair of the stored time. */
+  timePlan: json<Record<string, never>, TimeRepair>("GET", "/admin/repair-time", "cluster.read", true),
+  /** Set the stored time back to the clock. */
+  timeRepair: json<Record<string, never>, TimeRepair>("POST", "/admin/repair-time", "cluster.write", true),
   /** Preview a forced recovery. */
   recoveryPlan: json<Record<string, never>, Loss>("GET", "/admin/recover", "cluster.read", true),
   /** Force a recovery after losing the quorum. */
