@@ -38,6 +38,7 @@ type ClusterOptions struct {
 	Found   []string // extra arguments for the start that bootstraps the cluster
 	Logs    string   // optional existing directory for node logs
 	Limits  bool     // keep the server's default rate limits
+	Faults  bool     // enables Node.SetFaults
 }
 
 // Cluster is a set of Throng processes. Different nodes may be killed and started concurrently.

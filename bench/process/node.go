@@ -6,7 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
+	"time"
 )
 
 // Number returns the node's position in Cluster.Nodes, from 1. The position may differ from the
@@ -45,6 +47,9 @@ func (n *Node) prepare() error {
 	}
 	if n.Place.Zone != "" {
 		args = append(args, "--zone", n.Place.Zone)
+	}
+	if n.cluster.options.Faults {
+		args = append(args, "--test-faults", n.faultsFile())
 	}
 	if n.founder {
 		args = append(append(args, "--bootstrap=true"), n.cluster.options.Found...)
@@ -100,4 +105,14 @@ func (n *Node) Rejoin(ctx context.Context) error {
 		return fmt.Errorf("restart node %d: %w", n.number, err)
 	}
 	return n.cluster.Ready(ctx)
+}
+
+func (n *Node) faultsFile() string {
+	return filepath.Join(n.cluster.options.Dir, fmt.Sprint("faults-", n.number))
+}
+
+// SetFaults sets the error of the node's clock, and a delay for each sync of its disk.
+func (n *Node) SetFaults(clockError, syncDelay time.Duration) error {
+	return os.WriteFile(n.faultsFile(),
+		fmt.Appendln(nil, clockError.Microseconds(), syncDelay.Microseconds()), 0o600)
 }

@@ -14,7 +14,7 @@ import (
 // Status is one node's view of its cluster, from /admin/cluster.
 type Status struct {
 	Status   string // "ok" if there are no problems
-	Problems []struct{ Text string }
+	Problems []struct{ Status, Check, Text string }
 	Asked    uint32 // ID of the node that answered
 	Nodes    []struct {
 		Node                      uint32
@@ -25,10 +25,22 @@ type Status struct {
 	Meta   ShardStatus
 }
 
+// Says returns the text of the first problem that a check has found, or "". An empty check matches
+// any problem that is more than a warning.
+func (s *Status) Says(check string) string {
+	for _, p := range s.Problems {
+		if p.Check == check || check == "" && p.Status != "warning" {
+			return p.Text
+		}
+	}
+	return ""
+}
+
 // ShardStatus describes one shard, or the meta group.
 type ShardStatus struct {
 	Shard, Slots int
 	Leader       uint32 // 0 if there is no leader
+	Term         uint64
 	Replicas     []struct{ Voter, Answers bool }
 }
 

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -16,6 +17,27 @@ type Fault struct {
 	NextWrite  float64        `json:"next_write"` // seconds until the next write, or -1
 	AllWrites  float64        `json:"all_writes"` // seconds until all writes resumed, or -1
 	Errors     map[string]int `json:"errors"`     // client errors by code
+
+	// Service is the seconds until all nodes but one served, for a fault that lasts until then.
+	Service float64 `json:"service,omitempty"`
+	// Status is what the cluster's status said, and Named the seconds until then.
+	Status string  `json:"status,omitempty"`
+	Named  float64 `json:"named,omitempty"`
+}
+
+// statusRows lists the faults that the status has named.
+func statusRows(fs []Fault) [][]string {
+	rows := [][]string{{"at", "what", "sort", "service", "named", "the status said"}}
+	for _, f := range fs {
+		if f.Status != "" {
+			rows = append(rows, []string{Number(f.At) + " s", f.Target, f.Sort,
+				Number(cmp.Or(f.Service, f.AllWrites)) + " s", Number(f.Named) + " s", f.Status})
+		}
+	}
+	if len(rows) == 1 {
+		return nil
+	}
+	return rows
 }
 
 func faultRows(fs []Fault) [][]string {

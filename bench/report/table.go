@@ -20,6 +20,7 @@ func (r *Report) WriteTable(w io.Writer) error {
 		section(&b, p.Name, append(configRows(p.Config), metricRows(p.Metrics)...))
 	}
 	section(&b, "faults", faultRows(r.Faults))
+	section(&b, "status", statusRows(r.Faults))
 	section(&b, "targets", targetRows(r.Targets))
 	section(&b, "notes", slices.Collect(slices.Chunk(r.Notes, 1)))
 	section(&b, "checks", checkRows(r.Checks))

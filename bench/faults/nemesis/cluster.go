@@ -90,7 +90,7 @@ func open(ctx context.Context, r *runner.Runner, o *Options) (w *world, err erro
 		args = append(args, more...)
 	}
 	w.Cluster, err = process.NewCluster(ctx, process.ClusterOptions{
-		Program: server, Dir: w.dir, Places: places, Logs: o.Keep, Args: args,
+		Program: server, Dir: w.dir, Places: places, Logs: o.Keep, Args: args, Faults: true,
 	})
 	if err != nil {
 		return w, err

@@ -22,6 +22,7 @@
 //	markers      each outbox message takes effect, and is in the next incremental checkpoint
 //	lobby        a shared stream lists exactly the sessions of the chat clients
 //	errors       clients see only transient errors
+//	status       it names each partial failure, and is OK afterwards (partial.go, calm.go)
 //	admin        commands run to completion, and all replicas end up equal
 //
 // A write with an unknown outcome may take effect at any later time; a failed write must not. A
@@ -34,7 +35,8 @@
 //
 // # Limits
 //
-// Clocks are not skewed. Without root, proxies replace the network and there are no disk faults.
+// The servers simulate wrong clocks and slow disks themselves. Without root, proxies replace the
+// network and there are no other disk faults.
 // Network faults do not affect the database, which uses a Unix socket. Bytes are never corrupted:
 // peer frames have no checksum of their own, and rely on TCP and TLS.
 package nemesis

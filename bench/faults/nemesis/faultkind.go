@@ -24,9 +24,13 @@ type faultKind struct {
 	order bool
 	// database marks a fault of the database rather than of a node.
 	database bool
-	begin    func(ctx context.Context, w *world, n *process.Node) error
-	end      func(ctx context.Context, w *world, n *process.Node) error
+	// check, if set, must fail in the cluster's status. The fault lasts until it does, and until
+	// the other nodes serve.
+	check      string
+	begin, end faultFunc
 }
+
+type faultFunc func(ctx context.Context, w *world, n *process.Node) error
 
 const (
 	slowDelay, slowJitter = 40 * time.Millisecond, 80 * time.Millisecond
@@ -76,13 +80,13 @@ func (w *world) faultKinds() []faultKind {
 			faultKind{name: "on a full disk", least: brief, most: 3 * brief,
 				begin: fill, end: free})
 	}
-	return append(append(all, w.databaseKinds()...), w.adminKinds()...)
+	return slices.Concat(all, w.databaseKinds(), w.adminKinds(), w.partialKinds())
 }
 
 func linkFault(
 	name string, least, most time.Duration, set func(node int, f lan.Fault), f lan.Fault,
 ) faultKind {
-	turn := func(f lan.Fault) func(context.Context, *world, *process.Node) error {
+	turn := func(f lan.Fault) faultFunc {
 		return func(_ context.Context, _ *world, n *process.Node) error {
 			set(n.Number(), f)
 			return nil

@@ -23,6 +23,16 @@ func (b *bench) inject(ctx context.Context, r *round) error {
 	if faults[0].kind.wipes() && b.counters.nodes[faults[0].node-1][snapshotsMetric] > 0 {
 		b.snapshotsMin++
 	}
+	check := faults[0].kind.check
+	if check != "" {
+		b.awaitOK(ctx)
+		defer b.awaitOK(ctx)
+	}
+	// Ask the node before the victim, because some faults also hit the one after it.
+	witness := b.Cluster.Nodes[(faults[0].node+b.options.Nodes-2)%b.options.Nodes]
+	clean := witness.Healthy(ctx) == nil // or the status still shows an earlier fault
+	began, status := time.Now(), b.watchStatus(ctx, witness, check)
+	defer status.stop()
 	var windows []*window
 	var first time.Time // when the first fault took effect
 	for i := range faults {
@@ -36,6 +46,9 @@ func (b *bench) inject(ctx context.Context, r *round) error {
 		}
 	}
 	process.Pause(ctx, faults[0].lasts-time.Since(first))
+	if check != "" {
+		faults[0].service = b.awaitContained(ctx, faults[0].kind.name, began, status, writeBoard)
+	}
 	if err := b.endInOrder(ctx, r, faults); err != nil {
 		return err
 	}
@@ -45,6 +58,9 @@ func (b *bench) inject(ctx context.Context, r *round) error {
 		return context.Cause(ctx)
 	}
 	b.counters.scrape(ctx, b.Cluster)
+	if status.stop(); check != "" || clean && len(faults) == 1 {
+		faults[0].named, faults[0].status = status.after, status.text
+	}
 	for i, x := range windows {
 		b.watch.close(x)
 		if !faults[i].refused {
@@ -145,6 +161,7 @@ func (b *bench) note(h *plannedFault, x *window) {
 	f := report.Fault{
 		At: h.at.Seconds(), Sort: h.kind.name, Target: h.target(),
 		Operations: x.ops, NextWrite: -1, AllWrites: -1, Errors: x.errors,
+		Service: h.service.Seconds(), Named: h.named.Seconds(), Status: h.status,
 	}
 	slowest := time.Duration(0)
 	for _, took := range x.first {

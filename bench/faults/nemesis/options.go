@@ -14,6 +14,7 @@ type Options struct {
 	Break   string  // optional bug to plant in the servers; see Bugs
 	Keep    string  // optional directory for node logs and failure evidence
 
+	Calm bool // inject no faults, and fail on any alarm or election
 	// Slack extends the time that a board or room may go without a write, for a busy machine.
 	Slack time.Duration `json:"-"`
 

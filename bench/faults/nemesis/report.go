@@ -68,7 +68,14 @@ func (b *bench) conclude() {
 		r.Check("the planted bug was found", shown > 0, "%s caused %d violations", b.options.Break,
 			shown)
 	}
-	b.floors(r, elections, installed)
+	r.Check("the status named each lasting fault, and was OK without one", len(b.misreported) == 0,
+		"%s", examples(b.misreported))
+	if c := b.calm; b.options.Calm {
+		r.Check("no leader moved", c.polls > 0 && c.terms == c.first, "%d elections in %d polls",
+			c.terms-c.first, c.polls)
+	} else {
+		b.floors(r, elections, installed)
+	}
 }
 
 // rate returns the acknowledged writes per second, given the time that clients were running.

@@ -53,6 +53,8 @@ type bench struct {
 	found            verdict
 	ghosts           []string // stale or missing presences
 	stalled          []string
+	misreported      []string // faults that the status missed, and false alarms
+	calm             calmRun
 	ended            []string
 	undone           []string // admin commands that failed or did not finish
 	refused          int      // admin commands rejected during another fault
@@ -75,13 +77,18 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) (err error) {
 		return err
 	}
 	b.deck = newDeck(showing(o.Break, b.world.faultKinds()), b.random)
-	if err = runner.Steps(ctx, b.runRounds, b.finish); err == nil {
+	if err = runner.Steps(ctx, b.runRounds, b.finish, b.failOver); err == nil {
 		b.conclude()
 	}
 	return err
 }
 
 func (b *bench) runRounds(ctx context.Context) error {
+	if b.options.Calm {
+		if err := b.settle(ctx); err != nil {
+			return err
+		}
+	}
 	b.begin = time.Now()
 	if b.options.Break == forgetsEvicted {
 		return b.noteFinding(ctx, b.evictionRound(ctx))
@@ -90,8 +97,11 @@ func (b *bench) runRounds(ctx context.Context) error {
 		if err := b.noteFinding(ctx, b.round(ctx, n)); err != nil {
 			return err
 		}
+		if b.options.Calm {
+			b.watchCalm(ctx, calmRest)
+		}
 	}
-	if b.options.Minutes < evictionMinutes || b.bad() {
+	if b.options.Minutes < evictionMinutes || b.options.Calm || b.bad() {
 		return nil
 	}
 	return b.noteFinding(ctx, b.evictionRound(ctx))
@@ -107,7 +117,7 @@ func (b *bench) needsRound(elapsed time.Duration) bool {
 
 func (b *bench) enoughFaults() bool {
 	faults, sorts := b.options.faultsMin()
-	return len(b.faults) >= faults && len(b.sorts()) >= sorts
+	return b.options.Calm || len(b.faults) >= faults && len(b.sorts()) >= sorts
 }
 
 // noteFinding records an unexpected reply, a node failure or a failed admin command for the report.
@@ -159,7 +169,9 @@ func (b *bench) round(ctx context.Context, number int) error {
 	if number == 1 {
 		b.before = b.rate(time.Since(began))
 	}
-	if err := b.inject(ctx, r); err != nil {
+	if b.options.Calm {
+		b.watchCalm(ctx, calmLoad)
+	} else if err := b.inject(ctx, r); err != nil {
 		return err
 	}
 	process.Pause(ctx, calm)

@@ -22,6 +22,9 @@ type plannedFault struct {
 	at    time.Duration // time of the fault, since the start of the run
 	// refused is set if the fault was an admin command and the cluster rejected it.
 	refused bool
+
+	service, named time.Duration // see report.Fault
+	status         string
 }
 
 func newDeck(all []faultKind, random *rand.Rand) deck {

@@ -65,7 +65,7 @@ func dropTables(url string) error {
 	}
 	// throng_owner_copies exists only in CockroachDB.
 	for _, name := range append(tables, "throng_commits", "throng_owner", "throng_owner_copies",
-		"throng_seen", "throng_tables") {
+		"throng_seen", "throng_marks", "throng_tables") {
 		_, err := conn.Exec(ctx, "DROP TABLE IF EXISTS "+pgx.Identifier{name}.Sanitize())
 		if err != nil {
 			return err

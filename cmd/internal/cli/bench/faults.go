@@ -128,6 +128,10 @@ re-added, and restarted in turn. They suffer one-way and full partitions, slow a
 lossy links, full disks and power cuts. The database is killed or restarted.
 Meanwhile throng admin adds and removes shards, and drains and replaces nodes.
 
+One broken link, a wrong clock and a slow disk each last until the other nodes
+serve and the status names the fault. Finally, the database fails over to a
+standby that is behind. A second table shows what the status said, and when.
+
 After each fault, the benchmark checks what the clients recorded:
 
   - Leaderboards are linearizable.
@@ -167,6 +171,8 @@ func newNemesis() *cobra.Command {
 	c.intFlag(&o.Clients, "clients", 1, nemesis.ClientsMax,
 		"`number` of clients for each of scores, chat and storage")
 	c.seedFlag(&o.Seed)
+	c.Flags().BoolVar(&o.Calm, "calm", false,
+		"inject no faults, and fail if the status reports a problem or a leader moves")
 	c.Flags().StringVar(&o.Break, "break", "",
 		"`bug` to plant: broadcast-twice stores a retried notification to everyone again, "+
 			"stale-status leaves followers with old statuses after a fault, "+

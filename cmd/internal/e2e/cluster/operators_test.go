@@ -25,7 +25,7 @@ func startCluster(t *testing.T, more int, prepare func(*process.Cluster), args .
 	places, err := process.Loopback(3 + more)
 	program.Must(t, err)
 	c, err := process.NewCluster(t.Context(), process.ClusterOptions{Program: program.Path(t), Dir: t.TempDir(),
-		Places: places, Args: append([]string{"--shards", "2"}, args...)})
+		Places: places, Faults: true, Args: append([]string{"--shards", "2"}, args...)})
 	program.Must(t, err)
 	t.Cleanup(c.Kill)
 	if prepare != nil {
