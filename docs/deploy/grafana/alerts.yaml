@@ -27,6 +27,86 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} cannot reach node {{ $labels.node }}; check both logs"
+      - alert: ThrongLinkBroken
+        expr: throng_node_problem{job="throng", check="links"} == 1
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has no link to a running node; fix the network or firewall between their peer ports"
+      - alert: ThrongClockWrong
+        expr: throng_node_problem{job="throng", check="clock"} == 1
+        for: 15s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has a wrong clock and takes no players; correct the clock"
+      - alert: ThrongCutOff
+        expr: throng_node_problem{job="throng", check="cut_off"} == 1
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} is cut off and takes no players; restore its links and its clock"
+      - alert: ThrongDiskSlowerThanPeers
+        expr: throng_node_problem{job="throng", check="slow_disk"} == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} leads no shards because its disk is slow; check the disk"
+      - alert: ThrongNotServing
+        expr: throng_node_problem{job="throng", check="serving"} == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is still starting or stopping; its /readyz shows why"
+      - alert: ThrongWouldNotRestart
+        expr: throng_node_problem{job="throng", check="next_start"} == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has an invalid configuration, key or certificate; fix it before any restart, as throng admin status describes"
+      - alert: ThrongStoredTimeAhead
+        expr: throng_node_problem{job="throng", check="stored_time"} == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has stored time in the future; check the clock, then run throng admin repair-time"
+      - alert: ThrongDatabaseWentBack
+        expr: min(throng_database_lost_from_timestamp_seconds{job="throng"} > 0)
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            the database has lost its commits from {{ $value | humanizeTimestamp }} to
+            {{ with query "max(throng_database_lost_until_timestamp_seconds)" }}{{ . | first | value | humanizeTimestamp }}{{ end }};
+            follow docs/operate/database-rollback.md
+      - alert: ThrongDatabaseNotWatched
+        expr: max(throng_node_problem{job="throng", check="database_marks"}) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "a loss of commits would go unnoticed; let the nodes' role write to throng_marks"
+      - alert: ThrongNoMetaLeader
+        expr: max(throng_cluster_problem{job="throng", check="meta"}) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "a node finds no leader of the meta group; start or reconnect a majority of the nodes"
+      - alert: ThrongReplicasMissing
+        expr: max(throng_cluster_problem{job="throng", check="replicas"}) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "a shard has no replica to spare; stop no node, and start or replace the missing one"
+      - alert: ThrongReplicaBehind
+        expr: max(throng_cluster_problem{job="throng", check="lag"}) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "a replica is far behind its leader; find it with throng admin shards, and check its node's disk and CPU"
+      - alert: ThrongKeysDiffer
+        expr: max(throng_cluster_problem{job="throng", check="keys"}) == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "some nodes reject a key that others use; throng admin status names the file to copy"
       - alert: ThrongDiskFull
         expr: throng_disk_full{job="throng"} == 1 or throng_disk_low{job="throng"} == 1
         labels: {severity: critical}
@@ -88,7 +168,9 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is dropping pushes because clients cannot keep up"
       - alert: ThrongTurnsAway
-        expr: rate(throng_connections_refused_total{job="throng"}[5m]) > 0
+        expr: >-
+          rate(throng_connections_refused_total{job="throng"}[5m]) > 0
+          unless on (instance) max_over_time(throng_node_problem{job="throng", check="cut_off"}[6m]) == 1
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -177,7 +259,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "shard {{ $labels.shard }} on {{ $labels.instance }} is nearly saturated; see /admin/hot"
+          summary: "shard {{ $labels.shard }} on {{ $labels.instance }} is nearly saturated; run throng admin hot"
       - alert: ThrongMatchmakerBusy
         expr: rate(throng_matchmaker_busy_seconds_total{job="throng"}[5m]) > 0.8
         for: 5m
