@@ -82,7 +82,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "a loss of commits would go unnoticed; let the nodes' role write to throng_marks"
+          summary: "a loss of commits would go unnoticed; run throng migrate up, and grant the nodes' role all tables"
       - alert: ThrongNoMetaLeader
         expr: max(throng_cluster_problem{job="throng", check="meta"}) == 1
         for: 1m

@@ -52,9 +52,8 @@ func TestGuaranteesMatchConstants(t *testing.T) {
 		{"durable/spool.DiskLowBytesMax", mib, "limited to # MiB"},
 		{"shard/memory.measureEvery", second, "Within # s of exceeding"},
 		{"shard/host.diskStallMax", second, "heartbeats after # s"},
-		{"shard/host.clockBehindMax", ms, "more than # ms behind"},
 		{"shard/host.defaultGrace", second, "`session_grace` (# s"},
-		{"shard/peer/mesh.clockOffMax", ms, "off by over # ms"},
+		{"grid/core/clock.OffsetMax", ms, "off by over # ms"},
 		{"shard/router.defaultTimeout", second, "`UNAVAILABLE` after # seconds"},
 	} {
 		path, name, _ := strings.Cut(c.name, ".")
