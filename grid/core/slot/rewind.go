@@ -15,9 +15,9 @@ const RewindLevel = 5
 
 const (
 	// kindRewind sets the slot's logical time back to the time of its log entry.
-	kindRewind grid.Kind = 0x00E0
+	kindRewind grid.Kind = 0x0081
 	// kindAhead compares the slot's logical time with the time in an aheadQuery.
-	kindAhead grid.Kind = 0x00E1
+	kindAhead grid.Kind = 0x0090
 	// rewindMin is the lead in µs that kindRewind ignores, which makes it idempotent.
 	rewindMin = 5_000_000
 )

@@ -189,14 +189,12 @@ func TestRotateAllSecrets(t *testing.T) {
 	oldToken := load.round(a, b, old, "", true)
 	stop := load.start(a, b)
 	defer stop()
-	for step, s := range [][2]secretSet{{old, next}, {next, old}, {next, nil}} {
+	for _, s := range [][2]secretSet{{old, next}, {next, old}, {next, nil}} {
 		a.reload(t, `"key":"token_keys_file"`, func() { a.write(t, s[0], s[1]) })
 		c.stop()
 		c.write(t, s[0], s[1])
 		c.start(t)
-		// The numbers are how many secrets differ between nodes in each step. The second step has one fewer, because it
-		// only reorders the CA certificates and their order is ignored.
-		status := a.awaitStatus(t, "on nodes 1, 3;", []int{8, 7, 8}[step])
+		status := a.awaitStatus(t, "on nodes 1, 3;", 8)
 		for name := range old {
 			for _, value := range []string{old[name], next[name]} {
 				if name != "api" && strings.Contains(status+a.log(), value[30:46]) { // the API key is public
