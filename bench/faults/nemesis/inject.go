@@ -27,6 +27,7 @@ func (b *bench) inject(ctx context.Context, r *round) error {
 	if check != "" {
 		b.awaitOK(ctx)
 		defer b.awaitOK(ctx)
+		faults[0] = b.targetLeader(ctx, faults[0])
 	}
 	// Ask the node before the victim, because some faults also hit the one after it.
 	witness := b.Cluster.Nodes[(faults[0].node+b.options.Nodes-2)%b.options.Nodes]

@@ -41,10 +41,25 @@ func WatchFaults(ctx context.Context, file string) *Faults {
 
 func (f *Faults) inject(n *Node) {
 	n.clock = clock.Skewed(n.logClockJump, &f.clockError)
-	n.files = disk.Owned(errorfs.Wrap(vfs.Default, errorfs.InjectorFunc(func(op errorfs.Op) error {
+	delay := errorfs.InjectorFunc(func(op errorfs.Op) error {
 		if op.Kind == errorfs.OpFileSync || op.Kind == errorfs.OpFileSyncData {
 			time.Sleep(time.Duration(f.syncDelay.Load()) * time.Microsecond)
 		}
 		return nil
-	})), n.config.Node.DataDir)
+	})
+	n.files = disk.Owned(slowFS{errorfs.Wrap(vfs.Default, delay), delay}, n.config.Node.DataDir)
+}
+
+// slowFS also wraps Pebble's recycled log files, which errorfs leaves alone.
+type slowFS struct {
+	*errorfs.FS
+	delay errorfs.Injector
+}
+
+func (s slowFS) ReuseForWrite(from, to string, c vfs.DiskWriteCategory) (vfs.File, error) {
+	file, err := s.FS.ReuseForWrite(from, to, c)
+	if err != nil {
+		return nil, err
+	}
+	return errorfs.WrapFile(file, s.delay), nil
 }
