@@ -78,7 +78,7 @@ synctested = $(shell go list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImport
 
 # These take minutes with the race detector, and other tests run the same concurrent code.
 unraced := ^Test(Cluster|LeadersDieAtEachStep|FeaturesOnADatabase|SameResultsAsAScan
-unraced := $(unraced)|ABackupHoldsUpNobody|CheckpointsUnderFaults|CrowdOfClients)$$
+unraced := $(unraced)|ABackupHoldsUpNobody|CheckpointsUnderFaults|CrowdOfClients|BrokenLinks)$$
 
 # Go 1.26's race detector crashes when two timers of a synctest bubble fire at once, so those tests
 # run on one CPU.
