@@ -47,11 +47,12 @@ type Client struct {
 		resume  wire.ResumeToken
 		trace   uint64 // the connection's trace id, or 0
 		// time of the server's last rollback, from the latest handshake
-		setBackAt int64
-		streams   map[string]*Stream // joined and joining streams, by key
-		rejoining int                // streams to rejoin before writes may be sent
-		stats     Stats
-		matching  matching
+		setBackAt  int64
+		streams    map[string]*Stream       // joined and joining streams, by key
+		untracking map[string]chan struct{} // closed when untrackLater has its reply
+		rejoining  int                      // streams to rejoin before writes may be sent
+		stats      Stats
+		matching   matching
 
 		callbacks []func() // queued application callbacks, in order
 		calling   bool     // a goroutine is running the queued callbacks
@@ -106,7 +107,7 @@ func newClient(nodes addresses, o Options) *Client {
 	}
 	c.pool.New = func() any { return &call{done: make(chan struct{}, 1)} }
 	c.mu.writes, c.mu.reads = newWindow(), newWindow()
-	c.mu.streams = make(map[string]*Stream)
+	c.mu.streams, c.mu.untracking = make(map[string]*Stream), make(map[string]chan struct{})
 	c.mu.login.given = o.Credential
 	return c
 }

@@ -3,6 +3,7 @@ package client
 import (
 	"bytes"
 	"context"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -147,5 +148,34 @@ func awaits(t *testing.T, c chan struct{}) {
 	case <-c:
 	case <-within(t).Done():
 		t.Fatal("it did not come")
+	}
+}
+
+// A failed join is followed by a leave. If the server delays that leave, as during a migration, it must not undo the
+// next join.
+func TestJoinWaitsForTheLeaveOfAFailedJoin(t *testing.T) {
+	var joins atomic.Int32
+	var left atomic.Bool
+	s := &script{serve: func(c *scripted, f wire.Frame) {
+		switch {
+		case f.Kind == session.KindUntrack:
+			time.AfterFunc(200*time.Millisecond, func() {
+				left.Store(true)
+				c.reply(f, []byte{0x90})
+			})
+		case f.Kind != session.KindTrack:
+		case joins.Add(1) == 1:
+			c.fail(f, fault.Error{Code: fault.PermissionDenied})
+		default:
+			c.entered(f)
+		}
+	}}
+	c := connectWith(t, startScript(t, s),
+		Options{Credential: Custom("player-x"), HelloIn: patience, PingEvery: time.Hour})
+	if _, err := c.Track(within(t), "guild", ""); fault.CodeOf(err) != fault.PermissionDenied {
+		t.Fatalf("the first join: %v", err)
+	}
+	if _, err := c.Track(within(t), "guild", ""); err != nil || !left.Load() {
+		t.Errorf("the second join has overtaken the leave, or: %v", err)
 	}
 }

@@ -77,6 +77,10 @@ func (c *Client) track(ctx context.Context, s *Stream) (*Stream, error) {
 	if err := c.addStream(s); err != nil {
 		return nil, err
 	}
+	if err := s.awaitLeave(ctx); err != nil {
+		c.removeStream(s, err)
+		return nil, err
+	}
 	for {
 		if err := s.ask(ctx); err != nil {
 			c.abandonStream(s, err)
@@ -293,9 +297,31 @@ func (c *Client) untrack(key string) *call {
 
 // untrackLater leaves a stream asynchronously. The caller holds mu.
 func (c *Client) untrackLater(key string) {
-	k := c.untrack(key)
-	k.hook = func(error) {}
+	k, done := c.untrack(key), make(chan struct{})
+	c.mu.untracking[key] = done
+	k.hook = func(error) {
+		if close(done); c.mu.untracking[key] == done {
+			delete(c.mu.untracking, key)
+		}
+	}
 	c.enqueue(k)
+}
+
+// awaitLeave waits for any call of untrackLater for the stream. The server may delay that request,
+// which would then undo a later join.
+func (s *Stream) awaitLeave(ctx context.Context) error {
+	s.client.mu.Lock()
+	done := s.client.mu.untracking[s.key]
+	s.client.mu.Unlock()
+	if done == nil {
+		return nil
+	}
+	select {
+	case <-done:
+		return nil
+	case <-ctx.Done():
+		return fault.New(contextCode(ctx.Err()), "an earlier join of the stream is being undone")
+	}
 }
 
 // Presences returns up to limit presences with session ids greater than after, sorted by session
