@@ -28,6 +28,7 @@ var catches = []catch{
 	{"commitunsynced", sim, "TestPowerFailsBetweenSendAndSync", `has committed a minority's score`},
 	{"leaseforever", sim, "TestAnswersThatComeLate", `by a lease that is over`},
 	{"leaseanswer", sim, "TestAnswersThatComeLate", `by a lease that is over`},
+	{"leaseslept", sim, "TestALeaderThatSlept", `by a lease that is over`},
 	{"nobarrier", sim, "TestANewLeaderHasAll", `answers without the score`},
 	{"failunknown", sim, "TestSim", `is Illegal`},
 	{"nofsync", sim, "TestSim", `is corrupt: .* acknowledged`},

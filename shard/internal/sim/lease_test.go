@@ -25,7 +25,7 @@ func TestALeaderThatSlept(t *testing.T) {
 		const d = 8 * time.Second
 		_, life := old.running()
 		w.hang(old, life, 2*d)
-		w.background.Go(func() { w.newClient(2, newNumbers(2)).submit(old) }) // blocks Raft on the hung disk
+		blockRaft(old)
 		time.Sleep(10 * time.Millisecond)
 		w.pause(old, d, true)
 		w.isolate(old, bothWays, 2*d) // keep the old leader from learning of the new one
@@ -34,6 +34,13 @@ func TestALeaderThatSlept(t *testing.T) {
 		old.process().still.wait()
 		w.failIf(w.showsNobody(c, old), "a leader that slept answers a read by a lease that is over")
 	})
+}
+
+// blockRaft makes a leader wait for its hung disk, so that it cannot step down. A command would not do, because it is
+// synced in the background.
+func blockRaft(n *node) {
+	at, _ := n.running()
+	at.Shards.Group(0).Raft().Barrier(0)
 }
 
 // withLeader runs the callback on the leader of a new cluster with empty boards.
@@ -70,7 +77,7 @@ func (w *world) readsOld(old *node) bool {
 	time.Sleep(300 * time.Millisecond) // let some delayed replies get in flight
 	_, life := old.running()
 	w.hang(old, life, d)
-	w.background.Go(func() { w.newClient(2, newNumbers(2)).submit(old) }) // blocks Raft on the hung disk
+	blockRaft(old)
 	time.Sleep(10 * time.Millisecond)
 	w.isolate(old, fromIt, d)
 	c, taken := w.newClient(3, newNumbers(3)), false
