@@ -104,6 +104,10 @@ func (w *moving) run(t *rapid.T, m *Machine, c slot.Command, effects *grid.Effec
 // play executes a command on both the migrating slot and the reference slot, and compares the outcomes.
 func (w *moving) play(t *rapid.T, c slot.Command) {
 	w.now += rapid.Int64Range(0, 2_000_000).Draw(t, "later")
+	if s := w.shards[w.at].slots.get(movingSlot); w.late && s != nil {
+		// A delayed cleanup leaves the two slots with different timestamps, which session ids contain.
+		w.now = max(w.now, s.Stamp()+1, w.still.slots.get(movingSlot).Stamp()+1)
+	}
 	got := w.run(t, w.shards[w.at], c, nil)
 	if got[0] == StatusMoving {
 		if w.epoch == 0 {
