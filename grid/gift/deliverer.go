@@ -25,6 +25,7 @@ const (
 	timeout    = 5 * time.Second // for one player's gifts
 	workers    = 32
 	waitingMax = 1 << 15
+	stoppedMax = 10 * ActiveMax
 )
 
 // Deliverer delivers gifts to the players who are active on a node. It implements grid.Gifts, and
@@ -36,7 +37,10 @@ type Deliverer struct {
 	services *grid.Services
 	log      *slog.Logger
 
-	refreshing       sync.Mutex
+	refreshing sync.Mutex
+	// stopped lists the last gifts that left the roster early. It is guarded by refreshing.
+	stopped []identity
+
 	roster           atomic.Pointer[roster]
 	offered, retries chan grid.ID
 	revisit          atomic.Bool // a connected player may be missing a gift
@@ -185,11 +189,46 @@ func (d *Deliverer) Refresh(ctx context.Context) {
 	if s.Records.View(ctx, func(v record.Reader) (err error) {
 		r, err = loadRoster(v, old, s.Clock.Micros())
 		return err
-	}) == nil {
+	}) == nil && d.keepStopped(ctx, old, r) {
 		if d.roster.Store(r); r.gifts != old.gifts && len(r.entries) > 0 {
 			d.revisit.Store(true)
 		}
 	}
+}
+
+// identity tells a gift from a later one, which can have its name and number after the database has
+// gone back in time.
+type identity struct {
+	name string
+	sent int64
+}
+
+// keepStopped stops the gifts of a new roster again whose stop the database has lost. It reports
+// whether there were none, so that the roster can be used.
+func (d *Deliverer) keepStopped(ctx context.Context, old, r *roster) (usable bool) {
+	if r == old {
+		return true
+	}
+	active, now := make(map[identity]bool), d.services.Clock.Micros()
+	for _, e := range r.entries {
+		active[identity{e.Name, e.Sent}] = true
+	}
+	usable = true
+	for _, id := range d.stopped {
+		if active[id] {
+			_, err := service{d.services}.stop(ctx, nil, &StopRequest{id.name})
+			d.log.Warn("stopping a gift again, because the database has lost its stop",
+				"gift", id.name, "error", err)
+			usable = false
+		}
+	}
+	for _, e := range old.entries {
+		id := identity{e.Name, e.Sent}
+		if usable && r.changes > old.changes && !active[id] && e.Ends > now {
+			d.stopped = append(d.stopped[max(0, len(d.stopped)+1-stoppedMax):], id)
+		}
+	}
+	return usable
 }
 
 // visit passes on the players who are connected to this node and may be missing a gift.

@@ -12,7 +12,9 @@ import (
 	"github.com/thronggrid/throng/grid/core/slot/slottest"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/gift"
+	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/notification"
+	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/wallet"
 )
 
@@ -98,6 +100,31 @@ func TestEachPlayerOnce(t *testing.T) {
 	w.receives(bob, "1 all", unaware)
 	w.wait(10 * 24 * time.Hour)
 	w.receives(late, "0", unaware)
+}
+
+func TestStopSurvivesADatabaseRollback(t *testing.T) {
+	w, ctx := newWorld(t), t.Context()
+	ann := slottest.SignUp(t, w.calls, "ann")
+	slottest.Must(t, w.send("mistake", 100))
+	slottest.Must(t, w.send("good", 1))
+	d, before := w.node(), map[*record.Table]record.Page{}
+	for _, table := range gift.Feature.Tables {
+		before[table], _ = tables.Scan(ctx, w.services.Records, table, record.Range{Limit: 10})
+	}
+	_, err := call.Do(ctx, w.calls, grid.Caller{Server: true}, gift.Stop, &gift.StopRequest{Name: "mistake"})
+	slottest.Must(t, err)
+	d.Refresh(ctx)
+	for table, page := range before {
+		for _, row := range page.Rows {
+			slottest.Must(t, w.services.Records.Update(ctx, func(tx record.Tx) error { return tx.Put(table, row) }))
+		}
+	}
+	d.Forget()
+	d.Refresh(ctx)
+	w.receives(ann, "1 good", d)
+	d.Refresh(ctx)
+	active, _ := d.Active()
+	slottest.Equal(t, active, 1)
 }
 
 func TestFullWalletForfeitsOnlyThatGift(t *testing.T) {

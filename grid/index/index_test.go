@@ -268,6 +268,23 @@ func TestANodeThatIsLeftBehind(t *testing.T) {
 	w.want(x, "", "a")
 }
 
+// A database that goes back in time loses an object without a trace in the journal.
+func TestRebuild(t *testing.T) {
+	w := newWorld(t)
+	d := heroes(10)
+	d.Only = true
+	x := w.node(d)
+	w.write(hero("a", `{"level": 1}`), hero("b", `{"level": 1}`))
+	w.want(x, "", "b a")
+	w.must(w.store.Update(t.Context(), func(tx record.Tx) error {
+		page, _ := tx.Scan(storage.Feature.Tables[0], record.Range{Limit: 1})
+		return tx.Delete(storage.Feature.Tables[0], page.Rows[0].Key...)
+	}))
+	w.want(x, "", "b a")
+	x.Rebuild()
+	w.want(x, "", "b")
+}
+
 // TestWritersAtTheSameTime writes objects concurrently while an index is first being built. Each writer's queries must
 // find its own writes.
 func TestWritersAtTheSameTime(t *testing.T) {

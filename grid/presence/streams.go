@@ -51,6 +51,16 @@ func (s *Streams) Present(key []byte, session grid.SessionID) bool {
 		s.lookUp(key, hiddenPart, session).session != 0
 }
 
+// EachOfKind visits the presences on all streams of one kind. It is read-only.
+func (s *Streams) EachOfKind(kind grid.StreamKind, each func(key string, user grid.ID)) {
+	var room [keyRoom]byte
+	for row := s.members.Seek(string([]byte{byte(kind)})); row != "" && row[0] == byte(kind); {
+		key, m := streamOf(row), memberOf(row)
+		each(key, m.user)
+		row = s.members.Seek(memberKey(room[:0], []byte(key), m.part(), m.session+1))
+	}
+}
+
 // countsKey starts with the length, because no key of a packed.Table may be a prefix of another.
 func countsKey(b, key []byte) string {
 	return pack.View(append(binary.AppendUvarint(b, uint64(len(key))), key...))

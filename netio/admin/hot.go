@@ -17,8 +17,8 @@ const (
 	hotSecondsDefault = 5
 )
 
-// hotKinds lists the valid values of HotQuery.Kind.
-var hotKinds = [...]string{"slots", "boards", "channels"}
+// HotKinds lists the valid values of HotQuery.Kind.
+var HotKinds = [...]string{"slots", "boards", "channels"}
 
 // HotQuery asks a node to find its busiest slots, leaderboards or chat channels.
 type HotQuery struct {
@@ -56,9 +56,9 @@ func (s *Server) hot(r *http.Request) (any, error) {
 // readHot parses a query string such as ?kind=boards&seconds=5.
 func readHot(in url.Values) (q HotQuery, err error) {
 	q.Kind = in.Get("kind")
-	if !slices.Contains(hotKinds[:], q.Kind) {
+	if !slices.Contains(HotKinds[:], q.Kind) {
 		return q, fault.New(fault.InvalidArgument, "?kind= must be one of %s",
-			strings.Join(hotKinds[:], ", "))
+			strings.Join(HotKinds[:], ", "))
 	}
 	seconds := hotSecondsDefault
 	if text := in.Get("seconds"); text != "" {

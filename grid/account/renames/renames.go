@@ -116,7 +116,7 @@ func (q *queue) add(t *grid.Turn, r Rename) error {
 func (q *queue) push(r Rename) { q.all, q.bytes = append(q.all, r), q.bytes+r.bytes() }
 
 func (q *queue) remove(t *grid.Turn, last Rename) error {
-	if t != nil && grid.Rewound(last.Stamp, t.Stamp) {
+	if grid.Rewound(last.Stamp, t.Stamp) {
 		return nil // last was read before a Rewind, and its stamp would cover the whole queue
 	}
 	for len(q.all) > 0 && q.all[0].Stamp <= last.Stamp {

@@ -60,5 +60,6 @@ func TestFullQueue(t *testing.T) {
 func FuzzDecode(f *testing.F) {
 	seed := new(queue)
 	seed.push(Rename{grid.ID{1}, "ann", 2})
-	gridtest.FuzzDecode(f, decode, func(_ *testing.T, q *queue) { _ = q.remove(nil, Rename{Stamp: 5}) }, seed)
+	gridtest.FuzzDecode(f, decode,
+		func(_ *testing.T, q *queue) { _ = q.remove(&grid.Turn{Stamp: 5}, Rename{Stamp: 5}) }, seed)
 }

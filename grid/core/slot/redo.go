@@ -1,6 +1,7 @@
 package slot
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -9,6 +10,8 @@ import (
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/group"
+	"github.com/thronggrid/throng/grid/presence"
 )
 
 // redoRows is the number of messages that Redo.Write stores in one transaction.
@@ -16,14 +19,22 @@ const redoRows = 512
 
 // Redo holds a slot's writes that can be repeated after the database has gone back in time.
 type Redo struct {
-	messages []grid.ArchiveRow
-	deleted  []grid.ID
+	messages  []grid.ArchiveRow
+	deleted   []grid.ID
+	listeners []group.Listener
 }
 
-// Redo returns the slot's chat messages, and the deletions after a logical time.
+// Redo returns the slot's chat messages, the listeners of its groups, and the deletions after a
+// logical time.
 func (s *Slot) Redo(since int64) Redo {
-	return Redo{s.feature(chat.KindSend).(*chat.Channels).Archived(),
-		s.at(usersAt).(*account.Accounts).DeletedSince(since)}
+	r := Redo{messages: s.feature(chat.KindSend).(*chat.Channels).Archived(),
+		deleted: s.at(usersAt).(*account.Accounts).DeletedSince(since)}
+	streams := s.feature(presence.KindList).(*presence.Streams)
+	streams.EachOfKind(grid.StreamGroup, func(key string, user grid.ID) {
+		id := grid.ID([]byte(key[1:]))
+		r.listeners = append(r.listeners, group.Listener{Group: id, User: user})
+	})
+	return r
 }
 
 // Write repeats the writes. It is idempotent.
@@ -44,5 +55,5 @@ func (r Redo) Write(ctx context.Context, s *grid.Services) error {
 			return fmt.Errorf("erase the deleted player %v: %w", user, err)
 		}
 	}
-	return ctx.Err()
+	return cmp.Or(group.RemoveStrangers(ctx, s, r.listeners), ctx.Err())
 }

@@ -155,6 +155,8 @@ func TestBrokenLinks(t *testing.T) {
 						served++
 					} else {
 						time.Sleep(serviceWithin)
+						found := w.findings()
+						w.failIf((found == nil) != (pattern == 0), "links %#b: the survey shows %v", pattern, found)
 					}
 					w.repair()
 				}

@@ -24,7 +24,7 @@ leaderboards, chat channels or slots. The node sees only the shards of which it
 has a replica. Counts are estimates, and never too low.`,
 		Example:   "  throng admin hot boards\n  throng admin hot channels --seconds 30",
 		Args:      cli.Args(1, "want boards, channels or slots"),
-		ValidArgs: []string{"boards", "channels", "slots"},
+		ValidArgs: admin.HotKinds[:],
 	}
 	cmd.Flags().IntVar(&seconds, "seconds", 5, "how many `seconds` to count, from 1 to 60")
 	t.Join(cmd, func(cmd *cobra.Command, args []string) error {

@@ -14,7 +14,9 @@ import (
 	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/durable/recordtest/postgres"
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/chat/history"
+	"github.com/thronggrid/throng/grid/group"
 	"github.com/thronggrid/throng/grid/storage"
 	"github.com/thronggrid/throng/grid/wallet"
 	"github.com/thronggrid/throng/netio/client"
@@ -98,11 +100,18 @@ func TestDatabaseFailsOverToAnOldStandby(t *testing.T) {
 	const before, lost, after = 4, 60, 4
 	play(before)
 	gift("early")
+	clan, err := all[1].CreateGroup(ctx, group.CreateRequest{Name: "Owls", Open: true})
+	program.Must(t, err)
+	channel, err := all[1].JoinGroupRoom(ctx, clan.ID, client.JoinOptions{})
+	program.Must(t, err)
 	copied := time.Now()
 	program.Must(t, database.Process.MakeStandby(ctx))
 	leaver := all[0].User()
 	all = all[1:]
 	program.Must(t, backend.DeleteAccount(ctx, leaver))
+	program.Must(t, all[1].JoinGroup(ctx, clan.ID, grid.ID{}))
+	_, err = all[1].JoinGroupRoom(ctx, clan.ID, client.JoinOptions{})
+	program.Must(t, err)
 	gift("lost")
 	o.checkpoint(0)
 	play(lost)
@@ -124,8 +133,12 @@ func TestDatabaseFailsOverToAnOldStandby(t *testing.T) {
 		int64(m["throng_database_lost_until_timestamp_seconds"]) < failed.Unix() {
 		t.Errorf("the loss is reported from %v, but lasted from %v to %v", from, copied, failed)
 	}
+	program.Eventually(t, "only the founder is in the group's channel", func() bool {
+		n, _ := channel.Count(ctx)
+		return n == 1
+	})
 	program.Eventually(t, "all chat is archived", func() bool {
-		return countRows(t, database.URL(), history.Table.Name) == before+len(all)*(before+lost+after)
+		return countRows(t, database.URL(), history.Table.Name) == 1+before+len(all)*(before+lost+after)
 	})
 	if n := countRows(t, database.URL(), "storage_objects"); n != len(all)*(before+after) {
 		t.Errorf("%d saves remain, want %d of each player and none of the deleted one", n, before+after)
