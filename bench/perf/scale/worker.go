@@ -8,12 +8,14 @@ import (
 	"io"
 	"math/rand/v2"
 	"runtime"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/thronggrid/throng/bench/internal/player"
 	"github.com/thronggrid/throng/bench/load"
+	"github.com/thronggrid/throng/bench/process"
 )
 
 // WorkerCommand is the subcommand of throng bench that runs a load process.
@@ -219,11 +221,12 @@ func (w *worker) verify() {
 	defer s.device.Close()
 	for next, ok := w.takeWrite(); ok; next, ok = w.takeWrite() {
 		s.number = next.player
-		s.device.Logout()
 		ctx, cancel := context.WithTimeout(w.ctx, requestTimeout)
-		stored, err := false, s.login(ctx, false)
-		if err == nil {
-			stored, err = next.action.stored(s, ctx, next.n)
+		stored, err := s.readBack(ctx, next)
+		// All load processes read from one node, which sheds what it cannot serve.
+		for err != nil && strings.Contains(err.Error(), "retry later") && ctx.Err() == nil {
+			process.Pause(ctx, time.Second)
+			stored, err = s.readBack(ctx, next)
 		}
 		cancel()
 		w.record(func(t *stats) {
@@ -234,6 +237,14 @@ func (w *worker) verify() {
 			}
 		})
 	}
+}
+
+func (s *session) readBack(ctx context.Context, w write) (stored bool, _ error) {
+	s.device.Logout()
+	if err := s.login(ctx, false); err != nil {
+		return false, err
+	}
+	return w.action.stored(s, ctx, w.n)
 }
 
 func (w *worker) takeWrite() (next write, ok bool) {
