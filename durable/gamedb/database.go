@@ -1,5 +1,5 @@
-// Package gamedb runs the SQL of scripts on a game's own PostgreSQL database. It shares no
-// connection or budget with package sql, which stores Throng's tables.
+// Package gamedb runs the SQL of scripts on a game's own PostgreSQL or CockroachDB database. It
+// shares no connection or budget with package sql, which stores Throng's tables.
 //
 //	G1  A connection is used only if its role has no access to Throng's tables (access.go).
 //	G2  Each call has its own transaction, and leaves no state in the session (run.go).
@@ -14,6 +14,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"sync/atomic"
 	"time"
@@ -22,6 +23,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/thronggrid/throng/durable/pgserver"
 	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
@@ -50,9 +52,14 @@ type Database struct {
 
 type pool struct {
 	*pgxpool.Pool
-	url    string
-	budget *budget.Budget
-	isCopy atomic.Bool // the database is known to be an exported copy
+	url      string
+	settings *pgserver.Settings
+	budget   *budget.Budget
+	isCopy   atomic.Bool // the database is known to be an exported copy
+}
+
+func (p *pool) acquire(ctx context.Context) (*pgxpool.Conn, error) {
+	return pgserver.Connect(ctx, p.settings, p.Acquire)
 }
 
 // New returns a Database, which fails with gamesql.ErrNone until SetURL is called.
@@ -96,11 +103,52 @@ func (d *Database) open(url string) (*pool, error) {
 	c.MaxConns, c.PingTimeout = int32(o.Connections), conn.ConnectTimeout
 	// Replace connections regularly, to notice changed privileges and database failovers.
 	c.MaxConnLifetime, c.MaxConnLifetimeJitter = time.Minute, 10*time.Second
-	c.AfterConnect = d.inspect
-	conns, err := pgxpool.NewWithConfig(context.Background(), c)
-	return &pool{Pool: conns, url: url, budget: o.Budgets.Get(budget.Options{Name: "game database",
-		Running: o.Connections, Wait: 2 * time.Second, Stall: time.Second})}, err
+	p := &pool{url: url, settings: pgserver.NewSettings(conn), budget: o.Budgets.Get(budget.Options{
+		Name: "game database", Running: o.Connections, Wait: 2 * time.Second, Stall: time.Second})}
+	c.BeforeConnect = p.settings.BeforeConnect
+	c.AfterConnect = func(ctx context.Context, c *pgx.Conn) error {
+		err := d.inspect(ctx, c, p.settings)
+		if err != nil {
+			_ = c.Close(ctx) // package stdlib would leave it open
+		}
+		return err
+	}
+	p.Pool, err = pgxpool.NewWithConfig(context.Background(), c)
+	return p, err
 }
+
+// Check runs a statement as a script would, and describes the database. Its error is for operators,
+// and may contain the address. SetURL must have selected a database. Throng's own database, if
+// there is one, may not have its tables yet, so its URL is compared too.
+func (d *Database) Check(ctx context.Context, throngURL string) (found string, err error) {
+	login := func(c *pgconn.Config) [4]any { return [...]any{c.Host, c.Port, c.Database, c.User} }
+	if c, err := pgconn.ParseConfig(throngURL); throngURL != "" && err == nil &&
+		login(c) == login(&d.pool.Load().Config().ConnConfig.Config) {
+		return "", errAccess
+	}
+	conn, err := d.pool.Load().acquire(ctx)
+	if err != nil {
+		return "", err
+	}
+	defer conn.Release()
+	ctx, cancel := context.WithTimeout(ctx, d.options.Timeout)
+	defer cancel()
+	a := attempt{database: d, conn: conn.Conn(), Statement: gamesql.Statement{WantsRows: true,
+		Text: "SELECT current_schema()::text, current_setting('transaction_read_only')"}}
+	switch err := a.run(ctx); {
+	case err != nil:
+		return "", err
+	case a.result.Cells[0].Value() == nil:
+		return "", fmt.Errorf("the role has no schema; %w", pgserver.ErrNoSchema)
+	case a.result.Cells[1].Value() == "on":
+		return "", pgserver.ErrReadOnly
+	}
+	server := sessionOf(a.conn.PgConn()).Server
+	return fmt.Sprintf("%v, in the schema %v", server, a.result.Cells[0].Value()), nil
+}
+
+// Ping makes one round trip to the database that SetURL has selected.
+func (d *Database) Ping(ctx context.Context) error { return d.pool.Load().Ping(ctx) }
 
 // Run implements gamesql.Database.
 func (d *Database) Run(ctx context.Context, s gamesql.Statement) (r gamesql.Result, err error) {
@@ -125,7 +173,7 @@ func (d *Database) retry(
 	ctx context.Context, p *pool, s gamesql.Statement,
 ) (gamesql.Result, error) {
 	for n, bare := 1, false; ; n++ {
-		conn, err := p.Acquire(ctx)
+		conn, err := p.acquire(ctx)
 		if err != nil {
 			return gamesql.Result{}, d.unreachable(ctx, err)
 		}

@@ -69,19 +69,31 @@ func administer(t *testing.T, url, sql string) {
 
 func TestPostgreSQL(t *testing.T) {
 	server := postgres.StartOwn(t)
-	pooler := server.Bouncer(t)
-	for name, test := range map[string]func(*testing.T, string){"types": testTypes, "limits": testLimits,
-		"sessions": testSessions, "pooled_sessions": testSessions, "schema": testSchema, "pooled_schema": testSchema,
-		"access": testAccess, "stale": testStale, "retries": testRetries, "guard": testGuard, "driver": testDriver,
-		"pooled_driver": testDriver} {
-		t.Run(name, func(t *testing.T) {
-			url := server.URL()
-			if administer(t, url, "CREATE DATABASE db_"+name); strings.HasPrefix(name, "pooled") {
-				url = pooler.URL()
-			}
-			test(t, strings.Replace(url, "/postgres?", "/db_"+name+"?", 1))
-		})
+	for way, url := range map[string]string{"direct": server.URL(), "pooled": server.Bouncer(t).URL()} {
+		for name, test := range map[string]func(*testing.T, string){"types": testTypes, "limits": testLimits,
+			"sessions": testSessions, "schema": testSchema, "stale": testStale, "retries": testRetries,
+			"guard": testGuard, "driver": testDriver, "callers": testCallers, "path": testSearchPath} {
+			name = way + "_" + name
+			t.Run(name, func(t *testing.T) {
+				administer(t, server.URL(), "CREATE DATABASE "+name)
+				test(t, url+"&dbname="+name)
+			})
+		}
 	}
+	t.Run("ignored_path", func(t *testing.T) {
+		c := connect(t, server.Bouncer(t, "ignore_startup_parameters=search_path").Empty(t))
+		c.gives("cannot connect", "CREATE TABLE t ()")
+		if _, err := c.Connect(t.Context()); err == nil || !strings.Contains(c.log.String(), "ignores") {
+			t.Errorf("a Go module gets %v, and the log is %s", err, c.log)
+		}
+	})
+	t.Run("as_on_cockroach", func(t *testing.T) {
+		relay, url := postgres.AsCockroach(t, server.Empty(t))
+		relay.Up(t)
+		testPortable(t, url)
+		relay.ExpectReviewed()
+	})
+	t.Run("access", func(t *testing.T) { testAccess(t, server.URL()) })
 }
 
 func testTypes(t *testing.T, url string) {

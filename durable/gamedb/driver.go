@@ -5,11 +5,13 @@ import (
 	"context"
 	"database/sql/driver"
 	"net"
+	"strconv"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/stdlib"
 
+	"github.com/thronggrid/throng/durable/pgserver"
 	"github.com/thronggrid/throng/grid/script/gamesql"
 )
 
@@ -21,19 +23,34 @@ func (d *Database) Connect(ctx context.Context) (driver.Conn, error) {
 	if p == nil {
 		return noConn{}, nil
 	}
-	config := p.Config().ConnConfig
-	config.DefaultQueryExecMode = pgx.QueryExecModeDescribeExec // parameters may have any type
-	c, err := stdlib.GetConnector(*config, stdlib.OptionAfterConnect(d.inspect)).Connect(ctx)
+	config := p.Config()
+	config.ConnConfig.DefaultQueryExecMode = pgx.QueryExecModeCacheDescribe // see uncached
+	config.ConnConfig.DescriptionCacheCapacity = 1
+	c, err := pgserver.Connect(ctx, p.settings, stdlib.GetConnector(*config.ConnConfig,
+		stdlib.OptionBeforeConnect(config.BeforeConnect),
+		stdlib.OptionAfterConnect(config.AfterConnect)).Connect)
 	if err != nil {
 		return nil, d.unreachable(ctx, err)
 	}
-	return checkedConn{c.(*stdlib.Conn), d}, nil
+	return checkedConn{Conn: c.(*stdlib.Conn), database: d}, nil
 }
 
 // checkedConn rejects statements that use Nakama's tables.
 type checkedConn struct {
 	*stdlib.Conn
 	database *Database
+	prepared bool // the statement to run has a name on the server
+}
+
+// uncached makes a statement's text unique. Of pgx's modes, only CacheDescribe both accepts
+// parameters of any type and is safe behind a pooler, but its cache would miss schema changes.
+func (c checkedConn) uncached(text string) string {
+	if c.prepared {
+		return text
+	}
+	s := sessionOf(c.Conn.Conn().PgConn())
+	s.described++
+	return text + "\n-- " + strconv.Itoa(s.described)
 }
 
 func (c checkedConn) guard() *guard {
@@ -54,7 +71,9 @@ func (c checkedConn) start(
 	})
 	switch {
 	case g.owns && ran == text && forbidsTransaction(err):
-		_ = g.finish(ctx, err)
+		if _ = g.finish(ctx, err); sessionOf(g.pg).needsPath {
+			return errBare
+		}
 		return execute(text)
 	case started > 1 && err == driver.ErrBadConn: // database/sql would repeat the earlier parts
 		return cmp.Or(ctx.Err(), net.ErrClosed)
@@ -84,7 +103,7 @@ func (c checkedConn) ExecContext(
 	g := c.guard()
 	g.many = len(args) == 0
 	err = c.start(ctx, g, text, func(part string) error {
-		r, err = c.Conn.ExecContext(ctx, part, args)
+		r, err = c.Conn.ExecContext(ctx, c.uncached(part), args)
 		return err
 	})
 	return r, g.finish(ctx, err)
@@ -95,7 +114,7 @@ func (c checkedConn) QueryContext(
 ) (rows driver.Rows, err error) {
 	g := c.guard()
 	err = c.start(ctx, g, text, func(string) error {
-		rows, err = c.Conn.QueryContext(ctx, text, args)
+		rows, err = c.Conn.QueryContext(ctx, c.uncached(text), args)
 		return err
 	})
 	if err != nil || !g.needed() {
@@ -105,12 +124,26 @@ func (c checkedConn) QueryContext(
 }
 
 func (c checkedConn) PrepareContext(ctx context.Context, text string) (driver.Stmt, error) {
+	if g := c.guard(); sessionOf(g.pg).Pooled { // only validate the statement
+		err := c.start(ctx, g, text, func(string) error {
+			_, err := g.pg.Prepare(ctx, "", text, nil)
+			return err
+		})
+		return checkedStmt{unnamedStmt{}, c, text}, g.finish(ctx, err)
+	}
 	if err := gamesql.Check(ctx, c.database, text, gamesql.Go); err != nil {
 		return nil, err
 	}
 	s, err := c.Conn.PrepareContext(ctx, text)
+	c.prepared = true
 	return checkedStmt{s, c, text}, err
 }
+
+// unnamedStmt has no state on the server. checkedStmt provides the methods that run it.
+type unnamedStmt struct{ driver.Stmt }
+
+func (unnamedStmt) NumInput() int { return -1 }
+func (unnamedStmt) Close() error  { return nil }
 
 // checkedStmt runs through its connection, which finds the prepared statement by its text.
 type checkedStmt struct {
@@ -129,6 +162,11 @@ func (s checkedStmt) QueryContext(c context.Context, v []driver.NamedValue) (dri
 
 func (c checkedConn) BeginTx(ctx context.Context, o driver.TxOptions) (driver.Tx, error) {
 	tx, err := c.Conn.BeginTx(ctx, o)
+	if err == nil {
+		if err = c.guard().setUp(ctx); err != nil {
+			_ = tx.Rollback() // a failure closes the connection
+		}
+	}
 	return checkedTx{tx, func() error { return c.guard().check(ctx, true) }}, err
 }
 

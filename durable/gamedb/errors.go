@@ -15,9 +15,11 @@ import (
 
 var (
 	errAccess = fault.New(fault.FailedPrecondition, "the role in script_sql_url has access to "+
-		"Throng's tables: use a separate database, or a role without privileges on them")
+		"Throng's tables; use a separate database, or a role without privileges on them")
 	errOpen = fault.New(fault.InvalidArgument, "a transaction cannot span calls, so this one was "+
 		"rolled back: each call is a transaction, and WITH can combine several changes")
+	errBare = fault.New(fault.FailedPrecondition, "this statement cannot run in a transaction, "+
+		"so the pooler cannot give it the search_path of script_sql_url: use ALTER ROLE SET")
 	errRows = fault.New(fault.ResourceExhausted,
 		"the result has more than %d rows: add a LIMIT", gamesql.RowsMax)
 	errBytes = fault.New(fault.ResourceExhausted,
@@ -43,13 +45,15 @@ func (d *Database) explain(ctx context.Context, err error, mayHaveCommitted bool
 	if e, ok := errors.AsType[*fault.Error](err); ok {
 		return e
 	}
-	if e, ok := errors.AsType[*pgconn.PgError](err); ok && e.SeverityUnlocalized != "FATAL" {
+	cause := "the connection to the game's database was lost"
+	if e, ok := errors.AsType[*pgconn.PgError](err); ok && e.Code == "40003" {
+		cause = "the game's database does not know the statement's outcome"
+	} else if ok && e.SeverityUnlocalized != "FATAL" && e.Severity != "FATAL" {
 		return fault.New(fault.InvalidArgument, "%.1000v", e)
 	}
 	if _, ok := errors.AsType[*pgproto3.ExceededMaxBodyLenErr](err); ok {
 		return errBytes
 	}
-	cause := "the connection to the game's database was lost"
 	if ctx.Err() != nil {
 		cause = fmt.Sprintf("the statement timed out (script_sql_timeout is %v)", d.options.Timeout)
 	}

@@ -12,7 +12,8 @@ import (
 
 // A guard keeps one call's SQL away from Nakama's old tables. It looks at the transaction's locks,
 // so it also notices views, functions and triggers. A commit releases the locks, so the guard opens
-// a transaction if there is none, and splits the SQL before each COMMIT.
+// a transaction if there is none, and splits the SQL before each COMMIT. Behind a pooler, that
+// also lets it apply the URL's settings to every transaction.
 type guard struct {
 	database *Database
 	pg       *pgconn.PgConn
@@ -35,6 +36,8 @@ const (
 
 var copiesRows = regexp.MustCompile(`(?is)\bcreate(\s+\w+)?\s+(table|materialized)\b.*\bas\b`)
 
+var chains = regexp.MustCompile(`(?i)\band\s+chain\b`) // as in COMMIT AND CHAIN
+
 func stepOf(verb, statement string) step {
 	switch verb {
 	case "set", "reset", "show", "lock", "savepoint", "release", "rollback", "abort":
@@ -53,7 +56,15 @@ func stepOf(verb, statement string) step {
 	return using
 }
 
-func (g *guard) needed() bool { return g.pg.CustomData()[staleKey] != nil }
+func (g *guard) needed() bool { return sessionOf(g.pg).stale != "" || sessionOf(g.pg).setup != "" }
+
+// setUp applies the URL's settings to a transaction that the module has just begun.
+func (g *guard) setUp(ctx context.Context) error {
+	if setup := sessionOf(g.pg).setup; setup != "" {
+		return g.pg.Exec(ctx, setup).Close()
+	}
+	return nil
+}
 
 // run passes the SQL to execute, in parts whose statements are of one class. Call check afterwards.
 func (g *guard) run(ctx context.Context, text string, execute func(string) error) error {
@@ -71,10 +82,13 @@ func (g *guard) run(ctx context.Context, text string, execute func(string) error
 		case kind == beginning:
 			g.owns = false
 		case g.pg.TxStatus() == 'I':
-			g.owns, err = true, g.pg.Exec(ctx, "BEGIN").Close()
+			g.owns, err = true, g.pg.Exec(ctx, "BEGIN"+sessionOf(g.pg).setup).Close()
 		}
 		if err == nil {
 			g.last, err = kind, execute(part)
+		}
+		if err == nil && (kind == beginning || chains.MatchString(part)) && !g.pg.IsBusy() {
+			err = g.setUp(ctx)
 		}
 		if err != nil || !g.many {
 			return err
@@ -106,8 +120,8 @@ const (
 // check fails if the open transaction has used an old table. Before a commit, it first runs the
 // deferred triggers.
 func (g *guard) check(ctx context.Context, beforeCommit bool) error {
-	stale, query := g.pg.CustomData()[staleKey], findLock
-	if stale == nil || g.pg.TxStatus() != 'T' {
+	stale, query := sessionOf(g.pg).stale, findLock
+	if stale == "" || g.pg.TxStatus() != 'T' {
 		return nil
 	}
 	if g.last == altering {

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/thronggrid/throng/durable/pgserver"
 	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/script/gamesql"
@@ -17,8 +18,9 @@ import (
 const (
 	// resetSession does the work of DISCARD ALL, but can share a message with COMMIT. That saves a
 	// round trip, and makes a pooler send both to the same server connection.
-	resetSession = `CLOSE ALL; SET SESSION AUTHORIZATION DEFAULT; RESET ROLE; RESET ALL;
-		DEALLOCATE ALL; UNLISTEN *; SELECT pg_advisory_unlock_all(); DISCARD TEMP;
+	resetSession = `SET SESSION AUTHORIZATION DEFAULT; ` + resetCockroach +
+		`; UNLISTEN *; SELECT pg_advisory_unlock_all()`
+	resetCockroach = `CLOSE ALL; RESET ROLE; RESET ALL; DEALLOCATE ALL; DISCARD TEMP;
 		DISCARD SEQUENCES`
 	// lockSchema makes schema changes take turns. Without it, even CREATE TABLE IF NOT EXISTS fails
 	// when several nodes run it at once. The number spells "throng" in ASCII.
@@ -53,7 +55,11 @@ func (a *attempt) run(ctx context.Context) error {
 	if err == nil || a.mayHaveCommitted {
 		budget.MarkChanged(ctx)
 	}
-	done, endErr := pg.Exec(ctx, end+resetSession).ReadAll()
+	reset := resetSession
+	if sessionOf(pg).Cockroach {
+		reset = resetCockroach
+	}
+	done, endErr := pg.Exec(ctx, end+reset).ReadAll()
 	if endErr != nil {
 		_ = pg.Close(ctx)
 	}
@@ -67,14 +73,21 @@ func (a *attempt) run(ctx context.Context) error {
 // execute begins a transaction and runs the statement in it.
 func (a *attempt) execute(ctx context.Context) (err error) {
 	pg, changesSchema := a.conn.PgConn(), len(a.Parameters) == 0 && schemaChange.MatchString(a.Text)
-	if !a.bare {
+	s, beforeChange := sessionOf(pg), lockSchema
+	if s.Cockroach { // it has no advisory locks, and makes concurrent changes retry instead
+		beforeChange = pgserver.KeepDDLInTransaction
+	}
+	if a.bare && s.needsPath {
+		a.began = true
+		return errBare
+	} else if !a.bare {
 		// The server's own timeouts release the locks if this node disappears.
-		err = pg.Exec(ctx, fmt.Sprintf("BEGIN; SET LOCAL statement_timeout = %d; "+
+		err = pg.Exec(ctx, "BEGIN"+s.setup+fmt.Sprintf("; SET LOCAL statement_timeout = %d; "+
 			"SET LOCAL idle_in_transaction_session_timeout = %[1]d",
 			(max(0, clock.Left(ctx))+time.Second).Milliseconds())).Close()
 	}
 	if a.began, a.mayHaveCommitted = err == nil, a.bare; a.began && changesSchema && !a.bare {
-		err = pg.Exec(ctx, lockSchema).Close()
+		err = pg.Exec(ctx, beforeChange).Close()
 	}
 	g := guard{database: a.database, pg: pg, language: a.Language,
 		many: !a.WantsRows && len(a.Parameters) == 0}

@@ -67,7 +67,7 @@ func (s *Store) sweepCommits(ctx context.Context) error {
 	// AS OF SYSTEM TIME is not allowed inside a transaction. Omit it behind a pooler that rejects
 	// startup settings, because the query may then run in a transaction that applies those
 	// settings.
-	if s.pool.cockroach.Load() && !s.pool.noSettings.Load() {
+	if s.pool.cockroach.Load() && s.pool.settings.Unsent() == nil {
 		table += " AS OF SYSTEM TIME '-30s'" // a historical read does not contend with writes
 	}
 	for after := ([16]byte{}); ; {

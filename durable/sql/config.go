@@ -5,13 +5,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/thronggrid/throng/durable/pgserver"
 )
 
 // Defaults that the URL can override.
@@ -49,15 +50,12 @@ func openPool(ctx context.Context, o *Options) (*pool, error) {
 		conn.ValidateConnect = requireWritable
 	}
 	p := &pool{clock: o.Clock, log: o.Logger, permits: make(chan struct{}, c.MaxConns),
-		keepNames: given("default_query_exec_mode"), settings: maps.Clone(conn.RuntimeParams),
+		keepNames: given("default_query_exec_mode"), settings: pgserver.NewSettings(conn),
 		fixed: given("pool_max_conns")}
 	p.adjust(1)
 	// A non-default query mode in the URL suggests a connection pooler. In that case always use
 	// pgx's cache_describe mode, because the other non-default modes cannot encode our arguments.
 	p.unnamed.Store(conn.DefaultQueryExecMode != pgx.QueryExecModeCacheStatement)
-	for _, startupOnly := range []string{"application_name", "client_encoding", "options"} {
-		delete(p.settings, startupOnly)
-	}
 	c.BeforeConnect, c.AfterConnect = p.beforeConnect, p.afterConnect
 	keepOpen := conn.OnPgError
 	conn.OnPgError = func(c *pgconn.PgConn, e *pgconn.PgError) bool {
@@ -82,7 +80,7 @@ func requireWritable(ctx context.Context, c *pgconn.PgConn) error {
 	err := pgconn.ValidateConnectTargetSessionAttrsReadWrite(ctx, c)
 	switch {
 	case errors.Is(err, pgconn.ErrReadOnlyConnection):
-		return errors.New("the server is a standby, or the database is read-only")
+		return pgserver.ErrReadOnly
 	case err != nil:
 		return fmt.Errorf("%w: %w", errHandshake, err)
 	}

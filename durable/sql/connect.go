@@ -10,10 +10,13 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/thronggrid/throng/durable/pgserver"
 )
 
 // connState is the state that this package attaches to each database connection.
 type connState struct {
+	pgserver.Server
 	id      [16]byte
 	number  int64 // number of the last write transaction
 	cleaned int64 // throng_commits rows up to this transaction number are deleted
@@ -33,6 +36,10 @@ func stateOf(c *pgxpool.Conn) *connState {
 	return c.Conn().PgConn().CustomData()[stateKey].(*connState)
 }
 
+func serverOf(c *pgx.Conn) pgserver.Server {
+	return c.PgConn().CustomData()[stateKey].(*connState).Server
+}
+
 // plannerSettings returns settings that make PostgreSQL use indexes and plan each statement once.
 // By default PostgreSQL scans small tables sequentially, and a serializable transaction that has
 // done so conflicts with every writer of the table.
@@ -42,8 +49,6 @@ func stateOf(c *pgxpool.Conn) *connState {
 //
 // The settings also turn off JIT compilation. Disabling sequential scans inflates the estimated
 // cost of any that remain necessary, and the high cost would trigger JIT.
-//
-// Do not use the settings on CockroachDB, whose generic plans cannot seek to a pagination cursor.
 func plannerSettings() map[string]string {
 	return map[string]string{"plan_cache_mode": "force_generic_plan", "enable_seqscan": "off",
 		"enable_hashjoin": "off", "enable_mergejoin": "off", "enable_sort": "off", "jit": "off"}
@@ -57,22 +62,16 @@ var errPooler = errors.New("the server is a connection pooler")
 // PgBouncer, connect adjusts the settings and reconnects.
 func (p *pool) connect(ctx context.Context) (*pgxpool.Conn, error) {
 	for {
-		adapted := p.noSettings.Load()
-		conn, err := p.conns.Acquire(ctx)
-		switch {
-		case errors.Is(err, errPooler):
-		case err == nil || !strings.Contains(err.Error(), "unsupported startup parameter"):
+		conn, err := pgserver.Connect(ctx, p.settings, p.conns.Acquire)
+		if errors.Is(err, pgserver.ErrRejected) {
+			return nil, fmt.Errorf("%w: %w", errUnusable, err)
+		} else if !errors.Is(err, errPooler) {
 			return conn, err
-		case adapted:
-			return nil, fmt.Errorf("%w: its connection pooler rejects a parameter of the URL; "+
-				"write settings as ?name=value, or use ALTER ROLE SET: %w", errUnusable, err)
-		default:
-			p.noSettings.Store(true)
 		}
 	}
 }
 
-func (p *pool) beforeConnect(_ context.Context, c *pgx.ConnConfig) error {
+func (p *pool) beforeConnect(ctx context.Context, c *pgx.ConnConfig) error {
 	if now := p.credentials.Load(); now != nil {
 		c.User, c.Password = now.User, now.Password
 		c.TLSConfig, c.Fallbacks = now.TLSConfig, now.Fallbacks
@@ -80,12 +79,7 @@ func (p *pool) beforeConnect(_ context.Context, c *pgx.ConnConfig) error {
 	if p.unnamed.Load() {
 		c.DefaultQueryExecMode = pgx.QueryExecModeCacheDescribe
 	}
-	if p.noSettings.Load() {
-		for name := range p.settings {
-			delete(c.RuntimeParams, name)
-		}
-	}
-	return nil
+	return p.settings.BeforeConnect(ctx, c)
 }
 
 // afterConnect detects whether a new connection leads to PostgreSQL, CockroachDB or a pooler, and
@@ -93,40 +87,34 @@ func (p *pool) beforeConnect(_ context.Context, c *pgx.ConnConfig) error {
 func (p *pool) afterConnect(ctx context.Context, c *pgx.Conn) error {
 	ctx, cancel := context.WithTimeout(ctx, txTimeout) // pgx sets no deadline here
 	defer cancel()
-	state := new(connState)
-	var version string
-	var pid int64
-	err := c.QueryRow(ctx, "SELECT version(), pg_backend_pid(), gen_random_uuid()",
-		pgx.QueryExecModeExec).Scan(&version, &pid, &state.id)
+	server, err := pgserver.Identify(ctx, c)
+	state := &connState{Server: server}
+	if err == nil {
+		err = c.QueryRow(ctx, "SELECT gen_random_uuid()", pgx.QueryExecModeExec).Scan(&state.id)
+	}
 	if err != nil {
 		return err
 	}
-	// A pooler reports a fake process ID at login, so a mismatch with the real ID reveals the
-	// pooler.
-	pooled := uint32(pid) != c.PgConn().PID()
 	named := c.Config().DefaultQueryExecMode == pgx.QueryExecModeCacheStatement
-	if pooled && named && !p.keepNames {
+	if server.Pooled && named && !p.keepNames {
 		if !p.unnamed.Swap(true) {
 			p.log.Info("the database is behind a connection pooler: no session state is used")
 		}
 		return errPooler
 	}
 	settings := plannerSettings()
-	if strings.Contains(version, "CockroachDB") {
+	if server.Cockroach {
 		p.cockroach.Store(true)
-		clear(settings)
+		// Its generic plans cannot seek to a pagination cursor, or stop at a page's limit.
+		settings = map[string]string{"plan_cache_mode": "force_custom_plan"}
 	} else if err := preferLZ4(ctx, c, settings); err != nil {
 		return err
 	}
-	if p.noSettings.Load() {
-		maps.Copy(settings, p.settings)
-	}
-	switch {
-	case len(settings) == 0:
-	case pooled || !named:
+	maps.Copy(settings, p.settings.Unsent())
+	if server.Pooled || !named {
 		state.setup = setStatement(settings, true)
 		_, state.setupFirst = settings["search_path"]
-	default:
+	} else {
 		_, err = c.Exec(ctx, setStatement(settings, false))
 	}
 	c.PgConn().CustomData()[stateKey] = state
@@ -149,11 +137,10 @@ func preferLZ4(ctx context.Context, c *pgx.Conn, settings map[string]string) err
 // setStatement returns a statement that applies settings to the session, or if local is true, to
 // the current transaction.
 func setStatement(settings map[string]string, local bool) string {
-	escape := strings.NewReplacer(`\`, `\\`, `'`, `''`).Replace
 	var calls []string
 	for _, name := range slices.Sorted(maps.Keys(settings)) {
-		calls = append(calls, fmt.Sprintf("set_config(e'%s', e'%s', %t)",
-			escape(name), escape(settings[name]), local))
+		calls = append(calls, fmt.Sprintf("set_config(%s, %s, %t)",
+			pgserver.Literal(name), pgserver.Literal(settings[name]), local))
 	}
 	return "SELECT " + strings.Join(calls, ", ")
 }

@@ -7,7 +7,11 @@ import (
 	"unicode/utf8"
 
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/record"
 )
+
+// jsonBytesMax limits a document's JSON. Only unusual control characters can make it that long.
+const jsonBytesMax = 2*record.DocumentBytesMax + 1<<20
 
 // document encodes a document as JSON for the doc column. If JSONB cannot represent it, document
 // returns it as msgpack for the _doc column instead.
@@ -26,7 +30,7 @@ func document(doc []byte) (text, raw []byte) {
 func appendAsJSON(b, doc []byte) (out []byte, ok bool) {
 	in := pack.NewCursor(doc)
 	out, ok = appendJSON(b, &in)
-	return out, ok && in.Done() == nil
+	return out, ok && in.Done() == nil && len(out)-len(b) <= jsonBytesMax
 }
 
 // appendJSON appends the next value as JSON. It returns false if JSONB cannot represent it.
@@ -93,10 +97,17 @@ func appendText(b, text []byte) ([]byte, bool) {
 			continue
 		}
 		b = append(b, text[from:i]...)
-		if from = i + 1; c < ' ' {
-			b = fmt.Appendf(b, "\\u%04x", c)
-		} else {
+		switch from = i + 1; c {
+		case '"', '\\':
 			b = append(b, '\\', c)
+		case '\t':
+			b = append(b, `\t`...)
+		case '\n':
+			b = append(b, `\n`...)
+		case '\r':
+			b = append(b, `\r`...)
+		default:
+			b = fmt.Appendf(b, "\\u%04x", c)
 		}
 	}
 	return append(append(b, text[from:]...), '"'), true

@@ -45,6 +45,9 @@ func (x *tx) GetMany(t *record.Table, keys ...[]record.Value) ([]*record.Row, er
 		return out, nil
 	}
 	q := s.getMany(ask, func(r *record.Row, n int64) { out[places[n-1]] = r })
+	if x.locksRows(s) {
+		q.text += s.forUpdate()
+	}
 	if err := x.ask(kept, q); err != nil {
 		return nil, err
 	}

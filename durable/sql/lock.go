@@ -88,6 +88,15 @@ func (x *tx) use(s *shape) bool {
 	return x.isolation() == locking
 }
 
+// locksRows reports whether lookups in a table lock their rows, as they do for writes on
+// CockroachDB. Writers of a popular row then queue, instead of aborting each other's batches.
+// Isolation does not depend on these locks.
+func (x *tx) locksRows(s *shape) bool {
+	return x.needs != nil && !s.Bulk && x.store.pool.cockroach.Load()
+}
+
+func (s *shape) forUpdate() string { return " FOR UPDATE OF " + quote(s.Name) }
+
 // useRow notes that the next round trip needs a row's locks.
 func (x *tx) useRow(s *shape, key []record.Value, shared bool) {
 	if !x.use(s) {

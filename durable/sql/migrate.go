@@ -31,6 +31,18 @@ const seen = `CREATE TABLE IF NOT EXISTS throng_seen (one BOOLEAN PRIMARY KEY, `
 var errEmpty = fmt.Errorf("%w: it is empty, and this cluster has its records in another one",
 	errUnusable)
 
+// baseTable is a table for the store's own bookkeeping.
+type baseTable struct{ name, create string }
+
+func (s *Store) baseTables() []baseTable {
+	base := []baseTable{{"throng_commits", commits}, {"throng_marks", marks},
+		{"throng_tables", tables}, {"throng_owner", owner}, {"throng_seen", seen}}
+	if s.pool.cockroach.Load() {
+		base = append(base, baseTable{"throng_owner_copies", ownerCopies})
+	}
+	return base
+}
+
 // makeBase checks the database and creates the bookkeeping tables that are missing.
 func (s *Store) makeBase(ctx context.Context) error {
 	existing, err := s.preflight(ctx)
@@ -40,21 +52,23 @@ func (s *Store) makeBase(ctx context.Context) error {
 	if s.expectedID() != (grid.ID{}) && !slices.Contains(existing, "throng_owner") {
 		return errEmpty
 	}
-	type table struct{ name, create string }
-	base := []table{{"throng_commits", commits}, {"throng_marks", marks},
-		{"throng_tables", tables}, {"throng_owner", owner}, {"throng_seen", seen}}
-	if s.pool.cockroach.Load() {
-		base = append(base, table{"throng_owner_copies", ownerCopies})
-	}
-	for _, t := range base {
+	for _, t := range s.baseTables() {
 		if slices.Contains(existing, t.name) {
 			continue // even CREATE TABLE IF NOT EXISTS requires the CREATE privilege
 		}
 		if _, err := s.pool.Exec(ctx, t.create); err != nil {
 			return err
 		}
+		if err := s.makePrivate(ctx, t.name); err != nil {
+			return err
+		}
 	}
 	return nil
+}
+
+func (s *Store) makePrivate(ctx context.Context, table string) error {
+	return s.pool.with(ctx,
+		func(c *pgx.Conn) error { return serverOf(c).MakePrivate(ctx, c, table) })
 }
 
 // Raise migrates all tables to their schema versions for a feature level. If the database is
@@ -145,7 +159,7 @@ func (s *Store) define(ctx context.Context, level uint64) (*shapes, error) {
 			all.of[t] = newShape(t, version)
 		}
 	}
-	return all, nil
+	return all, s.logExposure(ctx)
 }
 
 // own records this cluster as the owner of the database. It fails if another cluster is the owner,
@@ -216,6 +230,11 @@ func (s *Store) migrate(ctx context.Context, t *record.Table, to int) (version i
 		"version", to)
 	for _, statement := range create(t, version, to) {
 		if _, err := s.pool.Exec(ctx, statement); err != nil {
+			return 0, err
+		}
+	}
+	if version == 0 {
+		if err := s.makePrivate(ctx, t.Name); err != nil {
 			return 0, err
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/thronggrid/throng/durable/pgserver"
 	"github.com/thronggrid/throng/grid/core/clock"
 )
 
@@ -35,12 +36,11 @@ type pool struct {
 	batches atomic.Int32 // the number of batches in flight that the latency calls for
 
 	// These flags record what earlier connections detected about the server. See connect.go.
-	cockroach  atomic.Bool
-	unnamed    atomic.Bool // prepared statements must not have names
-	noSettings atomic.Bool // the pooler rejects settings in the startup message
+	cockroach atomic.Bool
+	unnamed   atomic.Bool // prepared statements must not have names
 
-	keepNames bool              // the URL asks for named statements even behind a pooler
-	settings  map[string]string // session settings from the URL, such as search_path
+	keepNames bool // the URL asks for named statements even behind a pooler
+	settings  *pgserver.Settings
 }
 
 // shrinkFor is how long the pool lowers its connection limit by one after the server has refused a
@@ -107,7 +107,11 @@ func (p *pool) with(ctx context.Context, f func(*pgx.Conn) error) error {
 	if !state.setupFirst {
 		return f(conn.Conn())
 	}
-	if _, err := conn.Exec(ctx, "BEGIN; "+state.setup); err != nil {
+	begin := "BEGIN; " + state.setup
+	if state.Cockroach {
+		begin += "; " + pgserver.KeepDDLInTransaction
+	}
+	if _, err := conn.Exec(ctx, begin); err != nil {
 		return err
 	}
 	err = f(conn.Conn())

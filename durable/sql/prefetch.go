@@ -2,6 +2,7 @@ package sql
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 
 	"github.com/thronggrid/throng/grid/pack"
@@ -35,26 +36,42 @@ var _ record.Prefetcher = (*tx)(nil)
 
 // Prefetch implements record.Prefetcher. It skips large rows.
 func (x *tx) Prefetch(p *record.Plan) error {
-	wanted := map[*shape][]*early{}
-	var order []*shape
-	for _, r := range p.Rows {
+	type lookups struct {
+		*shape
+		lock bool
+	}
+	wanted, rows := map[lookups][]*early{}, p.Rows
+	if x.store.pool.cockroach.Load() { // lock in one order, to avoid deadlocks
+		rows = slices.SortedStableFunc(slices.Values(rows), func(a, b record.PlannedRow) int {
+			if a.Table != b.Table {
+				return cmp.Compare(a.Table.Name, b.Table.Name)
+			}
+			return slices.CompareFunc(a.Key, b.Key, record.Value.Compare)
+		})
+	}
+	var order []lookups
+	for _, r := range rows {
 		s, err := x.shape(r.Table)
 		if err != nil {
 			return err
 		}
 		x.useRow(s, r.Key, r.Shared)
 		if e := x.expect(s, r.Key); e != nil {
-			if wanted[s] == nil {
-				order = append(order, s)
+			of := lookups{s, !r.Shared && x.locksRows(s)}
+			if wanted[of] == nil {
+				order = append(order, of)
 			}
-			wanted[s] = append(wanted[s], e)
+			wanted[of] = append(wanted[of], e)
 		}
 	}
 	var all []*query
 	room := earlyBytesMax
 	for _, s := range order {
 		for some := range slices.Chunk(wanted[s], record.RowsMax) {
-			all = append(all, s.ahead(some, max(earlyRowBytes, earlyBytes/len(p.Rows)), &room))
+			q := s.ahead(some, max(earlyRowBytes, earlyBytes/len(p.Rows)), &room)
+			if all = append(all, q); s.lock {
+				q.text += s.forUpdate()
+			}
 		}
 	}
 	for _, r := range p.Ranges {

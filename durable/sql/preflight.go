@@ -2,12 +2,14 @@ package sql
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/thronggrid/throng/durable/pgserver"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -26,6 +28,9 @@ func (s *Store) preflight(ctx context.Context) (existing []string, err error) {
 		if err != nil {
 			return nil, err
 		}
+	}
+	if err := s.checkSchema(ctx, len(ours) > 0); err != nil {
+		return nil, err
 	}
 	if err := s.checkEncoding(ctx, len(ours) > 0); err != nil {
 		return nil, err
@@ -73,6 +78,47 @@ func (s *Store) takenNames(
 	return nil, err
 }
 
+// checkSchema rejects a schema other than the one in the URL. It only logs a warning if that schema
+// is in use, because earlier releases did not check.
+func (s *Store) checkSchema(ctx context.Context, inUse bool) error {
+	err := s.pool.with(ctx, func(c *pgx.Conn) error { return s.pool.settings.CheckSchema(ctx, c) })
+	switch {
+	case !errors.Is(err, pgserver.ErrPathIgnored) && !errors.Is(err, pgserver.ErrNoSchema):
+		return err
+	case inUse:
+		s.options.Logger.Warn("the tables are not in the schema that database_url names: " +
+			"remove search_path from the URL")
+		return nil
+	}
+	return fmt.Errorf("%w: %w", errUnusable, err)
+}
+
+// logExposure reports tables that are open to the public. It leaves the privileges of existing
+// tables unchanged, because other programs may depend on them.
+func (s *Store) logExposure(ctx context.Context) error {
+	err := s.checkPrivate(ctx)
+	if e, is := errors.AsType[*pgserver.Exposure](err); is {
+		s.options.Logger.Error("strangers may be able to read or change players' data", "error", e)
+		return nil
+	}
+	return err
+}
+
+func (s *Store) checkPrivate(ctx context.Context) error {
+	return s.pool.with(ctx,
+		func(c *pgx.Conn) error { return serverOf(c).CheckPrivate(ctx, c, s.tableNames()...) })
+}
+
+func (s *Store) tableNames() (all []string) {
+	for _, t := range s.baseTables() {
+		all = append(all, t.name)
+	}
+	for _, t := range s.options.Tables {
+		all = append(all, t.Name)
+	}
+	return all
+}
+
 // checkEncoding rejects a database whose encoding would misread UTF-8. If the database already has
 // our tables, checkEncoding only logs a warning. Our data is still read back unchanged in that
 // case, because we never set client_encoding.
@@ -104,8 +150,7 @@ func withRemedy(err error) error {
 		return fmt.Errorf("%w; run 'throng migrate up' as a role that may create tables, and "+
 			"grant this role SELECT, INSERT, UPDATE and DELETE on all of them", err)
 	case code == "3F000":
-		return fmt.Errorf("%w; create the schema that search_path names, and grant this role "+
-			"USAGE on it", err)
+		return fmt.Errorf("%w; %w", err, pgserver.ErrNoSchema)
 	}
 	return err
 }

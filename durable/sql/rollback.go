@@ -19,8 +19,8 @@ const (
 		`SET number = CASE WHEN m.number < $3::BIGINT THEN m.number ELSE m.number + 1 END, ` +
 		`at = CASE WHEN m.number < $3::BIGINT THEN m.at ELSE $4::BIGINT END RETURNING number, at`
 	countLostCommits = `SELECT count(*) FROM unnest($1::UUID[], $2::BIGINT[]) AS w (id, n) ` +
-		`WHERE NOT EXISTS (SELECT FROM throng_commits WHERE connection = w.id AND number >= w.n ` +
-		`AND NOT void)`
+		`WHERE NOT EXISTS (SELECT 1 FROM throng_commits WHERE connection = w.id ` +
+		`AND number >= w.n AND NOT void)`
 )
 
 // Mark is a point in the database's history that a node has seen.

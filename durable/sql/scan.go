@@ -2,6 +2,7 @@ package sql
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -22,11 +23,31 @@ func (x *tx) Scan(t *record.Table, r record.Range) (page record.Page, err error)
 	if page, ok := x.pages[s.pageID(&r, &bounds)]; ok {
 		return page, nil
 	}
-	query, p := s.scan(&r, &bounds)
-	if err := x.ask(nil, query); err != nil {
-		return page, err
+	return x.readPage(s, r, &bounds)
+}
+
+// readPage reads a page in a View. CockroachDB reads whole rows only to measure them, so there it
+// first asks for about as many as the table's last full page had. The result is the same.
+func (x *tx) readPage(s *shape, r record.Range, b *record.Bounds) (record.Page, error) {
+	wanted := r.Limit
+	if x.store.pool.cockroach.Load() {
+		r.Limit = min(wanted, int(cmp.Or(s.pageRows.Load(), scanAhead)))
 	}
-	return p.page(t, bounds.Index), nil
+	for {
+		query, p := s.scan(&r, b)
+		if err := x.ask(nil, query); err != nil {
+			return record.Page{}, err
+		}
+		full := len(p.rows) < min(p.matches, r.Limit) // the page has reached its limit in bytes
+		if full {
+			s.pageRows.Store(int32(2 * len(p.rows)))
+		}
+		if full || r.Limit == wanted || p.matches <= r.Limit {
+			return p.page(s.Table, b.Index), nil
+		}
+		r.Limit = min(wanted, 4*r.Limit)
+		s.pageRows.Store(int32(r.Limit))
+	}
 }
 
 // bounds validates a range, and returns it in encoded form with the table's layout.

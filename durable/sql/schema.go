@@ -28,6 +28,8 @@ type shape struct {
 	// more predicts, for each type of query, whether a read-only transaction that starts with it
 	// will read again. Each flag records what the last such transaction did.
 	more struct{ get, many, scan atomic.Bool }
+	// pageRows is how many rows are likely to fill a page, or 0. See readPage.
+	pageRows atomic.Int32
 }
 
 // Limits that keep a prefetch cheap. The database knows only a document's compressed size.

@@ -133,6 +133,7 @@ func TestServerSetups(t *testing.T) {
 		"Failover": testFailover, "RestrictedRole": testRestrictedRole, "Timeouts": testTimeouts,
 		"Encodings": testEncodings, "ExistingLatin1": testExistingLatin1, "TakenNames": testTakenNames,
 		"Cleanup": testCleanup, "DeepPages": testDeepPages, "CockroachVersion": testCockroachVersion,
+		"WrongSchema": testWrongSchema, "PublicRoles": testPublicRoles,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, server) })
 	}
@@ -233,10 +234,13 @@ func testRestrictedRole(t *testing.T, server *postgres.Server) {
 		"ALTER DEFAULT PRIVILEGES IN SCHEMA locked GRANT SELECT, INSERT, UPDATE, DELETE ON TABLES TO node")
 	_, err = open(t, url+"&user=node", lockingLevel, hot)
 	wantError(t, err, "throng migrate up")
+	wantError(t, check(t, url+"&user=node"), "throng migrate up")
 	mustOpen(t, url, lockingLevel, hot)
 	s := mustOpen(t, url+"&user=node", lockingLevel, hot)
 	exercise(t, s)
-	must(t, s.Prepare(t.Context(), 1))
+	must(t, errors.Join(s.Prepare(t.Context(), 1), check(t, url+"&user=node")))
+	psql(t, url, "REVOKE UPDATE ON hot FROM node")
+	wantError(t, check(t, url+"&user=node"), "permission denied for table hot")
 }
 
 func testTimeouts(t *testing.T, server *postgres.Server) {
@@ -398,7 +402,7 @@ func testCockroachVersion(t *testing.T, server *postgres.Server) {
 		t.Errorf("plan_cache_mode is %s on PostgreSQL", got)
 	}
 	psql(t, url, "CREATE FUNCTION version() RETURNS TEXT AS $$SELECT 'CockroachDB CCL v25.2.0'$$ LANGUAGE SQL")
-	if got := setting(t, mustOpen(t, url, lockingLevel, hot), "plan_cache_mode"); got != "auto" {
+	if got := setting(t, mustOpen(t, url, lockingLevel, hot), "plan_cache_mode"); got != "force_custom_plan" {
 		t.Errorf("plan_cache_mode is %s on CockroachDB", got)
 	}
 }

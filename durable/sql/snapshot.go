@@ -31,6 +31,10 @@ func (s *Store) NewSnapshot(ctx context.Context) (*Snapshot, error) {
 func (s *Snapshot) Take() error {
 	statements := []string{"BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY",
 		stateOf(s.tx.conn).setup, "SET LOCAL idle_in_transaction_session_timeout = 0", "SELECT 1"}
+	if stateOf(s.tx.conn).Cockroach {
+		// A read of the present moves to a later time, or fails, when it meets a recent write.
+		statements[0] = "BEGIN AS OF SYSTEM TIME '-1us'"
+	}
 	if s.tx.open() {
 		statements = append([]string{"ROLLBACK"}, statements...)
 	}

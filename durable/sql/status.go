@@ -78,7 +78,7 @@ func (s *Store) prepare(ctx context.Context, level uint64) error {
 			return fmt.Errorf("the table %s: %w", t.Name, err)
 		}
 	}
-	return nil
+	return s.logExposure(ctx)
 }
 
 // level returns the highest feature level that any stored table version requires.
@@ -133,5 +133,10 @@ func (s *Store) Unavailable() bool { return s.away.Load() }
 
 // Ping checks that the database is reachable.
 func (s *Store) Ping(ctx context.Context) error {
-	return s.pool.with(ctx, func(c *pgx.Conn) error { return c.Ping(ctx) })
+	conn, err := s.pool.acquire(ctx)
+	if err != nil {
+		return err
+	}
+	defer s.pool.release(conn)
+	return conn.Ping(ctx)
 }

@@ -73,16 +73,12 @@ func list[T any](
 	return out
 }
 
-// lists transposes rows into one array argument per column, including the two document columns.
+// lists transposes rows into one array argument per column, without the document.
 func (s *shape) lists(rows []*record.Row) []any {
-	texts, raws := make([][]byte, len(rows)), make([][]byte, len(rows))
-	for i, r := range rows {
-		texts[i], raws[i] = document(r.Doc)
-	}
-	return append(listed(s.columns, len(rows), func(row, column int) record.Value {
+	return listed(s.columns, len(rows), func(row, column int) record.Value {
 		if n := column - len(s.Key); n >= 0 {
 			return rows[row].Columns[n]
 		}
 		return rows[row].Key[column]
-	}), texts, raws)
+	})
 }

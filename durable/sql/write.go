@@ -156,17 +156,21 @@ func (x *tx) flush(b *pgx.Batch, s *shape) {
 	s.queue(b, s.add, added)
 }
 
-// statementBytes is the size of the rows after which a statement ends. CockroachDB refuses a
-// statement of more than 16 MiB, and documents grow when they are converted to JSON.
+// statementBytes is the size of the encoded rows after which a statement ends. With one more row of
+// jsonBytesMax, it stays below CockroachDB's limit of 16 MiB for a message.
 const statementBytes = 4 << 20
 
 // queue queues a statement that writes rows, as many times as their size requires.
 func (s *shape) queue(b *pgx.Batch, statement string, rows []*record.Row) {
+	const cellBytes = 12 // an array element's length, and a number
+	texts, raws := make([][]byte, len(rows)), make([][]byte, len(rows))
 	from, size := 0, 0
 	for i, r := range rows {
-		if size += r.Bytes(); size >= statementBytes || i == len(rows)-1 {
-			b.Queue(statement, s.lists(rows[from:i+1])...)
-			from, size = i+1, 0
+		texts[i], raws[i] = document(r.Doc)
+		size += r.Bytes() + max(0, len(texts[i])-len(r.Doc)) + cellBytes*(len(s.columns)+1)
+		if to := i + 1; size >= statementBytes || to == len(rows) {
+			b.Queue(statement, append(s.lists(rows[from:to]), texts[from:to], raws[from:to])...)
+			from, size = to, 0
 		}
 	}
 }

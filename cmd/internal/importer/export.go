@@ -8,8 +8,6 @@ import (
 	"os"
 	"time"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/thronggrid/throng/cmd/internal/importer/spool"
 	"github.com/thronggrid/throng/grid"
 )
@@ -27,7 +25,7 @@ type ExportOptions struct {
 type export struct {
 	*run
 	ctx    context.Context
-	conn   *pgx.Conn
+	conn   connection
 	dryRun bool
 
 	last    *lastExport       // nil unless an export has written to the database before
@@ -51,7 +49,7 @@ func Export(ctx context.Context, o ExportOptions) (*Report, error) {
 	if err := x.loadState(ctx); err != nil {
 		return nil, err
 	}
-	if x.conn, err = pgx.ConnectConfig(ctx, address); err != nil {
+	if x.conn, err = connect(ctx, address); err != nil {
 		return nil, fmt.Errorf("connect to the database: %w", err)
 	}
 	defer x.conn.Close(ctx) // rolls back unless the export has committed

@@ -40,13 +40,12 @@ func (x *export) begin() error {
 	var version int
 	err := x.conn.QueryRow(x.ctx, "SELECT current_setting('server_version_num')::int").
 		Scan(&version)
-	if err == nil && (version < 14_00_00 || x.conn.PgConn().ParameterStatus("crdb_version") != "") {
+	if err == nil && (version < 14_00_00 || x.conn.Cockroach) {
 		return refusedf("an export needs PostgreSQL 14 or later")
 	}
 	for locked := false; err == nil; {
-		err = x.exec(`BEGIN ISOLATION LEVEL REPEATABLE READ; SET LOCAL row_security = off;
-			SET LOCAL statement_timeout = 0; SET LOCAL idle_in_transaction_session_timeout = 0;
-			SET LOCAL work_mem = '64MB'; SET LOCAL jit = off`)
+		err = x.conn.begin(x.ctx, "ISOLATION LEVEL REPEATABLE READ",
+			"SET LOCAL row_security = off; SET LOCAL work_mem = '64MB'; SET LOCAL jit = off")
 		if err == nil {
 			// Waiting for the lock would fix the transaction's snapshot before the other's commit.
 			err = x.conn.QueryRow(x.ctx, "SELECT pg_try_advisory_xact_lock($1)", exportLock).
@@ -61,13 +60,13 @@ func (x *export) begin() error {
 	if err != nil {
 		return fmt.Errorf("begin a transaction: %w", err)
 	}
-	return nil
+	return x.conn.settings.CheckSchema(x.ctx, x.conn.Conn)
 }
 
 // claim creates the tables in an empty database. Otherwise it checks that the database belongs to
 // this game, and has no data that Throng has not seen.
 func (x *export) claim() error {
-	r := &Reader{ctx: x.ctx, run: x.run, conn: x.conn, columns: map[string][]string{}}
+	r := &Reader{ctx: x.ctx, run: x.run, conn: x.conn.Conn, columns: map[string][]string{}}
 	if err := r.listColumns(); err != nil {
 		return err
 	}
@@ -110,6 +109,14 @@ func (x *export) create() error {
 	err := x.exec(createTables)
 	if err == nil {
 		err = x.exec("INSERT INTO migration_info (id) SELECT unnest($1::text[])", migrations)
+	}
+	var tables []string
+	if err == nil {
+		err = x.conn.QueryRow(x.ctx, "SELECT array_agg(tablename::text) FROM pg_tables "+
+			"WHERE schemaname = current_schema()").Scan(&tables)
+	}
+	if err == nil {
+		err = x.conn.MakePrivate(x.ctx, x.conn.Conn, tables...)
 	}
 	if err != nil {
 		return fmt.Errorf("create Nakama's tables: %w", err)
@@ -154,7 +161,7 @@ func (x *export) unlessImported(refusal error) error {
 	}
 	source := newRun(x.Options)
 	source.Overwrite = true // it only reads
-	release, err := source.readAll(x.ctx, x.conn.Config())
+	release, err := source.readAll(x.ctx, x.conn.address)
 	if err != nil {
 		return err
 	}
@@ -185,10 +192,15 @@ func (x *export) unlessImported(refusal error) error {
 
 // commit records the export in the database, and commits it.
 func (x *export) commit() error {
-	// Whichever role the modules have, a node reads the table to recognise its own copy.
 	err := x.exec(`CREATE TABLE IF NOT EXISTS ` + markerTable + ` (cluster uuid NOT NULL,
-		snapshot_time timestamptz NOT NULL, checksums jsonb NOT NULL);
-		GRANT SELECT ON ` + markerTable + ` TO PUBLIC; DELETE FROM ` + markerTable)
+		snapshot_time timestamptz NOT NULL, checksums jsonb NOT NULL); DELETE FROM ` + markerTable)
+	if err == nil {
+		err = x.conn.MakePrivate(x.ctx, x.conn.Conn, markerTable)
+	}
+	if err == nil {
+		// Whichever role the modules have, a node reads the table to recognise its own copy.
+		err = x.exec("GRANT SELECT ON " + markerTable + " TO PUBLIC")
+	}
 	if err == nil {
 		err = x.exec("INSERT INTO "+markerTable+" VALUES ($1, $2, $3)",
 			[16]byte(x.cluster), x.report.SnapshotTime, x.stored)

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/thronggrid/throng/durable/pgserver"
 )
 
 const connectTimeout = 10 * time.Second
@@ -44,28 +46,60 @@ func parseAddress(address string) (*pgx.ConnConfig, error) {
 		return nil, ErrAddress
 	}
 	c.ConnectTimeout = cmp.Or(c.ConnectTimeout, connectTimeout)
-	c.DefaultQueryExecMode = pgx.QueryExecModeDescribeExec // leaves no statements in a pooler
+	c.DefaultQueryExecMode = pgx.QueryExecModeCacheDescribe // safe behind a pooler
 	c.RuntimeParams["client_encoding"] = "UTF8"
 	return c, nil
+}
+
+// connection is a connection to Nakama's database, which may lead through a pooler.
+type connection struct {
+	*pgx.Conn
+	pgserver.Server
+	address  *pgx.ConnConfig
+	settings *pgserver.Settings
+}
+
+func connect(ctx context.Context, address *pgx.ConnConfig) (c connection, err error) {
+	c = connection{address: address, settings: pgserver.NewSettings(address)}
+	c.Conn, err = pgserver.Connect(ctx, c.settings, func(ctx context.Context) (*pgx.Conn, error) {
+		config := address.Copy()
+		_ = c.settings.BeforeConnect(ctx, config) // never fails
+		return pgx.ConnectConfig(ctx, config)
+	})
+	if err == nil {
+		if c.Server, err = pgserver.Identify(ctx, c.Conn); err != nil {
+			_ = c.Close(ctx)
+		}
+	}
+	return c, err
+}
+
+// begin begins a transaction with the address's settings, and then the given ones.
+func (c connection) begin(ctx context.Context, mode, settings string) error {
+	_, err := c.Exec(ctx, "BEGIN "+mode+c.settings.SetLocal()+"; SET LOCAL statement_timeout = 0; "+
+		"SET LOCAL idle_in_transaction_session_timeout = 0; "+settings)
+	return err
 }
 
 // openSnapshot connects to the source and begins a read-only transaction. Closing the connection
 // ends it.
 func openSnapshot(ctx context.Context, c *pgx.ConnConfig) (*pgx.Conn, error) {
-	conn, err := pgx.ConnectConfig(ctx, c)
+	conn, err := connect(ctx, c)
 	if err != nil {
 		return nil, fmt.Errorf("connect to Nakama's database: %w", err)
 	}
 	// With row_security off, a policy that would hide rows causes an error instead.
-	begin := "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET LOCAL row_security = off; " +
-		"SET LOCAL statement_timeout = 0; SET LOCAL idle_in_transaction_session_timeout = 0"
-	if conn.PgConn().ParameterStatus("crdb_version") != "" {
+	mode, settings := "ISOLATION LEVEL REPEATABLE READ READ ONLY", "SET LOCAL row_security = off"
+	if conn.Cockroach {
 		// In CockroachDB, only a read of the past avoids conflicts with the live game's writes.
-		begin = "BEGIN AS OF SYSTEM TIME '-1s'"
+		mode, settings = "AS OF SYSTEM TIME '-1s'", ""
 	}
-	if _, err := conn.Exec(ctx, begin); err != nil {
+	if err = conn.begin(ctx, mode, settings); err == nil {
+		err = conn.settings.CheckSchema(ctx, conn.Conn)
+	}
+	if err != nil {
 		_ = conn.Close(ctx)
 		return nil, fmt.Errorf("begin a snapshot of Nakama's database: %w", err)
 	}
-	return conn, nil
+	return conn.Conn, nil
 }

@@ -52,7 +52,7 @@ func TestScriptSQL(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it needs PostgreSQL")
 	}
-	c, url := testConfig(t), postgres.StartOwn(t).URL()+"&connect_timeout=60"
+	c, url := testConfig(t), postgres.StartOwn(t).Bouncer(t).URL()+"&connect_timeout=60"
 	admin, err := pgx.Connect(t.Context(), url)
 	program.Must(t, err)
 	defer admin.Close(t.Context())

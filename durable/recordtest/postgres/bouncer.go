@@ -26,7 +26,7 @@ func (s *Server) Bouncer(t testing.TB, settings ...string) *Server {
 	dir, err := os.MkdirTemp(filepath.Dir(s.Dir), "b")
 	check(t, err)
 	file, users := filepath.Join(dir, "ini"), filepath.Join(dir, "users")
-	check(t, os.WriteFile(users, []byte(`"throng" ""`+"\n"), 0o644))
+	check(t, os.WriteFile(users, []byte(`"throng" ""`+"\n"+`"game" ""`+"\n"), 0o644))
 	// server_round_robin makes successive transactions use different server connections.
 	check(t, os.WriteFile(file, fmt.Appendf(nil, "[databases]\n* = host=%s\n[pgbouncer]\n"+
 		"unix_socket_dir=%s\nlisten_port=5432\nauth_type=trust\nauth_file=%s\n"+

@@ -36,6 +36,7 @@ type Proxy struct {
 	Watch func(transaction [][]string)
 
 	network, server, here string
+	cockroach             *Cockroach // may be nil
 
 	mu    sync.Mutex
 	down  bool
@@ -128,6 +129,7 @@ type session struct {
 	deaf   atomic.Bool  // drop all further replies
 	status atomic.Int32 // last transaction status ('I', 'T' or 'E'), or 0 during login
 	late   atomic.Int64 // delay for the next reply
+	fault  atomic.Value // see Cockroach.choose
 
 	prepared map[string]string // SQL by statement name
 	trips    [][]string        // statements of the open transaction
@@ -144,7 +146,7 @@ func (p *Proxy) serve(client net.Conn) {
 		return
 	}
 	s := &session{client: client, server: server, prepared: map[string]string{}}
-	go s.answer()
+	go s.answer(p.cockroach)
 	in := bufio.NewReader(client)
 	for {
 		part, err := s.read(in)
@@ -155,8 +157,8 @@ func (p *Proxy) serve(client net.Conn) {
 		if ready {
 			p.Parts.Add(1)
 		}
-		if ready && p.Watch != nil {
-			s.report(part, p.Watch)
+		if ready {
+			part = p.inspect(s, part)
 		}
 		time.Sleep(p.Latency)
 		if ready && part[0] != 'd' && one(&p.Conflicts) { // never inject a conflict into COPY data
@@ -185,6 +187,22 @@ func (p *Proxy) serve(client net.Conn) {
 			return
 		}
 	}
+}
+
+// inspect shows a round trip to Watch, and returns what to send to the database.
+func (p *Proxy) inspect(s *session, part []byte) []byte {
+	s.report(part, func(trips [][]string) {
+		if p.Watch != nil {
+			p.Watch(trips)
+		}
+		if p.cockroach != nil {
+			p.cockroach.choose(s, trips[len(trips)-1])
+		}
+	})
+	if p.cockroach != nil {
+		return p.cockroach.translate(part)
+	}
+	return part
 }
 
 // report passes the statements that a round trip executes to watch.
@@ -222,10 +240,10 @@ func one(in *atomic.Int64) bool {
 
 // read returns the client's messages up to the next one that expects a reply.
 func (s *session) read(in *bufio.Reader) (part []byte, err error) {
+	if _, err := in.Peek(1); err != nil {
+		return nil, err
+	}
 	if s.status.Load() == 0 { // pass startup and authentication through unparsed
-		if _, err := in.Peek(1); err != nil {
-			return nil, err
-		}
 		part = make([]byte, in.Buffered())
 		_, err = io.ReadFull(in, part)
 		return part, err
@@ -257,9 +275,7 @@ func message(in *bufio.Reader, to []byte) ([]byte, error) {
 // refuse sends the client a serialization failure (SQLSTATE 40001), in place of the database's
 // reply.
 func (s *session) refuse() error {
-	fields := "SERROR\x00VERROR\x00C40001\x00Mcould not serialize access\x00\x00"
-	b := binary.BigEndian.AppendUint32([]byte{'E'}, uint32(4+len(fields)))
-	b = append(b, fields...)
+	b := errorMessage("40001")
 	status := byte(s.status.Load())
 	if status == 'T' {
 		status = 'E'
@@ -268,8 +284,13 @@ func (s *session) refuse() error {
 	return err
 }
 
+func errorMessage(code string) []byte {
+	fields := "SERROR\x00VERROR\x00C" + code + "\x00Minjected failure\x00\x00"
+	return append(binary.BigEndian.AppendUint32([]byte{'E'}, uint32(4+len(fields))), fields...)
+}
+
 // answer forwards the database's replies to the client.
-func (s *session) answer() {
+func (s *session) answer(c *Cockroach) {
 	defer s.client.Close()
 	in := bufio.NewReader(s.server)
 	for {
@@ -280,6 +301,9 @@ func (s *session) answer() {
 		if b[0] == 'Z' {
 			s.status.Store(int32(b[5]))
 			time.Sleep(time.Duration(s.late.Swap(0)))
+		}
+		if c != nil {
+			b = c.inject(s, b)
 		}
 		if _, err := s.client.Write(b); err != nil {
 			return

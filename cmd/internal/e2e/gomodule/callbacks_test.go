@@ -108,7 +108,7 @@ func TestDatabase(t *testing.T) {
 			err = errors.Join(err, tx.QueryRow("INSERT INTO notes VALUES ($1) RETURNING body", text).Scan(&reply))
 			return reply, errors.Join(err, tx.Commit())
 		})
-	}, "--script-sql-url", postgres.Start(t).Empty(t))
+	}, "--script-sql-url", postgres.StartOwn(t).Bouncer(t).Empty(t))
 	g.got(g.connect("ada").rest("POST", "rpc/sql?unwrap", "it's"))("^200 it's$")
 }
 

@@ -22,7 +22,7 @@ import (
 
 // Source is a PostgreSQL database with Nakama's tables.
 type Source struct {
-	URL  string
+	URL  string // leads through PgBouncer, unless THRONG_TEST_SQL_URL provides the server
 	Conn *pgx.Conn
 	t    *testing.T
 }
@@ -30,18 +30,23 @@ type Source struct {
 // NewSource returns a database that has only the system user. It exists until the test ends.
 func NewSource(t *testing.T) *Source {
 	t.Helper()
-	s := NewEmpty(t)
+	s := newSchema(t, postgres.Start(t))
 	s.Exec(nakamadb.Schema)
 	return s
 }
 
-// NewEmpty returns a database without tables.
-func NewEmpty(t *testing.T) *Source {
+// NewEmpty returns a database without tables. It is always PostgreSQL, which an export needs.
+func NewEmpty(t *testing.T) *Source { return newSchema(t, postgres.StartOwn(t)) }
+
+func newSchema(t *testing.T, server *postgres.Server) *Source {
 	t.Helper()
-	url := postgres.Start(t).Empty(t)
+	url := server.Empty(t)
 	conn, err := pgx.Connect(t.Context(), url)
 	program.Must(t, err)
 	t.Cleanup(func() { _ = conn.Close(context.Background()) })
+	if server.Process != nil {
+		url = server.Bouncer(t).URL() + "&search_path=" + conn.Config().RuntimeParams["search_path"]
+	}
 	return &Source{url, conn, t}
 }
 
@@ -92,6 +97,9 @@ func Options(s *Source, n *Node) importer.Options {
 
 // ExportOptions returns the options for exporting a node's game into a database.
 func ExportOptions(to *Source, n *Node) importer.ExportOptions {
+	if to.Conn != nil && to.Conn.PgConn().ParameterStatus("crdb_version") != "" {
+		to.t.Skip("an export needs PostgreSQL")
+	}
 	return importer.ExportOptions{Options: Options(to, n), To: to.URL,
 		Snapshot: func(ctx context.Context) (io.ReadCloser, error) {
 			r, w := io.Pipe()

@@ -1,0 +1,64 @@
+package sql
+
+import (
+	"log/slog"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"github.com/thronggrid/throng/durable/recordtest/postgres"
+	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/record"
+)
+
+func check(t *testing.T, url string) error {
+	s, err := Open(t.Context(), Options{URL: url, Tables: []*record.Table{hot}, Clock: clock.Real(),
+		Random: rand.Int64N})
+	must(t, err)
+	defer s.Close()
+	_, err = s.Check(t.Context())
+	return err
+}
+
+func testWrongSchema(t *testing.T, server *postgres.Server) {
+	psql(t, server.URL(), "CREATE DATABASE paths")
+	direct := server.URL() + "&dbname=paths"
+	pooled := server.Bouncer(t, "ignore_startup_parameters=search_path,options").URL() + "&dbname=paths"
+	psql(t, direct, "CREATE SCHEMA game", `CREATE SCHEMA "My, Game"`)
+	wrong := map[string]string{pooled + "&search_path=game": "ignores",
+		pooled + "&options=-csearch_path%3Dgame": "ignores", direct + "&search_path=typo,public": `"typo" is missing`}
+	for url, want := range wrong {
+		_, err := open(t, url, lockingLevel, hot)
+		wantError(t, err, want)
+	}
+	for _, path := range []string{"GAME", "%22My,%20Game%22,public", "%22$user%22,public"} {
+		must(t, check(t, direct+"&search_path="+path))
+	}
+	if n := psql(t, direct, countTables); n != "0" {
+		t.Errorf("%s tables were created in public", n)
+	}
+	// An earlier release has put its tables there.
+	must(t, putHot(mustOpen(t, pooled+"&search_path=public", lockingLevel, hot), 1))
+	for url, want := range wrong {
+		must(t, checkHot(mustOpen(t, url, lockingLevel, hot), 1))
+		wantError(t, check(t, url), want)
+	}
+}
+
+func testPublicRoles(t *testing.T, server *postgres.Server) {
+	psql(t, server.URL(), "CREATE DATABASE hosted", "CREATE ROLE anon", "CREATE ROLE analyst")
+	url := server.URL() + "&dbname=hosted"
+	psql(t, url, "ALTER DEFAULT PRIVILEGES GRANT ALL ON TABLES TO anon, analyst, PUBLIC")
+	s, log := mustOpen(t, url, lockingLevel, hot), new(strings.Builder)
+	got := psql(t, url, "SELECT string_agg(DISTINCT grantee, ' ') FROM information_schema.table_privileges "+
+		"WHERE table_schema = 'public'")
+	if must(t, check(t, url)); got != "analyst throng" {
+		t.Errorf("the new tables are open to %s", got)
+	}
+	psql(t, url, "GRANT SELECT (doc) ON hot TO anon")
+	wantError(t, check(t, url), "FROM anon")
+	s.options.Logger = slog.New(slog.NewTextHandler(log, nil))
+	if must(t, s.Remigrate(t.Context())); !strings.Contains(log.String(), "anon") {
+		t.Errorf("the log is %q", log)
+	}
+}
