@@ -31,9 +31,20 @@ type Reader struct {
 	err    error
 }
 
+// transport keeps a broken connection from looking like the end of a truncated file.
+type transport struct{ io.Reader }
+
+func (t transport) Read(b []byte) (int, error) {
+	n, err := t.Reader.Read(b)
+	if err != io.EOF && (errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF)) {
+		err = fmt.Errorf("the connection broke (%v); try again", err)
+	}
+	return n, err
+}
+
 // NewReader reads the header of a backup. The name is used only in error messages.
 func NewReader(r io.Reader, name string) (*Reader, error) {
-	b := &Reader{r: bufio.NewReaderSize(r, BlockBytesMax), name: name}
+	b := &Reader{r: bufio.NewReaderSize(transport{r}, BlockBytesMax), name: name}
 	var head [headBytes]byte
 	if err := b.fill(head[:]); err != nil {
 		// The file is shorter than the header. Report it as truncated only if its first bytes match

@@ -41,7 +41,7 @@ const (
 
 var errDeposed = errors.New("this node no longer leads the cluster")
 
-// Options configures New. All fields are required.
+// Options configures New. All fields except Inherits are required.
 type Options struct {
 	// Inherits is set if backups of another cluster are to be expected, as after a restore.
 	Inherits bool
@@ -64,6 +64,7 @@ type Scheduler struct {
 	last     atomic.Int64 // Unix µs of the newest verified backup, or 0
 	failures atomic.Uint64
 	warned   bool // about the backups of other clusters
+	retained int  // the backups that a retention lock kept from the last pruning
 }
 
 // New returns a scheduler, which is idle until Run is called.
@@ -131,7 +132,9 @@ func (s *Scheduler) step(ctx context.Context) error {
 		return err
 	}
 	// Prune first as well, because the remains of an interrupted backup may be filling the store.
-	err = s.prune(ctx, own)
+	if s.retained == 0 {
+		err = s.prune(ctx, own)
+	}
 	if stats := s.Stats(); !stats.Missing && stats.Age < s.o.Interval {
 		return err
 	}
@@ -172,14 +175,20 @@ func (s *Scheduler) Refresh(ctx context.Context) (own []store.Entry, err error) 
 
 // prune removes the unfinished backups, and the finished ones beyond the number to keep.
 func (s *Scheduler) prune(ctx context.Context, own []store.Entry) (err error) {
-	kept := 0
+	kept, retained := 0, 0
 	for _, e := range own {
 		if !e.Unfinished && kept < s.o.Kept {
 			kept++
+		} else if failed := s.o.Store.Remove(ctx, e); errors.Is(failed, store.ErrRetained) {
+			retained++
 		} else {
-			err = cmp.Or(err, s.o.Store.Remove(ctx, e))
+			err = cmp.Or(err, failed)
 		}
 	}
+	if s.retained == 0 && retained > 0 {
+		s.o.Logger.Info("old backups are kept until the bucket's retention lock releases them")
+	}
+	s.retained = retained
 	return err
 }
 

@@ -23,12 +23,13 @@ import (
 // world is a directory that several nodes back up to, hourly, keeping two backups. Its time is simulated.
 type world struct {
 	*testing.T
-	dir     string
-	began   time.Time
-	leader  atomic.Int32
-	writes  atomic.Int32
-	hang    atomic.Bool // writing a backup never finishes
-	corrupt atomic.Bool // verifying a backup fails
+	dir      string
+	began    time.Time
+	restored bool
+	leader   atomic.Int32
+	writes   atomic.Int32
+	hang     atomic.Bool // writing a backup never finishes
+	corrupt  atomic.Bool // verifying a backup fails
 
 	mu  sync.Mutex
 	log strings.Builder
@@ -60,7 +61,8 @@ func (w *world) start(cluster byte, node int32) (s *Scheduler, stop func()) {
 		w.Fatal(err)
 	}
 	s = New(Options{Store: to, Cluster: grid.ID{cluster}, Interval: time.Hour, Kept: 2, Clock: clock.Real(),
-		Logger: slog.New(slog.NewTextHandler(w, nil)), Leads: func() bool { return w.leader.Load() == node },
+		Inherits: w.restored,
+		Logger:   slog.New(slog.NewTextHandler(w, nil)), Leads: func() bool { return w.leader.Load() == node },
 		Write: func(ctx context.Context, to io.Writer) error {
 			w.writes.Add(1)
 			_, err := io.WriteString(to, "data")
@@ -156,6 +158,17 @@ func TestPrunesOnlyItsOwnBackups(t *testing.T) {
 		w.until(2 * time.Hour)
 		w.wantFiles(append(others, w.name(1, time.Hour), w.name(1, 2*time.Hour))...)
 		w.wantLog("backups of another cluster")
+	})
+}
+
+func TestRestoredClusterExpectsOtherBackups(t *testing.T) {
+	simulate(t, func(w *world) {
+		w.restored = true
+		w.create(w.name(2, -time.Hour))
+		w.start(1, 0)
+		if w.wantLog("took a scheduled backup"); strings.Contains(w.log.String(), "another cluster") {
+			t.Errorf("the log is %s", &w.log)
+		}
 	})
 }
 

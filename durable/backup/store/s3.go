@@ -5,17 +5,19 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
 	"os"
 	"path"
+	"regexp"
 	"strings"
 	"time"
 
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/credentials"
 	"github.com/minio/minio-go/v7/pkg/s3utils"
+
+	"github.com/thronggrid/throng/grid/core/clock"
 )
 
 const (
@@ -76,12 +78,15 @@ func Split(text string) (location, name string) {
 
 // bucket implements files on the objects directly under a prefix.
 type bucket struct {
-	client *minio.Client
+	client *minio.Core
+	clock  clock.Clock
 	url    url.URL
 	prefix string // empty, or ends in a slash
+	// reached is set if the server has answered since the last listing began. See retry.
+	reached bool
 }
 
-func openBucket(location string) (*bucket, error) {
+func openBucket(location string, c clock.Clock) (*bucket, error) {
 	u, err := ParseURL(location)
 	if err != nil {
 		return nil, err
@@ -93,8 +98,8 @@ func openBucket(location string) (*bucket, error) {
 	}
 	region := cmp.Or(u.Query().Get("region"), os.Getenv("AWS_REGION"),
 		os.Getenv("AWS_DEFAULT_REGION"))
-	b := &bucket{url: *u, prefix: strings.TrimLeft(path.Clean("/"+u.Path)+"/", "/")}
-	b.client, err = minio.New(endpoint.Host, &minio.Options{Secure: endpoint.Scheme == "https",
+	b := &bucket{url: *u, clock: c, prefix: strings.TrimLeft(path.Clean("/"+u.Path)+"/", "/")}
+	b.client, err = minio.NewCore(endpoint.Host, &minio.Options{Secure: endpoint.Scheme == "https",
 		Region: region, MaxRetries: requestTries, Creds: credentials.New(&keys{
 			Chain: credentials.Chain{Providers: []credentials.Provider{
 				&credentials.EnvAWS{}, &credentials.FileAWSCredentials{}}},
@@ -146,37 +151,60 @@ func (b *bucket) locate(name string) string {
 }
 
 func (b *bucket) list(ctx context.Context, each func(string, int64)) error {
-	for o := range b.client.ListObjectsIter(ctx, b.url.Host,
-		minio.ListObjectsOptions{Prefix: b.prefix, FetchOwner: new(false)}) {
-		if o.Err != nil {
-			return o.Err
+	b.reached = false
+	return b.retry(ctx, func() error {
+		for o := range b.client.ListObjectsIter(ctx, b.url.Host,
+			minio.ListObjectsOptions{Prefix: b.prefix, FetchOwner: new(false)}) {
+			if o.Err != nil {
+				return o.Err
+			}
+			each(strings.TrimPrefix(o.Key, b.prefix), o.Size)
 		}
-		each(strings.TrimPrefix(o.Key, b.prefix), o.Size)
-	}
-	return nil
+		return nil
+	})
 }
 
-func (b *bucket) put(ctx context.Context, name string, r io.Reader) error {
-	size := int64(-1)
-	if strings.HasSuffix(name, unfinished) {
-		r, size = strings.NewReader(""), 0 // one request instead of a multipart upload
-	}
-	// Buckets with Object Lock require the MD5 sum.
-	_, err := b.client.PutObject(ctx, b.url.Host, b.prefix+name, r, size,
-		minio.PutObjectOptions{PartSize: PartBytes, SendContentMd5: true})
-	return err
-}
-
-func (b *bucket) get(ctx context.Context, name string) (io.ReadCloser, error) {
-	r, _, _, err := minio.Core{Client: b.client}.GetObject(
-		ctx, b.url.Host, b.prefix+name, minio.GetObjectOptions{})
-	return r, err
+func (b *bucket) stat(ctx context.Context, name string) (minio.ObjectInfo, error) {
+	return b.client.StatObject(ctx, b.url.Host, b.prefix+name, minio.StatObjectOptions{})
 }
 
 func (b *bucket) abort(ctx context.Context, name string) error {
-	return b.client.RemoveIncompleteUpload(ctx, b.url.Host, b.prefix+name)
+	return deleted(b.client.RemoveIncompleteUpload(ctx, b.url.Host, b.prefix+name))
 }
 
+// remove deletes an object's versions, because deleting by name frees no space in a versioned
+// bucket. It falls back to the name if the credentials may not delete versions.
 func (b *bucket) remove(ctx context.Context, name string) error {
-	return b.client.RemoveObject(ctx, b.url.Host, b.prefix+name, minio.RemoveObjectOptions{})
+	remove := func(version string) error {
+		return deleted(b.client.RemoveObject(ctx, b.url.Host, b.prefix+name,
+			minio.RemoveObjectOptions{VersionID: version}))
+	}
+	for last := ""; ; { // a repeated request can have stored several versions
+		o, err := b.stat(ctx, name)
+		if minio.ToErrorResponse(err).Code == minio.NoSuchKey {
+			return nil
+		} else if err != nil || o.VersionID == last {
+			return remove("")
+		}
+		last = o.VersionID
+		// A locked backup stays listed, to be deleted later. An empty marker need only be hidden.
+		if err := remove(last); errors.Is(err, ErrRetained) && o.Size > 0 {
+			return err
+		}
+	}
+}
+
+// retained matches the refusals of Google, R2, Amazon and MinIO to delete a locked object.
+var retained = regexp.MustCompile(
+	`RetentionPolicyNotMet|ObjectLockedByBucketPolicy|protected by object lock|WORM protected`)
+
+// deleted interprets the result of a deletion.
+func deleted(err error) error {
+	switch e := minio.ToErrorResponse(err); {
+	case e.Code == minio.NoSuchKey || e.Code == minio.NoSuchUpload: // Amazon reports a success
+		return nil
+	case retained.MatchString(e.Code + " " + e.Message):
+		return ErrRetained
+	}
+	return err
 }

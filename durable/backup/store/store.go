@@ -1,13 +1,14 @@
 // Package store keeps backup files in a directory or an S3 bucket.
 //
 // A scheduled backup is named after its time and its cluster; see Name. Files with other names are
-// never listed. Save creates the marker NAME.unfinished first, and removes it once the stored copy
-// has been read back and verified.
+// never listed. Save creates the marker NAME.unfinished first, and NAME.verified once the stored
+// copy has been read back. If the store allows deletion, it then removes both in that order, which
+// leaves a backup that earlier releases recognise too.
 //
 // # Invariants
 //
-//	I1  A backup counts only if it has no marker, so a crash never leaves a partial or
-//	    unverified file that looks like a good one.
+//	I1  A backup does not count while NAME.unfinished is its only marker, so a crash never leaves
+//	    a partial or unverified file that looks like a good one.
 //	I2  Every method returns when its context ends, or after StallTimeout without progress,
 //	    even if the file system or the server hangs.
 //	I3  Errors never contain credentials.
@@ -42,13 +43,18 @@ const (
 	// Extension ends the name of every backup in a store.
 	Extension  = ".throng"
 	unfinished = ".unfinished"
+	verified   = ".verified"
 	timeLayout = "20060102T150405Z"
 )
+
+// ErrRetained means that a file cannot be deleted yet.
+var ErrRetained = errors.New("the bucket's retention lock protects it")
 
 var errStalled = fmt.Errorf("no progress for %v", StallTimeout)
 
 // files is a flat set of files. A file appears only when put has stored all of it. abort discards
 // what an interrupted put has left. abort and remove succeed if there is nothing to delete.
+// list may report a file twice.
 type files interface {
 	list(ctx context.Context, each func(name string, bytes int64)) error
 	put(ctx context.Context, name string, r io.Reader) error
@@ -69,7 +75,7 @@ type Store struct {
 func Open(location string, c clock.Clock) (s *Store, err error) {
 	s = &Store{files: directory(location), clock: c, busy: make(chan struct{}, 1)}
 	if IsURL(location) {
-		s.files, err = openBucket(location)
+		s.files, err = openBucket(location, c)
 	}
 	return s, err
 }
@@ -91,11 +97,12 @@ func Name(taken time.Time, cluster grid.ID) string {
 	return taken.UTC().Format(timeLayout) + "-" + cluster.String() + Extension
 }
 
-var scheduledName = regexp.MustCompile(`^((\d{8}T\d{6}Z)-([0-9a-f-]{36})\.throng)(\.unfinished)?$`)
+var scheduledName = regexp.MustCompile(
+	`^((\d{8}T\d{6}Z)-([0-9a-f-]{36})\.throng)(\.unfinished|\.verified)?$`)
 
 // List returns the scheduled backups of all clusters, oldest first.
 func (s *Store) List(ctx context.Context) ([]Entry, error) {
-	found := map[string]Entry{}
+	found, has := map[string]Entry{}, map[string]bool{}
 	err := s.call(ctx, "list", "", func(ctx context.Context, progress func()) error {
 		return s.files.list(ctx, func(name string, bytes int64) {
 			progress()
@@ -104,9 +111,10 @@ func (s *Store) List(ctx context.Context) ([]Entry, error) {
 				return
 			}
 			if taken, err := time.Parse(timeLayout, m[2]); err == nil {
-				was := found[m[1]]
+				has[name] = true
 				found[m[1]] = Entry{Name: m[1], Taken: taken, Cluster: m[3],
-					Bytes: was.Bytes + bytes, Unfinished: was.Unfinished || m[4] != ""}
+					Bytes:      max(found[m[1]].Bytes, bytes),
+					Unfinished: !has[m[1]] || has[m[1]+unfinished] && !has[m[1]+verified]}
 			}
 		})
 	})
@@ -123,7 +131,8 @@ func (s *Store) Save(
 	ctx context.Context, name string,
 	write func(context.Context, io.Writer) error, verify func(io.Reader) error,
 ) error {
-	err := s.put(ctx, name+unfinished, func(context.Context, io.Writer) error { return nil })
+	empty := func(context.Context, io.Writer) error { return nil }
+	err := s.put(ctx, name+unfinished, empty)
 	if err == nil {
 		err = s.put(ctx, name, write)
 	}
@@ -131,7 +140,11 @@ func (s *Store) Save(
 		err = s.Read(ctx, name, verify)
 	}
 	if err == nil {
-		return s.remove(ctx, name+unfinished)
+		err = s.put(ctx, name+verified, empty)
+	}
+	if err == nil {
+		_ = s.removeMarkers(ctx, name) // Remove tries again
+		return nil
 	}
 	ctx, cancel := clock.WithTimeout(context.WithoutCancel(ctx), s.clock, cleanupTimeout)
 	defer cancel()
@@ -185,15 +198,26 @@ func (s *Store) Read(ctx context.Context, name string, read func(io.Reader) erro
 
 // Remove deletes a backup, whether or not it is finished.
 func (s *Store) Remove(ctx context.Context, e Entry) error {
-	if err := s.remove(ctx, e.Name); err != nil || !e.Unfinished {
+	err := s.remove(ctx, e.Name)
+	if err == nil && e.Unfinished {
+		err = s.abort(ctx, e.Name)
+	}
+	if err != nil {
 		return err
 	}
-	return s.call(ctx, "clean up", e.Name, func(ctx context.Context, _ func()) error {
-		if err := s.files.abort(ctx, e.Name); err != nil {
-			return err
-		}
-		return s.files.remove(ctx, e.Name+unfinished)
-	})
+	return s.removeMarkers(ctx, e.Name)
+}
+
+func (s *Store) abort(ctx context.Context, name string) error {
+	return s.call(ctx, "clean up", name,
+		func(ctx context.Context, _ func()) error { return s.files.abort(ctx, name) })
+}
+
+func (s *Store) removeMarkers(ctx context.Context, name string) error {
+	if err := s.remove(ctx, name+unfinished); err != nil {
+		return err
+	}
+	return s.remove(ctx, name+verified)
 }
 
 func (s *Store) remove(ctx context.Context, name string) error {

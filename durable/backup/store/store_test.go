@@ -139,6 +139,10 @@ func TestDirectory(t *testing.T) {
 func TestS3(t *testing.T) {
 	server := s3.Start(t)
 	server.Setenv(t)
+	for name, test := range map[string]func(*testing.T, *s3.Server){"Google": testGoogle, "Retention": testRetention,
+		"Versions": testVersions, "LostReplies": testLostReplies} {
+		t.Run(name, func(t *testing.T) { test(t, server) })
+	}
 	core, ctx := minio.Core{Client: server.Client}, t.Context()
 	neighbour := open(t, "s3://my-bucket/a game2")
 	program.Must(t, neighbour.Save(ctx, nameAt(9, 9), writing([]byte("a")), expecting([]byte("a"))))

@@ -3,6 +3,10 @@ package s3
 
 import (
 	"fmt"
+	"io"
+	"log"
+	"net/http"
+	"net/http/httputil"
 	"os"
 	"os/exec"
 	"strings"
@@ -55,6 +59,13 @@ func Start(t testing.TB) *Server {
 		return exists
 	})
 	return &Server{Endpoint: "http://" + addr, Client: client}
+}
+
+// Handler returns a reverse proxy for the server.
+func (s *Server) Handler() http.Handler {
+	proxy := httputil.NewSingleHostReverseProxy(s.Client.EndpointURL())
+	proxy.ErrorLog = log.New(io.Discard, "", 0)
+	return proxy
 }
 
 // Env returns the environment variables that point an S3 client at the server.
