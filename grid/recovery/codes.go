@@ -81,9 +81,11 @@ func codeID(purpose string, x *account.Account, code string) grid.ID {
 func limitIDs(purpose string, x *account.Account) []grid.ID {
 	address := strings.ToLower(x.Email())
 	ids := []grid.ID{hash("account", purpose, string(x.User[:])), hash("address", purpose, address)}
-	// Addresses that differ only after a plus sign reach the same mailbox.
-	local, host, _ := strings.Cut(address, "@")
-	if local, _, tagged := strings.Cut(local, "+"); tagged && x.Verified == 0 {
+	// Addresses that differ only after a plus sign, or in their notation, reach the same mailbox.
+	mailbox, _ := Mailbox(address)
+	local, host, _ := strings.Cut(mailbox, "@")
+	local, _, tagged := strings.Cut(local, "+")
+	if (tagged || mailbox != address) && x.Verified == 0 {
 		ids = append(ids, hash("mailbox", purpose, local, host))
 	}
 	return ids

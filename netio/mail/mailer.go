@@ -2,13 +2,13 @@
 // function.
 //
 // Requests only queue an e-mail, so a mail server that hangs delays none of them. A few workers
-// send the queue, and retry after a temporary failure. The queue is in memory: if a node crashes,
-// its players must ask for a code again. A Mailer is safe for concurrent use.
+// make the first attempts. Retries are made one at a time, so that they neither delay new e-mails
+// nor add to a provider's throttling. The queues are in memory: if a node stops, its players must
+// ask for a code again. A Mailer is safe for concurrent use.
 package mail
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 	"sync"
 	"sync/atomic"
@@ -20,14 +20,21 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 )
 
-// WaitingMax is how many e-mails may wait on one node.
-const WaitingMax = 1000
+// The limits on one node's e-mails.
+const (
+	WaitingMax  = 1000   // before their first attempt
+	DeferredMax = 10_000 // before a retry
+)
 
 const (
-	workers     = 8
-	attemptsMax = 3
-	timeout     = 30 * time.Second // for one attempt
-	retryAfter  = 2 * time.Second  // before the second attempt; four times as long before the third
+	workers        = 8
+	connectionsMax = 3                // Microsoft 365 accepts no more
+	uncertainMax   = 3                // attempts that may each have sent the e-mail
+	timeout        = 30 * time.Second // for one attempt
+	// The pause before a retry doubles between these bounds.
+	pauseMin, pauseMax = 2 * time.Second, time.Minute
+	// usefulFor is the least time that a code must have left to be worth sending.
+	usefulFor = 5 * time.Minute
 )
 
 // Letter is an e-mail with the text that its template has produced.
@@ -47,19 +54,22 @@ type Settings struct {
 
 // Mailer implements grid.Mailer.
 type Mailer struct {
-	log      *slog.Logger
-	game     func() Sender
-	settings atomic.Pointer[Settings]
-	queue    chan func(context.Context) (*grid.Mail, error)
+	log         *slog.Logger
+	game        func() Sender
+	settings    atomic.Pointer[Settings]
+	queue       chan func(context.Context) (*grid.Mail, error)
+	due         chan *delivery // has room for all deferred e-mails
+	connections chan struct{}  // a semaphore
 
-	pending, sent, failed, limited atomic.Int64
+	pending, deferred, sent, failed, limited atomic.Int64
 }
 
 // New returns a Mailer, which needs Configure and Run. The function returns the game's own sender,
 // which replaces the SMTP server, or nil.
 func New(game func() Sender, log *slog.Logger) *Mailer {
-	return &Mailer{log: log, game: game,
-		queue: make(chan func(context.Context) (*grid.Mail, error), WaitingMax)}
+	return &Mailer{log: log, game: game, due: make(chan *delivery, DeferredMax),
+		connections: make(chan struct{}, connectionsMax),
+		queue:       make(chan func(context.Context) (*grid.Mail, error), WaitingMax)}
 }
 
 // Configure replaces the settings.
@@ -71,6 +81,7 @@ func (m *Mailer) Metrics(r *metrics.Registry) {
 		m = new(Mailer)
 	}
 	r.Gauge("throng_mail_waiting", "E-mails that are queued or being sent.", m.pending.Load())
+	r.Gauge("throng_mail_deferred", "E-mails that wait for a retry.", m.deferred.Load())
 	r.Counter("throng_mail_sent_total", "E-mails that were accepted for delivery.", m.sent.Load())
 	r.Counter("throng_mail_failed_total", "E-mails that could not be sent.", m.failed.Load())
 	r.Counter("throng_mail_limited_total",
@@ -85,18 +96,9 @@ var (
 		Message: "Too many e-mails are waiting: try again later."}
 )
 
-func (m *Mailer) sender() Sender {
-	if send := m.game(); send != nil {
-		return send
-	} else if s := m.settings.Load().SMTP; s != nil {
-		return s.send
-	}
-	return nil
-}
-
 // Queue implements grid.Mailer.
 func (m *Mailer) Queue(compose func(context.Context) (*grid.Mail, error)) error {
-	if m.sender() == nil {
+	if m.game() == nil && m.settings.Load().SMTP == nil {
 		return errUnset
 	}
 	m.pending.Add(1)
@@ -125,7 +127,19 @@ func (m *Mailer) Run(ctx context.Context) {
 			}
 		})
 	}
-	running.Wait()
+	for ctx.Err() == nil {
+		select {
+		case d := <-m.due:
+			if !m.attempt(ctx, d) {
+				m.deferred.Add(-1)
+				m.pending.Add(-1)
+			}
+		case <-ctx.Done():
+		}
+	}
+	if running.Wait(); m.pending.Load() > 0 {
+		m.log.Warn("the node stops with unsent e-mails", "count", m.pending.Load())
+	}
 }
 
 // Drain waits until the queue is sent, or ctx ends.
@@ -146,34 +160,7 @@ func (m *Mailer) handle(ctx context.Context, compose func(context.Context) (*gri
 		m.log.Error("an e-mail was not sent, because its code could not be stored", "error", err)
 	case mail == nil:
 	default:
-		if err := m.send(ctx, mail); err != nil {
-			m.failed.Add(1)
-			m.log.Error("an e-mail was not sent", "user", mail.User, "error", err)
-		} else {
-			m.sent.Add(1)
-		}
-	}
-}
-
-// permanent marks a failure that a retry would repeat.
-type permanent struct{ error }
-
-func (m *Mailer) send(ctx context.Context, mail *grid.Mail) error {
-	letter, err := m.settings.Load().Templates.Render(mail)
-	if err != nil {
-		return err
-	}
-	for attempt, pause := 1, retryAfter; ; attempt, pause = attempt+1, 4*pause {
-		send := m.sender()
-		if send == nil {
-			return errUnset
-		}
-		sending, cancel := context.WithTimeout(ctx, timeout)
-		err = send(sending, letter)
-		cancel()
-		if err == nil || attempt == attemptsMax || errors.As(err, new(permanent)) ||
-			clock.Sleep(ctx, clock.Real(), pause) != nil {
-			return err
-		}
+		life := time.Duration(mail.Minutes) * time.Minute
+		m.attempt(ctx, &delivery{mail: mail, until: time.Now().Add(life - usefulFor)})
 	}
 }

@@ -3,15 +3,25 @@ package mail
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
+	"fmt"
+	"io"
 	"net"
 	netmail "net/mail"
+	"net/textproto"
 	"net/url"
+	"regexp"
 	"strings"
+	"time"
+	"unicode/utf8"
 
 	gomail "github.com/wneessen/go-mail"
+	"github.com/wneessen/go-mail/smtp"
+
+	"github.com/thronggrid/throng/grid/recovery"
 )
 
 // SMTP describes a mail server.
@@ -50,23 +60,23 @@ func CheckFrom(text string) error {
 	return nil
 }
 
-func (s *SMTP) message(l *Letter) (*gomail.Msg, error) {
-	// An account's address is checked leniently. It must not smuggle in a name or a second address.
-	if to, err := netmail.ParseAddress(l.To); err != nil || to.Address != l.To {
-		return nil, errors.New("the account's address cannot receive e-mail")
-	}
-	m := gomail.NewMsg(gomail.WithNoDefaultUserAgent())
-	m.Subject(l.Subject)
-	m.SetBodyString(gomail.TypeTextPlain, l.Body)
-	m.SetGenHeader("Auto-Submitted", "auto-generated")
-	return m, errors.Join(m.From(s.From), m.To(l.To))
+// The steps of sending at which a server can refuse.
+var (
+	ErrSender    = errors.New("the sender is refused")
+	ErrRecipient = errors.New("the recipient is refused")
+)
+
+func isASCII(text string) bool { return len(text) == utf8.RuneCountInString(text) }
+
+// sender returns From with its domain in ASCII, and that domain.
+func (s *SMTP) sender() (from *netmail.Address, domain string) {
+	from, _ = netmail.ParseAddress(s.From) // CheckFrom has accepted it
+	from.Address, _ = recovery.Mailbox(from.Address)
+	return from, from.Address[strings.LastIndex(from.Address, "@")+1:]
 }
 
-func (s *SMTP) send(ctx context.Context, l *Letter) error {
-	m, err := s.message(l)
-	if err != nil {
-		return permanent{err}
-	}
+// session connects, logs in and calls use.
+func (s *SMTP) session(ctx context.Context, use func(*smtp.Client) error) error {
 	host := s.URL.Hostname()
 	secure := &tls.Config{ServerName: host, RootCAs: s.Roots, MinVersion: tls.VersionTLS12}
 	conn, err := new(net.Dialer).DialContext(ctx, "tcp",
@@ -77,31 +87,113 @@ func (s *SMTP) send(ctx context.Context, l *Letter) error {
 	// The library uses the context only to dial, and leaves the connection open if a login fails.
 	defer conn.Close()
 	defer context.AfterFunc(ctx, func() { conn.Close() })()
-	policy, auth, stream := gomail.NoTLS, gomail.SMTPAuthPlain, conn
+	policy, stream := gomail.NoTLS, conn
 	switch s.URL.Scheme {
 	case "smtp":
-		policy, auth = gomail.TLSMandatory, gomail.SMTPAuthAutoDiscover
+		policy = gomail.TLSMandatory
 	case "smtps":
 		stream = tls.Client(conn, secure)
 	}
+	_, domain := s.sender() // a container's own name is not a domain
 	options := []gomail.Option{gomail.WithTLSPolicy(policy), gomail.WithTLSConfig(secure),
-		gomail.WithTimeout(timeout), gomail.WithDialContextFunc(
+		gomail.WithTimeout(timeout), gomail.WithHELO(domain), gomail.WithDialContextFunc(
 			func(context.Context, string, string) (net.Conn, error) { return stream, nil })}
 	if user := s.URL.User.Username(); user != "" {
-		options = append(options, gomail.WithSMTPAuth(auth), gomail.WithUsername(user),
-			gomail.WithPassword(s.Password))
+		// These two work however the server stores passwords. Without them, the library chooses.
+		options = append(options, gomail.WithUsername(user), gomail.WithPassword(s.Password),
+			gomail.WithOpportunisticSMTPAuth(gomail.SMTPAuthPlain, gomail.SMTPAuthLogin))
 	}
-	client, err := gomail.NewClient(host, options...)
+	dialer, err := gomail.NewClient(host, options...)
+	if err != nil {
+		return err
+	}
+	client, err := dialer.DialToSMTPClientWithContext(ctx)
+	if err != nil {
+		return cmp.Or(ctx.Err(), err)
+	}
+	defer client.Quit()
+	return use(client)
+}
+
+// envelope names the sender, and the recipient unless that is empty.
+func (s *SMTP) envelope(c *smtp.Client, to string) error {
+	from, _ := s.sender()
+	// An e-mail that is marked SMTPUTF8 bounces at a later server without that extension.
+	c.SkipSMTPUTF8(isASCII(from.Address + to))
+	name := func(command func(string) error, address string, step error) error {
+		if has, _ := c.Extension("SMTPUTF8"); !has && !isASCII(address) {
+			return fmt.Errorf("%w: the server has no SMTPUTF8, which this address needs", step)
+		}
+		err := command((&netmail.Address{Address: address}).String())
+		if errors.As(err, new(*textproto.Error)) {
+			err = fmt.Errorf("%w: %w", step, err)
+		}
+		return err
+	}
+	if err := name(c.Mail, from.Address, ErrSender); err != nil || to == "" {
+		return err
+	}
+	return name(c.Rcpt, to, ErrRecipient)
+}
+
+// submit sends one e-mail in a session.
+func (s *SMTP) submit(c *smtp.Client, to, subject, body string) error {
+	to, ok := recovery.Mailbox(to)
+	if !ok {
+		return fmt.Errorf("%w: the address is malformed", ErrRecipient)
+	}
+	from, domain := s.sender()
+	m := gomail.NewMsg(gomail.WithNoDefaultUserAgent())
+	m.FromMailAddress(from)
+	m.ToMailAddress(&netmail.Address{Address: to})
+	m.SetMessageIDWithValue(rand.Text() + "@" + domain)
+	m.Subject(subject)
+	m.SetBodyString(gomail.TypeTextPlain, body)
+	m.SetGenHeader("Auto-Submitted", "auto-generated")
+	if err := s.envelope(c, to); err != nil {
+		return err
+	}
+	w, err := c.Data()
 	if err == nil {
-		err = client.DialAndSendWithContext(ctx, m)
+		_, err = m.WriteTo(w)
 	}
-	if m.IsDelivered() {
-		return nil // only the goodbye can have failed
+	if err != nil {
+		return err
 	}
-	refusal, refused := errors.AsType[*gomail.SendError](err)
-	err = errors.New(strings.ReplaceAll(err.Error(), l.To, "the player")) // for the log
-	if refused && refusal.ErrorCode() >= 500 {
-		return permanent{err}
+	if err = w.Close(); err != nil && !errors.As(err, new(*textproto.Error)) {
+		return uncertain{err}
 	}
 	return err
+}
+
+// anyAddress matches the addresses in a server's reply, which must stay out of the log.
+var anyAddress = regexp.MustCompile(`\S+@\S+`)
+
+func (s *SMTP) send(ctx context.Context, l *Letter) error {
+	err := s.session(ctx,
+		func(c *smtp.Client) error { return s.submit(c, l.To, l.Subject, l.Body) })
+	if err == nil || errors.As(err, new(uncertain)) {
+		return err
+	}
+	reply, refused := errors.AsType[*textproto.Error](err)
+	logged := errors.New(anyAddress.ReplaceAllString(err.Error(), "ADDRESS"))
+	if refused && reply.Code < 500 || errors.As(err, new(net.Error)) ||
+		errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
+		return temporary{logged}
+	}
+	return logged
+}
+
+// Check logs in and names the sender. It sends an e-mail only if it is given an address.
+func (s *SMTP) Check(ctx context.Context, to string) (roundTrip time.Duration, err error) {
+	err = s.session(ctx, func(c *smtp.Client) error {
+		began := time.Now()
+		_ = c.Noop() // the next command reports a broken connection
+		if roundTrip = time.Since(began); to == "" {
+			return s.envelope(c, "")
+		}
+		return s.submit(c, to, "Test from Throng",
+			"This e-mail was sent by 'throng config check --connect'.\n")
+	})
+	return roundTrip, err
 }

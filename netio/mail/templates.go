@@ -2,13 +2,16 @@ package mail
 
 import (
 	"bytes"
+	"cmp"
 	"embed"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"strings"
 	"text/template"
+	"text/template/parse"
 	"unicode"
 	"unicode/utf8"
 
@@ -66,13 +69,60 @@ func (t *Templates) add(dir fs.FS, file string) error {
 	if t.byName[name], err = template.New(file).Parse(text); err != nil {
 		return err
 	}
-	const sample = "0000-1111-2222"
-	l, err := t.Render(&grid.Mail{Purpose: purpose, Language: language, Code: sample,
-		Logins: "device"})
-	if err == nil && (l.Subject == "" || !strings.Contains(l.Body, sample)) {
-		err = errors.New("want a subject on the first line, and {{.Code}} in the text below it")
+	sample := grid.Mail{Purpose: purpose, Language: language, To: "ada@example.com",
+		Code: "0000-1111-2222", Minutes: int(recovery.CodeLife.Minutes())}
+	sample.Username = "ada"
+	for _, sample.DisplayName = range []string{"", "Ada"} {
+		for _, sample.Logins = range []string{"", "device"} {
+			if _, err := t.Render(&sample); err != nil {
+				return err
+			}
+		}
 	}
-	return err
+	return tryAllBranches(file, text, sample)
+}
+
+// tryAllBranches executes a template without its conditions, because Go checks fields and
+// arguments only when it reaches them.
+func tryAllBranches(file, text string, sample grid.Mail) error {
+	eager := func(first any, _ ...any) any { return first }
+	t, err := template.New(file).Funcs(template.FuncMap{"and": eager, "or": eager}).Parse(text)
+	if err != nil {
+		return err
+	}
+	for _, defined := range t.Templates() {
+		flatten(defined.Root)
+	}
+	long := strings.Repeat("a", 1000) // a condition may have guarded an index or a slice
+	sample.Username, sample.DisplayName, sample.Logins = long, long, long
+	sample.Language, sample.To = long, long
+	return t.Execute(io.Discard, sample)
+}
+
+// flatten makes each if, with and range in a list execute both of its branches.
+func flatten(list *parse.ListNode) {
+	for _, node := range list.Nodes {
+		var b *parse.BranchNode
+		switch n := node.(type) {
+		case *parse.IfNode:
+			b = &n.BranchNode
+		case *parse.WithNode:
+			b = &n.BranchNode
+		case *parse.RangeNode:
+			b = &n.BranchNode
+		default:
+			continue
+		}
+		both := cmp.Or(b.ElseList, new(parse.ListNode))
+		flatten(both)
+		if flatten(b.List); b.NodeType == parse.NodeIf { // the others change the dot
+			both.Nodes = append(both.Nodes, b.List)
+			b.List, b.ElseList = both, both
+			continue
+		}
+		list.Nodes = append(list.Nodes, &parse.IfNode{BranchNode: parse.BranchNode{
+			NodeType: parse.NodeIf, Pipe: b.Pipe, List: both, ElseList: both}})
+	}
 }
 
 // find returns the closest template. "zh-Hant-TW" falls back to "zh-Hant", "zh-TW", "zh" and "en".
@@ -104,6 +154,10 @@ func (t *Templates) Render(m *grid.Mail) (*Letter, error) {
 		return nil, err
 	}
 	subject, body, _ := strings.Cut(b.String(), "\n")
+	if strings.TrimSpace(subject) == "" || !strings.Contains(body, m.Code) {
+		return nil, errors.New(
+			"want a subject on the first line, and {{.Code}} in the text below it")
+	}
 	return &Letter{*m, strings.TrimSpace(subject), strings.TrimLeft(body, "\n")}, nil
 }
 

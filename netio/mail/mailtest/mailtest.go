@@ -15,6 +15,8 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/emersion/go-sasl"
@@ -29,6 +31,8 @@ type Message struct {
 	To            []string // the envelope's recipients
 	Header        mail.Header
 	Subject, Body string // decoded
+	Hello         string // the name in EHLO
+	UTF8          bool   // it was sent with SMTPUTF8
 }
 
 // Server is a running mail server.
@@ -38,10 +42,12 @@ type Server struct {
 	Messages             chan Message
 	// Refusals holds the SMTP codes with which the server answers the next recipients.
 	Refusals chan int
+	// OnlyLogin offers the mechanism LOGIN instead of PLAIN, as Microsoft 365 does.
+	OnlyLogin atomic.Bool
 }
 
 // Start starts a server for the scheme smtp or smtps, until the test ends.
-func Start(t *testing.T, scheme string) *Server {
+func Start(t *testing.T, scheme string, options ...func(*smtp.Server)) *Server {
 	web := httptest.NewTLSServer(nil) // only for its certificate, which covers 127.0.0.1
 	web.Close()
 	s := &Server{CAFile: filepath.Join(t.TempDir(), "ca.pem"),
@@ -54,7 +60,10 @@ func Start(t *testing.T, scheme string) *Server {
 		t.Fatal(err)
 	}
 	server := smtp.NewServer(smtp.BackendFunc(
-		func(*smtp.Conn) (smtp.Session, error) { return &session{Server: s}, nil }))
+		func(c *smtp.Conn) (smtp.Session, error) { return &session{Server: s, conn: c}, nil }))
+	for _, set := range options {
+		set(server)
+	}
 	server.TLSConfig = &tls.Config{Certificates: web.TLS.Certificates}
 	s.URL = scheme + "://" + url.User(User).String() + "@" + l.Addr().String()
 	if server.ErrorLog = log.New(io.Discard, "", 0); scheme == "smtps" {
@@ -69,22 +78,54 @@ type session struct {
 	*Server
 	loggedIn bool // the library offers a login only over TLS
 	to       []string
+	conn     *smtp.Conn
+	utf8     bool
 }
 
-func (s *session) AuthMechanisms() []string { return []string{sasl.Plain} }
-
-func (s *session) Auth(string) (sasl.Server, error) {
-	return sasl.NewPlainServer(func(_, user, password string) error {
-		if s.loggedIn = user == User && password == Password; !s.loggedIn {
-			return smtp.ErrAuthFailed
-		}
-		return nil
-	}), nil
+func (s *session) AuthMechanisms() []string {
+	if s.OnlyLogin.Load() {
+		return []string{sasl.Login, "XOAUTH2"}
+	}
+	return []string{sasl.Plain}
 }
 
-func (s *session) Mail(string, *smtp.MailOptions) error {
-	if !s.loggedIn {
+func (s *session) Auth(mechanism string) (sasl.Server, error) {
+	if mechanism != s.AuthMechanisms()[0] {
+		return nil, smtp.ErrAuthUnknownMechanism
+	} else if mechanism == sasl.Login {
+		return &login{session: s}, nil
+	}
+	return sasl.NewPlainServer(s.logIn), nil
+}
+
+func (s *session) logIn(_, user, password string) error {
+	if s.loggedIn = user == User && password == Password; !s.loggedIn {
+		return smtp.ErrAuthFailed
+	}
+	return nil
+}
+
+// login is the server's side of the mechanism LOGIN.
+type login struct {
+	*session
+	user string
+}
+
+func (l *login) Next(response []byte) (challenge []byte, done bool, _ error) {
+	if l.user != "" {
+		return nil, true, l.logIn("", l.user, string(response))
+	} else if l.user = string(response); l.user == "" {
+		return []byte("Username:"), false, nil
+	}
+	return []byte("Password:"), false, nil
+}
+
+// Mail accepts the senders at example.com.
+func (s *session) Mail(from string, o *smtp.MailOptions) error {
+	if s.utf8 = o.UTF8; !s.loggedIn {
 		return smtp.ErrAuthRequired
+	} else if !strings.HasSuffix(from, "@example.com") {
+		return &smtp.SMTPError{Code: 550, Message: "the sender is not verified"}
 	}
 	return nil
 }
@@ -106,7 +147,7 @@ func (s *session) Data(r io.Reader) error {
 	}
 	body, err := io.ReadAll(quotedprintable.NewReader(m.Body))
 	subject, invalid := new(mime.WordDecoder).DecodeHeader(m.Header.Get("Subject"))
-	s.Messages <- Message{s.to, m.Header, subject, string(body)}
+	s.Messages <- Message{s.to, m.Header, subject, string(body), s.conn.Hostname(), s.utf8}
 	return errors.Join(err, invalid)
 }
 

@@ -243,6 +243,7 @@ groups:
     limits:
       - {limit: grid/recovery.MailsMax, hit: the e-mail is not sent}
       - {limit: netio/mail.WaitingMax, bounds: "e-mails that wait on one node", hit: UNAVAILABLE}
+      - {limit: netio/mail.DeferredMax, bounds: "e-mails that wait for a retry on one node", hit: the e-mail is not sent}
       - {limit: grid/report.PerDayMax, hit: RESOURCE_EXHAUSTED}
       - {limit: grid/report.OpenMax, hit: RESOURCE_EXHAUSTED}
       - {limit: grid/report.DetailsCharactersMax, bounds: "characters in a report's details", hit: INVALID_ARGUMENT}
