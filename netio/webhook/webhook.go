@@ -72,7 +72,7 @@ func New(url, agent string, keys [][]byte) *Sender {
 // SetKeys replaces the signing keys. Any goroutine may call it.
 func (s *Sender) SetKeys(keys [][]byte) { s.keys.Store(&keys) }
 
-// Send posts one or more newline-terminated events. Identical batches get the same webhook-id.
+// Send posts any number of newline-terminated events. Identical batches get the same webhook-id.
 func (s *Sender) Send(ctx context.Context, lines []byte) error {
 	// Allocate a new body for each attempt, because net/http may still be reading the previous body
 	// after its response has arrived.
@@ -80,7 +80,7 @@ func (s *Sender) Send(ctx context.Context, lines []byte) error {
 	for line := range bytes.Lines(lines) {
 		body = append(append(body, line[:len(line)-1]...), ',')
 	}
-	body[len(body)-1] = ']'
+	body = append(bytes.TrimSuffix(body, []byte{','}), ']')
 	var connected atomic.Bool
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
 		GetConn: func(string) { connected.Store(false) },

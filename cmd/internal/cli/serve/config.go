@@ -13,7 +13,6 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
 	"github.com/thronggrid/throng/cmd/internal/config"
-	"github.com/thronggrid/throng/cmd/internal/node"
 )
 
 const configHelp = `Show, check and document a node's configuration.
@@ -101,62 +100,6 @@ func showJSON(w io.Writer, c *config.Config) error {
 	return cli.PrintIndentedJSON(w, struct {
 		Keys []shownKey `json:"keys"`
 	}{keys})
-}
-
-func newConfigCheck() *cobra.Command {
-	var output string
-	cmd := &cobra.Command{
-		Use:   "check FILE",
-		Short: "Check a configuration file",
-		Long: "Validate a configuration file, ignoring the environment. Secret files that it\n" +
-			"refers to are also checked if they exist on this machine. Each error is reported\n" +
-			"with its line number, and the exit code is then 2.",
-		Example: "  throng config check throng.yaml\n  throng config check throng.yaml -o json",
-		Args:    cli.Args(1, "want one file to check"),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := cli.CheckOutput(output); err != nil {
-				return err
-			}
-			c, err := loadToServe(cmd.Context(), config.Sources{File: args[0]})
-			if err == nil {
-				err = usageOf(node.CheckSecrets(c))
-			}
-			if output == "json" {
-				return errors.Join(checkedJSON(cmd.OutOrStdout(), err), err)
-			}
-			if err == nil {
-				_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s is valid\n", args[0])
-			}
-			return err
-		},
-	}
-	cli.AddOutput(cmd, &output)
-	return cmd
-}
-
-// checkedMistake is one validation error in the output of "throng config check -o json".
-type checkedMistake struct {
-	File string `json:"file"`
-	Line int    `json:"line,omitempty"` // omitted if the error has no specific line
-	Text string `json:"text"`           // includes the file name and line
-}
-
-// checkedJSON prints the validation result as JSON. It prints nothing if the file could not be
-// read.
-func checkedJSON(w io.Writer, err error) error {
-	var wrong config.Mistakes
-	if err != nil && !errors.As(err, &wrong) {
-		return nil
-	}
-	mistakes := []checkedMistake{}
-	for _, m := range wrong {
-		mistakes = append(mistakes, checkedMistake{m.Origin.File, m.Origin.Line, m.String()})
-	}
-	return cli.PrintIndentedJSON(w, struct {
-		OK       bool             `json:"ok"`
-		Errors   []checkedMistake `json:"errors"`
-		Mistakes []checkedMistake `json:"mistakes"` // deprecated alias of Errors
-	}{len(mistakes) == 0, mistakes, mistakes})
 }
 
 func newConfigDoc() *cobra.Command {
