@@ -14,8 +14,9 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
+	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -98,6 +99,13 @@ func (d *Database) open(url string) (*pool, error) {
 	conn.MaxProtocolMessageBodyLen = gamesql.BytesMax
 	conn.DefaultQueryExecMode = pgx.QueryExecModeExec // poolers reject named statements
 	conn.RuntimeParams["client_encoding"] = "UTF8"
+	other := func(f *pgconn.FallbackConfig) bool {
+		return f.Host != conn.Host || f.Port != conn.Port
+	}
+	if slices.ContainsFunc(conn.Fallbacks, other) &&
+		!strings.Contains(url, "target_session_attrs=") {
+		conn.ValidateConnect = pgconn.ValidateConnectTargetSessionAttrsReadWrite
+	}
 	// discard instead of queuing
 	conn.OnNotification = func(*pgconn.PgConn, *pgconn.Notification) {}
 	c.MaxConns, c.PingTimeout = int32(o.Connections), conn.ConnectTimeout
@@ -116,39 +124,6 @@ func (d *Database) open(url string) (*pool, error) {
 	p.Pool, err = pgxpool.NewWithConfig(context.Background(), c)
 	return p, err
 }
-
-// Check runs a statement as a script would, and describes the database. Its error is for operators,
-// and may contain the address. SetURL must have selected a database. Throng's own database, if
-// there is one, may not have its tables yet, so its URL is compared too.
-func (d *Database) Check(ctx context.Context, throngURL string) (found string, err error) {
-	login := func(c *pgconn.Config) [4]any { return [...]any{c.Host, c.Port, c.Database, c.User} }
-	if c, err := pgconn.ParseConfig(throngURL); throngURL != "" && err == nil &&
-		login(c) == login(&d.pool.Load().Config().ConnConfig.Config) {
-		return "", errAccess
-	}
-	conn, err := d.pool.Load().acquire(ctx)
-	if err != nil {
-		return "", err
-	}
-	defer conn.Release()
-	ctx, cancel := context.WithTimeout(ctx, d.options.Timeout)
-	defer cancel()
-	a := attempt{database: d, conn: conn.Conn(), Statement: gamesql.Statement{WantsRows: true,
-		Text: "SELECT current_schema()::text, current_setting('transaction_read_only')"}}
-	switch err := a.run(ctx); {
-	case err != nil:
-		return "", err
-	case a.result.Cells[0].Value() == nil:
-		return "", fmt.Errorf("the role has no schema; %w", pgserver.ErrNoSchema)
-	case a.result.Cells[1].Value() == "on":
-		return "", pgserver.ErrReadOnly
-	}
-	server := sessionOf(a.conn.PgConn()).Server
-	return fmt.Sprintf("%v, in the schema %v", server, a.result.Cells[0].Value()), nil
-}
-
-// Ping makes one round trip to the database that SetURL has selected.
-func (d *Database) Ping(ctx context.Context) error { return d.pool.Load().Ping(ctx) }
 
 // Run implements gamesql.Database.
 func (d *Database) Run(ctx context.Context, s gamesql.Statement) (r gamesql.Result, err error) {

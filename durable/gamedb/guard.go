@@ -36,7 +36,9 @@ const (
 
 var copiesRows = regexp.MustCompile(`(?is)\bcreate(\s+\w+)?\s+(table|materialized)\b.*\bas\b`)
 
-var chains = regexp.MustCompile(`(?i)\band\s+chain\b`) // as in COMMIT AND CHAIN
+// dropsSetup matches the statements after which a transaction is without the URL's search_path.
+var dropsSetup = regexp.MustCompile(
+	`(?i)\b(and\s+chain|reset\s+(all|search_path)|search_path\s*(to|=)\s*default)\b`)
 
 func stepOf(verb, statement string) step {
 	switch verb {
@@ -87,7 +89,8 @@ func (g *guard) run(ctx context.Context, text string, execute func(string) error
 		if err == nil {
 			g.last, err = kind, execute(part)
 		}
-		if err == nil && (kind == beginning || chains.MatchString(part)) && !g.pg.IsBusy() {
+		unset := kind == beginning || kind != using && dropsSetup.MatchString(part)
+		if err == nil && unset && !g.pg.IsBusy() {
 			err = g.setUp(ctx)
 		}
 		if err != nil || !g.many {

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/thronggrid/throng/durable/pgserver"
 	"github.com/thronggrid/throng/durable/recordtest/postgres"
 )
 
@@ -55,13 +56,17 @@ func testSearchPath(t *testing.T, url string) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	c.gives("done", "COMMIT AND CHAIN; INSERT INTO own VALUES (1)")
-	c.gives(fmt.Sprint("done ", len(all)+1), "DELETE FROM own")
+	c.gives("done", "COMMIT AND CHAIN; INSERT INTO own VALUES (1); RESET ALL; INSERT INTO own VALUES (1)")
+	c.gives(fmt.Sprint("done ", len(all)+2), "DELETE FROM own")
 	if strings.Contains(url, "pooled") {
 		c.gives("ALTER ROLE", "CREATE INDEX CONCURRENTLY ON own (n)")
 		if _, err := db.Exec("VACUUM own"); err != errBare {
 			t.Errorf("a Go module gets %v", err)
 		}
+	}
+	typo := connect(t, url+"&search_path=typo,public")
+	if _, err := typo.Check(t.Context(), ""); !errors.Is(err, pgserver.ErrNoSchema) {
+		t.Errorf("the check of a missing schema gives %v", err)
 	}
 	testCallers(t, path)
 	plain.gives("done 1 string(own)", "SELECT tablename FROM pg_tables WHERE schemaname = current_schema()")
@@ -89,4 +94,10 @@ func testPortable(t *testing.T, url string) {
 	must(db.Exec("INSERT INTO notes VALUES ($1)", 2))
 	c.gives("done 2 int64(1) int64(2)", "SELECT n FROM notes ORDER BY n")
 	must(c.Check(t.Context(), ""))
+}
+
+func TestHostListSkipsAStandby(t *testing.T) {
+	standby := postgres.StartStandby(t)
+	connect(t, standby.URL()).gives("done 1", "SELECT 1")
+	connect(t, standby.URL()+","+postgres.StartOwn(t).Dir).gives("done", "CREATE TABLE t ()")
 }

@@ -31,10 +31,9 @@ const (
 type Exposure struct{ Tables, Roles []string }
 
 func (e *Exposure) Error() string {
-	roles := strings.Join(e.Roles, ", ")
-	return fmt.Sprintf("%d of Throng's tables, such as %s, are open to the public through the "+
-		"roles %s; as their owner, run REVOKE ALL ON each table FROM %[3]s",
-		len(e.Tables), e.Tables[0], roles)
+	return fmt.Sprintf("public roles (%s) can use %d of Throng's tables, such as %s; revoke their "+
+		"privileges, as docs/operate/database.md shows",
+		strings.Join(e.Roles, ", "), len(e.Tables), e.Tables[0])
 }
 
 // CheckPrivate returns an *Exposure if a public role can use one of the current schema's tables.

@@ -1,6 +1,7 @@
 package pgserver
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,8 +19,7 @@ var (
 	ErrRejected = errors.New("the connection pooler rejects a parameter of the URL; " +
 		"write settings as ?name=value, or use ALTER ROLE SET")
 	ErrPathIgnored = errors.New("the connection pooler ignores the URL's search_path")
-	ErrNoSchema    = errors.New(
-		"create the schema that search_path names, and grant this role USAGE on it")
+	ErrNoSchema    = errors.New("the schema is missing or inaccessible")
 )
 
 // Settings holds the session settings of a URL, such as search_path. They are sent at login until
@@ -117,21 +117,23 @@ func Literal(text string) string { return "e'" + escaper.Replace(text) + "'" }
 // CheckSchema returns ErrPathIgnored or ErrNoSchema if new tables would not go into the first
 // schema of the URL's search_path. The unsent settings must be in effect.
 func (s *Settings) CheckSchema(ctx context.Context, c *pgx.Conn) error {
-	if s.path == nil {
-		return nil
-	}
 	var schema, path string
+	wanted := cmp.Or(s.path...)
 	err := c.QueryRow(ctx, "SELECT coalesce(current_schema(), ''), current_setting('search_path')").
 		Scan(&schema, &path)
 	switch {
-	case err != nil || schema == s.path[0]:
+	case err != nil || schema != "" && (wanted == "" || schema == wanted):
 		return err
-	case !slices.Equal(schemas(path), s.path):
+	case strings.Trim(path, `"`) == "":
+		return fmt.Errorf("%w: search_path is empty; if pg_restore ran through a pooler, restart "+
+			"the pooler", ErrNoSchema)
+	case wanted != "" && !slices.Equal(schemas(path), s.path):
 		return fmt.Errorf("%w, so the schema is %q instead of %q; set it with ALTER ROLE ... SET "+
 			"search_path and restart the pooler, or remove it from the URL to keep using %[2]q",
-			ErrPathIgnored, schema, s.path[0])
-	case s.path[0] == "$user":
+			ErrPathIgnored, schema, wanted)
+	case wanted == "$user" && schema != "":
 		return nil
 	}
-	return fmt.Errorf("the schema %q is missing or inaccessible; %w", s.path[0], ErrNoSchema)
+	return fmt.Errorf("%w: %q; create it, and grant this role USAGE on it", ErrNoSchema,
+		cmp.Or(wanted, path))
 }

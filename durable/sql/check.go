@@ -28,7 +28,11 @@ func (s *Store) Check(ctx context.Context) (found string, err error) {
 	}
 	defer s.pool.release(conn)
 	state, names, missing := stateOf(conn), s.tableNames(), false
-	statements := []string{"BEGIN ISOLATION LEVEL SERIALIZABLE", state.setup}
+	// A pooler in statement mode refuses a transaction that outlasts a round trip.
+	if _, err := conn.Exec(ctx, "BEGIN ISOLATION LEVEL SERIALIZABLE"); err != nil {
+		return "", err
+	}
+	statements := []string{state.setup}
 	if state.Cockroach {
 		statements = append(statements, pgserver.KeepDDLInTransaction)
 	}

@@ -56,19 +56,27 @@ func (s *Store) makeBase(ctx context.Context) error {
 		if slices.Contains(existing, t.name) {
 			continue // even CREATE TABLE IF NOT EXISTS requires the CREATE privilege
 		}
-		if _, err := s.pool.Exec(ctx, t.create); err != nil {
-			return err
-		}
-		if err := s.makePrivate(ctx, t.name); err != nil {
+		if err := s.createTable(ctx, t.name, t.create); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (s *Store) makePrivate(ctx context.Context, table string) error {
-	return s.pool.with(ctx,
-		func(c *pgx.Conn) error { return serverOf(c).MakePrivate(ctx, c, table) })
+// createTable runs a CREATE TABLE statement, and closes the table to public roles.
+func (s *Store) createTable(ctx context.Context, name, statement string) error {
+	return s.pool.with(ctx, func(c *pgx.Conn) error {
+		create := func(pgx.Tx) error {
+			if _, err := c.Exec(ctx, statement); err != nil {
+				return err
+			}
+			return serverOf(c).MakePrivate(ctx, c, name)
+		}
+		if serverOf(c).Cockroach || c.PgConn().TxStatus() != 'I' {
+			return create(nil)
+		}
+		return pgx.BeginFunc(ctx, c, create) // a retry would skip a table that exists
+	})
 }
 
 // Raise migrates all tables to their schema versions for a feature level. If the database is
@@ -228,13 +236,13 @@ func (s *Store) migrate(ctx context.Context, t *record.Table, to int) (version i
 	}
 	s.options.Logger.Info("migrating a record table to a new schema version", "table", t.Name,
 		"version", to)
-	for _, statement := range create(t, version, to) {
-		if _, err := s.pool.Exec(ctx, statement); err != nil {
-			return 0, err
+	for i, statement := range create(t, version, to) {
+		if version == 0 && i == 0 {
+			err = s.createTable(ctx, t.Name, statement)
+		} else {
+			_, err = s.pool.Exec(ctx, statement)
 		}
-	}
-	if version == 0 {
-		if err := s.makePrivate(ctx, t.Name); err != nil {
+		if err != nil {
 			return 0, err
 		}
 	}

@@ -143,14 +143,11 @@ func (s *Store) checkEncoding(ctx context.Context, inUse bool) error {
 		"createdb --encoding UTF8 --locale C --template template0", errUnusable, server)
 }
 
-// withRemedy adds advice to a migration error that is caused by a missing privilege or schema.
+// withRemedy adds advice to a migration error that is caused by a missing privilege.
 func withRemedy(err error) error {
-	switch code := codeOf(err); {
-	case code == "42501" && classify(err) == permanent:
+	if codeOf(err) == "42501" && classify(err) == permanent {
 		return fmt.Errorf("%w; run 'throng migrate up' as a role that may create tables, and "+
 			"grant this role SELECT, INSERT, UPDATE and DELETE on all of them", err)
-	case code == "3F000":
-		return fmt.Errorf("%w; %w", err, pgserver.ErrNoSchema)
 	}
 	return err
 }

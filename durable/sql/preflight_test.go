@@ -26,11 +26,17 @@ func testWrongSchema(t *testing.T, server *postgres.Server) {
 	pooled := server.Bouncer(t, "ignore_startup_parameters=search_path,options").URL() + "&dbname=paths"
 	psql(t, direct, "CREATE SCHEMA game", `CREATE SCHEMA "My, Game"`)
 	wrong := map[string]string{pooled + "&search_path=game": "ignores",
-		pooled + "&options=-csearch_path%3Dgame": "ignores", direct + "&search_path=typo,public": `"typo" is missing`}
+		pooled + "&options=-csearch_path%3Dgame": "ignores", direct + "&search_path=typo,public": `"typo"; create`}
 	for url, want := range wrong {
-		_, err := open(t, url, lockingLevel, hot)
+		s, err := open(t, url, lockingLevel, hot)
+		wantError(t, err, want)
+		_, err = s.Status(t.Context()) // a restore must not take the database for empty
 		wantError(t, err, want)
 	}
+	restored := server.Bouncer(t, "default_pool_size=1").URL()
+	psql(t, restored, "SELECT set_config('search_path', '', false)") // as pg_restore does
+	wantError(t, check(t, restored), "restart the pooler")
+	wantError(t, check(t, server.Bouncer(t, "pool_mode=statement").URL()+"&dbname=paths"), "statement pooling")
 	for _, path := range []string{"GAME", "%22My,%20Game%22,public", "%22$user%22,public"} {
 		must(t, check(t, direct+"&search_path="+path))
 	}
@@ -56,7 +62,7 @@ func testPublicRoles(t *testing.T, server *postgres.Server) {
 		t.Errorf("the new tables are open to %s", got)
 	}
 	psql(t, url, "GRANT SELECT (doc) ON hot TO anon")
-	wantError(t, check(t, url), "FROM anon")
+	wantError(t, check(t, url), "(anon)")
 	s.options.Logger = slog.New(slog.NewTextHandler(log, nil))
 	if must(t, s.Remigrate(t.Context())); !strings.Contains(log.String(), "anon") {
 		t.Errorf("the log is %q", log)

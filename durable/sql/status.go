@@ -32,6 +32,11 @@ func (s *Store) Status(ctx context.Context) (*Status, error) {
 	if err := s.find(ctx, &is.ID, "SELECT id FROM throng_owner"); err != nil {
 		return nil, fmt.Errorf("read the id of the database: %w", err)
 	}
+	if is.ID == (grid.ID{}) { // the database may only look empty
+		if err := s.checkSchema(ctx, false); err != nil {
+			return nil, err
+		}
+	}
 	for i, t := range s.options.Tables {
 		var described []byte
 		err := s.find(ctx, &described, "SELECT described FROM throng_tables WHERE name = $1",

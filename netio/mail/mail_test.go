@@ -138,6 +138,7 @@ func TestMistakesInAnyBranch(t *testing.T) {
 	for text, valid := range map[string]bool{
 		`{{if .DisplayName}}{{.Displayname}}{{end}}`:                                       false,
 		`{{if eq .Username "x"}}{{if .To}}{{else}}{{.Typo}}{{end}}{{end}}`:                 false,
+		`{{with eq .Language "de-AT"}}{{$.Typo}}{{end}}`:                                   false,
 		`{{with .To}}{{else}}{{.Typo}}{{end}}`:                                             false,
 		`{{with .DisplayName}}{{.DisplayName}}{{end}}`:                                     false,
 		`{{if and (eq .Minutes 1) .Typo}}{{end}}`:                                          false,

@@ -86,7 +86,14 @@ func (t *Templates) add(dir fs.FS, file string) error {
 // arguments only when it reaches them.
 func tryAllBranches(file, text string, sample grid.Mail) error {
 	eager := func(first any, _ ...any) any { return first }
-	t, err := template.New(file).Funcs(template.FuncMap{"and": eager, "or": eager}).Parse(text)
+	nonzero := func(v any) any {
+		if v == false {
+			return true
+		}
+		return v
+	}
+	t, err := template.New(file).
+		Funcs(template.FuncMap{"and": eager, "or": eager, "nonzero": nonzero}).Parse(text)
 	if err != nil {
 		return err
 	}
@@ -119,6 +126,10 @@ func flatten(list *parse.ListNode) {
 			both.Nodes = append(both.Nodes, b.List)
 			b.List, b.ElseList = both, both
 			continue
+		}
+		if b.NodeType == parse.NodeWith {
+			b.Pipe.Cmds = append(b.Pipe.Cmds, &parse.CommandNode{NodeType: parse.NodeCommand,
+				Args: []parse.Node{parse.NewIdentifier("nonzero")}})
 		}
 		list.Nodes = append(list.Nodes, &parse.IfNode{BranchNode: parse.BranchNode{
 			NodeType: parse.NodeIf, Pipe: b.Pipe, List: both, ElseList: both}})

@@ -3,6 +3,7 @@ package node
 import (
 	"errors"
 	"io/fs"
+	"os"
 	"slices"
 
 	"github.com/thronggrid/throng/cmd/internal/config"
@@ -62,3 +63,18 @@ func CheckSecrets(c *config.Config) (wrong config.Mistakes) {
 	}
 	return slices.Concat(wrong, checkStoreSecrets(c), checkMailFiles(c))
 }
+
+// CheckFilesExist complements CheckSecrets, for a configuration that is meant for this machine.
+func CheckFilesExist(c *config.Config) (wrong config.Mistakes) {
+	for _, k := range c.Keys() {
+		if isRead(&k) || k.Name == "script_dir" || k.Name == "mail_template_dir" {
+			if _, err := os.Stat(k.Text()); err != nil && k.Text() != "" {
+				wrong = append(wrong, c.FileError(k.Name, withoutPath(err)))
+			}
+		}
+	}
+	return wrong
+}
+
+// isRead reports whether a key names a file that the node reads.
+func isRead(k *config.Key) bool { return k.File() && k.Name != "events_file" }

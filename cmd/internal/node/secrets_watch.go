@@ -102,7 +102,7 @@ func sumFiles(c *config.Config) (sums fileSums, pipe bool) {
 	files := []string{serverKeyFile(c), tokenKeysFile(c),
 		secret.Admin.In(c.HTTP.AdminTokenFile, dir), secret.Cluster.In(c.Cluster.SecretFile, dir)}
 	for _, k := range c.Keys() {
-		if k.File() && k.Name != "events_file" {
+		if isRead(&k) {
 			files = append(files, k.Text())
 		}
 	}

@@ -132,7 +132,7 @@ func (s ServiceCheck) mail(ctx context.Context, r *ServiceResult) error {
 	}
 	took, err := settings.SMTP.Check(ctx, s.MailTo)
 	if r.RoundTrip, r.Detail = took.Seconds(), "sent an e-mail to "+s.MailTo; s.MailTo == "" {
-		r.Detail = "sent nothing; add --mail-to, because some servers refuse only a whole e-mail"
+		r.Detail = "the sender is accepted so far; add --mail-to to send a test e-mail"
 	}
 	return err
 }

@@ -1,7 +1,9 @@
 package node
 
 import (
+	"context"
 	"errors"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -21,13 +23,19 @@ type remedy struct{ pattern, advice string }
 // included is the advice for our own errors, which have their remedy after a semicolon.
 const included = ""
 
+const noAnswer = "no answer in time"
+
 var (
 	commonRemedies = []remedy{
-		{`^read \w+_(file|dir):`, "create the file, and run this command as the node's user"},
+		{`^read \w+_(file|dir):`, "run this command as the node's user"},
 		{`no such host`, "correct the host name, or this machine's DNS"},
-		{`x509|certificate`, "use the name in the server's certificate, and trust its authority"},
-		{`connection refused|i/o timeout|deadline|unreachable|no route|TLS handshake|refused TLS`,
-			"check the host, the port, the kind of TLS and the firewall, and that the server runs"},
+		{`unknown authority`, "trust it through sslrootcert, smtp_ca_file or SSL_CERT_FILE"},
+		{`x509: `, "use a host name of the server's certificate, and check that it is still valid"},
+		{`connection refused`, "check the host and the port, and that the server runs"},
+		{`HTTP response to HTTPS|like a TLS handshake|refused TLS`,
+			"this port does not begin with TLS: check it, and the URL's scheme or sslmode"},
+		{`i/o timeout|` + noAnswer + `|is unreachable|no route to`, "check the firewall, any " +
+			"proxy's or pooler's own target, and that the URL's scheme suits the port"},
 	}
 	databaseRemedies = []remedy{
 		{`pg_hba`, "allow this machine and role in pg_hba.conf, and check sslmode"},
@@ -35,14 +43,19 @@ var (
 			"correct the user and password in the URL, and percent-encode special characters"},
 		{pgserver.ErrReadOnly.Error() + `|SQLSTATE 25006|hot standby`,
 			"name the primary in the URL, or list all hosts"},
-		{`SQLSTATE 3D000|no such database`, "create the database, or correct its name in the URL"},
+		{`statement pooling`, "set the pooler's pool_mode to transaction"},
+		{`prepared statement`, "remove default_query_exec_mode from the URL"},
+		{`no such file`, "correct the path in the URL"},
+		{`database "\S+" does not exist|no such database`,
+			"create the database, or correct its name in the URL"},
 		{`SQLSTATE 53300|no more connections`, "raise the server's limit on connections"},
 		{`; `, included},
 		{``, "see docs/operate/database.md"},
 	}
 	backupRemedies = []remedy{
-		{`signature|access key|S3 credentials`,
-			"run this command with the node's AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"},
+		{`request signature|SignatureDoes|access key|S3 credentials`,
+			"check AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, which this command needs too"},
+		{`<html|XML`, "correct the endpoint, which does not seem to be an S3 server"},
 		{`bucket does not exist`, "create the bucket, or correct its name and endpoint"},
 		{`^(write|read) s3:`, "allow s3:PutObject and s3:GetObject, and check the bucket's quota"},
 		{`^remove s3:`, "allow s3:DeleteObject, and delete that file"},
@@ -53,14 +66,15 @@ var (
 	mailRemedies = []remedy{
 		{`(^|: )4\d\d `, "the refusal is temporary: try again later"},
 		{`STARTTLS`, "use smtp:// for STARTTLS, smtps:// for TLS, or smtp+plain:// for neither"},
-		{`\b53[045] |SMTP AUTH|authentication m`,
+		{`\b53[045] |relay|SMTP AUTH|authentication m`,
 			"check the user in smtp_url and smtp_password_file, and that password logins are on"},
 		{mail.ErrRecipient.Error(), "check --mail-to, and that this login may send as mail_from"},
 		{``, "set mail_from to an address that the provider has verified for this login"},
 	}
 	webhookRemedies = []remedy{
 		{`answered 40[13]`, "give the receiver the secret in events_secret_file"},
-		{``, "check the URL, and make the receiver answer an empty JSON array with status 2xx"},
+		{`answered (3|40[45])`, "correct the URL"},
+		{``, "check the URL's scheme and the receiver's log; it must accept the request body []"},
 	}
 )
 
@@ -79,6 +93,8 @@ func explainService(err error, own []remedy) (cause, advice string) {
 			func(l string) bool { return strings.Contains(l, "refused TLS") }), lines[len(lines)-1])
 	}
 	cause = strings.Join(strings.FieldsFunc(strings.Join(lines, ", "), unicode.IsControl), " ")
+	cause = fmt.Sprintf("%.500s",
+		strings.ReplaceAll(cause, context.DeadlineExceeded.Error(), noAnswer))
 	for _, r := range slices.Concat(commonRemedies, own) {
 		if advice = r.advice; regexp.MustCompile("(?i)" + r.pattern).MatchString(cause) {
 			break

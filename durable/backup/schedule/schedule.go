@@ -132,10 +132,12 @@ func (s *Scheduler) step(ctx context.Context) error {
 		return err
 	}
 	// Prune first as well, because the remains of an interrupted backup may be filling the store.
-	if s.retained == 0 {
+	stats := s.Stats()
+	due := stats.Missing || stats.Age >= s.o.Interval
+	if due || s.retained == 0 {
 		err = s.prune(ctx, own)
 	}
-	if stats := s.Stats(); !stats.Missing && stats.Age < s.o.Interval {
+	if !due {
 		return err
 	}
 	if err := s.take(ctx); err != nil {

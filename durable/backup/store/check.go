@@ -10,21 +10,33 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
+
+	"github.com/minio/minio-go/v7"
 
 	"github.com/thronggrid/throng/grid/core/clock"
 )
 
+const checkTimeout = 15 * time.Second
+
 // Check makes the requests of a backup with a small file, which it removes again. It describes the
-// result. A directory that it has to create is removed too.
+// result. A directory that it has to create is removed too. Use a Store of its own.
 func (s *Store) Check(ctx context.Context) (found string, err error) {
 	if d, is := s.files.(directory); is {
 		for _, dir := range slices.Backward(d.missing()) {
 			defer os.Remove(dir)
 		}
 	}
+	b, isBucket := s.files.(*bucket)
+	if isBucket {
+		b.impatient = true
+	}
 	if _, err := s.List(ctx); err != nil {
 		return "", err
 	}
+	// The server could finish a cancelled upload after the cleanup.
+	ctx, cancel := clock.WithTimeout(context.WithoutCancel(ctx), s.clock, checkTimeout)
+	defer cancel()
 	name := fmt.Sprint("throng-check-", s.clock.Micros())
 	err = s.put(ctx, name, func(_ context.Context, w io.Writer) error {
 		_, err := io.WriteString(w, name)
@@ -39,10 +51,13 @@ func (s *Store) Check(ctx context.Context) (found string, err error) {
 			return nil
 		})
 	}
-	ctx, cancel := clock.WithTimeout(context.WithoutCancel(ctx), s.clock, 5*cleanupTimeout)
-	defer cancel()
+	if err == nil && isBucket { // give abort something to do; a lock may refuse that
+		_, _ = b.client.NewMultipartUpload(ctx, b.url.Host, b.prefix+name, minio.PutObjectOptions{})
+	}
 	if err = cmp.Or(err, s.abort(ctx, name), s.remove(ctx, name)); errors.Is(err, ErrRetained) {
 		return "wrote and read " + name + ", which stays because of a retention lock", nil
+	} else if err == nil && isBucket && b.hid {
+		return "wrote, read and hid a file; old versions need a lifecycle rule", nil
 	}
 	return "wrote, read and deleted a file", err
 }

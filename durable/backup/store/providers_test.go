@@ -85,7 +85,11 @@ func testRetention(t *testing.T, server *s3.Server) {
 }
 
 func testVersions(t *testing.T, server *s3.Server) {
-	ctx, s := t.Context(), open(t, "s3://locked")
+	var deletions atomic.Int32
+	ctx, s := t.Context(), through(t, server, func(w http.ResponseWriter, r *http.Request) bool {
+		return r.Method != http.MethodDelete || deletions.Add(1) > requestTries || refuse(w, 503, "SlowDown")
+	})
+	s.files.(*bucket).url.Host = "locked"
 	program.Must(t, server.Client.MakeBucket(ctx, "locked", minio.MakeBucketOptions{ObjectLocking: true}))
 	save(t, s, 1)
 	_, err := s.Check(ctx)

@@ -83,7 +83,9 @@ type bucket struct {
 	url    url.URL
 	prefix string // empty, or ends in a slash
 	// reached is set if the server has answered since the last listing began. See retry.
-	reached bool
+	reached   bool
+	impatient bool // report every failure quickly
+	hid       bool // remove has left a version behind a delete marker
 }
 
 func openBucket(location string, c clock.Clock) (*bucket, error) {
@@ -172,23 +174,28 @@ func (b *bucket) abort(ctx context.Context, name string) error {
 	return deleted(b.client.RemoveIncompleteUpload(ctx, b.url.Host, b.prefix+name))
 }
 
-// remove deletes an object's versions, because deleting by name frees no space in a versioned
-// bucket. It falls back to the name if the credentials may not delete versions.
 func (b *bucket) remove(ctx context.Context, name string) error {
+	return b.retry(ctx, func() error { return b.removeVersions(ctx, name) })
+}
+
+// removeVersions deletes an object by version, because deleting by name frees no space in a
+// versioned bucket. It falls back to the name if the server refuses.
+func (b *bucket) removeVersions(ctx context.Context, name string) error {
 	remove := func(version string) error {
 		return deleted(b.client.RemoveObject(ctx, b.url.Host, b.prefix+name,
 			minio.RemoveObjectOptions{VersionID: version}))
 	}
 	for last := ""; ; { // a repeated request can have stored several versions
 		o, err := b.stat(ctx, name)
-		if minio.ToErrorResponse(err).Code == minio.NoSuchKey {
-			return nil
+		if minio.ToErrorResponse(err).Code == minio.NoSuchKey || isTemporary(err) {
+			return deleted(err)
 		} else if err != nil || o.VersionID == last {
+			b.hid = last != ""
 			return remove("")
 		}
 		last = o.VersionID
 		// A locked backup stays listed, to be deleted later. An empty marker need only be hidden.
-		if err := remove(last); errors.Is(err, ErrRetained) && o.Size > 0 {
+		if err := remove(last); isTemporary(err) || errors.Is(err, ErrRetained) && o.Size > 0 {
 			return err
 		}
 	}

@@ -29,18 +29,22 @@ const (
 // brokenError is a failure in the middle of a response.
 type brokenError struct{ error }
 
+func isTemporary(err error) bool {
+	e := minio.ToErrorResponse(err)
+	return e.StatusCode >= 500 && e.StatusCode != http.StatusNotImplemented ||
+		e.StatusCode == http.StatusTooManyRequests || e.Code == "RequestTimeout" ||
+		errors.Is(err, io.ErrUnexpectedEOF) || errors.As(err, new(net.Error)) ||
+		errors.As(err, new(brokenError))
+}
+
 // retry repeats a request after a failure of the network or the server. The library's own retries
 // last under a second. A server that was never reached may be a mistake, which is reported quickly.
 func (b *bucket) retry(ctx context.Context, request func() error) error {
 	for pause := pauseMin; ; pause *= 2 {
 		err := request()
-		e := minio.ToErrorResponse(err)
-		temporary := e.StatusCode >= 500 && e.StatusCode != http.StatusNotImplemented ||
-			e.StatusCode == http.StatusTooManyRequests || e.Code == "RequestTimeout" ||
-			errors.Is(err, io.ErrUnexpectedEOF) || errors.As(err, new(net.Error)) ||
-			errors.As(err, new(brokenError))
 		b.reached = b.reached || err == nil
-		if !temporary || pause > pauseMax || !b.reached && pause > 2*pauseMin ||
+		patient := b.reached && !b.impatient
+		if !isTemporary(err) || pause > pauseMax || !patient && pause > 2*pauseMin ||
 			clock.Sleep(ctx, b.clock, pause) != nil {
 			return err
 		}

@@ -52,7 +52,7 @@ SELECT coalesce(current_schema(), ''), current_setting('search_path')
 SELECT connection, min(number), max(number) FROM throng_commits AS OF SYSTEM TIME '-30s' WHERE connection > x AND at < now() - INTERVAL 'x hour' GROUP BY connection ORDER BY connection LIMIT x
 SELECT connection, min(number), max(number) FROM throng_commits WHERE connection > x AND at < now() - INTERVAL 'x hour' GROUP BY connection ORDER BY connection LIMIT x
 SELECT count(*) FROM unnest(x) AS w (id, n) WHERE NOT EXISTS (SELECT x FROM throng_commits WHERE connection = w.id AND number >= w.n AND NOT void)
-SELECT current_schema()::text, current_setting('transaction_read_only')
+SELECT current_schema()::text, current_setting('transaction_read_only'), has_schema_privilege(current_schema(), 'CREATE')
 SELECT current_setting('server_encoding'), current_setting('client_encoding')
 SELECT described FROM throng_tables WHERE name = x
 SELECT doc, _doc FROM x LIMIT x

@@ -49,6 +49,15 @@ func StartOwn(t testing.TB) *Server {
 	return &Server{url: server.URL(), Process: server, Dir: filepath.Join(dir, "data")}
 }
 
+// StartStandby starts a private server that accepts no writes.
+func StartStandby(t testing.TB) *Server {
+	s := StartOwn(t)
+	s.Process.Stop()
+	check(t, os.WriteFile(filepath.Join(s.Dir, "standby.signal"), nil, 0o644))
+	check(t, s.Process.Start(t.Context()))
+	return s
+}
+
 // URL returns the address of the server's default database.
 func (s *Server) URL() string { return s.url }
 

@@ -5,7 +5,9 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"os/signal"
 	"strings"
+	"syscall"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -74,10 +76,16 @@ func (c *checkCommand) run(cmd *cobra.Command, args []string) error {
 	if err == nil && c.mailTo != "" && (!c.connect || loaded.Mail.URL == "") {
 		return exit.Usagef("--mail-to needs --connect and smtp_url")
 	}
+	if err == nil && c.connect {
+		err = usageOf(node.CheckFilesExist(loaded))
+	}
 	var services []node.ServiceResult
 	if err == nil && c.connect {
+		// An interrupted check must still clean up.
+		ctx, stop := signal.NotifyContext(cmd.Context(), os.Interrupt, syscall.SIGTERM)
+		defer stop()
 		services = node.ServiceCheck{Config: loaded, Version: cmd.Root().Version, MailTo: c.mailTo}.
-			Run(cmd.Context())
+			Run(ctx)
 	}
 	switch {
 	case c.output == "json":

@@ -80,7 +80,8 @@ func TestConfigCheckConnects(t *testing.T) {
 	}
 	const database = "THRONG_DATABASE_URL="
 	c.fails(database+as("node:hunter2"), "database_url.*password authentication failed.*Remedy: correct the user")
-	c.fails(database+startStandby(t), "database_url.*standby.*Remedy: name the primary")
+	c.fails(database+postgres.StartStandby(t).URL()+"&connect_timeout=15",
+		"database_url.*standby.*Remedy: name the primary")
 	c.fails(database+db.Bouncer(t, "ignore_startup_parameters=search_path").URL()+"&search_path=players",
 		"database_url.*ignores.*Remedy: set it with ALTER ROLE")
 	c.fails(database+as("game:right"), "script_sql_url.*access to Throng's tables. Remedy: use a separate")
@@ -88,6 +89,9 @@ func TestConfigCheckConnects(t *testing.T) {
 	c.fails("THRONG_MAIL_FROM=game@other.test", "smtp_url.*sender is refused.*Remedy: set mail_from")
 	c.fails("THRONG_SMTP_PASSWORD_FILE="+write(filepath.Join(dir, "wrong"), "hunter2"), "smtp_url.*535.*check the user")
 	c.fails("THRONG_EVENTS_URL="+web.URL+"/hunter2", "events_url.*403.*Remedy: give the receiver the secret")
+	if _, code := c.run("", "--token-keys-file", filepath.Join(dir, "missing")); code != 2 {
+		t.Errorf("with a missing file, the exit code is %d", code)
+	}
 
 	var report struct {
 		OK       bool
@@ -103,11 +107,4 @@ func TestConfigCheckConnects(t *testing.T) {
 	if len(left)+len(mail.Messages) > 0 {
 		t.Errorf("the checks left the objects %v, and sent %d more e-mails", left, len(mail.Messages))
 	}
-}
-
-func startStandby(t *testing.T) (url string) {
-	s := postgres.StartOwn(t)
-	s.Process.Stop()
-	program.Must(t, os.WriteFile(filepath.Join(s.Dir, "standby.signal"), nil, 0o644), s.Process.Start(t.Context()))
-	return s.URL() + "&connect_timeout=15"
 }
