@@ -9,16 +9,16 @@ VERSION  ?= $(shell git describe --tags --always --dirty)
 TARGETS  ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
 
 .DEFAULT_GOAL := help
-.PHONY: help build run cluster release image test test-long test-needs race check generate profile bench fuzz soak mutants fmt
+.PHONY: help build run cluster release release-sdks image test test-long test-mono test-needs race check generate profile bench fuzz soak mutants fmt
 
 # All checks use the same flags as bench/process/program, so each package is compiled once. Only the
 # race detector needs cgo; the tag keeps Pebble from compiling zstd's C code then.
-check generate test test-long race mutants: export CGO_ENABLED = 0
+check generate test test-long test-mono race mutants: export CGO_ENABLED = 0
 # By default, a program built with the race detector sleeps for a second before it exits.
 race: export GORACE = atexit_sleep_ms=0
-check generate test test-long race mutants: export GOFLAGS := -trimpath -tags=pebblegozstd $(GOFLAGS)
+check generate test test-long test-mono race mutants: export GOFLAGS := -trimpath -tags=pebblegozstd $(GOFLAGS)
 # Without root, .ci/test-needs links valkey-server and dotnet here.
-check test test-long race: export PATH := $(PATH):$(HOME)/.local/bin
+check test test-long test-mono race: export PATH := $(PATH):$(HOME)/.local/bin
 
 help: ## Show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-11s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -40,6 +40,10 @@ release: ## Build dist/ for Linux, macOS and Windows: static binaries, and their
 		CGO_ENABLED=0 GOOS=$$os GOARCH=$$arch go build -trimpath -pgo $(PGO) \
 			-ldflags "-s -w -X main.version=$(VERSION)" -o dist/throng-$$os-$$arch$$end ./cmd/throng || exit 1; done
 	cd dist && sha256sum throng-* > SHA256SUMS
+
+release-sdks: ## Add the SDKs' packages for npm, NuGet and Unity to dist/
+	@.ci/test-needs sdks
+	.ci/pack-sdks dist
 
 ARCH       ?= $(shell go env GOARCH)
 IMAGE_FILE ?= dist/throng-image.tar
@@ -71,6 +75,10 @@ test: test-needs ## Run the quick tests
 test-long: test-needs ## Run the long tests: simulation, clusters, databases, upgrades and the manual
 	@$(call suite,long)
 	@$(call suite,alone,-p 1)
+
+test-mono: test-needs ## Run the SDK conformance suite on Mono, and again compiled ahead of time
+	for mode in jit full-aot; do go test ./cmd/internal/e2e/sdk -v -timeout 30m -sdk.mono $$mode \
+		-skip 'Mono|Package|Released|Chromium|Mistakes|/^(go|typescript)$$|/all/^(go|typescript)$$' || exit 1; done
 
 # The server's packages whose tests use synctest; with -v, the others.
 synctested = $(shell go list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' \

@@ -42,7 +42,7 @@ func playerOf(p runtime.Presence) (authoritative.Player, error) {
 			return p.known, nil
 		}
 	}
-	id, err := grid.ParseID(p.GetSessionId())
+	id, err := grid.ParseID(alias.SessionText(p.GetSessionId()))
 	if err != nil {
 		return authoritative.Player{}, errors.New("presence contains an invalid Session ID")
 	}
@@ -191,4 +191,19 @@ func (d *dispatcher) MatchLabelUpdate(label string) error {
 	defer d.mu.Unlock()
 	d.label.Store(&label)
 	return d.queue(len(label), func() { d.to.SetLabel(label) })
+}
+
+// ResultDispatcher is implemented by every runtime.MatchDispatcher of Throng.
+type ResultDispatcher interface {
+	// MatchResult sets the text that players receive when the match ends.
+	MatchResult(result string) error
+}
+
+func (d *dispatcher) MatchResult(result string) error {
+	if err := authoritative.CheckResult(result); err != nil {
+		return err
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.queue(len(result), func() { d.to.(authoritative.ResultDispatcher).SetResult(result) })
 }

@@ -48,7 +48,7 @@ func (i interpreter) OpenMatch(
 		Mode: "match"}), match.Name(id), h}
 	err := guard(func() (err error) {
 		if h.match, err = m.newMatch(name)(h.ctx, h.log, m.db, m.nk); err == nil {
-			err = checkMovable(h.match)
+			err = checkOptional(h.match)
 		}
 		return err
 	})

@@ -35,14 +35,21 @@ type Checkpointed interface {
 	MatchCheckpointInterval() time.Duration
 }
 
-// checkMovable notices a mistyped method, which would silently keep the match from moving.
-func checkMovable(m runtime.Match) error {
+// checkOptional notices a mistyped method, which would silently keep the match from moving.
+func checkOptional(m runtime.Match) error {
 	if m == nil {
 		return errors.New("the registered function returned no match")
 	}
+	return cmp.Or(checkMethods(m, reflect.TypeFor[Checkpointed](), reflect.TypeFor[Movable]()),
+		checkMethods(m, reflect.TypeFor[AwayMatch]()),
+		checkMethods(m, reflect.TypeFor[BackMatch]()))
+}
+
+// checkMethods requires a match that has a method of one interface to implement that interface and
+// the following ones.
+func checkMethods(m runtime.Match, interfaces ...reflect.Type) error {
 	actual, wanted := reflect.TypeOf(m), false
-	for _, optional := range []reflect.Type{reflect.TypeFor[Checkpointed](),
-		reflect.TypeFor[Movable]()} {
+	for _, optional := range interfaces {
 		for method := range optional.Methods() {
 			_, has := actual.MethodByName(method.Name)
 			_, pointerHas := reflect.PointerTo(actual).MethodByName(method.Name)

@@ -3,6 +3,7 @@ package grid
 import (
 	"bytes"
 	"math"
+	"time"
 	"unicode"
 	"unicode/utf8"
 
@@ -64,6 +65,14 @@ func StatusKey(b []byte, user ID) []byte { return AppendKey(b, StreamStatus, use
 // StatusLevel is the feature level from which a status stream is stored in its user's slot, so that
 // one command opens a session and shows its status. Package session moves the older presences.
 const StatusLevel = 5
+
+// AwayLevel is the feature level from which matches, parties and the matchmaker learn that a
+// session is disconnected, and a session learns why it was removed from a match or party.
+const AwayLevel = 5
+
+// PlaceHeld is how long a disconnected session keeps its seat and its leadership, even if other
+// players want them. It covers a page reload or a reconnect.
+const PlaceHeld = 3 * time.Second
 
 // SlotOfStream returns the slot that stores a stream's presences. Set moved from StatusLevel.
 func SlotOfStream(key []byte, moved bool) Slot {

@@ -144,7 +144,7 @@ func (o Origin) Incarnation() uint64 { return uint64(o) & (1<<incarnationBits - 
 // Tickets is notified of changes to this slot's sessions and parties, which may hold matchmaker
 // tickets.
 type Tickets interface {
-	// Resumed is called when a session moves to a new connection.
+	// Resumed is called when a session moves to a new connection, which may be NoConn.
 	Resumed(t *Turn, user ID, at Address)
 	// NamesChanged is called when a session's user gets a new username or display name.
 	NamesChanged(t *Turn, user ID, session SessionID, names Names)
@@ -153,6 +153,9 @@ type Tickets interface {
 	// Regrouped is called when a member joins or leaves a party.
 	Regrouped(t *Turn, party ID)
 }
+
+// NoConn is the connection number with which Tickets learns that a session is disconnected.
+const NoConn = 1<<64 - 1
 
 // Addresses locates the connections of this slot's sessions and party members.
 type Addresses interface {

@@ -1,6 +1,7 @@
 package js
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/dop251/goja"
@@ -71,7 +72,7 @@ func (s *startup) registerMatch(c nk.Call) {
 		switch fn := handler.Table.Field(callback); {
 		case fn.Kind == nk.KindFunction:
 			s.register(nk.Key{Mode: callback, Name: name}, fn)
-		case fn.Kind != nk.KindNil || callback != matchRestore:
+		case fn.Kind != nk.KindNil || !slices.Contains(optionalCallbacks, callback):
 			c.ArgError(2, callback+" not found or not a function")
 		}
 	}

@@ -19,12 +19,17 @@ import (
 // The values of nk.Key.Mode under which the parts of a match handler are registered.
 const (
 	matchInit    = "matchInit"
-	matchRestore = "matchRestore" // the only optional callback
-	matchObject  = "match"        // the object with the callbacks, which they receive as "this"
+	matchRestore = "matchRestore"
+	matchAway    = "matchAway"
+	matchBack    = "matchBack"
+	matchObject  = "match" // the object with the callbacks, which they receive as "this"
 )
 
-var matchCallbacks = []string{matchInit, "matchJoinAttempt", "matchJoin", "matchLeave", "matchLoop",
-	"matchTerminate", "matchSignal", matchRestore}
+var (
+	optionalCallbacks = []string{matchRestore, matchAway, matchBack}
+	matchCallbacks    = append([]string{matchInit, "matchJoinAttempt", "matchJoin", "matchLeave",
+		"matchLoop", "matchTerminate", "matchSignal"}, optionalCallbacks...)
+)
 
 func isMatchCallback(mode string) bool { return slices.Contains(matchCallbacks, mode) }
 
@@ -223,6 +228,21 @@ func (h *matchHandler) Join(tick int64, who []authoritative.Player) error {
 
 func (h *matchHandler) Leave(tick int64, who []authoritative.Leaver) error {
 	return h.enter("matchLeave", func() { h.invoke("matchLeave", h.ctx, tick, h.leaves(who)) })
+}
+
+var _ authoritative.AwayHandler = (*matchHandler)(nil)
+
+func (h *matchHandler) HandlesAway() bool { return h.callback(matchAway) != nil }
+
+func (h *matchHandler) Away(tick int64, who []authoritative.Player, away bool) error {
+	name := matchBack
+	if away {
+		name = matchAway
+	}
+	if h.callback(name) == nil {
+		return nil
+	}
+	return h.enter(name, func() { h.invoke(name, h.ctx, tick, h.joins(who)) })
 }
 
 func (h *matchHandler) Loop(tick int64, inputs []authoritative.Input) error {

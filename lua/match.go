@@ -241,6 +241,23 @@ func (h *matchHandler) Leave(tick int64, who []authoritative.Leaver) error {
 	return err
 }
 
+var _ authoritative.AwayHandler = (*matchHandler)(nil)
+
+func (h *matchHandler) HandlesAway() bool {
+	return h.functions.RawGetString("match_away") != glua.LNil
+}
+
+func (h *matchHandler) Away(tick int64, who []authoritative.Player, away bool) (err error) {
+	name := "match_back"
+	if away {
+		name = "match_away"
+	}
+	if h.functions.RawGetString(name) != glua.LNil {
+		_, err = h.call(name, h.context, tick, 0, h.joins(who))
+	}
+	return err
+}
+
 func (h *matchHandler) Loop(tick int64, inputs []authoritative.Input) error {
 	_, err := h.call("match_loop", h.context, tick, 0, h.messages(inputs))
 	return err

@@ -18,7 +18,7 @@ func streamOf(mode uint8, subject, subcontext, label string) backend.Stream {
 }
 
 func sessionOf(id string) grid.SessionID {
-	return alias.Session(parseID(id, "expects valid session id"))
+	return alias.Session(parseID(alias.SessionText(id), "expects valid session id"))
 }
 
 func seatOf(userID, sessionID string) backend.Seat {
@@ -113,7 +113,7 @@ func JSON(m proto.Message) ([]byte, error) {
 }
 
 func (c *call) sessionDisconnect(id string, _ []runtime.PresenceReason) {
-	check(c.api.Disconnect(c.ctx, parseID(id, "expects valid session id")))
+	check(c.api.Disconnect(c.ctx, parseID(alias.SessionText(id), "expects valid session id")))
 }
 
 func (c *call) statusFollow(id string, users []string) {

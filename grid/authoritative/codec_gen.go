@@ -4,10 +4,12 @@ package authoritative
 
 import (
 	"bytes"
+	"math"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/directory"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/session"
 )
 
 // append appends r to b as a msgpack array.
@@ -35,7 +37,14 @@ func readPlayer(in *pack.Cursor) (r Player, err error) {
 
 // appendKeyedChange appends r to b as a msgpack array.
 func appendKeyedChange(b []byte, r keyedChange) []byte {
-	b = pack.AppendArray(b, 7)
+	n := 7
+	if r.change.ending.Cause != 0 {
+		n = 8
+	}
+	if len(r.change.ending.Result) > 0 {
+		n = 9
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.key)
 	b = r.change.record.Entry.Append(b)
 	b = pack.AppendUint(b, uint64(r.change.record.host))
@@ -45,6 +54,12 @@ func appendKeyedChange(b []byte, r keyedChange) []byte {
 	b = pack.AppendArray(b, len(r.change.leave))
 	for i := range r.change.leave {
 		b = r.change.leave[i].append(b)
+	}
+	if n > 7 {
+		b = pack.AppendUint(b, uint64(r.change.ending.Cause))
+	}
+	if n > 8 {
+		b = pack.AppendString(b, r.change.ending.Result)
 	}
 	return b
 }
@@ -70,6 +85,14 @@ func decodeKeyedChange(in *pack.Cursor) (r keyedChange, err error) {
 		list = append(list, e)
 	}
 	r.change.leave = list
+	if more >= 1 {
+		more -= 1
+		r.change.ending.Cause = session.Cause(min(in.Uint(), math.MaxUint8))
+		if more >= 1 {
+			more -= 1
+			r.change.ending.Result = string(in.String())
+		}
+	}
 	if err = in.End(more); err != nil {
 		return r, err
 	}
@@ -280,7 +303,17 @@ func (getQuery) Codec() pack.Codec[getQuery] {
 
 // append appends r to b as a msgpack array.
 func (r *savedMatch) append(b []byte) []byte {
-	b = pack.AppendArray(b, 7)
+	n := 7
+	if len(r.away) > 0 {
+		n = 8
+	}
+	if len(r.expired) > 0 {
+		n = 9
+	}
+	if len(r.result) > 0 {
+		n = 10
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendInt(b, r.tick)
 	b = pack.AppendString(b, r.label)
 	b = pack.AppendInt(b, r.interval)
@@ -297,6 +330,21 @@ func (r *savedMatch) append(b []byte) []byte {
 		b = r.kicked[i3].append(b)
 	}
 	b = pack.AppendBytes(b, r.state)
+	if n > 7 {
+		b = pack.AppendArray(b, len(r.away))
+		for i4 := range r.away {
+			b = r.away[i4].append(b)
+		}
+	}
+	if n > 8 {
+		b = pack.AppendArray(b, len(r.expired))
+		for i5 := range r.expired {
+			b = r.expired[i5].append(b)
+		}
+	}
+	if n > 9 {
+		b = pack.AppendString(b, r.result)
+	}
 	return b
 }
 
@@ -338,6 +386,36 @@ func (r *savedMatch) decode(in *pack.Cursor) (err error) {
 	}
 	r.kicked = list3
 	r.state = in.Bytes()
+	if more >= 1 {
+		more -= 1
+		count4 := in.Array()
+		var list4 []Player
+		for range count4 {
+			var e4 Player
+			if e4, err = readPlayer(in); err != nil {
+				return err
+			}
+			list4 = append(list4, e4)
+		}
+		r.away = list4
+		if more >= 1 {
+			more -= 1
+			count5 := in.Array()
+			var list5 []Player
+			for range count5 {
+				var e5 Player
+				if e5, err = readPlayer(in); err != nil {
+					return err
+				}
+				list5 = append(list5, e5)
+			}
+			r.expired = list5
+			if more >= 1 {
+				more -= 1
+				r.result = string(in.String())
+			}
+		}
+	}
 	err = in.End(more)
 	return err
 }

@@ -3,9 +3,12 @@ package authoritative
 import (
 	"errors"
 	"time"
+	"unicode/utf8"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/session"
 )
 
 // Handler is the game logic of one match. Init or Restore is called first. The tick argument is the
@@ -47,6 +50,20 @@ type Dispatcher interface {
 	Kick(grid.SessionID)
 	// SetLabel sets the label shown in match listings, which may have up to LabelBytesMax bytes.
 	SetLabel(string)
+}
+
+// ResultDispatcher is the part of a Host's Dispatcher that concerns the end of the match.
+type ResultDispatcher interface {
+	// SetResult sets the text that players receive when the match ends. It must pass CheckResult.
+	SetResult(string)
+}
+
+// CheckResult returns an error if a text cannot be a match's result.
+func CheckResult(text string) error {
+	if !utf8.ValidString(text) {
+		return fault.New(fault.InvalidArgument, "the result is not UTF-8: use text, such as JSON")
+	}
+	return checkSize("a result", len(text), session.ResultBytesMax)
 }
 
 // Settings configures a match.

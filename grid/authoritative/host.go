@@ -128,6 +128,9 @@ func (h *Host) Notice(e *grid.Effects) {
 			continue
 		}
 		if l := h.loop(idOf(e.Of(p.Stream))); l != nil {
+			if id := presence.WentAway(e.Of(p.Body)); id != 0 {
+				l.inbox.noteAway(id)
+			}
 			l.inbox.notify(streamChanged)
 		} else if p.Kind == kindStarted {
 			// The previous leader created the match, but the command committed after this node

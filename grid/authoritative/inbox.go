@@ -57,6 +57,7 @@ type inbox struct {
 
 	mu       sync.Mutex
 	notices  notices
+	wentAway map[grid.SessionID]bool // they may be back before the loop reads the stream
 	requests []request
 	inputs   inputs
 	counts   map[grid.SessionID]queued // queued inputs per session
@@ -77,6 +78,22 @@ func (b *inbox) notify(n notices) {
 	b.notices |= n
 	b.mu.Unlock()
 	b.wakeUp()
+}
+
+func (b *inbox) noteAway(id grid.SessionID) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.wentAway == nil {
+		b.wentAway = make(map[grid.SessionID]bool)
+	}
+	b.wentAway[id] = true
+}
+
+func (b *inbox) takeAway() (all map[grid.SessionID]bool) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	all, b.wentAway = b.wentAway, nil
+	return all
 }
 
 var errBusy = &fault.Error{Code: fault.ResourceExhausted, Retry: retryDelay,

@@ -93,7 +93,7 @@ func (l *loop) attempt(who *Applicant) ([]byte, error) {
 			return nil, errFull
 		}
 		var reason string
-		switch accepted, reason = l.decide(who); {
+		switch accepted, reason = l.decideWithoutAway(who); {
 		case l.endErr != nil || !accepted && reason == "":
 			return nil, errRejected
 		case !accepted:
@@ -108,6 +108,9 @@ func (l *loop) attempt(who *Applicant) ([]byte, error) {
 // that was accepted earlier but has not joined yet. Such sessions therefore lose their acceptance,
 // and go through JoinAttempt again if they do arrive.
 func (l *loop) decide(who *Applicant) (accepted bool, reason string) {
+	if l.endErr != nil {
+		return false, ""
+	}
 	if accepted, reason, l.endErr = l.handler.JoinAttempt(l.tick, who); accepted {
 		for session, a := range l.expected {
 			a.accepted = false
@@ -134,6 +137,10 @@ func (l *loop) forgetLate() {
 func (l *loop) join(came ...Player) {
 	for _, p := range came {
 		l.present[p.Session] = p
+		if a, found := l.expected[p.Session]; found {
+			l.applied[p.Session] = a.Applicant
+		}
+		l.expired = slices.DeleteFunc(l.expired, func(x Player) bool { return x.User == p.User })
 		delete(l.expected, p.Session)
 		l.stopWaitingFor(p.Session)
 	}
@@ -143,13 +150,16 @@ func (l *loop) join(came ...Player) {
 }
 
 // joinIfAccepted calls JoinAttempt for a session that is already on the stream, and then either
-// joins or kicks the session. It is needed when a session took too long to join, or when the match
-// has resumed from a checkpoint that predates the join.
+// joins or kicks the session. It is needed when a session took too long to join or has returned
+// after unseat, and when the match has resumed from a checkpoint that predates the join.
 func (l *loop) joinIfAccepted(p Player) {
 	if l.endErr != nil {
 		return
 	}
-	who := l.expected[p.Session].Applicant
+	if a, found := l.expected[p.Session]; found {
+		l.applied[p.Session] = a.Applicant
+	}
+	who := l.applied[p.Session]
 	who.Player = p
 	delete(l.expected, p.Session)
 	if accepted, _ := l.decide(&who); accepted {

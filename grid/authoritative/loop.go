@@ -25,11 +25,13 @@ type loop struct {
 	pinned      Pinned // the handler, if its match cannot move
 	endsAt      int64  // when a pinned match that has been warned must end
 	endErr      error  // why the match ended, or nil while it runs
+	result      string // what the players are told when the match ends
 	unconfirmed bool   // ownership of the match must be rechecked, as the leader may have changed
 	stopping    bool   // the node is stopping
 	// on exit, make the host look for matches to take over, as it may own this one
 	rescan bool
 	players
+	absences
 	joinQueue
 	saveState
 
@@ -54,7 +56,9 @@ func newLoop(h *Host, r record) *loop {
 	return &loop{host: h, key: key, slot: grid.SlotOf(key), record: r,
 		inbox: inbox{wake: make(chan struct{}, 1), countMax: int64(h.InputsMax)}, players: players{
 			present: map[grid.SessionID]Player{}, expected: map[grid.SessionID]arrival{},
-			kicked: map[grid.SessionID]Player{}}}
+			kicked: map[grid.SessionID]Player{}},
+		absences: absences{awaySince: map[grid.SessionID]int64{},
+			applied: map[grid.SessionID]Applicant{}}}
 }
 
 // run calls begin to initialize the match. It then runs ticks and serves requests until the match
@@ -284,3 +288,6 @@ func (l *loop) Broadcast(e match.DataEvent, to []grid.SessionID) {
 
 // SetLabel implements Dispatcher.
 func (l *loop) SetLabel(label string) { l.Label = label }
+
+// SetResult implements ResultDispatcher.
+func (l *loop) SetResult(result string) { l.result = result }

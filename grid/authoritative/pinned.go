@@ -85,8 +85,10 @@ func (l *loop) checkGrace(now int64) {
 	case l.endsAt == 0 && p.ending.Load() >= now:
 		l.endsAt = p.deadline.Load()
 		grace := time.Duration(max(0, l.endsAt-now)) * time.Microsecond
-		l.endErr = l.pinned.Warn(l.tick, grace)
+		if err := l.pinned.Warn(l.tick, grace); err != nil {
+			l.endErr = terminated(err)
+		}
 	case l.endsAt != 0 && now >= l.endsAt:
-		l.endErr = ErrOver
+		l.endErr = errTerminated
 	}
 }

@@ -33,38 +33,43 @@ func sorted(all map[grid.SessionID]Player) []Player {
 		func(a, b Player) int { return cmp.Compare(a.Session, b.Session) })
 }
 
-// onStream returns the sessions on the match's stream.
-func (l *loop) onStream() (map[grid.SessionID]Player, error) {
+// onStream returns the sessions on the match's stream, and which of them are away.
+func (l *loop) onStream() (map[grid.SessionID]Player, map[grid.SessionID]bool, error) {
 	ctx, cancel := context.WithTimeout(l.host.ctx, readTimeout)
 	defer cancel()
-	all := make(map[grid.SessionID]Player)
+	all, away := make(map[grid.SessionID]Player), make(map[grid.SessionID]bool)
 	for r := (presence.ListRequest{Key: l.key}); ; {
 		page, err := call.Do(ctx, l.host.slots(), grid.Caller{Server: true, Script: true},
 			presence.List, &r)
 		for _, m := range page.Members {
-			all[m.Session] = Player{m.Session, m.User, m.Username}
+			if all[m.Session] = (Player{m.Session, m.User, m.Username}); m.Away {
+				away[m.Session] = true
+			}
 		}
 		if r.After = page.Next; err != nil || r.After == 0 {
-			return all, err
+			return all, away, err
 		}
 	}
 }
 
 // syncPlayers reads the stream and reports leaves and joins to the handler.
 func (l *loop) syncPlayers() {
-	now, err := l.onStream()
+	wentAway := l.inbox.takeAway()
+	now, away, err := l.onStream()
 	if l.changed = err != nil; l.changed {
 		return
 	}
 	l.forgetLate()
-	maps.DeleteFunc(l.kicked, func(s grid.SessionID, _ Player) bool { return now[s] == Player{} })
+	maps.DeleteFunc(l.applied,
+		func(s grid.SessionID, _ Applicant) bool { return now[s] == Player{} })
 	var left []Leaver
 	for _, p := range sorted(l.present) {
 		if _, stays := now[p.Session]; !stays {
 			left = append(left, Leaver{p, l.hasEnded(p)})
-			delete(l.present, p.Session)
+			l.dropPlayer(p)
 		}
 	}
+	maps.DeleteFunc(l.kicked, func(s grid.SessionID, _ Player) bool { return now[s] == Player{} })
 	if len(left) > 0 && l.endErr == nil {
 		l.endErr = l.handler.Leave(l.tick, left)
 	}
@@ -76,7 +81,7 @@ func (l *loop) syncPlayers() {
 		case l.kicked[p.Session] != Player{}:
 		case l.expected[p.Session].accepted:
 			came = append(came, p)
-		default:
+		case !away[p.Session]:
 			undecided = append(undecided, p)
 		}
 	}
@@ -84,6 +89,7 @@ func (l *loop) syncPlayers() {
 	for _, p := range undecided {
 		l.joinIfAccepted(p)
 	}
+	l.syncAway(away, wentAway)
 	l.Size = len(l.present)
 }
 

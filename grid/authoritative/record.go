@@ -10,6 +10,7 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/session"
 )
 
 // record is the replicated state of one match.
@@ -25,6 +26,7 @@ type record struct {
 type change struct {
 	record `codec:"inline"`
 	leave  []Player
+	ending session.Ending `codec:"inline"` // only in kindEnd
 }
 
 // keyedChange is the encoded form of a change. It starts with the match's stream key, which is the

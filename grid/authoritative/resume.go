@@ -102,7 +102,10 @@ func (l *loop) restore(saved []byte) (err error) {
 	for _, p := range m.accepted {
 		l.expect(Applicant{Player: p}, true)
 	}
-	l.kicks = len(l.kicked) > 0
+	for _, p := range m.away {
+		l.awaySince[p.Session] = l.host.Clock.Micros()
+	}
+	l.kicks, l.expired, l.result = len(l.kicked) > 0, m.expired, m.result
 	if l.handler, err = l.host.Open(l.Module, l.ID, l); err != nil {
 		return err
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -92,7 +93,7 @@ func (l *loop) update(now int64) {
 // command includes the match's current state.
 func (l *loop) nextUpdate(checkpoint bool, now int64) *change {
 	l.version++
-	c := &change{l.record, sorted(l.kicked)}
+	c := &change{record: l.record, leave: sorted(l.kicked)}
 	if l.sent, l.kicks = l.Entry, false; !checkpoint {
 		return c
 	}
@@ -124,7 +125,9 @@ type savedMatch struct {
 	label                     string
 	interval                  int64 // between checkpoints, in µs
 	present, accepted, kicked []Player
-	state                     []byte `codec:"view"`
+	state                     []byte   `codec:"view"`
+	away, expired             []Player `codec:"omitempty"`
+	result                    string   `codec:"omitempty"`
 }
 
 // save encodes the match as a savedMatch.
@@ -134,7 +137,8 @@ func (l *loop) save() ([]byte, error) {
 		return nil, err
 	}
 	m := savedMatch{l.tick, l.Label, l.interval.Microseconds(),
-		sorted(l.present), sorted(l.accepted()), sorted(l.kicked), state}
+		sorted(l.present), sorted(l.accepted()), sorted(l.kicked), state,
+		l.awayPlayers(), l.expired, l.result}
 	return m.append(nil), nil
 }
 
@@ -152,7 +156,7 @@ func (l *loop) accepted() map[grid.SessionID]Player {
 // stop ends the loop when the node shuts down while it is still the leader.
 func (l *loop) stop() {
 	if l.interval == 0 {
-		l.endErr = cmp.Or(l.handler.Terminate(l.tick), ErrOver)
+		l.endErr = terminated(l.handler.Terminate(l.tick))
 		return
 	}
 	// Save a final checkpoint. If that fails, the previous checkpoint remains.
@@ -160,19 +164,42 @@ func (l *loop) stop() {
 	l.endErr = errNotOwner
 }
 
+var errTerminated = fmt.Errorf("the node is stopping: %w", ErrOver)
+
+// terminated returns why a match ends that the node has stopped, given the handler's last error.
+func terminated(err error) error {
+	if err == nil || errors.Is(err, ErrOver) {
+		return errTerminated
+	}
+	return err
+}
+
 // end deletes the match's record and removes all sessions from its stream.
 func (l *loop) end() {
-	if !errors.Is(l.endErr, ErrOver) {
+	why := session.Ending{Cause: session.Finished, Result: l.result}
+	if errors.Is(l.endErr, errTerminated) {
+		why.Cause = session.Terminated
+	} else if !errors.Is(l.endErr, ErrOver) {
+		why = session.Ending{Cause: session.Failed}
 		l.host.failed.Add(1)
 		l.host.Log.Error("match ended with an error", "module", l.Module,
 			"match", match.Name(l.ID), "tick", l.tick, "error", l.endErr)
 	}
+	if !call.AtLevel(l.host.slots(), grid.AwayLevel) {
+		why = session.Ending{}
+	}
 	l.inbox.close(errNotFound)
-	there, _ := l.onStream() // on an error, the sessions just stay on the unused stream
+	there, _, _ := l.onStream() // on an error, the sessions just stay on the unused stream
 	for id, a := range l.expected {
 		there[id] = a.Player
 	}
-	_, err := l.host.command(kindEnd, &change{l.record, sorted(there)})
+	for _, p := range l.expired {
+		there[p.Session] = p
+	}
+	if len(l.kicked) > 0 { // so that they are told of the kick; kindEnd removes them in any case
+		_, _ = l.host.command(kindUpdate, l.nextUpdate(false, 0))
+	}
+	_, err := l.host.command(kindEnd, &change{l.record, sorted(there), why})
 	if fault.CodeOf(err) == fault.FailedPrecondition {
 		// Another node has taken the match over, so only that node can delete the record. Wait
 		// until it asks for the match's state, so that this node can reply that the match is over.

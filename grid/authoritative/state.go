@@ -120,8 +120,7 @@ func (s *Matches) end(t *grid.Turn, c keyedChange) error {
 // remove removes the players in c.leave from the match's stream.
 func (c *keyedChange) remove(t *grid.Turn) {
 	for _, p := range c.leave {
-		t.Outbox.Send(grid.SlotOf(p.User[:]), session.KindLeave,
-			session.LeaveCommand(p.User, p.Session, string(c.key)))
+		session.Dismiss(t, p.User, p.Session, c.key, c.ending)
 	}
 }
 

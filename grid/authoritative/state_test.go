@@ -14,6 +14,7 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/session"
 )
 
 type nowhere struct{}
@@ -22,7 +23,7 @@ func (nowhere) Send(grid.Slot, grid.Kind, []byte) {}
 
 func sample(n byte) *change {
 	return &change{record{Entry: directory.Entry{ID: match.NewID(match.Authoritative, grid.ID{n}), Rate: 10,
-		Module: "m"}, host: 1, checkpoint: []byte("first")}, []Player{{5, grid.ID{1}, "ann"}}}
+		Module: "m"}, host: 1, checkpoint: []byte("first")}, []Player{{5, grid.ID{1}, "ann"}}, session.Ending{}}
 }
 
 func apply(s *Matches, kind grid.Kind, body []byte) ([]byte, error) {

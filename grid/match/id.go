@@ -48,16 +48,17 @@ func NodeOf(id grid.ID) string {
 // Name returns the match id in the "id.node" form that Nakama's clients and modules use.
 func Name(id grid.ID) string { return id.String() + "." + NodeOf(id) }
 
-// ParseName extracts the match id from an "id.node" name. It accepts any node name, because
-// modules may use context.node. If the name is well formed, but has a node although the match is
-// relayed or lacks one although it is not, ParseName returns a zero id and true.
+// ParseName extracts the match id from an "id.node" name, or from the bare UUID that Throng's SDKs
+// show. It accepts any node name, because modules may use context.node. If the name is well formed,
+// but has a node although the match is relayed or an empty one although it is not, ParseName
+// returns a zero id and true.
 func ParseName(name string) (id grid.ID, wellFormed bool) {
 	text, node, is := strings.Cut(name, ".")
 	id, err := grid.ParseID(text)
-	if !is || err != nil {
+	if err != nil {
 		return grid.ID{}, false
 	}
-	if (node == "") != (NodeOf(id) == "") {
+	if is && (node == "") != (NodeOf(id) == "") {
 		return grid.ID{}, true
 	}
 	return id, true

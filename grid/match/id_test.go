@@ -18,7 +18,12 @@ func TestSorts(t *testing.T) {
 		}
 	}
 	relayed, run := grid.ID{1}.String(), NewID(Authoritative, grid.ID{1}).String()
-	for name, want := range map[string]bool{relayed + "." + Node: true, run + ".": true, run: false, "abc.": false} {
+	for _, bare := range []string{relayed, run} {
+		if id, is := ParseName(bare); id.String() != bare || !is {
+			t.Errorf("%s: %v, %v", bare, id, is)
+		}
+	}
+	for name, want := range map[string]bool{relayed + "." + Node: true, run + ".": true, "abc.": false} {
 		if id, is := ParseName(name); id != (grid.ID{}) || is != want {
 			t.Errorf("%s: %v, %v", name, id, is)
 		}

@@ -35,7 +35,7 @@
 //	I2  All of a user's tickets belong to one session. A matched player has no tickets, and
 //	    cannot add any before confirming the match.
 //	I3  A ticket is removed when the session of any of its players ends. A party's ticket is
-//	    also removed when the party's members change.
+//	    also removed when the party's members change. It is paused while a player is disconnected.
 //	I4  In a proposed group, every ticket accepts the group's size, and its query matches all
 //	    the other tickets. With Options.OneSided, only the seed's query must. Hooks.Override is
 //	    exempt from this rule.

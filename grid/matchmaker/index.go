@@ -53,8 +53,8 @@ func newIndex(s sizes) index {
 		lists: []*lists{newLists(0, nil)}, sizes: s}
 }
 
-// add inserts a ticket, which must be newer than all others in the index. A ticket's query can
-// change as it waits (see Ticket.Wider), and the now argument determines which query is used.
+// add inserts a ticket. Its query can change as it waits (see Ticket.Wider), and the now argument
+// determines which query is used.
 func (x *index) add(e *entry, now int64) *waiter {
 	w := &waiter{entry: e}
 	if n := len(x.free); n > 0 {
@@ -65,7 +65,8 @@ func (x *index) add(e *entry, now int64) *waiter {
 	}
 	x.tickets[e.number], x.waiters[w.place] = w, w
 	x.setStage(w, w.stageAt(now))
-	if x.recent = append(x.recent, w.posting(all, 0)); len(x.recent) > x.recentMax {
+	i, _ := x.findRecent(e.number)
+	if x.recent = slices.Insert(x.recent, i, w.posting(all, 0)); len(x.recent) > x.recentMax {
 		x.list(x.waiters[x.recent[0].place])
 		x.recent = x.recent[1:]
 	}

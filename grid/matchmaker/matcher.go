@@ -172,11 +172,15 @@ func (m *Matcher) follow(ctx context.Context) error {
 		for _, e := range c.renamed {
 			if w := m.tickets[e.number]; w != nil {
 				w.members = e.members
+			} else if e.number <= m.last { // it was paused
+				c.added = append(c.added, e)
 			}
 		}
 		now := m.Clock.Micros()
 		for _, e := range c.added {
-			m.last = e.number
+			if m.last = max(m.last, e.number); m.tickets[e.number] != nil {
+				continue
+			}
 			if len(m.cut) > 0 && len(m.recent) > 0 && len(m.recent) == m.recentMax {
 				// The oldest unindexed ticket is about to move into the index. An interrupted
 				// search that has already scanned that part of the index would miss the ticket on

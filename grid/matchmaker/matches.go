@@ -31,7 +31,7 @@ type takeCommand struct {
 	groups   []proposal
 }
 
-// takeReply lists the proposed tickets that are no longer in the pool.
+// takeReply lists the proposed tickets that are paused or no longer in the pool.
 //
 //codec:generate reply bare
 type takeReply struct{ missing []int64 }
@@ -41,7 +41,7 @@ func (p *pool) take(t *grid.Turn, c takeCommand) (r takeReply, _ error) {
 	for _, g := range c.groups {
 		m := pendingMatch{id: g.match}
 		for _, number := range g.tickets {
-			if e, found := p.tickets.Get(number); found {
+			if e, found := p.tickets.Get(number); found && !p.paused(e) {
 				m.tickets = append(m.tickets, e)
 			} else {
 				r.missing = append(r.missing, number)
@@ -139,7 +139,7 @@ func (p *pool) pushMatch(t *grid.Turn, x player) (bytes int) {
 	m, _ := p.matches.Get(x.match)
 	x.due = t.Stamp + min(max(t.Stamp-m.time, resendMin.Microseconds()), resendMax.Microseconds())
 	p.put(x)
-	if t.Effects != nil && x.at.Origin != 0 {
+	if t.Effects != nil && x.at.Origin != 0 && !x.away() {
 		var room [16]Entrant // a typical match needs no allocation
 		push := m.matchedFor(x.user, m.entrants(room[:0]))
 		t.Effects.Push(x.at, KindMatched, appendMatched(t.Effects.Begin(), push))

@@ -2,6 +2,7 @@ package matchmaker
 
 import (
 	"bytes"
+	"slices"
 
 	"github.com/tidwall/btree"
 
@@ -24,6 +25,16 @@ type player struct {
 
 // idle reports whether a player has neither tickets nor a match.
 func (x *player) idle() bool { return len(x.tickets) == 0 && x.match == 0 }
+
+func (x *player) away() bool { return x.at.Conn == grid.NoConn }
+
+// paused reports whether a ticket must not be matched, because one of its players is disconnected.
+func (p *pool) paused(e *entry) bool {
+	return slices.ContainsFunc(e.members, func(m Member) bool {
+		x, _ := p.playerOf(m)
+		return x.away()
+	})
+}
 
 // players holds a pool's players in a map for lookups, and in a B-tree for cloning. Each ticket
 // causes a dozen lookups. Without the map, they would take a third of Apply's time.

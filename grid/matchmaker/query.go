@@ -23,7 +23,7 @@ const (
 // its own node's journal. If it misses a removal and proposes the ticket anyway, the pool reports
 // the ticket as missing.
 type journal struct {
-	ended []int64 // removed tickets; a negated number means a player was renamed instead
+	ended []int64 // removed or paused tickets; negated if a player was renamed or is back
 	count int64   // total number of entries ever added
 }
 
@@ -97,11 +97,13 @@ func (p *pool) changes(_ *grid.Turn, body, out []byte) ([]byte, error) {
 	c.ended = p.ended[len(p.ended)-int(p.count-q.count):]
 	bytes := 0
 	p.tickets.Ascend(q.after+1, func(_ int64, e *entry) bool {
-		c.added, bytes = append(c.added, e), bytes+e.size()
+		if !p.paused(e) {
+			c.added, bytes = append(c.added, e), bytes+e.size()
+		}
 		return bytes < pageBytes
 	})
 	c.unnamed, _ = p.unnamed.Max()
-	c.more, c.renamed = bytes >= pageBytes, p.renamedIn(c.ended)
+	c.more, c.renamed = bytes >= pageBytes, slices.DeleteFunc(p.renamedIn(c.ended), p.paused)
 	return appendChanges(slices.Grow(out, bytes), c), err
 }
 

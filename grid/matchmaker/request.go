@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -150,7 +151,7 @@ func (s adder) put(ctx context.Context, c *grid.Caller, r *PartyRequest) error {
 	e := entry{Ticket: r.Ticket, party: r.Party, members: []Member{
 		{Session: c.Session, User: c.User, Names: c.Names}}}
 	for _, m := range p.Members {
-		if m.Session != c.Session {
+		if m.Session != c.Session && !slices.Contains(p.LeftOut, m.Session) {
 			e.members = append(e.members, m)
 		}
 	}

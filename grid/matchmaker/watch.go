@@ -36,6 +36,13 @@ func sendOfSession(t *grid.Turn, kind grid.Kind, user grid.ID, at grid.Address) 
 
 func (p *pool) moved(t *grid.Turn, m sessionMessage) error {
 	x, found := p.playerOf(Member{Session: m.at.Session, User: m.user})
+	for _, number := range x.tickets {
+		if m.at.Conn == grid.NoConn {
+			p.note(number)
+		} else if x.away() {
+			p.note(-number)
+		}
+	}
 	if x.at = m.at; x.due != 0 {
 		p.pushMatch(t, x)
 	} else if found {
@@ -54,7 +61,11 @@ func (p *pool) sessionEnded(t *grid.Turn, m sessionMessage) error {
 // watch subscribes the ticket pool to a session's changes. It notifies the pool at once if the
 // session has already ended, or changed its address or names.
 func (w *watches) watch(t *grid.Turn, m sessionMessage) error {
-	if at, found := t.Addresses.OfSession(m.user, m.at.Session); !found {
+	at, found := t.Addresses.OfSession(m.user, m.at.Session)
+	if t.FeatureLevel >= grid.AwayLevel && !t.Sessions.Attached(m.user) {
+		at.Conn = grid.NoConn
+	}
+	if !found {
 		sendOfSession(t, kindEnded, m.user, m.at)
 	} else if w.sessions.Insert(at.Session); at != m.at {
 		sendOfSession(t, kindMoved, m.user, at)

@@ -6,6 +6,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/grid/session"
 )
 
@@ -41,6 +42,7 @@ var commands = grid.Handlers[*Parties]{
 	KindLeave:   grid.Action((*Parties).leave),
 	KindClose:   grid.Action((*Parties).close),
 
+	presence.KindPartyAway:       grid.Action((*Parties).setAway),
 	session.KindRequesterRenamed: grid.Action((*Parties).renameRequester),
 }
 
@@ -85,21 +87,18 @@ func sendAdmitted(t *grid.Turn, key []byte, m *member, streams int) {
 // take adds the caller to an open party, or creates a join request for a closed one.
 func (s *Parties) take(t *grid.Turn, r command) (reply JoinReply, _ error) {
 	p, found := s.byKey.Get(pack.View(r.key))
-	switch {
-	case !found:
+	if !found {
 		return reply, errNotFound
+	}
+	switch free, own := p.seatFor(t, r.by.user); {
 	case find(p.members, r.by.at.Session) >= 0:
 		return JoinReply{In: true}, nil
-	case !p.Open && find(p.requests, r.by.at.Session) >= 0:
+	case !p.Open && !own && find(p.requests, r.by.at.Session) >= 0:
 		return JoinReply{Before: true}, nil
-	case p.isFull():
+	case p.isFull() && free == 0:
 		return reply, errFull
-	case p.Open:
-		// Drop the join request that the session made while the party was closed.
-		if i := find(p.requests, r.by.at.Session); i >= 0 {
-			p = p.withoutRequest(i)
-		}
-		s.admit(t, &r, p, r.by)
+	case p.Open || own:
+		s.seat(t, &r, p, r.by)
 		return JoinReply{In: true}, nil
 	case len(p.requests) >= RequestsMax:
 		return reply, fault.New(fault.ResourceExhausted,
@@ -146,14 +145,17 @@ func (s *Parties) letIn(t *grid.Turn, r memberCommand) error {
 	if err != nil {
 		return err
 	}
-	switch asks := find(p.requests, r.target); {
-	case p.isFull():
+	asks, free := find(p.requests, r.target), grid.SessionID(0)
+	if asks >= 0 {
+		free, _ = p.seatFor(t, p.requests[asks].user)
+	}
+	switch {
+	case p.isFull() && free == 0:
 		return errFull
 	case asks < 0:
 		return errNoRequest
-	default:
-		s.admit(t, &r.command, p.withoutRequest(asks), p.requests[asks])
 	}
+	s.seat(t, &r.command, p, p.requests[asks])
 	return nil
 }
 
@@ -172,7 +174,7 @@ func (s *Parties) reject(t *grid.Turn, r memberCommand) error {
 	case r.target == p.leader:
 		return errSelf
 	default:
-		s.dismiss(t, r.key, p, at)
+		s.dismiss(t, r.key, p, at, session.PartyRemoved)
 		pushEnded(t, r.key, &p.members[at], Removed)
 	}
 	return nil
@@ -187,14 +189,14 @@ func (s *Parties) promote(t *grid.Turn, r memberCommand) error {
 		return errNoMember
 	}
 	next := *p
-	next.leader = r.target
+	next.leader, next.lender = r.target, 0
 	s.put(t, r.key, &next)
 	next.pushLeader(t, r.key)
 	return nil
 }
 
 // dismiss removes a member, and asks the user's slot to remove the session from the stream.
-func (s *Parties) dismiss(t *grid.Turn, key []byte, p *party, at int) {
+func (s *Parties) dismiss(t *grid.Turn, key []byte, p *party, at int, why session.Cause) {
 	next, m := *p, &p.members[at]
 	// The session has left and rejoined the party, and is not back on the stream yet. Cancel its
 	// pending return to the stream.
@@ -203,14 +205,13 @@ func (s *Parties) dismiss(t *grid.Turn, key []byte, p *party, at int) {
 		next.leaving[i].streams = 0
 	} else {
 		next.leaving = with(p.leaving, leaver{session: m.at.Session})
-		sendDismissed(t, key, m)
+		sendDismissed(t, key, m, why)
 	}
 	s.remove(t, key, &next, at)
 }
 
-func sendDismissed(t *grid.Turn, key []byte, m *member) {
-	t.Outbox.Send(grid.SlotOf(m.user[:]), session.KindLeave,
-		session.LeaveCommand(m.user, m.at.Session, string(key)))
+func sendDismissed(t *grid.Turn, key []byte, m *member, why session.Cause) {
+	session.Dismiss(t, m.user, m.at.Session, key, session.Ending{Cause: why})
 }
 
 // remove removes a member. If that member was the leader, the longest-standing member takes over.
@@ -219,7 +220,7 @@ func (s *Parties) remove(t *grid.Turn, key []byte, p *party, at int) {
 	next.members = without(p.members, at)
 	leads := len(next.members) > 0 && p.members[at].at.Session == p.leader
 	if leads {
-		next.leader = next.members[0].at.Session
+		next.leader = next.members[max(0, next.firstPresent())].at.Session
 	}
 	s.put(t, key, &next)
 	switch {
@@ -237,7 +238,7 @@ func (s *Parties) leave(t *grid.Turn, r command) error {
 		return nil
 	}
 	if at := find(p.members, r.by.at.Session); at >= 0 {
-		s.dismiss(t, r.key, p, at)
+		s.dismiss(t, r.key, p, at, 0)
 	} else if at = find(p.requests, r.by.at.Session); at >= 0 {
 		s.put(t, r.key, p.withoutRequest(at))
 	}
@@ -266,7 +267,7 @@ func (s *Parties) close(t *grid.Turn, r command) error {
 	p.pushOver(t, r.key)
 	for i := range p.members {
 		pushEnded(t, r.key, &p.members[i], Ended)
-		sendDismissed(t, r.key, &p.members[i])
+		sendDismissed(t, r.key, &p.members[i], session.PartyEnded)
 	}
 	return nil
 }

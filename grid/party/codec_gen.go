@@ -10,6 +10,27 @@ import (
 	"github.com/thronggrid/throng/grid/session"
 )
 
+// appendAbsence appends r to b as a msgpack array.
+func appendAbsence(b []byte, r absence) []byte {
+	b = pack.AppendArray(b, 3)
+	b = grid.AppendSession(b, r.session)
+	b = pack.AppendInt(b, r.held)
+	b = pack.AppendBool(b, r.passed)
+	return b
+}
+
+// decodeAbsence decodes one absence, skipping any fields that a later version added.
+func decodeAbsence(in *pack.Cursor) (r absence, err error) {
+	more := in.Fields(3)
+	if r.session, err = grid.ReadSession(in); err != nil {
+		return r, err
+	}
+	r.held = in.Int()
+	r.passed = in.Bool()
+	err = in.End(more)
+	return r, err
+}
+
 // AppendMember appends r to b as a msgpack array.
 func AppendMember(b []byte, r Member) []byte {
 	n := 2
@@ -44,7 +65,14 @@ func ReadMember(in *pack.Cursor) (r Member, err error) {
 
 // appendParty appends r to b as a msgpack array.
 func appendParty(b []byte, r Party) []byte {
-	b = pack.AppendArray(b, 8)
+	n := 8
+	if len(r.Away) > 0 {
+		n = 9
+	}
+	if len(r.LeftOut) > 0 {
+		n = 10
+	}
+	b = pack.AppendArray(b, n)
 	b = appendID(b, r.ID)
 	b = pack.AppendBool(b, r.Settings.Open)
 	b = pack.AppendBool(b, r.Settings.Hidden)
@@ -58,6 +86,18 @@ func appendParty(b []byte, r Party) []byte {
 	b = pack.AppendArray(b, len(r.Requests))
 	for i2 := range r.Requests {
 		b = AppendMember(b, r.Requests[i2])
+	}
+	if n > 8 {
+		b = pack.AppendArray(b, len(r.Away))
+		for i3 := range r.Away {
+			b = grid.AppendSession(b, r.Away[i3])
+		}
+	}
+	if n > 9 {
+		b = pack.AppendArray(b, len(r.LeftOut))
+		for i4 := range r.LeftOut {
+			b = grid.AppendSession(b, r.LeftOut[i4])
+		}
 	}
 	return b
 }
@@ -101,6 +141,32 @@ func Decode(in *pack.Cursor) (r Party, err error) {
 		list2 = append(list2, e2)
 	}
 	r.Requests = list2
+	if more >= 1 {
+		more -= 1
+		count3 := in.Array()
+		list3 := make([]grid.SessionID, 0, min(count3, MembersMax))
+		for range count3 {
+			var e3 grid.SessionID
+			if e3, err = grid.ReadSession(in); err != nil {
+				return r, err
+			}
+			list3 = append(list3, e3)
+		}
+		r.Away = list3
+		if more >= 1 {
+			more -= 1
+			count4 := in.Array()
+			list4 := make([]grid.SessionID, 0, min(count4, MembersMax))
+			for range count4 {
+				var e4 grid.SessionID
+				if e4, err = grid.ReadSession(in); err != nil {
+					return r, err
+				}
+				list4 = append(list4, e4)
+			}
+			r.LeftOut = list4
+		}
+	}
 	err = in.End(more)
 	return r, err
 }

@@ -32,7 +32,7 @@
 // # Invariants
 //
 //	I1  A party has at least one member, and the leader is a member. When the leader leaves,
-//	    the longest-standing member becomes leader.
+//	    the longest-standing member who is present becomes leader. See also away.go.
 //	I2  A member is on the stream, or a message is in flight that adds it or reports failure.
 //	I3  A session appears at most once among a party's members and join requests.
 //

@@ -4,6 +4,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/directory"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/grid/session"
 )
 
@@ -39,6 +40,7 @@ var Feature = grid.Feature{
 		}
 	},
 	Internal: []grid.Op{{Kind: KindTake, Name: "party.take", Write: true, Idempotent: true},
+		{Kind: presence.KindPartyAway, Name: "party.away", Write: true, Since: grid.AwayLevel},
 		{Kind: KindLetIn, Name: "party.let_in", Write: true},
 		{Kind: session.KindRequesterRenamed, Name: "party.renamed", Write: true, Since: 3}},
 	State:  grid.StateOf(New, DecodeState),

@@ -34,8 +34,8 @@ func (s *Parties) Due() int64 {
 	return int64(binary.BigEndian.Uint64([]byte(first[:8])))
 }
 
-// Tick implements grid.TimedState. It checks that the sessions with join requests still exist. Each
-// call handles only one party, because one party can need RequestsMax messages.
+// Tick implements grid.TimedState. It checks that the sessions with join requests still exist, and
+// passes over away members. It handles one party, because that can need RequestsMax messages.
 func (s *Parties) Tick(t *grid.Turn) {
 	first, found := s.due.Min()
 	if !found {
@@ -45,6 +45,7 @@ func (s *Parties) Tick(t *grid.Turn) {
 	p, _ := s.byKey.Get(first[8:])
 	next := *p
 	next.due = t.Stamp + pollInterval.Microseconds()
+	next.passOver(t, key)
 	s.put(t, key, &next)
 	for i := range p.requests {
 		sendSeek(t, key, &p.requests[i])
@@ -73,10 +74,13 @@ func (s *Parties) renameRequester(t *grid.Turn, r session.RequesterRenamed) erro
 
 // Rewind implements grid.RewoundState.
 func (s *Parties) Rewind(t *grid.Turn, _ int64) {
-	for _, key := range s.due.Keys() {
-		p, _ := s.byKey.Get(key[8:])
+	for _, key := range s.byKey.Keys() {
+		p, _ := s.byKey.Get(key)
 		next := *p
-		next.due = min(p.due, t.Stamp)
-		s.put(t, []byte(key[8:]), &next)
+		next.due, next.away = min(p.due, t.Stamp), slices.Clone(p.away)
+		for i, a := range p.away {
+			next.away[i].held = min(a.held, t.Stamp)
+		}
+		s.put(t, []byte(key), &next)
 	}
 }

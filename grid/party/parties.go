@@ -14,7 +14,7 @@ import (
 // Parties is the state of all parties of one slot.
 type Parties struct {
 	byKey   btree.Map[string, *party]
-	due     btree.Set[string] // polling schedule of parties with join requests; see dueKey
+	due     btree.Set[string] // the parties that need a Tick; see dueKey
 	members int               // total number of members and join requests
 	bytes   int               // total size of members' names and parties' labels
 }
@@ -27,8 +27,10 @@ type party struct {
 	leader   grid.SessionID
 	members  []member
 	requests []member
-	due      int64 // when to check that requesters are still online; 0 without requests
+	due      int64 // when to check on requesters and away members, or 0
 	leaving  []leaver
+	away     []absence      // oldest first
+	lender   grid.SessionID // the away member who leads again on returning, or 0
 }
 
 // leaver is a session that has left the party but is still on its stream. If the session rejoins,
@@ -88,10 +90,8 @@ func (s *Parties) put(t *grid.Turn, key []byte, p *party) {
 		s.byKey.Delete(pack.View(key))
 		return
 	}
-	if len(p.requests) > 0 {
+	if p.schedule(); len(p.requests) > 0 || p.due != 0 {
 		s.due.Insert(p.dueKey(key))
-	} else {
-		p.due = 0
 	}
 	s.byKey.Set(string(key), p)
 	s.count(p, 1)

@@ -51,7 +51,10 @@ type Party struct {
 	Leader   grid.SessionID
 	Members  []Member `codec:"cap=MembersMax"` // in join order
 	// Requests lists the pending join requests, oldest first. Only the leader sees them.
-	Requests []Member `codec:"cap=MembersMax"`
+	Requests []Member         `codec:"cap=MembersMax"`
+	Away     []grid.SessionID `codec:"omitempty,cap=MembersMax"` // the disconnected members
+	// LeftOut lists the members who have been away for too long to be on the party's tickets.
+	LeftOut []grid.SessionID `codec:"omitempty,cap=MembersMax"`
 }
 
 // Key returns the key of a party's stream.

@@ -20,7 +20,13 @@ func (p *party) public(key []byte, asked bool, room []Member) Party {
 		room = append(room, p.requests[i].public())
 	}
 	n := len(p.members)
-	return Party{grid.ID(key[1:]), p.Settings, p.leader, room[:n], room[n:]}
+	var away, leftOut []grid.SessionID
+	for _, a := range p.away {
+		if away = append(away, a.session); a.passed {
+			leftOut = append(leftOut, a.session)
+		}
+	}
+	return Party{grid.ID(key[1:]), p.Settings, p.leader, room[:n], room[n:], away, leftOut}
 }
 
 // pushJoined pushes the party's settings and member list to the member at the given index.

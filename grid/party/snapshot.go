@@ -2,6 +2,7 @@ package party
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"math"
 
@@ -17,16 +18,26 @@ import (
 //	[session, user, origin, conn, names or nil]   its members and join requests
 //	[session, streams]                            and its leavers
 //
+// If members are away, the party's array continues with their absences and the lender.
+//
 // The output is deterministic. Encoding a clone needs no lock; encoding the original needs the same
 // lock as a query.
 func (s *Parties) Encode(e *pack.Encoder) {
 	e.End(pack.AppendUint(pack.AppendArray(e.Begin(), 1), uint64(s.byKey.Len())))
 	s.byKey.Scan(func(key string, p *party) bool {
-		b := pack.AppendBytes(pack.AppendArray(e.Begin(), partyFields), []byte(key))
+		fields := partyFields + 2*min(len(p.away), 1)
+		b := pack.AppendBytes(pack.AppendArray(e.Begin(), fields), []byte(key))
 		b = grid.AppendSession(p.Settings.append(b), p.leader)
 		b = pack.AppendUint(b, uint64(len(p.members)))
 		b = pack.AppendUint(b, uint64(len(p.requests)))
-		e.End(pack.AppendInt(pack.AppendUint(b, uint64(len(p.leaving))), p.due))
+		if b = pack.AppendInt(pack.AppendUint(b, uint64(len(p.leaving))), p.due); len(p.away) > 0 {
+			b = pack.AppendArray(b, len(p.away))
+			for _, a := range p.away {
+				b = appendAbsence(b, a)
+			}
+			b = pack.AppendUint(b, uint64(p.lender))
+		}
+		e.End(b)
 		for _, all := range [][]member{p.members, p.requests} {
 			for i := range all {
 				e.End(appendStoredMember(e.Begin(), all[i]))
@@ -85,7 +96,16 @@ func decodeParty(d *pack.Decoder) (key string, p *party, err error) {
 		return key, nil, err
 	}
 	members, requests, leaving := in.Uint(), in.Uint(), in.Uint()
-	p.due = in.Int()
+	if p.due = in.Int(); more >= 2 {
+		for range in.Array() {
+			a, err := decodeAbsence(in)
+			if err != nil || len(p.away) == MembersMax {
+				return key, nil, cmp.Or(err, errors.New("too many away members"))
+			}
+			p.away = append(p.away, a)
+		}
+		p.lender, more = grid.SessionID(in.Uint()), more-2
+	}
 	if err = in.End(more); err != nil {
 		return key, nil, err
 	}

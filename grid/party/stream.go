@@ -61,11 +61,13 @@ func (s *Parties) Gone(t *grid.Turn, key []byte, session grid.SessionID) bool {
 	return at < 0 || len(p.members) > 1
 }
 
-// OfParty returns the addresses of a party's members; see grid.Addresses.
+// OfParty returns the addresses of the members that a party's tickets include; see grid.Addresses.
 func (s *Parties) OfParty(key []byte) (all []grid.Address) {
 	if p, found := s.byKey.Get(pack.View(key)); found {
 		for i := range p.members {
-			all = append(all, p.members[i].at)
+			if at := p.members[i].at; !p.absenceOf(at.Session).passed {
+				all = append(all, at)
+			}
 		}
 	}
 	return all

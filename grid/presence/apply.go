@@ -40,7 +40,7 @@ func (s *Streams) enter(t *grid.Turn, r EnterRequest) error {
 	}
 	// Ignore the error. A party rejects an existing member only after removing that member, who is
 	// then about to leave the stream anyway.
-	_ = came(t, &r)
+	_ = came(t, &r, old.text.away())
 	var room [valueRoom]byte
 	text := old.text.after(room[:0], t, &r)
 	count := x.seen - old.text.seen() + text.seen()
@@ -82,7 +82,7 @@ func (s *Streams) join(t *grid.Turn, x stream, r *EnterRequest) {
 	}
 	err := s.full(x)
 	if err == nil {
-		err = came(t, r)
+		err = came(t, r, false)
 	}
 	if err != nil {
 		err = err.AtLevel(t.FeatureLevel) // the outbox is part of the replicated state
@@ -114,9 +114,12 @@ func (s *Streams) join(t *grid.Turn, x stream, r *EnterRequest) {
 
 // came notifies a party that a session is entering the party's stream. It returns an error if the
 // party rejects the session.
-func came(t *grid.Turn, r *EnterRequest) *fault.Error {
+func came(t *grid.Turn, r *EnterRequest, wasAway bool) *fault.Error {
 	if t.Parties == nil || grid.StreamKind(r.Key[0]) != grid.StreamParty {
 		return nil
+	}
+	if r.Away != wasAway {
+		t.Local.Execute(t, KindPartyAway, r.Append(pack.AppendArray(nil, r.Fields())))
 	}
 	at := grid.Address{Session: r.Session, Origin: r.Origin, Conn: r.Conn}
 	if err := t.Parties.Came(t, r.Key, r.User, at, r.Names); err != nil {

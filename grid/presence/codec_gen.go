@@ -109,6 +109,9 @@ func appendChange(b []byte, r change) []byte {
 	if len(r.Member.Was) > 0 {
 		n = 7
 	}
+	if r.Member.Away {
+		n = 8
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendUint(b, uint64(r.what))
 	b = pack.AppendUint(b, r.count)
@@ -120,6 +123,9 @@ func appendChange(b []byte, r change) []byte {
 	}
 	if n > 6 {
 		b = pack.AppendString(b, r.Member.Was)
+	}
+	if n > 7 {
+		b = pack.AppendBool(b, r.Member.Away)
 	}
 	return b
 }
@@ -142,6 +148,10 @@ func decodeChange(in *pack.Cursor) (r change, err error) {
 		if more >= 1 {
 			more -= 1
 			r.Member.Was = pack.View(in.String())
+			if more >= 1 {
+				more -= 1
+				r.Member.Away = in.Bool()
+			}
 		}
 	}
 	if err = in.End(more); err != nil {
@@ -222,6 +232,9 @@ func (r *EnterRequest) Fields() int {
 	if r.Mode != 0 {
 		n = 8
 	}
+	if r.Away {
+		n = 9
+	}
 	return n
 }
 
@@ -238,6 +251,9 @@ func (r *EnterRequest) Append(b []byte) []byte {
 	}
 	if r.Fields() > 7 {
 		b = pack.AppendUint(b, uint64(r.Mode))
+	}
+	if r.Fields() > 8 {
+		b = pack.AppendBool(b, r.Away)
 	}
 	return b
 }
@@ -268,6 +284,9 @@ func (r *EnterRequest) read(in *pack.Cursor, n int) (err error) {
 	if n >= 8 {
 		r.Mode = Mode(min(in.Uint(), math.MaxUint8))
 	}
+	if n >= 9 {
+		r.Away = in.Bool()
+	}
 	if err = in.Err(); err != nil {
 		return err
 	}
@@ -283,6 +302,9 @@ func appendEnterRequest(b []byte, r EnterRequest) []byte {
 	if r.Mode != 0 {
 		n = 8
 	}
+	if r.Away {
+		n = 9
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.Key)
 	b = grid.AppendSession(b, r.Session)
@@ -295,6 +317,9 @@ func appendEnterRequest(b []byte, r EnterRequest) []byte {
 	}
 	if n > 7 {
 		b = pack.AppendUint(b, uint64(r.Mode))
+	}
+	if n > 8 {
+		b = pack.AppendBool(b, r.Away)
 	}
 	return b
 }
@@ -323,6 +348,10 @@ func (r *EnterRequest) decode(in *pack.Cursor) (err error) {
 		if more >= 1 {
 			more -= 1
 			r.Mode = Mode(min(in.Uint(), math.MaxUint8))
+			if more >= 1 {
+				more -= 1
+				r.Away = in.Bool()
+			}
 		}
 	}
 	if err = in.End(more); err != nil {
@@ -600,6 +629,9 @@ func appendMember(b []byte, r Member) []byte {
 	if len(r.Was) > 0 {
 		n = 5
 	}
+	if r.Away {
+		n = 6
+	}
 	b = pack.AppendArray(b, n)
 	b = grid.AppendSession(b, r.Session)
 	b = pack.AppendBytes(b, r.User[:])
@@ -609,6 +641,9 @@ func appendMember(b []byte, r Member) []byte {
 	}
 	if n > 4 {
 		b = pack.AppendString(b, r.Was)
+	}
+	if n > 5 {
+		b = pack.AppendBool(b, r.Away)
 	}
 	return b
 }
@@ -629,6 +664,10 @@ func viewMember(in *pack.Cursor) (r Member, err error) {
 		if more >= 1 {
 			more -= 1
 			r.Was = pack.View(in.String())
+			if more >= 1 {
+				more -= 1
+				r.Away = in.Bool()
+			}
 		}
 	}
 	err = in.End(more)

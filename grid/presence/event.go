@@ -91,3 +91,11 @@ func (c *change) validate() error {
 	}
 	return cmp.Or(checkText(c.Status), c.Names.Check())
 }
+
+// WentAway returns the session that a KindChange push reports as disconnected, or 0.
+func WentAway(body []byte) grid.SessionID {
+	if c, err := decodeChange(new(pack.NewCursor(body))); err == nil && c.Away && c.what != left {
+		return c.Session
+	}
+	return 0
+}

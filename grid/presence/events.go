@@ -35,6 +35,7 @@ type named struct {
 	user    grid.ID
 	// whether the session was on the stream before these changes, and whether it is on it now
 	was, is               bool
+	away                  bool
 	status                []byte
 	before                []byte // the session's status before these changes
 	username, displayName []byte
@@ -128,7 +129,7 @@ func (e *Events) name(c *change) {
 
 // set copies the status, username and display name from c into m's buffers.
 func (m *named) set(c *change) {
-	m.status = append(m.status[:0], c.Status...)
+	m.status, m.away = append(m.status[:0], c.Status...), c.Away
 	m.username = append(m.username[:0], c.Username...)
 	m.displayName = append(m.displayName[:0], c.DisplayName...)
 }
@@ -185,7 +186,7 @@ func (e *Events) list(b []byte, what what, n int) []byte {
 		if what == left {
 			b = appendLeaver(b, leaver{m.session, m.user, names, was})
 		} else {
-			b = appendMember(b, Member{m.session, m.user, pack.View(m.status), names, was})
+			b = appendMember(b, Member{m.session, m.user, pack.View(m.status), names, was, m.away})
 		}
 	}
 	return b

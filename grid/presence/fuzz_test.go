@@ -31,9 +31,10 @@ func messages() map[grid.Kind][]message {
 	from, names := grid.OriginOf(2, 2), grid.Names{Username: "ann", DisplayName: "Ann"}
 	return map[grid.Kind][]message{
 		KindEnter: {
-			&EnterRequest{room("hall"), session(50), person(50), from, 1, []byte("new"), true, false, names, 0},
-			&EnterRequest{status(1), session(1), person(1), from, 1 << 40, nil, false, false, names, 0},
-			&EnterRequest{room("größe"), session(1), person(1), from, 0, []byte("über"), true, false, grid.Names{}, 0},
+			&EnterRequest{room("hall"), session(50), person(50), from, 1, []byte("new"), true, false, names, 0, false},
+			&EnterRequest{status(1), session(1), person(1), from, 1 << 40, nil, false, false, names, 0, false},
+			&EnterRequest{room("größe"), session(1), person(1), from, 0, []byte("über"), true, false, grid.Names{}, 0,
+				false},
 		},
 		KindLeave: {
 			&LeaveRequest{status(1), session(1), false}, &LeaveRequest{room("hall"), session(7), false},

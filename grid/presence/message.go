@@ -20,6 +20,8 @@ const (
 	// as KindCopied. Both bodies are an EnterRequest.
 	KindCopy   grid.Kind = 0x0383
 	KindCopied grid.Kind = 0x0293
+	// KindPartyAway passes a party the EnterRequest that has changed a member's Away flag.
+	KindPartyAway grid.Kind = 0x0D84
 )
 
 // Keys and statuses in decoded messages alias the body.
@@ -44,6 +46,8 @@ type EnterRequest struct {
 	Hidden     bool
 	grid.Names `codec:"omitempty,view"` // the user's current username and display name
 	Mode       Mode                     `codec:"omitempty"`
+	// Away marks a disconnected session in a match or party. It needs grid.AwayLevel.
+	Away bool `codec:"omitempty"`
 }
 
 // Mode selects a variant of an EnterRequest. All but zero need grid.StatusLevel.
@@ -58,7 +62,7 @@ const (
 
 // Decode reads the request from its n encoded fields.
 func (r *EnterRequest) Decode(in *pack.Cursor, n int) error {
-	return cmp.Or(r.read(in, n), in.End(max(0, n-8)))
+	return cmp.Or(r.read(in, n), in.End(max(0, n-9)))
 }
 
 func (r *EnterRequest) validate() error { return r.Names.Check() }

@@ -38,18 +38,20 @@ type message interface {
 
 // TestRequestBytes pins the encoding of client requests and outbox messages.
 func TestRequestBytes(t *testing.T) {
-	enter := EnterRequest{goldKey, goldSession, goldUser, grid.OriginOf(3, 7), 300, nil, false, false, grid.Names{}, 0}
+	enter := EnterRequest{goldKey, goldSession, goldUser, grid.OriginOf(3, 7), 300, nil, false, false, grid.Names{}, 0,
+		false}
 	const place = "cf0000030000000007" + "cd012c"
 	for want, r := range map[string]request{
 		hexKey + hexSession + hexUser + place + "c0": &enter,
 		hexKey + hexSession + hexUser + place + "a461776179" + "92" + "a3416461" + "a141": &EnterRequest{
 			goldKey, goldSession, goldUser, enter.Origin, 300, []byte("away"), true, false,
-			grid.Names{Username: "Ada", DisplayName: "A"}, 0},
+			grid.Names{Username: "Ada", DisplayName: "A"}, 0, false},
 		hexKey + hexSession + hexUser + place + "c3" + "92" + "a3416461" + "a141": &EnterRequest{
 			goldKey, goldSession, goldUser, enter.Origin, 300, nil, true, true,
-			grid.Names{Username: "Ada", DisplayName: "A"}, 0},
+			grid.Names{Username: "Ada", DisplayName: "A"}, 0, false},
 		hexKey + hexSession + hexUser + place + "c3" + "a3416461" + "03": &EnterRequest{
-			goldKey, goldSession, goldUser, enter.Origin, 300, nil, true, true, grid.Names{Username: "Ada"}, Copying},
+			goldKey, goldSession, goldUser, enter.Origin, 300, nil, true, true, grid.Names{Username: "Ada"}, Copying,
+			false},
 		hexKey + hexSession:        &LeaveRequest{goldKey, goldSession, false},
 		hexKey + hexSession + "c3": &LeaveRequest{goldKey, goldSession, true},
 		hexUser + hexSession + hexKey + "08" + "a466756c6c": &DroppedRequest{
@@ -94,7 +96,7 @@ func (key lastOf) Last(of []byte) (message, change uint64) {
 func TestEventBytes(t *testing.T) {
 	s := New()
 	r := EnterRequest{goldKey, goldSession, goldUser, grid.OriginOf(3, 7), 300, []byte("away"), true, false,
-		grid.Names{Username: "Ada"}, 0}
+		grid.Names{Username: "Ada"}, 0, false}
 	turn := newTurn()
 	turn.Channels = lastOf(goldKey)
 	if _, err := s.Apply(&turn.Turn, KindEnter, bodyOf(&r), nil); err != nil {
@@ -136,7 +138,7 @@ func TestReplyBytes(t *testing.T) {
 	s := New()
 	for i := range 2 {
 		r := EnterRequest{goldKey, goldSession + grid.SessionID(i), goldUser, 1, 1, []byte("away"), true, false,
-			grid.Names{}, 0}
+			grid.Names{}, 0, false}
 		if _, _, err := do(s, KindEnter, &r); err != nil {
 			t.Fatal(err)
 		}
@@ -206,7 +208,7 @@ func TestRefusals(t *testing.T) {
 		{0x0384, "90", "no command 0x0384"},
 	} {
 		s := New()
-		r := EnterRequest{goldKey, goldSession, goldUser, 1, 1, nil, true, false, grid.Names{}, 0}
+		r := EnterRequest{goldKey, goldSession, goldUser, 1, 1, nil, true, false, grid.Names{}, 0, false}
 		if _, _, err := do(s, KindEnter, &r); err != nil {
 			t.Fatal(err)
 		}

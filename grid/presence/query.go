@@ -88,5 +88,6 @@ func (in part) appendPage(out []byte, s *Streams, q listQuery, bytesMax int) []b
 // public returns the presence as clients see it. Its strings alias m.text.
 func (m *member) public() Member {
 	names, status := m.text.cut()
-	return Member{Session: m.session, User: m.user, Status: status, Names: names}
+	return Member{Session: m.session, User: m.user, Status: status, Names: names,
+		Away: m.text.away()}
 }

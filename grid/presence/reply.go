@@ -18,6 +18,8 @@ type Member struct {
 	grid.Names `codec:"omitempty,view"` // the user's current names
 	// Was is the previous status. It is set only in leave and update events.
 	Was string `codec:"omitempty,view"`
+	// Away is true while a member of a match or party is disconnected, and may still return.
+	Away bool `codec:"omitempty"`
 }
 
 // leaver is a Member in the list of those who left, which has no current status.

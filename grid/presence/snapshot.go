@@ -14,7 +14,8 @@ import (
 //	head     [streams]
 //	stream   [key, presences]                  in key order, each followed by its presences
 //	presence [session, user, origin, status]   plus optional names; hidden presences come
-//	                                           last and have the status true
+//	                                           last and have the status true; an away session has
+//	                                           true after its names
 //
 // Equal states give equal bytes. Encode is read-only, and on a clone it needs no lock.
 func (s *Streams) Encode(e *pack.Encoder) {
@@ -28,10 +29,18 @@ func (s *Streams) Encode(e *pack.Encoder) {
 		}
 		m := memberOf(row)
 		names, status := m.text.cut()
-		b := grid.AppendSession(pack.AppendArray(e.Begin(), 4+names.Fields()), m.session)
+		fields := 4 + names.Fields()
+		if m.text.away() {
+			fields = 6
+		}
+		b := grid.AppendSession(pack.AppendArray(e.Begin(), fields), m.session)
 		b = pack.AppendBytes(b, m.user[:])
 		b = pack.AppendUint(b, uint64(m.origin))
-		e.End(names.AppendLast(AppendStatus(b, status, m.text == unseen)))
+		if b = AppendStatus(b, status, m.text == unseen); m.text.away() {
+			e.End(pack.AppendBool(names.Append(b), true))
+		} else {
+			e.End(names.AppendLast(b))
+		}
 		return e.Err() == nil
 	})
 }
@@ -123,7 +132,11 @@ func decodeStoredMember(b []byte, in *pack.Cursor) (m member, err error) {
 		return m, err
 	}
 	names, more := grid.ReadLastNames(in, more)
-	if m.text = textOf(b, names, pack.View(status)); hidden {
+	away := false
+	if more > 0 && in.Kind() == pack.KindBool {
+		away, more = in.Bool(), more-1
+	}
+	if m.text = textOf(b, names, pack.View(status), away); hidden {
 		m.text = unseen
 	}
 	return m, cmp.Or(in.End(more), names.Check())

@@ -17,7 +17,7 @@ func TestFormat(t *testing.T) {
 	origin := grid.OriginOf(1, 2)
 	for i, key := range [][]byte{goldKey, room("ea"), room("ea")} {
 		r := EnterRequest{key, goldSession - grid.SessionID(i), goldUser, origin, 9, []byte("away"), true, false,
-			grid.Names{}, 0}
+			grid.Names{}, 0, false}
 		switch i {
 		case 0:
 			r.Names = grid.Names{Username: "Ada", DisplayName: "A"}

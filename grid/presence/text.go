@@ -8,18 +8,24 @@ import (
 )
 
 // text packs a presence's username, display name and status into one string, after a three-byte
-// header with the lengths of the two names. It is "" if all three are empty.
+// header with the lengths of the two names and the away flag. It is "" if all are zero.
 type text string
 
-const textHead = 3
+const (
+	textHead = 3
+	awayBit  = 0x80 // in the second byte
+)
 
 // textOf encodes a presence's username, display name and status in the empty buffer b.
-func textOf(b []byte, n grid.Names, status string) text {
-	if n == (grid.Names{}) && status == "" {
+func textOf(b []byte, n grid.Names, status string, away bool) text {
+	if n == (grid.Names{}) && status == "" && !away {
 		return ""
 	}
-	name, display := len(n.Username), len(n.DisplayName) // each length takes 12 bits
+	name, display := len(n.Username), len(n.DisplayName) // they take 11 and 12 bits
 	b = append(b, byte(name), byte(name>>8<<4|display>>8), byte(display))
+	if away {
+		b[1] |= awayBit
+	}
 	return text(pack.View(append(append(append(b, n.Username...), n.DisplayName...), status...)))
 }
 
@@ -31,11 +37,13 @@ func (t text) cut() (n grid.Names, status string) {
 	if len(t) < textHead {
 		return n, ""
 	}
-	display := textHead + int(t[1]>>4)<<8 + int(t[0])
+	display := textHead + int(t[1]&^awayBit>>4)<<8 + int(t[0])
 	behind := display + int(t[1]&0xf)<<8 + int(t[2])
 	n.Username, n.DisplayName = string(t[textHead:display]), string(t[display:behind])
 	return n, string(t[behind:])
 }
+
+func (t text) away() bool { return len(t) >= textHead && t[1]&awayBit != 0 }
 
 // left returns the encoded username and display name without the status, for use in leave events.
 func (t text) left() text {
@@ -68,10 +76,10 @@ func (t text) after(b []byte, turn *grid.Turn, r *EnterRequest) text {
 		// show the rename to followers as a leave and a join.
 		called = names
 	}
-	if t != unseen && status == was && called == names {
+	if t != unseen && status == was && called == names && r.Away == t.away() {
 		return t
 	}
-	return textOf(b, called, status)
+	return textOf(b, called, status, r.Away)
 }
 
 // isStatus reports whether key is a user's status stream.

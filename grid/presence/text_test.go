@@ -29,7 +29,7 @@ func TestLevelOneHasNoNames(t *testing.T) {
 func TestTextHoldsTheLongestNames(t *testing.T) {
 	want := grid.Names{Username: strings.Repeat("🦊", grid.NameBytesMax),
 		DisplayName: strings.Repeat("🦉", grid.TextCharactersMax)}
-	if got, status := textOf(nil, want, "away").cut(); want.Check() != nil || got != want || status != "away" {
+	if got, status := textOf(nil, want, "idle", true).cut(); want.Check() != nil || got != want || status != "idle" {
 		t.Errorf("got %v and %q", got, status)
 	}
 }

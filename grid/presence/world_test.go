@@ -203,7 +203,7 @@ func (m model) enter(r *EnterRequest) (pushes []string) {
 		}
 		old.hidden = true
 	}
-	now := modelMember{Member{r.Session, r.User, old.Status, r.Names.Clone(), ""}, r.Origin, old.hidden}
+	now := modelMember{Member{r.Session, r.User, old.Status, r.Names.Clone(), "", false}, r.Origin, old.hidden}
 	if r.HasStatus {
 		now.Status, now.hidden = string(r.Status), r.Hidden
 	}

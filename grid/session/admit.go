@@ -59,8 +59,11 @@ func (e entry) mayJoinParty(key []byte) error {
 
 // pushRefused tells a session that it is not on a stream, and why.
 func pushRefused(t *grid.Turn, e entry, key []byte, why *fault.Error) {
+	Refused{pack.View(key), why.Code, why.Message, why.Reason, ""}.push(t, e)
+}
+
+func (r Refused) push(t *grid.Turn, to entry) {
 	if t.Effects != nil {
-		b := appendRefused(t.Effects.Begin(), Refused{pack.View(key), why.Code, why.Message})
-		t.Effects.Push(e.address(), KindRefused, b)
+		t.Effects.Push(to.address(), KindRefused, appendRefused(t.Effects.Begin(), r))
 	}
 }

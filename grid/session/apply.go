@@ -36,6 +36,7 @@ var commands = grid.Handlers[*Sessions]{
 	KindKnows:     grid.Action((*Sessions).knows),
 	KindOnceKnown: grid.Action((*Sessions).onceKnown),
 
+	kindDismiss:          grid.Action((*Sessions).dismiss),
 	kindDisconnect:       grid.Action((*Sessions).disconnect),
 	presence.KindDropped: grid.Action((*Sessions).dropped),
 	presence.KindCopied:  grid.Action((*Sessions).copied),
@@ -123,6 +124,8 @@ func (s *Sessions) addStream(
 ) (added bool) {
 	if added = e.streams.find(key) < 0; added {
 		e = s.leaveOthers(t, e, key)
+		s.replaceAway(t, e, key)
+		s.forgetEnding(e.id, key)
 		var room [rowRoom]byte
 		next := e
 		next.streams = e.streams.with(room[:0], key)
@@ -203,6 +206,7 @@ func (s *Sessions) end(t *grid.Turn, e entry, why Reason) {
 // enter sends an EnterRequest for the session to the stream's slot.
 func (s *Sessions) enter(t *grid.Turn, e entry, r presence.EnterRequest) {
 	r.Session, r.User, r.Origin, r.Conn = e.id, e.user, e.origin, e.conn
+	r.Away = e.ends != 0 && hasSeats(r.Key) && t.FeatureLevel >= grid.AwayLevel
 	if t.Users != nil && r.Mode != presence.Copying {
 		r.Names = t.Users.Names(e.user)
 	}
@@ -238,7 +242,8 @@ func (s *Sessions) EndAll(t *grid.Turn, user grid.ID, why grid.Ending) {
 	// Also forget the matches and parties that the user could rejoin. The account may have been
 	// deleted, and then none of its data may remain. Slots without sessions share one empty state,
 	// which must not be written to.
-	if why != grid.LoggedInElsewhere && len(s.lostSeats) > 0 {
-		s.lostSeats = s.lostSeats.without(func(l link) bool { return l.user == user })
+	if why != grid.LoggedInElsewhere && len(s.lostSeats)+len(s.endings) > 0 {
+		own := func(l link) bool { return l.user == user }
+		s.lostSeats, s.endings = s.lostSeats.without(own), s.endings.without(own)
 	}
 }

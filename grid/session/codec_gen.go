@@ -184,6 +184,112 @@ func (disconnectCommand) Codec() pack.Codec[disconnectCommand] {
 	}
 }
 
+// appendDismissBody appends r to b as a msgpack array.
+func appendDismissBody(b []byte, r dismissBody) []byte {
+	n := 3
+	if r.Ending.Cause != 0 {
+		n = 4
+	}
+	if len(r.Ending.Result) > 0 {
+		n = 5
+	}
+	b = pack.AppendArray(b, n)
+	b = pack.AppendBytes(b, r.leaveBody.user[:])
+	if r.leaveBody.session != 0 {
+		b = grid.AppendSession(b, r.leaveBody.session)
+	} else {
+		b = pack.AppendNil(b)
+	}
+	b = pack.AppendBytes(b, r.leaveBody.key)
+	if n > 3 {
+		b = pack.AppendUint(b, uint64(r.Ending.Cause))
+	}
+	if n > 4 {
+		b = pack.AppendString(b, r.Ending.Result)
+	}
+	return b
+}
+
+// decodeDismissBody decodes one dismissBody, skipping any fields that a later version added.
+func decodeDismissBody(in *pack.Cursor) (r dismissBody, err error) {
+	more := in.Fields(3)
+	if r.leaveBody.user, err = grid.ReadUser(in); err != nil {
+		return r, err
+	}
+	if !in.Nil() {
+		if r.leaveBody.session, err = grid.ReadSession(in); err != nil {
+			return r, err
+		}
+	}
+	if r.leaveBody.key, err = readRawKey(in); err != nil {
+		return r, err
+	}
+	if more >= 1 {
+		more -= 1
+		r.Ending.Cause = Cause(min(in.Uint(), math.MaxUint8))
+		if more >= 1 {
+			more -= 1
+			r.Ending.Result = string(in.String())
+		}
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (dismissBody) Codec() pack.Codec[dismissBody] {
+	return pack.Codec[dismissBody]{
+		Append: appendDismissBody,
+		Parse: func(b []byte) (r dismissBody, err error) {
+			in := pack.NewCursor(b)
+			return decodeDismissBody(&in)
+		},
+	}
+}
+
+// Fields returns the number of fields that Append appends.
+func (r *EndingRequest) Fields() int {
+	return 2
+}
+
+// Append appends the fields of the request to b, without an array header.
+func (r *EndingRequest) Append(b []byte) []byte {
+	b = grid.AppendStream(b, r.Key)
+	if r.Session != 0 {
+		b = grid.AppendSession(b, r.Session)
+	} else {
+		b = pack.AppendNil(b)
+	}
+	return b
+}
+
+// read decodes a request of n fields whose array header has already been read.
+func (r *EndingRequest) read(in *pack.Cursor, n int) (err error) {
+	*r = EndingRequest{}
+	if err = grid.CheckFields(n, 2); err != nil {
+		return err
+	}
+	if r.Key, err = grid.ReadStreamKey(in); err != nil {
+		return err
+	}
+	if !in.Nil() {
+		if r.Session, err = grid.ReadSession(in); err != nil {
+			return err
+		}
+	}
+	return in.Err()
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (EndingRequest) Codec() pack.Codec[EndingRequest] {
+	return pack.Codec[EndingRequest]{
+		Read: func(in *pack.Cursor, n int) (r EndingRequest, err error) {
+			err = r.read(in, n)
+			return r, err
+		},
+	}
+}
+
 // appendRemovalsQuery appends r to b as a msgpack array.
 func appendRemovalsQuery(b []byte, r removalsQuery) []byte {
 	b = pack.AppendArray(b, 2)
@@ -363,6 +469,14 @@ func decodeStoredLink(in *pack.Cursor) (r storedLink, err error) {
 	if more >= 1 {
 		more -= 1
 		r.until = in.Int()
+		if more >= 1 {
+			more -= 1
+			r.Ending.Cause = Cause(min(in.Uint(), math.MaxUint8))
+			if more >= 1 {
+				more -= 1
+				r.Ending.Result = string(in.String())
+			}
+		}
 	}
 	err = in.End(more)
 	return r, err
@@ -421,10 +535,23 @@ func DecodeMoved(in *pack.Cursor) (r Moved, err error) {
 
 // appendRefused appends r to b as a msgpack array.
 func appendRefused(b []byte, r Refused) []byte {
-	b = pack.AppendArray(b, 3)
+	n := 3
+	if len(r.Reason) > 0 {
+		n = 4
+	}
+	if len(r.Result) > 0 {
+		n = 5
+	}
+	b = pack.AppendArray(b, n)
 	b = grid.AppendStream(b, r.Key)
 	b = pack.AppendUint(b, uint64(r.Code))
 	b = pack.AppendString(b, r.Message)
+	if n > 3 {
+		b = pack.AppendString(b, r.Reason)
+	}
+	if n > 4 {
+		b = pack.AppendString(b, r.Result)
+	}
 	return b
 }
 
@@ -436,8 +563,27 @@ func DecodeRefused(in *pack.Cursor) (r Refused, err error) {
 	}
 	r.Code = fault.Code(min(in.Uint(), math.MaxUint8))
 	r.Message = string(in.String())
+	if more >= 1 {
+		more -= 1
+		r.Reason = string(in.String())
+		if more >= 1 {
+			more -= 1
+			r.Result = string(in.String())
+		}
+	}
 	err = in.End(more)
 	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (Refused) Codec() pack.Codec[Refused] {
+	return pack.Codec[Refused]{
+		Append: appendRefused,
+		Parse: func(b []byte) (r Refused, err error) {
+			in := pack.NewCursor(b)
+			return DecodeRefused(&in)
+		},
+	}
 }
 
 // appendClosing appends r to b as a msgpack array.

@@ -21,6 +21,7 @@ var Feature = grid.Feature{
 	Lacks:  unknownCommandPrefix,
 	Ops: func(s grid.Services) []grid.Op {
 		return append(opsOf(&s),
+			grid.Prepared(GetEnding, prepareEnding),
 			Online.ServedDirectlyBy(readOnline, onlineHandler{s.Calls}.online, appendOnline),
 			Enter.ServedBy(readEnter, enterHandler{s}.enter, appendTrackReply))
 	},
@@ -40,6 +41,7 @@ var Feature = grid.Feature{
 			Since: 2},
 		{Kind: KindOnceKnown, Name: "session.once_known", Write: true, Since: 2},
 		{Kind: KindAdmit, Name: "session.admit", Write: true, Since: 2},
+		{Kind: kindDismiss, Name: "session.dismiss", Write: true, Since: grid.AwayLevel},
 		{Kind: KindSeek, Name: "session.seek", Write: true, Since: 2},
 		{Kind: KindRelease, Name: "session.release", Write: true, Idempotent: true, Frees: true,
 			Since: 3},

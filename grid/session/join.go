@@ -147,22 +147,37 @@ func (s *Sessions) leaveFor(t *grid.Turn, r leaveBody) (JoinReply, error) {
 	if err = cmp.Or(t.CheckStream(r.key), err); err != nil {
 		return JoinReply{}, err
 	}
-	left := 0
+	left, why := 0, Ending{}
+	if grid.StreamKind(r.key[0]) == grid.StreamMatch && t.FeatureLevel >= grid.AwayLevel {
+		why.Cause = Kicked
+	}
 	for _, e := range all {
-		if grid.StreamKind(r.key[0]).Closed() {
-			e = s.countRemoval(e)
-		}
-		if s.removeStream(t, e, r.key) {
-			pushMoved(t, e, r.key, false)
-			if ReportsRemoval(r.key) {
-				pushRefused(t, e, r.key, errLeft)
-			}
+		if s.takeOff(t, e, r.key, why) {
 			left++
-		} else if !e.resumable() && isFollowed(r.key, e.user) {
-			pushMoved(t, e, r.key, false) // the follow may exist only in the gateway's memory
 		}
 	}
 	return JoinReply{left}, nil
+}
+
+// takeOff removes a session from a stream and tells it why. It reports whether the session was on
+// the stream.
+func (s *Sessions) takeOff(t *grid.Turn, e entry, key []byte, why Ending) bool {
+	if grid.StreamKind(key[0]).Closed() {
+		e = s.countRemoval(e)
+	}
+	if !s.removeStream(t, e, key) {
+		if !e.resumable() && isFollowed(key, e.user) {
+			pushMoved(t, e, key, false) // the follow may exist only in the gateway's memory
+		}
+		return false
+	}
+	if pushMoved(t, e, key, false); ReportsRemoval(key) {
+		why.refusal(key).push(t, e)
+	}
+	if e.resumable() {
+		s.keepEnding(t, leaveBody{e.user, e.id, key}, why)
+	}
+	return true
 }
 
 // pushMoved tells a session's gateway that the session joined or left a stream. A disconnected
@@ -184,5 +199,5 @@ func ReportsRemoval(key []byte) bool {
 // AppendRemoval appends the body of a KindRefused push, which tells a session that it was removed
 // from a stream.
 func AppendRemoval(b, key []byte) []byte {
-	return appendRefused(b, Refused{pack.View(key), errLeft.Code, errLeft.Message})
+	return appendRefused(b, Ending{}.refusal(key))
 }

@@ -23,6 +23,8 @@ const (
 	// slot together. It also limits the slot's remembered requests to join parties.
 	LinksPerSlotMax = 128
 
+	ResultBytesMax        = 8 << 10  // size of a match's result
+	resultBytesPerSlotMax = 64 << 10 // size of all results that a slot remembers
 	// GraceMax is the longest that a session can stay detached: a week, in microseconds. Longer
 	// values are clamped.
 	GraceMax = 7 * 24 * 3600 * 1_000_000

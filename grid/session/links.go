@@ -15,6 +15,7 @@ type link struct {
 	session grid.SessionID
 	key     string
 	until   int64 // logical time at which the right to rejoin ends; 0 for a request to join
+	Ending        // set only in Sessions.endings
 }
 
 // links is a bounded list of the matches and parties that a slot's users have asked to join or may
@@ -50,12 +51,19 @@ func (all links) of(user grid.ID) (own links) {
 	return own
 }
 
-// append encodes the list as [[user, session, stream key, until], …].
+// append encodes the list as [[user, session, stream key, until], …]. An ending adds two fields.
 func (all links) append(b []byte) []byte {
 	b = pack.AppendArray(b, len(all))
 	for _, l := range all {
-		b = appendSession(pack.AppendBytes(pack.AppendArray(b, 4), l.user[:]), l.session)
+		fields := 4
+		if l.Cause != 0 {
+			fields = 6
+		}
+		b = appendSession(pack.AppendBytes(pack.AppendArray(b, fields), l.user[:]), l.session)
 		b = pack.AppendInt(pack.AppendBytes(b, []byte(l.key)), l.until)
+		if l.Cause != 0 {
+			b = pack.AppendString(pack.AppendUint(b, uint64(l.Cause)), l.Result)
+		}
 	}
 	return b
 }
@@ -64,6 +72,7 @@ func (all links) append(b []byte) []byte {
 type storedLink struct {
 	leaveBody `codec:"inline"`
 	until     int64
+	Ending    `codec:"inline"`
 }
 
 func readLinks(in *pack.Cursor) (all links, _ error) {
@@ -76,7 +85,7 @@ func readLinks(in *pack.Cursor) (all links, _ error) {
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, link{r.user, r.session, string(r.key), r.until})
+		all = append(all, link{r.user, r.session, string(r.key), r.until, r.Ending})
 	}
 	return all, in.Err()
 }

@@ -219,11 +219,15 @@ func (s *Sessions) bind(t *grid.Turn, e entry, r *ResumeRequest) {
 	s.put(now)
 	if e.ends == 0 && !e.isOf(r.Origin, r.Conn) {
 		pushEnded(t, e, Replaced)
+		// The client has missed match data, although its old connection still looks alive.
+		e.ends = never
+		s.tellSeats(t, e)
 	}
 	if t.Tickets != nil {
 		t.Tickets.Resumed(t, e.user, now.address())
 	}
 	if e.origin == r.Origin {
+		s.tellSeats(t, now)
 		return
 	}
 	for key := range now.streams.all {
@@ -273,7 +277,8 @@ func (s *Sessions) detachOne(t *grid.Turn, r DetachRequest) (call.BoolReply, err
 // It does up to TickMax units of work. Each ended session, each of its streams and each dropped
 // token costs one unit. The first expired session is always ended, whatever its cost.
 func (s *Sessions) Tick(t *grid.Turn) {
-	s.lostSeats = s.lostSeats.without(func(l link) bool { return l.until <= t.Stamp })
+	expired := func(l link) bool { return l.until <= t.Stamp }
+	s.lostSeats, s.endings = s.lostSeats.without(expired), s.endings.without(expired)
 	budget := TickMax
 	for {
 		d, ok := s.waiting.Min()

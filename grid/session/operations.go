@@ -19,6 +19,10 @@ var (
 	Untrack = grid.Operation[*UntrackRequest, TrackReply]{
 		Op: grid.Op{Kind: KindUntrack, Name: "presence.untrack", Write: true, Idempotent: true,
 			Frees: true, OfSession: true}, Decode: DecodeTrackReply}
+	// GetEnding returns why the caller was recently removed from a match or party.
+	GetEnding = grid.Operation[*EndingRequest, Refused]{
+		Op: grid.Op{Kind: KindEnding, Name: "presence.ending", Since: grid.AwayLevel,
+			OfSession: true}, Decode: DecodeRefused}
 	Join = grid.Operation[*JoinRequest, JoinReply]{
 		Op: grid.Op{Kind: KindJoin, Name: "session.join", Write: true, Idempotent: true,
 			ServerOnly: true, Since: 2}, Decode: DecodeJoinReply}

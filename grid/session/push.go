@@ -30,11 +30,13 @@ type Moved struct {
 
 // Refused tells a session that a stream rejected or removed it.
 //
-//codec:generate append=appendRefused decode=DecodeRefused
+//codec:generate reply decode=DecodeRefused
 type Refused struct {
 	Key     string `codec:"stream"` // the stream key
 	Code    fault.Code
 	Message string // a sentence for the game's developer
+	Reason  string `codec:"omitempty"` // a stable name for the cause, such as "match.finished"
+	Result  string `codec:"omitempty"` // the result that the handler of an ended match has set
 }
 
 // Reason is the reason for closing a session's connection.

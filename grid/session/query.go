@@ -20,6 +20,7 @@ var queries = grid.Handlers[withUsers]{
 	KindRemovals:  grid.Query(withUsers.queryRemovals),
 	KindNaming:    grid.Query(withUsers.queryNaming),
 	KindUsers:     grid.Query(withUsers.queryUsers),
+	KindEnding:    grid.Query(withUsers.queryEnding),
 	kindHasSeat:   grid.Query(withUsers.queryHasSeat),
 }
 

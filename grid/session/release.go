@@ -61,8 +61,8 @@ func (s *Sessions) giveUpSeats(t *grid.Turn, e entry) {
 	s.withdrawRequests(t, e)
 	for key := range e.streams.all {
 		if hasSeats(key) {
-			// leaveFor cannot fail here, because the session exists.
-			_, _ = s.leaveFor(t, leaveBody{e.user, e.id, key})
+			e, _ = s.find(&e.user, e.id)
+			s.takeOff(t, e, key, Ending{Cause: Superseded})
 			s.keepSeat(t, e.user, key)
 		}
 	}

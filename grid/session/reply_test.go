@@ -52,8 +52,8 @@ var decoders = map[string]struct {
 			}
 			return *r, in.End(more)
 		}, OnlineRequest{[]grid.ID{{15: 9}}}},
-	"refused": {"94" + hexStream + "08" + "a466756c6c" + "c0",
-		func(in *pack.Cursor) (any, error) { return DecodeRefused(in) }, Refused{room("a"), 8, "full"}},
+	"refused": {"96" + hexStream + "08" + "a466756c6c" + "a0a0c0",
+		func(in *pack.Cursor) (any, error) { return DecodeRefused(in) }, Refused{room("a"), 8, "full", "", ""}},
 	"ended": {"9203c0",
 		func(in *pack.Cursor) (any, error) { return DecodeEnded(in) }, MadeRoom},
 }

@@ -19,6 +19,7 @@ const (
 	KindLeave   grid.Kind = 0x0206
 	KindOnline  grid.Kind = 0x0207
 	KindEnter   grid.Kind = 0x0208
+	KindEnding  grid.Kind = 0x0209
 
 	// Commands from gateways to a user's slot. Each body starts with the user id.
 	KindOpen    grid.Kind = 0x0281
@@ -56,6 +57,8 @@ const (
 	KindSeek grid.Kind = 0x028f
 	// kindDisconnect ends a session unless it can be resumed; see Disconnect.
 	kindDisconnect grid.Kind = 0x0292
+	// kindDismiss is like KindLeave, with an Ending.
+	kindDismiss grid.Kind = 0x0294
 )
 
 // Requests that a gateway creates are sent to the user's slot unchanged. Requests from clients are

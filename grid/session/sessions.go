@@ -26,6 +26,7 @@ type Sessions struct {
 
 	lostSeats links // matches and parties that users may rejoin (see seats.go); session ids are 0
 	requests  links // requests to join parties, possibly already answered
+	endings   links // why sessions were removed from matches and parties; see endings.go
 
 	movedAt int64 // logical time of MoveStatuses, or 0
 }
@@ -51,15 +52,18 @@ func New() *Sessions {
 // exclusive access to s.
 func (s *Sessions) Clone() *Sessions {
 	return &Sessions{rows: s.rows.Clone(), spent: spent{byUser: s.spent.byUser.Copy()},
-		untold: s.untold.Copy(), lostSeats: s.lostSeats, requests: s.requests, movedAt: s.movedAt}
+		untold: s.untold.Copy(), lostSeats: s.lostSeats, requests: s.requests,
+		endings: s.endings, movedAt: s.movedAt}
 }
 
 // Due returns the logical time of the next expiry, or math.MaxInt64 if there is none. Detached
 // sessions, used refresh tokens and rights to rejoin a match or party all expire.
 func (s *Sessions) Due() int64 {
 	due := s.spent.due()
-	if len(s.lostSeats) > 0 {
-		due = min(due, s.lostSeats[0].until)
+	for _, all := range [...]links{s.lostSeats, s.endings} {
+		if len(all) > 0 {
+			due = min(due, all[0].until)
+		}
 	}
 	if d, ok := s.waiting.Min(); ok {
 		due = min(due, d.at)
@@ -158,6 +162,7 @@ func (s *Sessions) detach(t *grid.Turn, e entry, grace int64) {
 	e.ends = max(1, t.Stamp)
 	e.ends += min(max(0, grace), GraceMax, never-e.ends)
 	s.put(e)
+	s.wentAway(t, e)
 }
 
 func (e entry) deadline() deadline { return deadline{e.ends, e.user, e.id} }
@@ -204,15 +209,15 @@ const never = math.MaxInt64
 // refresh token.
 const (
 	deadlineBytes = 68
-	linkBytes     = 64
+	linkBytes     = 80
 	spentBytes    = 100
 )
 
-// Sizes returns the count and memory use of sessions and used refresh tokens in O(1). It is
-// read-only.
+// Sizes returns the count and memory use of sessions and used refresh tokens. It is read-only.
 func (s *Sessions) Sizes() (sessions, tokens grid.Size) {
 	n, waiting, used := int64(s.rows.Len()), int64(s.waiting.Len()), int64(s.spent.byUser.Len())
-	extra := int64(len(s.lostSeats)+len(s.requests)) * linkBytes
+	extra := int64(len(s.lostSeats)+len(s.requests)+len(s.endings))*linkBytes +
+		int64(s.endings.resultBytes())
 	return grid.Size{Count: n, Bytes: s.rows.Memory() + waiting*deadlineBytes + extra},
 		grid.Size{Count: used, Bytes: used * spentBytes}
 }
@@ -236,6 +241,7 @@ func (s *Sessions) Rewind(t *grid.Turn, by int64) {
 		}
 	}
 	s.movedAt, s.lostSeats = min(s.movedAt, t.Stamp), slices.Clone(s.lostSeats)
+	s.endings = nil
 	for i, l := range s.lostSeats {
 		s.lostSeats[i].until = min(l.until, t.Stamp+seatLife.Microseconds())
 	}

@@ -11,7 +11,7 @@ import (
 
 // Encode writes the state:
 //
-//	head     [sessions, tokens], then lost seats, party requests and movedAt if needed
+//	head     [sessions, tokens], then lost seats, party requests, movedAt and endings if needed
 //	session  [user, id, secret, prior or nil, origin, conn, ends, streams]   by user and id,
 //	         optionally followed by the unacknowledged rename flag, the removal count and Only
 //	token    [user, until, id, opened or nil]   used tokens, sorted by these fields
@@ -20,7 +20,9 @@ import (
 // read-only, and on a clone it needs no lock.
 func (s *Sessions) Encode(e *pack.Encoder) {
 	fields := 2
-	if s.movedAt != 0 {
+	if len(s.endings) > 0 {
+		fields = 6
+	} else if s.movedAt != 0 {
 		fields = 5
 	} else if len(s.lostSeats)+len(s.requests) > 0 {
 		fields = 4
@@ -31,6 +33,9 @@ func (s *Sessions) Encode(e *pack.Encoder) {
 	}
 	if fields > 4 {
 		head = pack.AppendInt(head, s.movedAt)
+	}
+	if fields > 5 {
+		head = s.endings.append(head)
 	}
 	e.End(head)
 	s.ascend(new(grid.ID), 0, func(x entry) bool {
@@ -91,15 +96,19 @@ func Decode(d *pack.Decoder) (*Sessions, error) {
 	more := in.Fields(2)
 	sessions, tokens := in.Uint(), in.Uint()
 	s := New()
-	var errs [2]error
+	var errs [3]error
 	if more >= 2 {
 		s.lostSeats, errs[0] = readLinks(in)
 		s.requests, errs[1] = readLinks(in)
 		if more -= 2; more > 0 {
 			s.movedAt, more = in.Int(), more-1
 		}
+		if more > 0 {
+			s.endings, errs[2] = readLinks(in)
+			more--
+		}
 	}
-	if err := errors.Join(errs[0], errs[1], in.End(more)); err != nil {
+	if err := errors.Join(errs[0], errs[1], errs[2], in.End(more)); err != nil {
 		return nil, fmt.Errorf("the head of sessions: %w", err)
 	}
 	if sessions > SessionsPerSlotMax || tokens > SpentPerSlotMax {

@@ -26,6 +26,8 @@ function M.match_loop(_, d, tick, s, messages)
 	return s
 end
 nk.register_matchmaker_matched(function(_, all) assert(not all[1].properties.fail, "bad ticket") end)
+function M.match_away(_, d, _, s, all) s.away = all[1].username return s end
+function M.match_back(_, d, _, s, all) d.match_result(all[1].username) return nil end
 return M`
 
 func TestMatchesAndMatchmaker(t *testing.T) {
@@ -49,6 +51,7 @@ func TestMatchesAndMatchmaker(t *testing.T) {
 		{`t.send(m, bo, 1, "end") t.tick(m, 9)
 			t.equal({t.match(m).tick, #t.messages(m, bo), #nk.match_list(9)}, {1, 2, 0})
 			t.tick(m)`, "the match is over"},
+		{`t.away(bo) t.equal(t.state(m).away, "bo") t.back(bo) t.equal(t.match(m).result, "bo")`},
 		{`t.join(m, cy, {no = "full"})`, "full"},
 		{`t.join(m, cy, {fail = "1"})`, "room.lua:3: bad join"},
 		{`t.send(m, ada, 1, "fail") t.tick(m)`, "room.lua:12: bad input"},

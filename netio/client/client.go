@@ -18,16 +18,17 @@ import (
 // Client is a session with a server. Its methods may be called from any
 // goroutine.
 type Client struct {
-	nodes   addresses // owned by the run goroutine
-	options Options
-	user    grid.ID
-	life    context.Context
-	close   context.CancelFunc // cancels the client's lifetime context
-	closeIn time.Duration      // timeout for Close
-	closing chan struct{}      // closed when Close has begun
-	ended   chan struct{}      // closed when the run goroutine exits; guarded by mu
-	wakeup  chan struct{}      // signalled when there may be something to send
-	pool    sync.Pool          // finished *call values, kept for reuse
+	nodes    addresses // owned by the run goroutine
+	options  Options
+	user     grid.ID
+	restored []string // the streams of the session from Options.Resume
+	life     context.Context
+	close    context.CancelFunc // cancels the client's lifetime context
+	closeIn  time.Duration      // timeout for Close
+	closing  chan struct{}      // closed when Close has begun
+	ended    chan struct{}      // closed when the run goroutine exits; guarded by mu
+	wakeup   chan struct{}      // signalled when there may be something to send
+	pool     sync.Pool          // finished *call values, kept for reuse
 
 	mu struct {
 		sync.Mutex
@@ -48,9 +49,12 @@ type Client struct {
 		trace   uint64 // the connection's trace id, or 0
 		// time of the server's last rollback, from the latest handshake
 		setBackAt  int64
-		streams    map[string]*Stream       // joined and joining streams, by key
-		untracking map[string]chan struct{} // closed when untrackLater has its reply
-		rejoining  int                      // streams to rejoin before writes may be sent
+		streams    map[string]*Stream    // joined and joining streams, by key
+		departures map[string]*departure // the leaves that are unanswered or in doubt
+		resumedAt  time.Time
+		matches    int  // the real-time matches among the streams
+		stale      bool // match data is dropped; see wakePing
+		rejoining  int  // streams to rejoin before writes may be sent
 		stats      Stats
 		matching   matching
 
@@ -107,7 +111,7 @@ func newClient(nodes addresses, o Options) *Client {
 	}
 	c.pool.New = func() any { return &call{done: make(chan struct{}, 1)} }
 	c.mu.writes, c.mu.reads = newWindow(), newWindow()
-	c.mu.streams, c.mu.untracking = make(map[string]*Stream), make(map[string]chan struct{})
+	c.mu.streams, c.mu.departures = make(map[string]*Stream), make(map[string]*departure)
 	c.mu.login.given = o.Credential
 	return c
 }
@@ -115,7 +119,7 @@ func newClient(nodes addresses, o Options) *Client {
 // start launches the goroutine that serves the first connection l and later reconnects.
 func (c *Client) start(l *link) {
 	c.nodes.shuffle()
-	c.user = l.welcome.User
+	c.user, c.restored = l.welcome.User, l.welcome.Streams
 	c.welcomed(l)
 	c.life, c.close = context.WithCancel(context.Background())
 	go c.run(l, true, c.ended)
@@ -248,12 +252,17 @@ func (c *Client) abandon(k *call, cause error) error {
 		return nil
 	}
 	err := k.giveUp(contextCode(cause), "no answer before the call's context ended")
+	c.dropCall(k)
+	return err
+}
+
+// dropCall stops sending a call. The caller holds mu.
+func (c *Client) dropCall(k *call) {
 	k.abandoned = true
 	if k.seq != 0 && !k.inFlight { // cancel the pending retry
 		c.window(k).remove(k)
 		c.wake()
 	}
-	return err
 }
 
 // finish sends a call, waits for its answer and decodes it.
@@ -317,6 +326,9 @@ func (c *Client) answer(f wire.Frame, now time.Time) {
 	if f.Flags&wire.Reply == 0 {
 		c.onPush(f)
 		return
+	}
+	if f.Kind == wire.KindPing && f.ID == wakePing {
+		c.mu.stale = false
 	}
 	w := &c.mu.writes
 	if f.ID&1 == 1 {

@@ -56,14 +56,7 @@ func (c *Client) beginClose() (ended chan struct{}, k *call) {
 }
 
 // isClosing reports whether Close has begun.
-func (c *Client) isClosing() bool {
-	select {
-	case <-c.closing:
-		return true
-	default:
-		return false
-	}
-}
+func (c *Client) isClosing() bool { return isClosed(c.closing) }
 
 // Suspend stops the client but leaves its session resumable for session_grace (one minute by
 // default). It returns the same data as State. Pending calls return an error. The session stays

@@ -23,7 +23,8 @@ type EventKind uint8
 
 // The kinds of stream event. Message events occur only in chat rooms.
 const (
-	// PresenceChanged lists sessions that joined, left or changed status.
+	// PresenceChanged lists sessions that joined, left or changed status. In a match or party, an
+	// updated member may also have lost its connection or be back: see presence.Member.Away.
 	PresenceChanged EventKind = iota + 1
 	// MessageSent carries the room's next message. Messages arrive exactly once, in order.
 	MessageSent
@@ -170,13 +171,13 @@ func (c *Client) onPush(f wire.Frame) {
 		c.onView(f.Body)
 	case matchmaker.KindMatched:
 		c.onMatched(&in)
-	case session.KindRefused:
-		if r, err := session.DecodeRefused(&in); err == nil && c.mu.streams[r.Key] != nil {
-			c.removeStreamLocked(c.mu.streams[r.Key], fault.New(r.Code, "%s", r.Message))
-		}
 	default:
-		if s := c.streamOf(f.Body); s != nil {
+		in.Array()
+		key, _ := grid.ReadStream(&in, nil) // no stream has an invalid key
+		if s := c.mu.streams[string(key)]; s != nil && !s.waits {
 			s.onPush(f)
+		} else if f.Kind == presence.KindEntered {
+			c.leaveIfStray(string(key))
 		}
 	}
 }
@@ -187,9 +188,13 @@ func (s *Stream) onPush(f wire.Frame) {
 	switch f.Kind {
 	case presence.KindEntered:
 		if e, err := presence.DecodeEnteredEvent(&in); err == nil {
-			s.on = true
+			s.on, s.in = true, s.client.mu.session
 			s.resolve()
 			s.onEntered(&e)
+		}
+	case session.KindRefused:
+		if r, err := session.DecodeRefused(&in); err == nil {
+			s.onRefused(r)
 		}
 	case presence.KindChanged:
 		if e, err := presence.DecodeChangedEvent(&in); err == nil {

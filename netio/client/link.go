@@ -9,6 +9,7 @@ import (
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
@@ -137,6 +138,9 @@ func (l *link) goodbyeReply(in *pack.Cursor) error {
 func goodbyeError(g *wire.Goodbye) error {
 	e := fault.New(g.Reason.Code(), "the server said goodbye (%d %s): %s",
 		uint16(g.Reason), g.Reason, g.Text)
+	if g.Reason == wire.SessionReplaced {
+		e.Reason = session.Superseded.Err().Reason
+	}
 	if g.Reason.Reconnect() {
 		e.Retry = max(g.After, time.Millisecond)
 		return e

@@ -84,7 +84,9 @@ func (m *Match) Send(ctx context.Context, code int64, data []byte, to ...grid.Se
 
 // onData queues pushed match data as an event. The caller holds mu.
 func (s *Stream) onData(in *pack.Cursor) {
-	if e, err := match.DecodeDataEvent(in); err == nil {
+	if s.client.mu.stale && s.isMatch() {
+		s.dropped++
+	} else if e, err := match.DecodeDataEvent(in); err == nil {
 		e.Data, e.Username = bytes.Clone(e.Data), strings.Clone(e.Username)
 		s.enqueue(Event{Kind: DataReceived, Data: e})
 	}

@@ -73,9 +73,11 @@ type Options struct {
 	Agent         string        // names the program, at most 128 bytes; default "throng-go"
 	Nonce         []byte        // the namespace of the request ids; default: 16 random bytes
 	HelloIn       time.Duration // timeout for connecting and the handshake; default 5 s
-	PingEvery     time.Duration // idle time before a ping, and the ping timeout; default 10 s
-	BackoffMin    time.Duration // initial reconnect delay; default 20 ms
-	BackoffMax    time.Duration // maximum reconnect delay; default 2 s
+	// PingEvery is the idle time before a ping, and the ping timeout; default 10 s. In a match,
+	// both are a fifth of it, but are not shortened below 2 s.
+	PingEvery  time.Duration
+	BackoffMin time.Duration // initial reconnect delay; default 20 ms
+	BackoffMax time.Duration // maximum reconnect delay; default 2 s
 	// Patience is how long a call is retried while no node accepts it. The call then fails with
 	// fault.Unavailable if no node is reachable or the shard has no leader, or with
 	// fault.ResourceExhausted if disk or memory is full. The default is 15 s and the maximum is

@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"crypto/rand"
+	"slices"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -11,6 +12,7 @@ import (
 	"github.com/thronggrid/throng/grid/matchmaker"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/party"
+	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
@@ -22,8 +24,7 @@ type Party struct {
 	id grid.ID
 }
 
-var errPartyLost = fault.New(fault.Aborted,
-	"the session was lost and has left the party: join it again")
+var errPartyLost = session.Expired.Err()
 
 // ID returns the id by which others join the party.
 func (p *Party) ID() grid.ID { return p.id }
@@ -32,37 +33,35 @@ func (p *Party) ID() grid.ID { return p.id }
 func (c *Client) CreateParty(ctx context.Context, s party.Settings) (*Party, error) {
 	var id grid.ID
 	_, _ = rand.Read(id[:]) // never fails
-	return c.enterParty(ctx, id, func() error {
-		return exec(ctx, c, &party.Create, &party.SettingsRequest{Party: id, Settings: s})
-	})
+	return c.enterParty(ctx, id,
+		c.request(&party.Create.Op, &party.SettingsRequest{Party: id, Settings: s}))
 }
 
 // JoinParty joins a party and waits until the session is a member. For a closed party, it waits
 // until the leader accepts the request or ctx ends.
 func (c *Client) JoinParty(ctx context.Context, id grid.ID) (*Party, error) {
-	return c.enterParty(ctx, id, func() error {
-		return exec(ctx, c, &party.Join, &party.Request{Party: id})
-	})
+	return c.enterParty(ctx, id, c.request(&party.Join.Op, &party.Request{Party: id}))
 }
 
-// enterParty runs the callback, which sends a create or join request, and waits until the session
-// is a member.
-func (c *Client) enterParty(ctx context.Context, id grid.ID, ask func() error) (*Party, error) {
-	p := &Party{id: id, Stream: &Stream{client: c, key: party.Key(id), party: true,
-		more: make(chan struct{}, 1), entered: make(chan struct{})}}
-	if err := c.addStream(p.Stream); err != nil {
+// enterParty sends a create or join request, and waits until the session is a member.
+func (c *Client) enterParty(ctx context.Context, id grid.ID, k *call) (*Party, error) {
+	p := &Party{id: id, Stream: &Stream{key: party.Key(id), party: true}}
+	err := c.beginJoin(ctx, p.Stream)
+	if err == nil {
+		err = p.sendJoin(ctx, k)
+	}
+	if err != nil {
 		return nil, err
 	}
-	err := ask()
-	if err != nil && !fault.Of(err).Unknown {
-		c.removeStream(p.Stream, err)
-		return nil, err
+	wait := enterEvery
+	if slices.Contains(c.restored, p.key) {
+		wait = enterEvery / 10 // a session that is still a member gets no push
 	}
-	for err == nil {
+	for ; err == nil; wait = enterEvery {
 		select {
 		case <-p.entered:
 			return p, p.failure()
-		case <-time.After(enterEvery):
+		case <-time.After(wait):
 			// poll, in case the join push was lost
 			switch _, lost := p.Get(ctx); fault.CodeOf(lost) {
 			case fault.OK:
@@ -75,7 +74,7 @@ func (c *Client) enterParty(ctx context.Context, id grid.ID, ask func() error) (
 				"the party was not joined before the call's context ended")
 		}
 	}
-	c.abandonParty(p, err)
+	c.abandonStream(p.Stream, err)
 	return nil, err
 }
 
@@ -83,28 +82,12 @@ func (c *Client) enterParty(ctx context.Context, id grid.ID, ask func() error) (
 func (s *Stream) arrived() {
 	s.client.mu.Lock()
 	defer s.client.mu.Unlock()
-	s.on = true
+	s.on, s.in = true, s.client.mu.session
 	s.resolve()
 }
 
-// abandonParty asynchronously leaves a party or withdraws the join request. The session cannot join
-// that party again until the server has replied, because the new join could overtake the leave.
-func (c *Client) abandonParty(p *Party, err error) {
-	k := c.request(&party.Leave.Op, &party.Request{Party: p.id})
-	k.hook = func(error) { c.removeStreamLocked(p.Stream, err) }
-	c.mu.Lock()
-	if c.mu.err == nil {
-		c.enqueue(k)
-	}
-	c.mu.Unlock()
-	c.wake()
-}
-
 // Leave leaves the party. If the session is the leader, the longest-standing member takes over.
-func (p *Party) Leave(ctx context.Context) error {
-	p.client.removeStream(p.Stream, fault.New(fault.Cancelled, "the party was left"))
-	return exec(ctx, p.client, &party.Leave, &party.Request{Party: p.id})
-}
+func (p *Party) Leave(ctx context.Context) error { return p.Stream.Leave(ctx) }
 
 // Get returns the party's current state.
 func (p *Party) Get(ctx context.Context) (party.Party, error) {
@@ -180,13 +163,15 @@ func (s *Stream) onParty(f wire.Frame) {
 }
 
 func whyEnded(why party.Why) error {
+	e := *session.PartyEnded.Err()
 	switch why {
-	case party.Removed:
-		return fault.New(fault.Cancelled, "the party's leader has removed this session")
 	case party.Declined:
-		return fault.New(fault.PermissionDenied, "the party's leader has declined")
+		return session.PartyDeclined.Err()
+	case party.Removed:
+		e = *session.PartyRemoved.Err()
 	}
-	return fault.New(fault.Cancelled, "the party has ended")
+	e.Code = fault.Cancelled
+	return &e
 }
 
 // Parties returns a page of visible parties, sorted by id. An entry's size is its member limit.

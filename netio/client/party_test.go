@@ -102,7 +102,7 @@ func TestPartyEndsWhileAsked(t *testing.T) {
 			t.Errorf("who has asked to join a party that ends: %v", err)
 		}
 	}
-	nobody := func() error { return nil } // sends no join request, so no push arrives
+	nobody := bob.request(&party.Leave.Op, &party.Request{Party: grid.ID{1}}) // no join request, so no push arrives
 	if _, err := bob.enterParty(ctx, grid.ID{1}, nobody); fault.CodeOf(err) != fault.NotFound {
 		t.Errorf("where the push is lost: %v", err)
 	}

@@ -118,6 +118,7 @@ func TestAbandonedStreamIsLeft(t *testing.T) {
 			if grid.StreamKind(streamIn(f)[0]) == grid.StreamRoom {
 				c.entered(f)
 			} else {
+				c.reply(f, []byte{0x90})
 				tracked <- struct{}{} // never confirm the join
 			}
 		case session.KindUntrack:

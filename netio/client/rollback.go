@@ -24,7 +24,7 @@ func (c *Client) checkRollback(w *wire.Welcome) (setBack bool) {
 	c.mu.stats.SetBack++
 	for _, key := range w.Streams {
 		if c.mu.streams[key] == nil { // the rollback restored a stream that the client had left
-			c.untrackLater(key)
+			c.leaveLater(key, nil)
 		}
 	}
 	return true

@@ -60,8 +60,9 @@ func (c *Client) attach(l *link) uint64 {
 	c.mu.writes.reset(uint64(l.welcome.RequestsMax))
 	c.mu.reads.reset(uint64(l.welcome.RequestsMax))
 	// A ping confirms to the server that the new tokens have arrived.
-	c.mu.ping = l.welcome.Resumed || l.welcome.Tokens != nil
-	if l.welcome.Resumed {
+	c.mu.ping = l.welcome.Resumed || l.welcome.Tokens != nil || c.mu.matches > 0
+	if c.mu.stale = false; l.welcome.Resumed {
+		c.mu.resumedAt = time.Now()
 		c.pushesLost()
 	}
 	c.planTokens(time.Now())
@@ -136,7 +137,7 @@ func (c *Client) gather(buf []byte, epoch uint64) ([]byte, bool) {
 	now := time.Now()
 	if c.mu.ping {
 		c.mu.ping = false
-		buf = wire.End(pack.AppendArray(wire.Begin(buf, wire.KindPing, 0, 0), 0), 0)
+		buf = c.appendPing(buf)
 	}
 	for _, k := range c.mu.again {
 		if !k.abandoned && !k.inFlight && !k.finished {
@@ -170,14 +171,14 @@ func (c *Client) send(buf []byte, k *call, now time.Time) []byte {
 }
 
 // readFrom dispatches incoming frames and returns the error that ends the connection. If nothing
-// arrives for Options.PingEvery, it sends a ping. If nothing arrives for another PingEvery, it
-// gives up.
+// arrives for silenceMax, it sends a ping. If nothing arrives for as long again, it gives up.
 func (c *Client) readFrom(l *link) error {
-	silent := false
+	silent, last, timeout := false, time.Now(), c.options.PingEvery
 	for {
 		now := time.Now()
-		l.conn.SetReadDeadline(now.Add(c.options.PingEvery))
 		c.mu.Lock()
+		c.notePause(now.Sub(last), timeout)
+		last, timeout = now, c.silenceMax()
 		err := l.frames(func(f wire.Frame) {
 			if f.Kind == wire.KindGoodbye {
 				c.noteGoodbye(l, f)
@@ -198,6 +199,7 @@ func (c *Client) readFrom(l *link) error {
 		if err != nil {
 			return err
 		}
+		l.conn.SetReadDeadline(now.Add(timeout))
 		switch err := l.fill(); {
 		case err == nil:
 			silent = false

@@ -7,7 +7,6 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/netio/wire"
@@ -25,7 +24,13 @@ type Stream struct {
 	party   bool          // set for parties, which are not rejoined automatically
 	enter   func() *call  // builds the join request; nil for the default
 
+	joining <-chan struct{} // closed if the caller cancels the join
+
 	// Guarded by Client.mu.
+	waits   bool           // an earlier leave is unanswered, so pushes concern the earlier join
+	in      grid.SessionID // the session that joined last
+	asked   chan struct{}  // closed when the latest join request has its reply
+	result  string         // set by the handler of a match that has ended
 	status  string
 	on      bool // has been joined at least once
 	pending bool // the stream is being rejoined, which holds back writes
@@ -74,17 +79,12 @@ func (c *Client) Track(ctx context.Context, name, status string) (*Stream, error
 
 // track joins a stream and waits for the server's confirmation.
 func (c *Client) track(ctx context.Context, s *Stream) (*Stream, error) {
-	if err := c.addStream(s); err != nil {
-		return nil, err
-	}
-	if err := s.awaitLeave(ctx); err != nil {
-		c.removeStream(s, err)
+	if err := c.beginJoin(ctx, s); err != nil {
 		return nil, err
 	}
 	for {
-		if err := s.ask(ctx); err != nil {
-			c.abandonStream(s, err)
-			return nil, err
+		if err := s.sendJoin(ctx, s.request(s.status)); err != nil {
+			return nil, s.explainRefusal(ctx, err)
 		}
 		select {
 		case <-s.entered:
@@ -103,11 +103,15 @@ func (c *Client) addStream(s *Stream) error {
 	s.client, s.more, s.entered = c, make(chan struct{}, 1), make(chan struct{})
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if old := c.mu.streams[s.key]; old != nil && !old.on && isClosed(old.joining) {
+		c.abandonLocked(old, errJoinCancelled) // its caller has yet to notice
+	}
 	if c.mu.streams[s.key] != nil {
 		return fault.New(fault.AlreadyExists,
 			"this client is on that stream already: use the Stream that it has, or leave it first")
 	}
 	c.mu.streams[s.key] = s
+	c.countMatch(s, 1)
 	return nil
 }
 
@@ -118,21 +122,11 @@ func (c *Client) removeStream(s *Stream, err error) {
 	c.removeStreamLocked(s, err)
 }
 
-// abandonStream unregisters a stream and asynchronously leaves it, in case the join succeeded.
-func (c *Client) abandonStream(s *Stream, err error) {
-	c.mu.Lock()
-	c.removeStreamLocked(s, err)
-	if c.mu.err == nil {
-		c.untrackLater(s.key)
-	}
-	c.mu.Unlock()
-	c.wake()
-}
-
 // removeStreamLocked is removeStream for callers that hold mu.
 func (c *Client) removeStreamLocked(s *Stream, err error) {
 	if c.mu.streams[s.key] == s {
 		delete(c.mu.streams, s.key)
+		c.countMatch(s, -1)
 	}
 	if s.err == nil {
 		s.err = err
@@ -197,8 +191,8 @@ func (c *Client) rejoin(w *wire.Welcome, setBack bool) {
 		there := w.Resumed && !setBack && slices.Contains(w.Streams, s.key)
 		if s.party {
 			// Party membership can be lost only on a reconnect, so skip the first connection.
-			if c.mu.epoch > 1 && (!w.Resumed || setBack || s.on && !there) {
-				c.removeStreamLocked(s, errPartyLost)
+			if c.mu.epoch > 1 && !s.waits && (!w.Resumed || setBack || s.on && !there) {
+				s.endOr(func() { c.removeStreamLocked(s, errPartyLost) })
 			}
 			continue
 		}
@@ -207,8 +201,11 @@ func (c *Client) rejoin(w *wire.Welcome, setBack bool) {
 		}
 		s.pending = true
 		c.mu.rejoining++
-		s.joinLater()
+		s.endOr(s.joinLater)
 		s.pushesLost()
+	}
+	for _, key := range w.Streams {
+		c.leaveIfStray(key)
 	}
 	c.requestFollows(unlogged)
 	if c.mu.rejoining == 0 {
@@ -231,10 +228,11 @@ func (c *Client) rejoin(w *wire.Welcome, setBack bool) {
 // joinLater sends the request to join the stream, without waiting. If the request fails, the stream
 // ends. The caller holds mu.
 func (s *Stream) joinLater() {
-	k := s.request(s.status)
+	k, asked := s.request(s.status), make(chan struct{})
+	s.asked = asked
 	k.hook = func(err error) {
-		if err != nil {
-			s.client.removeStreamLocked(s, err)
+		if close(asked); err != nil {
+			s.client.removeStreamLocked(s, s.expired(err))
 		}
 	}
 	s.client.enqueue(k)
@@ -281,49 +279,6 @@ func (s *Stream) SetStatus(ctx context.Context, status string) error {
 	return s.ask(ctx)
 }
 
-// Leave removes the session from the stream. Next returns any queued events and then an error.
-func (s *Stream) Leave(ctx context.Context) error {
-	s.client.removeStream(s, fault.New(fault.Cancelled, "the stream was left"))
-	if s.unlogged { // safe without the lock, because the stream has ended
-		return s.unfollow(ctx)
-	}
-	_, err := finish(ctx, s.client, s.client.untrack(s.key), session.Track.Decode)
-	return err
-}
-
-func (c *Client) untrack(key string) *call {
-	return c.request(&session.Untrack.Op, &session.UntrackRequest{Key: key})
-}
-
-// untrackLater leaves a stream asynchronously. The caller holds mu.
-func (c *Client) untrackLater(key string) {
-	k, done := c.untrack(key), make(chan struct{})
-	c.mu.untracking[key] = done
-	k.hook = func(error) {
-		if close(done); c.mu.untracking[key] == done {
-			delete(c.mu.untracking, key)
-		}
-	}
-	c.enqueue(k)
-}
-
-// awaitLeave waits for any call of untrackLater for the stream. The server may delay that request,
-// which would then undo a later join.
-func (s *Stream) awaitLeave(ctx context.Context) error {
-	s.client.mu.Lock()
-	done := s.client.mu.untracking[s.key]
-	s.client.mu.Unlock()
-	if done == nil {
-		return nil
-	}
-	select {
-	case <-done:
-		return nil
-	case <-ctx.Done():
-		return fault.New(contextCode(ctx.Err()), "an earlier join of the stream is being undone")
-	}
-}
-
 // Presences returns up to limit presences with session ids greater than after, sorted by session
 // id. Pass 0 for the first page.
 func (s *Stream) Presences(
@@ -347,21 +302,10 @@ func (s *Stream) Count(ctx context.Context, o ...ReadOption) (int, error) {
 	return reply.Count, err
 }
 
-// Dropped returns the number of events dropped because the queue was full. See QueueMax.
+// Dropped returns the number of events dropped because the queue was full (see QueueMax), or
+// because they were match data from a time when the process was paused.
 func (s *Stream) Dropped() int {
 	s.client.mu.Lock()
 	defer s.client.mu.Unlock()
 	return s.dropped
-}
-
-// streamOf returns the stream named at the start of a push, or nil if the client has not joined it.
-// The caller holds mu.
-func (c *Client) streamOf(body []byte) *Stream {
-	in := pack.NewCursor(body)
-	in.Array()
-	key, err := grid.ReadStream(&in, nil)
-	if err != nil {
-		return nil
-	}
-	return c.mu.streams[string(key)]
 }

@@ -2,7 +2,9 @@ package wire
 
 import (
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/party"
+	"github.com/thronggrid/throng/grid/session"
 )
 
 // partyVectors returns the test vectors for a party that Alice leads and Bob joins.
@@ -37,6 +39,14 @@ func partyVectors(w *world) goldens {
 	w.ask(all, "party_remove", "the leader removes a member", &w.bob, writeOf(party.KindRemove, 56, 2, 2,
 		&party.MemberRequest{Party: id, Session: w.alice.Session}), about, nil)
 	w.push(all, "party_ended_removed", "the session was removed", party.KindEnded, ended)
+	why := session.PartyRemoved.Err()
+	ending := &session.EndingRequest{Key: party.Key(id), Session: w.alice.Session}
+	all["presence_ending"] = golden{"a player asks why she is no longer in the party",
+		readOf(session.KindEnding, grid.Leader, 59, ending), names("stream", "session id")}
+	all["presence_ending_reply"] = golden{"she was removed", frameOf(session.KindEnding, Reply, 59,
+		pack.CodecOf[session.Refused]().Append(nil,
+			session.Refused{Key: ending.Key, Code: why.Code, Message: why.Message, Reason: why.Reason})),
+		names("stream", "code", "message", "reason")}
 	w.ask(all, "party_leave", "who is in no party leaves it: nothing happens", &w.alice,
 		writeOf(party.KindLeave, 57, 0, 0, one), names("seq", "low", "stream"), nil)
 	w.ask(all, "party_close", "the leader ends the party", &w.bob,

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/nakama/alias"
 )
 
@@ -62,8 +63,10 @@ func bytesForm() *Form {
 		}, func(v reflect.Value) string { return base64.StdEncoding.EncodeToString(v.Bytes()) })
 }
 
-// parseID parses a UUID, accepting the upper case that some languages produce.
+// parseID parses a UUID, accepting the upper case that some languages produce, and the suffix that
+// scripts add to the ids of matches and parties.
 func parseID(text string) (grid.ID, bool) {
+	text = strings.TrimSuffix(strings.TrimSuffix(text, "."), "."+match.Node)
 	id, err := grid.ParseID(strings.ToLower(text))
 	return id, err == nil
 }
@@ -80,7 +83,7 @@ func sessionForm() *Form {
 	return stringForm(object{"format": "uuid", "nullable": true}, "the UUID of a session",
 		func(to reflect.Value, text string) bool {
 			// Reject UUIDs that map to session 0, which means "all sessions" in some requests.
-			id, is := parseID(text)
+			id, is := parseID(alias.SessionText(text))
 			to.SetUint(uint64(alias.Session(id)))
 			return is && !to.IsZero()
 		}, func(v reflect.Value) string {

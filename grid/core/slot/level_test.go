@@ -39,6 +39,7 @@ func TestLevelOne(t *testing.T) {
 		session.KindSeek:      "sessions have no command 0x028f",
 		0x0292:                "sessions have no command 0x0292",
 		0x0293:                "sessions have no command 0x0293",
+		0x0294:                "sessions have no command 0x0294",
 		0x0383:                "presences have no command 0x0383",
 		0x0494:                "chat has no command 0x0494",
 		0x0495:                "chat has no command 0x0495",

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"encoding/binary"
 	"math"
+	"strconv"
 
 	"github.com/thronggrid/throng/grid"
 )
@@ -30,4 +31,19 @@ func Session(id grid.ID) grid.SessionID {
 // UUIDs then stay distinct and belong to no real session.
 func AnySession(id grid.ID) grid.SessionID {
 	return grid.SessionID(cmp.Or(binary.BigEndian.Uint64(id[8:]), math.MaxUint64))
+}
+
+// SessionText converts a session id from the TypeScript SDK (16 hexadecimal digits), or from C#, Go
+// or the admin API (a longer decimal number), to a UUID. It returns any other text unchanged.
+func SessionText(text string) string {
+	base := 10
+	if len(text) < 16 || len(text) > 20 {
+		return text
+	} else if len(text) == 16 {
+		base = 16
+	}
+	if n, err := strconv.ParseUint(text, base, 64); err == nil {
+		return OfSession(grid.SessionID(n)).String()
+	}
+	return text
 }

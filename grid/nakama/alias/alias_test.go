@@ -1,6 +1,7 @@
 package alias_test
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/thronggrid/throng/grid"
@@ -80,6 +81,23 @@ func TestChannels(t *testing.T) {
 		"3.x..", "4." + b.String() + "." + a.String() + ".", "4." + a.String() + "..", "123...news"} {
 		if key, is := alias.Channel(id); is {
 			t.Errorf("%q is the channel %q", id, key)
+		}
+	}
+}
+
+func TestIDsOfTheSDKs(t *testing.T) {
+	const session = "00000000-0000-0000-6601-020304050607"
+	for _, text := range []string{session, "6601020304050607", fmt.Sprint(uint64(0x6601020304050607))} {
+		if got := alias.SessionText(text); got != session {
+			t.Errorf("SessionText(%s) = %s", text, got)
+		}
+	}
+	a, b := grid.ID{1}.String(), grid.ID{2}.String()
+	for name, want := range map[string]string{
+		"room:a:b": "2...a:b", "group:" + a: "3." + a + "..", "direct:" + a + ":" + b: "4." + a + "." + b + ".",
+	} {
+		if key, is := alias.Channel(name); !is || alias.OfChannel(key) != want {
+			t.Errorf("Channel(%s) = %q, %v", name, key, is)
 		}
 	}
 }

@@ -153,8 +153,17 @@ func Room(name string) (key string, err error) {
 // OfChannel returns the channel ID for a stream key.
 func OfChannel[T string | []byte](key T) string { return OfStream(key).String() }
 
-// Channel returns the stream key for a channel ID, and reports whether the ID is valid.
+// Channel returns the stream key for a channel ID, and reports whether the ID is valid. It also
+// accepts the stream names of Throng's SDKs, such as "room:lobby".
 func Channel(id string) (key string, is bool) {
+	switch kind, name, _ := strings.Cut(id, ":"); kind {
+	case "room":
+		id = "2..." + name
+	case "group":
+		id = "3." + name + ".."
+	case "direct":
+		id = "4." + strings.Replace(name, ":", ".", 1) + "."
+	}
 	s, is := parse(id)
 	if !is {
 		return "", false

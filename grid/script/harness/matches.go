@@ -124,9 +124,13 @@ func (w *World) describe(c nk.Call) {
 	for _, p := range m.players {
 		players = append(players, p.User.String())
 	}
-	c.Return(nk.Record{{Name: "ended", Value: m.err != nil},
+	r := nk.Record{{Name: "ended", Value: m.err != nil},
 		{Name: "label", Value: m.settings.Label}, {Name: "players", Value: players},
-		{Name: "tick", Value: m.ticks}})
+		{Name: "tick", Value: m.ticks}}
+	if m.result != "" {
+		r = append(r, nk.Field{Name: "result", Value: m.result})
+	}
+	c.Return(r)
 }
 
 // state implements test.state(match), which returns a copy of the match's state.

@@ -57,10 +57,8 @@ func (w *World) connect(c nk.Call, n int) grid.Caller {
 	}
 	w.conns++
 	r := session.OpenRequest{User: by.User, Origin: w.shards.Origin(), Conn: w.conns,
-		Known: session.ByAccount}
-	reply, err := w.calls.Repeat(ctx, grid.SlotOf(by.User[:]), session.KindOpen,
-		r.Append(pack.AppendArray(nil, r.Fields())))
-	raise(c, err)
+		Known: session.ByAccount, Secret: resumeSecret}
+	reply := w.asGateway(c, by, session.KindOpen, &r)
 	opened, err := session.DecodeOpenReply(new(pack.NewCursor(reply)))
 	raise(c, err)
 	by.Address = grid.Address{Session: opened.Session, Origin: r.Origin, Conn: r.Conn}
@@ -72,6 +70,41 @@ func (w *World) connect(c nk.Call, n int) grid.Caller {
 func (w *World) disconnect(c nk.Call) {
 	by := w.connect(c, 1)
 	do(c, w, by, session.End, &session.EndRequest{})
+	w.stepMatchesOf(c, by)
+}
+
+// resumeSecret makes the players' sessions resumable, as with Throng's SDKs.
+var resumeSecret = session.Secret{1}
+
+// away implements test.away(player), which cuts the player's connection.
+func (w *World) away(c nk.Call) {
+	by := w.connect(c, 1)
+	w.asGateway(c, by, session.KindDetach, &session.DetachRequest{User: by.User, Origin: by.Origin,
+		Conn: by.Conn, Grace: session.GraceMax})
+	w.stepMatchesOf(c, by)
+}
+
+// back implements test.back(player), which resumes the player's session on a new connection.
+func (w *World) back(c nk.Call) {
+	by := w.connect(c, 1)
+	w.conns++
+	by.Conn = w.conns
+	w.asGateway(c, by, session.KindResume, &session.ResumeRequest{User: by.User,
+		Session: by.Session, Secret: resumeSecret, Next: resumeSecret, Origin: by.Origin,
+		Conn: by.Conn})
+	w.sessions[by.User] = by.Address
+	w.stepMatchesOf(c, by)
+}
+
+// asGateway sends a command to a player's slot, and returns the reply.
+func (w *World) asGateway(c nk.Call, by grid.Caller, kind grid.Kind, r grid.Request) []byte {
+	reply, err := w.calls.Repeat(c.CallContext(), grid.SlotOf(by.User[:]), kind,
+		r.Append(pack.AppendArray(nil, r.Fields())))
+	raise(c, err)
+	return reply
+}
+
+func (w *World) stepMatchesOf(c nk.Call, by grid.Caller) {
 	for _, m := range w.recorders() {
 		if m.has(by.Session) {
 			w.step(c, m, false)

@@ -25,6 +25,7 @@ type recorder struct {
 	id grid.ID
 
 	settings authoritative.Settings
+	result   string
 	ticks    int64
 	arrival  int64                         // the simulated arrival time of the next inputs, in µs
 	players  []authoritative.Player        // in the order in which they joined
@@ -101,6 +102,14 @@ func (r *recorder) Signal(tick int64, data string) (string, error) {
 	answer, err := r.Handler.Signal(tick, data)
 	return answer, r.note(err)
 }
+
+func (r *recorder) HandlesAway() bool { return r.Handler.(authoritative.AwayHandler).HandlesAway() }
+
+func (r *recorder) Away(tick int64, who []authoritative.Player, away bool) error {
+	return r.note(r.Handler.(authoritative.AwayHandler).Away(tick, who, away))
+}
+
+func (r *recorder) SetResult(result string) { r.result = result }
 
 func (r *recorder) SetLabel(label string) {
 	r.settings.Label = label

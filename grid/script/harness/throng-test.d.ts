@@ -50,6 +50,10 @@ declare module "throng/test" {
     join(match: string, player: string, metadata?: { [name: string]: string }): void;
     /** Leaves a match. */
     leave(match: string, player: string): void;
+    /** Cuts the player's connection. The session waits for back or disconnect. */
+    away(player: string): void;
+    /** Reconnects a player who is away. */
+    back(player: string): void;
     /** Queues a player's message for the next tick. */
     send(match: string, player: string, opCode: number, data?: Payload): void;
     /** Runs one tick, or `count` ticks, and moves the clock accordingly. Stops if the match ends. */
@@ -60,7 +64,7 @@ declare module "throng/test" {
     messages(match: string, player: string): Message[];
     messages(match: string, player: string, binary: true): Message<ArrayBuffer>[];
     /** Describes a match, even after its end. `tick` is the number of ticks so far. */
-    match(match: string): { ended: boolean; label: string; players: string[]; tick: number };
+    match(match: string): { ended: boolean; label: string; players: string[]; tick: number; result?: string };
     /** Returns a JSON copy of a running match's state. */
     state<State = any>(match: string): State;
   }

@@ -120,7 +120,7 @@ var asPresence = codec{func(in *pack.Cursor) (any, error) {
 	s, err := grid.ReadSession(in)
 	return tree{"session_id": alias.OfSession(s).String()}, err
 }, func(b []byte, v any) ([]byte, error) {
-	id, _ := grid.ParseID(as[string](as[tree](v)["session_id"]))
+	id, _ := grid.ParseID(alias.SessionText(as[string](as[tree](v)["session_id"])))
 	if alias.Session(id) == 0 {
 		return b, wrong(v, "a presence with a session_id")
 	}

@@ -17,6 +17,7 @@ var DispatcherFunctions = []Function{
 	{"broadcast_message_deferred", broadcastLater},
 	{"match_kick", matchKick},
 	{"match_label_update", matchLabelUpdate},
+	{"match_result", matchResult},
 }
 
 // runningMatch is the authoritative match that a VM runs.
@@ -77,6 +78,12 @@ func matchLabelUpdate(c Call) {
 	c.SetField(c.match.context, "match_label", label)
 }
 
+func matchResult(c Call) {
+	result := c.CheckKind(1, KindString).Text()
+	c.check("", authoritative.CheckResult(result))
+	c.match.Dispatcher.(authoritative.ResultDispatcher).SetResult(result)
+}
+
 // readBroadcast reads the script's arguments for a match broadcast: the op code, data, recipients,
 // sender and reliable flag.
 func (c Call) readBroadcast() broadcast {
@@ -115,7 +122,7 @@ func (c Call) presenceSessions(n int) []grid.SessionID {
 }
 
 func (f fields) matchSession() grid.SessionID {
-	id, err := grid.ParseID(f.Field("session_id").Text())
+	id, err := grid.ParseID(alias.SessionText(f.Field("session_id").Text()))
 	f.c.expect(err == nil, f.n, "expects each presence to have a valid session_id")
 	return alias.AnySession(id)
 }

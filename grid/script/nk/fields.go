@@ -87,7 +87,7 @@ func (f fields) holder() grid.ID {
 // session returns the session_id field. If the field is not a UUID, it raises an error with the
 // given message.
 func (f fields) session(message string) grid.SessionID {
-	id, err := grid.ParseID(f.Field("session_id").Text())
+	id, err := grid.ParseID(alias.SessionText(f.Field("session_id").Text()))
 	f.c.expect(err == nil, f.n, message)
 	return alias.Session(id)
 }

@@ -48,7 +48,7 @@ func sessionLogout(c Call) {
 // connection.
 // Differs: the reason has no effect
 func sessionDisconnect(c Call) {
-	id := c.id(1, "session ID")
+	id := c.sessionID(1, "session ID")
 	c.intBetween(2, 0, 0, 4, "invalid disconnect reason, must be a value 0-4")
 	c.check("failed to disconnect", c.api.Disconnect(c.CallContext(), id))
 }
@@ -60,8 +60,14 @@ func sessionDisconnect(c Call) {
 // Differs: the session must be connected, and cannot follow its own user
 func statusChange(follow bool) func(Call) {
 	return func(c Call) {
-		id, users := alias.Session(c.id(1, "session id")), c.requiredIDs(2, "user id")
+		id, users := alias.Session(c.sessionID(1, "session id")), c.requiredIDs(2, "user id")
 		c.check("failed to change the followed users",
 			c.api.Follow(c.CallContext(), id, users, follow))
 	}
+}
+
+// sessionID reads a session id in any of its forms from argument n.
+func (c Call) sessionID(n int, what string) grid.ID {
+	return c.idFrom(n, alias.SessionText(c.CheckString(n)),
+		"expects "+what+" to be a valid identifier")
 }

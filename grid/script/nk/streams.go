@@ -155,7 +155,7 @@ func (f fields) streamID(name string) grid.ID {
 // seat reads a user ID and a session ID from the first two arguments.
 func (c Call) seat() backend.Seat {
 	user := c.idFrom(1, c.nonEmpty(1, "user id"), "expects valid user id")
-	id := c.idFrom(2, c.nonEmpty(2, "session id"), "expects valid session id")
+	id := c.idFrom(2, alias.SessionText(c.nonEmpty(2, "session id")), "expects valid session id")
 	return backend.Seat{User: user, Session: alias.Session(id)}
 }
 

@@ -966,6 +966,10 @@ declare namespace nkruntime {
     checkpointSeconds?: number;
     /** Throng only: runs when a saved match continues. */
     matchRestore?: MatchRestoreFunction<State>;
+    /** Throng only: runs when players lose their connections. Each gets matchBack or matchLeave later. */
+    matchAway?: MatchJoinFunction<State>;
+    /** Throng only: runs when players have reconnected or reloaded, and may have missed messages. */
+    matchBack?: MatchJoinFunction<State>;
   }
 
   interface MatchDispatcher {
@@ -978,6 +982,8 @@ declare namespace nkruntime {
     matchKick(presences: Presence[]): void;
     /** Sets the label by which the match can be found. */
     matchLabelUpdate(label: string): void;
+    /** Throng only: sets up to 8 KiB of text that players receive when the match ends. */
+    matchResult(result: string): void;
   }
 
   interface MatchMessage extends Pick<Presence, "persistence" | "status"> {

@@ -9,6 +9,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/nakama/alias"
 	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/netio/admin/route"
 )
@@ -69,15 +70,19 @@ func listSessions(c *route.Call, q *PlayerPageRequest) (list PlayerSessionList, 
 // EndSessionRequest names a player's session.
 type EndSessionRequest struct {
 	User    route.ID `json:"user_id" audit:"target"`
-	Session uint64   `json:"session_id,string" audit:"detail"`
+	Session string   `json:"session_id" audit:"detail"` // also as a script or an SDK shows it
 }
 
 func endSession(c *route.Call, q *EndSessionRequest) (route.Empty, error) {
-	if q.Session == 0 {
-		return route.Empty{}, invalid("session_id is required")
+	id, _ := strconv.ParseUint(q.Session, 10, 64)
+	if uuid, err := grid.ParseID(alias.SessionText(q.Session)); err == nil {
+		id = uint64(alias.Session(uuid))
+	}
+	if id == 0 {
+		return route.Empty{}, invalid("session_id must be the id of a session")
 	}
 	return changePlayer(c, q.User, session.End,
-		&session.EndRequest{User: grid.ID(q.User), Session: grid.SessionID(q.Session)})
+		&session.EndRequest{User: grid.ID(q.User), Session: grid.SessionID(id)})
 }
 
 func logOutPlayer(c *route.Call, q *PlayerRequest) (route.Empty, error) {

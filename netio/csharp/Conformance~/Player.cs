@@ -1,9 +1,6 @@
 using System.Collections.Concurrent;
-using System.Globalization;
 using System.Reflection;
 using System.Security.Cryptography.X509Certificates;
-using System.Text.Json;
-using System.Threading.Channels;
 
 namespace Throng.Conformance;
 
@@ -12,7 +9,7 @@ internal sealed class Player(Action<string> print, Action checkThread)
 {
     private readonly ConcurrentDictionary<string,
         (JoinedStream Stream, ConcurrentDictionary<ulong, Guid> Announced)> _joined = [];
-    private readonly Channel<Guid> _matches = Channel.CreateUnbounded<Guid>();
+    private readonly BlockingCollection<string> _matches = [];
     private readonly CancellationTokenSource _calls = new();
     private Client _client = null!;
     private UserStatus? _followed;
@@ -33,7 +30,7 @@ internal sealed class Player(Action<string> print, Action checkThread)
         return "";
     }
 
-    private static ulong Session(string hex) => ulong.Parse(hex, NumberStyles.HexNumber);
+    private static ulong Session(string hex) => Ids.ParseSession($"00000000-0000-0000-{hex.Insert(4, "-")}");
 
     public async Task<string> Run(string command, string[] a) => command switch
     {
@@ -41,7 +38,7 @@ internal sealed class Player(Action<string> print, Action checkThread)
         "session" => $"{_client.SessionId:x16}",
         "tokens" => $"{_client.Tokens!.Token} {_client.Tokens.RefreshToken}",
         "close" => await Done(_client.CloseAsync()),
-        "abort" => await Done(_calls.CancelAsync()),
+        "abort" => await Done(Task.Run(_calls.Cancel)),
         "link" => await Done(_client.LinkAsync(Identity(a[0], a[1], ""))),
         "unlink" => await Done(_client.UnlinkAsync(Identity(a[0], a[1], ""))),
         "wake" => await Done(Task.Run(_client.Wake)),
@@ -64,8 +61,10 @@ internal sealed class Player(Action<string> print, Action checkThread)
             $"{Lower(Party.Settings.Open)} {Party.Settings.Label}",
         "subscribe" => await Subscribe(a[0]),
         "matchmake" => await Matchmake(a[0], int.Parse(a[1])),
-        "matched" => $"{await _matches.Reader.ReadAsync()}",
+        "matched" => await Task.Run(_matches.Take),
         "join" => await Join(a[0], a[1], a[2]),
+        "cancelJoin" => await CancelJoin(a[0], a[1], int.Parse(a[2]), a[3] != ""),
+        "restored" => $"{_client.RestoredMatches[0]} {_client.RestoredParties[0]}",
         "members" => Members(a[0]),
         "leave" => await Done(_joined[a[0]].Stream.LeaveAsync()),
         "say" => $"{(await Room.SendAsync(a[0])).Seq}",
@@ -124,6 +123,8 @@ internal sealed class Player(Action<string> print, Action checkThread)
             ApiKey = a[4] == "" ? null : a[4],
             Patience = TimeSpan.FromMilliseconds(long.Parse(a[5])),
             Timeout = TimeSpan.FromMilliseconds(long.Parse(a[6])),
+            SessionStore = a[7] == "" ? null : new NamedStore(a[7]),
+            Transport = Environment.GetEnvironmentVariable("OWN_TRANSPORT") == null ? null : TrustingTransport.Dial,
         };
         if (Environment.GetEnvironmentVariable("TRUSTED_CERTIFICATE") is { } file)
             options.ValidateCertificate = (_, shown, _, _) =>
@@ -139,7 +140,7 @@ internal sealed class Player(Action<string> print, Action checkThread)
             Emit($"notification {n.Subject}");
         };
         _client.TokensRenewed += tokens => Emit($"token {tokens.Token}");
-        _client.Matched += m => _matches.Writer.TryWrite(m.Match);
+        _client.Matched += m => _matches.Add($"{m.Match}");
         _client.StatusChanged += status => _followed = status;
         _client.Error += e => Emit($"error {e.Message}");
         return $"{_client.UserId}";
@@ -147,7 +148,7 @@ internal sealed class Player(Action<string> print, Action checkThread)
 
     private string ReportPushes()
     {
-        _client.Pushed += (kind, body) => Emit($"push {Lower(kind)} {JsonSerializer.Serialize(ByName.ToJson(body))}");
+        _client.Pushed += (kind, body) => Emit($"push {Lower(kind)} {Json.Write(body)}");
         return "";
     }
 
@@ -177,21 +178,34 @@ internal sealed class Player(Action<string> print, Action checkThread)
         return $"{(await search).Match}";
     }
 
-    private async Task<string> Join(string kind, string name, string option)
+    private async Task<string> CancelJoin(string kind, string name, int ms, bool again)
+    {
+        var stop = new CancellationTokenSource();
+        var first = Join(kind, name, "", stop.Token);
+        await Task.WhenAny(first, Task.Delay(ms));
+        stop.Cancel();
+        try { if (again) return await Join(kind, name, ""); }
+        catch (ThrongException e) when (e.Code == ErrorCode.AlreadyExists) { return await first; } // it was too late
+        if ((await Task.WhenAny(first)).IsCanceled) return "";
+        await first;
+        return await Done(_joined[kind].Stream.LeaveAsync());
+    }
+
+    private async Task<string> Join(string kind, string name, string option, CancellationToken cancel = default)
     {
         JoinedStream stream = (kind, name) switch
         {
-            ("room", _) => await _client.JoinRoomAsync(name, new() { History = int.Parse("0" + option) }),
-            ("direct", _) => await _client.JoinDirectAsync(Guid.Parse(name)),
-            ("group", _) => await _client.JoinGroupChatAsync(Guid.Parse(name)),
-            ("match", "") => await _client.CreateMatchAsync(),
+            ("room", _) => await _client.JoinRoomAsync(name, new() { History = int.Parse("0" + option) }, cancel),
+            ("direct", _) => await _client.JoinDirectAsync(Guid.Parse(name), cancel: cancel),
+            ("group", _) => await _client.JoinGroupChatAsync(Guid.Parse(name), cancel: cancel),
+            ("match", "") => await _client.CreateMatchAsync(cancel: cancel),
             ("match", _) =>
                 await _client.JoinMatchAsync(name,
-                    new() { Metadata = new Dictionary<string, string> { ["pass"] = option } }),
-            ("named", _) => await _client.CreateMatchAsync(name),
-            ("party", "") => await _client.CreatePartyAsync(open: option == "open"),
-            ("party", _) => await _client.JoinPartyAsync(Guid.Parse(name)),
-            _ => await _client.JoinTurnMatchAsync(name),
+                    new() { Metadata = new Dictionary<string, string> { ["pass"] = option } }, cancel),
+            ("named", _) => await _client.CreateMatchAsync(name, cancel: cancel),
+            ("party", "") => await _client.CreatePartyAsync(open: option == "open", cancel: cancel),
+            ("party", _) => await _client.JoinPartyAsync(Guid.Parse(name), cancel),
+            _ => await _client.JoinTurnMatchAsync(name, cancel: cancel),
         };
         kind = kind switch { "direct" or "group" => "room", "named" => "match", _ => kind };
         // The members come from the events, so that the suite checks those too.
@@ -199,7 +213,13 @@ internal sealed class Player(Action<string> print, Action checkThread)
         stream.Joined += m => members[m.Session] = m.User;
         stream.Left += m => members.TryRemove(m.Session, out _);
         foreach (var m in stream.Members) members[m.Session] = m.User;
-        stream.Closed += _ => Emit($"{kind} close");
+        stream.Away += m => Emit($"presence {kind} away {m.User}");
+        stream.Back += m => Emit($"presence {kind} back {m.User}");
+        stream.Closed += e =>
+        {
+            Emit($"{kind} close");
+            if (e?.Reason != null) Emit($"ended {kind} {e.Reason} {e.Result}");
+        };
         if (stream is DataStream match) match.Received += d => Emit($"{kind} data {d.OpCode} {d.Text}");
         if (stream is Party party) party.Requested += player => Emit($"request {player.Session:x16}");
         if (stream is Room room)
@@ -217,7 +237,7 @@ internal sealed class Player(Action<string> print, Action checkThread)
     private string Members(string kind)
     {
         static string Sorted(IEnumerable<Guid> users) =>
-            string.Join(" ", users.Select(u => $"{u}").Order(StringComparer.Ordinal));
+            string.Join(" ", users.Select(u => $"{u}").OrderBy(u => u, StringComparer.Ordinal));
         var (fromEvents, listed) =
             (Sorted(_joined[kind].Announced.Values), Sorted(_joined[kind].Stream.Members.Select(m => m.User)));
         return fromEvents == listed ? listed : $"the events gave {fromEvents}, but the list has {listed}";

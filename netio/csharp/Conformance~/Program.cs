@@ -1,22 +1,25 @@
 // Runs the commands of the conformance suite in cmd/internal/e2e/sdk, which describes them. Unity ignores this folder,
 // because its name ends in a tilde.
 using System.Collections.Concurrent;
+#if NET
 using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
-using System.Text.Json;
-using System.Text.Json.Nodes;
+#endif
 using Throng;
 using Throng.Conformance;
 
+#if NET
 if (args[0] == "check-references") return CheckReferences();
+#endif
 if (args[0] == "check-released") return Released.Check(args[1]);
 
 // Like Unity, "main-thread" has a synchronization context that one thread runs.
 var mainThread = args[0] == "main-thread" ? new MainThread() : null;
-var players = new Dictionary<int, Player>();
+var players = new Dictionary<long, Player>();
 new Thread(() =>
 {
-    while (Console.ReadLine() is { } line)
+    var input = new StreamReader(Console.OpenStandardInput()); // UTF-8, whatever the locale
+    while (input.ReadLine() is { } line)
     {
         if (mainThread == null) _ = Run(line);
         else mainThread.Post(_ => _ = Run(line), null);
@@ -28,16 +31,17 @@ return 0;
 
 async Task Run(string line)
 {
-    var request = JsonNode.Parse(line)!;
-    var (id, player, command) = ((int)request["id"]!, (int)request["player"]!, (string)request["do"]!);
+    var request = Json.Parse(line);
+    var (id, player, command) = ((long)request["id"]!, (long)request["player"]!, (string)request["do"]!);
     if (command == "connect") players[player] = new Player(value => Print(new { player, value }), CheckThread);
     try
     {
-        Print(new { id, value = await players[player].Run(command, request["args"].Deserialize<string[]>()!) });
+        var arguments = ((List<object?>)request["args"]!).Cast<string>().ToArray();
+        Print(new { id, value = await players[player].Run(command, arguments) });
     }
     catch (ThrongException e)
     {
-        var code = JsonNamingPolicy.SnakeCaseUpper.ConvertName(e.Code.ToString());
+        var code = Json.Snake(e.Code).ToUpperInvariant();
         Print(new { id, error = new { code, message = e.Message, reason = e.Reason, unknown = e.OutcomeUnknown } });
     }
     catch (OperationCanceledException e)
@@ -51,7 +55,7 @@ async Task Run(string line)
     catch (Exception e) { Environment.FailFast(e.ToString()); }
 }
 
-static void Print(object line) => Console.WriteLine(JsonSerializer.Serialize(line));
+static void Print(object line) => Console.WriteLine(Json.Write(line));
 
 void CheckThread()
 {
@@ -59,6 +63,7 @@ void CheckThread()
         Environment.FailFast("an event was raised outside the game's thread or context");
 }
 
+#if NET
 // Fails if the SDK has a dependency, or uses what an ahead-of-time compiler cannot see through.
 static int CheckReferences()
 {
@@ -73,6 +78,7 @@ static int CheckReferences()
     found.ForEach(Console.WriteLine);
     return found.Count;
 }
+#endif
 
 namespace Throng.Conformance
 {

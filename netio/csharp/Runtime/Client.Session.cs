@@ -16,7 +16,7 @@ namespace Throng
         internal readonly Loop Loop;
         internal readonly Operations Own; // sends the SDK's own requests
         internal readonly Dictionary<StreamId, JoinedStream> Streams = new();
-        internal readonly Dictionary<StreamId, Task> Leaving = new(); // the unanswered requests to leave streams
+        internal readonly Departures Departures;
         internal readonly Searches Searches;
         internal int Epoch; // counts the connections
         internal long SetBackAt; // the time of the server's last rollback, or 0
@@ -32,8 +32,8 @@ namespace Throng
         {
             (Connection, Loop, connection.Client) = (connection, connection.Loop, this);
             Own = new Operations(new Sender(connection.Requests, true));
-            (Searches, _statuses, _notified, Purchases) =
-                (new(this), new(this), new(Loop), new(connection.Credentials));
+            (Departures, Searches, _statuses, _notified, Purchases) =
+                (new(this), new(this), new(this), new(Loop), new(connection.Credentials));
             connection.Requests.Held = () => Loop.Now < _holdUntil && Streams.Values.Any(stream => stream.Rejoining);
         }
 
@@ -48,7 +48,7 @@ namespace Throng
         public event Action? SessionLost;
         /// <summary>The server was restored to an earlier state, and has lost later writes.</summary>
         public event Action? RolledBack;
-        /// <summary>Notifications may have been lost. Notification.ListAsync returns the stored ones.</summary>
+        /// <summary>Match data or notifications may be lost. Notification.ListAsync returns stored ones.</summary>
         public event Action? Missed;
         public event Action<Notification>? Notified { add => _notified.Add(value); remove => _notified.Remove(value); }
         /// <summary>
@@ -82,6 +82,7 @@ namespace Throng
             foreach (var stream in welcome.Streams.Where(id => rolledBack && !Streams.ContainsKey(id)))
                 _ = Background(Own.Presence.UntrackAsync(stream));
             _statuses.Reconnected();
+            Departures.Connected(welcome, first);
             Changed(ConnectionState.Connected, null);
             if (rolledBack) Loop.Raise(RolledBack);
             if (!first && !welcome.Resumed) Loop.Raise(SessionLost);
@@ -93,6 +94,7 @@ namespace Throng
             if (state == ConnectionState.Closed)
                 foreach (var stream in Streams.Values.ToArray()) stream.End(reason!, _closing);
             Searches.Check();
+            if (state != ConnectionState.Reconnecting) Store();
             if (_opened.TrySetResult(reason)) return; // ConnectAsync reports the first state
             Loop.Raise(() => StateChanged?.Invoke(state, _closing ? null : reason));
         }
@@ -109,7 +111,12 @@ namespace Throng
                 Loop.Raise(Missed);
             }
             if (body == null) return; // not a feature's push, or one from a newer server
-            if (stream is { } id && Streams.TryGetValue(id, out var target)) target.Receive((PushKind)kind, body);
+            if (stream is { } id)
+            {
+                if (body is MatchDataEvent && id.Kind == StreamKind.Match && Connection.Stale) return;
+                Departures.Receive(id, body);
+                if (Streams.TryGetValue(id, out var target) && target.Begun) target.Receive((PushKind)kind, body);
+            }
             if (body is PresenceChangedEvent changed) _statuses.Changed(changed);
             else if (body is MatchmakerMatched matched) Searches.Matched(matched);
             else if (body is NotificationNotified notified)

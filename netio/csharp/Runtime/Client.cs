@@ -124,7 +124,7 @@ namespace Throng
         /// Joins a match by an id from server code or from Nakama's SDKs, which ends in a dot and a node's name.
         /// </summary>
         public Task<Match> JoinMatchAsync(string id, JoinOptions? options = null, CancellationToken cancel = default) =>
-            JoinMatchAsync(ParseId(id), options, cancel);
+            JoinMatchAsync(Ids.Parse(id), options, cancel);
 
         /// <summary>Watches one of the player's turn-based matches.</summary>
         public Task<TurnMatch> JoinTurnMatchAsync(Guid id, JoinOptions? options = null,
@@ -133,11 +133,7 @@ namespace Throng
 
         public Task<TurnMatch> JoinTurnMatchAsync(string id, JoinOptions? options = null,
             CancellationToken cancel = default) =>
-            JoinTurnMatchAsync(ParseId(id), options, cancel);
-
-        private static Guid ParseId(string id) =>
-            Guid.TryParse(id.Split('.')[0], out var uuid) ? uuid
-                : throw ThrongException.Invalid($"\"{id}\" is not a UUID");
+            JoinTurnMatchAsync(Ids.Parse(id), options, cancel);
 
         /// <summary>Waits until the matchmaker finds other players. Cancelling removes the ticket.</summary>
         public Task<MatchmakerMatched> MatchmakeAsync(Ticket? ticket = null, CancellationToken cancel = default) =>
@@ -161,7 +157,7 @@ namespace Throng
             Open(new Party(this, id, Own.Party.JoinAsync), cancel);
 
         public Task<Party> JoinPartyAsync(string id, CancellationToken cancel = default) =>
-            JoinPartyAsync(ParseId(id), cancel);
+            JoinPartyAsync(Ids.Parse(id), cancel);
 
         /// <summary>
         /// Sets the status that followers see. With null, which is the initial status, the player appears offline.
@@ -228,13 +224,7 @@ namespace Throng
         public ValueTask DisposeAsync() => new(CloseAsync());
 
         /// <summary>Closes the client at once, as a game must when it quits. Unanswered writes fail.</summary>
-        public void Dispose()
-        {
-            using var scope = Loop.Enter();
-            _closing = true;
-            _ = Background(Own.Session.EndAsync());
-            Connection.Close(new ThrongException(ErrorCode.Cancelled, "the client was closed"));
-        }
+        public void Dispose() => Stop(suspend: false);
 
         private async Task End()
         {

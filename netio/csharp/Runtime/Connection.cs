@@ -43,8 +43,13 @@ namespace Throng
             Loop = new Loop(options.Context ?? SynchronizationContext.Current);
             Requests = new Requests(Loop, options.Timeout.TotalMilliseconds);
             Credentials = new Credentials(this, login, options);
+            _resume = (Saved = SavedSession.Decode(options.SessionStore?.Load()))?.Resume;
         }
 
+        /// <summary>The session of the earlier run.</summary>
+        public SavedSession? Saved { get; }
+        /// <summary>True while the frames that arrived during a long pause are being read.</summary>
+        public bool Stale => _link is { Stale: true };
         public Options Options { get; }
         public Loop Loop { get; }
         public Requests Requests { get; }
@@ -113,8 +118,9 @@ namespace Throng
         {
             while (State != ConnectionState.Closed)
             {
-                await Task.Delay((int)Math.Clamp(_patience / 4, 1, 1000));
-                _link?.Tick();
+                await Task.Delay((int)Math.Clamp(_patience / 4, 1, 250));
+                _link?.Tick(Client.Streams.Values.Any(static stream => stream is Match));
+                Client.Departures.Tick();
                 Requests.Flush();
                 if (State == ConnectionState.Connected) _ = Client.Background(Credentials.KeepAlive());
             }
@@ -146,7 +152,8 @@ namespace Throng
             var ((provider, credential), resume) = (await Credentials.Current(), _resume);
             Closed.ThrowIfCancellationRequested();
             var link = _link = new Link(this, _patience);
-            var error = await link.Run(Address, Options, Frames.HelloFrame(provider, credential, _nonce, resume));
+            var hello = Frames.HelloFrame(provider, credential, _nonce, resume, reconnects: Welcome != null);
+            var error = await link.Run(Address, Options, hello);
             if (link.Stage == Stage.SentHello && resume != null)
                 (_lateHellos, _lateResume) = (Math.Min(_lateHellos + 1, LateHellosMax), resume);
             return error;

@@ -26,6 +26,8 @@ namespace Throng
         public int Goodbye { get; internal set; }
         /// <summary>Identifies the request in the server's log. Empty if the server did not answer.</summary>
         public string Trace { get; internal set; } = "";
+        /// <summary>The text that the handler of an ended match has set with matchResult, or null.</summary>
+        public string? Result { get; internal set; }
 
         /// <summary>True if trying again later, or on another node, may succeed.</summary>
         internal bool Transient => Goodbye != 0 ? Goodbye < 2000 : RetryAfter > TimeSpan.Zero ||

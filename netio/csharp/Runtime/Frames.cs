@@ -28,11 +28,12 @@ namespace Throng
             return w.Written;
         }
 
-        public static byte[] HelloFrame(string provider, string credential, byte[] nonce, byte[]? resume)
+        public static byte[] HelloFrame(string provider, string credential, byte[] nonce, byte[]? resume,
+            bool reconnects)
         {
             var w = new Writer().Begin(Hello, 0, 1).Array(9).Number(Version).Number(Version);
             w.String(provider).Field("the login").String(credential).Bytes(nonce).String("throng-csharp");
-            return (resume == null ? w.Nil() : w.Bytes(resume)).Bool(true).Bool(resume != null).End().ToArray();
+            return (resume == null ? w.Nil() : w.Bytes(resume)).Bool(true).Bool(reconnects).End().ToArray();
         }
 
         private static TimeSpan Delay(Reader r) => TimeSpan.FromMilliseconds(Math.Clamp(r.Number(), 0, int.MaxValue));
@@ -56,7 +57,8 @@ namespace Throng
             var number = (int)r.Number();
             var code = Reasons.OfGoodbye(number) ??
                 (number < 2000 ? ErrorCode.Unavailable : ErrorCode.FailedPrecondition);
-            return new(code, r.String()) { Goodbye = number, RetryAfter = Delay(r) };
+            var reason = number == SessionReplaced ? Reasons.SessionReplaced : null;
+            return new(code, r.String()) { Goodbye = number, Reason = reason, RetryAfter = Delay(r) };
         }
     }
 

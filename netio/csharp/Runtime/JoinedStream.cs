@@ -53,6 +53,10 @@ namespace Throng
         private Dictionary<ulong, PresenceMember> _list = new();
         private Dictionary<ulong, PresenceMember?>? _changes; // the changes that arrived while the list was being read
         private ThrongException? _reason;
+        private CancellationToken _joining;
+        private ulong? _joinedIn; // the session that entered last
+        private bool _doubt; // that session may have been removed; see CheckEnding
+        private ThrongException? _otherwise;
         private string _status;
         private bool _stale = true;
         private double _readAt; // the earliest time for the next read of the list
@@ -65,8 +69,12 @@ namespace Throng
         public event Action<PresenceMember>? Left;
         /// <summary>A member's status or name has changed.</summary>
         public event Action<PresenceMember>? Updated;
+        /// <summary>Another member of a match or party has lost its connection. Back or Left follows.</summary>
+        public event Action<PresenceMember>? Away;
+        public event Action<PresenceMember>? Back;
         /// <summary>
-        /// This player is no longer a member. The reason is null if the game left or closed the client.
+        /// This player is no longer a member. The exception's Reason says why, such as Reasons.MatchFinished. There is
+        /// no exception if the game left or closed the client.
         /// </summary>
         public event Action<ThrongException?>? Closed { add => _closed.Add(value); remove => _closed.Remove(value); }
 
@@ -81,6 +89,11 @@ namespace Throng
         public bool IsClosed => _reason != null;
 
         private long Pages => 1 + Math.Min(Count, MembersMax) / 100;
+        /// <summary>True once the join is being sent. Earlier pushes concern an earlier join.</summary>
+        internal bool Begun { get; private set; }
+        /// <summary>True if the session is on the stream from before a restart.</summary>
+        private protected bool Restored => Client.Departures.Unclaimed.TryGetValue(Stream, out var s) && s.Present;
+        private bool HasSeats => Stream.Kind is StreamKind.Match or StreamKind.Party;
         internal bool Rejoining => Opened && !Present;
         /// <summary>Cancels the stream's own requests when it ends.</summary>
         private protected CancellationToken Stop => _stop.Token;
@@ -97,7 +110,7 @@ namespace Throng
         public Task LeaveAsync() => Loop.Run(() =>
         {
             if (IsClosed) return Task.CompletedTask;
-            var sent = SendLeave();
+            var sent = Client.Departures.Leave(Stream);
             End(new ThrongException(ErrorCode.Cancelled, $"the player has left {Stream}"), true);
             return sent;
         });
@@ -111,16 +124,25 @@ namespace Throng
         internal async Task<JoinedStream> Open(CancellationToken cancel)
         {
             cancel.ThrowIfCancellationRequested();
+            // A join that was just cancelled has yet to notice.
+            if (Client.Streams.TryGetValue(Stream, out var old) && old._joining.IsCancellationRequested) old.Cancel();
             if (!Client.Streams.TryAdd(Stream, this))
                 throw new ThrongException(ErrorCode.AlreadyExists, $"this client has already joined {Stream}");
-            using var registration = Loop.OnCancel(() =>
-            {
-                if (!Opened) Abandon(new(ErrorCode.Cancelled, "joining was cancelled"));
-            }, cancel);
+            using var registration = Loop.OnCancel(Cancel, _joining = cancel);
+            Client.Store();
             _ = Maintain();
             if (await _opened.Task is not { } error) return this;
             cancel.ThrowIfCancellationRequested();
             throw error;
+        }
+
+        private void Cancel()
+        {
+            if (Opened) return;
+            var error = new ThrongException(ErrorCode.Cancelled, "joining was cancelled");
+            // Cancelling must not give up the place that the session had before a restart.
+            if (!Begun || Restored) End(error);
+            else Abandon(error);
         }
 
         /// <summary>
@@ -128,13 +150,28 @@ namespace Throng
         /// </summary>
         private async Task Maintain()
         {
-            if (Client.Leaving.TryGetValue(Stream, out var leaving)) await leaving; // or it could overtake this join
+            var departures = Client.Departures;
+            if (departures.Pending.TryGetValue(Stream, out var leave)) await leave; // or it could overtake this join
+            Begun = true;
+            // The confirmation of a cancelled join can arrive late, so the list must confirm this one.
+            var checks = departures.Recent.ContainsKey(Stream) && !Options.Hidden ? 10 : 0;
+            if (departures.Unclaimed.TryGetValue(Stream, out var earlier))
+            {
+                _joinedIn = Client.Connection.Saved!.Session;
+                CheckEnding();
+                foreach (var data in earlier.Data) Receive(PushKind.MatchData, data);
+            }
             while (!IsClosed)
             {
                 var epoch = Client.Epoch;
                 try
                 {
-                    if (!Present)
+                    if (_doubt)
+                    {
+                        if ((await ReadEnding() ?? _otherwise) is { } ending) Abandon(ending);
+                        _doubt = false;
+                    }
+                    else if (!Present)
                     {
                         await Enter();
                         if (!Present) await _alarm.Wait(RetryEvery); // the confirming push may be lost
@@ -145,7 +182,16 @@ namespace Throng
                     {
                         _stale = false;
                         await Refresh();
-                        (_readAt, Opened) = (Loop.Now + Loop.Jitter(500 * Pages - 400), true);
+                        _readAt = Loop.Now + Loop.Jitter(500 * Pages - 400);
+                        if (_list.ContainsKey(Client.SessionId) || Count > MembersMax) checks = 0;
+                        if (_joining.IsCancellationRequested) Cancel();
+                        if (checks-- > 0 || IsClosed)
+                        {
+                            _stale = true;
+                            continue;
+                        }
+                        Opened = true;
+                        departures.Unclaimed.Remove(Stream);
                         _opened.TrySetResult(null);
                     }
                 }
@@ -154,17 +200,49 @@ namespace Throng
                     _stale = true;
                     if (epoch != Client.Epoch) continue; // the session may have changed under the request
                     if (Opened && ThrongException.Of(e).Transient) await _alarm.Wait(RetryEvery);
-                    else Abandon(ThrongException.Of(e));
+                    else Abandon(await Explain(ThrongException.Of(e)));
                 }
             }
+        }
+
+        /// <summary>
+        /// Ends the stream with the server's reason if the session was removed. If it was not, the stream ends with the
+        /// given error, or else is entered again.
+        /// </summary>
+        private protected void CheckEnding(ThrongException? otherwise = null)
+        {
+            if (HasSeats && _joinedIn != null) (_doubt, _otherwise, Present) = (true, _otherwise ?? otherwise, false);
+            else if (otherwise != null) End(otherwise);
+            if (Opened) _alarm.Ring();
+        }
+
+        private static ThrongException Refusal(SessionRefused r) => new((ErrorCode)r.Code, r.Message)
+        { Reason = r.Reason == "" ? null : r.Reason, Result = r.Result == "" ? null : r.Result };
+
+        /// <summary>Returns null if the session was not removed, or the server is too old to know.</summary>
+        private async Task<ThrongException?> ReadEnding()
+        {
+            try { return Refusal(await Client.Own.Presence.EndingAsync(Stream, _joinedIn, Stop)); }
+            catch (ThrongException e) when (!e.Transient) { return null; }
+        }
+
+        /// <summary>Adds the cause to the error of a join or a read.</summary>
+        private async Task<ThrongException> Explain(ThrongException error)
+        {
+            var gone = error.Code == ErrorCode.NotFound && Stream.Kind == StreamKind.Match;
+            if (IsClosed || !HasSeats || !(Opened || gone)) return error;
+            var read = ReadEnding();
+            await Client.Background(read, mayFail: true);
+            if (read.IsCompletedSuccessfully && await read is { } e)
+                return Opened ? e : new(error.Code, e.Message) { Reason = e.Reason, Result = e.Result };
+            if (Opened && _joinedIn != Client.SessionId) error.Reason ??= Reasons.SessionExpired;
+            return error;
         }
 
         private protected virtual Task Enter() =>
             Stream.Kind is StreamKind.Room or StreamKind.Custom or StreamKind.Status
             ? Client.Own.Presence.TrackAsync(Stream, _status, Options.Hidden, Stop)
             : Client.Own.Presence.EnterAsync(Stream, _status, Options.Hidden, Stop);
-
-        private protected virtual Task Exit() => Client.Presence.UntrackAsync(Stream);
 
         private protected virtual async Task Refresh()
         {
@@ -210,6 +288,8 @@ namespace Throng
         {
             if (before == null) Loop.Raise(Joined, member);
             else if (Shown(before) != Shown(member)) Loop.Raise(Updated, member);
+            if (member.Session == Client.SessionId) member.Away = false;
+            else if (member.Away != (before?.Away ?? false)) Loop.Raise(member.Away ? Away : Back, member);
         }
 
         private static (string, string, string) Shown(PresenceMember m) => (m.Status, m.Username, m.DisplayName);
@@ -246,7 +326,8 @@ namespace Throng
 
         private protected void Entered()
         {
-            Present = true;
+            if (_doubt) return;
+            (Present, _joinedIn) = (true, Client.SessionId);
             Outdate();
             Client.Connection.Requests.Flush();
         }
@@ -255,13 +336,16 @@ namespace Throng
         {
             if (body is PresenceEnteredEvent) Entered();
             else if (body is PresenceChangedEvent changed) Change(changed);
-            else if (body is SessionRefused refused) End(new ThrongException((ErrorCode)refused.Code, refused.Message));
+            // The gateway may have missed the push that had the reason.
+            else if (body is SessionRefused { Reason: "" } vague && Opened) CheckEnding(Refusal(vague));
+            else if (body is SessionRefused refused) End(Refusal(refused));
         }
 
         internal virtual void Reconnected(bool present, bool resumed)
         {
-            if (resumed && Present && !present)
-                End(new(ErrorCode.PermissionDenied, $"the player was removed from {Stream} while offline"));
+            if (resumed && Opened && Present && !present)
+                CheckEnding(new(ErrorCode.PermissionDenied, $"the player was removed from {Stream} while offline"));
+            else if (!resumed) CheckEnding();
             Present &= present;
             _readAt = Loop.Now + Loop.Jitter(500 * (Pages - 1)); // a failed node's players all return at once
             Missed();
@@ -274,6 +358,7 @@ namespace Throng
             if (IsClosed) return;
             (_reason, Present) = (reason, false);
             Client.Streams.Remove(Stream);
+            Client.Store();
             _stop.Cancel();
             _alarm.Ring();
             _opened.TrySetResult(reason);
@@ -284,18 +369,8 @@ namespace Throng
         private void Abandon(ThrongException reason)
         {
             if (IsClosed) return;
-            _ = SendLeave(); // if this fails too, the caller needs only the first error
+            _ = Client.Departures.Leave(Stream); // if this fails too, the caller needs only the first error
             End(reason);
-        }
-
-        private async Task SendLeave()
-        {
-            var sent = Exit();
-            var done =
-                Client.Background(Task.WhenAll(Client.Leaving.GetValueOrDefault(Stream) ?? sent, sent), mayFail: true);
-            await (Client.Leaving[Stream] = done);
-            if (Client.Leaving.GetValueOrDefault(Stream) == done) Client.Leaving.Remove(Stream);
-            await sent;
         }
     }
 }

@@ -17,6 +17,8 @@ namespace Throng
         /// </summary>
         private const int BacklogBytesMax = 256 << 10;
         private const int ReadBytes = 16 << 10;
+        /// <summary>The frame id of the ping that follows a pause.</summary>
+        private const uint WakePing = uint.MaxValue;
 
         private readonly Connection _connection;
         private readonly Loop _loop;
@@ -36,6 +38,8 @@ namespace Throng
         private ITransport? _transport;
         private bool _heard; // data has arrived since the last tick
         private double _received, _deadline; // when data last arrived, and when to give up unless more does
+        private bool _playing; // the player is in a real-time match
+        private double _ranAt;
         private int _ticks; // since the deadline was set
 
         public Link(Connection connection, double patience) =>
@@ -48,6 +52,10 @@ namespace Throng
         /// <summary>True while requests can be sent.</summary>
         public bool Open => Stage == Stage.Welcomed && !Ended && Goodbye == null;
         public bool Congested => _pending.Length > BacklogBytesMax;
+        /// <summary>True from a long pause in a match until the server has answered a ping.</summary>
+        public bool Stale { get; private set; }
+        /// <summary>The silence before a ping, and its time limit. In a match, other players are waiting.</summary>
+        private double SilenceMax => _playing ? Math.Max(_patience / 5, Math.Min(_patience, 2000)) : _patience;
         private bool Ended => _stop.IsCancellationRequested;
 
         /// <summary>Connects, and returns the reason when the link has ended.</summary>
@@ -61,14 +69,15 @@ namespace Throng
         {
             try
             {
-                using var transport = _transport = await (address.Scheme is "ws" or "wss"
-                    ? WebSocketTransport.Dial(address, options.ValidateCertificate, _stop.Token)
-                    : TcpTransport.Dial(address, options.ValidateCertificate, _stop.Token));
+                var transport = _transport = await Transports.Dial(address, options, _stop.Token);
+                _stop.Token.Register(transport.Dispose);
+                if (Ended) return;
                 Stage = Stage.SentHello;
                 Send(hello);
                 await Task.Run(() => ReadAhead(transport));
                 End(ThrongException.Unavailable("the connection was closed"));
             }
+            catch (ThrongException e) { End(e); }
             catch (Exception e) { End(ThrongException.Unavailable(e.GetBaseException().Message, e)); }
         }
 
@@ -99,6 +108,7 @@ namespace Throng
                 _arrived.Length = 0;
                 _room?.TrySetResult(true);
             }
+            NotePause();
             var at = 0;
             try
             {
@@ -124,7 +134,12 @@ namespace Throng
             if (Stage == Stage.Welcomed)
             {
                 if (Goodbye == null) Heard();
-                if (kind == Frames.Ping && (flags & Frames.Reply) == 0) Ping(_patience);
+                if (kind == Frames.Ping && (flags & Frames.Reply) == 0) Ping(SilenceMax);
+                else if (kind == Frames.Ping && id == WakePing && Stale)
+                {
+                    Stale = false;
+                    _connection.Frame(Frames.Missed, 0, 0, body);
+                }
                 else _connection.Frame(kind, flags, id, body);
             }
             else if (kind is Frames.Hello or Frames.Goodbye)
@@ -178,18 +193,34 @@ namespace Throng
         public void Ping(double patience)
         {
             if (!Open) return;
-            Send(_ping.Begin(Frames.Ping, 0, 0).Array(0).End());
+            var seconds = _playing ? (long)Math.Ceiling(SilenceMax / 1000) : 0; // how closely the server is to watch
+            Send(_ping.Begin(Frames.Ping, 0, Stale ? WakePing : 0).Array(1).Number(seconds).End());
             if (_deadline == double.MaxValue) _ticks = 0;
             _deadline = Math.Min(_deadline, _loop.Now + patience);
         }
 
-        /// <summary>Detects a dead connection. Call it about once a second.</summary>
-        public void Tick()
+        /// <summary>Detects a dead connection. Call it several times a second.</summary>
+        public void Tick(bool playing)
         {
+            NotePause();
+            if (Open && playing != _playing)
+            {
+                _playing = playing;
+                Ping(SilenceMax);
+            }
             if (_heard) (_received, _heard) = (_loop.Now, false);
             // After a pause, a timer can fire before waiting data is read. So one late tick proves nothing.
             if (++_ticks > 1 && _loop.Now > _deadline) End(ThrongException.Unavailable("the server does not answer"));
-            else if (_deadline == double.MaxValue && _loop.Now - _received >= _patience) Ping(_patience);
+            else if (_deadline == double.MaxValue && _loop.Now - _received >= SilenceMax) Ping(SilenceMax);
+        }
+
+        private void NotePause()
+        {
+            var idle = _loop.Now - _ranAt;
+            _ranAt += idle;
+            if (!_playing || idle < 2.5 * SilenceMax) return;
+            Stale = true;
+            Ping(SilenceMax);
         }
 
         public void End(ThrongException reason)

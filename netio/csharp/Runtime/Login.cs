@@ -107,7 +107,14 @@ namespace Throng
         /// Where events are raised. By default, it is the context that calls ConnectAsync, or else the thread pool.
         /// </summary>
         public SynchronizationContext? Context { get; set; }
-        /// <summary>Replaces the system's check of the server's TLS certificate.</summary>
+        /// <summary>
+        /// Replaces the system's check of the server's TLS certificate. If a transport ignores it, as Mono's WebSocket
+        /// does, connecting fails before the login is sent on it.
+        /// </summary>
         public RemoteCertificateValidationCallback? ValidateCertificate { get; set; }
+        /// <summary>Opens the connections instead of the SDK's sockets. Logins over HTTP do not use it.</summary>
+        public TransportFactory? Transport { get; set; }
+        /// <summary>Keeps the session, so that a restarted game gets its places in matches and parties back.</summary>
+        public ISessionStore? SessionStore { get; set; }
     }
 }

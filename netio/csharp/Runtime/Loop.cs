@@ -185,7 +185,7 @@ namespace Throng
     /// <summary>An event whose values wait for the first handler. Beyond a limit, the oldest are dropped.</summary>
     internal sealed class KeptEvent<T>
     {
-        private const int WaitingMax = 1024;
+        public const int WaitingMax = 1024;
 
         private readonly Loop _loop;
         private Action<T>? _handlers;
@@ -198,6 +198,7 @@ namespace Throng
             _loop.Run(() => _handlers += handler);
             _loop.Post(_ =>
             {
+                if (_handlers == null) return; // it was removed at once
                 var waiting = _waiting;
                 _waiting = null;
                 while (waiting?.Count > 0) Raise(waiting.Dequeue());

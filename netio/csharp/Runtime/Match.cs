@@ -81,12 +81,16 @@ namespace Throng
             return new Guid(id);
         }
 
+        /// <summary>The server marks the type of a match in the ids that it assigns.</summary>
+        private static string Mark(Guid id) => id.ToString()[14..23];
+
+        internal static bool IsTurnBased(Guid id) => Mark(id) == "8a7c-b002";
+
         private protected override async Task Enter()
         {
             if (Id == Guid.Empty) throw ThrongException.Invalid("the id of the match is empty");
-            var mark = Id.ToString()[14..23]; // the server marks the type of a match in the ids that it assigns
-            if (mark == "8a7c-b002") throw ThrongException.Invalid("this match is turn-based: use JoinTurnMatchAsync");
-            if (mark == "8a7c-b001") Label = (await Client.Own.Match.JoinAsync(Id, Options.Metadata, Stop)).Label;
+            if (IsTurnBased(Id)) throw ThrongException.Invalid("this match is turn-based: use JoinTurnMatchAsync");
+            if (Mark(Id) == "8a7c-b001") Label = (await Client.Own.Match.JoinAsync(Id, Options.Metadata, Stop)).Label;
             else await base.Enter();
         }
     }

@@ -88,7 +88,8 @@ namespace Throng
             try
             {
                 await (polls ? Client.Own.Party.GetAsync(Id, Stop) : _ask(Id, Stop));
-                if (polls) Entered(); // only a member can read the party
+                // Only a member can read the party. One who joins again after a restart gets no push.
+                if (polls || Restored) Entered();
             }
             // Both errors mean that the leader has yet to answer.
             catch (ThrongException e)
@@ -96,8 +97,6 @@ namespace Throng
             { }
             _asked |= !polls;
         }
-
-        private protected override Task Exit() => Client.Party.LeaveAsync(Id);
 
         private protected override async Task<long> ReadMembers(Dictionary<ulong, PresenceMember> members)
         {
@@ -111,6 +110,7 @@ namespace Throng
                 Requests = state.Requests;
             }
             foreach (var m in state.Members) members[m.Session] = Member(m.Session, m.User, m.Username, m.DisplayName);
+            foreach (var m in members.Values) m.Away = state.Away.Contains(m.Session);
             return members.Count;
         }
 
@@ -135,13 +135,16 @@ namespace Throng
 
         internal override void Receive(PushKind kind, object body)
         {
+            if (body is PresenceEnteredEvent) return; // it may concern a cancelled join
             if (body is PartyState) Entered();
             else if (body is PartyEndedEvent { Why: PartyEnding.Ended })
-                End(new(ErrorCode.NotFound, "the party has ended"));
+                End(new(ErrorCode.NotFound, "the party has ended") { Reason = Reasons.PartyEnded });
             else if (body is PartyEndedEvent { Why: PartyEnding.Declined })
-                End(new(ErrorCode.PermissionDenied, "the party's leader has declined the request"));
+                End(new(ErrorCode.PermissionDenied, "the party's leader has declined the request")
+                { Reason = Reasons.PartyDeclined });
             else if (body is PartyEndedEvent)
-                End(new(ErrorCode.PermissionDenied, "the party's leader has removed this player"));
+                End(new(ErrorCode.PermissionDenied, "the party's leader has removed this player")
+                { Reason = Reasons.PartyRemoved });
             else if (body is MatchmakerQueued queued) Loop.Raise(Queued, queued.Ticket);
             else if (body is PartyUpdatedEvent e) SetSettings((e.Open, e.Hidden, e.Size, e.Label));
             else if (body is PartyMemberEvent led && kind == PushKind.PartyLed) SetLeader(led.Member.Session);
@@ -163,7 +166,8 @@ namespace Throng
         {
             if (resumed) Missed();
             else if (_asked || Present)
-                End(new(ErrorCode.Aborted, "the session was lost, which took this player out of the party"));
+                CheckEnding(new(ErrorCode.Aborted, "the session was lost, which took this player out of the party")
+                { Reason = Reasons.SessionExpired });
         }
     }
 }

@@ -74,6 +74,14 @@ namespace Throng
         public const string GroupNameTaken = "group.name_taken";
 /// <summary>The job has finished, or another node has taken it over.</summary>
         public const string JobLost = "job.lost";
+/// <summary>The match's handler has failed, or its server was lost: see the server's log.</summary>
+        public const string MatchFailed = "match.failed";
+/// <summary>The match has finished.</summary>
+        public const string MatchFinished = "match.finished";
+/// <summary>The player was removed from the match.</summary>
+        public const string MatchKicked = "match.kicked";
+/// <summary>The match was ended because its server is stopping.</summary>
+        public const string MatchTerminated = "match.terminated";
 /// <summary>The matchmaker is full: add the ticket later.</summary>
         public const string MatchmakerFull = "matchmaker.full";
 /// <summary>A player has tickets in a newer session: remove those tickets first.</summary>
@@ -89,6 +97,10 @@ namespace Throng
         public const string ModuleGone = "module.gone";
 /// <summary>Several users have the notification …: name the user.</summary>
         public const string NotificationAmbiguous = "notification.ambiguous";
+/// <summary>The party's leader has declined the request.</summary>
+        public const string PartyDeclined = "party.declined";
+/// <summary>The party has ended.</summary>
+        public const string PartyEnded = "party.ended";
 /// <summary>A party with this id already exists: choose another id.</summary>
         public const string PartyExists = "party.exists";
 /// <summary>The party is full.</summary>
@@ -97,8 +109,13 @@ namespace Throng
         public const string PartyNotFound = "party.not_found";
 /// <summary>This session is not in the party and has not asked to join: see party.get.</summary>
         public const string PartyNotMember = "party.not_member";
+/// <summary>The party's leader has removed this player.</summary>
+        public const string PartyRemoved = "party.removed";
 /// <summary>The party's leader cannot be removed: use party.leave or party.close.</summary>
         public const string PartyRemovesLeader = "party.removes_leader";
+/// <summary>The party was full, and another player has taken the seat while this one was
+        /// away.</summary>
+        public const string PartySeatTaken = "party.seat_taken";
 /// <summary>The purchase is already recorded.</summary>
         public const string PurchaseSeen = "purchase.seen";
 /// <summary>The code is wrong, has expired or was already used.</summary>
@@ -113,6 +130,8 @@ namespace Throng
 /// <summary>The player has logged in elsewhere, or was logged out: log in again to continue
         /// here.</summary>
         public const string SessionElsewhere = "session.elsewhere";
+/// <summary>The session expired while the player was offline.</summary>
+        public const string SessionExpired = "session.expired";
 /// <summary>The cluster has declared this connection's server dead: reconnect.</summary>
         public const string SessionGatewayDead = "session.gateway_dead";
 /// <summary>The session has ended or moved to another connection: reconnect, with the resume token
@@ -120,6 +139,8 @@ namespace Throng
         public const string SessionNotBound = "session.not_bound";
 /// <summary>The resume token is invalid or has expired: open a new session.</summary>
         public const string SessionNotFound = "session.not_found";
+/// <summary>Another connection of the player has taken this one's place.</summary>
+        public const string SessionReplaced = "session.replaced";
 /// <summary>The token was revoked because the player logged out, or logged in elsewhere: log in
         /// again.</summary>
         public const string SessionRevoked = "session.revoked";
@@ -1543,6 +1564,11 @@ namespace Throng
 /// <summary><c>requests</c> lists the pending join requests, oldest first. Only the leader sees
         /// them.</summary>
         public IReadOnlyList<PartyMember> Requests { get; internal set; } = Array.Empty<PartyMember>();
+/// <summary>The disconnected members.</summary>
+        public IReadOnlyList<ulong> Away { get; internal set; } = Array.Empty<ulong>();
+/// <summary><c>leftOut</c> lists the members who have been away for too long to be on the party's
+        /// tickets.</summary>
+        public IReadOnlyList<ulong> LeftOut { get; internal set; } = Array.Empty<ulong>();
 
         internal static PartyState Decode(Reader r)
         {
@@ -1556,7 +1582,9 @@ namespace Throng
             v.Leader = r.Session();
             v.Members = r.List(static r => global::Throng.PartyMember.Decode(r));
             v.Requests = r.List(static r => global::Throng.PartyMember.Decode(r));
-            r.Skip(n - 8);
+            if (n > 8) v.Away = r.List(static r => r.Session());
+            if (n > 9) v.LeftOut = r.List(static r => r.Session());
+            r.Skip(n - 10);
             return v;
         }
     }
@@ -1733,6 +1761,9 @@ namespace Throng
 /// <summary><c>previousStatus</c> is the previous status. It is set only in leave and update
         /// events.</summary>
         public string PreviousStatus { get; internal set; } = "";
+/// <summary><c>away</c> is true while a member of a match or party is disconnected, and may still
+        /// return.</summary>
+        public bool Away { get; internal set; } = false;
 
         internal static PresenceMember Decode(Reader r)
         {
@@ -1743,7 +1774,8 @@ namespace Throng
             v.Status = r.String();
             if (n > 3) (v.Username, v.DisplayName) = r.Names();
             if (n > 4) v.PreviousStatus = r.String();
-            r.Skip(n - 5);
+            if (n > 5) v.Away = r.Bool();
+            r.Skip(n - 6);
             return v;
         }
     }
@@ -1941,6 +1973,10 @@ namespace Throng
         public long Code { get; internal set; } = 0;
 /// <summary>A sentence for the game's developer.</summary>
         public string Message { get; internal set; } = "";
+/// <summary>A stable name for the cause, such as "match.finished".</summary>
+        public string Reason { get; internal set; } = "";
+/// <summary>The result that the handler of an ended match has set.</summary>
+        public string Result { get; internal set; } = "";
 
         internal static SessionRefused Decode(Reader r)
         {
@@ -1949,7 +1985,9 @@ namespace Throng
             v.Stream = r.Stream();
             v.Code = r.Number();
             v.Message = r.String();
-            r.Skip(n - 3);
+            if (n > 3) v.Reason = r.String();
+            if (n > 4) v.Result = r.String();
+            r.Skip(n - 5);
             return v;
         }
     }
@@ -2680,6 +2718,18 @@ namespace Throng
                 w.Field("stream").Stream(stream);
                 w.Field("status").Status(status, hidden);
             }, SessionTrackReply.Decode, stream, cancel);
+
+/// <summary>Returns why the caller was recently removed from a match or party.</summary>
+/// <param name="stream">The stream key.</param>
+/// <param name="session">0 means the one that was removed last.</param>
+        public Task<SessionRefused> EndingAsync(StreamId stream, ulong? session = null, CancellationToken cancel = default) =>
+            _sender.Send("presence.ending", 0x0209, Mode.Read, w =>
+            {
+                var n = 2;
+                w.Array(n);
+                w.Field("stream").Stream(stream);
+                _ = session is { } v1 ? w.Field("session").Session(v1) : w.Nil();
+            }, SessionRefused.Decode, null, cancel);
 
 /// <summary>Asks for the presences on a stream, in order of sessions.</summary>
 /// <param name="stream">The stream key.</param>

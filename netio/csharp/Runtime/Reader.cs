@@ -34,7 +34,7 @@ namespace Throng
 
         private int Peek() => At < _end ? _input[At] : throw Malformed("more bytes");
 
-        private int Tag() => Take(1)[0];
+        private int Tag() => At < _end ? _input[At++] : throw Malformed("more bytes");
 
         /// <summary>Reads a big-endian number.</summary>
         public long Fixed(int size)

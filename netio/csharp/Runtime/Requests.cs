@@ -253,6 +253,8 @@ namespace Throng
             if (call.Fail == null || error.FromScript || _loop.Now + error.RetryAfter.TotalMilliseconds > call.Deadline)
                 return false;
             if (error.OutcomeUnknown && call.Mode == Mode.Once) return false;
+            // A late hello may have taken the session. This error can overtake the goodbye, which ends in a resume.
+            if (error.Reason == Reasons.SessionNotBound && call.Mode == Mode.Unnumbered) return call.Retries < 6;
             return error.RetryAfter > TimeSpan.Zero ||
                 error.OutcomeUnknown && call.Mode == Mode.Numbered && error.Code != ErrorCode.Aborted;
         }

@@ -18,8 +18,10 @@ namespace Throng
         private Action<ChatMessage>? _received;
         private History? _log;
         private bool _fetching;
+        private readonly KeptEvent<ChatSignalEvent> _signaled;
 
-        internal Room(Client client, StreamId stream, JoinOptions? options) : base(client, stream, options) { }
+        internal Room(Client client, StreamId stream, JoinOptions? options) : base(client, stream, options) =>
+            _signaled = new(Loop);
 
         /// <summary>
         /// Each message arrives once and in order, including this player's own. Messages wait until there is a handler.
@@ -33,7 +35,11 @@ namespace Throng
         /// A delivered message was edited or removed. If its Time is 0, only Seq, Content and Removed are set.
         /// </summary>
         public event Action<ChatMessage>? Changed;
-        public event Action<ChatSignalEvent>? Signaled;
+        public event Action<ChatSignalEvent>? Signaled
+        {
+            add => _signaled.Add(value);
+            remove => _signaled.Remove(value);
+        }
         /// <summary>This many messages were skipped, because the server no longer stores them.</summary>
         public event Action<long>? Gone;
         /// <summary>
@@ -175,7 +181,7 @@ namespace Throng
         internal override void Receive(PushKind kind, object body)
         {
             base.Receive(kind, body);
-            if (body is ChatSignalEvent signal) Loop.Raise(Signaled, signal);
+            if (body is ChatSignalEvent signal) _signaled.Raise(signal);
             if (_log == null) return;
             if (body is ChatAtEvent at) _log.Exists(at.Last);
             else if (body is PresenceEnteredEvent entered) _log.Exists(entered.Last);

@@ -32,7 +32,7 @@ namespace Throng
         private const double CheckEvery = 5000;
 
         private readonly Client _client;
-        private readonly List<Alarm> _waiting = new();
+        private readonly Dictionary<Guid, (Alarm Alarm, CancellationToken Cancel)> _waiting = new();
         private MatchmakerMatched? _last;
         private Task _confirmed = Task.CompletedTask;
 
@@ -47,7 +47,10 @@ namespace Throng
         {
             var (alarm, id, before) = (new Alarm(), Guid.NewGuid(), _last);
             using var registration = _client.Loop.OnCancel(alarm.Ring, cancel);
-            _waiting.Add(alarm);
+            // A search that was just cancelled has yet to notice, and its ticket must go first.
+            foreach (var old in Tickets.Where(t => _waiting[t].Cancel.IsCancellationRequested)) Remove(old);
+            _waiting[id] = (alarm, cancel);
+            _client.Store();
             try
             {
                 for (ulong? addedIn = null; _last == before;)
@@ -66,14 +69,22 @@ namespace Throng
                 }
                 return _last!;
             }
-            catch (Exception)
+            catch (Exception e)
             {
-                // This fails if the ticket was never added, or was matched. A match then arrives as an event.
-                _ = _client.Background(_client.Own.Matchmaker.RemoveAsync(id, CancellationToken.None), mayFail: true);
+                Remove(id);
+                // A cancelled search was matched just before its ticket was removed.
+                if (e is ThrongException { Reason: Reasons.MatchmakerUnconfirmed }) await Lost(id, cancel);
+                if (_last != before) return _last!;
                 throw;
             }
-            finally { _waiting.Remove(alarm); }
+            finally { _waiting.Remove(id); }
         });
+
+        public Guid[] Tickets => _waiting.Keys.ToArray();
+
+        /// <summary>The request fails if the ticket was never added, or was matched, which raises an event.</summary>
+        public void Remove(Guid ticket) =>
+            _ = _client.Background(_client.Matchmaker.RemoveAsync(ticket), mayFail: true);
 
         private Task Add(Guid id, Ticket t, Guid? party, CancellationToken cancel) => party is { } of
             ? _client.Matchmaker.AddPartyAsync(id, of, t.Query, t.Properties, t.Min, t.Max ?? t.Min, t.Multiple,
@@ -93,7 +104,10 @@ namespace Throng
         }
 
         /// <summary>Makes the searches check their tickets now.</summary>
-        public void Check() => _waiting.ForEach(alarm => alarm.Ring());
+        public void Check()
+        {
+            foreach (var search in _waiting.Values) search.Alarm.Ring();
+        }
 
         public void Matched(MatchmakerMatched matched)
         {

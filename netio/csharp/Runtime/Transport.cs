@@ -1,3 +1,6 @@
+#if UNITY_WEBGL && !UNITY_EDITOR
+#error Throng's C# SDK cannot run on WebGL, which has no sockets or threads. Use Nakama's Unity SDK for web builds.
+#endif
 #nullable enable
 using System;
 using System.IO;
@@ -10,11 +13,47 @@ using System.Threading.Tasks;
 namespace Throng
 {
     /// <summary>A stream of bytes to the server. One read and one write may be in progress at a time.</summary>
-    internal interface ITransport : IDisposable
+    public interface ITransport : IDisposable
     {
         /// <summary>Returns 0 at the end of the stream.</summary>
         ValueTask<int> Read(Memory<byte> buffer);
+        /// <summary>Sends all of the bytes, which are reused once the task has completed.</summary>
         ValueTask Write(ReadOnlyMemory<byte> bytes);
+    }
+
+    /// <summary>
+    /// Connects to a server. For tls:// and wss://, it must check the certificate with validate, if that is set. The
+    /// token fires when the client gives up. The client then also disposes of the transport, which must end a read.
+    /// </summary>
+    public delegate Task<ITransport> TransportFactory(Uri address, RemoteCertificateValidationCallback? validate,
+        CancellationToken cancel);
+
+    internal static class Transports
+    {
+        /// <summary>Connects, and fails unless the game's certificate check has run and passed.</summary>
+        public static async Task<ITransport> Dial(Uri address, Options options, CancellationToken stop)
+        {
+            var check = address.Scheme is "tls" or "wss" ? options.ValidateCertificate : null;
+            var webSocket = options.Transport == null && address.Scheme is "ws" or "wss";
+            var dial = webSocket ? WebSocketTransport.Dial : options.Transport ?? TcpTransport.Dial;
+            if (check == null) return await dial(address, null, stop);
+            bool? passed = null;
+            try
+            {
+                var transport = await dial(address,
+                    (sender, shown, chain, errors) => (passed = check(sender, shown, chain, errors)) == true, stop);
+                if (passed == true) return transport;
+                transport.Dispose();
+            }
+            catch (Exception e) when (passed == null && IsDistrust(e)) { }
+            throw new ThrongException(ErrorCode.FailedPrecondition,
+                $"the transport for {address.Scheme}:// ignores Options.ValidateCertificate" +
+                (webSocket ? " on this runtime: use tls://, or set Options.Transport" : ""));
+        }
+
+        /// <summary>Recognises the failure of Mono's own check, which a reconnect must tell from an outage.</summary>
+        private static bool IsDistrust(Exception e) =>
+            e.GetBaseException().Message.Contains("CERTIFICATE_VERIFY_FAILED");
     }
 
     internal sealed class TcpTransport : ITransport

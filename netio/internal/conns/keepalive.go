@@ -1,6 +1,8 @@
 package conns
 
 import (
+	"time"
+
 	"github.com/thronggrid/throng/netio/websocket"
 	"github.com/thronggrid/throng/netio/wire"
 )
@@ -25,10 +27,33 @@ type idleLimits struct{ ping, end uint8 }
 // idleLimits returns k's idle limits. Nakama SDK clients cannot resume, and their games expect
 // Nakama's timing: by default a ping after 15 s and a disconnect 10 s later.
 func (k *Conn) idleLimits() idleLimits {
+	if at := k.loop.table.row(k).pingAt; at&closely != 0 {
+		return idleLimits{ping: at &^ closely, end: 2 * (at &^ closely)}
+	}
 	if k.Protocol() != nil {
 		return idleLimits{ping: lapsPerPing/2 + 1, end: lapsPerPing}
 	}
 	return idleLimits{ping: lapsPerPing + 1, end: 2*lapsPerPing + 1}
+}
+
+// closely is a flag in row.pingAt. Such a row is checked by a second sweep, whose laps take a
+// second. That sweep starts when the first client asks for it.
+const closely = 0x80
+
+// WatchClosely makes the loop ping k after this many seconds of silence, and close it after about
+// as many more. Clients ask for it while they are in a match. Zero restores the usual times.
+func (k *Conn) WatchClosely(seconds uint64) {
+	r := k.loop.table.row(k)
+	was := r.pingAt&closely != 0
+	switch {
+	case seconds > 0 && seconds < 30:
+		if r.pingAt, k.loop.watchesClosely = closely|uint8(seconds+1), true; !was {
+			k.ping() // shows the client that this server supports it
+		}
+	case was:
+		r.pingAt = 0
+		r.pingAt = k.idleLimits().ping
+	}
 }
 
 // walk is the progress of the loop's periodic sweep for idle connections.
@@ -62,7 +87,13 @@ func (k *Conn) watch(answers bool) {
 // advanceSweep makes more connections due for an idle check, in proportion to the ticks that have
 // passed. The next lap starts only when this one is complete.
 func (l *Loop) advanceSweep(passed uint32) {
-	w, lap := &l.walk, l.server.options.lapTicks()
+	o, rows := &l.server.options, l.table.rows.Len()
+	if l.walk.advance(passed, o.lapTicks(), rows); l.watchesClosely {
+		l.closeWalk.advance(passed, max(1, int(time.Second*ticksPerHello/o.HelloTimeout)), rows)
+	}
+}
+
+func (w *walk) advance(passed uint32, lap, rows int) {
 	if w.ticks == lap {
 		if w.row < w.due {
 			return
@@ -71,18 +102,22 @@ func (l *Loop) advanceSweep(passed uint32) {
 	}
 	most := 1 + lap/10
 	w.ticks = min(lap, w.ticks+int(min(passed, uint32(most))))
-	w.due = l.table.rows.Len() * w.ticks / lap
+	w.due = rows * w.ticks / lap
 }
 
 // sweepIdle checks some of the connections that are due, and reports whether more remain.
 func (l *Loop) sweepIdle() (more bool) {
-	w := &l.walk
+	more = l.sweepRows(&l.walk, 0)
+	return l.sweepRows(&l.closeWalk, closely) || more
+}
+
+func (l *Loop) sweepRows(w *walk, flag uint8) (more bool) {
 	for end, visits := min(w.due, w.row+rowsTurn), 0; w.row < end && visits < visitsTurn; {
 		r := l.table.rows.At(uint32(w.row))
-		if w.row++; r.pingAt == 0 {
+		if w.row++; r.pingAt == 0 || r.pingAt&closely != flag {
 			continue
 		}
-		if r.silent++; r.silent >= r.pingAt {
+		if r.silent++; r.silent >= r.pingAt&^closely {
 			visits++
 			l.checkIdle(r)
 		}
@@ -94,7 +129,7 @@ func (l *Loop) sweepIdle() (more bool) {
 // which have their own deadlines. A client with unread output cannot see a ping, so the kernel
 // times it out instead where possible (see Options.KernelEndsUnread).
 func (l *Loop) checkIdle(r *row) {
-	k, kernelEnds := r.conn, l.server.options.KernelEndsUnread
+	k, kernelEnds := r.conn, l.server.options.KernelEndsUnread && r.pingAt&closely == 0
 	l.now = k
 	switch waits := k.idleLimits(); {
 	case k.State != Open || kernelEnds && k.Unread() > 0:
@@ -109,9 +144,10 @@ func (l *Loop) checkIdle(r *row) {
 	}
 }
 
-// ping sends a ping frame or a WebSocket ping.
+// ping sends a ping frame or a WebSocket ping. A browser answers the latter even while the page is
+// frozen.
 func (k *Conn) ping() {
-	if k.ws == nil {
+	if k.ws == nil || k.loop.table.row(k).pingAt&closely != 0 {
 		k.AnswerEmpty(wire.KindPing, 0, 0)
 		return
 	}

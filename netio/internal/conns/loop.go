@@ -79,7 +79,9 @@ type Loop struct {
 	results        []job // finished worker jobs
 	resultsHandled int   // index of the next finished job to handle
 
-	walk                 walk        // progress of the idle sweep; see keepalive.go
+	walk                 walk // progress of the idle sweep; see keepalive.go
+	closeWalk            walk // see WatchClosely
+	watchesClosely       bool
 	endsSilence          bool        // this is the client's first input after being idle
 	tick                 uint32      // this loop's clock
 	lateTicks            int         // ticks in a row that were handled late

@@ -4,6 +4,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/telemetry"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/netio/internal/conns"
 	"github.com/thronggrid/throng/netio/wire"
 )
@@ -70,7 +71,7 @@ func (l *Loop) change(k *Conn, op *grid.Op, q *telemetry.Request, f wire.Frame) 
 func (l *Loop) ask(k *Conn, op *grid.Op, q *telemetry.Request, f wire.Frame) {
 	switch {
 	case f.Kind < wire.KindFeatures:
-		l.control(k, q)
+		l.control(k, q, f.Body)
 	case isFollow(k, f):
 		l.followRequest(k, q, f)
 	case op == nil:
@@ -85,11 +86,15 @@ func (l *Loop) ask(k *Conn, op *grid.Op, q *telemetry.Request, f wire.Frame) {
 }
 
 // control serves the control requests of package wire, after hello.
-func (l *Loop) control(k *Conn, q *telemetry.Request) {
+func (l *Loop) control(k *Conn, q *telemetry.Request, body []byte) {
 	switch q.Kind {
 	case wire.KindPing:
 		l.Replied(q, fault.OK)
 		k.AnswerEmpty(q.Kind, wire.Reply, q.ID)
+		in := pack.NewCursor(body)
+		if k.Protocol() == nil && k.State == conns.Open && in.Array() > 0 {
+			k.WatchClosely(in.Uint())
+		}
 	case wire.KindToken:
 		err := l.checkPending(k)
 		if err == nil {

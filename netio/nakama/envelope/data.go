@@ -224,6 +224,9 @@ const unknownSession grid.SessionID = math.MaxUint64
 // unknownSession.
 func sessionOf(text []byte) (grid.SessionID, bool) {
 	id, is := parseID(text)
+	if !is {
+		id, is = parseID([]byte(alias.SessionText(string(text))))
+	}
 	if is && id != (grid.ID{}) {
 		return cmp.Or(alias.Session(id), unknownSession), true
 	}

@@ -97,7 +97,6 @@ func TestNoMatch(t *testing.T) {
 		`"match_join":{}`:                                 `{"code":3,"message":"No match ID or token found"}`,
 		`"match_join":{"token":"bad"}`:                    `{"code":3,"message":"Invalid match token"}`,
 		`"match_join":{"match_id":"abc."}`:                `{"code":3,"message":"Invalid match ID"}`,
-		`"match_join":{"match_id":"` + aMatch + `"}`:      `{"code":3,"message":"Invalid match ID"}`,
 		`"match_join":{"match_id":"` + aMatch + `.node"}`: `{"code":4,"message":"Match not found"}`,
 	} {
 		f := ask(t, &s, `{"cid":"1",`+text+`}`)

@@ -23,9 +23,9 @@ var (
 
 // partyOf parses a Nakama party id.
 func partyOf(id string) (grid.ID, *failure) {
-	name, _, is := strings.Cut(id, ".")
+	name, _, _ := strings.Cut(id, ".")
 	party, err := readID(name)
-	if !is || err != nil {
+	if err != nil {
 		return party, errParty
 	}
 	return party, nil

@@ -18,7 +18,7 @@ import { checkNames, newId, parseId, toJson } from "./values.ts";
 
 const OPTIONS =
   "device custom jwt email password apple google facebook facebookInstant steam gameCenter oidc token refreshToken " +
-  "apiKey username create vars signal timeout patience";
+  "apiKey username create vars signal timeout patience resume";
 
 /** How long close waits for unanswered writes and for the end of the session. */
 const CLOSE_WITHIN = 5000;
@@ -81,6 +81,16 @@ export class Client extends Operations {
   /** True if a login over the HTTP API created the account. */
   get created(): boolean {
     return this.core.connection.login.created;
+  }
+
+  /**
+   * The real-time matches and the parties that the player was in before a reload. Join them again within 15 seconds, or
+   * the client leaves them.
+   */
+  get restored(): { matches: string[]; parties: string[] } {
+    const streams = [...this.core.departures.unclaimed.keys()];
+    const ids = (kind: string): string[] => streams.filter((s) => s.startsWith(kind)).map((s) => s.slice(kind.length));
+    return { matches: ids("match:").filter((id) => matchType(id) !== "turn-based"), parties: ids("party:") };
   }
 
   /** Adds a listener, and returns a function that removes it. */

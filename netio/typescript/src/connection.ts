@@ -4,6 +4,7 @@ import { Link, webSocketClass } from "./link.ts";
 import { Login, type Identity, type LoginOptions, type Tokens } from "./login.ts";
 import type { Reader } from "./reader.ts";
 import { Requests } from "./requests.ts";
+import type { Saver, SessionStore } from "./saved.ts";
 import { Alarm, jitter, now } from "./time.ts";
 import { randomBytes } from "./values.ts";
 
@@ -16,6 +17,11 @@ export type Options = (Identity | Tokens) &
     timeout?: number;
     /** The milliseconds of silence before a ping, and the time limit for its reply or a login. The default is 10,000. */
     patience?: number;
+    /**
+     * Where to keep the session, so that a reloaded or restarted game continues it. The default, true, is the browser
+     * tab's sessionStorage. With false, each run opens a new session.
+     */
+    resume?: SessionStore | boolean;
   };
 
 /** While a client is "reconnecting", requests wait. "closed" is final. */
@@ -23,6 +29,10 @@ export type State = "connected" | "reconnecting" | "closed";
 
 /** Receives the events of a connection. */
 export interface ConnectionHandler {
+  readonly saver: Saver;
+  /** True while the player is in a real-time match. */
+  readonly playing: boolean;
+  tick(): void;
   connected(welcome: frames.Welcome): void;
   changed(state: State, reason?: ThrongError): void;
   push(kind: number, body: Reader): void;
@@ -90,6 +100,11 @@ export class Connection {
     return this.addresses[0]!;
   }
 
+  /** True while the frames that arrived during a long pause are being read. */
+  get stale(): boolean {
+    return !!this.link?.stale;
+  }
+
   /** Connects, and reconnects until the connection is closed. At first it tries each address only once. */
   async run(): Promise<void> {
     const stop = this.watch();
@@ -128,7 +143,7 @@ export class Connection {
 
   /** Starts the timer and the browser's listeners, and returns a function that stops them. */
   private watch(): () => void {
-    const timer = setInterval(() => this.tick(), Math.min(1000, this.patience / 4));
+    const timer = setInterval(() => this.tick(), Math.min(250, this.patience / 4));
     globalThis.addEventListener?.("online", this.wake);
     globalThis.document?.addEventListener("visibilitychange", this.wake);
     return () => {
@@ -139,7 +154,8 @@ export class Connection {
   }
 
   private tick(): void {
-    this.link?.tick();
+    this.link?.tick(this.handler.playing);
+    this.handler.tick();
     this.requests.flush();
     if (this.state === "connected")
       this.login.keepAlive(this.address).catch((error) => this.handler.error(toError(error)));
@@ -162,10 +178,10 @@ export class Connection {
 
   private async dial(): Promise<ThrongError> {
     const [provider, credential] = await this.login.credential(this.address);
-    const resume = this.resume;
-    const hello = frames.helloFrame({ provider, credential, nonce: this.nonce, resume });
     const Socket = await webSocketClass();
     if (this.closed.signal.aborted) throw this.closed.signal.reason;
+    const resume = this.resume ?? this.handler.saver.load(credential);
+    const hello = frames.helloFrame({ provider, credential, nonce: this.nonce, resume, reconnects: !!this.welcome });
     const link = new Link(new Socket(this.address.href, "throng.v1"), hello, this, this.patience);
     const error = await (this.link = link).ended;
     if (link.stage === "sent hello" && resume) {

@@ -1,5 +1,5 @@
 /** The most events that wait for their first listener. Older ones are dropped. */
-const WAITING_MAX = 1024;
+export const WAITING_MAX = 1024;
 
 type Listener = (...args: unknown[]) => void;
 
@@ -19,6 +19,14 @@ export class Emitter<E extends Record<keyof E, unknown[]>> {
   /** @internal */
   hasListener(name: keyof E): boolean {
     return !!this.listeners.get(name)?.length;
+  }
+
+  /**
+   * The events that have a listener.
+   * @internal
+   */
+  get names(): string[] {
+    return [...this.listeners.keys()].filter((name) => this.hasListener(name)).map(String);
   }
 
   /** @internal */
@@ -48,6 +56,7 @@ export class Emitter<E extends Record<keyof E, unknown[]>> {
 
   /** @internal */
   protected listened(name: keyof E): void {
+    if (!this.hasListener(name)) return void this.listeners.delete(name); // it was removed at once, as React does
     const queue = this.waiting.get(name) ?? [];
     this.waiting.delete(name);
     for (const args of queue) this.emit(name, ...(args as E[keyof E]));

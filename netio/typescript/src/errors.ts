@@ -2,7 +2,7 @@ import type { Code, Reason } from "./protocol.gen.ts";
 
 /** The optional properties of a ThrongError. */
 export type ErrorDetails = Partial<
-  Pick<ThrongError, "reason" | "retryAfter" | "outcomeUnknown" | "fromScript" | "goodbye" | "trace">
+  Pick<ThrongError, "reason" | "retryAfter" | "outcomeUnknown" | "fromScript" | "goodbye" | "trace" | "result">
 > & { cause?: unknown };
 
 /** Every promise of this SDK rejects with a ThrongError. */
@@ -22,6 +22,8 @@ export class ThrongError extends Error {
   readonly goodbye: number;
   /** Identifies the request in the server's log. Empty if the server did not answer. */
   readonly trace: string;
+  /** The text that the handler of an ended match has set with matchResult. */
+  readonly result?: string;
 
   constructor(code: Code, message: string, details: ErrorDetails = {}) {
     super(message, "cause" in details ? { cause: details.cause } : undefined);
@@ -32,6 +34,7 @@ export class ThrongError extends Error {
     this.fromScript = details.fromScript ?? false;
     this.goodbye = details.goodbye ?? 0;
     this.trace = details.trace ?? "";
+    this.result = details.result;
   }
 }
 

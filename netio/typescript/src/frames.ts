@@ -36,13 +36,15 @@ export interface Hello {
   credential: string;
   nonce: Uint8Array;
   resume?: Uint8Array;
+  /** An automatic reconnect must not replace a newer login. */
+  reconnects: boolean;
 }
 
 export const helloFrame = (h: Hello): Uint8Array<ArrayBuffer> =>
   frame(HELLO, 0, 1, (w) => {
     w.array(9).number(VERSION).number(VERSION).string(h.provider).field("the login").string(h.credential);
     w.bytes(h.nonce).string("throng-typescript");
-    (h.resume ? w.bytes(h.resume) : w.nil()).bool(true).bool(!!h.resume);
+    (h.resume ? w.bytes(h.resume) : w.nil()).bool(true).bool(h.reconnects);
   });
 
 export interface Welcome {
@@ -82,7 +84,8 @@ export function readGoodbye(r: Reader): ThrongError {
   r.array(3);
   const goodbye = r.number();
   const code = GOODBYE_CODES[goodbye] ?? (goodbye < 2000 ? "UNAVAILABLE" : "FAILED_PRECONDITION");
-  return new ThrongError(code, r.string(), { goodbye, retryAfter: r.number() });
+  const reason = goodbye === SESSION_REPLACED ? "session.replaced" : undefined;
+  return new ThrongError(code, r.string(), { goodbye, reason, retryAfter: r.number() });
 }
 
 const following = (name: string, kind: number): Operation<readonly string[], void> => ({

@@ -6,6 +6,9 @@ import { now } from "./time.ts";
 /** The unsent bytes above which match data is dropped, because it would arrive too late to be of use. */
 const BACKLOG_BYTES_MAX = 256 << 10;
 
+/** The frame id of the ping that follows a pause. */
+const WAKE_PING = 0xffffffff;
+
 /** Receives a link's frames. It is called synchronously, so no frame overtakes the welcome. */
 export interface LinkHandler {
   welcomed(link: Link, welcome: frames.Welcome): void;
@@ -25,7 +28,12 @@ export class Link {
   stage: "opening" | "sent hello" | "rejected" | "welcomed" = "opening";
   /** Set when the server has said goodbye. It still answers requests, but reads no more. */
   goodbye?: ThrongError;
+  /** True from a long pause in a match until the server has answered a ping. */
+  stale = false;
 
+  private playing = false;
+  private pinged = false; // the server pings an idle connection, so a running page is never idle for long
+  private ranAt = now();
   private finish?: (reason: ThrongError) => void;
   private received = now(); // when data last arrived
   private heard = false; // data has arrived since the last tick
@@ -63,21 +71,41 @@ export class Link {
     if (this.open) this.socket.send(frame);
   }
 
-  /** Sends a ping, and gives up if nothing arrives in time. */
-  ping(patience = this.patience): void {
+  /** The silence before a ping, and the ping's time limit. In a match, other players are waiting. */
+  private get silenceMax(): number {
+    return this.playing ? Math.max(this.patience / 5, Math.min(this.patience, 2000)) : this.patience;
+  }
+
+  /** Sends a ping, and gives up if nothing arrives in time. It tells the server how closely to watch this client. */
+  ping(patience = this.silenceMax): void {
     if (!this.open) return;
-    this.send(frames.frame(frames.PING, 0, 0, (w) => w.array(0)));
+    const seconds = this.playing ? Math.min(Math.ceil(this.silenceMax / 1000), 60) : 0;
+    this.send(frames.frame(frames.PING, 0, this.stale ? WAKE_PING : 0, (w) => w.array(1).number(seconds)));
     if (this.deadline === Infinity) this.ticks = 0;
     this.deadline = Math.min(this.deadline, now() + patience);
   }
 
-  /** Detects a dead connection. Call it about once a second. */
-  tick(): void {
+  /** Detects a dead connection. Call it several times a second. */
+  tick(playing: boolean): void {
+    this.notePause();
+    if (this.open && playing !== this.playing) {
+      this.playing = playing;
+      this.ping();
+    }
     if (this.heard) this.received = now();
     this.heard = false;
     // After a sleep, a timer can fire before waiting data is read. So one late tick proves nothing.
     if (++this.ticks > 1 && now() > this.deadline) this.end(unavailable("the server does not answer"));
-    else if (this.deadline === Infinity && now() - this.received >= this.patience) this.ping();
+    else if (this.deadline === Infinity && now() - this.received >= this.silenceMax) this.ping();
+  }
+
+  private notePause(): void {
+    const idle = now() - this.ranAt;
+    this.ranAt += idle;
+    // A browser slows the timers of a hidden page, which then looks paused if the server sends nothing.
+    if (!this.playing || idle < 2.5 * this.silenceMax || (!this.pinged && globalThis.document?.hidden)) return;
+    this.stale = true;
+    this.ping();
   }
 
   end(reason: ThrongError): void {
@@ -93,6 +121,7 @@ export class Link {
   }
 
   private receive(message: unknown): void {
+    this.notePause();
     try {
       if (typeof message === "string") throw new ThrongError("INTERNAL", "the server sent text instead of frames");
       const bytes = new Uint8Array(message as ArrayBuffer);
@@ -132,6 +161,12 @@ export class Link {
       this.deadline = Infinity;
       this.heard = true;
     }
-    this.handler.frame(kind, flags, id, body);
+    if (kind === frames.PING && !(flags & frames.REPLY)) {
+      this.pinged = true;
+      this.ping();
+    } else if (kind === frames.PING && id === WAKE_PING && this.stale) {
+      this.stale = false;
+      this.handler.frame(frames.MISSED, 0, 0, body);
+    } else this.handler.frame(kind, flags, id, body);
   }
 }

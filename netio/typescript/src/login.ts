@@ -65,15 +65,20 @@ export async function credentialOf(i: Identity): Promise<[provider: string, body
   throw invalid('the options have no login: add one, such as { device: "…" }');
 }
 
+/** Returns a JWT's claims, or none. The server will report what is wrong with a token. */
+export function claimsOf(token: string): { iat?: number; exp?: number; uid?: string; sub?: string } {
+  try {
+    return { ...(JSON.parse(atob(token.split(".")[1]!.replaceAll("-", "+").replaceAll("_", "/"))) as object) };
+  } catch {
+    return {};
+  }
+}
+
 /** Returns a token's life in milliseconds, and the fraction of it that is over by the device's clock. */
 function lifeOf(token = ""): { life: number; age: number } {
-  try {
-    const payload = atob(token.split(".")[1]!.replaceAll("-", "+").replaceAll("_", "/"));
-    const { iat, exp } = JSON.parse(payload) as { iat: number; exp: number };
-    return { life: 1000 * (exp - iat), age: (Date.now() / 1000 - iat) / (exp - iat) };
-  } catch {
-    return { life: Infinity, age: 0 }; // the server will report what is wrong with it
-  }
+  const { iat, exp } = claimsOf(token);
+  if (iat === undefined || exp === undefined) return { life: Infinity, age: 0 };
+  return { life: 1000 * (exp - iat), age: (Date.now() / 1000 - iat) / (exp - iat) };
 }
 
 /** Supplies the credential for each hello, and keeps the HTTP API's tokens fresh. */

@@ -1,3 +1,4 @@
+import { Emitter, WAITING_MAX } from "./emitter.ts";
 import { invalid } from "./errors.ts";
 import type { CallOptions } from "./operation.ts";
 import { MATCH_SEND, type MatchDataEvent, type Push, type TurnView } from "./protocol.gen.ts";
@@ -6,7 +7,7 @@ import { decoder, encoder, toJson, versionedId, type Int64, type Json } from "./
 
 /** The events of a match. */
 export interface MatchEvents extends StreamEvents {
-  /** Data arrives at most once, in order for each sender. Up to 1,024 messages wait for the first listener. */
+  /** Data arrives at most once, in order for each sender. Up to 1,024 messages wait for a listener. */
   data: [data: MatchDataEvent];
 }
 
@@ -24,6 +25,10 @@ const toBytes = (data: Uint8Array | Json): Uint8Array => {
 
 /** A stream whose members exchange game data. */
 export class DataStream<E extends MatchEvents & Record<keyof E, unknown[]>> extends Stream<E> {
+  private readonly byOpCode = new Emitter<Record<string, [MatchDataEvent]>>();
+  private readonly heard = new Set<string>(); // the op codes that have had a listener, or "*" for all
+  private readonly early: MatchDataEvent[] = [];
+
   /** The id by which others join. */
   get id(): string {
     return this.stream.slice(this.stream.indexOf(":") + 1);
@@ -41,8 +46,8 @@ export class DataStream<E extends MatchEvents & Record<keyof E, unknown[]>> exte
 
   /** Adds a listener for JSON data with one op code. Data that is not JSON goes to the client's "error" event. */
   onJson<T>(opCode: Int64, listener: (value: T, data: MatchDataEvent) => void): () => void {
-    return (this as Stream<MatchEvents>).on("data", (data) => {
-      if (data.opCode != opCode) return;
+    queueMicrotask(() => this.release());
+    return this.byOpCode.on(String(opCode), (data) => {
       let value: T;
       try {
         value = JSON.parse(decoder.decode(data.data) || "null") as T;
@@ -53,9 +58,34 @@ export class DataStream<E extends MatchEvents & Record<keyof E, unknown[]>> exte
     });
   }
 
+  /** Delivers the early messages that have a listener now. */
+  private release(): void {
+    for (const key of this.byOpCode.names) this.heard.add(key);
+    if (this.hasListener("data")) this.heard.add("*");
+    for (const data of this.early.splice(0)) this.dispatch(data);
+  }
+
+  private dispatch(data: MatchDataEvent): void {
+    const key = String(data.opCode);
+    if (this.heard.has("*") || this.heard.has(key)) {
+      (this as Stream<MatchEvents>).emit("data", data);
+      this.byOpCode.emit(key, data);
+    } else if (this.early.push(data) > WAITING_MAX) {
+      // Frequent messages make room, so that they do not displace one that is sent only once.
+      const oldest = this.early.findIndex(({ opCode }) => opCode === data.opCode);
+      this.early.splice(oldest < WAITING_MAX ? oldest : 0, 1);
+    }
+  }
+
+  /** @internal */
+  protected override listened(name: keyof E): void {
+    if (name === "data") this.release();
+    else super.listened(name);
+  }
+
   /** @internal */
   override receive(push: Push): void {
-    if (push.name === "match.data") (this as Stream<MatchEvents>).deliver("data", push.body);
+    if (push.name === "match.data") this.dispatch(push.body);
     else super.receive(push);
   }
 }
@@ -79,6 +109,8 @@ export async function namedMatchId(name: string): Promise<string> {
 export class Match extends DataStream<MatchEvents> {
   /** An authoritative match's label when this player joined. */
   label = "";
+  /** @internal */
+  readonly realTime = true;
 
   /** @internal */
   protected override async enter(): Promise<void> {

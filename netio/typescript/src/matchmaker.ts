@@ -12,6 +12,7 @@ export type Ticket = Omit<MatchmakerTicket, "id">;
 const CHECK_EVERY = 5000;
 
 interface Search {
+  ticket: string;
   alarm: Alarm;
   result?: MatchmakerMatched;
 }
@@ -26,11 +27,15 @@ export class Matchmaker {
 
   /** Adds a ticket, and waits until any ticket of this player is matched. */
   async find(ticket: Ticket, { signal }: CallOptions = {}, party?: string): Promise<MatchmakerMatched> {
-    const { api, internal } = this.session;
-    const search: Search = { alarm: new Alarm() };
-    const request = { ...ticket, id: newId(), max: ticket.max ?? ticket.min };
-    const unsubscribe = onAbort(signal, () => search.alarm.ring());
+    const { api, saver } = this.session;
+    const search: Search = { ticket: newId(), alarm: new Alarm() };
+    const request = { ...ticket, id: search.ticket, max: ticket.max ?? ticket.min };
+    const unsubscribe = onAbort(signal, () => {
+      this.remove(request.id); // now, so that it precedes the next search
+      search.alarm.ring();
+    });
     this.searches.add(search);
+    saver.save();
     try {
       for (let addedIn: string | undefined; ;) {
         if (search.result) return search.result;
@@ -51,13 +56,26 @@ export class Matchmaker {
         }
       }
     } catch (error) {
-      // This fails if the ticket was never added, or was matched. A match then arrives as an event.
-      internal.matchmaker.remove({ ticket: request.id }).catch(() => {});
+      if (!signal?.aborted) {
+        this.remove(request.id);
+        // A cancelled search was matched just before its ticket was removed.
+        if (toError(error).reason === "matchmaker.unconfirmed") await this.lost(request.id, signal);
+      }
+      if (search.result) return search.result;
       throw error;
     } finally {
       unsubscribe();
       this.searches.delete(search);
     }
+  }
+
+  get tickets(): string[] {
+    return [...this.searches].map((search) => search.ticket);
+  }
+
+  /** The request fails if the ticket was never added, or was matched. A match then arrives as an event. */
+  remove(ticket: string): void {
+    this.session.api.matchmaker.remove({ ticket }).catch(() => {});
   }
 
   private async lost(ticket: string, signal?: AbortSignal): Promise<boolean> {

@@ -21,9 +21,15 @@ export interface PartyEvents extends MatchEvents {
 }
 
 const ENDINGS = {
-  ended: () => new ThrongError("NOT_FOUND", "the party has ended"),
-  removed: () => new ThrongError("PERMISSION_DENIED", "the party's leader has removed this player"),
-  declined: () => new ThrongError("PERMISSION_DENIED", "the party's leader has declined the request"),
+  ended: () => new ThrongError("NOT_FOUND", "the party has ended", { reason: "party.ended" }),
+  removed: () =>
+    new ThrongError("PERMISSION_DENIED", "the party's leader has removed this player", { reason: "party.removed" }),
+  declined: () =>
+    new ThrongError("PERMISSION_DENIED", "the party's leader has declined the request", { reason: "party.declined" }),
+  expired: () =>
+    new ThrongError("ABORTED", "the session was lost, which took this player out of the party", {
+      reason: "session.expired",
+    }),
   unknown: () => new ThrongError("UNKNOWN", "this player is no longer in the party"),
 };
 
@@ -107,16 +113,12 @@ export class Party extends DataStream<PartyEvents> {
         return this.entered();
       }
       await (this.create ? party.create({ ...this.create, ...request }, this.own) : party.join(request, this.own));
+      if (this.session.departures.unclaimed.get(this.stream)?.present) this.entered(); // a member gets no push
     } catch (error) {
       // Both errors mean that the leader has yet to answer.
       if (toError(error).code !== (polls ? "PERMISSION_DENIED" : "ALREADY_EXISTS")) throw error;
     }
     this.asked ||= !polls;
-  }
-
-  /** @internal */
-  protected override exit(): Promise<void> {
-    return this.session.api.party.leave({ party: this.id });
   }
 
   /** @internal */
@@ -130,7 +132,8 @@ export class Party extends DataStream<PartyEvents> {
       for (const player of state.requests) this.addRequest(player);
       this.requests = state.requests;
     }
-    return { members: state.members.map((member) => ({ ...member, status: "" })), count: state.members.length };
+    const members = state.members.map((m) => ({ ...m, status: "", away: state.away.includes(m.session) }));
+    return { members, count: members.length };
   }
 
   private setSettings({ open, hidden, size, label }: PartySettings): void {
@@ -152,6 +155,7 @@ export class Party extends DataStream<PartyEvents> {
   /** @internal */
   override receive(push: Push): void {
     if (push.name === "party.joined") return this.entered();
+    if (push.name === "presence.entered") return; // it may concern a cancelled join
     if (push.name === "party.ended") return this.end(ENDINGS[push.body.why]());
     if (push.name === "matchmaker.queued") return this.emit("queued", push.body.ticket);
     if (push.name === "party.updated") this.setSettings(push.body);
@@ -172,7 +176,6 @@ export class Party extends DataStream<PartyEvents> {
   /** @internal */
   override reconnected(_present: boolean, resumed: boolean): void {
     if (resumed) this.missed();
-    else if (this.asked || this.present)
-      this.end(new ThrongError("ABORTED", "the session was lost, which took this player out of the party"));
+    else if (this.asked || this.present) this.checkEnding(ENDINGS.expired());
   }
 }

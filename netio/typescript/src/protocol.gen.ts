@@ -88,6 +88,14 @@ export type Reason =
   | "group.name_taken"
   /** The job has finished, or another node has taken it over. */
   | "job.lost"
+  /** The match's handler has failed, or its server was lost: see the server's log. */
+  | "match.failed"
+  /** The match has finished. */
+  | "match.finished"
+  /** The player was removed from the match. */
+  | "match.kicked"
+  /** The match was ended because its server is stopping. */
+  | "match.terminated"
   /** The matchmaker is full: add the ticket later. */
   | "matchmaker.full"
   /** A player has tickets in a newer session: remove those tickets first. */
@@ -102,6 +110,10 @@ export type Reason =
   | "module.gone"
   /** Several users have the notification …: name the user. */
   | "notification.ambiguous"
+  /** The party's leader has declined the request. */
+  | "party.declined"
+  /** The party has ended. */
+  | "party.ended"
   /** A party with this id already exists: choose another id. */
   | "party.exists"
   /** The party is full. */
@@ -110,8 +122,12 @@ export type Reason =
   | "party.not_found"
   /** This session is not in the party and has not asked to join: see party.get. */
   | "party.not_member"
+  /** The party's leader has removed this player. */
+  | "party.removed"
   /** The party's leader cannot be removed: use party.leave or party.close. */
   | "party.removes_leader"
+  /** The party was full, and another player has taken the seat while this one was away. */
+  | "party.seat_taken"
   /** The purchase is already recorded. */
   | "purchase.seen"
   /** The code is wrong, has expired or was already used. */
@@ -127,6 +143,8 @@ export type Reason =
   | "rpc.not_found"
   /** The player has logged in elsewhere, or was logged out: log in again to continue here. */
   | "session.elsewhere"
+  /** The session expired while the player was offline. */
+  | "session.expired"
   /** The cluster has declared this connection's server dead: reconnect. */
   | "session.gateway_dead"
   /**
@@ -136,6 +154,8 @@ export type Reason =
   | "session.not_bound"
   /** The resume token is invalid or has expired: open a new session. */
   | "session.not_found"
+  /** Another connection of the player has taken this one's place. */
+  | "session.replaced"
   /** The token was revoked because the player logged out, or logged in elsewhere: log in again. */
   | "session.revoked"
   /**
@@ -2589,6 +2609,10 @@ export interface PartyState {
   members: PartyMember[];
   /** `requests` lists the pending join requests, oldest first. Only the leader sees them. */
   requests: PartyMember[];
+  /** The disconnected members. */
+  away: string[];
+  /** `leftOut` lists the members who have been away for too long to be on the party's tickets. */
+  leftOut: string[];
 }
 
 function readPartyState(r: Reader): PartyState {
@@ -2602,8 +2626,10 @@ function readPartyState(r: Reader): PartyState {
     leader: r.session(),
     members: r.list(() => readPartyMember(r)),
     requests: r.list(() => readPartyMember(r)),
+    away: n <= 8 ? [] : r.list(() => r.session()),
+    leftOut: n <= 9 ? [] : r.list(() => r.session()),
   };
-  r.skip(n - 8);
+  r.skip(n - 10);
   return value;
 }
 
@@ -2809,6 +2835,8 @@ export interface PresenceMember {
   displayName: string;
   /** `previousStatus` is the previous status. It is set only in leave and update events. */
   previousStatus: string;
+  /** `away` is true while a member of a match or party is disconnected, and may still return. */
+  away: boolean;
 }
 
 function readPresenceMember(r: Reader): PresenceMember {
@@ -2819,8 +2847,9 @@ function readPresenceMember(r: Reader): PresenceMember {
     status: r.string(),
     ...(n <= 3 ? { username: "", displayName: "", } : r.names()),
     previousStatus: n <= 4 ? "" : r.string(),
+    away: n <= 5 ? false : r.bool(),
   };
-  r.skip(n - 5);
+  r.skip(n - 6);
   return value;
 }
 
@@ -3168,6 +3197,22 @@ function writeSessionEndRequest(w: Writer, v: SessionEndRequest): void {
   if (n > 1) v.user == null ? w.nil() : w.field("user").id(v.user);
 }
 
+/** Asks why one of the caller's sessions was removed from a match or party. */
+export interface SessionEndingRequest {
+  /** The stream key. */
+  stream: StreamId;
+  /** 0 means the one that was removed last. */
+  session?: string | null;
+}
+
+function writeSessionEndingRequest(w: Writer, v: SessionEndingRequest): void {
+  checkNames(v, "stream session");
+  const n = 2;
+  w.array(n);
+  w.field("stream").stream(v.stream);
+  v.session == null ? w.nil() : w.field("session").session(v.session);
+}
+
 /** Is a page of sessions. A page with fewer than 100 sessions is the last. */
 export interface SessionListReply {
   sessions: Session[];
@@ -3236,6 +3281,10 @@ export interface SessionRefused {
   code: number;
   /** A sentence for the game's developer. */
   message: string;
+  /** A stable name for the cause, such as "match.finished". */
+  reason: string;
+  /** The result that the handler of an ended match has set. */
+  result: string;
 }
 
 function readSessionRefused(r: Reader): SessionRefused {
@@ -3244,8 +3293,10 @@ function readSessionRefused(r: Reader): SessionRefused {
     stream: r.stream(),
     code: r.number(),
     message: r.string(),
+    reason: n <= 3 ? "" : r.string(),
+    result: n <= 4 ? "" : r.string(),
   };
-  r.skip(n - 3);
+  r.skip(n - 5);
   return value;
 }
 
@@ -3915,6 +3966,11 @@ export const PRESENCE_ENTER: Operation<SessionTrackRequest, SessionTrackReply> =
 };
 
 /** @internal */
+export const PRESENCE_ENDING: Operation<SessionEndingRequest, SessionRefused> = {
+  name: "presence.ending", kind: 0x0209, mode: "read", write: writeSessionEndingRequest, read: readSessionRefused,
+};
+
+/** @internal */
 export const PRESENCE_LIST: Operation<PresenceListRequest, PresenceListReply> = {
   name: "presence.list", kind: 0x0301, mode: "read", write: writePresenceListRequest, read: readPresenceListReply,
 };
@@ -4403,6 +4459,9 @@ export class Operations {
     /** Is like `presence.track`, but also works on streams that are only for members. */
     enter: (request: SessionTrackRequest, options?: CallOptions): Promise<SessionTrackReply> =>
       this.#send(PRESENCE_ENTER, request, options, request?.stream),
+    /** Returns why the caller was recently removed from a match or party. */
+    ending: (request: SessionEndingRequest, options?: CallOptions): Promise<SessionRefused> =>
+      this.#send(PRESENCE_ENDING, request, options),
     /** Asks for the presences on a stream, in order of sessions. */
     list: (request: PresenceListRequest, options?: CallOptions): Promise<PresenceListReply> =>
       this.#send(PRESENCE_LIST, request, options),

@@ -221,6 +221,8 @@ export class Requests {
   private mayRetry(call: Call, error: ThrongError): boolean {
     if (!call.settle || error.fromScript || now() + error.retryAfter > call.deadline) return false;
     if (error.outcomeUnknown && call.mode === "once") return false;
+    // A late hello may have taken the session. This error can overtake the goodbye, after which the client resumes.
+    if (error.reason === "session.not_bound" && call.mode === "unnumbered") return call.retries < 6;
     return error.retryAfter > 0 || (error.outcomeUnknown && call.mode === "numbered" && error.code !== "ABORTED");
   }
 

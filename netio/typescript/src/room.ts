@@ -163,7 +163,7 @@ export class Room extends Stream<RoomEvents> {
   override receive(push: Push): void {
     super.receive(push);
     const log = this.log;
-    if (push.name === "chat.signal") this.emit("signal", push.body);
+    if (push.name === "chat.signal") this.deliver("signal", push.body);
     if (!log) return;
     if (push.name === "chat.at" || push.name === "presence.entered") log.exists(push.body.last);
     else if (push.name === "chat.message" || push.name === "chat.changed") {

@@ -1,4 +1,5 @@
 import { Connection, type Options, type State } from "./connection.ts";
+import { Departures } from "./departures.ts";
 import { Emitter } from "./emitter.ts";
 import { ThrongError, toError } from "./errors.ts";
 import { MISSED, type Welcome } from "./frames.ts";
@@ -6,6 +7,7 @@ import type { Tokens } from "./login.ts";
 import { Matchmaker } from "./matchmaker.ts";
 import { Operations, PUSHES, type MatchmakerMatched, type Notification, type Push } from "./protocol.gen.ts";
 import type { Reader } from "./reader.ts";
+import { Saver, type SavedSession } from "./saved.ts";
 import { Statuses, type Status } from "./statuses.ts";
 import { now } from "./time.ts";
 import type { StreamId } from "./values.ts";
@@ -18,7 +20,7 @@ export interface ClientEvents {
   sessionLost: [];
   /** The server was restored to an earlier state, and has lost later writes. */
   rollback: [];
-  /** Notifications may have been lost. Stored ones are in `notification.list`. */
+  /** Notifications or match data may have been lost. Stored notifications are in `notification.list`. */
   missed: [];
   notification: [notification: Notification];
   /** The matchmaker has found a match that no call is waiting for, as when the party's leader has searched. */
@@ -36,6 +38,9 @@ export interface ClientEvents {
 /** A stream, as its session sees it. */
 export interface Subscriber {
   readonly rejoining: boolean;
+  readonly realTime?: boolean;
+  /** True once the join is being sent. Earlier pushes concern an earlier join. */
+  readonly begun: boolean;
   receive(push: Push): void;
   reconnected(present: boolean, resumed: boolean): void;
   missed(): void;
@@ -56,8 +61,8 @@ export class Session {
     this.connection.requests.send(op, q, options, lane, true),
   );
   readonly streams = new Map<StreamId, Subscriber>();
-  /** The requests to leave streams that are still unanswered. */
-  readonly leaving = new Map<StreamId, Promise<unknown>>();
+  readonly departures = new Departures(this);
+  readonly saver: Saver;
   readonly matchmaker = new Matchmaker(this);
   readonly statuses = new Statuses(this);
   /** Counts the connections. */
@@ -69,8 +74,29 @@ export class Session {
   private holdUntil = 0;
 
   constructor(addresses: string | readonly string[], options: Options) {
+    this.saver = new Saver(
+      options.resume ?? true,
+      () => this.toSave(),
+      (error) => this.error(toError(error)),
+    );
     this.connection = new Connection(addresses, options, this);
     this.connection.requests.held = () => now() < this.holdUntil && [...this.streams.values()].some((s) => s.rejoining);
+  }
+
+  get playing(): boolean {
+    return [...this.streams.values()].some((stream) => stream.realTime);
+  }
+
+  tick(): void {
+    this.departures.tick();
+  }
+
+  private toSave(): SavedSession | undefined {
+    const { welcome } = this.connection;
+    const { pending, unclaimed } = this.departures;
+    const streams = [...new Set([...this.streams.keys(), ...unclaimed.keys()])];
+    const [leaving, tickets] = [[...pending.keys()], this.matchmaker.tickets];
+    return welcome && { session: welcome.sessionId, resume: [...welcome.resume], streams, leaving, tickets };
   }
 
   connected(welcome: Welcome): void {
@@ -85,6 +111,8 @@ export class Session {
     }
     this.statuses.reconnected();
     this.matchmaker.check();
+    this.departures.connected(welcome.streams, first);
+    this.saver.save();
     this.events.emit("state", "connected");
     if (rolledBack) this.events.emit("rollback");
     if (!first && !welcome.resumed) this.events.emit("sessionLost");
@@ -93,6 +121,7 @@ export class Session {
 
   changed(state: State, reason?: ThrongError): void {
     if (state === "closed") {
+      this.saver.close();
       const why = reason ?? new ThrongError("CANCELLED", "the client was closed");
       for (const stream of this.streams.values()) stream.end(why, this.closing);
       this.matchmaker.check();
@@ -112,7 +141,10 @@ export class Session {
     }
     if (!decoded) return; // from a newer server
     const [push, stream] = decoded;
-    if (stream) this.streams.get(stream)?.receive(push);
+    const target = stream && this.streams.get(stream);
+    if (push.name === "match.data" && target?.realTime && this.connection.stale) return;
+    if (stream) this.departures.receive(stream, push);
+    if (target?.begun) target.receive(push);
     if (push.name === "presence.changed") this.statuses.changed(push.body);
     else if (push.name === "matchmaker.matched") this.matchmaker.matched(push.body);
     else if (push.name === "notification.notified")

@@ -1,7 +1,7 @@
 import { Emitter } from "./emitter.ts";
 import { ThrongError, toError, transient } from "./errors.ts";
 import type { CallOptions } from "./operation.ts";
-import { CODES, type PresenceChangedEvent, type Push } from "./protocol.gen.ts";
+import { CODES, type PresenceChangedEvent, type Push, type Reason, type SessionRefused } from "./protocol.gen.ts";
 import type { Session } from "./session.ts";
 import { Alarm, jitter, now, onAbort } from "./time.ts";
 import { checkNames, type StreamId } from "./values.ts";
@@ -13,6 +13,8 @@ export interface Member {
   username: string;
   displayName: string;
   status: string;
+  /** True while a member of a match or party is disconnected, and may still return. */
+  away?: boolean;
 }
 
 /** The events of every room, match and party. */
@@ -21,7 +23,13 @@ export interface StreamEvents {
   leave: [member: Member];
   /** A member's status or name has changed. */
   update: [member: Member];
-  /** This player is no longer a member. The reason is unset if the game left or closed the client. */
+  /** Another member of a match or party has lost its connection. "back" or "leave" follows. */
+  away: [member: Member];
+  back: [member: Member];
+  /**
+   * This player is no longer a member. The error's `reason` says why, such as "match.finished". There is no error if the
+   * game left or closed the client.
+   */
   close: [reason?: ThrongError];
 }
 
@@ -41,6 +49,12 @@ const MEMBERS_MAX = 1000;
 const REFRESH_EVERY = 120_000;
 const RETRY_EVERY = 1000;
 
+const refusal = ({ code, message, reason, result }: SessionRefused): ThrongError =>
+  new ThrongError(CODES[code] ?? "UNKNOWN", message, {
+    reason: (reason || undefined) as Reason,
+    result: result || undefined,
+  });
+
 /** A set of sessions that this player has joined. It stays joined across reconnects, and keeps its member list. */
 export class Stream<E extends StreamEvents & Record<keyof E, unknown[]> = StreamEvents> extends Emitter<E> {
   /** The number of members. */
@@ -52,6 +66,10 @@ export class Stream<E extends StreamEvents & Record<keyof E, unknown[]> = Stream
   protected present = false;
   /** @internal */
   protected opened = false;
+  /** @internal */
+  begun = false;
+  private joinedIn?: string; // the session that entered last
+  private doubt?: { otherwise?: ThrongError }; // that session may have been removed; see checkEnding
   private stale = true;
   private readAt = 0; // the earliest time for the next read of the list
   private list = new Map<string, Member>();
@@ -90,8 +108,9 @@ export class Stream<E extends StreamEvents & Record<keyof E, unknown[]> = Stream
   /** Leaves the stream, after the messages that are still being sent. */
   async leave(): Promise<void> {
     if (this.closed) return;
+    const sent = this.session.departures.leave(this.stream); // first, because a "close" listener may join again
     this.end(new ThrongError("CANCELLED", `the player has left ${this.stream}`), true);
-    await this.sendLeave();
+    await sent;
   }
 
   /** @internal */
@@ -117,13 +136,19 @@ export class Stream<E extends StreamEvents & Record<keyof E, unknown[]> = Stream
    * @internal
    */
   async open(): Promise<this> {
-    const { streams } = this.session;
+    const { streams, departures, saver } = this.session;
     checkNames(this.options, JOIN_OPTIONS);
     if (streams.has(this.stream))
       throw new ThrongError("ALREADY_EXISTS", `this client has already joined ${this.stream}`);
     streams.set(this.stream, this);
     const opened = new Promise<ThrongError | undefined>((resolve) => (this.settle = resolve));
-    const unsubscribe = onAbort(this.options.signal, (error) => this.abandon(error));
+    const unsubscribe = onAbort(this.options.signal, (error) => {
+      if (this.opened) return;
+      // Cancelling must not give up the place that the session had before a reload.
+      if (!this.begun || departures.unclaimed.get(this.stream)?.present) this.end(error);
+      else this.abandon(error);
+    });
+    saver.save();
     void this.maintain();
     const error = await opened;
     unsubscribe();
@@ -133,11 +158,22 @@ export class Stream<E extends StreamEvents & Record<keyof E, unknown[]> = Stream
 
   /** Enters the stream whenever the session is not on it, and reads its state whenever that may be out of date. */
   private async maintain(): Promise<void> {
-    await this.session.leaving.get(this.stream); // or the earlier leave could overtake this join
+    const { pending, unclaimed, recent } = this.session.departures;
+    await pending.get(this.stream); // or the earlier leave could overtake this join
+    this.begun = true;
+    // The confirmation of a cancelled join can arrive late, so the list must confirm this one.
+    let checks = recent.has(this.stream) && !this.options.hidden ? 10 : 0;
+    const earlier = unclaimed.get(this.stream);
+    if ((this.joinedIn = earlier?.session)) this.checkEnding();
+    for (const push of earlier?.data ?? []) this.receive(push);
     while (!this.closed) {
       const epoch = this.session.epoch;
       try {
-        if (!this.present) {
+        if (this.doubt) {
+          const ending = (await this.readEnding(this.joinedIn)) ?? this.doubt.otherwise;
+          this.doubt = undefined;
+          if (ending) this.abandon(ending);
+        } else if (!this.present) {
           await this.enter();
           if (!this.present) await this.alarm.wait(RETRY_EVERY); // the confirming push may be lost
         } else if (!this.stale) {
@@ -148,7 +184,13 @@ export class Stream<E extends StreamEvents & Record<keyof E, unknown[]> = Stream
           this.stale = false;
           await this.refresh();
           this.readAt = now() + jitter(500 * this.pages - 400);
+          if (this.list.has(this.ownSession) || this.count > MEMBERS_MAX) checks = 0;
+          if (checks-- > 0 || this.closed) {
+            this.stale = true;
+            continue;
+          }
           this.opened = true;
+          unclaimed.delete(this.stream);
           this.settle?.();
         }
       } catch (cause) {
@@ -156,9 +198,46 @@ export class Stream<E extends StreamEvents & Record<keyof E, unknown[]> = Stream
         this.stale = true;
         if (epoch !== this.session.epoch) continue; // the session may have changed under the request
         if (this.opened && transient(error)) await this.alarm.wait(RETRY_EVERY);
-        else this.abandon(error);
+        else this.abandon(await this.explain(error));
       }
     }
+  }
+
+  private get ownSession(): string {
+    return this.session.connection.welcome!.sessionId;
+  }
+
+  private get hasSeats(): boolean {
+    return /^(match|party):/.test(this.stream);
+  }
+
+  /**
+   * Ends the stream with the server's reason if the session was removed. If it was not, the stream ends with the given
+   * error, or else is entered again.
+   * @internal
+   */
+  protected checkEnding(otherwise?: ThrongError): void {
+    if (!this.hasSeats || !this.joinedIn) return otherwise && this.end(otherwise);
+    this.doubt = { otherwise: this.doubt?.otherwise ?? otherwise };
+    this.present = false;
+    if (this.opened) this.alarm.ring();
+  }
+
+  private readEnding(session?: string): Promise<ThrongError | undefined> {
+    return this.session.internal.presence.ending({ stream: this.stream, session }, this.own).then(refusal, (error) => {
+      if (this.closed || transient(toError(error))) throw error;
+      return undefined; // there is none, or the server is too old to know
+    });
+  }
+
+  /** Adds the cause to the error of a join or a read. */
+  private async explain(error: ThrongError): Promise<ThrongError> {
+    const gone = error.code === "NOT_FOUND" && this.stream.startsWith("match:");
+    if (!this.hasSeats || !(this.opened || gone)) return error;
+    const ending = await this.readEnding(this.joinedIn).catch(() => undefined);
+    if (ending) return this.opened ? ending : new ThrongError(error.code, ending.message, ending);
+    if (!this.opened || this.joinedIn === this.ownSession) return error;
+    return new ThrongError(error.code, error.message, { ...error, reason: error.reason ?? "session.expired" });
   }
 
   /** @internal */
@@ -167,11 +246,6 @@ export class Stream<E extends StreamEvents & Record<keyof E, unknown[]> = Stream
     const { status, hidden } = this.options;
     const open = /^(room|custom|status):/.test(this.stream);
     return (open ? presence.track : presence.enter)({ stream: this.stream, status, hidden }, this.own);
-  }
-
-  /** @internal */
-  protected exit(): Promise<unknown> {
-    return this.session.api.presence.untrack({ stream: this.stream });
   }
 
   /** @internal */
@@ -216,6 +290,8 @@ export class Stream<E extends StreamEvents & Record<keyof E, unknown[]> = Stream
     else if ((["status", "username", "displayName"] as const).some((key) => before[key] !== member[key])) {
       this.events.emit("update", member);
     }
+    if (member.session === this.ownSession) member.away = false;
+    else if (!member.away !== !before?.away) this.events.emit(member.away ? "away" : "back", member);
   }
 
   private change(e: PresenceChangedEvent): void {
@@ -245,7 +321,9 @@ export class Stream<E extends StreamEvents & Record<keyof E, unknown[]> = Stream
 
   /** @internal */
   protected entered(): void {
+    if (this.doubt) return;
     this.present = true;
+    this.joinedIn = this.ownSession;
     this.outdate();
     this.session.connection.requests.flush();
   }
@@ -259,15 +337,18 @@ export class Stream<E extends StreamEvents & Record<keyof E, unknown[]> = Stream
   receive(push: Push): void {
     if (push.name === "presence.entered") this.entered();
     else if (push.name === "presence.changed") this.change(push.body);
-    else if (push.name === "presence.refused")
-      this.end(new ThrongError(CODES[push.body.code] ?? "UNKNOWN", push.body.message));
+    else if (push.name !== "presence.refused") return;
+    else if (push.body.reason || !this.opened) this.end(refusal(push.body));
+    else this.checkEnding(refusal(push.body)); // the gateway may have missed the push that had the reason
   }
 
   /** @internal */
   reconnected(present: boolean, resumed: boolean): void {
-    if (resumed && this.present && !present) {
-      return this.end(new ThrongError("PERMISSION_DENIED", `the player was removed from ${this.stream} while offline`));
-    }
+    if (resumed && this.opened && this.present && !present) {
+      this.checkEnding(
+        new ThrongError("PERMISSION_DENIED", `the player was removed from ${this.stream} while offline`),
+      );
+    } else if (!resumed) this.checkEnding();
     this.present &&= present;
     this.readAt = now() + jitter(500 * (this.pages - 1)); // a failed node's players all return at once
     this.missed();
@@ -284,6 +365,7 @@ export class Stream<E extends StreamEvents & Record<keyof E, unknown[]> = Stream
     this.closed = true;
     this.present = false;
     this.session.streams.delete(this.stream);
+    this.session.saver.save();
     this.stop.abort(reason);
     this.alarm.ring();
     this.settle?.(reason);
@@ -293,17 +375,7 @@ export class Stream<E extends StreamEvents & Record<keyof E, unknown[]> = Stream
   /** Ends the stream, and leaves it in case the server has the session on it. */
   private abandon(reason: ThrongError): void {
     if (this.closed) return;
+    void this.session.departures.leave(this.stream); // if this fails too, the caller needs only the first error
     this.end(reason);
-    this.sendLeave().catch(() => {}); // the caller gets the first error
-  }
-
-  private sendLeave(): Promise<unknown> {
-    const { leaving } = this.session;
-    const sent = this.exit();
-    const done = Promise.allSettled([leaving.get(this.stream), sent]).then(() => {
-      if (leaving.get(this.stream) === done) leaving.delete(this.stream);
-    });
-    leaving.set(this.stream, done);
-    return sent;
   }
 }

@@ -52,9 +52,22 @@ export const newId = (): string => versionedId(randomBytes(16), 4);
 export const findId = (text: unknown): string | undefined =>
   /^([\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12})(\.\w*)?$/i.exec(String(text))?.[1]?.toLowerCase();
 
+/** Converts the id of a match or party from server code or Nakama's SDKs to the form that this SDK shows. */
 export function parseId(text: string): string {
   const id = findId(text);
   if (!id) throw invalid(`${JSON.stringify(text)} is not a UUID`);
+  return id;
+}
+
+export function findSession(value: unknown): string | undefined {
+  const text = String(value).replace(/^0{8}-0{4}-0{4}-(\w{4})-/, "$1");
+  return /^[\da-f]{16}$/.exec(/^\d{17,20}$/.test(text) ? BigInt(text).toString(16) : text)?.[0];
+}
+
+/** Converts a session id from server code, Nakama's SDKs or the admin API to the form of a member's `session`. */
+export function parseSessionId(text: string): string {
+  const id = findSession(text);
+  if (!id) throw invalid(`${JSON.stringify(text)} is not a session id`);
   return id;
 }
 

@@ -1,5 +1,5 @@
 import { invalid } from "./errors.ts";
-import { encoder, findId, STREAM_KINDS, toJson, type Int64, type Json, type StreamId } from "./values.ts";
+import { encoder, findId, findSession, STREAM_KINDS, toJson, type Int64, type Json, type StreamId } from "./values.ts";
 
 /** Encodes msgpack values. It checks their types, because JavaScript callers can pass anything. */
 export class Writer {
@@ -107,7 +107,8 @@ export class Writer {
   }
 
   session(value: string): this {
-    return /^[\da-f]{16}$/.test(value) ? this.hex(value) : this.fail("a session id", value);
+    const id = findSession(value);
+    return id ? this.hex(id) : this.fail("a session id", value);
   }
 
   array(n: number): this {

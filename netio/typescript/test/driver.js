@@ -35,6 +35,13 @@ function identity(provider, secret, second) {
   return provider === "jwtSource" ? { jwt: async () => tokens.shift() } : { [provider]: secret };
 }
 
+const stored = new Map();
+const storeNamed = (name) => ({
+  getItem: (key) => stored.get(name + key) ?? null,
+  setItem: (key, value) => stored.set(name + key, value),
+  removeItem: (key) => stored.delete(name + key),
+});
+
 class Player {
   joined = {};
   calls = new AbortController();
@@ -45,8 +52,9 @@ class Player {
     this.emit = emit;
   }
 
-  async connect(addresses, provider, secret, second, apiKey, patience, timeout) {
+  async connect(addresses, provider, secret, second, apiKey, patience, timeout, store) {
     const settings = { apiKey: apiKey || undefined, patience: Number(patience), timeout: Number(timeout) };
+    if (store) settings.resume = storeNamed(store);
     const client = (this.client = await connect(addresses, { ...identity(provider, secret, second), ...settings }));
     client.on("state", (state) => this.emit(`state ${state}`));
     client.on("sessionLost", () => this.emit("sessionLost"));
@@ -60,6 +68,7 @@ class Player {
 
   session = () => this.client.sessionId;
   tokens = () => `${this.client.tokens.token} ${this.client.tokens.refreshToken}`;
+  restored = () => `${this.client.restored.matches} ${this.client.restored.parties}`;
   close = () => this.client.close();
   abort = () => this.calls.abort();
   link = (provider, secret) => this.client.link(identity(provider, secret));
@@ -124,15 +133,27 @@ class Player {
     return this.matches.shift();
   }
 
-  async join(kind, name, option) {
+  async cancelJoin(kind, name, ms, again) {
+    const stop = new AbortController();
+    const first = this.join(kind, name, "", stop.signal).then(
+      () => true,
+      (e) => e.code !== "CANCELLED" && Promise.reject(e),
+    );
+    const pause = new Promise((resolve) => (ms > 0 ? setTimeout(resolve, ms) : setImmediate(resolve)));
+    if (await Promise.race([first, pause])) void this.leave(kind);
+    stop.abort();
+    if (again) await this.join(kind, name, "");
+  }
+
+  async join(kind, name, option, signal) {
     const { client, emit } = this;
     const stream = await {
-      room: () => client.joinRoom(name, { history: Number(option) }),
+      room: () => client.joinRoom(name, { history: Number(option), signal }),
       direct: () => client.joinDirect(name),
       group: () => client.joinGroupChat(name),
-      match: () => (name ? client.joinMatch(name, { metadata: { pass: option } }) : client.createMatch()),
+      match: () => (name ? client.joinMatch(name, { metadata: { pass: option }, signal }) : client.createMatch()),
       named: () => client.createMatch({ name }),
-      party: () => (name ? client.joinParty(name) : client.createParty({ open: option === "open" })),
+      party: () => (name ? client.joinParty(name, { signal }) : client.createParty({ open: option === "open" })),
       turn: () => client.joinTurnMatch(name),
     }[kind]();
     kind = { direct: "room", group: "room", named: "match" }[kind] ?? kind;
@@ -141,6 +162,8 @@ class Player {
     stream.on("join", (m) => members.set(m.session, m.user));
     stream.on("leave", (m) => members.delete(m.session));
     stream.on("close", () => emit(`${kind} close`));
+    stream.on("close", (e) => e?.reason && emit(`ended ${kind} ${e.reason} ${e.result ?? ""}`));
+    for (const name of ["away", "back"]) stream.on(name, (m) => emit(`presence ${kind} ${name} ${m.user}`));
     stream.on("message", (m) => emit(`message ${m.seq} ${m.content}`));
     stream.on("change", (m) => emit(`change ${m.seq} ${m.content}`));
     stream.on("signal", (s) => emit(`signal ${s.content}`));

@@ -1,7 +1,7 @@
 // Makes the mistakes that JavaScript allows, against the server in the first argument. Each must be rejected.
 
 import assert from "node:assert/strict";
-import { connect } from "../dist/index.js";
+import { connect, parseSessionId } from "../dist/index.js";
 
 const [address] = process.argv.slice(2);
 const client = await connect(address, { device: "the-careless-player" });
@@ -25,4 +25,16 @@ for (const [mistake, message] of [
   await assert.rejects(mistake, { name: "ThrongError", code: "INVALID_ARGUMENT", message }, String(mistake));
 }
 assert.deepEqual(await client.load("saves", "slot"), { level: 3 });
-await client.close();
+
+// A listener that is added late is no mistake: each op code waits for its own.
+const [match, other] = [await client.createMatch(), await connect(address, { device: "the-other-player" })];
+const sender = await other.joinMatch(match.id);
+for (const op of [1, 2, 3]) sender.send(op, { op });
+match.onJson(2, () => assert.fail("the listener was removed"))();
+for (const op of [3, 1, 2]) assert.deepEqual(await new Promise((resolve) => match.onJson(op, resolve)), { op });
+
+const id = client.sessionId;
+for (const form of [id, `00000000-0000-0000-${id.slice(0, 4)}-${id.slice(4)}`, String(BigInt(`0x${id}`))]) {
+  assert.equal(parseSessionId(form), id);
+}
+await Promise.all([client.close(), other.close()]);

@@ -18,7 +18,10 @@ import (
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/cmd/servertest"
 	"github.com/thronggrid/throng/durable/recordtest/postgres"
+	"github.com/thronggrid/throng/golang"
+	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/script/function"
+	"github.com/thronggrid/throng/netio/client"
 )
 
 type rpc = func(Ctx, Log, *sql.DB, Nakama, string) (string, error)
@@ -351,6 +354,43 @@ func (echo) MatchSignal(ctx Ctx, _ Log, _ *sql.DB, _ Nakama, _ dispatcher, _ int
 }
 
 func (echo) MatchTerminate(Ctx, Log, *sql.DB, Nakama, dispatcher, int64, any, int) any { return nil }
+
+// watchful is an echo that ends when a player is back.
+type watchful struct{ echo }
+
+func (m watchful) MatchAway(_ Ctx, _ Log, _ *sql.DB, _ Nakama, _ dispatcher, _ int64, s any, p []runtime.Presence) any {
+	m.say("away", p[0].GetUserId())
+	return s
+}
+
+func (watchful) MatchBack(_ Ctx, _ Log, _ *sql.DB, _ Nakama, d dispatcher, _ int64, _ any, _ []runtime.Presence) any {
+	_ = d.(golang.ResultDispatcher).MatchResult("back")
+	return nil
+}
+
+func TestAwayAndResult(t *testing.T) {
+	g, nk, ctx := start(t, func(g *game, i runtime.Initializer) error {
+		return i.RegisterMatch("m",
+			func(Ctx, Log, *sql.DB, Nakama) (runtime.Match, error) { return watchful{echo{g}}, nil })
+	})
+	name, err := nk.MatchCreate(ctx, "m", nil)
+	id, _ := match.ParseName(name)
+	o := client.Options{Credential: client.Device("device-of-ada"), PingEvery: time.Hour}
+	ada, dialErr := program.Dial(ctx, g.Addr, o)
+	program.Must(t, err, dialErr)
+	program.Must(t, last(ada.JoinMatchWith(ctx, id, map[string]string{"word": "please"})))
+	g.hears("^init")
+	g.hears("^join")
+	o.Resume = ada.Suspend()
+	g.hears("^away " + ada.User().String())
+	ada, err = program.Dial(ctx, g.Addr, o)
+	program.Must(t, err)
+	defer ada.Close()
+	program.Eventually(t, "the match has a result", func() bool {
+		end, _ := ada.MatchEnding(ctx, id)
+		return end.Reason == "match.finished" && end.Result == "back"
+	})
+}
 
 func TestMatches(t *testing.T) {
 	g, nk, ctx := start(t, func(g *game, i runtime.Initializer) error {

@@ -10,6 +10,7 @@ import (
 	"bufio"
 	"crypto/rand"
 	"encoding/json"
+	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -24,12 +25,17 @@ import (
 	"github.com/thronggrid/throng/bench/process/program"
 )
 
-func TestMain(m *testing.M) { program.Main(m) }
+func TestMain(m *testing.M) {
+	if flag.Parse(); *monoMode != "" {
+		copy(sdks[2:], onMono(*monoMode))
+	}
+	program.Main(m)
+}
 
 const (
 	typeScriptDir = "../../../../netio/typescript"
 	cSharpDir     = "../../../../netio/csharp"
-	cSharpDriver  = cSharpDir + "/.build/bin/Driver/release/Driver.dll"
+	cSharpDriver  = cSharpDir + "/.build/bin/Driver/release_net8.0/Driver.dll"
 )
 
 // sdk is an SDK with one of its transports.
@@ -191,6 +197,7 @@ type login struct {
 	provider, secret string
 	second           string // a password or a refresh token
 	apiKey           string
+	store            string // names a place in the driver that keeps the session for a later login
 	patience         time.Duration
 	timeout          time.Duration
 }
@@ -216,7 +223,7 @@ func (d *driver) dial(t *testing.T, l login, addrs ...string) (*player, *call) {
 	}
 	p := &player{t: t, d: d, number: d.newID()}
 	return p, p.start("connect",
-		strings.Join(addrs, ","), l.provider, l.secret, l.second, l.apiKey, ms(l.patience), ms(l.timeout))
+		strings.Join(addrs, ","), l.provider, l.secret, l.second, l.apiKey, ms(l.patience), ms(l.timeout), l.store)
 }
 
 func (d *driver) logIn(t *testing.T, l login, addrs ...string) *player {

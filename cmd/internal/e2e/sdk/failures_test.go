@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -219,13 +220,23 @@ func TestTLS(t *testing.T) {
 	peer := program.PeerCertificate(t)
 	certificate, key := peer[1], peer[5]
 	addr := program.Serve(t, t.TempDir(), "--tls-cert-file", certificate, "--tls-key-file", key, "--log-level", "error")
-	for _, s := range gameSDKs {
+	for _, s := range slices.Concat(gameSDKs, onMono("jit")) {
 		t.Run(s.name, func(t *testing.T) {
 			url := map[string]string{"ws://": "wss://", "tcp://": "tls://"}[s.scheme] + addr
 			_, c := s.start(t).dial(t, login{}, url)
 			c.fails("UNAVAILABLE", false)
 			d := s.start(t, "NODE_EXTRA_CA_CERTS="+certificate, "TRUSTED_CERTIFICATE="+certificate)
+			if strings.HasPrefix(s.name, "mono") && s.scheme == "ws://" { // its WebSocket ignores the game's check
+				_, c = d.dial(t, login{}, url)
+				c.fails("FAILED_PRECONDITION", false)
+				return
+			}
 			d.logIn(t, login{apiKey: "defaultkey"}, url).do("save", "slot", "{}", "")
+			if s.scheme == "tcp://" { // a game's transport that trusts every certificate
+				s.start(t, "OWN_TRANSPORT=1").connect(t, url).do("save", "slot", "{}", "")
+				_, c = s.start(t, "OWN_TRANSPORT=1", "TRUSTED_CERTIFICATE="+certificate).dial(t, login{}, url)
+				c.fails("FAILED_PRECONDITION", false)
+			}
 		})
 	}
 }

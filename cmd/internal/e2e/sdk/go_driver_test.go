@@ -79,10 +79,14 @@ func id(text string) grid.ID {
 	return id
 }
 
+var savedSessions sync.Map // by login.store
+
 func (p *goPlayer) connect(a []string) (_ string, err error) {
 	patience := time.Duration(number(a[5])) * time.Millisecond
 	p.calls, p.abort = context.WithCancel(p.ctx)
+	saved, _ := savedSessions.LoadOrStore(a[7], []byte(nil))
 	p.Client, err = client.Dial(p.ctx, a[0], client.Options{
+		Resume: saved.([]byte),
 		Credential: map[string]client.Credential{"device": client.Device(a[2]), "custom": client.Custom(a[2]),
 			"jwt": client.JWT(a[2]), "email": client.Email(a[2], a[3], "defaultkey")}[a[1]],
 		HelloIn: patience, PingEvery: patience, Patience: time.Duration(number(a[6])) * time.Millisecond,
@@ -107,17 +111,29 @@ func (p *goPlayer) connect(a []string) (_ string, err error) {
 	if err != nil {
 		return "", err
 	}
+	if a[7] != "" {
+		savedSessions.Store(a[7], p.State())
+	}
 	return p.User().String(), nil
 }
 
 // watch reports a stream's events.
 func (p *goPlayer) watch(kind string, s *client.Stream) {
-	for {
+	for away := map[grid.SessionID]bool{}; ; {
 		e, err := s.Next(p.ctx)
 		switch {
 		case err != nil:
-			p.emit("%s close", kind)
+			if p.emit("%s close", kind); fault.Of(err).Reason != "" {
+				p.emit("ended %s %s %s", kind, fault.Of(err).Reason, (&client.Match{Stream: s}).Result())
+			}
 			return
+		case e.Kind == client.PresenceChanged:
+			for _, m := range e.Presence.Updated {
+				if m.Away != away[m.Session] {
+					away[m.Session] = m.Away
+					p.emit("presence %s %s %s", kind, map[bool]string{true: "away", false: "back"}[m.Away], m.User)
+				}
+			}
 		case e.Kind == client.MessageSent:
 			p.emit("message %d %s", e.Message.Seq, e.Message.Content)
 		case e.Kind == client.MessageChanged:
@@ -148,10 +164,10 @@ func (p *goPlayer) see(v turn.View) turn.View {
 }
 
 // join joins a stream, or creates one if the name is empty, and returns its id.
-func (p *goPlayer) join(kind, name, option string) (_ string, err error) {
+func (p *goPlayer) join(ctx context.Context, kind, name, option string) (_ string, err error) {
 	var s *client.Stream
 	var room *client.Room
-	switch ctx := p.ctx; {
+	switch {
 	case kind == "room":
 		room, err = p.Join(ctx, name, client.JoinOptions{FromStart: option != ""})
 	case kind == "direct":
@@ -244,7 +260,17 @@ func (p *goPlayer) run(do string, a []string) (string, error) {
 func (p *goPlayer) runOnStream(do string, a []string) (string, error) {
 	switch ctx := p.ctx; do {
 	case "join":
-		return p.join(a[0], a[1], a[2])
+		return p.join(ctx, a[0], a[1], a[2])
+	case "cancelJoin":
+		brief, cancel := context.WithTimeout(ctx, time.Duration(number(a[2]))*time.Millisecond+100*time.Microsecond)
+		_, err := p.join(brief, a[0], a[1], "")
+		if cancel(); err == nil {
+			_ = p.stream(a[0]).Leave(brief) // leaves in the background
+		}
+		if a[3] == "" {
+			return "", nil
+		}
+		return p.join(ctx, a[0], a[1], "")
 	case "leave":
 		if a[0] == "party" {
 			return "", p.party.Leave(ctx)

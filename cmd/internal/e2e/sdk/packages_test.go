@@ -1,6 +1,7 @@
 package sdk_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -31,18 +32,53 @@ func runExample(t *testing.T, from, language, project, file string, args ...stri
 	}
 }
 
-func TestTypeScriptPackage(t *testing.T) {
+// TestPackages installs the release files as the READMEs say.
+func TestPackages(t *testing.T) {
 	t.Parallel()
-	sdks[1].ready(t)
-	project := t.TempDir()
-	source, err := filepath.Abs(typeScriptDir)
-	checkout := t.TempDir() // without the build that other tests are using
-	program.Must(t, err, run(source, "cp", "-R", "src", "package.json", "tsconfig.json", ".npmrc", checkout),
-		os.Symlink(source+"/node_modules", checkout+"/node_modules"),
-		run(checkout, "npm", "pack", "--pack-destination", project))
-	archives, _ := filepath.Glob(project + "/*.tgz")
+	sdks[2].ready(t)
+	files := t.TempDir()
+	program.Must(t, run(program.Root(t), ".ci/pack-sdks", files))
+	t.Run("npm", func(t *testing.T) { npmPackage(t, named(t, files, typeScriptDir, "thronggrid-client-*.tgz")) })
+	t.Run("NuGet", func(t *testing.T) { nuGetPackage(t, filepath.Dir(named(t, files, cSharpDir, "*.nupkg"))) })
+	t.Run("Unity", func(t *testing.T) { unityPackage(t, named(t, files, cSharpDir, "org.*.tgz")) })
+}
+
+// named returns a release file, and checks that the SDK's README has its name, which includes the version.
+func named(t *testing.T, files, sdkDir, pattern string) string {
+	found, _ := filepath.Glob(filepath.Join(files, pattern))
+	readme, err := os.ReadFile(sdkDir + "/README.md")
+	if program.Must(t, err); len(found) != 1 || !strings.Contains(string(readme), filepath.Base(found[0])) {
+		t.Fatalf("the README does not name the file %s, which is %q", pattern, found)
+	}
+	return found[0]
+}
+
+func isLicence(t *testing.T, pattern string) {
+	found, _ := filepath.Glob(pattern)
+	program.Must(t, run(program.Root(t), append([]string{"cmp", "LICENSE"}, found...)...))
+}
+
+// unityPackage checks what it can without Unity, which ignores a file that has no .meta file.
+func unityPackage(t *testing.T, archive string) {
+	dir := t.TempDir()
+	program.Must(t, run(dir, "tar", "-xf", archive, "--strip-components=1"))
+	isLicence(t, dir+"/LICENSE")
+	sources, _ := filepath.Glob(dir + "/Runtime/*.cs")
+	for _, file := range append(sources, dir+"/LICENSE", dir+"/Runtime/Throng.asmdef") {
+		_, err := os.Stat(file + ".meta")
+		program.Must(t, err)
+	}
+	err := run(dir, "dotnet", "build", "--disable-build-servers", "-p:DefineConstants=UNITY_WEBGL")
+	if !strings.Contains(fmt.Sprint(err), "cannot run on WebGL") {
+		t.Errorf("a build for WebGL gave %v", err)
+	}
+}
+
+func npmPackage(t *testing.T, archive string) {
+	project, source := t.TempDir(), filepath.Join(program.Root(t), "netio/typescript")
 	writeFile(t, project, "package.json", `{"type": "module"}`)
-	program.Must(t, run(project, "npm", "install", "--prefer-offline", "--no-audit", "--no-fund", archives[0]))
+	program.Must(t, run(project, "npm", "install", "--prefer-offline", "--no-audit", "--no-fund", archive))
+	isLicence(t, project+"/node_modules/@thronggrid/client/LICENSE")
 	runExample(t, typeScriptDir, "ts", project, "example.js", "node", "example.js")
 
 	// The declarations must be complete, although they omit the internal parts.
@@ -57,12 +93,8 @@ func TestJavaScriptMistakes(t *testing.T) {
 	program.Must(t, run(typeScriptDir, "node", "test/mistakes.js", addr))
 }
 
-func TestCSharpPackage(t *testing.T) {
-	t.Parallel()
-	sdks[2].ready(t)
-	project, feed := t.TempDir(), t.TempDir()
-	program.Must(t, run(cSharpDir, "dotnet", "pack", "Throng.csproj", "--no-build", "-o", feed,
-		"--disable-build-servers"))
+func nuGetPackage(t *testing.T, feed string) {
+	project, installed := t.TempDir(), t.TempDir()
 	writeFile(t, project, "Game.csproj", `<Project Sdk="Microsoft.NET.Sdk">
   <PropertyGroup>
     <OutputType>Exe</OutputType>
@@ -70,11 +102,12 @@ func TestCSharpPackage(t *testing.T) {
     <ImplicitUsings>enable</ImplicitUsings>
     <UseSharedCompilation>false</UseSharedCompilation>
     <RestoreSources>`+feed+`</RestoreSources>
-    <RestorePackagesPath>`+t.TempDir()+`</RestorePackagesPath>
+    <RestorePackagesPath>`+installed+`</RestorePackagesPath>
     <NuGetAudit>false</NuGetAudit>
   </PropertyGroup>
   <ItemGroup><PackageReference Include="Throng.Client" Version="*" /></ItemGroup>
 </Project>`)
 	runExample(t, cSharpDir, "csharp", project, "Program.cs", "dotnet", "run")
+	isLicence(t, installed+"/throng.client/*/LICENSE")
 	program.Must(t, run("", "dotnet", cSharpDriver, "check-references"))
 }

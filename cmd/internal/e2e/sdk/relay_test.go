@@ -21,6 +21,7 @@ type relay struct {
 type pair struct {
 	client, server net.Conn
 	muted          atomic.Bool // the server's bytes are dropped
+	dead           atomic.Bool // all bytes are dropped, and the server's side stays open
 }
 
 func listen(t *testing.T, serve func(net.Conn)) string {
@@ -49,8 +50,8 @@ func newRelay(t *testing.T, to string) *relay {
 		r.pairs[p] = true
 		r.mu.Unlock()
 		if !r.down.Load() {
-			go forward(server, client, new(atomic.Bool))
-			forward(client, server, &p.muted)
+			go p.forward(server, client, new(atomic.Bool))
+			p.forward(client, server, &p.muted)
 		}
 		server.Close()
 		r.mu.Lock()
@@ -60,11 +61,15 @@ func newRelay(t *testing.T, to string) *relay {
 	return r
 }
 
-func forward(to, from net.Conn, muted *atomic.Bool) {
-	defer to.Close()
+func (p *pair) forward(to, from net.Conn, muted *atomic.Bool) {
+	defer func() {
+		if !p.dead.Load() {
+			to.Close()
+		}
+	}()
 	for b := make([]byte, 16<<10); ; {
 		n, err := from.Read(b)
-		if err == nil && !muted.Load() {
+		if err == nil && !muted.Load() && !p.dead.Load() {
 			_, err = to.Write(b[:n])
 		}
 		if err != nil {

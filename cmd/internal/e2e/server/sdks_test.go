@@ -62,7 +62,7 @@ func editUnstoredMessage(ann, bob *socket) {
 
 func malformedMatchID(ann, _ *socket) {
 	const uuid = "4C2AE592-B2A7-445E-98EC-697694478B1C"
-	for _, id := range []string{"", "abc.", uuid} {
+	for _, id := range []string{"", "abc.", uuid[1:]} {
 		ann.send(`{"cid":"1","match_data_send":{"match_id":"` + id + `","op_code":1}}`)
 		ann.wants(`{"error":{"code":3,"message":"Invalid match ID"}}`)
 	}

@@ -303,6 +303,7 @@ groups:
     limits:
       - {limit: grid/authoritative.RateMax, bounds: "ticks per second", hit: FAILED_PRECONDITION}
       - {limit: grid/authoritative.LabelBytesMax, bounds: "the label of a match", hit: INVALID_ARGUMENT}
+      - {limit: grid/session.ResultBytesMax, bounds: "the result of a match", hit: INVALID_ARGUMENT}
       - {limit: grid/authoritative.ModuleBytesMax, bounds: "the name of a match module", hit: INVALID_ARGUMENT}
       - {limit: grid/authoritative.MetadataBytesMax, bounds: "the metadata of a join", hit: INVALID_ARGUMENT}
       - {limit: grid/authoritative.StateBytesMax, bounds: "the saved state of a match", hit: "the checkpoint is skipped, which is logged"}

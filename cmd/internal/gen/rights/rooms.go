@@ -23,6 +23,12 @@ func sessions() []rule {
 		}),
 		sdk: "EndSession",
 	}, {
+		what: "read why the player was removed from a match or party", may: own,
+		ask: ask(session.GetEnding, func(s *fixture) *session.EndingRequest {
+			return &session.EndingRequest{Key: s.match(true), Session: s.session}
+		}),
+		shows: "match.kicked", refused: fault.NotFound,
+	}, {
 		what: "see that a player is online", may: anyone,
 		ask: ask(session.Online, func(s *fixture) *session.OnlineRequest {
 			return &session.OnlineRequest{Users: []grid.ID{s.user}}

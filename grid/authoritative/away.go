@@ -1,0 +1,99 @@
+package authoritative
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/thronggrid/throng/grid"
+)
+
+// AwayHandler is a Handler that can learn when players lose their connections and return.
+type AwayHandler interface {
+	// HandlesAway reports whether the game decides what happens to the seats of away players.
+	// Otherwise such a player leaves when the handler rejects another, and joins on returning.
+	HandlesAway() bool
+	// Away reports players who have lost their connections, or who are back if away is false.
+	Away(tick int64, who []Player, away bool) error
+}
+
+// absences tracks the players who are disconnected.
+type absences struct {
+	awaySince map[grid.SessionID]int64 // the present players that the handler knows to be away
+	// applied keeps each player's join attempt, in case unseat makes another one necessary.
+	applied map[grid.SessionID]Applicant
+	expired []Player // their sessions ended while they were away; they still get the ending
+}
+
+// syncAway tells the handler who has gone away and who is back. The arguments are the sessions that
+// are away now, and those that were at some time since the last call.
+func (l *loop) syncAway(away, wentAway map[grid.SessionID]bool) {
+	if len(away)+len(wentAway)+len(l.awaySince) == 0 {
+		return
+	}
+	var gone, back []Player
+	for _, p := range sorted(l.present) {
+		_, known := l.awaySince[p.Session]
+		if !known && (away[p.Session] || wentAway[p.Session]) {
+			gone, known, l.awaySince[p.Session] = append(gone, p), true, l.host.Clock.Micros()
+		}
+		if known && !away[p.Session] {
+			back = append(back, p)
+			delete(l.awaySince, p.Session)
+		}
+	}
+	h, is := l.handler.(AwayHandler)
+	if is && len(gone) > 0 && l.endErr == nil {
+		l.endErr = h.Away(l.tick, gone, true)
+	}
+	if is && len(back) > 0 && l.endErr == nil {
+		l.endErr = h.Away(l.tick, back, false)
+	}
+}
+
+// awayPlayers returns the players who are away, starting with the one who went first.
+func (l *loop) awayPlayers() (all []Player) {
+	for id := range l.awaySince {
+		all = append(all, l.present[id])
+	}
+	slices.SortFunc(all, func(a, b Player) int {
+		return cmp.Or(cmp.Compare(l.awaySince[a.Session], l.awaySince[b.Session]),
+			cmp.Compare(a.Session, b.Session))
+	})
+	return all
+}
+
+// unseat reports an away player to the handler as having left. The session stays on the stream, so
+// syncPlayers asks the handler again if it returns.
+func (l *loop) unseat(p Player) {
+	l.dropPlayer(p)
+	if l.Size = len(l.present); l.endErr == nil {
+		l.endErr = l.handler.Leave(l.tick, []Leaver{{p, true}})
+	}
+}
+
+func (l *loop) dropPlayer(p Player) {
+	if _, away := l.awaySince[p.Session]; away && l.kicked[p.Session] == (Player{}) {
+		l.expired = append(l.expired[max(0, len(l.expired)+1-PlayersMax):], p)
+	}
+	delete(l.present, p.Session)
+	delete(l.awaySince, p.Session)
+}
+
+// decideWithoutAway is like decide, but does not let away sessions keep the applicant out.
+func (l *loop) decideWithoutAway(who *Applicant) (accepted bool, reason string) {
+	for _, p := range l.awayPlayers() {
+		if p.User == who.User {
+			l.unseat(p)
+		}
+	}
+	accepted, reason = l.decide(who)
+	if h, is := l.handler.(AwayHandler); accepted || is && h.HandlesAway() {
+		return accepted, reason
+	}
+	held := l.host.Clock.Micros() - grid.PlaceHeld.Microseconds()
+	if all := l.awayPlayers(); len(all) > 0 && l.awaySince[all[0].Session] <= held {
+		l.unseat(all[0])
+		return l.decide(who)
+	}
+	return false, reason
+}
