@@ -2,9 +2,13 @@ package authoritative
 
 import (
 	"cmp"
+	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/pack"
 )
 
 // AwayHandler is a Handler that can learn when players lose their connections and return.
@@ -73,7 +77,8 @@ func (l *loop) unseat(p Player) {
 
 func (l *loop) dropPlayer(p Player) {
 	if _, away := l.awaySince[p.Session]; away && l.kicked[p.Session] == (Player{}) {
-		l.expired = append(l.expired[max(0, len(l.expired)+1-PlayersMax):], p)
+		l.expired = append(l.expired[max(0, len(l.expired)+1-PlayersMax):],
+			Player{Session: p.Session, User: p.User})
 	}
 	delete(l.present, p.Session)
 	delete(l.awaySince, p.Session)
@@ -96,4 +101,35 @@ func (l *loop) decideWithoutAway(who *Applicant) (accepted bool, reason string) 
 		return l.decide(who)
 	}
 	return false, reason
+}
+
+// savedAttemptsMax limits the bytes of join attempts that move with a match.
+const savedAttemptsMax = 64 << 10
+
+// saveAttempts encodes the join attempts that unseat may make it necessary to repeat.
+func (l *loop) saveAttempts() (b []byte) {
+	if h, is := l.handler.(AwayHandler); is && h.HandlesAway() ||
+		!call.AtLevel(l.host.slots(), grid.AwayLevel) {
+		return nil
+	}
+	for _, id := range slices.Sorted(maps.Keys(l.applied)) {
+		if a := l.applied[id]; len(a.Metadata)+len(a.Peer.Vars) > 0 {
+			a.Peer.Addr = ""
+			if with := a.append(b); len(with) <= savedAttemptsMax {
+				b = with
+			}
+		}
+	}
+	return b
+}
+
+func (l *loop) restoreAttempts(b []byte) error {
+	for in := pack.NewCursor(b); in.Offset() < len(b); {
+		a, err := readApplicant(&in)
+		if err != nil {
+			return fmt.Errorf("decode saved join attempt: %w", err)
+		}
+		l.applied[a.Session] = a
+	}
+	return nil
 }

@@ -310,8 +310,14 @@ func (r *savedMatch) append(b []byte) []byte {
 	if len(r.expired) > 0 {
 		n = 9
 	}
-	if len(r.result) > 0 {
+	if r.ending.Cause != 0 {
 		n = 10
+	}
+	if len(r.ending.Result) > 0 {
+		n = 11
+	}
+	if len(r.attempts) > 0 {
+		n = 12
 	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendInt(b, r.tick)
@@ -343,7 +349,13 @@ func (r *savedMatch) append(b []byte) []byte {
 		}
 	}
 	if n > 9 {
-		b = pack.AppendString(b, r.result)
+		b = pack.AppendUint(b, uint64(r.ending.Cause))
+	}
+	if n > 10 {
+		b = pack.AppendString(b, r.ending.Result)
+	}
+	if n > 11 {
+		b = pack.AppendString(b, r.attempts)
 	}
 	return b
 }
@@ -412,7 +424,15 @@ func (r *savedMatch) decode(in *pack.Cursor) (err error) {
 			r.expired = list5
 			if more >= 1 {
 				more -= 1
-				r.result = string(in.String())
+				r.ending.Cause = session.Cause(min(in.Uint(), math.MaxUint8))
+				if more >= 1 {
+					more -= 1
+					r.ending.Result = string(in.String())
+					if more >= 1 {
+						more -= 1
+						r.attempts = string(in.String())
+					}
+				}
 			}
 		}
 	}

@@ -27,6 +27,15 @@ type request struct {
 	handsOver bool           // a handover request, which is served even without the lease
 }
 
+// refuse answers a request for a match that has ended. A handover gets final, unless that is nil.
+func (r request) refuse(err error, final []byte) {
+	if r.handsOver && final != nil {
+		r.done(final, nil)
+	} else {
+		r.done(nil, err)
+	}
+}
+
 // inputs is a queue of player messages. It holds the encoded DataEvents back to back, and the
 // arrival time of each.
 type inputs struct {
@@ -63,7 +72,8 @@ type inbox struct {
 	counts   map[grid.SessionID]queued // queued inputs per session
 	// bytes of the queued inputs that count against LargeInputBytesMax
 	large  int
-	closed error // set when the loop ends; all requests then fail with it
+	closed error  // set when the loop ends; all requests then fail with it
+	final  []byte // see loop.final
 }
 
 func (b *inbox) wakeUp() {
@@ -101,6 +111,11 @@ var errBusy = &fault.Error{Code: fault.ResourceExhausted, Retry: retryDelay,
 
 func (b *inbox) addRequest(r request) error {
 	b.mu.Lock()
+	if final := b.final; final != nil && r.handsOver {
+		b.mu.Unlock()
+		r.done(final, nil)
+		return nil
+	}
 	defer b.mu.Unlock()
 	switch {
 	case b.closed != nil:
@@ -198,6 +213,12 @@ func (b *inbox) swap(before inputs) inputs {
 	return now
 }
 
+func (b *inbox) setFinal(final []byte) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.final = final
+}
+
 // close fails all pending and future requests with the given error.
 func (b *inbox) close(with error) {
 	b.mu.Lock()
@@ -205,6 +226,6 @@ func (b *inbox) close(with error) {
 	b.mu.Unlock()
 	_, all := b.take()
 	for _, r := range all {
-		r.done(nil, with)
+		r.refuse(with, b.final)
 	}
 }

@@ -149,7 +149,7 @@ func (l *loop) serve(r request) {
 	} else if errors.Is(l.endErr, errNotOwner) || l.endErr == nil {
 		r.done(nil, errElsewhere)
 	} else {
-		r.done(nil, errNotFound)
+		r.refuse(errNotFound, l.final())
 	}
 }
 

@@ -57,6 +57,9 @@ func (l *loop) syncPlayers() {
 	wentAway := l.inbox.takeAway()
 	now, away, err := l.onStream()
 	if l.changed = err != nil; l.changed {
+		for id := range wentAway {
+			l.inbox.noteAway(id)
+		}
 		return
 	}
 	l.forgetLate()

@@ -1,6 +1,7 @@
 package authoritative
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -105,7 +106,10 @@ func (l *loop) restore(saved []byte) (err error) {
 	for _, p := range m.away {
 		l.awaySince[p.Session] = l.host.Clock.Micros()
 	}
-	l.kicks, l.expired, l.result = len(l.kicked) > 0, m.expired, m.result
+	l.kicks, l.expired, l.result = len(l.kicked) > 0, m.expired, m.ending.Result
+	if err = cmp.Or(endErrors[m.ending.Cause], l.restoreAttempts([]byte(m.attempts))); err != nil {
+		return err
+	}
 	if l.handler, err = l.host.Open(l.Module, l.ID, l); err != nil {
 		return err
 	}

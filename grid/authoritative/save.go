@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -125,9 +124,10 @@ type savedMatch struct {
 	label                     string
 	interval                  int64 // between checkpoints, in µs
 	present, accepted, kicked []Player
-	state                     []byte   `codec:"view"`
-	away, expired             []Player `codec:"omitempty"`
-	result                    string   `codec:"omitempty"`
+	state                     []byte         `codec:"view"`
+	away, expired             []Player       `codec:"omitempty"`
+	ending                    session.Ending `codec:"inline"` // has a cause if the match has ended
+	attempts                  string         `codec:"omitempty"`
 }
 
 // save encodes the match as a savedMatch.
@@ -138,7 +138,7 @@ func (l *loop) save() ([]byte, error) {
 	}
 	m := savedMatch{l.tick, l.Label, l.interval.Microseconds(),
 		sorted(l.present), sorted(l.accepted()), sorted(l.kicked), state,
-		l.awayPlayers(), l.expired, l.result}
+		l.awayPlayers(), l.expired, session.Ending{Result: l.result}, string(l.saveAttempts())}
 	return m.append(nil), nil
 }
 
@@ -164,30 +164,14 @@ func (l *loop) stop() {
 	l.endErr = errNotOwner
 }
 
-var errTerminated = fmt.Errorf("the node is stopping: %w", ErrOver)
-
-// terminated returns why a match ends that the node has stopped, given the handler's last error.
-func terminated(err error) error {
-	if err == nil || errors.Is(err, ErrOver) {
-		return errTerminated
-	}
-	return err
-}
-
 // end deletes the match's record and removes all sessions from its stream.
 func (l *loop) end() {
-	why := session.Ending{Cause: session.Finished, Result: l.result}
-	if errors.Is(l.endErr, errTerminated) {
-		why.Cause = session.Terminated
-	} else if !errors.Is(l.endErr, ErrOver) {
-		why = session.Ending{Cause: session.Failed}
+	if !errors.Is(l.endErr, ErrOver) {
 		l.host.failed.Add(1)
 		l.host.Log.Error("match ended with an error", "module", l.Module,
 			"match", match.Name(l.ID), "tick", l.tick, "error", l.endErr)
 	}
-	if !call.AtLevel(l.host.slots(), grid.AwayLevel) {
-		why = session.Ending{}
-	}
+	l.inbox.setFinal(l.final())
 	l.inbox.close(errNotFound)
 	there, _, _ := l.onStream() // on an error, the sessions just stay on the unused stream
 	for id, a := range l.expected {
@@ -199,7 +183,7 @@ func (l *loop) end() {
 	if len(l.kicked) > 0 { // so that they are told of the kick; kindEnd removes them in any case
 		_, _ = l.host.command(kindUpdate, l.nextUpdate(false, 0))
 	}
-	_, err := l.host.command(kindEnd, &change{l.record, sorted(there), why})
+	_, err := l.host.command(kindEnd, &change{l.record, sorted(there), l.ending()})
 	if fault.CodeOf(err) == fault.FailedPrecondition {
 		// Another node has taken the match over, so only that node can delete the record. Wait
 		// until it asks for the match's state, so that this node can reply that the match is over.

@@ -34,10 +34,9 @@ func (p *party) absenceOf(id grid.SessionID) absence {
 }
 
 // firstPresent returns the index of the longest-standing member who is not away, or -1.
-func (p *party) firstPresent() int {
-	return slices.IndexFunc(p.members,
-		func(m member) bool { return p.absenceOf(m.at.Session) == absence{} })
-}
+func (p *party) firstPresent() int { return slices.IndexFunc(p.members, p.isPresent) }
+
+func (p *party) isPresent(m member) bool { return p.absenceOf(m.at.Session) == absence{} }
 
 func (s *Parties) setAway(t *grid.Turn, r presence.EnterRequest) error {
 	p, found := s.byKey.Get(pack.View(r.Key))
@@ -88,6 +87,10 @@ func (p *party) passOver(t *grid.Turn, key []byte) {
 			t.Tickets.Regrouped(t, grid.ID(key[1:]))
 		}
 		if a.session == p.leader {
+			// The leader may have joined from a new session before the old one went away.
+			user := p.members[find(p.members, p.leader)].user
+			present = max(present, slices.IndexFunc(p.members,
+				func(m member) bool { return m.user == user && p.isPresent(m) }))
 			p.leader, p.lender = p.members[present].at.Session, cmp.Or(p.lender, p.leader)
 			p.pushLeader(t, key)
 		}

@@ -309,7 +309,7 @@ func TestEventsRefuse(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	if err := e.Add(append(append([]byte{0x98}, good[1:]...), 0xa0, 0xc0)); err != nil {
+	if err := e.Add(append(append([]byte{0x99}, good[1:]...), 0xa0, 0xc2, 0xc0)); err != nil {
 		t.Errorf("a later field: %v", err)
 	}
 	if got := e.Append(nil, room("hall")); !slices.Equal(got, want) {

@@ -49,9 +49,9 @@ func TestRequestBytes(t *testing.T) {
 		hexKey + hexSession + hexUser + place + "c3" + "92" + "a3416461" + "a141": &EnterRequest{
 			goldKey, goldSession, goldUser, enter.Origin, 300, nil, true, true,
 			grid.Names{Username: "Ada", DisplayName: "A"}, 0, false},
-		hexKey + hexSession + hexUser + place + "c3" + "a3416461" + "03": &EnterRequest{
+		hexKey + hexSession + hexUser + place + "c3" + "a3416461" + "03c3": &EnterRequest{
 			goldKey, goldSession, goldUser, enter.Origin, 300, nil, true, true, grid.Names{Username: "Ada"}, Copying,
-			false},
+			true},
 		hexKey + hexSession:        &LeaveRequest{goldKey, goldSession, false},
 		hexKey + hexSession + "c3": &LeaveRequest{goldKey, goldSession, true},
 		hexUser + hexSession + hexKey + "08" + "a466756c6c": &DroppedRequest{
@@ -68,7 +68,7 @@ func TestRequestBytes(t *testing.T) {
 		if !ok {
 			continue
 		}
-		if n := r.Fields(); n == 3 || n == 5 || n == 8 { // add an unknown field to a request that has all its own
+		if n := r.Fields(); n == 3 || n == 5 || n == 9 { // add an unknown field to a request that has all its own
 			body = append(body, 0x81, 1, 2)
 			body[0]++
 		}

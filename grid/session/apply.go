@@ -229,15 +229,15 @@ func pushEnded(t *grid.Turn, e entry, why Reason) {
 	}
 }
 
-// endings maps each cause of ending a user's sessions to the close reason sent to their gateways.
-var endings = [...]Reason{
+// closeReasons maps each cause of ending a user's sessions to the reason sent to their gateways.
+var closeReasons = [...]Reason{
 	grid.LoggedOut: Ended, grid.LoggedInElsewhere: Elsewhere, grid.Banned: Banned,
 }
 
 // EndAll ends all of a user's sessions. It implements grid.Sessions.
 func (s *Sessions) EndAll(t *grid.Turn, user grid.ID, why grid.Ending) {
 	for _, e := range s.ofUser(user) {
-		s.end(t, e, endings[why])
+		s.end(t, e, closeReasons[why])
 	}
 	// Also forget the matches and parties that the user could rejoin. The account may have been
 	// deleted, and then none of its data may remain. Slots without sessions share one empty state,

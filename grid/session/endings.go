@@ -51,6 +51,10 @@ var causes = [...]*fault.Error{
 		"the party was full, and another player has taken the seat while this one was away"),
 }
 
+// ErrEnded is how the SDKs report a connection that was closed because its session had ended.
+var ErrEnded = fault.Define(fault.FailedPrecondition, "session.ended",
+	"the session was ended by a logout, a ban, server code or an operator")
+
 // Err returns the error that reports the cause, for use with errors.Is.
 func (c Cause) Err() *fault.Error {
 	if int(c) >= len(causes) {

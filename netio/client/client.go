@@ -18,17 +18,16 @@ import (
 // Client is a session with a server. Its methods may be called from any
 // goroutine.
 type Client struct {
-	nodes    addresses // owned by the run goroutine
-	options  Options
-	user     grid.ID
-	restored []string // the streams of the session from Options.Resume
-	life     context.Context
-	close    context.CancelFunc // cancels the client's lifetime context
-	closeIn  time.Duration      // timeout for Close
-	closing  chan struct{}      // closed when Close has begun
-	ended    chan struct{}      // closed when the run goroutine exits; guarded by mu
-	wakeup   chan struct{}      // signalled when there may be something to send
-	pool     sync.Pool          // finished *call values, kept for reuse
+	nodes   addresses // owned by the run goroutine
+	options Options
+	user    grid.ID
+	life    context.Context
+	close   context.CancelFunc // cancels the client's lifetime context
+	closeIn time.Duration      // timeout for Close
+	closing chan struct{}      // closed when Close has begun
+	ended   chan struct{}      // closed when the run goroutine exits; guarded by mu
+	wakeup  chan struct{}      // signalled when there may be something to send
+	pool    sync.Pool          // finished *call values, kept for reuse
 
 	mu struct {
 		sync.Mutex
@@ -51,12 +50,15 @@ type Client struct {
 		setBackAt  int64
 		streams    map[string]*Stream    // joined and joining streams, by key
 		departures map[string]*departure // the leaves that are unanswered or in doubt
-		resumedAt  time.Time
-		matches    int  // the real-time matches among the streams
-		stale      bool // match data is dropped; see wakePing
-		rejoining  int  // streams to rejoin before writes may be sent
-		stats      Stats
-		matching   matching
+		// the streams from Options.Resume that have not been joined again; they collect match data
+		restored  map[string]*Stream
+		parties   int // the parties among the streams
+		resumedAt time.Time
+		matches   int  // the real-time matches among the streams
+		stale     bool // match data is dropped; see wakePing
+		rejoining int  // streams to rejoin before writes may be sent
+		stats     Stats
+		matching  matching
 
 		callbacks []func() // queued application callbacks, in order
 		calling   bool     // a goroutine is running the queued callbacks
@@ -119,7 +121,10 @@ func newClient(nodes addresses, o Options) *Client {
 // start launches the goroutine that serves the first connection l and later reconnects.
 func (c *Client) start(l *link) {
 	c.nodes.shuffle()
-	c.user, c.restored = l.welcome.User, l.welcome.Streams
+	c.user, c.mu.restored = l.welcome.User, make(map[string]*Stream)
+	for _, key := range l.welcome.Streams {
+		c.mu.restored[key] = &Stream{client: c, key: key}
+	}
 	c.welcomed(l)
 	c.life, c.close = context.WithCancel(context.Background())
 	go c.run(l, true, c.ended)

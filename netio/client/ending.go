@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
@@ -51,6 +52,12 @@ func (s *Stream) endOr(otherwise func()) {
 	k.hook = func(err error) {
 		switch r, _ := session.DecodeRefused(new(pack.NewCursor(k.reply))); {
 		case s.err != nil || s.client.mu.err != nil:
+		case Retryable(err): // the call has already been retried for Options.Patience
+			time.AfterFunc(enterEvery, func() {
+				s.client.mu.Lock()
+				defer s.client.mu.Unlock()
+				s.endOr(otherwise)
+			})
 		case err != nil || r.Reason == "":
 			otherwise()
 		case s.party:

@@ -174,7 +174,9 @@ func (c *Client) onPush(f wire.Frame) {
 	default:
 		in.Array()
 		key, _ := grid.ReadStream(&in, nil) // no stream has an invalid key
-		if s := c.mu.streams[string(key)]; s != nil && !s.waits {
+		if kept := c.mu.restored[string(key)]; kept != nil && f.Kind == match.KindData {
+			kept.onPush(f)
+		} else if s := c.mu.streams[string(key)]; s != nil && !s.waits {
 			s.onPush(f)
 		} else if f.Kind == presence.KindEntered {
 			c.leaveIfStray(string(key))
@@ -188,8 +190,7 @@ func (s *Stream) onPush(f wire.Frame) {
 	switch f.Kind {
 	case presence.KindEntered:
 		if e, err := presence.DecodeEnteredEvent(&in); err == nil {
-			s.on, s.in = true, s.client.mu.session
-			s.resolve()
+			s.markJoined()
 			s.onEntered(&e)
 		}
 	case session.KindRefused:

@@ -81,7 +81,8 @@ func TestCallIsRefusedBeforeTheGoodbye(t *testing.T) {
 		c := connectWith(t, startScript(t, s),
 			Options{Credential: Custom("player-x"), HelloIn: patience, PingEvery: time.Hour})
 		_, err := finish(within(t), c,
-			c.request(&session.Untrack.Op, &session.UntrackRequest{Key: "\x01room"}), func(*pack.Cursor) (bool, error) { return true, nil })
+			c.request(&session.Untrack.Op, &session.UntrackRequest{Key: "\x01room"}),
+			func(*pack.Cursor) (bool, error) { return true, nil })
 		if reconnects && err != nil || !reconnects && fault.CodeOf(err) != fault.FailedPrecondition {
 			t.Errorf("with a reconnect (%t): %v", reconnects, err)
 		}

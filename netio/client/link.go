@@ -140,6 +140,8 @@ func goodbyeError(g *wire.Goodbye) error {
 		uint16(g.Reason), g.Reason, g.Text)
 	if g.Reason == wire.SessionReplaced {
 		e.Reason = session.Superseded.Err().Reason
+	} else if g.Reason == wire.SessionEnded {
+		e.Reason = session.ErrEnded.Reason
 	}
 	if g.Reason.Reconnect() {
 		e.Retry = max(g.After, time.Millisecond)

@@ -15,7 +15,10 @@ import (
 // The server may reorder a client's requests. The joins and leaves of one stream are therefore sent
 // one at a time, even if their callers have stopped waiting.
 
-var errJoinCancelled = fault.New(fault.Cancelled, "the join was cancelled")
+var (
+	errJoinCancelled = fault.New(fault.Cancelled, "the join was cancelled")
+	errLeft          = fault.New(fault.Cancelled, "the stream was left")
+)
 
 // lateJoinMax is how long a server may still work on a join from a connection that was lost.
 const lateJoinMax = 30 * time.Second
@@ -44,6 +47,7 @@ func (c *Client) beginJoin(ctx context.Context, s *Stream) error {
 	}
 	c.mu.Lock()
 	d := c.mu.departures[s.key]
+	s.restored = c.mu.restored[s.key] != nil
 	c.mu.Unlock()
 	if d != nil {
 		select {
@@ -88,6 +92,17 @@ func (s *Stream) sendJoin(ctx context.Context, k *call) error {
 	return err
 }
 
+// markJoined records that the server has confirmed the join. The caller holds mu.
+func (s *Stream) markJoined() {
+	c := s.client
+	if kept := c.mu.restored[s.key]; kept != nil {
+		s.queue, s.dropped = append(kept.queue, s.queue...), s.dropped+kept.dropped
+		delete(c.mu.restored, s.key)
+	}
+	s.on, s.in = true, c.mu.session
+	s.resolve()
+}
+
 // abandonStream unregisters a stream and asynchronously leaves it, in case the join succeeded.
 func (c *Client) abandonStream(s *Stream, err error) *departure {
 	c.mu.Lock()
@@ -96,8 +111,10 @@ func (c *Client) abandonStream(s *Stream, err error) *departure {
 }
 
 func (c *Client) abandonLocked(s *Stream, err error) *departure {
-	if c.removeStreamLocked(s, err); c.mu.streams[s.key] != nil {
-		return nil // the stream has been joined again
+	// Do not undo a later join, or give up the place that the session had before a restart.
+	if c.removeStreamLocked(s, err); c.mu.streams[s.key] != nil ||
+		s.restored && err != errLeft {
+		return nil
 	}
 	return c.leaveLater(s.key, s.asked)
 }
@@ -105,14 +122,14 @@ func (c *Client) abandonLocked(s *Stream, err error) *departure {
 // Leave removes the session from the stream. Next returns any queued events and then an error. If
 // ctx ends first, the client leaves in the background.
 func (s *Stream) Leave(ctx context.Context) error {
-	c, left := s.client, fault.New(fault.Cancelled, "the stream was left")
+	c := s.client
 	c.mu.Lock()
 	if s.unlogged {
-		c.removeStreamLocked(s, left)
+		c.removeStreamLocked(s, errLeft)
 		c.mu.Unlock()
 		return s.unfollow(ctx)
 	}
-	d := c.abandonLocked(s, left)
+	d := c.abandonLocked(s, errLeft)
 	if c.mu.Unlock(); d == nil {
 		return nil
 	}

@@ -3,7 +3,6 @@ package client
 import (
 	"context"
 	"crypto/rand"
-	"slices"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -54,7 +53,7 @@ func (c *Client) enterParty(ctx context.Context, id grid.ID, k *call) (*Party, e
 		return nil, err
 	}
 	wait := enterEvery
-	if slices.Contains(c.restored, p.key) {
+	if p.restored {
 		wait = enterEvery / 10 // a session that is still a member gets no push
 	}
 	for ; err == nil; wait = enterEvery {
@@ -82,8 +81,7 @@ func (c *Client) enterParty(ctx context.Context, id grid.ID, k *call) (*Party, e
 func (s *Stream) arrived() {
 	s.client.mu.Lock()
 	defer s.client.mu.Unlock()
-	s.on, s.in = true, s.client.mu.session
-	s.resolve()
+	s.markJoined()
 }
 
 // Leave leaves the party. If the session is the leader, the longest-standing member takes over.

@@ -60,7 +60,7 @@ func (c *Client) attach(l *link) uint64 {
 	c.mu.writes.reset(uint64(l.welcome.RequestsMax))
 	c.mu.reads.reset(uint64(l.welcome.RequestsMax))
 	// A ping confirms to the server that the new tokens have arrived.
-	c.mu.ping = l.welcome.Resumed || l.welcome.Tokens != nil || c.mu.matches > 0
+	c.mu.ping = l.welcome.Resumed || l.welcome.Tokens != nil || c.mu.matches+c.mu.parties > 0
 	if c.mu.stale = false; l.welcome.Resumed {
 		c.mu.resumedAt = time.Now()
 		c.pushesLost()

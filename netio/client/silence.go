@@ -15,13 +15,18 @@ import (
 // stale.
 const wakePing = 1
 
-// countMatch counts the real-time matches among the client's streams. The caller holds mu.
-func (c *Client) countMatch(s *Stream, by int) {
-	if s.isMatch() && match.SortOfKey(s.key) != match.TurnBased {
+// countSeats counts the client's real-time matches and parties. The caller holds mu.
+func (c *Client) countSeats(s *Stream, by int) {
+	switch {
+	case s.party:
+		c.mu.parties += by
+	case s.isMatch() && match.SortOfKey(s.key) != match.TurnBased:
 		c.mu.matches += by
-		c.mu.ping = true
-		c.wake()
+	default:
+		return
 	}
+	c.mu.ping = true
+	c.wake()
 }
 
 // silenceMax returns the idle time before a ping, and the ping's timeout. The caller holds mu.
@@ -39,7 +44,7 @@ func (c *Client) appendPing(b []byte) []byte {
 	if c.mu.stale {
 		id = wakePing
 	}
-	if c.mu.matches > 0 {
+	if c.mu.matches+c.mu.parties > 0 {
 		seconds = math.Ceil(c.silenceMax().Seconds())
 	}
 	frame := pack.AppendArray(wire.Begin(b, wire.KindPing, 0, id), 1)
@@ -49,7 +54,7 @@ func (c *Client) appendPing(b []byte) []byte {
 // notePause detects that the process has not run, given the time that one read took. The caller
 // holds mu.
 func (c *Client) notePause(took, timeout time.Duration) {
-	if c.mu.matches > 0 && took > timeout*5/2 {
+	if c.mu.matches > 0 && took > 2*(timeout+time.Second) { // by then the player is away
 		c.mu.stale, c.mu.ping = true, true
 		c.wake()
 	}

@@ -24,7 +24,8 @@ type Stream struct {
 	party   bool          // set for parties, which are not rejoined automatically
 	enter   func() *call  // builds the join request; nil for the default
 
-	joining <-chan struct{} // closed if the caller cancels the join
+	joining  <-chan struct{} // closed if the caller cancels the join
+	restored bool            // the session was on the stream before a restart
 
 	// Guarded by Client.mu.
 	waits   bool           // an earlier leave is unanswered, so pushes concern the earlier join
@@ -111,7 +112,7 @@ func (c *Client) addStream(s *Stream) error {
 			"this client is on that stream already: use the Stream that it has, or leave it first")
 	}
 	c.mu.streams[s.key] = s
-	c.countMatch(s, 1)
+	c.countSeats(s, 1)
 	return nil
 }
 
@@ -126,7 +127,7 @@ func (c *Client) removeStream(s *Stream, err error) {
 func (c *Client) removeStreamLocked(s *Stream, err error) {
 	if c.mu.streams[s.key] == s {
 		delete(c.mu.streams, s.key)
-		c.countMatch(s, -1)
+		c.countSeats(s, -1)
 	}
 	if s.err == nil {
 		s.err = err

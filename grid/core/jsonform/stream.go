@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/nakama/alias"
 )
 
 const streamsWanted = "a stream: room:NAME, custom:NAME, status:USER, direct:USER:USER, " +
@@ -28,7 +29,7 @@ func ParseStream(text string) (key string, is bool) {
 	word, name, _ := strings.Cut(text, ":")
 	kind, known := grid.StreamKindOf(word)
 	if !known {
-		return "", false
+		return alias.Channel(text) // as scripts name a chat
 	}
 	switch kind {
 	case grid.StreamRoom, grid.StreamCustom:

@@ -4,7 +4,7 @@ set -euo pipefail
 lib=$(dirname "$(realpath "$(command -v mono)")")/../lib/mono/4.5
 mkdir -p "$2"
 cp -Lu "$1"/*.dll "$lib"/{mscorlib,Facades/netstandard,Mono.Security}.dll \
-	"$lib"/System{,.Core,.Configuration,.Net.Http,.Numerics,.Xml}.dll "$2"
+	"$lib"/System{,.Core,.Configuration,.Net.Http,.Numerics,.Security,.Xml}.dll "$2"
 cd "$2"
 for dll in *.dll; do
 	[ "$dll.so" -nt "$dll" ] && [ "$dll" != Driver.dll ] ||

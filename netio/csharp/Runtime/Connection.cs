@@ -119,7 +119,8 @@ namespace Throng
             while (State != ConnectionState.Closed)
             {
                 await Task.Delay((int)Math.Clamp(_patience / 4, 1, 250));
-                _link?.Tick(Client.Streams.Values.Any(static stream => stream is Match));
+                _link?.Tick(Client.Streams.Values.Any(static stream => stream is Match),
+                    Client.Searches.Tickets.Length > 0 || Client.Streams.Values.Any(static stream => stream is Party));
                 Client.Departures.Tick();
                 Requests.Flush();
                 if (State == ConnectionState.Connected) _ = Client.Background(Credentials.KeepAlive());

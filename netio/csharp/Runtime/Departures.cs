@@ -59,7 +59,8 @@ namespace Throng
             else if (_client.Connection.Saved is { } saved && saved.User == welcome.User)
             {
                 _claimUntil = Now + ClaimWithin;
-                foreach (var stream in saved.Streams) Unclaimed[stream] = (welcome.Streams.Contains(stream), new());
+                foreach (var stream in saved.Streams.Where(s => welcome.Resumed || s.Kind != StreamKind.Party))
+                    Unclaimed[stream] = (welcome.Streams.Contains(stream), new());
                 foreach (var stream in saved.Leaving) _ = Leave(stream);
                 foreach (var ticket in saved.Tickets) _client.Searches.Remove(ticket);
             }

@@ -12,7 +12,7 @@ namespace Throng
         public const int Hello = 0x0001, Goodbye = 0x0002, Ping = 0x0003, Missed = 0x0004;
         public const int Follow = 0x0303, Unfollow = 0x0304, MatchSend = 0x0C01;
         public const int Reply = 1, Error = 2, NoReply = 4;
-        public const int HeaderBytes = 12, BytesMax = 16 << 20, SessionReplaced = 2006;
+        public const int HeaderBytes = 12, BytesMax = 16 << 20, SessionEnded = 2005, SessionReplaced = 2006;
         private const int Version = 1;
 
         /// <summary>Empties the writer, and starts a frame in it.</summary>
@@ -57,7 +57,8 @@ namespace Throng
             var number = (int)r.Number();
             var code = Reasons.OfGoodbye(number) ??
                 (number < 2000 ? ErrorCode.Unavailable : ErrorCode.FailedPrecondition);
-            var reason = number == SessionReplaced ? Reasons.SessionReplaced : null;
+            var reason = number == SessionReplaced ? Reasons.SessionReplaced
+                : number == SessionEnded ? Reasons.SessionEnded : null;
             return new(code, r.String()) { Goodbye = number, Reason = reason, RetryAfter = Delay(r) };
         }
     }

@@ -43,7 +43,9 @@ namespace Throng
         private protected readonly Client Client;
         private protected readonly Loop Loop;
         private protected readonly JoinOptions Options;
-        private protected bool Present, Opened;
+        private protected bool Present;
+        private protected double? RefreshSooner;
+        internal bool Opened;
 
         private readonly Alarm _alarm = new();
         private readonly CancellationTokenSource _stop = new();
@@ -176,7 +178,8 @@ namespace Throng
                         await Enter();
                         if (!Present) await _alarm.Wait(RetryEvery); // the confirming push may be lost
                     }
-                    else if (!_stale) _stale = !await _alarm.Wait(Loop.Jitter(RefreshEvery * Pages)) || _stale;
+                    else if (!_stale)
+                        _stale = !await _alarm.Wait(Loop.Jitter(RefreshSooner ?? RefreshEvery * Pages)) || _stale;
                     else if (Loop.Now < _readAt) await _alarm.Wait(_readAt - Loop.Now);
                     else
                     {
@@ -190,6 +193,7 @@ namespace Throng
                             _stale = true;
                             continue;
                         }
+                        if (!Opened) Client.Store();
                         Opened = true;
                         departures.Unclaimed.Remove(Stream);
                         _opened.TrySetResult(null);

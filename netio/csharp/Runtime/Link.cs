@@ -38,7 +38,7 @@ namespace Throng
         private ITransport? _transport;
         private bool _heard; // data has arrived since the last tick
         private double _received, _deadline; // when data last arrived, and when to give up unless more does
-        private bool _playing; // the player is in a real-time match
+        private bool _playing, _waiting; // the player is in a real-time match; in a party or a search
         private double _ranAt;
         private int _ticks; // since the deadline was set
 
@@ -74,7 +74,8 @@ namespace Throng
                 if (Ended) return;
                 Stage = Stage.SentHello;
                 Send(hello);
-                await Task.Run(() => ReadAhead(transport));
+                try { await Task.Run(() => ReadAhead(transport)); }
+                finally { Consume(); } // the last frame may say why the connection has ended
                 End(ThrongException.Unavailable("the connection was closed"));
             }
             catch (ThrongException e) { End(e); }
@@ -193,19 +194,20 @@ namespace Throng
         public void Ping(double patience)
         {
             if (!Open) return;
-            var seconds = _playing ? (long)Math.Ceiling(SilenceMax / 1000) : 0; // how closely the server is to watch
+            // Ask the server to watch the connection closely while other players depend on this one.
+            var seconds = _playing || _waiting ? (long)Math.Ceiling(SilenceMax / 1000) : 0;
             Send(_ping.Begin(Frames.Ping, 0, Stale ? WakePing : 0).Array(1).Number(seconds).End());
             if (_deadline == double.MaxValue) _ticks = 0;
             _deadline = Math.Min(_deadline, _loop.Now + patience);
         }
 
         /// <summary>Detects a dead connection. Call it several times a second.</summary>
-        public void Tick(bool playing)
+        public void Tick(bool playing, bool waiting)
         {
             NotePause();
-            if (Open && playing != _playing)
+            if (Open && (playing, waiting) != (_playing, _waiting))
             {
-                _playing = playing;
+                (_playing, _waiting) = (playing, waiting);
                 Ping(SilenceMax);
             }
             if (_heard) (_received, _heard) = (_loop.Now, false);
@@ -218,7 +220,8 @@ namespace Throng
         {
             var idle = _loop.Now - _ranAt;
             _ranAt += idle;
-            if (!_playing || idle < 2.5 * SilenceMax) return;
+            // After this long, the server has reported the player as away, so the handler knows that data was lost.
+            if (!_playing || idle < 2 * (SilenceMax + 1000)) return;
             Stale = true;
             Ping(SilenceMax);
         }

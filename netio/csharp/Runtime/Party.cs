@@ -14,6 +14,7 @@ namespace Throng
         private readonly KeptEvent<PartyMember> _requested;
         private (bool Open, bool Hidden, long Size, string Label) _wanted; // the settings of the last update
         private int _updates; // counts the unanswered ones
+        private List<ulong> _unpushed = new(); // the requests that a read has found before their pushes arrived
         private bool _asked;
         private int _version; // counts the pushes that make a running read out of date
 
@@ -79,6 +80,7 @@ namespace Throng
         private Task Answer(ulong session, Task request) => Loop.Run(async () =>
         {
             await request;
+            _unpushed.Remove(session);
             (Requests, _version) = (Requests.Where(player => player.Session != session).ToArray(), _version + 1);
         });
 
@@ -106,8 +108,10 @@ namespace Throng
             {
                 SetSettings((state.Open, state.Hidden, state.Size, state.Label));
                 SetLeader(state.Leader);
-                foreach (var player in state.Requests) AddRequest(player);
-                Requests = state.Requests;
+                var added = state.Requests.Where(a => Requests.All(b => a.Session != b.Session)).ToList();
+                (Requests, _unpushed) = (state.Requests, added.ConvertAll(player => player.Session));
+                added.ForEach(_requested.Raise);
+                RefreshSooner = Requests.Count > 0 ? 3000 : null; // the server does not report a withdrawn request
             }
             foreach (var m in state.Members) members[m.Session] = Member(m.Session, m.User, m.Username, m.DisplayName);
             foreach (var m in members.Values) m.Away = state.Away.Contains(m.Session);
@@ -128,8 +132,8 @@ namespace Throng
 
         private void AddRequest(PartyMember player)
         {
-            if (Requests.Any(other => other.Session == player.Session)) return;
-            Requests = Requests.Append(player).ToArray();
+            if (_unpushed.Remove(player.Session)) return;
+            Requests = Requests.Where(other => other.Session != player.Session).Append(player).ToArray();
             _requested.Raise(player);
         }
 

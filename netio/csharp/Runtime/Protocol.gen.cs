@@ -130,6 +130,8 @@ namespace Throng
 /// <summary>The player has logged in elsewhere, or was logged out: log in again to continue
         /// here.</summary>
         public const string SessionElsewhere = "session.elsewhere";
+/// <summary>The session was ended by a logout, a ban, server code or an operator.</summary>
+        public const string SessionEnded = "session.ended";
 /// <summary>The session expired while the player was offline.</summary>
         public const string SessionExpired = "session.expired";
 /// <summary>The cluster has declared this connection's server dead: reconnect.</summary>

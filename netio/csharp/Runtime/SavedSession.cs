@@ -104,7 +104,9 @@ namespace Throng
             Session = SessionId,
             Resume = Connection.Welcome!.Resume,
             Streams = Streams.Keys.Union(Departures.Unclaimed.Keys).Where(IsValid).ToArray(),
-            Leaving = Departures.Pending.Keys.Where(IsValid).ToArray(),
+            // The next run withdraws a request to join a party, instead of waiting for the leader's answer.
+            Leaving = Streams.Keys.Where(s => Streams[s] is Party { Opened: false }).Except(Departures.Unclaimed.Keys)
+                .Union(Departures.Pending.Keys).Where(IsValid).ToArray(),
             Tickets = Searches.Tickets,
         }.Encode();
 

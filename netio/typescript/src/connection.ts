@@ -1,6 +1,6 @@
 import { invalid, ThrongError, toError, transient } from "./errors.ts";
 import * as frames from "./frames.ts";
-import { Link, webSocketClass } from "./link.ts";
+import { Link, webSocketClass, type Activity } from "./link.ts";
 import { Login, type Identity, type LoginOptions, type Tokens } from "./login.ts";
 import type { Reader } from "./reader.ts";
 import { Requests } from "./requests.ts";
@@ -30,8 +30,7 @@ export type State = "connected" | "reconnecting" | "closed";
 /** Receives the events of a connection. */
 export interface ConnectionHandler {
   readonly saver: Saver;
-  /** True while the player is in a real-time match. */
-  readonly playing: boolean;
+  readonly activity: Activity;
   tick(): void;
   connected(welcome: frames.Welcome): void;
   changed(state: State, reason?: ThrongError): void;
@@ -154,7 +153,7 @@ export class Connection {
   }
 
   private tick(): void {
-    this.link?.tick(this.handler.playing);
+    this.link?.tick(this.handler.activity);
     this.handler.tick();
     this.requests.flush();
     if (this.state === "connected")

@@ -1,9 +1,10 @@
 import { WAITING_MAX } from "./emitter.ts";
 import { toError, transient } from "./errors.ts";
+import type { Welcome } from "./frames.ts";
 import type { Push } from "./protocol.gen.ts";
 import type { Session } from "./session.ts";
 import { now } from "./time.ts";
-import type { StreamId } from "./values.ts";
+import { isParty, type StreamId } from "./values.ts";
 
 /** How long the streams of an earlier run wait for the game to join them again. */
 const CLAIM_WITHIN = 15_000;
@@ -32,7 +33,7 @@ export class Departures {
 
   leave(stream: StreamId): Promise<unknown> {
     const { party, presence } = this.session.api;
-    const sent = stream.startsWith("party:") ? party.leave({ party: stream.slice(6) }) : presence.untrack({ stream });
+    const sent = isParty(stream) ? party.leave({ party: stream.slice(6) }) : presence.untrack({ stream });
     const done = Promise.allSettled([this.pending.get(stream), sent]).then(([, result]) => {
       if (this.pending.get(stream) !== done) return;
       this.pending.delete(stream);
@@ -47,11 +48,11 @@ export class Departures {
     return sent;
   }
 
-  connected(streams: StreamId[], first: boolean): void {
+  connected({ streams, resumed }: Welcome, first: boolean): void {
     const saved = this.session.saver.loaded;
     if (first && saved) {
       this.claimUntil = now() + CLAIM_WITHIN;
-      for (const id of saved.streams)
+      for (const id of saved.streams.filter((id) => resumed || !isParty(id)))
         this.unclaimed.set(id, { session: saved.session, present: streams.includes(id), data: [] });
       for (const id of saved.leaving) void this.leave(id);
       for (const ticket of saved.tickets) this.session.matchmaker.remove(ticket);

@@ -21,6 +21,7 @@ export const FRAME_BYTES_MAX = 16 << 20;
 export const SESSION_REPLACED = 2006;
 
 const VERSION = 1;
+const GOODBYE_REASONS: Record<number, Reason> = { 2005: "session.ended", [SESSION_REPLACED]: "session.replaced" };
 
 /** Returns a frame whose body the callback writes. */
 export function frame(kind: number, flags: number, id: number, body: (w: Writer) => unknown): Uint8Array<ArrayBuffer> {
@@ -84,7 +85,7 @@ export function readGoodbye(r: Reader): ThrongError {
   r.array(3);
   const goodbye = r.number();
   const code = GOODBYE_CODES[goodbye] ?? (goodbye < 2000 ? "UNAVAILABLE" : "FAILED_PRECONDITION");
-  const reason = goodbye === SESSION_REPLACED ? "session.replaced" : undefined;
+  const reason = GOODBYE_REASONS[goodbye];
   return new ThrongError(code, r.string(), { goodbye, reason, retryAfter: r.number() });
 }
 

@@ -9,6 +9,9 @@ const BACKLOG_BYTES_MAX = 256 << 10;
 /** The frame id of the ping that follows a pause. */
 const WAKE_PING = 0xffffffff;
 
+/** Other players depend on a player who is "playing" a real-time match, or "waiting" in a party or a search. */
+export type Activity = "idle" | "waiting" | "playing";
+
 /** Receives a link's frames. It is called synchronously, so no frame overtakes the welcome. */
 export interface LinkHandler {
   welcomed(link: Link, welcome: frames.Welcome): void;
@@ -31,7 +34,7 @@ export class Link {
   /** True from a long pause in a match until the server has answered a ping. */
   stale = false;
 
-  private playing = false;
+  private activity: Activity = "idle";
   private pinged = false; // the server pings an idle connection, so a running page is never idle for long
   private ranAt = now();
   private finish?: (reason: ThrongError) => void;
@@ -73,23 +76,23 @@ export class Link {
 
   /** The silence before a ping, and the ping's time limit. In a match, other players are waiting. */
   private get silenceMax(): number {
-    return this.playing ? Math.max(this.patience / 5, Math.min(this.patience, 2000)) : this.patience;
+    return this.activity === "playing" ? Math.max(this.patience / 5, Math.min(this.patience, 2000)) : this.patience;
   }
 
   /** Sends a ping, and gives up if nothing arrives in time. It tells the server how closely to watch this client. */
   ping(patience = this.silenceMax): void {
     if (!this.open) return;
-    const seconds = this.playing ? Math.min(Math.ceil(this.silenceMax / 1000), 60) : 0;
+    const seconds = this.activity !== "idle" ? Math.min(Math.ceil(this.silenceMax / 1000), 60) : 0;
     this.send(frames.frame(frames.PING, 0, this.stale ? WAKE_PING : 0, (w) => w.array(1).number(seconds)));
     if (this.deadline === Infinity) this.ticks = 0;
     this.deadline = Math.min(this.deadline, now() + patience);
   }
 
   /** Detects a dead connection. Call it several times a second. */
-  tick(playing: boolean): void {
+  tick(activity: Activity): void {
     this.notePause();
-    if (this.open && playing !== this.playing) {
-      this.playing = playing;
+    if (this.open && activity !== this.activity) {
+      this.activity = activity;
       this.ping();
     }
     if (this.heard) this.received = now();
@@ -102,8 +105,10 @@ export class Link {
   private notePause(): void {
     const idle = now() - this.ranAt;
     this.ranAt += idle;
+    // After this long, the server has reported the player as away, so the handler knows that data was lost.
+    if (this.activity !== "playing" || idle < 2 * (this.silenceMax + 1000)) return;
     // A browser slows the timers of a hidden page, which then looks paused if the server sends nothing.
-    if (!this.playing || idle < 2.5 * this.silenceMax || (!this.pinged && globalThis.document?.hidden)) return;
+    if (!this.pinged && globalThis.document?.hidden) return;
     this.stale = true;
     this.ping();
   }

@@ -41,6 +41,7 @@ export class Party extends DataStream<PartyEvents> {
   /** The players who wait for the leader's answer. Only the leader sees them. */
   requests: PartyMember[] = [];
   private wanted?: PartySettings; // the settings of the last unanswered update
+  private unpushed: string[] = []; // the requests that a read has found before their pushes arrived
   private asked = false;
   private version = 0; // counts the pushes that make a running read out of date
 
@@ -99,6 +100,7 @@ export class Party extends DataStream<PartyEvents> {
 
   private answered(session: string): void {
     this.requests = this.requests.filter((player) => player.session !== session);
+    this.unpushed = this.unpushed.filter((other) => other !== session);
     this.version++;
   }
 
@@ -129,8 +131,12 @@ export class Party extends DataStream<PartyEvents> {
     if (version === this.version || !this.opened) {
       this.setSettings(state);
       this.setLeader(state.leader);
-      for (const player of state.requests) this.addRequest(player);
+      const added = state.requests.filter((a) => !this.requests.some((b) => a.session === b.session));
+      this.unpushed = added.map((player) => player.session);
       this.requests = state.requests;
+      for (const player of added) this.deliver("request", player);
+      // The server does not report a request that is withdrawn.
+      this.refreshEvery = state.requests.length > 0 ? 3000 : undefined;
     }
     const members = state.members.map((m) => ({ ...m, status: "", away: state.away.includes(m.session) }));
     return { members, count: members.length };
@@ -147,8 +153,9 @@ export class Party extends DataStream<PartyEvents> {
   }
 
   private addRequest(player: PartyMember): void {
-    if (this.requests.some(({ session }) => session === player.session)) return;
-    this.requests = [...this.requests, player];
+    const known = this.unpushed.indexOf(player.session);
+    if (known >= 0) return void this.unpushed.splice(known, 1);
+    this.requests = [...this.requests.filter(({ session }) => session !== player.session), player];
     this.deliver("request", player);
   }
 

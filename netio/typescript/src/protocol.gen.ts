@@ -143,6 +143,8 @@ export type Reason =
   | "rpc.not_found"
   /** The player has logged in elsewhere, or was logged out: log in again to continue here. */
   | "session.elsewhere"
+  /** The session was ended by a logout, a ban, server code or an operator. */
+  | "session.ended"
   /** The session expired while the player was offline. */
   | "session.expired"
   /** The cluster has declared this connection's server dead: reconnect. */

@@ -3,6 +3,7 @@ import { Departures } from "./departures.ts";
 import { Emitter } from "./emitter.ts";
 import { ThrongError, toError } from "./errors.ts";
 import { MISSED, type Welcome } from "./frames.ts";
+import type { Activity } from "./link.ts";
 import type { Tokens } from "./login.ts";
 import { Matchmaker } from "./matchmaker.ts";
 import { Operations, PUSHES, type MatchmakerMatched, type Notification, type Push } from "./protocol.gen.ts";
@@ -10,7 +11,7 @@ import type { Reader } from "./reader.ts";
 import { Saver, type SavedSession } from "./saved.ts";
 import { Statuses, type Status } from "./statuses.ts";
 import { now } from "./time.ts";
-import type { StreamId } from "./values.ts";
+import { isParty, type StreamId } from "./values.ts";
 
 /** The events of a client. */
 export interface ClientEvents {
@@ -38,6 +39,7 @@ export interface ClientEvents {
 /** A stream, as its session sees it. */
 export interface Subscriber {
   readonly rejoining: boolean;
+  readonly opened: boolean;
   readonly realTime?: boolean;
   /** True once the join is being sent. Earlier pushes concern an earlier join. */
   readonly begun: boolean;
@@ -83,8 +85,9 @@ export class Session {
     this.connection.requests.held = () => now() < this.holdUntil && [...this.streams.values()].some((s) => s.rejoining);
   }
 
-  get playing(): boolean {
-    return [...this.streams.values()].some((stream) => stream.realTime);
+  get activity(): Activity {
+    if ([...this.streams.values()].some((stream) => stream.realTime)) return "playing";
+    return this.matchmaker.tickets.length > 0 || [...this.streams.keys()].some(isParty) ? "waiting" : "idle";
   }
 
   tick(): void {
@@ -94,8 +97,12 @@ export class Session {
   private toSave(): SavedSession | undefined {
     const { welcome } = this.connection;
     const { pending, unclaimed } = this.departures;
+    // The next run withdraws a request to join a party, instead of waiting for the leader's answer.
+    const asking = [...this.streams]
+      .filter(([id, s]) => isParty(id) && !s.opened && !unclaimed.has(id))
+      .map(([id]) => id);
     const streams = [...new Set([...this.streams.keys(), ...unclaimed.keys()])];
-    const [leaving, tickets] = [[...pending.keys()], this.matchmaker.tickets];
+    const [leaving, tickets] = [[...pending.keys(), ...asking], this.matchmaker.tickets];
     return welcome && { session: welcome.sessionId, resume: [...welcome.resume], streams, leaving, tickets };
   }
 
@@ -111,7 +118,7 @@ export class Session {
     }
     this.statuses.reconnected();
     this.matchmaker.check();
-    this.departures.connected(welcome.streams, first);
+    this.departures.connected(welcome, first);
     this.saver.save();
     this.events.emit("state", "connected");
     if (rolledBack) this.events.emit("rollback");

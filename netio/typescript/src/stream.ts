@@ -65,9 +65,11 @@ export class Stream<E extends StreamEvents & Record<keyof E, unknown[]> = Stream
   /** @internal */
   protected present = false;
   /** @internal */
-  protected opened = false;
+  opened = false;
   /** @internal */
   begun = false;
+  /** @internal */
+  protected refreshEvery?: number;
   private joinedIn?: string; // the session that entered last
   private doubt?: { otherwise?: ThrongError }; // that session may have been removed; see checkEnding
   private stale = true;
@@ -177,7 +179,7 @@ export class Stream<E extends StreamEvents & Record<keyof E, unknown[]> = Stream
           await this.enter();
           if (!this.present) await this.alarm.wait(RETRY_EVERY); // the confirming push may be lost
         } else if (!this.stale) {
-          if (!(await this.alarm.wait(jitter(REFRESH_EVERY * this.pages)))) this.stale = true;
+          if (!(await this.alarm.wait(jitter(this.refreshEvery ?? REFRESH_EVERY * this.pages)))) this.stale = true;
         } else if (now() < this.readAt) {
           await this.alarm.wait(this.readAt - now());
         } else {
@@ -189,8 +191,10 @@ export class Stream<E extends StreamEvents & Record<keyof E, unknown[]> = Stream
             this.stale = true;
             continue;
           }
+          if (this.opened) continue;
           this.opened = true;
           unclaimed.delete(this.stream);
+          this.session.saver.save();
           this.settle?.();
         }
       } catch (cause) {

@@ -23,6 +23,8 @@ export const STREAM_KINDS = Object.assign([], {
  */
 export type StreamId = `${"status" | "room" | "direct" | "group" | "match" | "party" | "custom"}:${string}`;
 
+export const isParty = (stream: StreamId): boolean => stream.startsWith("party:");
+
 const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
 
 export function toHex(bytes: Uint8Array, from = 0, to = bytes.length): string {

@@ -96,3 +96,15 @@ func TestAwayTicketIsPaused(t *testing.T) {
 		})
 	}
 }
+
+func TestLeadersOtherSessionLeads(t *testing.T) {
+	inWorld(t, func(w *world) {
+		old, bo, ada := w.connectResumable("ada"), w.connect("bo"), w.connectResumable("ada")
+		w.createParty(old, true)
+		w.joinParty(bo)
+		w.joinParty(ada)
+		w.away(old)
+		w.pass(2 * grid.PlaceHeld)
+		w.want("the leader", w.team(bo).Leader, ada.Session)
+	})
+}

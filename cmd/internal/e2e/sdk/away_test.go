@@ -18,6 +18,7 @@ func TestAbsences(t *testing.T) {
 	runScenarios(t, sdks, []scenario{
 		{"restart", sdks, restart},
 		{"restart without the session", sdks, restartWithoutSession},
+		{"repeated request", sdks, repeatedRequest},
 		{"seats", sdks, absentSeats},
 		{"endings", sdks, endings},
 		{"silent match", sdks, silentMatch},
@@ -69,6 +70,7 @@ func restart(t *testing.T, d *driver, s *server) {
 	p.do("join", "match", match, "")
 	p.do("join", "party", party, "")
 	p.until("true", "leading")
+	p.sees("match data 9 back ", p.user) // sent before the game had joined again
 	p.playsWith(other, "match")
 	for _, prefix := range []string{"presence match ", "presence party ", "match data 9 "} {
 		other.sees(prefix, "away "+p.user, "back "+p.user)
@@ -97,6 +99,15 @@ func restartWithoutSession(t *testing.T, d *driver, s *server) {
 	})
 	old.sees("ended match ", "session.replaced ")
 	old.sees("ended party ", "session.replaced ")
+}
+
+func repeatedRequest(t *testing.T, d *driver, s *server) {
+	leader, p := d.connect(t, s.addr), d.connect(t, s.addr)
+	party := leader.do("join", "party", "", "")
+	leader.await(func() bool {
+		p.do("cancelJoin", "party", party, "100", "")
+		return len(leader.events("request ")) >= 3
+	}, func() string { return "the leader was not asked again" })
 }
 
 // absentSeats uses a handler that was written for Nakama.
@@ -205,7 +216,7 @@ func TestPausedGame(t *testing.T) {
 		awaitTicks()
 		program.Must(t, run("", "sh", "-c", fmt.Sprint("kill -STOP ", d.process.Pid)))
 		from := time.Now().Add(time.Second)
-		time.Sleep(6 * time.Second)
+		time.Sleep(7 * time.Second)
 		to := time.Now().Add(-time.Second)
 		program.Must(t, run("", "sh", "-c", fmt.Sprint("kill -CONT ", d.process.Pid)))
 		awaitTicks()

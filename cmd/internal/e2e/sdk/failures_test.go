@@ -222,6 +222,9 @@ func TestTLS(t *testing.T) {
 	addr := program.Serve(t, t.TempDir(), "--tls-cert-file", certificate, "--tls-key-file", key, "--log-level", "error")
 	for _, s := range slices.Concat(gameSDKs, onMono("jit")) {
 		t.Run(s.name, func(t *testing.T) {
+			if strings.Contains(s.name, "full-aot") {
+				t.Skip("Mono's own TLS library needs the JIT compiler")
+			}
 			url := map[string]string{"ws://": "wss://", "tcp://": "tls://"}[s.scheme] + addr
 			_, c := s.start(t).dial(t, login{}, url)
 			c.fails("UNAVAILABLE", false)

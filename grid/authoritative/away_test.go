@@ -1,0 +1,76 @@
+package authoritative_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/session"
+)
+
+// resumablePlayer returns a player in the match, whose session can be resumed.
+func (w *world) resumablePlayer(name string, id grid.ID) grid.Caller {
+	c := grid.Caller{User: grid.UserID("test", name), Names: grid.Names{Username: name},
+		Address: grid.Address{Origin: grid.OriginOf(2, 1), Conn: 7}}
+	in := pack.NewCursor(w.shards.Command(w, grid.SlotOf(c.User[:]), session.KindOpen,
+		&session.OpenRequest{User: c.User, Origin: c.Origin, Conn: c.Conn, Secret: session.Secret{1}}))
+	opened, _ := session.DecodeOpenReply(&in)
+	c.Session = opened.Session
+	if _, err := w.join(c, id, "please"); err != nil {
+		w.Fatal(err)
+	}
+	w.lead(1)
+	return c
+}
+
+func (w *world) endingOf(c grid.Caller, id grid.ID) string {
+	r, _ := call.Do(w.Context(), w.calls, c, session.GetEnding, &session.EndingRequest{Key: string(match.Key(id))})
+	return r.Reason
+}
+
+func TestUnseatedPlayerReturnsAfterAMove(t *testing.T) {
+	inWorld(t, func(w *world) {
+		id := w.create("saved")
+		ann := w.resumablePlayer("ann", id)
+		slot := grid.SlotOf(ann.User[:])
+		wantSize := func(want int) {
+			w.Helper()
+			w.lead(w.leader.Load())
+			time.Sleep(grid.PlaceHeld + time.Second)
+			e, err := call.Do(w.Context(), w.calls, ann, authoritative.Get, &authoritative.GetRequest{ID: id})
+			if e.Size != want || err != nil {
+				w.Errorf("the match has %d players (%v), want %d", e.Size, err, want)
+			}
+		}
+		w.shards.Command(w, slot, session.KindDetach,
+			&session.DetachRequest{User: ann.User, Origin: ann.Origin, Conn: ann.Conn, Grace: 60e6})
+		wantSize(1)
+		_, _ = w.join(w.player("eve"), id, "wrong")
+		w.lead(2)
+		wantSize(0)
+		w.shards.Command(w, slot, session.KindResume, &session.ResumeRequest{User: ann.User, Session: ann.Session,
+			Origin: ann.Origin, Conn: 9, Secret: session.Secret{1}, Next: session.Secret{1}})
+		wantSize(1) // this needs her password
+	})
+}
+
+func TestEndingDuringATakeover(t *testing.T) {
+	for command, want := range map[string]string{"fail": "match.failed", "end": "match.finished"} {
+		inWorld(t, func(w *world) {
+			id := w.create("saved")
+			ann := w.resumablePlayer("ann", id)
+			w.send(ann, id, "wait")
+			w.send(ann, id, command)
+			time.Sleep(300 * time.Millisecond)
+			w.lead(2)
+			time.Sleep(20 * time.Second)
+			if got := w.endingOf(ann, id); got != want {
+				w.Errorf("%s: the ending is %q, want %q", command, got, want)
+			}
+		})
+	}
+}
