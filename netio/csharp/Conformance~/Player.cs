@@ -38,6 +38,7 @@ internal sealed class Player(Action<string> print, Action checkThread)
         "session" => $"{_client.SessionId:x16}",
         "tokens" => $"{_client.Tokens!.Token} {_client.Tokens.RefreshToken}",
         "close" => await Done(_client.CloseAsync()),
+        "suspend" => await Done(Task.Run(_client.Suspend)),
         "abort" => await Done(Task.Run(_calls.Cancel)),
         "link" => await Done(_client.LinkAsync(Identity(a[0], a[1], ""))),
         "unlink" => await Done(_client.UnlinkAsync(Identity(a[0], a[1], ""))),

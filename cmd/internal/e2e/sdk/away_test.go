@@ -55,7 +55,10 @@ func restart(t *testing.T, d *driver, s *server) {
 	match, party := old.do("join", "match", old.newDuel("aware"), ""), old.do("join", "party", "", "open")
 	other.do("join", "match", match, "")
 	other.do("join", "party", party, "")
-	old.hasSeats(match, "2") // with the id that the SDK shows
+	old.hasSeats(match, "2")  // with the id that the SDK shows
+	if d.scheme == "tcp://" { // C#; the others crash
+		old.do("suspend")
+	}
 	r.stop()
 	other.sees("presence match ", "away "+old.user)
 	other.sees("presence party ", "away "+old.user)

@@ -157,7 +157,8 @@ func (f fixture) sessions(t *testing.T) {
 	second := admintest.Must(t, f.staff, game.ListSessions, &q)
 	expect(t, second.Cursor, "")
 	q.Cursor = ""
-	admintest.Must(t, f.staff, game.EndSession, &game.EndSessionRequest{User: q.User, Session: first.Sessions[0].ID})
+	admintest.Must(t, f.staff, game.EndSession, &game.EndSessionRequest{User: q.User,
+		Session: fmt.Sprintf("%016x", first.Sessions[0].ID)}) // as the TypeScript SDK shows it
 	expect(t, admintest.Must(t, f.staff, game.ListSessions, &q).Sessions[0].ID, second.Sessions[0].ID)
 	admintest.Must(t, f.staff, game.LogOutPlayer, &game.PlayerRequest{User: q.User})
 	for _, s := range admintest.Must(t, f.staff, game.ListSessions, &q).Sessions { // clients may reconnect
