@@ -24,6 +24,7 @@ function signal(ctx, logger, nk, dispatcher, tick, state, data) {
   d.matchKick(null);
   d.matchKick([{}]);
   d.matchLabelUpdate("busy");
+  d.matchResult("a draw");
   return {state, data: [data, show(state.params), ctx.matchLabel, ...lines].join("; ")};
 }
 

@@ -378,7 +378,8 @@ func TestAwayAndResult(t *testing.T) {
 	o := client.Options{Credential: client.Device("device-of-ada"), PingEvery: time.Hour}
 	ada, dialErr := program.Dial(ctx, g.Addr, o)
 	program.Must(t, err, dialErr)
-	program.Must(t, last(ada.JoinMatchWith(ctx, id, map[string]string{"word": "please"})))
+	_, err = ada.JoinMatchWith(ctx, id, map[string]string{"word": "please"})
+	program.Must(t, err)
 	g.hears("^init")
 	g.hears("^join")
 	o.Resume = ada.Suspend()

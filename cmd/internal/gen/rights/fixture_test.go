@@ -118,7 +118,7 @@ func (s *liveFixture) joinRooms(t *testing.T) {
 	join(s.eve, s.eveConn.welcome.Session, s.match(false), "")
 	join(s.eve, s.eveConn.welcome.Session, s.match(true), "")
 	join(s.user, s.session, s.match(true), "")
-	_, err = backend.LeaveFor(ctx, session.LeaveRequest{User: s.user, Session: s.session, Key: s.match(true)})
+	_, err := backend.LeaveFor(ctx, session.LeaveRequest{User: s.user, Session: s.session, Key: s.match(true)})
 	program.Must(t, err)
 	join(s.eve, s.eveConn.welcome.Session, room(s.hall()), "")
 	join(s.eve, s.eveConn.welcome.Session, room(s.left()), "")
