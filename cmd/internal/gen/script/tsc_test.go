@@ -77,7 +77,8 @@ func examples(t *testing.T, roots ...string) map[string]string {
 			return fs.SkipDir
 		case strings.HasSuffix(path, ".ts") && d.Name() != nkruntime.FileName:
 			files[path] = readFile(t, path)
-		case strings.HasSuffix(path, ".md") && path != "docs/start/sdks.md": // that page has client code
+		case path == "docs/start/sdks.md" || path == "docs/howto/absence.md": // these have client code
+		case strings.HasSuffix(path, ".md"):
 			page := readFile(t, path)
 			blocks := typeScriptBlock.FindAllStringSubmatch(page, -1)
 			for i, m := range append(blocks, hereDocument.FindAllStringSubmatch(page, -1)...) {
