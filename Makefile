@@ -73,7 +73,7 @@ test: test-needs ## Run the quick tests
 	@$(call suite,quick,-short)
 
 test-long: test-needs ## Run the long tests: simulation, clusters, databases, upgrades and the manual
-	@$(call suite,long)
+	@$(call suite,long,-p $$(($$(getconf _NPROCESSORS_ONLN) + 1))) # they often wait for timers
 	@$(call suite,alone,-p 1)
 
 test-mono: test-needs ## Run the SDK conformance suite on Mono, and again compiled ahead of time

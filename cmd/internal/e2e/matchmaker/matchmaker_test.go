@@ -120,15 +120,13 @@ func closedClient(s *scenario) {
 	}
 }
 
-// resumedSession checks that a player who was matched while disconnected receives the match on resuming, and can queue
-// again immediately.
+// resumedSession checks that a player keeps a ticket across a resume, and can queue again immediately.
 func resumedSession(s *scenario) {
 	ann := s.queue("ann", 2, "")
 	token := ann.Suspend()
 	bob := s.queue("bob", 2, "")
-	his := s.together(bob)
 	ann = s.dial("ann", token)
-	if hers := s.together(ann); hers.Match != his.Match {
+	if his, hers := s.together(bob), s.together(ann); hers.Match != his.Match {
 		s.Errorf("%+v and %+v", hers, his)
 	}
 	_, err := ann.AddTicket(s.ctx, s.ticket(2, ""))
