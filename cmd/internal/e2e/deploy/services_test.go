@@ -62,7 +62,8 @@ func TestConfigCheckConnects(t *testing.T) {
 		if strings.HasPrefix(r.URL.Path, "/my-bucket") && (r.Method == "GET" || r.Method == "HEAD") {
 			bucket.Handler().ServeHTTP(w, r)
 		} else if body, _ := io.ReadAll(r.Body); r.URL.Path != "/events" || string(body) != "[]" {
-			http.Error(w, "<Error><Code>AccessDenied</Code><Message>Access Denied</Message></Error>", 403)
+			http.Error(w, "<Error><Code>AccessDenied</Code><Message>Access Denied</Message></Error>",
+				http.StatusForbidden)
 		}
 	}))
 	defer web.Close()
