@@ -35,6 +35,7 @@ func (w *world) openLog(t *testing.T) {
 		} else {
 			t.Logf("the log of the run is in %s\n%s", f.Name(), excerpt)
 		}
+		w = nil // the parent test keeps this function alive until all seeds have run
 	})
 }
 

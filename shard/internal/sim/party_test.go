@@ -4,10 +4,12 @@ import (
 	"encoding/binary"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/party"
+	"github.com/thronggrid/throng/grid/session"
 )
 
 // parties is the number of concurrent parties. Their IDs are never reused.
@@ -55,11 +57,22 @@ func (p *player) gather() {
 			p.w.membersOf(reply)
 		}
 		p.caller.Server = false
+		p.checkEnding(id)
 	case 8, 9:
 		id = p.w.newParty(i)
 		p.send(party.KindCreate, &party.SettingsRequest{Party: id, Settings: settings})
 	default:
 		p.join(one)
+	}
+}
+
+// checkEnding checks that the reason for the player's removal from a party, if there is one, concerns that party.
+func (p *player) checkEnding(id grid.ID) {
+	if reply, err := p.ask(grid.Leader, session.KindEnding, &session.EndingRequest{Key: party.Key(id)}); err == nil {
+		r, err := session.DecodeRefused(new(pack.NewCursor(reply)))
+		p.w.failIf(err != nil || r.Key != party.Key(id) ||
+			!strings.HasPrefix(r.Reason, "party.") && r.Reason != "session.replaced",
+			"party %v has the ending %+v: %v", id, r, err)
 	}
 }
 
