@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -110,4 +111,33 @@ func nuGetPackage(t *testing.T, feed string) {
 	runExample(t, cSharpDir, "csharp", project, "Program.cs", "dotnet", "run")
 	isLicence(t, installed+"/throng.client/*/LICENSE")
 	program.Must(t, run("", "dotnet", cSharpDriver, "check-references"))
+
+	readme, err := os.ReadFile(cSharpDir + "/README.md")
+	program.Must(t, err)
+	example := regexp.MustCompile("public class Online[^`]+").FindString(string(readme))
+	addr := program.Serve(t, t.TempDir(), "--log-level", "error")
+	writeFile(t, project, "Program.cs", fakeUnity+strings.NewReplacer("tls://game.example:7400", addr,
+		"async void Start", "public async Task Start", "void OnDestroy", "public void OnDestroy",
+		"Client client;", "public Client client;").Replace(example))
+	program.Must(t, run(project, "dotnet", "run"))
 }
+
+// fakeUnity destroys the README's component during and after its login.
+const fakeUnity = `using Throng;
+for (var ms = -1; ms < 20; ms++) {
+    var online = new Online();
+    var started = online.Start();
+    await (ms < 0 ? started : Task.Delay(ms));
+    online.OnDestroy();
+    await started;
+    if (online.client is { State: not ConnectionState.Closed }) throw new Exception($"a client leaks after {ms} ms");
+}
+public class MonoBehaviour { }
+static class PlayerPrefs {
+    static readonly System.Collections.Concurrent.ConcurrentDictionary<string, string> all = new();
+    public static bool HasKey(string key) => all.ContainsKey(key);
+    public static string GetString(string key) => all.GetValueOrDefault(key, "");
+    public static void SetString(string key, string value) => all[key] = value;
+    public static void Save() { }
+}
+`
