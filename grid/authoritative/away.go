@@ -28,6 +28,11 @@ type absences struct {
 	expired []Player // their sessions ended while they were away; they still get the ending
 }
 
+func (l *loop) handlesAway() bool {
+	h, is := l.handler.(AwayHandler)
+	return is && h.HandlesAway()
+}
+
 // syncAway tells the handler who has gone away and who is back. The arguments are the sessions that
 // are away now, and those that were at some time since the last call.
 func (l *loop) syncAway(away, wentAway map[grid.SessionID]bool) {
@@ -92,7 +97,7 @@ func (l *loop) decideWithoutAway(who *Applicant) (accepted bool, reason string) 
 		}
 	}
 	accepted, reason = l.decide(who)
-	if h, is := l.handler.(AwayHandler); accepted || is && h.HandlesAway() {
+	if accepted || l.handlesAway() {
 		return accepted, reason
 	}
 	held := l.host.Clock.Micros() - grid.PlaceHeld.Microseconds()
@@ -108,8 +113,7 @@ const savedAttemptsMax = 64 << 10
 
 // saveAttempts encodes the join attempts that unseat may make it necessary to repeat.
 func (l *loop) saveAttempts() (b []byte) {
-	if h, is := l.handler.(AwayHandler); is && h.HandlesAway() ||
-		!call.AtLevel(l.host.slots(), grid.AwayLevel) {
+	if l.handlesAway() || !call.AtLevel(l.host.slots(), grid.AwayLevel) {
 		return nil
 	}
 	for _, id := range slices.Sorted(maps.Keys(l.applied)) {

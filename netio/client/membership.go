@@ -104,10 +104,10 @@ func (s *Stream) markJoined() {
 }
 
 // abandonStream unregisters a stream and asynchronously leaves it, in case the join succeeded.
-func (c *Client) abandonStream(s *Stream, err error) *departure {
+func (c *Client) abandonStream(s *Stream, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.abandonLocked(s, err)
+	c.abandonLocked(s, err)
 }
 
 func (c *Client) abandonLocked(s *Stream, err error) *departure {
