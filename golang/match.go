@@ -50,6 +50,9 @@ func (i interpreter) OpenMatch(
 		if h.match, err = m.newMatch(name)(h.ctx, h.log, m.db, m.nk); err == nil {
 			err = checkOptional(h.match)
 		}
+		if err == nil {
+			h.decimals, err = shareDecimals(h.match)
+		}
 		return err
 	})
 	if err != nil {
@@ -76,6 +79,7 @@ type handler struct {
 	state      any
 	players    map[grid.SessionID]*player
 	terminated bool
+	decimals   int
 }
 
 // pinnedHandler is the handler of a match that is not Movable.
@@ -120,15 +124,17 @@ func (h *handler) failure(step string, err error) error {
 func (h *handler) enter(step string, f func(m *Module) any) error {
 	h.dispatcher.begin()
 	defer h.dispatcher.end()
+	var state any
 	err := guard(func() error {
-		h.state = f(h.module)
+		state = f(h.module)
 		return nil
 	})
 	if err != nil {
 		return h.failure(step, err)
-	} else if h.state == nil {
-		return authoritative.ErrOver
+	} else if state == nil {
+		return authoritative.ErrOver // Share still needs the last state
 	}
+	h.state = state
 	return nil
 }
 

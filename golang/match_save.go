@@ -41,6 +41,7 @@ func checkOptional(m runtime.Match) error {
 		return errors.New("the registered function returned no match")
 	}
 	return cmp.Or(checkMethods(m, reflect.TypeFor[Checkpointed](), reflect.TypeFor[Movable]()),
+		checkMethods(m, reflect.TypeFor[RoundingMatch](), reflect.TypeFor[SharingMatch]()),
 		checkMethods(m, reflect.TypeFor[AwayMatch]()),
 		checkMethods(m, reflect.TypeFor[BackMatch]()))
 }

@@ -1,6 +1,7 @@
 package js
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -60,12 +61,16 @@ func (s *startup) initializer() *goja.Object {
 // under a key such as {Mode: "matchLoop", Name: the handler's name}.
 func (s *startup) registerMatch(c nk.Call) {
 	name, handler := c.CheckString(1), c.CheckKind(2, nk.KindTable)
-	const field = "checkpointSeconds"
-	if handler.Native.(*goja.Object).Get("checkpoint_seconds") != nil {
-		c.ArgError(2, "checkpoint_seconds is Lua's spelling: use "+field)
+	const interval, rounding = "checkpointSeconds", "shareDecimals"
+	for wrong, right := range map[string]string{"checkpoint_seconds": interval,
+		"share_decimals": rounding, "match_share": matchShare} {
+		if handler.Native.(*goja.Object).Get(wrong) != nil {
+			c.ArgError(2, wrong+" is Lua's spelling: use "+right)
+		}
 	}
-	every, err := script.CheckpointInterval(field, handler.Table.Field(field))
-	if err != nil {
+	every, err := script.CheckpointInterval(interval, handler.Table.Field(interval))
+	decimals, badDecimals := script.ShareDecimals(rounding, handler.Table.Field(rounding))
+	if err = cmp.Or(err, badDecimals); err != nil {
 		c.ArgError(2, err.Error())
 	}
 	for _, callback := range matchCallbacks {
@@ -78,6 +83,6 @@ func (s *startup) registerMatch(c nk.Call) {
 	}
 	s.functions[nk.Key{Mode: matchObject, Name: name}] = binding.Unwrap(handler)
 	if s.live {
-		s.matches[name] = every
+		s.matches[name] = matchOptions{every, decimals}
 	}
 }

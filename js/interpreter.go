@@ -52,7 +52,7 @@ func (r *interpreter) Load() (all script.Registered, err error) {
 	v := r.newVM()
 	s := &startup{vm: v, live: true, globals: make(map[goja.Value]string)}
 	s.seed, s.handlers = rand.Uint64(), make(map[nk.Key]string)
-	s.matches = make(map[string]time.Duration)
+	s.matches = make(map[string]matchOptions)
 	err = v.run(context.Background(), r.LoadLimits(), func() {
 		must(v.Load(r.program))
 		for name, value := range v.Globals {

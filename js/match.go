@@ -22,26 +22,37 @@ const (
 	matchRestore = "matchRestore"
 	matchAway    = "matchAway"
 	matchBack    = "matchBack"
+	matchShare   = "matchShare"
+	matchLoop    = "matchLoop"
 	matchObject  = "match" // the object with the callbacks, which they receive as "this"
 )
 
 var (
-	optionalCallbacks = []string{matchRestore, matchAway, matchBack}
+	optionalCallbacks = []string{matchRestore, matchAway, matchBack, matchShare}
 	matchCallbacks    = append([]string{matchInit, "matchJoinAttempt", "matchJoin", "matchLeave",
-		"matchLoop", "matchTerminate", "matchSignal"}, optionalCallbacks...)
+		matchLoop, "matchTerminate", "matchSignal"}, optionalCallbacks...)
 )
 
 func isMatchCallback(mode string) bool { return slices.Contains(matchCallbacks, mode) }
+
+// matchOptions holds the fields of a match handler other than its callbacks.
+type matchOptions struct {
+	checkpoint time.Duration
+	decimals   int
+}
 
 // matchHandler implements authoritative.Handler. The match state stays in the match's own VM, so a
 // tick converts only its messages.
 type matchHandler struct {
 	*vm
+	matchOptions
 	name            string
 	limits          limit.Limits
-	checkpoint      time.Duration
 	ctx, dispatcher *goja.Object
 	this, state     goja.Value
+	over            bool         // a callback has ended the match; state is the last one
+	share           *goja.Object // nil without matchShare
+	sharing         nk.Sharing
 	players         map[grid.SessionID]playerIDs
 }
 
@@ -61,7 +72,7 @@ func (r *interpreter) OpenMatch(
 	if err != nil {
 		return nil, script.MatchError(name, "loading it: %v", err)
 	}
-	h := &matchHandler{vm: v, name: name, limits: r.Limits, checkpoint: recorded.matches[name],
+	h := &matchHandler{vm: v, name: name, limits: r.Limits, matchOptions: recorded.matches[name],
 		ctx:        v.context(script.Origin{Caller: &grid.Caller{Server: true}, Mode: "match"}),
 		dispatcher: v.binding.Dispatcher(), players: make(map[grid.SessionID]playerIDs)}
 	h.this, v.logField = h.callback(matchObject), [2]string{"match", match.Name(id)}
@@ -70,6 +81,9 @@ func (r *interpreter) OpenMatch(
 	v.Module().AttachMatch(id, d, v.binding.Wrap(h.ctx))
 	v.Provide("dispatcher", h.dispatcher)
 	v.Provide("ctx", h.ctx)
+	if h.callback(matchShare) != nil {
+		h.share = h.newShare()
+	}
 	return h, nil
 }
 
@@ -77,8 +91,8 @@ func (h *matchHandler) callback(name string) goja.Value {
 	return h.functions[nk.Key{Mode: name, Name: h.name}]
 }
 
-// enter runs f in the match's sandbox. The step argument names the callback in errors. If the match
-// state is null afterwards, enter returns ErrOver to end the match.
+// enter runs f in the match's sandbox. The step argument names the callback in errors. It returns
+// ErrOver if the match has ended.
 func (h *matchHandler) enter(step string, f func()) error {
 	if err := h.run(context.Background(), h.limits, f); err != nil {
 		if e := err.(*script.Error); len(e.Trace) > 1 { // log the trace, which clients must not see
@@ -87,7 +101,7 @@ func (h *matchHandler) enter(step string, f func()) error {
 		}
 		return script.MatchError(h.name, "%s: %v", step, err)
 	}
-	if h.Module().SendDeferred(); goja.IsNull(h.state) {
+	if h.Module().SendDeferred(); h.over {
 		return authoritative.ErrOver
 	}
 	return nil
@@ -100,10 +114,10 @@ func (h *matchHandler) invoke(
 ) nk.Table {
 	args := append(make([]goja.Value, 0, 8), ctx, h.logger, h.nk, h.dispatcher, h.ToValue(tick),
 		h.state)
-	return h.keepState(h.call(h.callback(name), h.this, append(args, more...)...))
+	return h.keepState(name, h.call(h.callback(name), h.this, append(args, more...)...))
 }
 
-func (h *matchHandler) keepState(returned goja.Value) nk.Table {
+func (h *matchHandler) keepState(step string, returned goja.Value) nk.Table {
 	result, state := h.binding.Wrap(returned), goja.Null()
 	if result.Kind == nk.KindTable {
 		state = returned.(*goja.Object).Get("state")
@@ -111,7 +125,13 @@ func (h *matchHandler) keepState(returned goja.Value) nk.Table {
 	if result.Kind != nk.KindNil && result.Table == nil || state == nil || goja.IsUndefined(state) {
 		h.throw("it must return an object with a state property, or null to end the match")
 	}
-	h.state = h.Normalize(state)
+	switch h.over = goja.IsNull(state); {
+	case h.over:
+	case step == matchLoop && h.share != nil:
+		h.state = state // Share follows, and normalizes it
+	default:
+		h.state = h.Normalize(state)
+	}
 	h.Keep(h.rootValues(), h.ctx, h.state)
 	return result.Table
 }
@@ -128,8 +148,9 @@ func (h *matchHandler) text(result nk.Table, name string) string {
 func (h *matchHandler) Init(params []byte) (s authoritative.Settings, err error) {
 	err = h.enter(matchInit, func() {
 		given := h.convert(nk.JSON(params))
-		result := h.keepState(h.call(h.callback(matchInit), h.this, h.ctx, h.logger, h.nk, given))
-		if goja.IsNull(h.state) {
+		result := h.keepState(matchInit,
+			h.call(h.callback(matchInit), h.this, h.ctx, h.logger, h.nk, given))
+		if h.over {
 			h.throw("it must return {state, tickRate, label}")
 		}
 		rate, label := result.Field("tickRate").Number, h.text(result, "label")
@@ -178,7 +199,7 @@ func (h *matchHandler) Restore(tick int64, s authoritative.Settings, saved []byt
 		if err != nil {
 			h.throw("the state of the match cannot be loaded: %v", err)
 		}
-		added := h.keepState(all).Field("ctx").Native.(*goja.Object)
+		added := h.keepState(matchRestore, all).Field("ctx").Native.(*goja.Object)
 		for _, name := range added.Keys() {
 			h.set(h.ctx, name, added.Get(name))
 		}
@@ -246,7 +267,7 @@ func (h *matchHandler) Away(tick int64, who []authoritative.Player, away bool) e
 }
 
 func (h *matchHandler) Loop(tick int64, inputs []authoritative.Input) error {
-	return h.enter("matchLoop", func() { h.invoke("matchLoop", h.ctx, tick, h.messages(inputs)) })
+	return h.enter(matchLoop, func() { h.invoke(matchLoop, h.ctx, tick, h.messages(inputs)) })
 }
 
 func (h *matchHandler) Signal(tick int64, data string) (answer string, err error) {

@@ -23,11 +23,11 @@ const mustRepeat = "it must behave the same in every VM, so it cannot depend on 
 // A recording holds the handlers and call results from the first run of InitModule. Other VMs use
 // it to obtain the same handlers without repeating InitModule's side effects.
 type recording struct {
-	handlers map[nk.Key]string        // each handler's global name, or "" if it has none
-	matches  map[string]time.Duration // each match handler's checkpoint interval
-	replays  bool                     // a handler is not global, so each VM must rerun InitModule
-	complete bool                     // InitModule has ended
-	creating string                   // first argument of a pending matchCreate or matchSignal
+	handlers map[nk.Key]string // each handler's global name, or "" if it has none
+	matches  map[string]matchOptions
+	replays  bool   // a handler is not global, so each VM must rerun InitModule
+	complete bool   // InitModule has ended
+	creating string // first argument of a pending matchCreate or matchSignal
 
 	seed    uint64   // for Math.random
 	results []result // results of InitModule's nk calls and clock reads, in order

@@ -13,6 +13,7 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/script"
+	"github.com/thronggrid/throng/grid/script/nk"
 	"github.com/thronggrid/throng/lua/internal/value"
 	binding "github.com/thronggrid/throng/lua/nk"
 	"github.com/thronggrid/throng/lua/sandbox"
@@ -35,6 +36,9 @@ type matchHandler struct {
 	code       *value.Code
 	kept       glua.LValue // the match state returned by the last callback
 	args       []glua.LValue
+	share      *glua.LTable // nil without match_share
+	sharing    nk.Sharing
+	decimals   int
 	// senders caches the Lua presence table of each player who has sent a message. Building that
 	// table costs more than building the rest of the message.
 	senders map[grid.SessionID]*glua.LTable
@@ -65,12 +69,15 @@ func (r *interpreter) OpenMatch(
 			return nil, h.wrong("%s not found or not a function", name)
 		}
 	}
+	if err := h.prepareShare(); err != nil {
+		return nil, err
+	}
 	made := h.roots()
 	maps.DeleteFunc(made, func(name string, _ glua.LValue) bool { return libraries[name] != nil })
 	h.code, h.module.Loaded = value.CodeOf(made), true
 	h.context = h.contextFor(&grid.Caller{Server: true})
 	h.module.AttachMatch(id, d, binding.Wrap(h.context))
-	h.dispatcher = h.newDispatcher()
+	h.dispatcher = h.tableOf(nk.DispatcherFunctions)
 	h.code.Host, h.code.Context = h.hostTables(libraries), h.context
 	h.SetBaseline()
 	return h, nil
@@ -136,11 +143,13 @@ func (h *matchHandler) call(
 		return nil, h.failed(name, err)
 	}
 	h.module.SendDeferred()
-	switch h.keep(all[0]); {
+	switch {
 	case h.Spoiled():
 		return nil, h.failed(name, sandbox.ErrMemory)
-	case h.kept == glua.LNil:
-		err = authoritative.ErrOver
+	case all[0] == glua.LNil:
+		err = authoritative.ErrOver // Share still needs the last state
+	default:
+		h.keep(all[0])
 	}
 	return all[1:], err
 }

@@ -15,9 +15,9 @@ import (
 
 // Match callbacks run on every tick, so their arguments are built directly as Lua tables.
 
-func (h *matchHandler) newDispatcher() *glua.LTable {
-	t := h.CreateTable(0, len(nk.DispatcherFunctions))
-	for _, f := range nk.DispatcherFunctions {
+func (h *matchHandler) tableOf(functions []nk.Function) *glua.LTable {
+	t := h.CreateTable(0, len(functions))
+	for _, f := range functions {
 		t.RawSetString(f.Name, h.NewFunction(binding.Bind(f)))
 	}
 	return t

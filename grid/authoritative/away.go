@@ -86,6 +86,7 @@ func (l *loop) dropPlayer(p Player) {
 			Player{Session: p.Session, User: p.User})
 	}
 	delete(l.present, p.Session)
+	l.syncViewer(p)
 	delete(l.awaySince, p.Session)
 }
 

@@ -168,12 +168,19 @@ func (r *JoinRequest) Append(b []byte) []byte {
 
 // appendJoinReply appends r to b as a msgpack array.
 func appendJoinReply(b []byte, r JoinReply) []byte {
-	b = pack.AppendArray(b, 3)
+	n := 3
+	if r.Shares {
+		n = 4
+	}
+	b = pack.AppendArray(b, n)
 	b = grid.AppendStream(b, r.Key)
 	b = pack.AppendString(b, r.Label)
 	b = pack.AppendArray(b, len(r.Players))
 	for i := range r.Players {
 		b = r.Players[i].append(b)
+	}
+	if n > 3 {
+		b = pack.AppendBool(b, r.Shares)
 	}
 	return b
 }
@@ -195,6 +202,10 @@ func decodeJoinReply(in *pack.Cursor) (r JoinReply, err error) {
 		list = append(list, e)
 	}
 	r.Players = list
+	if more >= 1 {
+		more -= 1
+		r.Shares = in.Bool()
+	}
 	err = in.End(more)
 	return r, err
 }

@@ -60,6 +60,7 @@ type Host struct {
 	rescan chan struct{} // signals that leadership may have changed
 	done   sync.WaitGroup
 	staged staged
+	phases phases
 	pins   [grid.Slots]pins
 
 	// load is the estimated time, in µs per second, that this node spends running matches.

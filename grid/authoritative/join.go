@@ -101,7 +101,8 @@ func (l *loop) attempt(who *Applicant) ([]byte, error) {
 		}
 	}
 	l.expect(*who, accepted)
-	return appendJoinReply(nil, JoinReply{string(l.key), l.Label, sorted(l.present)}), nil
+	reply := JoinReply{string(l.key), l.Label, sorted(l.present), l.hub != nil}
+	return appendJoinReply(nil, reply), nil
 }
 
 // decide calls the handler's JoinAttempt. A newly accepted player may take the place of a session
@@ -137,6 +138,7 @@ func (l *loop) forgetLate() {
 func (l *loop) join(came ...Player) {
 	for _, p := range came {
 		l.present[p.Session] = p
+		l.syncViewer(p)
 		if a, found := l.expected[p.Session]; found {
 			l.applied[p.Session] = a.Applicant
 		}

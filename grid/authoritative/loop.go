@@ -4,12 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"runtime/debug"
-	"slices"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/share"
 )
 
 // loop runs one authoritative match. Only the match's goroutine may access its fields, except for
@@ -34,9 +34,12 @@ type loop struct {
 	absences
 	joinQueue
 	saveState
+	sharing
 
 	tick       int64
 	due        int64 // time of the next tick, in µs
+	phase      int64 // ticks are due at whole intervals from this time
+	heavy      bool  // it has left the phase that it was assigned
 	lastLeased int64 // when the node last held the leader lease
 	claimed    int64 // time at which a takeover by another node was detected, or 0
 	load       int64 // estimated µs of work per second, included in Host.load
@@ -70,13 +73,18 @@ func (l *loop) run(begin func(*loop) error) {
 			return
 		}
 		l.lastLeased = l.host.Clock.Micros()
-		l.due = l.lastLeased + l.period()
+		l.phase = l.host.phases.assign(l.Rate, l.lastLeased)
+		l.due = l.nextDue(l.lastLeased)
+		l.startSharing()
 		l.noteLoad(0)
 		timer := l.host.Clock.AfterFunc(0, l.inbox.wakeUp)
 		defer timer.Stop()
 		for l.endErr == nil {
 			<-l.inbox.wake
 			timer.Reset(l.step())
+		}
+		if errors.Is(l.endErr, ErrOver) {
+			l.share(l.host.Clock.Micros())
 		}
 	})
 	l.retryJoins()
@@ -177,14 +185,10 @@ func (l *loop) ready() bool {
 func (l *loop) doTick(began int64) (now int64) {
 	l.host.lateness.Record(uint64(began - l.due))
 	l.host.ticks.Add(1)
-	inputs := l.takeInputs()
-	if l.endErr == nil {
-		l.endErr = l.handler.Loop(l.tick, inputs)
-	}
-	l.tick++
+	l.advance(began - (began-l.due)%l.period()) // even times make interpolation smooth
 	l.endIfEmpty()
 	now, period := l.host.Clock.Micros(), l.period()
-	if l.due += period; l.due < now {
+	if l.due = l.nextDue(l.due); l.due < now {
 		missed := (now - l.due) / period
 		l.host.lateness.RecordMany(uint64(now-l.due), uint64(missed))
 		l.due += missed * period
@@ -199,6 +203,17 @@ func (l *loop) doTick(began int64) (now int64) {
 		}
 	}
 	return now
+}
+
+// advance calls the handler for the tick at the given time, in µs.
+func (l *loop) advance(at int64) {
+	inputs := l.takeInputs()
+	if l.endErr == nil {
+		l.endErr = l.handler.Loop(l.tick, inputs)
+	}
+	if l.tick++; l.endErr == nil {
+		l.share(at)
+	}
 }
 
 // endIfEmpty ends a match that has had no players for Options.EmptyTime. Like Nakama, it counts
@@ -238,7 +253,9 @@ func (l *loop) takeInputs() []Input {
 		if _, kicked := l.kicked[in.Session]; kicked {
 			continue
 		}
-		if _, joined := l.present[in.Session]; joined {
+		if _, joined := l.present[in.Session]; joined && l.hub != nil && share.Reserved(in.OpCode) {
+			l.hub.Request(in.Session, in.OpCode)
+		} else if joined {
 			l.messages = append(l.messages, in)
 		} else if _, comes := l.expected[in.Session]; comes {
 			early.add(event, in.Came)
@@ -260,34 +277,3 @@ func (l *loop) signal(data string) ([]byte, error) {
 	}
 	return []byte(answer), checkSize("an answer", len(answer), grid.DataBytesCeiling)
 }
-
-// Broadcast implements Dispatcher.
-func (l *loop) Broadcast(e match.DataEvent, to []grid.SessionID) {
-	var room [8]uint32
-	nodes := l.host.Cluster.Gateways(l.slot, l.key, room[:0])
-	if len(nodes) == 0 {
-		return
-	}
-	if e.Kind, e.ID = grid.StreamMatch, l.ID; e.Sender == (grid.ID{}) {
-		e.Session, e.Username = 0, "" // the protocol has no session without a user
-	}
-	push := func() {
-		l.effects.PushNodes(&grid.Turn{Slot: l.slot}, nodes, l.key, match.KindData,
-			e.Append(l.effects.Begin()))
-	}
-	if to == nil {
-		push()
-	}
-	for few := range slices.Chunk(to, grid.AudienceMax) {
-		push()
-		l.effects.Select(grid.Only(nil, few...))
-	}
-	l.host.Gateways.Forward(&l.effects)
-	l.effects.Reset()
-}
-
-// SetLabel implements Dispatcher.
-func (l *loop) SetLabel(label string) { l.Label = label }
-
-// SetResult implements ResultDispatcher.
-func (l *loop) SetResult(result string) { l.result = result }

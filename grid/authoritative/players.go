@@ -127,4 +127,7 @@ func (l *loop) Kick(s grid.SessionID) {
 	}
 }
 
-func (l *loop) kick(p Player) { l.kicked[p.Session], l.kicks = p, true }
+func (l *loop) kick(p Player) {
+	l.kicked[p.Session], l.kicks = p, true
+	l.syncViewer(p)
+}

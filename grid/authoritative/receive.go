@@ -99,6 +99,8 @@ func (h *Host) takeRequest(message []byte, done answer) error {
 		r.do = func(l *loop) ([]byte, error) { return l.signal(data) }
 	case askState:
 		r.do = (*loop).inspect
+	case askParts:
+		r.do = (*loop).inspectParts
 	case askHandOver:
 		epoch := in.Uint()
 		r.do, r.handsOver = func(l *loop) ([]byte, error) { return l.handOver(epoch) }, true

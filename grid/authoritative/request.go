@@ -100,6 +100,7 @@ type JoinReply struct {
 	Key     string `is:"stream"`
 	Label   string
 	Players []Player // players already in the match; includes the caller on a repeated join
+	Shares  bool     `codec:"omitempty"` // the match shares state, with the op codes -2 and -3
 }
 
 // SignalRequest passes a string to a match's handler.

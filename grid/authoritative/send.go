@@ -30,6 +30,7 @@ const (
 	// return an error.
 	askWithdraw
 	askState // returns the tick, followed by the match's state as JSON
+	askParts // returns SharedParts as JSON
 )
 
 // newMessage returns the header of a message about a match. fields is the number of fields after

@@ -35,8 +35,7 @@ func (h *Host) Step(ctx context.Context, id grid.ID, tick bool) error {
 // stepByHand implements Host.Step. It returns an error if the match has ended.
 func (l *loop) stepByHand(tick bool) error {
 	if l.syncPlayers(); tick && l.endErr == nil {
-		l.endErr = l.handler.Loop(l.tick, l.takeInputs())
-		l.tick++
+		l.advance(l.host.Clock.Micros())
 	}
 	// An update that is in flight may not have been applied yet, so it is sent again.
 	resend := l.outcome != nil

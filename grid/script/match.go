@@ -10,6 +10,7 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/script/limit"
 	"github.com/thronggrid/throng/grid/script/nk"
+	"github.com/thronggrid/throng/grid/share"
 )
 
 // matchLanguage returns the first language that has the named match handler, or nil.
@@ -70,6 +71,17 @@ func CheckpointInterval(field string, seconds nk.Value) (time.Duration, error) {
 		return 0, fmt.Errorf("%s must be a number from 0.1 to 3600", field)
 	}
 	return time.Duration(seconds.Number * float64(time.Second)), nil
+}
+
+// ShareDecimals validates the field of a match handler that rounds shared numbers.
+func ShareDecimals(field string, v nk.Value) (int, error) {
+	n := int(v.Number)
+	if v.Kind == nk.KindNil {
+		return share.Exact, nil
+	} else if v.Kind != nk.KindNumber || float64(n) != v.Number || n < 0 || n > share.DecimalsMax {
+		return 0, fmt.Errorf("%s must be a whole number from 0 to %d", field, share.DecimalsMax)
+	}
+	return n, nil
 }
 
 // matchSteps is how many instructions a match may run per second before it must regularly yield the

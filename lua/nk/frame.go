@@ -39,7 +39,7 @@ func (f frame) Return(v any) {
 }
 
 func (f frame) Invoke(fn nk.Value, arg any) nk.Value {
-	f.Push(unwrap(fn))
+	f.Push(Unwrap(fn))
 	f.Return(arg)
 	f.Call(1, 1)
 	defer f.Pop(1)

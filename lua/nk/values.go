@@ -28,7 +28,8 @@ func Wrap(v lua.LValue) nk.Value {
 	return out
 }
 
-func unwrap(v nk.Value) lua.LValue {
+// Unwrap returns the Lua value behind v.
+func Unwrap(v nk.Value) lua.LValue {
 	if v.Kind == nk.KindNil {
 		return lua.LNil
 	}
@@ -43,7 +44,7 @@ func (t table) IsArray() bool              { return t.Len() > 0 }
 func (t table) Index(i int) nk.Value       { return Wrap(t.RawGetInt(i + 1)) }
 
 func (t table) Next(after nk.Value) (nk.Value, nk.Value) {
-	key, v := t.LTable.Next(unwrap(after))
+	key, v := t.LTable.Next(Unwrap(after))
 	return Wrap(key), Wrap(v)
 }
 

@@ -21,10 +21,10 @@ func (s vm) DecodeJSON(text string) (nk.Value, error) {
 }
 
 func (vm) EncodeJSON(v nk.Value, limit int, strict bool) ([]byte, error) {
-	return value.AppendJSON(make([]byte, 0, 128), unwrap(v), limit, strict)
+	return value.AppendJSON(make([]byte, 0, 128), Unwrap(v), limit, strict)
 }
 
-func (vm) Save(v nk.Value, limit int) ([]byte, error) { return value.Save(nil, unwrap(v), limit) }
+func (vm) Save(v nk.Value, limit int) ([]byte, error) { return value.Save(nil, Unwrap(v), limit) }
 
 func (s vm) Restore(saved []byte) (nk.Value, error) {
 	return wrapResult(value.Load(s.LState, saved))

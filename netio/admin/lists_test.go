@@ -35,6 +35,8 @@ var listBounds = map[string]string{
 	"admin.TimeRepair.tournaments":        "one name per tournament",
 	"admin.Verified.differ":               "one per slot",
 	"admin.Verified.missing":              "one per node",
+	"authoritative.SharedParts.parts":     "2,000",
+	"share.PartInfo.users":                "20",
 	"develop.Endpoints.endpoints":         "the API methods and the RPC functions in the deployed code",
 	"develop.Jobs.missing":                "one per node",
 	"develop.Logs.lines":                  "develop.LogBatchMax per node",

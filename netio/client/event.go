@@ -50,6 +50,8 @@ const (
 	TurnChanged
 	// TicketAdded means that the leader entered the party into matchmaking. See Client.Matched.
 	TicketAdded
+	// SharedChanged means that Match.Shared has changed since the last such event.
+	SharedChanged
 )
 
 // Event is something that happened on a stream. Only the fields for its Kind are set.
@@ -107,10 +109,16 @@ func (s *Stream) poll() (e Event, from uint64, err error) {
 	c := s.client
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if len(s.queue) > 0 {
+	for len(s.queue) > 0 {
 		e = s.queue[0]
 		s.queue = s.queue[:copy(s.queue, s.queue[1:])]
-		return e, 0, nil
+		if !s.isFrame(&e.Data) { // a frame can arrive before the reply to the join
+			return e, 0, nil
+		}
+	}
+	if s.shared != nil && s.shared.changed {
+		s.shared.changed = false
+		return Event{Kind: SharedChanged}, 0, nil
 	}
 	if e, ok := s.follow.next(); ok {
 		return e, 0, nil

@@ -86,7 +86,9 @@ func (m *Match) Send(ctx context.Context, code int64, data []byte, to ...grid.Se
 func (s *Stream) onData(in *pack.Cursor) {
 	if s.client.mu.stale && s.isMatch() {
 		s.dropped++
-	} else if e, err := match.DecodeDataEvent(in); err == nil {
+	} else if e, err := match.DecodeDataEvent(in); err == nil && s.isFrame(&e) {
+		s.onFrame(&e)
+	} else if err == nil {
 		e.Data, e.Username = bytes.Clone(e.Data), strings.Clone(e.Username)
 		s.enqueue(Event{Kind: DataReceived, Data: e})
 	}

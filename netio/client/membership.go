@@ -64,7 +64,10 @@ func (c *Client) beginJoin(ctx context.Context, s *Stream) error {
 // sendJoin sends a join request and waits for its reply. If that fails, the stream is abandoned.
 func (s *Stream) sendJoin(ctx context.Context, k *call) error {
 	c, asked := s.client, make(chan struct{})
-	k.made, k.hook = time.Now(), func(error) { close(asked) }
+	k.made, k.hook = time.Now(), func(error) {
+		s.onJoinReply(k)
+		close(asked)
+	}
 	c.mu.Lock()
 	err := cmp.Or(s.err, c.mu.err)
 	if err == nil {
@@ -100,6 +103,7 @@ func (s *Stream) markJoined() {
 		delete(c.mu.restored, s.key)
 	}
 	s.on, s.in = true, c.mu.session
+	s.askShared()
 	s.resolve()
 }
 

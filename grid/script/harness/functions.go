@@ -23,7 +23,7 @@ func (w *World) Functions() map[string]func(nk.Call) {
 		"join": w.join, "send": w.send, "leave": w.leave, "tick": w.tick,
 		"away": w.away, "back": w.back,
 		"signal":   nk.Functions["match_signal"].Run,
-		"messages": w.messages, "match": w.describe, "state": w.state,
+		"messages": w.messages, "match": w.describe, "state": w.state, "shared": w.shared,
 	}
 }
 

@@ -143,3 +143,12 @@ func (w *World) state(c nk.Call) {
 	})
 	c.Return(nk.JSON(text))
 }
+
+// shared implements test.shared(match, player), which returns the parts that the player sees.
+func (w *World) shared(c nk.Call) {
+	m, user := w.find(c), userID(c, 2)
+	if m.parts == nil {
+		c.RaiseError("the match has not shared anything: it needs a share callback, and a tick")
+	}
+	c.Return(nk.JSON(m.parts.JSON(user)))
+}

@@ -9,6 +9,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/share"
 )
 
 // unreadBytesMax limits the broadcasts of one match that a test has not read yet.
@@ -26,6 +27,7 @@ type recorder struct {
 
 	settings authoritative.Settings
 	result   string
+	parts    *share.Parts // nil until the handler has shared
 	ticks    int64
 	arrival  int64                         // the simulated arrival time of the next inputs, in µs
 	players  []authoritative.Player        // in the order in which they joined
@@ -109,6 +111,16 @@ func (r *recorder) Away(tick int64, who []authoritative.Player, away bool) error
 	return r.note(r.Handler.(authoritative.AwayHandler).Away(tick, who, away))
 }
 
+func (r *recorder) Shares() (int, bool) { return r.Handler.(authoritative.Sharer).Shares() }
+
+func (r *recorder) Share(p *share.Parts) error {
+	err := cmp.Or(r.Handler.(authoritative.Sharer).Share(p), p.Err())
+	if r.parts = p; err != nil {
+		r.err = err // also in place of ErrOver
+	}
+	return err
+}
+
 func (r *recorder) SetResult(result string) { r.result = result }
 
 func (r *recorder) SetLabel(label string) {
@@ -120,6 +132,8 @@ func (r *recorder) Broadcast(e match.DataEvent, to []grid.SessionID) {
 	if r.bytes > unreadBytesMax {
 		r.err = errUnread
 		return
+	} else if _, shares := r.Shares(); shares && share.Reserved(e.OpCode) {
+		r.err = share.ErrReserved
 	}
 	e.Data = bytes.Clone(e.Data)
 	for _, p := range r.players {

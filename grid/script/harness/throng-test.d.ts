@@ -67,6 +67,8 @@ declare module "throng/test" {
     match(match: string): { ended: boolean; label: string; players: string[]; tick: number; result?: string };
     /** Returns a JSON copy of a running match's state. */
     state<State = any>(match: string): State;
+    /** Returns the parts that matchShare gave to a player in the latest tick, also if the match has ended. */
+    shared<Shared = any>(match: string, player: string): Shared;
   }
 
   const test: Test;

@@ -14,7 +14,7 @@ type Clock struct {
 	timers  clock.Clock
 	now     atomic.Uint32
 	running atomic.Int32 // the number of running scripts
-	ticks   atomic.Bool  // whether the counting goroutine is running
+	ticks   atomic.Bool  // whether the next tick is scheduled
 }
 
 // Millis returns a number that changes every millisecond between Begin and End.
@@ -23,34 +23,26 @@ func (c *Clock) Millis() uint32 { return c.now.Load() }
 // Tick advances the clock, which makes all running scripts check their limits.
 func (c *Clock) Tick() { c.now.Add(1) }
 
-// Begin starts the clock if it is stopped. The clock keeps running until about a second after the
-// last script has ended.
+// Begin starts the clock if it is stopped. It stops at the first tick at which no script runs, so
+// that it does not wake an idle server between the ticks of matches.
 func (c *Clock) Begin() {
 	c.running.Add(1)
-	if !c.ticks.Load() && c.ticks.CompareAndSwap(false, true) {
-		go c.count()
-	}
+	c.start()
 }
 
 // End records that a script for which Begin was called has ended.
 func (c *Clock) End() { c.running.Add(-1) }
 
-func (c *Clock) count() {
-	const idleMax = 1000
-	tick := make(chan struct{}, 1)
-	timer := c.timers.AfterFunc(time.Millisecond, func() { tick <- struct{}{} })
-	defer timer.Stop()
-	for idle := 0; idle < idleMax; idle++ {
-		<-tick
-		timer.Reset(time.Millisecond)
-		c.Tick()
-		if c.running.Load() > 0 {
-			idle = 0
-		}
+func (c *Clock) start() {
+	if !c.ticks.Load() && c.ticks.CompareAndSwap(false, true) {
+		c.timers.AfterFunc(time.Millisecond, c.count)
 	}
-	c.ticks.Store(false)
-	if c.running.Load() > 0 && c.ticks.CompareAndSwap(false, true) {
-		go c.count() // restart, because a script began while the clock was stopping
+}
+
+func (c *Clock) count() {
+	c.Tick()
+	if c.ticks.Store(false); c.running.Load() > 0 {
+		c.start()
 	}
 }
 

@@ -954,7 +954,7 @@ declare namespace nkruntime {
   type MatchSignalFunction<State = MatchState> = MatchFunction<State, [data: string], {data?: string}>;
   type MatchRestoreFunction<State = MatchState> = MatchFunction<State, []>;
 
-  interface MatchHandler<State = MatchState> {
+  interface MatchHandler<State = MatchState, Shared = any> {
     matchInit: MatchInitFunction<State>;
     matchJoinAttempt: MatchJoinAttemptFunction<State>;
     matchJoin: MatchJoinFunction<State>;
@@ -970,6 +970,16 @@ declare namespace nkruntime {
     matchAway?: MatchJoinFunction<State>;
     /** Throng only: runs when players have reconnected or reloaded, and may have missed messages. */
     matchBack?: MatchJoinFunction<State>;
+    /** Throng only: says who sees what after each tick. It must not change the state. */
+    matchShare?(state: State, share: Share<Shared>): void;
+    /** Throng only: rounds shared numbers to 0 to 9 decimals, which makes patches smaller. */
+    shareDecimals?: number;
+  }
+
+  /** Receives the parts that players see. Shared has a member for each part. A null or undefined value is no part. */
+  interface Share<Shared = any> {
+    all<Name extends keyof Shared & string>(name: Name, value: Shared[Name]): void;
+    to<Name extends keyof Shared & string>(userIds: readonly string[], name: Name, value: Shared[Name]): void;
   }
 
   interface MatchDispatcher {

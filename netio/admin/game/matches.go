@@ -25,11 +25,14 @@ var (
 		Scope: route.MatchesRead}, matchPlayers)
 	GetMatchState = route.New(route.Spec{Name: "match.state", Pattern: "GET /admin/matches/state",
 		Doc: "Show an authoritative match's state", Scope: route.MatchesRead}, getMatchState)
+	GetMatchParts = route.New(route.Spec{Name: "match.parts", Pattern: "GET /admin/matches/parts",
+		Doc: "List the parts that a match shares", Scope: route.MatchesRead}, getMatchParts)
 	SignalMatch = route.New(route.Spec{Name: "match.signal", Pattern: "POST /admin/matches/signal",
 		Doc: "Send a signal to an authoritative match", Scope: route.MatchesWrite, Changes: true},
 		signalMatch)
 
-	matchRoutes = route.List(ListMatches, GetMatch, MatchPlayers, GetMatchState, SignalMatch)
+	matchRoutes = route.List(ListMatches, GetMatch, MatchPlayers, GetMatchState, GetMatchParts,
+		SignalMatch)
 )
 
 // MatchHosts is the value in route.Env.Services that reaches running authoritative matches.
@@ -155,6 +158,14 @@ func getMatchState(c *route.Call, q *MatchRequest) (s MatchState, _ error) {
 		s.Tick, s.State, err = authoritative.Inspect(c, route.Service[MatchHosts](c).Hosts, id)
 	}
 	return s, err
+}
+
+func getMatchParts(c *route.Call, q *MatchRequest) (p authoritative.SharedParts, _ error) {
+	id, err := parseLiveID(q.Match)
+	if err != nil {
+		return p, err
+	}
+	return authoritative.InspectParts(c, route.Service[MatchHosts](c).Hosts, id)
 }
 
 // MatchSignalRequest passes text to the signal function of an authoritative match.

@@ -102,7 +102,7 @@ namespace Throng
         internal void Receive(int kind, Reader r)
         {
             var (body, stream, lost) = (default(object), default(StreamId?), kind == Frames.Missed);
-            try { (body, stream) = Pushes.Read((PushKind)kind, r); }
+            try { if (!TakeFrame((PushKind)kind, r)) (body, stream) = Pushes.Read((PushKind)kind, r); }
             catch (ThrongException e) { lost = ReportError(e); }
             if (lost)
             {
@@ -122,6 +122,16 @@ namespace Throng
             else if (body is NotificationNotified notified)
                 foreach (var notification in notified.All) _notified.Raise(notification);
             if (Pushed is { } pushed) Loop.Raise(static e => e.pushed((PushKind)e.kind, e.body), (pushed, kind, body));
+        }
+
+        private bool TakeFrame(PushKind kind, Reader r)
+        {
+            if (kind != PushKind.MatchData) return false;
+            var start = r.At;
+            r.Array(6);
+            var taken = Streams.TryGetValue(r.Stream(), out var s) && s is Match match && match.TakeFrame(r);
+            r.At = start;
+            return taken;
         }
 
         internal void Renewed(Tokens tokens) => Loop.Raise(TokensRenewed, tokens);

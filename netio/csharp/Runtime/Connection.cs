@@ -50,6 +50,9 @@ namespace Throng
         public SavedSession? Saved { get; }
         /// <summary>True while the frames that arrived during a long pause are being read.</summary>
         public bool Stale => _link is { Stale: true };
+        public double RoundTrip { get; set; }
+
+        public void Measure() => _link?.Measure();
         public Options Options { get; }
         public Loop Loop { get; }
         public Requests Requests { get; }
@@ -122,6 +125,7 @@ namespace Throng
                 _link?.Tick(Client.Streams.Values.Any(static stream => stream is Match),
                     Client.Searches.Tickets.Length > 0 || Client.Streams.Values.Any(static stream => stream is Party));
                 Client.Departures.Tick();
+                foreach (var stream in Client.Streams.Values) stream.Tick();
                 Requests.Flush();
                 if (State == ConnectionState.Connected) _ = Client.Background(Credentials.KeepAlive());
             }

@@ -355,6 +355,8 @@ namespace Throng
             Missed();
         }
 
+        internal virtual void Tick() { }
+
         internal virtual void Missed() => Outdate();
 
         internal void End(ThrongException reason, bool requested = false)

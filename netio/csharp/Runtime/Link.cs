@@ -19,6 +19,8 @@ namespace Throng
         private const int ReadBytes = 16 << 10;
         /// <summary>The frame id of the ping that follows a pause.</summary>
         private const uint WakePing = uint.MaxValue;
+        private const uint TimedPing = WakePing - 1;
+        private const double MeasureEvery = 2000;
 
         private readonly Connection _connection;
         private readonly Loop _loop;
@@ -39,7 +41,8 @@ namespace Throng
         private bool _heard; // data has arrived since the last tick
         private double _received, _deadline; // when data last arrived, and when to give up unless more does
         private bool _playing, _waiting; // the player is in a real-time match; in a party or a search
-        private double _ranAt;
+        private double _ranAt, _measureAt;
+        private double? _timedAt; // when the unanswered TimedPing was sent
         private int _ticks; // since the deadline was set
 
         public Link(Connection connection, double patience) =>
@@ -136,6 +139,8 @@ namespace Throng
             {
                 if (Goodbye == null) Heard();
                 if (kind == Frames.Ping && (flags & Frames.Reply) == 0) Ping(SilenceMax);
+                else if (kind == Frames.Ping && id == TimedPing && _timedAt is { } sent)
+                    (_connection.RoundTrip, _timedAt) = (Stale ? _connection.RoundTrip : _loop.Now - sent, null);
                 else if (kind == Frames.Ping && id == WakePing && Stale)
                 {
                     Stale = false;
@@ -196,9 +201,18 @@ namespace Throng
             if (!Open) return;
             // Ask the server to watch the connection closely while other players depend on this one.
             var seconds = _playing || _waiting ? (long)Math.Ceiling(SilenceMax / 1000) : 0;
-            Send(_ping.Begin(Frames.Ping, 0, Stale ? WakePing : 0).Array(1).Number(seconds).End());
+            var id = Stale ? WakePing : _timedAt == null ? TimedPing : 0;
+            if (id == TimedPing) _timedAt = _loop.Now;
+            _measureAt = _loop.Now + MeasureEvery;
+            Send(_ping.Begin(Frames.Ping, 0, id).Array(1).Number(seconds).End());
             if (_deadline == double.MaxValue) _ticks = 0;
             _deadline = Math.Min(_deadline, _loop.Now + patience);
+        }
+
+        /// <summary>Keeps the round-trip time current.</summary>
+        public void Measure()
+        {
+            if (_loop.Now > _measureAt) Ping(2 * SilenceMax);
         }
 
         /// <summary>Detects a dead connection. Call it several times a second.</summary>

@@ -2,6 +2,7 @@
 using System;
 using System.Collections.Generic;
 using System.Diagnostics;
+using System.Linq;
 using System.Runtime.ExceptionServices;
 using System.Threading;
 using System.Threading.Tasks;
@@ -206,6 +207,9 @@ namespace Throng
         }
 
         public void Remove(Action<T>? handler) => _loop.Run(() => _handlers -= handler);
+
+        public void Drop(Func<T, bool> unwanted) =>
+            _waiting = _waiting == null ? null : new(_waiting.Where(value => !unwanted(value)));
 
         public void Raise(T value)
         {

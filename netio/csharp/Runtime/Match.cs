@@ -50,6 +50,8 @@ namespace Throng
         public bool Send(long opCode, string text, IReadOnlyList<ulong>? to = null) =>
             Send(opCode, Encoding.UTF8.GetBytes(text), to);
 
+        private protected void DropEarly(Func<MatchDataEvent, bool> unwanted) => _received.Drop(unwanted);
+
         internal override void Receive(PushKind kind, object body)
         {
             if (body is MatchDataEvent data) _received.Raise(data);
@@ -58,7 +60,7 @@ namespace Throng
     }
 
     /// <summary>A relayed or authoritative match.</summary>
-    public sealed class Match : DataStream
+    public sealed partial class Match : DataStream
     {
         internal Match(Client client, Guid id, JoinOptions? options) : base(client, StreamId.Match(id), options) { }
 
@@ -90,8 +92,8 @@ namespace Throng
         {
             if (Id == Guid.Empty) throw ThrongException.Invalid("the id of the match is empty");
             if (IsTurnBased(Id)) throw ThrongException.Invalid("this match is turn-based: use JoinTurnMatchAsync");
-            if (Mark(Id) == "8a7c-b001") Label = (await Client.Own.Match.JoinAsync(Id, Options.Metadata, Stop)).Label;
-            else await base.Enter();
+            if (Mark(Id) != "8a7c-b001") await base.Enter();
+            else Accepted(await Client.Own.Match.JoinAsync(Id, Options.Metadata, Stop));
         }
     }
 

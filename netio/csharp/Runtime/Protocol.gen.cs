@@ -349,6 +349,8 @@ namespace Throng
         public string Label { get; internal set; } = "";
 /// <summary>Players already in the match; includes the caller on a repeated join.</summary>
         public IReadOnlyList<AuthoritativePlayer> Players { get; internal set; } = Array.Empty<AuthoritativePlayer>();
+/// <summary>The match shares state, with the op codes -2 and -3.</summary>
+        public bool Shares { get; internal set; } = false;
 
         internal static AuthoritativeJoinReply Decode(Reader r)
         {
@@ -357,7 +359,8 @@ namespace Throng
             v.Stream = r.Stream();
             v.Label = r.String();
             v.Players = r.List(static r => global::Throng.AuthoritativePlayer.Decode(r));
-            r.Skip(n - 3);
+            if (n > 3) v.Shares = r.Bool();
+            r.Skip(n - 4);
             return v;
         }
     }

@@ -14,7 +14,7 @@ namespace Throng
         private byte[] _input = System.Array.Empty<byte>();
         private int _end;
 
-        public int At { get; private set; }
+        public int At { get; set; }
 
         public Reader Reset(byte[] input, int at, int end)
         {
@@ -66,7 +66,7 @@ namespace Throng
             _ => throw Malformed("a string"),
         }));
 
-        private ReadOnlySpan<byte> Binary(long wanted = -1)
+        public ReadOnlySpan<byte> Binary(long wanted = -1)
         {
             var length = Tag() is var tag and >= 0xc4 and <= 0xc6 ? Fixed(1 << (tag - 0xc4)) : throw Malformed("bytes");
             return wanted < 0 || length == wanted ? Take(length) : throw Malformed("an id");

@@ -1,7 +1,7 @@
 import type { Options, State } from "./connection.ts";
 import { invalid, ThrongError } from "./errors.ts";
 import { credentialOf, type Identity, type Tokens } from "./login.ts";
-import { Match, matchType, namedMatchId, TurnMatch, type MatchOptions } from "./match.ts";
+import { Match, matchType, namedMatchId, type MatchOptions } from "./match.ts";
 import type { Ticket } from "./matchmaker.ts";
 import type { CallOptions } from "./operation.ts";
 import { Party, type PartySettings } from "./party.ts";
@@ -14,6 +14,7 @@ import { Session, type ClientEvents } from "./session.ts";
 import type { Status } from "./statuses.ts";
 import { JOIN_OPTIONS, Stream, type JoinOptions } from "./stream.ts";
 import { Alarm, now, onAbort } from "./time.ts";
+import { TurnMatch } from "./turns.ts";
 import { checkNames, newId, parseId, toJson } from "./values.ts";
 
 const OPTIONS =
@@ -44,6 +45,9 @@ export async function connect(addresses: string | readonly string[], options: Op
   return new Client(session);
 }
 
+/** The default export of a file for throng-bots. The bots count from 0, and the signal fires when the run ends. */
+export type Bot = (client: Client, n: number, signal: AbortSignal) => Promise<unknown>;
+
 /** A player's session. Properties such as `board` and `storage` have a method for each of the server's operations. */
 export class Client extends Operations {
   readonly purchases = new Purchases((path, body, signal) => this.http(path, body, signal));
@@ -51,7 +55,10 @@ export class Client extends Operations {
   private closed?: Promise<void>;
 
   /** @internal */
-  constructor(private readonly core: Session) {
+  constructor(
+    /** @internal */
+    readonly core: Session,
+  ) {
     super((op, request, options, lane) => core.connection.requests.send(op, request, options, lane));
   }
 
@@ -188,9 +195,9 @@ export class Client extends Operations {
   }
 
   /** Joins a relayed or authoritative match. A relayed match begins with its first player, so any new id works. */
-  async joinMatch(id: string, options?: MatchOptions): Promise<Match> {
+  async joinMatch<S = object>(id: string, options?: MatchOptions): Promise<Match<S>> {
     if (matchType(parseId(id)) === "turn-based") throw invalid("this match is turn-based: use joinTurnMatch");
-    return new Match(this.core, `match:${parseId(id)}`, { ...options }).open();
+    return new Match<S>(this.core, `match:${parseId(id)}`, { ...options }).open();
   }
 
   /** Watches one of the player's turn-based matches. */
@@ -204,7 +211,7 @@ export class Client extends Operations {
   }
 
   /** Waits for the matchmaker, and joins the match. */
-  async findMatch(ticket?: Ticket, options?: MatchOptions): Promise<Match> {
+  async findMatch<S = object>(ticket?: Ticket, options?: MatchOptions): Promise<Match<S>> {
     return this.joinMatch((await this.matchmake(ticket, options)).match, options);
   }
 

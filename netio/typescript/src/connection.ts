@@ -66,6 +66,7 @@ export class Connection {
   state: State = "reconnecting";
   /** The latest welcome. */
   welcome?: frames.Welcome;
+  roundTrip = 0;
 
   private readonly addresses: URL[]; // the current one is first
   private readonly nonce = randomBytes(16);
@@ -102,6 +103,10 @@ export class Connection {
   /** True while the frames that arrived during a long pause are being read. */
   get stale(): boolean {
     return !!this.link?.stale;
+  }
+
+  measure(): void {
+    this.link?.measure();
   }
 
   /** Connects, and reconnects until the connection is closed. At first it tries each address only once. */

@@ -3,6 +3,17 @@ export const WAITING_MAX = 1024;
 
 type Listener = (...args: unknown[]) => void;
 
+/** Runs the game's code, and reports its error as uncaught, without leaving the SDK halfway through a frame. */
+export function guarded(callback: () => void): void {
+  try {
+    callback();
+  } catch (error) {
+    queueMicrotask(() => {
+      throw error;
+    });
+  }
+}
+
 /** A source of typed events. E maps each event's name to its listener's parameters. */
 export class Emitter<E extends Record<keyof E, unknown[]>> {
   private readonly listeners = new Map<keyof E, Listener[]>();
@@ -31,16 +42,7 @@ export class Emitter<E extends Record<keyof E, unknown[]>> {
 
   /** @internal */
   emit<K extends keyof E>(name: K, ...args: E[K]): void {
-    for (const listener of this.listeners.get(name) ?? []) {
-      try {
-        listener(...args);
-      } catch (error) {
-        // Report the game's error as uncaught, without leaving the SDK halfway through a frame.
-        queueMicrotask(() => {
-          throw error;
-        });
-      }
-    }
+    for (const listener of this.listeners.get(name) ?? []) guarded(() => listener(...args));
   }
 
   /**

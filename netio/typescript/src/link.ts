@@ -8,12 +8,15 @@ const BACKLOG_BYTES_MAX = 256 << 10;
 
 /** The frame id of the ping that follows a pause. */
 const WAKE_PING = 0xffffffff;
+const TIMED_PING = WAKE_PING - 1;
+const MEASURE_EVERY = 2000;
 
 /** Other players depend on a player who is "playing" a real-time match, or "waiting" in a party or a search. */
 export type Activity = "idle" | "waiting" | "playing";
 
 /** Receives a link's frames. It is called synchronously, so no frame overtakes the welcome. */
 export interface LinkHandler {
+  roundTrip: number;
   welcomed(link: Link, welcome: frames.Welcome): void;
   frame(kind: number, flags: number, id: number, body: Reader): void;
 }
@@ -37,6 +40,8 @@ export class Link {
   private activity: Activity = "idle";
   private pinged = false; // the server pings an idle connection, so a running page is never idle for long
   private ranAt = now();
+  private measureAt = 0;
+  private timedAt?: number; // when the unanswered TIMED_PING was sent
   private finish?: (reason: ThrongError) => void;
   private received = now(); // when data last arrived
   private heard = false; // data has arrived since the last tick
@@ -83,9 +88,17 @@ export class Link {
   ping(patience = this.silenceMax): void {
     if (!this.open) return;
     const seconds = this.activity !== "idle" ? Math.min(Math.ceil(this.silenceMax / 1000), 60) : 0;
-    this.send(frames.frame(frames.PING, 0, this.stale ? WAKE_PING : 0, (w) => w.array(1).number(seconds)));
+    const id = this.stale ? WAKE_PING : this.timedAt ? 0 : TIMED_PING;
+    if (id === TIMED_PING) this.timedAt = now();
+    this.measureAt = now() + MEASURE_EVERY;
+    this.send(frames.frame(frames.PING, 0, id, (w) => w.array(1).number(seconds)));
     if (this.deadline === Infinity) this.ticks = 0;
     this.deadline = Math.min(this.deadline, now() + patience);
+  }
+
+  /** Keeps the round-trip time current. */
+  measure(): void {
+    if (now() > this.measureAt) this.ping(2 * this.silenceMax);
   }
 
   /** Detects a dead connection. Call it several times a second. */
@@ -169,6 +182,9 @@ export class Link {
     if (kind === frames.PING && !(flags & frames.REPLY)) {
       this.pinged = true;
       this.ping();
+    } else if (kind === frames.PING && id === TIMED_PING && this.timedAt) {
+      if (!this.stale) this.handler.roundTrip = now() - this.timedAt;
+      this.timedAt = undefined;
     } else if (kind === frames.PING && id === WAKE_PING && this.stale) {
       this.stale = false;
       this.handler.frame(frames.MISSED, 0, 0, body);

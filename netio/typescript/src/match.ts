@@ -1,8 +1,10 @@
 import { Emitter, WAITING_MAX } from "./emitter.ts";
-import { invalid } from "./errors.ts";
-import type { CallOptions } from "./operation.ts";
-import { MATCH_SEND, type MatchDataEvent, type Push, type TurnView } from "./protocol.gen.ts";
+import { invalid, ThrongError, toError, unavailable } from "./errors.ts";
+import { MATCH_SEND, type MatchDataEvent, type Push } from "./protocol.gen.ts";
+import { compare, OP_BINARY, OP_JSON, Replica, type Collection, type EachCallbacks } from "./shared.ts";
 import { Stream, type JoinOptions, type StreamEvents } from "./stream.ts";
+import { Alarm, now } from "./time.ts";
+import type { SmoothOptions } from "./timeline.ts";
 import { decoder, encoder, toJson, versionedId, type Int64, type Json } from "./values.ts";
 
 /** The events of a match. */
@@ -17,7 +19,7 @@ export interface MatchOptions extends JoinOptions {
   metadata?: Record<string, string>;
 }
 
-const toBytes = (data: Uint8Array | Json): Uint8Array => {
+export const toBytes = (data: Uint8Array | Json): Uint8Array => {
   if (ArrayBuffer.isView(data)) return new Uint8Array(data.buffer, data.byteOffset, data.byteLength);
   if (data instanceof ArrayBuffer) return new Uint8Array(data);
   return encoder.encode(typeof data === "string" ? data : toJson(data));
@@ -27,7 +29,8 @@ const toBytes = (data: Uint8Array | Json): Uint8Array => {
 export class DataStream<E extends MatchEvents & Record<keyof E, unknown[]>> extends Stream<E> {
   private readonly byOpCode = new Emitter<Record<string, [MatchDataEvent]>>();
   private readonly heard = new Set<string>(); // the op codes that have had a listener, or "*" for all
-  private readonly early: MatchDataEvent[] = [];
+  /** @internal */
+  protected early: MatchDataEvent[] = [];
 
   /** The id by which others join. */
   get id(): string {
@@ -105,67 +108,108 @@ export async function namedMatchId(name: string): Promise<string> {
   return versionedId(new Uint8Array(hash), 5);
 }
 
-/** A relayed or authoritative match. */
-export class Match extends DataStream<MatchEvents> {
+/** The events of a match whose shared parts have the type S. */
+export interface SharedEvents<S> extends MatchEvents {
+  /** A tick has changed the parts. A new listener first gets the current ones, with an empty `before`. */
+  shared: [now: Readonly<S>, before: Partial<Readonly<S>>];
+}
+
+const FIRST_FRAME_WITHIN = 30_000;
+const isFrame = ({ opCode }: MatchDataEvent): boolean => opCode === OP_JSON || opCode === OP_BINARY;
+
+/** A relayed or authoritative match. S is the game's interface with a member for each shared part. */
+export class Match<S = object> extends DataStream<SharedEvents<S>> {
   /** An authoritative match's label when this player joined. */
   label = "";
   /** @internal */
   readonly realTime = true;
 
+  private shares = false;
+  private readonly replica = new Replica<S>(() => this.shares && this.send(OP_BINARY));
+  private readonly arrived = new Alarm();
+
+  /** The parts that the match shares with this player. They are frozen, and a change replaces only its own branch. */
+  get shared(): Readonly<S> {
+    return this.replica.state;
+  }
+
+  /** The milliseconds that a recent ping took. */
+  get roundTrip(): number {
+    return this.session.connection.roundTrip;
+  }
+
+  /** Returns the server's clock, in milliseconds since 1970. The match must share state. */
+  time(): number {
+    if (!this.replica.copy) throw new ThrongError("FAILED_PRECONDITION", "the match shares no state");
+    return this.replica.timeline.arriving(now()) + this.roundTrip / 2;
+  }
+
+  /** Reports the items of a collection, starting with those it has now. Returns a function that stops this. */
+  each<T>(select: (shared: Readonly<S>) => Collection<T>, callbacks: EachCallbacks<T>): () => void {
+    let items: Collection<T>;
+    const update = (): void => compare(items, (items = select(this.shared)), callbacks);
+    update();
+    return super.on("shared", update);
+  }
+
+  /** Returns a number for drawing, as it was two ticks ago. Call it for each drawn frame. */
+  smooth<N extends number | undefined>(select: (shared: Readonly<S>) => N, options: SmoothOptions = {}): N | number {
+    const latest = select(this.shared);
+    return typeof latest === "number" ? (this.replica.timeline.blend(select, options, now()) ?? latest) : latest;
+  }
+
+  override on<K extends keyof SharedEvents<S>>(name: K, listener: (...args: SharedEvents<S>[K]) => void): () => void {
+    const remove = super.on(name, listener);
+    let first = name === "shared" && this.shares ? (listener as (...args: unknown[]) => void) : undefined;
+    queueMicrotask(() => first?.(this.shared, {}));
+    return () => {
+      first = undefined;
+      remove();
+    };
+  }
+
   /** @internal */
   protected override async enter(): Promise<void> {
     if (matchType(this.id) !== "authoritative") return void (await super.enter());
     const request = { id: this.id, metadata: (this.options as MatchOptions).metadata };
-    this.label = (await this.session.internal.match.join(request, this.own)).label;
-  }
-}
-
-/** The events of a turn-based match. */
-export interface TurnEvents extends StreamEvents {
-  /** The match has reached a later turn. Turns that passed while the client was offline are skipped. */
-  turn: [view: TurnView];
-}
-
-/** A turn-based match. Its members are the players who are watching it now. Leaving does not resign. */
-export class TurnMatch extends Stream<TurnEvents> {
-  private latest?: TurnView;
-
-  get id(): string {
-    return this.view.match;
-  }
-
-  /** This player's latest view of the match. */
-  get view(): TurnView {
-    return this.latest!;
-  }
-
-  /** Makes a move in the current turn. It is applied once, even if the SDK has to resend it. */
-  async play(data: Uint8Array | Json, options?: CallOptions): Promise<TurnView> {
-    const request = { match: this.id, turn: this.view.turn, data: toBytes(data) };
-    this.see(await this.session.api.turn.play(request, options));
-    return this.view;
-  }
-
-  /** Resigns if the match is running, and removes it from the player's list. */
-  async resign(options?: CallOptions): Promise<void> {
-    await Promise.all([this.leave(), this.session.api.turn.leave({ match: this.id }, options)]);
-  }
-
-  private see(view: TurnView): void {
-    if (this.latest && view.turn <= this.latest.turn) return;
-    this.emit("turn", (this.latest = view));
+    ({ label: this.label, shares: this.shares } = await this.session.internal.match.join(request, this.own));
+    if (this.shares) this.early = this.early.filter((data) => !isFrame(data));
+    this.replica.renew(now());
   }
 
   /** @internal */
   protected override async refresh(): Promise<void> {
-    const request = { match: this.stream.slice("match:".length) };
-    const [view] = await Promise.all([this.session.internal.turn.get(request, this.own), super.refresh()]);
-    this.see(view);
+    this.tick();
+    await super.refresh();
+    for (const until = now() + FIRST_FRAME_WITHIN; this.shares && !this.replica.copy; await this.arrived.wait(250)) {
+      if (!this.present || now() > until) throw unavailable("the match has not sent its state");
+    }
   }
 
   /** @internal */
-  override receive(push: Push): void {
-    if (push.name === "turn.changed") this.see(push.body);
-    else super.receive(push);
+  takeFrame(data: MatchDataEvent): boolean {
+    if (!this.shares || !isFrame(data)) return false;
+    const before = this.shared;
+    try {
+      if (data.opCode === OP_JSON) this.replica.renew(now());
+      else if (this.replica.receive(data.data, now())) this.session.repaired?.();
+    } catch (error) {
+      this.session.error(toError(error));
+    }
+    this.arrived.ring();
+    if (this.shared !== before) this.emit("shared", this.shared, before);
+    return true;
+  }
+
+  /** @internal */
+  tick(): void {
+    this.replica.check(now());
+    if (this.shares) this.session.connection.measure();
+  }
+
+  /** @internal */
+  override missed(): void {
+    super.missed();
+    this.replica.renew(now());
   }
 }

@@ -429,6 +429,8 @@ export interface AuthoritativeJoinReply {
   label: string;
   /** Players already in the match; includes the caller on a repeated join. */
   players: AuthoritativePlayer[];
+  /** The match shares state, with the op codes -2 and -3. */
+  shares: boolean;
 }
 
 function readAuthoritativeJoinReply(r: Reader): AuthoritativeJoinReply {
@@ -437,8 +439,9 @@ function readAuthoritativeJoinReply(r: Reader): AuthoritativeJoinReply {
     stream: r.stream(),
     label: r.string(),
     players: r.list(() => readAuthoritativePlayer(r)),
+    shares: n <= 3 ? false : r.bool(),
   };
-  r.skip(n - 3);
+  r.skip(n - 4);
   return value;
 }
 

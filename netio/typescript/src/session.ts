@@ -6,7 +6,14 @@ import { MISSED, type Welcome } from "./frames.ts";
 import type { Activity } from "./link.ts";
 import type { Tokens } from "./login.ts";
 import { Matchmaker } from "./matchmaker.ts";
-import { Operations, PUSHES, type MatchmakerMatched, type Notification, type Push } from "./protocol.gen.ts";
+import {
+  Operations,
+  PUSHES,
+  type MatchDataEvent,
+  type MatchmakerMatched,
+  type Notification,
+  type Push,
+} from "./protocol.gen.ts";
 import type { Reader } from "./reader.ts";
 import { Saver, type SavedSession } from "./saved.ts";
 import { Statuses, type Status } from "./statuses.ts";
@@ -46,6 +53,9 @@ export interface Subscriber {
   receive(push: Push): void;
   reconnected(present: boolean, resumed: boolean): void;
   missed(): void;
+  tick?(): void;
+  /** Handles match data, if it is shared state. */
+  takeFrame?(data: MatchDataEvent): boolean;
   end(reason: ThrongError, requested?: boolean): void;
 }
 
@@ -73,6 +83,8 @@ export class Session {
   setBackAt = 0;
   /** Set when the game has begun to close the client. */
   closing = false;
+  /** Called when a copy of shared state has been repaired. */
+  repaired?: () => void;
   private holdUntil = 0;
 
   constructor(addresses: string | readonly string[], options: Options) {
@@ -92,6 +104,7 @@ export class Session {
 
   tick(): void {
     this.departures.tick();
+    for (const stream of this.streams.values()) stream.tick?.();
   }
 
   private toSave(): SavedSession | undefined {
@@ -149,6 +162,7 @@ export class Session {
     if (!decoded) return; // from a newer server
     const [push, stream] = decoded;
     const target = stream && this.streams.get(stream);
+    if (push.name === "match.data" && target?.takeFrame?.(push.body)) return this.events.emit("push", push);
     if (push.name === "match.data" && target?.realTime && this.connection.stale) return;
     if (stream) this.departures.receive(stream, push);
     if (target?.begun) target.receive(push);

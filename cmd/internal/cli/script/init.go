@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/evanw/esbuild/pkg/api"
 	"github.com/spf13/cobra"
 
 	"github.com/thronggrid/throng/cmd/internal/cli"
@@ -22,7 +23,7 @@ const initHelp = `Create a small browser game in DIR, by default the current dir
 
 The server code has an RPC that uses storage, a request hook, a matchmade race
 with a leaderboard, and tests. The page web/index.html plays the race through
-Throng's TypeScript SDK, and needs no web server. Node.js is not needed either.
+Throng's TypeScript SDK, and needs no web server. Only the bot needs Node.js.
 
 No file is ever overwritten: if one is in the way, nothing is created. There are
 two exceptions. An existing .gitignore is kept, and if web already exists, the
@@ -122,7 +123,11 @@ func projectFiles(language string) (files map[string]string, err error) {
 	default:
 		return nil, exit.Usagef("--lang %q: want typescript, lua or go", language)
 	}
-	if files[webDir+"/throng.js"], err = bundleSDK(); err != nil {
+	// Browsers refuse to load a module into a page that was opened as a file.
+	if files[webDir+"/throng.js"], err = bundleSDK("index.ts", api.FormatIIFE); err != nil {
+		return nil, err
+	}
+	if files["bots/throng-bots.mjs"], err = bundleSDK("bots.ts", api.FormatESModule); err != nil {
 		return nil, err
 	}
 	return files, fs.WalkDir(templates, ".", func(path string, d fs.DirEntry, err error) error {

@@ -3,6 +3,7 @@ package script
 import (
 	"fmt"
 	"path"
+	"strings"
 
 	"github.com/evanw/esbuild/pkg/api"
 
@@ -11,13 +12,12 @@ import (
 
 const sdkBanner = `// Throng's TypeScript SDK (Apache-2.0), bundled by "throng init". Do not edit.`
 
-// bundleSDK returns the TypeScript SDK as a script that defines the global Throng. It is not a
-// module, because browsers refuse to load modules into a page that was opened as a file.
-func bundleSDK() (string, error) {
+// bundleSDK returns an entry point of the TypeScript SDK as one file.
+func bundleSDK(entry string, format api.Format) (string, error) {
 	result := api.Build(api.BuildOptions{
-		EntryPoints: []string{"index.ts"},
+		EntryPoints: []string{entry},
 		Bundle:      true,
-		Format:      api.FormatIIFE,
+		Format:      format,
 		GlobalName:  "Throng",
 		Target:      api.ES2022,
 		Banner:      map[string]string{"js": sdkBanner},
@@ -33,7 +33,7 @@ func bundleSDK() (string, error) {
 func readEmbeddedSDK(b api.PluginBuild) {
 	b.OnResolve(api.OnResolveOptions{Filter: "."},
 		func(a api.OnResolveArgs) (api.OnResolveResult, error) {
-			if a.Path == "ws" { // only Node.js loads this package
+			if a.Path == "ws" || strings.HasPrefix(a.Path, "node:") { // only Node.js loads these
 				return api.OnResolveResult{Path: a.Path, External: true}, nil
 			}
 			return api.OnResolveResult{Path: path.Join("src", a.Path), Namespace: "sdk"}, nil

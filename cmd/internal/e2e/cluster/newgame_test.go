@@ -1,11 +1,16 @@
 package cluster_test
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"net/url"
+	"os"
+	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -13,6 +18,8 @@ import (
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/docs/examples/nakama-js/browser"
 	"github.com/thronggrid/throng/durable/recordtest/postgres"
+	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/netio/client"
 )
 
 // TestNewGameSurvivesItsNode plays the game from "throng init" in Chromium, opened as a file. In the middle of the
@@ -52,7 +59,8 @@ func playNewGame(t *testing.T, language string) {
 	ada.findRace(name)
 	bo.findRace("Bo")
 	both.until(fmt.Sprintf(`$("lanes").innerText.includes(%q) && $("lanes").innerText.includes("Bo")`, name))
-	program.Must(t, bo.page.Freeze(func() { racers{ada}.runTo(0.1) }))
+	both.moveSmoothly()
+	program.Must(t, bo.page.Freeze(func() { racers{ada}.runTo(0.25) }))
 	both.runTo(0.3)
 
 	// The match can start on any node, so the players reload the page to move there. The light's changes show that the
@@ -73,26 +81,27 @@ func playNewGame(t *testing.T, language string) {
 	t.Logf("killed node %d at %s, which ran the match and held both connections", host+1, o.Nodes[host].Place.Client)
 
 	both.until(`states.includes("reconnecting") && $("connection").className === "connected"`)
-	both.do(`$("lanes").replaceChildren()`) // only a view from the resumed match draws the lanes again
-	both.until(`$("lanes").children.length === 2`)
+	both.do(`window.changes = 0; match.on("shared", () => changes++)`)
+	both.until(`changes > 2`)
 	for _, r := range both {
 		t.Log(r.do(`states.join(", then ") + "; progress " + ` + progress))
 		if r.do(`String(`+progress+` > 0)`) != "true" {
 			t.Error("the race has started again")
 		}
 	}
+	racers{ada}.moveSmoothly()
 	both.runTo(0.6)
 	racers{ada}.runTo(1)
 	ada.until(`$("status").innerText === "You win!"`)
-	bo.until(`$("status").innerText === "You lose."`)
+	bo.until(`draw() ?? $("status").innerText === "You lose."`)
 	both.until(`!$("play").hidden && $("error").innerText === ""`)
 	// The page reads the leaderboard once, and the reward may have needed a retry by then.
 	both.until(fmt.Sprintf(`showLeaders().then(() => $("leaders").innerText === %q)`, name+": 1"))
 	t.Log("both pages show the result, and the leaderboard", ada.do(`$("leaders").innerText`))
 }
 
-// progress is a JavaScript expression for the player's position in the page's own lane, from 0 to 1.
-const progress = `Number(document.querySelector(".mine").style.getPropertyValue("--progress"))`
+// progress is a JavaScript expression for the player's position, from 0 to 1.
+const progress = `(match.shared.runners[client.userId].steps / match.shared.race.goal)`
 
 // A racer is a page with the game from "throng init". Its scripts can use the globals of game.js.
 type racer struct {
@@ -158,13 +167,72 @@ func (all racers) until(condition string) {
 func (all racers) runTo(goal float64) {
 	all.do(fmt.Sprintf(`{
 		let last;
-		const watch = new MutationObserver(() => {
-			const now = $("light").className + %[1]s;
-			if (%[1]s >= %[2]v) return watch.disconnect();
+		const stop = match.on("shared", ({race}) => {
+			const now = race.light + %[1]s;
+			if (%[1]s >= %[2]v) return stop();
 			if (now !== last && now.startsWith("green")) dispatchEvent(new KeyboardEvent("keydown", {code: "Space"}));
 			last = now;
 		});
-		watch.observe($("lanes"), {subtree: true, childList: true});
 	}`, progress, goal))
 	all.until(fmt.Sprintf("%s >= %v", progress, goal))
+}
+
+// moveSmoothly takes ten steps, and checks that each page draws its runner between the positions of the ticks.
+func (all racers) moveSmoothly() {
+	all.do(`window.drawn = new Set(); {
+		const {style} = document.querySelector(".mine");
+		const note = () => drawn.add(+(50 * style.getPropertyValue("--progress")).toFixed(3));
+		new MutationObserver(note).observe($(client.userId), {attributes: true});
+	}`)
+	from, _ := strconv.ParseFloat(all[0].do(progress), 64)
+	all.runTo(from + 0.2)
+	all.until(`[...drawn].some((steps) => steps % 1)`)
+	for _, r := range all {
+		r.t.Log(r.do(`drawn.size + " positions were drawn for ten steps: " + [...drawn].slice(0, 12)`))
+	}
+}
+
+// TestBotsSurviveANode runs the bots from "throng init" on three nodes, and kills one.
+func TestBotsSurviveANode(t *testing.T) {
+	t.Parallel()
+	node, err := exec.LookPath("node")
+	needs.Met(t, err)
+	project := t.TempDir()
+	program.Run(t, "init", project)
+	o := startCluster(t, 0, nil, "--database-url", postgres.Start(t).Empty(t),
+		"--script-dir", filepath.Join(project, "modules"))
+	bots := func(args string) *exec.Cmd {
+		cmd := exec.CommandContext(t.Context(), node, strings.Fields("bots/throng-bots.mjs bots/racer.mjs --nodes "+
+			strings.Join(o.Addrs(), ",")+" "+args)...)
+		cmd.Dir = project
+		return cmd
+	}
+	for args, want := range map[string]string{
+		"--count 0": "exit status 2: Error: --count is",
+		"--count 1 --ramp 0 --duration 0.5 --max-p99 0":       "exit status 1: (?s:.*)FAILED: connect has",
+		"--count 1 --ramp 0 --duration 0 --max-p99 greeet=10": "exit status 1: (?s:.*)FAILED: greeet never ran",
+	} {
+		out, err := bots(args).CombinedOutput()
+		if !regexp.MustCompile(want).MatchString(fmt.Sprintf("%v: %s", err, out)) {
+			t.Errorf("%s: %v: %s", args, err, out)
+		}
+	}
+	var out bytes.Buffer
+	cmd := bots("--count 20 --threads 2 --ramp 1 --duration 600 --max-errors 50")
+	cmd.Stdout, cmd.Stderr = &out, t.Output()
+	program.Must(t, cmd.Start())
+	host := o.runsTheMatch()
+	o.Nodes[host].Kill()
+	backend, err := o.Dial(t.Context(), (host+1)%3, client.Options{Patience: program.Patience})
+	program.Must(t, err)
+	defer backend.Close()
+	program.Eventually(t, "eight winners", func() bool {
+		page, _ := backend.Page(t.Context(), leaderboard.PageRequest{Board: "wins", Limit: 10})
+		return len(page.Records) >= 8
+	})
+	program.Must(t, cmd.Process.Signal(os.Interrupt))
+	if err := cmd.Wait(); err != nil || !strings.Contains(out.String(), "\nfunction:greet ") {
+		t.Errorf("the bots failed: %v", err)
+	}
+	t.Logf("\n%s", &out)
 }

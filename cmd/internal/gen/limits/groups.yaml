@@ -307,6 +307,12 @@ groups:
       - {limit: grid/authoritative.ModuleBytesMax, bounds: "the name of a match module", hit: INVALID_ARGUMENT}
       - {limit: grid/authoritative.MetadataBytesMax, bounds: "the metadata of a join", hit: INVALID_ARGUMENT}
       - {limit: grid/authoritative.StateBytesMax, bounds: "the saved state of a match", hit: "the checkpoint is skipped, which is logged"}
+      - {limit: grid/share.PlayerBytesMax, bounds: "the shared parts that one player sees, encoded", hit: the match fails}
+      - {limit: grid/share.MatchBytesMax, bounds: "all shared parts of a match, unless script_memory_max is lower", hit: the match fails}
+      - {limit: grid/share.PartsMax, bounds: "shared parts per player", hit: the match fails}
+      - {limit: grid/share.NameBytesMax, bounds: "the name of a shared part", hit: the match fails}
+      - {limit: grid/share.DepthMax, bounds: "levels of nesting in a shared part", hit: the match fails}
+      - {limit: grid/share.DecimalsMax, bounds: "the decimals to which shared numbers are rounded", hit: the match fails}
       - {limit: grid/authoritative.PlayersMax, bounds: "sessions in a match", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/authoritative.PlayerBytesMax, bounds: "the total size of a session's waiting messages of up to 16 KiB each, per 128 of match_inputs_max", hit: dropped and counted}
       - {limit: grid/authoritative.InputBytesMax, bounds: "the total size of all such messages in a match", hit: dropped and counted}

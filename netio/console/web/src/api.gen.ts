@@ -1015,6 +1015,15 @@ export interface Page {
   cursor?: string | undefined;
 }
 
+export interface PartInfo {
+  name: string;
+  everyone: boolean;
+  players: number;
+  users: string[];
+  bytes: number;
+  patch: number;
+}
+
 export interface Participant {
   user_id: string;
   username: string;
@@ -1321,6 +1330,11 @@ export interface Setting {
 
 export interface ShardQuery {
   shard: number;
+}
+
+export interface SharedParts {
+  parts: PartInfo[];
+  total: number;
 }
 
 export interface SlotGroup {
@@ -1752,6 +1766,8 @@ export const api = {
   matchPlayers: json<MatchPlayersRequest, ParticipantList>("GET", "/admin/matches/players", "matches.read", true),
   /** Show an authoritative match's state. */
   matchState: json<MatchRequest, MatchState>("GET", "/admin/matches/state", "matches.read", true),
+  /** List the parts that a match shares. */
+  matchParts: json<MatchRequest, SharedParts>("GET", "/admin/matches/parts", "matches.read", true),
   /** Send a signal to an authoritative match. */
   matchSignal: json<MatchSignalRequest, MatchSignalReply>("POST", "/admin/matches/signal", "matches.write", false),
   /** List parties, including hidden ones. */

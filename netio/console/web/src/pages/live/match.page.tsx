@@ -3,6 +3,7 @@ import { Send, Swords } from "lucide-react";
 import { api, ApiError } from "../../api.gen";
 import {
   Action,
+  DataTable,
   definePage,
   Empty,
   Facts,
@@ -17,6 +18,7 @@ import {
   PlayerLink,
   useData,
   useParam,
+  UserText,
 } from "../../ui";
 import { every, matchBadge } from "./live";
 
@@ -48,6 +50,7 @@ function Match() {
                   />
                 </Panel>
                 <Players id={id} />
+                <Parts id={id} />
               </Stack>
               <State id={id} />
             </SimpleGrid>
@@ -87,6 +90,42 @@ function Players({ id }: { id: string }) {
         { title: "User id", value: (p) => p.user_id, render: (p) => <Id value={p.user_id} /> },
       ]}
     />
+  );
+}
+
+function Parts({ id }: { id: string }) {
+  const query = useData(["match parts", id], () => api.matchParts({ match_id: id }), { every });
+  return (
+    <Loaded query={query}>
+      {({ parts = [], total }) =>
+        total > 0 && (
+          <Panel title="Shared parts" description={`${formatNumber(parts.length)} of ${formatNumber(total)} in the latest tick`}>
+            <DataTable
+              name="Shared parts"
+              rows={parts}
+              columns={[
+                { title: "Part", value: (p) => p.name, render: (p) => <UserText>{p.name}</UserText> },
+                { title: "Audience", value: (p) => p.players, render: (p) => <Audience {...p} /> },
+                { title: "Bytes", value: (p) => p.bytes },
+                { title: "Patch bytes", value: (p) => p.patch },
+              ]}
+            />
+          </Panel>
+        )
+      }
+    </Loaded>
+  );
+}
+
+function Audience({ everyone, players, users = [] }: { everyone: boolean; players: number; users?: string[] }) {
+  if (everyone || players === 0) return everyone ? "Everyone" : "Nobody";
+  return (
+    <Stack gap={0}>
+      {users.map((user) => (
+        <PlayerLink key={user} id={user} />
+      ))}
+      {players > users.length && `and ${formatNumber(players - users.length)} more`}
+    </Stack>
   );
 }
 

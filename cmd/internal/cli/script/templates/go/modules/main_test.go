@@ -1,7 +1,7 @@
 package main
 
 import (
-	"encoding/json"
+	"cmp"
 	"strings"
 	"testing"
 
@@ -51,12 +51,11 @@ func TestRaceIsRewardedOnce(t *testing.T) {
 }
 
 func TestRedLightSetsAPlayerBackOnce(t *testing.T) {
-	s := &state{view: view{Steps: map[string]int{"ada": 2 * penalty}}}
-	s.setLight(0, "red", 1)
+	s := &state{Light: "red", Runners: map[string]*runner{"ada": {Steps: 2 * penalty}}}
 	s.step(1, "ada")
 	s.step(2, "ada")
-	if s.Steps["ada"] != penalty {
-		t.Errorf("ada has %d steps, want %d", s.Steps["ada"], penalty)
+	if s.Runners["ada"].Steps != penalty {
+		t.Errorf("ada has %d steps, want %d", s.Runners["ada"].Steps, penalty)
 	}
 }
 
@@ -77,13 +76,14 @@ func TestMatchedPlayersRace(t *testing.T) {
 	if _, err := s.Player(t, "cy").JoinMatch(ctx, match.ID()); err == nil {
 		t.Error("a third player joined the race")
 	}
-	for v := (view{}); v.Steps[players[1].User().String()] == 0; {
-		event, err := match.Next(ctx)
-		must(t, err)
-		if event.Kind == client.DataReceived {
-			must(t, json.Unmarshal(event.Data.Data, &v))
-		}
-		if v.Light == "green" {
+	var seen struct {
+		Race    struct{ Light string }
+		Runners map[string]runner
+	}
+	for seen.Runners[players[1].User().String()].Steps == 0 {
+		_, err := match.Next(ctx)
+		must(t, cmp.Or(err, match.Shared().Decode(&seen)))
+		if seen.Race.Light == "green" {
 			must(t, match.Send(ctx, opStep, nil))
 		}
 	}

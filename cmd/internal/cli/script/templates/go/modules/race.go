@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"encoding/json"
@@ -8,6 +9,8 @@ import (
 	"time"
 
 	"github.com/heroiclabs/nakama-common/runtime"
+
+	"github.com/thronggrid/throng/golang"
 )
 
 // The first player to take goal steps wins. A step on a red light costs penalty steps.
@@ -15,52 +18,48 @@ const (
 	goal, penalty = 50, 5
 	tickRate      = 10             // ticks per second
 	idleLimit     = 120 * tickRate // ticks without a step, after which the match ends
+	opStep        = 1              // the op code of a client's message
 )
 
-// Each message has an op code, which identifies its type.
-const (
-	opStep = 1 // from a client, without data
-	opView = 2 // to clients: a view in JSON
-)
-
-type view struct {
-	Goal   int             `json:"goal"`
-	Light  string          `json:"light"`  // "off" until all players have joined
-	Steps  map[string]int  `json:"steps"`  // by user id, for each player who has joined
-	Caught map[string]bool `json:"caught"` // by user id, for each player who ran this red light
-	Winner string          `json:"winner,omitempty"`
-	Ended  bool            `json:"ended"`
+type runner struct {
+	Steps  int  `json:"steps"`
+	Caught bool `json:"caught"` // the player ran this red light
 }
 
 type state struct {
-	view
-	Invited             map[string]bool
-	ChangeAt, SteppedAt int64 // the ticks of the light's next change and of the last step
-	Rewarded            bool
+	Light, Winner string             // the light is "off" until all players have joined
+	Runners       map[string]*runner // by user id, for each player who has joined
+	Invited       map[string]bool
+	ChangeAt      int64 // the time at which the light changes, in milliseconds
+	SteppedAt     int64 // the tick of the last step
 }
 
-func (s *state) setLight(tick int64, light string, seconds float64) {
-	s.Light, s.ChangeAt, s.Caught = light, tick+int64(seconds*tickRate), map[string]bool{}
+func (s *state) setLight(light string, seconds float64) {
+	s.Light, s.ChangeAt = light, time.Now().UnixMilli()+int64(1000*seconds)
+	for _, r := range s.Runners {
+		r.Caught = false
+	}
 }
 
-func (s *state) changeLight(tick int64) {
+func (s *state) changeLight() {
 	switch s.Light {
 	case "red":
-		s.setLight(tick, "green", 1.5+2*rand.Float64())
+		s.setLight("green", 1.5+2*rand.Float64())
 	case "green":
-		s.setLight(tick, "yellow", 0.6)
+		s.setLight("yellow", 0.6)
 	case "yellow":
-		s.setLight(tick, "red", 1+rand.Float64())
+		s.setLight("red", 1+rand.Float64())
 	}
 }
 
 func (s *state) step(tick int64, user string) {
-	if s.Light == "off" || s.Caught[user] || s.Winner != "" {
+	r := s.Runners[user]
+	if s.Light == "off" || r.Caught || s.Winner != "" {
 		return
 	}
 	if s.SteppedAt = tick; s.Light == "red" {
-		s.Caught[user], s.Steps[user] = true, max(0, s.Steps[user]-penalty)
-	} else if s.Steps[user]++; s.Steps[user] == goal {
+		r.Caught, r.Steps = true, max(0, r.Steps-penalty)
+	} else if r.Steps++; r.Steps == goal {
 		s.Winner = user
 	}
 }
@@ -86,8 +85,7 @@ func newRace(
 
 func (race) MatchInit(_ context.Context, _ runtime.Logger, _ *sql.DB, _ runtime.NakamaModule,
 	params map[string]any) (any, int, string) {
-	s := &state{Invited: map[string]bool{},
-		view: view{Goal: goal, Light: "off", Steps: map[string]int{}, Caught: map[string]bool{}}}
+	s := &state{Light: "off", Runners: map[string]*runner{}, Invited: map[string]bool{}}
 	invited, _ := params["invited"].([]string)
 	for _, user := range invited {
 		s.Invited[user] = true
@@ -102,13 +100,13 @@ func (race) MatchJoinAttempt(_ context.Context, _ runtime.Logger, _ *sql.DB, _ r
 }
 
 func (race) MatchJoin(_ context.Context, _ runtime.Logger, _ *sql.DB, _ runtime.NakamaModule,
-	d runtime.MatchDispatcher, tick int64, current any, presences []runtime.Presence) any {
+	d runtime.MatchDispatcher, _ int64, current any, presences []runtime.Presence) any {
 	s := current.(*state)
 	for _, p := range presences {
-		s.Steps[p.GetUserId()] += 0
+		s.Runners[p.GetUserId()] = cmp.Or(s.Runners[p.GetUserId()], new(runner))
 	}
-	if s.Light == "off" && len(s.Steps) == len(s.Invited) {
-		s.setLight(tick, "red", 2)
+	if s.Light == "off" && len(s.Runners) == len(s.Invited) {
+		s.setLight("red", 2)
 		_ = d.MatchLabelUpdate("running")
 	}
 	return s
@@ -121,10 +119,10 @@ func (race) MatchLeave(_ context.Context, _ runtime.Logger, _ *sql.DB, _ runtime
 }
 
 func (race) MatchLoop(ctx context.Context, log runtime.Logger, _ *sql.DB, nk runtime.NakamaModule,
-	d runtime.MatchDispatcher, tick int64, current any, messages []runtime.MatchData) any {
+	_ runtime.MatchDispatcher, tick int64, current any, messages []runtime.MatchData) any {
 	s := current.(*state)
-	if tick >= s.ChangeAt {
-		s.changeLight(tick)
+	if time.Now().UnixMilli() >= s.ChangeAt {
+		s.changeLight()
 	}
 	moved := map[string]bool{} // Each player gets one step per tick.
 	for _, m := range messages {
@@ -136,23 +134,30 @@ func (race) MatchLoop(ctx context.Context, log runtime.Logger, _ *sql.DB, nk run
 
 	// A failed reward is retried once a second.
 	idle := tick - s.SteppedAt
-	if s.Winner != "" && !s.Rewarded && idle%tickRate == 0 {
+	if s.Winner != "" && idle%tickRate == 0 {
 		winner, err := reward(ctx, nk, ctx.Value(runtime.RUNTIME_CTX_MATCH_ID).(string), s.Winner)
-		if err != nil {
-			log.Warn("cannot reward the winner yet: %v", err)
-		} else {
-			s.Winner, s.Rewarded = winner, true
-			_ = d.MatchLabelUpdate("finished")
+		if err == nil {
+			s.Winner = winner
+			return nil // This ends the match.
 		}
+		log.Warn("cannot reward the winner yet: %v", err)
 	}
-
-	// Every tick sends the whole view, so a player who reconnects is up to date at once.
-	s.Ended = idle >= idleLimit
-	data, _ := json.Marshal(s.view)
-	if _ = d.BroadcastMessage(opView, data, nil, nil, true); s.Ended {
-		return nil // This ends the match.
+	if idle >= idleLimit {
+		return nil
 	}
 	return s
+}
+
+// MatchShare says who sees what after each tick. The server sends only what has changed.
+func (race) MatchShare(current any, share golang.Share) {
+	s := current.(*state)
+	share.All("race", map[string]any{"goal": goal, "light": s.Light, "winner": s.Winner})
+	share.All("runners", s.Runners)
+	for user, r := range s.Runners {
+		if r.Caught {
+			share.To([]string{user}, "greenAt", s.ChangeAt)
+		}
+	}
 }
 
 func (race) MatchSignal(_ context.Context, _ runtime.Logger, _ *sql.DB, _ runtime.NakamaModule,

@@ -6,10 +6,7 @@ local players = require("players")
 local M = {GOAL = 50, PENALTY = 5}
 local TICK_RATE = 10 -- ticks per second
 local IDLE_LIMIT = 120 -- seconds without a step, after which the match ends
-
--- Each message has an op code, which identifies its type.
-M.STEP = 1 -- from a client, without data
-M.VIEW = 2 -- to clients: {goal, light, steps, caught, winner, ended}
+M.STEP = 1 -- the op code of a client's message
 
 -- If the match's node crashes, the match continues from a state that is about this old.
 M.checkpoint_seconds = 1
@@ -23,36 +20,32 @@ function M.start(context, entries)
   return nk.match_create("race", {invited = invited})
 end
 
-local function set_light(state, tick, light, seconds)
-  state.light, state.change_at, state.caught = light, tick + seconds * TICK_RATE, {}
+local function set_light(state, light, seconds)
+  state.race.light, state.change_at = light, nk.time() + 1000 * seconds
+  for _, runner in pairs(state.runners) do runner.caught = false end
 end
 
-local function change_light(state, tick)
-  if state.light == "red" then set_light(state, tick, "green", 1.5 + 2 * math.random())
-  elseif state.light == "green" then set_light(state, tick, "yellow", 0.6)
-  elseif state.light == "yellow" then set_light(state, tick, "red", 1 + math.random())
+local function change_light(state)
+  if state.race.light == "red" then set_light(state, "green", 1.5 + 2 * math.random())
+  elseif state.race.light == "green" then set_light(state, "yellow", 0.6)
+  elseif state.race.light == "yellow" then set_light(state, "red", 1 + math.random())
   end
 end
 
 local function step(state, tick, user_id)
-  if state.light == "off" or state.caught[user_id] or state.winner then return end
-  state.stepped_at = tick
-  if state.light == "red" then
-    state.caught[user_id] = true
-    state.steps[user_id] = math.max(0, state.steps[user_id] - M.PENALTY)
-  else
-    state.steps[user_id] = state.steps[user_id] + 1
-    if state.steps[user_id] == M.GOAL then state.winner = user_id end
-  end
+  local race, runner = state.race, state.runners[user_id]
+  if race.light == "off" or runner.caught or race.winner then return end
+  state.stepped_at, runner.caught = tick, race.light == "red"
+  runner.steps = math.max(0, runner.steps + (runner.caught and -M.PENALTY or 1))
+  if runner.steps == M.GOAL then race.winner = user_id end
 end
 
 function M.match_init(context, params)
   local state = {
     invited = params.invited,
-    steps = {}, -- by user id, for each player who has joined
-    caught = {}, -- by user id, for each player who ran this red light
-    light = "off", -- "green", "yellow" or "red" once all players have joined
-    change_at = 0, -- the tick at which the light changes
+    race = {goal = M.GOAL, light = "off"}, -- off until all players have joined
+    runners = {}, -- by user id, for each player who has joined
+    change_at = 0, -- the time at which the light changes
     stepped_at = 0, -- the tick of the last step
   }
   return state, TICK_RATE, "waiting"
@@ -64,13 +57,13 @@ end
 
 function M.match_join(context, dispatcher, tick, state, presences)
   for _, presence in ipairs(presences) do
-    state.steps[presence.user_id] = state.steps[presence.user_id] or 0
+    state.runners[presence.user_id] = state.runners[presence.user_id] or {steps = 0, caught = false}
   end
   for user_id in pairs(state.invited) do
-    if not state.steps[user_id] then return state end
+    if not state.runners[user_id] then return state end
   end
-  if state.light == "off" then
-    set_light(state, tick, "red", 2)
+  if state.race.light == "off" then
+    set_light(state, "red", 2)
     dispatcher.match_label_update("running")
   end
   return state
@@ -80,7 +73,7 @@ end
 function M.match_leave(context, dispatcher, tick, state) return state end
 
 function M.match_loop(context, dispatcher, tick, state, messages)
-  if tick >= state.change_at then change_light(state, tick) end
+  if nk.time() >= state.change_at then change_light(state) end
   local moved = {} -- Each player gets one step per tick.
   for _, message in ipairs(messages) do
     local user_id = message.sender.user_id
@@ -92,22 +85,24 @@ function M.match_loop(context, dispatcher, tick, state, messages)
 
   -- An uncaught error would end the match, so a failed reward is retried once a second.
   local idle = (tick - state.stepped_at) / TICK_RATE
-  if state.winner and not state.rewarded and idle % 1 == 0 then
-    local ok, result = pcall(players.reward, context.match_id, state.winner)
+  if state.race.winner and idle % 1 == 0 then
+    local ok, result = pcall(players.reward, context.match_id, state.race.winner)
     if ok then
-      state.winner, state.rewarded = result, true
-      dispatcher.match_label_update("finished")
-    else
-      nk.logger_warn("cannot reward the winner yet: " .. tostring(result))
+      state.race.winner = result
+      return nil -- This ends the match.
     end
+    nk.logger_warn("cannot reward the winner yet: " .. tostring(result))
   end
+  return idle < IDLE_LIMIT and state or nil
+end
 
-  -- Every tick sends the whole view, so a player who reconnects is up to date at once.
-  local ended = idle >= IDLE_LIMIT
-  dispatcher.broadcast_message(M.VIEW, nk.json_encode({goal = M.GOAL, light = state.light,
-    steps = state.steps, caught = state.caught, winner = state.winner, ended = ended}))
-  if ended then return nil end -- This ends the match.
-  return state
+-- Says who sees what after each tick. The server sends only what has changed.
+function M.match_share(state, share)
+  share.all("race", state.race)
+  share.all("runners", state.runners)
+  for user_id, runner in pairs(state.runners) do
+    if runner.caught then share.to({user_id}, "greenAt", state.change_at) end
+  end
 end
 
 function M.match_signal(context, dispatcher, tick, state) return state end

@@ -13,7 +13,7 @@ test.join(match, bo)
 local function wait_for(light)
   while true do
     local state = test.state(match)
-    if state.light == light and test.match(match).tick + 1 < state.change_at then return end
+    if state.race.light == light and nk.time() + 200 < state.change_at then return end
     test.tick(match)
   end
 end
@@ -28,7 +28,7 @@ end
 
 test.case("the first to reach the goal wins", function()
   run(ada, "green", race.GOAL)
-  test.equal(nk.json_decode(table.remove(test.messages(match, bo)).data).winner, ada)
+  test.equal(test.shared(match, bo).race.winner, ada)
   local records = nk.leaderboard_records_list(players.LEADERBOARD, {}, 10)
   test.equal({#records, records[1].username, records[1].score}, {1, "ada", 1})
 end)
@@ -38,13 +38,14 @@ test.case("a player gets one step per tick", function()
   test.send(match, ada, race.STEP)
   test.send(match, ada, race.STEP)
   test.tick(match)
-  test.equal(test.state(match).steps[ada], 1)
+  test.equal(test.shared(match, bo).runners[ada].steps, 1)
 end)
 
 test.case("a red light sets a player back once", function()
   run(ada, "green", 2 * race.PENALTY)
   run(ada, "red", 2)
-  test.equal(test.state(match).steps[ada], race.PENALTY)
+  test.equal(test.shared(match, bo).runners[ada].steps, race.PENALTY)
+  assert(test.shared(match, ada).greenAt and not test.shared(match, bo).greenAt)
 end)
 
 test.case("others cannot join", function()

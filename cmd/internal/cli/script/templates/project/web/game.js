@@ -1,9 +1,8 @@
 // The game's client. It sends the player's steps and draws the race, whose rules are in ../modules.
-// The SDK reconnects and rejoins the match by itself, so there is no code for that here.
+// The SDK keeps match.shared current, also after a lost connection, so there is no code for that here.
 /* global Throng */
 
-const STEP = 1; // The op codes of the race's messages.
-const VIEW = 2;
+const STEP = 1; // The op code of a step.
 const CALLS = { off: "Waiting for the other player…", green: "Run!", yellow: "Careful…", red: "Stop!" };
 
 // For a cluster, open index.html?nodes=127.0.0.1:7400,127.0.0.1:7410,127.0.0.1:7420.
@@ -13,7 +12,7 @@ const nodes = new URLSearchParams(location.search).get("nodes") ?? "ws://127.0.0
 const $ = (id) => document.getElementById(id);
 // Players choose their names, so always show them with textContent and never with innerHTML.
 const nameOf = (player) => player.displayName || player.username;
-let client;
+let client, match;
 
 async function main() {
   // The device id is the player's secret. Each tab has its own; use localStorage for one per browser.
@@ -29,7 +28,7 @@ async function main() {
     play(findRace);
   };
   // After a reload, return to the race.
-  if (sessionStorage.match) play(() => client.joinMatch(sessionStorage.match));
+  if (client.restored.matches[0]) play(() => client.joinMatch(client.restored.matches[0]));
   else $("play").hidden = false;
 }
 
@@ -46,44 +45,38 @@ async function play(join) {
   $("error").textContent = "";
   $("lanes").replaceChildren();
   try {
-    const match = await join();
-    sessionStorage.match = match.id;
+    match = await join();
     $("step").onclick = () => match.send(STEP);
     $("step").disabled = false;
-    await new Promise((resolve, reject) => {
-      match.on("close", reject);
-      match.onJson(VIEW, (view) => {
-        draw(view, match.members);
-        if (view.winner || view.ended) resolve();
-      });
-    });
-    await Promise.all([match.leave(), showLeaders()]);
+    match.each((s) => s.runners, { add: (_, user) => addLane(user), remove: (_, user) => $(user).remove() });
+    match.on("shared", ({ race }) => ($("light").className = race.winner ? "off" : race.light));
+    const ending = await new Promise((resolve) => match.on("close", resolve));
+    if (!match.shared.race.winner) throw ending;
+    await showLeaders();
   } catch (error) {
     showError(error);
   }
-  sessionStorage.removeItem("match");
   $("step").disabled = true;
   $("play").hidden = false;
 }
 
-function draw(view, members) {
-  const users = Object.keys(view.steps).sort();
-  for (const [i, user] of users.entries()) {
-    const lane = $("lanes").children[i] ?? $("lanes").appendChild($("lane").content.firstElementChild.cloneNode(true));
-    const member = members.find((member) => member.user === user);
-    if (member) lane.querySelector(".name").textContent = nameOf(member);
-    lane.querySelector(".runner").textContent = user === view.winner ? "🏆" : view.caught[user] ? "💥" : "🏃";
-    lane.classList.toggle("mine", user === client.userId);
-    lane.style.setProperty("--progress", view.steps[user] / view.goal);
-  }
-  $("light").className = view.winner || view.ended ? "off" : view.light;
-  $("status").textContent = describe(view);
+function addLane(user) {
+  const lane = $("lanes").appendChild($("lane").content.firstElementChild.cloneNode(true));
+  lane.classList.toggle("mine", (lane.id = user) === client.userId);
 }
 
-function describe(view) {
-  if (view.winner) return view.winner === client.userId ? "You win!" : "You lose.";
-  if (view.ended) return "Nobody moved, so the race has ended.";
-  return view.caught[client.userId] ? "Caught! Back you go." : CALLS[view.light];
+function draw() {
+  requestAnimationFrame(draw);
+  for (const lane of $("lanes").children) {
+    const { race, runners, greenAt } = match.shared;
+    const member = match.members.find((member) => member.user === lane.id);
+    if (member) lane.firstChild.textContent = nameOf(member);
+    lane.lastChild.textContent = lane.id === race.winner ? "🏆" : runners[lane.id].caught ? "💥" : "🏃";
+    lane.style.setProperty("--progress", match.smooth((s) => s.runners[lane.id].steps) / race.goal);
+    const call = greenAt ? `Caught! Green in ${Math.ceil((greenAt - match.time()) / 100) / 10} s` : CALLS[race.light];
+    $("status").textContent = !race.winner ? call : race.winner === client.userId ? "You win!" : "You lose.";
+    $("connection").dataset.ping = ` · ${match.roundTrip.toFixed()} ms`;
+  }
 }
 
 async function showLeaders() {
@@ -109,6 +102,7 @@ addEventListener("keydown", (event) => {
   if (!event.repeat) $("step").click();
 });
 
+draw();
 main().catch((error) => {
   showConnection("closed", { message: `${error.message}. Run "throng serve --watch", and reload this page.` });
 });

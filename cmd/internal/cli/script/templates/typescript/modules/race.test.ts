@@ -1,6 +1,6 @@
 import test from "throng/test";
 import { LEADERBOARD } from "./players";
-import { GOAL, Op, PENALTY } from "./race";
+import { GOAL, PENALTY, STEP } from "./race";
 
 // This code runs before each case, on an empty server.
 const ada = test.player("ada");
@@ -15,7 +15,7 @@ test.join(match, bo);
 function waitFor(light: string) {
   for (;;) {
     const state = test.state(match);
-    if (state.light === light && test.match(match).tick + 1 < state.changeAt) return;
+    if (state.race.light === light && Date.now() + 200 < state.changeAt) return;
     test.tick(match);
   }
 }
@@ -23,30 +23,31 @@ function waitFor(light: string) {
 function run(player: string, light: string, steps: number) {
   for (let i = 0; i < steps; i++) {
     waitFor(light);
-    test.send(match, player, Op.Step);
+    test.send(match, player, STEP);
     test.tick(match);
   }
 }
 
 test.case("the first to reach the goal wins", () => {
   run(ada, "green", GOAL);
-  test.equal(JSON.parse(test.messages(match, bo).pop()!.data).winner, ada);
+  test.equal(test.shared(match, bo).race.winner, ada);
   const { records } = test.nk.leaderboardRecordsList(LEADERBOARD, [], 10);
   test.equal(records.map((record) => [record.username, record.score]), [["ada", 1]]);
 });
 
 test.case("a player gets one step per tick", () => {
   waitFor("green");
-  test.send(match, ada, Op.Step);
-  test.send(match, ada, Op.Step);
+  test.send(match, ada, STEP);
+  test.send(match, ada, STEP);
   test.tick(match);
-  test.equal(test.state(match).steps[ada], 1);
+  test.equal(test.shared(match, bo).runners[ada].steps, 1);
 });
 
 test.case("a red light sets a player back once", () => {
   run(ada, "green", 2 * PENALTY);
   run(ada, "red", 2);
-  test.equal(test.state(match).steps[ada], PENALTY);
+  test.equal(test.shared(match, bo).runners[ada].steps, PENALTY);
+  test.ok(test.shared(match, ada).greenAt && !test.shared(match, bo).greenAt);
 });
 
 test.case("others cannot join", () => {

@@ -1,0 +1,48 @@
+package js
+
+import (
+	"errors"
+
+	"github.com/dop251/goja"
+
+	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/script/nk"
+	"github.com/thronggrid/throng/grid/share"
+	binding "github.com/thronggrid/throng/js/nk"
+)
+
+var _ authoritative.Sharer = (*matchHandler)(nil)
+
+func (h *matchHandler) Shares() (int, bool) { return h.decimals, h.share != nil }
+
+func (h *matchHandler) Share(p *share.Parts) error {
+	p.Limit(h.limits.Bytes, h.Spend)
+	h.sharing.Parts = p
+	defer func() { h.sharing.Parts = nil }()
+	err := h.enter(matchShare, func() {
+		h.call(h.callback(matchShare), h.this, h.state, h.share)
+		h.state = h.Normalize(h.state)
+		h.Keep(h.rootValues(), h.ctx, h.state)
+	})
+	if errors.Is(err, authoritative.ErrOver) {
+		return nil
+	}
+	return err
+}
+
+// newShare returns the second argument of matchShare.
+func (h *matchHandler) newShare() *goja.Object {
+	toJSON := func(v goja.Value) ([]byte, error) {
+		return h.binding.EncodeJSON(h.binding.Wrap(v), share.PlayerBytesMax, true)
+	}
+	h.sharing.Write = func(w *share.Writer, v nk.Value) {
+		h.Codec.Share(w, binding.Unwrap(v), toJSON)
+	}
+	o := h.NewObject()
+	for _, f := range h.sharing.Functions() {
+		h.method(o, f.Name, func(c goja.FunctionCall) goja.Value {
+			return h.binding.Call(f.Name, f.Run, c.Arguments...)
+		})
+	}
+	return o
+}

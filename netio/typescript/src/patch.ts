@@ -1,0 +1,137 @@
+// Decodes the frames of a match's shared state, which the protocol's page specifies.
+
+const [END, CUT, SEEK, KEY, NULL, FALSE, TRUE, UNITS, ADD, FLOAT, TEXT, OBJECT, ARRAY] = Array(13).keys();
+const DEPTH_MAX = 100;
+const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+
+/** An object or array, with its members in the server's order. JavaScript would reorder numeric keys. */
+interface Branch {
+  value: object;
+  keys: string[] | undefined;
+  members: Member[];
+}
+
+type Member = Branch | string | number | boolean | null;
+
+/** A player's parts after one frame. */
+export interface Copy {
+  epoch: number;
+  tick: number;
+  time: number;
+  rate: number;
+  scale: number;
+  /** The frame was not a patch. */
+  whole: boolean;
+  root: Branch;
+}
+
+const isBranch = (member?: Member): member is Branch => typeof member === "object" && member !== null;
+const valueOf = (member: Member): unknown => (isBranch(member) ? member.value : member);
+
+function check(ok: boolean): asserts ok {
+  if (!ok) throw new Error("the server sent a malformed frame of shared state");
+}
+
+/** Returns a property that is not inherited. */
+export const own = (object: unknown, key: string | number): unknown =>
+  typeof object === "object" && object && Object.hasOwn(object, key)
+    ? (object as Record<string, unknown>)[key]
+    : undefined;
+
+/** Returns the copy after a frame, or undefined if an earlier frame was lost. It throws if the frame is malformed. */
+export function applyFrame(before: Copy | undefined, frame: Uint8Array): Copy | undefined {
+  const p = new Patch(frame);
+  const [epoch, tick, time, age] = [p.uint(), p.uint(), p.uint(), p.uint()];
+  const whole = age === 0;
+  if (!whole && (before?.epoch !== epoch || before.tick !== tick + 1 - age)) return undefined;
+  const { rate, scale } = whole ? { rate: p.uint(), scale: Number(`1e${p.uint()}`) } : before!;
+  check(rate > 0 && (p.scale = scale) <= 1e9);
+  const root = p.value(OBJECT!, whole ? undefined : before?.root, before?.root.value, 0) as Branch;
+  check(p.at === frame.length);
+  return { epoch, tick, time, rate, scale, whole, root };
+}
+
+class Patch {
+  at = 0;
+  scale = 1;
+
+  constructor(private readonly bytes: Uint8Array) {}
+
+  uint(): number {
+    for (let n = 0, weight = 1; ; weight *= 128) {
+      const byte = this.bytes[this.at++];
+      check(byte !== undefined && weight < 2 ** 56 && (n += (byte & 127) * weight) < 2 ** 53);
+      if (byte < 128) return n;
+    }
+  }
+
+  private take(count: number): Uint8Array {
+    check(this.at + count <= this.bytes.length);
+    return this.bytes.subarray(this.at, (this.at += count));
+  }
+
+  private text(): string {
+    return utf8.decode(this.take(this.uint()));
+  }
+
+  /** Applies an operation to `old`. The result reuses `seen`, the game's value at this path, where the two are equal. */
+  value(op: number, old: Member | undefined, seen: unknown, depth: number): Member {
+    if (op === NULL) return null;
+    if (op === FALSE || op === TRUE) return op === TRUE;
+    if (op === TEXT) return this.text();
+    if (op === UNITS || op === ADD) {
+      const [n, from] = [this.uint(), op === ADD ? old : 0];
+      check(typeof from === "number");
+      return (Math.round(from * this.scale) + (n % 2 ? -(n + 1) / 2 : n / 2)) / this.scale;
+    }
+    if (op === FLOAT) {
+      const x = new DataView(this.bytes.buffer).getFloat64(this.take(8).byteOffset, true);
+      check(Number.isFinite(x));
+      return x;
+    }
+    check((op === OBJECT || op === ARRAY) && depth <= DEPTH_MAX);
+    const keyed = op === OBJECT;
+    return this.branch(keyed, isBranch(old) && !!old.keys === keyed ? old : undefined, seen, depth + 1);
+  }
+
+  private branch(keyed: boolean, old: Branch | undefined, seen: unknown, depth: number): Branch {
+    const from = old?.members ?? [];
+    const members: Member[] = [];
+    const keys: string[] | undefined = keyed ? [] : undefined;
+    let [at, taken] = [0, 0];
+    const next = (): Member => {
+      check(at < from.length && ++taken <= from.length);
+      keys?.push(old!.keys![at]!);
+      return from[at++]!;
+    };
+    for (;;) {
+      const head = this.uint();
+      let op = head % 16;
+      for (let kept = op === END ? from.length - at : (head - op) / 16; kept > 0; kept--) members.push(next());
+      if (op === END || op === CUT) return { keys, members, value: build(keys, members, seen) };
+      let base: Member | undefined;
+      if (keys && op === SEEK) {
+        check((at = this.uint()) < from.length);
+        continue;
+      } else if (keys && op === KEY) {
+        keys.push(this.text());
+        op = this.uint();
+      } else if (keys || at < from.length) base = next();
+      members.push(this.value(op, base, own(seen, keys?.[members.length] ?? members.length), depth));
+    }
+  }
+}
+
+/** Returns a frozen object or array with these members, or `seen` if that has the same. */
+function build(keys: string[] | undefined, members: Member[], seen: unknown): object {
+  const values = members.map(valueOf);
+  // Unlike an assignment, fromEntries treats "__proto__" as data.
+  const value = keys ? Object.fromEntries(keys.map((key, i) => [key, values[i]])) : values;
+  check(!keys || Object.keys(value).length === keys.length);
+  const same =
+    seen instanceof Object &&
+    Array.isArray(seen) === !keys &&
+    values.every((v, i) => v === own(seen, keys?.[i] ?? i)) &&
+    Object.keys(seen).length === values.length;
+  return same ? seen : Object.freeze(value);
+}
