@@ -19,7 +19,7 @@ type part struct {
 	everyone bool
 }
 
-// A view is a list of parts: those of its parent, and one more. Users who were given the same parts
+// A view is a list of parts: its parent's, and one more. Users who were given the same parts
 // have the same view.
 type view struct {
 	parent, part int

@@ -87,7 +87,8 @@ func Closure(f *goja.Object) (source string, scope *Scope) {
 
 func propertyOf(v goja.Value) Property {
 	p := reflect.ValueOf(v)
-	if p.Kind() == reflect.Pointer && p.Type().String() == "*goja.valueProperty" {
+	_, isObject := v.(*goja.Object) // the usual pointer, for which the name is not needed
+	if !isObject && p.Kind() == reflect.Pointer && p.Type().String() == "*goja.valueProperty" {
 		return *(*Property)(p.UnsafePointer())
 	}
 	return Property{Value: v, Writable: true, Configurable: true, Enumerable: true}

@@ -12,6 +12,7 @@ internal sealed class Player(Action<string> print, Action checkThread)
     private readonly BlockingCollection<string> _matches = [];
     private readonly CancellationTokenSource _calls = new();
     private Client _client = null!;
+    private SharedCommands? _shared;
     private UserStatus? _followed;
 
     private Room Room => (Room)_joined["room"].Stream;
@@ -75,6 +76,7 @@ internal sealed class Player(Action<string> print, Action checkThread)
         "accept" => await Done(Party.AcceptAsync(Session(a[0]))),
         "decline" => await Done(Party.RemoveAsync(Session(a[0]))),
         "leading" => Lower(Party.Leading),
+        "shared" or "each" or "smooth" or "allocated" => _shared!.Run(command),
         "view" => Turns.View.Data,
         "play" => (await Turns.PlayAsync(a[0])).Data,
         _ => throw new ArgumentException($"the driver has no command {command}"),
@@ -222,6 +224,7 @@ internal sealed class Player(Action<string> print, Action checkThread)
             if (e?.Reason != null) Emit($"ended {kind} {e.Reason} {e.Result}");
         };
         if (stream is DataStream match) match.Received += d => Emit($"{kind} data {d.OpCode} {d.Text}");
+        if (stream is Match realTime) _shared = new(realTime, Emit);
         if (stream is Party party) party.Requested += player => Emit($"request {player.Session:x16}");
         if (stream is Room room)
         {

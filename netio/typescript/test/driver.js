@@ -170,6 +170,7 @@ class Player {
     stream.on("gone", (count) => emit(`gone ${count}`));
     stream.on("reset", (after) => emit(`reset ${after}`));
     stream.on("data", (d) => emit(`${kind} data ${d.opCode} ${Buffer.from(d.data)}`));
+    stream.on("shared", (now) => emit(`shared ${JSON.stringify(now)}`));
     stream.on("request", (player) => emit(`request ${player.session}`));
     this.joined[kind] = Object.assign(stream, { announced: members });
     return stream.id;
@@ -181,6 +182,18 @@ class Player {
     return fromEvents === listed ? listed : `the events gave ${fromEvents}, but the list has ${listed}`;
   }
 
+  each() {
+    const says = (what) => (_, key) => this.emit(`each ${what} ${key}`);
+    this.joined.match.each((s) => s.units, { add: says("add"), change: says("change"), remove: says("remove") });
+  }
+
+  smooth() {
+    const { match } = this.joined;
+    const draw = (options) => match.smooth((s) => s.units, options);
+    return [match.time(), draw(), draw({ angle: 360 }), draw({ snap: 99 }), match.time(), match.roundTrip].join(" ");
+  }
+
+  shared = () => JSON.stringify(this.joined.match.shared);
   leave = (kind) => this.joined[kind].leave();
   say = async (text) => (await this.joined.room.send(text)).seq;
   edit = (seq, text) => this.joined.room.update(Number(seq), text);

@@ -221,7 +221,11 @@ func TestBotsSurviveANode(t *testing.T) {
 	cmd := bots("--count 20 --threads 2 --ramp 1 --duration 600 --max-errors 50")
 	cmd.Stdout, cmd.Stderr = &out, t.Output()
 	program.Must(t, cmd.Start())
-	host := o.runsTheMatch()
+	const host = 0
+	program.Eventually(t, "the node runs a race", func() bool {
+		m, _ := o.Nodes[host].Metrics(t.Context())
+		return m["throng_match_ticks_total"] > 30
+	})
 	o.Nodes[host].Kill()
 	backend, err := o.Dial(t.Context(), (host+1)%3, client.Options{Patience: program.Patience})
 	program.Must(t, err)

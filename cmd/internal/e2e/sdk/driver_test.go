@@ -23,9 +23,13 @@ import (
 
 	"github.com/thronggrid/throng/bench/needs"
 	"github.com/thronggrid/throng/bench/process/program"
+	throng "github.com/thronggrid/throng/cmd/server"
 )
 
 func TestMain(m *testing.M) {
+	if len(os.Args) > 1 && !strings.HasPrefix(os.Args[1], "-") { // TestSharedState runs this binary as its server
+		throng.Main(initMirror)
+	}
 	if flag.Parse(); *monoMode != "" {
 		copy(sdks[2:], onMono(*monoMode))
 	}

@@ -146,6 +146,8 @@ func (p *goPlayer) watch(kind string, s *client.Stream) {
 			p.emit("signal %s", e.Signal.Content)
 		case e.Kind == client.DataReceived:
 			p.emit("%s data %d %s", kind, e.Data.OpCode, e.Data.Data)
+		case e.Kind == client.SharedChanged:
+			p.emit("shared %s", (&client.Match{Stream: s}).Shared().JSON())
 		case e.Kind == client.JoinAsked:
 			p.emit("request %016x", uint64(e.Member.Session))
 		case e.Kind == client.TurnChanged:
@@ -305,6 +307,8 @@ func (p *goPlayer) runOnStream(do string, a []string) (string, error) {
 	case "leading":
 		state, err := p.party.Get(ctx)
 		return fmt.Sprint(state.Leader == p.Session()), err
+	case "shared":
+		return string(p.match.Shared().JSON()), nil
 	case "view":
 		return p.see(turn.View{}).Data, nil
 	case "play":

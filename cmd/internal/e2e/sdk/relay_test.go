@@ -36,7 +36,12 @@ func listen(t *testing.T, serve func(net.Conn)) string {
 	return l.Addr().String()
 }
 
-func newRelay(t *testing.T, to string) *relay {
+func passAll([]byte) bool { return true }
+
+func newRelay(t *testing.T, to string) *relay { return newFilter(t, to, passAll) }
+
+// newFilter returns a relay that drops a read from the server unless pass returns true.
+func newFilter(t *testing.T, to string, pass func([]byte) bool) *relay {
 	r := &relay{pairs: map[*pair]bool{}}
 	t.Cleanup(r.cut)
 	r.addr = listen(t, func(client net.Conn) {
@@ -50,8 +55,8 @@ func newRelay(t *testing.T, to string) *relay {
 		r.pairs[p] = true
 		r.mu.Unlock()
 		if !r.down.Load() {
-			go p.forward(server, client, new(atomic.Bool))
-			p.forward(client, server, &p.muted)
+			go p.forward(server, client, passAll)
+			p.forward(client, server, func(b []byte) bool { return !p.muted.Load() && pass(b) })
 		}
 		server.Close()
 		r.mu.Lock()
@@ -61,7 +66,7 @@ func newRelay(t *testing.T, to string) *relay {
 	return r
 }
 
-func (p *pair) forward(to, from net.Conn, muted *atomic.Bool) {
+func (p *pair) forward(to, from net.Conn, pass func([]byte) bool) {
 	defer func() {
 		if !p.dead.Load() {
 			to.Close()
@@ -69,7 +74,7 @@ func (p *pair) forward(to, from net.Conn, muted *atomic.Bool) {
 	}()
 	for b := make([]byte, 16<<10); ; {
 		n, err := from.Read(b)
-		if err == nil && !muted.Load() && !p.dead.Load() {
+		if err == nil && pass(b[:n]) && !p.dead.Load() {
 			_, err = to.Write(b[:n])
 		}
 		if err != nil {

@@ -82,6 +82,9 @@ func examples(t *testing.T, roots ...string) map[string]string {
 			page := readFile(t, path)
 			blocks := typeScriptBlock.FindAllStringSubmatch(page, -1)
 			for i, m := range append(blocks, hereDocument.FindAllStringSubmatch(page, -1)...) {
+				if strings.HasPrefix(m[0], "```ts client") { // TestGuides checks it
+					continue
+				}
 				name := path + "/" + m[1]
 				if m[1] == "" || files[name] != "" {
 					name += fmt.Sprintf("block%d.ts", i+1)

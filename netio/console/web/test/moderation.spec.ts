@@ -212,6 +212,7 @@ test("live matches, hidden parties and tickets are shown", async ({ page, open }
   await row(page, "Volcano").getByRole("link").click();
   await expect(row(page, hostile.markup)).toBeVisible();
   await expect(page.getByRole("region", { name: "State" })).toContainText('"round": 1');
+  await expect(row(page, "<b>round</b>")).toContainText("Everyone");
   await screenshot(page, "match");
   await button(page, "Send signal").click();
   await button(page.getByRole("dialog"), "Send signal").click();

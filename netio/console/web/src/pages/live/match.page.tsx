@@ -99,7 +99,10 @@ function Parts({ id }: { id: string }) {
     <Loaded query={query}>
       {({ parts = [], total }) =>
         total > 0 && (
-          <Panel title="Shared parts" description={`${formatNumber(parts.length)} of ${formatNumber(total)} in the latest tick`}>
+          <Panel
+            title="Shared parts"
+            description={`${formatNumber(parts.length)} of ${formatNumber(total)} in the latest tick`}
+          >
             <DataTable
               name="Shared parts"
               rows={parts}

@@ -1,0 +1,75 @@
+package sdk_test
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/evanw/esbuild/pkg/api"
+
+	"github.com/thronggrid/throng/bench/process/program"
+	"github.com/thronggrid/throng/cmd/internal/e2e/page"
+	"github.com/thronggrid/throng/grid/script/nkruntime"
+)
+
+// The guides' examples have two players, ada and bo. The first is also called client.
+const (
+	guideTypeScript = `import * as sdk from "../sdk/index.js";
+declare const process: { argv: string[]; exit(): void };
+const logIn = (username: string) => sdk.connect(process.argv[2], { custom: "guide-" + username, username });
+const ada = await logIn("ada"), bo = await logIn("bo"), client = ada;
+%s
+process.exit();`
+	guideCSharp  = "async Task Page%d(Client client, Client ada, Client bo) {\n#line 1 %q\n%s}\n"
+	guideProject = `<Project Sdk="Microsoft.NET.Sdk">
+  <PropertyGroup><TargetFramework>net8.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings></PropertyGroup>
+  <ItemGroup><Reference Include="%s/netio/csharp/.build/bin/Driver/release_net8.0/Throng.dll" /></ItemGroup>
+</Project>`
+)
+
+// TestGuides type-checks and runs the manual's client code in TypeScript, and compiles that in C#.
+func TestGuides(t *testing.T) {
+	t.Parallel()
+	sdks[1].ready(t)
+	sdks[2].ready(t)
+	dir, source := t.TempDir(), program.Root(t)+"/netio/typescript"
+	program.Must(t, os.Symlink(source+"/dist", dir+"/sdk"))
+	check := []string{source + "/node_modules/.bin/tsc", "--noEmit", "--strict", "--skipLibCheck", "--target", "es2022",
+		"--moduleResolution", "bundler", "--module", "es2022", "--moduleDetection", "force",
+		writeFile(t, dir, nkruntime.FileName, nkruntime.Declarations)}
+	cSharp := ""
+	for i, p := range page.All(t, program.Root(t)) {
+		code := map[string]string{}
+		for _, b := range p.Blocks {
+			code[b.Lang+" "+b.Word] += b.Text
+		}
+		if code["ts client"] == "" {
+			continue
+		}
+		cSharp += fmt.Sprintf(guideCSharp, i, p.Path, code["csharp client"])
+		home := filepath.Join(dir, strings.ReplaceAll(p.Path, "/", "-"))
+		game := fmt.Sprintf(guideTypeScript, code["ts client"])
+		program.Must(t, os.MkdirAll(home+"/modules", 0o700))
+		check = append(check, writeFile(t, home, "game.ts", game),
+			writeFile(t, home, "modules/main.ts", cmp.Or(code["ts module"], "function InitModule() {}")))
+		t.Run(p.Path, func(t *testing.T) {
+			t.Parallel()
+			addr := program.Serve(t, t.TempDir(), "--script-dir", home+"/modules", "--log-level", "error")
+			writeFile(t, home, "game.mjs", string(api.Transform(game, api.TransformOptions{Loader: api.LoaderTS}).Code))
+			out, err := command(home, "timeout", "60", "node", "game.mjs", addr).CombinedOutput()
+			if want := code["text output"]; err != nil || string(out) != want {
+				t.Errorf("the example printed\n%s(%v), want\n%s", out, err, want)
+			}
+		})
+	}
+	writeFile(t, dir, "Guides.csproj", fmt.Sprintf(guideProject, program.Root(t)))
+	writeFile(t, dir, "Guides.cs", "using Throng;\nclass Guides {\n"+cSharp+"}")
+	if err := errors.Join(run(dir, check...),
+		run(dir, "dotnet", "build", "-clp:ErrorsOnly", "--disable-build-servers")); err != nil {
+		t.Error(err)
+	}
+}
