@@ -23,6 +23,7 @@ func (s *Sharing) parts(c Call) *share.Parts {
 
 func (s *Sharing) all(c Call) {
 	name, v := c.CheckKind(1, KindString).Text(), c.Arg(2)
+	c.expect(!c.has(3), 3, "share.all takes no recipients: use share.to")
 	if err := s.parts(c).All(name, func(w *share.Writer) { s.Write(w, v) }); err != nil {
 		c.RaiseError("%v", err)
 	}

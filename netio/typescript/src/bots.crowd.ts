@@ -17,6 +17,12 @@ export interface Plan {
   thread: number;
 }
 
+/** Includes the place of a mistake in the bot's own code. */
+const describe = (error: unknown): string =>
+  error instanceof Error && error.name !== "ThrongError"
+    ? `${error.stack?.split(/\n\s*/, 2).join(" ")}`
+    : String(error);
+
 /** Runs one thread's bots, and posts their results. */
 export async function runCrowd(plan: Plan, port: MessagePort): Promise<void> {
   const run = crypto.randomUUID();
@@ -41,7 +47,7 @@ export async function runCrowd(plan: Plan, port: MessagePort): Promise<void> {
     pending.add(call);
     work.then(
       () => done(),
-      (error?: ThrongError) => done(expected.includes(error?.code ?? "") ? undefined : String(error)),
+      (error?: ThrongError) => done(expected.includes(error?.code ?? "") ? undefined : describe(error)),
     );
     return work;
   }
@@ -58,7 +64,9 @@ export async function runCrowd(plan: Plan, port: MessagePort): Promise<void> {
       return timed(name, send(op, request, options, lane, internal), expected);
     };
     client.core.repaired = () => batch.repairs++;
-    client.on("error", (error) => record("background", 0, String(error)));
+    client.core.removed = ({ reason, message }) =>
+      record("match", 0, reason === "match.finished" || reason === "match.kicked" ? undefined : message);
+    client.on("error", (error) => record("background", 0, describe(error)));
     client.on("state", (state) => state === "connected" && batch.reconnects++);
     clients.add(client);
     return client;
@@ -84,7 +92,7 @@ export async function runCrowd(plan: Plan, port: MessagePort): Promise<void> {
   }
 
   setMaxListeners(0, signal);
-  process.on("uncaughtException", (error) => record("background", 0, String(error)));
+  process.on("uncaughtException", (error) => record("background", 0, describe(error)));
   for (let n = plan.thread; n < plan.count; n += plan.threads) void play(n, bot);
   const timer = setInterval(post, 500);
   await Promise.race([sleep(plan.ramp + plan.duration), new Promise((resolve) => port.once("message", resolve))]);

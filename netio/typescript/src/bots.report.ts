@@ -65,7 +65,10 @@ export class Report {
         const limit = (of: string): number | undefined =>
           this.thresholds.filter((t) => t.flag === flag && t.name === of).at(-1)?.most;
         const most = limit(name) ?? (name === RUN && flag === "max-p99" ? undefined : limit("")) ?? Infinity;
-        if (value > most) exceeded.push(`${name} has ${+value.toPrecision(4)}, but --${flag} is ${most}`);
+        if (value > most)
+          exceeded.push(
+            `${name} has ${+value.toPrecision(4)} ${flag === "max-p99" ? "ms" : "% errors"}, but --${flag} is ${most}`,
+          );
       }
     }
     const connected = this.connected.reduce((a, b) => a + b, 0);
@@ -80,6 +83,7 @@ export class Report {
       line("", "calls", "errors", "p50 ms", "p99 ms", "max ms"),
       ...rows.map((r) => line(r.name, r.calls, r.errors, ...[r.p50, r.p99, r.max].map((ms) => ms.toFixed(1)))),
       `${connected} connected at the end, ${this.reconnects} reconnects, ${this.repairs} repairs of shared state`,
+      ...(this.totals.has(RUN) ? [] : ["WARNING: no bot finished a run"]),
       ...rows.flatMap((r) => (r.errors ? `the first error of ${r.name}: ${r.firstError}` : [])),
       ...(exceeded.length > 0 ? exceeded.map((text) => `FAILED: ${text}`) : ["OK"]),
     ].join("\n");

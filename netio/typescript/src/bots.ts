@@ -13,7 +13,7 @@ const USAGE = `Runs many copies of a bot, and reports their latency and errors.
 
 Arguments: FILE [OPTIONS]
 
-FILE is a module whose default export is an async function (client, n, signal). It runs again whenever it ends.
+FILE is a JavaScript module whose default export is an async function (client, n, signal). It runs again whenever it ends.
 It may also export login(n), which returns the options for connect.
 
   --nodes ADDRESSES            separated by commas (127.0.0.1:7400)

@@ -146,6 +146,8 @@ export class Match<S = object> extends DataStream<SharedEvents<S>> {
 
   /** Reports the items of a collection, starting with those it has now. Returns a function that stops this. */
   each<T>(select: (shared: Readonly<S>) => Collection<T>, callbacks: EachCallbacks<T>): () => void {
+    if (!(["add", "change", "remove"] as const).some((name) => callbacks?.[name]))
+      throw invalid("each needs an object with add, change or remove");
     let items: Collection<T>;
     const update = (): void => compare(items, (items = select(this.shared)), callbacks);
     update();
@@ -205,6 +207,12 @@ export class Match<S = object> extends DataStream<SharedEvents<S>> {
   tick(): void {
     this.replica.check(now());
     if (this.shares) this.session.connection.measure();
+  }
+
+  /** @internal */
+  override end(reason: ThrongError, requested = false): void {
+    if (this.opened && !this.closed && !requested) this.session.removed?.(reason);
+    super.end(reason, requested);
   }
 
   /** @internal */

@@ -83,8 +83,9 @@ export class Session {
   setBackAt = 0;
   /** Set when the game has begun to close the client. */
   closing = false;
-  /** Called when a copy of shared state has been repaired. */
+  /** For the runner of bots: a copy of shared state was repaired, or the server ended the player's part in a match. */
   repaired?: () => void;
+  removed?: (reason: ThrongError) => void;
   private holdUntil = 0;
 
   constructor(addresses: string | readonly string[], options: Options) {

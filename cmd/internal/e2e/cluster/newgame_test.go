@@ -93,7 +93,7 @@ func playNewGame(t *testing.T, language string) {
 	both.runTo(0.6)
 	racers{ada}.runTo(1)
 	ada.until(`$("status").innerText === "You win!"`)
-	bo.until(`draw() ?? $("status").innerText === "You lose."`)
+	bo.until(`$("status").innerText === "You lose."`)
 	both.until(`!$("play").hidden && $("error").innerText === ""`)
 	// The page reads the leaderboard once, and the reward may have needed a retry by then.
 	both.until(fmt.Sprintf(`showLeaders().then(() => $("leaders").innerText === %q)`, name+": 1"))

@@ -36,7 +36,7 @@ func (b *Block) Parsed() bool { return b.Why != "" || b.Word == "parsed" }
 var languages = map[string][]string{
 	"sh": {"server", "another", "checkout", "beside", "parsed"}, "console": nil, "output": {},
 	"go": {}, "lua": {}, "yaml": {"prometheus"}, "json": {}, "ini": {}, "text": {"output"}, "mermaid": {},
-	"js": {}, "ts": {"client", "module"}, "tsx": {}, "csharp": {"client"},
+	"js": {}, "ts": {"client", "module", "types"}, "tsx": {}, "csharp": {"client"},
 	"nginx": {}, "haproxy": {},
 }
 

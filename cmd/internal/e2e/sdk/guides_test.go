@@ -54,6 +54,9 @@ func TestGuides(t *testing.T) {
 		home := filepath.Join(dir, strings.ReplaceAll(p.Path, "/", "-"))
 		game := fmt.Sprintf(guideTypeScript, code["ts client"])
 		program.Must(t, os.MkdirAll(home+"/modules", 0o700))
+		if types := code["ts types"]; types != "" {
+			writeFile(t, home, "modules/shared.ts", types)
+		}
 		check = append(check, writeFile(t, home, "game.ts", game),
 			writeFile(t, home, "modules/main.ts", cmp.Or(code["ts module"], "function InitModule() {}")))
 		t.Run(p.Path, func(t *testing.T) {

@@ -20,6 +20,7 @@ import (
 var (
 	typeScriptBlock = regexp.MustCompile("(?ms)^```(?:ts|typescript)\\b(?: file=(\\S+))?[^\n]*\n(.*?)^```$")
 	hereDocument    = regexp.MustCompile(`(?ms)cat >+ ?(\S+\.ts) <<[^\n]+\n(.*?)^[A-Z]+$`)
+	guideBlock      = regexp.MustCompile("^```ts (client|module|types)") // TestGuides checks these
 	recordedResult  = regexp.MustCompile(`(?m)^(\w+) = (.*)$`)
 )
 
@@ -82,7 +83,7 @@ func examples(t *testing.T, roots ...string) map[string]string {
 			page := readFile(t, path)
 			blocks := typeScriptBlock.FindAllStringSubmatch(page, -1)
 			for i, m := range append(blocks, hereDocument.FindAllStringSubmatch(page, -1)...) {
-				if strings.HasPrefix(m[0], "```ts client") { // TestGuides checks it
+				if guideBlock.MatchString(m[0]) {
 					continue
 				}
 				name := path + "/" + m[1]

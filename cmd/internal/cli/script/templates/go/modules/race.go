@@ -119,7 +119,7 @@ func (race) MatchLeave(_ context.Context, _ runtime.Logger, _ *sql.DB, _ runtime
 }
 
 func (race) MatchLoop(ctx context.Context, log runtime.Logger, _ *sql.DB, nk runtime.NakamaModule,
-	_ runtime.MatchDispatcher, tick int64, current any, messages []runtime.MatchData) any {
+	d runtime.MatchDispatcher, tick int64, current any, messages []runtime.MatchData) any {
 	s := current.(*state)
 	if time.Now().UnixMilli() >= s.ChangeAt {
 		s.changeLight()
@@ -137,7 +137,7 @@ func (race) MatchLoop(ctx context.Context, log runtime.Logger, _ *sql.DB, nk run
 	if s.Winner != "" && idle%tickRate == 0 {
 		winner, err := reward(ctx, nk, ctx.Value(runtime.RUNTIME_CTX_MATCH_ID).(string), s.Winner)
 		if err == nil {
-			s.Winner = winner
+			_ = d.(golang.ResultDispatcher).MatchResult(winner)
 			return nil // This ends the match.
 		}
 		log.Warn("cannot reward the winner yet: %v", err)

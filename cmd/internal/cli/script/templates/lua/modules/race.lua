@@ -88,7 +88,7 @@ function M.match_loop(context, dispatcher, tick, state, messages)
   if state.race.winner and idle % 1 == 0 then
     local ok, result = pcall(players.reward, context.match_id, state.race.winner)
     if ok then
-      state.race.winner = result
+      dispatcher.match_result(result)
       return nil -- This ends the match.
     end
     nk.logger_warn("cannot reward the winner yet: " .. tostring(result))

@@ -7,10 +7,8 @@ export default async function racer(client, n) {
   await client.account.displayName({ name: `Bot ${n}` });
   await client.call("greet", {}, { idempotent: true }); // counting a visit twice does no harm
   const match = await client.findMatch();
-  const ending = new Promise((resolve) => match.on("close", resolve));
   while (!match.closed) {
     if (match.shared.race.light === "green") match.send(STEP);
     await sleep(80 + 80 * Math.random());
   }
-  if (!match.shared.race.winner) throw await ending;
 }

@@ -51,7 +51,8 @@ async function play(join) {
     match.each((s) => s.runners, { add: (_, user) => addLane(user), remove: (_, user) => $(user).remove() });
     match.on("shared", ({ race }) => ($("light").className = race.winner ? "off" : race.light));
     const ending = await new Promise((resolve) => match.on("close", resolve));
-    if (!match.shared.race.winner) throw ending;
+    if (!ending.result) throw ending;
+    $("status").textContent = ending.result === client.userId ? "You win!" : "You lose.";
     await showLeaders();
   } catch (error) {
     showError(error);
@@ -74,7 +75,7 @@ function draw() {
     lane.lastChild.textContent = lane.id === race.winner ? "🏆" : runners[lane.id].caught ? "💥" : "🏃";
     lane.style.setProperty("--progress", match.smooth((s) => s.runners[lane.id].steps) / race.goal);
     const call = greenAt ? `Caught! Green in ${Math.ceil((greenAt - match.time()) / 100) / 10} s` : CALLS[race.light];
-    $("status").textContent = !race.winner ? call : race.winner === client.userId ? "You win!" : "You lose.";
+    if (!match.closed) $("status").textContent = call;
     $("connection").dataset.ping = ` · ${match.roundTrip.toFixed()} ms`;
   }
 }

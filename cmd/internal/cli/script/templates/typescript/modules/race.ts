@@ -84,7 +84,7 @@ export const race: nkruntime.MatchHandler<State, Shared> = {
     const idle = (tick - state.steppedAt) / TICK_RATE;
     if (state.race.winner && idle % 1 === 0) {
       try {
-        state.race.winner = reward(nk, ctx.matchId, state.race.winner);
+        dispatcher.matchResult(reward(nk, ctx.matchId, state.race.winner));
         return null; // ends the match
       } catch (error) {
         logger.warn("cannot reward the winner yet: %s", String(error));
