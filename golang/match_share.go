@@ -16,8 +16,8 @@ import (
 )
 
 // Share receives the parts that players see. A value is read during the call, by the rules of
-// encoding/json. Share is an alias, so a module can declare it without importing Throng.
-type Share = interface {
+// encoding/json. Later releases may add methods.
+type Share interface {
 	// All gives a part to all players.
 	All(name string, value any)
 	// To gives a part to the listed users.

@@ -12,7 +12,7 @@ import (
 
 func TestMatchShare(t *testing.T) {
 	for code, want := range map[string]string{
-		`s.all("a", {e = {}, l = {1, "\255"}, [-1] = true})`:         "{\"e\":{},\"l\":[1,\"\ufffd\"],\"-1\":true}",
+		`s.all("a", {e = {}, l = {1, "\255"}, [-1] = true})`:         "{\"-1\":true,\"e\":{},\"l\":[1,\"\ufffd\"]}",
 		`s.to({}, "a", 1) s.to(nil, "b", 1) s.to({me}, "c", 1)`:      `{"c":1}`,
 		`s.to({[me] = true}, "a", 1)`:                                "expects a list of user ids",
 		`local o = {} o.l = {o} s.all("a", o)`:                       "a.l[1] is a cycle",

@@ -59,10 +59,16 @@ func (l *loop) syncViewer(p Player) {
 func (l *loop) share(at int64) {
 	if l.hub == nil {
 		return
-	} else if l.misused {
-		l.endErr = share.ErrReserved
-	} else if err := l.hub.Tick(max(l.tick-1, 0), at/1000, l.endErr != nil, l.collect); err != nil {
+	}
+	err := share.ErrReserved
+	if !l.misused {
+		err = l.hub.Tick(max(l.tick-1, 0), at/1000, l.endErr != nil, l.collect)
+	}
+	if l.endErr == nil {
 		l.endErr = err
+	} else if err != nil { // the match keeps its result
+		l.host.Log.Error("cannot share a match's last state", "module", l.Module,
+			"match", match.Name(l.ID), "error", err)
 	}
 }
 

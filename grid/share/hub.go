@@ -30,7 +30,7 @@ type Hub struct {
 	sessions map[grid.SessionID]*viewer
 	differ   differ
 	texts    map[*byte][]byte // the JSON of the parts that this tick has needed
-	to       []grid.SessionID
+	pending  frame
 	second   int64 // of the latest tick
 }
 
@@ -46,6 +46,13 @@ type viewer struct {
 	group      group
 }
 
+// frame waits to be sent, because the next group's frame often has the same bytes.
+type frame struct {
+	op   int64
+	data []byte
+	to   []grid.SessionID
+}
+
 // group is all that a frame depends on.
 type group struct {
 	op, base     int64 // base is noBase for a whole frame
@@ -55,12 +62,16 @@ type group struct {
 const (
 	noBase     = -1
 	wholeEvery = 1000 // ms
+	// wholeBytes limits a tick's whole frames after the first. A gateway drops a stream's pushes
+	// beyond 1 MiB, which would make every client ask again.
+	wholeBytes = 384 << 10
 )
 
 // NewHub returns a Hub without sessions.
 func NewHub(o Options) *Hub {
 	h := &Hub{options: o, sessions: map[grid.SessionID]*viewer{}, texts: map[*byte][]byte{}}
 	h.users, h.differ.parts = map[string]*user{}, map[[2]*byte][]byte{}
+	h.names = map[string]bool{}
 	h.writer = Writer{scale: math.Pow10(max(o.Decimals, 0)), rounds: o.Decimals != Exact}
 	return h
 }
@@ -106,12 +117,12 @@ func (h *Hub) Request(s grid.SessionID, op int64) {
 }
 
 // Tick lets collect give the parts, and sends the changes. The time is in Unix milliseconds. If
-// last is true, no request can be served later, so all are served now.
+// last is true, no repair can follow, so the frames are whole if there is room.
 func (h *Hub) Tick(tick, now int64, last bool, collect func(*Parts) error) error {
 	old := h.previous
 	h.previous = h.snapshot
 	h.snapshot = snapshot{old.values[:0], old.parts[:0], append(old.views[:0], view{part: -1})}
-	h.bytesMax, h.spend = MatchBytesMax, func(int) {}
+	h.bytesMax, h.writer.spend = MatchBytesMax, func(int) {}
 	for _, u := range h.users {
 		u.before, u.view = u.view, 0
 	}
@@ -128,6 +139,8 @@ func (h *Hub) Tick(tick, now int64, last bool, collect func(*Parts) error) error
 		h.send(rest[:n], tick, now)
 		rest = rest[n:]
 	}
+	h.flush()
+	clear(h.names)
 	h.second = now / 1000
 	clear(h.texts)
 	return nil
@@ -135,6 +148,15 @@ func (h *Hub) Tick(tick, now int64, last bool, collect func(*Parts) error) error
 
 // regroup sorts the viewers by the frame that they need.
 func (h *Hub) regroup(now int64, last bool) {
+	wholes, bytes := map[group]bool{}, 0
+	fits := func(v *viewer) bool {
+		g := group{cmp.Or(v.wanted, v.op), noBase, 0, v.user.view}
+		if size := h.views[g.view].bytes; !wholes[g] && (bytes == 0 || bytes+size <= wholeBytes) {
+			wholes[g], bytes = true, bytes+size
+		}
+		return wholes[g]
+	}
+	slices.SortFunc(h.viewers, func(a, b *viewer) int { return int(a.notBefore - b.notBefore) })
 	h.viewers = slices.DeleteFunc(h.viewers, func(v *viewer) bool {
 		// The second condition holds after an operator has set the clock back.
 		due := now >= v.notBefore || now < v.notBefore-wholeEvery || last
@@ -142,8 +164,8 @@ func (h *Hub) regroup(now int64, last bool) {
 		case v.user == nil && due:
 			delete(h.sessions, v.session)
 			return true
-		case v.wanted != 0 && due:
-			v.op, v.wanted, v.notBefore = v.wanted, 0, now+wholeEvery
+		case (v.wanted != 0 || last && v.op != 0) && due && fits(v):
+			v.op, v.wanted, v.notBefore = cmp.Or(v.wanted, v.op), 0, now+wholeEvery
 			v.group = group{v.op, noBase, 0, v.user.view}
 		case v.op != 0:
 			v.group = group{v.op, v.base, v.user.before, v.user.view}
@@ -169,12 +191,23 @@ func (h *Hub) send(viewers []*viewer, tick, now int64) {
 	case OpJSON:
 		needed = h.jsonFrame(g.base, tick, now, old, parts)
 	}
-	if needed || g.base == noBase {
-		h.to = h.to[:0]
-		for _, v := range viewers {
-			h.to, v.base = append(h.to, v.session), tick
-		}
-		h.options.Send(g.op, d.out, h.to)
+	if !needed && g.base != noBase {
+		return
+	}
+	p := &h.pending
+	if p.op != g.op || !bytes.Equal(p.data, d.out) {
+		h.flush()
+		p.op, p.data, d.out = g.op, d.out, p.data
+	}
+	for _, v := range viewers {
+		p.to, v.base = append(p.to, v.session), tick
+	}
+}
+
+func (h *Hub) flush() {
+	if p := &h.pending; len(p.to) > 0 {
+		h.options.Send(p.op, p.data, p.to)
+		p.to = p.to[:0]
 	}
 }
 

@@ -46,7 +46,7 @@ type Parts struct {
 	audience []*user
 	reading  bool
 	bytesMax int
-	spend    func(steps int)
+	names    map[string]bool // of this tick's earlier parts
 }
 
 type user struct {
@@ -61,7 +61,7 @@ const partBytes = 48
 // Limit charges this tick's parts to a script: their memory, and the instructions that comparing
 // them is worth.
 func (p *Parts) Limit(bytesMax int, spend func(steps int)) {
-	p.bytesMax, p.spend = min(p.bytesMax, bytesMax), spend
+	p.bytesMax, p.writer.spend = min(p.bytesMax, bytesMax), spend
 }
 
 // All gives a part to all players. The function writes its value; null means no part.
@@ -108,10 +108,11 @@ func (p *Parts) add(added part, write func(*Writer)) error {
 	for _, u := range p.audience {
 		work += p.give(u)
 	}
+	p.names[added.name] = true
 	if len(p.values)+partBytes*(len(p.parts)+len(p.views)) > p.bytesMax {
 		w.Fail(" makes the match's parts larger than %d bytes in total", p.bytesMax)
 	}
-	p.spend(1 + work/16)
+	p.writer.spend(1 + work/16)
 	return w.err
 }
 
@@ -125,8 +126,8 @@ func (p *Parts) give(u *user) (work int) {
 		u.view = old.child
 		return 1
 	}
-	for at := u.view; at != 0; at = p.views[at].parent {
-		if p.parts[p.views[at].part].name == added.name {
+	for at, known := u.view, p.names[added.name]; known && at != 0; at = p.views[at].parent {
+		if work++; p.parts[p.views[at].part].name == added.name {
 			p.writer.Fail(" is given to the user %s twice", u.id)
 		}
 	}
@@ -138,5 +139,5 @@ func (p *Parts) give(u *user) (work int) {
 	}
 	old.child, u.view = len(p.views), len(p.views)
 	p.views = append(p.views, next)
-	return next.parts
+	return work + 1
 }

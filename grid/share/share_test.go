@@ -262,3 +262,28 @@ func BenchmarkShuffledMap(b *testing.B) {
 		})
 	}
 }
+
+// TestMassRepairIsSpread gives 200 players a large public part and a private one.
+func TestMassRepairIsSpread(t *testing.T) {
+	sent, frames, reached := 0, 0, 0
+	hub := share.NewHub(share.Options{Rate: 10, Send: func(_ int64, frame []byte, to []grid.SessionID) {
+		sent, frames, reached = sent+len(frame), frames+1, reached+len(to)
+	}})
+	for s := range 200 {
+		hub.Join(grid.SessionID(s), grid.ID{byte(s)})
+	}
+	for tick := range int64(10) {
+		sent, frames, reached = 0, 0, 0
+		if err := hub.Tick(tick, 100*tick, false, func(p *share.Parts) error {
+			for s := range 200 {
+				_ = p.To([]string{grid.ID{byte(s)}.String()}, "own", text(fmt.Sprint(s)))
+			}
+			return p.All("world", text(fmt.Sprintf(`"%15000d"`, tick)))
+		}); err != nil || sent > 512<<10 {
+			t.Fatalf("tick %d sent %d bytes: %v", tick, sent, err)
+		}
+	}
+	if frames != 1 || reached != 200 {
+		t.Errorf("the last tick sent %d frames to %d players", frames, reached)
+	}
+}

@@ -22,6 +22,7 @@ type Writer struct {
 	end    int    // the length of out at which the part is too large
 	open   []container
 	err    error
+	spend  func(steps int)
 }
 
 // container is an object or array that is being written.
@@ -109,6 +110,7 @@ func (w *Writer) Object(identity any) { w.begin(opObject, identity) }
 func (w *Writer) Array(identity any) { w.begin(opArray, identity) }
 
 func (w *Writer) begin(kind byte, identity any) {
+	w.spend(1) // also checks the script's time limit
 	for i := 0; identity != nil && i < len(w.open); i++ {
 		if w.open[i].identity == identity {
 			w.Fail(" is a cycle: it refers to a value that contains it")

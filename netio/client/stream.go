@@ -250,7 +250,6 @@ func (c *Client) pushesLost() {
 // pushesLost records that this stream may have missed pushes. The caller holds mu.
 func (s *Stream) pushesLost() {
 	s.requestView()
-	s.askShared()
 	if s.follow != nil {
 		s.follow.pushesLost()
 		s.signal()

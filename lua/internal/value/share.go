@@ -27,10 +27,14 @@ func Share(w *share.Writer, v lua.LValue) {
 			}
 		} else {
 			w.Object(v)
-			// Unlike ForEach, Next has the same order in each tick, which keeps patches small.
-			for k, x := v.Next(lua.LNil); k != lua.LNil && w.Key(k.String()); k, x = v.Next(k) {
-				if Share(w, x); k.Type() != lua.LTString {
+			// Sorted keys keep patches small. Next would also visit every key that was deleted.
+			all := sortedMembers(make([]member, 0, 12), v)
+			for i, m := range all {
+				if i > 0 && all[i-1].key == m.key { // such as -1 and "-1"
 					w.CheckKeys()
+				}
+				if w.Key(m.key) {
+					Share(w, m.value)
 				}
 			}
 		}

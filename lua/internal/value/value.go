@@ -98,15 +98,20 @@ func (w *writer) array(t *lua.LTable, n, depth int) error {
 	return nil
 }
 
-// object writes a Lua table as a JSON object with sorted keys.
-func (w *writer) object(t *lua.LTable, depth int) error {
-	type member struct {
-		key   string
-		value lua.LValue
-	}
-	all := make([]member, 0, 12)
+type member struct {
+	key   string
+	value lua.LValue
+}
+
+func sortedMembers(all []member, t *lua.LTable) []member {
 	t.ForEach(func(key, value lua.LValue) { all = append(all, member{key.String(), value}) })
 	slices.SortFunc(all, func(a, b member) int { return strings.Compare(a.key, b.key) })
+	return all
+}
+
+// object writes a Lua table as a JSON object with sorted keys.
+func (w *writer) object(t *lua.LTable, depth int) error {
+	all := sortedMembers(make([]member, 0, 12), t)
 	w.b = append(w.b, '{')
 	for i, m := range all {
 		if i > 0 {

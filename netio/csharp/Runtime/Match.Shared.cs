@@ -68,7 +68,8 @@ namespace Throng
         {
             (Label, _shares) = (reply.Label, reply.Shares);
             if (_shares) DropEarly(static data => data.OpCode is OpJson or OpBinary);
-            Renew();
+            _trustUntil = _askAt = 0;
+            Tick();
         }
 
         /// <summary>Handles match data if it is shared state, without the allocations of an event.</summary>
@@ -95,18 +96,6 @@ namespace Throng
             if (!_shares) return;
             if (Loop.Now > _trustUntil && Loop.Now >= _askAt && Send(OpBinary)) _askAt = Loop.Now + AskEvery;
             Client.Connection.Measure();
-        }
-
-        private void Renew()
-        {
-            _trustUntil = _askAt = 0;
-            Tick();
-        }
-
-        internal override void Missed()
-        {
-            base.Missed();
-            Renew();
         }
 
         private protected override async Task Refresh()

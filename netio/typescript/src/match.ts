@@ -214,10 +214,4 @@ export class Match<S = object> extends DataStream<SharedEvents<S>> {
     if (this.opened && !this.closed && !requested) this.session.removed?.(reason);
     super.end(reason, requested);
   }
-
-  /** @internal */
-  override missed(): void {
-    super.missed();
-    this.replica.renew(now());
-  }
 }
