@@ -49,6 +49,8 @@ func (c *callContext) Value(key any) any {
 	switch {
 	case key == gonk.RecipientsKey{}:
 		return &c.recipients
+	case key == gonk.FunctionKey{}:
+		return nk.Key{Mode: c.origin.Mode, Name: c.origin.Name}.Function()
 	case key == callerKey{}:
 		return &c.caller
 	case !isName:

@@ -45,7 +45,7 @@ func (i interpreter) OpenMatch(
 	ctx, cancel := context.WithCancel(m.ctx)
 	h.cancel = cancel
 	h.ctx = matchContext{m.newContext(ctx, script.Origin{Caller: &grid.Caller{Server: true},
-		Mode: "match"}), match.Name(id), h}
+		Mode: "match", Name: name}), match.Name(id), h}
 	err := guard(func() (err error) {
 		if h.match, err = m.newMatch(name)(h.ctx, h.log, m.db, m.nk); err == nil {
 			err = checkOptional(h.match)
@@ -200,7 +200,7 @@ func (h *handler) JoinAttempt(
 ) (accepted bool, reason string, err error) {
 	err = h.enter("MatchJoinAttempt", func(m *Module) (state any) {
 		ctx := m.newContext(h.ctx, script.Origin{Caller: script.ApplicantCaller(who),
-			Mode: "match"})
+			Mode: "match", Name: h.name})
 		state, accepted, reason = h.match.MatchJoinAttempt(ctx, h.log, m.db, m.nk, &h.dispatcher,
 			tick, h.state, newPlayer(who.Player, runtime.PresenceReasonUnknown), who.Metadata)
 		return state
@@ -254,6 +254,10 @@ func (h *handler) Signal(tick int64, data string) (answer string, err error) {
 }
 
 func (h *handler) Terminate(tick int64) error { return h.terminate(tick, 0) }
+
+func (h *handler) EndWithin(tick int64, grace time.Duration) error {
+	return h.terminate(tick, int(grace.Seconds()))
+}
 
 func (h *handler) terminate(tick int64, seconds int) error {
 	if h.terminated {

@@ -45,6 +45,7 @@ type Caller struct {
 	Names        // the caller's names as other users see them; empty if unknown
 	Limits *Limits
 	Address
+	Source Source
 }
 
 // CheckSession returns an error if the caller has no session.

@@ -78,7 +78,7 @@ func (r *interpreter) OpenMatch(
 	h.this, v.logField = h.callback(matchObject), [2]string{"match", match.Name(id)}
 	v.set(h.ctx, "matchId", match.Name(id))
 	v.set(h.ctx, "matchNode", match.Node)
-	v.Module().AttachMatch(id, d, v.binding.Wrap(h.ctx))
+	v.Module().AttachMatch(name, id, d, v.binding.Wrap(h.ctx))
 	v.Provide("dispatcher", h.dispatcher)
 	v.Provide("ctx", h.ctx)
 	if h.callback(matchShare) != nil {
@@ -279,9 +279,10 @@ func (h *matchHandler) Signal(tick int64, data string) (answer string, err error
 	return answer, err
 }
 
-func (h *matchHandler) Terminate(tick int64) error {
+func (h *matchHandler) Terminate(tick int64) error { return h.EndWithin(tick, 0) }
+
+func (h *matchHandler) EndWithin(tick int64, grace time.Duration) error {
 	return h.enter("matchTerminate", func() {
-		const graceSeconds = 0
-		h.invoke("matchTerminate", h.ctx, tick, h.ToValue(graceSeconds))
+		h.invoke("matchTerminate", h.ctx, tick, h.ToValue(int(grace.Seconds())))
 	})
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"strings"
+	"time"
 
 	glua "github.com/yuin/gopher-lua"
 
@@ -76,7 +77,7 @@ func (r *interpreter) OpenMatch(
 	maps.DeleteFunc(made, func(name string, _ glua.LValue) bool { return libraries[name] != nil })
 	h.code, h.module.Loaded = value.CodeOf(made), true
 	h.context = h.contextFor(&grid.Caller{Server: true})
-	h.module.AttachMatch(id, d, binding.Wrap(h.context))
+	h.module.AttachMatch(module, id, d, binding.Wrap(h.context))
 	h.dispatcher = h.tableOf(nk.DispatcherFunctions)
 	h.code.Host, h.code.Context = h.hostTables(libraries), h.context
 	h.SetBaseline()
@@ -280,7 +281,9 @@ func (h *matchHandler) Signal(tick int64, data string) (answer string, err error
 	return answer, err
 }
 
-func (h *matchHandler) Terminate(tick int64) error {
-	_, err := h.call("match_terminate", h.context, tick, 0, glua.LNumber(0))
+func (h *matchHandler) Terminate(tick int64) error { return h.EndWithin(tick, 0) }
+
+func (h *matchHandler) EndWithin(tick int64, grace time.Duration) error {
+	_, err := h.call("match_terminate", h.context, tick, 0, glua.LNumber(grace/time.Second))
 	return err
 }

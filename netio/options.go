@@ -14,6 +14,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/maintenance"
 	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/netio/credential"
 	"github.com/thronggrid/throng/netio/internal/conns"
@@ -51,6 +52,8 @@ type Options struct {
 	Sockets func(c *grid.Caller, open bool)
 	// Gifts, if set, is told of each player whose socket has got its session.
 	Gifts grid.Gifts
+	// Gate, if set, refuses players during maintenance.
+	Gate *maintenance.Gate
 
 	// SingleSession makes each login end the player's earlier sessions.
 	SingleSession bool
@@ -246,7 +249,7 @@ func (s *Server) sessionOptions() sessions.Options {
 		Workers: o.Workers, Grace: o.Grace, ReconnectAfter: o.ReconnectAfter,
 		SingleSession: o.SingleSession, PendingMax: o.PendingMax, HelloTimeout: o.HelloTimeout,
 		Agent: o.Agent, RolledBackAt: o.RolledBackAt, Exited: o.Exited, Only: o.Only,
-		Sockets: o.Sockets, Gifts: o.Gifts,
+		Sockets: o.Sockets, Gifts: o.Gifts, Gate: o.Gate,
 	}
 }
 

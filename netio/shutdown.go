@@ -14,6 +14,9 @@ const (
 	shutdownPoll = 2 * time.Millisecond
 )
 
+// Working reports whether an HTTP handler, function or hook is running.
+func (s *Server) Working() bool { return s.conns.Working() }
+
 // AwaitRequests waits for a moment at which no HTTP handler, function or hook is running, or until
 // ctx ends.
 func (s *Server) AwaitRequests(ctx context.Context) {

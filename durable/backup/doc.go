@@ -5,7 +5,7 @@
 // Verify recomputes all digests, and Restore creates a data directory. The package starts no
 // goroutines.
 //
-// Rows in an external database are not included. A restored node reconciles its in-memory state
+// Rows in an external database are optional. A restored node reconciles its in-memory state
 // with the database at its first start; see Rewrite in shard/host.
 //
 // # File format

@@ -9,6 +9,7 @@
 package nk
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"sync/atomic"
@@ -57,12 +58,16 @@ func (m *Module) Attach(n Node) { m.node.Store(&attached{n, backend.NewAPI(&n.Ho
 // RecipientsKey is the context key of the *backend.Recipients of a Go function's call.
 type RecipientsKey struct{}
 
+// FunctionKey is the context key of a grid.Source.Function.
+type FunctionKey struct{}
+
 // callTimeout limits one method, because modules often pass a context without a deadline.
 const callTimeout = 30 * time.Second
 
 // A call is one call of a Module's method.
 type call struct {
 	*attached
+	api    backend.API // the node's, with the calling function
 	game   Game
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -75,6 +80,11 @@ func (m *Module) begin(ctx context.Context) *call {
 	if ctx == nil {
 		ctx = context.Background()
 	}
+	if c.attached != nil {
+		c.api = c.attached.api
+	}
+	function, _ := ctx.Value(FunctionKey{}).(string)
+	c.api.Source.Function = cmp.Or(function, "go:")
 	if c.ctx, c.cancel = ctx, func() {}; !job.Recorded(ctx) { // a job waits for as long as it takes
 		c.ctx, c.cancel = context.WithTimeout(ctx, callTimeout)
 	}

@@ -47,7 +47,9 @@ type Options struct {
 
 	EmptyTime time.Duration // how long a match may run without players; 0 means for ever
 	Grace     time.Duration // how long End lets a pinned match go on
-	InputsMax int           // a session's queued messages; 0 means InputsPerPlayerMax
+	// Closure, if set, returns when to tell matches of a maintenance and when it starts, or zeros.
+	Closure   func() (warn, starts int64)
+	InputsMax int // a session's queued messages; 0 means InputsPerPlayerMax
 }
 
 // Host runs matches on one node. It runs a match if the node leads the match's slot, and otherwise

@@ -23,7 +23,8 @@ type loop struct {
 	record      // the match's current record, without the checkpoint
 	handler     Handler
 	pinned      Pinned // the handler, if its match cannot move
-	endsAt      int64  // when a pinned match that has been warned must end
+	endsAt      int64  // when a match that has been warned must end
+	created     int64  // when this host created the match, or 0
 	endErr      error  // why the match ended, or nil while it runs
 	result      string // what the players are told when the match ends
 	unconfirmed bool   // ownership of the match must be rechecked, as the leader may have changed

@@ -77,18 +77,39 @@ func (l *loop) release() {
 	}
 }
 
-// checkGrace warns a pinned match that End was called for its slot, and ends it when its time is
-// up.
+// Graceful is a Handler that can be told that the game is about to close.
+type Graceful interface {
+	// EndWithin is like Pinned.Warn.
+	EndWithin(tick int64, grace time.Duration) error
+}
+
+// endingTime is how long before a closure the matches end, so that their players hear of it.
+const endingTime = 500_000 // µs
+
+// checkGrace warns a match that the game closes, or a pinned one that End was called for its slot.
+// It ends the match when its time is up. Matches that testers start during a closure are spared.
 func (l *loop) checkGrace(now int64) {
+	var warn, closes int64
+	if l.host.Closure != nil {
+		warn, closes = l.host.Closure()
+	}
+	closing := l.created < closes && now >= min(warn, closes-endingTime)
+	var tell func(int64, time.Duration) error
 	switch p := &l.host.pins[l.slot]; {
-	case l.pinned == nil:
-	case l.endsAt == 0 && p.ending.Load() >= now:
-		l.endsAt = p.deadline.Load()
-		grace := time.Duration(max(0, l.endsAt-now)) * time.Microsecond
-		if err := l.pinned.Warn(l.tick, grace); err != nil {
+	case l.endsAt != 0 && (now >= l.endsAt || closing && now >= closes-endingTime):
+		l.endErr = errTerminated
+	case l.endsAt != 0:
+	case l.pinned != nil && p.ending.Load() >= now:
+		l.endsAt, tell = p.deadline.Load(), l.pinned.Warn
+	case closing:
+		l.endsAt = closes - endingTime
+		if h, is := l.handler.(Graceful); is {
+			tell = h.EndWithin
+		}
+	}
+	if tell != nil {
+		if err := tell(l.tick, time.Duration(max(0, l.endsAt-now))*time.Microsecond); err != nil {
 			l.endErr = terminated(err)
 		}
-	case l.endsAt != 0 && now >= l.endsAt:
-		l.endErr = errTerminated
 	}
 }

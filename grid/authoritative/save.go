@@ -57,6 +57,7 @@ func (l *loop) create(params []byte) (err error) {
 	}
 	l.Rate, l.Label, l.interval = s.Rate, s.Label, s.Checkpoint
 	l.sent, l.last = l.Entry, l.host.Clock.Micros()
+	l.created = l.last
 	c := change{record: l.record}
 	if l.interval > 0 {
 		if c.checkpoint, err = l.save(); err != nil {

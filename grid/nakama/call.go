@@ -14,6 +14,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/rate"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/maintenance"
 	"github.com/thronggrid/throng/grid/presence/follow"
 	"github.com/thronggrid/throng/grid/purchase"
 )
@@ -64,6 +65,9 @@ type Call struct {
 	Peer grid.Peer
 	// ASCIITokens is set for clients that cannot decode tokens that contain UTF-8.
 	ASCIITokens bool
+	// Rules is the state of the maintenance gate. GameVersion overrides the session's variable.
+	Rules       *maintenance.Rules
+	GameVersion string
 
 	changed atomic.Bool // the request may have had side effects; see budget.MarkChanged
 }

@@ -21,7 +21,10 @@ func authenticateEmail(c *Call, q *loginRequest[emailCredential]) (out Session, 
 		return out, errNoAccounts
 	}
 	ctx := c.Context()
-	x, created, err := findEmailAccount(ctx, c, q)
+	x, created, err := c.Rules.LogIn(c.versionOf(q.Account.Vars), valueOr(q.Create, true),
+		func(create bool) (*account.Account, bool, error) {
+			return findEmailAccount(ctx, c, q, create)
+		})
 	if err == nil && !created {
 		err = checkPassword(ctx, c, x, q.Account.Password)
 	}
@@ -33,7 +36,7 @@ func authenticateEmail(c *Call, q *loginRequest[emailCredential]) (out Session, 
 
 // findEmailAccount looks up or creates the account for a login. It does not verify the password.
 func findEmailAccount(
-	ctx context.Context, c *Call, q *loginRequest[emailCredential],
+	ctx context.Context, c *Call, q *loginRequest[emailCredential], create bool,
 ) (x *account.Account, created bool, err error) {
 	password := q.Account.Password
 	if q.Account.Email == "" {
@@ -50,7 +53,7 @@ func findEmailAccount(
 		return nil, false, err
 	}
 	x, err = c.Accounts.Of(ctx, id)
-	if fault.CodeOf(err) == fault.NotFound && valueOr(q.Create, true) {
+	if fault.CodeOf(err) == fault.NotFound && create {
 		r := account.Registration{Identity: id, Name: q.Username}
 		if r.Secret, err = c.Accounts.HashPassword(ctx, password); err == nil {
 			return c.Accounts.Login(ctx, r, true)

@@ -48,7 +48,8 @@ func authenticateID(provider string) Handler {
 		}
 		c.Caller.User = id.User()
 		r := account.Registration{Identity: id, Name: q.Username}
-		x, created, err := findAccount(c, r, valueOr(q.Create, true))
+		x, created, err := c.Rules.LogIn(c.versionOf(q.Account.Vars), valueOr(q.Create, true),
+			func(create bool) (*account.Account, bool, error) { return findAccount(c, r, create) })
 		if err != nil {
 			return out, err
 		}

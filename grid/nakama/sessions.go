@@ -8,6 +8,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/maintenance"
 )
 
 var sessionMethods = []Method{
@@ -71,6 +72,15 @@ func (c *Call) Authorize(claims Claims) error {
 	return nil
 }
 
+// CheckGate returns an error if the game is closed to a player with these session variables.
+func (c *Call) CheckGate(user grid.ID, vars map[string]string) error {
+	return c.Rules.Check(user, c.versionOf(vars))
+}
+
+func (c *Call) versionOf(vars map[string]string) string {
+	return cmp.Or(c.GameVersion, vars[maintenance.VersionVariable])
+}
+
 func (c *Call) setClaims(claims *Claims) {
 	c.Caller.User, c.Caller.Username = claims.User, claims.Username
 	c.Peer.Vars, c.Peer.Expires = claims.Vars, claims.Expires
@@ -126,6 +136,9 @@ func refreshSession(c *Call, q *refreshRequest) (out Session, err error) {
 			return out, err
 		}
 		claims.Vars = q.Vars
+	}
+	if err := c.CheckGate(x.User, claims.Vars); err != nil {
+		return out, err
 	}
 	return issueTokens(c, x, claims)
 }

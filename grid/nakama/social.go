@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/account/signin"
 )
@@ -133,8 +134,12 @@ func (q *loginRequest[_]) signIn(
 	if err := cmp.Or(c.Tokens.CheckVars(vars), q.checkUsername()); err != nil {
 		return out, err
 	}
-	x, created, err := c.signin().Login(proof, signin.LoginOptions{
-		Create: valueOr(q.Create, true), Username: q.Username, ImportFriends: importFriends})
+	importFriends = importFriends && c.CheckGate(grid.ID{}, vars) == nil
+	x, created, err := c.Rules.LogIn(c.versionOf(vars), valueOr(q.Create, true),
+		func(create bool) (*account.Account, bool, error) {
+			return c.signin().Login(proof, signin.LoginOptions{
+				Create: create, Username: q.Username, ImportFriends: importFriends})
+		})
 	if err != nil {
 		return out, err
 	}

@@ -25,8 +25,9 @@ const (
 
 // These codes do not exist in Nakama. They start at -100 to stay clear of Nakama's codes.
 const (
-	CodeYourTurn   = -100 // it is the user's turn in a turn-based match
-	CodeMatchEnded = -101 // a turn-based match has ended
+	CodeYourTurn    = -100 // it is the user's turn in a turn-based match
+	CodeMatchEnded  = -101 // a turn-based match has ended
+	CodeMaintenance = -102 // the game will close, or will stay open after all
 )
 
 // Turn returns the "your turn" and "match ended" notifications for a turn-based match. name is the

@@ -28,6 +28,7 @@ const (
 // A handler holds the state of one registered function, shared by all its calls.
 type handler struct {
 	usage
+	function string // see grid.Source
 	language *language
 	budget   *budget.Budget // limits concurrent calls
 	until    atomic.Int64   // the function has reduced limits until this value of Engine.nanos
@@ -94,7 +95,7 @@ func (c *invocation) run(ctx context.Context, vm VM, results int, args ...any) (
 	if by := c.Origin().Caller; by != nil && !by.Server {
 		player = by.User
 	}
-	module.BeginCall(player)
+	module.BeginCall(c.handler.function, player)
 	all, err := vm.Run(ctx, &c.Call)
 	took := time.Duration(e.nanos() - began)
 	c.Limits, c.timedOut = limits, err != nil && (module.TimedOut || took >= limits.Time)

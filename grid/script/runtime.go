@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"sync/atomic"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
@@ -35,6 +36,7 @@ var _ grid.Functions = (*Runtime)(nil)
 func (e *Engine) New(m *Modules) *Runtime {
 	r := &Runtime{Engine: e, services: e.shared, handlers: make(map[nk.Key]*handler)}
 	r.services.Files, r.services.CheckMatch = m.files, r.checkMatch
+	r.services.Version = new(atomic.Uint64)
 	r.Set = callback.Set{Runtime: r, Host: &r.services, Registered: make(map[nk.Key]bool),
 		Schedules: make(map[string]string), JobTime: e.options.JobTime,
 		WholeObjects: e.options.WholeObjects}
@@ -101,7 +103,8 @@ func (r *Runtime) register(l *language, all Registered) {
 			r.warnShadowed(k, h.language, l)
 			continue
 		}
-		r.handlers[k] = &handler{language: l, budget: r.options.Budgets.Get(functionBudget(k))}
+		r.handlers[k] = &handler{function: k.Function(), language: l,
+			budget: r.options.Budgets.Get(functionBudget(k))}
 		r.Registered[k] = true
 		if k.Mode == job.Scheduled {
 			r.Schedules[k.Name] = all.Schedules[k.Name]
@@ -151,3 +154,6 @@ func (r *Runtime) Invoke(ctx context.Context, k nk.Key, by *grid.Caller, arg any
 		return nil
 	})
 }
+
+// SetVersion sets the version that the modules' writes record.
+func (r *Runtime) SetVersion(number uint64) { r.services.Version.Store(number) }

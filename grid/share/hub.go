@@ -63,7 +63,7 @@ const (
 	noBase     = -1
 	wholeEvery = 1000 // ms
 	// wholeBytes limits a tick's whole frames after the first. A gateway drops a stream's pushes
-	// beyond 1 MiB, which would make every client ask again.
+	// beyond 1 MiB, which would make every client retry.
 	wholeBytes = 384 << 10
 )
 

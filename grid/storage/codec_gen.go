@@ -62,6 +62,12 @@ func (r *target) append(b []byte) []byte {
 	if len(r.value) > 0 {
 		n = 8
 	}
+	if len(r.function) > 0 {
+		n = 9
+	}
+	if r.modules != 0 {
+		n = 10
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.owner[:])
 	b = appendText(b, r.collection)
@@ -72,6 +78,12 @@ func (r *target) append(b []byte) []byte {
 		b = appendText(b, r.version)
 		b = pack.AppendUint(b, uint64(r.read))
 		b = pack.AppendUint(b, uint64(r.write))
+	}
+	if n > 8 {
+		b = appendText(b, r.function)
+	}
+	if n > 9 {
+		b = pack.AppendUint(b, r.modules)
 	}
 	return b
 }
@@ -91,6 +103,14 @@ func decodeTarget(in *pack.Cursor) (r target, err error) {
 		r.version = readText(in)
 		r.read = Access(min(in.Uint(), math.MaxUint8))
 		r.write = Access(min(in.Uint(), math.MaxUint8))
+		if more >= 1 {
+			more -= 1
+			r.function = readText(in)
+			if more >= 1 {
+				more -= 1
+				r.modules = in.Uint()
+			}
+		}
 	}
 	err = in.End(more)
 	return r, err
@@ -301,14 +321,20 @@ func (r *ListRequest) Append(b []byte) []byte {
 
 // appendDocument appends the document of the row that stores r.
 func (r *stored) appendDocument(b []byte) []byte {
-	n := 6
+	n := 8
 	if !(r.read != 0) {
 		n--
 	}
 	if !(r.write != 0) {
 		n--
 	}
-	b = pack.AppendMap(slices.Grow(b, 95+len(r.version)+len(r.value)), n)
+	if !(len(r.function) > 0) {
+		n--
+	}
+	if !(r.modules != 0) {
+		n--
+	}
+	b = pack.AppendMap(slices.Grow(b, 130+len(r.version)+len(r.value)+len(r.function)), n)
 	b = pack.AppendString(b, "version")
 	b = appendText(b, r.version)
 	b = pack.AppendString(b, "created")
@@ -325,6 +351,14 @@ func (r *stored) appendDocument(b []byte) []byte {
 	}
 	b = pack.AppendString(b, "value")
 	b = appendText(b, r.value)
+	if len(r.function) > 0 {
+		b = pack.AppendString(b, "function")
+		b = appendText(b, r.function)
+	}
+	if r.modules != 0 {
+		b = pack.AppendString(b, "modules")
+		b = pack.AppendUint(b, r.modules)
+	}
 	return b
 }
 
@@ -345,6 +379,10 @@ func (r *stored) decodeDocument(doc []byte) (err error) {
 			r.write = readAccess(in)
 		case "value":
 			r.value = readText(in)
+		case "function":
+			r.function = readText(in)
+		case "modules":
+			r.modules = in.Uint()
 		default:
 			in.Skip()
 		}

@@ -18,7 +18,7 @@ var Imported = func() *bulk.Set {
 
 // ImportedRow returns the row that stores an object with its own version and timestamps.
 func ImportedRow(o *Object) *record.Row {
-	s := stored{[]byte(o.Version), o.Created, o.Updated, o.Read, o.Write, []byte(o.Value)}
+	s := stored{[]byte(o.Version), o.Created, o.Updated, o.Read, o.Write, []byte(o.Value), nil, 0}
 	return &record.Row{Key: keyOf(o.Owner, o.Collection, o.Key), Doc: s.appendDocument(nil)}
 }
 

@@ -45,6 +45,8 @@ type target struct {
 	value                   []byte `codec:"text,omitempty"`
 	version                 []byte `codec:"text,grouped"`
 	read, write             Access `codec:"grouped"`
+	function                []byte `codec:"text,omitempty"`
+	modules                 uint64 `codec:"omitempty"`
 }
 
 func (t *target) rowKey() []record.Value {
@@ -102,7 +104,8 @@ func (w writer) prepareWrite(c *grid.Caller, in *pack.Cursor, b []byte) ([]byte,
 	var version [2 * md5.Size]byte
 	sum := md5.Sum(o.value)
 	hex.Encode(version[:], sum[:])
-	t := target{owner, o.collection, o.key, o.wanted, o.value, version[:], o.read, o.write}
+	t := target{owner, o.collection, o.key, o.wanted, o.value, version[:], o.read, o.write,
+		[]byte(c.Source.Function), c.Source.Version}
 	return t.append(slices.Grow(b, len(t.collection)+len(t.key)+len(t.wanted)+len(t.value)+80)), nil
 }
 

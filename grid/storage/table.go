@@ -51,6 +51,15 @@ type stored struct {
 	read    Access `doc:"read,access,omitempty"`
 	write   Access `doc:"write,access,omitempty"`
 	value   []byte `doc:"value,text"`
+	// the source of the last write; see grid.Source
+	function []byte `doc:"function,text,omitempty"`
+	modules  uint64 `doc:"modules,omitempty"`
+}
+
+// Written returns the source and the time of the last write to a row of Objects.
+func Written(row *record.Row) (grid.Source, int64, error) {
+	s, err := parseStored(row)
+	return grid.Source{Function: string(s.function), Version: s.modules}, s.updated, err
 }
 
 // The format text encodes bytes as a string, and decodes them without copying.

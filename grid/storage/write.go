@@ -56,7 +56,7 @@ func (w writer) changesOf(
 		}
 		all[i] = change{key: t.rowKey(), wanted: t.wanted,
 			id: ObjectID{pack.View(t.collection), pack.View(t.key), t.owner, ""},
-			to: stored{t.version, now, now, t.read, t.write, t.value}}
+			to: stored{t.version, now, now, t.read, t.write, t.value, t.function, t.modules}}
 	}
 	linkRepeats(all)
 	most, share := w.LimitOr(grid.TransactionBytesBound, grid.TransactionBytesDefault), ""

@@ -265,6 +265,15 @@ func (r *Entry) append(b []byte) []byte {
 	if r.ID != (grid.ID{}) {
 		n = 6
 	}
+	if len(r.Function) > 0 {
+		n = 7
+	}
+	if r.Version != 0 {
+		n = 8
+	}
+	if len(r.Reverses) > 0 {
+		n = 9
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendUint(b, r.Number)
 	b = pack.AppendInt(b, r.Time)
@@ -273,6 +282,15 @@ func (r *Entry) append(b []byte) []byte {
 	if n > 4 {
 		b = pack.AppendBytes(b, r.ID[:])
 		b = pack.AppendInt(b, r.Updated)
+	}
+	if n > 6 {
+		b = pack.AppendString(b, r.Function)
+	}
+	if n > 7 {
+		b = pack.AppendUint(b, r.Version)
+	}
+	if n > 8 {
+		b = pack.AppendString(b, r.Reverses)
 	}
 	return b
 }
@@ -292,6 +310,18 @@ func readEntry(in *pack.Cursor) (r Entry, err error) {
 			return r, err
 		}
 		r.Updated = in.Int()
+		if more >= 1 {
+			more -= 1
+			r.Function = string(in.String())
+			if more >= 1 {
+				more -= 1
+				r.Version = in.Uint()
+				if more >= 1 {
+					more -= 1
+					r.Reverses = string(in.String())
+				}
+			}
+		}
 	}
 	err = in.End(more)
 	return r, err
@@ -545,14 +575,23 @@ func ledgerRowOf(row *record.Row) (r ledgerRow) {
 
 // appendDocument appends the document of the row that stores r.
 func (r *ledgerRow) appendDocument(b []byte) []byte {
-	n := 4
+	n := 7
 	if !(r.Entry.ID != (grid.ID{})) {
 		n--
 	}
 	if !(r.Entry.ID != (grid.ID{})) {
 		n--
 	}
-	b = pack.AppendMap(slices.Grow(b, 64+len(r.Entry.Metadata)), n)
+	if !(len(r.Entry.Function) > 0) {
+		n--
+	}
+	if !(r.Entry.Version != 0) {
+		n--
+	}
+	if !(len(r.Entry.Reverses) > 0) {
+		n--
+	}
+	b = pack.AppendMap(slices.Grow(b, 117+len(r.Entry.Metadata)+len(r.Entry.Function)+len(r.Entry.Reverses)), n)
 	if r.Entry.ID != (grid.ID{}) {
 		b = pack.AppendString(b, "id")
 		b = appendUUID(b, r.Entry.ID)
@@ -565,6 +604,18 @@ func (r *ledgerRow) appendDocument(b []byte) []byte {
 	b = appendMap(b, r.Entry.Amounts)
 	b = pack.AppendString(b, "metadata")
 	b = pack.AppendString(b, r.Entry.Metadata)
+	if len(r.Entry.Function) > 0 {
+		b = pack.AppendString(b, "function")
+		b = pack.AppendString(b, r.Entry.Function)
+	}
+	if r.Entry.Version != 0 {
+		b = pack.AppendString(b, "modules")
+		b = pack.AppendUint(b, r.Entry.Version)
+	}
+	if len(r.Entry.Reverses) > 0 {
+		b = pack.AppendString(b, "reverses")
+		b = pack.AppendString(b, r.Entry.Reverses)
+	}
 	return b
 }
 
@@ -583,6 +634,12 @@ func (r *ledgerRow) decodeDocument(doc []byte) (err error) {
 			r.Entry.Amounts = readMap(in)
 		case "metadata":
 			r.Entry.Metadata = string(in.String())
+		case "function":
+			r.Entry.Function = string(in.String())
+		case "modules":
+			r.Entry.Version = in.Uint()
+		case "reverses":
+			r.Entry.Reverses = string(in.String())
 		default:
 			in.Skip()
 		}
@@ -659,6 +716,15 @@ func (r *updateCommand) Fields() int {
 	if r.replace {
 		n = 3
 	}
+	if len(r.function) > 0 {
+		n = 4
+	}
+	if r.version != 0 {
+		n = 5
+	}
+	if len(r.reverses) > 0 {
+		n = 6
+	}
 	return n
 }
 
@@ -671,6 +737,15 @@ func (r *updateCommand) Append(b []byte) []byte {
 	b = pack.AppendBool(b, r.whole)
 	if r.Fields() > 2 {
 		b = pack.AppendBool(b, r.replace)
+	}
+	if r.Fields() > 3 {
+		b = pack.AppendString(b, r.function)
+	}
+	if r.Fields() > 4 {
+		b = pack.AppendUint(b, r.version)
+	}
+	if r.Fields() > 5 {
+		b = pack.AppendString(b, r.reverses)
 	}
 	return b
 }
@@ -701,6 +776,15 @@ func (r *updateCommand) read(in *pack.Cursor, n int) (err error) {
 	if n >= 3 {
 		r.replace = readFlag(in)
 	}
+	if n >= 4 {
+		r.function = string(in.String())
+	}
+	if n >= 5 {
+		r.version = in.Uint()
+	}
+	if n >= 6 {
+		r.reverses = string(in.String())
+	}
 	return in.Err()
 }
 
@@ -710,6 +794,15 @@ func appendUpdateCommand(b []byte, r updateCommand) []byte {
 	if r.replace {
 		n = 3
 	}
+	if len(r.function) > 0 {
+		n = 4
+	}
+	if r.version != 0 {
+		n = 5
+	}
+	if len(r.reverses) > 0 {
+		n = 6
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendArray(b, len(r.changes))
 	for i := range r.changes {
@@ -718,6 +811,15 @@ func appendUpdateCommand(b []byte, r updateCommand) []byte {
 	b = pack.AppendBool(b, r.whole)
 	if n > 2 {
 		b = pack.AppendBool(b, r.replace)
+	}
+	if n > 3 {
+		b = pack.AppendString(b, r.function)
+	}
+	if n > 4 {
+		b = pack.AppendUint(b, r.version)
+	}
+	if n > 5 {
+		b = pack.AppendString(b, r.reverses)
 	}
 	return b
 }
@@ -745,6 +847,18 @@ func decodeUpdateCommand(in *pack.Cursor) (r updateCommand, err error) {
 		if more >= 1 {
 			more -= 1
 			r.replace = readFlag(in)
+			if more >= 1 {
+				more -= 1
+				r.function = string(in.String())
+				if more >= 1 {
+					more -= 1
+					r.version = in.Uint()
+					if more >= 1 {
+						more -= 1
+						r.reverses = string(in.String())
+					}
+				}
+			}
 		}
 	}
 	err = in.End(more)

@@ -23,6 +23,11 @@ type Entry struct {
 	ID grid.ID `codec:"omitempty" doc:"id,uuid,omitempty"`
 	// when the metadata last changed, in Unix microseconds; set only for imported entries
 	Updated int64 `codec:"grouped" doc:"updated,grouped"`
+	// the server code that made the change, if any
+	Function string `codec:"omitempty" doc:"function,omitempty"`
+	Version  uint64 `codec:"omitempty" doc:"modules,omitempty"` // the version of its modules
+	// in a reversal, JSON that selects the earlier entries that it has undone
+	Reverses string `codec:"omitempty" doc:"reverses,omitempty"`
 }
 
 // entryRow returns the row of a ledger entry, or a NOT_FOUND error.

@@ -2,6 +2,7 @@ package wallet
 
 import (
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -31,7 +32,10 @@ func removeEntryReads(r RemoveEntryRequest, want func(*record.Table, ...record.V
 
 func removeEntry(tx record.Tx, _ int64, r RemoveEntryRequest) (done RemoveEntryReply, _ error) {
 	row, err := entryRow(tx, r.User, r.Number)
-	if err == nil {
+	if e, _ := parseLedgerRow(row); e.Reverses != "" {
+		err = fault.New(fault.FailedPrecondition,
+			"a reversal cannot be removed, because it keeps entries from being reversed twice")
+	} else if err == nil {
 		err = deleteEntryIDs(tx, []*record.Row{row})
 	}
 	if err != nil {

@@ -38,6 +38,10 @@ type updateCommand struct {
 	whole bool `codec:"flag"`
 	// replace makes the amounts the new contents of each wallet. It is set in the same way.
 	replace bool `codec:"flag,omitempty"`
+	// These go into the ledger entries. prepareUpdate ignores what a request has here.
+	function string `codec:"omitempty"`
+	version  uint64 `codec:"omitempty"`
+	reverses string `codec:"omitempty"`
 }
 
 // readFlag reads a last field in which clients may have put anything.
@@ -61,7 +65,8 @@ func prepareUpdate(c *grid.Caller, r updateCommand) (updateCommand, error) {
 			return r, err
 		}
 	}
-	return updateCommand{r.changes, r.whole && c.Script, r.replace && c.Script}, nil
+	return updateCommand{r.changes, r.whole && c.Script, r.replace && c.Script,
+		c.Source.Function, c.Source.Version, ""}, nil
 }
 
 // updateReads implements grid.Op.Reads. It runs on an event loop, so it decodes only the users.
@@ -120,7 +125,8 @@ func (l limits) update(tx record.Tx, now int64, u updateCommand) (reply UpdateRe
 			return reply, err
 		}
 		w.entries++
-		entries[i] = Entry{Number: w.entries, Time: now, Amounts: c.Amounts, Metadata: c.Metadata}
+		entries[i] = Entry{Number: w.entries, Time: now, Amounts: c.Amounts, Metadata: c.Metadata,
+			Function: u.function, Version: u.version, Reverses: u.reverses}
 		amounts[i] = make(Amounts, len(c.Amounts))
 		for currency := range c.Amounts {
 			amounts[i][currency] = w.amounts[currency]

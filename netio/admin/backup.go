@@ -17,7 +17,8 @@ const BackupStall = 30 * time.Second
 
 // BackupQuery selects what is in a backup.
 type BackupQuery struct {
-	Keys bool // include the node's key files
+	Keys    bool // include the node's key files
+	Records bool // include the records even if they are in a database
 }
 
 // backup streams a backup of the node. An error before the first byte is sent as a response. A
@@ -27,7 +28,7 @@ func backup(c *route.Call) (any, error) {
 	if s.options.Node.Backup == nil {
 		return nil, fault.New(fault.Unimplemented, "this node does not support backups")
 	}
-	q := BackupQuery{}
+	q := BackupQuery{Records: r.URL.Query().Get("records") == "1"}
 	switch keys := r.URL.Query().Get("keys"); keys {
 	case "", "0":
 	case "1":

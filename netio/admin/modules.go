@@ -5,7 +5,9 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"net/http"
+	"time"
 
+	"github.com/thronggrid/throng/grid/script/deploy"
 	"github.com/thronggrid/throng/grid/script/module"
 	"github.com/thronggrid/throng/netio/admin/route"
 )
@@ -67,4 +69,59 @@ func (s *Server) modules(r *http.Request) (any, error) {
 		s.options.Logger.Warn("the modules were reloaded over HTTP", "version", m.Version)
 	}
 	return m, nil
+}
+
+// The routes for earlier versions of the modules.
+var (
+	ListModuleVersions = route.New(route.Spec{Name: "modules.versions",
+		Pattern: "GET /admin/modules/versions", Scope: route.ModulesRead,
+		Doc: "List the kept versions of the modules"}, listModuleVersions)
+	RollBackModules = route.New(route.Spec{Name: "modules.rollback",
+		Pattern: "POST /admin/modules/rollback", Scope: route.ModulesWrite, Changes: true,
+		Slow: true, Doc: "Return to an earlier version of the modules"}, rollBackModules)
+)
+
+// ModuleVersions lists the active version and the kept ones, newest first.
+type ModuleVersions struct {
+	Versions []ModuleVersion `json:"versions"`
+}
+
+// ModuleVersion describes a module.Kept.
+type ModuleVersion struct {
+	Version  int       `json:"version"`
+	Deployed time.Time `json:"deployed,omitzero"`
+	SHA256   string    `json:"sha256"`
+	State    string    `json:"state"` // "active", "kept" or "rolled back"
+}
+
+func listModuleVersions(c *route.Call, _ *route.Empty) (out ModuleVersions, _ error) {
+	all, err := module.Client{Calls: c.Calls}.History(c)
+	for i, k := range all {
+		v := ModuleVersion{Version: int(k.Version), SHA256: k.SHA256, State: "kept"}
+		if i == 0 {
+			v.State = "active"
+		} else if k.RolledBack {
+			v.State = "rolled back"
+		}
+		if k.Time != 0 {
+			v.Deployed = time.UnixMicro(k.Time).UTC()
+		}
+		out.Versions = append(out.Versions, v)
+	}
+	return out, err
+}
+
+// RollbackRequest names a kept version. The default is the newest that was not rolled back.
+type RollbackRequest struct {
+	Version int `json:"version,omitempty"`
+}
+
+func rollBackModules(c *route.Call, q *RollbackRequest) (Modules, error) {
+	to, err := route.Service[*deploy.Node](c).Rollback(c, uint64(q.Version))
+	if c.Detail("to", to); err != nil {
+		return Modules{}, err
+	}
+	m, err := serverOf(c).options.Node.Modules(c, false)
+	c.Detail("version", m.Version)
+	return m, err
 }

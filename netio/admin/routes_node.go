@@ -69,7 +69,7 @@ var nodeRoutes = route.List(
 	nodeRoute[route.Empty, Modules]((*Server).modules, route.Spec{
 		Name: "modules.reload", Pattern: "POST /admin/lua", Scope: route.ModulesWrite,
 		Doc: "Reload the modules", Changes: true, Slow: true}),
-	DeployModules,
+	DeployModules, ListModuleVersions, RollBackModules,
 	route.Raw[route.Empty, level](route.Spec{
 		Name: "log_level.get", Pattern: "GET /admin/log-level", Scope: route.ClusterRead,
 		Doc: "Show the node's log level"}, logLevel),

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/maintenance"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
@@ -69,7 +70,8 @@ func (a *addresses) dial(
 	said := make([]string, 0, len(a.all))
 	for range a.all {
 		l, err = dial(ctx, a.all[a.at], o, resume)
-		if err == nil || errors.As(err, new(refusal)) || ctx.Err() != nil {
+		if err == nil || errors.As(err, new(refusal)) || errors.Is(err, maintenance.ErrClosed) ||
+			ctx.Err() != nil {
 			return l, err
 		}
 		if resume != nil && errors.As(err, new(unanswered)) {

@@ -6,6 +6,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/url"
 	"strconv"
 	"strings"
 	"time"
@@ -31,7 +32,8 @@ const loginBytesMax = 16 << 10
 
 // logIn exchanges an e-mail address and password for a login token.
 func logIn(ctx context.Context, addr string, o *Options) (token Credential, err error) {
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, loginURL,
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost,
+		loginURL+"?game_version="+url.QueryEscape(o.GameVersion),
 		strings.NewReader(o.Credential.secret))
 	if err != nil {
 		return token, err
@@ -47,9 +49,9 @@ func logIn(ctx context.Context, addr string, o *Options) (token Credential, err 
 	}
 	defer answer.Body.Close()
 	var said struct {
-		Token   string
-		Code    fault.Code
-		Message string
+		Token           string
+		Code            fault.Code
+		Message, Reason string
 	}
 	err = json.NewDecoder(io.LimitReader(answer.Body, loginBytesMax)).Decode(&said)
 	switch {
@@ -60,6 +62,7 @@ func logIn(ctx context.Context, addr string, o *Options) (token Credential, err 
 			"the server does not let players log in over HTTP: %s"+wrongPortHint, answer.Status)}
 	}
 	refused := fault.New(said.Code, "%s", said.Message)
+	refused.Reason = said.Reason
 	if wait, err := strconv.Atoi(answer.Header.Get("Retry-After")); err == nil {
 		refused.Retry = time.Duration(wait) * time.Second
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/maintenance"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/netio/wire"
@@ -142,6 +143,10 @@ func goodbyeError(g *wire.Goodbye) error {
 		e.Reason = session.Superseded.Err().Reason
 	} else if g.Reason == wire.SessionEnded {
 		e.Reason = session.ErrEnded.Reason
+	} else if g.Reason == wire.Maintenance {
+		e.Reason, e.Message = maintenance.ErrClosed.Reason, g.Text
+	} else if g.Reason == wire.Outdated {
+		e.Reason, e.Message = maintenance.ErrOutdated.Reason, g.Text
 	}
 	if g.Reason.Reconnect() {
 		e.Retry = max(g.After, time.Millisecond)

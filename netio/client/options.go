@@ -102,6 +102,9 @@ type Options struct {
 	// same callback queue as Disconnected and Reconnected. Use Client.Notifications to list stored
 	// notifications.
 	Notified func(c *Client, n []notification.Notification)
+	// GameVersion is the version of the game's build, such as "1.4.2". An operator can refuse older
+	// builds.
+	GameVersion string
 	// Dial opens a connection to addr, for example through a proxy. The default is plain TCP.
 	Dial func(ctx context.Context, addr string) (net.Conn, error)
 	// TLS enables TLS if set. new(tls.Config) is enough for a certificate that the system trusts.
@@ -138,6 +141,7 @@ func (o *Options) hello(resume *wire.ResumeToken) wire.Hello {
 		Agent:      o.Agent,
 		Resume:     resume,
 
+		GameVersion:  o.GameVersion,
 		AnswersPings: true,
 		ComesBack:    o.reconnecting,
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/maintenance"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/netio/wire"
 )
@@ -240,7 +241,7 @@ func (c *Client) redial(last *link) (*link, error) {
 		} else if !g.Reason.Reconnect() {
 			return nil, goodbyeError(g)
 		}
-		if c.nodes.single() {
+		if c.nodes.single() || g.Reason == wire.Maintenance {
 			pause = max(pause, g.After)
 		}
 	}
@@ -262,6 +263,9 @@ func (c *Client) redial(last *link) (*link, error) {
 			return nil, errClosed
 		}
 		pause = min(max(2*pause, c.options.BackoffMin), c.options.BackoffMax)
+		if errors.Is(err, maintenance.ErrClosed) {
+			pause = max(pause, fault.Of(err).Retry)
+		}
 	}
 }
 

@@ -72,5 +72,8 @@ func (s *Server) hasToken(q *request) error {
 	if err := s.options.Calls.Admit(login.User); err != nil {
 		return err
 	}
+	if err := q.CheckGate(login.User, login.Vars); err != nil {
+		return err
+	}
 	return q.Authorize(claimsOf(&login))
 }

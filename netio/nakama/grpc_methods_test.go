@@ -89,8 +89,10 @@ func (w *grpcWorld) overREST(method, auth, request string) object {
 var variable = regexp.MustCompile(`eyJ[^"]+|20\d\d-\d\d-\d\dT[^"]+|\w{8}-\w{4}-\w{4}-\w{4}-\w{12}|cursor":"[^"]+`)
 
 // playSamples makes all sample calls on a new server, and returns the replies.
-func playSamples(t *testing.T, now time.Time, send func(w *grpcWorld, method, auth, request string) object) []string {
-	w := newGRPCWorld(t)
+func playSamples(
+	t *testing.T, now time.Time, send func(w *grpcWorld, method, auth, request string) object, o ...func(*Options),
+) []string {
+	w := newGRPCWorld(t, o...)
 	w.shards.SetTime(now.UnixMicro())
 	w.board(leaderboard.CreateRequest{Board: "best"})
 	w.board(leaderboard.CreateRequest{Board: "cup",

@@ -1,6 +1,8 @@
 package nakama
 
 import (
+	"cmp"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/telemetry"
 	"github.com/thronggrid/throng/grid/fault"
@@ -24,7 +26,7 @@ func (s *Server) login(handle handler) handler {
 		q.now = s.options.Calls.Now
 		q.received = q.now()
 		if err = s.checkKey(q); err == nil {
-			if err := s.admitLogin(q); err != nil {
+			if err := cmp.Or(s.admitLogin(q), q.Rules.CheckEveryone()); err != nil {
 				return nil, err
 			}
 			q.ASCIITokens = isJavaScriptSDK(q.Header)

@@ -9,6 +9,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account/signin"
 	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/maintenance"
 	api "github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/netio/credential"
@@ -69,6 +70,8 @@ type Options struct {
 	Stores purchase.Stores
 	// Gifts is told of each player who logs in or sends a request. It may be nil.
 	Gifts grid.Gifts
+	// Gate refuses players during maintenance. It may be nil.
+	Gate *maintenance.Gate
 	// Custom, if set, returns the game's own handler for a request, or nil.
 	Custom func(*http.Request) http.Handler
 

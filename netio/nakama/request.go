@@ -12,6 +12,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/maintenance"
 	api "github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/netio/grpc"
 )
@@ -32,9 +33,13 @@ type request struct {
 }
 
 func (s *Server) newRequest(w http.ResponseWriter, r *http.Request) *request {
-	return &request{Request: r, w: w, bodyBytesMax: int64(s.options.BodyBytesMax),
+	q := &request{Request: r, w: w, bodyBytesMax: int64(s.options.BodyBytesMax),
 		Call: api.Call{Service: &s.service, Calls: s.options.Calls,
 			Peer: grid.Peer{Addr: r.RemoteAddr, Header: r.Header}}}
+	if q.Rules = s.options.Gate.Rules(); q.Rules != nil && r.URL != nil && r.URL.RawQuery != "" {
+		q.GameVersion = r.URL.Query().Get(maintenance.VersionVariable)
+	}
+	return q
 }
 
 // body reads and decompresses the request body. The size limit applies both before and after

@@ -2,11 +2,13 @@ package nakama
 
 import (
 	"bytes"
+	"errors"
 	"net/http"
 	"strconv"
 	"sync"
 
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/maintenance"
 	api "github.com/thronggrid/throng/grid/nakama"
 )
 
@@ -14,6 +16,15 @@ import (
 type failure struct {
 	Code    int32  `json:"code"`
 	Message string `json:"message"`
+	Reason  string `json:"reason,omitempty"` // only for the errors that Nakama does not have
+}
+
+func failureOf(e *fault.Error) failure {
+	f := failure{Code: e.Number(), Message: e.Message}
+	if errors.Is(e, maintenance.ErrClosed) || errors.Is(e, maintenance.ErrOutdated) {
+		f.Reason = e.Reason
+	}
+	return f
 }
 
 // fail writes an error response.
@@ -23,7 +34,7 @@ func (s *Server) fail(w http.ResponseWriter, r *http.Request, err error) {
 		w.Header().Set("Www-Authenticate", e.Message)
 	}
 	setRetryAfter(w, e)
-	s.answer(w, r, e.Code.HTTP(), failure{e.Number(), e.Message})
+	s.answer(w, r, e.Code.HTTP(), failureOf(e))
 }
 
 // clientError returns the error that a client receives. Internal errors are logged and replaced

@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"unicode/utf8"
 
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/jsontext"
 	"github.com/thronggrid/throng/grid/fault"
@@ -96,7 +97,11 @@ func (s *Server) authorizeRPC(q *request, key string) error {
 	if given {
 		q.Caller.Server = s.serverKeys.Has(key) || s.httpKeys.Has(key)
 		if !q.Caller.Server && function.IsBuiltIn(q.PathValue("id")) && s.apiKeys.Has(key) {
-			return s.admitLogin(q) // a player who cannot log in; see grid.Guest
+			// This is a player who cannot log in, and so has no version; see grid.Guest.
+			if r := q.Rules; r != nil && r.Closed {
+				return r.Check(grid.ID{}, r.Minimum.Version)
+			}
+			return s.admitLogin(q)
 		}
 		if !q.Caller.Server && !s.takeNamedKey(q, key) {
 			return errHTTPKeyInvalid
@@ -130,7 +135,7 @@ func (q *request) payload(raw bool) (text string, err error) {
 // failRPC writes an error response in the format that Nakama uses for RPCs.
 func (s *Server) failRPC(w http.ResponseWriter, r *http.Request, err error) {
 	e := fault.Of(err)
-	a := rpcFailure{failure{e.Number(), e.Message}, e.Message}
+	a := rpcFailure{failureOf(e), e.Message}
 	if e.Thrown {
 		a.Error = api.Empty{}
 	}

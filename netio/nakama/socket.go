@@ -7,6 +7,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/maintenance"
 	"github.com/thronggrid/throng/netio/credential"
 	"github.com/thronggrid/throng/netio/internal/conns"
 	"github.com/thronggrid/throng/netio/nakama/envelope"
@@ -61,6 +62,10 @@ func (s *Server) Detect(r *websocket.Request) (conns.Translator, *wire.Hello, er
 	login, err := s.logins.Session(token)
 	if err != nil {
 		return nil, nil, errSocketToken
+	}
+	err = s.options.Gate.Rules().Check(login.User, login.Vars[maintenance.VersionVariable])
+	if err != nil {
+		return nil, nil, err
 	}
 	socket := new(s.socket)
 	socket.Format, socket.User, socket.Username = format, login.User, login.Username

@@ -52,7 +52,7 @@
 // # Hello
 //
 //	→ [version min, version max, provider, credential, nonce, agent, resume,
-//	   answers pings, comes back]
+//	   answers pings, comes back, game version]
 //	← [version, user id, requests max, frame bytes max, agent,
 //	   session id, resume, resumed, streams, tokens, trace, set back at]
 //

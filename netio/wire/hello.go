@@ -89,12 +89,16 @@ type Hello struct {
 	AnswersPings bool
 	// ComesBack marks an automatic reconnect, which does not count as a login.
 	ComesBack bool
+	// GameVersion is the version of the game's build, such as "1.4.2". It may be empty.
+	GameVersion string
 }
 
 // Append appends the encoded hello. Trailing false fields are omitted, matching older clients.
 func (h *Hello) Append(b []byte) []byte {
 	n := 7
 	switch {
+	case h.GameVersion != "":
+		n = 10
 	case h.ComesBack:
 		n = 9
 	case h.AnswersPings:
@@ -117,6 +121,9 @@ func (h *Hello) Append(b []byte) []byte {
 	}
 	if n > 8 {
 		b = pack.AppendBool(b, h.ComesBack)
+	}
+	if n > 9 {
+		b = pack.AppendString(b, h.GameVersion)
 	}
 	return b
 }
@@ -144,6 +151,9 @@ func (h *Hello) Decode(c *pack.Cursor) error {
 	}
 	h.AnswersPings = n > 7 && c.Bool()
 	h.ComesBack = n > 8 && c.Bool()
+	if h.GameVersion = ""; n > 9 && c.Kind() == pack.KindString {
+		h.GameVersion, n = string(c.String()), n-1
+	}
 	return rest(c, n-min(n, 9), "hello")
 }
 
@@ -156,6 +166,8 @@ func (h *Hello) Check() error {
 	case len(h.Provider) > providerBytesMax || tooLong:
 		return bad("provider and credential may have %d and %d bytes",
 			providerBytesMax, credentialBytesMax)
+	case len(h.GameVersion) > 64:
+		return bad("the game's version may have 64 bytes")
 	case len(h.Nonce) < NonceBytesMin || len(h.Nonce) > NonceBytesMax:
 		return bad("the nonce has %d bytes: use %d to %d random bytes",
 			len(h.Nonce), NonceBytesMin, NonceBytesMax)

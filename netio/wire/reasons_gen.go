@@ -14,6 +14,7 @@ const (
 	Flooding     Reason = 1005
 	CutOff       Reason = 1006
 	Silent       Reason = 1007
+	Maintenance  Reason = 1008
 
 	BadFrame           Reason = 2000
 	HelloExpected      Reason = 2001
@@ -22,6 +23,7 @@ const (
 	BadHello           Reason = 2004
 	SessionEnded       Reason = 2005
 	SessionReplaced    Reason = 2006
+	Outdated           Reason = 2007
 )
 
 // reasons is the table of all reasons, in order of their numbers.
@@ -42,6 +44,8 @@ var reasons = [...]Entry{
 		"this node cannot reach its cluster: reconnect to another node"},
 	{Silent, "silent", fault.Unavailable,
 		"nothing was received for a minute, not even a reply to a ping: reconnect"},
+	{Maintenance, "maintenance", fault.FailedPrecondition,
+		"the game is closed for maintenance: reconnect after the delay"},
 	{BadFrame, "bad frame", fault.FailedPrecondition,
 		"the frame length is out of bounds: see docs/protocol.md for the frame header"},
 	{HelloExpected, "hello expected", fault.Unauthenticated,
@@ -56,6 +60,8 @@ var reasons = [...]Entry{
 		"the session was ended: send a new hello to start another one"},
 	{SessionReplaced, "session replaced", fault.FailedPrecondition,
 		"another connection has resumed this session, or used the refresh token again that had opened it: use that one"},
+	{Outdated, "outdated", fault.FailedPrecondition,
+		"this version of the game is too old: update it"},
 }
 
 // refusals maps the error code of a failed hello to the close reason.

@@ -22,19 +22,34 @@ type Rows interface {
 func (n *Node) Export(
 	ctx context.Context, w io.Writer, rows Rows, tables []*record.Table, more ...backup.Setting,
 ) error {
+	b := &clusterBackup{Node: n, ctx: ctx}
+	return b.writeWith(w, rows, tables, host.BackupOptions{Settings: more})
+}
+
+// BackupWith is like Export, but is urgent like Backup, and also works while slots migrate.
+func (n *Node) BackupWith(
+	ctx context.Context, w io.Writer, rows Rows, tables []*record.Table, o host.BackupOptions,
+) error {
+	return (&clusterBackup{Node: n, ctx: ctx, urgent: true}).writeWith(w, rows, tables, o)
+}
+
+func (b *clusterBackup) writeWith(
+	w io.Writer, rows Rows, tables []*record.Table, o host.BackupOptions,
+) error {
 	var to *backup.Writer
 	var source *backup.Source
-	b := &clusterBackup{Node: n, ctx: ctx, paused: rows.Take}
+	b.paused = rows.Take
 	err := b.run(func(s *backup.Source) (err error) {
-		if err := host.CheckSettled(b.table); err != nil {
+		if err := host.CheckSettled(b.table); err != nil && !b.urgent {
 			return err
 		}
-		source, s.Node.Settings = s, append(s.Node.Settings, more...)
+		source, s.Node.Settings = s, append(s.Node.Settings, o.Settings...)
+		s.Node.Version, s.Secrets = o.Version, o.Secrets
 		to, err = backup.WriteShards(w, s)
 		return err
 	})
 	if err == nil {
-		source.Records, source.Tables, source.Pause = rows, tables, n.host.Pacer()
+		source.Records, source.Tables, source.Pause = rows, tables, b.host.Pacer()
 		_, err = to.Finish(source)
 	}
 	return err

@@ -21,6 +21,8 @@ const (
 	// DatabaseSetting is the key of a setting that exists if the node's record tables are in a
 	// database. See Database.
 	DatabaseSetting = "database"
+	// RecordsSetting marks a backup that has its database's records. It holds a random ID.
+	RecordsSetting = "database-records"
 	// keyNoDatabase marks the backup of a node without a database. Old backups, written by commit
 	// 7af55fc2, may have neither this setting nor DatabaseSetting.
 	keyNoDatabase = "no-database"
@@ -189,6 +191,8 @@ func DescribeSetting(key string, value []byte) (string, error) {
 		return fmt.Sprintf("restored from a cluster with %d other nodes", len(f)), err
 	case keyNoDatabase:
 		return "the backup was taken without a database", nil
+	case RecordsSetting:
+		return "the backup has the database's records", nil
 	case DatabaseSetting:
 		return "the record tables are in a database", nil
 	case TableSetting:

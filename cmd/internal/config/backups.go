@@ -13,6 +13,7 @@ type Backups struct {
 	URL      string // a directory or an s3:// URL
 	Interval time.Duration
 	Kept     int
+	Records  bool
 }
 
 func (b *Backups) keys() []Key {
@@ -29,6 +30,10 @@ func (b *Backups) keys() []Key {
 		Name:  "backups_kept",
 		Doc:   "`number` of scheduled backups to keep",
 		value: whole(&b.Kept, 24, 1, 10_000, ""),
+	}, {
+		Name:  "backup_records",
+		Doc:   "whether scheduled backups include the records in the database",
+		value: &yesNo{at: &b.Records, initial: true},
 	}}
 }
 

@@ -62,7 +62,7 @@ func (t *Tokens) keys() []Key {
 		Doc: "stop signing new tokens with Nakama's keys, so that the keys can be removed " +
 			"after refresh_token_life",
 		Reloadable: true,
-		value:      &yesNo{&t.NakamaKeysVerifyOnly},
+		value:      &yesNo{at: &t.NakamaKeysVerifyOnly},
 	}, {
 		Name: "jwt_key_file",
 		Doc: "`file` with the key that verifies JWTs from your account service: a PEM public key " +

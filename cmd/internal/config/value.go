@@ -73,11 +73,14 @@ func (v *text) set(text string) error {
 }
 
 // yesNo is a boolean setting that defaults to false.
-type yesNo struct{ at *bool }
+type yesNo struct {
+	at      *bool
+	initial bool
+}
 
 func (v *yesNo) String() string           { return strconv.FormatBool(*v.at) }
-func (v *yesNo) reset()                   { *v.at = false }
-func (v *yesNo) defaultText() string      { return "false" }
+func (v *yesNo) reset()                   { *v.at = v.initial }
+func (v *yesNo) defaultText() string      { return strconv.FormatBool(v.initial) }
 func (v *yesNo) kind() string             { return "true or false" }
 func (v *yesNo) bounds() string           { return "" }
 func (v *yesNo) quote(text string) string { return bare(text) }

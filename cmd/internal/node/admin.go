@@ -100,7 +100,7 @@ func (n *Node) adminEnv() route.Env {
 		Gateways: n.services.Gateways,
 		Services: []any{
 			admin.Deployer(n.deployModules), developView{n}, develop.API(n.api), n.scripts,
-			n.calls, n.social,
+			n.calls, n.social, n.gates(), &n.services,
 			game.MatchHosts{Hosts: n.services.Matches},
 			operatorView{n},
 		},
@@ -124,7 +124,11 @@ func (n *Node) writeBackup(ctx context.Context, w io.Writer, q admin.BackupQuery
 			return err
 		}
 	}
-	if n.records == nil { // cluster backups exclude record tables, which are in the database
+	if n.database != nil && q.Records {
+		if err = n.services.RequireLevel(wholeBackupLevel, "a backup with records"); err == nil {
+			err = n.writeWholeBackup(ctx, w, o)
+		}
+	} else if n.records == nil {
 		_, err = n.core.Cluster.Backup(ctx, w, o.Version, o.Secrets)
 	} else {
 		_, err = n.core.Shards.Backup(ctx, w, o)

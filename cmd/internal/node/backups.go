@@ -38,7 +38,8 @@ func (n *Node) openBackups(ctx context.Context) error {
 		Inherits: restoredAt != 0 || n.core.Cluster.Number() != 1,
 		Leads:    func() bool { return n.core.Cluster.Leads() && !n.stopping.Load() },
 		Write: func(ctx context.Context, w io.Writer) error {
-			return n.writeBackup(ctx, w, admin.BackupQuery{Keys: true})
+			return n.writeBackup(ctx, w, admin.BackupQuery{Keys: true,
+				Records: c.Records && n.level() >= wholeBackupLevel})
 		},
 		Verify: func(from io.Reader, name string) error {
 			r, err := backup.NewReader(from, name)

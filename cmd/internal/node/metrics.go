@@ -37,6 +37,7 @@ func (n *Node) metrics(r *metrics.Registry) {
 	for _, c := range []interface{ Metrics(*metrics.Registry) }{
 		n.edge, n.core, n.mesh, n.records, n.database, n.checkpoints.Load(), n.checkpointWriter,
 		n.backups, n.space, n.memory, &n.gate, n.budgets, n.scripts, n.matches, n.matcher,
+		&n.maintenance,
 		n.indexes, n.social, n.stores, n.mailer, n.gifts,
 	} {
 		c.Metrics(r)

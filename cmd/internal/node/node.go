@@ -35,6 +35,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/gate"
 	"github.com/thronggrid/throng/grid/gift"
 	"github.com/thronggrid/throng/grid/index"
+	"github.com/thronggrid/throng/grid/maintenance"
 	"github.com/thronggrid/throng/grid/matchmaker"
 	"github.com/thronggrid/throng/grid/record/outbox"
 	"github.com/thronggrid/throng/grid/script/deploy"
@@ -112,6 +113,7 @@ type Node struct {
 	stores       *purchase.Stores
 	mailer       *mail.Mailer
 	gifts        *gift.Deliverer
+	maintenance  maintenance.Gate
 
 	secrets     secrets
 	tokens      *credential.Tokens

@@ -19,6 +19,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/record"
+	"github.com/thronggrid/throng/shard/host"
 )
 
 // openRecords opens the record tables, in the database or in a single node's data directory, and
@@ -166,6 +167,9 @@ func (n *Node) checkRecords(ctx context.Context) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, s.Close()) }()
+	if id, err := s.Shards.Setting(host.RecordsSetting); err != nil || id != nil {
+		return err // the tables are a backup's copy of a database; see adoptDatabase
+	}
 	calls := call.New(call.Options{Shards: s.Shards, Ops: slot.Ops,
 		Random: func(b []byte) { rand.Read(b) }, Now: clock.Nanos()})
 	what, err := slot.OnlyStored(ctx, grid.Services{Records: s.Records, Calls: calls})

@@ -15,6 +15,7 @@ const (
 	topicFunctions = "functions"
 	topicJobs      = "jobs"
 	topicLogs      = "logs"
+	topicGate      = "gate"
 	topicBuild     = "build"
 	topicLoss      = "loss" // a message that the database has gone back in time
 	topicGo        = "go"   // a message for the Go module
@@ -39,6 +40,8 @@ func (n *Node) report(topic string, request []byte) ([]byte, error) {
 		return json.Marshal(n.scripts.Functions())
 	case topicJobs:
 		return json.Marshal(n.scripts.Jobs())
+	case topicGate:
+		return json.Marshal(n.gateState())
 	case topicLoss:
 		return serveReport(request, n.noteLoss)
 	case topicLogs:

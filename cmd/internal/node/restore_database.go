@@ -53,6 +53,11 @@ func (n *Node) adoptDatabase(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("a restored node needs its database for the first start: %w", err)
 	}
+	if first {
+		if filled, err := n.fillDatabase(ctx, has); filled || err != nil {
+			return err
+		}
+	}
 	if has.Cluster != (grid.ID{}) && has.Cluster != member.Cluster {
 		if err := checkSameDatabase(want, has); err != nil {
 			return err

@@ -99,6 +99,7 @@ func Start(ctx context.Context, o Options) (*Node, error) {
 		o.Faults.inject(n)
 	}
 	n.checks.wake = make(chan struct{}, 1)
+	n.maintenance.Clock = n.clock
 	n.budgets = budget.NewSet(n.clock)
 	if err := n.prepare(); err != nil {
 		return nil, withAdvice(err)
@@ -203,7 +204,8 @@ func (n *Node) serveClients(ctx context.Context, s *grid.Services) (err error) {
 	n.matches = n.core.HostMatches(
 		authoritative.Options{Open: n.scripts.OpenMatch, Has: n.scripts.HasMatch, Clock: n.clock,
 			EmptyTime: n.config.Scripts.MatchEmptyTimeout, Log: n.scriptLog.Tee(n.log),
-			InputsMax: n.config.Scripts.MatchInputsMax, Grace: n.config.Node.MatchGrace()})
+			InputsMax: n.config.Scripts.MatchInputsMax, Grace: n.config.Node.MatchGrace(),
+			Closure: n.maintenance.MatchesEnd})
 	s.FeatureLevel, s.Indexes, s.Gateways = n.level, n.indexes.Serve, n.core.Forwarder
 	s.Functions, s.Matches = n.scripts, n.matches
 	if n.goModule != nil {
@@ -232,6 +234,9 @@ func (n *Node) serveClients(ctx context.Context, s *grid.Services) (err error) {
 	}
 	if s.Records != nil {
 		n.gifts.Refresh(ctx)
+	}
+	if err := n.loadGate(ctx); err != nil {
+		return err
 	}
 	n.edge, err = netio.Start(edge)
 	return err
@@ -267,6 +272,7 @@ func (n *Node) startBackground(s grid.Services) {
 	}
 	n.stateLimits = startStateLimits(grid.Limits(n.config.State),
 		n.core.Shards.Sizes, n.calls.SetStateLimits)
+	n.background.Go(func() { n.maintenance.Run(ctx, n.calls) })
 	n.background.Go(func() { n.guard.Run(ctx) })
 	n.background.Go(func() { n.auditNodeFailures(ctx) })
 	n.background.Go(func() { n.watchOverload(ctx) })
@@ -303,7 +309,7 @@ func (n *Node) edgeOptions(s *grid.Services) netio.Options {
 		Logger: n.log, ShardOf: n.core.Shards.ShardOf, Budgets: n.budgets, Cores: n.cores})
 	accounts.Calls = calls
 	return netio.Options{
-		Calls: calls, Gifts: n.gifts,
+		Calls: calls, Gifts: n.gifts, Gate: &n.maintenance,
 		Limits: &limits, Transport: n.transport,
 		Addr:     cmp.Or(n.addrs.Client, c.Clients.Addr),
 		GRPCAddr: cmp.Or(n.addrs.GRPC, c.Clients.GRPCAddr), Loops: n.cores, Ops: calls.Ops(),

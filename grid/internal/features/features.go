@@ -20,6 +20,7 @@ import (
 	"github.com/thronggrid/throng/grid/group"
 	"github.com/thronggrid/throng/grid/index"
 	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/grid/maintenance"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/matchmaker"
 	"github.com/thronggrid/throng/grid/note"
@@ -78,4 +79,5 @@ var All = []grid.Feature{
 	gift.Feature,
 	renames.Feature,
 	tombstone.Feature,
+	maintenance.Feature,
 }

@@ -76,9 +76,9 @@ type API struct {
 // NewAPI returns the API for a VM. If the VM is nil, the API is safe for concurrent use.
 func NewAPI(n *Node, vm VM) API {
 	if vm == nil {
-		return API{Client{n.Calls, true}, n, noVM{}}
+		return API{Client{Calls: n.Calls, Script: true}, n, noVM{}}
 	}
-	return API{Client{waitingCalls{n.Calls, vm}, true}, n, vm}
+	return API{Client{Calls: waitingCalls{n.Calls, vm}, Script: true}, n, vm}
 }
 
 // Accounts returns a client for accounts.

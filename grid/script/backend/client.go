@@ -19,6 +19,7 @@ import (
 type Client struct {
 	Calls  grid.Calls
 	Script bool // marks the calls as made by a script; see grid.Caller
+	Source grid.Source
 }
 
 // Do calls an operation with backend permissions.
@@ -32,7 +33,7 @@ func Do[Q grid.Request, R any](
 func DoAs[Q grid.Request, R any](
 	ctx context.Context, c Client, by grid.Caller, op grid.Operation[Q, R], q Q,
 ) (R, error) {
-	by.Script = c.Script
+	by.Script, by.Source = c.Script, c.Source
 	r, err := call.Do(ctx, c.Calls, by, op, q)
 	if job.ReplyDropped(err) {
 		// The write succeeded and only its reply was lost. Report success, because an error could

@@ -171,14 +171,22 @@ func (c Client) PlanRestore(
 		b.replacement = &wallet.Change{User: p.User, Amounts: amounts, Metadata: change.Metadata}
 	}
 	b.Wallets = []wallet.Change{change}
+	return b, c.PlanObjects(ctx, b, storage.ListRequest{Owner: p.User}, objects, found)
+}
+
+// PlanObjects adds to b what replaces the objects that r lists; see PlanRestore.
+func (c Client) PlanObjects(
+	ctx context.Context, b *Batch, r storage.ListRequest, objects []storage.Object,
+	found func(i int, current *storage.Object),
+) error {
 	index, same := make(map[storage.ObjectID]int), make([]bool, len(objects))
 	for i, o := range objects {
 		index[o.ID()] = i
 	}
-	for r, more := (storage.ListRequest{Owner: p.User}), true; more; more = r.Cursor != nil {
+	for more := true; more; more = r.Cursor != nil {
 		page, err := Do(ctx, c, storage.List, &r)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		for _, o := range page.Objects {
 			o.Version, o.Created, o.Updated = "", 0, 0
@@ -192,9 +200,9 @@ func (c Client) PlanRestore(
 		r.Cursor = page.Next
 	}
 	for i, o := range objects {
-		if !same[i] || inJob {
+		if !same[i] || job.Recorded(ctx) {
 			b.Writes = append(b.Writes, o)
 		}
 	}
-	return b, nil
+	return nil
 }

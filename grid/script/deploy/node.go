@@ -172,17 +172,21 @@ func (n *Node) begin(ctx context.Context) error {
 	own, wrong := n.read(false)
 	var status module.Status
 	var theirs []byte
+	var rejected bool
 	if n.canStore() {
 		var err error
 		if status, err = n.status(ctx); err == nil && status.Version > 0 {
 			theirs, err = n.archive(ctx, status.Version)
+		}
+		if err == nil {
+			rejected, err = n.wasRolledBack(ctx, own)
 		}
 		if err != nil {
 			return transient{err}
 		}
 	}
 	same := wrong == nil && bytes.Equal(own, theirs)
-	if status.Version > 0 && (same || !n.options.Cluster.SingleNode()) {
+	if status.Version > 0 && (same || rejected || !n.options.Cluster.SingleNode()) {
 		if n.options.Dir != "" && !same {
 			n.log.Warn("the node runs the modules of the cluster, which differ from script_dir; "+
 				"run 'throng script reload' on this node to deploy script_dir",
@@ -289,6 +293,7 @@ func (n *Node) load(number uint64, archive []byte) *version {
 	modules, err := n.options.Languages.Unpack(archive)
 	if err == nil {
 		v.names, v.runtime = modules.Names(), n.engine.New(modules)
+		v.runtime.SetVersion(number)
 		services := n.services
 		services.Starting = func() { n.starting.Store(v.runtime) }
 		err = v.runtime.Start(services)
@@ -318,6 +323,7 @@ func (n *Node) switchTo(v *version) error {
 	if err := errors.Join(n.calls.SetHooks(v.hooks), n.options.Indexes.Set(v.indexes)); err != nil {
 		return err
 	}
+	v.runtime.SetVersion(v.number)
 	n.jobs.table.setPlan(v.runtime.Plan())
 	n.current.Store(v)
 	n.tried.Store(v)

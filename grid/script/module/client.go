@@ -23,7 +23,7 @@ func (c Client) Status(ctx context.Context) (Status, error) {
 	return call.Reply[Status](c.Calls.Query(ctx, home(), kindStatus, pack.AppendArray(nil, 0)))
 }
 
-// Archive returns the compressed module files of the given version, which must be active or staged.
+// Archive returns the compressed module files of the given version, which must still be stored.
 func (c Client) Archive(ctx context.Context, version uint64) ([]byte, error) {
 	var archive []byte
 	for index := range uint64(partsMax) {

@@ -9,6 +9,65 @@ import (
 	"github.com/thronggrid/throng/grid/script/job"
 )
 
+// append appends r to b as a msgpack array.
+func (r *Kept) append(b []byte) []byte {
+	b = pack.AppendArray(b, 4)
+	b = pack.AppendUint(b, r.Version)
+	b = pack.AppendInt(b, r.Time)
+	b = pack.AppendString(b, r.SHA256)
+	b = pack.AppendBool(b, r.RolledBack)
+	return b
+}
+
+// readKept decodes one Kept, skipping any fields that a later version added.
+func readKept(in *pack.Cursor) (r Kept, err error) {
+	more := in.Fields(4)
+	r.Version = in.Uint()
+	r.Time = in.Int()
+	r.SHA256 = string(in.String())
+	r.RolledBack = in.Bool()
+	err = in.End(more)
+	return r, err
+}
+
+// appendHistoryReply appends r to b as a msgpack array.
+func appendHistoryReply(b []byte, r historyReply) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendArray(b, len(r.all))
+	for i := range r.all {
+		b = r.all[i].append(b)
+	}
+	return b
+}
+
+// decodeHistoryReply decodes one historyReply, skipping any fields that a later version added.
+func decodeHistoryReply(in *pack.Cursor) (r historyReply, err error) {
+	more := in.Fields(1)
+	count := in.Array()
+	var list []Kept
+	for range count {
+		var e Kept
+		if e, err = readKept(in); err != nil {
+			return r, err
+		}
+		list = append(list, e)
+	}
+	r.all = list
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (historyReply) Codec() pack.Codec[historyReply] {
+	return pack.Codec[historyReply]{
+		Append: appendHistoryReply,
+		Parse: func(b []byte) (r historyReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeHistoryReply(&in)
+		},
+	}
+}
+
 // appendStageCommand appends r to b as a msgpack array.
 func appendStageCommand(b []byte, r stageCommand) []byte {
 	b = pack.AppendArray(b, 2)

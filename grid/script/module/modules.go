@@ -32,8 +32,10 @@ const (
 	kindPublish grid.Kind = 0x1484 // stages and activates
 	kindReport  grid.Kind = 0x1485 // stores a node's Report
 	kindUpload  grid.Kind = 0x1486 // stores one part of an archive
+	kindReject  grid.Kind = 0x1487 // marks a version as rolled back
 	kindStatus  grid.Kind = 0x1491 // reads the deployment Status
 	kindArchive grid.Kind = 0x1492 // reads a version's files
+	kindHistory grid.Kind = 0x1493 // lists the kept versions
 )
 
 // lacks is the prefix of the error for an unknown command.
@@ -55,6 +57,8 @@ var Feature = grid.Feature{
 		{Kind: kindReport, Name: "module.report", Write: true, Idempotent: true, Frees: true},
 		{Kind: kindUpload, Name: "module.upload", Write: true, Idempotent: true, Frees: true,
 			Since: partsLevel},
+		{Kind: kindReject, Name: "module.reject", Write: true, Idempotent: true, Frees: true,
+			Since: historyLevel},
 	},
 	State:  grid.StateOf(New, Decode),
 	Things: [2]string{"module_versions"},
@@ -64,9 +68,10 @@ var Feature = grid.Feature{
 type Modules struct {
 	last            uint64 // the highest version number assigned so far
 	current, staged version
-	expires         int64    // the logical time at which the staged version expires
-	reports         []Report // one per node; copied on write
-	uploads         []upload // oldest first; copied on write
+	expires         int64         // the logical time at which the staged version expires
+	reports         []Report      // one per node; copied on write
+	uploads         []upload      // oldest first; copied on write
+	history         []keptVersion // newest first; copied on write
 }
 
 // version is a numbered archive of modules. The zero value means no version.
@@ -95,6 +100,12 @@ func (s *Modules) Sizes() (versions, _ grid.Size) {
 	for _, u := range s.uploads {
 		size += len(u.part)
 	}
+	for _, k := range s.history[min(1, len(s.history)):] {
+		n++
+		for _, part := range k.parts {
+			size += len(part)
+		}
+	}
 	return grid.Size{Count: int64(n), Bytes: int64(size)}, grid.Size{}
 }
 
@@ -112,11 +123,13 @@ var commands = grid.Handlers[*Modules]{
 	kindPublish: grid.Action((*Modules).publish),
 	kindReport:  grid.Action((*Modules).report),
 	kindUpload:  grid.Action((*Modules).upload),
+	kindReject:  grid.Action((*Modules).reject),
 }
 
 var queries = grid.Handlers[*Modules]{
 	kindStatus:  grid.Query((*Modules).queryStatus),
 	kindArchive: grid.Query((*Modules).archive),
+	kindHistory: grid.Query((*Modules).queryHistory),
 }
 
 // Apply executes one command. On error it returns a *fault.Error and changes nothing.
@@ -178,6 +191,7 @@ func readArchive(in *pack.Cursor) (string, error) {
 }
 
 func (s *Modules) activate(t *grid.Turn, v version, plan job.Plan) {
+	s.remember(t, v)
 	s.current, s.staged, s.expires = v, version{}, 0
 	plan.Version = v.number
 	plan.Send(t)
@@ -221,10 +235,10 @@ func (s *Modules) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
 
 // archive returns one part of a version's archive.
 func (s *Modules) archive(q archiveQuery) (archiveReply, error) {
-	for _, v := range [...]version{s.current, s.staged} {
-		parts := append([]string{v.archive}, v.rest...)
-		if v.number == q.version && q.version != 0 && q.index < uint64(len(parts)) {
-			return archiveReply{parts[q.index], q.index < uint64(len(v.rest))}, nil
+	for _, k := range append([]keptVersion{{Kept{Version: s.current.number}, s.current.parts()},
+		{Kept{Version: s.staged.number}, s.staged.parts()}}, s.history...) {
+		if n := uint64(len(k.parts)); k.Version == q.version && q.version != 0 && q.index < n {
+			return archiveReply{k.parts[q.index], q.index+1 < n}, nil
 		}
 	}
 	return archiveReply{}, errGone
@@ -236,7 +250,7 @@ func (s *Modules) status() *Status { return &Status{s.current.number, s.staged.n
 
 // Encode writes a snapshot: the Status, [highest version, staging deadline], the active archive and
 // the staged archive. If there are further parts, the second item also holds their counts, and the
-// parts follow at the end.
+// parts follow at the end. So does the history, from feature level 5.
 func (s *Modules) Encode(e *pack.Encoder) {
 	e.End(s.status().append(e.Begin()))
 	counts := s.partCounts()
@@ -249,6 +263,7 @@ func (s *Modules) Encode(e *pack.Encoder) {
 	e.End(pack.AppendBytes(e.Begin(), []byte(s.current.archive)))
 	e.End(pack.AppendBytes(e.Begin(), []byte(s.staged.archive)))
 	s.encodeParts(e)
+	s.encodeHistory(e)
 }
 
 // Decode reads a snapshot written by Encode, and rejects any other input.
@@ -262,13 +277,17 @@ func Decode(d *pack.Decoder) (*Modules, error) {
 	if more >= len(counts) {
 		counts, more = [...]uint64{in.Uint(), in.Uint(), in.Uint()}, more-len(counts)
 	}
+	var kept uint64
+	if more > 0 {
+		kept, more = in.Uint(), more-1
+	}
 	err = cmp.Or(err, in.End(more))
 	for _, v := range [...]*version{&s.current, &s.staged} {
 		var wrong error
 		v.archive, wrong = readArchive(d.Next())
 		err = cmp.Or(err, wrong)
 	}
-	if err = cmp.Or(err, s.decodeParts(d, counts)); err != nil {
+	if err = cmp.Or(err, s.decodeParts(d, counts), s.decodeHistory(d, kept)); err != nil {
 		return nil, fmt.Errorf("the modules of the cluster: %w", err)
 	}
 	return s, nil

@@ -108,5 +108,22 @@ func FuzzCommands(f *testing.F) {
 func FuzzDecode(f *testing.F) {
 	gridtest.FuzzDecode(f, Decode, func(_ *testing.T, s *Modules) { _ = s.report(nil, Report{Node: 1}) },
 		New(), &Modules{2, version{1, "a", nil}, version{2, "b", []string{"c"}}, 9, []Report{{2, 1, 2, "why"}},
-			[]upload{{uploadCommand{string(checksum(1)), "c"}, 9}}})
+			[]upload{{uploadCommand{string(checksum(1)), "c"}, 9}}, nil})
+}
+
+func TestHistorySurvivesSnapshots(t *testing.T) {
+	s := New()
+	for version := uint64(1); version <= 3; version++ { // the first is from before the upgrade
+		turn := &grid.Turn{Outbox: new(plans), FeatureLevel: min(3+version, historyLevel)}
+		s.Apply(turn, kindStage, stage(" abc"[version:][:1]), nil)
+		s.Apply(turn, kindCommit, commit(version), nil)
+		s = gridtest.Recode(t, Decode, s)
+	}
+	var got []string
+	for _, k := range s.history {
+		got = append(got, k.parts...)
+	}
+	if !slices.Equal(got, []string{"c", "b", "a"}) {
+		t.Errorf("the history has %q", got)
+	}
 }

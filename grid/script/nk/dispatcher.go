@@ -37,7 +37,8 @@ type broadcast struct {
 
 // AttachMatch dedicates the module to one authoritative match. The last argument is the context
 // table that the match's callbacks receive.
-func (m *Module) AttachMatch(id grid.ID, d authoritative.Dispatcher, context Value) {
+func (m *Module) AttachMatch(name string, id grid.ID, d authoritative.Dispatcher, context Value) {
+	m.setSource("match:" + name)
 	m.match = &runningMatch{Dispatcher: d, id: id, context: context}
 }
 

@@ -22,6 +22,8 @@
 package nk
 
 import (
+	"sync/atomic"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/fault"
@@ -40,10 +42,12 @@ type Host struct {
 	Cache  *cache.Cache
 	Series *series.Set
 	Web    *web.Client
-	SQL    gamesql.Database  // may be nil
-	Config func() Config     // may be nil
-	Bcrypt *budget.Budget    // limits concurrent bcrypt hashes
-	Files  map[string][]byte // the files that file_read can return, by path
+	// Version is the number of these modules. It may be nil, or 0 until they are published.
+	Version *atomic.Uint64
+	SQL     gamesql.Database  // may be nil
+	Config  func() Config     // may be nil
+	Bcrypt  *budget.Budget    // limits concurrent bcrypt hashes
+	Files   map[string][]byte // the files that file_read can return, by path
 
 	// CheckMatch, if set, returns an error if modules that are still loading cannot create a match
 	// with the named handler.
@@ -84,10 +88,28 @@ type Module struct {
 
 // New returns the module for a VM.
 func New(vm VM, h *Host) *Module {
-	return &Module{Host: h, VM: vm, api: backend.NewAPI(&h.Node, vm)}
+	m := &Module{Host: h, VM: vm, api: backend.NewAPI(&h.Node, vm)}
+	m.setSource("startup:")
+	return m
+}
+
+// setSource names the function whose writes follow.
+func (m *Module) setSource(function string) {
+	if m.api.Source.Function = function; m.Host != nil && m.Version != nil {
+		m.api.Source.Version = m.Version.Load()
+	}
+}
+
+// Function returns the key as a grid.Source.Function.
+func (k Key) Function() string {
+	if k.Mode == RPC {
+		return k.Name
+	}
+	return k.Mode + ":" + k.Name
 }
 
 // BeginCall resets the state that the module keeps for one call. The player may be zero.
-func (m *Module) BeginCall(player grid.ID) {
+func (m *Module) BeginCall(function string, player grid.ID) {
+	m.setSource(function)
 	m.Refused, m.TimedOut, m.recipients = nil, false, backend.Recipients{Player: player}
 }

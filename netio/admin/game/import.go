@@ -175,13 +175,18 @@ func (r *restorer) skipped(format string, args ...any) {
 
 // skip notes a part that the server has refused, and returns nil. It returns any other error.
 func (r *restorer) skip(what string, err error) error {
-	code := fault.CodeOf(err)
-	if err == nil || fault.Of(err).Unknown || fault.Of(err).Retry > 0 || code >= fault.Internal ||
-		code == fault.Aborted || r.Err() != nil {
+	if err == nil || !isFinal(r, err) {
 		return err
 	}
 	r.skipped("%s: %s", what, fault.Of(err).Message)
 	return nil
+}
+
+// isFinal reports whether the server has refused a write, and would do so again.
+func isFinal(ctx context.Context, err error) bool {
+	e := fault.Of(err)
+	return !e.Unknown && e.Retry == 0 && e.Code < fault.Internal && e.Code != fault.Aborted &&
+		ctx.Err() == nil
 }
 
 func (r *restorer) do(write func() error) error {

@@ -52,6 +52,9 @@ type LedgerEntry struct {
 	Time     time.Time              `json:"time"`
 	Amounts  map[string]route.Int64 `json:"amounts"`
 	Metadata string                 `json:"metadata"` // JSON text, or empty
+	// Function is the server code that made the change, in this version of the modules.
+	Function string `json:"function,omitempty"`
+	Version  int    `json:"version,omitempty"`
 }
 
 // Ledger is a page of a wallet's changes, newest first.
@@ -69,7 +72,8 @@ func listLedger(c *route.Call, q *PlayerPageRequest) (Ledger, error) {
 		&wallet.LedgerRequest{User: grid.ID(q.User), Limit: q.Limit, Cursor: cursor})
 	return Ledger{convert(page.Entries, func(e wallet.Entry) LedgerEntry {
 		return LedgerEntry{
-			e.Number, timeOf(e.Time), convertAmounts[route.Int64](e.Amounts), e.Metadata}
+			e.Number, timeOf(e.Time), convertAmounts[route.Int64](e.Amounts), e.Metadata,
+			e.Function, int(e.Version)}
 	}), encodeCursor(page.Next)}, err
 }
 

@@ -36,6 +36,7 @@ const (
 	BoardsManage       Scope = "boards.manage"
 	ModulesRead        Scope = "modules.read"
 	ModulesWrite       Scope = "modules.write"
+	MaintenanceWrite   Scope = "maintenance.write"
 	FunctionsCall      Scope = "functions.call"
 	PlayersImpersonate Scope = "players.impersonate"
 	ConfigRead         Scope = "config.read"
@@ -102,7 +103,8 @@ var Grants = []Grant{
 	{MatchesWrite, Support, "Change matches and parties"},
 	{BoardsManage, Developer, "Create and delete leaderboards and tournaments"},
 	{ModulesRead, Developer, "See modules, script logs and jobs"},
-	{ModulesWrite, Developer, "Deploy and reload modules"},
+	{ModulesWrite, Developer, "Deploy, reload and roll back modules"},
+	{MaintenanceWrite, Developer, "Close and open the game, and set its minimum version"},
 	{FunctionsCall, Developer, "Call the game's RPC functions, and use the API explorer"},
 	{PlayersImpersonate, Developer, "Call the API as a player"},
 	{ConfigRead, Developer, "See the configuration, without secrets"},

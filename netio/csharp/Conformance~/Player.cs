@@ -123,6 +123,7 @@ internal sealed class Player(Action<string> print, Action checkThread)
     {
         var options = new Options
         {
+            GameVersion = "1.5",
             ApiKey = a[4] == "" ? null : a[4],
             Patience = TimeSpan.FromMilliseconds(long.Parse(a[5])),
             Timeout = TimeSpan.FromMilliseconds(long.Parse(a[6])),
@@ -134,6 +135,7 @@ internal sealed class Player(Action<string> print, Action checkThread)
                 shown!.GetCertHashString() == new X509Certificate2(file).GetCertHashString();
         _client = await Client.ConnectAsync(a[0], Identity(a[1], a[2], a[3]), options);
         _client.StateChanged += (state, _) => Emit($"state {Lower(state)}");
+        _client.MaintenanceChanged += notice => Emit($"maintenance {notice?.Message ?? "over"}");
         _client.SessionLost += () => Emit("sessionLost");
         _client.Notified += n =>
         {

@@ -83,6 +83,8 @@ namespace Throng
                 _ = Background(Own.Presence.UntrackAsync(stream));
             _statuses.Reconnected();
             Departures.Connected(welcome, first);
+            _refusal = null;
+            Announce(notice: null);
             Changed(ConnectionState.Connected, null);
             if (rolledBack) Loop.Raise(RolledBack);
             if (!first && !welcome.Resumed) Loop.Raise(SessionLost);
@@ -120,7 +122,7 @@ namespace Throng
             if (body is PresenceChangedEvent changed) _statuses.Changed(changed);
             else if (body is MatchmakerMatched matched) Searches.Matched(matched);
             else if (body is NotificationNotified notified)
-                foreach (var notification in notified.All) _notified.Raise(notification);
+                foreach (var notification in notified.All) Notify(notification);
             if (Pushed is { } pushed) Loop.Raise(static e => e.pushed((PushKind)e.kind, e.body), (pushed, kind, body));
         }
 

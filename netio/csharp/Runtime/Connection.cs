@@ -88,6 +88,7 @@ namespace Throng
                 if (Welcome == null) failures.Add($"{Address.Authority}: {error.Message}");
                 if (!error.Transient && !ReplacedByLateHello(error)) Close(error);
                 else if (Welcome != null) await Pause(error, attempts);
+                else if (error.Reason == Reasons.GameClosed) Close(error);
                 else if (failures.Count == _addresses.Count)
                 {
                     var hint = _link?.Stage == Stage.Rejected ? "" : Hint;
@@ -134,8 +135,10 @@ namespace Throng
         private Task<bool> Pause(ThrongException error, int attempts)
         {
             if (State == ConnectionState.Connected) Client.Changed(State = ConnectionState.Reconnecting, error);
+            var closed = error.Reason == Reasons.GameClosed;
+            if (closed) Client.Refused(error.Message);
             // A node's delay concerns only that node, so it applies once no untried address is left.
-            var asked = attempts + 1 >= _addresses.Count ? error.RetryAfter.TotalMilliseconds : 0;
+            var asked = closed || attempts + 1 >= _addresses.Count ? error.RetryAfter.TotalMilliseconds : 0;
             var backoff = Math.Min(BackoffMin * Math.Pow(2, attempts / _addresses.Count), BackoffMax);
             return _backoff.Wait(asked + Loop.Jitter(backoff));
         }
@@ -157,7 +160,7 @@ namespace Throng
             var ((provider, credential), resume) = (await Credentials.Current(), _resume);
             Closed.ThrowIfCancellationRequested();
             var link = _link = new Link(this, _patience);
-            var hello = Frames.HelloFrame(provider, credential, _nonce, resume, reconnects: Welcome != null);
+            var hello = Frames.HelloFrame(provider, credential, _nonce, resume, Welcome != null, Options.GameVersion);
             var error = await link.Run(Address, Options, hello);
             if (link.Stage == Stage.SentHello && resume != null)
                 (_lateHellos, _lateResume) = (Math.Min(_lateHellos + 1, LateHellosMax), resume);

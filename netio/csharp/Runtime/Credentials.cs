@@ -117,6 +117,8 @@ namespace Throng
             var address = _connection.Address;
             var scheme = address.Scheme is "tls" or "wss" ? "https" : "http";
             var url = $"{scheme}://{address.Authority}{address.AbsolutePath.TrimEnd('/')}/v2/{path}";
+            if (_options.GameVersion is { } version)
+                url += $"{(url.Contains('?') ? '&' : '?')}game_version={Uri.EscapeDataString(version)}";
             var handler = new HttpClientHandler { AllowAutoRedirect = false };
             if (_options.ValidateCertificate is { } validate)
                 handler.ServerCertificateCustomValidationCallback = validate.Invoke;
@@ -137,7 +139,11 @@ namespace Throng
                 // Nakama's term for the API key is Throng's term for the backend's secret, which a game must not have.
                 message = message.Replace("Server key invalid", "Options.ApiKey does not match the server's api_key");
                 throw new ThrongException(int.TryParse(reply["code"].Text, out var n) ? (ErrorCode)n : code, message)
-                { RetryAfter = response.Headers.RetryAfter?.Delta ?? TimeSpan.Zero, OutcomeUnknown = status >= 500 };
+                {
+                    RetryAfter = response.Headers.RetryAfter?.Delta ?? TimeSpan.Zero,
+                    OutcomeUnknown = status >= 500,
+                    Reason = reply["reason"].Text,
+                };
             }
             catch (Exception e) when (e is not ThrongException)
             {

@@ -12,7 +12,7 @@ namespace Throng
         public const int Hello = 0x0001, Goodbye = 0x0002, Ping = 0x0003, Missed = 0x0004;
         public const int Follow = 0x0303, Unfollow = 0x0304, MatchSend = 0x0C01;
         public const int Reply = 1, Error = 2, NoReply = 4;
-        public const int HeaderBytes = 12, BytesMax = 16 << 20, SessionEnded = 2005, SessionReplaced = 2006;
+        public const int HeaderBytes = 12, BytesMax = 16 << 20, Maintenance = 1008, Outdated = 2007, SessionEnded = 2005, SessionReplaced = 2006;
         private const int Version = 1;
 
         /// <summary>Empties the writer, and starts a frame in it.</summary>
@@ -29,11 +29,13 @@ namespace Throng
         }
 
         public static byte[] HelloFrame(string provider, string credential, byte[] nonce, byte[]? resume,
-            bool reconnects)
+            bool reconnects, string? gameVersion)
         {
-            var w = new Writer().Begin(Hello, 0, 1).Array(9).Number(Version).Number(Version);
+            var w = new Writer().Begin(Hello, 0, 1).Array(gameVersion == null ? 9 : 10);
+            w.Number(Version).Number(Version);
             w.String(provider).Field("the login").String(credential).Bytes(nonce).String("throng-csharp");
-            return (resume == null ? w.Nil() : w.Bytes(resume)).Bool(true).Bool(reconnects).End().ToArray();
+            (resume == null ? w.Nil() : w.Bytes(resume)).Bool(true).Bool(reconnects);
+            return (gameVersion == null ? w : w.String(gameVersion)).End().ToArray();
         }
 
         private static TimeSpan Delay(Reader r) => TimeSpan.FromMilliseconds(Math.Clamp(r.Number(), 0, int.MaxValue));
@@ -58,7 +60,8 @@ namespace Throng
             var code = Reasons.OfGoodbye(number) ??
                 (number < 2000 ? ErrorCode.Unavailable : ErrorCode.FailedPrecondition);
             var reason = number == SessionReplaced ? Reasons.SessionReplaced
-                : number == SessionEnded ? Reasons.SessionEnded : null;
+                : number == SessionEnded ? Reasons.SessionEnded
+                : number == Maintenance ? Reasons.GameClosed : number == Outdated ? Reasons.GameOutdated : null;
             return new(code, r.String()) { Goodbye = number, Reason = reason, RetryAfter = Delay(r) };
         }
     }

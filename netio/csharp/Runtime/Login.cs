@@ -99,6 +99,8 @@ namespace Throng
         public bool? Create { get; set; }
         /// <summary>Session variables, which server code can read.</summary>
         public IReadOnlyDictionary<string, string>? Vars { get; set; }
+        /// <summary>The version of the game's build, such as "1.4.2". An operator can refuse older builds.</summary>
+        public string? GameVersion { get; set; }
         /// <summary>How long a request is retried, up to five minutes.</summary>
         public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(60);
         /// <summary>The silence before a ping, and the time limit for its reply or a login.</summary>

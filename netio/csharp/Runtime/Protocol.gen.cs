@@ -68,6 +68,10 @@ namespace Throng
         public const string ChatMuted = "chat.muted";
 /// <summary>Players cannot change a group's system messages.</summary>
         public const string ChatSystemMessage = "chat.system_message";
+/// <summary>The game is closed for maintenance.</summary>
+        public const string GameClosed = "game.closed";
+/// <summary>This version of the game is too old.</summary>
+        public const string GameOutdated = "game.outdated";
 /// <summary>Group is full.</summary>
         public const string GroupFull = "group.full";
 /// <summary>Group name is in use.</summary>
@@ -188,6 +192,7 @@ namespace Throng
             1005 => ErrorCode.Unavailable,
             1006 => ErrorCode.Unavailable,
             1007 => ErrorCode.Unavailable,
+            1008 => ErrorCode.FailedPrecondition,
             2000 => ErrorCode.FailedPrecondition,
             2001 => ErrorCode.Unauthenticated,
             2002 => ErrorCode.Unauthenticated,
@@ -195,6 +200,7 @@ namespace Throng
             2004 => ErrorCode.InvalidArgument,
             2005 => ErrorCode.FailedPrecondition,
             2006 => ErrorCode.FailedPrecondition,
+            2007 => ErrorCode.FailedPrecondition,
             _ => null,
         };
     }

@@ -81,8 +81,8 @@ func (k *Conn) drop(g wire.Goodbye) {
 	k.close()
 }
 
-// settled reports whether k has no requests in flight.
-func (k *Conn) settled() bool {
+// Settled reports whether k has no requests in flight.
+func (k *Conn) Settled() bool {
 	return k.Writes == 0 && k.Jobs == 0 && k.loop.handler.Settled(k)
 }
 
@@ -90,7 +90,7 @@ func (k *Conn) settled() bool {
 // Closing the socket now could discard data that the client has not read, so it stays open until
 // the client closes it or a timeout expires.
 func (k *Conn) finish() {
-	if k.State != Leaving || !k.settled() || len(k.waiting()) > 0 || k.Unread() > 0 {
+	if k.State != Leaving || !k.Settled() || len(k.waiting()) > 0 || k.Unread() > 0 {
 		return
 	}
 	if k.ws != nil && (!k.writeClose() || k.ws.awaitsClose) {
@@ -121,7 +121,7 @@ func (l *Loop) endLeaving() (more bool) {
 		}
 		l.leaving.add(k.Number())
 		k.finish()
-		if k.State != Gone && k.timedOut() && (k.settled() || !l.Shutdown) {
+		if k.State != Gone && k.timedOut() && (k.Settled() || !l.Shutdown) {
 			k.close()
 		}
 	}

@@ -189,6 +189,6 @@ func (k *Conn) isBusy() bool {
 		return k.loop.handler.Blocked(k)
 	}
 	w := k.ws
-	return !k.settled() || len(w.rest) > 0 || w.translator.Busy() || !k.isDeaf() &&
+	return !k.Settled() || len(w.rest) > 0 || w.translator.Busy() || !k.isDeaf() &&
 		(w.unfinished != nil || k.socket.InboundBuffered() > 0 || hasInput(k.socket.Fd()))
 }

@@ -42,6 +42,11 @@ func (o *opening) allowExpired(id identity, err error) (identity, error) {
 // authenticate verifies a credential and passes the result to l.authenticated. Slow checks run on a
 // worker.
 func (l *Loop) authenticate(k *Client, h *wire.Hello) {
+	if err := l.server.options.Gate.Rules().CheckEveryone(); err != nil &&
+		h.Provider != wire.ProviderServer {
+		l.refuseHello(k, err)
+		return
+	}
 	if hook := l.server.loginHook(h); hook != nil {
 		l.authenticateHooked(k, *h, hook)
 		return

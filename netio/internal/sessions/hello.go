@@ -8,6 +8,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/telemetry"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/netio/internal/conns"
 	"github.com/thronggrid/throng/netio/wire"
 )
@@ -43,6 +44,9 @@ func (l *Loop) Hello(k *Client, f wire.Frame) {
 	}
 	rand.Read(o.secret[:]) // never fails
 	k.opening = o
+	if h.GameVersion != "" {
+		l.versions[k] = h.GameVersion
+	}
 	l.authenticate(k, &h)
 }
 
@@ -66,6 +70,14 @@ func (l *Loop) authenticated(k *Client, id identity, err error) {
 	}
 	if k.expires = id.token.expires; len(id.token.vars) > 0 {
 		l.vars[k] = id.token.vars
+	}
+	// A login may be linked to another account, so authenticate has checked it.
+	if rules := l.server.options.Gate.Rules(); rules != nil && !id.server &&
+		id.known != session.ByIdentity {
+		if err := rules.Check(id.user, l.versionOf(k)); err != nil {
+			l.refuseHello(k, err)
+			return
+		}
 	}
 	l.admit(k, id.user)
 }
@@ -109,6 +121,7 @@ func (l *Loop) welcome(k *Client, o *opening, streams []string) {
 	if o.renamed {
 		l.renamed(k)
 	}
+	l.announce(k, l.gate.rules.Notice())
 	k.ServeParked() // serve the frames that arrived during the handshake
 	// Only frames sent after the welcome can acknowledge the new tokens.
 	k.Mark(unconfirmed, w.Resumed || w.Tokens != nil)
@@ -129,6 +142,9 @@ func (l *Loop) nextTokens(k *Client) *wire.Tokens {
 func (l *Loop) refuseHello(k *Client, err error) {
 	f := *fault.Of(l.server.options.Calls.NoteError(err))
 	r := wire.ReasonOf(f.Code)
+	if g, is := l.gateGoodbye(err); is {
+		r, f.Retry = g.Reason, g.After
+	}
 	if r.Reconnect() && f.Retry == 0 {
 		f.Retry = l.server.options.ReconnectAfter
 	}
@@ -147,6 +163,9 @@ func (l *Loop) refuse(k *Client, q *telemetry.Request, r wire.Reason, err error)
 	g := wire.Goodbye{Reason: r}
 	if k.Protocol() != nil { // clients of other protocols never see the error reply
 		g.Text = fault.Of(err).Message
+	}
+	if r == wire.Maintenance {
+		g.After = fault.Of(err).Retry
 	}
 	k.GoodbyeWith(g)
 }

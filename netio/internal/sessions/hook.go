@@ -1,6 +1,7 @@
 package sessions
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"time"
@@ -9,6 +10,7 @@ import (
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/maintenance"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
@@ -38,14 +40,20 @@ type hookedLogin struct {
 }
 
 // loginHook returns the authentication hook for h, or nil. Server-issued tokens have no hook.
-func (s *Server) loginHook(h *wire.Hello) *call.Hook {
+// A login that the gate may refuse gets at least an empty hook, so that a worker finds its account.
+func (s *Server) loginHook(h *wire.Hello) (hook *call.Hook) {
 	switch h.Provider {
 	case wire.ProviderCustom, wire.ProviderJWT: // the HTTP API runs the same hook for JWT logins
-		return s.options.Calls.HookNamed("AuthenticateCustom")
+		hook = s.options.Calls.HookNamed("AuthenticateCustom")
 	case wire.ProviderDevice:
-		return s.options.Calls.HookNamed("AuthenticateDevice")
+		hook = s.options.Calls.HookNamed("AuthenticateDevice")
+	default:
+		return nil
 	}
-	return nil
+	if hook == nil && s.options.Gate.Rules().Check(grid.ID{}, h.GameVersion) != nil {
+		return new(call.Hook)
+	}
+	return hook
 }
 
 // authenticateHooked runs the login and its hooks on a worker, as the HTTP API does.
@@ -89,8 +97,12 @@ func (s *Server) login(
 	}
 	id = identityOf(who)
 	id.token.vars = r.Account.Vars
-	x, created, err := s.accounts.Login(ctx,
-		account.Registration{Identity: who, Name: r.Username}, r.Create)
+	x, created, err := s.options.Gate.Rules().LogIn(
+		cmp.Or(h.GameVersion, r.Account.Vars[maintenance.VersionVariable]), r.Create,
+		func(create bool) (*account.Account, bool, error) {
+			return s.accounts.Login(ctx, account.Registration{Identity: who, Name: r.Username},
+				create)
+		})
 	// A cluster that is upgrading from a release without accounts cannot store them until the
 	// upgrade is finalised. Let the player log in without an account.
 	if fault.CodeOf(err) == fault.Unimplemented {

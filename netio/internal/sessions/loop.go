@@ -11,6 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/telemetry"
+	"github.com/thronggrid/throng/grid/maintenance"
 	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/netio/credential"
 	"github.com/thronggrid/throng/netio/internal/broadcast"
@@ -39,7 +40,8 @@ type Options struct {
 	Exited func() grid.Fences
 	// Sockets is told of the players' sockets. It may be nil.
 	Sockets func(c *grid.Caller, open bool)
-	Gifts   grid.Gifts // may be nil
+	Gifts   grid.Gifts        // may be nil
+	Gate    *maintenance.Gate // may be nil
 
 	// The following fields are sent to clients in the handshake.
 	PendingMax   int
@@ -98,6 +100,7 @@ type Loop struct {
 	detachesSent int                // detach commands in flight
 	detachTicks  int                // ticks left for pending detaches during shutdown
 
+	gate    gateSweep
 	recheck recheck // progress of the current Recheck
 	asked   slotSet // slots requested by Recheck; guarded by the Inbox mutex
 
@@ -106,6 +109,7 @@ type Loop struct {
 
 	sanctions map[*Client]sanction          // too rare for a Client field
 	vars      map[*Client]map[string]string // the variables of the HTTP login tokens that have any
+	versions  map[*Client]string            // the game versions of the hellos that have one
 	watched   map[*Client]*grid.Caller      // the clients that were passed to Options.Sockets
 	// logins holds grid.Grant.Login for the binary protocol's connections. Other protocols can
 	// neither get tokens nor link logins.
@@ -130,6 +134,7 @@ func (l *Loop) Init(
 	l.window = newOpenWindow()
 	l.detaching = make(map[uint64]*detach)
 	l.vars = make(map[*Client]map[string]string)
+	l.versions = make(map[*Client]string)
 	l.logins = make(map[*Client]grid.ID)
 	l.watched = make(map[*Client]*grid.Caller)
 	l.sanctions = make(map[*Client]sanction)
@@ -150,7 +155,7 @@ func (l *Loop) MaintainSessions(ticked bool) (more bool) {
 	l.admitQueued(ticked)
 	l.detachSome(detachesTurn)
 	l.recheckSome(recheckTurn)
-	return l.detachesDue() > 0 || l.recheck.busy()
+	return l.followGate(ticked) || l.detachesDue() > 0 || l.recheck.busy()
 }
 
 // Flush submits staged commands to the shards and records the latency of this event's replies.
@@ -171,6 +176,7 @@ func (l *Loop) EndClient(k *Client) {
 	l.End(&k.Member)
 	l.sanction(k, sanction{})
 	delete(l.vars, k)
+	delete(l.versions, k)
 	delete(l.logins, k)
 	if c := l.watched[k]; c != nil {
 		delete(l.watched, k)

@@ -1,6 +1,7 @@
 package sessions
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -256,7 +257,7 @@ func (l *Loop) opened(k *Client, kind grid.Kind, reply []byte, err error) {
 		k.Session, k.Names = r.Session, r.Names
 		l.sanction(k, sanction{r.Shadowed, r.MutedUntil})
 	}
-	if err != nil {
+	if err = cmp.Or(err, l.Refusal(k)); err != nil { // the game may have closed meanwhile
 		l.refuseHello(k, err)
 		return
 	}

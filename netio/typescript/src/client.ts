@@ -10,7 +10,7 @@ import { Operations } from "./protocol.gen.ts";
 import type { FriendEntry, FriendState, GroupStanding, MatchmakerMatched, StorageWritten } from "./protocol.gen.ts";
 import { Purchases } from "./purchases.ts";
 import { Room, type RoomOptions } from "./room.ts";
-import { Session, type ClientEvents } from "./session.ts";
+import { Session, type ClientEvents, type Maintenance } from "./session.ts";
 import type { Status } from "./statuses.ts";
 import { JOIN_OPTIONS, Stream, type JoinOptions } from "./stream.ts";
 import { Alarm, now, onAbort } from "./time.ts";
@@ -19,7 +19,7 @@ import { checkNames, newId, parseId, toJson } from "./values.ts";
 
 const OPTIONS =
   "device custom jwt email password apple google facebook facebookInstant steam gameCenter oidc token refreshToken " +
-  "apiKey username create vars signal timeout patience resume";
+  "apiKey username create vars signal timeout patience resume gameVersion";
 
 /** How long close waits for unanswered writes and for the end of the session. */
 const CLOSE_WITHIN = 5000;
@@ -73,6 +73,11 @@ export class Client extends Operations {
 
   get state(): State {
     return this.core.connection.state;
+  }
+
+  /** The announced or current maintenance, if any. */
+  get maintenance(): Maintenance | undefined {
+    return this.core.maintenance;
   }
 
   /** The address of the current node. */

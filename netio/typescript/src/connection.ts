@@ -32,6 +32,7 @@ export interface ConnectionHandler {
   readonly saver: Saver;
   readonly activity: Activity;
   tick(): void;
+  refused(message: string): void;
   connected(welcome: frames.Welcome): void;
   changed(state: State, reason?: ThrongError): void;
   push(kind: number, body: Reader): void;
@@ -119,6 +120,7 @@ export class Connection {
       this.requests.detach();
       if (!transient(error) && !this.replacedByLateHello(error)) this.close(error, error);
       else if (this.welcome) await this.pause(error, attempts);
+      else if (error.reason === "game.closed") this.close(error, error);
       else if (failures.push(`${this.address.host}: ${error.message}`) === this.addresses.length) {
         const message = `cannot connect to ${failures.join("; ")}${this.link?.stage === "rejected" ? "" : HINT}`;
         const all = new ThrongError(error.code, message, { ...error, outcomeUnknown: false });
@@ -167,9 +169,11 @@ export class Connection {
 
   private async pause(error: ThrongError, attempts: number): Promise<void> {
     if (this.state === "connected") this.handler.changed((this.state = "reconnecting"), error);
+    const closed = error.reason === "game.closed";
+    if (closed) this.handler.refused(error.message);
     const rounds = Math.floor(attempts / this.addresses.length);
     // A node's delay concerns only that node, so it applies once no untried address is left.
-    const asked = attempts + 1 >= this.addresses.length ? error.retryAfter : 0;
+    const asked = closed || attempts + 1 >= this.addresses.length ? error.retryAfter : 0;
     await this.backoff.wait(asked + jitter(Math.min(BACKOFF_MIN * 2 ** rounds, BACKOFF_MAX)));
   }
 
@@ -185,7 +189,14 @@ export class Connection {
     const Socket = await webSocketClass();
     if (this.closed.signal.aborted) throw this.closed.signal.reason;
     const resume = this.resume ?? this.handler.saver.load(credential);
-    const hello = frames.helloFrame({ provider, credential, nonce: this.nonce, resume, reconnects: !!this.welcome });
+    const hello = frames.helloFrame({
+      provider,
+      credential,
+      nonce: this.nonce,
+      resume,
+      reconnects: !!this.welcome,
+      gameVersion: this.login.options.gameVersion,
+    });
     const link = new Link(new Socket(this.address.href, "throng.v1"), hello, this, this.patience);
     const error = await (this.link = link).ended;
     if (link.stage === "sent hello" && resume) {

@@ -21,7 +21,12 @@ export const FRAME_BYTES_MAX = 16 << 20;
 export const SESSION_REPLACED = 2006;
 
 const VERSION = 1;
-const GOODBYE_REASONS: Record<number, Reason> = { 2005: "session.ended", [SESSION_REPLACED]: "session.replaced" };
+const GOODBYE_REASONS: Record<number, Reason> = {
+  1008: "game.closed",
+  2007: "game.outdated",
+  2005: "session.ended",
+  [SESSION_REPLACED]: "session.replaced",
+};
 
 /** Returns a frame whose body the callback writes. */
 export function frame(kind: number, flags: number, id: number, body: (w: Writer) => unknown): Uint8Array<ArrayBuffer> {
@@ -39,13 +44,20 @@ export interface Hello {
   resume?: Uint8Array;
   /** An automatic reconnect must not replace a newer login. */
   reconnects: boolean;
+  gameVersion?: string;
 }
 
 export const helloFrame = (h: Hello): Uint8Array<ArrayBuffer> =>
   frame(HELLO, 0, 1, (w) => {
-    w.array(9).number(VERSION).number(VERSION).string(h.provider).field("the login").string(h.credential);
+    w.array(h.gameVersion ? 10 : 9)
+      .number(VERSION)
+      .number(VERSION)
+      .string(h.provider)
+      .field("the login")
+      .string(h.credential);
     w.bytes(h.nonce).string("throng-typescript");
     (h.resume ? w.bytes(h.resume) : w.nil()).bool(true).bool(h.reconnects);
+    if (h.gameVersion) w.field("gameVersion").string(h.gameVersion);
   });
 
 export interface Welcome {

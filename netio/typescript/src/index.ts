@@ -13,7 +13,7 @@ export type { Purchase, Purchases, ReceiptOptions } from "./purchases.ts";
 export type { Note } from "./reader.ts";
 export type { Room, RoomEvents, RoomOptions } from "./room.ts";
 export type { SessionStore } from "./saved.ts";
-export type { ClientEvents } from "./session.ts";
+export type { ClientEvents, Maintenance } from "./session.ts";
 export type { Collection, EachCallbacks } from "./shared.ts";
 export type { Status } from "./statuses.ts";
 export type { JoinOptions, Member, Stream, StreamEvents } from "./stream.ts";

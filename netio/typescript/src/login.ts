@@ -47,6 +47,8 @@ export interface LoginOptions {
   create?: boolean;
   /** Session variables, which server code can read. */
   vars?: Record<string, string>;
+  /** The version of the game's build, such as "1.4.2". An operator can refuse older builds. */
+  gameVersion?: string;
 }
 
 /** Returns the HTTP API's name for an identity's provider, and its credential. */
@@ -90,7 +92,7 @@ export class Login {
   private renewAt = Infinity;
 
   constructor(
-    private readonly options: (Identity | Tokens) & LoginOptions,
+    readonly options: (Identity | Tokens) & LoginOptions,
     private readonly patience: number,
     private readonly closed: AbortSignal,
     private readonly renewed: (tokens: Tokens) => void,
@@ -179,14 +181,15 @@ export class Login {
     signal?: AbortSignal,
     patience = this.patience,
   ): Promise<Record<string, unknown>> {
-    const url = `${address.origin.replace("ws", "http")}${address.pathname.replace(/\/$/, "")}/v2/${path}`;
+    const url = new URL(`${address.origin.replace("ws", "http")}${address.pathname.replace(/\/$/, "")}/v2/${path}`);
+    if (this.options.gameVersion) url.searchParams.set("game_version", this.options.gameVersion);
     const stop = new AbortController();
     const timer = setTimeout(() => stop.abort(unavailable("the server does not answer")), patience);
     const subscriptions = [signal, this.closed].map((source) => onAbort(source, (error) => stop.abort(error)));
     const request = { method: "POST", headers: { authorization }, body: toJson(body), signal: stop.signal };
     let response: Response, text: string;
     try {
-      response = await fetch(url, request);
+      response = await fetch(url.href, request);
       text = await response.text();
     } catch (cause) {
       const detail = String((cause as { cause?: Error }).cause ?? cause);
@@ -204,7 +207,11 @@ export class Login {
       typeof reply?.message === "string" ? reply.message : `HTTP ${response.status}: ${text.slice(0, 200)}`;
     // Nakama's term for the API key is Throng's term for the backend's secret, which must not go into a game.
     const clear = message.replace("Server key invalid", "the option apiKey does not match the server's api_key");
-    throw new ThrongError(code, clear, { retryAfter, outcomeUnknown: response.status >= 500 });
+    throw new ThrongError(code, clear, {
+      retryAfter,
+      reason: reply?.reason as ThrongError["reason"],
+      outcomeUnknown: response.status >= 500,
+    });
   }
 }
 

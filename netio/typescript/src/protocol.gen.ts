@@ -55,6 +55,7 @@ export const GOODBYE_CODES: Record<number, Code> = {
   1005: "UNAVAILABLE",
   1006: "UNAVAILABLE",
   1007: "UNAVAILABLE",
+  1008: "FAILED_PRECONDITION",
   2000: "FAILED_PRECONDITION",
   2001: "UNAUTHENTICATED",
   2002: "UNAUTHENTICATED",
@@ -62,6 +63,7 @@ export const GOODBYE_CODES: Record<number, Code> = {
   2004: "INVALID_ARGUMENT",
   2005: "FAILED_PRECONDITION",
   2006: "FAILED_PRECONDITION",
+  2007: "FAILED_PRECONDITION",
 };
 
 /** The cause of an error. A newer server may send others. */
@@ -82,6 +84,10 @@ export type Reason =
   | "chat.muted"
   /** Players cannot change a group's system messages. */
   | "chat.system_message"
+  /** The game is closed for maintenance. */
+  | "game.closed"
+  /** This version of the game is too old. */
+  | "game.outdated"
   /** Group is full. */
   | "group.full"
   /** Group name is in use. */

@@ -20,8 +20,21 @@ import { Statuses, type Status } from "./statuses.ts";
 import { now } from "./time.ts";
 import { isParty, type StreamId } from "./values.ts";
 
+/** The operator's announcement that the game closes. Times are in milliseconds since 1970. */
+export interface Maintenance {
+  message: string;
+  /** When players are disconnected. It is unset if the client has missed the announcement. */
+  starts?: number;
+  /** The expected end, if one is known. */
+  ends?: number;
+}
+
+const MAINTENANCE_CODE = -102;
+
 /** The events of a client. */
 export interface ClientEvents {
+  /** A maintenance was announced or changed, or is over. While the game is closed, the client keeps reconnecting. */
+  maintenance: [notice?: Maintenance];
   /** The connection's state has changed. The reason is unset on "connected", and if the game closed the client. */
   state: [state: State, reason?: ThrongError];
   /** The session could not be resumed, so a new one was opened. Rooms and matches are joined again; parties close. */
@@ -86,6 +99,8 @@ export class Session {
   /** For the runner of bots: a copy of shared state was repaired, or the server ended the player's part in a match. */
   repaired?: () => void;
   removed?: (reason: ThrongError) => void;
+  maintenance?: Maintenance;
+  private refusal?: string;
   private holdUntil = 0;
 
   constructor(addresses: string | readonly string[], options: Options) {
@@ -134,6 +149,7 @@ export class Session {
     this.matchmaker.check();
     this.departures.connected(welcome, first);
     this.saver.save();
+    this.announce((this.refusal = undefined));
     this.events.emit("state", "connected");
     if (rolledBack) this.events.emit("rollback");
     if (!first && !welcome.resumed) this.events.emit("sessionLost");
@@ -169,9 +185,25 @@ export class Session {
     if (target?.begun) target.receive(push);
     if (push.name === "presence.changed") this.statuses.changed(push.body);
     else if (push.name === "matchmaker.matched") this.matchmaker.matched(push.body);
-    else if (push.name === "notification.notified")
-      for (const n of push.body.all) this.events.deliver("notification", n);
+    else if (push.name === "notification.notified") for (const n of push.body.all) this.notify(n);
     this.events.emit("push", push);
+  }
+
+  private notify(n: Notification): void {
+    if (n.code !== MAINTENANCE_CODE) return this.events.deliver("notification", n);
+    const { starts, ends } = JSON.parse(n.content) as Partial<Maintenance>;
+    this.announce(starts ? { message: n.subject, starts, ends: ends || undefined } : undefined);
+  }
+
+  /** Notes the message with which the closed game has refused the client. */
+  refused(message: string): void {
+    if (message !== this.refusal && (this.refusal || !this.maintenance))
+      this.announce({ message, starts: this.maintenance?.starts });
+    this.refusal = message;
+  }
+
+  private announce(notice?: Maintenance): void {
+    if (notice !== this.maintenance) this.events.deliver("maintenance", (this.maintenance = notice));
   }
 
   private missed(): void {

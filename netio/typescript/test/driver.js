@@ -54,9 +54,11 @@ class Player {
 
   async connect(addresses, provider, secret, second, apiKey, patience, timeout, store) {
     const settings = { apiKey: apiKey || undefined, patience: Number(patience), timeout: Number(timeout) };
+    settings.gameVersion = "1.5";
     if (store) settings.resume = storeNamed(store);
     const client = (this.client = await connect(addresses, { ...identity(provider, secret, second), ...settings }));
     client.on("state", (state) => this.emit(`state ${state}`));
+    client.on("maintenance", (notice) => this.emit(`maintenance ${notice?.message ?? "over"}`));
     client.on("sessionLost", () => this.emit("sessionLost"));
     client.on("notification", (n) => this.emit(`notification ${n.subject}`));
     client.on("tokens", ({ token }) => this.emit(`token ${token}`));

@@ -15,7 +15,9 @@ import (
 
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/board"
+	"github.com/thronggrid/throng/cmd/internal/cli/admin/damage"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/exposed"
+	"github.com/thronggrid/throng/cmd/internal/cli/admin/maintenance"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/match"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/score"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/staff"
@@ -47,7 +49,7 @@ func New() *cobra.Command {
 		newFinalise(), newForget(), newRecover(), newReshard(), newWatch(), newPause(), newResume(),
 		newCancel(), newNode(), newTransfer(), newVerify(), newCheckpoint(), newLua(),
 		newHot(), newRepairTime(), board.New(), score.New(), match.New(), user.New())
-	group.AddCommand(storage.New(), wallet.New(), wipe.New())
+	group.AddCommand(storage.New(), wallet.New(), wipe.New(), maintenance.New(), damage.New())
 	group.AddCommand(staff.Commands()...)
 	group.AddCommand(support.Commands()...)
 	exposed.AddCommands(group, admin.Routes)

@@ -6,13 +6,17 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"strconv"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
+	"github.com/thronggrid/throng/cmd/internal/cli/exit"
 	"github.com/thronggrid/throng/netio/admin"
+	"github.com/thronggrid/throng/netio/admin/route"
 )
 
 const reloadHelp = `Deploy the modules in the connected node's script_dir to all nodes.
@@ -88,6 +92,62 @@ func NewDeploy(
 		}
 		m, err := adminclient.Send(
 			cmd.Context(), &c.Client, admin.DeployModules, &admin.DeployRequest{Archive: archive})
+		if err != nil {
+			return err
+		}
+		return reportModules(&c, cmd, &m)
+	})
+	return cmd
+}
+
+// NewVersions returns the command "throng script versions".
+func NewVersions() *cobra.Command {
+	cmd := &cobra.Command{Use: "versions", Short: "List the versions for a rollback",
+		Long:    "List the active version of the modules, and up to five with other files.",
+		Example: "  throng script versions", Args: cli.NoArgs}
+	c := adminclient.Command{Client: adminclient.Client{InProject: true}}
+	c.Join(cmd, func(cmd *cobra.Command, _ []string) error {
+		r, err := adminclient.Send(cmd.Context(), &c.Client, admin.ListModuleVersions,
+			&route.Empty{})
+		if err != nil {
+			return err
+		}
+		return c.Print(cmd, r, func(w io.Writer) error {
+			t := cli.NewTable(w)
+			fmt.Fprintln(t, "version\tdeployed\tsha256\tstate")
+			for _, v := range r.Versions {
+				at := "-"
+				if !v.Deployed.IsZero() {
+					at = v.Deployed.Format(time.RFC3339)
+				}
+				fmt.Fprintf(t, "%d\t%s\t%.12s\t%s\n", v.Version, at, v.SHA256, v.State)
+			}
+			return t.Flush()
+		})
+	})
+	return cmd
+}
+
+const rollbackHelp = `Deploy the files of an earlier version again, under a new number. By default,
+that is the newest one that was not rolled back itself.
+
+Running matches keep their code, and script_dir is not changed. A Go module is
+part of the server's binary, so roll that back by starting the earlier binary.`
+
+// NewRollback returns the command "throng script rollback".
+func NewRollback() *cobra.Command {
+	cmd := &cobra.Command{Use: "rollback [VERSION]", Short: "Return to earlier modules",
+		Long: rollbackHelp, Example: "  throng script rollback\n  throng script rollback 6",
+		Args: cli.OptionalArg("want one version")}
+	c := adminclient.Command{Client: adminclient.Client{InProject: true}}
+	c.Join(cmd, func(cmd *cobra.Command, args []string) error {
+		var q admin.RollbackRequest
+		if len(args) > 0 {
+			if q.Version, _ = strconv.Atoi(args[0]); q.Version <= 0 {
+				return exit.Usagef("%q: want a number from 'throng script versions'", args[0])
+			}
+		}
+		m, err := adminclient.Send(cmd.Context(), &c.Client, admin.RollBackModules, &q)
 		if err != nil {
 			return err
 		}

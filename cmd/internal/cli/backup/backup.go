@@ -7,6 +7,7 @@ import (
 	"io"
 	"log/slog"
 	"net/http"
+	"net/url"
 	"slices"
 	"time"
 
@@ -30,8 +31,8 @@ clients, each node pauses its backup work for two thirds of the time.
 
 ` + adminclient.Help + `
 
-The file does not contain the database (database_url). Back that up afterwards
-with its own tools: see docs/operate/backup.md.
+The file contains the database's records only with --with-records. Otherwise,
+back up the database afterwards with its own tools.
 
 Use --data-dir to back up a stopped node. This opens no ports and does not
 modify the directory, which may be read-only.
@@ -59,6 +60,7 @@ type backupFlags struct {
 	node    adminclient.Client
 	dataDir string
 	keys    bool
+	records bool
 	verify  bool
 	output  string
 }
@@ -84,6 +86,7 @@ func New(parent string) *cobra.Command {
 	f.node.AddFlags(flags)
 	flags.StringVar(&f.dataDir, "data-dir", "",
 		"back up the data `directory` of a stopped node")
+	flags.BoolVar(&f.records, "with-records", false, "include the records in the node's database")
 	flags.BoolVar(&f.keys, "with-keys", false, "include the keys in the node's data directory")
 	flags.BoolVar(&f.verify, "verify", true, "read the file back and recompute all digests")
 	cli.AddOutput(cmd, &f.output)
@@ -152,11 +155,13 @@ func (f *backupFlags) open(ctx context.Context, version string) (io.ReadCloser, 
 		fatal := func(err error) { exit.DiskFailure(slog.Default(), err, nil) }
 		return offline.Backup(ctx, f.dataDir, version, f.keys, fatal)
 	}
-	path := "/admin/backup"
-	if f.keys {
-		path += "?keys=1"
+	query := url.Values{}
+	for name, wanted := range map[string]bool{"keys": f.keys, "records": f.records} {
+		if wanted {
+			query.Set(name, "1")
+		}
 	}
-	return f.node.AdminRequest(ctx, http.MethodPost, path)
+	return f.node.AdminRequest(ctx, http.MethodPost, "/admin/backup?"+query.Encode())
 }
 
 // backupJSON is the output of the backup and restore commands. The JSON names are stable.
@@ -230,7 +235,7 @@ command writes nothing and holds one slot in memory at a time.
 func runVerify(cmd *cobra.Command, file, output string) error {
 	bar := progress.New(cmd.ErrOrStderr(), "verifying")
 	var sum backup.Summary
-	file, err := openSource(cmd, file, bar, verifyInto(&sum))
+	file, err := OpenSource(cmd, file, bar, verifyInto(&sum))
 	bar.Clear()
 	if err != nil {
 		return err

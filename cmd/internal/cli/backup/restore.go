@@ -35,9 +35,10 @@ not exist yet, so root can restore on behalf of a service.
 The restored node holds all shards. To rebuild a cluster, start it with
 --bootstrap and start the other nodes with --join.
 
-If the cluster had a database, set database_url to that database or to a
-restored copy of it. The node takes it over at its first start, once no other
-node uses it. See docs/operate/backup.md.
+If the cluster had a database, set database_url. At its first start, the node
+fills an empty database with the backup's records, if the backup has them. Or it
+takes over the cluster's database or a copy of it, with the data that is there,
+once no other node uses it. It refuses any other database.
 
 The node continues from the time of the backup. Sessions can be resumed within
 the grace period, as after a restart. Stop the original node or cluster before
@@ -86,7 +87,7 @@ func restore(cmd *cobra.Command, file, dataDir, output string) error {
 	bar := progress.New(cmd.ErrOrStderr(), "restoring")
 	var sum backup.Summary
 	var keys []string
-	file, err := openSource(cmd, file, bar, func(r *backup.Reader) (err error) {
+	file, err := OpenSource(cmd, file, bar, func(r *backup.Reader) (err error) {
 		sum, err = host.Restore(r, host.RestoreOptions{
 			FS: disk.Owned(vfs.Default, dataDir), Dir: dataDir, Clock: clock.Real(),
 			Logger: slog.New(slog.DiscardHandler),

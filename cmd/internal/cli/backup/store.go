@@ -19,9 +19,9 @@ import (
 const sourceHelp = `FILE may also be a node's backup_url, which selects its latest scheduled backup,
 or the s3:// URL of one backup, as printed by 'throng backup list'.`
 
-// openSource calls f with the reader of a backup file, of an object in S3, or of the latest backup
+// OpenSource calls f with the reader of a backup file, of an object in S3, or of the latest backup
 // in a store. It returns the path or URL of the backup that it chose.
-func openSource(
+func OpenSource(
 	cmd *cobra.Command, source string, bar *progress.Bar, f func(*backup.Reader) error,
 ) (string, error) {
 	if info, err := os.Stat(source); !store.IsURL(source) && (err != nil || !info.IsDir()) {

@@ -54,7 +54,7 @@ func newRoot(v versionInfo, init golang.InitModule) *cobra.Command {
 	operators.AddCommand(backup.New("throng admin"), backup.NewRestore("throng admin"))
 	scripts := script.New()
 	admin.AddModuleCommands(scripts, "throng script", true)
-	scripts.AddCommand(admin.NewDeploy(script.Archive))
+	scripts.AddCommand(admin.NewDeploy(script.Archive), admin.NewVersions(), admin.NewRollback())
 	root.AddCommand(
 		serve.New(init), serve.NewConfig(), cluster.New(), keys.New(), health.New(), operators,
 		backup.New("throng"), backup.NewRestore("throng"), database.NewRecords(),

@@ -35,8 +35,9 @@ func (b *Block) Parsed() bool { return b.Why != "" || b.Word == "parsed" }
 // server". A nil list allows any word. The documentation tests have a rule for each language.
 var languages = map[string][]string{
 	"sh": {"server", "another", "checkout", "beside", "parsed"}, "console": nil, "output": {},
-	"go": {}, "lua": {}, "yaml": {"prometheus"}, "json": {}, "ini": {}, "text": {"output"}, "mermaid": {},
-	"js": {}, "ts": {"client", "module", "types"}, "tsx": {}, "csharp": {"client"},
+	"go": {}, "lua": {}, "yaml": {"prometheus"}, "json": {}, "ini": {}, "text": {"output"},
+	"mermaid": {},
+	"js":      {}, "ts": {"client", "module", "types"}, "tsx": {}, "csharp": {"client"},
 	"nginx": {}, "haproxy": {},
 }
 
@@ -53,7 +54,8 @@ func All(t testing.TB, root string) (out []Page) {
 		switch {
 		case err != nil:
 			return err
-		case d.IsDir() && slices.Contains([]string{".git", "bin", "build", "data", "dist", "node_modules"}, d.Name()):
+		case d.IsDir() && slices.Contains([]string{".git", "bin", "build", "data", "dist",
+			"node_modules"}, d.Name()):
 			return fs.SkipDir
 		case filepath.Ext(name) != ".md":
 			return nil

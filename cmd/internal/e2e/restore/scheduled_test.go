@@ -147,3 +147,30 @@ func TestOncePerCluster(t *testing.T) {
 	}
 	program.Run(t, "backup", "verify", url)
 }
+
+// TestEverythingLost restores a game from S3 alone, after its three nodes and its database are gone.
+func TestEverythingLost(t *testing.T) {
+	s3.Start(t).Setenv(t)
+	const url = "s3://my-bucket/game"
+	pg := postgres.Start(t)
+	var g *game.Game
+	step(t, "play", func(t *testing.T) { // its directories and database end with it
+		places, err := process.Loopback(3)
+		program.Must(t, err)
+		c, err := process.NewCluster(t.Context(), process.ClusterOptions{Program: program.Path(t),
+			Dir: t.TempDir(), Places: places, Args: []string{"--database-url", pg.Empty(t), "--shards", "3",
+				"--lua-dir", game.Modules, "--backup-url", url, "--backup-interval", "2s"}})
+		program.Must(t, err)
+		t.Cleanup(c.Kill)
+		program.Must(t, c.Start(t.Context()), c.Ready(t.Context()))
+		g = game.Fill(t, game.Node{Addr: c.Addrs()[0], Key: c.Key}, "game")
+		awaitBackup(t, c.Nodes[0].Place.HTTP)
+	})
+	dir, other, empty := game.Restore(t, url), pg.Empty(t), pg.Empty(t)
+	step(t, "another game", func(t *testing.T) { program.Must(t, serve(t, t.TempDir(), other).Login("stranger")) })
+	refused(t, dir, other, "database")
+	step(t, "restore", func(t *testing.T) { g.Check(t, serve(t, dir, empty).Node) })
+	s := serve(t, dir, empty)
+	g.Check(t, s.Node)
+	g.Finish(t, s.Node)
+}

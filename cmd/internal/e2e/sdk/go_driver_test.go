@@ -86,7 +86,7 @@ func (p *goPlayer) connect(a []string) (_ string, err error) {
 	p.calls, p.abort = context.WithCancel(p.ctx)
 	saved, _ := savedSessions.LoadOrStore(a[7], []byte(nil))
 	p.Client, err = client.Dial(p.ctx, a[0], client.Options{
-		Resume: saved.([]byte),
+		Resume: saved.([]byte), GameVersion: "1.5",
 		Credential: map[string]client.Credential{"device": client.Device(a[2]), "custom": client.Custom(a[2]),
 			"jwt": client.JWT(a[2]), "email": client.Email(a[2], a[3], "defaultkey")}[a[1]],
 		HelloIn: patience, PingEvery: patience, Patience: time.Duration(number(a[6])) * time.Millisecond,

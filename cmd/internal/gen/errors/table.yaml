@@ -381,6 +381,14 @@ reasons:
       if many connections close at once, check the network between the clients and this node, and
       that proxies forward WebSocket pings
 
+  - number: 1008
+    name: maintenance
+    go: Maintenance
+    code: FAILED_PRECONDITION
+    text: "the game is closed for maintenance: reconnect after the delay"
+    help: Show the text, which is the operator's. The delay applies to all nodes, and spreads out the players' return.
+    operator: see `throng admin maintenance status`
+
   - number: 2000
     name: bad frame
     go: BadFrame
@@ -450,3 +458,11 @@ reasons:
       connection replaces its old one. With single_session, it can also mean that the player logged
       in elsewhere. The message then says so, and you should ask the player before logging in again.
     operator: many occurrences for one user may indicate a stolen token
+
+  - number: 2007
+    name: outdated
+    go: Outdated
+    code: FAILED_PRECONDITION
+    text: "this version of the game is too old: update it"
+    help: Show the text, which ends with the operator's link.
+    operator: see `throng admin maintenance status`

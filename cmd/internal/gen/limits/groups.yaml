@@ -321,6 +321,12 @@ groups:
       - {limit: grid/authoritative.MatchesPerSlotMax, bounds: "matches per slot", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/authoritative.MatchesPerNodeMax, bounds: "matches per node, checked when a match is created", hit: RESOURCE_EXHAUSTED}
 
+  - title: Maintenance and rollbacks
+    limits:
+      - {limit: grid/maintenance.TextBytesMax, bounds: "the message, and the link to an update", hit: INVALID_ARGUMENT}
+      - {limit: grid/maintenance.TestersMax, bounds: "testers", hit: INVALID_ARGUMENT}
+      - {limit: grid/script/module.KeptMax, bounds: "earlier versions of the modules", hit: the oldest is dropped}
+
   - title: Parties
     limits:
       - {limit: grid/party.MembersMax, hit: RESOURCE_EXHAUSTED}

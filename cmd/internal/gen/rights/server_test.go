@@ -18,13 +18,18 @@ type testServer struct {
 	addr, key string
 	tokens    string // the token signing keys
 	fixtures  int
+	admin     func(t *testing.T, args ...string)
 	set       *liveFixture // the current fixture; nil once it has been modified
 }
 
-func startServer(t *testing.T) *testServer {
+func startServer(t *testing.T, flags ...string) *testServer {
 	dir := t.TempDir()
-	v := &testServer{addr: program.Serve(t, dir, "--session-requests-per-second", "0",
-		"--lua-dir", "testdata", "--session-grace", "1h")} // keeps earlier fixtures' sessions from expiring mid-test
+	addr, http := program.ServeHTTP(t, dir, append(flags, "--session-requests-per-second", "0",
+		"--lua-dir", "testdata", "--session-grace", "1h")...) // keeps earlier fixtures' sessions from expiring mid-test
+	v := &testServer{addr: addr, admin: func(t *testing.T, args ...string) {
+		program.Run(t, append([]string{"admin"}, append(args, "--http-addr", http,
+			"--admin-token-file", filepath.Join(dir, secret.Admin.Base))...)...)
+	}}
 	keys, err := os.ReadFile(filepath.Join(dir, secret.TokenKeys))
 	program.Must(t, err)
 	v.tokens = string(keys)

@@ -47,14 +47,7 @@ func dialWire(addr, provider, credential string) (*wireClient, error) {
 // ask sends a request and returns the reply as text. Writes omit the request number that the server uses to detect
 // retries.
 func (w *wireClient) ask(r *request, s *fixture) (string, error) {
-	q := r.about(s)
-	var body []byte
-	if r.op.Write {
-		body = pack.AppendUint(pack.AppendUint(pack.AppendArray(nil, q.Fields()+2), 0), 0)
-	} else {
-		body = pack.AppendArray(nil, q.Fields())
-	}
-	in, err := w.exchange(r.op.Kind, q.Append(body))
+	in, err := w.exchange(r.op.Kind, r.body(s))
 	if err != nil {
 		return "", err
 	}
@@ -103,4 +96,15 @@ func (w *wireClient) next() (f wire.Frame, err error) {
 	}
 	f, _, err = wire.Next(b, wire.ReplyBytesMax)
 	return f, err
+}
+
+func (r *request) body(s *fixture) []byte {
+	q := r.about(s)
+	var body []byte
+	if r.op.Write {
+		body = pack.AppendUint(pack.AppendUint(pack.AppendArray(nil, q.Fields()+2), 0), 0)
+	} else {
+		body = pack.AppendArray(nil, q.Fields())
+	}
+	return q.Append(body)
 }

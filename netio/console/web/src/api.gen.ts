@@ -33,6 +33,7 @@ export type Scope =
   | "boards.manage"
   | "modules.read"
   | "modules.write"
+  | "maintenance.write"
   | "functions.call"
   | "players.impersonate"
   | "config.read"
@@ -265,6 +266,14 @@ export interface Checkpoint {
   written: number;
   encoded: number;
   error?: string | undefined;
+}
+
+export interface CloseRequest {
+  message?: string | undefined;
+  starts?: string | undefined;
+  ends?: string | undefined;
+  grace_seconds?: number | undefined;
+  testers?: string[] | undefined;
 }
 
 export interface Cluster {
@@ -505,6 +514,14 @@ export interface FindPlayerRequest {
   id?: string | undefined;
 }
 
+export interface FindRequest {
+  function?: string | undefined;
+  version?: number | undefined;
+  from?: string | undefined;
+  to?: string | undefined;
+  cursor?: string | undefined;
+}
+
 export interface FoundPlayer {
   user_id: string;
   username: string;
@@ -517,6 +534,19 @@ export interface FoundPlayer {
   muted_until?: string | undefined;
   mute_reason?: string | undefined;
   matched: string;
+}
+
+export interface FoundWrite {
+  user_id: string;
+  function: string;
+  version: number;
+  collection?: string | undefined;
+  count: number;
+}
+
+export interface FoundWrites {
+  writes: FoundWrite[];
+  cursor?: string | undefined;
 }
 
 export interface Friend {
@@ -693,6 +723,8 @@ export interface LedgerEntry {
   time: string;
   amounts: Record<string, string>;
   metadata: string;
+  function?: string | undefined;
+  version?: number | undefined;
 }
 
 export interface Level {
@@ -787,6 +819,17 @@ export interface LostNode {
   node: number;
   peer_addr: string;
   silent_seconds: number;
+}
+
+export interface Maintenance {
+  state: string;
+  starts?: string | undefined;
+  ends?: string | undefined;
+  message?: string | undefined;
+  testers: string[];
+  minimum_version?: string | undefined;
+  update_url?: string | undefined;
+  behind: number[];
 }
 
 export interface MatchList {
@@ -895,6 +938,17 @@ export interface ModuleFile {
 export interface ModuleFiles {
   files: ModuleFile[];
   cursor?: string | undefined;
+}
+
+export interface ModuleVersion {
+  version: number;
+  deployed?: string | undefined;
+  sha256: string;
+  state: string;
+}
+
+export interface ModuleVersions {
+  versions: ModuleVersion[];
 }
 
 export interface Modules {
@@ -1088,6 +1142,10 @@ export interface Player {
   profile?: Profile | undefined;
 }
 
+export interface PlayerFile {
+  list: string;
+}
+
 export interface PlayerGroupsRequest {
   user_id: string;
   role?: string | undefined;
@@ -1250,6 +1308,68 @@ export interface ResolveRequest {
   seconds?: number | undefined;
   username?: string | undefined;
   shorten?: boolean | undefined;
+}
+
+export interface ResolvedPlayers {
+  user_ids: string[];
+  rows: GiftPreview;
+}
+
+export interface RestoreRequest {
+  backup: string;
+  collections: string[];
+  players: SavedPlayer[];
+  preview?: boolean | undefined;
+}
+
+export interface RestoredPlayer {
+  user_id: string;
+  written: number;
+  deleted: number;
+  skipped?: string | undefined;
+}
+
+export interface RestoredPlayers {
+  players: RestoredPlayer[];
+}
+
+export interface ReverseRequest {
+  function?: string | undefined;
+  version?: number | undefined;
+  from?: string | undefined;
+  to?: string | undefined;
+  instead?: Record<string, string> | undefined;
+  user_ids: string[];
+  preview?: boolean | undefined;
+}
+
+export interface ReversedWallet {
+  user_id: string;
+  entries: number;
+  change: Record<string, string>;
+  forgiven: Record<string, string>;
+}
+
+export interface ReversedWallets {
+  wallets: ReversedWallet[];
+}
+
+export interface RollbackRequest {
+  version?: number | undefined;
+}
+
+export interface SavedObject {
+  collection: string;
+  key: string;
+  value: string;
+  read?: number | undefined;
+  write?: number | undefined;
+}
+
+export interface SavedPlayer {
+  user_id: string;
+  created?: string | undefined;
+  objects?: SavedObject[] | undefined;
 }
 
 export interface Score {
@@ -1542,6 +1662,11 @@ export interface Verified {
   differ: DifferentSlot[];
 }
 
+export interface VersionRequest {
+  version?: string | undefined;
+  url?: string | undefined;
+}
+
 export interface WaitingTicket {
   ticket_id: string;
   party_id?: string | undefined;
@@ -1792,6 +1917,24 @@ export const api = {
   giftPreview: json<GiftRequest, GiftPreview>("POST", "/admin/gift/preview", "wallets.write", false),
   /** Send a gift to all players, or to a list. */
   giftSend: json<GiftRequest, GiftPreview>("POST", "/admin/gift/send", "wallets.write", false),
+  /** Show whether the game is closed. */
+  maintenanceGet: json<Record<string, never>, Maintenance>("GET", "/admin/maintenance", "cluster.read", true),
+  /** Close the game to players. */
+  maintenanceClose: json<CloseRequest, Record<string, never>>("POST", "/admin/maintenance/close", "maintenance.write", false),
+  /** Open the game to players. */
+  maintenanceOpen: json<Record<string, never>, Record<string, never>>("POST", "/admin/maintenance/open", "maintenance.write", false),
+  /** Set the game's minimum version. */
+  maintenanceRequire: json<VersionRequest, Record<string, never>>("POST", "/admin/maintenance/require", "maintenance.write", false),
+  /** Find ledger entries by function, version and time. */
+  walletFind: json<FindRequest, FoundWrites>("GET", "/admin/wallet/find", "wallets.read", true),
+  /** Find objects by their last write. */
+  storageFind: json<FindRequest, FoundWrites>("GET", "/admin/storage/find", "storage.read", true),
+  /** Look up the players in a file. */
+  playerResolve: json<PlayerFile, ResolvedPlayers>("POST", "/admin/players/resolve", "players.read", false),
+  /** Reverse a function's wallet changes. */
+  walletReverse: json<ReverseRequest, ReversedWallets>("POST", "/admin/wallet/reverse", "wallets.write", false),
+  /** Replace collections with those in a backup. */
+  storageRestore: json<RestoreRequest, RestoredPlayers>("POST", "/admin/storage/restore", "storage.write", false),
   /** Corrects a tournament's texts, or moves its end. */
   tournamentEdit: json<{ board?: string; title?: string | null; description?: string | null; end?: string }, Record<string, never>>("POST", "/admin/tournament/edit", "tournaments.write", false),
   /** Deletes a ledger entry, and leaves the balances as they are. */
@@ -1874,6 +2017,10 @@ export const api = {
   modulesReload: json<Record<string, never>, Modules>("POST", "/admin/lua", "modules.write", true),
   /** Upload and deploy modules. */
   modulesDeploy: json<DeployRequest, Modules>("POST", "/admin/modules/deploy", "modules.write", false),
+  /** List the kept versions of the modules. */
+  modulesVersions: json<Record<string, never>, ModuleVersions>("GET", "/admin/modules/versions", "modules.read", true),
+  /** Return to an earlier version of the modules. */
+  modulesRollback: json<RollbackRequest, Modules>("POST", "/admin/modules/rollback", "modules.write", false),
   /** Show the node's log level. */
   logLevelGet: json<Record<string, never>, Level>("GET", "/admin/log-level", "cluster.read", true),
   /** Set the node's log level. */

@@ -70,3 +70,20 @@ test("the configuration of any node is shown without secrets", async ({ page, op
   if (nodes > 1) await expect(page.getByRole("row", { name: /^data_dir/ })).toContainText(`node-${nodes}`);
   expect(JSON.stringify(await admin("/admin/config"))).not.toContain("swordfish");
 });
+
+test("an operator announces a maintenance, and cancels it", async ({ page, open }) => {
+  await open("/maintenance");
+  await page.getByRole("button", { name: "Close the game" }).click();
+  await page.getByLabel("Message").fill("<b>Back soon</b>");
+  await page.getByLabel(/^Start/).fill(new Date(Date.now() + 2 * 86_400_000).toISOString().slice(0, 16));
+  await submit(page);
+  await expect(page.getByText("<b>Back soon</b>")).toBeVisible();
+  await page.getByRole("button", { name: "Change the closure" }).click();
+  await expect(page.getByLabel(/^Start/)).not.toHaveValue("");
+  await submit(page);
+  await page.getByRole("button", { name: "Open the game" }).click();
+  await submit(page);
+  await expect(page.getByText("The game is open")).toBeVisible();
+  await open("/modules?tab=versions");
+  await expect(page.getByRole("table", { name: "Versions" })).toContainText("active");
+});

@@ -1,5 +1,5 @@
 import { Alert, Badge, Group } from "@mantine/core";
-import { Blocks, RefreshCw, TriangleAlert } from "lucide-react";
+import { Blocks, RefreshCw, TriangleAlert, Undo2 } from "lucide-react";
 import { useState } from "react";
 import { api, type Modules } from "../../api.gen";
 import {
@@ -17,6 +17,7 @@ import {
   PageLink,
   SelectFilter,
   TextFilter,
+  Time,
   UrlTabs,
   useData,
   useParam,
@@ -70,6 +71,7 @@ function ModulesPage() {
         tabs={[
           { id: "functions", label: "Functions", content: <Functions /> },
           { id: "files", label: "Files", content: <Files version={version} /> },
+          { id: "versions", label: "Versions", content: <Versions active={version} /> },
           { id: "nodes", label: "Nodes", content: <Loaded query={modules}>{(m) => <Nodes {...m} />}</Loaded> },
           {
             id: "warnings",
@@ -165,6 +167,42 @@ function Files({ version }: { version: number }) {
         ]}
       />
     </>
+  );
+}
+
+function Versions({ active }: { active: number }) {
+  const query = useData(["module versions", active], () => api.modulesVersions({}));
+  return (
+    <Loaded query={query}>
+      {({ versions }) => (
+        <DataTable
+          name="Versions"
+          rows={versions}
+          empty="No versions are kept"
+          columns={[
+            { title: "Version", value: (v) => v.version },
+            { title: "Deployed", render: (v) => <Time value={v.deployed} /> },
+            { title: "SHA-256", value: (v) => v.sha256.slice(0, 12) },
+            { title: "State", value: (v) => v.state },
+            {
+              title: "Action",
+              render: ({ version, state }) =>
+                state !== "active" && (
+                  <Action
+                    label="Roll back"
+                    title={`Roll back to version ${version}`}
+                    icon={Undo2}
+                    right={api.modulesRollback.scope}
+                    danger="This deploys that version's files to all nodes, under a new number."
+                    run={() => api.modulesRollback({ version })}
+                    done="The modules were rolled back"
+                  />
+                ),
+            },
+          ]}
+        />
+      )}
+    </Loaded>
   );
 }
 

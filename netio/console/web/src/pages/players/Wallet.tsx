@@ -101,6 +101,7 @@ export function Wallet({ player: { user_id, username } }: { player: Player }) {
             value: (e) => e.metadata,
             render: (e) => <JsonCell title="Metadata" text={e.metadata} />,
           },
+          { title: "Function", render: (e) => e.function && `${e.function}, version ${e.version ?? 0}` },
         ]}
         actions={({ number, metadata }) => (
           <>

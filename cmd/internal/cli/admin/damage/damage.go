@@ -1,0 +1,181 @@
+// Package damage implements "throng admin damage", which finds and undoes the writes of faulty
+// server code. The commands keep no state, and are safe to repeat.
+package damage
+
+import (
+	"cmp"
+	"context"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/thronggrid/throng/cmd/internal/cli"
+	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
+	"github.com/thronggrid/throng/cmd/internal/cli/exit"
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/netio/admin/game"
+	"github.com/thronggrid/throng/netio/admin/route"
+)
+
+const listHelp = `Count the ledger entries and objects that match, by function and version.
+
+An object is found only by its last write. The command reads both tables whole.
+With --out, it also writes the players to a file for 'throng admin damage
+restore' or 'throng admin gift send'.`
+
+// New returns the command group.
+func New() *cobra.Command {
+	group := cli.Group("damage", "Find and undo the writes of a bad deploy",
+		"Find the players that faulty server code has affected, and repair their data.")
+	group.Example = "  throng admin damage list --version 7"
+	group.AddCommand(newList(), newReverse(), newRestore())
+	return group
+}
+
+func addFilter(f *pflag.FlagSet, to *game.WriteFilter) {
+	f.StringVar(&to.Function, "function", "", "an RPC's `name`, or one that 'list' has shown")
+	f.IntVar(&to.Version, "version", 0, "the version `number` of the modules")
+	cli.TimeFlag(f, &to.From, "from", cli.Ago, "the start")
+	cli.TimeFlag(f, &to.To, "to", cli.Ago, "the end")
+}
+
+type search = route.Typed[game.FindRequest, game.FoundWrites]
+
+// find passes the matching writes of one table to each, ordered by player.
+func find(
+	ctx context.Context, t *adminclient.Client, in search, f game.WriteFilter,
+	each func(game.FoundWrite),
+) error {
+	for q := (game.FindRequest{WriteFilter: f}); ; {
+		page, err := adminclient.Resend(ctx, t, in, &q)
+		for _, w := range page.Writes {
+			each(w)
+		}
+		if q.Cursor = page.Cursor; err != nil || q.Cursor == "" {
+			return err
+		}
+	}
+}
+
+// readPlayers returns the players in a file, and warns of the rows that name no account.
+func readPlayers(cmd *cobra.Command, t *adminclient.Client, path string) ([]route.ID, error) {
+	file, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	r, err := adminclient.Resend(cmd.Context(), t, game.ResolvePlayers,
+		&game.PlayerFile{List: base64.StdEncoding.EncodeToString(file)})
+	if r.Rows.Unknown > 0 {
+		fmt.Fprintf(cmd.ErrOrStderr(), "warning: skipping the rows without an account (%d): %s\n",
+			r.Rows.Unknown, strings.Join(r.Rows.UnknownRows, ", "))
+	}
+	return r.Users, err
+}
+
+// source sums up one function's writes to a collection, or to wallets.
+type source struct {
+	Function   string     `json:"function"`
+	Version    int        `json:"version"`
+	Collection string     `json:"collection,omitempty"`
+	Writes     int        `json:"writes"`
+	Users      []route.ID `json:"user_ids"`
+}
+
+func newList() *cobra.Command {
+	var filter game.WriteFilter
+	cmd := &cobra.Command{Use: "list", Short: "Find the affected players", Long: listHelp,
+		Example: "  throng admin damage list --version 7\n" +
+			"  throng admin damage list --function daily --from 2h --out players.csv"}
+	addFilter(cmd.Flags(), &filter)
+	out := cmd.Flags().String("out", "", "`file` for the players' ids, which must not exist")
+	return adminclient.NewCommand(cmd,
+		func(cmd *cobra.Command, t *adminclient.Client, _ []string) ([]*source, error) {
+			if filter == (game.WriteFilter{}) {
+				return nil, exit.Usagef("give at least one of --function, --version and --from")
+			}
+			all, err := list(cmd.Context(), t, filter)
+			if err == nil && *out != "" {
+				err = writePlayers(*out, all)
+			}
+			return all, err
+		}, func(w io.Writer, all []*source) {
+			fmt.Fprintln(w, "function\tversion\twrote to\twrites\tplayers")
+			for _, s := range all {
+				fmt.Fprintf(w, "%s\t%d\t%s\t%d\t%d\n", cli.Dash(cli.Cell(s.Function)), s.Version,
+					cli.Cell(cmp.Or(s.Collection, "(wallets)")), s.Writes, len(s.Users))
+			}
+		})
+}
+
+func list(ctx context.Context, t *adminclient.Client, f game.WriteFilter) ([]*source, error) {
+	all, known := []*source{}, map[game.FoundWrite]*source{}
+	for _, in := range []search{game.FindLedgerWrites, game.FindObjectWrites} {
+		if err := find(ctx, t, in, f, func(w game.FoundWrite) {
+			key := game.FoundWrite{Function: w.Function, Version: w.Version,
+				Collection: w.Collection}
+			if known[key] == nil {
+				known[key] = &source{Function: w.Function, Version: w.Version,
+					Collection: w.Collection}
+				all = append(all, known[key])
+			}
+			known[key].Writes += w.Count
+			known[key].Users = appendNew(known[key].Users, w.User)
+		}); err != nil {
+			return nil, err
+		}
+	}
+	slices.SortStableFunc(all, func(a, b *source) int {
+		return cmp.Or(cmp.Compare(a.Function, b.Function), a.Version-b.Version)
+	})
+	return all, nil
+}
+
+// appendNew adds a user to a sorted list, unless the user is its last.
+func appendNew(all []route.ID, user route.ID) []route.ID {
+	if len(all) > 0 && all[len(all)-1] == user {
+		return all
+	}
+	return append(all, user)
+}
+
+// writePlayers never replaces a file, because a search after a restore finds fewer players.
+func writePlayers(path string, all []*source) error {
+	text, seen := []byte("user_id\n"), map[route.ID]bool{{}: true} // global objects have no player
+	for _, s := range all {
+		for _, user := range s.Users {
+			if !seen[user] {
+				text, seen[user] = fmt.Appendln(text, grid.ID(user)), true
+			}
+		}
+	}
+	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return err
+	}
+	_, err = f.Write(text)
+	return errors.Join(err, f.Close())
+}
+
+// unfinished explains how to go on after an error.
+func unfinished(err error) error {
+	if err == nil || fault.CodeOf(err) == fault.PermissionDenied {
+		return err
+	}
+	return fmt.Errorf("%w; repeat the command, on any node, to do the rest", err)
+}
+
+func printTotal(w io.Writer, preview bool, players int) {
+	if preview {
+		fmt.Fprintf(w, "players who would change: %d\n", players)
+	} else {
+		fmt.Fprintf(w, "players changed: %d\n", players)
+	}
+}

@@ -1,0 +1,63 @@
+package wallet_test
+
+import (
+	"math/rand/v2"
+	"sync"
+	"testing"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/core/slot/slottest"
+	"github.com/thronggrid/throng/grid/wallet"
+)
+
+// TestReversalModel compares a reversal with a replay of the right amounts, in which spending stops at zero.
+func TestReversalModel(t *testing.T) {
+	var s grid.Services
+	calls := slottest.New().Client(func(services *grid.Services) { s = *services })
+	bad := grid.Source{Function: "daily", Version: 2}
+	for seed := range byte(200) {
+		r, user := rand.New(rand.NewPCG(uint64(seed), 0)), grid.ID{1, seed}
+		instead := r.Int64N(2) * 10
+		var has, want int64
+		for range r.IntN(int(seed) + 2) { // some ledgers have several pages
+			c, by := studio, r.Int64N(50)
+			c.Source = []grid.Source{bad, {}, {Function: "daily", Version: 1},
+				{Function: "shop", Version: 2}}[r.IntN(4)]
+			if c.Source == bad {
+				by = []int64{1000, 1000, -min(has, 3)}[seed%3] // it pays too much, or charges
+				want += instead
+			} else {
+				by = []int64{by, -min(has, by), -r.Int64N(has + 1)}[r.IntN(3)]
+				want = max(want+by, 0)
+			}
+			has += by
+			if _, err := call.Do(t.Context(), calls, c, wallet.Update, &wallet.UpdateRequest{
+				Changes: []wallet.Change{{User: user, Amounts: wallet.Amounts{"coins": by}}}}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		reversal := wallet.Reversal{Writes: grid.Writes{Source: bad}}
+		if instead != 0 {
+			reversal.Instead = wallet.Amounts{"coins": instead}
+		}
+		if p, err := reversal.Apply(t.Context(), &s, user, true); err != nil || has+p.Change["coins"] != want {
+			t.Fatalf("seed %d: the preview changes %d by %+v, %v; want %d", seed, has, p, err, want)
+		}
+		var operators sync.WaitGroup
+		for from := range int64(3) { // overlapping filters
+			x := reversal
+			x.From = from - 2
+			operators.Go(func() {
+				if _, err := x.Apply(t.Context(), &s, user, false); err != nil {
+					t.Error(err)
+				}
+			})
+		}
+		operators.Wait()
+		got, err := call.Do(t.Context(), calls, studio, wallet.Get, &wallet.GetRequest{User: user})
+		if err != nil || got.Amounts["coins"] != want {
+			t.Fatalf("seed %d: %v, %v; want %d", seed, got.Amounts, err, want)
+		}
+	}
+}
