@@ -1,5 +1,5 @@
 // Command nakama-js runs the example game in Chromium with Nakama's client, and checks that the Go
-// SDK sees the same leaderboard. See README.md.
+// SDK sees the same leaderboard. See ../README.md.
 package main
 
 import (

@@ -1,4 +1,4 @@
-// Runs the game in Node against a running server. See README.md. Exits with 0 only if all checks
+// Runs the game in Node against a server. See ../README.md. Exits with 0 only if all checks
 // pass.
 import { randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';

@@ -1,4 +1,4 @@
-// Three players on different nodes exercise the Lua modules in modules/. See README.md. You may
+// Three players on different nodes exercise the Lua modules in modules/. See ../README.md. You may
 // kill nodes meanwhile. Exits with 0 only if all checks pass.
 import { deepStrictEqual as same } from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';

@@ -165,7 +165,7 @@ func TestRealtimeSocket(t *testing.T) {
 		heard = e.Kind == client.Signaled && e.Signal.Content == "ready?"
 	}
 
-	// The backend adds the player to a room, as documented in docs/examples/nakama-js/README.md.
+	// The backend adds the player to a room, as documented in docs/howto/servers.md.
 	arena := string(grid.AppendKey(nil, grid.StreamRoom, "arena"))
 	_, err = studio.JoinFor(t.Context(), session.JoinRequest{User: ann, Key: arena})
 	program.Must(t, err)

@@ -1,5 +1,5 @@
 // Runs one honest bot per node, and one that moves five times too fast, until interrupted. See
-// README.md.
+// ../../README.md.
 import { parseArgs } from 'node:util';
 import WebSocket from 'ws';
 import { run } from './runner.mjs';

@@ -1,4 +1,4 @@
-// Three guilds of two bots play one round of the cup. See README.md. You may kill nodes after the
+// Three guilds of two bots play one round. See ../../README.md. You may kill nodes after the
 // dice are thrown. Exits with 0 only if each bot got the right prize and one notification.
 import { deepStrictEqual as same } from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';

@@ -1,5 +1,5 @@
 // Command tictactoe serves the game's page and runs a bot that players can challenge. See
-// ../README.md.
+// ../../README.md.
 package main
 
 import (

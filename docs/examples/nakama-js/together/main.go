@@ -1,5 +1,5 @@
 // Command together runs two browser players on different nodes with Nakama's client, and kills one
-// player's node. See ../README.md.
+// player's node. See ../../README.md.
 package main
 
 import (
