@@ -32,9 +32,9 @@ func TestTypeScript(t *testing.T) {
 		needs.Met(t, fmt.Errorf("the TypeScript compiler is not installed: run .ci/test-needs: %w", err))
 	}
 	files := examples(t, "README.md", "CONTRIBUTING.md", "docs", "cmd/internal/cli", "grid/script")
-	fromGuide := func(name string) bool { return strings.HasPrefix(name, "docs/howto/typescript.md/") }
+	fromGuide := func(name string) bool { return strings.HasPrefix(name, "docs/howto/modules.md/") }
 	if !slices.ContainsFunc(slices.Collect(maps.Keys(files)), fromGuide) {
-		t.Error("found no example in the TypeScript guide")
+		t.Error("found no example in the guide to modules")
 	}
 	files["usage.ts"] = readFile(t, "cmd/internal/gen/script/testdata/usage.ts")
 	files["results.ts"] = `
