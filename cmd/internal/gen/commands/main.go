@@ -21,21 +21,11 @@ func files() ([]generated.File, error) {
 	if err != nil {
 		return nil, err
 	}
-	text, err := page(commands, sets)
-	return []generated.File{{Path: "docs/reference/commands.md", Text: []byte(text)}}, err
+	return []generated.File{{Path: "docs/reference/commands.md", Text: []byte(page(commands))}}, nil
 }
 
 // command is one command in the output of throng describe.
-type command struct {
-	Path, Short, Long, Usage, Example string
-	Flags                             []flag
-}
-
-type flag struct {
-	Name, Shorthand, Value, Default, Help string
-	// the configuration section, if the flag is a configuration key
-	Section string
-}
+type command struct{ Path, Short, Usage string }
 
 // describe runs throng describe and returns all commands, starting with the root command.
 func describe() (commands []command, err error) {
