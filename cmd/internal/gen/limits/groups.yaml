@@ -10,6 +10,33 @@ sections:
   Limits on the state: Stored data
   Disk and memory: Disk and memory
 
+# The page omits the constants whose names start with one of these: internal queues and formats,
+# sizes that no game reaches, and the defaults and ranges of configuration keys.
+internal: [
+  durable/backup., durable/snapshot., durable/wal., grid.RequestsMax, grid/account.Rows,
+  grid/account.Secret, grid/chat.Ahead, grid/core/bulk.Batch, grid/core/call.Transactions,
+  grid/core/call.Workers, grid/core/rate., grid/core/slot., grid/core/telemetry.,
+  grid/directory.PageBytes, grid/directory.Steps, grid/leaderboard.Attempts,
+  grid/leaderboard.BoardMetadata, grid/leaderboard.Cursor, grid/leaderboard.PageRecords,
+  grid/leaderboard.RecordMetadata, grid/leaderboard.StripesMax, grid/leaderboard.StripesPerSlot,
+  grid/pack.Chunk, grid/pack.Value, grid/party.Leaving, grid/party.PartiesPerSlot,
+  grid/presence.EventNames, grid/presence.MembersPerSlot, grid/presence.StreamsPerSlot,
+  grid/presence/follow.Followers, grid/presence/follow.Inbox, grid/presence/follow.Mirror,
+  grid/record., grid/record/commit., grid/script/backend.Senders, grid/script/module.Part,
+  grid/script/module.Reason, grid/session.Grace, grid/session.LinksPerSlot,
+  grid/session.SessionsPerSlot, grid/session.SpentPerSlot, grid/storage.JournalUnused,
+  grid/storage.Value, netio.Burst, netio.PerSecond, netio/admin.Head, netio/admin.Import,
+  netio/admin/develop.LogBatch, netio/credential.Keys, netio/credential.RefreshLife,
+  netio/credential.SessionLife, netio/internal/broadcast.Active, netio/internal/broadcast.Bytes,
+  netio/internal/broadcast.Queued, netio/internal/broadcast.StreamsPending,
+  netio/internal/conns.Rejected, netio/internal/httpserver.Pipelined, netio/internal/proxy.,
+  netio/internal/requests.BlockedMax, netio/internal/sessions., netio/nakama.Body,
+  netio/purchase.Acknowledgements, netio/purchase.Body, netio/purchase.Workers, netio/social.Reply,
+  netio/websocket.Message, netio/wire.Agent, netio/wire.Frame, netio/wire.Hello, netio/wire.Message,
+  netio/wire.Nonce, netio/wire.Streams, shard.Changes, shard/accountcache., shard/forward.,
+  shard/host., shard/meta.Address, shard/meta.Key, shard/meta.TokenKeys, shard/meta.Voters,
+  shard/peer., shard/peer/mesh.Address, shard/router.]
+
 keys:
   frame_bytes_max: goodbye 2000
   realtime_message_bytes_max: the socket is closed with 1009

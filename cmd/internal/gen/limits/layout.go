@@ -13,7 +13,6 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/config"
 )
 
@@ -23,7 +22,8 @@ type layout struct {
 		Title  string `yaml:"title"`
 		Limits []line `yaml:"limits"`
 	} `yaml:"groups"`
-	None []string `yaml:"none"`
+	None     []string `yaml:"none"`
+	Internal []string `yaml:"internal"`
 
 	Sections map[string]string `yaml:"sections"`
 	Keys     map[string]string `yaml:"keys"`
@@ -61,18 +61,19 @@ func (l *layout) missing(found map[string]limit) []string {
 // tables renders a Markdown table for each group of limits in groups.yaml.
 func (l *layout) tables(found map[string]limit) (string, error) {
 	var b strings.Builder
-	for i, g := range l.Groups {
-		if i > 0 {
-			b.WriteByte('\n')
-		}
-		fmt.Fprintf(&b, "### %s\n\n| applies to | limit | if exceeded | constant |\n"+
-			"| --- | --- | --- | --- |\n", g.Title)
+	for _, g := range l.Groups {
+		head := "\n### " + g.Title + "\n\n| applies to | limit | if exceeded |\n" +
+			"| --- | --- | --- |\n"
 		for _, line := range g.Limits {
 			row, err := line.row(found)
 			if err != nil {
 				return "", err
 			}
-			b.WriteString(row)
+			covers := func(prefix string) bool { return strings.HasPrefix(line.Limit, prefix) }
+			if !slices.ContainsFunc(l.Internal, covers) {
+				b.WriteString(head + row)
+				head = ""
+			}
 		}
 	}
 	for _, name := range l.None {
@@ -80,7 +81,7 @@ func (l *layout) tables(found map[string]limit) (string, error) {
 			return "", fmt.Errorf("there is no constant %s: remove the entry", name)
 		}
 	}
-	return b.String(), nil
+	return strings.TrimPrefix(b.String(), "\n"), nil
 }
 
 func (n *line) row(found map[string]limit) (string, error) {
@@ -92,6 +93,8 @@ func (n *line) row(found map[string]limit) (string, error) {
 		return "", fmt.Errorf("the value of %s cannot be evaluated: write it as a number", n.Limit)
 	}
 	bounds := cmp.Or(n.Bounds, f.comment)
+	bounds = strings.NewReplacer("the maximum number of ", "", "the maximum size of ", "").
+		Replace(bounds)
 	if bounds == "" {
 		return "", fmt.Errorf("%s has no comment: add one that describes the limit", n.Limit)
 	}
@@ -103,7 +106,7 @@ func (n *line) row(found map[string]limit) (string, error) {
 	if strings.HasSuffix(name, "Min") {
 		value = "at least " + value
 	}
-	return fmt.Sprintf("| %s | %s | %s | `%s` |\n", bounds, value, linked(n.Hit), n.Limit), nil
+	return fmt.Sprintf("| %s | %s | %s |\n", bounds, value, linked(n.Hit)), nil
 }
 
 // codeName matches error code names such as NOT_FOUND.
@@ -175,18 +178,14 @@ func (l *layout) keyTables() (string, error) {
 		if b.Len() > 0 {
 			b.WriteByte('\n')
 		}
-		fmt.Fprintf(&b, "### %s\n\n"+
-			"| key | applies to | default | range | reloads | if exceeded |\n"+
-			"| --- | --- | --- | --- | --- | --- |\n", title)
+		fmt.Fprintf(&b, "### %s\n\n| key | if exceeded |\n| --- | --- |\n", title)
 		for _, k := range s.Keys {
 			hit, ok := l.Keys[k.Name]
 			if !ok {
 				return "", fmt.Errorf("add %s to keys, with the effect of exceeding it", k.Name)
 			}
 			named++
-			doc := strings.ReplaceAll(k.Doc, "`", "")
-			fmt.Fprintf(&b, "| `%s` | %s | %s | %s | %s | %s |\n",
-				k.Name, doc, k.Default(), k.Range(), cli.Yes(k.Reloadable), linked(hit))
+			fmt.Fprintf(&b, "| `%s` | %s |\n", k.Name, linked(hit))
 		}
 	}
 	if named != len(l.Keys) {
