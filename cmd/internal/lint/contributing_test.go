@@ -29,7 +29,7 @@ var derived = map[string]string{
 	"docs/reference/protocol.json":         `"description": "how many to add; negative to take away"`,
 	"netio/typescript/src/protocol.gen.ts": "inventory.list",
 	"docs/reference/commands.md":           "throng admin inventory grant",
-	"docs/reference/lua.md":                "inventory_grant",
+	"docs/reference/functions.md":          "inventory_grant",
 	"docs/reference/roles.md":              "| `GET /admin/inventory/list` | `inventory.list` |",
 }
 

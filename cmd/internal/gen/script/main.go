@@ -1,5 +1,5 @@
-// Command script generates the references of the script functions, docs/reference/lua.md and
-// javascript.md, and the TypeScript declarations in grid/script/nkruntime.
+// Command script generates the reference of the script functions, docs/reference/functions.md,
+// and the TypeScript declarations in grid/script/nkruntime.
 //
 // It reads the functions' signatures and descriptions from their doc comments in grid/script/nk,
 // and fails if these disagree with nk.Families. nkruntime.d.ts.tmpl declares the types that cannot
@@ -37,11 +37,9 @@ func files() ([]generated.File, error) {
 	if err != nil {
 		return nil, fmt.Errorf("grid/script/nk: %w", err)
 	}
-	lua, luaErr := generated.Page("docs/reference/lua.md",
-		generated.Part{What: "functions", Text: luaTables(families)})
-	js, jsErr := generated.Page("docs/reference/javascript.md",
-		generated.Part{What: "functions", Text: javaScriptTables(families)})
+	page, pageErr := generated.Page("docs/reference/functions.md",
+		generated.Part{What: "functions", Text: tables(families)})
 	text, err := declarations(families)
 	types := generated.File{Path: "grid/script/nkruntime/" + nkruntime.FileName, Text: []byte(text)}
-	return []generated.File{lua, js, types}, errors.Join(luaErr, jsErr, err)
+	return []generated.File{page, types}, errors.Join(pageErr, err)
 }

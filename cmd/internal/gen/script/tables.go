@@ -9,56 +9,66 @@ import (
 	"github.com/thronggrid/throng/grid/nakama"
 )
 
-// luaTables renders a summary line followed by one Markdown table per family. Consecutive functions
-// with the same note share a row.
-func luaTables(families []family) string {
+// tables renders one Markdown table per family, with a row for each function.
+func tables(families []family) string {
 	var b strings.Builder
-	count := make(map[string]int)
 	for _, family := range families {
-		fmt.Fprintf(&b, "\n### %s\n\n| Function | In Throng | Notes |\n"+
+		fmt.Fprintf(&b, "\n### %s\n\n| Function | Purpose | Differences from Nakama |\n"+
 			"| --- | --- | --- |\n", family.Title)
-		all := slices.DeleteFunc(slices.Clone(family.Functions),
-			func(f function) bool { return f.Lua == "" })
-		var names []string
-		for i, f := range all {
-			is := "same"
-			if f.Missing {
-				is = "missing"
-			} else if f.LuaNote != "" {
-				is = "differs"
-			}
-			count[is]++
-			if names = append(names, f.Lua); i+1 == len(all) || all[i+1].LuaNote != f.LuaNote {
-				fmt.Fprintf(&b, "| `%s` | %s | %s |\n", strings.Join(names, "`, `"), is, f.LuaNote)
-				names = nil
-			}
-		}
-	}
-	same, differ, missing := count["same"], count["differs"], count["missing"]
-	return fmt.Sprintf("Of %d functions, %d are the same, %d differ, and %d are missing.\n",
-		same+differ+missing, same, differ, missing) + b.String()
-}
-
-// javaScriptTables renders one Markdown table per family that has JavaScript functions.
-func javaScriptTables(families []family) string {
-	var b strings.Builder
-	for _, family := range families {
-		rows := ""
+		previous := ""
 		for _, f := range family.Functions {
 			if f.Missing {
-				f.Signature, f.Doc = "", "Not supported."
+				f.Doc = "Not supported."
 			}
-			if f.JavaScript != "" {
-				rows += fmt.Sprintf("| `%s%s` | %s | %s |\n", f.JavaScript,
-					strings.ReplaceAll(f.Signature, "|", `\|`), f.Doc, camelCase(f.JavaScriptNote))
+			note := f.note()
+			if note == previous && len(note) > 20 {
+				note = "as above"
 			}
-		}
-		if rows != "" {
-			fmt.Fprintf(&b, "\n### %s\n\n| Function | Purpose | Differences from Nakama |\n"+
-				"| --- | --- | --- |\n%s", family.Title, rows)
+			previous = f.note()
+			fmt.Fprintf(&b, "| %s | %s | %s |\n", f.names(), f.Doc, note)
 		}
 	}
 	return strings.TrimPrefix(b.String(), "\n")
+}
+
+// names returns the function's name in each language, with JavaScript's parameters.
+func (f *function) names() string {
+	if f.JavaScript == "" {
+		return "`" + f.Lua + "`"
+	}
+	name := "`" + f.JavaScript + "(" + parameterNames(f.Signature) + ")`"
+	if f.Lua != "" {
+		name += "<br>`" + f.Lua + "`"
+	}
+	return name
+}
+
+// note returns the differences from Nakama, and names the language if only one has them.
+func (f *function) note() string {
+	switch {
+	case f.Lua == "":
+		return camelCase(f.JavaScriptNote)
+	case f.JavaScript == "" || f.LuaNote == f.JavaScriptNote:
+		return f.LuaNote
+	}
+	notes := []string{"**JavaScript:** " + camelCase(f.JavaScriptNote), "**Lua:** " + f.LuaNote}
+	empty := func(note string) bool { return strings.HasSuffix(note, "** ") }
+	return strings.Join(slices.DeleteFunc(notes, empty), "<br>")
+}
+
+var (
+	bracketed     = regexp.MustCompile(`[(<{][^(<{}>)]*[}>)]`)
+	parameterType = regexp.MustCompile(`:[^,]*`)
+)
+
+// parameterNames returns the parameters of a TypeScript signature without their types.
+func parameterNames(signature string) string {
+	_, list, _ := strings.Cut(strings.ReplaceAll(signature, "=>", ""), "(")
+	for bracketed.MatchString(list) {
+		list = bracketed.ReplaceAllString(list, "")
+	}
+	list, _, _ = strings.Cut(list, ")")
+	return parameterType.ReplaceAllString(list, "")
 }
 
 var luaName = regexp.MustCompile("`[a-z0-9_]+`")
