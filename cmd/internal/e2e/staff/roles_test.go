@@ -34,15 +34,16 @@ func TestRolesPage(t *testing.T) {
 	n := admintest.Start(t)
 	page, err := os.ReadFile(filepath.Join(program.Root(t), "docs/reference/roles.md"))
 	program.Must(t, err)
-	for column, role := range route.Roles {
+	for rank, role := range route.Roles {
 		member := n.Staff(t, string(role), role)
 		for _, r := range admin.Routes {
 			row := regexp.MustCompile("`" + regexp.QuoteMeta(r.Pattern) + "`.*").Find(page)
 			cells := strings.Split(strings.TrimSuffix(string(row), " |"), " | ")
-			if len(cells) != 5+len(route.Roles) {
+			if len(cells) != 4 {
 				t.Fatalf("roles.md has no row for %s: run make generate", r.Pattern)
 			}
-			audited, allowed := cells[4] == "yes", cells[5+column] == "yes"
+			lowest := route.Role(strings.Trim(strings.Fields(cells[3])[1], "()"))
+			audited, allowed := strings.HasSuffix(cells[1], "†"), slices.Contains(route.Roles[:rank+1], lowest)
 			a := member.Do(t, r.Method(), r.Path(), "", "Cookie: "+sessionCookie(member))
 			if a.Status == 401 || a.Status == 500 || allowed == (a.Status == 403) {
 				t.Errorf("%s as %s, allowed=%t: %d %.200s", r.Pattern, role, allowed, a.Status, a.Body)

@@ -53,20 +53,20 @@ func scopeTable() string {
 
 func routeTable() string {
 	var b strings.Builder
-	b.WriteString("| Route | Action | Purpose | Scope | Audited |")
-	for _, role := range route.Roles {
-		fmt.Fprintf(&b, " %s |", role)
-	}
-	b.WriteString("\n|" + strings.Repeat(" --- |", 5+len(route.Roles)) + "\n")
-	mark := map[bool]string{true: "yes", false: "–"}
+	b.WriteString("| Route | Action | Purpose | Scope (lowest role) |\n| --- | --- | --- | --- |\n")
 	for _, r := range admin.Routes {
-		fmt.Fprintf(&b, "| `%s` | `%s` | %s | `%s` | %s |",
-			r.Pattern, r.Name, r.Doc, r.Scope, mark[r.Changes || r.Export])
-		for _, role := range route.Roles {
+		lowest, audited := "none", ""
+		for _, role := range slices.Backward(route.Roles) {
 			actor := route.Actor{Kind: route.ByPassword, Scopes: role.Scopes()}
-			fmt.Fprintf(&b, " %s |", mark[actor.Has(r.Scope)])
+			if actor.Has(r.Scope) {
+				lowest = string(role)
+			}
 		}
-		b.WriteString("\n")
+		if r.Changes || r.Export {
+			audited = "†"
+		}
+		fmt.Fprintf(&b, "| `%s` | `%s`%s | %s | `%s` (%s) |\n",
+			r.Pattern, r.Name, audited, r.Doc, r.Scope, lowest)
 	}
 	return b.String()
 }

@@ -41,16 +41,11 @@ func document(all []group) string {
 			b.WriteByte('\n')
 		}
 		fmt.Fprintf(&b, "## %s\n\n", g.title)
-		players := []string{"own data", "others' data"}
-		if g.ignoresOwner() {
-			players = []string{"players"}
-		}
-		row(&b, "", append(players, "backend", "Go SDK", "protocol", "HTTP")...)
-		row(&b, "---", slices.Repeat([]string{"---"}, len(players)+4)...)
+		b.WriteString("| Action | Allowed for | Calls |\n| --- | --- | --- |\n")
 		for _, r := range g.rules {
-			cells := []string{r.answer(own), r.answer(other)}[:len(players)]
-			row(&b, r.what, append(cells, r.answer(backend),
-				code(r.sdk), code(r.operation()), code(r.path()))...)
+			calls := slices.DeleteFunc([]string{code(r.operation()), code(r.sdk), code(r.path())},
+				func(call string) bool { return call == "" })
+			row(&b, r.what, r.allowed(), strings.Join(calls, ", "))
 		}
 	}
 	return b.String()
@@ -60,24 +55,21 @@ func row(b *strings.Builder, first string, cells ...string) {
 	fmt.Fprintf(b, "| %s | %s |\n", first, strings.Join(cells, " | "))
 }
 
-// ignoresOwner reports whether every rule in the group treats owners and other players alike.
-func (g *group) ignoresOwner() bool {
-	return !slices.ContainsFunc(g.rules,
-		func(r rule) bool { return r.answer(own) != r.answer(other) })
-}
-
-// answer returns the text that the permission table shows for caller c, such as "yes", "no" or
-// "hidden".
-func (r *rule) answer(c caller) string {
+// allowed names the callers that have permission, and any unusual result for the others.
+func (r *rule) allowed() string {
+	names := map[caller]string{
+		0: "nobody", own: "owner", other: "non-owners", own | other: "players", backend: "backend",
+		own | backend: "owner, backend", other | backend: "non-owners, backend", anyone: "all",
+	}[r.may]
 	switch {
-	case r.may&c != 0:
-		return "yes"
-	case r.hidden:
-		return "hidden"
-	case r.refused != fault.OK && c != backend:
-		return "no (" + code(r.refused.String()) + ")"
+	case r.hidden && r.may != anyone:
+		return names + " (otherwise hidden)"
+	case r.refused != fault.OK && r.may == 0:
+		return names + " (" + code(r.refused.String()) + ")"
+	case r.refused != fault.OK && r.may|backend != anyone:
+		return names + " (otherwise " + code(r.refused.String()) + ")"
 	}
-	return "no"
+	return names
 }
 
 func (r *rule) operation() string {
