@@ -1,6 +1,6 @@
-# Builds, runs and checks Throng. Needs the Go version in go.mod; make test installs the rest.
+# Builds, runs and checks Throng. Needs the Go version in go.mod; make test-long installs the rest.
 
-SHELL    := bash
+SHELL    := $(firstword $(wildcard /bin/bash) bash)
 FUZZTIME ?= 30s
 SEEDS    ?= 2000
 # Not default.pgo, with which go test ./... would compile everything twice.
@@ -9,23 +9,31 @@ VERSION  ?= $(shell git describe --tags --always --dirty)
 TARGETS  ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
 
 .DEFAULT_GOAL := help
-.PHONY: help build run cluster release release-sdks image test test-long test-mono test-needs race check generate profile bench fuzz soak mutants fmt
+.PHONY: help build build-pgo run cluster release release-sdks image test test-long test-mono test-needs race check generate profile bench fuzz soak mutants fmt
 
-# All checks use the same flags as bench/process/program, so each package is compiled once. Only the
+# The build and all checks use the same flags as bench/process/program, so each package is compiled once. Only the
 # race detector needs cgo; the tag keeps Pebble from compiling zstd's C code then.
-check generate test test-long test-mono race mutants: export CGO_ENABLED = 0
+build build-pgo check generate test test-long test-mono race mutants: export CGO_ENABLED = 0
 # By default, a program built with the race detector sleeps for a second before it exits.
 race: export GORACE = atexit_sleep_ms=0
-check generate test test-long test-mono race mutants: export GOFLAGS := -trimpath -tags=pebblegozstd $(GOFLAGS)
+build build-pgo check generate test test-long test-mono race mutants: export GOFLAGS := -trimpath -tags=pebblegozstd $(GOFLAGS)
 # Without root, .ci/test-needs links valkey-server and dotnet here.
 check test test-long test-mono race: export PATH := $(PATH):$(HOME)/.local/bin
 
 help: ## Show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-11s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
+# Builds the server with the flags $(1), and counts the packages that go build -v names.
+compile = set -eo pipefail; all=($$(go list -deps ./cmd/throng)); \
+	go build -v $(1) -o bin/throng ./cmd/throng 2>&1 | while IFS= read -r line; do \
+		if [[ $$line = *[[:space:]:]* ]]; then printf '%s\n' "$$line"; \
+		elif ((++n % 40 == 1)); then echo "compiling package $$n of up to $${\#all[@]}"; fi; done
+
 build: ## Build bin/throng
-	@[ -e bin/throng ] || echo "the first build takes a few minutes and prints no progress"
-	go build -pgo $(PGO) -o bin/throng ./cmd/throng
+	@$(call compile)
+
+build-pgo: ## Build bin/throng with profile-guided optimisation, for benchmarks
+	@$(call compile,-pgo $(PGO))
 
 run: build ## Build, and serve clients on 127.0.0.1:7400 with data in ./data
 	bin/throng serve --data-dir ./data --console-link
@@ -53,23 +61,21 @@ image: ## Build the container image for ARCH as dist/throng-image.tar, without D
 	@mkdir -p $(dir $(IMAGE_FILE))
 	go run ./cmd/internal/gen/image $(or $(BINARY),dist/throng-linux-$(ARCH)) throng:$(or $(VERSION),latest) $(IMAGE_FILE)
 
-test-needs:
+test-needs: build # or several tests would compile the server at once
 	@.ci/test-needs
-	@go mod download # the tutorial's test runs go mod tidy offline
-	@echo "compiling the server (a few minutes the first time)"
-	@go list -export -deps ./cmd/throng >/dev/null # or several tests would compile it at once
+	@go mod download # an example's test runs go mod tidy offline
 
 # Runs the suite $(1), numbers the packages as they finish, and repeats the start of each failure at
 # the end. Results are not cached, because Go does not know that many tests run the server binary.
 # make check vets, and make mutants plants bugs.
-suite = set -eo pipefail; packages=$$(.ci/packages $(1) | awk '!seen[$$0]++'); \
-	go test -count=1 -vet=off -timeout 20m -skip '^TestMutants$$' $(2) $$packages | \
+suite = set -eo pipefail; packages=($$($(SHELL) .ci/packages $(1))); \
+	go test -count=1 -vet=off -timeout 20m -skip '^TestMutants$$' $(2) "$${packages[@]}" | \
 	{ n=0 said= failed=; while IFS= read -r line; do case $$line in \
-		"ok  "* | FAIL?*) echo "$$line [$$((n += 1))/$$(wc -l <<<"$$packages")]"; \
+		"ok  "* | FAIL?*) echo "$$line [$$((n += 1))/$${\#packages[@]}]"; \
 			[[ $$line = ok* ]] || failed+=$$line$$'\n'$${said:0:1500}$$'\n'; said= ;; \
 		*) printf '%s\n' "$$line"; said+=$$line$$'\n' ;; esac; done; printf %s "$$failed"; }
 
-test: test-needs ## Run the quick tests
+test: build ## Run the quick tests, except those that need a missing program
 	@$(call suite,quick,-short)
 
 test-long: test-needs ## Run the long tests: simulation, clusters, databases, upgrades and the manual
@@ -116,7 +122,7 @@ console: ## Rebuild the web console's embedded files; needs Node
 	@.ci/test-needs console
 	npm --prefix netio/console/web run --silent build -- --outDir ../dist
 
-screenshots: build ## Save every console page to netio/console/web/build/screenshots, and update the README's picture
+screenshots: build ## Save every console page to netio/console/web/build/screenshots, and update the manual's picture
 	@.ci/test-needs
 	CONSOLE_NODES=3 CONSOLE_SCREENSHOTS=1 npm --prefix netio/console/web test
 	cp netio/console/web/build/screenshots/readme-dark.png docs/operate/console.png
@@ -142,7 +148,7 @@ fuzz: ## Fuzz every target for FUZZTIME (30s), one after the other
 
 soak: ## Run the simulation on SEEDS (2000) seeds, and real servers with a planted bug; with MINUTES=30, check memory instead
 ifdef MINUTES
-	$(MAKE) build
+	$(MAKE) build-pgo
 	bin/throng bench soak --minutes $(MINUTES)
 else
 	go test ./cmd/internal/cli/bench -tags planted -run PlantedBug -count=1 -timeout 1h -v

@@ -1,5 +1,8 @@
-// Package netio runs the server that game clients connect to. It assembles these layers, each of
-// which imports only the ones listed before it:
+// Package netio runs the client port. Its folder also holds everything else that connects Throng to
+// the outside: the SDKs (client, typescript, csharp), the admin API and the console, and the
+// clients of login providers, stores and mail servers. Traffic between nodes is in shard/peer.
+//
+// The client port has these layers, each of which imports only the ones listed before it:
 //
 //	listen       accepts connections on the event loops
 //	httpserver   parses HTTP requests and runs their handlers

@@ -12,9 +12,7 @@ import (
 func TestDebiansFile(t *testing.T) {
 	const path = "/usr/share/scid/data/spelling.ssp"
 	r, err := os.Open(path)
-	if err != nil {
-		t.Fatal("make test installs what this test needs: apt-get install scid-rating-data: ", err)
-	}
+	needs.Met(t, err) // make test-long installs the file
 	defer r.Close()
 	f, err := Read(r)
 	if err != nil {

@@ -5,12 +5,20 @@ import (
 	"fmt"
 	"runtime"
 	"runtime/debug"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/netio/wire"
 )
+
+// release is the version of these sources. The SDKs and the chart have the same.
+const release = "0.5.0"
+
+// untagged names the release in Go's versions for a build without a tag.
+var untagged = strings.NewReplacer("(devel)", "v"+release+"-dev+local",
+	"v0.0.0-", "v"+release+"-dev.")
 
 // versionInfo is the output of "throng version". The JSON names are stable.
 type versionInfo struct {
@@ -54,11 +62,11 @@ func readVersion(version string) versionInfo {
 	}
 	for _, m := range build.Deps {
 		if m.Path == "github.com/thronggrid/throng" { // the main module is a game
-			v.Version = cmp.Or(version, cmp.Or(m.Replace, m).Version, v.Version)
+			v.Version = cmp.Or(version, untagged.Replace(cmp.Or(m.Replace, m).Version), v.Version)
 			return v
 		}
 	}
-	v.Version = cmp.Or(version, build.Main.Version, v.Version)
+	v.Version = cmp.Or(version, untagged.Replace(build.Main.Version), v.Version)
 	for _, s := range build.Settings {
 		switch s.Key {
 		case "vcs.revision":

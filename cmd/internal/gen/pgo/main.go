@@ -1,4 +1,4 @@
-// Command pgo records the CPU profile that make build and make release use for profile-guided
+// Command pgo records the CPU profile that releases and benchmarks use for profile-guided
 // optimisation. It profiles a node under the mixed player load of throng bench scale. A stale
 // profile reduces the speedup but does not affect behaviour.
 //
