@@ -1,5 +1,7 @@
 package grid
 
+import "strings"
+
 // Source names the server code that makes a write. It is zero for clients, backends and staff.
 type Source struct {
 	// Function is an RPC's name, or a kind and a name, such as "match:race" or "cron:daily".
@@ -15,6 +17,6 @@ type Writes struct {
 
 // Has reports whether w selects a write.
 func (w *Writes) Has(s Source, at int64) bool {
-	return (w.Function == "" || w.Function == s.Function) &&
+	return (w.Function == "" || strings.EqualFold(w.Function, s.Function)) &&
 		(w.Version == 0 || w.Version == s.Version) && at >= w.From && (w.To == 0 || at < w.To)
 }

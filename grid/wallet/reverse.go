@@ -32,10 +32,12 @@ type Reversal struct {
 type Reversed struct {
 	Entries          int
 	Change, Forgiven Amounts
+	Doubt            string // why an operator should look at this ledger first
 }
 
 func (r *Reversal) covers(e *Entry, currency string) bool {
-	_, listed := r.Instead[currency]
+	n, listed := r.Instead[currency]
+	listed = listed && (n == 0 || n < 0 == (e.Amounts[currency] < 0)) // a fee is not a reward
 	return (listed || len(r.Instead) == 0) && r.Has(e.Source(), e.Time)
 }
 
@@ -88,50 +90,103 @@ func (r Reversal) Apply(
 	return done, err
 }
 
-// plan reads a wallet's ledger, newest entry first.
+// plan computes the effect on a wallet.
 func (r *Reversal) plan(ctx context.Context, from reader, w *wallet) (Reversed, error) {
-	done := Reversed{Change: Amounts{}, Forgiven: Amounts{}}
-	// By currency: the sum of the wrong amounts, the sum of the right ones, the highest that this
-	// sum has been, and that maximum at the oldest wrong entry.
-	wrong, right, peak, earned := Amounts{}, Amounts{}, Amounts{}, Amounts{}
-	var earlier []Reversal
+	p := replay{Reversal: r, next: w.entries, sums: map[string]*sums{}}
 	q := LedgerRequest{User: w.user, Limit: PageEntriesMax}
 	for more := true; more; more = q.Cursor != nil {
 		page, err := from.ledger(ctx, nil, &q)
-		if q.Cursor = page.Next; err != nil {
-			return done, err
-		}
+		q.Cursor = page.Next
 		for _, e := range page.Entries {
-			if e.Number > w.entries {
-				continue
-			} else if e.Reverses != "" {
-				earlier = append(earlier, Reversal{})
-				if err := json.Unmarshal([]byte(e.Reverses), &earlier[len(earlier)-1]); err != nil {
-					return done, fmt.Errorf("ledger entry %d of %v: %w", e.Number, w.user, err)
-				}
+			if e.Number <= w.entries {
+				err = cmp.Or(err, p.add(&e))
 			}
-			found := 0
-			for c, n := range e.Amounts {
-				should := n
-				covers := func(x Reversal) bool { return x.covers(&e, c) }
-				if covers(*r) && !slices.ContainsFunc(earlier, covers) {
-					should = r.Instead[c]
-				}
-				right[c] = sum(right[c], should)
-				if peak[c] = max(peak[c], right[c]); should != n {
-					wrong[c], earned[c], found = sum(wrong[c], sum(n, -should)), peak[c], 1
-				}
-			}
-			done.Entries += found
+		}
+		if err != nil {
+			return Reversed{}, fmt.Errorf("the ledger of %v: %w", w.user, err)
 		}
 	}
-	for c, n := range wrong {
-		taken := min(n, max(w.amounts[c]-earned[c], 0))
-		if done.Change[c] = -taken; taken < n {
-			done.Forgiven[c] = n - taken
+	done := Reversed{Entries: p.found, Change: Amounts{}, Forgiven: Amounts{}, Doubt: p.doubt}
+	for c, s := range p.sums {
+		if s.gap { // what the ledger does not explain may be later income
+			s.earned = sum(s.earned, max(sum(w.amounts[c], -s.all), 0))
+		}
+		taken := max(min(s.wrong, w.amounts[c]-s.earned, max(s.owed, 0)), min(s.owed, 0))
+		if s.affected {
+			done.Change[c] = -taken
+		}
+		if taken < s.owed {
+			done.Forgiven[c] = s.owed - taken
 		}
 	}
 	return done, nil
+}
+
+// replay sums up a ledger, newest entry first.
+type replay struct {
+	*Reversal
+	earlier       []Reversal
+	sums          map[string]*sums // by currency
+	next          uint64           // the number of the next entry, if none is missing
+	found         int
+	gap, imported bool
+	later, doubt  string // a doubt about the entries so far, and about those after a wrong one
+}
+
+type sums struct {
+	all, right    int64 // of the amounts as they are, and as they should be
+	wrong, owed   int64 // the difference, and its part that no earlier reversal covers
+	peak, earned  int64 // the maximum of right so far, and at the oldest wrong entry
+	affected, gap bool
+}
+
+// ImportMetadata marks the entry with which an import has replaced a wallet's balances.
+const ImportMetadata = `{"reason":"import"}`
+
+func (p *replay) add(e *Entry) error {
+	if e.Number != p.next {
+		p.gap, p.later = true, "the ledger lacks later changes"
+	}
+	p.next, p.imported = e.Number-1, p.imported || e.Metadata == ImportMetadata
+	found := 0
+	for c, n := range e.Amounts {
+		s := cmp.Or(p.sums[c], new(sums))
+		if p.sums[c], s.all = s, sum(s.all, n); p.imported {
+			continue
+		}
+		should, fresh := p.rightAmount(e, c, p.earlier)
+		s.right = sum(s.right, should)
+		if s.peak = max(s.peak, s.right); should != n {
+			s.wrong, s.earned, s.gap = sum(s.wrong, sum(n, -should)), s.peak, p.gap
+		} else if n < 0 && e.Function == "" {
+			p.later = "staff or a backend deducted later"
+		}
+		if fresh && should != n {
+			s.owed, s.affected, found, p.doubt = sum(s.owed, sum(n, -should)), true, 1, p.later
+		}
+	}
+	if p.found += found; e.Reverses == "" {
+		return nil
+	}
+	p.earlier = append(p.earlier, Reversal{})
+	return json.Unmarshal([]byte(e.Reverses), &p.earlier[len(p.earlier)-1])
+}
+
+// rightAmount returns what an entry should have added to a currency, and whether r is the first to
+// say so. Earlier reversals, newest first, are replayed so that they do not count as spending.
+func (r *Reversal) rightAmount(e *Entry, c string, earlier []Reversal) (n int64, fresh bool) {
+	if e.Reverses != "" {
+		return 0, false
+	}
+	for _, x := range slices.Backward(earlier) {
+		if x.covers(e, c) {
+			return x.Instead[c], false
+		}
+	}
+	if r.covers(e, c) {
+		return r.Instead[c], true
+	}
+	return e.Amounts[c], false
 }
 
 // sum adds without overflowing, since a faulty function may pay any amount.

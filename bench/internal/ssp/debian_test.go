@@ -5,6 +5,8 @@ package ssp
 import (
 	"os"
 	"testing"
+
+	"github.com/thronggrid/throng/bench/needs"
 )
 
 // TestDebiansFile parses the real rating file. The test is single-threaded, so it is excluded from the race build,

@@ -160,7 +160,7 @@ func (c Client) PlanRestore(
 		return nil, err
 	}
 	change := wallet.Change{User: p.User, Amounts: current.Amounts.ChangeTo(amounts),
-		Metadata: `{"reason":"import"}`}
+		Metadata: wallet.ImportMetadata}
 	b := &Batch{Profiles: []profile.UpdateRequest{p}}
 	inJob := job.Recorded(ctx) // its request must match the one that any release recorded
 	if inJob {

@@ -16,13 +16,17 @@ func (n *Node) Rollback(ctx context.Context, number uint64) (uint64, error) {
 	all, err := n.modules.History(ctx)
 	if err != nil {
 		return 0, err
+	} else if number == 0 && len(all) > 1 && all[1].RolledBack { // probably a retry
+		return 0, fault.New(fault.FailedPrecondition,
+			"version %d was just rolled back: to go further back, name a version", all[1].Version)
 	}
 	i := slices.IndexFunc(all, func(k module.Kept) bool {
 		return k.Version == number || number == 0 && k != all[0] && !k.RolledBack
 	})
 	if i < 0 {
 		return 0, fault.New(fault.NotFound,
-			"no such earlier version is kept: see 'throng script versions'")
+			"no such earlier version is kept, or its files have a newer number: "+
+				"see 'throng script versions'")
 	} else if i == 0 {
 		return number, nil
 	}

@@ -20,9 +20,12 @@ func TestRollback(t *testing.T) {
 		if _, err := n.Rollback(c.Context(), 1); fault.CodeOf(err) != fault.NotFound {
 			c.Errorf("a version that is no longer kept: %v", err)
 		}
-		for _, step := range [][2]uint64{{0, 6}, {0, 5}, {2, 2}} {
+		for _, step := range [][2]uint64{{0, 6}, {5, 5}, {2, 2}} {
 			if _, err := n.Rollback(c.Context(), step[0]); err != nil {
 				c.Fatal(err)
+			}
+			if _, err := n.Rollback(c.Context(), 0); fault.CodeOf(err) != fault.FailedPrecondition {
+				c.Errorf("a repeated rollback: %v", err)
 			}
 			c.allSay(fmt.Sprint(step[1]), n)
 		}

@@ -157,7 +157,8 @@ type ReversedWallet struct {
 	User     route.ID               `json:"user_id"`
 	Entries  int                    `json:"entries"`
 	Change   map[string]route.Int64 `json:"change"`
-	Forgiven map[string]route.Int64 `json:"forgiven"` // already spent
+	Forgiven map[string]route.Int64 `json:"forgiven"`        // already spent
+	Doubt    string                 `json:"doubt,omitempty"` // why to look at the ledger
 }
 
 func reverseLedger(c *route.Call, q *ReverseRequest) (out ReversedWallets, _ error) {
@@ -171,6 +172,9 @@ func reverseLedger(c *route.Call, q *ReverseRequest) (out ReversedWallets, _ err
 	all := make([]wallet.Reversed, len(q.Users))
 	err = call.Each(len(all), func(i int) (err error) {
 		all[i], err = r.Apply(c, &s, grid.ID(q.Users[i]), q.Preview)
+		if err != nil && isFinal(c, err) {
+			all[i].Entries = 0
+		}
 		return err
 	})
 	for i, done := range all {
@@ -180,7 +184,8 @@ func reverseLedger(c *route.Call, q *ReverseRequest) (out ReversedWallets, _ err
 			c.Concerns(grid.ID(q.Users[i]))
 		}
 		out.Wallets = append(out.Wallets, ReversedWallet{q.Users[i], done.Entries,
-			convertAmounts[route.Int64](done.Change), convertAmounts[route.Int64](done.Forgiven)})
+			convertAmounts[route.Int64](done.Change), convertAmounts[route.Int64](done.Forgiven),
+			done.Doubt})
 	}
 	c.Detail("players", len(out.Wallets))
 	c.Unchanged(q.Preview || len(out.Wallets) == 0)

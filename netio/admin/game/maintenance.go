@@ -105,10 +105,12 @@ func closeGame(c *route.Call, q *CloseRequest) (none route.Empty, _ error) {
 		return none, err
 	case len(q.Testers) > maintenance.TestersMax:
 		return none, invalid("list up to %d testers", maintenance.TestersMax)
+	case !was.IsZero() && was.Before(now) && q.Starts.After(now):
+		return none, invalid("the game is already closed: open it before you plan a closure")
 	case !was.IsZero() && (was.Before(now) || q.Starts.IsZero() && was.Before(starts)):
 		starts = was // a new message must not open the game for a moment
 	case starts.Before(now.Add(-time.Minute)) || starts.After(now.AddDate(1, 0, 0)):
-		return none, invalid("the start must be within the next year")
+		return none, invalid("the start has passed, or is over a year away")
 	case starts.Before(now):
 		starts = now
 	}

@@ -3,6 +3,7 @@ package restore_test
 import (
 	"encoding/json"
 	"math"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -170,7 +171,15 @@ func TestEverythingLost(t *testing.T) {
 	step(t, "another game", func(t *testing.T) { program.Must(t, serve(t, t.TempDir(), other).Login("stranger")) })
 	refused(t, dir, other, "database")
 	step(t, "restore", func(t *testing.T) { g.Check(t, serve(t, dir, empty).Node) })
+	stopped := filepath.Join(t.TempDir(), "stopped")
+	program.Run(t, "backup", "--data-dir", dir, stopped)
 	s := serve(t, dir, empty)
+	program.Must(t, s.Login("player-ada"), os.WriteFile(stopped+".csv", []byte("username\nplayer-ada"), 0o600))
+	said, _ := exec.Command("throng", "admin", "damage", "restore", stopped, "--players", stopped+".csv",
+		"--collection", "a", "--http-addr", s.HTTP, "--admin-token-file", dir+"/admin.token").CombinedOutput()
+	if !strings.Contains(string(said), "has no records") {
+		t.Errorf("players were restored from a stopped node's backup: %s", said)
+	}
 	g.Check(t, s.Node)
 	g.Finish(t, s.Node)
 }

@@ -66,7 +66,10 @@ func TestMatchesEndBeforeMaintenance(t *testing.T) {
 	program.Must(t, err)
 	running := func() bool { return strings.Contains(fmt.Sprint(s.Do(t, `match.list {}`)), "my-label") }
 	program.Eventually(t, "the match runs", running)
-	s.Admin(t, "maintenance", "close", "--grace", "1s")
+	s.Admin(t, "maintenance", "close", "--grace", "1s", "--message", "Back soon.")
+	if said := s.Admin(t, "maintenance", "close", "--until", "2h"); !strings.Contains(said, "Back soon.") {
+		t.Errorf("a new end has dropped the message:\n%s", said)
+	}
 	program.Eventually(t, "the match has saved its result, and ended", func() bool {
 		return strings.Contains(s.Admin(t, "damage", "list", "--function", "match:race"), "results") &&
 			!running()

@@ -102,7 +102,9 @@ func newList() *cobra.Command {
 				return nil, exit.Usagef("give at least one of --function, --version and --from")
 			}
 			all, err := list(cmd.Context(), t, filter)
-			if err == nil && *out != "" {
+			if err == nil && len(all) == 0 {
+				fmt.Fprintln(cmd.ErrOrStderr(), "nothing matches")
+			} else if err == nil && *out != "" {
 				err = writePlayers(*out, all)
 			}
 			return all, err
@@ -177,5 +179,8 @@ func printTotal(w io.Writer, preview bool, players int) {
 		fmt.Fprintf(w, "players who would change: %d\n", players)
 	} else {
 		fmt.Fprintf(w, "players changed: %d\n", players)
+	}
+	if players == 0 {
+		fmt.Fprintln(w, "either this was done before, or a name or the backup is the wrong one")
 	}
 }

@@ -2,6 +2,7 @@ package damage
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -25,6 +26,7 @@ import (
 	"github.com/thronggrid/throng/netio/admin/game"
 	"github.com/thronggrid/throng/netio/admin/route"
 	"github.com/thronggrid/throng/shard"
+	"github.com/thronggrid/throng/shard/host"
 )
 
 const restoreHelp = `Return some collections of some players to a backup's state, while the game
@@ -95,6 +97,9 @@ func compare(p game.SavedPlayer, user route.ID) int { return bytes.Compare(p.Use
 
 func (r *restorer) read(from *backup.Reader) (err error) {
 	r.batch.Backup = time.UnixMicro(from.Made()).UTC()
+	if err := cmp.Or(from.Next(), checkRecords(from)); err != nil {
+		return err
+	}
 	for err = from.Next(); err == nil && from.Part().Kind != backup.KindRecords; err = from.Next() {
 		if from.Part().Kind != backup.KindShard {
 			continue
@@ -111,11 +116,25 @@ func (r *restorer) read(from *backup.Reader) (err error) {
 		return nil
 	}, r.row)
 	if err == nil && !found {
-		err = errors.New("the backup has no records: use a scheduled one with backup_records, " +
-			"or one from 'throng backup --with-records'")
+		err = errNoRecords
 	}
 	for err == nil && len(r.waiting) > 0 {
 		err = r.finishPlayer()
+	}
+	return err
+}
+
+var errNoRecords = errors.New("the backup has no records: use a scheduled one with " +
+	"backup_records, or one from 'throng backup --with-records'")
+
+// checkRecords refuses a backup whose tables are empty because the records were in a database.
+func checkRecords(from *backup.Reader) error {
+	n, err := from.Node()
+	has := func(key string) bool {
+		return slices.ContainsFunc(n.Settings, func(s backup.Setting) bool { return s.Key == key })
+	}
+	if has(host.DatabaseSetting) && !has(host.RecordsSetting) {
+		return errNoRecords
 	}
 	return err
 }

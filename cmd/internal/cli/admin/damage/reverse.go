@@ -23,7 +23,7 @@ A wallet becomes what it would have been without those changes, if the player's
 spending had stopped at zero. So coins that were already spent are forgiven,
 and what the player has bought or earned since is kept.
 
-With --instead, each change becomes that amount, and other currencies stay.`
+With --instead, each change of that sign becomes that amount, and others stay.`
 
 func newReverse() *cobra.Command {
 	var q game.ReverseRequest
@@ -44,11 +44,11 @@ func newReverse() *cobra.Command {
 			}
 			return reverse(cmd, t, q, *players)
 		}, func(w io.Writer, r game.ReversedWallets) {
-			fmt.Fprintln(w, "player\tentries\tcurrency\tchange\tforgiven")
+			fmt.Fprintln(w, "player\tentries\tcurrency\tchange\tforgiven\tcheck")
 			for _, x := range r.Wallets {
 				for _, c := range slices.Sorted(maps.Keys(x.Change)) {
-					fmt.Fprintf(w, "%s\t%d\t%s\t%+d\t%d\n", grid.ID(x.User), x.Entries, cli.Cell(c),
-						x.Change[c], x.Forgiven[c])
+					fmt.Fprintf(w, "%s\t%d\t%s\t%+d\t%d\t%s\n", grid.ID(x.User), x.Entries,
+						cli.Cell(c), x.Change[c], x.Forgiven[c], cli.Dash(x.Doubt))
 				}
 			}
 			printTotal(w, q.Preview, len(r.Wallets))

@@ -2,6 +2,7 @@
 package maintenance
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"time"
@@ -22,7 +23,7 @@ grace time. Then players are refused with the message, except for the testers.
 Staff, backends, jobs and the stores' notifications are not affected.
 
 Without --at, the command returns when the game is closed, and the players'
-requests have finished. Repeat it to replace the message, end and testers.`
+requests have finished. Repeat it to change the message, end or testers.`
 
 // New returns the command group.
 func New() *cobra.Command {
@@ -61,11 +62,32 @@ func newClose() *cobra.Command {
 			if f.Changed("grace") {
 				q.GraceSeconds = new(int(grace.Seconds()))
 			}
-			if !q.Starts.IsZero() {
+			old, err := adminclient.Send(cmd.Context(), t, game.GetMaintenance, &route.Empty{})
+			if err = cmp.Or(err, inherit(&q, old, *grace)); err != nil {
+				return old, err
+			} else if !q.Starts.IsZero() {
 				return change(cmd, t, game.CloseGame, &q, "")
 			}
 			return change(cmd, t, game.CloseGame, &q, "closing")
 		}, show)
+}
+
+// inherit keeps the details of an existing closure that q does not give.
+func inherit(q *game.CloseRequest, old game.Maintenance, grace time.Duration) error {
+	if q.Starts.IsZero() && time.Until(old.Starts) > grace+time.Minute {
+		return fmt.Errorf("a closure is planned: keep its start with --at %s, or cancel it first "+
+			"with 'throng admin maintenance open'", old.Starts.Format(time.RFC3339))
+	}
+	q.Message = cmp.Or(q.Message, old.Message)
+	if q.Ends.IsZero() && old.Ends.After(q.Starts) {
+		q.Ends = old.Ends
+	}
+	if q.Testers == nil {
+		for _, user := range old.Testers {
+			q.Testers = append(q.Testers, grid.ID(user).String())
+		}
+	}
+	return nil
 }
 
 func newRequire() *cobra.Command {
