@@ -16,7 +16,7 @@ import (
 // TestCeilingsAreDocumented checks that the manual lists exactly the declared ceilings, with their limits. A row starts
 // with the ceiling's name in backquotes, and its second cell starts with the limit.
 func TestCeilingsAreDocumented(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/operate/ceilings.md")
+	page, err := os.ReadFile("../../../docs/operate/memory.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -76,14 +76,14 @@ func TestRestartsBehindProxy(t *testing.T) {
 // proxyAddrs are the addresses on which a proxy listens.
 type proxyAddrs struct{ http, grpc string }
 
-// startProxy runs nginx or HAProxy with the configuration in the manual, changing only the addresses.
+// startProxy runs nginx or HAProxy with the configuration in the manual, on other addresses and without TLS.
 func startProxy(t *testing.T, name string, nodes []string) proxyAddrs {
 	path, err := exec.LookPath(name)
 	if err != nil {
 		path, err = exec.LookPath("/usr/sbin/" + name)
 	}
 	needs.Met(t, err)
-	const manual = "docs/operate/proxy.md"
+	manual := map[string]string{"nginx": "docs/operate/production.md", "haproxy": "docs/operate/proxy.md"}[name]
 	text, err := os.ReadFile(filepath.Join(program.Root(t), manual))
 	program.Must(t, err)
 	blocks, err := page.Parse(manual, string(text))
@@ -96,7 +96,7 @@ func startProxy(t *testing.T, name string, nodes []string) proxyAddrs {
 	}
 	at := proxyAddrs{program.FreeAddr(t), program.FreeAddr(t)}
 	config = strings.NewReplacer("10.0.0.1:7400", nodes[0], "10.0.0.2:7400", nodes[1], "10.0.0.3:7400", nodes[2],
-		":7350", at.http, "7350", at.http, ":7349", at.grpc, "7349", at.grpc).Replace(config)
+		":7350", at.http, "7350", at.http, ":7349", at.grpc, "7349", at.grpc, " ssl;", ";", "ssl_", "#").Replace(config)
 	if config == "" || strings.Contains(config, "10.0.") {
 		t.Fatalf("%s needs a configuration for %s with three nodes; got %q", manual, name, config)
 	}

@@ -156,7 +156,7 @@ func TestServiceManagersWaitForStop(t *testing.T) {
 	for file, setting := range map[string]string{
 		"docs/deploy/systemd/throng.service": "TimeoutStopSec=",
 		"docs/deploy/compose/compose.yaml":   "stop_grace_period: ",
-		"docs/deploy/README.md":              "--stop-timeout ",
+		"docs/operate/configure.md":          "--stop-timeout ",
 		"Dockerfile":                         "--stop-timeout ",
 	} {
 		text, err := os.ReadFile(filepath.Join(repo, file))
