@@ -18,13 +18,13 @@ import (
 
 // The guides' examples have two players, ada and bo. The first is also called client.
 const (
-	guideTypeScript = `import * as sdk from "../sdk/index.js";
-declare const process: { argv: string[]; exit(): void };
-const logIn = (username: string) => sdk.connect(process.argv[2], { custom: "guide-" + username, username });
+	guideTypeScript = `import { connect } from "../sdk/index.js";
+declare const process: { argv: string[]; exit(): void; stdout: { bytesWritten: number } };
+const address = process.argv[2];
+const logIn = (username: string) => connect(address, { custom: "guide-" + username, username });
 const ada = await logIn("ada"), bo = await logIn("bo"), client = ada;
-%s
-process.exit();`
-	guideCSharp  = "async Task Page%d(Client client, Client ada, Client bo) {\n#line 1 %q\n%s}\n"
+%ssetInterval(() => process.stdout.bytesWritten < %d || process.exit(), 10); // listeners may print later`
+	guideCSharp  = "async Task Page%d(Client client, Client ada, Client bo, string address) {\n#line 1 %q\n%s}\n"
 	guideProject = `<Project Sdk="Microsoft.NET.Sdk">
   <PropertyGroup><TargetFramework>net8.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings></PropertyGroup>
   <ItemGroup><Reference Include="%s/netio/csharp/.build/bin/Driver/release_net8.0/Throng.dll" /></ItemGroup>
@@ -52,11 +52,10 @@ func TestGuides(t *testing.T) {
 		}
 		cSharp += fmt.Sprintf(guideCSharp, i, p.Path, code["csharp client"])
 		home := filepath.Join(dir, strings.ReplaceAll(p.Path, "/", "-"))
-		game := fmt.Sprintf(guideTypeScript, code["ts client"])
+		game := fmt.Sprintf(guideTypeScript, code["ts client"], len(code["text output"]))
 		program.Must(t, os.MkdirAll(home+"/modules", 0o700))
-		if types := code["ts types"]; types != "" {
-			writeFile(t, home, "modules/shared.ts", types)
-		}
+		writeFile(t, home, "modules/shared.ts", code["ts types"])
+		writeFile(t, home, "modules/game.lua", code["lua module"])
 		check = append(check, writeFile(t, home, "game.ts", game),
 			writeFile(t, home, "modules/main.ts", cmp.Or(code["ts module"], "function InitModule() {}")))
 		t.Run(p.Path, func(t *testing.T) {

@@ -78,7 +78,7 @@ func examples(t *testing.T, roots ...string) map[string]string {
 			return fs.SkipDir
 		case strings.HasSuffix(path, ".ts") && d.Name() != nkruntime.FileName:
 			files[path] = readFile(t, path)
-		case path == "docs/start/sdks.md" || path == "docs/howto/absence.md": // these have client code
+		case path == "docs/start/sdks.md": // it has client code
 		case strings.HasSuffix(path, ".md"):
 			page := readFile(t, path)
 			blocks := typeScriptBlock.FindAllStringSubmatch(page, -1)
