@@ -51,7 +51,7 @@ type Peer struct {
 
 // Target compares a measurement with one of the project's performance goals.
 type Target struct {
-	ID    string    `json:"id"` // such as "T3"; see docs/reference/benchmarks.md
+	ID    string    `json:"id"` // such as "T3"; see bench/README.md
 	Value float64   `json:"value"`
 	Want  string    `json:"want"` // the goal as text, such as "≥ 2.5 × Redis"
 	Met   bool      `json:"met"`

@@ -10,7 +10,7 @@
 //		log.Fatal(err)
 //	}
 //
-// See docs/howto/parties.md for a guide.
+// See docs/howto/matches.md for a guide.
 //
 // # Members
 //

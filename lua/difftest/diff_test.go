@@ -13,6 +13,7 @@ import (
 
 	lua "github.com/yuin/gopher-lua"
 
+	"github.com/thronggrid/throng/bench/needs"
 	"github.com/thronggrid/throng/lua/internal/compile"
 	"github.com/thronggrid/throng/lua/sandbox"
 )
@@ -34,6 +35,8 @@ func read(t *testing.T, name string) string {
 
 // onReference runs programs in one lua5.1 process and returns their outputs.
 func onReference(t *testing.T, sources []string) (outputs []string) {
+	_, err := exec.LookPath("lua5.1")
+	needs.Met(t, err)
 	var in bytes.Buffer
 	for _, source := range sources {
 		fmt.Fprintf(&in, "%d\n%s", len(source), source)

@@ -3,7 +3,7 @@
 // The servers take turns at each workload. A turn measures one server at full speed, and then at a
 // fixed rate that is the same for all servers or, with a database delay, with one request in
 // flight. A wrong or missing reply ends the run. CPU time includes the database's, so everything
-// must run on one Linux machine. docs/operate/compare-nakama.md describes the method.
+// must run on one Linux machine. bench/README.md describes the method.
 package nakama
 
 import (

@@ -9,7 +9,7 @@ import (
 	"github.com/thronggrid/throng/bench/report"
 )
 
-// Targets for a cluster; see docs/operate/capacity.md.
+// Targets for a cluster; see docs/reference/benchmarks.md.
 const (
 	backSecondsMax     = 30   // until a killed node's players are all back
 	bystanderMillisMax = 1000 // at p99

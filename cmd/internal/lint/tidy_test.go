@@ -38,7 +38,7 @@ func (s *source) isTest() bool {
 // testSupport matches the packages that only tests import.
 var testSupport = regexp.MustCompile(
 	`^(cmd/internal/e2e|durable/recordtest|lua/luatest|` +
-		`bench/process/(program|nodes)|bench/internal/small)(/|$)`)
+		`bench/process/(program|nodes)|bench/internal/small|bench/needs)(/|$)`)
 
 // A tree holds the files to check, sorted by path.
 type tree struct {

@@ -34,7 +34,7 @@ type ceiling struct {
 func ceilingMetrics(r *metrics.Registry, all []ceiling) {
 	for r, c := range metrics.Each(r, all) {
 		r.With("ceiling", c.name).Gauge("throng_ceiling_used_ratio", "Used share of a fixed "+
-			"limit, where 1 is full; docs/operate/ceilings.md lists them. A per-slot limit "+
+			"limit, where 1 is full; docs/operate/memory.md lists them. A per-slot limit "+
 			"reports the fullest slot on this node.", float64(c.used)/float64(c.limit))
 	}
 }
@@ -52,7 +52,7 @@ func (n *Node) usage() *usage {
 }
 
 // ceilingsOf declares the ceilings, given the node's usage and the combined sizes of its slots.
-// Each ceiling needs a row in docs/operate/ceilings.md.
+// Each ceiling needs a row in docs/operate/memory.md.
 func ceilingsOf(u *usage, z *slot.Sizes) (all []ceiling) {
 	add := func(name string, limit, used int64) { all = append(all, ceiling{name, limit, used}) }
 	fullest := func(category string) int64 { return z.FullestOf(category).Count }

@@ -1,5 +1,5 @@
-# A three-node cluster with one volume per node. See docs/deploy/README.md to start it, or
-# docs/operate/cluster.md to use three machines.
+# A three-node cluster with one volume per node. See docs/operate/configure.md to start it, or
+# docs/operate/production.md to use three machines.
 name: throng
 
 x-environment: &environment

@@ -253,7 +253,7 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "over 80% of the ceiling {{ $labels.ceiling }} is used; see docs/operate/ceilings.md"
+          summary: "over 80% of the ceiling {{ $labels.ceiling }} is used; see docs/operate/memory.md"
       - alert: ThrongShardBusy
         expr: rate(throng_shard_busy_seconds_total{job="throng"}[5m]) > 0.8
         for: 5m
@@ -265,7 +265,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "the matchmaker on {{ $labels.instance }} is nearly saturated; see docs/operate/ceilings.md"
+          summary: "the matchmaker on {{ $labels.instance }} is nearly saturated; see docs/operate/memory.md"
       - alert: ThrongTooFewShards
         expr: max(throng_nodes_without_shard{job="throng"}) > 0
         for: 30m

@@ -4,6 +4,7 @@ package postgres
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"net/url"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/thronggrid/throng/bench/needs"
 	"github.com/thronggrid/throng/bench/postgres"
 )
 
@@ -44,6 +46,9 @@ func StartOwn(t testing.TB) *Server {
 	check(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
 	server, err := postgres.Open(t.Context(), dir, "fsync=off")
+	if errors.Is(err, postgres.ErrMissing) {
+		needs.Met(t, err)
+	}
 	check(t, err)
 	t.Cleanup(server.Stop)
 	return &Server{url: server.URL(), Process: server, Dir: filepath.Join(dir, "data")}

@@ -12,7 +12,7 @@ import (
 )
 
 // Functions returns the functions that tests can call, by name. throng-test.d.ts and
-// docs/howto/testing.md describe them.
+// docs/howto/modules.md describe them.
 func (w *World) Functions() map[string]func(nk.Call) {
 	return map[string]func(nk.Call){
 		"case": w.addCase, "equal": equal, "advance": w.advance, "respond": w.web.add,

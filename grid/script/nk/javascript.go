@@ -69,7 +69,7 @@ func JavaScriptWhyMissing(name string) string {
 		return ""
 	}
 	return "nk." + name + " does not exist: " +
-		cmp.Or(why, "docs/reference/javascript.md lists the functions")
+		cmp.Or(why, "docs/reference/functions.md lists the functions")
 }
 
 // SnakeCase converts a camelCase name to its spelling in Lua.

@@ -2,8 +2,9 @@
 // Its functions call grid operations with backend permissions.
 //
 // functions.go has one row for each function. Arguments and error messages follow Nakama, and
-// docs/reference/lua.md lists the differences. A language binding implements VM, Frame and Table.
-// A function appears in JavaScript under its camelCase name; javascript.go lists the exceptions.
+// docs/reference/functions.md lists the differences. A language binding implements VM, Frame and
+// Table. A function appears in JavaScript under its camelCase name; javascript.go lists the
+// exceptions.
 //
 // Functions follow three rules:
 //

@@ -72,15 +72,16 @@ func (c Call) register(mode, name string, fn Value) {
 // it
 //
 // nk.register_matchmaker_matched
-// Differs: entries also have a `ticket`; the function is [called again](../howto/matchmaker.md#lua)
-// if its node crashes during the call
+// Differs: entries also have a `ticket`; the function is [called
+// again](../howto/matchmaker.md#server-code) if its node crashes during the call
 //
 // nk.register_matchmaker_override
 // Differs: Nakama offers it only in Go; it [chooses among candidate
-// groups](../howto/matchmaker.md#lua)
+// groups](../howto/matchmaker.md#server-code)
 //
 // nk.register_mail
-// Differs: Throng only: the function sends [the e-mails with codes](../howto/recovery.md)
+// Differs: Throng only: the function sends [the e-mails with
+// codes](../howto/login.md#password-resets)
 //
 // nk.register_shutdown
 // Differs: has the normal time limit of a call; clients are still served while it runs

@@ -42,7 +42,7 @@ func (c Call) credential(provider string, n int) (_ signin.Credential, next int)
 // nk.authenticate_steam(token: string, importFriends?: boolean, username?: string,
 // create?: boolean): AuthResult - Verifies a credential from Steam, and by default creates the
 // account if necessary.
-// Differs: the provider must be configured, and [more is checked](../howto/social-login.md)
+// Differs: the provider must be configured, and [more is checked](../howto/login.md#social-login)
 func (c Call) authenticateSocial(provider string) {
 	proof, n := c.credential(provider, 1)
 	var o signin.LoginOptions

@@ -86,11 +86,11 @@ func (c *command) seedFlag(p *uint64) {
 }
 
 // onlyFlag adds --only, which limits a benchmark to some of the given performance targets, such as
-// T3 in docs/reference/benchmarks.md.
+// T3 in bench/README.md.
 func (c *command) onlyFlag(p *[]string, targets []string) {
 	c.Flags().StringSliceVar(p, "only", nil,
 		"comma-separated `targets` to measure, out of "+strings.Join(targets, ", ")+
-			" (docs/reference/benchmarks.md describes them)")
+			" (bench/README.md describes them)")
 	c.check(func() error { return oneOf("only", targets, *p...) })
 }
 

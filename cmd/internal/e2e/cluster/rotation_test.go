@@ -164,7 +164,7 @@ func TestWaitingNodeLoadsANewCertificate(t *testing.T) {
 	b.awaitLog(t, "ready client=")
 }
 
-// TestRotateAllSecrets follows the rotation steps in docs/howto/secrets.md under load. In each step, node 1 reloads,
+// TestRotateAllSecrets follows the rotation steps in docs/operate/secrets.md under load. In each step, node 1 reloads,
 // node 3 restarts, and then node 2 reloads. Node 3 must therefore connect to one peer that has applied the step and one
 // that has not.
 func TestRotateAllSecrets(t *testing.T) {

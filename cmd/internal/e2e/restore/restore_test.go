@@ -1,5 +1,5 @@
 // Package restore_test restores backup files and checkpoints with each kind of database that an operator
-// may have. docs/operate/restore-drill.md does the same with three nodes under load.
+// may have. docs/operate/backup.md does the same with three nodes under load.
 package restore_test
 
 import (

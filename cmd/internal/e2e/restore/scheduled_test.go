@@ -48,7 +48,7 @@ func awaitBackup(t *testing.T, http string) {
 }
 
 // TestLostDisk restores a single node from S3, after the node has also run with an empty data directory.
-// docs/operate/scheduled-backups.md has the plain case.
+// docs/operate/backup.md has the plain case.
 func TestLostDisk(t *testing.T) {
 	server := s3.Start(t)
 	server.Setenv(t)

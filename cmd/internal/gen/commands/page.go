@@ -27,7 +27,7 @@ powershell) prints a shell completion script.
 | 130 | interrupted by Ctrl-C; other signals give 128 plus the signal number |
 
 A crash terminates the process with a signal. As PID 1 in a container it exits with code 2 instead,
-so [use an init process](../operate/service.md#exit-codes).
+so [use an init process](../operate/configure.md#exit-codes).
 
 ## All commands
 
