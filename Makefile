@@ -80,6 +80,7 @@ test: build ## Run the quick tests, except those that need a missing program
 
 test-long: test-needs ## Run the long tests: simulation, clusters, databases, upgrades and the manual
 	@$(call suite,long,-p $$(($$(getconf _NPROCESSORS_ONLN) + 1))) # they often wait for timers
+	@$(call suite,partial,-p 3 -run "$$(.ci/packages partial-tests)")
 	@$(call suite,alone,-p 1)
 
 test-mono: test-needs ## Run the SDK conformance suite on Mono, and again compiled ahead of time

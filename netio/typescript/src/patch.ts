@@ -80,7 +80,8 @@ class Patch {
     if (op === FALSE || op === TRUE) return op === TRUE;
     if (op === TEXT) return this.text();
     if (op === UNITS || op === ADD) {
-      const [n, from] = [this.uint(), op === ADD ? old : 0];
+      const n = this.uint();
+      const from = op === ADD ? old : 0;
       check(typeof from === "number");
       return (Math.round(from * this.scale) + (n % 2 ? -(n + 1) / 2 : n / 2)) / this.scale;
     }
@@ -97,41 +98,48 @@ class Patch {
   private branch(keyed: boolean, old: Branch | undefined, seen: unknown, depth: number): Branch {
     const from = old?.members ?? [];
     const members: Member[] = [];
-    const keys: string[] | undefined = keyed ? [] : undefined;
-    let [at, taken] = [0, 0];
-    const next = (): Member => {
-      check(at < from.length && ++taken <= from.length);
-      keys?.push(old!.keys![at]!);
-      return from[at++]!;
-    };
-    for (;;) {
+    const oldKeys = keyed ? (old?.keys ?? []) : undefined;
+    let newKeys: string[] | undefined; // most patches keep the keys, and so need no copy
+    for (let at = 0, taken = 0; ;) {
       const head = this.uint();
       let op = head % 16;
-      for (let kept = op === END ? from.length - at : (head - op) / 16; kept > 0; kept--) members.push(next());
-      if (op === END || op === CUT) return { keys, members, value: build(keys, members, seen) };
-      let base: Member | undefined;
-      if (keys && op === SEEK) {
+      if (op === CUT || op === SEEK || op === KEY) newKeys ??= oldKeys?.slice(0, at);
+      const replaces = op > KEY! && (keyed || at + (head - op) / 16 < from.length);
+      const count = op === END ? from.length - at : (head - op) / 16 + Number(replaces);
+      check(at + count <= from.length && (taken += count) <= from.length);
+      for (const end = at + count; at < end; at++) {
+        members.push(from[at] as Member);
+        newKeys?.push(oldKeys![at]!);
+      }
+      const keys = newKeys ?? oldKeys;
+      if (op === END || op === CUT) {
+        check(!newKeys || new Set(newKeys).size === members.length);
+        return { keys, members, value: build(keys, members, seen) };
+      } else if (keys && op === SEEK) {
         check((at = this.uint()) < from.length);
         continue;
       } else if (keys && op === KEY) {
         keys.push(this.text());
         op = this.uint();
-      } else if (keys || at < from.length) base = next();
-      members.push(this.value(op, base, own(seen, keys?.[members.length] ?? members.length), depth));
+      }
+      const base = replaces ? members.pop() : undefined;
+      const inner = op < OBJECT! ? undefined : own(seen, keys?.[members.length] ?? members.length);
+      members.push(this.value(op, base, inner, depth));
     }
   }
 }
 
 /** Returns a frozen object or array with these members, or `seen` if that has the same. */
 function build(keys: string[] | undefined, members: Member[], seen: unknown): object {
-  const values = members.map(valueOf);
-  // Unlike an assignment, fromEntries treats "__proto__" as data.
-  const value = keys ? Object.fromEntries(keys.map((key, i) => [key, values[i]])) : values;
-  check(!keys || Object.keys(value).length === keys.length);
-  const same =
-    seen instanceof Object &&
-    Array.isArray(seen) === !keys &&
-    values.every((v, i) => v === own(seen, keys?.[i] ?? i)) &&
-    Object.keys(seen).length === values.length;
-  return same ? seen : Object.freeze(value);
+  let same = seen instanceof Object && Array.isArray(seen) === !keys;
+  for (let i = 0; same && i < members.length; i++) same = valueOf(members[i]!) === own(seen, keys?.[i] ?? i);
+  if (same && Object.keys(seen!).length === members.length) return seen!;
+  if (!keys) return Object.freeze(members.map(valueOf));
+  const object: Record<string, unknown> = {}; // Object.fromEntries is several times slower
+  for (let i = 0; i < keys.length; i++) {
+    const value = valueOf(members[i]!);
+    if (keys[i] === "__proto__") Object.defineProperty(object, "__proto__", { value, enumerable: true });
+    else object[keys[i]!] = value;
+  }
+  return Object.freeze(object);
 }

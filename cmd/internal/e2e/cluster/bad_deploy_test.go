@@ -16,7 +16,6 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/e2e/game"
 	"github.com/thronggrid/throng/cmd/internal/e2e/page"
 	"github.com/thronggrid/throng/durable/recordtest/postgres"
-	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/maintenance"
 	"github.com/thronggrid/throng/netio/client"
 )
@@ -85,14 +84,11 @@ func TestBadDeployRunbook(t *testing.T) {
 
 	interrupted := make(chan error)
 	go func() { _, err := o.shell(2, "timeout 15 bash -ec '"+steps[3].Text+"'"); interrupted <- err }()
-	first := grid.ID{0xff, 0xff} // the reversal goes by user id
-	for i := 0; i < len(players); i += len(badDeployCases) {
-		if user := players[i].User(); user.String() < first.String() {
-			first = user
-		}
-	}
+	list, err := os.ReadFile(o.dir + "/players.csv") // in the order of the reversal
+	program.Must(t, err)
+	first, last := strings.Fields(string(list))[1], strings.Fields(string(list))[250]
 	for end := time.Now().Add(program.Patience); time.Now().Before(end); time.Sleep(time.Millisecond) {
-		if strings.Contains(fmt.Sprint(server.Do(t, `wallet.ledger {"user":"`+first.String()+`"}`)), "reversal") {
+		if strings.Contains(fmt.Sprint(server.Do(t, `wallet.ledger {"user":"`+first+`"}`)), "reversal") {
 			break
 		}
 	}
@@ -122,6 +118,8 @@ func TestBadDeployRunbook(t *testing.T) {
 	if after := untouched(); after != before {
 		t.Errorf("another player's data has changed from\n%s\nto\n%s", before, after)
 	}
+	o.run(`curl -s -H "Authorization: Bearer $(cat $THRONG_ADMIN_TOKEN_FILE)" `+
+		"$THRONG_HTTP_ADDR/admin/players/history?user_id="+last, "wallet.reverse", "storage.restore")
 	o.run("throng admin audit", "maintenance.close", "modules.rollback", "wallet.reverse", "storage.restore",
 		"maintenance.open")
 }

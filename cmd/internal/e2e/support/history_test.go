@@ -78,7 +78,8 @@ var staffActions = []struct{ name, request, results, scope string }{
 
 // impersonal lists the audited routes for game data that change no particular player.
 const impersonal = `notification.broadcast notification.withdraw group.update group.export board.create board.delete
-	tournament.create tournament.edit import.resets match.signal gift.preview`
+	tournament.create tournament.edit import.resets match.signal gift.preview maintenance.close maintenance.open
+	maintenance.require wallet.find storage.find player.resolve`
 
 func TestEveryActionIsInTheHistory(t *testing.T) {
 	t.Parallel()
@@ -112,6 +113,7 @@ func TestEveryActionIsInTheHistory(t *testing.T) {
 			}
 		}
 	}
+	covered = append(covered, "wallet.reverse", "storage.restore") // TestBadDeployRunbook checks these
 	for _, r := range game.Routes {
 		if (r.Changes || r.Export || r.Method() != http.MethodGet) && !slices.Contains(covered, r.Name) {
 			t.Errorf("add %s to staffActions, or to impersonal", r.Name)

@@ -1348,6 +1348,7 @@ export interface ReversedWallet {
   entries: number;
   change: Record<string, string>;
   forgiven: Record<string, string>;
+  doubt?: string | undefined;
 }
 
 export interface ReversedWallets {
