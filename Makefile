@@ -9,14 +9,14 @@ VERSION  ?= $(shell git describe --tags --always --dirty)
 TARGETS  ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
 
 .DEFAULT_GOAL := help
-.PHONY: help build build-pgo run cluster release release-sdks image test test-long test-mono test-needs race check generate profile bench fuzz soak mutants fmt
+.PHONY: help build build-pgo run cluster release release-sdks image test test-long test-mono test-needs race race-build check generate profile bench fuzz soak mutants fmt
 
 # The build and all checks use the same flags as bench/process/program, so each package is compiled once. Only the
 # race detector needs cgo; the tag keeps Pebble from compiling zstd's C code then.
 build build-pgo check generate test test-long test-mono race mutants: export CGO_ENABLED = 0
 # By default, a program built with the race detector sleeps for a second before it exits.
 race: export GORACE = atexit_sleep_ms=0
-build build-pgo check generate test test-long test-mono race mutants: export GOFLAGS := -trimpath -tags=pebblegozstd $(GOFLAGS)
+build build-pgo check generate test test-long test-mono race race-build mutants: export GOFLAGS := -trimpath -tags=pebblegozstd $(GOFLAGS)
 # Without root, .ci/test-needs links valkey-server and dotnet here.
 check test test-long test-mono race: export PATH := $(PATH):$(HOME)/.local/bin
 
@@ -94,6 +94,10 @@ synctested = $(shell go list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImport
 # These take minutes with the race detector, and other tests run the same concurrent code.
 unraced := ^Test(Cluster|LeadersDieAtEachStep|FeaturesOnADatabase|SameResultsAsAScan
 unraced := $(unraced)|ABackupHoldsUpNobody|CheckpointsUnderFaults|CrowdOfClients|BrokenLinks)$$
+
+# Fills the build cache for make race.
+race-build:
+	@CGO_ENABLED=1 go list -race -export -deps -test ./{shard,durable,grid,netio}/... ./lua ./js ./cmd/throng >/dev/null
 
 # Go 1.26's race detector crashes when two timers of a synctest bubble fire at once, so those tests
 # run on one CPU.

@@ -64,9 +64,16 @@ export async function runCrowd(plan: Plan, port: MessagePort): Promise<void> {
       return timed(name, send(op, request, options, lane, internal), expected);
     };
     client.core.repaired = () => batch.repairs++;
-    client.core.removed = ({ reason, message }) =>
+    let removedAt = 0;
+    client.core.removed = ({ reason, message }) => {
+      removedAt = Date.now();
       record("match", 0, reason === "match.finished" || reason === "match.kicked" ? undefined : message);
-    client.on("error", (error) => record("background", 0, describe(error)));
+    };
+    client.on("error", (error) => {
+      // An input that was on its way when the match ended is refused.
+      if (error.code !== "PERMISSION_DENIED" || Date.now() - removedAt > 10_000)
+        record("background", 0, describe(error));
+    });
     client.on("state", (state) => state === "connected" && batch.reconnects++);
     clients.add(client);
     return client;

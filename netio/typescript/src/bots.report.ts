@@ -57,9 +57,10 @@ export class Report {
     });
     rows.sort((a, b) => a.name.localeCompare(b.name));
     const exceeded = this.thresholds.flatMap(({ name }) => (!name || this.totals.has(name) ? [] : `${name} never ran`));
+    const allCalls = rows.reduce((sum, row) => sum + row.calls, 0);
     for (const { name, calls, errors, p99 } of rows) {
       for (const [flag, value] of [
-        ["max-errors", (100 * errors) / calls],
+        ["max-errors", (100 * errors) / (name === "background" ? allCalls : calls)],
         ["max-p99", p99],
       ] as const) {
         const limit = (of: string): number | undefined =>

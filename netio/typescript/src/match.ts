@@ -146,7 +146,7 @@ export class Match<S = object> extends DataStream<SharedEvents<S>> {
 
   /** Reports the items of a collection, starting with those it has now. Returns a function that stops this. */
   each<T>(select: (shared: Readonly<S>) => Collection<T>, callbacks: EachCallbacks<T>): () => void {
-    if (!(["add", "change", "remove"] as const).some((name) => callbacks?.[name]))
+    if (!(["add", "change", "remove"] as const).some((name) => !!callbacks?.[name]))
       throw invalid("each needs an object with add, change or remove");
     let items: Collection<T>;
     const update = (): void => compare(items, (items = select(this.shared)), callbacks);

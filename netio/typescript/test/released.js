@@ -28,6 +28,8 @@ function describe(folder) {
       members(type.symbol.name, checker.getDeclaredTypeOfSymbol(type.symbol), []);
     } else if (type.flags & (ts.TypeFlags.Object | ts.TypeFlags.Intersection)) {
       members(path, type, [...parents, type]);
+    } else if (type.flags & ts.TypeFlags.IndexedAccess) {
+      members(`${path}[]`, type.objectType, [...parents, type]); // a table of events may grow, under any name
     } else {
       facts.add(`${path}: ${checker.typeToString(type)}`);
     }

@@ -35,9 +35,6 @@ func upload(t *testing.T, code string) *admin.DeployRequest {
 
 // startCluster runs three nodes without modules, and connects to each.
 func startCluster(t *testing.T) (c *process.Cluster, nodes []*admintest.Node) {
-	if testing.Short() {
-		t.Skip("starts a cluster")
-	}
 	places, err := process.Loopback(3)
 	program.Must(t, err)
 	c, err = process.NewCluster(t.Context(),
@@ -63,6 +60,9 @@ func expectGreeting(t *testing.T, want string, nodes ...*admintest.Node) {
 }
 
 func TestDeployCommand(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts a cluster")
+	}
 	c, nodes := startCluster(t)
 	// Kubernetes mounts a ConfigMap as links into a hidden directory.
 	dir := directory(t, "..2030/game.ts", `function InitModule(c, l, nk, init: any) {

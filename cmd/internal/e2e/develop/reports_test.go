@@ -14,6 +14,9 @@ import (
 )
 
 func TestStatisticsAndLogsCoverAllNodes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts a cluster")
+	}
 	c, nodes := startCluster(t)
 	first := nodes[0].Token
 	admintest.Must(t, first, admin.DeployModules, upload(t, game))
