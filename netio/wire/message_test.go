@@ -113,7 +113,7 @@ func TestMessagesGrowAtTheEnd(t *testing.T) {
 		optional := byte(0)
 		switch m := c.in.(type) { // Set the optional fields, or the extra field would be decoded as one of them.
 		case *Hello:
-			m.ComesBack, optional = true, 3
+			m.GameVersion, optional = "1.2", 4
 		case *Welcome:
 			m.SetBackAt, optional = 1, 3
 		}
