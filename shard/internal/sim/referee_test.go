@@ -36,10 +36,12 @@ type boutState struct {
 	saves   []int // indexes in arena.saves of this state's earlier checkpoints
 	inputs  map[string]bool
 	players map[grid.SessionID]bool // true while in the match, false after leaving
+	away    map[grid.SessionID]bool
 }
 
 func (s boutState) clone() boutState {
 	s.saves, s.inputs, s.players = slices.Clone(s.saves), maps.Clone(s.inputs), maps.Clone(s.players)
+	s.away = maps.Clone(s.away)
 	return s
 }
 
@@ -78,7 +80,8 @@ type referee struct {
 }
 
 func (r *referee) Init(params []byte) (authoritative.Settings, error) {
-	r.state = boutState{bout: r.bout, inputs: map[string]bool{}, players: map[grid.SessionID]bool{}}
+	r.state = boutState{bout: r.bout, inputs: map[string]bool{}, players: map[grid.SessionID]bool{},
+		away: map[grid.SessionID]bool{}}
 	r.heard = map[int64]int{}
 	if string(params) == plainParams {
 		return authoritative.Settings{Rate: 2}, nil
@@ -131,6 +134,20 @@ func (r *referee) Leave(_ int64, who []authoritative.Leaver) error {
 	for _, p := range who {
 		r.w.failIf(!r.state.players[p.Session], "session %v leaves match %v, and is not in it", p.Session, r.bout.id)
 		r.state.players[p.Session] = false
+		// An away session gives its seat to the player's next one, and joins again if a late resume brings it back.
+		if r.state.away[p.Session] {
+			delete(r.state.players, p.Session)
+			delete(r.state.away, p.Session)
+		}
+	}
+	return nil
+}
+
+func (*referee) HandlesAway() bool { return false }
+
+func (r *referee) Away(_ int64, who []authoritative.Player, away bool) error {
+	for _, p := range who {
+		r.state.away[p.Session] = away
 	}
 	return nil
 }

@@ -122,6 +122,9 @@ func Fill(t testing.TB, n Node, name string) *Game {
 			g.replies[call] = g.awaitText(t, n, call, text)
 		}
 	}
+	for call := range memoryReads {
+		delete(g.replies[call], "first") // a room's oldest messages may be only in the records
+	}
 	return g
 }
 
