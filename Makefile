@@ -75,7 +75,7 @@ suite = set -eo pipefail; packages=($$($(SHELL) .ci/packages $(1))); \
 			[[ $$line = ok* ]] || failed+=$$line$$'\n'$${said:0:1500}$$'\n'; said= ;; \
 		*) printf '%s\n' "$$line"; said+=$$line$$'\n' ;; esac; done; printf %s "$$failed"; }
 
-test: build ## Run the quick tests, except those that need a missing program
+test: build ## Run the quick tests, which need only Go
 	@$(call suite,quick,-short)
 
 test-long: test-needs ## Run the long tests: simulation, clusters, databases, upgrades and the manual

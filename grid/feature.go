@@ -2,6 +2,7 @@ package grid
 
 import (
 	"context"
+	"log/slog"
 	"slices"
 
 	"github.com/thronggrid/throng/grid/event"
@@ -42,6 +43,10 @@ type Feature struct {
 	Subject Subject
 	// Events are the types of the events that the feature adds to the event stream.
 	Events []*event.Type
+	// Task, if set, returns the feature's background work. It may keep the Services, which are
+	// complete by the time the Task is called. Their Records is nil if the node has no record
+	// tables. Callers that only list metrics pass zero Services.
+	Task func(*Services, *slog.Logger) Task
 
 	// Closed lists this feature's members-only stream kinds. A player can join such a stream only
 	// if Admit returns nil.

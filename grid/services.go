@@ -44,7 +44,9 @@ type Services struct {
 	Ops func() []Op
 	// Mailer sends e-mail. It is nil if the node cannot.
 	Mailer Mailer
-	// Gifts delivers gifts. It may be nil.
+	// Tasks holds the background work of all features.
+	Tasks Tasks
+	// Gifts is set by the task of package gift. It may be nil.
 	Gifts Gifts
 	// Indexes serves storage.find from the node's indexes. It is nil if there are none.
 	Indexes Serve
@@ -98,11 +100,9 @@ type Gifts interface {
 }
 
 // AwaitGifts lets a player who has just logged in see the gifts in the wallet or the notifications.
-func (s *Services) AwaitGifts(ctx context.Context, c *Caller) {
-	if s.Gifts != nil && !c.Server {
-		s.Gifts.Await(ctx, c.User)
-	}
-}
+//
+// Deprecated: use s.Tasks.Await.
+func (s *Services) AwaitGifts(ctx context.Context, c *Caller) { s.Tasks.Await(ctx, c) }
 
 // Matches gives access to authoritative matches running on any node. See package authoritative.
 type Matches interface {

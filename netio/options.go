@@ -50,8 +50,8 @@ type Options struct {
 	// Sockets, if set, is called when a player's socket has got its session, and again with the
 	// same caller when the socket closes. It runs on an event loop, so it must not block.
 	Sockets func(c *grid.Caller, open bool)
-	// Gifts, if set, is told of each player whose socket has got its session.
-	Gifts grid.Gifts
+	// Tasks are told of each player whose socket has got its session.
+	Tasks grid.Tasks
 	// Gate, if set, refuses players during maintenance.
 	Gate *maintenance.Gate
 
@@ -249,7 +249,7 @@ func (s *Server) sessionOptions() sessions.Options {
 		Workers: o.Workers, Grace: o.Grace, ReconnectAfter: o.ReconnectAfter,
 		SingleSession: o.SingleSession, PendingMax: o.PendingMax, HelloTimeout: o.HelloTimeout,
 		Agent: o.Agent, RolledBackAt: o.RolledBackAt, Exited: o.Exited, Only: o.Only,
-		Sockets: o.Sockets, Gifts: o.Gifts, Gate: o.Gate,
+		Sockets: o.Sockets, Tasks: o.Tasks, Gate: o.Gate,
 	}
 }
 

@@ -7,10 +7,12 @@ import (
 )
 
 // Met skips the test if err is not nil. If $CI is set, it fails the test instead, so that CI never
-// skips a test silently.
+// skips a test silently. The quick tests need only Go, so with -short it always skips.
 func Met(t testing.TB, err error) {
 	t.Helper()
 	switch {
+	case testing.Short():
+		t.Skip("needs more than Go: make test-long runs it")
 	case err == nil:
 	case os.Getenv("CI") != "":
 		t.Fatal(err)

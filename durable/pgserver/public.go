@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/thronggrid/throng/grid/fault"
 )
 
 // publicRoles are everyone, and the roles with which PostgREST serves strangers, as on Supabase.
@@ -32,7 +34,7 @@ type Exposure struct{ Tables, Roles []string }
 
 func (e *Exposure) Error() string {
 	return fmt.Sprintf("public roles (%s) can use %d of Throng's tables, such as %s; revoke their "+
-		"privileges, as docs/operate/database.md shows",
+		"privileges, as "+fault.Manual+"operate/database.md shows",
 		strings.Join(e.Roles, ", "), len(e.Tables), e.Tables[0])
 }
 

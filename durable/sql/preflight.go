@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/thronggrid/throng/durable/pgserver"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -132,7 +133,8 @@ func (s *Store) checkEncoding(ctx context.Context, inUse bool) error {
 		return err
 	case inUse:
 		s.options.Logger.Warn("the database does not use UTF8, so other programs see garbled "+
-			"text and some text may be rejected; docs/operate/database.md shows how to convert it",
+			"text and some text may be rejected; "+
+			fault.Manual+"operate/database.md shows how to convert it",
 			"server_encoding", server, "client_encoding", client)
 		return nil
 	case slices.Contains(safe, server):

@@ -35,7 +35,9 @@ const (
 
 // Identity is a player's login credential. It consists of a provider, such as "custom", and the
 // player's id with that provider.
-type Identity struct{ Provider, ID string }
+type Identity struct {
+	Provider, ID string `sdk:"required"`
+}
 
 // User returns the user id derived from the identity. The first account that is created with this
 // identity gets that id. Older releases, which had no accounts, derived user ids in the same way.

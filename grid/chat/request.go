@@ -44,8 +44,9 @@ const (
 //
 //codec:generate request
 type SendRequest struct {
-	Key     string `is:"stream"`
-	Content string // UTF-8, not empty, and by default up to ContentBytesMax bytes
+	Key string `is:"stream"`
+	// UTF-8, not empty, and by default up to ContentBytesMax bytes
+	Content string `sdk:"required,json"`
 }
 
 // UpdateRequest replaces a message's content. Players may update their own messages while these are
@@ -53,9 +54,10 @@ type SendRequest struct {
 //
 //codec:generate request
 type UpdateRequest struct {
-	Key     string `is:"stream"`
-	Seq     uint64
-	Content string // UTF-8, not empty, and by default up to ContentBytesMax bytes
+	Key string `is:"stream"`
+	Seq uint64 `sdk:"required"`
+	// UTF-8, not empty, and by default up to ContentBytesMax bytes
+	Content string `sdk:"required,json"`
 	// ImportedID is optional. If the message is no longer in memory, the push that announces the
 	// change carries this value as its Message.ImportedID. Only backends may set it.
 	ImportedID grid.ID `codec:"omitempty"`
@@ -66,8 +68,8 @@ type UpdateRequest struct {
 //
 //codec:generate request
 type RemoveRequest struct {
-	Key        string `is:"stream"`
-	Seq        uint64
+	Key        string  `is:"stream"`
+	Seq        uint64  `sdk:"required"`
 	ImportedID grid.ID `codec:"omitempty"` // see UpdateRequest
 }
 
@@ -76,8 +78,9 @@ type RemoveRequest struct {
 //
 //codec:generate request
 type SignalRequest struct {
-	Key     string `is:"stream"`
-	Content string // UTF-8, not empty, and by default up to ContentBytesMax bytes
+	Key string `is:"stream"`
+	// UTF-8, not empty, and by default up to ContentBytesMax bytes
+	Content string `sdk:"required,json"`
 	// Time is an optional timestamp by which receivers can identify the signal.
 	Time int64 `codec:"omitempty"`
 	// Edits is 0 for a new signal. To replace an earlier signal from the same user, set it to that

@@ -13,7 +13,7 @@ import (
 //
 //codec:generate request read=readCount
 type CountRequest struct {
-	Users []grid.ID `codec:"users=UsersMax"`
+	Users []grid.ID `codec:"users=UsersMax" sdk:"required"`
 }
 
 // CountReply holds each user's number of relationships, in request order.

@@ -17,7 +17,7 @@ type ChangeRequest struct {
 	Names []string  `nakama:"usernames"` // usernames; at most UsersMax together with Users
 	// Metadata is a JSON object that Add stores in the user's friend list. The other player cannot
 	// see it. If empty, the stored metadata is unchanged.
-	Metadata string
+	Metadata string `sdk:"json"`
 	// Note makes Add only update the metadata of friends and sent requests, without sending new
 	// requests.
 	Note bool `codec:"omitempty"`

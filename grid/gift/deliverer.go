@@ -56,6 +56,16 @@ func NewDeliverer(s *grid.Services, log *slog.Logger) *Deliverer {
 	return d
 }
 
+func newTask(s *grid.Services, log *slog.Logger) grid.Task {
+	if s.Records == nil {
+		return grid.Task{Metrics: new(Deliverer).Metrics}
+	}
+	d := NewDeliverer(s, log)
+	s.Gifts = d
+	return grid.Task{Run: d.Run, Active: d.Offer, Await: d.Await, Metrics: d.Metrics,
+		Load: func(ctx context.Context) { d.Forget(); d.Refresh(ctx) }}
+}
+
 // Forget drops the gifts and who has them, because the database has gone back in time. The next
 // Refresh reads them again.
 func (d *Deliverer) Forget() {
@@ -66,9 +76,6 @@ func (d *Deliverer) Forget() {
 
 // Metrics reports the deliveries.
 func (d *Deliverer) Metrics(r *metrics.Registry) {
-	if d == nil {
-		d = new(Deliverer)
-	}
 	r.Counter("throng_gifts_delivered_total", "Gifts that this node has given to a player.",
 		d.delivered.Load())
 	r.Counter("throng_gifts_failed_total", "Attempts to deliver a player's gifts that failed. "+

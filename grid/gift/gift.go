@@ -74,6 +74,7 @@ var Feature = grid.Feature{
 			Stop.ServedBy(readStop, g.stop, appendGift)}
 	},
 	Tables:     []*record.Table{gifts, lists, versions, claims},
+	Task:       newTask,
 	DeleteUser: deleteUser,
 	Expire: func(ctx context.Context, s record.Store, now int64) error {
 		return tables.Expire(ctx, s, lists, now)

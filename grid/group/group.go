@@ -33,7 +33,7 @@ type Texts struct {
 	Language  string `column:"lang_tag" doc:"lang_tag" nakama:"lang_tag"`
 	AvatarURL string `doc:"avatar_url"`
 	// a JSON object for the game's use; only a backend can set it
-	Metadata string `doc:"metadata"`
+	Metadata string `doc:"metadata" sdk:"json"`
 }
 
 // setDefaults replaces empty fields with their defaults.

@@ -91,7 +91,7 @@ func (r *ListRequest) rows(after []byte) record.Range {
 //
 //codec:generate request read=readGet
 type GetRequest struct {
-	Groups []grid.ID `codec:"ids=PageMax"`
+	Groups []grid.ID `codec:"ids=PageMax" sdk:"required"`
 }
 
 // ListReply is a page of groups.

@@ -20,7 +20,7 @@ type OneRequest struct {
 //codec:generate request read=readUsers
 type UsersRequest struct {
 	Group grid.ID
-	Users []grid.ID `codec:"users=UsersMax"`
+	Users []grid.ID `codec:"users=UsersMax" sdk:"required"`
 }
 
 // RankRequest promotes or demotes members. If neither State nor Up is set, each member is demoted
@@ -29,7 +29,7 @@ type UsersRequest struct {
 //codec:generate request read=readRank required=3
 type RankRequest struct {
 	Group grid.ID
-	Users []grid.ID `codec:"users=UsersMax"`
+	Users []grid.ID `codec:"users=UsersMax" sdk:"required"`
 	// State is the new rank: Superadmin, Admin or Member. If it is None, each member moves by one
 	// rank, and the request is not idempotent.
 	State State `codec:"rankState"`

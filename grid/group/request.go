@@ -15,7 +15,7 @@ type CreateRequest struct {
 	// ID is zero the server generates one, and a retry fails because the name is taken.
 	ID    grid.ID `codec:"user,nil"`
 	User  grid.ID `codec:"user,nil"` // defaults to the caller; only a backend may name another user
-	Name  string
+	Name  string  `sdk:"required"`
 	Texts `codec:"inline"`
 	Open  bool
 	Most  int `nakama:"max_count"` // maximum member count; 0 means MembersDefault
@@ -43,7 +43,7 @@ type UpdateRequest struct {
 	Name, Description *string
 	Language          *string `nakama:"lang_tag"`
 	AvatarURL         *string
-	Metadata          *string // backend only
+	Metadata          *string `sdk:"json"` // backend only
 	Open              *bool
 	Most              int // maximum member count; 0 leaves it unchanged
 

@@ -11,7 +11,7 @@ import (
 //
 //codec:generate request
 type InfoRequest struct {
-	Board string `audit:"target"`
+	Board string `audit:"target" sdk:"required"`
 }
 
 // PageRequest reads a page of records, starting at a rank or a cursor. On the wire, the rank and
@@ -19,7 +19,7 @@ type InfoRequest struct {
 //
 //protocol:wire board:string rank:number limit:number | period:number cursor:bytes?
 type PageRequest struct {
-	Board  string `nakama:"leaderboard_id" audit:"target"`
+	Board  string `nakama:"leaderboard_id" audit:"target" sdk:"required"`
 	Rank   int    // the rank of the first record; the default is 1
 	Limit  int    // up to PageRecordsMax; the default is 10
 	Period int64  `nakama:"expiry"` // the period's end in Unix seconds, or 0 for the current period
@@ -72,7 +72,7 @@ func appendLimit(b []byte, limit int) []byte {
 //protocol:wire board:string owner:id? limit:number | period:number
 //protocol:wire own_view:bool extra_behind:bool
 type AroundRequest struct {
-	Board string  `nakama:"leaderboard_id" audit:"target"`
+	Board string  `nakama:"leaderboard_id" audit:"target" sdk:"required"`
 	Owner grid.ID // defaults to the caller
 	Limit int     // up to PageRecordsMax, including the owner's record; the default is 10
 	// the period's end in Unix seconds, or 0 for the current period
@@ -120,8 +120,8 @@ func (r *AroundRequest) Append(b []byte) []byte {
 //
 //codec:generate request
 type OwnersRequest struct {
-	Board  string    `nakama:"leaderboard_id" audit:"target"`
-	Owners []grid.ID // 1 to OwnersMax user ids
+	Board  string    `nakama:"leaderboard_id" audit:"target" sdk:"required"`
+	Owners []grid.ID `sdk:"required"` // 1 to OwnersMax user ids
 	// the period's end in Unix seconds; 0 means current
 	Period int64 `codec:"omitempty" nakama:"expiry"`
 }

@@ -29,7 +29,7 @@ type DeleteReply struct {
 //
 //codec:generate decode=DecodeSubmitReply
 type SubmitReply struct {
-	Score, Subscore int64 // the record's values after the submit
+	Score, Subscore int64 `sdk:"int64"` // the record's values after the submit
 	Changed         bool
 }
 
@@ -111,7 +111,7 @@ type PageReply struct {
 //protocol:wire | metadata:string? names:names created:number writes:number extra_attempts:number
 type Record struct {
 	Owner           grid.ID
-	Score, Subscore int64
+	Score, Subscore int64 `sdk:"int64"`
 	Stamp           int64 // when the score was reached, in Unix microseconds by the slot's clock
 	Rank            int   // starts at 1
 	Metadata        string

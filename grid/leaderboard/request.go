@@ -147,11 +147,13 @@ type DeleteRequest struct {
 //
 //codec:generate request
 type SubmitRequest struct {
-	Board           string  `nakama:"leaderboard_id" audit:"target"`
-	Owner           grid.ID `codec:"nil"` // defaults to the caller; only a backend may name another
-	Score, Subscore int64   // any value except math.MinInt64
+	Board string `nakama:"leaderboard_id" audit:"target" sdk:"required"`
+	// defaults to the caller; only a backend may name another
+	Owner    grid.ID `codec:"nil"`
+	Score    int64   `sdk:"required,int64"` // any value except math.MinInt64
+	Subscore int64   `sdk:"int64"`          // any value except math.MinInt64
 	// Metadata is game-defined text, such as JSON. If it is empty, the record keeps its metadata.
-	Metadata string `codec:"omitempty"`
+	Metadata string `codec:"omitempty" sdk:"json"`
 }
 
 // submitFields is the number of fields in a SubmitRequest with metadata.
@@ -178,7 +180,7 @@ func (r *SubmitRequest) rename(key string) { r.Board = key }
 //
 //codec:generate request
 type RemoveRequest struct {
-	Board string  `nakama:"leaderboard_id,tournament_id" audit:"target"`
+	Board string  `nakama:"leaderboard_id,tournament_id" audit:"target" sdk:"required"`
 	Owner grid.ID `codec:"nil"` // defaults to the caller; only a backend may name another
 }
 

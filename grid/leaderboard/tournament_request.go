@@ -35,7 +35,7 @@ var (
 //
 //codec:generate request
 type JoinRequest struct {
-	Board string `nakama:"tournament_id" audit:"target"`
+	Board string `nakama:"tournament_id" audit:"target" sdk:"required"`
 	// defaults to the caller; only a backend may name another
 	Owner      grid.ID       `codec:"nil"`
 	grid.Names `codec:"nil"` // the owner's names; see WriteRequest

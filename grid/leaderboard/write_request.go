@@ -20,11 +20,13 @@ import (
 //
 //codec:generate request
 type WriteRequest struct {
-	Board           string  `nakama:"leaderboard_id,tournament_id" audit:"target"`
-	Owner           grid.ID `codec:"nil"` // defaults to the caller; only a backend may name another
-	Score, Subscore int64   // any value except math.MinInt64
+	Board string `nakama:"leaderboard_id,tournament_id" audit:"target" sdk:"required"`
+	// defaults to the caller; only a backend may name another
+	Owner    grid.ID `codec:"nil"`
+	Score    int64   `sdk:"required,int64"` // any value except math.MinInt64
+	Subscore int64   `sdk:"int64"`          // any value except math.MinInt64
 	// Metadata is game-defined text, such as JSON. If it is empty, the record keeps its metadata.
-	Metadata string `codec:"nil"`
+	Metadata string `codec:"nil" sdk:"json"`
 	// Override makes the write use Operator instead of the board's operator.
 	Override bool `codec:"override,with=Operator"`
 	Operator Operator

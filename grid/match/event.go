@@ -16,7 +16,7 @@ type DataEvent struct {
 	ID       grid.ID         // the match or party id
 	Session  grid.SessionID  // the sender's session
 	Sender   grid.ID
-	OpCode   int64
+	OpCode   int64  `sdk:"int64"`
 	Data     []byte // the payload; aliases the buffer that was decoded
 	Reliable bool   // the sender's flag, which does not affect delivery
 	Username string // the sender's username; aliases the buffer that was decoded

@@ -15,9 +15,9 @@ const DataBytesMax = 16 << 10
 //
 //codec:generate request
 type SendRequest struct {
-	Key    string `is:"stream"` // stream key of the match or party
-	OpCode int64  // game-defined message type
-	Data   []byte // the payload, within the server's limit on frames
+	Key    string `is:"stream"`          // stream key of the match or party
+	OpCode int64  `sdk:"required,int64"` // game-defined message type
+	Data   []byte `sdk:"required"`       // the payload, within the server's limit on frames
 	// up to grid.AudienceMax recipients; if empty, everyone except the sender
 	To []grid.SessionID `nakama:"presences"`
 	// Reliable is passed on to the recipients. It does not affect delivery.

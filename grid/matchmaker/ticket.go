@@ -26,7 +26,7 @@ type Ticket struct {
 	// all tickets.
 	Query string `codec:"view"`
 	// Properties is an optional JSON object of strings and numbers.
-	Properties string `codec:"view"`
+	Properties string `codec:"view" sdk:"json"`
 	// Min and Max limit the total number of players in the match, from 2 to CountMax.
 	Min int `codec:"count" nakama:"min_count"`
 	Max int `codec:"count" nakama:"max_count"`

@@ -67,9 +67,7 @@ func getAccount(c *Call, _ *Empty) (out Account, err error) {
 		return out, errNoAccounts
 	}
 	ctx := c.Context()
-	if c.Gifts != nil {
-		c.Gifts.Await(ctx, c.Caller.User) // first, because the wallet is read with the profile
-	}
+	c.Tasks.Await(ctx, &c.Caller) // first, because the wallet is read with the profile
 	ctx = ReadingUsers(ctx, wallet.Table)
 	users, _, err := c.loadUsers(ctx, []grid.ID{c.Caller.User}, nil, withEdgeCounts)
 	if err != nil {

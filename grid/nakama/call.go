@@ -44,8 +44,8 @@ type Service struct {
 	WallClock func() time.Time
 	// Stores verifies receipts. If it is nil, no app store is configured.
 	Stores purchase.Stores
-	// Gifts is told of each player who logs in or sends a request. It may be nil.
-	Gifts grid.Gifts
+	// Tasks are told of each player who logs in or sends a request.
+	Tasks grid.Tasks
 	// Statuses is the node's copy of other nodes' statuses. It holds nil on a single node.
 	Statuses atomic.Pointer[follow.Tracker]
 
@@ -80,12 +80,6 @@ func (c *Call) Context() context.Context {
 func (c *Call) setAccount(x *account.Account) {
 	c.Account, c.Caller.Names, c.Caller.Shadowed = x, x.Names, x.Shadowed
 	c.Caller.MutedUntil = x.MutedUntil
-}
-
-func (c *Call) offerGifts(user grid.ID) {
-	if c.Gifts != nil {
-		c.Gifts.Offer(user)
-	}
 }
 
 // CallerWithPeer returns the caller with the client details that scripts see in their context.

@@ -68,7 +68,7 @@ func (c *Call) Authorize(claims Claims) error {
 	c.setClaims(&claims)
 	c.setAccount(x)
 	c.Peer.Grant = claims.grant(false)
-	c.offerGifts(x.User)
+	c.Tasks.Active(x.User)
 	return nil
 }
 
@@ -106,7 +106,7 @@ func (c *Call) tokenAccount(t *Claims, refresh bool) (*account.Account, error) {
 
 func issueTokens(c *Call, x *account.Account, claims Claims) (Session, error) {
 	claims.User, claims.Username, claims.Version = x.User, x.Username, x.Version
-	c.offerGifts(x.User)
+	c.Tasks.Active(x.User)
 	out, err := c.Tokens.Issue(&claims, c.ASCIITokens)
 	c.setClaims(&claims)
 	return out, err

@@ -10,8 +10,9 @@ import (
 //
 //codec:generate request command
 type DeleteRequest struct {
-	User grid.ID `codec:"user,nil"` // defaults to the caller; only a backend may name another user
-	IDs  []grid.ID
+	// defaults to the caller; only a backend may name another user
+	User grid.ID   `codec:"user,nil"`
+	IDs  []grid.ID `sdk:"required"`
 }
 
 // DeleteReply is the empty reply to a DeleteRequest.

@@ -54,7 +54,7 @@ var Feature = grid.Feature{
 		drop.Reads, drop.SharedReads = grid.Reading(removeReads), rosterReads
 		change.Reads = grid.Reading(editReads)
 		list := func(ctx context.Context, c *grid.Caller, r *ListRequest) (ListReply, error) {
-			s.AwaitGifts(ctx, c)
+			s.Tasks.Await(ctx, c)
 			page, err := reader{s.Records, s.Calls}.list(ctx, c, r)
 			if err == nil {
 				err = useCurrentNames(ctx, s.Calls, page.Notifications)

@@ -17,7 +17,7 @@ type UpdateRequest struct {
 	AvatarURL          *string
 	Language           *string `nakama:"lang_tag"`
 	Location, Timezone *string
-	Metadata           *string // only a backend may set this
+	Metadata           *string `sdk:"json"` // only a backend may set this
 }
 
 func (r *UpdateRequest) texts() [texts]*string {

@@ -102,7 +102,7 @@ var Feature = grid.Feature{
 //
 //codec:generate request read=readSendReset required=1
 type SendResetRequest struct {
-	Email    string // the account's e-mail address
+	Email    string `sdk:"required"` // the account's e-mail address
 	Language string // the e-mail's language, such as "de"; defaults to the account's
 }
 
@@ -110,9 +110,9 @@ type SendResetRequest struct {
 //
 //codec:generate request read=readReset
 type ResetRequest struct {
-	Email    string
-	Code     string // case, spaces and dashes do not matter
-	Password string // the new password
+	Email    string `sdk:"required"`
+	Code     string `sdk:"required"` // case, spaces and dashes do not matter
+	Password string `sdk:"required"` // the new password
 }
 
 // ReclaimRequest sets a new password with an e-mailed code, and can remove all other logins in the
@@ -120,9 +120,9 @@ type ResetRequest struct {
 //
 //codec:generate request read=readReclaim required=3
 type ReclaimRequest struct {
-	Email    string
-	Code     string // case, spaces and dashes do not matter
-	Password string // the new password
+	Email    string `sdk:"required"`
+	Code     string `sdk:"required"` // case, spaces and dashes do not matter
+	Password string `sdk:"required"` // the new password
 	Unlink   bool   // remove the other logins
 }
 
@@ -146,7 +146,7 @@ type SendVerificationRequest struct {
 //codec:generate request read=readVerify
 type VerifyRequest struct {
 	User grid.ID `codec:"user,nil"` // defaults to the caller
-	Code string  // case, spaces and dashes do not matter
+	Code string  `sdk:"required"`   // case, spaces and dashes do not matter
 }
 
 // Done is the empty reply of a successful operation.

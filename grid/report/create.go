@@ -35,7 +35,7 @@ const (
 //codec:generate request read=readCreate required=2
 type CreateRequest struct {
 	User    grid.ID `codec:"user,nil"` // the reported player; may be omitted for a message
-	Reason  string  // a short word that the game defines, such as "insult"
+	Reason  string  `sdk:"required"`   // a short word that the game defines, such as "insult"
 	Details string  // the reporter's own words, up to 1,000 characters
 	Channel string  // the message's channel: such as "room:lobby", or Nakama's channel id
 	Message string  // the message's number in its channel, or Nakama's message id

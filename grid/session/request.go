@@ -129,7 +129,7 @@ type EndRequest struct {
 //
 //codec:generate request read=readOnline
 type OnlineRequest struct {
-	Users []grid.ID `codec:"grid.users=OnlineMax"` // at most OnlineMax
+	Users []grid.ID `codec:"grid.users=OnlineMax" sdk:"required"` // at most OnlineMax
 }
 
 // Secret is the hash of the secret with which a session is resumed.

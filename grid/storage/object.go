@@ -22,11 +22,12 @@ const AnyNew = "*"
 
 // Object is a storage object, as read or to be written.
 type Object struct {
-	Collection, Key string `audit:"target"` // 1 to NameCharactersMax characters each
+	// 1 to NameCharactersMax characters each
+	Collection, Key string `audit:"target" sdk:"required"`
 	// Owner is the owning user, or zero for a global object, which only a backend can write. In a
 	// player's write, zero means that player.
 	Owner grid.ID `codec:"owner"`
-	Value string  // a JSON object, stored verbatim
+	Value string  `sdk:"required,json"` // a JSON object, stored verbatim
 	// Version is a hash of Value. In a write it is the expected current version, which prevents
 	// lost updates: "" skips the check, and AnyNew requires that the object does not exist.
 	Version          string
@@ -37,7 +38,7 @@ type Object struct {
 
 // ObjectID names an object.
 type ObjectID struct {
-	Collection, Key string `audit:"target"`
+	Collection, Key string `audit:"target" sdk:"required"`
 	// zero for a global object; to read their own objects, players must pass their user id
 	Owner   grid.ID `codec:"owner" nakama:"user_id"`
 	Version string  // if set, a delete succeeds only for this version

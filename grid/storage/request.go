@@ -18,7 +18,7 @@ const (
 //
 //codec:generate request
 type WriteRequest struct {
-	Objects []Object `codec:"written"`
+	Objects []Object `codec:"written" sdk:"required"`
 }
 
 // appendWritten encodes an object without the fields that the server sets.
@@ -83,12 +83,16 @@ const invalidAccess Access = 0xff
 // version is ignored.
 //
 //codec:generate request
-type ReadRequest struct{ Objects []ObjectID }
+type ReadRequest struct {
+	Objects []ObjectID `sdk:"required"`
+}
 
 // DeleteRequest deletes objects atomically: [ids], encoded as in ReadRequest.
 //
 //codec:generate request
-type DeleteRequest struct{ Objects []ObjectID }
+type DeleteRequest struct {
+	Objects []ObjectID `sdk:"required"`
+}
 
 // ListRequest lists the objects in a collection that the caller may read: [collection, owner or
 // nil, limit, cursor]. One owner's objects are sorted by key. If Public is set, the owner is

@@ -41,7 +41,7 @@ var Get = grid.Operation[*GetRequest, Tournament]{
 //
 //codec:generate request read=readGet
 type GetRequest struct {
-	Board string `audit:"target"`
+	Board string `audit:"target" sdk:"required"`
 }
 
 // Tournament is a tournament's status at a point in time.

@@ -66,8 +66,8 @@ type PlayRequest struct {
 	Match grid.ID
 	User  grid.ID `codec:"user,nil"` // defaults to the caller; only a backend may name another user
 	// Turn is the turn number of the last View that the player saw. It is used to detect retries.
-	Turn uint64
-	Data []byte `codec:"view"` // the move, passed to the rules; up to DataBytesMax
+	Turn uint64 `sdk:"required"`
+	Data []byte `codec:"view" sdk:"required"` // the move, passed to the rules; up to DataBytesMax
 }
 
 func (r *PlayRequest) validate() error { return checkData(string(r.Data)) }

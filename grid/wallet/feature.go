@@ -56,7 +56,7 @@ var Feature = grid.Feature{
 		pay.Reads, note.Reads = updateReads, grid.Reading(annotateReads)
 		remove.Reads = grid.Reading(removeEntryReads)
 		get := func(ctx context.Context, c *grid.Caller, r *GetRequest) (GetReply, error) {
-			s.AwaitGifts(ctx, c)
+			s.Tasks.Await(ctx, c)
 			return from.get(ctx, c, r)
 		}
 		return []grid.Op{

@@ -24,7 +24,7 @@ func callOperation(c *route.Call) (any, error) {
 	i := slices.IndexFunc(c.Ops, func(o grid.Op) bool { return o.Name == name })
 	if i < 0 {
 		return nil, fault.New(fault.Unimplemented,
-			"this node has no operation %.64q: docs/protocol.md lists them", name)
+			"this node has no operation %.64q: "+fault.Manual+"protocol.md lists them", name)
 	}
 	if err := c.AllowRequest(&c.Ops[i], q); err != nil {
 		return nil, err

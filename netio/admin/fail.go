@@ -11,7 +11,7 @@ import (
 // ErrNoRoute is the response to a path that the node does not serve.
 var ErrNoRoute = fault.Define(fault.NotFound, "admin.no_route",
 	"nothing is served under this path: there are /livez, /readyz, /metrics, /console/ and the "+
-		"routes in docs/reference/roles.md")
+		"routes in "+fault.Manual+"reference/roles.md")
 
 // failure is the JSON body of an error response.
 type failure struct {

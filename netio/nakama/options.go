@@ -68,8 +68,8 @@ type Options struct {
 	Now    func() time.Time // default: time.Now
 	// Stores verifies receipts. If it is nil, no app store is configured.
 	Stores purchase.Stores
-	// Gifts is told of each player who logs in or sends a request. It may be nil.
-	Gifts grid.Gifts
+	// Tasks are told of each player who logs in or sends a request.
+	Tasks grid.Tasks
 	// Gate refuses players during maintenance. It may be nil.
 	Gate *maintenance.Gate
 	// Custom, if set, returns the game's own handler for a request, or nil.

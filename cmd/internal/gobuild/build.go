@@ -27,6 +27,9 @@ type Options struct {
 	OS, Arch string // optional
 	Debug    bool   // build for a debugger
 	PGO      bool   // optimise with Throng's CPU profile
+	// Portable turns cgo off, unless $CGO_ENABLED is set. Without it, the build has the go
+	// command's defaults, and so reuses the packages that "go test" has compiled.
+	Portable bool
 	Log      io.Writer
 }
 
@@ -58,9 +61,11 @@ func Build(ctx context.Context, o Options) (err error) {
 	}
 	defer os.RemoveAll(b.work)
 	b.root = Root(b.Dir)
-	b.env = []string{"GOWORK=off", "PWD=" + b.Dir, "CGO_ENABLED=" +
-		cmp.Or(os.Getenv("CGO_ENABLED"), "0"),
+	b.env = []string{"GOWORK=off", "PWD=" + b.Dir,
 		"GOOS=" + cmp.Or(o.OS, os.Getenv("GOOS")), "GOARCH=" + cmp.Or(o.Arch, os.Getenv("GOARCH"))}
+	if o.Portable && os.Getenv("CGO_ENABLED") == "" {
+		b.env = append(b.env, "CGO_ENABLED=0")
+	}
 	if err := b.require(ctx); err != nil {
 		return err
 	} else if err := b.addMain(); err != nil {

@@ -25,7 +25,7 @@ var derived = map[string]string{
 		"count?: number | null): { count: number }",
 	"netio/console/web/src/api.gen.ts": "inventoryGrant: json<{ user?: string; item?: string; count?: string }, " +
 		`{ count: string }>("POST", "/admin/inventory/grant", "wallets.write", false)`,
-	"docs/protocol.md":                     "| 0x1101 | inventory.grant | W [user, item, count] | [count] |",
+	"docs/protocol.md":                     "| 0x1101 | inventory.grant | W [user, item, count, by] | [count] |",
 	"docs/reference/protocol.json":         `"description": "how many to add; negative to take away"`,
 	"netio/typescript/src/protocol.gen.ts": "inventory.list",
 	"docs/reference/commands.md":           "throng admin inventory grant",

@@ -109,6 +109,8 @@ var broken = []struct {
 	{"phrases", one("grid/a.go", "package grid /* F says whether */"), "reports whether"},
 	{"phrases", one("docs/a.md", "```text\na\n```\nThe value is no `object`."), `docs/a.md:4: "is no"`},
 	{"phrases", one("docs/a.md", "Whom the ban affects"), "name the noun"},
+	{"layers", one("grid/a.go", `package a; import "`+module+`grid/core/slot/slottest"`), "only tests"},
+	{"page paths", one("grid/a.go", `package a; const x = "see docs/a.md"`), "fault.Manual"},
 	{"phrases", one("docs/a.md", "A node alone"), "a single node"},
 	{"phrases", one("docs/a.md", "less processor\ntime"), "CPU time"},
 	{"phrases", one("docs/a.md", "It mends itself."), "repair"},

@@ -32,6 +32,10 @@ func checkLayers(t *tree) []finding {
 		folder, _, _ := strings.Cut(s.path, "/")
 		for _, imp := range s.ast.Imports {
 			to, ok := strings.CutPrefix(importPath(imp), module)
+			if testSupport.MatchString(to) && !s.isTest() && !strings.HasPrefix(s.path, "cmd/internal/gen/") {
+				out = append(out, finding{t.at(imp), "only tests may import " + to})
+				continue
+			}
 			if !ok || mayImport(folder, to) || to == "netio/client" && s.isExample() ||
 				testSupport.MatchString(to) && s.isTest() || testSupport.MatchString(s.path) ||
 				s.path == "shard/internal/sim/edge_test.go" { // runs the real edge on simulated nodes

@@ -37,7 +37,7 @@ func (s *source) isTest() bool {
 
 // testSupport matches the packages that only tests import.
 var testSupport = regexp.MustCompile(
-	`^(cmd/internal/e2e|durable/recordtest|lua/luatest|` +
+	`^(cmd/internal/e2e|durable/recordtest|lua/luatest|grid/core/(slot/slottest|gridtest)|` +
 		`bench/process/(program|nodes)|bench/internal/small|bench/needs)(/|$)`)
 
 // A tree holds the files to check, sorted by path.
@@ -76,6 +76,7 @@ type rule struct {
 var rules = []rule{
 	{"layers", checkLayers},
 	{"clocks and randomness", checkClocks},
+	{"page paths", checkPagePaths},
 	{"init functions", checkInit},
 	{"package state", checkPackageState},
 	{"package names", checkPackageNames},

@@ -3,6 +3,7 @@ package lint_test
 import (
 	"bytes"
 	"fmt"
+	"go/ast"
 	"path"
 	"regexp"
 	"strings"
@@ -116,4 +117,24 @@ func blank(pattern *regexp.Regexp, text string) string {
 	return pattern.ReplaceAllStringFunc(text, func(match string) string {
 		return "…" + strings.Repeat("\n", strings.Count(match, "\n"))
 	})
+}
+
+var (
+	pagePath = regexp.MustCompile(`[ (\n](docs|bench)/[\w/-]+\.md|^.docs/\S+\.md `)
+	// Generators run in a checkout. Replicas may store the texts of the other two files, which the edge completes.
+	mayNamePages = regexp.MustCompile(`^(cmd/internal/gen/|docs/|grid/field.go|grid/fault/)`)
+)
+
+// checkPagePaths rejects messages that name a page of the manual by its path.
+func checkPagePaths(t *tree) (out []finding) {
+	for _, s := range t.goFiles() {
+		ast.Inspect(s.ast, func(n ast.Node) bool {
+			if l, is := n.(*ast.BasicLit); is && strings.Contains(l.Value, ".md") && pagePath.MatchString(l.Value) &&
+				!s.isTest() && !mayNamePages.MatchString(s.path) {
+				out = append(out, finding{t.at(n), "most users have no checkout: link to the page with fault.Manual"})
+			}
+			return true
+		})
+	}
+	return out
 }

@@ -50,7 +50,7 @@ func (n *Node) openAPI(
 		BodyBytesMax: c.Limits.RequestBytesMax,
 		Headers:      c.Clients.Headers(),
 		APIKey:       apiKeys(c), Refuse: a.refusal, Level: level,
-		Stores: n.stores, Gifts: n.gifts, Gate: &n.maintenance, Unranked: c.Game.UnrankedBoards,
+		Stores: n.stores, Tasks: n.tasks, Gate: &n.maintenance, Unranked: c.Game.UnrankedBoards,
 		StoreNotifications: n.stores.Notifications(),
 		NakamaKeys:         func() credential.NakamaKeys { return n.secrets.nakamaKeysAt(level()) },
 		BackendJWT:         n.secrets.studio, SingleSession: c.Clients.SingleSession,

@@ -19,7 +19,6 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/slot/slottest"
-	"github.com/thronggrid/throng/grid/gift"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/lua/luatest"
@@ -30,7 +29,6 @@ func apiNode(t *testing.T, c *config.Config, shards *slottest.Shards, log io.Wri
 	t.Helper()
 	c.Node.DataDir = t.TempDir()
 	n := &Node{config: c, log: slog.New(slog.NewTextHandler(log, nil))}
-	n.gifts = gift.NewDeliverer(new(grid.Services), n.log)
 	program.Must(t, n.readSecrets(), n.openSharedKeys())
 	calls := shards.Client()
 	a, err := n.openAPI(t.Context(), calls, nil, func() uint64 { return math.MaxUint64 })

@@ -7,6 +7,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/directory"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/gift"
 	"github.com/thronggrid/throng/grid/index"
 	"github.com/thronggrid/throng/grid/leaderboard"
@@ -34,7 +35,8 @@ type ceiling struct {
 func ceilingMetrics(r *metrics.Registry, all []ceiling) {
 	for r, c := range metrics.Each(r, all) {
 		r.With("ceiling", c.name).Gauge("throng_ceiling_used_ratio", "Used share of a fixed "+
-			"limit, where 1 is full; docs/operate/memory.md lists them. A per-slot limit "+
+			"limit, where 1 is full; "+
+			fault.Manual+"operate/memory.md lists them. A per-slot limit "+
 			"reports the fullest slot on this node.", float64(c.used)/float64(c.limit))
 	}
 }
@@ -48,7 +50,8 @@ type usage struct {
 }
 
 func (n *Node) usage() *usage {
-	return &usage{n.edge.Stats(), n.matches.Stats(), n.indexes.Stats(), n.gifts}
+	gifts, _ := n.services.Gifts.(*gift.Deliverer)
+	return &usage{n.edge.Stats(), n.matches.Stats(), n.indexes.Stats(), gifts}
 }
 
 // ceilingsOf declares the ceilings, given the node's usage and the combined sizes of its slots.

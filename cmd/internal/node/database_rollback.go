@@ -11,6 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/metrics"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/record/outbox"
 	"github.com/thronggrid/throng/shard/cluster"
 )
@@ -133,7 +134,8 @@ func (n *Node) noteLoss(l loss) struct{} {
 	}
 	if l.From != r.history.Loss.From {
 		n.log.Error("the database has gone back in time, and has lost commits of this period: "+
-			"see docs/operate/database-rollback.md", "from", utc(l.From), "until", utc(l.Until))
+			"see "+
+			fault.Manual+"operate/database-rollback.md", "from", utc(l.From), "until", utc(l.Until))
 	}
 	r.history.Loss = l
 	r.losses++
@@ -146,8 +148,7 @@ func (n *Node) forgetDatabase(ctx context.Context) error {
 	if err := n.database.Remigrate(ctx); err != nil {
 		return err
 	}
-	n.gifts.Forget()
-	n.gifts.Refresh(ctx)
+	n.tasks.Load(ctx)
 	n.indexes.Rebuild()
 	return nil
 }
@@ -204,7 +205,7 @@ func (l loss) problem() cluster.Problem {
 	p := cluster.Problem{Check: checkRollback, Warning: l.Repaired,
 		Text: fmt.Sprintf("found that the database went back in time, and lost commits from "+
 			"%s to %s", utc(l.From), utc(l.Until)),
-		Remedy: "follow docs/operate/database-rollback.md"}
+		Remedy: "follow " + fault.Manual + "operate/database-rollback.md"}
 	if !l.Repaired {
 		p.Remedy = "wait while the nodes write their data again, then " + p.Remedy
 	}

@@ -31,14 +31,14 @@ func (n *Node) metrics(r *metrics.Registry) {
 		ceilingMetrics(r, append(ceilingsOf(n.usage(), sizes),
 			clusterCeilings(topology, n.core.Forwarder.Stats())...))
 	} else {
-		n, running = new(Node), r.DeclareOnly()
+		n, running = &Node{tasks: slot.Tasks(new(grid.Services), n.log)}, r.DeclareOnly()
 		ceilingMetrics(r, nil)
 	}
 	for _, c := range []interface{ Metrics(*metrics.Registry) }{
 		n.edge, n.core, n.mesh, n.records, n.database, n.checkpoints.Load(), n.checkpointWriter,
 		n.backups, n.space, n.memory, &n.gate, n.budgets, n.scripts, n.matches, n.matcher,
 		&n.maintenance,
-		n.indexes, n.social, n.stores, n.mailer, n.gifts,
+		n.indexes, n.social, n.stores, n.mailer, n.tasks,
 	} {
 		c.Metrics(r)
 	}

@@ -33,7 +33,6 @@ import (
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/gate"
-	"github.com/thronggrid/throng/grid/gift"
 	"github.com/thronggrid/throng/grid/index"
 	"github.com/thronggrid/throng/grid/maintenance"
 	"github.com/thronggrid/throng/grid/matchmaker"
@@ -112,7 +111,7 @@ type Node struct {
 	scriptConfig atomic.Pointer[nk.Config]
 	stores       *purchase.Stores
 	mailer       *mail.Mailer
-	gifts        *gift.Deliverer
+	tasks        grid.Tasks
 	maintenance  maintenance.Gate
 
 	secrets     secrets

@@ -50,7 +50,7 @@ var (
 			"create the database, or correct its name in the URL"},
 		{`SQLSTATE 53300|no more connections`, "raise the server's limit on connections"},
 		{`; `, included},
-		{``, "see docs/operate/database.md"},
+		{``, "see " + fault.Manual + "operate/database.md"},
 	}
 	backupRemedies = []remedy{
 		{`request signature|SignatureDoes|access key|S3 credentials`,

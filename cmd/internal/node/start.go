@@ -26,7 +26,6 @@ import (
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/slot"
-	"github.com/thronggrid/throng/grid/gift"
 	"github.com/thronggrid/throng/grid/index"
 	"github.com/thronggrid/throng/grid/leaderboard/renamer"
 	"github.com/thronggrid/throng/grid/matchmaker"
@@ -211,8 +210,8 @@ func (n *Node) serveClients(ctx context.Context, s *grid.Services) (err error) {
 	if n.goModule != nil {
 		s.Published = n.goModule.Published
 	}
-	n.gifts = gift.NewDeliverer(s, n.log)
-	s.Mailer, s.Gifts = n.mailer, n.gifts
+	n.tasks = slot.Tasks(s, n.log)
+	s.Mailer, s.Tasks = n.mailer, n.tasks
 	edge := n.edgeOptions(s)
 	n.calls, s.Calls = edge.Calls, edge.Calls
 	n.matches.Connect(n.calls)
@@ -232,9 +231,7 @@ func (n *Node) serveClients(ctx context.Context, s *grid.Services) (err error) {
 	if n.matches.Follow(); n.goModule != nil {
 		edge.Sockets = n.goModule.Sockets()
 	}
-	if s.Records != nil {
-		n.gifts.Refresh(ctx)
-	}
+	n.tasks.Load(ctx)
 	if err := n.loadGate(ctx); err != nil {
 		return err
 	}
@@ -251,8 +248,12 @@ func (n *Node) startBackground(s grid.Services) {
 		n.background.Go(func() { n.indexSenders(ctx, s.Archive) })
 		n.background.Go(func() { n.stores.Run(ctx) })
 		n.background.Go(func() { n.mailer.Run(ctx) })
-		n.background.Go(func() { n.gifts.Run(ctx, n.core.Router.Origin()) })
 		n.background.Go(func() { n.expireRows(ctx, s.Records) })
+	}
+	for _, w := range n.tasks {
+		if w.Run != nil {
+			n.background.Go(func() { w.Run(ctx, n.core.Router.Origin()) })
+		}
 	}
 	n.background.Go(func() {
 		renamer.Run(ctx, &s, func() bool { return n.core.LeadsSlot(renames.Home()) }, n.log)
@@ -309,7 +310,7 @@ func (n *Node) edgeOptions(s *grid.Services) netio.Options {
 		Logger: n.log, ShardOf: n.core.Shards.ShardOf, Budgets: n.budgets, Cores: n.cores})
 	accounts.Calls = calls
 	return netio.Options{
-		Calls: calls, Gifts: n.gifts, Gate: &n.maintenance,
+		Calls: calls, Tasks: n.tasks, Gate: &n.maintenance,
 		Limits: &limits, Transport: n.transport,
 		Addr:     cmp.Or(n.addrs.Client, c.Clients.Addr),
 		GRPCAddr: cmp.Or(n.addrs.GRPC, c.Clients.GRPCAddr), Loops: n.cores, Ops: calls.Ops(),

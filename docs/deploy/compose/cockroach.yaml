@@ -1,6 +1,6 @@
 # Adds CockroachDB for profiles, wallets, objects and chat history. Pass this file after
 # compose.yaml on every start. The database is one node without passwords, reachable only from the
-# other containers. For production, see docs/operate/database.md.
+# other containers. For production, see https://github.com/thronggrid/throng/blob/main/docs/operate/database.md.
 x-node: &node
   environment:
     THRONG_DATABASE_URL: postgres://root@database:26257/defaultdb?sslmode=disable

@@ -1,5 +1,5 @@
-# A three-node cluster with one volume per node. See docs/operate/configure.md to start it, or
-# docs/operate/production.md to use three machines.
+# A three-node cluster with one volume per node. See https://github.com/thronggrid/throng/blob/main/docs/operate/configure.md to start it, or
+# https://github.com/thronggrid/throng/blob/main/docs/operate/production.md to use three machines.
 name: throng
 
 x-environment: &environment

@@ -1,5 +1,5 @@
 # Prometheus alerting rules. The scrape job must be named throng. The metrics are described in
-# docs/reference/metrics.md.
+# https://github.com/thronggrid/throng/blob/main/docs/reference/metrics.md.
 groups:
   - name: throng
     rules:
@@ -76,7 +76,7 @@ groups:
           summary: >-
             the database has lost its commits from {{ $value | humanizeTimestamp }} to
             {{ with query "max(throng_database_lost_until_timestamp_seconds)" }}{{ . | first | value | humanizeTimestamp }}{{ end }};
-            follow docs/operate/database-rollback.md
+            follow https://github.com/thronggrid/throng/blob/main/docs/operate/database-rollback.md
       - alert: ThrongDatabaseNotWatched
         expr: max(throng_node_problem{job="throng", check="database_marks"}) == 1
         for: 5m
@@ -253,7 +253,7 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "over 80% of the ceiling {{ $labels.ceiling }} is used; see docs/operate/memory.md"
+          summary: "over 80% of the ceiling {{ $labels.ceiling }} is used; see https://github.com/thronggrid/throng/blob/main/docs/operate/memory.md"
       - alert: ThrongShardBusy
         expr: rate(throng_shard_busy_seconds_total{job="throng"}[5m]) > 0.8
         for: 5m
@@ -265,7 +265,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "the matchmaker on {{ $labels.instance }} is nearly saturated; see docs/operate/memory.md"
+          summary: "the matchmaker on {{ $labels.instance }} is nearly saturated; see https://github.com/thronggrid/throng/blob/main/docs/operate/memory.md"
       - alert: ThrongTooFewShards
         expr: max(throng_nodes_without_shard{job="throng"}) > 0
         for: 30m

@@ -1,4 +1,4 @@
-# docs/deploy/kubernetes.md explains how to install, upgrade and resize the cluster.
+# https://github.com/thronggrid/throng/blob/main/docs/deploy/kubernetes.md explains how to install, upgrade and resize the cluster.
 
 # The image that `make image` builds, as you named it in your registry.
 image: throng:latest

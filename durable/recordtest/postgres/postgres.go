@@ -42,6 +42,7 @@ func Start(t testing.TB) *Server {
 // THRONG_TEST_SQL_URL.
 func StartOwn(t testing.TB) *Server {
 	t.Helper()
+	needs.Met(t, nil)                                // not a quick test
 	dir, err := os.MkdirTemp("", "throng-postgres-") // a Unix socket needs a short path
 	check(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })

@@ -2,7 +2,6 @@
 package s3
 
 import (
-	"fmt"
 	"io"
 	"log"
 	"net/http"
@@ -35,9 +34,8 @@ type Server struct {
 // Start starts a server with an empty bucket, and stops it when the test ends.
 func Start(t testing.TB) *Server {
 	t.Helper()
-	if _, err := exec.LookPath("minio"); err != nil {
-		needs.Met(t, fmt.Errorf("%w: run .ci/test-needs", err))
-	}
+	_, missing := exec.LookPath("minio")
+	needs.Met(t, missing)
 	addr := program.FreeAddr(t)
 	cmd := exec.Command("minio", "server", "--quiet", "--address", addr, t.TempDir())
 	cmd.Env = []string{"HOME=" + t.TempDir(), "PATH=" + os.Getenv("PATH"),

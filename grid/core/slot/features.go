@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"log/slog"
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
@@ -110,6 +111,16 @@ func Limits() (all []grid.Limit) {
 func Events() (all []*event.Type) {
 	for i := range features.All {
 		all = append(all, features.All[i].Events...)
+	}
+	return all
+}
+
+// Tasks returns the tasks of all features. See grid.Feature.Task.
+func Tasks(s *grid.Services, log *slog.Logger) (all grid.Tasks) {
+	for i := range features.All {
+		if f := &features.All[i]; f.Task != nil {
+			all = append(all, f.Task(s, log))
+		}
 	}
 	return all
 }

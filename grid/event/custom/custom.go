@@ -74,7 +74,7 @@ var Feature = grid.Feature{
 //
 //codec:generate request read=read
 type Request struct {
-	Name       string            `audit:"target"`
+	Name       string            `audit:"target" sdk:"required"`
 	Properties map[string]string `codec:"properties"`
 	// event time according to the sender, in Unix microseconds; optional
 	Timestamp int64

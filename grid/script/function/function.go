@@ -30,7 +30,8 @@ var Call = grid.Operation[*Request, Reply]{
 //
 //codec:generate request read=read required=1
 type Request struct {
-	Name    string `nakama:"id" audit:"target"` // the function's name, case-insensitive
+	// the function's name, case-insensitive
+	Name    string `nakama:"id" audit:"target" sdk:"required"`
 	Payload string // passed to the function unchanged
 	Query   string // the URL query string, for calls over HTTP
 }

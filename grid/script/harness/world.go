@@ -14,7 +14,7 @@ import (
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
-	"github.com/thronggrid/throng/grid/core/slot/slottest"
+	"github.com/thronggrid/throng/grid/core/slot/local"
 	"github.com/thronggrid/throng/grid/index"
 	"github.com/thronggrid/throng/grid/matchmaker"
 	"github.com/thronggrid/throng/grid/script"
@@ -28,7 +28,7 @@ type World struct {
 	Runtime *script.Runtime
 
 	clock      manualClock
-	shards     *slottest.Shards
+	shards     *local.Shards
 	calls      *call.Client
 	indexes    *index.Indexes
 	host       *authoritative.Host
@@ -63,7 +63,7 @@ func (*manualClock) AfterFunc(d time.Duration, f func()) clock.Timer {
 }
 
 func newWorld(now time.Time) *World {
-	w := &World{shards: slottest.New(), sessions: make(map[grid.ID]grid.Address)}
+	w := &World{shards: local.New(), sessions: make(map[grid.ID]grid.Address)}
 	w.shards.CheckAccounts = true
 	w.set(now.UnixMicro())
 	return w

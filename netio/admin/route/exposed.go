@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"net/url"
 	"reflect"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -14,6 +15,9 @@ import (
 // Of derives the route of an operation that is exposed with grid.Admin. Its request and reply have
 // the operation's JSON form, so this package's rules for tags and required fields do not apply.
 // The function redact removes from a reply what the caller may not see.
+//
+// A string field with the tag `is:"actor"` gets the name of the calling staff member or key, and is
+// removed from o.Request, so that callers cannot set it.
 func Of(o *jsonform.Operation, doc string, redact func(*Call, any)) *Route {
 	scopes := OperationScopes(&o.Op)
 	if len(scopes) != 1 {
@@ -24,6 +28,9 @@ func Of(o *jsonform.Operation, doc string, redact func(*Call, any)) *Route {
 	if spec.Changes {
 		spec.Pattern = strings.Replace(spec.Pattern, "GET", "POST", 1)
 	}
+	isActor := func(m jsonform.Member) bool { return m.Tag.Get("is") == "actor" }
+	members := slices.Clone(o.Request.Members)
+	o.Request.Members = slices.DeleteFunc(o.Request.Members, isActor)
 	return &Route{Spec: spec, Request: o.Types.Request.Elem(), Reply: o.Types.Reply, Operation: o,
 		decode: func(c *Call) (any, error) {
 			tree, err := c.parse(o.Request, spec.InQuery())
@@ -37,6 +44,11 @@ func Of(o *jsonform.Operation, doc string, redact func(*Call, any)) *Route {
 			return q, nil
 		},
 		handle: func(c *Call, q any) (any, error) {
+			for _, m := range members {
+				if isActor(m) {
+					reflect.ValueOf(q).Elem().FieldByIndex(m.Index).SetString(c.Actor.String())
+				}
+			}
 			reply, err := Do(c, o.Operation, q.(grid.Request))
 			if err != nil {
 				return nil, err

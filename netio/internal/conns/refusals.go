@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
@@ -57,11 +58,12 @@ func (k *Conn) badFrame(err error) string {
 	}
 	if k.State == Fresh {
 		return fmt.Sprintf("a hello of %d bytes, which has %d to %d: does this speak the "+
-			"protocol of Throng? See docs/protocol.md", e.Bytes, wire.FrameBytesMin, e.Max)
+			"protocol of Throng? See "+
+			fault.Manual+"protocol.md", e.Bytes, wire.FrameBytesMin, e.Max)
 	}
 	k.loop.server.logRefusal("frame_bytes_max", err.Error())
 	return fmt.Sprintf("a frame of %d bytes, and frame_bytes_max allows %d to %d: see "+
-		"docs/protocol.md", e.Bytes, wire.FrameBytesMin, e.Max)
+		fault.Manual+"protocol.md", e.Bytes, wire.FrameBytesMin, e.Max)
 }
 
 // logRefusal reports that the limit with the given configuration key was exceeded.

@@ -113,6 +113,6 @@ func (l *Loop) control(k *Conn, q *telemetry.Request, body []byte) {
 			"hello was already sent: open another connection to change user"))
 	default:
 		l.Fail(&k.Client, q, fault.New(fault.Unimplemented,
-			"kind %#04x is not a request: see docs/protocol.md", uint16(q.Kind)))
+			"kind %#04x is not a request: see "+fault.Manual+"protocol.md", uint16(q.Kind)))
 	}
 }

@@ -64,7 +64,7 @@ func (l *Loop) Sender(q *telemetry.Request) telemetry.Sender {
 
 // Fail answers a request with an error.
 func (l *Loop) Fail(k *Client, q *telemetry.Request, err error) {
-	f := fault.Of(l.server.options.Calls.NoteError(err))
+	f := fault.Of(l.server.options.Calls.NoteError(err)).Linked()
 	// Errors thrown by scripts are logged elsewhere, with the script's name.
 	if f.Code == fault.Internal && !f.Thrown {
 		l.server.options.Logger.Error("a request failed inside the server",

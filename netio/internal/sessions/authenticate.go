@@ -99,7 +99,7 @@ func (s *Server) identify(h *wire.Hello) (id identity, err error) {
 			token: token{login.Vars, login.Expires}}, err
 	default:
 		return id, fault.New(fault.Unauthenticated,
-			"there is no provider %q: see docs/protocol.md", h.Provider)
+			"there is no provider %q: see "+fault.Manual+"protocol.md", h.Provider)
 	}
 	return id, nil
 }

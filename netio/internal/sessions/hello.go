@@ -107,8 +107,8 @@ func (l *Loop) welcome(k *Client, o *opening, streams []string) {
 	if k.State == conns.Gone {
 		return
 	}
-	if gifts := l.server.options.Gifts; gifts != nil && !k.Is(conns.IsServer) {
-		gifts.Offer(k.User)
+	if !k.Is(conns.IsServer) {
+		l.server.options.Tasks.Active(k.User)
 	}
 	if notify := l.server.options.Sockets; notify != nil && !k.Is(conns.IsServer) {
 		c := *l.Caller(k)

@@ -40,7 +40,7 @@ type Options struct {
 	Exited func() grid.Fences
 	// Sockets is told of the players' sockets. It may be nil.
 	Sockets func(c *grid.Caller, open bool)
-	Gifts   grid.Gifts        // may be nil
+	Tasks   grid.Tasks
 	Gate    *maintenance.Gate // may be nil
 
 	// The following fields are sent to clients in the handshake.

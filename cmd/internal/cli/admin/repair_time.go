@@ -11,6 +11,7 @@ import (
 
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/admin"
 )
 
@@ -22,7 +23,8 @@ the scores from before and after the jump. Their reset and end functions run
 again at the true time, so check for rewards that were already paid. Players who
 have connected since the jump reconnect.
 
-See docs/operate/clocks.md for what this command cannot undo.`
+The manual lists what this command cannot undo:
+https://github.com/thronggrid/throng/blob/main/docs/operate/clocks.md`
 
 // restartWait is how long repair-time waits for a node that restarts.
 const restartWait = 10 * time.Minute
@@ -71,7 +73,8 @@ func printTimeRepair(w io.Writer, r *admin.TimeRepair, dryRun bool) error {
 	}
 	ahead := time.Duration(r.Ahead) * time.Second
 	text := fmt.Sprintf("set the stored time back by %v, and reopened %d boards or tournaments\n"+
-		"next, check the rewards and replace the token keys: see docs/operate/clocks.md",
+		"next, check the rewards and replace the token keys: see "+
+		fault.Manual+"operate/clocks.md",
 		ahead, len(r.Boards)+len(r.Tournaments))
 	if ahead == 0 {
 		text = "the stored time is not ahead of the clock"

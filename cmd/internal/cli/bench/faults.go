@@ -45,7 +45,8 @@ The cycles take turns filling the disk instantly, at full write speed and slowly
 The disk is a 512 MiB ext4 image on a loop device, which needs root and mkfs.ext4.
 Each cycle takes about eight seconds.
 
-To recover from a full disk in production, see docs/operate/emergencies.md.`
+To recover from a full disk in production, see
+https://github.com/thronggrid/throng/blob/main/docs/operate/emergencies.md`
 
 func newDiskfull() *cobra.Command {
 	o := crash.Defaults()

@@ -90,7 +90,7 @@ func (c *command) seedFlag(p *uint64) {
 func (c *command) onlyFlag(p *[]string, targets []string) {
 	c.Flags().StringSliceVar(p, "only", nil,
 		"comma-separated `targets` to measure, out of "+strings.Join(targets, ", ")+
-			" (bench/README.md describes them)")
+			" (see https://github.com/thronggrid/throng/blob/main/bench/README.md)")
 	c.check(func() error { return oneOf("only", targets, *p...) })
 }
 

@@ -28,7 +28,8 @@ it yourself, use this machine, the benchmark's modules and a new database:
   nakama --database.address USER@127.0.0.1:5432/DB --runtime.path ./modules \
     --socket.address 127.0.0.1 --console.address 127.0.0.1 --logger.level warn
 
-bench/README.md describes the method and the report.`
+For the method and the report, see
+https://github.com/thronggrid/throng/blob/main/bench/README.md`
 
 func newNakama() *cobra.Command {
 	o := nakama.Defaults()

@@ -25,11 +25,12 @@ Go, and the first build takes a few minutes.
 
 Throng's source is the version that the game's go.mod requires, if any.
 Otherwise it is the checkout that this program came from, or a download of this
-program's version. docs/howto/go.md has more.`
+program's version. The guide has more:
+https://github.com/thronggrid/throng/blob/main/docs/howto/go.md`
 
 // New returns the build command.
 func New() *cobra.Command {
-	var o gobuild.Options
+	o := gobuild.Options{Portable: true}
 	var output string
 	cmd := &cobra.Command{Use: "build [DIR]", Short: "Compile a Go module into a server binary",
 		Long: help, Args: cli.OptionalArg("want one directory"), Example: `  throng build

@@ -43,7 +43,8 @@ To run a game from 'throng init', add --config throng.yaml. All nodes read that
 file, but this command chooses their addresses, data directories and keys.
 
 Do not use this in production, because all nodes share one machine.
-docs/internals/cluster.md explains how a cluster works.`
+To set up a production cluster, see
+https://github.com/thronggrid/throng/blob/main/docs/operate/production.md`
 
 const clusterExample = `  throng cluster
   throng cluster --config throng.yaml

@@ -18,6 +18,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
 	"github.com/thronggrid/throng/cmd/internal/cli/importer/configcmd"
 	"github.com/thronggrid/throng/cmd/internal/importer"
+	"github.com/thronggrid/throng/grid/fault"
 )
 
 // addressVariable is the environment variable that can replace --from.
@@ -30,7 +31,8 @@ const patience = 2 * time.Minute
 func Command() *cobra.Command {
 	cmd := cli.Group("import", "Move a game from Nakama",
 		"Move a game's data and configuration from Nakama.\n\n"+
-			"The guide docs/operate/migrate.md goes from the first dry run to the switch.")
+			"This guide goes from the first dry run to the switch:\n"+
+			fault.Manual+"operate/migrate.md")
 	cmd.Example = "  throng import nakama --from postgres@localhost:5432/nakama --dry-run"
 	cmd.AddCommand(newNakama(), newResets(), newFinish(), configcmd.New())
 	return cmd

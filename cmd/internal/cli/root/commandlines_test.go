@@ -13,7 +13,7 @@ import (
 
 // checkScript validates a script's bash syntax and its throng command lines, without running it.
 func checkScript(text string) error {
-	if said, err := exec.Command("bash", "-n", "-c", text).CombinedOutput(); err != nil {
+	if said, err := exec.Command("/bin/sh", "-n", "-c", text).CombinedOutput(); err != nil {
 		return fmt.Errorf("bash: %w: %s", err, said)
 	}
 	text = strings.ReplaceAll(text, "\\\n", " ") // join continued lines

@@ -68,7 +68,8 @@ or with a token. To accept JWTs from your own account service, set
 
 Key and certificate files are reloaded when they change, and on SIGHUP. A key
 file may hold two keys: the first is used and both are accepted.
-docs/operate/secrets.md shows how to rotate them without rejecting a request.
+To rotate them without rejecting a request, see
+https://github.com/thronggrid/throng/blob/main/docs/operate/secrets.md
 
 Logs: Logs go to stderr. Once a minute the node logs the number of dropped
 pushes, slow or rejected clients and rate-limited requests, if there were any.

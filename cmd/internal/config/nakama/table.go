@@ -1,6 +1,10 @@
 package nakama
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/thronggrid/throng/grid/fault"
+)
 
 // Keys returns all keys of Nakama 3.40.
 func Keys() []Key {
@@ -20,7 +24,8 @@ func nodeKeys() []Key {
 				"database of its own in database_url, and a single node needs none"},
 		{Names: "database.conn_max_lifetime_ms database.max_open_conns database.max_idle_conns " +
 			"database.dns_scan_interval_sec",
-			Dropped: "queries are batched over a few connections (docs/operate/database.md)"},
+			Dropped: "queries are batched over a few connections (" +
+				fault.Manual + "operate/database.md)"},
 		{Names: "logger.level", To: "log_level"},
 		{Names: "logger.format", To: "log_format"},
 		{Names: "logger.file", Review: true,
@@ -29,10 +34,12 @@ func nodeKeys() []Key {
 			"logger.max_backups logger.local_time logger.compress",
 			Dropped: "logs go to standard error, for your service manager to store and rotate"},
 		{Names: "metrics.prometheus_port", To: "http_addr", Review: true,
-			Dropped: "scrape /metrics at http_addr instead (docs/operate/monitoring.md)"},
+			Dropped: "scrape /metrics at http_addr instead (" +
+				fault.Manual + "operate/monitoring.md)"},
 		{Names: "metrics.reporting_freq_sec metrics.namespace metrics.prefix " +
 			"metrics.custom_prefix metrics.custom_scope_limit",
-			Dropped: "metrics are current, and have fixed names (docs/reference/metrics.md)"},
+			Dropped: "metrics are current, and have fixed names (" +
+				fault.Manual + "reference/metrics.md)"},
 	}
 }
 
@@ -94,7 +101,8 @@ func gameKeys() []Key {
 			"match.call_queue_size match.signal_queue_size " +
 			"match.join_attempt_queue_size match.deferred_queue_size " +
 			"leaderboard.callback_queue_size leaderboard.callback_queue_workers",
-			Dropped: "these queues and workers have fixed limits (docs/reference/limits.md)"},
+			Dropped: "these queues and tasks have fixed limits (" +
+				fault.Manual + "reference/limits.md)"},
 		{Names: "match.join_marker_deadline_ms",
 			Dropped: "a match's join handler is called only for players who have completed the " +
 				"join, so none has to be removed after a deadline"},

@@ -254,6 +254,29 @@ func TestPurchaseCalls(t *testing.T) {
 	}
 }
 
+func TestRefundDuringMaintenance(t *testing.T) {
+	t.Parallel()
+	mock, dir := storetest.New(t), t.TempDir()
+	addr, admin := program.ServeHTTP(t, dir, shopFlags(t, mock)...)
+	maintenance := func(args ...string) {
+		program.Run(t, append([]string{"admin", "maintenance"}, append(args, "--http-addr", admin,
+			"--admin-token-file", filepath.Join(dir, secret.Admin.Base))...)...)
+	}
+	s, jws := newShopper(t, addr), mock.Transaction("a")
+	expect := func(path, body, want string) {
+		t.Helper()
+		program.Eventually(t, path+" answers "+want,
+			func() bool { return strings.Contains(s.send(addr, path, body), want) })
+	}
+	s.retry(addr, "iap/purchase/apple", storetest.JSON(storetest.Object{"receipt": jws}))
+	expect("rpc/goods", "", "gems=5 ")
+	maintenance("close", "--at", "1ms", "--message", "Back soon.")
+	expect("rpc/goods", "", "Back soon.")
+	s.retry(addr, "console/apple/notifications/"+storetest.Secret, mock.Notification("REFUND", jws))
+	maintenance("open")
+	expect("rpc/goods", "", "gems=3 ")
+}
+
 // TestPurchaseSurvivesRestore backs a node up while Google refuses acknowledgements. The restored node must send the
 // acknowledgement by itself, know the receipt, and export the purchase with its refund, whose callback keeps failing.
 func TestPurchaseSurvivesRestore(t *testing.T) {

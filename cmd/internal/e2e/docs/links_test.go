@@ -82,6 +82,8 @@ func TestDocsPaths(t *testing.T) {
 				return nil
 			}
 			text, err := os.ReadFile(filepath.Join(root, name))
+			text = bytes.ReplaceAll(bytes.ReplaceAll(text, []byte(`Manual + "`), []byte(`Manual+"`)),
+				[]byte(`Manual+"`), []byte("docs/"))
 			if bytes.Contains(text, []byte("docs/")) {
 				for _, to := range path.FindAllString(string(text), -1) {
 					named[to] = name

@@ -54,6 +54,7 @@ type field struct {
 	Type        string   `json:"type"`
 	Description string   `json:"description,omitempty"`
 	Words       []string `json:"words,omitempty"`
+	Hints       []string `json:"hints,omitempty"`
 	Nullable    bool     `json:"nullable,omitempty"`
 	Optional    bool     `json:"optional,omitempty"`
 	Encoding    string   `json:"encoding,omitempty"` // the comment of a hand-written format
@@ -146,7 +147,7 @@ func wireName(t reflect.Type, f reflect.StructField) string {
 
 func (p *protocol) fieldOf(e grid.Element) field {
 	f := field{Name: wireName(e.Of, e.StructField), Type: p.typeOf(e.Type),
-		Description: p.commentOf(e), Words: wordsOf(e),
+		Description: p.commentOf(e), Words: wordsOf(e), Hints: hintsOf(e),
 		Nullable: e.Has("nil") || e.Type.Kind() == reflect.Pointer}
 	switch {
 	case e.Has("stream") || e.Tag.Get("is") == "stream":
@@ -187,4 +188,8 @@ func wordsOf(e grid.Element) []string {
 		return enum.Words()
 	}
 	return nil
+}
+
+func hintsOf(e grid.Element) []string {
+	return strings.FieldsFunc(e.Tag.Get("sdk"), func(r rune) bool { return r == ',' })
 }

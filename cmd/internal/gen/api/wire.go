@@ -31,7 +31,7 @@ func (p *protocol) wireFields(words []string, t reflect.Type) (all []field) {
 		name, _, _ := strings.Cut(word, ":")
 		named := func(e grid.Element) bool { return jsonform.Name(e.Name) == name }
 		if i := slices.IndexFunc(declared, named); i >= 0 {
-			f.Description = p.commentOf(declared[i])
+			f.Description, f.Hints = p.commentOf(declared[i]), hintsOf(declared[i])
 			if format, _ := p.formatOf(declared[i]); format == "" {
 				f.Words = wordsOf(declared[i])
 			}

@@ -78,8 +78,8 @@ codes:
       a field has the wrong type or exceeds a limit; the request number was already used for a
       different request
     do: >-
-      Fix the request. The message names the field and its valid values, and limits.md lists the
-      limits. In a released game, this error suggests that the client is older or newer than the
+      Fix the request. The message names the field and its valid values.
+      In a released game, this error suggests that the client is older or newer than the
       server.
     operator: check whether it started with a new release of the game or after a limit was lowered
     goodbye: 2004
@@ -393,7 +393,7 @@ reasons:
     name: bad frame
     go: BadFrame
     code: FAILED_PRECONDITION
-    text: "the frame length is out of bounds: see docs/protocol.md for the frame header"
+    text: "the frame length is out of bounds: see https://github.com/thronggrid/throng/blob/main/docs/protocol.md"
     help: >-
       The length field is big-endian and counts the bytes after it. The welcome states the maximum.
       After a truncated frame, the server misreads later bytes as frame headers.
@@ -433,7 +433,7 @@ reasons:
     name: bad hello
     go: BadHello
     code: INVALID_ARGUMENT
-    text: "hello is malformed or exceeds a limit: see docs/protocol.md for its fields"
+    text: "hello is malformed or exceeds a limit: see https://github.com/thronggrid/throng/blob/main/docs/protocol.md"
     help: The preceding error names the field.
     operator: check whether it started with a new release of the game
 

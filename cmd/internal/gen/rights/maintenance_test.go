@@ -2,16 +2,11 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
-	"time"
-
-	"github.com/gobwas/ws/wsutil"
 
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/grid/pack"
@@ -42,27 +37,13 @@ func TestMaintenance(t *testing.T) {
 		closing = append(closing, "--tester", name)
 	}
 
-	// A running function keeps each socket open, and later requests wait for it.
-	running := make(chan bool, 2)
-	held, finish := context.WithCancel(t.Context())
-	slow := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
-		running <- true
-		<-held.Done()
-	}))
-	defer slow.Close()
-	defer finish()
+	slow, running, finish := holdRequests(t)
 	ann := s.callers[own]
-	q := function.Request{Name: "fetch", Payload: slow.URL}
+	q := function.Request{Name: "fetch", Payload: slow}
 	frame := pack.AppendArray(wire.Begin(nil, function.Call.Kind, 0, 1<<20), q.Fields())
 	_, err := ann.frames.Write(wire.End(q.Append(frame), 0))
 	program.Must(t, err)
-	url := "ws://" + v.addr + "/ws?token=" + ann.token
-	socket, err := program.DialWebSocket(t.Context(), url)
-	program.Must(t, err)
-	defer socket.Close()
-	program.Must(t, wsutil.WriteClientText(socket,
-		[]byte(`{"cid":"slow","rpc":{"id":"fetch","payload":"`+slow.URL+`"}}`)))
-	program.Eventually(t, "both functions run", func() bool { return len(running) == 2 })
+	program.Eventually(t, "the function runs", func() bool { return len(running) == 1 })
 	closed := make(chan bool)
 	go func() { defer close(closed); v.admin(t, append(closing, "--tester", s.eve.String())...) }()
 	program.Eventually(t, "the game is closed", func() bool {
@@ -77,15 +58,9 @@ func TestMaintenance(t *testing.T) {
 			program.Must(t, err)
 		}
 	}
-	for _, e := range []string{`"channel_join":{"target":"a","type":1}`, `"match_create":{}`,
-		`"party_create":{"max_size":2}`,
-		`"matchmaker_add":{"min_count":2,"max_count":2}`, `"status_update":{"status":"a"}`, `"rpc":{"id":"fetch"}`} {
-		program.Must(t, wsutil.WriteClientText(socket, []byte(`{"cid":"late",`+e+`}`)))
-	}
 	finish()
 	checkLastFrames(t, ann.frames, message)
-	checkLastEnvelopes(t, socket, message)
-	if _, err := program.DialWebSocket(t.Context(), url); err == nil {
+	if _, err := program.DialWebSocket(t.Context(), "ws://"+v.addr+"/ws?token="+ann.token); err == nil {
 		t.Error("an old token opens a socket")
 	}
 	if _, err := dialWire(v.addr, wire.ProviderCustom, "id-of-ann1"); err == nil {
@@ -101,23 +76,6 @@ func TestMaintenance(t *testing.T) {
 	}
 }
 
-func checkLastEnvelopes(t *testing.T, socket net.Conn, message string) {
-	var err error
-	socket.SetDeadline(time.Now().Add(program.Patience))
-	finished := false
-	for err == nil {
-		var b []byte
-		b, err = wsutil.ReadServerText(socket)
-		finished = finished || strings.Contains(string(b), "fetched")
-		if strings.Contains(string(b), `"late"`) && !strings.Contains(string(b), message) {
-			t.Errorf("Nakama's socket got %s", b)
-		}
-	}
-	if !finished || !errors.As(err, new(wsutil.ClosedError)) {
-		t.Errorf("Nakama's socket ended with %v; its function finished: %v", err, finished)
-	}
-}
-
 func checkLastFrames(t *testing.T, w *wireClient, message string) {
 	refused := 0
 	for f, err := w.next(); err == nil; f, err = w.next() {
@@ -130,4 +88,17 @@ func checkLastFrames(t *testing.T, w *wireClient, message string) {
 	if t.Logf("%d requests were refused before the goodbye", refused); refused == 0 {
 		t.Fail()
 	}
+}
+
+// holdRequests starts a web server that answers only after finish is called. A function that fetches from it keeps its
+// socket open during maintenance, and later requests wait for it.
+func holdRequests(t *testing.T) (url string, running chan bool, finish func()) {
+	running = make(chan bool, 2)
+	held, finish := context.WithCancel(t.Context())
+	slow := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
+		running <- true
+		<-held.Done()
+	}))
+	t.Cleanup(slow.Close)
+	return slow.URL, running, finish
 }

@@ -1,15 +1,7 @@
 package main
 
-// A key in these tables is a field's name, or for one struct only, its name, a dot and the field's.
-
-// required lists the fields that a request must set, if they are neither nullable nor optional.
-// Ids, sessions and streams are always required.
-var required = []string{"board", "score", "collection", "key", "value", "content", "name",
-	"provider", "objects", "owners", "groups", "ids", "turn", "seq", "id", "op_code", "data",
-	"session.OnlineRequest.users", "friend.CountRequest.users", "group.UsersRequest.users",
-	"group.RankRequest.users", "email", "recovery.ResetRequest.code",
-	"recovery.ResetRequest.password", "recovery.VerifyRequest.code", "report.CreateRequest.reason",
-	"recovery.ReclaimRequest.code", "recovery.ReclaimRequest.password"}
+// A field's sdk tag marks it as required, as JSON or as a 64-bit number. These tables have the
+// rarer hints. A key is the name of a struct, a dot, and the name of its field.
 
 // random is the default of an id that makes a request safe to resend.
 const random = "random"
@@ -44,12 +36,6 @@ var types = map[string]string{
 	"custom.Request.properties":          "pairs",
 	"authoritative.JoinRequest.metadata": "map",
 }
-
-// wideFields lists the numbers that may need more than the 53 bits of a JavaScript number.
-var wideFields = []string{"score", "subscore", "op_code"}
-
-// jsonFields lists the strings in requests that usually hold JSON.
-var jsonFields = []string{"value", "metadata", "properties", "content"}
 
 // unordered lists the operations that have an effect, but need not wait for earlier ones.
 var unordered = []string{"function.call", "chat.signal", "match.send", "event.publish"}

@@ -55,7 +55,7 @@ type structure struct {
 
 type field struct {
 	Name, Type, Description, Encoding string
-	Words                             []string
+	Words, Hints                      []string
 	Nullable, Optional                bool
 
 	required bool
@@ -84,7 +84,7 @@ func (m *model) resolve() error {
 		m.Operations[i].Request = m.use(o.Request, true)
 	}
 	slices.SortFunc(m.used, func(a, b *structure) int { return cmp.Compare(a.name, b.name) })
-	for _, key := range slices.Concat(required, jsonFields, wideFields,
+	for _, key := range slices.Concat(
 		slices.Sorted(maps.Keys(defaults)), slices.Sorted(maps.Keys(types))) {
 		if !m.hints[key] {
 			m.err = errors.Join(m.err, fmt.Errorf("hints.go: no field is named %s", key))
@@ -124,15 +124,18 @@ func (m *model) use(name string, input bool) (key string) {
 
 func (m *model) resolveField(of string, s *structure, f *field) {
 	own := of + "." + f.Name
-	m.hints[own], m.hints[f.Name] = true, true
-	listed := func(hint []string) bool {
-		return slices.Contains(hint, own) || slices.Contains(hint, f.Name)
+	m.hints[own] = true
+	listed := func(hint string) bool { return slices.Contains(f.Hints, hint) }
+	for _, hint := range f.Hints {
+		if !slices.Contains([]string{"required", "json", "int64"}, hint) {
+			m.err = errors.Join(m.err, fmt.Errorf("%s has the unknown sdk tag %q", own, hint))
+		}
 	}
 	f.Type = cmp.Or(types[own], f.Type)
-	if f.Type == "number" && listed(wideFields) {
+	if f.Type == "number" && listed("int64") {
 		f.Type = "int64"
 	}
-	if s.input && f.Type == "string" && listed(jsonFields) {
+	if s.input && f.Type == "string" && listed("json") {
 		f.Type = "json"
 	}
 	if f.Words != nil {
@@ -149,7 +152,7 @@ func (m *model) resolveField(of string, s *structure, f *field) {
 	fallback, has := defaults[own]
 	f.fallback = fallback
 	f.required = !has && !f.Nullable && !f.Optional && (m.Structs[f.Type] != nil ||
-		slices.Contains([]string{"id", "session", "stream", "party"}, f.Type) || listed(required))
+		slices.Contains([]string{"id", "session", "stream", "party"}, f.Type) || listed("required"))
 	if s.output && f.Optional && (f.Type == "id" || m.Structs[f.Type] != nil) {
 		f.Nullable = true
 	}

@@ -43,7 +43,7 @@ func TestInventory(t *testing.T) {
 		}
 	}
 	call := func(name, payload string) string { return fmt.Sprintln(player.CallFunction(ctx, name, payload)) }
-	expect("Lua", `[{"count":2,"name":"potion"}]`, call("daily_reward", ""))
+	expect("Lua", `[{"by":"","count":2,"name":"potion"}]`, call("daily_reward", ""))
 	expect("JavaScript", `{"count":1}`, call("sell", "-1"))
 	expect("a rejected change", "OUT_OF_RANGE", call("sell", "-5"))
 	expect("a wrong type", "count: want a signed 64-bit integer", call("sell", "1.5"))
@@ -51,7 +51,7 @@ func TestInventory(t *testing.T) {
 	_, err = player.InventoryGrant(ctx, inventory.GrantRequest{User: player.User(), Item: "gold", Count: 1})
 	expect("a player's grant", fault.PermissionDenied.String(), err)
 	page, err := player.InventoryList(ctx, inventory.ListRequest{})
-	expect("the SDK", "[{potion 1}] <nil>", page.Items, err)
+	expect("the SDK", "[{potion 1 }] <nil>", page.Items, err)
 
 	grant := `{"user": "` + user + `", "item": "sword", "count": "9007199254740993"}`
 	expect("a viewer", "wallets.write", n.Staff(t, "vic", route.Viewer).Do(t, "POST", "/admin/inventory/grant", grant,
@@ -61,6 +61,7 @@ func TestInventory(t *testing.T) {
 	n.Audited(t, audit.Refused, "staff:vic inventory.grant "+user)
 	entry := n.Audited(t, audit.OK, "key:shop inventory.grant "+user)
 	expect("the audit entry", "item=sword count=9007199254740993", entry.Details)
+	expect("a forged name", "no such field", n.Token.Do(t, "POST", "/admin/inventory/grant", `{"by": "ann"}`).Body)
 
 	run := func(args ...string) string {
 		var out strings.Builder
@@ -72,12 +73,14 @@ func TestInventory(t *testing.T) {
 		return out.String()
 	}
 	expect("the command", "count 3", run("inventory", "grant", "--user", user, "--item", "axe", "--count", "3"))
-	expect("a table", "NAME COUNT axe 3 potion 1 next ", run("inventory", "list", "--user", user, "--limit", "2"))
+	expect("a table", "NAME COUNT BY axe 3 token potion 1 - next ",
+		run("inventory", "list", "--user", user, "--limit", "2"))
 	expect("a wrong flag", "count: want", run("inventory", "grant", "--count", "many"))
 
 	backend := program.DialBackend(t, n.ClientAddr, n.Dir)
 	for i := range 100 { // so that the export needs a second page
-		_, err := backend.InventoryGrant(ctx, inventory.GrantRequest{User: player.User(), Item: fmt.Sprint(i), Count: 1})
+		_, err := backend.InventoryGrant(ctx,
+			inventory.GrantRequest{User: player.User(), Item: fmt.Sprint(i), Count: 1})
 		program.Must(t, err)
 	}
 	exported := func() []inventory.Item {
@@ -88,7 +91,8 @@ func TestInventory(t *testing.T) {
 		}
 		return export.Inventory
 	}
-	if all := exported(); len(all) != 103 || all[102] != (inventory.Item{Name: "sword", Count: 1<<53 + 1}) {
+	if all := exported(); len(all) != 103 ||
+		all[102] != (inventory.Item{Name: "sword", Count: 1<<53 + 1, By: "key:shop"}) {
 		t.Errorf("the export has %v", all)
 	}
 	expect("the deletion", "200", n.Token.Do(t, "POST", "/admin/players/delete", `{"user_id": "`+user+`"}`).Status)

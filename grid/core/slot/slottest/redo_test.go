@@ -40,7 +40,7 @@ func (*archive) Sent(context.Context, grid.ID, []byte) ([]grid.ArchiveRow, []byt
 
 func (w *world) redo(r slot.Redo, to *archive) error {
 	return r.Write(w.t.Context(), &grid.Services{Calls: w.calls, Archive: to, Records: w.records,
-		FeatureLevel: w.Level, Clock: timed{written{w.Shards}}})
+		FeatureLevel: w.Level, Clock: w.Clock()})
 }
 
 func TestRedoRepeatsDeletions(t *testing.T) {

@@ -338,7 +338,7 @@ func TestRewindReopensTournaments(t *testing.T) {
 func (w *world) plan(p job.Plan) (run func() string) {
 	version, err := module.Client{Calls: w.calls}.Publish(w.t.Context(), 0, nil, &p)
 	Must(w.t, err)
-	runner := job.Runner{Calls: w.calls, Clock: timed{written{w.Shards}}}
+	runner := job.Runner{Calls: w.calls, Clock: w.Clock()}
 	return func() (subjects string) {
 		for {
 			j, err := runner.RunNext(w.t.Context(), version, func(context.Context, job.Job) error { return nil })
@@ -470,7 +470,7 @@ func TestRewindLeavesNoTimerInTheFuture(t *testing.T) {
 
 func TestRewindRestartsARunningMatcher(t *testing.T) {
 	w, rounds := newWorld(t), make(chan bool)
-	m := matchmaker.Start(matchmaker.Options{Calls: w.calls, Clock: timed{written{w.Shards}},
+	m := matchmaker.Start(matchmaker.Options{Calls: w.calls, Clock: w.Clock(),
 		Log: slog.New(slog.DiscardHandler), Leads: func() bool { <-rounds; return <-rounds }})
 	defer m.Close()
 	defer close(rounds)

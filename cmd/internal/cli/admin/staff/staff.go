@@ -18,7 +18,8 @@ import (
 )
 
 const staffHelp = `Manage the accounts with which staff log in to the web console. A change applies
-at once on all nodes. docs/reference/roles.md lists what each role may do.`
+at once on all nodes. The manual lists what each role may do:
+https://github.com/thronggrid/throng/blob/main/docs/reference/roles.md`
 
 func newStaff() *cobra.Command {
 	group := cli.Group("staff", "Manage staff accounts", staffHelp)

@@ -1,4 +1,5 @@
-// Arena is the module of the cluster tests. They add a file that declares the constant build.
+// Command arena is the module of the cluster tests. They add a file that declares the constant
+// build.
 package main
 
 import (

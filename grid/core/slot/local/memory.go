@@ -1,4 +1,4 @@
-package slottest
+package local
 
 import (
 	"github.com/thronggrid/throng/grid/core/slot"

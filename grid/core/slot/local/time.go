@@ -1,4 +1,4 @@
-package slottest
+package local
 
 import (
 	"math"
@@ -46,7 +46,10 @@ func (s *Shards) Tick(micros int64) {
 
 // Timed makes operations that functions serve use the time that SetTime and Tick set. Pass it to
 // Client.
-func (s *Shards) Timed(services *grid.Services) { services.Clock = timed{written{s}} }
+func (s *Shards) Timed(services *grid.Services) { services.Clock = s.Clock() }
+
+// Clock returns the time that SetTime and Tick set.
+func (s *Shards) Clock() clock.Clock { return timed{written{s}} }
 
 // timed has real timers, so that timeouts work.
 type timed struct{ written }
