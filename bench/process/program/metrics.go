@@ -24,7 +24,8 @@ func DocumentedMetrics(t testing.TB) map[string]*Metric {
 	all := map[string]*Metric{}
 	for line := range strings.Lines(string(page)) {
 		if cells := strings.Split(line, " | "); strings.HasPrefix(line, "| `throng_") {
-			all[strings.Trim(cells[0], "| `")] = &Metric{cells[1], strings.Split(cells[2], ", ")}
+			name, labels, _ := strings.Cut(strings.Trim(cells[0], "| `}"), "{")
+			all[name] = &Metric{cells[1], strings.Split(labels, ", ")}
 		}
 	}
 	return all

@@ -126,7 +126,7 @@ func checkYAML(b *page.Block, file string) error {
 			return err
 		}
 		for _, name := range regexp.MustCompile(`throng_[a-z_]+`).FindAllString(b.Text, -1) {
-			if !strings.Contains(string(reference), "| `"+name+"` |") {
+			if !regexp.MustCompile("(?m)^\\| `" + name + "[`{]").Match(reference) {
 				return fmt.Errorf("there is no metric %s", name)
 			}
 		}

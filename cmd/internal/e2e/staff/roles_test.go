@@ -37,13 +37,14 @@ func TestRolesPage(t *testing.T) {
 	for rank, role := range route.Roles {
 		member := n.Staff(t, string(role), role)
 		for _, r := range admin.Routes {
-			row := regexp.MustCompile("`" + regexp.QuoteMeta(r.Pattern) + "`.*").Find(page)
-			cells := strings.Split(strings.TrimSuffix(string(row), " |"), " | ")
-			if len(cells) != 4 {
-				t.Fatalf("roles.md has no row for %s: run make generate", r.Pattern)
+			row := regexp.MustCompile("### (.*)\n\n(?:- .*\n)*- `" + regexp.QuoteMeta(r.Pattern) + "` (\\S+)").
+				FindStringSubmatch(string(page))
+			if row == nil {
+				t.Fatalf("roles.md does not list %s: run make generate", r.Pattern)
 			}
-			lowest := route.Role(strings.Trim(strings.Fields(cells[3])[1], "()"))
-			audited, allowed := strings.HasSuffix(cells[1], "†"), slices.Contains(route.Roles[:rank+1], lowest)
+			grants := func(to route.Role) bool { return strings.Contains(string(page), row[1]+" | "+string(to)) }
+			allowed := row[1] == "`public`" || row[1] == "`self`" || slices.ContainsFunc(route.Roles[:rank+1], grants)
+			audited := strings.Contains(row[2], "†")
 			a := member.Do(t, r.Method(), r.Path(), "", "Cookie: "+sessionCookie(member))
 			if a.Status == 401 || a.Status == 500 || allowed == (a.Status == 403) {
 				t.Errorf("%s as %s, allowed=%t: %d %.200s", r.Pattern, role, allowed, a.Status, a.Body)

@@ -6,6 +6,7 @@ package main
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -29,7 +30,7 @@ func files() ([]generated.File, error) {
 	}
 	page, err := generated.Page("docs/reference/roles.md",
 		generated.Part{What: "scopes", Text: scopeTable()},
-		generated.Part{What: "routes", Text: routeTable()})
+		generated.Part{What: "routes", Text: routeLists()})
 	return []generated.File{{Path: clientPath, Text: []byte(client)}, page}, err
 }
 
@@ -51,22 +52,19 @@ func scopeTable() string {
 	return b.String()
 }
 
-func routeTable() string {
-	var b strings.Builder
-	b.WriteString("| Route | Action | Purpose | Scope (lowest role) |\n| --- | --- | --- | --- |\n")
+// routeLists renders each scope's routes under a heading.
+func routeLists() string {
+	lists := map[route.Scope]string{}
 	for _, r := range admin.Routes {
-		lowest, audited := "none", ""
-		for _, role := range slices.Backward(route.Roles) {
-			actor := route.Actor{Kind: route.ByPassword, Scopes: role.Scopes()}
-			if actor.Has(r.Scope) {
-				lowest = string(role)
-			}
-		}
+		audited := ""
 		if r.Changes || r.Export {
 			audited = "†"
 		}
-		fmt.Fprintf(&b, "| `%s` | `%s`%s | %s | `%s` (%s) |\n",
-			r.Pattern, r.Name, audited, r.Doc, r.Scope, lowest)
+		lists[r.Scope] += fmt.Sprintf("- `%s` (`%s`%s): %s\n", r.Pattern, r.Name, audited, r.Doc)
 	}
-	return b.String()
+	var b strings.Builder
+	for _, scope := range slices.Sorted(maps.Keys(lists)) {
+		fmt.Fprintf(&b, "\n### `%s`\n\n%s", scope, lists[scope])
+	}
+	return b.String()[1:]
 }

@@ -1,9 +1,6 @@
 package main
 
-import (
-	"fmt"
-	"strings"
-)
+import "strings"
 
 // head is the page's introduction, with ' in place of each backquote.
 const head = `# Commands
@@ -31,20 +28,20 @@ so [use an init process](../operate/configure.md#exit-codes).
 
 ## All commands
 
-| Command | Purpose |
-| --- | --- |
-`
+| Command | Purpose and subcommands |
+| --- | ---`
 
-// page renders the index of commands. It omits throng itself, which is the first.
+// page renders a row for each command directly below throng or throng admin, with its subcommands.
+// It omits throng itself, which is the first.
 func page(commands []command) string {
-	var b strings.Builder
-	b.WriteString(strings.ReplaceAll(head, "'", "`"))
+	text, parent, separator := strings.ReplaceAll(head, "'", "`"), "", ""
 	for _, c := range commands[1:] {
-		usage := "`" + strings.NewReplacer(" [flags]", "", "|", `\|`).Replace(c.Usage) + "`"
-		if strings.Count(c.Path, " ") == 1 {
-			usage = "**" + usage + "**"
+		usage := strings.NewReplacer(" [flags]", "", "|", `\|`).Replace(c.Usage)
+		if rest, below := strings.CutPrefix(usage, parent+" "); below && parent != "throng admin" {
+			text, separator = text+separator+"`"+rest+"`", ", "
+		} else {
+			text, parent, separator = text+" |\n| `"+usage+"` | "+c.Short, c.Path, ": "
 		}
-		fmt.Fprintf(&b, "| %s | %s |\n", usage, c.Short)
 	}
-	return b.String()
+	return text + " |\n"
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/gen/generated"
 )
 
@@ -19,9 +18,7 @@ func (t *table) codesPart() string {
 			c.Number, c.Name, strings.ToLower(c.Name), c.HTTP, c.Retry, c.Means)
 	}
 	for _, c := range t.Codes[1:] {
-		head := fmt.Sprintf("Code %d, HTTP status %d, retry: %s. %s",
-			c.Number, c.HTTP, c.Retry, sentence(c.Means))
-		fmt.Fprintf(&b, "\n### %s\n\n%s\n\n", c.Name, generated.Wrap(head, ""))
+		fmt.Fprintf(&b, "\n### %s\n\n", c.Name)
 		when := c.When
 		if !c.Sent {
 			when = "the server never sends this code; " + when
@@ -36,23 +33,13 @@ func (t *table) codesPart() string {
 // reasonsPart renders the section on close reasons in docs/reference/errors.md.
 func (t *table) reasonsPart() string {
 	var b strings.Builder
-	b.WriteString("| reason | name | reconnect | the SDK's error |\n| --- | --- | --- | --- |\n")
-	for _, r := range t.Reasons {
-		fmt.Fprintf(&b, "| %d | [%s](#%s) | %s | %s |\n",
-			r.Number, r.Name, r.anchor(), cli.Yes(r.Reconnect), r.Code)
-	}
 	for _, r := range t.Reasons {
 		fmt.Fprintf(&b, "\n### %d %s\n\n%s\n\n",
-			r.Number, r.Name, generated.Wrap(sentence(r.Text), ""))
+			r.Number, r.Name, generated.Wrap(sentence(r.Text+" (`"+r.Code+"`)"), ""))
 		item(&b, "Game developer", r.Help)
 		item(&b, "Operator", r.Operator)
 	}
-	return b.String()
-}
-
-// anchor returns the Markdown anchor of the reason's heading.
-func (r *reason) anchor() string {
-	return fmt.Sprintf("%d-%s", r.Number, strings.ReplaceAll(r.Name, " ", "-"))
+	return b.String()[1:]
 }
 
 // item writes a Markdown list item with who as its bold label. It skips the item if text is the

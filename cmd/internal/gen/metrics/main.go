@@ -16,13 +16,12 @@ import (
 func main() { generated.Main("metrics", files) }
 
 func files() ([]generated.File, error) {
-	var table strings.Builder
-	table.WriteString("| metric | type | labels | description |\n| --- | --- | --- | --- |\n")
+	table := "| metric and labels | type | description |\n| --- | --- | --- |\n"
 	for _, m := range node.Metrics() {
-		labels := strings.Join(m.Labels, ", ")
-		fmt.Fprintf(&table, "| `%s` | %s | %s | %s |\n", m.Name, m.Type, labels, m.Help)
+		series := strings.TrimSuffix(m.Name+"{"+strings.Join(m.Labels, ", ")+"}", "{}")
+		table += fmt.Sprintf("| `%s` | %s | %s |\n", series, m.Type, m.Help)
 	}
 	page, err := generated.Page("docs/reference/metrics.md",
-		generated.Part{What: "metrics", Text: table.String()})
+		generated.Part{What: "metrics", Text: table})
 	return []generated.File{page}, err
 }

@@ -33,22 +33,27 @@ func groups() []group {
 	}
 }
 
-// document renders the permission tables as Markdown.
+// document renders the permission tables as Markdown, with one row for each set of callers.
 func document(all []group) string {
 	var b strings.Builder
-	for i, g := range all {
-		if i > 0 {
-			b.WriteByte('\n')
-		}
-		fmt.Fprintf(&b, "## %s\n\n", g.title)
-		b.WriteString("| Action | Allowed for | Calls |\n| --- | --- | --- |\n")
+	for _, g := range all {
+		var answers []string
+		actions := map[string][]string{}
 		for _, r := range g.rules {
 			calls := slices.DeleteFunc([]string{code(r.operation()), code(r.sdk), code(r.path())},
 				func(call string) bool { return call == "" })
-			row(&b, r.what, r.allowed(), strings.Join(calls, ", "))
+			answer := r.allowed()
+			if actions[answer] == nil {
+				answers = append(answers, answer)
+			}
+			actions[answer] = append(actions[answer], r.what+": "+strings.Join(calls, ", "))
+		}
+		fmt.Fprintf(&b, "\n## %s\n\n| Allowed for | Actions |\n| --- | --- |\n", g.title)
+		for _, answer := range answers {
+			row(&b, answer, strings.Join(actions[answer], " <br>"))
 		}
 	}
-	return b.String()
+	return b.String()[1:]
 }
 
 func row(b *strings.Builder, first string, cells ...string) {

@@ -2,8 +2,6 @@ package main
 
 import (
 	"cmp"
-	"fmt"
-	"strings"
 
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/fault"
@@ -41,15 +39,15 @@ func tokens() []token {
 	}
 }
 
-// documentTokens renders the table of rejected credentials.
-func documentTokens(all []token) string {
-	var b strings.Builder
-	b.WriteString("| credential | over HTTP | in hello |\n| --- | --- | --- |\n")
+// documentTokens renders the list of rejected credentials.
+func documentTokens(all []token) (list string) {
 	for _, t := range all {
-		fmt.Fprintf(&b, "| %s | %s | %s |\n", t.what, code(fault.Unauthenticated.String()),
-			code(t.answer().String()))
+		if t.hello != fault.OK {
+			t.what += " (" + code(t.answer().String()) + " in a hello)"
+		}
+		list += "- " + t.what + "\n"
 	}
-	return b.String()
+	return list
 }
 
 // answer returns the error code expected when this credential is used to log in over the binary

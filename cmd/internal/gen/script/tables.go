@@ -48,12 +48,20 @@ func (f *function) note() string {
 	switch {
 	case f.Lua == "":
 		return camelCase(f.JavaScriptNote)
-	case f.JavaScript == "" || f.LuaNote == f.JavaScriptNote:
+	case f.JavaScript == "":
 		return f.LuaNote
 	}
-	notes := []string{"**JavaScript:** " + camelCase(f.JavaScriptNote), "**Lua:** " + f.LuaNote}
-	empty := func(note string) bool { return strings.HasSuffix(note, "** ") }
+	js, lua := strings.Split(f.JavaScriptNote, "; "), strings.Split(f.LuaNote, "; ")
+	notes := []string{strings.Join(without(lua, without(lua, js)), "; "),
+		"**JavaScript:** " + camelCase(strings.Join(without(js, lua), "; ")),
+		"**Lua:** " + strings.Join(without(lua, js), "; ")}
+	empty := func(note string) bool { return note == "" || strings.HasSuffix(note, "** ") }
 	return strings.Join(slices.DeleteFunc(notes, empty), "<br>")
+}
+
+func without(all, some []string) []string {
+	excluded := func(s string) bool { return slices.Contains(some, s) }
+	return slices.DeleteFunc(slices.Clone(all), excluded)
 }
 
 var (
