@@ -23,9 +23,12 @@ check test test-long test-mono race: export PATH := $(PATH):$(HOME)/.local/bin
 help: ## Show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-11s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
+# The compiler takes a sixth less time if it collects garbage less often.
+faster = GOGC=400 GOMEMLIMIT=1GiB
+
 # Builds the server with the flags $(1), and counts the packages that go build -v names.
 compile = set -eo pipefail; all=($$(go list -deps ./cmd/throng)); \
-	go build -v $(1) -o bin/throng ./cmd/throng 2>&1 | while IFS= read -r line; do \
+	$(faster) go build -v $(1) -o bin/throng ./cmd/throng 2>&1 | while IFS= read -r line; do \
 		if [[ $$line = *[[:space:]:]* ]]; then printf '%s\n' "$$line"; \
 		elif ((++n % 40 == 1)); then echo "compiling package $$n of up to $${\#all[@]}"; fi; done
 
@@ -69,7 +72,8 @@ test-needs: build # or several tests would compile the server at once
 # the end. Results are not cached, because Go does not know that many tests run the server binary.
 # make check vets, and make mutants plants bugs.
 suite = set -eo pipefail; packages=($$($(SHELL) .ci/packages $(1))); \
-	go test -count=1 -vet=off -timeout 20m -skip '^TestMutants$$' $(2) "$${packages[@]}" | \
+	$(faster) go test -exec '/usr/bin/env -u GOGC -u GOMEMLIMIT' -count=1 -vet=off -timeout 20m \
+		-skip '^TestMutants$$' $(2) "$${packages[@]}" | \
 	{ n=0 said= failed=; while IFS= read -r line; do case $$line in \
 		"ok  "* | FAIL?*) echo "$$line [$$((n += 1))/$${\#packages[@]}]"; \
 			[[ $$line = ok* ]] || failed+=$$line$$'\n'$${said:0:1500}$$'\n'; said= ;; \
@@ -97,7 +101,7 @@ unraced := $(unraced)|ABackupHoldsUpNobody|CheckpointsUnderFaults|CrowdOfClients
 
 # Fills the build cache for make race.
 race-build:
-	@CGO_ENABLED=1 go list -race -export -deps -test ./{shard,durable,grid,netio}/... ./lua ./js ./cmd/throng >/dev/null
+	@CGO_ENABLED=1 $(faster) go list -race -export -deps -test ./{shard,durable,grid,netio}/... ./lua ./js ./cmd/throng >/dev/null
 
 # Go 1.26's race detector crashes when two timers of a synctest bubble fire at once, so those tests
 # run on one CPU.
@@ -113,7 +117,7 @@ check: ## Check formatting, vet, other systems, staticcheck, the house rules, go
 	@out=$$(gofmt -l . | grep -v node_modules/); [ -z "$$out" ] || { echo "not formatted, run make fmt:"; echo "$$out"; exit 1; }
 	@big=$$(git ls-files -z | xargs -0 -r stat -c '%s %n' | awk '$$1 > 1048576 { print $$2 }'); \
 		[ -z "$$big" ] || { echo "files over 1 MiB do not belong in Git:"; echo "$$big"; exit 1; }
-	go vet ./...
+	$(faster) go vet ./...
 	go run ./cmd/internal/gen/systems
 	go tool staticcheck ./...
 	go test -count=1 -run '^TestTidy' ./cmd/internal/lint

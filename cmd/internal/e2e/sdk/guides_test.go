@@ -55,7 +55,6 @@ func TestGuides(t *testing.T) {
 		game := fmt.Sprintf(guideTypeScript, code["ts client"], len(code["text output"]))
 		program.Must(t, os.MkdirAll(home+"/modules", 0o700))
 		writeFile(t, home, "modules/shared.ts", code["ts types"])
-		writeFile(t, home, "modules/game.lua", code["lua module"])
 		check = append(check, writeFile(t, home, "game.ts", game),
 			writeFile(t, home, "modules/main.ts", cmp.Or(code["ts module"], "function InitModule() {}")))
 		t.Run(p.Path, func(t *testing.T) {
