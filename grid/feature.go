@@ -43,9 +43,9 @@ type Feature struct {
 	Subject Subject
 	// Events are the types of the events that the feature adds to the event stream.
 	Events []*event.Type
-	// Task, if set, returns the feature's background work. It may keep the Services, which are
-	// complete by the time the Task is called. Their Records is nil if the node has no record
-	// tables. Callers that only list metrics pass zero Services.
+	// Task, if set, returns the feature's background work, without starting any. It should keep the
+	// pointer, because the node sets Calls and other fields later. Records is nil if the node has
+	// no record tables, or if the caller only lists metrics.
 	Task func(*Services, *slog.Logger) Task
 
 	// Closed lists this feature's members-only stream kinds. A player can join such a stream only

@@ -10,9 +10,6 @@ import (
 
 // Operation declares an operation with request type Q and reply type R, for callers on any
 // transport. A feature declares each operation once, as a variable such as leaderboard.Submit.
-//
-// Every package that uses an Operation compiles its methods again. They run only at startup, so
-// they are not inlined, which makes that work much smaller.
 type Operation[Q Request, R any] struct {
 	// Op describes how to call the operation. The handler is attached in Feature.Ops.
 	Op
@@ -76,8 +73,6 @@ type Serve func(
 // runs on the caller's goroutine. An event loop cannot block, so it runs the handler on a worker
 // and pauses the connection meanwhile. The handler must be idempotent, because clients resend
 // requests after losing a connection.
-//
-//go:noinline
 func (o Operation[Q, R]) ServedBy(
 	read func(in *pack.Cursor, n int) (Q, error),
 	serve func(context.Context, *Caller, Q) (R, error),
@@ -103,8 +98,6 @@ func (o Operation[Q, R]) ServedBy(
 // ServedDirectlyBy is like ServedBy, but callers in the same process receive the handler's reply
 // without encoding and decoding. The reply must share no mutable memory, and must hold nothing that
 // its encoding omits. Requests are still decoded, because that validates them.
-//
-//go:noinline
 func (o Operation[Q, R]) ServedDirectlyBy(
 	read func(in *pack.Cursor, n int) (Q, error),
 	serve func(context.Context, *Caller, Q) (R, error),
@@ -140,8 +133,6 @@ type Types struct {
 
 // Typed returns the Op with its Types field filled in from Q and R. If the field is already set it
 // is kept, because the handler may use different types than callers do.
-//
-//go:noinline
 func (o Operation[Q, R]) Typed() Op {
 	if o.Types == nil {
 		decode := o.Decode
@@ -153,14 +144,10 @@ func (o Operation[Q, R]) Typed() Op {
 
 // PreparedBy returns an Op that validates requests with the given function and executes them in one
 // slot. It also records the request and reply types in Op.Types.
-//
-//go:noinline
 func (o Operation[Q, R]) PreparedBy(prepare Prepare) Op { return o.Typed().PreparedBy(prepare) }
 
 // CommittedBy returns an Op that runs in a record transaction, as Op.CommittedBy does. It also
 // records the request and reply types in Op.Types.
-//
-//go:noinline
 func (o Operation[Q, R]) CommittedBy(prepare Prepare, commit Commit) Op {
 	return o.Typed().CommittedBy(prepare, commit)
 }

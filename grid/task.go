@@ -14,11 +14,12 @@ type Task struct {
 	// Load replaces whatever the task remembers of the record tables. It is called before the
 	// node serves clients, and again if the database has gone back in time.
 	Load func(context.Context)
-	// Active is called when a player logs in, opens a socket, or sends a request to Nakama's API.
-	// It must not block, and should cost next to nothing while there is no work.
+	// Active is called when a player logs in or opens a socket, and for each request to Nakama's
+	// HTTP API, including those that staff make as the player. It must not block, and should cost
+	// next to nothing while there is no work.
 	Active func(user ID)
 	// Await finishes the work for a player who is about to read their account, wallet or
-	// notifications, so that they see its result.
+	// notifications, so that they see its result. One request can call it several times.
 	Await   func(ctx context.Context, user ID)
 	Metrics func(*metrics.Registry)
 }

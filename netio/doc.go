@@ -2,7 +2,7 @@
 // the outside: the SDKs (client, typescript, csharp), the admin API and the console, and the
 // clients of login providers, stores and mail servers. Traffic between nodes is in shard/peer.
 //
-// The client port has these layers, each of which imports only the ones listed before it:
+// The client port has these layers, none of which imports one that is listed after it:
 //
 //	listen       accepts connections on the event loops
 //	httpserver   parses HTTP requests and runs their handlers

@@ -15,8 +15,8 @@ func Met(t testing.TB, err error) {
 		t.Skip("needs more than Go: make test-long runs it")
 	case err == nil:
 	case os.Getenv("CI") != "":
-		t.Fatal(err)
+		t.Fatalf("%v; .ci/test-needs installs missing programs", err)
 	default:
-		t.Skip(err)
+		t.Skipf("%v; .ci/test-needs installs missing programs", err)
 	}
 }

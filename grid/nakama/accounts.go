@@ -26,7 +26,7 @@ type Account struct {
 	Email    string   `json:"email,omitempty" pb:"3"`
 	Devices  []Device `json:"devices,omitempty" pb:"4"`
 	CustomID string   `json:"custom_id,omitempty" pb:"5"`
-	// VerifyTime is set by an e-mailed code, or by an import from Nakama.
+	// VerifyTime is set only for accounts that Nakama had marked as verified before an import.
 	VerifyTime time.Time `json:"verify_time,omitzero" pb:"6"`
 }
 

@@ -28,6 +28,9 @@ func callOperation(c *route.Call) (any, error) {
 	}
 	if err := c.AllowRequest(&c.Ops[i], q); err != nil {
 		return nil, err
+	} else if _, signed := route.ActorField(&c.Ops[i]); signed {
+		return nil, fault.New(fault.PermissionDenied,
+			"%s records who calls it, so use its own route or command", name)
 	}
 	reply, err := c.Calls.Call(c, grid.Caller{Server: true}, c.Ops[i].Kind, q)
 	if err == nil {

@@ -25,8 +25,8 @@ type failure struct {
 
 // fail sends err as a JSON error response, with the matching HTTP status.
 func fail(w http.ResponseWriter, err error) {
-	f := fault.Of(err)
-	failAs(w, statusOf(f.Code), f)
+	f := fault.Of(err).Linked()
+	failAs(w, statusOf(f.Code), &f)
 }
 
 func failAs(w http.ResponseWriter, status int, f *fault.Error) {

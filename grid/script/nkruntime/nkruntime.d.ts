@@ -1511,7 +1511,7 @@ declare namespace nkruntime {
   type MatchJoinMessage = EnvelopeMatchJoin["matchJoin"];
   type EnvelopeMatchLeave = {cid: string; matchLeave: {matchId: string}};
   type MatchLeaveMessage = EnvelopeMatchLeave["matchLeave"];
-  type EnvelopeMatchmakerAdd = {cid: string; matchmakerAdd: {countMultiple?: number; maxCount: number; minCount: number; numericProperties: {[key: string]: number}; query: string; stringProperties: {[key: string]: string}}};
+  type EnvelopeMatchmakerAdd = {cid: string; matchmakerAdd: {countMultiple?: number; maxCount: number; minCount: number; numericProperties: {[key: string]: number}; query: string; stringProperties: {[key: string]: string}}} & {matchmakerAdd: {keepWider?: boolean}};
   type MatchmakerAddMessage = EnvelopeMatchmakerAdd["matchmakerAdd"];
   type EnvelopeMatchmakerRemove = {cid: string; matchmakerRemove: {ticket: string}};
   type MatchmakerRemoveMessage = EnvelopeMatchmakerRemove["matchmakerRemove"];
@@ -1529,7 +1529,7 @@ declare namespace nkruntime {
   type PartyJoinRequestListMessage = EnvelopePartyJoinRequestList["partyJoinRequestList"];
   type EnvelopePartyLeave = {cid: string; partyLeave: {partyId: string}};
   type PartyLeaveMessage = EnvelopePartyLeave["partyLeave"];
-  type EnvelopePartyMatchmakerAdd = {cid: string; partyMatchmakerAdd: {countMultiple?: number; maxCount: number; minCount: number; numericProperties: {[key: string]: number}; partyId: string; query: string; stringProperties: {[key: string]: string}}};
+  type EnvelopePartyMatchmakerAdd = {cid: string; partyMatchmakerAdd: {countMultiple?: number; maxCount: number; minCount: number; numericProperties: {[key: string]: number}; partyId: string; query: string; stringProperties: {[key: string]: string}}} & {partyMatchmakerAdd: {keepWider?: boolean}};
   type PartyMatchmakerAddMessage = EnvelopePartyMatchmakerAdd["partyMatchmakerAdd"];
   type EnvelopePartyMatchmakerRemove = {cid: string; partyMatchmakerRemove: {partyId: string; ticket: string}};
   type PartyMatchmakerRemoveMessage = EnvelopePartyMatchmakerRemove["partyMatchmakerRemove"];

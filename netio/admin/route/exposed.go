@@ -15,9 +15,6 @@ import (
 // Of derives the route of an operation that is exposed with grid.Admin. Its request and reply have
 // the operation's JSON form, so this package's rules for tags and required fields do not apply.
 // The function redact removes from a reply what the caller may not see.
-//
-// A string field with the tag `is:"actor"` gets the name of the calling staff member or key, and is
-// removed from o.Request, so that callers cannot set it.
 func Of(o *jsonform.Operation, doc string, redact func(*Call, any)) *Route {
 	scopes := OperationScopes(&o.Op)
 	if len(scopes) != 1 {
@@ -28,9 +25,12 @@ func Of(o *jsonform.Operation, doc string, redact func(*Call, any)) *Route {
 	if spec.Changes {
 		spec.Pattern = strings.Replace(spec.Pattern, "GET", "POST", 1)
 	}
-	isActor := func(m jsonform.Member) bool { return m.Tag.Get("is") == "actor" }
-	members := slices.Clone(o.Request.Members)
-	o.Request.Members = slices.DeleteFunc(o.Request.Members, isActor)
+	actor, signed := ActorField(&o.Op)
+	if signed && (!o.ServerOnly || actor.Type.Kind() != reflect.String) {
+		panic(o.Name + " must be ServerOnly, and its actor field a string")
+	}
+	o.Request.Members = slices.DeleteFunc(o.Request.Members,
+		func(m jsonform.Member) bool { return slices.Equal(m.Index, actor.Index) })
 	return &Route{Spec: spec, Request: o.Types.Request.Elem(), Reply: o.Types.Reply, Operation: o,
 		decode: func(c *Call) (any, error) {
 			tree, err := c.parse(o.Request, spec.InQuery())
@@ -44,10 +44,8 @@ func Of(o *jsonform.Operation, doc string, redact func(*Call, any)) *Route {
 			return q, nil
 		},
 		handle: func(c *Call, q any) (any, error) {
-			for _, m := range members {
-				if isActor(m) {
-					reflect.ValueOf(q).Elem().FieldByIndex(m.Index).SetString(c.Actor.String())
-				}
+			if signed {
+				reflect.ValueOf(q).Elem().FieldByIndex(actor.Index).SetString(c.Actor.String())
 			}
 			reply, err := Do(c, o.Operation, q.(grid.Request))
 			if err != nil {
@@ -56,6 +54,19 @@ func Of(o *jsonform.Operation, doc string, redact func(*Call, any)) *Route {
 			redact(c, reply)
 			return json.RawMessage(o.Reply.Append(nil, reflect.ValueOf(reply))), nil
 		}}
+}
+
+// ActorField returns the request's field with the tag `is:"actor"`. A derived route sets it to the
+// name of the calling staff member or key, who cannot choose another.
+func ActorField(op *grid.Op) (_ reflect.StructField, found bool) {
+	if op.Types != nil && op.Expose&grid.Admin != 0 {
+		for _, f := range reflect.VisibleFields(op.Types.Request.Elem()) {
+			if f.Tag.Get("is") == "actor" {
+				return f, true
+			}
+		}
+	}
+	return reflect.StructField{}, false
 }
 
 // parse returns the request's query or body as generic JSON values.

@@ -95,12 +95,12 @@ func (t *table) helloErrors() string {
 }
 
 // reasonLines renders the table of close reasons for docs/protocol.md. It strips "see
-// docs/protocol.md" from the messages.
+// https://…" from the messages.
 func (t *table) reasonLines() string {
 	var b strings.Builder
 	b.WriteString("| reason | name | description |\n| --- | --- | --- |\n")
 	for _, r := range t.Reasons {
-		text, _, _ := strings.Cut(r.Text, ": see docs/protocol.md")
+		text, _, _ := strings.Cut(r.Text, ": see https://")
 		fmt.Fprintf(&b, "| %d | %s | %s |\n", r.Number, r.Name, text)
 	}
 	return b.String()

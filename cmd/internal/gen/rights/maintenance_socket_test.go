@@ -149,12 +149,12 @@ func (s *sockets) play(messages string) {
 				s.t.Fatalf("a tester's %s: %v", name, e)
 			}
 		}
-		text := protojson.MarshalOptions{UseProtoNames: true}.Format(e)
-		for _, field := range regexp.MustCompile(`"(\w+)": *(".*?")`).FindAllStringSubmatch(text, -1) {
+		format := protojson.MarshalOptions{UseProtoNames: true}.Format
+		for _, field := range regexp.MustCompile(`"(\w+)": *(".*?")`).FindAllStringSubmatch(format(e), -1) {
 			s.variables[field[1]] = field[2]
 		}
 		if self := e.GetMatch().GetSelf(); self != nil {
-			s.variables[who] = protojson.Format(self)
+			s.variables[who] = format(self)
 		}
 	}
 }
@@ -168,7 +168,8 @@ func (s *sockets) checkRefusals(message string) {
 		case e.Cid == "":
 		case e.GetRpc().GetPayload() == "fetched":
 			finished = true
-		case strings.Contains(e.GetError().GetMessage(), message):
+		case strings.Contains(e.GetError().GetMessage(), message),
+			e.GetError() != nil && strings.HasSuffix(e.Cid, "_send"): // it has waited for a join that was refused
 			refused = append(refused, e.Cid)
 		default:
 			s.t.Errorf("a player got %v", e)

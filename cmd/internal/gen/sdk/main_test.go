@@ -22,7 +22,7 @@ func TestUnknownTypeAndUnusedHintAreErrors(t *testing.T) {
 		Structs: map[string]*structure{"a.Request": {Fields: []*field{{Name: "x", Type: "any",
 			Hints: []string{"big"}}}}}}
 	err := m.resolve()
-	for _, want := range []string{"a.Request.x has the type any", `unknown sdk tag "big"`,
+	for _, want := range []string{"a.Request.x has the type any", `cannot have the sdk tag "big"`,
 		"no field is named storage.written.read"} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)

@@ -127,8 +127,9 @@ func (m *model) resolveField(of string, s *structure, f *field) {
 	m.hints[own] = true
 	listed := func(hint string) bool { return slices.Contains(f.Hints, hint) }
 	for _, hint := range f.Hints {
-		if !slices.Contains([]string{"required", "json", "int64"}, hint) {
-			m.err = errors.Join(m.err, fmt.Errorf("%s has the unknown sdk tag %q", own, hint))
+		if hint != "required" && f.Type != map[string]string{"json": "string",
+ "int64": "number"}[hint] {
+			m.err = errors.Join(m.err, fmt.Errorf("%s cannot have the sdk tag %q", own, hint))
 		}
 	}
 	f.Type = cmp.Or(types[own], f.Type)

@@ -62,6 +62,9 @@ func TestInventory(t *testing.T) {
 	entry := n.Audited(t, audit.OK, "key:shop inventory.grant "+user)
 	expect("the audit entry", "item=sword count=9007199254740993", entry.Details)
 	expect("a forged name", "no such field", n.Token.Do(t, "POST", "/admin/inventory/grant", `{"by": "ann"}`).Body)
+	expect("the generic route", "its own route",
+		n.Token.Do(t, "POST", "/admin/call?operation=inventory.grant", "\x90").Body)
+	expect("a link", fault.Manual, n.Token.Do(t, "POST", "/admin/call?operation=note.list", "\x90").Body)
 
 	run := func(args ...string) string {
 		var out strings.Builder

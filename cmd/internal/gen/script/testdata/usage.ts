@@ -9,7 +9,7 @@ const InitModule: nkruntime.InitModule = (ctx, logger, nk, initializer) => {
   initializer.registerAfterWriteLeaderboardRecord(afterWrite);
   initializer.registerAfterGetAccount((ctx, logger, nk, account) => JSON.parse(account.wallet));
   initializer.registerBeforeAuthenticateDevice((ctx, logger, nk, r) => r.account.id ? r : null);
-  initializer.registerRtBefore("MatchmakerAdd", (ctx, logger, nk, e) => { e.matchmakerAdd.minCount++; return e; });
+  initializer.registerRtBefore("MatchmakerAdd", (ctx, logger, nk, e) => { e.matchmakerAdd.minCount++; e.matchmakerAdd.keepWider = true; return e; });
   initializer.registerRtBefore("ChannelJoin", anyMessage);
   initializer.registerRtAfter("ChannelJoin", (ctx, logger, nk, reply, e) => logger.info(e.channelJoin.target));
   initializer.registerRpc("later", async (ctx, logger, nk, payload) => payload);
