@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -98,6 +99,16 @@ func TestDefaultAddressLimit(t *testing.T) {
 	s.expect(s.send(getRequest("/v2/")), 503)
 }
 
+type watchedConn struct {
+	net.Conn
+	wrote atomic.Bool
+}
+
+func (c *watchedConn) Write(b []byte) (int, error) {
+	defer c.wrote.Store(true)
+	return c.Conn.Write(b)
+}
+
 // TestHandshakesQueue checks that a client waits while too many TLS handshakes are in progress.
 func TestHandshakesQueue(t *testing.T) {
 	const stalled = "\x16\x03\x01\x00\x01\x01" // a whole record with the first byte of a ClientHello
@@ -119,11 +130,13 @@ func TestHandshakesQueue(t *testing.T) {
 			io.WriteString(last, prefix+stalled)
 		}
 		settle(conns.HandshakesMax)
-		c, sent := s.secure(s.dial()), make(chan error, 1)
+		raw := &watchedConn{Conn: s.dial()}
+		c, sent := s.secure(raw), make(chan error, 1)
 		go func() {
 			_, err := io.WriteString(c, getRequest("/v2/"))
 			sent <- err
 		}()
+		s.until("the ClientHello is sent", raw.wrote.Load)
 		if settle(conns.HandshakesMax + 1); prefix == "" && len(sent) > 0 {
 			t.Fatalf("%s: the client did not wait: %v", how, <-sent)
 		}

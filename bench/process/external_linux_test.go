@@ -22,7 +22,7 @@ func TestListener(t *testing.T) {
 
 func TestFamilyCountsExitedChild(t *testing.T) {
 	// The subshell spins until its input has data.
-	cmd := exec.CommandContext(t.Context(), "/bin/bash", "-c", "(until read -t 0; do :; done); echo; read; read")
+	cmd := exec.CommandContext(t.Context(), "bash", "-c", "(until read -t 0; do :; done); echo; read; read")
 	in, err := cmd.StdinPipe()
 	noError(t, err)
 	out, err := cmd.StdoutPipe()

@@ -83,7 +83,7 @@ func Build(source string, flags ...string) (path string, err error) {
 	if slices.Contains(flags, "-race") {
 		cgo = "CGO_ENABLED=1"
 	}
-	args := append([]string{"run", "-buildvcs=false", "-exec", "echo"}, flags...)
+	args := append([]string{"run", "-buildvcs=false", "-exec", "/bin/echo"}, flags...)
 	for range 2 {
 		cmd := exec.Command("go", append(args, command)...)
 		cmd.Dir, cmd.Env = source, append(os.Environ(), cgo)

@@ -24,7 +24,7 @@ const (
 // treats like a panic.
 func TestCrashEndsWithSignal(t *testing.T) {
 	t.Parallel()
-	cmd := exec.Command("/bin/sh", append([]string{"-c", `ulimit -c 0 && exec throng "$@"`, "sh"},
+	cmd := exec.Command("sh", append([]string{"-c", `ulimit -c 0 && exec throng "$@"`, "sh"},
 		program.ServeArgs(t.TempDir())...)...)
 	stdout, err := cmd.StdoutPipe()
 	if err != nil {

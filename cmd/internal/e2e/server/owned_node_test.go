@@ -38,7 +38,7 @@ func TestRootWorksOnAServicesData(t *testing.T) {
 		if is := contents(t, data); !maps.Equal(is, was) {
 			t.Errorf("a read-only command changed the directory before throng %s:\n%v\nbefore:\n%v", line, is, was)
 		}
-		root := exec.Command("/bin/sh", "-c", "umask 077; exec ./throng "+line)
+		root := exec.Command("sh", "-c", "umask 077; exec ./throng "+line)
 		root.Dir = dir
 		if out, err := root.CombinedOutput(); err != nil {
 			t.Fatalf("throng %s: %v\n%s", line, err, out)
@@ -63,7 +63,7 @@ func TestRootWorksOnAServicesData(t *testing.T) {
 // killedAsRoot starts a node as root on a data directory that belongs to another user, and kills the node.
 func killedAsRoot(t *testing.T, dir, data string) {
 	t.Helper()
-	serve := exec.Command("/bin/sh", "-c", "umask 077; exec ./throng serve --data-dir "+data+
+	serve := exec.Command("sh", "-c", "umask 077; exec ./throng serve --data-dir "+data+
 		" --client-addr 127.0.0.1:0 --http-addr 127.0.0.1:0")
 	serve.Dir = dir
 	stdout, err := serve.StdoutPipe()
@@ -86,7 +86,7 @@ func publicDir(t *testing.T) string {
 	program.Must(t, err)
 	// Copy in a separate process. If this process wrote the file, a concurrently forked child could inherit the open
 	// descriptor, and the file could not be executed.
-	if out, err := exec.Command("/bin/cp", from, filepath.Join(dir, "throng")).CombinedOutput(); err != nil {
+	if out, err := exec.Command("cp", from, filepath.Join(dir, "throng")).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
 	program.Must(t, os.Chmod(dir, 0o755), os.Chmod(filepath.Join(dir, "throng"), 0o755))

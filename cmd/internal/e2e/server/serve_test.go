@@ -48,7 +48,7 @@ func TestServeKeepsShards(t *testing.T) {
 func limited(t *testing.T, files int, dir string) string {
 	t.Helper()
 	var stderr bytes.Buffer
-	cmd := exec.Command("/bin/sh", "-c", fmt.Sprintf("ulimit -n %d && exec throng serve "+
+	cmd := exec.Command("sh", "-c", fmt.Sprintf("ulimit -n %d && exec throng serve "+
 		"--client-addr 127.0.0.1:0 --http-addr '' --log-format text --data-dir \"$0\"", files), dir)
 	cmd.Stderr = &stderr
 	stdout, err := cmd.StdoutPipe()

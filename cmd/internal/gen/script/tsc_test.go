@@ -28,8 +28,9 @@ var (
 // template of `throng init`, testdata/usage.ts, and the results that the nk functions really return.
 func TestTypeScript(t *testing.T) {
 	tsc, _ := filepath.Abs("testdata/node_modules/typescript/bin/tsc")
-	_, missing := os.Stat(tsc)
-	needs.Met(t, missing)
+	if _, err := os.Stat(tsc); err != nil {
+		needs.Met(t, fmt.Errorf("the TypeScript compiler is not installed: run .ci/test-needs: %w", err))
+	}
 	files := examples(t, "README.md", "CONTRIBUTING.md", "docs", "cmd/internal/cli", "grid/script")
 	fromGuide := func(name string) bool { return strings.HasPrefix(name, "docs/howto/modules.md/") }
 	if !slices.ContainsFunc(slices.Collect(maps.Keys(files)), fromGuide) {

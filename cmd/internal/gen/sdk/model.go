@@ -128,7 +128,7 @@ func (m *model) resolveField(of string, s *structure, f *field) {
 	listed := func(hint string) bool { return slices.Contains(f.Hints, hint) }
 	for _, hint := range f.Hints {
 		if hint != "required" && f.Type != map[string]string{"json": "string",
- "int64": "number"}[hint] {
+			"int64": "number"}[hint] {
 			m.err = errors.Join(m.err, fmt.Errorf("%s cannot have the sdk tag %q", own, hint))
 		}
 	}

@@ -116,6 +116,12 @@ func (s *Shards) Apply(c *slot.Command) []byte {
 	return s.apply(c)
 }
 
+// Slots returns the slots that have been used. Do not access them while requests are running.
+func (s *Shards) Slots() map[grid.Slot]*slot.Slot { return s.slots }
+
+// Records returns the record tables.
+func (s *Shards) Records() record.Store { return s.records }
+
 // Level returns the feature level in force.
 func (s *Shards) Level() uint64 {
 	s.mu.Lock()

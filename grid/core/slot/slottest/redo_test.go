@@ -39,7 +39,7 @@ func (*archive) Sent(context.Context, grid.ID, []byte) ([]grid.ArchiveRow, []byt
 }
 
 func (w *world) redo(r slot.Redo, to *archive) error {
-	return r.Write(w.t.Context(), &grid.Services{Calls: w.calls, Archive: to, Records: w.records,
+	return r.Write(w.t.Context(), &grid.Services{Calls: w.calls, Archive: to, Records: w.Records(),
 		FeatureLevel: w.Level, Clock: w.Clock()})
 }
 
@@ -48,7 +48,7 @@ func TestRedoRepeatsDeletions(t *testing.T) {
 	user := w.login(1).User
 	home, digest := grid.SlotOf(user[:]), grid.ID{}
 	since := func(d time.Duration) slot.Redo {
-		return gridtest.Recode(t, slot.Decode, w.slots[home]).Redo(micros(d))
+		return gridtest.Recode(t, slot.Decode, w.Slots()[home]).Redo(micros(d))
 	}
 	erases := func(r slot.Redo, want ...grid.ID) {
 		t.Helper()
@@ -57,8 +57,8 @@ func TestRedoRepeatsDeletions(t *testing.T) {
 		Equal(t, fmt.Sprint(a.erased), fmt.Sprint(want))
 	}
 	prune := func(at time.Duration) { // used credentials share the table, and each one prunes it
-		for w.draw(digest[:]); grid.SlotOf(digest[:]) != home; {
-			w.draw(digest[:])
+		for w.calls.Random(digest[:]); grid.SlotOf(digest[:]) != home; {
+			w.calls.Random(digest[:])
 		}
 		w.goTo(at)
 		Must(t, w.accounts.Spend(ctx, account.SingleUse{Digest: digest, Life: day}))
@@ -98,12 +98,12 @@ func TestRedoStoresEditedMessages(t *testing.T) {
 	}
 	do(w, c, chat.Update, &chat.UpdateRequest{Key: room, Seq: 1, Content: `{"edited":1}`})
 	home := grid.SlotOf(room)
-	_, done := w.slots[home].Backlog(1 << 20)
+	_, done := w.Slots()[home].Backlog(1 << 20)
 	for _, d := range done {
-		w.apply(&slot.Command{Slot: home, Kind: d.Kind, Body: d.Body})
+		w.Apply(&slot.Command{Slot: home, Kind: d.Kind, Body: d.Body})
 	}
-	Equal(t, w.slots[home].Pending(), false)
-	r := w.slots[home].Redo(0)
+	Equal(t, w.Slots()[home].Pending(), false)
+	r := w.Slots()[home].Redo(0)
 	Must(t, w.redo(r, &a))
 	Equal(t, len(a.rows), 2)
 	x := a.rows[0]

@@ -76,7 +76,7 @@ func (w *world) ahead() slot.Ahead {
 // that snapshots round-trip, both now and at the end of the test.
 func (w *world) rewind() {
 	t, used, clones := w.t, map[grid.Slot]*slot.Slot{}, map[*slot.Slot]uint64{}
-	maps.Copy(used, w.slots)
+	maps.Copy(used, w.Slots())
 	maps.DeleteFunc(used, func(_ grid.Slot, s *slot.Slot) bool { return s.Stamp() == 0 })
 	for _, s := range used {
 		clones[s.Clone()] = s.Digest()
@@ -101,7 +101,7 @@ func (w *world) rewind() {
 	want := map[grid.Slot]uint64{}
 	for n, s := range used { // any command advances the stamp, so compare with one that does nothing else
 		twin := gridtest.Recode(t, slot.Decode, s)
-		twin.Apply(&grid.Turn{FeatureLevel: w.level}, w.micros, settle(n, 0), nil)
+		twin.Apply(&grid.Turn{FeatureLevel: w.Level()}, w.Clock().Micros(), settle(n, 0), nil)
 		want[n] = twin.Digest()
 	}
 	Must(t, slot.Rewind(t.Context(), w.calls))
@@ -168,7 +168,7 @@ func TestRewindKeepsRequestIDs(t *testing.T) {
 	write := func(client int) string { // the reply holds the stamp, so it differs if the command runs again
 		c := settle(0, 0)
 		c.ID = grid.RequestID{Client: grid.ID{byte(client), byte(client >> 8), byte(client >> 16)}, Seq: 1, Low: 1}
-		return string(w.execute(c))
+		return string(w.Apply(c))
 	}
 	const last = slot.RowsMax + 2 // evicts three clients, each into its own bucket
 	for i := range last {
@@ -180,9 +180,9 @@ func TestRewindKeepsRequestIDs(t *testing.T) {
 	Equal(t, write(last), first)
 	Equal(t, fault.Code(write(0)[0]), fault.Aborted)
 	Equal(t, fault.Code(write(last + 1)[0]), fault.OK)
-	s := gridtest.Recode(t, slot.Decode, w.slots[0])
+	s := gridtest.Recode(t, slot.Decode, w.Slots()[0])
 	for later := micros(2 * repaired); s.ExpiryDue() <= later; {
-		s.Apply(&grid.Turn{FeatureLevel: w.level}, later, &slot.Command{Kind: slot.KindDue}, nil)
+		s.Apply(&grid.Turn{FeatureLevel: w.Level()}, later, &slot.Command{Kind: slot.KindDue}, nil)
 	}
 	Equal(t, s.Sizes().Requests.Count, 0)
 }
@@ -202,8 +202,8 @@ func TestRewindDeliversRenamesAfterSettle(t *testing.T) {
 	Must(t, w.accounts.Rename(ctx, ann, "ann"))
 	w.goTo(jump + time.Hour)
 	for n := range grid.Slot(grid.Slots) {
-		if w.slots[n] != nil {
-			Equal(t, fault.Code(w.apply(settle(n, uint64(w.micros)))[0]), fault.OK)
+		if w.Slots()[n] != nil {
+			Equal(t, fault.Code(w.Apply(settle(n, uint64(w.Clock().Micros())))[0]), fault.OK)
 		}
 	}
 	inFlight := queued(1)[0]
@@ -478,7 +478,7 @@ func TestRewindRestartsARunningMatcher(t *testing.T) {
 	waiting := func(players ...grid.Caller) int64 {
 		for _, c := range players {
 			ticket := &matchmaker.Ticket{Min: 2, Max: 2}
-			w.draw(ticket.ID[:])
+			w.calls.Random(ticket.ID[:])
 			do(w, c, matchmaker.Add, ticket)
 		}
 		rounds <- true // starts a round
