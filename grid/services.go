@@ -101,8 +101,12 @@ type Gifts interface {
 
 // AwaitGifts lets a player who has just logged in see the gifts in the wallet or the notifications.
 //
-// Deprecated: use s.Tasks.Await.
-func (s *Services) AwaitGifts(ctx context.Context, c *Caller) { s.Tasks.Await(ctx, c) }
+// The server calls s.Tasks.Await, which includes the gifts.
+func (s *Services) AwaitGifts(ctx context.Context, c *Caller) {
+	if s.Gifts != nil && !c.Server {
+		s.Gifts.Await(ctx, c.User)
+	}
+}
 
 // Matches gives access to authoritative matches running on any node. See package authoritative.
 type Matches interface {

@@ -29,36 +29,36 @@ type Tasks []Task
 
 // Load calls Task.Load.
 func (all Tasks) Load(ctx context.Context) {
-	for _, w := range all {
-		if w.Load != nil {
-			w.Load(ctx)
+	for _, t := range all {
+		if t.Load != nil {
+			t.Load(ctx)
 		}
 	}
 }
 
 // Active calls Task.Active.
 func (all Tasks) Active(user ID) {
-	for _, w := range all {
-		if w.Active != nil {
-			w.Active(user)
+	for _, t := range all {
+		if t.Active != nil {
+			t.Active(user)
 		}
 	}
 }
 
 // Await calls Task.Await, if the caller is a player.
 func (all Tasks) Await(ctx context.Context, c *Caller) {
-	for _, w := range all {
-		if w.Await != nil && !c.Server {
-			w.Await(ctx, c.User)
+	for _, t := range all {
+		if t.Await != nil && !c.Server {
+			t.Await(ctx, c.User)
 		}
 	}
 }
 
 // Metrics calls Task.Metrics.
 func (all Tasks) Metrics(r *metrics.Registry) {
-	for _, w := range all {
-		if w.Metrics != nil {
-			w.Metrics(r)
+	for _, t := range all {
+		if t.Metrics != nil {
+			t.Metrics(r)
 		}
 	}
 }

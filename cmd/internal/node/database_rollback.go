@@ -134,8 +134,8 @@ func (n *Node) noteLoss(l loss) struct{} {
 	}
 	if l.From != r.history.Loss.From {
 		n.log.Error("the database has gone back in time, and has lost commits of this period: "+
-			"see "+
-			fault.Manual+"operate/database-rollback.md", "from", utc(l.From), "until", utc(l.Until))
+			"see "+fault.Manual+"operate/database-rollback.md",
+			"from", utc(l.From), "until", utc(l.Until))
 	}
 	r.history.Loss = l
 	r.losses++

@@ -250,9 +250,9 @@ func (n *Node) startBackground(s grid.Services) {
 		n.background.Go(func() { n.mailer.Run(ctx) })
 		n.background.Go(func() { n.expireRows(ctx, s.Records) })
 	}
-	for _, w := range n.tasks {
-		if w.Run != nil {
-			n.background.Go(func() { w.Run(ctx, n.core.Router.Origin()) })
+	for _, t := range n.tasks {
+		if t.Run != nil {
+			n.background.Go(func() { t.Run(ctx, n.core.Router.Origin()) })
 		}
 	}
 	n.background.Go(func() {

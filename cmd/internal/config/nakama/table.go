@@ -101,7 +101,7 @@ func gameKeys() []Key {
 			"match.call_queue_size match.signal_queue_size " +
 			"match.join_attempt_queue_size match.deferred_queue_size " +
 			"leaderboard.callback_queue_size leaderboard.callback_queue_workers",
-			Dropped: "these queues and tasks have fixed limits (" +
+			Dropped: "these queues and workers have fixed limits (" +
 				fault.Manual + "reference/limits.md)"},
 		{Names: "match.join_marker_deadline_ms",
 			Dropped: "a match's join handler is called only for players who have completed the " +

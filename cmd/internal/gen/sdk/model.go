@@ -127,8 +127,8 @@ func (m *model) resolveField(of string, s *structure, f *field) {
 	m.hints[own] = true
 	listed := func(hint string) bool { return slices.Contains(f.Hints, hint) }
 	for _, hint := range f.Hints {
-		if hint != "required" && f.Type != map[string]string{"json": "string",
-			"int64": "number"}[hint] {
+		wanted := map[string]string{"required": f.Type, "json": "string", "int64": "number"}
+		if f.Type != wanted[hint] {
 			m.err = errors.Join(m.err, fmt.Errorf("%s cannot have the sdk tag %q", own, hint))
 		}
 	}
