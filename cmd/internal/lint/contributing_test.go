@@ -22,7 +22,7 @@ var scriptFile = regexp.MustCompile("(?ms)^```(?:lua|js) file=(\\S+)[^\n]*\n(.*?
 // derived holds a line that each generated file must gain from the inventory.
 var derived = map[string]string{
 	"grid/script/nkruntime/nkruntime.d.ts": "inventoryGrant(user?: string | null, item?: string | null, " +
-		"count?: number | null): { count: number }",
+		"count?: number | null, by?: string | null): { count: number }",
 	"netio/console/web/src/api.gen.ts": "inventoryGrant: json<{ user?: string; item?: string; count?: string }, " +
 		`{ count: string }>("POST", "/admin/inventory/grant", "wallets.write", false)`,
 	"docs/protocol.md":                     "| 0x1101 | inventory.grant | W [user, item, count, by] | [count] |",
