@@ -9,14 +9,16 @@ VERSION  ?= $(shell git describe --tags --always --dirty)
 TARGETS  ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
 
 .DEFAULT_GOAL := help
-.PHONY: help build build-pgo run cluster release release-sdks image test test-long test-mono test-needs race race-build check generate profile bench fuzz soak mutants fmt
+.PHONY: help build build-pgo run cluster release release-sdks image test test-long test-mono test-needs race race-sim race-build check generate profile bench fuzz soak mutants fmt
 
 # The build and all checks use the same flags as bench/process/program, so each package is compiled once. Only the
 # race detector needs cgo; the tag keeps Pebble from compiling zstd's C code then.
 build build-pgo check generate test test-long test-mono race mutants: export CGO_ENABLED = 0
 # By default, a program built with the race detector sleeps for a second before it exits.
 race: export GORACE = atexit_sleep_ms=0
-build build-pgo check generate test test-long test-mono race race-build mutants: export GOFLAGS := -trimpath -tags=pebblegozstd $(GOFLAGS)
+# Model tests look for wrong results, not races, and make test runs them in full.
+race: export RAPID_CHECKS ?= 20
+build build-pgo check generate test test-long test-mono race race-sim race-build mutants: export GOFLAGS := -trimpath -tags=pebblegozstd $(GOFLAGS)
 # Without root, .ci/test-needs links valkey-server and dotnet here.
 check test test-long test-mono race: export PATH := $(PATH):$(HOME)/.local/bin
 
@@ -105,9 +107,12 @@ race-build:
 
 # Go 1.26's race detector crashes when two timers of a synctest bubble fire at once, so those tests
 # run on one CPU.
-race: ## Run the tests of the server's packages and the abuse tests with the race detector
+race-sim:
+	CGO_ENABLED=1 go test -race -vet=off -cpu 1 -timeout 1h -skip '$(unraced)' ./shard/internal/sim
+
+race: race-sim ## Run the tests of the server's packages and the abuse tests with the race detector
 	@.ci/test-needs
-	CGO_ENABLED=1 go test -race -vet=off -cpu 1 -timeout 30m -skip '$(unraced)' $(call synctested)
+	CGO_ENABLED=1 go test -race -vet=off -cpu 1 -timeout 30m -skip '$(unraced)' $(filter-out %/sim,$(call synctested))
 	CGO_ENABLED=1 go test -race -vet=off -skip '$(unraced)' $(call synctested,-v)
 	CGO_ENABLED=1 go test -race -vet=off -run Share ./lua ./lua/sandbox
 	CGO_ENABLED=1 go test -race -vet=off ./js
