@@ -10,7 +10,8 @@ var FeatureLevels = [...]struct {
 	{2, "7af55fc2"},
 	{3, "d3e51e44"},
 	{4, "94fec2e8"},
-	{5, ""},
+	{5, "72acebc8"},
+	{6, ""},
 }
 
 // NextRelease is empty in normal builds. Upgrade tests set it with the linker's -X flag to simulate
