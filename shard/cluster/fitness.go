@@ -17,17 +17,15 @@ const (
 	judgeEvery = 500 * time.Millisecond
 	// A finding must hold for settleRounds before the node acts, so that a pause changes nothing.
 	settleRounds = 3
-	// A slow disk must be normal for recoverRounds before the node leads again.
-	recoverRounds = 20
 )
 
 // judge is the state of keepJudging.
 type judge struct {
 	verdict atomic.Pointer[verdict]
-	probing atomic.Bool
+	disk    diskJudge
 
-	excluded, slow finding
-	rounds         int
+	excluded finding
+	rounds   int
 }
 
 // verdict is the immutable result of a round.
@@ -69,9 +67,7 @@ func (n *Node) keepJudging() {
 func (n *Node) judgeRound() {
 	j, t, self := &n.judge, n.meta.Topology(), n.host.Origin().Node()
 	others, missing := n.observe()
-	shortest, longest := n.host.SyncTimes()
-	own := &fitness.Report{Node: self, Missing: missing, LeadsMeta: n.host.Serving(host.MetaGroup),
-		SyncMin: shortest.Microseconds(), SyncMax: longest.Microseconds()}
+	own := &fitness.Report{Node: self, Missing: missing, LeadsMeta: n.host.Serving(host.MetaGroup)}
 	all, mixed := fitness.Reports{self: own}, false
 	for node, o := range others {
 		if o.report != nil {
@@ -80,8 +76,7 @@ func (n *Node) judgeRound() {
 		mixed = mixed || o.measured && o.report == nil
 	}
 	own.Serving = n.ready.reached.Load() && !j.excluded.holds && all.HasQuorum(self, t.Meta.Voters)
-	// An older release would keep balancing leaders back onto a slow disk.
-	own.DiskSlow = j.slow.update(all.SlowDisk(self) && !mixed, recoverRounds)
+	diskProblems := n.judgeDisk(own, all, mixed)
 	step := clock.Step(n.clock)
 	off := compareClocks(t, others, own, step)
 	n.gossip.publish(own, n.followClock(own, step))
@@ -92,18 +87,12 @@ func (n *Node) judgeRound() {
 	}
 	v := &verdict{View: fitness.NewView(all, t.Meta.Voters, shards)}
 	v.excluded = j.excluded.update(v.Excludes(self), 1)
-	v.problems = problemsOf(own, all.Broken(self), off)
+	v.problems = append(problemsOf(own, all.Broken(self), off), diskProblems...)
 	if j.verdict.Swap(v).excluded != v.excluded {
 		chans.Wake(n.transfers.wake) // fence at once
 	}
 	if v.excluded || own.Impaired() {
 		n.handOver(v, self)
-	}
-	if all.NeedsSyncs() && j.probing.CompareAndSwap(false, true) {
-		n.running.Go(func() {
-			defer j.probing.Store(false)
-			_ = n.host.ProbeDisk() // the next real write reports a failure
-		})
 	}
 }
 

@@ -45,11 +45,6 @@ func problemsOf(own *fitness.Report, broken []uint32, off time.Duration) (all []
 		all = append(all, degraded(CheckLinks, fmt.Sprintf("has no working link to node %d", node),
 			"fix the network or firewall between their peer ports, in both directions"))
 	}
-	if own.DiskSlow {
-		all = append(all, degraded(CheckSlowDisk,
-			"has a much slower disk than the other nodes, and hands over its leaderships",
-			"check the disk of its data directory, and what else uses that disk"))
-	}
 	return all
 }
 
