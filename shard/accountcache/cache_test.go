@@ -87,7 +87,7 @@ func TestWhatDropsAnAccount(t *testing.T) {
 			inFlight := p.Version(grid.SlotOf(ann[:]))
 			c.event(p)
 			p.cut.Store(false)
-			time.Sleep(3*tick + tick/2) // a retry and a poll, ending between two ticks
+			time.Sleep(time.Minute + tick/2) // until late polls are forgotten, and between two ticks
 			if kept := p.Get(ann) != nil; kept != c.kept {
 				t.Errorf("after %s, the account is cached: %v", name, kept)
 			}
@@ -105,8 +105,7 @@ func TestAGatewayThatHasGoneDelaysChangesOnlyAtFirst(t *testing.T) {
 	withPair(t, func(p *pair) {
 		p.Close()
 		first := p.change(grid.ID{1})
-		time.Sleep(2 * time.Second)
-		if later := p.change(grid.ID{1}); first != leaseWait || later != 0 {
+		if later := p.change(grid.ID{1}); first < leaseWait-tick || first > leaseWait || later != 0 {
 			t.Errorf("the changes took %v and %v", first, later)
 		}
 	})

@@ -4,7 +4,8 @@
 // Every node has a Cache and an Invalidator. Each Cache keeps one long poll open to the Invalidator
 // of every other node. The reply lists the accounts that have changed there, and grants a lease on
 // the shards which that node leads. The next poll confirms the changes. The reply to a command that
-// changes an account is held until no Cache can return the old account.
+// changes an account is held until no Cache can return the old account. A Cache whose polls are
+// late gets no lease, so that changes do not keep waiting for it.
 //
 // # Invariants
 //
@@ -17,8 +18,8 @@
 //	I5  Another leader or term, a gap in the changes or a migration drops a shard's accounts.
 //	    No lease is granted during a migration, which freezes its slots only after I4.
 //
-// A Cache reads the clock, so a pause or a forward jump ends its leases. An Invalidator uses only
-// timers, so that neither can shorten its wait.
+// A Cache reads the clock, so a pause or a forward jump ends its leases. An Invalidator waits only
+// on timers, so that neither can shorten its wait.
 //
 // # Concurrency and limits
 //

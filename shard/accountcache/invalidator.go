@@ -28,7 +28,7 @@ type Invalidator struct {
 	latest   uint64    // number of the newest change
 	changes  []grid.ID // the newest changes
 	terms    map[int]term
-	gateways map[grid.Origin]*gateway // the caches that may have a lease
+	gateways map[grid.Origin]*gateway
 	waits    []*wait
 }
 
@@ -36,13 +36,6 @@ type Invalidator struct {
 type term struct {
 	number uint64
 	began  int // in ticks
-}
-
-// gateway is another node's Cache.
-type gateway struct {
-	seen   position
-	polled int          // in ticks
-	answer func([]byte) // nil unless a poll is waiting
 }
 
 // wait is a call of Invalidate that has not finished.
@@ -66,7 +59,8 @@ func NewInvalidator(o Options) *Invalidator {
 func (v *Invalidator) Leads(shard int, number uint64, leads bool) {
 	v.mu.Lock()
 	defer v.finish(leads)
-	if delete(v.terms, shard); leads {
+	delete(v.terms, shard)
+	if leads {
 		v.terms[shard] = term{number, v.ticks}
 	}
 }
@@ -77,7 +71,8 @@ func (v *Invalidator) Invalidate(shard int, term uint64, users []grid.ID, done f
 	v.mu.Lock()
 	defer v.finish(false)
 	v.latest += uint64(len(users))
-	if v.changes = append(v.changes, users...); len(v.changes) > 2*changesKept {
+	v.changes = append(v.changes, users...)
+	if len(v.changes) > 2*changesKept {
 		v.changes = slices.Clone(v.changes[len(v.changes)-changesKept:])
 	}
 	w := &wait{number: v.latest, after: v.ticks + leaseTicks, done: done}
@@ -100,32 +95,16 @@ func (v *Invalidator) Close() {
 	v.timer.Stop()
 }
 
-func (v *Invalidator) polled(from grid.Origin, body []byte, answer func([]byte)) {
-	if answer == nil {
-		return
-	}
-	seen, err := position{}.Codec().Parse(body)
-	if err != nil || from == 0 {
-		answer(nil)
-		return
-	}
-	v.mu.Lock()
-	was := v.gateways[from]
-	v.gateways[from] = &gateway{seen, v.ticks, answer}
-	if v.finish(false); was != nil && was.answer != nil {
-		was.answer(nil) // its connection has ended
-	}
-}
-
 func (v *Invalidator) tick() {
 	v.mu.Lock()
 	defer v.finish(true)
-	if v.ticks++; !v.closed {
+	v.ticks++
+	if !v.closed {
 		past := time.Duration(v.o.Clock.Micros()) * time.Microsecond % tick
 		v.timer = v.o.Clock.AfterFunc(max(tick-past, tickMin), v.tick)
 	}
 	for from, g := range v.gateways {
-		if v.ticks >= g.polled+leaseTicks {
+		if v.ticks >= g.polled+forgetTicks {
 			delete(v.gateways, from)
 		}
 	}
@@ -135,18 +114,16 @@ func (v *Invalidator) tick() {
 // receive. If renewAll is set, it answers the other polls too.
 func (v *Invalidator) finish(renewAll bool) {
 	var calls []func()
-	confirmed := v.latest
 	for _, g := range v.gateways {
 		now := position{v.o.Host.Origin(), v.latest}
-		if g.seen.origin != now.origin {
-			confirmed = 0
-		}
-		confirmed = min(confirmed, g.seen.number)
 		if answer := g.answer; answer != nil && (renewAll || g.seen != now) {
-			reply := v.renewal(g.seen, now)
-			g.answer, calls = nil, append(calls, func() { answer(reply) })
+			reply := v.renewal(g, now)
+			calls = append(calls, func() { answer(reply) })
+			g.answer = nil
+			g.replied = v.o.Clock.Micros()
 		}
 	}
+	confirmed := v.confirmed()
 	v.waits = slices.DeleteFunc(v.waits, func(w *wait) bool {
 		ok := w.late || w.number <= confirmed && w.after <= v.ticks
 		if ok || v.closed {
@@ -162,16 +139,18 @@ func (v *Invalidator) finish(renewAll bool) {
 }
 
 // renewal encodes the reply to a poll.
-func (v *Invalidator) renewal(seen, now position) []byte {
-	r, changes := renewal{at: now}, []grid.ID{grid.AllAccounts}
-	if n := now.number - seen.number; seen.origin == now.origin && n <= uint64(len(v.changes)) {
-		changes = v.changes[len(v.changes)-int(n):]
+func (v *Invalidator) renewal(g *gateway, now position) []byte {
+	r := renewal{at: now}
+	changes := []grid.ID{grid.AllAccounts}
+	missed := now.number - g.seen.number
+	if g.seen.origin == now.origin && missed <= uint64(len(v.changes)) {
+		changes = v.changes[len(v.changes)-int(missed):]
 	}
 	for _, user := range changes {
 		r.changed = append(r.changed, user[:]...)
 	}
 	for shard, t := range v.terms {
-		if v.o.Host.MayGrant(shard) {
+		if !g.slow && v.o.Host.MayGrant(shard) {
 			r.grants = append(r.grants, grant{uint16(shard), t.number})
 		}
 	}

@@ -1,0 +1,110 @@
+package accountcache
+
+import (
+	"slices"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/shard/internal/fitness"
+)
+
+const (
+	// A gateway is slow if its recent polls were late by slowTotal in all, and by slowFactor times
+	// as much as the promptest other gateway's.
+	slowTotal  = 500 * time.Millisecond
+	slowFactor = 2
+	// forgetTicks is how long a silent gateway is remembered. Its lease ends long before.
+	forgetTicks = int(fitness.DelayWindow / tick)
+)
+
+// gateway is another node's Cache. Invalidator.mu guards it.
+type gateway struct {
+	seen    position
+	polled  int            // in ticks
+	answer  func([]byte)   // nil unless a poll is waiting
+	replied int64          // when the last poll was answered, in µs
+	delays  fitness.Delays // from each reply to the next poll
+	slow    bool           // the latest poll gets no lease
+	lease   clock.Timer    // runs while the gateway may have a lease, and is nil otherwise
+	leases  uint64         // identifies the current timer
+}
+
+func (v *Invalidator) polled(from grid.Origin, body []byte, answer func([]byte)) {
+	if answer == nil {
+		return
+	}
+	seen, err := position{}.Codec().Parse(body)
+	if err != nil || from == 0 {
+		answer(nil)
+		return
+	}
+	v.mu.Lock()
+	g := v.gateways[from]
+	if g == nil {
+		g = new(gateway)
+		v.gateways[from] = g
+	} else if g.answer == nil {
+		g.delays.Add(g.replied, v.o.Clock.Micros())
+	}
+	abandoned := g.answer // its connection has ended
+	g.answer = answer
+	g.seen = seen
+	g.polled = v.ticks
+	g.slow = v.isSlow(g)
+	if !g.slow {
+		v.extendLease(g)
+	}
+	v.finish(false)
+	if abandoned != nil {
+		abandoned(nil)
+	}
+}
+
+// isSlow reports whether a lease for g would hold up changes. If all gateways are equally late, the
+// cause is this node or an overload, which uncached token checks would make worse.
+func (v *Invalidator) isSlow(g *gateway) bool {
+	total := g.delays.Total()
+	if total < slowTotal {
+		return false
+	}
+	var others []time.Duration
+	for _, other := range v.gateways {
+		if other != g {
+			others = append(others, other.delays.Total())
+		}
+	}
+	return len(others) == 0 || total > slowFactor*slices.Min(others)
+}
+
+// extendLease makes changes wait for g until the lease for its latest poll must have ended. That
+// lease counts from when the poll was sent, however late the reply is.
+func (v *Invalidator) extendLease(g *gateway) {
+	if g.lease != nil {
+		g.lease.Stop()
+	}
+	g.leases++
+	number := g.leases
+	g.lease = v.o.Clock.AfterFunc(leaseWait, func() {
+		v.mu.Lock()
+		defer v.finish(false)
+		if g.leases == number { // Stop may have come too late
+			g.lease = nil
+		}
+	})
+}
+
+// confirmed returns the newest change that all gateways with a lease have confirmed.
+func (v *Invalidator) confirmed() uint64 {
+	confirmed := v.latest
+	for _, g := range v.gateways {
+		if g.lease == nil {
+			continue
+		}
+		if g.seen.origin != v.o.Host.Origin() {
+			return 0
+		}
+		confirmed = min(confirmed, g.seen.number)
+	}
+	return confirmed
+}
