@@ -21,6 +21,7 @@ const (
 
 // judge is the state of keepJudging.
 type judge struct {
+	stalls  fitness.Stalls
 	verdict atomic.Pointer[verdict]
 	disk    diskJudge
 
@@ -58,9 +59,11 @@ func (n *Node) keepJudging() {
 			n.poll(node)
 		}
 		pause := max(judgeEvery-micros(n.clock.Micros())%judgeEvery, judgeEvery/2)
+		due := n.clock.Micros() + pause.Microseconds()
 		if !clock.Wait(n.clock, pause, n.stop) {
 			return
 		}
+		n.judge.stalls.Add(due, n.clock.Micros())
 	}
 }
 
@@ -75,6 +78,7 @@ func (n *Node) judgeRound() {
 		}
 		mixed = mixed || o.measured && o.report == nil
 	}
+	stallProblems := n.judgeStalls(own)
 	own.Serving = n.ready.reached.Load() && !j.excluded.holds && all.HasQuorum(self, t.Meta.Voters)
 	diskProblems := n.judgeDisk(own, all, mixed)
 	step := clock.Step(n.clock)
@@ -88,6 +92,7 @@ func (n *Node) judgeRound() {
 	v := &verdict{View: fitness.NewView(all, t.Meta.Voters, shards)}
 	v.excluded = j.excluded.update(v.Excludes(self), 1)
 	v.problems = append(problemsOf(own, all.Broken(self), off), diskProblems...)
+	v.problems = append(v.problems, stallProblems...)
 	if j.verdict.Swap(v).excluded != v.excluded {
 		chans.Wake(n.transfers.wake) // fence at once
 	}

@@ -24,7 +24,7 @@ const (
 
 // alertedChecks lists the series of throng_node_problem. Each has an alert.
 var alertedChecks = []string{cluster.CheckLinks, cluster.CheckClock, cluster.CheckSlowDisk,
-	cluster.CheckCutOff, checkServing, checkStoredTime, checkNextStart, checkMarks}
+	cluster.CheckCutOff, cluster.CheckStalling, checkServing, checkStoredTime, checkNextStart, checkMarks}
 
 // problems returns the faults that only this node can see, for the status of the cluster.
 func (n *Node) problems() (all []cluster.Problem) {

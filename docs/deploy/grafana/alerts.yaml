@@ -51,6 +51,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} leads no shards because its disk is slow; check the disk"
+      - alert: ThrongStalling
+        expr: throng_node_problem{job="throng", check="stalling"} == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps stalling; check its machine for swapping and CPU limits"
       - alert: ThrongNotServing
         expr: throng_node_problem{job="throng", check="serving"} == 1
         for: 10m

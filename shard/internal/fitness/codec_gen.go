@@ -10,7 +10,11 @@ import (
 
 // appendReport appends r to b as a msgpack array.
 func appendReport(b []byte, r Report) []byte {
-	b = pack.AppendArray(b, 10)
+	n := 10
+	if r.Stalling {
+		n = 11
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendUint(b, uint64(r.Node))
 	b = pack.AppendInt(b, r.Age)
 	b = pack.AppendArray(b, len(r.Missing))
@@ -24,6 +28,9 @@ func appendReport(b []byte, r Report) []byte {
 	b = pack.AppendInt(b, r.SyncMin)
 	b = pack.AppendInt(b, r.SyncMax)
 	b = pack.AppendBool(b, r.DiskSlow)
+	if n > 10 {
+		b = pack.AppendBool(b, r.Stalling)
+	}
 	return b
 }
 
@@ -47,6 +54,10 @@ func decodeReport(in *pack.Cursor) (r Report, err error) {
 	r.SyncMin = in.Int()
 	r.SyncMax = in.Int()
 	r.DiskSlow = in.Bool()
+	if more >= 1 {
+		more -= 1
+		r.Stalling = in.Bool()
+	}
 	err = in.End(more)
 	return r, err
 }

@@ -23,10 +23,12 @@ type Report struct {
 
 	SyncMin, SyncMax int64 // the shortest and longest recent sync of its log, in µs
 	DiskSlow         bool
+
+	Stalling bool `codec:"omitempty"` // its process keeps stalling
 }
 
 // Impaired reports whether the node should not lead, whatever its links.
-func (r *Report) Impaired() bool { return r.ClockWrong || r.DiskSlow }
+func (r *Report) Impaired() bool { return r.ClockWrong || r.DiskSlow || r.Stalling }
 
 // Message is a node's reply to a poll.
 //

@@ -1,0 +1,20 @@
+package cluster
+
+import "github.com/thronggrid/throng/shard/internal/fitness"
+
+// CheckStalling is the check for a process that keeps stalling.
+const CheckStalling = "stalling"
+
+// stallingLevel is the feature level from which a stalling node hands over its leaderships. An
+// older meta leader would keep balancing them back.
+const stallingLevel = 6
+
+// judgeStalls fills in the Stalling field of this node's report, and returns its problem, if any.
+func (n *Node) judgeStalls(own *fitness.Report) []Problem {
+	if !n.judge.stalls.Stalling() {
+		return nil
+	}
+	own.Stalling = n.meta.Topology().Level >= stallingLevel
+	return []Problem{degraded(CheckStalling, "keeps stalling: its process does not run on time",
+		"check its machine for swapping, a CPU limit and other busy processes")}
+}
