@@ -86,6 +86,8 @@ type ClusterShard struct {
 	// index of the last log entry that the leader applied
 	Applied  uint64           `json:"applied"`
 	Replicas []ClusterReplica `json:"replicas"`
+	// AppliedEarlier is the value that Applied had several seconds ago, or 0 if that is unknown.
+	AppliedEarlier uint64 `json:"-"`
 }
 
 // Groups returns all shards, followed by the meta group.
@@ -120,6 +122,9 @@ type ClusterReplica struct {
 	Answers bool   `json:"answers"` // whether the node responded; if not, the rest is zero
 	Applied uint64 `json:"applied"` // index of the last log entry applied
 	Lag     uint64 `json:"lag"`     // number of log entries behind the leader
+
+	// Stored is the index of the last entry in the replica's log.
+	Stored uint64 `json:"-"`
 
 	// Digest is a hash of the replica's state at log index DigestAt. It is computed only on
 	// request.

@@ -52,6 +52,7 @@ func (c *Cluster) Diagnose() {
 	}
 	c.checkReported()
 	c.checkReplicas()
+	c.checkProgress()
 	c.checkQuorums()
 	c.checkCopies()
 	c.checkShardCount()
@@ -246,6 +247,27 @@ func (c *Cluster) checkReplicas() {
 			have("shard", behind), LagMax), "wait for it to catch up; if it does not, check its "+
 			"node's disk and CPU ('throng admin shards' shows which node)")
 	}
+}
+
+// checkProgress reports voters that still have not stored an entry from several seconds ago. Such a
+// voter is of no use to a majority, even if its group writes too little for it to reach LagMax.
+func (c *Cluster) checkProgress() {
+	var nodes []uint32
+	for _, g := range c.Groups() {
+		due := min(g.AppliedEarlier, g.Applied) // a new shard may reuse a number
+		for _, r := range g.Replicas {
+			if r.Voter && r.Answers && r.Stored < due {
+				nodes = append(nodes, r.Node)
+			}
+		}
+	}
+	if len(nodes) == 0 {
+		return
+	}
+	slices.Sort(nodes)
+	c.add(StatusDegraded, "lag", fmt.Sprintf("replicas on %s are several seconds behind their "+
+		"leaders", named("node", slices.Compact(nodes))),
+		"wait for them to catch up; if they do not, check the disk, CPU and network there")
 }
 
 // checkCopies warns about shards with a single replica, as in a two-node cluster.

@@ -33,6 +33,15 @@ func (c *Cluster) without(node uint32) {
 	}
 }
 
+// stores sets the ends of the replicas' logs, in a group whose leader has gone from entry 8 to 9.
+func (s *ClusterShard) stores(last ...uint64) {
+	s.AppliedEarlier = 8
+	s.Applied = 9
+	for i, index := range last {
+		s.Replicas[i].Stored = index
+	}
+}
+
 func TestDiagnose(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func(*Cluster)
@@ -62,6 +71,11 @@ func TestDiagnose(t *testing.T) {
 			[]string{"nothing can join"}},
 		"a replica is far behind": {func(c *Cluster) { c.Shards[0].Replicas[1].Lag = LagMax + 1 }, StatusDegraded,
 			"lag", []string{"shard 0 has a replica that lags by more than 1000 entries"}},
+		"a voter of a quiet shard is stuck": {func(c *Cluster) { c.Shards[1].stores(9, 8, 7) }, StatusDegraded, "lag",
+			[]string{"replicas on node 3 are several seconds behind"}},
+		"a voter of the meta group is stuck": {func(c *Cluster) { c.Meta.stores(9, 7, 9) }, StatusDegraded, "lag",
+			[]string{"replicas on node 2 are"}},
+		"voters miss only a new entry": {func(c *Cluster) { c.Meta.stores(9, 9, 8) }, StatusOK, "", nil},
 		"a disk is full": {func(c *Cluster) { c.Nodes[1].DiskFull = true }, StatusDegraded, "disk",
 			[]string{"node 2 takes no new data", "free space"}},
 		"memory is full": {func(c *Cluster) { c.Nodes[2].MemoryFull = true }, StatusDegraded, "memory",

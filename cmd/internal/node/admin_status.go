@@ -23,6 +23,9 @@ func (n *Node) survey(ctx context.Context, digests bool) (*admin.Cluster, error)
 		return nil, err
 	}
 	c := clusterOf(s, !n.clustered)
+	if standing := n.standing.Load(); standing != nil {
+		setAppliedEarlier(c, standing.appliedEarlier)
+	}
 	if n.database != nil {
 		c.DatabaseAnswers = new(n.database.available())
 		if age := n.checkpoints.Load().Age(); age > 0 {
@@ -106,7 +109,9 @@ func groupOf(
 		r := admin.ClusterReplica{Node: node, Voter: slices.Contains(voters, node),
 			Wanted: slices.Contains(wanted, node)}
 		if at := said[node]; at != nil {
-			r.Answers, r.Applied = true, at.Applied
+			r.Answers = true
+			r.Applied = at.Applied
+			r.Stored = at.Last
 			r.Lag = max(out.Applied, r.Applied) - r.Applied
 			if d := at.Digest; d.Index != 0 {
 				r.Digest, r.DigestAt = digestText(d.Sum), d.Index

@@ -27,6 +27,8 @@ type standing struct {
 	mostWell   bool            // see mostAreWell
 	lost       []int           // shards that no other node serves either
 	problems   []admin.Problem // of the whole cluster
+	// appliedEarlier holds the leaders' positions by group, from at least compareEvery ago.
+	appliedEarlier map[int]uint64
 }
 
 // watchStanding updates n.standing until ctx ends. A rolling restart stops the next node once this
@@ -36,10 +38,15 @@ func (n *Node) watchStanding(ctx context.Context) {
 	for pause := compareCatchingUp; ; {
 		if survey, err := n.core.Cluster.QuickSurvey(ctx); err == nil {
 			now := clusterOf(survey, false)
+			var earlier map[int]uint64
+			if pause == compareEvery {
+				earlier = appliedByGroup(before)
+			}
+			setAppliedEarlier(now, earlier)
 			now.Diagnose()
 			s := standing{behind: laggingReplica(cmp.Or(before, now), now),
 				allFull: allFull(now.Nodes), problems: now.Problems,
-				mostWell: mostAreWell(now)}
+				mostWell: mostAreWell(now), appliedEarlier: earlier}
 			if pause == compareEvery { // ask twice, because some nodes notice a fault late
 				s.noDatabase = onlyAway(before) && onlyAway(now) && n.database.Unavailable()
 				s.lost = lostShards(before, now)
@@ -132,10 +139,7 @@ func missingReplica(c *admin.Cluster) string {
 // laggingReplica describes a local replica that is far behind the position that its leader had in
 // the previous survey. The current position would also count writes made during the survey.
 func laggingReplica(before, now *admin.Cluster) string {
-	reached := make(map[int]uint64)
-	for _, g := range before.Groups() {
-		reached[g.Shard] = g.Applied
-	}
+	reached := appliedByGroup(before)
 	for _, g := range now.Groups() {
 		for _, r := range g.Replicas {
 			if r.Node == now.Asked && r.Voter && r.Answers &&
@@ -145,6 +149,21 @@ func laggingReplica(before, now *admin.Cluster) string {
 		}
 	}
 	return ""
+}
+
+// appliedByGroup returns the position of each group's leader.
+func appliedByGroup(c *admin.Cluster) map[int]uint64 {
+	applied := make(map[int]uint64)
+	for _, g := range c.Groups() {
+		applied[g.Shard] = g.Applied
+	}
+	return applied
+}
+
+func setAppliedEarlier(c *admin.Cluster, applied map[int]uint64) {
+	for _, g := range c.Groups() {
+		g.AppliedEarlier = applied[g.Shard]
+	}
 }
 
 func groupName(c *admin.Cluster, g *admin.ClusterShard) string {
