@@ -77,7 +77,7 @@ type world struct {
 func (n *Node) world(t *meta.Topology, now int64) world {
 	by, from := n.heartbeats.all()
 	w := world{terms: make(map[int]uint64), World: meta.World{
-		Now: now, Began: from, Unfit: n.judge.verdict.Load().Unfit,
+		Now: now, Began: from, Unfit: n.unfit,
 		Seen: make(map[uint32]int64), Leaders: make(map[int]uint32)}}
 	for node, s := range by {
 		w.Seen[node] = s.at

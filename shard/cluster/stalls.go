@@ -18,3 +18,10 @@ func (n *Node) judgeStalls(own *fitness.Report) []Problem {
 	return []Problem{degraded(CheckStalling, "keeps stalling: its process does not run on time",
 		"check its machine for swapping, a CPU limit and other busy processes")}
 }
+
+// unfit reports whether a node should get no leaderships. That includes a node whose report has
+// expired, as it does during a long stall. Only the releases of lower levels may send none.
+func (n *Node) unfit(node uint32) bool {
+	v := n.judge.verdict.Load()
+	return v.Unfit(node) || v.Reports[node] == nil && n.meta.Topology().Level >= stallingLevel
+}

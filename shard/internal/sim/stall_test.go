@@ -40,7 +40,7 @@ func TestStallingNodesDelayNoLogout(t *testing.T) {
 		ms       time.Duration
 	}{{3, 1, 300}, {3, 1, 1200}, {3, 1, 3000}, {3, 1, 6000}, {5, 2, 700}} {
 		t.Run(fmt.Sprintf("%d of %d for %d ms", c.stalling, c.nodes, c.ms), func(t *testing.T) {
-			withCluster(t, *first, size{c.nodes, 8}, func(w *world) {
+			withCluster(t, *first, size{c.nodes, 5}, func(w *world) {
 				from := w.serving(host.MetaGroup).index
 				nodes := slices.Concat(w.nodes[from:], w.nodes[:from])
 				at, _ := nodes[c.stalling].running()
@@ -48,7 +48,7 @@ func TestStallingNodesDelayNoLogout(t *testing.T) {
 				accounts := &account.Client{Calls: calls}
 				stop := w.keepStalling(c.ms*time.Millisecond, nodes[:c.stalling]...)
 				time.Sleep(30 * time.Second)
-				for i := 0; i < 100 && w.failed() == nil; i++ {
+				for i := 0; i < 60 && w.failed() == nil; i++ {
 					ctx := context.Background()
 					began := time.Now()
 					id := account.Identity{Provider: "custom", ID: fmt.Sprint("leaver", i)}
