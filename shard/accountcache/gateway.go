@@ -21,13 +21,13 @@ const (
 // gateway is another node's Cache. Invalidator.mu guards it.
 type gateway struct {
 	seen    position
-	polled  int            // in ticks
-	answer  func([]byte)   // nil unless a poll is waiting
-	replied int64          // when the last poll was answered, in µs
-	delays  fitness.Delays // from each reply to the next poll
-	slow    bool           // the latest poll gets no lease
-	lease   clock.Timer    // runs while the gateway may have a lease, and is nil otherwise
-	leases  uint64         // identifies the current timer
+	polled  int             // in ticks
+	answer  func([]byte)    // nil unless a poll is waiting
+	replied int64           // when the last poll was answered, in µs
+	delays  *fitness.Delays // from each reply to the next poll
+	slow    bool            // the latest poll gets no lease
+	lease   clock.Timer     // runs while the gateway may have a lease, and is nil otherwise
+	leases  uint64          // identifies the current timer
 }
 
 func (v *Invalidator) polled(from grid.Origin, body []byte, answer func([]byte)) {
@@ -42,7 +42,7 @@ func (v *Invalidator) polled(from grid.Origin, body []byte, answer func([]byte))
 	v.mu.Lock()
 	g := v.gateways[from]
 	if g == nil {
-		g = new(gateway)
+		g = &gateway{delays: v.delaysOf(from.Node())}
 		v.gateways[from] = g
 	} else if g.answer == nil {
 		g.delays.Add(g.replied, v.o.Clock.Micros())
@@ -61,6 +61,16 @@ func (v *Invalidator) polled(from grid.Origin, body []byte, answer func([]byte))
 	}
 }
 
+// delaysOf returns the delays that a node's incarnations share, since long stalls restart it.
+func (v *Invalidator) delaysOf(node uint32) *fitness.Delays {
+	for from, g := range v.gateways {
+		if from.Node() == node {
+			return g.delays
+		}
+	}
+	return new(fitness.Delays)
+}
+
 // isSlow reports whether a lease for g would hold up changes. If all gateways are equally late, the
 // cause is this node or an overload, which uncached token checks would make worse.
 func (v *Invalidator) isSlow(g *gateway) bool {
@@ -70,7 +80,7 @@ func (v *Invalidator) isSlow(g *gateway) bool {
 	}
 	var others []time.Duration
 	for _, other := range v.gateways {
-		if other != g {
+		if other.delays != g.delays {
 			others = append(others, other.delays.Total())
 		}
 	}

@@ -20,8 +20,8 @@ type stalling struct {
 	began time.Time
 }
 
-func (p *pair) addGateway(from grid.Origin) *stalling {
-	s := &stalling{from: from, began: time.Now()}
+func (p *pair) addGateway(node uint32) *stalling {
+	s := &stalling{from: grid.OriginOf(node, 1), began: time.Now()}
 	s.leader = p.leader
 	o := p.o
 	o.Peers = s
@@ -83,7 +83,7 @@ func TestStallingGatewaysCostOneWait(t *testing.T) {
 func TestEquallyLateGatewaysKeepTheirLeases(t *testing.T) {
 	withPair(t, func(p *pair) {
 		p.Close()
-		for count := range grid.Origin(2) {
+		for count := range uint32(2) {
 			s := p.addGateway(3 + count)
 			defer s.Close()
 			s.stall.Store(int64(300 * time.Millisecond))

@@ -70,6 +70,7 @@ func TestStallingNodesDelayNoLogout(t *testing.T) {
 					time.Sleep(time.Duration(i) * 13 * time.Millisecond)
 				}
 				stop()
+				time.Sleep(40 * time.Second)
 				w.repair()
 				w.failIf(!w.leads(nodes[0]), "the recovered node leads nothing")
 			}, func(w *world) { w.replicas = c.nodes })
