@@ -17,7 +17,7 @@ import (
 	"github.com/thronggrid/throng/netio/client"
 )
 
-// This file uses everything that release 94fec2e8 offers to Go modules beyond nakama-common. Only add to it.
+// This file uses everything that release 72acebc8 offers to Go modules beyond nakama-common. Only add to it.
 
 type (
 	initModule = func(context.Context, runtime.Logger, *sql.DB, runtime.NakamaModule, runtime.Initializer) error
@@ -29,6 +29,22 @@ type (
 	}
 	checkpointed interface{ MatchCheckpointInterval() time.Duration }
 
+	awayMatch interface {
+		MatchAway(context.Context, runtime.Logger, *sql.DB, runtime.NakamaModule, runtime.MatchDispatcher,
+			int64, any, []runtime.Presence) any
+	}
+	backMatch interface {
+		MatchBack(context.Context, runtime.Logger, *sql.DB, runtime.NakamaModule, runtime.MatchDispatcher,
+			int64, any, []runtime.Presence) any
+	}
+	share interface {
+		All(name string, value any)
+		To(userIDs []string, name string, value any)
+	}
+	sharingMatch     interface{ MatchShare(any, golang.Share) }
+	roundingMatch    interface{ MatchShareDecimals() int }
+	resultDispatcher interface{ MatchResult(string) error }
+
 	initializer interface {
 		RegisterCron(name, schedule string,
 			fn func(context.Context, runtime.Logger, *sql.DB, runtime.NakamaModule, int64) error) error
@@ -37,6 +53,9 @@ type (
 	}
 	granter interface {
 		PurchaseGrant(context.Context, *api.ValidatedPurchase, map[string]int64, []*runtime.StorageWrite) (bool, error)
+	}
+	merger interface {
+		AccountMetadataMerge(context.Context, string, map[string]any) (bool, error)
 	}
 )
 
@@ -53,6 +72,19 @@ var (
 	_ golang.Checkpointed = checkpointed(nil)
 	_ checkpointed        = golang.Checkpointed(nil)
 	_ error               = nk.Error{Fault: new(fault.Error)}
+
+	_ golang.AwayMatch        = awayMatch(nil)
+	_ awayMatch               = golang.AwayMatch(nil)
+	_ golang.BackMatch        = backMatch(nil)
+	_ backMatch               = golang.BackMatch(nil)
+	_ golang.Share            = share(nil)
+	_ share                   = golang.Share(nil)
+	_ golang.SharingMatch     = sharingMatch(nil)
+	_ sharingMatch            = golang.SharingMatch(nil)
+	_ golang.RoundingMatch    = roundingMatch(nil)
+	_ roundingMatch           = golang.RoundingMatch(nil)
+	_ golang.ResultDispatcher = resultDispatcher(nil)
+	_ resultDispatcher        = golang.ResultDispatcher(nil)
 )
 
 // Modules reach Throng's own methods by type assertions, so a changed signature would not stop them from compiling.
@@ -65,6 +97,9 @@ func TestReleasedExtensions(t *testing.T) {
 			return nil
 		})
 	if _, ok := s.Nakama.(granter); !ok {
-		t.Error("nk has lost a released method")
+		t.Error("nk has lost PurchaseGrant")
+	}
+	if _, ok := s.Nakama.(merger); !ok {
+		t.Error("nk has lost AccountMetadataMerge")
 	}
 }

@@ -15,6 +15,13 @@ func TestReleasedSDKs(t *testing.T) {
 	cs := program.Released(t, program.LastRelease, "netio/csharp")
 	built := cs + "/.build/bin/Driver/release/"
 	program.Must(t, os.Symlink(filepath.Join(program.Root(t), "netio/typescript/node_modules"), ts+"/node_modules"))
+	checkAPI := func(t *testing.T, d *driver, _ *server) {
+		if d.name == "typescript" {
+			program.Must(t, buildTypeScript(), run(typeScriptDir, "node", "test/released.js", ts))
+		} else {
+			program.Must(t, buildCSharp(), run("", "dotnet", cSharpDriver, "check-released", built+"Throng.dll"))
+		}
+	}
 	runScenarios(t, []sdk{
 		{"typescript", "ws://", func() error { return run(ts, "npm", "run", "--silent", "build", "--", "--noCheck") },
 			[]string{"node", ts + "/test/driver.js"}},
@@ -22,11 +29,9 @@ func TestReleasedSDKs(t *testing.T) {
 			return run(cs, "dotnet", "build", "Conformance~", "-c", "Release", "--disable-build-servers",
 				"-p:RunAnalyzers=false")
 		}, []string{"dotnet", built + "Driver.dll", "main-thread"}},
-	}, append(releasedFeatures(), scenario{"API", gameSDKs, func(t *testing.T, d *driver, _ *server) {
-		if d.name == "typescript" {
-			program.Must(t, buildTypeScript(), run(typeScriptDir, "node", "test/released.js", ts))
-		} else {
-			program.Must(t, buildCSharp(), run("", "dotnet", cSharpDriver, "check-released", built+"Throng.dll"))
-		}
-	}}))
+	}, append(releasedFeatures(),
+		scenario{"restart", sdks, restart},
+		scenario{"seats", sdks, absentSeats},
+		scenario{"API", gameSDKs, checkAPI},
+	))
 }

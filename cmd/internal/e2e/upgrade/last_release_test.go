@@ -40,6 +40,7 @@ func backUpStopped(t *testing.T, throng, dir string) (file string) {
 // checks that this version can restore that node's backup.
 func singleNode(t *testing.T, old string) {
 	s := game.Serve(t, old, t.TempDir(), "--lua-dir", game.Modules, "--snapshot-log-bytes", "16KiB")
+	checkRepairs := game.Repair(t, s)
 	g := game.Fill(t, s.Node, "game")
 	file, crashed := filepath.Join(t.TempDir(), "today.throng"), filepath.Join(t.TempDir(), "data")
 	s.Admin(t, "backup", file)
@@ -49,12 +50,14 @@ func singleNode(t *testing.T, old string) {
 	restored := game.Serve(t, "throng", game.Restore(t, file))
 	g.Check(t, restored.Node)
 	g.Finish(t, restored.Node)
+	checkRepairs(restored)
 
 	upgraded := game.Serve(t, "throng", crashed, "--lua-dir", game.Modules)
 	g.Check(t, upgraded.Node)
 	upgraded.Admin(t, "finalise")
 	g.Check(t, upgraded.Node)
 	g.Finish(t, upgraded.Node)
+	checkRepairs(upgraded)
 }
 
 // stoppedNode restores a backup that the last release made of a stopped node. Such a backup does not record that the
@@ -84,6 +87,12 @@ func mixedCluster(t *testing.T, old string) {
 	program.Must(t, backupErr, err)
 	t.Run("backup", func(t *testing.T) {
 		games[0].Check(t, game.Serve(t, next, game.Restore(t, file), "--database-url", pg.Copy(t, url)).Node)
+	})
+	t.Run("backup with records", func(t *testing.T) {
+		whole := filepath.Join(t.TempDir(), "whole.throng")
+		_, err := nodes[1].Admin(t.Context(), "backup", "--with-records", whole)
+		program.Must(t, err)
+		games[0].Check(t, game.Serve(t, next, game.Restore(t, whole), "--database-url", pg.Create(t)).Node)
 	})
 	t.Run("checkpoint", func(t *testing.T) {
 		games[0].Check(t, game.Serve(t, next, t.TempDir(), "--restore", "--database-url", pg.Copy(t, url)).Node)

@@ -1,6 +1,7 @@
 local nk = require("nakama")
 
 nk.register_rpc(function(context, payload) return "hello, " .. payload end, "hello")
+nk.register_rpc(function(context, user) nk.wallet_update(user, {gems = 5}) end, "reward")
 nk.register_cron(function() end, "new_year", "0 0 1 1 *")
 nk.register_storage_index("levels", "saves", "", {"level"}, {}, 100)
 
