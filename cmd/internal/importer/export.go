@@ -28,9 +28,10 @@ type export struct {
 	conn   connection
 	dryRun bool
 
-	last    *lastExport       // nil unless an export has written to the database before
-	created bool              // this export has created the tables
-	stored  map[string]Digest // of each table in the target, by name
+	last     *lastExport       // nil unless an export has written to the database before
+	created  bool              // this export has created the tables
+	stored   map[string]Digest // of each table in the target, by name
+	isDevice string            // see Reader.isDevice
 
 	cluster grid.ID // the source of the snapshot
 	stages  map[*stage]*stageBuffer

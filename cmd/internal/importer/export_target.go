@@ -70,6 +70,7 @@ func (x *export) claim() error {
 	if err := r.listColumns(); err != nil {
 		return err
 	}
+	x.isDevice = r.isDevice()
 	if len(r.columns) == 0 {
 		return x.create()
 	}
@@ -85,13 +86,18 @@ func (x *export) claim() error {
 		return refusedf("the database has an old schema (%s): upgrade it with 'nakama migrate up' "+
 			"of Nakama 3.26 or later, or export into an empty database", x.report.Schema)
 	}
+	if err := x.checkTargetLogins(r); err != nil {
+		return err
+	}
 	var rows int64
 	x.stored = map[string]Digest{}
 	for _, t := range copiedTables {
-		d, err := x.digestOf(t, t.name)
-		if x.stored[t.name], rows = d, rows+d.Items; err != nil {
+		d, err := x.storedDigest(t)
+		if err != nil {
 			return fmt.Errorf("read the table %s: %w", t.name, err)
 		}
+		x.stored[t.name] = d
+		rows += d.Items
 	}
 	switch {
 	case r.Has(markerTable):
@@ -182,6 +188,9 @@ func (x *export) unlessImported(refusal error) error {
 			"--overwrite to discard the changes")
 	}
 	for _, f := range source.report.Misfits {
+		if f.Problem == problemProvider {
+			continue // see exportedRows
+		}
 		f.Problem = "the import left it out, because " + f.Problem
 		f.Remedy = "save it elsewhere if you need it; --skip-misfits deletes it from the database"
 		x.report.Misfits = append(x.report.Misfits, f)

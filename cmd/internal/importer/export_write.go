@@ -20,7 +20,7 @@ func of(table, columns string) string {
 
 // prepare makes the rows that a table should have, and adds the table to the report.
 func (x *export) prepare(t *copiedTable) error {
-	for _, f := range t.filters {
+	for _, f := range x.filtersOf(t) {
 		key := strings.Join(strings.Split(f.stage.columns, ", ")[:f.stage.key], ", ")
 		query, list, row := "DELETE FROM %s s WHERE %s RETURNING %s", &x.report.Notes, ""
 		if f.remedy == remedyChange {
@@ -58,6 +58,11 @@ func (x *export) digestOf(t *copiedTable, from string) (d Digest, err error) {
 		Scan(&d.Items, &checksum)
 	d.Checksum = uint64(checksum)
 	return d, err
+}
+
+// storedDigest summarizes the exported rows and columns of a table in the target.
+func (x *export) storedDigest(t *copiedTable) (Digest, error) {
+	return x.digestOf(t, t.name+" WHERE "+x.exportedRows(t))
 }
 
 // writeTables makes all tables equal to their wanted rows, and verifies the result.
@@ -118,7 +123,8 @@ func (x *export) writeTable(t *copiedTable, r *SetReport) error {
 	case stored == r.Source:
 		return nil
 	case stored.Items == 0:
-		if r.Written = r.Source.Items; x.dryRun {
+		r.Written = r.Source.Items
+		if x.dryRun {
 			return nil
 		}
 		return x.exec(insert + t.wanted())
@@ -131,28 +137,31 @@ func (x *export) writeTable(t *copiedTable, r *SetReport) error {
 	}
 	err := x.exec(derived("changes", fmt.Sprintf(`SELECT %s, wanted, stored
 		FROM (SELECT *, true AS wanted FROM %s) w
-		FULL JOIN (SELECT %s, true AS stored FROM %s) t USING (%s)
+		FULL JOIN (SELECT %s, true AS stored FROM %s WHERE %s) t USING (%s)
 		WHERE (%s) IS DISTINCT FROM (%s); ANALYZE throng_changes`,
-		selected, t.wanted(), t.columns, t.name, t.key, of("w", t.columns), of("t", t.columns))))
+		selected, t.wanted(), t.columns, t.name, x.exportedRows(t), t.key,
+		of("w", t.columns), of("t", t.columns))))
 	var added int64
 	if err == nil {
 		err = x.conn.QueryRow(x.ctx, `SELECT count(wanted), count(*) FILTER (WHERE stored IS NULL)
 			FROM throng_changes`).Scan(&r.Written, &added)
 	}
-	// This includes the rows that were deleted along with their user or board.
-	if r.Deleted = x.stored[t.name].Items + added - r.Source.Items; err != nil {
+	if err != nil {
 		return err
 	}
+	// This includes the rows that were deleted along with their user or board.
+	r.Deleted = x.stored[t.name].Items + added - r.Source.Items
 	var statements []string
 	if !x.dryRun {
-		statements = append(t.changeStatements(), insert+"throng_changes WHERE stored IS NULL")
+		statements = append(x.changeStatements(t), insert+"throng_changes WHERE stored IS NULL")
 	}
 	return x.exec(strings.Join(append(statements, "DROP TABLE throng_changes"), ";\n"))
 }
 
 // changeStatements returns the statements that delete and update the rows in throng_changes.
-func (t *copiedTable) changeStatements() []string {
-	same := fmt.Sprintf("throng_changes c WHERE (%s) = (%s)", of("t", t.key), of("c", t.key))
+func (x *export) changeStatements(t *copiedTable) []string {
+	same := fmt.Sprintf("throng_changes c WHERE (%s) = (%s) AND %s",
+		of("t", t.key), of("c", t.key), x.exportedRows(t))
 	update := func(columns, values string) string {
 		return fmt.Sprintf("UPDATE %s t SET (%s) = ROW(%s) FROM %s", t.name, columns, values, same)
 	}
@@ -169,11 +178,13 @@ func (x *export) verifyTables() error {
 	x.progress.begin("verify", x.report.Rows)
 	for _, t := range copiedTables {
 		r := x.report.table(t.name).Sets[0]
-		d, err := x.digestOf(t, t.name)
+		d, err := x.storedDigest(t)
 		if err != nil {
 			return fmt.Errorf("verify the table %s: %w", t.name, err)
 		}
-		if r.Server, x.stored[t.name] = &d, d; d != r.Source {
+		r.Server = &d
+		x.stored[t.name] = d
+		if d != r.Source {
 			return fmt.Errorf("verification failed: the table %s differs from what was written, "+
 				"perhaps because of a trigger", t.name)
 		}

@@ -46,6 +46,9 @@ func (x *run) read(ctx context.Context, address *pgx.ConnConfig) error {
 	if err := r.checkSchema(); err != nil {
 		return err
 	}
+	if err := r.checkLoginColumns("users", "user_device"); err != nil {
+		return err
+	}
 	if err := x.checkSource(); err != nil {
 		return err
 	}

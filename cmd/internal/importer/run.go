@@ -24,6 +24,7 @@ type Options struct {
 	Overwrite        bool     // replace conflicting data on the server
 	VerifyOnly       bool     // compare the server with the source, and write nothing
 	IgnoreMigrations []string // unknown migrations to accept
+	IgnoreColumns    []string // unknown columns that do not affect logins, as TABLE.COLUMN
 
 	Examples int           // how many rows the report lists for each finding
 	TempDir  string        // "" selects the system's temporary directory

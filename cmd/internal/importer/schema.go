@@ -8,7 +8,8 @@ import (
 	"strings"
 )
 
-// migrations lists the names of Nakama's migrations, up to version 3.40.
+// migrations lists the names of Nakama's migrations up to version 3.40, whose tables an export
+// creates.
 var migrations = []string{
 	"20180103142001_initial_schema.sql",
 	"20180805174141-tournaments.sql",
@@ -31,6 +32,9 @@ var migrations = []string{
 	"20260319134532-add-display-name-index.sql",
 }
 
+// knownMigrations adds the migrations up to Nakama 3.41.
+var knownMigrations = slices.Concat(migrations, []string{"20260819141500-add-user-provider.sql"})
+
 const (
 	// migrationTimeBytes is the length of the timestamp that starts a migration's name.
 	migrationTimeBytes = len("20180103142001")
@@ -46,7 +50,7 @@ var knownColumns = map[string]struct{ required, added string }{
 		"email password facebook_id google_id gamecenter_id steam_id custom_id edge_count " +
 		"create_time update_time verify_time disable_time", "facebook_instant_game_id apple_id"},
 	"user_device": {"id user_id", "preferences push_token_amazon push_token_android " +
-		"push_token_huawei push_token_ios push_token_web"},
+		"push_token_huawei push_token_ios push_token_web provider"},
 	"user_tombstone": {"user_id create_time", ""},
 	"user_edge":      {"source_id destination_id state position update_time", "metadata"},
 	"wallet_ledger":  {"id user_id changeset metadata create_time update_time", ""},
@@ -104,7 +108,7 @@ func (r *Reader) checkSchema() error {
 		for column := range strings.FieldsSeq(knownColumns[table].required) {
 			if !slices.Contains(r.columns[table], column) {
 				return fmt.Errorf("unknown schema: the column %s.%s is missing (the last "+
-					"migration is %q); Nakama 2.1 to 3.40 is supported, so upgrade an older "+
+					"migration is %q); Nakama 2.1 to 3.41 is supported, so upgrade an older "+
 					"database with 'nakama migrate up'", table, column, r.run.report.Schema)
 			}
 		}
@@ -120,7 +124,7 @@ func (r *Reader) readMigrations() error {
 	const query = "SELECT id, applied_at::timestamptz FROM migration_info ORDER BY id"
 	err := r.Each(query, []any{&name, &applied}, func() error {
 		known := func(m string) bool { return strings.HasPrefix(name, m[:migrationTimeBytes]) }
-		switch i := slices.IndexFunc(migrations, known); {
+		switch i := slices.IndexFunc(knownMigrations, known); {
 		case i == 0:
 			r.run.source, r.run.report.Schema = int64(applied), name
 		case i > 0:
@@ -134,7 +138,7 @@ func (r *Reader) readMigrations() error {
 	case err != nil:
 		return fmt.Errorf("read the table migration_info: %w", err)
 	case len(unknown) > 0:
-		return fmt.Errorf("unknown schema: the migrations %q are not part of Nakama 2.1 to 3.40; "+
+		return fmt.Errorf("unknown schema: the migrations %q are not part of Nakama 2.1 to 3.41; "+
 			"use a newer throng, or pass --ignore-migration NAME for each migration that does "+
 			"not change the meaning of the imported tables", unknown)
 	case r.run.report.Schema == "":
@@ -171,12 +175,20 @@ func (r *Reader) notImported() (tables, columns []string) {
 			}
 			continue
 		}
-		known := strings.Fields(knownColumns[table].required + " " + knownColumns[table].added)
-		for _, column := range r.columns[table] {
-			if !slices.Contains(known, column) {
-				columns = append(columns, table+"."+column)
-			}
+		for _, column := range r.unknownColumns(table) {
+			columns = append(columns, table+"."+column)
 		}
 	}
 	return tables, columns
+}
+
+// unknownColumns returns the columns of an imported table that no known version of Nakama has.
+func (r *Reader) unknownColumns(table string) (unknown []string) {
+	known := strings.Fields(knownColumns[table].required + " " + knownColumns[table].added)
+	for _, column := range r.columns[table] {
+		if !slices.Contains(known, column) {
+			unknown = append(unknown, column)
+		}
+	}
+	return unknown
 }

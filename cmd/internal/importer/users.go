@@ -46,10 +46,12 @@ func readUsers(r *Reader) error {
 	dest := []any{&u.id, &u.name, &u.displayName, &u.avatar, &u.language, &u.location, &u.timezone,
 		&u.metadata, &u.password, &u.created, &u.updated, &u.verified, &u.banned, &u.devices}
 	for i, c := range loginColumns {
-		columns, dest = columns+", "+r.Column("users", c.name, "''"), append(dest, &u.logins[i])
+		columns += ", " + r.Column("users", c.name, "''")
+		dest = append(dest, &u.logins[i])
 	}
 	err := r.Each(`select `+columns+` from users left join (
-		select user_id, array_agg(id::text) as devices from user_device group by user_id
+		select user_id, array_agg(id::text) as devices from user_device
+		where `+r.isDevice()+` group by user_id
 		) d on user_id = id`, dest, func() error {
 		if u.id != (grid.ID{}) {
 			u.putAccount(r)
@@ -60,6 +62,9 @@ func readUsers(r *Reader) error {
 		return nil
 	})
 	if err != nil {
+		return err
+	}
+	if err := r.reportProviderLogins(); err != nil {
 		return err
 	}
 	return noteDeviceSettings(r)

@@ -85,6 +85,8 @@ func addSharedFlags(f *pflag.FlagSet, o *importer.Options) {
 	f.BoolVar(&o.SkipMisfits, "skip-misfits", false, "leave out the rows that do not fit")
 	f.StringSliceVar(&o.IgnoreMigrations, "ignore-migration", nil,
 		"accept the unknown migration with this `name`; can be repeated")
+	f.StringSliceVar(&o.IgnoreColumns, "ignore-column", nil,
+		"confirm that the unknown `table.column` does not affect logins; can be repeated")
 	f.IntVar(&o.Examples, "examples", 20, "`number` of rows to list for each problem")
 	f.StringVar(&o.TempDir, "temp-dir", "", "`directory` for the temporary copy of the data")
 	f.DurationVar(&o.Patience, "retry-for", patience, "how long to wait for an unavailable node")

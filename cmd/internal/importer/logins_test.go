@@ -1,0 +1,118 @@
+package importer_test
+
+import (
+	"testing"
+
+	"github.com/thronggrid/throng/cmd/internal/importer"
+	"github.com/thronggrid/throng/cmd/internal/importer/importtest"
+	"github.com/thronggrid/throng/grid/account"
+)
+
+// providerSource returns a database of Nakama 3.41. Player 1 has a device and a provider's login, and player 2 has
+// only a provider's login.
+func providerSource(t *testing.T) *importtest.Source {
+	src := playerSource(t, 2)
+	src.Exec(`alter table user_device add provider varchar(128) not null default '',
+			add foreign key (user_id) references users on delete cascade;
+		insert into migration_info (id) values ('20260819141500-add-user-provider.sql')`)
+	src.Exec(`update users set custom_id = null where id = p(2);
+		insert into user_device (id, user_id, provider)
+		values ('secret-device', p(1), ''), ('public-id-1', p(1), 'discord'), ('public-id-2', p(2), 'discord')`)
+	return src
+}
+
+func (c gameClient) wantDeviceLogin(status int, id string) {
+	c.t.Helper()
+	c.want(status, "POST /v2/account/authenticate/device?create=false", `{"id":"`+id+`"}`)
+}
+
+func TestProviderLoginsDoNotFit(t *testing.T) {
+	t.Parallel()
+	src := providerSource(t)
+	c := gameClient{t: t, node: importtest.StartNode(t)}
+	expectFailure(t, importer.Options{From: src.URL}, "do not fit (2)")
+	o := importtest.Options(src, c.node)
+	o.IgnoreColumns = []string{"user_device.provider"}
+	expectFailure(t, o, "do not fit (2)")
+	o.SkipMisfits = true
+	importtest.Run(t, o)
+	c.wantDeviceLogin(200, "secret-device")
+	c.wantDeviceLogin(404, "public-id-1")
+	c.wantDeviceLogin(404, "public-id-2")
+
+	// Release 0.5.0 imported the rows as if they had no provider. Another import repairs that.
+	src.Exec(`update user_device set provider = ''`)
+	importtest.Run(t, o)
+	c.wantDeviceLogin(200, "public-id-2")
+	src.Exec(`update user_device set provider = 'discord' where id like 'public%'`)
+	o.VerifyOnly = true
+	expectFailure(t, o, "verification failed")
+	o.VerifyOnly = false
+	importtest.Run(t, o)
+	c.wantDeviceLogin(404, "public-id-1")
+	c.wantDeviceLogin(404, "public-id-2")
+}
+
+func TestUnknownLoginColumnsMustBeNamed(t *testing.T) {
+	t.Parallel()
+	src := providerSource(t)
+	src.Exec(`alter table user_device add "Kind" text default ''; alter table users add may_log_in bool;
+		insert into migration_info (id) values ('2099-future.sql')`)
+	n := importtest.StartNode(t)
+	o := importtest.Options(src, n)
+	o.IgnoreMigrations = []string{"2099-future.sql"}
+	o.SkipMisfits = true
+	o.Overwrite = true
+	importtest.Run(t, o) // the columns are empty
+
+	src.Exec(`update user_device set "Kind" = 'public'; update users set may_log_in = false where id = p(1)`)
+	dryRun := o
+	dryRun.Server = nil
+	verification := o
+	verification.VerifyOnly = true
+	for _, o := range []importer.Options{o, dryRun, verification} {
+		expectFailure(t, o, `["users.may_log_in" "user_device.Kind"]`)
+		o.IgnoreColumns = []string{"users.may_log_in"}
+		expectFailure(t, o, `["user_device.Kind"]`)
+		o.IgnoreColumns = append(o.IgnoreColumns, "user_device.Kind")
+		importtest.Run(t, o)
+	}
+
+	back := importtest.ExportOptions(src, n)
+	back.Options = o
+	expectRefusal(t, back, `["user_device.Kind"]`)
+	back.IgnoreColumns = []string{"user_device.Kind"}
+	notes := export(t, back).Notes
+	if len(notes) == 0 || notes[0].Examples[0] != "users.may_log_in" {
+		t.Errorf("the export's notes are %+v", notes)
+	}
+}
+
+func TestExportKeepsProviderLogins(t *testing.T) {
+	t.Parallel()
+	const logins = `select d.id, provider, username from user_device d join users u on u.id = user_id`
+	src := providerSource(t)
+	c := gameClient{t: t, node: importtest.StartNode(t)}
+	in := importtest.Options(src, c.node)
+	in.SkipMisfits = true
+	importtest.Run(t, in)
+	one := c.as(1)
+	one.want(200, "POST /v2/account/link/device", `{"id":"second-device"}`)
+	one.want(200, "POST /v2/account/unlink/device", `{"id":"secret-device"}`)
+	o := importtest.ExportOptions(src, c.node)
+	export(t, o)
+	const want = "(public-id-1,discord,p1) (public-id-2,discord,p2) (second-device,,p1)"
+	expectRows(t, src, logins, want)
+
+	// A device with the same id must not take over another player's row.
+	one.want(200, "POST /v2/account/link/device", `{"id":"public-id-2"}`)
+	expectRefusal(t, o, "do not fit (1)")
+	o.SkipMisfits = true
+	o.Overwrite = true
+	export(t, o)
+	expectRows(t, src, logins, want)
+
+	backendCall(c, account.Delete, &account.DeleteRequest{User: playerID(1)})
+	export(t, o)
+	expectRows(t, src, `select id from user_device`, "(public-id-2)")
+}
