@@ -77,6 +77,9 @@ func (a *attempt) execute(ctx context.Context) (err error) {
 	if s.Cockroach { // it has no advisory locks, and makes concurrent changes retry instead
 		beforeChange = pgserver.KeepDDLInTransaction
 	}
+	if s.LocksNewTables {
+		beforeChange += "; SET LOCAL " + pgserver.SchemaLocked + " = off"
+	}
 	if a.bare && s.needsPath {
 		a.began = true
 		return errBare

@@ -23,6 +23,10 @@ import (
 type Server struct {
 	Cockroach bool
 	Pooled    bool
+	// LocksNewTables is set if the server has the setting SchemaLocked.
+	LocksNewTables bool
+
+	hasTransactionTimeout bool // PostgreSQL has it from version 17
 }
 
 // ErrReadOnly describes a server that accepts no writes.
@@ -32,14 +36,41 @@ var ErrReadOnly = errors.New("the server is a standby, or the database is read-o
 // would also end the transaction's settings.
 const KeepDDLInTransaction = "SET LOCAL autocommit_before_ddl = off"
 
+// SchemaLocked names a setting of CockroachDB that must be off when a table is created. Otherwise
+// the table's schema cannot be changed inside a transaction.
+const SchemaLocked = "create_table_with_schema_locked"
+
 // Identify finds out what a connection leads to.
 func Identify(ctx context.Context, c *pgx.Conn) (Server, error) {
+	const query = `SELECT version(), pg_backend_pid(),
+		current_setting('transaction_timeout', true) IS NOT NULL,
+		current_setting('` + SchemaLocked + `', true) IS NOT NULL`
+	var s Server
 	var version string
 	var pid int64
-	err := c.QueryRow(ctx, "SELECT version(), pg_backend_pid()", pgx.QueryExecModeExec).
-		Scan(&version, &pid)
+	err := c.QueryRow(ctx, query, pgx.QueryExecModeExec).
+		Scan(&version, &pid, &s.hasTransactionTimeout, &s.LocksNewTables)
+	s.Cockroach = strings.Contains(version, "CockroachDB")
 	// A pooler makes up the process ID that it reports at login.
-	return Server{strings.Contains(version, "CockroachDB"), uint32(pid) != c.PgConn().PID()}, err
+	s.Pooled = uint32(pid) != c.PgConn().PID()
+	return s, err
+}
+
+// BeginLong returns the SQL that begins a transaction to which none of the server's timeouts
+// applies. The mode follows BEGIN. The setup applies the connection's other settings, and runs
+// first because it may set timeouts. Both can be empty. Only the setup can take a snapshot.
+func (s Server) BeginLong(mode, setup string) string {
+	statements := []string{
+		"BEGIN " + mode,
+		setup,
+		"SET LOCAL statement_timeout = 0",
+		"SET LOCAL lock_timeout = 0",
+		"SET LOCAL idle_in_transaction_session_timeout = 0",
+	}
+	if s.hasTransactionTimeout {
+		statements = append(statements, "SET LOCAL transaction_timeout = 0")
+	}
+	return strings.Join(statements, "; ")
 }
 
 func (s Server) String() string {

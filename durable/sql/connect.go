@@ -110,6 +110,9 @@ func (p *pool) afterConnect(ctx context.Context, c *pgx.Conn) error {
 	} else if err := preferLZ4(ctx, c, settings); err != nil {
 		return err
 	}
+	if server.LocksNewTables {
+		settings[pgserver.SchemaLocked] = "off"
+	}
 	maps.Copy(settings, p.settings.Unsent())
 	if server.Pooled || !named {
 		state.setup = setStatement(settings, true)

@@ -240,7 +240,7 @@ func (s *Store) migrate(ctx context.Context, t *record.Table, to int) (version i
 		if version == 0 && i == 0 {
 			err = s.createTable(ctx, t.Name, statement)
 		} else {
-			_, err = s.pool.Exec(ctx, statement)
+			err = s.pool.alterTable(ctx, statement)
 		}
 		if err != nil {
 			return 0, err

@@ -2,8 +2,8 @@ package sql
 
 import (
 	"context"
-	"strings"
 
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -19,27 +19,41 @@ type Snapshot struct {
 func (s *Store) NewSnapshot(ctx context.Context) (*Snapshot, error) {
 	x := &tx{Attempt: record.NewAttempt(ctx), store: s, long: true}
 	snapshot := &Snapshot{x, x, ctx}
-	return snapshot, snapshot.step(func() (err error) {
-		if x.shapes, err = s.shapes(x.ctx); err == nil {
-			x.conn, err = s.pool.acquire(x.ctx)
-		}
+	err := snapshot.step(snapshot.reserve)
+	if err != nil {
+		snapshot.Close()
+		return nil, err
+	}
+	return snapshot, nil
+}
+
+// reserve takes a connection, and keeps it in a transaction, where idle_session_timeout cannot end
+// it before Take.
+func (s *Snapshot) reserve() (err error) {
+	x := s.tx
+	x.shapes, err = x.store.shapes(x.ctx)
+	if err != nil {
 		return err
-	})
+	}
+	x.conn, err = x.store.pool.acquire(x.ctx)
+	if err != nil {
+		return err
+	}
+	_, err = x.conn.Exec(x.ctx, stateOf(x.conn).BeginLong("", ""))
+	return err
 }
 
 // Take fixes the snapshot's moment, in one round trip. A later call replaces that moment.
 func (s *Snapshot) Take() error {
-	statements := []string{"BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY",
-		stateOf(s.tx.conn).setup, "SET LOCAL idle_in_transaction_session_timeout = 0", "SELECT 1"}
-	if stateOf(s.tx.conn).Cockroach {
+	state := stateOf(s.tx.conn)
+	mode := "ISOLATION LEVEL REPEATABLE READ READ ONLY"
+	if state.Cockroach {
 		// A read of the present moves to a later time, or fails, when it meets a recent write.
-		statements[0] = "BEGIN AS OF SYSTEM TIME '-1us'"
+		mode = "AS OF SYSTEM TIME '-1us'"
 	}
-	if s.tx.open() {
-		statements = append([]string{"ROLLBACK"}, statements...)
-	}
+	statements := "ROLLBACK; " + state.BeginLong(mode, state.setup) + "; SELECT 1"
 	return s.step(func() error {
-		_, err := s.tx.conn.Exec(s.tx.ctx, strings.Join(statements, "; "))
+		_, err := s.tx.conn.Exec(s.tx.ctx, statements)
 		return err
 	})
 }
@@ -53,17 +67,25 @@ func (s *Snapshot) Scan(t *record.Table, r record.Range) (page record.Page, err 
 	return page, err
 }
 
-// step runs one exchange with the database, within the time limit of a transaction.
+// step runs one exchange with the database, within the time limit of a transaction. Only
+// operators take snapshots, so an error includes the database's own.
 func (s *Snapshot) step(f func() error) error {
 	ctx, cancel := s.tx.store.withTimeout(s.ctx)
 	defer cancel(nil)
 	s.tx.ctx = ctx
 	err := f()
 	s.tx.ctx = s.ctx
-	if err != nil {
-		return s.tx.store.explain(&tx{broken: err})
+	if err == nil {
+		return nil
 	}
-	return nil
+	if ctx.Err() != nil {
+		err = context.Cause(ctx)
+	}
+	code := fault.Unavailable
+	if classify(err) == permanent {
+		code = fault.Internal
+	}
+	return fault.New(code, "read a snapshot of the database: %v", err)
 }
 
 // Close releases the connection.

@@ -55,7 +55,7 @@ func (x *export) begin() error {
 			break
 		}
 		x.progress.retrying(errors.New("another export is writing to the database"))
-		err = x.exec("ROLLBACK; SELECT pg_sleep(0.2)")
+		err = x.exec("SELECT pg_sleep(0.2); ROLLBACK")
 	}
 	if err != nil {
 		return fmt.Errorf("begin a transaction: %w", err)

@@ -74,10 +74,9 @@ func connect(ctx context.Context, address *pgx.ConnConfig) (c connection, err er
 	return c, err
 }
 
-// begin begins a transaction with the address's settings, and then the given ones.
+// begin begins a long transaction with the address's settings, and then the given ones.
 func (c connection) begin(ctx context.Context, mode, settings string) error {
-	_, err := c.Exec(ctx, "BEGIN "+mode+c.settings.SetLocal()+"; SET LOCAL statement_timeout = 0; "+
-		"SET LOCAL idle_in_transaction_session_timeout = 0; "+settings)
+	_, err := c.Exec(ctx, c.BeginLong(mode, c.settings.SetLocal()+"; "+settings))
 	return err
 }
 

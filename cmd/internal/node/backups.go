@@ -4,12 +4,14 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"strings"
 	"time"
 
 	"github.com/thronggrid/throng/durable/backup"
 	"github.com/thronggrid/throng/durable/backup/schedule"
 	"github.com/thronggrid/throng/durable/backup/store"
 	"github.com/thronggrid/throng/netio/admin"
+	"github.com/thronggrid/throng/shard/cluster"
 	"github.com/thronggrid/throng/shard/host"
 )
 
@@ -56,4 +58,29 @@ func (n *Node) openBackups(ctx context.Context) error {
 	defer cancel()
 	_, _ = n.backups.Refresh(ctx) // Run tries again at once, and logs a failure
 	return nil
+}
+
+// backupProblems reports scheduled backups that keep failing. That is only a warning, because it is
+// still safe to restart a node, and the remedy may need a restart.
+func (n *Node) backupProblems() []cluster.Problem {
+	if n.backups == nil {
+		return nil
+	}
+	err := n.backups.Err()
+	if err == nil {
+		return nil
+	}
+	last := "it knows of no good one"
+	if stats := n.backups.Stats(); !stats.Missing {
+		last = fmt.Sprintf("the last good one is %v old", stats.Age.Round(time.Second))
+	}
+	// The error comes from another server, and must fit on one line of the status.
+	words := strings.Fields(strings.ToValidUTF8(err.Error(), "?"))
+	cause := strings.Join(words, " ")
+	return []cluster.Problem{{
+		Check:   "backups",
+		Text:    fmt.Sprintf("reports that backups are failing (%s): %.1000s", last, cause),
+		Remedy:  "check backup_url, the database and the nodes' logs; backups are retried",
+		Warning: true,
+	}}
 }

@@ -47,6 +47,7 @@ func (n *Node) problems() (all []cluster.Problem) {
 			utc(clock.System(n.clock)+lead.Microseconds()),
 			"make sure that the clock is right, take a backup, then run "+command)
 	}
+	all = append(all, n.backupProblems()...)
 	if p := n.nextStart.Load(); p != nil {
 		all = append(all, *p)
 	}

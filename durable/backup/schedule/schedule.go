@@ -7,7 +7,7 @@
 // A Scheduler considers only the backups that carry its cluster's ID. A node that has lost its disk
 // gets a new ID, and so cannot prune the backups of the data that it lost.
 //
-// A failure is logged, counted and retried with a growing delay.
+// A failure is logged, counted and retried with a growing delay. Err reports lasting failures.
 package schedule
 
 import (
@@ -58,17 +58,21 @@ type Options struct {
 	Verify func(r io.Reader, name string) error
 }
 
-// A Scheduler takes backups while Run is running. Stats may be called concurrently.
+// A Scheduler takes backups while Run is running. Stats and Err may be called concurrently.
 type Scheduler struct {
 	o        Options
 	last     atomic.Int64 // Unix µs of the newest verified backup, or 0
 	failures atomic.Uint64
-	warned   bool // about the backups of other clusters
-	retained int  // the backups that a retention lock kept from the last pruning
+	streak   atomic.Pointer[streak] // nil unless backups are failing
+	created  time.Time              // when New was called
+	warned   bool                   // about the backups of other clusters
+	retained int                    // the backups that a retention lock kept from the last pruning
 }
 
 // New returns a scheduler, which is idle until Run is called.
-func New(o Options) *Scheduler { return &Scheduler{o: o} }
+func New(o Options) *Scheduler {
+	return &Scheduler{o: o, created: time.UnixMicro(o.Clock.Micros())}
+}
 
 // Stats describes the cluster's backups as this node last saw them.
 type Stats struct {
@@ -105,25 +109,36 @@ func (s *Scheduler) now() time.Time { return time.UnixMicro(s.o.Clock.Micros()) 
 
 // Run takes backups until ctx ends, which abandons a running backup.
 func (s *Scheduler) Run(ctx context.Context) {
-	for retry := retryMin; ; {
+	for {
 		err := s.step(ctx)
 		wait := min(s.o.Interval, listInterval)
-		switch due := s.o.Interval - s.Stats().Age; {
+		switch {
 		case ctx.Err() != nil:
 			return
 		case errors.Is(err, errDeposed):
 			s.o.Logger.Info("abandoned a scheduled backup", "reason", errDeposed)
 		case err != nil:
-			wait, retry = min(retry, s.o.Interval), min(2*retry, retryMax)
-			s.failures.Add(1)
+			wait = s.noteFailure(err)
 			s.o.Logger.Error("scheduled backups are failing", "error", err, "retry_in", wait)
-		case due > 0:
-			wait, retry = min(wait, due), retryMin
+		default:
+			s.noteSuccess()
+			if left := s.untilDue(); left > 0 {
+				wait = min(wait, left)
+			}
 		}
 		if !clock.Wait(s.o.Clock, wait, ctx.Done()) {
 			return
 		}
 	}
+}
+
+// untilDue returns the time until the next backup, or 0 if it is due.
+func (s *Scheduler) untilDue() time.Duration {
+	stats := s.Stats()
+	if stats.Missing {
+		return 0
+	}
+	return max(0, s.o.Interval-stats.Age)
 }
 
 func (s *Scheduler) step(ctx context.Context) error {
@@ -132,8 +147,7 @@ func (s *Scheduler) step(ctx context.Context) error {
 		return err
 	}
 	// Prune first as well, because the remains of an interrupted backup may be filling the store.
-	stats := s.Stats()
-	due := stats.Missing || stats.Age >= s.o.Interval
+	due := s.untilDue() == 0
 	if due || s.retained == 0 {
 		err = s.prune(ctx, own)
 	}

@@ -74,7 +74,9 @@ func formOf(statement string) string {
 var toPostgres = strings.NewReplacer("version()", "'CockroachDB CCL v25.2.0'::TEXT",
 	"AS OF SYSTEM TIME '-1us'", "ISOLATION LEVEL REPEATABLE READ READ ONLY",
 	"AS OF SYSTEM TIME '-1s'", "ISOLATION LEVEL REPEATABLE READ READ ONLY",
-	"AS OF SYSTEM TIME '-30s'", "", "autocommit_before_ddl", "crdb.autocommit_before_ddl")
+	"AS OF SYSTEM TIME '-30s'", "", "autocommit_before_ddl", "crdb.autocommit_before_ddl",
+	"current_setting('create_table_with_schema_locked', true)", "'on'::TEXT",
+	"create_table_with_schema_locked", "crdb.create_table_with_schema_locked")
 
 // translate records the statements of a round trip, and returns it for PostgreSQL.
 func (c *Cockroach) translate(part []byte) (out []byte) {

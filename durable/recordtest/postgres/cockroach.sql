@@ -65,13 +65,16 @@ SELECT gen_random_uuid()
 SELECT id FROM throng_owner
 SELECT n FROM notes ORDER BY n
 SELECT name FROM throng_tables
-SELECT set_config(e'plan_cache_mode', e'force_custom_plan', false)
-SELECT set_config(e'plan_cache_mode', e'force_custom_plan', true), set_config(e'search_path', e'x', true)
+SELECT set_config(e'create_table_with_schema_locked', e'off', false), set_config(e'plan_cache_mode', e'force_custom_plan', false)
+SELECT set_config(e'create_table_with_schema_locked', e'off', true), set_config(e'plan_cache_mode', e'force_custom_plan', true), set_config(e'search_path', e'x', true)
 SELECT table_name::TEXT, lower(grantee) FROM information_schema.table_privileges WHERE table_schema = current_schema() AND table_name = ANY (x) AND lower(grantee) = ANY (x)
-SELECT version(), pg_backend_pid()
+SELECT version(), pg_backend_pid(), current_setting('transaction_timeout', true) IS NOT NULL, current_setting('create_table_with_schema_locked', true) IS NOT NULL
 SELECT x
 SELECT x FROM x FOR UPDATE
 SET LOCAL autocommit_before_ddl = off
+SET LOCAL create_table_with_schema_locked = off
 SET LOCAL idle_in_transaction_session_timeout = x
+SET LOCAL lock_timeout = x
 SET LOCAL statement_timeout = x
+SET LOCAL transaction_timeout = x
 show transaction_read_only

@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/cmd/internal/e2e/game"
@@ -92,6 +94,9 @@ func TestFailingStore(t *testing.T) {
 	if age := program.Scrape(t, s.HTTP).Values[backupAge]; !math.IsInf(age, 1) {
 		t.Errorf("the age without a backup is %v", age)
 	}
+	program.Eventually(t, "the status reports the failures", func() bool {
+		return strings.Contains(s.Admin(t, "status"), "backups are failing")
+	})
 }
 
 // TestRestartKeepsSchedule checks that a restarted node recognises its backup in a directory.
@@ -122,11 +127,12 @@ func TestRestartKeepsSchedule(t *testing.T) {
 func TestOncePerCluster(t *testing.T) {
 	s3.Start(t).Setenv(t)
 	const url, interval = "s3://my-bucket/game", 3 * time.Second
+	database := postgres.Start(t).Empty(t)
 	places, err := process.Loopback(3)
 	program.Must(t, err)
 	c, err := process.NewCluster(t.Context(), process.ClusterOptions{Program: program.Path(t),
 		Dir: filepath.Join(t.TempDir(), "cluster"), Places: places, Args: []string{
-			"--database-url", postgres.Start(t).Empty(t), "--backup-url", url,
+			"--database-url", database, "--backup-url", url,
 			"--backup-interval", interval.String(), "--backups-kept", "1000"}})
 	program.Must(t, err)
 	t.Cleanup(c.Kill)
@@ -147,6 +153,28 @@ func TestOncePerCluster(t *testing.T) {
 		}
 	}
 	program.Run(t, "backup", "verify", url)
+	checkFailingDatabase(t, c, database)
+}
+
+// checkFailingDatabase checks that every node's status has the database's error for as long as it fails the backups.
+func checkFailingDatabase(t *testing.T, c *process.Cluster, database string) {
+	conn, err := pgx.Connect(t.Context(), database)
+	program.Must(t, err)
+	defer conn.Close(t.Context())
+	awaitStatus := func(text string, want bool) {
+		for _, n := range c.Nodes {
+			program.Eventually(t, "the status follows the backups", func() bool {
+				said, err := n.Admin(t.Context(), "status")
+				return err == nil && strings.Contains(string(said), text) == want
+			})
+		}
+	}
+	_, err = conn.Exec(t.Context(), "ALTER TABLE storage_objects RENAME TO misplaced")
+	program.Must(t, err)
+	awaitStatus("SQLSTATE 42P01", true)
+	_, err = conn.Exec(t.Context(), "ALTER TABLE misplaced RENAME TO storage_objects")
+	program.Must(t, err)
+	awaitStatus("backups are failing", false)
 }
 
 // TestEverythingLost restores a game from S3 alone, after its three nodes and its database are gone.
