@@ -157,7 +157,7 @@ var (
 	_ func(grid.Names) error                           = (grid.Names).Check
 	_ func(grid.Names, []byte) []byte                  = (grid.Names).AppendLast
 	_ func(grid.Names) grid.Names                      = (grid.Names).Clone
-	_                                                  = grid.NoConn
+	_ uint64                                           = grid.NoConn
 	_                                                  = grid.Op{Kind: *new(grid.Kind), Name: *new(string), Write: *new(bool), Changes: *new(bool), Once: *new(bool), Idempotent: *new(bool), Frees: *new(bool), Enters: *new(bool), Lingers: *new(bool), Receipt: *new(bool), Relay: *new(grid.Kind), Selects: *new(bool), OfStream: *new(bool), Open: *new(grid.StreamKind), Since: *new(uint64), ServerOnly: *new(bool), Scope: *new(string), Expose: *new(grid.Exposure), OfSession: *new(bool), Types: *new(*grid.Types), Prepare: *new(grid.Prepare), Serve: *new(grid.Serve), Direct: *new(func(ctx context.Context, c *grid.Caller, in *pack.Cursor, n int, reply any) error), Commit: *new(grid.Commit), Reads: *new(func(body []byte, want func(t *record.Table, key ...record.Value))), SharedReads: *new(func(now int64, body []byte, want func(t *record.Table, key ...record.Value))), Complete: *new(func(body []byte, part []byte, out []byte) ([]byte, error)), Scatter: *new(grid.Scatter)}
 	_ func(*grid.Op) bool                              = (*grid.Op).Mutates
 	_ func(*grid.Op, *grid.Caller) error               = (*grid.Op).Allow

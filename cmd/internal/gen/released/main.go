@@ -201,9 +201,12 @@ func (l *listing) use(o types.Object) {
 	switch o := o.(type) {
 	case *types.Const:
 		n, exact := constant.Int64Val(constant.ToInt(o.Val()))
-		if exact && l.knows(o.Type()) {
+		switch {
+		case exact && l.knows(o.Type()):
 			l.add("_ [%s]%s = [%d]%s{}", full, l.name(o.Type()), n, l.name(o.Type()))
-		} else {
+		case !exact && o.Type() == types.Typ[types.UntypedInt]: // it would overflow an int
+			l.add("_ uint64 = %s", full)
+		default:
 			l.add("_ = %s", full)
 		}
 	case *types.Func:
