@@ -27,8 +27,8 @@ type committer struct {
 	marksFile *marksFile
 	clock     clock.Clock
 	wait      time.Duration
-	since     atomic.Int64    // start time of the commit being written, in µs, or 0 if none
-	recent    [3]atomic.Int64 // durations of the last commits in µs, newest first
+	since     atomic.Int64 // start time of the commit being written, in µs, or 0 if none
+	recent    recentSyncs
 
 	mu struct {
 		sync.Mutex
@@ -150,9 +150,7 @@ func (c *committer) write(b *pebble.Batch) error {
 	c.since.Store(0)
 	took := max(0, c.clock.Micros()-began)
 	c.meters.sync.Record(uint64(took))
-	for i := range c.recent {
-		took = c.recent[i].Swap(took)
-	}
+	c.recent.add(began, took)
 	if err != nil {
 		return c.latch.Fail(fmt.Errorf("commit to the log: %w", err))
 	}

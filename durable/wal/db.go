@@ -5,10 +5,8 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"math"
 	"slices"
 	"sync"
-	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -89,20 +87,22 @@ func (db *DB) Get(key string) ([]byte, error) {
 func (db *DB) Put(key string, value []byte) error {
 	db.writing <- struct{}{}
 	defer func() { <-db.writing }()
-	return db.put(db.settings, &db.nobody, &db.change, key, value)
+	return db.put(db.settings, &db.nobody, &db.change, Pair{[]byte(key), value})
 }
 
-// put durably writes a node setting or a value of Raft's stable store. The caller holds the write
-// lock that guards ch.
-func (db *DB) put(s *stable, a *announcer, ch *change, key string, value []byte) error {
+// put durably writes node settings or values of Raft's stable store, in one commit. The caller
+// holds the write lock that guards ch.
+func (db *DB) put(s *stable, a *announcer, ch *change, pairs ...Pair) error {
 	ch.reset()
-	if err := s.put(ch, key, value); err != nil {
-		return err
+	for _, p := range pairs {
+		if err := s.put(ch, string(p.Key), p.Value); err != nil {
+			return err
+		}
 	}
 	if err := db.commits.commit(a, 0, ch); err != nil {
 		return err
 	}
-	s.keep(key, value)
+	s.keep(pairs)
 	return nil
 }
 
@@ -147,26 +147,6 @@ func (db *DB) Raise(level uint64) error {
 		return ErrClosed
 	}
 	return db.options.Formats.Raise(db.pebble, level)
-}
-
-// Stalled returns how long the current write or sync of the log has been running, or 0 if there is
-// none. It takes no lock.
-func (db *DB) Stalled() time.Duration {
-	since := db.commits.since.Load()
-	if since == 0 {
-		return 0
-	}
-	return time.Duration(max(0, db.options.Clock.Micros()-since)) * time.Microsecond
-}
-
-// SyncTimes returns the shortest and longest duration of the last few commits. It takes no lock.
-func (db *DB) SyncTimes() (shortest, longest time.Duration) {
-	shortest = math.MaxInt64
-	for i := range db.commits.recent {
-		took := time.Duration(db.commits.recent[i].Load()) * time.Microsecond
-		shortest, longest = min(shortest, took), max(longest, took)
-	}
-	return shortest, longest
 }
 
 // Close waits for running writes and rejects later calls. It records the exact extent of each log,

@@ -10,6 +10,7 @@
 //
 //	Dir/LOCK       held while a process has the data directory open
 //	Dir/log.facts  the high-water marks, which detect lost data
+//	Dir/log.probe  synced to measure the disk; it holds no data
 //	Dir/log/       Pebble's write-ahead log (WAL), sstables and manifest
 //
 // # Keys and values

@@ -1,6 +1,7 @@
 package wal
 
 import (
+	"bytes"
 	"encoding/binary"
 	"fmt"
 	"maps"
@@ -59,23 +60,32 @@ func (s *stable) put(ch *change, key string, data []byte) error {
 		return fmt.Errorf("set %q of %s: %d bytes under a key of %d bytes; at most %d under %d",
 			key, s.name, len(data), len(key), ValueBytesMax, KeyBytesMax)
 	}
+	keyAt := len(ch.buf)
 	ch.buf = append(append(ch.buf, s.prefix...), key...)
 	ch.mark()
 	begin := len(ch.buf)
 	ch.buf = append(ch.buf, entryVersion, 0, 0, 0, 0)
 	ch.buf = binary.LittleEndian.AppendUint64(ch.buf, s.seq+1)
 	ch.buf = append(ch.buf, data...)
-	disk.Seal(ch.buf[:begin], ch.buf[begin:])
+	disk.Seal(ch.buf[keyAt:begin], ch.buf[begin:])
 	ch.mark()
 	return nil
 }
 
-// keep updates the in-memory value after its write has been committed.
-func (s *stable) keep(key string, data []byte) {
+// keep updates the in-memory values after their write has been committed.
+func (s *stable) keep(pairs []Pair) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.seq++
-	s.values[key] = stableValue{s.seq, append([]byte(nil), data...)}
+	for _, p := range pairs {
+		s.values[string(p.Key)] = stableValue{s.seq, slices.Clone(p.Value)}
+	}
+}
+
+// differs reports whether writing p would change the store.
+func (s *stable) differs(p Pair) bool {
+	stored, err := s.get(string(p.Key))
+	return err != nil || !bytes.Equal(stored, p.Value)
 }
 
 // load verifies and caches a vote or setting that was read from disk.
@@ -125,10 +135,20 @@ func (s *stable) check(keys []keyMark, clean bool) error {
 
 // Set durably stores a value in the group's Raft stable store. The key may have at most KeyBytesMax
 // bytes.
-func (l *Log) Set(key, value []byte) error {
+func (l *Log) Set(key, value []byte) error { return l.SetAll(Pair{key, value}) }
+
+// Pair is a key and its value.
+type Pair struct{ Key, Value []byte }
+
+// SetAll is like Set for several values, which it stores atomically. If they are all stored
+// already, it does not wait for the disk.
+func (l *Log) SetAll(pairs ...Pair) error {
 	l.writing <- struct{}{}
 	defer func() { <-l.writing }()
-	return l.db.put(l.stable, &l.announce, &l.change, string(key), value)
+	if !slices.ContainsFunc(pairs, l.stable.differs) {
+		return l.db.refusal()
+	}
+	return l.db.put(l.stable, &l.announce, &l.change, pairs...)
 }
 
 // Get returns a value from the group's Raft stable store, or ErrNotFound.

@@ -536,6 +536,22 @@ func (joinRequest) Codec() pack.Codec[joinRequest] {
 	}
 }
 
+// append appends r to b as a msgpack array.
+func (r *probeReply) append(b []byte) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendInt(b, r.took)
+	return b
+}
+
+// decode decodes one probeReply, skipping any fields that a later version added.
+func (r *probeReply) decode(in *pack.Cursor) (err error) {
+	*r = probeReply{}
+	more := in.Fields(1)
+	r.took = in.Int()
+	err = in.End(more)
+	return err
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *statusRequest) Fields() int {
 	return 2
@@ -662,6 +678,24 @@ func (r *statusReply) decode(in *pack.Cursor) (err error) {
 			}
 		}
 	}
+	err = in.End(more)
+	return err
+}
+
+// append appends r to b as a msgpack array.
+func (r *vacancyReply) append(b []byte) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendInt(b, r.lasted)
+	b = pack.AppendUint(b, r.configured)
+	return b
+}
+
+// decode decodes one vacancyReply, skipping any fields that a later version added.
+func (r *vacancyReply) decode(in *pack.Cursor) (err error) {
+	*r = vacancyReply{}
+	more := in.Fields(2)
+	r.lasted = in.Int()
+	r.configured = in.Uint()
 	err = in.End(more)
 	return err
 }

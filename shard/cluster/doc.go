@@ -60,7 +60,8 @@
 //	    then it runs, also after a restart. A topology that predates this start's registration
 //	    neither drops a replica nor removes the node.
 //	I4  A node considers itself alive only after a reply from a meta leader that held its
-//	    lease, counting from when the heartbeat was sent.
+//	    lease, counting from when the heartbeat was sent. It stays alive while a majority
+//	    confirms that no meta leader serves (vacancy.go).
 //	I5  No group starts while any survivor of a recovery may still be in the old generation.
 //
 // # Ownership

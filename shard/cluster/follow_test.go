@@ -16,6 +16,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/shard"
 	"github.com/thronggrid/throng/shard/host"
+	"github.com/thronggrid/throng/shard/internal/fitness"
 	"github.com/thronggrid/throng/shard/meta"
 	"github.com/thronggrid/throng/shard/peer"
 )
@@ -35,8 +36,10 @@ func testNode(t *testing.T, fs vfs.FS) *Node {
 		}
 	})
 	h.SetNode(2)
-	return &Node{host: h, meta: m, peers: peer.NoPeers{}, log: slog.New(slog.DiscardHandler),
+	n := &Node{host: h, meta: m, peers: peer.NoPeers{}, log: slog.New(slog.DiscardHandler),
 		clock: clock.Real(), again: make(chan struct{}, 1), self: membership{number: 2}}
+	n.judge.verdict.Store(&verdict{View: new(fitness.View)})
+	return n
 }
 
 // Replaying old topologies must not drop newer peers, which are needed to reach a majority.

@@ -19,7 +19,7 @@ const (
 	// joinPause is how long a joining node waits to retry after all addresses have failed.
 	joinPause = 500 * time.Millisecond
 	// joinTimeout is how long a joining node waits for a reply from one address.
-	joinTimeout = 5 * time.Second
+	joinTimeout = 15 * time.Second
 )
 
 // joinReply is the reply to a node that asks to join the cluster.

@@ -33,7 +33,7 @@ type liveness struct {
 	registered  atomic.Bool   // the meta group has accepted this incarnation
 	since       atomic.Uint64 // topology version at registration; valid once registered is true
 	logged      logOnce       // reasons for a delayed startup that were already logged
-	answered    atomic.Int64  // send time of the last acknowledged heartbeat, in µs
+	answered    atomic.Int64  // the latest time passed to confirm, in µs
 	dead        atomic.Bool   // a heartbeat reply reported this incarnation as dead
 
 	cut atomic.Bool // clients are refused because this node may be declared dead
@@ -54,6 +54,9 @@ func (n *Node) keepAlive() {
 		case n.liveness.registered.Load():
 			n.sendHeartbeat()
 			n.reconcile()
+			if n.self.alone {
+				n.judgeSingleDisk()
+			}
 		case n.liveness.registering.CompareAndSwap(false, true):
 			n.register()
 			pause = registerPause
@@ -155,29 +158,51 @@ func (n *Node) waitsFor(what string, err error) {
 
 // sendHeartbeat sends a heartbeat to the meta leader.
 func (n *Node) sendHeartbeat() {
+	lastUnanswered := n.silence() > n.liveness.every*3/2
+	if lastUnanswered {
+		n.askVoters()
+	}
 	sent := n.clock.Micros()
-	message := n.heartbeat().append(appendSubject(nil, aboutHeartbeat, 1))
-	n.ask(message, func(body []byte, err error) {
-		if err != nil {
-			return
-		}
-		in := pack.NewCursor(body)
-		more := in.Fields(1)
-		alive := in.Bool()
-		if in.End(more) != nil {
-			return
-		}
-		if !alive {
-			n.liveness.dead.Store(true)
-			n.end(ErrDead)
-			return
-		}
-		for was := n.liveness.answered.Load(); was < sent; was = n.liveness.answered.Load() {
-			if n.liveness.answered.CompareAndSwap(was, sent) {
-				break
-			}
+	n.ask(n.heartbeatMessage(), func(body []byte, err error) {
+		if err == nil {
+			n.takeHeartbeatReply(body, sent)
 		}
 	})
+}
+
+// takeHeartbeatReply handles the meta leader's reply to a heartbeat, sent at the given time (µs).
+func (n *Node) takeHeartbeatReply(body []byte, sent int64) {
+	in := pack.NewCursor(body)
+	more := in.Fields(1)
+	alive := in.Bool()
+	if in.End(more) != nil {
+		return
+	}
+	if !alive {
+		n.liveness.dead.Store(true)
+		n.end(ErrDead)
+		return
+	}
+	n.liveness.confirm(sent)
+}
+
+// confirm records that no meta leader counts this node's silence from before a time (µs).
+func (l *liveness) confirm(at int64) {
+	for {
+		was := l.answered.Load()
+		if at <= was || l.answered.CompareAndSwap(was, at) {
+			return
+		}
+	}
+}
+
+// silence returns the longest time for which a meta leader may have missed this node.
+func (n *Node) silence() time.Duration {
+	return micros(clock.Latest(n.clock) - n.liveness.answered.Load())
+}
+
+func (n *Node) heartbeatMessage() []byte {
+	return n.heartbeat().append(appendSubject(nil, aboutHeartbeat, 1))
 }
 
 func (n *Node) heartbeat() *heartbeat {
@@ -225,7 +250,7 @@ func (n *Node) takeHeartbeat(in *pack.Cursor, answer func([]byte)) {
 // serving once the meta leader acknowledges a heartbeat.
 func (n *Node) fence() {
 	l := &n.liveness
-	silent := micros(clock.Latest(n.clock) - l.answered.Load())
+	silent := n.silence()
 	cut := l.dead.Load() || silent > n.options.DeadAfter/2 || n.judge.verdict.Load().excluded
 	if l.cut.Swap(cut) == cut {
 		return

@@ -26,6 +26,8 @@ const (
 	aboutCut       grid.Kind = 11 // a step of a backup
 	aboutReport    grid.Kind = 12 // request a report for the admin API
 	aboutFitness   grid.Kind = 13 // request a fitness.Message: [13]
+	aboutProbe     grid.Kind = 14 // measure a sync of the disk: [14]
+	aboutVacancy   grid.Kind = 15 // request the time without a serving meta leader: [15]
 )
 
 // request is a struct that holds the fields of a request.

@@ -105,6 +105,7 @@ func (n *Node) open(ctx context.Context) error {
 	if err := errors.Join(n.checkRejected(), n.loadMembership(), n.loadRecovery()); err != nil {
 		return err
 	}
+	n.startProbing()
 	n.peers.Serve(peer.Members, n.take)
 	n.peers.Watch(n.nodeChanged)
 	known := n.self.number != 0
@@ -217,7 +218,8 @@ func (n *Node) Close() error {
 	return nil
 }
 
-// proposeTimeout is how long Propose waits for the meta group to accept a command.
+// proposeTimeout is how long Propose waits for the meta group to accept a command, besides
+// the time for its syncs.
 const proposeTimeout = 2 * time.Second
 
 // Leave announces a graceful shutdown, so that the cluster does not wait for this node. Call it
@@ -259,7 +261,7 @@ func (n *Node) Order(ctx context.Context, c meta.Command) error {
 
 // proposed implements Propose and returns the resulting topology version.
 func (n *Node) proposed(ctx context.Context, c meta.Command) (version uint64, err error) {
-	late := n.after(proposeTimeout)
+	late := n.after(proposeTimeout + n.timeForSyncs(writeSyncs))
 	defer late.stop()
 	for {
 		answered := make(chan error, 1)

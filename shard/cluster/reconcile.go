@@ -55,6 +55,9 @@ func (n *Node) reconcile() {
 // balance requests leadership transfers if leaders are unevenly distributed.
 func (n *Node) balance(t *meta.Topology, w *world, now int64) {
 	for _, m := range meta.Leaders(t, w.World) {
+		if !n.judge.verdict.Load().ElectsQuickly(m.To, t.Shards[m.Shard].Voters) {
+			continue // balance is not worth seconds without a leader
+		}
 		n.rec.next = now + balancePause.Microseconds()
 		order := transfer{group: m.Shard, term: w.terms[m.Shard], to: m.To}
 		if from := w.World.Leaders[m.Shard]; from == n.self.number {
@@ -76,6 +79,7 @@ type world struct {
 // world builds the cluster's current state from the latest heartbeats.
 func (n *Node) world(t *meta.Topology, now int64) world {
 	by, from := n.heartbeats.all()
+	from = max(from, n.host.LeaseSince(host.MetaGroup)) // see vacancy.go
 	w := world{terms: make(map[int]uint64), World: meta.World{
 		Now: now, Began: from, Unfit: n.unfit,
 		Seen: make(map[uint32]int64), Leaders: make(map[int]uint32)}}

@@ -54,6 +54,10 @@ func (n *Node) take(from grid.Origin, body []byte, answer func([]byte)) {
 		serve(&in, more, answer, n.takeReport)
 	case aboutFitness:
 		n.takePoll(answer)
+	case aboutProbe:
+		n.takeProbe(answer)
+	case aboutVacancy:
+		n.takeVacancy(answer)
 	case aboutAddress:
 		answer(done(n.address()))
 	default:

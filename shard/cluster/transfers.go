@@ -39,7 +39,7 @@ func (o *transfers) take() map[int]transfer {
 
 const (
 	// Transfer checks for the new leader at intervals of transferEvery, resends its request after
-	// every transferAgain checks, and gives up after transferWait.
+	// every transferAgain checks, and gives up after transferWait and the time for the syncs.
 	transferWait  = 5 * time.Second
 	transferEvery = 20 * time.Millisecond
 	transferAgain = 25
@@ -52,7 +52,7 @@ func (n *Node) Transfer(ctx context.Context, number int, to uint32) error {
 		return fault.New(fault.FailedPrecondition, "node %d has no replica of shard %d that could "+
 			"lead it", to, number)
 	}
-	late := n.after(transferWait)
+	late := n.after(transferWait + n.timeForSyncs(electionSyncs))
 	defer late.stop()
 	for look := 0; n.options.Leader(number) != to; look++ {
 		if from := n.options.Leader(number); from != 0 && look%transferAgain == 0 {

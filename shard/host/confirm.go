@@ -119,7 +119,7 @@ func (g *Group) confirm() error {
 	now := g.host.clock.Micros()
 	index := g.commitIndex()
 	if !g.lease.sole() {
-		if g.host.db.Stalled() > diskStallMax {
+		if g.diskStalled() {
 			return errLeaseOver // a leader with a stalled disk sends no heartbeats
 		}
 		g.trans.hurry(true)

@@ -90,7 +90,7 @@ func (g *Group) awaitCatchUp() {
 		g.host.clock.AfterFunc(catchUpPause, g.awaitCatchUp)
 		return
 	}
-	g.setTimeout(g.host.options.HeartbeatTimeout)
+	g.election.resetTimer()
 	g.catchingUp.Store(false)
 }
 

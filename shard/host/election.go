@@ -2,7 +2,6 @@ package host
 
 import (
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -66,32 +65,13 @@ func (g *Group) checkLeader(now int64) int64 {
 	// Raft may not have accepted a request yet, and would react to the reset by starting an
 	// election during the leader's lease.
 	if now-lastContact < (timeout/2).Microseconds() && !g.trans.quiet.Load() {
-		g.resetElectionTimer()
+		g.election.resetTimer()
 	}
 	if at := lastContact + wait.Microseconds(); at > now {
 		return at
 	}
-	g.resetElectionTimer()
+	g.election.resetTimer()
 	return now + (timeout / staggerDivisor).Microseconds()
-}
-
-// resetElectionTimer makes Raft check for a silent leader and reset its election timer. The Raft
-// library (v1.8) does both whenever its timeout is shortened, so this function raises the timeout
-// by 1 ns and lowers it again. The opposite order would briefly shorten the timeout on which leader
-// leases rely.
-func (g *Group) resetElectionTimer() {
-	g.setTimeout(g.host.options.HeartbeatTimeout + 1)
-	g.setTimeout(g.host.options.HeartbeatTimeout)
-}
-
-// setTimeout sets Raft's heartbeat and election timeouts.
-func (g *Group) setTimeout(d time.Duration) {
-	r := g.raft.Load()
-	c := r.ReloadableConfig()
-	c.HeartbeatTimeout, c.ElectionTimeout = d, d
-	if err := r.ReloadConfig(c); err != nil { // should not happen: these values are always valid
-		g.host.fatal(fmt.Errorf("set the timeouts of %s: %w", groupName(g.number), err))
-	}
 }
 
 // RequestPreVote sends a pre-vote request, and retries a rejection much sooner than Raft would. The
@@ -102,12 +82,19 @@ func (t *transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress,
 	if t.candidateBehind(args) {
 		return errDropped
 	}
+	if t.early(args) { // a candidate votes for itself
+		return errQuiet
+	}
+	t.election.update(args.Term, func() {}) // stop waiting for the votes of earlier terms
 	inner, ok := t.Transport.(raft.WithPreVote)
 	if !ok {
 		return errors.New("the transport has no pre-vote")
 	}
 	for again, lastContact := 0, t.lastContact.Load(); ; again++ {
 		err := inner.RequestPreVote(id, target, args, resp)
+		if err == nil && resp.Granted {
+			t.election.notePreVote(args.Term)
+		}
 		if err != nil || resp.Granted || resp.Term >= args.Term || again == preVoteRetries {
 			return err
 		}

@@ -99,6 +99,7 @@ func (g *Group) newest() uint64 {
 
 // observe records a commit index that the leader read after the given local time (µs).
 func (g *Group) observe(index uint64, before int64) {
+	g.lastServed.Store(g.host.clock.Micros())
 	g.fresh.observe(index, before, g.fsm.applied())
 }
 

@@ -36,6 +36,12 @@ type Group struct {
 	configured atomic.Uint64
 	raft       atomic.Pointer[raft.Raft]
 	catchingUp atomic.Bool // a re-added replica must not campaign yet; see keyDropped
+	election   campaign
+	writing    atomic.Bool  // Raft's main goroutine is storing a term, a vote or a leader's entries
+	voteTerm   []byte       // term of the vote that Raft's main goroutine is about to store
+	outpacedAt atomic.Int64 // when a stalled write last held up the group, in µs
+	lastLed    atomic.Int64 // when its last leadership was last confirmed, in µs
+	lastServed atomic.Int64 // when a serving leader was last seen, in µs; see Vacancy
 	fsm        *fsm
 	fresh      freshness
 	// after is this node's last proposal number from before the replica started. Entries up to that

@@ -126,17 +126,3 @@ func (l *lease) left(term uint64) time.Duration {
 	}
 	return time.Duration(max(0, until-l.clock.Micros())) * time.Microsecond
 }
-
-// SyncTimes returns the shortest and longest duration of the log's recent syncs. If the disk is
-// stalled, both include the stall.
-func (h *Host) SyncTimes() (shortest, longest time.Duration) {
-	shortest, longest = h.db.SyncTimes()
-	running := h.db.Stalled()
-	if running > diskStallMax {
-		shortest = running
-	}
-	return shortest, max(longest, running)
-}
-
-// ProbeDisk makes a write that changes nothing, to keep SyncTimes current on an idle node.
-func (h *Host) ProbeDisk() error { return h.db.Put(keyIncarnation, encodeNumber(h.incarnation)) }

@@ -23,6 +23,9 @@ type Hook interface {
 	// Hurry(true) notifies the transport that a read is waiting for heartbeat replies. At other
 	// times the transport may delay heartbeats slightly.
 	Hurry(on bool)
+	// Storing notifies the transport that Raft, as a follower, is storing entries from the leader
+	// of a term. Until it is called with 0, the transport may accept that leader's heartbeats.
+	Storing(term uint64)
 	// Inject passes a request to the local Raft instance as if another node had sent it. Inject
 	// returns once Raft has received the request, or the transport is closed.
 	Inject(raft.RPC)

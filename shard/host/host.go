@@ -48,6 +48,7 @@ type Host struct {
 	node        uint32 // this node's number, or 0; set before any replica starts
 	incarnation uint64
 	origin      grid.Origin // stamped on the entries that this incarnation proposes
+	outpaced    Outpaced    // nil until UseOutpaced
 	invalidate  Invalidate  // nil on a single node
 	demands     map[grid.Kind]gate.Demand
 	pushes      atomic.Pointer[func(*grid.Effects)] // the listener for pushes

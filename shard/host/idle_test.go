@@ -20,6 +20,7 @@ func (t *hooked) Consumer() <-chan raft.RPC                         { return t.t
 func (t *hooked) Screen(func(any) error)                            {}
 func (t *hooked) OnAnswer(func(raft.ServerID, raft.AppendFuture))   {}
 func (t *hooked) TrackFreshness(func() uint64, func(uint64, int64)) {}
+func (t *hooked) Storing(uint64)                                    {}
 func (t *hooked) Hurry(bool)                                        {}
 func (t *hooked) Inject(rpc raft.RPC)                               { t.taken <- rpc }
 

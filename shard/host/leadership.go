@@ -37,6 +37,7 @@ func (g *Group) lead() {
 // won handles Raft's notification that this node was elected. It starts serving requests, unless
 // Options.MayLead forbids this node to lead.
 func (g *Group) won() {
+	g.election.resetTimer() // the election timeout also limits a leadership transfer
 	if g.Serving() {
 		g.lost() // end the previous term if it is still being served
 	}
@@ -98,6 +99,7 @@ func (g *Group) resign(r *leadership) {
 	// First record when the state was last known to be current. Once this node stops serving, stale
 	// reads need that time to report their age.
 	g.fresh.led(g.lease.proven(r.term))
+	g.lastLed.Store(g.lease.proven(r.term))
 	if !g.serving.CompareAndSwap(r, nil) {
 		return
 	}

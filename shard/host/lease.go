@@ -38,6 +38,8 @@ type lease struct {
 	// mu.
 	until atomic.Int64
 	term  atomic.Uint64
+	// since is when the lease began after its last gap, in µs. It is written under mu.
+	since atomic.Int64
 
 	mu struct {
 		sync.Mutex
@@ -52,10 +54,11 @@ type lease struct {
 
 // ack summarizes one follower's successful replies, which extend the leader lease.
 type ack struct {
-	sent   int64  // send time of the latest accepted request, in µs
-	stored uint64 // last log index known to be replicated; 0 if unknown
-	failed int    // consecutive failed requests, excluding heartbeats
-	silent bool   // the last request to the server failed
+	sent     int64  // send time of the latest accepted request, in µs
+	stored   uint64 // last log index known to be replicated; 0 if unknown
+	storedAt int64  // when the follower last confirmed its log, in µs
+	failed   int    // consecutive failed requests, excluding heartbeats
+	silent   bool   // the last request to the server failed
 }
 
 // proof records a term and a time (µs) at which this node was certainly the only leader.
@@ -104,6 +107,9 @@ func (l *lease) answered(id raft.ServerID, term uint64, sent int64, stored uint6
 	now := ack{sent: max(was.sent, sent), stored: max(was.stored, stored)}
 	if stored == 0 {
 		now.failed = was.failed // a heartbeat does not reset the failure count
+		now.storedAt = was.storedAt
+	} else {
+		now.storedAt = l.clock.Micros()
 	}
 	l.mu.acks[id] = now
 	if sent > was.sent || was.silent {
@@ -111,13 +117,13 @@ func (l *lease) answered(id raft.ServerID, term uint64, sent int64, stored uint6
 	}
 }
 
-// stored returns a server's last known replicated index and the send time (µs) of the last request
-// that it accepted.
-func (l *lease) stored(id raft.ServerID) (index uint64, sent int64) {
+// stored returns a server's last known replicated index and when (µs) it was last responsive.
+// Heartbeats alone do not count, because a server with a hung disk answers them.
+func (l *lease) stored(id raft.ServerID) (index uint64, at int64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	a := l.mu.acks[id]
-	return a.stored, a.sent
+	return a.stored, min(a.sent, a.storedAt)
 }
 
 // refresh recomputes the lease after the voters may have changed.
@@ -177,6 +183,9 @@ func (l *lease) update() {
 	}
 	if until == 0 && l.until.Load() > 0 {
 		l.mu.past = l.proof()
+	}
+	if was := l.until.Load(); until > was && l.clock.Micros() >= was {
+		l.since.Store(l.clock.Micros())
 	}
 	l.until.Store(until)
 	l.mu.change.Broadcast()

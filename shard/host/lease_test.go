@@ -146,8 +146,10 @@ var emptyLog = raft.NewInmemStore()
 
 func wrapped(c clock.Clock, quiet, stalled time.Duration) (*transport, *raft.InmemTransport) {
 	_, inner := raft.NewInmemTransport("a")
-	return newTransport(inner, leaseOf(c), func() time.Duration { return stalled }, quiet, logEnd{},
-		emptyLog, new(atomic.Bool)), inner
+	tr := newTransport(inner, leaseOf(c), func() bool { return stalled > diskStallMax }, quiet, logEnd{},
+		emptyLog, new(atomic.Bool))
+	tr.election = &campaign{g: &Group{host: &Host{clock: c}}}
+	return tr, inner
 }
 
 // TestNoVotesRightAfterTheStart checks that a restarted replica withholds votes while an earlier lease may be valid.

@@ -17,9 +17,6 @@ import (
 	"github.com/thronggrid/throng/shard/internal/chans"
 )
 
-// keyTerm is the key under which Raft keeps its term.
-var keyTerm = []byte("CurrentTerm")
-
 const (
 	// trailingLogs is the minimum number of log entries that Raft retains after taking a snapshot.
 	// The write-ahead log retains further entries, up to Options.RetainBytes.
@@ -58,6 +55,8 @@ func (h *Host) openGroup(number int, founders []uint32) (*Group, error) {
 	g.flights.check = timer{clock: h.clock, wake: g.checkFlights, at: neverAt}
 	g.leaderToken <- struct{}{}
 	g.fsm = newFSM(g)
+	g.election.g = g
+	g.lastServed.Store(h.clock.Micros())
 	if err := g.checkStart(snapshots); err != nil {
 		return nil, err
 	}
@@ -110,9 +109,10 @@ func (g *Group) start(snapshots raft.SnapshotStore, founders []uint32) error {
 		g.catchingUp.Store(true)
 		conf.HeartbeatTimeout, conf.ElectionTimeout = never, never
 	}
-	g.trans = newTransport(h.innerTransport(g.number), g.lease, h.db.Stalled,
+	g.trans = newTransport(h.innerTransport(g.number), g.lease, g.diskStalled,
 		h.options.HeartbeatTimeout, dropped, log, &h.dead)
 	g.trans.leaving, g.trans.beat, g.trans.unsynced = g.stop, &h.beat, &g.unsynced
+	g.trans.election = &g.election
 	g.trans.leads = func(term uint64) bool { return g.leads(&leadership{term}) }
 	g.trans.applied = func() uint64 {
 		if r := g.raft.Load(); r != nil {
@@ -266,7 +266,8 @@ func (w slogWriter) Write(b []byte) (int, error) {
 // log. Raft repeats such lines for every group, so they are logged only at debug level.
 func isRedundant(line string) bool {
 	for _, old := range []string{
-		"failed to heartbeat to", "failed to appendEntries to", "failed to contact",
+		"failed to heartbeat to", "failed to appendEntries to", "failed to contact:",
+		"failed to pipeline appendEntries",
 		"failed to make requestVote RPC", "appendEntries rejected", "failed to get previous log",
 	} {
 		if strings.Contains(line, old) {

@@ -114,7 +114,7 @@ const (
 	QueueBytesMax = 64 << 20
 
 	// diskStallMax is how old an unfinished write may get before this node stops
-	// sending heartbeats, so that followers elect another leader.
+	// sending heartbeats, so that followers with faster disks elect another leader.
 	diskStallMax = 2 * time.Second
 )
 

@@ -68,7 +68,7 @@ func TestAPipelineWhoseReaderIsGoneDoesNotHoldItsSender(t *testing.T) {
 		}
 	}()
 	_, inner := raft.NewInmemTransport("a")
-	disk := func() time.Duration { return 0 }
+	disk := func() bool { return false }
 	tr := newTransport(answers{inner, a}, leaseOf(&handClock{now: 1}), disk, 0, logEnd{},
 		emptyLog, new(atomic.Bool))
 	p, err := tr.AppendEntriesPipeline("b", "b")

@@ -126,10 +126,10 @@ func (p *gated) AppendEntries(args *raft.AppendEntriesRequest,
 	// transfer and must not be blocked.
 	repeats := len(args.Entries) == 0 && args.LeaderCommitIndex == p.commit &&
 		p.t.clock.Micros()-p.sent >= commitTimeout.Microseconds()
-	if !repeats {
+	if !repeats || !p.hasAll(args) { // a follower that is syncing needs its heartbeats
 		return p.send(args, resp)
 	}
-	ended := p.t.quiescence.begin(p.id) // register before checking hasAll, to miss no wakeup
+	ended := p.t.quiescence.begin(p.id) // check hasAll again after this, to miss no wakeup
 	defer p.t.quiescence.end(p.id)
 	f, err := p.send(args, resp)
 	if !p.hasAll(args) {

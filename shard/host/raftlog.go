@@ -49,7 +49,7 @@ func (l raftLog) StoreLogs(all []*raft.Log) error {
 	}
 	if l.g.syncsInBackground(all) {
 		l.g.startSync(all)
-	} else if err := l.Log.StoreLogs(all); err != nil {
+	} else if err := l.g.writeForRaft(func() error { return l.Log.StoreLogs(all) }); err != nil {
 		return err
 	}
 	for _, e := range all {
@@ -66,7 +66,15 @@ func (l raftLog) StoreLogs(all []*raft.Log) error {
 func (l raftLog) DeleteRange(from, to uint64) error {
 	l.g.unsynced.awaitAll()
 	last, err := l.LastIndex()
-	if err == nil {
+	if err != nil {
+		return err
+	}
+	// Compaction runs on another goroutine, and deletes only applied entries.
+	r := l.g.raft.Load()
+	conflicting := r != nil && from > r.AppliedIndex() && to >= last
+	if conflicting {
+		err = l.g.writeForRaft(func() error { return l.Log.DeleteRange(from, to) })
+	} else {
 		err = l.Log.DeleteRange(from, to)
 	}
 	if err == nil && to >= last && l.g.configured.Load() >= from {
@@ -75,12 +83,19 @@ func (l raftLog) DeleteRange(from, to uint64) error {
 	return err
 }
 
-// SetUint64 stores a number. After a fatal error it ignores failures.
-func (l raftLog) SetUint64(key []byte, v uint64) error {
-	l.g.unsynced.awaitAll()
-	err := l.Log.SetUint64(key, v)
-	if err != nil && l.g.host.dead.Load() {
-		return nil
+// writeForRaft runs a write that Raft's main goroutine waits for. A follower writes only for its
+// leader, whose heartbeats the transport then answers.
+func (g *Group) writeForRaft(write func() error) error {
+	if !g.is(raft.Follower) || g.trans.hook == nil {
+		return write()
+	}
+	g.writing.Store(true)
+	defer g.writing.Store(false)
+	g.trans.hook.Storing(g.raft.Load().CurrentTerm())
+	defer g.trans.hook.Storing(0)
+	err := write()
+	if err != nil {
+		g.host.fatal(err) // Raft would not record the contact that the transport has confirmed
 	}
 	return err
 }

@@ -153,9 +153,9 @@ func (g *Group) change(does action, id raft.ServerID, from uint64) error {
 // follows reports whether a server has replied recently and has nearly caught up with this leader's
 // log.
 func (g *Group) follows(id raft.ServerID) bool {
-	stored, sent := g.lease.stored(id)
+	stored, at := g.lease.stored(id)
 	return stored+caughtUpEntries >= g.raft.Load().LastIndex() && stored > 0 &&
-		g.host.clock.Micros()-sent < g.host.options.HeartbeatTimeout.Microseconds()
+		g.host.clock.Micros()-at < g.host.options.HeartbeatTimeout.Microseconds()
 }
 
 // Transfer asks Raft to pass a group's leadership to another voter; Status shows the result. It

@@ -25,7 +25,8 @@ var (
 //
 //   - It records requests and replies for the lease.
 //   - It rejects votes for one HeartbeatTimeout after startup.
-//   - It stops sending as leader while the disk is stalled.
+//   - It stops sending as leader while the disk is stalled and others are faster.
+//   - It lets an election last as long as its syncs (campaign.go).
 //   - It stops sending in a term whose leadership was transferred. That term has no lease, so if
 //     the transfer fails, Raft must step down for reads to work again.
 //   - It neither sends nor receives after a fatal error (see raftLog).
@@ -34,10 +35,10 @@ type transport struct {
 	hook    Hook // if nil, a separate goroutine filters incoming requests
 	lease   *lease
 	clock   clock.Clock
-	stalled func() time.Duration // age of the oldest unfinished write
-	quiet   atomic.Bool          // just started, so vote requests are rejected
-	dropped logEnd               // end of the log when the replica was last dropped
-	dead    *atomic.Bool         // set after a fatal error; see Host.fatal
+	stalled func() bool  // see Group.diskStalled
+	quiet   atomic.Bool  // just started, so vote requests are rejected
+	dropped logEnd       // end of the log when the replica was last dropped
+	dead    *atomic.Bool // set after a fatal error; see Host.fatal
 
 	timeout     time.Duration   // Options.HeartbeatTimeout
 	leaving     <-chan struct{} // closed when the replica is to stop
@@ -51,6 +52,7 @@ type transport struct {
 	applied func() uint64
 
 	leads      func(term uint64) bool // reports whether Raft currently leads in term
+	election   *campaign
 	beat       *beat
 	quiescence quiescence
 
@@ -67,7 +69,7 @@ type logBounds interface {
 }
 
 func newTransport(
-	inner raft.Transport, l *lease, stalled func() time.Duration, timeout time.Duration,
+	inner raft.Transport, l *lease, stalled func() bool, timeout time.Duration,
 	dropped logEnd, log logBounds, dead *atomic.Bool,
 ) *transport {
 	t := &transport{Transport: inner, lease: l, clock: l.clock, stalled: stalled,
@@ -128,7 +130,7 @@ func (t *transport) screen(command any) error {
 	}
 	a, ok := command.(*raft.AppendEntriesRequest)
 	if !ok {
-		return nil
+		return t.screenCandidate(command)
 	}
 	t.lastContact.Store(t.clock.Micros())
 	if a.LeaderCommitIndex > 0 {
@@ -239,7 +241,7 @@ func (t *transport) silent(term uint64) error {
 	switch {
 	case t.dead.Load():
 		return errDead
-	case t.stalled() > diskStallMax:
+	case t.stalled():
 		return errDiskStalled
 	case t.lease.ended(term):
 		return errHandedOver
@@ -269,17 +271,9 @@ func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress,
 	return t.Transport.InstallSnapshot(id, target, args, resp, data)
 }
 
-// RequestVote asks another node to vote for this one.
-func (t *transport) RequestVote(id raft.ServerID, target raft.ServerAddress,
-	args *raft.RequestVoteRequest, resp *raft.RequestVoteResponse) error {
-	if t.candidateBehind(args) {
-		return errDropped
-	}
-	return t.Transport.RequestVote(id, target, args, resp)
-}
-
 // SetHeartbeatHandler does nothing, which disables Raft's heartbeat fast path. On that path a node
 // could accept a heartbeat while becoming a candidate, and wrongly extend the leader's lease.
+// Hook.Storing covers the case in which that cannot happen.
 func (t *transport) SetHeartbeatHandler(func(raft.RPC)) {}
 
 // TimeoutNow ends this term's lease and then asks the target to take over leadership.
@@ -304,7 +298,7 @@ func (t *transport) Close() error {
 func (t *transport) AppendEntriesPipeline(
 	id raft.ServerID, target raft.ServerAddress,
 ) (raft.AppendPipeline, error) {
-	if t.stalled() > diskStallMax {
+	if t.stalled() {
 		return nil, errDiskStalled
 	}
 	inner, err := t.Transport.AppendEntriesPipeline(id, target)

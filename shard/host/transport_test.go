@@ -31,7 +31,7 @@ func TestEntriesBehindASnapshotComeTwice(t *testing.T) {
 		t.Fatal(err)
 	}
 	l := newLease(clock.Real(), "a", time.Second, threeVoters)
-	tr := newTransport(inner, l, func() time.Duration { return 0 }, 0, logEnd{},
+	tr := newTransport(inner, l, func() bool { return false }, 0, logEnd{},
 		log, new(atomic.Bool))
 	r, err := raft.NewRaft(conf, &raft.MockFSM{}, log, log, snapshots, tr)
 	if err != nil {
@@ -77,7 +77,7 @@ func TestEntriesBehindASnapshotComeTwice(t *testing.T) {
 func TestADeadNodeSaysNothing(t *testing.T) {
 	_, inner := raft.NewInmemTransport("a")
 	var dead atomic.Bool
-	tr := newTransport(inner, leaseOf(&handClock{now: 1}), func() time.Duration { return 0 }, 0, logEnd{},
+	tr := newTransport(inner, leaseOf(&handClock{now: 1}), func() bool { return false }, 0, logEnd{},
 		emptyLog, &dead)
 	defer tr.Close()
 	entries := &raft.AppendEntriesRequest{Term: 1, PrevLogEntry: 5, PrevLogTerm: 1}

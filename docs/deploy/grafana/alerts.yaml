@@ -50,7 +50,7 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} leads no shards because its disk is slow; check the disk"
+          summary: "{{ $labels.instance }} has a slow disk, which delays writes or restarts; check the disk"
       - alert: ThrongStalling
         expr: throng_node_problem{job="throng", check="stalling"} == 1
         for: 1m

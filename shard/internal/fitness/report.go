@@ -1,9 +1,6 @@
 package fitness
 
-import (
-	"slices"
-	"time"
-)
+import "slices"
 
 // Report is a node's description of itself. A new field must come last, and be omitempty.
 //
@@ -40,34 +37,6 @@ type Message struct {
 
 // Reports holds the current reports, by node.
 type Reports map[uint32]*Report
-
-const (
-	// A disk is slow if all its recent syncs took at least slowSync, and slowFactor times as long
-	// as any on half of the other nodes.
-	slowSync   = 100 * time.Millisecond
-	slowFactor = 4
-)
-
-// SlowDisk reports whether a node's disk is much slower than the others at the moment.
-func (all Reports) SlowDisk(node uint32) bool {
-	own, faster := all[node].SyncMin, 0
-	for _, r := range all {
-		if r.SyncMax*slowFactor < own {
-			faster++
-		}
-	}
-	return own >= slowSync.Microseconds() && faster > 0 && 2*faster >= len(all)-1
-}
-
-// NeedsSyncs reports whether any disk may be slow, so that idle nodes must measure theirs.
-func (all Reports) NeedsSyncs() bool {
-	for _, r := range all {
-		if r.SyncMax >= slowSync.Microseconds() {
-			return true
-		}
-	}
-	return false
-}
 
 // Broken returns the running nodes to which a node's link is broken. Both ends must say so, because
 // nodes notice a crash at different times.

@@ -94,7 +94,7 @@ func (v *View) rank(node uint32, voters []uint32) int {
 		return wrongClock
 	case v.Excludes(node):
 		return excluded
-	case r.Impaired():
+	case v.impairedAmong(node, voters):
 		return slow
 	}
 	return healthy

@@ -8,9 +8,10 @@ import (
 
 // pending is a request that Raft has not answered yet.
 type pending struct {
-	response chan raft.RPCResponse
-	answer   func([]byte)
-	vote     uint64 // term of a vote request; 0 for other requests
+	response  chan raft.RPCResponse
+	answer    func([]byte) // nil if Storing has answered
+	heartbeat uint64       // term of a heartbeat; 0 for other requests
+	vote      uint64       // term of a vote request; 0 for other requests
 }
 
 // submit passes a peer's request to Raft, unless the Screen filter rejects the request. For a
@@ -22,7 +23,13 @@ func (t *Transport) submit(command any, r io.Reader, answer func([]byte)) error 
 			return err
 		}
 	}
+	term := heartbeatTerm(command)
 	t.mu.Lock()
+	if term != 0 && term == t.mu.storing {
+		t.mu.Unlock()
+		t.acceptHeartbeat(term, answer)
+		return nil
+	}
 	defer t.mu.Unlock()
 	return t.hand(command, r, answer)
 }
@@ -33,7 +40,8 @@ func (t *Transport) hand(command any, r io.Reader, answer func([]byte)) error {
 	if t.mu.closed {
 		return raft.ErrTransportShutdown
 	}
-	o := pending{response: make(chan raft.RPCResponse, 1), answer: answer}
+	o := pending{response: make(chan raft.RPCResponse, 1), answer: answer,
+		heartbeat: heartbeatTerm(command)}
 	select {
 	case t.consumer <- raft.RPC{Command: command, Reader: r, RespChan: o.response}:
 	default:
@@ -79,22 +87,25 @@ func (t *Transport) answerAll() {
 		case r = <-o.response:
 		case <-t.stop:
 		}
-		o.respond(r, t.net.options.Clock.Micros())
 		t.mu.Lock()
+		answer := t.mu.pending[0].answer
 		t.mu.pending = t.mu.pending[1:]
 		if o.vote > 0 {
 			v, is := r.Response.(*raft.RequestVoteResponse)
 			t.decided(o.vote, is && v.Granted)
 		}
 		t.mu.Unlock()
+		if answer != nil {
+			t.respond(r, answer)
+		}
 	}
 }
 
-// respond sends Raft's reply, stamped with the given local time (µs).
-func (o *pending) respond(r raft.RPCResponse, at int64) {
+// respond sends a reply, stamped with the local time.
+func (t *Transport) respond(r raft.RPCResponse, answer func([]byte)) {
 	if r.Error != nil {
-		o.answer(appendFailure(nil, r.Error))
+		answer(appendFailure(nil, r.Error))
 		return
 	}
-	o.answer(appendAnswer(make([]byte, 0, 32), r.Response, at))
+	answer(appendAnswer(make([]byte, 0, 32), r.Response, t.net.options.Clock.Micros()))
 }

@@ -24,7 +24,7 @@
 // control.
 //
 // Heartbeats and commit index updates of all groups are batched (heartbeats.go), unless a read is
-// waiting for them.
+// waiting for them. A heartbeat does not wait for the follower's disk (storing.go).
 //
 // # Fast failover
 //

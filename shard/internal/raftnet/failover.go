@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -84,8 +85,38 @@ func (t *Transport) leaderGone(leader raft.ServerID) {
 	t.withdraw()
 	if !t.mu.closed {
 		at := time.Duration(rank)*campaignApart + jitter
-		t.mu.candidacy = &candidacy{
-			t.net.options.Clock.AfterFunc(at, func() { t.campaign(was) }), rank}
+		start := t.campaignIfFree
+		if rank == 0 {
+			start = t.campaign
+		}
+		t.mu.candidacy = &candidacy{t.net.options.Clock.AfterFunc(at, func() { start(was) }), rank}
+	}
+}
+
+// PingTerm is the term of a pre-vote that only asks for the receiver's term. Raft refuses it.
+const PingTerm = 0
+
+// campaignIfFree campaigns once a majority has answered that it is in no newer term. On a slow
+// disk, an earlier candidate may still be storing its term, and a second one would split the vote.
+func (t *Transport) campaignIfFree(was RaftState) {
+	term := (*t.state.Load())().Term
+	var free atomic.Int32
+	for _, voter := range was.Voters {
+		node, err := nodeOf(raft.ServerAddress(voter))
+		if err != nil || node == t.self {
+			continue
+		}
+		ping := &raft.RequestPreVoteRequest{Term: PingTerm}
+		body := appendPreVote(begin(t.number, kindPreVote, 32), ping)
+		t.now(request{node, body, func(answer []byte, err error) {
+			var r raft.RequestPreVoteResponse
+			if t.net.read(reply{answer, err}, node, &r) != nil || r.Term > term {
+				return
+			}
+			if int(free.Add(1)) == len(was.Voters)/2 { // a majority, with this node
+				t.campaign(was)
+			}
+		}})
 	}
 }
 

@@ -82,7 +82,7 @@ func (p *pipeline) enter() error {
 	case p.room <- struct{}{}:
 		return nil
 	case <-late:
-		return errTimeout
+		return ErrTimeout
 	case <-p.stop:
 		return raft.ErrPipelineShutdown
 	case <-p.t.stop:

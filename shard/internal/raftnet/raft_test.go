@@ -431,7 +431,7 @@ func TestAPipelineToANodeThatHangs(t *testing.T) {
 			}
 			futures = append(futures, f)
 		}
-		if _, err := p.AppendEntries(args, resp); !errors.Is(err, errTimeout) {
+		if _, err := p.AppendEntries(args, resp); !errors.Is(err, ErrTimeout) {
 			t.Errorf("one more: %v", err)
 		}
 		hangs.End()

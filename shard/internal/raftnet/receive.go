@@ -82,7 +82,7 @@ func (t *Transport) beginSnapshot(from uint32, id uint64, in *reader, answer fun
 	}
 	s := &incoming{t: t, from: from, id: id, next: 1, pieces: make(chan arrived, windowMax+1),
 		ended: make(chan struct{})}
-	s.timer = t.net.options.Clock.AfterFunc(pieceTimeout, func() { t.endThis(s, errTimeout) })
+	s.timer = t.net.options.Clock.AfterFunc(pieceTimeout, func() { t.endThis(s, ErrTimeout) })
 	t.mu.Lock()
 	t.endLocked(t.mu.snapshot, errAborted)
 	t.mu.snapshot = s

@@ -164,7 +164,7 @@ func (s *sending) wait(timeout time.Duration) (reply, error) {
 		s.inFlight--
 		return r, r.err
 	case <-late:
-		return reply{}, errTimeout
+		return reply{}, ErrTimeout
 	case <-s.t.stop:
 		return reply{}, raft.ErrTransportShutdown
 	}

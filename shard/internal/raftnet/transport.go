@@ -20,8 +20,9 @@ const (
 )
 
 var (
-	errBusy    = errors.New("the group's Raft request queue is full")
-	errTimeout = errors.New("the other node's Raft did not answer in time")
+	errBusy = errors.New("the group's Raft request queue is full")
+	// ErrTimeout is the result of a request that a connected node did not answer in time.
+	ErrTimeout = errors.New("the other node's Raft did not answer in time")
 )
 
 // Transport is one group's raft.Transport.
@@ -50,6 +51,7 @@ type Transport struct {
 		askedTerm  uint64     // highest term of a received vote request
 		votedTerm  uint64     // highest term in which this node voted for another
 		leaderTerm uint64     // highest term of a request from a leader
+		storing    uint64     // term of the leader whose entries Raft is storing, or 0
 		snapshot   *incoming  // nil if none is being received
 		candidacy  *candidacy // the scheduled campaign, or nil
 	}
@@ -181,7 +183,7 @@ func (t *Transport) call(
 		answered <- reply{append([]byte(nil), answer...), err}
 	}})
 	late := t.net.options.Clock.AfterFunc(callTimeout, func() {
-		answered <- reply{nil, errTimeout}
+		answered <- reply{nil, ErrTimeout}
 	})
 	defer late.Stop()
 	select {

@@ -36,6 +36,7 @@ var faults = []faultKind{
 		return w.hang(n, life, between(r, time.Second, 8*time.Second))
 	}},
 	{"slow disks", 1, slowDisk},
+	{"times when all disks were slow", 1, slowDisks},
 	{"full disks", 2, func(w *world, n *node, _ int, r *rand.Rand) bool {
 		w.fill(n, between(r, 500*time.Millisecond, 8*time.Second))
 		return true
@@ -123,6 +124,21 @@ func slowDisk(w *world, n *node, life int, r *rand.Rand) bool {
 		d.setSlow(between(r, 10*time.Millisecond, 500*time.Millisecond))
 		w.later(between(r, time.Second, 8*time.Second), func() { d.setSlow(0) })
 	})
+}
+
+// slowDisks temporarily slows down the syncs of all running nodes alike.
+func slowDisks(w *world, _ *node, _ int, r *rand.Rand) bool {
+	sync := slowSyncs[r.IntN(len(slowSyncs))]
+	lasts := between(r, 2*time.Second, 12*time.Second)
+	for _, n := range w.nodes {
+		_, life := n.running()
+		n.whileAlive(life, func() {
+			d := n.disk
+			d.setSlow(sync)
+			w.later(lasts, func() { d.setSlow(0) })
+		})
+	}
+	return true
 }
 
 // directions selects which of a node's traffic is cut.

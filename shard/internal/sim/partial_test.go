@@ -261,7 +261,8 @@ func TestSlowDisks(t *testing.T) {
 			w.servesAll(w.nodes[0].gateway())
 			time.Sleep(time.Second)
 		}
-		w.failIf(elections(at) != terms || w.findings() != nil, "all disks are slow, but: %v", w.findings())
+		w.failIf(elections(at) != terms, "all disks are slow, but leaders have moved")
+		w.failIf(!slices.Contains(w.findings(), cluster.CheckSlowDisk), "no slow disk is named")
 		w.heal()
 	})
 }

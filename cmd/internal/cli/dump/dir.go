@@ -29,6 +29,7 @@ var knownFiles = map[string]string{
 	datadir.Snapshots:   "the newest snapshot of each shard",
 	datadir.Swap:        "state that has left memory; deleted at each start",
 	datadir.Events:      "events waiting for delivery",
+	"log.probe":         "synced to measure the disk; it holds no data",
 	"ballast":           "space reserved in case the disk fills up",
 	secret.Server.Base:  "a secret, which is not shown: the server key",
 	secret.Admin.Base:   "a secret, which is not shown: the admin token",
