@@ -15,7 +15,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"slices"
+	"regexp"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -31,7 +31,7 @@ import (
 	"github.com/thronggrid/throng/grid/script/gamesql"
 )
 
-// Options configures New. All fields except IsLive are required.
+// Options configures New. All fields except IsLive and Hosts are required.
 type Options struct {
 	Connections int           // the size of the pool
 	Timeout     time.Duration // the time limit of a call, including the wait for a connection
@@ -42,6 +42,9 @@ type Options struct {
 	// IsLive reports whether an export follows this game, given the ID of its cluster and its time
 	// in Unix microseconds. If it is nil, every export does.
 	IsLive func(ctx context.Context, cluster string, snapshot int64) (bool, error)
+	// Hosts returns the hosts at which the cluster uses its own database. If the URL lists one of
+	// them, its other hosts are skipped, because they may be former primaries.
+	Hosts func() []string
 }
 
 // Database implements gamesql.Database.
@@ -86,6 +89,8 @@ func (d *Database) SetURL(url string) (err error) {
 // Close closes the connections in the background.
 func (d *Database) Close() { _ = d.SetURL("") }
 
+var wantsPrimary = regexp.MustCompile(`target_session_attrs=(read-write|primary)`)
+
 func (d *Database) open(url string) (*pool, error) {
 	c, err := pgxpool.ParseConfig(url)
 	if err != nil {
@@ -99,11 +104,9 @@ func (d *Database) open(url string) (*pool, error) {
 	conn.MaxProtocolMessageBodyLen = gamesql.BytesMax
 	conn.DefaultQueryExecMode = pgx.QueryExecModeExec // poolers reject named statements
 	conn.RuntimeParams["client_encoding"] = "UTF8"
-	other := func(f *pgconn.FallbackConfig) bool {
-		return f.Host != conn.Host || f.Port != conn.Port
-	}
-	if slices.ContainsFunc(conn.Fallbacks, other) &&
-		!strings.Contains(url, "target_session_attrs=") {
+	findsPrimary := len(pgserver.Hosts(&conn.Config)) > 1 &&
+		(!strings.Contains(url, "target_session_attrs=") || wantsPrimary.MatchString(url))
+	if findsPrimary && conn.ValidateConnect == nil {
 		conn.ValidateConnect = pgconn.ValidateConnectTargetSessionAttrsReadWrite
 	}
 	// discard instead of queuing
@@ -113,7 +116,12 @@ func (d *Database) open(url string) (*pool, error) {
 	c.MaxConnLifetime, c.MaxConnLifetimeJitter = time.Minute, 10*time.Second
 	p := &pool{url: url, settings: pgserver.NewSettings(conn), budget: o.Budgets.Get(budget.Options{
 		Name: "game database", Running: o.Connections, Wait: 2 * time.Second, Stall: time.Second})}
-	c.BeforeConnect = p.settings.BeforeConnect
+	c.BeforeConnect = func(ctx context.Context, c *pgx.ConnConfig) error {
+		if findsPrimary && o.Hosts != nil {
+			pgserver.KeepHosts(&c.Config, o.Hosts()...)
+		}
+		return p.settings.BeforeConnect(ctx, c)
+	}
 	c.AfterConnect = func(ctx context.Context, c *pgx.Conn) error {
 		err := d.inspect(ctx, c, p.settings)
 		if err != nil {

@@ -35,7 +35,7 @@ func (s *Store) cleanUp(f func(context.Context) error) {
 // trimCommits deletes a connection's rows from throng_commits once it has commitsKept of them. If
 // the deletion fails, the periodic cleanup removes the rows later.
 func (s *Store) trimCommits(c *connState) {
-	id, from, to := c.id, c.cleaned, c.number-1 // Advance looks for the last row
+	id, from, to := c.id, c.cleaned, c.number-1 // HasCommits looks for the last row
 	if to-from < commitsKept-1 {
 		return
 	}

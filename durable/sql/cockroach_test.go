@@ -8,7 +8,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/thronggrid/throng/durable/internal/conform"
 	"github.com/thronggrid/throng/durable/recordtest/postgres"
@@ -75,7 +74,13 @@ func TestAsOnCockroach(t *testing.T) {
 		d := disguise(t, server.Bouncer(t).Empty(t), hot)
 		d.wantSent(t, `ddl = off\nCREATE TABLE.*"hot"`, "ddl = off\n"+`CREATE TABLE IF NOT EXISTS "hot"`)
 		exercise(t, d.Store)
-		_, _, err := d.Advance(t.Context(), 1, Mark{At: time.Now().UnixMicro()})
+		mark, readErr := d.ReadMark(t.Context(), 1)
+		_, commitsErr := d.HasCommits(t.Context(), d.RecentCommits())
+		servers, err := d.Survey(t.Context())
+		if len(servers) != 1 || !servers[0].Ours {
+			t.Errorf("the survey finds %+v", servers)
+		}
+		must(t, errors.Join(readErr, commitsErr, d.ReplaceMark(t.Context(), 1, mark, Mark{Number: 1})))
 		must(t, errors.Join(err, check(t, d.url), d.sweepCommits(t.Context())))
 	})
 }

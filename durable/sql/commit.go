@@ -55,26 +55,31 @@ func (x *tx) commit() error {
 		x.store.queueCommitRecord(b, us)
 	}
 	b.Queue("COMMIT")
-	// Ignore cancellation from here on, because interrupting COMMIT would leave the outcome
-	// unknown.
+	return x.sendCommit(b, us)
+}
+
+// sendCommit sends the last round trip of a write transaction, and determines its outcome.
+func (x *tx) sendCommit(b *pgx.Batch, us *connState) error {
+	// Ignore cancellation, because interrupting COMMIT would leave the outcome unknown.
 	ctx, cancel := x.store.withTimeout(context.WithoutCancel(x.ctx))
 	defer cancel(nil)
-	began := x.store.options.Clock.Micros()
-	if err = x.exec(ctx, b); err == nil {
-		if x.appended != nil && x.needs.noAppend {
-			return x.refuseAppend()
-		}
-		x.store.pool.observe(began)
-		x.store.recent.add(us)
-		x.store.trimCommits(us)
-	} else if classify(err) == interrupted {
-		// Close the connection. If it were reused, it could delete the throng_commits row that
-		// shows whether this transaction committed.
-		_ = x.conn.Conn().Close(ctx)
-		x.release() // free a place in the pool, because looking up the outcome needs a connection
-		return x.settle(ctx, us.id, us.number)
+	commit := Commit{Connection: us.id, Number: us.number, At: x.store.options.Clock.Micros()}
+	err := x.exec(ctx, b)
+	switch {
+	case err != nil && classify(err) == interrupted:
+		return x.settle(ctx, commit)
+	case err != nil:
+		return err
+	case x.appended != nil && x.needs.noAppend:
+		return x.refuseAppend()
+	case !x.store.admits(us.serverID): // the commit counts only if the next server has it
+		x.broken = errOtherServer
+		return x.settle(ctx, commit)
 	}
-	return err
+	x.store.pool.observe(commit.At)
+	x.store.NoteCommit(commit)
+	x.store.trimCommits(us)
+	return nil
 }
 
 // exec sends statements that return no rows.
@@ -89,26 +94,42 @@ func (x *tx) exec(ctx context.Context, b *pgx.Batch) error {
 	return x.fail(err)
 }
 
-// settle determines the outcome of a COMMIT whose reply was lost. The transaction committed if its
-// row is in throng_commits. Otherwise settle inserts a row with the same key, marked void, so that
-// a late commit of the transaction fails on the duplicate key.
-func (x *tx) settle(ctx context.Context, id [16]byte, number int64) error {
-	x.unknown = true
+// settle determines the outcome of a COMMIT whose reply was lost, or came from a server that the
+// cluster has left.
+func (x *tx) settle(ctx context.Context, commit Commit) error {
+	// If the connection were reused, it could delete the transaction's row in throng_commits.
+	_ = x.conn.Conn().Close(ctx)
+	x.release() // looking up the outcome needs a place in the pool
 	for {
-		var void bool
-		err := x.store.pool.QueryRow(ctx, "INSERT INTO throng_commits VALUES ($1, $2, TRUE) "+
-			"ON CONFLICT (connection, number) DO UPDATE SET void = throng_commits.void "+
-			"RETURNING void", id, number).Scan(&void)
+		committed, err := x.store.decide(ctx, commit)
 		switch {
-		case err == nil && !void:
-			x.broken, x.unknown = nil, false
+		case err == nil && committed:
+			x.store.NoteCommit(commit)
+			x.broken = nil
 			return nil
 		case err == nil:
-			x.unknown = false
 			return x.broken
 		case ctx.Err() != nil:
+			x.unknown = true
 			return errors.Join(x.broken, err)
 		}
 		x.store.rest(ctx, pauseMax)
 	}
+}
+
+// decide reports whether a transaction's row is in throng_commits. If not, it inserts a row with
+// the same key, marked void, so that a late commit of the transaction fails on the duplicate key.
+func (s *Store) decide(ctx context.Context, commit Commit) (committed bool, err error) {
+	var void bool
+	var server string
+	err = s.pool.with(ctx, func(c *pgx.Conn) error {
+		server = identityOf(c.PgConn()).id
+		return c.QueryRow(ctx, "INSERT INTO throng_commits VALUES ($1, $2, TRUE) "+
+			"ON CONFLICT (connection, number) DO UPDATE SET void = throng_commits.void "+
+			"RETURNING void", commit.Connection, commit.Number).Scan(&void)
+	})
+	if err == nil && !s.admits(server) {
+		err = errOtherServer
+	}
+	return !void, err
 }

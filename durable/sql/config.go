@@ -53,6 +53,10 @@ func openPool(ctx context.Context, o *Options) (*pool, error) {
 		keepNames: given("default_query_exec_mode"), settings: pgserver.NewSettings(conn),
 		fixed: given("pool_max_conns")}
 	p.adjust(1)
+	if o.Admits != nil {
+		p.validate = conn.ValidateConnect
+		conn.ValidateConnect = p.requirePinned
+	}
 	// A non-default query mode in the URL suggests a connection pooler. In that case always use
 	// pgx's cache_describe mode, because the other non-default modes cannot encode our arguments.
 	p.unnamed.Store(conn.DefaultQueryExecMode != pgx.QueryExecModeCacheStatement)

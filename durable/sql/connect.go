@@ -28,6 +28,9 @@ type connState struct {
 	// setupFirst is true if the setup SQL sets search_path. It must then run before any other
 	// statement is prepared.
 	setupFirst bool
+
+	serverID string // the Server.ID that the connection was opened for
+	guard    string // behind a pooler, the part of setup that fails on any other server
 }
 
 const stateKey = "throng"
@@ -88,7 +91,8 @@ func (p *pool) afterConnect(ctx context.Context, c *pgx.Conn) error {
 	ctx, cancel := context.WithTimeout(ctx, txTimeout) // pgx sets no deadline here
 	defer cancel()
 	server, err := pgserver.Identify(ctx, c)
-	state := &connState{Server: server}
+	is := identityOf(c.PgConn())
+	state := &connState{Server: server, serverID: is.id}
 	if err == nil {
 		err = c.QueryRow(ctx, "SELECT gen_random_uuid()", pgx.QueryExecModeExec).Scan(&state.id)
 	}
@@ -116,6 +120,10 @@ func (p *pool) afterConnect(ctx context.Context, c *pgx.Conn) error {
 	maps.Copy(settings, p.settings.Unsent())
 	if server.Pooled || !named {
 		state.setup = setStatement(settings, true)
+		state.guard = is.guard
+		if is.guard != "" {
+			state.setup += ", " + is.guard
+		}
 		_, state.setupFirst = settings["search_path"]
 	} else {
 		_, err = c.Exec(ctx, setStatement(settings, false))

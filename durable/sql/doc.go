@@ -11,14 +11,15 @@
 //	document     doc (JSONB), or _doc (msgpack in BYTEA) if it contains bytes or U+0000
 //
 // throng_tables holds each table's schema version, and throng_owner the owning cluster.
-// throng_marks shows a node that the database has gone back in time (rollback.go).
+// throng_marks shows a node that the database has gone back in time (marks.go).
 //
 // # Connections
 //
 // Only servers that accept writes are used (config.go). Behind a pooler such as PgBouncer nothing
 // is kept in the server's session (connect.go). The pool shrinks while the server is at its
 // connection limit (pool.go), and grows with the latency (latency.go). failure.go decides which
-// errors are retried.
+// errors are retried. A node's store is limited to one running server (pin.go), which package
+// dbhistory chooses among those that the URL leads to (survey.go).
 //
 // # Transactions
 //

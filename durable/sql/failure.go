@@ -24,6 +24,8 @@ const (
 	full
 	// unreachable means that no server accepts writes.
 	unreachable
+	// misdirected means that the server is not the one that the cluster uses. Nothing was written.
+	misdirected
 )
 
 // errUnusable marks a database that this cluster cannot use.
@@ -46,7 +48,12 @@ func classify(err error) failure {
 			strings.Contains(text, "no more connections allowed") { // PgBouncer's message
 			return full
 		}
+		if errors.Is(err, errOtherServer) {
+			return misdirected
+		}
 		return unreachable
+	case errors.Is(err, errOtherServer):
+		return misdirected
 	case errors.As(err, &e):
 		return classifyResponse(e)
 	}
@@ -58,6 +65,8 @@ func classifyResponse(e *pgconn.PgError) failure {
 	switch class := classOf(e); {
 	case e.Code == "40001", e.Code == "40P01":
 		return conflict
+	case e.Code == "22P02" && strings.Contains(e.Message, otherServer):
+		return misdirected
 	case isReadOnly(e):
 		return unreachable
 	case e.SeverityUnlocalized == "FATAL", e.SeverityUnlocalized == "PANIC",

@@ -93,6 +93,13 @@ func (s *Store) Raise(ctx context.Context, level uint64) error {
 	return err
 }
 
+// Remigrate repeats any migration that the database has lost.
+func (s *Store) Remigrate(ctx context.Context) error {
+	s.stored.Store(nil)
+	_, err := s.shapes(ctx)
+	return err
+}
+
 // shapes returns the table layouts, first migrating to the current feature level if necessary.
 func (s *Store) shapes(ctx context.Context) (*shapes, error) {
 	if all := s.stored.Load(); all != nil && all.level >= s.level.Load() {
@@ -131,7 +138,8 @@ func (s *Store) retryMigration(ctx context.Context, f func() error) (err error) 
 		}
 		kind := classify(err)
 		raced := slices.Contains([]string{"23505", "42P07", "42701", "42710", "XX000"}, codeOf(err))
-		if kind == unreachable || kind == full || kind == permanent && !raced {
+		noConnection := kind == unreachable || kind == misdirected || kind == full
+		if noConnection || kind == permanent && !raced {
 			break
 		}
 		s.rest(ctx, pauseMax)

@@ -24,6 +24,8 @@ type pool struct {
 	log   *slog.Logger
 
 	credentials atomic.Pointer[pgx.ConnConfig] // set by ReloadCredentials; otherwise nil
+	pinned      atomic.Pointer[string]         // set by UseServer; otherwise nil
+	validate    pgconn.ValidateConnectFunc     // the URL's condition for a server, or nil
 
 	// permits is a semaphore that limits the connections in use. To lower the limit, the pool holds
 	// some permits itself.
@@ -104,10 +106,15 @@ func (p *pool) with(ctx context.Context, f func(*pgx.Conn) error) error {
 	}
 	defer p.release(conn)
 	state := stateOf(conn)
-	if !state.setupFirst {
+	var begin string
+	switch {
+	case state.setupFirst:
+		begin = "BEGIN; " + state.setup
+	case state.guard != "":
+		begin = "BEGIN; SELECT " + state.guard
+	default:
 		return f(conn.Conn())
 	}
-	begin := "BEGIN; " + state.setup
 	if state.Cockroach {
 		begin += "; " + pgserver.KeepDDLInTransaction
 	}

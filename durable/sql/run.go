@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -36,6 +37,7 @@ func (s *Store) run(ctx context.Context, needs *needs, f func(*tx) error) error 
 	refused := 0  // attempts that found no server that accepts writes
 	long := false // true once a View is known to read more than once
 	noCopy := s.noCopy.Load()
+	var waitUntil int64 // the end of the wait for a move to another server, in µs
 	for pause := pauseMin; ; pause = min(2*pause, pauseMax) {
 		x := &tx{Attempt: record.NewAttempt(ctx), ctx: within, store: s,
 			shapes: all, needs: needs, long: long, noCopy: noCopy}
@@ -55,6 +57,12 @@ func (s *Store) run(ctx context.Context, needs *needs, f func(*tx) error) error 
 		case x.restarts():
 		case errors.Is(x.broken, errNotCopied):
 			noCopy = true
+		case classify(x.broken) == misdirected:
+			waitUntil = cmp.Or(waitUntil, s.noteRefusal())
+			if s.options.Clock.Micros() >= waitUntil {
+				return s.explain(x)
+			}
+			s.rest(within, pause)
 		default:
 			kind := classify(x.broken)
 			if kind == unreachable {

@@ -35,7 +35,7 @@ func (s *Snapshot) reserve() (err error) {
 	if err != nil {
 		return err
 	}
-	x.conn, err = x.store.pool.acquire(x.ctx)
+	x.conn, err = x.store.acquire(x.ctx)
 	if err != nil {
 		return err
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/thronggrid/throng/durable/internal/schema"
 	"github.com/thronggrid/throng/grid"
@@ -109,9 +110,16 @@ func (s *Store) Heartbeat(ctx context.Context) error {
 	if us == nil {
 		return nil // SetOwner has not been called yet
 	}
-	began := s.options.Clock.Micros()
-	done, err := s.pool.Exec(ctx, "INSERT INTO throng_seen SELECT TRUE, now() FROM throng_owner "+
-		"WHERE cluster = $1 ON CONFLICT (one) DO UPDATE SET at = excluded.at", *us)
+	var done pgconn.CommandTag
+	err := s.pool.with(ctx, func(c *pgx.Conn) (err error) {
+		began := s.options.Clock.Micros()
+		done, err = c.Exec(ctx, "INSERT INTO throng_seen SELECT TRUE, now() FROM throng_owner "+
+			"WHERE cluster = $1 ON CONFLICT (one) DO UPDATE SET at = excluded.at", *us)
+		if err == nil && c.PgConn().TxStatus() == 'I' { // otherwise the commit is yet to come
+			s.pool.observe(began)
+		}
+		return err
+	})
 	switch {
 	case err == nil && done.RowsAffected() == 0:
 		// Another cluster has taken over the database. Copy the new owner's ID to
@@ -120,9 +128,8 @@ func (s *Store) Heartbeat(ctx context.Context) error {
 		return errors.Join(errUnusable, s.copyOwner(ctx))
 	case err != nil && classify(err) != conflict: // ignore a conflict with another node's heartbeat
 		return err
-	case err == nil:
-		s.pool.observe(began)
 	}
+	s.waitUntil.Store(0)
 	s.sweepIfDue()
 	return nil
 }

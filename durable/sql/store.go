@@ -25,6 +25,10 @@ type Options struct {
 	// AllowStandby permits connecting to a standby or a read-only database. Store.Status works on
 	// such a connection.
 	AllowStandby bool
+
+	// Admits reports whether transactions may begin and be acknowledged on a server, given its
+	// Server.ID. It must be quick. If it is nil, the store uses any server that accepts writes.
+	Admits func(server string) bool
 }
 
 // Store is a record.Store. It is safe for concurrent use.
@@ -44,6 +48,9 @@ type Store struct {
 	rounds    rounds
 	recent    recentCommits
 	upgraded  sync.Map // the set of owners whose shared rows get written; see tx.useWritten
+
+	refusals  chan struct{} // see Refusals
+	waitUntil atomic.Int64  // see noteRefusal; 0 if nothing was refused since the last heartbeat
 
 	running   context.Context // cancelled by Close
 	stop      context.CancelFunc
@@ -69,8 +76,9 @@ func Open(ctx context.Context, o Options) (*Store, error) {
 		return nil, errors.New("open a database: Clock and Random must be set")
 	}
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
-	s := &Store{options: o, migrating: make(chan struct{}, 1)}
-	s.rounds.store, s.recent.last = s, make(map[[16]byte]int64)
+	s := &Store{options: o, migrating: make(chan struct{}, 1), refusals: make(chan struct{}, 1)}
+	s.rounds.store = s
+	s.recent.last = make(map[[16]byte]Commit)
 	s.level.Store(1)
 	for _, t := range o.Tables {
 		if err := t.Check(); err != nil {

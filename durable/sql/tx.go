@@ -71,7 +71,7 @@ func (x *tx) batch() (b *pgx.Batch, err error) {
 	if x.conn != nil {
 		return b, x.lock(b, false)
 	}
-	if x.conn, err = x.store.pool.acquire(x.ctx); err != nil {
+	if x.conn, err = x.store.acquire(x.ctx); err != nil {
 		return nil, x.fail(err)
 	}
 	state, opening := stateOf(x.conn), x.opening()

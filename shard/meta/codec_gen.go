@@ -487,6 +487,35 @@ func (r *Reply) decode(in *pack.Cursor) (err error) {
 }
 
 // Append appends r to b as a msgpack array.
+func (r *Database) Append(b []byte) []byte {
+	b = pack.AppendArray(b, 6)
+	b = pack.AppendUint(b, r.Number)
+	b = pack.AppendBool(b, r.Active)
+	b = pack.AppendString(b, r.Server)
+	b = pack.AppendString(b, r.Host)
+	b = pack.AppendString(b, r.Name)
+	b = pack.AppendUint(b, r.Moved)
+	return b
+}
+
+// decode decodes one Database, skipping any fields that a later version added.
+func (r *Database) decode(in *pack.Cursor) (err error) {
+	*r = Database{}
+	more := in.Fields(6)
+	r.Number = in.Uint()
+	r.Active = in.Bool()
+	r.Server = string(in.String())
+	r.Host = string(in.String())
+	r.Name = string(in.String())
+	r.Moved = in.Uint()
+	err = in.End(more)
+	return err
+}
+
+// Kind returns KindDatabase.
+func (*Database) Kind() grid.Kind { return KindDatabase }
+
+// Append appends r to b as a msgpack array.
 func (r *Loaded) Append(b []byte) []byte {
 	b = pack.AppendArray(b, 1)
 	b = pack.AppendUint(b, uint64(r.Shard))

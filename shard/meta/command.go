@@ -34,6 +34,7 @@ const (
 	KindRetire   grid.Kind = 0x0F12
 	KindDrain    grid.Kind = 0x0F13
 	KindLoaded   grid.Kind = 0x0F14
+	KindDatabase grid.Kind = 0x0F15
 )
 
 // Command is a change to the topology. Every command is safe to retry after an unknown outcome. The
@@ -245,7 +246,8 @@ func Decode(kind grid.Kind, body []byte) (Command, error) {
 func blank(kind grid.Kind) Command {
 	for _, c := range []Command{&Bootstrap{}, &Join{}, &Start{}, &DeclareDead{}, &Leave{},
 		&Forget{}, &Place{}, &Report{}, &SetLevel{}, &SetKeys{}, &SetReplicas{}, &Reshard{},
-		&Restart{}, &Switch{}, &Cancel{}, &SetPace{}, &Retire{}, &Drain{}, &Loaded{}} {
+		&Restart{}, &Switch{}, &Cancel{}, &SetPace{}, &Retire{}, &Drain{}, &Loaded{},
+		&Database{}} {
 		if c.Kind() == kind {
 			return c
 		}

@@ -1,6 +1,7 @@
 // Package meta implements the cluster topology as a deterministic state machine, and plans changes
-// to it. The topology holds the nodes, the placement of replicas, the slot table, the feature level
-// and the shared keys. Package host runs the machine in its own Raft group, the meta group.
+// to it. The topology holds the nodes, the placement of replicas, the slot table, the feature
+// level, the shared keys and the database server. Package host runs the machine in its own Raft
+// group, the meta group.
 //
 //	commands ──► Machine ──► *Topology ──► applied by every node (SetMembers, fences, …)
 //	                ▲             │
@@ -38,7 +39,7 @@
 // A topology is encoded as a stream of msgpack values (format 1):
 //
 //	head    [format, version, cluster, level, replicas, version that set replicas,
-//	         last node number, nodes, shards]
+//	         last node number, nodes, shards, Database if there is one]
 //	keys    [[token key…], server key, version that set the keys]
 //	meta    configuration of the meta group
 //	fences  [origin…] for forgotten nodes

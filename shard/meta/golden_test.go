@@ -46,6 +46,7 @@ func complete() []Command {
 		&Retire{Shard: 300},
 		&Drain{Number: 300, Undo: true},
 		&Loaded{Shard: 301},
+		&Database{Number: 300, Active: true, Server: "s", Host: "h", Name: "n", Moved: 2},
 	}
 }
 

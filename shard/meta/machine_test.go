@@ -93,6 +93,7 @@ func all() []Command {
 		&SetPace{Rate: new(uint64(1 << 20))},
 		&Retire{Shard: 2},
 		&Loaded{Shard: 2},
+		&Database{Number: 2, Active: true, Server: "1/a/b", Host: "db:5432", Name: "db:5432/a", Moved: 1},
 		&Drain{Number: 2, Undo: true},
 		restoredFrom(grid.Fences{grid.OriginOf(2, 7), grid.OriginOf(5, 1)}),
 	}

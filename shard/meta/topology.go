@@ -53,6 +53,8 @@ type Topology struct {
 	Keys  Keys
 	// Meta is the configuration of the meta group, as its leader last reported it.
 	Meta Configuration
+	// Database is zero until a node with a database runs at DatabaseLevel.
+	Database Database
 
 	replicasSet uint64 // version at which Replicas was set
 	forgotten   grid.Fences

@@ -26,7 +26,11 @@ func (t *Topology) Append(b []byte) []byte {
 }
 
 func (t *Topology) encode(e *pack.Encoder) {
-	b := pack.AppendUint(pack.AppendArray(e.Begin(), 9), topologyFormat)
+	headFields := 9
+	if t.Database.Number != 0 {
+		headFields++
+	}
+	b := pack.AppendUint(pack.AppendArray(e.Begin(), headFields), topologyFormat)
 	b = pack.AppendUint(b, t.Version)
 	b = pack.AppendBytes(b, t.Cluster[:])
 	b = pack.AppendUint(b, t.Level)
@@ -34,7 +38,11 @@ func (t *Topology) encode(e *pack.Encoder) {
 	b = pack.AppendUint(b, t.replicasSet)
 	b = pack.AppendUint(b, uint64(t.Numbers))
 	b = pack.AppendUint(b, uint64(len(t.Nodes)))
-	e.End(pack.AppendUint(b, uint64(len(t.Shards))))
+	b = pack.AppendUint(b, uint64(len(t.Shards)))
+	if t.Database.Number != 0 {
+		b = t.Database.Append(b)
+	}
+	e.End(b)
 	b = appendKeys(pack.AppendArray(e.Begin(), 3), t.Keys.Tokens)
 	e.End(pack.AppendUint(pack.AppendBytes(b, t.Keys.Server), t.Keys.Set))
 	e.End(t.Meta.append(e.Begin()))
@@ -132,6 +140,12 @@ func (t *Topology) decodeHead(d *pack.Decoder) (nodes, shards int, err error) {
 	t.Cluster = readID(in)
 	t.Level, t.Replicas, t.replicasSet = in.Uint(), small(in), in.Uint()
 	t.Numbers, nodes, shards = readNumber(in), small(in), small(in)
+	if more > 0 && t.Level >= DatabaseLevel {
+		if err := cmp.Or(t.Database.decode(in), t.Database.check()); err != nil {
+			return 0, 0, err
+		}
+		more--
+	}
 	if err := in.End(more); err != nil {
 		return 0, 0, err
 	}

@@ -24,7 +24,7 @@ const indexRetry = 5 * time.Second
 func (n *Node) evictAfter() func() time.Duration {
 	configured := n.config.Resources.ChatEvictAfter
 	return func() time.Duration {
-		if n.database != nil && (!n.database.checked.Load() || n.rollbacks.loss().pending()) {
+		if n.mayHaveLostCommits() {
 			return 0 // memory may hold the only copy
 		}
 		if m := n.memory.Stats(); m.UsedBytes > m.LimitBytes/100*pressurePercent {

@@ -86,7 +86,7 @@ func (n *Node) join(ctx context.Context) error {
 		DeadAfter: c.Cluster.DeadAfter, Isolate: n.setIsolated, Sessions: n.sessions, Full: n.full,
 		Secrets:      n.secrets.published.Load,
 		Report:       n.report,
-		DatabaseDown: func() bool { return n.database != nil && n.database.fails.Load() },
+		DatabaseDown: n.databaseDown,
 		Problems:     n.problems,
 		Finishing:    n.finishing.Load,
 		Checkpoints:  n.partWriter(),
@@ -97,6 +97,9 @@ func (n *Node) join(ctx context.Context) error {
 	}
 	n.member.Store(n.core.Cluster)
 	if err := n.core.Cluster.Ready(ctx); err != nil {
+		return err
+	}
+	if err := n.startDatabase(ctx); err != nil {
 		return err
 	}
 	if err := n.finishRestore(ctx); err != nil {

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/thronggrid/throng/durable/dbhistory"
 	records "github.com/thronggrid/throng/durable/record"
 	"github.com/thronggrid/throng/durable/sql"
 	"github.com/thronggrid/throng/grid/core/meter"
@@ -21,17 +22,18 @@ type database struct {
 		views, updates          meter.Histogram
 		failed, retried, broken atomic.Uint64
 	}
-	fails    atomic.Bool  // the last heartbeat write failed
-	checked  atomic.Bool  // the last search for lost commits has succeeded, or is hopeless
-	unmarked atomic.Int64 // such searches that have failed in a row, although heartbeats work
+	history *dbhistory.Keeper
 }
 
-func openDatabase(ctx context.Context, o sql.Options) (*database, error) {
+func openDatabase(
+	ctx context.Context, history *dbhistory.Keeper, o sql.Options,
+) (*database, error) {
+	o.Admits = history.Admits
 	s, err := sql.Open(ctx, o)
 	if err != nil {
 		return nil, err
 	}
-	return &database{Store: s}, nil
+	return &database{Store: s, history: history}, nil
 }
 
 // View implements record.Store.
@@ -81,14 +83,14 @@ func (c *transaction) end(err error) error {
 	return err
 }
 
-// pingTimeout is the timeout for database pings and heartbeats.
+// pingTimeout is the timeout for database pings.
 const pingTimeout = time.Second
 
 // available reports whether the database is available.
 func (d *database) available() bool {
 	ctx, cancel := context.WithTimeout(context.Background(), pingTimeout)
 	defer cancel()
-	if d.fails.Load() {
+	if !d.history.Status().Serving {
 		return false
 	}
 	if d.Ping(ctx) == nil {
@@ -96,16 +98,6 @@ func (d *database) available() bool {
 	}
 	used, most := d.Connections() // the ping may have failed only because the pool is busy
 	return used == most && !d.Unavailable()
-}
-
-// heartbeatInterval is the interval of the heartbeat that marks the database as in use.
-const heartbeatInterval = time.Second
-
-// heartbeat marks the database as in use by this cluster, and records a failure in d.fails.
-func (d *database) heartbeat(ctx context.Context) {
-	try, cancel := context.WithTimeout(ctx, pingTimeout)
-	defer cancel()
-	d.fails.Store(d.Heartbeat(try) != nil && ctx.Err() == nil)
 }
 
 // Metrics adds the database's metrics to r.

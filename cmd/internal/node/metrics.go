@@ -4,6 +4,7 @@ import (
 	"runtime"
 	"time"
 
+	"github.com/thronggrid/throng/durable/dbhistory"
 	"github.com/thronggrid/throng/durable/disk"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/metrics"
@@ -12,7 +13,10 @@ import (
 )
 
 // Metrics returns the declarations of all metrics that a node can export, sorted by name.
-func Metrics() []*metrics.Metric { return metrics.Read((&Node{logs: new(Logs)}).metrics).All() }
+func Metrics() []*metrics.Metric {
+	n := &Node{logs: new(Logs), history: new(dbhistory.Keeper)}
+	return metrics.Read(n.metrics).All()
+}
 
 // metrics adds the metrics of the node and of all its components to r.
 func (n *Node) metrics(r *metrics.Registry) {

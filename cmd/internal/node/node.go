@@ -23,6 +23,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/durable/backup/schedule"
 	"github.com/thronggrid/throng/durable/checkpoint"
+	"github.com/thronggrid/throng/durable/dbhistory"
 	"github.com/thronggrid/throng/durable/disk"
 	"github.com/thronggrid/throng/durable/gamedb"
 	records "github.com/thronggrid/throng/durable/record"
@@ -77,7 +78,7 @@ type Node struct {
 	records *records.Store // local record tables; nil in a cluster or with a database
 	// database holds the record tables if database_url is set, and is nil otherwise.
 	database    *database
-	rollbacks   rollbacks
+	history     *dbhistory.Keeper                    // idle without a database
 	checkpoints atomic.Pointer[checkpoint.Scheduler] // nil without a database
 	backups     *schedule.Scheduler                  // nil without backup_url
 

@@ -19,12 +19,14 @@ const (
 	checkStoredTime = "stored_time"
 	checkNextStart  = "next_start"
 	checkMarks      = "database_marks"
+	checkServer     = "database_server"
 	checkRollback   = "database_rollback"
 )
 
 // alertedChecks lists the series of throng_node_problem. Each has an alert.
 var alertedChecks = []string{cluster.CheckLinks, cluster.CheckClock, cluster.CheckSlowDisk,
-	cluster.CheckCutOff, cluster.CheckStalling, checkServing, checkStoredTime, checkNextStart, checkMarks}
+	cluster.CheckCutOff, cluster.CheckStalling, checkServing, checkStoredTime, checkNextStart,
+	checkMarks, checkServer}
 
 // problems returns the faults that only this node can see, for the status of the cluster.
 func (n *Node) problems() (all []cluster.Problem) {
@@ -51,13 +53,7 @@ func (n *Node) problems() (all []cluster.Problem) {
 	if p := n.nextStart.Load(); p != nil {
 		all = append(all, *p)
 	}
-	if n.database != nil && n.database.unmarked.Load() >= unmarkedMax {
-		add(checkMarks, "would not notice a database that goes back in time",
-			"run 'throng migrate up', and let the nodes' role write to throng_marks")
-	}
-	if l := n.recentLoss(); l.Until != 0 {
-		all = append(all, l.problem())
-	}
+	all = append(all, n.databaseProblems()...)
 	return all
 }
 
@@ -130,5 +126,5 @@ func (n *Node) problemMetrics(r *metrics.Registry) {
 		r.With("check", check).Gauge("throng_cluster_problem", "1 while this check of throng "+
 			"admin status fails for the cluster, as this node sees it; else 0.", fails)
 	}
-	n.recentLoss().metrics(r)
+	n.lossMetrics(r)
 }

@@ -36,7 +36,7 @@ func (n *Node) openRecords(ctx context.Context) (s grid.Services, err error) {
 	var store record.Store
 	switch {
 	case url != "":
-		n.database, err = openDatabase(ctx, sql.Options{URL: url,
+		n.database, err = openDatabase(ctx, n.history, sql.Options{URL: url,
 			Tables: DatabaseTables(), Clock: n.clock,
 			Random: mathrand.Int64N, Logger: n.log})
 		store, n.checkpointWriter = n.database, checkpoint.NewWriter(n.database, n.clock)
@@ -191,6 +191,7 @@ func (n *Node) checkRecords(ctx context.Context) (err error) {
 // the feature level. If the database was unavailable at startup, it also saves the database's id in
 // the data directory once the id is known. It repairs a database that has gone back in time.
 func (n *Node) maintainDatabase(ctx context.Context, level uint64) {
+	var repair lossRepair
 	for clock.Wait(n.clock, time.Second, ctx.Done()) {
 		if now := n.level(); now > level {
 			level = now
@@ -201,7 +202,7 @@ func (n *Node) maintainDatabase(ctx context.Context, level uint64) {
 		if err := n.recordDatabase(); err != nil {
 			n.log.Error("failed to store the database id", "error", err)
 		}
-		if err := n.repairLoss(ctx); err != nil && ctx.Err() == nil {
+		if err := n.repairLoss(ctx, &repair); err != nil && ctx.Err() == nil {
 			n.log.Warn("repairing the database failed, and is retried", "error", err)
 		}
 	}

@@ -17,8 +17,9 @@ const (
 	topicLogs      = "logs"
 	topicGate      = "gate"
 	topicBuild     = "build"
-	topicLoss      = "loss" // a message that the database has gone back in time
-	topicGo        = "go"   // a message for the Go module
+	topicDatabase  = "database" // the cluster's choice of a database server
+	topicLoss      = "loss"     // a message that the database has gone back in time
+	topicGo        = "go"       // a message for the Go module
 )
 
 // report answers a call of gather on any node. It must not block.
@@ -28,6 +29,10 @@ func (n *Node) report(topic string, request []byte) ([]byte, error) {
 		return []byte("{}"), n.goModule.Receive(request)
 	case topic == topicBuild && (n.goModule != nil || n.ready.Load()):
 		return json.Marshal(n.build())
+	case topic == topicDatabase:
+		return serveReport(request, n.history.Answer)
+	case topic == topicLoss:
+		return serveReport(request, n.noteLoss)
 	case !n.ready.Load():
 		return nil, n.errNotReady()
 	}
@@ -42,8 +47,6 @@ func (n *Node) report(topic string, request []byte) ([]byte, error) {
 		return json.Marshal(n.scripts.Jobs())
 	case topicGate:
 		return json.Marshal(n.gateState())
-	case topicLoss:
-		return serveReport(request, n.noteLoss)
 	case topicLogs:
 		return serveReport(request, n.readScriptLog)
 	}

@@ -3,13 +3,13 @@ package node
 import (
 	"context"
 	"errors"
-	"sync"
 
+	"github.com/thronggrid/throng/durable/dbhistory"
 	"github.com/thronggrid/throng/grid/core/clock"
 )
 
 // takeoverTries is how many times a node tries to open the database during a restore, with
-// heartbeatInterval between tries. Opening fails until the new cluster's first node has taken
+// dbhistory.Interval between tries. Opening fails until the new cluster's first node has taken
 // ownership of the database.
 const takeoverTries = 30
 
@@ -26,7 +26,7 @@ func (n *Node) finishRestore(ctx context.Context) error {
 	level := n.core.Topology.Topology().Level
 	err := n.migrateRecords(ctx, level)
 	for try := 1; err != nil && try < takeoverTries; try++ {
-		if err := clock.Sleep(ctx, n.clock, heartbeatInterval); err != nil {
+		if err := clock.Sleep(ctx, n.clock, dbhistory.Interval); err != nil {
 			return err
 		}
 		err = n.migrateRecords(ctx, level)
@@ -37,12 +37,6 @@ func (n *Node) finishRestore(ctx context.Context) error {
 	if err := n.checkPeerDatabases(ctx); err != nil {
 		return err
 	}
-	var beating sync.WaitGroup
-	defer beating.Wait()
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	// marks it as in use, to block a second restore
-	beating.Go(func() { n.database.heartbeat(ctx) })
 	return n.core.Restore(ctx, n.database, func(status string) {
 		n.waits.Store(&status)
 		n.log.Info("waiting for the cluster", "reason", status)

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	mathrand "math/rand/v2"
 
+	"github.com/thronggrid/throng/durable/dbhistory"
 	"github.com/thronggrid/throng/durable/sql"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
@@ -123,7 +124,7 @@ func readDatabase(ctx context.Context, url string, log *slog.Logger) (*sql.Store
 
 // takeoverDelay is how long the database's current cluster must go without writing a heartbeat
 // before a restored cluster may become the database's owner.
-const takeoverDelay = 3 * heartbeatInterval
+const takeoverDelay = 3 * dbhistory.Interval
 
 // checkUnused returns an error if a running cluster is still writing heartbeats to the database.
 func checkUnused(ctx context.Context, db *sql.Store) error {

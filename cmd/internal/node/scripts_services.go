@@ -2,7 +2,6 @@ package node
 
 import (
 	"cmp"
-	"context"
 	"log/slog"
 	"net"
 	"strconv"
@@ -16,16 +15,25 @@ import (
 )
 
 // NewGameDatabase returns the client for the scripts' SQL. The caller sets its URL.
-func NewGameDatabase(
-	c *config.Scripts, budgets *budget.Set, log *slog.Logger,
-	isLive func(context.Context, string, int64) (bool, error),
-) *gamedb.Database {
+func NewGameDatabase(c *config.Scripts, budgets *budget.Set, log *slog.Logger) *gamedb.Database {
+	return gamedb.New(gameDatabaseOptions(c, budgets, log))
+}
+
+// newGameDatabase is like NewGameDatabase, but follows the cluster's choice of a server.
+func (n *Node) newGameDatabase() *gamedb.Database {
+	o := gameDatabaseOptions(&n.config.Scripts, n.budgets, n.log)
+	o.IsLive = n.isLiveCopy
+	o.Hosts = n.history.Hosts
+	return gamedb.New(o)
+}
+
+func gameDatabaseOptions(c *config.Scripts, budgets *budget.Set, log *slog.Logger) gamedb.Options {
 	o := gamedb.Options{Connections: c.SQLConnections, Timeout: c.SQLTimeout, Budgets: budgets,
-		Clock: clock.Real(), Logger: log, IsLive: isLive}
+		Clock: clock.Real(), Logger: log}
 	for _, t := range DatabaseTables() {
 		o.Protected = append(o.Protected, t.Name)
 	}
-	return gamedb.New(o)
+	return o
 }
 
 // configureScripts applies the reloadable settings that scripts depend on.

@@ -16,6 +16,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/logging"
 	"github.com/thronggrid/throng/cmd/internal/network"
 	"github.com/thronggrid/throng/durable/backup"
+	"github.com/thronggrid/throng/durable/dbhistory"
 	"github.com/thronggrid/throng/durable/disk"
 	"github.com/thronggrid/throng/golang"
 	"github.com/thronggrid/throng/grid"
@@ -99,6 +100,7 @@ func Start(ctx context.Context, o Options) (*Node, error) {
 	}
 	n.checks.wake = make(chan struct{}, 1)
 	n.maintenance.Clock = n.clock
+	n.history = dbhistory.New(n.clock, n.log)
 	n.budgets = budget.NewSet(n.clock)
 	if err := n.prepare(); err != nil {
 		return nil, withAdvice(err)
@@ -168,9 +170,6 @@ func (n *Node) start(ctx context.Context) error {
 	if err := n.join(ctx); err != nil {
 		return err
 	}
-	if err := n.loadDatabaseHistory(); err != nil {
-		return err
-	}
 	if err := n.checkGoModule(ctx); err != nil {
 		return err
 	}
@@ -195,7 +194,7 @@ func (n *Node) start(ctx context.Context) error {
 func (n *Node) serveClients(ctx context.Context, s *grid.Services) (err error) {
 	n.indexes = index.New(index.Options{Records: s.Records, Clock: n.clock, Log: n.log,
 		FeatureLevel: n.level})
-	n.gameDatabase = NewGameDatabase(&n.config.Scripts, n.budgets, n.log, n.isLiveCopy)
+	n.gameDatabase = n.newGameDatabase()
 	if err := n.configureScripts(n.config); err != nil {
 		return err
 	}
@@ -265,7 +264,6 @@ func (n *Node) startBackground(s grid.Services) {
 		checkpoints, level := n.newCheckpoints(), n.level()
 		n.checkpoints.Store(checkpoints)
 		n.background.Go(func() { checkpoints.Run(ctx) })
-		n.background.Go(func() { n.watchDatabase(ctx) })
 		n.background.Go(func() { n.maintainDatabase(ctx, level) })
 	}
 	if n.backups != nil {

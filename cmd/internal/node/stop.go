@@ -76,6 +76,7 @@ func (n *Node) Stop(ctx context.Context) error {
 	if n.indexes != nil {
 		n.indexes.Close()
 	}
+	n.history.Stop(ctx)
 	n.space.Close()
 	n.stateLimits.close()
 	n.leave(ctx)

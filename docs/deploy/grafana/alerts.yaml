@@ -83,6 +83,12 @@ groups:
             the database has lost its commits from {{ $value | humanizeTimestamp }} to
             {{ with query "max(throng_database_lost_until_timestamp_seconds)" }}{{ . | first | value | humanizeTimestamp }}{{ end }};
             follow https://github.com/thronggrid/throng/blob/main/docs/operate/database-rollback.md
+      - alert: ThrongSecondDatabaseServer
+        expr: max(throng_node_problem{job="throng", check="database_server"}) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "a node reaches a database server that the cluster does not use; throng admin status names both"
       - alert: ThrongDatabaseNotWatched
         expr: max(throng_node_problem{job="throng", check="database_marks"}) == 1
         for: 5m

@@ -28,7 +28,7 @@ DISCARD TEMP
 INSERT INTO notes VALUES (x)
 INSERT INTO throng_commits VALUES (x, (SELECT FALSE FROM throng_owner_copies WHERE number = x AND cluster = x))
 INSERT INTO throng_commits VALUES (x, TRUE) ON CONFLICT (connection, number) DO UPDATE SET void = throng_commits.void RETURNING void
-INSERT INTO throng_marks AS m VALUES (x, CASE WHEN x::BIGINT = x THEN x ELSE x END, CASE WHEN x::BIGINT = x THEN x::BIGINT ELSE coalesce((SELECT extract(epoch FROM at)::BIGINT - x FROM throng_seen), x) * x END) ON CONFLICT (cluster, node) DO UPDATE SET number = CASE WHEN m.number < x::BIGINT THEN m.number ELSE m.number + x END, at = CASE WHEN m.number < x::BIGINT THEN m.at ELSE x::BIGINT END RETURNING number, at
+INSERT INTO throng_marks AS m VALUES (x) ON CONFLICT (cluster, node) DO UPDATE SET number = excluded.number, at = excluded.at WHERE m.number = x
 INSERT INTO throng_owner (one, cluster) VALUES (TRUE, x) ON CONFLICT (one) DO NOTHING
 INSERT INTO throng_owner_copies SELECT n, cluster FROM throng_owner, generate_series(x) AS numbers (n) ON CONFLICT (number) DO UPDATE SET cluster = excluded.cluster WHERE throng_owner_copies.cluster <> excluded.cluster
 INSERT INTO throng_seen SELECT TRUE, now() FROM throng_owner WHERE cluster = x ON CONFLICT (one) DO UPDATE SET at = excluded.at
@@ -49,6 +49,7 @@ SELECT c.relname::TEXT FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n
 SELECT cluster FROM throng_owner
 SELECT cluster, id FROM throng_owner
 SELECT coalesce(current_schema(), ''), current_setting('search_path')
+SELECT coalesce(max(extract(epoch FROM at)::BIGINT) - x) * x FROM throng_seen
 SELECT connection, min(number), max(number) FROM throng_commits AS OF SYSTEM TIME '-30s' WHERE connection > x AND at < now() - INTERVAL 'x hour' GROUP BY connection ORDER BY connection LIMIT x
 SELECT connection, min(number), max(number) FROM throng_commits WHERE connection > x AND at < now() - INTERVAL 'x hour' GROUP BY connection ORDER BY connection LIMIT x
 SELECT count(*) FROM unnest(x) AS w (id, n) WHERE NOT EXISTS (SELECT x FROM throng_commits WHERE connection = w.id AND number >= w.n AND NOT void)
@@ -65,9 +66,13 @@ SELECT gen_random_uuid()
 SELECT id FROM throng_owner
 SELECT n FROM notes ORDER BY n
 SELECT name FROM throng_tables
+SELECT node, number, at FROM throng_marks WHERE cluster = x
+SELECT number, at FROM throng_marks WHERE cluster = x AND node = x
+SELECT oid FROM pg_catalog.pg_database WHERE datname = current_database()
 SELECT set_config(e'create_table_with_schema_locked', e'off', false), set_config(e'plan_cache_mode', e'force_custom_plan', false)
 SELECT set_config(e'create_table_with_schema_locked', e'off', true), set_config(e'plan_cache_mode', e'force_custom_plan', true), set_config(e'search_path', e'x', true)
 SELECT table_name::TEXT, lower(grantee) FROM information_schema.table_privileges WHERE table_schema = current_schema() AND table_name = ANY (x) AND lower(grantee) = ANY (x)
+SELECT version(), current_database(), coalesce(current_schema(), '')
 SELECT version(), pg_backend_pid(), current_setting('transaction_timeout', true) IS NOT NULL, current_setting('create_table_with_schema_locked', true) IS NOT NULL
 SELECT x
 SELECT x FROM x FOR UPDATE
@@ -77,4 +82,5 @@ SET LOCAL idle_in_transaction_session_timeout = x
 SET LOCAL lock_timeout = x
 SET LOCAL statement_timeout = x
 SET LOCAL transaction_timeout = x
+SET LOCAL x = e'x'
 show transaction_read_only

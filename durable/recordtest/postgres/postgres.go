@@ -42,10 +42,8 @@ func Start(t testing.TB) *Server {
 // THRONG_TEST_SQL_URL.
 func StartOwn(t testing.TB) *Server {
 	t.Helper()
-	needs.Met(t, nil)                                // not a quick test
-	dir, err := os.MkdirTemp("", "throng-postgres-") // a Unix socket needs a short path
-	check(t, err)
-	t.Cleanup(func() { _ = os.RemoveAll(dir) })
+	needs.Met(t, nil) // not a quick test
+	dir := shortTempDir(t)
 	server, err := postgres.Open(t.Context(), dir, "fsync=off")
 	if errors.Is(err, postgres.ErrMissing) {
 		needs.Met(t, err)
@@ -53,6 +51,16 @@ func StartOwn(t testing.TB) *Server {
 	check(t, err)
 	t.Cleanup(server.Stop)
 	return &Server{url: server.URL(), Process: server, Dir: filepath.Join(dir, "data")}
+}
+
+// shortTempDir returns a directory whose path is short enough for a Unix socket.
+func shortTempDir(t testing.TB) string {
+	t.Helper()
+	dir, err := os.MkdirTemp("", "throng-postgres-")
+	check(t, err)
+	t.Cleanup(func() { _ = os.RemoveAll(dir) })
+	check(t, os.Chmod(dir, 0o711)) // under root, standbys and poolers run as another user
+	return dir
 }
 
 // StartStandby starts a private server that accepts no writes.

@@ -1,0 +1,105 @@
+package node
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/thronggrid/throng/durable/dbhistory"
+	"github.com/thronggrid/throng/grid/core/metrics"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/shard/cluster"
+)
+
+// lossShownFor is how long the status and the metrics show a repaired loss.
+const lossShownFor = 24 * time.Hour
+
+const rollbackRunbook = fault.Manual + "operate/database-rollback.md"
+
+// databaseProblems returns this node's findings about the history of the database.
+func (n *Node) databaseProblems() (all []cluster.Problem) {
+	status := n.history.Status()
+	chosen, others := n.history.Servers()
+	refuses := status.Obstacle != dbhistory.None && status.Obstacle != dbhistory.NoServer
+	if len(others) > 0 && (status.Serving || refuses) {
+		all = append(all, serverProblem(status.Obstacle, chosen, strings.Join(others, " and ")))
+	}
+	if status.Unmarked {
+		all = append(all, cluster.Problem{
+			Check:  checkMarks,
+			Text:   "would not notice a database that goes back in time",
+			Remedy: "run 'throng migrate up', and let the nodes' role write to throng_marks",
+		})
+	}
+	for _, l := range n.recentLosses() {
+		all = append(all, lossProblem(l))
+	}
+	return all
+}
+
+// serverProblem describes a node that reaches other database servers than the chosen one.
+func serverProblem(obstacle dbhistory.Obstacle, chosen, others string) cluster.Problem {
+	p := cluster.Problem{
+		Check: checkServer,
+		Text: fmt.Sprintf("refuses requests that need the database: it reaches %s, but the "+
+			"cluster uses %s", others, cmp.Or(chosen, "none yet")),
+	}
+	switch obstacle {
+	case dbhistory.Foreign:
+		p.Remedy = "correct database_url: that server does not have this cluster's tables"
+	case dbhistory.InUse, dbhistory.Minority:
+		p.Remedy = "give all nodes the same database_url; if you are moving to that server, go " +
+			"on to restart the other nodes"
+	case dbhistory.Superseded:
+		p.Remedy = "start the cluster's server again, because the other one is outdated; if it " +
+			"is lost for good, remove its host from database_url"
+	case dbhistory.Unanswered:
+		p.Remedy = "wait until every node answers or is declared dead"
+	case dbhistory.TooSoon:
+		p.Remedy = "wait a few seconds"
+	default:
+		p.Warning = true
+		p.Text = fmt.Sprintf("ignores a second database server that accepts writes: %s; the "+
+			"cluster uses %s", others, chosen)
+		p.Remedy = "stop the second server, or make it a standby"
+	}
+	p.Remedy += "; see " + rollbackRunbook
+	return p
+}
+
+// recentLosses returns the losses to show to the operator, oldest first.
+func (n *Node) recentLosses() []dbhistory.Loss {
+	return slices.DeleteFunc(n.history.Losses(), func(l dbhistory.Loss) bool {
+		return l.Repaired() && n.clock.Micros()-l.Found > lossShownFor.Microseconds()
+	})
+}
+
+func lossProblem(l dbhistory.Loss) cluster.Problem {
+	p := cluster.Problem{
+		Check:   checkRollback,
+		Warning: l.Repaired(),
+		Text: fmt.Sprintf("found that the database went back in time, and lost commits from "+
+			"%s to %s", utc(l.From), utc(l.Until)),
+		Remedy: "follow " + rollbackRunbook,
+	}
+	if !l.Repaired() {
+		p.Remedy = "wait while the nodes write their data again, then " + p.Remedy
+	}
+	return p
+}
+
+// lossMetrics adds the period of the latest loss to r.
+func (n *Node) lossMetrics(r *metrics.Registry) {
+	var l dbhistory.Loss
+	if recent := n.recentLosses(); len(recent) > 0 {
+		l = recent[len(recent)-1]
+	}
+	r.Gauge("throng_database_lost_from_timestamp_seconds", "Start of the period whose commits "+
+		"the database has lost, for a day after the loss; otherwise 0.", metrics.Seconds(l.From))
+	r.Gauge("throng_database_lost_until_timestamp_seconds", "End of the period whose commits "+
+		"the database has lost, for a day after the loss; otherwise 0.", metrics.Seconds(l.Until))
+}
+
+func utc(micros int64) string { return time.UnixMicro(micros).UTC().Format(time.RFC3339) }

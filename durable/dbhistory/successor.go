@@ -1,0 +1,134 @@
+package dbhistory
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/thronggrid/throng/durable/sql"
+)
+
+// Obstacle is the reason why a node uses none of the servers that it reaches.
+type Obstacle int
+
+// The obstacles.
+const (
+	None       Obstacle = iota
+	NoServer            // no host accepts writes
+	Foreign             // the server does not have this cluster's database
+	InUse               // another node still reaches the chosen server
+	Superseded          // the cluster has left the server for one that the URL still lists
+	Unanswered          // a live node does not answer, and may be using the chosen server
+	TooSoon             // the server has lost data, and the chosen one has only just gone silent
+	Minority            // the server has lost data, and most nodes do not favour it
+)
+
+// lossDelay is how long the chosen server must be silent before a node favours one with less data.
+const lossDelay = 3 * time.Second
+
+// situation is everything that a node knows when it looks for a server.
+type situation struct {
+	choice   Choice
+	hosts    []string            // the hosts of this node's URL
+	servers  []sql.Server        // the servers that this node reaches
+	reports  map[uint32]Report   // from the other nodes
+	complete bool                // every live node has reported
+	marks    map[uint32]sql.Mark // each node's last known mark
+	silence  time.Duration       // since the chosen server last answered this node
+}
+
+func isOurs(s sql.Server) bool { return s.Ours }
+
+// chosen returns the chosen server, if this node reaches it.
+func (s *situation) chosen() (sql.Server, bool) {
+	for _, server := range s.servers {
+		if server.Ours && server.ID == s.choice.Server {
+			return server, true
+		}
+	}
+	return sql.Server{}, false
+}
+
+// successor returns the server that this node favours instead of the chosen one, if any, and what
+// prevents the move.
+func (s *situation) successor() (sql.Server, Obstacle) {
+	var candidates []sql.Server
+	for _, server := range s.servers {
+		if server.Ours && !s.isSuperseded(server) {
+			candidates = append(candidates, server)
+		}
+	}
+	switch {
+	case len(s.servers) == 0:
+		return sql.Server{}, NoServer
+	case !slices.ContainsFunc(s.servers, isOurs):
+		return sql.Server{}, Foreign
+	case s.count(func(r Report) bool { return r.Reaches }) > 0:
+		return sql.Server{}, InUse
+	case len(candidates) == 0:
+		return sql.Server{}, Superseded
+	}
+	best := slices.MaxFunc(candidates, compareProgress)
+	nodes := 1 + len(s.reports)
+	inFavour := 1 + s.count(func(r Report) bool { return r.Favours == best.ID })
+	switch {
+	case s.losesData(best) && s.silence < lossDelay:
+		return sql.Server{}, TooSoon
+	case !s.complete:
+		return best, Unanswered
+	case s.losesData(best) && 2*inFavour <= nodes: // one wrong URL must not cost data
+		return best, Minority
+	}
+	return best, None
+}
+
+// isSuperseded reports whether a server is a former primary, or as old as one. Moving there would
+// turn every restart of the present primary into the loss of all its commits.
+func (s *situation) isSuperseded(server sql.Server) bool {
+	chosenMayReturn := server.Host != s.choice.Host && slices.Contains(s.hosts, s.choice.Host)
+	return chosenMayReturn && lastChoice(server.Marks) < s.choice.Moved && s.losesData(server)
+}
+
+// losesData reports whether a server is missing one of the nodes' marks. Marks from earlier choices
+// do not count, because an earlier move may have lost them.
+func (s *situation) losesData(server sql.Server) bool {
+	current := lastChoice(s.marks)
+	for node, mark := range s.marks {
+		if choiceOf(mark) == current && server.Marks[node].Number < mark.Number {
+			return true
+		}
+	}
+	return false
+}
+
+func (s *situation) lastMarkTime() (at int64) {
+	for _, mark := range s.marks {
+		at = max(at, mark.At)
+	}
+	return at
+}
+
+func (s *situation) count(is func(Report) bool) (n int) {
+	for _, r := range s.reports {
+		if is(r) {
+			n++
+		}
+	}
+	return n
+}
+
+// compareProgress orders servers by how recently the cluster has used their history.
+func compareProgress(a, b sql.Server) int {
+	return cmp.Or(
+		cmp.Compare(lastChoice(a.Marks), lastChoice(b.Marks)),
+		cmp.Compare(a.LastUse, b.LastUse),
+	)
+}
+
+// lastChoice returns the highest Choice.Number under which one of the marks was written.
+func lastChoice(marks map[uint32]sql.Mark) (number uint64) {
+	for _, mark := range marks {
+		number = max(number, choiceOf(mark))
+	}
+	return number
+}

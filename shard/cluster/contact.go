@@ -1,0 +1,10 @@
+package cluster
+
+import "github.com/thronggrid/throng/grid/core/clock"
+
+// InContact reports whether it is certain that the cluster has not declared this node dead. Unlike
+// Options.Isolate, it is already right at the moment when a paused process resumes.
+func (n *Node) InContact() bool {
+	silent := micros(clock.Latest(n.clock) - n.liveness.answered.Load())
+	return n.self.alone || silent < n.options.DeadAfter*3/4
+}
