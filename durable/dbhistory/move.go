@@ -47,11 +47,13 @@ func (k *Keeper) search(ctx context.Context, choice Choice) progress {
 func (k *Keeper) arrive(ctx context.Context, s *situation, chosen sql.Server) progress {
 	k.noteReached()
 	isNew := k.pinned != chosen.ID
-	k.pinned = chosen.ID
 	k.options.Store.UseServer(chosen.ID)
-	if k.options.Prepare(ctx) != nil { // here, because it may take longer than a mark may
-		return stuck
+	if k.pinned == "" { // later servers have the same tables, or the repair of their loss adds them
+		if err := k.options.Prepare(ctx); err != nil {
+			return stuck // the start or the next request reports the error
+		}
 	}
+	k.pinned = chosen.ID
 	switch {
 	case s.choice.Active && isNew:
 		signal(k.wake)

@@ -63,7 +63,9 @@ func (s *Store) UseServer(id string) {
 		return
 	}
 	s.pool.conns.Reset()
-	s.stored.Store(nil) // this server's tables may be older
+	if was == nil { // the tables may have been set up on another server
+		s.stored.Store(nil)
+	}
 }
 
 // Refusals signals that a transaction is waiting for the cluster to move to another server.
