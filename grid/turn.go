@@ -164,7 +164,3 @@ type Addresses interface {
 	// OfParty returns the addresses of the members of the party with the given stream key.
 	OfParty(key []byte) []Address
 }
-
-// Rewound reports whether a slot's logical time is so far before an earlier reading that it must
-// have been set back. No message is that late.
-func Rewound(was, now int64) bool { return was-now > 30_000_000 }

@@ -22,8 +22,8 @@ const (
 	KindStatuses grid.Kind = 0x0396
 	// KindStatusChange is a push to every gateway. Its body is a StatusChange.
 	KindStatusChange grid.Kind = 0x03F3
-	// KindStatusesLost tells a gateway that it may have missed KindStatusChange pushes. Its body is
-	// a bitmap of the affected slots, lowest bit first.
+	// KindStatusesLost tells a gateway that it may have missed KindStatusChange pushes, or that
+	// logical time was set back. Its body is a bitmap of the affected slots, lowest bit first.
 	KindStatusesLost grid.Kind = 0x03F4
 )
 

@@ -10,7 +10,6 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/core/call"
-	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/shard"
 	"github.com/thronggrid/throng/shard/accountcache"
@@ -53,6 +52,7 @@ type Node struct {
 	peers   peer.Peers
 	exits   exits
 	rafts   *raftnet.Net
+	member  atomic.Pointer[cluster.Node]       // Cluster, for goroutines that start earlier
 	mover   atomic.Pointer[migrate.Mover]      // nil until Join has returned
 	matches atomic.Pointer[authoritative.Host] // nil until HostMatches
 
@@ -70,10 +70,8 @@ func Open(o Options) (*Node, error) {
 	})
 	h := o.Host
 	h.Meta, h.Leads = n.Topology, n.leads
-	// The node may have slept, or started with a fast clock. It must not stamp entries then.
 	h.MayLead = func() bool {
-		return clock.Step(h.Clock) <= clock.OffsetMax && !clock.SetBack(h.Clock) &&
-			(o.Host.MayLead == nil || o.Host.MayLead())
+		return n.member.Load().MayLead(h.Clock) && (o.Host.MayLead == nil || o.Host.MayLead())
 	}
 	h.OnIncoming = n.slotArriving
 	h.MayHandOver = n.eachSlot((*authoritative.Host).End)
@@ -127,6 +125,7 @@ func (n *Node) Join(ctx context.Context, o cluster.Options) (err error) {
 	if n.Cluster, err = cluster.Open(ctx, o); err != nil {
 		return err
 	}
+	n.member.Store(n.Cluster)
 	n.mover.Store(migrate.Start(migrate.Options{Host: n.Shards, Open: n.Router.OpenInternal,
 		Clock: o.Clock, Logger: o.Logger, Propose: n.Cluster.Propose,
 		Ready: n.ready,

@@ -11,7 +11,8 @@
 //	fence      a node that gets no reply for half of DeadAfter, or learns that it is dead,
 //	           closes its sessions, because other nodes may take them over
 //	judge      every node compares its links, clock and disk with the others' (package fitness).
-//	           An unfit node hands over its leaderships, and may fence itself and fall silent
+//	           An unfit node hands over its leaderships, and may fence itself and fall silent.
+//	           Its time follows the clock that a majority shares (clocks.go)
 //	reconcile  the meta leader proposes the commands from meta.Plan and balances leaders
 //
 // A crash is safe at any point: the next round starts from the topology again, and the topology

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -8,7 +9,6 @@ import (
 	"github.com/thronggrid/throng/shard/host"
 	"github.com/thronggrid/throng/shard/internal/chans"
 	"github.com/thronggrid/throng/shard/internal/fitness"
-	"github.com/thronggrid/throng/shard/meta"
 )
 
 const (
@@ -24,14 +24,17 @@ type judge struct {
 	stalls  fitness.Stalls
 	verdict atomic.Pointer[verdict]
 	disk    diskJudge
+	clock   clockJudge
 
-	excluded finding
+	outside  finding // see fitness.View.Outside
+	excluded finding // see fitness.View.Excludes
 	rounds   int
 }
 
 // verdict is the immutable result of a round.
 type verdict struct {
 	*fitness.View
+	clock    clockVerdict
 	problems []Problem
 	excluded bool // the node takes no players and sends no heartbeats
 }
@@ -43,7 +46,8 @@ type finding struct {
 }
 
 func (f *finding) update(now bool, roundsToEnd int) bool {
-	if f.against++; now == f.holds {
+	f.against++
+	if now == f.holds {
 		f.against = 0
 	} else if now && f.against >= settleRounds || !now && f.against >= roundsToEnd {
 		*f = finding{holds: now}
@@ -58,7 +62,10 @@ func (n *Node) keepJudging() {
 		for _, node := range n.connections.connected() {
 			n.poll(node)
 		}
-		pause := max(judgeEvery-micros(n.clock.Micros())%judgeEvery, judgeEvery/2)
+		pause := judgeEvery - micros(n.clock.Micros())%judgeEvery
+		if pause < judgeEvery/2 { // timers fire early while the node's time runs slow
+			pause += judgeEvery
+		}
 		due := n.clock.Micros() + pause.Microseconds()
 		if !clock.Wait(n.clock, pause, n.stop) {
 			return
@@ -81,62 +88,25 @@ func (n *Node) judgeRound() {
 	stallProblems := n.judgeStalls(own)
 	own.Serving = n.ready.reached.Load() && !j.excluded.holds && all.HasQuorum(self, t.Meta.Voters)
 	diskProblems := n.judgeDisk(own, all, mixed)
-	step := clock.Step(n.clock)
-	off := compareClocks(t, others, own, step)
-	n.gossip.publish(own, n.followClock(own, step))
+	clocks, clockProblems := n.judgeClock(t, others, own)
+	n.restartInTurn(t, others, own)
+	n.gossip.publish(own)
 
 	shards := make([][]uint32, len(t.Shards))
 	for i := range shards {
 		shards[i] = t.Shards[i].Voters
 	}
-	v := &verdict{View: fitness.NewView(all, t.Meta.Voters, shards)}
-	v.excluded = j.excluded.update(v.Excludes(self), 1)
-	v.problems = append(problemsOf(own, all.Broken(self), off), diskProblems...)
-	v.problems = append(v.problems, stallProblems...)
+	v := &verdict{View: fitness.NewView(all, t.Meta.Voters, shards), clock: clocks}
+	v.excluded = j.excluded.update(v.Excludes(self) && !j.clock.inGrace(), 1)
+	linkProblems := n.linkProblems(all, self)
+	v.problems = slices.Concat(clockProblems, linkProblems, diskProblems, stallProblems)
 	if j.verdict.Swap(v).excluded != v.excluded {
 		chans.Wake(n.transfers.wake) // fence at once
 	}
-	if v.excluded || own.Impaired() {
+	outside := j.outside.update(v.Outside(self), 1)
+	if outside || own.Impaired() {
 		n.handOver(v, self)
 	}
-}
-
-// compareClocks fills in the clock fields of this node's report, and returns how far its system
-// clock is off. If no majority agrees on a time, only a clock that has jumped counts as wrong.
-func compareClocks(
-	t *meta.Topology, others map[uint32]observed, own *fitness.Report, step time.Duration,
-) (off time.Duration) {
-	nodes, agree := 1, 1
-	off = step
-	for node, o := range others {
-		if o.measured || !t.Is(node, meta.Dead) {
-			nodes++
-		}
-		switch ahead := step - o.offset; {
-		case !o.measured:
-		case ahead.Abs()-o.margin <= clock.OffsetMax:
-			agree++
-		case o.report != nil && o.report.ClockShared:
-			off = ahead
-		}
-	}
-	own.ClockShared = 2*agree > nodes
-	own.ClockWrong = !own.ClockShared && off.Abs() > clock.OffsetMax
-	return off
-}
-
-// followClock makes this node's time follow its system clock if a majority confirms that clock. It
-// returns how far the time has jumped.
-func (n *Node) followClock(own *fitness.Report, step time.Duration) time.Duration {
-	switch kept, is := n.clock.(clock.Kept); {
-	case !is || !own.ClockShared:
-	case step > clock.OffsetMax:
-		kept.Keeper().Adopt(step)
-		return step
-	case step < -clock.LeadMax:
-		n.end(ErrSetBack)
-	}
-	return 0
 }
 
 // handOver transfers each leadership for which there is a fitter node.

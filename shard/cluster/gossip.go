@@ -57,7 +57,8 @@ func (n *Node) poll(node uint32) {
 	o := g.of(node)
 	busy := o.polled
 	o.polled = true
-	if g.mu.Unlock(); busy {
+	g.mu.Unlock()
+	if busy {
 		return
 	}
 	n.call(node, appendSubject(nil, aboutFitness, 0), func(body []byte, err error) {
@@ -121,7 +122,8 @@ func (n *Node) observe() (others map[uint32]observed, missing []uint32) {
 		if !up || now < o.flapsUntil {
 			missing = append(missing, p.Number)
 		}
-		if o.measured = o.measured && up; !o.measured && micros(now-o.at) >= relayedAgeMax {
+		o.measured = o.measured && up
+		if !o.measured && micros(now-o.at) >= relayedAgeMax {
 			o.report = nil
 		}
 		others[p.Number] = *o
@@ -133,11 +135,17 @@ func (n *Node) observe() (others map[uint32]observed, missing []uint32) {
 	return others, missing
 }
 
-// publish sets this node's report, after its time has jumped by the given amount.
-func (g *gossip) publish(own *fitness.Report, jump time.Duration) {
+// publish sets this node's report.
+func (g *gossip) publish(own *fitness.Report) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.own = *own
+}
+
+// shift corrects the measured offsets after this node's time has jumped.
+func (g *gossip) shift(jump time.Duration) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
 	for _, o := range g.nodes {
 		o.offset -= jump
 	}

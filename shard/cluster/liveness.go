@@ -5,7 +5,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/shard"
@@ -196,9 +195,10 @@ func (l *liveness) confirm(at int64) {
 	}
 }
 
-// silence returns the longest time for which a meta leader may have missed this node.
+// silence returns the longest time for which a meta leader may have missed this node. It leaves
+// out jumps of the clock, which often hit all nodes at once.
 func (n *Node) silence() time.Duration {
-	return micros(clock.Latest(n.clock) - n.liveness.answered.Load())
+	return micros(n.clock.Micros() - n.liveness.answered.Load())
 }
 
 func (n *Node) heartbeatMessage() []byte {

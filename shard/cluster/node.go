@@ -154,6 +154,8 @@ func (n *Node) begin() error {
 		}
 		n.running.Go(n.keepDiscovering)
 		n.running.Go(n.keepJudging)
+	} else {
+		n.running.Go(n.followClockAlone)
 	}
 	n.kick()
 	return nil

@@ -71,6 +71,8 @@ type Options struct {
 	DatabaseDown func() bool
 	// Problems, if set, returns the faults of other components. It must do no I/O.
 	Problems func() []Problem
+	// Running, if set, reports whether the node has finished starting and has not begun to stop.
+	Running func() bool
 	// Finishing, if set, provides NodeStatus.Finishing.
 	Finishing func() bool
 	// Report, if set, answers Gather. It is called concurrently and must not block.

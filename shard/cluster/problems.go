@@ -1,13 +1,15 @@
 package cluster
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
-	"time"
+	"strings"
 
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/shard/internal/fitness"
+	"github.com/thronggrid/throng/shard/peer"
 )
 
 // Problem is a fault that a node has found in itself.
@@ -23,35 +25,46 @@ type Problem struct {
 
 // The checks of this package.
 const (
-	CheckLinks    = "links"
-	CheckClock    = "clock"
-	CheckSlowDisk = "slow_disk"
-	CheckCutOff   = "cut_off"
+	CheckLinks     = "links"
+	CheckClock     = "clock"
+	CheckTimeAhead = "time_ahead"
+	CheckSlowDisk  = "slow_disk"
+	CheckCutOff    = "cut_off"
 )
 
 func degraded(check, text, remedy string) Problem { return Problem{check, text, remedy, false} }
 
-func problemsOf(own *fitness.Report, broken []uint32, off time.Duration) (all []Problem) {
-	if own.ClockWrong {
-		how := "ahead"
-		if off < 0 {
-			how = "behind"
+// linkProblems describes this node's broken links, and those that a handshake keeps refusing.
+func (n *Node) linkProblems(all fitness.Reports, self uint32) (problems []Problem) {
+	broken := all.Broken(self)
+	for _, node := range all[self].Missing {
+		isBroken := slices.Contains(broken, node)
+		text := fmt.Sprintf("has no working link to node %d", node)
+		r := n.refusal(node)
+		switch {
+		case r != nil && (isBroken || r.Final() || r.Reason == peer.BadClock):
+			reason, remedy, _ := strings.Cut(r.Text, ": ")
+			problems = append(problems, degraded(CheckLinks, text+": "+reason,
+				cmp.Or(remedy, "see the logs of both nodes")))
+		case isBroken:
+			problems = append(problems, degraded(CheckLinks, text,
+				"fix the network or firewall between their peer ports, in both directions"))
 		}
-		all = append(all, degraded(CheckClock,
-			fmt.Sprintf("has a clock that is %v %s", off.Abs().Round(100*time.Millisecond), how),
-			"correct its system clock; the node then rejoins by itself"))
 	}
-	for _, node := range broken {
-		all = append(all, degraded(CheckLinks, fmt.Sprintf("has no working link to node %d", node),
-			"fix the network or firewall between their peer ports, in both directions"))
+	return problems
+}
+
+func (n *Node) refusal(node uint32) *peer.Refusal {
+	if peers, is := n.peers.(peer.Refusals); is {
+		return peers.Refusal(node)
 	}
-	return all
+	return nil
 }
 
 // Problems returns this node's current faults, including Options.Problems.
 func (n *Node) Problems() (all []Problem) {
 	if v := n.judge.verdict.Load(); v != nil {
-		all = slices.Clone(v.problems)
+		all = slices.Concat(v.problems, n.unjudgedJump(v.clock))
 	}
 	if n.liveness.cut.Load() {
 		all = append(all, degraded(CheckCutOff, "is cut off, and takes no players",

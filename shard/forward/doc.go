@@ -24,6 +24,7 @@
 // No slot knows which gateways follow a user (see package follow). Status changes, and signals on
 // status streams, therefore go to every connected node. Changes are batched when they are frequent,
 // so other pushes can overtake them. A node that has missed some is told which slots to read again.
+// A slot whose time is set back sends the same notice, so that nodes drop its old timestamps.
 //
 // # Announcements
 //
@@ -37,7 +38,8 @@
 //	    and counted in Stats.Lost.
 //	I2  A shard's pushes reach a gateway in order, and so do a session's signals. There is
 //	    no order between pushes and signals.
-//	I3  The node set with the higher logical time wins. A set without this node is not kept.
+//	I3  A node set replaces an older one, and only adds to a newer one. A set without this node
+//	    is not kept.
 //	I4  Input from peers is validated first. It cannot cause a panic, or allocations out of
 //	    proportion to its size.
 //

@@ -8,6 +8,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/shard/peer"
 )
 
@@ -160,8 +161,11 @@ func (f *Forwarder) takePushes(from grid.Origin, body []byte, answer func([]byte
 		return
 	}
 	for i := range in.Pushes {
-		if p := &in.Pushes[i]; p.Kind == grid.KindNodes {
+		switch p := &in.Pushes[i]; p.Kind {
+		case grid.KindNodes:
 			f.keep(in, p)
+		case presence.KindStatusesLost:
+			f.sets.dropStamps(in.Of(p.Body))
 		}
 	}
 	f.deliver(&in.Effects)

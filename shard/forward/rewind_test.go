@@ -3,29 +3,45 @@ package forward
 import (
 	"slices"
 	"testing"
-	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/presence"
+	"github.com/thronggrid/throng/shard/peer"
 )
 
 func TestNodeSetsFollowARewoundSlot(t *testing.T) {
-	const jump = 40 * 24 * time.Hour
-	var s sets
-	s.init(1)
-	for _, c := range []struct {
-		what       string
-		at         time.Duration
-		sent, want []uint32
-	}{
-		{"a set from the future", jump, []uint32{1, 2}, []uint32{1, 2}},
-		{"a late set", jump - time.Second, []uint32{1, 3}, []uint32{1, 2}},
-		{"a rewind", time.Hour, []uint32{1, 4}, []uint32{1, 4}},
-		{"a late set at the true time", time.Hour - time.Second, []uint32{1, 5}, []uint32{1, 4}},
-		{"a rewind without remote members", time.Minute, []uint32{1}, nil},
-	} {
-		s.keep([]byte("room"), &grid.NodeSet{Stamp: c.at.Microseconds(), Nodes: c.sent})
-		if got := s.of([]byte("room"), nil); !slices.Equal(got, c.want) {
-			t.Errorf("after %s the nodes are %v, want %v", c.what, got, c.want)
+	w := newWorld(1, 2, 3, 4)
+	leader := w.nodes[1]
+	leader.options.Level = func() uint64 { return statusLevel }
+	leader.watch(peer.Event{Node: grid.OriginOf(2, 1), State: peer.Up})
+	rewind := func() {
+		var e grid.Effects
+		var slots [grid.Slots / 8]byte
+		slot := grid.SlotOf(lobby)
+		slots[slot/8] = 1 << (slot % 8)
+		e.PushNodes(&grid.Turn{Slot: slot}, nil, grid.StatusKey(nil, grid.ID{}), presence.KindStatusesLost,
+			append(e.Begin(), slots[:]...))
+		leader.Forward(&e)
+	}
+	cached := func(when string, want ...uint32) {
+		for _, node := range []uint32{1, 2} {
+			if got := w.nodes[node].sets.of([]byte(lobby), nil); !slices.Equal(got, want) {
+				t.Errorf("%s, node %d has the set %v, want %v", when, node, got, want)
+			}
 		}
 	}
+	w.pushNodes(1, lobby, 900, 1, 2, 3)
+	rewind()
+	w.pushNodes(1, lobby, 800, 1, 2, 4)
+	cached("after a rewind", 1, 2, 4)
+
+	w.cut[[2]uint32{1, 2}] = true
+	rewind()
+	clear(w.cut)
+	w.deliver()
+	w.pushNodes(1, lobby, 700, 1, 2)
+	cached("after an announcement that had to be repeated", 1, 2)
+
+	w.pushNodes(1, lobby, 600, 1, 2, 3)
+	cached("after an announcement that was lost with its leader", 1, 2, 3)
 }

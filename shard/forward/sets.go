@@ -15,8 +15,9 @@ type sets struct {
 	self uint32
 	mu   struct {
 		sync.Mutex
-		byKey map[string]*list.Element
-		order *list.List // *set values, least recently updated first
+		byKey  map[string]*list.Element
+		order  *list.List         // *set values, least recently updated first
+		epochs [grid.Slots]uint32 // counts the calls of dropStamps for each slot
 	}
 }
 
@@ -24,6 +25,7 @@ type sets struct {
 type set struct {
 	key   string
 	stamp int64
+	epoch uint32 // the stamp counts only while its slot has this epoch
 	nodes []uint32
 }
 
@@ -38,27 +40,51 @@ func (s *sets) len() int {
 	return len(s.mu.byKey)
 }
 
-// keep caches the list of nodes that have members on a stream, unless a newer list is cached.
+// keep caches the list of nodes that have members on a stream.
 func (s *sets) keep(key []byte, now *grid.NodeSet) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	at := s.mu.byKey[string(key)]
+	epoch := s.mu.epochs[grid.SlotOf(key)]
 	useful := len(now.Nodes) > 1 && slices.Contains(now.Nodes, s.self)
-	switch {
-	case at == nil && useful:
-		x := &set{string(key), now.Stamp, slices.Clone(now.Nodes)}
-		s.mu.byKey[x.key] = s.mu.order.PushBack(x)
-		if len(s.mu.byKey) > SetsMax {
-			s.forget(s.mu.order.Front())
+	if at == nil {
+		if useful {
+			s.add(&set{string(key), now.Stamp, epoch, slices.Clone(now.Nodes)})
 		}
-	case at == nil:
-	case now.Stamp < at.Value.(*set).stamp && !grid.Rewound(at.Value.(*set).stamp, now.Stamp):
+		return
+	}
+	x := at.Value.(*set)
+	switch {
+	case now.Stamp < x.stamp && x.epoch == epoch:
+		// The list is late, or the announcement of a rewind is. A node too many does no harm.
+		x.nodes = append(x.nodes, now.Nodes...)
+		slices.Sort(x.nodes)
+		x.nodes = slices.Compact(x.nodes)
 	case useful:
-		x := at.Value.(*set)
-		x.stamp, x.nodes = now.Stamp, append(x.nodes[:0], now.Nodes...)
+		*x = set{x.key, now.Stamp, epoch, append(x.nodes[:0], now.Nodes...)}
 		s.mu.order.MoveToBack(at)
 	default:
 		s.forget(at)
+	}
+}
+
+// add caches the set of a new stream. The caller holds mu.
+func (s *sets) add(x *set) {
+	s.mu.byKey[x.key] = s.mu.order.PushBack(x)
+	if len(s.mu.byKey) > SetsMax {
+		s.forget(s.mu.order.Front())
+	}
+}
+
+// dropStamps lets any list replace the cached lists of the slots in a bitmap, because their logical
+// time may have been set back.
+func (s *sets) dropStamps(bitmap []byte) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for slot := range min(grid.Slots, 8*len(bitmap)) {
+		if bitmap[slot/8]&(1<<(slot%8)) != 0 {
+			s.mu.epochs[slot]++
+		}
 	}
 }
 

@@ -73,18 +73,25 @@ func (s *statuses) appendPeers(nodes []uint32) []uint32 {
 	return nodes
 }
 
-// shareStatuses sends or queues the status changes among a log entry's pushes.
+func isForAllNodes(p grid.Push) bool {
+	return p.Kind == presence.KindStatusChange || p.Kind == presence.KindStatusesLost
+}
+
+// shareStatuses sends or queues the status changes and announced rewinds among a log entry's
+// pushes.
 func (f *Forwarder) shareStatuses(e *grid.Effects) {
-	isChange := func(p grid.Push) bool { return p.Kind == presence.KindStatusChange }
-	if !slices.ContainsFunc(e.Pushes, isChange) {
+	if !slices.ContainsFunc(e.Pushes, isForAllNodes) {
 		return
 	}
 	s := &f.statuses
 	s.Lock()
 	defer s.Unlock()
 	for _, p := range e.Pushes {
-		if !isChange(p) {
+		if !isForAllNodes(p) {
 			continue
+		}
+		if p.Kind == presence.KindStatusesLost {
+			f.sets.dropStamps(e.Of(p.Body))
 		}
 		s.slots[p.Slot/8] |= 1 << (p.Slot % 8)
 		if len(s.message)+sizeOf(&p) > MessageBytesMax {

@@ -62,3 +62,9 @@ func (r *Refusal) Permanent() bool {
 	return r.ByPeer &&
 		(r.Reason == StaleNode || r.Reason == DuplicateNode || r.Reason == LeftBehind)
 }
+
+// Refusals is implemented by Peers that can refuse a connection.
+type Refusals interface {
+	// Refusal returns why the last attempt to connect with a node was refused, or nil.
+	Refusal(node uint32) *Refusal
+}

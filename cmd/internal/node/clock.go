@@ -9,10 +9,14 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/admin"
 	"github.com/thronggrid/throng/shard/cluster"
+	"github.com/thronggrid/throng/shard/meta"
 )
 
 // storedLeadMax is how far stored time may be ahead of the clock before the status reports it.
 const storedLeadMax = time.Minute
+
+// announcingLevel is the highest feature level of the first release that announces a rewind.
+const announcingLevel = 6
 
 // now returns the time for tokens and scripts. In a cluster, it ignores an unconfirmed jump.
 func (n *Node) now() time.Time {
@@ -33,8 +37,8 @@ func (n *Node) logClockJump(by time.Duration) {
 // storedLead returns how far the local replicas' newest timestamp is ahead of the clock.
 func (n *Node) storedLead() time.Duration {
 	stamp, now := n.clock.Micros(), clock.System(n.clock)
-	if n.clustered { // the check "clock" reports a system clock that is behind
-		now = clock.Latest(n.clock)
+	if n.clustered { // package cluster reports a system clock that is behind
+		now = max(now, stamp)
 	}
 	for number := range n.core.Topology.Topology().Shards {
 		if m := n.core.Shards.Machine(number); m != nil {
@@ -46,16 +50,22 @@ func (n *Node) storedLead() time.Duration {
 
 // repairTime sets the stored time back to the clock, or only reports what that would change.
 func (n *Node) repairTime(ctx context.Context, dryRun bool) (r admin.TimeRepair, err error) {
-	if err := n.mayRepairTime(ctx, dryRun); err != nil {
+	restartsPending, err := n.mayRepairTime(ctx, dryRun)
+	if err != nil {
 		return r, err
 	}
-	now := clock.System(n.clock)
+	now := n.clock.Micros() // a lead that is being slewed needs no repair
+	if clock.SetBack(n.clock) {
+		now = clock.System(n.clock)
+	}
 	found, err := slot.FindAhead(ctx, n.calls, now)
 	r = admin.TimeRepair{Ahead: float64(max(0, found.Stamp-now)) / 1e6,
 		Boards:      append([]string{}, found.Boards...),
 		Tournaments: append([]string{}, found.Tournaments...)}
 	switch {
 	case err != nil || dryRun:
+	case restartsPending: // a node whose time is still ahead would undo the repair
+		r.Restarting = true
 	case clock.SetBack(n.clock):
 		n.core.Cluster.FollowSetBack()
 		r.Restarting = true
@@ -68,25 +78,37 @@ func (n *Node) repairTime(ctx context.Context, dryRun bool) (r admin.TimeRepair,
 	return r, err
 }
 
-func (n *Node) mayRepairTime(ctx context.Context, dryRun bool) error {
+// mayRepairTime returns an error if the time cannot be repaired now. It also reports whether nodes
+// of a cluster have yet to restart with the corrected clock, which they do by themselves.
+func (n *Node) mayRepairTime(ctx context.Context, dryRun bool) (restartsPending bool, err error) {
 	if !n.ready.Load() || n.stopping.Load() {
-		return fault.New(fault.Unavailable, "the node is starting or stopping; retry later")
+		return false, fault.New(fault.Unavailable, "the node is starting or stopping; retry later")
 	}
 	if n.level() < slot.RewindLevel && !dryRun {
-		return fault.New(fault.FailedPrecondition,
+		return false, fault.New(fault.FailedPrecondition,
 			"the upgrade is not finalised: run 'throng admin finalise' first")
 	}
 	s, err := n.core.Cluster.QuickSurvey(ctx)
 	if err != nil {
-		return err
+		return false, err
 	}
-	for number, node := range s.Nodes {
-		for _, p := range node.Problems {
+	members := 0
+	ahead := clock.SetBack(n.clock)
+	for _, node := range s.Topology.Nodes {
+		if node.State != meta.Dead {
+			members++
+		}
+		if node.State != meta.Dead && node.LevelMax < announcingLevel && !dryRun {
+			return false, fault.New(fault.FailedPrecondition,
+				"node %d runs an earlier release: upgrade it first", node.Number)
+		}
+		for _, p := range s.Nodes[node.Number].Problems {
 			if p.Check == cluster.CheckClock {
-				return fault.New(fault.FailedPrecondition, "node %d %s: correct it first",
-					number, p.Text)
+				return false, fault.New(fault.FailedPrecondition, "node %d %s: %s",
+					node.Number, p.Text, p.Remedy)
 			}
+			ahead = ahead || p.Check == cluster.CheckTimeAhead && !p.Warning
 		}
 	}
-	return nil
+	return ahead && members > 1, nil
 }

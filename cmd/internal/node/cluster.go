@@ -88,6 +88,7 @@ func (n *Node) join(ctx context.Context) error {
 		Report:       n.report,
 		DatabaseDown: n.databaseDown,
 		Problems:     n.problems,
+		Running:      func() bool { return n.ready.Load() && !n.stopping.Load() },
 		Finishing:    n.finishing.Load,
 		Checkpoints:  n.partWriter(),
 		Waits:        func(reason string) { n.waits.Store(&reason) },

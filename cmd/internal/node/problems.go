@@ -25,6 +25,7 @@ const (
 
 // alertedChecks lists the series of throng_node_problem. Each has an alert.
 var alertedChecks = []string{cluster.CheckLinks, cluster.CheckClock, cluster.CheckSlowDisk,
+	cluster.CheckTimeAhead,
 	cluster.CheckCutOff, cluster.CheckStalling, checkServing, checkStoredTime, checkNextStart,
 	checkMarks, checkServer}
 

@@ -38,7 +38,13 @@ groups:
         for: 15s
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} has a wrong clock and takes no players; correct the clock"
+          summary: "{{ $labels.instance }} has a clock that disagrees with other nodes; correct the clock"
+      - alert: ThrongTimeAhead
+        expr: throng_node_problem{job="throng", check="time_ahead"} == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has not caught up with a clock that was set back; see throng admin status"
       - alert: ThrongCutOff
         expr: throng_node_problem{job="throng", check="cut_off"} == 1
         for: 30s

@@ -30,6 +30,9 @@ const (
 // Level is the feature level that introduced the queue.
 const Level = 4
 
+// exactRemoveLevel is the feature level from which Remove needs a rename that is in the queue.
+const exactRemoveLevel = 6
+
 // Feature declares the queue.
 var Feature = grid.Feature{
 	Kinds: 0x3900,
@@ -78,7 +81,7 @@ func Next(ctx context.Context, calls grid.Calls) (Page, error) {
 	return call.Query[Page](ctx, calls, Home(), kindNext, nextQuery{})
 }
 
-// Remove removes a rename and all earlier ones.
+// Remove removes a rename and all earlier ones. It does nothing if the rename has left the queue.
 func Remove(ctx context.Context, calls grid.Calls, last Rename) error {
 	_, err := calls.Repeat(ctx, Home(), kindRemove, appendRename(nil, last))
 	return err
@@ -116,8 +119,8 @@ func (q *queue) add(t *grid.Turn, r Rename) error {
 func (q *queue) push(r Rename) { q.all, q.bytes = append(q.all, r), q.bytes+r.bytes() }
 
 func (q *queue) remove(t *grid.Turn, last Rename) error {
-	if grid.Rewound(last.Stamp, t.Stamp) {
-		return nil // last was read before a Rewind, and its stamp would cover the whole queue
+	if q.outdated(t, last) {
+		return nil
 	}
 	for len(q.all) > 0 && q.all[0].Stamp <= last.Stamp {
 		q.all, q.bytes = q.all[1:], q.bytes-q.all[0].bytes()
@@ -126,6 +129,15 @@ func (q *queue) remove(t *grid.Turn, last Rename) error {
 		q.all = nil
 	}
 	return nil
+}
+
+// outdated reports whether a rename may have been read before a Rewind. Its stamp would then cover
+// renames that were queued later.
+func (q *queue) outdated(t *grid.Turn, r Rename) bool {
+	if t.FeatureLevel < exactRemoveLevel {
+		return r.Stamp-t.Stamp > 30_000_000
+	}
+	return !slices.Contains(q.all, r)
 }
 
 func (q *queue) next(nextQuery) (Page, error) {

@@ -84,17 +84,13 @@ type real struct {
 	keeper Keeper
 }
 
-func (r *real) Micros() int64 {
-	now, _ := r.Read()
-	return now
-}
+func (r *real) Micros() int64 { return r.keeper.Micros(r.Sources()) }
 
-// Read reads both the wall clock and the monotonic clock. The extra 20 ns is necessary because
+// Sources reads both the monotonic clock and the wall clock. The extra 20 ns is necessary because
 // Linux stops the monotonic clock during suspend.
-func (r *real) Read() (now, system int64) {
+func (r *real) Sources() (counted, system int64) {
 	t := time.Now()
-	system = t.UnixMicro() + r.skew.Load()
-	return r.keeper.Micros(r.base+t.Sub(r.start).Microseconds(), system), system
+	return r.base + t.Sub(r.start).Microseconds(), t.UnixMicro() + r.skew.Load()
 }
 
 func (r *real) Keeper() *Keeper { return &r.keeper }

@@ -8,6 +8,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/presence"
 )
 
 // RewindLevel is the feature level from which a slot's time can be set back.
@@ -85,7 +86,16 @@ func (s *Slot) rewind(t *grid.Turn, at int64) {
 	}
 	if t.Effects != nil {
 		t.Effects.Due = append(t.Effects.Due, t.Slot)
+		announceRewind(t)
 	}
+}
+
+// announceRewind notifies all gateways, which order what they cache of a slot by its logical time.
+func announceRewind(t *grid.Turn) {
+	var slots [grid.Slots / 8]byte
+	slots[t.Slot/8] = 1 << (t.Slot % 8)
+	body := append(t.Effects.Begin(), slots[:]...)
+	t.Effects.PushNodes(t, nil, grid.StatusKey(nil, grid.ID{}), presence.KindStatusesLost, body)
 }
 
 // rewind keeps the rows and buckets ordered by time, as their encoding requires.

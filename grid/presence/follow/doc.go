@@ -12,7 +12,8 @@
 //
 //	I1  The reply to a follow, with the later events applied in order, equals the cache.
 //	I2  The cache never goes back in time. Reads and changes carry the slot's logical time,
-//	    and a change that arrives during a read is applied after it.
+//	    and a change that arrives during a read is applied after it. A slot whose time is set
+//	    back announces that as a loss of changes.
 //	I3  A change is dropped only if the user is then read again, so the cache converges.
 //	I4  A user is cached only while followed or being read.
 //

@@ -43,7 +43,7 @@ func readAt(stamp int64) version    { return version(2*stamp + 1) }
 
 // includes reports whether v is a read that has seen a change.
 func (v version) includes(change version) bool {
-	return v%2 == 1 && change < v && !grid.Rewound(int64(v/2), int64(change/2))
+	return v%2 == 1 && change < v
 }
 
 // follower is a connection that follows at least one user.

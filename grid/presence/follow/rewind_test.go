@@ -3,6 +3,9 @@ package follow
 import (
 	"testing"
 	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/presence"
 )
 
 func TestFollowersFollowARewoundSlot(t *testing.T) {
@@ -18,8 +21,13 @@ func TestFollowersFollowARewoundSlot(t *testing.T) {
 			w.set(ann, 1, "2: changed in the future")
 			w.converge()
 		}
-		w.stamp = 0
-		for _, status := range []string{"3: rewound", "4: later"} {
+		for i, status := range []string{"3: rewound", "4: again", "5: with a lost announcement"} {
+			w.stamp -= (6 * time.Second).Microseconds()
+			if i < 2 {
+				w.HandlePush(grid.StatusKey(nil, grid.ID{}), nil, presence.KindStatusesLost, allSlots())
+			} else { // as after a change of leader or a reconnect
+				w.Recheck(func(grid.Slot) bool { return true })
+			}
 			w.set(ann, 1, status)
 			if w.converge(); w.views[1][ann][1] != status {
 				t.Errorf("%+v: the follower sees %v, want %q", c, w.views[1][ann], status)

@@ -14,6 +14,9 @@ func appendReport(b []byte, r Report) []byte {
 	if r.Stalling {
 		n = 11
 	}
+	if r.Restarting {
+		n = 12
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendUint(b, uint64(r.Node))
 	b = pack.AppendInt(b, r.Age)
@@ -30,6 +33,9 @@ func appendReport(b []byte, r Report) []byte {
 	b = pack.AppendBool(b, r.DiskSlow)
 	if n > 10 {
 		b = pack.AppendBool(b, r.Stalling)
+	}
+	if n > 11 {
+		b = pack.AppendBool(b, r.Restarting)
 	}
 	return b
 }
@@ -57,6 +63,10 @@ func decodeReport(in *pack.Cursor) (r Report, err error) {
 	if more >= 1 {
 		more -= 1
 		r.Stalling = in.Bool()
+		if more >= 1 {
+			more -= 1
+			r.Restarting = in.Bool()
+		}
 	}
 	err = in.End(more)
 	return r, err

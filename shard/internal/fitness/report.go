@@ -22,6 +22,8 @@ type Report struct {
 	DiskSlow         bool
 
 	Stalling bool `codec:"omitempty"` // its process keeps stalling
+	// Restarting is set while the node starts or stops, or claims the next turn to restart.
+	Restarting bool `codec:"omitempty"`
 }
 
 // Impaired reports whether the node should not lead, whatever its links.

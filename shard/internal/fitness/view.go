@@ -71,8 +71,18 @@ func without(set []uint32, out ...uint32) []uint32 {
 		func(n uint32) bool { return slices.Contains(out, n) })
 }
 
-// Excludes reports whether a node must leave the players to the others.
+// Excludes reports whether a node must leave the players to the others. That is never asked of a
+// majority: partial service on all nodes is better than sending most players away.
 func (v *View) Excludes(node uint32) bool {
+	if !v.Outside(node) {
+		return false
+	}
+	outside := count(slices.Collect(maps.Keys(v.Reports)), v.Outside)
+	return 2*outside <= len(v.Reports)
+}
+
+// Outside reports whether a node is not among those that were chosen to serve.
+func (v *View) Outside(node uint32) bool {
 	r := v.Reports[node]
 	return r != nil && (r.ClockWrong || v.serving != nil && !slices.Contains(v.serving, node))
 }
@@ -92,7 +102,7 @@ func (v *View) rank(node uint32, voters []uint32) int {
 		return unable
 	case r.ClockWrong:
 		return wrongClock
-	case v.Excludes(node):
+	case v.Outside(node):
 		return excluded
 	case v.impairedAmong(node, voters):
 		return slow
@@ -102,7 +112,7 @@ func (v *View) rank(node uint32, voters []uint32) int {
 
 // Unfit reports whether a node should get no leaderships.
 func (v *View) Unfit(node uint32) bool {
-	return v.Excludes(node) || v.Reports[node] != nil && v.Reports[node].Impaired()
+	return v.Outside(node) || v.Reports[node] != nil && v.Reports[node].Impaired()
 }
 
 // Successors returns the voters to which a group's leader should hand over, or nil if no voter

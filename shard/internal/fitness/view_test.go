@@ -63,16 +63,19 @@ func TestEveryGraphOfFive(t *testing.T) {
 			}
 		}
 		for _, l := range broken {
-			if v.serving != nil && !v.Excludes(l[0]) && !v.Excludes(l[1]) {
+			if v.serving != nil && !v.Outside(l[0]) && !v.Outside(l[1]) {
 				t.Fatalf("without %v, %v serve", broken, v.serving)
 			}
+		}
+		if outside := count(nodes, v.Outside); (count(nodes, v.Excludes) == outside) != (outside < 3) {
+			t.Fatalf("without %v, %d nodes send their players away", broken, count(nodes, v.Excludes))
 		}
 		for _, first := range nodes {
 			leader := first
 			for range 2 {
 				leader = append(v.Successors(leader, nodes), leader)[0]
 			}
-			if all.HasQuorum(first, nodes) && v.Excludes(leader) {
+			if all.HasQuorum(first, nodes) && v.Outside(leader) {
 				t.Errorf("without %v, node %d hands over to %d, but %v serve", broken, first, leader, v.serving)
 			}
 		}

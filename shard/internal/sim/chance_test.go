@@ -13,7 +13,7 @@ import (
 const (
 	// offMax is the maximum offset of a correct clock. Its drift reverses there, as if NTP had noticed.
 	offMax = 200 * time.Millisecond
-	// driftMax is the maximum relative clock drift. Two nodes stay within the 10% that leases allow.
+	// driftMax is the maximum relative clock drift. Two nodes stay within the 10% that leases allow, even in a slew.
 	driftMax = 0.02
 )
 
@@ -38,17 +38,13 @@ func newDriftingClock(r *rand.Rand, still *pausedProcess, wrong *atomic.Int64) d
 		driftMax * (2*r.Float64() - 1), still, new(clock.Keeper), wrong, wrong.Load()}
 }
 
-func (c driftingClock) Micros() int64 {
-	now, _ := c.Read()
-	return now
-}
+func (c driftingClock) Micros() int64 { return c.keeper.Micros(c.Sources()) }
 
-func (c driftingClock) Read() (now, system int64) {
+func (c driftingClock) Sources() (counted, system int64) {
 	now, most := c.Clock.Micros(), float64(offMax.Microseconds())
 	off := float64(c.off.Microseconds()) + c.drift*float64(now-c.start)
 	now += int64(math.Abs(math.Remainder(off+most, 4*most)) - most)
-	system = now + c.wrong.Load()
-	return c.keeper.Micros(now+c.wrongAtStart-c.still.uncounted().Microseconds(), system), system
+	return now + c.wrongAtStart - c.still.uncounted().Microseconds(), now + c.wrong.Load()
 }
 
 func (c driftingClock) Keeper() *clock.Keeper { return c.keeper }

@@ -119,7 +119,7 @@ func (n *network) connect(a, b *endpoint) {
 		n.blocked(a.address, b.address) || !a.knows(b) || !b.knows(a) {
 		return
 	}
-	if apart := a.wrongClock.Load() - b.wrongClock.Load(); max(apart, -apart) > clock.OffsetMax.Microseconds() {
+	if apart := a.wrongClock.Load() - b.wrongClock.Load(); !clock.Agree(time.Duration(apart)*time.Microsecond, 0) {
 		return // the handshake fails
 	}
 	l := n.open(key)

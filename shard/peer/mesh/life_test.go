@@ -283,6 +283,9 @@ func TestRefusals(t *testing.T) {
 				m[0].SetNodes([]peer.Node{{Number: 2, Address: m[1].o.Listen}})
 				m[1].SetNodes([]peer.Node{{Number: 1, Address: m[0].o.Listen}})
 				time.Sleep(time.Minute)
+				if r := m[0].Refusal(2); r == nil || (r.Reason == peer.BadClock) != (test.reason == peer.BadClock) {
+					t.Errorf("the refusal is %+v", r)
+				}
 				m[0].Close()
 				m[1].Close()
 				for i := range m {

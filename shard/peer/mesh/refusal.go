@@ -13,6 +13,20 @@ import (
 // textBytesMax is the maximum length of the text that explains a refused connection.
 const textBytesMax = 400
 
+var _ peer.Refusals = (*Mesh)(nil)
+
+// Refusal implements peer.Refusals.
+func (m *Mesh) Refusal(number uint32) *peer.Refusal {
+	n := (*m.nodes.Load())[number]
+	if n == nil {
+		return nil
+	}
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	r, _ := n.mu.why.(*peer.Refusal)
+	return r
+}
+
 // quiet reports whether a connection was refused for a routine reason that need not be logged.
 func quiet(r *peer.Refusal) bool {
 	return r.Reason == peer.Crossed || r.Reason == peer.Itself || r.Reason == peer.NotReady
@@ -75,7 +89,7 @@ func checkCompatible(us, them *hello, offset, margin time.Duration) *peer.Refusa
 		return refuse(peer.BadLevel, "node %d runs feature levels %d to %d, node %d %d to %d: "+
 			"upgrade the older one, by one release at a time", us.number, us.levelMin,
 			us.levelMax, them.number, them.levelMin, them.levelMax)
-	case offset.Abs()-margin > clock.OffsetMax:
+	case !clock.Agree(offset, margin):
 		return refuse(peer.BadClock, "the clocks of node %d and node %d are %v apart, at most %v "+
 			"are allowed: synchronize them with NTP or chrony", us.number, them.number,
 			offset.Abs().Round(time.Millisecond), clock.OffsetMax)

@@ -29,6 +29,8 @@ https://github.com/thronggrid/throng/blob/main/docs/operate/clocks.md`
 // restartWait is how long repair-time waits for a node that restarts.
 const restartWait = 10 * time.Minute
 
+var errNotRestarted = errors.New("a node has yet to restart: see 'throng admin status', and retry")
+
 func newRepairTime() *cobra.Command {
 	var t adminclient.Command
 	var dryRun bool
@@ -49,10 +51,10 @@ func newRepairTime() *cobra.Command {
 		}
 		r, err := send()
 		if err == nil && r.Restarting {
-			fmt.Fprintln(cmd.ErrOrStderr(), "waiting for the node to restart with the right time")
+			fmt.Fprintln(cmd.ErrOrStderr(), "waiting for each node to restart with the right time")
 			for until := time.Now().Add(restartWait); err != nil || r.Restarting; r, err = send() {
 				if !sleep(ctx, time.Second) || time.Now().After(until) {
-					return errors.Join(errors.New("the node is not back yet: retry later"), err)
+					return errors.Join(errNotRestarted, err)
 				}
 			}
 		}

@@ -214,6 +214,9 @@ func TestRewindDeliversRenamesAfterSettle(t *testing.T) {
 	queued(2)
 	Must(t, renames.Remove(ctx, w.calls, inFlight))
 	queued(2)
+	inFlight.Stamp = micros(repaired + 6*time.Second) // as after a short jump
+	Must(t, renames.Remove(ctx, w.calls, inFlight))
+	queued(2)
 }
 
 func TestRewindMergesBoards(t *testing.T) {
