@@ -8,6 +8,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/shard/internal/chans"
 	"github.com/thronggrid/throng/shard/internal/raftnet"
 )
@@ -21,6 +22,9 @@ const (
 	campaignMax = time.Minute
 	// voteTriesMax is how often a vote is requested from a voter that does not answer in time.
 	voteTriesMax = 8
+	// reloadPause lets Raft see a new timeout before the pre-vote. If both are waiting, it takes
+	// them in random order, and the wrong order can cost a slow disk another election.
+	reloadPause = 5 * time.Millisecond
 )
 
 var errElecting = errors.New("this replica is waiting for votes or for its disk")
@@ -61,6 +65,7 @@ func (c *campaign) notePreVote(term uint64) {
 	h.clock.AfterFunc(h.options.HeartbeatTimeout/staggerDivisor, func() {
 		c.update(term, func() { c.preVotes-- })
 	})
+	clock.Wait(h.clock, reloadPause, c.g.stop)
 }
 
 // busy reports whether the replica must refuse pre-votes.
@@ -121,6 +126,9 @@ func (t *transport) RequestVote(id raft.ServerID, target raft.ServerAddress,
 func (t *transport) screenCandidate(command any) error {
 	switch r := command.(type) {
 	case *raft.RequestPreVoteRequest:
+		if t.stalled() { // the vote would be refused
+			return errDiskStalled
+		}
 		if r.Term != raftnet.PingTerm && t.election.busy() {
 			return errElecting
 		}

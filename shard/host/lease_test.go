@@ -214,3 +214,17 @@ func TestWhoHandsOverIsSilent(t *testing.T) {
 		t.Errorf("a heartbeat of the next term: %v", err)
 	}
 }
+
+// The meta leader counts a node's silence only from the end of its lease's last gap.
+func TestALeaseRemembersItsLastGap(t *testing.T) {
+	c := &handClock{now: 1}
+	l := leaseOf(c)
+	l.enter(1)
+	for _, step := range []struct{ at, since int64 }{{1, 1}, {l.span, 1}, {3 * l.span, 3 * l.span}} {
+		c.now = step.at
+		l.answered("b", 1, step.at, 0)
+		if since := l.since.Load(); since != step.since {
+			t.Errorf("at %d, the lease has held since %d, want %d", step.at, since, step.since)
+		}
+	}
+}
