@@ -22,9 +22,9 @@
 //	    history, earlier or later, is missing the node's last mark.
 //	H3  A node acknowledges no write on a new server before it has looked for a loss there.
 //
-// A loss goes unnoticed only if it is shorter than a second, and the nodes that acknowledged its
-// commits crash within that second.
+// A loss goes unnoticed if it is shorter than a second, and the nodes that acknowledged its commits
+// crash within that second. It also does while all nodes that ran during it stay down.
 //
-// A Keeper is safe for concurrent use. One goroutine talks to the database and the other nodes, and
-// a second one saves the state, so that a slow disk does not delay a failover.
+// A Keeper is safe for concurrent use. One goroutine takes the steps. Two more save the state and
+// survey the hosts, so that a slow disk or a dead standby does not delay the marks.
 package dbhistory

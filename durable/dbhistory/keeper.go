@@ -63,12 +63,12 @@ type Keeper struct {
 	unsaved  chan struct{}          // signals a change of state
 	stop     context.CancelFunc     // nil until Start
 	running  sync.WaitGroup
+	saving   sync.Mutex // keeps the saves in order; taken before mu
 
 	// These belong to the goroutine that runs step.
-	pinned      string              // the last argument of Store.UseServer
-	lastReached int64               // when the chosen server last answered, in µs
-	peerMarks   map[uint32]sql.Mark // other nodes' marks, received since this node wrote its own
-	markErrors  int                 // marks that have failed in a row, although heartbeats work
+	pinned      string // the last argument of Store.UseServer
+	lastReached int64  // when the chosen server last answered, in µs
+	markErrors  int    // marks that have failed in a row, although heartbeats work
 
 	mu       sync.Mutex
 	state    state
@@ -84,11 +84,10 @@ type Keeper struct {
 // so that a slow start does not hold up a failover.
 func New(c clock.Clock, log *slog.Logger) *Keeper {
 	return &Keeper{
-		clock:     c,
-		log:       log,
-		wake:      make(chan struct{}, 1),
-		unsaved:   make(chan struct{}, 1),
-		peerMarks: map[uint32]sql.Mark{},
+		clock:   c,
+		log:     log,
+		wake:    make(chan struct{}, 1),
+		unsaved: make(chan struct{}, 1),
 	}
 }
 

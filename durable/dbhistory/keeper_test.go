@@ -233,6 +233,9 @@ func TestLossInsideARunningServer(t *testing.T) {
 				program.Eventually(t, "a mark", func() bool { return n.mark(t.Context(), n.choice()) == nil })
 				n.wantLoss(want)
 			}
+			if saved, _ := decodeState(c.saved[1], grid.ID{1}); lost && len(saved.Losses) == 0 {
+				t.Error("a crash would hide the loss")
+			}
 		})
 	}
 }
@@ -256,9 +259,26 @@ func TestNodesMoveTogether(t *testing.T) {
 		t.Errorf("the servers are named %q and %q", chosen, others)
 	}
 	last.awaitWrite()
+	first.end()
 	last.end()
+	first = c.start(1, moved)
 	first.awaitWrite()
 	first.wantLoss(true)
+}
+
+func TestNodeStartsOnASlowDatabase(t *testing.T) {
+	c := newCluster(t)
+	url := postgres.StartOwn(t).URL()
+	n := c.start(1, url)
+	n.awaitWrite()
+	n.end()
+	execute(t, url, `CREATE FUNCTION slow() RETURNS TRIGGER LANGUAGE plpgsql
+			AS 'BEGIN PERFORM pg_sleep(2.5); RETURN NEW; END';
+		CREATE TRIGGER slow BEFORE UPDATE ON throng_marks FOR EACH ROW EXECUTE FUNCTION slow();
+		CREATE TRIGGER slow BEFORE UPDATE ON throng_seen FOR EACH ROW EXECUTE FUNCTION slow()`)
+	n = c.start(1, url)
+	n.awaitWrite()
+	n.wantLoss(false)
 }
 
 func TestPausedNodeAcknowledgesNothingAfterAMove(t *testing.T) {

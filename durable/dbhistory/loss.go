@@ -59,13 +59,14 @@ func (k *Keeper) foundLoss(intact, lastWrite int64) {
 	now := k.clock.Micros()
 	until := min(now, lastWrite+unsavedMax.Microseconds()) // the node may have been down for days
 	k.mu.Lock()
-	defer k.mu.Unlock()
 	k.state.Unannounced = true
 	k.recordLoss(Loss{
 		From:  max(1, min(intact, until)-clockMargin.Microseconds()),
 		Until: until + clockMargin.Microseconds(),
 		Found: now,
 	})
+	k.mu.Unlock()
+	k.save() // now, because the next mark destroys the evidence
 }
 
 // NoteLoss records a loss that another node has found. This node must repair it too, because it may

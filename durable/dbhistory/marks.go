@@ -2,6 +2,7 @@ package dbhistory
 
 import (
 	"context"
+	"maps"
 	"time"
 
 	"github.com/thronggrid/throng/durable/sql"
@@ -12,7 +13,10 @@ const (
 	// after a crash, a node's marks on a new server are therefore higher than all on the old one.
 	countBits = 32
 
+	// markTimeout is short, so that a failure is noticed soon. The first mark on a server gets as
+	// long as a transaction, because none is admitted without it.
 	markTimeout      = 2 * time.Second
+	firstMarkTimeout = 10 * time.Second
 	heartbeatTimeout = time.Second
 	// markErrorsMax is how many marks may fail in a database that answers, before the node reports
 	// that, and serves without marks.
@@ -47,12 +51,12 @@ func (k *Keeper) serve(ctx context.Context, choice Choice) bool {
 	}
 	k.status.Unmarked = k.markErrors >= markErrorsMax
 	k.status.Checked = markErr == nil || k.status.Unmarked
-	if k.status.Checked && k.admitted.Load() == nil {
+	if k.status.Checked && !k.Admitted() {
 		k.admitted.Store(&choice.Server)
 		k.log.Info("using the cluster's database server", "server", choice.Name)
 	}
-	k.status.Serving = answers && k.admitted.Load() != nil
-	return k.admitted.Load() != nil
+	k.status.Serving = answers && k.Admitted()
+	return k.Admitted()
 }
 
 func (k *Keeper) countMarkError(err error) {
@@ -68,7 +72,11 @@ func (k *Keeper) countMarkError(err error) {
 
 // mark checks that the database has everything that this node has written, and writes a new mark.
 func (k *Keeper) mark(ctx context.Context, choice Choice) error {
-	ctx, cancel := context.WithTimeout(ctx, markTimeout)
+	timeout := markTimeout
+	if !k.Admitted() {
+		timeout = firstMarkTimeout
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	store := k.options.Store
 	now := k.clock.Micros()
@@ -82,7 +90,6 @@ func (k *Keeper) mark(ctx context.Context, choice Choice) error {
 		return err
 	}
 	k.setMark(next, commits)
-	clear(k.peerMarks)
 	if len(commits) > 0 || next.Number%idleMarksPerSave == 0 || choiceOf(stored) != choiceOf(next) {
 		signal(k.unsaved)
 	}
@@ -124,11 +131,35 @@ func (k *Keeper) lastMark() sql.Mark {
 	return k.state.Mark
 }
 
-// setMark replaces the node's last mark and some commits with one mark that stands for them all.
+// notePeerMark remembers what another node has written, in case that node never returns.
+func (k *Keeper) notePeerMark(node uint32, m sql.Mark) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if m.Number <= k.state.PeerMarks[node].Number {
+		return
+	}
+	if k.state.PeerMarks == nil {
+		k.state.PeerMarks = map[uint32]sql.Mark{}
+	}
+	k.state.PeerMarks[node] = m
+	signal(k.unsaved)
+}
+
+// knownMarks returns the last known mark of each node, including this one.
+func (k *Keeper) knownMarks() map[uint32]sql.Mark {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	marks := map[uint32]sql.Mark{k.options.Node: k.state.Mark}
+	maps.Copy(marks, k.state.PeerMarks)
+	return marks
+}
+
+// setMark replaces the known marks and some commits with one mark that stands for them all.
 func (k *Keeper) setMark(m sql.Mark, replaced []sql.Commit) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.state.Mark = m
+	k.state.PeerMarks = nil
 	k.options.Store.ForgetCommits(replaced)
 }
 

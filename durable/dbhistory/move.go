@@ -2,7 +2,6 @@ package dbhistory
 
 import (
 	"context"
-	"maps"
 	"slices"
 
 	"github.com/thronggrid/throng/durable/sql"
@@ -14,33 +13,42 @@ func (k *Keeper) search(ctx context.Context, choice Choice) progress {
 	reports, complete := k.options.Cluster.Exchange(ctx, choice)
 	for node, r := range reports {
 		k.learn(r.Choice)
-		if r.Mark.Number > k.peerMarks[node].Number {
-			k.peerMarks[node] = r.Mark
-		}
+		k.notePeerMark(node, r.Mark)
 	}
 	if k.choice() != choice {
 		return moving
 	}
 	servers := k.survey(ctx)
-	if len(servers) > 0 && k.pinned == "" && !slices.ContainsFunc(servers, isOurs) {
+	if len(servers) > 0 && k.needsTables() && !slices.ContainsFunc(servers, isOurs) {
 		if k.options.Prepare(ctx) == nil { // an error also fails the start, or the next request
 			servers = k.survey(ctx)
 		}
 	}
 	s := &situation{
 		choice:   choice,
-		hosts:    k.options.Store.Hosts(),
+		homes:    k.homes(choice),
 		servers:  servers,
 		reports:  reports,
 		complete: complete,
-		marks:    maps.Clone(k.peerMarks),
+		marks:    k.knownMarks(),
 		silence:  k.unreachedFor(),
 	}
-	s.marks[k.options.Node] = k.lastMark()
 	if chosen, found := s.chosen(); found {
 		return k.arrive(ctx, s, chosen)
 	}
 	return k.leave(ctx, s)
+}
+
+// needsTables reports whether the node has yet to use its first server. Later servers have the same
+// tables, or the repair of their loss adds them.
+func (k *Keeper) needsTables() bool { return k.pinned == "" }
+
+// homes returns the hosts of this node's URL at which the chosen server is expected.
+func (k *Keeper) homes(choice Choice) []string {
+	if slices.Contains(k.options.Store.Hosts(), choice.Host) {
+		return []string{choice.Host}
+	}
+	return k.Hosts() // the choice was made with another URL
 }
 
 // arrive connects the store to the chosen server, and activates a pending choice.
@@ -48,7 +56,7 @@ func (k *Keeper) arrive(ctx context.Context, s *situation, chosen sql.Server) pr
 	k.noteReached()
 	isNew := k.pinned != chosen.ID
 	k.options.Store.UseServer(chosen.ID)
-	if k.pinned == "" { // later servers have the same tables, or the repair of their loss adds them
+	if k.needsTables() {
 		if err := k.options.Prepare(ctx); err != nil {
 			return stuck // the start or the next request reports the error
 		}
@@ -57,7 +65,7 @@ func (k *Keeper) arrive(ctx context.Context, s *situation, chosen sql.Server) pr
 	switch {
 	case s.choice.Active && isNew:
 		signal(k.wake)
-	case s.choice.Active && k.admitted.Load() != nil: // the database is only slow
+	case s.choice.Active && k.Admitted(): // the database is only slow
 		return stuck
 	case !s.choice.Active && s.complete:
 		// Each node checks its own mark too, but some may never reach this server.
@@ -75,24 +83,19 @@ func (k *Keeper) leave(ctx context.Context, s *situation) progress {
 	k.mu.Lock()
 	k.reaches = false
 	k.favours = next.ID
-	k.status.Obstacle = obstacle
+	k.status.Obstacle = None
+	if obstacle == Unanswered || !s.mayPass(obstacle) {
+		k.status.Obstacle = obstacle
+	}
 	k.mu.Unlock()
 
-	switch obstacle {
-	case None:
+	if obstacle == None {
 		k.commit(ctx, s.choice.moveTo(next))
-	case NoServer, Foreign, Superseded:
-		return stuck
-	case InUse:
-		if s.silence > 2*Interval { // by now the others would have noticed a failure
-			return stuck
-		}
-	case Minority:
-		if s.silence > 2*lossDelay { // by now the others would favour the server too
-			return stuck
-		}
 	}
-	return moving
+	if s.mayPass(obstacle) {
+		return moving
+	}
+	return stuck
 }
 
 // commit makes a choice the cluster's, and notifies the other nodes.

@@ -14,11 +14,12 @@ import (
 type state struct {
 	Cluster     grid.ID
 	Choice      Choice
-	Mark        sql.Mark     // the node's last mark
-	Highest     int64        // the highest number that the node has given to a mark
-	Commits     []sql.Commit // Store.RecentCommits at the last save
-	Losses      []Loss       // oldest first
-	Unannounced bool         // some nodes may not know of the last loss
+	Mark        sql.Mark            // the node's last mark
+	PeerMarks   map[uint32]sql.Mark // other nodes' marks, received since Mark was written
+	Highest     int64               // the highest number that the node has given to a mark
+	Commits     []sql.Commit        // Store.RecentCommits at the last save
+	Losses      []Loss              // oldest first
+	Unannounced bool                // some nodes may not know of the last loss
 }
 
 func (s *state) lastLoss() Loss {
@@ -88,6 +89,8 @@ func (k *Keeper) keepSaving(ctx context.Context) {
 }
 
 func (k *Keeper) save() {
+	k.saving.Lock()
+	defer k.saving.Unlock()
 	k.mu.Lock()
 	k.state.Commits = k.options.Store.RecentCommits()
 	b, _ := json.Marshal(&k.state) // it holds only numbers and strings

@@ -27,6 +27,9 @@ func (k *Keeper) Status() Status {
 	return k.status
 }
 
+// Admitted reports whether the node has checked the chosen server, and sends transactions there.
+func (k *Keeper) Admitted() bool { return k.admitted.Load() != nil }
+
 // Servers returns the name of the chosen server, and of the others that accept this node's writes.
 func (k *Keeper) Servers() (chosen string, others []string) {
 	k.mu.Lock()

@@ -19,17 +19,23 @@ const (
 	InUse               // another node still reaches the chosen server
 	Superseded          // the cluster has left the server for one that the URL still lists
 	Unanswered          // a live node does not answer, and may be using the chosen server
-	TooSoon             // the server has lost data, and the chosen one has only just gone silent
+	TooSoon             // the server has lost data, and the chosen one may yet return
 	Minority            // the server has lost data, and most nodes do not favour it
 )
 
-// lossDelay is how long the chosen server must be silent before a node favours one with less data.
-const lossDelay = 3 * time.Second
+const (
+	// lossDelay is how long the chosen server must be silent before a node favours one with less
+	// data.
+	lossDelay = 3 * time.Second
+	// If the chosen server may return, the node waits one more second for each lostPerWait seconds
+	// that the move would lose.
+	lostPerWait = 4
+)
 
 // situation is everything that a node knows when it looks for a server.
 type situation struct {
 	choice   Choice
-	hosts    []string            // the hosts of this node's URL
+	homes    []string            // the hosts of this node's URL at which the chosen server may return
 	servers  []sql.Server        // the servers that this node reaches
 	reports  map[uint32]Report   // from the other nodes
 	complete bool                // every live node has reported
@@ -72,7 +78,7 @@ func (s *situation) successor() (sql.Server, Obstacle) {
 	nodes := 1 + len(s.reports)
 	inFavour := 1 + s.count(func(r Report) bool { return r.Favours == best.ID })
 	switch {
-	case s.losesData(best) && s.silence < lossDelay:
+	case s.losesData(best) && s.silence < s.patience(best):
 		return sql.Server{}, TooSoon
 	case !s.complete:
 		return best, Unanswered
@@ -85,8 +91,36 @@ func (s *situation) successor() (sql.Server, Obstacle) {
 // isSuperseded reports whether a server is a former primary, or as old as one. Moving there would
 // turn every restart of the present primary into the loss of all its commits.
 func (s *situation) isSuperseded(server sql.Server) bool {
-	chosenMayReturn := server.Host != s.choice.Host && slices.Contains(s.hosts, s.choice.Host)
-	return chosenMayReturn && lastChoice(server.Marks) < s.choice.Moved && s.losesData(server)
+	return s.isBeside(server) && lastChoice(server.Marks) < s.choice.Moved && s.losesData(server)
+}
+
+// isBeside reports whether the URL lists a server beside the chosen one. Otherwise the operator has
+// put it in the chosen one's place.
+func (s *situation) isBeside(server sql.Server) bool {
+	return len(s.homes) > 0 && !slices.Contains(s.homes, server.Host)
+}
+
+// patience returns how long to wait for the chosen server, rather than lose data. A restart must
+// not hand the cluster to a standby that was promoted by mistake last week.
+func (s *situation) patience(server sql.Server) time.Duration {
+	if !s.isBeside(server) {
+		return lossDelay
+	}
+	lost := time.Duration(max(0, s.lastMarkTime()-server.LastUse)) * time.Microsecond
+	return lossDelay + lost/lostPerWait
+}
+
+// mayPass reports whether an obstacle is likely to go away within seconds, as in any failover.
+func (s *situation) mayPass(o Obstacle) bool {
+	switch o {
+	case None, Unanswered:
+		return true
+	case InUse: // the other nodes may not have noticed the failure yet
+		return s.silence < 2*Interval
+	case TooSoon, Minority:
+		return s.silence < 2*lossDelay
+	}
+	return false
 }
 
 // losesData reports whether a server is missing one of the nodes' marks. Marks from earlier choices

@@ -3,6 +3,7 @@ package dbhistory
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/thronggrid/throng/durable/sql"
 	"github.com/thronggrid/throng/grid"
@@ -40,18 +41,22 @@ func TestSuccessor(t *testing.T) {
 			func(s *situation) { s.reports[3] = Report{Reaches: true} }, "", InUse},
 		{"one node is silent", []sql.Server{current}, func(s *situation) { s.complete = false }, "on d", Unanswered},
 		{"a hiccup", []sql.Server{lagging}, func(s *situation) { s.silence = lossDelay - 1 }, "", TooSoon},
+		{"a copy from an hour ago", []sql.Server{lagging}, func(s *situation) {
+			s.marks[1] = sql.Mark{Number: s.marks[1].Number, At: time.Hour.Microseconds()}
+			s.silence = 10 * time.Minute
+		}, "", TooSoon},
 		{"one wrong URL", []sql.Server{lagging}, nil, "on c", Minority},
 		{"a failover with a loss", []sql.Server{former, lagging}, favour("on c"), "on c", None},
 		{"only the former primary", []sql.Server{former}, favour("on a"), "", Superseded},
 		{"the former primary, by the operator's wish", []sql.Server{former}, func(s *situation) {
-			s.hosts = []string{"a"}
+			s.homes = nil
 			s.reports = nil
 		}, "on a", None},
 		{"an old backup, restored in place", []sql.Server{former, copyAt("b", 2, 5)}, favour("on b"), "on b", None},
 	} {
 		s := &situation{
 			choice:   Choice{Number: 4, Active: true, Server: "gone", Host: "b", Moved: 3},
-			hosts:    []string{"a", "b", "c", "d"},
+			homes:    []string{"b"},
 			servers:  c.servers,
 			reports:  map[uint32]Report{2: {}, 3: {}},
 			complete: true,

@@ -48,7 +48,7 @@ func serverProblem(obstacle dbhistory.Obstacle, chosen, others string) cluster.P
 	}
 	switch obstacle {
 	case dbhistory.Foreign:
-		p.Remedy = "correct database_url: that server does not have this cluster's tables"
+		p.Remedy = "correct database_url: the node cannot read this cluster's tables there"
 	case dbhistory.InUse, dbhistory.Minority:
 		p.Remedy = "give all nodes the same database_url; if you are moving to that server, go " +
 			"on to restart the other nodes"
@@ -58,12 +58,13 @@ func serverProblem(obstacle dbhistory.Obstacle, chosen, others string) cluster.P
 	case dbhistory.Unanswered:
 		p.Remedy = "wait until every node answers or is declared dead"
 	case dbhistory.TooSoon:
-		p.Remedy = "wait a few seconds"
-	default:
+		p.Remedy = "start the cluster's server again, because the other one is missing commits; " +
+			"to accept that loss now, remove the failed host from database_url"
+	case dbhistory.None:
 		p.Warning = true
 		p.Text = fmt.Sprintf("ignores a second database server that accepts writes: %s; the "+
 			"cluster uses %s", others, chosen)
-		p.Remedy = "stop the second server, or make it a standby"
+		p.Remedy = "stop the second server, and keep its data if commits were lost"
 	}
 	p.Remedy += "; see " + rollbackRunbook
 	return p

@@ -22,7 +22,7 @@ type lossRepair struct {
 // error, the next call continues from r.
 func (n *Node) repairLoss(ctx context.Context, r *lossRepair) error {
 	wanted, pending := n.history.PendingRepair()
-	if !pending || !n.history.Status().Serving {
+	if !pending || !n.history.Admitted() {
 		return nil
 	}
 	if r.Repair != wanted {
