@@ -13,7 +13,7 @@ import (
 func TestReleasedSDKs(t *testing.T) {
 	ts := program.Released(t, program.LastRelease, "netio/typescript")
 	cs := program.Released(t, program.LastRelease, "netio/csharp")
-	built := cs + "/.build/bin/Driver/release/"
+	built := cs + "/.build/bin/Driver/release_net8.0/"
 	program.Must(t, os.Symlink(filepath.Join(program.Root(t), "netio/typescript/node_modules"), ts+"/node_modules"))
 	checkAPI := func(t *testing.T, d *driver, _ *server) {
 		if d.name == "typescript" {
