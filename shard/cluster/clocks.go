@@ -18,6 +18,9 @@ const (
 	// A node with a wrong clock keeps its players for graceRounds, because NTP corrects the
 	// machines of a cluster at different moments. The node's own time is still right.
 	graceRounds = 12
+	// recentPoll is shorter than the wait of clock.Settle, which must not rely on polls from before
+	// a sleep.
+	recentPoll = 3 * judgeEvery
 	// singleClockEvery is how often a single node compares its time with the system clock.
 	singleClockEvery = 2 * time.Second
 )
@@ -32,16 +35,18 @@ type clockJudge struct {
 // clockVerdict compares this node's system clock with the other nodes'.
 type clockVerdict struct {
 	step     time.Duration // how far it is ahead of this node's time
-	compared bool          // the clocks of a majority are known
+	compared bool          // a majority has answered a recent poll
 	shared   bool          // a majority agrees with it
 	off      time.Duration // how far it is ahead of a majority that disagrees with it, or 0
 }
 
 // compareClocks applies clock.Agree to every measured node. A clock is off only if it agrees with
 // no clock that a majority shares, so the clocks that are off are always a minority.
-func compareClocks(t *meta.Topology, others map[uint32]observed, step time.Duration) clockVerdict {
+func compareClocks(
+	t *meta.Topology, others map[uint32]observed, now int64, step time.Duration,
+) clockVerdict {
 	c := clockVerdict{step: step}
-	nodes, measured, agreeing := 1, 1, 1
+	nodes, recent, agreeing := 1, 1, 1 // each counts this node
 	inMajority := false
 	for node, o := range others {
 		if o.measured || !t.Is(node, meta.Dead) {
@@ -50,7 +55,9 @@ func compareClocks(t *meta.Topology, others map[uint32]observed, step time.Durat
 		if !o.measured {
 			continue
 		}
-		measured++
+		if micros(now-o.at) < recentPoll {
+			recent++
+		}
 		if clock.Agree(step-o.offset, o.margin) {
 			agreeing++
 			inMajority = inMajority || o.clockShared()
@@ -58,7 +65,7 @@ func compareClocks(t *meta.Topology, others map[uint32]observed, step time.Durat
 			c.off = step - o.offset
 		}
 	}
-	c.compared = 2*measured > nodes
+	c.compared = 2*recent > nodes
 	c.shared = 2*agreeing > nodes
 	if c.shared || inMajority {
 		c.off = 0
@@ -74,7 +81,7 @@ func (n *Node) judgeClock(
 	t *meta.Topology, others map[uint32]observed, own *fitness.Report,
 ) (clockVerdict, []Problem) {
 	j := &n.judge.clock
-	c := compareClocks(t, others, clock.Step(n.clock))
+	c := compareClocks(t, others, n.clock.Micros(), clock.Step(n.clock))
 	j.noteApart(others, c.step)
 	j.outvoted++
 	if c.off == 0 {
@@ -116,7 +123,7 @@ func (j *clockJudge) noteApart(others map[uint32]observed, step time.Duration) {
 func (n *Node) followClock(kept clock.Kept, c clockVerdict) (jump time.Duration) {
 	if c.shared && c.step > clock.OffsetMax {
 		jump = c.step
-		// The jump is no silence, or all nodes would fence themselves and be declared dead.
+		// If the jump counted as silence, all nodes would fence themselves or be declared dead.
 		n.liveness.answered.Add(jump.Microseconds())
 		n.heartbeats.leads(false, 0, 0)
 		kept.Keeper().Adopt(jump)

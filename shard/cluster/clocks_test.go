@@ -24,7 +24,7 @@ func judgeClocks(clocks []time.Duration) (problems, outvoted int) {
 			delete(others, uint32(self))
 			var j clockJudge
 			j.noteApart(others, 0)
-			c := compareClocks(new(meta.Topology), others, 0)
+			c := compareClocks(new(meta.Topology), others, 0, 0)
 			reports[self].ClockShared = c.shared
 			problems += len(j.problems(others, c))
 			if c.off != 0 {
@@ -51,6 +51,16 @@ func TestTheStatusSharesTheHandshakesRule(t *testing.T) {
 	try([]time.Duration{0})
 	if problems, _ := judgeClocks([]time.Duration{0, 0, clock.OffsetMax - time.Millisecond}); problems == 0 {
 		t.Error("a clock at the limit is not reported")
+	}
+}
+
+// A node that wakes without a network still has its old polls, and must not take its sleep for a wrong clock.
+func TestOldPollsCompareNothing(t *testing.T) {
+	others := map[uint32]observed{2: {measured: true}, 3: {measured: true}}
+	for age, want := range map[time.Duration]bool{judgeEvery: true, 2 * time.Second: false} {
+		if c := compareClocks(new(meta.Topology), others, age.Microseconds(), time.Hour); c.compared != want {
+			t.Errorf("with polls from %v ago: %+v", age, c)
+		}
 	}
 }
 
