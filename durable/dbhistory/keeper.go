@@ -45,7 +45,7 @@ type Options struct {
 	Cluster   Cluster
 	ClusterID grid.ID
 	Node      uint32
-	// Prepare creates the tables of a new database, or takes over those of a restored cluster.
+	// Prepare creates the tables of a new database, or takes them over for a restored cluster.
 	Prepare func(context.Context) error
 	// Save stores the node's state durably. Saved is the last state, or nil.
 	Save  func([]byte) error

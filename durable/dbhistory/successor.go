@@ -35,7 +35,7 @@ const (
 // situation is everything that a node knows when it looks for a server.
 type situation struct {
 	choice   Choice
-	homes    []string            // the hosts of this node's URL at which the chosen server may return
+	homes    []string            // the URL's hosts at which the chosen server may return
 	servers  []sql.Server        // the servers that this node reaches
 	reports  map[uint32]Report   // from the other nodes
 	complete bool                // every live node has reported

@@ -32,7 +32,7 @@ type Mark struct {
 	At     int64 // by the node's clock, in µs
 }
 
-// ReadMark returns a node's mark. If there is none, the number is 0 and the time is that of the
+// ReadMark returns a node's mark. If there is none, the number is 0 and the time comes from the
 // cluster's last heartbeat.
 func (s *Store) ReadMark(ctx context.Context, node uint32) (m Mark, err error) {
 	if _, err := s.shapes(ctx); err != nil {

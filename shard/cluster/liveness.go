@@ -32,7 +32,8 @@ type liveness struct {
 	registered  atomic.Bool   // the meta group has accepted this incarnation
 	since       atomic.Uint64 // topology version at registration; valid once registered is true
 	logged      logOnce       // reasons for a delayed startup that were already logged
-	answered    atomic.Int64  // the latest time passed to confirm, in µs
+	confirmed   atomic.Int64  // the latest time passed to confirm, in µs
+	answered    atomic.Int64  // like confirmed, but moved along with jumps of the clock
 	dead        atomic.Bool   // a heartbeat reply reported this incarnation as dead
 
 	cut atomic.Bool // clients are refused because this node may be declared dead
@@ -104,7 +105,7 @@ func (n *Node) register() {
 		switch {
 		case err == nil:
 			n.liveness.since.Store(r.Version)
-			n.liveness.answered.Store(n.clock.Micros())
+			n.liveness.confirm(n.clock.Micros())
 			n.liveness.registered.Store(true)
 			n.kick()
 		case superseded(err):
@@ -187,9 +188,14 @@ func (n *Node) takeHeartbeatReply(body []byte, sent int64) {
 
 // confirm records that no meta leader counts this node's silence from before a time (µs).
 func (l *liveness) confirm(at int64) {
+	raise(&l.confirmed, at)
+	raise(&l.answered, at)
+}
+
+func raise(value *atomic.Int64, to int64) {
 	for {
-		was := l.answered.Load()
-		if at <= was || l.answered.CompareAndSwap(was, at) {
+		was := value.Load()
+		if to <= was || value.CompareAndSwap(was, to) {
 			return
 		}
 	}

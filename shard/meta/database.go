@@ -9,7 +9,7 @@ const (
 	databaseBytesMax = 4096
 )
 
-// Database names the database server that all nodes use. The fields are those of dbhistory.Choice.
+// Database names the database server that all nodes use. It mirrors dbhistory.Choice.
 // As a command, it replaces a Database with a lower number.
 //
 //codec:generate kind=KindDatabase append=.Append decode=.decode
