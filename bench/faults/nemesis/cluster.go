@@ -40,6 +40,7 @@ type world struct {
 	proxies  *lan.Proxies     // nil with network namespaces
 	disks    []*power.Disk    // one per node, or none if they cannot be mounted
 	database *postgres.Server // nil if PostgreSQL is not installed
+	spare    *postgres.Server // the second host in the nodes' database URL; usually stopped
 	evidence string           // directory for logs and data of a failed run (--keep), or ""
 }
 

@@ -1,5 +1,6 @@
 // Package nemesis checks a cluster's guarantees under faults. It kills, pauses, partitions and
-// wipes nodes, and fills their disks. It also adds and removes shards and nodes.
+// wipes nodes, and fills their disks. It also adds and removes shards and nodes. Some faults
+// hit all nodes at once (everywhere.go), and one brings back an old database server (primary.go).
 //
 // Real servers run on a private network (package lan). Where possible, each has its own disk and
 // all share a PostgreSQL database. Each round starts on a healthy cluster with fresh data, injects

@@ -24,6 +24,8 @@ type faultKind struct {
 	order bool
 	// database marks a fault of the database rather than of a node.
 	database bool
+	// everywhere marks a fault of all nodes. It lasts until writes have succeeded despite it.
+	everywhere bool
 	// check, if set, must fail in the cluster's status. The fault lasts until it does, and until
 	// the other nodes serve.
 	check      string
@@ -80,7 +82,8 @@ func (w *world) faultKinds() []faultKind {
 			faultKind{name: "on a full disk", least: brief, most: 3 * brief,
 				begin: fill, end: free})
 	}
-	return slices.Concat(all, w.databaseKinds(), w.adminKinds(), w.partialKinds())
+	return slices.Concat(all, w.databaseKinds(), w.adminKinds(), w.partialKinds(),
+		everywhereKinds())
 }
 
 func linkFault(
@@ -191,11 +194,15 @@ func (w *world) startDatabase(ctx context.Context) (args []string, err error) {
 		return nil, err
 	}
 	w.Env.Versions["database"] = "PostgreSQL"
+	spare, url := w.database.Spare()
+	w.spare = spare
+	w.Defer(spare.Stop)
 	// Keeping little chat history in memory forces reads from the archive.
-	return []string{"--database-url", w.database.URL(), "--chat-tail-bytes", "4KiB"}, nil
+	return []string{"--database-url", url, "--chat-tail-bytes", "4KiB"}, nil
 }
 
-// databaseKinds returns the database faults: an outage, and a restart that cuts all connections.
+// databaseKinds returns the database faults: an outage, a restart that cuts all connections, and a
+// returning primary.
 func (w *world) databaseKinds() []faultKind {
 	if w.database == nil {
 		return nil
@@ -214,5 +221,6 @@ func (w *world) databaseKinds() []faultKind {
 				w.database.Stop()
 				return w.database.Start(ctx)
 			}, end: nothing},
+		returningPrimary(),
 	}
 }

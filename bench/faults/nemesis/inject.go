@@ -47,8 +47,13 @@ func (b *bench) inject(ctx context.Context, r *round) error {
 		}
 	}
 	process.Pause(ctx, faults[0].lasts-time.Since(first))
+	if faults[0].kind.everywhere {
+		b.awaitRecovery(ctx, r.allKeys())
+	} else if check != "" {
+		faults[0].service = b.awaitContained(ctx, faults[0].kind.name, began, writeBoard)
+	}
 	if check != "" {
-		faults[0].service = b.awaitContained(ctx, faults[0].kind.name, began, status, writeBoard)
+		b.awaitNamed(faults[0].kind.name, status)
 	}
 	if err := b.endInOrder(ctx, r, faults); err != nil {
 		return err
@@ -59,7 +64,8 @@ func (b *bench) inject(ctx context.Context, r *round) error {
 		return context.Cause(ctx)
 	}
 	b.counters.scrape(ctx, b.Cluster)
-	if status.stop(); check != "" || clean && len(faults) == 1 {
+	status.stop()
+	if check != "" || clean && len(faults) == 1 {
 		faults[0].named, faults[0].status = status.after, status.text
 	}
 	for i, x := range windows {
@@ -101,7 +107,7 @@ func (b *bench) noteSilence(faults []plannedFault, x *window) {
 func (b *bench) node(h *plannedFault) *process.Node { return b.Cluster.Nodes[h.node-1] }
 
 func (h *plannedFault) target() string {
-	if h.kind.database {
+	if h.kind.database || h.kind.everywhere {
 		return "all nodes"
 	}
 	return fmt.Sprintf("node %d", h.node)

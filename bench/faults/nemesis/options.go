@@ -41,8 +41,8 @@ const (
 	// per faultsPerSnapshot faults. These minimums are low because most faults hit followers, or
 	// end before a replica falls far behind.
 	faultsPerElection, faultsPerSnapshot = 4, 30
-	// At least one in faultsPerDatabase faults must hit the database. Of the roughly twenty fault
-	// kinds, two are database faults.
+	// At least one in faultsPerDatabase faults must hit the database. Of the roughly 25 fault
+	// kinds, three are database faults.
 	faultsPerDatabase = 20
 	// To pass, a run needs one match restored from a checkpoint per faultsPerResume faults. This
 	// minimum is low because most faults let a match be handed over to another node instead.

@@ -70,10 +70,9 @@ func (b *bench) watchStatus(ctx context.Context, n *process.Node, check string) 
 	return s
 }
 
-// awaitContained waits until the status has named a fault, and all nodes but one take writes. It
-// returns the time until they did.
+// awaitContained waits until all nodes but one take writes. It returns the time until they did.
 func (b *bench) awaitContained(
-	ctx context.Context, name string, began time.Time, s *sighting,
+	ctx context.Context, name string, began time.Time,
 	write func(context.Context, *client.Client, int) error,
 ) time.Duration {
 	served := process.Poll(ctx, silentMax+b.options.Slack, statusEvery, func() bool {
@@ -103,10 +102,15 @@ func (b *bench) awaitContained(
 	if !served {
 		b.stalled = append(b.stalled, fmt.Sprintf("%s: two nodes do not serve", name))
 	}
-	if <-s.done; s.text == "" {
+	return took
+}
+
+// awaitNamed waits until the status has named a fault.
+func (b *bench) awaitNamed(name string, s *sighting) {
+	<-s.done
+	if s.text == "" {
 		b.misreported = append(b.misreported, fmt.Sprintf("%s: it was not named", name))
 	}
-	return took
 }
 
 func writeBoard(ctx context.Context, c *client.Client, i int) error {
@@ -145,7 +149,8 @@ func (b *bench) failOver(ctx context.Context) error {
 	if err := database.FailOver(ctx); err != nil {
 		return err
 	}
-	took := b.awaitContained(ctx, name, began, s, writeObject).Seconds()
+	took := b.awaitContained(ctx, name, began, writeObject).Seconds()
+	b.awaitNamed(name, s)
 	b.faults = append(b.faults, report.Fault{At: began.Sub(b.begin).Seconds(), Sort: name,
 		Target: "all nodes", NextWrite: took, AllWrites: took, Service: took,
 		Named: s.after.Seconds(), Status: s.text})

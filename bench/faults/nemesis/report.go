@@ -141,8 +141,8 @@ func (b *bench) recordsFloors(r *report.Report) {
 		r.Check("a group was heard by its members", g.checked > 0, "%d times", g.checked)
 	}
 	sorts := b.sorts()
-	failed, least := sorts[databaseKilled]+sorts[databaseRestarted],
-		max(1, len(b.faults)/faultsPerDatabase)
+	failed := sorts[databaseKilled] + sorts[databaseRestarted] + sorts[primaryReturns]
+	least := max(1, len(b.faults)/faultsPerDatabase)
 	r.Check("the database failed", failed >= least, "%d times, minimum %d", failed, least)
 }
 

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/bench/internal/lan"
+	"github.com/thronggrid/throng/bench/internal/power"
 	"github.com/thronggrid/throng/bench/postgres"
 	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/bench/report"
@@ -107,6 +108,28 @@ func TestDeckDealsAllSorts(t *testing.T) {
 	for name, b := range bugs() {
 		if kinds := showing(name, w.faultKinds()); len(kinds) != len(b.shown) {
 			t.Errorf("%s is shown by %d kinds of faults, want %q", name, len(kinds), b.shown)
+		}
+	}
+}
+
+// A run that has enough faults to pass has had those of all nodes, and a returning primary.
+func TestTenMinutesIncludeTheFaultsOfAllNodes(t *testing.T) {
+	o := Defaults()
+	faults, _ := o.faultsMin()
+	w := &world{nodes: o.Nodes, database: &postgres.Server{}, disks: make([]*power.Disk, o.Nodes)}
+	for seed := range uint64(1000) {
+		random := rand.New(rand.NewPCG(seed, 0))
+		d := newDeck(w.faultKinds(), random)
+		var drawn []string
+		for len(drawn) < faults {
+			for _, h := range d.draw(random, o.Nodes, time.Duration(len(drawn))*10*time.Second) {
+				drawn = append(drawn, h.kind.name)
+			}
+		}
+		for _, name := range []string{allDisksSlow, allSetBack, allStalling, primaryReturns} {
+			if !slices.Contains(drawn, name) {
+				t.Errorf("seed %d: never %s", seed, name)
+			}
 		}
 	}
 }

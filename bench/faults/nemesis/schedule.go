@@ -32,7 +32,7 @@ func newDeck(all []faultKind, random *rand.Rand) deck {
 	d.fill(random)
 	// Even the shortest run should have a database fault and a fault of another kind. Putting a
 	// database fault first ensures this, because deck.draw then always adds a second fault.
-	if at := slices.IndexFunc(d.cards, ofDatabase); at > 0 {
+	if at := slices.IndexFunc(d.cards, opensRun); at > 0 {
 		d.cards[0], d.cards[at] = d.cards[at], d.cards[0]
 	}
 	return d
@@ -94,7 +94,7 @@ func (d *deck) draw(random *rand.Rand, nodes int, now time.Duration) []plannedFa
 	return faults
 }
 
-func ofDatabase(t faultKind) bool { return t.database }
+func opensRun(t faultKind) bool { return t.database && !t.alone }
 
 func (t *faultKind) wipes() bool { return t.name == wiped }
 
