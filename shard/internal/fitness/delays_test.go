@@ -39,3 +39,14 @@ func TestStalls(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAStallingMinorityHandsOver(t *testing.T) {
+	all, nodes := cluster(5)
+	for _, node := range nodes {
+		all[node].Stalling = true
+		to := NewView(all, nodes, nil).Successors(1, nodes)
+		if (to != nil) != (node <= 2) {
+			t.Errorf("with %d stalling nodes, the successors are %v", node, to)
+		}
+	}
+}

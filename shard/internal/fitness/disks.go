@@ -36,13 +36,15 @@ func (all Reports) ElectsQuickly(node uint32, voters []uint32) bool {
 }
 
 // impairedAmong is like Report.Impaired for one group. A slow disk counts only if the group can
-// commit with much faster disks alone.
+// commit with much faster disks alone, and stalls only if it can commit without a stalling node.
 func (all Reports) impairedAmong(node uint32, voters []uint32) bool {
 	r := *all[node]
 	faster := func(n uint32) bool {
 		return all[n] != nil && all.reaches(node, n) && all[n].SyncMax*slowFactor < r.SyncMax
 	}
 	r.DiskSlow = r.DiskSlow && 2*count(voters, faster) > len(voters)
+	steady := func(n uint32) bool { return all[n] != nil && !all[n].Stalling }
+	r.Stalling = r.Stalling && 2*count(voters, steady) > len(voters)
 	return r.Impaired()
 }
 
