@@ -12,7 +12,7 @@ import (
 // Spare returns a second server on a Unix socket, which has no data until s switches over to it. It
 // also returns a URL that lists both servers, s first.
 func (s *Server) Spare() (spare *Server, url string) {
-	spare = &Server{bin: s.bin, dir: s.dir + "2", settings: s.settings}
+	spare = s.At(s.dir + "2")
 	_, host, _ := strings.Cut(spare.URL(), "host=")
 	return spare, s.URL() + "," + host
 }

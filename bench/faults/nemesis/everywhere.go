@@ -3,9 +3,12 @@ package nemesis
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
+	"github.com/thronggrid/throng/bench/load"
 	"github.com/thronggrid/throng/bench/process"
+	"github.com/thronggrid/throng/netio/client"
 )
 
 const (
@@ -31,6 +34,28 @@ func everywhereKinds() []faultKind {
 		all[i].everywhere = true
 	}
 	return all
+}
+
+// awaitWrites waits until every node has taken probeBoards writes without an error.
+func (w *world) awaitWrites(
+	ctx context.Context, write func(context.Context, *client.Client, int) error,
+) error {
+	return load.Each(ctx, w.nodes, w.nodes, func(at int) error {
+		n := w.Cluster.Nodes[at]
+		err := process.Retry(ctx, repairTimeout, statusEvery, func(ctx context.Context) error {
+			c, err := n.Dial(ctx, client.Options{})
+			if err != nil {
+				return err
+			}
+			defer c.Close()
+			each := func(i int) error { return write(ctx, c, i) }
+			return load.Each(ctx, probeBoards, probeBoards, each)
+		})
+		if err != nil {
+			return fails(n, fmt.Errorf("takes no writes: %w", err))
+		}
+		return nil
+	})
 }
 
 func setAll(clockError, syncDelay time.Duration) faultFunc {

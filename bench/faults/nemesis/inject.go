@@ -47,14 +47,7 @@ func (b *bench) inject(ctx context.Context, r *round) error {
 		}
 	}
 	process.Pause(ctx, faults[0].lasts-time.Since(first))
-	if faults[0].kind.everywhere {
-		b.awaitRecovery(ctx, r.allKeys())
-	} else if check != "" {
-		faults[0].service = b.awaitContained(ctx, faults[0].kind.name, began, writeBoard)
-	}
-	if check != "" {
-		b.awaitNamed(faults[0].kind.name, status)
-	}
+	b.awaitService(ctx, &faults[0], began, status)
 	if err := b.endInOrder(ctx, r, faults); err != nil {
 		return err
 	}
@@ -78,6 +71,21 @@ func (b *bench) inject(ctx context.Context, r *round) error {
 	return nil
 }
 
+// awaitService keeps a lasting fault going until the cluster serves despite it, and has named it.
+func (b *bench) awaitService(ctx context.Context, f *plannedFault, began time.Time, s *sighting) {
+	if f.kind.check != "" {
+		defer b.awaitNamed(f.kind.name, s)
+	}
+	if f.kind.everywhere {
+		if err := b.world.awaitWrites(ctx, writeBoard); err != nil {
+			b.stalled = append(b.stalled, fmt.Sprintf("all nodes %s: %v", f.kind.name, err))
+		}
+		f.lasts = time.Since(began)
+	} else if f.kind.check != "" {
+		f.service = b.awaitContained(ctx, f.kind.name, began, writeBoard)
+	}
+}
+
 // beginFault starts a fault. Some faults are admin commands, which the cluster may reject while
 // another fault is active. A rejected command does not count as a fault. Its end function still
 // runs later, because the command may have been applied anyway.
@@ -95,10 +103,13 @@ func (b *bench) beginFault(ctx context.Context, h *plannedFault, beside bool) er
 // noteSilence records a stall if a board or room went too long without a write.
 func (b *bench) noteSilence(faults []plannedFault, x *window) {
 	most := silentMax + b.options.Slack
-	if len(faults) > 1 && !slices.ContainsFunc(faults, hitsDatabase) {
+	twoNodes := len(faults) > 1 && !slices.ContainsFunc(faults, hitsDatabase)
+	// While every write takes seconds, the clients send too few to reach each board.
+	if twoNodes || faults[0].kind.everywhere {
 		most += faults[0].lasts
 	}
-	if b.silent = max(b.silent, x.silent); x.silent > most && len(b.stalled) == 0 {
+	b.silent = max(b.silent, x.silent)
+	if x.silent > most && len(b.stalled) == 0 {
 		b.stalled = append(b.stalled, fmt.Sprintf("%s accepted no write for %.1f s after fault "+
 			"%d; the limit is %.1f s", x.where, x.silent.Seconds(), len(b.faults), most.Seconds()))
 	}

@@ -3,11 +3,9 @@ package nemesis
 import (
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/thronggrid/throng/bench/process"
-	"github.com/thronggrid/throng/netio/client"
 )
 
 const primaryReturns = "with a returning primary"
@@ -23,7 +21,7 @@ func bringBackPrimary(ctx context.Context, w *world, n *process.Node) error {
 	if err := w.database.SwitchOverTo(ctx, w.spare); err != nil {
 		return err
 	}
-	if err := w.awaitDatabase(ctx); err != nil {
+	if err := w.awaitWrites(ctx, writeObject); err != nil {
 		return err
 	}
 	if err := w.database.Start(ctx); err != nil {
@@ -39,7 +37,7 @@ func bringBackPrimary(ctx context.Context, w *world, n *process.Node) error {
 	if err := start(ctx, w, n); err != nil {
 		return err
 	}
-	return w.awaitDatabase(ctx)
+	return w.awaitWrites(ctx, writeObject)
 }
 
 // switchBack replaces the old primary's data, and makes it the primary again.
@@ -47,7 +45,7 @@ func switchBack(ctx context.Context, w *world, n *process.Node) error {
 	if err := w.spare.SwitchOverTo(ctx, w.database); err != nil {
 		return err
 	}
-	if err := w.awaitDatabase(ctx); err != nil {
+	if err := w.awaitWrites(ctx, writeObject); err != nil {
 		return err
 	}
 	status, err := n.Status(ctx)
@@ -55,22 +53,4 @@ func switchBack(ctx context.Context, w *world, n *process.Node) error {
 		err = errors.New("after a clean switchover, " + alarm)
 	}
 	return fails(n, err)
-}
-
-// awaitDatabase waits until every node has written to the database.
-func (w *world) awaitDatabase(ctx context.Context) error {
-	for _, n := range w.Cluster.Nodes {
-		err := process.Retry(ctx, repairTimeout, statusEvery, func(ctx context.Context) error {
-			c, err := n.Dial(ctx, client.Options{})
-			if err != nil {
-				return err
-			}
-			defer c.Close()
-			return writeObject(ctx, c, n.Number())
-		})
-		if err != nil {
-			return fails(n, fmt.Errorf("write to the database: %w", err))
-		}
-	}
-	return nil
 }
