@@ -33,12 +33,22 @@ func (c *Cluster) without(node uint32) {
 	}
 }
 
-// stores sets the ends of the replicas' logs, in a group whose leader has gone from entry 8 to 9.
-func (s *ClusterShard) stores(last ...uint64) {
-	s.AppliedEarlier = 8
-	s.Applied = 9
-	for i, index := range last {
-		s.Replicas[i].Stored = index
+func TestAStuckVoterOfAQuietGroupDegrades(t *testing.T) {
+	for group := range three().Groups() {
+		for stored, want := range map[uint64]Status{7: StatusDegraded, 8: StatusOK} {
+			c := three()
+			g := c.Groups()[group]
+			g.AppliedEarlier = 8
+			g.Applied = 9
+			for i, index := range []uint64{9, 9, stored} {
+				g.Replicas[i].Stored = index
+			}
+			c.Diagnose()
+			_, said := describe(c.Problems)
+			if c.Status != want || want != StatusOK && !strings.Contains(said, "replicas on node 3 are") {
+				t.Errorf("group %d with a voter at entry %d is %s: %s", group, stored, c.Status, said)
+			}
+		}
 	}
 }
 
@@ -71,11 +81,6 @@ func TestDiagnose(t *testing.T) {
 			[]string{"nothing can join"}},
 		"a replica is far behind": {func(c *Cluster) { c.Shards[0].Replicas[1].Lag = LagMax + 1 }, StatusDegraded,
 			"lag", []string{"shard 0 has a replica that lags by more than 1000 entries"}},
-		"a voter of a quiet shard is stuck": {func(c *Cluster) { c.Shards[1].stores(9, 8, 7) }, StatusDegraded, "lag",
-			[]string{"replicas on node 3 are several seconds behind"}},
-		"a voter of the meta group is stuck": {func(c *Cluster) { c.Meta.stores(9, 7, 9) }, StatusDegraded, "lag",
-			[]string{"replicas on node 2 are"}},
-		"voters miss only a new entry": {func(c *Cluster) { c.Meta.stores(9, 9, 8) }, StatusOK, "", nil},
 		"a disk is full": {func(c *Cluster) { c.Nodes[1].DiskFull = true }, StatusDegraded, "disk",
 			[]string{"node 2 takes no new data", "free space"}},
 		"memory is full": {func(c *Cluster) { c.Nodes[2].MemoryFull = true }, StatusDegraded, "memory",

@@ -11,8 +11,8 @@ import (
 	"github.com/thronggrid/throng/shard/peer"
 )
 
-// stalling is another gateway of a pair's leader. It receives replies only between its stalls, but its cache can be read
-// at any time, which is the worst case for a revocation.
+// stalling is another gateway of a pair's leader. It receives replies only between its stalls, but its cache can be
+// read at any time, which is the worst case for a revocation.
 type stalling struct {
 	pair
 	from  grid.Origin

@@ -36,9 +36,9 @@ func everywhereKinds() []faultKind {
 	return all
 }
 
-// awaitWrites waits until every node has taken probeBoards writes without an error.
+// awaitWrites waits until every node has taken count concurrent writes without an error.
 func (w *world) awaitWrites(
-	ctx context.Context, write func(context.Context, *client.Client, int) error,
+	ctx context.Context, count int, write func(context.Context, *client.Client, int) error,
 ) error {
 	return load.Each(ctx, w.nodes, w.nodes, func(at int) error {
 		n := w.Cluster.Nodes[at]
@@ -49,7 +49,7 @@ func (w *world) awaitWrites(
 			}
 			defer c.Close()
 			each := func(i int) error { return write(ctx, c, i) }
-			return load.Each(ctx, probeBoards, probeBoards, each)
+			return load.Each(ctx, count, count, each)
 		})
 		if err != nil {
 			return fails(n, fmt.Errorf("takes no writes: %w", err))

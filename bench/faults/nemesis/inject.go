@@ -77,7 +77,7 @@ func (b *bench) awaitService(ctx context.Context, f *plannedFault, began time.Ti
 		defer b.awaitNamed(f.kind.name, s)
 	}
 	if f.kind.everywhere {
-		if err := b.world.awaitWrites(ctx, writeBoard); err != nil {
+		if err := b.world.awaitWrites(ctx, probeBoards, writeBoard); err != nil {
 			b.stalled = append(b.stalled, fmt.Sprintf("all nodes %s: %v", f.kind.name, err))
 		}
 		f.lasts = time.Since(began)

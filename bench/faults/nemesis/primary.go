@@ -21,7 +21,7 @@ func bringBackPrimary(ctx context.Context, w *world, n *process.Node) error {
 	if err := w.database.SwitchOverTo(ctx, w.spare); err != nil {
 		return err
 	}
-	if err := w.awaitWrites(ctx, writeObject); err != nil {
+	if err := w.awaitWrites(ctx, 1, writeObject); err != nil {
 		return err
 	}
 	if err := w.database.Start(ctx); err != nil {
@@ -37,7 +37,7 @@ func bringBackPrimary(ctx context.Context, w *world, n *process.Node) error {
 	if err := start(ctx, w, n); err != nil {
 		return err
 	}
-	return w.awaitWrites(ctx, writeObject)
+	return w.awaitWrites(ctx, 1, writeObject)
 }
 
 // switchBack replaces the old primary's data, and makes it the primary again.
@@ -45,7 +45,7 @@ func switchBack(ctx context.Context, w *world, n *process.Node) error {
 	if err := w.spare.SwitchOverTo(ctx, w.database); err != nil {
 		return err
 	}
-	if err := w.awaitWrites(ctx, writeObject); err != nil {
+	if err := w.awaitWrites(ctx, 1, writeObject); err != nil {
 		return err
 	}
 	status, err := n.Status(ctx)

@@ -112,7 +112,7 @@ func TestDeckDealsAllSorts(t *testing.T) {
 	}
 }
 
-// A run that has enough faults to pass has had those of all nodes, and a returning primary.
+// A run that has enough faults to pass has had the faults of all nodes, and a returning primary.
 func TestTenMinutesIncludeTheFaultsOfAllNodes(t *testing.T) {
 	o := Defaults()
 	faults, _ := o.faultsMin()
