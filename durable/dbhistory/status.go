@@ -35,13 +35,17 @@ func (k *Keeper) Servers() (chosen string, others []string) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	seen := []string{k.state.Choice.Server}
+	chosen = k.state.Choice.Name
 	for _, server := range k.servers {
+		if server.ID == k.state.Choice.Server {
+			chosen = server.Name // the choice may have been made with another URL
+		}
 		if !slices.Contains(seen, server.ID) {
 			seen = append(seen, server.ID)
 			others = append(others, server.Name)
 		}
 	}
-	return k.state.Choice.Name, others
+	return chosen, others
 }
 
 // Hosts returns the hosts of this node's URL that last led to the chosen server. Do not modify the

@@ -74,7 +74,7 @@ func (s *situation) successor() (sql.Server, Obstacle) {
 	case len(candidates) == 0:
 		return sql.Server{}, Superseded
 	}
-	best := slices.MaxFunc(candidates, compareProgress)
+	best := slices.MaxFunc(candidates, s.compare)
 	nodes := 1 + len(s.reports)
 	inFavour := 1 + s.count(func(r Report) bool { return r.Favours == best.ID })
 	switch {
@@ -151,9 +151,22 @@ func (s *situation) count(is func(Report) bool) (n int) {
 	return n
 }
 
-// compareProgress orders servers by how recently the cluster has used their history.
-func compareProgress(a, b sql.Server) int {
+// rank is highest for a standby that was promoted with all data. Whoever promoted it is about to
+// stop the old primary, even if that has started again.
+func (s *situation) rank(server sql.Server) int {
+	switch {
+	case s.losesData(server):
+		return 0
+	case s.isBeside(server):
+		return 2
+	}
+	return 1
+}
+
+// compare orders servers by rank, and then by how recently the cluster has used their history.
+func (s *situation) compare(a, b sql.Server) int {
 	return cmp.Or(
+		cmp.Compare(s.rank(a), s.rank(b)),
 		cmp.Compare(lastChoice(a.Marks), lastChoice(b.Marks)),
 		cmp.Compare(a.LastUse, b.LastUse),
 	)

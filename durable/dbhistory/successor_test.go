@@ -33,6 +33,8 @@ func TestSuccessor(t *testing.T) {
 		{"an empty database", []sql.Server{{ID: "empty"}}, nil, "", Foreign},
 		{"a clean failover", []sql.Server{former, lagging, current},
 			func(s *situation) { s.silence = 0 }, "on d", None},
+		{"the old primary is back before the move", []sql.Server{copyAt("b", 4, 51), current}, nil, "on d", None},
+		{"the same, but the standby lags", []sql.Server{lagging, copyAt("b", 4, 50)}, nil, "on b", None},
 		{"a mark that an earlier move has lost", []sql.Server{current},
 			func(s *situation) { s.marks[3] = markAt(2, 999) }, "on d", None},
 		{"another node's mark is missing", []sql.Server{current},

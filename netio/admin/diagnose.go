@@ -330,10 +330,21 @@ func (c *Cluster) checkDatabase() {
 	if len(away) == 0 {
 		return
 	}
+	remedy := "restart the database or restore connectivity; 'throng migrate status' shows the " +
+		"error"
+	if slices.ContainsFunc(c.Nodes, refusesServer) {
+		remedy = "follow the advice about the two database servers"
+	}
 	c.add(StatusDegraded, "database", fmt.Sprintf("the database does not answer %s: "+
 		"profiles, wallets, objects and old messages are refused there, and new messages wait on "+
-		"the disk", named("node", away)),
-		"restart the database or restore connectivity; 'throng migrate status' shows the error")
+		"the disk", named("node", away)), remedy)
+}
+
+// refusesServer reports whether a node reaches only a database server that it may not use.
+func refusesServer(n ClusterNode) bool {
+	return slices.ContainsFunc(n.Problems, func(p Problem) bool {
+		return p.Check == "database_server" && p.Status != StatusWarning
+	})
 }
 
 // WithoutDatabase returns the nodes that cannot reach the database.

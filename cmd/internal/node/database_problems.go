@@ -59,7 +59,8 @@ func serverProblem(obstacle dbhistory.Obstacle, chosen, others string) cluster.P
 		p.Remedy = "wait until every node answers or is declared dead"
 	case dbhistory.TooSoon:
 		p.Remedy = "start the cluster's server again, because the other one is missing commits; " +
-			"to accept that loss now, remove the failed host from database_url"
+			"otherwise the nodes accept that loss after a while, or once database_url no " +
+			"longer lists the failed host"
 	case dbhistory.None:
 		p.Warning = true
 		p.Text = fmt.Sprintf("ignores a second database server that accepts writes: %s; the "+
