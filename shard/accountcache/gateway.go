@@ -14,8 +14,10 @@ const (
 	// as much as the promptest other gateway's.
 	slowTotal  = 500 * time.Millisecond
 	slowFactor = 2
-	// forgetTicks is how long a silent gateway is remembered. Its lease ends long before.
-	forgetTicks = int(fitness.DelayWindow / tick)
+	// recentTicks is how long a silent gateway is compared with the others. It may be dead.
+	recentTicks = int(5 * time.Second / tick)
+	// forgetTicks is how long a silent gateway is remembered. A stalling node is slow to restart.
+	forgetTicks = int(10 * time.Minute / tick)
 )
 
 // gateway is another node's Cache. Invalidator.mu guards it.
@@ -61,14 +63,22 @@ func (v *Invalidator) polled(from grid.Origin, body []byte, answer func([]byte))
 	}
 }
 
-// delaysOf returns the delays that a node's incarnations share, since long stalls restart it.
+// delaysOf returns the delays that a node's incarnations share, since long stalls restart it. A
+// slow gateway's absence counts as one more delay, so that it must be prompt for a while first.
 func (v *Invalidator) delaysOf(node uint32) *fitness.Delays {
+	var previous *gateway
 	for from, g := range v.gateways {
-		if from.Node() == node {
-			return g.delays
+		if from.Node() == node && (previous == nil || g.polled > previous.polled) {
+			previous = g
 		}
 	}
-	return new(fitness.Delays)
+	if previous == nil {
+		return new(fitness.Delays)
+	}
+	if previous.slow {
+		previous.delays.Add(previous.replied, v.o.Clock.Micros())
+	}
+	return previous.delays
 }
 
 // isSlow reports whether a lease for g would hold up changes. If all gateways are equally late, the
@@ -80,7 +90,8 @@ func (v *Invalidator) isSlow(g *gateway) bool {
 	}
 	var others []time.Duration
 	for _, other := range v.gateways {
-		if other.delays != g.delays {
+		recent := v.ticks < other.polled+recentTicks
+		if recent && other.delays != g.delays {
 			others = append(others, other.delays.Total())
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/shard/cluster"
 	"github.com/thronggrid/throng/shard/host"
+	"github.com/thronggrid/throng/shard/meta"
 )
 
 // keepStalling pauses nodes again and again, until the returned function is called.
@@ -38,7 +39,7 @@ func TestStallingNodesDelayNoLogout(t *testing.T) {
 		nodes    int
 		stalling int
 		ms       time.Duration
-	}{{3, 1, 300}, {3, 1, 1200}, {3, 1, 3000}, {5, 2, 700}} {
+	}{{3, 1, 300}, {3, 1, 1200}, {3, 1, 3000}, {3, 1, 6000}, {5, 2, 700}} {
 		t.Run(fmt.Sprintf("%d of %d for %d ms", c.stalling, c.nodes, c.ms), func(t *testing.T) {
 			withCluster(t, *first, size{c.nodes, 5}, func(w *world) {
 				from := w.serving(host.MetaGroup).index
@@ -60,9 +61,10 @@ func TestStallingNodesDelayNoLogout(t *testing.T) {
 					w.failIf(err != nil || took > 100*time.Millisecond, "login and logout %d took %v: %v", i, took, err)
 					survey, _ := at.Cluster.QuickSurvey(ctx)
 					named := 0
-					for _, said := range survey.Nodes {
+					for number, said := range survey.Nodes {
 						stalls := func(p cluster.Problem) bool { return p.Check == cluster.CheckStalling }
-						if !said.Answered || slices.ContainsFunc(said.Problems, stalls) {
+						dead := survey.Topology.Is(number, meta.Dead) // it has restarted, and counts its stalls again
+						if dead || !said.Answered || slices.ContainsFunc(said.Problems, stalls) {
 							named++
 						}
 					}
