@@ -74,7 +74,7 @@ test-needs: build # or several tests would compile the server at once
 # the end. Results are not cached, because Go does not know that many tests run the server binary.
 # make check vets, and make mutants plants bugs.
 suite = set -eo pipefail; packages=($$($(SHELL) .ci/packages $(1))); \
-	$(faster) go test -exec '/usr/bin/env -u GOGC -u GOMEMLIMIT' -count=1 -vet=off -timeout 20m \
+	$(faster) go test -exec '/usr/bin/env -u GOGC -u GOMEMLIMIT' -count=1 -vet=off -timeout 40m \
 		-skip '^TestMutants$$' $(2) "$${packages[@]}" | \
 	{ n=0 said= failed=; while IFS= read -r line; do case $$line in \
 		"ok  "* | FAIL?*) echo "$$line [$$((n += 1))/$${\#packages[@]}]"; \

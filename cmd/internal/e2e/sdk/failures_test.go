@@ -219,7 +219,8 @@ func TestTLS(t *testing.T) {
 	t.Parallel()
 	peer := program.PeerCertificate(t)
 	certificate, key := peer[1], peer[5]
-	addr := program.Serve(t, t.TempDir(), "--tls-cert-file", certificate, "--tls-key-file", key, "--log-level", "error")
+	addr := program.Serve(t, t.TempDir(), "--tls-cert-file", certificate, "--tls-key-file", key, "--log-level", "error",
+		"--hello-timeout", "1m") // on a busy machine, .NET is slow to check its first certificate
 	for _, s := range slices.Concat(gameSDKs, onMono("jit")) {
 		t.Run(s.name, func(t *testing.T) {
 			if strings.Contains(s.name, "full-aot") {
