@@ -13,7 +13,7 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 150
     container:
       image: golang:1.26-bookworm # the tests install Debian's packages
       options: --privileged --init # they create network namespaces and mount disk images
@@ -26,6 +26,7 @@ jobs:
           node-version: 22
       - uses: mamba-org/setup-micromamba@v2
       - run: git config --global --add safe.directory "$PWD" && .ci/run
+      - run: make race # .ci/run leaves it out on a slow machine
 
   release:
     if: github.ref_type == 'tag'
