@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/cespare/xxhash/v2"
-	"github.com/tidwall/btree"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/pack"
@@ -29,8 +28,8 @@ type evicted struct {
 
 // bucket holds the evicted clients that expire at the same time.
 type bucket struct {
-	expiry  int64                      // logical time in microseconds
-	highest *btree.Map[uint64, uint64] // sequence numbers, by the hash of the client id
+	expiry  int64     // logical time in microseconds
+	highest numberMap // sequence numbers, by the hash of the client id
 }
 
 // add records a client whose row is being evicted. Rows must be added in order of their last use.
@@ -39,7 +38,7 @@ func (v *evicted) add(r *row) {
 	r.each(func(seq uint64, _ uint32, _ []byte) { highest = max(highest, seq) })
 	expiry := r.used - r.used%bucketSpan + bucketSpan + RowLife
 	if n := len(v.buckets); n == 0 || v.buckets[n-1].expiry < expiry {
-		v.buckets = append(v.buckets, bucket{expiry, new(btree.Map[uint64, uint64])})
+		v.buckets = append(v.buckets, bucket{expiry, newNumberMap()})
 	}
 	newest, hash := v.buckets[len(v.buckets)-1].highest, xxhash.Sum64(r.client[:])
 	if was, found := newest.Set(hash, highest); !found {
@@ -75,7 +74,7 @@ func (v *evicted) expire(stamp int64) {
 func (v *evicted) clone() evicted {
 	c := evicted{count: v.count}
 	for _, b := range v.buckets {
-		c.buckets = append(c.buckets, bucket{b.expiry, b.highest.Copy()})
+		c.buckets = append(c.buckets, bucket{b.expiry, copyNumberMap(b.highest)})
 	}
 	return c
 }
@@ -97,7 +96,7 @@ func (v *evicted) encode(e *pack.Encoder) {
 func (v *evicted) decodeBucket(d *pack.Decoder) error {
 	in := d.Next()
 	more := in.Fields(2)
-	b, count := bucket{in.Int(), new(btree.Map[uint64, uint64])}, in.Uint()
+	b, count := bucket{in.Int(), newNumberMap()}, in.Uint()
 	switch err, n := in.End(more), len(v.buckets); {
 	case err != nil:
 		return err

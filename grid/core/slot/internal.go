@@ -99,7 +99,7 @@ func (s *Slot) deliver(t *grid.Turn, body, out []byte) ([]byte, error) {
 	if err := checkMessages(in, n/3); err != nil {
 		return out, err
 	}
-	applied := s.outbox.receipt(uint16(source))
+	applied := s.outbox.receipt(source)
 	for len(in.Rest()) > 0 {
 		var d message
 		d.decode(&in)
@@ -111,7 +111,7 @@ func (s *Slot) deliver(t *grid.Turn, body, out []byte) ([]byte, error) {
 		t.Stamp = s.stamp
 		s.Execute(t, d.kind, d.body)
 	}
-	s.outbox.applied.Set(uint16(source), applied)
+	s.outbox.applied.Set(source, applied)
 	return pack.AppendArray(out, 0), nil
 }
 

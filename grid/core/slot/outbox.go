@@ -56,8 +56,8 @@ type outbox struct {
 	last    uint64 // number of the newest message
 	count   int
 	bytes   int
-	queues  btree.Map[uint16, *queue]
-	applied btree.Map[uint16, uint64] // highest number applied from each source; see receipts.go
+	queues  btree.Map[uint16, *queue] // behind an interface, Scan would allocate in Deliveries
+	applied numberMap                 // highest number applied from each source; see receipts.go
 }
 
 var _ grid.Outbox = (*outbox)(nil)
@@ -118,7 +118,7 @@ func (b *outbox) full() bool { return b.bytes > OutboxBytesMax }
 // clone returns a read-only copy that later changes do not affect.
 func (b *outbox) clone() outbox {
 	c := outbox{gen: b.gen, last: b.last, count: b.count, bytes: b.bytes,
-		queues: *b.queues.Copy(), applied: *b.applied.Copy()}
+		queues: *b.queues.Copy(), applied: copyNumberMap(b.applied)}
 	b.gen++
 	return c
 }

@@ -3,8 +3,6 @@ package slot
 import (
 	"cmp"
 
-	"github.com/tidwall/btree"
-
 	"github.com/thronggrid/throng/grid"
 )
 
@@ -59,8 +57,8 @@ func (b *outbox) raiseFloor(floor uint64) {
 	if b.applied.Len() == 0 || floor <= b.receipt(anySource) {
 		return
 	}
-	var kept btree.Map[uint16, uint64]
-	b.applied.Scan(func(source uint16, number uint64) bool {
+	kept := newNumberMap()
+	b.applied.Scan(func(source, number uint64) bool {
 		if number > floor {
 			kept.Load(source, number)
 		}
@@ -71,7 +69,7 @@ func (b *outbox) raiseFloor(floor uint64) {
 }
 
 // receipt returns the highest message number from the source slot that counts as already applied.
-func (b *outbox) receipt(source uint16) uint64 {
+func (b *outbox) receipt(source uint64) uint64 {
 	number, found := b.applied.Get(source)
 	if !found {
 		number, _ = b.applied.Get(anySource)

@@ -26,7 +26,7 @@ type Slot struct {
 }
 
 // New returns an empty slot.
-func New() *Slot { return &Slot{} }
+func New() *Slot { return &Slot{outbox: outbox{applied: newNumberMap()}} }
 
 // Apply executes a command, given the timestamp of its log entry in microseconds. It appends the
 // outcome to out: a status byte (0, a fault.Code or grid.StatusRedirect) and a msgpack array. A

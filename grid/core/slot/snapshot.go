@@ -48,7 +48,8 @@ func Decode(d *pack.Decoder) (*Slot, error) {
 	in := d.Next()
 	more := in.Fields(headFields)
 	version := in.Uint()
-	s := &Slot{stamp: in.Int()}
+	s := New()
+	s.stamp = in.Int()
 	rows := in.Uint()
 	s.outbox.last = in.Uint()
 	s.outbox.now = s.stamp
@@ -136,8 +137,8 @@ func (b *outbox) encode(e *pack.Encoder) {
 		}
 		return e.Err() == nil
 	})
-	b.applied.Scan(func(source uint16, number uint64) bool {
-		v := pack.AppendUint(pack.AppendArray(e.Begin(), 2), uint64(source))
+	b.applied.Scan(func(source, number uint64) bool {
+		v := pack.AppendUint(pack.AppendArray(e.Begin(), 2), source)
 		e.End(pack.AppendUint(v, number))
 		return e.Err() == nil
 	})
@@ -191,9 +192,9 @@ func (b *outbox) decodeApplied(in *pack.Cursor) error {
 	if err := in.End(more); err != nil {
 		return err
 	}
-	if top, _, some := b.applied.Max(); source > anySource || some && uint64(top) >= source {
+	if top, _, some := b.applied.Max(); source > anySource || some && top >= source {
 		return fmt.Errorf("slot %d, applied up to %d, is out of order", source, number)
 	}
-	b.applied.Set(uint16(source), number)
+	b.applied.Set(source, number)
 	return nil
 }
