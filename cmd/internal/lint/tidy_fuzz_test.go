@@ -16,7 +16,7 @@ func checkFuzz(t *tree) []finding {
 	fuzzed := map[string]bool{}
 	for _, s := range t.goFiles() {
 		for _, f := range fuzzTargets(s) {
-			fuzzed[s.dir()] = true
+			fuzzed[strings.TrimSuffix(s.dir(), "/blackbox")] = true
 			if bytes.HasPrefix(s.text, []byte("//go:build")) {
 				out = append(out, finding{t.at(f), f.Name.Name + " is behind a build tag, where make fuzz " +
 					"does not find it: move it to an untagged file"})

@@ -3,7 +3,6 @@ package lint_test
 import (
 	"fmt"
 	"go/ast"
-	"path"
 	"regexp"
 	"slices"
 	"strconv"
@@ -36,7 +35,7 @@ func checkLayers(t *tree) []finding {
 				out = append(out, finding{t.at(imp), "only tests may import " + to})
 				continue
 			}
-			if !ok || mayImport(folder, to) || to == "netio/client" && s.isExample() ||
+			if !ok || mayImport(folder, to) ||
 				testSupport.MatchString(to) && s.isTest() || testSupport.MatchString(s.path) ||
 				s.path == "shard/internal/sim/edge_test.go" { // runs the real edge on simulated nodes
 				continue
@@ -48,9 +47,6 @@ func checkLayers(t *tree) []finding {
 	}
 	return out
 }
-
-// isExample reports whether the file holds package examples, which may import the SDK.
-func (s *source) isExample() bool { return path.Base(s.path) == "example_test.go" }
 
 func mayImport(folder, to string) bool {
 	within := func(inner string) bool { return to == inner || strings.HasPrefix(to, inner+"/") }

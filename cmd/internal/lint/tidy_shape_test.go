@@ -134,7 +134,7 @@ func checkPackageComments(t *tree) []finding {
 	return out
 }
 
-// checkPackageExamples requires code in a package comment to appear in example_test.go too, where it is compiled.
+// checkPackageExamples requires code in a package comment to appear in an example too, where it is compiled.
 func checkPackageExamples(t *tree) []finding {
 	lines := func(text string) (out []string) {
 		for line := range strings.Lines(text) {
@@ -142,19 +142,19 @@ func checkPackageExamples(t *tree) []finding {
 		}
 		return out
 	}
-	compiled := map[string]string{}
+	compiled := ""
 	for _, s := range t.goFiles() {
-		if s.isExample() {
-			compiled[s.dir()] = strings.Join(lines(string(s.text)), "\n")
+		if s.isTest() && strings.Contains(s.path, "/example_") {
+			compiled += strings.Join(lines(string(s.text)), "\n")
 		}
 	}
 	var out []finding
 	for _, s := range t.goFiles() {
 		opening, _, _ := strings.Cut(s.ast.Doc.Text(), "\n# ")
 		for _, line := range lines(opening) {
-			if strings.Contains(line, " := ") && !strings.Contains(compiled[s.dir()], line) {
+			if strings.Contains(line, " := ") && !strings.Contains(compiled, line) {
 				out = append(out, finding{s.path, fmt.Sprintf(
-					"%q is not in an example: copy the package comment's code to example_test.go", line)})
+					"%q is not in an example: copy it to example_test.go, in netio/client if it uses the SDK", line)})
 			}
 		}
 	}

@@ -18,9 +18,10 @@ func TestFeaturesOnADatabase(t *testing.T) {
 	proxy.Up(t)
 	const skip = "-skip=^TestCluster$" // those tests start a database of their own
 	for _, args := range [][]string{
-		{"./grid/profile", "./grid/notification", "./grid/purchase"},
-		{"./grid/storage", "./grid/index", "./grid/wallet", "./grid/friend", "./grid/group",
-			"./grid/chat/history", "./grid/record/commit", "./grid/account", "-rapid.checks=5", "-rapid.nofailfile"},
+		{"./grid/profile", "./grid/notification/blackbox", "./grid/purchase", "./grid/group"},
+		{"./grid/storage", "./grid/index", "./grid/wallet", "./grid/friend/blackbox",
+			"./grid/group/blackbox", "./grid/chat/history", "./grid/record/commit", "./grid/account/blackbox",
+			"-rapid.checks=5", "-rapid.nofailfile"},
 	} {
 		c := exec.Command("go", append([]string{"test", "-count=1", "-vet=off", "-p=1", skip}, args...)...)
 		c.Dir, c.Env = "../../..", append(os.Environ(), stores.Variable+"="+through)
