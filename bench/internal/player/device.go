@@ -141,11 +141,21 @@ func responseSize(b []byte) (int, error) {
 // given one.
 func responseBody(response []byte, status string) ([]byte, error) {
 	header, body, _ := bytes.Cut(response, []byte(headerEnd))
-	if line, _, _ := bytes.Cut(header, []byte("\r")); !bytes.Contains(line, []byte(" "+status)) {
-		return nil, fmt.Errorf("%s: %.300s", line, body)
+	line, _, _ := bytes.Cut(header, []byte("\r"))
+	has := func(status string) bool { return bytes.Contains(line, []byte(" "+status)) }
+	switch {
+	case has(status):
+		return body, nil
+	case has("429") || has("503"):
+		return nil, BusyError(fmt.Sprintf("%s: %.300s", line, body))
 	}
-	return body, nil
+	return nil, fmt.Errorf("%s: %.300s", line, body)
 }
+
+// BusyError is an HTTP response whose status code asks the client to retry later.
+type BusyError string
+
+func (e BusyError) Error() string { return string(e) }
 
 // parseResponse delivers the HTTP response at the start of b, if it is complete.
 func (x *exchange) parseResponse(b []byte) (used int, err error) {

@@ -8,7 +8,6 @@ import (
 	"io"
 	"math/rand/v2"
 	"runtime"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -224,7 +223,7 @@ func (w *worker) verify() {
 		ctx, cancel := context.WithTimeout(w.ctx, requestTimeout)
 		stored, err := s.readBack(ctx, next)
 		// All load processes read from one node, which sheds what it cannot serve.
-		for err != nil && strings.Contains(err.Error(), "retry later") && ctx.Err() == nil {
+		for errors.As(err, new(player.BusyError)) && ctx.Err() == nil {
 			process.Pause(ctx, time.Second)
 			stored, err = s.readBack(ctx, next)
 		}
@@ -232,7 +231,10 @@ func (w *worker) verify() {
 		w.record(func(t *stats) {
 			if err != nil {
 				t.Errors.add("verify "+next.action.name+": "+err.Error(), 1)
-			} else if t.Verified++; !stored {
+				return
+			}
+			t.Verified++
+			if !stored {
 				t.Lost++
 			}
 		})
