@@ -120,4 +120,8 @@ require (
 	honnef.co/go/tools v0.8.2 // indirect
 )
 
-tool honnef.co/go/tools/cmd/staticcheck
+tool (
+	github.com/thronggrid/throng/cmd/internal/sim
+	golang.org/x/tools/cmd/stress
+	honnef.co/go/tools/cmd/staticcheck
+)

@@ -5,6 +5,7 @@ import (
 	"os/exec"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -18,22 +19,32 @@ const (
 // unrelated failure does not count.
 type catch struct{ bug, dir, test, finding string }
 
-var catches = []catch{
+// coreCatches run in CI, and otherCatches every night.
+var coreCatches = []catch{
+	// Raft's safety
 	{"ackearly", sim, "TestSim", `is Illegal|acknowledged twice|a move is lost|went back behind a checkpoint`},
 	{"applyunsynced", sim, "TestPowerFailsBetweenSendAndSync", `score was acknowledged`},
+	{"commitunsynced", sim, "TestPowerFailsBetweenSendAndSync", `has committed a minority's score`},
+	{"nobarrier", sim, "TestANewLeaderHasAll", `answers without the score`},
+	{"nofsync", sim, "TestSim", `is corrupt: .* acknowledged`},
+	// Leases
+	{"leaseforever", sim, "TestAnswersThatComeLate", `by a lease that is over`},
+	{"leaseanswer", sim, "TestAnswersThatComeLate", `by a lease that is over`},
+	{"leaseslept", sim, "TestALeaderThatSlept", `by a lease that is over`},
+	// Retries
+	{"failunknown", sim, "TestSim", `is Illegal`},
+	{"forgetids", sim, "TestSim", `is Illegal|the replicas of shard|pushed twice`},
+	{"forgetevicted", sim, "TestCrowdOfClients", `were applied twice`},
+	{"playtwice", sim, "TestSim", `a move is lost or made twice`},
+	{"broadcasttwice", sim, "TestSim", `lists the wrong notifications`},
+	// Revocation
 	{"banunconfirmed", sim, "TestBanReachesAPartitionedGateway", `ban was acknowledged`},
 	{"bannewleader", sim, "TestBanReachesAPartitionedGateway", `ban was acknowledged`},
 	{"banrepeated", sim, "TestBanReachesAPartitionedGateway", `ban was acknowledged`},
 	{"banmoved", sim, "TestBanAfterAMigration", `ban was acknowledged`},
-	{"commitunsynced", sim, "TestPowerFailsBetweenSendAndSync", `has committed a minority's score`},
-	{"leaseforever", sim, "TestAnswersThatComeLate", `by a lease that is over`},
-	{"leaseanswer", sim, "TestAnswersThatComeLate", `by a lease that is over`},
-	{"leaseslept", sim, "TestALeaderThatSlept", `by a lease that is over`},
-	{"nobarrier", sim, "TestANewLeaderHasAll", `answers without the score`},
-	{"failunknown", sim, "TestSim", `is Illegal`},
-	{"nofsync", sim, "TestSim", `is corrupt: .* acknowledged`},
-	{"forgetids", sim, "TestSim", `is Illegal|the replicas of shard|pushed twice`},
-	{"forgetevicted", sim, "TestCrowdOfClients", `were applied twice`},
+}
+
+var otherCatches = []catch{
 	{"nograce", sim, "TestSim", `cannot be resumed, though its grace is not over`},
 	{"fullok", sim, "TestSim", `is corrupt: the record .* is damaged`},
 	{"replay", sim, "TestSim", `was pushed twice`},
@@ -43,7 +54,6 @@ var catches = []catch{
 	{"idlematch", sim, "TestSim", `the replicas of shard|a move is lost`},
 	{"settleearly", sim, "TestSim", `present in room`},
 	{"forgetchannel", sim, "TestSim", `the diary lost its numbering|diary.* was pushed twice`},
-	{"playtwice", sim, "TestSim", `a move is lost or made twice`},
 	{"keepmatched", sim, "TestSim", `was matched twice`},
 	{"skipchange", sim, "TestCheckpointsUnderFaults", `the checkpoint differs from the state`},
 	{"losechanges", "shard", movesTest, `the slot is not as if it had stayed|was answered|the board is`},
@@ -51,58 +61,93 @@ var catches = []catch{
 	{"stalemoves", "shard", movesTest, `ABORTED|the slot is not as if it had stayed|was answered|step 0x`},
 	{"serveearly", "shard", movesTest, `both shards serve the slot`},
 	{"nosweep", sim, "TestSim", `may not be there`},
-	{"broadcasttwice", sim, "TestSim", `lists the wrong notifications`},
-	{"lateentry", "grid/session", "TestEnter", `who was just kicked enters`},
-	{"rememberpeace", "grid/friend", "TestStream", `enters by node .*: <nil>`},
-	{"readagain", "grid/script/job", "TestExactlyOnce", `coins, want|were paid, want|too much is taken`},
+	{"lateentry", "grid/session/blackbox", "TestEnter", `who was just kicked enters`},
+	{"rememberpeace", "grid/friend/blackbox", "TestStream", `enters by node .*: <nil>`},
+	{"readagain", "grid/script/job/blackbox", "TestExactlyOnce", `coins, want|were paid, want|too much is taken`},
 	{"anyprotocol", "netio", "TestMixedRoom", `a member that speaks .* was sent`},
 }
 
 func TestEveryBugHasATest(t *testing.T) {
-	_, bugs, err := load()
+	tree, err := load()
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name := range bugs {
+	catches := slices.Concat(coreCatches, otherCatches)
+	for name := range tree.bugs {
 		caught := slices.ContainsFunc(catches, func(c catch) bool { return c.bug == name })
 		if !caught && name != "diverge" { // cmd/internal/e2e/cluster plants this one in one node of three
 			t.Errorf("no test is listed for the bug %s", name)
 		}
 	}
 	for _, c := range catches {
-		if bugs[c.bug] == nil {
+		if tree.bugs[c.bug] == nil {
 			t.Errorf("%s has no bug %s", list, c.bug)
 		}
 	}
 }
 
-// TestMutants builds each planted bug and checks that the expected test finds it. It does not use the race detector,
-// which would be much slower and find nothing more.
-func TestMutants(t *testing.T) {
+func TestCoreMutants(t *testing.T) {
+	checkCatches(t, coreCatches)
+	t.Run("replay command", checkReplayCommand)
+}
+
+func TestOtherMutants(t *testing.T) { checkCatches(t, otherCatches) }
+
+// checkCatches checks that each bug fails its test. The bugs run in turn, because they share the first one's build.
+func checkCatches(t *testing.T, catches []catch) {
 	for _, c := range catches {
 		t.Run(c.bug, func(t *testing.T) {
-			t.Parallel()
-			overlay, err := Overlay(t.TempDir(), c.bug)
-			if err != nil {
-				t.Fatal(err)
+			out, err := run(t, c.command(t)...)
+			found := regexp.MustCompile(`(?m)^ .*(` + c.finding + `).*$`).FindString(out)
+			if err == nil || found == "" {
+				out = strings.ReplaceAll(out, "rerun: ", "") // these failures are not the ones to list
+				t.Fatalf("%s did not find the bug: %v\n%s\nrerun: .ci/go-test -v -run='%s$' ./bench/mutant",
+					c.test, err, out, t.Name())
 			}
-			args := []string{"test", "-count=1", "-vet=off", "-timeout=1h", "-ldflags=-w", "-overlay", overlay,
-				"../../" + c.dir, "-run", "^" + c.test + "$"}
-			switch {
-			case c.dir == sim:
-				args = append(args, "-sim.seeds", "200", "-sim.until", c.finding)
-			case c.test == movesTest:
-				args = append(args, "-rapid.checks", "3000", // the default 100 checks may miss the bug
-					"-rapid.nofailfile") // the next mutant would replay a saved failure
-			}
-			cmd := exec.Command("go", args...)
-			cmd.Env = append(os.Environ(), "TMPDIR="+t.TempDir()) // discard the logs of the expected failures
-			out, err := cmd.CombinedOutput()
-			found := regexp.MustCompile(`(?m)^ .*(` + c.finding + `).*$`).Find(out)
-			if err == nil || found == nil {
-				t.Fatalf("%s did not find the bug: %v\n%s", c.test, err, out)
-			}
-			t.Logf("%s found:\n%.300s", c.test, found)
+			t.Logf("%s found: %.300s", c.test, strings.TrimSpace(found))
 		})
+	}
+}
+
+// command returns the command that runs the test with the bug planted.
+func (c catch) command(t *testing.T) []string {
+	only := "-run=^" + c.test + "$"
+	if c.dir == sim {
+		return []string{"go", "tool", "sim", only, "-sim.bug", c.bug, "-sim.seeds=200", "-sim.until", c.finding}
+	}
+	flags, err := BuildFlags(t.TempDir(), c.bug)
+	if err != nil {
+		t.Fatal(err)
+	}
+	args := append([]string{"go", "test", "../../" + c.dir, only, "-count=1", "-vet=off", "-timeout=1h"}, flags...)
+	if c.test == movesTest {
+		args = append(args, "-rapid.checks=3000") // the default 100 checks may miss the bug
+	}
+	return args
+}
+
+// run runs a test that is expected to fail, and so keeps neither its logs nor its failing input.
+func run(t *testing.T, args ...string) (string, error) {
+	cmd := exec.Command(args[0], args[1:]...)
+	cmd.Env = append(os.Environ(), "TMPDIR="+t.TempDir(), "RAPID_NOFAILFILE=true", "RAPID_SHRINKTIME=0s")
+	out, err := cmd.CombinedOutput()
+	return string(out), err
+}
+
+// checkReplayCommand checks that the command which a failure prints fails at the same step, with the same log.
+func checkReplayCommand(t *testing.T) {
+	out, _ := run(t, append(coreCatches[0].command(t), "-parallel=1")...)
+	if strings.Contains(out, "seeds will not replay") {
+		t.Skip("the deterministic runtime does not fit this version of Go")
+	}
+	failure := regexp.MustCompile(`(?s)(seed \d+ at \S+, step \d+).*?(the hash \w+).*?rerun: ([^\n]+)`)
+	first := failure.FindStringSubmatch(out)
+	if first == nil {
+		t.Fatalf("the failure has no step, hash or command:\n%s", out)
+	}
+	out, err := run(t, "sh", "-c", first[3])
+	again := failure.FindStringSubmatch(out)
+	if err == nil || again == nil || !slices.Equal(first[1:], again[1:]) {
+		t.Errorf("want %q again, got %v:\n%s", first[1:], err, out)
 	}
 }

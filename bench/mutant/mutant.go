@@ -6,96 +6,60 @@
 package mutant
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
-	"strconv"
-	"strings"
+
+	"github.com/thronggrid/throng/bench/internal/overlay"
 )
 
 // list is the path of the list of bugs in the source tree.
 const list = "bench/mutant/testdata/bugs.txt"
 
-// A replacement changes the only occurrence of old in a file.
-type replacement struct{ file, old, new string }
-
 // Overlay writes the files that the named bug changes to the directory dir, and returns the value
-// for the go command's -overlay flag.
+// for the go command's -overlay flag. To build several bugs in turn, Select is much quicker.
 func Overlay(dir, name string) (string, error) {
-	root, bugs, err := load()
+	t, err := load()
 	if err != nil {
 		return "", err
 	}
-	if bugs[name] == nil {
-		return "", fmt.Errorf("%s has no bug %q", list, name)
-	}
-	sources, err := apply(root, bugs[name])
+	files, err := t.plant(name)
 	if err != nil {
-		return "", fmt.Errorf("plant the bug %s: %w", name, err)
+		return "", err
 	}
-	path, err := filepath.Abs(filepath.Join(dir, name+".overlay"))
-	replace := map[string]string{}
-	for file, source := range sources {
-		replace[file] = path + strconv.Itoa(len(replace))
-		err = errors.Join(err, os.WriteFile(replace[file], []byte(source), 0o644))
-	}
-	overlay, _ := json.Marshal(map[string]any{"Replace": replace}) // strings always encode
-	return path, errors.Join(err, os.WriteFile(path, overlay, 0o644))
+	return files.Write(dir, name)
 }
 
-// load finds the root of the source tree and reads its bugs.
-func load() (root string, bugs map[string][]replacement, err error) {
-	root, err = os.Getwd()
-	for ; err == nil && root != filepath.Dir(root); root = filepath.Dir(root) {
+// tree is a source tree and its list of bugs.
+type tree struct {
+	root string
+	bugs map[string][]overlay.Edit
+}
+
+// load reads the bugs of the source tree that contains the working directory.
+func load() (tree, error) {
+	root, err := os.Getwd()
+	if err != nil {
+		return tree{}, err
+	}
+	for ; root != filepath.Dir(root); root = filepath.Dir(root) {
 		if text, err := os.ReadFile(filepath.Join(root, list)); err == nil {
-			bugs, err = parse(string(text))
-			return root, bugs, err
+			bugs, err := overlay.Parse(list, string(text))
+			return tree{root, bugs}, err
 		}
 	}
-	return "", nil, errors.Join(err, errors.New("run this in Throng's source tree"))
+	return tree{}, errors.New("run this in Throng's source tree")
 }
 
-func parse(text string) (map[string][]replacement, error) {
-	bugs := map[string][]replacement{}
-	var name, file string
-	for i, line := range strings.Split(text, "\n") {
-		mark, rest, _ := strings.Cut(strings.TrimSpace(line), " ")
-		switch bug := bugs[name]; {
-		case mark == "" || mark == "#":
-		case mark == "=":
-			name, file = rest, ""
-		case mark == "@":
-			file = rest
-		case mark == "-" && file != "":
-			bugs[name] = append(bug, replacement{file: file, old: rest})
-		case mark == "+" && bug != nil:
-			bug[len(bug)-1].new += rest + "\n"
-		default:
-			return nil, fmt.Errorf("%s:%d: unexpected line %q", list, i+1, line)
-		}
+// plant returns the files that the named bug changes.
+func (t tree) plant(name string) (overlay.Files, error) {
+	if t.bugs[name] == nil {
+		return nil, fmt.Errorf("%s has no bug %q", list, name)
 	}
-	return bugs, nil
-}
-
-// apply returns the sources that a bug changes, by absolute path.
-func apply(root string, bug []replacement) (map[string]string, error) {
-	sources := map[string]string{}
-	for _, r := range bug {
-		path := filepath.Join(root, r.file)
-		if sources[path] == "" {
-			text, err := os.ReadFile(path)
-			if err != nil {
-				return nil, err
-			}
-			sources[path] = string(text)
-		}
-		if n := strings.Count(sources[path], r.old); n != 1 {
-			return nil, fmt.Errorf("%q occurs %d times in %s, not once; update %s",
-				r.old, n, r.file, list)
-		}
-		sources[path] = strings.Replace(sources[path], r.old, strings.TrimSpace(r.new), 1)
+	files, err := overlay.Apply(t.root, t.bugs[name])
+	if err != nil {
+		return nil, fmt.Errorf("plant the bug %s: %w; update %s", name, err, list)
 	}
-	return sources, nil
+	return files, nil
 }

@@ -51,12 +51,13 @@ func showing(name string, all []faultKind) []faultKind {
 
 // build compiles a server with a planted bug into dir, and returns its path.
 func build(ctx context.Context, dir, bug string) (string, error) {
-	overlay, err := mutant.Overlay(dir, bugs()[bug].name)
+	flags, err := mutant.BuildFlags(dir, bugs()[bug].name)
 	if err != nil {
 		return "", fmt.Errorf("build a server with bug %s: %w", bug, err)
 	}
 	path := filepath.Join(dir, "throng-"+bug)
-	build := exec.CommandContext(ctx, "go", "build", "-overlay", overlay, "-o", path, program)
+	args := slices.Concat([]string{"build", "-o", path}, flags, []string{program})
+	build := exec.CommandContext(ctx, "go", args...)
 	process.Bind(build) // no compiler process may keep running after dir is removed
 	build.Env = append(os.Environ(), "GOTMPDIR="+dir)
 	out, err := build.CombinedOutput()

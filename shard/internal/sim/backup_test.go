@@ -9,7 +9,6 @@ import (
 	"slices"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/thronggrid/throng/durable/backup"
@@ -22,8 +21,9 @@ import (
 // TestABackupOfAClusterIsOneMoment takes backups while players join and leave rooms and slots migrate. After each
 // restore, the rooms and the sessions must agree on membership.
 func TestABackupOfAClusterIsOneMoment(t *testing.T) {
+	parallel(t)
 	for seed := range uint64(2) {
-		synctest.Test(t, func(t *testing.T) {
+		inBubble(t, seed, func(t *testing.T) {
 			w := newWorld(t, seed, size{3, 3})
 			go w.net.run()
 			for _, n := range w.nodes {
@@ -129,7 +129,8 @@ func (w *world) checkRestoredRooms() {
 
 // TestABackupHoldsUpNobody checks that neither a slow backup client nor a hung node blocks writes.
 func TestABackupHoldsUpNobody(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	parallel(t)
+	inBubble(t, 1, func(t *testing.T) {
 		w := newWorld(t, 1, size{3, 3})
 		go w.net.run()
 		for _, n := range w.nodes {

@@ -2,15 +2,15 @@ package sim
 
 import (
 	"testing"
-	"testing/synctest"
 	"time"
 )
 
 // TestANewLeaderHasAll crashes a leader right after it acknowledges a score, before the followers learn of the commit.
 // Slow disks delay the next leader in applying the score. That leader must not answer reads until it has done so.
 func TestANewLeaderHasAll(t *testing.T) {
+	parallel(t)
 	for seed := range uint64(3) {
-		synctest.Test(t, func(t *testing.T) {
+		inBubble(t, seed, func(t *testing.T) {
 			w := newWorld(t, seed, size{3, 1})
 			go w.net.run()
 			for _, n := range w.nodes {

@@ -8,7 +8,6 @@ import (
 	"maps"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/thronggrid/throng/durable/checkpoint"
@@ -116,13 +115,15 @@ func (c *checkpoints) compare(want map[grid.Slot]uint64) {
 
 // TestCheckpointsUnderFaults takes incremental checkpoints during a whole simulation.
 func TestCheckpointsUnderFaults(t *testing.T) {
+	parallel(t)
 	if testing.Short() {
 		t.Skip("takes several seconds")
 	}
-	taken := 0
-	for seed, of := range []size{{1, 2}, {3, 3}} {
-		synctest.Test(t, func(t *testing.T) {
-			w := newWorld(t, *first+uint64(seed), of)
+	for i, of := range []size{{1, 2}, {3, 3}} {
+		seed := *first + uint64(i)
+		inBubble(t, seed, func(t *testing.T) {
+			taken := 0
+			w := newWorld(t, seed, of)
 			w.checkpoints = newCheckpoints(w)
 			w.background.Go(func() {
 				var before map[grid.Slot]uint64
@@ -132,7 +133,8 @@ func TestCheckpointsUnderFaults(t *testing.T) {
 						for at := range before {
 							w.failIf(now[at] == 0, "slot %d has vanished from the checkpoint", at)
 						}
-						before, taken = now, taken+1
+						before = now
+						taken++
 					}
 				}
 			})
@@ -140,9 +142,9 @@ func TestCheckpointsUnderFaults(t *testing.T) {
 			if err := w.failed(); err != nil {
 				t.Fatal(err)
 			}
+			if taken < 3 {
+				t.Errorf("only %d checkpoints succeeded", taken)
+			}
 		})
-	}
-	if t.Logf("compared %d checkpoints", taken); taken < 5 {
-		t.Error("too few checkpoints succeeded")
 	}
 }

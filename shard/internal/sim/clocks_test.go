@@ -80,6 +80,7 @@ func (c *clockWatch) converges(restartsMax, awayMax int) {
 
 // All clocks step forward and then back.
 func TestAllClocksStep(t *testing.T) {
+	parallel(t)
 	for _, x := range []struct {
 		nodes, replicas int
 		pause           time.Duration // between two nodes' steps
@@ -92,7 +93,7 @@ func TestAllClocksStep(t *testing.T) {
 		{5, 3, 2 * time.Second, []time.Duration{2 * time.Second, time.Minute}},
 	} {
 		t.Run(fmt.Sprint(x.nodes, " nodes, ", x.pause, " apart"), func(t *testing.T) {
-			t.Parallel()
+			parallel(t)
 			withCluster(t, *first, size{x.nodes, 2}, func(w *world) {
 				for _, by := range x.steps {
 					c := w.watchClocks("steps of ", by)
@@ -111,6 +112,7 @@ func TestAllClocksStep(t *testing.T) {
 }
 
 func TestClocksDisagree(t *testing.T) {
+	parallel(t)
 	withCluster(t, *first, size{3, 3}, func(w *world) {
 		for _, by := range []time.Duration{2 * time.Second, -2 * time.Second, day, -day} {
 			c := w.watchClocks("each clock steps by another multiple of ", by)
@@ -132,6 +134,7 @@ func TestClocksDisagree(t *testing.T) {
 }
 
 func TestClocksStepBackDuringRestarts(t *testing.T) {
+	parallel(t)
 	withCluster(t, *first, size{3, 3}, func(w *world) {
 		c := w.watchClocks("a restart while times converge")
 		c.step(w.nodes, -10*time.Second, 0)

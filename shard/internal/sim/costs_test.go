@@ -9,7 +9,6 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -107,6 +106,7 @@ func userOf(id string) grid.ID { return account.Identity{Provider: account.Custo
 
 // TestCosts pins the work of each lone operation on three nodes, and the manual's table of it.
 func TestCosts(t *testing.T) {
+	parallel(t)
 	table := "| Operation | Entries | Fsyncs | Messages | Hops | Fsyncs in a row | Database round trips |\n" +
 		"| --- | --- | --- | --- | --- | --- | --- |\n"
 	withMeter(t, 3, func(m *meter) {
@@ -122,14 +122,15 @@ func TestCosts(t *testing.T) {
 		if m.time(costCase{given: "login", steps: "account"}, m.slowNetwork, m.slowDatabase) != 2 {
 			t.Error("the account's hops do not overlap with its database read")
 		}
+		t.Logf("\n%s", table)
+		if page, err := os.ReadFile("../../../docs/internals/cluster.md"); !strings.Contains(string(page), table) {
+			t.Errorf("copy the table to docs/internals/cluster.md (%v)", err)
+		}
 	})
-	t.Logf("\n%s", table)
-	if page, err := os.ReadFile("../../../docs/internals/cluster.md"); !strings.Contains(string(page), table) {
-		t.Errorf("copy the table to docs/internals/cluster.md (%v)", err)
-	}
 }
 
 func TestCostOfAJoinGrowsOnlyByItsStatus(t *testing.T) {
+	parallel(t)
 	const nodes = 7
 	withMeter(t, nodes, func(m *meter) {
 		isJoin := func(c costCase) bool { return c.name == "a whole join, returning" }
@@ -141,6 +142,7 @@ func TestCostOfAJoinGrowsOnlyByItsStatus(t *testing.T) {
 }
 
 func TestCostOfQuietChat(t *testing.T) {
+	parallel(t)
 	withMeter(t, 3, func(m *meter) {
 		for _, pause := range []time.Duration{30 * time.Millisecond, 300 * time.Millisecond, time.Second} {
 			v := m.visit("login connect enter")
@@ -159,6 +161,7 @@ func TestCostOfQuietChat(t *testing.T) {
 
 // A friend request is pushed through the recipient's leader, and the lists take "online" from the mirror.
 func TestFriendRequestBetweenNodes(t *testing.T) {
+	parallel(t)
 	withMeter(t, 3, func(m *meter) {
 		recipient, sender := m.visit("login connect"), m.visit("login")
 		sender.friend = userOf(recipient.id)
@@ -206,7 +209,7 @@ func withMeter(t *testing.T, nodes int, f func(*meter)) {
 
 // withCluster runs f on a healthy cluster that takes no snapshots, has no latency, and whose leaders are balanced.
 func withCluster(t *testing.T, seed uint64, of size, f func(*world), setUp ...func(*world)) {
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, seed, func(t *testing.T) {
 		w := newWorld(t, seed, of)
 		w.calm = true
 		for _, f := range setUp {

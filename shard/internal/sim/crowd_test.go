@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -20,10 +19,11 @@ import (
 // board. The leader then crashes, and the first and last clients retry. Each point must count once, and the slot must
 // free the request ids once it is idle.
 func TestCrowdOfClients(t *testing.T) {
+	parallel(t)
 	if testing.Short() {
 		t.Skip("applies a quarter of a million commands on three nodes")
 	}
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, 1, func(t *testing.T) {
 		w := newWorld(t, 1, size{3, 1})
 		go w.net.run()
 		for _, n := range w.nodes {

@@ -4,7 +4,7 @@
 // Everything in package assembly is real, including Raft and Pebble. The rest is simulated in a
 // testing/synctest bubble:
 //
-//	time      a minute takes about a second of CPU time; node clocks are skewed and drift
+//	time      a minute takes a few seconds of CPU time; node clocks are skewed and drift
 //	network   TCP-like connections delay messages or break, so retries can cause duplicates
 //	disks     power loss drops unsynced data; syncs fail, hang or are slow; space runs out
 //	archive   writes fail or are partial; loads of evicted channels fail or are slow
@@ -40,7 +40,7 @@
 // A run with too little activity fails (stats_test.go), and so does a suite that misses a planted
 // bug (bench/mutant).
 //
-// A seed does not replay exactly. Raft draws its timeouts from a global generator, and Go chooses
-// the order of runnable goroutines, select cases and map entries. A failed run therefore saves its
-// log, replica states and stacks (log_test.go).
+// With "go tool sim", each run has its own process (process_test.go) on the deterministic runtime
+// of bench/replay, and one seed gives one log (log_test.go), byte for byte. A test starts its run
+// with inBubble, or with a helper that calls it.
 package sim

@@ -2,7 +2,6 @@ package sim
 
 import (
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -12,7 +11,8 @@ import (
 // TestALostHandOver drops the message that transfers leadership. The leader has already given up its lease, so a new
 // term must start for reads to work again.
 func TestALostHandOver(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	parallel(t)
+	inBubble(t, 1, func(t *testing.T) {
 		w := newWorld(t, 1, size{3, 1})
 		go w.net.run()
 		for _, n := range w.nodes {

@@ -2,7 +2,6 @@ package sim
 
 import (
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -13,6 +12,7 @@ import (
 // TestAnswersThatComeLate delays responses to a leader and then partitions it. The late responses must not extend its
 // lease past a new leader's first write.
 func TestAnswersThatComeLate(t *testing.T) {
+	parallel(t)
 	withLeader(t, func(w *world, old *node) {
 		w.failIf(w.readsOld(old), "a leader of old answers a read by a lease that is over")
 	})
@@ -21,6 +21,7 @@ func TestAnswersThatComeLate(t *testing.T) {
 // TestALeaderThatSlept suspends a leader's machine until another node has accepted a write. The old leader must not
 // serve reads afterwards, although its monotonic clock did not advance.
 func TestALeaderThatSlept(t *testing.T) {
+	parallel(t)
 	withLeader(t, func(w *world, old *node) {
 		const d = 8 * time.Second
 		_, life := old.running()
@@ -46,7 +47,7 @@ func blockRaft(n *node) {
 // withLeader runs the callback on the leader of a new cluster with empty boards.
 func withLeader(t *testing.T, try func(w *world, old *node)) {
 	for seed := range uint64(16) { // use many seeds, because election timing is random
-		synctest.Test(t, func(t *testing.T) {
+		inBubble(t, seed, func(t *testing.T) {
 			w := newWorld(t, seed, size{3, 1})
 			go w.net.run()
 			for _, n := range w.nodes {

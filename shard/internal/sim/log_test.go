@@ -2,41 +2,76 @@ package sim
 
 import (
 	"cmp"
+	"crypto/sha256"
+	"flag"
 	"fmt"
 	"log/slog"
 	"math"
 	"os"
+	"path/filepath"
 	"regexp"
 	"runtime"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 )
 
 // excerptLines is how much of the log a failed test prints, for when only its output is kept.
 const excerptLines = 40
 
-// openLog starts the run's log. A seed does not replay exactly (see the package comment), so the log is the evidence of
-// a failure. It goes straight to a file, which then also survives a panic or a timeout.
+var (
+	keepLogs = flag.Bool("sim.log", false, "keep the logs of runs that pass, too")
+	logDir   = flag.String("sim.dir", os.TempDir(), "the directory for logs")
+	// logsOpened numbers this process's logs. os.CreateTemp would draw from the run's random numbers, more often if a
+	// name is taken.
+	logsOpened atomic.Int64
+)
+
+// openLog starts the run's log. It goes straight to a file, which then also survives a panic or a timeout.
 func (w *world) openLog(t *testing.T) {
-	f, err := os.CreateTemp("", fmt.Sprintf("throng-sim-%d-*.log", w.seed))
+	w.logFile = filepath.Join(*logDir, fmt.Sprintf("throng-sim-%d-%d-%d.log", w.seed, os.Getpid(), logsOpened.Add(1)))
+	f, err := os.Create(w.logFile)
 	if err != nil {
 		t.Fatal(err)
 	}
-	w.logFile, w.log = f.Name(), slog.New(slog.NewTextHandler(f, &slog.HandlerOptions{Level: slog.LevelDebug}))
+	w.log = slog.New(slog.NewTextHandler(f, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	t.Cleanup(func() {
 		_ = f.Close()
-		if !t.Failed() && !*keepLogs {
-			_ = os.Remove(f.Name())
-		} else if excerpt, err := w.completeLog(); err != nil {
-			t.Logf("the log in %s is incomplete: %v", f.Name(), err)
+		if t.Failed() || *keepLogs {
+			w.keepLog(t)
 		} else {
-			t.Logf("the log of the run is in %s\n%s", f.Name(), excerpt)
+			_ = os.Remove(w.logFile)
 		}
 		w = nil // the parent test keeps this function alive until all seeds have run
 	})
+}
+
+// keepLog completes the log's file. The stacks get their own, because their addresses differ from run to run.
+func (w *world) keepLog(t *testing.T) {
+	lines, err := w.timeline()
+	text := strings.Join(lines, "")
+	if err == nil {
+		err = os.WriteFile(w.logFile, []byte(text), 0o600)
+	}
+	if err == nil && w.stacks != "" {
+		err = os.WriteFile(w.logFile+".stacks", []byte(w.stacks), 0o600)
+	}
+	if err != nil {
+		t.Errorf("complete the log: %v", err)
+	}
+	fmt.Fprint(t.Output(), excerpt(lines))
+	t.Logf("the log of the run is in %s, and has the hash %s", w.logFile, logHash(text))
+}
+
+// logHash returns the start of what sha256sum prints for a log.
+func logHash(log string) string { return fmt.Sprintf("%.8x", sha256.Sum256([]byte(log))) }
+
+// excerpt returns the lines that lead up to the violation, if there was one.
+func excerpt(lines []string) string {
+	end := slices.IndexFunc(lines, func(line string) bool { return strings.Contains(line, "msg=violation") }) + 1
+	return strings.Join(lines[max(0, end-excerptLines):end], "")
 }
 
 // logReplicas logs the topology and the Raft state of every running replica.
@@ -62,13 +97,12 @@ func bubbleStacks() string {
 	return strings.Join(slices.DeleteFunc(stacks, func(s string) bool { return bubble.FindString(s) != own }), "\n\n")
 }
 
-// completeLog merges the clients' operations into the log by simulated time, and appends the goroutines' stacks. It
-// returns the lines that lead up to the violation, if there was one.
-func (w *world) completeLog() (excerpt string, _ error) {
+// timeline returns the nodes' logs and the clients' operations, ordered by simulated time.
+func (w *world) timeline() ([]string, error) {
 	const format = "2006-01-02T15:04:05.000Z07:00" // the time format of package slog
 	text, err := os.ReadFile(w.logFile)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	lines := slices.Collect(strings.Lines(string(text)))
 	for _, o := range w.history {
@@ -83,15 +117,13 @@ func (w *world) completeLog() (excerpt string, _ error) {
 	slices.SortStableFunc(lines, func(a, b string) int {
 		return cmp.Compare(a[:min(at, len(a))], b[:min(at, len(b))])
 	})
-	end := slices.IndexFunc(lines, func(line string) bool { return strings.Contains(line, "msg=violation") }) + 1
-	return strings.Join(lines[max(0, end-excerptLines):end], ""),
-		os.WriteFile(w.logFile, []byte(strings.Join(lines, "")+w.stacks), 0o600)
+	return lines, nil
 }
 
 func TestFailedRunLeavesEvidence(t *testing.T) {
-	var w *world
-	synctest.Test(t, func(*testing.T) {
-		w = newWorld(t, 1, size{3, 1})
+	parallel(t)
+	inBubble(t, 1, func(t *testing.T) {
+		w := newWorld(t, 1, size{3, 1})
 		go w.net.run()
 		for _, n := range w.nodes {
 			n.start()
@@ -105,17 +137,18 @@ func TestFailedRunLeavesEvidence(t *testing.T) {
 		time.Sleep(time.Second)
 		w.failIf(true, "planted failure")
 		w.close()
-	})
-	excerpt, err := w.completeLog()
-	if err != nil || !strings.HasSuffix(excerpt, "planted failure\"\n") ||
-		strings.Count(excerpt, "\n") != excerptLines {
-		t.Errorf("the excerpt does not lead up to the failure (%v):\n%s", err, excerpt)
-	}
-	text, _ := os.ReadFile(w.logFile)
-	for _, want := range []string{"msg=operation", "final topology", "machine=machine-2 shard=0", "Serves:true",
-		"TestFailedRunLeavesEvidence", "raft.(*Raft).runLeader"} {
-		if !strings.Contains(string(text), want) {
-			t.Errorf("the log lacks %q", want)
+
+		lines, err := w.timeline()
+		last := excerpt(lines)
+		if err != nil || !strings.HasSuffix(last, "planted failure\"\n") || strings.Count(last, "\n") != excerptLines {
+			t.Errorf("the excerpt does not lead up to the failure (%v):\n%s", err, last)
 		}
-	}
+		text := strings.Join(lines, "") + w.stacks
+		for _, want := range []string{"msg=operation", "final topology", "machine=machine-2 shard=0", "Serves:true",
+			"TestFailedRunLeavesEvidence", "raft.(*Raft).runLeader"} {
+			if !strings.Contains(text, want) {
+				t.Errorf("%q is missing from the log and the stacks", want)
+			}
+		}
+	})
 }

@@ -130,6 +130,7 @@ func (w *world) cutLinks(pattern uint64) (possible bool) {
 }
 
 func TestBrokenLinks(t *testing.T) {
+	parallel(t)
 	var every, seeded []uint64
 	for pattern := range uint64(64) {
 		every = append(every, pattern)
@@ -142,9 +143,9 @@ func TestBrokenLinks(t *testing.T) {
 		patterns        []uint64
 	}{{3, 3, every}, {5, 3, seeded}, {5, 5, seeded}} {
 		t.Run(fmt.Sprintf("%d nodes, %d replicas", c.nodes, c.replicas), func(t *testing.T) {
-			t.Parallel()
-			served := 0
+			parallel(t)
 			withCluster(t, *first, size{c.nodes, c.nodes}, func(w *world) {
+				served := 0
 				for _, pattern := range c.patterns {
 					if w.failed() != nil {
 						return
@@ -160,17 +161,16 @@ func TestBrokenLinks(t *testing.T) {
 					}
 					w.repair()
 				}
+				t.Logf("%d patterns, %d with broken links and a majority that serves", len(c.patterns), served)
+				w.failIf(served == 0, "no pattern left a majority")
 			}, func(w *world) { w.replicas = c.replicas })
-			t.Logf("%d patterns, %d with broken links and a majority that serves", len(c.patterns), served)
-			if served == 0 {
-				t.Error("no pattern left a majority")
-			}
 		})
 	}
 }
 
 // A link that connects and falls silent again and again counts as broken.
 func TestFlappingLink(t *testing.T) {
+	parallel(t)
 	withCluster(t, 1, size{3, 3}, func(w *world) {
 		var over atomic.Bool
 		w.background.Go(func() {
@@ -189,6 +189,7 @@ func TestFlappingLink(t *testing.T) {
 }
 
 func TestOneWrongClockChangesNothing(t *testing.T) {
+	parallel(t)
 	withCluster(t, 1, size{3, 3}, func(w *world) {
 		for _, by := range []time.Duration{40 * day, -40 * day, 2 * time.Second, -2 * time.Second} {
 			for _, restarts := range []bool{false, true} {
@@ -223,6 +224,7 @@ func (w *world) storedLead() time.Duration {
 
 // All machines sleep, or are corrected at once.
 func TestAMajorityMovesTheTime(t *testing.T) {
+	parallel(t)
 	withCluster(t, 1, size{3, 3}, func(w *world) {
 		for _, n := range w.nodes {
 			n.wrongClock.Store(time.Hour.Microseconds())
@@ -239,6 +241,7 @@ func (w *world) leads(n *node) bool {
 }
 
 func TestSlowDisks(t *testing.T) {
+	parallel(t)
 	withCluster(t, 1, size{3, 3}, func(w *world) {
 		for _, sync := range []time.Duration{200 * time.Millisecond, 1200 * time.Millisecond} {
 			n := w.serving(0)

@@ -37,10 +37,15 @@ type boutState struct {
 	inputs  map[string]bool
 	players map[grid.SessionID]bool // true while in the match, false after leaving
 	away    map[grid.SessionID]bool
+	// unseated holds the sessions that gave their seats to their players' next sessions. Only they may join again.
+	unseated map[grid.SessionID]bool
 }
 
 func (s boutState) clone() boutState {
-	s.saves, s.inputs, s.players = slices.Clone(s.saves), maps.Clone(s.inputs), maps.Clone(s.players)
+	s.saves = slices.Clone(s.saves)
+	s.inputs = maps.Clone(s.inputs)
+	s.players = maps.Clone(s.players)
+	s.unseated = maps.Clone(s.unseated)
 	s.away = maps.Clone(s.away)
 	return s
 }
@@ -77,11 +82,13 @@ type referee struct {
 	state boutState
 	ran   bool
 	heard map[int64]int // the number of the last input, by connection
+	// justLeft holds the away players that were reported as disconnected since the last call other than Leave.
+	justLeft []authoritative.Player
 }
 
 func (r *referee) Init(params []byte) (authoritative.Settings, error) {
 	r.state = boutState{bout: r.bout, inputs: map[string]bool{}, players: map[grid.SessionID]bool{},
-		away: map[grid.SessionID]bool{}}
+		away: map[grid.SessionID]bool{}, unseated: map[grid.SessionID]bool{}}
 	r.heard = map[int64]int{}
 	if string(params) == plainParams {
 		return authoritative.Settings{Rate: 2}, nil
@@ -117,14 +124,28 @@ func (r *referee) Restore(tick int64, _ authoritative.Settings, saved []byte) er
 	return nil
 }
 
-func (r *referee) JoinAttempt(int64, *authoritative.Applicant) (bool, string, error) {
+// JoinAttempt accepts everyone. The server unseats an away session right before it asks about the same player's next
+// one. The old session is still on the stream, and joins again if it resumes before the new one has replaced it.
+func (r *referee) JoinAttempt(_ int64, who *authoritative.Applicant) (bool, string, error) {
+	for _, p := range r.justLeft {
+		if p.User == who.User && p.Session != who.Session {
+			r.state.unseated[p.Session] = true
+			r.w.count("sessions unseated", 1)
+		}
+	}
+	r.justLeft = nil
 	return true, "", nil
 }
 
 func (r *referee) Join(_ int64, who []authoritative.Player) error {
+	r.justLeft = nil
 	for _, p := range who {
-		_, was := r.state.players[p.Session]
-		r.w.failIf(was, "match %v is told again that session %v has joined", r.bout.id, p.Session)
+		if _, again := r.state.players[p.Session]; again {
+			r.w.failIf(!r.state.unseated[p.Session], "match %v is told again that session %v has joined",
+				r.bout.id, p.Session)
+			r.w.count("unseated sessions that joined again", 1)
+		}
+		delete(r.state.unseated, p.Session)
 		r.state.players[p.Session] = true
 	}
 	return nil
@@ -134,11 +155,10 @@ func (r *referee) Leave(_ int64, who []authoritative.Leaver) error {
 	for _, p := range who {
 		r.w.failIf(!r.state.players[p.Session], "session %v leaves match %v, and is not in it", p.Session, r.bout.id)
 		r.state.players[p.Session] = false
-		// An away session gives its seat to the player's next one, and joins again if a late resume brings it back.
-		if r.state.away[p.Session] {
-			delete(r.state.players, p.Session)
-			delete(r.state.away, p.Session)
+		if r.state.away[p.Session] && p.Disconnected {
+			r.justLeft = append(r.justLeft, p.Player)
 		}
+		delete(r.state.away, p.Session)
 	}
 	return nil
 }
@@ -146,6 +166,7 @@ func (r *referee) Leave(_ int64, who []authoritative.Leaver) error {
 func (*referee) HandlesAway() bool { return false }
 
 func (r *referee) Away(_ int64, who []authoritative.Player, away bool) error {
+	r.justLeft = nil
 	for _, p := range who {
 		r.state.away[p.Session] = away
 	}
@@ -154,6 +175,7 @@ func (r *referee) Away(_ int64, who []authoritative.Player, away bool) error {
 
 func (r *referee) Loop(tick int64, inputs []authoritative.Input) error {
 	w, s := r.w, &r.state
+	r.justLeft = nil
 	r.alive(r.runsAlone)
 	w.failIf(tick != s.tick, "match %v does tick %d on the state of tick %d", r.bout.id, tick, s.tick)
 	s.tick++

@@ -7,7 +7,6 @@ import (
 	"io"
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/thronggrid/throng/durable/checkpoint"
@@ -22,10 +21,11 @@ import (
 // TestRestoreIsSpreadOverTheNodes takes a checkpoint while slots migrate, and restores it onto five nodes. They all
 // lose power in the middle of the restore.
 func TestRestoreIsSpreadOverTheNodes(t *testing.T) {
+	parallel(t)
 	if testing.Short() {
 		t.Skip("takes several seconds")
 	}
-	synctest.Test(t, func(t *testing.T) {
+	inBubble(t, *first, func(t *testing.T) {
 		was := checkpointedWorld(t)
 		w := newWorld(t, was.seed, size{5, 5})
 		w.checkpoints = was.checkpoints

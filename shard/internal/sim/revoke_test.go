@@ -18,6 +18,7 @@ import (
 // TestBanReachesAPartitionedGateway bans a player whose account a gateway has cached. From the moment at which the ban
 // is acknowledged, the gateway must not serve the player.
 func TestBanReachesAPartitionedGateway(t *testing.T) {
+	parallel(t)
 	const id, call = "cheater", `POST /v2/rpc/empty ""`
 	type scene struct {
 		*world
@@ -84,6 +85,7 @@ func TestBanReachesAPartitionedGateway(t *testing.T) {
 // TestBanAfterAMigration moves a player's slot while the gateway hears only from the source's leader, and so keeps its
 // old slot table and its lease.
 func TestBanAfterAMigration(t *testing.T) {
+	parallel(t)
 	withCluster(t, 3, size{5, 2}, func(w *world) {
 		metaLeader := w.serving(host.MetaGroup)
 		from := 0

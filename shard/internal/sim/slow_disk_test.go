@@ -30,7 +30,7 @@ func forSlowSyncs(t *testing.T, name string, nodes int, test func(w *world, sync
 	}
 	for _, sync := range syncs {
 		t.Run(fmt.Sprintf("%s of %d at %v", name, nodes, sync), func(t *testing.T) {
-			t.Parallel()
+			parallel(t)
 			withCluster(t, *first, size{nodes, 3}, func(w *world) {
 				w.createBoards()
 				test(w, sync)
@@ -156,6 +156,7 @@ func (w *world) namesSlowDisks(count int) {
 }
 
 func TestSlowMajorityKeepsItsLeaders(t *testing.T) {
+	parallel(t)
 	for _, c := range []struct{ slow, nodes int }{{1, 1}, {2, 3}, {3, 3}, {3, 5}} {
 		forSlowSyncs(t, fmt.Sprint(c.slow), c.nodes, func(w *world, sync time.Duration) {
 			slowDown(w.nodes[:c.slow], sync)
@@ -174,6 +175,7 @@ func TestSlowMajorityKeepsItsLeaders(t *testing.T) {
 
 // The slow node hands over, and is needed again when another node fails.
 func TestSlowMinorityHandsOver(t *testing.T) {
+	parallel(t)
 	forSlowSyncs(t, "1", 3, func(w *world, sync time.Duration) {
 		slow := w.serving(host.MetaGroup)
 		fast := w.without(slow)
@@ -196,6 +198,7 @@ func TestSlowMinorityHandsOver(t *testing.T) {
 func electionWithin(sync time.Duration) time.Duration { return serviceWithin + 24*sync }
 
 func TestSlowDisksElectLeaders(t *testing.T) {
+	parallel(t)
 	for _, c := range []struct {
 		name   string
 		nodes  int
@@ -249,6 +252,7 @@ func pauseForGood(w *world, n *node) {
 }
 
 func TestSlowDisksLetANodeRestart(t *testing.T) {
+	parallel(t)
 	forSlowSyncs(t, "3", 3, func(w *world, sync time.Duration) {
 		n := w.serving(host.MetaGroup)
 		rest := w.without(n)
@@ -270,6 +274,7 @@ func TestSlowDisksLetANodeRestart(t *testing.T) {
 }
 
 func TestHungDiskIsReplacedQuickly(t *testing.T) {
+	parallel(t)
 	withCluster(t, *first, size{3, 3}, func(w *world) {
 		hung := w.serving(host.MetaGroup)
 		rest := w.without(hung)
@@ -284,6 +289,7 @@ func TestHungDiskIsReplacedQuickly(t *testing.T) {
 }
 
 func TestSlowIdleDisksAreNamedButNoHiccup(t *testing.T) {
+	parallel(t)
 	withCluster(t, *first, size{3, 3}, func(w *world) {
 		slowDown(w.nodes, 2*time.Second)
 		w.servesAll(w.nodes[0].gateway())
@@ -301,6 +307,7 @@ func TestSlowIdleDisksAreNamedButNoHiccup(t *testing.T) {
 
 // A minority has no meta leader either, but cannot know that the majority has none.
 func TestMinorityWithoutALeaderIsCutOff(t *testing.T) {
+	parallel(t)
 	withCluster(t, *first, size{5, 3}, func(w *world) {
 		minority := w.nodes[:2]
 		w.cutOff(minority...)

@@ -35,6 +35,7 @@ func (w *world) keepStalling(stall time.Duration, nodes ...*node) (stop func()) 
 
 // A stalling node leads shards, votes and caches accounts. After a while, none of that delays the others.
 func TestStallingNodesDelayNoLogout(t *testing.T) {
+	parallel(t)
 	for _, c := range []struct {
 		nodes    int
 		stalling int

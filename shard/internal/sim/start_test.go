@@ -3,7 +3,6 @@ package sim
 import (
 	"fmt"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/thronggrid/throng/shard/meta"
@@ -12,7 +11,8 @@ import (
 // TestDeclaredDeadWhileItStarts partitions a node after its start is registered but before it gets the reply. By the
 // time it retries it has been declared dead, so it must restart itself.
 func TestDeclaredDeadWhileItStarts(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	parallel(t)
+	inBubble(t, 1, func(t *testing.T) {
 		w := newWorld(t, 1, size{3, 1})
 		go w.net.run()
 		for _, n := range w.nodes {
@@ -50,8 +50,9 @@ func TestDeclaredDeadWhileItStarts(t *testing.T) {
 // TestANodeAloneBecomesTheFirstOfMany converts a single node to a cluster under repeated power failures. It must keep
 // its data and let others join.
 func TestANodeAloneBecomesTheFirstOfMany(t *testing.T) {
+	parallel(t)
 	for seed := range uint64(2) {
-		synctest.Test(t, func(t *testing.T) {
+		inBubble(t, seed, func(t *testing.T) {
 			w := newWorld(t, seed, size{3, 2})
 			w.alone.Store(true)
 			go w.net.run()

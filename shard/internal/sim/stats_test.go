@@ -97,10 +97,14 @@ func (s stats) String() string {
 }
 
 // exercised fails the test if any event, fault or request occurred less often than its minimum.
-func (s stats) exercised(t *testing.T) {
-	check := func(what string, minimum int) {
-		if minimum = minimum * *seeds / 100; s[what] < minimum {
-			t.Errorf("only %d %s: %d seeds must go through at least %d", s[what], what, *seeds, minimum)
+func (s stats) exercised(t *testing.T, seeds int) {
+	if seeds < seedsMeaningful {
+		return
+	}
+	check := func(what string, perHundred int) {
+		minimum := perHundred * seeds / 100
+		if s[what] < minimum {
+			t.Errorf("only %d %s: %d seeds must go through at least %d", s[what], what, seeds, minimum)
 		}
 	}
 	for what, minimum := range minimums {

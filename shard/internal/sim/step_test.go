@@ -3,7 +3,6 @@ package sim
 import (
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -18,6 +17,7 @@ const from, to = 0, 1
 // TestLeadersDieAtEachStep crashes the meta, source or target leader at each step of a slot move. The move must
 // complete with no lost writes or divergence. TestSim's random faults rarely hit these steps.
 func TestLeadersDieAtEachStep(t *testing.T) {
+	parallel(t)
 	for _, step := range []string{"sending", "coming", "frozen", "installed"} {
 		for role, group := range map[string]int{"source": from, "target": to, "meta": host.MetaGroup} {
 			whenMoving(t, step+"/"+role, size{3, 2}, step, func(w *world, slots []grid.Slot) {
@@ -48,6 +48,7 @@ func TestLeadersDieAtEachStep(t *testing.T) {
 // TestSlotsStayWhenTheOtherShardIsLost partitions a majority of the target shard. The source must keep serving the
 // slots and unfreeze them promptly.
 func TestSlotsStayWhenTheOtherShardIsLost(t *testing.T) {
+	parallel(t)
 	for _, step := range []string{"sending", "frozen"} {
 		whenMoving(t, step, size{5, 2}, step, func(w *world, slots []grid.Slot) {
 			const soon = 2 * time.Second
@@ -79,10 +80,8 @@ func TestSlotsStayWhenTheOtherShardIsLost(t *testing.T) {
 // whenMoving starts migrations in a new cluster and runs the callback when a slot reaches the given step.
 func whenMoving(t *testing.T, name string, of size, step string, try func(w *world, slots []grid.Slot)) {
 	t.Run(name, func(t *testing.T) {
-		t.Parallel()
-		var w *world
-		synctest.Test(t, func(*testing.T) {
-			w = newWorld(t, *first, of)
+		parallel(t)
+		run := func(w *world) {
 			go w.net.run()
 			for _, n := range w.nodes {
 				n.start()
@@ -93,11 +92,8 @@ func whenMoving(t *testing.T, name string, of size, step string, try func(w *wor
 				try(w, w.sendAll(step))
 			}
 			w.close()
-		})
-		w.linearizable()
-		if err := w.failed(); err != nil {
-			t.Error(err)
 		}
+		withSeed(t, *first, func(t *testing.T) { simulate(t, *first, of, run) })
 	})
 }
 

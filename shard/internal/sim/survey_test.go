@@ -3,14 +3,14 @@ package sim
 import (
 	"slices"
 	"testing"
-	"testing/synctest"
 
 	"github.com/thronggrid/throng/shard/cluster"
 )
 
 // TestQuickSurvey checks that a quick survey reports every node's replicas, but not their sizes.
 func TestQuickSurvey(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	parallel(t)
+	inBubble(t, 1, func(t *testing.T) {
 		w := newWorld(t, 1, size{3, 3})
 		go w.net.run()
 		for _, n := range w.nodes {

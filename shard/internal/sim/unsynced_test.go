@@ -6,6 +6,7 @@ import (
 )
 
 func TestAWriteWaitsForOneSync(t *testing.T) {
+	parallel(t)
 	const sync = 200 * time.Millisecond
 	withLeader(t, func(w *world, leader *node) {
 		time.Sleep(5 * time.Second) // until the disks are idle
@@ -22,6 +23,7 @@ func TestAWriteWaitsForOneSync(t *testing.T) {
 // TestPowerFailsBetweenSendAndSync lets one follower store a score while the leader's sync hangs. The leader then
 // loses power, and continues with the other follower, so the score may vanish.
 func TestPowerFailsBetweenSendAndSync(t *testing.T) {
+	parallel(t)
 	withLeader(t, func(w *world, leader *node) {
 		time.Sleep(5 * time.Second)
 		near, far := w.nodes[(leader.index+1)%3], w.nodes[(leader.index+2)%3]

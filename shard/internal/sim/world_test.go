@@ -2,18 +2,15 @@ package sim
 
 import (
 	"cmp"
+	"context"
 	"flag"
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
-	"os"
-	"path/filepath"
-	"regexp"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/anishathalye/porcupine"
@@ -21,25 +18,20 @@ import (
 	"github.com/thronggrid/throng/grid"
 )
 
-var (
-	seeds    = flag.Int("sim.seeds", seedsDefault, "how many seeds TestSim runs")
-	first    = flag.Uint64("sim.first", 1, "the first seed")
-	until    = flag.String("sim.until", "", "a `regular expression` that a failure must match: others are passed over")
-	keepLogs = flag.Bool("sim.log", false, "keep the logs of all runs, not only of those that fail")
-	faultFor = flag.Duration("sim.faults", 60*time.Second, "how long faults strike, in the world's time")
-)
+var faultFor = flag.Duration("sim.faults", 60*time.Second, "how long faults strike, in simulated time")
 
 const (
 	clients           = 4
 	clientsPerSession = 2
 	// checkWithin is the real-time limit for checking one history for linearizability.
-	checkWithin = 30 * time.Second
+	checkWithin = 2 * time.Minute
 )
 
 // world is the state of one simulation run.
 type world struct {
 	seed     uint64
 	began    time.Time
+	ended    time.Time // when close returned
 	shards   int
 	replicas int // 0 for the default
 	log      *slog.Logger
@@ -80,76 +72,6 @@ type world struct {
 	checkpoints *checkpoints // nil unless the test takes checkpoints
 
 	alone atomic.Bool // start nodes in single-node mode
-}
-
-// TestSim runs the seeds, as many at a time as there are processors.
-func TestSim(t *testing.T) {
-	if *seeds < 1 {
-		t.Fatalf("-sim.seeds is %d: it must be 1 at the least, or nothing is tested", *seeds)
-	}
-	var total struct {
-		sync.Mutex
-		stats
-		failed bool
-	}
-	total.stats = make(stats)
-	wanted := regexp.MustCompile(*until)
-	t.Cleanup(func() {
-		say(t, fmt.Sprintf("%d seeds went through %v", *seeds, total.stats))
-		if *seeds >= seedsMeaningful && !t.Failed() {
-			total.exercised(t)
-		}
-	})
-	for i := range *seeds {
-		seed := *first + uint64(i)
-		t.Run(fmt.Sprintf("seed=%d", seed), func(t *testing.T) {
-			t.Parallel()
-			total.Lock()
-			enough := total.failed
-			total.Unlock()
-			if enough {
-				return // skip the remaining seeds after the first failure
-			}
-			stats, err := simulate(t, seed)
-			total.Lock()
-			defer total.Unlock()
-			total.add(stats)
-			switch {
-			case err == nil:
-			case !wanted.MatchString(err.Error()):
-				t.Logf("passed over: %v", err)
-			default:
-				total.failed = true
-				t.Fatalf("%v; try to repeat it with -sim.first=%d -sim.seeds=1 -count=50", err, seed)
-			}
-		})
-	}
-}
-
-// simulate runs one seed. The history is checked outside synctest, because the simulated clock does not advance during
-// computation and the checker's timeout would never fire.
-func simulate(t *testing.T, seed uint64) (stats, error) {
-	var w *world
-	synctest.Test(t, func(*testing.T) {
-		w = newWorld(t, seed, sizes[seed%uint64(len(sizes))])
-		w.run()
-	})
-	w.linearizable()
-	return w.stats, w.failed()
-}
-
-// say logs a line and, where possible, also writes it to the go command's stderr, so that it is visible without -v.
-func say(t *testing.T, line string) {
-	t.Log(line)
-	if testing.Verbose() {
-		return
-	}
-	f, err := os.OpenFile(fmt.Sprintf("/proc/%d/fd/2", os.Getppid()), os.O_WRONLY|os.O_APPEND, 0)
-	if err != nil {
-		return
-	}
-	defer f.Close()
-	fmt.Fprintln(f, line)
 }
 
 // size is the node and shard count of a simulated cluster.
@@ -226,6 +148,10 @@ func (w *world) close() {
 	w.count("snapshots sent", int(w.net.snapshots.Load()))
 	w.count("snapshots cut off in the middle", int(w.net.torn.Load()))
 	time.Sleep(10 * time.Second) // let pending operations time out
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.ended = time.Now()
+	w.log.Info("end", "step", steps(), "events", w.stats.String())
 }
 
 func (w *world) closing() bool {
@@ -361,12 +287,11 @@ func (w *world) follows(model porcupine.Model, history []porcupine.Operation) {
 	if result == porcupine.Ok {
 		return
 	}
-	file := filepath.Join(os.TempDir(), fmt.Sprintf("throng-sim-%d.html", w.seed))
-	if err := porcupine.VisualizePath(model, info, file); err != nil {
-		file = fmt.Sprintf("no file: %v", err)
+	drawing := "it is drawn beside the log"
+	if err := porcupine.VisualizePath(model, info, w.logFile+".html"); err != nil {
+		drawing = err.Error()
 	}
-	w.failIf(true, "the history of %d operations is %s; it is drawn in %s",
-		len(history), result, file)
+	w.fail(w.ended, fmt.Sprintf("the history of %d operations is %s; %s", len(history), result, drawing))
 }
 
 // leader returns the leader of a random shard, or nil. The result may be a deposed leader that has not noticed yet.
@@ -407,16 +332,27 @@ func (w *world) record(o porcupine.Operation, done bool) {
 
 // failIf records the first violation, which ends the run. It is safe for concurrent use.
 func (w *world) failIf(bad bool, format string, args ...any) {
-	if !bad {
-		return
+	if bad {
+		w.fail(time.Now(), fmt.Sprintf(format, args...))
 	}
+}
+
+// fail records a violation at the given simulated time, unless there was an earlier one.
+func (w *world) fail(at time.Time, violation string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.failure == nil {
-		w.failure = fmt.Errorf("seed %d: %s", w.seed, fmt.Sprintf(format, args...))
-		w.log.Error("violation", "error", w.failure)
-		w.stacks = bubbleStacks()
+	if w.failure != nil {
+		return
 	}
+	place := fmt.Sprintf("seed %d at %v", w.seed, at.Sub(w.began))
+	if replayable {
+		place += fmt.Sprint(", step ", steps())
+	}
+	w.failure = fmt.Errorf("%s: %s", place, violation)
+	w.stacks = bubbleStacks()
+	record := slog.NewRecord(at, slog.LevelError, "violation", 0)
+	record.Add("error", w.failure)
+	_ = w.log.Handler().Handle(context.Background(), record) // the test prints the failure too
 }
 
 func (w *world) failed() error {
