@@ -2,43 +2,27 @@
 
 SHELL    := $(firstword $(wildcard /bin/bash) bash)
 FUZZTIME ?= 30s
-SEEDS    ?= 2000
+FIRST    ?= 1
 # Not default.pgo, with which go test ./... would compile everything twice.
 PGO      ?= cmd/throng/cpu.pgo
 VERSION  ?= $(shell git describe --tags --always --dirty)
 TARGETS  ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
 
 .DEFAULT_GOAL := help
-.PHONY: help build build-pgo run cluster release release-sdks image test test-long test-mono test-needs race race-sim race-build check generate profile bench fuzz soak mutants fmt
+.PHONY: help build build-pgo run cluster release release-sdks image test test-long test-mono test-needs sim race race-sim
+.PHONY: mutants mutants-core stress fuzz soak vulncheck generate profile bench fmt
 
-# The build and all checks use the same flags as bench/process/program, so each package is compiled once. Only the
-# race detector needs cgo; the tag keeps Pebble from compiling zstd's C code then.
-build build-pgo check generate test test-long test-mono race mutants: export CGO_ENABLED = 0
-# By default, a program built with the race detector sleeps for a second before it exits.
-race: export GORACE = atexit_sleep_ms=0
-# Model tests look for wrong results, not races, and make test runs them in full.
-race: export RAPID_CHECKS ?= 20
-build build-pgo check generate test test-long test-mono race race-sim race-build mutants: export GOFLAGS := -trimpath -tags=pebblegozstd $(GOFLAGS)
-# Without root, .ci/test-needs links valkey-server and dotnet here.
-check test test-long test-mono race: export PATH := $(PATH):$(HOME)/.local/bin
+# Gives the rest of a recipe's line the build flags that all targets share.
+shared = source .ci/env &&
 
 help: ## Show this list
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-11s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
-
-# The compiler takes a sixth less time if it collects garbage less often.
-faster = GOGC=400 GOMEMLIMIT=1GiB
-
-# Builds the server with the flags $(1), and counts the packages that go build -v names.
-compile = set -eo pipefail; all=($$(go list -deps ./cmd/throng)); \
-	$(faster) go build -v $(1) -o bin/throng ./cmd/throng 2>&1 | while IFS= read -r line; do \
-		if [[ $$line = *[[:space:]:]* ]]; then printf '%s\n' "$$line"; \
-		elif ((++n % 40 == 1)); then echo "compiling package $$n of up to $${\#all[@]}"; fi; done
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 build: ## Build bin/throng
-	@$(call compile)
+	@$(SHELL) .ci/compile
 
 build-pgo: ## Build bin/throng with profile-guided optimisation, for benchmarks
-	@$(call compile,-pgo $(PGO))
+	@$(SHELL) .ci/compile -pgo $(PGO)
 
 run: build ## Build, and serve clients on 127.0.0.1:7400 with data in ./data
 	bin/throng serve --data-dir ./data --console-link
@@ -70,66 +54,68 @@ test-needs: build # or several tests would compile the server at once
 	@.ci/test-needs
 	@go mod download # an example's test runs go mod tidy offline
 
-# Runs the suite $(1), numbers the packages as they finish, and repeats the start of each failure at
-# the end. Results are not cached, because Go does not know that many tests run the server binary.
-# make check vets, and make mutants plants bugs.
-suite = set -eo pipefail; packages=($$($(SHELL) .ci/packages $(1))); \
-	$(faster) go test -exec '/usr/bin/env -u GOGC -u GOMEMLIMIT' -count=1 -vet=off -timeout 40m \
-		-skip '^TestMutants$$' $(2) "$${packages[@]}" | \
-	{ n=0 said= failed=; while IFS= read -r line; do case $$line in \
-		"ok  "* | FAIL?*) echo "$$line [$$((n += 1))/$${\#packages[@]}]"; \
-			[[ $$line = ok* ]] || failed+=$$line$$'\n'$${said:0:1500}$$'\n'; said= ;; \
-		*) printf '%s\n' "$$line"; said+=$$line$$'\n' ;; esac; done; printf %s "$$failed"; }
-
 test: build ## Run the quick tests, which need only Go
-	@$(call suite,quick,-short)
+	@$(SHELL) .ci/suite quick
 
-test-long: test-needs ## Run the long tests: simulation, clusters, databases, upgrades and the manual
-	@$(call suite,long,-p $$(($$(getconf _NPROCESSORS_ONLN) + 1))) # they often wait for timers
-	@$(call suite,partial,-p 3 -run "$$(.ci/packages partial-tests)")
-	@$(call suite,alone,-p 1)
+test-long: test-needs ## Run the long tests: clusters, databases, browsers, upgrades and the manual
+	@.ci/suite long partial alone
 
 test-mono: test-needs ## Run the SDK conformance suite on Mono, and again compiled ahead of time
-	for mode in jit full-aot; do go test ./cmd/internal/e2e/sdk -v -timeout 30m -sdk.mono $$mode \
+	$(shared) for mode in jit full-aot; do go test ./cmd/internal/e2e/sdk -v -timeout 30m -sdk.mono $$mode \
 		-skip 'Mono|Package|Released|Chromium|Mistakes|/^(go|typescript)$$|/all/^(go|typescript)$$' || exit 1; done
 
-# The server's packages whose tests use synctest; with -v, the others.
-synctested = $(shell go list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' \
-	./shard/... ./durable/... ./grid/... ./netio/... | grep $(1) testing/synctest | cut -d ' ' -f 1)
+sim: ## Run the simulation on SEEDS (100) seeds from FIRST (1); a failure can be replayed
+	@$(shared) go tool sim -sim.first=$(FIRST) $(if $(SEEDS),-sim.seeds=$(SEEDS))
 
-# These take minutes with the race detector, and other tests run the same concurrent code.
-unraced := ^Test(Cluster|LeadersDieAtEachStep|FeaturesOnADatabase|SameResultsAsAScan
-unraced := $(unraced)|ABackupHoldsUpNobody|CheckpointsUnderFaults|CrowdOfClients|BrokenLinks)$$
-
-# Fills the build cache for make race.
-race-build:
-	@CGO_ENABLED=1 $(faster) go list -race -export -deps -test ./{shard,durable,grid,netio}/... ./lua ./js ./cmd/throng >/dev/null
-
-# Go 1.26's race detector crashes when two timers of a synctest bubble fire at once, so those tests
-# run on one CPU.
-race-sim:
-	CGO_ENABLED=1 go test -race -vet=off -cpu 1 -timeout 1h -skip '$(unraced)' ./shard/internal/sim
-
-race: race-sim ## Run the tests of the server's packages and the abuse tests with the race detector
+race: ## Run the tests of the server's packages and the abuse tests with the race detector
 	@.ci/test-needs
-	CGO_ENABLED=1 go test -race -vet=off -cpu 1 -timeout 30m -skip '$(unraced)' $(filter-out %/sim,$(call synctested))
-	CGO_ENABLED=1 go test -race -vet=off -skip '$(unraced)' $(call synctested,-v)
-	CGO_ENABLED=1 go test -race -vet=off -run Share ./lua ./lua/sandbox
-	CGO_ENABLED=1 go test -race -vet=off ./js
-	CGO_ENABLED=1 go test -count=1 -race -vet=off -parallel 1 -run '^TestAbuse' ./cmd/internal/e2e/abuse
+	@.ci/suite race
 
-check: ## Check formatting, vet, other systems, staticcheck, the house rules, go.mod, generated files, the console, the SDKs
+race-sim: ## Run the simulation with the race detector
+	@.ci/suite race-sim
+
+mutants-core: ## Check that the tests catch the planted bugs of Raft's safety, leases, retries and revocation
+	@.ci/go-test -count=1 -timeout=3h -v -run=CoreMutants ./bench/mutant
+
+mutants: ## Check that the tests catch every planted bug, also on real servers
+	@.ci/test-needs
+	@.ci/go-test -count=1 -timeout=3h -v -p=1 -tags=pebblegozstd,planted -run='Mutants$$|PlantedBug|TestVerifyFindsADifference' \
+		./bench/mutant ./cmd/internal/cli/bench ./cmd/internal/e2e/cluster
+
+stress: ## Repeat the test RUN of package PKG under CPU load
+	@RUN='$(value RUN)' .ci/stress
+
+checks = $(addprefix check-,format sizes vet systems staticcheck rules modules generated scripts console sdks)
+.PHONY: check $(checks)
+check: $(checks) ## Run the linters and the house rules, and check that generated files are current
+
+check-format:
 	@out=$$(gofmt -l . | grep -v node_modules/); [ -z "$$out" ] || { echo "not formatted, run make fmt:"; echo "$$out"; exit 1; }
+check-sizes:
 	@big=$$(git ls-files -z | xargs -0 -r stat -c '%s %n' | awk '$$1 > 1048576 { print $$2 }'); \
 		[ -z "$$big" ] || { echo "files over 1 MiB do not belong in Git:"; echo "$$big"; exit 1; }
-	$(faster) go vet ./...
-	go run ./cmd/internal/gen/systems
-	go tool staticcheck ./...
-	go test -count=1 -run '^TestTidy' ./cmd/internal/lint
+check-vet:
+	$(shared) with_less_gc go vet ./...
+check-systems:
+	$(shared) go run ./cmd/internal/gen/systems
+check-staticcheck:
+	$(shared) GOGC=400 GOMEMLIMIT=4GiB go tool staticcheck ./...
+check-rules:
+	.ci/go-test -count=1 -run=^TestTidy ./cmd/internal/lint
+check-modules:
 	go mod tidy -diff
-	@.ci/fresh
+check-generated:
+	.ci/fresh
+check-scripts:
+	@.ci/test-needs scripts
+	shellcheck .ci/*
+check-console:
 	.ci/console
-	.ci/sdks
+check-sdks:
+	$(shared) .ci/sdks
+
+vulncheck: ## Look for known vulnerabilities in the dependencies; needs the network
+	$(shared) go run golang.org/x/vuln/cmd/govulncheck@latest ./...
 
 .PHONY: console screenshots
 console: ## Rebuild the web console's embedded files; needs Node
@@ -143,7 +129,7 @@ screenshots: build ## Save every console page to netio/console/web/build/screens
 
 # Later generators compile or read the output of those that are named first. Each runs once.
 generate: ## Regenerate the reference pages and generated Go files
-	go generate ./cmd/internal/gen/{errors,codec,golang,api,script,sdk} ./...
+	$(shared) go generate ./cmd/internal/gen/{errors,codec,golang,api,script,sdk} ./...
 
 profile: ## Record the CPU profile for profile-guided optimisation, under a mixed player load
 	go run ./cmd/internal/gen/pgo cmd/throng/cpu.pgo
@@ -152,26 +138,15 @@ bench: ## Run the Go benchmarks; see docs/reference/benchmarks.md for comparison
 	go test -run '^$$' -bench . -benchmem ./...
 
 fuzz: ## Fuzz every target for FUZZTIME (30s), one after the other
-	@for pkg in $$(go list ./...); do \
-		list=$$(go test -list '^Fuzz' $$pkg) || { echo "$$list"; exit 1; }; \
-		for target in $$(echo "$$list" | grep '^Fuzz'); do \
-			echo "== $$pkg $$target"; \
-			go test -run '^$$' -fuzz "^$$target\$$" -fuzztime $(FUZZTIME) $$pkg || exit 1; \
-		done; \
-	done
+	@.ci/fuzz $(FUZZTIME)
 
-soak: ## Run the simulation on SEEDS (2000) seeds, and real servers with a planted bug; with MINUTES=30, check memory instead
+soak: ## Run SEEDS (2000) seeds of the simulation; with MINUTES=30, check a real server's memory instead
 ifdef MINUTES
 	$(MAKE) build-pgo
 	bin/throng bench soak --minutes $(MINUTES)
 else
-	go test ./cmd/internal/cli/bench -tags planted -run PlantedBug -count=1 -timeout 1h -v
-	go test ./shard/internal/sim -run Sim -count=1 -timeout 0 -v -sim.seeds $(SEEDS)
+	$(shared) go tool sim -run TestSim -v -sim.first=$(FIRST) -sim.seeds=$(or $(SEEDS),2000)
 endif
-
-mutants: ## Build each planted bug of bench/mutant, and show how it is found
-	go test ./bench/mutant -run '^TestMutants$$' -count=1 -timeout 2h -v
-	go test ./cmd/internal/cli/bench -tags planted -run PlantedBug -count=1 -timeout 1h -v
 
 fmt: ## Format all Go files
 	gofmt -w .

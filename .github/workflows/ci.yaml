@@ -12,21 +12,13 @@ permissions:
 
 jobs:
   test:
-    runs-on: ubuntu-latest
-    timeout-minutes: 150
-    container:
-      image: golang:1.26-bookworm # the tests install Debian's packages
-      options: --privileged --init # they create network namespaces and mount disk images
-    steps:
-      - uses: actions/checkout@v4
-        with:
-          fetch-depth: 0 # the upgrade tests build earlier releases
-      - uses: actions/setup-node@v4
-        with:
-          node-version: 22
-      - uses: mamba-org/setup-micromamba@v2
-      - run: git config --global --add safe.directory "$PWD" && .ci/run
-      - run: make race # .ci/run leaves it out on a slow machine
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [check, test, test-long, race, sim, mutants-core, race-sim]
+    uses: ./.github/workflows/stage.yaml
+    with:
+      stage: ${{ matrix.stage }}
 
   release:
     if: github.ref_type == 'tag'

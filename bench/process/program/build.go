@@ -20,8 +20,8 @@ import (
 const (
 	// Version is the version that the test binary reports.
 	Version = "v9.8.7"
-	// Flags are the build flags. They match the Makefile's, so that each package is compiled once.
-	Flags = "-trimpath -tags=pebblegozstd"
+	// Flags are the build flags. They match .ci/env, so that each package is compiled once.
+	Flags = "-trimpath -tags=pebblegozstd -gcflags=all=-dwarf=false"
 	// Link holds the linker flags, which strip the binary as in a release and set its version.
 	Link = "-ldflags=-s -w -X main.version=" + Version
 
@@ -58,7 +58,7 @@ func Main(m *testing.M) {
 }
 
 var built = sync.OnceValues(func() (string, error) {
-	flags := append([]string{Link + next}, strings.Fields(Flags)...)
+	flags := []string{Link + next}
 	if raced() {
 		flags = append(flags, "-race")
 	}
@@ -70,7 +70,7 @@ func Mutant(t testing.TB, bug string) string {
 	t.Helper()
 	overlay, err := mutant.Overlay(t.TempDir(), bug)
 	Must(t, err)
-	path, err := Build("", append(strings.Fields(Flags), Link+next, "-overlay", overlay)...)
+	path, err := Build("", Link+next, "-overlay", overlay)
 	Must(t, err)
 	return path
 }
@@ -86,7 +86,8 @@ func Build(source string, flags ...string) (path string, err error) {
 	args := append([]string{"run", "-buildvcs=false", "-exec", "/bin/echo"}, flags...)
 	for range 2 {
 		cmd := exec.Command("go", append(args, command)...)
-		cmd.Dir, cmd.Env = source, append(os.Environ(), cgo)
+		cmd.Dir = source
+		cmd.Env = append(BuildEnv(), cgo)
 		out, err := cmd.Output()
 		if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 			err = fmt.Errorf("%w: %s", err, exit.Stderr)
@@ -100,6 +101,13 @@ func Build(source string, flags ...string) (path string, err error) {
 		}
 	}
 	return "", errors.New("build throng: 'go run' did not cache the binary")
+}
+
+// BuildEnv returns the environment for a command that compiles Throng. It shares the build cache
+// with make, and lets the compiler collect garbage less often.
+func BuildEnv() []string {
+	flags := "GOFLAGS=" + Flags + " " + os.Getenv("GOFLAGS")
+	return append(os.Environ(), flags, "CGO_ENABLED=0", "GOGC=800", "GOMEMLIMIT=1GiB")
 }
 
 func raced() bool {

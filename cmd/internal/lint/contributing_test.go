@@ -123,7 +123,7 @@ func writeFile(t *testing.T, name, text string) {
 func run(t *testing.T, args ...string) {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), args[0], args[1:]...)
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOFLAGS="+program.Flags)
+	cmd.Env = program.BuildEnv()
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("%q: %v\n%s", args, err, out)
 	}

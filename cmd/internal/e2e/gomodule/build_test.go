@@ -20,7 +20,8 @@ import (
 // command returns a command whose builds share the cache of the other tests.
 func command(t *testing.T, dir, name string, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(t.Context(), name, args...)
-	cmd.Dir, cmd.Env = dir, append(os.Environ(), "GOFLAGS="+program.Flags, "CGO_ENABLED=0")
+	cmd.Dir = dir
+	cmd.Env = program.BuildEnv()
 	return cmd
 }
 

@@ -11,8 +11,7 @@ import (
 func build(t *testing.T, source string) string {
 	t.Helper()
 	// Only this test uses the binary, so skip optimisation to compile faster.
-	path, err := program.Build(source, "-trimpath", program.Link,
-		"-gcflags=github.com/thronggrid/throng/...=-dwarf=false -N -l")
+	path, err := program.Build(source, program.Link, "-gcflags=github.com/thronggrid/throng/...=-dwarf=false -N -l")
 	if err != nil {
 		t.Fatal(err)
 	}

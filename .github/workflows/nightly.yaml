@@ -1,0 +1,21 @@
+# This workflow passes actionlint, but has never run on GitHub.
+name: Nightly
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  explore:
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [sim, test, mutants, fuzz, vulncheck]
+    uses: ./.github/workflows/stage.yaml
+    with:
+      stage: ${{ matrix.stage }}
+      new-seeds: true
