@@ -118,7 +118,8 @@ func (m *merge) add(bug, text string) error {
 		}
 	}
 	for id := range remaining {
-		return fmt.Errorf("%s: a bug can change only the bodies of functions, not %.80q", m.path, id)
+		return fmt.Errorf("%s: a bug can change only the bodies of functions, not %.80q",
+			m.path, id)
 	}
 	return nil
 }
@@ -129,7 +130,9 @@ func (m *merge) String() string {
 	from := m.original.FileStart
 	for _, at := range slices.Sorted(maps.Keys(m.insertions)) {
 		line := 1 + strings.Count(m.original.between(m.original.FileStart, at), "\n")
-		fmt.Fprintf(&out, "%s%s/*line :%d:1*/", m.original.between(from, at), m.insertions[at], line)
+		out.WriteString(m.original.between(from, at))
+		out.WriteString(m.insertions[at])
+		fmt.Fprintf(&out, "/*line :%d:1*/", line)
 		from = at
 	}
 	return out.String() + m.original.between(from, m.original.FileEnd)

@@ -16,7 +16,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strconv"
 	"strings"
 )
 
@@ -86,7 +85,9 @@ func (f Files) Write(dir, name string) (string, error) {
 	}
 	copies := map[string]string{}
 	for file, source := range f {
-		copies[file] = path + strconv.Itoa(len(copies))
+		// The compiler's errors name the copy. With ".go", dir would become a package.
+		base := strings.TrimSuffix(filepath.Base(file), ".go")
+		copies[file] = fmt.Sprintf("%s%d-%s", path, len(copies), base)
 		if err := os.WriteFile(copies[file], []byte(source), 0o644); err != nil {
 			return "", err
 		}

@@ -30,7 +30,7 @@ Runs the simulation so that one seed gives one run. It takes the flags of go tes
   -sim.bug NAME    plant a bug of bench/mutant/testdata/bugs.txt
 
 Example: go tool sim -run TestSim -sim.first 42 -sim.seeds 1 -sim.log -v
-docs/internals/simulation.md has the other flags.
+The manual's page on the simulation has the other flags.
 `
 
 func main() {
