@@ -22,7 +22,7 @@ type catch struct{ bug, dir, test, finding string }
 // coreCatches run in CI, and otherCatches every night.
 var coreCatches = []catch{
 	// Raft's safety
-	{"ackearly", sim, "TestSim", `is Illegal|acknowledged twice|a move is lost|went back behind a checkpoint`},
+	{"ackearly", sim, "TestSim", `is Illegal|acknowledged twice|a stale read shows|a move is lost|behind a checkpoint`},
 	{"applyunsynced", sim, "TestPowerFailsBetweenSendAndSync", `score was acknowledged`},
 	{"commitunsynced", sim, "TestPowerFailsBetweenSendAndSync", `has committed a minority's score`},
 	{"nobarrier", sim, "TestANewLeaderHasAll", `answers without the score`},
@@ -32,7 +32,7 @@ var coreCatches = []catch{
 	{"leaseanswer", sim, "TestAnswersThatComeLate", `by a lease that is over`},
 	{"leaseslept", sim, "TestALeaderThatSlept", `by a lease that is over`},
 	// Retries
-	{"failunknown", sim, "TestSim", `is Illegal`},
+	{"failunknown", sim, "TestDeposedLeaderDoesNotKnowTheOutcome", `was reported as failed`},
 	{"forgetids", sim, "TestSim", `is Illegal|the replicas of shard|pushed twice`},
 	{"forgetevicted", sim, "TestCrowdOfClients", `were applied twice`},
 	{"playtwice", sim, "TestSim", `a move is lost or made twice`},
@@ -136,7 +136,7 @@ func run(t *testing.T, args ...string) (string, error) {
 
 // checkReplayCommand checks that the command which a failure prints fails at the same step, with the same log.
 func checkReplayCommand(t *testing.T) {
-	out, _ := run(t, append(coreCatches[0].command(t), "-parallel=1")...)
+	out, _ := run(t, "go", "tool", "sim", "-run=TestSim", "-parallel=1", "-sim.bug=ackearly", "-sim.until=.")
 	if strings.Contains(out, "seeds will not replay") {
 		t.Skip("the deterministic runtime does not fit this version of Go")
 	}

@@ -117,9 +117,9 @@ func (m *merge) add(bug, text string) error {
 			m.insertions[start] += changed.branch(bug, d.(*ast.FuncDecl))
 		}
 	}
-	for id := range remaining {
+	if len(remaining) > 0 {
 		return fmt.Errorf("%s: a bug can change only the bodies of functions, not %.80q",
-			m.path, id)
+			m.path, slices.Sorted(maps.Keys(remaining)))
 	}
 	return nil
 }

@@ -8,11 +8,14 @@ package replay
 
 import (
 	_ "embed"
+	"errors"
 	"fmt"
 	"maps"
+	"math/bits"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -27,6 +30,8 @@ var (
 	//go:embed runtime/maps.go.txt
 	mapsFile string
 )
+
+var errUnfit = errors.New("the edits in bench/replay do not fit this version of Go")
 
 // A Toolchain runs the go command with the deterministic runtime, if possible.
 type Toolchain struct {
@@ -47,9 +52,11 @@ func New(dir string, sources overlay.Files) (*Toolchain, error) {
 	}
 	t := &Toolchain{goroot: goroot}
 	files, err := editRuntime(dir, goroot)
-	if err != nil {
-		t.Unfit = fmt.Errorf("the edits in bench/replay do not fit this version of Go: %w", err)
+	if errors.Is(err, errUnfit) {
+		t.Unfit = err
 		files = overlay.Files{}
+	} else if err != nil {
+		return nil, fmt.Errorf("build the deterministic runtime: %w", err)
 	}
 	maps.Copy(files, sources)
 	t.overlay, err = files.Write(dir, "build")
@@ -86,6 +93,9 @@ func linkGoroot(dir string) (string, error) {
 
 // editRuntime returns the runtime's changed files, after checking that they compile.
 func editRuntime(dir, goroot string) (overlay.Files, error) {
+	if bits.UintSize != 64 {
+		return nil, fmt.Errorf("%w: they are for 64-bit systems", errUnfit)
+	}
 	edits, err := overlay.Parse("edits.txt", editList)
 	if err != nil {
 		return nil, err
@@ -93,7 +103,7 @@ func editRuntime(dir, goroot string) (overlay.Files, error) {
 	src := filepath.Join(goroot, "src")
 	files, err := overlay.Apply(src, edits[""])
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%w: %w", errUnfit, err)
 	}
 	files[filepath.Join(src, "runtime/replay.go")] = runtimeFile
 	files[filepath.Join(src, "internal/runtime/maps/replay.go")] = mapsFile
@@ -104,6 +114,10 @@ func editRuntime(dir, goroot string) (overlay.Files, error) {
 		return nil, err
 	}
 	out, err := trial.Command("build", "runtime").CombinedOutput()
+	compileError := regexp.MustCompile(`:\d+:\d+: `)
+	if err != nil && compileError.Match(out) {
+		err = errUnfit
+	}
 	if err != nil {
 		return nil, fmt.Errorf("%w: %s", err, out)
 	}

@@ -1,11 +1,14 @@
 package replay
 
 import (
+	"cmp"
 	"go/version"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -99,6 +102,24 @@ func TestEditsThatDoNotFit(t *testing.T) {
 		build := output(t, toolchain.Command("list", "-f", "{{context.BuildTags}} {{.GoFiles}}", "runtime"))
 		if strings.Contains(build, "replay") {
 			t.Errorf("the build does not use the ordinary runtime: %s", build)
+		}
+	}
+}
+
+// A map would lose entries if some code hashed its keys in the ordinary way.
+func TestEveryHashIsReplaced(t *testing.T) {
+	goroot := fitting(t).goroot
+	edited, err := editRuntime(t.TempDir(), goroot)
+	if err != nil {
+		t.Fatal(err)
+	}
+	// These are for keys without addresses, or only print.
+	exempt := regexp.MustCompile(`_(test|fast32|faststr|debug)\.go$`)
+	paths, _ := filepath.Glob(filepath.Join(goroot, "src/internal/runtime/maps/*.go"))
+	for _, path := range slices.DeleteFunc(paths, exempt.MatchString) {
+		original, err := os.ReadFile(path)
+		if err != nil || strings.Contains(cmp.Or(edited[path], string(original)), ".Hasher(") {
+			t.Errorf("%s does not use replayHash (%v)", path, err)
 		}
 	}
 }

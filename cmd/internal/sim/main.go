@@ -61,7 +61,7 @@ func run(args []string) error {
 	}
 	defer os.RemoveAll(dir)
 
-	flags := []string{simulation, "-count=1", "-vet=off", "-timeout=0"}
+	flags := []string{simulation, "-count=1", "-vet=off", "-timeout=4h"}
 	var sources map[string]string
 	if bug, found := findFlag(args, "sim.bug"); found {
 		var linkFlag string

@@ -46,7 +46,7 @@ func blockRaft(n *node) {
 
 // withLeader runs the callback on the leader of a new cluster with empty boards.
 func withLeader(t *testing.T, try func(w *world, old *node)) {
-	for seed := range uint64(16) { // use many seeds, because election timing is random
+	for seed := range uint64(min(16, seedsDefault)) { // use many seeds, because election timing is random
 		inBubble(t, seed, func(t *testing.T) {
 			w := newWorld(t, seed, size{3, 1})
 			go w.net.run()

@@ -31,7 +31,8 @@ var (
 
 // openLog starts the run's log. It goes straight to a file, which then also survives a panic or a timeout.
 func (w *world) openLog(t *testing.T) {
-	w.logFile = filepath.Join(*logDir, fmt.Sprintf("throng-sim-%d-%d-%d.log", w.seed, os.Getpid(), logsOpened.Add(1)))
+	name := fmt.Sprintf("throng-sim-%d-%d-%d-%d.log", w.seed, os.Getppid(), os.Getpid(), logsOpened.Add(1))
+	w.logFile = filepath.Join(*logDir, name)
 	f, err := os.Create(w.logFile)
 	if err != nil {
 		t.Fatal(err)
@@ -41,7 +42,7 @@ func (w *world) openLog(t *testing.T) {
 		_ = f.Close()
 		if t.Failed() || *keepLogs {
 			w.keepLog(t)
-		} else {
+		} else if !*inProcess { // a test may still fail; see tidyLogs
 			_ = os.Remove(w.logFile)
 		}
 		w = nil // the parent test keeps this function alive until all seeds have run
@@ -65,6 +66,22 @@ func (w *world) keepLog(t *testing.T) {
 	t.Logf("the log of the run is in %s, and has the hash %s", w.logFile, logHash(text))
 }
 
+// tidyLogs handles the logs of a run's process, which has ended. After a failure, it returns lines that name those
+// missing from the output, as happens after a panic.
+func tidyLogs(seed uint64, pid int, output string, failure error) (lines string) {
+	paths, _ := filepath.Glob(filepath.Join(*logDir, fmt.Sprintf("throng-sim-%d-%d-%d-*.log", seed, os.Getpid(), pid)))
+	for _, path := range paths {
+		switch {
+		case strings.Contains(output, path): // keepLog has kept it
+		case failure == nil:
+			_ = os.Remove(path)
+		default:
+			lines += "the nodes' logs are in " + path + "\n"
+		}
+	}
+	return lines
+}
+
 // logHash returns the start of what sha256sum prints for a log.
 func logHash(log string) string { return fmt.Sprintf("%.8x", sha256.Sum256([]byte(log))) }
 
@@ -76,8 +93,9 @@ func excerpt(lines []string) string {
 
 // logReplicas logs the topology and the Raft state of every running replica.
 func (w *world) logReplicas() {
-	topology := w.topology()
-	w.log.Info("final topology", "topology", fmt.Sprintf("%+v", *topology))
+	topology := *w.topology()
+	topology.Table = nil // its address differs from run to run
+	w.log.Info("final topology", "topology", fmt.Sprintf("%+v", topology))
 	for _, n := range w.nodes {
 		at, _ := n.running()
 		for i := 0; at != nil && i < len(topology.Shards); i++ {

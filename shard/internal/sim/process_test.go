@@ -2,12 +2,16 @@ package sim
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
+	"runtime"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"testing/cryptotest"
@@ -21,15 +25,22 @@ var (
 	wantedBug = flag.String("sim.bug", "", "the bug of bench/mutant that go tool sim plants")
 	// plantedBug is the bug that this binary has. The linker sets it.
 	plantedBug string
+
+	until   *regexp.Regexp // the flag -sim.until
+	stopped atomic.Bool    // a run has failed, and no more should start
 )
 
 // hungAfter is the real time after which a run's process is stopped, and prints its goroutines.
 const hungAfter = time.Hour
 
 func TestMain(m *testing.M) {
+	flag.Func("sim.until", "stop after a failure that matches this `regular expression`", func(s string) (err error) {
+		until, err = regexp.Compile(s)
+		return err
+	})
 	flag.Parse()
-	if *wantedBug != plantedBug {
-		fmt.Fprintf(os.Stderr, "this build does not have the bug %q: use go tool sim\n", *wantedBug)
+	if err := checkFlags(); err != nil {
+		fmt.Fprintln(os.Stderr, err)
 		os.Exit(2)
 	}
 	if replayable {
@@ -43,6 +54,19 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
+func checkFlags() error {
+	if *wantedBug != plantedBug {
+		return fmt.Errorf("this build does not have the bug %q: use go tool sim", *wantedBug)
+	}
+	if *inProcess && runtime.GOMAXPROCS(0) != 1 {
+		return errors.New("-sim.inprocess needs GOMAXPROCS=1")
+	}
+	if !filepath.IsAbs(*logDir) {
+		return fmt.Errorf("-sim.dir is %q: it must be an absolute path", *logDir)
+	}
+	return os.MkdirAll(*logDir, 0o755)
+}
+
 // inBubble runs f on a simulated clock, as a parallel subtest that the seed determines. f may run in another process,
 // so it must make all its checks itself.
 func inBubble(t *testing.T, seed uint64, f func(*testing.T)) {
@@ -53,12 +77,15 @@ func inBubble(t *testing.T, seed uint64, f func(*testing.T)) {
 func withSeed(t *testing.T, seed uint64, f func(*testing.T)) {
 	t.Run(seedName(seed), func(t *testing.T) {
 		parallel(t)
+		if stopped.Load() {
+			t.Skip("an earlier failure has stopped the tests")
+		}
 		if !delegates() {
 			begin(t, seed)
 			f(t)
 			return
 		}
-		output, err := runProcess(t, t.Name())
+		output, err := runProcess(t, t.Name(), seed)
 		report(t, output, err)
 	})
 }
@@ -92,7 +119,7 @@ func begin(t *testing.T, seed uint64) {
 }
 
 // runProcess runs the named test in a new process, and returns its messages.
-func runProcess(t *testing.T, name string, flags ...string) (string, error) {
+func runProcess(t *testing.T, name string, seed uint64, flags ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(t.Context(), hungAfter)
 	defer cancel()
 	args := append(simFlags(), "-sim.inprocess", "-test.v", "-test.run="+exactly(name))
@@ -100,10 +127,18 @@ func runProcess(t *testing.T, name string, flags ...string) (string, error) {
 	cmd.Env = append(os.Environ(), "GOMAXPROCS=1", "GOMEMLIMIT=off", "GODEBUG=")
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGQUIT) }
 	out, err := cmd.CombinedOutput()
+	if cmd.ProcessState == nil {
+		return "", err
+	}
+	if ctx.Err() != nil {
+		stopped.Store(true) // other runs might hang just as long
+		err = fmt.Errorf("the run did not end within %v", hungAfter)
+	}
 	if err == nil && !strings.Contains(string(out), "--- PASS: "+name+" (") {
 		err = fmt.Errorf("the process did not run %s", name)
 	}
-	return framing.ReplaceAllString(string(out), ""), err
+	output := framing.ReplaceAllString(string(out), "")
+	return output + tidyLogs(seed, cmd.ProcessState.Pid(), output, err), err
 }
 
 // framing matches the lines that package testing adds to a test's messages.
@@ -115,6 +150,13 @@ func report(t *testing.T, output string, err error) {
 	fmt.Fprint(t.Output(), output)
 	if err != nil {
 		t.Errorf("%v\nrerun: %s", err, replayCommand(t.Name()))
+		stopIfWanted(output)
+	}
+}
+
+func stopIfWanted(failure string) {
+	if until != nil && until.MatchString(failure) {
+		stopped.Store(true)
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"regexp"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"testing/synctest"
 )
@@ -14,7 +13,6 @@ import (
 var (
 	seeds = flag.Int("sim.seeds", seedsDefault, "how many seeds TestSim runs")
 	first = flag.Uint64("sim.first", 1, "the first seed")
-	until = flag.String("sim.until", "", "stop TestSim after a failure that matches this `regular expression`")
 )
 
 // TestSim runs the seeds in order, as many at a time as -parallel allows.
@@ -22,25 +20,17 @@ func TestSim(t *testing.T) {
 	if *seeds < 1 {
 		t.Fatalf("-sim.seeds is %d: it must be at least 1", *seeds)
 	}
-	wanted, err := regexp.Compile(*until)
-	if err != nil {
-		t.Fatalf("-sim.until: %v", err)
-	}
 	var (
-		found atomic.Bool
 		mu    sync.Mutex // protects the following
 		total = stats{}
 		ran   int
 	)
 	forEachSeed(func(seed uint64) {
-		if found.Load() {
+		if stopped.Load() {
 			return
 		}
 		t.Run(seedName(seed), func(t *testing.T) {
-			events, failure := runSeed(t, seed)
-			if t.Failed() && *until != "" && wanted.MatchString(failure) {
-				found.Store(true)
-			}
+			events := runSeed(t, seed)
 			mu.Lock()
 			defer mu.Unlock()
 			total.add(events)
@@ -48,6 +38,7 @@ func TestSim(t *testing.T) {
 		})
 	})
 	switch {
+	case stopped.Load():
 	case ran == 0:
 		t.Errorf("-run selects none of the %d seeds from %d: set -sim.first", *seeds, *first)
 	case *inProcess:
@@ -81,29 +72,31 @@ func forEachSeed(f func(seed uint64)) {
 // eventsLine matches the line in which a seed's process reports its event counts.
 var eventsLine = regexp.MustCompile(`(?m)^events: (.*)\n`)
 
-// runSeed runs one seed of TestSim. If it fails the test, it also returns a text that contains the cause.
-func runSeed(t *testing.T, seed uint64) (events stats, failure string) {
+// runSeed runs one seed of TestSim, and returns its event counts.
+func runSeed(t *testing.T, seed uint64) (events stats) {
 	if !delegates() {
 		begin(t, seed)
 		w := simulate(t, seed, sizes[seed%uint64(len(sizes))], (*world).run)
-		return w.stats, fmt.Sprint(w.failed())
+		if err := w.failed(); err != nil {
+			stopIfWanted(err.Error())
+		}
+		return w.stats
 	}
 	output, err := runSeedProcess(t, seed)
-	if line := eventsLine.FindStringSubmatch(output); err == nil {
-		err = json.Unmarshal([]byte(line[1]), &events)
+	if err == nil {
+		counts := eventsLine.FindStringSubmatch(output)[1]
+		err = json.Unmarshal([]byte(counts), &events)
 	}
-	output = eventsLine.ReplaceAllString(output, "")
-	report(t, output, err)
-	return events, output
+	report(t, eventsLine.ReplaceAllString(output, ""), err)
+	return events
 }
 
 func runSeedProcess(t *testing.T, seed uint64, flags ...string) (string, error) {
 	flags = append(flags, fmt.Sprint("-sim.first=", seed), "-sim.seeds=1")
-	return runProcess(t, "TestSim/"+seedName(seed), flags...)
+	return runProcess(t, "TestSim/"+seedName(seed), seed, flags...)
 }
 
-// simulate runs a new world, and checks its history. That happens outside the bubble, because the simulated clock does
-// not advance during computation, and the checker's timeout would never fire.
+// simulate runs a new world, and then checks its history.
 func simulate(t *testing.T, seed uint64, of size, run func(*world)) (w *world) {
 	synctest.Test(t, func(*testing.T) {
 		w = newWorld(t, seed, of)

@@ -23,8 +23,8 @@ var faultFor = flag.Duration("sim.faults", 60*time.Second, "how long faults stri
 const (
 	clients           = 4
 	clientsPerSession = 2
-	// checkWithin is the real-time limit for checking one history for linearizability.
-	checkWithin = 2 * time.Minute
+	// checkStepsMax limits the search for a linearization. A limit in time would depend on the machine's load.
+	checkStepsMax = 20_000_000
 )
 
 // world is the state of one simulation run.
@@ -283,9 +283,20 @@ func (w *world) follows(model porcupine.Model, history []porcupine.Operation) {
 	if w.failed() != nil {
 		return
 	}
-	result, info := porcupine.CheckOperationsVerbose(model, history, checkWithin)
+	var tried atomic.Int64
+	limited := model
+	limited.Step = func(state, input, output any) (bool, any) {
+		if tried.Add(1) > checkStepsMax {
+			return false, state
+		}
+		return model.Step(state, input, output)
+	}
+	result, info := porcupine.CheckOperationsVerbose(limited, history, 0)
 	if result == porcupine.Ok {
 		return
+	}
+	if tried.Load() > checkStepsMax {
+		result = porcupine.Unknown
 	}
 	drawing := "it is drawn beside the log"
 	if err := porcupine.VisualizePath(model, info, w.logFile+".html"); err != nil {
@@ -330,7 +341,7 @@ func (w *world) record(o porcupine.Operation, done bool) {
 	}
 }
 
-// failIf records the first violation, which ends the run. It is safe for concurrent use.
+// failIf records the first violation and returns; loops then end when they see w.failed. It is safe for concurrent use.
 func (w *world) failIf(bad bool, format string, args ...any) {
 	if bad {
 		w.fail(time.Now(), fmt.Sprintf(format, args...))
