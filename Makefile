@@ -9,14 +9,14 @@ VERSION  ?= $(shell git describe --tags --always --dirty)
 TARGETS  ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
 
 .DEFAULT_GOAL := help
-.PHONY: help build build-pgo run cluster release release-sdks image test test-long test-mono test-needs sim race race-sim
-.PHONY: mutants mutants-core stress fuzz soak vulncheck generate profile bench fmt
+.PHONY: help build build-pgo run cluster release release-sdks image test test-long test-mono test-needs race race-sim
+.PHONY: sim sim-preempted mutants mutants-core stress fuzz soak vulncheck generate profile bench fmt
 
 # Gives the rest of a recipe's line the build flags that all targets share.
 shared = source .ci/env &&
 
 help: ## Show this list
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 build: ## Build bin/throng
 	@$(SHELL) .ci/compile
@@ -65,7 +65,10 @@ test-mono: test-needs ## Run the SDK conformance suite on Mono, and again compil
 		-skip 'Mono|Package|Released|Chromium|Mistakes|/^(go|typescript)$$|/all/^(go|typescript)$$' || exit 1; done
 
 sim: ## Run the simulation on SEEDS (100) seeds from FIRST (1); a failure can be replayed
-	@$(shared) go tool sim -sim.first=$(FIRST) $(if $(SEEDS),-sim.seeds=$(SEEDS))
+	@$(shared) go tool sim -sim.first=$(FIRST) $(if $(SEEDS),-sim.seeds=$(SEEDS)) $(if $(REPLAYS),-sim.replays=$(REPLAYS))
+
+sim-preempted: ## Run the simulation on Go's ordinary runtime and all CPUs; a failure cannot be replayed
+	$(shared) go test ./shard/internal/sim -count=1 -vet=off -timeout=2h -sim.first=$(FIRST)
 
 race: ## Run the tests of the server's packages and the abuse tests with the race detector
 	@.ci/test-needs
@@ -145,7 +148,7 @@ ifdef MINUTES
 	$(MAKE) build-pgo
 	bin/throng bench soak --minutes $(MINUTES)
 else
-	$(shared) go tool sim -run TestSim -v -sim.first=$(FIRST) -sim.seeds=$(or $(SEEDS),2000)
+	$(shared) go tool sim -run TestSim -v -timeout=0 -sim.first=$(FIRST) -sim.seeds=$(or $(SEEDS),2000)
 endif
 
 fmt: ## Format all Go files

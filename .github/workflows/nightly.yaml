@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [sim, test, mutants, fuzz, vulncheck]
+        stage: [sim, sim-preempted, test, mutants, fuzz, vulncheck]
     uses: ./.github/workflows/stage.yaml
     with:
       stage: ${{ matrix.stage }}

@@ -38,12 +38,13 @@ jobs:
           path: |
             ~/.cache/go-build
             /go/pkg/mod
-          key: ${{ inputs.stage }}-${{ hashFiles('go.sum', '.ci/env') }}
+          key: go.${{ inputs.stage }}.${{ github.sha }}
+          restore-keys: go.${{ inputs.stage }}.
       - name: Choose new seeds
         if: inputs.new-seeds
         run: |
           first=$((GITHUB_RUN_NUMBER * 10000))
-          printf 'FIRST=%d\nSEEDS=2000\nRAPID_SEED=%d\n' "$first" "$first" | tee -a "$GITHUB_ENV"
+          printf 'FIRST=%d\nSEEDS=2000\nREPLAYS=20\nRAPID_SEED=%d\n' "$first" "$first" | tee -a "$GITHUB_ENV"
       - run: git config --global --add safe.directory "$PWD" && .ci/run "$STAGE"
       - uses: actions/upload-artifact@v4
         if: failure()

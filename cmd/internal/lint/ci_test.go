@@ -16,7 +16,7 @@ const toyMakefile = `
 check: check-a check-b check-c
 check-a check-c:
 	@false
-check-b test-long race mutants-core race-sim:
+.DEFAULT:
 	@echo $@ ran
 test:
 	@.ci/go-test -count=1 -short ./broken ./crashes ./fails ./passes
@@ -78,7 +78,8 @@ func TestCIReportsEveryFailure(t *testing.T) {
 	shell(t, ".ci/run", 1, want...)
 	shell(t, rerun, 1, "FAIL: TestA", "FAIL: TestC")
 	shell(t, ".ci/run race check-b", 0, `race +ok.*\ncheck-b +ok.*\ntotal`)
-	shell(t, ".ci/run nonsense", 1, `nonsense +FAILED`)
+	shell(t, "cat bin/ci/test.log", 0, "FAIL: TestC")
+	shell(t, ".ci/run passes", 2, "make would do nothing")
 }
 
 func TestStress(t *testing.T) {
