@@ -80,12 +80,17 @@ const (
 // testLoop is a loop that only acknowledges relays.
 type testLoop struct{ Loop }
 
-func (*testLoop) Serve(*conns.Conn, wire.Frame, int) bool             { return true }
-func (*testLoop) AdmitPing(*conns.Conn) bool                          { return true }
-func (*testLoop) Blocked(*conns.Conn) bool                            { return false }
-func (*testLoop) Settled(*conns.Conn) bool                            { return true }
-func (*testLoop) Flush()                                              {}
-func (*testLoop) Pushed(*conns.Conn, grid.Address, grid.Kind, []byte) {}
+func (*testLoop) Serve(*conns.Conn, wire.Frame, int) bool { return true }
+func (*testLoop) AdmitPing(*conns.Conn) bool              { return true }
+func (*testLoop) Blocked(*conns.Conn) bool                { return false }
+func (*testLoop) Settled(*conns.Conn) bool                { return true }
+func (*testLoop) Flush()                                  {}
+
+func (l *testLoop) Pushed(k *conns.Conn, _ grid.Address, kind grid.Kind, body []byte) {
+	if key := removedFrom(kind, body); key != "" {
+		l.Leave(memberOf(k), []byte(key))
+	}
+}
 
 func (l *testLoop) Closed(k *conns.Conn) { l.End(memberOf(k)) }
 
@@ -173,7 +178,16 @@ func (a *audience) connect(l *testLoop, streams ...int) *client {
 	return c
 }
 
-func streamKey(stream int) []byte { return grid.AppendKey(nil, grid.StreamRoom, fmt.Sprint(stream)) }
+// matchStream is the number of the stream that is a match. The others are rooms.
+const matchStream = audienceStreams - 1
+
+func streamKey(stream int) []byte {
+	if stream == matchStream {
+		id := grid.ID{1}
+		return grid.AppendKey(nil, grid.StreamMatch, id[:])
+	}
+	return grid.AppendKey(nil, grid.StreamRoom, fmt.Sprint(stream))
+}
 
 func (c *client) join(stream int) {
 	if s := &c.streams[stream]; !c.ended && !s.is {

@@ -24,6 +24,8 @@ type batch struct {
 
 	loopsLeft atomic.Int32 // event loops that are still writing this batch
 	began     time.Time
+	number    uint64               // its position among the started batches, or 0
+	assigned  [conns.LoopsMax]bool // each loop notes here that it has chosen the recipients
 
 	translating sync.Mutex // guards the translations of all segments
 }
@@ -241,5 +243,10 @@ func (b *batch) reset() {
 	}
 	b.segments = b.segments[:0]
 	clear(b.index)
-	b.frames, b.bytes, b.lost, b.hasAcks = 0, 0, false, false
+	clear(b.assigned[:])
+	b.number = 0
+	b.frames = 0
+	b.bytes = 0
+	b.lost = false
+	b.hasAcks = false
 }

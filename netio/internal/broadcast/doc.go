@@ -38,8 +38,8 @@
 //	Loop, Member      owned by the loop's goroutine
 //	Loop.queue        guarded by the loop's Inbox mutex
 //	FanOut.mu         guards the pending batches; lock it before any Inbox
-//	an active batch   immutable, except for its mutex-guarded translations; recycled by
-//	                  the last loop to finish
+//	an active batch   immutable, except for its mutex-guarded translations and each
+//	                  loop's flag in assigned; recycled by the last loop to finish
 //	interest          atomic; each loop owns its bit
 //	unwoken           atomic; the goroutine that clears a bit wakes that loop
 //
@@ -51,6 +51,8 @@
 //	I2  A shard's command results and its pushes to a single connection stay in order.
 //	I3  PendingBytesMax and StreamsPendingMax bound the pending batch and each of the
 //	    ActiveMax active ones. QueuedPushesMax bounds each loop's queue.
+//	I4  A member that is removed from a match or party first receives the frames that
+//	    reached the FanOut before the removal (removal.go).
 //
 // # Failures
 //

@@ -52,6 +52,7 @@ type FanOut struct {
 		active   []*batch // batches being written, oldest first; at most ActiveMax
 		unused   []*batch // finished batches, kept for reuse
 		large    int      // at least the pending bytes of streams that have a large message
+		started  uint64   // how many batches have started
 		last     pace
 		resumeAt time.Time // when the pause timer fires; zero if stopped
 		closed   bool
@@ -225,6 +226,8 @@ func (f *FanOut) take(now time.Time) *batch {
 	}
 	b.holdExcess(f.mu.held, f.share)
 	b.began = now
+	f.mu.started++
+	b.number = f.mu.started
 	f.mu.active = append(f.mu.active, b)
 	return b
 }

@@ -29,6 +29,10 @@ type Member struct {
 // Member.
 func (m *Member) member() *Member { return m }
 
+func (m *Member) listener() *grid.Listener {
+	return &grid.Listener{Session: m.Session, User: m.User, Server: m.Is(conns.IsServer)}
+}
+
 // memberOf returns the Member that embeds k.
 func memberOf(k *conns.Conn) *Member { return k.Owner().(interface{ member() *Member }).member() }
 

@@ -83,16 +83,18 @@ type queuedPush struct {
 	to        grid.Address
 	kind      grid.Kind
 	from, end uint32
-	after     uint64 // number of result batches queued before this push
+	after     uint64   // number of result batches queued before this push
+	removal   *removal // set if the push removes the session from a match or party
 }
 
-// queuePush queues a push for a single connection and reports whether its loop must be woken.
+// queuePush queues a push for a single connection and reports whether its loop must be woken. The
+// caller holds mu.
 func (f *FanOut) queuePush(loop int, p *grid.Push, body []byte) bool {
 	if p.To.Origin != f.origin {
 		return false
 	}
 	l := f.loops[loop].Load()
-	return l != nil && l.enqueuePush(p, body)
+	return l != nil && l.enqueuePush(p, body, f.markRemoval(p.Kind, body))
 }
 
 // handleNextPush handles the next of the loop's queued pushes.
@@ -100,6 +102,9 @@ func (l *Loop) handleNextPush() {
 	p := &l.pushes[l.pushesHandled]
 	l.pushesHandled++
 	l.pushesDone++
+	if p.removal != nil {
+		l.remove(p.to, p.removal)
+	}
 	if k := l.Find(p.to.Conn); k == nil {
 		l.Late.Add(1)
 	} else {

@@ -85,7 +85,7 @@ func (l *Loop) enqueueBroadcast(b *batch) bool {
 // enqueuePush queues a push for one connection, and reports whether the caller must wake the loop.
 // If the queue is full, the push is dropped, unless it ends a session or changes a session's
 // streams. Such pushes are rare.
-func (l *Loop) enqueuePush(p *grid.Push, body []byte) bool {
+func (l *Loop) enqueuePush(p *grid.Push, body []byte, r *removal) bool {
 	l.Inbox.Lock()
 	defer l.Inbox.Unlock()
 	if l.Inbox.Closed {
@@ -104,13 +104,16 @@ func (l *Loop) enqueuePush(p *grid.Push, body []byte) bool {
 		return true
 	}
 	l.queue.pushed++
-	if p.Kind == session.KindMoved {
+	if p.Kind == session.KindMoved || r != nil {
 		l.queue.lastMove = l.queue.pushed
+	}
+	if p.Kind == session.KindMoved {
 		l.join()
 	}
 	l.queue.pushBytes = append(l.queue.pushBytes, body...)
 	end := uint32(len(l.queue.pushBytes))
-	l.queue.pushes = append(l.queue.pushes, queuedPush{p.To, p.Kind, from, end, l.queue.enqueued})
+	queued := queuedPush{p.To, p.Kind, from, end, l.queue.enqueued, r}
+	l.queue.pushes = append(l.queue.pushes, queued)
 	return true
 }
 

@@ -145,7 +145,7 @@ func TestLossIsReportedInSteps(t *testing.T) {
 	l.Enter(members[0], streamKey(1))
 	tooLarge := make([]byte, PendingBytesMax+1)
 	for _, k := range members[1:] {
-		l.enqueuePush(&grid.Push{To: grid.Address{Conn: k.Number()}}, tooLarge)
+		l.enqueuePush(&grid.Push{To: grid.Address{Conn: k.Number()}}, tooLarge, nil)
 	}
 	turns := 0
 	for more := true; more; more = l.HasMore() {

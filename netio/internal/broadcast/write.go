@@ -3,7 +3,6 @@ package broadcast
 import (
 	"slices"
 
-	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/netio/internal/conns"
 )
 
@@ -16,8 +15,7 @@ import (
 type part struct {
 	broadcast   *batch
 	after       uint64        // batches of command results to handle before writing
-	afterPushes uint64        // number of pushes to handle first, as they may add members
-	assigned    bool          // the recipients have been determined
+	afterPushes uint64        // number of pushes to handle first, as they may change members
 	targets     []*conns.Conn // connections to write to
 	written     int           // index of the next connection to write to
 }
@@ -38,10 +36,13 @@ func (l *Loop) assignParts() {
 		if l.released < p.after || l.pushesDone < p.afterPushes {
 			return
 		}
-		for n := len(p.broadcast.segments) - 1; n >= 0 && !p.assigned; n-- {
+		if p.broadcast.assigned[l.Number()] {
+			continue
+		}
+		for n := len(p.broadcast.segments) - 1; n >= 0; n-- {
 			l.assign(p, &p.broadcast.segments[n])
 		}
-		p.assigned = true
+		p.broadcast.assigned[l.Number()] = true
 	}
 }
 
@@ -102,7 +103,7 @@ func (l *Loop) TakePush(k *conns.Conn) (frames []byte, count int) {
 func (n *link) take(
 	frames []byte, ends []uint32, k *Member,
 ) (taken []byte, count int, more bool) {
-	s := &grid.Listener{Session: k.Session, User: k.User, Server: k.Is(conns.IsServer)}
+	s := k.listener()
 	from, to := n.segment.chosen.next(int(n.taken), s)
 	if from == to {
 		return nil, 0, false
@@ -125,7 +126,7 @@ func (l *Loop) writeBroadcasts() {
 	turn := writesTurn / len(l.parts)
 	for i := 0; i < len(l.parts); {
 		p := &l.parts[i]
-		if !p.assigned || !l.writePart(p, turn) {
+		if !p.broadcast.assigned[l.Number()] || !l.writePart(p, turn) {
 			i++
 			continue
 		}
