@@ -62,7 +62,8 @@ func (c *cluster) restartWhenOK(p *player) {
 	c.awaitOK()
 	others := slices.DeleteFunc(slices.Clone(c.players), func(other *player) bool { return other == p })
 	for _, other := range others {
-		program.Must(c.t, other.connect(ctx))
+		// Repairing a stepped clock is a jump forward, in which waiting requests time out.
+		c.await("the other players connect", func(context.Context) error { return other.connect(ctx) })
 	}
 	program.Must(c.t, p.node.Stop(ctx))
 	c.awaitService("the other nodes serve", others)

@@ -118,6 +118,7 @@ func (p *player) call(ctx context.Context, method, path, token, body string) ([]
 	if token != "" {
 		r.Header.Set("Authorization", "Bearer "+token)
 	}
+	sent := time.Now()
 	reply, err := http.DefaultClient.Do(r)
 	if err != nil {
 		return nil, err
@@ -125,7 +126,7 @@ func (p *player) call(ctx context.Context, method, path, token, body string) ([]
 	defer reply.Body.Close()
 	text, err := io.ReadAll(reply.Body)
 	if reply.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("%s %s on node %d: %s", method, path, p.node.Number(), text)
+		return nil, fmt.Errorf("%s %s on node %d, after %v: %s", method, path, p.node.Number(), time.Since(sent), text)
 	}
 	return text, err
 }

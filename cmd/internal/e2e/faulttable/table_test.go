@@ -86,6 +86,7 @@ func checkRow(t *testing.T, heading string, f fault, affected int) {
 		}
 	}
 	repair()
+	t.Log("the fault is repaired")
 	c.restartWhenOK(c.players[len(c.players)-1]) // the others have only just recovered
 }
 
