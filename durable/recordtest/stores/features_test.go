@@ -18,9 +18,10 @@ func TestFeaturesOnADatabase(t *testing.T) {
 	proxy.Up(t)
 	const skip = "-skip=^TestCluster$" // those tests start a database of their own
 	for _, args := range [][]string{
-		{"./grid/profile", "./grid/notification/blackbox", "./grid/purchase", "./grid/group"},
+		{"./grid/profile", "./grid/notification/blackbox", "./grid/purchase", "./grid/group",
+			"./grid/account/blackbox"},
 		{"./grid/storage", "./grid/index", "./grid/wallet", "./grid/friend/blackbox",
-			"./grid/group/blackbox", "./grid/chat/history", "./grid/record/commit", "./grid/account/blackbox",
+			"./grid/group/blackbox", "./grid/chat/history", "./grid/record/commit",
 			"-rapid.checks=5", "-rapid.nofailfile"},
 	} {
 		c := exec.Command("go", append([]string{"test", "-count=1", "-vet=off", "-p=1", skip}, args...)...)
