@@ -149,6 +149,7 @@ func wrapped(c clock.Clock, quiet, stalled time.Duration) (*transport, *raft.Inm
 	tr := newTransport(inner, leaseOf(c), func() bool { return stalled > diskStallMax }, quiet, logEnd{},
 		emptyLog, new(atomic.Bool))
 	tr.election = &campaign{g: &Group{host: &Host{clock: c}}}
+	tr.listen()
 	return tr, inner
 }
 

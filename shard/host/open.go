@@ -111,7 +111,9 @@ func (g *Group) start(snapshots raft.SnapshotStore, founders []uint32) error {
 	}
 	g.trans = newTransport(h.innerTransport(g.number), g.lease, g.diskStalled,
 		h.options.HeartbeatTimeout, dropped, log, &h.dead)
-	g.trans.leaving, g.trans.beat, g.trans.unsynced = g.stop, &h.beat, &g.unsynced
+	g.trans.leaving = g.stop
+	g.trans.beat = &h.beat
+	g.trans.unsynced = &g.unsynced
 	g.trans.election = &g.election
 	g.trans.leads = func(term uint64) bool { return g.leads(&leadership{term}) }
 	g.trans.applied = func() uint64 {
@@ -120,6 +122,7 @@ func (g *Group) start(snapshots raft.SnapshotStore, founders []uint32) error {
 		}
 		return 0
 	}
+	g.trans.listen()
 	if g.trans.hook != nil {
 		g.trans.hook.TrackFreshness(g.newest, g.observe)
 	}

@@ -71,6 +71,7 @@ func TestAPipelineWhoseReaderIsGoneDoesNotHoldItsSender(t *testing.T) {
 	disk := func() bool { return false }
 	tr := newTransport(answers{inner, a}, leaseOf(&handClock{now: 1}), disk, 0, logEnd{},
 		emptyLog, new(atomic.Bool))
+	tr.listen()
 	p, err := tr.AppendEntriesPipeline("b", "b")
 	if err != nil {
 		t.Fatal(err)

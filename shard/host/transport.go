@@ -79,15 +79,19 @@ func newTransport(
 		t.quiet.Store(true)
 		t.clock.AfterFunc(timeout, func() { t.quiet.Store(false) })
 	}
-	if hook, ok := inner.(Hook); ok {
+	return t
+}
+
+// listen starts to screen incoming requests. Other goroutines read t's fields from then on.
+func (t *transport) listen() {
+	if hook, ok := t.Transport.(Hook); ok {
 		t.hook = hook
 		hook.Screen(t.screen)
 		hook.OnAnswer(t.onAnswer)
-		return t
+		return
 	}
 	t.incoming = make(chan raft.RPC)
 	t.done.Go(t.receive)
-	return t
 }
 
 // Consumer returns the channel of incoming requests for Raft.

@@ -33,6 +33,7 @@ func TestEntriesBehindASnapshotComeTwice(t *testing.T) {
 	l := newLease(clock.Real(), "a", time.Second, threeVoters)
 	tr := newTransport(inner, l, func() bool { return false }, 0, logEnd{},
 		log, new(atomic.Bool))
+	tr.listen()
 	r, err := raft.NewRaft(conf, &raft.MockFSM{}, log, log, snapshots, tr)
 	if err != nil {
 		t.Fatal(err)
@@ -79,6 +80,7 @@ func TestADeadNodeSaysNothing(t *testing.T) {
 	var dead atomic.Bool
 	tr := newTransport(inner, leaseOf(&handClock{now: 1}), func() bool { return false }, 0, logEnd{},
 		emptyLog, &dead)
+	tr.listen()
 	defer tr.Close()
 	entries := &raft.AppendEntriesRequest{Term: 1, PrevLogEntry: 5, PrevLogTerm: 1}
 	if err := errors.Join(tr.screen(entries), tr.silent(1)); err != nil {
