@@ -7,6 +7,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/shard/peer"
 )
 
@@ -34,7 +35,8 @@ func pair(t testing.TB, change func(*Options)) (m [2]*Mesh, s [2]*seen) {
 
 // TestCalls checks calls on every channel, in both directions and with various body sizes.
 func TestCalls(t *testing.T) {
-	m, _ := pair(t, nil)
+	// With the race detector on a busy CPU, copying the largest body can outlast peer.SilenceMax.
+	m, _ := pair(t, func(o *Options) { o.Clock = stoppedClock{o.Clock} })
 	for _, size := range []int{0, 1, copyMax, copyMax + 1, readBytes, 3 << 20, peer.BodyBytesMax - 5} {
 		body := string(make([]byte, size))
 		for c := range peer.Channel(peer.ChannelsEnd - 1) {
@@ -89,3 +91,8 @@ func TestOrder(t *testing.T) {
 	}
 	<-done
 }
+
+// stoppedClock always shows the same time, so no connection seems silent. Its timers still fire.
+type stoppedClock struct{ clock.Clock }
+
+func (stoppedClock) Micros() int64 { return 1e15 }
