@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [check, test, test-long, race, sim, mutants-core, race-sim]
+        stage: [check, test, test-long, race, race-sim, sim, mutants-core]
     uses: ./.github/workflows/stage.yaml
     with:
       stage: ${{ matrix.stage }}
