@@ -201,7 +201,7 @@ func (n *Node) unjudgedJump(c clockVerdict) []Problem {
 		return nil
 	}
 	return []Problem{degraded(CheckClock, "has a clock that has just jumped",
-		"ask again when the nodes have compared their clocks, in a second")}
+		"retry when the nodes have compared their clocks, in a second")}
 }
 
 func describeOffset(ahead time.Duration) string {

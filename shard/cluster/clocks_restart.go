@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/shard/internal/chans"
 	"github.com/thronggrid/throng/shard/internal/fitness"
 	"github.com/thronggrid/throng/shard/meta"
 )
@@ -30,12 +31,10 @@ func (n *Node) restartInTurn(t *meta.Topology, others map[uint32]observed, own *
 }
 
 func (n *Node) startsOrStops() bool {
-	select {
-	case <-n.ended.done:
+	if chans.Closed(n.ended.done) {
 		return true
-	default:
-		return n.options.Running != nil && !n.options.Running()
 	}
+	return n.options.Running != nil && !n.options.Running()
 }
 
 // mayClaim reports whether the cluster can spare this node, and would let it connect again.
