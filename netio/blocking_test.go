@@ -9,7 +9,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
-	"github.com/thronggrid/throng/netio/internal/requests"
+	"github.com/thronggrid/throng/netio/internal/deadline"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
@@ -171,7 +171,7 @@ func TestGoneWhileBlocked(t *testing.T) {
 		if err != context.Canceled {
 			t.Error(err)
 		}
-	case <-time.After(requests.BlockedTimeMax / 2):
+	case <-time.After(deadline.RequestTimeMax / 2):
 		t.Error("nobody told the function")
 	}
 	s.until("it is gone", func() bool { return s.Stats().Connections == 0 })

@@ -18,6 +18,7 @@ import (
 	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/netio/credential"
 	"github.com/thronggrid/throng/netio/internal/conns"
+	"github.com/thronggrid/throng/netio/internal/deadline"
 	"github.com/thronggrid/throng/netio/internal/requests"
 	"github.com/thronggrid/throng/netio/internal/sessions"
 	"github.com/thronggrid/throng/netio/listen"
@@ -102,6 +103,7 @@ type Options struct {
 	ReadsPerTurn    int           // reads served per event loop iteration; default 512
 	Workers         int           // goroutines that verify tokens; default: two per core
 	HelloTimeout    time.Duration // time limit for the handshake; default 10 s
+	ScriptTimeout   time.Duration // time limit of scripts, for which requests leave time
 	PingAfter       time.Duration // idle time before a client is pinged; default 30 s
 	Grace           time.Duration // how long a session outlives its connection; default 60 s
 	ReconnectAfter  time.Duration // reconnect delay sent at shutdown; default 500 ms
@@ -250,6 +252,7 @@ func (s *Server) sessionOptions() sessions.Options {
 		SingleSession: o.SingleSession, PendingMax: o.PendingMax, HelloTimeout: o.HelloTimeout,
 		Agent: o.Agent, RolledBackAt: o.RolledBackAt, Exited: o.Exited, Only: o.Only,
 		Sockets: o.Sockets, Tasks: o.Tasks, Gate: o.Gate,
+		HookTimeout: deadline.ForRequests(o.ScriptTimeout),
 	}
 }
 
@@ -258,6 +261,6 @@ func (s *Server) requestOptions() requests.Options {
 	return requests.Options{
 		Running: s.running, Ops: o.Ops, Calls: s.calls, FanOut: s.fan, Relays: o.Relays,
 		Matches: o.Matches, PendingMax: o.PendingMax, Logger: o.Logger,
-		ReconnectAfter: o.ReconnectAfter,
+		ReconnectAfter: o.ReconnectAfter, Timeout: deadline.ForRequests(o.ScriptTimeout),
 	}
 }

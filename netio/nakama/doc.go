@@ -29,7 +29,7 @@
 //	I2  The memory used for a request's input is proportional to Options.BodyBytesMax.
 //	I3  A write that may have been applied never gets a 5xx status, because the .NET SDK would
 //	    retry it and an "incr" leaderboard would count it twice. The shard client retries with
-//	    the same request ID. After CallTimeout the reply is 409 ABORTED (outcome unknown).
+//	    the same request ID. After a timeout the reply is 409 ABORTED (outcome unknown).
 //
 // # Concurrency and errors
 //

@@ -15,12 +15,8 @@ import (
 	"github.com/thronggrid/throng/netio/credential"
 )
 
-const (
-	// BodyBytesMax is the default for Options.BodyBytesMax.
-	BodyBytesMax = 256 << 10
-	// CallTimeout is the timeout for each operation that a request runs.
-	CallTimeout = 10 * time.Second
-)
+// BodyBytesMax is the default for Options.BodyBytesMax.
+const BodyBytesMax = 256 << 10
 
 // Options configures New. Calls, Keys and APIKey are required.
 type Options struct {
@@ -49,6 +45,8 @@ type Options struct {
 	BackendJWT *credential.BackendJWT
 	// BodyBytesMax is the maximum size of a request body, both before and after decompression.
 	BodyBytesMax int
+	// ScriptTimeout is the time limit of scripts, for which requests leave time.
+	ScriptTimeout time.Duration
 	// Headers are added to each REST response. They replace only Cache-Control.
 	Headers http.Header
 	// SingleSession makes a login end the player's earlier sessions.

@@ -98,9 +98,9 @@ func New(o Options) (*Server, error) {
 	return s, nil
 }
 
-// callContext returns a context that expires about CallTimeout from now.
+// callContext returns the context for one of the operations that a request runs.
 func (s *Server) callContext() context.Context {
-	return s.deadlines.Context(context.Background(), CallTimeout)
+	return s.deadlines.Context(context.Background(), deadline.ForRequests(s.options.ScriptTimeout))
 }
 
 // ServeHTTP implements http.Handler.

@@ -47,9 +47,10 @@ func (n *Node) openAPI(
 	a.Server, err = nakama.New(nakama.Options{
 		Calls: calls, Keys: n.secrets.tokenKeys, Lifetimes: tokenLifetimes(&c.Tokens),
 		ServerKey: n.secrets.serverKeys, NamedKeys: n.guard, Gateways: gateways,
-		BodyBytesMax: c.Limits.RequestBytesMax,
-		Headers:      c.Clients.Headers(),
-		APIKey:       apiKeys(c), Refuse: a.refusal, Level: level,
+		BodyBytesMax:  c.Limits.RequestBytesMax,
+		ScriptTimeout: c.Scripts.Timeout,
+		Headers:       c.Clients.Headers(),
+		APIKey:        apiKeys(c), Refuse: a.refusal, Level: level,
 		Stores: n.stores, Tasks: n.tasks, Gate: &n.maintenance, Unranked: c.Game.UnrankedBoards,
 		StoreNotifications: n.stores.Notifications(),
 		NakamaKeys:         func() credential.NakamaKeys { return n.secrets.nakamaKeysAt(level()) },

@@ -326,6 +326,7 @@ func (n *Node) edgeOptions(s *grid.Services) netio.Options {
 		ConnectionsMax:     c.Limits.ConnectionsMax,
 		UnauthenticatedMax: c.Limits.UnauthenticatedMax,
 		HelloTimeout:       c.Limits.HelloTimeout,
+		ScriptTimeout:      c.Scripts.Timeout,
 		HTTPReadTimeout:    c.Limits.HTTPReadTimeout,
 		HTTPIdleTimeout:    c.Limits.HTTPIdleTimeout,
 		HTTPBodyBytesMax:   c.Limits.RequestBytesMax,

@@ -8,6 +8,15 @@ import (
 	"time"
 )
 
+// RequestTimeMax is the time limit for a request's blocking work, unless scripts may run longer.
+const RequestTimeMax = 10 * time.Second
+
+// ForRequests returns the time limit for a request's blocking work. It is longer than a script's
+// own limit, because a script that is stopped early may leave its work half done.
+func ForRequests(scriptTimeout time.Duration) time.Duration {
+	return max(RequestTimeMax, scriptTimeout+time.Second)
+}
+
 // grains is how many contexts are created at most during one timeout.
 const grains = 100
 

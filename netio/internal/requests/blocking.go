@@ -15,14 +15,9 @@ import (
 	"github.com/thronggrid/throng/netio/wire"
 )
 
-const (
-	// BlockedMax limits the socket requests that run on worker goroutines at once. Each dependency,
-	// such as the database, has a much lower limit of its own, so a slow one cannot occupy all
-	// workers.
-	BlockedMax = 1 << 16
-	// BlockedTimeMax is the timeout for a blocking operation, script function or hook.
-	BlockedTimeMax = 10 * time.Second
-)
+// BlockedMax limits the socket requests that run on worker goroutines at once. Each dependency,
+// such as the database, has a much lower limit of its own, so a slow one cannot occupy all workers.
+const BlockedMax = 1 << 16
 
 var errBlocked = &fault.Error{Code: fault.ResourceExhausted, Retry: 100 * time.Millisecond,
 	Message: "too many bytes are queued behind a slow request on this connection: wait for its " +
@@ -65,7 +60,8 @@ func (l *Loop) block(k *Conn, op *grid.Op, q *telemetry.Request, f wire.Frame) {
 func (l *Loop) await(
 	k *Conn, q *telemetry.Request, script bool, work func(context.Context) (then func()),
 ) bool {
-	ctx, cancel := context.WithCancel(l.deadlines.Context(l.server.options.Running, BlockedTimeMax))
+	o := &l.server.options
+	ctx, cancel := context.WithCancel(l.deadlines.Context(o.Running, o.Timeout))
 	err := l.server.workers.Submit(&k.Conn, func() func() {
 		defer cancel()
 		then := work(ctx)
@@ -81,7 +77,8 @@ func (l *Loop) await(
 		l.Fail(&k.Client, q, err)
 		return false
 	}
-	if k.busy().blocked = cancel; script {
+	k.busy().blocked = cancel
+	if script {
 		k.rare.blocked = func() {}
 	}
 	k.Pause()

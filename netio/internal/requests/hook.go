@@ -136,7 +136,7 @@ func (l *Loop) after(k *Conn, h *hooked, f wire.Frame) (taken bool) {
 		reply := bytes.Clone(f.Body)
 		err := l.server.workers.Submit(&k.Conn, func() func() {
 			// Run the hook even if the client disconnects.
-			ctx, done := context.WithTimeout(l.server.options.Running, BlockedTimeMax)
+			ctx, done := context.WithTimeout(l.server.options.Running, l.server.options.Timeout)
 			defer done()
 			h.After(ctx, &h.caller, h.request, reply)
 			return func() {

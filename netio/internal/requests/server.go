@@ -25,6 +25,7 @@ type Options struct {
 
 	PendingMax     int           // limit on a connection's unanswered requests
 	ReconnectAfter time.Duration // minimum reconnect delay for flooding clients
+	Timeout        time.Duration // time limit for a blocking operation, function or hook
 }
 
 // Server holds the request handling state shared by all loops.

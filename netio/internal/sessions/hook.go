@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
@@ -13,9 +12,6 @@ import (
 	"github.com/thronggrid/throng/grid/maintenance"
 	"github.com/thronggrid/throng/netio/wire"
 )
-
-// hookedTimeMax is how long a login may take with its hooks.
-const hookedTimeMax = 10 * time.Second
 
 // token holds the token claims that are exposed to scripts.
 type token struct {
@@ -60,7 +56,7 @@ func (s *Server) loginHook(h *wire.Hello) (hook *call.Hook) {
 func (l *Loop) authenticateHooked(k *Client, h wire.Hello, hook *call.Hook) {
 	caller := &grid.Caller{Peer: l.Peer(k)}
 	err := l.server.accountWorkers.Submit(&k.Conn, func() func() {
-		ctx, done := context.WithTimeout(context.Background(), hookedTimeMax)
+		ctx, done := context.WithTimeout(context.Background(), l.server.options.HookTimeout)
 		defer done()
 		id, err := l.server.login(ctx, caller, &h, hook)
 		return func() { l.authenticated(k, id, err) }

@@ -33,6 +33,7 @@ type Options struct {
 	SingleSession  bool          // a login ends the player's other sessions
 	Only           session.Only  // what a player may have only one of
 	HelloTimeout   time.Duration // time limit for the handshake
+	HookTimeout    time.Duration // time limit for a login with its hooks
 	Grace          time.Duration // how long a session outlives its connection
 	ReconnectAfter time.Duration // retry delay for temporary rejections
 

@@ -20,7 +20,8 @@ func TestNakamaLimits(t *testing.T) {
 	addr, _ := program.StartTo(t, log, t.TempDir(), "--script-dir", modules, "--script-timeout=1m",
 		"--script-memory-max=512MiB", "--script-instructions-max=1000000000", "--realtime-message-bytes-max=1MiB",
 		"--request-bytes-max=1MiB", "--transaction-bytes-max=40MiB", "--wallet-currencies-max=12000",
-		"--status-bytes-max=64KiB", "--matchmaker-tickets-max=1", "--matchmaker-patience=1h")
+		"--status-bytes-max=64KiB", "--matchmaker-tickets-max=1", "--matchmaker-patience=1h",
+		"--ping-after=1h") // a socket answers pings only while the test reads from it
 	token := login(t, addr, "custom-ann")
 	ann, bob := openSocket(t, addr, "token="+token), openSocket(t, addr, "token="+login(t, addr, "custom-bob"))
 	logged := func(texts ...string) {
