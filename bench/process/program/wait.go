@@ -21,12 +21,17 @@ func Must(t testing.TB, errs ...error) {
 }
 
 // Eventually polls until the condition is true. It fails the test after Patience.
-func Eventually(t testing.TB, what string, come func() bool) {
+func Eventually(t testing.TB, what string, holds func() bool) {
 	t.Helper()
-	for end := time.Now().Add(Patience); !come(); time.Sleep(10 * time.Millisecond) {
+	end := time.Now().Add(Patience)
+	pause := 10 * time.Millisecond
+	for !holds() {
 		if time.Now().After(end) {
 			t.Fatalf("timed out after %v waiting until %s", Patience, what)
 		}
+		time.Sleep(pause)
+		// Polls would otherwise take the CPU from the servers that the test is waiting for.
+		pause = min(pause+pause/8, 100*time.Millisecond)
 	}
 }
 

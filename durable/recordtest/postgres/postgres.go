@@ -44,7 +44,7 @@ func StartOwn(t testing.TB) *Server {
 	t.Helper()
 	needs.Met(t, nil) // not a quick test
 	dir := shortTempDir(t)
-	server, err := postgres.Open(t.Context(), dir, "fsync=off")
+	server, err := openNew(t.Context(), dir)
 	if errors.Is(err, postgres.ErrMissing) {
 		needs.Met(t, err)
 	}

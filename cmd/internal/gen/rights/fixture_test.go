@@ -3,18 +3,14 @@ package main
 import (
 	"encoding/json"
 	"fmt"
-	"strings"
 	"testing"
 
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
-	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard"
-	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/matchmaker"
 	"github.com/thronggrid/throng/grid/party"
-	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/grid/turn"
 	"github.com/thronggrid/throng/grid/wallet"
@@ -28,7 +24,7 @@ type liveFixture struct {
 	fixture
 	callers map[caller]*actor
 	eveConn *wireClient // the connection of the second test player, Eve
-	state   string      // the fixture's observable state right after setup
+	state   []string    // the results of its probes right after setup
 }
 
 // fixture returns the current test fixture if no request has modified it, and otherwise creates a new one.
@@ -56,7 +52,9 @@ func (v *testServer) fixture(t *testing.T) *liveFixture {
 	s.createParties(t)
 	s.createTurnMatch(t)
 	s.createTickets(t, v)
-	s.state = v.snapshot(s)
+	for _, read := range v.probes(s) {
+		s.state = append(s.state, read())
+	}
 	v.set = s
 	return s
 }
@@ -188,39 +186,4 @@ func (s *liveFixture) createTurnMatch(t *testing.T) {
 		program.Must(t, err)
 		return len(page.Matches) == 1
 	})
-}
-
-// snapshot returns the test fixture's observable state: the backend's reply to every read, the pushes that the second
-// player (Eve) has received, and whether the first player's token is valid.
-func (v *testServer) snapshot(s *liveFixture) string {
-	var b strings.Builder
-	for _, g := range groups() {
-		for _, r := range g.rules {
-			if r.ask != nil && r.shows != "" {
-				reply, err := s.callers[backend].frames.ask(r.ask, &s.fixture)
-				fmt.Fprintln(&b, r.what, reply, fault.CodeOf(err))
-			}
-		}
-	}
-	for which := range byte(partyNew) {
-		reply, err := s.callers[backend].frames.ask(ask(party.Get, func(*fixture) *party.Request {
-			return &party.Request{Party: s.party(which + 1)}
-		}), &s.fixture)
-		fmt.Fprintln(&b, "party", which, reply, fault.CodeOf(err))
-	}
-	for _, c := range []caller{own, other} {
-		reply, err := s.callers[c].frames.ask(ask(matchmaker.Get, func(*fixture) *matchmaker.Request {
-			return new(matchmaker.Request)
-		}), &s.fixture)
-		fmt.Fprintln(&b, "tickets", c, reply, fault.CodeOf(err))
-	}
-	there, err := s.callers[backend].frames.ask(ask(presence.Count, func(s *fixture) *presence.CountRequest {
-		return &presence.CountRequest{Key: match.Key(s.inDuel().Match)}
-	}), &s.fixture)
-	fmt.Fprintln(&b, "in the duel", there, fault.CodeOf(err))
-	_, err = v.http("Bearer "+s.token, "GET /v2/account")
-	fmt.Fprintln(&b, "token", fault.CodeOf(err))
-	_, err = s.eveConn.exchange(wire.KindPing, []byte{0x90})
-	fmt.Fprintln(&b, "eve", s.eveConn.pushes, err)
-	return b.String()
 }

@@ -71,7 +71,7 @@ func TestMaintenance(t *testing.T) {
 	v.clear()
 	for _, r := range allowed {
 		if r.ask != nil {
-			t.Run(r.what, func(t *testing.T) { v.try(t, &r, &edges[0], own) })
+			t.Run(r.what, func(t *testing.T) { v.checkRule(t, &r, edges[:1], own) })
 		}
 	}
 }

@@ -42,8 +42,8 @@ func TestTokens(t *testing.T) {
 			if got, want := fault.CodeOf(err), k.answer(); got != want {
 				t.Errorf("hello is answered with %v, %v; want %v", got, err, want)
 			}
-			if now := v.snapshot(s); k.after == nil && now != s.state {
-				t.Errorf("state changed unexpectedly from\n%s\nto\n%s", s.state, now)
+			if change := v.change(s); k.after == nil && change != "" {
+				t.Error(change)
 			}
 		})
 	}
