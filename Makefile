@@ -100,7 +100,7 @@ check-sizes:
 check-vet:
 	$(shared) with_less_gc go vet ./...
 check-systems:
-	$(shared) go run ./cmd/internal/gen/systems
+	$(shared) GOGC=400 GOMEMLIMIT=4GiB go run ./cmd/internal/gen/systems
 check-staticcheck:
 	$(shared) GOGC=400 GOMEMLIMIT=4GiB go tool staticcheck ./...
 check-rules:
@@ -132,7 +132,7 @@ screenshots: build ## Save every console page to netio/console/web/build/screens
 
 # Later generators compile or read the output of those that are named first. Each runs once.
 generate: ## Regenerate the reference pages and generated Go files
-	$(shared) go generate ./cmd/internal/gen/{errors,codec,golang,api,script,sdk} ./...
+	$(shared) GOGC=400 go generate ./cmd/internal/gen/{errors,codec,golang,api,script,sdk} ./...
 
 profile: ## Record the CPU profile for profile-guided optimisation, under a mixed player load
 	go run ./cmd/internal/gen/pgo cmd/throng/cpu.pgo

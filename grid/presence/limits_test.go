@@ -30,9 +30,9 @@ func scatter(n int) *Streams {
 	return s
 }
 
-// TestFull checks that joining a full stream or slot has no effect except to send a rejection to the user's slot.
-// Existing members must still be able to update their status and leave.
-func TestFull(t *testing.T) {
+// TestFullStreamOrSlot checks that a join has no effect except to send a rejection to the user's slot. Existing members
+// must still be able to update their status and leave.
+func TestFullStreamOrSlot(t *testing.T) {
 	hall := room("hall")
 	crowded, scattered := crowd(New(), hall, MembersMax), scatter(StreamsPerSlotMax)
 	packed := crowd(crowded.Clone(), room("wing"), MembersPerSlotMax-MembersMax)

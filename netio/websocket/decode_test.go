@@ -269,7 +269,7 @@ var cases = []struct {
 	{"lengths need not be short", []byte{0x82, 0xfe, 0, 1, 0, 0, 0, 0, 'a'}, seen{payload: []byte("a")}},
 }
 
-func TestDecode(t *testing.T) {
+func TestDecodeInPieces(t *testing.T) {
 	for _, tc := range cases {
 		t.Run(tc.name, func(t *testing.T) {
 			for _, size := range []int{1, 2, 3, 7, 1000, 1 << 16, 1 << 21} {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/thronggrid/throng/bench/needs"
 	"github.com/thronggrid/throng/bench/process/program"
 )
 
@@ -103,6 +104,18 @@ func TestWorkflowHasEveryStage(t *testing.T) {
 	jobs := words(".github/workflows/ci.yaml", `stage: \[(.*)\]`)
 	if len(stages) == 0 || !slices.Equal(stages, jobs) {
 		t.Errorf(".ci/run has the stages %q, and the workflow %q", stages, jobs)
+	}
+}
+
+// A renamed test would slow down the race stages unnoticed.
+func TestUnracedTestsExist(t *testing.T) {
+	declared, err := exec.Command("git", "-C", root, "grep", "--untracked", "-h", "^func Test", "*_test.go").Output()
+	needs.Met(t, err)
+	suite := readFile(t, filepath.Join(root, ".ci/suite"))
+	for _, name := range regexp.MustCompile(`\bTest\w+`).FindAllString(suite, -1) {
+		if !strings.Contains(string(declared), "func "+name+"(") {
+			t.Errorf(".ci/suite names %s, which does not exist", name)
+		}
 	}
 }
 
