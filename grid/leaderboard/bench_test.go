@@ -105,6 +105,30 @@ func BenchmarkBoards(b *testing.B) {
 	}
 }
 
+// BenchmarkMetadata measures scores with metadata, which a board keeps in a separate tree.
+func BenchmarkMetadata(b *testing.B) {
+	const owners = 10_000
+	boards := New()
+	create(b, boards, "season", Descending, Set)
+	var bodies [][]byte
+	for i := range 2 * owners { // two for each owner, so that every write changes its record
+		r := &WriteRequest{Board: "season", Owner: person(i % owners), Score: int64(i), Metadata: fmt.Sprint(i)}
+		_, body, err := prepare(&server, KindWrite, r)
+		if err != nil {
+			b.Fatal(err)
+		}
+		bodies = append(bodies, body)
+	}
+	turn := &grid.Turn{Stamp: 1_700_000_000_000_000, Outbox: nowhere{}}
+	out := make([]byte, 0, 1024)
+	gridtest.Measure(b, func() {
+		turn.Stamp++
+		if _, err := boards.Apply(turn, KindWrite, bodies[turn.Stamp%(2*owners)], out); err != nil {
+			b.Fatal(err)
+		}
+	})
+}
+
 // BenchmarkSnapshot measures cloning, the copy-on-write cost after a clone, and encoding and decoding a million
 // records.
 func BenchmarkSnapshot(b *testing.B) {
