@@ -47,33 +47,38 @@ const askWithin = 3 * time.Second
 // edgeMatches implements grid.Matches using the match host on the client's current node.
 type edgeMatches struct{ *client }
 
-// host returns the match host of the client's node, or nil if the node is not serving.
-func (c edgeMatches) host() *authoritative.Host {
+// host returns the client's node and its process, which is nil if the node is not serving.
+func (c edgeMatches) host() (*node, *life) {
 	defer c.takeTurn()()
 	n := c.w.nodes[c.node]
 	if l := n.gateway(); l != nil && c.reaches(n) {
-		return l.matches
+		return n, l
 	}
-	return nil
+	return n, nil
 }
 
 // Place implements grid.Matches.
 func (c edgeMatches) Place(ctx context.Context) (id grid.ID) {
-	if h := c.host(); h != nil {
-		id = h.Place(ctx)
+	if _, l := c.host(); l != nil {
+		id = l.matches.Place(ctx)
 	}
 	return id
 }
 
 // Ask implements grid.Matches.
 func (c edgeMatches) Ask(ctx context.Context, id grid.ID, message []byte) ([]byte, error) {
-	h := c.host()
-	if h == nil || id == (grid.ID{}) {
+	n, l := c.host()
+	if l == nil || id == (grid.ID{}) {
 		return nil, errDown
 	}
 	ctx, cancel := context.WithTimeout(ctx, askWithin)
 	defer cancel()
-	answer, err := h.Ask(ctx, id, message)
+	answer, err := l.matches.Ask(ctx, id, message)
+	// After a power loss, the process runs on for a moment with a disk that is then discarded.
+	if !n.whileAlive(l.number, func() {}) {
+		c.w.log.Debug("an answer is lost with its node", "node", n.index, "match", id, "error", err)
+		return nil, errDown
+	}
 	if err != nil && ctx.Err() != nil {
 		err = errDown
 	}
