@@ -32,10 +32,11 @@ func (h *Host) watchLeaders(stop <-chan struct{}) {
 	t := timer{clock: h.clock, at: neverAt, wake: func() { chans.Wake(wake) }}
 	defer t.stop()
 	for {
-		now := h.clock.Micros()
+		now, step := readClock(h.clock)
 		// Wake on the last heartbeat tick before an election timer that is reset now expires.
 		next := h.beat.last(now) + (beatsDivisor-1)*h.beat.every
 		for _, g := range *h.roster.Load() {
+			g.fresh.noteClock(now, step) // or a jump back could hide a later sleep
 			next = min(next, g.checkLeader(now))
 		}
 		t.set(next)

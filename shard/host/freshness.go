@@ -20,6 +20,7 @@ type freshness struct {
 	// The leader's commit indexes are remembered until they are applied here. Only the oldest
 	// (first) and the newest (last) are kept. Index 0 means unset.
 	first, last commitPoint
+	sleeps      sleeps
 }
 
 // commitPoint is the leader's commit index at a given local time (µs). A replica that has applied
@@ -70,18 +71,28 @@ func (f *freshness) since(applied func(index uint64) bool) int64 {
 	return f.asOf
 }
 
-// asOf returns a time (µs) such that every write acknowledged before it is applied here. The result
-// is the current time on a leader with a lease, and 0 if unknown.
-func (g *Group) asOf(now int64) int64 {
+// noteClock records a reading of the clock, and returns the possible sleeps so far.
+func (f *freshness) noteClock(now, step int64) sleeps {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.sleeps.note(now, step, f.asOf)
+	return f.sleeps
+}
+
+// age returns how long ago (µs) every acknowledged write was known to be applied here. It is 0 on
+// a leader with a lease.
+func (g *Group) age() (age int64, known bool) {
 	r := g.serving.Load()
 	if r != nil && g.lease.holds(r.term) && g.leads(r) {
-		return now
+		return 0, true
 	}
 	since := g.fresh.since(g.hasApplied)
 	if r != nil {
 		since = max(since, g.lease.proven(r.term))
 	}
-	return min(since, now) // a concurrent update may have recorded a later time
+	now, step := readClock(g.host.clock)
+	slept := g.fresh.noteClock(now, step).after(since)
+	return max(now-since, 0) + slept, since != 0
 }
 
 // newest returns the commit index if this node is the leader and holds its lease, or 0 otherwise.

@@ -12,7 +12,6 @@ import (
 	"github.com/thronggrid/throng/durable/snapshot"
 	"github.com/thronggrid/throng/durable/wal"
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/shard"
@@ -186,12 +185,11 @@ func (g *Group) readLeader(s grid.Slot, kind grid.Kind, body, out []byte) ([]byt
 // readStale answers a query from the local replica. It fails until the replica's staleness is
 // known, which requires catching up with a leader once.
 func (g *Group) readStale(s grid.Slot, kind grid.Kind, body, out []byte) ([]byte, error) {
-	now := clock.Latest(g.host.clock)
-	asOf := g.asOf(now)
-	if asOf == 0 || !g.machine.SawMigration(s, g.host.table.Load().Since(s)) {
+	age, known := g.age()
+	if !known || !g.machine.SawMigration(s, g.host.table.Load().Since(s)) {
 		return out, errNotUpToDate
 	}
-	reply, err := g.machine.Query(s, kind, body, grid.BeginStale(out, now-asOf))
+	reply, err := g.machine.Query(s, kind, body, grid.BeginStale(out, age))
 	if err != nil && err != grid.ErrPartial {
 		return out, err
 	}

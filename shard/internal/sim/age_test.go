@@ -3,6 +3,7 @@ package sim
 import (
 	"math/rand/v2"
 	"sync"
+	"testing"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -52,6 +53,44 @@ func (w *world) checkAges() {
 		mu.Unlock()
 	}
 	writes.Wait()
+}
+
+// TestAgeIncludesASleep suspends a follower that cannot reach its leader. Its system clock is wrong too, so its time
+// never makes up for the sleep.
+func TestAgeIncludesASleep(t *testing.T) {
+	parallel(t)
+	for name, wrong := range map[string]time.Duration{"ahead": day, "behind": -day} {
+		t.Run(name, func(t *testing.T) {
+			parallel(t)
+			withCluster(t, *first, size{3, 1}, func(w *world) { w.checkAgeAfterSleep(wrong) })
+		})
+	}
+}
+
+func (w *world) checkAgeAfterSleep(wrongClock time.Duration) {
+	c := w.newClient(8, newNumbers(8))
+	c.write(leaderboard.KindCreate, &leaderboard.CreateRequest{Board: ageBoard})
+	leader := w.serving(0)
+	follower := w.without(leader)[0]
+	follower.wrongClock.Store(wrongClock.Microseconds())
+	time.Sleep(2 * time.Second)
+	w.net.setCut(leader.addr, follower.addr, true)
+	cutAt := time.Now()
+	w.pause(follower, 2*time.Second, true)
+	follower.process().still.wait()
+
+	checked := 0
+	for range 50 {
+		time.Sleep(100 * time.Millisecond)
+		c.node = follower.index
+		silence := time.Since(cutAt)
+		if _, ok := c.ageScore(); ok && w.serving(0) == leader {
+			checked++
+			w.failIf(c.age < silence*9/10, "the age is %v, after %v without the leader", c.age, silence)
+		}
+	}
+	w.failIf(checked == 0, "the follower served no stale read")
+	w.repair()
 }
 
 // ageScore reads the score on ageBoard with a stale read. It returns 0 if there is no score yet.

@@ -1,0 +1,26 @@
+package host
+
+import "testing"
+
+func TestSleepsCountUntilALaterTimeIsConfirmed(t *testing.T) {
+	const ms = 1000
+	var s sleeps
+	for _, c := range []struct {
+		what                       string
+		now, step, confirmed, want int64
+	}{
+		{"a routine adjustment", 10, 20, 9, 0},
+		{"the clock is set back", 20, -9000, 9, 0},
+		{"a sleep", 30, -7000, 9, 2000},
+		{"a second sleep", 40, -6000, 9, 3000},
+		{"the clock is set back again", 50, -9000, 9, 3000},
+		{"a confirmation that may predate the sleep", 60, -9000, 40, 3000},
+		{"a later confirmation", 70, -9000, 65, 0},
+		{"a third sleep", 80, -8500, 65, 500},
+	} {
+		s.note(c.now*ms, c.step*ms, c.confirmed*ms)
+		if got := s.after(c.confirmed * ms); got != c.want*ms {
+			t.Errorf("%s: got %d ms, want %d", c.what, got/ms, c.want)
+		}
+	}
+}
