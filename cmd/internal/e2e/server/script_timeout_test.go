@@ -23,6 +23,7 @@ func TestScriptsGetTheirWholeTimeout(t *testing.T) {
 
 	var calls sync.WaitGroup
 	defer calls.Wait()
+	defer n.release()
 	calls.Go(func() {
 		got := rest(t, "POST", "http://"+n.client+"/v2/rpc/work", token, `"http"`)
 		if !strings.Contains(got, `"payload":"http"`) {

@@ -101,7 +101,7 @@ groups:
       - {limit: grid/core/budget.WaitingMax, bounds: "calls that wait for one dependency, such as a function, a shard or the database", hit: UNAVAILABLE}
       - {limit: netio/internal/conns.JobsMax, bounds: "queued jobs of each type: blocking requests, token checks and account creation", hit: "RESOURCE_EXHAUSTED; an after hook is skipped, which is logged"}
       - {limit: netio/internal/requests.BlockedMax, bounds: "socket requests that wait for a script, a shard or the database, over all dependencies", hit: "others wait, up to 1,024; then RESOURCE_EXHAUSTED"}
-      - {limit: netio/internal/deadline.RequestTimeMax, bounds: "the duration of a blocking request, including its wait for a worker; at least a second more than `script_timeout`", hit: UNAVAILABLE}
+      - {limit: netio/internal/deadline.RequestTimeMax, bounds: "the duration of a blocking request, including its wait for a worker; `script_timeout` plus 1 s applies if that is longer", hit: UNAVAILABLE}
       - {limit: grid/core/call.RepeatsBytesMax, bounds: "a node's cache of hook results for retried writes; an entry takes 128 bytes, plus the request if a hook changed it", hit: "the older half is evicted; retrying an evicted write runs its hooks again"}
       - {limit: grid/core/call.RepeatsTimeMax, bounds: "how long a write stays in that cache", hit: "a retry runs the hooks again"}
       - {limit: netio/internal/requests.GatherMax, bounds: "how long a multi-node read waits for the nodes", hit: UNAVAILABLE}
