@@ -42,6 +42,7 @@ type player struct {
 	echo     string  // last match data addressed to this session
 	scored   int64   // the last score that was submitted
 	scores   []int64 // possible current scores of the player's record
+	recorded bool    // a score was acknowledged, so that record must exist
 
 	// The fields below are guarded by mu. The nodes' goroutines append pushes to the inbox, and the player's goroutine
 	// writes the rest.

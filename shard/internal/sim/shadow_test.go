@@ -43,12 +43,14 @@ func (p *player) score() {
 	if p.number == shadowed && p.rand.IntN(2) == 0 {
 		p.scored++
 		a, fate := p.write(leaderboard.KindSubmit, &leaderboard.SubmitRequest{Board: board, Score: p.scored})
+		p.w.log.Debug("hidden score", "score", p.scored, "done", fate == done, "unknown", fate == unknown)
 		switch {
 		case fate == unknown:
 			p.scores = append(p.scores, p.scored)
 		case fate == done:
 			p.w.failIf(a.status != 0, "submit: status %d %q", a.status, a.body)
 			p.scores = []int64{p.scored}
+			p.recorded = true
 		}
 		return
 	}
@@ -67,7 +69,7 @@ func (p *player) score() {
 		return
 	}
 	p.w.count("scores that are for their owner alone", len(page.Records))
-	none := len(page.Records) == 0 && (len(p.scores) == 0 || p.scores[0] == 0)
+	none := len(page.Records) == 0 && !p.recorded
 	p.w.failIf(!none && (len(page.Records) != 1 || !slices.Contains(p.scores, page.Records[0].Score)),
 		"who is shadow-banned sees the own record as %+v, possible are %v", page.Records, p.scores)
 }
