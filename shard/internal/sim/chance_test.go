@@ -42,9 +42,11 @@ func (c driftingClock) Micros() int64 { return c.keeper.Micros(c.Sources()) }
 
 func (c driftingClock) Sources() (counted, system int64) {
 	now, most := c.Clock.Micros(), float64(offMax.Microseconds())
-	off := float64(c.off.Microseconds()) + c.drift*float64(now-c.start)
+	slept := c.still.uncounted().Microseconds()
+	// Drift during a sleep would move the stopped monotonic clock, even backwards.
+	off := float64(c.off.Microseconds()) + c.drift*float64(now-c.start-slept)
 	now += int64(math.Abs(math.Remainder(off+most, 4*most)) - most)
-	return now + c.wrongAtStart - c.still.uncounted().Microseconds(), now + c.wrong.Load()
+	return now + c.wrongAtStart - slept, now + c.wrong.Load()
 }
 
 func (c driftingClock) Keeper() *clock.Keeper { return c.keeper }
