@@ -35,12 +35,15 @@ var Feature = grid.Feature{
 // Directory holds the directory entries stored in one slot.
 type Directory struct {
 	byKey            btree.Map[string, *entry]
+	index            index
 	matches, parties grid.Size
 }
 
 // entry is an Entry with its label parsed for searching. It is immutable.
 type entry struct {
 	Entry
+	key      string // the stream key
+	row      int    // the entry's number in the index
 	document query.Document
 }
 
@@ -48,10 +51,13 @@ type entry struct {
 // parsed.
 const entryBytes = int64(unsafe.Sizeof(entry{})) + 48
 
+// valueBytes estimates the memory of each value of a label, parsed and in the index.
+const valueBytes = 112
+
 // New returns an empty Directory.
 func New() *Directory { return &Directory{} }
 
-// Clone returns an immutable copy of the directory.
+// Clone returns an immutable copy of the directory for Encode. It cannot be searched.
 func (d *Directory) Clone() *Directory { return &Directory{byKey: *d.byKey.Copy()} }
 
 // Apply executes a message sent by Put or Remove. On error it returns a *fault.Error and leaves the
@@ -107,29 +113,39 @@ func (d *Directory) put(key string, e Entry, limit int) error {
 		return fault.New(fault.ResourceExhausted,
 			"%d matches and parties are listed here, the most there may be", limit)
 	}
-	if found {
-		d.count(key, old, -1)
+	x := &entry{Entry: e, key: key}
+	if found && old.Label == e.Label { // usually only the size changes
+		x.Label = old.Label
+		x.document = old.document
+	} else {
+		x.document = query.Flatten("label", e.Label)
 	}
-	x := &entry{e, query.Flatten("label", e.Label)}
+	if found {
+		d.count(old, -1)
+		d.index.replace(old, x)
+	} else {
+		d.index.add(x)
+	}
 	d.byKey.Set(key, x)
-	d.count(key, x, 1)
+	d.count(x, 1)
 	return nil
 }
 
 func (d *Directory) remove(key string) {
 	if old, found := d.byKey.Delete(key); found {
-		d.count(key, old, -1)
+		d.count(old, -1)
+		d.index.remove(old)
 	}
 }
 
 // count adds e to the totals reported by Sizes if by is 1, and subtracts e if by is -1.
-func (d *Directory) count(key string, e *entry, by int64) {
+func (d *Directory) count(e *entry, by int64) {
 	of := &d.matches
-	if grid.StreamKind(key[0]) == grid.StreamParty {
+	if e.kind() == grid.StreamParty {
 		of = &d.parties
 	}
 	of.Count += by
-	of.Bytes += by * (entryBytes + int64(len(key)+2*len(e.Label)))
+	of.Bytes += by * (entryBytes + int64(len(e.key)+2*len(e.Label)+valueBytes*e.document.Len()))
 }
 
 // Sizes returns how many matches and parties are listed.

@@ -26,11 +26,22 @@
 // Batching updates on a timer instead would need extra state in the stream's slot, and would save
 // no messages for a match that fills slowly.
 //
+// # Searching
+//
+// Each home has a bitmap index of its entries' sizes and label values (index.go). A search
+// intersects the bitmaps of its conditions (plan.go), and tests the remaining entries in the order
+// of their ids (walk.go). Reading only the rarest condition's entries, as a storage index does,
+// would not do: half of all matches can have the wanted mode, and the other half a free seat.
+//
+// A pattern without a prefix has to read every label. Each home then stops after StepsMax, and
+// Find continues from there in further rounds (find.go).
+//
 // # Invariants
 //
 //	I1  An entry reflects the latest update, because messages arrive in order and exactly once.
 //	I2  Entries are replicated state, as durable as the matches and parties that they describe.
 //	I3  Every search does a bounded amount of work per slot; see StepsMax.
+//	I4  A search skips no entry. If it cannot finish, it returns a cursor or an error.
 //
 // # Concurrency and failure
 //
@@ -41,7 +52,5 @@
 //
 // # Limits
 //
-// See limits.go. If a home is full, a new entry is dropped until its next update. A query skips any
-// label that would cost more than StepsMax, for example a label of 2,048 bytes when the regular
-// expression has more than 31 steps.
+// See limits.go. If a home is full, a new entry is dropped until its next update.
 package directory

@@ -6,8 +6,10 @@ import "github.com/thronggrid/throng/grid"
 const (
 	EntriesPerHomeMax = 1 << 20 // matches and parties listed in one home slot
 	PageMax           = 100     // matches or parties per page
-	StepsMax          = 1 << 16 // comparisons that one slot makes for a page
+	StepsMax          = 1 << 16 // comparisons that one slot makes in a round of a search
 	PageBytesMax      = 64 << 10
+	RoundsMax         = 64      // how often a search asks the slots for one page
+	LabelStepsMax     = 1 << 19 // comparisons for one label
 )
 
 // entriesLimit returns how many matches and parties one directory slot may list at a feature level.

@@ -60,9 +60,14 @@ func mergePages(parts []Page, limit int) (p Page) {
 		return p.Next != nil && bytes.Compare(e.ID[:], p.Next) > 0
 	})
 	slices.SortFunc(p.Entries, func(a, b Entry) int { return bytes.Compare(a.ID[:], b.ID[:]) })
+	p.truncate(limit)
+	return p
+}
+
+// truncate leaves the entries beyond a limit for the next page.
+func (p *Page) truncate(limit int) {
 	if len(p.Entries) > limit {
 		p.Entries = p.Entries[:limit]
 		p.Next = bytes.Clone(p.Entries[limit-1].ID[:])
 	}
-	return p
 }

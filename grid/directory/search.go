@@ -2,11 +2,9 @@ package directory
 
 import (
 	"cmp"
-	"context"
 	"math"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/internal/query"
 	"github.com/thronggrid/throng/grid/pack"
@@ -61,64 +59,25 @@ func (d *Directory) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
 	return queries.Run(d, "unknown directory query", nil, kind, body, out)
 }
 
-// search returns the first page of this slot's entries that match s. It collects one entry
-// more than the page size, to detect whether there is another page.
-func (d *Directory) search(s searchQuery) (p Page, _ error) {
-	q, err := query.Parse(s.Query)
-	if err != nil {
-		return p, err
-	}
-	after := string(grid.AppendKey(nil, s.sort, s.Cursor))
-	steps, bytes := 0, 0
-	d.byKey.Ascend(after, func(key string, e *entry) bool {
-		if grid.StreamKind(key[0]) != s.sort {
-			return false
-		}
-		if key == after {
-			return true
-		}
-		cost := q.Cost(e.document)
-		// Skip this entry. Matching a long expression against a long label would stall the slot.
-		if cost > StepsMax {
-			steps++
-			return true
-		}
-		steps += cost
-		if s.matches(&e.Entry) {
-			if _, is := q.Match(e.document); is {
-				p.Entries = append(p.Entries, e.Entry)
-				bytes += len(e.Label)
-			}
-		}
-		if steps >= StepsMax || bytes >= PageBytesMax || len(p.Entries) > s.limit() {
-			p.Next = []byte(key[1:])
-		}
-		return p.Next == nil
-	})
-	return p, nil
+// search returns the first page of this slot's entries that match s.
+func (d *Directory) search(s searchQuery) (Page, error) {
+	w, err := d.walk(&s)
+	return w.page, err
 }
 
 func (s *Search) limit() int { return cmp.Or(s.Limit, PageMax) }
+
+// sizeMax returns the largest size that the search accepts.
+func (s *Search) sizeMax() int {
+	if s.Max == 0 && !s.Empty {
+		return math.MaxInt32
+	}
+	return s.Max
+}
 
 // matches reports whether e passes the search's filters. It does not evaluate s.Query.
 func (s *Search) matches(e *Entry) bool {
 	return (s.Open == nil || *s.Open == e.Open) && (s.Label == nil || *s.Label == e.Label) &&
 		(s.Authoritative == nil || *s.Authoritative == (e.Rate > 0)) &&
-		e.Size >= s.Min && (s.Max == 0 && !s.Empty || e.Size <= s.Max)
-}
-
-// Find searches all directory slots and returns one page of matches (StreamMatch) or parties
-// (StreamParty).
-func Find(ctx context.Context, c grid.Calls, sort grid.StreamKind, s *Search) (Page, error) {
-	body := appendSearchQuery(nil, searchQuery{sort, *s})
-	var parts [Homes]Page
-	err := call.Each(Homes, func(i int) (err error) {
-		at := grid.Slot(i * grid.Slots / Homes)
-		parts[i], err = call.Reply[Page](c.Query(ctx, at, kindSearch, body))
-		return err
-	})
-	if err != nil {
-		return Page{}, err
-	}
-	return mergePages(parts[:], s.limit()), nil
+		e.Size >= s.Min && e.Size <= s.sizeMax()
 }

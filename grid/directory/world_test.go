@@ -4,12 +4,16 @@ import (
 	"context"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/pack"
 )
 
 // world holds all directory slots. It implements grid.Outbox and, for Find, grid.Calls.
 type world struct {
 	grid.Calls
 	homes map[grid.Slot]*Directory
+
+	counts                  bool // whether to count entries
+	queries, listed, tested int  // totals of all searches
 }
 
 func newWorld() *world {
@@ -31,6 +35,12 @@ func (w *world) Send(to grid.Slot, kind grid.Kind, body []byte) {
 }
 
 func (w *world) Query(_ context.Context, slot grid.Slot, kind grid.Kind, body []byte) ([]byte, error) {
+	w.queries++
+	if s, err := decodeSearchQuery(new(pack.NewCursor(body))); err == nil && w.counts {
+		work, _ := w.homes[slot].walk(&s)
+		w.listed += work.listed
+		w.tested += work.tested
+	}
 	return w.homes[slot].Query(kind, body, nil)
 }
 

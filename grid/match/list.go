@@ -35,23 +35,29 @@ func (l lists) list(
 ) (directory.Page, error) {
 	rounded := *s
 	rounded.Min = directory.Round(s.Min)
-	page, err := directory.Find(ctx, l.calls, grid.StreamMatch, &rounded)
-	if err != nil {
-		return page, err
+	wrongSize := func(e directory.Entry) bool {
+		ended := e.Size == 0 && SortOf(e.ID) == Relayed
+		return ended || e.Size < s.Min || s.Max > 0 && e.Size > s.Max
 	}
-	err = call.Each(len(page.Entries), func(i int) error {
-		e := &page.Entries[i]
-		if e.Size <= directory.SizesExact || SortOf(e.ID) != Relayed {
-			return nil
+	return directory.FindFiltered(ctx, l.calls, grid.StreamMatch, &rounded,
+		func(all []directory.Entry) ([]directory.Entry, error) {
+			err := l.readExactSizes(ctx, all)
+			return slices.DeleteFunc(all, wrongSize), err
+		})
+}
+
+// readExactSizes replaces the rounded sizes of large relayed matches.
+func (l lists) readExactSizes(ctx context.Context, all []directory.Entry) error {
+	var large []*directory.Entry
+	for i, e := range all {
+		if e.Size > directory.SizesExact && SortOf(e.ID) == Relayed {
+			large = append(large, &all[i])
 		}
+	}
+	return call.Each(len(large), func(i int) error {
 		now, err := call.Do(ctx, l.calls, grid.Caller{Server: true}, presence.Count,
-			&presence.CountRequest{Key: Key(e.ID)})
-		e.Size = now.Count
+			&presence.CountRequest{Key: Key(large[i].ID)})
+		large[i].Size = now.Count
 		return err
 	})
-	page.Entries = slices.DeleteFunc(page.Entries, func(e directory.Entry) bool {
-		return e.Size < s.Min || e.Size == 0 && SortOf(e.ID) == Relayed ||
-			s.Max > 0 && e.Size > s.Max
-	})
-	return page, err
 }

@@ -87,6 +87,9 @@ func listMatches(c *Call, q *listMatchesRequest) (out matchList, err error) {
 		Query: valueOr(q.Query, ""), Min: minSize, Limit: limit, Authoritative: q.Authoritative}
 	match.Narrow(search, label, maxSize, q.MaxSize != nil)
 	page, err := do(c, match.List, search)
+	if page.Next != nil && len(page.Entries) < limit { // Nakama's reply has no cursor
+		return out, directory.ErrUnfinished
+	}
 	return matchList{convertAll(page.Entries, NewMatch)}, err
 }
 

@@ -5,6 +5,7 @@ import (
 	"regexp/syntax"
 	"slices"
 	search "sort"
+	"strings"
 	"time"
 	"unicode/utf8"
 )
@@ -20,7 +21,25 @@ func Exactly(v Value) Interval { return Interval{v, Value{v.Kind, v.Number, v.Te
 // AllValues returns the interval that holds every value except Missing.
 func AllValues() Interval { return Interval{Value{Number: math.Inf(-1)}, Value{Kind: Missing}} }
 
-// Condition describes a required or optional term of a query.
+// Intersect returns the values that are in both lists of intervals.
+func Intersect(some, others []Interval) (both []Interval) {
+	for _, a := range some {
+		for _, shared := range others {
+			if a.From.Compare(shared.From) > 0 {
+				shared.From = a.From
+			}
+			if a.To.Compare(shared.To) < 0 {
+				shared.To = a.To
+			}
+			if shared.From.Compare(shared.To) < 0 {
+				both = append(both, shared)
+			}
+		}
+	}
+	return both
+}
+
+// Condition describes a term of a query.
 type Condition struct {
 	Name     string  // the field; empty if the term applies to all fields
 	Required bool    // whether every matching document satisfies the term
@@ -44,11 +63,29 @@ func (q *Query) Conditions() (all []Condition) {
 	return all
 }
 
-// Reads reports whether the result of Match can depend on the named field.
+// Exclusions returns the excluded terms that name a field and have no pattern. Their intervals are
+// exact, so no matching document has a value in them.
+func (q *Query) Exclusions() (all []Condition) {
+	for i := range q.terms {
+		t := &q.terms[i]
+		if t.sign == '-' && t.name != "" && t.test != like && t.test != matches {
+			all = append(all, Condition{Name: t.name, Intervals: t.intervals()})
+		}
+	}
+	return all
+}
+
+// Reads reports whether the result of Match can depend on the named field, or a field inside it.
 func (q *Query) Reads(name string) bool {
 	return slices.ContainsFunc(q.terms, func(t term) bool {
-		return t.name == name || t.name == "" && t.test != anything
+		return Within(t.name, name) || t.name == "" && t.test != anything
 	})
+}
+
+// Within reports whether a dotted name refers to the given field, or to a field inside it.
+func Within(name, field string) bool {
+	rest, found := strings.CutPrefix(name, field)
+	return found && (rest == "" || rest[0] == '.')
 }
 
 func (t *term) intervals() []Interval {

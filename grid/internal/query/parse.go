@@ -13,7 +13,9 @@ import (
 func Parse(text string) (*Query, error) {
 	q := &Query{one: true, terms: make([]term, 0, min(1+strings.Count(text, " "), TermsMax))}
 	err := eachTerm(text, func(t term, steps int) {
-		q.terms, q.steps = append(q.terms, t), q.steps+steps
+		t.steps = steps
+		q.terms = append(q.terms, t)
+		q.steps += steps
 	})
 	if err != nil {
 		return nil, err

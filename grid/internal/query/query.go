@@ -25,6 +25,7 @@ type term struct {
 	number float64 // numeric or time operand
 	wild   []rune  // wildcard pattern
 	regexp *regexp.Regexp
+	steps  int // cost of the pattern per byte of a string
 }
 
 // test is a term's comparison operator.
@@ -59,6 +60,21 @@ func (q *Query) Match(d Document) (score float64, is bool) {
 
 // Cost estimates the work that Match does for a document, in abstract steps.
 func (q *Query) Cost(d Document) int { return cost(len(q.terms), q.steps, d.bytes) }
+
+// FieldCost is slower and more exact than Cost. It counts only the values that each term reads.
+func (q *Query) FieldCost(d Document) int {
+	steps := 1 + len(q.terms)
+	for i := range q.terms {
+		t := &q.terms[i]
+		for _, v := range d.named(t.name) {
+			if t.name != "" && v.name != t.name {
+				break
+			}
+			steps += 1 + t.steps*len(v.text)
+		}
+	}
+	return steps
+}
 
 // Steps measures the query's complexity. It is the estimated cost of matching a document that has
 // one byte of text.

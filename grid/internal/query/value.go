@@ -2,6 +2,8 @@ package query
 
 import (
 	"cmp"
+	"encoding/binary"
+	"math"
 	"slices"
 	"strings"
 )
@@ -42,6 +44,18 @@ func (v Value) Compare(w Value) int {
 	return strings.Compare(v.Text, w.Text)
 }
 
+// AppendSortable appends an encoding of v whose bytes sort as Compare does.
+func (v Value) AppendSortable(b []byte) []byte {
+	const sign = 1 << 63
+	number := math.Float64bits(v.Number) | sign // this also makes -0 equal to 0
+	if v.Number < 0 {
+		number = ^number
+	}
+	b = append(b, byte(v.Kind))
+	b = binary.BigEndian.AppendUint64(b, number)
+	return append(b, v.Text...)
+}
+
 func (s sort) kind() Kind { return [...]Kind{isNumber: Number, isTime: Time, isText: Text}[s] }
 
 func (v *value) exported() Value { return Value{v.sort.kind(), v.number, v.text} }
@@ -55,6 +69,11 @@ func (d Document) Name(i int) string { return d.values[i].name }
 
 // Value returns the document's i-th value.
 func (d Document) Value(i int) Value { return d.values[i].exported() }
+
+// InArray reports whether the field of the document's i-th value has other values too.
+func (d Document) InArray(i int) bool {
+	return i > 0 && d.Name(i-1) == d.Name(i) || i+1 < d.Len() && d.Name(i+1) == d.Name(i)
+}
 
 // First returns the first value of the named field, by which documents are sorted.
 func (d Document) First(name string) Value {
