@@ -4,7 +4,9 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
+	"github.com/thronggrid/throng/grid/internal/query"
 	"github.com/thronggrid/throng/grid/storage"
 )
 
@@ -18,8 +20,8 @@ type Definition struct {
 	// Only makes queries return objects straight from the in-memory index, without reading storage.
 	// The returned values then contain just the indexed fields.
 	Only bool
-	// Filter, if set, reports whether to index an object. On each node, it is called from a single
-	// goroutine. It may be called several times for the same object.
+	// Filter, if set, reports whether to index an object. It must be safe for concurrent use,
+	// and may be called several times for the same object.
 	Filter func(context.Context, *storage.Object) bool `json:"-"`
 }
 
@@ -51,4 +53,24 @@ func Check(all ...Definition) error {
 func (d *Definition) same(e *Definition) bool {
 	return d.Collection == e.Collection && d.Key == e.Key && slices.Equal(d.Fields, e.Fields) &&
 		d.Entries == e.Entries && d.Only == e.Only && d.Filter == nil && e.Filter == nil
+}
+
+// standsIn reports whether an index has all that a query needs from its next version.
+func (d *Definition) standsIn(next *Definition, q *query.Query, order []string) bool {
+	if d.Only || next.Only { // the results consist of the indexed fields
+		return d.Only == next.Only && slices.Equal(d.Fields, next.Fields)
+	}
+	for _, name := range next.Fields {
+		if !slices.Contains(d.Fields, name) && uses(q, order, "value."+name) {
+			return false
+		}
+	}
+	return true
+}
+
+// uses reports whether a query tests a field, or sorts by it.
+func uses(q *query.Query, order []string, field string) bool {
+	return q.Reads(field) || slices.ContainsFunc(order, func(key string) bool {
+		return query.Within(strings.TrimPrefix(key, "-"), field)
+	})
 }

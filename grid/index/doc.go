@@ -21,7 +21,8 @@
 // Only the follower modifies an index. Each round publishes an immutable copy of its tree, so
 // queries need no lock. A failed round returns its error to the waiting queries, and the next round
 // retries. An index that falls too far behind the journal is rebuilt, and queries wait for that
-// until their contexts are done.
+// until their contexts are done. While a changed definition is being loaded, the previous index
+// stays current, and answers the queries that use no new field.
 //
 // # Limits
 //

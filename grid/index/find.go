@@ -14,7 +14,7 @@ func (x *Indexes) find(ctx context.Context, r *FindRequest) (reply storage.ListR
 	if err != nil {
 		return reply, err
 	}
-	f, root, err := x.current(ctx, r.Index)
+	f, root, err := x.current(ctx, r, q)
 	if err != nil {
 		return reply, err
 	}
@@ -31,15 +31,18 @@ func (x *Indexes) find(ctx context.Context, r *FindRequest) (reply storage.ListR
 	return reply, err
 }
 
-// current returns an up-to-date view of the named index, retrying if the index is replaced
+// current returns an up-to-date view of a request's index, retrying if the index is replaced
 // meanwhile.
-func (x *Indexes) current(ctx context.Context, name string) (*follower, *node, error) {
-	for f := x.named(name); f != nil; f = x.named(name) {
-		if t, err := f.current(ctx); err != error(errReplaced) || x.named(name) == f {
-			return f, t, err
+func (x *Indexes) current(
+	ctx context.Context, r *FindRequest, q *query.Query,
+) (*follower, *node, error) {
+	for f := x.serving(r, q); f != nil; f = x.serving(r, q) {
+		root, err := f.current(ctx)
+		if err != error(errReplaced) || x.serving(r, q) == f {
+			return f, root, err
 		}
 	}
-	return nil, nil, fault.New(fault.NotFound, "index %q not found", name)
+	return nil, nil, fault.New(fault.NotFound, "index %q not found", r.Index)
 }
 
 // objects returns the storage objects for the search results, up to storage.ReplyBytesMax in total.

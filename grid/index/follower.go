@@ -23,6 +23,13 @@ type follower struct {
 	stop    context.CancelFunc
 	wake    chan struct{}
 	stale   atomic.Bool // the index must be rebuilt
+	updated func()      // called after each successful update
+	// filter is the Filter of the index's newest definition.
+	filter atomic.Pointer[func(context.Context, *storage.Object) bool]
+
+	// Indexes.mu guards these fields.
+	loaded   bool      // the index has been complete at least once
+	previous *follower // the version that answers until then, or nil
 
 	mu    sync.Mutex
 	next  *round // the next index update, which new queries wait for
@@ -93,13 +100,15 @@ func (f *follower) run(ctx context.Context) {
 			r.err = errReplaced
 		case r.err == nil:
 			r.root = f.entries.snapshot()
+			f.updated()
 		case !failing:
 			f.options.Log.Warn("a storage index cannot be brought up to date", "index", f.Name,
 				"error", r.err)
 		}
 		failing = r.err != nil
 		f.count(failing)
-		if close(r.done); last {
+		close(r.done)
+		if last {
 			return
 		}
 		timer.Reset(followEvery)
@@ -167,7 +176,8 @@ func (f *follower) load(ctx context.Context, now int64) (err error) {
 
 // admit returns the index entry for o, or nil if o was deleted or should not be indexed.
 func (f *follower) admit(ctx context.Context, o *storage.Object) *entry {
-	if o == nil || f.Filter != nil && !f.Filter(ctx, o) {
+	filter := *f.filter.Load()
+	if o == nil || filter != nil && !filter(ctx, o) {
 		return nil
 	}
 	return entryOf(&f.Definition, o)

@@ -374,6 +374,49 @@ func TestSetReplacesIndexes(t *testing.T) {
 	}
 }
 
+// withBlockedFilter returns an index without wizards, whose loading stops at the object "a" until release is closed.
+func withBlockedFilter(release chan struct{}) index.Definition {
+	d := heroes(10)
+	d.Filter = func(ctx context.Context, o *storage.Object) bool {
+		if o.Key == "a" {
+			select {
+			case <-release:
+			case <-ctx.Done():
+			}
+		}
+		return !strings.Contains(o.Value, "wizard")
+	}
+	return d
+}
+
+func TestIndexAnswersDuringDeploys(t *testing.T) {
+	w := newWorld(t)
+	w.write(hero("a", `{"level":1,"class":"wizard"}`), hero("b", `{"level":2,"pet":{"kind":"owl"}}`))
+	x := w.node(heroes(10))
+	w.want(x, "", "a b", "key")
+
+	release := make(chan struct{})
+	w.must(x.Set([]index.Definition{withBlockedFilter(release)}))
+	w.write(hero("c", `{"level":3}`), hero("d", `{"level":4,"class":"wizard"}`))
+	w.want(x, "", "a b c", "key") // new writes pass the new filter
+
+	wider := withBlockedFilter(release)
+	wider.Fields = append(wider.Fields, "pet")
+	w.must(x.Set([]index.Definition{wider}))
+	w.want(x, "+value.level:>1", "b c", "key")
+	for _, r := range []index.FindRequest{{Query: "+value.pet.kind:owl"}, {Query: "owl"}, {Order: []string{"-value.pet"}}} {
+		r.Index = "heroes"
+		soon, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
+		defer cancel()
+		if page, err := find(soon, x, r); fault.CodeOf(err) != fault.Unavailable {
+			t.Errorf("%+v needs the new field, but gives %v, %v", r, page, err)
+		}
+	}
+	close(release)
+	w.want(x, "+value.pet.kind:owl", "b")
+	w.want(x, "", "b c", "key")
+}
+
 func TestLargeAnswersAndQueries(t *testing.T) {
 	w := newWorld(t)
 	for i := range 20 {

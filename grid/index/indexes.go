@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/internal/query"
 	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/storage"
 )
@@ -46,8 +47,8 @@ func New(o Options) *Indexes {
 }
 
 // Set replaces the index definitions. An existing index is kept if its definition is unchanged and
-// has no filter. All other indexes are built in the background. If the definitions are invalid, Set
-// returns an error and changes nothing.
+// has no filter. All other indexes are built in the background, while their previous versions go on
+// answering. If the definitions are invalid, Set returns an error and changes nothing.
 func (x *Indexes) Set(all []Definition) error {
 	if err := Check(all...); err != nil {
 		return err
@@ -63,17 +64,35 @@ func (x *Indexes) Set(all []Definition) error {
 	}
 	x.byName = make(map[string]*follower, len(all))
 	for _, d := range all {
-		if f := was[d.Name]; f != nil && f.same(&d) {
-			x.byName[d.Name] = f
-			delete(was, d.Name)
-		} else {
-			x.byName[d.Name] = x.follow(d)
-		}
+		x.byName[d.Name] = x.replace(was[d.Name], d)
+		delete(was, d.Name)
 	}
 	for _, f := range was {
+		f.dropPrevious()
 		f.stop()
 	}
 	return nil
+}
+
+// replace returns the index for a definition, given the present one or nil. The caller holds mu.
+func (x *Indexes) replace(old *follower, d Definition) *follower {
+	if old != nil && old.same(&d) {
+		return old
+	}
+	f := x.follow(d)
+	if old != nil && !old.loaded { // the last deploy's index is still being built
+		old.stop()
+		old = old.previous
+	}
+	switch {
+	case old == nil:
+	case old.Collection == d.Collection && old.Key == d.Key:
+		old.filter.Store(&d.Filter) // the old filter's modules are about to be unloaded
+		f.previous = old
+	default:
+		old.stop()
+	}
+	return f
 }
 
 func (x *Indexes) follow(d Definition) *follower {
@@ -81,15 +100,39 @@ func (x *Indexes) follow(d Definition) *follower {
 	f := &follower{Definition: d, options: &x.options, stop: stop, next: newRound(),
 		journal: storage.Journal{Store: x.options.Records, Collection: d.Collection},
 		wake:    make(chan struct{}, 1)}
+	f.filter.Store(&d.Filter)
+	f.updated = sync.OnceFunc(func() { x.markLoaded(f) })
 	x.running.Go(func() { f.run(ctx) })
 	return f
 }
 
-// named returns the index with the given name, or nil.
-func (x *Indexes) named(name string) *follower {
+// markLoaded lets an index take over from its previous version.
+func (x *Indexes) markLoaded(f *follower) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	return x.byName[name]
+	if x.byName[f.Name] == f { // otherwise a newer version has inherited f.previous
+		f.loaded = true
+		f.dropPrevious()
+	}
+}
+
+// dropPrevious stops the index's previous version. The caller holds Indexes.mu.
+func (f *follower) dropPrevious() {
+	if f.previous != nil {
+		f.previous.stop()
+		f.previous = nil
+	}
+}
+
+// serving returns the version of an index that should answer a request, or nil if there is none.
+func (x *Indexes) serving(r *FindRequest, q *query.Query) *follower {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	f := x.byName[r.Index]
+	if f != nil && f.previous != nil && f.previous.standsIn(&f.Definition, q, r.Order) {
+		return f.previous
+	}
+	return f
 }
 
 // keepJournals periodically marks the change journals that this node's indexes need as in use, and
@@ -122,5 +165,6 @@ func (x *Indexes) Rebuild() {
 	defer x.mu.Unlock()
 	for _, f := range x.byName {
 		f.stale.Store(true)
+		f.dropPrevious()
 	}
 }

@@ -100,11 +100,10 @@ func (e *entry) eachPosting(f func(posting)) {
 	}
 	d := e.document
 	for i := range d.Len() {
-		first := i == 0 || d.Name(i-1) != d.Name(i)
-		if first {
+		if i == 0 || d.Name(i-1) != d.Name(i) {
 			f(posting{e, int32(i), firstValues})
 		}
-		if !first || i+1 < d.Len() && d.Name(i+1) == d.Name(i) {
+		if d.InArray(i) {
 			f(posting{e, int32(i), arrayValues})
 		}
 	}

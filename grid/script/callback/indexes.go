@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/thronggrid/throng/grid/index"
 	"github.com/thronggrid/throng/grid/script/nk"
@@ -45,7 +46,7 @@ func (s *Set) Indexes() ([]index.Definition, error) {
 // filter wraps the script function that decides whether a storage object belongs in an index. The
 // filter runs on the index's goroutine. If the script fails, the object is left out of the index.
 func (s *Set) filter(k nk.Key) func(context.Context, *storage.Object) bool {
-	failures := 0
+	var failures atomic.Uint64
 	return func(ctx context.Context, o *storage.Object) (include bool) {
 		err := s.Runtime.Enter(ctx, k, func(vm nk.VM, run Run) error {
 			var arg any = o
@@ -61,9 +62,10 @@ func (s *Set) filter(k nk.Key) func(context.Context, *storage.Object) bool {
 		})
 		if err != nil && ctx.Err() == nil {
 			// The filter may fail for millions of objects, so log only failures 1, 2, 4, 8, etc.
-			if failures++; failures&(failures-1) == 0 {
+			n := failures.Add(1)
+			if n&(n-1) == 0 {
 				s.Host.Log.Warn("the filter of a storage index failed; the object is not indexed",
-					"index", k.Name, "key", o.Key, "user", o.Owner, "error", err, "times", failures)
+					"index", k.Name, "key", o.Key, "user", o.Owner, "error", err, "times", n)
 			}
 		}
 		return include
