@@ -67,14 +67,10 @@ func TestQueriesAreBounded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1)
 		defer w.end()
-		q := &w.routers[1].reads
+		q := w.routers[1].remote(2).reads
 		c := slot.Command{Kind: kindGet, Body: make([]byte, 1<<20)}
 		request := c.Append(nil)
-		hold := func(bytes int) {
-			q.mu.Lock()
-			defer q.mu.Unlock()
-			q.bytes += bytes
-		}
+		hold := func(bytes int) { q.router.readBytes.Add(int64(bytes)) }
 		for held, full := range map[int]bool{0: false, ReadBytesMax - len(request)/2: true} {
 			hold(held)
 			err := q.add(query{from: grid.OriginOf(2, 1), level: grid.Leader, request: request})
@@ -90,12 +86,13 @@ func TestQueriesAreBounded(t *testing.T) {
 				t.Error(err)
 			}
 		}
+		q.start()
 		time.Sleep(time.Second)
 		synctest.Wait()
 		q.mu.Lock()
 		defer q.mu.Unlock()
-		if q.bytes != 0 || len(q.parked) != 0 {
-			t.Errorf("%d bytes, %d parked", q.bytes, len(q.parked))
+		if q.router.readBytes.Load() != 0 || len(q.parked) != 0 {
+			t.Errorf("%d bytes, %d parked", q.router.readBytes.Load(), len(q.parked))
 		}
 	})
 }

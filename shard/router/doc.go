@@ -19,8 +19,9 @@
 //	I3  A client's commands for one shard execute in order, as long as none fails.
 //
 // A client belongs to one goroutine, except for its in-flight batches, which have a lock. Router.mu
-// guards the pending retries. One goroutine runs retries and another serves remote reads. These
-// locks are never nested, or held while delivering outcomes or sending.
+// guards the pending retries. These locks are never nested, or held while delivering outcomes or
+// sending. One goroutine runs retries. Each other node's reads have their own queue and goroutines,
+// and may be answered in any order (reads.go).
 //
 // The limits are NodeBytesMax, HeldBytesMax and ReadBytesMax.
 package router

@@ -2,12 +2,23 @@ package router
 
 import (
 	"sync"
+	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/shard/internal/chans"
+)
+
+const (
+	// readPatience is how long a forwarded read or its result waits behind other reads.
+	readPatience = time.Millisecond
+	// These limit the goroutines that serve one node's reads, and the buffer of an idle one.
+	readersMax     = 256
+	idleReadersMax = 4
+	readBufferKept = 64 << 10
 )
 
 var errReadsFull = &fault.Error{Code: fault.ResourceExhausted, Retry: pause,
@@ -22,183 +33,252 @@ type query struct {
 	serial  uint64 // ID of the retry task, if this is a local retry
 	level   grid.Level
 	request []byte // the query, encoded as a slot.Command without a request id
-}
-
-// reads serves forwarded queries on its own goroutine, so that a large query does not block a peer
-// connection.
-type reads struct {
-	router *Router
-	client grid.ShardClient
-	wake   chan struct{}
-
-	mu      sync.Mutex
-	queue   []query
-	bytes   int              // total size of all queries held in this struct
-	parked  map[uint64]query // linearizable reads waiting for the leadership check
-	serial  uint64
-	refused []refusedQuery // linearizable reads whose leadership check failed
-}
-
-type refusedQuery struct {
-	query
-	err error
-}
-
-func (q *reads) start(r *Router) {
-	q.router, q.wake, q.parked = r, make(chan struct{}, 1), make(map[uint64]query)
-	q.client = r.Host.Open(q.confirmed)
-	r.running.Go(q.run)
+	refusal error  // set if the leadership check of a linearizable read has failed
 }
 
 // size returns the bytes that a query counts toward ReadBytesMax.
-func (a *query) size() int { return taskBytes + len(a.request) }
+func (a *query) size() int64 { return int64(taskBytes + len(a.request)) }
 
-// add queues a query, or fails if the queue would exceed ReadBytesMax. It is safe for concurrent
-// use.
+// reads serves the queries that one node has forwarded, so that they do not block its connection.
+//
+// Most reads take less time than waking a goroutine, so one reader answers all queued queries with
+// one message. If that takes longer than readPatience, the finished results are sent, and more
+// readers join in.
+type reads struct {
+	router *Router
+	wake   chan uint64 // starts an idle reader in the given shift
+
+	mu      sync.Mutex
+	queue   []query
+	results reply            // not sent yet
+	parked  map[uint64]query // linearizable reads waiting for the leadership check
+	serial  uint64           // the latest key in parked
+
+	busy     int    // readers that are running
+	idle     int    // readers that wait on wake
+	shift    uint64 // increases whenever the busy readers are found to be slow
+	attended bool   // a reader of the current shift will take the queued queries
+	watchdog clock.Timer
+	watching bool // the watchdog is set
+}
+
+func newReads(r *Router, node uint32) *reads {
+	return &reads{router: r, wake: make(chan uint64, idleReadersMax),
+		results: reply{node: node}, parked: make(map[uint64]query)}
+}
+
+// add queues a query for the next call of start, or fails if that would exceed ReadBytesMax.
 func (q *reads) add(a query) error {
-	q.mu.Lock()
-	full := q.bytes+a.size() > ReadBytesMax
-	if !full {
-		q.queue = append(q.queue, a)
-		q.bytes += a.size()
-	}
-	q.mu.Unlock()
-	if full {
+	if q.router.readBytes.Add(a.size()) > ReadBytesMax {
+		q.router.readBytes.Add(-a.size())
 		return errReadsFull
 	}
-	q.kick()
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.queue = append(q.queue, a)
 	return nil
 }
 
-func (q *reads) kick() { chans.Wake(q.wake) }
+// start makes sure that the queued queries will be answered.
+func (q *reads) start() {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	switch {
+	case len(q.queue) == 0:
+	case q.attended:
+		q.watch()
+	default:
+		q.startReaders(1)
+	}
+}
 
-func (q *reads) run() {
+// startReaders adds up to n readers to the current shift. The caller holds mu.
+func (q *reads) startReaders(n int) {
+	shift := q.shift
+	for range min(n, readersMax-q.busy) {
+		q.busy++
+		q.attended = true
+		if q.idle > 0 {
+			q.idle--
+			q.wake <- shift
+		} else {
+			q.router.spawn(func() { q.run(shift) })
+		}
+	}
+}
+
+// watch sets the watchdog, because a query or a result waits behind a read. The caller holds mu.
+func (q *reads) watch() {
+	switch {
+	case q.watching:
+	case q.watchdog == nil:
+		q.watchdog = q.router.Clock.AfterFunc(readPatience, q.relieve)
+	default:
+		q.watchdog.Reset(readPatience)
+	}
+	q.watching = true
+}
+
+// relieve stops relying on the busy readers. It doubles their number, so that a quick read soon
+// gets past many slow ones.
+func (q *reads) relieve() {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.watching = false
+	q.attended = false
+	q.shift++
+	q.results.send(q.router)
+	q.startReaders(min(len(q.queue), max(q.busy, 1)))
+}
+
+// run is a reader's goroutine.
+func (q *reads) run(shift uint64) {
+	client := q.router.Host.Open(q.confirmed)
+	var buffer []byte
 	for {
+		for a, more := q.take(shift); more; a, more = q.take(shift) {
+			buffer = q.serve(client, &a, buffer[:0])
+		}
+		client.Flush()
+		if cap(buffer) > readBufferKept {
+			buffer = nil
+		}
+		if !q.rest() {
+			return
+		}
 		select {
-		case <-q.wake:
-			q.round()
+		case shift = <-q.wake:
 		case <-q.router.stop:
 			return
 		}
 	}
 }
 
-// round answers all queued queries.
-func (q *reads) round() {
+// take returns the next query. If there is none, it sends the results and ends the reader's work.
+func (q *reads) take(shift uint64) (a query, found bool) {
 	q.mu.Lock()
-	all, refused := q.queue, q.refused
-	q.queue, q.refused = nil, nil
-	q.mu.Unlock()
-	replies := make(map[uint32]*reply)
-	for _, a := range refused {
-		q.answer(replies, &a.query, nil, a.err)
+	defer q.mu.Unlock()
+	if len(q.queue) == 0 || chans.Closed(q.router.stop) {
+		q.finish(shift)
+		return a, false
 	}
-	var room []byte
-	for i := range all {
-		a := &all[i]
-		in := pack.NewCursor(a.request)
-		var c slot.Command
-		if err := c.Decode(&in); err != nil {
-			q.answer(replies, a, nil, err)
-			continue
-		}
-		if a.level == grid.Linearizable {
-			if err := q.park(a, c.Slot); err != nil {
-				q.answer(replies, a, nil, err)
-			}
-			continue
-		}
-		out, err := q.client.Read(c.Slot, a.level, c.Kind, c.Body, room[:0])
-		q.answer(replies, a, out, err)
-		room = out
+	a = q.queue[0]
+	q.queue[0] = query{}
+	q.queue = q.queue[1:]
+	if len(q.queue) > 0 || len(q.results.message) > 0 {
+		q.watch()
 	}
-	q.client.Flush()
-	for _, p := range replies {
-		p.send(q.router)
+	return a, true
+}
+
+// finish is called when a reader finds the queue empty. The caller holds mu.
+func (q *reads) finish(shift uint64) {
+	q.results.send(q.router)
+	q.busy--
+	if shift == q.shift {
+		q.attended = false
 	}
+	if q.watching {
+		q.watching = false
+		q.watchdog.Stop()
+	}
+}
+
+// rest counts a reader as idle, or returns false if enough others are.
+func (q *reads) rest() bool {
 	q.mu.Lock()
-	for i := range all {
-		q.bytes -= all[i].size()
+	defer q.mu.Unlock()
+	if q.idle+len(q.wake) >= idleReadersMax {
+		return false
 	}
-	for i := range refused {
-		q.bytes -= refused[i].size()
+	q.idle++
+	return true
+}
+
+// serve answers a query, or parks it. It returns the buffer for reuse.
+func (q *reads) serve(client grid.ShardClient, a *query, buffer []byte) []byte {
+	in := pack.NewCursor(a.request)
+	var c slot.Command
+	err := c.Decode(&in)
+	switch {
+	case err != nil:
+		c = slot.Command{}
+	case a.refusal != nil:
+		err = a.refusal
+	case a.level == grid.Linearizable:
+		if err = q.park(client, a, c.Slot); err == nil {
+			return buffer
+		}
+	default:
+		client.Flush() // the parked reads must not wait for this one
+		buffer, err = client.Read(c.Slot, a.level, c.Kind, c.Body, buffer)
 	}
-	q.mu.Unlock()
+	q.answer(a, &c, buffer, err)
+	q.router.readBytes.Add(-a.size())
+	return buffer
 }
 
 // park holds a linearizable read until this node has confirmed that it still leads the shard.
-func (q *reads) park(a *query, s grid.Slot) error {
+func (q *reads) park(client grid.ShardClient, a *query, s grid.Slot) error {
 	q.mu.Lock()
 	q.serial++
 	serial := q.serial
 	q.parked[serial] = *a
-	q.bytes += a.size() // keep counting the query after q.round subtracts its size
 	q.mu.Unlock()
-	err := q.client.Confirm(s, grid.Ref{Conn: serial, Slot: s})
+	err := client.Confirm(s, grid.Ref{Conn: serial, Slot: s})
 	if err != nil {
 		q.mu.Lock()
 		delete(q.parked, serial)
-		q.bytes -= a.size()
 		q.mu.Unlock()
 	}
 	return err
 }
 
-// confirmed receives the results of the leadership checks for linearizable reads. A read whose
-// check succeeded is queued again as a plain leader read.
+// confirmed receives the results of leadership checks, and queues their reads again as plain
+// leader reads.
 func (q *reads) confirmed(o *grid.Outcomes) {
 	q.mu.Lock()
 	for _, ref := range o.Refs {
-		a, ok := q.parked[ref.Conn]
-		delete(q.parked, ref.Conn)
-		switch {
-		case !ok:
-		case o.Err != nil:
-			q.refused = append(q.refused, refusedQuery{a, o.Err})
-		default:
+		if a, found := q.parked[ref.Conn]; found {
+			delete(q.parked, ref.Conn)
 			a.level = grid.Leader
+			a.refusal = o.Err
 			q.queue = append(q.queue, a)
 		}
 	}
 	q.mu.Unlock()
 	o.Release()
-	q.kick()
+	q.start()
 }
 
 // answer adds a query's result to the reply for the node that forwarded the query. The result of a
 // local retry is delivered directly.
-func (q *reads) answer(replies map[uint32]*reply, a *query, out []byte, err error) {
+func (q *reads) answer(a *query, c *slot.Command, out []byte, err error) {
 	status := byte(fault.OK)
 	if err == grid.ErrPartial {
-		status, err = grid.StatusPartial, nil
+		status = grid.StatusPartial
+		err = nil
 	}
-	r := q.router
 	if a.from == 0 {
-		ref := grid.Ref{Conn: a.serial}
-		switch {
-		case err != nil:
-			r.refuseTask(a.serial, ref, err)
-		default:
-			b := append([]byte{status}, out...)
-			ends := []uint32{uint32(len(b))}
-			r.retried(&grid.Outcomes{Refs: []grid.Ref{ref}, Bytes: b, Ends: ends})
-		}
+		q.answerRetry(a.serial, status, out, err)
 		return
 	}
-	node := a.from.Node()
-	p := replies[node]
-	if p == nil {
-		p = &reply{node: node}
-		replies[node] = p
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if err != nil {
+		q.results.fail(q.router, a.from, a.itemID, c, err)
+	} else {
+		q.results.add(q.router, a.from, a.itemID, status, out)
 	}
-	if err == nil {
-		p.add(r, a.from, a.itemID, status, out)
+}
+
+func (q *reads) answerRetry(serial uint64, status byte, out []byte, err error) {
+	ref := grid.Ref{Conn: serial}
+	if err != nil {
+		q.router.refuseTask(serial, ref, err)
 		return
 	}
-	in := pack.NewCursor(a.request)
-	var c slot.Command
-	if c.Decode(&in) != nil {
-		c = slot.Command{}
-	}
-	p.fail(r, a.from, a.itemID, &c, err)
+	result := append([]byte{status}, out...)
+	ends := []uint32{uint32(len(result))}
+	q.router.retried(&grid.Outcomes{Refs: []grid.Ref{ref}, Bytes: result, Ends: ends})
 }

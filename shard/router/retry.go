@@ -337,6 +337,7 @@ func (r *Router) try(serial uint64, t *task) {
 		if err != nil {
 			r.refuseTask(serial, ref, err)
 		}
+		r.reads.start()
 	}
 }
 

@@ -75,11 +75,14 @@ type Router struct {
 	stop    chan struct{}
 	closing sync.Once
 	running sync.WaitGroup
-	retries *client // sends retries; owned by the retry goroutine
-	reads   reads
+	retries *client       // sends retries; owned by the retry goroutine
+	reads   *reads        // serves the retries of reads on this node
 	turn    atomic.Uint32 // round-robin counter for choosing a replica
 	pool    sync.Pool     // holds *grid.Outcomes for reuse
 	recycle func(*grid.Outcomes)
+
+	readBytes atomic.Int64 // the size of all unanswered queries; see ReadBytesMax
+	spawning  sync.Mutex   // orders spawn and Close
 
 	mu struct {
 		sync.Mutex
@@ -107,7 +110,7 @@ func New(o Options) *Router {
 	r.mu.tasks, r.mu.links = make(map[uint64]*task), make(map[uint32]*link)
 	r.recycle = r.recycleOutcomes
 	r.retries = r.open(r.retried, true)
-	r.reads.start(r)
+	r.reads = newReads(r, 0)
 	o.Peers.Serve(peer.Requests, r.takeRequests)
 	o.Peers.Serve(peer.Outcomes, r.takeOutcomes)
 	o.Peers.Watch(r.nodeChanged)
@@ -151,13 +154,24 @@ func (r *Router) self() uint32 { return r.Host.Origin().Node() }
 // retried.
 func (r *Router) Close() {
 	r.closing.Do(func() {
+		r.spawning.Lock()
 		close(r.stop)
+		r.spawning.Unlock()
 		r.running.Wait()
 		r.mu.Lock()
 		r.mu.closed = true
 		r.mu.Unlock()
 		r.answerAll(func(*client) bool { return true })
 	})
+}
+
+// spawn starts a goroutine that Close waits for. After Close, it does nothing.
+func (r *Router) spawn(run func()) {
+	r.spawning.Lock()
+	defer r.spawning.Unlock()
+	if !chans.Closed(r.stop) {
+		r.running.Go(run)
+	}
 }
 
 // Cut sets whether this node is cut off from its cluster. On a node that is cut off, client

@@ -19,6 +19,7 @@ import (
 type remote struct {
 	router *Router
 	node   uint32
+	reads  *reads
 
 	mu      sync.Mutex // serializes use of clients
 	clients [2]grid.ShardClient
@@ -29,7 +30,7 @@ func (r *Router) remote(node uint32) *remote {
 	defer r.mu.Unlock()
 	g := r.mu.remotes[node]
 	if g == nil {
-		g = &remote{router: r, node: node}
+		g = &remote{router: r, node: node, reads: newReads(r, node)}
 		g.clients = [2]grid.ShardClient{r.Host.Open(g.deliver), r.Host.OpenInternal(g.deliver)}
 		r.mu.remotes[node] = g
 	}
@@ -63,6 +64,7 @@ func (g *remote) take(from grid.Origin, body []byte) {
 		to = g.clients[1]
 	}
 	defer to.Flush()
+	defer g.reads.start()
 	for place := uint32(0); len(rest) > 0; place++ {
 		level, request, more, err := readRequest(rest)
 		in := pack.NewCursor(request)
@@ -73,8 +75,9 @@ func (g *remote) take(from grid.Origin, body []byte) {
 		rest = more
 		n := itemID{client, batch, place}
 		if level != command {
-			if err := g.router.reads.add(query{itemID: n, from: from, level: grid.Level(level),
-				request: slices.Clone(request)}); err != nil {
+			read := query{itemID: n, from: from, level: grid.Level(level),
+				request: slices.Clone(request)}
+			if err := g.reads.add(read); err != nil {
 				answers.fail(g.router, from, n, &cmd, err)
 			}
 			continue

@@ -33,8 +33,9 @@ type state struct {
 	// as having an unknown outcome. With 2 they are reported the same way but not executed.
 	flaky   func() int
 	routers map[uint32]*Router
-	replica uint32 // a follower that serves stale reads, or 0 for none
-	full    uint32 // a node that refuses all writes, or 0 for none
+	replica uint32          // a follower that serves stale reads, or 0 for none
+	full    uint32          // a node that refuses all writes, or 0 for none
+	reading func(grid.Slot) // if set, it is called during each read
 }
 
 func newState() *state {
@@ -122,6 +123,9 @@ func (c *fakeClient) Read(
 ) ([]byte, error) {
 	if !c.host.leads(c.host.node, s) && !(level == grid.Stale && c.host.node == c.host.replica) {
 		return out, errNotHere
+	}
+	if c.host.reading != nil {
+		c.host.reading(s)
 	}
 	if level == grid.Stale {
 		out = grid.BeginStale(out, 0)
