@@ -3,9 +3,13 @@ package admin
 import (
 	"net/http"
 	"net/http/pprof"
+	"net/url"
 	"os"
+	"runtime"
 	"strconv"
 	"strings"
+	"sync"
+	"time"
 
 	"github.com/thronggrid/throng/grid/fault"
 )
@@ -22,6 +26,8 @@ func (s *Server) profile(w http.ResponseWriter, r *http.Request) {
 		serve = func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte(os.Args[0])) }
 	case "profile":
 		serve = pprof.Profile
+	case "mutex", "block":
+		serve = s.contention.serve
 	case "symbol":
 		serve = pprof.Symbol
 	case "trace":
@@ -32,6 +38,43 @@ func (s *Server) profile(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	serve(w, r)
+}
+
+const (
+	contentionSeconds = "10"                   // the default duration of a mutex or block profile
+	mutexFraction     = 5                      // one in this many waits for a lock is sampled
+	blockRate         = 100 * time.Microsecond // every wait of at least this long is sampled
+)
+
+// contention samples the waits of goroutines only while somebody takes a mutex or block profile,
+// because sampling slows down every wait.
+type contention struct {
+	mu       sync.Mutex
+	profiles int // how many are being taken
+}
+
+func (c *contention) serve(w http.ResponseWriter, r *http.Request) {
+	query := r.URL.Query()
+	if query.Get("seconds") == "" && query.Get("debug") == "" { // pprof refuses both together
+		r = r.Clone(r.Context())
+		r.Form = url.Values{"seconds": {contentionSeconds}}
+	}
+	c.add(1)
+	defer c.add(-1)
+	pprof.Index(w, r)
+}
+
+func (c *contention) add(profiles int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.profiles += profiles
+	if c.profiles > 0 {
+		runtime.SetMutexProfileFraction(mutexFraction)
+		runtime.SetBlockProfileRate(int(blockRate))
+	} else {
+		runtime.SetMutexProfileFraction(0)
+		runtime.SetBlockProfileRate(0)
+	}
 }
 
 // checkSeconds validates a profile duration, because pprof accepts any value. An empty string

@@ -23,6 +23,7 @@ type Server struct {
 	tokens   credential.Accepted
 
 	staffRequests atomic.Int32 // requests of staff and named keys that are in progress
+	contention    contention
 }
 
 // Start listens on o.Addr and serves in the background.
