@@ -16,6 +16,10 @@ const (
 	roundWaitMax = 200 * time.Millisecond
 )
 
+// overlapCommandsMax is the number of commands, in flight or queued, up to which a round does not
+// wait for the replicas to confirm the one before. With more, larger rounds save much CPU time.
+const overlapCommandsMax = 6
+
 // ackDelayMax is how long the acknowledgements of outbox messages and archived chat wait to share
 // a log entry with another command.
 const ackDelayMax = 5 * time.Second
@@ -32,6 +36,8 @@ type batcher struct {
 	wake  chan struct{}
 	round atomic.Pointer[round] // the latest round
 	took  atomic.Int64          // latency of a recent entry, in µs
+	// unsettled counts the commands in flight, in all rounds.
+	unsettled atomic.Int64
 
 	// proposing is the lock for taking and proposing batches, and guards the fields below. It is a
 	// channel for the same reason as Group.leaderToken.
@@ -99,17 +105,8 @@ func (b *batcher) advance() {
 // proposeReady proposes the batches that are ready, and sets a timer for the others.
 // Resuming commands after a load can call their clients, so only run sets mayResume.
 func (b *batcher) proposeReady(mayResume bool) {
-	now, last := b.host.clock.Micros(), b.round.Load()
-	var next *round
-	switch inFlight := last.inFlight(); {
-	case inFlight && now < b.lateAt(last):
-	case !inFlight && last.refilling(now):
-		b.refill.set(last.refillUntil.Load())
-	default:
-		b.refill.stop()
-		next = &round{began: now}
-		b.round.Store(next)
-	}
+	now := b.host.clock.Micros()
+	next := b.beginRound(now)
 	acksDue := int64(neverAt)
 	for _, g := range *b.host.roster.Load() {
 		if g.loads.hasReady.Load() {
@@ -135,6 +132,35 @@ func (b *batcher) proposeReady(mayResume bool) {
 	}
 }
 
+// beginRound returns a new round, or nil if it is too early for one.
+func (b *batcher) beginRound(now int64) *round {
+	last := b.round.Load()
+	inFlight := last.inFlight()
+	light := b.isLight(last)
+	if inFlight && now < b.lateAt(last) && !b.mayOverlap(last) {
+		return nil
+	}
+	if !inFlight && last.refilling(now) {
+		b.refill.set(last.refillUntil.Load())
+		return nil
+	}
+	b.refill.stop()
+	next := &round{began: now, light: light}
+	b.round.Store(next)
+	return next
+}
+
+// isLight reports whether the node has so few commands that rounds save little.
+func (b *batcher) isLight(last *round) bool {
+	return max(b.unsettled.Load(), last.commands.Load())+last.queued.Load() <= overlapCommandsMax
+}
+
+// mayOverlap reports whether queued commands need not wait for a round that is in flight. Without
+// replicas they would only wait for its fsync instead.
+func (b *batcher) mayOverlap(r *round) bool {
+	return r.replicated.Load() && r.queued.Load() > 0 && b.isLight(r)
+}
+
 // lateAt returns the time, in µs, at which the batcher stops waiting for a round.
 func (b *batcher) lateAt(r *round) int64 {
 	return r.began + min(max(2*b.took.Load(), roundWaitMin.Microseconds()),
@@ -146,14 +172,17 @@ func (b *batcher) lateAt(r *round) int64 {
 func (b *batcher) gather(g *Group, r *round) {
 	for {
 		own := g.inFlight.Load()
-		joins := r != nil && own == 0
-		next := g.queue.take(joins, own < entriesInFlightMax)
+		room := own < entriesInFlightMax
+		replicated := g.lease.until.Load() != forever
+		joins := r != nil && (own == 0 || r.light && replicated && room)
+		next := g.queue.take(joins, room)
 		if next == nil {
 			return
 		}
 		if joins {
-			r.add(next)
+			r.add(next, replicated)
 		}
+		b.unsettled.Add(int64(next.count))
 		g.inFlight.Add(1)
 		g.log.Announce()
 		b.proposals = append(b.proposals, proposal{g, next})
@@ -165,7 +194,7 @@ func (b *batcher) gather(g *Group, r *round) {
 func (b *batcher) queued(commands int, full bool) {
 	r := b.round.Load()
 	r.queued.Add(int64(commands))
-	if full || !r.inFlight() && !r.refilling(b.host.clock.Micros()) {
+	if full || b.mayOverlap(r) || !r.inFlight() && !r.refilling(b.host.clock.Micros()) {
 		b.advance()
 	}
 }
@@ -174,6 +203,7 @@ func (b *batcher) queued(commands int, full bool) {
 // waited for it.
 func (b *batcher) settled(g *Group, of *batch) {
 	g.inFlight.Add(-1)
+	b.unsettled.Add(-int64(of.count))
 	if of.round != nil {
 		of.round.settle(b.host.clock.Micros())
 	}

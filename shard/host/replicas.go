@@ -195,6 +195,7 @@ func (h *Host) retire(groups []*Group) error {
 	}
 	for _, g := range groups {
 		for _, b := range g.pending.drain() { // batches that a fatal error left unapplied
+			h.batcher.unsettled.Add(-int64(b.count))
 			g.fail(b, errUnknown)
 		}
 	}

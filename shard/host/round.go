@@ -21,9 +21,11 @@ const (
 // round is a set of command batches that were proposed to their Raft groups together. Its methods
 // are safe for concurrent use, except add. All times are in µs.
 type round struct {
-	began    int64
-	commands int64        // number of commands in all batches
-	open     atomic.Int32 // number of batches still in flight
+	began      int64
+	light      bool         // the node had few commands then; see overlapCommandsMax
+	replicated atomic.Bool  // a batch waits for other nodes
+	commands   atomic.Int64 // number of commands in all batches
+	open       atomic.Int32 // number of batches still in flight
 
 	queued      atomic.Int64 // commands queued since the round began
 	expected    atomic.Int64 // the value of queued that the next round waits for
@@ -31,9 +33,12 @@ type round struct {
 }
 
 // add adds a batch to the round. All batches must be added before any is proposed.
-func (r *round) add(b *batch) {
+func (r *round) add(b *batch, replicated bool) {
 	b.round = r
-	r.commands += int64(b.count)
+	if replicated {
+		r.replicated.Store(true)
+	}
+	r.commands.Add(int64(b.count))
 	r.open.Add(1)
 }
 
@@ -43,7 +48,7 @@ func (r *round) inFlight() bool { return r.open.Load() > 0 }
 // settle records that one of the batches was applied or has failed.
 func (r *round) settle(now int64) {
 	// Count only before the first reply, or a client that has written again would count twice.
-	r.expected.CompareAndSwap(0, min(r.commands+r.queued.Load(), refillCommandsMax))
+	r.expected.CompareAndSwap(0, min(r.commands.Load()+r.queued.Load(), refillCommandsMax))
 	if r.expected.Load() >= refillCommandsMin {
 		r.refillUntil.Store(now + min(2*(now-r.began), refillWaitMax.Microseconds()))
 	}
