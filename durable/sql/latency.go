@@ -66,9 +66,14 @@ func (p *pool) readBatches() int { return max(1, min(int(p.batches.Load())+1, p.
 
 // WriteBatches returns how many batches of writes with different owners should run at once.
 func (s *Store) WriteBatches() int {
+	return max(1, min(int(s.pool.batches.Load()), s.WriteBatchesMax()))
+}
+
+// WriteBatchesMax returns how many batches of writes may run at once if all of them are full.
+func (s *Store) WriteBatchesMax() int {
 	all := s.stored.Load()
 	if all == nil || all.level < lockingLevel && !s.pool.cockroach.Load() {
 		return 1 // serializable batches would abort each other
 	}
-	return max(1, min(int(s.pool.batches.Load()), s.pool.size()/2))
+	return max(1, s.pool.size()/2)
 }

@@ -16,9 +16,9 @@
 // The next group grows while the current one waits for the disk or a CPU. A busy node also waits
 // briefly for a fuller group (linger.go). There is no goroutine per write.
 //
-// Several groups run at once if the database is far (Options.Groups). A write stays in the queue
-// while a running group has one of its owners (record.Owner). Writes to one busy group or player
-// therefore collect and share the next transaction, and others pass them.
+// Several groups run at once if the database is far or the queue is long (Options.Groups). A write
+// stays in the queue while a running group has one of its owners (record.Owner). Writes to one busy
+// group or player therefore collect and share the next transaction, and others pass them.
 //
 // # Deduplication
 //

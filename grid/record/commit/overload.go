@@ -118,6 +118,7 @@ func (c *committer) stats() budget.Stats {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	s := c.mu.load.stats
-	s.Name, s.Limit = queueName, groupWritesMax*c.options.Groups()
+	s.Name = queueName
+	s.Limit = groupWritesMax * c.options.GroupsMax()
 	return s
 }

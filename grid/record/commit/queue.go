@@ -32,18 +32,28 @@ func (r *request) bytes() int {
 
 // enqueue adds a write to the queue. It does not start a transaction.
 func (c *committer) enqueue(r *request) error {
-	r.owners, r.came = r.plan.AppendOwners(r.owners, false), c.options.Clock.Micros()
+	r.owners = r.plan.AppendOwners(r.owners, false)
+	r.came = c.options.Clock.Micros()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.mu.bytes+r.bytes() > QueueBytesMax {
 		return errQueueFull
 	}
-	saturated := c.mu.groups >= c.options.Groups()
-	if err := c.mu.load.admit(r.id.Client, r.came, saturated); err != nil {
+	if err := c.mu.load.admit(r.id.Client, r.came, c.saturated()); err != nil {
 		return err
 	}
-	c.mu.waiting, c.mu.bytes = append(c.mu.waiting, r), c.mu.bytes+r.bytes()
+	c.mu.waiting = append(c.mu.waiting, r)
+	c.mu.bytes += r.bytes()
 	return nil
+}
+
+// saturated reports whether no further group may start. Once the queue would fill a group, waiting
+// saves no more CPU time, and only leaves cores idle. The caller must hold c.mu.
+func (c *committer) saturated() bool {
+	if len(c.mu.waiting) >= fullWrites || c.mu.bytes >= groupBytesMax {
+		return c.mu.groups >= c.options.GroupsMax()
+	}
+	return c.mu.groups >= c.options.Groups()
 }
 
 // wake lets the queued writes start.
@@ -61,7 +71,7 @@ func (c *committer) wake() {
 // collect reports whether another group may start, and nobody is collecting it yet. The caller must
 // then run it. The caller must hold c.mu.
 func (c *committer) collect() bool {
-	if c.mu.collecting || len(c.mu.waiting) == 0 || c.mu.groups >= c.options.Groups() {
+	if c.mu.collecting || len(c.mu.waiting) == 0 || c.saturated() {
 		return false
 	}
 	c.mu.collecting = true
@@ -79,10 +89,12 @@ func (c *committer) run() {
 		runtime.Gosched() // let runnable goroutines add their writes to this group
 		c.mu.Lock()
 		requests := c.take()
-		if c.mu.collecting = false; len(requests) == 0 {
+		c.mu.collecting = false
+		if len(requests) == 0 {
 			return
 		}
-		if c.mu.groups++; c.collect() {
+		c.mu.groups++
+		if c.collect() {
 			go c.run()
 		}
 		patience := abandonAfter + 2*c.mu.load.typical()
@@ -92,7 +104,8 @@ func (c *committer) run() {
 		g.serve(requests)
 		watchdog.Stop()
 		c.mu.Lock()
-		if c.mu.groups--; c.mu.collecting || c.mu.groups >= c.options.Groups() {
+		c.mu.groups--
+		if c.mu.collecting || c.saturated() {
 			return
 		}
 		c.mu.collecting = true

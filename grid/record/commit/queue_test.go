@@ -18,7 +18,7 @@ import (
 	"github.com/thronggrid/throng/grid/record/memory"
 )
 
-// farStore is a store whose transactions take a second, and which runs up to four groups at once.
+// farStore is a store whose transactions take a second, and which runs four groups at once, or six full ones.
 type farStore struct {
 	record.Store
 	shards commit.Shards
@@ -37,7 +37,8 @@ func newFarStore(t *testing.T) *farStore {
 	}
 	s := &farStore{Store: store, began: time.Now()}
 	s.shards = commit.Over(new(slots), commit.Options{Records: s, Clock: clock.Real(), Linger: commit.DefaultLinger,
-		Ops: []grid.Op{grid.Op{Kind: kindAdd, Write: true}.CommittedBy(nil, add)}, Groups: func() int { return 4 }})
+		Ops: []grid.Op{grid.Op{Kind: kindAdd, Write: true}.CommittedBy(nil, add)}, Groups: func() int { return 4 },
+		GroupsMax: func() int { return 6 }})
 	return s
 }
 
@@ -97,6 +98,30 @@ func TestOnlyCommonOwnersWait(t *testing.T) {
 		s.pay(t.Context(), "d", 1, "warm") // must not overtake c
 		s.pay(t.Context(), "e", 1, "cold")
 		s.want(t, 3, 3, "a@1 OK", "b@2 OK", "c@2 OK", "d@2 OK", "e@1 OK")
+	})
+}
+
+func TestLongQueueStartsMoreGroups(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newFarStore(t)
+		client := s.shards.Open(func(*grid.Outcomes) {})
+		conn := uint64(0)
+		for _, step := range []struct{ writes, transactions int }{
+			{1, 1}, {1, 2}, {1, 3}, {1, 4}, {63, 4}, {1, 5}, {64, 6}, {200, 6},
+		} {
+			for range step.writes {
+				conn++
+				_ = client.Write(0, kindAdd, grid.RequestID{}, addBody("hot", 1), grid.Ref{Conn: conn})
+			}
+			client.Flush()
+			time.Sleep(10 * time.Millisecond)
+			s.mu.Lock()
+			if s.transactions != step.transactions {
+				t.Errorf("%d writes started %d transactions, want %d", conn, s.transactions, step.transactions)
+			}
+			s.mu.Unlock()
+		}
+		s.want(t, 7, int64(conn))
 	})
 }
 

@@ -32,6 +32,8 @@ type Options struct {
 	Linger time.Duration
 	// Groups returns how many groups may run at once. If it is nil, the answer is one.
 	Groups func() int
+	// GroupsMax replaces Groups while enough writes wait to fill another group. It may be nil.
+	GroupsMax func() int
 	// FeatureLevel returns the feature level in force. If it is nil, every level is.
 	FeatureLevel func() uint64
 	// FindAccount returns NOT_FOUND if a user has no account. If FindAccount is nil, every user is
@@ -80,6 +82,9 @@ func Over(s grid.Shards, o Options) Shards {
 	}
 	if o.Groups == nil {
 		o.Groups = func() int { return 1 }
+	}
+	if o.GroupsMax == nil {
+		o.GroupsMax = o.Groups
 	}
 	c := &committer{options: o, filled: make(chan struct{}, 1)}
 	c.expiry.Store(new(expiry))
