@@ -15,6 +15,6 @@
 // method calls. Upward calls use conns.Handler and broadcast.Handler, which requests.Loop
 // implements. This package holds the options, gnet callbacks and statistics.
 //
-// Lock order: Server.mu or FanOut.mu, then a loop's Inbox. No other lock is taken under them, and
+// Lock order: Server.mu or a lane.mu, then a loop's Inbox. No other lock is taken under them, and
 // the only external code run under them is gnet's Execute and presence.Events.
 package netio

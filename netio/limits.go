@@ -38,6 +38,10 @@ type Limits struct {
 	// from both.
 	Session, User Rate
 
+	// SummaryAbove is the number of visible members above which a room's Nakama clients are no
+	// longer sent every join and leave. Zero means never.
+	SummaryAbove int
+
 	// SlowRequest is the latency threshold for logging a request as slow. Zero disables the log.
 	SlowRequest time.Duration
 }
@@ -58,7 +62,8 @@ func DefaultLimits() Limits {
 		Session: Rate{PerSecond: 1000, Burst: 2000},
 		User:    Rate{PerSecond: 2000, Burst: 4000},
 
-		SlowRequest: 500 * time.Millisecond,
+		SummaryAbove: 1000,
+		SlowRequest:  500 * time.Millisecond,
 	}
 }
 
@@ -107,6 +112,7 @@ func (s *Server) storeLimits(m *Limits) {
 		User:    m.User.limit("user_requests_per_second"),
 	}
 	s.requests.SetRates(&r)
+	s.fan.SummariseAbove(m.SummaryAbove)
 	s.calls.Telemetry.SetSlow(m.SlowRequest)
 	c := &conns.Limits{PerNetwork: int64(m.ConnectionsPerIP), Exempt: m.Exempt, Proxies: m.Proxies}
 	if c.PerNetwork == defaultConnectionsPerIP { // one address must not fill a small node

@@ -28,16 +28,22 @@ import (
 
 const serverKeyBytes = 16 // minimum length of a server key
 
+// Each event loop has its own Relays and Matches, to which it passes players' data.
+type (
+	Relays  = requests.Relays
+	Matches = requests.Matches
+)
+
 // Options configures Start. Addr and Shards are required; other fields have defaults.
 type Options struct {
-	Addr    string           // host:port; port 0 picks a free port
-	Loops   int              // event loops; default: one per core
-	Shards  grid.Shards      // the shards that execute requests
-	Matches requests.Matches // receives authoritative match data; optional
-	Relays  requests.Relays  // forwards signals to other nodes; optional
-	Ops     []grid.Op        // the requests that are served
-	Calls   *call.Client     // shared with the HTTP APIs; created if nil
-	Logger  *slog.Logger     // if nil, nothing is logged
+	Addr    string         // host:port; port 0 picks a free port
+	Loops   int            // event loops; default: one per core
+	Shards  grid.Shards    // the shards that execute requests
+	Matches func() Matches // receives authoritative match data; optional
+	Relays  func() Relays  // forwards signals to other nodes; optional
+	Ops     []grid.Op      // the requests that are served
+	Calls   *call.Client   // shared with the HTTP APIs; created if nil
+	Logger  *slog.Logger   // if nil, nothing is logged
 
 	// ServerKey authenticates backends and has at least 16 bytes. If empty, no backend can connect.
 	ServerKey string

@@ -40,7 +40,7 @@ func (o *others) Flush() {
 // was rejected.
 func TestRelaysToOtherNodes(t *testing.T) {
 	o := &others{}
-	s := serve(t, func(x *Options) { x.Relays = o })
+	s := serve(t, func(x *Options) { x.Relays = func() Relays { return o } })
 	lobby := roomKey("lobby")
 	member, outsider, server := s.loginAs(playerHello(1)), s.loginAs(playerHello(2)), s.loginServer()
 	member.track(lobby)
@@ -81,7 +81,7 @@ func TestReceiptsWithoutReply(t *testing.T) {
 func TestRelaysWithoutReply(t *testing.T) {
 	const many = 1000 // exceeds the limit on outstanding requests
 	o := &others{}
-	s := serve(t, func(x *Options) { x.Relays = o })
+	s := serve(t, func(x *Options) { x.Relays = func() Relays { return o } })
 	lobby := roomKey("lobby")
 	sender, outsider := s.loginAs(playerHello(1)), s.loginAs(playerHello(2))
 	listeners := []*peer{s.loginAs(playerHello(3)), s.loginServer()}

@@ -218,7 +218,7 @@ func (s *Server) Recheck(chosen func(grid.Slot) bool) {
 
 // MirrorStatuses makes a node of a cluster copy the other nodes' statuses, so that a follow needs
 // no message. From now on, the caller must report all lost pushes to Recheck.
-func (s *Server) MirrorStatuses() *follow.Tracker {
-	s.fan.Follows.Mirror()
+func (s *Server) MirrorStatuses(bytesMax int64) *follow.Tracker {
+	s.fan.Follows.Mirror(bytesMax)
 	return s.fan.Follows
 }

@@ -61,7 +61,6 @@ type Host struct {
 	cancel context.CancelFunc
 	rescan chan struct{} // signals that leadership may have changed
 	done   sync.WaitGroup
-	staged staged
 	phases phases
 	pins   [grid.Slots]pins
 

@@ -104,7 +104,12 @@ func TestFlood(t *testing.T) {
 			}
 			w.send(ann, id, "say here")
 			time.Sleep(tick)
-			w.want("pushed", w.pushed.take(), "7 here")
+			pushed := w.pushed.take()
+			w.want("pushed", pushed, "7 here")
+			if data == "" {
+				lost := 1000 - authoritative.InputsPerPlayerMax
+				w.want("pushed", pushed, fmt.Sprintf("%x lost %d", grid.Only(nil, bob.Session), lost))
+			}
 		}
 		const large = authoritative.PlayerBytesMax/match.DataBytesMax - 1 // each message has a header
 		w.is(id, fmt.Sprint("count ", authoritative.InputsPerPlayerMax+2+large))

@@ -64,12 +64,13 @@ type inbox struct {
 	wake     chan struct{} // signals that work is pending
 	countMax int64         // how many inputs of one session may wait
 
-	mu       sync.Mutex
-	notices  notices
-	wentAway map[grid.SessionID]bool // they may be back before the loop reads the stream
-	requests []request
-	inputs   inputs
-	counts   map[grid.SessionID]queued // queued inputs per session
+	mu        sync.Mutex
+	notices   notices
+	wentAway  map[grid.SessionID]bool // they may be back before the loop reads the stream
+	requests  []request
+	inputs    inputs
+	counts    map[grid.SessionID]queued // queued inputs per session
+	overflows map[grid.SessionID]int    // inputs that did not fit, per session
 	// bytes of the queued inputs that count against LargeInputBytesMax
 	large  int
 	closed error  // set when the loop ends; all requests then fail with it
@@ -148,13 +149,37 @@ const largeEventBytes = match.DataBytesMax + 1<<10
 
 // put queues an event, or returns false if the queue has no room. The caller must hold mu.
 func (b *inbox) put(from grid.SessionID, event []byte, came int64) bool {
-	own, large := b.counts[from], b.large
+	if b.reserve(from, event) {
+		b.inputs.add(event, came)
+		return true
+	}
+	if b.overflows == nil {
+		b.overflows = make(map[grid.SessionID]int)
+	}
+	b.overflows[from]++
+	return false
+}
+
+func (b *inbox) takeOverflows() map[grid.SessionID]int {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	all := b.overflows
+	b.overflows = nil
+	return all
+}
+
+// reserve counts an event against the quotas, unless it exceeds one. The caller must hold mu.
+func (b *inbox) reserve(from grid.SessionID, event []byte) bool {
+	own := b.counts[from]
+	own.Count++
+	large := b.large
 	// Large messages have their own quota, so that they do not displace ordinary ones.
-	if own.Count++; len(event) > largeEventBytes {
+	if len(event) > largeEventBytes {
 		if own.large >= LargeInputBytesMax/32 {
 			return false
 		}
-		large, own.large = large+len(event), own.large+len(event)
+		large += len(event)
+		own.large += len(event)
 	} else {
 		own.Bytes += int64(len(event))
 	}
@@ -168,7 +193,6 @@ func (b *inbox) put(from grid.SessionID, event []byte, came int64) bool {
 		b.counts = make(map[grid.SessionID]queued)
 	}
 	b.counts[from] = own
-	b.inputs.add(event, came)
 	return true
 }
 

@@ -245,7 +245,9 @@ func (l *loop) noteLoad(took int64) {
 // takeInputs returns the player inputs for this tick. Inputs from a session that is still joining
 // are requeued.
 func (l *loop) takeInputs() []Input {
-	l.inputs, l.messages = l.inbox.swap(l.inputs), l.messages[:0]
+	l.inputs = l.inbox.swap(l.inputs)
+	l.messages = l.messages[:0]
+	l.reportOverflows()
 	if len(l.inputs.came) > 0 && len(l.expected) > 0 {
 		l.syncPlayers() // a session may have joined just before its data arrived
 	}

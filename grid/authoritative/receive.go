@@ -29,29 +29,6 @@ func (h *Host) Take(message []byte, respond func([]byte)) {
 	}
 }
 
-// takeData queues encoded DataEvents in the inboxes of their matches.
-func (h *Host) takeData(events []byte) {
-	now := h.Clock.Micros()
-	for in := pack.NewCursor(events); len(in.Rest()) > 0; {
-		from := in.Offset()
-		e, err := match.DecodeDataEvent(&in)
-		if err != nil {
-			h.dropped.Add(1)
-			return
-		}
-		if l := h.loop(e.ID); l == nil {
-			h.dropped.Add(1)
-		} else if !l.inbox.add(e.Session, events[from:in.Offset()], now) {
-			// A flood can last, so log only the 1st, 2nd, 4th, 8th… message.
-			if n := h.overflows.Add(1); n&(n-1) == 0 {
-				h.Log.Warn("a match's input queue is full, so a player's message was dropped",
-					"setting", "match_inputs_max", "match", match.Name(e.ID), "times", n)
-			}
-			h.dropped.Add(1)
-		}
-	}
-}
-
 // takeRequest decodes a request from a host and dispatches it. Unless takeRequest returns an error,
 // done will be called with the answer.
 func (h *Host) takeRequest(message []byte, done answer) error {

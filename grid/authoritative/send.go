@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"context"
 	"math"
-	"sync"
-	"sync/atomic"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
@@ -169,55 +167,4 @@ func (h *Host) loadFor(id grid.ID, module string) int64 {
 		return loadAvoided
 	}
 	return h.load.Load()
-}
-
-// staged buffers player data for other nodes until Flush.
-type staged struct {
-	some atomic.Bool
-	mu   sync.Mutex
-	to   map[uint32][]byte
-}
-
-// stagedBytesMax is the size at which a node's buffered player data is sent without waiting for
-// Flush.
-const stagedBytesMax = 256 << 10
-
-// Send delivers a player's encoded DataEvent to its match, which belongs to the given slot. Events
-// for other nodes are buffered until Flush. Send neither blocks nor retains the event.
-func (h *Host) Send(slot grid.Slot, event []byte) {
-	node := h.Cluster.Leader(slot)
-	if node == 0 || node == h.Cluster.Self().Node() {
-		h.takeData(event)
-		return
-	}
-	s := &h.staged
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.to == nil {
-		s.to = make(map[uint32][]byte)
-	}
-	message := s.to[node]
-	if message == nil {
-		message = append(make([]byte, 0, 1+4*len(event)), tellData)
-	}
-	if s.to[node] = append(message, event...); len(s.to[node]) >= stagedBytesMax {
-		h.Cluster.Tell(node, s.to[node])
-		delete(s.to, node)
-	}
-	s.some.Store(true)
-}
-
-// Flush sends the buffered events, in one message per node.
-func (h *Host) Flush() {
-	s := &h.staged
-	if !s.some.Load() {
-		return
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.some.Store(false)
-	for node, message := range s.to {
-		h.Cluster.Tell(node, message)
-	}
-	clear(s.to)
 }

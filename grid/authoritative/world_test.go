@@ -124,6 +124,11 @@ func (n node) Call(to uint32, message []byte, done func([]byte, error)) {
 func (w *world) Forward(e *grid.Effects) {
 	for _, p := range e.Pushes {
 		in := pack.NewCursor(e.Of(p.Body))
+		if p.Kind == match.KindDropped {
+			d, _ := match.DecodeDroppedEvent(&in)
+			fmt.Fprintf(&w.pushed, "%x lost %d", e.Of(p.Audience), d.Count)
+			continue
+		}
 		d, err := match.DecodeDataEvent(&in)
 		fmt.Fprint(&w.pushed, d.OpCode, " ", string(d.Data), " ", err)
 	}
@@ -200,7 +205,6 @@ func (w *world) joined(name string, id grid.ID) grid.Caller {
 func (w *world) send(c grid.Caller, id grid.ID, data string) {
 	e := match.DataEvent{Kind: grid.StreamMatch, ID: id, Session: c.Session, Sender: c.User, Data: []byte(data)}
 	w.hosts[2].Send(grid.SlotOf(match.Key(id)), e.Append(nil))
-	w.hosts[2].Flush()
 }
 
 // counter is a match handler with 10 ticks per second. It counts the players' messages, and executes each as a test

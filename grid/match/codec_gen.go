@@ -7,6 +7,25 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
+// Append appends r to b as a msgpack array.
+func (r *DroppedEvent) Append(b []byte) []byte {
+	b = pack.AppendArray(b, 2)
+	b = grid.AppendStream(b, r.Key)
+	b = pack.AppendInt(b, int64(r.Count))
+	return b
+}
+
+// DecodeDroppedEvent decodes one DroppedEvent, skipping any fields that a later version added.
+func DecodeDroppedEvent(in *pack.Cursor) (r DroppedEvent, err error) {
+	more := in.Fields(2)
+	if r.Key, err = grid.ReadStreamKey(in); err != nil {
+		return r, err
+	}
+	r.Count = int(in.Int())
+	err = in.End(more)
+	return r, err
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *SendRequest) Fields() int {
 	return 5

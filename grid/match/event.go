@@ -63,3 +63,12 @@ func DecodeDataEvent(in *pack.Cursor) (e DataEvent, err error) {
 	e.Username = names.Username
 	return e, in.End(more)
 }
+
+// DroppedEvent tells a player that an authoritative match has dropped some of the player's messages,
+// because too many were waiting for its next tick.
+//
+//codec:generate append=.Append decode=DecodeDroppedEvent
+type DroppedEvent struct {
+	Key   string `codec:"stream"` // stream key of the match
+	Count int    // how many messages were dropped
+}

@@ -16,6 +16,8 @@ const (
 	KindList grid.Kind = 0x0C02
 	// KindData is the kind of the push that carries a DataEvent.
 	KindData grid.Kind = 0x0CE1
+	// KindDropped is the kind of the push that carries a DroppedEvent.
+	KindDropped grid.Kind = 0x0CE2
 )
 
 // Send sends data to the sessions in a match or party.
@@ -30,6 +32,7 @@ var Feature = grid.Feature{
 	Kinds: 0x0C00,
 	Pushes: []grid.PushType{
 		grid.PushOf[DataEvent](KindData, "match.data", "the addressed sessions on S"),
+		grid.PushOf[DroppedEvent](KindDropped, "match.dropped", "the sender of the messages"),
 	},
 	Scopes: "matches",
 	Since:  2, // nodes at feature level 1 do not support match streams

@@ -1,9 +1,11 @@
 package accountcache
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
@@ -15,18 +17,21 @@ import (
 	"github.com/thronggrid/throng/shard/peer"
 )
 
-// BytesMax limits the encoded accounts that a node caches, about 600,000 with one login each. Every
-// slot has an equal share, in which new accounts displace arbitrary others.
-const BytesMax = 64 << 20
+// defaultBytes is enough for about 600,000 accounts with one login each.
+const defaultBytes = 64 << 20
 
-const slotBytesMax = BytesMax / grid.Slots
+// turnoverPeriod is how long an account should at least stay cached; see Cache.Turnover.
+const turnoverPeriod = 10 * time.Minute
 
-// Options configures a Cache or an Invalidator. All fields are required.
+// Options configures a Cache or an Invalidator. All fields except BytesMax are required.
 type Options struct {
 	Host  Host
 	Peers peer.Peers
 	Clock clock.Clock
 	Level func() uint64 // returns the active feature level
+	// BytesMax limits the encoded accounts in a Cache. Every slot has an equal share, in which new
+	// accounts displace arbitrary others.
+	BytesMax int64
 }
 
 // Host is the part of host.Host that this package uses.
@@ -64,6 +69,19 @@ type cachedSlot struct {
 	moved   uint64       // the slot's latest migration at that time
 	version uint64       // increases whenever a reply in flight may become outdated
 	rows    packed.Table // user id → account
+	added   turnover
+}
+
+// turnover counts the bytes that were added in the current turnoverPeriod and the one before.
+type turnover struct{ period, current, last int64 }
+
+func (t *turnover) advance(micros int64) {
+	period := micros / turnoverPeriod.Microseconds()
+	if period == t.period+1 {
+		*t = turnover{period: period, last: t.current}
+	} else if period != t.period {
+		*t = turnover{period: period}
+	}
 }
 
 // poller is the sequence of polls on one connection.
@@ -74,6 +92,7 @@ type poller struct {
 
 // NewCache returns a Cache, which polls the nodes that connect from now on.
 func NewCache(o Options) *Cache {
+	o.BytesMax = cmp.Or(o.BytesMax, defaultBytes)
 	c := &Cache{o: o, pollers: map[uint32]*poller{}}
 	o.Peers.Watch(c.nodeChanged)
 	return c
@@ -137,10 +156,13 @@ func (c *Cache) Put(version uint64, user grid.ID, account []byte) {
 		return
 	}
 	defer s.Unlock()
-	key, size, before := string(user[:]), int64(len(user)+len(account)), s.rows.Bytes()
+	slotBytesMax := c.o.BytesMax / grid.Slots
+	size := int64(len(user) + len(account))
 	if s.version != version || size > slotBytesMax/2 {
 		return
 	}
+	key := string(user[:])
+	before := s.rows.Bytes()
 	for s.rows.Bytes()+size > slotBytesMax {
 		next := s.rows.Seek(key) // user ids are random, so a neighbour is as good as any
 		if next == "" {
@@ -150,6 +172,27 @@ func (c *Cache) Put(version uint64, user grid.ID, account []byte) {
 	}
 	s.rows.Set(key, pack.View(account))
 	c.bytes.Add(s.rows.Bytes() - before)
+	s.added.advance(c.o.Clock.Micros())
+	s.added.current += size
+}
+
+// Turnover returns how many of the cached bytes were added within one turnoverPeriod, if every slot
+// were like the busiest. Any cache fills up in time, but it is too small only if this approaches
+// its size. A nil Cache returns 0.
+func (c *Cache) Turnover() (bytes int64) {
+	if c == nil {
+		return 0
+	}
+	now := c.o.Clock.Micros()
+	for i := range c.slots {
+		s := &c.slots[i]
+		s.Lock()
+		s.added.advance(now)
+		added := max(s.added.current, s.added.last)
+		bytes = max(bytes, min(added, s.rows.Bytes()))
+		s.Unlock()
+	}
+	return bytes * grid.Slots
 }
 
 func (c *Cache) nodeChanged(e peer.Event) {

@@ -131,9 +131,16 @@ func TestASlotKeepsToItsShare(t *testing.T) {
 			if binary.LittleEndian.PutUint64(user[:], n); grid.SlotOf(user[:]) != 7 {
 				continue
 			}
-			if p.fill(user); p.Get(user) == nil || p.bytes.Load() > slotBytesMax {
+			if p.fill(user); p.Get(user) == nil || p.bytes.Load() > defaultBytes/grid.Slots {
 				t.Errorf("the cache has %d bytes, and the newest account is %q", p.bytes.Load(), p.Get(user))
 			}
+		}
+		if n := p.Turnover(); n < defaultBytes*9/10 {
+			t.Errorf("the turnover is %d bytes while new accounts displace each other", n)
+		}
+		time.Sleep(2 * turnoverPeriod)
+		if n := p.Turnover(); n != 0 || p.bytes.Load() == 0 {
+			t.Errorf("the turnover is %d bytes long after the last new account", n)
 		}
 	})
 }

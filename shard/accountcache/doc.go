@@ -23,5 +23,5 @@
 //
 // # Concurrency and limits
 //
-// All methods are safe for concurrent use, and none blocks. A Cache holds at most BytesMax.
+// All methods are safe for concurrent use, and none blocks. Options.BytesMax limits a Cache.
 package accountcache

@@ -24,7 +24,7 @@ import (
 	"github.com/thronggrid/throng/shard/router"
 )
 
-// Options configures Open. All fields are required.
+// Options configures Open. All fields except AccountCacheBytes are required.
 type Options struct {
 	// Host configures the shard host. Open sets its Meta, Transport, Leads, OnIncoming and
 	// MayHandOver fields.
@@ -37,6 +37,8 @@ type Options struct {
 	// PushesLost is called when pushes may have been lost. Its argument reports whether the users
 	// of a slot are affected. It may be called on any goroutine and must not block.
 	PushesLost func(chosen func(grid.Slot) bool)
+	// AccountCacheBytes is accountcache.Options.BytesMax.
+	AccountCacheBytes int64
 }
 
 // Node is a running node without its client protocols.
@@ -92,8 +94,10 @@ func Open(o Options) (*Node, error) {
 	n.peers.Serve(peer.Matches, n.serveMatches)
 	n.Shards.UseClients(n.Router.OpenInternal)
 	if _, single := n.peers.(peer.NoPeers); !single {
-		o := accountcache.Options{Host: n.Shards, Peers: n.peers, Clock: h.Clock, Level: n.level}
-		n.accounts, n.invalidator = accountcache.NewCache(o), accountcache.NewInvalidator(o)
+		o := accountcache.Options{Host: n.Shards, Peers: n.peers, Clock: h.Clock, Level: n.level,
+			BytesMax: o.AccountCacheBytes}
+		n.accounts = accountcache.NewCache(o)
+		n.invalidator = accountcache.NewInvalidator(o)
 		n.Shards.UseInvalidate(n.invalidator.Invalidate)
 	}
 	return n, nil
@@ -108,6 +112,9 @@ func (n *Node) Accounts() call.AccountCache {
 	}
 	return n.accounts
 }
+
+// AccountTurnover returns accountcache.Cache.Turnover, or 0 on a single node.
+func (n *Node) AccountTurnover() int64 { return n.accounts.Turnover() }
 
 // Join joins the cluster or starts a single node. The caller describes the node in o, and Join
 // fills in the components that this package owns.

@@ -45,11 +45,11 @@
 //
 // # Concurrency and limits
 //
-// Appliers call Forward, event loops call Relay and Flush, and peer goroutines deliver messages,
+// Appliers call Forward, each event loop has a Relayer, and peer goroutines deliver messages,
 // all concurrently. Announcements run in small sequential steps on timer goroutines, under the
 // shard's read lock, until Close.
 //
 // An outgoing message is limited to MessageBytesMax unless a single push is larger, and an incoming
-// one to InboundBytesMax. At most SetsMax node sets of about 200 bytes each are cached. Beyond that
+// one to InboundBytesMax. At most SetsMax node sets of about 300 bytes each are cached. Beyond that
 // the least recently updated is evicted, and its stream's signals stay local until the set changes.
 package forward

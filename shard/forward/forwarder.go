@@ -56,7 +56,6 @@ type Forwarder struct {
 	self      uint32
 	listener  atomic.Pointer[func(*grid.Effects)]
 	sets      sets
-	relays    relays
 	announcer announcer
 	statuses  statuses
 	spares    sync.Pool // holds *batches values

@@ -2,32 +2,37 @@ package forward
 
 import (
 	"slices"
-	"sync"
-	"sync/atomic"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/shard/peer"
 )
 
-// relays buffers the signals for other nodes until Flush sends them.
-type relays struct {
-	staged atomic.Bool // signals are waiting
-	mu     struct {
-		sync.Mutex
-		push, ask batches // signals sent directly, and signals sent through a slot's leader
-	}
+// A Relayer buffers signals for other nodes until Flush sends them. It belongs to one goroutine.
+type Relayer struct {
+	forwarder *Forwarder
+	direct    batches // signals for their streams' nodes
+	viaLeader batches // signals that a slot's leader passes on
 }
 
-// Relay is like RelayTo but addresses all members of the stream.
+// NewRelayer returns a Relayer for an event loop.
+func (f *Forwarder) NewRelayer() *Relayer { return &Relayer{forwarder: f} }
+
+// Relay sends a signal to all members of a stream on other nodes. It implements grid.Gateways.
 func (f *Forwarder) Relay(slot grid.Slot, key []byte, kind grid.Kind, body []byte, outside bool) {
-	f.RelayTo(nil, slot, key, kind, body, outside)
+	r := Relayer{forwarder: f}
+	r.RelayTo(nil, slot, key, kind, body, outside)
+	r.Flush()
 }
+
+// Flush implements grid.Gateways. Relay leaves nothing to send.
+func (f *Forwarder) Flush() {}
 
 // RelayTo queues a signal for the other nodes that have members on a stream. Flush sends it. Set
 // outside if the sender is not a member of the stream. The arguments are not retained.
-func (f *Forwarder) RelayTo(
+func (r *Relayer) RelayTo(
 	to grid.Audience, slot grid.Slot, key []byte, kind grid.Kind, body []byte, outside bool,
 ) {
+	f := r.forwarder
 	var room [16]uint32
 	nodes := f.sets.of(key, room[:0])
 	if grid.StreamKind(key[0]) == grid.StreamStatus && f.sharesStatuses() {
@@ -35,7 +40,8 @@ func (f *Forwarder) RelayTo(
 	}
 	leader := uint32(0)
 	if len(nodes) == 0 && outside {
-		if leader = f.options.Leader(slot); leader == f.self {
+		leader = f.options.Leader(slot)
+		if leader == f.self {
 			// Do not pass room here: an interface call would make it escape to the heap.
 			nodes = f.options.State.Nodes(slot, key, nil)
 		}
@@ -43,20 +49,18 @@ func (f *Forwarder) RelayTo(
 	if len(nodes) == 0 && (leader == 0 || leader == f.self) {
 		return
 	}
-	f.relays.mu.Lock()
-	defer f.relays.mu.Unlock()
 	p := grid.Push{Kind: kind, Slot: slot}
 	if len(nodes) == 0 {
-		f.stage(&f.relays.mu.ask, leader, passOn, &p, to, key, body)
+		f.stage(&r.viaLeader, leader, passOn, &p, to, key, body)
 	}
 	for _, node := range nodes {
 		if node != f.self {
-			f.stage(&f.relays.mu.push, node, push, &p, to, key, body)
+			f.stage(&r.direct, node, push, &p, to, key, body)
 		}
 	}
 }
 
-// stage adds a signal to the message for a node. The caller holds mu.
+// stage adds a signal to the message for a node.
 func (f *Forwarder) stage(
 	b *batches, node uint32, do byte, p *grid.Push, audience grid.Audience, key, body []byte,
 ) {
@@ -70,25 +74,18 @@ func (f *Forwarder) stage(
 		to.body = append(make([]byte, 0, 1+max(size, to.left)), do)
 	}
 	to.body = appendPush(to.body, p, audience, key, body)
-	f.relays.staged.Store(true)
 }
 
-// Flush sends the signals queued by Relay and RelayTo, batched per node.
-func (f *Forwarder) Flush() {
-	if !f.relays.staged.Load() {
-		return
-	}
-	f.relays.mu.Lock()
-	defer f.relays.mu.Unlock()
-	f.relays.staged.Store(false)
-	for _, b := range [...]*batches{&f.relays.mu.push, &f.relays.mu.ask} {
+// Flush sends the queued signals, in one message for each node.
+func (r *Relayer) Flush() {
+	for _, b := range [...]*batches{&r.direct, &r.viaLeader} {
 		for i := range b.to {
 			to := &b.to[i]
 			if to.body == nil {
 				continue
 			}
 			to.left = min(len(to.body), gatheredBytes) // size hint for the next message
-			f.send(to.node, peer.Relays, to.body)
+			r.forwarder.send(to.node, peer.Relays, to.body)
 			to.body = nil
 		}
 	}

@@ -11,7 +11,7 @@ const lobby = "\x02lobby"
 
 func (w *world) signal(from uint32, body string, outside bool) {
 	n := w.nodes[from]
-	n.Relay(grid.SlotOf(lobby), []byte(lobby), kindSaid, []byte(body), outside)
+	n.relayer.RelayTo(nil, grid.SlotOf(lobby), []byte(lobby), kindSaid, []byte(body), outside)
 }
 
 // said returns a signal as a listener would record it.
@@ -31,8 +31,8 @@ func TestSignalsGoStraight(t *testing.T) {
 	if w.sent != before {
 		t.Error("sent before Flush")
 	}
-	w.nodes[1].Flush()
-	w.nodes[1].Flush()
+	w.nodes[1].relayer.Flush()
+	w.nodes[1].relayer.Flush()
 	w.deliver()
 	if w.sent != before+2 {
 		t.Errorf("%d messages for two nodes", w.sent-before)
@@ -110,7 +110,7 @@ func TestSignalsFromOutside(t *testing.T) {
 		w := newWorld(1, 2, 3)
 		w.leader, w.members[lobby] = x.leader, x.members
 		w.signal(1, "hi", x.outside)
-		w.nodes[1].Flush()
+		w.nodes[1].relayer.Flush()
 		w.deliver()
 		for n := range w.nodes {
 			if got := w.received(n); len(got) != x.want[n] {
@@ -127,7 +127,7 @@ func TestASetGoesBeforeTheLeader(t *testing.T) {
 	w.leader = 3
 	w.pushNodes(3, lobby, 1, 1, 2)
 	w.signal(1, "hi", true)
-	w.nodes[1].Flush()
+	w.nodes[1].relayer.Flush()
 	w.deliver()
 	expect(t, "node 2", w.received(2), said("hi"))
 	expect(t, "node 3", w.received(3))
@@ -150,12 +150,21 @@ func TestAudienceGoesAlong(t *testing.T) {
 			})
 		}
 		few := grid.Only(nil, 7, 8)
-		w.nodes[1].RelayTo(few, grid.SlotOf(lobby), []byte(lobby), kindSaid, []byte("psst"), true)
+		w.nodes[1].relayer.RelayTo(few, grid.SlotOf(lobby), []byte(lobby), kindSaid, []byte("psst"), true)
 		w.signal(1, "all", true)
-		w.nodes[1].Flush()
+		w.nodes[1].relayer.Flush()
 		w.deliver()
 		for n := range uint32(2) {
 			expect(t, name, w.received(n+2), fmt.Sprintf("%x %s", few, said("psst")), " "+said("all"))
 		}
+	}
+}
+
+func TestLookUpDoesNotAllocate(t *testing.T) {
+	w := newWorld(1, 2)
+	w.pushNodes(2, lobby, 1, 1, 2)
+	key, room := []byte(lobby), make([]uint32, 0, 2)
+	if n := testing.AllocsPerRun(10, func() { room = w.nodes[1].sets.of(key, room[:0]) }); n > 0 || len(room) != 2 {
+		t.Errorf("finding %v took %v allocations", room, n)
 	}
 }

@@ -6,14 +6,18 @@ import (
 	"sync"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/pack"
 )
 
 // sets caches, for each stream, the nodes that have members on it. Only streams with both local and
 // remote members are cached. An entry is removed when the shard leader reports that the stream has
 // lost all local or all remote members. If that report is lost, the entry is eventually evicted.
+//
+// Every relayed message reads the cache, so reading takes no lock.
 type sets struct {
-	self uint32
-	mu   struct {
+	self  uint32
+	nodes sync.Map // stream key → []uint32, which is never modified; written under mu
+	mu    struct {
 		sync.Mutex
 		byKey  map[string]*list.Element
 		order  *list.List         // *set values, least recently updated first
@@ -21,12 +25,11 @@ type sets struct {
 	}
 }
 
-// set lists the nodes that have members on one stream.
+// set describes the cached nodes of one stream.
 type set struct {
 	key   string
 	stamp int64
 	epoch uint32 // the stamp counts only while its slot has this epoch
-	nodes []uint32
 }
 
 func (s *sets) init(self uint32) {
@@ -49,7 +52,7 @@ func (s *sets) keep(key []byte, now *grid.NodeSet) {
 	useful := len(now.Nodes) > 1 && slices.Contains(now.Nodes, s.self)
 	if at == nil {
 		if useful {
-			s.add(&set{string(key), now.Stamp, epoch, slices.Clone(now.Nodes)})
+			s.add(&set{string(key), now.Stamp, epoch}, now.Nodes)
 		}
 		return
 	}
@@ -57,11 +60,12 @@ func (s *sets) keep(key []byte, now *grid.NodeSet) {
 	switch {
 	case now.Stamp < x.stamp && x.epoch == epoch:
 		// The list is late, or the announcement of a rewind is. A node too many does no harm.
-		x.nodes = append(x.nodes, now.Nodes...)
-		slices.Sort(x.nodes)
-		x.nodes = slices.Compact(x.nodes)
+		both := s.of(key, slices.Clone(now.Nodes))
+		slices.Sort(both)
+		s.nodes.Store(x.key, slices.Compact(both))
 	case useful:
-		*x = set{x.key, now.Stamp, epoch, append(x.nodes[:0], now.Nodes...)}
+		*x = set{x.key, now.Stamp, epoch}
+		s.nodes.Store(x.key, slices.Clone(now.Nodes))
 		s.mu.order.MoveToBack(at)
 	default:
 		s.forget(at)
@@ -69,7 +73,8 @@ func (s *sets) keep(key []byte, now *grid.NodeSet) {
 }
 
 // add caches the set of a new stream. The caller holds mu.
-func (s *sets) add(x *set) {
+func (s *sets) add(x *set, nodes []uint32) {
+	s.nodes.Store(x.key, slices.Clone(nodes))
 	s.mu.byKey[x.key] = s.mu.order.PushBack(x)
 	if len(s.mu.byKey) > SetsMax {
 		s.forget(s.mu.order.Front())
@@ -90,16 +95,16 @@ func (s *sets) dropStamps(bitmap []byte) {
 
 // forget removes one stream's list of nodes from the cache. The caller holds mu.
 func (s *sets) forget(at *list.Element) {
-	delete(s.mu.byKey, at.Value.(*set).key)
+	key := at.Value.(*set).key
+	s.nodes.Delete(key)
+	delete(s.mu.byKey, key)
 	s.mu.order.Remove(at)
 }
 
 // of appends a stream's cached nodes, if any, including this node.
 func (s *sets) of(key []byte, out []uint32) []uint32 {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if at := s.mu.byKey[string(key)]; at != nil {
-		out = append(out, at.Value.(*set).nodes...)
+	if nodes, found := s.nodes.Load(pack.View(key)); found {
+		out = append(out, nodes.([]uint32)...)
 	}
 	return out
 }

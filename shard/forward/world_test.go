@@ -48,6 +48,7 @@ func (stopped) Reset(time.Duration) bool { return false }
 // node is a fake node with a forwarder. It records the pushes that its listener receives.
 type node struct {
 	*Forwarder
+	relayer  *Relayer
 	world    *world
 	number   uint32
 	serve    map[peer.Channel]peer.Handler
@@ -71,6 +72,7 @@ func newWorld(numbers ...uint32) *world {
 			Self: grid.OriginOf(number, 1), Peers: n, State: n, Clock: w,
 			Leader: func(grid.Slot) uint32 { return w.leader },
 		})
+		n.relayer = n.NewRelayer()
 		n.Listen(n.record)
 		w.nodes[number] = n
 	}

@@ -59,6 +59,12 @@ func (l *Limits) clientKeys() []Key {
 		Doc:        "`number` of requests that one user may send in a burst",
 		Reloadable: true,
 		value:      whole(&l.UserRequestsBurst, d.User.Burst, 1, netio.BurstMax, ""),
+	}, {
+		Name: "presence_summary_above",
+		Doc: "`number` of visible members above which Nakama's sockets get only some of a " +
+			"room's joins and leaves",
+		Reloadable: true,
+		value:      whole(&l.PresenceSummaryAbove, d.SummaryAbove, 1, 1_000_000, "never"),
 	}}
 }
 
@@ -66,6 +72,7 @@ func (l *Limits) clientKeys() []Key {
 func (c *Config) Edge() netio.Limits {
 	l, m := &c.Limits, netio.DefaultLimits()
 	m.SlowRequest = c.Logs.SlowRequest
+	m.SummaryAbove = l.PresenceSummaryAbove
 	m.ConnectionsPerIP = l.ConnectionsPerIPMax
 	m.Session = netio.Rate{PerSecond: l.SessionRequestsRate, Burst: l.SessionRequestsBurst}
 	m.User = netio.Rate{PerSecond: l.UserRequestsRate, Burst: l.UserRequestsBurst}

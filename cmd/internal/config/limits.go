@@ -28,6 +28,7 @@ type Limits struct {
 	SessionRequestsBurst   int
 	UserRequestsRate       int // per second; 0 means no limit
 	UserRequestsBurst      int
+	PresenceSummaryAbove   int
 }
 
 // outgoingBytesMin is the lowest allowed size of a client's send buffer. It must leave room for

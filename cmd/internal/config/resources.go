@@ -28,7 +28,8 @@ func (r *Resources) keys() []Key {
 	}, {
 		Name: "memory_limit",
 		Doc: "memory `size` above which new data and sessions are rejected, until usage is a " +
-			"tenth below it; under 512MiB, the storage caches shrink in proportion",
+			"tenth below it. It sizes a cluster node's caches of statuses and accounts; " +
+			"under 512MiB, the storage caches shrink in proportion",
 		value: size(&r.MemoryLimit, 0, 32<<20, 1<<50,
 			"four fifths of the machine's or cgroup's memory"),
 	}, {

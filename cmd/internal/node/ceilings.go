@@ -47,11 +47,15 @@ type usage struct {
 	matches authoritative.Stats
 	indexes []index.Stats
 	gifts   *gift.Deliverer
+
+	caches          cacheSizes
+	accountTurnover int64
 }
 
 func (n *Node) usage() *usage {
 	gifts, _ := n.services.Gifts.(*gift.Deliverer)
-	return &usage{n.edge.Stats(), n.matches.Stats(), n.indexes.Stats(), gifts}
+	return &usage{edge: n.edge.Stats(), matches: n.matches.Stats(), indexes: n.indexes.Stats(),
+		gifts: gifts, caches: n.cacheSizes(), accountTurnover: n.core.AccountTurnover()}
 }
 
 // ceilingsOf declares the ceilings, given the node's usage and the combined sizes of its slots.
@@ -78,6 +82,8 @@ func ceilingsOf(u *usage, z *slot.Sizes) (all []ceiling) {
 	add("nakama_room", envelope.PresencesMax, int64(u.edge.Crowd))
 	add("status_changes", follow.RatedChanges, int64(u.edge.Follows.Rate))
 	add("node_followers", follow.FollowersMax, int64(u.edge.Follows.Followers))
+	add("status_mirror", u.caches.statuses, u.edge.Follows.MirrorNeeds)
+	add("account_cache", u.caches.accounts, u.accountTurnover)
 
 	add("accounts", account.RowsMax, max(fullest("accounts"), fullest("names")))
 	add("sessions", session.SessionsPerSlotMax, fullest("sessions"))

@@ -27,7 +27,7 @@ func TestCeilingsAreDocumented(t *testing.T) {
 		n, _ := strconv.ParseInt(strings.ReplaceAll(m[2], ",", ""), 10, 64)
 		documented[m[1]] = n << shifts[m[3]]
 	}
-	declared := ceilingsOf(new(usage), new(slot.Sizes))
+	declared := ceilingsOf(&usage{caches: cacheSizesFor(1 << 30)}, new(slot.Sizes))
 	for _, c := range append(declared, clusterCeilings(new(meta.Topology), forward.Stats{})...) {
 		if limit, found := documented[c.name]; !found {
 			t.Errorf("ceiling %s has no row on the page, or is declared twice", c.name)

@@ -33,6 +33,7 @@ const bootstrapShardsMin = 3
 // openShards opens the data directory, the peer port and the event stream.
 func (n *Node) openShards(ctx context.Context) (err error) {
 	n.core, err = assembly.Open(assembly.Options{
+		AccountCacheBytes: n.cacheSizes().accounts,
 		Host: host.Options{
 			FS: n.files, Dir: n.config.Node.DataDir, Clock: n.clock, Logger: n.log,
 			Trim: debug.FreeOSMemory, SessionGrace: n.config.Clients.SessionGrace,

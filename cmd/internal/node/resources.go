@@ -6,6 +6,7 @@ import (
 
 	"github.com/thronggrid/throng/cmd/internal/datadir"
 	"github.com/thronggrid/throng/durable/disk"
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/shard/memory"
 )
 
@@ -62,3 +63,15 @@ const fullBuffersFrom = 512 << 20
 func (n *Node) bufferBytes(full int64) int64 {
 	return full * min(n.memory.Stats().LimitBytes, fullBuffersFrom) / fullBuffersFrom
 }
+
+// cacheSizes holds the limits of a cluster node's caches, in bytes.
+type cacheSizes struct{ statuses, accounts int64 }
+
+// cacheSizesFor derives the sizes of the caches from memory_limit.
+func cacheSizesFor(limit int64) cacheSizes {
+	const sizedUpTo = 32 << 30 // one query must be able to load a slot's statuses
+	perSlot := min(limit, sizedUpTo) / grid.Slots
+	return cacheSizes{statuses: perSlot / 16 * grid.Slots, accounts: perSlot / 32 * grid.Slots}
+}
+
+func (n *Node) cacheSizes() cacheSizes { return cacheSizesFor(n.memory.Stats().LimitBytes) }

@@ -183,7 +183,7 @@ func (n *Node) start(ctx context.Context) error {
 	n.startBackground(services)
 	n.publishSecrets(n.config)
 	if n.ready.Store(true); n.clustered {
-		n.api.UseStatuses(n.edge.MirrorStatuses())
+		n.api.UseStatuses(n.edge.MirrorStatuses(n.cacheSizes().statuses))
 	}
 	n.recheckHealth()
 	return nil
@@ -298,6 +298,7 @@ func (n *Node) edgeOptions(s *grid.Services) netio.Options {
 		Failed: func(err error) { _ = calls.NoteError(err) }}
 	if n.database != nil {
 		queue.Groups = n.database.WriteBatches
+		queue.GroupsMax = n.database.WriteBatchesMax
 	}
 	shards := commit.Over(routedShards{n.core.Router, n.core.Forwarder}, queue)
 	if s.Records != nil {
@@ -312,7 +313,9 @@ func (n *Node) edgeOptions(s *grid.Services) netio.Options {
 		Limits: &limits, Transport: n.transport,
 		Addr:     cmp.Or(n.addrs.Client, c.Clients.Addr),
 		GRPCAddr: cmp.Or(n.addrs.GRPC, c.Clients.GRPCAddr), Loops: n.cores, Ops: calls.Ops(),
-		Shards: shards, Relays: n.core.Forwarder, Matches: n.matches, Exited: n.core.Exited,
+		Relays:  func() netio.Relays { return n.core.Forwarder.NewRelayer() },
+		Matches: func() netio.Matches { return n.matches.NewSender() },
+		Shards:  shards, Exited: n.core.Exited,
 		Logger: n.log, Agent: "throng/" + n.version,
 		ServerKey: n.secrets.serverKeys, Tokens: n.tokens, BackendJWT: n.secrets.studio,
 		TLS:       n.clientTLS.config(),

@@ -40,10 +40,13 @@ type Bucket struct {
 }
 
 // Take atomically charges one request to the bucket. See Limit.Take for the results.
-func (b *Bucket) Take(l *Limit, now int64) (after, over int64) {
+func (b *Bucket) Take(l *Limit, now int64) (after, over int64) { return b.Charge(l, now, Whole) }
+
+// Charge is like Take, for a request that may cost less than a token.
+func (b *Bucket) Charge(l *Limit, now int64, cost Cost) (after, over int64) {
 	for {
 		before := b.full.Load()
-		after, over = l.Take(before, now)
+		after, over = l.Charge(before, now, cost)
 		if b.full.CompareAndSwap(before, after) {
 			return after, over
 		}

@@ -18,19 +18,26 @@ import (
 // excess requests are only rejected.
 const FloodFactor = 4
 
+// Cost is the share of a token that a request takes, from 1 to Whole.
+type Cost int64
+
+// Whole is the cost of an ordinary request.
+const Whole Cost = 8192
+
 // Limit defines a bucket's refill rate and capacity. The zero value is unlimited.
 type Limit struct {
 	interval int64       // nanoseconds to refill one token; 0 means unlimited
 	burst    int64       // nanoseconds to refill an empty bucket
 	flood    int64       // a client is flooding if its bucket needs longer than this to refill
 	refusal  fault.Error // error for excess requests, without its retry delay
+	key      string      // the configuration key
 	flooding string      // disconnect message for a flooding client
 }
 
 // Every returns a limit of one request per interval with the given burst size. key is the
 // configuration key to mention in errors.
 func Every(interval time.Duration, burst int, key string) Limit {
-	l := Limit{interval: int64(interval), burst: int64(burst) * int64(interval)}
+	l := Limit{interval: int64(interval), burst: int64(burst) * int64(interval), key: key}
 	// Set the flood threshold high enough that a client is not disconnected just because all of its
 	// in-flight requests are rejected once.
 	l.flood = 2*l.burst + grid.RequestsMax*l.interval
@@ -42,6 +49,9 @@ func Every(interval time.Duration, burst int, key string) Limit {
 	return l
 }
 
+// Setting returns the configuration key of the limit.
+func (l *Limit) Setting() string { return l.key }
+
 // Bounds reports whether the limit is enabled.
 func (l *Limit) Bounds() bool { return l.interval != 0 }
 
@@ -51,14 +61,21 @@ func (l *Limit) Bounds() bool { return l.interval != 0 }
 //
 // A rejected request still costs a fraction of a token, which penalises clients that do not back
 // off.
-func (l *Limit) Take(bucket, now int64) (after, over int64) {
+func (l *Limit) Take(bucket, now int64) (after, over int64) { return l.Charge(bucket, now, Whole) }
+
+// Charge is like Take, for a request that may cost less than a token.
+func (l *Limit) Charge(bucket, now int64, cost Cost) (after, over int64) {
 	bucket = max(bucket, now)
 	if l.interval == 0 {
 		return bucket, 0
 	}
-	over = bucket + l.interval - now - l.burst
+	refill := l.interval
+	if cost < Whole {
+		refill = refill * int64(cost) / int64(Whole)
+	}
+	over = bucket + refill - now - l.burst
 	if over <= 0 {
-		return bucket + l.interval, 0
+		return bucket + refill, 0
 	}
 	return min(bucket+l.interval/FloodFactor, now+l.flood+1), over
 }

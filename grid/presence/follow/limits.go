@@ -2,8 +2,6 @@ package follow
 
 import (
 	"time"
-
-	"github.com/thronggrid/throng/grid"
 )
 
 const (
@@ -12,10 +10,6 @@ const (
 	// InboxBytesMax limits the bytes of pushes queued for a Tracker. Beyond it, status changes are
 	// dropped, and the Tracker later fetches the affected statuses again.
 	InboxBytesMax = 16 << 20
-	// MirrorBytesMax limits a node's copy of other nodes' statuses. An online player takes about 30
-	// bytes, plus the names and the status. Every slot has an equal share. Follows of the users in
-	// a slot that exceeds it ask the slot's leader.
-	MirrorBytesMax = 128 << 20
 	// RequestUsersMax limits the users in one presence.follow or presence.unfollow.
 	RequestUsersMax = 100
 	// ReplyBytesMax limits the statuses in the reply to one follow request.
@@ -33,10 +27,10 @@ const (
 	usersKept     = 512   // a cache that has held more users is released once it is empty
 	bufferKept    = 4096  // lists with a larger capacity are not reused
 
-	slotBytesMax = MirrorBytesMax / grid.Slots
 	loadsMax     = 64          // slots being loaded into the mirror
+	measurePause = time.Second // the wait before a changed mirror is measured
 	reloadPause  = time.Second // the wait after a failed load
-	fullPause    = time.Minute // the wait after a slot has exceeded slotBytesMax
+	fullPause    = time.Minute // the wait after a slot has exceeded its share
 
 	// Without the mirror, a follow asks most nodes. A busy gateway therefore collects its queries.
 	// Each flush adds to a debt, which drains in real time: queryCost per query, but at most

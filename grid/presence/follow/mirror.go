@@ -19,23 +19,30 @@ type mirror struct {
 	due   []grid.Slot // the slots to load
 	loads int         // loads in flight
 	bytes int64
+
+	slotBytesMax int64 // each slot's share of the memory
+	measuring    bool  // a call of Tracker.measure is scheduled
 }
 
 type mirroredSlot struct {
-	users   packed.Table // user id → the result of packSessions
-	version version      // zero if there is no copy
-	held    []byte       // user ids and changes that have arrived during the load
-	loading bool
-	lost    bool // the load in flight may miss a change
-	due     bool // the slot is in mirror.due, or a timer will add it
+	users    packed.Table // user id → the result of packSessions
+	version  version      // zero if there is no copy
+	held     []byte       // user ids and changes that have arrived during the load
+	loading  bool
+	overfull bool // there is no copy, because it would exceed the slot's share
+	lost     bool // the load in flight may miss a change
+	due      bool // the slot is in mirror.due, or a timer will add it
 }
 
 // Mirror makes the Tracker keep all statuses, so that a follow asks no other node. Call it once
 // HandlePush receives the gateway's pushes. It takes effect at grid.StatusLevel.
-func (t *Tracker) Mirror() {
+//
+// An online player takes about 38 bytes, plus the status. Every slot has an equal share of
+// bytesMax. Follows of the users in a slot that exceeds it ask the slot's leader.
+func (t *Tracker) Mirror(bytesMax int64) {
 	t.used.Store(true)
 	t.post(func() {
-		t.mirror = new(mirror)
+		t.mirror = &mirror{slotBytesMax: bytesMax / grid.Slots}
 		t.lose(allSlots())
 	})
 }
@@ -76,7 +83,8 @@ func (t *Tracker) loadSome() (sent int) {
 		at := m.due[0]
 		s := &m.slots[at]
 		m.due, s.due = m.due[1:], false
-		q := presence.StatusesQuery{Slot: at, BytesMax: 2 * slotBytesMax} // its encoding is longer
+		replyBytesMax := 2 * int(m.slotBytesMax) // its encoding is longer
+		q := presence.StatusesQuery{Slot: at, BytesMax: replyBytesMax}
 		t.query = q.Append(t.query[:0])
 		s.loading = true
 		m.loads++
@@ -104,13 +112,16 @@ func (t *Tracker) loaded(at grid.Slot, reply []byte, err error) {
 	stamp, all := in.Int(), pack.NewCursor(in.Bytes())
 	switch {
 	case fault.CodeOf(err) == fault.OutOfRange:
-		t.reload(at, fullPause)
+		t.overflow(at)
 		return
 	case s.lost || in.Err() != nil:
 		t.reload(at, reloadPause)
 		return
 	}
-	for s.version = readAt(stamp); len(all.Rest()) > 0 && s.version != 0; {
+	s.version = readAt(stamp)
+	s.overfull = false
+	t.measureSoon()
+	for len(all.Rest()) > 0 && s.version != 0 {
 		user, c := all.Bytes(), presence.StatusChange{Visible: true}
 		if c.Member, err = presence.ViewMember(&all, 3); err != nil || len(user) != len(grid.ID{}) {
 			t.reload(at, fullPause)
@@ -129,7 +140,7 @@ func (t *Tracker) mirrorChange(user grid.ID, body []byte) {
 	s := &t.mirror.slots[at]
 	c, err := viewChange(body)
 	switch v := changedAt(c.Stamp); {
-	case s.loading && len(s.held) < slotBytesMax:
+	case s.loading && int64(len(s.held)) < t.mirror.slotBytesMax:
 		s.held = pack.AppendBytes(pack.AppendBytes(s.held, user[:]), body)
 	case s.loading, err != nil:
 		t.reload(at, reloadPause)
@@ -151,9 +162,40 @@ func (t *Tracker) setMirrored(at grid.Slot, user grid.ID, c *presence.StatusChan
 	} else {
 		s.users.Set(pack.View(user[:]), pack.View(t.packed))
 	}
-	if t.mirror.bytes += s.users.Bytes() - before; s.users.Bytes() > slotBytesMax {
-		t.reload(at, fullPause)
+	t.mirror.bytes += s.users.Bytes() - before
+	t.measureSoon()
+	if s.users.Bytes() > t.mirror.slotBytesMax {
+		t.overflow(at)
 	}
+}
+
+// overflow drops the copy of a slot that exceeds its share.
+func (t *Tracker) overflow(at grid.Slot) {
+	t.mirror.slots[at].overfull = true
+	t.measureSoon()
+	t.reload(at, fullPause)
+}
+
+func (t *Tracker) measureSoon() {
+	if !t.mirror.measuring {
+		t.mirror.measuring = true
+		t.postAfter(measurePause, t.measure)
+	}
+}
+
+// measure updates Stats.MirrorNeeds.
+func (t *Tracker) measure() {
+	m := t.mirror
+	m.measuring = false
+	var fullest int64
+	for i := range m.slots {
+		if s := &m.slots[i]; s.overfull {
+			fullest = m.slotBytesMax
+		} else {
+			fullest = max(fullest, s.users.Bytes())
+		}
+	}
+	t.stats.MirrorNeeds = fullest * grid.Slots
 }
 
 // mirrored appends a user's sessions to out. Their texts are valid until the next call.

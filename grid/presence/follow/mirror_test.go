@@ -7,10 +7,12 @@ import (
 	"github.com/thronggrid/throng/grid"
 )
 
+const slotBytesMax = 32 << 10
+
 // mirrorAll loads the mirror from other nodes.
 func (w *world) mirrorAll() {
 	w.level5, w.remote = true, true
-	w.Mirror()
+	w.Mirror(slotBytesMax * grid.Slots)
 	w.converge()
 }
 
@@ -43,6 +45,9 @@ func TestFullSlotIsReadFromItsLeader(t *testing.T) {
 		}
 	}
 	w.pass(fullPause)
+	if needs := w.Stats().MirrorNeeds; needs != slotBytesMax*grid.Slots {
+		t.Errorf("the mirror reports %d bytes although a slot does not fit", needs)
+	}
 	w.follow(1, ann)
 	if w.release(&w.replies); len(w.views[1][ann]) != sessions {
 		t.Fatalf("the follower sees %d sessions", len(w.views[1][ann]))
@@ -52,6 +57,10 @@ func TestFullSlotIsReadFromItsLeader(t *testing.T) {
 	}
 	if w.converge(); w.Stats().Mirrored == 0 {
 		t.Error("the slot is not copied again once it fits")
+	}
+	w.pass(measurePause)
+	if s := w.Stats(); s.MirrorNeeds != s.Mirrored*grid.Slots {
+		t.Errorf("the mirror needs %d bytes for a slot with %d", s.MirrorNeeds, s.Mirrored)
 	}
 }
 

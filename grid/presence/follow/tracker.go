@@ -101,6 +101,9 @@ type Stats struct {
 	Mirrored  int64  // bytes in the copy of other nodes' statuses
 	Rate      int    // pushes received in the last full second, even about unfollowed users
 	Skipped   uint64 // pushes dropped under load; the affected statuses are fetched again
+
+	// MirrorNeeds is the size that the copy would have if every slot were like its fullest.
+	MirrorNeeds int64
 }
 
 // Metrics adds the sizes and counters to r.

@@ -23,6 +23,7 @@ import (
 type audience struct {
 	t         fataler
 	fan       *FanOut
+	lane      *lane // the lane of stream 1
 	loops     []*testLoop
 	hands     []*handTurned // the fake gnet loop behind each entry in loops
 	clients   []*client
@@ -140,6 +141,7 @@ func newAudience(t fataler, loops int) *audience {
 		Now: func() int64 { return 1 },
 	})
 	a.fan = NewFanOut(s, grid.OriginOf(1, 7), loops, nil, log)
+	a.lane = a.fan.laneOfKey(streamKey(1))
 	for range loops {
 		l, h := new(testLoop), new(handTurned)
 		l.Init(a.fan, s, h, l, l)
@@ -332,20 +334,23 @@ func (a *audience) message(stream, size int) []byte {
 // publish pushes a message to all members of a stream.
 func (a *audience) publish(stream, size int) {
 	key := streamKey(stream)
-	a.fan.mu.Lock()
-	a.fan.push(grid.SlotOf(key), key, nil, kindSaid, a.message(stream, size))
-	a.fan.mu.Unlock()
-	a.fan.Start()
+	ln := a.fan.laneOfKey(key)
+	ln.mu.Lock()
+	ln.push(grid.SlotOf(key), key, nil, kindSaid, a.message(stream, size))
+	ln.mu.Unlock()
+	ln.start()
 }
 
 // lossy reports whether the FanOut has dropped any message because its backlog was full.
-func (a *audience) lossy() bool { return a.fan.Stats().Lost > 0 }
+func (a *audience) lossy() bool { return a.fan.lost.Load() > 0 }
 
 // full makes the pending batch of pushes appear to be at its size limit.
 func (a *audience) full() {
-	a.fan.mu.Lock()
-	a.fan.mu.next.bytes = PendingBytesMax
-	a.fan.mu.Unlock()
+	for _, ln := range a.fan.lanes {
+		ln.mu.Lock()
+		ln.mu.next.bytes = PendingBytesMax
+		ln.mu.Unlock()
+	}
 }
 
 // say relays a message from c to the given recipients.
@@ -383,11 +388,13 @@ func (a *audience) rest() {
 
 // idle reports whether no broadcast or acknowledgement is pending.
 func (a *audience) idle() bool {
-	f := a.fan
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	waiting := len(f.mu.next.segments) + len(f.mu.held.segments)
-	idle := len(f.mu.active) == 0 && waiting == 0 && f.mu.resumeAt.IsZero()
+	idle := true
+	for _, ln := range a.fan.lanes {
+		ln.mu.Lock()
+		waiting := len(ln.mu.next.segments) + len(ln.mu.held.segments)
+		idle = idle && len(ln.mu.active) == 0 && waiting == 0 && ln.mu.resumeAt.IsZero()
+		ln.mu.Unlock()
+	}
 	for _, l := range a.loops {
 		idle = idle && !a.hands[l.Number()].wanted.Load()
 	}
@@ -397,7 +404,13 @@ func (a *audience) idle() bool {
 // checkBroadcasts verifies the batches' frame and byte counts. It also checks that each stream is in at most one active
 // batch, and stays within the per-stream size limit.
 func (a *audience) checkBroadcasts() {
-	f := &a.fan.mu
+	for _, ln := range a.fan.lanes {
+		a.checkLane(ln)
+	}
+}
+
+func (a *audience) checkLane(ln *lane) {
+	f := &ln.mu
 	f.Lock()
 	defer f.Unlock()
 	under := make(map[string]bool)
@@ -432,9 +445,8 @@ func (a *audience) settle() {
 	a.rest()
 	for n := 0; !a.idle(); n++ {
 		if n == 100 {
-			f := &a.fan.mu
-			a.t.Fatalf("%d broadcasts are active, %d segments wait, %d are held, the pause ends %v",
-				len(f.active), len(f.next.segments), len(f.held.segments), f.resumeAt)
+			s := a.fan.Stats()
+			a.t.Fatalf("%d broadcasts are active, and %d streams wait", s.Active, s.Waits)
 		}
 		for _, l := range a.loops {
 			if a.hands[l.Number()].wanted.Load() {
@@ -443,8 +455,10 @@ func (a *audience) settle() {
 		}
 		a.rest()
 	}
-	if n := len(a.fan.mu.unused); n > ActiveMax {
-		a.t.Fatalf("%d broadcasts are kept", n)
+	for _, ln := range a.fan.lanes {
+		if n := len(ln.mu.unused); n > ActiveMax {
+			a.t.Fatalf("%d broadcasts are kept", n)
+		}
 	}
 	for i, c := range a.clients {
 		if c.due && c.k.State == conns.Open {

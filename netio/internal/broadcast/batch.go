@@ -22,6 +22,7 @@ type batch struct {
 	lost     bool             // pushes were dropped, and it is not known for which streams
 	hasAcks  bool             // some senders await an acknowledgement of their messages
 
+	lane      *lane        // set when the batch starts
 	loopsLeft atomic.Int32 // event loops that are still writing this batch
 	began     time.Time
 	number    uint64               // its position among the started batches, or 0

@@ -16,8 +16,8 @@ func TestBroadcastBesideManyStreams(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := newAudience(t, 1)
 		defer a.close()
-		f := a.fan
-		f.interest.joining.Store(1)
+		f := a.lane
+		a.fan.interest.joining.Store(1)
 		push := func(stream int) {
 			key := streamKey(stream)
 			f.push(grid.SlotOf(key), key, nil, kindSaid, []byte("something"))
@@ -91,13 +91,13 @@ func TestTooManyStreams(t *testing.T) {
 		first, second := a.connect(a.loops[0], 1), a.connect(a.loops[1], 2)
 		outside := a.connect(a.loops[1])
 		push := func(from, end int) {
-			a.fan.mu.Lock()
+			a.lane.mu.Lock()
 			for i := from; i < end; i++ { // Push to a slot in which the second loop has no subscribers.
 				key := grid.StatusKey(nil, grid.UserID("custom", fmt.Sprint(i)))
-				a.fan.push(grid.SlotOf(streamKey(1)), key, nil, kindSaid, nil)
+				a.lane.push(grid.SlotOf(streamKey(1)), key, nil, kindSaid, nil)
 			}
-			a.fan.mu.Unlock()
-			a.fan.Start()
+			a.lane.mu.Unlock()
+			a.lane.start()
 		}
 		push(0, held)
 		push(0, StreamsPendingMax)
@@ -126,4 +126,25 @@ func TestWholeFrames(t *testing.T) {
 			t.Errorf("of 300 bytes at most %d: %d in %d frames, want %d", most, got, count, want)
 		}
 	}
+}
+
+func TestLanesShareNoLock(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a := newAudience(t, 2)
+		defer a.close()
+		other := 0
+		for a.fan.laneOfKey(streamKey(other)) == a.lane {
+			other++
+		}
+		c := a.connect(a.loops[0], other)
+		a.lane.mu.Lock()
+		c.say(other, 20, nil)
+		a.turn(a.loops[0])
+		a.turn(a.loops[0])
+		a.lane.mu.Unlock()
+		if c.k.Jobs != 0 {
+			t.Error("the message was not acknowledged while another lane was locked")
+		}
+		a.settle()
+	})
 }

@@ -34,11 +34,11 @@ func BenchmarkFanOut(b *testing.B) {
 				l.Enter(k, key)
 			}
 			for b.Loop() {
-				a.fan.mu.Lock()
-				a.fan.push(grid.SlotOf(key), key, nil, kindSaid, key)
-				batch := a.fan.take(a.fan.mu.last.ended)
-				a.fan.mu.Unlock()
-				a.fan.launch(batch)
+				a.lane.mu.Lock()
+				a.lane.push(grid.SlotOf(key), key, nil, kindSaid, key)
+				batch := a.lane.take(a.lane.mu.last.ended)
+				a.lane.mu.Unlock()
+				a.lane.launch(batch)
 				for l.Turn(false) {
 				}
 			}

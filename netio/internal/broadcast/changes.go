@@ -9,7 +9,7 @@ import (
 
 // changes batches the joins and leaves of each stream into a single event. Games written for Nakama
 // expect one immediate event per change, so small streams with few changes are not batched. It is
-// guarded by FanOut.mu.
+// guarded by lane.mu.
 type changes struct {
 	byKey  map[string]*pendingChanges
 	unused []*pendingChanges
@@ -25,22 +25,22 @@ type pendingChanges struct {
 	singles int // changes sent unbatched since the last flush
 }
 
-func (c *changes) init(f *FanOut) {
+func (c *changes) init(ln *lane) {
 	c.byKey = make(map[string]*pendingChanges)
-	c.timer = time.AfterFunc(time.Hour, f.pushChanges)
+	c.timer = time.AfterFunc(time.Hour, ln.pushChanges)
 	c.timer.Stop()
 }
 
 // change records a join, leave or status change on a stream.
-func (f *FanOut) change(slot grid.Slot, key, body []byte) {
-	if f.interest.in(slot) == 0 {
+func (ln *lane) change(slot grid.Slot, key, body []byte) {
+	if ln.fan.interest.in(slot) == 0 {
 		return
 	}
-	c := &f.mu.changes
+	c := &ln.mu.changes
 	size := len(body) + changeBytes
 	if c.bytes+size > PendingBytesMax {
-		f.lost.Add(1)
-		f.miss(slot, key)
+		ln.fan.lost.Add(1)
+		ln.miss(slot, key)
 		return
 	}
 	c.bytes += size
@@ -52,46 +52,49 @@ func (f *FanOut) change(slot grid.Slot, key, body []byte) {
 		e = c.take()
 		c.byKey[string(key)] = e
 	}
-	exact := f.needsEveryChange(key)
+	exact := ln.needsEveryChange(key)
 	single := (exact || grid.StreamKind(key[0]) == grid.StreamStatus) && e.singles < singlesMax
 	if exact && (e.Full() || e.Merges(body)) || single && e.Count() <= smallStreamMax {
-		f.pushChange(key, e)
+		ln.pushChange(key, e)
 	}
 	if err := e.Add(body); err != nil {
-		f.log.Error("failed to process a presence change", "error", err)
+		ln.fan.log.Error("failed to process a presence change", "error", err)
 	}
-	if exact {
-		f.noteSize(f.mu.translated[string(key)], int(e.Count()))
+	if x := ln.mu.translated[string(key)]; x != nil {
+		ln.noteSize(x, int(e.Count()))
 	}
 	if single && e.Count() <= smallStreamMax {
 		e.singles++
-		f.pushChange(key, e)
+		ln.pushChange(key, e)
 	}
 }
 
 // needsEveryChange reports whether events on a stream must list every join and leave. The caller
 // holds mu.
-func (f *FanOut) needsEveryChange(key []byte) bool {
+func (ln *lane) needsEveryChange(key []byte) bool {
 	kind := grid.StreamKind(key[0])
-	return kind == grid.StreamMatch || kind == grid.StreamParty ||
-		f.mu.translated[string(key)] != nil
+	if kind == grid.StreamMatch || kind == grid.StreamParty {
+		return true
+	}
+	x := ln.mu.translated[string(key)]
+	return x != nil && !ln.fan.summarises(x)
 }
 
 // pushChangesOf flushes a stream's pending presence changes ahead of another push, so that a
-// player's join arrives before the player's first message. It does nothing for a room whose members
-// all use the binary protocol, because such rooms can be very large. The caller holds mu.
-func (f *FanOut) pushChangesOf(key []byte) {
-	if e := f.mu.changes.byKey[string(key)]; e != nil && f.needsEveryChange(key) {
-		f.pushChange(key, e)
+// player's join arrives before the player's first message. It does nothing for a room whose events
+// are summarised, because such rooms can be very large. The caller holds mu.
+func (ln *lane) pushChangesOf(key []byte) {
+	if e := ln.mu.changes.byKey[string(key)]; e != nil && ln.needsEveryChange(key) {
+		ln.pushChange(key, e)
 	}
 }
 
 // pushChanges flushes the pending presence changes of all streams.
-func (f *FanOut) pushChanges() {
-	f.mu.Lock()
-	c := &f.mu.changes
+func (ln *lane) pushChanges() {
+	ln.mu.Lock()
+	c := &ln.mu.changes
 	for key, e := range c.byKey {
-		f.pushChange([]byte(key), e)
+		ln.pushChange([]byte(key), e)
 		c.putBack(e)
 	}
 	if len(c.byKey) > segmentsKept {
@@ -99,19 +102,19 @@ func (f *FanOut) pushChanges() {
 	}
 	clear(c.byKey)
 	c.bytes, c.pushed = 0, time.Now()
-	f.mu.Unlock()
-	f.Start()
+	ln.mu.Unlock()
+	ln.start()
 }
 
 // pushChange flushes a stream's pending presence changes, if any. The caller holds mu.
-func (f *FanOut) pushChange(key []byte, e *pendingChanges) {
+func (ln *lane) pushChange(key []byte, e *pendingChanges) {
 	if e.Empty() {
 		return
 	}
-	c := &f.mu.changes
+	c := &ln.mu.changes
 	c.body = e.Append(c.body[:0], key)
 	e.Reset()
-	f.push(grid.SlotOf(key), key, nil, presence.KindChanged, c.body)
+	ln.push(grid.SlotOf(key), key, nil, presence.KindChanged, c.body)
 }
 
 func (c *changes) take() *pendingChanges {

@@ -18,20 +18,20 @@ func (a *audience) changePresence(t *testing.T, s *presence.Streams, key []byte,
 	if _, err := s.Apply(turn, kind, r.Append(pack.AppendArray(nil, r.Fields())), nil); err != nil {
 		t.Fatal(err)
 	}
-	a.fan.mu.Lock()
-	defer a.fan.mu.Unlock()
+	a.lane.mu.Lock()
+	defer a.lane.mu.Unlock()
 	for i := range e.Pushes {
 		if p := &e.Pushes[i]; p.Kind == presence.KindChange {
-			a.fan.change(p.Slot, key, e.Of(p.Body))
+			a.lane.change(p.Slot, key, e.Of(p.Body))
 		}
 	}
 }
 
 // presenceEvents counts a stream's pending presence events, and the joins and leaves that they list.
 func (a *audience) presenceEvents(key []byte) (events, joined, left int) {
-	a.fan.mu.Lock()
-	defer a.fan.mu.Unlock()
-	for _, b := range append(a.fan.mu.active, a.fan.mu.next, a.fan.mu.held) {
+	a.lane.mu.Lock()
+	defer a.lane.mu.Unlock()
+	for _, b := range append(a.lane.mu.active, a.lane.mu.next, a.lane.mu.held) {
 		if s := b.find(key); s != nil {
 			for rest := s.frames; len(rest) > 0; events++ {
 				f, size, _ := wire.Next(rest, math.MaxInt32)
@@ -53,7 +53,7 @@ func TestShortVisitsAreReported(t *testing.T) {
 			defer a.close()
 			a.connect(a.loops[0], 1)
 			key, state := streamKey(1), presence.New()
-			a.fan.mu.translated[string(key)] = &translated{members: 1}
+			a.lane.mu.translated[string(key)] = &translated{members: 1}
 			for i := range grid.SessionID(n) {
 				a.changePresence(t, state, key, presence.KindEnter,
 					&presence.EnterRequest{Key: key, Session: i + 1, User: grid.ID{1}, HasStatus: true})
@@ -63,7 +63,7 @@ func TestShortVisitsAreReported(t *testing.T) {
 			}
 			a.changePresence(t, state, key, presence.KindLeave,
 				&presence.LeaveRequest{Key: key, Session: grid.SessionID(n)})
-			a.fan.pushChanges()
+			a.lane.pushChanges()
 			if _, joined, left := a.presenceEvents(key); joined != n || left != 1 {
 				t.Errorf("%d joins and %d leaves, want %d and 1", joined, left, n)
 			}
@@ -78,14 +78,44 @@ func TestCrowdIsReported(t *testing.T) {
 		defer a.close()
 		a.connect(a.loops[0], 1)
 		key, state := streamKey(1), presence.New()
-		a.fan.mu.translated[string(key)] = &translated{members: 1}
+		a.lane.mu.translated[string(key)] = &translated{members: 1}
 		for i := range grid.SessionID(crowdMin + 5) {
 			a.changePresence(t, state, key, presence.KindEnter,
 				&presence.EnterRequest{Key: key, Session: i + 1, User: grid.ID{1}, HasStatus: true})
 		}
 		with := a.fan.Stats().Crowd
-		if a.fan.uncountTranslated(key); with != crowdMin+5 || a.fan.Stats().Crowd != 0 {
+		if a.lane.uncountTranslated(key); with != crowdMin+5 || a.fan.Stats().Crowd != 0 {
 			t.Errorf("the crowd is %d and then %d, want %d and 0", with, a.fan.Stats().Crowd, crowdMin+5)
 		}
 	})
+}
+
+// A huge room's events have a bounded size at any rate of joins, until the room has shrunk again.
+func TestHugeRoomIsSummarised(t *testing.T) {
+	const above, members = 50, 400
+	for limit, want := range map[int]int{0: members, above: above + presence.EventNamesMax} {
+		synctest.Test(t, func(t *testing.T) {
+			a := newAudience(t, 1)
+			defer a.close()
+			a.connect(a.loops[0], 1)
+			a.fan.SummariseAbove(limit)
+			key, state := streamKey(1), presence.New()
+			a.lane.mu.translated[string(key)] = &translated{members: 1}
+			for i := range grid.SessionID(members) {
+				if i == above {
+					a.lane.pushChanges()
+				}
+				a.changePresence(t, state, key, presence.KindEnter,
+					&presence.EnterRequest{Key: key, Session: i + 1, User: grid.ID{1}, HasStatus: true})
+			}
+			a.lane.pushChanges()
+			for i := range grid.SessionID(members) {
+				a.changePresence(t, state, key, presence.KindLeave, &presence.LeaveRequest{Key: key, Session: i + 1})
+			}
+			a.lane.pushChanges()
+			if _, joined, left := a.presenceEvents(key); joined != want || left != want {
+				t.Errorf("above %d: the events list %d joins and %d leaves, want %d", limit, joined, left, want)
+			}
+		})
+	}
 }

@@ -11,10 +11,13 @@
 // path (FanOut.Relay). Pushes meant for only some members are filtered at write time
 // (audiences.go).
 //
+// Each stream belongs to one of several lanes, which have their own locks and batches. There is no
+// order between the pushes of different streams.
+//
 // Each loop works out what its connections receive from the batch and writes to each once, together
 // with any replies (write.go). When the last loop finishes, relayed messages are acknowledged to
 // their senders. The next batch starts after a pause of at most 2 ms or a tenth of the last batch's
-// duration, whichever is less (fanout.go, pace.go). If a batch takes longer than 2 ms (patience),
+// duration, whichever is less (lane.go, pace.go). If a batch takes longer than 2 ms (patience),
 // batches for other streams overtake it. Active batches share each loop iteration's budget of
 // socket writes (writesTurn), so a large one cannot starve a small one.
 //
@@ -37,7 +40,7 @@
 //
 //	Loop, Member      owned by the loop's goroutine
 //	Loop.queue        guarded by the loop's Inbox mutex
-//	FanOut.mu         guards the pending batches; lock it before any Inbox
+//	lane.mu           guards the pending batches; lock it before any Inbox
 //	an active batch   immutable, except for its mutex-guarded translations and each
 //	                  loop's flag in assigned; recycled by the last loop to finish
 //	interest          atomic; each loop owns its bit
@@ -49,7 +52,7 @@
 //	    that the stream's slot pushed them. After its join is acknowledged, it receives
 //	    every push or is notified of the loss.
 //	I2  A shard's command results and its pushes to a single connection stay in order.
-//	I3  PendingBytesMax and StreamsPendingMax bound the pending batch and each of the
+//	I3  PendingBytesMax and StreamsPendingMax bound a lane's pending batch and each of its
 //	    ActiveMax active ones. QueuedPushesMax bounds each loop's queue.
 //	I4  A member that is removed from a match or party first receives the frames that
 //	    reached the FanOut before the removal (removal.go).

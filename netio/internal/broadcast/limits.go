@@ -2,6 +2,7 @@ package broadcast
 
 import "time"
 
+// The limits on all streams together apply to each lane.
 const (
 	// BytesMax limits the bytes for one stream in a batch. A single message may exceed it.
 	BytesMax = 64 << 10
@@ -29,6 +30,7 @@ const (
 	smallStreamMax = 32 // largest stream whose presence changes are sent individually
 	singlesMax     = 32 // unbatched presence events per stream in each changesPause
 
+	lanesMax      = 32   // more would leave too few writes for each broadcast; see writesTurn
 	repairersMax  = 16   // goroutines refetching lost messages; each may wait for a leader
 	outcomesTurn  = 4096 // command results handled per event loop iteration
 	pushesTurn    = 1024 // queued pushes handled per event loop iteration

@@ -59,10 +59,10 @@ type Loop struct {
 
 	missed map[uint64]bool // taken from queue.missed; nil once that is empty too
 
-	parts    []part        // this loop's share of active batches, oldest first
-	targets  []*conns.Conn // reusable buffer for a broadcast's recipient list
-	links    []link        // the nodes of all connections' write lists
-	unlinked int32         // 1-based head of the free list in links; 0 if empty
+	parts    []part          // this loop's share of active batches, oldest first
+	targets  [][]*conns.Conn // unused lists of recipients
+	links    []link          // the nodes of all connections' write lists
+	unlinked int32           // 1-based head of the free list in links; 0 if empty
 
 	deliveries []*delivery // output of the follow.Tracker, oldest first
 

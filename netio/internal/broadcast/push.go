@@ -2,9 +2,9 @@ package broadcast
 
 import (
 	"math/bits"
-	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/netio/internal/conns"
 )
@@ -13,44 +13,73 @@ import (
 // receives pushes and relays from other nodes. It is safe for concurrent use.
 func (f *FanOut) HandlePushes(e *grid.Effects) {
 	defer f.wake()
-	f.launch(f.gather(e))
+	// If replies are waiting, the batches start at once, so that a client's reply and pushes share
+	// one socket write. Unrelated replies from another shard have that effect too, which is harmless.
+	replies := f.anyUnwoken()
+	for lanes := f.gather(e); lanes != 0; lanes &= lanes - 1 {
+		ln := f.lanes[bits.TrailingZeros64(lanes)]
+		if replies {
+			ln.startNow()
+		} else {
+			ln.start()
+		}
+	}
 }
 
-// gather copies the pushes in e and returns the batch to start now, if any. If replies are waiting,
-// the batch starts immediately, so that a client's reply and pushes share one socket write.
-// Unrelated replies from another shard can also start the batch early, which is harmless.
-func (f *FanOut) gather(e *grid.Effects) *batch {
-	replies := f.anyUnwoken()
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if f.mu.closed {
-		return nil
-	}
+// gather copies the pushes in e, and returns a bitmap of the lanes that have got some.
+func (f *FanOut) gather(e *grid.Effects) (lanes uint64) {
+	var held laneLock
+	defer held.release()
 	for i := range e.Pushes {
 		p := &e.Pushes[i]
 		key := e.Of(p.Stream)
-		if len(key) > 0 && f.Follows != nil {
-			f.Follows.HandlePush(key, e.Of(p.Audience), p.Kind, e.Of(p.Body))
+		if len(key) == 0 {
+			f.queuePush(&held, p, e.Of(p.Body))
+			continue
 		}
-		switch {
-		case len(key) == 0:
-			if n := conns.LoopOfNumber(p.To.Conn); f.queuePush(n, p, e.Of(p.Body)) {
-				f.wakeLater(n)
-			}
-		case p.Kind == presence.KindChange:
-			// Subscriptions are indexed by their key's hash, which for a status is not p.Slot.
-			f.change(grid.SlotOf(key), key, e.Of(p.Body))
-		case !p.Kind.ForGateways():
-			if f.admit(key, p.Kind, e.Of(p.Body)) {
-				f.pushChangesOf(key)
-				f.push(p.Slot, key, e.Of(p.Audience), p.Kind, e.Of(p.Body))
-			}
-		}
+		// Subscriptions are indexed by their key's hash, which for a status is not p.Slot.
+		slot := grid.SlotOf(key)
+		held.moveTo(f.laneOf(slot))
+		held.lane.receive(slot, e, p)
+		lanes |= 1 << f.laneNumber(slot)
 	}
-	if replies && f.mayBegin() {
-		return f.take(time.Now())
+	return lanes
+}
+
+// laneLock holds one lane's lock at a time. It keeps the lock from one push to the next, so that
+// loops see a command's pushes together, such as a join's confirmation and its event.
+type laneLock struct{ lane *lane }
+
+func (h *laneLock) moveTo(ln *lane) {
+	if h.lane != ln {
+		h.release()
+		h.lane = ln
+		ln.mu.Lock()
 	}
-	return f.nextDue()
+}
+
+func (h *laneLock) release() {
+	if h.lane != nil {
+		h.lane.mu.Unlock()
+	}
+}
+
+// receive copies a push for a stream whose key hashes to slot. The caller holds mu.
+func (ln *lane) receive(slot grid.Slot, e *grid.Effects, p *grid.Push) {
+	if ln.fan.closed.Load() {
+		return
+	}
+	key, to, body := e.Of(p.Stream), e.Of(p.Audience), e.Of(p.Body)
+	if follows := ln.fan.Follows; follows != nil {
+		follows.HandlePush(key, to, p.Kind, body)
+	}
+	switch {
+	case p.Kind == presence.KindChange:
+		ln.change(slot, key, body)
+	case !p.Kind.ForGateways() && ln.admit(key, p.Kind, body):
+		ln.pushChangesOf(key)
+		ln.push(p.Slot, key, to, p.Kind, body)
+	}
 }
 
 // wakeLater defers waking a loop until the next HandlePushes call.
@@ -87,14 +116,24 @@ type queuedPush struct {
 	removal   *removal // set if the push removes the session from a match or party
 }
 
-// queuePush queues a push for a single connection and reports whether its loop must be woken. The
-// caller holds mu.
-func (f *FanOut) queuePush(loop int, p *grid.Push, body []byte) bool {
-	if p.To.Origin != f.origin {
-		return false
+// queuePush queues a push for a single connection.
+func (f *FanOut) queuePush(held *laneLock, p *grid.Push, body []byte) {
+	if p.To.Origin != f.origin || f.closed.Load() {
+		return
 	}
-	l := f.loops[loop].Load()
-	return l != nil && l.enqueuePush(p, body, f.markRemoval(p.Kind, body))
+	r := removalIn(p.Kind, body)
+	if r != nil {
+		held.moveTo(f.laneOfKey(r.key))
+		held.lane.mark(r)
+	} else if p.Kind == presence.KindEntered {
+		if e, err := presence.DecodeEnteredEvent(new(pack.NewCursor(body))); err == nil {
+			held.moveTo(f.laneOfKey(e.Key))
+		}
+	}
+	l := f.loops[conns.LoopOfNumber(p.To.Conn)].Load()
+	if l != nil && l.enqueuePush(p, body, r) {
+		f.wakeLater(l.Number())
+	}
 }
 
 // handleNextPush handles the next of the loop's queued pushes.

@@ -144,8 +144,7 @@ func (l *Loop) takeQueue() {
 	}
 	for _, b := range l.queue.broadcasts {
 		l.parts = append(l.parts, part{broadcast: b, after: l.received,
-			afterPushes: l.queue.lastMove, targets: l.targets})
-		l.targets = nil
+			afterPushes: l.queue.lastMove, targets: l.takeTargets()})
 	}
 	l.queue.broadcasts = l.queue.broadcasts[:0]
 	l.deliveries, l.queue.deliveries = append(l.deliveries, l.queue.deliveries...), nil

@@ -20,20 +20,23 @@ type removal struct {
 	waiting int    // how many of the stream's frames were in none of them yet
 }
 
-// markRemoval returns nil unless the push removes a session from a match or party. The caller holds
-// mu.
-func (f *FanOut) markRemoval(kind grid.Kind, body []byte) *removal {
+// removalIn returns nil unless a push removes a session from a match or party.
+func removalIn(kind grid.Kind, body []byte) *removal {
 	key := removedFrom(kind, body)
 	if key == "" || key[0] != byte(grid.StreamMatch) && key[0] != byte(grid.StreamParty) {
 		return nil
 	}
-	r := &removal{key: []byte(key), batches: f.mu.started}
-	for _, b := range [...]*batch{f.mu.next, f.mu.held} {
+	return &removal{key: []byte(key)}
+}
+
+// mark records the present position of a removal's stream. The caller holds mu.
+func (ln *lane) mark(r *removal) {
+	r.batches = ln.mu.started
+	for _, b := range [...]*batch{ln.mu.next, ln.mu.held} {
 		if s := b.find(r.key); s != nil {
 			r.waiting += s.count
 		}
 	}
-	return r
 }
 
 // removedFrom returns the key of the stream from which a push removes its session, or "".
@@ -75,12 +78,12 @@ func (l *Loop) remove(to grid.Address, r *removal) {
 // framesBefore copies a listener's frames that precede a removal, and that this loop has not
 // assigned yet. Batches that started later cannot have ended, because they wait for the removal.
 func (l *Loop) framesBefore(r *removal, to *grid.Listener) *segment {
-	f := l.fan
-	f.mu.Lock()
-	defer f.mu.Unlock()
+	ln := l.fan.laneOfKey(r.key)
+	ln.mu.Lock()
+	defer ln.mu.Unlock()
 	copied := &segment{key: string(r.key)}
 	waiting := r.waiting
-	for _, b := range slices.Concat(f.mu.active, []*batch{f.mu.next, f.mu.held}) {
+	for _, b := range slices.Concat(ln.mu.active, []*batch{ln.mu.next, ln.mu.held}) {
 		s := b.find(r.key)
 		if s == nil || b.assigned[l.Number()] {
 			continue

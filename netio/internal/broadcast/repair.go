@@ -27,64 +27,61 @@ func History(ctx context.Context, calls grid.Calls) ReadHistory {
 
 // repairSoon schedules a refetch of the stream's missed messages, unless one is pending. The caller
 // holds mu.
-func (f *FanOut) repairSoon(x *translated) {
+func (ln *lane) repairSoon(x *translated) {
 	if x.repairing {
 		return
 	}
 	x.repairing = true
-	f.mu.broken = append(f.mu.broken, x)
-	if f.mu.repairers < repairersMax {
-		f.mu.repairers++
-		f.background.Go(f.repairAll)
+	ln.mu.broken = append(ln.mu.broken, x)
+	if ln.mu.repairers < repairersMax {
+		ln.mu.repairers++
+		ln.fan.background.Go(ln.repairAll)
 	}
 }
 
-// Wait waits for the FanOut's goroutines. Call it after Close, once their contexts have ended.
-func (f *FanOut) Wait() { f.background.Wait() }
-
 // repairAll refetches missed messages for the queued streams, round-robin, until no stream has a
 // gap.
-func (f *FanOut) repairAll() {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	for len(f.mu.broken) > 0 && !f.mu.closed {
-		x := f.mu.broken[0]
-		f.mu.broken[0], f.mu.broken = nil, f.mu.broken[1:]
-		err := f.findStart(x)
+func (ln *lane) repairAll() {
+	ln.mu.Lock()
+	defer ln.mu.Unlock()
+	for len(ln.mu.broken) > 0 && !ln.fan.closed.Load() {
+		x := ln.mu.broken[0]
+		ln.mu.broken[0], ln.mu.broken = nil, ln.mu.broken[1:]
+		err := ln.findStart(x)
 		messages, edits := x.messages, x.edits
-		f.mu.Unlock()
+		ln.mu.Unlock()
 		if err == nil {
-			err = f.repairMessages(x, messages)
+			err = ln.repairMessages(x, messages)
 		}
 		if err == nil {
-			err = f.repairEdits(x, edits)
+			err = ln.repairEdits(x, edits)
 		}
-		f.mu.Lock()
-		if err != nil && x.hasGap() && !f.mu.closed {
-			f.log.Warn("cannot recover missed chat messages; closing the affected sockets",
+		ln.mu.Lock()
+		if err != nil && x.hasGap() && !ln.fan.closed.Load() {
+			ln.fan.log.Warn("cannot recover missed chat messages; closing the affected sockets",
 				"room", x.key[1:], "error", err)
-			f.giveUp(x)
+			ln.giveUp(x)
 		}
 		if x.repairing = x.hasGap(); x.repairing {
-			f.mu.broken = append(f.mu.broken, x)
+			ln.mu.broken = append(ln.mu.broken, x)
 		}
-		f.mu.Unlock()
-		f.Start()
-		f.mu.Lock()
+		ln.mu.Unlock()
+		ln.start()
+		ln.mu.Lock()
 	}
-	f.mu.repairers--
+	ln.mu.repairers--
 }
 
 // findStart reads a chat channel's history to find where delivery should start, skipping messages
 // sent before the first member joined. It is needed only if the channel was not in memory at that
 // join, and the push sent on loading the channel was lost. The caller holds mu, which findStart
 // releases while it reads.
-func (f *FanOut) findStart(x *translated) error {
+func (ln *lane) findStart(x *translated) error {
 	r := &chat.HistoryRequest{Key: x.key, Backward: true}
 	for read := 0; x.startUnknown() && read <= RepairMessagesMax; {
-		f.mu.Unlock()
-		page, err := f.history(r)
-		f.mu.Lock()
+		ln.mu.Unlock()
+		page, err := ln.fan.history(r)
+		ln.mu.Lock()
 		if err != nil || len(page.Messages) == 0 {
 			return err
 		}
@@ -103,13 +100,13 @@ func (f *FanOut) findStart(x *translated) error {
 // repairMessages reads the missing messages from the chat history and pushes them. It also pushes
 // any newer messages on the last history page, because live pushes are dropped while earlier
 // messages are missing.
-func (f *FanOut) repairMessages(x *translated, s sequence) error {
+func (ln *lane) repairMessages(x *translated, s sequence) error {
 	if s.heard-s.pushed > RepairMessagesMax {
 		return fault.New(fault.OutOfRange, "%d messages were missed: at most %d can be recovered",
 			s.heard-s.pushed, RepairMessagesMax)
 	}
 	for next := s.pushed + 1; next <= s.heard; {
-		page, err := f.history(&chat.HistoryRequest{Key: x.key, From: next})
+		page, err := ln.fan.history(&chat.HistoryRequest{Key: x.key, From: next})
 		if err != nil {
 			return err
 		}
@@ -120,12 +117,12 @@ func (f *FanOut) repairMessages(x *translated, s sequence) error {
 		if n == 0 {
 			return fault.New(fault.NotFound, "message %d is gone", next)
 		}
-		f.mu.Lock()
+		ln.mu.Lock()
 		for _, m := range page.Messages[:n] {
-			f.pushAgain(x, &x.messages, m.Seq, chat.KindMessage, m)
+			ln.pushAgain(x, &x.messages, m.Seq, chat.KindMessage, m)
 		}
-		f.mu.Unlock()
-		f.Start()
+		ln.mu.Unlock()
+		ln.start()
 		next += uint64(n)
 	}
 	return nil
@@ -134,11 +131,11 @@ func (f *FanOut) repairMessages(x *translated, s sequence) error {
 // repairEdits searches recent chat messages for edits whose pushes were lost, and pushes them. A
 // message stores only its latest edit, so a lost edit may have been overwritten. An edit that is
 // not found is therefore an error only if no newer edit is found either.
-func (f *FanOut) repairEdits(x *translated, s sequence) error {
+func (ln *lane) repairEdits(x *translated, s sequence) error {
 	var changed []chat.Message
 	r, latest := &chat.HistoryRequest{Key: x.key, Backward: true}, s.pushed
 	for read := 0; uint64(len(changed)) < s.heard-s.pushed && read < RepairMessagesMax; {
-		page, err := f.history(r)
+		page, err := ln.fan.history(r)
 		if err != nil {
 			return err
 		}
@@ -162,13 +159,13 @@ func (f *FanOut) repairEdits(x *translated, s sequence) error {
 	slices.SortFunc(changed, func(a, b chat.Message) int {
 		return cmp.Compare(a.Revision, b.Revision)
 	})
-	f.mu.Lock()
-	defer f.mu.Unlock()
+	ln.mu.Lock()
+	defer ln.mu.Unlock()
 	for _, m := range changed {
 		if !x.observeMessage(m.Seq) {
 			return nil // the edited message is missing too; the next refetch sends both
 		}
-		f.pushAgain(x, &x.edits, m.Revision, chat.KindChanged, m)
+		ln.pushAgain(x, &x.edits, m.Revision, chat.KindChanged, m)
 	}
 	x.edits.skipTo(s.heard)
 	return nil
@@ -176,23 +173,23 @@ func (f *FanOut) repairEdits(x *translated, s sequence) error {
 
 // pushAgain pushes a refetched message or edit with number n, unless the original push has arrived
 // meanwhile. The caller holds mu.
-func (f *FanOut) pushAgain(x *translated, s *sequence, n uint64, kind grid.Kind, m chat.Message) {
+func (ln *lane) pushAgain(x *translated, s *sequence, n uint64, kind grid.Kind, m chat.Message) {
 	if n <= s.pushed || x.members == 0 {
 		return
 	}
 	s.skipTo(n)
 	key, e := []byte(x.key), chat.MessageEvent{Key: x.key, Message: m}
-	f.pushChangesOf(key)
+	ln.pushChangesOf(key)
 	for to, body := range e.Pushes {
-		f.push(grid.SlotOf(key), key, to, kind, body)
+		ln.push(grid.SlotOf(key), key, to, kind, body)
 	}
 }
 
 // giveUp stops trying to recover a stream's missed messages and edits, and notifies the stream's
 // members of the loss. The caller holds mu.
-func (f *FanOut) giveUp(x *translated) {
+func (ln *lane) giveUp(x *translated) {
 	x.messages.skipTo(x.messages.heard)
 	x.edits.skipTo(x.edits.heard)
 	key := []byte(x.key)
-	f.miss(grid.SlotOf(key), key)
+	ln.miss(grid.SlotOf(key), key)
 }

@@ -19,6 +19,7 @@ import (
 type lossyRoom struct {
 	t        fataler
 	fan      *FanOut
+	lane     *lane
 	key      []byte
 	messages []chat.Message
 	first    uint64 // the oldest message still in the history
@@ -32,23 +33,23 @@ var shadowBanned, bystander = grid.ID{1}, grid.ID{2}
 func newLossyRoom(t fataler) *lossyRoom {
 	a := newAudience(t, 1)
 	defer a.stop()
-	r := &lossyRoom{t: t, fan: a.fan, key: streamKey(1), first: 1, reading: func() {}}
+	r := &lossyRoom{t: t, fan: a.fan, lane: a.lane, key: streamKey(1), first: 1, reading: func() {}}
 	f := r.fan
 	f.history = r.read
 	f.interest.set(grid.SlotOf(r.key), 0)
 	for range ActiveMax { // block broadcasts, so that pushes stay in the pending batch
-		f.mu.active = append(f.mu.active, newBatch())
+		r.lane.mu.active = append(r.lane.mu.active, newBatch())
 	}
-	f.mu.repairers = repairersMax // repairs run only when the test calls r.repair
-	f.mu.translated[string(r.key)] = &translated{key: string(r.key), members: 1}
+	r.lane.mu.repairers = repairersMax // repairs run only when the test calls r.repair
+	r.lane.mu.translated[string(r.key)] = &translated{key: string(r.key), members: 1}
 	entered := grid.AppendStream(pack.AppendArray(nil, 3), r.key)
 	a.loops[0].HandleEntered(pack.AppendUint(pack.AppendUint(entered, 1), 0))
 	return r
 }
 
 func (r *lossyRoom) repair() {
-	r.fan.mu.repairers++
-	r.fan.repairAll()
+	r.lane.mu.repairers++
+	r.lane.repairAll()
 }
 
 // read implements ReadHistory with a page size of three.
@@ -116,7 +117,7 @@ func (r *lossyRoom) announce() {
 
 // screen replays the pushes for user and returns the visible messages ("" if removed) and whether a loss was reported.
 func (r *lossyRoom) screen(user grid.ID) (shown []string, missed bool) {
-	s := r.fan.mu.next.find(r.key)
+	s := r.lane.mu.next.find(r.key)
 	if s == nil {
 		return nil, false
 	}
@@ -216,13 +217,13 @@ func TestRepairGivesUp(t *testing.T) {
 			r.change(6, false)
 			r.change(1, false)
 			r.deliver(2)
-			r.reading = sync.OnceFunc(func() { r.fan.uncountTranslated(r.key) })
+			r.reading = sync.OnceFunc(func() { r.lane.uncountTranslated(r.key) })
 			r.repair()
 		}, true},
 		"the last socket has left": {func(r *lossyRoom) {
 			r.send(bystander)
 			r.announce()
-			r.fan.uncountTranslated(r.key)
+			r.lane.uncountTranslated(r.key)
 		}, true},
 	} {
 		r := newLossyRoom(t)
@@ -245,7 +246,7 @@ func TestJoinEvictedRoom(t *testing.T) {
 	for _, lost := range []bool{false, true} {
 		const old, joined = 7, 100
 		r := newLossyRoom(t)
-		r.fan.mu.translated[string(r.key)].messages = sequence{}
+		r.lane.mu.translated[string(r.key)].messages = sequence{}
 		entered := append(grid.AppendStream(pack.AppendArray(nil, 5), r.key), 1, 0, 0, joined)
 		(&Loop{fan: r.fan}).HandleEntered(entered)
 		for i := range old + 5 {
@@ -267,7 +268,7 @@ func TestJoinEvictedRoom(t *testing.T) {
 		}
 		r.repair()
 		var got []uint64
-		for rest := r.fan.mu.next.find(r.key).frames; len(rest) > 0; {
+		for rest := r.lane.mu.next.find(r.key).frames; len(rest) > 0; {
 			f, size, _ := wire.Next(rest, math.MaxInt32)
 			if rest = rest[size:]; f.Kind == chat.KindMessage {
 				seq, _ := chat.NumbersOf(f.Body)
@@ -283,10 +284,10 @@ func TestJoinEvictedRoom(t *testing.T) {
 // A message can be queued before a busy loop handles the join that preceded it. A repair must not push it again.
 func TestMessageQueuedDuringAJoin(t *testing.T) {
 	r := newLossyRoom(t)
-	clear(r.fan.mu.translated)
+	clear(r.lane.mu.translated)
 	r.send(bystander)
 	r.deliver(0)
-	x := r.fan.track(r.key)
+	x := r.lane.track(r.key)
 	x.members++
 	x.messages.begin(0) // as HandleEntered does
 	r.send(bystander)

@@ -46,7 +46,8 @@ func (l *Loop) Enter(k *Member, key []byte) {
 		at, x.members = len(x.members), append(x.members, k.Row())
 	}
 	*link = s.subscriptions.Add()
-	*s.subscriptions.At(*link) = subscription{room, uint32(at), 0, l.fan.countTranslated(k, key)}
+	counted := l.fan.laneOfKey(key).countTranslated(k, key)
+	*s.subscriptions.At(*link) = subscription{room: room, at: uint32(at), translated: counted}
 }
 
 // Leave unsubscribes a connection from a stream.
@@ -94,7 +95,8 @@ func (l *Loop) unsubscribe(link *uint32) {
 	s.subscriptions.Free(*link)
 	*link = sub.next
 	if sub.translated {
-		l.fan.uncountTranslated(s.key(sub.room))
+		key := s.key(sub.room)
+		l.fan.laneOfKey(key).uncountTranslated(key)
 	}
 	last := len(s.members(sub.room)) - 1
 	if last == 0 {

@@ -13,7 +13,7 @@ import (
 // Clients of other protocols, such as Nakama's, can neither detect nor fetch missed pushes. A
 // stream with such a member therefore has stricter rules:
 //
-//   - Presence events list every join and leave.
+//   - Presence events list every join and leave, unless the stream is huge (crowds.go).
 //   - Messages are pushed in sequence order, and edits in revision order.
 //   - If a push is missing, later ones are dropped for all local members and refetched by
 //     repair.go.
@@ -22,6 +22,7 @@ import (
 type translated struct {
 	key             string
 	members         int // members using another protocol, across all loops
+	size            int // visible presences on all nodes
 	messages, edits sequence
 	repairing       bool // a refetch of missed messages is queued or running
 	// since is when the first member joined. It is 0 if the chat channel was already in memory.
@@ -95,15 +96,15 @@ func (x *translated) observeMessage(seq uint64) bool {
 // countTranslated registers k as a member that cannot fetch missed pushes, so that the gateway
 // refetches them for this stream. It does nothing and returns false for a binary-protocol client.
 // The same goes for status streams, which are numerous and rarely change.
-func (f *FanOut) countTranslated(k *Member, key []byte) (counts bool) {
+func (ln *lane) countTranslated(k *Member, key []byte) (counts bool) {
 	if k.Protocol() == nil || grid.StreamKind(key[0]) == grid.StreamStatus {
 		return false
 	}
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	x := f.mu.translated[string(key)]
+	ln.mu.Lock()
+	defer ln.mu.Unlock()
+	x := ln.mu.translated[string(key)]
 	if x == nil {
-		x = f.track(key)
+		x = ln.track(key)
 	}
 	x.members++
 	return true
@@ -111,11 +112,11 @@ func (f *FanOut) countTranslated(k *Member, key []byte) (counts bool) {
 
 // track starts tracking delivery on a stream. The first member receives the messages that are
 // already queued, so they must not count as missed. The caller holds mu.
-func (f *FanOut) track(key []byte) *translated {
+func (ln *lane) track(key []byte) *translated {
 	x := &translated{key: string(key)}
-	f.mu.translated[x.key] = x
-	last := max(f.mu.next.lastMessage(key), f.mu.held.lastMessage(key))
-	for _, b := range f.mu.active {
+	ln.mu.translated[x.key] = x
+	last := max(ln.mu.next.lastMessage(key), ln.mu.held.lastMessage(key))
+	for _, b := range ln.mu.active {
 		last = max(last, b.lastMessage(key))
 	}
 	if last > 0 {
@@ -142,20 +143,21 @@ func (b *batch) lastMessage(key []byte) (last uint64) {
 
 // uncountTranslated undoes countTranslated. When the last member using another protocol leaves, the
 // gateway stops refetching messages and tells the remaining members to fetch what they missed.
-func (f *FanOut) uncountTranslated(key []byte) {
-	f.mu.Lock()
-	x := f.mu.translated[string(key)]
+func (ln *lane) uncountTranslated(key []byte) {
+	ln.mu.Lock()
+	x := ln.mu.translated[string(key)]
 	abandoned := x.members == 1 && x.hasGap()
-	if x.members--; x.members == 0 {
-		delete(f.mu.translated, x.key)
-		delete(f.mu.crowds, x)
+	x.members--
+	if x.members == 0 {
+		delete(ln.mu.translated, x.key)
+		delete(ln.mu.crowds, x)
 	}
 	if abandoned {
-		f.giveUp(x)
+		ln.giveUp(x)
 	}
-	f.mu.Unlock()
+	ln.mu.Unlock()
 	if abandoned {
-		f.Start()
+		ln.start()
 	}
 }
 
@@ -167,28 +169,28 @@ func (l *Loop) HandleEntered(body []byte) {
 	if err != nil || !e.HasLast {
 		return
 	}
-	f := l.fan
-	defer f.Start()
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if x := f.mu.translated[string(e.Key)]; x != nil {
+	ln := l.fan.laneOfKey(e.Key)
+	defer ln.start()
+	ln.mu.Lock()
+	defer ln.mu.Unlock()
+	if x := ln.mu.translated[string(e.Key)]; x != nil {
 		if e.Since == 0 {
 			x.edits.begin(e.Change)
 		} else if !x.messages.known {
 			x.since = e.Since
 		}
 		x.messages.begin(e.Last)
-		f.noteSize(x, e.Count)
+		ln.noteSize(x, e.Count)
 		if e.Count <= smallStreamMax {
-			f.pushChangesOf(e.Key) // this member's join event may already be pending
+			ln.pushChangesOf(e.Key) // this member's join event may already be pending
 		}
 	}
 }
 
 // admit reports whether a stream push can be sent now. If the push shows that earlier chat messages
 // were missed, admit schedules a refetch. The caller holds mu.
-func (f *FanOut) admit(key []byte, kind grid.Kind, body []byte) bool {
-	x := f.mu.translated[string(key)]
+func (ln *lane) admit(key []byte, kind grid.Kind, body []byte) bool {
+	x := ln.mu.translated[string(key)]
 	if x == nil {
 		return true
 	}
@@ -215,7 +217,7 @@ func (f *FanOut) admit(key []byte, kind grid.Kind, body []byte) bool {
 		}
 	}
 	if x.hasGap() {
-		f.repairSoon(x)
+		ln.repairSoon(x)
 	}
 	return now
 }

@@ -18,14 +18,14 @@ func TestAllAreNamed(t *testing.T) {
 			a.connect(a.loops[0], 1)
 			key, state := streamKey(1), presence.New()
 			if followed {
-				a.fan.mu.translated[string(key)] = &translated{members: 1}
+				a.lane.mu.translated[string(key)] = &translated{members: 1}
 			}
 			for i := range grid.SessionID(many) {
 				a.changePresence(t, state, key, presence.KindEnter,
 					&presence.EnterRequest{Key: key, Session: i + 1, User: grid.ID{1}, HasStatus: true})
 			}
-			a.fan.mu.changes.timer.Stop()
-			a.fan.pushChanges()
+			a.lane.mu.changes.timer.Stop()
+			a.lane.pushChanges()
 			_, named, _ := a.presenceEvents(key)
 			if (named == many) != followed {
 				t.Errorf("%d of %d are named, followed: %v", named, many, followed)

@@ -132,7 +132,7 @@ func (l *Loop) writeBroadcasts() {
 		}
 		b := p.broadcast
 		l.parts = slices.Delete(l.parts, i, i+1)
-		l.fan.done(b)
+		b.lane.done(b)
 	}
 	if len(l.parts) == 0 {
 		l.links, l.unlinked = keep(l.links), 0
@@ -155,8 +155,24 @@ func (l *Loop) writePart(p *part, n int) bool {
 	}
 	l.missLost(p.broadcast)
 	clear(p.targets)
-	l.targets = keep(p.targets)
+	l.keepTargets(p.targets)
 	return true
+}
+
+// keepTargets keeps a list of recipients for another broadcast, up to one for each lane.
+func (l *Loop) keepTargets(list []*conns.Conn) {
+	if len(l.targets) < len(l.fan.lanes) {
+		l.targets = append(l.targets, keep(list))
+	}
+}
+
+// takeTargets returns an empty list of recipients.
+func (l *Loop) takeTargets() (list []*conns.Conn) {
+	if last := len(l.targets) - 1; last >= 0 {
+		list = l.targets[last]
+		l.targets = slices.Delete(l.targets, last, last+1)
+	}
+	return list
 }
 
 // missLost notifies the members of each stream for which pushes were dropped from batch b. It runs

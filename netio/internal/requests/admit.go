@@ -5,13 +5,14 @@ import (
 
 	"github.com/thronggrid/throng/grid/core/rate"
 	"github.com/thronggrid/throng/grid/core/telemetry"
+	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/netio/internal/conns"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
 // admit reports whether a request is within the per-connection and per-user rate limits. If not,
 // admit sends an error reply. It also disconnects a client that is far over the limit.
-func (l *Loop) admit(k *Conn, q *telemetry.Request) bool {
+func (l *Loop) admit(k *Conn, q *telemetry.Request, cost rate.Cost) bool {
 	if k.rare != nil && k.rare.paid {
 		k.rare.paid = false
 		k.releaseRare()
@@ -25,20 +26,23 @@ func (l *Loop) admit(k *Conn, q *telemetry.Request) bool {
 		return true
 	}
 	now := l.Nanos()
-	over := l.spend(k, m, now)
+	over := l.spend(k, m, now, cost)
 	r, bucket := &m.Session, k.bucket
 	if over == 0 && m.User.Bounds() {
 		if k.shared == nil {
 			k.shared = l.server.options.Calls.Users.Hold(rate.Key(k.User), now)
 		}
 		r = &m.User
-		bucket, over = k.shared.Take(r, now)
+		bucket, over = k.shared.Charge(r, now, cost)
 	}
 	if over == 0 {
 		return true
 	}
 	l.Budget-- // an immediate error reply counts against the read budget
 	l.Recorder.Throttled.Add(1)
+	if q.Kind == match.KindSend { // many games do not listen for these errors
+		l.server.options.Calls.LogRefusal(r.Setting(), "a player's match data was refused")
+	}
 	l.refusal = r.Refusal(over)
 	l.Fail(&k.Client, q, &l.refusal)
 	if r.Floods(bucket, now) && k.State < conns.Leaving {
@@ -49,8 +53,8 @@ func (l *Loop) admit(k *Conn, q *telemetry.Request) bool {
 
 // spend charges one request to the connection's rate limit. The result is zero if the request is
 // within the limit.
-func (l *Loop) spend(k *Conn, m *Rates, now int64) (over int64) {
-	k.bucket, over = m.Session.Take(k.bucket, now)
+func (l *Loop) spend(k *Conn, m *Rates, now int64, cost rate.Cost) (over int64) {
+	k.bucket, over = m.Session.Charge(k.bucket, now, cost)
 	return over
 }
 
@@ -70,7 +74,7 @@ func (l *Loop) AdmitPing(c *conns.Conn) bool {
 		return true
 	}
 	now := l.Nanos()
-	over := l.spend(k, m, now)
+	over := l.spend(k, m, now, rate.Whole)
 	if over > 0 && m.Session.Floods(k.bucket, now) {
 		l.flooded(k, &m.Session, time.Duration(k.bucket-now))
 	}

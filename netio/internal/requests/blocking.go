@@ -8,6 +8,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/core/rate"
 	"github.com/thronggrid/throng/grid/core/telemetry"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/script/function"
@@ -97,7 +98,7 @@ func (l *Loop) refuseBlocked(k *Conn, f wire.Frame, waiting int) bool {
 		h.refuses = true // so that this error is not mistaken for the hooked request's reply
 		defer func() { h.refuses = false }()
 	}
-	if q := l.NewRequest(&k.Client, &f); l.admit(k, q) {
+	if q := l.NewRequest(&k.Client, &f); l.admit(k, q, rate.Whole) {
 		l.Fail(&k.Client, q, errBlocked)
 	}
 	return true

@@ -19,7 +19,8 @@
 //
 // Each request draws from the connection's token bucket and from the user's, which loops share
 // (admit.go, grid/core/rate). A rejection includes a retry delay, and a client far over the limit
-// is disconnected. Reads also have a budget per loop turn.
+// is disconnected. Match data costs a part of a request (cost.go). Reads also have a budget per
+// loop turn.
 //
 // # Concurrency
 //

@@ -186,7 +186,7 @@ func (l *Loop) callNamed(k *Conn, q *telemetry.Request, f wire.Frame) {
 	before, reply := in.Nil(), []byte(nil)
 	if !before {
 		reply = in.Bytes()
-	} else if !l.admit(k, q) {
+	} else if !l.admit(k, q, costOfHooked(name, request)) {
 		return
 	}
 	late, caller := *q, *l.Caller(&k.Client)

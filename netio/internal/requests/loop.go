@@ -20,6 +20,8 @@ type Loop struct {
 	sessions.Loop
 	server    *Server
 	deadlines deadline.Shared
+	relays    Relays  // may be nil
+	matches   Matches // may be nil
 
 	cursor    pack.Cursor    // reads the current request; a field to avoid allocation
 	scratch   []byte         // the prepared body of the request being served
@@ -37,7 +39,14 @@ type Loop struct {
 
 // Init initialises the loop and the layers below it.
 func (l *Loop) Init(r *Server, s *sessions.Server, shards grid.Shards, e gnet.EventLoop) {
-	l.server, l.gathering.Read = r, l.readSlot
+	l.server = r
+	l.gathering.Read = l.readSlot
+	if r.options.Relays != nil {
+		l.relays = r.options.Relays()
+	}
+	if r.options.Matches != nil {
+		l.matches = r.options.Matches()
+	}
 	l.linger.init(l.Post)
 	l.Loop.Init(s, r.options.FanOut, shards, e, l)
 }
@@ -61,11 +70,11 @@ func (l *Loop) Flush() {
 	if l.relayed {
 		l.relayed = false
 		l.server.options.FanOut.Start()
-		if others := l.server.options.Relays; others != nil {
-			others.Flush()
+		if l.relays != nil {
+			l.relays.Flush()
 		}
-		if matches := l.server.options.Matches; matches != nil {
-			matches.Flush()
+		if l.matches != nil {
+			l.matches.Flush()
 		}
 	}
 }

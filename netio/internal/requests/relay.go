@@ -12,7 +12,7 @@ import (
 )
 
 // Relays forwards clients' stream messages to the other nodes that have members of the stream. Its
-// methods must be safe for concurrent use and must not block.
+// methods must not block.
 type Relays interface {
 	// RelayTo queues a push for recipients on other nodes. The outside flag means that the sender
 	// is a backend that has not joined the stream. RelayTo does not retain its arguments.
@@ -22,8 +22,7 @@ type Relays interface {
 	Flush()
 }
 
-// Matches receives player input for authoritative matches. Its methods must be safe for concurrent
-// use and must not block.
+// Matches receives player input for authoritative matches. Its methods must not block.
 type Matches interface {
 	// Send delivers an event to the match in slot, or stages it for Flush. It does not retain
 	// event.
@@ -43,8 +42,12 @@ func (l *Loop) relayRequest(k *Conn, op *grid.Op, q *telemetry.Request, f wire.F
 
 func (l *Loop) relay(k *Conn, op *grid.Op, q *telemetry.Request, f wire.Frame) error {
 	silent := f.Flags&wire.NoReply != 0
-	if err := l.checkPending(k); err != nil && !silent {
-		return err
+	// Nakama's SDKs do not wait between messages of party data, so a burst would exceed PendingMax.
+	waits := !silent && (k.Protocol() == nil || op.Kind != match.KindSend)
+	if waits {
+		if err := l.checkPending(k); err != nil {
+			return err
+		}
 	}
 	l.cursor = pack.NewCursor(f.Body)
 	n := l.cursor.Array()
@@ -82,23 +85,32 @@ func (l *Loop) relay(k *Conn, op *grid.Op, q *telemetry.Request, f wire.Frame) e
 	if l.Shadowed(&k.Client) {
 		to = shadowAudience(to, &k.Client)
 	}
-	ref := q.Ref
-	if silent {
-		ref = grid.Ref{}
+	var ref grid.Ref
+	if waits {
+		ref = q.Ref
 	}
 	if err := l.server.options.FanOut.Relay(q.Slot, key, to, op.Relay, body, ref); err != nil {
 		return err
 	}
-	if others := l.server.options.Relays; others != nil {
-		others.RelayTo(to, q.Slot, key, op.Relay, body, outside)
-	}
-	if silent {
-		l.Replied(q, fault.OK)
-	} else {
-		k.Jobs++
+	if l.relays != nil {
+		l.relays.RelayTo(to, q.Slot, key, op.Relay, body, outside)
 	}
 	l.relayed = true
+	if waits {
+		k.Jobs++
+	} else {
+		l.acknowledge(k, q, silent)
+	}
 	return nil
+}
+
+// acknowledge completes a relayed request without waiting for its delivery.
+func (l *Loop) acknowledge(k *Conn, q *telemetry.Request, silent bool) {
+	l.Replied(q, fault.OK)
+	if !silent {
+		l.Budget--
+		k.Answer(q.Kind, wire.Reply, q.ID, []byte{wire.EmptyArray})
+	}
 }
 
 var errHandlerOnly = fault.New(fault.PermissionDenied,
@@ -108,15 +120,12 @@ var errHandlerOnly = fault.New(fault.PermissionDenied,
 func (l *Loop) toHandler(
 	k *Conn, op *grid.Op, q *telemetry.Request, event []byte, silent bool,
 ) error {
-	if op.Relay != match.KindData || l.server.options.Matches == nil {
+	if op.Relay != match.KindData || l.matches == nil {
 		return errHandlerOnly
 	}
-	l.server.options.Matches.Send(q.Slot, event)
+	l.matches.Send(q.Slot, event)
 	l.relayed = true
-	if l.Replied(q, fault.OK); !silent {
-		l.Budget--
-		k.Answer(q.Kind, wire.Reply, q.ID, []byte{wire.EmptyArray})
-	}
+	l.acknowledge(k, q, silent)
 	return nil
 }
 

@@ -20,8 +20,8 @@ type Options struct {
 	Calls   *call.Client    // executes operations for all client protocols
 	Logger  *slog.Logger
 	FanOut  *broadcast.FanOut
-	Matches Matches // receives input for authoritative matches; optional
-	Relays  Relays  // forwards stream messages to other nodes; nil on a single node
+	Matches func() Matches // called once for each loop; optional
+	Relays  func() Relays  // called once for each loop; optional
 
 	PendingMax     int           // limit on a connection's unanswered requests
 	ReconnectAfter time.Duration // minimum reconnect delay for flooding clients

@@ -4,6 +4,7 @@ import (
 	"strconv"
 
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
@@ -33,6 +34,16 @@ func badInput(text string) *failure { return &failure{Code: codeBadInput, Messag
 
 func (f *failure) isMute() bool {
 	return f.cause != nil && fault.Of(f.cause).Reason == "chat.muted"
+}
+
+// losesData reports whether the sender of match data must be told of this failure. Games often send
+// a few messages after a match has ended, and Nakama ignores those too.
+func (f *failure) losesData() bool { return f.of != fault.PermissionDenied }
+
+// droppedInputs converts a match.DroppedEvent to a Nakama error.
+func droppedInputs(e *match.DroppedEvent) *failure {
+	return &failure{Message: strconv.Itoa(e.Count) + " messages were dropped, because too many " +
+		"were waiting for the match's next tick: send less, or raise match_inputs_max"}
 }
 
 // failureOf converts the body of an error frame to a Nakama error.

@@ -177,11 +177,12 @@ func (s *Socket) replied(id uint32, r *reply) (tell bool) {
 	if h == nil || h.id != id {
 		return true
 	}
-	if h.served = r.Error == nil; h.served {
-		s.next = h.appendCall(s.next, appendJSON(nil, r))
-	} else {
+	if r.Error != nil {
 		h.id = 0
+		return !h.silent || r.Error.losesData()
 	}
+	h.served = true
+	s.next = h.appendCall(s.next, appendJSON(nil, r))
 	return !h.silent
 }
 

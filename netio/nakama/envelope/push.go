@@ -133,6 +133,10 @@ func (p Format) appendStructs(text []byte, f wire.Frame) []byte {
 		default:
 			return p.appendData(text, &e)
 		}
+	case match.KindDropped:
+		if e, err := match.DecodeDroppedEvent(&in); err == nil {
+			return p.append(text, &reply{Error: droppedInputs(&e)})
+		}
 	case turn.KindChanged:
 		return p.appendView(text, f.Body)
 	case chat.KindSignaled:

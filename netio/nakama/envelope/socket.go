@@ -325,9 +325,8 @@ func (s *Socket) AppendFrame(text []byte, f wire.Frame) []byte {
 				s.session = w.Session
 			}
 		}
-		// Match data has no reply, but its sender should learn that it was invalid or too large.
 		if f.Kind == match.KindSend && f.Flags&wire.Error != 0 {
-			if e := failureOf(f.Body); e.Code == codeBadInput {
+			if e := failureOf(f.Body); e.losesData() {
 				return s.Format.append(text, &reply{Error: e})
 			}
 		}

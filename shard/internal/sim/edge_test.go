@@ -81,10 +81,11 @@ func (w *world) startEdge(n *node, store record.Store) *edge {
 	e.api, err = nakama.New(nakama.Options{Calls: calls, APIKey: "key", Gateways: at.Forwarder, Keys: keys})
 	w.failIf(err != nil, "open the API: %v", err)
 	e.server, err = netio.Start(netio.Options{Shards: shards, Calls: calls, Ops: calls.Ops(), Loops: 1,
-		Relays: at.Forwarder, Detect: e.api.Detect, Logins: e.api.Logins(),
+		Relays: func() netio.Relays { return at.Forwarder.NewRelayer() },
+		Detect: e.api.Detect, Logins: e.api.Logins(),
 		Transport: func(h gnet.EventHandler) gnet.EventHandler { e.handler = h; return h }})
 	w.failIf(err != nil, "start the edge: %v", err)
-	e.api.UseStatuses(e.server.MirrorStatuses())
+	e.api.UseStatuses(e.server.MirrorStatuses(128 << 20))
 	go func() {
 		for task := <-e.tasks; task != nil; task = <-e.tasks {
 			task()

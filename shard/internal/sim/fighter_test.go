@@ -113,7 +113,6 @@ func (f *fighter) input(b *bout) string {
 		OpCode: int64(f.at.Conn), Data: fmt.Append(nil, f.sent, " of player ", f.number)}
 	if f.reaches(f.gate) && f.gate.gateway() == f.life {
 		f.life.matches.Send(grid.SlotOf(match.Key(b.id)), e.Append(nil))
-		f.life.matches.Flush()
 	}
 	return string(e.Data)
 }

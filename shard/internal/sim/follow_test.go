@@ -39,7 +39,7 @@ func (f *follower) start(w *world, l *life, at *assembly.Node) {
 	t := follow.New(at.Router.Open, f, l.clock, func() bool { return true })
 	f.w = w
 	f.tracker.Store(t)
-	t.Mirror()
+	t.Mirror(128 << 20)
 	go t.Run(l.ctx)
 	f.follow()
 }

@@ -84,8 +84,9 @@ func (p *pushDelivery) relay(
 	n *node, l *life, stream []byte, to grid.Audience, kind grid.Kind, body []byte,
 ) {
 	n.whileAlive(l.number, func() {
-		l.at.Forwarder.RelayTo(to, grid.SlotOf(stream), stream, kind, body, false)
-		l.at.Forwarder.Flush()
+		relayer := l.at.Forwarder.NewRelayer()
+		relayer.RelayTo(to, grid.SlotOf(stream), stream, kind, body, false)
+		relayer.Flush()
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		p.push(n, &push{stream: stream, audience: to, pushed: pushed{kind, body}})

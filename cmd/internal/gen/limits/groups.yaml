@@ -21,7 +21,7 @@ internal: [
   grid/leaderboard.RecordMetadata, grid/leaderboard.StripesMax, grid/leaderboard.StripesPerSlot,
   grid/pack.Chunk, grid/pack.Value, grid/party.Leaving, grid/party.PartiesPerSlot,
   grid/presence.EventNames, grid/presence.MembersPerSlot, grid/presence.StreamsPerSlot,
-  grid/presence/follow.Followers, grid/presence/follow.Inbox, grid/presence/follow.Mirror,
+  grid/presence/follow.Followers, grid/presence/follow.Inbox,
   grid/record., grid/record/commit., grid/script/backend.Senders, grid/script/module.Part,
   grid/script/module.Reason, grid/session.Grace, grid/session.LinksPerSlot,
   grid/session.SessionsPerSlot, grid/session.SpentPerSlot, grid/storage.JournalUnused,
@@ -39,6 +39,7 @@ internal: [
 
 keys:
   frame_bytes_max: goodbye 2000
+  presence_summary_above: each event lists up to 16 joins and 16 leaves
   realtime_message_bytes_max: the socket is closed with 1009
   request_bytes_max: "HTTP status 400, or gRPC status 8"
   connections_max: goodbye 1001
@@ -152,8 +153,6 @@ groups:
       - {limit: grid/presence/follow.RequestUsersMax, bounds: "users in one presence.follow or presence.unfollow", hit: INVALID_ARGUMENT}
       - {limit: grid/presence/follow.ReplyBytesMax, bounds: "statuses in the reply to one `status_follow`", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/presence/follow.InboxBytesMax, bounds: "status changes that wait on a node; beyond it, the statuses are read again"}
-      - {limit: grid/presence/follow.MirrorBytesMax, bounds: "a node's copy of the statuses that other nodes store", hit: follows ask the other nodes}
-      - {limit: shard/accountcache.BytesMax, bounds: "accounts that a node caches for token checks", hit: new accounts displace others}
       - {limit: netio/nakama/envelope.PresencesMax, bounds: "presences in the reply to a join on the realtime socket", hit: the others are not listed}
       - {limit: netio/wire.StreamsMax, bounds: "streams listed in a welcome"}
       - {limit: grid/session.SpentPerUserMax, bounds: "used refresh tokens of one user that have not expired", hit: UNAUTHENTICATED}
@@ -397,6 +396,8 @@ groups:
       - {limit: grid/directory.PageMax, hit: INVALID_ARGUMENT}
       - {limit: grid/directory.EntriesPerHomeMax, bounds: "matches and parties in each of the 16 directory slots", hit: "others are not listed"}
       - {limit: grid/directory.StepsMax, bounds: "comparisons per slot for one page", hit: "the list continues on the next page"}
+      - {limit: grid/directory.RoundsMax, bounds: "rounds for one page; a round compares about 4,000 names with a regular expression", hit: "a short page with a cursor; INVALID_ARGUMENT for Nakama's listMatches"}
+      - {limit: grid/directory.LabelStepsMax, bounds: "the length of a query's patterns, times the bytes that they read in one label", hit: INVALID_ARGUMENT}
       - {limit: grid/directory.PageBytesMax, bounds: "labels that one slot returns for a page, not counting the last label", hit: "the list continues on the next page"}
       - {limit: grid/internal/query.BytesMax, bounds: "a query string", hit: INVALID_ARGUMENT}
       - {limit: grid/internal/query.TermsMax, bounds: "the terms of a query string", hit: INVALID_ARGUMENT}
