@@ -7,12 +7,9 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"strconv"
 	"strings"
-	"time"
 
 	"github.com/thronggrid/throng/bench/internal/gomodule"
-	"github.com/thronggrid/throng/bench/process"
 )
 
 // program returns the Nakama executable that the run must start, or "" to use the Nakama at Addr.
@@ -52,32 +49,13 @@ func (b *run) launch(ctx context.Context, modules string) error {
 	if err != nil {
 		return err
 	}
-	// Nakama's gRPC ports are 1 below the API's and 3 below the console's.
-	port, release, err := process.ReservePorts(0, 1, 2, 5)
+	p, addr, err := b.r.StartNakama(ctx, program, url, modules)
 	if err != nil {
 		return err
 	}
-	b.r.Defer(release)
-	password, _ := url.User.Password() // other users could read it in the arguments
-	env := []string{"NAKAMA_TELEMETRY=0", "PGPASSWORD=" + password}
-	args := []string{"--database.address", url.User.Username() + "@" + url.Host + url.RequestURI(),
-		"--data_dir", modules, "--runtime.path", modules, "--logger.level", "warn",
-		"--socket.address", "127.0.0.1", "--socket.port", strconv.Itoa(port + 1),
-		"--console.address", "127.0.0.1", "--console.port", strconv.Itoa(port + 5)}
-	migrate := exec.CommandContext(ctx, program, append([]string{"migrate", "up"}, args...)...)
-	migrate.Env = append(os.Environ(), env...)
-	if out, err := migrate.CombinedOutput(); err != nil {
-		return fmt.Errorf("%s migrate up: %w: %s", program, err, out)
-	}
-	p, err := process.Start(process.Command{Name: program, Args: args, Env: env})
-	if err != nil {
-		return err
-	}
-	b.r.Defer(p.Kill)
-	b.Addr, b.Key = fmt.Sprintf("127.0.0.1:%d", port+1), Defaults().Key
-	b.PID, b.DatabasePID = p.PID(), db.PID()
-	return p.AwaitReady(ctx, 50*time.Millisecond, func(context.Context) error {
-		_, err := process.Listener(b.Addr)
-		return err
-	})
+	b.Addr = addr
+	b.Key = Defaults().Key
+	b.PID = p.PID()
+	b.DatabasePID = db.PID()
+	return nil
 }
