@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/base64"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"time"
 )
@@ -45,6 +44,9 @@ func (d *Device) Login(ctx context.Context, apiKey, id string, create bool) erro
 	}
 	return err
 }
+
+// UserID returns the ID of the player who is logged in.
+func (d *Device) UserID() string { return d.session.user.String() }
 
 // Logout forgets the session token, so that another player can use the HTTP connection.
 func (d *Device) Logout() { d.session = session{} }
@@ -96,73 +98,43 @@ func (d *Device) Connect(ctx context.Context, events SocketEvents) error {
 // Send sends a socket message with the given name and JSON fields, and returns the reply.
 func (d *Device) Send(ctx context.Context, name, fields string) ([]byte, error) {
 	reply, err := d.socket.ask(ctx, AppendMessage(nil, replyPrefix+`,"`+name+`":`+fields+`}`))
-	if bytes.HasPrefix(reply, []byte(replyPrefix+`,"error"`)) {
-		return nil, errors.New(string(reply))
+	if failure := ErrorIn(reply); failure != nil {
+		return nil, failure
 	}
 	return reply, err
 }
 
-// Close closes both connections. The device keeps its token and can connect again.
-func (d *Device) Close() {
+// Post sends a frame from AppendMessage that has no reply, such as match data.
+func (d *Device) Post(frame []byte) error {
+	_, err := d.socket.conn.Write(frame)
+	return err
+}
+
+// CloseHTTP closes the HTTP connection. The next call opens a new one.
+func (d *Device) CloseHTTP() {
 	if d.web != nil && d.web.markLost() {
 		d.web.conn.Close()
 	}
+}
+
+// Close closes both connections. The device keeps its token and can connect again.
+func (d *Device) Close() {
+	d.CloseHTTP()
 	if d.socket != nil && d.socket.markLost() {
 		d.socket.conn.Write(closing)
 		d.socket.conn.Close()
 	}
 }
 
-const (
-	replyPrefix = `{"cid":"1"`
-	headerEnd   = "\r\n\r\n"
-)
-
-// responseSize returns the size of the HTTP response at the start of b, or 0 if it is incomplete.
-func responseSize(b []byte) (int, error) {
-	header, body, complete := bytes.Cut(b, []byte(headerEnd))
-	if !complete {
-		return 0, nil
-	}
-	var size uint64
-	lower := bytes.ToLower(header)
-	if _, digits, found := bytes.Cut(lower, []byte("\ncontent-length: ")); found {
-		size, _ = number(digits)
-	} else if bytes.Contains(lower, []byte("\ntransfer-encoding:")) {
-		return 0, errors.New("chunked responses are not supported")
-	}
-	if size > uint64(len(body)) {
-		return 0, nil
-	}
-	return len(header) + len(headerEnd) + int(size), nil
-}
-
-// responseBody returns the body of an HTTP response, or an error if its status code is not the
-// given one.
-func responseBody(response []byte, status string) ([]byte, error) {
-	header, body, _ := bytes.Cut(response, []byte(headerEnd))
-	line, _, _ := bytes.Cut(header, []byte("\r"))
-	has := func(status string) bool { return bytes.Contains(line, []byte(" "+status)) }
-	switch {
-	case has(status):
-		return body, nil
-	case has("429") || has("503"):
-		return nil, BusyError(fmt.Sprintf("%s: %.300s", line, body))
-	}
-	return nil, fmt.Errorf("%s: %.300s", line, body)
-}
-
-// BusyError is an HTTP response whose status code asks the client to retry later.
-type BusyError string
-
-func (e BusyError) Error() string { return string(e) }
+const replyPrefix = `{"cid":"1"`
 
 // parseResponse delivers the HTTP response at the start of b, if it is complete.
 func (x *exchange) parseResponse(b []byte) (used int, err error) {
-	if used, err = responseSize(b); used > 0 {
+	used = responseSize(b)
+	if used > 0 {
 		x.deliver(b[:used])
 	}
-	return used, err
+	return used, nil
 }
 
 type webConn struct{ exchange }
