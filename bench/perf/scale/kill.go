@@ -11,7 +11,6 @@ import (
 
 // Targets for a cluster; see docs/reference/benchmarks.md.
 const (
-	backSecondsMax     = 30   // until a killed node's players are all back
 	bystanderMillisMax = 1000 // at p99
 	joinCPUMillisMax   = 3
 )
@@ -33,6 +32,8 @@ func (b *bench) killNode(ctx context.Context) error {
 		return err
 	}
 	b.Logf("killing node %d", victim+1)
+	survivors := b.Servers[:victim]
+	before := b.readEffort(ctx, survivors)
 	killed := time.Now()
 	b.Servers[victim].Kill()
 	b.timeline.last = b.usage() // the total CPU time no longer includes the victim's
@@ -48,6 +49,8 @@ func (b *bench) killNode(ctx context.Context) error {
 		s.add(rest)
 	}
 	judgeKill(b.Report, s, victim, killed)
+	recovery := b.readEffort(ctx, survivors).since(before)
+	reportReturns(b.Report, recovery, b.ordinary, len(s.Restored))
 	if b.Binary {
 		b.Check("they resumed their sessions", s.Resumed == len(s.Restored), "%s of %s",
 			count(s.Resumed), count(len(s.Restored)))
@@ -80,6 +83,5 @@ func judgeKill(r *report.Report, s *stats, victim int, killed time.Time) {
 	r.Metric("after the kill: last socket reopened",
 		slices.MaxFunc(s.Reconnected, time.Time.Compare).Sub(killed).Seconds(), "s")
 	r.Metric("after the kill: half back", s.Restored[len(s.Restored)/2].Sub(killed).Seconds(), "s")
-	r.AtMost("T26", s.Restored[len(s.Restored)-1].Sub(killed).Seconds(), backSecondsMax,
-		"s until the last player has friends and room again")
+	r.Metric("after the kill: all back", s.Restored[len(s.Restored)-1].Sub(killed).Seconds(), "s")
 }

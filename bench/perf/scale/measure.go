@@ -161,12 +161,14 @@ func (b *bench) measure(ctx context.Context, players int) (c cost, err error) {
 	if _, err := b.phase(ctx, "join", collect, func(status) bool { return true }); err != nil {
 		return c, err
 	}
+	effortBefore := b.readEffort(ctx, b.Servers)
 	before := b.usage()
 	s, err := b.play(ctx, players, load.Seconds(b.Seconds))
 	if err != nil {
 		return c, err
 	}
 	after := b.usage()
+	b.ordinary = b.readEffort(ctx, b.Servers).since(effortBefore)
 	seconds := after.at.Sub(before.at).Seconds()
 	rate := float64(len(only(s.acted(), succeeded))) / seconds
 	b.Metric(prefix+"actions", rate, "1/s")

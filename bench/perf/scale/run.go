@@ -51,6 +51,7 @@ type bench struct {
 	meetings int           // calls of meet so far
 	timeline timeline
 	total    *stats // everything that has happened so far
+	ordinary effort // of the latest measurement, if a node will be killed
 }
 
 // start starts the servers and the load processes, without any players yet.

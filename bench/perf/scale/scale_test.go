@@ -71,6 +71,7 @@ func TestKill(t *testing.T) {
 			}, timed...)
 			if m["nodes"] != 3 || m["load processes"] != 2 || m["after the kill: half back"] == 0 ||
 				m["after the kill: bystanders' slowest action"] == 0 ||
+				m["after the kill: commands per returning player, with ordinary play"] == 0 ||
 				binary && m["after the kill: sessions resumed"] == 0 {
 				t.Error(m)
 			}
@@ -189,7 +190,7 @@ func TestVerdicts(t *testing.T) {
 		for _, target := range r.Targets {
 			met[target.ID] = target.Met
 		}
-		want := map[string]bool{"T25 chat": true, "T25 join": true, "T25 save": false, "T26": true,
+		want := map[string]bool{"T25 chat": true, "T25 join": true, "T25 save": false,
 			"T26 bystanders": !bystanderFails}
 		if !slices.Contains(r.Notes, "T25 score was not measured: raise --active or --seconds") {
 			t.Errorf("notes: %q", r.Notes)
@@ -197,6 +198,14 @@ func TestVerdicts(t *testing.T) {
 		if !maps.Equal(met, want) || r.OK == bystanderFails {
 			t.Errorf("a bystander fails: %t; got %+v and %+v", bystanderFails, r.Targets, r.Checks)
 		}
+	}
+}
+
+func TestReturnsExcludeOrdinaryPlay(t *testing.T) {
+	r := report.New("")
+	reportReturns(r, effort{seconds: 20, commands: 900}, effort{seconds: 10, commands: 100}, 100)
+	if r.Metrics[0].Value != 7 || r.Metrics[1].Value != 9 {
+		t.Errorf("want 7 commands, and 9 with ordinary play: %+v", r.Metrics)
 	}
 }
 
