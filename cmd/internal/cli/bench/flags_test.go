@@ -24,6 +24,10 @@ func TestInvalidFlagsAreNamed(t *testing.T) {
 		{"scale --protocol json", "nakama, binary"},
 		{"scale --name a.b", "--name"},
 		{"scale --active NaN", "--active"},
+		{"scale --population busy", "quiet, playing"},
+		{"scale --overload", "need --population playing"},
+		{"scale --population playing --kill", "--kill needs --population quiet"},
+		{"scale --population playing --sessions 100000000", "open file limit"},
 		{"boards --nodes 3 --restarts 2", "single node"},
 	} {
 		cmd := New()

@@ -38,13 +38,17 @@ A million players take about 15 minutes and 12 GiB of memory on two cores.
 With --addr, the benchmark uses your own cluster, and leaves its accounts and
 data there. To use several load machines, run the same command on each with a
 different --machine. The machines wait for each other, and each reports on its
-own players.`
+own players.
+
+` + playingHelp
 
 func newScale() *cobra.Command {
 	o := scale.Defaults()
 	c := newCommand("scale", o.Run, "Simulate up to millions of players", scaleHelp,
 		"--sessions 5000 --seconds 20 --report ./report", "--sessions 100000 --kill -o json",
 		"--sessions 1000000 --in-memory",
+		"--population playing --nakama ./nakama --report ./report",
+		"--population playing --sessions 4000 --overload",
 		"--addr a:7400,b:7400 --server-key-file server.key --api-key KEY \\\n"+
 			"    --sessions 40000 --name trial1 --machines 2 --machine 1")
 	c.populationFlags(&o)
@@ -66,7 +70,7 @@ func newScale() *cobra.Command {
 		"`prefix` of the players, rooms and leaderboards; use a new one per run (default: random)")
 	c.intFlag(&o.Machines, "machines", 1, 1000, "with --addr: `number` of load machines")
 	c.intFlag(&o.Machine, "machine", 1, 1000, "`number` of this load machine, from 1")
-	c.check(func() error { return checkScale(&o, c.config.Addr != "") })
+	c.choosePopulation(&o)
 	return c.Command
 }
 

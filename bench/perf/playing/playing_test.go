@@ -1,0 +1,184 @@
+package playing
+
+import (
+	"context"
+	"encoding/base64"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/thronggrid/throng/bench/internal/player"
+	"github.com/thronggrid/throng/bench/report"
+	"github.com/thronggrid/throng/bench/runner"
+)
+
+func seriesOf(n int, took time.Duration) *series {
+	return &series{due: n, ended: n, completed: n, latencies: map[time.Duration]int{took: n}}
+}
+
+// goodStep returns one second in which all players play, at 2,000 players per core.
+func goodStep(players int) *step {
+	s := &step{tally: newTally(1), players: players, rates: map[string]float64{serverCPU: float64(players) / 2000}}
+	s.series[relayed] = seriesOf(30*players, time.Millisecond)
+	s.series["finish"] = seriesOf(players/10, latencyMax)
+	return s
+}
+
+func TestStepVerdicts(t *testing.T) {
+	for want, change := range map[string]func(*step){
+		"passed":              func(s *step) { s.of(waiting).record(time.Minute) },
+		"login p99 110ms":     func(s *step) { s.of("login").record(latencyMax + 1) },
+		"search p99 30s":      func(s *step) { s.of("search").due++ },
+		"1 deliveries lost":   func(s *step) { s.of(relayed).due++ },
+		"1 errors":            func(s *step) { s.errors.add("broken", 1) },
+		"only 50% in a match": func(s *step) { s.players *= 2 },
+	} {
+		s := goodStep(1000)
+		change(s)
+		if !strings.Contains(s.String(), want) || s.passed() != (want == "passed") {
+			t.Errorf("got %q, want %q", s, want)
+		}
+	}
+}
+
+func TestSearch(t *testing.T) {
+	for _, capacity := range []int{0, 130, 999, 1000, 3700, 9000, 50_000} {
+		for _, stallsAtFirst := range []bool{false, true} {
+			f := search{cores: 2, playersMax: 16_000}
+			var tried []int
+			for players := f.first(); players > 0; {
+				s := goodStep(players)
+				if players > capacity {
+					s.rates[loadCPU] = 2
+				}
+				if players > capacity || stallsAtFirst && tried == nil {
+					s.of("login").record(time.Second)
+				}
+				tried = append(tried, players)
+				if len(tried) > 10 {
+					t.Fatalf("capacity %d takes too many steps: %v", capacity, tried)
+				}
+				players = f.next(s)
+			}
+			found := 0
+			if f.passed != nil {
+				found = f.passed.players
+			}
+			want := min(capacity, f.playersMax)
+			if found > want || float64(found)*precision < float64(want) {
+				t.Errorf("found %d, want %d; tried %v", found, want, tried)
+			}
+		}
+	}
+}
+
+func TestTargets(t *testing.T) {
+	r := report.New("")
+	three := &trial{Runner: &runner.Runner{Report: r}, name: "x", nodes: 3, result: goodStep(1000)}
+	nakama := goodStep(1000)
+	nakama.rates[databaseCPU] = 1
+	three.compare(nakama)
+	during := goodStep(2000)
+	during.of("finish").completed = 79
+	during.series[accepted] = seriesOf(100, 500*time.Millisecond)
+	during.series[lateness] = seriesOf(100, latencyMax)
+	normal := goodStep(1000).tally
+	refusing := goodStep(1000).tally
+	refusing.refusals = 1
+	afterwards := []*tally{refusing, normal, normal, refusing, normal, normal, normal}
+	three.judgeOverload(during, afterwards, 1)
+	got := map[string]string{}
+	for _, target := range r.Targets {
+		got[target.ID] = fmt.Sprint(target.Value, " ", target.Verdict())
+	}
+	want := map[string]string{"T29 x: Nakama": "3 met", "T30 x: completed": "79 MISSED",
+		"T30 x: accepted": "500 met", "T30 x: recovery": "4 met"}
+	if !maps.Equal(got, want) || r.OK || !strings.Contains(fmt.Sprint(r.Notes), "load generator was a limit") {
+		t.Errorf("targets %v, checks %v, notes %q", got, r.Checks, r.Notes)
+	}
+	if seconds := secondsUntilNormal(afterwards[:6]); !math.IsInf(seconds, 1) {
+		t.Errorf("an incomplete recovery took %g s", seconds)
+	}
+}
+
+// seatedCrowd returns a crowd without a server, whose players have entered matches of three minutes.
+func seatedCrowd(t *testing.T, players int) *crowd {
+	c := newCrowd(new(Defaults()), nil)
+	for i := range players {
+		m := &member{account: &account{number: uint32(i)}, mode: relayed, match: new(match)}
+		m.stay, m.dismiss = context.WithCancel(t.Context())
+		c.members[relayed] = append(c.members[relayed], m)
+		c.enter(fmt.Sprint(i/matchSize), &seat{member: m})
+	}
+	return c
+}
+
+// One input never arrives, and its predecessor arrives twice. The duplicate must not hide the loss.
+func TestLostMatchDataIsCounted(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := seatedCrowd(t, matchSize)
+		time.Sleep(2 * time.Second)
+		for _, receiver := range c.matches[0].seats {
+			in := newInbox(&c.samples, receiver.member)
+			for _, sender := range c.matches[0].seats {
+				for n := range time.Second / sendEvery {
+					if n == 9 && sender.number == 0 && receiver.number == 1 {
+						n = 8
+					}
+					input := make([]byte, inputBytes)
+					binary.BigEndian.PutUint32(input, sender.number)
+					binary.BigEndian.PutUint64(input[4:], uint64(sender.first+n*sendEvery))
+					in.Pushed([]byte(`{"match_data":{"data":"` + base64.StdEncoding.EncodeToString(input) + `"}}`))
+				}
+			}
+		}
+		data := c.finalTally(t.Context(), time.Second, 2*time.Second).of(relayed)
+		seen := c.tally(0, time.Minute).errors
+		if data.due != 120 || data.missing() != 1 || seen.total() != 1 {
+			t.Errorf("%d of %d are missing; %s", data.missing(), data.due, seen)
+		}
+	})
+}
+
+func TestShrinkKeepsMatchesFull(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := seatedCrowd(t, 10)
+		first := slices.Clone(c.members[relayed][:matchSize])
+		free := c.shrink(relayed, 7)
+		if free != 3 || !slices.Equal(c.members[relayed], first) ||
+			c.tally(time.Second, 2*time.Second).of(relayed).due != 120 {
+			t.Errorf("%d players remain, and %d places are free", len(c.members[relayed]), free)
+		}
+	})
+}
+
+func TestOnlyRefusalsAreRetried(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := seatedCrowd(t, 1)
+		s := &session{crowd: c, member: c.members[relayed][0]}
+		replies := []error{player.ErrorIn([]byte(`{"error":{"context":{"retry_ms":"1000"}}}`)),
+			nil, errors.New("broken")}
+		request := func(context.Context) error {
+			reply := replies[0]
+			replies = replies[1:]
+			return reply
+		}
+		err := s.act(t.Context(), "login", request)
+		got := c.tally(0, time.Minute)
+		if err != nil || got.refusals != 1 || got.of("login").percentile(99) < time.Second ||
+			got.of(accepted).percentile(99) != 0 {
+			t.Errorf("the delay must count only for the action: %v, %+v, %+v", err, got.of("login"), got.of(accepted))
+		}
+		err = s.act(t.Context(), "chat", request)
+		if took := c.tally(0, time.Minute).of("chat").percentile(99); err == nil || took != requestTimeout {
+			t.Errorf("a failure took %v: %v", took, err)
+		}
+	})
+}

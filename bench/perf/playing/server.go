@@ -1,0 +1,164 @@
+package playing
+
+import (
+	"context"
+	_ "embed" // for arena.lua
+	"errors"
+	"fmt"
+	"net/url"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/thronggrid/throng/bench/process"
+)
+
+//go:embed arena.lua
+var module string
+
+// nakamaSettings replaces the defaults that would limit Nakama before its CPU time does.
+// bench/README.md gives the reasons.
+var nakamaSettings = map[string]string{
+	"matchmaker.interval_sec":        "1",
+	"match.label_update_interval_ms": "100",
+	"match.input_queue_size":         "512",
+	"match.call_queue_size":          "512",
+	"socket.outgoing_queue_size":     "1024",
+	"tracker.event_queue_size":       "16384",
+	"session.token_expiry_sec":       "3600",
+}
+
+// start starts a new database, and the server on it.
+func (t *trial) start(ctx context.Context, o *Options) error {
+	t.Logf("%s: starting", t.name)
+	path, err := t.TempFile("arena.lua", module)
+	if err != nil {
+		return err
+	}
+	modules := filepath.Dir(path)
+	// Nakama's pool has up to 100 connections.
+	db, err := t.StartPostgres(ctx, "max_connections="+strconv.Itoa(max(128, 32*o.Nodes)))
+	if err != nil {
+		return err
+	}
+	err = db.ListenTCP(ctx)
+	if err != nil {
+		return err
+	}
+	t.databaseCPU.PID = db.PID()
+	t.database, err = pgx.Connect(ctx, db.URL())
+	if err != nil {
+		return err
+	}
+	t.Defer(func() { t.database.Close(ctx) })
+	start := t.startThrong
+	if t.nodes == 0 {
+		start = t.startNakama
+	}
+	err = start(ctx, o, db.URL(), modules)
+	if err != nil {
+		return err
+	}
+	return t.createBoard(ctx)
+}
+
+func (t *trial) startNakama(ctx context.Context, o *Options, database, modules string) error {
+	var args []string
+	for name, value := range nakamaSettings {
+		args = append(args, "--"+name, value)
+	}
+	parsed, err := url.Parse(database)
+	if err != nil {
+		return err
+	}
+	p, addr, err := t.StartNakama(ctx, o.Nakama, parsed, modules, args...)
+	if err != nil {
+		return err
+	}
+	t.processes = []*process.Process{p}
+	t.crowd = newCrowd(o, []string{addr})
+	t.peer = t.Peer(t.name, nakamaSettings)
+	return nil
+}
+
+func (t *trial) startThrong(ctx context.Context, o *Options, database, modules string) (err error) {
+	t.Config.Limits = true
+	t.Config.Admin = true
+	t.Config.Args = append([]string{"--script-dir", modules}, t.Config.Args...)
+	t.Config.Env = append(slices.Clip(t.Config.Env), "THRONG_DATABASE_URL="+database)
+	if t.nodes == 1 {
+		err = t.Start(ctx)
+	} else {
+		err = t.StartBalanced(ctx, t.nodes, t.nodes)
+	}
+	// The nodes' data is temporary, so the run need not wait for a clean shutdown.
+	for _, s := range t.Servers {
+		t.Defer(s.Kill)
+	}
+	t.processes = t.Processes()
+	t.crowd = newCrowd(o, t.Addrs())
+	return err
+}
+
+// The counters that are not metrics of Throng. CPU time is in seconds.
+const (
+	serverCPU    = "server CPU"
+	databaseCPU  = "database CPU"
+	loadCPU      = "load CPU"
+	transactions = "database write transactions"
+	databaseLog  = "database log bytes"
+)
+
+// usage is a reading of the counters of a server, its database and the load.
+type usage struct {
+	at       time.Time
+	rss      float64            // of all nodes, in bytes
+	counters map[string]float64 // summed over the nodes
+}
+
+// readUsage ends the run if a process has exited, or does not answer for a minute.
+func (t *trial) readUsage(ctx context.Context) usage {
+	u := usage{at: time.Now(), counters: map[string]float64{loadCPU: process.SelfCPU().Seconds()}}
+	for _, p := range t.processes {
+		cpu, cpuErr := p.CPU()
+		memory, memoryErr := p.Memory()
+		if err := errors.Join(cpuErr, memoryErr); err != nil {
+			t.Fail(fmt.Errorf("the server has exited: %w", err))
+		}
+		u.counters[serverCPU] += cpu.Seconds()
+		u.rss += float64(memory.RSS)
+	}
+	cpu, err := t.databaseCPU.CPU()
+	t.Fail(err)
+	u.counters[databaseCPU] = cpu.Seconds()
+	// Only transactions that write get an ID. PostgreSQL's statistics would lag by seconds.
+	var nextID, logBytes float64
+	row := t.database.QueryRow(ctx, "SELECT txid_snapshot_xmax(txid_current_snapshot())::float8, "+
+		"(pg_current_wal_insert_lsn() - '0/0')::float8")
+	t.Fail(row.Scan(&nextID, &logBytes))
+	u.counters[transactions] = nextID
+	u.counters[databaseLog] = logBytes
+	for _, s := range t.Servers {
+		err := process.Retry(ctx, time.Minute, pollEvery, func(ctx context.Context) error {
+			metrics, err := s.Metrics(ctx)
+			for name, value := range metrics {
+				u.counters[name] += value
+			}
+			return err
+		})
+		t.Fail(err)
+	}
+	return u
+}
+
+// ratesSince returns each counter's growth per second.
+func (u usage) ratesSince(before usage) map[string]float64 {
+	rates := map[string]float64{}
+	for name, value := range u.counters {
+		rates[name] = (value - before.counters[name]) / u.at.Sub(before.at).Seconds()
+	}
+	return rates
+}

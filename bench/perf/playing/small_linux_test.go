@@ -1,0 +1,50 @@
+package playing
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/thronggrid/throng/bench/internal/small"
+	"github.com/thronggrid/throng/bench/needs"
+	"github.com/thronggrid/throng/bench/postgres"
+	"github.com/thronggrid/throng/bench/process"
+	"github.com/thronggrid/throng/bench/process/program"
+	"github.com/thronggrid/throng/bench/runner"
+)
+
+func TestSmall(t *testing.T) {
+	t.Parallel()
+	o := Options{Sessions: 16, Seconds: 1, OverloadSeconds: 1, Friends: 3,
+		matchLength: time.Second, pause: 50 * time.Millisecond}
+	_, metrics := small.Run(t, func(ctx context.Context, r *runner.Runner) error {
+		one := o.trials()[0]
+		one.Runner = r
+		err := one.start(ctx, &o)
+		if errors.Is(err, postgres.ErrMissing) {
+			needs.Met(t, err)
+		}
+		program.Must(t, err)
+		program.Must(t, runner.Steps(ctx, one.findCapacity, one.overload))
+		// On a busy machine, the measurements may have been too short for a whole session.
+		var seen *tally
+		complete := process.Poll(ctx, process.ReadyWait, pollEvery, func() bool {
+			seen = one.tally(0, one.samples.now())
+			return !slices.ContainsFunc(judged, func(k kind) bool { return seen.of(k).completed == 0 })
+		})
+		r.Check("every kind of action succeeded", complete, "%s", seen.errors)
+		program.Must(t, one.verify(ctx))
+
+		one.accounts[0].finished += one.accounts[0].unknown + 1
+		one.accounts[1].finished -= one.accounts[1].unknown + 1
+		found, err := one.readBack(ctx)
+		r.Check("a lost script and an unacknowledged one are found",
+			found.lost == 3 && found.surplus == 3, "%+v", found)
+		return err
+	}, "1 node: no leader changed in the overload")
+	if metrics["1 node: players"] != 16 || metrics["1 node: overload: players offered"] != 32 {
+		t.Error(metrics)
+	}
+}
