@@ -340,5 +340,7 @@ func (g *gather) info(out []byte) ([]byte, error) {
 		}
 	}
 	slices.SortFunc(all.Periods, func(a, b Period) int { return int(a.End - b.End) })
+	// Each stripe reports only its latest periods, so the counts of older ones may be incomplete.
+	all.Periods = all.Periods[max(0, len(all.Periods)-PeriodsMax):]
 	return AppendInfoReply(out, &all), nil
 }
