@@ -121,8 +121,7 @@ func (b *Boards) create(
 		}
 		switch {
 		case x.leaving != 0:
-			return out, notYet("board %q was just deleted and is not gone from all its slots: "+
-				"ask again", x.name)
+			return out, notYet(beingDeleted, x.name)
 		// Also compare the settings exactly as requested, because older boards store their schedule
 		// without normalizing it.
 		case !x.hasSettings(set) && !x.hasSettings(r.settings()):

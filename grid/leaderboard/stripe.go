@@ -229,13 +229,19 @@ func (b *Boards) redirect(t *grid.Turn, w write, owner *grid.ID, by sender) erro
 	}
 	s, _ := parseStripe(w.board())
 	if by.fresh {
-		return notYet("board %q was just made and is not ready at all its slots: ask again", s.name)
+		return notYet(beingCreated, s.name)
 	}
 	w.rename(s.name)
 	return &grid.Redirect{Slot: grid.SlotOf(s.name), Body: w.appendBody(nil, by)}
 }
 
 var errPlace = fault.New(fault.InvalidArgument, "invalid record position in a tally query")
+
+// The formats for notYet. Apply returns these texts, so they must not change.
+const (
+	beingCreated = "board %q was just made and is not ready at all its slots: ask again"
+	beingDeleted = "board %q was just deleted and is not gone from all its slots: ask again"
+)
 
 // notYet returns the retryable error for a board whose stripes are still being created or deleted.
 func notYet(format string, name string) error {

@@ -23,10 +23,14 @@ func getTournament(c *Call, name string) (tournament.Tournament, error) {
 	return t, err
 }
 
+// tournamentInfo returns a tournament's settings. Its record counts may be incomplete.
 func tournamentInfo(c *Call, name string) (leaderboard.InfoReply, error) {
-	t, err := getTournament(c, name)
-	t.Info.Unranked = t.Info.Unranked || c.Unranked.Has(name)
-	return t.Info, err
+	info, err := tournament.ReadSettings(c.Context(), c.Calls, name)
+	if fault.CodeOf(err) == fault.NotFound {
+		err = errNoTournament
+	}
+	info.Unranked = info.Unranked || c.Unranked.Has(name)
+	return info, err
 }
 
 func joinTournament(c *Call, q *tournamentRequest) (Empty, error) {
@@ -63,11 +67,12 @@ func writeAttempt(c *Call, q *attemptRequest) (out LeaderboardRecord, err error)
 	if errors.Is(err, leaderboard.ErrNoAttempts) && info.Tournament.JoinRequired {
 		// If a tournament requires joining and the player has no attempts left, Nakama silently
 		// drops the score and returns the existing record.
-		if own := ownRecord(c, q.ID); own != nil {
+		period := Period{q.ID, info.End, info.Tournament}
+		if own := ownRecord(c, period); own != nil {
 			if info.Unranked {
 				own.Rank = 0
 			}
-			return recordFor(c, Period{q.ID, info.End, info.Tournament}, own), nil
+			return recordFor(c, period, own), nil
 		}
 	}
 	if err != nil {

@@ -157,8 +157,11 @@ func (q *recordPage) list(
 	if len(owners) == 0 {
 		return out, nil
 	}
-	page, err := do(c, leaderboard.Owners,
-		&leaderboard.OwnersRequest{Board: board, Owners: owners, Period: expiry})
+	send := func(r *leaderboard.OwnersRequest) (leaderboard.PageReply, error) {
+		return do(c, leaderboard.Owners, r)
+	}
+	page, err := leaderboard.ReadOwners(
+		leaderboard.OwnersRequest{Board: board, Owners: owners, Period: expiry}, info.Stripes, send)
 	slices.SortFunc(page.Records, func(a, b leaderboard.Record) int { return a.Rank - b.Rank })
 	p.clearRanks(c, info, page.Records)
 	owned := newRecordList(c, p, &page, info)

@@ -46,15 +46,15 @@ func writtenRecord(c *Call, p Period, reply *leaderboard.WriteReply) Leaderboard
 	if c.Unranked.Has(p.Board) {
 		r.Rank = 0
 	} else if r.Rank == 0 && !reply.Unranked {
-		r = cmp.Or(ownRecord(c, p.Board), r)
+		r = cmp.Or(ownRecord(c, p), r)
 	}
 	return recordFor(c, p, r)
 }
 
-// ownRecord returns the caller's current record, or nil if it is missing or cannot be read.
-func ownRecord(c *Call, board string) *leaderboard.Record {
-	page, err := do(c, leaderboard.Owners,
-		&leaderboard.OwnersRequest{Board: board, Owners: []grid.ID{c.Caller.User}})
+// ownRecord returns the caller's record in a period, or nil if it is missing or cannot be read.
+func ownRecord(c *Call, p Period) *leaderboard.Record {
+	page, err := do(c, leaderboard.Owners, &leaderboard.OwnersRequest{
+		Board: p.Board, Owners: []grid.ID{c.Caller.User}, Period: p.Expiry})
 	if err != nil || len(page.Records) == 0 {
 		return nil
 	}

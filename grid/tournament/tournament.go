@@ -125,13 +125,28 @@ func (s server) get(ctx context.Context, c *grid.Caller, r *GetRequest) (t Tourn
 	t.Board = r.Board
 	t.Info, err = call.Do(ctx, s.Calls, by, leaderboard.Info,
 		&leaderboard.InfoRequest{Board: r.Board})
-	switch code := fault.CodeOf(err); {
-	// InvalidArgument means that no board can have this name.
-	case code == fault.NotFound, code == fault.InvalidArgument,
-		err == nil && t.Info.Tournament == nil:
-		return t, errNone(r.Board)
-	case err != nil:
+	if err := checkFound(r.Board, &t.Info, err); err != nil {
 		return t, err
 	}
 	return t.At(s.now()), nil
+}
+
+// ReadSettings is leaderboard.ReadSettings for a tournament. Score writes use it instead of Get,
+// which reads every stripe.
+func ReadSettings(
+	ctx context.Context, calls grid.Calls, name string,
+) (leaderboard.InfoReply, error) {
+	info, err := leaderboard.ReadSettings(ctx, calls, name)
+	return info, checkFound(name, &info, err)
+}
+
+// checkFound returns an error unless the read of a board's info has found a tournament.
+func checkFound(name string, info *leaderboard.InfoReply, err error) error {
+	code := fault.CodeOf(err)
+	// InvalidArgument means that no board can have this name.
+	missing := code == fault.NotFound || code == fault.InvalidArgument
+	if missing || err == nil && info.Tournament == nil {
+		return errNone(name)
+	}
+	return err
 }

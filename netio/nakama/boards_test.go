@@ -339,3 +339,43 @@ func TestMetadataOfOthers(t *testing.T) {
 			object{"rank_count": "1", "records": records})
 	}
 }
+
+// TestStripedLikePlain sends the same requests to a tournament with the most stripes, and to one without.
+func TestStripedLikePlain(t *testing.T) {
+	l := newLeague(t)
+	names := slices.Sorted(maps.Keys(l.tokens))
+	owners := "owner_ids=" + id("ann") + "&owner_ids=" + id("eve")
+	for i := range byte(70) { // more than one operation accepts with so many stripes
+		owners += "&owner_ids=" + grid.ID{1, i}.String()
+	}
+	for board, stripes := range map[string]int{"plain": 1, "striped": leaderboard.StripesMax} {
+		l.board(leaderboard.CreateRequest{Board: board, Stripes: stripes,
+			Tournament: &leaderboard.Rules{Duration: 1 << 30, MaxAttempts: 1, JoinRequired: true}})
+	}
+	compare := func(name, line, body string, status int) {
+		t.Helper()
+		var replies []string
+		for _, board := range []string{"plain", "striped"} {
+			got := l.ask(strings.Replace(line, "ID", board, 1), body, "Authorization", "Bearer "+l.tokens[name])
+			if got.Code != status {
+				t.Fatalf("%.50s on %s: status %d: %s", line, board, got.Code, got.Body)
+			}
+			replies = append(replies, strings.ReplaceAll(got.Body.String(), board, "ID"))
+		}
+		if replies[0] != replies[1] {
+			t.Errorf("%.50s:\nplain:   %s\nstriped: %s", line, replies[0], replies[1])
+		}
+	}
+	for i, name := range names {
+		score := fmt.Sprintf(`{"score":%d}`, i%3)
+		compare(name, "PUT /v2/tournament/ID", score, 400)
+		compare(name, "POST /v2/tournament/ID/join", "", 200)
+		compare(name, "DELETE /v2/tournament/ID", "", 200)
+		compare(name, "POST /v2/tournament/ID/join", "", 200)
+		compare(name, "PUT /v2/tournament/ID", score, 200)
+		compare(name, "PUT /v2/tournament/ID", `{"score":9}`, 200) // no attempt is left
+	}
+	compare("ann", "GET /v2/tournament/ID?"+owners, "", 200)
+	compare("ann", "GET /v2/leaderboard/ID?"+owners, "", 200)
+	compare("ann", "GET /v2/tournament/ID/owner/"+id("cat"), "", 200)
+}
