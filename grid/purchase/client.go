@@ -111,13 +111,33 @@ func (c Client) List(ctx context.Context, r *ListRequest) (ListReply, error) {
 func (c Client) Subscription(
 	ctx context.Context, user grid.ID, product string, now int64,
 ) (*Purchase, error) {
-	page, err := c.List(ctx, &ListRequest{Subscriptions: true, User: user, Product: product})
+	r := ListRequest{Subscriptions: true, User: user, Product: product}
+	page, err := c.List(ctx, &r)
 	if err != nil {
 		return nil, err
 	}
 	if len(page.Purchases) == 0 || product == "" {
 		return nil, fault.New(fault.NotFound, "subscription not found")
 	}
-	active := slices.IndexFunc(page.Purchases, func(p Purchase) bool { return p.Active(now) })
-	return &page.Purchases[max(active, 0)], nil
+	latest := &page.Purchases[0]
+	for {
+		// The list starts with the latest expiry, so only refunded ones precede an active one.
+		for i := range page.Purchases {
+			p := &page.Purchases[i]
+			if p.Active(now) {
+				return p, nil
+			}
+			if p.Expires <= now {
+				return latest, nil
+			}
+		}
+		if page.Next == nil {
+			return latest, nil
+		}
+		r.Cursor = page.Next
+		page, err = c.List(ctx, &r)
+		if err != nil {
+			return nil, err
+		}
+	}
 }

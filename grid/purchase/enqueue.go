@@ -183,17 +183,35 @@ func (n *Notification) check(v record.Reader, now int64) (p *Purchase, outdated 
 	if p == nil || n.movesMoney() {
 		return p, p == nil, err
 	}
-	if outdated = n.outdatedBy(p); outdated || n.Type != Expired || p.User == (grid.ID{}) {
+	outdated = n.outdatedBy(p)
+	if outdated || n.Type != Expired || p.User == (grid.ID{}) {
 		return p, outdated, nil
 	}
+	outdated, err = hasOtherActive(v, p, now)
+	return p, outdated, err
+}
+
+// hasOtherActive reports whether p's owner has another active subscription to the same product.
+func hasOtherActive(v record.Reader, p *Purchase, now int64) (bool, error) {
 	same := (&ListRequest{User: p.User, Product: p.Product, Limit: PageMax}).rows()
 	same.Loose = true
-	page, err := v.Scan(Subscriptions, same)
-	for _, row := range page.Rows {
-		other, err := parse(Subscriptions, row)
-		if err != nil || other.Transaction != p.Transaction && other.Active(now) {
-			return p, err == nil, err
+	for {
+		page, err := v.Scan(Subscriptions, same)
+		if err != nil {
+			return false, err
 		}
+		for _, row := range page.Rows {
+			other, err := parse(Subscriptions, row)
+			if err != nil || other.Expires <= now { // the remaining rows have expired too
+				return false, err
+			}
+			if other.Transaction != p.Transaction && other.Active(now) {
+				return true, nil
+			}
+		}
+		if page.Next == nil {
+			return false, nil
+		}
+		same.After = page.Next
 	}
-	return p, false, err
 }
