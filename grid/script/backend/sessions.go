@@ -19,6 +19,24 @@ func (a *API) usersInSlot(ctx context.Context, slot grid.Slot) (all []session.Us
 	return all, err
 }
 
+// sessions returns all of a user's sessions. Only the user that backends share can have more than a
+// page of them, up to session.SessionsOfServersMax.
+func (a *API) sessions(ctx context.Context, user grid.ID) ([]session.Session, error) {
+	var all []session.Session
+	r := session.ListRequest{User: user}
+	for {
+		page, err := Do(ctx, a.Client, session.List, &r)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, page.Sessions...)
+		if len(page.Sessions) < session.ListMax {
+			return all, nil
+		}
+		r.After = all[len(all)-1].ID
+	}
+}
+
 // Disconnect ends the session with the given Nakama ID, if it exists.
 func (a *API) Disconnect(ctx context.Context, name grid.ID) error {
 	id := grid.SessionID(binary.BigEndian.Uint64(name[8:]))

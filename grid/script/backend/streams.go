@@ -74,8 +74,8 @@ func (a *API) Track(ctx context.Context, s Stream, p Presence) error {
 
 // IsMember reports whether a session is on a stream, even if it is hidden.
 func (a *API) IsMember(ctx context.Context, s Stream, seat Seat) (bool, error) {
-	r, err := Do(ctx, a.Client, session.List, &session.ListRequest{User: seat.User})
-	return slices.ContainsFunc(r.Sessions, func(x session.Session) bool {
+	sessions, err := a.sessions(ctx, seat.User)
+	return slices.ContainsFunc(sessions, func(x session.Session) bool {
 		return x.ID == seat.Session && slices.Contains(x.Keys, string(s.key))
 	}), err
 }
@@ -181,8 +181,8 @@ func (a *API) CountPresences(ctx context.Context, s Stream) (n int, err error) {
 
 func (a *API) eachVisible(ctx context.Context, s Stream, visit func(*presence.Member)) error {
 	if s.Mode == alias.ModeNotifications && s.Subject != (grid.ID{}) {
-		r, err := Do(ctx, a.Client, session.List, &session.ListRequest{User: s.Subject})
-		for _, x := range r.Sessions {
+		sessions, err := a.sessions(ctx, s.Subject)
+		for _, x := range sessions {
 			if x.Attached {
 				visit(&presence.Member{User: s.Subject, Session: x.ID})
 			}
