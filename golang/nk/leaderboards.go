@@ -1,6 +1,8 @@
 package nk
 
 import (
+	"context"
+
 	"github.com/heroiclabs/nakama-common/api"
 
 	"github.com/thronggrid/throng/grid"
@@ -21,6 +23,7 @@ func (c *call) createBoard(r *leaderboard.CreateRequest, order, operator string)
 	expect(known, "expects sort order to be 'asc' or 'desc'")
 	r.Operator, known = backend.Operators[operator]
 	expect(known, "expects operator to be 'best', 'set', 'incr' or 'decr'")
+	r.Stripes = c.stripes
 	check(c.api.CreateBoard(c.ctx, r, c.Host.Log.Warn))
 }
 
@@ -30,6 +33,19 @@ func (c *call) leaderboardCreate(
 ) {
 	c.createBoard(&leaderboard.CreateRequest{Board: boardID(id), Authoritative: authoritative,
 		Schedule: schedule, Metadata: objectOf(metadata), Unranked: !ranks}, order, operator)
+}
+
+// LeaderboardCreateStriped is like LeaderboardCreate, but spreads the records over 1 to 64 slots.
+// Nakama does not have this method.
+func (m *Module) LeaderboardCreateStriped(
+	ctx context.Context, id string, authoritative bool, order, operator, schedule string,
+	metadata map[string]any, ranks bool, stripes int,
+) (err error) {
+	c := m.begin(ctx)
+	defer c.end(&err)
+	c.stripes = between("stripes", stripes, 1, leaderboard.StripesMax)
+	c.leaderboardCreate(id, authoritative, order, operator, schedule, metadata, ranks)
+	return nil
 }
 
 func (c *call) leaderboardDelete(id string) {

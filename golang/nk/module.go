@@ -73,6 +73,8 @@ type call struct {
 	cancel context.CancelFunc
 	// missing, if set, replaces a NotFound error.
 	missing error
+	// stripes is the number of stripes of a board that the call creates, or 0 for the default.
+	stripes int
 }
 
 func (m *Module) begin(ctx context.Context) *call {

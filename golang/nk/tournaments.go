@@ -1,6 +1,8 @@
 package nk
 
 import (
+	"context"
+
 	"github.com/heroiclabs/nakama-common/api"
 	"github.com/heroiclabs/nakama-common/runtime"
 
@@ -27,6 +29,21 @@ func (c *call) tournamentCreate(
 	c.createBoard(&leaderboard.CreateRequest{Board: c.tournamentID(id), Tournament: &rules,
 		Authoritative: authoritative, Schedule: schedule, Metadata: objectOf(metadata),
 		Unranked: !ranks}, order, operator)
+}
+
+// TournamentCreateStriped is like TournamentCreate, but spreads the records over 1 to 64 slots.
+// With more than one, maxSize must be 0. Nakama does not have this method.
+func (m *Module) TournamentCreateStriped(
+	ctx context.Context, id string, authoritative bool, order, operator, schedule string,
+	metadata map[string]any, title, description string,
+	category, start, end, duration, maxSize, attempts int, joinRequired, ranks bool, stripes int,
+) (err error) {
+	c := m.begin(ctx)
+	defer c.end(&err)
+	c.stripes = between("stripes", stripes, 1, leaderboard.StripesMax)
+	c.tournamentCreate(id, authoritative, order, operator, schedule, metadata, title, description,
+		category, start, end, duration, maxSize, attempts, joinRequired, ranks)
+	return nil
 }
 
 func (c *call) tournamentDelete(id string) {

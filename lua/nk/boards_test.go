@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/lua/luatest"
 )
@@ -100,6 +101,26 @@ func TestRanksDisableDuringAnUpgrade(t *testing.T) {
 			func(o *script.Options) { o.Level = func() uint64 { return level } })
 		if got, err := w.Runtime.Call(t.Context(), &grid.Caller{Server: true}, "test", "", ""); got != want {
 			t.Errorf("level %d: %q, %v", level, got, err)
+		}
+	}
+}
+
+func TestStripes(t *testing.T) {
+	w := luatest.New(t, luatest.Function(refused+`
+		local function cup(size, stripes)
+			nk.tournament_create("cup", false, "desc", "best", 60, "", {}, "", "", 0, 0, 0, size, 0, false, true,
+				stripes)
+		end
+		refused("without stripes, or without a size", cup, 100, 4)
+		refused("expects stripes to be 1-64", cup, 0, 65)
+		cup(0, 4)
+		nk.leaderboard_create("race", false, "desc", "best", "", {}, true, 4)
+	`))
+	w.Call("test", "")
+	for _, board := range []string{"cup", "race"} {
+		info, err := leaderboard.ReadSettings(t.Context(), w.Calls, board)
+		if err != nil || info.Stripes != 4 {
+			t.Errorf("%s has %d stripes: %v", board, info.Stripes, err)
 		}
 	}
 }

@@ -7,11 +7,14 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/leaderboard/cron"
 	"github.com/thronggrid/throng/grid/nakama/oldcursor"
+	"github.com/thronggrid/throng/grid/script/job"
 )
 
 // Operators maps Nakama's names of score operators to their values. It must not be modified.
@@ -46,7 +49,7 @@ func (a *API) CreateBoard(
 	ctx context.Context, r *leaderboard.CreateRequest, warn func(message string, attributes ...any),
 ) error {
 	r.Keep = leaderboard.NakamaKeep(r.Schedule, a.node.Clock.Micros()/1e6, a.node.Level())
-	exists := run(ctx, a, leaderboard.Create, r)
+	exists := a.createAndWait(ctx, r)
 	if fault.CodeOf(exists) != fault.AlreadyExists {
 		return exists
 	}
@@ -66,7 +69,43 @@ func (a *API) CreateBoard(
 	return nil
 }
 
-// differentSettings compares only the settings that a script can choose, so not Keep or Stripes.
+// How often, and at what interval, a module retries while stripes are being created or deleted.
+const (
+	stripeRetries = 500
+	stripePause   = 20 * time.Millisecond
+)
+
+// createAndWait creates a board and waits for its stripes, which other slots create and delete in
+// the background. Modules expect to write right after creating, and to create right after deleting.
+func (a *API) createAndWait(ctx context.Context, r *leaderboard.CreateRequest) error {
+	created := a.retryWhilePending(ctx, r.Board, func() error {
+		return run(ctx, a, leaderboard.Create, r)
+	})
+	// Wait for an existing board too, because another node may just have created it.
+	exists := created == nil || fault.CodeOf(created) == fault.AlreadyExists
+	if !exists || r.Stripes < 2 {
+		return created
+	}
+	err := a.retryWhilePending(ctx, r.Board, func() error {
+		return leaderboard.CheckStripes(job.WithoutHistory(ctx), a.Calls, r.Board)
+	})
+	if job.Recorded(ctx) { // a job retries its writes, and must get the same result in every run
+		return created
+	}
+	return cmp.Or(IgnoreMissing(err), created)
+}
+
+func (a *API) retryWhilePending(ctx context.Context, board string, try func() error) error {
+	for retries := 0; ; retries++ {
+		err := try()
+		if !leaderboard.StripesPending(err, board) || retries == stripeRetries || ctx.Err() != nil {
+			return err
+		}
+		a.vm.Wait(func() { clock.Wait(a.node.Clock, stripePause, ctx.Done()) })
+	}
+}
+
+// differentSettings compares only the settings that a module has chosen, so never Keep.
 func differentSettings(r *leaderboard.CreateRequest, has *leaderboard.InfoReply) (names []string) {
 	for name, same := range map[string]bool{
 		"authoritative":    r.Authoritative == has.Authoritative,
@@ -75,6 +114,7 @@ func differentSettings(r *leaderboard.CreateRequest, has *leaderboard.InfoReply)
 		"reset schedule":   cron.Normalize(r.Schedule) == cron.Normalize(has.Schedule),
 		"metadata":         sameMetadata(r.Metadata, has.Metadata),
 		"ranks":            r.Unranked == has.Unranked,
+		"stripes":          r.Stripes == 0 || r.Stripes == has.Stripes,
 		"tournament rules": sameRules(r.Tournament, has.Tournament),
 	} {
 		if !same {

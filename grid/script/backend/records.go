@@ -23,17 +23,38 @@ func (a *API) WriteRecord(
 	if rules != nil {
 		reply, err = a.forceAttempt(ctx, r)
 	}
-	return a.writtenRecord(r.Board, rules, &reply), err
+	if err != nil {
+		return nakama.LeaderboardRecord{}, err
+	}
+	return a.writtenRecord(ctx, r.Board, rules, &reply), nil
 }
 
 func (a *API) writtenRecord(
-	board string, rules *leaderboard.Rules, r *leaderboard.WriteReply,
+	ctx context.Context, board string, rules *leaderboard.Rules, r *leaderboard.WriteReply,
 ) nakama.LeaderboardRecord {
-	if a.node.Unranked.Has(board) {
+	switch {
+	case a.node.Unranked.Has(board):
 		r.Record.Rank = 0
+	case r.Record.Owner == grid.ID{}: // a job has lost the reply; see job.ReplyDropped
+	case r.Record.Rank == 0 && !r.Unranked:
+		r.Record.Rank = a.stripedRank(ctx, board, r)
 	}
 	period := nakama.Period{Board: board, Expiry: r.End, Rules: rules}
 	return nakama.NewLeaderboardRecord(period, &r.Record)
+}
+
+// stripedRank looks up the rank of a written record, which its stripe cannot know. If that fails it
+// returns 0, because an error would make the module repeat a write that has succeeded.
+func (a *API) stripedRank(ctx context.Context, board string, r *leaderboard.WriteReply) int {
+	owner := r.Record.Owner
+	// This reader also finds the record if its owner is shadow-banned.
+	reader := grid.Caller{Server: true, User: owner, Shadowed: true}
+	page, err := DoAs(ctx, a.Client, reader, leaderboard.Owners,
+		&leaderboard.OwnersRequest{Board: board, Owners: []grid.ID{owner}, Period: r.End})
+	if err != nil || len(page.Records) == 0 {
+		return 0
+	}
+	return page.Records[0].Rank
 }
 
 // rulesAfter returns a tournament's rules if err may mean that the board is one. Otherwise it
@@ -131,14 +152,18 @@ func (l *Ranking) List(
 	for i := range owners {
 		owners[i] = owners[i].OrSystem()
 	}
+	send := func(r *leaderboard.OwnersRequest) (leaderboard.PageReply, error) {
+		return Do(ctx, l.api.Client, leaderboard.Owners, r)
+	}
 	var owned []leaderboard.Record
 	for chunk := range slices.Chunk(owners, leaderboard.OwnersMax) {
-		found, err := Do(ctx, l.api.Client, leaderboard.Owners,
-			&leaderboard.OwnersRequest{Board: l.Board, Owners: chunk, Period: l.period})
+		r := leaderboard.OwnersRequest{Board: l.Board, Owners: chunk, Period: l.period}
+		found, err := leaderboard.ReadOwners(r, l.info.Stripes, send)
 		if err != nil {
 			return RecordPage{}, err
 		}
-		p.Total, owned = found.Total, append(owned, found.Records...)
+		p.Total = found.Total
+		owned = append(owned, found.Records...)
 	}
 	slices.SortFunc(owned, func(a, b leaderboard.Record) int { return a.Rank - b.Rank })
 	return l.pageOf(&p, l.withoutRanks(owned)), nil

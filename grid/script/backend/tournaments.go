@@ -5,6 +5,7 @@ import (
 
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/nakama"
+	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/tournament"
 )
 
@@ -66,12 +67,25 @@ func (a *API) ListTournaments(
 func (a *API) Attempt(
 	ctx context.Context, r *leaderboard.WriteRequest,
 ) (nakama.LeaderboardRecord, error) {
-	t, err := a.Tournament(ctx, r.Board) // read first, so that nothing can fail after the write
+	rules, err := a.rules(ctx, r.Board) // read first, so that nothing can fail after the write
 	if err != nil {
 		return nakama.LeaderboardRecord{}, err
 	}
 	reply, err := Do(ctx, a.Client, leaderboard.Attempt, r)
-	return a.writtenRecord(r.Board, t.Info.Tournament, &reply), err
+	if err != nil {
+		return nakama.LeaderboardRecord{}, err
+	}
+	return a.writtenRecord(ctx, r.Board, rules, &reply), nil
+}
+
+// rules returns a tournament's rules, or a NotFound error.
+func (a *API) rules(ctx context.Context, name string) (*leaderboard.Rules, error) {
+	if job.Recorded(ctx) { // a job cannot record ReadSettings
+		t, err := a.Tournament(ctx, name)
+		return t.Info.Tournament, err
+	}
+	info, err := tournament.ReadSettings(ctx, a.Calls, name)
+	return info.Tournament, err
 }
 
 // CheckListable returns an error unless a tournament's records can be listed. Once it has ended,

@@ -28,15 +28,22 @@ func (c Call) schedule(n int) string {
 	return text
 }
 
+// stripes reads an optional number of stripes. It returns 0 if the argument is missing.
+func (c Call) stripes(n int) int {
+	return c.intBetween(n, 0, 0, leaderboard.StripesMax, "expects stripes to be 1-64")
+}
+
 func (c Call) boardID() string { return c.nonEmpty(1, "a leaderboard ID string") }
 
 // nk.leaderboard_create(id: string, authoritative?: boolean, sortOrder?: SortOrderName,
-// operator?: OperatorName, resetSchedule?: string, metadata?: Data, enableRanks?: boolean): void -
-// Creates a leaderboard, unless it exists.
+// operator?: OperatorName, resetSchedule?: string, metadata?: Data, enableRanks?: boolean,
+// stripes?: number): void - Creates a leaderboard, unless it exists.
+// Differs: only Throng has [`stripes`](../howto/leaderboards.md#stripe-a-busy-board)
 func boardCreate(c Call) {
 	r := leaderboard.CreateRequest{Board: c.boardID(), Authoritative: c.OptBool(2, false),
 		Operator: c.operator(4, c.OptString(4, "best")), Schedule: c.schedule(5),
-		Metadata: c.tableJSON(6), Unranked: !c.OptBool(7, false), Sort: c.sortOrder(3)}
+		Metadata: c.tableJSON(6), Unranked: !c.OptBool(7, false), Sort: c.sortOrder(3),
+		Stripes: c.stripes(8)}
 	c.check("error creating leaderboard", c.api.CreateBoard(c.CallContext(), &r, c.warn))
 }
 

@@ -19,8 +19,9 @@ func (c Call) tournament(failure string) tournament.Tournament {
 // nk.tournament_create(id: string, authoritative: boolean, sortOrder: SortOrderName,
 // operator: OperatorName, durationSeconds: number, resetSchedule?: string, metadata?: Data,
 // title?: string, description?: string, category?: number, startTime?: number, endTime?: number,
-// maxSize?: number, maxAttempts?: number, joinRequired?: boolean, enableRanks?: boolean): void -
-// Creates a tournament, unless it exists.
+// maxSize?: number, maxAttempts?: number, joinRequired?: boolean, enableRanks?: boolean,
+// stripes?: number): void - Creates a tournament, unless it exists.
+// Differs: only Throng has [`stripes`](../howto/leaderboards.md#stripe-a-busy-board)
 func tournamentCreate(c Call) {
 	r := leaderboard.CreateRequest{Board: c.tournamentID(), Authoritative: c.OptBool(2, true),
 		Sort: c.sortOrder(3), Operator: c.operator(4, c.OptString(4, "best")),
@@ -28,7 +29,8 @@ func tournamentCreate(c Call) {
 		Tournament: &leaderboard.Rules{Duration: c.OptInt64(5, 0), Title: c.OptString(8, ""),
 			Description: c.OptString(9, ""), Category: c.OptInt(10, 0), Start: c.OptInt64(11, 0),
 			End: c.OptInt64(12, 0), MaxSize: c.OptInt(13, 0), MaxAttempts: c.OptInt(14, 0),
-			JoinRequired: c.OptBool(15, false)}}
+			JoinRequired: c.OptBool(15, false)},
+		Stripes: c.stripes(17)}
 	c.check("error creating tournament", c.api.CreateBoard(c.CallContext(), &r, c.warn))
 }
 

@@ -308,7 +308,7 @@ declare namespace nkruntime {
     /** Changes profiles, objects and wallets atomically. */
     multiUpdate(accounts?: UserUpdateAccount[] | null, writes?: StorageWriteRequest[] | null, deletes?: StorageDeleteRequest[] | null, wallets?: WalletUpdate[] | null, updateLedger?: boolean | null): MultiUpdateResult;
     /** Creates a leaderboard, unless it exists. */
-    leaderboardCreate(id: string, authoritative?: boolean | null, sortOrder?: SortOrderName | null, operator?: OperatorName | null, resetSchedule?: string | null, metadata?: Data | null, enableRanks?: boolean | null): void;
+    leaderboardCreate(id: string, authoritative?: boolean | null, sortOrder?: SortOrderName | null, operator?: OperatorName | null, resetSchedule?: string | null, metadata?: Data | null, enableRanks?: boolean | null, stripes?: number | null): void;
     /** Deletes a leaderboard and its records. */
     leaderboardDelete(id: string): void;
     /** Lists leaderboards. */
@@ -442,7 +442,7 @@ declare namespace nkruntime {
     /** Searches for parties. */
     partyList(limit?: number | null, open?: boolean | null, showHidden?: boolean | null, query?: string | null, cursor?: string | null): PartyList;
     /** Creates a tournament, unless it exists. */
-    tournamentCreate(id: string, authoritative: boolean, sortOrder: SortOrderName, operator: OperatorName, durationSeconds: number, resetSchedule?: string | null, metadata?: Data | null, title?: string | null, description?: string | null, category?: number | null, startTime?: number | null, endTime?: number | null, maxSize?: number | null, maxAttempts?: number | null, joinRequired?: boolean | null, enableRanks?: boolean | null): void;
+    tournamentCreate(id: string, authoritative: boolean, sortOrder: SortOrderName, operator: OperatorName, durationSeconds: number, resetSchedule?: string | null, metadata?: Data | null, title?: string | null, description?: string | null, category?: number | null, startTime?: number | null, endTime?: number | null, maxSize?: number | null, maxAttempts?: number | null, joinRequired?: boolean | null, enableRanks?: boolean | null, stripes?: number | null): void;
     /** Lists tournaments. */
     tournamentList(categoryStart?: number | null, categoryEnd?: number | null, startTime?: number | null, endTime?: number | null, limit?: number | null, cursor?: string | null): Required<TournamentList>;
     /** Disables a tournament's ranks. */
