@@ -72,6 +72,7 @@ func (f *FanOut) Relay(
 	ln := f.laneOf(slot)
 	ln.mu.Lock()
 	defer ln.mu.Unlock()
+	ln.relayed.Store(true)
 	ln.pushChangesOf(key)
 	b, s := ln.segment(slot, key)
 	if s == nil || f.interest.in(slot) != 0 && !ln.add(b, s, to, kind, body) {
@@ -88,7 +89,6 @@ func (f *FanOut) Relay(
 		s.acks = append(s.acks, ref)
 		b.hasAcks = true
 	}
-	ln.relayed.Store(true)
 	return nil
 }
 
