@@ -106,6 +106,8 @@ func (t *trial) judgeOverload(during *step, afterwards []*tally, elections float
 	}
 	if during.passed() {
 		t.Note("%s: %d players did not overload the server", t.name, during.players)
+	} else {
+		t.Logf("%s: including retries, %s", t.name, during)
 	}
 	t.noteLateLoad(during)
 	id := "T30 " + t.name

@@ -172,6 +172,10 @@ func (b *bench) measure(ctx context.Context, players int) (c cost, err error) {
 	seconds := after.at.Sub(before.at).Seconds()
 	rate := float64(len(only(s.acted(), succeeded))) / seconds
 	b.Metric(prefix+"actions", rate, "1/s")
+	if n := len(only(s.acted(), refused)); n > 0 {
+		b.Metric(prefix+"refused actions", float64(n)/seconds, "1/s")
+		b.Millis(prefix+"accepted actions, p99", percentile(only(s.acted(), succeeded), 99))
+	}
 	b.Metric(prefix+"active in ten seconds",
 		100*rate*activePeriod.Seconds()/float64(b.local(players)), "%")
 	b.Metric(prefix+"players replaced", float64(s.Left)/seconds, "1/s")

@@ -68,7 +68,9 @@ func (s *session) join() (connected time.Time) {
 		} else {
 			pause = min(2*pause, retryPauseMax)
 		}
-		s.record(func(t *stats) { t.Errors.add("join: "+err.Error(), 1) })
+		if !isOverload(err) { // the pause counts towards the join's latency
+			s.record(func(t *stats) { t.Errors.add("join: "+err.Error(), 1) })
+		}
 		process.Pause(s.ctx, rand.N(pause))
 	}
 	return connected

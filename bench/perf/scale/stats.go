@@ -5,9 +5,12 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
+	"github.com/thronggrid/throng/bench/internal/player"
 	"github.com/thronggrid/throng/bench/report"
+	"github.com/thronggrid/throng/grid/fault"
 )
 
 // stats describes what players did and saw in an interval.
@@ -35,6 +38,7 @@ type request struct {
 	// a server cannot improve its latency by refusing requests.
 	Took      time.Duration
 	Failed    bool `json:",omitzero"`
+	Refused   bool `json:",omitzero"` // it failed because the node was overloaded
 	Bystander bool `json:",omitzero"` // see session.isBystander
 }
 
@@ -64,12 +68,25 @@ func (s *stats) addError(message string, bystander bool) {
 
 // addRequest records an action or join that ends now.
 func (s *stats) addRequest(name string, due time.Time, bystander bool, err error) {
-	r := request{due.UnixMilli(), time.Since(due), err != nil, bystander}
+	r := request{Due: due.UnixMilli(), Took: time.Since(due), Failed: err != nil,
+		Refused: isOverload(err), Bystander: bystander}
 	if r.Failed {
 		r.Took = max(r.Took, requestTimeout)
+	}
+	if r.Failed && !r.Refused {
 		s.addError(name+": "+err.Error(), bystander)
 	}
 	s.Latencies[name] = append(s.Latencies[name], r)
+}
+
+// isOverload reports whether a node has refused a request for lack of CPU time. That misses the
+// latency target, but is no error.
+func isOverload(err error) bool {
+	if err == nil {
+		return false
+	}
+	retryable := player.RetryAfter(err) > 0 || fault.Of(err).Retry > 0
+	return retryable && strings.Contains(err.Error(), "CPU")
 }
 
 func (s *stats) add(o *stats) {
@@ -109,6 +126,7 @@ func only(requests []request, keep func(request) bool) []request {
 }
 
 func succeeded(r request) bool   { return !r.Failed }
+func refused(r request) bool     { return r.Refused }
 func ofBystander(r request) bool { return r.Bystander }
 
 // String returns the number of errors and the most frequent messages.

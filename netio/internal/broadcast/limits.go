@@ -35,6 +35,7 @@ const (
 	outcomesTurn  = 4096 // command results handled per event loop iteration
 	pushesTurn    = 1024 // queued pushes handled per event loop iteration
 	writesTurn    = 512  // connections that broadcasts write to per event loop iteration
+	writesMin     = 16   // the least share of a broadcast in them
 	pauseMax      = 2 * time.Millisecond
 	pauseMin      = 50 * time.Microsecond // shorter pauses are skipped
 	patience      = 2 * time.Millisecond  // how long a slow batch may delay the next one

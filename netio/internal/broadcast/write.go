@@ -2,7 +2,9 @@ package broadcast
 
 import (
 	"slices"
+	"time"
 
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/netio/internal/conns"
 )
 
@@ -17,6 +19,7 @@ type part struct {
 	after       uint64        // batches of command results to handle before writing
 	afterPushes uint64        // number of pushes to handle first, as they may change members
 	targets     []*conns.Conn // connections to write to
+	matchData   int           // frames of matches that have members on this loop
 	written     int           // index of the next connection to write to
 }
 
@@ -54,7 +57,11 @@ func (l *Loop) assign(p *part, s *segment) {
 	if s.loops&bit(l.Number()) == 0 || len(s.frames) == 0 {
 		return
 	}
-	for _, row := range l.rooms.members(l.rooms.find([]byte(s.key))) {
+	members := l.rooms.members(l.rooms.find([]byte(s.key)))
+	if len(members) > 0 && grid.StreamKind(s.key[0]) == grid.StreamMatch {
+		p.matchData += s.count
+	}
+	for _, row := range members {
 		k, _ := l.Row(int(row))
 		if k.State != conns.Open {
 			continue
@@ -117,15 +124,19 @@ func (n *link) take(
 	return frames[start:ends[to-1]], to - from, next < end
 }
 
-// writeBroadcasts writes to at most writesTurn connections, divided equally among the active
-// batches.
+// writeBroadcasts writes to about writesTurn connections, divided equally among the streams of the
+// active batches. Equal shares for the batches would hold up one with many small matches.
 func (l *Loop) writeBroadcasts() {
 	if len(l.parts) == 0 {
 		return
 	}
-	turn := writesTurn / len(l.parts)
+	streams := 0
+	for i := range l.parts {
+		streams += len(l.parts[i].broadcast.segments)
+	}
 	for i := 0; i < len(l.parts); {
 		p := &l.parts[i]
+		turn := max(writesMin, writesTurn*len(p.broadcast.segments)/max(streams, 1))
 		if !p.broadcast.assigned[l.Number()] || !l.writePart(p, turn) {
 			i++
 			continue
@@ -152,6 +163,9 @@ func (l *Loop) writePart(p *part, n int) bool {
 		}
 		k.Blame()
 		k.Flush()
+	}
+	if p.matchData > 0 {
+		l.NoteMatchData(p.matchData, time.Since(p.broadcast.began))
 	}
 	l.missLost(p.broadcast)
 	clear(p.targets)

@@ -21,6 +21,7 @@ type LoopCounts struct {
 	Pushes      atomic.Uint64 // pushes written
 	PushesLost  atomic.Uint64 // pushes dropped because the client was not reading
 	Panics      atomic.Uint64 // recovered panics
+	Overloaded  atomic.Uint64 // requests refused for lack of CPU time
 	Saturated   atomic.Uint64 // ticks in which joins were limited for lack of CPU time
 
 	HTTPIdle    atomic.Int64  // HTTP connections between requests
@@ -46,6 +47,8 @@ func (c *LoopCounts) Metrics(r *metrics.Registry) {
 		"requests in flight or on buffered bytes, or for lack of CPU time.", c.HTTPShed.Load())
 	r.Counter("throng_saturated_ticks_total", "Ticks in which an event loop limited joins for "+
 		"lack of CPU time. Each loop has 100 ticks per hello_timeout.", c.Saturated.Load())
+	r.Counter("throng_overload_refused_total", "Requests on any protocol that were refused before "+
+		"they started, because the CPU was overloaded.", c.Overloaded.Load())
 	r.Counter("throng_hellos_refused_total", "Rejected handshakes and HTTP requests.",
 		c.Refused.Load())
 	r.Counter("throng_frames_received_total", "Frames received and processed.", c.FramesIn.Load())

@@ -36,7 +36,9 @@
 // Connections are counted per address (address.go). A rejected connection stays open briefly, until
 // its first bytes show whether to send an HTTP error or a goodbye (reject.go). Unauthenticated
 // connections can be evicted after a short grace period (unauthenticated.go). A loop that is short
-// of CPU time holds back logins, and refuses requests that have expired (saturation.go).
+// of CPU time holds back logins, and refuses requests that have expired (saturation.go). If that
+// is not enough, it refuses the requests that it cannot serve promptly (overload.go), and new
+// players while its matches are late (fullness.go).
 //
 // # Idle and slow clients
 //

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/netio/internal/conns/connstest"
 	"github.com/thronggrid/throng/netio/wire"
 )
@@ -45,7 +46,7 @@ func newFakeLoop(t testing.TB) (*Loop, *fakeHandler) {
 	o := Options{HTTPReadTimeout: 30 * time.Second,
 		Loops: 1, ConnectionsMax: 100, UnauthenticatedMax: 100, FrameBytesMax: wire.FrameBytesMax,
 		MessageBytesMax: wire.MessageBytesMax, OutBytesMax: 1 << 20, ReadsPerTurn: 100, HelloTimeout: time.Hour,
-		PingAfter: time.Minute, Logger: slog.New(slog.DiscardHandler)}
+		PingAfter: time.Minute, Now: clock.Nanos(), Logger: slog.New(slog.DiscardHandler)}
 	l, h := new(Loop), &fakeHandler{make(map[*Conn][][]byte)}
 	l.Init(New(t.Context(), o), connstest.Events{}, h)
 	return l, h

@@ -63,6 +63,9 @@ func (k *Conn) FrameMax() int {
 // Head starts an outgoing frame. The caller appends the body to the result and passes it to End.
 // Nothing is sent unless End is called.
 func (k *Conn) Head(kind grid.Kind, flags wire.Flags, id uint32) []byte {
+	if flags&wire.Reply != 0 && k.State != Gone {
+		k.loop.overload.finish(&k.loop.table.row(k).ticket)
+	}
 	k.begin()
 	k.out.start = len(k.out.frames)
 	return wire.Begin(k.out.frames, kind, flags, id)

@@ -42,6 +42,7 @@ type httpConn struct {
 	*httpserver.Exchange
 	conn      *Conn
 	phase     httpPhase
+	ticket    ticket
 	ready     time.Time // when the request was complete
 	unsent    []byte    // the part of the response body that has not been written
 	network   network   // the client's network for quotas; 0 if exempt
@@ -139,10 +140,14 @@ func (h *httpConn) start() {
 	case isExempt(r):
 		server.Handle(h.Exchange)
 		h.respondSoon()
+	case !h.admit():
+		h.shed(fault.Unavailable, tooSaturated)
+		h.respondSoon()
 	case h.claimRequest(r.URL.Path):
 		h.beginHandling()
 		h.dispatch()
 	default:
+		h.conn.loop.overload.finish(&h.ticket)
 		h.shed(fault.Unavailable, tooManyRequests)
 		h.respondSoon()
 	}

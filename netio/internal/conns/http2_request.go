@@ -21,6 +21,8 @@ func (c *http2Conn) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		h.shed(fault.Unavailable, tooMuchInput)
 	case !isExempt(r) && !h.claimRequest(r.URL.Path):
 		h.shed(fault.Unavailable, tooManyRequests)
+	case !isExempt(r) && !h.admit():
+		h.shed(fault.Unavailable, tooSaturated)
 	default:
 		c.running.Add(1)
 		defer c.running.Add(-1)
@@ -31,6 +33,7 @@ func (c *http2Conn) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 		s.http.input.release(&h.input)
 		s.options.HTTP.Handle(h.Exchange)
+		c.conn.loop.overload.finish(&h.ticket)
 	}
 	if h.Panicked || !h.claimStreamOutput() {
 		panic(http.ErrAbortHandler) // makes net/http reset the stream

@@ -47,7 +47,9 @@ func (l *Loop) sendResponses() {
 	for _, h := range l.http.handled[:min(len(l.http.handled), responsesTurn)] {
 		taken++
 		l.server.http.requests.release(&h.request)
-		if l.now = h.conn; h.conn.State == Gone {
+		l.overload.finish(&h.ticket)
+		l.now = h.conn
+		if h.conn.State == Gone {
 			h.recycle()
 		} else {
 			h.respond()

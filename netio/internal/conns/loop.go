@@ -2,6 +2,7 @@ package conns
 
 import (
 	"context"
+	"runtime"
 	"runtime/debug"
 	"sync"
 	"sync/atomic"
@@ -39,7 +40,7 @@ type Handler interface {
 }
 
 // Loop is the connection state of one gnet event loop. All fields except Inbox, waker, ticks, seen,
-// runner and Counts belong to the loop's goroutine.
+// runner, overload and Counts belong to the loop's goroutine.
 type Loop struct {
 	watched map[*Conn]func(wire.Frame) bool // interceptors of outgoing frames; see Conn.Watch
 
@@ -94,13 +95,15 @@ type Loop struct {
 	Shutdown             bool        // the server is stopping
 	shutdown             shutdown
 
-	Inbox  Inbox
-	Counts LoopCounts
-	waker  waker
-	runner runner
-	ticks  atomic.Uint32             // the current tick; copied to l.tick when the loop runs
-	due    atomic.Pointer[time.Time] // when the oldest unhandled tick was due, or nil
-	seen   atomic.Uint32             // the tick at which the loop last ran
+	Inbox    Inbox
+	Counts   LoopCounts
+	waker    waker
+	runner   runner
+	overload overload
+	fullness fullness
+	ticks    atomic.Uint32             // the current tick; copied to l.tick when the loop runs
+	due      atomic.Pointer[time.Time] // when the oldest unhandled tick was due, or nil
+	seen     atomic.Uint32             // the tick at which the loop last ran
 }
 
 // Inbox passes work to a loop from other goroutines. Upper layers also use its mutex for their own
@@ -164,6 +167,9 @@ const (
 	// unpolledMax is how long the loop may run posted work before it pauses to read its sockets.
 	unpolledMax = 20 * time.Millisecond
 	pollPause   = 100 * time.Microsecond
+	// After a turn that exceeds longTurn, the loop lets other goroutines run. Busy loops occupy all
+	// cores, so each step of a match or of Raft would otherwise wait 10 ms or more for preemption.
+	longTurn = time.Millisecond
 )
 
 // Run does a bounded amount of the loop's queued work. One call is known as a turn. It implements
@@ -196,7 +202,12 @@ func (l *Loop) Run(context.Context) error {
 func (l *Loop) endTurn(began time.Time, yield bool) {
 	l.runner.inTurn = false
 	l.runner.dispatch()
-	if l.unpolled += time.Since(began); !yield {
+	took := time.Since(began)
+	l.unpolled += took
+	if took > longTurn {
+		runtime.Gosched()
+	}
+	if !yield {
 		return
 	}
 	l.unpolled = 0

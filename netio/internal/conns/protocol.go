@@ -43,6 +43,9 @@ type Translator interface {
 	// Overdue is called on every ping and pong. It resumes the client messages that have waited too
 	// long for a push, such as a join confirmation. AppendNext then returns their next requests.
 	Overdue()
+	// Begins reports whether a request frame is the first step of a client's message. Only then can
+	// refusing it leave no effect.
+	Begins(id uint32) bool
 	// Busy reports whether a client message or one of its hooks is unfinished.
 	Busy() bool
 	// HoldEarly keeps a stream's broadcasts from reaching the client before the reply to its join.

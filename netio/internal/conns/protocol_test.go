@@ -17,6 +17,7 @@ type mute struct{ *Framing }
 
 func (mute) Protocol() Protocol                             { return mute{} }
 func (mute) HoldEarly(_ string, b []byte) []byte            { return b }
+func (mute) Begins(uint32) bool                             { return true }
 func (mute) Busy() bool                                     { return false }
 func (mute) AppendReleased(b []byte) []byte                 { return b }
 func (mute) Overdue()                                       {}

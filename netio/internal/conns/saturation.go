@@ -27,11 +27,15 @@ const (
 )
 
 // Saturated reports whether the loop has been short of CPU time during its last ticks.
-func (l *Loop) Saturated() bool { return l.lateTicks >= lateTicksMax }
+func (l *Loop) Saturated() bool { return l.lateTicks >= lateTicksMax || l.overload.active() }
 
 // noteLag records how late the loop is handling a tick.
 func (l *Loop) noteLag(lag time.Duration) {
-	if l.lateTicks++; lag <= lagMax {
+	interval := l.server.options.HelloTimeout / ticksPerHello
+	l.overload.noteTick(time.Duration(l.server.options.Now()), lag, interval)
+	l.fullness.noteTick(lag, interval)
+	l.lateTicks++
+	if lag <= lagMax {
 		l.lateTicks = 0
 	}
 	if l.Saturated() {
@@ -90,11 +94,17 @@ func isLogin(path string) bool {
 func (h *httpConn) dispatch() {
 	l := h.conn.loop
 	h.ready = time.Now()
-	if isLogin(h.Request.URL.Path) && (len(l.http.logins) > 0 || !l.http.loginPace.Allow()) {
+	switch {
+	case !isLogin(h.Request.URL.Path), len(l.http.logins) == 0 && l.http.loginPace.Allow():
+		l.runner.add(h)
+	case l.overload.active(): // the queue would only grow
+		l.Counts.Overloaded.Add(1)
+		h.shed(fault.Unavailable, tooSaturated)
+		l.http.handled = append(l.http.handled, h)
+		l.Wake()
+	default:
 		l.http.logins = append(l.http.logins, login{on: h})
-		return
 	}
-	l.runner.add(h)
 }
 
 // awaitTurn blocks an HTTP/2 login while the loop limits logins. It reports whether the request may

@@ -30,6 +30,7 @@ type row struct {
 	dismissal  dismissal
 	list       waitList // the list that the row is on, if any
 	links
+	ticket ticket // see Conn.Admit
 }
 
 // add inserts k and assigns its number.

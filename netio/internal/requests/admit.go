@@ -10,14 +10,22 @@ import (
 	"github.com/thronggrid/throng/netio/wire"
 )
 
-// admit reports whether a request is within the per-connection and per-user rate limits. If not,
-// admit sends an error reply. It also disconnects a client that is far over the limit.
+// admit reports whether a request may be served now. If not, it sends an error reply.
 func (l *Loop) admit(k *Conn, q *telemetry.Request, cost rate.Cost) bool {
 	if k.rare != nil && k.rare.paid {
 		k.rare.paid = false
 		k.releaseRare()
 		return true
 	}
+	if !l.withinRates(k, q, cost) {
+		return false
+	}
+	return !refusable(l.server.op(q.Kind)) || l.hasCapacity(k, q)
+}
+
+// withinRates reports whether a request is within the per-connection and per-user rate limits. If
+// not, it sends an error reply. It also disconnects a client that is far over the limit.
+func (l *Loop) withinRates(k *Conn, q *telemetry.Request, cost rate.Cost) bool {
 	m := l.server.rates.Load()
 	if k.Is(conns.IsServer) || !m.Session.Bounds() && !m.User.Bounds() {
 		return true

@@ -49,7 +49,7 @@ func costOf(f wire.Frame) rate.Cost {
 
 // costOfHooked is like costOf, for a Nakama message that passes through a hook as JSON.
 func costOfHooked(name string, message []byte) rate.Cost {
-	if name == "match_data_send" || name == "party_data_send" {
+	if isData(name) {
 		return dataCost(len(message), 0)
 	}
 	return rate.Whole

@@ -188,6 +188,8 @@ func (l *Loop) callNamed(k *Conn, q *telemetry.Request, f wire.Frame) {
 		reply = in.Bytes()
 	} else if !l.admit(k, q, costOfHooked(name, request)) {
 		return
+	} else if refusableHooked(name) && !l.hasCapacity(k, q) {
+		return
 	}
 	late, caller := *q, *l.Caller(&k.Client)
 	caller.Peer = l.Peer(&k.Client)

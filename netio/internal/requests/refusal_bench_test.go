@@ -43,7 +43,7 @@ func BenchmarkRefusals(b *testing.B) {
 	b.ReportAllocs()
 	for n := 0; b.Loop(); n++ {
 		k.bucket = 0
-		if l.admit(k, l.NewRequest(&k.Client, &f, rate.Whole)) {
+		if l.admit(k, l.NewRequest(&k.Client, &f), rate.Whole) {
 			b.Fatal("it was let in")
 		}
 		if n%100 == 0 {

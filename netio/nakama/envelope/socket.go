@@ -81,6 +81,7 @@ type request struct {
 	message message  // nil if the client's message was rejected
 	refusal *failure // the reason for rejection
 	number  uint64   // sequence number of the request's pending write, or 0
+	begun   bool     // a call has succeeded
 }
 
 // message is a client request, served by one or more shard calls.
@@ -357,6 +358,7 @@ func (s *Socket) AppendFrame(text []byte, f wire.Frame) []byte {
 // advance passes a shard's reply to the client message that is waiting for it. If that completes
 // the message, advance appends the response for the client.
 func (s *Socket) advance(text []byte, id uint32, q *request, in *pack.Cursor, r *reply) []byte {
+	q.begun = true
 	next, done, err := q.message.answered(s, in, r)
 	s.ask(id, next)
 	switch {
@@ -405,6 +407,12 @@ func (s *Socket) AppendNext(frames []byte) []byte {
 	frames = append(frames, s.next...)
 	s.next = nil
 	return frames
+}
+
+// Begins implements conns.Translator.
+func (s *Socket) Begins(id uint32) bool {
+	q := s.waiting[id]
+	return q != nil && !q.begun
 }
 
 // Busy implements conns.Translator.

@@ -7,6 +7,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -154,6 +155,38 @@ func TestCostOfQuietChat(t *testing.T) {
 			if got := m.entries() - before; got != 50 {
 				t.Errorf("50 messages, one every %v, took %d entries", pause, got)
 			}
+			v.leave()
+		}
+	})
+}
+
+// Each of four senders in a room needs a lone message's hops, although the others' messages are being replicated.
+func TestChatDoesNotWaitForEarlierRounds(t *testing.T) {
+	parallel(t)
+	withMeter(t, 3, func(m *meter) {
+		const hop = 10 * time.Millisecond
+		var senders []*visit
+		for range 4 {
+			v := m.visit("login connect")
+			senders = append(senders, v)
+			v.room = senders[0].room
+			v.do("enter")
+		}
+		m.slowNetwork(hop)
+		var all sync.WaitGroup
+		for _, v := range senders {
+			time.Sleep(hop / 4)
+			all.Go(func() {
+				began := time.Now()
+				v.do("chat")
+				if took := time.Since(began); took >= 5*hop {
+					t.Errorf("a message took %v, with hops of %v", took, hop)
+				}
+			})
+		}
+		all.Wait()
+		m.slowNetwork(0)
+		for _, v := range senders {
 			v.leave()
 		}
 	})
