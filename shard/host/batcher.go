@@ -16,9 +16,13 @@ const (
 	roundWaitMax = 200 * time.Millisecond
 )
 
-// overlapCommandsMax is the number of commands, in flight or queued, up to which a round does not
-// wait for the replicas to confirm the one before. With more, larger rounds save much CPU time.
-const overlapCommandsMax = 6
+// A round does not wait for the replicas to confirm the one before, if that takes at least
+// overlapLatencyMin and the node has at most overlapCommandsMax commands in flight or queued.
+// Otherwise the CPU time of further rounds would cost more than the wait.
+const (
+	overlapLatencyMin  = 2 * time.Millisecond
+	overlapCommandsMax = 6
+)
 
 // ackDelayMax is how long the acknowledgements of outbox messages and archived chat wait to share
 // a log entry with another command.
@@ -36,6 +40,8 @@ type batcher struct {
 	wake  chan struct{}
 	round atomic.Pointer[round] // the latest round
 	took  atomic.Int64          // latency of a recent entry, in µs
+	// quickest is about the lowest latency of recent entries, in µs. The others also measure load.
+	quickest atomic.Int64
 	// unsettled counts the commands in flight, in all rounds.
 	unsettled atomic.Int64
 
@@ -136,7 +142,6 @@ func (b *batcher) proposeReady(mayResume bool) {
 func (b *batcher) beginRound(now int64) *round {
 	last := b.round.Load()
 	inFlight := last.inFlight()
-	light := b.isLight(last)
 	if inFlight && now < b.lateAt(last) && !b.mayOverlap(last) {
 		return nil
 	}
@@ -145,20 +150,28 @@ func (b *batcher) beginRound(now int64) *round {
 		return nil
 	}
 	b.refill.stop()
-	next := &round{began: now, light: light}
+	next := &round{began: now, overlaps: b.overlapPays(last)}
 	b.round.Store(next)
 	return next
 }
 
-// isLight reports whether the node has so few commands that rounds save little.
-func (b *batcher) isLight(last *round) bool {
-	return max(b.unsettled.Load(), last.commands.Load())+last.queued.Load() <= overlapCommandsMax
+// noteLatency records how long an entry took from its proposal until it was applied.
+func (b *batcher) noteLatency(micros int64) {
+	b.took.Store(micros)
+	quickest := b.quickest.Load()
+	b.quickest.Store(min(micros, quickest+(micros-quickest)/32))
+}
+
+// overlapPays reports whether an additional round would save more time than it costs.
+func (b *batcher) overlapPays(last *round) bool {
+	commands := max(b.unsettled.Load(), last.commands.Load()) + last.queued.Load()
+	return commands <= overlapCommandsMax && b.quickest.Load() >= overlapLatencyMin.Microseconds()
 }
 
 // mayOverlap reports whether queued commands need not wait for a round that is in flight. Without
 // replicas they would only wait for its fsync instead.
 func (b *batcher) mayOverlap(r *round) bool {
-	return r.replicated.Load() && r.queued.Load() > 0 && b.isLight(r)
+	return r.replicated.Load() && r.queued.Load() > 0 && b.overlapPays(r)
 }
 
 // lateAt returns the time, in µs, at which the batcher stops waiting for a round.
@@ -174,7 +187,7 @@ func (b *batcher) gather(g *Group, r *round) {
 		own := g.inFlight.Load()
 		room := own < entriesInFlightMax
 		replicated := g.lease.until.Load() != forever
-		joins := r != nil && (own == 0 || r.light && replicated && room)
+		joins := r != nil && (own == 0 || r.overlaps && replicated && room)
 		next := g.queue.take(joins, room)
 		if next == nil {
 			return

@@ -108,7 +108,7 @@ const (
 	// EntryBytesMax is the approximate size limit of a log entry.
 	EntryBytesMax = 64 << 10
 	// entriesInFlightMax limits a group's uncommitted log entries. While an entry is uncommitted,
-	// the next batch of commands is proposed only if it is full, or the node has few commands.
+	// the next batch of commands is proposed only if it is full, or if rounds overlap.
 	entriesInFlightMax = 4
 	// QueueBytesMax is how many bytes of commands may wait for a group's log.
 	QueueBytesMax = 64 << 20

@@ -22,7 +22,7 @@ const (
 // are safe for concurrent use, except add. All times are in µs.
 type round struct {
 	began      int64
-	light      bool         // the node had few commands then; see overlapCommandsMax
+	overlaps   bool         // groups with entries in flight may take part
 	replicated atomic.Bool  // a batch waits for other nodes
 	commands   atomic.Int64 // number of commands in all batches
 	open       atomic.Int32 // number of batches still in flight

@@ -10,7 +10,6 @@ import (
 
 	"github.com/thronggrid/throng/bench/internal/player"
 	"github.com/thronggrid/throng/bench/report"
-	"github.com/thronggrid/throng/grid/fault"
 )
 
 // stats describes what players did and saw in an interval.
@@ -82,11 +81,7 @@ func (s *stats) addRequest(name string, due time.Time, bystander bool, err error
 // isOverload reports whether a node has refused a request for lack of CPU time. That misses the
 // latency target, but is no error.
 func isOverload(err error) bool {
-	if err == nil {
-		return false
-	}
-	retryable := player.RetryAfter(err) > 0 || fault.Of(err).Retry > 0
-	return retryable && strings.Contains(err.Error(), "CPU")
+	return player.RetryAfter(err) > 0 && strings.Contains(err.Error(), "CPU")
 }
 
 func (s *stats) add(o *stats) {

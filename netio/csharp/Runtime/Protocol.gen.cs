@@ -1259,6 +1259,26 @@ namespace Throng
         }
     }
 
+/// <summary>Tells a player that an authoritative match has dropped some of the player's messages,
+    /// because too many were waiting for its next tick.</summary>
+    public sealed partial class MatchDroppedEvent
+    {
+/// <summary>Stream key of the match.</summary>
+        public StreamId Stream { get; internal set; } = default;
+/// <summary>How many messages were dropped.</summary>
+        public long Count { get; internal set; } = 0;
+
+        internal static MatchDroppedEvent Decode(Reader r)
+        {
+            var n = r.Array(2);
+            var v = new MatchDroppedEvent();
+            v.Stream = r.Stream();
+            v.Count = r.Number();
+            r.Skip(n - 2);
+            return v;
+        }
+    }
+
 /// <summary>Is the part of a ticket that matched players and hooks can see.</summary>
     public sealed partial class MatchmakerEntrant
     {
@@ -2332,6 +2352,8 @@ namespace Throng
         NotificationNotified = 0x09E1,
 /// <summary>A <c>MatchDataEvent</c> for the addressed sessions on the stream.</summary>
         MatchData = 0x0CE1,
+/// <summary>A <c>MatchDroppedEvent</c> for the sender of the messages.</summary>
+        MatchDropped = 0x0CE2,
 /// <summary>A <c>PartyState</c> for the session that joined.</summary>
         PartyJoined = 0x0DE1,
 /// <summary>A <c>PartyUpdatedEvent</c> for all on the stream.</summary>
@@ -2367,6 +2389,7 @@ namespace Throng
             case PushKind.ChatEnvelope: { var v = global::Throng.ChatEnvelopeEvent.Decode(r); return (v, v.Stream); }
             case PushKind.NotificationNotified: { var v = global::Throng.NotificationNotified.Decode(r); return (v, null); }
             case PushKind.MatchData: { var v = global::Throng.MatchDataEvent.Decode(r); return (v, v.Stream); }
+            case PushKind.MatchDropped: { var v = global::Throng.MatchDroppedEvent.Decode(r); return (v, v.Stream); }
             case PushKind.PartyJoined: { var v = global::Throng.PartyState.Decode(r); return (v, StreamId.Party(v.Id)); }
             case PushKind.PartyUpdated: { var v = global::Throng.PartyUpdatedEvent.Decode(r); return (v, StreamId.Party(v.Party)); }
             case PushKind.PartyLed: { var v = global::Throng.PartyMemberEvent.Decode(r); return (v, StreamId.Party(v.Party)); }

@@ -11,7 +11,8 @@ import (
 )
 
 func sendBody(bytes, recipients int) []byte {
-	r := match.SendRequest{Key: match.Key(grid.ID{1}), Data: make([]byte, bytes), To: make([]grid.SessionID, recipients)}
+	r := match.SendRequest{Key: string(match.Key(grid.ID{1})),
+		Data: make([]byte, bytes), To: make([]grid.SessionID, recipients)}
 	return r.Append(pack.AppendArray(nil, r.Fields()))
 }
 

@@ -2089,6 +2089,27 @@ function readMatchDataEvent(r: Reader): MatchDataEvent {
 }
 
 /**
+* Tells a player that an authoritative match has dropped some of the player's messages, because too
+ * many were waiting for its next tick.
+ */
+export interface MatchDroppedEvent {
+  /** Stream key of the match. */
+  stream: StreamId;
+  /** How many messages were dropped. */
+  count: number;
+}
+
+function readMatchDroppedEvent(r: Reader): MatchDroppedEvent {
+  const n = r.array(2);
+  const value: MatchDroppedEvent = {
+    stream: r.stream(),
+    count: r.number(),
+  };
+  r.skip(n - 2);
+  return value;
+}
+
+/**
 * Sends data to the players of a match or party. The caller's session must be on the stream, unless
  * the caller is a backend.
  */
@@ -3847,6 +3868,8 @@ export type Push =
   | { name: "notification.notified"; body: NotificationNotified }
   /** Sent to the addressed sessions on the stream. */
   | { name: "match.data"; body: MatchDataEvent }
+  /** Sent to the sender of the messages. */
+  | { name: "match.dropped"; body: MatchDroppedEvent }
   /** Sent to the session that joined. */
   | { name: "party.joined"; body: PartyState }
   /** Sent to all on the stream. */
@@ -3876,6 +3899,7 @@ export const PUSHES: Record<number, (r: Reader) => [Push, StreamId?]> = {
   0x04e5: (r) => { const body = readChatEnvelopeEvent(r); return [{ name: "chat.envelope", body }, body.stream]; },
   0x09e1: (r) => { const body = readNotificationNotified(r); return [{ name: "notification.notified", body }]; },
   0x0ce1: (r) => { const body = readMatchDataEvent(r); return [{ name: "match.data", body }, body.stream]; },
+  0x0ce2: (r) => { const body = readMatchDroppedEvent(r); return [{ name: "match.dropped", body }, body.stream]; },
   0x0de1: (r) => { const body = readPartyState(r); return [{ name: "party.joined", body }, `party:${body.id}`]; },
   0x0de2: (r) => { const body = readPartyUpdatedEvent(r); return [{ name: "party.updated", body }, `party:${body.party}`]; },
   0x0de3: (r) => { const body = readPartyMemberEvent(r); return [{ name: "party.led", body }, `party:${body.party}`]; },

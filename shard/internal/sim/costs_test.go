@@ -173,6 +173,7 @@ func TestChatDoesNotWaitForEarlierRounds(t *testing.T) {
 			v.do("enter")
 		}
 		m.slowNetwork(hop)
+		senders[0].do("chat chat chat chat chat") // the leader learns the new latency
 		var all sync.WaitGroup
 		for _, v := range senders {
 			time.Sleep(hop / 4)
