@@ -70,9 +70,12 @@ type Host struct {
 	overflows                             atomic.Uint64 // messages dropped because of a full queue
 	lateness                              meter.Histogram
 
-	mu     sync.RWMutex
-	loops  map[grid.ID]*loop
-	closed bool
+	// loops maps a match's id to its *loop. Every message reads it, so only writers take mu.
+	loops sync.Map
+
+	mu      sync.RWMutex
+	running int // the number of loops
+	closed  bool
 }
 
 var _ grid.Matches = (*Host)(nil)
@@ -80,7 +83,7 @@ var _ grid.Matches = (*Host)(nil)
 // NewHost returns a host with no running matches.
 func NewHost(o Options) *Host {
 	o.InputsMax = cmp.Or(o.InputsMax, InputsPerPlayerMax)
-	h := &Host{Options: o, rescan: make(chan struct{}, 1), loops: make(map[grid.ID]*loop)}
+	h := &Host{Options: o, rescan: make(chan struct{}, 1)}
 	h.ctx, h.cancel = context.WithCancel(context.Background())
 	return h
 }
@@ -92,9 +95,9 @@ func (h *Host) Connect(calls grid.Calls) { h.calls.Store(&calls) }
 func (h *Host) slots() grid.Calls { return *h.calls.Load() }
 
 func (h *Host) loop(id grid.ID) *loop {
-	h.mu.RLock()
-	defer h.mu.RUnlock()
-	return h.loops[id]
+	found, _ := h.loops.Load(id)
+	l, _ := found.(*loop)
+	return l
 }
 
 // start runs the match described by r in a new goroutine, which first calls begin to initialize the
@@ -102,15 +105,17 @@ func (h *Host) loop(id grid.ID) *loop {
 func (h *Host) start(r record, begin func(*loop) error) (started bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.closed || h.loops[r.ID] != nil {
+	if h.closed || h.loop(r.ID) != nil {
 		return false
 	}
 	l := newLoop(h, r)
-	h.loops[r.ID] = l
+	h.loops.Store(r.ID, l)
+	h.running++
 	h.done.Go(func() {
 		l.run(begin)
 		h.mu.Lock()
-		delete(h.loops, r.ID)
+		h.loops.Delete(r.ID)
+		h.running--
 		h.mu.Unlock()
 		l.inbox.close(errElsewhere)
 		if l.rescan {
@@ -180,6 +185,6 @@ type Stats struct {
 func (h *Host) Stats() Stats {
 	h.mu.RLock()
 	defer h.mu.RUnlock()
-	return Stats{len(h.loops), h.ticks.Load(), h.slow.Load(), h.dropped.Load(), h.resumed.Load(),
+	return Stats{h.running, h.ticks.Load(), h.slow.Load(), h.dropped.Load(), h.resumed.Load(),
 		h.failed.Load(), h.lateness.Read()}
 }

@@ -70,7 +70,8 @@ func (h *Host) takeData(events []byte) {
 			h.dropped.Add(1)
 		} else if !l.inbox.add(e.Session, events[from:in.Offset()], now) {
 			// A flood can last, so log only the 1st, 2nd, 4th, 8th… message.
-			if n := h.overflows.Add(1); n&(n-1) == 0 {
+			n := h.overflows.Add(1)
+			if n&(n-1) == 0 {
 				h.Log.Warn("a match's input queue is full, so a player's message was dropped",
 					"setting", "match_inputs_max", "match", match.Name(e.ID), "times", n)
 			}
@@ -79,7 +80,7 @@ func (h *Host) takeData(events []byte) {
 	}
 }
 
-// reportOverflows tells each player how many messages did not fit into the queue for this tick.
+// reportOverflows notifies each player whose messages did not fit into the queue for this tick.
 func (l *loop) reportOverflows() {
 	for session, count := range l.inbox.takeOverflows() {
 		e := match.DroppedEvent{Key: string(l.key), Count: count}

@@ -99,7 +99,7 @@ func (h *Host) create(id grid.ID, q *CreateRequest, done answer) (started bool, 
 		return false, errElsewhere
 	}
 	h.mu.RLock()
-	full := len(h.loops) >= MatchesPerNodeMax
+	full := h.running >= MatchesPerNodeMax
 	h.mu.RUnlock()
 	if full {
 		return false, fault.New(fault.ResourceExhausted,

@@ -100,7 +100,7 @@ func TestStartedElsewhere(t *testing.T) {
 	for _, runsHere := range []bool{false, true} {
 		h, c := NewHost(Options{}), sample(1)
 		if runsHere {
-			h.loops[c.ID] = newLoop(h, c.record)
+			h.loops.Store(c.ID, newLoop(h, c.record))
 		}
 		turn := grid.Turn{Outbox: nowhere{}, Effects: new(grid.Effects)}
 		if _, err := New().Apply(&turn, kindStart, c.append(nil), nil); err != nil {

@@ -63,8 +63,8 @@ func (h *Host) adoptMatches() (whole bool) {
 func (h *Host) notifyAll(n notices) {
 	h.mu.RLock()
 	defer h.mu.RUnlock()
-	for _, l := range h.loops {
-		l.inbox.notify(n)
+	for _, l := range h.loops.Range {
+		l.(*loop).inbox.notify(n)
 	}
 }
 

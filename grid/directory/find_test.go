@@ -59,7 +59,8 @@ func TestSearchesVisitFewEntries(t *testing.T) {
 	} {
 		w.listed, w.tested = 0, 0
 		p, err := Find(t.Context(), w, grid.StreamMatch, &c.Search)
-		t.Logf("%q, up to %d players: visited %d, tested %d, found %d", c.Query, c.Max, w.listed, w.tested, len(p.Entries))
+		t.Logf("%q, up to %d players: visited %d, tested %d, found %d",
+			c.Query, c.Max, w.listed, w.tested, len(p.Entries))
 		if err != nil || len(p.Entries) != c.found || w.listed >= 1000 {
 			t.Errorf("want %d results and under 1,000 visits: %v", c.found, err)
 		}

@@ -63,7 +63,8 @@ func hashValue(label string) query.Value {
 	return query.Value{Number: float64(xxhash.Sum64String(label))}
 }
 
-// settingTerms returns the sorted terms that do not depend on the entry's label.
+// settingTerms returns the terms that do not depend on the entry's label. They are in the order of
+// their sections, because update needs sorted terms.
 func (e *entry) settingTerms() []string {
 	return []string{
 		field{section: kinds}.term(numberValue(int(e.kind()))),

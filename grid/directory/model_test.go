@@ -20,8 +20,8 @@ var (
 	fieldNames = rapid.SampledFrom([]string{"a", "b", "a.b"})
 	jsonValues = rapid.SampledFrom([]string{`0`, `-0`, `1`, `-2`, `2.5`, `"1"`, `"cave"`, `"car"`, `""`, `true`, `null`,
 		`"2026-01-31"`, `"2026-02-01T10:00:00Z"`, `[0,3]`, `[1,1]`, `["cave",2]`, `[1]`, `{"b":1}`})
-	operands = rapid.SampledFrom([]string{`0`, `1`, `"1"`, `>0`, `>=1`, `<1`, `<=2.5`, `>-2`, `<0`, `cave`, `ca*`, `*ve`,
-		`*`, `/ca./`, `/.*r/`, `""`, `T`, `true`, `"2026-01-31"`, `>"2026-01-31"`, `<="2026-01-31"`, `2026*`})
+	operands = rapid.SampledFrom([]string{`0`, `1`, `"1"`, `>0`, `>=1`, `<1`, `<=2.5`, `>-2`, `<0`, `cave`, `ca*`,
+		`*ve`, `*`, `/ca./`, `/.*r/`, `""`, `T`, `true`, `"2026-01-31"`, `>"2026-01-31"`, `<="2026-01-31"`, `2026*`})
 	labels = rapid.OneOf(rapid.SampledFrom([]string{"", "cave", `{"a":1}`}), rapid.Custom(func(t *rapid.T) string {
 		return fmt.Sprintf(`{"a":%s,"b":%s}`, jsonValues.Draw(t, "a"), jsonValues.Draw(t, "b"))
 	}))

@@ -107,7 +107,7 @@ func (p *plan) requireAny(conditions []query.Condition) {
 	p.candidates.intersect(p.found)
 }
 
-// begin empties p.found for the next condition. It returns false if the plan has no work left.
+// begin empties p.found for the next condition. It returns false once planWordsMax is used up.
 func (p *plan) begin() bool {
 	if p.words > planWordsMax {
 		return false

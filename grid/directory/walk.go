@@ -76,7 +76,13 @@ func (w *walk) inOrder(d *Directory, s *searchQuery, candidates bitmap) iter.Seq
 	return func(yield func(*entry) bool) {
 		d.byKey.Ascend(after, func(key string, e *entry) bool {
 			w.listed++
-			return key == after || e.kind() == s.sort && yield(e)
+			if key == after {
+				return true
+			}
+			if e.kind() != s.sort {
+				return false
+			}
+			return yield(e)
 		})
 	}
 }

@@ -22,7 +22,8 @@
 // queries need no lock. A failed round returns its error to the waiting queries, and the next round
 // retries. An index that falls too far behind the journal is rebuilt, and queries wait for that
 // until their contexts are done. While a changed definition is being loaded, the previous index
-// stays current, and answers the queries that use no new field.
+// stays current, and answers the queries that use no new field. Until then, a new filter or size
+// does not apply to the objects that were written before.
 //
 // # Limits
 //

@@ -404,7 +404,9 @@ func TestIndexAnswersDuringDeploys(t *testing.T) {
 	wider.Fields = append(wider.Fields, "pet")
 	w.must(x.Set([]index.Definition{wider}))
 	w.want(x, "+value.level:>1", "b c", "key")
-	for _, r := range []index.FindRequest{{Query: "+value.pet.kind:owl"}, {Query: "owl"}, {Order: []string{"-value.pet"}}} {
+	for _, r := range []index.FindRequest{
+		{Query: "+value.pet.kind:owl"}, {Query: "owl"}, {Order: []string{"-value.pet"}},
+	} {
 		r.Index = "heroes"
 		soon, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
 		defer cancel()

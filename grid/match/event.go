@@ -64,7 +64,7 @@ func DecodeDataEvent(in *pack.Cursor) (e DataEvent, err error) {
 	return e, in.End(more)
 }
 
-// DroppedEvent tells a player that an authoritative match has dropped some of the player's messages,
+// DroppedEvent reports that an authoritative match has dropped some of a player's messages,
 // because too many were waiting for its next tick.
 //
 //codec:generate append=.Append decode=DecodeDroppedEvent

@@ -52,6 +52,8 @@ const (
 	TicketAdded
 	// SharedChanged means that Match.Shared has changed since the last such event.
 	SharedChanged
+	// DataDropped means that an authoritative match had no room for some of this player's messages.
+	DataDropped
 )
 
 // Event is something that happened on a stream. Only the fields for its Kind are set.
@@ -61,7 +63,7 @@ type Event struct {
 	Message  chat.Message          // for MessageSent and MessageChanged
 	Signal   chat.SignalEvent      // for Signaled
 	Data     match.DataEvent       // for DataReceived
-	Gone     uint64                // for MessagesGone: the number of missing messages
+	Gone     uint64                // for MessagesGone and DataDropped: the number of messages
 	After    uint64                // for NumbersReset: the last unaffected message
 	Settings party.Settings        // for PartyUpdated
 	Member   party.Member          // for LeaderChanged and JoinAsked
@@ -215,6 +217,10 @@ func (s *Stream) onPush(f wire.Frame) {
 		}
 	case match.KindData:
 		s.onData(&in)
+	case match.KindDropped:
+		if e, err := match.DecodeDroppedEvent(&in); err == nil {
+			s.enqueue(Event{Kind: DataDropped, Gone: uint64(e.Count)})
+		}
 	case chat.KindAt:
 		if e, err := chat.DecodeAtEvent(&in); err == nil {
 			s.onLast(e.Last)

@@ -7,8 +7,8 @@ import (
 	"github.com/thronggrid/throng/shard/internal/chans"
 )
 
-// The batcher proposes the batches of all shards together, in rounds, and waits for each round to
-// finish before starting the next. That keeps the shards in step on a slow disk. The wait has a
+// The batcher proposes the batches of all shards together, in rounds, and normally waits for one
+// round before starting the next. That keeps the shards in step on a slow disk. The wait has a
 // timeout, so that a shard without a majority cannot block the others. The timeout is twice the
 // recent commit latency, clamped to this range.
 const (
@@ -40,7 +40,7 @@ type batcher struct {
 	wake  chan struct{}
 	round atomic.Pointer[round] // the latest round
 	took  atomic.Int64          // latency of a recent entry, in µs
-	// quickest is about the lowest latency of recent entries, in µs. The others also measure load.
+	// quickest is about the lowest latency of recent entries, in µs. Load hardly affects it.
 	quickest atomic.Int64
 	// unsettled counts the commands in flight, in all rounds.
 	unsettled atomic.Int64
@@ -186,7 +186,7 @@ func (b *batcher) gather(g *Group, r *round) {
 	for {
 		own := g.inFlight.Load()
 		room := own < entriesInFlightMax
-		replicated := g.lease.until.Load() != forever
+		replicated := !g.lease.soleVoter()
 		joins := r != nil && (own == 0 || r.overlaps && replicated && room)
 		next := g.queue.take(joins, room)
 		if next == nil {

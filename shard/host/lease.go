@@ -69,6 +69,9 @@ type proof struct {
 
 const forever = math.MaxInt64
 
+// soleVoter reports whether this node commits without other nodes.
+func (l *lease) soleVoter() bool { return l.until.Load() == forever }
+
 func newLease(
 	c clock.Clock, self raft.ServerID, heartbeat time.Duration, voters func() []raft.ServerID,
 ) *lease {

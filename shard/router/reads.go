@@ -16,9 +16,10 @@ const (
 	// readPatience is how long a forwarded read or its result waits behind other reads.
 	readPatience = time.Millisecond
 	// These limit the goroutines that serve one node's reads, and the buffer of an idle one.
-	readersMax     = 256
-	idleReadersMax = 4
-	readBufferKept = 64 << 10
+	readersMax      = 256
+	quickReadersMax = 8
+	idleReadersMax  = 4
+	readBufferKept  = 64 << 10
 )
 
 var errReadsFull = &fault.Error{Code: fault.ResourceExhausted, Retry: pause,
@@ -43,7 +44,10 @@ func (a *query) size() int64 { return int64(taskBytes + len(a.request)) }
 //
 // Most reads take less time than waking a goroutine, so one reader answers all queued queries with
 // one message. If that takes longer than readPatience, the finished results are sent, and more
-// readers join in.
+// readers join in. The readers that start between two such events are a shift.
+//
+// Invariant: after start, a queued query has a reader on its way, or the watchdog is set, or
+// readersMax readers are busy.
 type reads struct {
 	router *Router
 	wake   chan uint64 // starts an idle reader in the given shift
@@ -60,6 +64,7 @@ type reads struct {
 	attended bool   // a reader of the current shift will take the queued queries
 	watchdog clock.Timer
 	watching bool // the watchdog is set
+	answered bool // a read has finished since then
 }
 
 func newReads(r *Router, node uint32) *reads {
@@ -85,7 +90,7 @@ func (q *reads) start() {
 	defer q.mu.Unlock()
 	switch {
 	case len(q.queue) == 0:
-	case q.attended:
+	case q.attended, q.watching:
 		q.watch()
 	default:
 		q.startReaders(1)
@@ -109,14 +114,16 @@ func (q *reads) startReaders(n int) {
 
 // watch sets the watchdog, because a query or a result waits behind a read. The caller holds mu.
 func (q *reads) watch() {
-	switch {
-	case q.watching:
-	case q.watchdog == nil:
-		q.watchdog = q.router.Clock.AfterFunc(readPatience, q.relieve)
-	default:
-		q.watchdog.Reset(readPatience)
+	if q.watching {
+		return
 	}
 	q.watching = true
+	q.answered = false
+	if q.watchdog == nil {
+		q.watchdog = q.router.Clock.AfterFunc(readPatience, q.relieve)
+	} else {
+		q.watchdog.Reset(readPatience)
+	}
 }
 
 // relieve stops relying on the busy readers. It doubles their number, so that a quick read soon
@@ -128,7 +135,14 @@ func (q *reads) relieve() {
 	q.attended = false
 	q.shift++
 	q.results.send(q.router)
-	q.startReaders(min(len(q.queue), max(q.busy, 1)))
+	more := max(q.busy, 1)
+	if q.answered { // the readers are not stuck, so many more would only compete for the CPU
+		more = min(more, quickReadersMax-q.busy)
+	}
+	q.startReaders(min(len(q.queue), more))
+	if len(q.queue) > 0 && !q.attended && !chans.Closed(q.router.stop) {
+		q.watch()
+	}
 }
 
 // run is a reader's goroutine.
@@ -206,7 +220,8 @@ func (q *reads) serve(client grid.ShardClient, a *query, buffer []byte) []byte {
 	case a.refusal != nil:
 		err = a.refusal
 	case a.level == grid.Linearizable:
-		if err = q.park(client, a, c.Slot); err == nil {
+		err = q.park(client, a, c.Slot)
+		if err == nil {
 			return buffer
 		}
 	default:
@@ -265,6 +280,7 @@ func (q *reads) answer(a *query, c *slot.Command, out []byte, err error) {
 	}
 	q.mu.Lock()
 	defer q.mu.Unlock()
+	q.answered = true
 	if err != nil {
 		q.results.fail(q.router, a.from, a.itemID, c, err)
 	} else {

@@ -79,7 +79,7 @@ func (s *stats) addRequest(name string, due time.Time, bystander bool, err error
 }
 
 // isOverload reports whether a node has refused a request for lack of CPU time. That misses the
-// latency target, but is no error.
+// latency target, but is not an error.
 func isOverload(err error) bool {
 	return player.RetryAfter(err) > 0 && strings.Contains(err.Error(), "CPU")
 }

@@ -50,7 +50,8 @@ func (c *committer) enqueue(r *request) error {
 // saturated reports whether no further group may start. Once the queue would fill a group, waiting
 // saves no more CPU time, and only leaves cores idle. The caller must hold c.mu.
 func (c *committer) saturated() bool {
-	if len(c.mu.waiting) >= fullWrites || c.mu.bytes >= groupBytesMax {
+	long := len(c.mu.waiting) >= fullWrites || c.mu.bytes >= groupBytesMax
+	if long && !c.mu.blocked {
 		return c.mu.groups >= c.options.GroupsMax()
 	}
 	return c.mu.groups >= c.options.Groups()
@@ -90,6 +91,7 @@ func (c *committer) run() {
 		c.mu.Lock()
 		requests := c.take()
 		c.mu.collecting = false
+		c.mu.blocked = len(requests) == 0
 		if len(requests) == 0 {
 			return
 		}

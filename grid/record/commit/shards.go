@@ -66,6 +66,7 @@ type committer struct {
 		load       load
 		groups     int  // the number of running groups
 		collecting bool // a goroutine is about to take the next group
+		blocked    bool // the last attempt found only writes that wait for a running group
 		writers    int  // writes that were in the last group to end, or queued at that time
 		awaited    int  // the queue length that c.await waits for, or 0
 	}

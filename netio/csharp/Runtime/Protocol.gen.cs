@@ -1259,8 +1259,8 @@ namespace Throng
         }
     }
 
-/// <summary>Tells a player that an authoritative match has dropped some of the player's messages,
-    /// because too many were waiting for its next tick.</summary>
+/// <summary>Reports that an authoritative match has dropped some of a player's messages, because
+    /// too many were waiting for its next tick.</summary>
     public sealed partial class MatchDroppedEvent
     {
 /// <summary>Stream key of the match.</summary>

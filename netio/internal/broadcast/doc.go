@@ -12,7 +12,7 @@
 // (audiences.go).
 //
 // Each stream belongs to one of several lanes, which have their own locks and batches. There is no
-// order between the pushes of different streams.
+// order between the pushes of different streams, and a push for one connection can overtake them.
 //
 // Each loop works out what its connections receive from the batch and writes to each once, together
 // with any replies (write.go). When the last loop finishes, relayed messages are acknowledged to

@@ -36,7 +36,6 @@ type FanOut struct {
 	deliveryBytes atomic.Int64    // bytes of follow pushes and replies queued for the loops
 
 	spareDeliveries sync.Pool // of *delivery
-
 }
 
 // NewFanOut returns a FanOut for a server with at most the given number of loops. origin identifies
@@ -75,7 +74,11 @@ func (f *FanOut) Relay(
 	ln.relayed.Store(true)
 	ln.pushChangesOf(key)
 	b, s := ln.segment(slot, key)
-	if s == nil || f.interest.in(slot) != 0 && !ln.add(b, s, to, kind, body) {
+	fits := s != nil
+	if fits && f.interest.in(slot) != 0 {
+		fits = ln.add(b, s, to, kind, body)
+	}
+	if !fits {
 		e := fault.New(fault.ResourceExhausted,
 			"this stream receives messages faster than they can be delivered: send less, or "+
 				"retry later")

@@ -78,7 +78,8 @@ func (ln *lane) add(
 	size := wire.HeadBytes + len(body) + len(to)
 	pending := ln.mu.next.bytes + ln.mu.held.bytes
 	ln.mu.large = min(ln.mu.large, pending)
-	if s.large = s.large || size > largeBytes; s.large {
+	s.large = s.large || size > largeBytes
+	if s.large {
 		if ln.mu.large+size > LargePendingBytesMax || s.size()+size > LargeStreamBytesMax {
 			return false
 		}
@@ -176,7 +177,8 @@ func (ln *lane) take(now time.Time) *batch {
 	}
 	b := ln.mu.next
 	if n := len(ln.mu.unused); n > 0 {
-		ln.mu.next, ln.mu.unused = ln.mu.unused[n-1], ln.mu.unused[:n-1]
+		ln.mu.next = ln.mu.unused[n-1]
+		ln.mu.unused = ln.mu.unused[:n-1]
 	} else {
 		ln.mu.next = newBatch()
 	}

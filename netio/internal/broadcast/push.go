@@ -14,7 +14,7 @@ import (
 func (f *FanOut) HandlePushes(e *grid.Effects) {
 	defer f.wake()
 	// If replies are waiting, the batches start at once, so that a client's reply and pushes share
-	// one socket write. Unrelated replies from another shard have that effect too, which is harmless.
+	// one socket write. Replies from another shard have that effect too, which is harmless.
 	replies := f.anyUnwoken()
 	for lanes := f.gather(e); lanes != 0; lanes &= lanes - 1 {
 		ln := f.lanes[bits.TrailingZeros64(lanes)]

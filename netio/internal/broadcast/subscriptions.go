@@ -81,6 +81,9 @@ func (l *Loop) Follow(k *Member, keys []string) (left []string) {
 	return left
 }
 
+// Members returns how many of the loop's connections are subscribed to a stream.
+func (l *Loop) Members(key []byte) int { return len(l.rooms.members(l.rooms.find(key))) }
+
 // IsIn reports whether a connection is subscribed to a stream.
 func (l *Loop) IsIn(k *Member, key []byte) bool {
 	room := l.rooms.find(key)

@@ -9,13 +9,13 @@ import (
 // help. The loop then limits its requests in progress, and refuses the others before they start.
 // Decision 49 explains the rules.
 const (
-	// loadPeriod is the interval at which a loop judges its load.
+	// loadPeriod is the interval at which a loop measures its load.
 	loadPeriod = 50 * time.Millisecond
 	// A request counts for countedPeriods. After that, it probably waits for a dependency.
 	countedPeriods = 20
 
-	// A loop is overloaded if, for all of backlogTime, it is late and has over backlogMin requests
-	// in progress, which is more than it finishes in backlogTime.
+	// A loop has a backlog if over backlogMin requests are in progress, and more than it finishes
+	// in backlogTime. It is overloaded if it is late, and has been busy with one for that long.
 	backlogTime = 200 * time.Millisecond
 	backlogMin  = 64
 	// An overloaded loop that is late keeps only what it finishes in backlogTarget, or progressMin.
@@ -27,7 +27,7 @@ const (
 	calmTime = time.Second
 )
 
-// A ticket identifies the period in which a request was admitted. Zero is no ticket.
+// A ticket identifies the period in which a request was admitted. Zero means none.
 type ticket uint16
 
 // ticketsMax is a multiple of countedPeriods, after which tickets repeat.
@@ -100,7 +100,7 @@ func (o *overload) active() bool {
 	return o.limit > 0
 }
 
-// advance judges the load if a new period has begun. The caller holds mu.
+// advance updates the limit if a new period has begun. The caller holds mu.
 func (o *overload) advance(now time.Duration) {
 	periods := int64(now/loadPeriod) - o.period
 	if periods <= 0 {
@@ -121,13 +121,17 @@ func (o *overload) advance(now time.Duration) {
 	}
 }
 
+// lateness returns how late the last tick was, or the next one already is.
+func (o *overload) lateness(now time.Duration) time.Duration {
+	if o.tickDue == 0 {
+		return 0
+	}
+	return max(o.tickLag, now-o.tickDue)
+}
+
 // measure updates the moving averages.
 func (o *overload) measure(now, elapsed time.Duration) {
-	lag := o.tickLag
-	if o.tickDue != 0 {
-		lag = max(lag, now-o.tickDue)
-	}
-	lag = min(lag, 4*lagMax) // one long pause must not count for long
+	lag := min(o.lateness(now), 4*lagMax) // one long pause must not count for long
 	o.lag += (lag - o.lag) / 3
 
 	weight := float64(elapsed) / float64(elapsed+backlogTime)
@@ -138,15 +142,23 @@ func (o *overload) measure(now, elapsed time.Duration) {
 // finishedIn returns how many requests the loop finishes in a given time.
 func (o *overload) finishedIn(d time.Duration) int { return int(o.rate * d.Seconds()) }
 
+// target returns the limit for a loop that is late.
+func (o *overload) target() int { return max(progressMin, o.finishedIn(backlogTarget)) }
+
 // detect sets a limit if the backlog has lasted too long.
 func (o *overload) detect(now, elapsed time.Duration) {
 	if o.inProgress <= max(backlogMin, o.finishedIn(backlogTime)) {
 		o.backlogged = 0
 		return
 	}
-	o.backlogged += min(elapsed, backlogTime/2) // a pause of the process is no overload
-	if o.backlogged >= backlogTime && o.lag > lagMax {
-		o.limit = max(progressMin, o.finishedIn(backlogTarget))
+	step := min(elapsed, backlogTime/2) // one pause of the process must not be enough
+	if o.lateness(now) < 2*idleLag {    // the requests wait for something else
+		o.backlogged = max(0, o.backlogged-2*step)
+		return
+	}
+	o.backlogged += step
+	if o.backlogged > backlogTime && o.lag > lagMax {
+		o.limit = o.target()
 		o.backlogged = 0
 		o.refusedAt = now
 	}
@@ -158,9 +170,9 @@ func (o *overload) adapt(now time.Duration) {
 	case calm > calmTime:
 		o.limit = 0
 	case o.lag > lagMax:
-		o.limit = max(progressMin, min(o.limit, o.finishedIn(backlogTarget)))
+		o.limit = min(o.limit, o.target())
 	case calm > 2*loadPeriod: // the limit is not reached
-	case o.lag < idleLag || o.limit < o.finishedIn(backlogTarget):
+	case o.lag < idleLag || o.limit < o.target():
 		o.limit += o.limit / 8
 	default: // more requests would probably only wait longer
 		o.limit++
@@ -173,13 +185,13 @@ func (k *Conn) Admit() bool {
 	l := k.loop
 	r := l.table.row(k)
 	if r.ticket == 0 {
-		r.ticket = l.admit(l.Nanos())
+		r.ticket = l.takeTicket(l.Nanos())
 	}
 	return r.ticket != 0
 }
 
-// admit is overload.admit with the loop's metrics. It is safe for concurrent use.
-func (l *Loop) admit(nanos int64) ticket {
+// takeTicket is overload.admit with the loop's metrics. It is safe for concurrent use.
+func (l *Loop) takeTicket(nanos int64) ticket {
 	t := l.overload.admit(time.Duration(nanos))
 	if t == 0 {
 		l.Counts.Overloaded.Add(1)
@@ -191,16 +203,20 @@ func (l *Loop) admit(nanos int64) ticket {
 // cannot refresh a token would have to log in again.
 func (h *httpConn) admit() bool {
 	l := h.conn.loop
-	if isLogin(h.Request.URL.Path) {
+	switch path := h.Request.URL.Path; {
+	case isLogin(path):
 		return l.AdmitPlayer()
-	}
-	if isRefresh(h.Request.URL.Path) {
+	case isRefresh(path):
 		return true
+	case isMatchList(path) && !l.AdmitPlayer():
+		return false
 	}
-	h.ticket = l.admit(l.server.options.Now())
+	h.ticket = l.takeTicket(l.server.options.Now())
 	return h.ticket != 0
 }
 
 func isRefresh(path string) bool {
 	return path == "/v2/account/session/refresh" || path == grpcPath+"SessionRefresh"
 }
+
+func isMatchList(path string) bool { return path == "/v2/match" || path == grpcPath+"ListMatches" }

@@ -85,6 +85,11 @@ func TestSlowDependencyIsNoOverload(t *testing.T) {
 		if _, refused := n.offer(1000, 10*time.Second); refused > 0 {
 			t.Errorf("%v: %d requests were refused", slow, refused)
 		}
+		n.now += 200 * time.Millisecond
+		n.noteTick(n.now, 200*time.Millisecond, 100*time.Millisecond)
+		if _, refused := n.offer(1000, time.Second); refused > 0 {
+			t.Errorf("%v: %d requests were refused after one pause", slow, refused)
+		}
 		n.offer(4000, 10*time.Second)
 		n.offer(1000, 4*time.Second)
 		if _, refused := n.offer(1000, 10*time.Second); refused > 0 {

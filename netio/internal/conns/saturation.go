@@ -27,7 +27,9 @@ const (
 )
 
 // Saturated reports whether the loop has been short of CPU time during its last ticks.
-func (l *Loop) Saturated() bool { return l.lateTicks >= lateTicksMax || l.overload.active() }
+func (l *Loop) Saturated() bool {
+	return l.lateTicks >= lateTicksMax || l.overload.active() || l.fullness.full.Load()
+}
 
 // noteLag records how late the loop is handling a tick.
 func (l *Loop) noteLag(lag time.Duration) {
@@ -94,8 +96,12 @@ func isLogin(path string) bool {
 func (h *httpConn) dispatch() {
 	l := h.conn.loop
 	h.ready = time.Now()
+	starts := !isLogin(h.Request.URL.Path)
+	if !starts && len(l.http.logins) == 0 {
+		starts = l.http.loginPace.Allow()
+	}
 	switch {
-	case !isLogin(h.Request.URL.Path), len(l.http.logins) == 0 && l.http.loginPace.Allow():
+	case starts:
 		l.runner.add(h)
 	case l.overload.active(): // the queue would only grow
 		l.Counts.Overloaded.Add(1)

@@ -13,28 +13,24 @@ import (
 const (
 	// handlingBytes is the cost of receiving a message, and again of each delivery.
 	handlingBytes = 256
-	// broadcastRecipients is what a message for all members counts as. The gateway does not know
-	// their number, and they share one encoding.
+	// A message for all members counts half of those on this loop, because they share one encoding.
+	// The loop does not know the others, so it assumes at least broadcastRecipients.
 	broadcastRecipients = 4
 )
 
-// dataCost returns the cost of a message for a number of listed recipients, or 0 for all members.
 func dataCost(bytes, recipients int) rate.Cost {
-	if recipients == 0 {
-		recipients = broadcastRecipients
-	}
 	return min(rate.Cost(handlingBytes+recipients*(handlingBytes+bytes)), rate.Whole)
 }
 
 // costOf returns what a request counts toward the rate limits.
-func costOf(f wire.Frame) rate.Cost {
+func (l *Loop) costOf(f wire.Frame) rate.Cost {
 	if f.Kind != match.KindSend {
 		return rate.Whole
 	}
 	in := pack.NewCursor(f.Body) // a match.SendRequest
 	fields := in.Array()
-	var key grid.KeyBuffer
-	_, err := grid.ReadStream(&in, key[:0])
+	var buffer grid.KeyBuffer
+	key, err := grid.ReadStream(&in, buffer[:0])
 	in.Int() // the op code
 	data := in.Bytes()
 	recipients := 0
@@ -44,13 +40,16 @@ func costOf(f wire.Frame) rate.Cost {
 	if err != nil || in.Err() != nil {
 		return rate.Whole
 	}
+	if recipients == 0 {
+		recipients = max(broadcastRecipients, l.Members(key)/2)
+	}
 	return dataCost(len(data), recipients)
 }
 
 // costOfHooked is like costOf, for a Nakama message that passes through a hook as JSON.
 func costOfHooked(name string, message []byte) rate.Cost {
 	if isData(name) {
-		return dataCost(len(message), 0)
+		return dataCost(len(message), broadcastRecipients)
 	}
 	return rate.Whole
 }

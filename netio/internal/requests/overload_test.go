@@ -11,7 +11,7 @@ func TestRefusableOperations(t *testing.T) {
 	want := map[string]bool{
 		"storage.write": true, "chat.send": true, "function.call": true, "match.list": true, "matchmaker.add": true,
 		"match.send": false, "turn.play": false, "presence.untrack": false, "party.leave": false,
-		"matchmaker.remove": false, "presence.list": false,
+		"matchmaker.remove": false, "presence.list": false, "storage.delete": true,
 	}
 	for _, op := range slot.Ops(new(grid.Services)) {
 		if refused, listed := want[op.Name]; listed && refusable(&op) != refused {

@@ -32,7 +32,7 @@ func (l *Loop) Serve(c *conns.Conn, f wire.Frame, waiting int) bool {
 		h = l.hookOf(k, op, &f, pick)
 	}
 	if h == nil && op != nil && (op.Write || op.Relay != 0) {
-		if l.admit(k, q, costOf(f)) {
+		if l.admit(k, q, l.costOf(f)) {
 			l.change(k, op, q, f)
 		}
 		return true
@@ -52,7 +52,7 @@ func (l *Loop) Serve(c *conns.Conn, f wire.Frame, waiting int) bool {
 		l.callNamed(k, q, f)
 	case h != nil && h.After != nil && k.inFlight():
 		return l.awaitEarlier(k, f, waiting)
-	case !l.admit(k, q, costOf(f)):
+	case !l.admit(k, q, l.costOf(f)):
 	case h != nil:
 		l.Budget--
 		l.before(k, h, q)

@@ -134,6 +134,7 @@ func (s *Socket) hookAnswered(text []byte, f wire.Frame) []byte {
 	h.envelope = bytes.Clone(in.Bytes())
 	e, _ := JSON.open(h.envelope) // on error, JSON.read reports a missing message
 	q.message, q.refusal = JSON.read(&e)
+	q.begun = true
 	s.next = s.serveHooked(s.next, q)
 	return text
 }

@@ -81,7 +81,7 @@ type request struct {
 	message message  // nil if the client's message was rejected
 	refusal *failure // the reason for rejection
 	number  uint64   // sequence number of the request's pending write, or 0
-	begun   bool     // a call has succeeded
+	begun   bool     // a call or the before-hook has succeeded
 }
 
 // message is a client request, served by one or more shard calls.

@@ -2089,8 +2089,8 @@ function readMatchDataEvent(r: Reader): MatchDataEvent {
 }
 
 /**
-* Tells a player that an authoritative match has dropped some of the player's messages, because too
- * many were waiting for its next tick.
+* Reports that an authoritative match has dropped some of a player's messages, because too many were
+ * waiting for its next tick.
  */
 export interface MatchDroppedEvent {
   /** Stream key of the match. */

@@ -41,13 +41,15 @@ func TestMatchDataIsLimitedByCost(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			const burst, small = 50, 120
-			addr, ann := serveLobbies(t, hook, "--session-requests-per-second=1", fmt.Sprint("--session-requests-burst=", burst))
+			addr, ann := serveLobbies(t, hook, "--session-requests-per-second=1",
+				fmt.Sprint("--session-requests-burst=", burst))
 			bob := openSocket(t, addr, "token="+login(t, addr, "custom-bob"))
 			ann.hears(`{"cid":"2","match_create":{"name":"m"}}`, `"cid":"2"`)
 			bob.send(`{"cid":"2","match_create":{"name":"m"}}`)
 			joined := bob.until(`"cid":"2"`)
 			self := regexp.MustCompile(`"self":({[^}]*})`).FindStringSubmatch(joined)[1]
-			send := `{"match_data_send":{"match_id":"` + firstID(joined) + `","op_code":%d,"data":"%s","presences":[%s]}}`
+			send := `{"match_data_send":{"match_id":"` + firstID(joined) +
+				`","op_code":%d,"data":"%s","presences":[%s]}}`
 			for i := range small {
 				ann.send(fmt.Sprintf(send, i+1, "AAAA", self))
 				bob.until(fmt.Sprintf(`"op_code":"%d"`, i+1))

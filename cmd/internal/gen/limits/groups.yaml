@@ -459,8 +459,8 @@ groups:
       - {limit: netio/internal/broadcast.BytesMax}
       - {limit: netio/internal/broadcast.StreamBytesMax, bounds: "pending pushes for one stream", hit: "pushes are dropped; a signal fails with RESOURCE_EXHAUSTED"}
       - {limit: netio/internal/broadcast.LargeStreamBytesMax, bounds: "pending pushes for one stream, if one of them is above 18 KiB", hit: "pushes are dropped"}
-      - {limit: netio/internal/broadcast.LargePendingBytesMax, bounds: "pending pushes for all such streams", hit: "pushes are dropped"}
-      - {limit: netio/internal/broadcast.PendingBytesMax, bounds: "pending pushes for all other streams", hit: "pushes are dropped; a signal fails with RESOURCE_EXHAUSTED"}
+      - {limit: netio/internal/broadcast.LargePendingBytesMax, bounds: "pending pushes for all such streams, per core, for up to 32 cores", hit: "pushes are dropped"}
+      - {limit: netio/internal/broadcast.PendingBytesMax, bounds: "pending pushes for all other streams, per core, for up to 32 cores", hit: "pushes are dropped; a signal fails with RESOURCE_EXHAUSTED"}
       - {limit: netio/internal/broadcast.StreamsPendingMax, bounds: "streams with pending pushes", hit: "pushes are dropped; a signal fails with RESOURCE_EXHAUSTED"}
       - {limit: netio/internal/broadcast.RepairMessagesMax, bounds: "missed room messages that a gateway fetches for realtime sockets", hit: "the affected sockets are closed"}
       - {limit: netio/internal/broadcast.ActiveMax}
