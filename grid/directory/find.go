@@ -110,7 +110,7 @@ func (f *finder) roundLimit() int {
 // than twice a slot's share nearly always fills the page in the first round.
 func (f *finder) slotLimit() int {
 	if f.rounds == 0 {
-		return min(f.limit, 2*f.limit/Homes+3)
+		return min(f.limit, 2*f.limit/Homes+5)
 	}
 	return f.roundLimit()
 }

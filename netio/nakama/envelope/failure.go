@@ -36,9 +36,11 @@ func (f *failure) isMute() bool {
 	return f.cause != nil && fault.Of(f.cause).Reason == "chat.muted"
 }
 
-// losesData reports whether the sender of match data must be told of this failure. Games often send
-// a few messages after a match has ended, and Nakama ignores those too.
-func (f *failure) losesData() bool { return f.of != fault.PermissionDenied }
+// losesData reports whether the sender of match data gets an error for this failure. Games often
+// send a few messages after a match has ended, and Nakama ignores those too.
+func (f *failure) losesData() bool {
+	return f.of != fault.PermissionDenied && f.of != fault.NotFound
+}
 
 // droppedInputs converts a match.DroppedEvent to a Nakama error.
 func droppedInputs(e *match.DroppedEvent) *failure {
