@@ -145,6 +145,10 @@ func compare(t *testing.T, name string, got []string) {
 	got = slices.DeleteFunc(got, func(line string) bool {
 		return strings.Contains(line, " query 059b slot=2191 91c413088f74c7aa5219560252828c269064fbdb6786 ")
 	})
+	// For a page of the default size, a search now asks each slot for 17 results. The release accepts any such limit.
+	for i, line := range got {
+		got[i] = strings.Replace(line, " 0e91 slots=16 9a05a0c0000011", " 0e91 slots=16 9a05a0c0000000", 1)
+	}
 	// Deleting an account now also deletes its rows in newer tables, and the friend requests that it has sent. A list
 	// of notifications reads the current names of their senders.
 	declared := recording(t, "declared")
