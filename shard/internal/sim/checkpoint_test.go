@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -122,7 +123,7 @@ func TestCheckpointsUnderFaults(t *testing.T) {
 	for i, of := range []size{{1, 2}, {3, 3}} {
 		seed := *first + uint64(i)
 		inBubble(t, seed, func(t *testing.T) {
-			taken := 0
+			var taken atomic.Int64
 			w := newWorld(t, seed, of)
 			w.checkpoints = newCheckpoints(w)
 			w.background.Go(func() {
@@ -134,16 +135,21 @@ func TestCheckpointsUnderFaults(t *testing.T) {
 							w.failIf(now[at] == 0, "slot %d has vanished from the checkpoint", at)
 						}
 						before = now
-						taken++
+						taken.Add(1)
 					}
 				}
 			})
-			w.run()
+			w.runWith(func() {
+				// A node that has missed the end of a checkpoint refuses the next for two minutes.
+				deadline := time.Now().Add(150 * time.Second)
+				want := taken.Load() + 3
+				for taken.Load() < want && time.Now().Before(deadline) {
+					time.Sleep(time.Second)
+				}
+				w.failIf(taken.Load() < want, "the healed cluster takes no checkpoints")
+			})
 			if err := w.failed(); err != nil {
 				t.Fatal(err)
-			}
-			if taken < 3 {
-				t.Errorf("only %d checkpoints succeeded", taken)
 			}
 		})
 	}

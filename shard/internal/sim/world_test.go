@@ -114,14 +114,18 @@ func (w *world) addresses(but *node) (all []string) {
 }
 
 // run runs one simulation. It closes all nodes before any failure is reported.
-func (w *world) run() {
+func (w *world) run() { w.runWith() }
+
+// runWith is like run, with further checks of the healed cluster.
+func (w *world) runWith(further ...func()) {
 	go w.net.run()
 	survey := w.survey()
 	w.live()
 	cycles := func() { w.failIf(!w.boardCycle.run(), "no board can be made and deleted in the healed world") }
-	for _, step := range []func(){w.removeMembers, w.settles, w.settleMembers, w.settleOutbox,
+	checks := []func(){w.removeMembers, w.settles, w.settleMembers, w.settleOutbox,
 		w.settlePresences, w.settleRooms, w.settleSignals, w.settleTickets, w.settleBoards,
-		w.settleAccounts, w.settleDuel, w.settleBouts, w.settleFollowers, w.diary.settle, cycles, w.agrees} {
+		w.settleAccounts, w.settleDuel, w.settleBouts, w.settleFollowers, w.diary.settle, cycles, w.agrees}
+	for _, step := range append(checks, further...) {
 		if w.failed() == nil { // each check depends on the earlier ones
 			step()
 		}
