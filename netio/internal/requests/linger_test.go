@@ -2,6 +2,7 @@ package requests
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -32,4 +33,22 @@ func TestLinger(t *testing.T) {
 			t.Errorf("behind %s there is a pause: %v", name, !x.pausing)
 		}
 	}
+}
+
+// Among running matches, a ticket would otherwise wait up to a quarter second for nothing.
+func TestRelayingEndsTheLinger(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l, _, _ := connect(t)
+		l.linger.prompt = 0
+		var ticket write
+		ticket.q.Conn = 99 // a connection that has closed
+		l.linger.keeps(&ticket, 1, nil)
+		for _, relayed := range []bool{false, true} {
+			l.relayed = relayed
+			l.Flush()
+			if sent := len(l.linger.writes) == 0; sent != relayed {
+				t.Errorf("relayed: %v, but sent: %v", relayed, sent)
+			}
+		}
+	})
 }

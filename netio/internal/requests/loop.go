@@ -63,7 +63,8 @@ func (l *Loop) Turn(ticked bool) (more bool) {
 // Flush implements conns.Handler. It submits the commands and relayed messages queued during the
 // current event.
 func (l *Loop) Flush() {
-	if len(l.linger.writes) > 0 && (l.Staged || l.Shutdown || l.linger.isOver()) {
+	awake := l.Staged || l.relayed // waiting would save no wakeup
+	if len(l.linger.writes) > 0 && (awake || l.Shutdown || l.linger.isOver()) {
 		l.stageLingering()
 	}
 	l.Loop.Flush()
