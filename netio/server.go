@@ -83,7 +83,7 @@ func Start(o Options) (*Server, error) {
 	s.sessions = sessions.New(s.conns, s.sessionOptions())
 	s.fan = broadcast.NewFanOut(s.conns, o.Shards.Origin(), o.Loops,
 		broadcast.History(s.running, o.Calls), o.Logger)
-	s.fan.TrackFollows(s.running, o.Shards,
+	s.fan.TrackFollows(s.running, o.Shards, o.Loops,
 		func() bool { return o.Calls.AtLevel(grid.StatusLevel) })
 	s.requests = requests.New(s.conns, s.requestOptions())
 	s.storeLimits(o.Limits)

@@ -161,7 +161,7 @@ func (l userLoader) load(
 // online returns the users who are online.
 func (l *userLoader) online(ctx context.Context, ids []grid.ID) (online []grid.ID, _ error) {
 	if l.statuses != nil {
-		online, ids = l.statuses.Online(ctx, ids)
+		online, ids = l.statuses.Online(ids)
 	}
 	for chunk := range slices.Chunk(ids, session.OnlineMax) {
 		r, err := call.Do(ctx, l.calls, l.by, session.Online, &session.OnlineRequest{Users: chunk})

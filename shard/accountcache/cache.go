@@ -10,6 +10,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/meter"
 	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/core/packed"
 	"github.com/thronggrid/throng/grid/pack"
@@ -69,19 +70,7 @@ type cachedSlot struct {
 	moved   uint64       // the slot's latest migration at that time
 	version uint64       // increases whenever a reply in flight may become outdated
 	rows    packed.Table // user id → account
-	added   turnover
-}
-
-// turnover counts the bytes that were added in the current turnoverPeriod and the one before.
-type turnover struct{ period, current, last int64 }
-
-func (t *turnover) advance(micros int64) {
-	period := micros / turnoverPeriod.Microseconds()
-	if period == t.period+1 {
-		*t = turnover{period: period, last: t.current}
-	} else if period != t.period {
-		*t = turnover{period: period}
-	}
+	added   meter.Window // bytes per turnoverPeriod
 }
 
 // poller is the sequence of polls on one connection.
@@ -172,8 +161,8 @@ func (c *Cache) Put(version uint64, user grid.ID, account []byte) {
 	}
 	s.rows.Set(key, pack.View(account))
 	c.bytes.Add(s.rows.Bytes() - before)
-	s.added.advance(c.o.Clock.Micros())
-	s.added.current += size
+	s.added.Advance(c.o.Clock.Micros(), turnoverPeriod)
+	s.added.Current += size
 }
 
 // Turnover returns how many of the cached bytes were added within one turnoverPeriod, if every slot
@@ -187,8 +176,8 @@ func (c *Cache) Turnover() (bytes int64) {
 	for i := range c.slots {
 		s := &c.slots[i]
 		s.Lock()
-		s.added.advance(now)
-		added := max(s.added.current, s.added.last)
+		s.added.Advance(now, turnoverPeriod)
+		added := max(s.added.Current, s.added.Last)
 		bytes = max(bytes, min(added, s.rows.Bytes()))
 		s.Unlock()
 	}

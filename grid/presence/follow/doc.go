@@ -16,6 +16,8 @@
 //	    back announces that as a loss of changes.
 //	I3  A change is dropped only if the user is then read again, so the cache converges.
 //	I4  A user is cached only while followed or being read.
+//	I5  The mirror learns of a change or a loss before any partition does. A partition that
+//	    has ignored a change therefore finds it in the mirror.
 //
 // # Memory
 //
@@ -24,9 +26,11 @@
 //
 // # Concurrency
 //
-// The exported methods add to an inbox, and only Online blocks. One goroutine, Run, owns all other
-// state and makes all callbacks. Work that grows with the number of players, such as rereading
-// statuses or ending the follows of closed connections, is spread over many iterations of Run.
+// The connections are divided among partitions, each with its own cache, inbox and goroutine. The
+// exported methods add to the inboxes, and do not block. A partition's goroutine owns its other
+// state and makes its callbacks. Long tasks, such as rereading statuses or ending the follows of
+// closed connections, are spread over many of its iterations. The partitions share the mirror, and
+// the lock of a mirrored slot is taken before the lock of an inbox.
 //
 // # Limits
 //

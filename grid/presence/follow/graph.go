@@ -28,7 +28,7 @@ type user struct {
 	reading  bool   // a read of the sessions is in flight
 	reread   bool   // that read counts toward rereadsMax
 	stale    bool   // the sessions may be out of date
-	due      bool   // the entry's position is in Tracker.due, even if the entry is free
+	due      bool   // the entry's position is in partition.due, even if the entry is free
 }
 
 // userID is a position in graph.users. Zero means none.

@@ -18,19 +18,22 @@ const (
 	// not enforced. Every node receives every change, so more nodes do not raise it.
 	RatedChanges = 250_000
 
+	// partitionLoops is how many event loops share a partition. Follows take about 3% of the CPU
+	// time of a join, and each partition needs memory for the users that it caches.
+	partitionLoops = 8
+
 	queriesMax    = 8192  // with this many queries in flight, new follows and refreshes wait
 	heldMax       = 64    // status changes buffered per user while a read is in flight
-	requestsTurn  = 64    // follow requests started per iteration of Tracker.Run
-	refreshesTurn = 1024  // stale users refreshed per iteration of Tracker.Run
-	unfollowsTurn = 4096  // follows of closed connections ended per iteration of Tracker.Run
-	scanTurn      = 16384 // cached users checked for lost pushes per iteration of Tracker.Run
+	requestsTurn  = 64    // follow requests started per iteration of partition.run
+	refreshesTurn = 1024  // stale users refreshed per iteration of partition.run
+	unfollowsTurn = 4096  // follows of closed connections ended per iteration of partition.run
+	scanTurn      = 16384 // cached users checked for lost pushes per iteration of partition.run
 	usersKept     = 512   // a cache that has held more users is released once it is empty
 	bufferKept    = 4096  // lists with a larger capacity are not reused
 
-	loadsMax     = 64          // slots being loaded into the mirror
-	measurePause = time.Second // the wait before a changed mirror is measured
-	reloadPause  = time.Second // the wait after a failed load
-	fullPause    = time.Minute // the wait after a slot has exceeded its share
+	loadsMax    = 64          // slots being loaded into the mirror
+	reloadPause = time.Second // the wait after a failed load
+	fullPause   = time.Minute // the wait after a slot has exceeded its share
 
 	// Without the mirror, a follow asks most nodes. A busy gateway therefore collects its queries.
 	// Each flush adds to a debt, which drains in real time: queryCost per query, but at most
@@ -58,7 +61,7 @@ const (
 	followerCost = 5 * time.Microsecond
 	burstCost    = 50 * time.Millisecond
 	// dataBurstCost is the rate limiter's burst allowance for other data on status streams, such as
-	// messages from scripts. The whole node shares it. Excess data is dropped, so that it cannot
+	// messages from scripts. Each partition has one. Excess data is dropped, so that it cannot
 	// crowd out status events.
 	dataBurstCost = time.Second
 )

@@ -1,8 +1,7 @@
 package follow
 
 import (
-	"bytes"
-	"context"
+	"sync"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -14,232 +13,203 @@ import (
 
 // mirror is a copy of all visible statuses in the slots that other nodes lead. It stands in for the
 // reads of single users. Where it has no copy, those reads go to the slot's leader.
+//
+// Each slot has its own lock. The methods that take a *mirroredSlot need it to be locked.
 type mirror struct {
-	slots [grid.Slots]mirroredSlot
-	due   []grid.Slot // the slots to load
-	loads int         // loads in flight
-	bytes int64
-
+	slots        [grid.Slots]mirroredSlot
 	slotBytesMax int64 // each slot's share of the memory
-	measuring    bool  // a call of Tracker.measure is scheduled
+	scheduleLoad func(at grid.Slot, pause time.Duration)
+	buffers      sync.Pool // of *rowBuffers
 }
 
 type mirroredSlot struct {
+	sync.Mutex
+	number   grid.Slot
 	users    packed.Table // user id → the result of packSessions
 	version  version      // zero if there is no copy
 	held     []byte       // user ids and changes that have arrived during the load
 	loading  bool
 	overfull bool // there is no copy, because it would exceed the slot's share
 	lost     bool // the load in flight may miss a change
-	due      bool // the slot is in mirror.due, or a timer will add it
+	due      bool // a load is scheduled
 }
 
-// Mirror makes the Tracker keep all statuses, so that a follow asks no other node. Call it once
-// HandlePush receives the gateway's pushes. It takes effect at grid.StatusLevel.
-//
-// An online player takes about 38 bytes, plus the status. Every slot has an equal share of
-// bytesMax. Follows of the users in a slot that exceeds it ask the slot's leader.
-func (t *Tracker) Mirror(bytesMax int64) {
-	t.used.Store(true)
-	t.post(func() {
-		t.mirror = &mirror{slotBytesMax: bytesMax / grid.Slots}
-		t.lose(allSlots())
-	})
+// rowBuffers holds a user's packed sessions before and after a change.
+type rowBuffers struct{ before, after []byte }
+
+func newMirror(bytesMax int64, scheduleLoad func(grid.Slot, time.Duration)) *mirror {
+	m := &mirror{slotBytesMax: bytesMax / grid.Slots, scheduleLoad: scheduleLoad}
+	m.buffers.New = func() any { return new(rowBuffers) }
+	for at := range grid.Slot(grid.Slots) {
+		m.slots[at].number = at
+	}
+	return m
 }
 
-func allSlots() []byte { return bytes.Repeat([]byte{0xff}, len(slotSet{})) }
+// lock returns a slot, which the caller must unlock.
+func (m *mirror) lock(at grid.Slot) *mirroredSlot {
+	s := &m.slots[at]
+	s.Lock()
+	return s
+}
 
-// lose records that changes from the slots in a bitmap may be missing.
-func (t *Tracker) lose(bitmap []byte) {
-	var slots slotSet
-	slots.addAll(bitmap)
-	t.lost.addAll(bitmap)
-	for at := grid.Slot(0); at < grid.Slots && t.mirror != nil && t.moved; at++ {
+// read appends a user's packed sessions to row. The version is zero if the slot has no copy.
+func (m *mirror) read(user grid.ID, row []byte) ([]byte, version) {
+	s := m.lock(grid.SlotOf(user[:]))
+	defer s.Unlock()
+	return s.appendRow(row, user), s.version
+}
+
+func (s *mirroredSlot) appendRow(row []byte, user grid.ID) []byte {
+	stored, _ := s.users.Get(pack.View(user[:]))
+	return append(row, stored...)
+}
+
+func (s *mirroredSlot) drop() {
+	s.users = packed.Table{}
+	s.version = 0
+	s.held = nil
+}
+
+// lose loads the given slots again.
+func (m *mirror) lose(slots *slotSet) {
+	for at := range grid.Slot(grid.Slots) {
 		if slots.has(at) {
-			t.reload(at, 0)
+			s := m.lock(at)
+			m.reload(s, 0)
+			s.Unlock()
 		}
 	}
 }
 
 // reload drops the copy of a slot, and loads it again after a pause.
-func (t *Tracker) reload(at grid.Slot, pause time.Duration) {
-	m, s := t.mirror, &t.mirror.slots[at]
-	m.bytes -= s.users.Bytes()
-	s.users, s.version, s.held, s.lost = packed.Table{}, 0, nil, s.loading
-	if s.loading || s.due {
-		return
-	}
-	if s.due = true; pause == 0 {
-		m.due = append(m.due, at)
-	} else {
-		t.postAfter(pause, func() { m.due = append(m.due, at) })
+func (m *mirror) reload(s *mirroredSlot, pause time.Duration) {
+	s.drop()
+	s.lost = s.loading
+	if !s.loading && !s.due {
+		s.due = true
+		m.scheduleLoad(s.number, pause)
 	}
 }
 
-// loadSome starts loads, and returns the number of queries for other nodes.
-func (t *Tracker) loadSome() (sent int) {
-	for n := 0; n < loadsMax && t.canLoad(); n++ {
-		m := t.mirror
-		at := m.due[0]
-		s := &m.slots[at]
-		m.due, s.due = m.due[1:], false
-		replyBytesMax := 2 * int(m.slotBytesMax) // its encoding is longer
-		q := presence.StatusesQuery{Slot: at, BytesMax: replyBytesMax}
-		t.query = q.Append(t.query[:0])
-		s.loading = true
-		m.loads++
-		if t.ask(grid.Ref{Kind: presence.KindStatuses, Slot: at}); s.loading {
-			sent++
-		} else if s.version != 0 { // this node is the leader, and needs no copy
-			m.bytes -= s.users.Bytes()
-			*s = mirroredSlot{}
-		}
-	}
-	return sent
+// discard drops the copy of a slot, without loading it again.
+func (m *mirror) discard(at grid.Slot) {
+	s := m.lock(at)
+	defer s.Unlock()
+	s.drop()
 }
 
-func (t *Tracker) canLoad() bool {
-	return t.mirror != nil && len(t.mirror.due) > 0 && t.mirror.loads < loadsMax
+// beginLoad returns the query whose reply the caller must pass to finishLoad.
+func (m *mirror) beginLoad(at grid.Slot) presence.StatusesQuery {
+	s := m.lock(at)
+	defer s.Unlock()
+	s.due = false
+	s.loading = true
+	replyBytesMax := 2 * int(m.slotBytesMax) // its encoding is longer
+	return presence.StatusesQuery{Slot: at, BytesMax: replyBytesMax}
 }
 
-// loaded handles the reply to presence.KindStatuses.
-func (t *Tracker) loaded(at grid.Slot, reply []byte, err error) {
-	s, in := &t.mirror.slots[at], pack.NewCursor(reply)
-	held := pack.NewCursor(s.held)
-	s.loading, s.held = false, nil
-	t.mirror.loads--
+// finishLoad handles the reply to presence.KindStatuses.
+func (m *mirror) finishLoad(at grid.Slot, reply []byte, err error) {
+	in := pack.NewCursor(reply)
 	in.Fields(2)
-	stamp, all := in.Int(), pack.NewCursor(in.Bytes())
+	stamp := in.Int()
+	statuses := in.Bytes()
+
+	s := m.lock(at)
+	defer s.Unlock()
+	held := pack.NewCursor(s.held)
+	s.held = nil
+	s.loading = false
 	switch {
 	case fault.CodeOf(err) == fault.OutOfRange:
-		t.overflow(at)
-		return
+		m.overflow(s)
 	case s.lost || in.Err() != nil:
-		t.reload(at, reloadPause)
-		return
-	}
-	s.version = readAt(stamp)
-	s.overfull = false
-	t.measureSoon()
-	for len(all.Rest()) > 0 && s.version != 0 {
-		user, c := all.Bytes(), presence.StatusChange{Visible: true}
-		if c.Member, err = presence.ViewMember(&all, 3); err != nil || len(user) != len(grid.ID{}) {
-			t.reload(at, fullPause)
-		} else {
-			t.setMirrored(at, grid.ID(user), &c)
+		m.reload(s, reloadPause)
+	default:
+		s.version = readAt(stamp)
+		s.overfull = false
+		m.fill(s, statuses)
+		for len(held.Rest()) > 0 {
+			m.apply(s, grid.ID(held.Bytes()), held.Bytes())
 		}
 	}
-	for len(held.Rest()) > 0 {
-		t.mirrorChange(grid.ID(held.Bytes()), held.Bytes())
+}
+
+// fill stores the statuses of a load.
+func (m *mirror) fill(s *mirroredSlot, statuses []byte) {
+	in := pack.NewCursor(statuses)
+	for len(in.Rest()) > 0 && s.version != 0 {
+		user := in.Bytes()
+		member, err := presence.ViewMember(&in, 3)
+		if err != nil || len(user) != len(grid.ID{}) {
+			m.reload(s, fullPause)
+			return
+		}
+		m.set(s, grid.ID(user), &presence.StatusChange{Member: member, Visible: true})
 	}
 }
 
-// mirrorChange applies a status change to the mirror.
-func (t *Tracker) mirrorChange(user grid.ID, body []byte) {
-	at := grid.SlotOf(user[:])
-	s := &t.mirror.slots[at]
+// change handles a change on a status stream.
+func (m *mirror) change(key, body []byte) {
+	if c, err := viewChange(body); err == nil && isFromFormerSlot(key, &c) {
+		return
+	}
+	user := grid.ID(key[1:])
+	s := m.lock(grid.SlotOf(user[:]))
+	defer s.Unlock()
+	m.apply(s, user, body)
+}
+
+func (m *mirror) apply(s *mirroredSlot, user grid.ID, body []byte) {
 	c, err := viewChange(body)
 	switch v := changedAt(c.Stamp); {
-	case s.loading && int64(len(s.held)) < t.mirror.slotBytesMax:
+	case s.loading && int64(len(s.held)) < m.slotBytesMax:
 		s.held = pack.AppendBytes(pack.AppendBytes(s.held, user[:]), body)
 	case s.loading, err != nil:
-		t.reload(at, reloadPause)
+		m.reload(s, reloadPause)
 	case s.version == 0, s.version.includes(v):
 	case v < s.version: // a change from a new leader has overtaken this one
-		t.reload(at, reloadPause)
+		m.reload(s, reloadPause)
 	default:
 		s.version = v
-		t.setMirrored(at, user, &c)
+		m.set(s, user, &c)
 	}
 }
 
-func (t *Tracker) setMirrored(at grid.Slot, user grid.ID, c *presence.StatusChange) {
+func (m *mirror) set(s *mirroredSlot, user grid.ID, c *presence.StatusChange) {
+	rows := m.buffers.Get().(*rowBuffers)
+	defer m.buffers.Put(rows)
+	rows.before = s.appendRow(rows.before[:0], user)
 	var room [4]presence.Member
-	s := &t.mirror.slots[at]
-	members, before := withChange(t.mirrored(s, user, room[:0]), c), s.users.Bytes()
-	if t.packed = packSessions(t.packed[:0], user, members); len(members) == 0 {
+	members := withChange(unpackSessions(rows.before, user, room[:0]), c)
+	if len(members) == 0 {
 		s.users.Delete(pack.View(user[:]))
-	} else {
-		s.users.Set(pack.View(user[:]), pack.View(t.packed))
+		return
 	}
-	t.mirror.bytes += s.users.Bytes() - before
-	t.measureSoon()
-	if s.users.Bytes() > t.mirror.slotBytesMax {
-		t.overflow(at)
+	rows.after = packSessions(rows.after[:0], user, members)
+	s.users.Set(pack.View(user[:]), pack.View(rows.after))
+	if s.users.Bytes() > m.slotBytesMax {
+		m.overflow(s)
 	}
 }
 
 // overflow drops the copy of a slot that exceeds its share.
-func (t *Tracker) overflow(at grid.Slot) {
-	t.mirror.slots[at].overfull = true
-	t.measureSoon()
-	t.reload(at, fullPause)
+func (m *mirror) overflow(s *mirroredSlot) {
+	s.overfull = true
+	m.reload(s, fullPause)
 }
 
-func (t *Tracker) measureSoon() {
-	if !t.mirror.measuring {
-		t.mirror.measuring = true
-		t.postAfter(measurePause, t.measure)
-	}
-}
-
-// measure updates Stats.MirrorNeeds.
-func (t *Tracker) measure() {
-	m := t.mirror
-	m.measuring = false
+func (m *mirror) addStats(stats *Stats) {
 	var fullest int64
-	for i := range m.slots {
-		if s := &m.slots[i]; s.overfull {
+	for at := range grid.Slot(grid.Slots) {
+		s := m.lock(at)
+		stats.Mirrored += s.users.Bytes()
+		fullest = max(fullest, s.users.Bytes())
+		if s.overfull {
 			fullest = m.slotBytesMax
-		} else {
-			fullest = max(fullest, s.users.Bytes())
 		}
+		s.Unlock()
 	}
-	t.stats.MirrorNeeds = fullest * grid.Slots
-}
-
-// mirrored appends a user's sessions to out. Their texts are valid until the next call.
-func (t *Tracker) mirrored(s *mirroredSlot, user grid.ID, out []presence.Member) []presence.Member {
-	row, _ := s.users.Get(pack.View(user[:]))
-	t.row = append(t.row[:0], row...)
-	return unpackSessions(t.row, user, out)
-}
-
-// readMirror caches a user's sessions from the mirror, and reports whether that was possible.
-func (t *Tracker) readMirror(i userID) bool {
-	if t.mirror == nil {
-		return false
-	}
-	u := t.users.at(i)
-	s := &t.mirror.slots[grid.SlotOf(u.id[:])]
-	if s.version == 0 || s.version < u.version {
-		return false
-	}
-	var room [4]presence.Member
-	members := t.mirrored(s, u.id, room[:0])
-	t.update(i, s.version, members[:min(len(members), presence.PageMembersMax)])
-	return true
-}
-
-// Online returns the users who appear online in the mirror, and the users whose slots are not
-// mirrored. It waits for Run.
-func (t *Tracker) Online(ctx context.Context, users []grid.ID) (online, unknown []grid.ID) {
-	done := make(chan [2][]grid.ID, 1)
-	t.post(func() {
-		var online, unknown []grid.ID
-		for _, user := range users {
-			if at := grid.SlotOf(user[:]); t.mirror == nil || t.mirror.slots[at].version == 0 {
-				unknown = append(unknown, user)
-			} else if _, found := t.mirror.slots[at].users.Get(pack.View(user[:])); found {
-				online = append(online, user)
-			}
-		}
-		done <- [2][]grid.ID{online, unknown}
-	})
-	select {
-	case r := <-done:
-		return r[0], r[1]
-	case <-ctx.Done():
-		return nil, users
-	}
+	stats.MirrorNeeds = fullest * grid.Slots
 }

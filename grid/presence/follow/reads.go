@@ -15,122 +15,143 @@ type waiters struct {
 	changes  [][]byte
 }
 
-// ask sends t.query to the leader of ref.Slot. If this node is the leader, the reply is handled
+// ask sends p.query to the leader of ref.Slot. If this node is the leader, the reply is handled
 // before ask returns.
-func (t *Tracker) ask(ref grid.Ref) {
-	if t.shards == nil {
-		t.shards = t.open(func(o *grid.Outcomes) { t.post(func() { t.settle(o) }) })
+func (p *partition) ask(ref grid.Ref) {
+	if p.shards == nil {
+		p.shards = p.open(func(o *grid.Outcomes) { p.post(func() { p.settle(o) }) })
 	}
-	reply, err := t.shards.Read(ref.Slot, grid.Leader, ref.Kind, t.query, t.reply[:0])
-	if t.reply = reply; err == grid.ErrRemote {
-		if err = t.shards.Ask(ref.Slot, grid.Leader, ref.Kind, t.query, ref); err == nil {
-			t.queries++
-			t.unsent++
+	reply, err := p.shards.Read(ref.Slot, grid.Leader, ref.Kind, p.query, p.reply[:0])
+	if p.reply = reply; err == grid.ErrRemote {
+		if err = p.shards.Ask(ref.Slot, grid.Leader, ref.Kind, p.query, ref); err == nil {
+			p.queries++
+			p.unsent++
 			return
 		}
 	}
-	t.answered(ref, reply, err)
+	p.answered(ref, reply, err)
 }
 
 // flush sends the queries for other nodes, in one message per node. After many recent flushes it
 // lets more queries collect first. The argument counts this iteration's rereads, which have their
 // own pace and must not use up the allowance of new follows.
-func (t *Tracker) flush(rereads int) {
-	t.unsentRereads += rereads
-	if t.unsent == 0 || t.flushSet {
+func (p *partition) flush(rereads int) {
+	p.unsentRereads += rereads
+	if p.unsent == 0 || p.flushSet {
 		return
 	}
-	if wait := time.Duration(t.flushPaidAt-t.now)*time.Microsecond - flushBurst; wait > 0 {
-		t.flushSet = true
-		t.postAfter(wait, func() { t.flushSet = false })
+	if wait := time.Duration(p.flushPaidAt-p.now)*time.Microsecond - flushBurst; wait > 0 {
+		p.flushSet = true
+		p.postAfter(wait, func() { p.flushSet = false })
 		return
 	}
-	cost := min(time.Duration(t.unsent-t.unsentRereads)*queryCost, flushCostMax)
-	t.flushPaidAt = max(t.flushPaidAt, t.now) + cost.Microseconds()
-	t.unsent, t.unsentRereads = 0, 0
-	t.shards.Flush()
+	cost := min(time.Duration(p.unsent-p.unsentRereads)*queryCost, flushCostMax)
+	p.flushPaidAt = max(p.flushPaidAt, p.now) + cost.Microseconds()
+	p.unsent, p.unsentRereads = 0, 0
+	p.shards.Flush()
 }
 
 // settle handles replies from other nodes.
-func (t *Tracker) settle(o *grid.Outcomes) {
+func (p *partition) settle(o *grid.Outcomes) {
 	defer o.Release()
-	t.queries -= len(o.Refs)
+	p.queries -= len(o.Refs)
 	for i, ref := range o.Refs {
 		if o.Err != nil {
-			t.answered(ref, nil, o.Err)
+			p.answered(ref, nil, o.Err)
 		} else if status, body := o.Body(i); status == byte(fault.OK) {
-			t.answered(ref, body, nil)
+			p.answered(ref, body, nil)
 		} else {
-			t.answered(ref, nil, fault.Read(new(pack.NewCursor(body))))
+			p.answered(ref, nil, fault.Read(new(pack.NewCursor(body))))
 		}
 	}
 }
 
-func (t *Tracker) answered(ref grid.Ref, reply []byte, err error) {
+func (p *partition) answered(ref grid.Ref, reply []byte, err error) {
 	if err != nil {
 		reply = nil
 	}
 	switch i := userID(ref.ID); {
 	case ref.Kind == presence.KindStatuses:
-		t.loaded(ref.Slot, reply, err)
+		p.loads--
+		p.mirror.Load().finishLoad(ref.Slot, reply, err)
 	case ref.Kind == presence.KindStatusPending:
-		t.checked(ref.Conn, int(ref.ID), reply)
+		p.checked(ref.Conn, int(ref.ID), reply)
 	case err != nil:
-		t.finishRead(i, err)
+		p.finishRead(i, err)
 	default:
-		t.finishRead(i, t.store(i, reply))
+		p.finishRead(i, p.store(i, reply))
 	}
 }
 
 // keyOf returns the key of a user's status stream, which is valid until the next call.
-func (t *Tracker) keyOf(i userID) []byte {
-	t.key = grid.StatusKey(t.key[:0], t.users.at(i).id)
-	return t.key
+func (p *partition) keyOf(i userID) []byte {
+	p.key = grid.StatusKey(p.key[:0], p.users.at(i).id)
+	return p.key
 }
 
 // startRead reads a user's sessions, unless a read is in flight.
-func (t *Tracker) startRead(i userID) {
-	u := t.users.at(i)
+func (p *partition) startRead(i userID) {
+	u := p.users.at(i)
 	if u.reading {
 		return
 	}
-	if u.reading, u.stale = true, false; t.readMirror(i) {
-		t.finishRead(i, nil)
+	u.reading = true
+	u.stale = false
+	if p.readMirror(i) {
+		p.finishRead(i, nil)
 		return
 	}
-	key := t.keyOf(i)
-	t.query = pack.AppendBytes(pack.AppendArray(t.query[:0], 3), key)
-	t.query = pack.AppendInt(pack.AppendNil(t.query), presence.PageMembersMax)
-	t.ask(grid.Ref{ID: uint32(i), Kind: presence.KindStampedList,
-		Slot: grid.SlotOfStream(key, t.moved)})
+	key := p.keyOf(i)
+	p.query = pack.AppendBytes(pack.AppendArray(p.query[:0], 3), key)
+	p.query = pack.AppendInt(pack.AppendNil(p.query), presence.PageMembersMax)
+	p.ask(grid.Ref{ID: uint32(i), Kind: presence.KindStampedList,
+		Slot: grid.SlotOfStream(key, p.moved)})
+}
+
+// readMirror caches a user's sessions from the mirror, and reports whether that was possible.
+func (p *partition) readMirror(i userID) bool {
+	m := p.mirror.Load()
+	if m == nil || !p.moved {
+		return false
+	}
+	u := p.users.at(i)
+	var v version
+	p.row, v = m.read(u.id, p.row[:0])
+	if v == 0 || v < u.version {
+		return false
+	}
+	var room [4]presence.Member
+	members := unpackSessions(p.row, u.id, room[:0])
+	p.update(i, v, members[:min(len(members), presence.PageMembersMax)])
+	return true
 }
 
 // finishRead continues the changes and requests that waited for a read.
-func (t *Tracker) finishRead(i userID, err error) {
-	w, u := t.waiting[i], t.users.at(i)
-	delete(t.waiting, i)
+func (p *partition) finishRead(i userID, err error) {
+	w, u := p.waiting[i], p.users.at(i)
+	delete(p.waiting, i)
 	if u.reread {
-		t.rereads--
+		p.rereads--
 	}
 	u.reading, u.reread = false, false
 	if err != nil {
-		t.markStale(i)
+		p.markStale(i)
 	}
 	for _, change := range w.changes {
-		t.apply(i, change)
+		p.apply(i, change)
 	}
-	t.evict(i)
+	p.evict(i)
 	for _, q := range w.requests {
 		if err != nil {
 			q.done(nil, err)
 		} else {
-			t.advance(q)
+			p.advance(q)
 		}
 	}
 }
 
 // store caches the reply to a KindStampedList query.
-func (t *Tracker) store(i userID, reply []byte) error {
+func (p *partition) store(i userID, reply []byte) error {
 	in := pack.NewCursor(reply)
 	in.Fields(2)
 	stamp := in.Int()
@@ -146,69 +167,93 @@ func (t *Tracker) store(i userID, reply []byte) error {
 		members = append(members, m)
 	}
 	if in.Err() == nil {
-		t.update(i, readAt(stamp), members)
+		p.update(i, readAt(stamp), members)
 	}
 	return in.Err()
 }
 
 // markStale queues a user for a new read.
-func (t *Tracker) markStale(i userID) {
-	u := t.users.at(i)
+func (p *partition) markStale(i userID) {
+	u := p.users.at(i)
 	if u.stale = true; !u.due {
-		u.due, t.due = true, append(t.due, i)
+		u.due, p.due = true, append(p.due, i)
 	}
 }
 
 // scanSome scans the next batch of cached users, and marks a user as stale if pushes from the slot
 // of the user's status stream were lost.
-func (t *Tracker) scanSome() {
-	if t.scanAt == 0 {
-		if t.lost == (slotSet{}) {
+func (p *partition) scanSome() {
+	if p.scanAt == 0 {
+		if p.lost == (slotSet{}) {
 			return
 		}
-		t.scanSlots, t.lost, t.scanAt = t.lost, slotSet{}, 1
+		p.scanSlots, p.lost, p.scanAt = p.lost, slotSet{}, 1
 	}
-	for end := min(t.scanAt+scanTurn, t.users.last()); t.scanAt <= end; t.scanAt++ {
-		i := t.scanAt
-		if t.users.at(i).id != (grid.ID{}) &&
-			t.scanSlots.has(grid.SlotOfStream(t.keyOf(i), t.moved)) {
-			t.markStale(i)
+	for end := min(p.scanAt+scanTurn, p.users.last()); p.scanAt <= end; p.scanAt++ {
+		i := p.scanAt
+		if p.users.at(i).id != (grid.ID{}) &&
+			p.scanSlots.has(grid.SlotOfStream(p.keyOf(i), p.moved)) {
+			p.markStale(i)
 		}
 	}
-	if t.scanAt > t.users.last() {
-		t.scanAt = 0
+	if p.scanAt > p.users.last() {
+		p.scanAt = 0
 	}
 }
 
-// beginRefresh allows one pass over the stale users, with up to rereadsMax reads from other nodes.
-func (t *Tracker) beginRefresh() {
-	t.timerSet, t.dueLeft, t.rereadsLeft = false, len(t.due), rereadsMax
+// beginRefresh allows one pass over the stale users, with a limited number of remote reads.
+func (p *partition) beginRefresh() {
+	p.timerSet = false
+	p.dueLeft = len(p.due)
+	p.rereadsLeft = p.rereadsShare
 }
 
 // refreshSome starts to read some of the stale users. It returns the number of queries for other
 // nodes.
-func (t *Tracker) refreshSome() int {
-	before := t.rereadsLeft
-	for n := 0; n < refreshesTurn && t.canRefresh(); n++ {
-		i := t.due[0]
-		u := t.users.at(i)
-		t.due, t.dueLeft, u.due = t.due[1:], t.dueLeft-1, false
+func (p *partition) refreshSome() int {
+	before := p.rereadsLeft
+	for n := 0; n < refreshesTurn && p.canRefresh(); n++ {
+		i := p.due[0]
+		u := p.users.at(i)
+		p.due, p.dueLeft, u.due = p.due[1:], p.dueLeft-1, false
 		switch {
 		case !u.stale:
-		case u.reading || t.isThrottled(i):
-			t.markStale(i)
+		case u.reading || p.isThrottled(i):
+			p.markStale(i)
 		default:
 			u.reread = true
-			t.rereads++
-			if t.startRead(i); u.reading {
-				t.rereadsLeft--
+			p.rereads++
+			if p.startRead(i); u.reading {
+				p.rereadsLeft--
 			}
 		}
 	}
-	return before - t.rereadsLeft
+	return before - p.rereadsLeft
 }
 
 // canRefresh reports whether a stale user is due and may be read now.
-func (t *Tracker) canRefresh() bool {
-	return t.dueLeft > 0 && t.rereadsLeft > 0 && t.rereads < rereadsMax && t.hasRoom()
+func (p *partition) canRefresh() bool {
+	return p.dueLeft > 0 && p.rereadsLeft > 0 && p.rereads < p.rereadsShare && p.hasRoom()
 }
+
+// loadSome starts to load slots into the mirror, and returns the number of queries for other nodes.
+func (p *partition) loadSome() (sent int) {
+	m := p.mirror.Load()
+	for n := 0; n < loadsMax && p.canLoad(); n++ {
+		at := p.unloaded[0]
+		p.unloaded = p.unloaded[1:]
+		query := m.beginLoad(at)
+		p.query = query.Append(p.query[:0])
+		before := p.loads
+		p.loads++
+		p.ask(grid.Ref{Kind: presence.KindStatuses, Slot: at})
+		if p.loads > before {
+			sent++
+		} else {
+			m.discard(at) // this node is the leader, and needs no copy
+		}
+	}
+	return sent
+}
+
+func (p *partition) canLoad() bool { return p.moved && len(p.unloaded) > 0 && p.loads < loadsMax }

@@ -33,117 +33,94 @@ type request struct {
 var errReplySize = fault.New(fault.ResourceExhausted,
 	"the statuses of these users exceed %d bytes: follow fewer at a time", ReplyBytesMax)
 
-// Follow makes a connection follow users, and takes ownership of the list. The caller must limit
-// how many calls are outstanding.
-//
-// The done callback receives the encoded statuses (see KindFollow) or an error. It runs on the same
-// goroutine as Gateway.Send, and must not block. After an error, some of the users may be followed.
-func (t *Tracker) Follow(conn uint64, users Users, done func(reply []byte, err error)) {
-	t.used.Store(true)
-	t.post(func() {
-		r := &request{conn: conn, users: users, done: done}
-		if err := t.add(conn, users); err != nil {
-			r.done = func([]byte, error) { done(nil, err) } // the added users must still be read
-		}
-		t.queued = append(t.queued, r)
-	})
-}
-
-// Unfollow ends a connection's follows of the given users, and takes ownership of the list. No
-// event about these users is sent to the connection after the callback, which must not block.
-func (t *Tracker) Unfollow(conn uint64, users Users, done func()) {
-	t.post(func() {
-		for _, id := range users {
-			at := t.followers.find(conn)
-			if position := t.position(at, t.users.find(id)); position >= 0 {
-				t.evict(t.remove(at, position))
-			}
-		}
-		done()
-	})
-}
-
-// Disconnect ends all follows of a connection, whose number must not be used again.
-func (t *Tracker) Disconnect(conn uint64) {
-	if !t.used.Load() {
-		return
+// enqueue adds a request's follows, and queues it for their statuses.
+func (p *partition) enqueue(r *request) {
+	if err := p.add(r.conn, r.users); err != nil {
+		done := r.done
+		r.done = func([]byte, error) { done(nil, err) } // the added users must still be read
 	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.mu.closed = append(t.mu.closed, conn)
-	t.signal()
+	p.queued = append(p.queued, r)
+}
+
+func (p *partition) unfollow(conn uint64, users Users) {
+	for _, id := range users {
+		at := p.followers.find(conn)
+		if position := p.position(at, p.users.find(id)); position >= 0 {
+			p.evict(p.remove(at, position))
+		}
+	}
 }
 
 // disconnectSome ends the follows of some closed connections. The others wait, so that a mass
 // disconnect does not delay the remaining players.
-func (t *Tracker) disconnectSome() {
-	for left := unfollowsTurn; left > 0 && len(t.closed) > 0; left-- {
-		last := len(t.closed) - 1
-		at := t.followers.find(t.closed[last])
-		t.closed = t.closed[:last]
-		for n := len(t.edgesOf(at)); n > 0; n, left = n-1, left-1 {
-			t.evict(t.remove(at, n-1))
+func (p *partition) disconnectSome() {
+	for left := unfollowsTurn; left > 0 && len(p.closed) > 0; left-- {
+		last := len(p.closed) - 1
+		at := p.followers.find(p.closed[last])
+		p.closed = p.closed[:last]
+		for n := len(p.edgesOf(at)); n > 0; n, left = n-1, left-1 {
+			p.evict(p.remove(at, n-1))
 		}
 	}
 }
 
 // evict forgets a user, unless the user is followed or being read.
-func (t *Tracker) evict(i userID) {
-	if u := t.users.at(i); !u.reading && u.first == 0 {
-		t.sessions.resize(&u.sessions, 0)
-		t.users.remove(u.id, i)
+func (p *partition) evict(i userID) {
+	if u := p.users.at(i); !u.reading && u.first == 0 {
+		p.sessions.resize(&u.sessions, 0)
+		p.users.remove(u.id, i)
 		*u = user{due: u.due}
 	}
 }
 
 // isAbandoned reports whether a request's connection has closed, or follows nobody any more. Such a
 // request causes no further queries.
-func (t *Tracker) isAbandoned(r *request) bool { return t.followers.find(r.conn) == 0 }
+func (p *partition) isAbandoned(r *request) bool { return p.followers.find(r.conn) == 0 }
 
 // awaited returns the position of a request's n-th user if the request must wait for a read of that
 // user. Otherwise it returns zero.
-func (t *Tracker) awaited(r *request, n int) userID {
-	i := t.users.find(r.users[n])
-	u := t.users.at(i)
-	if (u.version == 0 || u.reading && slices.Contains(r.changed, n)) && !t.isAbandoned(r) {
+func (p *partition) awaited(r *request, n int) userID {
+	i := p.users.find(r.users[n])
+	u := p.users.at(i)
+	if (u.version == 0 || u.reading && slices.Contains(r.changed, n)) && !p.isAbandoned(r) {
 		return i
 	}
 	return 0
 }
 
 // startSome starts the oldest queued requests.
-func (t *Tracker) startSome() {
-	for n := 0; n < requestsTurn && len(t.queued) > 0 && t.hasRoom(); n++ {
-		r := t.queued[0]
-		t.queued[0], t.queued = nil, t.queued[1:]
-		r.began = t.now
-		t.check(r)
+func (p *partition) startSome() {
+	for n := 0; n < requestsTurn && len(p.queued) > 0 && p.hasRoom(); n++ {
+		r := p.queued[0]
+		p.queued[0], p.queued = nil, p.queued[1:]
+		r.began = p.now
+		p.check(r)
 	}
 }
 
 // check starts a round of queries for pending changes. The first round covers all of the request's
 // users, and later rounds only the users that still had a pending change.
-func (t *Tracker) check(r *request) {
-	t.serial++
-	serial, again := t.serial, r.pending
-	t.checking[serial], r.pending, r.open = r, nil, 1 // 1 is released by the final call below
+func (p *partition) check(r *request) {
+	p.serial++
+	serial, again := p.serial, r.pending
+	p.checking[serial], r.pending, r.open = r, nil, 1 // 1 is released by the final call below
 	ask := func(n int) {
 		r.open++
-		t.query = pack.AppendBytes(pack.AppendArray(t.query[:0], 1), r.users[n][:])
-		t.ask(grid.Ref{Conn: serial, ID: uint32(n), Kind: presence.KindStatusPending,
+		p.query = pack.AppendBytes(pack.AppendArray(p.query[:0], 1), r.users[n][:])
+		p.ask(grid.Ref{Conn: serial, ID: uint32(n), Kind: presence.KindStatusPending,
 			Slot: grid.SlotOf(r.users[n][:])})
 	}
 	switch {
-	case t.isAbandoned(r):
+	case p.isAbandoned(r):
 	case r.round == 0:
 		for n := range r.users {
-			if !t.moved {
+			if !p.moved {
 				ask(n)
 			}
 			// Stale users go ahead of the others. Any difference follows as an event.
-			i := t.users.find(r.users[n])
-			if u := t.users.at(i); i != 0 && (u.version == 0 || u.stale && !t.isThrottled(i)) {
-				t.startRead(i)
+			i := p.users.find(r.users[n])
+			if u := p.users.at(i); i != 0 && (u.version == 0 || u.stale && !p.isThrottled(i)) {
+				p.startRead(i)
 			}
 		}
 	default:
@@ -151,62 +128,62 @@ func (t *Tracker) check(r *request) {
 			ask(n)
 		}
 	}
-	t.checked(serial, 0, nil)
+	p.checked(serial, 0, nil)
 }
 
 // checked records whether a request's n-th user has a pending status change. The reply is nil if
 // the query failed. It is not retried, since the follower will get any such change as an event.
-func (t *Tracker) checked(serial uint64, n int, reply []byte) {
-	r := t.checking[serial]
+func (p *partition) checked(serial uint64, n int, reply []byte) {
+	r := p.checking[serial]
 	// A read that is in flight may predate the change, so wait for it to end as well.
 	if presence.IsPending(reply) ||
-		reply != nil && r.round > 0 && t.users.at(t.users.find(r.users[n])).reading {
+		reply != nil && r.round > 0 && p.users.at(p.users.find(r.users[n])).reading {
 		r.pending = append(r.pending, n)
 	}
 	if r.open--; r.open > 0 {
 		return
 	}
-	delete(t.checking, serial)
+	delete(p.checking, serial)
 	if r.round == 0 {
 		r.changed = r.pending
 	}
-	pause, waited := pendingPause<<r.round, time.Duration(t.now-r.began)*time.Microsecond
+	pause, waited := pendingPause<<r.round, time.Duration(p.now-r.began)*time.Microsecond
 	if len(r.pending) > 0 && waited+pause <= pendingWaitMax {
-		t.postAfter(pause, func() { t.check(r) })
+		p.postAfter(pause, func() { p.check(r) })
 		r.round++
 		return
 	}
 	r.changed = slices.DeleteFunc(slices.Clone(r.changed),
 		func(n int) bool { return slices.Contains(r.pending, n) })
 	for _, n := range r.changed {
-		if i := t.users.find(r.users[n]); i != 0 && !t.isThrottled(i) && !t.isAbandoned(r) {
-			t.startRead(i)
+		if i := p.users.find(r.users[n]); i != 0 && !p.isThrottled(i) && !p.isAbandoned(r) {
+			p.startRead(i)
 		}
 	}
-	t.post(func() { t.advance(r) }) // recent changes may still be in the inbox
+	p.post(func() { p.advance(r) }) // recent changes may still be in the inbox
 }
 
 // advance answers a request if all its users are cached. Otherwise it makes the request wait for
 // the first missing user.
-func (t *Tracker) advance(r *request) {
+func (p *partition) advance(r *request) {
 	for ; r.cached < len(r.users); r.cached++ {
-		if i := t.awaited(r, r.cached); i != 0 {
-			w := t.waiting[i]
+		if i := p.awaited(r, r.cached); i != 0 {
+			w := p.waiting[i]
 			w.requests = append(w.requests, r)
-			t.waiting[i] = w
-			t.startRead(i)
+			p.waiting[i] = w
+			p.startRead(i)
 			return
 		}
 	}
 	var room [4]presence.Member
-	reply := pack.AppendArray(t.event[:0], len(r.users))
+	reply := pack.AppendArray(p.event[:0], len(r.users))
 	for _, id := range r.users { // a user who was unfollowed meanwhile has no sessions
-		reply = appendList(reply, t.members(t.users.find(id), room[:0]))
+		reply = appendList(reply, p.members(p.users.find(id), room[:0]))
 		if len(reply) > ReplyBytesMax {
 			r.done(nil, errReplySize)
 			return
 		}
 	}
-	t.event = reply
+	p.event = reply
 	r.done(bytes.Clone(reply), nil)
 }

@@ -8,11 +8,11 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
-	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/presence"
 )
 
-// Gateway writes a Tracker's pushes to connections. Its methods must not block.
+// Gateway writes a Tracker's pushes to connections. Its methods must not block, and must be safe
+// for concurrent use.
 type Gateway interface {
 	// Send queues a push of a status stream for the given connections, restricted to an audience.
 	// It may reorder conns, and must not retain its arguments.
@@ -23,135 +23,78 @@ type Gateway interface {
 
 // Tracker holds the follows of one gateway. Its methods are safe for concurrent use.
 type Tracker struct {
-	open    func(grid.Deliver) grid.ShardClient
-	gateway Gateway
-	clock   clock.Clock
-	atLevel func() bool // reports whether grid.StatusLevel is active
-	wake    chan struct{}
-	used    atomic.Bool // Follow or Mirror has been called; until then, pushes are ignored
-
-	mu struct {
-		sync.Mutex
-		inbox
-		stats Stats
-		rate  rate
-	}
-
-	// The remaining fields belong to Run.
-	graph
-	mirror  *mirror          // nil on a single node
-	moved   bool             // statuses are read from their users' slots; see grid.StatusLevel
-	shards  grid.ShardClient // nil until the first query
-	spare   inbox
-	now     int64 // start of Run's current iteration, in µs
-	queries int   // queries in flight
-	stats   Stats
-
-	unsent        int   // queries that wait for a flush; they count as in flight
-	unsentRereads int   // the rereads among them
-	flushPaidAt   int64 // when the debt for flushes ends, in µs; see queryCost
-	flushSet      bool  // the next flush is scheduled
-
-	queued   []*request          // follow requests that have not started, oldest first
-	checking map[uint64]*request // requests with KindStatusPending queries in flight
-	serial   uint64              // the latest key in checking
-	closed   []uint64            // closed connections whose follows have yet to end
-
-	waiting     map[userID]waiters // what waits for the reads in flight
-	rereads     int                // reads in flight that refresh a stale user
-	due         []userID           // includes all stale users, in the order of their next read
-	dueLeft     int                // how many of them the current refresh may still examine
-	rereadsLeft int                // how many it may still read from other nodes
-	dataDebt    int64              // when the node's debt for stream data ends; see dataBurstCost
-	timerSet    bool               // the next refresh is scheduled
-	lost        slotSet            // slots that have lost pushes since the current scan began
-	scanSlots   slotSet            // slots whose users the current scan marks as stale
-	scanAt      userID             // the next user to scan, or zero between scans
-
-	key, query, reply, event, packed, row []byte // reusable buffers
-	conns                                 []uint64
+	shared
+	partitions []*partition
+	used       atomic.Bool // Follow or Mirror has been called; until then, pushes are ignored
 }
 
-// inbox holds the input queued for the next iteration of Run.
-type inbox struct {
-	tasks  []func()
-	pushes grid.Effects
-	closed []uint64
-	lost   slotSet
-	drops  uint64 // pushes dropped because the inbox was full
+// shared is the part of a Tracker that its partitions use.
+type shared struct {
+	open         func(grid.Deliver) grid.ShardClient
+	gateway      Gateway
+	clock        clock.Clock
+	atLevel      func() bool            // reports whether grid.StatusLevel is active
+	mirror       atomic.Pointer[mirror] // nil on a single node
+	rereadsShare int                    // each partition's share of rereadsMax
 }
 
-// slotSet is a bitmap of slots, as in presence.KindStatusesLost.
-type slotSet [grid.Slots / 8]byte
-
-func (s *slotSet) add(slot grid.Slot)      { s[slot/8] |= 1 << (slot % 8) }
-func (s *slotSet) has(slot grid.Slot) bool { return s[slot/8]&(1<<(slot%8)) != 0 }
-
-func (s *slotSet) addAll(bitmap []byte) {
-	for i := range min(len(s), len(bitmap)) {
-		s[i] |= bitmap[i]
-	}
-}
-
-// Stats holds a Tracker's sizes and counters.
-type Stats struct {
-	Followers int    // connections that follow somebody
-	Follows   int    // pairs of a connection and a user that it follows
-	Users     int    // cached users
-	Mirrored  int64  // bytes in the copy of other nodes' statuses
-	Rate      int    // pushes received in the last full second, even about unfollowed users
-	Skipped   uint64 // pushes dropped under load; the affected statuses are fetched again
-
-	// MirrorNeeds is the size that the copy would have if every slot were like its fullest.
-	MirrorNeeds int64
-}
-
-// Metrics adds the sizes and counters to r.
-func (s *Stats) Metrics(r *metrics.Registry) {
-	r.Gauge("throng_status_change_rate", "Status changes of the whole cluster in the last "+
-		"second; on a single node, 0 until a socket follows.", s.Rate)
-	r.Gauge("throng_following_sockets", "Realtime sockets that follow at least one user.",
-		s.Followers)
-	r.Gauge("throng_follows", "Follows that this node holds for realtime sockets.", s.Follows)
-	r.Gauge("throng_followed_users", "Users whose status this node caches for followers.", s.Users)
-	r.Gauge("throng_status_mirror_bytes", "Encoded size of this node's copy of the statuses "+
-		"that other nodes store.", s.Mirrored)
-	r.Counter("throng_status_pushes_skipped_total", "Pushes to followers skipped in a burst or "+
-		"overload; the last status still arrives.", s.Skipped)
-}
-
-// rate counts pushes in the current second and the one before.
-type rate struct {
-	second        int64
-	current, last int
-}
-
-func (r *rate) add(micros int64, n int) {
-	switch second := micros / 1e6; {
-	case second == r.second+1:
-		*r = rate{second: second, last: r.current}
-	case second > r.second:
-		*r = rate{second: second}
-	}
-	r.current += n
-}
-
-// New returns a Tracker, which does nothing until Run is called. The open argument is
-// grid.Shards.Open, and moved reports whether grid.StatusLevel is active.
+// New returns a Tracker for a gateway with the given number of event loops. It does nothing until
+// Run is called. The open argument is grid.Shards.Open, and moved reports whether grid.StatusLevel
+// is active.
 func New(
-	open func(grid.Deliver) grid.ShardClient, g Gateway, c clock.Clock, moved func() bool,
+	open func(grid.Deliver) grid.ShardClient, g Gateway, loops int, c clock.Clock,
+	moved func() bool,
 ) *Tracker {
-	return &Tracker{open: open, gateway: g, clock: c, atLevel: moved, wake: make(chan struct{}, 1),
-		graph: newGraph(), checking: map[uint64]*request{}, waiting: map[userID]waiters{}}
+	partitions := (loops + partitionLoops - 1) / partitionLoops
+	t := &Tracker{shared: shared{open: open, gateway: g, clock: c, atLevel: moved,
+		rereadsShare: rereadsMax / partitions}}
+	for range partitions {
+		t.partitions = append(t.partitions, newPartition(&t.shared))
+	}
+	return t
 }
 
-// Stats returns the sizes and counters as of Run's latest iteration.
-func (t *Tracker) Stats() Stats {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.mu.rate.add(t.clock.Micros(), 0)
-	t.mu.stats.Rate = t.mu.rate.last
-	return t.mu.stats
+// Run does the Tracker's work until ctx ends.
+func (t *Tracker) Run(ctx context.Context) {
+	var running sync.WaitGroup
+	for _, p := range t.partitions {
+		running.Go(func() { p.run(ctx) })
+	}
+	running.Wait()
+}
+
+// partitionOf returns the partition that serves a connection, or loads a slot.
+func (t *Tracker) partitionOf(number uint64) *partition {
+	return t.partitions[number%uint64(len(t.partitions))]
+}
+
+// Follow makes a connection follow users, and takes ownership of the list. The caller must limit
+// how many calls are outstanding.
+//
+// The done callback receives the encoded statuses (see KindFollow) or an error. It runs on the
+// goroutine that calls Gateway.Send for this connection, and must not block. After an error, some
+// of the users may be followed.
+func (t *Tracker) Follow(conn uint64, users Users, done func(reply []byte, err error)) {
+	t.used.Store(true)
+	p := t.partitionOf(conn)
+	p.post(func() { p.enqueue(&request{conn: conn, users: users, done: done}) })
+}
+
+// Unfollow ends a connection's follows of the given users, and takes ownership of the list. No
+// event about these users is sent to the connection after the callback, which must not block.
+func (t *Tracker) Unfollow(conn uint64, users Users, done func()) {
+	p := t.partitionOf(conn)
+	p.post(func() {
+		p.unfollow(conn, users)
+		done()
+	})
+}
+
+// Disconnect ends all follows of a connection, whose number must not be used again.
+func (t *Tracker) Disconnect(conn uint64) {
+	if t.used.Load() {
+		t.partitionOf(conn).postClosed(conn)
+	}
 }
 
 // HandlePush copies a push if it concerns followers, and ignores it otherwise. Pass it every push
@@ -161,20 +104,16 @@ func (t *Tracker) HandlePush(key []byte, to grid.Audience, kind grid.Kind, body 
 		kind == presence.KindChange || kind == grid.KindNodes || !t.used.Load() {
 		return
 	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	switch e := &t.mu.pushes; {
-	case kind == presence.KindStatusesLost:
-		t.mu.lost.addAll(body)
-	case len(e.Bytes)+len(body) > InboxBytesMax:
-		t.mu.lost.add(grid.SlotOfStream(key, true))
-		t.mu.lost.add(grid.SlotOfStream(key, t.atLevel()))
-		t.mu.drops++
-	default:
-		e.PushNodes(&grid.Turn{}, nil, key, kind, append(e.Begin(), body...))
-		e.Select(to)
+	if kind == presence.KindStatusesLost {
+		t.lose(body)
+		return
 	}
-	t.signal()
+	if m := t.mirror.Load(); m != nil && kind == presence.KindStatusChange {
+		m.change(key, body) // first, for I5
+	}
+	for _, p := range t.partitions {
+		p.postPush(key, to, kind, body)
+	}
 }
 
 // Recheck refreshes the cached statuses that come from the chosen slots. Call it when pushes from
@@ -186,104 +125,59 @@ func (t *Tracker) Recheck(chosen func(grid.Slot) bool) {
 			slots.add(s)
 		}
 	}
-	t.post(func() { t.lose(slots[:]) })
+	t.lose(slots[:])
 }
 
-// post makes Run call a function. Tasks run in order.
-func (t *Tracker) post(task func()) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.mu.tasks = append(t.mu.tasks, task)
-	t.signal()
-}
-
-func (t *Tracker) postAfter(d time.Duration, task func()) {
-	t.clock.AfterFunc(d, func() { t.post(task) })
-}
-
-func (t *Tracker) signal() {
-	select {
-	case t.wake <- struct{}{}:
-	default:
+// lose records that changes from the slots in a bitmap may be missing.
+func (t *Tracker) lose(bitmap []byte) {
+	var slots slotSet
+	slots.addAll(bitmap)
+	if m := t.mirror.Load(); m != nil {
+		m.lose(&slots) // first, for I5
+	}
+	for _, p := range t.partitions {
+		p.postLoss(&slots)
 	}
 }
 
-// Run does the Tracker's work until ctx ends.
-func (t *Tracker) Run(ctx context.Context) {
-	for {
-		select {
-		case <-t.wake:
-			t.turn()
-		case <-ctx.Done():
-			return
-		}
-	}
-}
-
-// turn is one iteration of Run. It processes the inbox, and then does a limited amount of each kind
-// of other work.
-func (t *Tracker) turn() {
-	t.now = t.clock.Micros()
-	if !t.moved && t.atLevel() {
-		t.move()
-	}
-	t.handleInbox()
-	t.disconnectSome()
-	t.scanSome()
-	t.startSome()
-	t.flush(t.loadSome() + t.refreshSome())
-	if t.users.len() == 0 && t.users.last() > usersKept { // release the memory
-		t.graph, t.due, t.dueLeft, t.scanAt = newGraph(), nil, 0, 0
-	}
-	scans := t.scanAt != 0 || t.lost != (slotSet{}) || t.canLoad()
-	if scans || len(t.closed) > 0 || len(t.queued) > 0 && t.hasRoom() || t.canRefresh() {
-		t.signal()
-	}
-	if !t.timerSet && len(t.queued)+len(t.due) > 0 {
-		t.timerSet = true
-		t.postAfter(refreshPause, t.beginRefresh)
-	}
-	if t.mirror != nil {
-		t.stats.Mirrored = t.mirror.bytes
-	}
-	t.stats.Followers, t.stats.Follows, t.stats.Users = t.followers.len(), t.follows, t.users.len()
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.mu.stats = t.stats
-}
-
-// move switches to the users' slots. Their logical times cannot be compared with the cached ones,
-// so every status is read again.
-func (t *Tracker) move() {
-	t.moved = true
+// Mirror makes the Tracker keep all statuses, so that a follow asks no other node. Call it once
+// HandlePush receives the gateway's pushes. It takes effect at grid.StatusLevel.
+//
+// An online player takes about 38 bytes, plus the status. Every slot has an equal share of
+// bytesMax. Follows of the users in a slot that exceeds it ask the slot's leader.
+func (t *Tracker) Mirror(bytesMax int64) {
+	t.used.Store(true)
+	t.mirror.Store(newMirror(bytesMax, t.scheduleLoad))
 	t.lose(allSlots())
 }
 
-func (t *Tracker) handleInbox() {
-	t.mu.Lock()
-	t.spare, t.mu.inbox = t.mu.inbox, t.spare
-	t.mu.rate.add(t.now, len(t.spare.pushes.Pushes)+int(t.spare.drops))
-	t.mu.Unlock()
-	in, e := &t.spare, &t.spare.pushes
-	if in.lost != (slotSet{}) {
-		t.lose(in.lost[:])
-	}
-	t.stats.Skipped += in.drops
-	for i := range e.Pushes {
-		p := &e.Pushes[i]
-		t.pushed(e.Of(p.Stream), e.Of(p.Audience), p.Kind, e.Of(p.Body))
-	}
-	for _, task := range in.tasks {
-		task()
-	}
-	clear(in.tasks)
-	e.Reset()
-	t.closed = append(t.closed, in.closed...)
-	*in = inbox{tasks: in.tasks[:0], pushes: *e, closed: in.closed[:0]}
-	if cap(in.tasks)+cap(e.Pushes) > bufferKept {
-		*in = inbox{}
+// scheduleLoad makes a partition load a slot into the mirror, after a pause.
+func (t *Tracker) scheduleLoad(at grid.Slot, pause time.Duration) {
+	p := t.partitionOf(uint64(at))
+	enqueue := func() { p.unloaded = append(p.unloaded, at) }
+	if pause == 0 {
+		p.post(enqueue)
+	} else {
+		p.postAfter(pause, enqueue)
 	}
 }
 
-// hasRoom reports whether more queries may start.
-func (t *Tracker) hasRoom() bool { return t.queries < queriesMax && !t.gateway.Congested() }
+// Online returns the users who appear online in the mirror, and the users whose slots are not
+// mirrored.
+func (t *Tracker) Online(users []grid.ID) (online, unknown []grid.ID) {
+	m := t.mirror.Load()
+	if m == nil {
+		return nil, users
+	}
+	var row []byte
+	var v version
+	for _, user := range users {
+		row, v = m.read(user, row[:0])
+		if v == 0 {
+			unknown = append(unknown, user)
+		} else if len(row) > 0 {
+			online = append(online, user)
+		}
+	}
+	return online, unknown
+}

@@ -24,7 +24,7 @@ func TestFollowersConverge(t *testing.T) {
 		used[grid.SlotOf(new(userN(n))[:])] = true
 	}
 	for seed := range uint64(120) {
-		w, r := newWorld(t), rand.New(rand.NewPCG(seed, 0))
+		w, r := newPartitionedWorld(t, 1+int(seed/40)), rand.New(rand.NewPCG(seed, 0))
 		if seed%3 == 0 {
 			w.mirrorAll()
 		}
@@ -75,8 +75,10 @@ func TestFollowersConverge(t *testing.T) {
 				t.Fatalf("seed %d: %d follows ended, want %v", seed, follows-w.Stats().Follows, w.views[conn])
 			}
 		}
-		if s := w.Stats(); s.Users+s.Followers+len(w.waiting)+len(w.checking)+len(w.due)+w.queries != 0 {
-			t.Fatalf("seed %d: state remains after all followers have left: %+v", seed, s)
+		for _, p := range w.partitions {
+			if s := w.Stats(); s.Users+s.Followers+len(p.waiting)+len(p.checking)+len(p.due)+p.queries != 0 {
+				t.Fatalf("seed %d: state remains after all followers have left: %+v", seed, s)
+			}
 		}
 	}
 }

@@ -19,6 +19,7 @@ type view map[grid.SessionID]string
 // world runs a Tracker against real presence state. The test decides when pushes and replies arrive.
 type world struct {
 	*Tracker
+	*partition       // the first
 	grid.ShardClient // nil, so that a write panics
 	t                testing.TB
 
@@ -27,7 +28,6 @@ type world struct {
 	remote, congested bool
 	level5            bool
 	pending           bool // the reply to KindStatusPending
-	deliver           grid.Deliver
 	timers            []timer
 	unsent            []func()           // replies to the queries that wait for Flush
 	nodes             map[grid.Slot]bool // the nodes that these queries go to
@@ -43,11 +43,20 @@ type timer struct {
 	f  func()
 }
 
-func newWorld(t testing.TB) *world {
+func newWorld(t testing.TB) *world { return newPartitionedWorld(t, 1) }
+
+func newPartitionedWorld(t testing.TB, partitions int) *world {
 	w := &world{t: t, streams: presence.New(), views: map[uint64]map[grid.ID]view{}, nodes: map[grid.Slot]bool{}}
-	w.Tracker = New(func(d grid.Deliver) grid.ShardClient { w.deliver = d; return w }, w, w,
-		func() bool { return w.level5 })
+	open := func(deliver grid.Deliver) grid.ShardClient { return client{w, deliver} }
+	w.Tracker = New(open, w, partitions*partitionLoops, w, func() bool { return w.level5 })
+	w.partition = w.partitions[0]
 	return w
+}
+
+// client is a partition's shard client.
+type client struct {
+	*world
+	deliver grid.Deliver
 }
 
 func userN(n int) grid.ID { return grid.ID{1, byte(n), byte(n >> 8), byte(n >> 16)} }
@@ -84,7 +93,7 @@ func (w *world) Read(_ grid.Slot, _ grid.Level, kind grid.Kind, body, out []byte
 
 // Ask computes the reply now, and Flush queues it for later delivery. If w.congested is set at delivery, an error
 // is delivered instead.
-func (w *world) Ask(s grid.Slot, _ grid.Level, kind grid.Kind, body []byte, ref grid.Ref) error {
+func (w client) Ask(s grid.Slot, _ grid.Level, kind grid.Kind, body []byte, ref grid.Ref) error {
 	reply, err := w.answer(kind, body, []byte{0})
 	w.nodes[s%11] = true
 	w.unsent = append(w.unsent, func() {
@@ -179,10 +188,18 @@ func (w *world) follow(conn uint64, users ...grid.ID) {
 
 // run lets the tracker work until it waits.
 func (w *world) run() {
-	for len(w.wake) > 0 {
-		<-w.wake
-		w.turn()
+	for slices.ContainsFunc(w.partitions, runTurn) {
 	}
+}
+
+// runTurn runs one iteration of a partition, and reports whether it had work.
+func runTurn(p *partition) bool {
+	if len(p.wake) == 0 {
+		return false
+	}
+	<-p.wake
+	p.turn()
+	return true
 }
 
 // release calls and removes the queued functions.

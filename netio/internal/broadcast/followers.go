@@ -54,8 +54,10 @@ const deliveryOverhead = 256
 
 // TrackFollows starts the node's follow.Tracker, which runs until ctx ends. Call it before the
 // first connection or push. See follow.New for moved.
-func (f *FanOut) TrackFollows(ctx context.Context, shards grid.Shards, moved func() bool) {
-	f.Follows = follow.New(shards.Open, followGateway{f}, clock.Real(), moved)
+func (f *FanOut) TrackFollows(
+	ctx context.Context, shards grid.Shards, loops int, moved func() bool,
+) {
+	f.Follows = follow.New(shards.Open, followGateway{f}, loops, clock.Real(), moved)
 	f.background.Go(func() { f.Follows.Run(ctx) })
 }
 
