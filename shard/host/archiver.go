@@ -1,6 +1,7 @@
 package host
 
 import (
+	"sync/atomic"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -21,15 +22,16 @@ const (
 	archivePauseMax = 10 * time.Second
 )
 
-// archiver copies messages from slots to the archive and then acknowledges them to the slots. It
-// has its own goroutine because the archive may be slow. Archiving is idempotent, because rows are
-// versioned.
+// archiver copies messages from slots to the archive and then acknowledges them to the slots. Each
+// dispatcher has one, with its own goroutine because the archive may be slow. Archiving is
+// idempotent, because rows are versioned.
 type archiver struct {
 	host   *Host
 	to     grid.Archive
 	client grid.ShardClient
 	in     backlog
 	timer  timer
+	fails  atomic.Bool // the last operation failed
 
 	inFlight slotSet       // slots being notified that their rows are archived
 	next     grid.Slot     // slot at which the next scan for unarchived rows starts
@@ -163,6 +165,7 @@ func (a *archiver) gather() int {
 		a.next = (s + 1) % grid.Slots
 		switch g := a.host.leader(s); {
 		case g == nil: // no longer led here; the next leader archives the slot
+		case a.host.dispatchers.of(g).archiver != a: // the slot has moved to another shard
 		case a.inFlight.has(s): // the slot is requeued when its acknowledgement completes
 			g.hurryAcks()
 		default:
@@ -205,7 +208,7 @@ func (a *archiver) acknowledge(k *acks) error {
 // result records whether an archiving operation succeeded. Each failure increases the backoff. Only
 // the first of consecutive failures is logged.
 func (a *archiver) result(err error) {
-	a.host.count.archiveFails.Store(err != nil)
+	a.fails.Store(err != nil)
 	switch log := a.host.options.Logger; {
 	case err == nil && a.pause == 0:
 		return

@@ -21,12 +21,10 @@ type counters struct {
 	refused, full                     atomic.Uint64
 	elections, installed              atomic.Uint64
 
-	deliveries, backingOff, deliveryBytes atomic.Int64 // gauges set by the dispatcher
-	failedDeliveries                      atomic.Uint64
+	failedDeliveries atomic.Uint64
 
 	stores             meter.Histogram // duration of archive writes, in µs
 	rows, storesFailed atomic.Uint64
-	archiveFails       atomic.Bool // the archiver's last operation failed
 }
 
 // metrics adds the counters to r. Commands, including internal ones, are counted on the node that
@@ -57,15 +55,6 @@ func (c *counters) metrics(r *metrics.Registry) {
 	r.Counter("throng_snapshots_installed_total", "Snapshots received from leaders that no longer "+
 		"had the required log entries.", c.installed.Load())
 
-	resting := c.backingOff.Load()
-	for state, n := range map[string]int64{
-		"under_way": max(0, c.deliveries.Load()-resting), "resting": resting,
-	} {
-		r.With("state", state).Gauge("throng_deliveries",
-			"Outbox deliveries by state: under_way, or resting (waiting to retry).", n)
-	}
-	r.Gauge("throng_deliveries_size_bytes", "Bytes of the deliveries under way.",
-		c.deliveryBytes.Load())
 	r.Counter("throng_deliveries_failed_total", "Deliveries that failed and are tried again.",
 		c.failedDeliveries.Load())
 
@@ -74,15 +63,6 @@ func (c *counters) metrics(r *metrics.Registry) {
 	r.Counter("throng_archive_stored_total", "Chat messages and edits archived.", c.rows.Load())
 	r.Counter("throng_archive_failed_total", "Archive batches that failed and will be retried.",
 		c.storesFailed.Load())
-	r.Gauge("throng_archive_failing", "1 while the archiver's last batch has failed, and messages "+
-		"wait on the disk, else 0.", c.archiveFails.Load())
-}
-
-// delivering updates the gauges for outbox deliveries in progress.
-func (c *counters) delivering(now *deliveries) {
-	c.deliveries.Store(int64(len(now.active)))
-	c.backingOff.Store(int64(len(now.backingOff)))
-	c.deliveryBytes.Store(int64(now.bytes))
 }
 
 // stored records the duration and result of an archive write. The start and end times are in µs.

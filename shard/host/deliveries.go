@@ -1,6 +1,7 @@
 package host
 
 import (
+	"sync/atomic"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -8,7 +9,7 @@ import (
 )
 
 const (
-	// deliveriesMax and deliveryBytesMax limit the number and total size of a node's outbox
+	// deliveriesMax and deliveryBytesMax limit the number and total size of a dispatcher's
 	// deliveries in flight, so that client commands do not wait long behind them.
 	deliveriesMax    = 4096
 	deliveryBytesMax = 1 << 20
@@ -31,6 +32,8 @@ type deliveries struct {
 	retryAt    int64  // earliest retry time in µs, or neverAt
 	bytes      int    // total bytes in flight
 	sources    []source
+
+	gauges struct{ active, backingOff, bytes atomic.Int64 } // copies for the metrics
 
 	// stalled is set if messages may be waiting for an acknowledgement that the batcher defers.
 	stalled bool
@@ -63,6 +66,12 @@ type source struct {
 func newDeliveries() deliveries {
 	return deliveries{active: make(map[pair]delivery), sources: make([]source, grid.Slots),
 		retryAt: neverAt}
+}
+
+func (d *deliveries) updateGauges() {
+	d.gauges.active.Store(int64(len(d.active)))
+	d.gauges.backingOff.Store(int64(len(d.backingOff)))
+	d.gauges.bytes.Store(int64(d.bytes))
 }
 
 // deliverAll sends pending outbox messages until the in-flight limit is reached. It returns when to

@@ -39,19 +39,19 @@ func TestMessagesWaitForALeader(t *testing.T) {
 
 		there := h.group(grid.SlotOf(roomKey(room)))
 		leadership := there.serving.Swap(nil)
-		h.dispatcher.in.leads(there, false)
+		h.dispatchers.leads(there, false)
 		s.track(room, "")
 		time.Sleep(10 * pauseMax)
 		synctest.Wait()
 		if n := len(present(t, h, room)); n != 0 {
 			t.Fatalf("%d sessions in a room of a shard that nobody leads", n)
 		}
-		if len(h.dispatcher.active) != 0 || !h.dispatcher.waiting.has(s.slot()) {
-			t.Errorf("%d deliveries, and the slot does not wait", len(h.dispatcher.active))
+		if len(h.dispatchers[0].active) != 0 || !h.dispatchers[0].waiting.has(s.slot()) {
+			t.Errorf("%d deliveries, and the slot does not wait", len(h.dispatchers[0].active))
 		}
 
 		there.serving.Store(leadership)
-		h.dispatcher.in.leads(there, true)
+		h.dispatchers.leads(there, true)
 		synctest.Wait()
 		if n := len(present(t, h, room)); n != 1 {
 			t.Errorf("%d sessions in the room once its shard is led again, want 1", n)
@@ -67,14 +67,14 @@ func TestATermThatIsOverIsForgotten(t *testing.T) {
 		s := newCaller(t, h).open(h, user, 1, false)
 		synctest.Wait()
 		here := h.group(s.slot())
-		h.dispatcher.in.leads(here, false)
+		h.dispatchers.leads(here, false)
 		s.track(room, "")
 		time.Sleep(time.Second)
 		synctest.Wait()
 		if n := len(present(t, h, room)); n != 0 {
 			t.Errorf("a node that does not lead has delivered %d messages", n)
 		}
-		h.dispatcher.in.leads(here, true)
+		h.dispatchers.leads(here, true)
 		synctest.Wait()
 		agree(t, h, room+1, room+1)
 		if n := len(present(t, h, room)); n != 1 {
@@ -122,7 +122,7 @@ func TestMessagesSurviveFailures(t *testing.T) {
 func testFailures(t *testing.T, executed bool) {
 	h := open(t, vfs.NewMem(), nil)
 	synctest.Wait()
-	e := h.dispatcher
+	e := h.dispatchers[0]
 	var outcomes, changes atomic.Int32
 	if executed {
 		e.client.(*client).deliver = func(o *grid.Outcomes) {
@@ -172,7 +172,7 @@ func TestLateOutcomesOfATermCountForNothing(t *testing.T) {
 		user, room := apart(h)
 		s := newCaller(t, h).open(h, user, 1, false)
 		synctest.Wait()
-		e, l := h.dispatcher, h.dispatcher.client.(*client)
+		e, l := h.dispatchers[0], h.dispatchers[0].client.(*client)
 		held := make(chan *grid.Outcomes, 100)
 		hold := func(o *grid.Outcomes) { held <- o }
 		l.deliver = hold
@@ -214,7 +214,7 @@ func TestTheDispatcherWaitsWhileAQueueIsFull(t *testing.T) {
 		s.track(room, "")
 		time.Sleep(time.Minute)
 		synctest.Wait()
-		if got := h.dispatcher.sources[s.slot()].pause; got != pauseMax {
+		if got := h.dispatchers[0].sources[s.slot()].pause; got != pauseMax {
 			t.Errorf("after a minute of failures the pause is %v, want %v", got, pauseMax)
 		}
 		queue.bytes.Add(-2 * QueueBytesMax)
@@ -225,7 +225,7 @@ func TestTheDispatcherWaitsWhileAQueueIsFull(t *testing.T) {
 		}
 		time.Sleep(ackDelayMax)
 		synctest.Wait()
-		if got := h.dispatcher.sources[s.slot()].pause; got != 0 {
+		if got := h.dispatchers[0].sources[s.slot()].pause; got != 0 {
 			t.Errorf("the pause is %v after a success", got)
 		}
 	})
@@ -237,20 +237,20 @@ func TestFailuresAtOnceAreOneFailure(t *testing.T) {
 		h := openShards(t, vfs.NewMem(), 1, nil)
 		s := newCaller(t, h).open(h, userOf(1), 1, false)
 		synctest.Wait()
-		h.dispatcher.in.leads(h.Groups()[0], false)
+		h.dispatchers.leads(h.Groups()[0], false)
 		const rooms = 20
 		for room := range rooms {
 			s.track(room, "")
 		}
 		queue := &h.Groups()[0].queue
 		queue.bytes.Add(2 * QueueBytesMax)
-		h.dispatcher.in.leads(h.Groups()[0], true)
+		h.dispatchers.leads(h.Groups()[0], true)
 		synctest.Wait()
-		if got := h.dispatcher.sources[s.slot()].pause; got != pauseMin || len(h.dispatcher.backingOff) < rooms/2 {
-			t.Errorf("after %d failures at once the pause is %v, want %v", len(h.dispatcher.backingOff), got, pauseMin)
+		if got := h.dispatchers[0].sources[s.slot()].pause; got != pauseMin || len(h.dispatchers[0].backingOff) < rooms/2 {
+			t.Errorf("after %d failures at once the pause is %v, want %v", len(h.dispatchers[0].backingOff), got, pauseMin)
 		}
 		queue.bytes.Add(-2 * QueueBytesMax)
-		h.dispatcher.in.kick() // orders the reads above before the dispatcher's next writes
+		h.dispatchers[0].in.kick() // orders the reads above before the dispatcher's next writes
 		time.Sleep(pauseMin)
 		synctest.Wait()
 		agree(t, h, 2, rooms)
@@ -276,9 +276,9 @@ func TestCrowdsOfMessagesAreBounded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := openShards(t, vfs.NewMem(), 1, nil)
 		synctest.Wait()
-		watched := &watchedClient{ShardClient: h.dispatcher.client, e: h.dispatcher}
-		h.dispatcher.client = watched
-		h.dispatcher.in.leads(h.Groups()[0], false)
+		watched := &watchedClient{ShardClient: h.dispatchers[0].client, e: h.dispatchers[0]}
+		h.dispatchers[0].client = watched
+		h.dispatchers.leads(h.Groups()[0], false)
 		const users, rooms = 60, session.StreamsMax
 		c := newCaller(t, h)
 		status := strings.Repeat("s", 512) // the longest status allowed at feature level 1
@@ -291,7 +291,7 @@ func TestCrowdsOfMessagesAreBounded(t *testing.T) {
 		if z := h.Sizes()[0]; z.Outbox.Count < users*rooms || z.OldestOutbox == 0 {
 			t.Errorf("all messages wait, and the slots say %+v", z)
 		}
-		h.dispatcher.in.leads(h.Groups()[0], true)
+		h.dispatchers.leads(h.Groups()[0], true)
 		synctest.Wait()
 		agree(t, h, users, rooms)
 		if watched.active > deliveriesMax || watched.bytes > deliveryBytesMax+(8<<10) {

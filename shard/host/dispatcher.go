@@ -13,7 +13,7 @@ import (
 	"github.com/thronggrid/throng/shard"
 )
 
-// dispatcher is the goroutine that proposes internal commands for the groups that this node leads.
+// A dispatcher is a goroutine that proposes internal commands for some groups that this node leads.
 // It delivers outbox messages (deliveries.go), fires slot timers (slot_timers.go) and sweeps the
 // sessions of dead incarnations (sweep.go). Other goroutines post events to its inbox. Its commands
 // are idempotent and have no request IDs.
@@ -28,7 +28,7 @@ type dispatcher struct {
 	archiver *archiver // nil without an archive
 
 	terms [shard.ShardsMax]groupTerm
-	led   []*Group     // groups that this node leads
+	led   []*Group     // this dispatcher's groups that the node leads
 	table *shard.Table // the slot table in use; nil until one is set
 	last  uint32       // last value assigned to groupTerm.number
 	deliveries
@@ -111,13 +111,20 @@ func (d *dispatcher) round() {
 	next := min(d.sweepAll(now), d.tickAll(now), d.deliverAll(now))
 	d.client.Flush()
 	d.hurryAcks()
-	d.host.count.delivering(&d.deliveries)
+	d.updateGauges()
 	d.timer.set(next)
 }
 
 // begin is called when this node becomes the leader of g. It finds the group's slots that have
 // outbox messages to deliver or chat messages to archive.
 func (d *dispatcher) begin(g *Group) {
+	// Some outbox messages are waiting because this node did not lead their target shard. Retry
+	// them, since g may be that shard.
+	d.dirty.merge(&d.waiting)
+	d.waiting = slotSet{}
+	if d.host.dispatchers.of(g) != d {
+		return
+	}
 	if d.host.options.Offline {
 		d.allSwept(g) // leave the cleanup of old sessions to the next normal start
 		return
@@ -130,10 +137,6 @@ func (d *dispatcher) begin(g *Group) {
 	for _, s := range d.slots {
 		d.events.pending.add(s)
 	}
-	// Some outbox messages are waiting because this node did not lead their target shard. Retry
-	// them, since g may be that shard.
-	d.dirty.merge(&d.waiting)
-	d.waiting = slotSet{}
 }
 
 // follow switches to a new slot table. It abandons deliveries from slots that moved away and

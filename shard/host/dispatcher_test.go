@@ -3,6 +3,7 @@ package host
 import (
 	"encoding/binary"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -181,7 +182,7 @@ func agree(t testing.TB, h *Host, users, rooms int) {
 // push.
 func TestMessagesAreDeliveredToWhereverTheyBelong(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		h := open(t, vfs.NewMem(), nil)
+		h := open(t, vfs.NewMem(), twoDispatchers)
 		entered := make(chan grid.SessionID, 1<<12)
 		h.Listen(func(e *grid.Effects) {
 			for _, push := range e.Pushes {
@@ -211,10 +212,28 @@ func TestMessagesAreDeliveredToWhereverTheyBelong(t *testing.T) {
 				t.Errorf("session %d got %d pushes that it entered a room, want %d", s.id, count[s.id], each)
 			}
 		}
-		if n := len(h.dispatcher.active); n != 0 || h.dispatcher.bytes != 0 {
-			t.Errorf("%d deliveries of %d bytes are left", n, h.dispatcher.bytes)
+		for i, d := range h.dispatchers {
+			if len(d.active) != 0 || d.bytes != 0 || d.serial == 0 {
+				t.Errorf("dispatcher %d made %d deliveries, and has %d with %d bytes left", i, d.serial, len(d.active), d.bytes)
+			}
 		}
 	})
+}
+
+func twoDispatchers(o *Options) { o.Cores = 2 * dispatcherCores }
+
+func TestLedShardsSpreadOverDispatchers(t *testing.T) {
+	all := dispatchers{{}, {}, {}, {}}
+	for nodes := 1; nodes <= 12; nodes++ {
+		const led = 16
+		counts := map[*dispatcher]int{}
+		for i := range led {
+			counts[all.of(&Group{number: i * nodes})]++
+		}
+		if most := slices.Max(slices.Collect(maps.Values(counts))); most > 6 {
+			t.Errorf("with %d nodes, one of 4 dispatchers has %d of %d shards", nodes, most, led)
+		}
+	}
 }
 
 // TestMessagesSurviveCrashes cuts a busy node's power at a random sync. After the restart, sessions and rooms must
@@ -227,6 +246,7 @@ func TestMessagesSurviveCrashes(t *testing.T) {
 		for life := range 30 {
 			spy := &syncSpy{FS: disk, mem: disk, left: 1 + r.IntN(150)}
 			h := open(t, spy, func(o *Options) {
+				twoDispatchers(o)
 				o.LogBytesMax = 4 << 10 // small enough to trigger snapshots
 				o.SessionGrace = time.Hour
 			})

@@ -18,8 +18,8 @@
 // # Background work
 //
 // An entry's side effects run only in the process that proposed it. Pushes go to the listener
-// (Listen) right after the outcomes, and slots with new outbox messages go to the dispatcher. For
-// the groups that this node leads, the dispatcher delivers outbox messages, fires timers and sweeps
+// (Listen) right after the outcomes, and slots with new outbox messages go to their dispatcher. For
+// its share of the groups led here, a dispatcher delivers outbox messages, fires timers and sweeps
 // the sessions of dead incarnations. It rescans all outboxes at the start of a term. Without
 // UseClients it can only deliver to slots that this node leads.
 //

@@ -38,8 +38,10 @@ func (f *fsm) emit(effects *grid.Effects, bytes int) {
 	if (effects.Comes || effects.Arrived) && h.options.OnIncoming != nil {
 		h.options.OnIncoming(f.g.number, effects.Arrived)
 	}
-	if h.dispatcher.expect(f.g.machine.FirstDue()); len(effects.Due) > 0 {
-		h.dispatcher.in.pending(effects.Due, bytes)
+	d := h.dispatchers.of(f.g)
+	d.expect(f.g.machine.FirstDue())
+	if len(effects.Due) > 0 {
+		d.in.pending(effects.Due, bytes)
 	}
 	invariant.Poison(effects.Bytes)
 	if cap(effects.Bytes) > keptBytesMax {

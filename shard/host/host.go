@@ -24,17 +24,17 @@ const MetaGroup = shard.ShardsMax
 // be called from any goroutine.
 type Host struct {
 	pools
-	options    Options
-	clock      clock.Clock
-	db         *wal.DB
-	swap       *swapfile.Disk // nil if Options.Offline is set
-	batcher    *batcher
-	beat       beat
-	dispatcher *dispatcher
-	evictor    *evictor // nil unless the archive is a grid.Loader
-	membership membership
-	count      counters
-	watcher    atomic.Pointer[watch] // set during Watch
+	options     Options
+	clock       clock.Clock
+	db          *wal.DB
+	swap        *swapfile.Disk // nil if Options.Offline is set
+	batcher     *batcher
+	beat        beat
+	dispatchers dispatchers
+	evictor     *evictor // nil unless the archive is a grid.Loader
+	membership  membership
+	count       counters
+	watcher     atomic.Pointer[watch] // set during Watch
 
 	// The slot table is nil until SetTable. The groups array holds the running replicas, indexed by
 	// group number, and roster lists the same replicas without gaps. Hold the Host.changing
@@ -102,7 +102,7 @@ func Open(o Options) (*Host, error) {
 	h.membership = newMembership(h)
 	h.level.Store(1)
 	h.roster.Store(new([]*Group))
-	h.dispatcher = newDispatcher(h)
+	h.dispatchers = newDispatchers(h)
 	if o.Archive != nil {
 		h.UseArchive(o.Archive)
 	}
@@ -148,7 +148,9 @@ func (h *Host) UseClients(open func(grid.Deliver) grid.ShardClient) { h.clients 
 // UseArchive overrides Options.Archive, for callers that must read the data directory first. Call
 // it before the first Start.
 func (h *Host) UseArchive(a grid.Archive) {
-	h.dispatcher.archiver = newArchiver(h, a)
+	for _, d := range h.dispatchers {
+		d.archiver = newArchiver(h, a)
+	}
 	if l, ok := a.(grid.Loader); ok {
 		h.evictor = newEvictor(h, l)
 	}

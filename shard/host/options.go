@@ -73,6 +73,8 @@ type Options struct {
 	// SwapAfter is how long a leaderboard or a turn-based match stays in memory after its last use.
 	// The default is two minutes.
 	SwapAfter time.Duration
+	// Cores is the number of cores that background work is spread over. The default is 1.
+	Cores int
 	// Offline opens the state for inspection. The node proposes no internal commands and must not
 	// serve clients.
 	Offline bool
@@ -123,6 +125,7 @@ func (o *Options) setDefaults() error {
 		return errors.New("open the shards: FS, Dir, Clock, Fatal and Logger must be set")
 	}
 	o.SessionGrace = cmp.Or(o.SessionGrace, defaultGrace)
+	o.Cores = cmp.Or(o.Cores, 1)
 	o.SwapAfter = cmp.Or(o.SwapAfter, defaultSwapAfter)
 	o.HeartbeatTimeout = cmp.Or(o.HeartbeatTimeout, defaultHeartbeat)
 	o.LogBytesMax = cmp.Or(o.LogBytesMax, defaultLogBytes)

@@ -22,7 +22,7 @@ func (h *Host) SetTable(t *shard.Table) {
 			return
 		}
 		if h.table.CompareAndSwap(was, t) {
-			h.dispatcher.in.kick()
+			h.dispatchers.kick()
 			return
 		}
 	}
@@ -38,14 +38,16 @@ func (h *Host) SessionGrace() time.Duration { return h.options.SessionGrace }
 // older incarnations. The values never decrease.
 func (h *Host) SetFences(f grid.Fences) {
 	h.fences.Store(&f)
-	h.dispatcher.in.fencesRaised()
+	for _, d := range h.dispatchers {
+		d.in.fencesRaised()
+	}
 }
 
 // SetLevel sets the feature level of future entries, initially 1. It also enables the log file
 // format of that level.
 func (h *Host) SetLevel(level uint64) {
 	if h.level.Swap(level) != level {
-		h.dispatcher.in.kick()
+		h.dispatchers.kick()
 	}
 	if err := h.db.Raise(level); err != nil && !errors.Is(err, wal.ErrClosed) {
 		h.options.Logger.Error("failed to upgrade the log's file format", "error", err)
@@ -113,7 +115,12 @@ func (h *Host) startWorkers() {
 	}
 	h.running = true
 	h.batching.Go(func() { h.batcher.run(h.stop) })
-	h.working.Go(func() { h.dispatcher.run(h.stop) })
+	for _, d := range h.dispatchers {
+		h.working.Go(func() { d.run(h.stop) })
+		if d.archiver != nil {
+			h.archiving.Go(func() { d.archiver.run(h.stop) })
+		}
+	}
 	h.working.Go(func() { h.membership.run(h.stop) })
 	h.working.Go(func() { h.watchLeaders(h.stop) })
 	if !h.options.Offline {
@@ -122,9 +129,6 @@ func (h *Host) startWorkers() {
 	}
 	if e := h.evictor; e != nil && h.options.EvictAfter != nil {
 		h.archiving.Go(func() { e.run(h.stop) })
-	}
-	if a := h.dispatcher.archiver; a != nil {
-		h.archiving.Go(func() { a.run(h.stop) })
 	}
 }
 

@@ -19,6 +19,7 @@ func (h *Host) Metrics(r *metrics.Registry) {
 	r.Gauge("throng_incarnation", "How often the node was started on this data directory, this "+
 		"start included.", h.incarnation)
 	h.count.metrics(r)
+	h.dispatchers.metrics(r)
 	h.evictor.metrics(r)
 	h.db.Metrics(r)
 	for shard, g := range metrics.Each(r, groups) {

@@ -82,10 +82,11 @@ func TestWhatIsAnsweredIsCounted(t *testing.T) {
 
 // Deliveries that wait for a retry do not count as under way.
 func TestDeliveryMetrics(t *testing.T) {
-	var c counters
-	c.deliveries.Store(7)
-	c.backingOff.Store(2)
-	r := metrics.Read(c.metrics)
+	all := dispatchers{{}, {}}
+	all[0].gauges.active.Store(4)
+	all[1].gauges.active.Store(3)
+	all[1].gauges.backingOff.Store(2)
+	r := metrics.Read(all.metrics)
 	sent, resting := r.Get("throng_deliveries", "under_way").Value, r.Get("throng_deliveries", "resting").Value
 	if sent != 5 || resting != 2 {
 		t.Errorf("%v are under way and %v resting", sent, resting)

@@ -72,9 +72,9 @@ func TestADeadNodeIsCleanedUpInBatches(t *testing.T) {
 		}
 		synctest.Wait()
 		fences, left := grid.Fences{h.Origin(), grid.OriginOf(2, 2)}, 0
-		w := &batchWatcher{ShardClient: h.dispatcher.client, round: map[grid.Kind]int{}, peak: map[grid.Kind]int{},
+		w := &batchWatcher{ShardClient: h.dispatchers[0].client, round: map[grid.Kind]int{}, peak: map[grid.Kind]int{},
 			onSweep: func() { left = len(m.Stranded(fences, lost)) }}
-		h.dispatcher.client = w
+		h.dispatchers[0].client = w
 		sessions := func(after time.Duration) int64 {
 			time.Sleep(after)
 			synctest.Wait()

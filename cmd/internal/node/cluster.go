@@ -37,7 +37,7 @@ func (n *Node) openShards(ctx context.Context) (err error) {
 		Host: host.Options{
 			FS: n.files, Dir: n.config.Node.DataDir, Clock: n.clock, Logger: n.log,
 			Trim: debug.FreeOSMemory, SessionGrace: n.config.Clients.SessionGrace,
-			Fatal: n.fatal, Space: n.space, Gate: &n.gate,
+			Fatal: n.fatal, Space: n.space, Gate: &n.gate, Cores: n.cores,
 			MemTableBytes: uint64(n.bufferBytes(wal.DefaultMemTableBytes)),
 			EvictAfter:    n.evictAfter(),
 			MayLead:       func() bool { return !n.drained.Load() },

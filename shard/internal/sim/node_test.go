@@ -306,6 +306,7 @@ func (n *node) prepare(l *life) (o assembly.Options, err error) {
 			Logger: n.w.log.With("node", n.index), SessionGrace: grace, Archive: processArchive{n.w.archive, l},
 			LogBytesMax: 2 << 10, RetainBytes: 4 << 10, SwapAfter: n.w.swapAfter(),
 			EvictAfter: evictAfter,
+			Cores:      16 >> (n.index % 2), // two dispatchers, or one
 			MayLead:    func() bool { return !l.leaving.Load() },
 			// Simulate the process exit, so that the node sends nothing after Fatal returns.
 			Fatal: func(err error) {
