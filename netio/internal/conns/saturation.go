@@ -33,7 +33,7 @@ func (l *Loop) Saturated() bool {
 
 // noteLag records how late the loop is handling a tick.
 func (l *Loop) noteLag(lag time.Duration) {
-	interval := l.server.options.HelloTimeout / ticksPerHello
+	interval := l.server.options.tickInterval()
 	l.overload.noteTick(time.Duration(l.server.options.Now()), lag, interval)
 	l.fullness.noteTick(lag, interval)
 	l.lateTicks++
@@ -62,7 +62,7 @@ func (p *Pacer) Allow() bool {
 
 // Tick starts a new tick of the given loop.
 func (p *Pacer) Tick(l *Loop) {
-	tick := l.server.options.HelloTimeout / ticksPerHello
+	tick := l.server.options.tickInterval()
 	p.adapt(l.Saturated(), max(4, int(joinsMin*tick/time.Second))) // a quarter must be at least 1
 }
 

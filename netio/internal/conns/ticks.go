@@ -4,7 +4,7 @@ import "time"
 
 // after returns the first tick at which at least d will have passed.
 func (l *Loop) after(d time.Duration) uint32 {
-	tick := l.server.options.HelloTimeout / ticksPerHello
+	tick := l.server.options.tickInterval()
 	return l.tick + 1 + uint32(min((d+tick-1)/tick, 1<<30))
 }
 
@@ -53,3 +53,5 @@ const stuckTicks = 50
 
 // Stuck reports whether the loop has not run for stuckTicks. It is safe for concurrent use.
 func (l *Loop) Stuck() bool { return l.ticks.Load()-l.seen.Load() > stuckTicks }
+
+func (o *Options) tickInterval() time.Duration { return o.HelloTimeout / ticksPerHello }

@@ -27,7 +27,7 @@ func signal(c chan struct{}) {
 
 // runWaker is the waker's goroutine; it also ticks the loop's clock.
 func (l *Loop) runWaker() {
-	ticker := time.NewTicker(l.server.options.HelloTimeout / ticksPerHello)
+	ticker := time.NewTicker(l.server.options.tickInterval())
 	defer ticker.Stop()
 	pause := time.NewTimer(chokedPause)
 	defer pause.Stop()

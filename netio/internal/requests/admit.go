@@ -20,7 +20,7 @@ func (l *Loop) admit(k *Conn, q *telemetry.Request, cost rate.Cost) bool {
 	if !l.withinRates(k, q, cost) {
 		return false
 	}
-	return !refusable(l.server.op(q.Kind)) || l.hasCapacity(k, q)
+	return l.hasCapacity(k, q, priorityOf(l.server.op(q.Kind)))
 }
 
 // withinRates reports whether a request is within the per-connection and per-user rate limits. If

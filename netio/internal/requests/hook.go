@@ -188,7 +188,7 @@ func (l *Loop) callNamed(k *Conn, q *telemetry.Request, f wire.Frame) {
 		reply = in.Bytes()
 	} else if !l.admit(k, q, costOfHooked(name, request)) {
 		return
-	} else if refusableHooked(name) && !l.hasCapacity(k, q) {
+	} else if !l.hasCapacity(k, q, priorityOfHooked(name)) {
 		return
 	}
 	late, caller := *q, *l.Caller(&k.Client)

@@ -12,44 +12,59 @@ import (
 	"github.com/thronggrid/throng/netio/internal/conns"
 )
 
-// refusable reports whether an overloaded node may refuse an operation. Running matches and
-// leaving come first, and a read from memory costs little more than its refusal.
-func refusable(op *grid.Op) bool {
+// A priority determines when a loop refuses a request for lack of CPU time.
+type priority uint8
+
+const (
+	essential priority = iota // never refused
+	ordinary                  // refused while the loop is overloaded
+	newMatch                  // also refused while running matches take all of the loop's time
+)
+
+// priorityOf returns an operation's priority. Running matches and leaving come first, and a read
+// from memory costs little more than its refusal.
+func priorityOf(op *grid.Op) priority {
 	if op == nil {
-		return false
+		return essential
 	}
 	switch op.Kind {
 	case turn.KindPlay, session.KindEnd, session.KindUntrack, party.KindLeave, party.KindClose,
 		matchmaker.KindRemove:
-		return false
+		return essential
+	case matchmaker.KindAdd, matchmaker.KindAddParty, match.KindList:
+		return newMatch
 	}
-	return op.Write || op.Serve != nil
+	if op.Write || op.Serve != nil {
+		return ordinary
+	}
+	return essential
 }
 
-// refusableHooked is like refusable, for a message of Nakama's socket that has a before-hook.
-func refusableHooked(name string) bool {
+// priorityOfHooked is like priorityOf, for a message of Nakama's socket that has a before-hook.
+func priorityOfHooked(name string) priority {
 	switch name {
 	case "ping", "match_leave", "channel_leave", "status_unfollow", "party_leave", "party_close",
 		"matchmaker_remove", "party_matchmaker_remove":
-		return false
+		return essential
+	case "matchmaker_add", "party_matchmaker_add":
+		return newMatch
 	}
-	return !isData(name)
-}
-
-func seeksMatch(kind grid.Kind) bool {
-	return kind == matchmaker.KindAdd || kind == matchmaker.KindAddParty || kind == match.KindList
+	if isData(name) {
+		return essential
+	}
+	return ordinary
 }
 
 // hasCapacity reports whether the loop has CPU time for a player's request, and otherwise sends the
 // error.
-func (l *Loop) hasCapacity(k *Conn, q *telemetry.Request) bool {
-	if k.Is(conns.IsServer) {
+func (l *Loop) hasCapacity(k *Conn, q *telemetry.Request, p priority) bool {
+	if p == essential || k.Is(conns.IsServer) {
 		return true
 	}
 	if t := k.Translator(); t != nil && !t.Begins(q.ID) {
 		return true
 	}
-	hasRoom := !seeksMatch(q.Kind) || l.AdmitPlayer()
+	hasRoom := p != newMatch || l.AdmitPlayer()
 	if hasRoom && k.Admit() {
 		return true
 	}

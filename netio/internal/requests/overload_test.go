@@ -1,25 +1,44 @@
 package requests
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/slot"
 )
 
-func TestRefusableOperations(t *testing.T) {
-	want := map[string]bool{
-		"storage.write": true, "chat.send": true, "function.call": true, "match.list": true, "matchmaker.add": true,
-		"match.send": false, "turn.play": false, "presence.untrack": false, "party.leave": false,
-		"matchmaker.remove": false, "presence.list": false, "storage.delete": true,
-	}
-	for _, op := range slot.Ops(new(grid.Services)) {
-		if refused, listed := want[op.Name]; listed && refusable(&op) != refused {
-			t.Errorf("%s: refusable is %v", op.Name, !refused)
+// A hook must not change a message's priority.
+func TestPriorities(t *testing.T) {
+	ops := slot.Ops(new(grid.Services))
+	for _, c := range []struct {
+		op, message string
+		want        priority
+	}{
+		{"storage.write", "", ordinary},
+		{"storage.delete", "", ordinary},
+		{"chat.send", "channel_message_send", ordinary},
+		{"function.call", "rpc", ordinary},
+		{"presence.track", "match_join", ordinary},
+		{"match.list", "", newMatch},
+		{"matchmaker.add", "matchmaker_add", newMatch},
+		{"matchmaker.add_party", "party_matchmaker_add", newMatch},
+		{"match.send", "match_data_send", essential},
+		{"turn.play", "", essential},
+		{"presence.untrack", "match_leave", essential},
+		{"party.leave", "party_leave", essential},
+		{"matchmaker.remove", "matchmaker_remove", essential},
+		{"presence.list", "", essential},
+	} {
+		i := slices.IndexFunc(ops, func(op grid.Op) bool { return op.Name == c.op })
+		if i < 0 {
+			t.Fatalf("unknown operation %s", c.op)
 		}
-		delete(want, op.Name)
-	}
-	if len(want) > 0 {
-		t.Errorf("unknown operations: %v", want)
+		if got := priorityOf(&ops[i]); got != c.want {
+			t.Errorf("%s has priority %d, want %d", c.op, got, c.want)
+		}
+		if got := priorityOfHooked(c.message); c.message != "" && got != c.want {
+			t.Errorf("%s has priority %d, want %d", c.message, got, c.want)
+		}
 	}
 }
