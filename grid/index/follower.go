@@ -131,7 +131,7 @@ func (f *follower) catchUp(ctx context.Context) error {
 		f.entries = nil
 		return err
 	}
-	f.options.Log.Info("a storage index was read", "index", f.Name, "entries", len(f.entries.byID),
+	f.options.Log.Info("a storage index is loaded", "index", f.Name, "entries", len(f.entries.byID),
 		"bytes", f.entries.bytes,
 		"took", time.Duration(f.options.Clock.Micros()-began)*time.Microsecond)
 	return nil

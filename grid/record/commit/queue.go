@@ -91,7 +91,7 @@ func (c *committer) run() {
 		c.mu.Lock()
 		requests := c.take()
 		c.mu.collecting = false
-		c.mu.blocked = len(requests) == 0
+		c.mu.blocked = len(requests) == 0 && len(c.mu.waiting) > 0
 		if len(requests) == 0 {
 			return
 		}
