@@ -246,8 +246,9 @@ func TestFailuresAtOnceAreOneFailure(t *testing.T) {
 		queue.bytes.Add(2 * QueueBytesMax)
 		h.dispatchers.leads(h.Groups()[0], true)
 		synctest.Wait()
-		if got := h.dispatchers[0].sources[s.slot()].pause; got != pauseMin || len(h.dispatchers[0].backingOff) < rooms/2 {
-			t.Errorf("after %d failures at once the pause is %v, want %v", len(h.dispatchers[0].backingOff), got, pauseMin)
+		d := h.dispatchers[0]
+		if got := d.sources[s.slot()].pause; got != pauseMin || len(d.backingOff) < rooms/2 {
+			t.Errorf("after %d failures at once the pause is %v, want %v", len(d.backingOff), got, pauseMin)
 		}
 		queue.bytes.Add(-2 * QueueBytesMax)
 		h.dispatchers[0].in.kick() // orders the reads above before the dispatcher's next writes

@@ -214,7 +214,8 @@ func TestMessagesAreDeliveredToWhereverTheyBelong(t *testing.T) {
 		}
 		for i, d := range h.dispatchers {
 			if len(d.active) != 0 || d.bytes != 0 || d.serial == 0 {
-				t.Errorf("dispatcher %d made %d deliveries, and has %d with %d bytes left", i, d.serial, len(d.active), d.bytes)
+				t.Errorf("dispatcher %d made %d deliveries, and has %d with %d bytes left",
+					i, d.serial, len(d.active), d.bytes)
 			}
 		}
 	})

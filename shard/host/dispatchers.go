@@ -50,7 +50,8 @@ func (all dispatchers) metrics(r *metrics.Registry) {
 			archiveFails = true
 		}
 	}
-	for state, n := range map[string]int64{"under_way": max(0, active-resting), "resting": resting} {
+	underWay := max(0, active-resting)
+	for state, n := range map[string]int64{"under_way": underWay, "resting": resting} {
 		r.With("state", state).Gauge("throng_deliveries",
 			"Outbox deliveries by state: under_way, or resting (waiting to retry).", n)
 	}
