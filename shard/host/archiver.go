@@ -27,6 +27,7 @@ const (
 // idempotent, because rows are versioned.
 type archiver struct {
 	host   *Host
+	owner  *dispatcher
 	to     grid.Archive
 	client grid.ShardClient
 	in     backlog
@@ -53,10 +54,10 @@ type acks struct {
 // its grid.Ref.ID, so that the archiver knows when the slot is done.
 const ackLast = 1
 
-func newArchiver(h *Host, to grid.Archive) *archiver {
-	a := &archiver{host: h, to: to}
+func newArchiver(d *dispatcher, to grid.Archive) *archiver {
+	a := &archiver{host: d.host, owner: d, to: to}
 	a.in.wake = make(chan struct{}, 1)
-	a.timer = timer{clock: h.clock, wake: a.in.kick, at: neverAt}
+	a.timer = timer{clock: a.host.clock, wake: a.in.kick, at: neverAt}
 	return a
 }
 
@@ -119,6 +120,7 @@ func (a *archiver) round() {
 	a.at = a.host.clock.Micros() + archiveEvery.Microseconds()
 	bytes := a.gather()
 	if len(a.acks) == 0 {
+		a.fails.Store(false) // nothing waits, for example because the shards have other leaders now
 		return
 	}
 	err := a.store()
@@ -165,7 +167,7 @@ func (a *archiver) gather() int {
 		a.next = (s + 1) % grid.Slots
 		switch g := a.host.leader(s); {
 		case g == nil: // no longer led here; the next leader archives the slot
-		case a.host.dispatchers.of(g).archiver != a: // the slot has moved to another shard
+		case g.dispatcher.Load() != a.owner: // its new dispatcher scans the slot
 		case a.inFlight.has(s): // the slot is requeued when its acknowledgement completes
 			g.hurryAcks()
 		default:

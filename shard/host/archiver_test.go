@@ -357,3 +357,33 @@ func TestMessagesAreArchivedAcrossCrashes(t *testing.T) {
 		archived(t, h, s, rooms)
 	})
 }
+
+// A shard can get another archiver with a new term. The first one must then stop reporting its failure.
+func TestAnotherArchiverTakesOver(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newFakeArchive()
+		h := open(t, vfs.NewMem(), func(o *Options) {
+			twoDispatchers(o)
+			o.Archive = s
+		})
+		g := h.group(grid.SlotOf(roomKey(0)))
+		other := h.Group(1 - g.number)
+		reassign := func(first, second *Group) {
+			h.assignDispatcher(first, false)
+			h.assignDispatcher(second, false)
+			h.assignDispatcher(first, true)
+			h.assignDispatcher(second, true)
+		}
+		reassign(g, other)
+		s.set(errors.New("the shelf is full"), nil)
+		newCaller(t, h).say(0, "hello")
+		time.Sleep(time.Minute)
+		expectMetrics(t, h, map[string]int{"archive_failing": 1})
+
+		reassign(other, g)
+		s.set(nil, nil)
+		time.Sleep(time.Minute)
+		archived(t, h, s, 1)
+		expectMetrics(t, h, map[string]int{"archive_failing": 0})
+	})
+}

@@ -31,7 +31,7 @@ func apart(h *Host) (user grid.ID, room int) {
 // it has a leader.
 func TestMessagesWaitForALeader(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		h := open(t, vfs.NewMem(), nil)
+		h := open(t, vfs.NewMem(), twoDispatchers)
 		user, room := apart(h)
 		c := newCaller(t, h)
 		s := c.open(h, user, 1, false)
@@ -39,19 +39,19 @@ func TestMessagesWaitForALeader(t *testing.T) {
 
 		there := h.group(grid.SlotOf(roomKey(room)))
 		leadership := there.serving.Swap(nil)
-		h.dispatchers.leads(there, false)
+		h.assignDispatcher(there, false)
 		s.track(room, "")
 		time.Sleep(10 * pauseMax)
 		synctest.Wait()
 		if n := len(present(t, h, room)); n != 0 {
 			t.Fatalf("%d sessions in a room of a shard that nobody leads", n)
 		}
-		if len(h.dispatchers[0].active) != 0 || !h.dispatchers[0].waiting.has(s.slot()) {
-			t.Errorf("%d deliveries, and the slot does not wait", len(h.dispatchers[0].active))
+		if d := h.group(s.slot()).dispatcher.Load(); len(d.active) != 0 || !d.waiting.has(s.slot()) {
+			t.Errorf("%d deliveries, and the slot does not wait", len(d.active))
 		}
 
 		there.serving.Store(leadership)
-		h.dispatchers.leads(there, true)
+		h.assignDispatcher(there, true)
 		synctest.Wait()
 		if n := len(present(t, h, room)); n != 1 {
 			t.Errorf("%d sessions in the room once its shard is led again, want 1", n)
@@ -67,14 +67,14 @@ func TestATermThatIsOverIsForgotten(t *testing.T) {
 		s := newCaller(t, h).open(h, user, 1, false)
 		synctest.Wait()
 		here := h.group(s.slot())
-		h.dispatchers.leads(here, false)
+		h.assignDispatcher(here, false)
 		s.track(room, "")
 		time.Sleep(time.Second)
 		synctest.Wait()
 		if n := len(present(t, h, room)); n != 0 {
 			t.Errorf("a node that does not lead has delivered %d messages", n)
 		}
-		h.dispatchers.leads(here, true)
+		h.assignDispatcher(here, true)
 		synctest.Wait()
 		agree(t, h, room+1, room+1)
 		if n := len(present(t, h, room)); n != 1 {
@@ -182,8 +182,8 @@ func TestLateOutcomesOfATermCountForNothing(t *testing.T) {
 			t.Fatalf("%d outcomes are held, want one for the delivery", len(held))
 		}
 		here := h.group(s.slot())
-		e.in.leads(here, false)
-		e.in.leads(here, true)
+		h.assignDispatcher(here, false)
+		h.assignDispatcher(here, true)
 		synctest.Wait()
 		if len(held) != 2 {
 			t.Fatalf("%d outcomes are held, want them for two deliveries", len(held))
@@ -237,14 +237,14 @@ func TestFailuresAtOnceAreOneFailure(t *testing.T) {
 		h := openShards(t, vfs.NewMem(), 1, nil)
 		s := newCaller(t, h).open(h, userOf(1), 1, false)
 		synctest.Wait()
-		h.dispatchers.leads(h.Groups()[0], false)
+		h.assignDispatcher(h.Groups()[0], false)
 		const rooms = 20
 		for room := range rooms {
 			s.track(room, "")
 		}
 		queue := &h.Groups()[0].queue
 		queue.bytes.Add(2 * QueueBytesMax)
-		h.dispatchers.leads(h.Groups()[0], true)
+		h.assignDispatcher(h.Groups()[0], true)
 		synctest.Wait()
 		d := h.dispatchers[0]
 		if got := d.sources[s.slot()].pause; got != pauseMin || len(d.backingOff) < rooms/2 {
@@ -279,7 +279,7 @@ func TestCrowdsOfMessagesAreBounded(t *testing.T) {
 		synctest.Wait()
 		watched := &watchedClient{ShardClient: h.dispatchers[0].client, e: h.dispatchers[0]}
 		h.dispatchers[0].client = watched
-		h.dispatchers.leads(h.Groups()[0], false)
+		h.assignDispatcher(h.Groups()[0], false)
 		const users, rooms = 60, session.StreamsMax
 		c := newCaller(t, h)
 		status := strings.Repeat("s", 512) // the longest status allowed at feature level 1
@@ -292,7 +292,7 @@ func TestCrowdsOfMessagesAreBounded(t *testing.T) {
 		if z := h.Sizes()[0]; z.Outbox.Count < users*rooms || z.OldestOutbox == 0 {
 			t.Errorf("all messages wait, and the slots say %+v", z)
 		}
-		h.dispatchers.leads(h.Groups()[0], true)
+		h.assignDispatcher(h.Groups()[0], true)
 		synctest.Wait()
 		agree(t, h, users, rooms)
 		if watched.active > deliveriesMax || watched.bytes > deliveryBytesMax+(8<<10) {

@@ -92,10 +92,7 @@ func (d *dispatcher) round() {
 		d.follow(t)
 	}
 	for _, n := range d.events.changes {
-		d.end(n.group)
-		if n.leads {
-			d.begin(n.group)
-		}
+		d.changeLeader(n)
 	}
 	if d.events.fences {
 		for _, g := range d.led {
@@ -115,16 +112,20 @@ func (d *dispatcher) round() {
 	d.timer.set(next)
 }
 
+func (d *dispatcher) changeLeader(n leaderChange) {
+	d.end(n.group)
+	if n.owner == d {
+		d.begin(n.group)
+	}
+	if n.owner != nil { // the messages that wait for a leader may be for this group
+		d.dirty.merge(&d.waiting)
+		d.waiting = slotSet{}
+	}
+}
+
 // begin is called when this node becomes the leader of g. It finds the group's slots that have
 // outbox messages to deliver or chat messages to archive.
 func (d *dispatcher) begin(g *Group) {
-	// Some outbox messages are waiting because this node did not lead their target shard. Retry
-	// them, since g may be that shard.
-	d.dirty.merge(&d.waiting)
-	d.waiting = slotSet{}
-	if d.host.dispatchers.of(g) != d {
-		return
-	}
 	if d.host.options.Offline {
 		d.allSwept(g) // leave the cleanup of old sessions to the next normal start
 		return
@@ -202,6 +203,12 @@ func (d *dispatcher) write(p pair, to grid.Slot, kind grid.Kind, body []byte) er
 // handle dispatches the results of internal commands by command kind.
 func (d *dispatcher) handle(o *grid.Outcomes) {
 	for i, ref := range o.Refs {
+		if ref.Kind == slot.KindSweep || ref.Kind == session.KindDetach {
+			if t := &d.terms[ref.Conn]; t.number == ref.ID {
+				d.swept(t, d.outcome(o, i))
+			}
+			continue
+		}
 		p := pair{from: grid.Slot(ref.Conn >> 16), to: grid.Slot(ref.Conn)}
 		if d.term(p.from).number != ref.ID {
 			continue // the command is from an earlier leadership term
@@ -219,8 +226,6 @@ func (d *dispatcher) handle(o *grid.Outcomes) {
 			}
 		case slot.KindDue:
 			d.ticked(p.from, err)
-		case slot.KindSweep, session.KindDetach:
-			d.swept(d.term(p.from), err)
 		}
 	}
 }

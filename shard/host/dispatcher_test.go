@@ -3,7 +3,6 @@ package host
 import (
 	"encoding/binary"
 	"fmt"
-	"maps"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -222,20 +221,6 @@ func TestMessagesAreDeliveredToWhereverTheyBelong(t *testing.T) {
 }
 
 func twoDispatchers(o *Options) { o.Cores = 2 * dispatcherCores }
-
-func TestLedShardsSpreadOverDispatchers(t *testing.T) {
-	all := dispatchers{{}, {}, {}, {}}
-	for nodes := 1; nodes <= 12; nodes++ {
-		const led = 16
-		counts := map[*dispatcher]int{}
-		for i := range led {
-			counts[all.of(&Group{number: i * nodes})]++
-		}
-		if most := slices.Max(slices.Collect(maps.Values(counts))); most > 6 {
-			t.Errorf("with %d nodes, one of 4 dispatchers has %d of %d shards", nodes, most, led)
-		}
-	}
-}
 
 // TestMessagesSurviveCrashes cuts a busy node's power at a random sync. After the restart, sessions and rooms must
 // agree on membership.

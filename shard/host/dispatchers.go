@@ -1,6 +1,10 @@
 package host
 
-import "github.com/thronggrid/throng/grid/core/metrics"
+import (
+	"slices"
+
+	"github.com/thronggrid/throng/grid/core/metrics"
+)
 
 // dispatcherCores is how many cores share a dispatcher. One for each shard would send smaller
 // batches, and more messages between nodes.
@@ -17,26 +21,34 @@ func newDispatchers(h *Host) dispatchers {
 	return all
 }
 
-// of returns a group's dispatcher. The numbers of the shards that a node leads often have a common
-// stride, which Fibonacci hashing spreads out.
-func (all dispatchers) of(g *Group) *dispatcher {
-	const goldenRatio = 0x9e3779b9
-	hash := uint32(g.number) * goldenRatio
-	return all[uint64(hash)*uint64(len(all))>>32]
-}
-
 func (all dispatchers) kick() {
 	for _, d := range all {
 		d.in.kick()
 	}
 }
 
-// leads reports a change of leadership to all dispatchers, because any of them may have messages
-// that wait for the group.
-func (all dispatchers) leads(g *Group, leads bool) {
-	for _, d := range all {
-		d.in.leads(g, leads)
+// assignDispatcher gives a group a dispatcher for its term as leader, or takes it away. All
+// dispatchers are notified, because any of them may have messages that wait for the group.
+func (h *Host) assignDispatcher(g *Group, leads bool) {
+	h.assigning.Lock()
+	defer h.assigning.Unlock()
+	var owner *dispatcher
+	if leads {
+		owner = h.dispatchers.leastBusy(h.Groups())
 	}
+	g.dispatcher.Store(owner)
+	for _, d := range h.dispatchers {
+		d.in.leads(leaderChange{g, owner})
+	}
+}
+
+// leastBusy returns the dispatcher that has the fewest of the groups.
+func (all dispatchers) leastBusy(groups []*Group) *dispatcher {
+	counts := make(map[*dispatcher]int)
+	for _, g := range groups {
+		counts[g.dispatcher.Load()]++
+	}
+	return slices.MinFunc(all, func(a, b *dispatcher) int { return counts[a] - counts[b] })
 }
 
 func (all dispatchers) metrics(r *metrics.Registry) {

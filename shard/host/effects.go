@@ -38,10 +38,11 @@ func (f *fsm) emit(effects *grid.Effects, bytes int) {
 	if (effects.Comes || effects.Arrived) && h.options.OnIncoming != nil {
 		h.options.OnIncoming(f.g.number, effects.Arrived)
 	}
-	d := h.dispatchers.of(f.g)
-	d.expect(f.g.machine.FirstDue())
-	if len(effects.Due) > 0 {
-		d.in.pending(effects.Due, bytes)
+	if d := f.g.dispatcher.Load(); d != nil { // a later one begins by scanning the slots
+		d.expect(f.g.machine.FirstDue())
+		if len(effects.Due) > 0 {
+			d.in.pending(effects.Due, bytes)
+		}
 	}
 	invariant.Poison(effects.Bytes)
 	if cap(effects.Bytes) > keptBytesMax {

@@ -75,6 +75,8 @@ type Group struct {
 	caughtUp atomic.Bool
 	// swept is set once the shard has detached the sessions of dead node incarnations.
 	swept atomic.Bool
+	// dispatcher is nil unless this node leads the group.
+	dispatcher atomic.Pointer[dispatcher]
 	// digest is the state hash computed for the latest Host.Mark request.
 	digest atomic.Pointer[digested]
 	marks  atomic.Int32 // Host.Mark requests in progress

@@ -31,7 +31,8 @@ type Host struct {
 	batcher     *batcher
 	beat        beat
 	dispatchers dispatchers
-	evictor     *evictor // nil unless the archive is a grid.Loader
+	assigning   sync.Mutex // held while a group changes its dispatcher
+	evictor     *evictor   // nil unless the archive is a grid.Loader
 	membership  membership
 	count       counters
 	watcher     atomic.Pointer[watch] // set during Watch
@@ -149,7 +150,7 @@ func (h *Host) UseClients(open func(grid.Deliver) grid.ShardClient) { h.clients 
 // it before the first Start.
 func (h *Host) UseArchive(a grid.Archive) {
 	for _, d := range h.dispatchers {
-		d.archiver = newArchiver(h, a)
+		d.archiver = newArchiver(d, a)
 	}
 	if l, ok := a.(grid.Loader); ok {
 		h.evictor = newEvictor(h, l)

@@ -19,7 +19,7 @@ type events struct {
 // leaderChange records that this node gained or lost a group's leadership.
 type leaderChange struct {
 	group *Group
-	leads bool
+	owner *dispatcher // the group's new dispatcher, or nil if the leadership was lost
 }
 
 // inbox collects events for the dispatcher from any goroutine. It coalesces them where possible, so
@@ -36,10 +36,10 @@ type inbox struct {
 func (i *inbox) kick() { chans.Wake(i.wake) }
 
 // leads notifies the dispatcher that this node gained or lost a group's leadership.
-func (i *inbox) leads(g *Group, leads bool) {
+func (i *inbox) leads(change leaderChange) {
 	i.mu.Lock()
 	if !i.closed {
-		i.events.changes = append(i.events.changes, leaderChange{g, leads})
+		i.events.changes = append(i.events.changes, change)
 	}
 	i.mu.Unlock()
 	i.kick()

@@ -63,7 +63,7 @@ func (g *Group) won() {
 	g.serving.Store(r)
 	g.host.count.elections.Add(1)
 	if g.machine != nil {
-		g.host.dispatchers.leads(g, true)
+		g.host.assignDispatcher(g, true)
 	} else {
 		g.swept.Store(true)
 	}
@@ -107,7 +107,7 @@ func (g *Group) resign(r *leadership) {
 	g.checkFlights()
 	g.confirms.worker.kick()
 	if g.machine != nil {
-		g.host.dispatchers.leads(g, false)
+		g.host.assignDispatcher(g, false)
 	}
 	g.notify(r.term, false)
 }

@@ -41,7 +41,9 @@ func (d *dispatcher) sweep(t *groupTerm) {
 		return
 	}
 	write := func(to grid.Slot, kind grid.Kind) {
-		if err := d.write(pair{firstSlot, firstSlot}, to, kind, d.body); err != nil {
+		// The result belongs to the group, even if the slot migrates meanwhile.
+		ref := grid.Ref{Conn: uint64(t.group.number), ID: t.number, Kind: kind}
+		if err := d.client.Write(to, kind, grid.RequestID{}, d.body, ref); err != nil {
 			d.swept(t, err)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/session"
+	"github.com/thronggrid/throng/shard"
 )
 
 // batchWatcher records the most commands of each kind that the dispatcher sent in one round.
@@ -93,6 +94,28 @@ func TestADeadNodeIsCleanedUpInBatches(t *testing.T) {
 		}
 		if n := sessions(2 * time.Second); n != kept || w.most(slot.KindDue) != dueBatch {
 			t.Errorf("%d sessions remain, want %d; %d timers fired at once", n, kept, w.most(slot.KindDue))
+		}
+	})
+}
+
+// A sweep is addressed to the shard's first slot. If that slot leaves meanwhile, later sweeps must still run.
+func TestSweepOutlivesItsSlot(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := open(t, vfs.NewMem(), nil)
+		synctest.Wait()
+		d := h.dispatchers[0]
+		g := d.led[0]
+		first, _ := h.firstSlot(g.number)
+		moving := h.Table().Reshard(1, 0, []shard.Destination{{Slot: first, To: 1 - g.number}})
+		moved := moving.Switch([]shard.Move{{Slot: first, Epoch: moving.Version}})
+		d.client = &batchWatcher{ShardClient: d.client, round: map[grid.Kind]int{}, peak: map[grid.Kind]int{},
+			onSweep: func() { h.SetTable(moved) }}
+		for _, incarnation := range []uint64{1, 2} {
+			h.SetFences(grid.Fences{h.Origin(), grid.OriginOf(2, incarnation+1)})
+			time.Sleep(time.Minute)
+			if !g.machine.Fences().Dead(grid.OriginOf(2, incarnation)) {
+				t.Errorf("incarnation %d was not swept", incarnation)
+			}
 		}
 	})
 }
