@@ -27,10 +27,10 @@
 // # Concurrency
 //
 // The connections are divided among partitions, each with its own cache, inbox and goroutine. The
-// exported methods add to the inboxes, and do not block. A partition's goroutine owns its other
+// exported methods add to the inboxes, and never wait for a partition. Its goroutine owns its other
 // state and makes its callbacks. Long tasks, such as rereading statuses or ending the follows of
-// closed connections, are spread over many of its iterations. The partitions share the mirror, and
-// the lock of a mirrored slot is taken before the lock of an inbox.
+// closed connections, are spread over many of its iterations. The partitions share the mirror.
+// Lock order: the caller's locks, a mirrored slot, an inbox.
 //
 // # Limits
 //

@@ -5,10 +5,10 @@ import (
 )
 
 const (
-	// FollowersMax is how many connections of one node can follow users.
+	// FollowersMax is how many connections of one node are sure to be able to follow users.
 	FollowersMax = 1<<(32-positionBits) - 1
-	// InboxBytesMax limits the bytes of pushes queued for a Tracker. Beyond it, status changes are
-	// dropped, and the Tracker later fetches the affected statuses again.
+	// InboxBytesMax limits the bytes of pushes queued for the followers on eight event loops.
+	// Beyond it, status changes are dropped, and the affected statuses are fetched again later.
 	InboxBytesMax = 16 << 20
 	// RequestUsersMax limits the users in one presence.follow or presence.unfollow.
 	RequestUsersMax = 100

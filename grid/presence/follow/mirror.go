@@ -2,6 +2,7 @@ package follow
 
 import (
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -24,14 +25,17 @@ type mirror struct {
 
 type mirroredSlot struct {
 	sync.Mutex
-	number   grid.Slot
-	users    packed.Table // user id → the result of packSessions
-	version  version      // zero if there is no copy
-	held     []byte       // user ids and changes that have arrived during the load
-	loading  bool
-	overfull bool // there is no copy, because it would exceed the slot's share
-	lost     bool // the load in flight may miss a change
-	due      bool // a load is scheduled
+	number  grid.Slot
+	users   packed.Table // user id → the result of packSessions
+	version version      // zero if there is no copy
+	held    []byte       // user ids and changes that have arrived during the load
+	loading bool
+	lost    bool // the load in flight may miss a change
+	due     bool // a load is scheduled
+
+	// Heartbeats collect the statistics, so these are read without the lock.
+	bytes    atomic.Int64
+	overfull atomic.Bool // there is no copy, because it would exceed the slot's share
 }
 
 // rowBuffers holds a user's packed sessions before and after a change.
@@ -57,16 +61,17 @@ func (m *mirror) lock(at grid.Slot) *mirroredSlot {
 func (m *mirror) read(user grid.ID, row []byte) ([]byte, version) {
 	s := m.lock(grid.SlotOf(user[:]))
 	defer s.Unlock()
-	return s.appendRow(row, user), s.version
+	return appendRow(row, &s.users, user), s.version
 }
 
-func (s *mirroredSlot) appendRow(row []byte, user grid.ID) []byte {
-	stored, _ := s.users.Get(pack.View(user[:]))
+func appendRow(row []byte, users *packed.Table, user grid.ID) []byte {
+	stored, _ := users.Get(pack.View(user[:]))
 	return append(row, stored...)
 }
 
 func (s *mirroredSlot) drop() {
 	s.users = packed.Table{}
+	s.bytes.Store(0)
 	s.version = 0
 	s.held = nil
 }
@@ -114,7 +119,7 @@ func (m *mirror) finishLoad(at grid.Slot, reply []byte, err error) {
 	in := pack.NewCursor(reply)
 	in.Fields(2)
 	stamp := in.Int()
-	statuses := in.Bytes()
+	users, valid := m.decode(in.Bytes()) // before locking, so that pushes do not wait
 
 	s := m.lock(at)
 	defer s.Unlock()
@@ -126,28 +131,31 @@ func (m *mirror) finishLoad(at grid.Slot, reply []byte, err error) {
 		m.overflow(s)
 	case s.lost || in.Err() != nil:
 		m.reload(s, reloadPause)
+	case !valid:
+		m.reload(s, fullPause)
 	default:
+		s.users = users
 		s.version = readAt(stamp)
-		s.overfull = false
-		m.fill(s, statuses)
+		s.overfull.Store(false)
+		m.checkSize(s)
 		for len(held.Rest()) > 0 {
 			m.apply(s, grid.ID(held.Bytes()), held.Bytes())
 		}
 	}
 }
 
-// fill stores the statuses of a load.
-func (m *mirror) fill(s *mirroredSlot, statuses []byte) {
+// decode reads the statuses of a load.
+func (m *mirror) decode(statuses []byte) (users packed.Table, valid bool) {
 	in := pack.NewCursor(statuses)
-	for len(in.Rest()) > 0 && s.version != 0 {
+	for len(in.Rest()) > 0 {
 		user := in.Bytes()
 		member, err := presence.ViewMember(&in, 3)
 		if err != nil || len(user) != len(grid.ID{}) {
-			m.reload(s, fullPause)
-			return
+			return users, false
 		}
-		m.set(s, grid.ID(user), &presence.StatusChange{Member: member, Visible: true})
+		m.set(&users, grid.ID(user), &presence.StatusChange{Member: member, Visible: true})
 	}
+	return users, true
 }
 
 // change handles a change on a status stream.
@@ -173,22 +181,27 @@ func (m *mirror) apply(s *mirroredSlot, user grid.ID, body []byte) {
 		m.reload(s, reloadPause)
 	default:
 		s.version = v
-		m.set(s, user, &c)
+		m.set(&s.users, user, &c)
+		m.checkSize(s)
 	}
 }
 
-func (m *mirror) set(s *mirroredSlot, user grid.ID, c *presence.StatusChange) {
+func (m *mirror) set(users *packed.Table, user grid.ID, c *presence.StatusChange) {
 	rows := m.buffers.Get().(*rowBuffers)
 	defer m.buffers.Put(rows)
-	rows.before = s.appendRow(rows.before[:0], user)
+	rows.before = appendRow(rows.before[:0], users, user)
 	var room [4]presence.Member
 	members := withChange(unpackSessions(rows.before, user, room[:0]), c)
 	if len(members) == 0 {
-		s.users.Delete(pack.View(user[:]))
+		users.Delete(pack.View(user[:]))
 		return
 	}
 	rows.after = packSessions(rows.after[:0], user, members)
-	s.users.Set(pack.View(user[:]), pack.View(rows.after))
+	users.Set(pack.View(user[:]), pack.View(rows.after))
+}
+
+func (m *mirror) checkSize(s *mirroredSlot) {
+	s.bytes.Store(s.users.Bytes())
 	if s.users.Bytes() > m.slotBytesMax {
 		m.overflow(s)
 	}
@@ -196,20 +209,20 @@ func (m *mirror) set(s *mirroredSlot, user grid.ID, c *presence.StatusChange) {
 
 // overflow drops the copy of a slot that exceeds its share.
 func (m *mirror) overflow(s *mirroredSlot) {
-	s.overfull = true
+	s.overfull.Store(true)
 	m.reload(s, fullPause)
 }
 
 func (m *mirror) addStats(stats *Stats) {
 	var fullest int64
-	for at := range grid.Slot(grid.Slots) {
-		s := m.lock(at)
-		stats.Mirrored += s.users.Bytes()
-		fullest = max(fullest, s.users.Bytes())
-		if s.overfull {
+	for i := range m.slots {
+		s := &m.slots[i]
+		bytes := s.bytes.Load()
+		stats.Mirrored += bytes
+		fullest = max(fullest, bytes)
+		if s.overfull.Load() {
 			fullest = m.slotBytesMax
 		}
-		s.Unlock()
 	}
 	stats.MirrorNeeds = fullest * grid.Slots
 }

@@ -167,6 +167,9 @@ func (s *lastStatuses) Send(conns []uint64, _ []byte, _ grid.Audience, _ grid.Ki
 		return
 	}
 	for _, conn := range conns {
-		s.Store(conn, slices.Concat(e.Joined, e.Updated)[0].Status)
+		status := slices.Concat(e.Joined, e.Updated)[0].Status
+		if was, known := s.Swap(conn, status); known && status <= was.(string) {
+			s.t.Errorf("connection %d goes back from %q to %q", conn, was, status)
+		}
 	}
 }

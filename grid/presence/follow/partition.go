@@ -225,4 +225,6 @@ func (p *partition) handleInbox() {
 }
 
 // hasRoom reports whether more queries may start.
-func (p *partition) hasRoom() bool { return p.queries < queriesMax && !p.gateway.Congested() }
+func (p *partition) hasRoom() bool {
+	return p.queries < p.share(queriesMax) && !p.gateway.Congested()
+}

@@ -205,7 +205,7 @@ func (p *partition) scanSome() {
 func (p *partition) beginRefresh() {
 	p.timerSet = false
 	p.dueLeft = len(p.due)
-	p.rereadsLeft = p.rereadsShare
+	p.rereadsLeft = p.share(rereadsMax)
 }
 
 // refreshSome starts to read some of the stale users. It returns the number of queries for other
@@ -233,7 +233,7 @@ func (p *partition) refreshSome() int {
 
 // canRefresh reports whether a stale user is due and may be read now.
 func (p *partition) canRefresh() bool {
-	return p.dueLeft > 0 && p.rereadsLeft > 0 && p.rereads < p.rereadsShare && p.hasRoom()
+	return p.dueLeft > 0 && p.rereadsLeft > 0 && p.rereads < p.share(rereadsMax) && p.hasRoom()
 }
 
 // loadSome starts to load slots into the mirror, and returns the number of queries for other nodes.
@@ -256,4 +256,6 @@ func (p *partition) loadSome() (sent int) {
 	return sent
 }
 
-func (p *partition) canLoad() bool { return p.moved && len(p.unloaded) > 0 && p.loads < loadsMax }
+func (p *partition) canLoad() bool {
+	return p.moved && len(p.unloaded) > 0 && p.loads < p.share(loadsMax)
+}

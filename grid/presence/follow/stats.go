@@ -22,7 +22,8 @@ func (s *Stats) Metrics(r *metrics.Registry) {
 	r.Gauge("throng_following_sockets", "Realtime sockets that follow at least one user.",
 		s.Followers)
 	r.Gauge("throng_follows", "Follows that this node holds for realtime sockets.", s.Follows)
-	r.Gauge("throng_followed_users", "Users whose status this node caches for followers.", s.Users)
+	r.Gauge("throng_followed_users", "Users whose status this node caches for followers, "+
+		"counted once for every eight cores.", s.Users)
 	r.Gauge("throng_status_mirror_bytes", "Encoded size of this node's copy of the statuses "+
 		"that other nodes store.", s.Mirrored)
 	r.Counter("throng_status_pushes_skipped_total", "Pushes to followers skipped in a burst or "+

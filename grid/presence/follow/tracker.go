@@ -30,13 +30,16 @@ type Tracker struct {
 
 // shared is the part of a Tracker that its partitions use.
 type shared struct {
-	open         func(grid.Deliver) grid.ShardClient
-	gateway      Gateway
-	clock        clock.Clock
-	atLevel      func() bool            // reports whether grid.StatusLevel is active
-	mirror       atomic.Pointer[mirror] // nil on a single node
-	rereadsShare int                    // each partition's share of rereadsMax
+	open    func(grid.Deliver) grid.ShardClient
+	gateway Gateway
+	clock   clock.Clock
+	atLevel func() bool            // reports whether grid.StatusLevel is active
+	mirror  atomic.Pointer[mirror] // nil on a single node
+	count   int                    // of the partitions
 }
+
+// share returns one partition's part of a limit that protects other nodes.
+func (s *shared) share(limit int) int { return limit / s.count }
 
 // New returns a Tracker for a gateway with the given number of event loops. It does nothing until
 // Run is called. The open argument is grid.Shards.Open, and moved reports whether grid.StatusLevel
@@ -47,7 +50,7 @@ func New(
 ) *Tracker {
 	partitions := (loops + partitionLoops - 1) / partitionLoops
 	t := &Tracker{shared: shared{open: open, gateway: g, clock: c, atLevel: moved,
-		rereadsShare: rereadsMax / partitions}}
+		count: partitions}}
 	for range partitions {
 		t.partitions = append(t.partitions, newPartition(&t.shared))
 	}
