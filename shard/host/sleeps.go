@@ -16,14 +16,19 @@ type sleeps struct {
 
 // note records a reading of the clock. Sleeps before the time confirmed may be forgotten.
 func (s *sleeps) note(now, step, confirmed int64) {
-	switch jump := step - s.step; {
-	case jump > sleepMin:
-		s.total = s.after(confirmed) + jump
-		s.until = max(s.until, now)
-		s.step = step
-	case jump < 0:
-		s.step = step
+	jump := step - s.step
+	if jump >= 0 && jump <= sleepMin {
+		return
 	}
+	slept := jump
+	if jump < -sleepMin { // a wrong clock was corrected, perhaps during a sleep
+		slept = step
+	}
+	if slept > sleepMin {
+		s.total = s.after(confirmed) + slept
+		s.until = max(s.until, now)
+	}
+	s.step = step
 }
 
 // after returns how long the machine may have slept since a time.

@@ -17,6 +17,10 @@ func TestSleepsCountUntilALaterTimeIsConfirmed(t *testing.T) {
 		{"a confirmation that may predate the sleep", 60, -9000, 40, 3000},
 		{"a later confirmation", 70, -9000, 65, 0},
 		{"a third sleep", 80, -8500, 65, 500},
+		{"the clock is set ahead", 90, 90_000, 85, 98_500},
+		{"that is confirmed", 100, 90_000, 95, 0},
+		{"the clock is corrected during a sleep", 110, 11_000, 95, 11_000},
+		{"the node's time catches up", 11_120, 0, 11_115, 0},
 	} {
 		s.note(c.now*ms, c.step*ms, c.confirmed*ms)
 		if got := s.after(c.confirmed * ms); got != c.want*ms {
