@@ -18,9 +18,11 @@ const (
 
 // A round does not wait for the replicas to confirm the one before, if that takes at least
 // overlapLatencyMin and the node has at most overlapCommandsMax commands in flight or queued.
-// Otherwise the CPU time of further rounds would cost more than the wait.
+// Otherwise the CPU time of further rounds would cost more than the wait. Above
+// overlapLatencyMax a disk is probably slow, and each further round would queue another fsync.
 const (
 	overlapLatencyMin  = 2 * time.Millisecond
+	overlapLatencyMax  = roundWaitMax
 	overlapCommandsMax = 6
 )
 
@@ -164,6 +166,9 @@ func (b *batcher) noteLatency(micros int64) {
 
 // overlapPays reports whether an additional round would save more time than it costs.
 func (b *batcher) overlapPays(last *round) bool {
+	if b.took.Load() > overlapLatencyMax.Microseconds() {
+		return false
+	}
 	commands := max(b.unsettled.Load(), last.commands.Load()) + last.queued.Load()
 	return commands <= overlapCommandsMax && b.quickest.Load() >= overlapLatencyMin.Microseconds()
 }
