@@ -61,7 +61,9 @@ func (p *partition) skip(i userID) {
 func (p *partition) apply(i userID, body []byte) {
 	var room [4]presence.Member
 	c, err := viewChange(body)
-	u, v, members := p.users.at(i), changedAt(c.Stamp), p.members(i, room[:0])
+	u := p.users.at(i)
+	v := changedAt(c.Stamp)
+	members := p.members(i, room[:0])
 	switch {
 	case err != nil:
 		p.skip(i)
@@ -81,7 +83,8 @@ func (p *partition) update(i userID, v version, members []presence.Member) {
 	u := p.users.at(i)
 	p.packed = packSessions(p.packed[:0], u.id, members)
 	known := u.version != 0
-	if u.version = v; bytes.Equal(p.packed, p.sessions.list(u.sessions)) {
+	u.version = v
+	if bytes.Equal(p.packed, p.sessions.list(u.sessions)) {
 		return
 	}
 	if known {
@@ -103,7 +106,8 @@ func (p *partition) isThrottled(i userID) bool {
 // send passes a push to a user's followers, and returns their number.
 func (p *partition) send(i userID, to grid.Audience, kind grid.Kind, body []byte) int {
 	conns := p.appendFollowers(p.conns[:0], p.users.at(i))
-	if p.gateway.Send(conns, p.keyOf(i), to, kind, body); cap(conns) <= bufferKept {
+	p.gateway.Send(conns, p.keyOf(i), to, kind, body)
+	if cap(conns) <= bufferKept {
 		p.conns = conns
 	}
 	return len(conns)

@@ -172,7 +172,10 @@ func (p *partition) turn() {
 	p.startSome()
 	p.flush(p.loadSome() + p.refreshSome())
 	if p.users.len() == 0 && p.users.last() > usersKept { // release the memory
-		p.graph, p.due, p.dueLeft, p.scanAt = newGraph(), nil, 0, 0
+		p.graph = newGraph()
+		p.due = nil
+		p.dueLeft = 0
+		p.scanAt = 0
 	}
 	scans := p.scanAt != 0 || p.lost != (slotSet{}) || p.canLoad()
 	if scans || len(p.closed) > 0 || len(p.queued) > 0 && p.hasRoom() || p.canRefresh() {

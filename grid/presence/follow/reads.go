@@ -22,8 +22,10 @@ func (p *partition) ask(ref grid.Ref) {
 		p.shards = p.open(func(o *grid.Outcomes) { p.post(func() { p.settle(o) }) })
 	}
 	reply, err := p.shards.Read(ref.Slot, grid.Leader, ref.Kind, p.query, p.reply[:0])
-	if p.reply = reply; err == grid.ErrRemote {
-		if err = p.shards.Ask(ref.Slot, grid.Leader, ref.Kind, p.query, ref); err == nil {
+	p.reply = reply
+	if err == grid.ErrRemote {
+		err = p.shards.Ask(ref.Slot, grid.Leader, ref.Kind, p.query, ref)
+		if err == nil {
 			p.queries++
 			p.unsent++
 			return
@@ -175,8 +177,10 @@ func (p *partition) store(i userID, reply []byte) error {
 // markStale queues a user for a new read.
 func (p *partition) markStale(i userID) {
 	u := p.users.at(i)
-	if u.stale = true; !u.due {
-		u.due, p.due = true, append(p.due, i)
+	u.stale = true
+	if !u.due {
+		u.due = true
+		p.due = append(p.due, i)
 	}
 }
 
@@ -187,7 +191,9 @@ func (p *partition) scanSome() {
 		if p.lost == (slotSet{}) {
 			return
 		}
-		p.scanSlots, p.lost, p.scanAt = p.lost, slotSet{}, 1
+		p.scanSlots = p.lost
+		p.lost = slotSet{}
+		p.scanAt = 1
 	}
 	for end := min(p.scanAt+scanTurn, p.users.last()); p.scanAt <= end; p.scanAt++ {
 		i := p.scanAt
@@ -215,7 +221,9 @@ func (p *partition) refreshSome() int {
 	for n := 0; n < refreshesTurn && p.canRefresh(); n++ {
 		i := p.due[0]
 		u := p.users.at(i)
-		p.due, p.dueLeft, u.due = p.due[1:], p.dueLeft-1, false
+		p.due = p.due[1:]
+		p.dueLeft--
+		u.due = false
 		switch {
 		case !u.stale:
 		case u.reading || p.isThrottled(i):
@@ -223,7 +231,8 @@ func (p *partition) refreshSome() int {
 		default:
 			u.reread = true
 			p.rereads++
-			if p.startRead(i); u.reading {
+			p.startRead(i)
+			if u.reading {
 				p.rereadsLeft--
 			}
 		}

@@ -92,7 +92,8 @@ func (p *partition) awaited(r *request, n int) userID {
 func (p *partition) startSome() {
 	for n := 0; n < requestsTurn && len(p.queued) > 0 && p.hasRoom(); n++ {
 		r := p.queued[0]
-		p.queued[0], p.queued = nil, p.queued[1:]
+		p.queued[0] = nil
+		p.queued = p.queued[1:]
 		r.began = p.now
 		p.check(r)
 	}
@@ -102,8 +103,11 @@ func (p *partition) startSome() {
 // users, and later rounds only the users that still had a pending change.
 func (p *partition) check(r *request) {
 	p.serial++
-	serial, again := p.serial, r.pending
-	p.checking[serial], r.pending, r.open = r, nil, 1 // 1 is released by the final call below
+	serial := p.serial
+	again := r.pending
+	p.checking[serial] = r
+	r.pending = nil
+	r.open = 1 // released by the final call below
 	ask := func(n int) {
 		r.open++
 		p.query = pack.AppendBytes(pack.AppendArray(p.query[:0], 1), r.users[n][:])
@@ -140,14 +144,16 @@ func (p *partition) checked(serial uint64, n int, reply []byte) {
 		reply != nil && r.round > 0 && p.users.at(p.users.find(r.users[n])).reading {
 		r.pending = append(r.pending, n)
 	}
-	if r.open--; r.open > 0 {
+	r.open--
+	if r.open > 0 {
 		return
 	}
 	delete(p.checking, serial)
 	if r.round == 0 {
 		r.changed = r.pending
 	}
-	pause, waited := pendingPause<<r.round, time.Duration(p.now-r.began)*time.Microsecond
+	pause := pendingPause << r.round
+	waited := time.Duration(p.now-r.began) * time.Microsecond
 	if len(r.pending) > 0 && waited+pause <= pendingWaitMax {
 		p.postAfter(pause, func() { p.check(r) })
 		r.round++
