@@ -9,8 +9,8 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// ChangesBytesMax limits the recorded changes of an outgoing slot that the target has not yet
-// received. If it is exceeded, the migration must restart.
+// ChangesBytesMax limits the recorded changes of an outgoing slot. If it is exceeded, the
+// migration must restart.
 const ChangesBytesMax = 64 << 20
 
 var errOverflow = fault.New(fault.ResourceExhausted, "the slot has changed faster than its "+
@@ -25,7 +25,7 @@ type outgoing struct {
 	held   *slot.Slot  // the slot, once it is taken out of service for the handover
 
 	first      uint64   // sequence number of changes[0]
-	changes    [][]byte // immutable encoded commands that the target has not acknowledged
+	changes    [][]byte // immutable encoded commands that the sender may still need
 	bytes      int
 	overflowed bool // ChangesBytesMax was exceeded and the changes were dropped
 }
@@ -93,15 +93,42 @@ func (m *Machine) TakeCopy(s grid.Slot, epoch uint64) (*slot.Slot, grid.Fences) 
 func (m *Machine) Changes(s grid.Slot, epoch, from uint64) ([][]byte, error) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
-	x := m.slots.move(s)
+	out, err := m.recording(Move{s, epoch})
+	if err != nil {
+		return nil, err
+	}
+	if from < out.first {
+		return nil, errStaleMove
+	}
+	at := min(from-out.first, uint64(len(out.changes)))
+	return slices.Clip(out.changes[at:]), nil
+}
+
+// Buffered returns the most bytes of changes that any of the outgoing slots has recorded. It fails
+// like Changes, and is safe for concurrent use.
+func (m *Machine) Buffered(moves []Move) (bytes int, _ error) {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	for _, x := range moves {
+		out, err := m.recording(x)
+		if err != nil {
+			return 0, err
+		}
+		bytes = max(bytes, out.bytes)
+	}
+	return bytes, nil
+}
+
+// recording returns an outgoing slot that has all of its changes. The caller holds mu.
+func (m *Machine) recording(attempt Move) (*outgoing, error) {
+	x := m.slots.move(attempt.Slot)
 	switch {
-	case x == nil || x.epoch != epoch || x.out == nil || from < x.out.first:
+	case x == nil || x.epoch != attempt.Epoch || x.out == nil:
 		return nil, errStaleMove
 	case x.out.overflowed:
 		return nil, errOverflow
 	}
-	at := min(from-x.out.first, uint64(len(x.out.changes)))
-	return slices.Clip(x.out.changes[at:]), nil
+	return x.out, nil
 }
 
 // SawMigration reports whether this replica has seen the slot's migration with the given epoch. It

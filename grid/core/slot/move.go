@@ -12,7 +12,7 @@ import (
 const (
 	// These commands are sent to the source shard.
 	KindMoveBegin  grid.Kind = 0x00A1 // starts recording the slot's changes
-	KindMoveSent   grid.Kind = 0x00A2 // the destination has all changes before Move.Number
+	KindMoveSent   grid.Kind = 0x00A2 // the sender has taken all changes before Move.Number
 	KindMoveFreeze grid.Kind = 0x00A3 // stops executing the slot's commands
 	KindMoveCancel grid.Kind = 0x00A4 // aborts the migration and resumes serving the slot
 	KindMoveDrop   grid.Kind = 0x00A5 // drops the slot, which the destination now serves

@@ -15,9 +15,10 @@ const (
 	// Migrating slots stop serving (are frozen) once at most changesFew of their recorded commands
 	// remain to be sent. Client requests wait while these last commands are transferred.
 	changesFew = 64
-	// The source shard deletes a slot's recorded changes once keptMax of them have been delivered
-	// to the target.
-	keptMax = 1 << 16
+	// They are never frozen while more than frozenBytesMax remain.
+	frozenBytesMax = 2 << 20
+	// The source shard drops a slot's recorded changes once the sender has taken keptBytesMax.
+	keptBytesMax = 1 << 20
 )
 
 var (
@@ -30,10 +31,14 @@ var (
 type batch struct {
 	*Mover
 	*sender
-	from  int
-	moves []shard.Move
-	slots []leaving
-	froze int64 // when the slots stopped serving requests, in µs, or 0
+	from        int
+	moves       []shard.Move
+	slots       []leaving
+	state       *shard.Machine // the source shard
+	unconfirmed int            // bytes sent since all parts were last confirmed
+	// hurries is set once the rate limit no longer applies, because changes would pile up.
+	hurries bool
+	froze   int64 // when the slots stopped serving requests, in µs, or 0
 }
 
 // leaving tracks the transfer of one slot in a batch.
@@ -41,7 +46,7 @@ type leaving struct {
 	shard.Move
 	parts shard.Parts
 	sent  uint64 // number of changes sent
-	kept  uint64 // first change that the source still keeps
+	kept  int    // bytes of them that the source still keeps
 }
 
 // move runs the batch's migrations to completion.
@@ -70,35 +75,22 @@ func (b *batch) send() error {
 	if err := b.steps(slot.KindMoveBegin); err != nil {
 		return err
 	}
-	state := b.Host.Machine(b.from)
-	if state == nil {
+	b.state = b.Host.Machine(b.from)
+	if b.state == nil {
 		return errOtherLeader
 	}
-	if err := b.copy(state); err != nil {
+	if err := b.copy(); err != nil {
 		return err
 	}
-	for last := math.MaxInt; ; {
-		n, err := b.sendChanges(state)
-		if err == nil {
-			err = b.wait(0)
-		}
-		if err == nil {
-			err = b.forget()
-		}
-		if err != nil {
-			return err
-		}
-		if n <= changesFew || n >= last { // also stop if the backlog is no longer shrinking
-			break
-		}
-		last = n
+	if err := b.catchUp(); err != nil {
+		return err
 	}
 	b.froze = b.Clock.Micros()
 	if err := b.steps(slot.KindMoveFreeze); err != nil {
 		return err
 	}
 	b.urgent = true
-	if _, err := b.sendChanges(state); err != nil {
+	if _, err := b.sendChanges(); err != nil {
 		return err
 	}
 	for i := range b.slots {
@@ -141,28 +133,18 @@ func (b *batch) thawed() {
 }
 
 // copy sends the slots as they were when their moves began.
-func (b *batch) copy(state *shard.Machine) error {
+func (b *batch) copy() error {
 	b.slots = make([]leaving, len(b.moves))
-	underway := 0 // bytes sent but not yet acknowledged
 	for i := range b.slots {
 		x := &b.slots[i]
 		x.Move = b.moves[i]
-		copied, fences := state.TakeCopy(x.Slot, x.Epoch)
+		copied, fences := b.state.TakeCopy(x.Slot, x.Epoch)
 		if copied == nil {
 			return errOtherLeader
 		}
-		paced := true
 		x.parts.Send = func(number uint64, data []byte) error {
-			if paced {
-				if underway += len(data); underway > inFlightMax {
-					if err := b.wait(0); err != nil {
-						return err
-					}
-					underway = len(data)
-				}
-				if err := b.throttle(x.Move, len(data)); err != nil {
-					return err
-				}
+			if err := b.pace(x.Move, len(data)); err != nil {
+				return err
 			}
 			return b.write(x.Slot, slot.KindMovePart,
 				&slot.Move{Epoch: x.Epoch, Number: number, Data: data})
@@ -170,41 +152,76 @@ func (b *batch) copy(state *shard.Machine) error {
 		if err := x.parts.Copy(copied, fences); err != nil {
 			return err
 		}
-		paced = false // send later changes unthrottled, or they would pile up
 	}
 	return nil
 }
 
-// sendChanges sends the changes that have not been sent, and returns how many there were.
-func (b *batch) sendChanges(state *shard.Machine) (n int, err error) {
+// catchUp sends changes until few remain, or their number no longer shrinks. If they arrive
+// faster than they can be sent, it ends with an overflow.
+func (b *batch) catchUp() error {
+	b.hurries = true
+	for last := math.MaxInt; ; {
+		n, err := b.sendChanges()
+		if err != nil {
+			return err
+		}
+		if err := b.wait(0); err != nil {
+			return err
+		}
+		if (n <= changesFew || n >= last) && b.unsentBytes() <= frozenBytesMax {
+			return nil
+		}
+		last = n
+	}
+}
+
+func (b *batch) unsentBytes() (bytes int) {
 	for i := range b.slots {
 		x := &b.slots[i]
-		changes, err := state.Changes(x.Slot, x.Epoch, x.sent)
-		if err == nil {
-			err = x.parts.Changes(changes)
-		}
+		changes, _ := b.state.Changes(x.Slot, x.Epoch, x.sent) // the next step fails too
+		bytes += sizeOf(changes)
+	}
+	return bytes
+}
+
+func sizeOf(changes [][]byte) (bytes int) {
+	for _, c := range changes {
+		bytes += len(c)
+	}
+	return bytes
+}
+
+// sendChanges sends the changes that have not been sent, and returns how many there were.
+func (b *batch) sendChanges() (n int, err error) {
+	for i := range b.slots {
+		x := &b.slots[i]
+		changes, err := b.takeChanges(x)
 		if err != nil {
 			return n, err
 		}
-		x.sent += uint64(len(changes))
+		if err := x.parts.Changes(changes); err != nil {
+			return n, err
+		}
 		n += len(changes)
 	}
 	return n, nil
 }
 
-// forget lets the source shard drop delivered changes once a slot has keptMax of them.
-func (b *batch) forget() error {
-	var all []step
-	for i := range b.slots {
-		x := &b.slots[i]
-		if x.sent-x.kept < keptMax {
-			continue
-		}
-		x.kept = x.sent
-		all = append(all, step{b.from, x.Slot, slot.KindMoveSent,
-			slot.Move{Epoch: x.Epoch, Number: x.sent}})
+// takeChanges returns a slot's next changes, and makes room for more in the source's buffer. The
+// source need not keep them until they have arrived, because any failure restarts the move.
+func (b *batch) takeChanges(x *leaving) ([][]byte, error) {
+	changes, err := b.state.Changes(x.Slot, x.Epoch, x.sent)
+	if err != nil {
+		return nil, err
 	}
-	return b.proposeAll(all)
+	x.sent += uint64(len(changes))
+	x.kept += sizeOf(changes)
+	if x.kept < keptBytesMax || b.urgent {
+		return changes, nil
+	}
+	x.kept = 0
+	taken := slot.Move{Epoch: x.Epoch, Number: x.sent}
+	return changes, b.proposeAll([]step{{b.from, x.Slot, slot.KindMoveSent, taken}})
 }
 
 // steps executes a migration command of the given kind on the source shard, for every slot in the

@@ -21,7 +21,8 @@
 //
 // # Invariants
 //
-//	I1  A slot is frozen only when few changes remain or their number stops shrinking.
-//	    After that it is not rate limited.
+//	I1  A slot is frozen only when few changes remain or their number stops shrinking,
+//	    and they take at most frozenBytesMax.
+//	    Changes are not rate limited, nor is a copy once its changes begin to pile up.
 //	I2  A table is used to judge a move only if its version is at least the move's epoch.
 package migrate

@@ -231,11 +231,16 @@ func (m *Mover) beginBatch(b *batch) {
 		m.moving[x.Slot] = true
 	}
 	m.running.Go(func() {
+		began := m.Clock.Micros()
 		err := b.move()
 		busy := fault.CodeOf(err) == fault.ResourceExhausted
 		if err != nil && m.ctx.Err() == nil {
 			m.notMoved(b, busy, err)
-			m.sleep(pause)
+			rest := pause
+			if busy && b.hurries && b.froze == 0 { // do not keep the target at full load
+				rest += min(time.Duration(m.Clock.Micros()-began)*time.Microsecond, time.Minute)
+			}
+			m.sleep(rest)
 		}
 		m.mu.Lock()
 		m.batches--
@@ -255,8 +260,8 @@ func (m *Mover) beginBatch(b *batch) {
 // slots changed faster than the changes could be sent.
 func (m *Mover) notMoved(b *batch, busy bool, err error) {
 	if busy && len(b.moves) == 1 {
-		m.Logger.Warn("a slot cannot move, because it changes faster than it is sent: raise the "+
-			"rate, with 'throng admin reshard --rate'", "slot", b.moves[0].Slot, "error", err)
+		m.Logger.Warn("a slot cannot move, because too many changes arrive during its copy, even "+
+			"at full speed; retrying", "slot", b.moves[0].Slot, "error", err)
 		return
 	}
 	m.Logger.Debug("slot migration failed; retrying", "slots", len(b.moves), "error", err)

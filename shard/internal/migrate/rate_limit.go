@@ -7,23 +7,68 @@ import (
 	"github.com/thronggrid/throng/shard"
 )
 
-// rateDefault is the default migration rate per node, in bytes per second.
-const rateDefault = 512 << 10
+const (
+	// rateDefault is the default migration rate per node, in bytes per second.
+	rateDefault = 512 << 10
+	// A batch ignores the rate once a slot has buffered hurryBytes of changes. The rest of the
+	// buffer must last until the copy ends.
+	hurryBytes = shard.ChangesBytesMax / 8
 
-// throttle blocks until the rate limit allows sending the given bytes. It fails if the move was
-// canceled or restarted.
-func (m *Mover) throttle(x shard.Move, bytes int) error {
-	for {
-		t := m.Host.Table()
+	// inFlightMax is the approximate limit on a batch's bytes in flight. Client writes to the
+	// target queue behind them. A batch that hurries has the larger limit.
+	inFlightMax        = 128 << 10
+	hurriedInFlightMax = 4 << 20
+)
+
+// pace blocks until a part of the given size may be sent. It fails if the move was canceled or must
+// restart.
+func (b *batch) pace(x shard.Move, bytes int) error {
+	if b.urgent {
+		return nil
+	}
+	window := inFlightMax
+	if b.hurries {
+		window = hurriedInFlightMax
+	}
+	if b.unconfirmed+bytes > window {
+		if err := b.wait(0); err != nil {
+			return err
+		}
+		b.unconfirmed = 0
+	}
+	b.unconfirmed += bytes
+	return b.throttle(x, bytes)
+}
+
+// throttle applies the rate limit.
+func (b *batch) throttle(x shard.Move, bytes int) error {
+	for b.ctx.Err() == nil {
+		t := b.Host.Table()
 		if at, is := t.Migration(x.Slot); !is || at.Epoch != x.Epoch {
 			return errCancelled
 		}
-		wait := m.debt(bytes, float64(cmp.Or(t.Pace().Rate, rateDefault)))
-		if wait == 0 || m.ctx.Err() != nil {
-			return m.ctx.Err()
+		if err := b.checkBuffers(); err != nil || b.hurries {
+			return err
 		}
-		m.sleep(min(wait, pause)) // recheck periodically, because the rate can change
+		wait := b.debt(bytes, float64(cmp.Or(t.Pace().Rate, rateDefault)))
+		if wait == 0 {
+			return nil
+		}
+		b.sleep(min(wait, pause)) // recheck periodically, because the rate can change
 	}
+	return b.ctx.Err()
+}
+
+// checkBuffers makes the batch hurry if a buffer of changes is filling up. It fails if one has
+// overflowed, because the rest of the copy would be useless.
+func (b *batch) checkBuffers() error {
+	buffered, err := b.state.Buffered(b.moves)
+	if buffered >= hurryBytes && !b.hurries {
+		b.hurries = true
+		b.Logger.Info("a moving slot changes quickly; copying it without the rate limit",
+			"shard", b.from, "buffered_bytes", buffered)
+	}
+	return err
 }
 
 // debt implements the rate limit, given in bytes per second. If the bytes may be sent now, it

@@ -12,9 +12,6 @@ import (
 const (
 	// stepsMax is how many migration commands one sender may have in flight to target shards.
 	stepsMax = 4 * batchMax
-	// inFlightMax is the approximate limit on copied bytes in flight. Client writes to the target
-	// queue behind them.
-	inFlightMax = 128 << 10
 	// frozenSilence is how long the source shard waits for a reply from the target once the slots
 	// are frozen and reject requests. After that, the source gives up and serves the slots again. A
 	// target that has lost its majority would never reply.

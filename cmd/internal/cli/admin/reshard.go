@@ -66,7 +66,7 @@ func newReshard() *cobra.Command {
 	f.StringVar(&o.slots, "slots", "", "move the slots `FIRST-LAST` to the shard given by --to")
 	f.IntVar(&o.to, "to", -1, "`number` of the destination shard for --slots")
 	f.BoolVar(&o.rebalance, "rebalance", false, "spread the slots evenly over the shards")
-	f.StringVar(&o.rate, "rate", "", "maximum `size` that a node sends per second, such as "+
+	f.StringVar(&o.rate, "rate", "", "usual `size` that a node sends per second, such as "+
 		"10MiB; without other flags, applies to the running migration")
 	f.BoolVar(&o.dry, "dry-run", false, "only show the plan")
 	f.BoolVar(&o.yes, "yes", false, "skip the confirmation prompt")

@@ -1,0 +1,200 @@
+package migrate
+
+import (
+	"context"
+	"encoding/binary"
+	"log/slog"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/slot"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/shard"
+	"github.com/thronggrid/throng/shard/meta"
+)
+
+const (
+	board       = "scores"
+	recordBytes = 200_000
+	records     = 60
+	boardBytes  = records * recordBytes
+)
+
+// twoShards is a node whose shards apply commands at once. Only the parts of a move take time.
+type twoShards struct {
+	t        *testing.T
+	linkRate int // bytes per second
+	table    *shard.Table
+	machines [2]*shard.Machine
+	changed  int               // bytes of scores
+	ended    chan meta.Command // receives the first attempt's Switch or Restart
+
+	mu    sync.Mutex
+	froze time.Time
+	index uint64
+	sent  int // bytes of parts
+}
+
+// newTwoShards returns a node with a board whose slot is about to move.
+func newTwoShards(t *testing.T, linkRate int) *twoShards {
+	n := &twoShards{t: t, linkRate: linkRate, table: shard.NewTable(2), ended: make(chan meta.Command, 1),
+		machines: [2]*shard.Machine{shard.NewMachine(), shard.NewMachine()}}
+	n.write(leaderboard.KindCreate, &leaderboard.CreateRequest{Board: board, Operator: leaderboard.Incr})
+	for owner := range records {
+		n.score(owner)
+	}
+	n.changed = 0
+	at := grid.SlotOf(board)
+	n.table = n.table.Reshard(1, 0, []shard.Destination{{Slot: at, To: 1 - n.table.Shard(at)}})
+	return n
+}
+
+// move plays until the first attempt has ended, and reports whether the slot has moved.
+func (n *twoShards) move(scoreEvery time.Duration) bool {
+	m := Start(Options{Host: n, Clock: clock.Real(), Logger: slog.New(slog.DiscardHandler), Propose: n.propose,
+		Open:  func(deliver grid.Deliver) grid.ShardClient { return link{node: n, deliver: deliver} },
+		Ready: func(grid.Slot, int, int) bool { return true }})
+	defer n.machines[0].Close()
+	defer n.machines[1].Close()
+	defer m.Close()
+	for owner := 0; ; owner++ {
+		select {
+		case c := <-n.ended:
+			_, moved := c.(*meta.Switch)
+			return moved
+		case <-time.After(scoreEvery):
+			n.score(owner % records)
+		}
+	}
+}
+
+func (n *twoShards) score(owner int) {
+	r := &leaderboard.SubmitRequest{Board: board, Score: 1, Metadata: strings.Repeat("x", recordBytes)}
+	binary.BigEndian.PutUint64(r.Owner[:], uint64(owner+1))
+	n.write(leaderboard.KindSubmit, r)
+	n.changed += recordBytes
+}
+
+func (n *twoShards) write(kind grid.Kind, r grid.Request) {
+	c := &slot.Command{Slot: grid.SlotOf(board), Kind: kind, Body: r.Append(pack.AppendArray(nil, r.Fields()))}
+	if got := n.apply(n.Table().Shard(c.Slot), c); got[0] != shard.StatusMoving && got.err() != nil {
+		n.t.Fatal(got.err())
+	}
+}
+
+// outcome implements shard.Results.
+type outcome []byte
+
+func (o *outcome) Buffer() []byte { return nil }
+func (o *outcome) Done(b []byte)  { *o = b }
+
+func (o *outcome) err() error {
+	if (*o)[0] == byte(fault.OK) {
+		return nil
+	}
+	return fault.Read(new(pack.NewCursor((*o)[1:])))
+}
+
+func (n *twoShards) apply(number int, c *slot.Command) (got outcome) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.index++
+	switch c.Kind {
+	case slot.KindMovePart:
+		n.sent += len(c.Body)
+	case slot.KindMoveFreeze:
+		n.froze = time.Now()
+	case slot.KindMoveInstall:
+		if frozen := time.Since(n.froze); frozen > time.Second {
+			n.t.Errorf("the slot was frozen for %v", frozen)
+		}
+	}
+	e := shard.Entry{Level: shard.Level(), At: time.Now().UnixMicro(), Count: 1}
+	if err := e.Decode(c.Append(e.AppendHead(nil))); err != nil {
+		n.t.Error(err)
+	}
+	if err := n.machines[number].Apply(n.index, &e, &got, new(grid.Effects)); err != nil {
+		n.t.Error(err)
+	}
+	return got
+}
+
+func (n *twoShards) Table() *shard.Table               { return n.table }
+func (n *twoShards) Machine(number int) *shard.Machine { return n.machines[number] }
+func (n *twoShards) SessionGrace() time.Duration       { return time.Minute }
+
+func (n *twoShards) ProposeTo(number int, c *slot.Command, done func([]byte, error)) {
+	got := n.apply(number, c)
+	done(nil, got.err())
+}
+
+// propose stands in for the meta group, and never answers.
+func (n *twoShards) propose(ctx context.Context, c meta.Command) error {
+	n.ended <- c
+	<-ctx.Done()
+	return ctx.Err()
+}
+
+// link sends a move's commands to the target shard.
+type link struct {
+	grid.ShardClient
+	node    *twoShards
+	deliver grid.Deliver
+}
+
+func (l link) Flush() {}
+
+func (l link) Write(at grid.Slot, kind grid.Kind, _ grid.RequestID, body []byte, ref grid.Ref) error {
+	time.Sleep(time.Duration(len(body)) * time.Second / time.Duration(l.node.linkRate))
+	got := l.node.apply(l.node.Table().For(at, kind), &slot.Command{Slot: at, Kind: kind, Body: body})
+	l.deliver(&grid.Outcomes{Refs: []grid.Ref{ref}, Bytes: got, Ends: []uint32{uint32(len(got))}})
+	return nil
+}
+
+func TestQuietSlotKeepsToTheRate(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		began := time.Now()
+		moved := newTwoShards(t, 100e6).move(2 * time.Second)
+		if rate := boardBytes / time.Since(began).Seconds(); !moved || rate > 1.1*rateDefault {
+			t.Errorf("moved: %v, at %.0f bytes per second", moved, rate)
+		}
+	})
+}
+
+// The board changes by 4 MB a second. On the slower link, catching up takes more changes than the buffer holds.
+func TestBusySlotMovesAtTheFirstAttempt(t *testing.T) {
+	for _, linkRate := range []int{100e6, 4.5e6} {
+		synctest.Test(t, func(t *testing.T) {
+			n := newTwoShards(t, linkRate)
+			if moved := n.move(50 * time.Millisecond); !moved || n.sent > 2*boardBytes+n.changed {
+				t.Errorf("at %d bytes per second, moved: %v, after sending %d bytes with %d of changes",
+					linkRate, moved, n.sent, n.changed)
+			}
+		})
+	}
+}
+
+func TestOverflowEndsTheCopyAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newTwoShards(t, 200e3)
+		if moved := n.move(50 * time.Millisecond); moved || n.sent > boardBytes/2 {
+			t.Errorf("moved: %v, after sending %d bytes", moved, n.sent)
+		}
+	})
+}
+
+func TestSlotThatOutrunsItsLinkIsNotFrozen(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newTwoShards(t, 2.5e6)
+		if n.move(50*time.Millisecond) || !n.froze.IsZero() {
+			t.Error("the slot was frozen with a growing backlog")
+		}
+	})
+}
