@@ -16,6 +16,7 @@ type target struct {
 	shape   *shape
 	columns []record.Column
 	joins   []joined // further tables, whose cells follow
+	keyOnly bool     // the result has the key columns and nothing else
 }
 
 // joined decodes one join of a scan, and holds its part of the current result row.
@@ -27,11 +28,17 @@ type joined struct {
 // trailingCells counts the document columns and the final number.
 const trailingCells = 3
 
-func newTarget(s *shape, columns []record.Column) *target { return &target{s, columns, nil} }
+func newTarget(s *shape, columns []record.Column) *target {
+	return &target{shape: s, columns: columns}
+}
 
 // read decodes the current result row. It also returns the query's last column, which is a key
 // index or a row count. The row's key is set only if the query selected the key columns.
 func (t *target) read(cells [][]byte) (*record.Row, int64, error) {
+	if t.keyOnly {
+		key, err := t.values(cells)
+		return &record.Row{Key: key}, 0, err
+	}
 	for i := len(t.joins) - 1; i >= 0; i-- {
 		j := &t.joins[i]
 		own := cells[max(0, len(cells)-len(j.columns)-trailingCells):]
@@ -48,12 +55,9 @@ func (t *target) read(cells [][]byte) (*record.Row, int64, error) {
 		return nil, 0, errors.New("the result has unexpected columns")
 	}
 	text, raw, number := cells[len(cells)-3], cells[len(cells)-2], cells[len(cells)-1]
-	values := make([]record.Value, len(t.columns))
-	for i, c := range t.columns {
-		var err error
-		if values[i], err = decodeCell(c, cells[i]); err != nil {
-			return nil, 0, err
-		}
+	values, err := t.values(cells)
+	if err != nil {
+		return nil, 0, err
 	}
 	r := new(record.Row)
 	if n := len(values) - (len(t.shape.columns) - len(t.shape.Key)); n > 0 {
@@ -64,12 +68,22 @@ func (t *target) read(cells [][]byte) (*record.Row, int64, error) {
 	case raw != nil:
 		r.Doc = bytes.Clone(raw)
 	case text != nil:
-		var err error
 		if r.Doc, err = fromJSON(text); err != nil {
 			return nil, 0, err
 		}
 	}
 	return r, int64(binary.BigEndian.Uint64(number)), nil
+}
+
+// values decodes the cells of the selected table columns.
+func (t *target) values(cells [][]byte) (values []record.Value, err error) {
+	values = make([]record.Value, len(t.columns))
+	for i, c := range t.columns {
+		if values[i], err = decodeCell(c, cells[i]); err != nil {
+			return nil, err
+		}
+	}
+	return values, nil
 }
 
 // decodeCell copies a column's value from PostgreSQL's binary format.

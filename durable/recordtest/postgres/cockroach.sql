@@ -56,6 +56,7 @@ SELECT count(*) FROM unnest(x) AS w (id, n) WHERE NOT EXISTS (SELECT x FROM thro
 SELECT current_schema()::text, current_setting('transaction_read_only'), has_schema_privilege(current_schema(), 'CREATE')
 SELECT current_setting('server_encoding'), current_setting('client_encoding')
 SELECT described FROM throng_tables WHERE name = x
+SELECT DISTINCT ON (x) x FROM (SELECT x FROM x WHERE x > x ORDER BY x LIMIT x) AS p ORDER BY x LIMIT x
 SELECT doc, _doc FROM x LIMIT x
 SELECT doc::TEXT, _doc, _at FROM unnest(x) WITH ORDINALITY AS k (x, _at) JOIN x USING (x)
 SELECT doc::TEXT, _doc, _at FROM unnest(x) WITH ORDINALITY AS k (x, _at) JOIN x USING (x) FOR UPDATE OF x

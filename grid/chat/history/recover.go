@@ -3,7 +3,9 @@ package history
 import (
 	"context"
 	"fmt"
+	"iter"
 	"slices"
+	"sync"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/chat"
@@ -20,45 +22,53 @@ func Recover(ctx context.Context, store record.Store, of func(grid.Slot) grid.St
 			c.Unarchive()
 		}
 	}
-	for after := ""; ; {
-		first, err := next(ctx, store, after)
-		if err != nil || first.key == "" {
-			return err
-		}
-		if of(grid.SlotOf([]byte(first.key))) == nil { // another node restores this channel
-			after = first.key
-			continue
-		}
-		after = first.key
-		c := of(grid.SlotOf([]byte(after))).(*chat.Channels)
-		if c.RecoverEvicted(after) {
-			continue
-		}
-		page, err := (&Archive{store: store}).page(record.Range{
-			Prefix: []record.Value{record.Bytes([]byte(after))}, Backward: true,
-			Limit: chat.TailMessages})
+	var live []messageKey
+	for first, err := range oldestMessages(ctx, store) {
 		if err != nil {
 			return err
 		}
-		newest := make([][]byte, len(page.Rows))
-		for i, row := range page.Rows {
-			if newest[i], err = messageIn(row.Doc); err != nil {
-				return fmt.Errorf("message %v of %q: %w", row.Key[1], after, err)
-			}
-		}
-		slices.Reverse(newest)
-		if err := c.Recover(after, first.seq, newest); err != nil {
-			return fmt.Errorf("recover channel %q: %w", after, err)
+		c, here := of(grid.SlotOf(first.key)).(*chat.Channels) // or another node restores it
+		if here && !c.RecoverEvicted(first.key) {
+			live = append(live, first)
 		}
 	}
+	archive := &Archive{store: store}
+	var mu sync.Mutex // guards the slots
+	return call.Each(len(live), func(i int) error {
+		key := live[i].key
+		tail, err := archive.page(record.Range{Prefix: []record.Value{record.Bytes([]byte(key))},
+			Backward: true, Limit: chat.TailMessages})
+		if err != nil {
+			return err
+		}
+		mu.Lock()
+		defer mu.Unlock()
+		err = recoverChannel(of(grid.SlotOf(key)).(*chat.Channels), live[i], tail)
+		if err != nil {
+			return fmt.Errorf("recover channel %q: %w", key, err)
+		}
+		return ctx.Err()
+	})
+}
+
+// recoverChannel merges a channel's newest messages, which are in descending order.
+func recoverChannel(c *chat.Channels, first messageKey, tail record.Page) error {
+	var newest [][]byte
+	for _, row := range slices.Backward(tail.Rows) {
+		message, err := messageIn(row.Doc)
+		if err != nil {
+			return fmt.Errorf("message %v: %w", row.Key[1], err)
+		}
+		newest = append(newest, message)
+	}
+	return c.Recover(first.key, first.seq, newest)
 }
 
 // OnlyStored looks for a room that has messages only in the archive. It returns a description of
 // those messages, or "" if there is no such room. It implements grid.Feature.OnlyStored.
 func OnlyStored(ctx context.Context, s grid.Services) (what string, err error) {
-	for after := ""; ; {
-		at, err := next(ctx, s.Records, after)
-		if err != nil || at.key == "" {
+	for at, err := range oldestMessages(ctx, s.Records) {
+		if err != nil {
 			return "", err
 		}
 		has, err := call.Do(ctx, s.Calls, grid.Caller{Server: true}, chat.Info,
@@ -69,24 +79,43 @@ func OnlyStored(ctx context.Context, s grid.Services) (what string, err error) {
 		if has.First == 0 || has.First > at.seq {
 			return fmt.Sprintf("messages of room %q", chat.Feature.Subject.Text(at.key)), nil
 		}
-		after = at.key
 	}
+	return "", nil
 }
 
-// next finds the first archived channel whose key sorts after the given key, and identifies that
-// channel's oldest message. Pass "" to start. The returned key is "" if there are no more channels.
-func next(ctx context.Context, store record.Store, after string) (first messageKey, err error) {
-	from := []byte(after)
-	if after != "" {
-		from = append(from, 0) // appending a zero byte gives the next possible key
-	}
-	err = store.View(ctx, func(r record.Reader) error {
-		page, err := r.Scan(Table, record.Range{From: []record.Value{record.Bytes(from)}, Limit: 1})
-		if err == nil && len(page.Rows) > 0 {
-			key := page.Rows[0].Key
-			first = messageKey{string(key[0].Bytes()), key[1].Uint()}
+// Limits on the messages that one query of oldestMessages reads. The larger one may time out if the
+// table is not cached, or if its index holds whole rows as on CockroachDB.
+const listedRowsMax, listedRowsMin = 250_000, 2500
+
+// oldestMessages yields the oldest message of each archived channel, in the order of their keys. It
+// ends after an error.
+func oldestMessages(ctx context.Context, store record.Store) iter.Seq2[messageKey, error] {
+	return func(yield func(messageKey, error) bool) {
+		var after []byte
+		rows := listedRowsMax
+		for {
+			var keys [][]record.Value
+			err := store.View(ctx, func(r record.Reader) (err error) {
+				keys, err = record.FirstKeys(r, Table, after, rows)
+				return err
+			})
+			if err != nil && rows > listedRowsMin {
+				rows /= 10
+				continue
+			}
+			if err != nil {
+				yield(messageKey{}, err)
+				return
+			}
+			if len(keys) == 0 {
+				return
+			}
+			for _, key := range keys {
+				after = key[0].Bytes()
+				if !yield(messageKey{string(after), key[1].Uint()}, nil) {
+					return
+				}
+			}
 		}
-		return err
-	})
-	return first, err
+	}
 }

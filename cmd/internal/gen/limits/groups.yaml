@@ -548,6 +548,7 @@ groups:
       - {limit: grid/record.TransactionBytesMax, bounds: "the rows and index entries that one transaction writes and deletes", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/record.RowsMax, bounds: "rows per batch read or page"}
       - {limit: grid/record.PageBytesMax}
+      - {limit: grid/record.FirstKeysMax}
       - {limit: grid/pack.ChunkBytesMax, bounds: "a chunk of a snapshot"}
       - {limit: grid/pack.ValueBytesMax, bounds: "a value in a snapshot"}
       - {limit: durable/snapshot.BlockBytesMax, bounds: "the payload of a block of a snapshot file"}
