@@ -61,6 +61,20 @@ func (c *Client) Census(
 	return call.Reply[Census](c.Calls.Query(ctx, slot, kindCensus, body))
 }
 
+// Count returns the number of accounts.
+func (c *Client) Count(ctx context.Context) (accounts int, err error) {
+	err = call.Survey{
+		Kind: kindCensus,
+		Body: func() []byte { return appendCensusRequest(nil, censusRequest{}) },
+		Result: func(_ grid.Slot, reply []byte) error {
+			census, err := call.Reply[Census](reply, nil)
+			accounts += census.Accounts
+			return err
+		},
+	}.Run(ctx, c.Calls)
+	return accounts, err
+}
+
 // census answers a kindCensus query.
 func (a *Accounts) census(r censusRequest) (Census, error) {
 	reply := Census{Accounts: a.users.rows.Len()}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -111,7 +110,7 @@ func (c *Client) searchEmail(ctx context.Context, address string) (reply SearchR
 }
 
 // searchSlots returns the first q.limit hits of all slots. Once it has that many, it asks the
-// remaining slots only for hits that sort before the last one, so most slots return nothing.
+// remaining slots only for hits that sort before the last one.
 func (c *Client) searchSlots(ctx context.Context, q slotSearch) (hits []searchHit, err error) {
 	if node, ok := c.Calls.(*call.Client); ok {
 		place, err := node.Budgets().Get(budget.Options{Name: "player search", Running: 2,
@@ -121,22 +120,16 @@ func (c *Client) searchSlots(ctx context.Context, q slotSearch) (hits []searchHi
 		}
 		defer func() { place.Leave(ctx.Err() != nil) }()
 	}
-	var mu sync.Mutex // guards hits, q and latest
-	latest := appendSlotSearch(nil, q)
-	err = call.EachSlot(func(slot grid.Slot) error {
-		mu.Lock()
-		body := latest
-		mu.Unlock()
-		found, err := call.Reply[slotHits](c.Calls.Query(ctx, slot, kindSearch, body))
-		if err == nil && len(found.hits) > 0 {
-			mu.Lock()
-			defer mu.Unlock()
+	err = call.Survey{
+		Kind: kindSearch,
+		Body: func() []byte { return appendSlotSearch(nil, q) },
+		Result: func(_ grid.Slot, reply []byte) error {
+			found, err := call.Reply[slotHits](reply, nil)
 			for _, h := range found.hits {
 				hits = q.insert(hits, h)
 			}
-			latest = appendSlotSearch(nil, q)
-		}
-		return err
-	})
+			return err
+		},
+	}.Run(ctx, c.Calls)
 	return hits, err
 }

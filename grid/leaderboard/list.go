@@ -3,7 +3,6 @@ package leaderboard
 import (
 	"context"
 	"strings"
-	"sync"
 
 	"github.com/tidwall/btree"
 
@@ -84,9 +83,6 @@ type slotListing struct {
 // enough to be on the page.
 type listing struct {
 	ListRequest
-	calls grid.Calls
-
-	mu     sync.Mutex
 	boards btree.Map[string, Listed] // the boards found so far, by name; at most Limit+1
 }
 
@@ -94,8 +90,8 @@ type listing struct {
 func serveList(calls grid.Calls) grid.Op {
 	return List.ServedBy(readList,
 		func(ctx context.Context, _ *grid.Caller, r *ListRequest) (ListReply, error) {
-			l := listing{ListRequest: *r, calls: calls}
-			err := call.EachSlot(func(slot grid.Slot) error { return l.ask(ctx, slot) })
+			l := listing{ListRequest: *r}
+			err := call.Survey{Kind: kindListed, Body: l.query, Result: l.merge}.Run(ctx, calls)
 			if fault.CodeOf(err) == fault.Unimplemented {
 				err = fault.New(fault.Unimplemented,
 					"a node is too old to list boards: retry when all are upgraded")
@@ -104,15 +100,14 @@ func serveList(calls grid.Calls) grid.Op {
 		}, appendList)
 }
 
-// ask queries a slot and merges its boards into the page.
-func (l *listing) ask(ctx context.Context, slot grid.Slot) error {
-	q := listQuery{l.ListRequest, l.last()}
-	reply, err := call.Query[slotListing](ctx, l.calls, slot, kindListed, q)
+func (l *listing) query() []byte { return appendListQuery(nil, listQuery{l.ListRequest, l.last()}) }
+
+// merge adds a slot's boards to the page.
+func (l *listing) merge(_ grid.Slot, encoded []byte) error {
+	reply, err := call.Reply[slotListing](encoded, nil)
 	if err != nil {
 		return err
 	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
 	for _, b := range reply.boards {
 		had, _ := l.boards.Get(b.Board)
 		b.join(&had)
@@ -127,8 +122,6 @@ func (l *listing) ask(ctx context.Context, slot grid.Slot) error {
 // last returns the highest board name that can still affect the page, or "" if the page is not full
 // yet.
 func (l *listing) last() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
 	name, _, _ := l.boards.Max()
 	if l.boards.Len() <= l.Limit {
 		return ""

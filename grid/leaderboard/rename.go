@@ -37,18 +37,17 @@ func (r *renames) validate() (err error) {
 // Rename replaces the names in records of all boards and periods. It queries every slot, and
 // requires EditLevel.
 func Rename(ctx context.Context, calls grid.Calls, all ...Renaming) error {
-	empty, body := appendRenames(nil, renames{}), appendRenames(nil, renames{all})
-	return call.EachSlot(func(slot grid.Slot) error {
-		// Most slots have no boards, and need not receive the list.
-		for _, query := range [][]byte{empty, body} {
-			reply, err := call.Reply[call.BoolReply](calls.Query(ctx, slot, kindMisnamed, query))
-			if err != nil || !reply.Yes {
-				return err
-			}
-		}
-		_, err := calls.Repeat(ctx, slot, kindRename, body)
+	// Most slots have no boards, and need not decode the list.
+	slots, err := call.AllSlots().Where(ctx, calls, kindMisnamed, appendRenames(nil, renames{}))
+	if err != nil {
 		return err
-	})
+	}
+	body := appendRenames(nil, renames{all})
+	slots, err = slots.Where(ctx, calls, kindMisnamed, body)
+	if err != nil {
+		return err
+	}
+	return slots.Repeat(ctx, calls, kindRename, body)
 }
 
 // hasMisnamed reports whether a kindRename would change anything. For an empty list, it reports

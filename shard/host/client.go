@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/gate"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/fault"
@@ -170,6 +171,9 @@ func (c *client) Read(
 ) ([]byte, error) {
 	if s >= grid.Slots {
 		return out, noSuchSlot(s)
+	}
+	if kind == call.KindSlotBatch {
+		return call.AnswerSlotBatch(c, c.host.clock, body, out)
 	}
 	g := c.host.group(s)
 	if g == nil {

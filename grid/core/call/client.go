@@ -27,7 +27,7 @@ type Options struct {
 	Now    func() int64                   // monotonic time in nanoseconds; thread-safe
 
 	Logger  *slog.Logger        // logs slow requests and panics; optional
-	ShardOf func(grid.Slot) int // finds a slot's shard, for logs and budgets; optional
+	ShardOf func(grid.Slot) int // finds a slot's shard; optional, and needs KindSlotBatch
 	Budgets *budget.Set         // where the client creates its concurrency limits; optional
 	Cores   int                 // the node's CPU cores; 0 means GOMAXPROCS
 

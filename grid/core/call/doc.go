@@ -6,6 +6,7 @@
 // responsible slot, on any node, and waits. The worker follows redirects and merges the replies of
 // several slots, so the caller sees one reply. An operation with a Serve function needs no worker.
 // Lists use QueryMany, which reads many slots with at most one round trip per shard.
+// A Survey does the same for a query that all slots must answer.
 //
 // Each shard, the record tables and password hashing have separate budgets (budgets.go), so one
 // that is slow delays only the requests that need it. Reads of this node's memory need no budget.

@@ -4,28 +4,20 @@ import (
 	"fmt"
 	"runtime/debug"
 	"sync"
-
-	"github.com/thronggrid/throng/grid"
 )
 
 const (
 	// eachAtOnce is the concurrency of Each. It is low so that a few large requests cannot use up
 	// the node's limit on concurrent calls.
 	eachAtOnce = 4
-	// slotsAtOnce is the concurrency of EachSlot. A request needs Slots/slotsAtOnce sequential
-	// round trips, which must fit within its timeout even if nodes are far apart.
+	// slotsAtOnce is the concurrency of work on many slots. Asking them one by one takes
+	// Slots/slotsAtOnce round trips, which must fit within a timeout even if nodes are far apart.
 	slotsAtOnce = 32
 )
 
 // Each calls f for each index from 0 to n-1, with limited concurrency. After an error it starts no
 // more calls and returns the error. A panic in f is raised again in the caller's goroutine.
 func Each(n int, f func(i int) error) error { return each(n, eachAtOnce, f) }
-
-// EachSlot calls f for every slot, with limited concurrency. It handles errors and panics as Each
-// does.
-func EachSlot(f func(grid.Slot) error) error {
-	return each(grid.Slots, slotsAtOnce, func(i int) error { return f(grid.Slot(i)) })
-}
 
 func each(n, atOnce int, f func(i int) error) error {
 	switch n {

@@ -4,10 +4,6 @@ import (
 	"errors"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
-	"time"
-
-	"github.com/thronggrid/throng/grid"
 )
 
 // TestEach checks that Each visits every index once, and starts no more calls after an error or a panic.
@@ -37,22 +33,4 @@ func TestEach(t *testing.T) {
 		}
 	}()
 	_ = Each(n, func(i int) error { return []error{nil}[i] })
-}
-
-// TestEachSlot checks that EachSlot finishes within a request's timeout even with high network latency.
-func TestEachSlot(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		const roundTrip, given = 50 * time.Millisecond, 8 * time.Second
-		var asked [grid.Slots]int
-		began := time.Now()
-		err := EachSlot(func(slot grid.Slot) error { asked[slot]++; time.Sleep(roundTrip); return nil })
-		if took := time.Since(began); err != nil || took > given {
-			t.Errorf("it takes %v: %v", took, err)
-		}
-		for slot, times := range asked {
-			if times != 1 {
-				t.Fatalf("slot %d was asked %d times", slot, times)
-			}
-		}
-	})
 }

@@ -37,15 +37,17 @@ type Ahead struct {
 
 // FindAhead compares all slots with a time in µs.
 func FindAhead(ctx context.Context, calls grid.Calls, now int64) (all Ahead, err error) {
-	found, body := make([]Ahead, grid.Slots), appendAheadQuery(nil, aheadQuery{now})
-	err = call.EachSlot(func(s grid.Slot) (err error) {
-		found[s], err = call.Reply[Ahead](calls.Query(ctx, s, kindAhead, body))
-		return err
-	})
-	for _, a := range found {
-		all = Ahead{max(all.Stamp, a.Stamp), append(all.Boards, a.Boards...),
-			append(all.Tournaments, a.Tournaments...)}
-	}
+	err = call.Survey{
+		Kind: kindAhead,
+		Body: func() []byte { return appendAheadQuery(nil, aheadQuery{now}) },
+		Result: func(_ grid.Slot, reply []byte) error {
+			a, err := call.Reply[Ahead](reply, nil)
+			all.Stamp = max(all.Stamp, a.Stamp)
+			all.Boards = append(all.Boards, a.Boards...)
+			all.Tournaments = append(all.Tournaments, a.Tournaments...)
+			return err
+		},
+	}.Run(ctx, calls)
 	slices.Sort(all.Boards)
 	slices.Sort(all.Tournaments)
 	return all, err
@@ -53,10 +55,7 @@ func FindAhead(ctx context.Context, calls grid.Calls, now int64) (all Ahead, err
 
 // Rewind sets every slot's logical time back to its leader's clock.
 func Rewind(ctx context.Context, calls grid.Calls) error {
-	return call.EachSlot(func(s grid.Slot) error {
-		_, err := calls.Repeat(ctx, s, kindRewind, pack.AppendArray(nil, 0))
-		return err
-	})
+	return call.AllSlots().Repeat(ctx, calls, kindRewind, pack.AppendArray(nil, 0))
 }
 
 func (s *Slot) ahead(q aheadQuery) (a Ahead, _ error) {

@@ -13,7 +13,7 @@ import (
 )
 
 // kindHasUser queries whether the slot has any data that KindDeleteUser would remove. The body of
-// both is a call.UserQuery, and the reply is a call.BoolReply.
+// both is a call.UserQuery, and the reply is a call.BoolReply. 0x00F7 is call.KindSlotBatch.
 const kindHasUser grid.Kind = 0x00F6
 
 // deleteUser deletes a user's data from all slots, the archive and the record tables.
@@ -22,15 +22,11 @@ func deleteUser(ctx context.Context, s *grid.Services, user grid.ID) error {
 		return err
 	}
 	body := call.AppendUserQuery(nil, call.UserQuery{User: user})
-	err := call.EachSlot(func(slot grid.Slot) error {
-		has, err := call.Reply[call.BoolReply](s.Calls.Query(ctx, slot, kindHasUser, body))
-		if err != nil || !has.Yes {
-			return err
-		}
-		_, err = s.Calls.Repeat(ctx, slot, KindDeleteUser, body)
-		return err
-	})
+	slots, err := call.AllSlots().Where(ctx, s.Calls, kindHasUser, body)
 	if err != nil {
+		return err
+	}
+	if err := slots.Repeat(ctx, s.Calls, KindDeleteUser, body); err != nil {
 		return err
 	}
 	if s.Archive != nil {
@@ -79,16 +75,12 @@ func deleteArchived(ctx context.Context, s *grid.Services, user grid.ID, body []
 	if err := s.Archive.DeleteUser(ctx, user); err != nil {
 		return err
 	}
-	slots := make([]grid.Slot, len(keys))
+	slots := make(call.Slots, len(keys))
 	for i, key := range keys {
 		slots[i] = grid.SlotOf(key)
 	}
 	slices.Sort(slots)
-	slots = slices.Compact(slots)
-	return call.Each(len(slots), func(i int) error {
-		_, err := s.Calls.Repeat(ctx, slots[i], KindDeleteUser, body)
-		return err
-	})
+	return slices.Compact(slots).Repeat(ctx, s.Calls, KindDeleteUser, body)
 }
 
 // shadowUser hides or reveals a user's data in all features when a shadow ban is set or lifted.

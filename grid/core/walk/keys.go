@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/tidwall/btree"
 
@@ -35,29 +34,24 @@ type keysReply struct {
 // Keys returns a page of the keys of all slots. Each slot must answer the query of the given kind
 // with AppendKeys.
 func Keys(ctx context.Context, c grid.Calls, kind grid.Kind, r KeyRange) ([]string, error) {
-	var mu sync.Mutex
 	var keys []string
-	err := call.EachSlot(func(slot grid.Slot) error {
-		before := "" // once the page is full, only keys before its last one matter
-		mu.Lock()
-		if len(keys) == r.Limit {
-			before = keys[r.Limit-1]
-		}
-		mu.Unlock()
-		q := keysQuery{r.Limit, r.Prefix, r.After, before}
-		reply, err := call.Query[keysReply](ctx, c, slot, kind, q)
-		if err != nil {
+	q := keysQuery{limit: r.Limit, prefix: r.Prefix, after: r.After}
+	err := call.Survey{
+		Kind: kind,
+		Body: func() []byte { return appendKeysQuery(nil, q) },
+		Result: func(_ grid.Slot, reply []byte) error {
+			found, err := call.Reply[keysReply](reply, nil)
+			for _, key := range found.keys {
+				i, _ := slices.BinarySearch(keys, key)
+				keys = slices.Insert(keys, i, key)
+			}
+			if len(keys) >= r.Limit {
+				keys = keys[:r.Limit]
+				q.before = keys[r.Limit-1] // later keys cannot be on the page any more
+			}
 			return err
-		}
-		mu.Lock()
-		defer mu.Unlock()
-		for _, key := range reply.keys {
-			i, _ := slices.BinarySearch(keys, key)
-			keys = slices.Insert(keys, i, key)
-		}
-		keys = keys[:min(len(keys), r.Limit)]
-		return nil
-	})
+		},
+	}.Run(ctx, c)
 	return keys, err
 }
 

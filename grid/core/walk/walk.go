@@ -5,7 +5,6 @@ package walk
 import (
 	"context"
 	"encoding/binary"
-	"sync/atomic"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
@@ -81,20 +80,7 @@ func Slots(
 			place = nil
 		}
 	}
-	query := func(slot grid.Slot, cursor []byte) ([]byte, error) {
-		return c.Query(ctx, slot, kind, appendRequest(nil, Request{r.User, cursor}))
-	}
-	// Most slots have nothing, and thousands of round trips in a row would take a second. Fetch the
-	// first replies of the later slots concurrently, until they are enough to fill the page.
-	first := make([][]byte, grid.Slots)
-	var fetched atomic.Int64
-	err = call.EachSlot(func(slot grid.Slot) (err error) {
-		if int(slot) > at && fetched.Load() < PageBytes {
-			first[slot], err = query(slot, nil)
-			fetched.Add(int64(len(first[slot])))
-		}
-		return err
-	})
+	first, err := firstReplies(ctx, c, kind, r.User, at)
 	if err != nil {
 		return page, err
 	}
@@ -105,7 +91,9 @@ func Slots(
 		}
 		reply := first[at]
 		if reply == nil || place != nil {
-			if reply, err = query(grid.Slot(at), place); err != nil {
+			body := appendRequest(nil, Request{r.User, place})
+			reply, err = c.Query(ctx, grid.Slot(at), kind, body)
+			if err != nil {
 				return page, err
 			}
 		}
@@ -114,9 +102,38 @@ func Slots(
 			return page, err
 		}
 		page.Items = append(page.Items, some.Items...)
-		if size, place = size+len(reply), some.Next; place == nil {
+		size += len(reply)
+		place = some.Next
+		if place == nil {
 			at++
 		}
 	}
 	return page, nil
+}
+
+// firstReplies returns the first reply of each slot after a given one, as far as they are needed to
+// fill a page. The other slots' entries are nil.
+func firstReplies(
+	ctx context.Context, c grid.Calls, kind grid.Kind, user grid.ID, after int,
+) ([][]byte, error) {
+	replies := make([][]byte, grid.Slots)
+	bytes := 0
+	last := grid.Slot(grid.Slots - 1) // the page ends here at the latest
+	return replies, call.Survey{
+		Kind:   kind,
+		Body:   func() []byte { return appendRequest(nil, Request{User: user}) },
+		Wanted: func(slot grid.Slot) bool { return int(slot) > after && slot <= last },
+		Result: func(slot grid.Slot, reply []byte) error {
+			if slot <= last {
+				replies[slot] = reply
+				bytes += len(reply)
+			}
+			for bytes-len(replies[last]) >= PageBytes {
+				bytes -= len(replies[last])
+				replies[last] = nil
+				last--
+			}
+			return nil
+		},
+	}.Run(ctx, c)
 }

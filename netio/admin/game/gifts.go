@@ -5,10 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync/atomic"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/gift"
 	"github.com/thronggrid/throng/netio/admin/game/playerlist"
@@ -113,7 +111,7 @@ func (q *GiftRequest) find(c *route.Call) (users []grid.ID, p GiftPreview, err e
 	if q.Everyone == (q.List != "") {
 		return nil, p, invalid("choose either everyone or a list with at least one player")
 	} else if q.Everyone {
-		p.Players, err = countAccounts(c)
+		p.Players, err = accounts(c).Count(c)
 		return nil, p, err
 	}
 	file, err := uploaded("list", q.List)
@@ -133,16 +131,6 @@ func (q *GiftRequest) find(c *route.Call) (users []grid.ID, p GiftPreview, err e
 	p.Column = list.Column
 	users, err = p.resolve(c, list.Rows)
 	return users, p, err
-}
-
-func countAccounts(c *route.Call) (int, error) {
-	var n atomic.Int64
-	err := call.EachSlot(func(slot grid.Slot) error {
-		census, err := accounts(c).Census(c, slot, nil, 0)
-		n.Add(int64(census.Accounts))
-		return err
-	})
-	return int(n.Load()), err
 }
 
 // resolve returns the distinct users that rows name, and counts the rows.

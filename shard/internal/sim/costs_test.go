@@ -69,6 +69,7 @@ var visitSteps = map[string]func(*visit){
 	"elsewhere": func(v *visit) { v.token = v.other.logIn(v.id) },
 	"function":  func(v *visit) { v.must(v.token, `POST /v2/rpc/empty ""`) },
 	"account":   func(v *visit) { v.must(v.token, "GET /v2/account") },
+	"delete":    func(v *visit) { v.must(v.token, "DELETE /v2/account") },
 	"friends":   func(v *visit) { v.must(v.token, "GET /v2/friend") },
 	"logout":    func(v *visit) { v.must(v.token, "POST /v2/session/logout {}") },
 	"score":     func(v *visit) { v.must(v.token, "POST /v2/leaderboard/"+v.board+` {"score":1}`) },
@@ -138,6 +139,17 @@ func TestCostOfAJoinGrowsOnlyByItsStatus(t *testing.T) {
 		c := costCases[slices.IndexFunc(costCases, isJoin)]
 		if got := m.count(c); got.entries != c.entries || got.messages != c.messages+nodes-3 {
 			t.Errorf("%+v on %d nodes, and %+v on three", got, nodes, c.cost)
+		}
+	})
+}
+
+func TestCostOfDeletingAGuest(t *testing.T) {
+	parallel(t)
+	withMeter(t, 3, func(m *meter) {
+		got := m.count(costCase{given: "login", steps: "delete"})
+		t.Logf("%d messages between nodes", got.messages)
+		if got.messages > 200 {
+			t.Error("want at most 200")
 		}
 	})
 }

@@ -1,37 +1,37 @@
 package sim
 
 import (
-	"slices"
+	"context"
+	"fmt"
 	"testing"
+	"time"
 
-	"github.com/thronggrid/throng/shard/cluster"
+	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/shard/meta"
 )
 
-// TestQuickSurvey checks that a quick survey reports every node's replicas, but not their sizes.
-func TestQuickSurvey(t *testing.T) {
+// A query for all slots must reach each one exactly once, also while the nodes disagree about the slot table.
+func TestSurveyDuringAReshard(t *testing.T) {
 	parallel(t)
-	inBubble(t, 1, func(t *testing.T) {
-		w := newWorld(t, 1, size{3, 3})
-		go w.net.run()
-		for _, n := range w.nodes {
-			n.start()
+	withCluster(t, 1, size{3, 3}, func(w *world) {
+		const players = 100
+		e := w.startEdge(w.nodes[0], nil)
+		defer e.stop()
+		for n := range players {
+			e.logIn(fmt.Sprint("player-", n))
 		}
-		w.failIf(!w.newClient(1, newNumbers(1)).create(), "the boards could not be created")
-		w.await(settleWithin, w.unsettled)
+		w.net.setLate("", w.nodes[0].addr, 20*time.Millisecond)
+		defer w.net.heal()
 		at, _ := w.nodes[0].running()
-		full, fullErr := at.Cluster.Survey(t.Context(), false)
-		quick, quickErr := at.Cluster.QuickSurvey(t.Context())
-		w.close()
-		if err := w.failed(); err != nil || fullErr != nil || quickErr != nil || len(quick.Nodes) != 3 {
-			t.Fatal(err, fullErr, quickErr, quick)
+		w.reshard(at, at.Topology.Topology(), meta.ReshardRequest{Remove: []int{1}})
+		surveys := 0
+		for ; at.Shards.Table().Uses(1) && surveys < 1000; surveys++ {
+			began := time.Now()
+			count, err := (&account.Client{Calls: e.calls}).Count(context.Background())
+			w.failIf(err != nil || count != players, "counted %d accounts: %v", count, err)
+			w.failIf(time.Since(began) > 2*time.Second, "a survey took %v", time.Since(began))
+			time.Sleep(50 * time.Millisecond)
 		}
-		sized := func(r cluster.Replica) bool { return r.Bytes > 0 }
-		for number, got := range quick.Nodes {
-			want := full.Nodes[number]
-			if !got.Answered || len(got.Replicas) != len(want.Replicas) ||
-				slices.ContainsFunc(got.Replicas, sized) || !slices.ContainsFunc(want.Replicas, sized) {
-				t.Errorf("node %d: quick survey %+v, full survey %+v", number, got, want)
-			}
-		}
+		w.failIf(surveys == 0 || at.Shards.Table().Uses(1), "the reshard did not end during the surveys")
 	})
 }
