@@ -42,6 +42,12 @@ func (l *Loop) sweep() {
 	}
 }
 
+// TickDue is like Tick, and also lets the loop measure how late it handles the tick.
+func (l *Loop) TickDue(due time.Time) {
+	l.due.CompareAndSwap(nil, &due)
+	l.Tick()
+}
+
 // Tick advances the loop's clock by one tick. It is safe for concurrent use.
 func (l *Loop) Tick() {
 	l.ticks.Add(1)

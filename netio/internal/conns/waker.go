@@ -40,8 +40,7 @@ func (l *Loop) runWaker() {
 		case <-l.waker.later:
 			pause.Reset(chokedPause)
 		case due := <-ticker.C:
-			l.due.CompareAndSwap(nil, &due)
-			l.Tick()
+			l.TickDue(due)
 		case <-l.server.running.Done():
 			l.runner.close()
 			return
