@@ -117,7 +117,9 @@ func (x *tx) isVacant(s *shape, first, last []record.Value) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	from, end := s.appendRowKey(nil, first), append(s.appendRowKey(nil, last), 0)
+	from := s.appendRowKey(nil, first)
+	end := append(s.appendRowKey(nil, last), 0)
+	x.reads.addRange(from, end)
 	some := it.SeekGEWithLimit(from, end) == pebble.IterValid && bytes.Compare(it.Key(), end) < 0
 	if err := it.Error(); err != nil {
 		return false, x.unreadable(s, err)

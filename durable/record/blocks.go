@@ -61,6 +61,7 @@ func (x *tx) expand(s *shape, index int, block []byte, limit int) (entries [][]b
 	var o pebble.IterOptions
 	o.LowerBound = append(s.appendHead(nil, record.ByKey), key...)
 	o.UpperBound = record.Successor(bytes.Clone(o.LowerBound))
+	x.reads.addRange(o.LowerBound, o.UpperBound)
 	it, err := from.NewIter(&o)
 	if err != nil {
 		return nil, x.unreadable(s, err)
@@ -89,6 +90,7 @@ func (x *tx) deleteEntry(s *shape, index int, entry []byte) error {
 	if err != nil {
 		return err
 	}
+	x.reads.addKey(blockOf(entry))
 	if has, err := hasKey(from, blockOf(entry)); err != nil {
 		return x.unreadable(s, err)
 	} else if !has {

@@ -3,10 +3,12 @@
 //
 // # Transactions
 //
-// Update takes the write lock, collects its writes in a batch, applies the batch without syncing
-// and releases the lock. It then waits for a group commit (syncer.go). Write transactions are
-// numbered, and after each sync the last number is recorded as the high-water mark (mark.go) before
-// the calls return. View reads a snapshot. Rows read by an Update are cached (row_cache.go).
+// Updates run in parallel, with optimistic concurrency control. Each collects its writes in a
+// batch, and takes the write lock only to append the batch to Pebble's log, without syncing. If a
+// concurrent commit has changed what it read (conflicts.go), it runs once more, under that lock. It
+// then waits for a group commit (syncer.go). Write transactions are numbered, and after each sync
+// the last number is recorded as the high-water mark (mark.go) before the calls return. View reads
+// a snapshot. Rows read by an Update are cached (row_cache.go).
 //
 // Unsynced writes are visible immediately. Every transaction, even a read-only or failed one,
 // therefore waits until everything that it may have read is on disk.
@@ -115,6 +117,6 @@
 //
 // The limits of grid/record apply. Memory use is the block cache (including memtables), half as
 // much for the row cache, up to three times TransactionBytesMax per Update, and about two pages per
-// Scan. An Update's callback blocks all other writers. Give rows that are used together a common
-// key prefix.
+// Scan. An Update's second attempt blocks all other writers. Give rows that are used together a
+// common key prefix.
 package record

@@ -100,7 +100,7 @@ func (s *Store) step(f func(*pebble.Batch) (*shape, error)) error {
 
 func (s *Store) apply(f func(*pebble.Batch) (*shape, error)) (n uint64, err error) {
 	s.writing <- struct{}{}
-	defer func() { <-s.writing }()
+	defer s.unlockWrites()
 	b := s.pebble.NewBatch()
 	defer b.Close()
 	to, err := f(b)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"pgregory.net/rapid"
 
@@ -14,39 +15,41 @@ import (
 // The row cache always matches the committed data, and holds recently read rows.
 func TestRowCacheMatchesStore(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		r, is := newRowCache(8*cachedBytesMax), map[string]string{}
-		key, values := rapid.StringN(1, 2, 2), []string{"a", "bb", string(make([]byte, cachedBytesMax))}
+		r := newRowCache(8 * cachedBytesMax)
+		stored := map[string]string{}
+		values := []string{"a", "bb", string(make([]byte, cachedBytesMax)), ""} // an empty value deletes the row
 		for range rapid.IntRange(1, 60).Draw(t, "steps") {
-			k := key.Draw(t, "key")
-			switch rapid.IntRange(0, 3).Draw(t, "what") {
-			case 0:
-				r.hide([]byte(k))
-				if r.get([]byte(k)) != nil {
-					t.Fatalf("%q is read while a transaction writes it", k)
-				}
-				if rapid.Bool().Draw(t, "give up") {
-					continue
-				}
-				is[k] = rapid.SampledFrom(append(values, "")).Draw(t, "value") // an empty value deletes the row
-				r.wrote([]byte(k), []byte(is[k]))
-			case 1:
-				r.forget([]byte(k))
-			default:
-				if is[k] == "" {
-					is[k] = values[0] // simulate a write made while the row was not cached
-				}
-				r.set([]byte(k), []byte(is[k]))
-				if known := r.get([]byte(k)) != nil; known != (len(k)+len(is[k]) <= cachedBytesMax) {
-					t.Fatalf("%q is remembered: %v", k, known)
+			k := rapid.StringN(1, 2, 2).Draw(t, "key")
+			var use, other cacheUse
+			var batch pebble.Batch
+			value := stored[k]
+			read := value != "" && rapid.Bool().Draw(t, "read")
+			if read {
+				use.miss([]byte(k), []byte(value))
+			}
+			if rapid.Bool().Draw(t, "write") {
+				value = rapid.SampledFrom(values).Draw(t, "value")
+				use.hide([]byte(k))
+				_ = batch.Set([]byte(k), []byte(value), nil)
+				if r.get(&use, []byte(k)) != nil {
+					t.Fatalf("a transaction reads the old value of %q after writing it", k)
 				}
 			}
-			for _, k := range slices.Sorted(maps.Keys(is)) {
-				if value := r.get([]byte(k)); value != nil && string(value) != is[k] {
-					t.Fatalf("%q is %q, want %q", k, value, is[k])
+			if rapid.Bool().Draw(t, "commit") {
+				r.commit(&use, &batch)
+				small := max(len(stored[k]), len(value)) < cachedBytesMax
+				if read && small && string(r.get(&other, []byte(k))) != value {
+					t.Fatalf("%q is not cached", k)
+				}
+				stored[k] = value
+			}
+			for _, k := range slices.Sorted(maps.Keys(stored)) {
+				if value := r.get(&other, []byte(k)); value != nil && string(value) != stored[k] {
+					t.Fatalf("%q is %q, want %q", k, value, stored[k])
 				}
 			}
-			if r.get([]byte("never")) != nil {
-				t.Fatal("what was never read is remembered")
+			if r.get(&other, []byte("never")) != nil {
+				t.Fatal("a row that was never read is cached")
 			}
 		}
 	})

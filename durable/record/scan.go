@@ -27,9 +27,11 @@ func (x *tx) Scan(t *record.Table, r record.Range) (page record.Page, err error)
 		return page, nil
 	}
 	var o pebble.IterOptions
-	if o.LowerBound, o.UpperBound = s.bounds(b); s.coarse && b.Index != record.ByKey {
+	o.LowerBound, o.UpperBound = s.bounds(b)
+	if s.coarse && b.Index != record.ByKey {
 		o.LowerBound = s.blockStart(b, o.LowerBound)
 	}
+	x.reads.addRange(o.LowerBound, o.UpperBound)
 	from, err := x.reader(s)
 	if err != nil {
 		return page, err
@@ -52,7 +54,8 @@ func (x *tx) Scan(t *record.Table, r record.Range) (page record.Page, err error)
 		page.Rows = append(page.Rows, row)
 		return true
 	}
-	if first(); b.Index == record.ByKey {
+	first()
+	if b.Index == record.ByKey {
 		err = x.scanRows(s, it, step, add)
 	} else if s.coarse {
 		err = x.scanCoarse(s, it, &r, b, add)
@@ -61,6 +64,9 @@ func (x *tx) Scan(t *record.Table, r record.Range) (page record.Page, err error)
 	}
 	if failed := errors.Join(it.Error(), it.Close()); failed != nil && err == nil {
 		err = x.unreadable(s, failed)
+	}
+	if err == nil {
+		err = x.validate()
 	}
 	if err != nil {
 		return record.Page{}, err

@@ -33,9 +33,10 @@ type Store struct {
 	mark     *mark                  // the high-water mark file; nil until opened
 	shapes   atomic.Pointer[shapes] // table layouts; replaced only under the write lock
 	syncs    *syncer
-	writing  chan struct{} // the write lock
-	rowCache *rowCache     // the write lock guards this field and the next
-	scratch  scratch
+	writing  chan struct{}            // the write lock
+	applied  atomic.Pointer[writeSet] // the last commit that Pebble and the row cache both have
+	rowCache *rowCache
+	scratch  sync.Pool // of *scratch
 	appends  appends
 	seeks    pebble.IterOptions // constant options for point lookups
 	count    counters
@@ -81,69 +82,6 @@ func (s *Store) view(ctx context.Context, f func(record.Reader) error) error {
 		return refused(failed)
 	}
 	return err
-}
-
-// Update implements record.Store.
-func (s *Store) Update(ctx context.Context, f func(record.Tx) error) error {
-	began := s.clock.Micros()
-	return s.end(&s.count.updates, began, s.update(ctx, f))
-}
-
-func (s *Store) update(ctx context.Context, f func(record.Tx) error) error {
-	if err := s.enter(); err != nil {
-		return err
-	}
-	defer s.leave()
-	select {
-	case s.writing <- struct{}{}:
-	case <-ctx.Done():
-		return record.Interrupted(ctx)
-	}
-	seen, wrote, err := s.write(ctx, f)
-	if !wrote {
-		if failed := s.syncs.wait(seen); failed != nil {
-			return refused(failed)
-		}
-		return err
-	}
-	if err == nil {
-		err = s.syncs.sync(seen)
-	}
-	if err != nil {
-		return unknown(err)
-	}
-	return nil
-}
-
-// write runs f in a transaction and then releases the write lock, which the caller must hold. If f
-// wrote something, write returns the new transaction's number. Otherwise it returns the number of
-// the latest transaction that was visible to f.
-func (s *Store) write(
-	ctx context.Context, f func(record.Tx) error,
-) (seen uint64, wrote bool, err error) {
-	defer func() { <-s.writing }()
-	seen = s.syncs.begun.Load()
-	x := &tx{Attempt: record.NewAttempt(ctx), store: s, shapes: s.shapes.Load(),
-		from: s.pebble, scratch: s.scratch,
-		batch: s.pebble.NewBatch(pebble.WithMaxRetainedSizeBytes(batchBytesKept))}
-	defer x.release()
-	if err := x.Begin(); err != nil {
-		return seen, false, err
-	}
-	err = x.End(f(x))
-	s.scratch = x.scratch.small()
-	if err != nil || x.batch.Empty() {
-		return seen, false, err
-	}
-	if err := s.latch.Err(); err != nil {
-		return seen, false, err
-	}
-	s.count.written.Add(1)
-	seen, err = s.syncs.apply(x.batch)
-	if x.hid {
-		s.rowCache.applied(x.batch)
-	}
-	return seen, true, err
 }
 
 // enter registers a running call, so that Close waits for it. It fails if the store is closed or

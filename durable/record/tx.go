@@ -21,24 +21,24 @@ type tx struct {
 	from   pebble.Reader    // source of reads: a snapshot in a View; see tx.reader for an Update
 	batch  *pebble.Batch    // nil in a View
 	rows   *pebble.Iterator // iterator for lookups by key; created on first use
-	hid    bool             // the transaction wrote a row that is in the row cache
 }
 
-// scratch holds encoding buffers that successive updates reuse.
-type scratch struct{ key, value []byte }
+// scratch holds the memory that successive updates reuse.
+type scratch struct {
+	key, value []byte // encoding buffers
+	reads      readSet
+	cached     cacheUse
+}
 
-// scratchBytesMax is the largest scratch buffer that is kept.
-const scratchBytesMax = 512 << 10
+// scratchBytesMax is the size of the largest scratch that is kept.
+const scratchBytesMax = 1 << 20
 
 // batchBytesKept is the largest write batch whose memory is reused. It is above Pebble's default,
 // so that the chat archive's transactions fit.
 const batchBytesKept = 4 << 20
 
-func (s scratch) small() scratch {
-	if cap(s.key) > scratchBytesMax || cap(s.value) > scratchBytesMax {
-		return scratch{}
-	}
-	return s
+func (s *scratch) bytes() int {
+	return cap(s.key) + cap(s.value) + cap(s.reads.copies) + cap(s.cached.copies)
 }
 
 var _ record.Tx = (*tx)(nil)
@@ -63,9 +63,9 @@ func (x *tx) closeSeeker() (err error) {
 	return err
 }
 
-// reader returns the source for the transaction's reads. An Update reads the database directly
-// under the write lock, until it reads after writing. Its writes are then copied to an indexed
-// Pebble batch, through which reads see the uncommitted writes.
+// reader returns the source for the transaction's reads. An Update reads the database directly,
+// until it reads after writing. Its writes are then copied to an indexed Pebble batch,
+// through which reads see the uncommitted writes.
 func (x *tx) reader(s *shape) (pebble.Reader, error) {
 	if x.batch == nil || x.batch.Empty() || x.batch.Indexed() {
 		return x.from, nil
@@ -114,8 +114,12 @@ func (x *tx) unreadable(s *shape, err error) error {
 	return x.Fail(x.store.fail(fmt.Errorf("read the table %s: %w", s.Name, err)))
 }
 
-// corrupt fails the transaction and the whole store with a corruption error.
+// corrupt fails the transaction and the whole store with a corruption error, unless a concurrent
+// commit may be the cause of the inconsistency.
 func (x *tx) corrupt(s *shape, key []byte, reason string) error {
+	if err := x.validate(); err != nil {
+		return err
+	}
 	return x.Fail(x.store.fail(disk.Corrupt(
 		fmt.Sprintf("the row %x of the table %s", key, s.Name), reason)))
 }
@@ -175,19 +179,32 @@ func (x *tx) loadMany(s *shape, keys [][]record.Value) ([]*record.Row, error) {
 
 // load returns the row that is stored under a key, or nil.
 func (x *tx) load(s *shape, key []byte) (*record.Row, error) {
-	if x.batch != nil {
-		if value := x.store.rowCache.get(key); value != nil {
-			return x.decode(s, key, value)
+	if value := x.findCached(key); value != nil {
+		if err := x.validate(); err != nil {
+			return nil, err
 		}
+		return x.decode(s, key, value)
 	}
 	value, err := x.find(s, key)
 	if err != nil || value == nil {
 		return nil, err
 	}
-	if x.batch != nil && x.batch.Empty() {
-		x.store.rowCache.set(key, value)
+	if x.batch != nil {
+		x.cached.miss(key, value)
 	}
 	return x.decode(s, key, value)
+}
+
+// findCached is like find for the row cache, which only Updates use.
+func (x *tx) findCached(key []byte) []byte {
+	if x.batch == nil {
+		return nil
+	}
+	value := x.store.rowCache.get(&x.cached, key)
+	if value != nil {
+		x.reads.addKey(key)
+	}
+	return value
 }
 
 // find returns the value stored under a row key, or nil. The value is valid until the next call.
@@ -202,7 +219,8 @@ func (x *tx) find(s *shape, key []byte) (value []byte, err error) {
 	if err := errors.Join(err, it.Error()); err != nil {
 		return nil, x.unreadable(s, err)
 	}
-	return value, nil
+	x.reads.addKey(key)
+	return value, x.validate()
 }
 
 // decode decodes a stored row. A corrupt row fails the whole store.
@@ -242,11 +260,11 @@ func (x *tx) put(s *shape, t *record.Table, r *record.Row, isNew bool) (err erro
 		}
 	// A table with only key columns needs no read, because a row's index entries never change. A
 	// cached row has them already, and writing them again for any other row does no harm.
-	case x.store.rowCache.get(x.key) != nil:
+	case x.findCached(x.key) != nil:
 		old = r
 	}
-	if !isNew && x.store.rowCache.hide(x.key) {
-		x.hid = true
+	if !isNew {
+		x.cached.hide(x.key)
 	}
 	x.value = appendValue(x.value[:0], x.key, r, s.written)
 	if err := x.batch.Set(x.key, x.value, nil); err != nil {
@@ -277,9 +295,7 @@ func (x *tx) Delete(t *record.Table, key ...record.Value) error {
 			return err
 		}
 	}
-	if x.store.rowCache.hide(x.key) {
-		x.hid = true
-	}
+	x.cached.hide(x.key)
 	if err := x.batch.Delete(x.key, nil); err != nil {
 		return x.Fail(fmt.Errorf("delete from the table %s: %w", t.Name, err))
 	}

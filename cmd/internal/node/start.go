@@ -295,7 +295,8 @@ func (n *Node) edgeOptions(s *grid.Services) netio.Options {
 	queue := commit.Options{Ops: slot.Ops(new(*s)), Records: s.Records, Clock: n.clock,
 		Gate: &n.gate, Logger: n.log, FindAccount: accounts.Check, Budgets: n.budgets,
 		Linger: commit.DefaultLinger, FeatureLevel: n.level,
-		Failed: func(err error) { _ = calls.NoteError(err) }}
+		GroupsMax: func() int { return n.cores },
+		Failed:    func(err error) { _ = calls.NoteError(err) }}
 	if n.database != nil {
 		queue.Groups = n.database.WriteBatches
 		queue.GroupsMax = n.database.WriteBatchesMax

@@ -31,7 +31,7 @@
 //	client_periods    period, client   the 10-minute period of the client's last write
 //
 // Rows live for one to two periods after their last use, and clients stop retrying after half a
-// period. A client's first write in a period deletes up to two expired rows.
+// period. For each client's first write in a period, up to two expired rows are deleted.
 //
 // # Invariants
 //

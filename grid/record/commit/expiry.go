@@ -16,38 +16,29 @@ type expiry struct {
 	done  bool
 }
 
-// expiresAtOnce is how many clients are deleted from a database together.
+// expiresAtOnce is how many clients are deleted together.
 const expiresAtOnce = 64
 
-// expire deletes a few expired clients in the group's own transaction, on an embedded store.
-func (g *group) expire(tx record.Tx) error {
-	if g.database {
-		return nil
+// expireClients makes up for the clients that a committed group has renewed, by deleting expired
+// ones. That gets a transaction of its own, or it would delay each group and make concurrent groups
+// conflict.
+func (c *committer) expireClients(renewed int, now int64) {
+	owed := c.expiries.Add(int64(renewed * expiresMax))
+	if owed < expiresAtOnce || c.expiring.Swap(true) {
+		return
 	}
-	g.expiry = *g.committer.expiry.Load()
-	return g.expiry.expireAt(tx, g.now, g.rows.renewed*expiresMax)
-}
-
-// keepExpiry records the progress of a group whose transaction has committed. On a database the
-// scan would delay the group by two round trips, so it gets a transaction of its own.
-func (g *group) keepExpiry() {
-	c, now := g.committer, g.now
-	if !g.database {
-		c.expiry.Store(new(g.expiry))
-	} else if c.expiries.Add(int64(g.rows.renewed*expiresMax)) >= expiresAtOnce &&
-		!c.expiring.Swap(true) {
-		limit := int(min(c.expiries.Swap(0), record.RowsMax))
-		go func() {
-			defer c.expiring.Store(false)
-			var next expiry
-			if c.options.Records.Update(context.Background(), func(tx record.Tx) error {
-				next = *c.expiry.Load()
-				return next.expireAt(tx, now, limit)
-			}) == nil {
-				c.expiry.Store(&next)
-			}
-		}()
-	}
+	limit := int(min(c.expiries.Swap(0), record.RowsMax))
+	go func() {
+		defer c.expiring.Store(false)
+		var next expiry
+		err := c.options.Records.Update(context.Background(), func(tx record.Tx) error {
+			next = c.expiry
+			return next.expireAt(tx, now, limit)
+		})
+		if err == nil {
+			c.expiry = next
+		}
+	}()
 }
 
 // expireAt is like expire, for the clients that are inactive at the given time.

@@ -37,9 +37,6 @@ type group struct {
 	// transaction stores this error as the write's result, and does not execute the write again.
 	failed error
 
-	database bool   // the store is a record.Prefetcher
-	expiry   expiry // the state to keep if the transaction commits
-
 	outcomes map[*client]*grid.Outcomes // the results to deliver
 }
 
@@ -75,7 +72,7 @@ func (g *group) commit() error {
 		g.now = g.committer.options.Clock.Micros()
 		err := g.committer.options.Records.Update(context.Background(), g.do)
 		if err == nil {
-			g.keepExpiry()
+			g.committer.expireClients(g.rows.renewed, g.now)
 		}
 		if g.accounts.open() {
 			g.lookUp()
@@ -107,10 +104,7 @@ func (g *group) do(tx record.Tx) error {
 	if !g.confirm() {
 		return errLookUp
 	}
-	if err := g.rows.store(tx, g.now, g.out); err != nil {
-		return err
-	}
-	return g.expire(tx)
+	return g.rows.store(tx, g.now, g.out)
 }
 
 // load reads the stored results of the clients' earlier writes, to detect retries. It also
@@ -123,7 +117,7 @@ func (g *group) load(tx record.Tx) error {
 	}
 	g.read.begin(g.now, running)
 	database, is := tx.(record.Prefetcher)
-	if g.database = is; !is {
+	if !is {
 		return cmp.Or(g.rows.load(tx), g.read.load(tx))
 	}
 	if len(running) == 1 && running[0].plan.Appends && database.CanAppend() {

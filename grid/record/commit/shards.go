@@ -54,9 +54,9 @@ type committer struct {
 
 	filled chan struct{} // ends c.await
 
-	expiry   atomic.Pointer[expiry] // progress of deleting expired clients
-	expiries atomic.Int64           // how many clients a database should delete next
-	expiring atomic.Bool            // a goroutine is deleting them
+	expiries atomic.Int64 // how many expired clients to delete next
+	expiring atomic.Bool  // a goroutine is deleting them
+	expiry   expiry       // that goroutine's progress
 
 	mu struct {
 		sync.Mutex
@@ -88,7 +88,6 @@ func Over(s grid.Shards, o Options) Shards {
 		o.GroupsMax = o.Groups
 	}
 	c := &committer{options: o, filled: make(chan struct{}, 1)}
-	c.expiry.Store(new(expiry))
 	c.mu.load.size, c.mu.busy = groupWritesMax, map[record.Owner]int{}
 	if o.Budgets != nil {
 		o.Budgets.Include(c.stats)
