@@ -150,13 +150,15 @@ func compare(t *testing.T, name string, got []string) {
 		got[i] = strings.Replace(line, " 0e91 slots=16 9a05a0c0000011", " 0e91 slots=16 9a05a0c0000000", 1)
 	}
 	// Deleting an account now also deletes its rows in newer tables, and the friend requests that it has sent. A list
-	// of notifications reads the current names of their senders.
+	// of notifications reads the current names of their senders. Expired clients are deleted in batches, and not by the
+	// next write.
 	declared := recording(t, "declared")
 	changed := func(line string) bool {
 		f := strings.Fields(line)
 		return f[1] == "delete" && !slices.Contains(declared, f[2]+" table") ||
 			name == "friends" && f[0] == "32:account.delete" && strings.HasPrefix(f[2], "notification") ||
-			strings.Contains(line, ":notification.list query 058d ")
+			strings.Contains(line, ":notification.list query 058d ") ||
+			strings.Contains(line, ":expires delete client_")
 	}
 	got = slices.DeleteFunc(got, changed)
 	want, same := slices.DeleteFunc(recording(t, name), changed), 0
