@@ -7,6 +7,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/segment"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -67,7 +68,7 @@ func (m *Machine) EncodeDigest(
 	w io.Writer, pause func() error, each func(SlotDigest),
 ) (digest uint64, err error) {
 	d := newDigester(m.fences, m.level)
-	_, err = m.encodeTo(w, func(number int, s *slot.Slot) error {
+	_, err = m.encodeTo(w, nil, func(number int, s *slot.Slot) error {
 		h := xxhash.New()
 		if err := s.EncodeForDigest(paced{h, pause}); err != nil {
 			return err
@@ -108,9 +109,12 @@ type Content struct {
 
 // ReadDigest reads and summarizes a snapshot, holding one slot in memory at a time. It passes every
 // slot to the callback, which may be nil. On error it returns the summary so far, without a digest.
-func ReadDigest(r io.Reader, each func(number int, s *slot.Slot)) (c Content, err error) {
+// The store receives the slots' history, which stays in memory if it is nil.
+func ReadDigest(
+	r io.Reader, segments segment.Store, each func(number int, s *slot.Slot),
+) (c Content, err error) {
 	var d *digester
-	c.Bytes, err = decode(r, func(h head) {
+	c.Bytes, err = decode(r, disks{segments: segments}, func(h head) {
 		c.Level, c.Applied, c.Fences = h.level, h.applied, h.fences
 		d = newDigester(h.fences, h.level)
 	}, func(number int, s *slot.Slot) {

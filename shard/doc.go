@@ -15,6 +15,9 @@
 //	slot   [number], then slot.Slot.Encode     … for each slot, in ascending order
 //	move   see move_snapshot.go                … for each slot that is moving or has moved
 //
+// A replica's own snapshots refer to its segments, the files that hold closed periods. Backups,
+// digests and migrations have the same encoding with their content instead.
+//
 // # Slot migration
 //
 // A slot's state is determined by its commands and their timestamps. A migration therefore sends a

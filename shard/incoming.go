@@ -10,6 +10,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/slot"
+	"github.com/thronggrid/throng/grid/core/swap"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
@@ -20,7 +21,8 @@ type incoming struct {
 	sum   uint64 // checksum of the slot data received so far
 	whole bool   // all of the slot's data has arrived
 
-	parts  [][]byte // received chunks, kept until the slot's initial copy is decoded
+	disks  disks
+	parts  []swap.Piece // received chunks, kept for snapshots until the slot's copy is decoded
 	slot   *slot.Slot
 	fences grid.Fences // dead node incarnations that the slot has already cleaned up
 
@@ -31,15 +33,20 @@ type incoming struct {
 	stop   func()
 }
 
-func newIncoming() *incoming {
-	in := &incoming{}
+// partsInMemory is how many parts of an incoming slot are kept in memory. The rest go to disk.
+const partsInMemory = 32
+
+func newIncoming(to disks) *incoming {
+	in := &incoming{disks: to}
 	in.start()
 	return in
 }
 
 func (in *incoming) start() {
 	in.resume, in.stop = iter.Pull(func(wait func(struct{}) bool) {
-		in.err = in.build(pack.NewDecoder(&partReader{in, wait}))
+		d := pack.NewDecoder(&partReader{in, wait})
+		d.Segments = in.disks.segments
+		in.err = in.build(d)
 	})
 }
 
@@ -64,10 +71,18 @@ func (in *incoming) add(number uint64, data []byte) error {
 // feed passes one received chunk of a migrating slot's data to the decoder.
 func (in *incoming) feed(part []byte) {
 	if in.slot == nil {
-		in.parts = append(in.parts, part)
+		in.keep(part)
 	}
 	in.unread = part
 	in.resume()
+}
+
+func (in *incoming) keep(part []byte) {
+	var disk swap.Disk
+	if len(in.parts) >= partsInMemory {
+		disk = in.disks.swap
+	}
+	in.parts = append(in.parts, swap.Put(disk, part))
 }
 
 // nextSum extends a running checksum with one chunk of a migrating slot's data.

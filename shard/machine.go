@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/segment"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/core/swap"
 	"github.com/thronggrid/throng/grid/core/swap/paged"
@@ -30,6 +31,9 @@ type Machine struct {
 	fences  grid.Fences // per node, the lowest incarnation that is not dead
 	level   uint64      // highest feature level of any applied entry
 	applied uint64      // log index of the last entry applied
+	halted  bool        // a command could not read a segment, so the state is incomplete
+
+	segments segment.Store // may be nil
 
 	// due is a time, in µs, before which no slot's timer expires. It is atomic because the Due
 	// method updates it while holding only the read lock.
@@ -58,8 +62,8 @@ type Results interface {
 }
 
 // Apply executes an entry's commands in order and appends their pushes to effects, which may be
-// nil. An error means that the entry cannot be decoded and the node must stop. Only one goroutine,
-// the applier, may call it.
+// nil. After an error the machine must not be used: the entry cannot be decoded, or it needs a
+// damaged segment (*segment.ReadError). Only one goroutine, the applier, may call it.
 func (m *Machine) Apply(index uint64, e *Entry, results Results, effects *grid.Effects) error {
 	if e.Level > m.level {
 		m.setLevel(e.Level)
@@ -69,20 +73,32 @@ func (m *Machine) Apply(index uint64, e *Entry, results Results, effects *grid.E
 	for {
 		more, err := m.run.read(e)
 		m.prefetch(&m.run)
-		m.mu.Lock()
-		m.applied = index
-		for i := range m.run.commands {
-			c := &m.run.commands[i]
-			if c.Kind == slot.KindSweep {
-				m.sweep(e.At, c)
-			}
-			results.Done(m.apply(e.At, c, results.Buffer()))
+		if err := m.applyRun(index, e.At, results); err != nil {
+			return err
 		}
-		m.mu.Unlock()
 		if !more {
 			return err
 		}
 	}
+}
+
+// applyRun executes the commands of m.run under the lock.
+func (m *Machine) applyRun(index uint64, at int64, results Results) (err error) {
+	m.mu.Lock()
+	defer func() {
+		m.halted = m.halted || err != nil
+		m.mu.Unlock()
+	}()
+	defer segment.Catch(&err)
+	m.applied = index
+	for i := range m.run.commands {
+		c := &m.run.commands[i]
+		if c.Kind == slot.KindSweep {
+			m.sweep(at, c)
+		}
+		results.Done(m.apply(at, c, results.Buffer()))
+	}
+	return nil
 }
 
 // setLevel sets the feature level that is in force from now on.
@@ -212,17 +228,24 @@ func (m *Machine) Query(s grid.Slot, kind grid.Kind, body, out []byte) ([]byte, 
 	reply, err := m.query(s, inMemory, body, out)
 	if miss, is := err.(*paged.Miss); is && kind != inMemory {
 		miss.Load() // read from disk without the lock, so that other requests do not wait
-		return m.query(s, kind, body, out)
+		reply, err = m.query(s, kind, body, out)
+	}
+	if _, is := err.(*segment.ReadError); is {
+		return out, ErrUnreadable
 	}
 	return reply, err
 }
 
-func (m *Machine) query(s grid.Slot, kind grid.Kind, body, out []byte) ([]byte, error) {
+func (m *Machine) query(s grid.Slot, kind grid.Kind, body, out []byte) (_ []byte, err error) {
 	if s >= grid.Slots {
 		return out, fault.New(fault.InvalidArgument, "slot %d: there are %d", s, grid.Slots)
 	}
 	m.mu.RLock()
 	defer m.mu.RUnlock()
+	if m.halted {
+		return out, ErrUnreadable
+	}
+	defer segment.Catch(&err)
 	if at := m.slots.get(s); at != nil {
 		return at.Query(kind, body, out)
 	}

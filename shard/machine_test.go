@@ -83,7 +83,7 @@ func checkDigests(t interface{ Fatalf(string, ...any) }, m *Machine) {
 		t.Fatalf("written with the digest %x, want %x (%v)", wrote, want, err)
 	}
 	slots := 0
-	read, err := ReadDigest(&b, func(int, *slot.Slot) { slots++ })
+	read, err := ReadDigest(&b, nil, func(int, *slot.Slot) { slots++ })
 	if err != nil || read.Digest != want || read.Slots != slots || read.Applied != m.applied || pauses < slots {
 		t.Fatalf("%d slots read as %+v, want the digest %x (%v, %d pauses)", slots, read, want, err, pauses)
 	}
@@ -191,7 +191,7 @@ func FuzzSnapshotStream(f *testing.F) {
 	f.Add(b.Bytes())
 	f.Add(movesSample(f))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		_ = decodeValues(pack.NewDecoder(bytes.NewReader(b)), func(head) {}, func(int, *slot.Slot) {},
+		_ = decodeValues(pack.NewDecoder(bytes.NewReader(b)), disks{}, func(head) {}, func(int, *slot.Slot) {},
 			func(_ grid.Slot, x *move) { x.close() })
 	})
 }

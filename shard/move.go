@@ -234,7 +234,7 @@ func (m *Machine) takePart(b *slot.Move, x *move, p place) error {
 			return errHere
 		}
 		x.close()
-		x.epoch, x.in, x.gone = b.Epoch, newIncoming(), false
+		x.epoch, x.in, x.gone = b.Epoch, newIncoming(m.disks()), false
 		if m.turn.Effects != nil {
 			m.turn.Effects.Comes = true
 		}

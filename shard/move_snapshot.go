@@ -59,7 +59,7 @@ func (in *incoming) encode(e *pack.Encoder) {
 	b = pack.AppendUint(in.fences.Append(b), uint64(len(in.parts)))
 	e.End(pack.AppendBool(b, in.slot != nil))
 	for _, part := range in.parts {
-		e.End(pack.AppendBytes(e.Begin(), part))
+		e.End(pack.AppendBytes(e.Begin(), part.Bytes()))
 	}
 	if in.slot != nil {
 		in.slot.Encode(e)
@@ -76,7 +76,7 @@ func (x *move) digest(s grid.Slot) uint64 {
 }
 
 // decodeMove reads a slot's number and migration state from a snapshot.
-func decodeMove(d *pack.Decoder) (s grid.Slot, x *move, err error) {
+func decodeMove(d *pack.Decoder, to disks) (s grid.Slot, x *move, err error) {
 	c := d.Next()
 	more := c.Fields(moveFields)
 	number := c.Uint()
@@ -92,7 +92,7 @@ func decodeMove(d *pack.Decoder) (s grid.Slot, x *move, err error) {
 	case 1:
 		x.out, err = decodeOutgoing(d)
 	case 2:
-		x.in, err = decodeIncoming(d)
+		x.in, err = decodeIncoming(d, to)
 	}
 	return grid.Slot(number), x, err
 }
@@ -122,10 +122,10 @@ func decodeOutgoing(d *pack.Decoder) (*outgoing, error) {
 	return o, err
 }
 
-func decodeIncoming(d *pack.Decoder) (*incoming, error) {
+func decodeIncoming(d *pack.Decoder, to disks) (*incoming, error) {
 	c := d.Next()
 	more := c.Fields(incomingFields)
-	in := &incoming{next: c.Uint(), sum: c.Uint(), whole: c.Bool()}
+	in := &incoming{disks: to, next: c.Uint(), sum: c.Uint(), whole: c.Bool()}
 	var err error
 	if in.fences, err = grid.ReadFences(c); err != nil {
 		return nil, err

@@ -6,6 +6,7 @@ import (
 	"math"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/segment"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -15,6 +16,8 @@ import (
 type DetachedSlots struct {
 	// Only, if set, is a filter: a slot is kept only if it returns true.
 	Only func(grid.Slot) bool
+	// Segments, if set, receives the history of the slots that are read.
+	Segments segment.Store
 
 	slots [grid.Slots]*slot.Slot // nil for unused slots
 	// epochs decides which copy of a slot to keep if several shards have one: the highest value
@@ -30,7 +33,7 @@ const served = math.MaxUint64
 
 // Add reads the snapshot of one shard. All snapshots must be from the same point in time.
 func (l *DetachedSlots) Add(r io.Reader) error {
-	_, err := decode(r, func(h head) {
+	_, err := decode(r, disks{segments: l.Segments}, func(h head) {
 		l.level = max(l.level, h.level, 1)
 	}, func(number int, s *slot.Slot) {
 		l.offer(grid.Slot(number), s, served)
@@ -45,12 +48,14 @@ func (l *DetachedSlots) Add(r io.Reader) error {
 }
 
 // AddSlot reads one encoded slot that was written at the given feature level.
-func (l *DetachedSlots) AddSlot(r io.Reader, at grid.Slot, level uint64) error {
+func (l *DetachedSlots) AddSlot(r io.Reader, at grid.Slot, level uint64) (err error) {
+	defer segment.Catch(&err)
 	if level > Level() {
 		return fmt.Errorf("it needs feature level %d, this program has %d; run a newer one",
 			level, Level())
 	}
 	d := pack.NewDecoder(r)
+	d.Segments = l.Segments
 	s, err := slot.Decode(d)
 	if err != nil {
 		return err
@@ -82,6 +87,9 @@ func (l *DetachedSlots) offerMoving(at grid.Slot, x *move) {
 		l.offer(at, x.in.slot, x.epoch)
 	}
 }
+
+// Level returns the highest feature level of the shards and slots that were added.
+func (l *DetachedSlots) Level() uint64 { return l.level }
 
 // Rank returns the priority of this copy of a slot, or 0 if no copy was added. If several nodes
 // hold a migrating slot at the same moment, the copy with the highest rank is the valid one.

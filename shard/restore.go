@@ -115,7 +115,7 @@ func (m *Machine) load(b *slot.Move, x *move) error {
 		return nil // an earlier attempt has loaded the slot
 	case b.Number == 0:
 		x.close()
-		x.in, x.gone = newIncoming(), false
+		x.in, x.gone = newIncoming(m.disks()), false
 	case x.in == nil || x.in.next != b.Number || x.in.sum != b.Sum:
 		return errPartGap
 	}

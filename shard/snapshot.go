@@ -9,6 +9,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/segment"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -23,11 +24,22 @@ const (
 // Encode writes a snapshot of the machine, which must be a clone. It returns the
 // size of the state, in bytes before compression.
 func (m *Machine) Encode(w io.Writer) (int64, error) {
-	return m.encodeTo(w, nil)
+	return m.encodeTo(w, nil, nil)
 }
 
-// encodeTo is like Encode, but calls the optional callback after every slot.
-func (m *Machine) encodeTo(w io.Writer, each func(int, *slot.Slot) error) (int64, error) {
+// EncodeOwn is like Encode, for a snapshot that stays with the machine's segments. From
+// SegmentLevel, it refers to them instead of repeating their content, and passes each to refer.
+func (m *Machine) EncodeOwn(w io.Writer, refer func(segment.File)) (int64, error) {
+	if m.level < SegmentLevel {
+		return m.Encode(w)
+	}
+	return m.encodeTo(w, refer, nil)
+}
+
+// encodeTo implements Encode. It calls each after every slot. Both callbacks may be nil.
+func (m *Machine) encodeTo(
+	w io.Writer, refer func(segment.File), each func(int, *slot.Slot) error,
+) (int64, error) {
 	z, err := zstd.NewWriter(w, zstd.WithEncoderLevel(zstd.SpeedFastest),
 		zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(zstdWindowBytes))
 	if err != nil {
@@ -35,6 +47,7 @@ func (m *Machine) encodeTo(w io.Writer, each func(int, *slot.Slot) error) (int64
 	}
 	c := &ByteCounter{W: z}
 	e := pack.NewEncoder(c)
+	e.Refer = refer
 	err = m.encode(e, each)
 	if err == nil {
 		err = e.Flush()
@@ -91,9 +104,19 @@ func (m *Machine) encode(e *pack.Encoder, each func(int, *slot.Slot) error) erro
 
 // Decode replaces the machine's state with a snapshot and returns its uncompressed size. On error
 // the machine is unchanged.
-func (m *Machine) Decode(r io.Reader) (int64, error) {
+func (m *Machine) Decode(r io.Reader) (int64, error) { return m.decodeFrom(r, m.disks()) }
+
+// DecodeOwn is like Decode, and also returns the segments that the snapshot refers to. It needs
+// UseSegments.
+func (m *Machine) DecodeOwn(r io.Reader) (int64, []segment.File, error) {
+	opened := &openedSegments{Store: m.segments}
+	size, err := m.decodeFrom(r, disks{m.turn.Swap, opened})
+	return size, opened.files, err
+}
+
+func (m *Machine) decodeFrom(r io.Reader, to disks) (int64, error) {
 	fresh := NewMachine()
-	size, err := decode(r, func(h head) {
+	size, err := decode(r, to, func(h head) {
 		fresh.applied, fresh.fences, fresh.level = h.applied, h.fences, max(h.level, 1)
 	}, func(number int, s *slot.Slot) {
 		s.Swap(m.turn.Swap)
@@ -121,8 +144,10 @@ type head struct {
 // decode reads a whole snapshot and returns its uncompressed size. The three callbacks receive the
 // header, every slot in order, and every slot's migration state.
 func decode(
-	r io.Reader, begin func(head), each func(int, *slot.Slot), moved func(grid.Slot, *move),
-) (int64, error) {
+	r io.Reader, to disks, begin func(head), each func(int, *slot.Slot),
+	moved func(grid.Slot, *move),
+) (_ int64, err error) {
+	defer segment.Catch(&err)
 	z, err := zstd.NewReader(r, zstd.WithDecoderConcurrency(1),
 		zstd.WithDecoderMaxWindow(zstdWindowBytes))
 	if err != nil {
@@ -130,12 +155,15 @@ func decode(
 	}
 	defer z.Close()
 	size := &ByteCounter{R: bufio.NewReaderSize(z, 64<<10)}
-	err = decodeValues(pack.NewDecoder(size), begin, each, moved)
+	d := pack.NewDecoder(size)
+	d.Segments = to.segments
+	err = decodeValues(d, to, begin, each, moved)
 	return size.N, err
 }
 
 func decodeValues(
-	d *pack.Decoder, begin func(head), each func(int, *slot.Slot), moved func(grid.Slot, *move),
+	d *pack.Decoder, to disks, begin func(head), each func(int, *slot.Slot),
+	moved func(grid.Slot, *move),
 ) error {
 	h, err := decodeHead(d.Next())
 	if err != nil {
@@ -162,7 +190,7 @@ func decodeValues(
 		each(int(number), s)
 	}
 	for i := range h.moves {
-		s, x, err := decodeMove(d)
+		s, x, err := decodeMove(d, to)
 		if err != nil {
 			return fmt.Errorf("decode move %d of %d: %w", i+1, h.moves, err)
 		}

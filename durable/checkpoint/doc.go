@@ -7,7 +7,8 @@
 //
 //   - In the slot format, each slot is a tree of chunks. One node coordinates (Saver.SaveCut), and
 //     every node writes the slots that it leads (Writer). A node does not encode a slot or a
-//     section again if its pack.Version is unchanged.
+//     section again if its pack.Version is unchanged, nor a block whose hash the database has.
+//     A section that knows its changes is extended with them.
 //   - In the shard format, used below SlotFormatLevel, each shard's snapshot is a list of chunks.
 //     One node reads and splits all snapshots (Saver.Save).
 //
@@ -30,5 +31,6 @@
 //	I5  Each write checks that the same node's previous write is still there, and the final one
 //	    checks every node's last write. An attempt therefore fails if a database failover loses
 //	    any of its transactions.
-//	I6  A Writer verifies a slot's chunks before it reuses them, unless it wrote them itself.
+//	I6  A Writer verifies the chunks that it reuses, unless it wrote them itself. It reads up to
+//	    verifyBytes of a slot in each checkpoint.
 package checkpoint

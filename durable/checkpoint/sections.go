@@ -20,15 +20,18 @@ type section struct {
 	rest     []byte // data not yet in a chunk; kept afterwards only if the section has no chunks
 	bytes    int64
 	children []*section
+	// wholeChunks is how many chunks it had before it was first extended.
+	wholeChunks int
 }
 
-// collect adds s and its nested sections to a map by version.
-func (s *section) collect(all map[pack.Version]*section) {
+// remember makes s and its nested sections available for reuse.
+func (e *slotEncoder) remember(s *section) {
 	if s.version.Owner != nil {
-		all[s.version] = s
+		e.known[s.version] = s
+		e.byOwner[s.version.Owner] = s
 	}
 	for _, c := range s.children {
-		c.collect(all)
+		e.remember(c)
 	}
 }
 
@@ -36,8 +39,9 @@ func (s *section) collect(all map[pack.Version]*section) {
 type slotEncoder struct {
 	*upload
 	at      grid.Slot
-	known   map[pack.Version]*section // sections from this node's last encoding of the slot
-	stored  map[sum]bool              // chunks of the latest checkpoint, and chunks added since
+	known   map[pack.Version]*section   // sections from this node's last encoding of the slot
+	byOwner map[*pack.Identity]*section // the same sections, for Extend
+	stored  map[sum]bool                // chunks of the latest checkpoint, and chunks added since
 	current *section
 }
 
@@ -78,25 +82,77 @@ func (e *slotEncoder) put(chunk []byte) sum {
 	return k
 }
 
+// Block implements pack.BlockWriter. The values become one chunk.
+func (e *slotEncoder) Block(k [16]byte, size int, load func() []byte) error {
+	e.endChunk()
+	if !e.stored[k] {
+		chunk := load()
+		e.part.Encoded += int64(len(chunk))
+		e.throttle(len(chunk))
+		k = e.put(chunk)
+	}
+	e.current.bytes += int64(size)
+	e.current.sums = append(e.current.sums, k)
+	return e.err
+}
+
 // Section implements pack.SectionWriter.
 func (e *slotEncoder) Section(v pack.Version, encode func()) {
-	outer, s := e.current, e.known[v]
-	// Encode even an unchanged section if the database is missing any of its chunks. That can
-	// happen after a checkpoint failed, or after another node wrote this slot.
-	if s == nil || slices.ContainsFunc(s.sums, func(k sum) bool { return !e.stored[k] }) {
+	s := e.known[v]
+	if !e.isStored(s) {
 		s = &section{version: v}
-		e.current = s
-		encode()
-		if len(s.sums) > 0 || len(s.rest) >= inlineBytes {
-			e.endChunk()
-			s.rest = nil
-		}
-		e.current = outer
+		e.fill(s, encode)
+		s.wholeChunks = len(s.sums)
 	}
+	e.include(s)
+}
+
+// Extend implements pack.Extender.
+func (e *slotEncoder) Extend(c pack.Changes) {
+	was := e.byOwner[c.Version.Owner]
+	if !e.canExtend(was, &c) {
+		e.Section(c.Version, c.Whole)
+		return
+	}
+	s := &section{version: c.Version, sums: slices.Clip(was.sums), bytes: was.bytes,
+		wholeChunks: was.wholeChunks}
+	e.fill(s, func() { c.Since(was.version.Number) })
+	e.include(s)
+}
+
+// canExtend reports whether changes may be added to an earlier section. Once they have doubled its
+// chunks, it is written again, which bounds the work of a restore.
+func (e *slotEncoder) canExtend(was *section, c *pack.Changes) bool {
+	return was != nil && c.Oldest <= was.version.Number && was.version.Number < c.Version.Number &&
+		len(was.sums) < 2*was.wholeChunks && e.isStored(was)
+}
+
+// isStored reports whether the database has all chunks of a section. It may not after a checkpoint
+// failed, or after another node wrote this slot.
+func (e *slotEncoder) isStored(s *section) bool {
+	return s != nil && !slices.ContainsFunc(s.sums, func(k sum) bool { return !e.stored[k] })
+}
+
+// fill adds the values that encode writes to s.
+func (e *slotEncoder) fill(s *section, encode func()) {
+	outer := e.current
+	e.current = s
+	encode()
+	if len(s.sums) > 0 || len(s.rest) >= inlineBytes {
+		e.endChunk()
+		s.rest = nil
+	}
+	e.current = outer
+}
+
+// include adds a finished section to the current one.
+func (e *slotEncoder) include(s *section) {
 	if s.bytes == 0 {
 		return
 	}
-	outer.bytes, outer.children = outer.bytes+s.bytes, append(outer.children, s)
+	outer := e.current
+	outer.bytes += s.bytes
+	outer.children = append(outer.children, s)
 	if len(s.sums) == 0 {
 		e.append(s.rest)
 		return

@@ -2,9 +2,9 @@ package checkpoint
 
 import (
 	"context"
-	"crypto/sha256"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/segment"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -21,13 +21,7 @@ type root struct {
 
 // slotSum hashes a chunk together with its slot's number. Slots therefore share no chunks, and the
 // node that writes a slot can tell by itself which chunks the slot no longer needs.
-func slotSum(at grid.Slot, chunk []byte) sum {
-	h := sha256.New()
-	// No msgpack value starts with 0xc1, so no chunk in the shard format has the same hash.
-	h.Write([]byte{0xc1, byte(at >> 8), byte(at)})
-	h.Write(chunk)
-	return sum(h.Sum(nil))
-}
+func slotSum(at grid.Slot, chunk []byte) sum { return segment.Sum(uint16(at), chunk) }
 
 // buildIndex builds the tree over the given leaves. The callback stores an index chunk and returns
 // its hash. Index chunks end at content-defined points, so a changed leaf changes few of them.

@@ -18,6 +18,8 @@ type upload struct {
 	number uint64 // the number of the new checkpoint
 	node   uint32 // the writing node, or 0 for the coordinator's own writes
 
+	byChanges bool // see Job.ByChanges
+
 	part    Part
 	rows    []*record.Row // new chunks
 	size    int           // total size of the new chunks

@@ -20,6 +20,9 @@ import (
 type Job struct {
 	Run  grid.ID // identifies this attempt; the database rejects the writes of earlier attempts
 	Rate int64   // throughput limit in bytes per second
+	// ByChanges lets a large section be stored as an earlier version and its changes. Each node
+	// sets it for itself, once no older release can restore the checkpoint.
+	ByChanges bool `codec:"-"`
 }
 
 // State is an immutable copy of a slot.
@@ -47,7 +50,12 @@ type written struct {
 	// repair is set if the slot was damaged. The attempt may have failed since, so an equal root
 	// does not prove that the slot is whole.
 	repair bool
+	// unverified lists the chunks that another process wrote, and that have yet to be read.
+	unverified []sum
 }
+
+// verifyBytes is roughly how much of a slot one checkpoint reads, to verify chunks that it reuses.
+const verifyBytes = 4 << 20
 
 // NewWriter returns a writer that has not seen any slot yet.
 func NewWriter(store record.Store, c clock.Clock) *Writer {
@@ -88,7 +96,7 @@ func (w *Writer) Write(
 	}
 	maps.DeleteFunc(w.slots, func(at grid.Slot, _ *written) bool { return slots[at] == nil })
 	u := &upload{ctx: ctx, store: w.store, pause: throttle(w.clock, j.Rate), run: j.Run,
-		number: l.number + 1, node: node}
+		number: l.number + 1, node: node, byChanges: j.ByChanges}
 	defer func() {
 		w.encoded.Add(u.part.Encoded)
 		w.stored.Add(u.part.Stored)
@@ -114,28 +122,25 @@ func (w *Writer) Write(
 // writeSlot stores a slot's new chunks, and schedules its obsolete chunks for deletion. The base
 // argument identifies the slot's chunks in the latest checkpoint. The result is nil for an unused
 // slot.
-func (w *Writer) writeSlot(u *upload, at grid.Slot, s State, base root) (now *written, err error) {
+func (w *Writer) writeSlot(u *upload, at grid.Slot, s State, base root) (*written, error) {
 	was := w.slots[at]
-	var index, leaves []sum
-	if was != nil && was.root == base && !was.repair {
-		if v := s.Version(); v.Owner != nil && v == was.version {
-			return was, nil
-		}
-		index, leaves = was.index, was.sums
-	} else {
-		index, leaves, err = u.verify(at, base)
-	}
+	old, err := u.chunksOf(at, was, base)
 	damaged := errors.Is(err, errDamaged)
 	if err != nil && !damaged {
 		return nil, err
 	}
-	e := &slotEncoder{upload: u, at: at, known: map[pack.Version]*section{}, stored: map[sum]bool{}}
-	for _, k := range slices.Concat(index, leaves) {
+	if old == was && !damaged && s.Version().Owner != nil && s.Version() == was.version {
+		return was, nil
+	}
+	e := &slotEncoder{upload: u, at: at, known: map[pack.Version]*section{},
+		byOwner: map[*pack.Identity]*section{}, stored: map[sum]bool{}}
+	for _, k := range slices.Concat(old.index, old.sums) {
 		e.stored[k] = !damaged // a chunk that is false is written again, or dropped
 	}
 	if was != nil {
-		was.collect(e.known)
+		e.remember(&was.section)
 	}
+	var now *written
 	if s != nil {
 		if now, err = e.encode(s); err != nil {
 			return nil, err
@@ -144,6 +149,10 @@ func (w *Writer) writeSlot(u *upload, at grid.Slot, s State, base root) (now *wr
 		for _, k := range slices.Concat(now.index, now.sums) {
 			delete(e.stored, k)
 		}
+		if !damaged {
+			now.unverified = slices.DeleteFunc(slices.Clone(old.unverified),
+				func(k sum) bool { return e.stored[k] })
+		}
 	}
 	for k := range e.stored {
 		u.drop(k)
@@ -151,16 +160,38 @@ func (w *Writer) writeSlot(u *upload, at grid.Slot, s State, base root) (now *wr
 	return now, u.err
 }
 
-// verify reads all chunks of a slot, and returns their hashes. With errDamaged, it returns the
+// chunksOf returns the hashes of a slot's chunks in the latest checkpoint, which is was itself if
+// this writer wrote them. It verifies some of the chunks. With errDamaged, the result has the
 // hashes only if the slot's index is whole.
-func (u *upload) verify(at grid.Slot, r root) (index, leaves []sum, err error) {
-	if index, leaves, err = r.expand(u.ctx, u.store, at); err != nil {
-		return nil, nil, err
+func (u *upload) chunksOf(at grid.Slot, was *written, base root) (old *written, err error) {
+	old = was
+	if was == nil || was.root != base || was.repair {
+		old = new(written)
+		old.index, old.sums, err = base.expand(u.ctx, u.store, at)
+		if err != nil {
+			return old, err
+		}
+		old.unverified = old.sums
 	}
-	return index, leaves, slotChunks(u.ctx, u.store, at, leaves, func(chunk []byte) error {
-		u.throttle(len(chunk))
-		return u.err
-	})
+	return old, u.verifySome(at, old)
+}
+
+// verifySome reads the next unverified chunks of a slot. A long history takes several checkpoints.
+func (u *upload) verifySome(at grid.Slot, w *written) error {
+	read := 0
+	for len(w.unverified) > 0 && read < verifyBytes {
+		some := w.unverified[:min(len(w.unverified), batchChunks)]
+		err := slotChunks(u.ctx, u.store, at, some, func(chunk []byte) error {
+			read += len(chunk)
+			u.throttle(len(chunk))
+			return u.err
+		})
+		if err != nil {
+			return err
+		}
+		w.unverified = w.unverified[len(some):]
+	}
+	return nil
 }
 
 // encode splits a slot's state into chunks, and stores them together with their index.
@@ -168,6 +199,9 @@ func (e *slotEncoder) encode(s State) (*written, error) {
 	now := &written{section: section{version: s.Version()}}
 	e.current = &now.section
 	to := pack.NewSectionEncoder(e)
+	if e.byChanges {
+		to.UseExtender(e)
+	}
 	s.Encode(to)
 	e.endChunk()
 	now.rest = nil

@@ -29,9 +29,8 @@ type Boards struct {
 	// then include a hash of the board's name, so that other boards can reject them.
 	hashCursors bool
 
-	freezer    freezer
-	hasCold    bool  // a board has had a cold period
-	savedBytes int64 // the memory that cold periods saved at the last sweep
+	hasSealed  bool  // a board has had a sealed period
+	savedBytes int64 // the memory that sealed periods saved at the last sweep
 }
 
 // board is a whole leaderboard, one stripe of a leaderboard, or the hidden "shadow board" that
@@ -123,7 +122,7 @@ func (x *board) isStriped() bool { return x.stripes > 0 || x.part.of > 0 }
 // add inserts a board, updates the slot's size counters and schedules the board's timer.
 func (b *Boards) add(x *board) {
 	b.byName.Set(x.name, x)
-	b.hasCold = b.hasCold || x.hasCold()
+	b.hasSealed = b.hasSealed || x.hasSealed()
 	b.records += x.records()
 	b.extraBytes += x.extraBytes()
 	b.texts += x.texts()

@@ -153,11 +153,11 @@ func (x *board) periodWith(end int64, owner *grid.ID) *period {
 		return &x.now
 	}
 	p := x.period(end)
-	if p.cold == nil {
+	if p.sealed == nil {
 		return p
 	}
-	r, _ := p.cold.find(owner)
-	return x.decodeRows(p, r.rows[r.from:r.to], 1)
+	r, _ := p.sealed.find(owner)
+	return x.decodeRows(p, r.bytes, 1)
 }
 
 // replaceScore stores a correction's values in a record of the writable period p. The record keeps

@@ -119,6 +119,12 @@ func (p *period) setMetadata(owner *grid.ID, text string) int {
 		grown += noteBytes
 	}
 	p.extraBytes += grown
+	if p.set == nil { // the period is being decoded
+		return grown
+	}
+	if o, found := p.set.Find(owner); found {
+		p.set.Touch(o)
+	}
 	return grown
 }
 

@@ -67,8 +67,8 @@
 // and retained for the board's Keep duration unless it is empty. It accepts no more scores, and
 // expires as a whole. The reset is performed by Tick or by the first write at or after the end, so
 // only logical time determines the period of a score. Moderators can still change or remove the
-// records of a finished period (correct.go). Keep can change later (keep.go), and the old periods
-// of a large board are read from disk (cold.go).
+// records of a finished period (correct.go). Keep can change later (keep.go), and a large
+// board's finished periods are sealed: they leave memory for immutable files (sealed.go).
 //
 // # Cursors
 //

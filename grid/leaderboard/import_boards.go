@@ -83,13 +83,16 @@ func (x *board) adoptPeriods(old *board) {
 			to.set.Len() == 0 {
 			p.end = to.end
 			*to = p
-			if to.cold == nil {
+			if to == &x.now {
+				x.unseal(to)
+			}
+			if to.sealed == nil {
 				to.fork(x.gen)
 			}
 			continue
 		}
 		// The settings change how records are stored, so each record is converted.
-		old.thaw(&p)
+		old.unseal(&p)
 		var lines [batch]ranking.Line
 		for from := 0; from < p.set.Len(); from += batch {
 			for i := range p.set.Read(from, lines[:]) {

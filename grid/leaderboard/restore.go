@@ -42,6 +42,7 @@ func Decode(d *pack.Decoder) (*Boards, error) {
 			return nil, fmt.Errorf("%q is the shade of no board", x.name)
 		}
 		b.add(x)
+		b.savedBytes += x.savedBytes()
 		last = x.name
 	}
 	return b, nil
@@ -91,35 +92,39 @@ func decodeBoard(d *pack.Decoder, gen uint64) (*board, error) {
 		return nil, fmt.Errorf("%q: %d periods: at most %d, and none without a schedule",
 			x.name, periods, x.periodsMax())
 	}
-	if err := x.decodeRecords(d.Next, &x.now, records); err != nil {
+	if records > BoardRecordsMax {
+		return nil, fmt.Errorf("%q: %w", x.name, ranking.ErrSize)
+	}
+	if err := x.decodePeriodRecords(d, &x.now, int(records), anySize); err != nil {
 		return nil, fmt.Errorf("%q, %w", x.name, err)
 	}
-	size := boardCodec{}.Size(x)
+	room := swappedBytesMax - x.now.bytes()
 	for i := range periods {
-		if err := x.decodePeriod(d); err != nil {
+		if err := x.decodePeriod(d, room); err != nil {
 			return nil, fmt.Errorf("%q, period %d of %d: %w", x.name, i+1, periods, err)
 		}
-		p := &x.past[i]
-		size += int64(p.len()*recordBytes + p.extraBytes)
-		isOld := i+1 < periods && (p.end < x.now.end || x.now.end == 0)
-		if isOld && size > swappedBytesMax && !isShadow(x.name) {
-			x.freezeRestored(p)
-		}
+		room -= x.past[i].bytes()
 	}
 	return x, x.checkEnds()
 }
 
-// decodePeriod reads a past period with its records.
-func (x *board) decodePeriod(d *pack.Decoder) error {
+// decodePeriod reads a past period with its records. It seals the period if that needs more memory
+// than room, which makes the board large.
+func (x *board) decodePeriod(d *pack.Decoder, room int64) error {
 	head, err := decodePeriodHead(d.Next())
-	if err != nil {
+	switch {
+	case err != nil:
 		return err
-	}
-	if head.records == 0 {
+	case head.records == 0:
 		return errors.New("no records")
+	case head.records > BoardRecordsMax:
+		return ranking.ErrSize
 	}
 	p := period{end: head.end, pinned: head.pinned}
-	err = x.decodeRecords(d.Next, &p, head.records)
+	if !x.maySeal(p.end) {
+		room = anySize
+	}
+	err = x.decodePeriodRecords(d, &p, int(head.records), room)
 	x.past = append(x.past, p)
 	return err
 }
@@ -159,26 +164,6 @@ func (x *board) checkEnds() error {
 			x.name, end, last)
 	}
 	return nil
-}
-
-// decodeRecords reads the records of a period.
-func (x *board) decodeRecords(next func() *pack.Cursor, p *period, count uint64) (err error) {
-	set := ranking.NewBuilder(x.gen)
-	for i := range count {
-		r, note, err := x.decodeRow(next())
-		if err == nil {
-			err = set.Add(&r)
-		}
-		if err != nil {
-			return fmt.Errorf("record %d of %d: %w", i+1, count, err)
-		}
-		if note != "" {
-			p.setMetadata(&r.Owner, note)
-		}
-		p.extraBytes += bytesOf(r.Detail)
-	}
-	p.set, err = set.Set()
-	return err
 }
 
 // decodeRow reads a record from a snapshot. The returned metadata aliases the input.

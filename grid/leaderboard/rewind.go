@@ -108,7 +108,7 @@ func (b *Boards) reopen(t *grid.Turn, name string) {
 
 // merge moves a later period's records to the current one.
 func (x *board) merge(p *period) {
-	x.thaw(p)
+	x.unseal(p)
 	p.fork(x.gen)
 	for one := make([]ranking.Line, 1); p.set.Len() > 0; {
 		p.set.Read(0, one)

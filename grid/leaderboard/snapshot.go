@@ -18,8 +18,9 @@ import (
 //	period  [end, records, pinned (only if true)]
 //
 // Boards are sorted by name. Each is followed by its current records in rank order, and then by its
-// past periods with their records, oldest first. Equal states produce equal bytes. Encoding a clone
-// needs no lock. Encoding the original needs the same lock as a query.
+// past periods with their records, oldest first. Equal states produce equal bytes, unless e allows
+// the forms of snapshot_records.go. Encoding a clone needs no lock. Encoding the original needs the
+// same lock as a query.
 func (b *Boards) Encode(e *pack.Encoder) {
 	if b.hashCursors {
 		head := pack.AppendUint(pack.AppendArray(e.Begin(), 2), uint64(b.byName.Len()))
@@ -90,24 +91,6 @@ type periodHead struct {
 	end     int64
 	records uint64
 	pinned  bool `codec:"omitempty"`
-}
-
-func (x *board) encodeRecords(e *pack.Encoder, p *period) {
-	if p.cold != nil {
-		for i := 0; i < len(p.cold.chunks) && e.Err() == nil; i++ {
-			for in := pack.NewCursor(p.cold.chunks[i].rows.Bytes()); len(in.Rest()) > 0; {
-				e.End(append(e.Begin(), in.Raw()...))
-			}
-		}
-		return
-	}
-	var records [batch]ranking.Line
-	for from := 0; from < p.set.Len() && e.Err() == nil; from += batch {
-		for i := range records[:p.set.Read(from, records[:])] {
-			r := &records[i]
-			e.End(x.appendRow(e.Begin(), r, p.note(&r.Owner)))
-		}
-	}
 }
 
 // appendRow encodes a record for a snapshot.

@@ -16,25 +16,17 @@ import (
 // milliseconds.
 const swappedBytesMax = 1 << 20
 
-// SwapIdle moves some idle boards or old periods to disk, and reports whether it must be called
-// again.
-func (b *Boards) SwapIdle(s paged.Sweep) bool {
-	return b.freezer.board == "" && b.byName.SwapIdle(s) || b.freezeSome(s.Disk)
-}
+// SwapIdle moves some idle boards to disk, and reports whether it must be called again.
+func (b *Boards) SwapIdle(s paged.Sweep) bool { return b.byName.SwapIdle(s) }
 
-// Swap moves the small boards and old periods of a restored slot to disk. It implements
-// grid.SwappedState.
-func (b *Boards) Swap(disk swap.Disk) {
-	for b.byName.SwapAll(disk); b.freezeSome(disk); {
-		continue
-	}
-}
+// Swap moves the small boards of a restored slot to disk. It implements grid.SwappedState.
+func (b *Boards) Swap(disk swap.Disk) { b.byName.SwapAll(disk) }
 
 // Missing returns a Miss that loads the boards which a query needs from disk, or nil if they are in
 // memory. It also returns nil for queries that scan a whole slot, because these never run on an
 // event loop and so may block.
 func (b *Boards) Missing(kind grid.Kind, body []byte) *paged.Miss {
-	if kind > kindTally || b.byName.Swapped().Index == 0 && !b.hasCold {
+	if kind > kindTally || b.byName.Swapped().Index == 0 && !b.hasSealed {
 		return nil
 	}
 	in := pack.NewCursor(body)
@@ -49,7 +41,7 @@ func (b *Boards) Missing(kind grid.Kind, body []byte) *paged.Miss {
 		}
 	}
 	miss := b.byName.Missing(keys...)
-	if miss == nil && b.hasCold && b.readsColdPeriod(kind, keys[0], &in, fields, &reader) {
+	if miss == nil && b.hasSealed && b.readsSealedPeriod(kind, keys[0], &in, fields, &reader) {
 		return new(paged.Miss)
 	}
 	return miss

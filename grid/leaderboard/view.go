@@ -11,15 +11,15 @@ import (
 // periodView is a board's period as one reader sees it: the public records, plus the reader's own
 // hidden record if the reader is shadow-banned.
 type periodView struct {
-	// period has the public records, or is nil if it does not exist. Its set is nil if it is cold,
-	// so use the view's methods.
+	// period has the public records, or is nil if it does not exist. Its set is nil if it is
+	// sealed, so use the view's methods.
 	*period
 	shadow *period      // the hidden board's period, if it has the reader's record; otherwise nil
 	own    ranking.Line // the shadow-banned reader's own record
 	at     int          // number of public records that rank before the reader's own
 
 	board *board
-	part  part // the public records that were last used: all of them, unless the period is cold
+	part  part // the public records that were last used: all of them, unless the period is sealed
 }
 
 // view returns a board's period, identified by its end time, as one reader sees it. The reader id
@@ -83,7 +83,7 @@ func (s *periodView) len() int {
 	return s.period.len()
 }
 
-// useChunk makes s.part a chunk of the cold period.
+// useChunk makes s.part a chunk of the sealed period.
 func (s *periodView) useChunk(i int) {
 	if s.part.period == nil || s.part.number != i {
 		s.part = s.board.loadChunk(s.period, i)
@@ -92,26 +92,22 @@ func (s *periodView) useChunk(i int) {
 
 // readPublic is like ranking.Set.Read for the public records, but stops at the end of a chunk.
 func (s *periodView) readPublic(from int, dst []ranking.Line) int {
-	if s.cold == nil {
+	if s.sealed == nil {
 		return s.set.Read(from, dst)
 	}
-	for i := range s.cold.chunks {
-		if n := s.cold.chunks[i].count; from >= n {
-			from -= n
-			continue
-		}
-		s.useChunk(i)
-		return s.part.set.Read(from, dst)
+	if from >= s.sealed.count {
+		return 0
 	}
-	return 0
+	s.useChunk(s.sealed.chunkAt(from))
+	return s.part.set.Read(from-s.part.before, dst)
 }
 
 // seekPublic is like ranking.Set.Seek for the public records.
 func (s *periodView) seekPublic(k *ranking.Record) (before int, there bool) {
-	if s.cold == nil {
+	if s.sealed == nil {
 		return s.set.Seek(k)
 	}
-	s.useChunk(s.cold.chunkOf(k))
+	s.useChunk(s.sealed.file.chunkFor(k))
 	before, there = s.part.set.Seek(k)
 	return s.part.before + before, there
 }
@@ -137,7 +133,7 @@ func (s *periodView) append(x *board, out []byte, l *ranking.Line, position int)
 	p := s.period
 	if s.shadow != nil && position == s.at {
 		p = s.shadow
-	} else if s.cold != nil {
+	} else if s.sealed != nil {
 		p = s.part.period
 	}
 	return x.appendRecord(out, p, l, position+1)

@@ -5,10 +5,16 @@ import (
 	"errors"
 	"fmt"
 	"io"
+
+	"github.com/thronggrid/throng/grid/core/segment"
 )
 
 // Decoder reads the chunked stream that an Encoder wrote.
 type Decoder struct {
+	// Segments, if set, receives the finished parts of a decoded state, and has the segments that
+	// the stream refers to.
+	Segments segment.Store
+
 	r    io.Reader
 	head [headBytes]byte
 	buf  []byte

@@ -4,6 +4,8 @@ import (
 	"encoding/binary"
 	"fmt"
 	"io"
+
+	"github.com/thronggrid/throng/grid/core/segment"
 )
 
 // ChunkBytesMax is the maximum size of a chunk, excluding its header. An Encoder ends a chunk once
@@ -26,12 +28,17 @@ const headBytes = 4
 // Values never span chunks. Append each value to the result of Begin and pass that to End. After an
 // error, later values are discarded and Flush returns the error.
 type Encoder struct {
+	// Refer, if set, lets the stream refer to segments instead of repeating their content. It must
+	// be called with each such segment.
+	Refer func(segment.File)
+
 	w   io.Writer
 	buf []byte // the current chunk, including its header
 	err error
 
 	flushAt  int           // the size at which a chunk ends
 	sections SectionWriter // nil unless sections can be skipped
+	extender Extender      // nil unless sections can be extended
 }
 
 // NewEncoder returns an encoder that writes to w.
@@ -59,6 +66,22 @@ func (e *Encoder) endChunk(b []byte) {
 	if e.err == nil {
 		e.buf = b
 		e.Flush()
+	}
+}
+
+// Values writes values that are already encoded.
+func (e *Encoder) Values(b []byte) {
+	in := NewCursor(b)
+	for len(in.Rest()) > 0 {
+		e.End(append(e.Begin(), in.Raw()...))
+	}
+	e.Fail(in.Err())
+}
+
+// Fail stops the encoding, unless err is nil.
+func (e *Encoder) Fail(err error) {
+	if e.err == nil {
+		e.err = err
 	}
 }
 

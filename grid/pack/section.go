@@ -4,7 +4,7 @@ package pack
 type Identity struct{ _ byte }
 
 // Version identifies the content of a section, which is a run of encoded values (see
-// Encoder.Section). Within one process, sections with equal versions encode to equal bytes. A nil
+// Encoder.Section). Within one process, sections with equal versions decode to equal states. A nil
 // Owner means that the content is unknown.
 type Version struct {
 	Owner  *Identity
@@ -40,3 +40,42 @@ func (e *Encoder) Section(v Version, encode func()) {
 	}
 	e.sections.Section(v, encode)
 }
+
+// A BlockWriter is a SectionWriter that recognises values by their segment.Sum, even if another
+// process wrote them.
+type BlockWriter interface {
+	// Block calls load for the given number of bytes, unless the writer has values with that sum.
+	Block(sum [16]byte, size int, load func() []byte) error
+}
+
+// Block writes the encoded values that load returns, unless e's BlockWriter already has them.
+func (e *Encoder) Block(sum [16]byte, size int, load func() []byte) {
+	if w, is := e.sections.(BlockWriter); is {
+		e.Fail(w.Block(sum, size, load))
+		return
+	}
+	e.Values(load())
+}
+
+// Changes describes a section that can be written as an earlier version and the changes since.
+type Changes struct {
+	Version Version
+	Oldest  uint64              // the lowest version number that Since accepts
+	Whole   func()              // writes the section
+	Since   func(number uint64) // writes the changes since an earlier version of the same owner
+}
+
+// An Extender can add changes to a section that it already has.
+type Extender interface {
+	// Extend calls one of the two functions, or neither if it has the current version.
+	Extend(Changes)
+}
+
+// UseExtender enables Extend. The encoding then depends on what x has seen before.
+func (e *Encoder) UseExtender(x Extender) { e.extender = x }
+
+// Extends reports whether Extend may be called.
+func (e *Encoder) Extends() bool { return e.extender != nil }
+
+// Extend writes a section, or only its changes.
+func (e *Encoder) Extend(c Changes) { e.extender.Extend(c) }

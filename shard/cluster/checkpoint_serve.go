@@ -58,7 +58,9 @@ func (x *cutShards) startWriting(argument []byte) error {
 			slots[at] = x.copies.Take(at)
 		}
 	}
-	x.copies, x.written = nil, written
+	j.ByChanges = x.copies.Level() >= shard.SegmentLevel
+	x.copies = nil
+	x.written = written
 	x.running.Go(func() {
 		part, err := x.options.Checkpoints.Write(x.ctx, j.Job, x.Number(), slots)
 		written <- partResult{part, err}

@@ -154,6 +154,7 @@ func (n *Node) begin() error {
 		}
 		n.running.Go(n.keepDiscovering)
 		n.running.Go(n.keepJudging)
+		n.running.Go(n.keepRepairing)
 	} else {
 		n.running.Go(n.followClockAlone)
 	}

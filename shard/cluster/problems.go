@@ -70,6 +70,7 @@ func (n *Node) Problems() (all []Problem) {
 		all = append(all, degraded(CheckCutOff, "is cut off, and takes no players",
 			"ask another node for the full status; it rejoins by itself once the cause is fixed"))
 	}
+	all = append(all, n.damageProblems()...)
 	if n.options.Problems != nil {
 		all = append(all, n.options.Problems()...)
 	}

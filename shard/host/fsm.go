@@ -1,6 +1,7 @@
 package host
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/core/segment"
 	"github.com/thronggrid/throng/shard"
 )
 
@@ -82,7 +84,7 @@ func (f *fsm) applyAll(logs []*raft.Log) {
 	f.took = f.g.host.clock.Micros()
 	for _, l := range logs {
 		switch {
-		case f.g.host.dead.Load():
+		case f.g.host.dead.Load(), f.g.halted.Load():
 		case l.Type == raft.LogCommand:
 			f.apply(l.Term, l.Index, l.Data)
 		case l.Type == raft.LogConfiguration:
@@ -136,7 +138,11 @@ func (f *fsm) apply(term, index uint64, data []byte) {
 	effects := f.effectsOf(&e)
 	f.collect.begin(b, effects)
 	if err := f.execute(term, index, &e, effects); err != nil {
-		f.fatal(index, err)
+		if errors.As(err, new(*segment.ReadError)) {
+			f.g.halt(index, err)
+		} else {
+			f.fatal(index, err)
+		}
 		if b != nil {
 			f.g.pending.add(b) // Close will report the outcome as unknown
 		}
@@ -224,11 +230,15 @@ func (f *fsm) close() {
 
 // Snapshot quickly clones the state. The clone is written to disk while new entries are applied.
 func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
-	if f.g.host.dead.Load() { // Raft counts entries as applied that the state does not have
+	// Raft counts entries as applied that the state does not have.
+	if f.g.host.dead.Load() || f.g.halted.Load() {
 		return nil, errDead
 	}
 	f.sinceSnapshot.Store(0)
-	return &frozen{g: f.g, write: f.g.state.Snapshot()}, nil
+	if f.g.machine != nil {
+		return &frozen{g: f.g, shard: f.g.machine.Clone()}, nil
+	}
+	return &frozen{g: f.g, writeMeta: f.g.state.Snapshot()}, nil
 }
 
 // Restore replaces the state with a snapshot. Raft closes the reader.
@@ -236,9 +246,9 @@ func (f *fsm) Restore(r io.ReadCloser) error {
 	f.between.enter()
 	defer f.between.leave()
 	f.term = 0
-	size, err := f.g.state.Decode(f.g.loading(r))
+	size, files, err := f.decode(f.g.loading(r))
 	if err == nil {
-		err = f.restoreMembers()
+		err = f.adoptSnapshot(files)
 	}
 	if err == nil {
 		f.stateBytes.Store(size)
@@ -251,25 +261,47 @@ func (f *fsm) Restore(r io.ReadCloser) error {
 	return err
 }
 
-// restoreMembers loads the Raft configuration from the newest snapshot.
-func (f *fsm) restoreMembers() error {
-	metas, err := f.g.snapshots.List()
-	if err == nil && len(metas) > 0 {
-		f.members.Store(&members{metas[0].ConfigurationIndex, metas[0].Configuration})
+// decode loads a snapshot, and returns its uncompressed size and the segments that it refers to.
+func (f *fsm) decode(r io.Reader) (size int64, files []segment.File, err error) {
+	if f.g.machine != nil {
+		return f.g.machine.DecodeOwn(r)
 	}
-	return err
+	size, err = f.g.state.Decode(r)
+	return size, nil, err
+}
+
+// adoptSnapshot records the Raft configuration and the segments of the newest snapshot.
+func (f *fsm) adoptSnapshot(files []segment.File) error {
+	metas, err := f.g.snapshots.List()
+	if err != nil || len(metas) == 0 {
+		return err
+	}
+	f.members.Store(&members{metas[0].ConfigurationIndex, metas[0].Configuration})
+	if f.g.segments != nil {
+		f.g.segments.keep(metas[0].Index, files, f.g.host.clock.Micros())
+	}
+	return nil
 }
 
 // frozen is a copy of a group's state that Raft writes to its snapshot store.
 type frozen struct {
-	g     *Group
-	write func(io.Writer) (int64, error) // encodes the copy and keeps it alive
+	g         *Group
+	shard     *shard.Machine // nil for the meta group
+	writeMeta func(io.Writer) (int64, error)
+}
+
+func (s *frozen) write(sink raft.SnapshotSink) (size int64, err error) {
+	w := newThrottled(sink, s.g)
+	if s.shard == nil {
+		return s.writeMeta(w)
+	}
+	return s.shard.EncodeOwn(w, sink.(*snapshotSink).refer)
 }
 
 // Persist writes the cloned state machine to the snapshot sink. Raft calls it on a separate
 // goroutine.
 func (s *frozen) Persist(sink raft.SnapshotSink) error {
-	size, err := s.write(newThrottled(sink, s.g))
+	size, err := s.write(sink)
 	if err != nil {
 		if cancel := sink.Cancel(); cancel != nil {
 			return fmt.Errorf("write a snapshot: %w; and cancel it: %v", err, cancel)
@@ -286,7 +318,8 @@ func (s *frozen) Persist(sink raft.SnapshotSink) error {
 // Release drops the cloned state. That can free as much memory as the whole state uses, so Release
 // also calls Options.Trim to return the memory to the operating system.
 func (s *frozen) Release() {
-	s.write = nil
+	s.shard = nil
+	s.writeMeta = nil
 	s.g.host.options.Trim()
 }
 

@@ -27,6 +27,8 @@ type Group struct {
 	unsynced unsynced
 	// snapshots is Raft's snapshot store.
 	snapshots *snapshot.Store
+	segments  *segments   // nil for the meta group
+	halted    atomic.Bool // a log entry needed a damaged segment, so no further one is applied
 	lease     *lease
 	trans     *transport
 	// configured is the log index of the latest stored Raft configuration, which may be

@@ -35,6 +35,7 @@ type Host struct {
 	evictor     *evictor   // nil unless the archive is a grid.Loader
 	membership  membership
 	count       counters
+	damages     damages
 	watcher     atomic.Pointer[watch] // set during Watch
 
 	// The slot table is nil until SetTable. The groups array holds the running replicas, indexed by
@@ -98,6 +99,8 @@ func Open(o Options) (*Host, error) {
 	}
 	h.pools.recycle = h.putOutcomes
 	h.watch.change = make(chan struct{})
+	h.damages.all = map[int]Damage{}
+	h.damages.found = make(chan struct{}, 1)
 	h.batcher = newBatcher(h)
 	h.beat.clock, h.beat.every = o.Clock, o.HeartbeatTimeout.Microseconds()/beatsDivisor
 	h.membership = newMembership(h)

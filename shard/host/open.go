@@ -13,6 +13,7 @@ import (
 
 	"github.com/thronggrid/throng/durable/snapshot"
 	"github.com/thronggrid/throng/durable/wal"
+	"github.com/thronggrid/throng/grid/core/segment"
 	"github.com/thronggrid/throng/shard"
 	"github.com/thronggrid/throng/shard/internal/chans"
 )
@@ -42,14 +43,12 @@ func (h *Host) openGroup(number int, founders []uint32) (*Group, error) {
 	g := &Group{host: h, number: number, log: log, snapshots: snapshots, after: h.numbers.Load(),
 		stop: make(chan struct{}), leading: make(chan bool, 8), again: make(chan struct{}, 1),
 		led: make(chan struct{}), leaderToken: make(chan struct{}, 1)}
+	var store raft.SnapshotStore = snapshots
 	if number == MetaGroup {
 		g.state = h.options.Meta
 	} else {
-		g.machine = shard.NewMachine()
-		if h.swap != nil {
-			g.machine.UseSwap(h.swap)
-		}
-		g.state = g.machine
+		g.openMachine()
+		store = snapshotStore{snapshots, g}
 	}
 	g.flights.watcher, g.confirms.worker = newWorker(), newWorker()
 	g.flights.check = timer{clock: h.clock, wake: g.checkFlights, at: neverAt}
@@ -60,10 +59,23 @@ func (h *Host) openGroup(number int, founders []uint32) (*Group, error) {
 	if err := g.checkStart(snapshots); err != nil {
 		return nil, err
 	}
-	if err := g.start(snapshots, founders); err != nil {
+	if err := g.start(store, founders); err != nil {
 		return nil, err
 	}
 	return g, nil
+}
+
+// openMachine gives a shard's replica its empty state.
+func (g *Group) openMachine() {
+	h := g.host
+	g.segments = &segments{Store: h.newSegmentStore(g.number, g.noteDamage),
+		sent: map[raft.ServerID]map[segment.Name]bool{}}
+	g.machine = shard.NewMachine()
+	g.machine.UseSegments(g.segments)
+	if h.swap != nil {
+		g.machine.UseSwap(h.swap)
+	}
+	g.state = g.machine
 }
 
 func (h *Host) openSnapshots(group int) (*snapshot.Store, error) {
@@ -112,6 +124,7 @@ func (g *Group) start(snapshots raft.SnapshotStore, founders []uint32) error {
 	g.trans = newTransport(h.innerTransport(g.number), g.lease, g.diskStalled,
 		h.options.HeartbeatTimeout, dropped, log, &h.dead)
 	g.trans.leaving = g.stop
+	g.trans.segments = g.segments
 	g.trans.beat = &h.beat
 	g.trans.unsynced = &g.unsynced
 	g.trans.election = &g.election

@@ -140,18 +140,11 @@ func (h *Host) Drop(number int) error {
 		return err
 	}
 	defer h.end()
-	g := h.Group(number)
-	if g == nil && (number < 0 || number > MetaGroup) {
+	if number < 0 || number > MetaGroup {
 		return fmt.Errorf("drop group %d: the number must be 0 to %d", number, MetaGroup)
 	}
-	if g != nil {
-		h.groups[number].Store(nil)
-		rest := slices.DeleteFunc(slices.Clone(*h.roster.Load()),
-			func(o *Group) bool { return o == g })
-		h.roster.Store(&rest)
-		if err := h.retire([]*Group{g}); err != nil {
-			return err
-		}
+	if err := h.stopReplica(number); err != nil {
+		return err
 	}
 	err := h.noteDropped(number)
 	if err == nil {
@@ -163,12 +156,35 @@ func (h *Host) Drop(number int) error {
 	if number == MetaGroup && h.options.Meta != nil {
 		h.options.Meta.Reset()
 	}
+	h.damages.forget(number)
 	h.changed()
 	return nil
 }
 
-// erase deletes a group's log and then its snapshots. This order is safe if the node crashes in
-// between, because a replica can start from a snapshot alone, but not from a truncated log alone.
+// Stop stops the local replica of a group, if it is running, and keeps its data.
+func (h *Host) Stop(number int) error {
+	if err := h.begin(); err != nil {
+		return err
+	}
+	defer h.end()
+	defer h.changed()
+	return h.stopReplica(number)
+}
+
+// stopReplica implements Stop. The caller holds the Host.changing semaphore.
+func (h *Host) stopReplica(number int) error {
+	g := h.Group(number)
+	if g == nil {
+		return nil
+	}
+	h.groups[number].Store(nil)
+	rest := slices.DeleteFunc(slices.Clone(*h.roster.Load()), func(o *Group) bool { return o == g })
+	h.roster.Store(&rest)
+	return h.retire([]*Group{g})
+}
+
+// erase deletes a group's log, then its snapshots, and then their segments. This order is safe in a
+// crash, because a replica can start from a snapshot alone, but not from a truncated log alone.
 func (h *Host) erase(number int) error {
 	log, err := h.db.Log(uint32(number))
 	if err != nil {
@@ -177,7 +193,10 @@ func (h *Host) erase(number int) error {
 	if err := log.Delete(); err != nil {
 		return fmt.Errorf("delete the log: %w", err)
 	}
-	return snapshot.Remove(h.options.FS, h.options.Dir, uint32(number))
+	if err := snapshot.Remove(h.options.FS, h.options.Dir, uint32(number)); err != nil {
+		return err
+	}
+	return h.newSegmentStore(number, nil).Remove()
 }
 
 // retire stops replicas without leaving requests unanswered. Raft never completes a proposal that
@@ -211,6 +230,7 @@ func (h *Host) retire(groups []*Group) error {
 		<-g.led
 		if g.machine != nil {
 			g.machine.Close()
+			g.segments.Close()
 		}
 	}
 	return errors.Join(errs...)

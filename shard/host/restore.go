@@ -25,9 +25,10 @@ type RestoreOptions struct {
 // groups, and detaches the restored sessions when it starts.
 func Restore(r *backup.Reader, o RestoreOptions) (backup.Summary, error) {
 	now := encodeNumber(uint64(o.Clock.Micros()))
+	scratch := Scratch{FS: o.FS, Dir: o.FS.PathJoin(o.Dir, "swap"), Clock: o.Clock}
 	return backup.Restore(r, backup.Target{
 		FS: o.FS, Dir: o.Dir, Clock: o.Clock, Logger: o.Logger, Secret: o.Secret,
-		Digests: digestOf, KeyTerm: string(keyTerm),
+		Digests: scratch.digestOf, KeyTerm: string(keyTerm),
 		Settings: []backup.Setting{{Key: keySetBack, Value: now}},
 		Voters: func(node uint32) raft.Configuration {
 			return raft.Configuration{Servers: servers(node)}
@@ -36,11 +37,8 @@ func Restore(r *backup.Reader, o RestoreOptions) (backup.Summary, error) {
 }
 
 // VerifyBackup reads a whole backup and recomputes all its digests.
-func VerifyBackup(r *backup.Reader) (backup.Summary, error) { return backup.Verify(r, digestOf) }
-
-func digestOf(r io.Reader) (uint64, error) {
-	c, err := shard.ReadDigest(r, nil)
-	return c.Digest, err
+func VerifyBackup(r *backup.Reader, s Scratch) (backup.Summary, error) {
+	return backup.Verify(r, s.digestOf)
 }
 
 // Spread returns a copy of a backup whose shards are the given machines, at log index 1.

@@ -89,5 +89,5 @@ func (h *Host) Confirmed(number int) bool {
 		return false
 	}
 	r := g.serving.Load()
-	return r != nil && g.lease.holds(r.term) && g.leads(r)
+	return r != nil && g.lease.holds(r.term) && g.leads(r) && !g.halted.Load()
 }

@@ -4,13 +4,14 @@ import (
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/gate"
 	"github.com/thronggrid/throng/grid/core/swap/paged"
+	"github.com/thronggrid/throng/shard/internal/chans"
 )
 
 // swapSweeps is how many times the node scans for idle state per Options.SwapAfter period.
 const swapSweeps = 4
 
 // swapIdle moves the idle leaderboards and turn-based matches of all local replicas to the swap
-// files, until the node stops. It pauses while disk space is short.
+// files, and closed periods to segments, until the node stops. It pauses while disk space is short.
 func (h *Host) swapIdle() {
 	sweep := paged.Sweep{Disk: h.swap, Idle: swapSweeps + 1}
 	for clock.Wait(h.clock, h.options.SwapAfter/swapSweeps, h.stop) {
@@ -20,6 +21,11 @@ func (h *Host) swapIdle() {
 				for h.maySwap() && g.machine.SwapIdle(s, sweep) {
 					continue
 				}
+			}
+			err := g.maintainSegments()
+			if err != nil && !chans.Closed(g.stop) {
+				h.options.Logger.Warn("failed to maintain the files of closed periods; will retry",
+					"shard", g.number, "error", err)
 			}
 		}
 	}

@@ -48,6 +48,7 @@ type transport struct {
 	leaderCommit atomic.Uint64
 	log          logBounds
 	unsynced     *unsynced
+	segments     *segments // nil for the meta group
 	// applied, if set, returns the last index that Raft has applied.
 	applied func() uint64
 
@@ -272,7 +273,15 @@ func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress,
 	if err := t.silent(args.Term); err != nil {
 		return err
 	}
-	return t.Transport.InstallSnapshot(id, target, args, resp, data)
+	send := func(args *raft.InstallSnapshotRequest, data io.Reader) (accepted bool, err error) {
+		err = t.Transport.InstallSnapshot(id, target, args, resp, data)
+		return resp.Success, err
+	}
+	if t.segments != nil {
+		return t.segments.sendWith(id, *args, data, send)
+	}
+	_, err := send(args, data)
+	return err
 }
 
 // SetHeartbeatHandler does nothing, which disables Raft's heartbeat fast path. On that path a node

@@ -26,6 +26,7 @@ const (
 	Records     = "records"       // the record tables
 	RecordsMark = "records.facts" // records the last acknowledged transaction
 	Snapshots   = "snapshots"     // the snapshots of all shards
+	Segments    = "segments"      // the closed periods that the snapshots refer to
 	Swap        = "swap"          // temporary copies of state that has left memory
 	Events      = "events"        // events waiting for delivery
 

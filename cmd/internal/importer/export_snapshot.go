@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/thronggrid/throng/cmd/internal/datadir"
 	"github.com/thronggrid/throng/durable/backup"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
@@ -26,7 +27,6 @@ import (
 	"github.com/thronggrid/throng/grid/storage"
 	"github.com/thronggrid/throng/grid/turn"
 	"github.com/thronggrid/throng/grid/wallet"
-	"github.com/thronggrid/throng/shard"
 )
 
 // The settings of a snapshot, which hold the cluster's ID, and Pending as JSON.
@@ -128,7 +128,7 @@ func (c *converter) part(r *backup.Reader) error {
 		}
 		return cmp.Or(err, c.checkCluster())
 	case backup.KindShard:
-		_, err := shard.ReadDigest(r, c.slot)
+		_, err := datadir.Scratch().ReadDigest(r, c.slot)
 		return err
 	case backup.KindRecords:
 		return c.rows(r)

@@ -49,7 +49,7 @@ func (n *Node) openBackups(ctx context.Context) error {
 		Verify: func(from io.Reader, name string) error {
 			r, err := backup.NewReader(from, name)
 			if err == nil {
-				_, err = host.VerifyBackup(r)
+				_, err = host.VerifyBackup(r, n.core.Shards.Scratch("backup"))
 			}
 			return err
 		},

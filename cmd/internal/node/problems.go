@@ -25,8 +25,8 @@ const (
 
 // alertedChecks lists the series of throng_node_problem. Each has an alert.
 var alertedChecks = []string{cluster.CheckLinks, cluster.CheckClock, cluster.CheckSlowDisk,
-	cluster.CheckTimeAhead, cluster.CheckCutOff, cluster.CheckStalling, checkServing,
-	checkStoredTime, checkNextStart, checkMarks, checkServer}
+	cluster.CheckTimeAhead, cluster.CheckCutOff, cluster.CheckStalling, cluster.CheckDamage,
+	checkServing, checkStoredTime, checkNextStart, checkMarks, checkServer}
 
 // problems returns the faults that only this node can see, for the status of the cluster.
 func (n *Node) problems() (all []cluster.Problem) {

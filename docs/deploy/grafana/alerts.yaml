@@ -63,6 +63,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} keeps stalling; check its machine for swapping and CPU limits"
+      - alert: ThrongDamagedReplica
+        expr: throng_node_problem{job="throng", check="damage"} == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has a damaged file that it cannot repair yet; check its disk, and see throng admin status"
       - alert: ThrongNotServing
         expr: throng_node_problem{job="throng", check="serving"} == 1
         for: 10m

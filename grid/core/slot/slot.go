@@ -2,7 +2,6 @@ package slot
 
 import (
 	"errors"
-	"fmt"
 	"io"
 	"math"
 
@@ -179,7 +178,7 @@ func (s *Slot) Clone() *Slot {
 func (s *Slot) Digest() uint64 {
 	h := xxhash.New()
 	if err := s.EncodeForDigest(struct{ io.Writer }{h}); err != nil {
-		panic(fmt.Sprintf("a hash refused bytes: %v", err)) // writing to a hash never fails
+		panic(err) // a *segment.ReadError, since writing to a hash never fails
 	}
 	return h.Sum64()
 }

@@ -50,7 +50,8 @@ func TestUnlinkedFeaturesAreOnlyRead(t *testing.T) {
 		t.Fatal("featureSet has too few bits")
 	}
 	safe := strings.Fields("Apply " + // recorded by Slot.touch
-		"Announce Backlog Clone Due Encode Idle Last MayBeEvicted Nodes Pending Present Query Sizes Swap SwapIdle")
+		"Announce Backlog Clone Due Encode Idle Last MayBeEvicted Nodes Pending Present Query Sizes " +
+		"NextSeal Segments Swap SwapIdle")
 	paths := []reflect.Type{reflect.TypeFor[*Slot]()}
 	for _, f := range reflect.VisibleFields(reflect.TypeFor[grid.Turn]()) {
 		if f.Type.Kind() == reflect.Interface {

@@ -33,6 +33,8 @@
 // Ordinals of deleted records are reused immediately. This is safe for a frozen set, because it has
 // its own list of pages, and those pages are never modified.
 //
+// A large set also lists its latest changes (journal.go), which takes up to two bytes per record.
+//
 // # Invariants
 //
 //	I1  Every record is in exactly one leaf and one slot of the index.

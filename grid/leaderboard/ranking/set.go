@@ -3,6 +3,7 @@ package ranking
 import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/invariant"
+	"github.com/thronggrid/throng/grid/pack"
 )
 
 // Set is a set of records in rank order. See the package comment for the concurrency rules.
@@ -12,17 +13,21 @@ type Set struct {
 	root  node
 	table table
 	index *index
+
+	journal journal
 }
 
 // New returns an empty set with the given copy-on-write generation.
 func New(gen uint64) *Set {
-	return &Set{gen: gen, root: node{l: &leaf{gen: gen}}, index: &index{}}
+	return &Set{gen: gen, root: node{l: &leaf{gen: gen}}, index: &index{},
+		journal: journal{identity: new(pack.Identity)}}
 }
 
 // Fork makes s read-only and returns a writable copy, which copies shared data on write. The copy's
 // generation, gen, must be higher than the generation of s.
 func (s *Set) Fork(gen uint64) *Set {
-	return &Set{gen: gen, n: s.n, root: s.root, table: s.table.fork(), index: s.index}
+	return &Set{gen: gen, n: s.n, root: s.root, table: s.table.fork(), index: s.index,
+		journal: s.journal.fork()}
 }
 
 // Len returns the number of records.
@@ -42,7 +47,10 @@ func (s *Set) At(o Ordinal) (r Record) {
 func (s *Set) Detail(o Ordinal) *Detail { return s.table.detail(o) }
 
 // SetDetail replaces a record's optional fields. The record's rank does not change.
-func (s *Set) SetDetail(o Ordinal, d Detail) { s.table.setDetail(o, d, s.gen) }
+func (s *Set) SetDetail(o Ordinal, d Detail) {
+	s.table.setDetail(o, d, s.gen)
+	s.Touch(o)
+}
 
 // Line returns a record with its optional fields.
 func (s *Set) Line(o Ordinal) Line { return Line{s.At(o), s.table.detail(o)} }
@@ -112,6 +120,7 @@ func (s *Set) Insert(r *Record) Ordinal {
 	o := s.table.add(r, s.gen)
 	s.index.add(&s.table, &r.Owner, o)
 	s.link(r, o)
+	s.Touch(o)
 	return o
 }
 
@@ -122,6 +131,7 @@ func (s *Set) Move(o Ordinal, score, sub, stamp int64) {
 	r.Score, r.Sub, r.Stamp = score, sub, stamp
 	s.table.write(o, &r, s.gen)
 	s.link(&r, o)
+	s.Touch(o)
 }
 
 // Delete removes a record. Its Ordinal may then be reused for another record.
@@ -130,4 +140,5 @@ func (s *Set) Delete(o Ordinal) {
 	s.unlink(&r, o)
 	s.index.remove(&s.table, &r.Owner)
 	s.table.remove(o, s.gen)
+	s.journal.noteDeletion(o, r.Owner, s.n)
 }

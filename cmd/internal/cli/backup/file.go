@@ -12,6 +12,7 @@ import (
 
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
 	"github.com/thronggrid/throng/cmd/internal/cli/progress"
+	"github.com/thronggrid/throng/cmd/internal/datadir"
 	"github.com/thronggrid/throng/durable/backup"
 	"github.com/thronggrid/throng/durable/backup/store"
 	"github.com/thronggrid/throng/durable/disk"
@@ -95,7 +96,7 @@ func readParts(from io.Reader, name string, to *progress.Bar) (sum backup.Summar
 // verifyInto returns a function that reads a backup and recomputes all its digests.
 func verifyInto(sum *backup.Summary) func(*backup.Reader) error {
 	return func(r *backup.Reader) (err error) {
-		*sum, err = host.VerifyBackup(r)
+		*sum, err = host.VerifyBackup(r, datadir.Scratch())
 		return err
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 
+	"github.com/thronggrid/throng/cmd/internal/datadir"
 	"github.com/thronggrid/throng/durable/backup"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/record"
@@ -64,7 +65,9 @@ func (b *backupContent) part(d *dumper, r *backup.Reader) (err error) {
 		err = d.backedUpNode(r)
 	case backup.KindShard:
 		list := d.shard < 0 && d.slot >= 0 || uint64(d.shard) == at.Shard && d.shard >= 0
-		content, sizes, failed := d.state(r, at.Shard, list)
+		segments := datadir.Scratch().Open()
+		defer segments.Remove()
+		content, sizes, failed := d.state(r, segments, at.Shard, list)
 		digest, err = content.Digest, failed
 		holds = holdingsOf(sizes)
 		b.sizes.Add(sizes)

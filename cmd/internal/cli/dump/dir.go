@@ -27,6 +27,7 @@ var knownFiles = map[string]string{
 	datadir.Records:     "the record tables",
 	datadir.RecordsMark: "the high-water mark of the record tables",
 	datadir.Snapshots:   "the newest snapshot of each shard",
+	datadir.Segments:    "the closed periods of large leaderboards, which the snapshots refer to",
 	datadir.Swap:        "state that has left memory; deleted at each start",
 	datadir.Events:      "events waiting for delivery",
 	"log.probe":         "synced to measure the disk; it holds no data",
@@ -163,7 +164,9 @@ func (d *dumper) snapshotLine(path string, newest map[uint32]uint64) error {
 	d.checkName(path, f)
 	d.bar.Begin("reading", f.Meta.Size)
 	var all slot.Sizes
-	content, err := shard.ReadDigest(d.bar.Reader(f), func(_ int, s *slot.Slot) {
+	segments := d.segmentsOf(path, f.Group)
+	defer segments.Close()
+	content, err := shard.ReadDigest(d.bar.Reader(f), segments, func(_ int, s *slot.Slot) {
 		z := s.Sizes()
 		all.Add(&z)
 	})

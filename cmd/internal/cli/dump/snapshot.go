@@ -10,7 +10,10 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/thronggrid/throng/cmd/internal/datadir"
+	"github.com/thronggrid/throng/durable/disk"
+	"github.com/thronggrid/throng/durable/segmentfile"
 	"github.com/thronggrid/throng/durable/snapshot"
+	"github.com/thronggrid/throng/grid/core/clock"
 )
 
 const snapshotSuffix = ".snap"
@@ -42,7 +45,9 @@ func (d *dumper) snapshot(path string, info fs.FileInfo) error {
 		{"blocks", f.Blocks}})
 	d.checkName(path, f)
 	d.bar.Begin("reading", f.Meta.Size)
-	content, all, err := d.state(d.bar.Reader(f), uint64(f.Group), true)
+	segments := d.segmentsOf(path, f.Group)
+	defer segments.Close()
+	content, all, err := d.state(d.bar.Reader(f), segments, uint64(f.Group), true)
 	if d.missing(); d.slot < 0 {
 		d.kinds(all)
 	}
@@ -59,6 +64,13 @@ func (d *dumper) snapshot(path string, info fs.FileInfo) error {
 		{"stamp", timeOf(content.Stamp)}, {"state_bytes", content.Bytes},
 		{"digest", hexOf(content.Digest)}, {"verified", true}})
 	return nil
+}
+
+// segmentsOf returns the segments of the data directory that holds a snapshot, for reading only.
+func (d *dumper) segmentsOf(snapshotPath string, group uint32) *segmentfile.Store {
+	dataDir := filepath.Join(filepath.Dir(snapshotPath), "..", "..")
+	return segmentfile.New(segmentfile.Options{FS: disk.ReadOnly(d.fs), Clock: clock.Real(),
+		Dir: segmentfile.ReplicaDir(d.fs, dataDir, group)})
 }
 
 // checkName reports damage if a snapshot's path does not match its header, because a node would

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/segment"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/shard"
 )
@@ -48,10 +49,12 @@ func (h holdings) MarshalJSON() ([]byte, error) {
 
 // state reads a shard's serialized state from r, and returns its summary and the total size of its
 // slots. If list is set, it also prints the slots that --slot selects.
-func (d *dumper) state(r io.Reader, number uint64, list bool) (shard.Content, *slot.Sizes, error) {
+func (d *dumper) state(
+	r io.Reader, segments segment.Store, number uint64, list bool,
+) (shard.Content, *slot.Sizes, error) {
 	var all slot.Sizes
 	slots := d.list("slot")
-	content, err := shard.ReadDigest(r, func(n int, s *slot.Slot) {
+	content, err := shard.ReadDigest(r, segments, func(n int, s *slot.Slot) {
 		z := s.Sizes()
 		all.Add(&z)
 		if d.slot >= 0 && n != d.slot || !list || !slots.next() {

@@ -17,6 +17,7 @@ import (
 	backups "github.com/thronggrid/throng/cmd/internal/cli/backup"
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
 	"github.com/thronggrid/throng/cmd/internal/cli/progress"
+	"github.com/thronggrid/throng/cmd/internal/datadir"
 	"github.com/thronggrid/throng/durable/backup"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
@@ -25,7 +26,6 @@ import (
 	"github.com/thronggrid/throng/grid/storage"
 	"github.com/thronggrid/throng/netio/admin/game"
 	"github.com/thronggrid/throng/netio/admin/route"
-	"github.com/thronggrid/throng/shard"
 	"github.com/thronggrid/throng/shard/host"
 )
 
@@ -103,7 +103,8 @@ func (r *restorer) read(from *backup.Reader) (err error) {
 	for err = from.Next(); err == nil && from.Part().Kind != backup.KindRecords; err = from.Next() {
 		if from.Part().Kind != backup.KindShard {
 			continue
-		} else if _, err := shard.ReadDigest(from, r.findAccounts); err != nil {
+		}
+		if _, err := datadir.Scratch().ReadDigest(from, r.findAccounts); err != nil {
 			return err
 		}
 	}

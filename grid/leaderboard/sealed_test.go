@@ -2,6 +2,7 @@ package leaderboard
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"testing"
@@ -9,9 +10,10 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/gridtest"
-	"github.com/thronggrid/throng/grid/core/swap/paged"
+	"github.com/thronggrid/throng/grid/core/segment"
 	"github.com/thronggrid/throng/grid/core/walk"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
 )
 
 // history returns a board that keeps all its periods, with the given number of finished minutes.
@@ -36,21 +38,51 @@ func history(t testing.TB, periods, players int) *Boards {
 	return b.Boards
 }
 
-func sweep(b *Boards, disk *gridtest.Disk, number int) {
-	for b.SwapIdle(paged.Sweep{Disk: disk, Number: uint32(number), Idle: 1 << 20}) {
-		continue
+const week = int64(rewriteAge / time.Second)
+
+func noPause() error { return nil }
+
+// sealAll runs the jobs that are due while no segment is old.
+func sealAll(t testing.TB, b *Boards, store segment.Store) {
+	for job := b.NextSeal(0); job != nil; job = b.NextSeal(0) {
+		finish(t, job, store)
 	}
 }
 
-// TestColdPeriodsChangeNoResult runs the same reads and changes on two boards, of which one has its old periods on
-// disk.
-func TestColdPeriodsChangeNoResult(t *testing.T) {
-	const periods, players = 5, 2600
-	warm, cold, disk := history(t, periods, players), history(t, periods, players), new(gridtest.Disk)
-	sweep(cold, disk, 1)
-	if x, _ := cold.get("b"); x.past[0].cold == nil || x.past[periods-1].cold != nil {
-		t.Fatal("all periods but the latest must be cold")
+func finish(t testing.TB, job segment.Job, store segment.Store) {
+	if err := job.Write(store, noPause); err != nil {
+		t.Fatal(err)
 	}
+	job.Commit()
+}
+
+// recode encodes and decodes boards, as a replica's own snapshot if refer is set, and returns the size.
+func recode(t testing.TB, b *Boards, store segment.Store, refer bool) (*Boards, int) {
+	var out bytes.Buffer
+	e := pack.NewEncoder(&out)
+	if refer {
+		e.Refer = func(segment.File) {}
+	}
+	b.Clone().Encode(e)
+	if err := e.Flush(); err != nil {
+		t.Fatal(err)
+	}
+	size := out.Len()
+	d := pack.NewDecoder(&out)
+	d.Segments = store
+	restored, err := Decode(d)
+	if err = cmp.Or(err, d.Done()); err != nil {
+		t.Fatal(err)
+	}
+	return restored, size
+}
+
+// TestSealedPeriodsChangeNoResult runs the same reads and changes on two boards, of which one seals its periods,
+// writes them again while they change, and restarts from its snapshots.
+func TestSealedPeriodsChangeNoResult(t *testing.T) {
+	const periods, players = 5, 2600
+	warm, cold, disk := history(t, periods, players), history(t, periods, players), new(gridtest.Segments)
+	job := cold.NextSeal(0) // the first changes overlap it
 	clone, before := cold.Clone(), digest(cold)
 	random, cursor := rand.New(rand.NewPCG(1, 2)), []byte(nil)
 	turn := &grid.Turn{Stamp: minute(periods), FeatureLevel: KeepLevel, Outbox: nowhere{}}
@@ -85,7 +117,16 @@ func TestColdPeriodsChangeNoResult(t *testing.T) {
 			to := grid.Names{Username: fmt.Sprint("renamed", step)}
 			change = func(b *Boards) { _ = b.rename(turn, renames{[]Renaming{{Owner: owner, Names: to}}}) }
 		case 7:
-			sweep(cold, disk, 2+step)
+			if job == nil {
+				job = cold.NextSeal(int64(step%2) * week)
+			}
+		case 9:
+			if step >= 60 && job != nil {
+				finish(t, job, disk)
+				job = nil
+			} else if step >= 60 && step%2 == 0 {
+				cold, _ = recode(t, cold, disk, step%8 != 0)
+			}
 		}
 		change(warm)
 		change(cold)
@@ -93,7 +134,7 @@ func TestColdPeriodsChangeNoResult(t *testing.T) {
 		blocks := cold.Missing(kind, body) != nil
 		disk.Reads.Store(0)
 		got, err := cold.Query(kind, body, nil)
-		if reads := disk.Reads.Load(); reads > 0 && !blocks || reads > 8 {
+		if reads := disk.Reads.Load(); reads > 0 && !blocks || reads > 20 {
 			t.Fatalf("step %d: %+v read the disk %d times; announced: %v", step, r, reads, blocks)
 		}
 		if want, wanted := warm.Query(kind, body, nil); !bytes.Equal(got, want) ||
@@ -109,8 +150,15 @@ func TestColdPeriodsChangeNoResult(t *testing.T) {
 			t.Fatalf("step %d: the records of %v differ", step, owner)
 		}
 	}
+	if len(disk.Files) <= periods || digest(clone) != before {
+		t.Errorf("only %d segments were written, or a clone has changed", len(disk.Files))
+	}
+	compareBoards(t, warm, cold)
+}
+
+func compareBoards(t *testing.T, warm, cold *Boards) {
 	again, err := gridtest.Restore(Decode, gridtest.Encode(cold))
-	if err != nil || digest(again) != digest(warm) || digest(cold) != digest(warm) || digest(clone) != before {
+	if err != nil || digest(again) != digest(warm) || digest(cold) != digest(warm) {
 		t.Fatal("the snapshots differ", err)
 	}
 	if cold.records != warm.records || cold.extraBytes != warm.extraBytes || again.extraBytes != warm.extraBytes {
@@ -128,15 +176,81 @@ func TestColdPeriodsChangeNoResult(t *testing.T) {
 func TestOldPeriodsLeaveMemory(t *testing.T) {
 	const periods, players = 20, 5000
 	empty := gridtest.Heap()
-	b, disk := history(t, periods, players), new(gridtest.Disk)
+	b, disk := history(t, periods, players), new(gridtest.Segments)
 	all := gridtest.Heap() - empty
-	sweep(b, disk, 1)
-	disk.Erase()
+	sealAll(t, b, disk)
+	disk.Files = nil
 	left := gridtest.Heap() - empty
-	t.Logf("a record takes %.0f bytes, and %.1f on disk", all/periods/players, (left-all/periods)/(periods-1)/players)
-	if _, size := b.Sizes(); left > all/6 || float64(size.Bytes) > all/6 || size.Count != periods*players {
+	t.Logf("a record takes %.0f bytes, and %.1f on disk", all/periods/players, left/periods/players)
+	if _, size := b.Sizes(); left > all/50 || float64(size.Bytes) > all/50 || size.Count != periods*players {
 		t.Errorf("%.0f of %.0f bytes stay; the reported size is %+v", left, all, size)
 	}
+}
+
+func TestRestartReadsNoSegment(t *testing.T) {
+	b, disk := history(t, 12, 1000), new(gridtest.Segments)
+	want := digest(b)
+	sealAll(t, b, disk)
+	restored, size := recode(t, b, disk, true)
+	if size > 12*80 || disk.Reads.Load() != 0 || restored.NextSeal(week) != nil {
+		t.Errorf("the snapshot has %d bytes, and the disk was read %d times", size, disk.Reads.Load())
+	}
+	if digest(restored) != want {
+		t.Error("the restored board differs")
+	}
+}
+
+// A deleted player's record must leave the disk too, although one edit is not worth a new file.
+func TestEditedPeriodsAreRewrittenWhenOld(t *testing.T) {
+	b, disk := history(t, 12, 1000), new(gridtest.Segments)
+	sealAll(t, b, disk)
+	user := person(5)
+	b.DeleteUser(nil, user)
+	if b.NextSeal(week-1) != nil {
+		t.Fatal("one deletion rewrites new files")
+	}
+	finish(t, b.NextSeal(week), disk)
+	files := b.Segments(nil)
+	for _, f := range files {
+		if bytes.Contains(disk.Files[f.Info().Name], append([]byte{0xc4, 16}, user[:]...)) {
+			t.Error("a segment still has the deleted player")
+		}
+	}
+	if len(files) != 12 {
+		t.Errorf("%d segments", len(files))
+	}
+}
+
+func TestFullDiskKeepsDecodedPeriodsInMemory(t *testing.T) {
+	b := history(t, 2, 12_000)
+	for _, room := range []int{1, 300 << 10} { // before and after the first write
+		disk := &gridtest.Segments{Room: room}
+		restored, _ := recode(t, b, disk, false)
+		if len(restored.Segments(nil)) != 0 || digest(restored) != digest(b) {
+			t.Fatalf("with room for %d bytes, the board differs or is on disk", room)
+		}
+		if restored.NextSeal(0).Write(disk, noPause) == nil {
+			t.Error("a job ignores the full disk")
+		}
+		disk.Room = 0
+		sealAll(t, restored, disk)
+		if len(restored.Segments(nil)) != 2 || digest(restored) != digest(b) {
+			t.Error("the periods do not reach the disk once it has room")
+		}
+	}
+}
+
+func FuzzFileTable(f *testing.F) {
+	b, disk := history(f, 12, 1000), new(gridtest.Segments)
+	sealAll(f, b, disk)
+	x, _ := b.get("b")
+	file := x.past[0].sealed.file
+	f.Add(segment.Read(file, file.tableAt))
+	f.Fuzz(func(t *testing.T, data []byte) {
+		if table, err := decodeFileTable(data); err == nil && len(table.chunks) == 0 {
+			t.Error("a table without chunks was accepted")
+		}
+	})
 }
 
 func TestKeepCanChange(t *testing.T) {
@@ -175,17 +289,16 @@ func TestKeepCanChange(t *testing.T) {
 	}
 }
 
-func BenchmarkColdPeriods(b *testing.B) {
-	boards, disk := history(b, 8000, 1), new(gridtest.Disk)
-	snapshot := gridtest.Encode(boards)
+func BenchmarkSealedPeriods(b *testing.B) {
+	boards, disk := history(b, 8000, 1), new(gridtest.Segments)
+	sealAll(b, boards, disk)
 	b.Run("restore 8000 periods", func(b *testing.B) {
 		for b.Loop() {
-			restored, _ := gridtest.Restore(Decode, snapshot)
-			restored.Swap(disk)
+			recode(b, boards, disk, true)
 		}
 	})
 	boards = history(b, 2, 20_000)
-	boards.Swap(disk)
+	sealAll(b, boards, disk)
 	owners := OwnersRequest{Board: "b", Period: minute(1) / second}
 	for i := range OwnersMax {
 		owners.Owners = append(owners.Owners, person(20*i+20))

@@ -1,0 +1,200 @@
+package host
+
+import (
+	"cmp"
+	"errors"
+	"io"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/thronggrid/throng/durable/segmentfile"
+	"github.com/thronggrid/throng/durable/snapshot"
+	"github.com/thronggrid/throng/grid/core/segment"
+	"github.com/thronggrid/throng/shard"
+)
+
+// segments holds the files of a shard's replica that its snapshots refer to (see decision 50).
+type segments struct {
+	*segmentfile.Store
+
+	mu    sync.Mutex
+	index uint64         // the log index of the newest snapshot
+	at    int64          // when that snapshot was stored or loaded, in µs
+	files []segment.File // what it refers to; holding them keeps them on disk
+	// sent lists the files of the last snapshot that each follower has accepted.
+	sent map[raft.ServerID]map[segment.Name]bool
+}
+
+func (h *Host) newSegmentStore(group int, damaged func(error)) *segmentfile.Store {
+	o := &h.options
+	return segmentfile.New(segmentfile.Options{FS: o.FS, Clock: h.clock, Damaged: damaged,
+		Dir: segmentfile.ReplicaDir(o.FS, o.Dir, uint32(group))})
+}
+
+// keep records the files of a snapshot, unless a newer one exists.
+func (s *segments) keep(index uint64, files []segment.File, now int64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if index >= s.index {
+		s.index = index
+		s.files = files
+		s.at = now
+	}
+}
+
+// snapshotStore is the store that Raft uses for a shard. It publishes a snapshot only once the
+// segments that it refers to are durable.
+type snapshotStore struct {
+	*snapshot.Store
+	g *Group
+}
+
+func (s snapshotStore) Create(
+	v raft.SnapshotVersion, index, term uint64, c raft.Configuration, configurationIndex uint64,
+	t raft.Transport,
+) (raft.SnapshotSink, error) {
+	sink, err := s.Store.Create(v, index, term, c, configurationIndex, t)
+	if err != nil {
+		return nil, err
+	}
+	return &snapshotSink{SnapshotSink: sink, g: s.g, index: index,
+		receiver: s.g.segments.NewReceiver(sink)}, nil
+}
+
+// snapshotSink stores the replica's own snapshot, or one that arrives with its segments.
+type snapshotSink struct {
+	raft.SnapshotSink
+	g        *Group
+	index    uint64
+	receiver *segmentfile.Receiver
+	referred []segment.File // by the replica's own snapshot
+	ended    bool
+}
+
+func (k *snapshotSink) refer(f segment.File) { k.referred = append(k.referred, f) }
+
+func (k *snapshotSink) Write(b []byte) (int, error) { return k.receiver.Write(b) }
+
+func (k *snapshotSink) Close() error {
+	if k.ended {
+		return nil
+	}
+	files := slices.Concat(k.referred, k.receiver.Files)
+	if err := cmp.Or(k.receiver.Close(), k.g.segments.Sync(files)); err != nil {
+		return errors.Join(err, k.Cancel())
+	}
+	k.ended = true
+	if err := k.SnapshotSink.Close(); err != nil {
+		return err
+	}
+	k.g.segments.keep(k.index, files, k.g.host.clock.Micros())
+	return nil
+}
+
+func (k *snapshotSink) Cancel() error {
+	k.ended = true
+	_ = k.receiver.Close() // an incomplete stream is expected
+	return k.SnapshotSink.Cancel()
+}
+
+var errSnapshotReplaced = errors.New("the snapshot has just been replaced")
+
+// sendWith calls send with a snapshot's data, preceded by its segments. It leaves out those that
+// the follower got with its previous snapshot, or a long copy could never catch up.
+func (s *segments) sendWith(
+	to raft.ServerID, r raft.InstallSnapshotRequest, data io.Reader,
+	send func(*raft.InstallSnapshotRequest, io.Reader) (accepted bool, _ error),
+) error {
+	s.mu.Lock()
+	index := s.index
+	files := s.files
+	has := s.sent[to]
+	delete(s.sent, to) // after a failure, the follower may have nothing
+	s.mu.Unlock()
+	if index != r.LastLogIndex {
+		return errSnapshotReplaced
+	}
+	sender := segmentfile.NewSender(files, has)
+	defer sender.Close()
+	r.Size += sender.Size
+	accepted, err := send(&r, io.MultiReader(sender, data))
+	if err == nil && accepted {
+		s.mu.Lock()
+		s.sent[to] = namesOf(files)
+		s.mu.Unlock()
+	}
+	return err
+}
+
+func namesOf(files []segment.File) map[segment.Name]bool {
+	names := make(map[segment.Name]bool, len(files))
+	for _, f := range files {
+		names[f.Info().Name] = true
+	}
+	return names
+}
+
+// bytesNotIn returns the size of the files that others does not have.
+func bytesNotIn(files, others []segment.File) (bytes int64) {
+	names := namesOf(others)
+	for _, f := range files {
+		if info := f.Info(); !names[info.Name] {
+			bytes += info.Size
+		}
+	}
+	return bytes
+}
+
+// outdatedSnapshotAge is how long a snapshot may refer to other segments than the state does.
+const outdatedSnapshotAge = 24 * time.Hour
+
+// needsSnapshot reports whether the state's segments differ enough from the newest snapshot's. A
+// restart would have to write the new ones again, and the old ones cannot be deleted.
+func (s *segments) needsSnapshot(used []segment.File, snapshotBytes, now int64) bool {
+	s.mu.Lock()
+	kept := s.files
+	isOld := now-s.at >= outdatedSnapshotAge.Microseconds()
+	s.mu.Unlock()
+	changed := bytesNotIn(used, kept) + bytesNotIn(kept, used)
+	return changed > 0 && (changed >= snapshotBytes/LogPerState || isOld)
+}
+
+// maintainSegments writes the replica's finished data to segments, verifies some, and deletes those
+// that are unused.
+func (g *Group) maintainSegments() error {
+	h := g.host
+	pause := newTimeSlices(h.clock, g.stop).pause
+	sealErr := g.sealAll(pause)
+	used := g.machine.Segments()
+	if g.machine.Level() >= shard.SegmentLevel &&
+		g.segments.needsSnapshot(used, g.fsm.stateBytes.Load(), h.clock.Micros()) {
+		g.fsm.askSnapshot()
+	}
+	return errors.Join(sealErr, g.segments.Scrub(used, pause), g.segments.Collect())
+}
+
+func (g *Group) sealAll(pause func() error) error {
+	now := g.host.clock.Micros() / 1e6
+	for _, s := range g.machine.Slots() {
+		// A period that changes during its job is due again, so this loop needs a bound.
+		for range sealJobsMax {
+			if !g.host.maySwap() {
+				return nil
+			}
+			more, err := g.machine.Seal(s, now, pause)
+			if err != nil {
+				return err
+			}
+			if !more {
+				break
+			}
+		}
+	}
+	return nil
+}
+
+// sealJobsMax limits the jobs for one slot in one sweep.
+const sealJobsMax = 256

@@ -1,0 +1,80 @@
+package shard
+
+import (
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/segment"
+	"github.com/thronggrid/throng/grid/core/swap"
+	"github.com/thronggrid/throng/grid/fault"
+)
+
+// SegmentLevel is the feature level from which a replica's snapshots refer to its segments, and
+// checkpoints store a large leaderboard by its changes.
+const SegmentLevel = 6
+
+// ErrUnreadable is returned by queries that need a damaged segment, and by all queries once a
+// command has needed one.
+var ErrUnreadable = &fault.Error{Code: fault.Unavailable,
+	Message: "this node's copy of the data is damaged; retry, and see 'throng admin status'"}
+
+// disks holds what a decoded slot does not keep in memory. Both fields may be nil.
+type disks struct {
+	swap     swap.Disk
+	segments segment.Store
+}
+
+func (m *Machine) disks() disks { return disks{m.turn.Swap, m.segments} }
+
+// UseSegments sets the store for the finished parts of the slots. Call it before the first Apply or
+// Decode.
+func (m *Machine) UseSegments(s segment.Store) { m.segments = s }
+
+// Seal moves some finished data of a slot to segments, and reports whether there may be more. It
+// holds the lock only briefly, and calls pause often. The time is in Unix seconds. It is safe for
+// concurrent use.
+func (m *Machine) Seal(s grid.Slot, now int64, pause func() error) (more bool, err error) {
+	defer segment.Catch(&err)
+	job := m.nextSeal(s, now)
+	if job == nil {
+		return false, nil
+	}
+	if err := job.Write(m.segments, pause); err != nil {
+		return false, err
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	job.Commit()
+	return true, nil
+}
+
+func (m *Machine) nextSeal(s grid.Slot, now int64) segment.Job {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if at := m.slots.get(s); at != nil && !m.halted {
+		return at.NextSeal(now)
+	}
+	return nil
+}
+
+// Segments returns the segments on disk that the served slots use. It is safe for concurrent use.
+func (m *Machine) Segments() (all []segment.File) {
+	for _, s := range m.Slots() {
+		m.mu.RLock()
+		if at := m.slots.get(s); at != nil {
+			all = at.Segments(all)
+		}
+		m.mu.RUnlock()
+	}
+	return all
+}
+
+// openedSegments is a store that lists the segments that a snapshot refers to.
+type openedSegments struct {
+	segment.Store
+	files []segment.File
+}
+
+func (o *openedSegments) Open(info segment.Info) segment.File {
+	f := o.Store.Open(info)
+	o.files = append(o.files, f)
+	return f
+}
