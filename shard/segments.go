@@ -55,14 +55,33 @@ func (m *Machine) nextSeal(s grid.Slot, now int64) segment.Job {
 	return nil
 }
 
-// Segments returns the segments on disk that the served slots use. It is safe for concurrent use.
+// Segments returns the segments on disk that a snapshot would refer to. It is safe for concurrent
+// use.
 func (m *Machine) Segments() (all []segment.File) {
-	for _, s := range m.Slots() {
+	for i := range len(m.slots) {
 		m.mu.RLock()
-		if at := m.slots.get(s); at != nil {
-			all = at.Segments(all)
-		}
+		all = m.slots[i].appendSegments(all)
 		m.mu.RUnlock()
+	}
+	return all
+}
+
+func (p *page) appendSegments(all []segment.File) []segment.File {
+	if p == nil {
+		return all
+	}
+	for i := range p {
+		s := p[i].slot
+		switch x := p[i].move; {
+		case s != nil || x == nil:
+		case x.out != nil:
+			s = x.out.held
+		case x.in != nil:
+			s = x.in.slot
+		}
+		if s != nil {
+			all = s.Segments(all)
+		}
 	}
 	return all
 }

@@ -68,7 +68,8 @@ func (e *slotEncoder) append(b []byte) {
 func (e *slotEncoder) endChunk() {
 	if s := e.current; len(s.rest) > 0 {
 		e.throttle(len(s.rest))
-		s.sums, s.rest = append(s.sums, e.put(s.rest)), s.rest[:0]
+		s.sums = append(s.sums, e.put(s.rest))
+		s.rest = s.rest[:0]
 	}
 }
 

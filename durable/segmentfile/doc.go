@@ -1,7 +1,7 @@
 // Package segmentfile implements segment.Store with a directory of files. Each file is named after
 // the hash of its content, so a name identifies the same bytes on every node.
 //
-// A new file is not synced until a snapshot refers to it. After a crash, replaying the log writes
+// A new file is not synced until a snapshot refers to it. After a crash, the restarted node writes
 // it again.
 //
 // # Invariants

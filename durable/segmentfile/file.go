@@ -1,10 +1,9 @@
 package segmentfile
 
 import (
-	"crypto/sha256"
+	"cmp"
 	"errors"
 	"fmt"
-	"hash"
 	"io"
 	"runtime"
 	"syscall"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/segment"
 )
 
@@ -34,7 +34,7 @@ func (f *file) ReadAt(b []byte, offset int64) (int, error) {
 		return handle.ReadAt(b, offset)
 	}
 	s.mu.RUnlock()
-	handle, err := s.options.FS.Open(f.path)
+	handle, err := f.open()
 	if err != nil {
 		return 0, err
 	}
@@ -54,26 +54,61 @@ func (f *file) keepOrClose(handle vfs.File) {
 	s.handles++
 }
 
+// Opening a file is retried for openWait while the process has too many open files.
+const (
+	openWait  = 30 * time.Second
+	openPause = 10 * time.Millisecond
+)
+
+func isOutOfFiles(err error) bool {
+	return errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE)
+}
+
+// open opens the file for reading. A command needs the data, so a surge of connections must not
+// make it fail.
+func (f *file) open() (vfs.File, error) {
+	o := &f.store.options
+	handle, err := o.FS.Open(f.path)
+	for waited := time.Duration(0); isOutOfFiles(err) && waited < openWait; waited += openPause {
+		clock.Wait(o.Clock, openPause, nil)
+		handle, err = o.FS.Open(f.path)
+	}
+	return handle, err
+}
+
 // Fail implements segment.File.
 func (f *file) Fail(cause error) error {
-	s := f.store
-	s.mu.RLock()
-	closed := s.closed
-	s.mu.RUnlock()
-	if closed || errors.Is(cause, syscall.EMFILE) || errors.Is(cause, syscall.ENFILE) {
-		return fmt.Errorf("read %s: %w", f.path, cause)
-	}
 	if errors.Is(cause, io.EOF) {
 		cause = errShort
 	}
-	err := fmt.Errorf("the file %s is damaged: %v", f.path, cause)
-	if s.options.Damaged != nil {
-		s.options.Damaged(err)
+	damage := fmt.Errorf("the file %s is damaged: %v", f.path, cause)
+	if isOutOfFiles(cause) || !f.noteDamage(damage) {
+		return fmt.Errorf("read %s: %v", f.path, cause)
 	}
-	return err
+	if report := f.store.options.Damaged; report != nil {
+		report(damage)
+	}
+	return damage
 }
 
+// noteDamage returns false if the store is closed, which may have deleted the file.
+func (f *file) noteDamage(err error) bool {
+	f.store.mu.Lock()
+	defer f.store.mu.Unlock()
+	f.entry.damage = cmp.Or(f.entry.damage, err)
+	return !f.store.closed
+}
+
+// sync makes the file durable. It refuses a damaged one, whose records the log or an older snapshot
+// may still have. That includes a file whose sync has failed, since a second sync can succeed
+// without the data.
 func (f *file) sync() error {
+	f.store.mu.RLock()
+	damage := f.entry.damage
+	f.store.mu.RUnlock()
+	if damage != nil {
+		return damage
+	}
 	fs := f.store.options.FS
 	if _, err := fs.Stat(f.path); err != nil {
 		return f.Fail(err)
@@ -84,111 +119,7 @@ func (f *file) sync() error {
 	}
 	defer handle.Close()
 	if err := handle.Sync(); err != nil {
-		return f.Fail(err) // the kernel may have dropped the data
+		return f.Fail(err)
 	}
 	return nil
-}
-
-func nameOf(h hash.Hash) segment.Name { return segment.Name(h.Sum(nil)) }
-
-// verifier reads a whole file, and fails at its end unless it has the hash in its name.
-type verifier struct {
-	file   *file
-	handle vfs.File
-	hash   hash.Hash
-	left   int64
-}
-
-func (f *file) openVerifier() (*verifier, error) {
-	handle, err := f.store.options.FS.Open(f.path, vfs.SequentialReadsOption)
-	if err != nil {
-		return nil, err
-	}
-	return &verifier{file: f, handle: handle, hash: sha256.New(), left: f.info.Size}, nil
-}
-
-var errShort = errors.New("it is too short")
-
-func (v *verifier) Read(b []byte) (int, error) {
-	if v.left == 0 {
-		return 0, io.EOF
-	}
-	n, err := v.handle.Read(b[:min(int64(len(b)), v.left)])
-	v.hash.Write(b[:n])
-	v.left -= int64(n)
-	switch {
-	case v.left == 0 && nameOf(v.hash) != v.file.info.Name:
-		return 0, segment.ErrChecksum
-	case v.left == 0:
-		return n, nil
-	case errors.Is(err, io.EOF):
-		return 0, errShort
-	}
-	return n, err
-}
-
-func (v *verifier) Close() error { return v.handle.Close() }
-
-// verify reads the whole file. It stops early if more returns false.
-func (f *file) verify(more func() bool) error {
-	v, err := f.openVerifier()
-	if err != nil {
-		return err
-	}
-	defer v.Close()
-	buffer := make([]byte, min(f.info.Size, 256<<10))
-	for v.left > 0 && more() {
-		if _, err := v.Read(buffer); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-const (
-	// scrubEvery is how often Scrub verifies a file.
-	scrubEvery = 24 * time.Hour
-	// scrubBytes is roughly how much one call of Scrub reads.
-	scrubBytes = 64 << 20
-)
-
-// Scrub verifies some of the given files, so that damage is found while other replicas are still
-// whole. It calls pause often, and stops at its first error.
-func (s *Store) Scrub(files []segment.File, pause func() error) error {
-	now := s.options.Clock.Micros()
-	var read int64
-	for _, each := range files {
-		f := each.(*file)
-		if read >= scrubBytes {
-			break
-		}
-		if !f.claimScrub(now) {
-			continue
-		}
-		read += f.info.Size
-		var stopped error
-		err := f.verify(func() bool {
-			stopped = pause()
-			return stopped == nil
-		})
-		if err != nil {
-			return f.Fail(err)
-		}
-		if stopped != nil {
-			return stopped
-		}
-	}
-	return nil
-}
-
-// claimScrub reports whether the file is due to be verified, and if so, notes that it has been.
-func (f *file) claimScrub(now int64) bool {
-	f.store.mu.Lock()
-	defer f.store.mu.Unlock()
-	last := f.entry.verified
-	if last != 0 && last <= now && now-last < scrubEvery.Microseconds() {
-		return false
-	}
-	f.entry.verified = now
-	return true
 }

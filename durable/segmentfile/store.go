@@ -56,6 +56,7 @@ type entry struct {
 	user     weak.Pointer[file]
 	handle   vfs.File // nil unless the file is kept open
 	synced   bool
+	damage   error // the first damage that was found
 	verified int64 // when the content was last known to be right, in µs
 }
 

@@ -2,8 +2,10 @@ package segmentfile
 
 import (
 	"bytes"
+	"errors"
 	"io"
 	"runtime"
+	"syscall"
 	"testing"
 	"testing/iotest"
 
@@ -119,6 +121,39 @@ func TestScrubFindsDamage(t *testing.T) {
 		if s.Scrub(files, noPause) == nil || readErr == nil || sendErr == nil || s.damages != 3 {
 			t.Errorf("%s: %d of 3 reports; reading gives %v, and sending %v", name, s.damages, readErr, sendErr)
 		}
+	}
+}
+
+func TestDamagedFileIsNeverSynced(t *testing.T) {
+	s := newStore(vfs.NewMem())
+	f, _ := s.write(t, 1)
+	_ = f.Fail(errors.New("the sync failed"))
+	if s.Sync([]segment.File{f}) == nil {
+		t.Error("a snapshot may refer to a file that is not on disk")
+	}
+}
+
+// crowdedFS fails to open files a few times.
+type crowdedFS struct {
+	vfs.FS
+	failures *int
+}
+
+func (fs crowdedFS) Open(name string, o ...vfs.OpenOption) (vfs.File, error) {
+	if *fs.failures > 0 {
+		*fs.failures--
+		return nil, syscall.EMFILE
+	}
+	return fs.FS.Open(name, o...)
+}
+
+func TestReadWaitsForAFileDescriptor(t *testing.T) {
+	failures := 0
+	s := newStore(crowdedFS{vfs.NewMem(), &failures})
+	f, at := s.write(t, 1)
+	failures = 3
+	if _, err := read(f, at); err != nil || s.damages > 0 || failures > 0 {
+		t.Errorf("the read gives %v, and %d reports", err, s.damages)
 	}
 }
 

@@ -95,9 +95,6 @@ func (n *Node) applyShard(number int, s *meta.Shard, current bool) error {
 		slices.Contains(s.Voters, n.self.number) ||
 		slices.Contains(s.Learners, n.self.number) || n.recoveredHere(number, s)
 	here, running := n.host.Status(number)
-	if !running && n.host.IsHalted(number) {
-		return nil // keepRepairing drops it
-	}
 	if !running {
 		held, err := part, error(nil)
 		if !part { // a replica on disk may be a voter that the topology does not list yet

@@ -44,29 +44,24 @@ func (n *Node) keepRepairing() {
 
 // repair takes the next step in replacing a replica, if that is safe now.
 func (n *Node) repair(d host.Damage) error {
-	if d.Halted {
-		if err := n.host.Stop(d.Group); err != nil {
-			return err
-		}
-	}
 	s, err := n.QuickSurvey(context.Background())
 	if err != nil {
 		return nil // the topology is not known yet
 	}
-	others, leader := s.completeCopies(d.Group)
-	isWhole := func(node uint32) bool { return !s.hasDamage(node, d.Group) }
+	leader, others := s.copiesOf(d.Group)
 	if leader == s.Self {
-		if i := slices.IndexFunc(others, isWhole); i >= 0 {
-			n.transfers.add(transfer{group: d.Group, to: others[i]})
+		isHeir := func(c shardCopy) bool { return c.current && c.intact }
+		if i := slices.IndexFunc(others, isHeir); i >= 0 {
+			n.transfers.add(transfer{group: d.Group, to: others[i].node})
 		}
 		return nil
 	}
-	if len(others) == 0 || !isWhole(leader) {
+	if leader == 0 || s.hasDamage(leader, d.Group) {
 		return nil
 	}
-	// Damaged followers take turns, so that the shard keeps its majority.
-	goesFirst := func(node uint32) bool { return node < s.Self && !isWhole(node) }
-	if !d.Halted && slices.ContainsFunc(others, goesFirst) {
+	// A replica that still works is kept while the majority needs it, so damaged ones take turns.
+	mustWait := func(c shardCopy) bool { return !c.current || !c.intact && c.node < s.Self }
+	if !d.Halted && slices.ContainsFunc(others, mustWait) {
 		return nil
 	}
 	n.log.Warn("replacing a damaged replica with a copy from the leader", "shard", d.Group)
@@ -74,9 +69,15 @@ func (n *Node) repair(d host.Damage) error {
 	return n.host.Drop(d.Group)
 }
 
-// completeCopies returns a shard's leader, and its voters apart from the surveying node. It returns
-// no voters unless all of them are up to date.
-func (s *Survey) completeCopies(group int) (others []uint32, leader uint32) {
+// shardCopy is the state of one voter's replica.
+type shardCopy struct {
+	node    uint32
+	current bool // it runs, and is not far behind the leader
+	intact  bool // it has reported no damage
+}
+
+// copiesOf returns a shard's leader, or 0, and its voters apart from the surveying node.
+func (s *Survey) copiesOf(group int) (leader uint32, others []shardCopy) {
 	var leading *Replica
 	for i := range s.Topology.Nodes {
 		node := s.Topology.Nodes[i].Number
@@ -87,19 +88,20 @@ func (s *Survey) completeCopies(group int) (others []uint32, leader uint32) {
 		}
 	}
 	if leading == nil {
-		return nil, 0
+		return 0, nil
 	}
 	for _, node := range sorted(leading.Voters) {
 		if node == s.Self {
 			continue
 		}
-		r := s.replica(node, group)
-		if r == nil || r.Applied == 0 || r.Applied+repairLagMax < leading.Applied {
-			return nil, 0
+		c := shardCopy{node: node}
+		if r := s.replica(node, group); r != nil {
+			c.current = r.Applied > 0 && r.Applied+repairLagMax >= leading.Applied
+			c.intact = !s.hasDamage(node, group)
 		}
-		others = append(others, node)
+		others = append(others, c)
 	}
-	return others, leader
+	return leader, others
 }
 
 func (s *Survey) replica(node uint32, group int) *Replica {
@@ -120,6 +122,7 @@ func (s *Survey) hasDamage(node uint32, group int) bool {
 	})
 }
 
+// damageText starts the text of a problem. Other nodes look for it, so it must not change.
 func damageText(group int) string {
 	return fmt.Sprintf("has a damaged replica of shard %d: ", group)
 }
@@ -128,9 +131,9 @@ func damageText(group int) string {
 func (n *Node) damageProblems() (all []Problem) {
 	for _, d := range n.host.Damages() {
 		text := damageText(d.Group) + d.Err.Error()
-		remedy := "it is copied again once the shard's other replicas are up and whole"
+		remedy := "it is copied again once the shard's other replicas are up and intact"
 		if n.self.alone {
-			remedy = "put back a copy of that file and restart, or restore a backup"
+			remedy = "restore a backup, or a copy of the data directory"
 		}
 		all = append(all, degraded(CheckDamage, text, remedy))
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/thronggrid/throng/shard"
 	"github.com/thronggrid/throng/shard/internal/chans"
 )
 
@@ -38,13 +39,6 @@ func (h *Host) Damages() (all []Damage) {
 // DamageFound returns a channel that receives when Damages has a new or halted replica.
 func (h *Host) DamageFound() <-chan struct{} { return h.damages.found }
 
-// IsHalted reports whether a group's replica must be dropped before it can start again.
-func (h *Host) IsHalted(group int) bool {
-	h.damages.mu.Lock()
-	defer h.damages.mu.Unlock()
-	return h.damages.all[group].Halted
-}
-
 // noteDamage records that one of the replica's segments cannot be read.
 func (g *Group) noteDamage(err error) {
 	d := &g.host.damages
@@ -66,13 +60,25 @@ func (d *damages) forget(group int) {
 	delete(d.all, group)
 }
 
-// halt handles a log entry that needs a damaged segment. It is fatal unless the
-// other replicas can elect a leader by themselves.
+// halt handles a log entry that needs a damaged segment. The replica keeps its log and its vote,
+// but gives up leadership. Without another replica, the node stops.
 func (g *Group) halt(index uint64, err error) {
-	g.halted.Store(true)
-	if len(g.voters()) > 2 {
-		g.noteDamage(err)
+	if len(g.voters()) < 2 {
+		g.fsm.fatal(index, fmt.Errorf("%w; restore a backup", err))
 		return
 	}
-	g.fsm.fatal(index, fmt.Errorf("%w; put back a copy of that file, or restore a backup", err))
+	g.noteDamage(err)
+	g.host.membership.kick()
+}
+
+// skip answers the clients of an entry that a halted replica cannot apply.
+func (f *fsm) skip(data []byte) {
+	var e shard.Entry
+	if e.Decode(data) != nil || e.Origin != uint64(f.g.host.origin) {
+		return
+	}
+	if b := f.g.pending.take(e.Number); b != nil {
+		f.g.host.batcher.settled(f.g, b)
+		f.g.fail(b, errUnknown)
+	}
 }

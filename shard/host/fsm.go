@@ -1,7 +1,6 @@
 package host
 
 import (
-	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -84,7 +83,9 @@ func (f *fsm) applyAll(logs []*raft.Log) {
 	f.took = f.g.host.clock.Micros()
 	for _, l := range logs {
 		switch {
-		case f.g.host.dead.Load(), f.g.halted.Load():
+		case f.g.host.dead.Load():
+		case l.Type == raft.LogCommand && f.g.halted.Load():
+			f.skip(l.Data)
 		case l.Type == raft.LogCommand:
 			f.apply(l.Term, l.Index, l.Data)
 		case l.Type == raft.LogConfiguration:
@@ -93,6 +94,9 @@ func (f *fsm) applyAll(logs []*raft.Log) {
 		}
 	}
 	f.busy.Add(micros(f.took, f.g.host.clock.Micros()))
+	if f.g.halted.Load() {
+		return
+	}
 	f.advance(logs[len(logs)-1].Index)
 	if f.sinceSnapshot.Load() > f.logBytesMax() {
 		f.askSnapshot()
@@ -138,14 +142,15 @@ func (f *fsm) apply(term, index uint64, data []byte) {
 	effects := f.effectsOf(&e)
 	f.collect.begin(b, effects)
 	if err := f.execute(term, index, &e, effects); err != nil {
-		if errors.As(err, new(*segment.ReadError)) {
-			f.g.halt(index, err)
-		} else {
-			f.fatal(index, err)
-		}
 		if b != nil {
-			f.g.pending.add(b) // Close will report the outcome as unknown
+			f.g.pending.add(b) // skip or Close will report the outcome as unknown
 		}
+		if !f.g.halted.Load() {
+			f.fatal(index, err)
+			return
+		}
+		f.g.halt(index, err)
+		f.skip(data)
 		return
 	}
 	if e.Count == 0 {
@@ -190,7 +195,11 @@ func (f *fsm) execute(term, index uint64, e *shard.Entry, effects *grid.Effects)
 	f.between.enter()
 	defer f.between.leave()
 	f.term = term
-	return f.g.state.Apply(index, e, &f.collect, effects)
+	err := f.g.state.Apply(index, e, &f.collect, effects)
+	if _, is := err.(*segment.ReadError); is {
+		f.g.halted.Store(true) // before a backup can clone half of the entry
+	}
+	return err
 }
 
 func (f *fsm) fatal(index uint64, err error) {

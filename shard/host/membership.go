@@ -58,7 +58,7 @@ func (m *membership) round() int64 {
 		if g.raft.Load().State() != raft.Leader {
 			continue
 		}
-		if m.host.options.MayLead != nil {
+		if m.host.options.MayLead != nil || g.halted.Load() {
 			next = min(next, now+mayLeadEvery.Microseconds())
 			g.checkMayLead(now)
 		}
@@ -72,7 +72,8 @@ func (m *membership) round() int64 {
 // barred reports whether this node must not lead the group.
 func (g *Group) barred() bool {
 	may := g.host.options.MayLead
-	return may != nil && !may() && len(g.voters()) > 1
+	isUnfit := g.halted.Load() || may != nil && !may()
+	return isUnfit && len(g.voters()) > 1
 }
 
 // checkMayLead transfers leadership if Options.MayLead forbids this node to lead. If leading is

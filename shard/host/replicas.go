@@ -161,17 +161,7 @@ func (h *Host) Drop(number int) error {
 	return nil
 }
 
-// Stop stops the local replica of a group, if it is running, and keeps its data.
-func (h *Host) Stop(number int) error {
-	if err := h.begin(); err != nil {
-		return err
-	}
-	defer h.end()
-	defer h.changed()
-	return h.stopReplica(number)
-}
-
-// stopReplica implements Stop. The caller holds the Host.changing semaphore.
+// stopReplica stops a group's replica, if it is running. The caller holds Host.changing.
 func (h *Host) stopReplica(number int) error {
 	g := h.Group(number)
 	if g == nil {
@@ -183,8 +173,8 @@ func (h *Host) stopReplica(number int) error {
 	return h.retire([]*Group{g})
 }
 
-// erase deletes a group's log, then its snapshots, and then their segments. This order is safe in a
-// crash, because a replica can start from a snapshot alone, but not from a truncated log alone.
+// erase deletes a group's log, its segments and then its snapshots. After a crash in between, the
+// replica starts from its snapshot, as it could not from a truncated log, and is dropped again.
 func (h *Host) erase(number int) error {
 	log, err := h.db.Log(uint32(number))
 	if err != nil {
@@ -193,10 +183,10 @@ func (h *Host) erase(number int) error {
 	if err := log.Delete(); err != nil {
 		return fmt.Errorf("delete the log: %w", err)
 	}
-	if err := snapshot.Remove(h.options.FS, h.options.Dir, uint32(number)); err != nil {
-		return err
+	if err := h.newSegmentStore(number, nil).Remove(); err != nil {
+		return fmt.Errorf("delete the segments: %w", err)
 	}
-	return h.newSegmentStore(number, nil).Remove()
+	return snapshot.Remove(h.options.FS, h.options.Dir, uint32(number))
 }
 
 // retire stops replicas without leaving requests unanswered. Raft never completes a proposal that

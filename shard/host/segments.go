@@ -12,6 +12,7 @@ import (
 
 	"github.com/thronggrid/throng/durable/segmentfile"
 	"github.com/thronggrid/throng/durable/snapshot"
+	"github.com/thronggrid/throng/grid/core/gate"
 	"github.com/thronggrid/throng/grid/core/segment"
 	"github.com/thronggrid/throng/shard"
 )
@@ -19,6 +20,10 @@ import (
 // segments holds the files of a shard's replica that its snapshots refer to (see decision 50).
 type segments struct {
 	*segmentfile.Store
+	gate *gate.Gate
+	// publishing is a lock that keeps the newest snapshot and its files together. It is a channel
+	// because it is held during a sync.
+	publishing chan struct{}
 
 	mu    sync.Mutex
 	index uint64         // the log index of the newest snapshot
@@ -32,6 +37,21 @@ func (h *Host) newSegmentStore(group int, damaged func(error)) *segmentfile.Stor
 	o := &h.options
 	return segmentfile.New(segmentfile.Options{FS: o.FS, Clock: h.clock, Damaged: damaged,
 		Dir: segmentfile.ReplicaDir(o.FS, o.Dir, uint32(group))})
+}
+
+var errDiskFull = errors.New("the disk is nearly full")
+
+// Create implements segment.Store. It leaves the last free space to the log.
+func (s *segments) Create() (segment.Sink, error) {
+	if s.gate.ClosedBy(gate.DiskFull) {
+		return nil, errDiskFull
+	}
+	return s.Store.Create()
+}
+
+func (s *segments) lockPublishing() (unlock func()) {
+	s.publishing <- struct{}{}
+	return func() { <-s.publishing }
 }
 
 // keep records the files of a snapshot, unless a newer one exists.
@@ -64,6 +84,25 @@ func (s snapshotStore) Create(
 		receiver: s.g.segments.NewReceiver(sink)}, nil
 }
 
+// Open returns a *snapshotReader.
+func (s snapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
+	segments := s.g.segments
+	defer segments.lockPublishing()()
+	meta, r, err := s.Store.Open(id)
+	if err != nil {
+		return nil, nil, err
+	}
+	segments.mu.Lock()
+	defer segments.mu.Unlock()
+	return meta, &snapshotReader{r, segments.files}, nil
+}
+
+// snapshotReader reads a snapshot, and keeps its segments on disk meanwhile.
+type snapshotReader struct {
+	io.ReadCloser
+	files []segment.File
+}
+
 // snapshotSink stores the replica's own snapshot, or one that arrives with its segments.
 type snapshotSink struct {
 	raft.SnapshotSink
@@ -87,6 +126,7 @@ func (k *snapshotSink) Close() error {
 		return errors.Join(err, k.Cancel())
 	}
 	k.ended = true
+	defer k.g.segments.lockPublishing()()
 	if err := k.SnapshotSink.Close(); err != nil {
 		return err
 	}
@@ -100,30 +140,23 @@ func (k *snapshotSink) Cancel() error {
 	return k.SnapshotSink.Cancel()
 }
 
-var errSnapshotReplaced = errors.New("the snapshot has just been replaced")
-
 // sendWith calls send with a snapshot's data, preceded by its segments. It leaves out those that
 // the follower got with its previous snapshot, or a long copy could never catch up.
 func (s *segments) sendWith(
-	to raft.ServerID, r raft.InstallSnapshotRequest, data io.Reader,
+	to raft.ServerID, r raft.InstallSnapshotRequest, data *snapshotReader,
 	send func(*raft.InstallSnapshotRequest, io.Reader) (accepted bool, _ error),
 ) error {
 	s.mu.Lock()
-	index := s.index
-	files := s.files
 	has := s.sent[to]
 	delete(s.sent, to) // after a failure, the follower may have nothing
 	s.mu.Unlock()
-	if index != r.LastLogIndex {
-		return errSnapshotReplaced
-	}
-	sender := segmentfile.NewSender(files, has)
+	sender := segmentfile.NewSender(data.files, has)
 	defer sender.Close()
 	r.Size += sender.Size
 	accepted, err := send(&r, io.MultiReader(sender, data))
 	if err == nil && accepted {
 		s.mu.Lock()
-		s.sent[to] = namesOf(files)
+		s.sent[to] = namesOf(data.files)
 		s.mu.Unlock()
 	}
 	return err

@@ -277,8 +277,8 @@ func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress,
 		err = t.Transport.InstallSnapshot(id, target, args, resp, data)
 		return resp.Success, err
 	}
-	if t.segments != nil {
-		return t.segments.sendWith(id, *args, data, send)
+	if snapshot, is := data.(*snapshotReader); is {
+		return t.segments.sendWith(id, *args, snapshot, send)
 	}
 	_, err := send(args, data)
 	return err

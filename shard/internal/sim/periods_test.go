@@ -255,8 +255,18 @@ func TestDamagedPeriodIsRepaired(t *testing.T) {
 		p.deletePlayer(20)
 		awaitRepair("the leader's command", remains)
 
+		remains = p.damage(follower(), 25)
+		leaderRemains := p.damage(p.serving(0), 25)
+		p.deletePlayer(25)
+		awaitRepair("two nodes' commands", func() bool { return remains() || leaderRemains() })
+
+		remains = p.damage(follower(), 35)
+		leaderRemains = p.damage(p.serving(0), 0)
+		p.deletePlayer(35)
+		awaitRepair("a follower's command and then the copy", func() bool { return remains() || leaderRemains() })
+
 		remains = p.damage(follower(), 0)
-		leaderRemains := p.damage(p.serving(0), 30)
+		leaderRemains = p.damage(p.serving(0), 30)
 		blackout(p.world, nil, 0, nil)
 		awaitRepair("two nodes' scrubs", func() bool { return remains() || leaderRemains() })
 	})
