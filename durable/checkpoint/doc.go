@@ -8,7 +8,8 @@
 //   - In the slot format, each slot is a tree of chunks. One node coordinates (Saver.SaveCut), and
 //     every node writes the slots that it leads (Writer). A node does not encode a slot or a
 //     section again if its pack.Version is unchanged, nor a block whose hash the database has.
-//     A section that knows its changes is extended with them.
+//     A section that knows its changes is extended with them. A restored backup becomes a
+//     checkpoint through Writer.WriteStream.
 //   - In the shard format, used below SlotFormatLevel, each shard's snapshot is a list of chunks.
 //     One node reads and splits all snapshots (Saver.Save).
 //
