@@ -3,10 +3,13 @@ package host
 import (
 	"errors"
 	"fmt"
+	"io"
 
 	"github.com/hashicorp/raft"
 
 	"github.com/thronggrid/throng/durable/backup"
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/shard"
 )
 
@@ -47,24 +50,69 @@ func (h *Host) Rewrite(change func(*shard.DetachedSlots) error) error {
 	})
 }
 
+// StreamRestored passes the slots of a freshly restored data directory, which has the given number
+// of shards, to the callback. It holds one slot in memory at a time.
+func (h *Host) StreamRestored(shards int, each func(grid.Slot, *slot.Slot) error) error {
+	return shard.StreamSlots(shards, func(number int) (io.ReadCloser, error) {
+		_, r, err := h.openRestored(number)
+		return r, err
+	}, each)
+}
+
+// AwaitCheckpoint discards the slots of a freshly restored data directory, which has the given
+// number of shards. The shards of t replace them, and wait for its checkpoint to be loaded.
+func (h *Host) AwaitCheckpoint(shards int, t *shard.Table) error {
+	return backup.WhileUnfinished(h.options.FS, h.options.Dir, func() error {
+		for i := range shards {
+			if err := h.discardRestored(i); err != nil {
+				return fmt.Errorf("discard %s: %w", groupName(i), err)
+			}
+		}
+		for i, m := range shard.AwaitingMachines(t, 1) {
+			if err := h.storeRestored(i, m, 1); err != nil {
+				return fmt.Errorf("store %s: %w", groupName(i), err)
+			}
+		}
+		return h.PutSetting(TableSetting, t.Append(nil))
+	})
+}
+
+// discardRestored removes a shard that was never started.
+func (h *Host) discardRestored(number int) error {
+	log, err := h.db.Log(uint32(number))
+	if err != nil {
+		return err
+	}
+	// With a term, the shard could not be founded again by a later reshard; see Group.found.
+	if err := log.SetUint64(keyTerm, 0); err != nil {
+		return err
+	}
+	return h.erase(number)
+}
+
 // loadRestored loads a shard's snapshot into the slot collection and returns the snapshot's
 // metadata, or zero if there is no snapshot.
 func (h *Host) loadRestored(
 	number int, all *shard.DetachedSlots,
 ) (at raft.SnapshotMeta, err error) {
+	meta, r, err := h.openRestored(number)
+	if err != nil || r == nil {
+		return at, err
+	}
+	return *meta, errors.Join(all.Add(r), r.Close())
+}
+
+// openRestored opens a shard's snapshot. It returns nil if there is none.
+func (h *Host) openRestored(number int) (*raft.SnapshotMeta, io.ReadCloser, error) {
 	store, err := h.openSnapshots(number)
 	if err != nil {
-		return at, err
+		return nil, nil, err
 	}
 	metas, err := store.List()
 	if err != nil || len(metas) == 0 {
-		return at, err
+		return nil, nil, err
 	}
-	_, r, err := store.Open(metas[0].ID)
-	if err != nil {
-		return at, err
-	}
-	return *metas[0], errors.Join(all.Add(r), r.Close())
+	return store.Open(metas[0].ID)
 }
 
 // storeRestored makes m the newest snapshot of a shard whose log is empty.

@@ -82,6 +82,8 @@ type Node struct {
 	checkpoints atomic.Pointer[checkpoint.Scheduler] // nil without a database
 	backups     *schedule.Scheduler                  // nil without backup_url
 
+	restoreNodes int // see Options.RestoreNodes
+
 	core      *assembly.Node // the shards and cluster membership
 	clustered bool
 	wasMember bool       // the node belonged to a cluster before this start

@@ -145,6 +145,9 @@ func (n *Node) checkRecords(ctx context.Context) (err error) {
 	if c.Node.DatabaseURL == "" && (!c.Cluster.Bootstrap || len(c.Cluster.Join) > 0) {
 		return nil
 	}
+	if n.restoreNodes > 1 {
+		return nil // the check loads all shards; adoptDatabase copies the tables instead
+	}
 	_, err = n.files.Stat(n.files.PathJoin(dir, datadir.Records))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil

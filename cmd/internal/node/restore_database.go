@@ -30,16 +30,21 @@ const whichDatabase = "set database_url to the database of the backup, to a rest
 func (n *Node) adoptDatabase(ctx context.Context) error {
 	restoredAt, atErr := n.core.Shards.RolledBackAt()
 	member, memberErr := cluster.ReadMembership(n.core.Shards)
+	table, tableErr := n.core.Shards.StoredTable()
 	want, err := n.core.Shards.Database()
-	if err := errors.Join(atErr, memberErr, err); err != nil {
+	if err := errors.Join(atErr, memberErr, tableErr, err); err != nil {
 		return err
 	}
-	first := restoredAt != 0 && !member.Known && len(n.config.Cluster.Join) == 0
+	spread := table != nil && table.Restore() != nil // the slots are to be loaded from a checkpoint
+	first := restoredAt != 0 && !member.Known && len(n.config.Cluster.Join) == 0 && !spread
+	fromCheckpoint := want.Another && want.ID == grid.ID{}
 	url := n.config.Node.DatabaseURL
 	switch {
+	case n.restoreNodes > 1 && !spread && (!first || fromCheckpoint):
+		return errNothingToSpread
 	case !first && !want.Another, url == "" && !want.Used:
 		return nil
-	case want.Another && want.ID == grid.ID{}: // RestoreCheckpoint already did the checks below
+	case fromCheckpoint: // RestoreCheckpoint already did the checks below
 		return nil
 	case url == "":
 		return errors.New("the restored backup has its record tables in a database: " +
@@ -54,12 +59,14 @@ func (n *Node) adoptDatabase(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("a restored node needs its database for the first start: %w", err)
 	}
+	owner := restoreOwner(restoredAt)
 	if first {
-		if filled, err := n.fillDatabase(ctx, has); filled || err != nil {
+		filled, err := n.fillDatabase(ctx, want, has, owner)
+		if filled || err != nil {
 			return err
 		}
 	}
-	if has.Cluster != (grid.ID{}) && has.Cluster != member.Cluster {
+	if has.Cluster != (grid.ID{}) && has.Cluster != member.Cluster && has.Cluster != owner {
 		if err := checkSameDatabase(want, has); err != nil {
 			return err
 		}
@@ -75,6 +82,9 @@ func (n *Node) adoptDatabase(ctx context.Context) error {
 	if has.ID == (grid.ID{}) && want.Used {
 		n.log.Warn("the database is empty: the restored node starts without profiles, wallets, " +
 			"objects, friends, groups, notifications and older chat messages")
+	}
+	if n.restoreNodes > 1 { // each node reconciles the slots that it loads
+		return n.spreadBackup(ctx, owner)
 	}
 	return n.reconcile(ctx, db, has.ID)
 }

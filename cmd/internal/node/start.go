@@ -60,6 +60,9 @@ type Options struct {
 	Addrs Addrs
 	// CheckConfig, if set, reports whether the configuration would still be valid at a new start.
 	CheckConfig func() error
+	// RestoreNodes, if more than 1, is the number of nodes that share the loading of the backup in
+	// the data directory. It needs a database and a bootstrapping node.
+	RestoreNodes int
 	// Faults is nil except in tests and benchmarks.
 	Faults *Faults
 	// Transport lets a benchmark replace client sockets with in-memory connections. It is normally
@@ -89,7 +92,7 @@ func Start(ctx context.Context, o Options) (*Node, error) {
 		onFatal: o.Fatal, addrs: o.Addrs, checkConfig: o.CheckConfig,
 		transport: o.Transport, files: disk.Owned(vfs.Default, o.Config.Node.DataDir),
 		logs: o.Logs, log: o.Logs.Logger, series: series.New(), started: time.Now(),
-		scriptLog:      develop.NewLogBuffer(),
+		scriptLog: develop.NewLogBuffer(), restoreNodes: o.RestoreNodes,
 		stopBackground: func() {}, done: make(chan struct{}),
 	}
 	if n.goModule = o.Go; o.Go != nil {

@@ -33,7 +33,9 @@ Restored files belong to the owner of the directory, or of its parent if it does
 not exist yet, so root can restore on behalf of a service.
 
 The restored node holds all shards. To rebuild a cluster, start it with
---bootstrap and start the other nodes with --join.
+--bootstrap and start the other nodes with --join. If the game does not fit into
+one node's memory, also give the first node --restore-nodes with the size of the
+cluster. Each node then loads only its share, through the database.
 
 If the cluster had a database, set database_url. At its first start, the node
 fills an empty database with the backup's records, if the backup has them. Or it

@@ -16,7 +16,6 @@ import (
 
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
-	"github.com/thronggrid/throng/cmd/internal/cli/progress"
 	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/cmd/internal/datadir"
 	"github.com/thronggrid/throng/cmd/internal/gobuild"
@@ -25,7 +24,6 @@ import (
 	"github.com/thronggrid/throng/golang"
 	"github.com/thronggrid/throng/netio"
 	"github.com/thronggrid/throng/shard/cluster"
-	"github.com/thronggrid/throng/shard/meta"
 )
 
 const serveHelp = `Run a node and serve clients until SIGINT or SIGTERM.
@@ -130,16 +128,11 @@ func newServe(init golang.InitModule, t netio.Transport) *cobra.Command {
 	cmd.Flags().BoolVar(&restore.on, "restore", false,
 		"restore a lost cluster from the last checkpoint in database_url")
 	cmd.Flags().IntVar(&restore.nodes, "restore-nodes", 1,
-		"with --restore, wait for this `number` of nodes, which each load only their share")
+		"with --restore or after 'throng restore', wait for this `number` of nodes, which each "+
+			"load only their share")
 	cmd.Flags().StringVar(&faults, "test-faults", "", "`file` with faults to inject, for tests")
 	cmd.Flag("test-faults").Hidden = true
 	return cmd
-}
-
-// restoreFlags holds --restore and --restore-nodes.
-type restoreFlags struct {
-	on    bool
-	nodes int
 }
 
 func run(
@@ -181,11 +174,10 @@ func run(
 	if c.Scripts.Dir == "" && sources.IgnoresProject() {
 		logs.Warn("./throng.yaml is not read, so no modules run: add --config throng.yaml")
 	}
-	if restore.on || restore.nodes != 1 {
-		if err := restoreCheckpoint(ctx, c, restore, logs.Logger, stderr); err != nil {
-			return err
-		}
+	if err := restore.run(ctx, c, logs.Logger, stderr); err != nil {
+		return err
 	}
+	o.RestoreNodes = restore.nodes
 	o.Logs, o.Cores, o.CheckConfig = logs, raiseProcs(), configCheck(sources)
 	o.Fatal = func(err error) {
 		exit.DiskFailure(logs.Logger, err, func() { stderr.Flush(logging.ExitTimeout) })
@@ -261,22 +253,4 @@ func serveOnce(
 		return errors.New("the node did not stop within shutdown_timeout; acknowledged writes " +
 			"are safe")
 	}
-}
-
-func restoreCheckpoint(
-	ctx context.Context, c *config.Config, f restoreFlags, log *slog.Logger, stderr io.Writer,
-) error {
-	switch {
-	case f.nodes < 1 || f.nodes > meta.NodesMax:
-		return exit.Usagef("--restore-nodes must be between 1 and %d", meta.NodesMax)
-	case f.nodes > 1 && !(f.on && c.Cluster.Bootstrap):
-		return exit.Usagef("--restore-nodes needs --restore and --bootstrap")
-	case c.Node.DatabaseURL == "":
-		return exit.Usagef("--restore: set database_url to the database that holds the checkpoint")
-	case len(c.Cluster.Join) > 0:
-		return exit.Usagef("--restore is for the first node: start joining nodes without it")
-	}
-	bar := progress.New(stderr, "restoring")
-	defer bar.Clear()
-	return node.RestoreCheckpoint(ctx, c, f.nodes, log, bar.Reader)
 }

@@ -14,7 +14,9 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/bench/process/program"
+	"github.com/thronggrid/throng/cmd/internal/e2e/game"
 	"github.com/thronggrid/throng/cmd/internal/secret"
+	"github.com/thronggrid/throng/durable/recordtest/postgres"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/leaderboard"
@@ -63,9 +65,26 @@ func TestReleasedData(t *testing.T) {
 	}
 }
 
-func checkReleased(t *testing.T, archive string) {
+// TestReleasedBackupsOntoTwoNodes restores the same backups with --restore-nodes.
+func TestReleasedBackupsOntoTwoNodes(t *testing.T) {
+	t.Parallel()
+	pg := postgres.Start(t)
+	for _, level := range grid.FeatureLevels[:program.LastRelease] {
+		format := fmt.Sprint("format-", level.Number)
+		t.Run(format, func(t *testing.T) {
+			t.Parallel()
+			dir, want := unpackReleased(t, "testdata/released/"+format+".tar.gz")
+			c, _ := game.Spread(t, filepath.Join(dir, "backup.throng"), 2, "--database-url", pg.Empty(t))
+			program.Must(t, c.StartTogether(t.Context()))
+			checkKept(t, c.Nodes[1].Addr, filepath.Dir(c.KeyFile()), &want)
+		})
+	}
+}
+
+// unpackReleased returns the directory with an archive's files, and the data that clients read from that release.
+func unpackReleased(t *testing.T, archive string) (dir string, want kept) {
 	t.Helper()
-	dir := t.TempDir()
+	dir = t.TempDir()
 	unpack := exec.Command("tar", "-xzf", archive, "-C", dir)
 	if out, err := unpack.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
@@ -74,27 +93,38 @@ func checkReleased(t *testing.T, archive string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var want kept
 	if err := json.Unmarshal(text, &want); err != nil {
 		t.Fatal(err)
 	}
+	return dir, want
+}
+
+// checkKept compares a server's data with want. The directory has its server key.
+func checkKept(t *testing.T, addr, dir string, want *kept) {
+	t.Helper()
+	got := readAll(t, addr, dir)
+	got.Tokens, got.User = want.Tokens, want.User
+	for room, all := range got.Rooms {
+		for i := range min(len(all), len(want.Rooms[room])) {
+			if want.Rooms[room][i].Changed == 0 { // this version may set it when it replays an older log
+				all[i].Changed = 0
+			}
+		}
+	}
+	if !reflect.DeepEqual(&got, want) {
+		a, _ := json.Marshal(got)
+		b, _ := json.Marshal(want)
+		t.Errorf("%s has\n%s\nwant\n%s", filepath.Base(dir), a, b)
+	}
+}
+
+func checkReleased(t *testing.T, archive string) {
+	t.Helper()
+	dir, want := unpackReleased(t, archive)
 	restored := filepath.Join(dir, "restored")
 	program.Run(t, "restore", "--data-dir", restored, filepath.Join(dir, "backup.throng"))
 	for _, data := range []string{filepath.Join(dir, "data"), restored} {
-		addr := program.Serve(t, data)
-		got := readAll(t, addr, data)
-		got.Tokens, got.User = want.Tokens, want.User
-		for room, all := range got.Rooms {
-			for i := range min(len(all), len(want.Rooms[room])) {
-				if want.Rooms[room][i].Changed == 0 { // this version may set it when it replays an older log
-					all[i].Changed = 0
-				}
-			}
-		}
-		if !reflect.DeepEqual(got, want) {
-			a, _ := json.Marshal(got)
-			t.Errorf("%s has\n%s\nwant\n%s", filepath.Base(data), a, text)
-		}
+		checkKept(t, program.Serve(t, data), data, &want)
 		keys, err := os.ReadFile(filepath.Join(data, secret.TokenKeys))
 		if err != nil {
 			t.Fatal(err)
