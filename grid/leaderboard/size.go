@@ -20,6 +20,14 @@ func (b *Boards) Sizes() (boards, records grid.Size) {
 		grid.Size{Count: int64(b.records), Bytes: max(0, all-swapped.Freed-b.savedBytes)}
 }
 
+// DiskBytes returns the size of the idle boards and old periods, which Sizes omits.
+func (b *Boards) DiskBytes() int64 {
+	all := int64(b.byName.Len())*boardBytes + int64(b.texts)
+	all += int64(b.records)*recordBytes + int64(b.extraBytes)
+	boards, records := b.Sizes()
+	return max(0, all-boards.Bytes-records.Bytes)
+}
+
 // extraBytes returns the size of the records' metadata and optional fields in all periods.
 func (x *board) extraBytes() int {
 	n := x.now.extraBytes

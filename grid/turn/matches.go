@@ -36,6 +36,9 @@ func (s *Matches) Sizes() (matches, seats grid.Size) {
 		grid.Size{Count: int64(s.seats), Bytes: ofSeats}
 }
 
+// DiskBytes returns the size of the idle matches and seats, which Sizes omits.
+func (s *Matches) DiskBytes() int64 { return s.rows.Swapped().Freed }
+
 func matchKey(id grid.ID) string { return matchRow + string(id[:]) }
 
 // find returns the match with the given id, or nil.

@@ -104,9 +104,7 @@ func (s *Slot) AddSizes(z *Sizes) {
 			z.OldestUnarchived = earlier(z.OldestUnarchived, since)
 		}
 	}
-	live, evicted := int64(s.requests.live), int64(s.requests.evicted.count)
-	requests := grid.Size{Count: live + evicted,
-		Bytes: live*rowBytes + evicted*evictedBytes + int64(s.requests.bytes)}
+	requests := s.requestsSize()
 	outbox := grid.Size{Count: int64(s.outbox.count), Bytes: int64(s.outbox.bytes)}
 	z.Requests, z.FullestRequests = z.Requests.Plus(requests), larger(z.FullestRequests, requests)
 	z.Outbox, z.FullestOutbox = z.Outbox.Plus(outbox), larger(z.FullestOutbox, outbox)
@@ -114,6 +112,36 @@ func (s *Slot) AddSizes(z *Sizes) {
 		z.OldestOutbox = earlier(z.OldestOutbox, int64(q.messages[0].sent)*1_000_000)
 		return true
 	})
+}
+
+func (s *Slot) requestsSize() grid.Size {
+	live, evicted := int64(s.requests.live), int64(s.requests.evicted.count)
+	return grid.Size{Count: live + evicted,
+		Bytes: live*rowBytes + evicted*evictedBytes + int64(s.requests.bytes)}
+}
+
+// diskState is a feature's state that keeps some of its data on disk.
+type diskState interface {
+	// DiskBytes returns the size of the data that Sizes omits because it is on disk. It is O(1),
+	// and may run concurrently with queries.
+	DiskBytes() int64
+}
+
+// Bytes returns the approximate size of all the slot's data, in memory and on disk. It may run
+// concurrently with other reads, but not with Apply.
+func (s *Slot) Bytes() int64 {
+	all := s.requestsSize().Bytes + int64(s.outbox.bytes)
+	for _, f := range s.states {
+		if f == nil {
+			continue
+		}
+		things, parts := f.Sizes()
+		all += things.Bytes + parts.Bytes
+		if f, ok := f.(diskState); ok {
+			all += f.DiskBytes()
+		}
+	}
+	return all
 }
 
 // name initialises z.Categories if necessary.

@@ -119,3 +119,24 @@ func (s *Slot) send(t *testing.T, room string, user grid.ID) {
 		}
 	}
 }
+
+// A state that moves data to disk must report it, or the plan of a reshard would omit it.
+func TestBytesIncludeTheDisk(t *testing.T) {
+	for _, i := range pagedStates {
+		if _, ok := empty[i].(diskState); !ok {
+			t.Errorf("%T has no method DiskBytes", empty[i])
+		}
+	}
+	s := New()
+	s.Apply(&grid.Turn{}, 1, create("b", leaderboard.Set), nil)
+	for i := range 250 {
+		r := leaderboard.SubmitRequest{Board: "b", Owner: grid.ID{1, byte(i)}, Score: int64(i)}
+		s.do(1, leaderboard.KindSubmit, body(r.Fields(), r.Append))
+	}
+	before := s.Sizes()
+	s.Swap(new(gridtest.Disk))
+	after := s.Sizes()
+	if s.Bytes() != before.Bytes() || after.Bytes() > before.Bytes()/2 {
+		t.Errorf("of %d bytes, the slot reports %d, with %d in memory", before.Bytes(), s.Bytes(), after.Bytes())
+	}
+}
