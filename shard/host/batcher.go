@@ -4,6 +4,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/thronggrid/throng/grid/core/meter"
 	"github.com/thronggrid/throng/shard/internal/chans"
 )
 
@@ -33,7 +34,8 @@ const ackDelayMax = 5 * time.Second
 // batcher decides when each group's batch becomes a log entry. Raft's cost is per entry and per
 // fsync, so the small batches of all groups are proposed together in rounds and share one fsync. A
 // full batch is proposed as soon as its group has capacity. The drawback is that a lightly loaded
-// shard runs at the pace of the slowest in its round.
+// shard runs at the pace of the slowest in its round. A batch that migrates slots takes long to
+// apply, so it leaves with a round, but the round does not wait for it.
 //
 // The goroutine that makes a batch ready also proposes it (see advance). The batcher's own
 // goroutine only takes over the work that could block that caller. Decision 34 has the reasons.
@@ -44,8 +46,10 @@ type batcher struct {
 	took  atomic.Int64          // latency of a recent entry, in µs
 	// quickest is about the lowest latency of recent entries, in µs. Load hardly affects it.
 	quickest atomic.Int64
-	// unsettled counts the commands in flight, in all rounds.
+	// unsettled counts the commands in flight, in all rounds. Like latency, it omits the commands
+	// that migrate slots.
 	unsettled atomic.Int64
+	latency   meter.Histogram // from queueing a command until it is applied, in µs
 
 	// proposing is the lock for taking and proposing batches, and guards the fields below. It is a
 	// channel for the same reason as Group.leaderToken.
@@ -157,11 +161,16 @@ func (b *batcher) beginRound(now int64) *round {
 	return next
 }
 
-// noteLatency records how long an entry took from its proposal until it was applied.
-func (b *batcher) noteLatency(micros int64) {
-	b.took.Store(micros)
+// noteLatency records how long a batch took that was applied at now.
+func (b *batcher) noteLatency(of *batch, now int64) {
+	b.latency.RecordMany(micros(of.staged, now), uint64(of.count-of.moves))
+	if of.moves > 0 {
+		return
+	}
+	took := now - of.proposed
+	b.took.Store(took)
 	quickest := b.quickest.Load()
-	b.quickest.Store(min(micros, quickest+(micros-quickest)/32))
+	b.quickest.Store(min(took, quickest+(took-quickest)/32))
 }
 
 // overlapPays reports whether an additional round would save more time than it costs.
@@ -197,10 +206,10 @@ func (b *batcher) gather(g *Group, r *round) {
 		if next == nil {
 			return
 		}
-		if joins {
+		if joins && next.moves == 0 {
 			r.add(next, replicated)
 		}
-		b.unsettled.Add(int64(next.count))
+		b.unsettled.Add(int64(next.count - next.moves))
 		g.inFlight.Add(1)
 		g.log.Announce()
 		b.proposals = append(b.proposals, proposal{g, next})
@@ -221,7 +230,7 @@ func (b *batcher) queued(commands int, full bool) {
 // waited for it.
 func (b *batcher) settled(g *Group, of *batch) {
 	g.inFlight.Add(-1)
-	b.unsettled.Add(-int64(of.count))
+	b.unsettled.Add(-int64(of.count - of.moves))
 	if of.round != nil {
 		of.round.settle(b.host.clock.Micros())
 	}

@@ -12,28 +12,35 @@ import (
 	"github.com/thronggrid/throng/grid/leaderboard"
 )
 
+// withoutMajority returns a node that leads two shards. Shard 0 needs no other node, and shard 1 has just lost both
+// of its followers.
+func (c *cluster) withoutMajority() *Host {
+	alone := c.start(1, 1)
+	for node := range uint32(3) {
+		if node > 0 {
+			c.open(node + 1)
+		}
+		if err := c.hosts[node+1].Start(1, []uint32{1, 2, 3}); err != nil {
+			c.t.Fatal(err)
+		}
+	}
+	c.until("node 1 leads both", func() bool {
+		for _, h := range c.hosts {
+			_ = h.Transfer(1, 1)
+		}
+		return alone.Group(0).Serving() && alone.Group(1).Serving()
+	})
+	c.cut(2)
+	c.cut(3)
+	return alone
+}
+
 // TestShardWithoutMajority checks that a shard that has lost its followers does not delay the node's other shards.
 func TestShardWithoutMajority(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t)
 		defer c.close()
-		alone := c.start(1, 1)
-		for node := range uint32(3) {
-			if node > 0 {
-				c.open(node + 1)
-			}
-			if err := c.hosts[node+1].Start(1, []uint32{1, 2, 3}); err != nil {
-				t.Fatal(err)
-			}
-		}
-		c.until("node 1 leads both", func() bool {
-			for _, h := range c.hosts {
-				_ = h.Transfer(1, 1)
-			}
-			return alone.Group(0).Serving() && alone.Group(1).Serving()
-		})
-		c.cut(2)
-		c.cut(3)
+		alone := c.withoutMajority()
 
 		began := time.Now()
 		lost, done := make(chan error, 1), make(chan error, 1)

@@ -168,7 +168,7 @@ func (f *fsm) apply(term, index uint64, data []byte) {
 			f.g.parkMissed(b, f.collect.missed)
 		}
 		now := f.g.host.clock.Micros()
-		f.g.host.batcher.noteLatency(now - b.proposed)
+		f.g.host.batcher.noteLatency(b, now)
 		f.g.host.batcher.settled(f.g, b)
 		f.g.host.count.applied(b, &f.collect.tally, f.took, now)
 		steps, pushes := b.steps(f.took, now), effects != nil && len(effects.Pushes) > 0

@@ -1,6 +1,7 @@
 package host
 
 import (
+	"github.com/thronggrid/throng/grid/core/meter"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/shard"
 )
@@ -43,3 +44,7 @@ func (h *Host) Machine(number int) *shard.Machine {
 	}
 	return nil
 }
+
+// Latency returns how long this node's commands have taken from their queue until they were
+// applied, in µs. It omits the commands that migrate slots.
+func (h *Host) Latency() meter.Reading { return h.batcher.latency.Read() }

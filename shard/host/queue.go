@@ -26,9 +26,10 @@ type part struct {
 type batch struct {
 	number   uint64 // proposal number, set by propose
 	count    int    // number of commands
+	moves    int    // how many of them migrate slots
 	commands []byte // concatenated encoded commands
 	parts    []part
-	round    *round // the batches proposed together with this one; nil if proposed alone
+	round    *round // the batches proposed together with this one; nil if it is in no round
 	// deadlines has an entry for each evicted object that this batch loads. The value is the time,
 	// in µs, at which commands give up waiting for that object.
 	deadlines map[string]int64
@@ -53,6 +54,15 @@ func (b *batch) part(c *client) *part {
 
 func isUrgent(r grid.Ref) bool {
 	return r.Kind != slot.KindAcknowledged && r.Kind != chat.KindArchived
+}
+
+func countMoves(refs []grid.Ref) (n int) {
+	for i := range refs {
+		if slot.IsMove(refs[i].Kind) {
+			n++
+		}
+	}
+	return n
 }
 
 // hurry makes the batch urgent. The time that acknowledgements have waited is not counted as
@@ -111,6 +121,7 @@ func (q *queue) add(c *client, s *stage) (full bool, err error) {
 			b.hurry(c.host.clock.Micros)
 		}
 		b.count += to - from
+		b.moves += countMoves(s.refs[from:to])
 		from, at = to, s.ends[to-1]
 	}
 	return q.hasFull(), nil
@@ -142,6 +153,7 @@ func (b *batch) absorb(next *batch) {
 	}
 	b.commands = append(b.commands, next.commands...)
 	b.count, b.staged, b.urgent = b.count+next.count, next.staged, true
+	b.moves += next.moves
 	maps.Copy(b.deadlines, next.deadlines)
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/leaderboard"
 )
 
@@ -138,6 +139,32 @@ func TestRejectedProposalIsNoticed(t *testing.T) {
 			if err := sendWrites(t, h, 1)(); err != errNotServing || time.Since(began) > limit {
 				t.Errorf("got %v after %v, want a rejection within %v", err, time.Since(began), limit)
 			}
+		}
+	})
+}
+
+// Shard 1 has lost its followers, so its entry stays in flight.
+func TestRoundDoesNotWaitForAMove(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		defer c.close()
+		h := c.withoutMajority()
+		write := func(group int, command *slot.Command) chan error {
+			done := make(chan error, 1)
+			h.ProposeTo(group, command, func(_ []byte, err error) { done <- err })
+			synctest.Wait()
+			return done
+		}
+		part := &slot.Command{Slot: 7, Kind: slot.KindMovePart, Body: new(slot.Move).Append(nil)}
+		stuck := write(1, part)
+		before := h.Latency()
+		write(0, part)
+		done := write(0, &slot.Command{Slot: grid.SlotOf("b"), Kind: leaderboard.KindCreate, Body: createBody("b")})
+		if len(done) != 1 || len(stuck) != 0 {
+			t.Fatalf("%d writes and %d parts were answered", len(done), len(stuck))
+		}
+		if after := h.Latency(); after.Count()-before.Count() != 1 {
+			t.Errorf("a part and a write count as %d writes", after.Count()-before.Count())
 		}
 	})
 }
