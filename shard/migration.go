@@ -31,7 +31,7 @@ type Destination struct {
 // Pace limits how fast slots migrate between shards.
 type Pace struct {
 	Paused bool   // stops all migrations; unfinished ones restart when unpaused
-	Rate   uint64 // maximum bytes per second per node; 0 selects the default
+	Rate   uint64 // maximum bytes per second per node; 0 follows the latency of writes
 }
 
 // settled records the epoch of a slot's last completed migration.

@@ -1,5 +1,5 @@
-// Package meter provides cheap histograms and counters for metrics on hot paths. No behaviour
-// depends on their values.
+// Package meter provides cheap histograms and counters for metrics on hot paths. Only the pace of
+// slot migration depends on their values.
 //
 // Invariants:
 //

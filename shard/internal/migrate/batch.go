@@ -36,6 +36,7 @@ type batch struct {
 	slots       []leaving
 	state       *shard.Machine // the source shard
 	unconfirmed int            // bytes sent since all parts were last confirmed
+	unflushed   int            // bytes of parts that wait in the client's buffer
 	// hurries is set once the rate limit no longer applies, because changes would pile up.
 	hurries bool
 	froze   int64 // when the slots stopped serving requests, in µs, or 0
@@ -45,6 +46,7 @@ type batch struct {
 type leaving struct {
 	shard.Move
 	parts shard.Parts
+	size  int64  // when its copy began; see slot.Slot.Bytes
 	sent  uint64 // number of changes sent
 	kept  int    // bytes of them that the source still keeps
 }
@@ -142,24 +144,35 @@ func (b *batch) copy() error {
 		if copied == nil {
 			return errOtherLeader
 		}
-		x.parts.Send = func(number uint64, data []byte) error {
-			if err := b.pace(x.Move, len(data)); err != nil {
-				return err
-			}
-			return b.write(x.Slot, slot.KindMovePart,
-				&slot.Move{Epoch: x.Epoch, Number: number, Data: data})
-		}
+		x.size = b.state.SlotBytes(x.Slot) // a clone does not keep its sizes
+		x.parts.Send = func(number uint64, data []byte) error { return b.sendPart(x, number, data) }
 		if err := x.parts.Copy(copied, fences); err != nil {
 			return err
 		}
+		b.noteCopied(x, x.size)
 	}
 	return nil
+}
+
+// sendPart sends one part of a slot, once the rate allows it.
+func (b *batch) sendPart(x *leaving, number uint64, data []byte) error {
+	if err := b.pace(x.Move, len(data)); err != nil {
+		return err
+	}
+	err := b.write(x.Slot, slot.KindMovePart,
+		&slot.Move{Epoch: x.Epoch, Number: number, Data: data})
+	b.noteCopied(x, int64(len(data)))
+	b.unflushed += len(data)
+	if b.unflushed >= flushBytes {
+		b.client.Flush()
+		b.unflushed = 0
+	}
+	return err
 }
 
 // catchUp sends changes until few remain, or their number no longer shrinks. If they arrive
 // faster than they can be sent, it ends with an overflow.
 func (b *batch) catchUp() error {
-	b.hurries = true
 	for last := math.MaxInt; ; {
 		n, err := b.sendChanges()
 		if err != nil {
@@ -172,6 +185,7 @@ func (b *batch) catchUp() error {
 			return nil
 		}
 		last = n
+		b.hurries = true // only the first round, with all changes since the copy began, is paced
 	}
 }
 

@@ -6,12 +6,14 @@ import (
 	"log/slog"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/meter"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard"
@@ -31,10 +33,13 @@ const (
 type twoShards struct {
 	t        *testing.T
 	linkRate int // bytes per second
-	table    *shard.Table
+	table    atomic.Pointer[shard.Table]
 	machines [2]*shard.Machine
 	changed  int               // bytes of scores
 	ended    chan meta.Command // receives the first attempt's Switch or Restart
+	latency  meter.Histogram
+	survey   func(context.Context) (map[uint32]Writes, bool)
+	refuse   func(grid.Slot) error // if set, decides which commands the target rejects
 
 	mu    sync.Mutex
 	froze time.Time
@@ -44,26 +49,33 @@ type twoShards struct {
 
 // newTwoShards returns a node with a board whose slot is about to move.
 func newTwoShards(t *testing.T, linkRate int) *twoShards {
-	n := &twoShards{t: t, linkRate: linkRate, table: shard.NewTable(2), ended: make(chan meta.Command, 1),
+	n := &twoShards{t: t, linkRate: linkRate, ended: make(chan meta.Command, 1), survey: players(0, true),
 		machines: [2]*shard.Machine{shard.NewMachine(), shard.NewMachine()}}
+	n.table.Store(shard.NewTable(2))
 	n.write(leaderboard.KindCreate, &leaderboard.CreateRequest{Board: board, Operator: leaderboard.Incr})
 	for owner := range records {
 		n.score(owner)
 	}
 	n.changed = 0
 	at := grid.SlotOf(board)
-	n.table = n.table.Reshard(1, 0, []shard.Destination{{Slot: at, To: 1 - n.table.Shard(at)}})
+	n.table.Store(n.Table().Reshard(1, 0, []shard.Destination{{Slot: at, To: 1 - n.Table().Shard(at)}}))
 	return n
+}
+
+// start starts a mover, which stops with the test.
+func (n *twoShards) start(propose func(context.Context, meta.Command) error) *Mover {
+	m := Start(Options{Host: n, Clock: clock.Real(), Logger: slog.New(slog.DiscardHandler), Propose: propose,
+		Open:  func(deliver grid.Deliver) grid.ShardClient { return link{node: n, deliver: deliver} },
+		Ready: func(grid.Slot, int, int) bool { return true }, Survey: n.survey})
+	n.t.Cleanup(n.machines[0].Close)
+	n.t.Cleanup(n.machines[1].Close)
+	n.t.Cleanup(m.Close)
+	return m
 }
 
 // move plays until the first attempt has ended, and reports whether the slot has moved.
 func (n *twoShards) move(scoreEvery time.Duration) bool {
-	m := Start(Options{Host: n, Clock: clock.Real(), Logger: slog.New(slog.DiscardHandler), Propose: n.propose,
-		Open:  func(deliver grid.Deliver) grid.ShardClient { return link{node: n, deliver: deliver} },
-		Ready: func(grid.Slot, int, int) bool { return true }})
-	defer n.machines[0].Close()
-	defer n.machines[1].Close()
-	defer m.Close()
+	n.start(n.propose)
 	for owner := 0; ; owner++ {
 		select {
 		case c := <-n.ended:
@@ -126,9 +138,10 @@ func (n *twoShards) apply(number int, c *slot.Command) (got outcome) {
 	return got
 }
 
-func (n *twoShards) Table() *shard.Table               { return n.table }
+func (n *twoShards) Table() *shard.Table               { return n.table.Load() }
 func (n *twoShards) Machine(number int) *shard.Machine { return n.machines[number] }
 func (n *twoShards) SessionGrace() time.Duration       { return time.Minute }
+func (n *twoShards) Latency() meter.Reading            { return n.latency.Read() }
 
 func (n *twoShards) ProposeTo(number int, c *slot.Command, done func([]byte, error)) {
 	got := n.apply(number, c)
@@ -142,6 +155,23 @@ func (n *twoShards) propose(ctx context.Context, c meta.Command) error {
 	return ctx.Err()
 }
 
+// execute stands in for a meta group that works.
+func (n *twoShards) execute(_ context.Context, c meta.Command) error {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	var next *shard.Table
+	switch c := c.(type) {
+	case *meta.Restart:
+		next = n.Table().Restart(c.Moves)
+	case *meta.Switch:
+		next = n.Table().Switch(c.Moves)
+	}
+	if next != nil {
+		n.table.Store(next)
+	}
+	return nil
+}
+
 // link sends a move's commands to the target shard.
 type link struct {
 	grid.ShardClient
@@ -152,20 +182,13 @@ type link struct {
 func (l link) Flush() {}
 
 func (l link) Write(at grid.Slot, kind grid.Kind, _ grid.RequestID, body []byte, ref grid.Ref) error {
+	if refuse := l.node.refuse; refuse != nil && refuse(at) != nil {
+		return refuse(at)
+	}
 	time.Sleep(time.Duration(len(body)) * time.Second / time.Duration(l.node.linkRate))
 	got := l.node.apply(l.node.Table().For(at, kind), &slot.Command{Slot: at, Kind: kind, Body: body})
 	l.deliver(&grid.Outcomes{Refs: []grid.Ref{ref}, Bytes: got, Ends: []uint32{uint32(len(got))}})
 	return nil
-}
-
-func TestQuietSlotKeepsToTheRate(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		began := time.Now()
-		moved := newTwoShards(t, 100e6).move(2 * time.Second)
-		if rate := boardBytes / time.Since(began).Seconds(); !moved || rate > 1.1*rateDefault {
-			t.Errorf("moved: %v, at %.0f bytes per second", moved, rate)
-		}
-	})
 }
 
 // The board changes by 4 MB a second. On the slower link, catching up takes more changes than the buffer holds.
@@ -173,6 +196,7 @@ func TestBusySlotMovesAtTheFirstAttempt(t *testing.T) {
 	for _, linkRate := range []int{100e6, 4.5e6} {
 		synctest.Test(t, func(t *testing.T) {
 			n := newTwoShards(t, linkRate)
+			n.survey = players(100, true) // keeps the rate at its lowest
 			if moved := n.move(50 * time.Millisecond); !moved || n.sent > 2*boardBytes+n.changed {
 				t.Errorf("at %d bytes per second, moved: %v, after sending %d bytes with %d of changes",
 					linkRate, moved, n.sent, n.changed)

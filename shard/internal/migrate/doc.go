@@ -19,10 +19,14 @@
 // the target and one in the meta group. If the target stops responding, the attempt is abandoned
 // after a second. All steps are idempotent and are retried after a pause.
 //
+// Unless an operator has set a rate, each sending node adjusts its own to the latency of the
+// cluster's writes. Decision 17 has the rules.
+//
 // # Invariants
 //
 //	I1  A slot is frozen only when few changes remain or their number stops shrinking,
 //	    and they take at most frozenBytesMax.
-//	    Changes are not rate limited, nor is a copy once its changes begin to pile up.
+//	    The rate limit ends after the first round of changes, or once they begin to pile up.
 //	I2  A table is used to judge a move only if its version is at least the move's epoch.
+//	I3  A node that paces itself allows at least rateMin.
 package migrate

@@ -11,9 +11,9 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/meter"
 	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/core/slot"
-	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/shard"
 	"github.com/thronggrid/throng/shard/internal/chans"
 	"github.com/thronggrid/throng/shard/meta"
@@ -28,6 +28,8 @@ type Host interface {
 	SessionGrace() time.Duration
 	// ProposeTo proposes a command to a shard that this node leads.
 	ProposeTo(number int, c *slot.Command, done func(reply []byte, err error))
+	// Latency returns how long this node's writes have taken, in µs.
+	Latency() meter.Reading
 }
 
 // Options configures a Mover. All fields are required.
@@ -42,6 +44,9 @@ type Options struct {
 	Ready func(s grid.Slot, from, to int) bool
 	// Propose has the meta group execute a command.
 	Propose func(context.Context, meta.Command) error
+	// Survey returns Mover.Writes of the live nodes by node number, and whether all have answered.
+	// Older releases do not.
+	Survey func(context.Context) (all map[uint32]Writes, complete bool)
 }
 
 const (
@@ -63,20 +68,27 @@ type Mover struct {
 
 	mu      sync.Mutex
 	moving  map[grid.Slot]bool // slots being sent
-	alone   map[grid.Slot]bool // slots to retry one by one, because their batch had too many writes
 	batches int                // batches in progress
 	free    []*sender
 	freeze  int64   // longest time a migrating slot was unavailable, in µs
 	owed    float64 // bytes sent ahead of the rate limit
 	paid    int64   // when the owed field was last updated, in µs
+
+	failures map[grid.Slot]Failure // slots whose last attempt failed
+	copied   map[grid.Slot]int64   // how much of each slot being sent has been copied, in bytes
+	usual    []int                 // the bucket of the write p99 in recent periods without a reshard
+	pacing   bool                  // a goroutine updates pacer and speed
+	pacer    pacer
+	speed    speed
 }
 
 // Start starts a mover. Close stops it.
 func Start(o Options) *Mover {
 	m := &Mover{Options: o, wake: make(chan struct{}, 1), moving: make(map[grid.Slot]bool),
-		alone: make(map[grid.Slot]bool)}
+		failures: make(map[grid.Slot]Failure), copied: make(map[grid.Slot]int64)}
 	m.ctx, m.stop = context.WithCancel(context.Background())
 	m.running.Go(m.run)
+	m.running.Go(m.measureUsual)
 	m.Kick()
 	return m
 }
@@ -122,6 +134,15 @@ func (m *Mover) run() {
 }
 
 func (m *Mover) sleep(d time.Duration) { _ = clock.Sleep(m.ctx, m.Clock, d) }
+
+// underWay reports whether slots are migrating.
+func underWay(t *shard.Table) bool { return len(t.Migrations()) > 0 && !t.Pace().Paused }
+
+// sends reports whether this node should be sending a slot.
+func (m *Mover) sends(t *shard.Table, s grid.Slot) bool {
+	_, pending := t.Migration(s)
+	return pending && underWay(t) && m.Host.Machine(t.Shard(s)) != nil
+}
 
 // settleAll finishes or cancels migrations on the shards that this node leads, as the slot table
 // requires. It reports whether all steps succeeded. The steps run concurrently because client
@@ -175,19 +196,22 @@ func due(t *shard.Table, number int, x shard.Moving) (kind grid.Kind, wanted boo
 func (m *Mover) begin(t *shard.Table) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	m.forgetFailures(t)
 	frozen := m.frozen(t)
 	// A slot frozen by an earlier attempt blocks client requests, so migrate it regardless of the
 	// batch limit or a pause.
 	m.beginSome(t, math.MaxInt, func(x shard.Migration) bool { return frozen[x.Slot] })
 	ready := true
-	m.beginSome(t, batchesMax, func(x shard.Migration) bool {
-		if t.Pace().Paused || frozen[x.Slot] {
-			return false
-		}
-		is := m.Ready(x.Slot, t.Shard(x.Slot), x.To)
-		ready = ready && is
-		return is
-	})
+	for turn := range turns {
+		m.beginSome(t, batchesMax, func(x shard.Migration) bool {
+			if t.Pace().Paused || frozen[x.Slot] || m.turn(x.Slot) != turn {
+				return false
+			}
+			is := m.Ready(x.Slot, t.Shard(x.Slot), x.To)
+			ready = ready && is
+			return is
+		})
+	}
 	return ready
 }
 
@@ -198,7 +222,7 @@ func (m *Mover) beginSome(t *shard.Table, most int, chosen func(shard.Migration)
 	for _, x := range t.Migrations() {
 		from := t.Shard(x.Slot)
 		all := leaving[from]
-		fits := len(all) == 0 || len(all) < batchMax && !m.alone[x.Slot] && !m.alone[all[0].Slot]
+		fits := len(all) == 0 || len(all) < batchMax && !m.alone(x.Slot) && !m.alone(all[0].Slot)
 		if !m.moving[x.Slot] && fits && m.Host.Machine(from) != nil && chosen(x) {
 			leaving[from] = append(all, shard.Move{Slot: x.Slot, Epoch: x.Epoch})
 		}
@@ -227,14 +251,18 @@ func (m *Mover) frozen(t *shard.Table) map[grid.Slot]bool {
 // beginBatch starts a goroutine that migrates a batch of slots. The caller holds mu.
 func (m *Mover) beginBatch(b *batch) {
 	m.batches++
+	m.startPacing()
 	for _, x := range b.moves {
 		m.moving[x.Slot] = true
 	}
 	m.running.Go(func() {
 		began := m.Clock.Micros()
 		err := b.move()
-		busy := fault.CodeOf(err) == fault.ResourceExhausted
-		if err != nil && m.ctx.Err() == nil {
+		m.noteOutcome(b, err)
+		if err == nil {
+			m.restAfterBatch()
+		} else if m.ctx.Err() == nil {
+			busy := isBusy(err)
 			m.notMoved(b, busy, err)
 			rest := pause
 			if busy && b.hurries && b.froze == 0 { // do not keep the target at full load
@@ -246,9 +274,6 @@ func (m *Mover) beginBatch(b *batch) {
 		m.batches--
 		for _, x := range b.moves {
 			delete(m.moving, x.Slot)
-			if delete(m.alone, x.Slot); busy {
-				m.alone[x.Slot] = true
-			}
 		}
 		m.free = append(m.free, b.sender)
 		m.mu.Unlock()

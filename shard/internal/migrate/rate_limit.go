@@ -1,15 +1,12 @@
 package migrate
 
 import (
-	"cmp"
 	"time"
 
 	"github.com/thronggrid/throng/shard"
 )
 
 const (
-	// rateDefault is the default migration rate per node, in bytes per second.
-	rateDefault = 512 << 10
 	// A batch ignores the rate once a slot has buffered hurryBytes of changes. The rest of the
 	// buffer must last until the copy ends.
 	hurryBytes = shard.ChangesBytesMax / 8
@@ -18,6 +15,8 @@ const (
 	// target queue behind them. A batch that hurries has the larger limit.
 	inFlightMax        = 128 << 10
 	hurriedInFlightMax = 4 << 20
+	// Parts leave as soon as flushBytes are buffered, so that they do not arrive in bursts.
+	flushBytes = 16 << 10
 )
 
 // pace blocks until a part of the given size may be sent. It fails if the move was canceled or must
@@ -50,7 +49,7 @@ func (b *batch) throttle(x shard.Move, bytes int) error {
 		if err := b.checkBuffers(); err != nil || b.hurries {
 			return err
 		}
-		wait := b.debt(bytes, float64(cmp.Or(t.Pace().Rate, rateDefault)))
+		wait := b.debt(bytes, b.rate(t))
 		if wait == 0 {
 			return nil
 		}
@@ -83,5 +82,6 @@ func (m *Mover) debt(bytes int, rate float64) time.Duration {
 		return time.Duration(min(m.owed/rate, 1)*1e9) + time.Microsecond
 	}
 	m.owed = float64(bytes)
+	m.pacer.sent += bytes
 	return 0
 }

@@ -1,0 +1,90 @@
+package migrate
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/shard"
+)
+
+// A move keeps failing once failingAttempts in a row have failed over at least failingTime. An
+// election makes attempts fail too, but only briefly.
+const (
+	failingAttempts = 3
+	failingTime     = 10 * time.Second
+)
+
+// Failure describes the failed attempts to move one slot.
+type Failure struct {
+	Slot     grid.Slot
+	Attempts int
+	Err      error // why the last attempt failed
+	// first and last are the times of the first and the last failure, in µs.
+	first, last int64
+}
+
+// Busy reports whether the last attempt failed because changes arrived faster than they were sent.
+func (f Failure) Busy() bool { return isBusy(f.Err) }
+
+func isBusy(err error) bool { return fault.CodeOf(err) == fault.ResourceExhausted }
+
+// Failing returns the moves from this node that keep failing, sorted by slot.
+func (m *Mover) Failing() (all []Failure) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.forgetFailures(m.Host.Table())
+	for _, s := range slices.Sorted(maps.Keys(m.failures)) {
+		f := m.failures[s]
+		if f.Attempts >= failingAttempts && f.last-f.first >= failingTime.Microseconds() {
+			all = append(all, f)
+		}
+	}
+	return all
+}
+
+// noteOutcome records the end of a batch's attempt.
+func (m *Mover) noteOutcome(b *batch, err error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	now := m.Clock.Micros()
+	for _, x := range b.moves {
+		delete(m.copied, x.Slot)
+		if err == nil {
+			delete(m.failures, x.Slot)
+			continue
+		}
+		f, known := m.failures[x.Slot]
+		if !known {
+			f = Failure{Slot: x.Slot, first: now}
+		}
+		f.Attempts++
+		f.Err = err
+		f.last = now
+		m.failures[x.Slot] = f
+	}
+}
+
+// forgetFailures drops the failures of slots that this node no longer tries to send. The caller
+// holds mu.
+func (m *Mover) forgetFailures(t *shard.Table) {
+	maps.DeleteFunc(m.failures, func(s grid.Slot, _ Failure) bool { return !m.sends(t, s) })
+}
+
+// alone reports whether a slot needs a batch of its own, because its last batch had too many
+// writes. The caller holds mu.
+func (m *Mover) alone(s grid.Slot) bool { return m.failures[s].Busy() }
+
+// turns is the number of values that Mover.turn returns.
+const turns = 3
+
+// turn orders the slots that wait, so that retries cannot keep the others waiting forever. Slots
+// that are too busy go last, after those that only shared a batch with one. The caller holds mu.
+func (m *Mover) turn(s grid.Slot) int {
+	if !m.alone(s) {
+		return 0
+	}
+	return min(m.failures[s].Attempts, turns-1)
+}

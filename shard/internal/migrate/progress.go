@@ -1,0 +1,72 @@
+package migrate
+
+import (
+	"math"
+	"time"
+)
+
+// speedMemory is about how far back the speed of a migration is averaged.
+const speedMemory = 15 * time.Second
+
+// Progress describes the slots that one node has yet to send. Sizes are those of slot.Slot.Bytes.
+type Progress struct {
+	Shards []int   // the shards that the node leads
+	Bytes  int64   // size of their data that is still to be copied
+	Speed  float64 // bytes copied per second recently, or 0 if unknown
+}
+
+// Progress returns this node's part of the running reshard. It visits each pending slot.
+func (m *Mover) Progress() (p Progress) {
+	t := m.Host.Table()
+	if t == nil {
+		return p
+	}
+	for number := range t.Shards() {
+		if m.Host.Machine(number) != nil {
+			p.Shards = append(p.Shards, number)
+		}
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, x := range t.Migrations() {
+		if state := m.Host.Machine(t.Shard(x.Slot)); state != nil {
+			p.Bytes += max(0, state.SlotBytes(x.Slot)-m.copied[x.Slot])
+		}
+	}
+	p.Speed = m.speed.perSecond()
+	return p
+}
+
+// noteCopied counts a part of a slot's copy as sent. The encoded size differs from the slot's
+// size, so at most that size is counted.
+func (m *Mover) noteCopied(x *leaving, bytes int64) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	bytes = min(bytes, x.size-m.copied[x.Slot])
+	m.copied[x.Slot] += bytes
+	m.speed.bytes += float64(bytes)
+}
+
+// speed is a moving average: bytes and seconds are sums in which the past fades.
+type speed struct {
+	bytes   float64
+	seconds float64
+	updated int64 // in µs, or 0 before the first update
+}
+
+func (s *speed) update(now int64) {
+	if s.updated != 0 {
+		passed := float64(now-s.updated) / 1e6
+		kept := math.Exp(-passed / speedMemory.Seconds())
+		s.bytes *= kept
+		s.seconds = (s.seconds + passed) * kept
+	}
+	s.updated = now
+}
+
+func (s *speed) perSecond() float64 {
+	if s.seconds <= 0 {
+		return 0
+	}
+	return s.bytes / s.seconds
+}
