@@ -29,6 +29,7 @@ var listBounds = map[string]string{
 	"admin.Modules.modules":               "1,000 Lua modules and one JavaScript bundle",
 	"admin.Modules.nodes":                 "one per node",
 	"admin.Modules.warnings":              "the mistakes in the deployed code",
+	"admin.Moves.failing":                 "one per node",
 	"admin.Moves.steps":                   "one per migration phase",
 	"admin.Plan.shards":                   "one per shard",
 	"admin.TimeRepair.boards":             "one name per scheduled board",

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -21,7 +22,7 @@ type Controller interface {
 	// fails if the slot table has changed since.
 	Reshard(_ context.Context, _ *ReshardRequest, version uint64) error
 	// Moves returns the progress of slot migration.
-	Moves() Moves
+	Moves(context.Context) Moves
 	// SetPace pauses, resumes or throttles slot migration. A nil argument leaves that setting
 	// unchanged.
 	SetPace(_ context.Context, paused *bool, rate *uint64) error
@@ -47,7 +48,7 @@ type ReshardRequest struct {
 type Plan struct {
 	Version uint64         `json:"version"` // slot table version used for the plan
 	Moves   int            `json:"moves"`   // number of slots to move
-	Bytes   uint64         `json:"bytes"`   // estimated size of the slots to move
+	Bytes   uint64         `json:"bytes"`   // their estimated size, in memory and on disk
 	Shards  []PlannedShard `json:"shards"`
 }
 
@@ -69,12 +70,37 @@ type Moves struct {
 	Planned int    `json:"planned"` // total slots to move
 	Left    int    `json:"left"`    // slots not yet moved
 	Paused  bool   `json:"paused"`
-	Rate    uint64 `json:"rate"` // bytes per second per node; 0 for the default
+	Rate    uint64 `json:"rate"` // bytes per second per node; 0 if the nodes pace themselves
 	// Steps counts slots by migration phase (sending, frozen, coming, installed) for the shards
 	// that this node leads.
 	Steps map[string]int `json:"steps"`
 	// Next is one of the slot migrations that are still pending.
 	Next *NextMove `json:"next,omitempty"`
+	// BytesLeft is the size of the data that is still to be copied. It is absent if the leader of a
+	// source shard does not answer, or runs an older release.
+	BytesLeft *uint64 `json:"bytes_left,omitempty"`
+	// SecondsLeft estimates the remaining time from the recent speed, if that is known.
+	SecondsLeft *float64 `json:"seconds_left,omitempty"`
+	// Failing has one entry for each node on which moves keep failing.
+	Failing []FailingMove `json:"failing,omitempty"`
+}
+
+// FailingMove is a slot migration that keeps failing.
+type FailingMove struct {
+	Slot     int    `json:"slot"`
+	Attempts int    `json:"attempts"`
+	Cause    string `json:"cause"`  // why the last attempt failed
+	Do       string `json:"do"`     // the remedy
+	Others   int    `json:"others"` // further slots that keep failing on the same node
+}
+
+// String describes the failure, in words that continue "node 2 …".
+func (f FailingMove) String() string {
+	slots := fmt.Sprint("slot ", f.Slot)
+	if f.Others > 0 {
+		slots += " and " + plural(f.Others, "other slot")
+	}
+	return fmt.Sprintf("cannot move %s after %d attempts: %s", slots, f.Attempts, f.Cause)
 }
 
 // NextMove is a pending slot migration.
@@ -93,7 +119,7 @@ func (s *Server) resharding(r *http.Request) (any, error) {
 		return nil, errNoCluster
 	}
 	if r.Method != http.MethodPost {
-		return o.Moves(), nil
+		return o.Moves(r.Context()), nil
 	}
 	q := r.URL.Query()
 	wish, err := readWish(q)

@@ -22,7 +22,7 @@ func (h *heard) Reshard(_ context.Context, w *ReshardRequest, version uint64) er
 	return fault.New(fault.Aborted, "plan it again")
 }
 
-func (h *heard) Moves() Moves { return Moves{Paused: true, Rate: 5} }
+func (h *heard) Moves(context.Context) Moves { return Moves{Paused: true, Rate: 5} }
 
 func (h *heard) SetPace(_ context.Context, paused *bool, rate *uint64) error {
 	h.last = ""

@@ -33,7 +33,7 @@ func (o orders) Reshard(ctx context.Context, w *admin.ReshardRequest, version ui
 	return o.core.Cluster.Order(ctx, c)
 }
 
-func (o orders) Moves() admin.Moves {
+func (o orders) Moves(ctx context.Context) admin.Moves {
 	t := o.core.Topology.Topology().Table
 	if t == nil {
 		return admin.Moves{}
@@ -44,6 +44,9 @@ func (o orders) Moves() admin.Moves {
 	if len(all) > 0 {
 		m := all[0]
 		out.Next = &admin.NextMove{Slot: int(m.Slot), From: t.Shard(m.Slot), To: m.To}
+	}
+	if len(all) > 0 && o.ready.Load() {
+		addProgress(&out, t, o.gatherMoves(ctx))
 	}
 	for number := range t.Shards() {
 		if state := o.core.Shards.Machine(number); state != nil {
@@ -115,13 +118,19 @@ func (o orders) planNow(ctx context.Context, w *admin.ReshardRequest) (*admin.Pl
 	if err != nil {
 		return nil, err
 	}
+	return planOf(t, c, now, o.gatherSlotSizes(ctx)), nil
+}
+
+// planOf describes the shards before and after a reshard.
+func planOf(t *meta.Topology, c *meta.Reshard, now *admin.Cluster, sizes slotSizes) *admin.Plan {
 	p := &admin.Plan{Version: c.Version, Moves: len(c.Moves)}
 	at := map[int]int{} // shard number to index in p.Shards
 	for i := range now.Shards {
 		s := &now.Shards[i]
 		at[s.Shard] = len(p.Shards)
+		bytes := sizes.ofShard(s)
 		p.Shards = append(p.Shards, admin.PlannedShard{Shard: s.Shard, Slots: s.Slots,
-			After: s.Slots, Bytes: s.Bytes, BytesAfter: s.Bytes})
+			After: s.Slots, Bytes: bytes, BytesAfter: bytes})
 	}
 	for i := range c.Founders {
 		number := len(t.Shards) + i
@@ -133,12 +142,12 @@ func (o orders) planNow(ctx context.Context, w *admin.ReshardRequest) (*admin.Pl
 	}
 	for _, d := range c.Moves {
 		from, to := &p.Shards[at[t.Table.Shard(d.Slot)]], &p.Shards[at[d.To]]
-		bytes := from.Bytes / uint64(max(from.Slots, 1))
+		bytes := sizes.ofSlot(from, d.Slot)
 		from.After, from.BytesAfter = from.After-1, from.BytesAfter-min(bytes, from.BytesAfter)
 		to.After, to.BytesAfter = to.After+1, to.BytesAfter+bytes
 		p.Bytes += bytes
 	}
-	return p, nil
+	return p
 }
 
 // checkLeaders rejects a resharding plan that moves slots to or from a leaderless shard. Such a

@@ -21,12 +21,13 @@ const (
 	checkMarks      = "database_marks"
 	checkServer     = "database_server"
 	checkRollback   = "database_rollback"
+	checkReshard    = "reshard"
 )
 
 // alertedChecks lists the series of throng_node_problem. Each has an alert.
 var alertedChecks = []string{cluster.CheckLinks, cluster.CheckClock, cluster.CheckSlowDisk,
 	cluster.CheckTimeAhead, cluster.CheckCutOff, cluster.CheckStalling, cluster.CheckDamage,
-	checkServing, checkStoredTime, checkNextStart, checkMarks, checkServer}
+	checkServing, checkStoredTime, checkNextStart, checkMarks, checkServer, checkReshard}
 
 // problems returns the faults that only this node can see, for the status of the cluster.
 func (n *Node) problems() (all []cluster.Problem) {
@@ -54,6 +55,7 @@ func (n *Node) problems() (all []cluster.Problem) {
 		all = append(all, *p)
 	}
 	all = append(all, n.databaseProblems()...)
+	all = append(all, n.moveProblems()...)
 	return all
 }
 

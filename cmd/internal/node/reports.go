@@ -17,6 +17,8 @@ const (
 	topicLogs      = "logs"
 	topicGate      = "gate"
 	topicBuild     = "build"
+	topicMoves     = "moves"    // the progress of a reshard
+	topicSlots     = "slots"    // the size of each slot
 	topicDatabase  = "database" // the cluster's choice of a database server
 	topicLoss      = "loss"     // a message that the database has gone back in time
 	topicGo        = "go"       // a message for the Go module
@@ -47,6 +49,10 @@ func (n *Node) report(topic string, request []byte) ([]byte, error) {
 		return json.Marshal(n.scripts.Jobs())
 	case topicGate:
 		return json.Marshal(n.gateState())
+	case topicMoves:
+		return json.Marshal(n.movesReport())
+	case topicSlots:
+		return json.Marshal(n.slotSizes())
 	case topicLogs:
 		return serveReport(request, n.readScriptLog)
 	}

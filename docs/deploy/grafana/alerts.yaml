@@ -81,6 +81,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has an invalid configuration, key or certificate; fix it before any restart, as throng admin status describes"
+      - alert: ThrongMoveFailing
+        expr: throng_node_problem{job="throng", check="reshard"} == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps failing to move a slot; throng admin status has the cause and the remedy"
       - alert: ThrongStoredTimeAhead
         expr: throng_node_problem{job="throng", check="stored_time"} == 1
         for: 1m

@@ -14,7 +14,8 @@ import (
 )
 
 const watchHelp = `Show the progress of a slot migration started by 'throng admin reshard', and
-exit when it completes. With -o json, each update is one line. Ctrl-C does not
+exit when it completes. Each update has the data and the time left, and names any
+move that keeps failing. With -o json, each update is one line. Ctrl-C does not
 cancel the migration.`
 
 // seeMoves is the command that an error message suggests if a slot migration request got no reply.
@@ -65,20 +66,28 @@ func watch(cmd *cobra.Command, t *adminclient.Command, once bool) error {
 	}
 }
 
-// printMoves prints the migration's progress and estimates the remaining time from the rate
-// observed so far.
+// printMoves prints the migration's progress. If the cluster reports no sizes, it estimates the
+// remaining time from the slots that have moved while it watched.
 func printMoves(w io.Writer, m *admin.Moves, seen int, in time.Duration) error {
 	if m.Left == 0 {
 		_, err := fmt.Fprintln(w, "no migration is in progress")
 		return err
 	}
 	line := fmt.Sprintf("%d of %d slots have moved", m.Planned-m.Left, m.Planned)
+	if m.BytesLeft != nil {
+		line += fmt.Sprintf(", %s to go", mib(*m.BytesLeft))
+	}
 	switch {
 	case m.Paused:
 		line += ", paused: 'throng admin resume' continues the migration"
-	case seen > 0:
+	case m.SecondsLeft != nil:
+		line += fmt.Sprintf(", about %s left", time.Duration(*m.SecondsLeft)*time.Second)
+	case m.BytesLeft == nil && seen > 0:
 		left := in * time.Duration(m.Left) / time.Duration(seen)
 		line += fmt.Sprintf(", about %s left", left.Round(time.Second))
+	}
+	for _, f := range m.Failing {
+		line += fmt.Sprintf("\n  %s; %s", f, f.Do)
 	}
 	_, err := fmt.Fprintln(w, line)
 	return err

@@ -27,7 +27,10 @@ no errors.
 The command shows the plan and asks for confirmation. The migration then runs in
 the background. Follow it with 'throng admin watch', and control it with
 'pause', 'resume' and 'cancel'. Even if nodes fail meanwhile, each slot is
-served by exactly one shard and reaches its destination.`
+served by exactly one shard and reaches its destination.
+
+The migration goes as fast as the latency of players' writes allows. --rate sets
+a fixed speed instead, also for later migrations, until you set --rate 0.`
 
 // rateMin is the lowest migration rate, in bytes per second. A slower migration would not finish.
 const rateMin = 64 << 10

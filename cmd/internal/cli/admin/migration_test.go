@@ -1,0 +1,28 @@
+package admin
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/thronggrid/throng/netio/admin"
+)
+
+func TestPrintMoves(t *testing.T) {
+	bytes := new(uint64(3 << 20))
+	failing := []admin.FailingMove{{Slot: 7, Attempts: 3, Cause: "too busy", Do: "wait", Others: 2}}
+	for want, m := range map[string]admin.Moves{
+		", 3.0 MiB to go, about 1m30s left": {BytesLeft: bytes, SecondsLeft: new(90.0)},
+		", about 4s left":                   {}, // from an older release
+		", 3.0 MiB to go\n  cannot move slot 7 and 2 other slots after 3 attempts: too busy; wait": {
+			BytesLeft: bytes, Failing: failing},
+	} {
+		m.Planned = 10
+		m.Left = 4
+		var out strings.Builder
+		err := printMoves(&out, &m, 2, 2*time.Second)
+		if err != nil || out.String() != "6 of 10 slots have moved"+want+"\n" {
+			t.Errorf("got %q, want the ending %q: %v", out.String(), want, err)
+		}
+	}
+}
