@@ -503,6 +503,14 @@ export interface Entry {
   error: string;
 }
 
+export interface FailingMove {
+  slot: number;
+  attempts: number;
+  cause: string;
+  do: string;
+  others: number;
+}
+
 export interface FeatureLevel {
   level: number;
 }
@@ -977,6 +985,9 @@ export interface Moves {
   rate: number;
   steps: Record<string, number>;
   next?: NextMove | undefined;
+  bytes_left?: number | undefined;
+  seconds_left?: number | undefined;
+  failing?: FailingMove[] | undefined;
 }
 
 export interface MovesQuery {
