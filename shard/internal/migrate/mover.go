@@ -76,7 +76,7 @@ type Mover struct {
 
 	failures map[grid.Slot]Failure // slots whose last attempt failed
 	copied   map[grid.Slot]int64   // how much of each slot being sent has been copied, in bytes
-	usual    []int                 // the bucket of the write p99 in recent periods without a reshard
+	usual    []int                 // bucket of the write p99 in recent periods without a reshard
 	pacing   bool                  // a goroutine updates pacer and speed
 	pacer    pacer
 	speed    speed

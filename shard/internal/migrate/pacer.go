@@ -11,7 +11,7 @@ const (
 	// Unless an operator has set a rate, a node starts at rateFirst and never goes below rateMin,
 	// so that a reshard ends even if writes are slow for another reason. Both are bytes per second.
 	rateFirst = 2 << 20
-	rateMin   = 512 << 10
+	rateMin   = 1 << 20
 	// adjustEvery is the time between two changes of that rate.
 	adjustEvery = 500 * time.Millisecond
 

@@ -8,7 +8,7 @@ import (
 // speedMemory is about how far back the speed of a migration is averaged.
 const speedMemory = 15 * time.Second
 
-// Progress describes the slots that one node has yet to send. Sizes are those of slot.Slot.Bytes.
+// Progress describes the slots that one node has yet to send. Sizes come from slot.Slot.Bytes.
 type Progress struct {
 	Shards []int   // the shards that the node leads
 	Bytes  int64   // size of their data that is still to be copied
