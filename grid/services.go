@@ -48,6 +48,13 @@ type Services struct {
 	Tasks Tasks
 	// Gifts is set by the task of package gift. It may be nil.
 	Gifts Gifts
+	// Seen is called when a guest logs in or uses a token, and does not block. It is set by the
+	// task of package retention, and may be nil.
+	Seen func(guest ID)
+	// Leads reports whether this node leads a slot. Only tasks may call it.
+	Leads func(Slot) bool
+	// Audit records an action of the server itself in the audit log. Only tasks may call it.
+	Audit func(action, details string)
 	// Indexes serves storage.find from the node's indexes. It is nil if there are none.
 	Indexes Serve
 	// Matches gives access to authoritative matches. It is nil if none can run.

@@ -36,6 +36,7 @@ type Accounts struct {
 	owners   table
 	reserved table // username or identity → its encoded reservation
 	spent    table // used single-use credentials; see spent.go
+	seen     table // user id → the last day on which the user has played; see seen.go
 	// due sorts the reservations by the time at which Tick must next check them. Each key is that
 	// time, encoded by textOf, followed by the reserved username or identity.
 	due btree.Set[string]
@@ -65,8 +66,8 @@ func New() *Accounts { return new(Accounts) }
 // Clone returns an immutable copy of the slot's accounts in O(1).
 func (a *Accounts) Clone() *Accounts {
 	return &Accounts{users: a.users.clone(), owners: a.owners.clone(),
-		reserved: a.reserved.clone(), spent: a.spent.clone(), due: *a.due.Copy(),
-		bans:   *a.bans.Copy(),
+		reserved: a.reserved.clone(), spent: a.spent.clone(), seen: a.seen.clone(),
+		due: *a.due.Copy(), bans: *a.bans.Copy(),
 		byName: [2]nameIndex{a.byName[0].clone(), a.byName[1].clone()}}
 }
 
@@ -77,7 +78,7 @@ func (a *Accounts) Sizes() (accounts, handles grid.Size) {
 	}
 	accounts = size(&a.users)
 	accounts.Bytes += a.byName[0].bytes + a.byName[1].bytes
-	accounts.Bytes += size(&a.spent).Bytes
+	accounts.Bytes += size(&a.spent).Bytes + size(&a.seen).Bytes
 	return accounts, size(&a.owners).Plus(size(&a.reserved))
 }
 
@@ -92,8 +93,11 @@ func (a *Accounts) account(user grid.ID) *Account {
 	return x
 }
 
+// setAccount stores a new or changed account. That counts as a use, so a guest who was just
+// imported, linked or unbanned has the full time to return.
 func (a *Accounts) setAccount(t *grid.Turn, x *Account) {
 	a.setRow(t, x.User, string(x.encode()))
+	a.Seen(t, x.User)
 }
 
 // setRow stores a user's encoded account. An empty row deletes the account.
@@ -194,10 +198,13 @@ func (a *Accounts) Tick(t *grid.Turn) {
 }
 
 // Encode writes a snapshot: the row counts of the account, owner and reservation tables, followed
-// by the rows of each table. The used credentials are a fourth table, unless there are none.
+// by the rows of each table. The used credentials are a fourth table and the last days of play a
+// fifth, but empty tables at the end are omitted.
 func (a *Accounts) Encode(e *pack.Encoder) {
 	tables := []*table{&a.users, &a.owners, &a.reserved}
-	if a.spent.rows.Len() > 0 {
+	if a.seen.rows.Len() > 0 {
+		tables = append(tables, &a.spent, &a.seen)
+	} else if a.spent.rows.Len() > 0 {
 		tables = append(tables, &a.spent)
 	}
 	b := pack.AppendArray(e.Begin(), len(tables))
@@ -215,9 +222,13 @@ func Decode(d *pack.Decoder) (*Accounts, error) {
 	a, in := New(), d.Next()
 	more := in.Fields(3)
 	users, owners, reserved := in.Uint(), in.Uint(), in.Uint()
-	var spent uint64
+	var spent, seen uint64
 	if more > 0 {
 		spent = in.Uint()
+		more--
+	}
+	if more > 0 {
+		seen = in.Uint()
 		more--
 	}
 	if err := in.End(more); err != nil {
@@ -234,6 +245,9 @@ func Decode(d *pack.Decoder) (*Accounts, error) {
 	}
 	if err := a.spent.decode(d, spent, spentKey); err != nil {
 		return nil, fmt.Errorf("decode used credentials: %w", err)
+	}
+	if err := a.seen.decode(d, seen, seenKey); err != nil {
+		return nil, fmt.Errorf("decode the last days of play: %w", err)
 	}
 	a.reserved.all(func(row string) bool {
 		h, value := cutHandle(row)

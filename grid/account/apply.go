@@ -101,6 +101,9 @@ var commands = grid.Handlers[*Accounts]{
 	kindDisplace:       grid.Action((*Accounts).displace),
 	kindBarrier:        grid.Action(func(*Accounts, *grid.Turn, struct{}) error { return nil }),
 	kindRehash:         grid.Action((*Accounts).rehash),
+	kindUse:            changing((*Accounts).use),
+	kindMarkGuest:      grid.Action((*Accounts).markGuest),
+	kindLockGuest:      grid.Command((*Accounts).lockGuest),
 }
 
 // Apply executes one account command. It implements grid.State.
@@ -212,6 +215,9 @@ func (a *Accounts) link(t *grid.Turn, x *Account, r body) error {
 	if r.identity.Provider == "" {
 		return fault.New(fault.InvalidArgument, "an account cannot have an identity of no provider")
 	}
+	if x.removal == locked {
+		return errRemoving
+	}
 	isNew := x.identity(r.identity) < 0
 	was, replaces := x.of(r.identity.Provider)
 	replaces = replaces && isNew && r.identity.Provider != Device
@@ -281,6 +287,7 @@ func (a *Accounts) remove(t *grid.Turn, x *Account) {
 	}
 	release(t, x.User, nameHandle(x.Username), heir)
 	a.setRow(t, x.User, "")
+	a.forgetDay(x.User)
 	// The user id was derived from a login identity. Mark that identity as released, so that the id
 	// is not reused. Skip this if another account now owns the identity.
 	first := idHandle(x.User)

@@ -293,7 +293,16 @@ func (c *Client) many(
 }
 
 // Check returns NOT_FOUND if a user has no account. It reads the account as Cached does.
+// Callers go on to store something for the user, such as a purchase, so Check also cancels a
+// guest's pending removal.
 func (c *Client) Check(ctx context.Context, user grid.ID) error {
-	_, err := c.Cached(ctx, user)
+	x, err := c.Cached(ctx, user)
+	if err != nil || x.removal == kept {
+		return err
+	}
+	err = c.use(ctx, user)
+	if isRemoved(err) {
+		return errNone
+	}
 	return err
 }

@@ -272,6 +272,92 @@ func (Census) Codec() pack.Codec[Census] {
 	}
 }
 
+// appendGuestCommand appends r to b as a msgpack array.
+func appendGuestCommand(b []byte, r guestCommand) []byte {
+	b = pack.AppendArray(b, 3)
+	if r.user != (grid.ID{}) {
+		b = pack.AppendBytes(b, r.user[:])
+	} else {
+		b = pack.AppendNil(b)
+	}
+	b = pack.AppendInt(b, r.idle.Before)
+	b = pack.AppendInt(b, r.idle.Unknown)
+	return b
+}
+
+// decodeGuestCommand decodes one guestCommand, skipping any fields that a later version added.
+func decodeGuestCommand(in *pack.Cursor) (r guestCommand, err error) {
+	more := in.Fields(3)
+	if !in.Nil() {
+		if r.user, err = grid.ReadUser(in); err != nil {
+			return r, err
+		}
+	}
+	r.idle.Before = in.Int()
+	r.idle.Unknown = in.Int()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (guestCommand) Codec() pack.Codec[guestCommand] {
+	return pack.Codec[guestCommand]{
+		Append: appendGuestCommand,
+		Parse: func(b []byte) (r guestCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodeGuestCommand(&in)
+		},
+	}
+}
+
+// appendGuestPage appends r to b as a msgpack array.
+func appendGuestPage(b []byte, r GuestPage) []byte {
+	b = pack.AppendArray(b, 3)
+	b = pack.AppendArray(b, len(r.Idle))
+	for i := range r.Idle {
+		b = pack.AppendBytes(b, r.Idle[i][:])
+	}
+	b = pack.AppendArray(b, len(r.Locked))
+	for i2 := range r.Locked {
+		b = pack.AppendBytes(b, r.Locked[i2][:])
+	}
+	if r.Next != (grid.ID{}) {
+		b = pack.AppendBytes(b, r.Next[:])
+	} else {
+		b = pack.AppendNil(b)
+	}
+	return b
+}
+
+// decodeGuestPage decodes one GuestPage, skipping any fields that a later version added.
+func decodeGuestPage(in *pack.Cursor) (r GuestPage, err error) {
+	more := in.Fields(3)
+	if r.Idle, err = grid.ReadUsers(in, idleScanMax); err != nil {
+		return r, err
+	}
+	if r.Locked, err = grid.ReadUsers(in, idleScanMax); err != nil {
+		return r, err
+	}
+	if !in.Nil() {
+		if r.Next, err = grid.ReadUser(in); err != nil {
+			return r, err
+		}
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (GuestPage) Codec() pack.Codec[GuestPage] {
+	return pack.Codec[GuestPage]{
+		Append: appendGuestPage,
+		Parse: func(b []byte) (r GuestPage, err error) {
+			in := pack.NewCursor(b)
+			return decodeGuestPage(&in)
+		},
+	}
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *LinkRequest) Fields() int {
 	return 4
@@ -1114,6 +1200,32 @@ func (slotHits) Codec() pack.Codec[slotHits] {
 		Parse: func(b []byte) (r slotHits, err error) {
 			in := pack.NewCursor(b)
 			return decodeSlotHits(&in)
+		},
+	}
+}
+
+// appendDayReply appends r to b as a msgpack array.
+func appendDayReply(b []byte, r dayReply) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendInt(b, r.day)
+	return b
+}
+
+// decodeDayReply decodes one dayReply, skipping any fields that a later version added.
+func decodeDayReply(in *pack.Cursor) (r dayReply, err error) {
+	more := in.Fields(1)
+	r.day = in.Int()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (dayReply) Codec() pack.Codec[dayReply] {
+	return pack.Codec[dayReply]{
+		Append: appendDayReply,
+		Parse: func(b []byte) (r dayReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeDayReply(&in)
 		},
 	}
 }

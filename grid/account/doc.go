@@ -80,6 +80,11 @@
 // has no sessions, so its name is held only for ReservedFor. That gives gateways time to learn of
 // the deletion, and far exceeds the timeout of messages in flight.
 //
+// # Guests
+//
+// A slot records the last day on which each user has played (seen.go). Package retention uses it to
+// remove idle guests, in steps that a returning guest cancels (guests.go).
+//
 // # Invariants
 //
 //	I1  No two accounts have the same name, or the same identity, at any time.
@@ -97,6 +102,6 @@
 // Client is safe for concurrent use. If it fails between steps, the same login or change can be
 // retried immediately, and an unclaimed name is freed after a minute.
 //
-// An account with one identity uses about 200 bytes across all slots. The limits are
+// An account with one identity uses about 230 bytes across all slots. The limits are
 // grid.NameBytesMax, IdentitiesMax per account, and RowsMax accounts and handles per slot.
 package account

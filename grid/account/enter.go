@@ -38,6 +38,9 @@ func (a *Accounts) Enter(id grid.ID, byIdentity bool) (
 	if x.Banned {
 		return id, called, ErrBanned
 	}
+	if x.removal == locked {
+		return id, called, errRemoving
+	}
 	return id, x.Names, nil
 }
 

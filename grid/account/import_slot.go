@@ -193,6 +193,7 @@ func (a *Accounts) itemValue(item *importItem) []byte {
 	if x == nil {
 		return nil
 	}
+	x.removal = kept
 	if x.Shadowed, x.revoked = false, nil; !x.Banned {
 		x.Version = FirstVersion
 	}

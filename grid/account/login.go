@@ -61,11 +61,16 @@ func (c *Client) tryLogin(
 ) (x *Account, created bool, err error) {
 	h := idHandle(n.User())
 	x, isNew, err := c.find(ctx, h)
+	if err == nil {
+		err = c.played(ctx, x)
+	}
 	switch {
 	case err == nil && x.Banned:
 		return nil, false, ErrBanned
+	case err == nil:
+		return x, false, nil
 	case fault.CodeOf(err) != fault.NotFound || !create:
-		return x, false, err
+		return nil, false, err
 	}
 	user := n.User()
 	if !isNew {

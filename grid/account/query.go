@@ -16,6 +16,8 @@ var queries = grid.Handlers[*Accounts]{
 	kindSearch:     grid.Query((*Accounts).search),
 	kindCensus:     grid.Query((*Accounts).census),
 	kindReadImport: (*Accounts).readImport,
+	kindLastSeen:   grid.Query((*Accounts).lastSeen),
+	kindIdleGuests: grid.Query((*Accounts).idleGuests),
 }
 
 // Query answers one query about accounts. It implements grid.State.

@@ -60,12 +60,14 @@ func (a *Accounts) Accepts(user grid.ID, g grid.Grant) bool {
 func (c *Client) Authorize(ctx context.Context, user grid.ID, g grid.Grant) (*Account, error) {
 	// Only the leader refuses a token, which may be newer than the cached account.
 	if x := c.cached(user); x != nil && x.Accepts(g) {
-		return x, nil
+		return c.authorized(ctx, x)
 	}
 	x, err := c.refresh(ctx, user)
 	switch {
 	case err == nil && !x.Accepts(g):
 		return nil, grid.ErrRevoked
+	case err == nil:
+		return c.authorized(ctx, x)
 	case fault.CodeOf(err) != fault.NotFound:
 		return x, err
 	case g.Version > 0:
@@ -75,6 +77,18 @@ func (c *Client) Authorize(ctx context.Context, user grid.ID, g grid.Grant) (*Ac
 		return nil, cmp.Or[error](err, grid.ErrRevoked)
 	}
 	return &Account{User: user}, nil
+}
+
+// authorized completes Authorize for an account that has accepted the credential.
+func (c *Client) authorized(ctx context.Context, x *Account) (*Account, error) {
+	err := c.played(ctx, x)
+	switch {
+	case err == nil:
+		return x, nil
+	case isRemoved(err):
+		return nil, grid.ErrRevoked
+	}
+	return nil, err
 }
 
 // endLogins revokes all tokens issued before the given logical time. Open sessions continue, but

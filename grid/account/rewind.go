@@ -31,6 +31,7 @@ func (a *Accounts) Rewind(t *grid.Turn, by int64) {
 		a.reserve(h, r)
 	}
 	a.rewindSpent(now)
+	a.rewindSeen(t)
 }
 
 // rewindSpent sets back the first use of credentials, which could otherwise be replayed until then.

@@ -50,6 +50,7 @@ type Account struct {
 	Version  uint64
 	revoked  []revocation
 	fraction int64 // sub-second part of the creation time, in microseconds
+	removal  removal
 }
 
 // identity returns the index of i in x.Identities, or -1.
@@ -95,11 +96,16 @@ const (
 	banFields = verifiedFields + 2
 	// muteFields is the number of fields added to the encoded account of a muted user.
 	muteFields = banFields + 2
+	// removalFields is the number of fields added to the encoded account of a guest who is being
+	// removed.
+	removalFields = muteFields + 1
 )
 
 // fields returns the number of fields in the account's encoding.
 func (x *Account) fields() int {
 	switch {
+	case x.removal != kept:
+		return accountFields + removalFields
 	case x.MutedUntil != 0:
 		return accountFields + muteFields
 	case x.BanReason != "" || x.BanUntil != 0:
@@ -146,6 +152,9 @@ func (x *Account) append(b []byte) []byte {
 	if x.fields() >= accountFields+muteFields {
 		b = pack.AppendInt(pack.AppendString(b, x.MuteReason), x.MutedUntil)
 	}
+	if x.fields() >= accountFields+removalFields {
+		b = pack.AppendUint(b, uint64(x.removal))
+	}
 	return b
 }
 
@@ -188,6 +197,10 @@ func (x *Account) decode(in *pack.Cursor, more int) (err error) {
 	if more >= 2 {
 		x.MuteReason, x.MutedUntil = string(in.String()), in.Int()
 		more -= 2
+	}
+	if more > 0 {
+		x.removal = removal(in.Uint())
+		more--
 	}
 	if err := in.End(more); err != nil {
 		return err

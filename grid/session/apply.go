@@ -190,6 +190,7 @@ func (s *Sessions) endOne(t *grid.Turn, r endBody) (EndReply, error) {
 // connection.
 func (s *Sessions) end(t *grid.Turn, e entry, why Reason) {
 	s.remove(e)
+	seen(t, e.user)
 	for key := range e.streams.all {
 		s.leave(t, e, key)
 		s.keepSeat(t, e.user, key)

@@ -102,8 +102,17 @@ func (s *Sessions) open(t *grid.Turn, body, out []byte) ([]byte, error) {
 		s.spent.confirm(&r.User, IssuedIn(&r.Spend))
 	}
 	s.add(t, r, id)
+	seen(t, r.User)
 	t.Events().Add(sessionStarted, event.ID(r.User), id.InEvent(), event.Bool(r.Server))
 	return appendOpened(out, id, r.User, called), nil
+}
+
+// seen records the day on the user's account. A session does so when it opens, loses its connection
+// and ends, because it may last for weeks.
+func seen(t *grid.Turn, user grid.ID) {
+	if users, records := t.Users.(interface{ Seen(*grid.Turn, grid.ID) }); records {
+		users.Seen(t, user)
+	}
 }
 
 // add stores a new session, and puts it on its user's status stream if the request asks for that.

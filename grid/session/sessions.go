@@ -163,6 +163,7 @@ func (s *Sessions) detach(t *grid.Turn, e entry, grace int64) {
 	e.ends += min(max(0, grace), GraceMax, never-e.ends)
 	s.put(e)
 	s.wentAway(t, e)
+	seen(t, e.user)
 }
 
 func (e entry) deadline() deadline { return deadline{e.ends, e.user, e.id} }

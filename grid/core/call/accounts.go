@@ -23,6 +23,21 @@ func AccountsOf(calls grid.Calls) AccountCache {
 	return nil
 }
 
+// Seen calls grid.Services.Seen. A wrapper around a Client must have the method Seen too, if
+// players log in through it.
+func Seen(calls grid.Calls, guest grid.ID) {
+	if c, ok := calls.(interface{ Seen(grid.ID) }); ok {
+		c.Seen(guest)
+	}
+}
+
+// Seen calls grid.Services.Seen, if it is set.
+func (c *Client) Seen(guest grid.ID) {
+	if seen := c.options.Services.Seen; seen != nil {
+		seen(guest)
+	}
+}
+
 // Peek answers a query from this node's replica, which may be out of date. It sends no message,
 // and returns nil if the query fails or the node has no replica.
 func Peek(calls grid.Calls, slot grid.Slot, kind grid.Kind, body []byte) []byte {

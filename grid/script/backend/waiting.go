@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 )
 
 // noVM is the VM of Go modules, which neither take turns nor have an instruction budget.
@@ -53,3 +54,5 @@ func (w waitingCalls) Compute(ctx context.Context, run func()) (ran bool) {
 }
 
 func (w waitingCalls) Random(b []byte) { w.calls.Random(b) }
+
+func (w waitingCalls) Seen(guest grid.ID) { call.Seen(w.calls, guest) }
