@@ -3,8 +3,8 @@ package grid
 import "context"
 
 // Archive stores numbered messages, such as chat history, that features have evicted from memory.
-// It is backed by record tables and has at most one row per (Key, Seq). Rows are only ever added or
-// replaced.
+// It is backed by record tables and has at most one row per (Key, Seq). Its methods only add or
+// replace rows, but package retention may delete a key's oldest ones.
 //
 // Store is called by the archiver in package shard/host, and Read by the workers that run
 // Op.Complete. Both methods may block and are safe for concurrent use.

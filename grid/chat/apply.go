@@ -29,6 +29,7 @@ var commands = grid.Handlers[*Channels]{
 	kindLoad:     (*Channels).load,
 	kindRecall:   grid.Action((*Channels).recall),
 	kindRelease:  grid.Command((*Channels).release),
+	kindExpire:   grid.Action((*Channels).expire),
 }
 
 // Apply executes one chat command deterministically, and appends the reply to the out buffer. On

@@ -306,6 +306,81 @@ func (ArchivedRequest) Codec() pack.Codec[ArchivedRequest] {
 	}
 }
 
+// appendExpireCommand appends r to b as a msgpack array.
+func appendExpireCommand(b []byte, r expireCommand) []byte {
+	b = pack.AppendArray(b, 3)
+	b = pack.AppendBytes(b, r.key)
+	b = pack.AppendInt(b, r.before)
+	b = pack.AppendUint(b, r.through)
+	return b
+}
+
+// decodeExpireCommand decodes one expireCommand, skipping any fields that a later version added.
+func decodeExpireCommand(in *pack.Cursor) (r expireCommand, err error) {
+	more := in.Fields(3)
+	r.key = in.Bytes()
+	r.before = in.Int()
+	r.through = in.Uint()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (expireCommand) Codec() pack.Codec[expireCommand] {
+	return pack.Codec[expireCommand]{
+		Append: appendExpireCommand,
+		Parse: func(b []byte) (r expireCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodeExpireCommand(&in)
+		},
+	}
+}
+
+// appendExpiringPage appends r to b as a msgpack array.
+func appendExpiringPage(b []byte, r ExpiringPage) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendArray(b, len(r.Channels))
+	for i := range r.Channels {
+		b = pack.AppendArray(b, 2)
+		b = pack.AppendBytes(b, []byte(r.Channels[i].Key))
+		b = pack.AppendInt(b, r.Channels[i].Messages)
+	}
+	b = pack.AppendBytes(b, []byte(r.Next))
+	return b
+}
+
+// decodeExpiringPage decodes one ExpiringPage, skipping any fields that a later version added.
+func decodeExpiringPage(in *pack.Cursor) (r ExpiringPage, err error) {
+	more := in.Fields(2)
+	count := in.Array()
+	var list []ExpiringChannel
+	for range count {
+		var e ExpiringChannel
+		more2 := in.Fields(2)
+		e.Key = string(in.Bytes())
+		e.Messages = in.Int()
+		if err = in.End(more2); err != nil {
+			return r, err
+		}
+		list = append(list, e)
+	}
+	r.Channels = list
+	r.Next = string(in.Bytes())
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (ExpiringPage) Codec() pack.Codec[ExpiringPage] {
+	return pack.Codec[ExpiringPage]{
+		Append: appendExpiringPage,
+		Parse: func(b []byte) (r ExpiringPage, err error) {
+			in := pack.NewCursor(b)
+			return decodeExpiringPage(&in)
+		},
+	}
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *FindRequest) Fields() int {
 	return 2

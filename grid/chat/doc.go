@@ -82,6 +82,11 @@
 // An import from Nakama writes messages directly to the archive, and marks their channels as
 // evicted (imported.go).
 //
+// # Expiry
+//
+// Package retention removes old messages from the start of a channel (expire.go). The newest
+// message stays as a placeholder, so that its number is never used again.
+//
 // # Shadow bans
 //
 // A message from a shadow-banned player is permanently flagged as shadowed. Other players see

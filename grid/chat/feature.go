@@ -36,6 +36,8 @@ var Feature = grid.Feature{
 			Since: grid.EvictionLevel},
 		{Kind: kindLoad, Name: "chat.load", Write: true, Idempotent: true,
 			Since: grid.EvictionLevel},
+		{Kind: kindExpire, Name: "chat.expire", Write: true, Idempotent: true, Frees: true,
+			Since: expiryLevel},
 	},
 	State:  grid.StateOf(New, Decode),
 	Things: [2]string{"channels", "messages"},

@@ -11,6 +11,7 @@ import (
 
 var queries = grid.Handlers[*Channels]{
 	kindReleased: grid.Query((*Channels).released),
+	kindExpiring: grid.Query((*Channels).expiring),
 	kindSentHere: func(c *Channels, _ *grid.Turn, body, out []byte) ([]byte, error) {
 		return c.sent(body, true, out)
 	},

@@ -25,6 +25,8 @@ const (
 	kindRelease  grid.Kind = 0x0497 // evicts channels for an import; see Release
 	kindReleased grid.Kind = 0x0498 // queries whether channels are already evicted
 	KindKeys     grid.Kind = 0x0499 // an internal query that lists a slot's channels for walk.Keys
+	kindExpire   grid.Kind = 0x049a // removes a channel's old messages; see Expire
+	kindExpiring grid.Kind = 0x049b // queries a slot's channels with old messages
 )
 
 // The kinds of pushes to the sessions on a stream.

@@ -13,7 +13,7 @@
 //
 //	I1  A row is replaced only by the result of chat.Merge, in the transaction that read it.
 //	    Rows may therefore arrive twice, late or out of order.
-//	I2  A removed message keeps its row.
+//	I2  A removed message keeps its row until it expires (expire.go). The newest row always stays.
 //	I3  From feature level 3, the transaction that stores a change also raises the channel's
 //	    row in chat_revisions. An evicted channel can thus be rebuilt from the tables alone.
 //

@@ -45,6 +45,7 @@ func TestLevelOne(t *testing.T) {
 		0x0495:                "chat has no command 0x0495",
 		0x0496:                "chat has no command 0x0496",
 		0x0497:                "chat has no command 0x0497",
+		0x049a:                "chat has no command 0x049a",
 	}
 	later := 0
 	for i := range features.All {
