@@ -59,6 +59,18 @@ func get(v record.Reader, subscription bool, transaction string) (*Purchase, err
 	return parse(tableOf(subscription), row)
 }
 
+// Any reports whether a user has a purchase or a subscription, even a refunded or expired one.
+func Any(ctx context.Context, store record.Store, user grid.ID) (bool, error) {
+	owned := record.Range{Index: byUser, Prefix: []record.Value{record.UUID(user)}, Limit: 1}
+	for _, t := range []*record.Table{Purchases, Subscriptions} {
+		page, err := tables.Scan(ctx, store, t, owned)
+		if err != nil || len(page.Rows) > 0 {
+			return len(page.Rows) > 0, err
+		}
+	}
+	return false, nil
+}
+
 // deleteUser removes the owner and the store's messages from a user's rows, and deletes their
 // callbacks. The rows remain, so that no receipt counts as new again.
 func deleteUser(ctx context.Context, store record.Store, user grid.ID) error {

@@ -31,6 +31,7 @@ import (
 	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/grid/recovery"
 	"github.com/thronggrid/throng/grid/report"
+	"github.com/thronggrid/throng/grid/retention"
 	"github.com/thronggrid/throng/grid/script/function"
 	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/script/module"
@@ -80,4 +81,5 @@ var All = []grid.Feature{
 	renames.Feature,
 	tombstone.Feature,
 	maintenance.Feature,
+	retention.Feature,
 }

@@ -354,6 +354,11 @@ groups:
       - {limit: grid/maintenance.TestersMax, bounds: "testers", hit: INVALID_ARGUMENT}
       - {limit: grid/script/module.KeptMax, bounds: "earlier versions of the modules", hit: the oldest is dropped}
 
+  - title: Retention
+    limits:
+      - {limit: grid/retention.GuestDaysMin, hit: INVALID_ARGUMENT}
+      - {limit: grid/retention.DaysMax, hit: INVALID_ARGUMENT}
+
   - title: Parties
     limits:
       - {limit: grid/party.MembersMax, hit: RESOURCE_EXHAUSTED}

@@ -1,0 +1,54 @@
+package retention
+
+import (
+	"context"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/record"
+)
+
+// previewBatches is the number of batches in one page of a preview.
+const previewBatches = 8
+
+// Preview counts one page of what the rules would remove if they were set now, in Unix
+// microseconds. The cursor is empty for the first page, and next is nil after the last.
+func Preview(
+	ctx context.Context, calls grid.Calls, records record.Store, r Rules, now int64, cursor []byte,
+) (found Counts, next []byte, err error) {
+	if !call.AtLevel(calls, level) {
+		return found, nil, errLevel
+	}
+	if err := r.Check(); err != nil {
+		return found, nil, err
+	}
+	var at Cursor
+	if len(cursor) > 0 {
+		at, err = readCursor(new(pack.NewCursor(cursor)))
+		if err != nil {
+			return found, nil, grid.ErrCursor
+		}
+	}
+	s, err := Get(ctx, calls)
+	if err != nil {
+		return found, nil, err
+	}
+	f := newFinder(calls, records, s.cutoffs(r, now))
+	for range previewBatches {
+		b, err := f.find(ctx, at)
+		if err != nil {
+			return Counts{}, nil, err
+		}
+		found.Messages += b.messages
+		found.Guests += int64(len(b.guests))
+		at = b.next
+		if at.stage == atEnd || at.stage == inAccounts && r.GuestDays == 0 {
+			return found, nil, nil
+		}
+		if len(b.guests) >= batchItems { // each one has cost database queries
+			break
+		}
+	}
+	return found, at.append(nil), nil
+}

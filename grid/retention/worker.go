@@ -1,0 +1,228 @@
+package retention
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/chat"
+	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/core/clock"
+)
+
+const (
+	pollEvery  = 2 * time.Second
+	passEvery  = day
+	retryDelay = time.Minute
+	// checkEvery is how often the time is stored between passes, so that a jump shows.
+	checkEvery = time.Hour
+	// markedFor is the time between marking guests and locking them out. It must cover the delay
+	// of Services.Seen, and a transaction that records a purchase.
+	markedFor = 15 * time.Second
+	// restMin is the shortest rest after a batch or a guest.
+	restMin = 10 * time.Millisecond
+)
+
+func newTask(s *grid.Services, log *slog.Logger) grid.Task {
+	w := &worker{s: s, log: log}
+	seen := &seenGuests{s: s}
+	s.Seen = seen.add
+	return grid.Task{Run: func(ctx context.Context, _ grid.Origin) {
+		var both sync.WaitGroup
+		both.Go(func() { seen.run(ctx) })
+		both.Go(func() { w.run(ctx) })
+		both.Wait()
+	}}
+}
+
+// worker makes the passes while its node leads the slot. One goroutine owns it.
+type worker struct {
+	s      *grid.Services
+	log    *slog.Logger
+	state  State // as last read or stored, plus the progress since then
+	paused bool  // the pause has been reported
+	rested int64 // when the latest rest ended, in Unix microseconds
+}
+
+func (w *worker) run(ctx context.Context) {
+	delay := pollEvery
+	for clock.Wait(w.s.Clock, delay, ctx.Done()) {
+		delay = pollEvery
+		if !w.s.AtLevel(level) || !w.s.Leads(home()) {
+			continue
+		}
+		err := w.work(ctx)
+		outdated := errors.Is(err, errOutdated)
+		if err != nil && ctx.Err() == nil && !outdated && w.state.Pass.running() {
+			w.log.Warn("cannot remove old chat or idle guests; will retry", "error", err)
+			delay = retryDelay
+		}
+	}
+}
+
+// work starts a pass if one is due, and continues it for as long as the node leads the slot.
+func (w *worker) work(ctx context.Context) (err error) {
+	w.state, err = Get(ctx, w.s.Calls)
+	if err != nil {
+		return err
+	}
+	s, now := &w.state, w.s.Clock.Micros()
+	w.reportPause(s.Paused(now))
+	switch {
+	case s.Pass.running():
+	case s.Rules == Rules{} || w.paused:
+		return nil
+	case s.changed || now-s.Pass.Started >= passEvery.Microseconds():
+		s.Pass = Pass{Started: now}
+		err = w.save(ctx)
+		if err == nil {
+			w.s.Audit("retention.start",
+				fmt.Sprintf("chat_days=%d guest_days=%d", s.Rules.ChatDays, s.Rules.GuestDays))
+		}
+	case now-s.Checked >= checkEvery.Microseconds():
+		return w.save(ctx)
+	}
+	w.rested = now
+	for err == nil && s.Pass.running() && w.s.Leads(home()) {
+		err = w.step(ctx)
+	}
+	return err
+}
+
+func (w *worker) reportPause(paused bool) {
+	if paused && !w.paused {
+		checked := time.UnixMicro(w.state.Checked).UTC().Format(time.RFC3339)
+		w.log.Warn("retention is paused, because the clock has jumped or the game was down for "+
+			"over a day: check the clock, and run 'throng admin retention set'", "checked", checked)
+		w.s.Audit("retention.pause", "checked="+checked)
+	}
+	w.paused = paused
+}
+
+// save stores the progress. It fails if the rules have changed, or another node has taken over.
+func (w *worker) save(ctx context.Context) error {
+	c := advanceCommand{w.state.revision, w.s.Clock.Micros(), w.state.Pass}
+	stored, err := call.Reply[State](
+		w.s.Calls.Command(ctx, home(), kindAdvance, appendAdvanceCommand(nil, c)))
+	if err == nil {
+		w.state = stored
+	}
+	return err
+}
+
+// rest sleeps for as long as the work since the previous rest has taken.
+func (w *worker) rest(ctx context.Context) error {
+	worked := time.Duration(w.s.Clock.Micros()-w.rested) * time.Microsecond
+	return w.sleep(ctx, min(max(worked, restMin), retryDelay))
+}
+
+func (w *worker) sleep(ctx context.Context, d time.Duration) error {
+	err := clock.Sleep(ctx, w.s.Clock, d)
+	w.rested = w.s.Clock.Micros()
+	return err
+}
+
+// step removes one batch.
+func (w *worker) step(ctx context.Context) error {
+	s, now := &w.state, w.s.Clock.Micros()
+	rules := s.Rules
+	if s.Paused(now) {
+		rules = Rules{} // the pass goes on, to delete the guests that are already locked
+	}
+	f := newFinder(w.s.Calls, w.s.Records, s.cutoffs(rules, now))
+	b, err := f.find(ctx, s.Pass.Cursor)
+	if err != nil {
+		return err
+	}
+	if err := w.removeMessages(ctx, f, &b); err != nil {
+		return err
+	}
+	if err := w.removeGuests(ctx, f, &b); err != nil {
+		return err
+	}
+	s.Pass.Cursor = b.next
+	if b.next.stage == atEnd {
+		s.Pass.Finished = w.s.Clock.Micros()
+	}
+	if err := w.save(ctx); err != nil {
+		return err
+	}
+	if !s.Pass.running() {
+		w.s.Audit("retention.finish",
+			fmt.Sprintf("messages=%d guests=%d", s.Pass.Removed.Messages, s.Pass.Removed.Guests))
+		return nil
+	}
+	return w.rest(ctx)
+}
+
+func (w *worker) removeMessages(ctx context.Context, f *finder, b *batch) error {
+	if err := b.archived.Remove(ctx, f.records, f.calls); err != nil {
+		return err
+	}
+	w.state.Pass.Removed.Messages += b.messages
+	return call.Each(len(b.channels), func(i int) error {
+		return chat.Expire(ctx, f.calls, b.channels[i], f.chat, 0)
+	})
+}
+
+// removeGuests takes a batch through the steps that package account describes in guests.go.
+func (w *worker) removeGuests(ctx context.Context, f *finder, b *batch) error {
+	for _, user := range b.locked {
+		if err := w.delete(ctx, user); err != nil {
+			return err
+		}
+	}
+	if len(b.guests) == 0 {
+		return nil
+	}
+	accounts := &account.Client{Calls: f.calls}
+	err := call.Each(len(b.guests), func(i int) error {
+		return accounts.MarkGuest(ctx, b.guests[i], f.guests)
+	})
+	if err != nil {
+		return err
+	}
+	if err := w.sleep(ctx, markedFor); err != nil {
+		return err
+	}
+	for _, user := range b.guests {
+		if err := w.removeMarked(ctx, f, user); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (w *worker) removeMarked(ctx context.Context, f *finder, user grid.ID) error {
+	if err := w.save(ctx); err != nil { // stops the batch if the rules have changed
+		return err
+	}
+	bought, err := f.hasPurchase(ctx, user)
+	if err != nil {
+		return err
+	}
+	idle := f.guests
+	if bought {
+		idle = account.Idle{} // only removes the mark
+	}
+	locked, err := (&account.Client{Calls: f.calls}).LockGuest(ctx, user, idle)
+	if err != nil || !locked {
+		return err
+	}
+	return w.delete(ctx, user)
+}
+
+func (w *worker) delete(ctx context.Context, user grid.ID) error {
+	_, err := call.Do(ctx, w.s.Calls, grid.Caller{Server: true}, account.Delete,
+		&account.DeleteRequest{User: user})
+	if err != nil {
+		return fmt.Errorf("delete the guest %v: %w", user, err)
+	}
+	w.state.Pass.Removed.Guests++
+	return w.rest(ctx)
+}
