@@ -51,9 +51,10 @@ func NewGuard(o GuardOptions) *Guard {
 func (g *Guard) Run(ctx context.Context) { g.recorder.Run(ctx) }
 
 // RecordSystem adds an audit entry for something that the cluster did by itself.
-func (g *Guard) RecordSystem(action, target string) {
+func (g *Guard) RecordSystem(action, target, details string) {
 	e := route.NewEntry()
 	e.Actor, e.Action, e.Target, e.Result = "system", action, target, audit.OK
+	e.Details = details
 	g.recorder.End(audit.Changes, e)
 }
 

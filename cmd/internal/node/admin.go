@@ -102,7 +102,7 @@ func (n *Node) adminEnv() route.Env {
 			admin.Deployer(n.deployModules), developView{n}, develop.API(n.api), n.scripts,
 			n.calls, n.social, n.gates(), &n.services,
 			game.MatchHosts{Hosts: n.services.Matches},
-			operatorView{n},
+			operatorView{n}, n.clock,
 		},
 	}
 }

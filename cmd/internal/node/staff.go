@@ -54,7 +54,7 @@ func (n *Node) auditNodeFailures(ctx context.Context) {
 				continue
 			}
 			if dead[name] = !dead[name]; !first && n.core.LeadsSlot(staff.Home()) {
-				n.guard.RecordSystem(action, name)
+				n.guard.RecordSystem(action, name, "")
 			}
 		}
 		select {

@@ -212,6 +212,8 @@ func (n *Node) serveClients(ctx context.Context, s *grid.Services) (err error) {
 	if n.goModule != nil {
 		s.Published = n.goModule.Published
 	}
+	s.Leads = n.core.LeadsSlot
+	s.Audit = func(action, details string) { n.guard.RecordSystem(action, "", details) }
 	n.tasks = slot.Tasks(s, n.log)
 	s.Mailer, s.Tasks = n.mailer, n.tasks
 	edge := n.edgeOptions(s)

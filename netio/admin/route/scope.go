@@ -42,6 +42,7 @@ const (
 	ConfigRead         Scope = "config.read"
 	EventsWrite        Scope = "events.write"
 	ClusterWrite       Scope = "cluster.write"
+	RetentionWrite     Scope = "retention.write"
 	Backups            Scope = "backups"
 	AuditRead          Scope = "audit.read"
 	OperationsAll      Scope = "operations.all"
@@ -110,6 +111,7 @@ var Grants = []Grant{
 	{ConfigRead, Developer, "See the configuration, without secrets"},
 	{EventsWrite, Developer, "Publish custom events"},
 	{ClusterWrite, Admin, "Reshard, drain and recover the cluster"},
+	{RetentionWrite, Admin, "Preview and set the removal of old chat and idle guests"},
 	{Backups, Admin, "Download backups and start checkpoints"},
 	{AuditRead, Admin, "Search and export the audit log"},
 	{OperationsAll, Admin, "Call every operation"},

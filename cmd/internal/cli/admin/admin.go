@@ -19,6 +19,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/exposed"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/maintenance"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/match"
+	"github.com/thronggrid/throng/cmd/internal/cli/admin/retention"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/score"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/staff"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/storage"
@@ -50,6 +51,7 @@ func New() *cobra.Command {
 		newCancel(), newNode(), newTransfer(), newVerify(), newCheckpoint(), newLua(),
 		newHot(), newRepairTime(), board.New(), score.New(), match.New(), user.New())
 	group.AddCommand(storage.New(), wallet.New(), wipe.New(), maintenance.New(), damage.New())
+	group.AddCommand(retention.New())
 	group.AddCommand(staff.Commands()...)
 	group.AddCommand(support.Commands()...)
 	exposed.AddCommands(group, admin.Routes)

@@ -1,0 +1,88 @@
+package support_test
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/thronggrid/throng/bench/process/program"
+	"github.com/thronggrid/throng/cmd/internal/config"
+	"github.com/thronggrid/throng/cmd/internal/e2e/admintest"
+	"github.com/thronggrid/throng/cmd/internal/node"
+	"github.com/thronggrid/throng/grid/core/audit"
+	"github.com/thronggrid/throng/netio/admin/game"
+	"github.com/thronggrid/throng/netio/admin/route"
+)
+
+// startSkewed starts a node, and returns a function that moves its clock ahead.
+func startSkewed(t *testing.T) (*admintest.Node, func(time.Duration)) {
+	const anyPort = "127.0.0.1:0"
+	c, file := config.Default(), filepath.Join(t.TempDir(), "faults")
+	c.Node.DataDir = t.TempDir()
+	c.Clients.Addr, c.HTTP.Addr, c.Cluster.PeerAddr = anyPort, anyPort, anyPort
+	c.Resources.DiskFreeMin, c.Resources.BallastBytes = 1<<20, 1<<20
+	n, err := node.Start(t.Context(), node.Options{Config: c, Cores: 1, Faults: node.WatchFaults(t.Context(), file)})
+	program.Must(t, err)
+	t.Cleanup(func() { program.Must(t, n.Stop(context.Background())) })
+	return admintest.Connect(t, n.ClientAddr(), n.HTTPAddr(), c.Node.DataDir), func(d time.Duration) {
+		program.Must(t, os.WriteFile(file, fmt.Appendln(nil, d.Microseconds(), 0), 0o600))
+	}
+}
+
+func TestRetention(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits 15 seconds before it removes a guest")
+	}
+	t.Parallel()
+	n, skew := startSkewed(t)
+	f := fixture{Node: n, staff: n.Token}
+	logIn := func(name string) bool {
+		var session struct{ Created bool }
+		r := app(n).Do(t, http.MethodPost, "/v2/account/authenticate/device", `{"id":"device-of-`+name+`"}`)
+		expect(t, r.Status, http.StatusOK)
+		program.Must(t, json.Unmarshal([]byte(r.Body), &session))
+		return session.Created
+	}
+	status := func() game.Retention { return admintest.Must(t, n.Token, game.GetRetention, &route.Empty{}) }
+	logIn("ann")
+	logIn("bob")
+	f.player(t, "cy").join(t, "inn", "one", "two")
+	expect(t, status().State, "off")
+	f.run(t, "retention set --guest-days 3 --yes", 1, "cannot keep guests for 3 days")
+	f.run(t, "retention set --chat-days 30", 1, "not confirmed")
+	f.run(t, "retention set --chat-days 30 --guest-days 30 --yes", 0, "for 30 days")
+	n.Audited(t, audit.OK, "token retention.set chat_days=30 guest_days=30")
+	n.Audited(t, audit.OK, "system retention.finish messages=0 guests=0")
+
+	skew(40 * 24 * time.Hour)
+	n.Audited(t, audit.OK, "system retention.pause")
+	f.run(t, "retention status", 0, "retention is paused")
+	f.run(t, "retention preview", 0, "would remove 2 messages and 2 guests")
+	expect(t, logIn("bob"), false)
+	program.Eventually(t, "the login over HTTP is recorded", func() bool {
+		var guests int64
+		for q := new(game.RetentionPreviewRequest); ; {
+			page := admintest.Must(t, n.Token, game.PreviewRetention, q)
+			guests += page.Guests
+			if page.Cursor == "" {
+				return guests == 1
+			}
+			q.Cursor = page.Cursor
+		}
+	})
+
+	f.run(t, "retention set --yes", 0, "for 30 days")
+	n.Audited(t, audit.OK, "system retention.finish messages=2 guests=1")
+	expect(t, status().Removed, game.RetentionCounts{Messages: 2, Guests: 1})
+	expect(t, logIn("bob"), false)
+	expect(t, logIn("ann"), true)
+	if messages := get(t, n.Token, "/admin/messages?channel=room:inn"); strings.Contains(messages, "two") {
+		t.Errorf("an old message is left: %s", messages)
+	}
+}
