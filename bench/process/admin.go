@@ -42,21 +42,31 @@ func (t *Throng) ConsoleLink(ctx context.Context) string {
 	return link.URL
 }
 
-func (t *Throng) send(
-	ctx context.Context, method, path string, timeout time.Duration,
-) ([]byte, error) {
+// AdminRequest returns an authorised request to the server's admin port.
+func (t *Throng) AdminRequest(
+	ctx context.Context, method, path string, body io.Reader,
+) (*http.Request, error) {
 	token, err := os.ReadFile(t.adminTokenFile())
 	if err != nil {
 		return nil, fmt.Errorf("read the admin token: %w", err)
 	}
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	url := "http://" + t.options.HTTP + path
-	q, err := http.NewRequestWithContext(ctx, method, url, http.NoBody)
+	q, err := http.NewRequestWithContext(ctx, method, "http://"+t.options.HTTP+path, body)
 	if err != nil {
 		return nil, fmt.Errorf("admin request: %w", err)
 	}
 	q.Header.Set("Authorization", "Bearer "+firstKey(token))
+	return q, nil
+}
+
+func (t *Throng) send(
+	ctx context.Context, method, path string, timeout time.Duration,
+) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	q, err := t.AdminRequest(ctx, method, path, http.NoBody)
+	if err != nil {
+		return nil, err
+	}
 	direct := &http.Transport{DisableKeepAlives: true} // a new Transport ignores HTTP_PROXY
 	a, err := direct.RoundTrip(q)
 	if err != nil {
@@ -65,7 +75,7 @@ func (t *Throng) send(
 	defer a.Body.Close()
 	said, err := io.ReadAll(io.LimitReader(a.Body, answerBytesMax))
 	if err == nil && a.StatusCode != http.StatusOK {
-		err = fmt.Errorf("%s returned %s", url, a.Status)
+		err = fmt.Errorf("%s returned %s", q.URL, a.Status)
 	}
 	return said, err
 }

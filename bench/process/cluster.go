@@ -39,6 +39,8 @@ type ClusterOptions struct {
 	Logs    string   // optional existing directory for node logs
 	Limits  bool     // keep the server's default rate limits
 	Faults  bool     // enables Node.SetFaults
+	// StartWait is how long a node may take to start. It defaults to ReadyWait.
+	StartWait time.Duration
 }
 
 // Cluster is a set of Throng processes. Different nodes may be killed and started concurrently.
@@ -72,27 +74,36 @@ func NewCluster(ctx context.Context, o ClusterOptions) (*Cluster, error) {
 	if err := c.makeSecrets(ctx); err != nil {
 		return nil, err
 	}
-	for i, place := range o.Places {
-		n := &Node{Place: place, cluster: c, number: i + 1}
-		var log io.Writer
-		if o.Logs != "" {
-			log = logFile(NodeDir(o.Logs, n.number) + ".log")
-		}
-		var err error
-		n.Throng, err = newThrong(ThrongOptions{
-			Program: o.Program, Dir: NodeDir(cmp.Or(place.Parent, o.Dir), n.number),
-			Client: place.Client, HTTP: place.HTTP, Namespace: place.Namespace,
-			KeyFile: c.secret(keyFile), Log: log, Limits: o.Limits, Env: o.Env,
-		})
+	for _, place := range o.Places {
+		_, err := c.Add(place)
 		if err != nil {
 			return nil, err
 		}
-		c.Nodes = append(c.Nodes, n)
 	}
 	// If any other node has data, the cluster already exists. Node 1 must then join that cluster
 	// instead of bootstrapping a new one, even if its own data is gone.
 	c.Nodes[0].founder = !slices.ContainsFunc(c.Nodes[1:], (*Node).hasData)
 	return c, nil
+}
+
+// Add appends a node to c.Nodes without starting it. No other method may run meanwhile.
+func (c *Cluster) Add(place Place) (n *Node, err error) {
+	o := &c.options
+	n = &Node{Place: place, cluster: c, number: len(c.Nodes) + 1}
+	var log io.Writer
+	if o.Logs != "" {
+		log = logFile(NodeDir(o.Logs, n.number) + ".log")
+	}
+	n.Throng, err = newThrong(ThrongOptions{
+		Program: o.Program, Dir: NodeDir(cmp.Or(place.Parent, o.Dir), n.number),
+		Client: place.Client, HTTP: place.HTTP, Namespace: place.Namespace,
+		KeyFile: c.secret(keyFile), Log: log, Limits: o.Limits, Env: o.Env, StartWait: o.StartWait,
+	})
+	if err != nil {
+		return nil, err
+	}
+	c.Nodes = append(c.Nodes, n)
+	return n, nil
 }
 
 // StartCluster starts a cluster and waits until it is ready. The caller must End it.

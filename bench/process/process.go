@@ -37,6 +37,7 @@ type Command struct {
 	Line      func(string)   // optional; receives each line of standard output, on one goroutine
 	Stderr    io.Writer      // optional; receives the child's standard error
 	Namespace *lan.Namespace // nil for this process's network
+	StartWait time.Duration  // how long StartServer waits; defaults to ReadyWait
 }
 
 // Start runs a child in its own process group.

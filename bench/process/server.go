@@ -1,6 +1,7 @@
 package process
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,7 +16,8 @@ const ReadyWait = 2 * time.Minute
 
 // StartServer runs a child and waits until it prints its client address, as throng serve does.
 func StartServer(ctx context.Context, c Command) (child *Process, addr string, err error) {
-	child, line, err := AwaitServer(ctx, func(line func(string)) (*Process, error) {
+	wait := cmp.Or(c.StartWait, ReadyWait)
+	child, line, err := awaitServer(ctx, wait, func(line func(string)) (*Process, error) {
 		c.Line = line
 		return Start(c)
 	})
@@ -55,6 +57,12 @@ func programOr(name string) (string, error) {
 func AwaitServer(
 	ctx context.Context, start func(line func(string)) (*Process, error),
 ) (*Process, string, error) {
+	return awaitServer(ctx, ReadyWait, start)
+}
+
+func awaitServer(
+	ctx context.Context, wait time.Duration, start func(line func(string)) (*Process, error),
+) (*Process, string, error) {
 	ready := make(chan string, 1)
 	child, err := start(func(line string) {
 		if _, ok := readyAddr(line); ok && len(ready) == 0 {
@@ -64,7 +72,7 @@ func AwaitServer(
 	if err != nil {
 		return nil, "", err
 	}
-	ctx, cancel := context.WithTimeout(ctx, ReadyWait)
+	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 	select {
 	case line := <-ready:

@@ -41,7 +41,10 @@ type ShardStatus struct {
 	Shard, Slots int
 	Leader       uint32 // 0 if there is no leader
 	Term         uint64
-	Replicas     []struct{ Voter, Answers bool }
+	Replicas     []struct {
+		Node           uint32
+		Voter, Answers bool
+	}
 }
 
 // Migration is the progress of slot migration, from /admin/reshard.

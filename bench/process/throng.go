@@ -50,6 +50,8 @@ type ThrongOptions struct {
 	// Limits keeps the server's default rate limits. They are normally turned off, because a
 	// benchmark's few busy players would exceed them.
 	Limits bool
+	// StartWait is how long the server may take to start. It defaults to ReadyWait.
+	StartWait time.Duration
 }
 
 // StartThrong starts a server and returns once it serves.
@@ -148,7 +150,7 @@ func (t *Throng) command() Command {
 		Name: t.options.Program,
 		Args: []string{"serve", "--data-dir", t.options.Dir, "--client-addr", t.Addr,
 			"--http-addr", t.options.HTTP}, // always set: the default port may be in use
-		Stderr: t.options.Log, Namespace: t.options.Namespace,
+		Stderr: t.options.Log, Namespace: t.options.Namespace, StartWait: t.options.StartWait,
 	}
 	if t.options.Serve != nil {
 		c.Args = slices.Concat(t.options.Serve, c.Args[1:])
