@@ -24,16 +24,21 @@ type Load struct {
 	totals *totals
 }
 
-// Start creates one leaderboard per shard and starts one writer per leaderboard and node. Together
-// they make rate writes per second, until Conclude is called or the run ends.
+// Start creates one leaderboard per shard, and calls StartOn.
 func Start(ctx context.Context, r *runner.Runner, shards int, rate float64) (*Load, error) {
-	p := &Load{run: r, totals: newTotals()}
-	r.Players.Options = player.FastFailover()
 	boards := r.Boards(shards)
 	if err := r.Server.CreateBoardsWith(ctx, leaderboard.Incr, boards...); err != nil {
 		return nil, err
 	}
-	clients, err := r.Players.DialMany(ctx, "writer", shards*len(r.Servers))
+	return StartOn(ctx, r, boards, rate)
+}
+
+// StartOn starts one writer per leaderboard and node. Together they make rate writes per second,
+// until Conclude is called or the run ends. The leaderboards must add up a player's scores.
+func StartOn(ctx context.Context, r *runner.Runner, boards []string, rate float64) (*Load, error) {
+	p := &Load{run: r, totals: newTotals()}
+	r.Players.Options = player.FastFailover()
+	clients, err := r.Players.DialMany(ctx, "writer", len(boards)*len(r.Servers))
 	if err != nil {
 		return nil, err
 	}

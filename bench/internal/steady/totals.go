@@ -12,6 +12,7 @@ import (
 	"github.com/thronggrid/throng/bench/load"
 	"github.com/thronggrid/throng/bench/report"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/netio/client"
 )
 
 const errorsMax = 5
@@ -59,13 +60,28 @@ func (p *Load) Totals() (acked int64, failed map[string]int) {
 	return p.totals.acks, maps.Clone(p.totals.errors)
 }
 
+// Verify reads the scores through c, and describes each that differs from its acknowledged writes.
+// The load may be running, or may have been concluded.
+func (p *Load) Verify(ctx context.Context, c *client.Client) (wrong []string, err error) {
+	for _, b := range p.Writers {
+		said, err := b.verify(ctx, c)
+		if err != nil {
+			return nil, fmt.Errorf("read board %s: %w", b.Board, err)
+		}
+		if said != "" {
+			wrong = append(wrong, said)
+		}
+	}
+	return wrong, nil
+}
+
 // Conclude stops the load and records its checks and metrics. It fails if scores cannot be read.
 func (p *Load) Conclude(ctx context.Context) error {
 	p.stop()
 	p.work.Wait()
 	var wrong []string
 	for _, b := range p.Writers {
-		said, err := b.verify(ctx)
+		said, err := b.verify(ctx, b.client)
 		if err != nil {
 			return fmt.Errorf("read board %s: %w", b.Board, err)
 		}

@@ -15,14 +15,14 @@ import (
 // Writer is one player who writes to one board.
 type Writer struct {
 	Board string
-	Shard int // the shard that held the leaderboard at the start
+	Shard int // the leaderboard's index, which after Start is also its first shard
 	Node  int // the number of the node that the player's client prefers
 
 	client   *client.Client
 	mu       sync.Mutex
 	observed observation
 	acked    int64
-	unknown  int64 // writes with an unknown outcome
+	sent     int64 // writes that were started, except ones that certainly failed
 }
 
 type observation struct {
@@ -37,6 +37,9 @@ type observation struct {
 func (p *Load) write(ctx context.Context, b *Writer, due time.Time) {
 	ctx, cancel := context.WithTimeout(ctx, writeTimeout)
 	defer cancel()
+	b.mu.Lock()
+	b.sent++
+	b.mu.Unlock()
 	_, err := b.client.Submit(ctx, leaderboard.SubmitRequest{Board: b.Board, Score: 1})
 	now := time.Now()
 	if err != nil {
@@ -69,10 +72,10 @@ func (b *Writer) ack(due, now time.Time) {
 }
 
 func (b *Writer) failed(err error) {
-	if fault.Of(err).Unknown {
+	if !fault.Of(err).Unknown {
 		b.mu.Lock()
 		defer b.mu.Unlock()
-		b.unknown++
+		b.sent--
 	}
 }
 
@@ -110,10 +113,13 @@ func (b *Writer) label() string {
 
 // verify compares the player's stored score with the number of acknowledged writes. It returns a
 // description of any mismatch, or "".
-func (b *Writer) verify(ctx context.Context) (string, error) {
+func (b *Writer) verify(ctx context.Context, c *client.Client) (string, error) {
+	b.mu.Lock()
+	acked := b.acked // the read may miss a write that is acknowledged later
+	b.mu.Unlock()
 	ctx, cancel := context.WithTimeout(ctx, writeTimeout)
 	defer cancel()
-	r, err := b.client.Owners(ctx, leaderboard.OwnersRequest{
+	r, err := c.Owners(ctx, leaderboard.OwnersRequest{
 		Board: b.Board, Owners: []grid.ID{b.client.User()},
 	}, client.Level(grid.Linearizable))
 	if err != nil {
@@ -125,8 +131,8 @@ func (b *Writer) verify(ctx context.Context) (string, error) {
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if score < b.acked || score > b.acked+b.unknown {
-		return fmt.Sprintf("%s: %d writes acknowledged, but %d applied", b.label(), b.acked,
+	if score < acked || score > b.sent {
+		return fmt.Sprintf("%s: %d writes acknowledged, but %d applied", b.label(), acked,
 			score), nil
 	}
 	return "", nil
