@@ -7,19 +7,23 @@ import (
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/segment"
 	"github.com/thronggrid/throng/grid/core/slot"
 )
 
 // StreamSlots passes each used slot of a cluster to the callback once, and holds only one in memory
 // at a time. The open function returns a shard's snapshot, or nil if it has none. All snapshots
 // must be from one point in time. Of a migrating slot, it passes the copy that DetachedSlots keeps.
+// The store, which may be nil, receives the slots' history.
 func StreamSlots(
-	shards int, open func(shard int) (io.ReadCloser, error), each func(grid.Slot, *slot.Slot) error,
+	shards int, segments segment.Store, open func(shard int) (io.ReadCloser, error),
+	each func(grid.Slot, *slot.Slot) error,
 ) error {
+	from := snapshots{open, segments}
 	var ranks [grid.Slots]uint64 // the highest rank of each slot; see DetachedSlots.Rank
 	var holders [grid.Slots]int  // the shard that has the copy with that rank
 	for number := range shards {
-		err := readCopies(number, open, func(at grid.Slot, s *slot.Slot, rank uint64) error {
+		err := from.readCopies(number, func(at grid.Slot, s *slot.Slot, rank uint64) error {
 			if rank <= ranks[at] {
 				return nil
 			}
@@ -41,7 +45,7 @@ func StreamSlots(
 		}
 	}
 	for _, number := range again {
-		err := readCopies(number, open, func(at grid.Slot, s *slot.Slot, rank uint64) error {
+		err := from.readCopies(number, func(at grid.Slot, s *slot.Slot, rank uint64) error {
 			if rank == served || holders[at] != number {
 				return nil
 			}
@@ -54,18 +58,23 @@ func StreamSlots(
 	return nil
 }
 
+// snapshots is the input of StreamSlots.
+type snapshots struct {
+	open     func(shard int) (io.ReadCloser, error)
+	segments segment.Store
+}
+
 // readCopies passes each complete copy of a slot in a shard's snapshot to the callback.
-func readCopies(
-	number int, open func(shard int) (io.ReadCloser, error),
-	each func(at grid.Slot, s *slot.Slot, rank uint64) error,
+func (from snapshots) readCopies(
+	number int, each func(at grid.Slot, s *slot.Slot, rank uint64) error,
 ) error {
-	file, err := open(number)
+	file, err := from.open(number)
 	if err != nil || file == nil {
 		return err
 	}
 	r := &abortableReader{from: file}
 	var moving DetachedSlots
-	_, err = decode(r, func(head) {}, func(at int, s *slot.Slot) {
+	_, err = decode(r, disks{segments: from.segments}, func(head) {}, func(at int, s *slot.Slot) {
 		if r.err == nil {
 			r.err = each(grid.Slot(at), s, served)
 		}

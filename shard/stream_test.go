@@ -71,7 +71,7 @@ func TestStreamSlots(t *testing.T) {
 	for range 2 {
 		slices.Reverse(shards)
 		passed := map[grid.Slot]weak.Pointer[slot.Slot]{}
-		err := StreamSlots(len(shards), snapshotsOf(shards), func(at grid.Slot, s *slot.Slot) error {
+		err := StreamSlots(len(shards), nil, snapshotsOf(shards), func(at grid.Slot, s *slot.Slot) error {
 			runtime.GC()
 			for earlier, p := range passed {
 				if p.Value() != nil {
@@ -95,7 +95,7 @@ func TestStreamSlotsStopsAtAnError(t *testing.T) {
 	shards, failure := migratingShards(), errors.New("failure")
 	for last := 1; last <= 7; last++ {
 		calls := 0
-		err := StreamSlots(len(shards), snapshotsOf(shards), func(grid.Slot, *slot.Slot) error {
+		err := StreamSlots(len(shards), nil, snapshotsOf(shards), func(grid.Slot, *slot.Slot) error {
 			calls++
 			if calls == last {
 				return failure

@@ -8,6 +8,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/thronggrid/throng/durable/disk"
 	"github.com/thronggrid/throng/grid/core/segment"
 )
 
@@ -41,7 +42,7 @@ func (s *Store) create() (*sink, error) {
 		return nil, errClosed
 	}
 	fs := s.options.FS
-	if err := fs.MkdirAll(s.options.Dir, 0o700); err != nil {
+	if err := fs.MkdirAll(s.options.Dir, disk.DirMode); err != nil {
 		return nil, err
 	}
 	s.temporary++

@@ -13,6 +13,7 @@ import (
 	"github.com/thronggrid/throng/durable/checkpoint"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/segment"
 	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/shard"
 	"github.com/thronggrid/throng/shard/host"
@@ -81,7 +82,9 @@ func (n *Node) loadShards(ctx context.Context, db record.Store, r *shard.Restore
 			}
 		}
 	}
-	all, err := readSlots(ctx, db, r.Checkpoint, wanted)
+	segments := n.Shards.Scratch("restore").Open()
+	defer segments.Remove()
+	all, err := readSlots(ctx, db, r.Checkpoint, wanted, segments)
 	if err != nil {
 		return err
 	}
@@ -101,6 +104,7 @@ func (n *Node) loadShards(ctx context.Context, db record.Store, r *shard.Restore
 // readSlots reads some slots of the checkpoint with the given number.
 func readSlots(
 	ctx context.Context, db record.Store, number uint64, wanted map[grid.Slot]bool,
+	segments segment.Store,
 ) (*shard.DetachedSlots, error) {
 	if len(wanted) == 0 {
 		return new(shard.DetachedSlots), nil
@@ -113,5 +117,5 @@ func readSlots(
 		return nil, err
 	}
 	return host.CheckpointSlots(ctx, from, db, func(at grid.Slot) bool { return wanted[at] },
-		func(r io.Reader) io.Reader { return r })
+		segments, func(r io.Reader) io.Reader { return r })
 }

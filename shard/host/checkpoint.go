@@ -9,6 +9,7 @@ import (
 	"github.com/thronggrid/throng/durable/backup"
 	"github.com/thronggrid/throng/durable/checkpoint"
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/segment"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/shard"
@@ -16,12 +17,12 @@ import (
 
 // CheckpointSlots reads the wanted slots from a checkpoint. It then reconciles them with the
 // database's record tables, which may have changed since the checkpoint. Every reader is wrapped
-// with progress, so that the caller can count the bytes.
+// with progress, so that the caller can count the bytes. The store receives the slots' history.
 func CheckpointSlots(
 	ctx context.Context, r *checkpoint.Reader, records record.Store, wanted func(grid.Slot) bool,
-	progress func(io.Reader) io.Reader,
+	segments segment.Store, progress func(io.Reader) io.Reader,
 ) (*shard.DetachedSlots, error) {
-	all := &shard.DetachedSlots{Only: wanted}
+	all := &shard.DetachedSlots{Only: wanted, Segments: segments}
 	for _, s := range r.Source.Shards {
 		if err := pipe(func(w io.Writer) error {
 			_, err := s.Encode(w)

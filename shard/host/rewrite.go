@@ -25,7 +25,9 @@ func (h *Host) Rewrite(change func(*shard.DetachedSlots) error) error {
 		return errors.New("the restored data directory has no slot table")
 	}
 	table = table.WithoutMoves()
-	var all shard.DetachedSlots
+	segments := h.Scratch("restore").Open()
+	defer segments.Remove()
+	all := shard.DetachedSlots{Segments: segments}
 	terms, index := make([]uint64, table.Shards()), uint64(0)
 	for i := range terms {
 		at, err := h.loadRestored(i, &all)
@@ -53,7 +55,9 @@ func (h *Host) Rewrite(change func(*shard.DetachedSlots) error) error {
 // StreamRestored passes the slots of a freshly restored data directory, which has the given number
 // of shards, to the callback. It holds one slot in memory at a time.
 func (h *Host) StreamRestored(shards int, each func(grid.Slot, *slot.Slot) error) error {
-	return shard.StreamSlots(shards, func(number int) (io.ReadCloser, error) {
+	segments := h.Scratch("restore").Open()
+	defer segments.Remove()
+	return shard.StreamSlots(shards, segments, func(number int) (io.ReadCloser, error) {
 		_, r, err := h.openRestored(number)
 		return r, err
 	}, each)

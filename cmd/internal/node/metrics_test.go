@@ -25,7 +25,7 @@ func TestMetricsWhileStarting(t *testing.T) {
 	want := []string{"throng_build_info 1", "throng_cluster_problem 4",
 		"throng_command_seconds 4", "throng_commands_total 6",
 		"throng_connections_closed_total 6", "throng_deliveries 2",
-		"throng_node_problem 11",
+		"throng_node_problem 13",
 		"throng_records_seconds 2",
 		"throng_requests_total 3"}
 	if !slices.Equal(labelled, want) {

@@ -18,6 +18,7 @@ import (
 	"github.com/thronggrid/throng/durable/sql"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/segment"
 	"github.com/thronggrid/throng/shard"
 	"github.com/thronggrid/throng/shard/host"
 )
@@ -43,9 +44,14 @@ func RestoreCheckpoint(
 	if err := checkUnused(ctx, db); err != nil {
 		return fmt.Errorf("nothing was restored: %w", err)
 	}
-	source, err := loadCheckpoint(ctx, db, c.Node.Shards, nodes, progress)
+	files := disk.Owned(vfs.Default, dir)
+	// With its leading dot, the name does not keep the directory from counting as empty.
+	scratch := host.Scratch{FS: files, Dir: files.PathJoin(dir, ".restore"), Clock: clock.Real()}
+	segments := scratch.Open()
+	defer segments.Remove()
+	source, err := loadCheckpoint(ctx, db, c.Node.Shards, nodes, segments, progress)
 	if err == nil {
-		err = host.RestoreSource(source, host.RestoreOptions{FS: disk.Owned(vfs.Default, dir),
+		err = host.RestoreSource(source, host.RestoreOptions{FS: files,
 			Dir: dir, Clock: clock.Real(), Logger: log,
 			Secret: func(backup.Secret) error { return nil }})
 	}
@@ -58,7 +64,8 @@ func RestoreCheckpoint(
 // loadCheckpoint builds the initial state of a restored cluster's first node. If shards is 0, the
 // cluster keeps the checkpoint's shard count, but gets at least one shard per node.
 func loadCheckpoint(
-	ctx context.Context, db *sql.Store, shards, nodes int, progress func(io.Reader) io.Reader,
+	ctx context.Context, db *sql.Store, shards, nodes int, segments segment.Store,
+	progress func(io.Reader) io.Reader,
 ) (*backup.Source, error) {
 	r, err := checkpoint.Open(ctx, db)
 	if err != nil {
@@ -73,7 +80,8 @@ func loadCheckpoint(
 		t := shard.NewRestoringTable(shards, nodes, r.Number)
 		return host.Spread(r.Source, shard.AwaitingMachines(t, 1), t), nil
 	}
-	all, err := host.CheckpointSlots(ctx, r, db, func(grid.Slot) bool { return true }, progress)
+	every := func(grid.Slot) bool { return true }
+	all, err := host.CheckpointSlots(ctx, r, db, every, segments, progress)
 	if err != nil {
 		return nil, err
 	}

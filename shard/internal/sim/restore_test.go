@@ -125,7 +125,7 @@ func (w *world) restoreWithPowerLoss() {
 // checkRestoredBoards compares the cluster's boards and sessions with the checkpoint's.
 func (w *world) checkRestoredBoards(r *checkpoint.Reader) {
 	all, err := host.CheckpointSlots(context.Background(), r, w.checkpoints,
-		func(grid.Slot) bool { return true }, func(r io.Reader) io.Reader { return r })
+		func(grid.Slot) bool { return true }, nil, func(r io.Reader) io.Reader { return r })
 	if w.failIf(err != nil, "read the checkpoint: %v", err); err != nil {
 		return
 	}
