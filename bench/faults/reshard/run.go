@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/thronggrid/throng/bench/agedgame"
 	"github.com/thronggrid/throng/bench/internal/ranked"
 	"github.com/thronggrid/throng/bench/internal/steady"
 	"github.com/thronggrid/throng/bench/load"
@@ -21,6 +22,7 @@ import (
 type Options struct {
 	Records int           // records to preload, over all leaderboards
 	Rooms   int           // rooms to preload, with one message each
+	Aged    int           // accounts of an aged game to add, or 0
 	Rate    float64       // writes a second
 	Quiet   time.Duration // how long to measure before and after the migrations
 	Kill    bool          // kill leaders during migration
@@ -53,6 +55,7 @@ type bench struct {
 	options *Options
 	load    *steady.Load
 	ranked  ranked.Boards
+	aged    *agedgame.Game // nil unless Options.Aged is set
 	kills   []kill
 }
 
@@ -66,13 +69,23 @@ type phase struct {
 func (o *Options) Run(ctx context.Context, r *runner.Runner) (err error) {
 	b := &bench{Runner: r, options: o,
 		ranked: ranked.Boards{Prefix: "moving", Count: Boards, Members: o.Records / Boards}}
-	if err := r.StartBalanced(ctx, nodes, shards); err != nil {
+	if o.Aged > 0 {
+		err = b.startAged(ctx)
+	} else {
+		err = r.StartBalanced(ctx, nodes, shards)
+	}
+	if err != nil {
 		return err
 	}
 	if err := b.fill(ctx); err != nil {
 		return fmt.Errorf("create the data to migrate: %w", err)
 	}
-	if b.load, err = steady.Start(ctx, r, shards, o.Rate); err != nil {
+	if b.aged != nil {
+		b.load, err = steady.StartOn(ctx, r, agedgame.Boards(), o.Rate)
+	} else {
+		b.load, err = steady.Start(ctx, r, shards, o.Rate)
+	}
+	if err != nil {
 		return err
 	}
 	process.Pause(ctx, o.Quiet/4) // let the cluster settle after preloading
@@ -103,10 +116,36 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) (err error) {
 	}
 	b.Check("boards rank all owners as a model does, and rooms have their messages",
 		len(wrong) == 0, "%d differ: %.500s", len(wrong), strings.Join(wrong, "; "))
+	if b.aged != nil {
+		wrong, err = b.aged.Verify(ctx, b.Server)
+		if err != nil {
+			return err
+		}
+		b.Check("the aged game's history is unchanged", len(wrong) == 0,
+			"%d differ%s", len(wrong), report.Examples(wrong))
+	}
 	b.ask(ctx, "check", "every slot is served, and all replicas are equal")
 	b.ask(ctx, "verify", "compared slot by slot, no replica differs")
 	b.conclude(before, after, add, remove, alone, freeze)
 	return nil
+}
+
+// startAged starts the cluster with a database, which the old chats need, and writes an aged game.
+// Checkpoints are off, so that the migration is measured alone.
+func (b *bench) startAged(ctx context.Context) error {
+	database, err := b.StartPostgres(ctx)
+	if err != nil {
+		return err
+	}
+	b.Config.Args = append(b.Config.Args,
+		"--database-url", database.URL(), "--checkpoint-interval", "0")
+	err = b.StartBalanced(ctx, nodes, shards)
+	if err != nil {
+		return err
+	}
+	b.Logf("generating an aged game with %d accounts", b.options.Aged)
+	b.aged = agedgame.New(1, b.options.Aged)
+	return b.aged.Write(ctx, b.Server)
 }
 
 // freeze returns the longest time for which a migration blocked writes to any slot.
@@ -163,9 +202,9 @@ func (b *bench) move(ctx context.Context, flags ...string) (p phase, err error) 
 	}
 	p = phase{Window: b.load.Window(), took: time.Since(begin), bytes: float64(plan.Bytes)}
 	is, err := b.places(ctx)
-	for i := range is {
-		if is[i] != was[i] {
-			p.records += float64(b.ranked.Members)
+	for board, records := range b.boards() {
+		if is[board] != was[board] {
+			p.records += float64(records)
 		}
 	}
 	b.Logf("%d slots moved in %.1f s, with %.0f records; p99 %.1f ms, longest "+
@@ -195,16 +234,31 @@ func (b *bench) await(ctx context.Context) error {
 
 const pollEvery = 100 * time.Millisecond
 
-// places returns the shard of each preloaded leaderboard.
-func (b *bench) places(ctx context.Context) (all []int, err error) {
+// boards returns the number of records on each preloaded leaderboard.
+func (b *bench) boards() map[string]int {
+	records := map[string]int{}
 	for i := range Boards {
-		path := fmt.Sprintf("/admin/cluster?slot=%d", grid.SlotOf(b.ranked.Name(i)))
+		records[b.ranked.Name(i)] = b.ranked.Members
+	}
+	if b.aged != nil {
+		for _, board := range agedgame.Boards() {
+			records[board] = b.aged.BoardRecords()
+		}
+	}
+	return records
+}
+
+// places returns the shard of each preloaded leaderboard.
+func (b *bench) places(ctx context.Context) (map[string]int, error) {
+	all := map[string]int{}
+	for board := range b.boards() {
+		path := fmt.Sprintf("/admin/cluster?slot=%d", grid.SlotOf(board))
 		at, err := process.Decode[struct{ Place struct{ Shard int } }](
 			b.Cluster.Nodes[0].Get(ctx, path))
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, at.Place.Shard)
+		all[board] = at.Place.Shard
 	}
 	return all, nil
 }

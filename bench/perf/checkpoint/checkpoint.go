@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/thronggrid/throng/bench/agedgame"
 	"github.com/thronggrid/throng/bench/internal/ranked"
 	"github.com/thronggrid/throng/bench/postgres"
 	"github.com/thronggrid/throng/bench/process"
@@ -20,6 +21,7 @@ import (
 // Options configures the benchmark.
 type Options struct {
 	Records int           // total over all leaderboards
+	Aged    int           // accounts of an aged game to add, or 0
 	Rate    float64       // player writes per second
 	Quiet   time.Duration // duration of each latency measurement
 	Away    time.Duration // duration of the database outage
@@ -42,6 +44,7 @@ type bench struct {
 	options  *Options
 	database *postgres.Server
 	ranked   ranked.Boards
+	aged     *agedgame.Game // nil unless Options.Aged is set
 }
 
 // Run runs the benchmark. It is a runner.Func.
@@ -58,6 +61,14 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) (err error) {
 		err = b.wipeAndRestore(ctx, shape)
 	}
 	return err
+}
+
+// records returns the number of records in a checkpoint, including past ones.
+func (b *bench) records() float64 {
+	if b.aged == nil {
+		return float64(b.options.Records)
+	}
+	return float64(b.options.Records + b.aged.Records())
 }
 
 // open starts a cluster with the node and shard counts in shapes[shape], and returns the first

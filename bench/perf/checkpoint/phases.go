@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/thronggrid/throng/bench/agedgame"
 	"github.com/thronggrid/throng/bench/internal/steady"
 	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/bench/report"
@@ -25,6 +26,14 @@ const (
 // measure takes checkpoints without load, under load, and after a database outage.
 func (b *bench) measure(ctx context.Context) error {
 	o := b.options
+	if o.Aged > 0 {
+		b.Logf("generating an aged game with %d accounts", o.Aged)
+		b.aged = agedgame.New(1, o.Aged)
+		err := b.aged.Write(ctx, b.Server)
+		if err != nil {
+			return err
+		}
+	}
 	b.Logf("writing %d records", o.Records)
 	if err := b.ranked.Fill(ctx, b.Cluster); err != nil {
 		return err
@@ -34,11 +43,11 @@ func (b *bench) measure(ctx context.Context) error {
 		return err
 	}
 	b.Metric("first checkpoint", float64(s.Bytes)/(1<<20), "MiB")
-	b.AtLeast("T19, checkpoint", float64(o.Records)/s.Took, savedMin, "records a second")
+	b.AtLeast("T19, checkpoint", b.records()/s.Took, savedMin, "records a second")
 	if err := b.unchanged(ctx); err != nil {
 		return err
 	}
-	players, err := steady.Start(ctx, b.Runner, shapes[0].shards, o.Rate)
+	players, err := b.startPlayers(ctx)
 	if err != nil {
 		return err
 	}
@@ -70,6 +79,14 @@ func (b *bench) measure(ctx context.Context) error {
 		return err
 	}
 	return players.Conclude(ctx)
+}
+
+// startPlayers starts the load. In an aged game, it changes the leaderboards that have a history.
+func (b *bench) startPlayers(ctx context.Context) (*steady.Load, error) {
+	if b.aged != nil {
+		return steady.StartOn(ctx, b.Runner, agedgame.Boards(), b.options.Rate)
+	}
+	return steady.Start(ctx, b.Runner, shapes[0].shards, b.options.Rate)
 }
 
 // unchanged measures a checkpoint of leaderboards that have not changed since the last one.
@@ -128,10 +145,16 @@ func (b *bench) wipeAndRestore(ctx context.Context, shape int) error {
 	b.Metric(name+", until the first node serves", took.Seconds(), "s")
 	b.Metric(name+", until all nodes are ready", time.Since(began).Seconds(), "s")
 	b.Metric(name+", recovery point", died.Sub(s.Made).Seconds(), "s")
-	b.AtLeast("T19, "+name, float64(b.options.Records)/took.Seconds(), restoredMin,
+	b.AtLeast("T19, "+name, b.records()/took.Seconds(), restoredMin,
 		"records a second")
 	wrong, err := b.ranked.Compare(ctx, b.Cluster)
 	b.Check(fmt.Sprintf("boards rank all owners as a model does, on %d nodes with %d shards",
 		x.nodes, x.shards), len(wrong) == 0, "%d differ%s", len(wrong), report.Examples(wrong))
+	if err != nil || b.aged == nil {
+		return err
+	}
+	wrong, err = b.aged.Verify(ctx, b.Server)
+	b.Check(name+": the aged game's history is unchanged", len(wrong) == 0,
+		"%d differ%s", len(wrong), report.Examples(wrong))
 	return err
 }
