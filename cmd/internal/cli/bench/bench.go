@@ -37,7 +37,7 @@ func New() *cobra.Command {
 		newMatch(), newMatchmaker(), newPresence(), newRatings(), newScale(), newSocial(), newTLS(),
 		newCrash(), newDiskfull(), newEvents(), newFailover(), newNemesis(), newReshard(),
 		newResume(), newRolling(), newOverload(), newSoak(), newScript(), newImport(),
-		newConsole(), newRelayBare())
+		newConsole(), newRelayBare(), newAged())
 	return group
 }
 

@@ -215,6 +215,7 @@ func newReshard() *cobra.Command {
 		"", "--records 100000 --kill -o json")
 	c.intFlag(&o.Records, "records", reshard.Boards, unlimited, "`number` of records to preload")
 	c.intFlag(&o.Rooms, "rooms", 1, unlimited, "`number` of rooms to preload")
+	c.agedFlag(&o.Aged)
 	c.writeRateFlag(&o.Rate)
 	c.Flags().BoolVar(&o.Kill, "kill", false, "kill nodes while slots migrate")
 	return c.Command

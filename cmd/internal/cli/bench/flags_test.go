@@ -28,6 +28,8 @@ func TestInvalidFlagsAreNamed(t *testing.T) {
 		{"scale --overload", "need --population playing"},
 		{"scale --population playing --kill", "--kill needs --population quiet"},
 		{"scale --population playing --sessions 100000000", "open file limit"},
+		{"aged --accounts 0", "--accounts 0:"},
+		{"reshard --aged -1", "--aged -1:"},
 		{"boards --nodes 3 --restarts 2", "single node"},
 	} {
 		cmd := New()

@@ -130,6 +130,7 @@ func newCheckpoint() *cobra.Command {
 	c := newCommand("checkpoint", o.Run, "Destroy a cluster and rebuild it from its database",
 		checkpointHelp, "", "--records 100000 --away 10s -o json")
 	c.intFlag(&o.Records, "records", checkpoint.Boards, unlimited, "`number` of records")
+	c.agedFlag(&o.Aged)
 	c.writeRateFlag(&o.Rate)
 	c.Flags().DurationVar(&o.Away, "away", o.Away, "`time` that the database is unavailable")
 	c.reject("--away must not be negative", func() bool { return o.Away < 0 })
