@@ -15,8 +15,7 @@ sections:
 internal: [
   durable/backup., durable/snapshot., durable/wal., grid.RequestsMax, grid/account.Rows,
   grid/account.Secret, grid/chat.Ahead, grid/core/bulk.Batch, grid/core/call.Transactions,
-  grid/core/call.Workers, grid/core/segment., grid/leaderboard/ranking.Journal,
-  grid/core/rate., grid/core/slot., grid/core/telemetry.,
+  grid/core/call.Workers, grid/core/rate., grid/core/slot., grid/core/telemetry.,
   grid/directory.PageBytes, grid/directory.Steps, grid/leaderboard.Attempts,
   grid/leaderboard.BoardMetadata, grid/leaderboard.Cursor, grid/leaderboard.PageRecords,
   grid/leaderboard.RecordMetadata, grid/leaderboard.StripesMax, grid/leaderboard.StripesPerSlot,
@@ -573,6 +572,8 @@ none:
   - grid/storage.ReplacedBytesMax
   - grid/wallet.CurrenciesMax
   - grid/leaderboard.RenamesMax
+  - grid/leaderboard/ranking.JournalRecordsMin
+  - grid/core/segment.FileBytesMin
   - grid/account/renames.PageMax
   - grid/chat.KeepBytesMax
   - grid/profile.MetadataBytesMax

@@ -39,6 +39,7 @@ export type Scope =
   | "config.read"
   | "events.write"
   | "cluster.write"
+  | "retention.write"
   | "backups"
   | "audit.read"
   | "operations.all"
@@ -1344,6 +1345,37 @@ export interface RestoredPlayers {
   players: RestoredPlayer[];
 }
 
+export interface Retention {
+  state: string;
+  chat_days: number;
+  guest_days: number;
+  started?: string | undefined;
+  finished?: string | undefined;
+  removed: RetentionCounts;
+}
+
+export interface RetentionCounts {
+  messages: string;
+  guests: string;
+}
+
+export interface RetentionPreview {
+  messages: string;
+  guests: string;
+  cursor?: string | undefined;
+}
+
+export interface RetentionPreviewRequest {
+  chat_days?: number | undefined;
+  guest_days?: number | undefined;
+  cursor?: string | undefined;
+}
+
+export interface RetentionRequest {
+  chat_days?: number | undefined;
+  guest_days?: number | undefined;
+}
+
 export interface ReverseRequest {
   function?: string | undefined;
   version?: number | undefined;
@@ -1947,6 +1979,12 @@ export const api = {
   walletReverse: json<ReverseRequest, ReversedWallets>("POST", "/admin/wallet/reverse", "wallets.write", false),
   /** Replace collections with those in a backup. */
   storageRestore: json<RestoreRequest, RestoredPlayers>("POST", "/admin/storage/restore", "storage.write", false),
+  /** Show how long chat and guests are kept. */
+  retentionGet: json<Record<string, never>, Retention>("GET", "/admin/retention", "cluster.read", true),
+  /** Count what retention rules would remove. */
+  retentionPreview: json<RetentionPreviewRequest, RetentionPreview>("GET", "/admin/retention/preview", "retention.write", true),
+  /** Set how long chat and guests are kept. */
+  retentionSet: json<RetentionRequest, Retention>("POST", "/admin/retention/set", "retention.write", false),
   /** Corrects a tournament's texts, or moves its end. */
   tournamentEdit: json<{ board?: string; title?: string | null; description?: string | null; end?: string }, Record<string, never>>("POST", "/admin/tournament/edit", "tournaments.write", false),
   /** Deletes a ledger entry, and leaves the balances as they are. */
