@@ -97,8 +97,9 @@ func (b *bench) generate(ctx context.Context) error {
 	g := b.game
 	b.Logf("generating %d accounts, %d past records and %d chats",
 		g.Accounts, g.Records(), g.Chats())
-	err := b.newCluster(ctx, 1, "--shards", strconv.Itoa(nodes), "--checkpoint-interval", "0",
-		"--swap-after", "2s")
+	// The node moves finished periods to disk soon, takes no snapshots and collects garbage rarely.
+	err := b.newCluster(ctx, 1, []string{"GOGC=400"}, "--shards", strconv.Itoa(nodes),
+		"--checkpoint-interval", "0", "--swap-after", "2s", "--snapshot-log-bytes", "1TiB")
 	if err != nil {
 		return err
 	}
@@ -125,7 +126,7 @@ func (b *bench) generate(ctx context.Context) error {
 // sharing the restore, which sends all data through the log.
 func (b *bench) start(ctx context.Context) error {
 	began := time.Now()
-	err := b.newCluster(ctx, nodes, "--restore")
+	err := b.newCluster(ctx, nodes, nil, "--restore")
 	if err != nil {
 		return err
 	}
@@ -146,12 +147,14 @@ func (b *bench) start(ctx context.Context) error {
 }
 
 // newCluster prepares a cluster of count nodes. The flags are for the node that bootstraps it.
-func (b *bench) newCluster(ctx context.Context, count int, flags ...string) (err error) {
+func (b *bench) newCluster(ctx context.Context, count int, env []string, flags ...string) error {
+	var err error
 	b.Cluster, err = process.NewCluster(ctx, process.ClusterOptions{
 		Program:   b.Config.Program,
 		Dir:       b.dir,
 		Places:    b.places[:count],
 		Args:      slices.Concat(b.Config.Args, []string{"--database-url", b.database.URL()}),
+		Env:       env,
 		Found:     flags,
 		Limits:    true,
 		StartWait: stepTimeout,

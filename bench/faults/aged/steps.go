@@ -113,7 +113,7 @@ func (b *bench) destroy(ctx context.Context) error {
 // restore builds a new cluster from the checkpoint. Each node loads a share of it.
 func (b *bench) restore(ctx context.Context) error {
 	count := len(b.places)
-	err := b.newCluster(ctx, count, "--restore", "--restore-nodes", strconv.Itoa(count))
+	err := b.newCluster(ctx, count, nil, "--restore", "--restore-nodes", strconv.Itoa(count))
 	if err != nil {
 		return err
 	}
