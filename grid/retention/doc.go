@@ -12,10 +12,10 @@
 //
 //	I1  Every step is idempotent, and a guest's own slot makes the final decision. Two nodes may
 //	    therefore work at once during a failover.
-//	I2  After a change of the rules, the old ones remove at most one more guest or batch of messages.
-//	I3  An account without a last day of play counts as seen when the rule for guests was first set.
-//	I4  If the time is further than jumpMax from the last stored step, nothing is removed until the
-//	    rules are set again. A clock that has jumped would make everything look old.
+//	I2  Rules that were replaced remove at most one more guest, or one more batch of messages.
+//	I3  An account with an unknown day counts as seen when the rule for guests was first set.
+//	I4  If the time is further than jumpMax from the last stored step, nothing is removed until
+//	    the rules are set again. A clock that has jumped would make everything look old.
 //	I5  A guest who was locked out is deleted, even if the rules are turned off meanwhile.
 //
 // # Failure and limits
