@@ -54,7 +54,7 @@ func TestRetention(t *testing.T) {
 	logIn("bob")
 	f.player(t, "cy").join(t, "inn", "one", "two")
 	expect(t, status().State, "off")
-	f.run(t, "retention set --guest-days 3 --yes", 1, "cannot keep guests for 3 days")
+	f.run(t, "retention set --guest-days 3 --yes", 2, "cannot keep guests for 3 days")
 	f.run(t, "retention set --chat-days 30", 1, "not confirmed")
 	f.run(t, "retention set --chat-days 30 --guest-days 30 --yes", 0, "for 30 days")
 	n.Audited(t, audit.OK, "token retention.set chat_days=30 guest_days=30")
