@@ -11,7 +11,7 @@ import (
 // A login over HTTP reaches the slot a few seconds late, and a purchase never does, so a single
 // check could remove a guest who has just returned. The removal therefore takes three steps:
 //
-//	MarkGuest  From now on, a login, a token or a purchase tells the slot before it succeeds.
+//	MarkGuest  From now on, a login, a token or a purchase first writes to the slot.
 //	LockGuest  Follows once earlier logins and purchases have arrived. The slot checks again.
 //	Delete     Is the usual deletion. Until it succeeds, IdleGuests keeps listing the account.
 

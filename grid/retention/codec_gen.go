@@ -43,27 +43,29 @@ func (Cursor) Codec() pack.Codec[Cursor] {
 
 // append appends r to b as a msgpack array.
 func (r *State) append(b []byte) []byte {
-	b = pack.AppendArray(b, 6)
+	b = pack.AppendArray(b, 7)
 	b = pack.AppendUint(b, r.revision)
 	b = pack.AppendArray(b, 2)
 	b = pack.AppendInt(b, r.Rules.ChatDays)
 	b = pack.AppendInt(b, r.Rules.GuestDays)
 	b = pack.AppendInt(b, r.GuestsSince)
+	b = pack.AppendInt(b, r.resumed)
 	b = pack.AppendInt(b, r.Checked)
 	b = pack.AppendBool(b, r.changed)
-	b = pack.AppendArray(b, 4)
+	b = pack.AppendArray(b, 5)
 	b = pack.AppendInt(b, r.Pass.Started)
 	b = pack.AppendInt(b, r.Pass.Finished)
 	b = r.Pass.Cursor.append(b)
 	b = pack.AppendArray(b, 2)
 	b = pack.AppendInt(b, r.Pass.Removed.Messages)
 	b = pack.AppendInt(b, r.Pass.Removed.Guests)
+	b = pack.AppendBool(b, r.Pass.unfinished)
 	return b
 }
 
 // readState decodes one State, skipping any fields that a later version added.
 func readState(in *pack.Cursor) (r State, err error) {
-	more := in.Fields(6)
+	more := in.Fields(7)
 	r.revision = in.Uint()
 	more2 := in.Fields(2)
 	r.Rules.ChatDays = in.Int()
@@ -72,9 +74,10 @@ func readState(in *pack.Cursor) (r State, err error) {
 		return r, err
 	}
 	r.GuestsSince = in.Int()
+	r.resumed = in.Int()
 	r.Checked = in.Int()
 	r.changed = in.Bool()
-	more3 := in.Fields(4)
+	more3 := in.Fields(5)
 	r.Pass.Started = in.Int()
 	r.Pass.Finished = in.Int()
 	if r.Pass.Cursor, err = readCursor(in); err != nil {
@@ -86,6 +89,7 @@ func readState(in *pack.Cursor) (r State, err error) {
 	if err = in.End(more4); err != nil {
 		return r, err
 	}
+	r.Pass.unfinished = in.Bool()
 	if err = in.End(more3); err != nil {
 		return r, err
 	}
@@ -147,13 +151,14 @@ func appendAdvanceCommand(b []byte, r advanceCommand) []byte {
 	b = pack.AppendArray(b, 3)
 	b = pack.AppendUint(b, r.revision)
 	b = pack.AppendInt(b, r.now)
-	b = pack.AppendArray(b, 4)
+	b = pack.AppendArray(b, 5)
 	b = pack.AppendInt(b, r.pass.Started)
 	b = pack.AppendInt(b, r.pass.Finished)
 	b = r.pass.Cursor.append(b)
 	b = pack.AppendArray(b, 2)
 	b = pack.AppendInt(b, r.pass.Removed.Messages)
 	b = pack.AppendInt(b, r.pass.Removed.Guests)
+	b = pack.AppendBool(b, r.pass.unfinished)
 	return b
 }
 
@@ -162,7 +167,7 @@ func decodeAdvanceCommand(in *pack.Cursor) (r advanceCommand, err error) {
 	more := in.Fields(3)
 	r.revision = in.Uint()
 	r.now = in.Int()
-	more2 := in.Fields(4)
+	more2 := in.Fields(5)
 	r.pass.Started = in.Int()
 	r.pass.Finished = in.Int()
 	if r.pass.Cursor, err = readCursor(in); err != nil {
@@ -174,6 +179,7 @@ func decodeAdvanceCommand(in *pack.Cursor) (r advanceCommand, err error) {
 	if err = in.End(more3); err != nil {
 		return r, err
 	}
+	r.pass.unfinished = in.Bool()
 	if err = in.End(more2); err != nil {
 		return r, err
 	}

@@ -6,7 +6,7 @@
 // after each batch, so another node can continue it. Preview finds the same batches, and only
 // counts them.
 //
-// Every node also tells the slots which guests have played without opening a socket (seen.go).
+// Every node also reports the guests who have played without opening a socket (seen.go).
 //
 // # Invariants
 //
@@ -15,7 +15,8 @@
 //	I2  Rules that were replaced remove at most one more guest, or one more batch of messages.
 //	I3  An account with an unknown day counts as seen when the rule for guests was first set.
 //	I4  If the time is further than jumpMax from the last stored step, nothing is removed until
-//	    the rules are set again. A clock that has jumped would make everything look old.
+//	    the rules are set again. A clock that has jumped would make everything look old. Every
+//	    guest then counts as seen on that day.
 //	I5  A guest who was locked out is deleted, even if the rules are turned off meanwhile.
 //
 // # Failure and limits

@@ -45,7 +45,7 @@ func (c *Cursor) validate() error {
 	return nil
 }
 
-// after returns the cursor behind a page of a slot. The key is empty for the slot's last page.
+// after returns the cursor after a page of a slot. The key is empty for the slot's last page.
 func (c Cursor) after(key string) Cursor {
 	switch {
 	case key != "":
@@ -66,7 +66,7 @@ type batch struct {
 	next     Cursor
 }
 
-// finder selects what to remove. It changes nothing.
+// finder selects old messages and idle guests. It changes nothing.
 type finder struct {
 	calls   grid.Calls
 	records record.Store // nil in a cluster without a database

@@ -20,6 +20,7 @@ import (
 	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/retention"
+	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/grid/wallet"
 )
@@ -137,6 +138,14 @@ func (w *world) set(r retention.Rules) {
 // work runs a new worker, as after a failover.
 func (w *world) work() error { return retention.NewWorker(&w.services)(w.t.Context()) }
 
+// live lets days pass while the node works.
+func (w *world) live(days int) {
+	for range days {
+		w.wait(1)
+		w.must(w.work())
+	}
+}
+
 // apply sets the rules and makes a pass.
 func (w *world) apply(r retention.Rules) retention.Counts {
 	w.t.Helper()
@@ -190,7 +199,7 @@ func TestOnlyIdleGuestsAreRemoved(t *testing.T) {
 	w.must(err)
 	kept := map[string]grid.ID{"custom": w.login(account.Identity{Provider: account.Custom, ID: "custom-id"})}
 	for name := range strings.FieldsSeq(
-		"email devices buyer subscriber banned shadowed unbanned login token socket connected left") {
+		"email devices buyer subscriber banned shadowed unbanned login script token socket connected left") {
 		kept[name] = w.guest(name)
 	}
 	subscription := w.purchase(kept["subscriber"])
@@ -207,6 +216,9 @@ func TestOnlyIdleGuestsAreRemoved(t *testing.T) {
 	w.wait(30)
 	slottest.Equal(t, w.preview(month), retention.Counts{})
 	w.guest("login")
+	script := &account.Client{Calls: job.WithHistory(w.accounts.Calls)}
+	_, _, err = script.Login(ctx, account.Registration{Identity: device("script")}, false)
+	w.must(err)
 	w.must(w.useToken(kept["token"]))
 	w.report(ctx)
 	w.connect(kept["socket"])
@@ -298,8 +310,8 @@ func TestUnknownDayCountsFromTheRule(t *testing.T) {
 	w.wait(500)
 	slottest.Equal(t, w.preview(month), retention.Counts{})
 	slottest.Equal(t, w.apply(month), retention.Counts{})
-	w.wait(30)
-	slottest.Equal(t, w.apply(month), retention.Counts{})
+	w.live(30)
+	slottest.Equal(t, w.exists(old), true)
 	w.wait(1)
 	slottest.Equal(t, w.apply(month), retention.Counts{Guests: 1})
 }
@@ -322,7 +334,14 @@ func TestPassesRepeatUntilTheClockJumps(t *testing.T) {
 	w.must(w.work())
 	slottest.Equal(t, w.exists(bob), true)
 	slottest.Equal(t, strings.Fields(w.audited[len(w.audited)-1])[0], "retention.pause")
-	slottest.Equal(t, w.apply(month), retention.Counts{Guests: 1})
+
+	// As after the restore of an old backup, players get the full time to return.
+	slottest.Equal(t, w.preview(month), retention.Counts{})
+	slottest.Equal(t, w.apply(month), retention.Counts{})
+	w.live(30)
+	slottest.Equal(t, w.exists(bob), true)
+	w.live(1)
+	slottest.Equal(t, w.exists(bob), false)
 }
 
 func TestRepairedTimeSetsTheDayBack(t *testing.T) {
@@ -360,6 +379,9 @@ func TestInterruptedDeletionIsFinished(t *testing.T) {
 	slottest.Equal(t, fault.CodeOf(w.accounts.Link(ctx, ann, device("tablet"), nil)), fault.Aborted)
 	slottest.Equal(t, errors.Is(w.useToken(ann), grid.ErrRevoked), true)
 	slottest.Equal(t, fault.CodeOf(w.buy(w.purchase(ann))), fault.NotFound)
+
+	w.must(w.work())
+	slottest.Equal(t, w.state().Pass.Finished != 0, true) // a second failure does not hold up the pass
 
 	w.broken = false
 	w.must(w.Freeze()())

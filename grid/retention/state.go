@@ -70,7 +70,7 @@ func (r Rules) Check() error {
 	return nil
 }
 
-// Counts holds how much was removed, or would be.
+// Counts holds the numbers of removed messages and guests.
 type Counts struct{ Messages, Guests int64 }
 
 // Pass describes the running or the latest pass. Times are in Unix microseconds.
@@ -79,6 +79,8 @@ type Pass struct {
 	Finished int64 // 0 while the pass is running
 	Cursor   Cursor
 	Removed  Counts
+	// unfinished is set if a locked guest could not be deleted, which needs another pass.
+	unfinished bool
 }
 
 func (p *Pass) running() bool { return p.Started != 0 && p.Finished == 0 }
@@ -91,6 +93,8 @@ type State struct {
 	Rules    Rules
 	// GuestsSince is when the rule for guests was first set, or 0.
 	GuestsSince int64
+	// resumed is when the rules were last set during a pause, or 0.
+	resumed int64
 	// Checked is the time of the latest step, or of the latest change of the rules.
 	Checked int64
 	changed bool // the rules were set after the latest pass had started
@@ -116,6 +120,10 @@ func (s *State) cutoffs(r Rules, now int64) (c cutoffs) {
 	if r.GuestDays > 0 {
 		c.guests.Before = account.DayOf(now) - r.GuestDays
 	}
+	// Nobody could play during the gap, or its days are lost, so it must not count as idle time.
+	if s.Paused(now) || s.resumed != 0 && c.guests.Before <= account.DayOf(s.resumed) {
+		c.guests.Before = 0
+	}
 	if s.GuestsSince != 0 {
 		c.guests.Unknown = account.DayOf(s.GuestsSince)
 	}
@@ -132,6 +140,9 @@ func (c *setCommand) validate() error { return c.rules.Check() }
 
 func (s *State) set(_ *grid.Turn, c setCommand) error {
 	s.revision++
+	if s.Paused(c.now) {
+		s.resumed = c.now
+	}
 	s.Rules = c.rules
 	s.Checked = c.now
 	s.changed = true

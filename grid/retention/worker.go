@@ -71,11 +71,12 @@ func (w *worker) work(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	s, now := &w.state, w.s.Clock.Micros()
+	s := &w.state
+	now := w.s.Clock.Micros()
 	w.reportPause(s.Paused(now))
 	switch {
 	case s.Pass.running():
-	case s.Rules == Rules{} || w.paused:
+	case (s.Rules == Rules{} || w.paused) && !s.Pass.unfinished:
 		return nil
 	case s.changed || now-s.Pass.Started >= passEvery.Microseconds():
 		s.Pass = Pass{Started: now}
@@ -129,7 +130,8 @@ func (w *worker) sleep(ctx context.Context, d time.Duration) error {
 
 // step removes one batch.
 func (w *worker) step(ctx context.Context) error {
-	s, now := &w.state, w.s.Clock.Micros()
+	s := &w.state
+	now := w.s.Clock.Micros()
 	rules := s.Rules
 	if s.Paused(now) {
 		rules = Rules{} // the pass goes on, to delete the guests that are already locked
@@ -173,8 +175,10 @@ func (w *worker) removeMessages(ctx context.Context, f *finder, b *batch) error 
 // removeGuests takes a batch through the steps that package account describes in guests.go.
 func (w *worker) removeGuests(ctx context.Context, f *finder, b *batch) error {
 	for _, user := range b.locked {
-		if err := w.delete(ctx, user); err != nil {
-			return err
+		// This deletion has failed before, and must not stop the rest forever.
+		if err := w.delete(ctx, user); err != nil && ctx.Err() == nil {
+			w.log.Warn("cannot finish removing a guest; the next pass will retry", "error", err)
+			w.state.Pass.unfinished = true
 		}
 	}
 	if len(b.guests) == 0 {

@@ -27,6 +27,9 @@ type withHistory struct{ grid.Calls }
 // AtLevel serves call.AtLevel.
 func (c withHistory) AtLevel(level uint64) bool { return call.AtLevel(c.Calls, level) }
 
+// Seen serves call.Seen.
+func (c withHistory) Seen(guest grid.ID) { call.Seen(c.Calls, guest) }
+
 type historyKey struct{}
 
 // historyOf returns the history of the job running in ctx, or nil outside a job.
@@ -80,6 +83,9 @@ type drawing struct {
 	grid.Calls
 	history *history
 }
+
+// Seen serves call.Seen.
+func (d drawing) Seen(guest grid.ID) { call.Seen(d.Calls, guest) }
 
 // Random implements grid.Calls.
 func (d drawing) Random(b []byte) {
