@@ -48,7 +48,7 @@ func (n *Node) spreadBackup(ctx context.Context, owner grid.ID) error {
 		return err
 	}
 	defer db.Close()
-	db.TakeOver(owner) // or an old node that comes back could replace the checkpoint
+	db.TakeOver(owner) // keeps an old node that comes back from replacing the checkpoint
 	number, err := n.writeCheckpoint(ctx, db, had)
 	if err != nil {
 		return fmt.Errorf("copy the backup to a checkpoint; start the node again to retry: %w", err)

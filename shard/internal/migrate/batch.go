@@ -17,12 +17,15 @@ const (
 	changesFew = 64
 	// They are never frozen while more than frozenBytesMax remain.
 	frozenBytesMax = 2 << 20
+	// An attempt fails once stalledRoundsMax rounds of changes have not brought that within reach.
+	stalledRoundsMax = 32
 	// The source shard drops a slot's recorded changes once the sender has taken keptBytesMax.
 	keptBytesMax = 1 << 20
 )
 
 var (
 	errOtherLeader = fault.New(fault.Aborted, "the migration was started by another leader")
+	errOutrun      = fault.New(fault.ResourceExhausted, "changes arrive as fast as they are sent")
 	errCancelled   = fault.New(fault.Aborted, "the slot's migration was cancelled or restarted")
 )
 
@@ -171,9 +174,11 @@ func (b *batch) sendPart(x *leaving, number uint64, data []byte) error {
 }
 
 // catchUp sends changes until few remain, or their number no longer shrinks. If they arrive
-// faster than they can be sent, it ends with an overflow.
+// faster than they can be sent, it fails.
 func (b *batch) catchUp() error {
-	for last := math.MaxInt; ; {
+	last := math.MaxInt
+	leastUnsent := math.MaxInt
+	for stalled := 0; stalled < stalledRoundsMax; stalled++ {
 		n, err := b.sendChanges()
 		if err != nil {
 			return err
@@ -181,12 +186,18 @@ func (b *batch) catchUp() error {
 		if err := b.wait(0); err != nil {
 			return err
 		}
-		if (n <= changesFew || n >= last) && b.unsentBytes() <= frozenBytesMax {
+		unsent := b.unsentBytes()
+		if (n <= changesFew || n >= last) && unsent <= frozenBytesMax {
 			return nil
+		}
+		if unsent < leastUnsent {
+			leastUnsent = unsent
+			stalled = 0
 		}
 		last = n
 		b.hurries = true // only the first round, with all changes since the copy began, is paced
 	}
+	return errOutrun
 }
 
 func (b *batch) unsentBytes() (bytes int) {

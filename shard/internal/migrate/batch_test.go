@@ -32,7 +32,8 @@ const (
 // twoShards is a node whose shards apply commands at once. Only the parts of a move take time.
 type twoShards struct {
 	t        *testing.T
-	linkRate int // bytes per second
+	linkRate int           // bytes per second
+	commitIn time.Duration // how long the source takes for a step
 	table    atomic.Pointer[shard.Table]
 	machines [2]*shard.Machine
 	changed  int               // bytes of scores
@@ -144,6 +145,7 @@ func (n *twoShards) SessionGrace() time.Duration       { return time.Minute }
 func (n *twoShards) Latency() meter.Reading            { return n.latency.Read() }
 
 func (n *twoShards) ProposeTo(number int, c *slot.Command, done func([]byte, error)) {
+	time.Sleep(n.commitIn)
 	got := n.apply(number, c)
 	done(nil, got.err())
 }
@@ -203,6 +205,17 @@ func TestBusySlotMovesAtTheFirstAttempt(t *testing.T) {
 			}
 		})
 	}
+}
+
+// The link is fast, but each round takes so long that the backlog neither shrinks nor overflows.
+func TestSteadyBacklogEndsTheAttempt(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newTwoShards(t, 100e6)
+		n.commitIn = 700 * time.Millisecond
+		if n.move(50*time.Millisecond) || !n.froze.IsZero() {
+			t.Error("the slot was frozen with a large backlog")
+		}
+	})
 }
 
 func TestOverflowEndsTheCopyAtOnce(t *testing.T) {

@@ -73,18 +73,19 @@ func (m *Mover) forgetFailures(t *shard.Table) {
 	maps.DeleteFunc(m.failures, func(s grid.Slot, _ Failure) bool { return !m.sends(t, s) })
 }
 
-// alone reports whether a slot needs a batch of its own, because its last batch had too many
-// writes. The caller holds mu.
-func (m *Mover) alone(s grid.Slot) bool { return m.failures[s].Busy() }
+// needsOwnBatch reports whether a slot needs a batch of its own, because its last batch had too
+// many writes. The caller holds mu.
+func (m *Mover) needsOwnBatch(s grid.Slot) bool { return m.failures[s].Busy() }
 
-// turns is the number of values that Mover.turn returns.
-const turns = 3
+// priorities is the number of values that Mover.priority returns.
+const priorities = 3
 
-// turn orders the slots that wait, so that retries cannot keep the others waiting forever. Slots
-// that are too busy go last, after those that only shared a batch with one. The caller holds mu.
-func (m *Mover) turn(s grid.Slot) int {
-	if !m.alone(s) {
+// priority orders the slots that wait, so that retries cannot keep the others waiting forever.
+// Slots that are too busy go last, after those that only shared a batch with one. The caller holds
+// mu.
+func (m *Mover) priority(s grid.Slot) int {
+	if !m.needsOwnBatch(s) {
 		return 0
 	}
-	return min(m.failures[s].Attempts, turns-1)
+	return min(m.failures[s].Attempts, priorities-1)
 }

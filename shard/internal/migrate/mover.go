@@ -202,9 +202,9 @@ func (m *Mover) begin(t *shard.Table) bool {
 	// batch limit or a pause.
 	m.beginSome(t, math.MaxInt, func(x shard.Migration) bool { return frozen[x.Slot] })
 	ready := true
-	for turn := range turns {
+	for priority := range priorities {
 		m.beginSome(t, batchesMax, func(x shard.Migration) bool {
-			if t.Pace().Paused || frozen[x.Slot] || m.turn(x.Slot) != turn {
+			if t.Pace().Paused || frozen[x.Slot] || m.priority(x.Slot) != priority {
 				return false
 			}
 			is := m.Ready(x.Slot, t.Shard(x.Slot), x.To)
@@ -222,7 +222,8 @@ func (m *Mover) beginSome(t *shard.Table, most int, chosen func(shard.Migration)
 	for _, x := range t.Migrations() {
 		from := t.Shard(x.Slot)
 		all := leaving[from]
-		fits := len(all) == 0 || len(all) < batchMax && !m.alone(x.Slot) && !m.alone(all[0].Slot)
+		fits := len(all) == 0 ||
+			len(all) < batchMax && !m.needsOwnBatch(x.Slot) && !m.needsOwnBatch(all[0].Slot)
 		if !m.moving[x.Slot] && fits && m.Host.Machine(from) != nil && chosen(x) {
 			leaving[from] = append(all, shard.Move{Slot: x.Slot, Epoch: x.Epoch})
 		}

@@ -41,7 +41,7 @@ func (p *pacer) adjust(now map[uint32]Writes, complete bool) {
 	// A rate that was not used has not been shown to be harmless.
 	used := float64(p.sent) >= p.rate*adjustEvery.Seconds()/2
 	switch {
-	case 100*slow > all:
+	case 100*slow > all && slow > 1: // among few writes, a single slow one proves nothing
 		p.rate = max(p.rate/2, rateMin)
 	case 200*slow <= all && used && complete:
 		p.rate *= 1.25
