@@ -37,7 +37,7 @@ type transport struct{ io.Reader }
 func (t transport) Read(b []byte) (int, error) {
 	n, err := t.Reader.Read(b)
 	if err != io.EOF && (errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF)) {
-		err = fmt.Errorf("the connection broke (%v); try again", err)
+		err = fmt.Errorf("the connection broke (%v); try again, and see the node's log", err)
 	}
 	return n, err
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -153,6 +154,7 @@ func (s *Store) syncDirs() error {
 }
 
 // Collect deletes the files that are no longer reachable, or that an earlier process left behind.
+// It reports a file that has disappeared, which reads would not notice while it is open.
 func (s *Store) Collect() error {
 	names, err := s.list()
 	if err != nil {
@@ -163,7 +165,26 @@ func (s *Store) Collect() error {
 			return err
 		}
 	}
+	for _, f := range s.unlisted(names) {
+		// The file may be newer than the list.
+		if _, err := s.options.FS.Stat(f.path); errors.Is(err, fs.ErrNotExist) {
+			return f.Fail(err)
+		}
+	}
 	return nil
+}
+
+// unlisted returns the files in use whose names are not in a sorted list.
+func (s *Store) unlisted(names []string) (files []*file) {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	for _, name := range slices.Sorted(maps.Keys(s.entries)) {
+		_, listed := slices.BinarySearch(names, name)
+		if f := s.entries[name].user.Value(); f != nil && !listed {
+			files = append(files, f)
+		}
+	}
+	return files
 }
 
 func (s *Store) list() ([]string, error) {

@@ -89,6 +89,12 @@ func TestCollectKeepsWhatIsReachable(t *testing.T) {
 	unfinished.Cancel()
 	_, err = read(kept, at)
 	must(t, err)
+
+	must(t, fs.Remove(kept.(*file).path))
+	if s.Collect() == nil || s.damages != 1 {
+		t.Error("an open file has disappeared unnoticed")
+	}
+	runtime.KeepAlive(kept)
 }
 
 func TestScrubFindsDamage(t *testing.T) {

@@ -131,7 +131,8 @@ func damageText(group int) string {
 func (n *Node) damageProblems() (all []Problem) {
 	for _, d := range n.host.Damages() {
 		text := damageText(d.Group) + d.Err.Error()
-		remedy := "it is copied again once the shard's other replicas are up and intact"
+		remedy := "it is copied again once the shard's other replicas are up; if all are " +
+			"damaged, copy the file from another node, and restart this one"
 		if n.self.alone {
 			remedy = "restore a backup, or a copy of the data directory"
 		}

@@ -2,6 +2,7 @@ package admin
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -159,6 +160,10 @@ func examine(ctx context.Context, t *adminclient.Client, withDigests bool) (*ver
 		return nil, err
 	}
 	c, err := fetchCluster(ctx, t, withDigests)
+	if errors.Is(err, errDamaged) { // the status reports the damage
+		withDigests = false
+		c, err = fetchStatus(ctx, t)
+	}
 	if err != nil {
 		return nil, err
 	}

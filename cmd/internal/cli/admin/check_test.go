@@ -82,3 +82,16 @@ func TestVerdict(t *testing.T) {
 		t.Errorf("%s", b.String())
 	}
 }
+
+// A damaged replica has no digest, so waiting for one would hide the cause.
+func TestDamageEndsTheWaitForDigests(t *testing.T) {
+	c := &admin.Cluster{Problems: []admin.Problem{{Check: "nodes", Text: "a node is down"}}}
+	if err := checkDamage(c); err != nil {
+		t.Errorf("without damage: %v", err)
+	}
+	c.Problems = append(c.Problems, admin.Problem{Check: "damage", Text: "bad checksum"})
+	err := checkDamage(c)
+	if !errors.Is(err, errDamaged) || !strings.Contains(err.Error(), "bad checksum") {
+		t.Errorf("with damage: %v", err)
+	}
+}

@@ -37,6 +37,9 @@ func digests(ctx context.Context, t *adminclient.Client) (*admin.Cluster, error)
 	again, asked := digestsRetry, time.Now()
 	for pause := digestsPause; ; pause = min(2*pause, digestsPauseMax) {
 		c, err := fetchStatus(ctx, t)
+		if err == nil {
+			err = checkDamage(c)
+		}
 		if err == nil && before != nil && digestsReady(before, c) {
 			return c, nil
 		}
@@ -55,6 +58,18 @@ func digests(ctx context.Context, t *adminclient.Client) (*admin.Cluster, error)
 				digestsWait.String() + ": inspect the shards without --digests")
 		}
 	}
+}
+
+var errDamaged = errors.New("the replicas cannot be compared")
+
+// checkDamage returns an errDamaged if a replica cannot read its data, and so has no digest.
+func checkDamage(c *admin.Cluster) error {
+	for _, p := range c.Problems {
+		if p.Check == cluster.CheckDamage {
+			return fmt.Errorf("%w: %s; %s", errDamaged, p.Text, p.Do)
+		}
+	}
+	return nil
 }
 
 // leadersMoved reports whether the term of any Raft group has changed between two status reports.
