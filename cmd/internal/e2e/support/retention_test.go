@@ -63,26 +63,37 @@ func TestRetention(t *testing.T) {
 	skew(40 * 24 * time.Hour)
 	n.Audited(t, audit.OK, "system retention.pause")
 	f.run(t, "retention status", 0, "retention is paused")
-	f.run(t, "retention preview", 0, "would remove 2 messages and 2 guests")
-	expect(t, logIn("bob"), false)
-	program.Eventually(t, "the login over HTTP is recorded", func() bool {
-		var guests int64
-		for q := new(game.RetentionPreviewRequest); ; {
-			page := admintest.Must(t, n.Token, game.PreviewRetention, q)
-			guests += page.Guests
-			if page.Cursor == "" {
-				return guests == 1
-			}
-			q.Cursor = page.Cursor
-		}
-	})
-
+	f.run(t, "retention preview", 0, "would remove 2 messages and 0 guests")
 	f.run(t, "retention set --yes", 0, "for 30 days")
-	n.Audited(t, audit.OK, "system retention.finish messages=2 guests=1")
-	expect(t, status().Removed, game.RetentionCounts{Messages: 2, Guests: 1})
-	expect(t, logIn("bob"), false)
-	expect(t, logIn("ann"), true)
+	n.Audited(t, audit.OK, "system retention.finish messages=2 guests=0")
 	if messages := get(t, n.Token, "/admin/messages?channel=room:inn"); strings.Contains(messages, "two") {
 		t.Errorf("an old message is left: %s", messages)
+	}
+
+	// Without rules, nothing pauses, so the next days count as idle time.
+	f.run(t, "retention set --chat-days 0 --guest-days 0 --yes", 0, "")
+	skew(80 * 24 * time.Hour)
+	program.Eventually(t, "two guests are idle", func() bool { return idleGuests(t, n, 30) == 2 })
+	expect(t, logIn("bob"), false)
+	program.Eventually(t, "the login over HTTP is recorded", func() bool { return idleGuests(t, n, 30) == 1 })
+
+	f.run(t, "retention set --guest-days 030 --yes", 0, "for 30 days")
+	n.Audited(t, audit.OK, "system retention.finish messages=0 guests=1")
+	expect(t, status().Removed, game.RetentionCounts{Guests: 1})
+	expect(t, logIn("bob"), false)
+	expect(t, logIn("ann"), true)
+}
+
+// idleGuests returns the number of guests that a rule would remove.
+func idleGuests(t *testing.T, n *admintest.Node, days int) (guests int64) {
+	q := new(game.RetentionPreviewRequest)
+	q.GuestDays = &days
+	for {
+		page := admintest.Must(t, n.Token, game.PreviewRetention, q)
+		guests += page.Guests
+		if page.Cursor == "" {
+			return guests
+		}
+		q.Cursor = page.Cursor
 	}
 }

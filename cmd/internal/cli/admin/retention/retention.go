@@ -2,8 +2,10 @@
 package retention
 
 import (
+	"errors"
 	"fmt"
 	"io"
+	"strconv"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -42,16 +44,23 @@ func New() *cobra.Command {
 // ruleFlags adds the flags of the rules. The result returns the ones that were given.
 func ruleFlags(cmd *cobra.Command) func() game.RetentionRequest {
 	f := cmd.Flags()
-	chat := f.Int("chat-days", 0, "`days` for which a chat message is kept; 0 keeps all")
-	guests := f.Int("guest-days", 0, "`days` for which an idle guest is kept; 0 keeps all")
-	return func() (q game.RetentionRequest) {
-		if f.Changed("chat-days") {
-			q.ChatDays = chat
+	var q game.RetentionRequest
+	f.Func("chat-days", "`days` for which a chat message is kept; 0 keeps all",
+		setDays(&q.ChatDays))
+	f.Func("guest-days", "`days` for which an idle guest is kept; 0 keeps all",
+		setDays(&q.GuestDays))
+	return func() game.RetentionRequest { return q }
+}
+
+// setDays parses a decimal number. An Int flag would read 030 as 24, and so delete more.
+func setDays(to **int) func(string) error {
+	return func(text string) error {
+		days, err := strconv.Atoi(text)
+		if err != nil {
+			return errors.New("want a whole number of days")
 		}
-		if f.Changed("guest-days") {
-			q.GuestDays = guests
-		}
-		return q
+		*to = &days
+		return nil
 	}
 }
 
