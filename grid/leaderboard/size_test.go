@@ -17,6 +17,7 @@ func TestSwappingMovesBytesToDisk(t *testing.T) {
 		if b.DiskBytes() != 0 {
 			t.Errorf("%s: %d bytes are on disk before swapping", name, b.DiskBytes())
 		}
+		sealAll(t, b, new(gridtest.Segments))
 		b.Swap(new(gridtest.Disk))
 		if b.DiskBytes() < all/2 || inMemory()+b.DiskBytes() != all {
 			t.Errorf("%s: of %d bytes, %d are in memory and %d on disk", name, all, inMemory(), b.DiskBytes())
