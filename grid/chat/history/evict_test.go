@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"sync"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -37,6 +38,7 @@ type leader struct {
 	now        int64
 	occupied   bool // whether the streams have members
 	loads      int
+	applying   sync.Mutex // a shard applies concurrent commands one at a time
 }
 
 func newLeader(t rapid.TB) *leader {
@@ -83,6 +85,8 @@ func (l *leader) read() grid.Done {
 
 // Repeat applies a command, and loads its channel if necessary.
 func (l *leader) Repeat(_ context.Context, _ grid.Slot, kind grid.Kind, body []byte) ([]byte, error) {
+	l.applying.Lock()
+	defer l.applying.Unlock()
 	reply, err := l.c.Apply(l.turn(), kind, body, nil)
 	if miss := l.effects.Miss; miss != nil {
 		l.apply(l.read())
