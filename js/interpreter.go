@@ -81,7 +81,7 @@ func (r *interpreter) Load() (all script.Registered, err error) {
 		}
 	}
 	first.watch = watchGlobals(first)
-	r.pool = pool.New(r.Host.Clock, all.Functions, first, r.openPooled)
+	r.pool = pool.New(r.Host.Clock, r.Cores(), all.Functions, first, r.openPooled)
 	return all, nil
 }
 

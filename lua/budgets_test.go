@@ -15,7 +15,7 @@ import (
 
 // exhausted returns an option under which the named budgets refuse every call.
 func exhausted(t *testing.T, names ...string) func(*script.Options) {
-	set := budget.NewSet(clock.Real())
+	set := budget.NewSet(clock.Real(), 1)
 	for _, name := range names {
 		if _, err := set.Get(budget.Options{Name: name, Running: 1}).Enter(t.Context()); err != nil {
 			t.Fatal(err)

@@ -29,7 +29,7 @@ type client struct {
 func connect(t *testing.T, url string) client {
 	log := new(bytes.Buffer)
 	d := New(Options{Connections: 1, Timeout: time.Minute, Protected: []string{"wallets"}, Clock: clock.Real(),
-		Budgets: budget.NewSet(clock.Real()), Logger: slog.New(slog.NewTextHandler(log, nil))})
+		Budgets: budget.NewSet(clock.Real(), 1), Logger: slog.New(slog.NewTextHandler(log, nil))})
 	if err := d.SetURL(url + "&connect_timeout=60"); err != nil {
 		t.Fatal(err)
 	}

@@ -42,13 +42,12 @@ type Store struct {
 	count    counters
 	last     uint64 // number of the last transaction at the time of Open
 
-	life struct {
-		sync.Mutex
-		running int           // number of calls in progress
-		closed  bool          // Close was called
-		over    chan struct{} // closed once Close was called and no call is in progress
-	}
+	calls atomic.Int64  // twice the number of calls in progress, plus closedBit
+	over  chan struct{} // closed when the last call ends after Close
 }
+
+// closedBit is set in Store.calls by Close.
+const closedBit = 1
 
 var _ record.Store = (*Store)(nil)
 
@@ -90,29 +89,25 @@ func (s *Store) enter() error {
 	if err := s.latch.Err(); err != nil {
 		return refused(err)
 	}
-	s.life.Lock()
-	defer s.life.Unlock()
-	if s.life.closed {
-		return errClosed()
+	for {
+		calls := s.calls.Load()
+		if calls&closedBit != 0 {
+			return errClosed()
+		}
+		if s.calls.CompareAndSwap(calls, calls+2) {
+			return nil
+		}
 	}
-	s.life.running++
-	return nil
 }
 
 func (s *Store) leave() {
-	s.life.Lock()
-	defer s.life.Unlock()
-	if s.life.running--; s.life.closed && s.life.running == 0 {
-		close(s.life.over)
+	if s.calls.Add(-2) == closedBit {
+		close(s.over)
 	}
 }
 
 // closing reports whether Close has been called.
-func (s *Store) closing() bool {
-	s.life.Lock()
-	defer s.life.Unlock()
-	return s.life.closed
-}
+func (s *Store) closing() bool { return s.calls.Load()&closedBit != 0 }
 
 // fail permanently marks the store as failed, and returns the error to give to the caller.
 func (s *Store) fail(err error) error { return refused(s.latch.Fail(err)) }
@@ -120,17 +115,13 @@ func (s *Store) fail(err error) error { return refused(s.latch.Fail(err)) }
 // Close waits for running transactions, rejects new ones and closes the files. After a disk failure
 // it still releases everything, and returns that failure.
 func (s *Store) Close() error {
-	s.life.Lock()
-	if s.life.closed {
-		s.life.Unlock()
+	before := s.calls.Or(closedBit)
+	if before&closedBit != 0 {
 		return errClosed()
 	}
-	s.life.closed = true
-	if s.life.running == 0 {
-		close(s.life.over)
+	if before > 0 {
+		<-s.over
 	}
-	s.life.Unlock()
-	<-s.life.over
 	err := s.closeFiles()
 	if err != nil {
 		err = s.latch.Fail(fmt.Errorf("close the record tables: %w", err))

@@ -20,19 +20,19 @@ import (
 // Pebble's own group commit would not help, because each transaction would hold the write lock
 // until its sync finished.
 type syncer struct {
-	db    *pebble.DB
-	latch *disk.Latch
-	mark  *mark
-	count *atomic.Uint64 // completed syncs
-	begun atomic.Uint64  // number of the last transaction that may be visible
-	views snapshots
+	db      *pebble.DB
+	latch   *disk.Latch
+	mark    *mark
+	count   *atomic.Uint64 // completed syncs
+	begun   atomic.Uint64  // number of the last transaction that may be visible
+	durable atomic.Uint64  // number of the last transaction on disk; written under mu
+	views   snapshots
 
 	key, number []byte // encoding buffers, owned by the syncing goroutine
 
 	mu struct {
 		sync.Mutex
 		applied uint64 // last transaction in Pebble's log
-		durable uint64 // last transaction on disk
 		covered uint64 // last transaction covered by the running sync
 		now     *round // the running sync, or nil
 		next    *round // the next sync; nil if it has no waiters
@@ -53,7 +53,8 @@ func newSyncer(
 ) *syncer {
 	y := &syncer{db: db, latch: l, mark: m, count: count, key: numberKey()}
 	y.begun.Store(last)
-	y.mu.applied, y.mu.durable = last, last
+	y.durable.Store(last)
+	y.mu.applied = last
 	return y
 }
 
@@ -91,7 +92,7 @@ func (r *round) end() {
 func (y *syncer) sync(n uint64) error {
 	y.mu.Lock() // released while syncing or waiting
 	defer y.mu.Unlock()
-	for y.mu.durable < n && y.latch.Err() == nil {
+	for y.durable.Load() < n && y.latch.Err() == nil {
 		r := y.roundOf(n)
 		if r.led {
 			y.sleep(r)
@@ -131,7 +132,7 @@ func (y *syncer) lead(r *round) {
 	if err != nil {
 		_ = y.latch.Fail(err)
 	} else if y.latch.Err() == nil {
-		y.mu.durable = covered
+		y.durable.Store(covered)
 	}
 	y.mu.now = nil
 	r.end()
@@ -153,9 +154,12 @@ func (y *syncer) syncLog(n uint64) error {
 
 // wait blocks until another goroutine has synced transaction n.
 func (y *syncer) wait(n uint64) error {
+	if y.durable.Load() >= n {
+		return y.latch.Err()
+	}
 	y.mu.Lock()
 	defer y.mu.Unlock()
-	for y.mu.durable < n && y.latch.Err() == nil {
+	for y.durable.Load() < n && y.latch.Err() == nil {
 		y.sleep(y.roundOf(n))
 	}
 	return y.latch.Err()

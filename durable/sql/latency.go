@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"sync"
 	"time"
+
+	"github.com/thronggrid/throng/grid/core/striped"
 )
 
 // The longer a round trip takes, the more of them must be in flight, or requests would spend most
@@ -60,9 +62,25 @@ func (p *pool) adjust(batches int) {
 	}
 }
 
-// readBatches returns how many batches of reads may run at once. More than half of the pool would
-// starve other transactions.
-func (p *pool) readBatches() int { return max(1, min(int(p.batches.Load())+1, p.size()/2)) }
+// queueConnections is how many connections each pair of a read queue and a write queue needs, so
+// that other transactions still find one.
+const queueConnections = 4
+
+// Queues returns how many independent queues of reads, and of writes, the node should have.
+func (s *Store) Queues() int { return len(s.rounds.All()) }
+
+// newRounds creates the queues of reads.
+func (s *Store) newRounds() *striped.Set[rounds] {
+	count := min(striped.Count(s.options.Cores), max(1, s.pool.size()/queueConnections))
+	return striped.New(count, func(int) *rounds { return &rounds{store: s} })
+}
+
+// readBatches returns how many batches of one queue of reads may run at once. More than half of the
+// pool for all queues would starve other transactions.
+func (s *Store) readBatches() int {
+	share := s.pool.size() / 2 / s.Queues()
+	return max(1, min(int(s.pool.batches.Load())+1, share))
+}
 
 // WriteBatches returns how many batches of writes with different owners should run at once.
 func (s *Store) WriteBatches() int {

@@ -246,7 +246,7 @@ func TestConcurrencyFollowsLatency(t *testing.T) {
 				s.pool.observe(c.now - micros)
 				s.pool.observe(c.now - 1e6) // a commit that waited for a lock
 			}
-			got += fmt.Sprintf("%d %d %d, ", s.pool.size(), s.WriteBatches(), s.pool.readBatches())
+			got += fmt.Sprintf("%d %d %d, ", s.pool.size(), s.WriteBatches(), s.readBatches())
 		}
 		if s.Close(); got != want {
 			t.Errorf("%s: connections, write batches and read batches are %s\nwant %s", url, got, want)

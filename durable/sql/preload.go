@@ -61,7 +61,8 @@ func (x *tx) Preload(reads ...record.Read) {
 		}
 		return
 	}
-	if err := x.store.rounds.wait(x.ctx, x.store.rounds.join(keys, add)); err != nil {
+	rounds := x.store.rounds.Next()
+	if err := rounds.wait(x.ctx, rounds.join(keys, add)); err != nil {
 		_ = x.fail(err) // the next read returns it
 	} else if x.remember(lookups, scans) {
 		x.reads, x.more = 1, new(atomic.Bool) // the snapshot has ended; see errReadAgain

@@ -106,7 +106,7 @@ func (s *rounds) join(keys int, add func(*round)) *round {
 	add(r)
 	r.keys += keys
 	r.waits++
-	if s.running < s.store.pool.readBatches() {
+	if s.running < s.store.readBatches() {
 		s.running++
 		go s.run()
 	}

@@ -153,7 +153,8 @@ func TestLargeRowsLeaveTheRound(t *testing.T) {
 func TestScansShareARound(t *testing.T) {
 	s := mustOpen(t, postgres.Start(t).Empty(t), 1, hot)
 	const scans = 5
-	s.rounds.running = s.pool.size() // hold back the round
+	rounds := s.rounds.Next()
+	rounds.running = s.pool.size() // hold back the round
 	var busy sync.WaitGroup
 	for n := range uint64(scans) {
 		must(t, s.Update(t.Context(), func(tx record.Tx) error {
@@ -178,14 +179,14 @@ func TestScansShareARound(t *testing.T) {
 		})
 	}
 	for joined := false; !joined && !finished.Load(); runtime.Gosched() {
-		s.rounds.mu.Lock()
-		joined = len(s.rounds.waiting) == 1 && len(s.rounds.waiting[0].scans) == scans
-		s.rounds.mu.Unlock()
+		rounds.mu.Lock()
+		joined = len(rounds.waiting) == 1 && len(rounds.waiting[0].scans) == scans
+		rounds.mu.Unlock()
 	}
 	if finished.Load() {
 		t.Error("a scan ran outside the round")
 	}
-	s.rounds.run()
+	rounds.run()
 	busy.Wait()
 }
 

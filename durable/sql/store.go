@@ -10,6 +10,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/striped"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -21,6 +22,7 @@ type Options struct {
 	Random func(n int64) int64 // returns a random number in [0, n)
 	Reads  bool                // open for reading only, and skip the ownership check
 	Logger *slog.Logger        // nil disables logging
+	Cores  int                 // the node's CPU cores; optional
 
 	// AllowStandby permits connecting to a standby or a read-only database. Store.Status works on
 	// such a connection.
@@ -45,7 +47,7 @@ type Store struct {
 	stored    atomic.Pointer[shapes]
 	away      atomic.Bool // the last transaction found the database unavailable
 	noCopy    atomic.Bool // the database rejects our COPY statements
-	rounds    rounds
+	rounds    *striped.Set[rounds]
 	recent    recentCommits
 	upgraded  sync.Map // the set of owners whose shared rows get written; see tx.useWritten
 
@@ -77,7 +79,6 @@ func Open(ctx context.Context, o Options) (*Store, error) {
 	}
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	s := &Store{options: o, migrating: make(chan struct{}, 1), refusals: make(chan struct{}, 1)}
-	s.rounds.store = s
 	s.recent.last = make(map[[16]byte]Commit)
 	s.level.Store(1)
 	for _, t := range o.Tables {
@@ -89,6 +90,7 @@ func Open(ctx context.Context, o Options) (*Store, error) {
 	if s.pool, err = openPool(ctx, &o); err != nil {
 		return nil, err
 	}
+	s.rounds = s.newRounds()
 	s.running, s.stop = context.WithCancel(context.WithoutCancel(ctx))
 	return s, nil
 }

@@ -54,9 +54,14 @@ func spell(id grid.ID) (name randomName) {
 // drawn caches unused random usernames by slot. Finding a name that hashes to a particular slot
 // takes about grid.Slots tries, so the names that hash to other slots are saved for later logins.
 // With two names per slot, such a search is needed five times less often than with one.
-type drawn struct {
+//
+// A search takes long enough to limit the sign-ups of a node with many cores, so concurrent
+// searches use different caches.
+type drawn [8]nameCache
+
+type nameCache struct {
 	mu    sync.Mutex
-	names *[grid.Slots][2]randomName // allocated on first use, since most Clients never need it
+	names *[grid.Slots][2]randomName // allocated on first use, since most are never needed
 }
 
 // randomName holds ten letters. The zero value marks a free place in the cache.
@@ -64,27 +69,39 @@ type randomName [10]byte
 
 // take returns a random username that hashes to the given slot.
 func (d *drawn) take(at grid.Slot, random func([]byte)) string {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if d.names == nil {
-		d.names = new([grid.Slots][2]randomName)
+	c := d.lock(at)
+	defer c.mu.Unlock()
+	if c.names == nil {
+		c.names = new([grid.Slots][2]randomName)
 	}
-	own := &d.names[at]
+	own := &c.names[at]
 	if own[0] == (randomName{}) {
-		d.refill(at, random)
+		c.refill(at, random)
 	}
 	name := own[0]
 	*own = [2]randomName{own[1]}
 	return string(name[:])
 }
 
+// lock locks the first cache that is free. If there is none, it waits for one.
+func (d *drawn) lock(at grid.Slot) *nameCache {
+	for i := range d {
+		if d[i].mu.TryLock() {
+			return &d[i]
+		}
+	}
+	c := &d[int(at)%len(d)]
+	c.mu.Lock()
+	return c
+}
+
 // refill draws names until one hashes to the given slot.
-func (d *drawn) refill(at grid.Slot, random func([]byte)) {
+func (c *nameCache) refill(at grid.Slot, random func([]byte)) {
 	var id grid.ID
-	for d.names[at][0] == (randomName{}) {
+	for c.names[at][0] == (randomName{}) {
 		random(id[:])
 		name := spell(id)
-		place := &d.names[grid.SlotOf(name[:])]
+		place := &c.names[grid.SlotOf(name[:])]
 		*place = [2]randomName{name, place[0]}
 	}
 }

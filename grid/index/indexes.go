@@ -32,7 +32,7 @@ type Indexes struct {
 	stop    context.CancelFunc
 	running sync.WaitGroup
 
-	mu     sync.Mutex
+	mu     sync.RWMutex
 	byName map[string]*follower // nil until Set is called
 }
 
@@ -126,8 +126,8 @@ func (f *follower) dropPrevious() {
 
 // serving returns the version of an index that should answer a request, or nil if there is none.
 func (x *Indexes) serving(r *FindRequest, q *query.Query) *follower {
-	x.mu.Lock()
-	defer x.mu.Unlock()
+	x.mu.RLock()
+	defer x.mu.RUnlock()
 	f := x.byName[r.Index]
 	if f != nil && f.previous != nil && f.previous.standsIn(&f.Definition, q, r.Order) {
 		return f.previous

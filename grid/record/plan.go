@@ -81,7 +81,7 @@ type Prefetcher interface {
 // modify the rows that it reads. Package commit implements Batcher.
 type Batcher interface {
 	Store
-	// Batch is like Update. Functions whose plans have a common owner run in order.
+	// Batch is like Update. With an empty plan, it also starts all functions of Later.
 	Batch(ctx context.Context, p *Plan, f func(Tx) error) error
 	// Later runs f soon, with the next batch if there is one, and discards its error.
 	Later(f func(Tx) error)

@@ -40,7 +40,7 @@ type Options struct {
 	Config  func() nk.Config // returns the settings for get_config; optional
 	Now     func() time.Time // the time that scripts see; defaults to the real time
 	Budgets *budget.Set      // concurrency limits of functions and HTTP hosts; optional
-	Cores   int              // the node's CPU cores, which limit bcrypt hashes; optional
+	Cores   int              // the node's CPU cores; optional
 	Social  signin.Providers // verifies social logins; optional
 	Site    Site
 	// Unranked lists boards whose ranks modules do not see.
@@ -80,7 +80,7 @@ func NewEngine(o Options) *Engine {
 		o.Series = series.New()
 	}
 	if o.Budgets == nil {
-		o.Budgets = budget.NewSet(clock.Real())
+		o.Budgets = budget.NewSet(clock.Real(), o.Cores)
 	}
 	if o.Now == nil {
 		c := clock.Real()
@@ -108,6 +108,9 @@ type Environment struct {
 
 	engine *Engine
 }
+
+// Cores returns the number of the node's CPU cores, or 0 if it is unknown.
+func (e *Environment) Cores() int { return e.engine.options.Cores }
 
 // LoadLimits returns the limits of a module's initialization code.
 func (e *Environment) LoadLimits() limit.Limits {

@@ -76,7 +76,7 @@ func (w *world) restart() {
 	if w.stores != nil {
 		w.stores.Close()
 	}
-	w.stores = New(provider.NewHTTPClient(w.URL), budget.NewSet(clock.Real()), slog.New(slog.NewTextHandler(w, nil)))
+	w.stores = New(provider.NewHTTPClient(w.URL), budget.NewSet(clock.Real(), 1), slog.New(slog.NewTextHandler(w, nil)))
 	w.stores.Configure(w.settings)
 	w.stores.Connect(w.backlog, func(purchase.Store, bool) purchase.Callback { return w.callback })
 	w.Cleanup(w.stores.Close)

@@ -37,7 +37,7 @@ func newWorld(t testing.TB) *world {
 	w, roots, app := &world{Server: mock.New(t), t: t}, x509.NewCertPool(), []string{mock.App}
 	w.millis.Store(time.Now().UnixMilli())
 	roots.AddCert(w.Root)
-	w.v = New(Options{HTTP: provider.NewHTTPClient(w.URL), Budgets: budget.NewSet(clock.Real()),
+	w.v = New(Options{HTTP: provider.NewHTTPClient(w.URL), Budgets: budget.NewSet(clock.Real(), 1),
 		Log: slog.New(slog.NewTextHandler(w, nil)), Now: w.now,
 	}, Settings{AppleClientIDs: []string{"web", mock.App},
 		GoogleClient:   GoogleClient{ID: mock.App, Secret: mock.Secret},

@@ -4,17 +4,15 @@ import (
 	"slices"
 
 	"github.com/thronggrid/throng/grid/core/metrics"
+	"github.com/thronggrid/throng/grid/core/striped"
 )
 
-// dispatcherCores is how many cores share a dispatcher. One for each shard would send smaller
-// batches, and more messages between nodes.
-const dispatcherCores = 8
-
-// dispatchers divides a node's shards among several dispatchers and their archivers.
+// dispatchers divides a node's shards among several dispatchers and their archivers. One for each
+// shard would send smaller batches, and more messages between nodes.
 type dispatchers []*dispatcher
 
 func newDispatchers(h *Host) dispatchers {
-	all := make(dispatchers, (h.options.Cores+dispatcherCores-1)/dispatcherCores)
+	all := make(dispatchers, striped.Count(h.options.Cores))
 	for i := range all {
 		all[i] = newDispatcher(h)
 	}

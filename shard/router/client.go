@@ -38,14 +38,11 @@ type link struct {
 }
 
 func (r *Router) link(node uint32) *link {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	to := r.mu.links[node]
-	if to == nil {
-		to = &link{node: node}
-		r.mu.links[node] = to
+	to, found := r.links.Load(node)
+	if !found {
+		to, _ = r.links.LoadOrStore(node, &link{node: node})
 	}
-	return to
+	return to.(*link)
 }
 
 // A batch is a group of requests sent to one node in a single message.

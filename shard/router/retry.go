@@ -202,7 +202,7 @@ func (r *Router) sweep(moved bool) (busy bool) {
 	r.mu.Lock()
 	lost := r.mu.lost
 	r.mu.lost = nil
-	clients := r.mu.clients
+	clients := *r.clients.Load()
 	r.mu.Unlock()
 	for _, c := range clients {
 		c.inFlight.Lock()

@@ -84,18 +84,20 @@ type Router struct {
 	readBytes atomic.Int64 // the size of all unanswered queries; see ReadBytesMax
 	spawning  sync.Mutex   // orders spawn and Close
 
+	// Every message between nodes reads these, so they need no lock.
+	clients atomic.Pointer[[]*client] // indexed by their numbers; appended to under mu
+	remotes sync.Map                  // node number → *remote
+	links   sync.Map                  // node number → *link
+
 	mu struct {
 		sync.Mutex
-		clients []*client
-		remotes map[uint32]*remote
-		up      map[uint32]bool
-		links   map[uint32]*link
-		lost    []uint32 // disconnected nodes that the retry goroutine has yet to handle
-		tasks   map[uint64]*task
-		serial  uint64
-		bytes   int // total size of the requests being retried
-		closed  bool
-		cut     bool // true while this node is cut off from the cluster
+		up     map[uint32]bool
+		lost   []uint32 // disconnected nodes that the retry goroutine has yet to handle
+		tasks  map[uint64]*task
+		serial uint64
+		bytes  int // total size of the requests being retried
+		closed bool
+		cut    bool // true while this node is cut off from the cluster
 	}
 }
 
@@ -106,8 +108,9 @@ var _ grid.Shards = (*Router)(nil)
 func New(o Options) *Router {
 	o.Timeout = cmp.Or(o.Timeout, defaultTimeout)
 	r := &Router{Options: o, wake: make(chan struct{}, 1), stop: make(chan struct{})}
-	r.mu.remotes, r.mu.up = make(map[uint32]*remote), make(map[uint32]bool)
-	r.mu.tasks, r.mu.links = make(map[uint64]*task), make(map[uint32]*link)
+	r.clients.Store(new([]*client))
+	r.mu.up = make(map[uint32]bool)
+	r.mu.tasks = make(map[uint64]*task)
 	r.recycle = r.recycleOutcomes
 	r.retries = r.open(r.retried, true)
 	r.reads = newReads(r, 0)
@@ -137,8 +140,9 @@ func (r *Router) open(deliver grid.Deliver, internal bool) *client {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	c.number = uint32(len(r.mu.clients))
-	r.mu.clients = append(r.mu.clients, c)
+	clients := *r.clients.Load()
+	c.number = uint32(len(clients))
+	r.clients.Store(new(append(clients, c)))
 	return c
 }
 
@@ -197,7 +201,7 @@ func (r *Router) answerAll(chosen func(*client) bool) {
 			left = append(left, t)
 		}
 	}
-	clients := r.mu.clients
+	clients := *r.clients.Load()
 	r.mu.Unlock()
 	for _, t := range left {
 		t.client.fail(t.ref, t.outcome())

@@ -26,15 +26,13 @@ type remote struct {
 }
 
 func (r *Router) remote(node uint32) *remote {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	g := r.mu.remotes[node]
-	if g == nil {
-		g = &remote{router: r, node: node, reads: newReads(r, node)}
-		g.clients = [2]grid.ShardClient{r.Host.Open(g.deliver), r.Host.OpenInternal(g.deliver)}
-		r.mu.remotes[node] = g
+	if g, found := r.remotes.Load(node); found {
+		return g.(*remote)
 	}
-	return g
+	g := &remote{router: r, node: node, reads: newReads(r, node)}
+	g.clients = [2]grid.ShardClient{r.Host.Open(g.deliver), r.Host.OpenInternal(g.deliver)}
+	first, _ := r.remotes.LoadOrStore(node, g)
+	return first.(*remote)
 }
 
 // takeRequests handles a request batch or a leader announcement from another node.
@@ -214,12 +212,11 @@ func (r *Router) recycleOutcomes(o *grid.Outcomes) {
 }
 
 func (r *Router) client(number uint32) *client {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if int(number) >= len(r.mu.clients) {
+	clients := *r.clients.Load()
+	if int(number) >= len(clients) {
 		return nil
 	}
-	return r.mu.clients[number]
+	return clients[number]
 }
 
 // settle completes a forwarded request by adding its result to out. If the node was not the leader,

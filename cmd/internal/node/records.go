@@ -36,7 +36,7 @@ func (n *Node) openRecords(ctx context.Context) (s grid.Services, err error) {
 	var store record.Store
 	switch {
 	case url != "":
-		n.database, err = openDatabase(ctx, n.history, sql.Options{URL: url,
+		n.database, err = openDatabase(ctx, n.history, sql.Options{URL: url, Cores: n.cores,
 			Tables: DatabaseTables(), Clock: n.clock,
 			Random: mathrand.Int64N, Logger: n.log})
 		store, n.checkpointWriter = n.database, checkpoint.NewWriter(n.database, n.clock)

@@ -100,7 +100,7 @@ func (s ServiceCheck) database(ctx context.Context, r *ServiceResult) error {
 
 func (s ServiceCheck) gameDatabase(ctx context.Context, r *ServiceResult) (err error) {
 	c := &s.Config.Scripts
-	db := NewGameDatabase(c, budget.NewSet(clock.Real()), slog.New(slog.DiscardHandler))
+	db := NewGameDatabase(c, budget.NewSet(clock.Real(), 1), slog.New(slog.DiscardHandler))
 	defer db.Close()
 	if err := db.SetURL(c.SQLURL); err != nil {
 		return err

@@ -27,6 +27,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/slot"
+	"github.com/thronggrid/throng/grid/core/striped"
 	"github.com/thronggrid/throng/grid/index"
 	"github.com/thronggrid/throng/grid/leaderboard/renamer"
 	"github.com/thronggrid/throng/grid/matchmaker"
@@ -104,7 +105,7 @@ func Start(ctx context.Context, o Options) (*Node, error) {
 	n.checks.wake = make(chan struct{}, 1)
 	n.maintenance.Clock = n.clock
 	n.history = dbhistory.New(n.clock, n.log)
-	n.budgets = budget.NewSet(n.clock)
+	n.budgets = budget.NewSet(n.clock, n.cores)
 	if err := n.prepare(); err != nil {
 		return nil, withAdvice(err)
 	}
@@ -300,9 +301,11 @@ func (n *Node) edgeOptions(s *grid.Services) netio.Options {
 	queue := commit.Options{Ops: slot.Ops(new(*s)), Records: s.Records, Clock: n.clock,
 		Gate: &n.gate, Logger: n.log, FindAccount: accounts.Check, Budgets: n.budgets,
 		Linger: commit.DefaultLinger, FeatureLevel: n.level,
+		Queues:    striped.Count(n.cores),
 		GroupsMax: func() int { return n.cores },
 		Failed:    func(err error) { _ = calls.NoteError(err) }}
 	if n.database != nil {
+		queue.Queues = n.database.Queues()
 		queue.Groups = n.database.WriteBatches
 		queue.GroupsMax = n.database.WriteBatchesMax
 	}

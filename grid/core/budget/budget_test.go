@@ -31,11 +31,11 @@ type tally struct{ served, timedOut, refused, refusedLate, slow atomic.Int64 }
 func simulate(t *testing.T, o Options, f func(*world)) {
 	synctest.Test(t, func(t *testing.T) {
 		o.Name, o.Wait, o.Stall = "test", 2*second, 500*ms
-		w := &world{T: t, Budget: NewSet(clock.Real()).Get(o), timeout: 4500 * ms}
+		w := &world{T: t, Budget: NewSet(clock.Real(), 1).Get(o), timeout: 4500 * ms}
 		f(w)
 		w.Wait()
-		if s := w.Stats(); s.Running+s.Waiting+len(w.shares)+w.turns.Len() != 0 {
-			t.Errorf("an idle budget has %+v and %d owners", s, len(w.shares))
+		if s := w.Stats(); s.Running+s.Waiting+len(w.stripes.At(0).shares)+w.stripes.At(0).turns.Len() != 0 {
+			t.Errorf("an idle budget has %+v and %d owners", s, len(w.stripes.At(0).shares))
 		}
 	})
 }
@@ -60,14 +60,14 @@ func (w *world) call(ctx context.Context, to *tally, serve func()) {
 		}
 		return
 	}
-	if s, most := w.Stats(), w.options.Running; s.Running > most+most/8 || s.Waiting > WaitingMax {
+	if s, most := w.Stats(), w.stripes.At(0).options.Running; s.Running > most+most/8 || s.Waiting > WaitingMax {
 		w.Errorf("over the limits: %+v", s)
 	}
 	// Simultaneous events run in random order. A few microseconds that depend on the arrival time keep calls apart.
 	time.Sleep(time.Duration(began.UnixNano() % 10007))
 	done := make(chan struct{})
 	w.Go(func() { serve(); close(done) })
-	timedOut := clock.Wait(w.clock, w.timeout, done)
+	timedOut := clock.Wait(w.stripes.At(0).clock, w.timeout, done)
 	if p.Leave(timedOut); timedOut {
 		to.timedOut.Add(1)
 	} else if to.served.Add(1); time.Since(began) > second {
@@ -125,9 +125,9 @@ func TestModestOwnerMayOverlapCalls(t *testing.T) {
 		w.serve = sleeps(4 * second)
 		w.offer(100, 0, greedy)
 		synctest.Wait()
-		w.mu.Lock()
-		w.limit.current = 32 // as an adaptive budget does once the calls turn out to be slow
-		w.mu.Unlock()
+		w.stripes.At(0).mu.Lock()
+		w.stripes.At(0).limit.current = 32 // as an adaptive budget does once the calls turn out to be slow
+		w.stripes.At(0).mu.Unlock()
 		w.want("served", &w.offer(6, 3*second, func(int) context.Context { return player(1) }).served, 6, 6)
 	})
 }
@@ -235,5 +235,30 @@ func TestSlownessIsNotSaturation(t *testing.T) {
 			w.want(name+": refused", &first.refused, 0, 0)
 			w.want(name+": refused at a higher rate", &doubled.refused, 0, 0)
 		})
+	}
+}
+
+// TestStripesShareThePlaces checks that a node with many cores runs as many calls as one with few.
+func TestStripesShareThePlaces(t *testing.T) {
+	for running, stripes := range map[int]int{4: 1, 64: 2, 1024: 8} {
+		b := NewSet(clock.Real(), 64).Get(Options{Name: "test", Running: running, Stall: time.Hour})
+		var places []Place
+		for {
+			p, err := b.Enter(t.Context())
+			if err != nil {
+				break
+			}
+			places = append(places, p)
+		}
+		s := b.Stats()
+		if len(b.stripes.All()) != stripes || s.Running != running || s.Limit != running || s.Refused != 1 {
+			t.Errorf("%d stripes have %+v, want %d with %d places", len(b.stripes.All()), s, stripes, running)
+		}
+		for _, p := range places {
+			p.Leave(false)
+		}
+		if s := b.Stats(); s.Running != 0 {
+			t.Errorf("%d calls still run", s.Running)
+		}
 	}
 }

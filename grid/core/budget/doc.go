@@ -19,6 +19,9 @@
 //
 // # Invariants
 //
+// On a node with many cores, a large budget is divided into stripes, which take the calls in turn.
+// The invariants hold for each stripe.
+//
 //	I1  At most Running + Running/8 calls run, and at most WaitingMax wait.
 //	I2  No call waits while a place is free.
 //	I3  A budget keeps state only for owners that have a running or waiting call.

@@ -23,8 +23,8 @@ const (
 // as saturated if its latency rises and falls with the number of concurrent calls. The limit then
 // aims for 1.5 times the unloaded latency, which keeps the dependency busy.
 type limit struct {
-	most, current int
-	needed        time.Duration // when the limit was last lowered or last delayed a call
+	least, most, current int
+	needed               time.Duration // when the limit was last lowered or last delayed a call
 
 	// The calls that have finished since the limit was last evaluated.
 	durations       [sampleCalls]time.Duration
@@ -69,7 +69,7 @@ func (l *limit) observe(load int, took time.Duration, timedOut bool, now time.Du
 		l.compare(s)
 	}
 	l.calls, l.timeouts = 0, 0
-	next := min(max(l.next(s), limitMin), l.most)
+	next := min(max(l.next(s), l.least), l.most)
 	if next < l.current {
 		l.needed = now
 	}
@@ -99,7 +99,7 @@ func (l *limit) compare(s sample) {
 	case busy.load <= calm.load+calm.load/8: // similar concurrency: refresh the reference
 		l.reference = sample{l.reference.load, s.low, s.median, s.high}
 	}
-	if s.load <= limitMin {
+	if s.load <= l.least {
 		l.unloaded = s.median
 	}
 }

@@ -10,10 +10,11 @@ import (
 	"github.com/thronggrid/throng/grid/core/clock"
 )
 
-// WaitingMax is how many calls may wait for one budget. One owner may queue half as many.
+// WaitingMax is how many calls may wait for one budget, for every eight cores. One owner may queue
+// half as many.
 const WaitingMax = 4096
 
-// waiter is a queued call. Budget.mu guards its fields until done is closed.
+// waiter is a queued call. stripe.mu guards its fields until done is closed.
 type waiter struct {
 	owner grid.ID
 	until time.Duration // the latest time at which the call may start
@@ -29,7 +30,7 @@ func (s share) queue() *list.List { return s.turn.Value.(*list.List) }
 
 // patience returns how long a new request from the owner may wait in the queue. The time is shorter
 // during overload.
-func (b *Budget) patience(owner grid.ID, now time.Duration) time.Duration {
+func (b *stripe) patience(owner grid.ID, now time.Duration) time.Duration {
 	if now >= b.shedding {
 		return b.options.Wait
 	}
@@ -41,7 +42,7 @@ func (b *Budget) patience(owner grid.ID, now time.Duration) time.Duration {
 
 // mayWait reports whether the queue has room for a call of the owner, and would probably start it
 // within the given time.
-func (b *Budget) mayWait(owner grid.ID, within, now time.Duration) bool {
+func (b *stripe) mayWait(owner grid.ID, within, now time.Duration) bool {
 	rounds, room := 1, WaitingMax
 	if s := b.shares[owner]; s.turn != nil {
 		rounds += s.queue().Len()
@@ -55,7 +56,7 @@ func (b *Budget) mayWait(owner grid.ID, within, now time.Duration) bool {
 }
 
 // enqueue queues a call, or refuses it if it would wait too long.
-func (b *Budget) enqueue(ctx context.Context, owner grid.ID, now time.Duration) (*waiter, error) {
+func (b *stripe) enqueue(ctx context.Context, owner grid.ID, now time.Duration) (*waiter, error) {
 	if ctx.Err() != nil {
 		return nil, Refusal(b.options.Name, 0) // the caller gave up, which does not show overload
 	}
@@ -86,12 +87,12 @@ func (b *Budget) enqueue(ctx context.Context, owner grid.ID, now time.Duration) 
 }
 
 // nextReview returns the time until a queued call must be refused, unless some call finishes first.
-func (b *Budget) nextReview(w *waiter, now time.Duration) time.Duration {
+func (b *stripe) nextReview(w *waiter, now time.Duration) time.Duration {
 	return min(w.until, b.progress+b.options.Stall+2*b.typical) - now + time.Microsecond
 }
 
 // review refuses a queued call if it has waited too long or the dependency hangs.
-func (b *Budget) review(w *waiter) {
+func (b *stripe) review(w *waiter) {
 	now := b.now()
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -105,7 +106,7 @@ func (b *Budget) review(w *waiter) {
 }
 
 // await blocks until a queued call starts or is refused.
-func (b *Budget) await(ctx context.Context, w *waiter) (Place, error) {
+func (b *stripe) await(ctx context.Context, w *waiter) (Place, error) {
 	select {
 	case <-w.done:
 	case <-ctx.Done():
@@ -119,7 +120,7 @@ func (b *Budget) await(ctx context.Context, w *waiter) (Place, error) {
 }
 
 // startWaiters gives the free places to queued calls, taking one from each owner in turn.
-func (b *Budget) startWaiters(now time.Duration) {
+func (b *stripe) startWaiters(now time.Duration) {
 	for b.stats.Waiting > 0 && b.stats.Running < b.limit.current {
 		turn := b.turns.Front()
 		b.turns.MoveToBack(turn)
@@ -129,7 +130,7 @@ func (b *Budget) startWaiters(now time.Duration) {
 }
 
 // dequeue removes a call from the queue and wakes it with a place or an error.
-func (b *Budget) dequeue(w *waiter, p Place, err error) {
+func (b *stripe) dequeue(w *waiter, p Place, err error) {
 	s := b.shares[w.owner]
 	if s.queue().Remove(w.entry); s.queue().Len() == 0 {
 		b.turns.Remove(s.turn)

@@ -12,9 +12,11 @@ import (
 // Set holds a node's budgets by name.
 type Set struct {
 	clock clock.Clock
+	cores int
+
+	budgets sync.Map // name → *Budget; written under mu
 
 	mu      sync.Mutex
-	budgets map[string]*Budget
 	sources []func() Stats
 }
 
@@ -27,20 +29,34 @@ type Stats struct {
 	Micros            uint64 // total duration of finished calls, without their time in the queue
 }
 
-// NewSet returns an empty Set.
-func NewSet(c clock.Clock) *Set { return &Set{clock: c, budgets: make(map[string]*Budget)} }
+// Add adds the counts of other to s.
+func (s *Stats) Add(other Stats) {
+	s.Limit += other.Limit
+	s.Running += other.Running
+	s.Waiting += other.Waiting
+	s.Admitted += other.Admitted
+	s.Refused += other.Refused
+	s.Micros += other.Micros
+}
+
+// NewSet returns an empty Set for a node with the given number of cores.
+func NewSet(c clock.Clock, cores int) *Set {
+	return &Set{clock: c, cores: cores}
+}
 
 // Get returns the budget named o.Name, and creates it on first use. Budgets are never removed, so
 // clients must not be able to choose names.
 func (s *Set) Get(o Options) *Budget {
+	if b, found := s.budgets.Load(o.Name); found {
+		return b.(*Budget)
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	b := s.budgets[o.Name]
-	if b == nil {
-		b = newBudget(o, s.clock)
-		s.budgets[o.Name], s.sources = b, append(s.sources, b.Stats)
+	b, found := s.budgets.LoadOrStore(o.Name, newBudget(o, s.clock, s.cores))
+	if !found {
+		s.sources = append(s.sources, b.(*Budget).Stats)
 	}
-	return b
+	return b.(*Budget)
 }
 
 // Include adds a source of metrics to Set.Stats. It is for queues that limit their load without a

@@ -46,7 +46,7 @@ func Peek(calls grid.Calls, slot grid.Slot, kind grid.Kind, body []byte) []byte 
 		return nil
 	}
 	b := c.takeBatcher()
-	defer c.batchers.put(b)
+	defer b.release()
 	reply, err := b.shards.Read(slot, grid.Stale, kind, body, nil)
 	if err == nil {
 		_, reply, _ = grid.CutStale(reply)

@@ -1,9 +1,7 @@
 package call
 
 import (
-	"cmp"
 	"context"
-	"runtime"
 	"strconv"
 	"sync"
 	"time"
@@ -33,7 +31,7 @@ type budgets struct {
 }
 
 func newBudgets(o *Options) *budgets {
-	set, cores := o.Budgets, cmp.Or(o.Cores, runtime.GOMAXPROCS(0))
+	set, cores := o.Budgets, o.Cores
 	return &budgets{set: set, shardOf: o.ShardOf,
 		writes:  set.Get(DatabaseBudget("database writes", WorkersMax)),
 		history: set.Get(DatabaseBudget("chat history", max(8, 2*cores))),

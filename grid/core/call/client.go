@@ -1,19 +1,21 @@
 package call
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"log/slog"
 	"reflect"
+	"runtime"
 	"runtime/debug"
-	"sync"
 	"sync/atomic"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/rate"
+	"github.com/thronggrid/throng/grid/core/striped"
 	"github.com/thronggrid/throng/grid/core/telemetry"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
@@ -43,7 +45,7 @@ type Client struct {
 	list        []grid.Op
 	ops         map[grid.Kind]*grid.Op    // the operations in c.list, by kind
 	hooks       atomic.Pointer[hookTable] // nil if there are no hooks
-	repeats     repeats
+	repeats     *striped.Set[repeats]
 	refusals    refusals
 	stateLimits atomic.Pointer[grid.Limits]
 	rates       atomic.Pointer[Rates]
@@ -53,7 +55,7 @@ type Client struct {
 	addresses rate.Buckets // login rate limit per client network
 
 	// IDs issues request IDs for writes that arrive without one.
-	IDs RequestIDs
+	IDs *RequestIDs
 
 	// Telemetry holds the request metrics of all transports.
 	Telemetry *telemetry.Registry
@@ -61,8 +63,8 @@ type Client struct {
 
 	budgets *budgets
 
-	workers  pool[worker]
-	batchers pool[batcher]
+	workers  *striped.Set[pool[worker]]
+	batchers *striped.Set[pool[batcher]]
 }
 
 // New returns a Client that serves the operations listed by o.Ops.
@@ -70,11 +72,14 @@ func New(o Options) *Client {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
+	o.Cores = cmp.Or(o.Cores, runtime.GOMAXPROCS(0))
 	if o.Budgets == nil {
-		o.Budgets = budget.NewSet(clock.Real())
+		o.Budgets = budget.NewSet(clock.Real(), o.Cores)
 	}
-	c := &Client{options: o, ops: make(map[grid.Kind]*grid.Op),
-		budgets: newBudgets(&o)}
+	stripes := striped.Count(o.Cores)
+	c := &Client{options: o, ops: make(map[grid.Kind]*grid.Op), budgets: newBudgets(&o),
+		repeats: newRepeats(stripes), IDs: newRequestIDs(stripes, o.Random),
+		workers: newPools[worker](stripes), batchers: newPools[batcher](stripes)}
 	c.options.Services.Records = c.budgets.over(o.Services.Records)
 	if o.Ops != nil {
 		c.options.Services.Calls = c
@@ -92,7 +97,6 @@ func New(o Options) *Client {
 		Ops: c.list, Logger: o.Logger, ShardOf: o.ShardOf})
 	c.recorder = c.Telemetry.NewRecorder()
 	c.rates.Store(&Rates{})
-	c.IDs.random = o.Random
 	return c
 }
 
@@ -258,7 +262,7 @@ func (c *Client) ask(
 ) (reply []byte, err error) {
 	if !op.Write {
 		w := c.take(r)
-		defer c.put(w)
+		defer w.release()
 		return w.read(ctx, op, grid.Leader, r.Slot, body)
 	}
 	b := c.budgets.writes
@@ -267,7 +271,7 @@ func (c *Client) ask(
 	}
 	err = b.Do(ctx, func() error {
 		w := c.take(r)
-		defer c.put(w)
+		defer w.release()
 		reply, err = w.write(ctx, op, r.Slot, id, body)
 		return err
 	})
@@ -310,7 +314,7 @@ func (c *Client) Query(
 	ctx context.Context, slot grid.Slot, kind grid.Kind, body []byte,
 ) ([]byte, error) {
 	w := c.take(new(telemetry.Request)) // internal queries are not recorded in metrics
-	defer c.put(w)
+	defer w.release()
 	return w.readSlot(ctx, grid.Leader, slot, kind, body)
 }
 
@@ -344,45 +348,8 @@ func (c *Client) Gather(
 	ctx context.Context, op *grid.Op, level grid.Level, body, part []byte,
 ) ([]byte, error) {
 	w := c.take(new(telemetry.Request)) // the calling transport records the metrics
-	defer c.put(w)
+	defer w.release()
 	return w.gather(ctx, op, level, body, part)
-}
-
-// take returns an idle worker from the pool, or a new one. The pool needs no size limit, because
-// package budget limits the requests in flight.
-func (c *Client) take(r *telemetry.Request) *worker {
-	if w := c.workers.take(); w != nil {
-		w.request = r
-		return w
-	}
-	w := &worker{request: r, ids: &c.IDs, budgets: c.budgets, outcomes: make(chan outcome, 1)}
-	w.shards = c.options.Shards.Open(w.deliver)
-	return w
-}
-
-func (c *Client) put(w *worker) { c.workers.put(w) }
-
-// pool holds idle values. Unlike sync.Pool it never drops one, because a shard client cannot be
-// closed.
-type pool[T any] struct {
-	mu   sync.Mutex
-	idle []*T
-}
-
-// take returns an idle value, or nil.
-func (p *pool[T]) take() (x *T) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if n := len(p.idle); n > 0 {
-		x, p.idle = p.idle[n-1], p.idle[:n-1]
-	}
-	return x
-}
-
-func (p *pool[T]) put(x *T) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.idle = append(p.idle, x)
 }
 
 // Changes reports whether the operation of the given kind can modify state.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/striped"
 )
 
 // RepeatsBytesMax is the size of a node's cache of hook results for recent writes. An entry counts
@@ -39,8 +40,15 @@ func digestOf(kind grid.Kind, id grid.RequestID, request []byte) digest {
 // after it reconnects. Each write is applied only once, so its hooks should also run only once.
 type repeats struct {
 	sync.Mutex
-	young, old map[digest]repeat // two cache generations, rotated at half of RepeatsBytesMax
+	young, old map[digest]repeat // two cache generations, rotated at half of bytesMax
 	bytes      int               // size of the young generation
+	bytesMax   int               // this stripe's share of RepeatsBytesMax
+}
+
+func newRepeats(stripes int) *striped.Set[repeats] {
+	return striped.New(stripes, func(int) *repeats {
+		return &repeats{bytesMax: RepeatsBytesMax / stripes}
+	})
 }
 
 type repeat struct {
@@ -63,8 +71,10 @@ func (r *repeats) get(id digest, now int64) repeat {
 }
 
 func (r *repeats) put(id digest, x repeat) {
-	if r.young == nil || r.bytes > RepeatsBytesMax/2 {
-		r.young, r.old, r.bytes = make(map[digest]repeat), r.young, 0
+	if r.young == nil || r.bytes > r.bytesMax/2 {
+		r.old = r.young
+		r.young = make(map[digest]repeat)
+		r.bytes = 0
 	}
 	r.young[id] = x
 	r.bytes += repeatBytes + len(x.changed)
@@ -74,7 +84,9 @@ func (r *repeats) put(id digest, x repeat) {
 // write within RepeatsTimeMax. If the hook rejected the write, it does run again, because the write
 // was not applied.
 func (c *Client) Once(h *Hook, kind grid.Kind, numbers grid.RequestID, request []byte) *Hook {
-	r, once, id := &c.repeats, *h, digestOf(kind, numbers, request)
+	id := digestOf(kind, numbers, request)
+	r := c.repeats.At(uint64(id[0]))
+	once := *h
 	if h.Before != nil {
 		once.Before = func(ctx context.Context, by *grid.Caller, request []byte) ([]byte, error) {
 			r.Lock()
@@ -109,7 +121,8 @@ func (r *repeats) passed(id digest, was, made []byte, now int64) repeat {
 	r.Lock()
 	defer r.Unlock()
 	x := r.get(id, now)
-	if x.before = true; !bytes.Equal(was, made) {
+	x.before = true
+	if !bytes.Equal(was, made) {
 		x.changed = made
 	}
 	r.put(id, x)

@@ -9,9 +9,9 @@ import (
 	"github.com/thronggrid/throng/grid"
 )
 
-func newRequestIDs() *RequestIDs {
+func testIDs(stripes int) *RequestIDs {
 	n := 0
-	return &RequestIDs{random: func(b []byte) { n++; b[0], b[1] = byte(n), byte(n>>8) }}
+	return newRequestIDs(stripes, func(b []byte) { n++; b[0], b[1] = byte(n), byte(n>>8) })
 }
 
 // TestRequestIDsModel checks that IDs are unique and that Low is the lowest unanswered number, in whatever order the
@@ -22,7 +22,7 @@ func TestRequestIDsModel(t *testing.T) {
 		handle uint32
 	}
 	rapid.Check(t, func(t *rapid.T) {
-		p, last := newRequestIDs(), map[grid.ID]uint64{}
+		p, last := testIDs(rapid.IntRange(1, 3).Draw(t, "stripes")), map[grid.ID]uint64{}
 		var pending []write
 		for range 10 {
 			for range rapid.IntRange(0, 100).Draw(t, "issued") {
@@ -46,7 +46,7 @@ func TestRequestIDsModel(t *testing.T) {
 // TestRequestIDsAreShared checks that the number of client IDs depends on the writes in flight, not on their total, and
 // that an unanswered write blocks only its own client ID.
 func TestRequestIDsAreShared(t *testing.T) {
-	p := newRequestIDs()
+	p := testIDs(1)
 	p.Issue(0)
 	for range 100 {
 		var handles [2 * grid.RequestsMax]uint32
@@ -57,7 +57,7 @@ func TestRequestIDsAreShared(t *testing.T) {
 			p.Release(h)
 		}
 	}
-	if len(p.windows) != 3 {
-		t.Errorf("%d client IDs, want 3", len(p.windows))
+	if n := len(p.stripes.At(0).all); n != 3 {
+		t.Errorf("%d client IDs, want 3", n)
 	}
 }

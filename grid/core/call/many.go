@@ -63,7 +63,7 @@ func (c *Client) queryMany(ctx context.Context, q *Queries) error {
 	}
 	err = each(len(remote), slotsAtOnce, func(i int) error {
 		b := c.takeBatcher()
-		defer c.batchers.put(b)
+		defer b.release()
 		for some := range slices.Chunk(remote[i].all, queriesAtOnce) {
 			err := remote[i].budget.Do(ctx, func() error { return b.ask(ctx, q.Kind, some) })
 			if err != nil {
@@ -85,7 +85,7 @@ func (c *Client) queryMany(ctx context.Context, q *Queries) error {
 // queryLocal runs the queries that this node can answer, and returns the others.
 func (c *Client) queryLocal(q *Queries) (remote []shardQueries, _ error) {
 	b := c.takeBatcher()
-	defer c.batchers.put(b)
+	defer b.release()
 	for i := range q.Count {
 		slot, body := q.Body(i, b.body[:0])
 		reply, err := b.shards.Read(slot, grid.Leader, q.Kind, body, b.reply[:0])
@@ -108,6 +108,7 @@ func (c *Client) queryLocal(q *Queries) (remote []shardQueries, _ error) {
 
 // batcher is like a worker, but has several queries in flight.
 type batcher struct {
+	pool   *pool[batcher]
 	shards grid.ShardClient
 	body   [64]byte // buffers for local queries
 	reply  [512]byte
@@ -117,15 +118,6 @@ type batcher struct {
 	queries []remoteQuery // the current batch
 	left    int           // its unanswered queries
 	done    chan struct{} // closed when left reaches zero
-}
-
-func (c *Client) takeBatcher() *batcher {
-	b := c.batchers.take()
-	if b == nil {
-		b = new(batcher)
-		b.shards = c.options.Shards.Open(b.deliver)
-	}
-	return b
 }
 
 // ask sends the queries together and stores their results in them.

@@ -26,6 +26,7 @@ var errUnknown = &fault.Error{Code: fault.Unavailable, Unknown: true,
 // worker sends one request at a time and waits for its outcome. It belongs to the goroutine that
 // took it from the pool.
 type worker struct {
+	pool     *pool[worker]
 	shards   grid.ShardClient
 	ids      *RequestIDs
 	budgets  *budgets

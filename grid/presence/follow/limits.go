@@ -18,10 +18,6 @@ const (
 	// not enforced. Every node receives every change, so more nodes do not raise it.
 	RatedChanges = 250_000
 
-	// partitionLoops is how many event loops share a partition. Follows take about 3% of the CPU
-	// time of a join, and each partition needs memory for the users that it caches.
-	partitionLoops = 8
-
 	queriesMax    = 8192  // with this many queries in flight, new follows and refreshes wait
 	heldMax       = 64    // status changes buffered per user while a read is in flight
 	requestsTurn  = 64    // follow requests started per iteration of partition.run

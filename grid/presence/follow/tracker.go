@@ -8,6 +8,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/striped"
 	"github.com/thronggrid/throng/grid/presence"
 )
 
@@ -48,7 +49,7 @@ func New(
 	open func(grid.Deliver) grid.ShardClient, g Gateway, loops int, c clock.Clock,
 	moved func() bool,
 ) *Tracker {
-	partitions := (loops + partitionLoops - 1) / partitionLoops
+	partitions := striped.Count(loops)
 	t := &Tracker{shared: shared{open: open, gateway: g, clock: c, atLevel: moved,
 		count: partitions}}
 	for range partitions {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/striped"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/presence"
@@ -48,7 +49,7 @@ func newWorld(t testing.TB) *world { return newPartitionedWorld(t, 1) }
 func newPartitionedWorld(t testing.TB, partitions int) *world {
 	w := &world{t: t, streams: presence.New(), views: map[uint64]map[grid.ID]view{}, nodes: map[grid.Slot]bool{}}
 	open := func(deliver grid.Deliver) grid.ShardClient { return client{w, deliver} }
-	w.Tracker = New(open, w, partitions*partitionLoops, w, func() bool { return w.level5 })
+	w.Tracker = New(open, w, partitions*striped.Cores, w, func() bool { return w.level5 })
 	w.partition = w.partitions[0]
 	return w
 }

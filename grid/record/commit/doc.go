@@ -20,6 +20,9 @@
 // stays in the queue while a running group has one of its owners (record.Owner). Writes to one busy
 // group or player therefore collect and share the next transaction, and others pass them.
 //
+// A node with many cores has several queues (Options.Queues). They treat each other like different
+// nodes: the store orders their conflicting transactions.
+//
 // # Deduplication
 //
 // A client numbers its writes (grid.RequestID) and retries with the same number after losing its

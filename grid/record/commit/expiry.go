@@ -23,13 +23,16 @@ const expiresAtOnce = 64
 // ones. That gets a transaction of its own, or it would delay each group and make concurrent groups
 // conflict.
 func (c *committer) expireClients(renewed int, now int64) {
+	if renewed > 0 {
+		c.renewed.Store(now)
+	}
 	owed := c.expiries.Add(int64(renewed * expiresMax))
 	if owed < expiresAtOnce || c.expiring.Swap(true) {
 		return
 	}
 	limit := int(min(c.expiries.Swap(0), record.RowsMax))
+	now = c.renewed.Load()
 	go func() {
-		defer c.expiring.Store(false)
 		var next expiry
 		err := c.options.Records.Update(context.Background(), func(tx record.Tx) error {
 			next = c.expiry
@@ -38,6 +41,8 @@ func (c *committer) expireClients(renewed int, now int64) {
 		if err == nil {
 			c.expiry = next
 		}
+		c.expiring.Store(false)
+		c.expireClients(0, now) // more may have become due meanwhile
 	}()
 }
 

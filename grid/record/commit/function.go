@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/striped"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -35,21 +36,39 @@ func (f *function) call(tx record.Tx) error {
 // batcher implements record.Batcher. Its View and Update bypass the queue.
 type batcher struct {
 	record.Store
-	committer *committer
+	queues *striped.Set[committer]
 }
 
-// Records returns Options.Records as a store whose batches share the queue of s.
+// Records returns Options.Records as a store whose batches share the queues of s.
 func (s Shards) Records() record.Batcher {
-	return batcher{s.committer.options.Records, s.committer}
+	return batcher{s.shared.options.Records, s.queues}
 }
 
 // Batch implements record.Batcher.
 func (b batcher) Batch(ctx context.Context, p *record.Plan, run func(record.Tx) error) error {
+	r := &request{plan: *p, owners: p.AppendOwners(nil, false)}
+	if len(r.owners) > 0 {
+		// Equal plans then share transactions, instead of waiting for each other's locks.
+		return b.queues.At(uint64(r.owners[0])).runFunction(ctx, r, run)
+	}
+	all := b.queues.All()
+	for _, c := range all[1:] {
+		err := c.runFunction(ctx, new(request), func(record.Tx) error { return nil })
+		if err != nil {
+			return err
+		}
+	}
+	return all[0].runFunction(ctx, r, run)
+}
+
+// runFunction queues a function, and waits for its outcome.
+func (c *committer) runFunction(ctx context.Context, r *request, run func(record.Tx) error) error {
 	f := &function{run: run, done: make(chan error, 1)}
-	if err := b.committer.enqueue(&request{function: f, plan: *p}); err != nil {
+	r.function = f
+	if err := c.enqueue(r); err != nil {
 		return err
 	}
-	b.committer.wake()
+	c.wake()
 	select {
 	case err := <-f.done:
 		return err
@@ -63,7 +82,7 @@ func (b batcher) Batch(ctx context.Context, p *record.Plan, run func(record.Tx) 
 
 // Later implements record.Batcher.
 func (b batcher) Later(run func(record.Tx) error) {
-	c := b.committer
+	c := b.queues.Next()
 	err := c.enqueue(&request{function: &function{run: run, done: make(chan error, 1)}})
 	if err == nil && !c.waking.Swap(true) {
 		c.options.Clock.AfterFunc(grid.LingerTime, func() {

@@ -1,8 +1,8 @@
 package commit
 
 const (
-	// QueueBytesMax is how many bytes of writes may wait for record tables. Up to four very large
-	// writes can exceed it.
+	// QueueBytesMax is how many bytes of writes may wait for record tables, for every eight cores.
+	// Up to four very large writes can exceed it.
 	QueueBytesMax = 32 << 20
 	// OutcomeBytesMax is the size of the largest outcome that is stored for retries. The
 	// acknowledgements of storage.BatchObjectsMax objects must fit.

@@ -118,7 +118,15 @@ func (c *committer) stats() budget.Stats {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	s := c.mu.load.stats
-	s.Name = queueName
-	s.Limit = groupWritesMax * c.options.GroupsMax()
+	s.Limit = groupWritesMax * c.groupsMax()
 	return s
+}
+
+// stats returns the metrics of all queues together.
+func (s Shards) stats() budget.Stats {
+	sum := budget.Stats{Name: queueName}
+	for _, c := range s.queues.All() {
+		sum.Add(c.stats())
+	}
+	return sum
 }

@@ -32,7 +32,6 @@ func (r *request) bytes() int {
 
 // enqueue adds a write to the queue. It does not start a transaction.
 func (c *committer) enqueue(r *request) error {
-	r.owners = r.plan.AppendOwners(r.owners, false)
 	r.came = c.options.Clock.Micros()
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -52,10 +51,13 @@ func (c *committer) enqueue(r *request) error {
 func (c *committer) saturated() bool {
 	long := len(c.mu.waiting) >= fullWrites || c.mu.bytes >= groupBytesMax
 	if long && !c.mu.blocked {
-		return c.mu.groups >= c.options.GroupsMax()
+		return c.mu.groups >= c.groupsMax()
 	}
-	return c.mu.groups >= c.options.Groups()
+	return c.mu.groups >= min(c.options.Groups(), c.groupsMax())
 }
+
+// groupsMax returns this queue's share of Options.GroupsMax.
+func (c *committer) groupsMax() int { return max(1, c.options.GroupsMax()/c.options.Queues) }
 
 // wake lets the queued writes start.
 func (c *committer) wake() {

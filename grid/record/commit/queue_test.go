@@ -237,3 +237,43 @@ func TestStuckGroupRefusesNobody(t *testing.T) {
 		s.want(t, 2, 1, "a@10 OK", "b@4 OK")
 	})
 }
+
+// TestQueuesShareARow gives several queues the same writes to one row. Each write must be applied once.
+func TestQueuesShareARow(t *testing.T) {
+	const queues, writes = 3, 50
+	store, err := memory.New(append(commit.Tables, accounts)...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	shards := commit.Over(new(slots), commit.Options{Records: store, Clock: clock.Real(), Queues: queues,
+		Ops: []grid.Op{grid.Op{Kind: kindAdd, Write: true}.CommittedBy(nil, add)}})
+	var answered sync.WaitGroup
+	answered.Add(queues * writes)
+	for range queues {
+		client := shards.Open(func(o *grid.Outcomes) {
+			if o.Err != nil {
+				t.Error(o.Err)
+			}
+			answered.Add(-len(o.Refs))
+		})
+		go func() {
+			for i := range writes {
+				id := grid.RequestID{Client: grid.ID{byte(i + 1)}, Seq: 1, Low: 1}
+				if err := client.Write(0, kindAdd, id, addBody("hot", 1), grid.Ref{Conn: uint64(i)}); err != nil {
+					t.Error(err)
+					answered.Done()
+				}
+				client.Flush()
+			}
+		}()
+	}
+	answered.Wait()
+	var row *record.Row
+	err = store.View(t.Context(), func(r record.Reader) (err error) {
+		row, err = r.Get(accounts, record.String("hot"))
+		return err
+	})
+	if err != nil || row.Columns[0].Int() != writes {
+		t.Errorf("the row is %v (%v), want %d coins", row, err, writes)
+	}
+}

@@ -12,6 +12,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/gate"
+	"github.com/thronggrid/throng/grid/core/striped"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/record"
 )
@@ -30,9 +31,12 @@ type Options struct {
 	// Linger is how long a busy node waits for a fuller group, usually DefaultLinger. Zero
 	// disables the wait.
 	Linger time.Duration
-	// Groups returns how many groups may run at once. If it is nil, the answer is one.
+	// Queues is the number of independent queues. The default is one.
+	Queues int
+	// Groups returns how many groups of one queue may run at once. If it is nil, the answer is one.
 	Groups func() int
-	// GroupsMax replaces Groups while enough writes wait to fill another group. It may be nil.
+	// GroupsMax returns how many groups of all queues may run at once. A queue uses its share while
+	// enough writes wait to fill another group. It may be nil.
 	GroupsMax func() int
 	// FeatureLevel returns the feature level in force. If it is nil, every level is.
 	FeatureLevel func() uint64
@@ -43,20 +47,25 @@ type Options struct {
 	Failed func(error)
 }
 
-// committer executes the record writes of all shard clients.
-type committer struct {
+// shared is the state that all queues use.
+type shared struct {
 	options Options
 	ops     []*grid.Op // indexed by kind; nil for operations without a Commit
 
 	shortLookupsUntil atomic.Int64 // account lookups use the short timeout until then (µs)
-	waking            atomic.Bool  // a timer will call c.wake
 	clients           atomic.Uint64
 
-	filled chan struct{} // ends c.await
-
 	expiries atomic.Int64 // how many expired clients to delete next
+	renewed  atomic.Int64 // when a group last renewed clients, in µs
 	expiring atomic.Bool  // a goroutine is deleting them
 	expiry   expiry       // that goroutine's progress
+}
+
+// committer executes the writes of one queue.
+type committer struct {
+	*shared
+	waking atomic.Bool   // a timer will call c.wake
+	filled chan struct{} // ends c.await
 
 	mu struct {
 		sync.Mutex
@@ -87,34 +96,51 @@ func Over(s grid.Shards, o Options) Shards {
 	if o.GroupsMax == nil {
 		o.GroupsMax = o.Groups
 	}
-	c := &committer{options: o, filled: make(chan struct{}, 1)}
-	c.mu.load.size, c.mu.busy = groupWritesMax, map[record.Owner]int{}
+	o.Queues = max(1, o.Queues)
+	all := &shared{options: o, ops: commitOps(o.Ops)}
+	queues := striped.New(o.Queues, func(int) *committer { return newCommitter(all) })
+	shards := Shards{Shards: s, shared: all, queues: queues}
 	if o.Budgets != nil {
-		o.Budgets.Include(c.stats)
+		o.Budgets.Include(shards.stats)
 	}
-	for i := range o.Ops {
-		op := &o.Ops[i]
+	return shards
+}
+
+// commitOps returns the operations that have a Commit, indexed by kind.
+func commitOps(all []grid.Op) []*grid.Op {
+	var ops []*grid.Op
+	for i := range all {
+		op := &all[i]
 		if op.Commit == nil {
 			continue
 		}
-		for int(op.Kind) >= len(c.ops) {
-			c.ops = append(c.ops, nil)
+		for int(op.Kind) >= len(ops) {
+			ops = append(ops, nil)
 		}
-		c.ops[op.Kind] = op
+		ops[op.Kind] = op
 	}
-	return Shards{s, c}
+	return ops
+}
+
+func newCommitter(s *shared) *committer {
+	c := &committer{shared: s, filled: make(chan struct{}, 1)}
+	c.mu.load.size = groupWritesMax
+	c.mu.busy = map[record.Owner]int{}
+	return c
 }
 
 // Shards is the result of Over.
 type Shards struct {
 	grid.Shards
-	committer *committer
+	shared *shared
+	queues *striped.Set[committer]
 }
 
-// Open implements grid.Shards.
+// Open implements grid.Shards. A client keeps its queue, so its connections' writes stay in order.
 func (s Shards) Open(deliver grid.Deliver) grid.ShardClient {
-	return &client{ShardClient: s.Shards.Open(deliver), committer: s.committer, deliver: deliver,
-		salt: record.Owner(s.committer.clients.Add(1) * 0x9E3779B97F4A7C15)}
+	number := s.shared.clients.Add(1)
+	return &client{ShardClient: s.Shards.Open(deliver), committer: s.queues.At(number),
+		deliver: deliver, salt: record.Owner(number * 0x9E3779B97F4A7C15)}
 }
 
 // client is a grid.ShardClient that diverts record writes to the committer.
@@ -172,5 +198,6 @@ func (c *committer) add(
 	if op.Reads != nil {
 		op.Reads(r.body, r.plan.Get)
 	}
+	r.owners = r.plan.AppendOwners(r.owners, false)
 	return c.enqueue(r)
 }

@@ -1,4 +1,4 @@
-// Package cache implements the node-local LRU cache behind the localcache script functions.
+// Package cache implements the node-local cache behind the localcache script functions.
 //
 // Any entry may be evicted, so scripts should cache only data that they can recompute. A Cache is
 // safe for concurrent use. Its limits are EntriesMax, BytesMax and EntryBytesMax.
@@ -7,6 +7,7 @@ package cache
 import (
 	"container/list"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/thronggrid/throng/grid/fault"
@@ -30,41 +31,56 @@ type Value struct {
 type entry struct {
 	key   string
 	value Value
-	ends  time.Time // the expiry time, or zero if there is none
+	ends  time.Time     // the expiry time, or zero if there is none
+	read  atomic.Bool   // the entry has been read since it moved to the front
+	place *list.Element // in Cache.order; guarded by Cache.mu
 }
 
 func (e *entry) bytes() int { return len(e.key) + len(e.value.Text) }
 
-// Cache is an LRU cache with optional expiry.
+// Cache is a cache with optional expiry. Reads take no lock, because every call of a script may
+// read the same key. An entry that has been read gets a second chance before it is evicted.
 type Cache struct {
-	now func() time.Time
+	now   func() time.Time
+	byKey sync.Map // string → *entry; written under mu
 
 	mu    sync.Mutex
-	order list.List // holds *entry, most recently used first
-	byKey map[string]*list.Element
+	order list.List // holds *entry, the next to be evicted last
 	bytes int
 }
 
 // New returns an empty Cache that uses the given clock function to expire entries.
-func New(now func() time.Time) *Cache {
-	return &Cache{now: now, byKey: make(map[string]*list.Element)}
+func New(now func() time.Time) *Cache { return &Cache{now: now} }
+
+func (c *Cache) find(key string) *entry {
+	found, _ := c.byKey.Load(key)
+	e, _ := found.(*entry)
+	return e
 }
 
 // Get returns the value for a key, and reports whether it was found.
 func (c *Cache) Get(key string) (Value, bool) {
+	e := c.find(key)
+	if e == nil {
+		return Value{}, false
+	}
+	if !e.ends.IsZero() && !c.now().Before(e.ends) {
+		c.expire(e)
+		return Value{}, false
+	}
+	if !e.read.Load() {
+		e.read.Store(true)
+	}
+	return e.value, true
+}
+
+// expire removes an entry, unless it has been replaced.
+func (c *Cache) expire(e *entry) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	at := c.byKey[key]
-	if at == nil {
-		return Value{}, false
+	if c.find(e.key) == e {
+		c.drop(e)
 	}
-	e := at.Value.(*entry)
-	if !e.ends.IsZero() && !c.now().Before(e.ends) {
-		c.drop(at)
-		return Value{}, false
-	}
-	c.order.MoveToFront(at)
-	return e.value, true
 }
 
 // Put stores a value for ttl, or until it is evicted if ttl is 0. It fails if the entry exceeds
@@ -79,23 +95,34 @@ func (c *Cache) Put(key string, v Value, ttl time.Duration) error {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if before := c.byKey[key]; before != nil {
-		c.drop(before)
+	if before := c.find(key); before != nil {
+		c.unlink(before) // readers see it until the new entry is stored
 	}
-	c.byKey[key] = c.order.PushFront(e)
+	for c.order.Len() >= EntriesMax || c.bytes+e.bytes() > BytesMax {
+		c.evict()
+	}
+	e.place = c.order.PushFront(e)
 	c.bytes += e.bytes()
-	for len(c.byKey) > EntriesMax || c.bytes > BytesMax {
-		c.drop(c.order.Back())
-	}
+	c.byKey.Store(key, e)
 	return nil
+}
+
+// evict drops the oldest entry that has not been read lately.
+func (c *Cache) evict() {
+	oldest := c.order.Back().Value.(*entry)
+	for chances := c.order.Len(); chances > 0 && oldest.read.Swap(false); chances-- {
+		c.order.MoveToFront(oldest.place)
+		oldest = c.order.Back().Value.(*entry)
+	}
+	c.drop(oldest)
 }
 
 // Delete removes a key.
 func (c *Cache) Delete(key string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if at := c.byKey[key]; at != nil {
-		c.drop(at)
+	if e := c.find(key); e != nil {
+		c.drop(e)
 	}
 }
 
@@ -104,12 +131,16 @@ func (c *Cache) Clear() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.order.Init()
-	clear(c.byKey)
+	c.byKey.Clear()
 	c.bytes = 0
 }
 
-func (c *Cache) drop(at *list.Element) {
-	e := c.order.Remove(at).(*entry)
-	delete(c.byKey, e.key)
+func (c *Cache) drop(e *entry) {
+	c.unlink(e)
+	c.byKey.Delete(e.key)
+}
+
+func (c *Cache) unlink(e *entry) {
+	c.order.Remove(e.place)
 	c.bytes -= e.bytes()
 }

@@ -26,7 +26,7 @@ func TestTTL(t *testing.T) {
 	}
 }
 
-// TestBounds checks that a full cache evicts the least recently used entry.
+// TestBounds checks that a full cache evicts the oldest entry that has not been read.
 func TestBounds(t *testing.T) {
 	c := New(time.Now)
 	for i := range EntriesMax {
@@ -34,8 +34,8 @@ func TestBounds(t *testing.T) {
 	}
 	c.Get("0")
 	c.Put("more", Value{Text: "x"}, 0)
-	if _, is := c.Get("1"); is || len(c.byKey) != EntriesMax {
-		t.Errorf("%d values", len(c.byKey))
+	if _, is := c.Get("1"); is || c.order.Len() != EntriesMax {
+		t.Errorf("%d values", c.order.Len())
 	}
 	if _, is := c.Get("0"); !is {
 		t.Error("what was asked for just now is gone")
@@ -46,7 +46,11 @@ func TestBounds(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if c.bytes > BytesMax || c.bytes < BytesMax-EntryBytesMax || c.order.Len() != len(c.byKey) {
+	keys := 0
+	for range c.byKey.Range {
+		keys++
+	}
+	if c.bytes > BytesMax || c.bytes < BytesMax-EntryBytesMax || c.order.Len() != keys {
 		t.Errorf("%d bytes", c.bytes)
 	}
 	if c.Put("key", large, 0) == nil {

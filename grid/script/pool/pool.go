@@ -3,7 +3,8 @@
 //
 // The number of shared VMs is BytesMax divided by the size of a new VM. One script function can use
 // at most half that many. Each function also has a few reserved VMs, so slow functions cannot
-// starve the others.
+// starve the others. On a node with many cores, the VMs are divided into stripes, which take the
+// calls in turn.
 package pool
 
 import (
@@ -12,6 +13,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/striped"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/script/nk"
 )
@@ -34,7 +36,11 @@ type VM interface {
 }
 
 // Pool holds the VMs of one program.
-type Pool[V VM] struct {
+type Pool[V VM] struct{ stripes *striped.Set[stripe[V]] }
+
+// stripe is an independent part of a Pool.
+type stripe[V VM] struct {
+	bytesMax        int // its share of BytesMax
 	clock           clock.Clock
 	open            func() (V, error)
 	functions       map[nk.Key]quota
@@ -59,42 +65,61 @@ type idleVM[V VM] struct {
 // Loan is a borrowed VM.
 type Loan[V VM] struct {
 	VM             V
+	stripe         *stripe[V]
 	running, place semaphore
 }
 
-// New returns a pool for the given functions. It starts with one VM, and calls open for more.
-func New[V VM](c clock.Clock, functions []nk.Key, first V, open func() (V, error)) *Pool[V] {
-	size := max(BytesMax/max(first.Bytes(), 1), fewestShared)
-	p := &Pool[V]{clock: c, open: open, functions: make(map[nk.Key]quota),
-		shared: make(semaphore, size), opening: make(semaphore, openers),
-		idle: []idleVM[V]{{vm: first}}}
-	for _, k := range functions {
-		p.functions[k] = quota{make(semaphore, size/2), make(semaphore, reserved),
-			make(semaphore, openers)}
-	}
-	return p
+// New returns a pool for the given functions on a node with the given number of cores. It starts
+// with one VM, and calls open for more.
+func New[V VM](
+	c clock.Clock, cores int, functions []nk.Key, first V, open func() (V, error),
+) *Pool[V] {
+	vms := max(BytesMax/max(first.Bytes(), 1), fewestShared)
+	count := min(striped.Count(cores), vms/fewestShared)
+	size := vms / count
+	stripes := striped.New(count, func(int) *stripe[V] {
+		s := &stripe[V]{bytesMax: BytesMax / count, clock: c, open: open,
+			functions: make(map[nk.Key]quota),
+			shared:    make(semaphore, size), opening: make(semaphore, openers)}
+		for _, k := range functions {
+			s.functions[k] = quota{make(semaphore, size/2), make(semaphore, reserved),
+				make(semaphore, openers)}
+		}
+		return s
+	})
+	stripes.At(0).idle = []idleVM[V]{{vm: first}}
+	return &Pool[V]{stripes}
 }
 
 // Take borrows a VM for a call of the function k. It returns a retryable error if none becomes
 // available within the given time.
 func (p *Pool[V]) Take(ctx context.Context, k nk.Key, wait time.Duration) (l Loan[V], err error) {
-	q, deadline := p.functions[k], p.clock.Micros()+wait.Microseconds()
-	if l.running, err = p.acquire(ctx, deadline, q.running, nil); err != nil {
+	s := p.stripes.Next()
+	q := s.functions[k]
+	deadline := s.clock.Micros() + wait.Microseconds()
+	l.stripe = s
+	l.running, err = s.acquire(ctx, deadline, q.running, nil)
+	if err != nil {
 		return l, err
 	}
-	if l.place, err = p.acquire(ctx, deadline, q.reserve, p.shared); err == nil {
-		if l.VM, err = p.find(ctx, q, deadline); err == nil {
-			return l, nil
-		}
-		<-l.place
+	l.place, err = s.acquire(ctx, deadline, q.reserve, s.shared)
+	if err != nil {
+		<-l.running
+		return l, err
 	}
-	<-l.running
+	l.VM, err = s.find(ctx, q, deadline)
+	if err != nil {
+		<-l.place
+		<-l.running
+	}
 	return l, err
 }
 
 // acquire takes a permit from whichever of a and b has one first, and returns that semaphore. b may
 // be nil.
-func (p *Pool[V]) acquire(ctx context.Context, deadline int64, a, b semaphore) (semaphore, error) {
+func (p *stripe[V]) acquire(
+	ctx context.Context, deadline int64, a, b semaphore,
+) (semaphore, error) {
 	for _, s := range [...]semaphore{a, b} {
 		select {
 		case s <- struct{}{}:
@@ -119,7 +144,7 @@ func (p *Pool[V]) acquire(ctx context.Context, deadline int64, a, b semaphore) (
 // find returns an idle VM or a new one. New ones are created a few at a time, so that most of a
 // burst of calls is served by VMs that become idle meanwhile. The burst waits in its function's own
 // queue, so that a call of another function does not wait for all of it.
-func (p *Pool[V]) find(ctx context.Context, q quota, deadline int64) (vm V, err error) {
+func (p *stripe[V]) find(ctx context.Context, q quota, deadline int64) (vm V, err error) {
 	if vm, ok := p.pop(); ok {
 		return vm, nil
 	}
@@ -142,38 +167,54 @@ func (p *Pool[V]) find(ctx context.Context, q quota, deadline int64) (vm V, err 
 	return vm, err
 }
 
-func (p *Pool[V]) pop() (vm V, ok bool) {
+func (p *stripe[V]) pop() (vm V, ok bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	last := len(p.idle) - 1
 	if last < 0 {
 		return vm, false
 	}
-	vm, p.idleBytes, p.busy = p.idle[last].vm, p.idleBytes-p.idle[last].bytes, p.busy+1
-	p.idle[last], p.idle = idleVM[V]{}, p.idle[:last]
+	vm = p.idle[last].vm
+	p.idleBytes -= p.idle[last].bytes
+	p.busy++
+	p.idle[last] = idleVM[V]{}
+	p.idle = p.idle[:last]
 	return vm, true
 }
 
-// Return gives a VM back, and drops idle VMs that are unused or exceed the memory limit.
-func (p *Pool[V]) Return(l Loan[V]) {
-	now, bytes := p.clock.Micros(), l.VM.Bytes()
+// push takes a VM back, and drops idle VMs that are unused or exceed the memory limit.
+func (p *stripe[V]) push(vm V) {
+	now := p.clock.Micros()
+	bytes := vm.Bytes()
 	p.mu.Lock()
-	if p.busy--; !l.VM.Spoiled() {
-		p.idle, p.idleBytes = append(p.idle, idleVM[V]{l.VM, bytes, now}), p.idleBytes+bytes
+	defer p.mu.Unlock()
+	p.busy--
+	if !vm.Spoiled() {
+		p.idle = append(p.idle, idleVM[V]{vm, bytes, now})
+		p.idleBytes += bytes
 	}
 	for len(p.idle) > 1 &&
-		(p.idleBytes > BytesMax || now-p.idle[0].since > idleTime.Microseconds()) {
+		(p.idleBytes > p.bytesMax || now-p.idle[0].since > idleTime.Microseconds()) {
 		p.idleBytes -= p.idle[0].bytes
-		p.idle[0], p.idle = idleVM[V]{}, p.idle[1:]
+		p.idle[0] = idleVM[V]{}
+		p.idle = p.idle[1:]
 	}
-	p.mu.Unlock()
+}
+
+// Return gives a VM back.
+func (p *Pool[V]) Return(l Loan[V]) {
+	l.stripe.push(l.VM)
 	<-l.place
 	<-l.running
 }
 
 // Count returns the number of idle and borrowed VMs.
 func (p *Pool[V]) Count() (idle, busy int) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return len(p.idle), p.busy
+	for _, s := range p.stripes.All() {
+		s.mu.Lock()
+		idle += len(s.idle)
+		busy += s.busy
+		s.mu.Unlock()
+	}
+	return idle, busy
 }

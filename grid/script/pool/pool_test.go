@@ -21,7 +21,7 @@ func (v *fakeVM) Spoiled() bool { return v.spoiled }
 
 // newPool returns a pool of 20 shared VMs for the functions a to d.
 func newPool() *Pool[*fakeVM] {
-	return New(clock.Real(), []nk.Key{{Name: "a"}, {Name: "b"}, {Name: "c"}, {Name: "d"}},
+	return New(clock.Real(), 1, []nk.Key{{Name: "a"}, {Name: "b"}, {Name: "c"}, {Name: "d"}},
 		&fakeVM{bytes: BytesMax / 20}, func() (*fakeVM, error) { return new(fakeVM), nil })
 }
 
@@ -71,7 +71,7 @@ func TestDroppedVMs(t *testing.T) {
 
 func TestFailedOpenReleasesItsPlace(t *testing.T) {
 	p, failure := newPool(), errors.New("no VM")
-	p.idle, p.open = nil, func() (*fakeVM, error) { return nil, failure }
+	p.stripes.At(0).idle, p.stripes.At(0).open = nil, func() (*fakeVM, error) { return nil, failure }
 	for range 30 {
 		if _, err := p.Take(t.Context(), nk.Key{Name: "a"}, 0); err != failure {
 			t.Fatal(err)
@@ -82,7 +82,7 @@ func TestFailedOpenReleasesItsPlace(t *testing.T) {
 func TestBurstDoesNotDelayOtherFunctions(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newPool()
-		p.open = func() (*fakeVM, error) {
+		p.stripes.At(0).open = func() (*fakeVM, error) {
 			time.Sleep(time.Second)
 			return new(fakeVM), nil
 		}
@@ -95,4 +95,14 @@ func TestBurstDoesNotDelayOtherFunctions(t *testing.T) {
 		}
 		time.Sleep(time.Minute)
 	})
+}
+
+func TestStripesShareTheMemory(t *testing.T) {
+	for vms, want := range map[int]int{16: 1, 40: 2, 4096: 8} {
+		p := New(clock.Real(), 64, nil, &fakeVM{bytes: BytesMax / vms}, nil)
+		stripes := p.stripes.All()
+		if len(stripes) != want || cap(stripes[0].shared) != vms/want {
+			t.Errorf("%d VMs make %d stripes of %d", vms, len(stripes), cap(stripes[0].shared))
+		}
+	}
 }

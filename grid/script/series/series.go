@@ -39,7 +39,7 @@ const (
 
 // Set is a collection of custom metrics.
 type Set struct {
-	mu     sync.Mutex
+	mu     sync.RWMutex
 	kinds  map[string]kind // the type of each metric, by name
 	series map[string]prometheus.Metric
 }
@@ -116,12 +116,15 @@ func (s *Set) find(k kind, name string, tags map[string]string) (prometheus.Metr
 		}
 		labels[label] = strings.ToValidUTF8(value, "\uFFFD")
 	}
+	key := keyOf(name, labels)
+	if m := s.existing(k, name, key); m != nil {
+		return m, nil
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if err := s.check(k, name); err != nil {
 		return nil, err
 	}
-	key := keyOf(name, labels)
 	m := s.series[key]
 	if m == nil {
 		if len(s.series) == SeriesMax {
@@ -129,9 +132,20 @@ func (s *Set) find(k kind, name string, tags map[string]string) (prometheus.Metr
 				SeriesMax)
 		}
 		m = newMetric(k, name, labels)
-		s.kinds[name], s.series[key] = k, m
+		s.kinds[name] = k
+		s.series[key] = m
 	}
 	return m, nil
+}
+
+// existing returns a series, or nil unless it exists with the given kind.
+func (s *Set) existing(k kind, name, key string) prometheus.Metric {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	if s.kinds[name] != k {
+		return nil
+	}
+	return s.series[key]
 }
 
 // check rejects a name that another kind of metric uses. A timer also reserves its name with the

@@ -9,10 +9,13 @@ import (
 
 // addresses counts open connections per network. It is locked only when a connection opens or
 // closes, and has at most one entry per connection.
-type addresses struct {
+type addresses [networkStripes]struct {
 	sync.Mutex
 	counts map[network]int64
 }
+
+// networkStripes is how many locks a table of networks has.
+const networkStripes = 64
 
 // network is the key for per-address limits. For IPv6 it is the /64 prefix, because one client
 // controls a whole /64. An IPv4 address is mapped into the reserved IPv6 prefix 0:ffff::/32.
@@ -33,6 +36,9 @@ func networkOf(peer net.Addr) (network, netip.Addr) {
 	return network(binary.BigEndian.Uint64(b[:])), a
 }
 
+// stripe returns the index of the lock that guards n in a table of networks.
+func (n network) stripe() int { return int((n ^ n>>16 ^ n>>32) % networkStripes) }
+
 // String formats n as an IPv4 address or an IPv6 prefix.
 func (n network) String() string {
 	var b [16]byte
@@ -45,7 +51,8 @@ func (n network) String() string {
 }
 
 // add increments and returns the network's connection count.
-func (t *addresses) add(n network) int64 {
+func (all *addresses) add(n network) int64 {
+	t := &all[n.stripe()]
 	t.Lock()
 	defer t.Unlock()
 	if t.counts == nil {
@@ -56,10 +63,12 @@ func (t *addresses) add(n network) int64 {
 }
 
 // remove decrements the network's connection count.
-func (t *addresses) remove(n network) {
+func (all *addresses) remove(n network) {
+	t := &all[n.stripe()]
 	t.Lock()
 	defer t.Unlock()
-	if t.counts[n]--; t.counts[n] <= 0 {
+	t.counts[n]--
+	if t.counts[n] <= 0 {
 		delete(t.counts, n)
 	}
 }

@@ -45,8 +45,8 @@ func TestAddressesAreCounted(t *testing.T) {
 	}
 	all.remove(a)
 	all.remove(b)
-	if len(all.counts) != 1 || all.add(a) != 2 {
-		t.Fatalf("left: %v", all.counts)
+	if _, kept := all[b.stripe()].counts[b]; kept || all.add(a) != 2 {
+		t.Fatalf("left: %v and %v", all[a.stripe()].counts, all[b.stripe()].counts)
 	}
 }
 

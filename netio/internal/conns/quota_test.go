@@ -1,6 +1,9 @@
 package conns
 
-import "testing"
+import (
+	"sync"
+	"testing"
+)
 
 func TestQuotaShares(t *testing.T) {
 	type step struct {
@@ -28,10 +31,44 @@ func TestQuotaShares(t *testing.T) {
 		for i := range all {
 			q.release(&all[i])
 		}
-		if q.usage() != 0 || len(q.held) != 0 {
-			t.Errorf("%s: %d is still used, by %v", name, q.usage(), q.held)
+		checkUnused(t, &q)
+	}
+}
+
+func checkUnused(t *testing.T, q *quota) {
+	t.Helper()
+	if q.usage() != 0 {
+		t.Errorf("%d is still used", q.usage())
+	}
+	for i := range q.routes {
+		if n := q.routes[i].Load(); n != 0 {
+			t.Errorf("a route still uses %d", n)
 		}
 	}
+	for i := range q.networks {
+		if held := q.networks[i].held; len(held) > 0 {
+			t.Errorf("networks still use %v", held)
+		}
+	}
+}
+
+func TestConcurrentClaimsKeepTheTotal(t *testing.T) {
+	q := quota{total: 100, small: 100}
+	var all sync.WaitGroup
+	for n := range 8 {
+		all.Go(func() {
+			var held claim
+			for i := range 2000 {
+				q.replace(&held, claim{amount: i * 7 % 60, network: network(n % 3), route: "ab"[:n%3]})
+				if used := q.usage(); used > q.total {
+					t.Errorf("%d of %d are used", used, q.total)
+				}
+			}
+			q.release(&held)
+		})
+	}
+	all.Wait()
+	checkUnused(t, &q)
 }
 
 func TestRouteOf(t *testing.T) {

@@ -3,6 +3,7 @@ package conns
 import (
 	"runtime/debug"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/thronggrid/throng/grid/fault"
@@ -27,14 +28,15 @@ type Workers struct {
 	server *Server
 	queue  chan *job
 	all    sync.WaitGroup
-
-	mu   sync.Mutex
-	free int // how many more jobs may run
+	size   int64 // how many jobs may run at once
+	// jobs counts the running and queued jobs. A job is counted just before it enters the queue,
+	// and its place passes on just before the next job leaves the queue.
+	jobs atomic.Int64
 }
 
 // NewWorkers returns a pool that runs up to n jobs at once.
 func (s *Server) NewWorkers(n int) *Workers {
-	return &Workers{server: s, queue: make(chan *job, JobsMax), free: n}
+	return &Workers{server: s, queue: make(chan *job, JobsMax+n), size: int64(n)}
 }
 
 // Waiting returns the number of queued jobs.
@@ -45,12 +47,9 @@ func (w *Workers) Wait() { w.all.Wait() }
 
 // next returns the queued job that takes the place of a finished one, or nil.
 func (w *Workers) next() *job {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if len(w.queue) > 0 && w.server.running.Err() == nil {
+	if w.jobs.Add(-1) >= w.size && w.server.running.Err() == nil {
 		return <-w.queue
 	}
-	w.free++
 	w.server.working.Add(-1)
 	w.all.Done()
 	return nil
@@ -90,28 +89,37 @@ func (j *job) execute() {
 // Submit runs the callback on a worker. The function that the callback returns then runs on k's
 // loop, if k is still open. If the queue is full, Submit returns an error for the client.
 func (w *Workers) Submit(k *Conn, work func() (then func())) error {
-	j := &job{conn: k, pool: w, work: work}
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if w.free > 0 {
-		w.free--
-		k.Jobs++
-		w.server.working.Add(1)
-		w.all.Add(1)
-		if k.loop.runner.add(j); w.free == 0 {
-			k.loop.runner.dispatch() // the batch cannot grow
-		}
-		return nil
-	}
-	select {
-	case w.queue <- j:
-		k.Jobs++
-		return nil
-	default:
-		e := fault.New(fault.ResourceExhausted,
-			"the server's worker queue is full: retry later")
+	jobs, counted := w.count()
+	if !counted {
+		e := fault.New(fault.ResourceExhausted, "the server's worker queue is full: retry later")
 		e.Retry = 100 * time.Millisecond
 		return e
+	}
+	k.Jobs++
+	j := &job{conn: k, pool: w, work: work}
+	if jobs > w.size {
+		w.queue <- j // never blocks
+		return nil
+	}
+	w.server.working.Add(1)
+	w.all.Add(1)
+	k.loop.runner.add(j)
+	if jobs == w.size {
+		k.loop.runner.dispatch() // the batch cannot grow
+	}
+	return nil
+}
+
+// count adds a job to w.jobs unless the queue is full, and returns the new number.
+func (w *Workers) count() (jobs int64, counted bool) {
+	for {
+		before := w.jobs.Load()
+		if before >= w.size+JobsMax {
+			return before, false
+		}
+		if w.jobs.CompareAndSwap(before, before+1) {
+			return before + 1, true
+		}
 	}
 }
 

@@ -87,7 +87,7 @@ func (l *Loop) stage(k *Conn, w *write, n int) error {
 // retry a write. For them, submit replaces id with a request ID from the node's shared pool, which
 // Settle later releases.
 func (l *Loop) submit(k *Conn, ref grid.Ref, id grid.RequestID, body []byte) error {
-	ids := &l.server.options.Calls.IDs
+	ids := l.server.options.Calls.IDs
 	if id.Seq != 0 && k.Protocol() != nil {
 		id, ref.Issued = ids.Issue(id.Mark)
 	}

@@ -113,7 +113,7 @@ func (t *target) openDatabase() error {
 	if err := config.CheckDatabase(t.sqlURL); err != nil {
 		return err
 	}
-	t.sql = node.NewGameDatabase(&t.config.Scripts, budget.NewSet(clock.Real()), slog.Default())
+	t.sql = node.NewGameDatabase(&t.config.Scripts, budget.NewSet(clock.Real(), 1), slog.Default())
 	return t.sql.SetURL(t.sqlURL)
 }
 
