@@ -289,11 +289,14 @@ func (w *heapWatch) passed(n int) {
 
 func TestHistoryIsStreamed(t *testing.T) {
 	const periods, periodBytes, heapMax = 4, 24 << 20, 16 << 20
+	newSegments := func() *segmentfile.Store {
+		segments := segmentfile.New(segmentfile.Options{FS: vfs.Default, Dir: t.TempDir(), Clock: clock.Real()})
+		t.Cleanup(segments.Close)
+		return segments
+	}
 	newMachine := func() *Machine {
 		m, dir := NewMachine(), t.TempDir()
-		segments := segmentfile.New(segmentfile.Options{FS: vfs.Default, Dir: dir + "/segments", Clock: clock.Real()})
-		t.Cleanup(segments.Close)
-		m.UseSegments(segments)
+		m.UseSegments(newSegments())
 		disk, err := swapfile.Open(vfs.Default, dir, func(err error) { t.Error(err) }, nil)
 		if err != nil {
 			t.Fatal(err)
@@ -319,6 +322,20 @@ func TestHistoryIsStreamed(t *testing.T) {
 	_, _, err := restarted.DecodeOwn(w)
 	g.must(err)
 	check("a restart", w, restarted)
+
+	var sent, received bytes.Buffer
+	g.snapshot(&sent)
+	sender := segmentfile.NewSender(g.Segments(), nil)
+	defer sender.Close()
+	replica, replicaSegments := NewMachine(), newSegments()
+	replica.UseSegments(replicaSegments)
+	receiver := replicaSegments.NewReceiver(&received)
+	w = watchHeap(io.MultiReader(sender, &sent))
+	_, err = io.Copy(receiver, w)
+	g.must(errors.Join(err, receiver.Close()))
+	_, _, err = replica.DecodeOwn(&received)
+	g.must(err)
+	check("a new replica", w, replica)
 
 	// The stream is compressed, so the source measures.
 	restored, w := newMachine(), watchHeap(nil)

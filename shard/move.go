@@ -206,7 +206,7 @@ func (x *move) leave(t *grid.Turn, kind grid.Kind, b *slot.Move, p place) error 
 		x.out.forget(b.Number)
 	case slot.KindMoveFreeze:
 		if x.out.overflowed {
-			return errOverflow
+			return ErrOverflow
 		}
 		if x.out.held == nil {
 			x.out.held = p.withdraw()
@@ -234,7 +234,9 @@ func (m *Machine) takePart(b *slot.Move, x *move, p place) error {
 			return errHere
 		}
 		x.close()
-		x.epoch, x.in, x.gone = b.Epoch, newIncoming(m.disks()), false
+		x.epoch = b.Epoch
+		x.in = newIncoming(m.disks())
+		x.gone = false
 		if m.turn.Effects != nil {
 			m.turn.Effects.Comes = true
 		}

@@ -13,7 +13,8 @@ import (
 // migration must restart.
 const ChangesBytesMax = 64 << 20
 
-var errOverflow = fault.New(fault.ResourceExhausted, "the slot has changed faster than its "+
+// ErrOverflow ends an attempt to move a slot.
+var ErrOverflow = fault.New(fault.ResourceExhausted, "the slot has changed faster than its "+
 	"changes were sent: more than %d bytes wait", ChangesBytesMax)
 
 // outgoing is a slot that is migrating away. It is sent as a copy followed by all later commands.
@@ -126,7 +127,7 @@ func (m *Machine) recording(attempt Move) (*outgoing, error) {
 	case x == nil || x.epoch != attempt.Epoch || x.out == nil:
 		return nil, errStaleMove
 	case x.out.overflowed:
-		return nil, errOverflow
+		return nil, ErrOverflow
 	}
 	return x.out, nil
 }

@@ -54,11 +54,12 @@ func (s *stage) reset() {
 // client implements grid.ShardClient. It belongs to one goroutine, but other goroutines may call
 // its deliver callback.
 type client struct {
-	host    *Host
-	deliver grid.Deliver
-	gate    *gate.Gate // rejects writes when resources are low; nil admits all
-	stages  []stage    // indexed by group, grown on demand
-	used    []int      // groups that have buffered requests
+	host     *Host
+	deliver  grid.Deliver
+	gate     *gate.Gate // rejects writes when resources are low; nil admits all
+	internal bool       // see OpenInternal
+	stages   []stage    // indexed by group, grown on demand
+	used     []int      // groups that have buffered requests
 }
 
 // stage returns the buffer in which this client collects requests for g until Flush.
@@ -93,6 +94,12 @@ func (c *client) Write(
 		if err := c.gate.Check(c.host.demands[kind]); err != nil {
 			return err
 		}
+	}
+	// Of the server's own commands, only deliveries grow with the players' activity.
+	essential := c.internal && kind != slot.KindDeliver
+	if err := c.host.allowances.Admit(s, body); err != nil && !essential {
+		c.host.count.full.Add(1)
+		return err
 	}
 	st := c.stage(g)
 	if g.queue.bytes.Load()+int64(len(st.commands)) > QueueBytesMax {

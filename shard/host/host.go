@@ -29,6 +29,7 @@ type Host struct {
 	db          *wal.DB
 	swap        *swapfile.Disk // nil if Options.Offline is set
 	batcher     *batcher
+	allowances  shard.Allowances
 	beat        beat
 	dispatchers dispatchers
 	assigning   sync.Mutex // held while a group changes its dispatcher
@@ -169,7 +170,7 @@ func (h *Host) Open(deliver grid.Deliver) grid.ShardClient {
 // OpenInternal returns a shard client for the server's own background commands. They are accepted
 // even when Options.Gate rejects writes for lack of disk or memory, because they free space.
 func (h *Host) OpenInternal(deliver grid.Deliver) grid.ShardClient {
-	return &client{host: h, deliver: deliver}
+	return &client{host: h, deliver: deliver, internal: true}
 }
 
 // openCluster returns a cluster-wide shard client if UseClients was called, or a local client

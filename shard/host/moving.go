@@ -48,3 +48,6 @@ func (h *Host) Machine(number int) *shard.Machine {
 // Latency returns how long this node's commands have taken from their queue until they were
 // applied, in µs. It omits the commands that migrate slots.
 func (h *Host) Latency() meter.Reading { return h.batcher.latency.Read() }
+
+// Allowances returns the limits on writes to migrating slots.
+func (h *Host) Allowances() *shard.Allowances { return &h.allowances }

@@ -42,6 +42,7 @@ type batch struct {
 	unflushed   int            // bytes of parts that wait in the client's buffer
 	// hurries is set once the rate limit no longer applies, because changes would pile up.
 	hurries bool
+	brake   brake
 	froze   int64 // when the slots stopped serving requests, in µs, or 0
 }
 
@@ -84,9 +85,13 @@ func (b *batch) send() error {
 	if b.state == nil {
 		return errOtherLeader
 	}
+	if b.brake.strength > 0 {
+		defer b.startBraking()()
+	}
 	if err := b.copy(); err != nil {
 		return err
 	}
+	b.brake.limitTo(1)
 	if err := b.catchUp(); err != nil {
 		return err
 	}
@@ -165,6 +170,7 @@ func (b *batch) sendPart(x *leaving, number uint64, data []byte) error {
 	err := b.write(x.Slot, slot.KindMovePart,
 		&slot.Move{Epoch: x.Epoch, Number: number, Data: data})
 	b.noteCopied(x, int64(len(data)))
+	b.brake.noteSent(len(data))
 	b.unflushed += len(data)
 	if b.unflushed >= flushBytes {
 		b.client.Flush()

@@ -31,16 +31,19 @@ const (
 
 // twoShards is a node whose shards apply commands at once. Only the parts of a move take time.
 type twoShards struct {
-	t        *testing.T
-	linkRate int           // bytes per second
-	commitIn time.Duration // how long the source takes for a step
-	table    atomic.Pointer[shard.Table]
-	machines [2]*shard.Machine
-	changed  int               // bytes of scores
-	ended    chan meta.Command // receives the first attempt's Switch or Restart
-	latency  meter.Histogram
-	survey   func(context.Context) (map[uint32]Writes, bool)
-	refuse   func(grid.Slot) error // if set, decides which commands the target rejects
+	t            *testing.T
+	linkRate     int           // bytes per second
+	commitIn     time.Duration // how long the source takes for a step
+	mayFreezeFor time.Duration
+	table        atomic.Pointer[shard.Table]
+	machines     [2]*shard.Machine
+	changed      int               // bytes of scores
+	ended        chan meta.Command // receives the first attempt's Switch or Restart
+	latency      meter.Histogram
+	limits       shard.Allowances
+	refused      int // scores
+	survey       func(context.Context) (map[uint32]Writes, bool)
+	refuse       func(grid.Slot) error // if set, decides which commands the target rejects
 
 	mu    sync.Mutex
 	froze time.Time
@@ -50,7 +53,8 @@ type twoShards struct {
 
 // newTwoShards returns a node with a board whose slot is about to move.
 func newTwoShards(t *testing.T, linkRate int) *twoShards {
-	n := &twoShards{t: t, linkRate: linkRate, ended: make(chan meta.Command, 1), survey: players(0, true),
+	n := &twoShards{t: t, linkRate: linkRate, mayFreezeFor: time.Second,
+		ended: make(chan meta.Command, 1), survey: players(0, true),
 		machines: [2]*shard.Machine{shard.NewMachine(), shard.NewMachine()}}
 	n.table.Store(shard.NewTable(2))
 	n.write(leaderboard.KindCreate, &leaderboard.CreateRequest{Board: board, Operator: leaderboard.Incr})
@@ -97,6 +101,10 @@ func (n *twoShards) score(owner int) {
 
 func (n *twoShards) write(kind grid.Kind, r grid.Request) {
 	c := &slot.Command{Slot: grid.SlotOf(board), Kind: kind, Body: r.Append(pack.AppendArray(nil, r.Fields()))}
+	if n.limits.Admit(c.Slot, c.Body) != nil {
+		n.refused++
+		return
+	}
 	if got := n.apply(n.Table().Shard(c.Slot), c); got[0] != shard.StatusMoving && got.err() != nil {
 		n.t.Fatal(got.err())
 	}
@@ -125,7 +133,7 @@ func (n *twoShards) apply(number int, c *slot.Command) (got outcome) {
 	case slot.KindMoveFreeze:
 		n.froze = time.Now()
 	case slot.KindMoveInstall:
-		if frozen := time.Since(n.froze); frozen > time.Second {
+		if frozen := time.Since(n.froze); frozen > n.mayFreezeFor {
 			n.t.Errorf("the slot was frozen for %v", frozen)
 		}
 	}
@@ -142,6 +150,7 @@ func (n *twoShards) apply(number int, c *slot.Command) (got outcome) {
 func (n *twoShards) Table() *shard.Table               { return n.table.Load() }
 func (n *twoShards) Machine(number int) *shard.Machine { return n.machines[number] }
 func (n *twoShards) SessionGrace() time.Duration       { return time.Minute }
+func (n *twoShards) Allowances() *shard.Allowances     { return &n.limits }
 func (n *twoShards) Latency() meter.Reading            { return n.latency.Read() }
 
 func (n *twoShards) ProposeTo(number int, c *slot.Command, done func([]byte, error)) {
@@ -199,7 +208,7 @@ func TestBusySlotMovesAtTheFirstAttempt(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			n := newTwoShards(t, linkRate)
 			n.survey = players(100, true) // keeps the rate at its lowest
-			if moved := n.move(50 * time.Millisecond); !moved || n.sent > 2*boardBytes+n.changed {
+			if moved := n.move(50 * time.Millisecond); !moved || n.sent > 2*boardBytes+n.changed || n.refused > 0 {
 				t.Errorf("at %d bytes per second, moved: %v, after sending %d bytes with %d of changes",
 					linkRate, moved, n.sent, n.changed)
 			}
@@ -234,4 +243,29 @@ func TestSlotThatOutrunsItsLinkIsNotFrozen(t *testing.T) {
 			t.Error("the slot was frozen with a growing backlog")
 		}
 	})
+}
+
+// The board changes by 4 MB a second, and fails its first attempt in each of the three ways above.
+func TestSlotThatOutrunsItsLinkMovesWithFewerWrites(t *testing.T) {
+	for linkRate, commitIn := range map[int]time.Duration{200e3: 0, 2.5e6: 0, 100e6: 700 * time.Millisecond} {
+		synctest.Test(t, func(t *testing.T) {
+			n := newTwoShards(t, linkRate)
+			n.commitIn = commitIn
+			n.mayFreezeFor = 1100*time.Millisecond + frozenBytesMax*time.Second/time.Duration(linkRate)
+			n.start(n.execute)
+			began := time.Now()
+			for owner := 0; len(n.Table().Migrations()) > 0; owner++ {
+				if time.Since(began) > 10*time.Minute {
+					t.Fatalf("at %d bytes per second, the slot does not move", linkRate)
+				}
+				time.Sleep(50 * time.Millisecond)
+				n.score(owner % records)
+			}
+			refused := n.refused
+			n.score(0)
+			if refused == 0 && commitIn == 0 || n.refused > refused {
+				t.Errorf("%d scores were refused during the move, and %d afterwards", refused, n.refused-refused)
+			}
+		})
+	}
 }

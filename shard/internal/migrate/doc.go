@@ -29,4 +29,5 @@
 //	    The rate limit ends after the first round of changes, or once they begin to pile up.
 //	I2  A table is used to judge a move only if its version is at least the move's epoch.
 //	I3  A node that paces itself allows at least rateMin.
+//	I4  Writes are refused only after the slot has outrun an attempt in a batch of its own.
 package migrate

@@ -24,6 +24,7 @@ type Failure struct {
 	Err      error // why the last attempt failed
 	// first and last are the times of the first and the last failure, in µs.
 	first, last int64
+	outruns     int // how many attempts the slot has outrun in a batch of its own
 }
 
 // Busy reports whether the last attempt failed because changes arrived faster than they were sent.
@@ -63,6 +64,9 @@ func (m *Mover) noteOutcome(b *batch, err error) {
 		f.Attempts++
 		f.Err = err
 		f.last = now
+		if b.wasOutrun(err) {
+			f.outruns++
+		}
 		m.failures[x.Slot] = f
 	}
 }
@@ -75,7 +79,9 @@ func (m *Mover) forgetFailures(t *shard.Table) {
 
 // needsOwnBatch reports whether a slot needs a batch of its own, because its last batch had too
 // many writes. The caller holds mu.
-func (m *Mover) needsOwnBatch(s grid.Slot) bool { return m.failures[s].Busy() }
+func (m *Mover) needsOwnBatch(s grid.Slot) bool {
+	return m.failures[s].Busy() || m.failures[s].outruns > 0
+}
 
 // priorities is the number of values that Mover.priority returns.
 const priorities = 3

@@ -30,6 +30,8 @@ type Host interface {
 	ProposeTo(number int, c *slot.Command, done func(reply []byte, err error))
 	// Latency returns how long this node's writes have taken, in µs.
 	Latency() meter.Reading
+	// Allowances returns the limits on writes to this node's slots.
+	Allowances() *shard.Allowances
 }
 
 // Options configures a Mover. All fields are required.
@@ -253,6 +255,9 @@ func (m *Mover) frozen(t *shard.Table) map[grid.Slot]bool {
 func (m *Mover) beginBatch(b *batch) {
 	m.batches++
 	m.startPacing()
+	if len(b.moves) == 1 {
+		b.brake.strength = m.failures[b.moves[0].Slot].outruns
+	}
 	for _, x := range b.moves {
 		m.moving[x.Slot] = true
 	}
@@ -263,10 +268,9 @@ func (m *Mover) beginBatch(b *batch) {
 		if err == nil {
 			m.restAfterBatch()
 		} else if m.ctx.Err() == nil {
-			busy := isBusy(err)
-			m.notMoved(b, busy, err)
+			m.notMoved(b, err)
 			rest := pause
-			if busy && b.hurries && b.froze == 0 { // do not keep the target at full load
+			if isBusy(err) && b.hurries && b.froze == 0 { // do not keep the target at full load
 				rest += min(time.Duration(m.Clock.Micros()-began)*time.Microsecond, time.Minute)
 			}
 			m.sleep(rest)
@@ -282,12 +286,11 @@ func (m *Mover) beginBatch(b *batch) {
 	})
 }
 
-// notMoved logs why the migration of a batch of slots failed. The busy argument means that the
-// slots changed faster than the changes could be sent.
-func (m *Mover) notMoved(b *batch, busy bool, err error) {
-	if busy && len(b.moves) == 1 {
-		m.Logger.Warn("a slot cannot move, because too many changes arrive during its copy, even "+
-			"at full speed; retrying", "slot", b.moves[0].Slot, "error", err)
+// notMoved logs why the migration of a batch of slots failed.
+func (m *Mover) notMoved(b *batch, err error) {
+	if b.wasOutrun(err) {
+		m.Logger.Warn("a slot changes faster than it can be sent; the next attempt will refuse "+
+			"some of its writes", "slot", b.moves[0].Slot, "error", err)
 		return
 	}
 	m.Logger.Debug("slot migration failed; retrying", "slots", len(b.moves), "error", err)
