@@ -56,7 +56,7 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) (err error) {
 		return errors.New("this benchmark needs Linux to read the nodes' memory")
 	}
 	b := &bench{Runner: r, game: agedgame.New(1, o.Accounts)}
-	err = runner.Steps(ctx, b.prepare, b.generate, b.start)
+	err = runner.Steps(ctx, b.prepare, b.generate, b.start, b.catchUp)
 	if err != nil {
 		return err
 	}
@@ -144,6 +144,15 @@ func (b *bench) start(ctx context.Context) error {
 	b.reportTime("start", began)
 	b.UseCluster(b.Cluster)
 	return nil
+}
+
+// catchUp stores the periods that the temporary node had not moved to segments yet. A real game
+// writes each of them on the day that it closes, so they must not count towards a later step.
+func (b *bench) catchUp(ctx context.Context) error {
+	began := time.Now()
+	err := b.checkpoint(ctx, "--rate", "1GiB")
+	b.reportTime("second checkpoint", began)
+	return err
 }
 
 // newCluster prepares a cluster of count nodes. The flags are for the node that bootstraps it.

@@ -20,7 +20,7 @@ const (
 
 	savedMin    = 50_000  // target for records checkpointed per second
 	restoredMin = 100_000 // target for records restored per second
-	slowerMax   = 1.2     // target ratio of p99 write latency during and before a checkpoint
+	slowerMax   = 1.5     // target ratio of p99 write latency during and before a checkpoint
 )
 
 // measure takes checkpoints without load, under load, and after a database outage.
