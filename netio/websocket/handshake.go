@@ -67,7 +67,7 @@ type Policy struct {
 
 // NewPolicy returns a Policy that allows only the given origins, such as "https://game.example", or
 // any origin if there are none. Default ports must be omitted. Clients without an Origin header are
-// not browsers and are always allowed.
+// not browsers and are always allowed, and so is the server's own origin.
 func NewPolicy(origins []string) (*Policy, error) {
 	p := new(Policy)
 	for _, o := range origins {
@@ -112,7 +112,13 @@ func (p *Policy) Handshake(b, out []byte, accept func(*Request) error) (
 	}
 	normalize(b[:used])
 	x := &exchange{in: b[:used], out: out}
+	var host string
+	var origins []string
 	u := ws.Upgrader{
+		OnHost: func(value []byte) error {
+			host = string(value)
+			return nil
+		},
 		OnRequest: func(target []byte) error {
 			r.Target = string(target)
 			return nil
@@ -124,12 +130,18 @@ func (p *Policy) Handshake(b, out []byte, accept func(*Request) error) (
 				r.Forwarded = strings.TrimPrefix(r.Forwarded+","+string(value), ",")
 			case "Authorization":
 				r.Authorization = string(value)
+			case "Origin":
+				origins = append(origins, string(value))
 			}
-			return p.header(key, value)
+			return checkNoBody(key, value)
 		},
-	}
-	if accept != nil {
-		u.OnBeforeUpgrade = func() (ws.HandshakeHeader, error) { return nil, accept(r) }
+		OnBeforeUpgrade: func() (ws.HandshakeHeader, error) {
+			err := p.checkOrigins(origins, host)
+			if err == nil && accept != nil {
+				err = accept(r)
+			}
+			return nil, err
+		},
 	}
 	if _, err := u.Upgrade(x); err != nil {
 		status, text := refusal(err)
@@ -209,9 +221,8 @@ var errBody = errors.New("a WebSocket upgrade must not have a body")
 
 var errOrigin = errors.New("pages of this origin may not connect: see --websocket-origins")
 
-// header validates the request headers that gobwas/ws does not check: Origin, and the headers that
-// announce a body.
-func (p *Policy) header(key, value []byte) error {
+// checkNoBody rejects the headers that announce a body, which gobwas/ws ignores.
+func checkNoBody(key, value []byte) error {
 	switch string(key) {
 	case "Content-Length":
 		if string(value) != "0" {
@@ -219,9 +230,20 @@ func (p *Policy) header(key, value []byte) error {
 		}
 	case "Transfer-Encoding":
 		return errBody
-	case "Origin":
-		matches := func(origin string) bool { return strings.EqualFold(origin, string(value)) }
-		if len(p.origins) > 0 && !slices.ContainsFunc(p.origins, matches) {
+	}
+	return nil
+}
+
+// checkOrigins validates the Origin headers of a request for the given host.
+func (p *Policy) checkOrigins(origins []string, host string) error {
+	if len(p.origins) == 0 {
+		return nil
+	}
+	// React Native on Android sends the server's own origin.
+	allowed := append([]string{"http://" + host, "https://" + host}, p.origins...)
+	for _, origin := range origins {
+		matches := func(other string) bool { return strings.EqualFold(origin, other) }
+		if !slices.ContainsFunc(allowed, matches) {
 			return errOrigin
 		}
 	}

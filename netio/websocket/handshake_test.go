@@ -176,7 +176,9 @@ func TestOrigins(t *testing.T) {
 		{"https://game.example", "https://game.example", Upgraded},
 		{"https://game.example", "https://GAME.example", Upgraded},
 		{"https://a.example https://b.example:8443", "https://b.example:8443", Upgraded},
-		{"https://game.example", "http://game.example", Refused},
+		{"https://a.example", "http://a.example", Refused},
+		{"https://a.example", "http://game.example", Upgraded}, // the request's host
+		{"https://a.example", "https://game.example:8443", Refused},
 		{"https://game.example", "https://game.example.evil.example", Refused},
 		{"https://game.example", "https://evil.example/https://game.example", Refused},
 		{"https://game.example", "null", Refused},
