@@ -48,6 +48,7 @@ func (r *interpreter) newVM() *vm {
 	v.Provide("nk", v.nk)
 	v.Provide("logger", v.logger)
 	v.defineConsole()
+	v.defineWebGlobals()
 	v.SetPromiseRejectionTracker(func(p *goja.Promise, op goja.PromiseRejectionOperation) {
 		if op == goja.PromiseRejectionReject {
 			v.rejected = p

@@ -19,11 +19,9 @@ var absentGlobals = map[string]string{
 	"setInterval": "use initializer.registerCron, or count a match's ticks",
 	"fetch":       "use nk.httpRequest",
 	"Buffer":      "use nk.base64Encode and nk.stringToBinary",
-	"crypto":      "use nk.uuidv4 or nk.sha256Hash",
 	"URL":         "use a package, or encodeURIComponent",
 
-	"structuredClone": "use JSON.parse and JSON.stringify",
-	"TextEncoder":     fromSources, "TextDecoder": fromSources,
+	"TextEncoder": fromSources, "TextDecoder": fromSources,
 	"atob": fromSources, "btoa": fromSources,
 }
 

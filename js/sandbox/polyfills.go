@@ -29,3 +29,8 @@ func (vm *VM) polyfill(name string) native {
 	}
 	return callable(vm.polyfills.Get(name))
 }
+
+// StructuredClone implements the global function structuredClone.
+func (vm *VM) StructuredClone(c goja.FunctionCall) goja.Value {
+	return vm.polyfill("structuredClone")(c)
+}

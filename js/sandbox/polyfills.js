@@ -22,7 +22,59 @@
     return reviver.call(holder, key, parent);
   }
 
+  // shell returns a copy of an object that has no members yet, or needs none.
+  function shell(object, clone) {
+    if (Array.isArray(object)) return new Array(object.length);
+    if (object instanceof Map) return new Map();
+    if (object instanceof Set) return new Set();
+    if (object instanceof Date) return new Date(object.getTime());
+    if (object instanceof RegExp) return new RegExp(object.source, object.flags);
+    if (object instanceof ArrayBuffer) return object.slice(0);
+    if (object instanceof DataView) return new DataView(clone(object.buffer), object.byteOffset, object.byteLength);
+    if (ArrayBuffer.isView(object)) {
+      const type = globalThis[object[Symbol.toStringTag]];
+      return new type(clone(object.buffer), object.byteOffset, object.length);
+    }
+    if (object instanceof Error) {
+      const types = [EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError];
+      return new (types.find((type) => type.name === object.name) ?? Error)(object.message);
+    }
+    if ([Boolean, Number, String].some((type) => object instanceof type)) return Object(object.valueOf());
+    if ([Promise, WeakMap, WeakSet].some((type) => object instanceof type)) refuse(object[Symbol.toStringTag]);
+    return {};
+  }
+
+  function refuse(what) {
+    throw Object.assign(new Error(`structuredClone cannot copy a ${what}`), {name: "DataCloneError"});
+  }
+
+  function fill(copy, object, clone) {
+    if (copy instanceof Map) {
+      for (const [key, value] of object) copy.set(clone(key), clone(value));
+    } else if (copy instanceof Set) {
+      for (const value of object) copy.add(clone(value));
+    } else if (Array.isArray(copy) || Object.getPrototypeOf(copy) === Object.prototype) {
+      for (const key of Object.keys(object)) {
+        const value = clone(object[key]);
+        if (key !== "__proto__") copy[key] = value;
+        else Object.defineProperty(copy, key, {value, writable: true, enumerable: true, configurable: true});
+      }
+    }
+  }
+
   return {
+    structuredClone(root) {
+      const copies = new Map(); // also the queue of the copies to fill, so depth needs no stack
+      function clone(value) {
+        if (typeof value === "function" || typeof value === "symbol") refuse(typeof value);
+        if (typeof value !== "object" || value === null) return value;
+        if (!copies.has(value)) copies.set(value, shell(value, clone));
+        return copies.get(value);
+      }
+      const result = clone(root);
+      for (const [object, copy] of copies) fill(copy, object, clone);
+      return result;
+    },
     flat(depth = 1) {
       return flatten([], this, +depth);
     },

@@ -1,0 +1,56 @@
+package js
+
+import (
+	"crypto/rand"
+	"encoding/binary"
+	"reflect"
+	"time"
+
+	"github.com/dop251/goja"
+	"github.com/google/uuid"
+)
+
+// randomBytesMax is the limit of crypto.getRandomValues in browsers.
+const randomBytesMax = 65536
+
+// defineWebGlobals defines the globals of browsers and Node.js that need the server's help.
+func (v *vm) defineWebGlobals() {
+	crypto := v.NewObject()
+	v.method(crypto, "getRandomValues", v.getRandomValues)
+	v.method(crypto, "randomUUID", func(goja.FunctionCall) goja.Value {
+		return v.ToValue(uuid.NewString())
+	})
+	// The origin is the same in every VM, so that a saved time stays valid on another node.
+	performance := v.NewObject()
+	v.set(performance, "timeOrigin", 0)
+	v.method(performance, "now", func(goja.FunctionCall) goja.Value {
+		return v.ToValue(float64(time.Now().UnixMicro()) / 1000)
+	})
+	global := v.GlobalObject()
+	v.set(global, "crypto", crypto)
+	v.set(global, "performance", performance)
+	v.method(global, "structuredClone", v.StructuredClone)
+}
+
+func (v *vm) getRandomValues(c goja.FunctionCall) goja.Value {
+	array := c.Argument(0)
+	if !holdsIntegers(array.ExportType()) {
+		panic(v.NewTypeError("crypto.getRandomValues needs a typed array of integers"))
+	}
+	integers := array.Export() // shares the array's memory
+	size := binary.Size(integers)
+	if size > randomBytesMax {
+		v.throw("crypto.getRandomValues fills at most %d bytes, not %d", randomBytesMax, size)
+	}
+	v.Spend(1 + size/16)
+	_ = binary.Read(rand.Reader, binary.LittleEndian, integers) // never fails
+	return array
+}
+
+func holdsIntegers(t reflect.Type) bool {
+	if t == nil || t.Kind() != reflect.Slice {
+		return false
+	}
+	element := reflect.Zero(t.Elem())
+	return element.CanInt() || element.CanUint()
+}
