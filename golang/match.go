@@ -53,6 +53,9 @@ func (i interpreter) OpenMatch(
 		if err == nil {
 			h.decimals, err = shareDecimals(h.match)
 		}
+		if err == nil {
+			h.shareRate, err = shareRate(h.match)
+		}
 		return err
 	})
 	if err != nil {
@@ -80,6 +83,7 @@ type handler struct {
 	players    map[grid.SessionID]*player
 	terminated bool
 	decimals   int
+	shareRate  int
 }
 
 // pinnedHandler is the handler of a match that is not Movable.

@@ -1,12 +1,6 @@
 package golang
 
 import (
-	"cmp"
-	"encoding/json"
-	"fmt"
-	"reflect"
-	"strings"
-
 	"github.com/heroiclabs/nakama-common/runtime"
 
 	"github.com/thronggrid/throng/grid/authoritative"
@@ -37,7 +31,23 @@ type RoundingMatch interface {
 	MatchShareDecimals() int
 }
 
-var _ authoritative.Sharer = (*handler)(nil)
+// ShareRateMatch is a SharingMatch that shares less often than it ticks.
+type ShareRateMatch interface {
+	// MatchShareRate returns how many times a second the state is shared.
+	MatchShareRate() int
+}
+
+var _ authoritative.RateSharer = (*handler)(nil)
+
+func shareRate(m runtime.Match) (int, error) {
+	var n nk.Value
+	if r, is := m.(ShareRateMatch); is {
+		n = nk.Value{Kind: nk.KindNumber, Number: float64(r.MatchShareRate())}
+	}
+	return script.ShareRate("the result of MatchShareRate", n)
+}
+
+func (h *handler) ShareRate() int { return h.shareRate }
 
 func shareDecimals(m runtime.Match) (int, error) {
 	var n nk.Value
@@ -78,55 +88,4 @@ func (s *sharer) during() *share.Parts {
 		panic("parts can be shared only inside MatchShare")
 	}
 	return s.parts
-}
-
-func reader(v any) func(*share.Writer) {
-	return func(w *share.Writer) {
-		if text, err := json.Marshal(v); err != nil {
-			w.Fail("%.500s: %v", locate(reflect.ValueOf(v), map[reference]bool{}), err)
-		} else {
-			w.JSON(text)
-		}
-	}
-}
-
-type reference struct {
-	reflect.Type
-	address uintptr
-}
-
-// locate returns the path at which v cannot be marshalled. The errors of encoding/json have none.
-func locate(v reflect.Value, open map[reference]bool) string {
-	if k := v.Kind(); k == reflect.Pointer || k == reflect.Map || k == reflect.Slice {
-		r := reference{v.Type(), v.Pointer()}
-		if open[r] || len(open) > share.DepthMax {
-			return ""
-		}
-		open[r] = true
-	}
-	fails := func(x reflect.Value) bool {
-		_, err := json.Marshal(x.Interface())
-		return err != nil
-	}
-	switch v.Kind() {
-	case reflect.Pointer, reflect.Interface:
-		return locate(v.Elem(), open)
-	case reflect.Map, reflect.Slice, reflect.Array:
-		for key, x := range v.Seq2() {
-			if !fails(x) {
-				continue
-			} else if v.Kind() == reflect.Map {
-				return fmt.Sprintf(".%v%s", key, locate(x, open))
-			}
-			return fmt.Sprintf("[%v]%s", key, locate(x, open))
-		}
-	case reflect.Struct:
-		for f, x := range v.Fields() {
-			name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
-			if f.IsExported() && name != "-" && fails(x) {
-				return "." + cmp.Or(name, f.Name) + locate(x, open)
-			}
-		}
-	}
-	return ""
 }

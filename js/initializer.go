@@ -2,6 +2,7 @@ package js
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"strings"
 
@@ -61,28 +62,58 @@ func (s *startup) initializer() *goja.Object {
 // under a key such as {Mode: "matchLoop", Name: the handler's name}.
 func (s *startup) registerMatch(c nk.Call) {
 	name, handler := c.CheckString(1), c.CheckKind(2, nk.KindTable)
-	const interval, rounding = "checkpointSeconds", "shareDecimals"
-	for wrong, right := range map[string]string{"checkpoint_seconds": interval,
-		"share_decimals": rounding, "match_share": matchShare} {
-		if handler.Native.(*goja.Object).Get(wrong) != nil {
-			c.ArgError(2, wrong+" is Lua's spelling: use "+right)
-		}
-	}
-	every, err := script.CheckpointInterval(interval, handler.Table.Field(interval))
-	decimals, badDecimals := script.ShareDecimals(rounding, handler.Table.Field(rounding))
-	if err = cmp.Or(err, badDecimals); err != nil {
+	object := handler.Native.(*goja.Object)
+	options, err := readMatchOptions(handler)
+	if err = cmp.Or(checkSpellings(object), err); err != nil {
 		c.ArgError(2, err.Error())
 	}
 	for _, callback := range matchCallbacks {
+		// An undefined matchJoinAttempt, as after a mistyped import, would admit everyone.
+		named := slices.Contains(nakamaCallbacks, callback) && object.Get(callback) != nil
 		switch fn := handler.Table.Field(callback); {
 		case fn.Kind == nk.KindFunction:
 			s.register(nk.Key{Mode: callback, Name: name}, fn)
-		case fn.Kind != nk.KindNil || !slices.Contains(optionalCallbacks, callback):
+		case fn.Kind != nk.KindNil || callback == matchInit || named:
 			c.ArgError(2, callback+" not found or not a function")
 		}
 	}
 	s.functions[nk.Key{Mode: matchObject, Name: name}] = binding.Unwrap(handler)
 	if s.live {
-		s.matches[name] = matchOptions{every, decimals}
+		s.matches[name] = options
 	}
+}
+
+// The fields of a match handler that are not callbacks.
+const (
+	checkpointField = "checkpointSeconds"
+	decimalsField   = "shareDecimals"
+	shareRateField  = "shareRate"
+)
+
+func readMatchOptions(handler nk.Value) (o matchOptions, _ error) {
+	var errs [3]error
+	field := handler.Table.Field
+	o.checkpoint, errs[0] = script.CheckpointInterval(checkpointField, field(checkpointField))
+	o.decimals, errs[1] = script.ShareDecimals(decimalsField, field(decimalsField))
+	o.shareRate, errs[2] = script.ShareRate(shareRateField, field(shareRateField))
+	return o, cmp.Or(errs[:]...)
+}
+
+// checkSpellings returns an error if a match handler has a field that was probably meant as one of
+// those that the server reads.
+func checkSpellings(handler *goja.Object) error {
+	for wrong, right := range map[string]string{"checkpoint_seconds": checkpointField,
+		"share_decimals": decimalsField, "share_rate": shareRateField, "match_share": matchShare} {
+		if handler.Get(wrong) != nil {
+			return errors.New(wrong + " is Lua's spelling: use " + right)
+		}
+	}
+	missing := slices.DeleteFunc(slices.Clone(nakamaCallbacks),
+		func(name string) bool { return handler.Get(name) != nil })
+	for _, field := range handler.Keys() {
+		if err := script.CheckSpelling(field, missing); err != nil {
+			return err
+		}
+	}
+	return nil
 }

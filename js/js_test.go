@@ -198,8 +198,13 @@ func TestLoadErrors(t *testing.T) {
 		"var InitModule = 1":                                "InitModule must be a function",
 		inInit(`init.registerRpc("a")`):                     "argument 2 of registerRpc",
 		inInit(`init.registerRtBefore("Nope", () => {})`):   "Nope",
-		inInit(`init.registerMatch("m", {matchInit() {}})`): "matchJoinAttempt not found",
-		inInit(`init.registerCron("c", "soon", () => {})`):  "schedule",
+		inInit(`init.registerMatch("m", {matchLoop() {}})`): "matchInit not found",
+
+		inInit(`init.registerMatch("m", {matchInit() {}, matchJoinAttempt: undefined})`): "matchJoinAttempt not found",
+
+		inInit(`init.registerMatch("m", {matchInit() {}, matchloop() {}})`): "name it matchLoop",
+		inInit(`init.registerMatch("m", {matchInit() {}, shareRate: 0})`):   "from 1 to 60",
+		inInit(`init.registerCron("c", "soon", () => {})`):                  "schedule",
 
 		"const r = Math.random();" + inInit(`init.registerRpc("" + r, () => {})`): "behave the same in every VM",
 	} {

@@ -28,9 +28,11 @@ const (
 )
 
 var (
-	optionalCallbacks = []string{matchRestore, matchAway, matchBack, matchShare}
-	matchCallbacks    = append([]string{matchInit, "matchJoinAttempt", "matchJoin", "matchLeave",
-		matchLoop, "matchTerminate", "matchSignal"}, optionalCallbacks...)
+	// nakamaCallbacks are the callbacks besides matchInit that Nakama requires.
+	nakamaCallbacks = []string{"matchJoinAttempt", "matchJoin", "matchLeave", matchLoop,
+		"matchTerminate", "matchSignal"}
+	matchCallbacks = slices.Concat([]string{matchInit}, nakamaCallbacks,
+		[]string{matchRestore, matchAway, matchBack, matchShare})
 )
 
 func isMatchCallback(mode string) bool { return slices.Contains(matchCallbacks, mode) }
@@ -39,6 +41,7 @@ func isMatchCallback(mode string) bool { return slices.Contains(matchCallbacks, 
 type matchOptions struct {
 	checkpoint time.Duration
 	decimals   int
+	shareRate  int
 }
 
 // matchHandler implements authoritative.Handler. The match state stays in the match's own VM, so a
@@ -51,6 +54,7 @@ type matchHandler struct {
 	ctx, dispatcher *goja.Object
 	this, state     goja.Value
 	over            bool         // a callback has ended the match; state is the last one
+	unnormalized    bool         // state awaits Normalize, because Share might have followed
 	share           *goja.Object // nil without matchShare
 	sharing         nk.Sharing
 	players         map[grid.SessionID]playerIDs
@@ -108,10 +112,16 @@ func (h *matchHandler) enter(step string, f func()) error {
 }
 
 // invoke calls a callback and keeps the state that it returns. It returns the callback's result,
-// or nil if the callback returned nothing.
+// or nil if the callback is missing or returned nothing.
 func (h *matchHandler) invoke(
 	name string, ctx goja.Value, tick int64, more ...goja.Value,
 ) nk.Table {
+	if h.callback(name) == nil {
+		return nil
+	}
+	if h.unnormalized {
+		h.normalize()
+	}
 	args := append(make([]goja.Value, 0, 8), ctx, h.logger, h.nk, h.dispatcher, h.ToValue(tick),
 		h.state)
 	return h.keepState(name, h.call(h.callback(name), h.this, append(args, more...)...))
@@ -125,15 +135,24 @@ func (h *matchHandler) keepState(step string, returned goja.Value) nk.Table {
 	if result.Kind != nk.KindNil && result.Table == nil || state == nil || goja.IsUndefined(state) {
 		h.throw("it must return an object with a state property, or null to end the match")
 	}
-	switch h.over = goja.IsNull(state); {
-	case h.over:
-	case step == matchLoop && h.share != nil:
-		h.state = state // Share follows, and normalizes it
-	default:
-		h.state = h.Normalize(state)
+	h.over = goja.IsNull(state)
+	if h.over {
+		return result.Table
 	}
-	h.Keep(h.rootValues(), h.ctx, h.state)
+	h.state = state
+	if step == matchLoop && h.share != nil { // Share usually follows, and normalizes it faster
+		h.unnormalized = true
+		h.Keep(h.rootValues(), h.ctx, h.state)
+	} else {
+		h.normalize()
+	}
 	return result.Table
+}
+
+func (h *matchHandler) normalize() {
+	h.state = h.Normalize(h.state)
+	h.unnormalized = false
+	h.Keep(h.rootValues(), h.ctx, h.state)
 }
 
 // text reads an optional string from a callback's result.
@@ -203,9 +222,7 @@ func (h *matchHandler) Restore(tick int64, s authoritative.Settings, saved []byt
 		for _, name := range added.Keys() {
 			h.set(h.ctx, name, added.Get(name))
 		}
-		if h.callback(matchRestore) != nil {
-			h.invoke(matchRestore, h.ctx, tick)
-		}
+		h.invoke(matchRestore, h.ctx, tick)
 	})
 }
 
@@ -220,6 +237,9 @@ func (h *matchHandler) StateJSON() (text []byte, err error) {
 func (h *matchHandler) JoinAttempt(
 	tick int64, who *authoritative.Applicant,
 ) (accepted bool, reason string, err error) {
+	if h.callback("matchJoinAttempt") == nil {
+		return true, "", nil
+	}
 	err = h.enter("matchJoinAttempt", func() {
 		ctx := h.context(script.Origin{Caller: script.ApplicantCaller(who), Mode: "match"})
 		for _, name := range h.ctx.Keys() {
@@ -259,9 +279,6 @@ func (h *matchHandler) Away(tick int64, who []authoritative.Player, away bool) e
 	name := matchBack
 	if away {
 		name = matchAway
-	}
-	if h.callback(name) == nil {
-		return nil
 	}
 	return h.enter(name, func() { h.invoke(name, h.ctx, tick, h.joins(who)) })
 }

@@ -11,9 +11,11 @@ import (
 	binding "github.com/thronggrid/throng/js/nk"
 )
 
-var _ authoritative.Sharer = (*matchHandler)(nil)
+var _ authoritative.RateSharer = (*matchHandler)(nil)
 
 func (h *matchHandler) Shares() (int, bool) { return h.decimals, h.share != nil }
+
+func (h *matchHandler) ShareRate() int { return h.shareRate }
 
 func (h *matchHandler) Share(p *share.Parts) error {
 	p.Limit(h.limits.Bytes, h.Spend)
@@ -21,8 +23,7 @@ func (h *matchHandler) Share(p *share.Parts) error {
 	defer func() { h.sharing.Parts = nil }()
 	err := h.enter(matchShare, func() {
 		h.call(h.callback(matchShare), h.this, h.state, h.share)
-		h.state = h.Normalize(h.state)
-		h.Keep(h.rootValues(), h.ctx, h.state)
+		h.normalize()
 	})
 	if errors.Is(err, authoritative.ErrOver) {
 		return nil

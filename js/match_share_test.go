@@ -22,15 +22,22 @@ func TestShare(t *testing.T) {
 		`s.to([], "a", 1); s.to(undefined, "b", 1); s.all("c"); s.all("d", 0)`:       `{"d":0}`,
 		`s.all("a", "secret", [me])`:                                                 "use share.to",
 		`s.all("a", new Map([[1, new class { hand = 2; toJSON() { return {} } }]]))`: `{"a":[[1,{}]]}`,
-		`s.to(me, "a", 1)`:                                                   "expects a list of user ids",
-		`s.to([{userId: me}], "a", 1)`:                                       "expects a list of user ids",
-		`const o = {l: []}; o.l.push({o}); s.all("a", o)`:                    "a.l[0].o is a cycle",
-		`try { s.all("a", {x: NaN}) } catch {}`:                              "a.x is NaN",
-		`s.all("a", {f() {}})`:                                               "a.f: JSON cannot hold a function",
-		`s.all("a", {get g() { s.all("b", 1) }})`:                            "a.g could not be read",
-		`s.all("a", {t: "x".repeat(2e6)})`:                                   "a.t makes the part larger",
-		`let o = []; for (let i = 0; i < 60; i++) o = [o, o]; s.all("a", o)`: "makes the part larger",
-		`let o = []; for (let i = 0; i < 100; i++) o = [o]; s.all("a", o)`:   "100 levels deep",
+		`s.to(me, "a", 1)`:                                "expects a list of user ids",
+		`s.to([{userId: me}], "a", 1)`:                    "expects a list of user ids",
+		`const o = {l: []}; o.l.push({o}); s.all("a", o)`: "a.l[0].o is a cycle",
+
+		`s.all("a", {x: NaN, y: -Infinity})`:  `{"a":{"x":null,"y":null}}; a.x is NaN`,
+		`s.all("a", Float32Array.of(1, NaN))`: `{"a":[1,null]}; a[1] is NaN`,
+
+		`s.all("a", {hand: 2, toJSON: () => ({cards: 1})})`:                        `{"a":{"cards":1}}`,
+		`s.all("a", Object.defineProperty({hand: 2}, "toJSON", {value: () => 1}))`: `{"a":1}`,
+		`s.all("a", {n: 1, toJSON() { return this }})`:                             `{"a":{"n":1}}`,
+		`try { s.all("a", {x: Symbol()}) } catch {}`:                               "a.x: JSON cannot hold",
+		`s.all("a", {f() {}, l: [() => 1]})`:                                       `{"a":{"l":[null]}}`,
+		`s.all("a", {get g() { s.all("b", 1) }})`:                                  "a.g could not be read",
+		`s.all("a", {t: "x".repeat(2e6)})`:                                         "a.t makes the part larger",
+		`let o = []; for (let i = 0; i < 60; i++) o = [o, o]; s.all("a", o)`:       "makes the part larger",
+		`let o = []; for (let i = 0; i < 100; i++) o = [o]; s.all("a", o)`:         "100 levels deep",
 	} {
 		got := start(t, inInit(registerMatch(
 			fmt.Sprintf(`matchShare(state, s) { const me = "%s"; %s }`, grid.ID{}, code)))).begin().seen()
@@ -53,4 +60,13 @@ func TestSharedStateChangesAsOnNakama(t *testing.T) {
 	_, err := r.Signal(0, "")
 	wantError(t, err, "over")
 	equal(t, r.seen(), `{"a":{"deep":[{"u":null}],"grid":[0,true,true],"ok":{}}}`)
+}
+
+func TestStateIsNormalizedInTicksThatAreNotShared(t *testing.T) {
+	r := start(t, inInit(registerMatch(`shareRate: 1, matchShare() {}, matchLoop: () => ({state: {u: undefined}}),
+		matchSignal: (c, l, n, d, t, state) => ({state, data: String(state.u)})`))).begin()
+	equal(t, r.Handler.(authoritative.RateSharer).ShareRate(), 1)
+	equal(t, r.Loop(0, nil), nil)
+	answer, err := r.Signal(0, "")
+	equal(t, fmt.Sprint(answer, err), "null<nil>")
 }

@@ -1,6 +1,7 @@
 package js_test
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -193,4 +194,16 @@ func TestStateJSONAcceptsAnyState(t *testing.T) {
 func TestLuaSpellingOfCheckpoints(t *testing.T) {
 	_, err := load(inInit(registerMatch("checkpoint_seconds: 1")), script.Node{})
 	wantError(t, err, "use checkpointSeconds")
+}
+
+func TestOnlyInitIsRequired(t *testing.T) {
+	h := start(t, inInit(`init.registerMatch("m", {matchInit: () => ({state: {}, tickRate: 5})})`)).begin()
+	ann := authoritative.Player{Session: 1}
+	accepted, _, attemptErr := h.JoinAttempt(0, &authoritative.Applicant{Player: ann})
+	_, signalErr := h.Signal(0, "")
+	err := errors.Join(attemptErr, signalErr, h.Join(0, []authoritative.Player{ann}), h.Loop(0, nil),
+		h.Leave(1, []authoritative.Leaver{{Player: ann}}), h.Terminate(1))
+	if !accepted || err != nil {
+		t.Errorf("accepted: %v, with %v", accepted, err)
+	}
 }

@@ -20,7 +20,7 @@ import (
 	"github.com/thronggrid/throng/lua/sandbox"
 )
 
-// callbacks are the functions that the module of an authoritative match has to return.
+// callbacks are the functions that Nakama requires of a match's module. Throng needs the first.
 var callbacks = [...]string{"match_init", "match_join_attempt", "match_join", "match_leave",
 	"match_loop", "match_terminate", "match_signal"}
 
@@ -40,6 +40,7 @@ type matchHandler struct {
 	share      *glua.LTable // nil without match_share
 	sharing    nk.Sharing
 	decimals   int
+	shareRate  int
 	// senders caches the Lua presence table of each player who has sent a message. Building that
 	// table costs more than building the rest of the message.
 	senders map[grid.SessionID]*glua.LTable
@@ -65,12 +66,7 @@ func (r *interpreter) OpenMatch(
 	if h.functions, is = all[0].(*glua.LTable); !is {
 		return nil, h.wrong("it must return a table with the callbacks of a match")
 	}
-	for _, name := range callbacks {
-		if h.functions.RawGetString(name).Type() != glua.LTFunction {
-			return nil, h.wrong("%s not found or not a function", name)
-		}
-	}
-	if err := h.prepareShare(); err != nil {
+	if err := cmp.Or(h.checkCallbacks(), h.prepareShare()); err != nil {
 		return nil, err
 	}
 	made := h.roots()
@@ -82,6 +78,29 @@ func (r *interpreter) OpenMatch(
 	h.code.Host, h.code.Context = h.hostTables(libraries), h.context
 	h.SetBaseline()
 	return h, nil
+}
+
+func (h *matchHandler) has(callback string) bool {
+	return h.functions.RawGetString(callback) != glua.LNil
+}
+
+func (h *matchHandler) checkCallbacks() error {
+	var missing []string
+	for i, name := range callbacks {
+		if i > 0 && !h.has(name) {
+			missing = append(missing, name)
+		} else if h.functions.RawGetString(name).Type() != glua.LTFunction {
+			return h.wrong("%s not found or not a function", name)
+		}
+	}
+	var err error
+	h.functions.ForEach(func(field, _ glua.LValue) {
+		err = cmp.Or(err, script.CheckSpelling(field.String(), missing))
+	})
+	if err != nil {
+		return h.wrong("%v", err)
+	}
+	return nil
 }
 
 // roots returns all loaded modules and global variables, by name.
@@ -132,10 +151,14 @@ func (h *matchHandler) failed(in string, err error) error {
 }
 
 // call runs a match callback with the context, dispatcher, tick, state and any extra arguments. It
-// keeps the first result as the new match state, and returns the remaining results.
+// keeps the first result as the new match state, and returns the remaining results. It returns nil
+// if the module does not have the callback.
 func (h *matchHandler) call(
 	name string, of *glua.LTable, tick int64, results int, more ...glua.LValue,
 ) ([]glua.LValue, error) {
+	if !h.has(name) {
+		return nil, nil
+	}
 	h.args = append(append(h.args[:0], of, h.dispatcher, glua.LNumber(tick), h.kept), more...)
 	all, err := h.Run(context.Background(), h.limits, h.functions.RawGetString(name), 1+results,
 		h.args...)
@@ -217,15 +240,17 @@ func (h *matchHandler) Restore(tick int64, s authoritative.Settings, saved []byt
 		return h.wrong("the state of the match cannot be loaded: %v", err)
 	}
 	h.keep(state)
-	if h.settle(s); h.functions.RawGetString("match_restore") != glua.LNil {
-		_, err = h.call("match_restore", h.context, tick, 0)
-	}
+	h.settle(s)
+	_, err = h.call("match_restore", h.context, tick, 0)
 	return err
 }
 
 func (h *matchHandler) JoinAttempt(
 	tick int64, who *authoritative.Applicant,
 ) (accepted bool, why string, err error) {
+	if !h.has("match_join_attempt") {
+		return true, "", nil
+	}
 	of := h.contextFor(script.ApplicantCaller(who))
 	for _, name := range [...]string{"match_label", "match_tick_rate"} {
 		of.RawSetString(name, h.context.RawGetString(name))
@@ -253,18 +278,14 @@ func (h *matchHandler) Leave(tick int64, who []authoritative.Leaver) error {
 
 var _ authoritative.AwayHandler = (*matchHandler)(nil)
 
-func (h *matchHandler) HandlesAway() bool {
-	return h.functions.RawGetString("match_away") != glua.LNil
-}
+func (h *matchHandler) HandlesAway() bool { return h.has("match_away") }
 
-func (h *matchHandler) Away(tick int64, who []authoritative.Player, away bool) (err error) {
+func (h *matchHandler) Away(tick int64, who []authoritative.Player, away bool) error {
 	name := "match_back"
 	if away {
 		name = "match_away"
 	}
-	if h.functions.RawGetString(name) != glua.LNil {
-		_, err = h.call(name, h.context, tick, 0, h.joins(who))
-	}
+	_, err := h.call(name, h.context, tick, 0, h.joins(who))
 	return err
 }
 

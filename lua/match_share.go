@@ -15,7 +15,7 @@ import (
 
 const matchShare = "match_share"
 
-var _ authoritative.Sharer = (*matchHandler)(nil)
+var _ authoritative.RateSharer = (*matchHandler)(nil)
 
 // prepareShare checks the module's fields for sharing, and builds the callback's second argument.
 func (h *matchHandler) prepareShare() (err error) {
@@ -29,12 +29,19 @@ func (h *matchHandler) prepareShare() (err error) {
 	if err != nil {
 		return h.wrong("%v", err)
 	}
+	const rate = "share_rate"
+	h.shareRate, err = script.ShareRate(rate, binding.Wrap(h.functions.RawGetString(rate)))
+	if err != nil {
+		return h.wrong("%v", err)
+	}
 	h.sharing.Write = func(w *share.Writer, v nk.Value) { value.Share(w, binding.Unwrap(v)) }
 	h.share = h.tableOf(h.sharing.Functions())
 	return nil
 }
 
 func (h *matchHandler) Shares() (int, bool) { return h.decimals, h.share != nil }
+
+func (h *matchHandler) ShareRate() int { return h.shareRate }
 
 func (h *matchHandler) Share(p *share.Parts) error {
 	p.Limit(h.limits.Bytes, h.Spend)

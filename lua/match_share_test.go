@@ -16,7 +16,8 @@ func TestMatchShare(t *testing.T) {
 		`s.to({}, "a", 1) s.to(nil, "b", 1) s.to({me}, "c", 1)`:      `{"c":1}`,
 		`s.to({[me] = true}, "a", 1)`:                                "expects a list of user ids",
 		`local o = {} o.l = {o} s.all("a", o)`:                       "a.l[1] is a cycle",
-		`pcall(s.all, "a", {f = print})`:                             "a.f is a function",
+		`pcall(s.all, "a", {f = print})`:                             `{"a":{"f":null}}; a.f is a function`,
+		`s.all("a", {x = 0/0})`:                                      `{"a":{"x":null}}; a.x is NaN`,
 		`s.all("a", {[-1] = 1, ["-1"] = 2})`:                         `a has the key "-1" twice`,
 		`local o = {} for i = 1, 60 do o = {o, o} end s.all("a", o)`: "makes the part larger",
 	} {

@@ -109,8 +109,10 @@ func TestMatchCallbacks(t *testing.T) {
 // TestMatchMistakes runs invalid match modules, and checks that each error names the module and the cause.
 func TestMatchMistakes(t *testing.T) {
 	for some, want := range map[string]string{
-		`M.match_leave = nil`: "match_leave not found",
-		`M = 7`:               "must return a table",
+		`M.match_init = nil`: "match_init not found",
+		`M.match_leave = 7`:  "match_leave not found or not a function",
+		`M.matchLeave, M.match_leave = M.match_leave, nil`: "name it match_leave",
+		`M = 7`: "must return a table",
 		`function M.match_init() return {}, 61, "" end`:                          "invalid tick rate",
 		`function M.match_init() return {}, 1 end`:                               "a state, a tick rate and a label",
 		`M.checkpoint_seconds = 0`:                                               "from 0.1 to 3600",
@@ -229,5 +231,24 @@ func TestHookOfJoin(t *testing.T) {
 		&authoritative.JoinRequest{ID: id, Metadata: map[string]string{"word": "now"}})
 	if fmt.Sprint(err) != "PERMISSION_DENIED: not now" {
 		t.Error(err)
+	}
+}
+
+func TestOnlyInitIsRequired(t *testing.T) {
+	open, _ := openMatch(t, `M = {match_init = M.match_init}`)
+	h, err := open()
+	if err == nil {
+		_, err = h.Init(nil)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	ann := authoritative.Player{Session: 1}
+	accepted, _, attemptErr := h.JoinAttempt(0, &authoritative.Applicant{Player: ann})
+	_, signalErr := h.Signal(0, "")
+	err = errors.Join(attemptErr, signalErr, h.Join(0, []authoritative.Player{ann}), h.Loop(0, nil),
+		h.Leave(1, []authoritative.Leaver{{Player: ann}}), h.Terminate(1))
+	if !accepted || err != nil {
+		t.Errorf("accepted: %v, with %v", accepted, err)
 	}
 }

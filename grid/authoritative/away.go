@@ -48,6 +48,7 @@ func (l *loop) syncAway(away, wentAway map[grid.SessionID]bool) {
 		if known && !away[p.Session] {
 			back = append(back, p)
 			delete(l.awaySince, p.Session)
+			l.viewerReconnected(p.Session)
 		}
 	}
 	h, is := l.handler.(AwayHandler)
@@ -73,10 +74,12 @@ func (l *loop) awayPlayers() (all []Player) {
 
 // unseat reports an away player to the handler as having left. The session stays on the stream, so
 // syncPlayers asks the handler again if it returns.
-func (l *loop) unseat(p Player) {
+func (l *loop) unseat(p Player, replaced bool) {
 	l.dropPlayer(p)
-	if l.Size = len(l.present); l.endErr == nil {
-		l.endErr = l.handler.Leave(l.tick, []Leaver{{p, true}})
+	l.Size = len(l.present)
+	if l.endErr == nil {
+		left := Leaver{Player: p, Disconnected: true, Replaced: replaced && l.handlesAway()}
+		l.endErr = l.handler.Leave(l.tick, []Leaver{left})
 	}
 }
 
@@ -94,7 +97,7 @@ func (l *loop) dropPlayer(p Player) {
 func (l *loop) decideWithoutAway(who *Applicant) (accepted bool, reason string) {
 	for _, p := range l.awayPlayers() {
 		if p.User == who.User {
-			l.unseat(p)
+			l.unseat(p, true)
 		}
 	}
 	accepted, reason = l.decide(who)
@@ -103,7 +106,7 @@ func (l *loop) decideWithoutAway(who *Applicant) (accepted bool, reason string) 
 	}
 	held := l.host.Clock.Micros() - grid.PlaceHeld.Microseconds()
 	if all := l.awayPlayers(); len(all) > 0 && l.awaySince[all[0].Session] <= held {
-		l.unseat(all[0])
+		l.unseat(all[0], false)
 		return l.decide(who)
 	}
 	return false, reason

@@ -1,6 +1,7 @@
 package authoritative_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -70,6 +71,25 @@ func TestEndingDuringATakeover(t *testing.T) {
 			time.Sleep(20 * time.Second)
 			if got := w.endingOf(ann, id); got != want {
 				w.Errorf("%s: the ending is %q, want %q", command, got, want)
+			}
+		})
+	}
+}
+
+func TestHandlerLearnsThatASessionWasReplaced(t *testing.T) {
+	// A handler without Away may have been written for Nakama, which has no such reason.
+	for module, want := range map[string]bool{"aware": true, "plain": false} {
+		inWorld(t, func(w *world) {
+			id := w.create(module)
+			ann := w.resumablePlayer("ann", id)
+			w.shards.Command(w, grid.SlotOf(ann.User[:]), session.KindDetach,
+				&session.DetachRequest{User: ann.User, Origin: ann.Origin, Conn: ann.Conn, Grace: 60e6})
+			w.lead(1)
+			w.told.take()
+			_, err := w.join(w.player("ann"), id, "please")
+			told := w.told.take()
+			if err != nil || !strings.Contains(told, "1 left") || strings.Contains(told, "replaced") != want {
+				t.Errorf("%s was told %q, and the join gave %v", module, told, err)
 			}
 		})
 	}

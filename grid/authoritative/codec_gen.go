@@ -35,6 +35,99 @@ func readPlayer(in *pack.Cursor) (r Player, err error) {
 	return r, err
 }
 
+// appendPartCommand appends r to b as a msgpack array.
+func appendPartCommand(b []byte, r partCommand) []byte {
+	b = pack.AppendArray(b, 6)
+	b = pack.AppendBytes(b, r.key)
+	b = pack.AppendUint(b, uint64(r.host))
+	b = pack.AppendUint(b, r.epoch)
+	b = pack.AppendUint(b, r.version)
+	b = pack.AppendInt(b, int64(r.index))
+	b = pack.AppendBytes(b, r.data)
+	return b
+}
+
+// decodePartCommand decodes one partCommand, skipping any fields that a later version added.
+func decodePartCommand(in *pack.Cursor) (r partCommand, err error) {
+	more := in.Fields(6)
+	r.key = in.Bytes()
+	r.host = grid.Origin(in.Uint())
+	r.epoch = in.Uint()
+	r.version = in.Uint()
+	r.index = int(in.Int())
+	r.data = bytes.Clone(in.Bytes())
+	if err = in.End(more); err != nil {
+		return r, err
+	}
+	err = r.validate()
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (partCommand) Codec() pack.Codec[partCommand] {
+	return pack.Codec[partCommand]{
+		Append: appendPartCommand,
+		Parse: func(b []byte) (r partCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodePartCommand(&in)
+		},
+	}
+}
+
+// appendPartQuery appends r to b as a msgpack array.
+func appendPartQuery(b []byte, r partQuery) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendBytes(b, r.key)
+	b = pack.AppendInt(b, int64(r.index))
+	return b
+}
+
+// decodePartQuery decodes one partQuery, skipping any fields that a later version added.
+func decodePartQuery(in *pack.Cursor) (r partQuery, err error) {
+	more := in.Fields(2)
+	r.key = in.Bytes()
+	r.index = int(in.Int())
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (partQuery) Codec() pack.Codec[partQuery] {
+	return pack.Codec[partQuery]{
+		Append: appendPartQuery,
+		Parse: func(b []byte) (r partQuery, err error) {
+			in := pack.NewCursor(b)
+			return decodePartQuery(&in)
+		},
+	}
+}
+
+// appendPartReply appends r to b as a msgpack array.
+func appendPartReply(b []byte, r partReply) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendBytes(b, r.data)
+	return b
+}
+
+// decodePartReply decodes one partReply, skipping any fields that a later version added.
+func decodePartReply(in *pack.Cursor) (r partReply, err error) {
+	more := in.Fields(1)
+	r.data = in.Bytes()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (partReply) Codec() pack.Codec[partReply] {
+	return pack.Codec[partReply]{
+		Append: appendPartReply,
+		Parse: func(b []byte) (r partReply, err error) {
+			in := pack.NewCursor(b)
+			return decodePartReply(&in)
+		},
+	}
+}
+
 // appendKeyedChange appends r to b as a msgpack array.
 func appendKeyedChange(b []byte, r keyedChange) []byte {
 	n := 7
@@ -156,13 +249,20 @@ func decodeCreateReply(in *pack.Cursor) (r CreateReply, err error) {
 
 // Fields returns the number of fields that Append appends.
 func (r *JoinRequest) Fields() int {
-	return 2
+	n := 2
+	if r.Paced {
+		n = 3
+	}
+	return n
 }
 
 // Append appends the fields of the request to b, without an array header.
 func (r *JoinRequest) Append(b []byte) []byte {
 	b = pack.AppendBytes(b, r.ID[:])
 	b = appendTexts(b, r.Metadata)
+	if r.Fields() > 2 {
+		b = pack.AppendBool(b, r.Paced)
+	}
 	return b
 }
 
@@ -171,6 +271,9 @@ func appendJoinReply(b []byte, r JoinReply) []byte {
 	n := 3
 	if r.Shares {
 		n = 4
+	}
+	if r.Paced {
+		n = 5
 	}
 	b = pack.AppendArray(b, n)
 	b = grid.AppendStream(b, r.Key)
@@ -181,6 +284,9 @@ func appendJoinReply(b []byte, r JoinReply) []byte {
 	}
 	if n > 3 {
 		b = pack.AppendBool(b, r.Shares)
+	}
+	if n > 4 {
+		b = pack.AppendBool(b, r.Paced)
 	}
 	return b
 }
@@ -205,6 +311,10 @@ func decodeJoinReply(in *pack.Cursor) (r JoinReply, err error) {
 	if more >= 1 {
 		more -= 1
 		r.Shares = in.Bool()
+		if more >= 1 {
+			more -= 1
+			r.Paced = in.Bool()
+		}
 	}
 	err = in.End(more)
 	return r, err
@@ -330,6 +440,9 @@ func (r *savedMatch) append(b []byte) []byte {
 	if len(r.attempts) > 0 {
 		n = 12
 	}
+	if len(r.paced) > 0 {
+		n = 13
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendInt(b, r.tick)
 	b = pack.AppendString(b, r.label)
@@ -367,6 +480,12 @@ func (r *savedMatch) append(b []byte) []byte {
 	}
 	if n > 11 {
 		b = pack.AppendString(b, r.attempts)
+	}
+	if n > 12 {
+		b = pack.AppendArray(b, len(r.paced))
+		for i6 := range r.paced {
+			b = r.paced[i6].append(b)
+		}
 	}
 	return b
 }
@@ -442,6 +561,19 @@ func (r *savedMatch) decode(in *pack.Cursor) (err error) {
 					if more >= 1 {
 						more -= 1
 						r.attempts = string(in.String())
+						if more >= 1 {
+							more -= 1
+							count6 := in.Array()
+							var list6 []Player
+							for range count6 {
+								var e6 Player
+								if e6, err = readPlayer(in); err != nil {
+									return err
+								}
+								list6 = append(list6, e6)
+							}
+							r.paced = list6
+						}
 					}
 				}
 			}
@@ -453,8 +585,15 @@ func (r *savedMatch) decode(in *pack.Cursor) (err error) {
 
 // appendClaimReply appends r to b as a msgpack array.
 func appendClaimReply(b []byte, r claimReply) []byte {
-	b = pack.AppendArray(b, 1)
+	n := 1
+	if r.parts != 0 {
+		n = 2
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.checkpoint)
+	if n > 1 {
+		b = pack.AppendInt(b, int64(r.parts))
+	}
 	return b
 }
 
@@ -462,6 +601,10 @@ func appendClaimReply(b []byte, r claimReply) []byte {
 func decodeClaimReply(in *pack.Cursor) (r claimReply, err error) {
 	more := in.Fields(1)
 	r.checkpoint = in.Bytes()
+	if more >= 1 {
+		more -= 1
+		r.parts = int(in.Int())
+	}
 	err = in.End(more)
 	return r, err
 }

@@ -14,8 +14,8 @@
 // A match runs in memory on the node that leads the slot of its stream, in a goroutine of that
 // node's Host (loop.go). Requests and data travel directly between nodes and bypass the Raft log
 // (send.go, receive.go). The slot stores a record of the match (state.go) with its host, its
-// directory entry and its latest checkpoint, if any. The players are the presences on the stream,
-// and the loop reports their joins and leaves to the handler (players.go).
+// directory entry and its latest checkpoint, if any (parts.go). The players are the presences on
+// the stream, and the loop reports their joins and leaves to the handler (players.go).
 //
 // # Leader changes
 //
@@ -33,6 +33,7 @@
 //	    session's Join and Leave, in order and at most once.
 //	I4  A slow or blocked handler never blocks another match.
 //	I5  No other session joins between the JoinAttempt that admits a session and its Join.
+//	I6  After two failed checkpoints in a row, the stored checkpoint ends the match.
 //
 // # Concurrency, failure and limits
 //

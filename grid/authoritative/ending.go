@@ -23,7 +23,7 @@ func terminated(err error) error {
 var endErrors = map[session.Cause]error{
 	session.Finished:   ErrOver,
 	session.Terminated: errTerminated,
-	session.Failed:     errors.New("the match failed on its previous node"),
+	session.Failed:     errors.New("the match failed or could not be saved on its previous node"),
 }
 
 // ending returns what the players of an ended match are told.

@@ -17,11 +17,13 @@ const (
 
 // Message kinds that a Host sends to a match's slot. The body of each command is a keyedChange.
 const (
-	kindStart  grid.Kind = 0x2081
-	kindClaim  grid.Kind = 0x2082 // takes over a match
-	kindUpdate grid.Kind = 0x2083
-	kindEnd    grid.Kind = 0x2084
-	kindList   grid.Kind = 0x2091 // a query for the slot's match records, without checkpoints
+	kindStart   grid.Kind = 0x2081
+	kindClaim   grid.Kind = 0x2082 // takes over a match
+	kindUpdate  grid.Kind = 0x2083
+	kindEnd     grid.Kind = 0x2084
+	kindPart    grid.Kind = 0x2085 // its body is a partCommand
+	kindList    grid.Kind = 0x2091 // a query for the slot's match records, without checkpoints
+	kindGetPart grid.Kind = 0x2092 // a query for a part of a checkpoint
 )
 
 // kindStarted is an empty push. It notifies the Host on the slot's leader that a new match's record
@@ -79,6 +81,7 @@ var Feature = grid.Feature{
 		{Kind: kindClaim, Name: "match.claim", Write: true, Idempotent: true, Frees: true},
 		{Kind: kindUpdate, Name: "match.update", Write: true, Idempotent: true, Enters: true},
 		{Kind: kindEnd, Name: "match.end", Write: true, Idempotent: true, Frees: true},
+		{Kind: kindPart, Name: "match.part", Write: true, Idempotent: true, Since: partsLevel},
 	},
 	State:  grid.StateOf(New, Decode),
 	Things: [2]string{"authoritative_matches", "match_checkpoints"},

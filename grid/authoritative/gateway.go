@@ -55,7 +55,8 @@ func (g gateway) join(ctx context.Context, c *grid.Caller, r *JoinRequest) (Join
 	if g.Matches == nil {
 		return reply, errNotFound
 	}
-	who := Applicant{Player: Player{c.Session, c.User, c.Username}, Metadata: r.Metadata}
+	who := Applicant{Player: Player{c.Session, c.User, c.Username}, Metadata: r.Metadata,
+		paced: r.Paced}
 	if c.Peer != nil {
 		who.Peer = *c.Peer
 	}
@@ -67,8 +68,7 @@ func (g gateway) join(ctx context.Context, c *grid.Caller, r *JoinRequest) (Join
 		} else if err != nil {
 			return err
 		}
-		answer, err := g.Matches.Ask(ctx, r.ID,
-			who.append(newMessage(askJoin, r.ID, applicantFields)))
+		answer, err := g.Matches.Ask(ctx, r.ID, who.attempt(r.ID))
 		if in := pack.NewCursor(answer); err == nil {
 			accepted = true
 			reply, err = decodeJoinReply(&in)
@@ -92,6 +92,14 @@ const applicantFields = 5
 func (a *Applicant) append(b []byte) []byte {
 	b = pack.AppendInt(pack.AppendString(a.Player.append(b), a.Peer.Addr), a.Peer.Expires)
 	return appendTexts(appendTexts(b, a.Peer.Vars), a.Metadata)
+}
+
+// attempt returns the message that asks a match to accept the applicant.
+func (a *Applicant) attempt(id grid.ID) []byte {
+	if !a.paced {
+		return a.append(newMessage(askJoin, id, applicantFields))
+	}
+	return pack.AppendBool(a.append(newMessage(askJoin, id, applicantFields+1)), true)
 }
 
 func readApplicant(in *pack.Cursor) (a Applicant, err error) {

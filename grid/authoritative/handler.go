@@ -88,6 +88,9 @@ type Player struct {
 type Leaver struct {
 	Player
 	Disconnected bool // the session ended, as opposed to leaving or being kicked
+	// Replaced means that the same user is joining with a new session. It is set only for a handler
+	// that handles away players, because others expect one of Nakama's reasons.
+	Replaced bool
 }
 
 // Applicant is a player who asks to join a match.
@@ -95,6 +98,7 @@ type Applicant struct {
 	Player
 	Peer     grid.Peer // the client's connection details; Header is not set
 	Metadata map[string]string
+	paced    bool // see JoinRequest
 }
 
 // Input is data that a player has sent.

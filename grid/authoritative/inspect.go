@@ -9,6 +9,9 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
+// inspectedBytesMax limits a state that is shown to an operator.
+const inspectedBytesMax = 256 << 10
+
 // Inspect returns the number of a running match's next tick, and its state as JSON. The state is
 // read between two ticks. The match continues even if its state cannot be encoded.
 func Inspect(
@@ -32,7 +35,7 @@ func (l *loop) inspect() ([]byte, error) {
 		return nil, fault.New(fault.Unimplemented, "the match's handler cannot show its state")
 	}
 	state, err := handler.StateJSON()
-	if err = cmp.Or(err, checkSize("a state", len(state), StateBytesMax)); err != nil {
+	if err = cmp.Or(err, checkSize("a state", len(state), inspectedBytesMax)); err != nil {
 		return nil, fault.New(fault.FailedPrecondition, "encode the match's state as JSON: %v", err)
 	}
 	return pack.AppendBytes(pack.AppendInt(nil, l.tick), state), nil

@@ -101,7 +101,9 @@ func (l *loop) attempt(who *Applicant) ([]byte, error) {
 		}
 	}
 	l.expect(*who, accepted)
-	reply := JoinReply{string(l.key), l.Label, sorted(l.present), l.hub != nil}
+	l.notePaced(who)
+	reply := JoinReply{string(l.key), l.Label, sorted(l.present), l.hub != nil,
+		l.hub != nil && who.paced}
 	return appendJoinReply(nil, reply), nil
 }
 

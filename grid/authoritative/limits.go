@@ -4,12 +4,12 @@ import "time"
 
 // The limits of matches.
 const (
-	RateMax            = 60        // ticks per second
-	LabelBytesMax      = 2048      // size of a label, as in Nakama
-	ModuleBytesMax     = 255       // length of a handler's module name
-	StateBytesMax      = 256 << 10 // size of a saved match state
-	MetadataBytesMax   = 64 << 10  // size of a player's join metadata
-	PlayersMax         = 1000      // players per match
+	RateMax            = 60       // ticks per second
+	LabelBytesMax      = 2048     // size of a label, as in Nakama
+	ModuleBytesMax     = 255      // length of a handler's module name
+	StateBytesMax      = 12 << 20 // size of a saved match state
+	MetadataBytesMax   = 64 << 10 // size of a player's join metadata
+	PlayersMax         = 1000     // players per match
 	MatchesPerSlotMax  = 4096
 	MatchesPerNodeMax  = 50_000    // matches per node, above which it creates no more
 	InputsPerPlayerMax = 128       // default number of a session's queued messages

@@ -60,7 +60,8 @@ func newLoop(h *Host, r record) *loop {
 	return &loop{host: h, key: key, slot: grid.SlotOf(key), record: r,
 		inbox: inbox{wake: make(chan struct{}, 1), countMax: int64(h.InputsMax)}, players: players{
 			present: map[grid.SessionID]Player{}, expected: map[grid.SessionID]arrival{},
-			kicked: map[grid.SessionID]Player{}},
+			kicked: map[grid.SessionID]Player{}, replaced: map[grid.SessionID]bool{}},
+		sharing: sharing{paced: map[grid.SessionID]bool{}},
 		absences: absences{awaySince: map[grid.SessionID]int64{},
 			applied: map[grid.SessionID]Applicant{}}}
 }
@@ -212,7 +213,8 @@ func (l *loop) advance(at int64) {
 	if l.endErr == nil {
 		l.endErr = l.handler.Loop(l.tick, inputs)
 	}
-	if l.tick++; l.endErr == nil {
+	l.tick++
+	if l.endErr == nil && l.isShareDue() {
 		l.share(at)
 	}
 }
@@ -257,7 +259,7 @@ func (l *loop) takeInputs() []Input {
 			continue
 		}
 		if _, joined := l.present[in.Session]; joined && l.hub != nil && share.Reserved(in.OpCode) {
-			l.hub.Request(in.Session, in.OpCode)
+			l.hub.Receive(in.Session, in.OpCode, in.Data)
 		} else if joined {
 			l.messages = append(l.messages, in)
 		} else if _, comes := l.expected[in.Session]; comes {

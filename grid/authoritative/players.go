@@ -18,6 +18,7 @@ type players struct {
 	present  map[grid.SessionID]Player  // sessions that the handler has seen join
 	expected map[grid.SessionID]arrival // sessions that are joining, but not yet on the stream
 	kicked   map[grid.SessionID]Player  // kicked, but still on the stream
+	replaced map[grid.SessionID]bool    // ended sessions whose users are trying to join again
 	changed  bool                       // sessions may have joined or left since the last read
 }
 
@@ -65,10 +66,13 @@ func (l *loop) syncPlayers() {
 	l.forgetLate()
 	maps.DeleteFunc(l.applied,
 		func(s grid.SessionID, _ Applicant) bool { return now[s] == Player{} })
+	l.forgetPaced(now)
 	var left []Leaver
 	for _, p := range sorted(l.present) {
 		if _, stays := now[p.Session]; !stays {
-			left = append(left, Leaver{p, l.hasEnded(p)})
+			replaced := l.replaced[p.Session] && l.handlesAway()
+			left = append(left, Leaver{p, l.hasEnded(p), replaced})
+			delete(l.replaced, p.Session)
 			l.dropPlayer(p)
 		}
 	}
@@ -114,6 +118,7 @@ func (l *loop) isLeaving(user grid.ID) bool {
 			continue
 		}
 		if ended, _ := session.HasEnded(ctx, l.host.slots(), user, p.Session); ended {
+			l.replaced[p.Session] = true
 			return true
 		}
 	}

@@ -63,6 +63,7 @@ func (h *Host) takeRequest(message []byte, done answer) error {
 	case askJoin:
 		var who Applicant
 		who, err = readApplicant(&in)
+		who.paced = n > 1+applicantFields && in.Bool()
 		r.do, r.joiner = func(l *loop) ([]byte, error) { return l.attempt(&who) }, who.Session
 	case askWithdraw:
 		var session grid.SessionID

@@ -38,8 +38,9 @@ type keyedChange struct {
 	change `codec:"inline"`
 }
 
-// checkpointBytesMax limits a checkpoint, which holds the handler's state and the player lists.
-const checkpointBytesMax = 2 * StateBytesMax
+// checkpointBytesMax limits the checkpoint in a record, which holds the handler's state and the
+// player lists. A larger checkpoint has further parts; see parts.go.
+const checkpointBytesMax = 512 << 10
 
 func (c *change) append(b []byte) []byte {
 	return appendKeyedChange(b, keyedChange{match.Key(c.ID), *c})
@@ -66,11 +67,24 @@ func checkRate(rate int) error {
 }
 
 // Encode writes a snapshot of the slot's match records: [count], followed by each record in key
-// order. Records use the same encoding as commands (see keyedChange).
+// order. Records use the same encoding as commands (see keyedChange). If some checkpoints have
+// parts, the head is [count, count of those], and the parts follow the records.
 func (s *Matches) Encode(e *pack.Encoder) {
-	e.End(pack.AppendUint(pack.AppendArray(e.Begin(), 1), uint64(s.byKey.Len())))
+	counts := []int{s.byKey.Len()}
+	if s.parts.Len() > 0 {
+		counts = append(counts, s.parts.Len())
+	}
+	head := pack.AppendArray(e.Begin(), len(counts))
+	for _, n := range counts {
+		head = pack.AppendUint(head, uint64(n))
+	}
+	e.End(head)
 	s.byKey.Scan(func(_ string, r *record) bool {
 		e.End((&change{record: *r}).append(e.Begin()))
+		return e.Err() == nil
+	})
+	s.parts.Scan(func(key string, p parts) bool {
+		p.encode(e, key)
 		return e.Err() == nil
 	})
 }
@@ -80,6 +94,11 @@ func Decode(d *pack.Decoder) (*Matches, error) {
 	head := d.Next()
 	more := head.Fields(1)
 	count := head.Uint()
+	var split uint64
+	if more > 0 {
+		split = head.Uint()
+		more--
+	}
 	if err := head.End(more); err != nil {
 		return nil, fmt.Errorf("decode authoritative match count: %w", err)
 	}
@@ -94,6 +113,16 @@ func Decode(d *pack.Decoder) (*Matches, error) {
 		}
 		s.put(nil, nil, c.record)
 		last = c.ID
+	}
+	for range split {
+		key, p, err := decodeParts(d)
+		if err != nil {
+			return nil, fmt.Errorf("decode the parts of a checkpoint: %w", err)
+		}
+		if _, found := s.byKey.Get(key); !found {
+			return nil, fmt.Errorf("the checkpoint of %v has no match", idOf([]byte(key)))
+		}
+		s.setParts(key, p)
 	}
 	return s, nil
 }

@@ -54,6 +54,8 @@ type CreateReply struct{ ID grid.ID }
 type JoinRequest struct {
 	ID       grid.ID
 	Metadata map[string]string `codec:"texts"` // passed to the handler; up to MetadataBytesMax
+	// the client reads shared state in the binary format, and reports its progress
+	Paced bool `codec:"omitempty" sdk:"late"`
 }
 
 func readJoin(in *pack.Cursor, n int) (r *JoinRequest, err error) {
@@ -65,6 +67,7 @@ func readJoin(in *pack.Cursor, n int) (r *JoinRequest, err error) {
 		return nil, err
 	}
 	metadata := in.Raw()
+	r.Paced = n > 2 && in.Bool()
 	if err := cmp.Or(in.Err(), checkSize("metadata", len(metadata), MetadataBytesMax)); err != nil {
 		return nil, err
 	}
@@ -101,6 +104,7 @@ type JoinReply struct {
 	Label   string
 	Players []Player // players already in the match; includes the caller on a repeated join
 	Shares  bool     `codec:"omitempty"` // the match shares state, with the op codes -2 and -3
+	Paced   bool     `codec:"omitempty"` // the client must report its progress
 }
 
 // SignalRequest passes a string to a match's handler.

@@ -37,7 +37,10 @@ func (l *loop) resume() error {
 	case len(reply.checkpoint) == 0:
 		return fmt.Errorf("%w: %w", errLost, err)
 	default:
-		saved = reply.checkpoint
+		if saved, err = l.readCheckpoint(reply); err != nil {
+			l.rescan = l.host.pause(l.host.ctx, retryDelay)
+			return errNotOwner
+		}
 	}
 	if err := l.restore(saved); err != nil {
 		return err
@@ -48,6 +51,22 @@ func (l *loop) resume() error {
 			Data: fmt.Appendf(nil, `{"reason":"resumed","tick":%d}`, l.tick)}, nil)
 	}
 	return nil
+}
+
+// readCheckpoint returns the whole checkpoint of a match that this loop has claimed.
+func (l *loop) readCheckpoint(claimed claimReply) (saved []byte, _ error) {
+	ctx, cancel := context.WithTimeout(l.host.ctx, commandTimeout)
+	defer cancel()
+	for index := range claimed.parts {
+		q := partQuery{l.key, index}
+		part, err := call.Reply[partReply](
+			l.host.slots().Query(ctx, l.slot, kindGetPart, q.Codec().Append(nil, q)))
+		if err != nil {
+			return nil, err
+		}
+		saved = append(saved, part.data...)
+	}
+	return append(saved, claimed.checkpoint...), nil
 }
 
 // askLastHost requests the match's current state from its previous host. That host then stops
@@ -99,6 +118,9 @@ func (l *loop) restore(saved []byte) (err error) {
 	}
 	for _, p := range m.kicked {
 		l.kicked[p.Session] = p
+	}
+	for _, p := range m.paced {
+		l.paced[p.Session] = true
 	}
 	for _, p := range m.accepted {
 		l.expect(Applicant{Player: p}, true)

@@ -22,14 +22,25 @@ type saveState struct {
 	interval time.Duration   // checkpoint interval, or 0 for no checkpoints
 	last     int64           // time of the last checkpoint
 	failed   int             // number of failed checkpoints
+	missed   int             // how many of them came after the last good one
+	storing  bool            // the update in flight has the match's state
 
 	outcome chan error // result of the update in flight, or nil if there is none
 }
 
-// command sends a change to the match's slot. It retries until the slot accepts or rejects the
-// change, or the node stops.
+// missedMax is how many checkpoints in a row may fail. The stored one is then replaced with one
+// that ends the match, because resuming would undo too much.
+const missedMax = 2
+
+// command sends a change to the match's slot.
 func (h *Host) command(kind grid.Kind, c *change) ([]byte, error) {
-	body, slot := c.append(nil), grid.SlotOf(match.Key(c.ID))
+	return h.repeat(c.ID, kind, c.append(nil))
+}
+
+// repeat sends a command to a match's slot. It retries until the slot accepts or rejects the
+// command, or the node stops.
+func (h *Host) repeat(id grid.ID, kind grid.Kind, body []byte) ([]byte, error) {
+	slot := grid.SlotOf(match.Key(id))
 	for {
 		ctx, cancel := context.WithTimeout(h.ctx, commandTimeout)
 		reply, err := h.slots().Repeat(ctx, slot, kind, body)
@@ -38,11 +49,26 @@ func (h *Host) command(kind grid.Kind, c *change) ([]byte, error) {
 			return reply, nil
 		}
 		e := fault.Of(err)
-		transient := e.Unknown || e.Code == fault.Unavailable || e.Retry > 0 && kind != kindStart
+		optional := kind == kindStart || kind == kindPart
+		transient := e.Unknown || e.Code == fault.Unavailable || e.Retry > 0 && !optional
 		if !transient || !h.pause(h.ctx, max(retryDelay, e.Retry)) {
 			return nil, err
 		}
 	}
+}
+
+// store sends an update to the match's slot, preceded by the first parts of a large checkpoint.
+func (h *Host) store(c *change) error {
+	part := partCommand{key: match.Key(c.ID), host: c.host, epoch: c.epoch, version: c.version}
+	for ; len(c.checkpoint) > checkpointBytesMax; part.index++ {
+		part.data = c.checkpoint[:partBytesMax]
+		if _, err := h.repeat(c.ID, kindPart, part.Codec().Append(nil, part)); err != nil {
+			return err
+		}
+		c.checkpoint = c.checkpoint[partBytesMax:]
+	}
+	_, err := h.command(kindUpdate, c)
+	return err
 }
 
 // create initializes the handler of a new match, and stores the match's record in its slot.
@@ -55,14 +81,21 @@ func (l *loop) create(params []byte) (err error) {
 	if err != nil {
 		return err
 	}
-	l.Rate, l.Label, l.interval = s.Rate, s.Label, s.Checkpoint
-	l.sent, l.last = l.Entry, l.host.Clock.Micros()
-	l.created = l.last
+	l.Rate = s.Rate
+	l.Label = s.Label
+	l.interval = s.Checkpoint
+	l.sent = l.Entry
+	l.created = l.host.Clock.Micros()
+	l.last = l.created
 	c := change{record: l.record}
 	if l.interval > 0 {
-		if c.checkpoint, err = l.save(); err != nil {
+		if c.checkpoint, err = l.checkpointNow(); err != nil {
 			return err
 		}
+	}
+	if len(c.checkpoint) > checkpointBytesMax { // the first update stores it
+		c.checkpoint = nil
+		l.last = 0
 	}
 	if _, err = l.host.command(kindStart, &c); fault.CodeOf(err) == fault.FailedPrecondition {
 		// A previous leader already created this match, but its reply was lost. Rescan the slots to
@@ -80,41 +113,79 @@ func (l *loop) update(now int64) {
 	if l.outcome != nil || l.endErr != nil || !due && l.sent == l.Entry && !l.kicks {
 		return
 	}
-	c, outcome := l.nextUpdate(due, now), make(chan error, 1)
+	c := l.nextUpdate()
+	if due {
+		l.last = now
+		c.checkpoint = l.nextCheckpoint()
+	}
+	l.storing = c.checkpoint != nil
+	if !l.storing && l.missed >= missedMax && call.AtLevel(l.host.slots(), partsLevel) {
+		ending := savedMatch{ending: session.Ending{Cause: session.Failed}}
+		c.checkpoint = ending.append(nil)
+	}
+	outcome := make(chan error, 1)
 	l.outcome = outcome
 	l.host.done.Go(func() {
-		_, err := l.host.command(kindUpdate, c)
-		outcome <- err
+		outcome <- l.host.store(c)
 		l.inbox.notify(saved)
 	})
 }
 
-// nextUpdate builds the next command to update the match's record. If checkpoint is set, the
-// command includes the match's current state.
-func (l *loop) nextUpdate(checkpoint bool, now int64) *change {
+// nextUpdate builds the next command to update the match's record, without a checkpoint.
+func (l *loop) nextUpdate() *change {
 	l.version++
-	c := &change{record: l.record, leave: sorted(l.kicked)}
-	if l.sent, l.kicks = l.Entry, false; !checkpoint {
-		return c
+	l.sent = l.Entry
+	l.kicks = false
+	return &change{record: l.record, leave: sorted(l.kicked)}
+}
+
+// checkpointNow returns the match's current state, unless the slot could not store it.
+func (l *loop) checkpointNow() ([]byte, error) {
+	saved, err := l.save()
+	if err == nil && !call.AtLevel(l.host.slots(), partsLevel) {
+		err = checkSize("until the upgrade is finalised, a state", len(saved), checkpointBytesMax)
 	}
-	var err error
-	l.last = now
-	if c.checkpoint, err = l.save(); err != nil {
-		if l.failed++; l.failed&(l.failed-1) == 0 || l.stopping {
-			l.host.Log.Error("cannot checkpoint match", "module", l.Module,
-				"match", match.Name(l.ID), "error", err, "times", l.failed)
-		}
+	return saved, err
+}
+
+// nextCheckpoint returns the checkpoint that is due, or nil if the state cannot be saved.
+func (l *loop) nextCheckpoint() []byte {
+	saved, err := l.checkpointNow()
+	if err != nil {
+		l.noteFailedCheckpoint(err)
+		return nil
 	}
-	return c
+	return saved
+}
+
+// noteFailedCheckpoint logs only the 1st, 2nd, 4th, 8th… failure, because the cause can last.
+func (l *loop) noteFailedCheckpoint(err error) {
+	l.missed++
+	l.failed++
+	if l.failed&(l.failed-1) == 0 || l.stopping {
+		l.host.Log.Error("cannot checkpoint match; it ends if it loses its node",
+			"module", l.Module, "match", match.Name(l.ID), "error", err, "times", l.failed)
+	}
 }
 
 // noteSaved handles the completion of a command that updated the match's record.
 func (l *loop) noteSaved() {
-	// If the update failed, make the loop recheck that it owns the match and then resend.
-	if err := <-l.outcome; err != nil {
-		l.unconfirmed, l.sent, l.kicks = true, directory.Entry{}, len(l.kicked) > 0
-	}
+	err := <-l.outcome
 	l.outcome = nil
+	if err == nil {
+		if l.storing {
+			l.missed = 0
+		}
+		return
+	}
+	// Recheck that this loop owns the match, and then resend.
+	l.unconfirmed = true
+	l.sent = directory.Entry{}
+	l.kicks = len(l.kicked) > 0
+	if l.storing && fault.CodeOf(err) == fault.ResourceExhausted {
+		l.noteFailedCheckpoint(err)
+		l.last = l.host.Clock.Micros()
+	}
 }
 
 // savedMatch is everything that another loop needs to resume a match.
@@ -129,6 +200,7 @@ type savedMatch struct {
 	away, expired             []Player       `codec:"omitempty"`
 	ending                    session.Ending `codec:"inline"` // has a cause if the match has ended
 	attempts                  string         `codec:"omitempty"`
+	paced                     []Player       `codec:"omitempty"`
 }
 
 // save encodes the match as a savedMatch.
@@ -139,7 +211,8 @@ func (l *loop) save() ([]byte, error) {
 	}
 	m := savedMatch{l.tick, l.Label, l.interval.Microseconds(),
 		sorted(l.present), sorted(l.accepted()), sorted(l.kicked), state,
-		l.awayPlayers(), l.expired, session.Ending{Result: l.result}, string(l.saveAttempts())}
+		l.awayPlayers(), l.expired, session.Ending{Result: l.result}, string(l.saveAttempts()),
+		l.pacedPlayers()}
 	return m.append(nil), nil
 }
 
@@ -156,13 +229,30 @@ func (l *loop) accepted() map[grid.SessionID]Player {
 
 // stop ends the loop when the node shuts down while it is still the leader.
 func (l *loop) stop() {
-	if l.interval == 0 {
+	if l.interval > 0 && l.storeLastCheckpoint() {
+		l.endErr = errNotOwner
+	} else {
 		l.endErr = terminated(l.handler.Terminate(l.tick))
-		return
 	}
-	// Save a final checkpoint. If that fails, the previous checkpoint remains.
-	_, _ = l.host.command(kindUpdate, l.nextUpdate(true, 0))
-	l.endErr = errNotOwner
+}
+
+// storeLastCheckpoint reports whether the match can continue after the node has stopped. If the
+// slot does not answer, the previous checkpoint remains, as after a crash.
+func (l *loop) storeLastCheckpoint() bool {
+	if l.outcome != nil { // the parts of two checkpoints must not mix
+		l.noteSaved()
+	}
+	c := l.nextUpdate()
+	c.checkpoint = l.nextCheckpoint()
+	if c.checkpoint == nil {
+		return false
+	}
+	err := l.host.store(c)
+	if fault.CodeOf(err) == fault.ResourceExhausted {
+		l.noteFailedCheckpoint(err)
+		return false
+	}
+	return true
 }
 
 // end deletes the match's record and removes all sessions from its stream.
@@ -182,7 +272,7 @@ func (l *loop) end() {
 		there[p.Session] = p
 	}
 	if len(l.kicked) > 0 { // so that they are told of the kick; kindEnd removes them in any case
-		_, _ = l.host.command(kindUpdate, l.nextUpdate(false, 0))
+		_, _ = l.host.command(kindUpdate, l.nextUpdate())
 	}
 	_, err := l.host.command(kindEnd, &change{l.record, sorted(there), l.ending()})
 	if fault.CodeOf(err) == fault.FailedPrecondition {

@@ -3,8 +3,10 @@ package authoritative
 import (
 	"context"
 	"encoding/json"
+	"maps"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/share"
 )
@@ -13,15 +15,25 @@ import (
 type Sharer interface {
 	// Shares reports whether the game does so, and returns share.Options.Decimals.
 	Shares() (decimals int, shares bool)
-	// Share gives the parts. It follows every Loop, and any other call that returns ErrOver.
+	// Share gives the parts. It follows Loop, and any other call that returns ErrOver.
 	Share(*share.Parts) error
+}
+
+// RateSharer is a Sharer that need not share after every tick.
+type RateSharer interface {
+	Sharer
+	// ShareRate returns about how many times a second Share is called, or 0 for each tick.
+	ShareRate() int
 }
 
 // sharing is the state of a match whose handler shares.
 type sharing struct {
 	hub     *share.Hub // nil for other matches
 	collect func(*share.Parts) error
-	misused bool // the handler has broadcast with a reserved op code
+	every   int64                   // ticks between two calls of Share
+	paced   map[grid.SessionID]bool // the sessions that joined with JoinRequest.Paced
+	warned  bool                    // the hub's warning has been logged
+	misused bool                    // the handler has broadcast with a reserved op code
 }
 
 // startSharing prepares a match that has been created or restored.
@@ -35,7 +47,12 @@ func (l *loop) startSharing() {
 		return
 	}
 	l.collect = s.Share
-	l.hub = share.NewHub(share.Options{Decimals: decimals, Rate: l.Rate, Epoch: l.epoch,
+	l.every = 1
+	if r, is := s.(RateSharer); is && r.ShareRate() > 0 {
+		l.every = int64(max(1, divideRounding(l.Rate, r.ShareRate())))
+	}
+	rate := divideRounding(l.Rate, int(l.every))
+	l.hub = share.NewHub(share.Options{Decimals: decimals, Rate: rate, Epoch: l.epoch,
 		Send: func(op int64, frame []byte, to []grid.SessionID) {
 			l.push(match.DataEvent{OpCode: op, Data: frame, Reliable: true}, to)
 		}})
@@ -44,14 +61,60 @@ func (l *loop) startSharing() {
 	}
 }
 
+func divideRounding(a, b int) int { return (a + b/2) / b }
+
+func (l *loop) isShareDue() bool { return l.hub != nil && l.tick%l.every == 0 }
+
+// notePaced records how an accepted session reads shared state. A paced session that joins again
+// has lost its copy, for example in a reload.
+func (l *loop) notePaced(who *Applicant) {
+	if !who.paced {
+		delete(l.paced, who.Session)
+		return
+	}
+	l.paced[who.Session] = true
+	if p, joined := l.present[who.Session]; joined {
+		l.syncViewer(p)
+	}
+}
+
+// forgetPaced forgets the sessions that are neither on the stream nor expected.
+func (l *loop) forgetPaced(onStream map[grid.SessionID]Player) {
+	maps.DeleteFunc(l.paced, func(s grid.SessionID, _ bool) bool {
+		_, expected := l.expected[s]
+		return !expected && onStream[s] == Player{}
+	})
+}
+
+// pacedPlayers returns the paced players for a savedMatch.
+func (l *loop) pacedPlayers() (all []Player) {
+	if l.hub == nil || !call.AtLevel(l.host.slots(), partsLevel) {
+		return nil
+	}
+	for _, p := range sorted(l.present) {
+		if l.paced[p.Session] {
+			all = append(all, Player{Session: p.Session, User: p.User})
+		}
+	}
+	return all
+}
+
+func (l *loop) viewerReconnected(s grid.SessionID) {
+	if l.hub != nil {
+		l.hub.Reconnected(s)
+	}
+}
+
 // syncViewer starts or stops the frames of a player who has joined, left or been kicked.
 func (l *loop) syncViewer(p Player) {
 	switch {
 	case l.hub == nil:
-	case l.present[p.Session] != Player{} && l.kicked[p.Session] == Player{}:
-		l.hub.Join(p.Session, p.User)
-	default:
+	case l.present[p.Session] == Player{} || l.kicked[p.Session] != Player{}:
 		l.hub.Leave(p.Session)
+	case l.paced[p.Session]:
+		l.hub.JoinPaced(p.Session, p.User)
+	default:
+		l.hub.Join(p.Session, p.User)
 	}
 }
 
@@ -63,6 +126,11 @@ func (l *loop) share(at int64) {
 	err := share.ErrReserved
 	if !l.misused {
 		err = l.hub.Tick(max(l.tick-1, 0), at/1000, l.endErr != nil, l.collect)
+	}
+	if warning := l.hub.Warning(); warning != nil && !l.warned {
+		l.warned = true
+		l.host.Log.Warn("a match shares a value that JSON cannot hold", "module", l.Module,
+			"match", match.Name(l.ID), "error", warning)
 	}
 	if l.endErr == nil {
 		l.endErr = err

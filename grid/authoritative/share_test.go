@@ -1,18 +1,31 @@
 package authoritative_test
 
 import (
+	"math"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/share"
 )
 
-func (c *counter) Shares() (int, bool) { return share.Exact, c.module == "shares" }
+func (c *counter) Shares() (int, bool) { return share.Exact, strings.HasPrefix(c.module, "shares") }
+
+func (c *counter) ShareRate() int {
+	if c.module == "shares rarely" {
+		return 2
+	}
+	return 0
+}
 
 func (c *counter) Share(p *share.Parts) error {
+	if c.module == "shares NaN" {
+		_ = p.All("x", func(w *share.Writer) { w.Number(math.NaN()) })
+	}
 	return p.All("count", func(w *share.Writer) { w.Number(float64(c.count)) })
 }
 
@@ -34,6 +47,53 @@ func TestSharing(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestNaNIsLoggedOnce(t *testing.T) {
+	inWorld(t, func(w *world) {
+		id := w.create("shares NaN")
+		w.send(w.joined("ada", id), id, "hi")
+		time.Sleep(time.Second)
+		w.want("pushed", w.pushed.take(), `"count":1`)
+		if logs := w.logs.take(); strings.Count(logs, "x is NaN") != 1 {
+			t.Errorf("the log has %s", logs)
+		}
+	})
+}
+
+func TestShareRate(t *testing.T) {
+	inWorld(t, func(w *world) {
+		id := w.create("shares rarely")
+		ada := w.joined("ada", id)
+		time.Sleep(time.Second)
+		w.pushed.take()
+		for range 20 {
+			w.send(ada, id, "hi")
+			time.Sleep(100 * time.Millisecond)
+		}
+		if pushed := w.pushed.take(); strings.Count(pushed, "count") != 4 {
+			t.Errorf("two seconds brought %s", pushed)
+		}
+		w.send(ada, id, "end")
+		time.Sleep(2 * tick)
+		w.want("the last state", w.pushed.take(), `"count":21`)
+	})
+}
+
+func TestPacedPlayerNeverGetsJSON(t *testing.T) {
+	inWorld(t, func(w *world) {
+		id := w.create("shares")
+		_, err := call.Do(w.Context(), w.calls, w.player("ada"), authoritative.Join,
+			&authoritative.JoinRequest{ID: id, Metadata: map[string]string{"word": "please"}, Paced: true})
+		for _, host := range []uint32{1, 2} {
+			w.lead(host)
+			time.Sleep(3 * tick)
+			pushed := w.pushed.take()
+			if err != nil || !strings.HasPrefix(pushed, "-3 ") || strings.Contains(pushed, "parts") {
+				t.Errorf("node %d sent %q: %v", host, pushed, err)
+			}
+		}
+	})
 }
 
 func TestMatchesTickTogether(t *testing.T) {

@@ -17,6 +17,7 @@ import (
 // Matches holds the records of the authoritative matches in one slot.
 type Matches struct {
 	byKey                btree.Map[string, *record]
+	parts                btree.Map[string, parts] // only of the checkpoints that have any
 	matches, checkpoints grid.Size
 }
 
@@ -24,7 +25,9 @@ type Matches struct {
 func New() *Matches { return &Matches{} }
 
 // Clone returns an immutable copy of the slot's match records.
-func (s *Matches) Clone() *Matches { return &Matches{byKey: *s.byKey.Copy()} }
+func (s *Matches) Clone() *Matches {
+	return &Matches{byKey: *s.byKey.Copy(), parts: *s.parts.Copy()}
+}
 
 // Sizes returns how many matches there are, and how many of them have a checkpoint.
 func (s *Matches) Sizes() (matches, checkpoints grid.Size) { return s.matches, s.checkpoints }
@@ -36,11 +39,13 @@ var commands = grid.Handlers[*Matches]{
 	kindClaim:  grid.Command((*Matches).claim),
 	kindUpdate: grid.Action((*Matches).update),
 	kindEnd:    grid.Action((*Matches).end),
+	kindPart:   grid.Action((*Matches).addPart),
 }
 
 var queries = grid.Handlers[*Matches]{
-	KindGet:  grid.Query((*Matches).get),
-	kindList: grid.Query((*Matches).list),
+	KindGet:     grid.Query((*Matches).get),
+	kindList:    grid.Query((*Matches).list),
+	kindGetPart: grid.Query((*Matches).getPart),
 }
 
 // Apply executes a command from a host. All commands are idempotent.
@@ -50,19 +55,19 @@ func (s *Matches) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte,
 
 // owned returns the match's record, if any. It also returns an error unless the command comes from
 // the match's current host.
-func (s *Matches) owned(c *keyedChange) (*record, error) {
-	was, found := s.byKey.Get(string(c.key))
+func (s *Matches) owned(key []byte, host grid.Origin, epoch uint64) (*record, error) {
+	was, found := s.byKey.Get(string(key))
 	switch {
 	case !found:
 		return nil, errNotFound
-	case c.host != was.host || c.epoch != was.epoch:
+	case host != was.host || epoch != was.epoch:
 		return was, errDeposed
 	}
 	return was, nil
 }
 
 func (s *Matches) start(t *grid.Turn, c keyedChange) error {
-	if was, err := s.owned(&c); was != nil {
+	if was, err := s.owned(c.key, c.host, c.epoch); was != nil {
 		return err
 	}
 	if limit := slotLimit(t.FeatureLevel); s.byKey.Len() >= limit {
@@ -80,24 +85,30 @@ func (s *Matches) start(t *grid.Turn, c keyedChange) error {
 //codec:generate reply
 type claimReply struct {
 	checkpoint []byte `codec:"view"`
+	parts      int    `codec:"omitempty"` // how many come before it
 }
 
 func (s *Matches) claim(t *grid.Turn, c keyedChange) (claimReply, error) {
-	was, err := s.owned(&c)
+	was, err := s.owned(c.key, c.host, c.epoch)
 	if was != nil && c.epoch == was.epoch+1 {
 		s.put(t, was, record{was.Entry, c.host, c.epoch, 0, was.checkpoint})
+		s.abandonParts(string(c.key))
 		t.Events().Add(matchMoved, event.ID(c.ID), event.Int(int(c.host.Node())))
 	} else if err != nil {
 		return claimReply{}, err
 	}
-	return claimReply{was.checkpoint}, nil
+	p, _ := s.parts.Get(string(c.key))
+	return claimReply{was.checkpoint, len(p.current)}, nil
 }
 
 func (s *Matches) update(t *grid.Turn, c keyedChange) error {
-	was, err := s.owned(&c)
+	was, err := s.owned(c.key, c.host, c.epoch)
 	if err == nil && c.version > was.version {
-		if c.checkpoint == nil {
+		// A later update may have displaced this one's parts.
+		if p, _ := s.parts.Get(string(c.key)); c.checkpoint == nil || p.version > c.version {
 			c.checkpoint = was.checkpoint
+		} else {
+			s.completeParts(string(c.key), c.version)
 		}
 		s.put(t, was, c.record)
 		c.remove(t)
@@ -106,10 +117,11 @@ func (s *Matches) update(t *grid.Turn, c keyedChange) error {
 }
 
 func (s *Matches) end(t *grid.Turn, c keyedChange) error {
-	was, err := s.owned(&c)
+	was, err := s.owned(c.key, c.host, c.epoch)
 	if err == nil {
 		s.count(was, -1)
 		s.byKey.Delete(string(c.key))
+		s.setParts(string(c.key), parts{})
 		directory.Remove(t, c.key)
 		c.remove(t)
 		t.Events().Add(matchEnded, event.ID(c.ID))

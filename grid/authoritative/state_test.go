@@ -125,20 +125,20 @@ func FuzzMessages(f *testing.F) {
 	who := Applicant{Player: c.leave[0], Metadata: map[string]string{"a": "b"}}
 	f.Add(c.append(nil))
 	f.Add(who.append(newMessage(askJoin, c.ID, applicantFields)))
-	f.Add((&JoinRequest{c.ID, who.Metadata}).Append(nil))
+	f.Add((&JoinRequest{c.ID, who.Metadata, true}).Append(nil))
 	f.Add((&match.DataEvent{Kind: grid.StreamMatch, ID: c.ID}).Append([]byte{tellData}))
 	h := NewHost(Options{Cluster: Alone{}, Clock: clock.Real(), Log: slog.New(slog.DiscardHandler),
 		Open: func(string, grid.ID, Dispatcher) (Handler, error) { return nil, errNotFound }})
 	h.Connect(nil)
 	f.Fuzz(func(t *testing.T, b []byte) {
 		s := New()
-		for kind := kindStart; kind <= kindEnd; kind++ {
+		for kind := kindStart; kind <= kindPart; kind++ {
 			_, _ = apply(s, kind, b)
 			s = gridtest.Recode(t, Decode, s)
 		}
 		at := func() *pack.Cursor { return new(pack.NewCursor(b)) }
 		_, _ = readCreate(at(), 2)
-		_, _ = readJoin(at(), 2)
+		_, _ = readJoin(at(), 3)
 		_, _ = readSignal(at(), 2)
 		_, _ = decodeJoinReply(at())
 		_, _ = readAnswer(b)

@@ -40,7 +40,7 @@ func (l *loop) stepByHand(tick bool) error {
 	// An update that is in flight may not have been applied yet, so it is sent again.
 	resend := l.outcome != nil
 	for ; l.endErr == nil && (resend || l.kicks || l.sent != l.Entry); resend = false {
-		if _, l.endErr = l.host.command(kindUpdate, l.nextUpdate(false, 0)); l.endErr == nil {
+		if _, l.endErr = l.host.command(kindUpdate, l.nextUpdate()); l.endErr == nil {
 			l.syncPlayers()
 		}
 	}

@@ -212,9 +212,10 @@ func (w *world) send(c grid.Caller, id grid.ID, data string) {
 type counter struct {
 	*world
 	authoritative.Dispatcher
-	module string
-	count  int
-	seated int
+	module  string
+	count   int
+	seated  int
+	ballast int // bytes that Save adds
 }
 
 func (w *world) open(module string, _ grid.ID, d authoritative.Dispatcher) (authoritative.Handler, error) {
@@ -235,11 +236,12 @@ func (c *counter) Save() ([]byte, error) {
 	if c.count < 0 {
 		return nil, errors.New("there is a closure")
 	}
-	return strconv.AppendInt(nil, int64(c.count), 10), nil
+	return fmt.Appendf(nil, "%s%d", strings.Repeat("0", c.ballast), c.count), nil
 }
 
 func (c *counter) Restore(_ int64, _ authoritative.Settings, state []byte) (err error) {
 	c.count, err = strconv.Atoi(string(state))
+	c.ballast = len(state) - len(strconv.Itoa(c.count))
 	return err
 }
 
@@ -262,6 +264,9 @@ func (c *counter) Join(_ int64, who []authoritative.Player) error {
 func (c *counter) Leave(_ int64, who []authoritative.Leaver) error {
 	c.seated -= len(who)
 	fmt.Fprint(&c.told, len(who), " left, disconnected: ", who[0].Disconnected)
+	if who[0].Replaced {
+		fmt.Fprint(&c.told, "replaced")
+	}
 	return nil
 }
 
@@ -277,6 +282,10 @@ func (c *counter) Loop(_ int64, inputs []authoritative.Input) error {
 			time.Sleep(time.Second)
 		case string(in.Data) == "closure":
 			c.count = -1
+		case string(in.Data) == "repair":
+			c.count = 1
+		case bytes.HasPrefix(in.Data, []byte("grow ")):
+			c.ballast, _ = strconv.Atoi(string(in.Data[5:]))
 		case string(in.Data) == "label":
 			c.SetLabel(`{"map":"hill"}`)
 		case string(in.Data) == "kick":
@@ -291,8 +300,15 @@ func (c *counter) Loop(_ int64, inputs []authoritative.Input) error {
 }
 
 func (c *counter) Signal(tick int64, _ string) (string, error) {
+	if c.ballast > 0 {
+		return fmt.Sprintf("count %d, ballast %d", c.count, c.ballast), nil
+	}
 	return fmt.Sprintf("tick %d, count %d", tick, c.count), nil
 }
+
+func (c *counter) HandlesAway() bool { return c.module == "aware" }
+
+func (c *counter) Away(int64, []authoritative.Player, bool) error { return nil }
 
 func (c *counter) Terminate(int64) error {
 	fmt.Fprint(&c.told, "terminate")

@@ -3,6 +3,7 @@ package script
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -84,6 +85,28 @@ func ShareDecimals(field string, v nk.Value) (int, error) {
 	return n, nil
 }
 
+// ShareRate validates the field of a match handler that sets how often its state is shared. It
+// returns 0 if the field is missing.
+func ShareRate(field string, v nk.Value) (int, error) {
+	n := int(v.Number)
+	if v.Kind != nk.KindNil && (float64(n) != v.Number || n < 1 || n > authoritative.RateMax) {
+		return 0, fmt.Errorf("%s must be a whole number from 1 to %d", field, authoritative.RateMax)
+	}
+	return n, nil
+}
+
+// CheckSpelling returns an error if a handler's field differs from a callback only in case or
+// underscores. Callbacks are optional, so that function would never be called.
+func CheckSpelling(field string, callbacks []string) error {
+	fold := func(name string) string { return strings.ToLower(strings.ReplaceAll(name, "_", "")) }
+	for _, name := range callbacks {
+		if field != name && fold(field) == fold(name) {
+			return fmt.Errorf("%s would never be called: name it %s", field, name)
+		}
+	}
+	return nil
+}
+
 // matchSteps is how many instructions a match may run per second before it must regularly yield the
 // CPU. This rate uses about half a core.
 const matchSteps = 6_000_000
@@ -101,9 +124,15 @@ const (
 	reasonDisconnect = 4
 )
 
+// reasonReplaced is Throng's own reason.
+const reasonReplaced = 5
+
 // LeaveReason returns the reason field for the presence of a player who has left a match.
 func LeaveReason(p authoritative.Leaver) int {
-	if p.Disconnected {
+	switch {
+	case p.Replaced:
+		return reasonReplaced
+	case p.Disconnected:
 		return reasonDisconnect
 	}
 	return reasonLeave

@@ -3,13 +3,17 @@
 // After each tick, the match's handler names the parts that each player sees (parts.go), and writes
 // their values into a snapshot (writer.go). The Hub compares that snapshot with the previous one
 // (diff.go), and sends one frame to each group of sessions that need the same bytes (hub.go). A
-// client applies the frames to its Copy. docs/protocol.md specifies the frames.
+// client applies the frames to its Copy. docs/protocol.md specifies the frames (frame.go).
+//
+// A paced client reports what has arrived (receiver.go). The hub limits its unconfirmed bytes,
+// sends a larger frame in pieces, and lets it skip ticks meanwhile (pace.go).
 //
 // # Invariants
 //
 //	I1  A session's frame depends only on the parts that its user has in this tick and the last.
 //	I2  A value is read once, when it is given. Nothing is cached by the identity of an object.
 //	I3  A patch names the frame that it follows, so a client notices every lost frame.
+//	I4  The hub keeps at most one frame and one copy of its parts for a paced session.
 //
 // # Concurrency, failure and limits
 //

@@ -89,6 +89,9 @@ func (p *Parts) Err() error {
 	return p.writer.err
 }
 
+// Warning describes the first value of any tick that could not be shared as it was, or is nil.
+func (p *Parts) Warning() error { return p.writer.warning }
+
 func (p *Parts) add(added part, write func(*Writer)) error {
 	w := &p.writer
 	if p.Err() == nil && (added.name == "" || len(added.name) > NameBytesMax) {

@@ -15,14 +15,15 @@ import (
 // Writer receives the value of a part from a language's reader. It keeps the first error, with the
 // path of the value, and a reader should stop once OK is false.
 type Writer struct {
-	out    []byte
-	scale  float64 // units in 1
-	rounds bool
-	name   string // of the part
-	end    int    // the length of out at which the part is too large
-	open   []container
-	err    error
-	spend  func(steps int)
+	out     []byte
+	scale   float64 // units in 1
+	rounds  bool
+	name    string // of the part
+	end     int    // the length of out at which the part is too large
+	open    []container
+	err     error
+	warning error // the first one of all ticks
+	spend   func(steps int)
 }
 
 // container is an object or array that is being written.
@@ -41,9 +42,19 @@ func (w *Writer) Depth() int { return len(w.open) }
 
 // Fail records an error. The message is appended to the path of the current value.
 func (w *Writer) Fail(format string, args ...any) {
-	if w.err != nil {
-		return
+	if w.err == nil {
+		w.err = w.describe(format, args)
 	}
+}
+
+// Warn is like Fail, for a value that is replaced or left out. It does not stop the writer.
+func (w *Writer) Warn(format string, args ...any) {
+	if w.warning == nil {
+		w.warning = w.describe(format, args)
+	}
+}
+
+func (w *Writer) describe(format string, args []any) error {
 	path := w.name
 	for _, c := range w.open {
 		if w.out[c.start] == opArray {
@@ -53,7 +64,7 @@ func (w *Writer) Fail(format string, args ...any) {
 			path += fmt.Sprintf(".%.64s", key)
 		}
 	}
-	w.err = fmt.Errorf("%.500s%s", path, fmt.Sprintf(format, args...))
+	return fmt.Errorf("%.500s%s", path, fmt.Sprintf(format, args...))
 }
 
 func (w *Writer) fits(more int) bool {
@@ -75,13 +86,14 @@ func (w *Writer) Bool(b bool) {
 	}
 }
 
-// Number writes a number, which must be finite.
+// Number writes a number. Like JSON.stringify, it writes null for one that is not finite.
 func (w *Writer) Number(x float64) {
 	switch units := math.Round(x * w.scale); {
 	case math.Abs(units) < unitsMax && (w.rounds || units == x):
 		w.out = binary.AppendVarint(append(w.out, opUnits), int64(units))
 	case math.IsNaN(x) || math.IsInf(x, 0):
-		w.Fail(" is %v, which JSON cannot hold", x)
+		w.Warn(" is %v, which players get as null", x)
+		w.Null()
 	default:
 		w.out = binary.LittleEndian.AppendUint64(append(w.out, opFloat), math.Float64bits(x))
 	}
@@ -152,13 +164,23 @@ func (w *Writer) CheckKeys() {
 	}
 }
 
-// End closes an object or array.
-func (w *Writer) End() {
+// Discard removes the innermost open object or array, so that another value can take its place.
+func (w *Writer) Discard() { w.out = w.out[:w.pop().start] }
+
+func (w *Writer) pop() container {
 	last := len(w.open) - 1
 	c := w.open[last]
-	w.open[last], w.open = container{}, w.open[:last]
+	w.open[last] = container{}
+	w.open = w.open[:last]
+	return c
+}
+
+// End closes an object or array.
+func (w *Writer) End() {
+	c := w.pop()
 	v := value(w.out[c.start:])
-	if v.seal(); c.unsure && w.err == nil {
+	v.seal()
+	if c.unsure && w.err == nil {
 		if key, found := v.duplicate(); found {
 			w.Fail(" has the key %.64q twice", key)
 		}

@@ -29,6 +29,8 @@ type sharer struct {
 func (s *sharer) value(v goja.Value) (normal bool) {
 	switch o, isObject := v.(*goja.Object); {
 	case isObject && s.replaced(o):
+	case isObject && isFunction(o):
+		s.w.Null()
 	case isObject:
 		// A part is an object of the state, or a selection of such objects.
 		if normal = s.object(o) && !s.loaded[o]; normal && s.w.Depth() <= 1 {
@@ -58,65 +60,122 @@ func (s *sharer) replaced(o *goja.Object) bool {
 		s.plain = class
 		return false
 	}
-	toJSON, found := goja.AssertFunction(class.Get("toJSON"))
-	if !found {
+	if !isFunction(class.Get("toJSON")) {
 		return false
 	}
+	s.replace(o)
+	return true
+}
+
+func isFunction(v goja.Value) bool {
+	_, is := goja.AssertFunction(v)
+	return is
+}
+
+// replace writes the result of o's toJSON method. Like JSON.stringify, it ignores the result's own
+// method.
+func (s *sharer) replace(o *goja.Object) {
 	s.w.CheckKeys()
+	toJSON, found := goja.AssertFunction(o.Get("toJSON"))
+	if !found {
+		s.w.Fail(" hides the toJSON method of its class")
+		return
+	}
 	v, err := toJSON(o)
-	if result, is := v.(*goja.Object); err != nil {
+	if err != nil {
 		panic(err)
-	} else if is {
-		s.object(result)
-	} else {
+	}
+	result, isObject := v.(*goja.Object)
+	switch {
+	case !isObject || isFunction(result):
 		s.value(v)
+	case sandbox.Kind(result) == "base":
+		s.properties(result, false)
+	default:
+		s.object(result)
+	}
+}
+
+func (s *sharer) object(o *goja.Object) (normal bool) {
+	switch sandbox.Kind(o) {
+	case "base":
+		return s.properties(o, true)
+	case "array":
+		normal = s.elements(o)
+		for range sandbox.Properties(o) {
+			return false
+		}
+		return normal
+	case "map", "set":
+		s.entries(o)
+	default:
+		if t := o.ExportType(); t == float32sType || t == float64sType { // they may hold NaN
+			s.elements(o)
+		} else {
+			s.other(o)
+		}
 	}
 	return true
 }
 
-func (s *sharer) object(o *goja.Object) (normal bool) {
-	switch normal = true; sandbox.Kind(o) {
-	case "base":
-		s.w.Object(o)
-		for name, p := range sandbox.Properties(o) {
-			if !p.Enumerable {
-				normal = false
-				s.vm.Spend(1)
-				continue
-			} else if !s.w.Key(name) {
-				break
-			} else if p.Accessor {
-				s.w.CheckKeys()
-				p.Value = o.Get(name)
-			}
-			normal = s.value(p.Value) && normal
+var float32sType, float64sType = reflect.TypeFor[[]float32](), reflect.TypeFor[[]float64]()
+
+// properties writes a plain object, without its functions. If replaceable is set, the object's own
+// toJSON method applies.
+func (s *sharer) properties(o *goja.Object, replaceable bool) (normal bool) {
+	normal = true
+	s.w.Object(o)
+	for name, p := range sandbox.Properties(o) {
+		isMethod := isFunction(p.Value)
+		if isMethod && replaceable && name == "toJSON" {
+			s.w.Discard()
+			s.replace(o)
+			return false
 		}
-	case "array":
-		s.w.Array(o)
-		for i, n := int64(0), o.Get("length").ToInteger(); i < n && s.w.Index(int(i)); i++ {
-			normal = s.value(o.GetIdx(i)) && normal
-		}
-		for range sandbox.Properties(o) {
+		if isMethod || !p.Enumerable {
 			normal = false
+			s.vm.Spend(1)
+			continue
+		}
+		if !s.w.Key(name) {
 			break
 		}
-	case "map", "set":
-		s.w.Array(o)
-		i := 0
-		for key, v := range sandbox.Entries(o) {
-			if i++; !s.w.Index(i - 1) {
-				break
-			} else if v != nil {
-				key = s.vm.NewArray(key, v)
-			}
-			s.value(key)
+		if p.Accessor {
+			s.w.CheckKeys()
+			p.Value = o.Get(name)
 		}
-	default:
-		s.other(o)
-		return true
+		normal = s.value(p.Value) && normal
 	}
 	s.w.End()
 	return normal
+}
+
+func (s *sharer) elements(o *goja.Object) (normal bool) {
+	normal = true
+	s.w.Array(o)
+	length := o.Get("length").ToInteger()
+	for i := int64(0); i < length && s.w.Index(int(i)); i++ {
+		normal = s.value(o.GetIdx(i)) && normal
+	}
+	s.w.End()
+	return normal
+}
+
+// entries writes a Set as a list, and a Map as a list of pairs.
+func (s *sharer) entries(o *goja.Object) {
+	s.w.Array(o)
+	index := 0
+	for key, v := range sandbox.Entries(o) {
+		if !s.w.Index(index) {
+			break
+		}
+		if v != nil {
+			key = s.vm.NewArray(key, v)
+		}
+		s.value(key)
+		index++
+	}
+	s.w.End()
 }
 
 func (s *sharer) other(v goja.Value) {

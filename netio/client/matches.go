@@ -45,7 +45,7 @@ func (c *Client) JoinMatchWith(
 ) (*Match, error) {
 	s := &Stream{key: string(match.Key(id))}
 	if match.SortOf(id) == match.Authoritative {
-		r := &authoritative.JoinRequest{ID: id, Metadata: maps.Clone(metadata)}
+		r := &authoritative.JoinRequest{ID: id, Metadata: maps.Clone(metadata), Paced: true}
 		s.enter = func() *call { return c.request(&authoritative.Join.Op, r) }
 	}
 	if _, err := c.track(ctx, s); err != nil {

@@ -104,6 +104,7 @@ func (s *Stream) markJoined() {
 	}
 	s.on, s.in = true, c.mu.session
 	s.askShared()
+	s.reportShared()
 	s.resolve()
 }
 

@@ -18,9 +18,10 @@ const (
 
 // replica is a stream's copy of a match's shared state. Client.mu guards it.
 type replica struct {
-	share.Copy
+	share.Receiver
 	timer   *time.Timer // asks for the whole state, unless a frame arrives first
 	asked   time.Time
+	paced   bool // the server expects reports
 	asking  bool // the request has not been answered
 	changed bool // Next has yet to report it
 }
@@ -38,18 +39,27 @@ func (m *Match) Shared() share.Copy {
 
 // onJoinReply starts the copy if the match shares state. The caller holds mu.
 func (s *Stream) onJoinReply(k *call) {
-	if k.err != nil || k.kind != authoritative.Join.Kind || s.shared != nil {
+	if k.err != nil || k.kind != authoritative.Join.Kind {
 		return
 	}
 	r, err := authoritative.Join.Decode(new(pack.NewCursor(k.reply)))
 	if err != nil || !r.Shares {
 		return
 	}
-	s.shared = &replica{timer: time.AfterFunc(askSharedEvery, func() {
+	if s.shared != nil { // a new session has joined
+		s.shared.paced = r.Paced
+		return
+	}
+	s.shared = &replica{paced: r.Paced, timer: time.AfterFunc(askSharedEvery, func() {
 		s.client.mu.Lock()
 		defer s.client.mu.Unlock()
 		s.askShared()
 	})}
+	for i := range s.queue { // frames can arrive before the reply
+		if s.isFrame(&s.queue[i].Data) {
+			s.onFrame(&s.queue[i].Data)
+		}
+	}
 	s.askShared()
 }
 
@@ -59,12 +69,35 @@ func (s *Stream) askShared() {
 	if r == nil || s.err != nil || c.mu.err != nil {
 		return
 	}
-	if r.timer.Reset(askSharedEvery); s.on && !r.asking {
-		k := c.request(&match.Send.Op, &match.SendRequest{Key: s.key, OpCode: share.OpBinary})
-		k.hook, r.asking, r.asked = func(error) { r.asking = false }, true, time.Now()
-		c.enqueue(k)
-		c.wake()
+	r.timer.Reset(askSharedEvery)
+	if s.on && !r.asking {
+		r.asking = true
+		r.asked = time.Now()
+		var request []byte
+		if r.paced {
+			request = share.AskWhole()
+		}
+		s.sendShared(request, func(error) { r.asking = false })
 	}
+}
+
+// reportShared tells the server what has arrived, if a report is due. The caller holds mu.
+func (s *Stream) reportShared() {
+	if s.shared == nil || !s.shared.paced || !s.on {
+		return
+	}
+	if report := s.shared.Report(); report != nil {
+		s.sendShared(report, func(error) {})
+	}
+}
+
+func (s *Stream) sendShared(data []byte, done func(error)) {
+	c := s.client
+	k := c.request(&match.Send.Op,
+		&match.SendRequest{Key: s.key, OpCode: share.OpBinary, Data: data})
+	k.hook = done
+	c.enqueue(k)
+	c.wake()
 }
 
 // isFrame reports whether match data carries shared state.
@@ -77,9 +110,16 @@ func (s *Stream) onFrame(e *match.DataEvent) {
 	r := s.shared
 	if e.OpCode == share.OpJSON { // the session or the host has changed
 		s.askShared()
-	} else if changed, err := r.Apply(e.Data); err != nil {
+		return
+	}
+	changed, err := r.Receive(e.Data)
+	if err != nil {
 		r.timer.Reset(askSharedEvery - time.Since(r.asked))
-	} else if r.timer.Reset(sharedSilenceMax); changed {
+		return
+	}
+	r.timer.Reset(sharedSilenceMax)
+	s.reportShared()
+	if changed {
 		r.changed = true
 		s.signal()
 	}

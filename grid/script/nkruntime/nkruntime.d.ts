@@ -74,6 +74,7 @@ declare namespace nkruntime {
     PresenceReasonUpdate = 2,
     PresenceReasonLeave = 3,
     PresenceReasonDisconnect = 4,
+    PresenceReasonReplaced = 5,
   }
 
   /** Throw this to send a message and a status code to the client. */
@@ -570,7 +571,7 @@ declare namespace nkruntime {
     /** Makes a function callable by clients and backends. */
     registerRpc(id: string, fn: RpcFunction | Handler<[payload: string], Promise<string | null | void>>): void;
     /** Defines a kind of authoritative match for nk.matchCreate. */
-    registerMatch<State = MatchState>(name: string, handler: MatchHandler<State>): void;
+    registerMatch<State = MatchState>(name: string, handler: PartialMatchHandler<State>): void;
     /** Throng only: defines a game for nk.turnMatchCreate. */
     registerTurnBased<State = any>(game: string, rules: TurnRules<State>): void;
     /** Throng only: runs a function once in the cluster whenever a cron schedule is due. */
@@ -954,6 +955,10 @@ declare namespace nkruntime {
   type MatchSignalFunction<State = MatchState> = MatchFunction<State, [data: string], {data?: string}>;
   type MatchRestoreFunction<State = MatchState> = MatchFunction<State, []>;
 
+  /** A handler with any of the callbacks. Throng needs only matchInit, and by default accepts every player. */
+  type PartialMatchHandler<State = MatchState, Shared = any> =
+    Pick<MatchHandler<State, Shared>, "matchInit"> & Partial<MatchHandler<State, Shared>>;
+
   interface MatchHandler<State = MatchState, Shared = any> {
     matchInit: MatchInitFunction<State>;
     matchJoinAttempt: MatchJoinAttemptFunction<State>;
@@ -974,6 +979,8 @@ declare namespace nkruntime {
     matchShare?(state: State, share: Share<Shared>): void;
     /** Throng only: rounds shared numbers to 0 to 9 decimals, which makes patches smaller. */
     shareDecimals?: number;
+    /** Throng only: shares the state this many times a second, instead of after each tick. */
+    shareRate?: number;
   }
 
   /** Receives the parts that players see. Shared has a member for each part. A null or undefined value is no part. */

@@ -43,7 +43,8 @@ var Enums = []Enum{
 	{"GroupUserState", "A player's role in a group.",
 		numbered(0, "Superadmin Admin Member JoinRequest Banned")},
 	{"PresenceReason", "Why a presence changed.", numbered(0, `PresenceReasonUnknown
-		PresenceReasonJoin PresenceReasonUpdate PresenceReasonLeave PresenceReasonDisconnect`)},
+		PresenceReasonJoin PresenceReasonUpdate PresenceReasonLeave PresenceReasonDisconnect
+		PresenceReasonReplaced`)},
 }
 
 var operators = []Member{{"BEST", "best"}, {"SET", "set"}, {"INCREMENTAL", "increment"},

@@ -69,13 +69,16 @@ func JSON(r Random, v any) []byte {
 }
 
 // Seen runs a handler's share callback for the user with the zero ID. It returns that user's parts
-// as JSON, or the text of the error.
+// as JSON followed by any warning, or the text of the error.
 func Seen(collect func(*share.Parts) error) string {
 	h := share.NewHub(share.Options{Decimals: share.Exact,
 		Send: func(int64, []byte, []grid.SessionID) {}})
 	h.Join(1, grid.ID{})
 	if err := h.Tick(0, 0, false, collect); err != nil {
 		return err.Error()
+	}
+	if warning := h.Warning(); warning != nil {
+		return fmt.Sprintf("%s; %v", h.JSON(grid.ID{}), warning)
 	}
 	return string(h.JSON(grid.ID{}))
 }

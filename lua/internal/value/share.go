@@ -8,7 +8,7 @@ import (
 	"github.com/thronggrid/throng/grid/share"
 )
 
-// Share writes a value as a shared part, by the rules of a strict AppendJSON.
+// Share writes a value as a shared part, like AppendJSON. What JSON cannot hold becomes null.
 func Share(w *share.Writer, v lua.LValue) {
 	switch v := v.(type) {
 	case *lua.LNilType:
@@ -40,6 +40,7 @@ func Share(w *share.Writer, v lua.LValue) {
 		}
 		w.End()
 	default:
-		w.Fail(" is a %s, which JSON cannot hold", v.Type())
+		w.Warn(" is a %s, which players get as null", v.Type())
+		w.Null()
 	}
 }

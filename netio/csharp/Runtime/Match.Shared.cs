@@ -12,10 +12,13 @@ namespace Throng
         // The server answers one request a second, and sends at least one frame a second.
         private const double AskEvery = 1000, SilenceMax = 2500, FirstFrameWithin = 30_000;
 
+        private static readonly byte[] AskWhole = { 0 };
+
         private readonly Patch _patch = new();
+        private readonly Pieces _pieces = new();
         private readonly Alarm _arrived = new();
         private Action<SharedValue>[] _handlers = Array.Empty<Action<SharedValue>>();
-        private bool _shares;
+        private bool _shares, _paced;
         private double _trustUntil, _askAt;
 
         /// <summary>Raised for a new handler, and then after each tick that has changed Shared.</summary>
@@ -54,7 +57,7 @@ namespace Throng
             Action<SharedValue>? change = null, Action<SharedValue>? remove = null) =>
             new Watcher(this, select, add, change, remove);
 
-        /// <summary>Returns a number for drawing, as it was two ticks ago. Call it for each drawn frame.</summary>
+        /// <summary>Returns a number for drawing, as it was two updates ago, or more with jitter.</summary>
         /// <param name="value">A number in Shared.</param>
         /// <param name="angle">For an angle, the size of a full turn. It then turns the shorter way.</param>
         /// <param name="snap">A larger change in one tick is a jump, which is not blended.</param>
@@ -66,23 +69,27 @@ namespace Throng
 
         private void Accepted(AuthoritativeJoinReply reply)
         {
-            (Label, _shares) = (reply.Label, reply.Shares);
-            if (_shares) DropEarly(static data => data.OpCode is OpJson or OpBinary);
+            Label = reply.Label;
+            _shares = reply.Shares;
+            _paced = reply.Paced;
             _trustUntil = _askAt = 0;
+            DropEarly(data => TakeFrame(data.OpCode, data.Data)); // frames can arrive with the reply
             Tick();
         }
 
         /// <summary>Handles match data if it is shared state, without the allocations of an event.</summary>
-        internal bool TakeFrame(Reader r)
+        internal bool TakeFrame(Reader r) =>
+            _shares && r.Nil() && r.Nil() && r.Number() is (OpJson or OpBinary) and var op && TakeFrame(op, r.Binary());
+
+        private bool TakeFrame(long op, ReadOnlySpan<byte> data)
         {
-            if (!_shares || !r.Nil() || !r.Nil() || r.Number() is not ((OpJson or OpBinary) and var op)) return false;
+            if (!_shares || op is not (OpJson or OpBinary)) return false;
             var changed = false;
             if (op == OpJson) _askAt = 0; // the session or the host has changed
             _trustUntil = 0;
             try
             {
-                if (op == OpBinary && _patch.Apply(r.Binary(), Loop.Now, out changed))
-                    _trustUntil = Loop.Now + SilenceMax;
+                if (op == OpBinary && Apply(data, out changed)) _trustUntil = Loop.Now + SilenceMax;
             }
             catch (ThrongException e) { Client.ReportError(e); }
             if (!Opened) _arrived.Ring();
@@ -91,10 +98,28 @@ namespace Throng
             return true;
         }
 
+        /// <summary>Applies a frame or keeps a piece of one. Returns false if an earlier one was lost.</summary>
+        private bool Apply(ReadOnlySpan<byte> data, out bool changed)
+        {
+            changed = false;
+            var outcome = _pieces.Add(ref data);
+            if (outcome != Pieces.Outcome.Complete) return outcome == Pieces.Outcome.More;
+            return _patch.Apply(data, Loop.Now, out changed);
+        }
+
+        /// <summary>True while frames or pieces arrive as they should.</summary>
+        private bool IsCurrent => Loop.Now <= _trustUntil;
+
         internal override void Tick()
         {
             if (!_shares) return;
-            if (Loop.Now > _trustUntil && Loop.Now >= _askAt && Send(OpBinary)) _askAt = Loop.Now + AskEvery;
+            var request = _paced ? AskWhole : Array.Empty<byte>();
+            if (!IsCurrent && Loop.Now >= _askAt && Send(OpBinary, request)) _askAt = Loop.Now + AskEvery;
+            if (IsCurrent && _paced && _pieces.IsReportDue && Send(OpBinary, _pieces.Report()))
+            {
+                _pieces.Reported();
+                _patch.Timeline.NoteReport(Loop.Now);
+            }
             Client.Connection.Measure();
         }
 
@@ -104,6 +129,7 @@ namespace Throng
             await base.Refresh();
             for (var until = Loop.Now + FirstFrameWithin; _shares && !_patch.Ready; await _arrived.Wait(250))
             {
+                if (IsCurrent) until = Loop.Now + FirstFrameWithin; // a download is in progress
                 if (!Present || Loop.Now > until) throw ThrongException.Unavailable("the match has not sent its state");
             }
         }

@@ -93,7 +93,7 @@ namespace Throng
             if (Id == Guid.Empty) throw ThrongException.Invalid("the id of the match is empty");
             if (IsTurnBased(Id)) throw ThrongException.Invalid("this match is turn-based: use JoinTurnMatchAsync");
             if (Mark(Id) != "8a7c-b001") await base.Enter();
-            else Accepted(await Client.Own.Match.JoinAsync(Id, Options.Metadata, Stop));
+            else Accepted(await Client.Own.Match.JoinAsync(Id, Options.Metadata, Stop, paced: true));
         }
     }
 

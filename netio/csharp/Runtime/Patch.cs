@@ -48,7 +48,7 @@ namespace Throng
         private static ThrongException Malformed() =>
             new(ErrorCode.Internal, "the server sent a malformed frame of shared state");
 
-        private static void Check(bool ok)
+        public static void Check(bool ok)
         {
             if (!ok) throw Malformed();
         }
@@ -61,7 +61,7 @@ namespace Throng
             return taken;
         }
 
-        private static long Uint(ref ReadOnlySpan<byte> input)
+        public static long Uint(ref ReadOnlySpan<byte> input)
         {
             for (var (n, shift) = (0L, 0); ; shift += 7)
             {

@@ -357,6 +357,8 @@ namespace Throng
         public IReadOnlyList<AuthoritativePlayer> Players { get; internal set; } = Array.Empty<AuthoritativePlayer>();
 /// <summary>The match shares state, with the op codes -2 and -3.</summary>
         public bool Shares { get; internal set; } = false;
+/// <summary>The client must report its progress.</summary>
+        public bool Paced { get; internal set; } = false;
 
         internal static AuthoritativeJoinReply Decode(Reader r)
         {
@@ -366,7 +368,8 @@ namespace Throng
             v.Label = r.String();
             v.Players = r.List(static r => global::Throng.AuthoritativePlayer.Decode(r));
             if (n > 3) v.Shares = r.Bool();
-            r.Skip(n - 4);
+            if (n > 4) v.Paced = r.Bool();
+            r.Skip(n - 5);
             return v;
         }
     }
@@ -3515,13 +3518,16 @@ namespace Throng
 
 /// <summary>Joins a match.</summary>
 /// <param name="metadata">Passed to the handler; up to 65536 bytes.</param>
-        public Task<AuthoritativeJoinReply> JoinAsync(Guid id, IReadOnlyDictionary<string, string>? metadata = null, CancellationToken cancel = default) =>
+/// <param name="paced">The client reads shared state in the binary format, and reports its
+        /// progress.</param>
+        public Task<AuthoritativeJoinReply> JoinAsync(Guid id, IReadOnlyDictionary<string, string>? metadata = null, CancellationToken cancel = default, bool? paced = null) =>
             _sender.Send("match.join", 0x2002, Mode.Repeatable, w =>
             {
-                var n = 2;
+                var n = paced != null ? 3 : 2;
                 w.Array(n);
                 w.Field("id").Id(id);
                 w.Field("metadata").Map(metadata ?? null);
+                if (n > 2) w.Field("paced").Bool(paced ?? false);
             }, AuthoritativeJoinReply.Decode, StreamId.Match(id), cancel);
 
 /// <summary>Asks for the directory entry of an authoritative match.</summary>

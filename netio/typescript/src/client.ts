@@ -1,4 +1,4 @@
-import type { Options, State } from "./connection.ts";
+import { toWebSocket, type Options, type State } from "./connection.ts";
 import { invalid, ThrongError } from "./errors.ts";
 import { credentialOf, type Identity, type Tokens } from "./login.ts";
 import { Match, matchType, namedMatchId, type MatchOptions } from "./match.ts";
@@ -82,7 +82,7 @@ export class Client extends Operations {
 
   /** The address of the current node. */
   get address(): string {
-    return this.core.connection.address.origin;
+    return toWebSocket(this.core.connection.address.origin);
   }
 
   /** The latest tokens, if the login used the HTTP API. They can be passed to connect instead of a login. */

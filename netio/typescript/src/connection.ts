@@ -50,15 +50,19 @@ const TIMEOUT_MAX = 300_000;
 const WAKE_PATIENCE = 3000;
 const LATE_HELLOS_MAX = 8;
 
+/** Returns an address as an HTTP URL, because React Native's URL class cannot take a WebSocket's apart. */
 function parseAddress(text: string): URL {
   try {
-    const url = new URL(text.includes("://") ? text.replace(/^http/, "ws") : `ws://${text}`);
-    if (/^wss?:$/.test(url.protocol) && !url.hash) return url;
+    const absolute = text.includes("://") ? text.replace(/^ws/i, "http") : `http://${text}`;
+    const url = text.startsWith("/") ? new URL(text, globalThis.location.href) : new URL(absolute);
+    if (/^https?:$/.test(url.protocol) && !url.hash) return url;
   } catch {
     // reported below
   }
   throw invalid(`${JSON.stringify(text)} is not a server's address, such as "ws://127.0.0.1:7400"`);
 }
+
+export const toWebSocket = (http: string): string => http.replace(/^http/, "ws");
 
 /** Keeps a session connected to one of a cluster's nodes. */
 export class Connection {
@@ -197,7 +201,7 @@ export class Connection {
       reconnects: !!this.welcome,
       gameVersion: this.login.options.gameVersion,
     });
-    const link = new Link(new Socket(this.address.href, "throng.v1"), hello, this, this.patience);
+    const link = new Link(new Socket(toWebSocket(this.address.href), "throng.v1"), hello, this, this.patience);
     const error = await (this.link = link).ended;
     if (link.stage === "sent hello" && resume) {
       this.lateHellos = Math.min(this.lateHellos + 1, LATE_HELLOS_MAX);

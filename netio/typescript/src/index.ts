@@ -1,5 +1,6 @@
 export { connect, type Bot, type Client } from "./client.ts";
 export type { Options, State } from "./connection.ts";
+export { deviceId } from "./device.ts";
 export { ThrongError } from "./errors.ts";
 export type { Position } from "./history.ts";
 export type { GameCenterProof, Identity, LoginOptions, Tokens } from "./login.ts";

@@ -181,7 +181,7 @@ export class Login {
     signal?: AbortSignal,
     patience = this.patience,
   ): Promise<Record<string, unknown>> {
-    const url = new URL(`${address.origin.replace("ws", "http")}${address.pathname.replace(/\/$/, "")}/v2/${path}`);
+    const url = new URL(`${address.origin}${address.pathname.replace(/\/$/, "")}/v2/${path}`);
     if (this.options.gameVersion) url.searchParams.set("game_version", this.options.gameVersion);
     const stop = new AbortController();
     const timer = setTimeout(() => stop.abort(unavailable("the server does not answer")), patience);

@@ -125,7 +125,7 @@ export class Match<S = object> extends DataStream<SharedEvents<S>> {
   readonly realTime = true;
 
   private shares = false;
-  private readonly replica = new Replica<S>(() => this.shares && this.send(OP_BINARY));
+  private readonly replica = new Replica<S>((data) => this.shares && this.send(OP_BINARY, data));
   private readonly arrived = new Alarm();
 
   /** The parts that the match shares with this player. They are frozen, and a change replaces only its own branch. */
@@ -154,7 +154,7 @@ export class Match<S = object> extends DataStream<SharedEvents<S>> {
     return super.on("shared", update);
   }
 
-  /** Returns a number for drawing, as it was two ticks ago. Call it for each drawn frame. */
+  /** Returns a number for drawing, as it was two updates ago, or more with jitter. Call it for each drawn frame. */
   smooth<N extends number | undefined>(select: (shared: Readonly<S>) => N, options: SmoothOptions = {}): N | number {
     const latest = select(this.shared);
     return typeof latest === "number" ? (this.replica.timeline.blend(select, options, now()) ?? latest) : latest;
@@ -173,17 +173,21 @@ export class Match<S = object> extends DataStream<SharedEvents<S>> {
   /** @internal */
   protected override async enter(): Promise<void> {
     if (matchType(this.id) !== "authoritative") return void (await super.enter());
-    const request = { id: this.id, metadata: (this.options as MatchOptions).metadata };
-    ({ label: this.label, shares: this.shares } = await this.session.internal.match.join(request, this.own));
-    if (this.shares) this.early = this.early.filter((data) => !isFrame(data));
+    const request = { id: this.id, metadata: (this.options as MatchOptions).metadata, paced: true };
+    const reply = await this.session.internal.match.join(request, this.own);
+    this.label = reply.label;
+    this.shares = reply.shares;
+    this.replica.paced = reply.paced;
     this.replica.renew(now());
+    this.early = this.early.filter((data) => !this.takeFrame(data)); // frames can arrive with the reply
   }
 
   /** @internal */
   protected override async refresh(): Promise<void> {
     this.tick();
     await super.refresh();
-    for (const until = now() + FIRST_FRAME_WITHIN; this.shares && !this.replica.copy; await this.arrived.wait(250)) {
+    for (let until = now() + FIRST_FRAME_WITHIN; this.shares && !this.replica.copy; await this.arrived.wait(250)) {
+      if (this.replica.isCurrent(now())) until = now() + FIRST_FRAME_WITHIN; // a download is in progress
       if (!this.present || now() > until) throw unavailable("the match has not sent its state");
     }
   }

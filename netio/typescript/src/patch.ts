@@ -28,7 +28,7 @@ export interface Copy {
 const isBranch = (member?: Member): member is Branch => typeof member === "object" && member !== null;
 const valueOf = (member: Member): unknown => (isBranch(member) ? member.value : member);
 
-function check(ok: boolean): asserts ok {
+export function check(ok: boolean): asserts ok {
   if (!ok) throw new Error("the server sent a malformed frame of shared state");
 }
 
@@ -51,11 +51,11 @@ export function applyFrame(before: Copy | undefined, frame: Uint8Array): Copy | 
   return { epoch, tick, time, rate, scale, whole, root };
 }
 
-class Patch {
+/** Reads LEB128 integers. */
+export class Integers {
   at = 0;
-  scale = 1;
 
-  constructor(private readonly bytes: Uint8Array) {}
+  constructor(protected readonly bytes: Uint8Array) {}
 
   uint(): number {
     for (let n = 0, weight = 1; ; weight *= 128) {
@@ -64,6 +64,10 @@ class Patch {
       if (byte < 128) return n;
     }
   }
+}
+
+class Patch extends Integers {
+  scale = 1;
 
   private take(count: number): Uint8Array {
     check(this.at + count <= this.bytes.length);

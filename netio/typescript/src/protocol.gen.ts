@@ -437,6 +437,8 @@ export interface AuthoritativeJoinReply {
   players: AuthoritativePlayer[];
   /** The match shares state, with the op codes -2 and -3. */
   shares: boolean;
+  /** The client must report its progress. */
+  paced: boolean;
 }
 
 function readAuthoritativeJoinReply(r: Reader): AuthoritativeJoinReply {
@@ -446,8 +448,9 @@ function readAuthoritativeJoinReply(r: Reader): AuthoritativeJoinReply {
     label: r.string(),
     players: r.list(() => readAuthoritativePlayer(r)),
     shares: n <= 3 ? false : r.bool(),
+    paced: n <= 4 ? false : r.bool(),
   };
-  r.skip(n - 4);
+  r.skip(n - 5);
   return value;
 }
 
@@ -456,14 +459,17 @@ export interface AuthoritativeJoinRequest {
   id: string;
   /** Passed to the handler; up to 65536 bytes. */
   metadata?: Record<string, string>;
+  /** The client reads shared state in the binary format, and reports its progress. */
+  paced?: boolean;
 }
 
 function writeAuthoritativeJoinRequest(w: Writer, v: AuthoritativeJoinRequest): void {
-  checkNames(v, "id metadata");
-  const n = 2;
+  checkNames(v, "id metadata paced");
+  const n = v.paced !== undefined ? 3 : 2;
   w.array(n);
   w.field("id").id(v.id);
   w.field("metadata").map(v.metadata ?? {});
+  if (n > 2) w.field("paced").bool(v.paced ?? false);
 }
 
 /** Is a session in a match. */

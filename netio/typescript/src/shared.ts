@@ -1,5 +1,6 @@
 import { guarded } from "./emitter.ts";
 import { applyFrame, own, type Copy } from "./patch.ts";
+import { ASK_WHOLE, Pieces } from "./pieces.ts";
 import { Timeline } from "./timeline.ts";
 
 /** The op codes of a match that shares state. */
@@ -8,30 +9,39 @@ export const [OP_JSON, OP_BINARY] = [-2, -3];
 /** The server answers one request a second, and sends at least one frame a second. */
 const ASK_EVERY = 1000;
 const SILENCE_MAX = 2500;
+/** For this long after a report, a tick without a frame was probably skipped, and not uneventful. */
+const BUSY_FOR = 1000;
 const EMPTY = Object.freeze({});
 
 /** Keeps a player's copy of a match's shared state, and asks for the whole state whenever that may be wrong. */
 export class Replica<S> {
   readonly timeline = new Timeline<S>();
   copy?: Copy;
+  /** The server expects reports. */
+  paced = false;
+  private readonly pieces = new Pieces();
   private trustUntil = -Infinity;
+  private busyUntil = -Infinity;
   private askAt = -Infinity;
 
-  /** `ask` reports whether it could send the request. */
-  constructor(private readonly ask: () => boolean) {}
+  /** `send` reports whether it could send the data. */
+  constructor(private readonly send: (data: Uint8Array) => boolean) {}
 
   get state(): S {
     return (this.copy?.root.value ?? EMPTY) as S;
   }
 
   /** Reports whether the frame has repaired the copy. It throws if the frame is malformed. */
-  receive(frame: Uint8Array, now: number): boolean {
+  receive(data: Uint8Array, now: number): boolean {
     this.trustUntil = -Infinity;
-    const [before, copy] = [this.copy, applyFrame(this.copy, frame)];
+    const before = this.copy;
+    const frame = this.pieces.add(data);
+    const copy = typeof frame === "string" ? undefined : applyFrame(before, frame);
     if (copy) {
-      this.timeline.add((this.copy = copy), before, now);
-      this.trustUntil = now + SILENCE_MAX;
+      this.copy = copy;
+      this.timeline.add(copy, before, now, now < this.busyUntil);
     }
+    if (copy || frame === "more") this.trustUntil = now + SILENCE_MAX;
     this.check(now);
     return !!before && !!copy?.whole;
   }
@@ -42,8 +52,18 @@ export class Replica<S> {
     this.check(now);
   }
 
+  /** True while frames or pieces arrive as they should. */
+  isCurrent(now: number): boolean {
+    return now <= this.trustUntil;
+  }
+
+  /** Sends the request or the report that is due. */
   check(now: number): void {
-    if (now > this.trustUntil && now >= this.askAt && this.ask()) this.askAt = now + ASK_EVERY;
+    if (this.isCurrent(now)) {
+      if (this.paced && this.pieces.report(this.send)) this.busyUntil = now + BUSY_FOR;
+    } else if (now >= this.askAt && this.send(this.paced ? ASK_WHOLE : new Uint8Array())) {
+      this.askAt = now + ASK_EVERY;
+    }
   }
 }
 

@@ -332,7 +332,7 @@ groups:
       - {limit: grid/session.ResultBytesMax, bounds: "the result of a match", hit: INVALID_ARGUMENT}
       - {limit: grid/authoritative.ModuleBytesMax, bounds: "the name of a match module", hit: INVALID_ARGUMENT}
       - {limit: grid/authoritative.MetadataBytesMax, bounds: "the metadata of a join", hit: INVALID_ARGUMENT}
-      - {limit: grid/authoritative.StateBytesMax, bounds: "the saved state of a match", hit: "the checkpoint is skipped, which is logged"}
+      - {limit: grid/authoritative.StateBytesMax, bounds: "the saved state of a match", hit: "the match ends if it has to move, which is logged"}
       - {limit: grid/share.PlayerBytesMax, bounds: "the shared parts that one player sees, encoded", hit: the match fails}
       - {limit: grid/share.MatchBytesMax, bounds: "all shared parts of a match, unless script_memory_max is lower", hit: the match fails}
       - {limit: grid/share.PartsMax, bounds: "shared parts per player", hit: the match fails}

@@ -164,18 +164,21 @@ func (g *cSharp) output(s *structure) {
 type parameter struct {
 	name, kind, comment string
 	required            bool
+	late                bool // it was added after a release
 }
 
 // parameters lists the required fields first. The caller's own id comes last, because few set it.
 func (g *cSharp) parameters(fields []*field) []parameter {
 	var first, rest, last []parameter
 	for _, f := range fields {
-		p := parameter{f.Name, g.typeOf(f.Type) + "?", f.comment(), f.required}
+		p := parameter{f.Name, g.typeOf(f.Type) + "?", f.comment(), f.required,
+			slices.Contains(f.Hints, "late")}
 		switch {
 		case f.hidden():
 		case f.parts() != nil:
 			for _, p := range f.parts() {
-				rest = append(rest, parameter{p.name, p.cs + "?", sentence(p.description), false})
+				rest = append(rest, parameter{name: p.name, kind: p.cs + "?",
+					comment: sentence(p.description)})
 			}
 		case f.required:
 			p.kind = g.typeOf(f.Type)
@@ -336,18 +339,24 @@ func (g *cSharp) method(o *operation) {
 	fields, mode := g.fieldsOf(o.Request), "Mode."+pascal(o.mode())
 	all := g.parameters(fields)
 	if o.Once {
-		all = append(all, parameter{"idempotent", "bool?",
-			"Lets the SDK resend the request if its reply is lost.", false})
+		all = append(all, parameter{name: "idempotent", kind: "bool?",
+			comment: "Lets the SDK resend the request if its reply is lost."})
 		mode = "idempotent == true ? Mode.Repeatable : " + mode
 	}
-	var list string
+	var early, late []string
 	for _, p := range all {
 		g.doc(in2, fmt.Sprintf("param name=%q", camel(p.name)), p.comment)
-		if list += p.kind + " " + argument(p.name); !p.required {
-			list += " = null"
+		declaration := p.kind + " " + argument(p.name)
+		if !p.required {
+			declaration += " = null"
 		}
-		list += ", "
+		if p.late { // released programs pass the token by position
+			late = append(late, declaration)
+		} else {
+			early = append(early, declaration)
+		}
 	}
+	list := slices.Concat(early, []string{"CancellationToken cancel = default"}, late)
 	result, read, lane := "Task", "static _ => true", "null"
 	if s := g.Structs[o.Reply]; s != nil {
 		result, read = "Task<"+s.name+">", s.name+".Decode"
@@ -357,8 +366,7 @@ func (g *cSharp) method(o *operation) {
 	} else if feature != "" {
 		lane = strconv.Quote(feature)
 	}
-	g.line("        public %s %sAsync(%sCancellationToken cancel = default) =>",
-		result, pascal(o.method()), list)
+	g.line("        public %s %sAsync(%s) =>", result, pascal(o.method()), strings.Join(list, ", "))
 	g.line(in3+"_sender.Send(%q, 0x%04X, %s, w =>\n"+in3+"{", o.Name, o.Kind, mode)
 	g.writer(in3+in1, fields, argument)
 	g.line(in3+"}, %s, %s, cancel);", read, lane)

@@ -15,14 +15,13 @@ const nameOf = (player) => player.displayName || player.username;
 let client, match;
 
 async function main() {
-  // The device id is the player's secret. Each tab has its own; use localStorage for one per browser.
-  sessionStorage.device ??= Throng.newId();
-  client = await Throng.connect(nodes, { device: sessionStorage.device });
+  // The device id is the player's secret. Leave out "tab" for one player per browser.
+  client = await Throng.connect(nodes, { device: Throng.deviceId("race", "tab") });
   client.on("state", showConnection);
   showConnection(client.state);
   showLeaders().catch(showError);
 
-  $("name").value = sessionStorage.name ?? "";
+  $("name").value = (await client.me()).displayName ?? "";
   $("play").onsubmit = (event) => {
     event.preventDefault();
     play(findRace);
@@ -33,8 +32,7 @@ async function main() {
 }
 
 async function findRace() {
-  sessionStorage.name = $("name").value;
-  await client.account.displayName({ name: sessionStorage.name });
+  await client.account.displayName({ name: $("name").value });
   $("status").textContent = "Looking for an opponent…";
   return client.findMatch();
 }
