@@ -126,7 +126,14 @@ func (p *oldPeriods) check() {
 	p.agrees()
 }
 
-func (p *oldPeriods) shard() int { return p.topology().Table.Shard(grid.SlotOf(oldBoard)) }
+// shard returns the shard that has the history, or 0 if a violation has already stopped the nodes.
+func (p *oldPeriods) shard() int {
+	table := p.topology().Table
+	if table == nil {
+		return 0
+	}
+	return table.Shard(grid.SlotOf(oldBoard))
+}
 
 // files returns the paths of a node's segments of a shard.
 func (p *oldPeriods) files(n *node, shard int) (fs vfs.FS, paths []string) {
