@@ -22,7 +22,8 @@ func (r *Receiver) Receive(data []byte) (changed bool, _ error) {
 	p.uint() // the epoch
 	tick := int64(p.uint())
 	p.uint() // the time
-	isPiece := p.uint() == 0 && p.uint() == 0
+	age := p.uint()
+	isPiece := age == 0 && p.uint() == 0 // the rate
 	if !isPiece {
 		changed, err := r.Apply(data)
 		if err == nil {
