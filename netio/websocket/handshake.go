@@ -2,6 +2,7 @@ package websocket
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -144,7 +145,7 @@ func (p *Policy) Handshake(b, out []byte, accept func(*Request) error) (
 		},
 	}
 	if _, err := u.Upgrade(x); err != nil {
-		status, text := refusal(err)
+		status, text := refusal(cmp.Or(p.checkOrigins(origins, host), err))
 		return Refused, len(b), appendRefusal(out, status, text, !errors.Is(err, errOrigin)), r
 	}
 	return Upgraded, used, x.out, r

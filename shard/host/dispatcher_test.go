@@ -12,6 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/striped"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/presence"
@@ -220,7 +221,7 @@ func TestMessagesAreDeliveredToWhereverTheyBelong(t *testing.T) {
 	})
 }
 
-func twoDispatchers(o *Options) { o.Cores = 2 * dispatcherCores }
+func twoDispatchers(o *Options) { o.Cores = 2 * striped.Cores }
 
 // TestMessagesSurviveCrashes cuts a busy node's power at a random sync. After the restart, sessions and rooms must
 // agree on membership.
