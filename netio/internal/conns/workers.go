@@ -114,7 +114,7 @@ func (w *Workers) Submit(k *Conn, work func() (then func())) error {
 func (w *Workers) count() (jobs int64, counted bool) {
 	for {
 		before := w.jobs.Load()
-		if before >= w.size+JobsMax {
+		if before >= int64(cap(w.queue)) {
 			return before, false
 		}
 		if w.jobs.CompareAndSwap(before, before+1) {
