@@ -128,12 +128,22 @@ func TestRejectedProposalIsNoticed(t *testing.T) {
 			return h.Group(0).Serving()
 		})
 		c.cut(3) // node 3 cannot catch up, so the transfer stays in progress
-		if err := sendWrites(t, h, 1)(); err != nil {
-			t.Fatal(err)
-		}
-		to := servers(3)[0]
-		h.Group(0).Raft().LeadershipTransferToServer(to.ID, to.Address)
-		synctest.Wait()
+		// A transfer ends at once if an attempt to replicate to node 3 fails just then.
+		c.until("a transfer is in progress", func() bool {
+			if err := sendWrites(t, h, 1)(); err != nil {
+				t.Fatal(err)
+			}
+			to := servers(3)[0]
+			transfer := h.Group(0).Raft().LeadershipTransferToServer(to.ID, to.Address)
+			ended := make(chan error, 1)
+			go func() { ended <- transfer.Error() }()
+			synctest.Wait()
+			if len(ended) > 0 {
+				t.Log("the transfer ended with", <-ended)
+				return false
+			}
+			return true
+		})
 		for _, limit := range []time.Duration{flightCheckDelay, 0} {
 			began := time.Now()
 			if err := sendWrites(t, h, 1)(); err != errNotServing || time.Since(began) > limit {
