@@ -44,15 +44,21 @@ func newGRPCWorld(t *testing.T, changes ...func(*Options)) *grpcWorld {
 		change(&w.options)
 		w.Server = must(New(w.options))
 	}
+	w.startEdge(t)
+	return w
+}
+
+// startEdge starts an edge and connects to it.
+func (w *grpcWorld) startEdge(t *testing.T) {
 	edge := must(netio.Start(netio.Options{Addr: "127.0.0.1:0", Loops: 1, Shards: w.shards, Calls: w.calls,
 		HTTP: w.Server, HTTPBodyBytesMax: w.options.BodyBytesMax, ConnectionsMax: 9,
 		Limits: &netio.Limits{Proxies: []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}}}))
-	w.conn = must(grpc.NewClient(edge.Addr().String(), grpc.WithTransportCredentials(insecure.NewCredentials())))
+	conn := must(grpc.NewClient(edge.Addr().String(), grpc.WithTransportCredentials(insecure.NewCredentials())))
+	w.conn = conn
 	t.Cleanup(func() {
-		w.conn.Close()
+		conn.Close()
 		edge.Shutdown(context.Background())
 	})
-	return w
 }
 
 // invoke sends an encoded message. The metadata is alternating names and values.
@@ -197,6 +203,7 @@ func TestGRPCFunction(t *testing.T) {
 	w.options.Calls = call.New(call.Options{Now: w.calls.Now, Ops: func(*grid.Services) []grid.Op {
 		return []grid.Op{{Kind: function.KindCall, Name: "function.call", Serve: describe}}
 	}})
+	w.startEdge(t) // nothing orders that change before the goroutines of the running edge
 	for _, c := range []struct{ auth, key, want string }{
 		{"", "secret", "server=true auth=0 192.0.2.7:0 [7] f héllo page=2"},
 		{basic("secret"), "", "server=true auth=0"},

@@ -26,7 +26,7 @@ type slowLink struct {
 
 	mu          sync.Mutex
 	connections int
-	bytes       int             // from the server
+	mapBytes    int             // how much of the match's map the server has sent
 	waits       []time.Duration // of each packet from the server
 }
 
@@ -47,31 +47,28 @@ func newSlowLink(t *testing.T, to string) *slowLink {
 		l.mu.Lock()
 		l.connections++
 		l.mu.Unlock()
-		go carry(server, client, func(int, time.Duration) {})
+		go carry(server, client, func([]byte, time.Duration) {})
 		carry(client, server, l.note)
 	})
 	return l
 }
 
-func (l *slowLink) note(bytes int, wait time.Duration) {
+func (l *slowLink) note(data []byte, wait time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.bytes += bytes
+	l.mapBytes += 8 * bytes.Count(data, []byte("mmmmmmmm"))
 	l.waits = append(l.waits, wait)
 }
 
-// take returns the bytes and the sorted waits since the last call.
-func (l *slowLink) take() (connections, bytes int, waits []time.Duration) {
+// totals returns the link's counts, with the waits in order.
+func (l *slowLink) totals() (connections, mapBytes int, waits []time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	bytes, waits = l.bytes, l.waits
-	l.bytes, l.waits = 0, nil
-	slices.Sort(waits)
-	return l.connections, bytes, waits
+	return l.connections, l.mapBytes, slices.Sorted(slices.Values(l.waits))
 }
 
 // carry copies one direction. It reports the wait that it plans for each packet, which a busy machine does not change.
-func carry(to, from net.Conn, note func(bytes int, wait time.Duration)) {
+func carry(to, from net.Conn, note func(data []byte, wait time.Duration)) {
 	packets := make(chan packet, 1<<14)
 	go func() {
 		defer close(packets)
@@ -84,7 +81,7 @@ func carry(to, from net.Conn, note func(bytes int, wait time.Duration)) {
 			now := time.Now()
 			free = now.Add(max(0, free.Sub(now)) + time.Duration(n)*time.Second/linkBytesPerSecond)
 			due := free.Add(linkDelay + rand.N(linkJitter))
-			note(n, due.Sub(now))
+			note(b[:n], due.Sub(now))
 			packets <- packet{due, bytes.Clone(b[:n])}
 		}
 	}()
@@ -121,7 +118,7 @@ func TestSlowLink(t *testing.T) {
 			link, end := join(t, `{"fixed":1,"changing":4000}`) // over twice what the link carries
 			time.Sleep(6 * time.Second)
 			end()
-			_, _, waits := link.take()
+			_, _, waits := link.totals()
 			usual := waits[len(waits)*9/10] // reports that a stall has bunched up can widen the window for a moment
 			t.Logf("nine in ten packets were at most %v old, and the oldest %v", usual, slices.Max(waits))
 			if usual > 2*time.Second {
@@ -131,8 +128,8 @@ func TestSlowLink(t *testing.T) {
 		t.Run("a large state travels once", func(t *testing.T) {
 			link, end := join(t, `{"fixed":200000,"changing":1}`)
 			end()
-			if connections, bytes, _ := link.take(); connections != 1 || bytes > 350_000 {
-				t.Errorf("the player needed %d connections and %d bytes", connections, bytes)
+			if connections, bytes, _ := link.totals(); connections != 1 || bytes < 190_000 || bytes > 300_000 {
+				t.Errorf("the player needed %d connections and %d bytes of the map", connections, bytes)
 			}
 		})
 	})
