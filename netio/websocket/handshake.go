@@ -145,7 +145,9 @@ func (p *Policy) Handshake(b, out []byte, accept func(*Request) error) (
 		},
 	}
 	if _, err := u.Upgrade(x); err != nil {
-		status, text := refusal(cmp.Or(p.checkOrigins(origins, host), err))
+		// The upgrade may have failed before the origins were checked.
+		err = cmp.Or(p.checkOrigins(origins, host), err)
+		status, text := refusal(err)
 		return Refused, len(b), appendRefusal(out, status, text, !errors.Is(err, errOrigin)), r
 	}
 	return Upgraded, used, x.out, r

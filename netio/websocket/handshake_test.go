@@ -205,6 +205,19 @@ func TestOrigins(t *testing.T) {
 	}
 }
 
+// A page of a refused origin must not be able to read the answer, whatever else is wrong.
+func TestRefusedOriginGetsNoCORSHeader(t *testing.T) {
+	const foreign = "Origin: https://other.example"
+	for _, in := range []string{request(foreign), request(foreign, "Upgrade:")} {
+		_, _, out, _ := anyone(t, "https://game.example").Handshake([]byte(in), nil, nil)
+		r, _ := answer(t, out)
+		allowed := r.Header.Get("Access-Control-Allow-Origin")
+		if r.StatusCode != http.StatusForbidden || allowed != "" {
+			t.Errorf("the answer to %q is %q, want 403 without a CORS header", in, out)
+		}
+	}
+}
+
 // TestDialer: the gobwas/ws client accepts the handshake.
 func TestDialer(t *testing.T) {
 	client, server := net.Pipe()
