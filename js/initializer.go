@@ -64,7 +64,8 @@ func (s *startup) registerMatch(c nk.Call) {
 	name, handler := c.CheckString(1), c.CheckKind(2, nk.KindTable)
 	object := handler.Native.(*goja.Object)
 	options, err := readMatchOptions(handler)
-	if err = cmp.Or(checkSpellings(object), err); err != nil {
+	err = cmp.Or(checkSpellings(object), err)
+	if err != nil {
 		c.ArgError(2, err.Error())
 	}
 	for _, callback := range matchCallbacks {

@@ -35,7 +35,8 @@ func (l *loop) inspect() ([]byte, error) {
 		return nil, fault.New(fault.Unimplemented, "the match's handler cannot show its state")
 	}
 	state, err := handler.StateJSON()
-	if err = cmp.Or(err, checkSize("a state", len(state), inspectedBytesMax)); err != nil {
+	err = cmp.Or(err, checkSize("a state", len(state), inspectedBytesMax))
+	if err != nil {
 		return nil, fault.New(fault.FailedPrecondition, "encode the match's state as JSON: %v", err)
 	}
 	return pack.AppendBytes(pack.AppendInt(nil, l.tick), state), nil

@@ -37,7 +37,8 @@ func (l *loop) resume() error {
 	case len(reply.checkpoint) == 0:
 		return fmt.Errorf("%w: %w", errLost, err)
 	default:
-		if saved, err = l.readCheckpoint(reply); err != nil {
+		saved, err = l.readCheckpoint(reply)
+		if err != nil {
 			l.rescan = l.host.pause(l.host.ctx, retryDelay)
 			return errNotOwner
 		}
@@ -46,7 +47,8 @@ func (l *loop) resume() error {
 		return err
 	}
 	l.host.resumed.Add(1)
-	if l.changed = true; !whole {
+	l.changed = true
+	if !whole {
 		l.Broadcast(match.DataEvent{OpCode: OpResumed, Reliable: true,
 			Data: fmt.Appendf(nil, `{"reason":"resumed","tick":%d}`, l.tick)}, nil)
 	}

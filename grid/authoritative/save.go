@@ -89,7 +89,8 @@ func (l *loop) create(params []byte) (err error) {
 	l.last = l.created
 	c := change{record: l.record}
 	if l.interval > 0 {
-		if c.checkpoint, err = l.checkpointNow(); err != nil {
+		c.checkpoint, err = l.checkpointNow()
+		if err != nil {
 			return err
 		}
 	}
@@ -206,7 +207,8 @@ type savedMatch struct {
 // save encodes the match as a savedMatch.
 func (l *loop) save() ([]byte, error) {
 	state, err := l.handler.Save()
-	if err = cmp.Or(err, checkSize("a state", len(state), StateBytesMax)); err != nil {
+	err = cmp.Or(err, checkSize("a state", len(state), StateBytesMax))
+	if err != nil {
 		return nil, err
 	}
 	m := savedMatch{l.tick, l.Label, l.interval.Microseconds(),

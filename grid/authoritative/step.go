@@ -34,13 +34,16 @@ func (h *Host) Step(ctx context.Context, id grid.ID, tick bool) error {
 
 // stepByHand implements Host.Step. It returns an error if the match has ended.
 func (l *loop) stepByHand(tick bool) error {
-	if l.syncPlayers(); tick && l.endErr == nil {
+	l.syncPlayers()
+	if tick && l.endErr == nil {
 		l.advance(l.host.Clock.Micros())
 	}
 	// An update that is in flight may not have been applied yet, so it is sent again.
 	resend := l.outcome != nil
-	for ; l.endErr == nil && (resend || l.kicks || l.sent != l.Entry); resend = false {
-		if _, l.endErr = l.host.command(kindUpdate, l.nextUpdate()); l.endErr == nil {
+	for l.endErr == nil && (resend || l.kicks || l.sent != l.Entry) {
+		resend = false
+		_, l.endErr = l.host.command(kindUpdate, l.nextUpdate())
+		if l.endErr == nil {
 			l.syncPlayers()
 		}
 	}
