@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"sync"
 	"time"
-
-	"github.com/thronggrid/throng/grid/core/striped"
 )
 
 // The longer a round trip takes, the more of them must be in flight, or requests would spend most
@@ -60,19 +58,6 @@ func (p *pool) adjust(batches int) {
 			return
 		}
 	}
-}
-
-// queueConnections is how many connections each pair of a read queue and a write queue needs, so
-// that other transactions still find one.
-const queueConnections = 4
-
-// Queues returns how many independent queues of reads, and of writes, the node should have.
-func (s *Store) Queues() int { return len(s.rounds.All()) }
-
-// newRounds creates the queues of reads.
-func (s *Store) newRounds() *striped.Set[rounds] {
-	count := min(striped.Count(s.options.Cores), max(1, s.pool.size()/queueConnections))
-	return striped.New(count, func(int) *rounds { return &rounds{store: s} })
 }
 
 // readBatches returns how many batches of one queue of reads may run at once. More than half of the

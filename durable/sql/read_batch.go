@@ -10,6 +10,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/thronggrid/throng/grid/core/striped"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
@@ -207,4 +208,17 @@ func (r *round) read(ctx context.Context, s *Store) error {
 		return errReadAgain
 	}
 	return x.broken
+}
+
+// queueConnections is how many connections each pair of a read queue and a write queue needs, so
+// that other transactions still find one.
+const queueConnections = 4
+
+// Queues returns how many independent queues of reads, and of writes, the node should have.
+func (s *Store) Queues() int { return len(s.rounds.All()) }
+
+// newRounds creates the queues of reads.
+func (s *Store) newRounds() *striped.Set[rounds] {
+	count := min(striped.Count(s.options.Cores), max(1, s.pool.size()/queueConnections))
+	return striped.New(count, func(int) *rounds { return &rounds{store: s} })
 }
