@@ -93,7 +93,7 @@ func NewEngine(o Options) *Engine {
 		Node: backend.Node{Now: o.Now, Log: o.Log, Clock: clock.Real(), Level: o.Level,
 			Social: o.Social, Unranked: o.Unranked, CheckEnvelope: o.CheckEnvelope,
 			Senders: make(chan struct{}, backend.SendersMax)},
-		Cache: cache.New(o.Now), Series: o.Series, SQL: o.SQL, Config: o.Config,
+		Cache: cache.New(o.Now, o.Cores), Series: o.Series, SQL: o.SQL, Config: o.Config,
 		Web: web.New(o.Web, o.Budgets), Bcrypt: o.Budgets.Get(bcryptBudget(o.Cores))}}
 }
 

@@ -122,7 +122,8 @@ func (n *Node) Join(ctx context.Context, o cluster.Options) (err error) {
 	begin := o.Begin
 	o.Begin = func(id cluster.Identity) {
 		n.Forwarder = forward.New(forward.Options{Self: id.Origin, Peers: n.peers, State: n.Shards,
-			Clock: o.Clock, Logger: o.Logger, Leader: n.slotLeader, Level: n.level})
+			Clock: o.Clock, Logger: o.Logger, Leader: n.slotLeader, Level: n.level,
+			Cores: n.options.Host.Cores})
 		n.Shards.Listen(n.pushed)
 		begin(id)
 	}

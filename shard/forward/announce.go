@@ -58,7 +58,9 @@ func (f *Forwarder) Leads(shard int, _ uint64, leads bool) {
 
 // nodeChanged handles a change in the connection to a node.
 func (f *Forwarder) nodeChanged(e peer.Event) {
-	f.trackPeer(e)
+	for _, s := range f.statuses.All() {
+		s.trackPeer(e)
+	}
 	f.announcer.mu.Lock()
 	defer f.announcer.mu.Unlock()
 	if n := e.Node.Node(); e.State == peer.Up && !slices.Contains(f.announcer.mu.next.back, n) {
@@ -77,7 +79,9 @@ func (f *Forwarder) wake() {
 
 // Close stops the background resending of stream state.
 func (f *Forwarder) Close() {
-	f.statuses.close()
+	for _, s := range f.statuses.All() {
+		s.close()
+	}
 	f.announcer.mu.Lock()
 	f.announcer.mu.closed = true
 	if t := f.announcer.mu.timer; t != nil {

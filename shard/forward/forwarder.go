@@ -8,6 +8,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/striped"
 	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/shard/peer"
 )
@@ -19,7 +20,7 @@ const (
 	SetsMax         = 1 << 18   // maximum number of cached node sets
 )
 
-// Options configures a Forwarder. All fields except Level and Logger are required.
+// Options configures a Forwarder. All fields except Level, Logger and Cores are required.
 type Options struct {
 	Self   grid.Origin // this incarnation of the node
 	Peers  peer.Peers
@@ -28,6 +29,7 @@ type Options struct {
 	Level  func() uint64          // returns the active feature level; nil means 1
 	Clock  clock.Clock
 	Logger *slog.Logger // nil discards logs
+	Cores  int          // the node's CPU cores
 }
 
 // State gives the forwarder read access to the local shards. Its methods are safe for concurrent
@@ -57,7 +59,7 @@ type Forwarder struct {
 	listener  atomic.Pointer[func(*grid.Effects)]
 	sets      sets
 	announcer announcer
-	statuses  statuses
+	statuses  *striped.Set[statuses]
 	spares    sync.Pool // holds *batches values
 	inbound   sync.Pool // holds *inbox values
 
@@ -84,7 +86,9 @@ func New(o Options) *Forwarder {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
 	f := &Forwarder{options: o, self: o.Self.Node()}
-	f.sets.init(f.self)
+	stripes := striped.Count(o.Cores)
+	f.sets.init(f.self, stripes)
+	f.statuses = striped.New(stripes, func(int) *statuses { return &statuses{f: f} })
 	f.spares.New = func() any { return new(batches) }
 	f.inbound.New = func() any { return new(inbox) }
 	o.Peers.Serve(peer.Pushes, f.takePushes)

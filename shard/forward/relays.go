@@ -36,7 +36,7 @@ func (r *Relayer) RelayTo(
 	var room [16]uint32
 	nodes := f.sets.of(key, room[:0])
 	if grid.StreamKind(key[0]) == grid.StreamStatus && f.sharesStatuses() {
-		nodes = f.statuses.appendPeers(room[:0]) // any node may have followers
+		nodes = f.statuses.At(uint64(slot)).appendPeers(room[:0]) // any node may have followers
 	}
 	leader := uint32(0)
 	if len(nodes) == 0 && outside {

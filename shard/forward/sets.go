@@ -4,8 +4,10 @@ import (
 	"container/list"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/striped"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
@@ -15,14 +17,17 @@ import (
 //
 // Every relayed message reads the cache, so reading takes no lock.
 type sets struct {
-	self  uint32
-	nodes sync.Map // stream key → []uint32, which is never modified; written under mu
-	mu    struct {
-		sync.Mutex
-		byKey  map[string]*list.Element
-		order  *list.List         // *set values, least recently updated first
-		epochs [grid.Slots]uint32 // counts the calls of dropStamps for each slot
-	}
+	self    uint32
+	nodes   sync.Map // stream key → []uint32, which is never modified; written under its stripe's lock
+	stripes *striped.Set[setStripe]
+	epochs  [grid.Slots]atomic.Uint32 // counts the calls of dropStamps for each slot
+}
+
+// setStripe tracks the cached streams of some slots.
+type setStripe struct {
+	sync.Mutex
+	byKey map[string]*list.Element
+	order list.List // *set values, least recently updated first
 }
 
 // set describes the cached nodes of one stream.
@@ -32,27 +37,34 @@ type set struct {
 	epoch uint32 // the stamp counts only while its slot has this epoch
 }
 
-func (s *sets) init(self uint32) {
+func (s *sets) init(self uint32, stripes int) {
 	s.self = self
-	s.mu.byKey, s.mu.order = make(map[string]*list.Element), list.New()
+	s.stripes = striped.New(stripes, func(int) *setStripe {
+		return &setStripe{byKey: make(map[string]*list.Element)}
+	})
 }
 
-func (s *sets) len() int {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return len(s.mu.byKey)
+func (s *sets) len() (count int) {
+	for _, stripe := range s.stripes.All() {
+		stripe.Lock()
+		count += len(stripe.byKey)
+		stripe.Unlock()
+	}
+	return count
 }
 
 // keep caches the list of nodes that have members on a stream.
 func (s *sets) keep(key []byte, now *grid.NodeSet) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	at := s.mu.byKey[string(key)]
-	epoch := s.mu.epochs[grid.SlotOf(key)]
+	slot := grid.SlotOf(key)
+	stripe := s.stripes.At(uint64(slot))
+	stripe.Lock()
+	defer stripe.Unlock()
+	at := stripe.byKey[string(key)]
+	epoch := s.epochs[slot].Load()
 	useful := len(now.Nodes) > 1 && slices.Contains(now.Nodes, s.self)
 	if at == nil {
 		if useful {
-			s.add(&set{string(key), now.Stamp, epoch}, now.Nodes)
+			s.add(stripe, &set{string(key), now.Stamp, epoch}, now.Nodes)
 		}
 		return
 	}
@@ -66,39 +78,37 @@ func (s *sets) keep(key []byte, now *grid.NodeSet) {
 	case useful:
 		*x = set{x.key, now.Stamp, epoch}
 		s.nodes.Store(x.key, slices.Clone(now.Nodes))
-		s.mu.order.MoveToBack(at)
+		stripe.order.MoveToBack(at)
 	default:
-		s.forget(at)
+		s.forget(stripe, at)
 	}
 }
 
-// add caches the set of a new stream. The caller holds mu.
-func (s *sets) add(x *set, nodes []uint32) {
+// add caches the set of a new stream. The caller holds the stripe's lock.
+func (s *sets) add(stripe *setStripe, x *set, nodes []uint32) {
 	s.nodes.Store(x.key, slices.Clone(nodes))
-	s.mu.byKey[x.key] = s.mu.order.PushBack(x)
-	if len(s.mu.byKey) > SetsMax {
-		s.forget(s.mu.order.Front())
+	stripe.byKey[x.key] = stripe.order.PushBack(x)
+	if len(stripe.byKey) > SetsMax/len(s.stripes.All()) {
+		s.forget(stripe, stripe.order.Front())
 	}
 }
 
 // dropStamps lets any list replace the cached lists of the slots in a bitmap, because their logical
 // time may have been set back.
 func (s *sets) dropStamps(bitmap []byte) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
 	for slot := range min(grid.Slots, 8*len(bitmap)) {
 		if bitmap[slot/8]&(1<<(slot%8)) != 0 {
-			s.mu.epochs[slot]++
+			s.epochs[slot].Add(1)
 		}
 	}
 }
 
-// forget removes one stream's list of nodes from the cache. The caller holds mu.
-func (s *sets) forget(at *list.Element) {
+// forget removes one stream's list of nodes from the cache. The caller holds the stripe's lock.
+func (s *sets) forget(stripe *setStripe, at *list.Element) {
 	key := at.Value.(*set).key
 	s.nodes.Delete(key)
-	delete(s.mu.byKey, key)
-	s.mu.order.Remove(at)
+	delete(stripe.byKey, key)
+	stripe.order.Remove(at)
 }
 
 // of appends a stream's cached nodes, if any, including this node.

@@ -14,7 +14,7 @@ import (
 const (
 	// statusLevel is the feature level from which all nodes accept status changes.
 	statusLevel = 3
-	// Status messages are rate-limited to one per statusPause, counted across all peers. A burst of
+	// A stripe sends one status message per statusPause, counted across all peers. A burst of
 	// statusBurst/statusPause messages is allowed, so occasional changes are sent at once.
 	statusPause = 8 * time.Millisecond
 	statusBurst = 500 * time.Millisecond
@@ -22,15 +22,17 @@ const (
 	statusRetry = 500 * time.Millisecond
 )
 
-// statuses sends changes in players' statuses from this node to all other nodes, because followers
-// may be connected to any node. The mutex guards all fields.
+// statuses sends the status changes of one stripe of slots from this node to all other nodes,
+// because followers may be connected to any node. The mutex guards all fields but f.
 type statuses struct {
+	f *Forwarder
+
 	sync.Mutex
 	peers   []statusPeer         // the connected nodes
 	message []byte               // the unsent changes
 	slots   [grid.Slots / 8]byte // bitmap of the slots that have had a status change on this node
 	paidAt  int64                // when the rate limit will allow a full burst again, in µs
-	timer   clock.Timer          // calls flushStatuses; nil if no call is scheduled
+	timer   clock.Timer          // calls flush; nil if no call is scheduled
 	timerAt int64
 	closed  bool
 }
@@ -47,10 +49,68 @@ func (f *Forwarder) atLevel(level uint64) bool {
 	return f.options.Level != nil && f.options.Level() >= level
 }
 
+// shareStatuses sends or queues the status changes and announced rewinds among a log entry's
+// pushes.
+func (f *Forwarder) shareStatuses(e *grid.Effects) {
+	if !slices.ContainsFunc(e.Pushes, isForAllNodes) {
+		return
+	}
+	for _, p := range e.Pushes {
+		if p.Kind == presence.KindStatusesLost {
+			f.sets.dropStamps(e.Of(p.Body))
+		}
+	}
+	for _, s := range f.statuses.All() {
+		s.share(e)
+	}
+}
+
+func isForAllNodes(p grid.Push) bool {
+	return p.Kind == presence.KindStatusChange || p.Kind == presence.KindStatusesLost
+}
+
+// sends reports whether a push belongs to this stripe. A rewind has the slot that was set back, so
+// it stays behind that slot's earlier changes.
+func (s *statuses) sends(p grid.Push) bool {
+	return isForAllNodes(p) && s.f.statuses.At(uint64(p.Slot)) == s
+}
+
+// share sends or queues this stripe's part of an entry's pushes.
+func (s *statuses) share(e *grid.Effects) {
+	if !slices.ContainsFunc(e.Pushes, s.sends) {
+		return
+	}
+	s.Lock()
+	defer s.Unlock()
+	for i := range e.Pushes {
+		if s.sends(e.Pushes[i]) {
+			s.queue(e, &e.Pushes[i])
+		}
+	}
+	ahead := time.Duration(s.paidAt-s.f.options.Clock.Micros()) * time.Microsecond
+	if ahead > statusBurst {
+		s.flushIn(ahead - statusBurst)
+	} else {
+		s.flush()
+	}
+}
+
+// queue adds a push to the unsent message. The caller holds the lock.
+func (s *statuses) queue(e *grid.Effects, p *grid.Push) {
+	s.slots[p.Slot/8] |= 1 << (p.Slot % 8)
+	if len(s.message)+sizeOf(p) > MessageBytesMax {
+		s.flush()
+	}
+	if len(s.message) == 0 {
+		s.message = append(s.message, push)
+	}
+	s.message = appendPush(s.message, p, nil, e.Of(p.Stream), e.Of(p.Body))
+}
+
 // trackPeer updates the list of connected nodes. If any status changed before a node connected,
 // trackPeer schedules a notice to that node that it has missed changes.
-func (f *Forwarder) trackPeer(e peer.Event) {
-	s, node := &f.statuses, e.Node.Node()
+func (s *statuses) trackPeer(e peer.Event) {
+	node := e.Node.Node()
 	s.Lock()
 	defer s.Unlock()
 	s.peers = slices.DeleteFunc(s.peers, func(p statusPeer) bool { return p.node == node })
@@ -58,8 +118,9 @@ func (f *Forwarder) trackPeer(e peer.Event) {
 		return
 	}
 	missed := s.slots != [len(s.slots)]byte{}
-	if s.peers = append(s.peers, statusPeer{node, missed}); missed {
-		f.flushStatusesIn(statusPause)
+	s.peers = append(s.peers, statusPeer{node, missed})
+	if missed {
+		s.flushIn(statusPause)
 	}
 }
 
@@ -73,50 +134,14 @@ func (s *statuses) appendPeers(nodes []uint32) []uint32 {
 	return nodes
 }
 
-func isForAllNodes(p grid.Push) bool {
-	return p.Kind == presence.KindStatusChange || p.Kind == presence.KindStatusesLost
-}
-
-// shareStatuses sends or queues the status changes and announced rewinds among a log entry's
-// pushes.
-func (f *Forwarder) shareStatuses(e *grid.Effects) {
-	if !slices.ContainsFunc(e.Pushes, isForAllNodes) {
-		return
-	}
-	s := &f.statuses
-	s.Lock()
-	defer s.Unlock()
-	for _, p := range e.Pushes {
-		if !isForAllNodes(p) {
-			continue
-		}
-		if p.Kind == presence.KindStatusesLost {
-			f.sets.dropStamps(e.Of(p.Body))
-		}
-		s.slots[p.Slot/8] |= 1 << (p.Slot % 8)
-		if len(s.message)+sizeOf(&p) > MessageBytesMax {
-			f.flushStatuses()
-		}
-		if len(s.message) == 0 {
-			s.message = append(s.message, push)
-		}
-		s.message = appendPush(s.message, &p, nil, e.Of(p.Stream), e.Of(p.Body))
-	}
-	ahead := time.Duration(s.paidAt-f.options.Clock.Micros()) * time.Microsecond
-	if ahead > statusBurst {
-		f.flushStatusesIn(ahead - statusBurst)
-	} else {
-		f.flushStatuses()
-	}
-}
-
-// flushStatuses sends the queued status changes to every connected node, and notifies nodes that
-// have missed earlier changes. The caller holds the lock.
+// flush sends the queued status changes to every connected node, and notifies nodes that have
+// missed earlier changes. The caller holds the lock.
 //
 // Below feature level statusLevel, it sends nothing but still marks the changes as missed. Another
 // node may activate that level before this one does, and already expect them.
-func (f *Forwarder) flushStatuses() {
-	s, shares := &f.statuses, f.sharesStatuses()
+func (s *statuses) flush() {
+	f := s.f
+	shares := f.sharesStatuses()
 	for i := range s.peers {
 		p := &s.peers[i]
 		if p.missed && shares {
@@ -124,11 +149,12 @@ func (f *Forwarder) flushStatuses() {
 				grid.StatusKey(nil, grid.ID{}), s.slots[:])
 			p.missed = !f.send(p.node, peer.Pushes, notice)
 		}
-		if len(s.message) > 0 && !(shares && f.send(p.node, peer.Pushes, slices.Clone(s.message))) {
-			p.missed = true
+		if len(s.message) > 0 {
+			sent := shares && f.send(p.node, peer.Pushes, slices.Clone(s.message))
+			p.missed = p.missed || !sent
 		}
 		if p.missed {
-			f.flushStatusesIn(statusRetry)
+			s.flushIn(statusRetry)
 		}
 	}
 	if len(s.message) > 0 {
@@ -139,17 +165,19 @@ func (f *Forwarder) flushStatuses() {
 	}
 }
 
-// flushStatusesIn makes sure that flushStatuses is called within d. The caller holds the lock.
-func (f *Forwarder) flushStatusesIn(d time.Duration) {
-	s, at := &f.statuses, f.options.Clock.Micros()+d.Microseconds()
+// flushIn makes sure that flush is called within d. The caller holds the lock.
+func (s *statuses) flushIn(d time.Duration) {
+	at := s.f.options.Clock.Micros() + d.Microseconds()
 	if s.closed || s.timer != nil && (s.timerAt <= at || !s.timer.Stop()) {
 		return
 	}
-	s.timerAt, s.timer = at, f.options.Clock.AfterFunc(d, func() {
+	s.timerAt = at
+	s.timer = s.f.options.Clock.AfterFunc(d, func() {
 		s.Lock()
 		defer s.Unlock()
-		if s.timer = nil; !s.closed {
-			f.flushStatuses()
+		s.timer = nil
+		if !s.closed {
+			s.flush()
 		}
 	})
 }
@@ -157,7 +185,8 @@ func (f *Forwarder) flushStatusesIn(d time.Duration) {
 func (s *statuses) close() {
 	s.Lock()
 	defer s.Unlock()
-	if s.closed = true; s.timer != nil {
+	s.closed = true
+	if s.timer != nil {
 		s.timer.Stop()
 	}
 }

@@ -14,7 +14,12 @@ import (
 // The node must receive either each change or a notice that changes were lost. Frequent changes must be batched, and
 // nothing may be sent below feature level 3.
 func TestStatusesReachEveryNode(t *testing.T) {
-	w, key, level := newWorld(1, 2), grid.StatusKey(nil, grid.ID{1}), uint64(2)
+	t.Run("one stripe", func(t *testing.T) { testStatuses(t, 1) })
+	t.Run("eight stripes", func(t *testing.T) { testStatuses(t, 64) })
+}
+
+func testStatuses(t *testing.T, cores int) {
+	w, key, level := newWorldWithCores(cores, 1, 2), grid.StatusKey(nil, grid.ID{1}), uint64(2)
 	leader, slot := w.nodes[1], grid.SlotOf(key)
 	leader.options.Level = func() uint64 { return level }
 	var got []grid.Kind

@@ -64,12 +64,14 @@ type message struct {
 	body    []byte
 }
 
-func newWorld(numbers ...uint32) *world {
+func newWorld(numbers ...uint32) *world { return newWorldWithCores(1, numbers...) }
+
+func newWorldWithCores(cores int, numbers ...uint32) *world {
 	w := &world{nodes: map[uint32]*node{}, members: map[string][]uint32{}, cut: map[[2]uint32]bool{}}
 	for _, number := range numbers {
 		n := &node{world: w, number: number, serve: map[peer.Channel]peer.Handler{}}
 		n.Forwarder = New(Options{
-			Self: grid.OriginOf(number, 1), Peers: n, State: n, Clock: w,
+			Self: grid.OriginOf(number, 1), Peers: n, State: n, Clock: w, Cores: cores,
 			Leader: func(grid.Slot) uint32 { return w.leader },
 		})
 		n.relayer = n.NewRelayer()

@@ -6,10 +6,12 @@ package cache
 
 import (
 	"container/list"
+	"hash/maphash"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/thronggrid/throng/grid/core/striped"
 	"github.com/thronggrid/throng/grid/fault"
 )
 
@@ -33,7 +35,7 @@ type entry struct {
 	value Value
 	ends  time.Time     // the expiry time, or zero if there is none
 	read  atomic.Bool   // the entry has been read since it moved to the front
-	place *list.Element // in Cache.order; guarded by Cache.mu
+	place *list.Element // in its stripe's order; guarded by that lock
 }
 
 func (e *entry) bytes() int { return len(e.key) + len(e.value.Text) }
@@ -41,16 +43,32 @@ func (e *entry) bytes() int { return len(e.key) + len(e.value.Text) }
 // Cache is a cache with optional expiry. Reads take no lock, because every call of a script may
 // read the same key. An entry that has been read gets a second chance before it is evicted.
 type Cache struct {
-	now   func() time.Time
-	byKey sync.Map // string → *entry; written under mu
+	now     func() time.Time
+	seed    maphash.Seed
+	byKey   sync.Map // string → *entry; written under the lock of the key's stripe
+	stripes *striped.Set[stripe]
+	entries atomic.Int64
+	bytes   atomic.Int64
+}
 
+// stripe orders the entries of some keys.
+type stripe struct {
 	mu    sync.Mutex
 	order list.List // holds *entry, the next to be evicted last
-	bytes int
 }
 
 // New returns an empty Cache that uses the given clock function to expire entries.
-func New(now func() time.Time) *Cache { return &Cache{now: now} }
+func New(now func() time.Time, cores int) *Cache {
+	stripes := striped.New(striped.Count(cores), func(int) *stripe { return new(stripe) })
+	return &Cache{now: now, seed: maphash.MakeSeed(), stripes: stripes}
+}
+
+// lock locks the stripe of a key.
+func (c *Cache) lock(key string) *stripe {
+	s := c.stripes.At(maphash.String(c.seed, key))
+	s.mu.Lock()
+	return s
+}
 
 func (c *Cache) find(key string) *entry {
 	found, _ := c.byKey.Load(key)
@@ -76,10 +94,10 @@ func (c *Cache) Get(key string) (Value, bool) {
 
 // expire removes an entry, unless it has been replaced.
 func (c *Cache) expire(e *entry) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
+	s := c.lock(e.key)
+	defer s.mu.Unlock()
 	if c.find(e.key) == e {
-		c.drop(e)
+		c.drop(s, e)
 	}
 }
 
@@ -93,54 +111,67 @@ func (c *Cache) Put(key string, v Value, ttl time.Duration) error {
 	if ttl > 0 {
 		e.ends = c.now().Add(ttl)
 	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if before := c.find(key); before != nil {
-		c.unlink(before) // readers see it until the new entry is stored
+	c.store(e)
+	for c.entries.Load() > EntriesMax || c.bytes.Load() > BytesMax {
+		c.evict(c.stripes.Next(), e)
 	}
-	for c.order.Len() >= EntriesMax || c.bytes+e.bytes() > BytesMax {
-		c.evict()
-	}
-	e.place = c.order.PushFront(e)
-	c.bytes += e.bytes()
-	c.byKey.Store(key, e)
 	return nil
 }
 
-// evict drops the oldest entry that has not been read lately.
-func (c *Cache) evict() {
-	oldest := c.order.Back().Value.(*entry)
-	for chances := c.order.Len(); chances > 0 && oldest.read.Swap(false); chances-- {
-		c.order.MoveToFront(oldest.place)
-		oldest = c.order.Back().Value.(*entry)
+func (c *Cache) store(e *entry) {
+	s := c.lock(e.key)
+	defer s.mu.Unlock()
+	if before := c.find(e.key); before != nil {
+		c.unlink(s, before) // readers see it until the new entry is stored
 	}
-	c.drop(oldest)
+	e.place = s.order.PushFront(e)
+	c.entries.Add(1)
+	c.bytes.Add(int64(e.bytes()))
+	c.byKey.Store(e.key, e)
+}
+
+// evict drops a stripe's oldest entry that has not been read lately, but never the newest one.
+func (c *Cache) evict(s *stripe, newest *entry) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for range 2 * s.order.Len() {
+		oldest := s.order.Back().Value.(*entry)
+		wasRead := oldest.read.Swap(false)
+		if !wasRead && oldest != newest {
+			c.drop(s, oldest)
+			return
+		}
+		s.order.MoveToFront(oldest.place)
+	}
 }
 
 // Delete removes a key.
 func (c *Cache) Delete(key string) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
+	s := c.lock(key)
+	defer s.mu.Unlock()
 	if e := c.find(key); e != nil {
-		c.drop(e)
+		c.drop(s, e)
 	}
 }
 
 // Clear removes all entries.
 func (c *Cache) Clear() {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.order.Init()
-	c.byKey.Clear()
-	c.bytes = 0
+	for _, s := range c.stripes.All() {
+		s.mu.Lock()
+		for s.order.Len() > 0 {
+			c.drop(s, s.order.Back().Value.(*entry))
+		}
+		s.mu.Unlock()
+	}
 }
 
-func (c *Cache) drop(e *entry) {
-	c.unlink(e)
+func (c *Cache) drop(s *stripe, e *entry) {
+	c.unlink(s, e)
 	c.byKey.Delete(e.key)
 }
 
-func (c *Cache) unlink(e *entry) {
-	c.order.Remove(e.place)
-	c.bytes -= e.bytes()
+func (c *Cache) unlink(s *stripe, e *entry) {
+	s.order.Remove(e.place)
+	c.entries.Add(-1)
+	c.bytes.Add(-int64(e.bytes()))
 }

@@ -10,7 +10,7 @@ import (
 
 func TestTTL(t *testing.T) {
 	now := time.Unix(0, 0)
-	c := New(func() time.Time { return now })
+	c := New(func() time.Time { return now }, 1)
 	c.Put("short", Value{Text: "x"}, time.Second)
 	c.Put("long", Value{Text: "x"}, 0)
 	now = now.Add(time.Second - 1)
@@ -28,14 +28,14 @@ func TestTTL(t *testing.T) {
 
 // TestBounds checks that a full cache evicts the oldest entry that has not been read.
 func TestBounds(t *testing.T) {
-	c := New(time.Now)
+	c := New(time.Now, 1)
 	for i := range EntriesMax {
 		c.Put(fmt.Sprint(i), Value{Text: "x"}, 0)
 	}
 	c.Get("0")
 	c.Put("more", Value{Text: "x"}, 0)
-	if _, is := c.Get("1"); is || c.order.Len() != EntriesMax {
-		t.Errorf("%d values", c.order.Len())
+	if _, is := c.Get("1"); is || c.entries.Load() != EntriesMax {
+		t.Errorf("%d values", c.entries.Load())
 	}
 	if _, is := c.Get("0"); !is {
 		t.Error("what was asked for just now is gone")
@@ -50,21 +50,21 @@ func TestBounds(t *testing.T) {
 	for range c.byKey.Range {
 		keys++
 	}
-	if c.bytes > BytesMax || c.bytes < BytesMax-EntryBytesMax || c.order.Len() != keys {
-		t.Errorf("%d bytes", c.bytes)
+	if c.bytes.Load() > BytesMax || c.bytes.Load() < BytesMax-EntryBytesMax || c.entries.Load() != int64(keys) {
+		t.Errorf("%d bytes", c.bytes.Load())
 	}
 	if c.Put("key", large, 0) == nil {
 		t.Error("one value may have any size")
 	}
 	c.Clear()
-	if _, is := c.Get("1"); is || c.bytes != 0 || c.order.Len() != 0 {
+	if _, is := c.Get("1"); is || c.bytes.Load() != 0 || c.entries.Load() != 0 {
 		t.Error("something is left")
 	}
 }
 
 // TestConcurrent uses a cache from several goroutines, so that the race detector can check its locking.
 func TestConcurrent(t *testing.T) {
-	c := New(time.Now)
+	c := New(time.Now, 64)
 	var all sync.WaitGroup
 	for range 4 {
 		all.Go(func() {
@@ -79,7 +79,19 @@ func TestConcurrent(t *testing.T) {
 		})
 	}
 	all.Wait()
-	if c.bytes != 0 {
-		t.Errorf("%d bytes of nothing", c.bytes)
+	if c.bytes.Load() != 0 {
+		t.Errorf("%d bytes of nothing", c.bytes.Load())
+	}
+}
+
+func TestStripesShareTheLimit(t *testing.T) {
+	c := New(time.Now, 64)
+	large := Value{Text: strings.Repeat("x", EntryBytesMax-2)}
+	for i := range 40 {
+		key := fmt.Sprint(i)
+		c.Put(key, large, 0)
+		if _, is := c.Get(key); !is || c.entries.Load() != min(int64(i+1), BytesMax/EntryBytesMax) {
+			t.Fatalf("after %d values, the cache has %d, and the newest: %v", i+1, c.entries.Load(), is)
+		}
 	}
 }

@@ -59,14 +59,15 @@ type Client struct {
 	strict, lax http.Client
 
 	all     *budget.Set
-	mu      sync.Mutex
-	budgets map[string]*budget.Budget // by host and port
+	budgets sync.Map // host and port → *budget.Budget; written under mu
+
+	mu    sync.Mutex
+	count int // of budgets
 }
 
 // New returns a Client. The client registers each host's concurrency limit in the given set.
 func New(o Options, budgets *budget.Set) *Client {
-	c := &Client{hosts: make(map[string]bool), private: o.Private,
-		all: budgets, budgets: make(map[string]*budget.Budget)}
+	c := &Client{hosts: make(map[string]bool), private: o.Private, all: budgets}
 	for _, host := range o.Hosts {
 		c.hosts[plain(host)] = true
 	}
@@ -139,17 +140,25 @@ type Response struct {
 // budgetOf returns the budget of the host and port in u. The host must be on the allowlist.
 func (c *Client) budgetOf(u *url.URL) *budget.Budget {
 	host := plain(u.Hostname())
+	name := host
+	if u.Port() != "" {
+		name = net.JoinHostPort(host, u.Port())
+	}
+	if known, found := c.budgets.Load(name); found {
+		return known.(*budget.Budget)
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	name := net.JoinHostPort(host, u.Port())
-	if u.Port() == "" || c.budgets[name] == nil && len(c.budgets) >= budgetsMax {
+	if c.count >= budgetsMax {
 		name = host
 	}
-	if c.budgets[name] == nil {
-		c.budgets[name] = c.all.Get(budget.Options{Name: "host " + name, Running: RequestsMax,
-			Wait: time.Second, Stall: 500 * time.Millisecond})
+	b := c.all.Get(budget.Options{Name: "host " + name, Running: RequestsMax,
+		Wait: time.Second, Stall: 500 * time.Millisecond})
+	_, known := c.budgets.LoadOrStore(name, b)
+	if !known {
+		c.count++
 	}
-	return c.budgets[name]
+	return b
 }
 
 // Do sends a request and follows redirects. The insecure flag disables TLS certificate
