@@ -25,6 +25,7 @@ type remote struct {
 	down, up     []message
 	free         int64 // when the link has sent all of down
 	askAt        int64
+	intact       bool // the latest frame has applied
 	bytes        int
 }
 
@@ -74,10 +75,12 @@ func (n *network) reply(c *remote, data []byte) {
 	}
 }
 
-// deliver passes on what has arrived. Like the SDKs, a client asks once a second while its copy is in doubt.
+// deliver passes on what has arrived. Like the SDKs, a client asks once a second after a gap, and
+// reports once a second during a silence.
 func (n *network) deliver(s int, c *remote) {
 	for ; len(c.down) > 0 && c.down[0].at <= n.now; c.down = c.down[1:] {
 		changed, err := c.Receive(c.down[0].data)
+		c.intact = err == nil
 		switch {
 		case err == share.ErrGap && c.lossOneIn > 0:
 			c.askAt = min(c.askAt, n.now+1000)
@@ -92,7 +95,11 @@ func (n *network) deliver(s int, c *remote) {
 	}
 	if n.now >= c.askAt {
 		c.askAt = n.now + 1000
-		n.reply(c, share.AskWhole())
+		if c.intact {
+			n.reply(c, c.Progress())
+		} else {
+			n.reply(c, share.AskWhole())
+		}
 	}
 	for ; len(c.up) > 0 && c.up[0].at <= n.now; c.up = c.up[1:] {
 		n.hub.Receive(grid.SessionID(s), share.OpBinary, c.up[0].data)
@@ -163,6 +170,20 @@ func TestLargeStateTravelsOnce(t *testing.T) {
 		n.run(15)
 		if n.now-c.Time > 1500 || c.bytes > size*21/20 {
 			t.Errorf("at %d Hz, the player is %d ms behind after %d bytes", rate, n.now-c.Time, c.bytes)
+		}
+	}
+}
+
+func TestStallCausesNoSecondDownload(t *testing.T) {
+	const size = 400_000
+	for stall, downloads := range map[int64]int{4000: 1, 12_000: 1, 30_000: 2} {
+		c := &remote{speed: 50_000, delay: 200}
+		n := newNetwork(t, 20, churning(200, size), c)
+		n.run(15)
+		c.free = n.now + stall
+		n.run(stall/1000 + 15)
+		if n.now-c.Time > 1500 || c.bytes/size > downloads {
+			t.Errorf("after a stall of %d ms, the player is %d ms behind, with %d bytes", stall, n.now-c.Time, c.bytes)
 		}
 	}
 }

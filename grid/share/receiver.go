@@ -63,6 +63,11 @@ func (r *Receiver) Report() []byte {
 	if r.unreported < reportBytes {
 		return nil
 	}
+	return r.Progress()
+}
+
+// Progress returns a report, even if none is due. A client sends it while no frame arrives.
+func (r *Receiver) Progress() []byte {
 	r.unreported = 0
 	return appendUints([]byte{askMore}, r.tick, int64(r.end))
 }

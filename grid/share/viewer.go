@@ -128,7 +128,17 @@ func (h *Hub) Receive(s grid.SessionID, op int64, data []byte) {
 	case data[0] == askWhole:
 		h.requestPaced(v)
 	case data[0] == askMore && v.link != nil:
-		v.link.confirm(data[1:], h.round.now)
+		h.receiveReport(v, data[1:])
+	}
+}
+
+// receiveReport handles a paced client's report, which it repeats while no frame arrives. A whole
+// frame could take many seconds, so a stall alone does not cause one.
+func (h *Hub) receiveReport(v *viewer, report []byte) {
+	v.link.confirm(report, h.round.now)
+	abandoned := v.op == 0 && v.wanted == 0
+	if abandoned || v.link.silence(h.round.now) >= stallTime {
+		v.forgetFlights()
 	}
 }
 
@@ -167,12 +177,16 @@ func (h *Hub) requestPaced(v *viewer) {
 // Reconnected notes that a session has a new connection, so that its unconfirmed frames will never
 // be confirmed. The client notices with the next frame whether it has lost any.
 func (h *Hub) Reconnected(s grid.SessionID) {
-	v := h.present(s)
-	switch {
-	case v == nil || v.link == nil:
-	case v.op == 0 || v.link.rest != nil || v.link.download >= reportBytes:
-		v.restart()
-	default:
-		v.link = new(link)
+	if v := h.present(s); v != nil && v.link != nil {
+		v.forgetFlights()
 	}
+}
+
+// forgetFlights gives up on a paced viewer's unconfirmed frames.
+func (v *viewer) forgetFlights() {
+	if v.op == 0 || v.link.rest != nil || v.link.download >= reportBytes {
+		v.restart()
+		return
+	}
+	v.link = new(link)
 }

@@ -19,9 +19,10 @@ const (
 // replica is a stream's copy of a match's shared state. Client.mu guards it.
 type replica struct {
 	share.Receiver
-	timer   *time.Timer // asks for the whole state, unless a frame arrives first
+	timer   *time.Timer // asks for frames, unless a frame arrives first
 	asked   time.Time
 	paced   bool // the server expects reports
+	intact  bool // the latest frame has applied
 	asking  bool // the request has not been answered
 	changed bool // Next has yet to report it
 }
@@ -48,6 +49,7 @@ func (s *Stream) onJoinReply(k *call) {
 	}
 	if s.shared != nil { // a new session has joined
 		s.shared.paced = r.Paced
+		s.shared.intact = false
 		return
 	}
 	s.shared = &replica{paced: r.Paced, timer: time.AfterFunc(askSharedEvery, func() {
@@ -63,7 +65,7 @@ func (s *Stream) onJoinReply(k *call) {
 	s.askShared()
 }
 
-// askShared asks for the whole state, until a frame can be applied. The caller holds mu.
+// askShared asks for frames, until a frame can be applied. The caller holds mu.
 func (s *Stream) askShared() {
 	c, r := s.client, s.shared
 	if r == nil || s.err != nil || c.mu.err != nil {
@@ -73,12 +75,19 @@ func (s *Stream) askShared() {
 	if s.on && !r.asking {
 		r.asking = true
 		r.asked = time.Now()
-		var request []byte
-		if r.paced {
-			request = share.AskWhole()
-		}
-		s.sendShared(request, func(error) { r.asking = false })
+		s.sendShared(r.request(), func(error) { r.asking = false })
 	}
+}
+
+// request returns the data that asks for frames. After a mere silence, the copy is still good.
+func (r *replica) request() []byte {
+	switch {
+	case !r.paced:
+		return nil
+	case r.intact:
+		return r.Progress()
+	}
+	return share.AskWhole()
 }
 
 // reportShared tells the server what has arrived, if a report is due. The caller holds mu.
@@ -109,10 +118,12 @@ func (s *Stream) isFrame(e *match.DataEvent) bool {
 func (s *Stream) onFrame(e *match.DataEvent) {
 	r := s.shared
 	if e.OpCode == share.OpJSON { // the session or the host has changed
+		r.intact = false
 		s.askShared()
 		return
 	}
 	changed, err := r.Receive(e.Data)
+	r.intact = err == nil
 	if err != nil {
 		r.timer.Reset(askSharedEvery - time.Since(r.asked))
 		return

@@ -113,14 +113,24 @@ namespace Throng
         internal override void Tick()
         {
             if (!_shares) return;
-            var request = _paced ? AskWhole : Array.Empty<byte>();
-            if (!IsCurrent && Loop.Now >= _askAt && Send(OpBinary, request)) _askAt = Loop.Now + AskEvery;
-            if (IsCurrent && _paced && _pieces.IsReportDue && Send(OpBinary, _pieces.Report()))
-            {
-                _pieces.Reported();
-                _patch.Timeline.NoteReport(Loop.Now);
-            }
+            if (!IsCurrent && Loop.Now >= _askAt && Ask()) _askAt = Loop.Now + AskEvery;
+            if (IsCurrent && _paced && _pieces.IsReportDue && Report()) _patch.Timeline.NoteReport(Loop.Now);
             Client.Connection.Measure();
+        }
+
+        /// <summary>Asks for frames. After a mere silence, the copy is still good, so a report is enough.</summary>
+        private bool Ask()
+        {
+            if (!_paced) return Send(OpBinary, Array.Empty<byte>());
+            var intact = _trustUntil != 0;
+            return intact ? Report() : Send(OpBinary, AskWhole);
+        }
+
+        private bool Report()
+        {
+            var sent = Send(OpBinary, _pieces.Report());
+            if (sent) _pieces.Reported();
+            return sent;
         }
 
         private protected override async Task Refresh()

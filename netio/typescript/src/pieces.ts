@@ -48,9 +48,12 @@ export class Pieces {
     this.unreported += bytes;
   }
 
-  /** Sends a report if one is due. Like `send`, it returns whether it did. */
+  get isReportDue(): boolean {
+    return this.unreported >= REPORT_BYTES;
+  }
+
+  /** Sends a report. Like `send`, it returns whether it did. */
   report(send: (data: Uint8Array) => boolean): boolean {
-    if (this.unreported < REPORT_BYTES) return false;
     const sent = send(Uint8Array.of(ASK_MORE, ...encode(this.tick), ...encode(this.end)));
     if (sent) this.unreported = 0;
     return sent;

@@ -60,10 +60,17 @@ export class Replica<S> {
   /** Sends the request or the report that is due. */
   check(now: number): void {
     if (this.isCurrent(now)) {
-      if (this.paced && this.pieces.report(this.send)) this.busyUntil = now + BUSY_FOR;
-    } else if (now >= this.askAt && this.send(this.paced ? ASK_WHOLE : new Uint8Array())) {
+      if (this.paced && this.pieces.isReportDue && this.pieces.report(this.send)) this.busyUntil = now + BUSY_FOR;
+    } else if (now >= this.askAt && this.ask()) {
       this.askAt = now + ASK_EVERY;
     }
+  }
+
+  /** Asks for frames. After a mere silence, the copy is still good, so a report is enough. */
+  private ask(): boolean {
+    if (!this.paced) return this.send(new Uint8Array());
+    const intact = this.trustUntil !== -Infinity;
+    return intact ? this.pieces.report(this.send) : this.send(ASK_WHOLE);
   }
 }
 

@@ -115,7 +115,7 @@ func TestSlowLink(t *testing.T) {
 			}
 		}
 		t.Run("a player gets fewer updates, not older ones", func(t *testing.T) {
-			link, end := join(t, `{"fixed":1,"changing":4000}`) // over twice what the link carries
+			link, end := join(t, `{"fixed":1,"changing":4000,"every":1}`) // over twice what the link carries
 			time.Sleep(6 * time.Second)
 			end()
 			_, _, waits := link.totals()
@@ -126,7 +126,8 @@ func TestSlowLink(t *testing.T) {
 			}
 		})
 		t.Run("a large state travels once", func(t *testing.T) {
-			link, end := join(t, `{"fixed":200000,"changing":1}`)
+			// The drivers print the whole state after each change, so changes are rare.
+			link, end := join(t, `{"fixed":200000,"changing":1,"every":30}`)
 			end()
 			if connections, bytes, _ := link.totals(); connections != 1 || bytes < 190_000 || bytes > 300_000 {
 				t.Errorf("the player needed %d connections and %d bytes of the map", connections, bytes)

@@ -17,7 +17,7 @@ function InitModule(ctx, logger, nk, initializer) {
     matchSignal: (c, l, nk, d, tick, state) => ((state.over = true), null),
     matchShare(state, share) {
       share.all("map", state.map);
-      share.all("moving", "x".repeat(state.changing) + state.tick);
+      share.all("moving", "x".repeat(state.changing) + Math.floor(state.tick / state.every));
       share.all("over", state.over);
     },
   });
