@@ -38,7 +38,17 @@ func (i interpreter) HasMatch(name string) bool { return i.newMatch(name) != nil
 func (i interpreter) OpenMatch(
 	name string, id grid.ID, d authoritative.Dispatcher,
 ) (authoritative.Handler, error) {
-	m := i.Module
+	h, err := i.open(name, id, d)
+	if err != nil {
+		return nil, err
+	}
+	if _, is := h.match.(Movable); is {
+		return h, nil
+	}
+	return pinnedHandler{h}, nil
+}
+
+func (m *Module) open(name string, id grid.ID, d authoritative.Dispatcher) (*handler, error) {
 	h := &handler{module: m, name: name, players: make(map[grid.SessionID]*player),
 		log: m.env.Load().log.WithField("match", match.Name(id))}
 	h.dispatcher = dispatcher{to: d, node: &m.env.Load().Host.Node}
@@ -56,16 +66,16 @@ func (i interpreter) OpenMatch(
 		if err == nil {
 			h.shareRate, err = shareRate(h.match)
 		}
+		if err == nil {
+			h.rules, err = rulesOf(h.match)
+		}
 		return err
 	})
 	if err != nil {
 		cancel()
 		return nil, h.failure("creating the match", err)
 	}
-	if _, is := h.match.(Movable); is {
-		return h, nil
-	}
-	return pinnedHandler{h}, nil
+	return h, nil
 }
 
 // handler implements authoritative.Handler.
@@ -84,6 +94,7 @@ type handler struct {
 	terminated bool
 	decimals   int
 	shareRate  int
+	rules      authoritative.Rules
 }
 
 // pinnedHandler is the handler of a match that is not Movable.

@@ -43,6 +43,8 @@ func checkOptional(m runtime.Match) error {
 	return cmp.Or(checkMethods(m, reflect.TypeFor[Checkpointed](), reflect.TypeFor[Movable]()),
 		checkMethods(m, reflect.TypeFor[RoundingMatch](), reflect.TypeFor[SharingMatch]()),
 		checkMethods(m, reflect.TypeFor[ShareRateMatch](), reflect.TypeFor[SharingMatch]()),
+		checkMethods(m, reflect.TypeFor[OfferedMatch]()),
+		checkMethods(m, reflect.TypeFor[SizedMatch]()),
 		checkMethods(m, reflect.TypeFor[AwayMatch]()),
 		checkMethods(m, reflect.TypeFor[BackMatch]()))
 }

@@ -33,8 +33,10 @@ func reader(v any) func(*share.Writer) {
 			w.Fail("%.500s: %v", locate(finite, map[reference]bool{}), otherErr)
 			return
 		}
-		w.Warn("%.500s is not finite, which players get as null",
-			locate(reflect.ValueOf(v), map[reference]bool{}))
+		if !w.HasWarned() {
+			w.Warn("%.500s is not finite, which players get as null",
+				locate(reflect.ValueOf(v), map[reference]bool{}))
+		}
 		w.JSON(bytes.ReplaceAll(text, []byte(standInText), []byte("null")))
 	}
 }

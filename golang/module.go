@@ -61,6 +61,7 @@ type Module struct {
 
 	mu         sync.RWMutex // guards registered until loaded is set; then it does not change
 	registered registered
+	matchRules sync.Map // handler name → authoritative.Rules
 
 	events    events
 	callbacks *lru.Cache   // the fleet manager's callbacks by ID

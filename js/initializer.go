@@ -89,14 +89,20 @@ const (
 	checkpointField = "checkpointSeconds"
 	decimalsField   = "shareDecimals"
 	shareRateField  = "shareRate"
+	maxPlayersField = "maxPlayers"
+	offeredField    = "offered"
+	definedField    = "throngDefined" // only defineMatch sets it
 )
 
 func readMatchOptions(handler nk.Value) (o matchOptions, _ error) {
-	var errs [3]error
+	var errs [4]error
 	field := handler.Table.Field
 	o.checkpoint, errs[0] = script.CheckpointInterval(checkpointField, field(checkpointField))
 	o.decimals, errs[1] = script.ShareDecimals(decimalsField, field(decimalsField))
 	o.shareRate, errs[2] = script.ShareRate(shareRateField, field(shareRateField))
+	o.rules.MaxPlayers, errs[3] = script.MaxPlayers(maxPlayersField, field(maxPlayersField))
+	o.rules.Offered = field(offeredField).Truthy
+	o.defined = field(definedField).Truthy
 	return o, cmp.Or(errs[:]...)
 }
 

@@ -42,6 +42,10 @@ type matchOptions struct {
 	checkpoint time.Duration
 	decimals   int
 	shareRate  int
+	rules      authoritative.Rules
+	// defined is set for the result of defineMatch. Its state is not normalized, its Maps are
+	// shared as objects, and the game's own state is the property "state".
+	defined bool
 }
 
 // matchHandler implements authoritative.Handler. The match state stays in the match's own VM, so a
@@ -65,6 +69,13 @@ func (r *interpreter) HasMatch(name string) bool {
 	return found
 }
 
+func (r *interpreter) MatchRules(name string) authoritative.Rules {
+	recorded, _ := r.awaitMatch(name)
+	return recorded.matches[name].rules
+}
+
+func (h *matchHandler) Rules() authoritative.Rules { return h.rules }
+
 func (r *interpreter) OpenMatch(
 	name string, id grid.ID, d authoritative.Dispatcher,
 ) (authoritative.Handler, error) {
@@ -82,7 +93,7 @@ func (r *interpreter) OpenMatch(
 	h.this, v.logField = h.callback(matchObject), [2]string{"match", match.Name(id)}
 	v.set(h.ctx, "matchId", match.Name(id))
 	v.set(h.ctx, "matchNode", match.Node)
-	v.Module().AttachMatch(name, id, d, v.binding.Wrap(h.ctx))
+	v.Module().AttachMatch(name, id, d, v.binding.Wrap(h.ctx), h.writePlain)
 	v.Provide("dispatcher", h.dispatcher)
 	v.Provide("ctx", h.ctx)
 	if h.callback(matchShare) != nil {
@@ -150,7 +161,9 @@ func (h *matchHandler) keepState(step string, returned goja.Value) nk.Table {
 }
 
 func (h *matchHandler) normalize() {
-	h.state = h.Normalize(h.state)
+	if !h.defined {
+		h.state = h.Normalize(h.state)
+	}
 	h.unnormalized = false
 	h.Keep(h.rootValues(), h.ctx, h.state)
 }
@@ -229,7 +242,12 @@ func (h *matchHandler) Restore(tick int64, s authoritative.Settings, saved []byt
 // StateJSON returns the match state as JSON, for a game's tests and the admin API.
 func (h *matchHandler) StateJSON() (text []byte, err error) {
 	failed := h.run(context.Background(), h.interpreter.Limits, func() {
-		text, err = h.binding.Inspect(h.state, nk.StringBytesMax)
+		if h.defined {
+			own := h.state.(*goja.Object).Get("state")
+			text, err = h.binding.InspectKeyed(own, nk.StringBytesMax)
+		} else {
+			text, err = h.binding.Inspect(h.state, nk.StringBytesMax)
+		}
 	})
 	return text, cmp.Or(failed, err)
 }

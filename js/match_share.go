@@ -31,13 +31,23 @@ func (h *matchHandler) Share(p *share.Parts) error {
 	return err
 }
 
+func (h *matchHandler) toJSON(v goja.Value) ([]byte, error) {
+	return h.binding.EncodeJSON(h.binding.Wrap(v), share.PlayerBytesMax, true)
+}
+
+func (h *matchHandler) write(w *share.Writer, v nk.Value) {
+	h.Codec.Share(w, binding.Unwrap(v), h.toJSON)
+}
+
+func (h *matchHandler) writePlain(w *share.Writer, v nk.Value) {
+	h.Codec.SharePlain(w, binding.Unwrap(v), h.toJSON)
+}
+
 // newShare returns the second argument of matchShare.
 func (h *matchHandler) newShare() *goja.Object {
-	toJSON := func(v goja.Value) ([]byte, error) {
-		return h.binding.EncodeJSON(h.binding.Wrap(v), share.PlayerBytesMax, true)
-	}
-	h.sharing.Write = func(w *share.Writer, v nk.Value) {
-		h.Codec.Share(w, binding.Unwrap(v), toJSON)
+	h.sharing.Write = h.write
+	if h.defined {
+		h.sharing.Write = h.writePlain
 	}
 	o := h.NewObject()
 	for _, f := range h.sharing.Functions() {

@@ -7,6 +7,7 @@ import (
 
 	glua "github.com/yuin/gopher-lua"
 
+	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/index"
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/nk"
@@ -28,6 +29,7 @@ type instance struct {
 	shared    *sandbox.Shared
 	schedules map[string]string // cron expressions by name
 	indexes   []index.Definition
+	rules     map[string]authoritative.Rules // by module
 
 	mu   sync.Mutex
 	idle []*state
@@ -57,8 +59,29 @@ func (r *interpreter) load() (*instance, error) {
 			return nil, fmt.Errorf("the modules did not register %s %s again", k.Mode, k.Name)
 		}
 	}
-	return &instance{environment: s.environment, schedules: s.module.Schedules,
+	rules, err := r.readRules(s)
+	if err != nil {
+		return nil, err
+	}
+	return &instance{environment: s.environment, rules: rules, schedules: s.module.Schedules,
 		indexes: s.module.Indexes, shared: s.Share(variablesFactor * r.Limits.Bytes)}, nil
+}
+
+// readRules returns the rules of the loaded modules that are match handlers.
+func (r *interpreter) readRules(s *state) (map[string]authoritative.Rules, error) {
+	all := make(map[string]authoritative.Rules)
+	for _, name := range r.modules.names {
+		module, isTable := s.loaded.RawGetString(name).(*glua.LTable)
+		if !isTable || module.RawGetString(callbacks[0]) == glua.LNil {
+			continue
+		}
+		rules, err := rulesOf(module)
+		if err != nil {
+			return nil, fmt.Errorf("module %s: %w", name, err)
+		}
+		all[name] = rules
+	}
+	return all, nil
 }
 
 // current returns the loaded modules for a new call. If their variables exceed the memory limit, it

@@ -15,6 +15,7 @@ import (
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/nk"
+	"github.com/thronggrid/throng/grid/share"
 	"github.com/thronggrid/throng/lua/internal/value"
 	binding "github.com/thronggrid/throng/lua/nk"
 	"github.com/thronggrid/throng/lua/sandbox"
@@ -41,6 +42,7 @@ type matchHandler struct {
 	sharing    nk.Sharing
 	decimals   int
 	shareRate  int
+	rules      authoritative.Rules
 	// senders caches the Lua presence table of each player who has sent a message. Building that
 	// table costs more than building the rest of the message.
 	senders map[grid.SessionID]*glua.LTable
@@ -48,6 +50,23 @@ type matchHandler struct {
 
 // HasMatch reports whether the named module exists.
 func (r *interpreter) HasMatch(name string) bool { return r.modules.programs[name] != nil }
+
+// MatchRules returns the rules that a module had when the modules were loaded.
+func (r *interpreter) MatchRules(name string) authoritative.Rules {
+	return r.instance.Load().rules[name]
+}
+
+func (h *matchHandler) Rules() authoritative.Rules { return h.rules }
+
+// rulesOf reads the rules of a match from its module's table.
+func rulesOf(module *glua.LTable) (r authoritative.Rules, err error) {
+	const field = "max_players"
+	r.Offered = glua.LVAsBool(module.RawGetString("offered"))
+	r.MaxPlayers, err = script.MaxPlayers(field, binding.Wrap(module.RawGetString(field)))
+	return r, err
+}
+
+func writeValue(w *share.Writer, v nk.Value) { value.Share(w, binding.Unwrap(v)) }
 
 // OpenMatch loads a match module into a new Lua state, and returns its handler.
 func (r *interpreter) OpenMatch(
@@ -69,11 +88,15 @@ func (r *interpreter) OpenMatch(
 	if err := cmp.Or(h.checkCallbacks(), h.prepareShare()); err != nil {
 		return nil, err
 	}
+	h.rules, err = rulesOf(h.functions)
+	if err != nil {
+		return nil, h.wrong("%v", err)
+	}
 	made := h.roots()
 	maps.DeleteFunc(made, func(name string, _ glua.LValue) bool { return libraries[name] != nil })
 	h.code, h.module.Loaded = value.CodeOf(made), true
 	h.context = h.contextFor(&grid.Caller{Server: true})
-	h.module.AttachMatch(module, id, d, binding.Wrap(h.context))
+	h.module.AttachMatch(module, id, d, binding.Wrap(h.context), writeValue)
 	h.dispatcher = h.tableOf(nk.DispatcherFunctions)
 	h.code.Host, h.code.Context = h.hostTables(libraries), h.context
 	h.SetBaseline()
@@ -224,7 +247,11 @@ func (h *matchHandler) Save() ([]byte, error) {
 
 // StateJSON returns the match state as JSON, for a game's tests and the admin API.
 func (h *matchHandler) StateJSON() ([]byte, error) {
-	return value.AppendJSON(nil, h.kept, h.limits.Bytes, false)
+	state := h.kept
+	if match, is := state.(*glua.LTable); is && h.has("throng_defined") {
+		state = match.RawGetString("state")
+	}
+	return value.AppendJSON(nil, state, h.limits.Bytes, false)
 }
 
 func (h *matchHandler) Restore(tick int64, s authoritative.Settings, saved []byte) error {

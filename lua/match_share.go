@@ -7,9 +7,7 @@ import (
 
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/script"
-	"github.com/thronggrid/throng/grid/script/nk"
 	"github.com/thronggrid/throng/grid/share"
-	"github.com/thronggrid/throng/lua/internal/value"
 	binding "github.com/thronggrid/throng/lua/nk"
 )
 
@@ -34,7 +32,7 @@ func (h *matchHandler) prepareShare() (err error) {
 	if err != nil {
 		return h.wrong("%v", err)
 	}
-	h.sharing.Write = func(w *share.Writer, v nk.Value) { value.Share(w, binding.Unwrap(v)) }
+	h.sharing.Write = writeValue
 	h.share = h.tableOf(h.sharing.Functions())
 	return nil
 }

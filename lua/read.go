@@ -1,6 +1,7 @@
 package lua
 
 import (
+	"embed"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -16,6 +17,12 @@ import (
 
 // TestModule is the module that test files require.
 const TestModule = "throng.test"
+
+// libraryName is the built-in module that has define_match.
+const libraryName = "throng"
+
+//go:embed throng.lua
+var library embed.FS
 
 // Read compiles the Lua modules in a directory tree, except for tests. It is a script.Language. The
 // error names every module that does not compile.
@@ -142,11 +149,22 @@ func (r *reader) addNeeded(files []string) []string {
 	}
 }
 
+// addLibrary adds the built-in module if the game needs it, and has none of that name. It is not
+// among the names, because only require loads it.
+func (r *reader) addLibrary() {
+	for _, name := range r.names {
+		if r.programs[libraryName] == nil && r.analyses[name].Needs(libraryName) {
+			r.programs[libraryName] = Compile(library, libraryName+".lua").Program
+		}
+	}
+}
+
 func (r *reader) finish(tests []string) (*script.Program, error) {
 	if err := errors.Join(r.errs...); err != nil {
 		return nil, err
 	}
 	r.names = slices.Sorted(maps.Keys(r.programs)) // load in name order, as Nakama does
+	r.addLibrary()
 	set := lint.NewSet(r.analyses)
 	r.called, r.globals = set.Called(), set.Globals()
 	p := &script.Program{Language: "Lua", Names: r.names, Files: r.files, Tests: tests,

@@ -1,8 +1,8 @@
 package lua
 
 import (
-	"bytes"
 	"fmt"
+	"regexp"
 	"strings"
 	"time"
 
@@ -37,7 +37,7 @@ func (m *modules) warnings(files map[string][]byte, hasMatch func(string) bool) 
 			return m.notFound(name)
 		},
 		ForeignMatch: func(name string) bool {
-			return quotedInJavaScript(files, name) || hasMatch != nil && hasMatch(name)
+			return namedInJavaScript(files, name) || hasMatch != nil && hasMatch(name)
 		},
 		File: func(path string) string {
 			if _, err := nk.FindFile(files, path); err != nil {
@@ -53,13 +53,17 @@ func (m *modules) warnings(files map[string][]byte, hasMatch func(string) bool) 
 	return append(all, m.differences()...)
 }
 
-// quotedInJavaScript reports whether a JavaScript file has the text as a string literal.
-func quotedInJavaScript(files map[string][]byte, text string) bool {
+// namedInJavaScript reports whether a JavaScript file has the name as a string literal, or among
+// the matches that it passes to serve.
+func namedInJavaScript(files map[string][]byte, name string) bool {
+	pattern, err := regexp.Compile(
+		fmt.Sprintf(`["'\x60]%s["'\x60]|\bserve\d*\(\{[^;]*\b%[1]s\b`, regexp.QuoteMeta(name)))
+	if err != nil { // the name is not UTF-8
+		return false
+	}
 	for file, code := range files {
-		for _, quote := range []string{`"`, "'", "`"} {
-			if strings.HasSuffix(file, ".js") && bytes.Contains(code, []byte(quote+text+quote)) {
-				return true
-			}
+		if strings.HasSuffix(file, ".js") && pattern.Match(code) {
+			return true
 		}
 	}
 	return false

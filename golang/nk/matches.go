@@ -2,6 +2,8 @@ package nk
 
 import (
 	"cmp"
+	"context"
+	"encoding/json"
 
 	"github.com/heroiclabs/nakama-common/api"
 	"github.com/heroiclabs/nakama-common/runtime"
@@ -27,6 +29,26 @@ func (c *call) matchCreate(handler string, params map[string]any) string {
 	r := authoritative.CreateRequest{Module: handler,
 		Params: ok(c.game.MatchParams(handler, params))}
 	return match.Name(do(c, authoritative.Create, &r).ID)
+}
+
+// MatchPlay finds an open match or creates one, reserves seats in it for the users, and returns its
+// ID. The code may be empty. Nakama does not have this method.
+func (m *Module) MatchPlay(
+	ctx context.Context, handler string, userIDs []string, code string, params map[string]any,
+) (id string, err error) {
+	c := m.begin(ctx)
+	defer c.end(&err)
+	r := authoritative.PlayRequest{Module: handler, Code: code}
+	if params != nil {
+		r.Params = string(ok(json.Marshal(params)))
+	}
+	for _, user := range userIDs {
+		r.Users = append(r.Users, idOf(user, "user"))
+	}
+	if own, inMatch := ctx.Value(runtime.RUNTIME_CTX_MATCH_ID).(string); inMatch {
+		r.Except = matchID(own) // it would wait for itself
+	}
+	return match.Name(do(c, authoritative.Play, &r).ID), nil
 }
 
 func (c *call) matchGet(name string) *api.Match {

@@ -89,6 +89,7 @@ func (l *loop) dropPlayer(p Player) {
 			Player{Session: p.Session, User: p.User})
 	}
 	delete(l.present, p.Session)
+	l.seatsChanged = true
 	l.syncViewer(p)
 	delete(l.awaySince, p.Session)
 }

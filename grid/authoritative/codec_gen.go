@@ -8,6 +8,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/directory"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/session"
 )
@@ -128,6 +129,124 @@ func (partReply) Codec() pack.Codec[partReply] {
 	}
 }
 
+// Fields returns the number of fields that Append appends.
+func (r *PlayRequest) Fields() int {
+	return 6
+}
+
+// Append appends the fields of the request to b, without an array header.
+func (r *PlayRequest) Append(b []byte) []byte {
+	b = pack.AppendString(b, r.Module)
+	b = pack.AppendString(b, r.Code)
+	b = pack.AppendString(b, r.Params)
+	if r.Party != (grid.ID{}) {
+		b = pack.AppendBytes(b, r.Party[:])
+	} else {
+		b = pack.AppendNil(b)
+	}
+	b = pack.AppendArray(b, len(r.Users))
+	for i := range r.Users {
+		b = pack.AppendBytes(b, r.Users[i][:])
+	}
+	if r.Except != (grid.ID{}) {
+		b = pack.AppendBytes(b, r.Except[:])
+	} else {
+		b = pack.AppendNil(b)
+	}
+	return b
+}
+
+// readPlay decodes a request of n fields whose array header has already been read.
+func readPlay(in *pack.Cursor, n int) (r *PlayRequest, err error) {
+	r = new(PlayRequest)
+	if err = grid.CheckFields(n, 1); err != nil {
+		return r, err
+	}
+	r.Module = string(in.String())
+	if n >= 2 {
+		r.Code = string(in.String())
+	}
+	if n >= 3 {
+		r.Params = string(in.String())
+	}
+	if n >= 4 {
+		if !in.Nil() {
+			if r.Party, err = grid.ReadID(in); err != nil {
+				return r, err
+			}
+		}
+	}
+	if n >= 5 {
+		count := in.Array()
+		if count > PlayersMax {
+			return r, fault.OverLimit(
+				"%d users in one request: use up to %d", count, PlayersMax)
+		}
+		list := make([]grid.ID, 0, count)
+		for range count {
+			var e grid.ID
+			if e, err = grid.ReadID(in); err != nil {
+				return r, err
+			}
+			list = append(list, e)
+		}
+		r.Users = list
+	}
+	if n >= 6 {
+		if !in.Nil() {
+			if r.Except, err = grid.ReadID(in); err != nil {
+				return r, err
+			}
+		}
+	}
+	if err = in.Err(); err != nil {
+		return r, err
+	}
+	return r, r.validate()
+}
+
+// appendPlayReply appends r to b as a msgpack array.
+func appendPlayReply(b []byte, r PlayReply) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendBytes(b, r.ID[:])
+	return b
+}
+
+// decodePlayReply decodes one PlayReply, skipping any fields that a later version added.
+func decodePlayReply(in *pack.Cursor) (r PlayReply, err error) {
+	more := in.Fields(1)
+	if r.ID, err = grid.ReadID(in); err != nil {
+		return r, err
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// append appends r to b as a msgpack array.
+func (r *SeatedEvent) append(b []byte) []byte {
+	b = pack.AppendArray(b, 4)
+	b = grid.AppendStream(b, r.Key)
+	b = pack.AppendBytes(b, r.Match[:])
+	b = pack.AppendString(b, r.Module)
+	b = pack.AppendString(b, r.Code)
+	return b
+}
+
+// DecodeSeatedEvent decodes one SeatedEvent, skipping any fields that a later version added.
+func DecodeSeatedEvent(in *pack.Cursor) (r SeatedEvent, err error) {
+	more := in.Fields(4)
+	if r.Key, err = grid.ReadStreamKey(in); err != nil {
+		return r, err
+	}
+	if r.Match, err = grid.ReadID(in); err != nil {
+		return r, err
+	}
+	r.Module = string(in.String())
+	r.Code = string(in.String())
+	err = in.End(more)
+	return r, err
+}
+
 // appendKeyedChange appends r to b as a msgpack array.
 func appendKeyedChange(b []byte, r keyedChange) []byte {
 	n := 7
@@ -136,6 +255,18 @@ func appendKeyedChange(b []byte, r keyedChange) []byte {
 	}
 	if len(r.change.ending.Result) > 0 {
 		n = 9
+	}
+	if len(r.change.seats.lobbyKey) > 0 {
+		n = 10
+	}
+	if r.change.seats.size != 0 {
+		n = 11
+	}
+	if r.change.seats.locked {
+		n = 12
+	}
+	if len(r.change.seats.users) > 0 {
+		n = 13
 	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.key)
@@ -153,6 +284,21 @@ func appendKeyedChange(b []byte, r keyedChange) []byte {
 	}
 	if n > 8 {
 		b = pack.AppendString(b, r.change.ending.Result)
+	}
+	if n > 9 {
+		b = pack.AppendString(b, r.change.seats.lobbyKey)
+	}
+	if n > 10 {
+		b = pack.AppendUint(b, uint64(r.change.seats.size))
+	}
+	if n > 11 {
+		b = pack.AppendBool(b, r.change.seats.locked)
+	}
+	if n > 12 {
+		b = pack.AppendArray(b, len(r.change.seats.users))
+		for i2 := range r.change.seats.users {
+			b = pack.AppendBytes(b, r.change.seats.users[i2][:])
+		}
 	}
 	return b
 }
@@ -184,6 +330,31 @@ func decodeKeyedChange(in *pack.Cursor) (r keyedChange, err error) {
 		if more >= 1 {
 			more -= 1
 			r.change.ending.Result = string(in.String())
+			if more >= 1 {
+				more -= 1
+				r.change.seats.lobbyKey = string(in.String())
+				if more >= 1 {
+					more -= 1
+					r.change.seats.size = int(min(in.Uint(), uint64(math.MaxInt32)))
+					if more >= 1 {
+						more -= 1
+						r.change.seats.locked = in.Bool()
+						if more >= 1 {
+							more -= 1
+							count2 := in.Array()
+							var list2 []grid.ID
+							for range count2 {
+								var e2 grid.ID
+								if e2, err = grid.ReadID(in); err != nil {
+									return r, err
+								}
+								list2 = append(list2, e2)
+							}
+							r.change.seats.users = list2
+						}
+					}
+				}
+			}
 		}
 	}
 	if err = in.End(more); err != nil {
@@ -443,6 +614,9 @@ func (r *savedMatch) append(b []byte) []byte {
 	if len(r.paced) > 0 {
 		n = 13
 	}
+	if r.seats != nil {
+		n = 14
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendInt(b, r.tick)
 	b = pack.AppendString(b, r.label)
@@ -485,6 +659,13 @@ func (r *savedMatch) append(b []byte) []byte {
 		b = pack.AppendArray(b, len(r.paced))
 		for i6 := range r.paced {
 			b = r.paced[i6].append(b)
+		}
+	}
+	if n > 13 {
+		if r.seats != nil {
+			b = (*r.seats).append(b)
+		} else {
+			b = pack.AppendNil(b)
 		}
 	}
 	return b
@@ -573,12 +754,51 @@ func (r *savedMatch) decode(in *pack.Cursor) (err error) {
 								list6 = append(list6, e6)
 							}
 							r.paced = list6
+							if more >= 1 {
+								more -= 1
+								if !in.Nil() {
+									r.seats = new(savedSeats)
+									if err = (*r.seats).decode(in); err != nil {
+										return err
+									}
+								}
+							}
 						}
 					}
 				}
 			}
 		}
 	}
+	err = in.End(more)
+	return err
+}
+
+// append appends r to b as a msgpack array.
+func (r *savedSeats) append(b []byte) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendBool(b, r.locked)
+	b = pack.AppendArray(b, len(r.reserved))
+	for i := range r.reserved {
+		b = pack.AppendBytes(b, r.reserved[i][:])
+	}
+	return b
+}
+
+// decode decodes one savedSeats, skipping any fields that a later version added.
+func (r *savedSeats) decode(in *pack.Cursor) (err error) {
+	*r = savedSeats{}
+	more := in.Fields(2)
+	r.locked = in.Bool()
+	count := in.Array()
+	var list []grid.ID
+	for range count {
+		var e grid.ID
+		if e, err = grid.ReadID(in); err != nil {
+			return err
+		}
+		list = append(list, e)
+	}
+	r.reserved = list
 	err = in.End(more)
 	return err
 }

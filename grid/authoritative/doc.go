@@ -2,6 +2,7 @@
 // server, and a Handler advances the game once per tick.
 //
 //	Create   starts a match (backend only)
+//	Play     finds or creates a match through its lobby, and reserves seats (play.go, seats.go)
 //	Join     asks the handler to accept a player, and adds the session to the match's stream
 //	Signal   passes a string to the handler and returns its answer
 //	Get      returns the match's directory entry
@@ -34,6 +35,7 @@
 //	I4  A slow or blocked handler never blocks another match.
 //	I5  No other session joins between the JoinAttempt that admits a session and its Join.
 //	I6  After two failed checkpoints in a row, the stored checkpoint ends the match.
+//	I7  A match has no more seated users than its Rules allow.
 //
 // # Concurrency, failure and limits
 //

@@ -4,6 +4,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/directory"
 	"github.com/thronggrid/throng/grid/event"
+	"github.com/thronggrid/throng/grid/lobby"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
@@ -13,7 +14,11 @@ const (
 	KindJoin   grid.Kind = 0x2002
 	KindSignal grid.Kind = 0x2003
 	KindGet    grid.Kind = 0x2004
+	KindPlay   grid.Kind = 0x2005
 )
+
+// KindSeated is the push of a SeatedEvent.
+const KindSeated grid.Kind = 0x20E1
 
 // Message kinds that a Host sends to a match's slot. The body of each command is a keyedChange.
 const (
@@ -48,6 +53,9 @@ var (
 		Decode: decodeSignalReply}
 	Get = grid.Operation[*GetRequest, directory.Entry]{
 		Op: grid.Op{Kind: KindGet, Name: "match.get"}, Decode: directory.DecodeEntry}
+	Play = grid.Operation[*PlayRequest, PlayReply]{
+		Op:     grid.Op{Kind: KindPlay, Name: "match.play", Changes: true, Since: lobby.Level},
+		Decode: decodePlayReply}
 )
 
 // The event types that this package adds to the event stream.
@@ -65,6 +73,7 @@ var Feature = grid.Feature{
 	Kinds:  0x2000,
 	Scopes: "matches",
 	Events: []*event.Type{matchCreated, matchMoved, matchEnded},
+	Pushes: []grid.PushType{grid.PushOf[SeatedEvent](KindSeated, "match.seated", "all on S")},
 	Since:  2,
 	Lacks:  unknownCommandPrefix,
 	Ops: func(s grid.Services) []grid.Op {
@@ -74,6 +83,7 @@ var Feature = grid.Feature{
 			Join.ServedBy(readJoin, g.join, appendJoinReply),
 			Signal.ServedBy(readSignal, g.signal, appendSignalReply),
 			grid.Prepared(Get, prepareGet),
+			Play.ServedBy(readPlay, g.play, appendPlayReply),
 		}
 	},
 	Internal: []grid.Op{

@@ -11,6 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/meter"
+	"github.com/thronggrid/throng/grid/core/rate"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/presence"
 )
@@ -41,7 +42,9 @@ type Options struct {
 	Gateways grid.Gateways
 	Open     Open
 	// reports whether Open can succeed; optional, and must not block
-	Has   func(module string) bool
+	Has func(module string) bool
+	// returns the rules of a handler, if it exists; Play needs it
+	Rules func(module string) (_ Rules, found bool)
 	Clock clock.Clock
 	Log   *slog.Logger
 
@@ -64,6 +67,9 @@ type Host struct {
 	phases phases
 	pins   [grid.Slots]pins
 
+	creations     rate.Buckets // limits the matches that each user creates
+	creationLimit rate.Limit
+
 	// load is the estimated time, in µs per second, that this node spends running matches.
 	load                                  atomic.Int64
 	ticks, slow, dropped, resumed, failed atomic.Uint64
@@ -84,6 +90,7 @@ var _ grid.Matches = (*Host)(nil)
 func NewHost(o Options) *Host {
 	o.InputsMax = cmp.Or(o.InputsMax, InputsPerPlayerMax)
 	h := &Host{Options: o, rescan: make(chan struct{}, 1)}
+	h.creationLimit = rate.Every(createInterval, createBurstMax, "")
 	h.ctx, h.cancel = context.WithCancel(context.Background())
 	return h
 }

@@ -92,6 +92,9 @@ func (l *loop) attempt(who *Applicant) ([]byte, error) {
 		if len(l.present)+len(l.expected) >= PlayersMax {
 			return nil, errFull
 		}
+		if !l.hasSeatFor(who.User) {
+			return nil, errNoSeat
+		}
 		var reason string
 		switch accepted, reason = l.decideWithoutAway(who); {
 		case l.endErr != nil || !accepted && reason == "":
@@ -114,13 +117,17 @@ func (l *loop) decide(who *Applicant) (accepted bool, reason string) {
 	if l.endErr != nil {
 		return false, ""
 	}
-	if accepted, reason, l.endErr = l.handler.JoinAttempt(l.tick, who); accepted {
-		for session, a := range l.expected {
-			a.accepted = false
-			l.expected[session] = a
-		}
+	accepted, reason, l.endErr = l.handler.JoinAttempt(l.tick, who)
+	if !accepted {
+		l.turnAway(who.User)
+		return false, reason
 	}
-	return accepted, reason
+	l.reserve(who.User)
+	for session, a := range l.expected {
+		a.accepted = false
+		l.expected[session] = a
+	}
+	return true, reason
 }
 
 func (l *loop) expect(who Applicant, accepted bool) {
@@ -140,6 +147,8 @@ func (l *loop) forgetLate() {
 func (l *loop) join(came ...Player) {
 	for _, p := range came {
 		l.present[p.Session] = p
+		l.release(p.User)
+		delete(l.unwanted, p.User)
 		l.syncViewer(p)
 		if a, found := l.expected[p.Session]; found {
 			l.applied[p.Session] = a.Applicant
@@ -166,7 +175,9 @@ func (l *loop) joinIfAccepted(p Player) {
 	who := l.applied[p.Session]
 	who.Player = p
 	delete(l.expected, p.Session)
-	if accepted, _ := l.decide(&who); accepted {
+	if !l.hasSeatFor(p.User) {
+		l.kick(p)
+	} else if accepted, _ := l.decide(&who); accepted {
 		l.join(p)
 	} else {
 		l.kick(p)

@@ -33,6 +33,7 @@ type loop struct {
 	rescan bool
 	players
 	absences
+	seating
 	joinQueue
 	saveState
 	sharing
@@ -69,7 +70,7 @@ func newLoop(h *Host, r record) *loop {
 // run calls begin to initialize the match. It then runs ticks and serves requests until the match
 // ends or moves to another node.
 func (l *loop) run(begin func(*loop) error) {
-	defer l.release()
+	defer l.close()
 	l.guarded(func() {
 		if l.endErr = begin(l); l.endErr != nil {
 			return

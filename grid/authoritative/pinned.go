@@ -67,8 +67,8 @@ func (l *loop) pin() {
 	}
 }
 
-// release frees what the handler holds, once the match has ended or moved.
-func (l *loop) release() {
+// close frees what the handler holds, once the match has ended or moved.
+func (l *loop) close() {
 	if c, is := l.handler.(io.Closer); is {
 		_ = c.Close() // the match is gone either way
 	}

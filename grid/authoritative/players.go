@@ -70,10 +70,7 @@ func (l *loop) syncPlayers() {
 	var left []Leaver
 	for _, p := range sorted(l.present) {
 		if _, stays := now[p.Session]; !stays {
-			replaced := l.replaced[p.Session] && l.handlesAway()
-			left = append(left, Leaver{p, l.hasEnded(p), replaced})
-			delete(l.replaced, p.Session)
-			l.dropPlayer(p)
+			left = append(left, l.noteLeft(p))
 		}
 	}
 	maps.DeleteFunc(l.kicked, func(s grid.SessionID, _ Player) bool { return now[s] == Player{} })
@@ -98,6 +95,20 @@ func (l *loop) syncPlayers() {
 	}
 	l.syncAway(away, wentAway)
 	l.Size = len(l.present)
+}
+
+// noteLeft removes a player whose session has left the stream. If the session ended while the
+// player was away, the reason may be a new login, so the seat waits a little longer.
+func (l *loop) noteLeft(p Player) Leaver {
+	left := Leaver{p, l.hasEnded(p), l.replaced[p.Session] && l.handlesAway()}
+	_, wasAway := l.awaySince[p.Session]
+	_, wasKicked := l.kicked[p.Session]
+	if !wasKicked && (l.replaced[p.Session] || left.Disconnected && wasAway) {
+		l.reserve(p.User)
+	}
+	delete(l.replaced, p.Session)
+	l.dropPlayer(p)
+	return left
 }
 
 // hasEnded reports whether a player's session has ended. It also returns true if the user's slot
@@ -129,7 +140,19 @@ func (l *loop) isLeaving(user grid.ID) bool {
 func (l *loop) Kick(s grid.SessionID) {
 	if p, joined := l.present[s]; joined && l.kicked[s] != p {
 		l.kick(p)
+		if !l.hasOtherSession(p) {
+			l.turnAway(p.User)
+		}
 	}
+}
+
+func (l *loop) hasOtherSession(p Player) bool {
+	for _, other := range l.present {
+		if other.User == p.User && other.Session != p.Session {
+			return true
+		}
+	}
+	return false
 }
 
 func (l *loop) kick(p Player) {

@@ -50,12 +50,12 @@ func (h *Host) takeRequest(message []byte, done answer) error {
 		}
 		done(pack.AppendInt(nil, h.loadFor(id, module)), nil)
 		return nil
-	case askCreate:
-		var q *CreateRequest
-		if q, err = readCreate(&in, n-1); err != nil {
+	case askCreate, askCreateIn:
+		q, lobby, err := readCreation(message[0], &in, n-1)
+		if err != nil {
 			return err
 		}
-		if started, err := h.create(id, q, done); started || err != nil {
+		if started, err := h.create(id, q, lobby, done); started || err != nil {
 			return err
 		}
 		// This is a retry and the match is already running, so just report success.
@@ -72,6 +72,10 @@ func (h *Host) takeRequest(message []byte, done answer) error {
 			l.stopWaitingFor(session)
 			return nil, nil
 		}
+	case askSeats:
+		var users []grid.ID
+		users, err = readIDs(&in, n-1)
+		r.do = func(l *loop) ([]byte, error) { return nil, l.assign(users) }
 	case askSignal:
 		data := string(in.String())
 		r.do = func(l *loop) ([]byte, error) { return l.signal(data) }
@@ -94,8 +98,32 @@ func (h *Host) takeRequest(message []byte, done answer) error {
 	return errElsewhere
 }
 
+// readCreation reads the n fields of askCreate or askCreateIn.
+func readCreation(what byte, in *pack.Cursor, n int) (_ *CreateRequest, lobby string, _ error) {
+	if what == askCreate {
+		q, err := readCreate(in, n)
+		return q, "", err
+	}
+	q, err := readCreate(in, n-1)
+	lobby = string(in.String())
+	return q, lobby, cmp.Or(err, in.Err())
+}
+
+func readIDs(in *pack.Cursor, n int) (all []grid.ID, _ error) {
+	for range n {
+		id, err := grid.ReadID(in)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, id)
+	}
+	return all, nil
+}
+
 // create starts a match, unless it is already running.
-func (h *Host) create(id grid.ID, q *CreateRequest, done answer) (started bool, _ error) {
+func (h *Host) create(
+	id grid.ID, q *CreateRequest, lobby string, done answer,
+) (started bool, _ error) {
 	if leads, _ := h.Cluster.Leads(grid.SlotOf(match.Key(id))); !leads {
 		return false, errElsewhere
 	}
@@ -107,7 +135,7 @@ func (h *Host) create(id grid.ID, q *CreateRequest, done answer) (started bool, 
 			"the node has reached the limit of %d matches; add nodes", MatchesPerNodeMax)
 	}
 	r := record{Entry: directory.Entry{ID: id, Open: true, Module: q.Module},
-		host: h.Cluster.Self()}
+		host: h.Cluster.Self(), lobby: lobby}
 	return h.start(r, func(l *loop) error {
 		err := l.create([]byte(q.Params))
 		if done(nil, err); err != nil {

@@ -8,6 +8,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/directory"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/lobby"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/session"
@@ -20,6 +21,7 @@ type record struct {
 	epoch      uint64 // incremented each time a host takes the match over
 	version    uint64 // update number within the epoch; stale updates are ignored
 	checkpoint []byte // the match's last saved state (see loop.save), or nil
+	lobby      string `codec:"-"` // the key of its lobby, if Play created it; see seats.lobbyKey
 }
 
 // change holds a match's new record and the players to remove.
@@ -27,6 +29,23 @@ type change struct {
 	record `codec:"inline"`
 	leave  []Player
 	ending session.Ending `codec:"inline"` // only in kindEnd
+	seats  seats          `codec:"inline"`
+}
+
+// seats is the part of a change that concerns the match's lobby.
+type seats struct {
+	lobbyKey string    `codec:"omitempty"`      // record.lobby, after the released fields
+	size     int       `codec:"omitempty,size"` // 0 unless the change has a report for the lobby
+	locked   bool      `codec:"omitempty"`
+	users    []grid.ID `codec:"omitempty"`
+}
+
+// report sends the seats to the match's lobby. A size of 0 removes the match from it.
+func (c *change) report(t *grid.Turn) {
+	if c.lobby != "" {
+		lobby.Report{Lobby: c.lobby, Match: c.ID, Size: c.seats.size, Locked: c.seats.locked,
+			Users: c.seats.users}.Send(t)
+	}
 }
 
 // keyedChange is the encoded form of a change. It starts with the match's stream key, which is the
@@ -42,11 +61,16 @@ type keyedChange struct {
 // player lists. A larger checkpoint has further parts; see parts.go.
 const checkpointBytesMax = 512 << 10
 
-func (c *change) append(b []byte) []byte {
-	return appendKeyedChange(b, keyedChange{match.Key(c.ID), *c})
+func (c *change) keyed() keyedChange {
+	k := keyedChange{match.Key(c.ID), *c}
+	k.seats.lobbyKey = c.lobby
+	return k
 }
 
+func (c *change) append(b []byte) []byte { return appendKeyedChange(b, c.keyed()) }
+
 func (c *keyedChange) validate() error {
+	c.lobby = c.seats.lobbyKey
 	if len(c.checkpoint) == 0 {
 		c.checkpoint = nil
 	}

@@ -134,8 +134,9 @@ func (l *loop) restore(saved []byte) (err error) {
 	if err = cmp.Or(endErrors[m.ending.Cause], l.restoreAttempts([]byte(m.attempts))); err != nil {
 		return err
 	}
-	if l.handler, err = l.host.Open(l.Module, l.ID, l); err != nil {
+	if err := l.open(); err != nil {
 		return err
 	}
+	l.restoreSeats(m.seats)
 	return l.handler.Restore(l.tick, Settings{l.Rate, l.Label, l.interval}, m.state)
 }

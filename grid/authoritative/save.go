@@ -72,8 +72,8 @@ func (h *Host) store(c *change) error {
 }
 
 // create initializes the handler of a new match, and stores the match's record in its slot.
-func (l *loop) create(params []byte) (err error) {
-	if l.handler, err = l.host.Open(l.Module, l.ID, l); err != nil {
+func (l *loop) create(params []byte) error {
+	if err := l.open(); err != nil {
 		return err
 	}
 	l.pin()
@@ -87,7 +87,8 @@ func (l *loop) create(params []byte) (err error) {
 	l.sent = l.Entry
 	l.created = l.host.Clock.Micros()
 	l.last = l.created
-	c := change{record: l.record}
+	l.seatsChanged = true
+	c := change{record: l.record, seats: l.nextReport()}
 	if l.interval > 0 {
 		c.checkpoint, err = l.checkpointNow()
 		if err != nil {
@@ -111,7 +112,7 @@ func (l *loop) create(params []byte) (err error) {
 // background. It does nothing while an earlier update is in flight.
 func (l *loop) update(now int64) {
 	due := l.interval > 0 && now-l.last >= l.interval.Microseconds()
-	if l.outcome != nil || l.endErr != nil || !due && l.sent == l.Entry && !l.kicks {
+	if l.outcome != nil || l.endErr != nil || !due && !l.hasNews(now) {
 		return
 	}
 	c := l.nextUpdate()
@@ -132,12 +133,15 @@ func (l *loop) update(now int64) {
 	})
 }
 
+// hasNews reports whether the match's slot is out of date, apart from the checkpoint.
+func (l *loop) hasNews(now int64) bool { return l.sent != l.Entry || l.kicks || l.isReportDue(now) }
+
 // nextUpdate builds the next command to update the match's record, without a checkpoint.
 func (l *loop) nextUpdate() *change {
 	l.version++
 	l.sent = l.Entry
 	l.kicks = false
-	return &change{record: l.record, leave: sorted(l.kicked)}
+	return &change{record: l.record, leave: sorted(l.kicked), seats: l.nextReport()}
 }
 
 // checkpointNow returns the match's current state, unless the slot could not store it.
@@ -182,6 +186,7 @@ func (l *loop) noteSaved() {
 	// Recheck that this loop owns the match, and then resend.
 	l.unconfirmed = true
 	l.sent = directory.Entry{}
+	l.seatsChanged = true
 	l.kicks = len(l.kicked) > 0
 	if l.storing && fault.CodeOf(err) == fault.ResourceExhausted {
 		l.noteFailedCheckpoint(err)
@@ -202,6 +207,7 @@ type savedMatch struct {
 	ending                    session.Ending `codec:"inline"` // has a cause if the match has ended
 	attempts                  string         `codec:"omitempty"`
 	paced                     []Player       `codec:"omitempty"`
+	seats                     *savedSeats    `codec:"omitempty"`
 }
 
 // save encodes the match as a savedMatch.
@@ -214,7 +220,7 @@ func (l *loop) save() ([]byte, error) {
 	m := savedMatch{l.tick, l.Label, l.interval.Microseconds(),
 		sorted(l.present), sorted(l.accepted()), sorted(l.kicked), state,
 		l.awayPlayers(), l.expired, session.Ending{Result: l.result}, string(l.saveAttempts()),
-		l.pacedPlayers()}
+		l.pacedPlayers(), l.saveSeats()}
 	return m.append(nil), nil
 }
 
@@ -276,7 +282,8 @@ func (l *loop) end() {
 	if len(l.kicked) > 0 { // so that they are told of the kick; kindEnd removes them in any case
 		_, _ = l.host.command(kindUpdate, l.nextUpdate())
 	}
-	_, err := l.host.command(kindEnd, &change{l.record, sorted(there), l.ending()})
+	_, err := l.host.command(kindEnd,
+		&change{record: l.record, leave: sorted(there), ending: l.ending()})
 	if fault.CodeOf(err) == fault.FailedPrecondition {
 		// Another node has taken the match over, so only that node can delete the record. Wait
 		// until it asks for the match's state, so that this node can reply that the match is over.

@@ -27,8 +27,10 @@ const (
 	// askWithdraw reports that an accepted session failed to join. Hosts on older releases just
 	// return an error.
 	askWithdraw
-	askState // returns the tick, followed by the match's state as JSON
-	askParts // returns SharedParts as JSON
+	askState    // returns the tick, followed by the match's state as JSON
+	askParts    // returns SharedParts as JSON
+	askCreateIn // like askCreate, followed by the key of the match's lobby
+	askSeats    // reserves seats; carries the users' IDs
 )
 
 // newMessage returns the header of a message about a match. fields is the number of fields after
@@ -53,7 +55,7 @@ func (h *Host) Ask(ctx context.Context, id grid.ID, message []byte) ([]byte, err
 		if e := fault.Of(err); e.Code != fault.Unavailable || e.Unknown && message[0] == askSignal {
 			return nil, err
 		}
-		if message[0] != askCreate {
+		if message[0] != askCreate && message[0] != askCreateIn {
 			_, err := call.Do(ctx, h.slots(), grid.Caller{Server: true}, Get, &GetRequest{id})
 			if fault.CodeOf(err) == fault.NotFound {
 				return nil, err

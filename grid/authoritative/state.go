@@ -75,6 +75,7 @@ func (s *Matches) start(t *grid.Turn, c keyedChange) error {
 			"this slot has %d matches, the most it may: create another", limit)
 	}
 	s.put(t, nil, c.record)
+	c.report(t)
 	if e := t.Effects; e != nil {
 		e.PushNodes(t, nil, c.key, kindStarted, pack.AppendArray(e.Begin(), 0))
 	}
@@ -91,7 +92,7 @@ type claimReply struct {
 func (s *Matches) claim(t *grid.Turn, c keyedChange) (claimReply, error) {
 	was, err := s.owned(c.key, c.host, c.epoch)
 	if was != nil && c.epoch == was.epoch+1 {
-		s.put(t, was, record{was.Entry, c.host, c.epoch, 0, was.checkpoint})
+		s.put(t, was, record{was.Entry, c.host, c.epoch, 0, was.checkpoint, was.lobby})
 		s.abandonParts(string(c.key))
 		t.Events().Add(matchMoved, event.ID(c.ID), event.Int(int(c.host.Node())))
 	} else if err != nil {
@@ -111,6 +112,9 @@ func (s *Matches) update(t *grid.Turn, c keyedChange) error {
 			s.completeParts(string(c.key), c.version)
 		}
 		s.put(t, was, c.record)
+		if c.seats.size > 0 {
+			c.report(t)
+		}
 		c.remove(t)
 	}
 	return err
@@ -123,6 +127,7 @@ func (s *Matches) end(t *grid.Turn, c keyedChange) error {
 		s.byKey.Delete(string(c.key))
 		s.setParts(string(c.key), parts{})
 		directory.Remove(t, c.key)
+		c.report(t)
 		c.remove(t)
 		t.Events().Add(matchEnded, event.ID(c.ID))
 	}
@@ -153,7 +158,7 @@ func (s *Matches) put(t *grid.Turn, was *record, r record) {
 func (s *Matches) count(r *record, by int64) {
 	const recordBytes = int64(unsafe.Sizeof(record{})) + 48
 	s.matches.Count += by
-	s.matches.Bytes += by * (recordBytes + int64(len(r.Module)+len(r.Label)))
+	s.matches.Bytes += by * (recordBytes + int64(len(r.Module)+len(r.Label)+len(r.lobby)))
 	if r.checkpoint != nil {
 		s.checkpoints.Count += by
 		s.checkpoints.Bytes += by * int64(len(r.checkpoint))
@@ -180,8 +185,8 @@ func (s *Matches) get(q getQuery) (getReply, error) {
 type listReply struct{ matches []keyedChange }
 
 func (s *Matches) list(struct{}) (all listReply, _ error) {
-	s.byKey.Scan(func(key string, r *record) bool {
-		c := keyedChange{[]byte(key), change{record: *r}}
+	s.byKey.Scan(func(_ string, r *record) bool {
+		c := (&change{record: *r}).keyed()
 		c.checkpoint = nil
 		all.matches = append(all.matches, c)
 		return true

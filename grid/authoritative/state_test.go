@@ -23,7 +23,8 @@ func (nowhere) Send(grid.Slot, grid.Kind, []byte) {}
 
 func sample(n byte) *change {
 	return &change{record{Entry: directory.Entry{ID: match.NewID(match.Authoritative, grid.ID{n}), Rate: 10,
-		Module: "m"}, host: 1, checkpoint: []byte("first")}, []Player{{5, grid.ID{1}, "ann"}}, session.Ending{}}
+		Module: "m"}, host: 1, checkpoint: []byte("first")}, []Player{{5, grid.ID{1}, "ann"}},
+		session.Ending{}, seats{}}
 }
 
 func apply(s *Matches, kind grid.Kind, body []byte) ([]byte, error) {

@@ -40,7 +40,7 @@ func (l *loop) stepByHand(tick bool) error {
 	}
 	// An update that is in flight may not have been applied yet, so it is sent again.
 	resend := l.outcome != nil
-	for l.endErr == nil && (resend || l.kicks || l.sent != l.Entry) {
+	for l.endErr == nil && (resend || l.hasNews(l.host.Clock.Micros())) {
 		resend = false
 		_, l.endErr = l.host.command(kindUpdate, l.nextUpdate())
 		if l.endErr == nil {

@@ -3,7 +3,7 @@ package pack
 // Kind is the type of a msgpack value.
 type Kind uint8
 
-// The value types. KindOther covers floats and extensions, which this package does not write.
+// The value types. KindOther covers floats and extensions, which only games use.
 const (
 	KindOther Kind = iota // also returned at the end of the input
 	KindNil

@@ -75,6 +75,8 @@ type Interpreter interface {
 	// HasMatch reports whether a match handler with this name exists. HasMatch and OpenMatch may be
 	// called before and during Load, because initialization code can create matches.
 	HasMatch(name string) bool
+	// MatchRules returns the rules of a handler that exists. It is called only after Load.
+	MatchRules(name string) authoritative.Rules
 	// OpenMatch returns the handler of a new authoritative match.
 	OpenMatch(name string, id grid.ID, d authoritative.Dispatcher) (authoritative.Handler, error)
 }

@@ -40,6 +40,15 @@ func (r *Runtime) checkMatch(name string) error {
 // HasMatch reports whether any language has the named match handler.
 func (r *Runtime) HasMatch(name string) bool { return r.matchLanguage(name) != nil }
 
+// MatchRules returns the rules of the named match handler, if there is one.
+func (r *Runtime) MatchRules(name string) (_ authoritative.Rules, found bool) {
+	l := r.matchLanguage(name)
+	if l == nil {
+		return authoritative.Rules{}, false
+	}
+	return l.MatchRules(name), true
+}
+
 // OpenMatch returns the handler of a new match. It can be used as an authoritative.Open function.
 func (r *Runtime) OpenMatch(
 	name string, id grid.ID, d authoritative.Dispatcher,
@@ -76,21 +85,32 @@ func CheckpointInterval(field string, seconds nk.Value) (time.Duration, error) {
 
 // ShareDecimals validates the field of a match handler that rounds shared numbers.
 func ShareDecimals(field string, v nk.Value) (int, error) {
-	n := int(v.Number)
 	if v.Kind == nk.KindNil {
 		return share.Exact, nil
-	} else if v.Kind != nk.KindNumber || float64(n) != v.Number || n < 0 || n > share.DecimalsMax {
-		return 0, fmt.Errorf("%s must be a whole number from 0 to %d", field, share.DecimalsMax)
 	}
-	return n, nil
+	return wholeNumber(field, v, 0, share.DecimalsMax)
 }
 
 // ShareRate validates the field of a match handler that sets how often its state is shared. It
 // returns 0 if the field is missing.
 func ShareRate(field string, v nk.Value) (int, error) {
+	return wholeNumber(field, v, 1, authoritative.RateMax)
+}
+
+// MaxPlayers validates the field of a match handler that limits its seats. It returns 0 if the
+// field is missing.
+func MaxPlayers(field string, v nk.Value) (int, error) {
+	return wholeNumber(field, v, 1, authoritative.PlayersMax)
+}
+
+// wholeNumber validates an optional field of a match handler.
+func wholeNumber(field string, v nk.Value, least, most int) (int, error) {
+	if v.Kind == nk.KindNil {
+		return 0, nil
+	}
 	n := int(v.Number)
-	if v.Kind != nk.KindNil && (float64(n) != v.Number || n < 1 || n > authoritative.RateMax) {
-		return 0, fmt.Errorf("%s must be a whole number from 1 to %d", field, authoritative.RateMax)
+	if v.Kind != nk.KindNumber || float64(n) != v.Number || n < least || n > most {
+		return 0, fmt.Errorf("%s must be a whole number from %d to %d", field, least, most)
 	}
 	return n, nil
 }

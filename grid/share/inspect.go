@@ -18,6 +18,16 @@ func (p *Parts) JSON(id grid.ID) []byte {
 	return append(b, '}')
 }
 
+// JSON returns the value that a function writes, by the rules of parts. Errors start with the name.
+func JSON(name string, spend func(steps int), write func(*Writer)) ([]byte, error) {
+	w := Writer{scale: 1, name: name, end: PlayerBytesMax, spend: spend}
+	write(&w)
+	if w.err != nil {
+		return nil, w.err
+	}
+	return value(w.out).appendJSON(nil, w.scale), nil
+}
+
 // PartInfo describes a part in the latest tick.
 type PartInfo struct {
 	Name     string   `json:"name"`

@@ -54,6 +54,9 @@ func (w *Writer) Warn(format string, args ...any) {
 	}
 }
 
+// HasWarned reports whether Warn would ignore another warning.
+func (w *Writer) HasWarned() bool { return w.warning != nil }
+
 func (w *Writer) describe(format string, args []any) error {
 	path := w.name
 	for _, c := range w.open {

@@ -56,12 +56,20 @@ func (vm *VM) Inspect(v goja.Value, limit int) ([]byte, error) {
 	return e.out, e.err
 }
 
+// InspectKeyed is like Inspect, but writes a Map as an object.
+func (vm *VM) InspectKeyed(v goja.Value, limit int) ([]byte, error) {
+	e := encoder{vm: vm, limit: limit, enclosing: make(map[*goja.Object]bool), keyed: true}
+	e.value(vm.Wrap(v), 0)
+	return e.out, e.err
+}
+
 // encoder writes JSON until the first error.
 type encoder struct {
 	vm    *VM
 	limit int
 	out   []byte
 	err   error
+	keyed bool // a Map becomes an object
 
 	enclosing map[*goja.Object]bool // the objects that are being written; nil except in Inspect
 }
@@ -129,6 +137,8 @@ func (e *encoder) value(v nk.Value, depth int) {
 		e.unsupported("a function or a symbol", "function")
 	case depth == depthMax:
 		e.err = fmt.Errorf("the value contains itself or is more than %d levels deep", depthMax)
+	case e.keyed && sandbox.Kind(o) == "map":
+		e.entries(o, depth+1)
 	case v.Kind == nk.KindTable && !v.IsArray():
 		e.object(o, depth+1)
 	case o.ExportType() == dateType:
@@ -159,6 +169,22 @@ func (e *encoder) object(o *goja.Object, depth int) {
 		e.quote(names[i])
 		e.write(":")
 		e.value(e.vm.Wrap(o.Get(names[i])), depth)
+	}
+	e.write("}")
+}
+
+func (e *encoder) entries(o *goja.Object, depth int) {
+	separator := ""
+	e.write("{")
+	for key, v := range sandbox.Entries(o) {
+		if e.err != nil {
+			break
+		}
+		e.write(separator)
+		e.quote(key.String())
+		e.write(":")
+		e.value(e.vm.Wrap(v), depth)
+		separator = ","
 	}
 	e.write("}")
 }

@@ -15,14 +15,21 @@ import (
 // Normalize must follow in the same call. It skips the objects that Share has found to be normal,
 // so that the state is walked only once.
 func (c *Codec) Share(w *share.Writer, v goja.Value, encode func(goja.Value) ([]byte, error)) {
-	(&sharer{c, w, encode, nil}).value(v)
+	(&sharer{Codec: c, w: w, encode: encode}).value(v)
+}
+
+// SharePlain is like Share for a value that is not normalized. It writes a Map as an object, and
+// leaves out undefined properties.
+func (c *Codec) SharePlain(w *share.Writer, v goja.Value, encode func(goja.Value) ([]byte, error)) {
+	(&sharer{Codec: c, w: w, encode: encode, isPlain: true}).value(v)
 }
 
 type sharer struct {
 	*Codec
-	w      *share.Writer
-	encode func(goja.Value) ([]byte, error)
-	plain  *goja.Object // a built-in prototype
+	w       *share.Writer
+	encode  func(goja.Value) ([]byte, error)
+	builtIn *goja.Object // a built-in prototype
+	isPlain bool
 }
 
 // value writes v, and reports whether Normalize would leave it as it is.
@@ -31,9 +38,12 @@ func (s *sharer) value(v goja.Value) (normal bool) {
 	case isObject && s.replaced(o):
 	case isObject && isFunction(o):
 		s.w.Null()
+	case isObject && s.isPlain:
+		s.object(o)
 	case isObject:
 		// A part is an object of the state, or a selection of such objects.
-		if normal = s.object(o) && !s.loaded[o]; normal && s.w.Depth() <= 1 {
+		normal = s.object(o) && !s.loaded[o]
+		if normal && s.w.Depth() <= 1 {
 			s.visited[o] = o
 		}
 		return normal
@@ -56,8 +66,8 @@ func (s *sharer) value(v goja.Value) (normal bool) {
 // hides fields.
 func (s *sharer) replaced(o *goja.Object) bool {
 	class := o.Prototype()
-	if class == nil || class == s.plain || sandbox.Kind(class) != "base" {
-		s.plain = class
+	if class == nil || class == s.builtIn || sandbox.Kind(class) != "base" {
+		s.builtIn = class
 		return false
 	}
 	if !isFunction(class.Get("toJSON")) {
@@ -106,7 +116,13 @@ func (s *sharer) object(o *goja.Object) (normal bool) {
 			return false
 		}
 		return normal
-	case "map", "set":
+	case "map":
+		if s.isPlain {
+			s.keyed(o)
+		} else {
+			s.entries(o)
+		}
+	case "set":
 		s.entries(o)
 	default:
 		if t := o.ExportType(); t == float32sType || t == float64sType { // they may hold NaN
@@ -132,7 +148,8 @@ func (s *sharer) properties(o *goja.Object, replaceable bool) (normal bool) {
 			s.replace(o)
 			return false
 		}
-		if isMethod || !p.Enumerable {
+		isUnset := s.isPlain && !p.Accessor && goja.IsUndefined(p.Value)
+		if isMethod || isUnset || !p.Enumerable {
 			normal = false
 			s.vm.Spend(1)
 			continue
@@ -159,6 +176,24 @@ func (s *sharer) elements(o *goja.Object) (normal bool) {
 	}
 	s.w.End()
 	return normal
+}
+
+// keyed writes a Map as an object.
+func (s *sharer) keyed(o *goja.Object) {
+	s.w.Object(o)
+	for key, v := range sandbox.Entries(o) {
+		if goja.IsNumber(key) {
+			s.w.CheckKeys() // 1 and "1" become the same
+		} else if !goja.IsString(key) {
+			s.w.Fail(" is a Map whose keys are not all strings or numbers")
+			break
+		}
+		if !s.w.Key(key.String()) {
+			break
+		}
+		s.value(v)
+	}
+	s.w.End()
 }
 
 // entries writes a Set as a list, and a Map as a list of pairs.

@@ -1,6 +1,7 @@
 package tests_test
 
 import (
+	"fmt"
 	"log/slog"
 	"regexp"
 	"strings"
@@ -35,6 +36,15 @@ const game = `export function InitModule(ctx: any, logger: any, nk: any, i: any)
 
 // run runs a test file with one case, whose code starts in line 2, and returns its error and trace.
 func run(t *testing.T, module, code string) string {
+	result, err := try(t, module, code)
+	if err != nil {
+		t.Fatalf("%s: %v", code, err)
+	}
+	return result
+}
+
+// try is like run, but returns the error of modules that do not load.
+func try(t *testing.T, module, code string) (string, error) {
 	dir := fstest.MapFS{"a.test.ts": {Data: []byte("import t from 'throng/test'\n" + code)}}
 	if module != "" {
 		dir["main.ts"] = &fstest.MapFile{Data: []byte(module)}
@@ -49,9 +59,9 @@ func run(t *testing.T, module, code string) string {
 		}, func(r harness.Result) { all = append(all, r) })
 	}
 	if err != nil || len(all) != 1 {
-		t.Fatalf("%s: %v, %v", code, all, err)
+		return "", fmt.Errorf("%v, %w", all, err)
 	}
-	return strings.Join(append([]string{all[0].Error}, all[0].Trace...), " < ")
+	return strings.Join(append([]string{all[0].Error}, all[0].Trace...), " < "), nil
 }
 
 func TestResults(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
@@ -54,21 +55,25 @@ const (
 	SharedChanged
 	// DataDropped means that an authoritative match had no room for some of this player's messages.
 	DataDropped
+	// Seated means that a member has called Party.Play, so that all members have seats for 15
+	// seconds. Take yours with Client.Play.
+	Seated
 )
 
 // Event is something that happened on a stream. Only the fields for its Kind are set.
 type Event struct {
 	Kind     EventKind
-	Presence presence.ChangedEvent // for PresenceChanged
-	Message  chat.Message          // for MessageSent and MessageChanged
-	Signal   chat.SignalEvent      // for Signaled
-	Data     match.DataEvent       // for DataReceived
-	Gone     uint64                // for MessagesGone and DataDropped: the number of messages
-	After    uint64                // for NumbersReset: the last unaffected message
-	Settings party.Settings        // for PartyUpdated
-	Member   party.Member          // for LeaderChanged and JoinAsked
-	View     turn.View             // for TurnChanged
-	Ticket   grid.ID               // for TicketAdded
+	Presence presence.ChangedEvent     // for PresenceChanged
+	Message  chat.Message              // for MessageSent and MessageChanged
+	Signal   chat.SignalEvent          // for Signaled
+	Data     match.DataEvent           // for DataReceived
+	Gone     uint64                    // for MessagesGone and DataDropped: the number of messages
+	After    uint64                    // for NumbersReset: the last unaffected message
+	Settings party.Settings            // for PartyUpdated
+	Member   party.Member              // for LeaderChanged and JoinAsked
+	View     turn.View                 // for TurnChanged
+	Ticket   grid.ID                   // for TicketAdded
+	Seats    authoritative.SeatedEvent // for Seated
 }
 
 // fetchPause is the delay before refetching a history page that made no progress.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/directory"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/matchmaker"
@@ -152,6 +153,10 @@ func (s *Stream) onParty(f wire.Frame) {
 	case matchmaker.KindQueued:
 		if q, err := matchmaker.DecodeQueued(&in); err == nil {
 			s.enqueue(Event{Kind: TicketAdded, Ticket: q.Ticket})
+		}
+	case authoritative.KindSeated:
+		if e, err := authoritative.DecodeSeatedEvent(&in); err == nil {
+			s.enqueue(Event{Kind: Seated, Seats: e})
 		}
 	case party.KindEnded:
 		if e, err := party.DecodeEndedEvent(&in); err == nil {

@@ -14,4 +14,6 @@ export default defineConfig(
   { files: ["test/**"], languageOptions: { globals: globals.node } },
   // The page that `throng init` creates; see .ci/sdks.
   { files: ["game.js"], languageOptions: { sourceType: "script", globals: globals.browser } },
+  // The server's built-in module.
+  { files: ["match.js"], languageOptions: { globals: { console: "readonly" } } },
 );

@@ -7,6 +7,7 @@ import (
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/party"
 )
 
 // The anybody type is a match handler that accepts every player.
@@ -27,7 +28,8 @@ type hosts struct{ *authoritative.Host }
 
 func newHosts(w *world) hosts {
 	h := authoritative.NewHost(authoritative.Options{Cluster: authoritative.Alone{}, Clock: clock.Real(),
-		Open: func(string, grid.ID, authoritative.Dispatcher) (authoritative.Handler, error) { return anybody{}, nil }})
+		Open:  func(string, grid.ID, authoritative.Dispatcher) (authoritative.Handler, error) { return anybody{}, nil },
+		Rules: func(string) (authoritative.Rules, bool) { return authoritative.Rules{Offered: true}, true }})
 	h.Connect(calls{world: w})
 	w.Cleanup(func() { h.Close(context.Background()) })
 	return hosts{h}
@@ -49,5 +51,18 @@ func authoritativeVectors(w *world) goldens {
 	w.ask(all, "match_join", "a player joins it", &w.bob, readOf(authoritative.KindJoin, grid.Leader, 83,
 		&authoritative.JoinRequest{ID: id, Metadata: map[string]string{"team": "red"}}),
 		names("id", "metadata"), names("stream", "label", "players"))
+	return all
+}
+
+// playVectors returns the test vectors for a party that finds a match.
+func playVectors(w *world) goldens {
+	all, team := goldens{}, grid.ID{0: 0x70, 15: 0x03}
+	w.serve(&w.alice, writeOf(party.KindCreate, 1, 1, 1,
+		&party.SettingsRequest{Party: team, Settings: party.Settings{Size: 2}}))
+	w.ask(all, "match_play", "seats for a party", &w.alice, readOf(authoritative.KindPlay, grid.Leader, 84,
+		&authoritative.PlayRequest{Module: "arena", Code: "KJ4Q", Params: `{"map":"ice"}`, Party: team}),
+		names("module", "code", "params", "party", "users", "except"), names("id"))
+	w.push(all, "match_seated", "the members learn of it", authoritative.KindSeated,
+		names("stream", "match", "module", "code"))
 	return all
 }

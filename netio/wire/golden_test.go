@@ -13,6 +13,7 @@ import (
 	"github.com/vmihailenco/msgpack/v5"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/match"
@@ -68,6 +69,7 @@ func allVectors(t *testing.T) goldens {
 		friendVectors(newWorld(t)), groupVectors(newWorld(t)),
 		matchVectors(newWorld(t)),
 		authoritativeVectors(newWorld(t)),
+		playVectors(newWorld(t)),
 		partyVectors(newWorld(t)),
 		turnVectors(newWorld(t)),
 		ticketVectors(newWorld(t)),
@@ -162,6 +164,7 @@ func pushes() map[grid.Kind]string {
 		chat.KindSignaled: "chat.signal", chat.KindAt: "chat.at",
 		chat.KindEnvelope:         "chat.envelope",
 		notification.KindNotified: "notification.notified",
+		authoritative.KindSeated:  "match.seated",
 		turn.KindChanged:          "turn.changed",
 		match.KindData:            "match.data",
 		party.KindJoined:          "party.joined", party.KindUpdated: "party.updated", party.KindLed: "party.led",

@@ -18,7 +18,7 @@ import (
 // Every relayed message reads the cache, so reading takes no lock.
 type sets struct {
 	self    uint32
-	nodes   sync.Map // stream key → []uint32, which is never modified; written under its stripe's lock
+	nodes   sync.Map // stream key → []uint32, never modified; written under its stripe's lock
 	stripes *striped.Set[setStripe]
 	epochs  [grid.Slots]atomic.Uint32 // counts the calls of dropStamps for each slot
 }

@@ -28,6 +28,7 @@ var long = map[string]string{
 	"grid/matchmaker/codec_gen.go":           "generated: the codecs of all messages in the package",
 	"grid/session/codec_gen.go":              "generated: the codecs of all messages in the package",
 	"grid/account/codec_gen.go":              "generated: all codecs of the package",
+	"grid/authoritative/codec_gen.go":        "generated: all codecs of the package",
 	"grid/chat/codec_gen.go":                 "generated: all codecs of the package",
 	"grid/presence/codec_gen.go":             "generated: all codecs of the package",
 	"grid/wallet/codec_gen.go":               "generated: all codecs of the package",

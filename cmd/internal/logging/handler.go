@@ -15,7 +15,7 @@ import (
 // terminal and JSON otherwise. The queue uses the same format to report lost lines, so Handler must
 // be called before the first Write.
 func (q *Queue) Handler(level slog.Leveler, format string) slog.Handler {
-	text := format == "text" || format == "auto" && isTerminal(q.out)
+	text := format == "text" || format != "json" && isTerminal(q.out)
 	q.notice = func(lost int) []byte {
 		var b bytes.Buffer
 		r := slog.NewRecord(time.Now(), slog.LevelWarn,
@@ -24,7 +24,11 @@ func (q *Queue) Handler(level slog.Leveler, format string) slog.Handler {
 		_ = handlerTo(&b, nil, text).Handle(context.Background(), r) // a Buffer write cannot fail
 		return b.Bytes()
 	}
-	return handlerTo(q, level, text)
+	h := handlerTo(q, level, text)
+	if text && format == Readable {
+		return readable{Handler: h, out: q}
+	}
+	return h
 }
 
 func handlerTo(w io.Writer, level slog.Leveler, text bool) slog.Handler {

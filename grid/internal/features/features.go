@@ -20,6 +20,7 @@ import (
 	"github.com/thronggrid/throng/grid/group"
 	"github.com/thronggrid/throng/grid/index"
 	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/grid/lobby"
 	"github.com/thronggrid/throng/grid/maintenance"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/matchmaker"
@@ -82,4 +83,5 @@ var All = []grid.Feature{
 	tombstone.Feature,
 	maintenance.Feature,
 	retention.Feature,
+	lobby.Feature,
 }

@@ -133,6 +133,14 @@ func (n *Node) OpenMatch(
 	return r.OpenMatch(module, id, d)
 }
 
+// MatchRules returns the rules of a match handler in the current modules.
+func (n *Node) MatchRules(module string) (_ authoritative.Rules, found bool) {
+	if v := n.current.Load(); v != nil {
+		return v.runtime.MatchRules(module)
+	}
+	return authoritative.Rules{}, false
+}
+
 // HasMatch reports whether OpenMatch may succeed. It does not block.
 func (n *Node) HasMatch(module string) bool {
 	v := n.current.Load()

@@ -3,11 +3,14 @@ package harness
 import (
 	"context"
 	"errors"
+	"slices"
+	"strconv"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/named"
 	"github.com/thronggrid/throng/grid/script/nk"
 	"github.com/thronggrid/throng/grid/session"
 )
@@ -15,7 +18,11 @@ import (
 // find returns the match whose ID is the first argument. The match may have ended.
 func (w *World) find(c nk.Call) *recorder {
 	id, _ := match.ParseName(c.CheckString(1))
-	for _, m := range w.recorders() {
+	return w.recorderOf(c, id)
+}
+
+func (w *World) recorderOf(c nk.Call, id grid.ID) *recorder {
+	for _, m := range slices.Backward(w.recorders()) {
 		if m.id == id {
 			return m
 		}
@@ -53,8 +60,28 @@ func (w *World) step(c nk.Call, m *recorder, tick bool) {
 
 // join implements test.join(match, player, metadata).
 func (w *World) join(c nk.Call) {
-	m, by, ctx := w.running(c), w.connect(c, 2), c.CallContext()
-	r := authoritative.JoinRequest{ID: m.id, Metadata: decode[map[string]string](c, 3)}
+	w.enter(c, w.running(c), w.connect(c, 2), decode[map[string]string](c, 3))
+}
+
+// play implements test.play(name, player, {code, options}), which returns the match's ID.
+func (w *World) play(c nk.Call) {
+	by := w.connect(c, 2)
+	how := decode[struct {
+		Code    string
+		Options map[string]string
+	}](c, 3)
+	r := authoritative.PlayRequest{Module: c.CheckString(1), Code: how.Code}
+	if how.Options != nil {
+		r.Params = encode(c, c.Arg(3).Table.Field("options"))
+	}
+	id := do(c, w, by, authoritative.Play, &r).ID
+	w.enter(c, w.recorderOf(c, id), by, how.Options)
+	c.ReturnString(match.Name(id))
+}
+
+func (w *World) enter(c nk.Call, m *recorder, by grid.Caller, metadata map[string]string) {
+	ctx := c.CallContext()
+	r := authoritative.JoinRequest{ID: m.id, Metadata: metadata}
 	var rejected error
 	c.Wait(func() { _, rejected = call.Do(ctx, w.calls, by, authoritative.Join, &r) })
 	w.step(c, m, false) // if the match handler failed, raise its error instead of the rejection
@@ -68,17 +95,30 @@ func (w *World) leave(c nk.Call) {
 	w.step(c, m, false)
 }
 
-// send implements test.send(match, player, op code, data), which queues input for the next tick.
+// send implements test.send(match, player, name or op code, data). It queues input for the next
+// tick.
 func (w *World) send(c nk.Call) {
 	m, by := w.member(c)
 	e := match.DataEvent{Kind: grid.StreamMatch, ID: m.id, Session: by.Session, Sender: by.User,
-		Username: by.Username, OpCode: c.CheckInt64(3), Data: []byte(payload(c, 4)), Reliable: true}
+		Username: by.Username, Reliable: true}
+	e.OpCode, e.Data = input(c)
 	raise(c, w.calls.StateLimits().CheckData(len(e.Data)))
 	dropped := w.host.Stats().Dropped
 	w.host.Send(grid.SlotOf(match.Key(m.id)), e.Append(nil))
 	if w.host.Stats().Dropped > dropped {
 		c.RaiseError("the match's input queue is full: call test.tick in between")
 	}
+}
+
+// input returns the match data that the arguments of test.send describe.
+func input(c nk.Call) (opCode int64, data []byte) {
+	_, notNumber := strconv.Atoi(c.Arg(3).Text()) // Lua converts such text to an op code
+	if c.Arg(3).Kind != nk.KindString || notNumber == nil {
+		return c.CheckInt64(3), []byte(payload(c, 4))
+	}
+	data, err := named.EncodeJSON(c.Arg(3).Text(), []byte(encode(c, c.Arg(4))))
+	raise(c, err)
+	return named.OpCode, data
 }
 
 // tick implements test.tick(match, count). Each tick first moves the clock by one tick interval.
@@ -102,19 +142,35 @@ func (w *World) messages(c nk.Call) {
 	binary := c.OptBool(3, false)
 	all := []any{}
 	for _, e := range m.unread[user] {
-		var data, sender any = string(e.Data), nil
-		if binary {
-			data = e.Data
-		}
-		if e.Session != 0 {
-			sender = e.Sender.String()
-		}
-		all = append(all, nk.Record{{Name: "data", Value: data}, {Name: "op_code", Value: e.OpCode},
-			{Name: "sender", Value: sender}})
+		all = append(all, messageRecord(&e, binary))
 		m.bytes -= sizeOf(&e)
 	}
 	delete(m.unread, user)
 	c.Return(all)
+}
+
+func messageRecord(e *match.DataEvent, binary bool) nk.Record {
+	if e.OpCode == named.OpCode && !binary {
+		if m, err := named.Parse(e.Data); err == nil {
+			return namedRecord(m)
+		}
+	}
+	var data, sender any = string(e.Data), nil
+	if binary {
+		data = e.Data
+	}
+	if e.Session != 0 {
+		sender = e.Sender.String()
+	}
+	return nk.Record{{Name: "data", Value: data}, {Name: "op_code", Value: e.OpCode},
+		{Name: "sender", Value: sender}}
+}
+
+func namedRecord(m named.Message) nk.Record {
+	if m.Error != "" {
+		return nk.Record{{Name: "error", Value: m.Error}, {Name: "name", Value: m.Name}}
+	}
+	return nk.Record{{Name: "data", Value: nk.JSON(m.JSON())}, {Name: "name", Value: m.Name}}
 }
 
 // describe implements test.match(match).

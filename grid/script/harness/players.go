@@ -69,7 +69,8 @@ func (w *World) connect(c nk.Call, n int) grid.Caller {
 // disconnect implements test.disconnect(player), which ends the player's session.
 func (w *World) disconnect(c nk.Call) {
 	by := w.connect(c, 1)
-	do(c, w, by, session.End, &session.EndRequest{})
+	r := session.EndRequest{Session: by.Session, User: by.User}
+	do(c, w, grid.Caller{Server: true}, session.End, &r) // the player may be away
 	w.stepMatchesOf(c, by)
 }
 

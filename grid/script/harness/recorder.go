@@ -123,6 +123,12 @@ func (r *recorder) Share(p *share.Parts) error {
 
 func (r *recorder) SetResult(result string) { r.result = result }
 
+func (r *recorder) Rules() authoritative.Rules { return r.Handler.(authoritative.Ruled).Rules() }
+
+func (r *recorder) SetLocked(locked bool) {
+	r.Dispatcher.(authoritative.LockDispatcher).SetLocked(locked)
+}
+
 func (r *recorder) SetLabel(label string) {
 	r.settings.Label = label
 	r.Dispatcher.SetLabel(label)

@@ -7,6 +7,9 @@ declare module "throng/test" {
   /** A broadcast that a player has received. `sender` is a user id, if the match named a sender. */
   export interface Message<Data = string> { opCode: number; data: Data; sender?: string }
 
+  /** A named message that a player has received, or the rejection of one that the player has sent. */
+  export interface NamedMessage { name: string; data?: any; error?: string }
+
   /** The functions of a test. A `player` is a user id, and a `match` is a match id. */
   export interface Test {
     /** The server API, to prepare and inspect data. */
@@ -46,6 +49,8 @@ declare module "throng/test" {
     /** Runs the matchmaker, and returns the player's new match, or null. */
     matched(player: string): { matchId: string; players: string[]; ticket: string } | null;
 
+    /** Finds or creates a match as a client's play does, joins it, and returns its id. */
+    play(name: string, player: string, how?: { code?: string; options?: { [name: string]: string } }): string;
     /** Joins an authoritative match. Throws the reason if the match rejects the player. */
     join(match: string, player: string, metadata?: { [name: string]: string }): void;
     /** Leaves a match. */
@@ -55,13 +60,14 @@ declare module "throng/test" {
     /** Reconnects a player who is away. */
     back(player: string): void;
     /** Queues a player's message for the next tick. */
+    send(match: string, player: string, name: string, data?: unknown): void;
     send(match: string, player: string, opCode: number, data?: Payload): void;
     /** Runs one tick, or `count` ticks, and moves the clock accordingly. Stops if the match ends. */
     tick(match: string, count?: number): void;
     /** Signals a match, and returns its answer. */
     signal(match: string, data?: string): string;
     /** Returns the broadcasts that the player has received since the last call. */
-    messages(match: string, player: string): Message[];
+    messages<M = Message & Partial<Omit<NamedMessage, "data">>>(match: string, player: string): M[];
     messages(match: string, player: string, binary: true): Message<ArrayBuffer>[];
     /** Describes a match, even after its end. `tick` is the number of ticks so far. */
     match(match: string): { ended: boolean; label: string; players: string[]; tick: number; result?: string };

@@ -78,7 +78,7 @@ func (w *World) start(o Options, archive []byte) error {
 	w.Runtime = script.NewEngine(o.Scripts).New(o.Modules)
 	// The host has a clock of its own that never moves, so matches tick only in Host.Step.
 	w.host = authoritative.NewHost(authoritative.Options{Cluster: authoritative.Alone{},
-		Clock: new(manualClock), Log: log, Open: w.openMatch})
+		Clock: new(manualClock), Log: log, Open: w.openMatch, Rules: w.Runtime.MatchRules})
 	w.matchmaker = matchmaker.Options{Clock: &w.clock, Log: log, Hooks: w.Runtime.Matchmaker}
 	w.calls = w.shards.Client(func(s *grid.Services) {
 		w.indexes = index.New(index.Options{Records: s.Records, Clock: &w.clock, Log: log})

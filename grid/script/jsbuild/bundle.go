@@ -2,7 +2,7 @@ package jsbuild
 
 import (
 	"cmp"
-	_ "embed" // for web.js
+	_ "embed" // for the built-in modules
 	"errors"
 	"fmt"
 	"maps"
@@ -35,6 +35,11 @@ const (
 
 //go:embed web.js
 var webGlobals string
+
+// matchLibrary is the module "throng", which has defineMatch.
+//
+//go:embed match.js
+var matchLibrary string
 
 var webGlobalName = regexp.MustCompile(`\b(TextEncoder|TextDecoder|atob|btoa)\b`)
 
@@ -85,6 +90,7 @@ func (b *builder) bundle(root, library string, files []string) error {
 	o.Plugins = []api.Plugin{{Name: "throng", Setup: func(p api.PluginBuild) {
 		provide(p, "nkruntime", typesPackage, enumsModule())
 		provide(p, "enums", "^throng:enums$", enums)
+		provide(p, "match", "^throng$", matchLibrary)
 		provide(p, "web", "^throng:web$", webGlobals)
 		if library != "" {
 			provide(p, "test", "^"+TestLibrary+"$", library)

@@ -5,10 +5,14 @@ import (
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/nakama/alias"
+	"github.com/thronggrid/throng/grid/share"
 )
 
 // One match callback may defer this many broadcasts, with this much data.
 const deferredMax, deferredBytesMax = 16_384, 32 << 20
+
+// broadcastSteps is about what a broadcast costs, in script instructions.
+const broadcastSteps = 100
 
 // DispatcherFunctions are the functions of the dispatcher that match callbacks receive. They
 // require a prior call to Module.AttachMatch.
@@ -18,6 +22,10 @@ var DispatcherFunctions = []Function{
 	{"match_kick", matchKick},
 	{"match_label_update", matchLabelUpdate},
 	{"match_result", matchResult},
+	{"match_lock", matchLock},
+	{"send_message", sendMessage},
+	{"read_message", readMessage},
+	{"reject_message", rejectMessage},
 }
 
 // runningMatch is the authoritative match that a VM runs.
@@ -25,6 +33,7 @@ type runningMatch struct {
 	authoritative.Dispatcher
 	id       grid.ID
 	context  Value
+	write    func(*share.Writer, Value)
 	deferred []broadcast
 	bytes    int       // of the deferred data
 	scratch  [16]Value // lets presenceSessions read a short list without allocating
@@ -35,11 +44,14 @@ type broadcast struct {
 	to    []grid.SessionID
 }
 
-// AttachMatch dedicates the module to one authoritative match. The last argument is the context
-// table that the match's callbacks receive.
-func (m *Module) AttachMatch(name string, id grid.ID, d authoritative.Dispatcher, context Value) {
+// AttachMatch dedicates the module to one authoritative match. The context is the table that the
+// match's callbacks receive, and write reads the value of a named message.
+func (m *Module) AttachMatch(
+	name string, id grid.ID, d authoritative.Dispatcher, context Value,
+	write func(*share.Writer, Value),
+) {
 	m.setSource("match:" + name)
-	m.match = &runningMatch{Dispatcher: d, id: id, context: context}
+	m.match = &runningMatch{Dispatcher: d, id: id, context: context, write: write}
 }
 
 // SendDeferred sends the broadcasts that the last match callback deferred.
@@ -85,6 +97,10 @@ func matchResult(c Call) {
 	c.match.Dispatcher.(authoritative.ResultDispatcher).SetResult(result)
 }
 
+func matchLock(c Call) {
+	c.match.Dispatcher.(authoritative.LockDispatcher).SetLocked(c.OptBool(1, true))
+}
+
 // readBroadcast reads the script's arguments for a match broadcast: the op code, data, recipients,
 // sender and reliable flag.
 func (c Call) readBroadcast() broadcast {
@@ -96,8 +112,7 @@ func (c Call) readBroadcast() broadcast {
 		f := fields{c.table(4).Table, c, 4}
 		e.Session, e.Sender, e.Username = f.matchSession(), f.owner(), f.Field("username").Text()
 	}
-	const steps = 100 // approximate cost of a broadcast, in script instructions
-	c.Spend(steps + len(e.Data)/16 + len(to))
+	c.Spend(broadcastSteps + len(e.Data)/16 + len(to))
 	return broadcast{e, to}
 }
 

@@ -247,6 +247,7 @@ var Families = append([]Family{
 		{"match_get", matchGet},
 		{"match_list", matchList},
 		{"match_create", matchCreate},
+		{"match_play", matchPlay},
 		{"match_signal", matchSignal},
 		whileLoading("register_turn_based", registerTurnBased),
 		{"turn_match_create", turnCreate},

@@ -25,6 +25,22 @@ func matchCreate(c Call) {
 	c.ReturnString(match.Name(must(c, "error creating match", authoritative.Create, &r).ID))
 }
 
+// nk.match_play(name: string, userIds: string[], code?: string, params?: Data): string - Finds an
+// open match or creates one, reserves seats for the players, and returns its ID.
+func matchPlay(c Call) {
+	r := authoritative.PlayRequest{Module: c.CheckString(1), Code: c.OptString(3, ""),
+		Params: c.tableJSON(4)}
+	for _, v := range c.table(2).Table.AppendValues(nil) {
+		id, err := grid.ParseID(v.Text())
+		c.expect(err == nil, 2, "expects a list of user ids")
+		r.Users = append(r.Users, id)
+	}
+	if c.match != nil { // it would wait for itself
+		r.Except = c.match.id
+	}
+	c.ReturnString(match.Name(must(c, "error finding a match", authoritative.Play, &r).ID))
+}
+
 // matchID parses the match ID in the first argument. It returns zero for a well-formed ID that
 // cannot belong to any match.
 func (c Call) matchID(failure string) grid.ID {

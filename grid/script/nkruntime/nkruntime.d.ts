@@ -428,6 +428,8 @@ declare namespace nkruntime {
     matchList(limit?: number | null, authoritative?: boolean | null, label?: string | null, minSize?: number | null, maxSize?: number | null, query?: string | null): Match[];
     /** Starts an authoritative match and returns its ID. */
     matchCreate(name: string, params?: Data | null): string;
+    /** Finds an open match or creates one, reserves seats for the players, and returns its ID. */
+    matchPlay(name: string, userIds: string[], code?: string | null, params?: Data | null): string;
     /** Calls a match's matchSignal handler and returns its data. */
     matchSignal(id: string, data?: string | null): string;
     /** Starts a turn-based match and returns its ID. */
@@ -981,6 +983,10 @@ declare namespace nkruntime {
     shareDecimals?: number;
     /** Throng only: shares the state this many times a second, instead of after each tick. */
     shareRate?: number;
+    /** Throng only: the number of users that a match admits. */
+    maxPlayers?: number;
+    /** Throng only: lets players find and create these matches with play. */
+    offered?: boolean;
   }
 
   /** Receives the parts that players see. Shared has a member for each part. A null or undefined value is no part. */
@@ -1001,6 +1007,14 @@ declare namespace nkruntime {
     matchLabelUpdate(label: string): void;
     /** Throng only: sets up to 8 KiB of text that players receive when the match ends. */
     matchResult(result: string): void;
+    /** Throng only: admits only the players who have a seat already, or everyone again. */
+    matchLock(locked?: boolean): void;
+    /** Throng only: sends a named message to the listed players, or to all. */
+    sendMessage(name: string, data?: unknown, to?: Presence[] | null): void;
+    /** Throng only: parses a player's named message. It throws if the message is not one. */
+    readMessage(message: MatchMessage): {name: string; data: any};
+    /** Throng only: tells a player why a named message has failed. */
+    rejectMessage(sender: Presence, name: string, error: string): void;
   }
 
   interface MatchMessage extends Pick<Presence, "persistence" | "status"> {
@@ -1661,3 +1675,15 @@ interface Console extends nkruntime.Logger {
   error(...args: any[]): void;
 }
 declare var console: Console;
+
+// These globals of browsers exist on the server too. The declarations merge with those of the DOM.
+interface Crypto {
+  getRandomValues<T extends ArrayBufferView>(array: T): T;
+  randomUUID(): `${string}-${string}-${string}-${string}-${string}`;
+}
+declare var crypto: Crypto;
+interface Performance {
+  now(): number;
+}
+declare var performance: Performance;
+declare function structuredClone<T>(value: T): T;

@@ -17,6 +17,12 @@ const FileName = "nkruntime.d.ts"
 //go:embed nkruntime.d.ts
 var Declarations string
 
+// ModuleFileName and ModuleDeclarations are the same for the built-in module "throng".
+const ModuleFileName = "throng.d.ts"
+
+//go:embed throng.d.ts
+var ModuleDeclarations string
+
 // Enum is a TypeScript const enum. The compiler replaces each use of a member with its value.
 type Enum struct {
 	Name, Doc string

@@ -50,7 +50,7 @@ func New(
 	var indexes *index.Indexes
 	runtime := script.NewEngine(options).New(modules)
 	matches := authoritative.NewHost(authoritative.Options{Cluster: authoritative.Alone{},
-		Open: runtime.OpenMatch, Clock: clock.Real(), Log: options.Log})
+		Open: runtime.OpenMatch, Rules: runtime.MatchRules, Clock: clock.Real(), Log: options.Log})
 	calls := shards.Client(func(s *grid.Services) {
 		indexes = index.New(index.Options{Records: s.Records, Clock: s.Clock, Log: options.Log})
 		s.Indexes, s.Matches, s.Functions = indexes.Serve, matches, runtime

@@ -25,6 +25,12 @@ function signal(ctx, logger, nk, dispatcher, tick, state, data) {
   d.matchKick([{}]);
   d.matchLabelUpdate("busy");
   d.matchResult("a draw");
+  d.matchLock(false);
+  d.sendMessage("hit", {by: new Map([["a", NaN]])}, []);
+  d.sendMessage("");
+  d.readMessage({opCode: -4, data: nk.stringToBinary('["step",{"snake_case":[1]}]')});
+  d.readMessage({opCode: 1, data: null});
+  d.rejectMessage({sessionId: "11111111-1111-4111-8111-111111111111"}, "step", "too fast");
   return {state, data: [data, show(state.params), ctx.matchLabel, ...lines].join("; ")};
 }
 
@@ -350,6 +356,7 @@ function matches(nk) {
   nk.matchGet(nobody + ".");
   nk.matchSignal(id, "hello");
   nk.matchCreate("missing");
+  nk.matchPlay("idle", ["11111111-1111-4111-8111-111111111111"], "a code", {n: 1});
   nk.partyList(10, null, false);
 }
 

@@ -94,7 +94,8 @@ func (f *File) Literals() iter.Seq[string] { return maps.Keys(f.literals) }
 // string literal.
 func (f *File) Needs(module string) bool {
 	return f.literals[module] && slices.ContainsFunc(f.uses, func(u use) bool {
-		loads := u.ref == ref{root: "require"} || u.member == "match_create"
+		loads := u.ref == ref{root: "require"} || u.member == "match_create" ||
+			u.member == "match_play"
 		return loads && (u.argument == module || u.argument == "")
 	})
 }

@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 
@@ -10,6 +11,8 @@ internal sealed class Json(string text)
     private int _at;
 
     public static Dictionary<string, object?> Parse(string text) => (Dictionary<string, object?>)new Json(text).Read()!;
+
+    public static object? Value(string text) => new Json(text + " ").Read();
 
     private char Next()
     {
@@ -33,8 +36,10 @@ internal sealed class Json(string text)
             return first == '[' ? all
                 : Enumerable.Range(0, all.Count / 2).ToDictionary(i => (string)all[2 * i]!, i => all[2 * i + 1]);
         }
-        while (char.IsLetterOrDigit(text[_at])) _at++;
-        return first switch { 'n' => null, 't' => true, 'f' => false, _ => long.Parse(text[from.._at]) };
+        while (char.IsLetterOrDigit(text[_at]) || text[_at] == '.') _at++;
+        var word = text[from.._at];
+        if (word.Contains('.')) return double.Parse(word, CultureInfo.InvariantCulture);
+        return first switch { 'n' => null, 't' => true, 'f' => false, _ => long.Parse(word) };
     }
 
     public static string Snake(Enum value) => Regex.Replace($"{value}", "(?<=.)[A-Z]", "_$0").ToLowerInvariant();

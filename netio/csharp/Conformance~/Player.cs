@@ -73,6 +73,7 @@ internal sealed class Player(Action<string> print, Action checkThread)
         "edit" => await Done(Room.UpdateAsync(long.Parse(a[0]), a[1])),
         "signal" => await Done(Room.SignalAsync(a[0])),
         "send" => Lower(((DataStream)_joined[a[0]].Stream).Send(long.Parse(a[1]), a[2])),
+        "tell" => Lower(((Match)_joined["match"].Stream).SendMessage(a[0], Json.Value(a[1]))),
         "accept" => await Done(Party.AcceptAsync(Session(a[0]))),
         "decline" => await Done(Party.RemoveAsync(Session(a[0]))),
         "leading" => Lower(Party.Leading),
@@ -207,12 +208,14 @@ internal sealed class Player(Action<string> print, Action checkThread)
             ("match", _) =>
                 await _client.JoinMatchAsync(name,
                     new() { Metadata = new Dictionary<string, string> { ["pass"] = option } }, cancel),
+            ("play", _) => await _client.PlayAsync(name, option, cancel: cancel),
+            ("partyPlay", _) => await Party.PlayAsync(name, option, cancel: cancel),
             ("named", _) => await _client.CreateMatchAsync(name, cancel: cancel),
             ("party", "") => await _client.CreatePartyAsync(open: option == "open", cancel: cancel),
             ("party", _) => await _client.JoinPartyAsync(Guid.Parse(name), cancel),
             _ => await _client.JoinTurnMatchAsync(name, cancel: cancel),
         };
-        kind = kind switch { "direct" or "group" => "room", "named" => "match", _ => kind };
+        kind = kind switch { "direct" or "group" => "room", "named" or "play" or "partyPlay" => "match", _ => kind };
         // The members come from the events, so that the suite checks those too.
         var members = new ConcurrentDictionary<ulong, Guid>();
         stream.Joined += m => members[m.Session] = m.User;
@@ -227,6 +230,8 @@ internal sealed class Player(Action<string> print, Action checkThread)
         };
         if (stream is DataStream match) match.Received += d => Emit($"{kind} data {d.OpCode} {d.Text}");
         if (stream is Match realTime) _shared = new(realTime, Emit);
+        if (stream is Match named) named.MessageReceived += m => Emit($"named {m.Name} {m.Data}");
+        if (stream is Party group) group.Seated += e => Emit($"seated {e.Module} {e.Code}");
         if (stream is Party party) party.Requested += player => Emit($"request {player.Session:x16}");
         if (stream is Room room)
         {

@@ -62,7 +62,11 @@ namespace Throng
     /// <summary>A relayed or authoritative match.</summary>
     public sealed partial class Match : DataStream
     {
-        internal Match(Client client, Guid id, JoinOptions? options) : base(client, StreamId.Match(id), options) { }
+        internal Match(Client client, Guid id, JoinOptions? options) : base(client, StreamId.Match(id), options) =>
+            _messages = new(Loop);
+
+        /// <summary>The join that PlayAsync has started, for a second call that gets the same match.</summary>
+        internal Task<Match>? Opening { get; set; }
 
         /// <summary>An authoritative match's label when this player joined.</summary>
         public string Label { get; private set; } = "";

@@ -37,6 +37,11 @@ namespace Throng
         /// The leader has added this ticket to the matchmaker. The result is the client's Matched event.
         /// </summary>
         public event Action<Guid>? Queued;
+        /// <summary>
+        /// A member has called PlayAsync, so all members have seats for 15 seconds. Pass the event's Module and Code to
+        /// the client's PlayAsync.
+        /// </summary>
+        public event Action<AuthoritativeSeatedEvent>? Seated;
 
         /// <summary>The leader's session.</summary>
         public ulong Leader { get; private set; }
@@ -45,6 +50,11 @@ namespace Throng
         public (bool Open, bool Hidden, long Size, string Label) Settings { get; private set; }
         /// <summary>The players who wait for the leader's answer. Only the leader sees them.</summary>
         public IReadOnlyList<PartyMember> Requests { get; private set; } = Array.Empty<PartyMember>();
+
+        /// <summary>Is like the client's PlayAsync, but gets seats for all members in one match.</summary>
+        public Task<Match> PlayAsync(string name, string code = "", IReadOnlyDictionary<string, string>? options = null,
+            CancellationToken cancel = default) =>
+            Client.Play(name, code, options, Id, cancel);
 
         /// <summary>Accepts a join request. Only the leader may call this method and the following ones.</summary>
         public Task AcceptAsync(ulong session, CancellationToken cancel = default) =>
@@ -150,6 +160,7 @@ namespace Throng
                 End(new(ErrorCode.PermissionDenied, "the party's leader has removed this player")
                 { Reason = Reasons.PartyRemoved });
             else if (body is MatchmakerQueued queued) Loop.Raise(Queued, queued.Ticket);
+            else if (body is AuthoritativeSeatedEvent seated) Loop.Raise(Seated, seated);
             else if (body is PartyUpdatedEvent e) SetSettings((e.Open, e.Hidden, e.Size, e.Label));
             else if (body is PartyMemberEvent led && kind == PushKind.PartyLed) SetLeader(led.Member.Session);
             else if (body is PartyMemberEvent asked) AddRequest(asked.Member);

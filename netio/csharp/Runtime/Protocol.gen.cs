@@ -78,12 +78,19 @@ namespace Throng
         public const string GroupNameTaken = "group.name_taken";
 /// <summary>The job has finished, or another node has taken it over.</summary>
         public const string JobLost = "job.lost";
+/// <summary>The players have seats in different matches, which they must leave first.</summary>
+        public const string MatchApart = "match.apart";
 /// <summary>The match's handler has failed, or its server was lost: see the server's log.</summary>
         public const string MatchFailed = "match.failed";
 /// <summary>The match has finished.</summary>
         public const string MatchFinished = "match.finished";
+/// <summary>The match is full, or admits no more players.</summary>
+        public const string MatchFull = "match.full";
 /// <summary>The player was removed from the match.</summary>
         public const string MatchKicked = "match.kicked";
+/// <summary>The match has no seat for this player: it is full or locked, or needs its
+        /// code.</summary>
+        public const string MatchNoSeat = "match.no_seat";
 /// <summary>The match was ended because its server is stopping.</summary>
         public const string MatchTerminated = "match.terminated";
 /// <summary>The matchmaker is full: add the ticket later.</summary>
@@ -374,6 +381,21 @@ namespace Throng
         }
     }
 
+/// <summary>Holds the id of the match in which the players have seats.</summary>
+    public sealed partial class AuthoritativePlayReply
+    {
+        public Guid Id { get; internal set; } = Guid.Empty;
+
+        internal static AuthoritativePlayReply Decode(Reader r)
+        {
+            var n = r.Array(1);
+            var v = new AuthoritativePlayReply();
+            v.Id = r.Id();
+            r.Skip(n - 1);
+            return v;
+        }
+    }
+
 /// <summary>Is a session in a match.</summary>
     public sealed partial class AuthoritativePlayer
     {
@@ -389,6 +411,27 @@ namespace Throng
             v.User = r.Id();
             v.Username = r.String();
             r.Skip(n - 3);
+            return v;
+        }
+    }
+
+/// <summary>Tells a party that its members have seats in a match.</summary>
+    public sealed partial class AuthoritativeSeatedEvent
+    {
+        public StreamId Stream { get; internal set; } = default;
+        public Guid Match { get; internal set; } = Guid.Empty;
+        public string Module { get; internal set; } = "";
+        public string Code { get; internal set; } = "";
+
+        internal static AuthoritativeSeatedEvent Decode(Reader r)
+        {
+            var n = r.Array(4);
+            var v = new AuthoritativeSeatedEvent();
+            v.Stream = r.Stream();
+            v.Match = r.Id();
+            v.Module = r.String();
+            v.Code = r.String();
+            r.Skip(n - 4);
             return v;
         }
     }
@@ -2367,6 +2410,8 @@ namespace Throng
         PartyAsked = 0x0DE4,
 /// <summary>A <c>PartyEndedEvent</c> for all members, or the affected session.</summary>
         PartyEnded = 0x0DE5,
+/// <summary>A <c>AuthoritativeSeatedEvent</c> for all on the stream.</summary>
+        MatchSeated = 0x20E1,
 /// <summary>A <c>TurnView</c> for one player's sessions on the match's stream.</summary>
         TurnChanged = 0x21E1,
 /// <summary>A <c>MatchmakerMatched</c> for each matched player, until confirmed.</summary>
@@ -2398,6 +2443,7 @@ namespace Throng
             case PushKind.PartyLed: { var v = global::Throng.PartyMemberEvent.Decode(r); return (v, StreamId.Party(v.Party)); }
             case PushKind.PartyAsked: { var v = global::Throng.PartyMemberEvent.Decode(r); return (v, StreamId.Party(v.Party)); }
             case PushKind.PartyEnded: { var v = global::Throng.PartyEndedEvent.Decode(r); return (v, StreamId.Party(v.Party)); }
+            case PushKind.MatchSeated: { var v = global::Throng.AuthoritativeSeatedEvent.Decode(r); return (v, v.Stream); }
             case PushKind.TurnChanged: { var v = global::Throng.TurnView.Decode(r); return (v, StreamId.Match(v.Match)); }
             case PushKind.MatchmakerMatched: { var v = global::Throng.MatchmakerMatched.Decode(r); return (v, null); }
             case PushKind.MatchmakerQueued: { var v = global::Throng.MatchmakerQueued.Decode(r); return (v, StreamId.Party(v.Party)); }
@@ -3538,6 +3584,28 @@ namespace Throng
                 w.Array(n);
                 w.Field("id").Id(id);
             }, DirectoryEntry.Decode, null, cancel);
+
+/// <summary>Finds an open match or creates one, and reserves seats in it for 15 seconds.
+        /// <c>players</c> who have a seat get that match again. Join it next.</summary>
+/// <param name="module">Name of the handler.</param>
+/// <param name="code">Players who give the same code meet; case and spaces do not count.</param>
+/// <param name="params">A JSON object for the handler, if the match is created.</param>
+/// <param name="users">For backends: the players to seat together.</param>
+/// <param name="party">Seats all members of the caller's party together.</param>
+/// <param name="except">For backends: a match not to choose, even if the players have seats
+        /// there.</param>
+        public Task<AuthoritativePlayReply> PlayAsync(string module, string? code = null, string? @params = null, IReadOnlyList<Guid>? users = null, Guid? party = null, Guid? except = null, CancellationToken cancel = default) =>
+            _sender.Send("match.play", 0x2005, Mode.Repeatable, w =>
+            {
+                var n = except != null ? 6 : users != null ? 5 : party != null ? 4 : @params != null ? 3 : code != null ? 2 : 1;
+                w.Array(n);
+                w.Field("module").String(module);
+                if (n > 1) w.Field("code").String(code ?? "");
+                if (n > 2) w.Field("params").String(@params ?? "");
+                if (n > 3) _ = party is { } v3 ? w.Field("party").Id(v3) : w.Nil();
+                if (n > 4) w.Field("users").List(users ?? Array.Empty<Guid>(), static (w, x) => w.Id(x));
+                if (n > 5) _ = except is { } v5 ? w.Field("except").Id(v5) : w.Nil();
+            }, AuthoritativePlayReply.Decode, null, cancel);
     }
 
     public sealed class PartyOperations

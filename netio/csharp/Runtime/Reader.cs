@@ -1,6 +1,7 @@
 #nullable enable
 using System;
 using System.Collections.Generic;
+using System.Globalization;
 using System.Text;
 
 namespace Throng
@@ -103,6 +104,46 @@ namespace Throng
             var list = length == 0 ? System.Array.Empty<T>() : new T[length];
             for (var i = 0; i < length; i++) list[i] = element(this);
             return list;
+        }
+
+        /// <summary>Reads a game's own value. Bytes become base64 text.</summary>
+        public SharedValue Value(string key, int depth) => Peek() switch
+        {
+            _ when depth < 0 => throw Malformed("less nesting"),
+            _ when Nil() => new(key) { Kind = SharedKind.Null },
+            0xc2 or 0xc3 => new(key) { Kind = SharedKind.Bool, Bool = Bool() },
+            0xca or 0xcb => new(key) { Kind = SharedKind.Number, Double = Float() },
+            >= 0xa0 and <= 0xbf or >= 0xd9 and <= 0xdb => new(key) { Kind = SharedKind.Text, Text = String() },
+            >= 0xc4 and <= 0xc6 => new(key) { Kind = SharedKind.Text, Text = Convert.ToBase64String(Binary()) },
+            >= 0x90 and <= 0x9f or 0xdc or 0xdd => ListValue(key, depth - 1),
+            >= 0x80 and <= 0x8f or 0xde or 0xdf => MapValue(key, depth - 1),
+            _ => new(key) { Kind = SharedKind.Number, Double = Number() },
+        };
+
+        private double Float() => Tag() == 0xca
+            ? BitConverter.Int32BitsToSingle(unchecked((int)Fixed(4)))
+            : BitConverter.Int64BitsToDouble(Fixed(8));
+
+        private SharedValue ListValue(string key, int depth)
+        {
+            var list = new SharedValue(key) { Kind = SharedKind.List, Members = new() };
+            var count = Array();
+            for (var i = 0; i < count; i++) list.Members.Add(Value(i.ToString(CultureInfo.InvariantCulture), depth));
+            return list;
+        }
+
+        private SharedValue MapValue(string key, int depth)
+        {
+            var map = new SharedValue(key) { Kind = SharedKind.Map, Members = new(), ByKey = new() };
+            var tag = Tag();
+            for (var left = tag >> 4 == 8 ? tag & 15 : Fixed(2 << (tag & 1)); left > 0; left--)
+            {
+                var name = Value("", 0);
+                var member = Value(name.Kind == SharedKind.Text ? name.Text : name.ToString(), depth);
+                map.Members.Add(member);
+                map.ByKey[member.Key] = member;
+            }
+            return map;
         }
 
         /// <summary>Skips values of any type, such as the fields that a newer server has added.</summary>

@@ -63,6 +63,10 @@ namespace Throng
         public Writer Number(long n) => n is >= -32 and < 0x80 ? Fixed(1, n) : n > 0 ? Header(0xcc, n) :
             Sized(0xd0, n >= sbyte.MinValue ? 0 : n >= short.MinValue ? 1 : n >= int.MinValue ? 2 : 3, n);
 
+        /// <summary>Like JSON, it writes nil for a number that is not finite.</summary>
+        public Writer Float(double x) =>
+            double.IsFinite(x) ? Fixed(1, 0xcb).Fixed(8, BitConverter.DoubleToInt64Bits(x)) : Nil();
+
         public Writer String(string? value)
         {
             var length = Encoding.UTF8.GetByteCount(NotNull(value));
@@ -109,9 +113,9 @@ namespace Throng
         public Writer Status(string? status, bool? hidden) => hidden == true ? Bool(true) : String(status ?? "");
 
         /// <summary>Writes a msgpack map.</summary>
-        public Writer Map(IReadOnlyDictionary<string, string>? values) =>
-            (values?.Count >= 16 ? Fixed(1, 0xdf).Fixed(4, values.Count)
-                : Fixed(1, 0x80 | (values?.Count ?? 0))).Entries(values);
+        public Writer Map(IReadOnlyDictionary<string, string>? values) => MapHeader(values?.Count ?? 0).Entries(values);
+
+        public Writer MapHeader(int n) => n < 16 ? Fixed(1, 0x80 | n) : Fixed(1, 0xdf).Fixed(4, n);
 
         /// <summary>Writes an array of names and values in turn.</summary>
         public Writer Pairs(IReadOnlyDictionary<string, string>? values) =>

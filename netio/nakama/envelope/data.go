@@ -1,6 +1,7 @@
 package envelope
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/base64"
 	"math"
@@ -11,6 +12,7 @@ import (
 	"github.com/thronggrid/throng/grid/match"
 	api "github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/nakama/alias"
+	"github.com/thronggrid/throng/grid/named"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
@@ -170,6 +172,20 @@ type matchData struct {
 	OpCode   int64         `json:"op_code,string" pb:"3"`
 	Data     []byte        `json:"data" pb:"4"`
 	Reliable bool          `json:"reliable" pb:"5"`
+}
+
+// namedAsJSON returns an event's data, which it converts if that is a handler's named message.
+func namedAsJSON(e *match.DataEvent) []byte {
+	isCandidate := e.OpCode == named.OpCode && e.Session == 0 &&
+		match.SortOf(e.ID) == match.Authoritative && !bytes.HasPrefix(e.Data, []byte("["))
+	if !isCandidate {
+		return e.Data
+	}
+	m, err := named.Parse(e.Data)
+	if err != nil { // the game uses the op code for data of its own
+		return e.Data
+	}
+	return m.AppendJSON(nil)
 }
 
 // appendData appends a match_data envelope in format p.

@@ -131,6 +131,7 @@ func (p Format) appendStructs(text []byte, f wire.Frame) []byte {
 		case e.Kind == grid.StreamParty:
 			return p.append(text, &push{PartyData: partyDataOf(&e)})
 		default:
+			e.Data = namedAsJSON(&e)
 			return p.appendData(text, &e)
 		}
 	case match.KindDropped:

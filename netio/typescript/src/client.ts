@@ -1,10 +1,11 @@
 import { toWebSocket, type Options, type State } from "./connection.ts";
 import { invalid, ThrongError } from "./errors.ts";
 import { credentialOf, type Identity, type Tokens } from "./login.ts";
-import { Match, matchType, namedMatchId, type MatchOptions } from "./match.ts";
+import { Match, matchType, namedMatchId, type MatchOf, type MatchOptions, type PlayOptions } from "./match.ts";
 import type { Ticket } from "./matchmaker.ts";
 import type { CallOptions } from "./operation.ts";
 import { Party, type PartySettings } from "./party.ts";
+import { play } from "./play.ts";
 import { readMe, updateProfile, withProfiles, type Me, type ProfileChanges, type WithProfile } from "./profiles.ts";
 import { Operations } from "./protocol.gen.ts";
 import type { FriendEntry, FriendState, GroupStanding, MatchmakerMatched, StorageWritten } from "./protocol.gen.ts";
@@ -190,6 +191,14 @@ export class Client extends Operations {
   /** Joins a custom stream, which has members but no chat. */
   joinStream(name: string, options?: JoinOptions): Promise<Stream> {
     return new Stream(this.core, `custom:${name}`, { ...options }).open();
+  }
+
+  /**
+   * Joins an open match of one of the game's handlers, or creates one. A player who has a seat gets that match again, so
+   * a reloaded page makes the same call. H is `typeof` the result of defineMatch.
+   */
+  play<H = object>(name: string, options?: PlayOptions): Promise<MatchOf<H>> {
+    return play(this.core, name, options) as Promise<MatchOf<H>>;
   }
 
   /** Creates a relayed match, in which the server only forwards data. Players who give the same name share a match. */

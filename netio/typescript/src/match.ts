@@ -1,5 +1,6 @@
 import { Emitter, WAITING_MAX } from "./emitter.ts";
 import { invalid, ThrongError, toError, unavailable } from "./errors.ts";
+import { decodeNamed, encodeNamed, OP_NAMED, rejection, type Named } from "./named.ts";
 import { MATCH_SEND, type MatchDataEvent, type Push } from "./protocol.gen.ts";
 import { compare, OP_BINARY, OP_JSON, Replica, type Collection, type EachCallbacks } from "./shared.ts";
 import { Stream, type JoinOptions, type StreamEvents } from "./stream.ts";
@@ -19,6 +20,27 @@ export interface MatchOptions extends JoinOptions {
   metadata?: Record<string, string>;
 }
 
+/** Options for Client.play. */
+export interface PlayOptions extends JoinOptions {
+  /** Players who give the same code get the same match, which nobody else can join. Case and spaces do not count. */
+  code?: string;
+  /** Passed to the handler's `join`, and to its `state` if the match is created. */
+  options?: Record<string, string>;
+}
+
+/** The arguments of each message that a player can send, after its name. */
+export type MessageTypes = Record<string, unknown[]>;
+type AnyMessages = Record<string, [data?: unknown]>;
+// eslint-disable-next-line @typescript-eslint/no-explicit-any -- listeners declare their own parameter
+type AnyEvents = Record<string, any>;
+
+/** The match for the type of a handler from defineMatch. Any other type describes only the shared parts. */
+export type MatchOf<H> = H extends {
+  types: { shared: infer S; messages: infer M extends MessageTypes; events: infer E };
+}
+  ? Match<S, M, E>
+  : Match<H>;
+
 export const toBytes = (data: Uint8Array | Json): Uint8Array => {
   if (ArrayBuffer.isView(data)) return new Uint8Array(data.buffer, data.byteOffset, data.byteLength);
   if (data instanceof ArrayBuffer) return new Uint8Array(data);
@@ -27,8 +49,8 @@ export const toBytes = (data: Uint8Array | Json): Uint8Array => {
 
 /** A stream whose members exchange game data. */
 export class DataStream<E extends MatchEvents & Record<keyof E, unknown[]>> extends Stream<E> {
-  private readonly byOpCode = new Emitter<Record<string, [MatchDataEvent]>>();
-  private readonly heard = new Set<string>(); // the op codes that have had a listener, or "*" for all
+  private readonly byKey = new Emitter<Record<string, [MatchDataEvent]>>();
+  private readonly heard = new Set<string>(); // the keys that have had a listener, or "*" for all
   /** @internal */
   protected early: MatchDataEvent[] = [];
 
@@ -49,8 +71,7 @@ export class DataStream<E extends MatchEvents & Record<keyof E, unknown[]>> exte
 
   /** Adds a listener for JSON data with one op code. Data that is not JSON goes to the client's "error" event. */
   onJson<T>(opCode: Int64, listener: (value: T, data: MatchDataEvent) => void): () => void {
-    queueMicrotask(() => this.release());
-    return this.byOpCode.on(String(opCode), (data) => {
+    return this.onKey(String(opCode), (data) => {
       let value: T;
       try {
         value = JSON.parse(decoder.decode(data.data) || "null") as T;
@@ -61,21 +82,35 @@ export class DataStream<E extends MatchEvents & Record<keyof E, unknown[]>> exte
     });
   }
 
+  /** @internal */
+  protected onKey(key: string, listener: (data: MatchDataEvent) => void): () => void {
+    queueMicrotask(() => this.release());
+    return this.byKey.on(key, listener);
+  }
+
+  /**
+   * Returns the key that selects the listeners for some data.
+   * @internal
+   */
+  protected keyOf(data: MatchDataEvent): string {
+    return String(data.opCode);
+  }
+
   /** Delivers the early messages that have a listener now. */
   private release(): void {
-    for (const key of this.byOpCode.names) this.heard.add(key);
+    for (const key of this.byKey.names) this.heard.add(key);
     if (this.hasListener("data")) this.heard.add("*");
     for (const data of this.early.splice(0)) this.dispatch(data);
   }
 
   private dispatch(data: MatchDataEvent): void {
-    const key = String(data.opCode);
+    const key = this.keyOf(data);
     if (this.heard.has("*") || this.heard.has(key)) {
       (this as Stream<MatchEvents>).emit("data", data);
-      this.byOpCode.emit(key, data);
+      this.byKey.emit(key, data);
     } else if (this.early.push(data) > WAITING_MAX) {
       // Frequent messages make room, so that they do not displace one that is sent only once.
-      const oldest = this.early.findIndex(({ opCode }) => opCode === data.opCode);
+      const oldest = this.early.findIndex((other) => this.keyOf(other) === key);
       this.early.splice(oldest < WAITING_MAX ? oldest : 0, 1);
     }
   }
@@ -117,13 +152,22 @@ export interface SharedEvents<S> extends MatchEvents {
 const FIRST_FRAME_WITHIN = 30_000;
 const isFrame = ({ opCode }: MatchDataEvent): boolean => opCode === OP_JSON || opCode === OP_BINARY;
 
-/** A relayed or authoritative match. S is the game's interface with a member for each shared part. */
-export class Match<S = object> extends DataStream<SharedEvents<S>> {
+/**
+ * A relayed or authoritative match. S has a member for each shared part, M for each named message that a player sends,
+ * and E for each that the server sends.
+ */
+export class Match<S = object, M extends MessageTypes = AnyMessages, E = AnyEvents> extends DataStream<
+  SharedEvents<S>
+> {
   /** An authoritative match's label when this player joined. */
   label = "";
   /** @internal */
   readonly realTime = true;
 
+  /** @internal */
+  opening?: Promise<this>;
+
+  private readonly named = new WeakMap<MatchDataEvent, Named>();
   private shares = false;
   private readonly replica = new Replica<S>((data) => this.shares && this.send(OP_BINARY, data));
   private readonly arrived = new Alarm();
@@ -142,6 +186,22 @@ export class Match<S = object> extends DataStream<SharedEvents<S>> {
   time(): number {
     if (!this.replica.copy) throw new ThrongError("FAILED_PRECONDITION", "the match shares no state");
     return this.replica.timeline.arriving(now()) + this.roundTrip / 2;
+  }
+
+  /**
+   * Sends a named message to the handler, or else data with an op code. Old game data is useless, so none is queued or
+   * resent: the result is false if it was dropped. If the handler rejects a message, the client reports an "error".
+   */
+  override send<K extends keyof M & string>(name: K, ...data: M[K]): boolean;
+  override send(opCode: Int64, data?: Uint8Array | Json, to?: readonly string[]): boolean;
+  override send(kind: string | Int64, ...[data, to]: unknown[]): boolean {
+    if (typeof kind === "string") return super.send(OP_NAMED, encodeNamed(kind, data));
+    return super.send(kind, data as Json, to as string[]);
+  }
+
+  /** Adds a listener for the handler's messages with one name. Up to 1,024 messages wait for their listeners. */
+  onMessage<K extends keyof E & string>(name: K, listener: (data: E[K]) => void): () => void {
+    return this.onKey(`name ${name}`, (data) => listener(this.named.get(data)!.data as E[K]));
   }
 
   /** Reports the items of a collection, starting with those it has now. Returns a function that stops this. */
@@ -168,6 +228,27 @@ export class Match<S = object> extends DataStream<SharedEvents<S>> {
       first = undefined;
       remove();
     };
+  }
+
+  /** @internal */
+  override open(): Promise<this> {
+    return (this.opening = super.open());
+  }
+
+  /** @internal */
+  protected override keyOf(data: MatchDataEvent): string {
+    const message = this.named.get(data);
+    return message ? `name ${message.name}` : super.keyOf(data);
+  }
+
+  /** @internal */
+  override receive(push: Push): void {
+    if (push.name === "match.data" && push.body.opCode === OP_NAMED && !push.body.sender) {
+      const message = decodeNamed(push.body.data);
+      if (message?.error !== undefined) return this.session.error(rejection(message));
+      if (message) this.named.set(push.body, message);
+    }
+    super.receive(push);
   }
 
   /** @internal */

@@ -1,7 +1,8 @@
 import { ThrongError, toError } from "./errors.ts";
-import { DataStream, type MatchEvents } from "./match.ts";
+import { DataStream, type MatchEvents, type MatchOf, type PlayOptions } from "./match.ts";
 import type { Ticket } from "./matchmaker.ts";
 import type { CallOptions } from "./operation.ts";
+import { play } from "./play.ts";
 import type { MatchmakerMatched, PartyMember, PartyState, Push } from "./protocol.gen.ts";
 import type { Session } from "./session.ts";
 import type { Member } from "./stream.ts";
@@ -18,6 +19,8 @@ export interface PartyEvents extends MatchEvents {
   settings: [settings: PartySettings];
   /** The leader has entered the party into matchmaking. The result is the client's "matched" event. */
   queued: [ticket: string];
+  /** A member has called play, so all members have seats for 15 seconds. Take yours with the client's play. */
+  seated: [name: string, options: { code: string }];
 }
 
 const ENDINGS = {
@@ -98,6 +101,11 @@ export class Party extends DataStream<PartyEvents> {
     return this.session.matchmaker.find(ticket, options, this.id);
   }
 
+  /** Is like the client's play, but gets seats for all members in one match. They get the "seated" event. */
+  play<H = object>(name: string, options?: PlayOptions): Promise<MatchOf<H>> {
+    return play(this.session, name, options, this.id) as Promise<MatchOf<H>>;
+  }
+
   private answered(session: string): void {
     this.requests = this.requests.filter((player) => player.session !== session);
     this.unpushed = this.unpushed.filter((other) => other !== session);
@@ -165,6 +173,7 @@ export class Party extends DataStream<PartyEvents> {
     if (push.name === "presence.entered") return; // it may concern a cancelled join
     if (push.name === "party.ended") return this.end(ENDINGS[push.body.why]());
     if (push.name === "matchmaker.queued") return this.emit("queued", push.body.ticket);
+    if (push.name === "match.seated") return this.emit("seated", push.body.module, { code: push.body.code });
     if (push.name === "party.updated") this.setSettings(push.body);
     else if (push.name === "party.led") this.setLeader(push.body.member.session);
     else if (push.name === "party.asked") this.addRequest(push.body.member);

@@ -94,12 +94,18 @@ export type Reason =
   | "group.name_taken"
   /** The job has finished, or another node has taken it over. */
   | "job.lost"
+  /** The players have seats in different matches, which they must leave first. */
+  | "match.apart"
   /** The match's handler has failed, or its server was lost: see the server's log. */
   | "match.failed"
   /** The match has finished. */
   | "match.finished"
+  /** The match is full, or admits no more players. */
+  | "match.full"
   /** The player was removed from the match. */
   | "match.kicked"
+  /** The match has no seat for this player: it is full or locked, or needs its code. */
+  | "match.no_seat"
   /** The match was ended because its server is stopping. */
   | "match.terminated"
   /** The matchmaker is full: add the ticket later. */
@@ -472,6 +478,51 @@ function writeAuthoritativeJoinRequest(w: Writer, v: AuthoritativeJoinRequest): 
   if (n > 2) w.field("paced").bool(v.paced ?? false);
 }
 
+/** Holds the id of the match in which the players have seats. */
+export interface AuthoritativePlayReply {
+  id: string;
+}
+
+function readAuthoritativePlayReply(r: Reader): AuthoritativePlayReply {
+  const n = r.array(1);
+  const value: AuthoritativePlayReply = {
+    id: r.id(),
+  };
+  r.skip(n - 1);
+  return value;
+}
+
+/**
+* Finds an open match or creates one, and reserves seats in it for 15 seconds. `players` who have a
+ * seat get that match again. Join it next.
+ */
+export interface AuthoritativePlayRequest {
+  /** Name of the handler. */
+  module: string;
+  /** Players who give the same code meet; case and spaces do not count. */
+  code?: string;
+  /** A JSON object for the handler, if the match is created. */
+  params?: Json;
+  /** Seats all members of the caller's party together. */
+  party?: string | null;
+  /** For backends: the players to seat together. */
+  users?: readonly string[];
+  /** For backends: a match not to choose, even if the players have seats there. */
+  except?: string | null;
+}
+
+function writeAuthoritativePlayRequest(w: Writer, v: AuthoritativePlayRequest): void {
+  checkNames(v, "module code params party users except");
+  const n = v.except !== undefined ? 6 : v.users !== undefined ? 5 : v.party !== undefined ? 4 : v.params !== undefined ? 3 : v.code !== undefined ? 2 : 1;
+  w.array(n);
+  w.field("module").string(v.module);
+  if (n > 1) w.field("code").string(v.code ?? "");
+  if (n > 2) w.field("params").json(v.params ?? "");
+  if (n > 3) v.party == null ? w.nil() : w.field("party").id(v.party);
+  if (n > 4) w.field("users").list(v.users ?? [], (x) => w.id(x));
+  if (n > 5) v.except == null ? w.nil() : w.field("except").id(v.except);
+}
+
 /** Is a session in a match. */
 export interface AuthoritativePlayer {
   session: string;
@@ -487,6 +538,26 @@ function readAuthoritativePlayer(r: Reader): AuthoritativePlayer {
     username: r.string(),
   };
   r.skip(n - 3);
+  return value;
+}
+
+/** Tells a party that its members have seats in a match. */
+export interface AuthoritativeSeatedEvent {
+  stream: StreamId;
+  match: string;
+  module: string;
+  code: string;
+}
+
+function readAuthoritativeSeatedEvent(r: Reader): AuthoritativeSeatedEvent {
+  const n = r.array(4);
+  const value: AuthoritativeSeatedEvent = {
+    stream: r.stream(),
+    match: r.id(),
+    module: r.string(),
+    code: r.string(),
+  };
+  r.skip(n - 4);
   return value;
 }
 
@@ -3886,6 +3957,8 @@ export type Push =
   | { name: "party.asked"; body: PartyMemberEvent }
   /** Sent to all members, or the affected session. */
   | { name: "party.ended"; body: PartyEndedEvent }
+  /** Sent to all on the stream. */
+  | { name: "match.seated"; body: AuthoritativeSeatedEvent }
   /** Sent to one player's sessions on the match's stream. */
   | { name: "turn.changed"; body: TurnView }
   /** Sent to each matched player, until confirmed. */
@@ -3911,6 +3984,7 @@ export const PUSHES: Record<number, (r: Reader) => [Push, StreamId?]> = {
   0x0de3: (r) => { const body = readPartyMemberEvent(r); return [{ name: "party.led", body }, `party:${body.party}`]; },
   0x0de4: (r) => { const body = readPartyMemberEvent(r); return [{ name: "party.asked", body }, `party:${body.party}`]; },
   0x0de5: (r) => { const body = readPartyEndedEvent(r); return [{ name: "party.ended", body }, `party:${body.party}`]; },
+  0x20e1: (r) => { const body = readAuthoritativeSeatedEvent(r); return [{ name: "match.seated", body }, body.stream]; },
   0x21e1: (r) => { const body = readTurnView(r); return [{ name: "turn.changed", body }, `match:${body.match}`]; },
   0x22e1: (r) => { const body = readMatchmakerMatched(r); return [{ name: "matchmaker.matched", body }]; },
   0x22e2: (r) => { const body = readMatchmakerQueued(r); return [{ name: "matchmaker.queued", body }, `party:${body.party}`]; },
@@ -4249,6 +4323,11 @@ export const MATCH_JOIN: Operation<AuthoritativeJoinRequest, AuthoritativeJoinRe
 /** @internal */
 export const MATCH_GET: Operation<AuthoritativeGetRequest, DirectoryEntry> = {
   name: "match.get", kind: 0x2004, mode: "read", write: writeAuthoritativeGetRequest, read: readDirectoryEntry,
+};
+
+/** @internal */
+export const MATCH_PLAY: Operation<AuthoritativePlayRequest, AuthoritativePlayReply> = {
+  name: "match.play", kind: 0x2005, mode: "repeatable", write: writeAuthoritativePlayRequest, read: readAuthoritativePlayReply,
 };
 
 /** @internal */
@@ -4705,6 +4784,12 @@ export class Operations {
     /** Asks for the directory entry of an authoritative match. */
     get: (request: AuthoritativeGetRequest, options?: CallOptions): Promise<DirectoryEntry> =>
       this.#send(MATCH_GET, request, options),
+    /**
+* Finds an open match or creates one, and reserves seats in it for 15 seconds. `players` who have a
+     * seat get that match again. Join it next.
+     */
+    play: (request: AuthoritativePlayRequest, options?: CallOptions): Promise<AuthoritativePlayReply> =>
+      this.#send(MATCH_PLAY, request, options),
   };
 
   readonly party = {

@@ -115,6 +115,35 @@ export class Reader {
     return list;
   }
 
+  /** Reads a game's own value, as JSON.parse would return it. Bytes become base64 text. */
+  any(depth: number): unknown {
+    const tag = this.peek();
+    if (depth < 0) this.fail("less nesting");
+    if (this.nil()) return null;
+    if (tag === 0xc2 || tag === 0xc3) return this.bool();
+    if (tag === 0xca || tag === 0xcb) return this.float();
+    if (tag >> 5 === 5 || (tag >= 0xd9 && tag <= 0xdb)) return this.string();
+    if (tag >= 0xc4 && tag <= 0xc6) return btoa(Array.from(this.bytes(), (b) => String.fromCharCode(b)).join(""));
+    if (tag >> 4 === 9 || tag === 0xdc || tag === 0xdd) return this.list(() => this.any(depth - 1));
+    if (tag >> 4 === 8 || tag === 0xde || tag === 0xdf) return this.object(depth - 1);
+    return this.number();
+  }
+
+  private float(): number {
+    const size = this.uint(1) === 0xca ? 4 : 8;
+    const view = new DataView(this.input.buffer, this.input.byteOffset + this.take(size), size);
+    return size === 4 ? view.getFloat32(0) : view.getFloat64(0);
+  }
+
+  private object(depth: number): object {
+    const tag = this.uint(1);
+    const entries: [string, unknown][] = [];
+    for (let n = tag >> 4 === 8 ? tag & 15 : this.uint(2 << (tag & 1)); n > 0; n--) {
+      entries.push([String(this.any(0)), this.any(depth)]);
+    }
+    return Object.fromEntries(entries); // keeps a key such as __proto__ as data
+  }
+
   /** Skips values of any type, such as the fields that a newer server has added. */
   skip(count: number): void {
     for (; count > 0; count--) {

@@ -74,6 +74,12 @@ export class Writer {
     return this.uint(4, Number(BigInt(value) >> 32n)).uint(4, Number(BigInt.asUintN(32, BigInt(value))));
   }
 
+  float(value: number): this {
+    const at = this.uint(1, 0xcb).grow(8);
+    new DataView(this.output.buffer).setFloat64(at, value);
+    return this;
+  }
+
   word(words: readonly string[], value: string): this {
     const index = words.indexOf(value);
     return index >= 0 ? this.number(index) : this.fail(`one of ${words.join(", ")}`, value);
@@ -144,8 +150,11 @@ export class Writer {
 
   /** Writes a msgpack map. */
   map(values: Record<string, string>): this {
-    const n = Object.keys(values).length;
-    return (n < 16 ? this.uint(1, 0x80 | n) : this.uint(1, 0xdf).uint(4, n)).entries(values);
+    return this.mapHeader(Object.keys(values).length).entries(values);
+  }
+
+  mapHeader(n: number): this {
+    return n < 16 ? this.uint(1, 0x80 | n) : this.uint(1, 0xdf).uint(4, n);
   }
 
   /** Writes an array of names and values in turn. */

@@ -154,11 +154,13 @@ class Player {
       direct: () => client.joinDirect(name),
       group: () => client.joinGroupChat(name),
       match: () => (name ? client.joinMatch(name, { metadata: { pass: option }, signal }) : client.createMatch()),
+      play: () => client.play(name, { code: option }),
+      partyPlay: () => this.joined.party.play(name, { code: option }),
       named: () => client.createMatch({ name }),
       party: () => (name ? client.joinParty(name, { signal }) : client.createParty({ open: option === "open" })),
       turn: () => client.joinTurnMatch(name),
     }[kind]();
-    kind = { direct: "room", group: "room", named: "match" }[kind] ?? kind;
+    kind = { direct: "room", group: "room", named: "match", play: "match", partyPlay: "match" }[kind] ?? kind;
     // The members come from the events, so that the suite checks those too.
     const members = new Map(stream.members.map((m) => [m.session, m.user]));
     stream.on("join", (m) => members.set(m.session, m.user));
@@ -171,6 +173,9 @@ class Player {
     stream.on("signal", (s) => emit(`signal ${s.content}`));
     stream.on("gone", (count) => emit(`gone ${count}`));
     stream.on("reset", (after) => emit(`reset ${after}`));
+    stream.on("seated", (name, { code }) => emit(`seated ${name} ${code}`));
+    for (const name of ["echo", "constructor"])
+      stream.onMessage?.(name, (d) => emit(`named ${name} ${JSON.stringify(d ?? null)}`));
     stream.on("data", (d) => emit(`${kind} data ${d.opCode} ${Buffer.from(d.data)}`));
     stream.on("shared", (now) => emit(`shared ${JSON.stringify(now)}`));
     stream.on("request", (player) => emit(`request ${player.session}`));
@@ -201,6 +206,7 @@ class Player {
   edit = (seq, text) => this.joined.room.update(Number(seq), text);
   signal = (text) => this.joined.room.signal(text);
   send = (kind, opCode, text) => this.joined[kind].send(BigInt(opCode), text);
+  tell = (name, data) => this.joined.match.send(name, JSON.parse(data));
   accept = (session) => this.joined.party.accept({ session });
   decline = (session) => this.joined.party.remove({ session });
   leading = () => this.joined.party.leading;

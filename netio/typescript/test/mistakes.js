@@ -7,7 +7,15 @@ const [address] = process.argv.slice(2);
 const client = await connect(address, { device: "the-careless-player" });
 await client.save("saves", "slot", { level: 3 });
 
+// An address may be relative to the page, if there is one.
+await assert.rejects(connect("/", { device: "the-relative-player" }), /is not a server's address/);
+globalThis.location = new URL(`http://${address}/game/index.html`);
+await (await connect("/", { device: "the-relative-player" })).close();
+
+const unnamed = await client.createMatch();
 for (const [mistake, message] of [
+  [() => client.play("race", { cod: "KJ4Q" }), /cod is unknown/],
+  [async () => unnamed.send("move", new Uint8Array(1)), /cannot hold binary data/],
   [() => client.save("saves", "slot", client.load("saves", "slot")), /await/],
   [() => client.save("saves", "slot", { items: new Map() }), /Map/],
   [() => client.friend.add({ name: "bob" }), /name is unknown/],

@@ -19,9 +19,9 @@ import (
 const typesHelp = `Write the TypeScript declarations of this version of Throng to DIR, which
 defaults to "types". Editors and tsc use them; the server does not need them.
 
-The command replaces nkruntime.d.ts and throng-test.d.ts in DIR. Run it again
-after upgrading Throng. In a project that came from Nakama, list DIR in
-tsconfig.json instead of the package nakama-runtime.`
+The command replaces nkruntime.d.ts, throng.d.ts and throng-test.d.ts in DIR.
+Run it again after upgrading Throng. In a project that came from Nakama, list DIR
+in tsconfig.json instead of the package nakama-runtime.`
 
 // typesDir is the default directory for the type declarations.
 const typesDir = "types"
@@ -29,7 +29,8 @@ const typesDir = "types"
 // declarations returns the content of each declaration file, by its path in dir.
 func declarations(dir string) map[string]string {
 	return map[string]string{filepath.Join(dir, nkruntime.FileName): nkruntime.Declarations,
-		filepath.Join(dir, "throng-test.d.ts"): harness.Declarations}
+		filepath.Join(dir, nkruntime.ModuleFileName): nkruntime.ModuleDeclarations,
+		filepath.Join(dir, "throng-test.d.ts"):       harness.Declarations}
 }
 
 // written is the JSON output of the commands that write files.
@@ -57,7 +58,7 @@ func newTypes() *cobra.Command {
 		if output == "json" {
 			return cli.PrintJSON(cmd.OutOrStdout(), written{paths})
 		}
-		_, err := fmt.Fprintln(cmd.OutOrStdout(), "wrote", strings.Join(paths, " and "))
+		_, err := fmt.Fprintln(cmd.OutOrStdout(), "wrote", strings.Join(paths, ", "))
 		return err
 	}
 	return cmd

@@ -168,7 +168,11 @@ func run(
 	if watch && c.Scripts.Dir != "" {
 		w = newWatcher(c, stdout, stderr)
 	}
-	logs := node.NewLogs(stderr, &c.Logs)
+	logConfig := c.Logs
+	if watch && logConfig.Format == "auto" {
+		logConfig.Format = logging.Readable
+	}
+	logs := node.NewLogs(stderr, &logConfig)
 	defer logs.Close()
 	slog.SetDefault(logs.Logger) // for libraries that use the default logger
 	if c.Scripts.Dir == "" && sources.IgnoresProject() {

@@ -2,6 +2,7 @@ package sdk_test
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strconv"
@@ -121,6 +122,7 @@ func (p *goPlayer) connect(a []string) (_ string, err error) {
 func (p *goPlayer) watch(kind string, s *client.Stream) {
 	for away := map[grid.SessionID]bool{}; ; {
 		e, err := s.Next(p.ctx)
+		message, isNamed := e.Named()
 		switch {
 		case err != nil:
 			if p.emit("%s close", kind); fault.Of(err).Reason != "" {
@@ -144,6 +146,12 @@ func (p *goPlayer) watch(kind string, s *client.Stream) {
 			p.emit("reset %d", e.After)
 		case e.Kind == client.Signaled:
 			p.emit("signal %s", e.Signal.Content)
+		case e.Kind == client.Seated:
+			p.emit("seated %s %s", e.Seats.Module, e.Seats.Code)
+		case isNamed && message.Error != "":
+			p.emit("error the match has rejected the message %q: %s", message.Name, message.Error)
+		case isNamed:
+			p.emit("named %s %s", message.Name, message.JSON())
 		case e.Kind == client.DataReceived:
 			p.emit("%s data %d %s", kind, e.Data.OpCode, e.Data.Data)
 		case e.Kind == client.SharedChanged:
@@ -182,6 +190,12 @@ func (p *goPlayer) join(ctx context.Context, kind, name, option string) (_ strin
 		p.match, err = p.CreateMatch(ctx)
 	case kind == "match":
 		p.match, err = p.JoinMatchWith(ctx, id(name), map[string]string{"pass": option})
+	case kind == "play":
+		kind = "match"
+		p.match, err = p.Play(ctx, name, client.PlayOptions{Code: option})
+	case kind == "partyPlay":
+		kind = "match"
+		p.match, err = p.party.Play(ctx, name, client.PlayOptions{Code: option})
 	case kind == "party" && name == "":
 		p.party, err = p.CreateParty(ctx, party.Settings{Open: option == "open", Size: 4})
 	case kind == "party":
@@ -298,6 +312,10 @@ func (p *goPlayer) runOnStream(do string, a []string) (string, error) {
 			return "true", p.party.Send(ctx, number(a[1]), []byte(a[2]))
 		}
 		return "true", p.match.Send(ctx, number(a[1]), []byte(a[2]))
+	case "tell":
+		var value any
+		_ = json.Unmarshal([]byte(a[1]), &value)
+		return "true", p.match.SendMessage(ctx, a[0], value)
 	case "accept", "decline":
 		session, _ := strconv.ParseUint(a[0], 16, 64)
 		if do == "accept" {

@@ -40,7 +40,8 @@ func TestGuides(t *testing.T) {
 	program.Must(t, os.Symlink(source+"/dist", dir+"/sdk"))
 	check := []string{source + "/node_modules/.bin/tsc", "--noEmit", "--strict", "--skipLibCheck", "--target", "es2022",
 		"--moduleResolution", "bundler", "--module", "es2022", "--moduleDetection", "force",
-		writeFile(t, dir, nkruntime.FileName, nkruntime.Declarations)}
+		writeFile(t, dir, nkruntime.FileName, nkruntime.Declarations),
+		writeFile(t, dir, nkruntime.ModuleFileName, nkruntime.ModuleDeclarations)}
 	cSharp := ""
 	for i, p := range page.All(t, program.Root(t)) {
 		code := map[string]string{}

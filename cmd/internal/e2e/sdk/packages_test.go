@@ -94,6 +94,12 @@ func TestJavaScriptMistakes(t *testing.T) {
 	program.Must(t, run(typeScriptDir, "node", "test/mistakes.js", addr))
 }
 
+func TestSmoothingFollowsJitter(t *testing.T) {
+	t.Parallel()
+	sdks[1].ready(t)
+	program.Must(t, run(typeScriptDir, "node", "test/smooth.js"))
+}
+
 func nuGetPackage(t *testing.T, feed string) {
 	project, installed := t.TempDir(), t.TempDir()
 	writeFile(t, project, "Game.csproj", `<Project Sdk="Microsoft.NET.Sdk">

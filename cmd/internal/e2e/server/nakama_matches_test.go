@@ -1,6 +1,7 @@
 package server_test
 
 import (
+	"encoding/base64"
 	"errors"
 	"os"
 	"path/filepath"
@@ -41,6 +42,25 @@ for name in ("join leave terminate signal"):gmatch("%S+") do
   M["match_" .. name] = function(_, _, _, state) return state end
 end
 return M`
+
+// TestNakamaNamedMessages checks that a Nakama socket gets a seat through server code, and exchanges JSON.
+func TestNakamaNamedMessages(t *testing.T) {
+	modules := t.TempDir()
+	const module = `return require("throng").define_match({state = function() return {} end,
+		messages = {add = function(match, player, n) match:send("sum", {n[1] + n[2]}) end}})`
+	program.Must(t, os.WriteFile(filepath.Join(modules, "adder.lua"), []byte(module), 0o600),
+		os.WriteFile(filepath.Join(modules, "index.js"), []byte(worldModule), 0o600))
+	addr, _ := program.Start(t, t.TempDir(), "--script-dir", modules, "--script-timeout=1m")
+	ann := openSocket(t, addr, "token="+login(t, addr, "custom-ann"))
+	id := firstID(ann.run(`nk.matchPlay('adder', [ctx.userId], 'a code')`))
+	ann.hears(`{"cid":"2","match_join":{"match_id":"`+id+`"}}`, `"cid":"2"`, `"self"`)
+	encode := func(text string) string { return base64.StdEncoding.EncodeToString([]byte(text)) }
+	for _, x := range [][2]string{{`["add", [1, 0.5]]`, `["sum",[1.5]]`},
+		{`["nope"]`, `["nope",null,"the match has no message with this name"]`}} {
+		ann.send(`{"match_data_send":{"match_id":"` + id + `","op_code":-4,"data":"` + encode(x[0]) + `"}}`)
+		ann.until(`"op_code":"-4"`, encode(x[1]))
+	}
+}
 
 // TestNakamaMatches checks that a match can have bots and use its stream, and that only a failure closes sockets.
 func TestNakamaMatches(t *testing.T) {

@@ -339,6 +339,10 @@ groups:
       - {limit: grid/share.NameBytesMax, bounds: "the name of a shared part", hit: the match fails}
       - {limit: grid/share.DepthMax, bounds: "levels of nesting in a shared part", hit: the match fails}
       - {limit: grid/share.DecimalsMax, bounds: "the decimals to which shared numbers are rounded", hit: the match fails}
+      - {limit: grid/named.NameBytesMax, bounds: "the name of a named message", hit: an error to its sender}
+      - {limit: grid/named.DepthMax, bounds: "levels of nesting in a named message", hit: an error to its sender}
+      - {limit: grid/lobby.CodeBytesMax, bounds: "the code of a match, without spaces", hit: INVALID_ARGUMENT}
+      - {limit: grid/lobby.SeatsPerSlotMax, bounds: "players who have found their match with play, per handler", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/authoritative.PlayersMax, bounds: "sessions in a match", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/authoritative.PlayerBytesMax, bounds: "the total size of a session's waiting messages of up to 16 KiB each, per 128 of match_inputs_max", hit: dropped and counted}
       - {limit: grid/authoritative.InputBytesMax, bounds: "the total size of all such messages in a match", hit: dropped and counted}

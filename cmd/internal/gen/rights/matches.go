@@ -62,6 +62,17 @@ func matches() []rule {
 			return &authoritative.JoinRequest{ID: s.lobby}
 		}),
 	}, {
+		what: "find or create a match that the game offers, and get a seat",
+		may:  own | other, sdk: "SeatPlayers", idle: true,
+		ask: ask(authoritative.Play, func(*fixture) *authoritative.PlayRequest {
+			return &authoritative.PlayRequest{Module: "lobby"}
+		}),
+	}, {
+		what: "reserve seats in a match for other players", may: backend, idle: true,
+		ask: ask(authoritative.Play, func(s *fixture) *authoritative.PlayRequest {
+			return &authoritative.PlayRequest{Module: "lobby", Users: []grid.ID{s.user}}
+		}),
+	}, {
 		what: "read an authoritative match's label", may: anyone, shows: "the lobby",
 		ask: ask(authoritative.Get, func(s *fixture) *authoritative.GetRequest {
 			return &authoritative.GetRequest{ID: s.lobby}

@@ -36,7 +36,8 @@ var types = map[string]string{
 }
 
 // unordered lists the operations that have an effect, but need not wait for earlier ones.
-var unordered = []string{"function.call", "chat.signal", "match.send", "event.publish"}
+var unordered = []string{"function.call", "chat.signal", "match.send", "match.play",
+	"event.publish"}
 
 // typeNames lists the structs and enums whose derived names would be unclear or taken. An enum is
 // identified by its words.

@@ -1,4 +1,4 @@
-// Command modules is the game's server code, which also builds as a plugin for Nakama.
+// Command modules is the game's server code.
 package main
 
 import (
@@ -19,7 +19,6 @@ func InitModule(ctx context.Context, _ runtime.Logger, _ *sql.DB, nk runtime.Nak
 		initializer.RegisterRpc("greet", greet),
 		initializer.RegisterBeforeUpdateAccount(checkDisplayName),
 		initializer.RegisterMatch("race", newRace),
-		initializer.RegisterMatchmakerMatched(startRace),
 	)
 }
 

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/thronggrid/throng/cmd/servertest"
-	"github.com/thronggrid/throng/grid/matchmaker"
 	"github.com/thronggrid/throng/netio/client"
 )
 
@@ -59,18 +58,13 @@ func TestRedLightSetsAPlayerBackOnce(t *testing.T) {
 	}
 }
 
-func TestMatchedPlayersRace(t *testing.T) {
+func TestTwoPlayersRace(t *testing.T) {
 	s, ctx := servertest.Start(t, InitModule), t.Context()
 	players := []*client.Client{s.Player(t, "ada"), s.Player(t, "bo")}
-	for _, p := range players {
-		_, err := p.AddTicket(ctx, matchmaker.Ticket{Min: 2, Max: 2})
-		must(t, err)
-	}
 	var match *client.Match
 	for _, p := range players {
-		found, err := p.Matched(ctx)
-		must(t, err)
-		match, err = p.JoinMatch(ctx, found.Match)
+		var err error
+		match, err = p.Play(ctx, "race", client.PlayOptions{})
 		must(t, err)
 	}
 	if _, err := s.Player(t, "cy").JoinMatch(ctx, match.ID()); err == nil {
@@ -84,7 +78,7 @@ func TestMatchedPlayersRace(t *testing.T) {
 		_, err := match.Next(ctx)
 		must(t, cmp.Or(err, match.Shared().Decode(&seen)))
 		if seen.Race.Light == "green" {
-			must(t, match.Send(ctx, opStep, nil))
+			must(t, match.SendMessage(ctx, "step", nil))
 		}
 	}
 }

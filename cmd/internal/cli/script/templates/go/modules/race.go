@@ -5,6 +5,7 @@ import (
 	"context"
 	"database/sql"
 	"encoding/json"
+	"errors"
 	"math/rand/v2"
 	"time"
 
@@ -18,7 +19,7 @@ const (
 	goal, penalty = 50, 5
 	tickRate      = 10             // ticks per second
 	idleLimit     = 120 * tickRate // ticks without a step, after which the match ends
-	opStep        = 1              // the op code of a client's message
+	seats         = 2
 )
 
 type runner struct {
@@ -29,9 +30,8 @@ type runner struct {
 type state struct {
 	Light, Winner string             // the light is "off" until all players have joined
 	Runners       map[string]*runner // by user id, for each player who has joined
-	Invited       map[string]bool
-	ChangeAt      int64 // the time at which the light changes, in milliseconds
-	SteppedAt     int64 // the tick of the last step
+	ChangeAt      int64              // the time at which the light changes, in milliseconds
+	SteppedAt     int64              // the tick of the last step
 }
 
 func (s *state) setLight(light string, seconds float64) {
@@ -57,21 +57,16 @@ func (s *state) step(tick int64, user string) {
 	if s.Light == "off" || r.Caught || s.Winner != "" {
 		return
 	}
-	if s.SteppedAt = tick; s.Light == "red" {
-		r.Caught, r.Steps = true, max(0, r.Steps-penalty)
-	} else if r.Steps++; r.Steps == goal {
+	s.SteppedAt = tick
+	if s.Light == "red" {
+		r.Caught = true
+		r.Steps = max(0, r.Steps-penalty)
+		return
+	}
+	r.Steps++
+	if r.Steps == goal {
 		s.Winner = user
 	}
-}
-
-// The matchmaker calls startRace when it has found players, and sends them the match id.
-func startRace(ctx context.Context, _ runtime.Logger, _ *sql.DB, nk runtime.NakamaModule,
-	entries []runtime.MatchmakerEntry) (string, error) {
-	var invited []string
-	for _, entry := range entries {
-		invited = append(invited, entry.GetPresence().GetUserId())
-	}
-	return nk.MatchCreate(ctx, "race", map[string]any{"invited": invited})
 }
 
 // race is an authoritative match: clients send their input, and this code decides what happens.
@@ -84,37 +79,54 @@ func newRace(
 }
 
 func (race) MatchInit(_ context.Context, _ runtime.Logger, _ *sql.DB, _ runtime.NakamaModule,
-	params map[string]any) (any, int, string) {
-	s := &state{Light: "off", Runners: map[string]*runner{}, Invited: map[string]bool{}}
-	invited, _ := params["invited"].([]string)
-	for _, user := range invited {
-		s.Invited[user] = true
+	_ map[string]any) (any, int, string) {
+	return &state{Light: "off", Runners: map[string]*runner{}}, tickRate, ""
+}
+
+// Players can find and create races with play.
+func (race) MatchOffered() bool   { return true }
+func (race) MatchMaxPlayers() int { return seats }
+
+// receive handles a player's named message.
+func (s *state) receive(tick int64, input runtime.MatchData) (name string, _ error) {
+	m, err := golang.ReadMessage(input) // m.Decode would fill a struct with its data
+	if err != nil {
+		return m.Name, err
 	}
-	return s, tickRate, "waiting"
+	if m.Name != "step" {
+		return m.Name, errors.New("the match has no message with this name")
+	}
+	s.step(tick, input.GetUserId())
+	return m.Name, nil
 }
 
 func (race) MatchJoinAttempt(_ context.Context, _ runtime.Logger, _ *sql.DB, _ runtime.NakamaModule,
-	_ runtime.MatchDispatcher, _ int64, s any, p runtime.Presence,
+	_ runtime.MatchDispatcher, _ int64, s any, _ runtime.Presence,
 	_ map[string]string) (any, bool, string) {
-	return s, s.(*state).Invited[p.GetUserId()], "You are not in this race."
+	return s, true, ""
 }
 
 func (race) MatchJoin(_ context.Context, _ runtime.Logger, _ *sql.DB, _ runtime.NakamaModule,
-	d runtime.MatchDispatcher, _ int64, current any, presences []runtime.Presence) any {
+	d runtime.MatchDispatcher, tick int64, current any, presences []runtime.Presence) any {
 	s := current.(*state)
 	for _, p := range presences {
 		s.Runners[p.GetUserId()] = cmp.Or(s.Runners[p.GetUserId()], new(runner))
 	}
-	if s.Light == "off" && len(s.Runners) == len(s.Invited) {
+	if s.Light == "off" && len(s.Runners) == seats {
+		// Nobody takes the seat of a player who leaves.
+		_ = d.(golang.LockDispatcher).MatchLock(true)
+		s.SteppedAt = tick
 		s.setLight("red", 2)
-		_ = d.MatchLabelUpdate("running")
 	}
 	return s
 }
 
-// A player who leaves keeps the steps, and may join again.
+// A race ends if its only player leaves before the start.
 func (race) MatchLeave(_ context.Context, _ runtime.Logger, _ *sql.DB, _ runtime.NakamaModule,
 	_ runtime.MatchDispatcher, _ int64, s any, _ []runtime.Presence) any {
+	if s.(*state).Light == "off" {
+		return nil
+	}
 	return s
 }
 
@@ -126,9 +138,12 @@ func (race) MatchLoop(ctx context.Context, log runtime.Logger, _ *sql.DB, nk run
 	}
 	moved := map[string]bool{} // Each player gets one step per tick.
 	for _, m := range messages {
-		if user := m.GetUserId(); m.GetOpCode() == opStep && !moved[user] {
-			moved[user] = true
-			s.step(tick, user)
+		if moved[m.GetUserId()] {
+			continue
+		}
+		moved[m.GetUserId()] = true
+		if name, err := s.receive(tick, m); err != nil {
+			_ = golang.RejectMessage(d, m, name, err)
 		}
 	}
 

@@ -1,6 +1,5 @@
 local nk = require("nakama")
 local players = require("players")
-local race = require("race")
 
 nk.run_once(function()
   -- Only server code can write to this leaderboard. It keeps the best scores, and shows ranks.
@@ -9,4 +8,3 @@ end)
 
 nk.register_rpc(players.greet, "greet")
 nk.register_req_before(players.check_display_name, "UpdateAccount")
-nk.register_matchmaker_matched(race.start)

@@ -1,13 +1,12 @@
 local nk, test = require("nakama"), require("throng.test")
-local players, race = require("players"), require("race")
+local players = require("players")
+
+local GOAL, PENALTY = 50, 5
 
 -- This code runs before each case, on an empty server.
 local ada, bo = test.player("ada"), test.player("bo")
-test.queue(ada)
-test.queue(bo)
-local match = test.matched(ada).match_id
-test.join(match, ada)
-test.join(match, bo)
+local match = test.play("race", ada)
+test.play("race", bo)
 
 -- Runs ticks until the light has this colour, and will keep it for the next tick.
 local function wait_for(light)
@@ -21,13 +20,13 @@ end
 local function run(player, light, steps)
   for _ = 1, steps do
     wait_for(light)
-    test.send(match, player, race.STEP)
+    test.send(match, player, "step")
     test.tick(match)
   end
 end
 
 test.case("the first to reach the goal wins", function()
-  run(ada, "green", race.GOAL)
+  run(ada, "green", GOAL)
   test.equal(test.shared(match, bo).race.winner, ada)
   local records = nk.leaderboard_records_list(players.LEADERBOARD, {}, 10)
   test.equal({#records, records[1].username, records[1].score}, {1, "ada", 1})
@@ -35,22 +34,22 @@ end)
 
 test.case("a player gets one step per tick", function()
   wait_for("green")
-  test.send(match, ada, race.STEP)
-  test.send(match, ada, race.STEP)
+  test.send(match, ada, "step")
+  test.send(match, ada, "step")
   test.tick(match)
   test.equal(test.shared(match, bo).runners[ada].steps, 1)
 end)
 
 test.case("a red light sets a player back once", function()
-  run(ada, "green", 2 * race.PENALTY)
+  run(ada, "green", 2 * PENALTY)
   run(ada, "red", 2)
-  test.equal(test.shared(match, bo).runners[ada].steps, race.PENALTY)
+  test.equal(test.shared(match, bo).runners[ada].steps, PENALTY)
   assert(test.shared(match, ada).greenAt and not test.shared(match, bo).greenAt)
 end)
 
-test.case("others cannot join", function()
-  local joined, err = pcall(test.join, match, test.player("cy"))
-  assert(not joined and err:find("You are not in this race."))
+test.case("others get another race", function()
+  test.leave(match, bo)
+  assert(test.play("race", test.player("cy")) ~= match)
 end)
 
 test.case("an idle race ends", function()

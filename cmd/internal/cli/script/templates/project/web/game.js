@@ -2,7 +2,6 @@
 // The SDK keeps match.shared current, also after a lost connection, so there is no code for that here.
 /* global Throng */
 
-const STEP = 1; // The op code of a step.
 const CALLS = { off: "Waiting for the other player…", green: "Run!", yellow: "Careful…", red: "Stop!" };
 
 // For a cluster, open index.html?nodes=127.0.0.1:7400,127.0.0.1:7410,127.0.0.1:7420.
@@ -34,7 +33,7 @@ async function main() {
 async function findRace() {
   await client.account.displayName({ name: $("name").value });
   $("status").textContent = "Looking for an opponent…";
-  return client.findMatch();
+  return client.play("race");
 }
 
 // Joins a match, plays it to the end, and offers the next one.
@@ -44,7 +43,7 @@ async function play(join) {
   $("lanes").replaceChildren();
   try {
     match = await join();
-    $("step").onclick = () => match.send(STEP);
+    $("step").onclick = () => match.send("step");
     $("step").disabled = false;
     match.each((s) => s.runners, { add: (_, user) => addLane(user), remove: (_, user) => $(user).remove() });
     match.on("shared", ({ race }) => ($("light").className = race.winner ? "off" : race.light));

@@ -1,15 +1,12 @@
 import test from "throng/test";
 import { LEADERBOARD } from "./players";
-import { GOAL, PENALTY, STEP } from "./race";
+import { GOAL, PENALTY } from "./race";
 
 // This code runs before each case, on an empty server.
 const ada = test.player("ada");
 const bo = test.player("bo");
-test.queue(ada);
-test.queue(bo);
-const match = test.matched(ada)!.matchId;
-test.join(match, ada);
-test.join(match, bo);
+const match = test.play("race", ada);
+test.play("race", bo);
 
 // Runs ticks until the light has this colour, and will keep it for the next tick.
 function waitFor(light: string) {
@@ -23,7 +20,7 @@ function waitFor(light: string) {
 function run(player: string, light: string, steps: number) {
   for (let i = 0; i < steps; i++) {
     waitFor(light);
-    test.send(match, player, STEP);
+    test.send(match, player, "step");
     test.tick(match);
   }
 }
@@ -37,8 +34,8 @@ test.case("the first to reach the goal wins", () => {
 
 test.case("a player gets one step per tick", () => {
   waitFor("green");
-  test.send(match, ada, STEP);
-  test.send(match, ada, STEP);
+  test.send(match, ada, "step");
+  test.send(match, ada, "step");
   test.tick(match);
   test.equal(test.shared(match, bo).runners[ada].steps, 1);
 });
@@ -50,9 +47,9 @@ test.case("a red light sets a player back once", () => {
   test.ok(test.shared(match, ada).greenAt && !test.shared(match, bo).greenAt);
 });
 
-test.case("others cannot join", () => {
-  const error = test.throws(() => test.join(match, test.player("cy")));
-  test.equal(error.message, "You are not in this race.");
+test.case("others get another race", () => {
+  test.leave(match, bo);
+  test.ok(test.play("race", test.player("cy")) !== match);
 });
 
 test.case("an idle race ends", () => {

@@ -1,0 +1,248 @@
+package authoritative
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/core/push"
+	"github.com/thronggrid/throng/grid/core/rate"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/friend"
+	"github.com/thronggrid/throng/grid/lobby"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/party"
+)
+
+// PlayRequest finds an open match or creates one, and reserves seats in it for 15 seconds. Players
+// who have a seat get that match again. Join it next.
+//
+//codec:generate request read=readPlay required=1
+type PlayRequest struct {
+	Module string  `sdk:"required"` // name of the handler
+	Code   string  // players who give the same code meet; case and spaces do not count
+	Params string  `sdk:"json"`  // a JSON object for the handler, if the match is created
+	Party  grid.ID `codec:"nil"` // seats all members of the caller's party together
+	// for backends: the players to seat together
+	Users []grid.ID `codec:"max=PlayersMax,of=users"`
+	// for backends: a match not to choose, even if the players have seats there
+	Except grid.ID `codec:"nil"`
+}
+
+func (r *PlayRequest) validate() error {
+	isObject := strings.HasPrefix(strings.TrimSpace(r.Params), "{") && json.Valid([]byte(r.Params))
+	if r.Params != "" && !isObject {
+		return fault.New(fault.InvalidArgument, "the params must be a JSON object")
+	}
+	return checkSize("a module's name", len(r.Module), ModuleBytesMax)
+}
+
+// PlayReply holds the id of the match in which the players have seats.
+//
+//codec:generate append=appendPlayReply decode=decodePlayReply
+type PlayReply struct{ ID grid.ID }
+
+// SeatedEvent tells a party that its members have seats in a match.
+//
+//codec:generate append=.append decode=DecodeSeatedEvent
+type SeatedEvent struct {
+	Key    string `is:"stream"`
+	Match  grid.ID
+	Module string
+	Code   string
+}
+
+// A player may create this many matches at once, and then one at each interval.
+const (
+	createBurstMax = 20
+	createInterval = 3 * time.Second
+)
+
+// refusalsMax is how many matches may refuse the players before they get a new one.
+const refusalsMax = 8
+
+// seeker is a PlayRequest in progress.
+type seeker struct {
+	gateway
+	host    *Host
+	request lobby.Request
+	create  CreateRequest
+}
+
+func (g gateway) play(ctx context.Context, c *grid.Caller, r *PlayRequest) (PlayReply, error) {
+	s, err := g.newSeeker(ctx, c, r)
+	if err != nil {
+		return PlayReply{}, err
+	}
+	id, err := s.find(ctx)
+	if err == nil && r.Party != (grid.ID{}) && g.Gateways != nil {
+		key := party.Key(r.Party)
+		e := SeatedEvent{key, id, r.Module, r.Code}
+		push.Sender{Gateways: g.Gateways}.Stream([]byte(key), KindSeated, e.append(nil))
+	}
+	return PlayReply{id}, err
+}
+
+// local lets play reach the parts of a Host that grid.Matches, a released interface, does not have.
+func (h *Host) local() *Host { return h }
+
+// newSeeker checks a request.
+func (g gateway) newSeeker(ctx context.Context, c *grid.Caller, r *PlayRequest) (*seeker, error) {
+	hosted, is := g.Matches.(interface{ local() *Host })
+	if !is || hosted.local().Rules == nil {
+		return nil, errNoHosts
+	}
+	host := hosted.local()
+	key, err := lobby.Key(r.Module, r.Code)
+	err = cmp.Or(g.RequireLevel(lobby.Level, "match.play"), err, c.Limits.CheckData(len(r.Params)))
+	if err != nil {
+		return nil, err
+	}
+	rules, found := host.Rules(r.Module)
+	if !found || !rules.Offered && !c.Server {
+		return nil, fault.New(fault.NotFound, "the game offers no match named %q", r.Module)
+	}
+	users, err := g.usersOf(ctx, c, r)
+	if err != nil {
+		return nil, err
+	}
+	if len(users) > rules.size() {
+		return nil, fault.New(fault.InvalidArgument, "%d players do not fit into a match for %d",
+			len(users), rules.size())
+	}
+	return &seeker{gateway: g, host: host,
+		request: lobby.Request{Lobby: key, Users: users, Skip: []grid.ID{r.Except},
+			Size: rules.size()},
+		create: CreateRequest{Module: r.Module, Params: cmp.Or(r.Params, "{}")}}, nil
+}
+
+// usersOf returns the users who need seats, in order.
+func (g gateway) usersOf(ctx context.Context, c *grid.Caller, r *PlayRequest) ([]grid.ID, error) {
+	users := slices.Clone(r.Users)
+	if !c.Server {
+		if len(users) > 0 || r.Except != (grid.ID{}) {
+			return nil, fault.New(fault.PermissionDenied, "only backends may set users and except")
+		}
+		users = append(users, c.User)
+	}
+	if r.Party != (grid.ID{}) {
+		p, err := call.Do(ctx, g.Calls, *c, party.Get, &party.Request{Party: r.Party})
+		if err != nil {
+			return nil, err
+		}
+		for _, m := range p.Members {
+			users = append(users, m.User)
+		}
+	}
+	if len(users) == 0 || slices.Contains(users, grid.ID{}) {
+		return nil, fault.New(fault.InvalidArgument, "name the users or the party to seat")
+	}
+	slices.SortFunc(users, compareIDs)
+	return slices.Compact(users), nil
+}
+
+// find asks the lobby for a match until one confirms the seats.
+func (s *seeker) find(ctx context.Context) (grid.ID, error) {
+	for refusals := 0; ; refusals++ {
+		s.request.Fresh = refusals >= refusalsMax
+		a, err := s.assign(ctx)
+		if err != nil {
+			return grid.ID{}, err
+		}
+		err = s.confirm(ctx, a)
+		if err == nil || fault.Of(err).Unknown || ctx.Err() != nil {
+			return a.Match, err // a retry gets the same seats
+		}
+		ended := errors.Is(err, errEnded)
+		refused := errors.Is(err, lobby.ErrFull) || errors.Is(err, friend.ErrApart)
+		released := lobby.Release(ctx, s.Calls, lobby.Refusal{Lobby: s.request.Lobby,
+			Match: a.Match, Users: s.request.Users, Ended: ended})
+		if !ended && !refused || released != nil || s.request.Fresh {
+			return grid.ID{}, cmp.Or(released, hideBlock(err))
+		}
+		s.request.Skip = append(s.request.Skip, a.Match)
+	}
+}
+
+// assign gets seats from the lobby. Most players join a match that exists, so a place for a new
+// one is chosen only when it is needed.
+func (s *seeker) assign(ctx context.Context) (lobby.Assignment, error) {
+	r := s.request
+	a, err := lobby.Assign(ctx, s.Calls, r)
+	if err != nil || a.Match != (grid.ID{}) {
+		return a, err
+	}
+	creator := rate.Key(r.Users[0])
+	if err := s.admitCreation(creator); err != nil {
+		return a, err
+	}
+	r.Candidate = s.Matches.Place(context.WithValue(ctx, moduleKey{}, s.create.Module))
+	a, err = lobby.Assign(ctx, s.Calls, r)
+	if err == nil && a.Match != r.Candidate {
+		s.host.creations.Refund(creator, &s.host.creationLimit)
+	}
+	return a, err
+}
+
+func (s *seeker) admitCreation(creator rate.Key) error {
+	now := cmp.Or(s.Clock, s.host.Clock).Micros() * int64(time.Microsecond)
+	err := s.host.creations.Take(creator, &s.host.creationLimit, now)
+	if err == nil {
+		return nil
+	}
+	e := fault.New(fault.ResourceExhausted, "a player may create %d matches at once, and then "+
+		"one every %v", createBurstMax, createInterval)
+	e.Retry = createInterval
+	return e
+}
+
+var errEnded = fault.New(fault.Unavailable, "the match has ended; retry later")
+
+// confirm starts the assigned match if necessary, and has it reserve the seats.
+func (s *seeker) confirm(ctx context.Context, a lobby.Assignment) error {
+	if err := cmp.Or(s.start(ctx, a), s.checkBlocks(ctx, a.Match)); err != nil {
+		return err
+	}
+	message := newMessage(askSeats, a.Match, len(s.request.Users))
+	for _, user := range s.request.Users {
+		message = pack.AppendBytes(message, user[:])
+	}
+	_, err := s.host.Ask(ctx, a.Match, message)
+	if fault.CodeOf(err) == fault.NotFound {
+		return errEnded
+	}
+	return err
+}
+
+// start creates a match that has not reported yet. All of its first players do so, in case the
+// node of one of them fails.
+func (s *seeker) start(ctx context.Context, a lobby.Assignment) error {
+	if a.Started {
+		return nil
+	}
+	message := s.create.Append(newMessage(askCreateIn, a.Match, s.create.Fields()+1))
+	_, err := s.host.Ask(ctx, a.Match, pack.AppendString(message, s.request.Lobby))
+	return err
+}
+
+func (s *seeker) checkBlocks(ctx context.Context, id grid.ID) error {
+	return call.Each(len(s.request.Users), func(i int) error {
+		return friend.MayJoin(ctx, &s.Services, &grid.Caller{User: s.request.Users[i]},
+			match.Key(id))
+	})
+}
+
+// hideBlock does not reveal that a player has blocked the caller.
+func hideBlock(err error) error {
+	if errors.Is(err, friend.ErrApart) {
+		return lobby.ErrFull
+	}
+	return err
+}

@@ -1,0 +1,206 @@
+package authoritative
+
+import (
+	"bytes"
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/lobby"
+)
+
+// Rules are the properties of a handler that decide who gets a seat.
+type Rules struct {
+	MaxPlayers int  // how many users a match admits; 0 means PlayersMax
+	Offered    bool // players may find and create its matches with Play
+}
+
+func (r Rules) size() int { return cmp.Or(r.MaxPlayers, PlayersMax) }
+
+// Ruled is a Handler that has Rules.
+type Ruled interface{ Rules() Rules }
+
+// LockDispatcher is the part of a Host's Dispatcher that closes a match to newcomers.
+type LockDispatcher interface {
+	// SetLocked sets whether the match admits only the users who have a seat already.
+	SetLocked(bool)
+}
+
+// seating tracks a match's seats. A user has a seat while one of the user's sessions is present, or
+// while the seat is reserved.
+type seating struct {
+	rules    Rules
+	locked   bool
+	reserved map[grid.ID]int64 // until when, in µs
+	// unwanted holds the users that the handler has rejected or kicked. Play sends them elsewhere.
+	unwanted     map[grid.ID]bool
+	seatsChanged bool
+	reportedAt   int64
+}
+
+var errNoSeat = fault.Define(fault.PermissionDenied, "match.no_seat",
+	"the match has no seat for this player: it is full or locked, or needs its code")
+
+// open opens the match's handler.
+func (l *loop) open() (err error) {
+	l.handler, err = l.host.Open(l.Module, l.ID, l)
+	if h, is := l.handler.(Ruled); is && err == nil {
+		l.rules = h.Rules()
+	}
+	return err
+}
+
+// SetLocked implements LockDispatcher.
+func (l *loop) SetLocked(locked bool) {
+	l.seatsChanged = l.seatsChanged || locked != l.locked
+	l.locked = locked
+}
+
+func (l *loop) countsSeats() bool { return l.rules.MaxPlayers > 0 || l.lobby != "" || l.locked }
+
+// seated returns the users who have a seat.
+func (l *loop) seated() map[grid.ID]bool {
+	l.expireSeats(l.host.Clock.Micros())
+	all := make(map[grid.ID]bool, len(l.present)+len(l.reserved))
+	for _, p := range l.present {
+		all[p.User] = true
+	}
+	for user := range l.reserved {
+		all[user] = true
+	}
+	return all
+}
+
+func (l *loop) expireSeats(now int64) {
+	for user, until := range l.reserved {
+		if until < now {
+			l.release(user)
+		}
+	}
+}
+
+func (l *loop) hasRoom(seated map[grid.ID]bool, newcomers int) bool {
+	return newcomers == 0 || !l.locked && len(seated)+newcomers <= l.rules.size()
+}
+
+// hasSeatFor reports whether a user may try to join. Only Play gives out the seats of a match with
+// a code, because anyone can list the match's id.
+func (l *loop) hasSeatFor(user grid.ID) bool {
+	if !l.countsSeats() {
+		return true
+	}
+	seated := l.seated()
+	return seated[user] || !lobby.HasCode(l.lobby) && l.hasRoom(seated, 1)
+}
+
+// assign reserves seats for all of the users that the lobby has sent, or for none.
+func (l *loop) assign(users []grid.ID) error {
+	l.seatsChanged = true // the lobby waits for a confirmation, or is out of date
+	seated := l.seated()
+	newcomers := 0
+	for _, user := range users {
+		if seated[user] {
+			continue
+		}
+		if l.unwanted[user] {
+			return lobby.ErrFull
+		}
+		newcomers++
+	}
+	if !l.hasRoom(seated, newcomers) {
+		return lobby.ErrFull
+	}
+	for _, user := range users {
+		_, isReserved := l.reserved[user]
+		if isReserved || !seated[user] {
+			l.reserve(user)
+		}
+	}
+	return nil
+}
+
+// reserve holds a seat for a user who is about to join or return.
+func (l *loop) reserve(user grid.ID) {
+	if !l.countsSeats() {
+		return
+	}
+	if l.reserved == nil {
+		l.reserved = make(map[grid.ID]int64)
+	}
+	if _, renewed := l.reserved[user]; !renewed {
+		l.seatsChanged = true
+	}
+	l.reserved[user] = l.host.Clock.Micros() + arrivalMax.Microseconds()
+}
+
+func (l *loop) release(user grid.ID) {
+	delete(l.reserved, user)
+	l.seatsChanged = true
+}
+
+// turnAway frees the reserved seat of a user that the handler does not want.
+func (l *loop) turnAway(user grid.ID) {
+	l.release(user)
+	if l.lobby == "" || lobby.HasCode(l.lobby) {
+		return
+	}
+	if l.unwanted == nil || len(l.unwanted) >= PlayersMax {
+		l.unwanted = make(map[grid.ID]bool)
+	}
+	l.unwanted[user] = true
+}
+
+// isReportDue reports whether the next update must tell the match's lobby about its seats.
+func (l *loop) isReportDue(now int64) bool {
+	if l.lobby == "" {
+		return false
+	}
+	l.expireSeats(now)
+	return l.seatsChanged || now-l.reportedAt >= lobby.ReportEvery.Microseconds()
+}
+
+// nextReport returns the seats for the next update.
+func (l *loop) nextReport() seats {
+	now := l.host.Clock.Micros()
+	if !l.isReportDue(now) {
+		return seats{}
+	}
+	users := sortedIDs(l.seated())
+	l.seatsChanged = false
+	l.reportedAt = now
+	return seats{size: l.rules.size(), locked: l.locked, users: users}
+}
+
+// savedSeats is the part of a savedMatch that the list of present players does not imply.
+//
+//codec:generate append=.append decode=.decode
+type savedSeats struct {
+	locked   bool
+	reserved []grid.ID
+}
+
+func (l *loop) saveSeats() *savedSeats {
+	if !l.locked && len(l.reserved) == 0 {
+		return nil
+	}
+	return &savedSeats{l.locked, sortedIDs(l.reserved)}
+}
+
+func (l *loop) restoreSeats(saved *savedSeats) {
+	l.seatsChanged = true
+	if saved == nil {
+		return
+	}
+	l.locked = saved.locked
+	for _, user := range saved.reserved {
+		l.reserve(user)
+	}
+}
+
+func sortedIDs[V any](all map[grid.ID]V) []grid.ID {
+	return slices.SortedFunc(maps.Keys(all), compareIDs)
+}
+
+func compareIDs(a, b grid.ID) int { return bytes.Compare(a[:], b[:]) }

@@ -1,0 +1,151 @@
+package lobby
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/tidwall/btree"
+
+	"github.com/thronggrid/throng/grid"
+)
+
+var commands = grid.Handlers[*Lobbies]{
+	kindAssign:  grid.Command((*Lobbies).assign),
+	kindRelease: grid.Action((*Lobbies).release),
+	kindReport:  grid.Action((*Lobbies).report),
+}
+
+// Apply executes a command. All commands are idempotent.
+func (s *Lobbies) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte, error) {
+	return commands.Run(s, unknownCommand, t, kind, body, out)
+}
+
+// Query implements grid.State. Lobbies have no queries.
+func (s *Lobbies) Query(kind grid.Kind, _, out []byte) ([]byte, error) {
+	return out, grid.NoCommand("lobbies have no query", kind)
+}
+
+func (s *Lobbies) assign(t *grid.Turn, r Request) (Assignment, error) {
+	e, err := s.choose(&r)
+	switch {
+	case err != nil:
+		return Assignment{}, err
+	case e != nil:
+		e = e.clone()
+	case r.Candidate == grid.ID{}:
+		return Assignment{}, nil
+	default:
+		e = &entry{lobby: r.Lobby, id: r.Candidate, size: r.Size}
+	}
+	if !e.fits(r.Users) {
+		return Assignment{}, ErrFull
+	}
+	before := len(e.seats)
+	until := t.Stamp + pendingLife.Microseconds()
+	for _, user := range r.Users {
+		e.seat(user, until)
+	}
+	if len(e.seats) > before && s.seats.Len() >= SeatsPerSlotMax {
+		return Assignment{}, errSeats
+	}
+	e.expires = max(e.expires, until)
+	s.put(e)
+	return Assignment{e.id, e.started}, nil
+}
+
+// choose returns the match that a request must use, or nil if it needs a new one.
+func (s *Lobbies) choose(r *Request) (*entry, error) {
+	own, err := s.seatedIn(r)
+	switch {
+	case own != nil || err != nil:
+		return own, err
+	case HasCode(r.Lobby):
+		only := s.first(r.Lobby)
+		if only != nil && slices.Contains(r.Skip, only.id) {
+			return nil, ErrFull
+		}
+		return only, nil
+	case r.Fresh:
+		return nil, nil
+	}
+	prefix := prefixOf(r.Lobby)
+	return s.lookUp(r, &s.open, prefix, prefix+sortable(int64(len(r.Users)))), nil
+}
+
+// seatedIn returns the match in which some of the users have seats, or nil.
+func (s *Lobbies) seatedIn(r *Request) (own *entry, _ error) {
+	for _, user := range r.Users {
+		prefix := matchKey(r.Lobby, user)
+		e := s.lookUp(r, &s.seats, prefix, prefix)
+		switch {
+		case e == nil:
+		case own == nil:
+			own = e
+		case !own.has(user):
+			return nil, ErrApart
+		}
+	}
+	return own, nil
+}
+
+// lookUp returns the first match of an index, from a key on, that has the prefix and that the
+// request does not skip.
+func (s *Lobbies) lookUp(r *Request, index *btree.Set[string], prefix, from string) (e *entry) {
+	index.Ascend(from, func(key string) bool {
+		if !strings.HasPrefix(key, prefix) {
+			return false
+		}
+		id := grid.ID([]byte(key[len(key)-len(grid.ID{}):]))
+		if !slices.Contains(r.Skip, id) {
+			e = s.get(r.Lobby, id)
+		}
+		return e == nil
+	})
+	return e
+}
+
+func (s *Lobbies) first(lobby string) (first *entry) {
+	s.matches.Ascend(prefixOf(lobby), func(_ string, e *entry) bool {
+		if e.lobby == lobby {
+			first = e
+		}
+		return false
+	})
+	return first
+}
+
+func (s *Lobbies) release(_ *grid.Turn, r Refusal) error {
+	e := s.get(r.Lobby, r.Match)
+	switch {
+	case e == nil:
+	case r.Ended:
+		s.remove(e)
+	default:
+		s.dropSeats(e, func(x seat) bool { return slices.Contains(r.Users, x.user) })
+	}
+	return nil
+}
+
+func (s *Lobbies) report(t *grid.Turn, r Report) error {
+	old := s.get(r.Lobby, r.Match)
+	if r.Size == 0 {
+		if old != nil {
+			s.remove(old)
+		}
+		return nil
+	}
+	e := &entry{lobby: r.Lobby, id: r.Match, size: r.Size, locked: r.Locked, started: true,
+		expires: t.Stamp + reportLife.Microseconds()}
+	for _, user := range r.Users {
+		e.seat(user, 0)
+	}
+	if old != nil {
+		for _, x := range old.seats {
+			if x.isPending() { // the match has yet to learn of it
+				e.seat(x.user, x.until)
+			}
+		}
+	}
+	s.put(e)
+	return nil
+}

@@ -1,0 +1,23 @@
+// Package lobby assigns players to the seats of authoritative matches, for the operation
+// match.play. See docs/internals/decisions/0051-lobbies.md.
+//
+// A lobby consists of the matches with one handler and one code, and belongs to one slot. That slot
+// makes all assignments in order, so players who arrive together fill one match after another.
+//
+//	Assign   finds or adds a match for some users, and holds their seats for a short time
+//	Release  takes such seats back
+//	Report   comes from a match's slot, through its outbox, and lists the seats that are taken
+//
+// # Invariants
+//
+//	I1  Assign gives users who have a seat in the lobby that same match again.
+//	I2  Assign never exceeds a match's size, and adds no second match to a lobby with a code.
+//	I3  A match that stops reporting is dropped, and a lobby without matches has no state.
+//
+// A match checks each assignment itself, so a lobby that is out of date causes only a retry.
+//
+// # Concurrency and limits
+//
+// The slot's lock guards Lobbies. Its entries are immutable. A slot holds up to SeatsPerSlotMax
+// seats.
+package lobby

@@ -1,0 +1,160 @@
+package lobby
+
+import (
+	"context"
+	"strings"
+	"time"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/fault"
+)
+
+// Level is the feature level that introduced lobbies.
+const Level = 6
+
+const (
+	// CodeBytesMax is the maximum length of a code.
+	CodeBytesMax = 64
+	// SeatsPerSlotMax limits the taken seats of one slot's lobbies.
+	SeatsPerSlotMax = 4 << 20
+	// ReportEvery is how often a match must report, even if nothing has changed.
+	ReportEvery = 3 * time.Minute
+
+	// reportLife is how long a match stays after its last report. That matters only if its record
+	// was lost, as in a restore.
+	reportLife = 10 * time.Minute
+	// pendingLife is how long an assigned seat waits for the match to confirm it.
+	pendingLife = 20 * time.Second
+)
+
+const (
+	kindAssign  grid.Kind = 0x2481
+	kindRelease grid.Kind = 0x2482
+	kindReport  grid.Kind = 0x2483
+)
+
+const unknownCommand = "lobbies have no command"
+
+// Feature registers lobbies with a node. Clients reach them through package authoritative.
+var Feature = grid.Feature{
+	Kinds: 0x2400,
+	Since: Level,
+	Lacks: unknownCommand,
+	Ops:   func(grid.Services) []grid.Op { return nil },
+	Internal: []grid.Op{
+		{Kind: kindAssign, Name: "lobby.assign", Write: true, Idempotent: true, Since: Level},
+		{Kind: kindRelease, Name: "lobby.release", Write: true, Idempotent: true, Frees: true},
+		{Kind: kindReport, Name: "lobby.report", Write: true, Idempotent: true},
+	},
+	State:  grid.StateOf(New, Decode),
+	Things: [2]string{"lobby_matches", "lobby_seats"},
+}
+
+// The errors of Assign.
+var (
+	ErrFull = fault.Define(fault.ResourceExhausted, "match.full",
+		"the match is full, or admits no more players")
+	ErrApart = fault.Define(fault.FailedPrecondition, "match.apart",
+		"the players have seats in different matches, which they must leave first")
+	errSeats = fault.New(fault.ResourceExhausted,
+		"the lobbies of one slot may have %d players", SeatsPerSlotMax)
+)
+
+// separator ends the handler's name in a lobby's key.
+const separator = "\x00"
+
+// Key returns the key of a lobby. Case and white space make no difference to the code, which is
+// empty for the handler's public lobby.
+func Key(module, code string) (string, error) {
+	plain := strings.Map(foldRune, code)
+	switch {
+	case strings.Contains(module, separator):
+		return "", fault.New(fault.InvalidArgument, "the match's name contains a null character")
+	case !utf8.ValidString(code):
+		return "", fault.New(fault.InvalidArgument, "the code is not UTF-8")
+	case plain == "" && code != "":
+		return "", fault.New(fault.InvalidArgument, "the code has only spaces")
+	case len(plain) > CodeBytesMax:
+		return "", fault.OverLimit("a code of %d bytes: use up to %d", len(plain), CodeBytesMax)
+	}
+	return module + separator + plain, nil
+}
+
+// foldRune drops spaces, and the invisible characters that come along when a code is pasted.
+func foldRune(r rune) rune {
+	if unicode.IsSpace(r) || unicode.In(r, unicode.Cf, unicode.Cc) {
+		return -1
+	}
+	return unicode.ToUpper(unicode.ToLower(r))
+}
+
+// HasCode reports whether a key belongs to a lobby with a code.
+func HasCode(key string) bool {
+	_, code, _ := strings.Cut(key, separator)
+	return code != ""
+}
+
+func slotOf(key string) grid.Slot { return grid.SlotOf([]byte(key)) }
+
+// Request asks for seats in one match.
+//
+//codec:generate command
+type Request struct {
+	Lobby string    `codec:"bytes"`
+	Users []grid.ID // sorted, without duplicates
+	Skip  []grid.ID // matches that will not do
+	Fresh bool      // users without a seat need a new match
+	// The match to add if there is no other. Without it, the reply then has no match.
+	Candidate grid.ID
+	Size      int `codec:"size"`
+}
+
+// Assignment names the match in which the users have seats.
+//
+//codec:generate reply
+type Assignment struct {
+	Match   grid.ID
+	Started bool // if false, the match may have to be created
+}
+
+// Assign gives seats to some users.
+func Assign(ctx context.Context, calls grid.Calls, r Request) (Assignment, error) {
+	body := r.Codec().Append(nil, r)
+	return call.Reply[Assignment](calls.Repeat(ctx, slotOf(r.Lobby), kindAssign, body))
+}
+
+// Refusal describes an assignment that has failed.
+//
+//codec:generate command
+type Refusal struct {
+	Lobby string `codec:"bytes"`
+	Match grid.ID
+	Users []grid.ID
+	Ended bool // the match no longer exists
+}
+
+// Release takes back the seats of a failed assignment.
+func Release(ctx context.Context, calls grid.Calls, r Refusal) error {
+	_, err := calls.Repeat(ctx, slotOf(r.Lobby), kindRelease, r.Codec().Append(nil, r))
+	return err
+}
+
+// Report is a match's own account of its seats.
+//
+//codec:generate command
+type Report struct {
+	Lobby  string `codec:"bytes"`
+	Match  grid.ID
+	Size   int `codec:"size"` // 0 if the match has ended
+	Locked bool
+	Users  []grid.ID
+}
+
+// Send sends the report from the match's slot.
+func (r Report) Send(t *grid.Turn) {
+	t.Scratch = r.Codec().Append(t.Scratch[:0], r)
+	t.Outbox.Send(slotOf(r.Lobby), kindReport, t.Scratch)
+}

@@ -1,0 +1,53 @@
+package nk
+
+import (
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/named"
+	"github.com/thronggrid/throng/grid/share"
+)
+
+// sendMessage implements dispatcher.send_message(name, value, presences).
+func sendMessage(c Call) {
+	name := c.CheckKind(1, KindString).Text()
+	to := c.presenceSessions(3)
+	text, err := share.JSON(name, c.Spend, func(w *share.Writer) { c.match.write(w, c.Arg(2)) })
+	c.check("", err)
+	data, err := named.EncodeJSON(name, text)
+	c.check("", err)
+	c.check("", c.Limits().CheckData(len(data)))
+	c.sendNamed(data, to)
+}
+
+// rejectMessage implements dispatcher.reject_message(presence, name, text).
+func rejectMessage(c Call) {
+	sender := fields{c.table(1).Table, c, 1}.matchSession()
+	c.sendNamed(named.Rejection(c.OptString(2, ""), c.OptString(3, "")), []grid.SessionID{sender})
+}
+
+func (c Call) sendNamed(data []byte, to []grid.SessionID) {
+	c.Spend(broadcastSteps + len(data)/4 + len(to))
+	c.match.Broadcast(match.DataEvent{OpCode: named.OpCode, Data: data, Reliable: true}, to)
+}
+
+// readMessage implements dispatcher.read_message(message), which returns its name and its value.
+func readMessage(c Call) {
+	input := c.table(1).Table
+	field := "op_code"
+	if c.JavaScript {
+		field = "opCode"
+	}
+	if op := input.Field(field).Number; op != named.OpCode {
+		c.RaiseError("the match takes named messages, not the op code %.0f", op)
+	}
+	data, isBuffer := input.Field("data").Bytes()
+	if !isBuffer {
+		data = []byte(input.Field("data").Text())
+	}
+	c.Spend(1 + len(data)/4)
+	m, err := named.Parse(data)
+	if err != nil {
+		c.RaiseError("%v", err)
+	}
+	c.Return(Record{{Name: "name", Value: m.Name}, {Name: "data", Value: JSON(m.JSON())}})
+}

@@ -1,0 +1,101 @@
+package tests_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+const definedGame = `import {defineMatch, serve} from "throng"
+const SWORD = {}
+const rules = {
+	maxPlayers: 2,
+	state: (params) => ({params, log: [], nested: {by: new Map([[1, new Set([2])]])}, weapon: SWORD, unset: undefined}),
+	accept: (m, p, options) => options.pass !== "wrong" || "Wrong password.",
+	join(m, p, options) { if (options.crash) throw new Error("no such team"); m.state.log.push("join " + p.name) },
+	leave: (m, p) => m.state.log.push("leave " + p.name),
+	messages: {
+		look: (m, p) => m.send("look", [m.state.weapon === SWORD, m.state.unset === undefined, p.away], p.id),
+		after: (m, p, s) => m.after(s, "ring", s),
+		typo: (m) => m.after(1, "rnig"),
+		cancel: (m) => m.cancel("ring"),
+		kick: (m, p, id) => m.kick(id),
+		again: (m, p) => m.send("next", m.nk.matchPlay("game", [p.id])),
+		end: (m) => m.end({by: new Map([["a", 1]])}),
+	},
+	timers: {ring: (m, s) => m.state.log.push("ring " + s)},
+	signal: (m) => [...m.players.values()].map((p) => p.name + ":" + p.away).join(),
+	share: ({nested}) => ({nested}),
+	shareWith: (state, p) => ({me: {name: p.name, unset: undefined}}),
+}
+export const InitModule = serve({game: defineMatch(rules)}, (c, l, n, init) => {
+	init.registerMatch("ranked", defineMatch({state: () => ({})}))
+	init.registerMatchmakerMatched((c, l, nk) => nk.matchCreate("ranked"))
+})`
+
+func TestDefinedMatch(t *testing.T) {
+	const setup = `const [a, b, c] = ["a", "b", "c"].map((name) => t.player(name))
+		const m = t.play("game", a, {options: {x: "y"}})
+		const log = () => t.state(m).log, say = (...args) => { t.send(m, a, ...args); t.tick(m) };`
+	for name, code := range map[string]string{
+		"matches fill in turn": `t.equal(t.play("game", a), m); t.equal(t.play("game", b), m)
+			t.ok(t.play("game", c) !== m); t.equal(t.state(m).params, {x: "y"}); t.equal(log(), ["join a", "join b"])`,
+		"a freed seat is given again": `t.play("game", b); t.leave(m, b); t.equal(t.play("game", c), m)`,
+		"a direct join needs a seat":  `t.join(m, b); t.ok(/no seat/.test(t.throws(() => t.join(m, c)).message))`,
+		"Maps are objects": `t.tick(m); t.equal(t.shared(m, a), {nested: {by: {1: [2]}}, me: {name: "a"}})
+			t.equal(t.state(m).nested, {by: {1: [2]}})`,
+		"the state is not rewritten": `say("look")
+			t.equal(t.messages(m, a), [{name: "look", data: [true, true, false]}])`,
+		"timers run in order": `say("after", 2); say("after", 1); t.tick(m, 19); t.equal(log(), ["join a"])
+			t.tick(m, 20); t.equal(log(), ["join a", "ring 1", "ring 2"])
+			say("after", 1); say("cancel"); t.tick(m, 40); t.equal(log().length, 3)`,
+		"errors go to the sender": `t.join(m, b); say("typo"); t.ok(/rnig/.test(t.messages(m, a)[0].error))
+			t.equal(t.messages(m, b), [])`,
+		"a rejected player goes elsewhere": `const options = {pass: "wrong"}
+			t.equal(t.throws(() => t.play("game", b, {options})).message, "Wrong password.")
+			t.ok(t.play("game", b) !== m)`,
+		"a failed join removes one player": `t.join(m, b, {crash: "1"}); t.tick(m); t.equal(t.match(m).players, [a])
+			t.equal(t.signal(m), "a:false")`,
+		"a kicked player goes elsewhere": `t.join(m, b); say("kick", b); t.equal(log(), ["join a", "join b", "leave b"])
+			t.ok(t.play("game", b) !== m)`,
+		"a new session keeps the seat": `t.join(m, b); t.away(b); t.disconnect(b); t.tick(m, 100)
+			t.equal(t.signal(m), "a:false,b:true"); t.ok(t.play("game", c) !== m)
+			t.equal(t.play("game", b), m); t.tick(m, 400); t.equal(log(), ["join a", "join b"])`,
+		"a player who stays away leaves": `t.join(m, b); t.away(b); t.disconnect(b); t.tick(m, 201)
+			t.equal(log()[2], "leave b")`,
+		"an empty match ends": `t.leave(m, a); t.tick(m); t.ok(t.match(m).ended)
+			const unused = t.nk.matchCreate("ranked"); t.tick(unused, 590); t.ok(!t.match(unused).ended)
+			t.tick(unused, 20); t.ok(t.match(unused).ended)`,
+		"the result is JSON": `say("end"); t.equal(t.match(m).result, '{"by":{"a":1}}')`,
+		"a match can send players on": `say("again"); const next = t.messages(m, a)[0].data
+			t.ok(next !== m); t.join(next, a)`,
+		"the matchmaker": `t.queue(b); t.queue(c); const found = t.matched(b).matchId; t.join(found, b)
+			t.ok(/offers no/.test(t.throws(() => t.play("ranked", c)).message))`,
+		"creation is limited": `for (let i = 0; i < 20; i++) t.nk.matchPlay("game", [b], "code" + i)
+			t.ok(/may create/.test(t.throws(() => t.play("game", b, {code: "more"})).message))
+			t.equal(t.play("game", b), m); t.advance(10); t.play("game", b, {code: "more"})`,
+	} {
+		if got := run(t, definedGame, setup+code); got != "" {
+			t.Errorf("%s: %s", name, got)
+		}
+	}
+}
+
+func TestMistakesInADefinition(t *testing.T) {
+	for definition, want := range map[string]string{
+		`{}`:                                                   "state must be a function",
+		`{state() {}, onJoin() {}}`:                            "there is no onJoin",
+		`{state() {}, messages: {step: 1}}`:                    "messages.step must be a function",
+		`{state() {}, maxPlayers: 0}`:                          "maxPlayers must be a whole number",
+		`{state() {}, tickRate: 100}`:                          "tickRate must be",
+		`{state: () => [], share: (s) => s}`:                   "share must return an object",
+		`{state() {}, share: () => ({a: new Map([[{}, 1]])})}`: "a is a Map whose keys",
+	} {
+		module := `import {defineMatch, serve} from "throng"
+			export const InitModule = serve({g: defineMatch(` + definition + `)})`
+		got, err := try(t, module, `t.tick(t.play("g", t.player("a")))`)
+		if !strings.Contains(fmt.Sprint(got, err), want) {
+			t.Errorf("%s: %s, %v", definition, got, err)
+		}
+	}
+}

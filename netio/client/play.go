@@ -1,0 +1,101 @@
+package client
+
+import (
+	"context"
+	"encoding/json"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/named"
+)
+
+// playTriesMax is how often Play asks for a seat, because a match can end or fill up before the
+// player has joined it.
+const playTriesMax = 5
+
+// PlayOptions configures Client.Play.
+type PlayOptions struct {
+	// Players who give the same code get the same match, which nobody else can join. Case and
+	// spaces do not count.
+	Code string
+	// Options goes to the handler as the join's metadata, and as the parameters of a new match.
+	Options map[string]string
+}
+
+// Play joins an open match of one of the game's handlers, or creates one. A player who has a seat
+// gets that match again.
+func (c *Client) Play(ctx context.Context, name string, o PlayOptions) (*Match, error) {
+	return c.play(ctx, name, o, grid.ID{})
+}
+
+// Play is like Client.Play, but gets seats for all members in one match. They receive Seated.
+func (p *Party) Play(ctx context.Context, name string, o PlayOptions) (*Match, error) {
+	return p.client.play(ctx, name, o, p.id)
+}
+
+// SeatPlayers finds or creates a match, reserves seats in it, and returns its id. It does not join
+// the match. A backend names the players in the request.
+func (c *Client) SeatPlayers(ctx context.Context, r authoritative.PlayRequest) (grid.ID, error) {
+	reply, err := do(ctx, c, &authoritative.Play, &r)
+	return reply.ID, err
+}
+
+func (c *Client) play(
+	ctx context.Context, name string, o PlayOptions, party grid.ID,
+) (*Match, error) {
+	r := authoritative.PlayRequest{Module: name, Code: o.Code, Party: party}
+	if o.Options != nil {
+		params, _ := json.Marshal(o.Options) // strings cannot fail
+		r.Params = string(params)
+	}
+	for tries := 1; ; tries++ {
+		id, err := c.SeatPlayers(ctx, r)
+		if err != nil {
+			return nil, err
+		}
+		if joined := c.joinedMatch(id); joined != nil {
+			return joined, nil
+		}
+		m, err := c.JoinMatchWith(ctx, id, o.Options)
+		if err == nil || !hasLostSeat(err) || tries == playTriesMax {
+			return m, err
+		}
+	}
+}
+
+func hasLostSeat(err error) bool {
+	e := fault.Of(err)
+	return e.Code == fault.NotFound || e.Reason == "match.no_seat"
+}
+
+func (c *Client) joinedMatch(id grid.ID) *Match {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	s := c.mu.streams[string(match.Key(id))]
+	if s == nil || !s.on {
+		return nil
+	}
+	return &Match{s, id}
+}
+
+// SendMessage sends a named message to the handler of an authoritative match, as Send does. A
+// struct's fields are named by their msgpack tags, or else by their json tags.
+func (m *Match) SendMessage(ctx context.Context, name string, value any) error {
+	data, err := named.Encode(name, value)
+	if err != nil {
+		return fault.New(fault.InvalidArgument, "%v", err)
+	}
+	return m.Send(ctx, named.OpCode, data)
+}
+
+// Named returns the handler's named message, if the event is a DataReceived that holds one. A
+// message with an Error is the handler's rejection of one that this player has sent.
+func (e Event) Named() (_ named.Message, ok bool) {
+	if e.Kind != DataReceived || e.Data.OpCode != named.OpCode || e.Data.Session != 0 {
+		return named.Message{}, false
+	}
+	m, err := named.Parse(e.Data.Data)
+	return m, err == nil
+}

@@ -1,0 +1,50 @@
+#nullable enable
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+
+namespace Throng
+{
+    // This part of Client finds or creates authoritative matches.
+    public sealed partial class Client
+    {
+        // A match can end or fill up before the player has joined it.
+        private const int PlayTriesMax = 5;
+
+        /// <summary>
+        /// Joins an open match of one of the game's handlers, or creates one. A player who has a seat gets that match
+        /// again, so a restarted game makes the same call.
+        /// </summary>
+        /// <param name="name">The handler's name.</param>
+        /// <param name="code">Players with the same code get the same match. Case and spaces do not count.</param>
+        /// <param name="options">Passed to the handler's join, and to its state if the match is created.</param>
+        /// <param name="cancel">Stops the call.</param>
+        public Task<Match> PlayAsync(string name, string code = "", IReadOnlyDictionary<string, string>? options = null,
+            CancellationToken cancel = default) =>
+            Play(name, code, options, null, cancel);
+
+        internal Task<Match> Play(string name, string code, IReadOnlyDictionary<string, string>? options, Guid? party,
+            CancellationToken cancel) => Loop.Run(async () =>
+        {
+            var json = options == null ? "" : Json.Object(options.Select(o => (o.Key, Json.Quote(o.Value))));
+            for (var tries = 1; ; tries++)
+            {
+                var id = (await Match.PlayAsync(name, code, json, party: party, cancel: cancel)).Id;
+                try { return await TakeSeat(id, options, cancel); }
+                catch (ThrongException e) when (tries < PlayTriesMax &&
+                    (e.Code == ErrorCode.NotFound || e.Reason == Reasons.MatchNoSeat))
+                { }
+            }
+        });
+
+        private Task<Match> TakeSeat(Guid id, IReadOnlyDictionary<string, string>? options, CancellationToken cancel)
+        {
+            Streams.TryGetValue(StreamId.Match(id), out var joined);
+            if (joined is Match known) return known.Opening ?? Task.FromResult(known);
+            var match = new Match(this, id, new() { Metadata = options });
+            return match.Opening = Open(match, cancel);
+        }
+    }
+}
