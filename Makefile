@@ -112,6 +112,7 @@ check-generated:
 check-scripts:
 	@.ci/test-needs scripts
 	shellcheck .ci/*
+	luacheck --quiet --std lua51 --read-globals bit32 --no-unused-args lua/throng.lua cmd/internal/cli/script/templates/lua cmd/internal/e2e/sdk/testdata/play
 check-console:
 	.ci/console
 check-sdks:

@@ -89,8 +89,8 @@ const (
 	checkpointField = "checkpointSeconds"
 	decimalsField   = "shareDecimals"
 	shareRateField  = "shareRate"
-	maxPlayersField = "maxPlayers"
-	offeredField    = "offered"
+	maxPlayersField = "matchMaxPlayers" // released handlers may have their own maxPlayers
+	offeredField    = "matchOffered"
 	definedField    = "throngDefined" // only defineMatch sets it
 )
 

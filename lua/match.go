@@ -60,8 +60,8 @@ func (h *matchHandler) Rules() authoritative.Rules { return h.rules }
 
 // rulesOf reads the rules of a match from its module's table.
 func rulesOf(module *glua.LTable) (r authoritative.Rules, err error) {
-	const field = "max_players"
-	r.Offered = glua.LVAsBool(module.RawGetString("offered"))
+	const field = "match_max_players" // released modules may have their own max_players
+	r.Offered = glua.LVAsBool(module.RawGetString("match_offered"))
 	r.MaxPlayers, err = script.MaxPlayers(field, binding.Wrap(module.RawGetString(field)))
 	return r, err
 }

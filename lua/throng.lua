@@ -7,6 +7,7 @@ local SHARE_RATE = 20 -- for matches that tick at least twice as often
 local FIRST_PLAYER_MS = 30000 -- how long a new match waits
 local RETURN_MS = 10000 -- how long a player may take to return with a new session
 local STEP_MS_MAX = 1000 -- a longer pause, such as a failover, does not count for timers
+local FAILURE_TEXTS_MAX = 32 -- further errors are counted together
 local DISCONNECTED, REPLACED = 4, 5
 local KICKED = -1 -- in place of the time at which a player leaves
 
@@ -48,7 +49,8 @@ function Match:send(name, data, to)
 end
 
 function Match:after(seconds, name, data)
-  if type(seconds) ~= "number" or not (seconds >= 0) then error("match:after needs a number of seconds", 2) end
+  local is_valid = type(seconds) == "number" and seconds >= 0 -- false for NaN
+  if not is_valid then error("match:after needs a number of seconds", 2) end
   if not (rules.timers or NONE)[name] then
     error("match:after needs the name of one of the timers, not " .. tostring(name), 2)
   end
@@ -88,14 +90,20 @@ function Match:finish(result)
   self._.ended = true
 end
 
--- Reports an error that one player has caused. A player can repeat it, so only some are logged.
+-- Logs an error that one player has caused, and returns its text. A player can repeat it, so each
+-- text is logged only for the 1st, 2nd, 4th, 8th… time.
 local function describe_failure(match, what, problem)
   local inner = match._
   local text = tostring(type(problem) == "table" and problem[1] or problem)
-  inner.failures = inner.failures + 1
-  if inner.failures >= inner.next_logged then
-    inner.next_logged = 2 * inner.failures
-    nk.logger_warn(string.format("%s failed (%d failures so far): %s", what, inner.failures, text))
+  local key = text:sub(1, 100)
+  if not inner.failures[key] then
+    inner.failure_texts = inner.failure_texts + 1
+    if inner.failure_texts > FAILURE_TEXTS_MAX then key = "" end
+  end
+  local times = (inner.failures[key] or 0) + 1
+  inner.failures[key] = times
+  if bit32.band(times, times - 1) == 0 then
+    nk.logger_warn(string.format("%s failed (time %d): %s", what, times, text))
   end
   return (text:gsub("^[^%s:]+:%d+: ", ""))
 end
@@ -126,7 +134,10 @@ end
 
 local function remove_leavers(match, time)
   for id, seat in pairs(match._.seats) do
-    if seat.leaves_at and seat.leaves_at <= time then remove(match, id) end
+    if seat.leaves_at and seat.leaves_at <= time then
+      match._.dispatcher.match_kick({seat.presence}) -- frees the seat that the server holds
+      remove(match, id)
+    end
   end
 end
 
@@ -203,7 +214,8 @@ local function receive(match, input)
     ok, result = pcall(handle, match, input.sender, result)
   end
   if not ok then
-    dispatcher.reject_message(input.sender, name, describe_failure(match, string.format("the message %q", name), result))
+    local text = describe_failure(match, string.format("the message %q", name), result)
+    dispatcher.reject_message(input.sender, name, text)
   end
 end
 
@@ -234,7 +246,6 @@ local function loop(match, inputs)
   end
   run_timers(match)
   if rules.tick and not inner.ended then rules.tick(match, 1 / (rules.tick_rate or TICK_RATE)) end
-  if match.player_count == 0 and (inner.used or inner.time > FIRST_PLAYER_MS) then match:finish() end
 end
 
 local function parts_of(parts, callback)
@@ -267,6 +278,8 @@ local function mistake_in(definition)
   if type(definition) ~= "table" or not definition.state then
     return "state must be a function that returns the first state"
   end
+  local rate = tonumber(definition.tick_rate or TICK_RATE)
+  if not rate or rate % 1 ~= 0 or rate < 1 or rate > 60 then return "tick_rate must be a whole number from 1 to 60" end
   for key, value in pairs(definition) do
     if not FIELDS[key] then
       return "there is no " .. tostring(key) .. "; use " .. table.concat(sorted_names(FIELDS), ", ")
@@ -280,7 +293,7 @@ local function mistake_in(definition)
 end
 
 local function new_match(id, state)
-  local inner = {seats = {}, timers = {}, time = 0, ticked_at = nk.time(), failures = 0, next_logged = 1}
+  local inner = {seats = {}, timers = {}, time = 0, ticked_at = nk.time(), failures = {}, failure_texts = 0}
   return setmetatable({id = id, state = state, players = {}, player_count = 0, seconds = 0, _ = inner}, Match)
 end
 
@@ -293,12 +306,13 @@ function M.define_match(definition)
       rules = definition
       match._.dispatcher = dispatcher
       local result, reason = step(match, first, second)
+      if match.player_count == 0 and (match._.used or match._.time > FIRST_PLAYER_MS) then match:finish() end
       return not match._.ended and match or nil, result, reason
     end
   end
   return {
     throng_defined = definition,
-    max_players = definition.max_players,
+    match_max_players = definition.max_players,
     checkpoint_seconds = definition.checkpoint_seconds ~= false and (definition.checkpoint_seconds or 1) or nil,
     share_decimals = definition.share_decimals,
     share_rate = definition.share_rate or tick_rate >= 2 * SHARE_RATE and SHARE_RATE or nil,
@@ -321,7 +335,7 @@ end
 -- Lets players find and create a handler's matches, by the name of the module that returns it.
 function M.serve(handler)
   if type(handler) ~= "table" or not handler.match_init then error("serve needs the result of define_match", 2) end
-  handler.offered = true
+  handler.match_offered = true
   return handler
 end
 

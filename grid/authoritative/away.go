@@ -51,6 +51,7 @@ func (l *loop) syncAway(away, wentAway map[grid.SessionID]bool) {
 			l.viewerReconnected(p.Session)
 		}
 	}
+	l.seatsChanged = l.seatsChanged || len(gone)+len(back) > 0
 	h, is := l.handler.(AwayHandler)
 	if is && len(gone) > 0 && l.endErr == nil {
 		l.endErr = h.Away(l.tick, gone, true)
@@ -75,6 +76,9 @@ func (l *loop) awayPlayers() (all []Player) {
 // unseat reports an away player to the handler as having left. The session stays on the stream, so
 // syncPlayers asks the handler again if it returns.
 func (l *loop) unseat(p Player, replaced bool) {
+	if replaced && l.handlesAway() {
+		l.displaced[p.Session] = p
+	}
 	l.dropPlayer(p)
 	l.Size = len(l.present)
 	if l.endErr == nil {

@@ -224,17 +224,18 @@ func decodePlayReply(in *pack.Cursor) (r PlayReply, err error) {
 
 // append appends r to b as a msgpack array.
 func (r *SeatedEvent) append(b []byte) []byte {
-	b = pack.AppendArray(b, 4)
+	b = pack.AppendArray(b, 5)
 	b = grid.AppendStream(b, r.Key)
 	b = pack.AppendBytes(b, r.Match[:])
 	b = pack.AppendString(b, r.Module)
 	b = pack.AppendString(b, r.Code)
+	b = pack.AppendString(b, r.Params)
 	return b
 }
 
 // DecodeSeatedEvent decodes one SeatedEvent, skipping any fields that a later version added.
 func DecodeSeatedEvent(in *pack.Cursor) (r SeatedEvent, err error) {
-	more := in.Fields(4)
+	more := in.Fields(5)
 	if r.Key, err = grid.ReadStreamKey(in); err != nil {
 		return r, err
 	}
@@ -243,6 +244,7 @@ func DecodeSeatedEvent(in *pack.Cursor) (r SeatedEvent, err error) {
 	}
 	r.Module = string(in.String())
 	r.Code = string(in.String())
+	r.Params = string(in.String())
 	err = in.End(more)
 	return r, err
 }
@@ -775,11 +777,15 @@ func (r *savedMatch) decode(in *pack.Cursor) (err error) {
 
 // append appends r to b as a msgpack array.
 func (r *savedSeats) append(b []byte) []byte {
-	b = pack.AppendArray(b, 2)
+	b = pack.AppendArray(b, 3)
 	b = pack.AppendBool(b, r.locked)
 	b = pack.AppendArray(b, len(r.reserved))
 	for i := range r.reserved {
 		b = pack.AppendBytes(b, r.reserved[i][:])
+	}
+	b = pack.AppendArray(b, len(r.unwanted))
+	for i2 := range r.unwanted {
+		b = pack.AppendBytes(b, r.unwanted[i2][:])
 	}
 	return b
 }
@@ -787,7 +793,7 @@ func (r *savedSeats) append(b []byte) []byte {
 // decode decodes one savedSeats, skipping any fields that a later version added.
 func (r *savedSeats) decode(in *pack.Cursor) (err error) {
 	*r = savedSeats{}
-	more := in.Fields(2)
+	more := in.Fields(3)
 	r.locked = in.Bool()
 	count := in.Array()
 	var list []grid.ID
@@ -799,6 +805,16 @@ func (r *savedSeats) decode(in *pack.Cursor) (err error) {
 		list = append(list, e)
 	}
 	r.reserved = list
+	count2 := in.Array()
+	var list2 []grid.ID
+	for range count2 {
+		var e2 grid.ID
+		if e2, err = grid.ReadID(in); err != nil {
+			return err
+		}
+		list2 = append(list2, e2)
+	}
+	r.unwanted = list2
 	err = in.End(more)
 	return err
 }

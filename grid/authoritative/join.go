@@ -122,7 +122,6 @@ func (l *loop) decide(who *Applicant) (accepted bool, reason string) {
 		l.turnAway(who.User)
 		return false, reason
 	}
-	l.reserve(who.User)
 	for session, a := range l.expected {
 		a.accepted = false
 		l.expected[session] = a
@@ -134,6 +133,9 @@ func (l *loop) expect(who Applicant, accepted bool) {
 	now := l.host.Clock.Micros()
 	if accepted && !l.expected[who.Session].accepted {
 		l.arriving, l.deadline = who.Session, now+seatHeldMax.Microseconds()
+	}
+	if accepted {
+		l.reserve(who.User)
 	}
 	l.expected[who.Session] = arrival{who, accepted, now + arrivalMax.Microseconds()}
 }
@@ -148,6 +150,7 @@ func (l *loop) join(came ...Player) {
 	for _, p := range came {
 		l.present[p.Session] = p
 		l.release(p.User)
+		delete(l.displaced, p.Session)
 		delete(l.unwanted, p.User)
 		l.syncViewer(p)
 		if a, found := l.expected[p.Session]; found {
@@ -175,7 +178,7 @@ func (l *loop) joinIfAccepted(p Player) {
 	who := l.applied[p.Session]
 	who.Player = p
 	delete(l.expected, p.Session)
-	if !l.hasSeatFor(p.User) {
+	if !l.hasRoomFor(p.User) { // it was accepted before, so it needs no code
 		l.kick(p)
 	} else if accepted, _ := l.decide(&who); accepted {
 		l.join(p)

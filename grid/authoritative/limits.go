@@ -26,6 +26,8 @@ const ParamsBytesMax, BroadcastBytesMax = 256 << 10, 64 << 10
 const (
 	// arrivalMax is how long an accepted session may take to appear on the stream.
 	arrivalMax = 15 * time.Second
+	// emptyLobbyMatchMax is the default of Options.EmptyTime for the matches that Play creates.
+	emptyLobbyMatchMax = 5 * time.Minute
 	// seatHeldMax is how long other join attempts wait for an accepted session to arrive.
 	seatHeldMax = 2 * time.Second
 	// pausedMax is how long a former leader keeps a paused match, waiting for a handover request.

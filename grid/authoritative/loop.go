@@ -61,7 +61,8 @@ func newLoop(h *Host, r record) *loop {
 	return &loop{host: h, key: key, slot: grid.SlotOf(key), record: r,
 		inbox: inbox{wake: make(chan struct{}, 1), countMax: int64(h.InputsMax)}, players: players{
 			present: map[grid.SessionID]Player{}, expected: map[grid.SessionID]arrival{},
-			kicked: map[grid.SessionID]Player{}, replaced: map[grid.SessionID]bool{}},
+			kicked: map[grid.SessionID]Player{}, replaced: map[grid.SessionID]bool{},
+			displaced: map[grid.SessionID]Player{}},
 		sharing: sharing{paced: map[grid.SessionID]bool{}},
 		absences: absences{awaySince: map[grid.SessionID]int64{},
 			applied: map[grid.SessionID]Applicant{}}}
@@ -223,10 +224,14 @@ func (l *loop) advance(at int64) {
 // endIfEmpty ends a match that has had no players for Options.EmptyTime. Like Nakama, it counts
 // ticks and does not call the handler. The count starts again when the match moves.
 func (l *loop) endIfEmpty() {
-	if l.emptyTicks++; len(l.present)+len(l.expected) > 0 {
+	l.emptyTicks++
+	if len(l.present)+len(l.expected) > 0 {
 		l.emptyTicks = 0
 	}
 	limit := l.host.EmptyTime
+	if limit == 0 && l.lobby != "" { // players can create such matches
+		limit = emptyLobbyMatchMax
+	}
 	if l.endErr == nil && limit > 0 && l.emptyTicks >= int64(limit.Seconds()*float64(l.Rate)) {
 		l.host.Log.Info("ending a match that was empty for match_empty_timeout",
 			"module", l.Module, "match", match.Name(l.ID))

@@ -49,7 +49,7 @@ func (r *PlayRequest) validate() error {
 //codec:generate append=appendPlayReply decode=decodePlayReply
 type PlayReply struct{ ID grid.ID }
 
-// SeatedEvent tells a party that its members have seats in a match.
+// SeatedEvent is pushed to a party whose members have seats in a match.
 //
 //codec:generate append=.append decode=DecodeSeatedEvent
 type SeatedEvent struct {
@@ -57,6 +57,7 @@ type SeatedEvent struct {
 	Match  grid.ID
 	Module string
 	Code   string
+	Params string
 }
 
 // A player may create this many matches at once, and then one at each interval.
@@ -74,6 +75,7 @@ type seeker struct {
 	host    *Host
 	request lobby.Request
 	create  CreateRequest
+	creator rate.Key // the player who is charged for a new match
 }
 
 func (g gateway) play(ctx context.Context, c *grid.Caller, r *PlayRequest) (PlayReply, error) {
@@ -84,7 +86,7 @@ func (g gateway) play(ctx context.Context, c *grid.Caller, r *PlayRequest) (Play
 	id, err := s.find(ctx)
 	if err == nil && r.Party != (grid.ID{}) && g.Gateways != nil {
 		key := party.Key(r.Party)
-		e := SeatedEvent{key, id, r.Module, r.Code}
+		e := SeatedEvent{key, id, r.Module, r.Code, r.Params}
 		push.Sender{Gateways: g.Gateways}.Stream([]byte(key), KindSeated, e.append(nil))
 	}
 	return PlayReply{id}, err
@@ -117,7 +119,11 @@ func (g gateway) newSeeker(ctx context.Context, c *grid.Caller, r *PlayRequest) 
 		return nil, fault.New(fault.InvalidArgument, "%d players do not fit into a match for %d",
 			len(users), rules.size())
 	}
-	return &seeker{gateway: g, host: host,
+	creator := c.User
+	if c.Server {
+		creator = users[0]
+	}
+	return &seeker{gateway: g, host: host, creator: rate.Key(creator),
 		request: lobby.Request{Lobby: key, Users: users, Skip: []grid.ID{r.Except},
 			Size: rules.size()},
 		create: CreateRequest{Module: r.Module, Params: cmp.Or(r.Params, "{}")}}, nil
@@ -175,25 +181,37 @@ func (s *seeker) find(ctx context.Context) (grid.ID, error) {
 // one is chosen only when it is needed.
 func (s *seeker) assign(ctx context.Context) (lobby.Assignment, error) {
 	r := s.request
-	a, err := lobby.Assign(ctx, s.Calls, r)
+	a, err := s.askLobby(ctx, r)
 	if err != nil || a.Match != (grid.ID{}) {
 		return a, err
 	}
-	creator := rate.Key(r.Users[0])
-	if err := s.admitCreation(creator); err != nil {
+	if err := s.admitCreation(); err != nil {
 		return a, err
 	}
 	r.Candidate = s.Matches.Place(context.WithValue(ctx, moduleKey{}, s.create.Module))
 	a, err = lobby.Assign(ctx, s.Calls, r)
 	if err == nil && a.Match != r.Candidate {
-		s.host.creations.Refund(creator, &s.host.creationLimit)
+		s.host.creations.Refund(s.creator, &s.host.creationLimit)
 	}
 	return a, err
 }
 
-func (s *seeker) admitCreation(creator rate.Key) error {
+// askLobby repeats a refused request a few times, because a lobby learns only a moment later that a
+// player has left.
+func (s *seeker) askLobby(ctx context.Context, r lobby.Request) (lobby.Assignment, error) {
+	const retries = 4
+	for try := 0; ; try++ {
+		a, err := lobby.Assign(ctx, s.Calls, r)
+		refused := errors.Is(err, lobby.ErrFull) || errors.Is(err, lobby.ErrApart)
+		if !refused || try == retries || !s.host.pause(ctx, retryDelay<<try) {
+			return a, err
+		}
+	}
+}
+
+func (s *seeker) admitCreation() error {
 	now := cmp.Or(s.Clock, s.host.Clock).Micros() * int64(time.Microsecond)
-	err := s.host.creations.Take(creator, &s.host.creationLimit, now)
+	err := s.host.creations.Take(s.creator, &s.host.creationLimit, now)
 	if err == nil {
 		return nil
 	}
@@ -207,7 +225,10 @@ var errEnded = fault.New(fault.Unavailable, "the match has ended; retry later")
 
 // confirm starts the assigned match if necessary, and has it reserve the seats.
 func (s *seeker) confirm(ctx context.Context, a lobby.Assignment) error {
-	if err := cmp.Or(s.start(ctx, a), s.checkBlocks(ctx, a.Match)); err != nil {
+	if err := s.start(ctx, a); err != nil {
+		return err
+	}
+	if err := s.checkBlocks(ctx, a); err != nil {
 		return err
 	}
 	message := newMessage(askSeats, a.Match, len(s.request.Users))
@@ -232,10 +253,12 @@ func (s *seeker) start(ctx context.Context, a lobby.Assignment) error {
 	return err
 }
 
-func (s *seeker) checkBlocks(ctx context.Context, id grid.ID) error {
+func (s *seeker) checkBlocks(ctx context.Context, a lobby.Assignment) error {
+	if len(a.Others) == 0 {
+		return nil
+	}
 	return call.Each(len(s.request.Users), func(i int) error {
-		return friend.MayJoin(ctx, &s.Services, &grid.Caller{User: s.request.Users[i]},
-			match.Key(id))
+		return friend.MayJoinWith(ctx, &s.Services, s.request.Users[i], match.Key(a.Match), a.Others)
 	})
 }
 

@@ -19,7 +19,10 @@ type players struct {
 	expected map[grid.SessionID]arrival // sessions that are joining, but not yet on the stream
 	kicked   map[grid.SessionID]Player  // kicked, but still on the stream
 	replaced map[grid.SessionID]bool    // ended sessions whose users are trying to join again
-	changed  bool                       // sessions may have joined or left since the last read
+	// displaced holds the away sessions that are still on the stream, although a newer session of
+	// their user has made them leave.
+	displaced map[grid.SessionID]Player
+	changed   bool // sessions may have joined or left since the last read
 }
 
 type arrival struct {
@@ -67,6 +70,8 @@ func (l *loop) syncPlayers() {
 	maps.DeleteFunc(l.applied,
 		func(s grid.SessionID, _ Applicant) bool { return now[s] == Player{} })
 	l.forgetPaced(now)
+	maps.DeleteFunc(l.displaced,
+		func(s grid.SessionID, _ Player) bool { return now[s] == Player{} })
 	var left []Leaver
 	for _, p := range sorted(l.present) {
 		if _, stays := now[p.Session]; !stays {
@@ -104,7 +109,7 @@ func (l *loop) noteLeft(p Player) Leaver {
 	_, wasAway := l.awaySince[p.Session]
 	_, wasKicked := l.kicked[p.Session]
 	if !wasKicked && (l.replaced[p.Session] || left.Disconnected && wasAway) {
-		l.reserve(p.User)
+		l.holdSeat(p)
 	}
 	delete(l.replaced, p.Session)
 	l.dropPlayer(p)
@@ -138,11 +143,18 @@ func (l *loop) isLeaving(user grid.ID) bool {
 
 // Kick implements Dispatcher.
 func (l *loop) Kick(s grid.SessionID) {
-	if p, joined := l.present[s]; joined && l.kicked[s] != p {
+	p, joined := l.present[s]
+	switch {
+	case s == 0 || l.kicked[s] != Player{}:
+	case joined:
 		l.kick(p)
 		if !l.hasOtherSession(p) {
 			l.turnAway(p.User)
 		}
+	case l.displaced[s] != Player{}:
+		l.kick(l.displaced[s])
+	default:
+		l.freeHeldSeat(s)
 	}
 }
 

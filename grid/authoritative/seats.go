@@ -33,11 +33,16 @@ type LockDispatcher interface {
 type seating struct {
 	rules    Rules
 	locked   bool
-	reserved map[grid.ID]int64 // until when, in µs
+	reserved map[grid.ID]reservation
 	// unwanted holds the users that the handler has rejected or kicked. Play sends them elsewhere.
 	unwanted     map[grid.ID]bool
 	seatsChanged bool
 	reportedAt   int64
+}
+
+type reservation struct {
+	until   int64          // in µs
+	session grid.SessionID // the ended session that had the seat, if any
 }
 
 var errNoSeat = fault.Define(fault.PermissionDenied, "match.no_seat",
@@ -74,8 +79,8 @@ func (l *loop) seated() map[grid.ID]bool {
 }
 
 func (l *loop) expireSeats(now int64) {
-	for user, until := range l.reserved {
-		if until < now {
+	for user, r := range l.reserved {
+		if r.until < now {
 			l.release(user)
 		}
 	}
@@ -88,11 +93,19 @@ func (l *loop) hasRoom(seated map[grid.ID]bool, newcomers int) bool {
 // hasSeatFor reports whether a user may try to join. Only Play gives out the seats of a match with
 // a code, because anyone can list the match's id.
 func (l *loop) hasSeatFor(user grid.ID) bool {
+	if lobby.HasCode(l.lobby) {
+		return l.seated()[user]
+	}
+	return l.hasRoomFor(user)
+}
+
+// hasRoomFor reports whether a user has a seat, or can take a free one.
+func (l *loop) hasRoomFor(user grid.ID) bool {
 	if !l.countsSeats() {
 		return true
 	}
 	seated := l.seated()
-	return seated[user] || !lobby.HasCode(l.lobby) && l.hasRoom(seated, 1)
+	return seated[user] || l.hasRoom(seated, 1)
 }
 
 // assign reserves seats for all of the users that the lobby has sent, or for none.
@@ -127,12 +140,28 @@ func (l *loop) reserve(user grid.ID) {
 		return
 	}
 	if l.reserved == nil {
-		l.reserved = make(map[grid.ID]int64)
+		l.reserved = make(map[grid.ID]reservation)
 	}
-	if _, renewed := l.reserved[user]; !renewed {
-		l.seatsChanged = true
+	r, renewed := l.reserved[user]
+	r.until = l.host.Clock.Micros() + arrivalMax.Microseconds()
+	l.reserved[user] = r
+	l.seatsChanged = l.seatsChanged || !renewed
+}
+
+// holdSeat reserves the seat of a player whose session has ended. Kicking that session frees it.
+func (l *loop) holdSeat(p Player) {
+	l.reserve(p.User)
+	if r, found := l.reserved[p.User]; found {
+		l.reserved[p.User] = reservation{r.until, p.Session}
 	}
-	l.reserved[user] = l.host.Clock.Micros() + arrivalMax.Microseconds()
+}
+
+func (l *loop) freeHeldSeat(s grid.SessionID) {
+	for user, r := range l.reserved {
+		if r.session == s {
+			l.turnAway(user)
+		}
+	}
 }
 
 func (l *loop) release(user grid.ID) {
@@ -140,7 +169,7 @@ func (l *loop) release(user grid.ID) {
 	l.seatsChanged = true
 }
 
-// turnAway frees the reserved seat of a user that the handler does not want.
+// turnAway frees the reserved seat of a rejected or kicked user.
 func (l *loop) turnAway(user grid.ID) {
 	l.release(user)
 	if l.lobby == "" || lobby.HasCode(l.lobby) {
@@ -170,7 +199,13 @@ func (l *loop) nextReport() seats {
 	users := sortedIDs(l.seated())
 	l.seatsChanged = false
 	l.reportedAt = now
-	return seats{size: l.rules.size(), locked: l.locked, users: users}
+	return seats{size: l.rules.size(), locked: l.locked || l.isDeserted(), users: users}
+}
+
+// isDeserted reports whether all players of a public match are away. They have probably quit, so
+// the lobby should send nobody to play with them.
+func (l *loop) isDeserted() bool {
+	return !lobby.HasCode(l.lobby) && len(l.present) > 0 && len(l.awaySince) == len(l.present)
 }
 
 // savedSeats is the part of a savedMatch that the list of present players does not imply.
@@ -179,13 +214,14 @@ func (l *loop) nextReport() seats {
 type savedSeats struct {
 	locked   bool
 	reserved []grid.ID
+	unwanted []grid.ID
 }
 
 func (l *loop) saveSeats() *savedSeats {
-	if !l.locked && len(l.reserved) == 0 {
+	if !l.locked && len(l.reserved)+len(l.unwanted) == 0 {
 		return nil
 	}
-	return &savedSeats{l.locked, sortedIDs(l.reserved)}
+	return &savedSeats{l.locked, sortedIDs(l.reserved), sortedIDs(l.unwanted)}
 }
 
 func (l *loop) restoreSeats(saved *savedSeats) {
@@ -194,6 +230,9 @@ func (l *loop) restoreSeats(saved *savedSeats) {
 		return
 	}
 	l.locked = saved.locked
+	for _, user := range saved.unwanted {
+		l.turnAway(user)
+	}
 	for _, user := range saved.reserved {
 		l.reserve(user)
 	}

@@ -50,13 +50,15 @@ func (s *Lobbies) assign(t *grid.Turn, r Request) (Assignment, error) {
 	}
 	e.expires = max(e.expires, until)
 	s.put(e)
-	return Assignment{e.id, e.started}, nil
+	return Assignment{e.id, e.started, e.others(r.Users)}, nil
 }
 
 // choose returns the match that a request must use, or nil if it needs a new one.
 func (s *Lobbies) choose(r *Request) (*entry, error) {
 	own, err := s.seatedIn(r)
 	switch {
+	case own != nil && !own.fits(r.Users) && !HasCode(r.Lobby):
+		return nil, ErrApart
 	case own != nil || err != nil:
 		return own, err
 	case HasCode(r.Lobby):
@@ -133,6 +135,9 @@ func (s *Lobbies) report(t *grid.Turn, r Report) error {
 			s.remove(old)
 		}
 		return nil
+	}
+	if old == nil && HasCode(r.Lobby) && s.first(r.Lobby) != nil {
+		return nil // the match was dropped, and its code now names another
 	}
 	e := &entry{lobby: r.Lobby, id: r.Match, size: r.Size, locked: r.Locked, started: true,
 		expires: t.Stamp + reportLife.Microseconds()}

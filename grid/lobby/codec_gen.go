@@ -125,19 +125,33 @@ func (Request) Codec() pack.Codec[Request] {
 
 // appendAssignment appends r to b as a msgpack array.
 func appendAssignment(b []byte, r Assignment) []byte {
-	b = pack.AppendArray(b, 2)
+	b = pack.AppendArray(b, 3)
 	b = pack.AppendBytes(b, r.Match[:])
 	b = pack.AppendBool(b, r.Started)
+	b = pack.AppendArray(b, len(r.Others))
+	for i := range r.Others {
+		b = pack.AppendBytes(b, r.Others[i][:])
+	}
 	return b
 }
 
 // decodeAssignment decodes one Assignment, skipping any fields that a later version added.
 func decodeAssignment(in *pack.Cursor) (r Assignment, err error) {
-	more := in.Fields(2)
+	more := in.Fields(3)
 	if r.Match, err = grid.ReadID(in); err != nil {
 		return r, err
 	}
 	r.Started = in.Bool()
+	count := in.Array()
+	var list []grid.ID
+	for range count {
+		var e grid.ID
+		if e, err = grid.ReadID(in); err != nil {
+			return r, err
+		}
+		list = append(list, e)
+	}
+	r.Others = list
 	err = in.End(more)
 	return r, err
 }

@@ -14,7 +14,7 @@
 //	I2  Assign never exceeds a match's size, and adds no second match to a lobby with a code.
 //	I3  A match that stops reporting is dropped, and a lobby without matches has no state.
 //
-// A match checks each assignment itself, so a lobby that is out of date causes only a retry.
+// A match checks each assignment itself, so a lobby that is out of date cannot overfill it.
 //
 // # Concurrency and limits
 //

@@ -73,6 +73,16 @@ func (e *entry) fits(users []grid.ID) bool {
 	return needed <= e.free()
 }
 
+// others returns the first seated users who are not among the given ones.
+func (e *entry) others(users []grid.ID) (all []grid.ID) {
+	for _, s := range e.seats {
+		if len(all) < othersMax && !slices.Contains(users, s.user) {
+			all = append(all, s.user)
+		}
+	}
+	return all
+}
+
 // due returns the time at which the entry or one of its seats expires.
 func (e *entry) due() int64 {
 	at := e.expires

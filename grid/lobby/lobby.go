@@ -23,6 +23,8 @@ const (
 	// ReportEvery is how often a match must report, even if nothing has changed.
 	ReportEvery = 3 * time.Minute
 
+	// othersMax limits the players whose blocks count when a match is chosen.
+	othersMax = 100
 	// reportLife is how long a match stays after its last report. That matters only if its record
 	// was lost, as in a restore.
 	reportLife = 10 * time.Minute
@@ -55,10 +57,11 @@ var Feature = grid.Feature{
 
 // The errors of Assign.
 var (
-	ErrFull = fault.Define(fault.ResourceExhausted, "match.full",
+	ErrFull = fault.Define(fault.FailedPrecondition, "match.full",
 		"the match is full, or admits no more players")
 	ErrApart = fault.Define(fault.FailedPrecondition, "match.apart",
-		"the players have seats in different matches, which they must leave first")
+		"one of the players has a seat in a match that has no room for the others, and must leave "+
+			"it first")
 	errSeats = fault.New(fault.ResourceExhausted,
 		"the lobbies of one slot may have %d players", SeatsPerSlotMax)
 )
@@ -105,8 +108,8 @@ func slotOf(key string) grid.Slot { return grid.SlotOf([]byte(key)) }
 type Request struct {
 	Lobby string    `codec:"bytes"`
 	Users []grid.ID // sorted, without duplicates
-	Skip  []grid.ID // matches that will not do
-	Fresh bool      // users without a seat need a new match
+	Skip  []grid.ID // matches not to choose
+	Fresh bool      // choose no open match, only one in which the users have seats
 	// The match to add if there is no other. Without it, the reply then has no match.
 	Candidate grid.ID
 	Size      int `codec:"size"`
@@ -117,7 +120,8 @@ type Request struct {
 //codec:generate reply
 type Assignment struct {
 	Match   grid.ID
-	Started bool // if false, the match may have to be created
+	Started bool      // if false, the match may have to be created
+	Others  []grid.ID // up to othersMax other users who have seats in it
 }
 
 // Assign gives seats to some users.
@@ -142,7 +146,7 @@ func Release(ctx context.Context, calls grid.Calls, r Refusal) error {
 	return err
 }
 
-// Report is a match's own account of its seats.
+// Report lists the seats that are taken in a match.
 //
 //codec:generate command
 type Report struct {

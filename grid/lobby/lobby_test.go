@@ -70,6 +70,8 @@ func (all model) allowed(r Request) (ids []grid.ID, _ error) {
 		return nil, ErrApart
 	case len(seated) == 1 && all[seated[0]].fits(r.Users):
 		return seated, nil
+	case len(seated) == 1 && !HasCode(r.Lobby):
+		return nil, ErrApart
 	case len(seated) == 1, HasCode(r.Lobby) && len(any) > 0 && len(open) == 0:
 		return nil, ErrFull
 	case len(open) == 0:

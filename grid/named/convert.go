@@ -70,18 +70,12 @@ func appendNumber(b []byte, text string) ([]byte, error) {
 	return pack.AppendFloat(b, x), nil
 }
 
-// toJSON converts one MessagePack value.
-func toJSON(packed []byte) ([]byte, error) {
-	c := converter{in: pack.NewCursor(packed), out: make([]byte, 0, 2*len(packed)+8)}
-	c.value(DepthMax)
-	return c.out, cmp.Or(c.err, c.in.Err())
-}
-
 // converter writes JSON until the first error.
 type converter struct {
-	in  pack.Cursor
-	out []byte
-	err error
+	in     pack.Cursor
+	out    []byte
+	values int
+	err    error
 }
 
 func (c *converter) fail(err error) { c.err = cmp.Or(c.err, err) }
@@ -89,6 +83,7 @@ func (c *converter) fail(err error) { c.err = cmp.Or(c.err, err) }
 func (c *converter) ok() bool { return c.err == nil && c.in.Err() == nil }
 
 func (c *converter) value(depth int) {
+	c.values++
 	switch c.in.Kind() {
 	case pack.KindNil:
 		c.in.Nil()

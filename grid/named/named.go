@@ -31,6 +31,9 @@ const OpCode = -4
 const (
 	NameBytesMax = 128 // length of a message's name
 	DepthMax     = 30  // levels of objects and arrays in a message's value
+	// ValuesPerTickMax limits the values that a script reads from one session in one tick, because
+	// each takes far more memory and time in a script than in a message.
+	ValuesPerTickMax = 10_000
 )
 
 // Message is a parsed message.
@@ -39,6 +42,7 @@ type Message struct {
 	Error string // why the server has rejected a message with this name, or ""
 
 	packed, text []byte // the value in both formats
+	values       int
 }
 
 var errShape = errors.New("a named message must be the array [name, value]")
@@ -70,8 +74,11 @@ func Parse(data []byte) (m Message, err error) {
 	if err := in.Done(); err != nil {
 		return m, fmt.Errorf("malformed message: %w", err)
 	}
-	m.text, err = toJSON(m.packed)
-	return m, err
+	c := converter{in: pack.NewCursor(m.packed), out: make([]byte, 0, 2*len(m.packed)+8)}
+	c.value(DepthMax)
+	m.text = c.out
+	m.values = c.values
+	return m, cmp.Or(c.err, c.in.Err())
 }
 
 func checkName(name string) error {
@@ -80,6 +87,9 @@ func checkName(name string) error {
 	}
 	return nil
 }
+
+// Values returns how many objects, arrays and scalars the message has.
+func (m Message) Values() int { return m.values }
 
 // JSON returns the message's value as JSON.
 func (m Message) JSON() []byte { return m.text }

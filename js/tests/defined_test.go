@@ -18,6 +18,8 @@ const rules = {
 		look: (m, p) => m.send("look", [m.state.weapon === SWORD, m.state.unset === undefined, p.away], p.id),
 		after: (m, p, s) => m.after(s, "ring", s),
 		typo: (m) => m.after(1, "rnig"),
+		async: async () => { await 1; throw new Error("late") },
+		lock: (m) => m.lock(),
 		cancel: (m) => m.cancel("ring"),
 		kick: (m, p, id) => m.kick(id),
 		again: (m, p) => m.send("next", m.nk.matchPlay("game", [p.id])),
@@ -30,6 +32,7 @@ const rules = {
 }
 export const InitModule = serve({game: defineMatch(rules)}, (c, l, n, init) => {
 	init.registerMatch("ranked", defineMatch({state: () => ({})}))
+	init.registerMatch("old", {maxPlayers: 1, offered: "x", matchInit: () => ({state: {}, tickRate: 1, label: ""})})
 	init.registerMatchmakerMatched((c, l, nk) => nk.matchCreate("ranked"))
 })`
 
@@ -49,21 +52,36 @@ func TestDefinedMatch(t *testing.T) {
 		"timers run in order": `say("after", 2); say("after", 1); t.tick(m, 19); t.equal(log(), ["join a"])
 			t.tick(m, 20); t.equal(log(), ["join a", "ring 1", "ring 2"])
 			say("after", 1); say("cancel"); t.tick(m, 40); t.equal(log().length, 3)`,
-		"errors go to the sender": `t.join(m, b); say("typo"); t.ok(/rnig/.test(t.messages(m, a)[0].error))
+		"errors go to the sender": `t.join(m, b); t.throws(() => say("typo"))
+			t.ok(/rnig/.test(t.messages(m, a)[0].error)); t.ok(/late/.test(t.throws(() => say("async")).message))
 			t.equal(t.messages(m, b), [])`,
 		"a rejected player goes elsewhere": `const options = {pass: "wrong"}
 			t.equal(t.throws(() => t.play("game", b, {options})).message, "Wrong password.")
 			t.ok(t.play("game", b) !== m)`,
-		"a failed join removes one player": `t.join(m, b, {crash: "1"}); t.tick(m); t.equal(t.match(m).players, [a])
-			t.equal(t.signal(m), "a:false")`,
+		"a failed join removes one player": `t.throws(() => t.join(m, b, {crash: "1"})); t.tick(m)
+			t.equal(t.match(m).players, [a]); t.equal(t.signal(m), "a:false")`,
 		"a kicked player goes elsewhere": `t.join(m, b); say("kick", b); t.equal(log(), ["join a", "join b", "leave b"])
 			t.ok(t.play("game", b) !== m)`,
 		"a new session keeps the seat": `t.join(m, b); t.away(b); t.disconnect(b); t.tick(m, 100)
 			t.equal(t.signal(m), "a:false,b:true"); t.ok(t.play("game", c) !== m)
 			t.equal(t.play("game", b), m); t.tick(m, 400); t.equal(log(), ["join a", "join b"])`,
-		"a player who stays away leaves": `t.join(m, b); t.away(b); t.disconnect(b); t.tick(m, 201)
-			t.equal(log()[2], "leave b")`,
-		"an empty match ends": `t.leave(m, a); t.tick(m); t.ok(t.match(m).ended)
+		"a player who stays away leaves": `t.join(m, b); say("lock"); t.away(b); t.disconnect(b); t.tick(m, 201)
+			t.equal(log()[2], "leave b"); t.throws(() => t.join(m, b))`,
+		"a kick frees a held seat": `t.join(m, b); t.away(b); t.disconnect(b); say("kick", b); t.tick(m)
+			t.equal(t.play("game", c), m)`,
+		"blocked players are kept apart": `const own = t.nk.matchPlay("game", [b], "x")
+			t.nk.friendsBlock(c, "c", [a, b], []); t.ok(t.play("game", c) !== m)
+			t.throws(() => t.nk.matchPlay("game", [c], "x")); t.join(own, b)`,
+		"large messages cannot stall the match": `const large = Array(4000).fill({})
+			for (let i = 0; i < 4; i++) t.send(m, a, "look", large)
+			t.throws(() => t.tick(m)); t.equal(t.messages(m, a).map((x) => !x.error), [true, true, false, false])
+			say("look", large); t.ok(!t.messages(m, a)[0].error)`,
+		"nobody is sent to players who are all away": `t.away(a); t.ok(t.play("game", b) !== m)`,
+		"a full code is refused": `const own = t.play("game", b, {code: "x"}); t.play("game", a, {code: "X"})
+			t.ok(/full/.test(t.throws(() => t.play("game", c, {code: "x"})).message))
+			t.leave(own, a); t.equal(t.play("game", c, {code: "x"}), own)`,
+		"a handler's own maxPlayers means nothing": `const old = t.nk.matchCreate("old"); t.join(old, a); t.join(old, b)`,
+		"an empty match ends": `t.leave(m, a); t.ok(t.match(m).ended)
 			const unused = t.nk.matchCreate("ranked"); t.tick(unused, 590); t.ok(!t.match(unused).ended)
 			t.tick(unused, 20); t.ok(t.match(unused).ended)`,
 		"the result is JSON": `say("end"); t.equal(t.match(m).result, '{"by":{"a":1}}')`,

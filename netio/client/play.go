@@ -55,10 +55,10 @@ func (c *Client) play(
 		if err != nil {
 			return nil, err
 		}
-		if joined := c.joinedMatch(id); joined != nil {
-			return joined, nil
-		}
 		m, err := c.JoinMatchWith(ctx, id, o.Options)
+		if fault.CodeOf(err) == fault.AlreadyExists {
+			m, err = c.awaitJoined(ctx, id)
+		}
 		if err == nil || !hasLostSeat(err) || tries == playTriesMax {
 			return m, err
 		}
@@ -67,17 +67,23 @@ func (c *Client) play(
 
 func hasLostSeat(err error) bool {
 	e := fault.Of(err)
-	return e.Code == fault.NotFound || e.Reason == "match.no_seat"
+	return e.Code == fault.NotFound || e.Reason == "match.no_seat" || e.Reason == "match.finished"
 }
 
-func (c *Client) joinedMatch(id grid.ID) *Match {
+// awaitJoined returns a match that another call has joined, or is joining.
+func (c *Client) awaitJoined(ctx context.Context, id grid.ID) (*Match, error) {
 	c.mu.Lock()
-	defer c.mu.Unlock()
 	s := c.mu.streams[string(match.Key(id))]
-	if s == nil || !s.on {
-		return nil
+	c.mu.Unlock()
+	if s == nil {
+		return nil, fault.New(fault.NotFound, "the player has just left the match")
 	}
-	return &Match{s, id}
+	select {
+	case <-s.entered:
+		return &Match{s, id}, s.failure()
+	case <-ctx.Done():
+		return nil, fault.New(contextCode(ctx.Err()), "the match was not joined in time")
+	}
 }
 
 // SendMessage sends a named message to the handler of an authoritative match, as Send does. A

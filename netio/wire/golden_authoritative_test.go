@@ -63,6 +63,6 @@ func playVectors(w *world) goldens {
 		&authoritative.PlayRequest{Module: "arena", Code: "KJ4Q", Params: `{"map":"ice"}`, Party: team}),
 		names("module", "code", "params", "party", "users", "except"), names("id"))
 	w.push(all, "match_seated", "the members learn of it", authoritative.KindSeated,
-		names("stream", "match", "module", "code"))
+		names("stream", "match", "module", "code", "params"))
 	return all
 }

@@ -56,6 +56,9 @@ func (w *World) step(c nk.Call, m *recorder, tick bool) {
 	if !errors.Is(m.err, authoritative.ErrOver) {
 		raise(c, m.err)
 	}
+	rejected := m.rejected // it may be a bug, so a test must expect it
+	m.rejected = nil
+	raise(c, rejected)
 }
 
 // join implements test.join(match, player, metadata).

@@ -9,6 +9,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/named"
 	"github.com/thronggrid/throng/grid/share"
 )
 
@@ -33,6 +34,7 @@ type recorder struct {
 	players  []authoritative.Player        // in the order in which they joined
 	unread   map[grid.ID][]match.DataEvent // broadcasts by recipient
 	bytes    int                           // total size of the unread broadcasts
+	rejected error                         // the first rejection of a message that the test has not seen yet
 	err      error                         // why the match ended, or nil while it runs
 }
 
@@ -142,11 +144,21 @@ func (r *recorder) Broadcast(e match.DataEvent, to []grid.SessionID) {
 		r.err = share.ErrReserved
 	}
 	e.Data = bytes.Clone(e.Data)
+	r.noteRejection(&e)
 	for _, p := range r.players {
 		if to == nil || slices.Contains(to, p.Session) {
 			r.unread[p.User] = append(r.unread[p.User], e)
 			r.bytes += sizeOf(&e)
 		}
+	}
+}
+
+func (r *recorder) noteRejection(e *match.DataEvent) {
+	if e.OpCode != named.OpCode || r.rejected != nil {
+		return
+	}
+	if m, _ := named.Parse(e.Data); m.Error != "" {
+		r.rejected = fmt.Errorf("the match has rejected the message %q: %s", m.Name, m.Error)
 	}
 }
 

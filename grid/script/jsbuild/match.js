@@ -6,8 +6,10 @@ const SHARE_RATE = 20; // for matches that tick at least twice as often
 const FIRST_PLAYER_MS = 30000; // how long a new match waits
 const RETURN_MS = 10000; // how long a player may take to return with a new session
 const STEP_MS_MAX = 1000; // a longer pause, such as a failover, does not count for timers
+const FAILURE_TEXTS_MAX = 32; // further errors are counted together
 const DISCONNECTED = 4;
 const REPLACED = 5;
+const KICKED = -1; // in place of the time at which a player leaves
 
 const FUNCTIONS = ["state", "accept", "join", "leave", "tick", "signal", "share", "shareWith"];
 const TABLES = ["messages", "timers"];
@@ -34,7 +36,7 @@ class ThrongMatch {
       tickedAt: Date.now(),
       used: false,
       ended: false,
-      failures: 0,
+      failures: new Map(), // how often each error has occurred
     };
   }
 
@@ -43,7 +45,7 @@ class ThrongMatch {
   }
 
   send(name, data, to) {
-    const players = to === undefined ? null : [].concat(to);
+    const players = listOf(to);
     const seats = players?.map((player) => this._.seats.get(player?.id ?? player)).filter(Boolean);
     this._.dispatcher.sendMessage(
       name,
@@ -73,7 +75,7 @@ class ThrongMatch {
   kick(player) {
     const seat = this._.seats.get(player?.id ?? player);
     if (seat === undefined) return;
-    seat.leavesAt = -1;
+    seat.leavesAt = KICKED;
     this._.dispatcher.matchKick([seat.presence]);
   }
 
@@ -88,17 +90,29 @@ class ThrongMatch {
   }
 }
 
+// Returns the recipients of a message, or null for everyone.
+function listOf(to) {
+  if (to === undefined || to === null) return null;
+  if (to instanceof Map) return [...to.keys()];
+  return typeof to === "string" || to[Symbol.iterator] === undefined ? [to] : [...to];
+}
+
 function toText(value) {
   if (typeof value === "string") return value;
   return JSON.stringify(value, (key, v) => (v instanceof Map ? Object.fromEntries(v) : v instanceof Set ? [...v] : v));
 }
 
-// Reports an error that one player has caused. A player can repeat it, so only some are logged.
+// Logs an error that one player has caused, and returns its text. A player can repeat it, so each
+// text is logged only for the 1st, 2nd, 4th, 8th… time.
 function describeFailure(match, what, error) {
-  const count = ++match._.failures;
-  if ((count & (count - 1)) === 0)
-    console.warn("%s failed (%d failures so far): %s", what, count, error?.stack ?? error);
-  return String(error?.message ?? error);
+  const text = String(error?.message ?? error);
+  const { failures } = match._;
+  const short = text.slice(0, 100);
+  const key = failures.has(short) || failures.size < FAILURE_TEXTS_MAX ? short : "";
+  const times = (failures.get(key) ?? 0) + 1;
+  failures.set(key, times);
+  if ((times & (times - 1)) === 0) console.withFields({ times, error: error?.stack ?? text }).warn("%s failed", what);
+  return text;
 }
 
 function attempt(match, presence, options) {
@@ -116,7 +130,7 @@ function attempt(match, presence, options) {
 function seat(match, presence) {
   const { seats, dispatcher } = match._;
   const id = presence.userId;
-  if (seats.get(id)?.leavesAt === -1) remove(match, id); // the player was kicked
+  if (seats.get(id)?.leavesAt === KICKED) remove(match, id);
   const old = seats.get(id);
   if (old === undefined) return add(match, presence);
   seats.set(id, { presence });
@@ -143,7 +157,7 @@ function add(match, presence) {
 
 function unseat(match, presence, player, seat) {
   const mayReturn = presence.reason === REPLACED || (presence.reason === DISCONNECTED && player.away);
-  if (!mayReturn || seat.leavesAt === -1) return remove(match, player.id);
+  if (!mayReturn || seat.leavesAt === KICKED) return remove(match, player.id);
   player.away = true;
   seat.leavesAt = match._.time + RETURN_MS;
 }
@@ -157,7 +171,9 @@ function remove(match, id) {
 
 function removeLeavers(match, time) {
   match._.seats.forEach((seat, id) => {
-    if (seat.leavesAt <= time) remove(match, id);
+    if (seat.leavesAt === undefined || seat.leavesAt > time) return;
+    match._.dispatcher.matchKick([seat.presence]); // frees the seat that the server holds
+    remove(match, id);
   });
 }
 
@@ -177,11 +193,20 @@ function receive(match, input) {
   try {
     message = dispatcher.readMessage(input);
     if (!has(rules.messages, message.name)) throw new Error("the match has no message with this name");
-    rules.messages[message.name](match, match.players.get(input.sender.userId), message.data ?? undefined);
+    const result = rules.messages[message.name](
+      match,
+      match.players.get(input.sender.userId),
+      message.data ?? undefined,
+    );
+    if (result instanceof Promise) result.catch((error) => reject(match, input, message.name, error));
   } catch (error) {
-    const name = message?.name ?? "";
-    dispatcher.rejectMessage(input.sender, name, describeFailure(match, `the message ${JSON.stringify(name)}`, error));
+    reject(match, input, message?.name ?? "", error);
   }
+}
+
+function reject(match, input, name, error) {
+  const text = describeFailure(match, `the message ${JSON.stringify(name)}`, error);
+  match._.dispatcher.rejectMessage(input.sender, name, text);
 }
 
 function runTimers(match) {
@@ -202,7 +227,6 @@ function loop(match, inputs) {
   for (let i = 0; i < inputs.length && !inner.ended; i++) receive(match, inputs[i]);
   runTimers(match);
   if (!inner.ended) rules.tick?.(match, 1 / (rules.tickRate ?? TICK_RATE));
-  if (match.players.size === 0 && (inner.used || inner.time > FIRST_PLAYER_MS)) match.end();
 }
 
 function partsOf(parts, callback) {
@@ -230,6 +254,8 @@ function check(definition) {
   const { tickRate = TICK_RATE } = definition;
   if (!Number.isInteger(tickRate) || tickRate < 1 || tickRate > 60)
     fail("tickRate must be a whole number from 1 to 60");
+  const { maxPlayers = 1 } = definition;
+  if (!Number.isInteger(maxPlayers) || maxPlayers < 1) fail("maxPlayers must be a whole number, at least 1");
   const known = [...FUNCTIONS, ...TABLES, ...OPTIONS];
   for (const [key, value] of Object.entries(definition)) {
     if (!known.includes(key)) fail(`there is no ${key}; use ${known.join(", ")}`);
@@ -248,11 +274,12 @@ export function defineMatch(definition) {
     rules = definition;
     match._.dispatcher = dispatcher;
     const results = step(match, first, second);
+    if (match.players.size === 0 && (match._.used || match._.time > FIRST_PLAYER_MS)) match.end();
     return { ...results, state: match._.ended ? null : match };
   };
   const handler = {
     throngDefined: true,
-    maxPlayers: definition.maxPlayers,
+    matchMaxPlayers: definition.maxPlayers,
     checkpointSeconds: definition.checkpointSeconds === false ? undefined : (definition.checkpointSeconds ?? 1),
     shareDecimals: definition.shareDecimals,
     shareRate: definition.shareRate ?? (tickRate >= 2 * SHARE_RATE ? SHARE_RATE : undefined),
@@ -279,7 +306,7 @@ export function serve(matches, init) {
       if (handler?.matchInit === undefined) throw new TypeError(`serve: ${name} must be the result of defineMatch`);
       initializer.registerMatch(
         name,
-        Object.assign(Object.create(Object.getPrototypeOf(handler)), handler, { offered: true }),
+        Object.assign(Object.create(Object.getPrototypeOf(handler)), handler, { matchOffered: true }),
       );
     }
     return init?.(ctx, logger, nk, initializer);

@@ -34,6 +34,7 @@ type runningMatch struct {
 	id       grid.ID
 	context  Value
 	write    func(*share.Writer, Value)
+	values   map[string]int // read from each session's named messages in this callback
 	deferred []broadcast
 	bytes    int       // of the deferred data
 	scratch  [16]Value // lets presenceSessions read a short list without allocating
@@ -54,12 +55,14 @@ func (m *Module) AttachMatch(
 	m.match = &runningMatch{Dispatcher: d, id: id, context: context, write: write}
 }
 
-// SendDeferred sends the broadcasts that the last match callback deferred.
+// SendDeferred finishes a match callback, and sends the broadcasts that it deferred.
 func (m *Module) SendDeferred() {
 	for _, b := range m.match.deferred {
 		m.match.Broadcast(b.event, b.to)
 	}
-	m.match.deferred, m.match.bytes = nil, 0
+	m.match.deferred = nil
+	m.match.bytes = 0
+	clear(m.match.values)
 }
 
 func broadcastNow(c Call) {

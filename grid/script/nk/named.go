@@ -33,21 +33,46 @@ func (c Call) sendNamed(data []byte, to []grid.SessionID) {
 // readMessage implements dispatcher.read_message(message), which returns its name and its value.
 func readMessage(c Call) {
 	input := c.table(1).Table
-	field := "op_code"
-	if c.JavaScript {
-		field = "opCode"
-	}
-	if op := input.Field(field).Number; op != named.OpCode {
+	if op := input.Field(c.spell("op_code", "opCode")).Number; op != named.OpCode {
 		c.RaiseError("the match takes named messages, not the op code %.0f", op)
 	}
 	data, isBuffer := input.Field("data").Bytes()
 	if !isBuffer {
 		data = []byte(input.Field("data").Text())
 	}
-	c.Spend(1 + len(data)/4)
+	sender := senderOf(c, input)
+	c.countValues(sender, 0)
+	c.Spend(1 + len(data)/16)
 	m, err := named.Parse(data)
 	if err != nil {
 		c.RaiseError("%v", err)
 	}
+	c.countValues(sender, m.Values())
 	c.Return(Record{{Name: "name", Value: m.Name}, {Name: "data", Value: JSON(m.JSON())}})
+}
+
+func (c Call) spell(lua, javaScript string) string {
+	if c.JavaScript {
+		return javaScript
+	}
+	return lua
+}
+
+func senderOf(c Call, input Table) string {
+	sender := input.Field("sender")
+	if sender.Kind != KindTable {
+		return ""
+	}
+	return sender.Table.Field(c.spell("session_id", "sessionId")).Text()
+}
+
+// countValues raises an error once a session has sent too many values for this callback.
+func (c Call) countValues(session string, more int) {
+	if c.match.values == nil {
+		c.match.values = make(map[string]int)
+	}
+	c.match.values[session] += more
+	if c.match.values[session] > named.ValuesPerTickMax {
+		c.RaiseError("a player's messages may have %d values in one tick", named.ValuesPerTickMax)
+	}
 }

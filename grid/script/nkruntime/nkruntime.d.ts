@@ -984,9 +984,9 @@ declare namespace nkruntime {
     /** Throng only: shares the state this many times a second, instead of after each tick. */
     shareRate?: number;
     /** Throng only: the number of users that a match admits. */
-    maxPlayers?: number;
+    matchMaxPlayers?: number;
     /** Throng only: lets players find and create these matches with play. */
-    offered?: boolean;
+    matchOffered?: boolean;
   }
 
   /** Receives the parts that players see. Shared has a member for each part. A null or undefined value is no part. */

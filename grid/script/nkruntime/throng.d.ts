@@ -19,12 +19,12 @@ declare module "throng" {
     readonly seconds: number;
     readonly nk: nkruntime.Nakama;
     /** Sends a named message, by default to all players. A player can be given by user id. */
-    send<Name extends keyof Events & string>(name: Name, data?: Events[Name], to?: Player | string | (Player | string)[]): void;
+    send<Name extends keyof Events & string>(name: Name, data?: Events[Name], to?: Player | string | Iterable<Player | string>): void;
     /** Runs one of the timers later. */
     after(seconds: number, timer: string, data?: unknown): void;
     /** Cancels all pending runs of a timer. */
     cancel(timer: string): void;
-    /** Admits no new players, or admits them again. Players who have a seat can still return. */
+    /** Admits no new players, or admits them again. Players who have a seat, even a reserved one, can still join. */
     lock(locked?: boolean): void;
     kick(player: Player | string): void;
     /** Sets the label by which the match can be listed. Anything but a string becomes JSON. */

@@ -34,7 +34,7 @@ namespace Throng
                 var id = (await Match.PlayAsync(name, code, json, party: party, cancel: cancel)).Id;
                 try { return await TakeSeat(id, options, cancel); }
                 catch (ThrongException e) when (tries < PlayTriesMax &&
-                    (e.Code == ErrorCode.NotFound || e.Reason == Reasons.MatchNoSeat))
+                    (e.Code == ErrorCode.NotFound || e.Reason is Reasons.MatchNoSeat or Reasons.MatchFinished))
                 { }
             }
         });

@@ -51,7 +51,7 @@ namespace Throng
         /// <summary>The players who wait for the leader's answer. Only the leader sees them.</summary>
         public IReadOnlyList<PartyMember> Requests { get; private set; } = Array.Empty<PartyMember>();
 
-        /// <summary>Is like the client's PlayAsync, but gets seats for all members in one match.</summary>
+        /// <summary>Gets seats for all members in one match, and joins it as the client's PlayAsync does.</summary>
         public Task<Match> PlayAsync(string name, string code = "", IReadOnlyDictionary<string, string>? options = null,
             CancellationToken cancel = default) =>
             Client.Play(name, code, options, Id, cancel);

@@ -78,7 +78,8 @@ namespace Throng
         public const string GroupNameTaken = "group.name_taken";
 /// <summary>The job has finished, or another node has taken it over.</summary>
         public const string JobLost = "job.lost";
-/// <summary>The players have seats in different matches, which they must leave first.</summary>
+/// <summary>One of the players has a seat in a match that has no room for the others, and must
+        /// leave it first.</summary>
         public const string MatchApart = "match.apart";
 /// <summary>The match's handler has failed, or its server was lost: see the server's log.</summary>
         public const string MatchFailed = "match.failed";
@@ -415,23 +416,25 @@ namespace Throng
         }
     }
 
-/// <summary>Tells a party that its members have seats in a match.</summary>
+/// <summary>Is pushed to a party whose members have seats in a match.</summary>
     public sealed partial class AuthoritativeSeatedEvent
     {
         public StreamId Stream { get; internal set; } = default;
         public Guid Match { get; internal set; } = Guid.Empty;
         public string Module { get; internal set; } = "";
         public string Code { get; internal set; } = "";
+        public string Params { get; internal set; } = "";
 
         internal static AuthoritativeSeatedEvent Decode(Reader r)
         {
-            var n = r.Array(4);
+            var n = r.Array(5);
             var v = new AuthoritativeSeatedEvent();
             v.Stream = r.Stream();
             v.Match = r.Id();
             v.Module = r.String();
             v.Code = r.String();
-            r.Skip(n - 4);
+            v.Params = r.String();
+            r.Skip(n - 5);
             return v;
         }
     }

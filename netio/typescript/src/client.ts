@@ -2,6 +2,7 @@ import { toWebSocket, type Options, type State } from "./connection.ts";
 import { invalid, ThrongError } from "./errors.ts";
 import { credentialOf, type Identity, type Tokens } from "./login.ts";
 import { Match, matchType, namedMatchId, type MatchOf, type MatchOptions, type PlayOptions } from "./match.ts";
+import type { AnyEvents, AnyMessages, MessageTypes } from "./match.ts";
 import type { Ticket } from "./matchmaker.ts";
 import type { CallOptions } from "./operation.ts";
 import { Party, type PartySettings } from "./party.ts";
@@ -209,9 +210,12 @@ export class Client extends Operations {
   }
 
   /** Joins a relayed or authoritative match. A relayed match begins with its first player, so any new id works. */
-  async joinMatch<S = object>(id: string, options?: MatchOptions): Promise<Match<S>> {
+  async joinMatch<S = object, M extends MessageTypes = AnyMessages, E = AnyEvents>(
+    id: string,
+    options?: MatchOptions,
+  ): Promise<Match<S, M, E>> {
     if (matchType(parseId(id)) === "turn-based") throw invalid("this match is turn-based: use joinTurnMatch");
-    return new Match<S>(this.core, `match:${parseId(id)}`, { ...options }).open();
+    return new Match<S, M, E>(this.core, `match:${parseId(id)}`, { ...options }).open();
   }
 
   /** Watches one of the player's turn-based matches. */
@@ -225,7 +229,10 @@ export class Client extends Operations {
   }
 
   /** Waits for the matchmaker, and joins the match. */
-  async findMatch<S = object>(ticket?: Ticket, options?: MatchOptions): Promise<Match<S>> {
+  async findMatch<S = object, M extends MessageTypes = AnyMessages, E = AnyEvents>(
+    ticket?: Ticket,
+    options?: MatchOptions,
+  ): Promise<Match<S, M, E>> {
     return this.joinMatch((await this.matchmake(ticket, options)).match, options);
   }
 

@@ -30,9 +30,9 @@ export interface PlayOptions extends JoinOptions {
 
 /** The arguments of each message that a player can send, after its name. */
 export type MessageTypes = Record<string, unknown[]>;
-type AnyMessages = Record<string, [data?: unknown]>;
+export type AnyMessages = Record<string, [data?: unknown]>;
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- listeners declare their own parameter
-type AnyEvents = Record<string, any>;
+export type AnyEvents = Record<string, any>;
 
 /** The match for the type of a handler from defineMatch. Any other type describes only the shared parts. */
 export type MatchOf<H> = H extends {

@@ -20,7 +20,7 @@ export interface PartyEvents extends MatchEvents {
   /** The leader has entered the party into matchmaking. The result is the client's "matched" event. */
   queued: [ticket: string];
   /** A member has called play, so all members have seats for 15 seconds. Take yours with the client's play. */
-  seated: [name: string, options: { code: string }];
+  seated: [name: string, options: Pick<PlayOptions, "code" | "options">];
 }
 
 const ENDINGS = {
@@ -101,7 +101,7 @@ export class Party extends DataStream<PartyEvents> {
     return this.session.matchmaker.find(ticket, options, this.id);
   }
 
-  /** Is like the client's play, but gets seats for all members in one match. They get the "seated" event. */
+  /** Gets seats for all members in one match, and joins it as the client's play does. They get the "seated" event. */
   play<H = object>(name: string, options?: PlayOptions): Promise<MatchOf<H>> {
     return play(this.session, name, options, this.id) as Promise<MatchOf<H>>;
   }
@@ -173,7 +173,10 @@ export class Party extends DataStream<PartyEvents> {
     if (push.name === "presence.entered") return; // it may concern a cancelled join
     if (push.name === "party.ended") return this.end(ENDINGS[push.body.why]());
     if (push.name === "matchmaker.queued") return this.emit("queued", push.body.ticket);
-    if (push.name === "match.seated") return this.emit("seated", push.body.module, { code: push.body.code });
+    if (push.name === "match.seated") {
+      const { module, code, params } = push.body;
+      return this.emit("seated", module, { code, options: JSON.parse(params || "{}") as Record<string, string> });
+    }
     if (push.name === "party.updated") this.setSettings(push.body);
     else if (push.name === "party.led") this.setLeader(push.body.member.session);
     else if (push.name === "party.asked") this.addRequest(push.body.member);

@@ -6,10 +6,15 @@ const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /** An object or array, with its members in the server's order. JavaScript would reorder numeric keys. */
 interface Branch {
+  /** What the game sees. It is frozen, so a change replaces it. */
   value: object;
   keys: string[] | undefined;
   members: Member[];
+  /** An unfrozen twin of `value`, because engines copy that many times faster. It is made for the first change. */
+  draft: Draft | undefined;
 }
+
+type Draft = Record<string | number, unknown>;
 
 type Member = Branch | string | number | boolean | null;
 
@@ -22,6 +27,8 @@ export interface Copy {
   scale: number;
   /** The frame was not a patch. */
   whole: boolean;
+  state: object;
+  /** The next patch changes it in place. */
   root: Branch;
 }
 
@@ -46,9 +53,14 @@ export function applyFrame(before: Copy | undefined, frame: Uint8Array): Copy | 
   if (!whole && (before?.epoch !== epoch || before.tick !== tick + 1 - age)) return undefined;
   const { rate, scale } = whole ? { rate: p.uint(), scale: Number(`1e${p.uint()}`) } : before!;
   check(rate > 0 && (p.scale = scale) <= 1e9);
-  const root = p.value(OBJECT!, whole ? undefined : before?.root, before?.root.value, 0) as Branch;
-  check(p.at === frame.length);
-  return { epoch, tick, time, rate, scale, whole, root };
+  try {
+    const root = p.value(OBJECT!, whole ? undefined : before?.root, before?.state, 0) as Branch;
+    check(p.at === frame.length);
+    return { epoch, tick, time, rate, scale, whole, state: root.value, root };
+  } catch (error) {
+    p.undo();
+    throw error;
+  }
 }
 
 /** Reads LEB128 integers. */
@@ -68,6 +80,17 @@ export class Integers {
 
 class Patch extends Integers {
   scale = 1;
+  /** The members that were replaced in place. */
+  private readonly replaced: { branch: Branch; index: number; member: Member; value: object }[] = [];
+
+  /** Restores the branches that a malformed frame has changed. */
+  undo(): void {
+    for (const { branch, index, member, value } of this.replaced.reverse()) {
+      branch.members[index] = member;
+      branch.value = value;
+      branch.draft = undefined;
+    }
+  }
 
   private take(count: number): Uint8Array {
     check(this.at + count <= this.bytes.length);
@@ -96,15 +119,45 @@ class Patch extends Integers {
     }
     check((op === OBJECT || op === ARRAY) && depth <= DEPTH_MAX);
     const keyed = op === OBJECT;
-    return this.branch(keyed, isBranch(old) && !!old.keys === keyed ? old : undefined, seen, depth + 1);
+    if (isBranch(old) && !!old.keys === keyed) return this.update(old, seen, depth + 1);
+    return this.rebuild(keyed, undefined, seen, depth + 1, 0);
   }
 
-  private branch(keyed: boolean, old: Branch | undefined, seen: unknown, depth: number): Branch {
+  /** Replaces members in place, which is all that most patches do. Any other operation passes the rest to rebuild. */
+  private update(branch: Branch, seen: unknown, depth: number): Branch {
+    const { keys, members, value } = branch;
+    let changed = false;
+    for (let at = 0; ; at++) {
+      const start = this.at;
+      const head = this.uint();
+      const op = head % 16;
+      const index = at + (head - op) / 16;
+      if (op === END) break;
+      if (op <= KEY! || index >= members.length || seen !== value) {
+        this.at = start;
+        return this.rebuild(!!keys, branch, seen, depth, at);
+      }
+      at = index;
+      const key = keys ? keys[at]! : at;
+      const draft = (branch.draft ??= (keys ? { ...value } : [...(value as unknown[])]) as Draft);
+      const before = draft[key];
+      this.replaced.push({ branch, index, member: members[at]!, value });
+      members[at] = this.value(op, members[at], before, depth);
+      draft[key] = valueOf(members[at]!);
+      changed ||= draft[key] !== before;
+    }
+    if (changed)
+      branch.value = Object.freeze(keys ? { ...branch.draft } : (branch.draft as unknown as unknown[]).slice());
+    return branch;
+  }
+
+  /** Makes a new branch, which starts with the first members of the old one. */
+  private rebuild(keyed: boolean, old: Branch | undefined, seen: unknown, depth: number, done: number): Branch {
     const from = old?.members ?? [];
-    const members: Member[] = [];
+    const members = from.slice(0, done);
     const oldKeys = keyed ? (old?.keys ?? []) : undefined;
     let newKeys: string[] | undefined; // most patches keep the keys, and so need no copy
-    for (let at = 0, taken = 0; ;) {
+    for (let at = done, taken = done; ;) {
       const head = this.uint();
       let op = head % 16;
       if (op === CUT || op === SEEK || op === KEY) newKeys ??= oldKeys?.slice(0, at);
@@ -118,7 +171,7 @@ class Patch extends Integers {
       const keys = newKeys ?? oldKeys;
       if (op === END || op === CUT) {
         check(!newKeys || new Set(newKeys).size === members.length);
-        return { keys, members, value: build(keys, members, seen) };
+        return { keys, members, value: build(keys, members, seen), draft: undefined };
       } else if (keys && op === SEEK) {
         check((at = this.uint()) < from.length);
         continue;

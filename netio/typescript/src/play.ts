@@ -18,7 +18,8 @@ export async function play(session: Session, module: string, given: PlayOptions 
         new Match(session, `match:${id}`, { ...rest, metadata: options } as object).open());
     } catch (cause) {
       const error = toError(cause);
-      const lostSeat = error.code === "NOT_FOUND" || error.reason === "match.no_seat";
+      const lostSeat =
+        error.code === "NOT_FOUND" || error.reason === "match.no_seat" || error.reason === "match.finished";
       if (!lostSeat || tries === TRIES_MAX) throw error;
     }
   }

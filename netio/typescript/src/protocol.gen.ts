@@ -94,7 +94,9 @@ export type Reason =
   | "group.name_taken"
   /** The job has finished, or another node has taken it over. */
   | "job.lost"
-  /** The players have seats in different matches, which they must leave first. */
+  /**
+* One of the players has a seat in a match that has no room for the others, and must leave it first.
+   */
   | "match.apart"
   /** The match's handler has failed, or its server was lost: see the server's log. */
   | "match.failed"
@@ -541,23 +543,25 @@ function readAuthoritativePlayer(r: Reader): AuthoritativePlayer {
   return value;
 }
 
-/** Tells a party that its members have seats in a match. */
+/** Is pushed to a party whose members have seats in a match. */
 export interface AuthoritativeSeatedEvent {
   stream: StreamId;
   match: string;
   module: string;
   code: string;
+  params: string;
 }
 
 function readAuthoritativeSeatedEvent(r: Reader): AuthoritativeSeatedEvent {
-  const n = r.array(4);
+  const n = r.array(5);
   const value: AuthoritativeSeatedEvent = {
     stream: r.stream(),
     match: r.id(),
     module: r.string(),
     code: r.string(),
+    params: r.string(),
   };
-  r.skip(n - 4);
+  r.skip(n - 5);
   return value;
 }
 

@@ -28,7 +28,7 @@ export class Replica<S> {
   constructor(private readonly send: (data: Uint8Array) => boolean) {}
 
   get state(): S {
-    return (this.copy?.root.value ?? EMPTY) as S;
+    return (this.copy?.state ?? EMPTY) as S;
   }
 
   /** Reports whether the frame has repaired the copy. It throws if the frame is malformed. */

@@ -41,10 +41,11 @@ export class Timeline<S> {
     this.offsets[0] = Math.max(this.offsets[0], copy.time - now);
     this.jitters[0] = Math.max(this.jitters[0], this.arriving(now) - copy.time);
     this.period = 1000 / copy.rate;
+    if (this.drawnAt === undefined) this.snapshots.length = 0; // keeping states costs time in the garbage collector
     const last = this.snapshots.at(-1);
     const rested = last && copy.tick > before!.tick + 1 && !skipping;
     if (rested) this.snapshots.push({ ...last, time: copy.time - this.period });
-    this.snapshots.push({ time: copy.time, state: copy.root.value as S });
+    this.snapshots.push({ time: copy.time, state: copy.state as S });
     const needed = copy.time - 2 * this.period - EXTRA_DELAY_MAX;
     while (this.snapshots.length > SNAPSHOTS_MAX || (this.snapshots[1]?.time ?? needed) < needed)
       this.snapshots.shift();

@@ -12,7 +12,7 @@ function draw(rate, jitter) {
   for (let now = 0; now < 20_000; now += 1000 / 60) {
     for (; arrives <= now; arrives = Math.max(arrives, (++tick * 1000) / rate + jitter * random())) {
       const time = (tick * 1000) / rate;
-      const copy = { epoch: 0, tick, time, rate, root: { value: { x: time } } };
+      const copy = { epoch: 0, tick, time, rate, state: { x: time } };
       timeline.add(copy, before, arrives, false);
       before = copy;
     }

@@ -42,7 +42,7 @@ func TestPlay(t *testing.T) {
 			bo.do("join", "party", ada.do("join", "party", "", "open"), "")
 			ada.hasMembers("party", ada, bo)
 			id := ada.do("join", "partyPlay", "js", code)
-			cy.start("join", "play", "js", code).fails("RESOURCE_EXHAUSTED", false)
+			cy.start("join", "play", "js", code).fails("FAILED_PRECONDITION", false)
 			bo.sees("seated ", "js "+code)
 			bo.gets(id, "join", "play", "js", code)
 		})
@@ -57,7 +57,7 @@ func testCodes(t *testing.T, d *driver, addr, name string) {
 		t.Errorf("a stranger gets %+v", f)
 	}
 	bo.gets(id, "join", "play", name, " "+strings.ToUpper(code[:3])+"\u00a0"+code[3:]+"\n")
-	if f := cy.start("join", "play", name, code).fails("RESOURCE_EXHAUSTED", false); f.Reason != "match.full" {
+	if f := cy.start("join", "play", name, code).fails("FAILED_PRECONDITION", false); f.Reason != "match.full" {
 		t.Errorf("a third player gets %+v", f)
 	}
 	ada.shares(0, ada, bo)
@@ -66,7 +66,7 @@ func testCodes(t *testing.T, d *driver, addr, name string) {
 	bo.sees("named echo ", `"locked"`)
 	bo.do("leave", "match")
 	ada.shares(0, ada)
-	cy.start("join", "play", name, code).fails("RESOURCE_EXHAUSTED", false)
+	cy.start("join", "play", name, code).fails("FAILED_PRECONDITION", false)
 
 	ada.do("tell", "end", "null")
 	ada.sees("ended match ", "match.finished over")
@@ -113,6 +113,8 @@ func testNewTab(t *testing.T, d *driver, addr, name string) {
 	third.gets(id, "join", "play", name, code)
 	second.sees("match close", "")
 
+	link.down.Store(false)
+	first.sees("match close", "") // the old tab must not take the seat back
 	third.do("tell", "ring", "0.1")
 	bo.shares(1, first, bo)
 }
