@@ -258,7 +258,8 @@ func (s *seeker) checkBlocks(ctx context.Context, a lobby.Assignment) error {
 		return nil
 	}
 	return call.Each(len(s.request.Users), func(i int) error {
-		return friend.MayJoinWith(ctx, &s.Services, s.request.Users[i], match.Key(a.Match), a.Others)
+		return friend.MayJoinWith(ctx, &s.Services, s.request.Users[i], match.Key(a.Match),
+			a.Others)
 	})
 }
 

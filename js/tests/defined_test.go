@@ -80,7 +80,7 @@ func TestDefinedMatch(t *testing.T) {
 		"a full code is refused": `const own = t.play("game", b, {code: "x"}); t.play("game", a, {code: "X"})
 			t.ok(/full/.test(t.throws(() => t.play("game", c, {code: "x"})).message))
 			t.leave(own, a); t.equal(t.play("game", c, {code: "x"}), own)`,
-		"a handler's own maxPlayers means nothing": `const old = t.nk.matchCreate("old"); t.join(old, a); t.join(old, b)`,
+		"a handler's own maxPlayers is ignored": `const old = t.nk.matchCreate("old"); t.join(old, a); t.join(old, b)`,
 		"an empty match ends": `t.leave(m, a); t.ok(t.match(m).ended)
 			const unused = t.nk.matchCreate("ranked"); t.tick(unused, 590); t.ok(!t.match(unused).ended)
 			t.tick(unused, 20); t.ok(t.match(unused).ended)`,

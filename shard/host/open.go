@@ -270,6 +270,8 @@ func (w slogWriter) Write(b []byte) (int, error) {
 	}
 	level := slog.LevelInfo
 	switch {
+	case strings.Contains(line, "failed to get log") && strings.Contains(line, "log not found"):
+		// A follower needs entries that were truncated, as after a restore. It gets a snapshot.
 	case isRedundant(line):
 		level = slog.LevelDebug
 	case strings.HasPrefix(line, "[ERROR]"):

@@ -34,7 +34,7 @@ type recorder struct {
 	players  []authoritative.Player        // in the order in which they joined
 	unread   map[grid.ID][]match.DataEvent // broadcasts by recipient
 	bytes    int                           // total size of the unread broadcasts
-	rejected error                         // the first rejection of a message that the test has not seen yet
+	rejected error                         // a rejection that the test has yet to see
 	err      error                         // why the match ended, or nil while it runs
 }
 

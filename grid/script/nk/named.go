@@ -41,7 +41,7 @@ func readMessage(c Call) {
 		data = []byte(input.Field("data").Text())
 	}
 	sender := senderOf(c, input)
-	c.countValues(sender, 0)
+	c.countValues(sender, len(data)/16) // parsing takes time too
 	c.Spend(1 + len(data)/16)
 	m, err := named.Parse(data)
 	if err != nil {
@@ -73,6 +73,7 @@ func (c Call) countValues(session string, more int) {
 	}
 	c.match.values[session] += more
 	if c.match.values[session] > named.ValuesPerTickMax {
-		c.RaiseError("a player's messages may have %d values in one tick", named.ValuesPerTickMax)
+		c.RaiseError("a player may send %d values in one tick, counting 16 bytes as one more",
+			named.ValuesPerTickMax)
 	}
 }

@@ -341,7 +341,7 @@ groups:
       - {limit: grid/share.DecimalsMax, bounds: "the decimals to which shared numbers are rounded", hit: the match fails}
       - {limit: grid/named.NameBytesMax, bounds: "the name of a named message", hit: an error to its sender}
       - {limit: grid/named.DepthMax, bounds: "levels of nesting in a named message", hit: an error to its sender}
-      - {limit: grid/named.ValuesPerTickMax, bounds: "the values in the named messages that a script reads from one session in one tick", hit: an error to their sender}
+      - {limit: grid/named.ValuesPerTickMax, bounds: "the values in the named messages that a script reads from one session in one tick, plus one for every 16 bytes", hit: an error to their sender}
       - {limit: grid/lobby.CodeBytesMax, bounds: "the code of a match, without spaces", hit: INVALID_ARGUMENT}
       - {limit: grid/lobby.SeatsPerSlotMax, bounds: "players who have found their match with play, per handler", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/authoritative.PlayersMax, bounds: "sessions in a match", hit: RESOURCE_EXHAUSTED}

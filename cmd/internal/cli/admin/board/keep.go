@@ -63,7 +63,14 @@ func (o *command) keep(cmd *cobra.Command, name, duration string, sure bool) err
 			Deleted int    `json:"deleted_records"`
 		}{name, reply.Records})
 	}
+	deleted := cli.Plural(reply.Records, "record")
+	info, err := adminclient.Call(cmd.Context(), &o.Client, leaderboard.Info,
+		&leaderboard.InfoRequest{Board: name})
+	if err == nil && info.Stripes > 1 {
+		deleted += fmt.Sprintf(" in the first of %d stripes, and the same periods in the others",
+			info.Stripes)
+	}
 	_, err = fmt.Fprintf(cmd.OutOrStdout(), "board %s keeps %s; deleted %s\n",
-		cli.Quote(name), kept, cli.Plural(reply.Records, "record"))
+		cli.Quote(name), kept, deleted)
 	return err
 }
