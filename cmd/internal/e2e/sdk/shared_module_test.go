@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"encoding/json"
+	"errors"
 	"time"
 
 	"github.com/heroiclabs/nakama-common/runtime"
@@ -28,7 +29,10 @@ type part struct {
 type mirror struct{}
 
 func initMirror(_ ctxT, _ logT, _ *sql.DB, _ nkT, i runtime.Initializer) error {
-	return i.RegisterMatch("go", func(ctxT, logT, *sql.DB, nkT) (runtime.Match, error) { return mirror{}, nil })
+	return errors.Join(
+		i.RegisterMatch("go", func(ctxT, logT, *sql.DB, nkT) (runtime.Match, error) { return mirror{}, nil }),
+		i.RegisterMatch("doubler", func(ctxT, logT, *sql.DB, nkT) (runtime.Match, error) { return doubler{}, nil }),
+		i.RegisterRpc("seat", seatCaller))
 }
 
 func (mirror) MatchShare(s any, share golang.Share) {
