@@ -56,7 +56,7 @@ namespace Throng
                 $"the message's data contains itself, or is nested more than {DepthMax} levels deep"),
             IDictionary map => WriteMap(w, map, depth - 1),
             IEnumerable list and not SharedValue => WriteList(w, list.Cast<object?>().ToList(), depth - 1),
-            _ => throw ThrongException.Invalid($"a message cannot hold a {value.GetType().Name}: use a dictionary"),
+            _ => throw ThrongException.Invalid($"a message cannot hold a {value.GetType()}: use a dictionary"),
         };
 
         private static Writer WriteMap(Writer w, IDictionary map, int depth)
