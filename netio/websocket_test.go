@@ -207,7 +207,7 @@ func TestWebSocketGoodbye(t *testing.T) {
 	s.shards.release()
 	p.number(id)
 	p.ended()
-	if err := <-done; err != nil || w.closed != ws.StatusGoingAway || w.text != wire.Shutdown.Text() {
+	if err := <-done; err != nil || w.closed != ws.StatusGoingAway || w.text != "1000: "+wire.Shutdown.Text() {
 		t.Errorf("closed with %d %q, %v", w.closed, w.text, err)
 	}
 }
@@ -420,4 +420,18 @@ func FuzzMessages(f *testing.F) {
 			t.Fatalf("got %+v, %d faults", f, before)
 		}
 	})
+}
+
+// The close frame must not arrive together with the goodbye, even if the client keeps sending.
+func TestCloseFrameIsDelayed(t *testing.T) {
+	s := serve(t, nil)
+	p, w := s.dialWeb(0)
+	began := time.Now()
+	p.send(kindGet, 0, get("a"))
+	p.send(kindGet, 0, get("b"))
+	p.frame()
+	p.goodbye(wire.HelloExpected)
+	if waited := time.Since(began); waited < 290*time.Millisecond || !strings.HasPrefix(w.text, "200") {
+		t.Errorf("closed after %v with %q", waited, w.text)
+	}
 }

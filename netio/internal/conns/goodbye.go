@@ -93,7 +93,7 @@ func (k *Conn) finish() {
 	if k.State != Leaving || !k.Settled() || len(k.waiting()) > 0 || k.Unread() > 0 {
 		return
 	}
-	if k.ws != nil && (!k.writeClose() || k.ws.awaitsClose) {
+	if k.ws != nil && (k.delaysClose() || !k.writeClose() || k.ws.awaitsClose) {
 		return
 	}
 	if c, is := k.socket.(*secure.Conn); is {

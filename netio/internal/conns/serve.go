@@ -50,7 +50,7 @@ func (k *Conn) serveSocket() {
 	if k.State == Greeting {
 		if came > k.greetingMax() {
 			k.GoodbyeWith(wire.Goodbye{Reason: wire.BadHello, Text: tooEager})
-			k.socket.Discard(-1)
+			k.serveBytes()
 		}
 		return // leave the input buffered until the session is open
 	}

@@ -3,7 +3,6 @@ package conns
 import (
 	"time"
 
-	"github.com/thronggrid/throng/netio/websocket"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
@@ -99,10 +98,14 @@ func (l *Loop) continueShutdown() {
 		s.row = (s.row + 1) % l.table.rows.Len()
 		r := l.table.rows.At(uint32(s.row))
 		k := r.conn
-		if k == nil || k.State >= Leaving || k.Is(turned) {
+		if k == nil || k.Is(turned) {
 			continue
 		}
 		l.now = k
+		if k.State >= Leaving {
+			k.finish() // its close frame may be due before the next tick
+			continue
+		}
 		switch {
 		case r.dismissal != staying:
 			k.leaveIfDone()
@@ -158,27 +161,6 @@ func (k *Conn) leaveIfDone() {
 		k.ws.awaitsClose = true
 	}
 	k.Goodbye(wire.Shutdown)
-}
-
-// awaitsClose reports whether k is a dismissed WebSocket whose client has not sent a close frame.
-func (k *Conn) awaitsClose() bool { return k.State == Leaving && k.ws != nil && k.ws.awaitsClose }
-
-// skipToClose discards a dismissed WebSocket's input up to the client's close frame. Ending the
-// connection any earlier would make a proxy reset it when another message arrives, and the client
-// could lose the last replies.
-func (k *Conn) skipToClose() {
-	b, _ := k.socket.Peek(-1)
-	for used := 0; used < len(b) && k.ws.awaitsClose; {
-		e, n, err := k.ws.decoder.Next(b[used:])
-		if used += n; err == nil && e.Kind == websocket.More && n == 0 {
-			b = b[:used]
-		}
-		k.ws.awaitsClose = err == nil && e.Kind != websocket.Close
-	}
-	if len(b) > 0 {
-		k.socket.Discard(len(b))
-	}
-	k.finish()
 }
 
 // isBusy reports whether a goodbye would now disturb k's client. On the binary protocol, requests

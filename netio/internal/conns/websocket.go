@@ -3,9 +3,11 @@ package conns
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"net/http"
 
 	"github.com/thronggrid/throng/grid/core/invariant"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/websocket"
 	"github.com/thronggrid/throng/netio/wire"
 )
@@ -17,6 +19,8 @@ type webSocket struct {
 	code        websocket.Code // the close code; text is the close reason
 	closed      bool           // the close frame was written
 	awaitsClose bool           // the client's close frame is still expected; see shutdown.go
+	saidGoodbye bool           // the close frame is being delayed; see close_delay.go
+	quietSince  uint32         // when that delay began, as returned by millis, or 0
 	translator  Translator     // nil for the binary protocol
 	unfinished  *unfinished    // partial message or unsent upgrade response, or nil
 	rest        []byte         // payload not yet served, or nil
@@ -117,11 +121,11 @@ func (k *Conn) serveMessages() {
 			break
 		}
 	}
-	switch {
-	case k.State == Leaving:
-		k.socket.Discard(-1)
-	case used > 0 && k.State != Gone:
+	if used > 0 && k.State != Gone {
 		k.socket.Discard(used)
+	}
+	if k.State == Leaving {
+		k.serveBytes()
 	}
 }
 
@@ -147,6 +151,9 @@ func (k *Conn) event(e websocket.Event, err error) {
 	case e.Kind == websocket.Pong:
 		k.askOverdue()
 	case e.Kind == websocket.Close:
+		if e.Code == websocket.TooBig {
+			l.server.logRefusal(fault.NoSetting, tooBigForClient)
+		}
 		k.hangUp(e.Code, "")
 	}
 }
@@ -178,12 +185,17 @@ func (k *Conn) hangUp(c websocket.Code, text string) {
 	k.stopServing()
 }
 
-// closing sets the WebSocket close code and close reason to match the goodbye g.
+// closing sets the WebSocket close code and close reason to match the goodbye g. On the binary
+// protocol the reason starts with the goodbye's number, for a client that has missed the goodbye.
 func (w *webSocket) closing(g *wire.Goodbye) {
 	if w == nil {
 		return
 	}
+	w.saidGoodbye = g.Reason != wire.Silent // a silent client would not read it in time
 	w.code, w.text = websocket.PolicyViolation, g.Text
+	if w.translator == nil {
+		w.text = fmt.Sprintf("%d: %s", g.Reason, g.Text)
+	}
 	if g.Reason.Reconnect() {
 		w.code = websocket.GoingAway
 	}
@@ -205,7 +217,8 @@ func (w *webSocket) closeCode() websocket.Code {
 // writeClose writes the close frame and reports whether all output has been sent.
 func (k *Conn) writeClose() bool {
 	if w := k.ws; !w.closed {
-		w.closed, k.deadline = true, k.loop.tick+LingerTicks
+		w.closed = true
+		k.deadline = k.loop.tick + LingerTicks
 		k.begin()
 		k.out.control = websocket.AppendClose(k.out.control, w.closeCode(), w.text)
 		k.write(nil)
