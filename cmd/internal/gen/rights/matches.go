@@ -4,6 +4,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/directory"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/grid/session"
@@ -64,6 +65,7 @@ func matches() []rule {
 	}, {
 		what: "find or create a match that the game offers, and get a seat",
 		may:  own | other, sdk: "SeatPlayers", idle: true,
+		refused: fault.InvalidArgument, // a backend must name the players
 		ask: ask(authoritative.Play, func(*fixture) *authoritative.PlayRequest {
 			return &authoritative.PlayRequest{Module: "lobby"}
 		}),
