@@ -114,7 +114,7 @@ func load(t *testing.T, root fs.FS) *tree {
 		if d.IsDir() {
 			if name == ".git" || name == "bin" || name == "dist" || name == "data" || d.Name() == "node_modules" ||
 				name == "netio/console/dist" || name == "netio/console/web/build" ||
-				name == "netio/typescript/dist" || name == "netio/csharp/.build" ||
+				name == "netio/typescript/dist" || name == "netio/csharp/.build" || name == "netio/godot/.godot" ||
 				strings.HasSuffix(name, "testdata/fuzz") || strings.HasSuffix(name, "testdata/rapid") {
 				return fs.SkipDir
 			}

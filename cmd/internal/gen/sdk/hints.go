@@ -91,3 +91,34 @@ var scalars = map[string]scalar{
 		{"status", "string", "string", `""`, "game-defined text that the other members see"},
 		{"hidden", "boolean", "bool", "false", "receive pushes without appearing as a member"}}},
 }
+
+// gdScalars has the GDScript type of each scalar, and its zero value.
+var gdScalars = map[string]struct{ kind, zero string }{
+	"bool":    {"bool", "false"},
+	"number":  {"int", "0"},
+	"int64":   {"int", "0"},
+	"string":  {"String", `""`},
+	"json":    {"Variant", `""`},
+	"bytes":   {"PackedByteArray", "PackedByteArray()"},
+	"id":      {"String", `""`},
+	"party":   {"String", `""`},
+	"session": {"String", `""`},
+	"stream":  {"String", `""`},
+	"amounts": {"Dictionary[String, int]", "{}"},
+	"map":     {"Dictionary", "{}"},
+	"pairs":   {"Dictionary", "{}"},
+}
+
+// These tables rename what GDScript or Godot's base classes have taken.
+var (
+	gdFields = map[string]string{"match": "match_id", "in": "is_in", "min": "minimum",
+		"max": "maximum"}
+	gdMethods = map[string]string{"get": "fetch", "call": "invoke", "signal": "send_signal"}
+	gdClasses = map[string]string{"Notification": "PlayerNotification", "Session": "SessionInfo"}
+	// Since "match" and "notification" are taken, all countable features are plural.
+	gdFeatures = map[string]string{"board": "boards", "tournament": "tournaments",
+		"session": "sessions", "account": "accounts", "profile": "profiles", "wallet": "wallets",
+		"notification": "notifications", "friend": "friends", "group": "groups",
+		"match": "matches", "party": "parties", "function": "functions", "event": "events",
+		"turn": "turns", "report": "reports"}
+)

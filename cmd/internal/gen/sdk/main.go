@@ -1,5 +1,7 @@
-// Command sdk generates the requests, replies, pushes and errors of the TypeScript and C# SDKs. It
-// reads only docs/reference/protocol.json and errors.json, which the commands api and errors write.
+// Command sdk generates the requests, replies, pushes and errors of the TypeScript and C# SDKs and
+// the Godot addon. It reads only docs/reference/protocol.json and errors.json, which the commands
+// api and errors write.
+//
 // Operations that are only for backends are left out. hints.go has what the description does not
 // say, such as the default of a field.
 //
@@ -10,8 +12,10 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/thronggrid/throng/cmd/internal/gen/generated"
@@ -30,10 +34,38 @@ func files() ([]generated.File, error) {
 	if err != nil {
 		return nil, err
 	}
-	metas, err := unityMetas("netio/csharp")
-	return append(metas,
-		generated.File{Path: "netio/typescript/src/protocol.gen.ts", Text: m.typeScript()},
-		generated.File{Path: "netio/csharp/Runtime/Protocol.gen.cs", Text: m.cSharp()}), err
+	sources := []generated.File{
+		{Path: "netio/typescript/src/protocol.gen.ts", Text: m.typeScript()},
+		{Path: "netio/csharp/Runtime/Protocol.gen.cs", Text: m.cSharp()},
+		{Path: addonDir + "/api.gen.gd", Text: m.gdAPI()},
+		{Path: addonDir + "/error_codes.gen.gd", Text: m.gdErrors()},
+		{Path: addonDir + "/operations.gen.gd", Text: m.gdOperations()},
+	}
+	metas, metaErr := unityMetas("netio/csharp")
+	uids, uidErr := godotUIDs("netio/godot")
+	return slices.Concat(sources, metas, uids), errors.Join(metaErr, uidErr)
+}
+
+const addonDir = "netio/godot/addons/throng"
+
+// godotUIDs returns a .uid file for each script. Otherwise each project would give the scripts
+// random ids, which an update of the addon could then lose.
+func godotUIDs(dir string) (all []generated.File, err error) {
+	const digits = "abcdefghijklmnopqrstuvwxy012345678" // Godot's base 34 has no z and no 9
+	root := os.DirFS(generated.Root)
+	err = fs.WalkDir(root, dir, func(path string, _ fs.DirEntry, err error) error {
+		if err != nil || !strings.HasSuffix(path, ".gd") {
+			return err
+		}
+		sum := sha256.Sum256([]byte("throng/" + path))
+		uid := []byte("uid://b")
+		for _, b := range sum[:12] {
+			uid = append(uid, digits[int(b)%len(digits)])
+		}
+		all = append(all, generated.File{Path: path + ".uid", Text: append(uid, '\n')})
+		return nil
+	})
+	return all, err
 }
 
 // unityMetas returns a .meta file for each file and folder that Unity sees in a package. Unity

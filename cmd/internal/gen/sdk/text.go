@@ -43,6 +43,9 @@ func camel(name string) string {
 	return strings.Join(words, "")
 }
 
+// constantName converts a name such as "party.full" to PARTY_FULL.
+func constantName(name string) string { return strings.ToUpper(strings.ReplaceAll(name, ".", "_")) }
+
 // sentence turns a comment into a sentence, with the SDKs' spelling of names.
 func sentence(text string) string {
 	if text == "" {

@@ -276,7 +276,7 @@ func (g *typeScript) operation(o *operation) string {
 	if s := g.Structs[o.Reply]; s != nil {
 		reply, read = s.name, "read"+s.name
 	}
-	constant := strings.ToUpper(strings.ReplaceAll(o.Name, ".", "_"))
+	constant := constantName(o.Name)
 	g.line("\n/** @internal */\nexport const %s: Operation<%s, %s> = {", constant, request, reply)
 	g.line("  name: %q, kind: 0x%04x, mode: %q, write: %s, read: %s,\n};",
 		o.Name, o.Kind, o.mode(), write, read)

@@ -1,0 +1,219 @@
+extends RefCounted
+# Keeps a session connected to one of a cluster's nodes.
+
+signal connected(welcome: Frames.Welcome)
+signal interrupted(reason: ThrongError)
+signal refused(message: String) # the game is closed for maintenance
+signal ended(reason: ThrongError)
+signal pushed(kind: int, body: Reader)
+
+const Alarm := preload("alarm.gd")
+const Clock := preload("clock.gd")
+const Frames := preload("frames.gd")
+const Ids := preload("ids.gd")
+const Link := preload("link.gd")
+const Login := preload("login.gd")
+const Options := preload("options.gd")
+const Reader := preload("reader.gd")
+const Requests := preload("requests.gd")
+const SavedSession := preload("saved_session.gd")
+
+const HINT := (
+	" (is the server running, is this its client port, and is wss:// used if and only if it has TLS?)"
+)
+const BACKOFF_MIN := 100.0
+const BACKOFF_MAX := 5000.0
+# A connection that lasts this long resets the backoff.
+const STABLE_AFTER := 2000.0
+const WAKE_PATIENCE := 3000.0
+const LATE_HELLOS_MAX := 8
+
+var requests: Requests
+var login: Login
+var link: Link
+var welcome: Frames.Welcome # the latest one
+var is_online := false
+var closed := ThrongCancel.new()
+
+var _options: Options
+var _saved: SavedSession
+var _addresses: Array # the current one is first
+var _nonce := Ids.random_bytes(16)
+var _backoff := Alarm.new()
+var _resume := PackedByteArray()
+var _late_hellos := 0
+var _late_resume := PackedByteArray()
+var _welcomed_at := 0.0
+
+
+func _init(identity: ThrongIdentity, options: Options, saved: SavedSession) -> void:
+	_options = options
+	_saved = saved
+	_addresses = Array(options.addresses)
+	requests = Requests.new(options.timeout_ms)
+	login = Login.new(identity, options, closed)
+
+
+func address() -> String:
+	return _addresses[0]
+
+
+# Connects, and reconnects until the connection is closed. At first it tries each address only once.
+func run() -> void:
+	var failures := PackedStringArray()
+	var attempts := 0
+	while not closed.reason:
+		var error := await _attempt()
+		if closed.reason:
+			return
+		if is_online and Clock.now() - _welcomed_at > STABLE_AFTER:
+			attempts = 0
+		requests.detach()
+		if not error.is_transient() and not _was_replaced_by_late_hello(error):
+			close(error)
+		elif welcome:
+			await _pause(error, attempts)
+		elif error.reason == ThrongError.GAME_CLOSED:
+			close(error)
+		else:
+			failures.append("%s: %s" % [address(), error.message])
+			if failures.size() == _addresses.size():
+				_give_up(error, failures)
+		_addresses.push_back(_addresses.pop_front())
+		attempts += 1
+
+
+# Fails all requests with the reason.
+func close(reason: ThrongError) -> void:
+	if closed.reason:
+		return
+	closed._stop(reason)
+	is_online = false
+	requests.close(reason)
+	if link:
+		link.end(reason)
+	_backoff.ring()
+	ended.emit(reason)
+
+
+# Checks the connection now, or ends the wait for the next attempt.
+func wake() -> void:
+	if is_online:
+		link.ping(minf(WAKE_PATIENCE, _options.patience_ms))
+	else:
+		_backoff.ring()
+
+
+func tick(activity: Link.Activity) -> void:
+	if link:
+		link.tick(activity)
+	if is_online and login.take_due_renewal():
+		_renew()
+
+
+func _renew() -> void:
+	var error := await login.renew(address())
+	if error:
+		requests.failed.emit(error)
+
+
+func _give_up(last: ThrongError, failures: PackedStringArray) -> void:
+	var error := last._copy()
+	error.message = "cannot connect to " + "; ".join(failures)
+	if not _was_rejected():
+		error.message += HINT
+	error.outcome_unknown = false
+	close(error)
+
+
+func _was_rejected() -> bool:
+	return link != null and link.stage == Link.Stage.REJECTED
+
+
+func _pause(error: ThrongError, attempts: int) -> void:
+	if is_online:
+		is_online = false
+		interrupted.emit(error)
+	var in_maintenance := error.reason == ThrongError.GAME_CLOSED
+	if in_maintenance:
+		refused.emit(error.message)
+	var rounds := floorf(float(attempts) / _addresses.size())
+	var delay := Clock.jitter(minf(BACKOFF_MIN * 2.0 ** rounds, BACKOFF_MAX))
+	# A node's delay concerns only that node, so it applies once no untried address is left.
+	if in_maintenance or attempts + 1 >= _addresses.size():
+		delay += error.retry_after * 1000
+	await _backoff.wait(delay)
+
+
+# Runs one connection to the current address, and returns the reason for its end.
+func _attempt() -> ThrongError:
+	var error := await _dial()
+	if error.code != ThrongError.Code.UNAUTHENTICATED or not _was_rejected() or not login.can_renew():
+		return error
+	error = await login.renew(address())
+	return error if error else await _dial()
+
+
+func _dial() -> ThrongError:
+	link = null
+	var error := await login.prepare(address())
+	if error or closed.reason:
+		return error if error else closed.reason
+	var hello := Frames.Hello.new()
+	hello.provider = login.provider
+	hello.credential = login.credential
+	hello.nonce = _nonce
+	hello.resume = _resume if _resume else _saved.read(login.credential)
+	hello.reconnects = welcome != null
+	hello.game_version = _options.game_version
+	link = Link.new(address(), hello.encode(), _options)
+	link.welcomed.connect(_on_welcomed)
+	link.received.connect(_on_received)
+	error = await link.ended.wait()
+	if link.stage == Link.Stage.SENT_HELLO and hello.resume:
+		_late_hellos = mini(_late_hellos + 1, LATE_HELLOS_MAX)
+		_late_resume = hello.resume
+	return error
+
+
+# A slow node can process a hello after the client has given up on it, which takes the session from
+# the live connection. The client takes it back once for each such hello, so two clients cannot take
+# it in turn forever.
+func _was_replaced_by_late_hello(error: ThrongError) -> bool:
+	if error.goodbye != Frames.SESSION_REPLACED or _late_hellos == 0:
+		return false
+	_late_hellos -= 1
+	_resume = _late_resume
+	return true
+
+
+func _on_welcomed(next: Frames.Welcome) -> void:
+	if not welcome:
+		_shuffle_other_addresses()
+	elif welcome.user != next.user:
+		var text := "the new credential belongs to another player"
+		return link.end(ThrongError.new(ThrongError.Code.PERMISSION_DENIED, text))
+	welcome = next
+	is_online = true
+	_welcomed_at = Clock.now()
+	_resume = next.resume
+	requests.attach(link, next)
+	link.ping() # confirms that the new resume token has arrived
+	connected.emit(next)
+
+
+# Otherwise all players of a failed node would move to the same node.
+func _shuffle_other_addresses() -> void:
+	var random := RandomNumberGenerator.new()
+	for i in range(1, _addresses.size()):
+		var address_to_move: String = _addresses.pop_at(i)
+		_addresses.insert(random.randi_range(1, i), address_to_move)
+
+
+func _on_received(kind: int, flags: int, id: int, body: Reader) -> void:
+	if flags & Frames.REPLY:
+		requests.answer(kind, flags, id, body)
+	elif kind != Frames.GOODBYE:
+		pushed.emit(kind, body)
+	if link.goodbye and not requests.has_calls_in_flight():
+		link.end(link.goodbye)

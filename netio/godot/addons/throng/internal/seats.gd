@@ -1,0 +1,69 @@
+extends RefCounted
+# Joins matches, directly or through a seat that "match.play" has reserved.
+
+const Ids := preload("ids.gd")
+const Session := preload("session.gd")
+
+# How often play asks for a seat, because a match can end or fill up before the player has joined.
+const TRIES_MAX := 5
+
+
+class Request:
+	var name: String
+	var code: String
+	var options: Dictionary
+	var party := ""
+	var cancel: ThrongCancel
+
+	func _init(p_name: String, p_code: String, p_options: Dictionary, p_cancel: ThrongCancel) -> void:
+		name = p_name
+		code = p_code
+		options = p_options
+		cancel = p_cancel
+
+
+static func join(session: Session, id: String, metadata: Dictionary, cancel: ThrongCancel) -> ThrongMatch:
+	var game := ThrongMatch.new()
+	if not Ids.parse(id):
+		game.error = ThrongError._invalid("%s is not a match's id" % var_to_str(id))
+	elif Ids.is_turn_based(id):
+		game.error = ThrongError._invalid("this match is turn-based: use join_turn_match")
+	game._metadata = metadata
+	await game._open(session, "match:" + Ids.parse(id), cancel)
+	if not game.error and session.client:
+		session.client._on_match_joined(game)
+	return game
+
+
+# Returns a match that only has the error.
+static func failure(error: ThrongError) -> ThrongMatch:
+	var game := ThrongMatch.new()
+	game.error = error
+	game._stop._stop(error)
+	return game
+
+
+static func play(api: ThrongApi.Operations, session: Session, r: Request) -> ThrongMatch:
+	var game: ThrongMatch = null
+	var params: Variant = ""
+	if r.options:
+		params = r.options
+	for _i in TRIES_MAX:
+		var seat := await api.matches.play(r.name, r.code, params, [], r.party, "", r.cancel)
+		if seat.error:
+			return failure(seat.error)
+		game = session.streams.get("match:" + seat.id)
+		if game:
+			game.error = await game._opening.wait()
+		else:
+			game = await join(session, seat.id, r.options, r.cancel)
+		if not _has_lost_seat(game.error):
+			break
+	return game
+
+
+static func _has_lost_seat(error: ThrongError) -> bool:
+	if not error:
+		return false
+	var reasons := [ThrongError.MATCH_NO_SEAT, ThrongError.MATCH_FINISHED]
+	return error.code == ThrongError.Code.NOT_FOUND or error.reason in reasons

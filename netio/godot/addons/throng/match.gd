@@ -1,0 +1,198 @@
+class_name ThrongMatch
+extends ThrongDataStream
+## A relayed or authoritative match.
+##
+## In a relayed match, [method create_peer] gives you Godot's own networking. In an authoritative
+## one, use [method send], [signal message_received] and [member shared], or a [ThrongSpawner].
+
+## The handler has sent a named message. Up to 1,024 messages wait until this signal is connected.
+signal message_received(name: String, data: Variant)
+## A tick has changed [member shared].
+signal shared_changed
+
+signal _peer_data_received(session: String, data: PackedByteArray)
+signal _ticked
+
+const _Ids := preload("internal/ids.gd")
+const _Reader := preload("internal/reader.gd")
+const _Replica := preload("internal/replica.gd")
+const _Timeline := preload("internal/timeline.gd")
+
+const _OP_JSON := -2
+const _OP_BINARY := -3
+const _OP_NAMED := -4
+const _OP_PEER := -5
+const _DEPTH_MAX := 30
+const _FIRST_FRAME_WITHIN := 30_000.0
+
+## An authoritative match's label when this player joined.
+var label := ""
+## The parts that the match shares with this player. They are read-only, and a tick replaces the
+## branches that it changes. All numbers are floats.
+var shared: Dictionary:
+	get:
+		return _replica.copy.state if _replica.copy else {}
+## The milliseconds that a recent ping took.
+var round_trip: float:
+	get:
+		return _session.connection.link.round_trip if _is_online() else 0.0
+
+var _metadata := {}
+@warning_ignore_start("unused_private_class_variable") # ThrongPeer uses them
+var _may_host := true
+var _has_peer := false
+@warning_ignore_restore("unused_private_class_variable")
+var _host_mark := ""
+var _shares := false
+var _joining := false # frames can arrive before the reply that announces them
+var _early: Array[ThrongApi.MatchDataEvent] = []
+var _replica := _Replica.new(_ask_for_frames)
+var _messages := _Mailbox.new(message_received)
+
+
+## Sends a named message to the handler. A Vector2 or Vector3 arrives as an object with x, y and z.
+## [br]Like [method ThrongDataStream.send_data], it returns false if the message was dropped. If the
+## handler rejects it, the client emits [signal ThrongClient.error_occurred].
+func send(name: String, data: Variant = null) -> bool:
+	var converter := _Json.new()
+	var value: Variant = converter.plain(data, _DEPTH_MAX)
+	if converter.problem and not is_closed:
+		_session.report(ThrongError._invalid("cannot send %s: %s" % [name, converter.problem]))
+		return false
+	var w := _Writer.new()
+	w.any([name, value])
+	return send_data(_OP_NAMED, w.data_array)
+
+
+## Connects to the other players of a relayed match, and returns a peer for
+## [member MultiplayerAPI.multiplayer_peer]. Check its [member ThrongPeer.error].
+## [br]If the match has no host yet, this player becomes the host, unless it has joined by id.
+func create_peer() -> ThrongPeer:
+	var peer := ThrongPeer.new()
+	await peer._connect_to(self)
+	return peer
+
+
+## Returns the server's clock, in milliseconds since 1970. It is 0 if the match shares no state.
+func time() -> float:
+	if not _replica.copy:
+		return 0.0
+	return _replica.timeline.arriving(_Clock.now()) + round_trip / 2
+
+
+## Returns a shared number for drawing, as it was two updates ago, or more with jitter. Call it for
+## each drawn frame, as in [code]smooth(["ships", id, "x"])[/code]. A missing number is 0.
+## [br]For an angle, [param turn] is the size of a full turn, such as TAU. A change larger than
+## [param snap] is a jump, which is not blended.
+func smooth(path: Array, turn := 0.0, snap := INF) -> float:
+	var blend := _replica.timeline.blend(_Clock.now())
+	var from: Variant = _Timeline.find(blend.from, path)
+	var to: Variant = _Timeline.find(blend.to, path)
+	var value: Variant = blend.mix(from, to, _Timeline.find(shared, path), turn, snap)
+	return value if value is float else 0.0
+
+
+## Changes the status that the other members see. The status of a [ThrongPeer]'s host starts with
+## "[lb]host[rb]".
+func set_status(status: String, cancel: ThrongCancel = null) -> ThrongResult:
+	return await super(_host_mark + status, cancel)
+
+
+func _set_host_mark(mark: String) -> void:
+	var status := _status.trim_prefix(_host_mark)
+	_host_mark = mark
+	await set_status(status)
+	_outdate()
+
+
+func _is_online() -> bool:
+	return not is_closed and _session.connection.is_online
+
+
+func _send_to_peer(session: String, batch: PackedByteArray) -> bool:
+	return send_data(_OP_PEER, batch, [session])
+
+
+func _ask_for_frames(data: PackedByteArray) -> bool:
+	return _shares and send_data(_OP_BINARY, data)
+
+
+func _enter() -> ThrongError:
+	if not _Ids.is_authoritative(id):
+		return await super()
+	_joining = true
+	var reply := await _session.internal.matches.join(id, _metadata, true, _stop)
+	_joining = false
+	if not reply.error:
+		label = reply.label
+		_shares = reply.shares
+		_replica.paced = reply.paced
+		_replica.renew(_Clock.now())
+	var early := _early
+	_early = []
+	for event in early:
+		_receive_data(event)
+	return reply.error
+
+
+func _refresh() -> ThrongError:
+	_replica.check(_Clock.now())
+	var failure := await super()
+	var deadline := _Clock.now() + _FIRST_FRAME_WITHIN
+	while not failure and _shares and not _replica.copy:
+		if _replica.is_current(_Clock.now()): # a download is in progress
+			deadline = _Clock.now() + _FIRST_FRAME_WITHIN
+		if not _present or _Clock.now() > deadline:
+			return ThrongError._unavailable("the match has not sent its state")
+		await _Clock.next_frame()
+	return failure
+
+
+func _tick() -> void:
+	super()
+	_messages.flush()
+	if _shares and _is_online():
+		_replica.check(_Clock.now())
+		_session.connection.link.measure()
+	_ticked.emit()
+
+
+func _receive_data(event: ThrongApi.MatchDataEvent) -> void:
+	if _joining and _early.size() < _Mailbox.WAITING_MAX:
+		_early.append(event)
+	elif event.op_code == _OP_PEER and event.session and not _Ids.is_authoritative(id):
+		_peer_data_received.emit(event.session, event.data)
+	elif event.op_code == _OP_BINARY and _shares:
+		_receive_frame(event.data)
+	elif event.op_code == _OP_JSON and _shares:
+		_replica.renew(_Clock.now())
+	elif _is_online() and _session.connection.link.stale:
+		return
+	elif event.op_code != _OP_NAMED or event.sender or not _receive_named(event.data):
+		super(event)
+
+
+func _receive_frame(data: PackedByteArray) -> void:
+	var before := shared
+	if not _replica.receive(data, _Clock.now()):
+		_session.report(ThrongError._internal("the server sent a malformed frame of shared state"))
+	if shared != before:
+		shared_changed.emit()
+
+
+# Returns false for other data, because a game may use the op code for its own.
+func _receive_named(data: PackedByteArray) -> bool:
+	var r := _Reader.new(data)
+	var decoded: Variant = r.any(_DEPTH_MAX + 1)
+	if r.problem or decoded is not Array:
+		return false
+	var fields: Array = decoded
+	fields.resize(3) # the name, the data and an error
+	if fields[0] is not String:
+		return false
+	if fields[2] is String:
+		var text := 'the match has rejected the message "%s": %s' % [fields[0], fields[2]]
+		_session.report(ThrongError._invalid(text))
+	else:
+		_messages.deliver(fields.slice(0, 2))
+	return true

@@ -1,0 +1,8 @@
+class_name ThrongValue
+extends ThrongResult
+## A game's own data, from a function or from storage.
+
+## The decoded JSON, or null if there is none. Numbers without a decimal point are of type int.
+var value: Variant
+## A stored object's version, for a conditional save.
+var version := ""

@@ -1,0 +1,129 @@
+extends SceneTree
+# Tests the parts of the addon that need no server.
+
+@warning_ignore_start("untyped_declaration", "unsafe_call_argument", "unsafe_method_access")
+@warning_ignore_start("unsafe_property_access")
+
+const Json := preload("res://addons/throng/internal/json.gd")
+const Link := preload("res://addons/throng/internal/peer_link.gd")
+const Reader := preload("res://addons/throng/internal/reader.gd")
+const Writer := preload("res://addons/throng/internal/writer.gd")
+
+var _random := RandomNumberGenerator.new()
+var _checks := 0
+var _failed := 0
+
+
+func _initialize():
+	_random.seed = 1
+	_values_survive()
+	_bad_values_are_errors()
+	for _i in 20:
+		_link_survives_loss()
+	_fuzz_decoders()
+	await _calls_fail_before_a_login()
+	print("%d checks, %d failed" % [_checks, _failed])
+	quit()
+
+
+func _check(ok, what):
+	_checks += 1
+	if not ok:
+		_failed += 1
+		print("failed: ", what)
+
+
+func _values_survive():
+	var value := {
+		"integers": [0, -1, 200, -40_000, (1 << 53) + 1, 9223372036854775807, -9223372036854775807],
+		"floats": [5.0, 0.1 + 0.2, -1e300, 1.5e-7],
+		"text": "\ufeff🎮 12 \"34\" \\\\\" 5\v\u0001\n",
+		"7": [null, true, {}],
+	}
+	var decoded = Json.new().decode(Json.new().encode(value))
+	_check(decoded == value, decoded)
+	var w := Writer.new()
+	w.any(value)
+	_check(Reader.new(w.data_array).any(5) == value, "MessagePack")
+	_check(Json.new().decode("[9223372036854775808, 1e3]") == [9223372036854775808.0, 1e3], "floats")
+	_check(Json.new().encode({1: Vector2i(2, 3)}) == '{"1":{"x":2,"y":3}}', "a vector")
+	_check(Reader.new([0xa3, 97, 0, 98]).string() == "a\ufffdb", "a zero byte")
+
+
+func _bad_values_are_errors():
+	var cycle := []
+	cycle.append(cycle)
+	for value in [self, NAN, Color.RED, cycle, {1: 0, "1": 0}, {Vector2.ONE: 1}]:
+		var json := Json.new()
+		json.encode(value)
+		_check(json.problem, type_string(typeof(value)))
+	cycle.clear()
+	var r := Reader.new([0xcf, 255, 0, 0, 0, 0, 0, 0, 0])
+	r.number()
+	_check(r.problem, "an integer above 2^63")
+
+
+func _bytes(size):
+	var bytes := PackedByteArray()
+	for _i in size:
+		bytes.append(_random.randi() >> _random.randi_range(24, 31))
+	return bytes
+
+
+# Reliable packets arrive once and in order, and no unreliable one overtakes an earlier reliable one.
+func _link_survives_loss():
+	var sender := Link.new(200)
+	var receiver := Link.new(200)
+	var sent := []
+	var got := []
+	for step in 3000:
+		var now := step * 16.0
+		var loss := 0.3 if step < 300 else 0.0
+		if step < 300:
+			sent.append(_bytes(_random.randi_range(1, 500) >> _random.randi_range(0, 5)))
+			sender.put(Link.Type.RELIABLE, sent[-1])
+			sender.put(Link.Type.UNRELIABLE, var_to_bytes(sent.size()))
+		var carry := func(_session, batch, to):
+			if _random.randf() >= loss:
+				for record in to.receive(batch, now):
+					if record.type == Link.Type.RELIABLE:
+						got.append(record.bytes)
+					else:
+						_check(bytes_to_var(record.bytes) <= got.size(), "overtaken")
+			return true
+		sender.flush(now, carry.bind(receiver))
+		receiver.flush(now, carry.bind(sender))
+	_check(got == sent and not sender.problem and not receiver.problem, "a lossy link")
+
+
+# The decoders must return without a script error.
+func _fuzz_decoders():
+	for _i in 3000:
+		var bytes = _bytes(_random.randi_range(0, 60))
+		Reader.new(PackedByteArray([0xdc, 0, 3]) + bytes).any(10)
+		Reader.new(bytes).skip(5)
+		Link.new(200).receive(Link.head(Link.Kind.BATCH, 0) + bytes, 0)
+
+
+func _calls_fail_before_a_login():
+	var client := ThrongClient.new()
+	var room := await client.join_room("lobby")
+	var game := await client.find_match()
+	var party := await client.create_party()
+	var results := [
+		room, game, party,
+		await room.send("hello"),
+		await game.create_peer(),
+		await party.play("race"),
+		await party.matchmake(),
+		await client.play("race"),
+		await client.boards.page("weekly"),
+		await client.follow([]),
+		await client.set_status("idle"),
+		await client.purchases.subscriptions(),
+	]
+	for result in results:
+		_check(result.error.code == ThrongError.Code.FAILED_PRECONDITION, result.error)
+	_check(not game.send("move") and game.shared.is_empty() and game.smooth(["x"]) == 0, "no match")
+	_check((await client.login(ThrongIdentity.custom("player"))).error, "outside the tree")
+	client.free()
