@@ -38,7 +38,7 @@ release: ## Build dist/ for Linux, macOS and Windows: static binaries, and their
 			-ldflags "-s -w -X main.version=$(VERSION)" -o dist/throng-$$os-$$arch$$end ./cmd/throng || exit 1; done
 	cd dist && sha256sum throng-* > SHA256SUMS
 
-release-sdks: ## Add the SDKs' packages for npm, NuGet and Unity to dist/
+release-sdks: ## Add the SDKs' packages for npm, NuGet, Unity and Godot to dist/
 	@.ci/test-needs sdks
 	.ci/pack-sdks dist
 
@@ -62,7 +62,7 @@ test-long: test-needs ## Run the long tests: clusters, databases, browsers, upgr
 
 test-mono: test-needs ## Run the SDK conformance suite on Mono, and again compiled ahead of time
 	$(shared) for mode in jit full-aot; do go test ./cmd/internal/e2e/sdk -v -timeout 30m -sdk.mono $$mode \
-		-skip 'Mono|Package|Released|Chromium|Mistakes|/^(go|typescript)$$|/all/^(go|typescript)$$' || exit 1; done
+		-skip 'Mono|Package|Released|Chromium|Mistakes|Godot|/^(go|typescript|godot)$$|/all/^(go|typescript|godot)$$' || exit 1; done
 
 sim: ## Run the simulation on SEEDS (100) seeds from FIRST (1); a failure can be replayed
 	@$(shared) go tool sim -sim.first=$(FIRST) $(if $(SEEDS),-sim.seeds=$(SEEDS)) $(if $(REPLAYS),-sim.replays=$(REPLAYS))
@@ -88,7 +88,7 @@ mutants: ## Check that the tests catch every planted bug, also on real servers
 stress: ## Repeat the test RUN of package PKG under CPU load
 	@RUN='$(value RUN)' .ci/stress
 
-checks = $(addprefix check-,format sizes vet systems staticcheck rules modules generated scripts console sdks)
+checks = $(addprefix check-,format sizes vet systems staticcheck rules modules generated scripts console sdks godot)
 .PHONY: check $(checks)
 check: $(checks) ## Run the linters and the house rules, and check that generated files are current
 
@@ -117,6 +117,8 @@ check-console:
 	.ci/console
 check-sdks:
 	$(shared) .ci/sdks
+check-godot:
+	$(shared) .ci/godot
 
 vulncheck: ## Look for known vulnerabilities in the dependencies; needs the network
 	$(shared) go run golang.org/x/vuln/cmd/govulncheck@latest ./...

@@ -7,8 +7,8 @@ import (
 )
 
 // Godot reads its WebSocket once per drawn frame, and discards the messages that arrive together
-// with a close frame. So the close frame that follows a goodbye is delayed, unless the client closes
-// first, as Throng's SDKs do.
+// with a close frame. So the close frame that follows a goodbye is delayed, unless the client
+// closes first, as Throng's SDKs do.
 const (
 	closeDelay = 300 * time.Millisecond
 	// closeDelayStopping lasts three frames of a game. All sockets wait at the same time.
@@ -50,8 +50,8 @@ func (k *Conn) awaitsClose() bool {
 }
 
 // skipToClose discards a leaving WebSocket's input up to the client's close frame. Ending a
-// dismissed connection any earlier would make a proxy reset it when another message arrives, and the
-// client could lose the last replies.
+// dismissed connection any earlier would make a proxy reset it when another message arrives, and
+// the client could lose the last replies.
 func (k *Conn) skipToClose() {
 	b, _ := k.socket.Peek(-1)
 	for used := 0; used < len(b) && k.awaitsClose(); {

@@ -81,6 +81,19 @@ func TestInitKeepsAnExistingPage(t *testing.T) {
 	expect(t, "script check --strict", true, "0 warnings")
 }
 
+func TestInitGodot(t *testing.T) {
+	enter(t, map[string]string{"old/project.godot": "mine", "old/main.gd": "mine"})
+	expect(t, "init --godot --lang lua", false, "leave out --lang")
+	expect(t, "init --godot new", true, "Customize Run Instances")
+	expect(t, "init --godot new", false, "already exists")
+	expect(t, "script check --strict new/server/modules", true, "0 warnings")
+	expect(t, "init --godot old", true, "enable the plugin")
+	if !exists("old", "addons/throng/client.gd.uid") || !exists("old", "server/.gdignore") ||
+		exists("old", "main.tscn") {
+		t.Error("an existing game must get the addon and the server's files, and no scenes")
+	}
+}
+
 func TestMissingRPCIsNamed(t *testing.T) {
 	for file, test := range map[string]string{
 		"a.test.ts":  `import t from "throng/test"; t.rpc("claim_daily")`,

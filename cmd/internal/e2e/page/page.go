@@ -35,9 +35,9 @@ func (b *Block) Parsed() bool { return b.Why != "" || b.Word == "parsed" }
 // server". A nil list allows any word. The documentation tests have a rule for each language.
 var languages = map[string][]string{
 	"sh": {"server", "another", "checkout", "beside", "parsed"}, "console": nil, "output": {},
-	"go": {}, "lua": {"module"}, "yaml": {"prometheus"}, "json": {}, "ini": {}, "text": {"output"},
-	"mermaid": {},
-	"js":      {}, "ts": {"client", "module", "types"}, "tsx": {}, "csharp": {"client"},
+	"go": {}, "lua": {"module"}, "yaml": {"prometheus"}, "json": {}, "ini": {},
+	"text": {"output", "godot"}, "mermaid": {}, "gdscript": {"client"},
+	"js": {}, "ts": {"client", "module", "types"}, "tsx": {}, "csharp": {"client"},
 	"nginx": {}, "haproxy": {},
 }
 

@@ -1,5 +1,5 @@
 // Package sdk_test is the conformance suite of the client SDKs. Each scenario runs against the Go, TypeScript and C#
-// SDKs, on a real server or on a mock that misbehaves.
+// SDKs and the Godot addon, on a real server or on a mock that misbehaves.
 //
 // A scenario controls an SDK through its driver, a small program that runs commands such as "say" for any number of
 // players and reports their events. Commands and answers are lines of JSON, and all their values are strings. To add
@@ -12,6 +12,7 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -60,6 +61,7 @@ var (
 		{"typescript", "ws://", buildTypeScript, []string{"node", typeScriptDir + "/test/driver.js"}},
 		{"csharp", "tcp://", buildCSharp, []string{"dotnet", cSharpDriver, "main-thread"}},
 		{"csharp-websocket", "ws://", buildCSharp, []string{"dotnet", cSharpDriver, "thread-pool"}},
+		godot,
 	}
 	gameSDKs = sdks[1:]
 )
@@ -136,7 +138,12 @@ func (s sdk) start(t *testing.T, env ...string) *driver {
 	}
 	s.ready(t)
 	cmd := command("", s.command...)
-	cmd.Env, cmd.Stderr = append(cmd.Env, env...), t.Output()
+	cmd.Stderr = t.Output()
+	if s.name == godot.name {
+		cmd.Env = append(cmd.Env, godotHome(t.TempDir())...)
+		cmd.Stderr = &godotLog{t: t}
+	}
+	cmd.Env = append(cmd.Env, env...)
 	in, err := cmd.StdinPipe()
 	out, outErr := cmd.StdoutPipe()
 	program.Must(t, err, outErr)
@@ -151,16 +158,7 @@ func (s sdk) start(t *testing.T, env ...string) *driver {
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
-		for lines := json.NewDecoder(bufio.NewReader(out)); ; {
-			var a answer
-			if err := lines.Decode(&a); err != nil {
-				if t.Context().Err() == nil {
-					t.Errorf("the driver has ended: %v", err)
-				}
-				return
-			}
-			d.receive(a)
-		}
+		d.read(t, out)
 	}()
 	t.Cleanup(func() {
 		_ = cmd.Process.Kill()
@@ -168,6 +166,28 @@ func (s sdk) start(t *testing.T, env ...string) *driver {
 		_ = wait()
 	})
 	return d
+}
+
+// read handles the driver's output until it ends. Godot prints some messages of its own there.
+func (d *driver) read(t *testing.T, out io.Reader) {
+	for lines := bufio.NewReader(out); ; {
+		line, err := lines.ReadBytes('\n')
+		if err == nil && line[0] != '{' {
+			t.Logf("%s", line)
+			continue
+		}
+		var a answer
+		if err == nil {
+			err = json.Unmarshal(line, &a)
+		}
+		if err != nil {
+			if t.Context().Err() == nil {
+				t.Errorf("the driver has ended: %v", err)
+			}
+			return
+		}
+		d.receive(a)
+	}
 }
 
 func (d *driver) receive(a answer) {

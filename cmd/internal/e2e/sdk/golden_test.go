@@ -145,27 +145,34 @@ func (p *description) value(kind string, value any) any {
 }
 
 // contains reports whether got has all of want. It may have more, because the SDKs fill in omitted fields.
-func contains(got, want any) bool {
+func (d *driver) contains(got, want any) bool {
 	switch want := want.(type) {
+	case nil:
+		return got == nil || d.name == godot.name && isEmpty(got) // its ids and cursors cannot be null
 	case object:
 		o, is := got.(object)
 		for name, value := range want {
-			if _, has := o[name]; !has || !contains(o[name], value) {
+			if _, has := o[name]; !has || !d.contains(o[name], value) {
 				return false
 			}
 		}
 		return is
 	case list:
 		all, is := got.(list)
-		return is && slices.EqualFunc(all, want, contains)
+		return is && slices.EqualFunc(all, want, d.contains)
 	}
 	return got == want
 }
 
-func checkJSON(t *testing.T, what, text string, want any) {
+func isEmpty(value any) bool {
+	return slices.ContainsFunc(list{nil, "", false, int64(0), list{}, object{"$bytes": ""}},
+		func(empty any) bool { return reflect.DeepEqual(value, empty) })
+}
+
+func (d *driver) checkJSON(t *testing.T, what, text string, want any) {
 	t.Helper()
 	var got any
-	if err := json.Unmarshal([]byte(text), &got); err != nil || !contains(got, want) {
+	if err := json.Unmarshal([]byte(text), &got); err != nil || !d.contains(got, want) {
 		t.Errorf("%s was decoded as\n%s, want\n%v", what, text, want)
 	}
 }
@@ -182,7 +189,7 @@ func TestGoldenVectors(t *testing.T) {
 			return f.Kind != kind || f.Flags&(wire.Reply|wire.Error) != flags
 		})
 	}
-	each(t, gameSDKs[:2], func(t *testing.T, d *driver) {
+	each(t, []sdk{sdks[1], sdks[2], godot}, func(t *testing.T, d *driver) {
 		player, c := newMock(t).connect(d, login{})
 		for _, op := range slot.Ops(new(grid.Services)) {
 			i := slices.IndexFunc(p.Operations, func(o describedOperation) bool { return o.Name == op.Name })
@@ -195,7 +202,7 @@ func TestGoldenVectors(t *testing.T) {
 			for n := range max(len(requests), len(replies)) {
 				reply := fields(replies[n%len(replies)])
 				got := p.exchange(player, c, &op, p.Operations[i].Request, fields(requests[n%len(requests)]), reply)
-				checkJSON(t, op.Name, got, p.object(p.Operations[i].Reply, reply))
+				d.checkJSON(t, op.Name, got, p.object(p.Operations[i].Reply, reply))
 			}
 		}
 		player.do("pushes")
@@ -204,7 +211,7 @@ func TestGoldenVectors(t *testing.T) {
 				c.push(f.Kind, fields(f)...)
 				prefix := fmt.Sprintf("push %s ", strings.NewReplacer(".", "", "_", "").Replace(push.Name))
 				player.await(func() bool { return len(player.events(prefix)) > n }, func() string { return prefix })
-				checkJSON(t, push.Name, player.events(prefix)[n], p.object(push.Body, fields(f)))
+				d.checkJSON(t, push.Name, player.events(prefix)[n], p.object(push.Body, fields(f)))
 			}
 		}
 	})
@@ -233,9 +240,15 @@ func (p *description) exchange(player *player, c *mockConn, op *grid.Op, name st
 		if field.Type == "names" || field.Name == "id" && field.Type == "id" && want[i] == nil { // a random default
 			want[i] = got[i]
 		}
+		if cursor, is := want[i].([]byte); is && len(cursor) == 0 && got[i] == nil && player.d.name == godot.name {
+			want[i] = nil
+		}
 	}
 	for len(want) > len(got) && want[len(want)-1] == nil {
 		want = want[:len(want)-1] // C# cannot tell an optional nil from an omitted field
+	}
+	for player.d.name == godot.name && len(want) > len(got) && isEmpty(want[len(want)-1]) {
+		want = want[:len(want)-1] // GDScript cannot tell a zero from an omitted field
 	}
 	// Comparing the bytes also checks that each value has its shortest encoding.
 	if body := encode(nil, append(fields(f)[:skip], want...)); f.Kind != op.Kind || !slices.Equal(f.Body, body) {

@@ -31,7 +31,7 @@ const ada = await logIn("ada"), bo = await logIn("bo"), client = ada;
 </Project>`
 )
 
-// TestGuides type-checks and runs the manual's client code in TypeScript, and compiles that in C#.
+// TestGuides type-checks and runs the manual's client code in TypeScript and GDScript, and compiles that in C#.
 func TestGuides(t *testing.T) {
 	t.Parallel()
 	sdks[1].ready(t)
@@ -47,6 +47,9 @@ func TestGuides(t *testing.T) {
 		code := map[string]string{}
 		for _, b := range p.Blocks {
 			code[b.Lang+" "+b.Word] += b.Text
+		}
+		if code["gdscript client"] != "" {
+			t.Run("godot/"+p.Path, func(t *testing.T) { runGodotGuide(t, code) })
 		}
 		if code["ts client"] == "" {
 			continue

@@ -176,6 +176,16 @@ func (c *mockConn) write(b []byte) {
 	}
 }
 
+// leave closes the connection after a goodbye. Like a real server, it gives a WebSocket's client time to close first.
+func (c *mockConn) leave() {
+	if c.webSocket {
+		_ = c.SetReadDeadline(time.Now().Add(program.Patience))
+		for range c.frames {
+		}
+	}
+	c.Close()
+}
+
 func (c *mockConn) reply(to wire.Frame, body ...any) {
 	c.write(frame(to.Kind, wire.Reply, to.ID, body))
 }

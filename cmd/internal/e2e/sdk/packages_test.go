@@ -42,6 +42,7 @@ func TestPackages(t *testing.T) {
 	t.Run("npm", func(t *testing.T) { npmPackage(t, named(t, files, typeScriptDir, "thronggrid-client-*.tgz")) })
 	t.Run("NuGet", func(t *testing.T) { nuGetPackage(t, filepath.Dir(named(t, files, cSharpDir, "*.nupkg"))) })
 	t.Run("Unity", func(t *testing.T) { unityPackage(t, named(t, files, cSharpDir, "org.*.tgz")) })
+	t.Run("Godot", func(t *testing.T) { godotPackage(t, named(t, files, godotDir, "throng-godot-*.zip")) })
 }
 
 // named returns a release file, and checks that the SDK's README has its name, which includes the version.

@@ -148,7 +148,7 @@ func goodbyes(t *testing.T, d *driver) {
 	said := time.Now()
 	c.push(wire.KindGoodbye, 1999, "a reason of a later release", delay.Milliseconds())
 	c.reply(f, "1") // a node that has said goodbye still answers
-	c.Close()
+	c.leave()
 	payment.value()
 	next := m.accept()
 	if h := next.hello; !reflect.DeepEqual(h[4:], list{c.hello[4], c.hello[5], mockResume, true, true, "1.5"}) {
@@ -159,7 +159,7 @@ func goodbyes(t *testing.T, d *driver) {
 	}
 	works(p, next)
 	next.push(wire.KindGoodbye, int(wire.SessionReplaced), "", 0)
-	next.Close()
+	next.leave()
 	p.sees("state ", "reconnecting", "connected", "closed")
 }
 
@@ -174,7 +174,7 @@ func lateHello(t *testing.T, d *driver) {
 	for range 2 { // the second time, another client has the session
 		c = m.accept()
 		c.push(wire.KindGoodbye, int(wire.SessionReplaced), "", 0)
-		c.Close()
+		c.leave()
 	}
 	p.sees("state closed", "")
 }
@@ -355,7 +355,7 @@ func wake(t *testing.T, s sdk) {
 	connecting.value()
 	for _, event := range events {
 		c.push(wire.KindGoodbye, 1999, "come back in an hour", time.Hour.Milliseconds())
-		c.Close()
+		c.leave()
 		p.await(func() bool { return len(p.events("state "))%2 == 1 }, func() string { return "still connected" })
 		p.do("wake", event)
 		c = m.accept()

@@ -71,7 +71,7 @@ type table struct {
 	id      grid.ID
 	viewers []*viewer
 	values  [3]any // the world, and the plans of two teams
-	teams   [4]int // team 0 has no plan
+	teams   [5]int // team 0 has no plan
 	signal  string
 }
 
@@ -79,7 +79,7 @@ type table struct {
 func (m *table) change(r *rand.Rand, step int) {
 	m.teams[r.IntN(len(m.teams))] = r.IntN(3)
 	var parts []part
-	views := []map[string]any{{}, {}, {}, {}}
+	views := []map[string]any{{}, {}, {}, {}, {}}
 	for team := range m.values {
 		m.values[team] = sharetest.Change(r, m.values[team], 3)
 		marker := fmt.Sprintf("secret-%d-%d!", team, step)
@@ -159,7 +159,7 @@ func TestSharedState(t *testing.T) {
 		for _, m := range tables {
 			m.change(r, step)
 			_, _ = backend.SignalMatch(ctx, m.id, m.signal) // a lost step does no harm
-			if v, fault := m.viewers[r.IntN(4)], r.IntN(8); fault == 0 {
+			if v, fault := m.viewers[r.IntN(len(m.viewers))], r.IntN(8); fault == 0 {
 				v.drop.Store(1)
 			} else if fault <= 3 {
 				v.relays[fault-1].cut()

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -106,8 +107,9 @@ func sharedCallbacks(m *mockMatch) {
 	m.do("each")
 	m.sees("each ", "add a", "add b", "add __proto__")
 	m.patch(`{"lost":1}`)
-	m.deliver(m.patch(`{"lost":2}`), m.whole(`{"b":{"x":[1]},"a":{"x":2},"c":null}`),
-		m.whole(`{"c":null,"b":{"x":[1]},"a":{"x":2}}`), m.patch(`{"c":null,"b":{"x":[1,2]},"a":{"x":2}}`))
+	m.deliver(m.patch(`{"lost":2}`), m.whole(`{"b":{"x":[1]},"a":{"x":2},"c":null}`))
+	m.sees("each ", "add a", "add b", "add __proto__", "remove __proto__", "change a", "add c")
+	m.deliver(m.whole(`{"c":null,"b":{"x":[1]},"a":{"x":2}}`), m.patch(`{"c":null,"b":{"x":[1,2]},"a":{"x":2}}`))
 	m.sees("each ", "add a", "add b", "add __proto__", "remove __proto__", "change a", "add c", "change b")
 }
 
@@ -154,7 +156,11 @@ func fuzzFrames(t *testing.T, m *mockMatch) {
 	var reference share.Copy
 	for _, f := range frames {
 		_, _ = reference.Apply(f)
-		want = append(want, canonical(string(reference.JSON())))
+		text := string(reference.JSON())
+		if m.d.name == godot.name { // its strings cannot hold a zero byte
+			text = strings.ReplaceAll(text, `\u0000`, "\ufffd")
+		}
+		want = append(want, canonical(text))
 	}
 	m.deliver(frames...)
 	got := append(m.events("shared "), "null")

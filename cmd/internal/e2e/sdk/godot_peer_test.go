@@ -1,0 +1,247 @@
+package sdk_test
+
+import (
+	"encoding/binary"
+	"encoding/hex"
+	"fmt"
+	"math/rand/v2"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/thronggrid/throng/bench/process"
+	"github.com/thronggrid/throng/bench/process/program"
+)
+
+// These tests use Godot's own networking over ThrongPeer. netio/godot/test/world.gd is the game.
+
+// connectPeers has the players join one named match at once, and returns them in the order of their peer ids.
+func connectPeers(players ...*player) []*player {
+	name := unique()
+	var calls []*call
+	for _, p := range players {
+		p.do("join", "named", name, "")
+	}
+	for _, p := range players {
+		calls = append(calls, p.start("peer"))
+	}
+	byID := make([]*player, len(players))
+	for i, c := range calls {
+		byID[number(c.value())-1] = players[i]
+	}
+	for _, p := range byID {
+		p.await(func() bool { return len(p.events("peer connected")) == len(players)-1 },
+			func() string { return "some peers are missing" })
+	}
+	return byID
+}
+
+func (p *player) world(command string, argument int) string {
+	p.t.Helper()
+	return p.do("world", command, fmt.Sprint(argument))
+}
+
+// play starts the game. The returned function ends it, and checks that every peer has received everything in order.
+func play(peers []*player, rpcsPerFrame int) (finish func()) {
+	host := peers[0]
+	host.world("avatars", 0)
+	for _, p := range peers {
+		p.world("play", rpcsPerFrame)
+	}
+	return func() {
+		var rpcs, avatars []string
+		for i, p := range peers {
+			sent := p.world("play", 0)
+			rpcs = append(rpcs, fmt.Sprintf("%d: %s", i+1, sent))
+			avatars = append(avatars, fmt.Sprintf("Avatar%d@%s", i+1, sent))
+		}
+		slices.Sort(avatars)
+		_, coins, _ := strings.Cut(host.world("tally", 0), " Coin")
+		spawns := host.world("spawns", 0)
+		want := fmt.Sprintf("out of order: 0; RPCs: { %s }; spawns: %s; %s Coin%s",
+			strings.Join(rpcs, ", "), spawns, strings.Join(avatars, " "), coins)
+		for _, p := range peers {
+			p.until(want, "world", "tally", "0")
+			p.sees("peer disconnected")
+			p.sees("error")
+		}
+		host.t.Logf("all %d peers have: %s", len(peers), want)
+	}
+}
+
+// TestGodotPeersSurviveFailures has eight players on three nodes play through five failures.
+func TestGodotPeersSurviveFailures(t *testing.T) {
+	t.Parallel()
+	places, err := process.Loopback(3)
+	program.Must(t, err)
+	cluster, err := process.NewCluster(t.Context(), process.ClusterOptions{Program: program.Path(t), Places: places,
+		Dir: filepath.Join(t.TempDir(), "cluster"), Limits: true, Args: []string{"--session-grace", "10m"}})
+	program.Must(t, err)
+	t.Cleanup(cluster.Kill)
+	program.Must(t, cluster.Start(t.Context()), cluster.Ready(t.Context()))
+	d, relays := godot.start(t), map[*player][]*relay{}
+	var players []*player
+	for i := range 8 {
+		var own []*relay
+		var addrs []string
+		for node := range 3 {
+			own = append(own, newRelay(t, cluster.Addrs()[(i+node)%3]))
+			addrs = append(addrs, own[node].addr)
+		}
+		p := d.logIn(t, login{patience: 20 * time.Second}, addrs...)
+		players, relays[p] = append(players, p), own
+	}
+	peers := connectPeers(players...)
+	host, finish := peers[0], play(peers, 1)
+	survive := func(what string, p *player, fail func()) {
+		time.Sleep(500 * time.Millisecond)
+		before, began := len(p.events("state connected")), time.Now()
+		fail()
+		p.await(func() bool { return len(p.events("state connected")) > before }, func() string { return what })
+		t.Logf("%s: back after %.1f s", what, time.Since(began).Seconds())
+	}
+	onEachPair := func(p *player, do func(*pair)) func() {
+		return func() {
+			for _, r := range relays[p] {
+				r.eachPair(do)
+			}
+		}
+	}
+	reset := func(p *pair) { p.client.Close() }
+	hostNode := cluster.Nodes[slices.Index(players, host)%3]
+
+	survive("the host's node is killed", host, hostNode.Kill)
+	survive("a guest's connection is reset", peers[1], onEachPair(peers[1], reset))
+	survive("the host's connection is reset", host, onEachPair(host, reset))
+	survive("a guest's network goes silent", peers[2], onEachPair(peers[2], func(p *pair) { p.dead.Store(true) }))
+	program.Must(t, hostNode.Start(t.Context()), cluster.Ready(t.Context()))
+	survive("maintenance of 3 s", host, func() {
+		_, err := hostNode.Admin(t.Context(), "maintenance", "close", "--message", "Back soon.", "--grace", "0s")
+		time.Sleep(3 * time.Second)
+		_, openErr := hostNode.Admin(t.Context(), "maintenance", "open")
+		program.Must(t, err, openErr)
+	})
+	finish()
+}
+
+func TestGodotPeers(t *testing.T) {
+	addr := program.Serve(t, t.TempDir(), "--log-level", "warn", "--session-grace", "10m")
+	each(t, []sdk{godot}, func(t *testing.T, d *driver) {
+		connect := func(t *testing.T, n int) (all []*player) {
+			for range n {
+				all = append(all, d.connect(t, addr))
+			}
+			t.Cleanup(func() {
+				for _, p := range all {
+					p.do("close")
+				}
+			})
+			return all
+		}
+		t.Run("large packets", func(t *testing.T) { largePackets(t, d, addr) })
+		t.Run("leaving", func(t *testing.T) { peersLeave(connectPeers(connect(t, 4)...)) })
+		t.Run("impostors", func(t *testing.T) { impostors(connect(t, 4)) })
+		t.Run("restarted games", func(t *testing.T) { restartedPeers(t, d, addr) })
+		t.Run("sixteen players", func(t *testing.T) {
+			peers := connectPeers(connect(t, 16)...)
+			finish := play(peers, 3)
+			time.Sleep(time.Second)
+			for _, p := range peers[1:] { // one process is too slow to run all at full speed, and limits are per player
+				p.world("play", 0)
+			}
+			time.Sleep(4 * time.Second)
+			finish()
+		})
+	})
+}
+
+func largePackets(t *testing.T, d *driver, addr string) {
+	r := newRelay(t, addr)
+	host, guest := d.connect(t, addr), d.connect(t, r.addr)
+	match := host.do("join", "match", "", "")
+	host.gets("1", "peer")
+	guest.do("join", "match", match, "")
+	guest.gets("2", "peer")
+	host.sees("peer connected ", "2")
+	r.offline(guest, func() { host.world("blob", 1_000_000) })
+	host.world("blob", 0)
+	guest.sees("blob ", "1 1000000 true 4611686018427387905 🎮", "1 0 true 4611686018427387905 🎮")
+
+	r.offline(guest, func() {
+		for range 5 {
+			host.world("blob", 1_000_000)
+		}
+		host.sees("peer disconnected ", "2")
+	})
+	guest.sees("server disconnected", "")
+}
+
+func peersLeave(peers []*player) {
+	host := peers[0]
+	host.world("kick", 4)
+	peers[3].sees("server disconnected", "")
+	peers[1].sees("peer disconnected ", "4")
+	peers[2].do("free")
+	peers[1].sees("peer disconnected ", "4", "3")
+	host.world("last_words", 0)
+	peers[1].sees("server disconnected", "")
+	peers[1].sees("blob 1 10 true", " 4611686018427387905 🎮")
+}
+
+func impostors(players []*player) {
+	host, guest, impostor, late := players[0], players[1], players[2], players[3]
+	match := host.do("join", "match", "", "")
+	host.do("peer")
+	guest.do("join", "match", match, "")
+	guest.do("peer")
+	finish := play([]*player{host, guest}, 1)
+
+	impostor.do("join", "match", match, "")
+	random := rand.New(rand.NewPCG(1, 2))
+	for i := range 200 {
+		batch := binary.LittleEndian.AppendUint32([]byte{byte(1 + i%3)}, uint32(i%2))
+		batch = append(batch, make([]byte, 8*(i%2))...)
+		for range random.IntN(40) {
+			batch = append(batch, byte(random.IntN(8)))
+		}
+		impostor.do("sendHex", "-5", hex.EncodeToString(batch))
+	}
+	impostor.do("setMatchStatus", "[host]")
+	late.do("join", "match", match, "")
+	late.until("2", "hosts")
+	joining := late.start("peer")
+	time.Sleep(500 * time.Millisecond)
+	finish()
+	for _, p := range []*player{host, guest} {
+		if connected := p.events("peer connected"); len(connected) != 1 {
+			p.t.Errorf("the peers are %q", connected)
+		}
+	}
+	impostor.do("leave", "match")
+	if id := joining.value(); id != "3" {
+		late.t.Errorf("the late player has the id %s", id)
+	}
+}
+
+// restartedPeers stops both games without a goodbye, as the editor does, and starts them again.
+func restartedPeers(t *testing.T, d *driver, addr string) {
+	r, name := newRelay(t, addr), unique()
+	logins := []login{{provider: "device", secret: unique()}, {provider: "device", secret: unique()}}
+	for i, l := range logins {
+		p := d.logIn(t, l, r.addr)
+		p.do("join", "named", name, "")
+		p.gets(fmt.Sprint(i+1), "peer")
+	}
+	r.stop()
+	var calls []*call
+	for _, l := range slices.Backward(logins) {
+		p := d.logIn(t, l, addr)
+		p.do("join", "named", name, "")
+		calls = append(calls, p.start("peer"))
+	}
+	if ids := calls[0].value() + calls[1].value(); ids != "12" && ids != "21" {
+		t.Errorf("the ids are %s", ids)
+	}
+}
