@@ -324,6 +324,7 @@ func do_members(kind):
 
 func do_each():
 	spawner.path = "units"
+	spawner.properties = {"position": ""}
 	spawner.game = joined["match"]
 	var known := {}
 	spawner.spawned.connect(func(_node, key): emit.call("each add " + key))
@@ -410,13 +411,13 @@ func do_set_match_status(status):
 	return await joined["match"].set_status(status)
 
 
-func do_peer():
+func do_peer(password = ""):
 	var peer: ThrongPeer = await joined["match"].create_peer()
 	if peer.error:
 		return peer.error
 	if world:
 		world.free()
-	world = World.new(peer, emit)
+	world = World.new(peer, emit, password)
 	add_child(world)
 	return peer.get_unique_id()
 

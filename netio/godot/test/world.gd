@@ -15,13 +15,30 @@ var _spawns := 0
 var _disorder := 0
 
 
-func _init(peer, emit):
+func _init(peer, emit, password):
 	_emit = emit
 	name = "World"
+	if password:
+		_api.auth_timeout = 0
+		_api.auth_callback = _check_password.bind(password)
+		_api.peer_authenticating.connect(_send_password.bind(password))
 	_api.multiplayer_peer = peer
 	_api.peer_connected.connect(func(id): emit.call("peer connected %d" % id))
 	_api.peer_disconnected.connect(func(id): emit.call("peer disconnected %d" % id))
 	_api.server_disconnected.connect(emit.bind("server disconnected"))
+
+
+func _send_password(id, password):
+	if not _api.is_server():
+		_api.send_auth(id, password.to_utf8_buffer())
+		_api.complete_auth(id)
+
+
+func _check_password(id, given, password):
+	if given.get_string_from_utf8() == password:
+		_api.complete_auth(id)
+	else:
+		_api.disconnect_peer(id)
 
 
 func _enter_tree():
@@ -118,8 +135,8 @@ func spawns(_unused):
 	return _spawns
 
 
-func last_words(_unused):
-	blob(10)
+func last_words(size):
+	blob(size)
 	_api.multiplayer_peer = null
 
 

@@ -49,6 +49,11 @@ func (k *Conn) awaitsClose() bool {
 	return k.State == Leaving && k.ws != nil && (k.ws.awaitsClose || k.ws.saidGoodbye)
 }
 
+func (k *Conn) stopAwaitingClose() {
+	k.ws.awaitsClose = false
+	k.ws.saidGoodbye = false
+}
+
 // skipToClose discards a leaving WebSocket's input up to the client's close frame. Ending a
 // dismissed connection any earlier would make a proxy reset it when another message arrives, and
 // the client could lose the last replies.
@@ -58,8 +63,7 @@ func (k *Conn) skipToClose() {
 		e, n, err := k.ws.decoder.Next(b[used:])
 		used += n
 		if err != nil || e.Kind == websocket.Close {
-			k.ws.awaitsClose = false
-			k.ws.saidGoodbye = false
+			k.stopAwaitingClose()
 		} else if e.Kind == websocket.More && n == 0 {
 			b = b[:used]
 		}

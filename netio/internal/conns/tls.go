@@ -61,6 +61,7 @@ func (k *Conn) serveSecured(c *secure.Conn) {
 		c.DiscardAll()
 		return
 	}
+	wasLeaving := k.State == Leaving
 	err := c.Receive()
 	if k.State != Gone {
 		k.serveBytes()
@@ -68,7 +69,11 @@ func (k *Conn) serveSecured(c *secure.Conn) {
 	if err == nil {
 		return
 	}
-	if h := k.loop.http.active[k]; h != nil && errors.Is(err, io.EOF) {
+	if wasLeaving && k.State == Leaving { // the client may still read the last replies
+		c.DiscardAll()
+		k.stopAwaitingClose()
+		k.finish()
+	} else if h := k.loop.http.active[k]; h != nil && errors.Is(err, io.EOF) {
 		c.DiscardAll()
 		h.endInput()
 	} else {

@@ -143,6 +143,8 @@ func TestGodotPeers(t *testing.T) {
 		t.Run("large packets", func(t *testing.T) { largePackets(t, d, addr) })
 		t.Run("leaving", func(t *testing.T) { peersLeave(connectPeers(connect(t, 4)...)) })
 		t.Run("impostors", func(t *testing.T) { impostors(connect(t, 4)) })
+		t.Run("last packets", func(t *testing.T) { lastPackets(t, d, addr) })
+		t.Run("passwords", func(t *testing.T) { passwords(connect(t, 4)) })
 		t.Run("restarted games", func(t *testing.T) { restartedPeers(t, d, addr) })
 		t.Run("sixteen players", func(t *testing.T) {
 			peers := connectPeers(connect(t, 16)...)
@@ -178,6 +180,42 @@ func largePackets(t *testing.T, d *driver, addr string) {
 	guest.sees("server disconnected", "")
 }
 
+// lastPackets has the host close its peer while the guest is offline.
+func lastPackets(t *testing.T, d *driver, addr string) {
+	r, name := newRelay(t, addr), unique()
+	host, guest := d.connect(t, addr), d.connect(t, r.addr)
+	for _, p := range []*player{host, guest} {
+		p.do("join", "named", name, "")
+		p.do("peer")
+	}
+	host.sees("peer connected ", "2")
+	var rejoining *call
+	r.offline(guest, func() {
+		host.world("last_words", 200_000)
+		rejoining = host.start("join", "named", name, "")
+	})
+	guest.sees("server disconnected", "")
+	guest.sees("blob 1 200000 true", " 4611686018427387905 🎮")
+	rejoining.value()
+	host.gets("1", "peer")
+}
+
+// passwords uses an auth_callback. A guest whom the host has not accepted must reach nobody.
+func passwords(players []*player) {
+	name := unique()
+	for i, password := range []string{"open", "open", "wrong", "open"} {
+		players[i].do("join", "named", name, "")
+		players[i].do("peer", password)
+	}
+	host, first, rejected, last := players[0], players[1], players[2], players[3]
+	rejected.sees("server disconnected", "")
+	host.sees("peer connected ", "2", "4")
+	first.sees("peer connected ", "1", "4")
+	last.sees("peer connected ", "1", "2")
+	first.world("blob", 5)
+	last.sees("blob 2 5 true", " 4611686018427387905 🎮")
+}
+
 func peersLeave(peers []*player) {
 	host := peers[0]
 	host.world("kick", 4)
@@ -185,7 +223,7 @@ func peersLeave(peers []*player) {
 	peers[1].sees("peer disconnected ", "4")
 	peers[2].do("free")
 	peers[1].sees("peer disconnected ", "4", "3")
-	host.world("last_words", 0)
+	host.world("last_words", 10)
 	peers[1].sees("server disconnected", "")
 	peers[1].sees("blob 1 10 true", " 4611686018427387905 🎮")
 }

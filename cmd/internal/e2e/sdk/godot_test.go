@@ -208,6 +208,16 @@ func TestGodotUnits(t *testing.T) {
 	}
 }
 
+func TestGodotBridge(t *testing.T) {
+	t.Parallel()
+	godot.ready(t)
+	_, port, _ := strings.Cut(program.Serve(t, t.TempDir(), "--log-level", "error"), ":")
+	out := runGodot(t, godotDir, godotHome(t.TempDir()), "godot", "--headless", "-s", "test/bridges.gd", "--", port)
+	if !strings.HasSuffix(out, "as peer 1\nafter a closed join, the old host is peer 2\n") {
+		t.Error(out)
+	}
+}
+
 func TestGodotSpawner(t *testing.T) {
 	t.Parallel()
 	m := joinMock(t, godot.start(t), true)

@@ -17,6 +17,7 @@ signal match_joined
 
 enum MatchState { DISCONNECTED, JOINING, CONNECTED, SOCKET_CLOSED }
 
+const _Clock := preload("internal/clock.gd")
 const _Ids := preload("internal/ids.gd")
 const _Settings := preload("internal/settings.gd")
 
@@ -106,6 +107,8 @@ func get_user_presence_for_peer(peer_id: int) -> Object:
 
 
 func _begin() -> bool:
+	if match_state == MatchState.CONNECTED and multiplayer_peer._ended:
+		_reset() # the match is over, although its last packets may still be on their way
 	if match_state != MatchState.DISCONNECTED:
 		push_error("Throng: the bridge is already in a match: call leave first")
 		return false
@@ -126,7 +129,8 @@ func _on_matched(matched: Object) -> void:
 		return
 	_ticket = ""
 	var result := ThrongApi.MatchmakerMatched.new()
-	result.match_id = str(_Ids.claims_of(str(matched.get(&"token"))).get("mid", matched.get(&"match_id")))
+	var claims := _Ids.claims_of(str(matched.get(&"token")))
+	result.match_id = str(claims.get("mid", matched.get(&"match_id")))
 	await _join(client.join_matched.bind(result, _cancel))
 
 
@@ -135,17 +139,26 @@ func _join(enter: Callable) -> void:
 	var failure := await _log_in()
 	if not failure:
 		var game: ThrongMatch = await enter.call()
-		failure = game.error
-		if not failure and not cancel.reason:
-			match_id = game.id + "."
-			game.closed.connect(_on_closed.bind(cancel))
-			await multiplayer_peer._connect_to(game)
-			failure = multiplayer_peer.error
-		elif not failure:
-			game.leave()
-	if failure and not cancel.reason:
-		leave()
-		match_join_error.emit(_nakama_class("NakamaException").new(failure.message, -1, failure.code))
+		failure = await _connect_peer(game, cancel)
+	if cancel.reason or match_state != MatchState.JOINING:
+		return
+	if not failure and not multiplayer_peer._ended:
+		return _on_connected() # the game assigns the peer only after match_joined
+	leave()
+	if failure:
+		var exception := _nakama_class("NakamaException")
+		match_join_error.emit(exception.new(failure.message, -1, failure.code))
+
+
+func _connect_peer(game: ThrongMatch, cancel: ThrongCancel) -> ThrongError:
+	if game.error or cancel.reason:
+		game.leave()
+		return game.error
+	match_id = game.id + "."
+	game.closed.connect(_on_closed.bind(cancel))
+	await multiplayer_peer._connect_to(game, cancel)
+	await _Clock.next_frame() # a peer that is in use is polled before then
+	return multiplayer_peer.error
 
 
 func _on_connected() -> void:

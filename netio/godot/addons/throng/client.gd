@@ -84,10 +84,10 @@ var session_file := ""
 var tls_options: TLSOptions
 
 var state := State.CLOSED
-## The player's id. It is empty before the first login.
+## The player's id. It is empty while the state is CLOSED.
 var user_id: String:
 	get:
-		return _session.connection.welcome.user if _session and _session.id() else ""
+		return _session.connection.welcome.user if state != State.CLOSED and session_id else ""
 ## The session's id. It changes when a session is lost.
 var session_id: String:
 	get:
@@ -113,7 +113,7 @@ var purchases := ThrongPurchases.new(_post)
 
 var _sender := ThrongApi.Sender.new()
 var _session: _Session
-var _ending: Array[_Session] = [] # earlier sessions that still finish their writes
+var _sessions: Array[_Session] = [] # also the earlier ones that still finish their writes
 var _own_status: ThrongStream
 
 
@@ -123,19 +123,18 @@ func _init() -> void:
 
 
 func _process(_delta: float) -> void:
-	for session: _Session in _ending.duplicate():
-		session.tick()
-	if _session and _session.client and _session not in _ending:
-		_session.tick()
+	for session: _Session in _sessions:
+		if session.client:
+			session.tick()
 
 
 func _notification(what: int) -> void:
 	if what == NOTIFICATION_APPLICATION_RESUMED:
 		wake()
 	elif what == NOTIFICATION_PREDELETE:
-		for session: _Session in _ending + [_session]:
-			if session:
-				session.abandon()
+		_session = null # the game's listeners may be gone already
+		for session in _sessions:
+			session.abandon()
 
 
 ## Logs in with an id that the addon makes and keeps in user://. In a debug build on a desktop
@@ -158,20 +157,22 @@ func restore_login() -> ThrongResult:
 	return await login_token(kept[0], kept[1])
 
 
-## Logs a player in, and ends an earlier session. It tries each address once. From then on, the
-## client reconnects by itself until [method logout].
+## Logs a player in. It first ends an earlier session, and then tries each address once. From then
+## on, the client reconnects by itself until [method logout].
 func login(identity: ThrongIdentity, cancel: ThrongCancel = null) -> ThrongResult:
 	var options := _read_options()
 	var problem := _check(identity, options)
 	if problem:
 		return ThrongResult._of(ThrongError._invalid(problem))
 	_end_session()
-	_set_state(_session, State.CLOSED, null)
 	var session := _Session.new(self, identity, options)
 	_session = session
+	_sessions = _sessions.filter(func(other: _Session) -> bool: return other.client != null)
+	_sessions.append(session)
 	_sender.requests = session.connection.requests
 	session.connection.login.renewed.connect(_on_tokens_renewed)
 	session.connection.run()
+	_set_state(session, State.CLOSED, null) # last, because a listener may log in again
 	while not session.opened.is_open:
 		if cancel and cancel.reason:
 			session.connection.close(cancel.reason)
@@ -308,26 +309,24 @@ func play(handler: String, code := "", options := {}, cancel: ThrongCancel = nul
 
 ## Creates a relayed match, in which the server only forwards data.
 func create_match(cancel: ThrongCancel = null) -> ThrongMatch:
-	return await _Seats.join(_session, _Ids.new_id(), {}, cancel)
+	return await _Seats.enter(_session, _Ids.new_id(), cancel)
 
 
 ## Joins the relayed match with this name, or creates it.
 func join_named_match(match_name: String, cancel: ThrongCancel = null) -> ThrongMatch:
-	return await _Seats.join(_session, _Ids.of_named_match(match_name), {}, cancel)
+	return await _Seats.enter(_session, _Ids.of_named_match(match_name), cancel)
 
 
 ## Joins a relayed or authoritative match. The [param metadata] are Strings for the handler.
 func join_match(id: String, metadata := {}, cancel: ThrongCancel = null) -> ThrongMatch:
-	var game := await _Seats.join(_session, id, metadata, cancel)
-	game._may_host = false
-	return game
+	return await _Seats.join(_session, id, metadata, cancel)
 
 
 ## Joins the match that the matchmaker has found.
 func join_matched(result: ThrongApi.MatchmakerMatched, cancel: ThrongCancel = null) -> ThrongMatch:
 	if result.error:
 		return _Seats.failure(result.error)
-	return await _Seats.join(_session, result.match_id, {}, cancel)
+	return await _Seats.enter(_session, result.match_id, cancel)
 
 
 ## Waits until the matchmaker finds other players. Cancelling removes the ticket.
@@ -446,27 +445,26 @@ func _check(identity: ThrongIdentity, options: _Options) -> String:
 
 
 func _end_session() -> void:
-	var session := _session
-	if not session or not session.client:
-		return
-	_ending.append(session)
-	await session.close()
-	_ending.erase(session)
+	if _session and _session.client:
+		await _session.close()
 
 
 func _set_state(session: _Session, next: State, reason: ThrongError) -> void:
 	if session == _session and next != state:
 		state = next
+		if next == State.CLOSED:
+			current_match = null
 		state_changed.emit(next, reason)
 
 
 func _on_match_joined(game: ThrongMatch) -> void:
-	current_match = game
-	match_joined.emit(game)
+	if game != current_match:
+		current_match = game
+		match_joined.emit(game)
 
 
 func _on_tokens_renewed() -> void:
-	if state != State.CLOSED and _session not in _ending:
+	if state != State.CLOSED and not _session.closing:
 		_keep_tokens()
 	tokens_changed.emit()
 

@@ -50,4 +50,4 @@ func _receive(kind: int, body: ThrongResult) -> void:
 
 
 func _receive_data(event: ThrongApi.MatchDataEvent) -> void:
-	_data.deliver([event])
+	_data.deliver([event], event.data.size())

@@ -12,7 +12,9 @@ signal shared_changed
 
 signal _peer_data_received(session: String, data: PackedByteArray)
 signal _ticked
+signal _leaving
 
+const _Farewells := preload("internal/farewells.gd")
 const _Ids := preload("internal/ids.gd")
 const _Reader := preload("internal/reader.gd")
 const _Replica := preload("internal/replica.gd")
@@ -39,10 +41,12 @@ var round_trip: float:
 
 var _metadata := {}
 @warning_ignore_start("unused_private_class_variable") # ThrongPeer uses them
-var _may_host := true
+var _may_host := false
 var _has_peer := false
 @warning_ignore_restore("unused_private_class_variable")
 var _host_mark := ""
+var _farewells := _Farewells.new()
+var _is_leaving := false
 var _shares := false
 var _joining := false # frames can arrive before the reply that announces them
 var _early: Array[ThrongApi.MatchDataEvent] = []
@@ -66,11 +70,23 @@ func send(name: String, data: Variant = null) -> bool:
 
 ## Connects to the other players of a relayed match, and returns a peer for
 ## [member MultiplayerAPI.multiplayer_peer]. Check its [member ThrongPeer.error].
-## [br]If the match has no host yet, this player becomes the host, unless it has joined by id.
-func create_peer() -> ThrongPeer:
+## [br]If the match has no host yet, this player becomes the host, unless it has joined by id. As with
+## other peers, a guest must wait for [signal MultiplayerAPI.connected_to_server] before an RPC.
+func create_peer(cancel: ThrongCancel = null) -> ThrongPeer:
 	var peer := ThrongPeer.new()
-	await peer._connect_to(self)
+	await peer._connect_to(self, cancel)
 	return peer
+
+
+## Leaves the match. It first waits up to ten seconds for the other peers to acknowledge the last
+## packets of this player's [ThrongPeer].
+func leave() -> ThrongResult:
+	if not _is_leaving:
+		_is_leaving = true
+		_leaving.emit()
+	while not _farewells.is_empty() and not is_closed:
+		await _Clock.next_frame()
+	return await super()
 
 
 ## Returns the server's clock, in milliseconds since 1970. It is 0 if the match shares no state.
@@ -154,6 +170,8 @@ func _tick() -> void:
 	if _shares and _is_online():
 		_replica.check(_Clock.now())
 		_session.connection.link.measure()
+	if not _farewells.is_empty():
+		_farewells.tick(self)
 	_ticked.emit()
 
 
@@ -161,7 +179,8 @@ func _receive_data(event: ThrongApi.MatchDataEvent) -> void:
 	if _joining and _early.size() < _Mailbox.WAITING_MAX:
 		_early.append(event)
 	elif event.op_code == _OP_PEER and event.session and not _Ids.is_authoritative(id):
-		_peer_data_received.emit(event.session, event.data)
+		if not _farewells.receive(event.session, event.data):
+			_peer_data_received.emit(event.session, event.data)
 	elif event.op_code == _OP_BINARY and _shares:
 		_receive_frame(event.data)
 	elif event.op_code == _OP_JSON and _shares:
@@ -194,5 +213,5 @@ func _receive_named(data: PackedByteArray) -> bool:
 		var text := 'the match has rejected the message "%s": %s' % [fields[0], fields[2]]
 		_session.report(ThrongError._invalid(text))
 	else:
-		_messages.deliver(fields.slice(0, 2))
+		_messages.deliver(fields.slice(0, 2), data.size())
 	return true

@@ -28,6 +28,7 @@ const _CONNECT_WITHIN := 75_000.0
 # A player who has joined by id cannot become the host, and waits only this long for one.
 const _FIND_HOST_WITHIN := 10_000.0
 const _HELLO_EVERY := 250.0
+const _READMIT_AFTER := 2000.0
 # The default rate limit allows 1,000 messages a second, and the game needs some for itself.
 const _BATCHES_PER_SECOND := 920.0
 const _FLUSHES_PER_SECOND := 62.0
@@ -44,7 +45,10 @@ var _nonce := _new_nonce()
 var _session := ""
 var _links: Dictionary[String, _Link] = {} # by session
 var _members: Dictionary[int, ThrongMember] = {} # by peer id
+var _admitted_at: Dictionary[String, float] = {} # by session
+var _run := 0 # counts the restarts, which a listener may cause at any signal
 var _ended := false
+var _through_host := false
 var _flush_at := 0.0
 var _epoch := 0 # the connection on which the links were last flushed
 var _events: Array[_Event] = [] # not yet polled
@@ -81,34 +85,54 @@ func get_peer_id(member: ThrongMember) -> int:
 func _notification(what: int) -> void:
 	if what == NOTIFICATION_PREDELETE and game and not _ended:
 		# An object that is being freed cannot call its own methods, such as _close.
+		game._is_leaving = true
 		for link: _Link in _links.values():
-			link.flush(_Clock.now(), game._send_to_peer)
+			game._farewells.add(link, game)
 		game.leave()
 
 
-# Returns when this peer has its id, or error is set.
-func _connect_to(relayed: ThrongMatch) -> void:
-	error = _check(relayed)
-	if error or _ended:
-		return _end(error)
+# Returns when this peer has its id, or has ended.
+func _connect_to(relayed: ThrongMatch, cancel: ThrongCancel) -> void:
+	var failure := _check(relayed)
+	if failure:
+		return _end(failure)
+	if _ended:
+		await relayed.leave()
+		return
 	game = relayed
 	game._has_peer = true
 	_session = game._session.id()
 	_epoch = game._session.epoch
-	game._peer_data_received.connect(_receive)
-	game._ticked.connect(_tick)
-	game.member_left.connect(_on_member_left)
-	game.member_back.connect(_on_member_back)
-	game.closed.connect(_end)
+	var listeners := _listeners()
+	for source: Signal in listeners:
+		source.connect(listeners[source])
+	await _find_role(cancel)
+
+
+func _listeners() -> Dictionary[Signal, Callable]:
+	return {
+		game._peer_data_received: _receive,
+		game._ticked: _tick,
+		game._leaving: _leave,
+		game.member_left: _on_member_left,
+		game.member_back: _on_member_back,
+		game.closed: _end,
+	}
+
+
+func _find_role(cancel: ThrongCancel) -> void:
+	var run := _run
 	var started := _Clock.now()
 	var hello_at := 0.0
-	while not _id and not _ended and game == relayed:
+	while not _id and not _ended and run == _run:
 		var hosts := _Election.claimants(game)
 		var waited := _Clock.now() - started
-		if waited > (_CONNECT_WITHIN if hosts or game._may_host else _FIND_HOST_WITHIN):
+		if cancel and cancel.reason:
+			_end(cancel.reason)
+		elif waited > (_CONNECT_WITHIN if hosts or game._may_host else _FIND_HOST_WITHIN):
 			_end(_explain_timeout(hosts))
 		elif game._may_host and (hosts.is_empty() or _session in hosts):
-			if await _Election.claim(game) and not _ended and game == relayed:
+			if await _Election.claim(game) and not _ended and run == _run:
 				_become_host()
 		elif hosts.size() == 1 and _Clock.now() >= hello_at:
 			hello_at = _Clock.now() + _HELLO_EVERY
@@ -120,6 +144,8 @@ func _connect_to(relayed: ThrongMatch) -> void:
 static func _check(relayed: ThrongMatch) -> ThrongError:
 	if relayed.is_closed:
 		return relayed._stop.reason
+	if relayed._is_leaving:
+		return ThrongError.new(ThrongError.Code.FAILED_PRECONDITION, "the player has left the match")
 	if _Ids.is_authoritative(relayed.id):
 		return ThrongError._invalid("an authoritative match has no peers: use send and shared")
 	if relayed._has_peer:
@@ -187,17 +213,18 @@ func _add_event(kind: _Event.Kind, peer_id: int) -> _Event:
 
 # The server has reported the sender's session, which decides the peer that a batch comes from.
 func _receive(session: String, batch: PackedByteArray) -> void:
-	if _ended or batch.size() < _Link.HEAD_BYTES or _unread_bytes > _UNREAD_BYTES_MAX:
+	var token := _Link.token_of(batch)
+	if _ended or token < 0 or _unread_bytes > _UNREAD_BYTES_MAX:
 		return
 	var link: _Link = _links.get(session)
-	var token := batch.decode_u32(1)
 	var kind := batch[0]
 	if link and link.token == token:
 		_receive_on(link, kind, batch)
 	elif _id != _HOST or kind == _Link.Kind.CLOSE:
 		return # a guest may hear from another guest before the host has introduced it
 	elif kind == _Link.Kind.HELLO and not _refusing and _links.size() < _PEERS_MAX:
-		if game._roster.by_session.has(session):
+		var is_due: bool = _Clock.now() > _admitted_at.get(session, -INF) + _READMIT_AFTER
+		if is_due and game._roster.by_session.has(session):
 			_admit(session, token)
 	else:
 		game._send_to_peer(session, _Link.head(_Link.Kind.CLOSE, token))
@@ -221,6 +248,7 @@ func _receive_on(link: _Link, kind: int, batch: PackedByteArray) -> void:
 func _admit(session: String, nonce: int) -> void:
 	if _links.has(session):
 		_drop(_links[session], "has restarted")
+	_admitted_at[session] = _Clock.now()
 	var others := _links.values()
 	var link := _new_link(_next_id, session, nonce)
 	_next_id += 1
@@ -253,8 +281,12 @@ func _obey(host: _Link, record: _Link.Record) -> void:
 
 
 func _drop(link: _Link, why: String) -> void:
-	_links.erase(link.session)
 	game._send_to_peer(link.session, _Link.head(_Link.Kind.CLOSE, link.token))
+	_remove(link, why)
+
+
+func _remove(link: _Link, why: String) -> void:
+	_links.erase(link.session)
 	if link.id == _HOST:
 		return _end(ThrongError.new(ThrongError.Code.ABORTED, "the host " + why))
 	_add_event(_Event.Kind.DISCONNECTED, link.id)
@@ -264,6 +296,7 @@ func _drop(link: _Link, why: String) -> void:
 
 
 func _on_member_left(member: ThrongMember) -> void:
+	_admitted_at.erase(member.session)
 	if _id and _links.has(member.session):
 		_drop(_links[member.session], "has left")
 
@@ -302,11 +335,10 @@ func _flush(now: float) -> void:
 # Lets the bridge use one peer for several matches.
 func _restart() -> void:
 	if game:
-		game._peer_data_received.disconnect(_receive)
-		game._ticked.disconnect(_tick)
-		game.member_left.disconnect(_on_member_left)
-		game.member_back.disconnect(_on_member_back)
-		game.closed.disconnect(_end)
+		var listeners := _listeners()
+		for source: Signal in listeners:
+			source.disconnect(listeners[source])
+	_run += 1
 	game = null
 	error = null
 	_status = CONNECTION_CONNECTING
@@ -315,6 +347,7 @@ func _restart() -> void:
 	_next_id = _HOST + 1
 	_nonce = _new_nonce()
 	_members.clear()
+	_admitted_at.clear()
 	_events = []
 	_unread_bytes = 0
 
@@ -339,49 +372,73 @@ func _end(reason: ThrongError) -> void:
 func _poll() -> void:
 	if _inbox:
 		return
-	var events := _events
+	var run := _run
 	var packets: Array[_Event] = []
 	var done := 0
-	# A listener may close or restart the peer.
-	while done < events.size() and _status != CONNECTION_DISCONNECTED and is_same(events, _events):
-		var event := events[done]
+	while done < _events.size() and _status != CONNECTION_DISCONNECTED:
+		var event := _events[done]
 		if packets and event.kind >= _Event.Kind.DISCONNECTED:
 			break
 		done += 1
 		_unread_bytes -= _PACKET_OVERHEAD + event.bytes.size()
-		if event.kind == _Event.Kind.PACKET:
-			packets.append(event)
-		else:
+		if event.kind != _Event.Kind.PACKET:
 			_emit(event)
-	if _status != CONNECTION_DISCONNECTED and is_same(events, _events):
-		_events = events.slice(done)
+		elif _is_direct(event.peer):
+			packets.append(event)
+		if run != _run:
+			return
+	if _status != CONNECTION_DISCONNECTED:
+		_events = _events.slice(done)
 		packets.reverse()
 		_inbox = packets
 
 
 func _emit(event: _Event) -> void:
-	if event.kind == _Event.Kind.CONNECTED:
+	if event.kind == _Event.Kind.ENDED:
+		_emit_end()
+	elif event.kind == _Event.Kind.DISCONNECTED:
+		if _is_direct(event.peer):
+			peer_disconnected.emit(event.peer)
+		_members.erase(event.peer)
+	elif _is_direct(event.peer):
+		_through_host = _authenticates()
 		_status = CONNECTION_CONNECTED
 		peer_connected.emit(event.peer)
 		_connected.emit()
-	elif event.kind == _Event.Kind.DISCONNECTED:
-		peer_disconnected.emit(event.peer)
-		_members.erase(event.peer)
-	else:
-		_emit_end()
 
 
 func _emit_end() -> void:
+	var run := _run
 	_inbox.clear()
 	for peer_id: int in _members.keys():
 		if peer_id != _id and _status == CONNECTION_CONNECTED and _members.erase(peer_id):
-			peer_disconnected.emit(peer_id)
+			if _is_direct(peer_id):
+				peer_disconnected.emit(peer_id)
+		if run != _run:
+			return
 	_status = CONNECTION_DISCONNECTED
+
+
+# With an auth_callback, only the host may decide who plays. Godot then introduces the guests to each
+# other and forwards their packets through the host, as it does with ENet.
+func _authenticates() -> bool:
+	for connection: Dictionary in peer_connected.get_connections():
+		var listener: Callable = connection["callable"]
+		var api := listener.get_object() as SceneMultiplayer
+		if api and api.auth_callback.is_valid():
+			return true
+	return false
+
+
+func _is_direct(peer_id: int) -> bool:
+	return not _through_host or _id == _HOST or peer_id == _HOST
 
 
 func _leave() -> void:
 	if _id and not _ended:
-		_flush(_Clock.now())
+		game._is_leaving = true
+		for link: _Link in _links.values():
+			game._farewells.add(link, game)
 	_end(null)
 
 
@@ -394,8 +451,8 @@ func _close() -> void:
 func _disconnect_peer(peer_id: int, _force: bool) -> void:
 	for link: _Link in _links.values():
 		if link.id == peer_id:
-			link.flush(_Clock.now(), game._send_to_peer)
-			_drop(link, "was disconnected by the game")
+			game._farewells.add(link, game)
+			_remove(link, "was disconnected by the game")
 
 
 func _put_packet_script(packet: PackedByteArray) -> Error:
@@ -467,7 +524,7 @@ func _is_server() -> bool:
 
 
 func _is_server_relay_supported() -> bool:
-	return false
+	return _through_host
 
 
 func _get_unique_id() -> int:

@@ -15,12 +15,17 @@ signal despawned(node: Node, key: String)
 const _Clock := preload("internal/clock.gd")
 const _Timeline := preload("internal/timeline.gd")
 
+const _AXES: Dictionary[int, String] = {
+	TYPE_VECTOR2: "xy", TYPE_VECTOR2I: "xy", TYPE_VECTOR3: "xyz", TYPE_VECTOR3I: "xyz"
+}
+
 ## The collection's place in the shared state, such as "ships" or "world/ships". It is an object or
-## an array.
+## an array. An array's items are known by their index, so use an object if items are removed.
 @export var path := ""
 @export var scene: PackedScene
 ## Maps a child's property to a field of its item, such as "position:x" to "x", or "Name:text" to
-## "owner/name". A property that starts with a node's path belongs to that node of the scene.
+## "owner/name". A vector takes an object with x, y and z. A property that starts with a node's
+## path belongs to that node of the scene.
 @export var properties: Dictionary[String, String] = {"position:x": "x", "position:y": "y"}
 ## A change of position larger than this in one tick is a jump, which is not blended. 0 blends all.
 @export var snap := 0.0
@@ -30,6 +35,7 @@ var game: ThrongMatch
 
 var _mirrors: Dictionary[String, _Mirror] = {}
 var _collection: Variant
+var _warnings: Dictionary[String, bool] = {}
 
 
 # One property of one child.
@@ -37,22 +43,32 @@ class _Binding:
 	var target: Object
 	var property: NodePath
 	var field: Array
-	var type: int
+	var initial: Variant # the scene's own value, which also stands for a missing field
 	var is_smooth := false
 	var turn := 0.0
 	var snap := INF
 
 	func assign(value: Variant) -> void:
-		if value == null or not is_instance_valid(target):
-			return
-		if type == TYPE_STRING and value is float:
-			var number: float = value
-			value = String.num(number).trim_suffix(".0")
-		elif type == TYPE_COLOR and value is String:
-			value = Color.from_string(str(value), Color.WHITE)
-		elif type in [TYPE_INT, TYPE_FLOAT] and value is not float:
-			return
-		target.set_indexed(property, value)
+		if is_instance_valid(target):
+			target.set_indexed(property, _convert(value))
+
+	func _convert(value: Variant) -> Variant:
+		if value == null:
+			return initial
+		match typeof(initial):
+			TYPE_STRING:
+				return str(value).trim_suffix(".0") if value is float else str(value)
+			TYPE_COLOR:
+				return Color.from_string(str(value), Color.WHITE)
+			TYPE_INT, TYPE_FLOAT:
+				return value if value is float else initial
+			TYPE_ARRAY when value is Array:
+				var typed: Array = initial
+				var items: Array = value
+				var copy := typed.duplicate()
+				copy.assign(items)
+				return copy
+		return value
 
 
 class _Mirror:
@@ -66,6 +82,8 @@ func _process(_delta: float) -> void:
 	var source := _source()
 	var steps := Array(path.split("/", false))
 	var latest: Variant = _Timeline.find(source.shared, steps) if source else null
+	if latest == null and source and source.shared:
+		_warn_once('the shared state has no "%s" at present' % path)
 	if not is_same(latest, _collection):
 		_collection = latest
 		_reconcile(_items_of(latest))
@@ -76,7 +94,14 @@ func _process(_delta: float) -> void:
 
 ## Returns the child for a key, or null. In an array, the key is the index.
 func get_spawned(key: String) -> Node:
-	return _mirrors[key].node if _mirrors.has(key) and is_instance_valid(_mirrors[key].node) else null
+	var mirror: _Mirror = _mirrors.get(key)
+	return mirror.node if mirror and is_instance_valid(mirror.node) else null
+
+
+func _warn_once(problem: String) -> void:
+	if not _warnings.has(problem):
+		_warnings[problem] = true
+		push_warning("Throng: %s: %s" % [get_path(), problem])
 
 
 func _source() -> ThrongMatch:
@@ -118,16 +143,19 @@ func _spawn(key: String, item: Variant) -> void:
 	mirror.node.name = key.validate_node_name() if key else "_"
 	mirror.node.set_meta(&"throng_key", key)
 	for property in properties:
-		_bind(mirror, property)
+		_bind(mirror, property, properties[property])
 	for binding in mirror.bindings:
-		binding.assign(_Timeline.find(item, binding.field))
+		var value: Variant = _Timeline.find(item, binding.field)
+		binding.assign(value)
+		if value == null and binding.is_smooth:
+			_warn_once("an item has no field " + "/".join(binding.field))
 	_mirrors[key] = mirror
 	add_child(mirror.node)
 	spawned.emit(mirror.node, key)
 	_update(mirror, item)
 
 
-func _bind(mirror: _Mirror, property: String) -> void:
+func _bind(mirror: _Mirror, property: String, field: String) -> void:
 	var binding := _Binding.new()
 	var first := property.get_slice(":", 0)
 	binding.target = mirror.node
@@ -137,10 +165,13 @@ func _bind(mirror: _Mirror, property: String) -> void:
 		binding.property = property.substr(first.length() + 1)
 	var leading := str(binding.property).get_slice(":", 0)
 	if not binding.target or leading not in binding.target:
-		push_error("Throng: the scene of %s has no property %s" % [name, property])
+		return _warn_once("its scene has no property " + property)
+	binding.initial = binding.target.get_indexed(binding.property)
+	if _AXES.has(typeof(binding.initial)):
+		for axis in _AXES[typeof(binding.initial)]:
+			_bind(mirror, property + ":" + axis, field + "/" + axis)
 		return
-	binding.field = Array(properties[property].split("/", false))
-	binding.type = typeof(binding.target.get_indexed(binding.property))
+	binding.field = Array(field.split("/", false))
 	leading = leading.trim_prefix("global_")
 	binding.is_smooth = leading in ["position", "scale", "rotation", "rotation_degrees"]
 	binding.turn = {"rotation": TAU, "rotation_degrees": 360.0}.get(leading, 0.0)

@@ -34,6 +34,7 @@ var link: Link
 var welcome: Frames.Welcome # the latest one
 var is_online := false
 var closed := ThrongCancel.new()
+var logout: ThrongError # replaces the goodbye with which the server confirms a logout
 
 var _options: Options
 var _saved: SavedSession
@@ -87,6 +88,8 @@ func run() -> void:
 func close(reason: ThrongError) -> void:
 	if closed.reason:
 		return
+	if logout:
+		reason = logout
 	closed._stop(reason)
 	is_online = false
 	requests.close(reason)

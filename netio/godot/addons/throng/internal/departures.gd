@@ -95,6 +95,8 @@ func receive(stream: String, kind: int, body: ThrongResult) -> void:
 
 
 func tick() -> void:
+	if not recent and not unclaimed:
+		return
 	for stream: String in recent.keys():
 		if Clock.now() > recent[stream]:
 			recent.erase(stream)

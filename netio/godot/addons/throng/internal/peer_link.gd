@@ -63,6 +63,15 @@ static func head(kind: Kind, p_token: int) -> PackedByteArray:
 	return bytes
 
 
+# Returns -1 if the data is too short for a batch.
+static func token_of(batch: PackedByteArray) -> int:
+	return batch.decode_u32(1) if batch.size() >= HEAD_BYTES else -1
+
+
+func has_unacknowledged() -> bool:
+	return not _kept.is_empty() and not problem
+
+
 # An unreliable packet that does not fit a batch is sent reliably.
 func put(type: Type, packet: PackedByteArray) -> void:
 	var size_max := _batch_bytes - HEAD_BYTES - RECORD_HEAD_BYTES
@@ -80,6 +89,7 @@ func put(type: Type, packet: PackedByteArray) -> void:
 
 # Sends all kept records again, and asks the other peer to do the same.
 func resync() -> void:
+	_drop_loose()
 	_rewind()
 	_resend_after = RESEND_AFTER_MIN
 	_has_gap = true
@@ -96,8 +106,7 @@ func flush(now: float, send: Callable) -> void:
 	for _i in BATCHES_PER_FLUSH_MAX:
 		if not _send_batch(send):
 			break
-	_loose.clear()
-	_loose_bytes = 0
+	_drop_loose()
 
 
 # Returns the packets that the batch completes.
@@ -155,6 +164,11 @@ func _keep(record: PackedByteArray) -> void:
 	if not problem:
 		_kept.append(record)
 		_kept_bytes += record.size()
+
+
+func _drop_loose() -> void:
+	_loose.clear()
+	_loose_bytes = 0
 
 
 func _rewind() -> void:

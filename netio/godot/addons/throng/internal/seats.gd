@@ -22,14 +22,37 @@ class Request:
 		cancel = p_cancel
 
 
-static func join(session: Session, id: String, metadata: Dictionary, cancel: ThrongCancel) -> ThrongMatch:
+# Joins as a player who may become the host of a relayed match.
+static func enter(session: Session, id: String, cancel: ThrongCancel) -> ThrongMatch:
 	var game := ThrongMatch.new()
+	game._may_host = true
+	return await _open(game, session, id, cancel)
+
+
+static func join(
+	session: Session, id: String, metadata: Dictionary, cancel: ThrongCancel
+) -> ThrongMatch:
+	var game := ThrongMatch.new()
+	game._metadata = metadata
+	return await _open(game, session, id, cancel)
+
+
+static func _open(
+	game: ThrongMatch, session: Session, id: String, cancel: ThrongCancel
+) -> ThrongMatch:
+	var stream := "match:" + Ids.parse(id)
 	if not Ids.parse(id):
 		game.error = ThrongError._invalid("%s is not a match's id" % var_to_str(id))
 	elif Ids.is_turn_based(id):
 		game.error = ThrongError._invalid("this match is turn-based: use join_turn_match")
-	game._metadata = metadata
-	await game._open(session, "match:" + Ids.parse(id), cancel)
+	var earlier: ThrongMatch = session.streams.get(stream) if session and not game.error else null
+	if earlier and earlier._is_leaving:
+		await earlier.leave()
+	await game._open(session, stream, cancel)
+	return _announce(game, session)
+
+
+static func _announce(game: ThrongMatch, session: Session) -> ThrongMatch:
 	if not game.error and session.client:
 		session.client._on_match_joined(game)
 	return game
@@ -55,6 +78,7 @@ static func play(api: ThrongApi.Operations, session: Session, r: Request) -> Thr
 		game = session.streams.get("match:" + seat.id)
 		if game:
 			game.error = await game._opening.wait()
+			_announce(game, session)
 		else:
 			game = await join(session, seat.id, r.options, r.cancel)
 		if not _has_lost_seat(game.error):

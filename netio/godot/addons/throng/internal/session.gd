@@ -34,11 +34,11 @@ var opened := Latch.new() # the result of the login
 var epoch := 0 # counts the connections
 var set_back_at := 0 # the time of the server's last rollback
 var maintenance: ThrongMaintenance
+var closing := false # the game has begun to log out
 
 var _saved: SavedSession
 var _notifications: Mailbox
 var _matches: Mailbox
-var _closing := false # the game has begun to log out
 var _refusal := ""
 var _hold_until := 0.0
 
@@ -96,7 +96,7 @@ func flush() -> void:
 
 # Reports an error that no call returns.
 func report(error: ThrongError) -> void:
-	if not client or _closing:
+	if not client or closing:
 		return
 	if client.error_occurred.has_connections():
 		client.error_occurred.emit(error)
@@ -114,7 +114,8 @@ func save() -> void:
 	var leaving := PackedStringArray(departures.pending.keys())
 	# The next run withdraws a request to join a party, instead of waiting for the leader's answer.
 	for name in streams:
-		if streams[name] is ThrongParty and not streams[name]._opened and name not in departures.unclaimed:
+		var is_asking := streams[name] is ThrongParty and not streams[name]._opened
+		if is_asking and name not in departures.unclaimed:
 			leaving.append(name)
 	var tickets := PackedStringArray(matchmaker.searches.keys())
 	_saved.write(id(), connection.welcome.resume, [joined, leaving, tickets])
@@ -123,26 +124,36 @@ func save() -> void:
 # Waits briefly for unanswered writes, and ends the session.
 func close() -> void:
 	var deadline := Clock.now() + CLOSE_WITHIN
-	_closing = true
-	while connection.requests.has_unanswered_writes() and Clock.now() < deadline:
+	closing = true
+	connection.logout = ThrongError.new(ThrongError.Code.CANCELLED, "the player has logged out")
+	for stream: ThrongStream in streams.values():
+		if _has_peer(stream):
+			stream.leave() # lets the peer send its last packets
+	while _has_unsent_data() and Clock.now() < deadline:
 		await Clock.next_frame()
 	if connection.is_online:
 		deadline = maxf(deadline, Clock.now() + 1000)
 		internal.sessions.end() # if this fails, the session expires by itself
 		while connection.requests.has_unanswered_writes() and Clock.now() < deadline:
 			await Clock.next_frame()
-	var reason := ThrongError.new(ThrongError.Code.CANCELLED, "the player has logged out")
-	connection.close(reason)
-	connection.requests.close(reason) # the server's goodbye may have come first
+	connection.close(connection.logout)
 
 
 # Closes at once, because the game quits. The session ends, unless the next run may continue it.
 func abandon() -> void:
-	_closing = true
+	closing = true
 	if connection.is_online and not _saved.is_enabled():
 		internal.sessions.end()
 	_saved = SavedSession.new("")
 	connection.close(ThrongError.new(ThrongError.Code.CANCELLED, "the client was freed"))
+
+
+func _has_unsent_data() -> bool:
+	return connection.requests.has_unanswered_writes() or streams.values().any(_has_peer)
+
+
+static func _has_peer(stream: ThrongStream) -> bool:
+	return stream is ThrongMatch and (stream as ThrongMatch)._has_peer
 
 
 func _activity() -> Link.Activity:
@@ -206,10 +217,10 @@ func _on_ended(reason: ThrongError) -> void:
 	if connection.welcome:
 		_saved.erase() # a login that has failed leaves the earlier session for the next attempt
 	for stream: ThrongStream in streams.values():
-		stream._end(reason, _closing)
+		stream._end(reason, closing)
 	matchmaker.check()
 	opened.open(reason)
-	owner._set_state(self, ThrongClient.State.CLOSED, null if _closing else reason)
+	owner._set_state(self, ThrongClient.State.CLOSED, null if closing else reason)
 
 
 func _on_pushed(kind: int, r: Reader) -> void:

@@ -5,17 +5,22 @@ extends RefCounted
 var bad := false
 
 var _bytes: PackedByteArray
+var _size: int
 var _at := 0
 
 
 func _init(bytes: PackedByteArray) -> void:
 	_bytes = bytes
+	_size = bytes.size()
 
 
 func uint() -> int:
+	if _at < _size and _bytes[_at] < 128: # as most are
+		_at += 1
+		return _bytes[_at - 1]
 	var n := 0
 	var shift := 0
-	while _at < _bytes.size() and shift < 56:
+	while _at < _size and shift < 56:
 		var byte := _bytes[_at]
 		_at += 1
 		n |= (byte & 127) << shift
@@ -33,12 +38,12 @@ func take(count: int) -> PackedByteArray:
 
 
 func remaining() -> int:
-	return _bytes.size() - _at
+	return _size - _at
 
 
 func fail() -> int:
 	bad = true
-	_at = _bytes.size()
+	_at = _size
 	return 0
 
 
