@@ -9,6 +9,7 @@ const HELLO := 0x0001
 const GOODBYE := 0x0002
 const PING := 0x0003
 const MISSED := 0x0004
+const SESSION_END := 0x0204
 const FOLLOW := 0x0303
 const UNFOLLOW := 0x0304
 const MATCH_SEND := 0x0c01

@@ -13,7 +13,7 @@ func open(cause: ThrongError = null) -> void:
 		return
 	is_open = true
 	error = cause
-	_announce.call_deferred()
+	resume_waiters.call_deferred()
 
 
 func wait() -> ThrongError:
@@ -22,5 +22,5 @@ func wait() -> ThrongError:
 	return error
 
 
-func _announce() -> void:
+func resume_waiters() -> void:
 	_opened.emit()

@@ -143,9 +143,12 @@ func close() -> void:
 func abandon() -> void:
 	closing = true
 	if connection.is_online and not _saved.is_enabled():
-		internal.sessions.end()
+		# The body is an empty request id. Nothing waits, or Godot would report it as a leak.
+		connection.link.send(Frames.frame(Frames.SESSION_END, 0, 0, [0x92, 0, 0]))
 	_saved = SavedSession.new("")
 	connection.close(ThrongError.new(ThrongError.Code.CANCELLED, "the client was freed"))
+	if connection.link:
+		connection.link.ended.resume_waiters()
 
 
 func _has_unsent_data() -> bool:
