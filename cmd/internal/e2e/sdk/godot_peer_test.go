@@ -200,7 +200,7 @@ func lastPackets(t *testing.T, d *driver, addr string) {
 	host.gets("1", "peer")
 }
 
-// passwords uses an auth_callback. A guest whom the host has not accepted must reach nobody.
+// passwords uses an auth_callback. A guest must reach nobody before the host has accepted it.
 func passwords(players []*player) {
 	name := unique()
 	for i, password := range []string{"open", "open", "wrong", "open"} {
