@@ -15,6 +15,8 @@
 //	I1  Version numbers are never reused, even if a version was only staged.
 //	I2  At most one version is staged, for at most StagedMax.
 //	I3  Activating a version also activates its job plan.
+//	I4  The log lists each activation with its number and time. Only LogMax removes an entry, and
+//	    nothing clears an entry's RolledBack mark.
 //
 // # Ownership and failure
 //

@@ -47,8 +47,8 @@ func (v version) kept(at int64) keptVersion {
 	return keptVersion{Kept{v.number, at, hex.EncodeToString(sum.Sum(nil)), false}, v.parts()}
 }
 
-// remember adds a version that is about to be activated to the history. It drops older entries with
-// the same files, so that repeated reloads do not displace the last good version.
+// remember adds a version that is about to be activated to the log and the history. The history
+// holds each archive once, so that repeated reloads do not displace the last good version.
 func (s *Modules) remember(t *grid.Turn, v version) {
 	if t.FeatureLevel < historyLevel {
 		return
@@ -61,11 +61,20 @@ func (s *Modules) remember(t *grid.Turn, v version) {
 			all = append(all, k)
 		}
 	}
+	earlier := s.deploys()
 	s.history = all
+	if t.FeatureLevel >= logLevel {
+		s.log = slices.Insert(earlier, 0, all[0].Kept)
+		s.trimLog()
+	}
 }
 
 // reject marks a version as rolled back.
-func (s *Modules) reject(_ *grid.Turn, c abortCommand) error {
+func (s *Modules) reject(t *grid.Turn, c abortCommand) error {
+	if t.FeatureLevel >= logLevel {
+		s.markLog(c.version)
+		return nil
+	}
 	s.history = slices.Clone(s.history)
 	for i := range s.history {
 		s.history[i].RolledBack = s.history[i].RolledBack || s.history[i].Version == c.version
@@ -73,11 +82,8 @@ func (s *Modules) reject(_ *grid.Turn, c abortCommand) error {
 	return nil
 }
 
-func (s *Modules) queryHistory(struct{}) (r historyReply, _ error) {
-	for _, k := range s.history {
-		r.all = append(r.all, k.Kept)
-	}
-	return r, nil
+func (s *Modules) queryHistory(struct{}) (historyReply, error) {
+	return historyReply{s.deploys()}, nil
 }
 
 // encodeHistory writes each entry and, except for the active version, its parts.
@@ -116,9 +122,12 @@ func (s *Modules) decodeHistory(d *pack.Decoder, count uint64) (err error) {
 	return nil
 }
 
-// History returns the active version and the kept ones, newest first.
-func (c Client) History(ctx context.Context) ([]Kept, error) {
-	if !call.AtLevel(c.Calls, historyLevel) {
+// KeepsVersions reports whether the cluster's feature level keeps earlier versions.
+func (c Client) KeepsVersions() bool { return call.AtLevel(c.Calls, historyLevel) }
+
+// History returns the log of deploys. It is empty until the first deploy at feature level 5.
+func (c Client) History(ctx context.Context) (Log, error) {
+	if !c.KeepsVersions() {
 		return nil, nil
 	}
 	r, err := call.Reply[historyReply](
@@ -126,7 +135,7 @@ func (c Client) History(ctx context.Context) ([]Kept, error) {
 	return r.all, err
 }
 
-// Reject marks a version as rolled back.
+// Reject marks a version, and all others so far with the same files, as rolled back.
 func (c Client) Reject(ctx context.Context, version uint64) error {
 	_, err := c.Calls.Repeat(ctx, home(), kindReject,
 		appendAbortCommand(nil, abortCommand{version}))

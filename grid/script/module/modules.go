@@ -71,7 +71,8 @@ type Modules struct {
 	expires         int64         // the logical time at which the staged version expires
 	reports         []Report      // one per node; copied on write
 	uploads         []upload      // oldest first; copied on write
-	history         []keptVersion // newest first; copied on write
+	history         []keptVersion // the kept archives, newest first; copied on write
+	log             Log           // empty below logLevel; copied on write
 }
 
 // version is a numbered archive of modules. The zero value means no version.
@@ -235,6 +236,12 @@ func (s *Modules) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
 
 // archive returns one part of a version's archive.
 func (s *Modules) archive(q archiveQuery) (archiveReply, error) {
+	checksum := s.log.checksumOf(q.version)
+	for _, k := range s.history {
+		if k.SHA256 == checksum {
+			q.version = k.Version // the archive is kept under its newest number
+		}
+	}
 	for _, k := range append([]keptVersion{{Kept{Version: s.current.number}, s.current.parts()},
 		{Kept{Version: s.staged.number}, s.staged.parts()}}, s.history...) {
 		if n := uint64(len(k.parts)); k.Version == q.version && q.version != 0 && q.index < n {
@@ -250,7 +257,7 @@ func (s *Modules) status() *Status { return &Status{s.current.number, s.staged.n
 
 // Encode writes a snapshot: the Status, [highest version, staging deadline], the active archive and
 // the staged archive. If there are further parts, the second item also holds their counts, and the
-// parts follow at the end. So does the history, from feature level 5.
+// parts follow at the end. So does the history, from feature level 5, and the log, from level 6.
 func (s *Modules) Encode(e *pack.Encoder) {
 	e.End(s.status().append(e.Begin()))
 	counts := s.partCounts()
@@ -264,6 +271,7 @@ func (s *Modules) Encode(e *pack.Encoder) {
 	e.End(pack.AppendBytes(e.Begin(), []byte(s.staged.archive)))
 	s.encodeParts(e)
 	s.encodeHistory(e)
+	s.encodeLog(e)
 }
 
 // Decode reads a snapshot written by Encode, and rejects any other input.
@@ -281,13 +289,19 @@ func Decode(d *pack.Decoder) (*Modules, error) {
 	if more > 0 {
 		kept, more = in.Uint(), more-1
 	}
+	var logged uint64
+	if more > 0 {
+		logged = in.Uint()
+		more--
+	}
 	err = cmp.Or(err, in.End(more))
 	for _, v := range [...]*version{&s.current, &s.staged} {
 		var wrong error
 		v.archive, wrong = readArchive(d.Next())
 		err = cmp.Or(err, wrong)
 	}
-	if err = cmp.Or(err, s.decodeParts(d, counts), s.decodeHistory(d, kept)); err != nil {
+	err = cmp.Or(err, s.decodeParts(d, counts), s.decodeHistory(d, kept), s.decodeLog(d, logged))
+	if err != nil {
 		return nil, fmt.Errorf("the modules of the cluster: %w", err)
 	}
 	return s, nil

@@ -108,7 +108,7 @@ func FuzzCommands(f *testing.F) {
 func FuzzDecode(f *testing.F) {
 	gridtest.FuzzDecode(f, Decode, func(_ *testing.T, s *Modules) { _ = s.report(nil, Report{Node: 1}) },
 		New(), &Modules{2, version{1, "a", nil}, version{2, "b", []string{"c"}}, 9, []Report{{2, 1, 2, "why"}},
-			[]upload{{uploadCommand{string(checksum(1)), "c"}, 9}}, nil})
+			[]upload{{uploadCommand{string(checksum(1)), "c"}, 9}}, nil, nil})
 }
 
 func TestHistorySurvivesSnapshots(t *testing.T) {
@@ -125,5 +125,47 @@ func TestHistorySurvivesSnapshots(t *testing.T) {
 	}
 	if !slices.Equal(got, []string{"c", "b", "a"}) {
 		t.Errorf("the history has %q", got)
+	}
+}
+
+// TestLog deploys the same files more often than the log holds, after an upgrade and a rollback.
+func TestLog(t *testing.T) {
+	s := New()
+	turn := &grid.Turn{Outbox: new(plans), FeatureLevel: historyLevel}
+	apply := func(kind grid.Kind, body []byte) {
+		t.Helper()
+		if _, err := s.Apply(turn, kind, body, nil); err != nil {
+			t.Fatal(err)
+		}
+	}
+	deploy := func(archives ...string) {
+		for _, archive := range archives {
+			turn.Stamp++
+			apply(kindStage, stage(archive))
+			apply(kindCommit, commit(s.last))
+		}
+		s = gridtest.Recode(t, Decode, s)
+	}
+	deploy("good", "bad", "bad")
+	if len(s.log) != 0 || len(s.deploys()) != 2 {
+		t.Fatalf("level 5 has changed: %+v", s)
+	}
+	turn.FeatureLevel = logLevel
+	deploy("bad", "bad")
+	before := s.Clone()
+	apply(kindReject, begin(1, 5))
+	deploy("bad")
+	good := Checksum([]byte("good"))
+	bad := Checksum([]byte("bad"))
+	want := Log{{6, 6, bad, false}, {5, 5, bad, true}, {4, 4, bad, true}, {3, 3, bad, true}, {1, 1, good, false}}
+	if !slices.Equal(s.log, want) || before.log.RolledBack(bad) != 0 {
+		t.Fatalf("the log is %+v, and its earlier copy is %+v", s.log, before.log)
+	}
+	if r, err := s.archive(archiveQuery{version: 4}); r.part != "bad" {
+		t.Errorf("version 4 has %q: %v", r.part, err)
+	}
+	deploy(slices.Repeat([]string{"bad"}, LogMax+10)...)
+	if len(s.log) != LogMax || s.log.RolledBack(bad) != 5 || s.log.checksumOf(1) != good || len(s.history) != 2 {
+		t.Errorf("the log has %d entries, and ends with %+v", len(s.log), s.log[len(s.log)-5:])
 	}
 }

@@ -77,7 +77,9 @@ func (s *Modules) assemble(t *grid.Turn, c stageCommand) (v version, _ error) {
 // format of feature level 2.
 func (s *Modules) partCounts() []int {
 	counts := []int{len(s.current.rest), len(s.staged.rest), len(s.uploads)}
-	if len(s.history) > 0 {
+	if len(s.log) > 0 {
+		return append(counts, len(s.history), len(s.log))
+	} else if len(s.history) > 0 {
 		return append(counts, len(s.history))
 	} else if slices.Max(counts) == 0 {
 		return nil
