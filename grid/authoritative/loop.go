@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"runtime/debug"
+	"sync/atomic"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -19,6 +20,8 @@ type loop struct {
 	key   []byte
 	slot  grid.Slot
 	inbox inbox
+
+	origin atomic.Pointer[Origin] // nil unless SetOrigin was called
 
 	record      // the match's current record, without the checkpoint
 	handler     Handler

@@ -40,6 +40,12 @@ func (r *Runtime) checkMatch(name string) error {
 // HasMatch reports whether any language has the named match handler.
 func (r *Runtime) HasMatch(name string) bool { return r.matchLanguage(name) != nil }
 
+// HasScriptMatch is like HasMatch, but ignores the handlers of a Go module.
+func (r *Runtime) HasScriptMatch(name string) bool {
+	l := r.matchLanguage(name)
+	return l != nil && l.Program != r.options.Go
+}
+
 // MatchRules returns the rules of the named match handler, if there is one.
 func (r *Runtime) MatchRules(name string) (_ authoritative.Rules, found bool) {
 	l := r.matchLanguage(name)

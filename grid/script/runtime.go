@@ -157,3 +157,6 @@ func (r *Runtime) Invoke(ctx context.Context, k nk.Key, by *grid.Caller, arg any
 
 // SetVersion sets the version that the modules' writes record.
 func (r *Runtime) SetVersion(number uint64) { r.services.Version.Store(number) }
+
+// Version returns the number that SetVersion has set.
+func (r *Runtime) Version() uint64 { return r.services.Version.Load() }

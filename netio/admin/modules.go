@@ -5,9 +5,9 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"net/http"
+	"slices"
 	"time"
 
-	"github.com/thronggrid/throng/grid/script/deploy"
 	"github.com/thronggrid/throng/grid/script/module"
 	"github.com/thronggrid/throng/netio/admin/route"
 )
@@ -17,8 +17,32 @@ type Modules struct {
 	Version uint64        `json:"version"` // the deployed version, or 0
 	Modules []string      `json:"modules"` // module names on the responding node
 	Nodes   []ModulesNode `json:"nodes"`   // live nodes only
-	// Warnings lists problems found while loading the scripts: skipped files and missing functions.
+	// Warnings lists skipped files, missing functions, and rolled-back code that runs.
 	Warnings []string `json:"warnings,omitempty"`
+	// RolledBackMatches lists the matches that still run a version that was rolled back.
+	RolledBackMatches []VersionedMatch `json:"rolled_back_matches,omitempty"`
+	// Restored is the version whose files a rollback has deployed. Only a rollback sets it.
+	Restored uint64 `json:"restored,omitempty"`
+	// StoppedJobs lists the jobs that a rollback has stopped. Only a rollback sets it.
+	StoppedJobs []StoppedJob `json:"stopped_jobs,omitempty"`
+}
+
+// RolledBackMatchesMax is how many matches of rolled-back versions a reply lists.
+const RolledBackMatchesMax = 1000
+
+// VersionedMatch is an authoritative match, and the version of the modules that it runs.
+type VersionedMatch struct {
+	ID      string `json:"match_id"`
+	Module  string `json:"module"`
+	Version uint64 `json:"version"`
+}
+
+// StoppedJob is a job of a rolled-back version.
+type StoppedJob struct {
+	Job     string `json:"job"` // its type and subject, such as "cron:prizes"
+	Node    uint32 `json:"node"`
+	Version uint64 `json:"version"`
+	Running bool   `json:"running"` // it was cancelled, but its code has not returned yet
 }
 
 // ModulesNode reports which version of the scripts one node runs.
@@ -75,13 +99,13 @@ func (s *Server) modules(r *http.Request) (any, error) {
 var (
 	ListModuleVersions = route.New(route.Spec{Name: "modules.versions",
 		Pattern: "GET /admin/modules/versions", Scope: route.ModulesRead,
-		Doc: "List the kept versions of the modules"}, listModuleVersions)
+		Doc: "List the deployed versions of the modules"}, listModuleVersions)
 	RollBackModules = route.New(route.Spec{Name: "modules.rollback",
 		Pattern: "POST /admin/modules/rollback", Scope: route.ModulesWrite, Changes: true,
 		Slow: true, Doc: "Return to an earlier version of the modules"}, rollBackModules)
 )
 
-// ModuleVersions lists the active version and the kept ones, newest first.
+// ModuleVersions lists the deploys, newest first.
 type ModuleVersions struct {
 	Versions []ModuleVersion `json:"versions"`
 }
@@ -91,17 +115,25 @@ type ModuleVersion struct {
 	Version  int       `json:"version"`
 	Deployed time.Time `json:"deployed,omitzero"`
 	SHA256   string    `json:"sha256"`
-	State    string    `json:"state"` // "active", "kept" or "rolled back"
+	// State is "active", "kept", "rolled back", or "dropped" if the files are no longer kept.
+	State string `json:"state"`
+	// RolledBack is set if a rollback has replaced these files, even if they are active again.
+	RolledBack bool `json:"rolled_back,omitempty"`
 }
 
 func listModuleVersions(c *route.Call, _ *route.Empty) (out ModuleVersions, _ error) {
-	all, err := module.Client{Calls: c.Calls}.History(c)
+	all, err := module.Client{Calls: c.Calls}.Versions(c)
+	stored := all.Stored()
 	for i, k := range all {
-		v := ModuleVersion{Version: int(k.Version), SHA256: k.SHA256, State: "kept"}
-		if i == 0 {
+		v := ModuleVersion{Version: int(k.Version), SHA256: k.SHA256, State: "kept",
+			RolledBack: all.RolledBack(k.SHA256) != 0}
+		switch {
+		case i == 0:
 			v.State = "active"
-		} else if k.RolledBack {
+		case v.RolledBack:
 			v.State = "rolled back"
+		case !slices.Contains(stored, k.SHA256):
+			v.State = "dropped"
 		}
 		if k.Time != 0 {
 			v.Deployed = time.UnixMicro(k.Time).UTC()
@@ -116,12 +148,15 @@ type RollbackRequest struct {
 	Version int `json:"version,omitempty"`
 }
 
+// Rollback is the node's side of RollBackModules.
+type Rollback func(ctx context.Context, version uint64) (Modules, error)
+
 func rollBackModules(c *route.Call, q *RollbackRequest) (Modules, error) {
-	to, err := route.Service[*deploy.Node](c).Rollback(c, uint64(q.Version))
-	if c.Detail("to", to); err != nil {
+	m, err := route.Service[Rollback](c)(c, uint64(q.Version))
+	c.Detail("to", m.Restored)
+	if err != nil {
 		return Modules{}, err
 	}
-	m, err := serverOf(c).options.Node.Modules(c, false)
 	c.Detail("version", m.Version)
-	return m, err
+	return m, nil
 }

@@ -100,6 +100,7 @@ func (n *Node) adminEnv() route.Env {
 		Gateways: n.services.Gateways,
 		Services: []any{
 			admin.Deployer(n.deployModules), developView{n}, develop.API(n.api), n.scripts,
+			admin.Rollback(n.rollBackModules),
 			n.calls, n.social, n.gates(), &n.services,
 			game.MatchHosts{Hosts: n.services.Matches},
 			operatorView{n}, n.clock,

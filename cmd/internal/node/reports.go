@@ -21,6 +21,8 @@ const (
 	topicSlots     = "slots"    // the size of each slot
 	topicDatabase  = "database" // the cluster's choice of a database server
 	topicLoss      = "loss"     // a message that the database has gone back in time
+	topicStopped   = "stopped"  // the jobs that a rollback has stopped
+	topicMatches   = "matches"  // the matches that run given versions of the modules
 	topicGo        = "go"       // a message for the Go module
 )
 
@@ -47,6 +49,10 @@ func (n *Node) report(topic string, request []byte) ([]byte, error) {
 		return json.Marshal(n.scripts.Functions())
 	case topicJobs:
 		return json.Marshal(n.scripts.Jobs())
+	case topicStopped:
+		return json.Marshal(n.scripts.TakeStoppedJobs())
+	case topicMatches:
+		return serveReport(request, n.matchesOfVersions)
 	case topicGate:
 		return json.Marshal(n.gateState())
 	case topicMoves:

@@ -122,5 +122,6 @@ func (n *Node) modules(ctx context.Context, reload bool) (m admin.Modules, err e
 		m.Nodes = append(m.Nodes, x)
 	}
 	n.describeBuilds(ctx, &m)
+	n.describeRolledBackMatches(ctx, s.Log, &m)
 	return m, err
 }

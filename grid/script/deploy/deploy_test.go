@@ -22,6 +22,7 @@ import (
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/deploy"
 	"github.com/thronggrid/throng/grid/script/source"
+	"github.com/thronggrid/throng/grid/script/web"
 	"github.com/thronggrid/throng/lua/luatest"
 )
 
@@ -30,6 +31,7 @@ type cluster struct {
 	*testing.T
 	shards *slottest.Shards
 	newer  string // if set, the source of an extra module whose language needs feature level 3
+	web    web.Options
 
 	mu    sync.Mutex
 	known map[uint32]bool // whether each node is live, by node number
@@ -104,7 +106,7 @@ func (c *cluster) try(number uint32, module string) (*node, error) {
 	c.set(func() { c.known[number] = true })
 	o := deploy.Options{Dir: n.dir, Cluster: n, Clock: clock.Real(),
 		Languages: append(slices.Clone(luatest.Languages), readNewer),
-		Scripts:   script.Options{Log: slog.New(slog.NewTextHandler(&n.log, nil))}}
+		Scripts:   script.Options{Web: c.web, Log: slog.New(slog.NewTextHandler(&n.log, nil))}}
 	calls := c.shards.Client(func(s *grid.Services) {
 		o.Indexes = index.New(index.Options{Records: s.Records, Clock: s.Clock, Log: o.Scripts.Log})
 	})

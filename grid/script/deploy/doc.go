@@ -14,7 +14,7 @@
 //
 // One goroutine polls the cluster, once a second and more often during a reload. It loads versions,
 // switches to them, and starts up to JobsMax goroutines that run jobs. Calls in progress finish on
-// the version that they started with.
+// the version that they started with. So do jobs, unless that version is rolled back (workers.go).
 //
 // # Failure
 //

@@ -73,6 +73,7 @@ func (n *Node) look(ctx context.Context) (reloads bool) {
 			}
 		}
 	}
+	n.stopRolledBack(ctx)
 	if s.Staged != 0 {
 		n.try(ctx, s.Staged)
 	} else {
@@ -141,6 +142,7 @@ type jobs struct {
 	done, failed atomic.Uint64
 	dropped      atomic.Uint64 // board reset jobs dropped from a full queue
 	table        jobTable
+	runs         runs
 }
 
 // startJobs starts one more job worker, unless JobsMax are already running. The worker runs jobs
@@ -162,10 +164,14 @@ func (n *Node) startJobs(ctx context.Context) {
 
 // runJob runs the next job, and reports whether to look for another.
 func (n *Node) runJob(ctx context.Context) bool {
-	v, runner := n.current.Load(), job.Runner{Calls: n.calls, Clock: n.options.Clock}
+	ctx, r := n.beginRun(ctx)
+	defer n.jobs.runs.endRun(r)
+	v := r.version
+	runner := job.Runner{Calls: n.calls, Clock: n.options.Clock}
 	var dropped uint64
 	finish := func(error) {}
 	j, err := runner.RunNext(ctx, v.number, func(ctx context.Context, j job.Job) error {
+		n.jobs.runs.setJob(r, j)
 		dropped, finish = job.ReplayOf(ctx).Dropped, n.trackJob(j)
 		if err := n.checkHandler(ctx, v, j); err != nil {
 			return err

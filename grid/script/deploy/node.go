@@ -80,6 +80,7 @@ var _ grid.Functions = (*Node)(nil)
 type version struct {
 	number   uint64 // 0 if this version is not stored in the cluster
 	archive  []byte
+	checksum string // of the archive
 	names    []string
 	warnings []string
 	runtime  *script.Runtime
@@ -129,6 +130,9 @@ func (n *Node) OpenMatch(
 	}
 	if r == nil {
 		return nil, fault.New(fault.NotFound, "there is no module %q: the node runs none", module)
+	}
+	if r.HasScriptMatch(module) { // a rollback does not replace a Go module's matches
+		authoritative.SetOrigin(d, authoritative.Origin{Module: module, Version: r.Version})
 	}
 	return r.OpenMatch(module, id, d)
 }
@@ -195,7 +199,10 @@ func (n *Node) begin(ctx context.Context) error {
 	}
 	same := wrong == nil && bytes.Equal(own, theirs)
 	if status.Version > 0 && (same || rejected || !n.options.Cluster.SingleNode()) {
-		if n.options.Dir != "" && !same {
+		if rejected && !same {
+			n.log.Warn("the node runs the modules of the cluster, because the files in script_dir "+
+				"were rolled back; replace them before the next reload", "version", status.Version)
+		} else if n.options.Dir != "" && !same {
 			n.log.Warn("the node runs the modules of the cluster, which differ from script_dir; "+
 				"run 'throng script reload' on this node to deploy script_dir",
 				"version", status.Version, "error", wrong)
@@ -215,6 +222,9 @@ func (n *Node) begin(ctx context.Context) error {
 			return transient{v.err}
 		case same || own == nil || n.othersRun(&status):
 			return v.err
+		case rejected:
+			return fmt.Errorf("%w; script_dir cannot replace these modules, because its files "+
+				"were rolled back", v.err)
 		}
 		// Fall back to this node's own modules. Otherwise, once all nodes had stopped, none could
 		// start again to replace the broken modules.
@@ -297,7 +307,7 @@ func (n *Node) read(complete bool) ([]byte, error) {
 
 // load compiles and starts the modules in an archive, without routing calls to them.
 func (n *Node) load(number uint64, archive []byte) *version {
-	v := &version{number: number, archive: archive}
+	v := &version{number: number, archive: archive, checksum: module.Checksum(archive)}
 	modules, err := n.options.Languages.Unpack(archive)
 	if err == nil {
 		v.names, v.runtime = modules.Names(), n.engine.New(modules)

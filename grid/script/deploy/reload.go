@@ -22,6 +22,7 @@ type Status struct {
 	Modules  []string        // the modules that this node runs
 	Warnings []string        // warnings about the modules and about skipped files
 	Nodes    []module.Report // the version that each live node runs, and any load error
+	Log      module.Log
 }
 
 // Status returns the active version of the modules and the version that each live node runs.
@@ -42,6 +43,13 @@ func (n *Node) Status(ctx context.Context) (Status, error) {
 		r := s.Of(node)
 		r.Node = node
 		all.Nodes = append(all.Nodes, r)
+	}
+	if err != nil {
+		return all, err
+	}
+	all.Log, err = n.modules.History(ctx)
+	if warning := rolledBackWarning(all.Log); warning != "" {
+		all.Warnings = append(slices.Clone(all.Warnings), warning)
 	}
 	return all, err
 }
@@ -89,6 +97,10 @@ func (n *Node) activate(ctx context.Context, archive []byte) error {
 	if err != nil {
 		return &fault.Error{Code: fault.Unavailable, Unknown: true, Message: fmt.Sprintf(
 			"all nodes can run version %d, but %v: see 'throng script status'", number, err)}
+	}
+	log, _ := n.modules.History(ctx) // Status repeats the warning
+	if warning := rolledBackWarning(log); warning != "" {
+		n.log.Warn("files that were rolled back are deployed again", "detail", warning)
 	}
 	return nil
 }

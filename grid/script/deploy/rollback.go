@@ -2,7 +2,6 @@ package deploy
 
 import (
 	"context"
-	"crypto/sha256"
 	"fmt"
 	"slices"
 
@@ -10,42 +9,94 @@ import (
 	"github.com/thronggrid/throng/grid/script/module"
 )
 
-// Rollback deploys the files of a kept version again, under a new number. If the number is 0, it
-// takes the newest earlier version that was not rolled back itself. It returns the chosen version.
+// Rollback deploys the files of a kept version again, under a new number, and marks the files of
+// all later versions as rolled back. If the number is 0, it takes the newest version with other
+// files that were never rolled back. It returns the chosen version.
 func (n *Node) Rollback(ctx context.Context, number uint64) (uint64, error) {
-	all, err := n.modules.History(ctx)
+	if !n.modules.KeepsVersions() {
+		return 0, fault.New(fault.FailedPrecondition, "earlier versions are kept only once the "+
+			"upgrade is finalised: deploy the earlier files, or see 'throng admin finalise'")
+	}
+	all, err := n.modules.Versions(ctx)
 	if err != nil {
 		return 0, err
-	} else if number == 0 && len(all) > 1 && all[1].RolledBack { // probably a retry
-		return 0, fault.New(fault.FailedPrecondition,
-			"version %d was just rolled back: to go further back, name a version", all[1].Version)
 	}
-	i := slices.IndexFunc(all, func(k module.Kept) bool {
-		return k.Version == number || number == 0 && k != all[0] && !k.RolledBack
-	})
-	if i < 0 {
+	if number == 0 {
+		number, err = lastGood(all)
+		if err != nil {
+			return 0, err
+		}
+	}
+	i := slices.IndexFunc(all, func(k module.Kept) bool { return k.Version == number })
+	switch {
+	case i < 0:
 		return 0, fault.New(fault.NotFound,
-			"no such earlier version is kept, or its files have a newer number: "+
-				"see 'throng script versions'")
-	} else if i == 0 {
+			"version %d is not listed: see 'throng script versions'", number)
+	case i == 0:
 		return number, nil
+	case !slices.Contains(all.Stored(), all[i].SHA256):
+		return 0, fault.New(fault.NotFound,
+			"the files of version %d are no longer kept: deploy them from their source", number)
 	}
-	archive, err := n.archive(ctx, all[i].Version)
+	archive, err := n.archive(ctx, number)
 	if err == nil {
-		err = n.modules.Reject(ctx, all[0].Version)
+		err = n.reject(ctx, all[:i], all[i])
 	}
 	if err == nil {
 		err = n.activate(ctx, archive)
 	}
-	return all[i].Version, err
+	return number, err
+}
+
+// lastGood returns the version that a rollback chooses by default.
+func lastGood(all module.Log) (uint64, error) {
+	others := slices.DeleteFunc(slices.Clone(all),
+		func(k module.Kept) bool { return k.SHA256 == all[0].SHA256 })
+	if len(others) > 0 && others[0].RolledBack && !all[0].RolledBack { // probably a retry
+		return 0, fault.New(fault.FailedPrecondition,
+			"version %d was just rolled back: to go further back, name a version",
+			others[0].Version)
+	}
+	for _, k := range others {
+		if all.RolledBack(k.SHA256) == 0 {
+			return k.Version, nil
+		}
+	}
+	return 0, fault.New(fault.NotFound, "no earlier version has other files that were not "+
+		"rolled back: see 'throng script versions'")
+}
+
+// reject marks the files of the skipped versions as rolled back, except for the target's files.
+func (n *Node) reject(ctx context.Context, skipped module.Log, target module.Kept) error {
+	seen := map[string]bool{target.SHA256: true}
+	for _, k := range skipped {
+		if seen[k.SHA256] {
+			continue
+		}
+		seen[k.SHA256] = true
+		if err := n.modules.Reject(ctx, k.Version); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // wasRolledBack reports whether a rollback has replaced these files. A restart must not bring them
 // back from script_dir.
 func (n *Node) wasRolledBack(ctx context.Context, archive []byte) (bool, error) {
 	all, err := n.modules.History(ctx)
-	sum := fmt.Sprintf("%x", sha256.Sum256(archive))
-	return slices.ContainsFunc(all, func(k module.Kept) bool {
-		return k.RolledBack && k.SHA256 == sum
-	}), err
+	return all.RolledBack(module.Checksum(archive)) != 0, err
+}
+
+// rolledBackWarning returns a warning if the active files were rolled back before, or else "".
+func rolledBackWarning(all module.Log) string {
+	if len(all) == 0 {
+		return ""
+	}
+	earlier := all[1:].RolledBack(all[0].SHA256)
+	if earlier == 0 {
+		return ""
+	}
+	return fmt.Sprintf("version %d has the same files as version %d, which was rolled back: "+
+		"if that is a mistake, run 'throng script rollback'", all[0].Version, earlier)
 }

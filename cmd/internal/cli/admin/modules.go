@@ -103,7 +103,8 @@ func NewDeploy(
 // NewVersions returns the command "throng script versions".
 func NewVersions() *cobra.Command {
 	cmd := &cobra.Command{Use: "versions", Short: "List the versions for a rollback",
-		Long:    "List the active version of the modules, and up to five with other files.",
+		Long: "List each deploy of the modules, newest first. A rollback can return to the\n" +
+			"five most recent sets of files besides the active one.",
 		Example: "  throng script versions", Args: cli.NoArgs}
 	c := adminclient.Command{Client: adminclient.Client{InProject: true}}
 	c.Join(cmd, func(cmd *cobra.Command, _ []string) error {
@@ -120,6 +121,9 @@ func NewVersions() *cobra.Command {
 				if !v.Deployed.IsZero() {
 					at = v.Deployed.Format(time.RFC3339)
 				}
+				if v.RolledBack && v.State == "active" {
+					v.State += ", rolled back before"
+				}
 				fmt.Fprintf(t, "%d\t%s\t%.12s\t%s\n", v.Version, at, v.SHA256, v.State)
 			}
 			return t.Flush()
@@ -129,10 +133,12 @@ func NewVersions() *cobra.Command {
 }
 
 const rollbackHelp = `Deploy the files of an earlier version again, under a new number. By default,
-that is the newest one that was not rolled back itself.
+that is the newest one with other files that were never rolled back. The files of
+all later versions are marked as rolled back, and their running jobs are stopped.
 
-Running matches keep their code, and script_dir is not changed. A Go module is
-part of the server's binary, so roll that back by starting the earlier binary.`
+Running matches keep their code: this command and 'throng script status' name
+them. script_dir is not changed. A Go module is part of the server's binary, so
+roll that back by starting the earlier binary.`
 
 // NewRollback returns the command "throng script rollback".
 func NewRollback() *cobra.Command {
@@ -170,6 +176,9 @@ func printModules(w io.Writer, m *admin.Modules) error {
 		return err
 	}
 	fmt.Fprintf(w, "version %d: %s\n", m.Version, cli.Dash(strings.Join(m.Modules, ", ")))
+	if m.Restored != 0 {
+		fmt.Fprintf(w, "these are the files of version %d\n", m.Restored)
+	}
 	for _, n := range m.Nodes {
 		fmt.Fprintf(w, "node %d runs version %d\n", n.Node, n.Version)
 		if n.Build != "" {
