@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"os"
 	"os/exec"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -54,8 +55,14 @@ func StartLimited(t testing.TB, files int, dir string, flags ...string) (addr st
 
 // ServeArgs returns the arguments that Serve and Start pass to throng.
 func ServeArgs(dir string, flags ...string) []string {
-	return append([]string{
-		"serve", "--data-dir", dir, "--client-addr", "127.0.0.1:0", "--http-addr", ""}, flags...)
+	args := []string{"serve", "--data-dir", dir}
+	if !slices.Contains(flags, "--client-addr") {
+		args = append(args, "--client-addr", "127.0.0.1:0")
+	}
+	if !slices.Contains(flags, "--http-addr") {
+		args = append(args, "--http-addr", "")
+	}
+	return append(args, flags...)
 }
 
 // StartCommand is like Start, but runs a prepared command.

@@ -14,6 +14,7 @@ import (
 	"syscall"
 
 	"github.com/spf13/cobra"
+	"golang.org/x/term"
 
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
 )
@@ -144,4 +145,19 @@ func Confirm(cmd *cobra.Command, question string) error {
 		return errors.New("not confirmed, so nothing was changed; use --yes in scripts")
 	}
 	return nil
+}
+
+// OnTerminal reports whether a command's standard input is a terminal.
+func OnTerminal(cmd *cobra.Command) bool {
+	in, isFile := cmd.InOrStdin().(*os.File)
+	return isFile && term.IsTerminal(int(in.Fd()))
+}
+
+// ConfirmOnTerminal is like Confirm, but does not prompt without a terminal. It is for commands
+// that scripts already run without --yes.
+func ConfirmOnTerminal(cmd *cobra.Command, question string) error {
+	if !OnTerminal(cmd) {
+		return nil
+	}
+	return Confirm(cmd, question)
 }

@@ -42,6 +42,12 @@ func (f *Flags) Sources(environ []string) Sources {
 	return Sources{File: cmp.Or(f.file, fileIn(environ)), Environ: environ, Flags: f.settings}
 }
 
+// IsListFlag reports whether a flag sets a key that is a list, so that repeating it appends.
+func IsListFlag(f *pflag.Flag) bool {
+	v, isKey := f.Value.(*flagValue)
+	return isKey && v.key.isList()
+}
+
 // flagValue records a flag's value without validating it, so that Load can report all errors at
 // once.
 type flagValue struct {

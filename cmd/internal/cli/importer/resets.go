@@ -29,9 +29,9 @@ Nakama or the modules on Throng were running, grants the rewards again.`,
 			"--until 2026-03-02T00:10:00Z --dry-run",
 	}
 	var q game.ResetsRequest
-	f, formats := cmd.Flags(), []string{time.RFC3339}
-	f.TimeVar(&q.From, "from", time.Time{}, formats, "`time` at which Nakama stopped (RFC 3339)")
-	f.TimeVar(&q.Until, "until", time.Time{}, formats, "`time` at which Throng loaded the modules")
+	f := cmd.Flags()
+	cli.TimeFlag(f, &q.From, "from", cli.Ago, "when Nakama stopped")
+	cli.TimeFlag(f, &q.Until, "until", cli.Ago, "when Throng loaded the modules")
 	f.StringVar(&q.Prefix, "prefix", "", "only the boards whose names start with this `text`")
 	f.BoolVar(&q.DryRun, "dry-run", false, "only list the callbacks")
 	yes := f.Bool("yes", false, "do not ask for confirmation")

@@ -55,12 +55,20 @@ func newRoot(v versionInfo, init golang.InitModule) *cobra.Command {
 	scripts := script.New()
 	admin.AddModuleCommands(scripts, "throng script", true)
 	scripts.AddCommand(admin.NewDeploy(script.Archive), admin.NewVersions(), admin.NewRollback())
-	root.AddCommand(
-		serve.New(init), serve.NewConfig(), cluster.New(), keys.New(), health.New(), operators,
-		backup.New("throng"), backup.NewRestore("throng"), database.NewRecords(),
-		database.NewMigrate(), script.NewInit(), scripts, script.NewLua(), dump.New(), demo.New(),
-		bench.New(), importer.Command(), importer.ExportCommand(), build.New(), newVersion(v),
-		newDescribe())
+	root.AddCommand(keys.New(), health.New(), operators, backup.New("throng"),
+		backup.NewRestore("throng"), database.NewRecords(), database.NewMigrate(), script.NewInit(),
+		scripts, script.NewLua(), dump.New(), importer.Command(), importer.ExportCommand(),
+		build.New(), newVersion(v), newDescribe())
+	// Scripts that start servers commonly append flags to a list of defaults.
+	for _, cmd := range []*cobra.Command{
+		serve.New(init), serve.NewConfig(), cluster.New(), demo.New(), bench.New(),
+	} {
+		if cmd.Annotations == nil {
+			cmd.Annotations = map[string]string{}
+		}
+		cmd.Annotations[cli.AllowsOverrides] = ""
+		root.AddCommand(cmd)
+	}
 	return root
 }
 

@@ -8,6 +8,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/spf13/cobra"
+
+	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
 	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/cmd/internal/logging"
@@ -25,6 +28,9 @@ func Run(version string, args []string, stdout, stderr io.Writer) int {
 func RunWith(init golang.InitModule, version string, args []string, stdout, stderr io.Writer) int {
 	root := newRoot(readVersion(version), init)
 	root.SetArgs(args)
+	root.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error {
+		return cli.CheckFlags(cmd, args)
+	}
 	root.SetOut(stdout)
 	root.SetErr(stderr)
 	cmd, err := root.ExecuteC()

@@ -119,6 +119,7 @@ func newServe(init golang.InitModule, t netio.Transport) *cobra.Command {
 			return run(cmd, flags, restore, watch, link, o)
 		},
 	}
+	cmd.Annotations = map[string]string{cli.LogsWarnings: ""}
 	flags = config.AddFlags(cmd.Flags())
 	cmd.Flags().BoolVar(&watch, "watch", false,
 		"reload the modules when their files change, and read ./throng.yaml by default")
@@ -175,6 +176,9 @@ func run(
 	logs := node.NewLogs(stderr, &logConfig)
 	defer logs.Close()
 	slog.SetDefault(logs.Logger) // for libraries that use the default logger
+	for _, text := range cli.FlagWarnings(cmd) {
+		logs.Warn("check the command line", "warning", text)
+	}
 	if c.Scripts.Dir == "" && sources.IgnoresProject() {
 		logs.Warn("./throng.yaml is not read, so no modules run: add --config throng.yaml")
 	}

@@ -65,6 +65,9 @@ func (l *list) run(cmd *cobra.Command, _ []string) error {
 		if err == nil {
 			err = l.print(cmd.OutOrStdout(), page.Boards, q.After == "")
 		}
+		if err == nil && len(page.Boards) == 0 && q.After == "" && page.Next == "" {
+			cli.NoteNoMatch(cmd, "boards", "prefix")
+		}
 		q.After = page.Next
 		if err != nil || q.After == "" {
 			return err

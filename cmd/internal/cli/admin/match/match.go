@@ -35,7 +35,11 @@ func newList() *cobra.Command {
 	adminclient.AddPage(cmd, &q.Page)
 	return adminclient.NewCommand(cmd,
 		func(cmd *cobra.Command, t *adminclient.Client, _ []string) (game.MatchList, error) {
-			return adminclient.Send(cmd.Context(), t, game.ListMatches, &q)
+			list, err := adminclient.Send(cmd.Context(), t, game.ListMatches, &q)
+			if err == nil && len(list.Matches) == 0 && list.Cursor == "" {
+				cli.NoteNoMatch(cmd, "live matches", "query")
+			}
+			return list, err
 		}, func(w io.Writer, page game.MatchList) {
 			printMatches(w, page.Matches...)
 			adminclient.PrintNext(w, page.Cursor)

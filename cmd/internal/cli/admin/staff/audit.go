@@ -2,18 +2,15 @@ package staff
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
-	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/netio/admin"
 	"github.com/thronggrid/throng/netio/admin/auditlog"
 )
@@ -37,9 +34,8 @@ func newAudit() *cobra.Command {
 	flags.StringVar(&q.Actor, "actor", "", "`name` of the actor, such as staff:ann or key:shop")
 	flags.StringVar(&q.Action, "action", "", "`name` of the action, such as staff.create")
 	flags.StringVar(&q.Result, "result", "", "`result`: ok, refused, failed or unknown")
-	flags.Func("since", "earliest `time`, as a date, an RFC 3339 time or an age such as 24h",
-		setTime(&q.Since))
-	flags.Func("until", "`time` at which the search ends, written like --since", setTime(&q.Until))
+	cli.TimeFlag(flags, &q.Since, "since", cli.Ago, "the start")
+	cli.TimeFlag(flags, &q.Until, "until", cli.Ago, "the end")
 	flags.IntVar(&q.Limit, "limit", 50, "`number` of entries, at most 100")
 	flags.StringVar(&q.Cursor, "cursor", "", "`cursor` from the previous page")
 	asCSV := flags.Bool("csv", false, "print all matching entries as CSV")
@@ -51,24 +47,12 @@ func newAudit() *cobra.Command {
 		if err != nil {
 			return err
 		}
+		if len(page.Entries) == 0 && page.Cursor == "" {
+			cli.NoteNoMatch(cmd, "entries", "actor", "action", "result")
+		}
 		return t.Print(cmd, page, func(w io.Writer) error { return printAudit(w, page) })
 	})
 	return cmd
-}
-
-func setTime(to *time.Time) func(string) error {
-	return func(text string) (err error) {
-		if age, err := config.ParseDuration(text); err == nil {
-			*to = time.Now().Add(-age)
-			return nil
-		}
-		for _, layout := range []string{time.DateOnly, time.RFC3339} {
-			if *to, err = time.Parse(layout, text); err == nil {
-				return nil
-			}
-		}
-		return errors.New("want 2026-01-31, 2026-01-31T12:00:00Z or an age such as 24h")
-	}
 }
 
 func printAudit(w io.Writer, page auditlog.AuditPage) error {

@@ -22,9 +22,14 @@ and permission_write (0 or 1). A global object has a user_id of zeros.`
 func newImport() *cobra.Command {
 	cmd := &cobra.Command{Use: "import FILE", Short: "Import storage objects from a file",
 		Long: importHelp, Args: cli.OneFile, Example: "  throng admin storage import items.csv"}
+	yes := cmd.Flags().Bool("yes", false, "do not ask for confirmation")
 	return adminclient.NewCommand(cmd,
 		func(c *cobra.Command, t *adminclient.Client, args []string) (game.ImportedObjects, error) {
 			file, err := os.ReadFile(args[0])
+			if err == nil && !*yes {
+				err = cli.ConfirmOnTerminal(c,
+					"Import "+cli.Quote(args[0])+", and replace the objects that already exist?")
+			}
 			if err != nil {
 				return game.ImportedObjects{}, err
 			}

@@ -69,7 +69,11 @@ func newCollections() *cobra.Command {
 	adminclient.AddPage(cmd, &q.Page)
 	return adminclient.NewCommand(cmd,
 		func(cmd *cobra.Command, t *adminclient.Client, _ []string) (game.CollectionList, error) {
-			return adminclient.Send(cmd.Context(), t, game.ListCollections, &q)
+			list, err := adminclient.Send(cmd.Context(), t, game.ListCollections, &q)
+			if err == nil && len(list.Collections) == 0 && list.Cursor == "" {
+				cli.NoteNoMatch(cmd, "collections", "prefix")
+			}
+			return list, err
 		}, func(w io.Writer, list game.CollectionList) {
 			for _, name := range list.Collections {
 				fmt.Fprintln(w, cli.Cell(name))
@@ -95,7 +99,11 @@ func newList() *cobra.Command {
 			if q.Owner, err = owner.id(cmd, t); err != nil {
 				return r, err
 			}
-			return adminclient.Send(cmd.Context(), t, game.ListObjects, &q)
+			list, err := adminclient.Send(cmd.Context(), t, game.ListObjects, &q)
+			if err == nil && len(list.Objects) == 0 && list.Cursor == "" {
+				cli.NoteNoMatch(cmd, "objects", "user", "collection", "key-prefix")
+			}
+			return list, err
 		}, printList)
 }
 

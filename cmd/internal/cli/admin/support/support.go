@@ -98,6 +98,7 @@ func newGift() *cobra.Command {
 	amounts := f.StringArray("amount", nil, "`currency=amount` to grant; can be repeated")
 	file := f.String("list", "", "`file` that lists the players")
 	dryRun := f.Bool("dry-run", false, "only check the gift, and list the unknown players")
+	yes := f.Bool("yes", false, "do not ask for confirmation")
 	f.BoolVar(&q.Everyone, "everyone", false, "send it to all players who exist now")
 	f.BoolVar(&q.SkipUnknown, "skip-unknown", false, "send it although some players are unknown")
 	f.StringVar(&q.Subject, "subject", "", "the notification's `text`")
@@ -122,8 +123,24 @@ func newGift() *cobra.Command {
 			if *dryRun {
 				return adminclient.Send(cmd.Context(), t, game.PreviewGift, &q)
 			}
+			if !*yes {
+				if err := confirmGift(cmd, &q, *file); err != nil {
+					return game.GiftPreview{}, err
+				}
+			}
 			return adminclient.Send(cmd.Context(), t, game.SendGift, &q)
 		}, func(w io.Writer, p game.GiftPreview) { printGift(w, p, *dryRun) })
+}
+
+func confirmGift(cmd *cobra.Command, q *game.GiftRequest, file string) error {
+	recipients := "the players in " + cli.Quote(file)
+	if q.Everyone {
+		recipients = "all players"
+	} else if file == "" {
+		return nil // the node refuses a gift without recipients
+	}
+	return cli.ConfirmOnTerminal(cmd,
+		fmt.Sprintf("Send the gift %s to %s?", cli.Quote(q.Name), recipients))
 }
 
 func parseAmounts(q *game.GiftRequest, flags []string) error {

@@ -28,7 +28,11 @@ func newSearch() *cobra.Command {
 	return adminclient.NewCommand(cmd,
 		func(cmd *cobra.Command, t *adminclient.Client, args []string) (game.PlayerList, error) {
 			q.Query = args[0]
-			return adminclient.Send(cmd.Context(), t, game.SearchPlayers, &q)
+			list, err := adminclient.Send(cmd.Context(), t, game.SearchPlayers, &q)
+			if err == nil && len(list.Players) == 0 && list.Cursor == "" {
+				cli.NoteNoMatch(cmd, "players")
+			}
+			return list, err
 		}, printPlayers)
 }
 

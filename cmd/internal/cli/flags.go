@@ -1,0 +1,124 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/thronggrid/throng/cmd/internal/cli/exit"
+	"github.com/thronggrid/throng/cmd/internal/config"
+)
+
+// The keys of a command's annotations. Only their presence matters.
+const (
+	// AllowsOverrides marks a command, with its subcommands, whose scripts override a flag by
+	// repeating it. CheckFlags then warns instead of failing.
+	AllowsOverrides = "allows overrides"
+	// LogsWarnings marks a command that logs FlagWarnings itself, in its log's format.
+	LogsWarnings = "logs warnings"
+)
+
+type warningsKey struct{}
+
+// CheckFlags makes sure that no flag in a parsed command line is silently dropped or misread. It
+// fails if a flag that takes one value has several different ones.
+func CheckFlags(cmd *cobra.Command, args []string) error {
+	if cmd.DisableFlagParsing {
+		return nil
+	}
+	var warnings []string
+	for _, name := range repeatedFlags(cmd.Flags(), args) {
+		if !mayOverride(cmd, name) {
+			err := exit.Usagef("--%s takes one value, but is given more than once", name)
+			return cmd.FlagErrorFunc()(cmd, err) // 'admin check' has its own exit codes
+		}
+		warnings = append(warnings,
+			fmt.Sprintf("--%s is given more than once: only the last value is used", name))
+	}
+	cmd.Flags().Visit(func(f *pflag.Flag) {
+		if v, is := f.Value.(*timeValue); is && v.local {
+			warnings = append(warnings, fmt.Sprintf("--%s has no time zone, so it is read as "+
+				"this machine's time: %s", f.Name, v.to.Local().Format(time.RFC3339)))
+		}
+	})
+	if _, logs := cmd.Annotations[LogsWarnings]; logs {
+		cmd.SetContext(context.WithValue(cmd.Context(), warningsKey{}, warnings))
+		return nil
+	}
+	for _, text := range warnings {
+		fmt.Fprintln(cmd.ErrOrStderr(), "warning:", text)
+	}
+	return nil
+}
+
+// FlagWarnings returns the warnings of CheckFlags for a command that is marked with LogsWarnings.
+func FlagWarnings(cmd *cobra.Command) []string {
+	warnings, _ := cmd.Context().Value(warningsKey{}).([]string)
+	return warnings
+}
+
+// repeatedFlags returns the names of the flags that take one value, but have different ones.
+func repeatedFlags(flags *pflag.FlagSet, args []string) (names []string) {
+	again := pflag.NewFlagSet("", pflag.ContinueOnError)
+	again.SetOutput(io.Discard)
+	again.SetNormalizeFunc(flags.GetNormalizeFunc())
+	again.AddFlagSet(flags)
+	first := map[string]string{}
+	// The arguments have been parsed once, so they are valid. ParseAll sets no value.
+	_ = again.ParseAll(args, func(f *pflag.Flag, value string) error {
+		earlier, seen := first[f.Name]
+		if !seen {
+			first[f.Name] = value
+		} else if value != earlier && !takesList(f) && !slices.Contains(names, f.Name) {
+			names = append(names, f.Name)
+		}
+		return nil
+	})
+	return names
+}
+
+// takesList reports whether a flag collects its values. A flag with its own parser declares that
+// by mentioning repetition in its help, as in "can be repeated".
+func takesList(f *pflag.Flag) bool {
+	_, isSlice := f.Value.(pflag.SliceValue)
+	return isSlice || config.IsListFlag(f) || strings.HasPrefix(f.Value.Type(), "stringTo") ||
+		f.Value.Type() == "func" && strings.Contains(f.Usage, "repeat")
+}
+
+// mayOverride reports whether a later value of a flag may replace an earlier one. Shell aliases and
+// wrappers commonly set the node's address and the output format.
+func mayOverride(cmd *cobra.Command, name string) bool {
+	for c := cmd; c != nil; c = c.Parent() {
+		if _, allows := c.Annotations[AllowsOverrides]; allows {
+			return true
+		}
+	}
+	return name == "http-addr" || name == "admin-token-file" || name == "output"
+}
+
+// NoteNoMatch explains an empty list on standard error, with those of the named flags that are set.
+// The things are plural, such as "boards". It prints nothing for -o json or a later page.
+func NoteNoMatch(cmd *cobra.Command, things string, flags ...string) {
+	f := cmd.Flags()
+	if format, _ := f.GetString("output"); format == "json" || f.Changed("cursor") {
+		return
+	}
+	var filters []string
+	for _, name := range flags {
+		if f.Changed(name) {
+			filters = append(filters, fmt.Sprintf("--%s %q", name, f.Lookup(name).Value))
+		}
+	}
+	for _, word := range f.Args() {
+		filters = append(filters, fmt.Sprintf("%q", word))
+	}
+	if len(filters) > 0 {
+		fmt.Fprintf(cmd.ErrOrStderr(), "no %s match %s\n", things, strings.Join(filters, " "))
+	}
+}
