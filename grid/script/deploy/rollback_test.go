@@ -131,7 +131,7 @@ func (slowService) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 }
 
-// TestRollbackStopsJobs checks that a job survives a deploy but not a rollback, and that the restored modules finish it.
+// TestRollbackStopsJobs checks that a rollback interrupts a job, unlike a deploy. The restored modules finish it.
 func TestRollbackStopsJobs(t *testing.T) {
 	pays := func(coins int) string {
 		return fmt.Sprintf(`local nk, user = require("nakama"), "4c2ae592-b2a7-445e-98ec-697694478b1c"
@@ -141,7 +141,9 @@ func TestRollbackStopsJobs(t *testing.T) {
 					pcall(nk.http_request, "http://service.test/", "GET", {})
 				end
 			end, "prizes", "1 0 * * *")
-			nk.register_rpc(function() return tostring(nk.wallet_update(user, {coins = 0}).coins) end, "say")`, coins)
+			nk.register_rpc(function()
+				return tostring(nk.wallet_update(user, {coins = 0}).coins)
+			end, "say")`, coins)
 	}
 	inCluster(t, func(c *cluster) {
 		c.setLevel(6)

@@ -26,7 +26,8 @@ func TestRollbackNamesRunningMatches(t *testing.T) {
 	program.Must(t, os.WriteFile(file, []byte(gracefulMatch+"\nvar bad = 1"), 0o600))
 	s.Admin(t, "lua", "reload")
 	startMatch()
-	program.Run(t, "script", "rollback", "--http-addr", s.HTTP, "--admin-token-file", filepath.Join(s.Dir, "admin.token"))
+	program.Run(t, "script", "rollback", "--http-addr", s.HTTP,
+		"--admin-token-file", filepath.Join(s.Dir, "admin.token"))
 	status := s.Admin(t, "lua", "status", "-o", "json")
 	if strings.Count(status, `"match_id"`) != 1 || !strings.Contains(status, "(race, version 2)") {
 		t.Errorf("want only the match of version 2: %s", status)
