@@ -102,7 +102,7 @@ func mayOverride(cmd *cobra.Command, name string) bool {
 	return name == "http-addr" || name == "admin-token-file" || name == "output"
 }
 
-// NoteNoMatch explains an empty list on standard error, with those of the named flags that are set.
+// NoteNoMatch explains an empty list on standard error. It quotes each named flag that is set.
 // The things are plural, such as "boards". It prints nothing for -o json or a later page.
 func NoteNoMatch(cmd *cobra.Command, things string, flags ...string) {
 	f := cmd.Flags()

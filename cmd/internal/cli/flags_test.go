@@ -33,7 +33,8 @@ func TestCheckFlags(t *testing.T) {
 		AddOutput(fix, new(string))
 		run := &cobra.Command{Use: "run", Run: nothing, Annotations: map[string]string{AllowsOverrides: ""}}
 		config.AddFlags(run.Flags())
-		list := &cobra.Command{Use: "list", Run: func(c *cobra.Command, _ []string) { NoteNoMatch(c, "boards", "prefix") }}
+		list := &cobra.Command{Use: "list",
+			Run: func(c *cobra.Command, _ []string) { NoteNoMatch(c, "boards", "prefix") }}
 		list.Flags().String("prefix", "", "")
 		AddOutput(list, new(string))
 

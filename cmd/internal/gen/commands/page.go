@@ -13,9 +13,9 @@ Every command writes its result to stdout, and logs and progress to stderr. '-o 
 prints the result as JSON with stable field names. 'throng completion bash' (or zsh, fish,
 powershell) prints a shell completion script.
 
-- **Times** are written as '2027-03-01T04:00:00Z', as a date (midnight in UTC), or as a duration such
-  as '30m' or '2d'. A time without a zone, such as the console's '2027-03-01 04:00:00', is in the
-  zone of the machine that runs the command. The command prints how it read such a time.
+- **Times** are written as '2027-03-01T04:00:00Z', as a date (midnight in UTC), or as a duration
+  such as '30m' or '2d'. A time without a zone, such as the console's '2027-03-01 04:00:00', is in
+  the zone of the machine that runs the command. The command prints how it read such a time.
 - **Two different values** for a flag that takes one are an error. The last value wins, with a
   warning, for '--http-addr', '--admin-token-file' and '-o', and in 'serve', 'config', 'cluster',
   'demo' and 'bench'.
