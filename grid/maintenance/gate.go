@@ -12,10 +12,12 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/notification"
+	"github.com/thronggrid/throng/grid/pack"
 )
 
 // The errors of refused players. Their code is not UNAVAILABLE, because proxies would take the node
@@ -75,7 +77,11 @@ func (g *Gate) Refresh(ctx context.Context, calls grid.Calls) error {
 
 // Run keeps the gate current until ctx ends.
 func (g *Gate) Run(ctx context.Context, calls grid.Calls) {
+	announced := false
 	for {
+		if !announced {
+			announced = g.announce(ctx, calls)
+		}
 		wait := time.Second
 		if r := g.Rules(); r.Notice() != nil && !r.Closed {
 			wait = min(wait, time.Duration(r.Closure.Starts-g.Clock.Micros())*time.Microsecond)
@@ -85,6 +91,21 @@ func (g *Gate) Run(ctx context.Context, calls grid.Calls) {
 		}
 		_ = g.Refresh(ctx, calls) // the status shows a node that is behind
 	}
+}
+
+// announce makes a closure that was stored below waitLevel take its full effect, and reports
+// whether that is done. It does no harm to a newer closure.
+func (g *Gate) announce(ctx context.Context, calls grid.Calls) bool {
+	if !call.AtLevel(calls, waitLevel) || g.Refresh(ctx, calls) != nil {
+		return false
+	}
+	if g.Rules().Notice() == nil {
+		return true
+	}
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	_, err := calls.Repeat(ctx, home(), kindAnnounce, pack.AppendArray(nil, 0))
+	return err == nil
 }
 
 // Set makes the gate enforce the settings as of now.
@@ -145,6 +166,11 @@ func (r *Rules) Check(user grid.ID, version string) error {
 	return nil
 }
 
+// Overdue reports whether the game is still closed after the expected end of its closure.
+func (r *Rules) Overdue(now int64) bool {
+	return r != nil && r.Closed && r.Closure.Ends != 0 && now > r.Closure.Ends
+}
+
 // CheckEveryone returns an error if no player may play, so that a login need not even begin.
 func (r *Rules) CheckEveryone() error {
 	if r != nil && r.Closed && len(r.testers) == 0 {
@@ -172,7 +198,7 @@ func (r *Rules) LogIn(
 
 // older compares the leading numbers of two versions, such as "v1.10-beta" and "1.9.3".
 func older(version, than string) bool {
-	version = strings.TrimPrefix(version, "v")
+	version = strings.TrimLeft(version, "vV")
 	version = version[:len(version)-len(strings.TrimLeft(version, "0123456789."))]
 	for least := range strings.SplitSeq(than, ".") {
 		var first string
@@ -214,9 +240,9 @@ func (g *Gate) MatchesEnd() (warn, starts int64) {
 
 // Metrics adds the gate's state to r.
 func (g *Gate) Metrics(r *metrics.Registry) {
-	closed := 0
-	if rules := g.Rules(); rules != nil && rules.Closed {
-		closed = 1
-	}
+	rules := g.Rules()
+	closed := rules != nil && rules.Closed
 	r.Gauge("throng_game_closed", "1 while players are refused for maintenance.", closed)
+	r.Gauge("throng_game_closed_overdue", "1 while the game is closed past its expected end.",
+		rules.Overdue(g.Clock.Micros()))
 }

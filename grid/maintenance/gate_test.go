@@ -13,7 +13,7 @@ import (
 
 func TestOlder(t *testing.T) {
 	for version, want := range map[string]bool{"": true, "beta": true, "1": true, "1.9": true, "1.9.2-rc.7": true,
-		"1..9": true, "1.9.3": false, "v1.10-beta": false, "1.9.3.0": false, "2": false, "01.09.03": false,
+		"1..9": true, "1.9.3": false, "v1.10-beta": false, "V2": false, "1.9.3.0": false, "2": false, "01.09.03": false,
 		"99999999999999999999999": false} {
 		if older(version, "1.9.3") != want {
 			t.Errorf("%q is older than 1.9.3: want %v", version, want)
@@ -59,7 +59,7 @@ func FuzzSettings(f *testing.F) {
 	f.Add((&Closure{Starts: 1, Message: "m", Testers: []grid.ID{{1}}}).append(nil))
 	f.Add((&Minimum{"1.2", "link"}).append(nil))
 	f.Fuzz(func(t *testing.T, body []byte) {
-		for kind := range commands {
+		for _, kind := range []grid.Kind{kindClose, kindRequire} {
 			s := new(Settings)
 			if _, err := s.Apply(new(grid.Turn), kind, body, nil); (err == nil) != (s.Revision == 1) {
 				t.Errorf("revision %d after %v", s.Revision, err)

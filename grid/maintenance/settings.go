@@ -3,6 +3,9 @@
 // One slot stores the Settings. Each node polls them into its Gate, which the edges ask before they
 // serve a player. While nothing is set, that costs one atomic load. A node that cannot reach the
 // slot keeps its last settings, and does not start without any.
+//
+// The slot also sends each change of the closure to the job queue and to the turn-based matches of
+// all slots, so that reward callbacks and turn deadlines wait for the opening.
 package maintenance
 
 import (
@@ -14,10 +17,15 @@ import (
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/script/job"
+	"github.com/thronggrid/throng/grid/turn"
 )
 
 // Level is the feature level that introduced maintenance.
 const Level = 5
+
+// waitLevel is the feature level from which turn deadlines and reward callbacks wait.
+const waitLevel = max(job.HoldLevel, turn.PauseLevel)
 
 // The limits of the settings.
 const (
@@ -26,9 +34,10 @@ const (
 )
 
 const (
-	kindClose   grid.Kind = 0x3A81
-	kindRequire grid.Kind = 0x3A82
-	kindGet     grid.Kind = 0x3A91
+	kindClose    grid.Kind = 0x3A81
+	kindRequire  grid.Kind = 0x3A82
+	kindAnnounce grid.Kind = 0x3A83
+	kindGet      grid.Kind = 0x3A91
 
 	lacks = "maintenance has no command"
 )
@@ -40,6 +49,8 @@ var Feature = grid.Feature{
 	Internal: []grid.Op{ // an operator needs these most when memory or disk is short
 		{Kind: kindClose, Name: "maintenance.close", Write: true, Frees: true},
 		{Kind: kindRequire, Name: "maintenance.require", Write: true, Frees: true},
+		{Kind: kindAnnounce, Name: "maintenance.announce", Write: true, Idempotent: true,
+			Frees: true, Since: waitLevel},
 	},
 	State:  grid.StateOf(func() *Settings { return new(Settings) }, decodeState),
 	Things: [2]string{"maintenance_settings"},
@@ -91,14 +102,27 @@ func (m *Minimum) validate() error {
 }
 
 var commands = grid.Handlers[*Settings]{
-	kindClose: grid.Action(func(s *Settings, _ *grid.Turn, c Closure) error {
+	kindClose: grid.Action(func(s *Settings, t *grid.Turn, c Closure) error {
 		s.Revision, s.Closure = s.Revision+1, c
+		s.announce(t)
 		return nil
 	}),
+	kindAnnounce: func(s *Settings, t *grid.Turn, _, out []byte) ([]byte, error) {
+		s.announce(t)
+		return out, nil
+	},
 	kindRequire: grid.Action(func(s *Settings, _ *grid.Turn, m Minimum) error {
 		s.Revision, s.Minimum = s.Revision+1, m
 		return nil
 	}),
+}
+
+// announce sends the closure's start to the features that wait for the opening.
+func (s *Settings) announce(t *grid.Turn) {
+	if t.FeatureLevel >= waitLevel {
+		job.HoldRewards(t, s.Closure.Starts)
+		turn.Pause(t, s.Closure.Starts)
+	}
 }
 
 // Apply implements grid.State.

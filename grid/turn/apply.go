@@ -27,6 +27,7 @@ var commands = grid.Handlers[*Matches]{
 	kindDismiss:  grid.Action((*Matches).dismiss),
 	kindDeleted:  grid.Action((*Matches).deleted),
 	kindSeat:     grid.Action((*Matches).applySeat),
+	kindPause:    grid.Action((*Matches).pause),
 }
 
 var queries = grid.Handlers[*Matches]{
@@ -44,6 +45,7 @@ func (s *Matches) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte,
 // step creates a match or advances it by one turn, and returns the new deadline.
 func (s *Matches) step(t *grid.Turn, x step) (r stepReply, err error) {
 	m := s.find(x.match)
+	now := s.clock.at(t.Stamp)
 	switch {
 	case x.cause == Begun && m == nil && s.matches >= SlotMatchesMax:
 		return r, fault.New(fault.ResourceExhausted, "this slot has %d matches", SlotMatchesMax)
@@ -54,15 +56,16 @@ func (s *Matches) step(t *grid.Turn, x step) (r stepReply, err error) {
 		m.Created = t.Stamp
 	case x.cause == Begun || m == nil || m.Turn != x.turn || m.ended():
 		return r, errRace
-	case x.cause == Moved && m.Deadline <= t.Stamp:
+	case x.cause == Moved && m.Deadline <= now:
 		return r, errLate
 	}
 	if m, err = m.after(&x); err != nil {
 		return r, err
 	}
-	m.Deadline = t.Stamp + cmp.Or(x.Time, TimeDefault).Microseconds()
+	s.clock.catchUp(t.Stamp) // so that a tester is not shown a deadline in the past
+	m.Deadline = now + cmp.Or(x.Time, TimeDefault).Microseconds()
 	if m.ended() {
-		m.Deadline = t.Stamp + Kept.Microseconds()
+		m.Deadline = now + Kept.Microseconds()
 		job.Add(t, job.Job{Handler: JobEnded, Subject: m.ID.String(), At: t.Stamp / 1e6})
 	}
 	for _, p := range m.Players {
@@ -72,10 +75,11 @@ func (s *Matches) step(t *grid.Turn, x step) (r stepReply, err error) {
 	}
 	s.store(t, m)
 	m.addEvents(t.Events(), &x)
+	shown := s.shown(m)
 	if t.Effects != nil && t.Members != nil {
-		m.push(t, t.Members.Nodes(match.Key(m.ID), nil))
+		shown.push(t, t.Members.Nodes(match.Key(m.ID), nil))
 	}
-	return stepReply{m.Deadline}, nil
+	return stepReply{shown.Deadline}, nil
 }
 
 // addEvents reports the creation, move, timeout or resignation in x to the event stream. It also
@@ -193,7 +197,7 @@ func (s *Matches) deleted(t *grid.Turn, r Request) error {
 		*p = Player{User: r.User, dismissed: true}
 		m.seat(t, r.User, false)
 	} else {
-		p.deleted, p.view, m.retry = true, "", t.Stamp
+		p.deleted, p.view, m.retry = true, "", s.clock.at(t.Stamp)
 	}
 	s.store(t, m)
 	return nil
@@ -206,14 +210,14 @@ func (s *Matches) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
 
 func (s *Matches) get(r Request) (View, error) {
 	if m := s.find(r.Match); m != nil && m.player(r.User) != nil {
-		return m.viewOf(m.player(r.User)), nil
+		return s.shown(m).viewOf(m.player(r.User)), nil
 	}
 	return View{}, ErrNone
 }
 
 func (s *Matches) read(r Request) (Match, error) {
 	if m := s.find(r.Match); m != nil {
-		return *m, nil
+		return *s.shown(m), nil
 	}
 	return Match{}, ErrNone
 }

@@ -288,6 +288,32 @@ func (Match) Codec() pack.Codec[Match] {
 	}
 }
 
+// appendPauseCommand appends r to b as a msgpack array.
+func appendPauseCommand(b []byte, r pauseCommand) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendInt(b, r.from)
+	return b
+}
+
+// decodePauseCommand decodes one pauseCommand, skipping any fields that a later version added.
+func decodePauseCommand(in *pack.Cursor) (r pauseCommand, err error) {
+	more := in.Fields(1)
+	r.from = in.Int()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (pauseCommand) Codec() pack.Codec[pauseCommand] {
+	return pack.Codec[pauseCommand]{
+		Append: appendPauseCommand,
+		Parse: func(b []byte) (r pauseCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodePauseCommand(&in)
+		},
+	}
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *Request) Fields() int {
 	return 2

@@ -26,6 +26,7 @@
 //	I4  The next player to move is notified at least once, unless the match advances first.
 //	I5  Every match has a deadline, after which moves are rejected. An ended match is deleted
 //	    after the duration Kept.
+//	I6  Time during which the game is closed does not count towards a deadline (pause.go).
 //
 // # Concurrency, failure and limits
 //

@@ -27,6 +27,7 @@ const (
 	kindDeleted  grid.Kind = 0x2183 // a player's account was deleted
 	kindSeat     grid.Kind = 0x2184 // adds a match to a user's list, or removes it
 	kindDismiss  grid.Kind = 0x2185 // removes an ended match from a user's list
+	kindPause    grid.Kind = 0x2186 // stops or restarts the clocks of a slot's matches
 	kindRead     grid.Kind = 0x2191 // a query for the complete Match
 	kindSeats    grid.Kind = 0x2192 // a query for a user's match list
 	kindKeys     grid.Kind = 0x2193 // a query for walk.Keys
@@ -101,6 +102,8 @@ var Feature = grid.Feature{
 		{Kind: kindDeleted, Name: "turn.deleted", Write: true, Idempotent: true, Frees: true},
 		{Kind: kindDismiss, Name: "turn.dismiss", Write: true, Idempotent: true, Frees: true},
 		{Kind: kindSeat, Name: "turn.seat", Write: true, Idempotent: true},
+		{Kind: kindPause, Name: "turn.pause", Write: true, Idempotent: true, Frees: true,
+			Since: PauseLevel},
 	},
 	Closed: []grid.StreamKind{grid.StreamMatch},
 	Owns:   func(key []byte) bool { return match.SortOfKey(key) == match.TurnBased },

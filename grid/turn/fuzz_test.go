@@ -45,6 +45,7 @@ func FuzzApply(f *testing.F) {
 	f.Add(byte(kindDismiss&0xff), playerBody(m.ID, x.user))
 	f.Add(byte(kindNotified&0xff), pack.AppendUint(pack.AppendBytes(pack.AppendArray(nil, 2), m.ID[:]), 1))
 	f.Add(byte(kindSeat&0xff), pack.AppendBool(pack.AppendBytes(pack.AppendArray(nil, 2), seatKey(x.user, m)), false))
+	f.Add(byte(kindPause&0xff), appendPauseCommand(nil, pauseCommand{5}))
 	f.Add(byte(KindGet&0xff), playerBody(m.ID, x.user))
 	f.Fuzz(func(t *testing.T, low byte, body []byte) {
 		s, _, _ := sample()

@@ -20,7 +20,8 @@ type Match struct {
 	Turn    uint64   // starts at 1; incremented by each move, timeout and resignation
 	Players []Player `codec:"cap=PlayersMax"`
 	State   []byte   // opaque state defined by the rules
-	// Created and Deadline are in µs since 1970. An ended match is deleted at its deadline.
+	// Created and Deadline are in µs since 1970. An ended match is deleted at its deadline. Inside
+	// the slot, Deadline and retry are in the time of its gameClock.
 	Created, Deadline int64
 
 	late     bool   // the deadline has passed

@@ -16,6 +16,7 @@ type Matches struct {
 	next           string                      // the key of the earliest timer, or ""
 	matches, seats int
 	bytes          int64 // total size of the matches
+	clock          gameClock
 }
 
 // New returns the state of a slot without matches.
@@ -23,7 +24,7 @@ func New() *Matches { return &Matches{} }
 
 // Clone returns an immutable copy of the slot's matches and match lists.
 func (s *Matches) Clone() *Matches {
-	return &Matches{s.rows.Clone(), s.next, s.matches, s.seats, s.bytes}
+	return &Matches{s.rows.Clone(), s.next, s.matches, s.seats, s.bytes, s.clock}
 }
 
 // Sizes returns the count and memory use of the matches, and of the entries in users' match lists.
@@ -84,7 +85,7 @@ func (s *Matches) store(t *grid.Turn, m *Match) {
 	if len(m.due()) == 0 && len(m.unnotified()) == 0 {
 		m.retry, m.tries = 0, 0
 	} else if m.retry == 0 {
-		m.retry = t.Stamp + retryFirst.Microseconds()
+		m.retry = s.clock.at(t.Stamp) + retryFirst.Microseconds()
 	}
 	s.put(m)
 }
@@ -102,24 +103,25 @@ func (s *Matches) remove(t *grid.Turn, m *Match) {
 // Due returns the time of the next match deadline or retry. It implements grid.TimedState.
 func (s *Matches) Due() int64 {
 	if s.next != "" {
-		return int64(binary.BigEndian.Uint64([]byte(s.next[len(timerRow):])))
+		return s.clock.reaches(int64(binary.BigEndian.Uint64([]byte(s.next[len(timerRow):]))))
 	}
 	return math.MaxInt64
 }
 
 // Tick implements grid.TimedState. It deletes expired matches and schedules jobs for pending work.
 func (s *Matches) Tick(t *grid.Turn) {
+	now := s.clock.at(t.Stamp)
 	for n := 0; n < dueAtOnce && s.Due() <= t.Stamp; n++ {
 		m := s.find(grid.ID([]byte(s.next[len(s.next)-idBytes:]))).clone()
-		if m.Deadline <= t.Stamp && (m.ended() || m.late && m.tries >= triesMax) {
+		if m.Deadline <= now && (m.ended() || m.late && m.tries >= triesMax) {
 			s.remove(t, m)
 			continue
 		}
-		if m.Deadline <= t.Stamp && !m.late {
+		if m.Deadline <= now && !m.late {
 			m.late, m.tries = true, 0
 		}
 		pause := min(retryFirst<<min(m.tries, 16), retryMax)
-		m.retry, m.tries = t.Stamp+pause.Microseconds(), m.tries+1
+		m.retry, m.tries = now+pause.Microseconds(), m.tries+1
 		job.Add(t, job.Job{Handler: JobDue, Subject: m.ID.String(), At: t.Stamp / 1e6})
 		s.put(m)
 	}
@@ -127,6 +129,8 @@ func (s *Matches) Tick(t *grid.Turn) {
 
 // Rewind implements grid.RewoundState. A turn keeps the time that it had left.
 func (s *Matches) Rewind(t *grid.Turn, by int64) {
+	now := s.clock.at(t.Stamp)
+	by = s.clock.at(t.Stamp+by) - now
 	var ids []grid.ID
 	s.rows.Ascend(timerRow, paged.Any, func(r row) bool {
 		ids = append(ids, grid.ID([]byte(r.Key[len(r.Key)-idBytes:])))
@@ -135,12 +139,12 @@ func (s *Matches) Rewind(t *grid.Turn, by int64) {
 	for _, id := range ids {
 		s.rows.Maintain(t.Swap, matchKey(id), func() {
 			m := s.find(id).clone()
-			if m.Deadline > t.Stamp+by {
+			if m.Deadline > now+by {
 				m.Deadline -= by
-			} else if m.late && m.Deadline > t.Stamp {
-				m.late, m.Deadline = false, min(m.Deadline, t.Stamp+TimeDefault.Microseconds())
+			} else if m.late && m.Deadline > now {
+				m.late, m.Deadline = false, min(m.Deadline, now+TimeDefault.Microseconds())
 			}
-			m.retry = min(m.retry, t.Stamp)
+			m.retry = min(m.retry, now)
 			s.store(t, m) // stops the retries of a timeout that is no longer due
 		})
 	}

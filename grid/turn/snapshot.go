@@ -9,10 +9,18 @@ import (
 )
 
 // Encode writes a snapshot: the number of matches and of entries in users' match lists, followed by
-// the matches and then those entries.
+// the matches and then those entries. If the game clock is in use, it follows the two numbers.
 func (s *Matches) Encode(e *pack.Encoder) {
-	b := pack.AppendUint(pack.AppendArray(e.Begin(), 2), uint64(s.matches))
-	e.End(pack.AppendUint(b, uint64(s.seats)))
+	var clock []int64
+	if s.clock != (gameClock{}) {
+		clock = []int64{s.clock.stopsAt, s.clock.behind}
+	}
+	b := pack.AppendUint(pack.AppendArray(e.Begin(), 2+len(clock)), uint64(s.matches))
+	b = pack.AppendUint(b, uint64(s.seats))
+	for _, n := range clock {
+		b = pack.AppendInt(b, n)
+	}
+	e.End(b)
 	s.rows.Ascend("", paged.Any, func(r row) bool {
 		switch {
 		case r.Key >= timerRow:
@@ -33,6 +41,10 @@ func Decode(d *pack.Decoder) (*Matches, error) {
 	s, in := New(), d.Next()
 	more := in.Fields(2)
 	matches, seats := in.Uint(), in.Uint()
+	if more >= 2 {
+		s.clock = gameClock{stopsAt: in.Int(), behind: in.Int()}
+		more -= 2
+	}
 	if err := in.End(more); err != nil {
 		return nil, fmt.Errorf("decode turn-based match count: %w", err)
 	}

@@ -50,6 +50,6 @@ func (s *Matches) Announce(t *grid.Turn, key []byte, to []uint32) {
 		return
 	}
 	if m := s.find(grid.ID(key[1:])); m != nil {
-		m.push(t, to)
+		s.shown(m).push(t, to)
 	}
 }

@@ -6,6 +6,32 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
+// appendHoldCommand appends r to b as a msgpack array.
+func appendHoldCommand(b []byte, r holdCommand) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendInt(b, r.from)
+	return b
+}
+
+// decodeHoldCommand decodes one holdCommand, skipping any fields that a later version added.
+func decodeHoldCommand(in *pack.Cursor) (r holdCommand, err error) {
+	more := in.Fields(1)
+	r.from = in.Int()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (holdCommand) Codec() pack.Codec[holdCommand] {
+	return pack.Codec[holdCommand]{
+		Append: appendHoldCommand,
+		Parse: func(b []byte) (r holdCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodeHoldCommand(&in)
+		},
+	}
+}
+
 // Fields returns the number of fields that Append appends.
 func (r *Job) Fields() int {
 	return 3

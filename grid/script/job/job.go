@@ -16,6 +16,7 @@ const (
 	kindClaim grid.Kind = 0x1383 // leases the oldest available job to a runner
 	kindNote  grid.Kind = 0x1384 // renews a job's lease and optionally appends to its history
 	kindEnd   grid.Kind = 0x1385 // removes a finished job
+	kindHold  grid.Kind = 0x1388 // holds or releases the reward callbacks
 	kindDue   grid.Kind = 0x1391 // queries whether a job is available to run
 	kindPiece grid.Kind = 0x1392 // reads one chunk of a job's history
 )
@@ -35,6 +36,8 @@ var Feature = grid.Feature{
 		{Kind: kindClaim, Name: "job.claim", Write: true, Idempotent: true},
 		{Kind: kindNote, Name: "job.note", Write: true, Idempotent: true},
 		{Kind: kindEnd, Name: "job.end", Write: true, Idempotent: true, Frees: true},
+		{Kind: kindHold, Name: "job.hold", Write: true, Idempotent: true, Frees: true,
+			Since: HoldLevel},
 	},
 	State:  grid.StateOf(New, Decode),
 	Things: [2]string{"jobs", "schedules"},

@@ -23,6 +23,8 @@ type Jobs struct {
 	turns   btree.Set[string] // the matches that have a TurnDue job that has not started
 	bytes   int64
 	dropped uint64 // jobs dropped from a full queue and not yet reported to a runner
+
+	heldFrom int64 // from this logical time on, reward callbacks wait; 0 if they do not
 }
 
 // timer tracks when one cron schedule is next due, and which job it created last.
@@ -49,7 +51,8 @@ func New() *Jobs { return &Jobs{} }
 
 // Clone returns an immutable copy of the state.
 func (s *Jobs) Clone() *Jobs {
-	return &Jobs{s.plan, s.timers, s.last, *s.byID.Copy(), *s.turns.Copy(), s.bytes, s.dropped}
+	return &Jobs{s.plan, s.timers, s.last, *s.byID.Copy(), *s.turns.Copy(), s.bytes, s.dropped,
+		s.heldFrom}
 }
 
 // Sizes returns how many jobs wait or run, and how many schedules there are.
@@ -70,6 +73,7 @@ var commands = grid.Handlers[*Jobs]{
 	kindClaim: grid.Command((*Jobs).claim),
 	kindNote:  grid.Action((*Jobs).note),
 	kindEnd:   grid.Action((*Jobs).end),
+	kindHold:  grid.Action((*Jobs).hold),
 }
 
 var queries = grid.Handlers[*Jobs]{
@@ -142,14 +146,14 @@ func (s *Jobs) put(id uint64, w *waiting) {
 	}
 }
 
-// next returns the oldest job that no runner holds a lease on. It returns nil if there is none, or
+// next returns the oldest job that is neither leased nor held. It returns nil if there is none, or
 // if version is not the active version of the script modules.
 func (s *Jobs) next(version uint64, now int64) (id uint64, w *waiting) {
 	if version != s.plan.Version {
 		return 0, nil
 	}
 	s.byID.Scan(func(n uint64, x *waiting) bool {
-		if x.until <= now {
+		if x.until <= now && !s.isHeld(x, now) {
 			id, w = n, x
 		}
 		return w == nil

@@ -11,15 +11,22 @@ import (
 // Encode writes a snapshot, which consists of:
 //   - the plan;
 //   - [last job id, dropped count, job count, …], ending with each schedule's due time and job
-//     id;
+//     id, and then the start of a hold if there is one;
 //   - for each job, [id, claim stamp, lease end, dropped count, complete chunks, all chunks,
 //     handler, subject, due time], followed by the chunks of its history.
 func (s *Jobs) Encode(e *pack.Encoder) {
 	e.End(s.plan.Append(e.Begin()))
-	b := pack.AppendUint(pack.AppendArray(e.Begin(), 3+2*len(s.timers)), s.last)
+	fields := 3 + 2*len(s.timers)
+	if s.heldFrom != 0 {
+		fields++
+	}
+	b := pack.AppendUint(pack.AppendArray(e.Begin(), fields), s.last)
 	b = pack.AppendUint(pack.AppendUint(b, s.dropped), uint64(s.byID.Len()))
 	for _, x := range s.timers {
 		b = pack.AppendUint(pack.AppendInt(b, x.at), x.job)
+	}
+	if s.heldFrom != 0 {
+		b = pack.AppendInt(b, s.heldFrom)
 	}
 	e.End(b)
 	s.byID.Scan(func(id uint64, w *waiting) bool {
@@ -46,6 +53,10 @@ func Decode(d *pack.Decoder) (s *Jobs, err error) {
 	count := in.Uint()
 	for range s.plan.Schedules {
 		s.timers = append(s.timers, timer{min(max(in.Int(), 0), math.MaxInt64/second), in.Uint()})
+	}
+	if more > 0 {
+		s.heldFrom = in.Int()
+		more--
 	}
 	if err := in.End(more); err != nil {
 		return nil, fmt.Errorf("decode job timers: %w", err)
