@@ -27,6 +27,8 @@ func registerParamTypes() {
 	}
 }
 
+func (g game) Loading() bool { return !g.loaded.Load() }
+
 func (g game) MatchParams(handler string, params map[string]any) (string, error) {
 	if g.newMatch(handler) != nil {
 		var b bytes.Buffer
@@ -37,7 +39,7 @@ func (g game) MatchParams(handler string, params map[string]any) (string, error)
 		return gobPrefix + base64.StdEncoding.EncodeToString(b.Bytes()), nil
 	}
 	// Waiting for a script's handler would deadlock, because scripts load after InitModule.
-	if check := g.env.Load().Host.CheckMatch; !g.loaded.Load() && check != nil {
+	if check := g.env.Load().Host.CheckMatch; g.Loading() && check != nil {
 		if err := check(handler); err != nil {
 			return "", err
 		}

@@ -28,6 +28,9 @@ func (c *call) matchCreate(handler string, params map[string]any) string {
 	expect(handler != "", "expects module name")
 	r := authoritative.CreateRequest{Module: handler,
 		Params: ok(c.game.MatchParams(handler, params))}
+	if c.game.Loading() {
+		c.ctx = authoritative.AtStartup(c.ctx)
+	}
 	return match.Name(do(c, authoritative.Create, &r).ID)
 }
 

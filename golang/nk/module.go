@@ -34,6 +34,8 @@ type Game interface {
 	FleetManager() runtime.FleetManager
 	// MatchParams encodes the parameters of a new match with the named handler.
 	MatchParams(handler string, params map[string]any) (string, error)
+	// Loading reports whether InitModule has not returned yet.
+	Loading() bool
 }
 
 // Module implements runtime.NakamaModule. Call Attach before its other methods.

@@ -225,10 +225,11 @@ func (l *loop) advance(at int64) {
 }
 
 // endIfEmpty ends a match that has had no players for Options.EmptyTime. Like Nakama, it counts
-// ticks and does not call the handler. The count starts again when the match moves.
+// ticks and does not call the handler. The count starts again when the match moves, and for a
+// match from startup also after a closure.
 func (l *loop) endIfEmpty() {
 	l.emptyTicks++
-	if len(l.present)+len(l.expected) > 0 {
+	if len(l.present)+len(l.expected) > 0 || isFromStartup(l.ID) && l.host.isGameClosed() {
 		l.emptyTicks = 0
 	}
 	limit := l.host.EmptyTime

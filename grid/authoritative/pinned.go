@@ -87,13 +87,14 @@ type Graceful interface {
 const endingTime = 500_000 // µs
 
 // checkGrace warns a match that the game closes, or a pinned one that End was called for its slot.
-// It ends the match when its time is up. Matches that testers start during a closure are spared.
+// It ends the match when its time is up. A closure spares the matches that testers start during it,
+// and the ones that the modules created at startup.
 func (l *loop) checkGrace(now int64) {
 	var warn, closes int64
 	if l.host.Closure != nil {
 		warn, closes = l.host.Closure()
 	}
-	closing := l.created < closes && now >= min(warn, closes-endingTime)
+	closing := l.created < closes && now >= min(warn, closes-endingTime) && !isFromStartup(l.ID)
 	var tell func(int64, time.Duration) error
 	switch p := &l.host.pins[l.slot]; {
 	case l.endsAt != 0 && (now >= l.endsAt || closing && now >= closes-endingTime):

@@ -132,7 +132,7 @@ func (h *Host) Place(ctx context.Context) (best grid.ID) {
 	for i := 0; found < choices && (i < draws || found == 0 && i < drawsMax); i++ {
 		var id grid.ID
 		h.slots().Random(id[:])
-		id = match.NewID(match.Authoritative, id)
+		id = match.NewID(match.Authoritative, markStartup(ctx, id))
 		node := h.Cluster.Leader(grid.SlotOf(match.Key(id)))
 		if asked[node] {
 			continue

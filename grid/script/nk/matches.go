@@ -8,6 +8,7 @@ import (
 	"github.com/thronggrid/throng/grid/directory"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/party"
+	"github.com/thronggrid/throng/grid/script/backend"
 )
 
 // nk.match_create(name: string, params?: Data): string - Starts an authoritative match and returns
@@ -22,7 +23,13 @@ func matchCreate(c Call) {
 	if !c.Loaded && c.CheckMatch != nil {
 		c.check("error creating match", c.CheckMatch(r.Module))
 	}
-	c.ReturnString(match.Name(must(c, "error creating match", authoritative.Create, &r).ID))
+	ctx := c.CallContext()
+	if !c.Loaded {
+		ctx = authoritative.AtStartup(ctx)
+	}
+	created, err := backend.Do(ctx, c.api.Client, authoritative.Create, &r)
+	c.check("error creating match", err)
+	c.ReturnString(match.Name(created.ID))
 }
 
 // nk.match_play(name: string, userIds: string[], code?: string, params?: Data): string - Finds an
