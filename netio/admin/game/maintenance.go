@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -53,6 +54,8 @@ type Maintenance struct {
 	Testers        []route.ID `json:"testers"`
 	MinimumVersion string     `json:"minimum_version,omitempty"`
 	UpdateURL      string     `json:"update_url,omitempty"`
+	// GraceSeconds is how long before Starts the matches are told to end. It is nil while open.
+	GraceSeconds *int `json:"grace_seconds,omitempty"`
 	// Behind lists the live nodes that do not enforce this yet, or still finish players' requests.
 	Behind []uint32 `json:"behind"`
 }
@@ -66,6 +69,9 @@ func getMaintenance(c *route.Call, _ *route.Empty) (Maintenance, error) {
 		m.State = "closing"
 	} else if s.Closure.Starts != 0 {
 		m.State = "closed"
+	}
+	if s.Closure.Starts != 0 {
+		m.GraceSeconds = new(int(s.Closure.Grace / time.Second.Microseconds()))
 	}
 	if err != nil || s.Revision == 0 {
 		return m, err
@@ -146,5 +152,9 @@ type VersionRequest struct {
 }
 
 func requireVersion(c *route.Call, q *VersionRequest) (route.Empty, error) {
-	return route.Empty{}, maintenance.Minimum(*q).Store(c, c.Calls)
+	m := maintenance.Minimum(*q)
+	if number := strings.TrimLeft(m.Version, "vV"); number != "" {
+		m.Version = number
+	}
+	return route.Empty{}, m.Store(c, c.Calls)
 }
