@@ -28,12 +28,23 @@ type Cluster struct {
 	// CheckpointAge is the latest checkpoint's age in seconds. It is nil if there is no checkpoint
 	// or the age is unknown.
 	CheckpointAge *float64 `json:"checkpoint_age,omitempty"`
+	// Admission is what the responding node enforces. It is nil if every player may play.
+	Admission *Admission `json:"admission,omitempty"`
 
 	Nodes  []ClusterNode  `json:"nodes,omitempty"`
 	Shards []ClusterShard `json:"shards,omitempty"`
 	Meta   *ClusterShard  `json:"meta,omitempty"` // the Raft group for cluster metadata
 
 	Place *Place `json:"place,omitempty"` // location of the slot given in ?slot=
+}
+
+// Admission describes a closure of the game, and its minimum version.
+type Admission struct {
+	Closed         bool      `json:"closed"`
+	Overdue        bool      `json:"overdue"`         // the game is closed past Ends
+	Starts         time.Time `json:"starts,omitzero"` // the start of the current or planned closure
+	Ends           time.Time `json:"ends,omitzero"`   // its expected end
+	MinimumVersion string    `json:"minimum_version,omitempty"`
 }
 
 // Place identifies the shard that serves a slot.

@@ -59,6 +59,7 @@ func (c *Cluster) Diagnose() {
 	c.checkDigests()
 	c.checkDatabase()
 	c.checkKeys()
+	c.checkClosure()
 	slices.SortStableFunc(c.Problems, func(a, b Problem) int {
 		return cmp.Compare(a.Status, b.Status) // "critical" < "degraded" < "warning"
 	})
@@ -207,6 +208,21 @@ func (c *Cluster) checkReported() {
 			warned[p.Text] = true
 		}
 	}
+}
+
+// checkClosure reports a closed game. It is only a warning, because a rolling restart waits for the
+// status to be OK.
+func (c *Cluster) checkClosure() {
+	a := c.Admission
+	if a == nil || !a.Closed {
+		return
+	}
+	text := "the game is closed for maintenance, and players are refused"
+	if a.Overdue {
+		text += "; it was expected to open at " + a.Ends.Format(time.RFC3339)
+	}
+	c.add(StatusWarning, "maintenance", text,
+		"it does not open by itself: run 'throng admin maintenance open' when the work is done")
 }
 
 // checkQuorums reports a group that would lose its majority with one more node, although the shards

@@ -23,6 +23,7 @@ func (n *Node) survey(ctx context.Context, digests bool) (*admin.Cluster, error)
 		return nil, err
 	}
 	c := clusterOf(s, !n.clustered)
+	c.Admission = n.admission()
 	if standing := n.standing.Load(); standing != nil {
 		setAppliedEarlier(c, standing.appliedEarlier)
 	}

@@ -82,7 +82,8 @@ type Node struct {
 	checkpoints atomic.Pointer[checkpoint.Scheduler] // nil without a database
 	backups     *schedule.Scheduler                  // nil without backup_url
 
-	restoreNodes int // see Options.RestoreNodes
+	restoreNodes int  // see Options.RestoreNodes
+	startClosed  bool // see Options.Closed
 
 	core      *assembly.Node // the shards and cluster membership
 	clustered bool

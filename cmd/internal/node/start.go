@@ -64,6 +64,8 @@ type Options struct {
 	// RestoreNodes, if more than 1, is the number of nodes that share the loading of the backup in
 	// the data directory. It needs a database and a bootstrapping node.
 	RestoreNodes int
+	// Closed closes the game on all nodes, before this node runs modules or serves players.
+	Closed bool
 	// Faults is nil except in tests and benchmarks.
 	Faults *Faults
 	// Transport lets a benchmark replace client sockets with in-memory connections. It is normally
@@ -93,7 +95,7 @@ func Start(ctx context.Context, o Options) (*Node, error) {
 		onFatal: o.Fatal, addrs: o.Addrs, checkConfig: o.CheckConfig,
 		transport: o.Transport, files: disk.Owned(vfs.Default, o.Config.Node.DataDir),
 		logs: o.Logs, log: o.Logs.Logger, series: series.New(), started: time.Now(),
-		scriptLog: develop.NewLogBuffer(), restoreNodes: o.RestoreNodes,
+		scriptLog: develop.NewLogBuffer(), restoreNodes: o.RestoreNodes, startClosed: o.Closed,
 		stopBackground: func() {}, done: make(chan struct{}),
 	}
 	if n.goModule = o.Go; o.Go != nil {
@@ -228,6 +230,11 @@ func (n *Node) serveClients(ctx context.Context, s *grid.Services) (err error) {
 	if edge.RolledBackAt, err = n.core.Shards.RolledBackAt(); err != nil {
 		return err
 	}
+	if n.startClosed {
+		if err := n.closeGame(ctx); err != nil {
+			return err
+		}
+	}
 	err = n.scripts.Start(ctx, n.calls, script.Node{
 		Calls: n.calls, Logins: n.api, Gateways: n.core.Forwarder, Stores: n.stores})
 	if err != nil {
@@ -240,6 +247,7 @@ func (n *Node) serveClients(ctx context.Context, s *grid.Services) (err error) {
 	if err := n.loadGate(ctx); err != nil {
 		return err
 	}
+	n.logAdmission(edge.RolledBackAt)
 	n.edge, err = netio.Start(edge)
 	return err
 }

@@ -327,6 +327,18 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "all {{ $labels.provider }} logins fail on {{ $labels.instance }}; its log has the reason"
+      - alert: ThrongGameClosed
+        expr: max(throng_game_closed{job="throng"}) == 1
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "the game has been closed for an hour; 'throng admin maintenance open' opens it"
+      - alert: ThrongClosureOverdue
+        expr: max(throng_game_closed_overdue{job="throng"}) == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "the game is closed past its announced end; open it, or announce a later end with --until"
       - alert: ThrongJobFailed
         expr: increase(throng_lua_jobs_failed_total{job="throng"}[15m]) > 0
         labels: {severity: warning}

@@ -19,6 +19,12 @@ func printStatus(w io.Writer, c *admin.Cluster) error {
 	fmt.Fprintf(t, "slots\t%d of %d are served\n", n.Served, n.Slots)
 	fmt.Fprintf(t, "replicas\t%d of %d are present\n", n.Present, n.Wanted)
 	fmt.Fprintf(t, "sessions\t%d\n", n.Sessions)
+	if a := c.Admission; a != nil {
+		fmt.Fprintf(t, "game\t%s\n", closureText(a))
+		if a.MinimumVersion != "" {
+			fmt.Fprintf(t, "minimum version\t%s; older builds are refused\n", a.MinimumVersion)
+		}
+	}
 	fmt.Fprintf(t, "database\t%s\n", databaseText(c))
 	fmt.Fprintf(t, "feature level\t%d\n", c.Level)
 	fmt.Fprintf(t, "reported by\tnode %d\n", c.Asked)
@@ -29,6 +35,22 @@ func printStatus(w io.Writer, c *admin.Cluster) error {
 		fmt.Fprintf(w, "\n%s: %s\n  %s\n", strings.ToUpper(string(p.Status)), p.Text, p.Do)
 	}
 	return nil
+}
+
+// closureText describes the current or planned closure for the status table.
+func closureText(a *admin.Admission) string {
+	starts := a.Starts.Format(time.RFC3339)
+	switch {
+	case a.Starts.IsZero():
+		return "open"
+	case !a.Closed:
+		return "open; closes for maintenance at " + starts
+	case a.Ends.IsZero():
+		return "CLOSED since " + starts
+	case a.Overdue:
+		return "CLOSED since " + starts + "; OVERDUE since " + a.Ends.Format(time.RFC3339)
+	}
+	return "CLOSED since " + starts + "; expected to open at " + a.Ends.Format(time.RFC3339)
 }
 
 // databaseText describes the database's availability for the status table.

@@ -112,6 +112,7 @@ func restore(cmd *cobra.Command, file, dataDir, output string) error {
 		return err
 	}
 	fmt.Fprintf(cmd.ErrOrStderr(), "\nStart the node with 'throng serve --data-dir %s'.\n"+
+		"The game is open or closed as it was in the backup; add --closed to keep players out.\n"+
 		"For a cluster or a database, see 'throng restore --help'.\n%s", dataDir, keyAdvice(keys))
 	return nil
 }

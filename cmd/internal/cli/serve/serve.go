@@ -96,7 +96,7 @@ func WithTransport(t netio.Transport) *cobra.Command { return newServe(nil, t) }
 func newServe(init golang.InitModule, t netio.Transport) *cobra.Command {
 	var flags *config.Flags
 	var restore restoreFlags
-	var watch, link bool
+	var watch, link, closed bool
 	var faults string
 	cmd := &cobra.Command{
 		Use:     "serve",
@@ -108,7 +108,7 @@ func newServe(init golang.InitModule, t netio.Transport) *cobra.Command {
 			if !cmd.Flags().Changed("console-link") {
 				link = watch
 			}
-			o := node.Options{Version: cmd.Root().Version, Transport: t}
+			o := node.Options{Version: cmd.Root().Version, Transport: t, Closed: closed}
 			if faults != "" {
 				o.Faults = node.WatchFaults(cmd.Context(), faults)
 			}
@@ -131,6 +131,8 @@ func newServe(init golang.InitModule, t netio.Transport) *cobra.Command {
 	cmd.Flags().IntVar(&restore.nodes, "restore-nodes", 1,
 		"with --restore or after 'throng restore', wait for this `number` of nodes, which each "+
 			"load only their share")
+	cmd.Flags().BoolVar(&closed, "closed", false,
+		"close the game to players on all nodes, until 'throng admin maintenance open'")
 	cmd.Flags().StringVar(&faults, "test-faults", "", "`file` with faults to inject, for tests")
 	cmd.Flag("test-faults").Hidden = true
 	return cmd
@@ -219,6 +221,7 @@ func serveOnce(
 		}
 		return err
 	}
+	o.Closed = false // a restart within this process must not close the game again
 	defer datadir.WritePID(o.Logs.Logger, o.Config.Node.DataDir)()
 	ready := "ready client=" + n.ClientAddr()
 	if addr := n.HTTPAddr(); addr != "" {
