@@ -76,14 +76,24 @@ test("an operator announces a maintenance, and cancels it", async ({ page, open 
   await page.getByRole("button", { name: "Close the game" }).click();
   await page.getByLabel("Message").fill("<b>Back soon</b>");
   await page.getByLabel(/^Start/).fill(new Date(Date.now() + 2 * 86_400_000).toISOString().slice(0, 16));
+  await page.getByLabel(/^Grace time/).fill("40");
   await submit(page);
   await expect(page.getByText("<b>Back soon</b>")).toBeVisible();
   await page.getByRole("button", { name: "Change the closure" }).click();
   await expect(page.getByLabel(/^Start/)).not.toHaveValue("");
   await submit(page);
+  await expect(page.getByText("40 s")).toBeVisible();
   await page.getByRole("button", { name: "Open the game" }).click();
   await submit(page);
   await expect(page.getByText("The game is open")).toBeVisible();
   await open("/modules?tab=versions");
   await expect(page.getByRole("table", { name: "Versions" })).toContainText("active");
+});
+
+test("every page says that the game is closed", async ({ page, open }) => {
+  await page.route("**/admin/maintenance", (route) =>
+    route.fulfill({ json: { state: "closed", ends: "2020-01-01T00:00:00Z", testers: [], behind: [] } }),
+  );
+  await open("/modules");
+  await expect(page.getByText(/Players are refused until.*overdue/)).toBeVisible();
 });

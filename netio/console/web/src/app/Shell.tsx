@@ -16,6 +16,7 @@ import { Dialogs } from "../ui/dialog";
 import { AccountMenu } from "./AccountMenu";
 import { Boundary } from "./Boundary";
 import { Brand } from "./Brand";
+import { ClosedBanner } from "./ClosedBanner";
 import { Jump } from "./Jump";
 import { navigation, pages } from "./pages";
 
@@ -66,6 +67,7 @@ export function Shell() {
         </Group>
       </AppShell.Header>
       <AppShell.Main tabIndex={-1}>
+        <ClosedBanner />
         <Dialogs>
           <Boundary key={pathname}>
             <Routes>

@@ -29,6 +29,7 @@ function MaintenancePage() {
                   Message: m.message,
                   Starts: <Time value={m.starts} />,
                   "Expected end": <Time value={m.ends} />,
+                  "Grace time for matches": m.grace_seconds !== undefined && `${m.grace_seconds} s`,
                   Testers: (
                     <Group>
                       {m.testers.map((id) => (
@@ -50,7 +51,7 @@ function MaintenancePage() {
   );
 }
 
-function Switch({ state, message, starts, ends, testers }: Maintenance) {
+function Switch({ state, message, starts, ends, grace_seconds, testers }: Maintenance) {
   return (
     <>
       <Action
@@ -62,6 +63,7 @@ function Switch({ state, message, starts, ends, testers }: Maintenance) {
           message: field.text("Message", { initial: message }),
           starts: field.time("Start (by default after the matches' grace time)", { initial: starts }),
           ends: field.time("Expected end", { initial: ends }),
+          grace: field.integer("Grace time for matches, in seconds", { initial: grace_seconds, min: 0, max: 86_400 }),
           testers: field.multiline("Testers, one username or id on each line", { initial: testers.join("\n") }),
         }}
         run={(v) =>
@@ -69,11 +71,23 @@ function Switch({ state, message, starts, ends, testers }: Maintenance) {
             message: v.message,
             starts: v.starts || undefined,
             ends: v.ends || undefined,
+            grace_seconds: v.grace ? Number(v.grace) : undefined,
             testers: v.testers.split("\n").flatMap((line) => line.trim() || []),
           })
         }
         done="The players are being told"
       />
+      {state === "closing" && (
+        <Action
+          label="Close now"
+          icon={DoorClosed}
+          right={api.maintenanceClose.scope}
+          danger="This replaces the planned closure. After the grace time, players are disconnected."
+          fields={{ message: field.text("Message") }}
+          run={(v) => api.maintenanceClose(v)}
+          done="The players are being told"
+        />
+      )}
       {state !== "open" && (
         <Action
           label="Open the game"

@@ -12,6 +12,7 @@ const shardColors = ["#7869ec", "#1fb8a0", "#3f9cf0", "#f0a13a", "#e667a8", "#8f
 export const shardColor = (shard: number) => shardColors[shard % shardColors.length];
 
 export function Health({ cluster }: { cluster: Cluster }) {
+  if (cluster.status === "ok" && cluster.admission?.closed) return <Badge color="orange">Closed to players</Badge>;
   if (cluster.status === "ok") return <Badge color="teal">Healthy</Badge>;
   return cluster.status === "critical" ? <Badge color="red">Critical</Badge> : <Badge color="orange">Degraded</Badge>;
 }
