@@ -28,7 +28,7 @@ func (b *Backups) keys() []Key {
 		value: span(&b.Interval, time.Hour, time.Second, 31*24*time.Hour, ""),
 	}, {
 		Name:  "backups_kept",
-		Doc:   "`number` of scheduled backups to keep",
+		Doc:   "`number` of scheduled backups to keep; unless it is set, 8 daily ones stay too",
 		value: whole(&b.Kept, 24, 1, 10_000, ""),
 	}, {
 		Name:  "backup_records",

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/durable/backup"
 	"github.com/thronggrid/throng/durable/backup/schedule"
 	"github.com/thronggrid/throng/durable/backup/store"
@@ -14,6 +15,10 @@ import (
 	"github.com/thronggrid/throng/shard/cluster"
 	"github.com/thronggrid/throng/shard/host"
 )
+
+// dailyBackups is how many daily backups are kept unless backups_kept is set. With today's, they
+// reach back as far as the record of the modules' writes.
+const dailyBackups = 8
 
 // firstListTimeout is how long the start waits for backup_url, so that the first scrape has the age
 // of the last backup. A store that is down must not keep the game down.
@@ -33,9 +38,13 @@ func (n *Node) openBackups(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	days := 0
+	if n.config.Origin("backups_kept").Source == config.FromDefault {
+		days = dailyBackups
+	}
 	n.backups = schedule.New(schedule.Options{
 		Store: to, Cluster: n.core.Topology.Topology().Cluster, Interval: c.Interval, Kept: c.Kept,
-		Clock: n.clock, Logger: n.log,
+		Days: days, Clock: n.clock, Logger: n.log,
 		// Only the first node of a cluster can have been started empty by mistake.
 		Inherits: restoredAt != 0 || n.core.Cluster.Number() != 1,
 		Leads:    func() bool { return n.core.Cluster.Leads() && !n.stopping.Load() },

@@ -41,7 +41,7 @@ const (
 
 var errDeposed = errors.New("this node no longer leads the cluster")
 
-// Options configures New. All fields except Inherits are required.
+// Options configures New. All fields except Inherits and Days are required.
 type Options struct {
 	// Inherits is set if backups of another cluster are to be expected, as after a restore.
 	Inherits bool
@@ -50,8 +50,10 @@ type Options struct {
 	Cluster  grid.ID
 	Interval time.Duration // at least a second
 	Kept     int           // at least 1
-	Clock    clock.Clock
-	Logger   *slog.Logger
+	// Days is the number of days, including today, whose first backup is kept too. It may be 0.
+	Days   int
+	Clock  clock.Clock
+	Logger *slog.Logger
 
 	Leads  func() bool // reports whether this node is responsible for the backups
 	Write  func(context.Context, io.Writer) error
@@ -189,12 +191,15 @@ func (s *Scheduler) Refresh(ctx context.Context) (own []store.Entry, err error) 
 	return own, nil
 }
 
-// prune removes the unfinished backups, and the finished ones beyond the number to keep.
+// prune removes the unfinished backups, and the finished ones that are not to be kept.
 func (s *Scheduler) prune(ctx context.Context, own []store.Entry) (err error) {
 	kept, retained := 0, 0
+	daily := s.daily(own)
 	for _, e := range own {
 		if !e.Unfinished && kept < s.o.Kept {
 			kept++
+		} else if daily[e.Name] {
+			continue
 		} else if failed := s.o.Store.Remove(ctx, e); errors.Is(failed, store.ErrRetained) {
 			retained++
 		} else {
@@ -206,6 +211,23 @@ func (s *Scheduler) prune(ctx context.Context, own []store.Entry) (err error) {
 	}
 	s.retained = retained
 	return err
+}
+
+// daily returns the names of the first finished backup of each of the latest Days days, in UTC,
+// that have one. Days without a backup do not count, so that an outage does not use them up.
+func (s *Scheduler) daily(own []store.Entry) map[string]bool {
+	first := map[string]string{} // by date
+	for _, e := range own {      // newest first
+		date := e.Taken.UTC().Format(time.DateOnly)
+		if !e.Unfinished && (first[date] != "" || len(first) < s.o.Days) {
+			first[date] = e.Name
+		}
+	}
+	names := map[string]bool{}
+	for _, name := range first {
+		names[name] = true
+	}
+	return names
 }
 
 // take saves one backup. It gives up if another node may have become responsible for it.

@@ -26,6 +26,7 @@ type world struct {
 	dir      string
 	began    time.Time
 	restored bool
+	days     int
 	leader   atomic.Int32
 	writes   atomic.Int32
 	hang     atomic.Bool // writing a backup never finishes
@@ -61,8 +62,8 @@ func (w *world) start(cluster byte, node int32) (s *Scheduler, stop func()) {
 		w.Fatal(err)
 	}
 	s = New(Options{Store: to, Cluster: grid.ID{cluster}, Interval: time.Hour, Kept: 2, Clock: clock.Real(),
-		Inherits: w.restored,
-		Logger:   slog.New(slog.NewTextHandler(w, nil)), Leads: func() bool { return w.leader.Load() == node },
+		Inherits: w.restored, Days: w.days,
+		Logger: slog.New(slog.NewTextHandler(w, nil)), Leads: func() bool { return w.leader.Load() == node },
 		Write: func(ctx context.Context, to io.Writer) error {
 			w.writes.Add(1)
 			_, err := io.WriteString(to, "data")
@@ -222,5 +223,15 @@ func TestAbandonsRunningBackup(t *testing.T) {
 		if took := time.Since(w.began); took != 2*time.Minute || w.writes.Load() != 2 || s.Stats().Failures != 0 {
 			t.Errorf("stopped at %v after %d attempts, with %+v", took, w.writes.Load(), s.Stats())
 		}
+	})
+}
+
+func TestDailyBackupsStay(t *testing.T) {
+	simulate(t, func(w *world) {
+		w.days = 3
+		w.start(1, 0) // at midnight
+		w.until(77*time.Hour + time.Minute)
+		w.wantFiles(w.name(1, 24*time.Hour), w.name(1, 48*time.Hour), w.name(1, 72*time.Hour),
+			w.name(1, 76*time.Hour), w.name(1, 77*time.Hour))
 	})
 }
