@@ -58,3 +58,6 @@ func ReplyTo[Q grid.Request, R any](op grid.Operation[Q, R], reply []byte) (R, e
 	in := pack.NewCursor(reply)
 	return op.Decode(&in)
 }
+
+// Request returns the request of the write.
+func (p Part) Request() grid.Request { return p.request }

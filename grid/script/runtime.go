@@ -12,6 +12,7 @@ import (
 	"github.com/thronggrid/throng/grid/script/callback"
 	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/script/nk"
+	"github.com/thronggrid/throng/grid/touch"
 )
 
 // Runtime calls the functions of one version of the modules. It is safe for concurrent use.
@@ -64,6 +65,7 @@ type Node struct {
 	Logins   nk.Logins
 	Gateways grid.Gateways
 	Stores   purchase.Stores // may be nil
+	Touches  *touch.Recorder // may be nil
 	// Starting is an optional callback that runs just before the modules' top-level code. From then
 	// on, Runtime.OpenMatch may be called.
 	Starting func()
@@ -78,6 +80,7 @@ func (r *Runtime) Start(n Node) error {
 	}
 	r.services.Logins, r.services.Gateways = n.Logins, n.Gateways
 	r.services.Stores = n.Stores
+	r.services.Touches = n.Touches
 	if n.Starting != nil {
 		n.Starting()
 	}

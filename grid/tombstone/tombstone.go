@@ -175,3 +175,15 @@ func Write(ctx context.Context, s *grid.Services, user grid.ID) error {
 	}
 	return Edit(ctx, s.Records, user, func(stored *Tombstone) { *stored = t })
 }
+
+// PlanDeleted declares the read that Deleted makes.
+func PlanDeleted(p *record.Plan, user grid.ID) { p.Get(tombstones, record.UUID(user)) }
+
+// Deleted returns when a user was last deleted, in Unix microseconds, or 0 without a tombstone.
+func Deleted(r record.Reader, user grid.ID) (int64, error) {
+	row, err := r.Get(tombstones, record.UUID(user))
+	if err != nil || row == nil {
+		return 0, err
+	}
+	return row.Columns[0].Int() - KeptFor.Microseconds(), nil
+}

@@ -39,6 +39,7 @@ import (
 	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/grid/storage"
 	"github.com/thronggrid/throng/grid/tombstone"
+	"github.com/thronggrid/throng/grid/touch"
 	"github.com/thronggrid/throng/grid/tournament"
 	"github.com/thronggrid/throng/grid/turn"
 	"github.com/thronggrid/throng/grid/wallet"
@@ -84,4 +85,5 @@ var All = []grid.Feature{
 	maintenance.Feature,
 	retention.Feature,
 	lobby.Feature,
+	touch.Feature,
 }

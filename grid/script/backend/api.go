@@ -13,6 +13,7 @@ import (
 	"github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/grid/script/job"
+	"github.com/thronggrid/throng/grid/touch"
 )
 
 // Node holds the node's services that an API uses.
@@ -34,6 +35,8 @@ type Node struct {
 
 	// Stores verifies receipts. If it is nil, no app store is configured.
 	Stores purchase.Stores
+	// Touches records the modules' writes. It may be nil.
+	Touches *touch.Recorder
 
 	// Senders is a semaphore for notifications to everyone that continue in the background.
 	Senders chan struct{}
@@ -76,9 +79,9 @@ type API struct {
 // NewAPI returns the API for a VM. If the VM is nil, the API is safe for concurrent use.
 func NewAPI(n *Node, vm VM) API {
 	if vm == nil {
-		return API{Client{Calls: n.Calls, Script: true}, n, noVM{}}
+		return API{Client{Calls: n.Calls, Script: true, Touches: n.Touches}, n, noVM{}}
 	}
-	return API{Client{Calls: waitingCalls{n.Calls, vm}, Script: true}, n, vm}
+	return API{Client{Calls: waitingCalls{n.Calls, vm}, Script: true, Touches: n.Touches}, n, vm}
 }
 
 // Accounts returns a client for accounts.

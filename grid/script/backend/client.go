@@ -12,7 +12,9 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/script/job"
+	"github.com/thronggrid/throng/grid/touch"
 )
 
 // Client calls operations with backend permissions.
@@ -20,6 +22,8 @@ type Client struct {
 	Calls  grid.Calls
 	Script bool // marks the calls as made by a script; see grid.Caller
 	Source grid.Source
+	// Touches, if set, records the objects and scores that are changed under a Source.
+	Touches *touch.Recorder
 }
 
 // Do calls an operation with backend permissions.
@@ -35,12 +39,24 @@ func DoAs[Q grid.Request, R any](
 ) (R, error) {
 	by.Script, by.Source = c.Script, c.Source
 	r, err := call.Do(ctx, c.Calls, by, op, q)
+	if op.Write && c.Touches != nil && mayHaveWritten(err) {
+		t := toucher{c.Touches, touch.Write{Source: c.Source}}
+		t.Period = touch.UnknownPeriod
+		if reply, scored := any(&r).(*leaderboard.WriteReply); scored && err == nil {
+			t.Period = reply.End
+		}
+		t.request(q)
+	}
 	if job.ReplyDropped(err) {
 		// The write succeeded and only its reply was lost. Report success, because an error could
 		// abort the job in the middle of a payout.
 		return r, nil
 	}
 	return r, err
+}
+
+func mayHaveWritten(err error) bool {
+	return err == nil || fault.Of(err).Unknown || job.ReplyDropped(err)
 }
 
 // withoutTables reports whether err means that the cluster has no record tables.
