@@ -41,6 +41,7 @@ import (
 	"github.com/thronggrid/throng/grid/script/deploy"
 	"github.com/thronggrid/throng/grid/script/nk"
 	"github.com/thronggrid/throng/grid/script/series"
+	"github.com/thronggrid/throng/grid/touch"
 	"github.com/thronggrid/throng/netio"
 	"github.com/thronggrid/throng/netio/admin"
 	"github.com/thronggrid/throng/netio/admin/develop"
@@ -116,6 +117,7 @@ type Node struct {
 	stores       *purchase.Stores
 	mailer       *mail.Mailer
 	tasks        grid.Tasks
+	touches      *touch.Recorder // nil without record tables
 	maintenance  maintenance.Gate
 
 	secrets     secrets

@@ -23,6 +23,7 @@ const (
 	topicLoss      = "loss"     // a message that the database has gone back in time
 	topicStopped   = "stopped"  // the jobs that a rollback has stopped
 	topicMatches   = "matches"  // the matches that run given versions of the modules
+	topicTouches   = "touches"  // how far the modules' writes are recorded
 	topicGo        = "go"       // a message for the Go module
 )
 
@@ -59,6 +60,8 @@ func (n *Node) report(topic string, request []byte) ([]byte, error) {
 		return json.Marshal(n.movesReport())
 	case topicSlots:
 		return json.Marshal(n.slotSizes())
+	case topicTouches:
+		return serveReport(request, n.touchesReport)
 	case topicLogs:
 		return serveReport(request, n.readScriptLog)
 	}

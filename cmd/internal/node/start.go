@@ -36,6 +36,7 @@ import (
 	"github.com/thronggrid/throng/grid/record/outbox"
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/series"
+	"github.com/thronggrid/throng/grid/touch"
 	"github.com/thronggrid/throng/netio"
 	"github.com/thronggrid/throng/netio/admin/develop"
 	"github.com/thronggrid/throng/netio/nakama"
@@ -235,7 +236,10 @@ func (n *Node) serveClients(ctx context.Context, s *grid.Services) (err error) {
 			return err
 		}
 	}
-	err = n.scripts.Start(ctx, n.calls, script.Node{
+	if s.Records != nil {
+		n.touches = touch.NewRecorder(s, n.core.Router.Origin())
+	}
+	err = n.scripts.Start(ctx, n.calls, script.Node{Touches: n.touches,
 		Calls: n.calls, Logins: n.api, Gateways: n.core.Forwarder, Stores: n.stores})
 	if err != nil {
 		return ModulesError{err}
@@ -262,6 +266,7 @@ func (n *Node) startBackground(s grid.Services) {
 		n.background.Go(func() { n.stores.Run(ctx) })
 		n.background.Go(func() { n.mailer.Run(ctx) })
 		n.background.Go(func() { n.expireRows(ctx, s.Records) })
+		n.background.Go(func() { n.touches.Run(ctx, n.log) })
 	}
 	for _, t := range n.tasks {
 		if t.Run != nil {

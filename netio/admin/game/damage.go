@@ -31,7 +31,7 @@ var (
 		Doc:     "Reverse a function's wallet changes", Scope: route.WalletsWrite, Changes: true,
 		Slow: true}, reverseLedger)
 	RestoreObjects = route.New(route.Spec{Name: "storage.restore",
-		Pattern: "POST /admin/storage/restore", Doc: "Replace collections with those in a backup",
+		Pattern: "POST /admin/storage/restore", Doc: "Replace objects with those in a backup",
 		Scope: route.StorageWrite, Changes: true, Slow: true, BodyBytes: 64 << 20}, restoreObjects)
 
 	damageRoutes = route.List(FindLedgerWrites, FindObjectWrites, ResolvePlayers, ReverseLedger,

@@ -192,21 +192,27 @@ func setScore(c *route.Call, q *SetScoreRequest) (done route.Empty, _ error) {
 		q.Period != nil && *q.Period != b.Current.End {
 		return done, err
 	}
+	return done, addScore(c, &b, &leaderboard.WriteRequest{Board: q.Board, Owner: grid.ID(q.Owner),
+		Score: score, Subscore: *cmp.Or(subscore, new(int64)), Metadata: q.Metadata})
+}
+
+// addScore sets a score in the current period of board b, whatever the board's operator.
+func addScore(c *route.Call, b *Board, r *leaderboard.WriteRequest) error {
 	write := leaderboard.Write
 	if b.Tournament != nil {
 		write = leaderboard.Attempt
-		join := leaderboard.JoinRequest{Board: q.Board, Owner: grid.ID(q.Owner)}
+		join := leaderboard.JoinRequest{Board: r.Board, Owner: r.Owner}
 		if b.Status != "open" {
-			return done, fault.New(fault.FailedPrecondition,
+			return fault.New(fault.FailedPrecondition,
 				"a score can be added only while the tournament is open")
 		} else if _, err := route.Do(c, leaderboard.Join, &join); err != nil {
-			return done, err
+			return err
 		}
 	}
-	_, err = route.Do(c, write, &leaderboard.WriteRequest{Board: q.Board, Owner: grid.ID(q.Owner),
-		Score: score, Subscore: *cmp.Or(subscore, new(int64)), Metadata: q.Metadata,
-		Override: true, Operator: leaderboard.Set})
-	return done, err
+	r.Override = true
+	r.Operator = leaderboard.Set
+	_, err := route.Do(c, write, r)
+	return err
 }
 
 func removeScore(c *route.Call, q *ScoreRequest) (route.Empty, error) {

@@ -114,6 +114,7 @@ func TestEveryActionIsInTheHistory(t *testing.T) {
 		}
 	}
 	covered = append(covered, "wallet.reverse", "storage.restore") // TestBadDeployRunbook checks these
+	covered = append(covered, "score.restore")                     // TestRestoreOnlyTouched checks this
 	for _, r := range game.Routes {
 		if (r.Changes || r.Export || r.Method() != http.MethodGet) && !slices.Contains(covered, r.Name) {
 			t.Errorf("add %s to staffActions, or to impersonal", r.Name)
