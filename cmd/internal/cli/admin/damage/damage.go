@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -25,9 +24,10 @@ import (
 	"github.com/thronggrid/throng/netio/admin/route"
 )
 
-const listHelp = `Count the ledger entries and objects that match, by function and version.
+const listHelp = `Count the ledger entries, objects and scores that match, by function and version.
 
-An object is found only by its last write. The command reads both tables whole.
+Server code's writes and deletions are recorded for a week. The command warns if
+that record has a gap; an object is then found only by its last write.
 With --out, it also writes the players to a file for 'throng admin damage
 restore' or 'throng admin gift send'.`
 
@@ -80,28 +80,45 @@ func readPlayers(cmd *cobra.Command, t *adminclient.Client, path string) ([]rout
 	return r.Users, err
 }
 
-// source sums up one function's writes to a collection, or to wallets.
+// source sums up one function's writes to a collection, a board, or wallets.
 type source struct {
 	Function   string     `json:"function"`
 	Version    int        `json:"version"`
 	Collection string     `json:"collection,omitempty"`
+	Board      string     `json:"board,omitempty"`
 	Writes     int        `json:"writes"`
 	Users      []route.ID `json:"user_ids"`
 }
 
+// target returns a cell that names what was written.
+func (s *source) target() string {
+	if s.Board != "" {
+		return "(board) " + cli.Cell(s.Board)
+	}
+	return cli.Cell(cmp.Or(s.Collection, "(wallets)"))
+}
+
+func warn(cmd *cobra.Command, sentences []string) {
+	for _, text := range sentences {
+		fmt.Fprintln(cmd.ErrOrStderr(), "warning:", text)
+	}
+}
+
 func newList() *cobra.Command {
-	var filter game.WriteFilter
+	var filter filterFlags
 	cmd := &cobra.Command{Use: "list", Short: "Find the affected players", Long: listHelp,
 		Example: "  throng admin damage list --version 7\n" +
 			"  throng admin damage list --function daily --from 2h --out players.csv"}
-	addFilter(cmd.Flags(), &filter)
+	filter.add(cmd.Flags())
 	out := cmd.Flags().String("out", "", "`file` for the players' ids, which must not exist")
 	return adminclient.NewCommand(cmd,
 		func(cmd *cobra.Command, t *adminclient.Client, _ []string) ([]*source, error) {
-			if filter == (game.WriteFilter{}) {
+			filters := filter.filters()
+			if len(filters) == 0 {
 				return nil, exit.Usagef("give at least one of --function, --version and --from")
 			}
-			all, err := list(cmd.Context(), t, filter)
+			all, gaps, err := list(cmd.Context(), t, filters)
+			warn(cmd, gaps)
 			if err == nil && len(all) == 0 {
 				fmt.Fprintln(cmd.ErrOrStderr(), "nothing matches")
 			} else if err == nil && *out != "" {
@@ -112,32 +129,28 @@ func newList() *cobra.Command {
 			fmt.Fprintln(w, "function\tversion\twrote to\twrites\tplayers")
 			for _, s := range all {
 				fmt.Fprintf(w, "%s\t%d\t%s\t%d\t%d\n", cli.Dash(cli.Cell(s.Function)), s.Version,
-					cli.Cell(cmp.Or(s.Collection, "(wallets)")), s.Writes, len(s.Users))
+					s.target(), s.Writes, len(s.Users))
 			}
 		})
 }
 
-func list(ctx context.Context, t *adminclient.Client, f game.WriteFilter) ([]*source, error) {
-	all, known := []*source{}, map[game.FoundWrite]*source{}
-	for _, in := range []search{game.FindLedgerWrites, game.FindObjectWrites} {
-		if err := find(ctx, t, in, f, func(w game.FoundWrite) {
-			key := game.FoundWrite{Function: w.Function, Version: w.Version,
-				Collection: w.Collection}
-			if known[key] == nil {
-				known[key] = &source{Function: w.Function, Version: w.Version,
-					Collection: w.Collection}
-				all = append(all, known[key])
+// list returns the sources that match any of the filters, and sentences about the record's gaps.
+func list(
+	ctx context.Context, t *adminclient.Client, filters []game.WriteFilter,
+) ([]*source, []string, error) {
+	all := tally{}
+	for _, f := range filters {
+		for _, in := range []search{game.FindLedgerWrites, game.FindObjectWrites} {
+			if err := find(ctx, t, in, f, func(w game.FoundWrite) {
+				all.add(sourceKey{w.Function, w.Version, w.Collection, ""}, w.User, w.Count)
+			}); err != nil {
+				return nil, nil, err
 			}
-			known[key].Writes += w.Count
-			known[key].Users = appendNew(known[key].Users, w.User)
-		}); err != nil {
-			return nil, err
 		}
 	}
-	slices.SortStableFunc(all, func(a, b *source) int {
-		return cmp.Or(cmp.Compare(a.Function, b.Function), a.Version-b.Version)
-	})
-	return all, nil
+	found, err := findTouched(ctx, t, filters...)
+	all.include(tallyOf(found.touches))
+	return all.sources(), found.gaps, err
 }
 
 // appendNew adds a user to a sorted list, unless the user is its last.

@@ -1,181 +1,255 @@
 package damage
 
 import (
-	"bytes"
-	"cmp"
-	"context"
 	"errors"
 	"fmt"
-	"io"
+	"os"
 	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
+	"golang.org/x/term"
 
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
 	backups "github.com/thronggrid/throng/cmd/internal/cli/backup"
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
 	"github.com/thronggrid/throng/cmd/internal/cli/progress"
-	"github.com/thronggrid/throng/cmd/internal/datadir"
 	"github.com/thronggrid/throng/durable/backup"
-	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/account"
-	"github.com/thronggrid/throng/grid/core/slot"
-	"github.com/thronggrid/throng/grid/record"
-	"github.com/thronggrid/throng/grid/storage"
 	"github.com/thronggrid/throng/netio/admin/game"
 	"github.com/thronggrid/throng/netio/admin/route"
-	"github.com/thronggrid/throng/shard/host"
 )
 
-const restoreHelp = `Return some collections of some players to a backup's state, while the game
-runs. Objects that the backup lacks are deleted. Wallets, bans and everything
-else stay. Players who were deleted or created since the backup are skipped.
+const restoreHelp = `Return the objects that some code has written or deleted to a backup's state,
+while the game runs. Select the code as for 'list'. --players and --collection
+narrow that. --board restores a board's touched scores, and then objects only if
+you also give --collection.
 
-BACKUP is a file or an s3:// URL that 'throng backup list' prints. It is read on
-this machine, and must have records. The command can be repeated.`
+With only --players and --collection, the players' whole collections return.
+
+Objects and scores that the backup does not have are deleted. Objects that a
+purchase has granted since the backup stay, and later purchases are listed.
+Players who were deleted or created since the backup are skipped.
+
+BACKUP is a file or an s3:// URL that 'throng backup list' prints, from before
+the damage. Given a backup_url, the command chooses the last such backup. It is
+read on this machine, and must have records. The command can be repeated.`
+
+// restorer holds the flags of "restore", and what they select.
+type restorer struct {
+	filter      filterFlags
+	players     string
+	collections []string
+	boards      []string
+	yes         bool
+	request     game.RestoreRequest // without players
+
+	cmd     *cobra.Command
+	node    *adminclient.Client
+	whole   []route.ID        // the players whose whole collections are restored
+	touches []game.FoundTouch // otherwise, what is restored
+	began   time.Time         // when the damage began, or zero if that is unknown
+}
 
 func newRestore() *cobra.Command {
 	var r restorer
-	cmd := &cobra.Command{Use: "restore BACKUP", Short: "Restore players' objects from a backup",
-		Long: restoreHelp, Args: cli.OneFile, Example: "  throng admin damage restore " +
-			"before.throng --players players.csv --collection saves --dry-run"}
+	cmd := &cobra.Command{Use: "restore BACKUP", Short: "Restore objects and scores from a backup",
+		Long: restoreHelp, Args: cli.OneFile,
+		Example: "  throng admin damage restore s3://my-bucket/game --version 7 --dry-run\n" +
+			"  throng admin damage restore before.throng --version 7 --board weekly\n" +
+			"  throng admin damage restore before.throng --players players.csv --collection saves"}
 	f := cmd.Flags()
-	players := f.String("players", "", "text or CSV `file` of players, as for a gift")
-	f.StringArrayVar(&r.batch.Collections, "collection", nil,
-		"a collection's `name`; may be repeated")
-	f.BoolVar(&r.batch.Preview, "dry-run", false, "only show the changes")
-	return adminclient.NewCommand(cmd,
-		func(cmd *cobra.Command, t *adminclient.Client, a []string) (game.RestoredPlayers, error) {
-			if *players == "" || len(r.batch.Collections) == 0 {
-				return r.done, exit.Usagef("give --players and --collection")
-			}
-			users, err := readPlayers(cmd, t, *players)
-			if err != nil {
-				return r.done, err
-			}
-			for _, user := range users {
-				r.waiting = append(r.waiting, game.SavedPlayer{User: user})
-			}
-			slices.SortFunc(r.waiting, func(a, b game.SavedPlayer) int {
-				return compare(a, b.User)
-			})
-			r.ctx, r.node = cmd.Context(), t
-			bar := progress.New(cmd.ErrOrStderr(), "reading the backup")
-			defer bar.Clear()
-			_, err = backups.OpenSource(cmd, a[0], bar, r.read)
-			return r.done, err
-		}, r.print)
+	r.filter.add(f)
+	f.StringVar(&r.players, "players", "", "text or CSV `file` of players, as for a gift")
+	f.StringArrayVar(&r.collections, "collection", nil, "a collection's `name`; may be repeated")
+	f.StringArrayVar(&r.boards, "board", nil, "a board's `name`; may be repeated")
+	f.BoolVar(&r.request.OverwritePurchases, "overwrite-purchases", false,
+		"also restore the objects that a later purchase has granted")
+	f.BoolVar(&r.request.Preview, "dry-run", false, "only show the changes")
+	f.BoolVar(&r.yes, "yes", false, "do not ask for confirmation")
+	return adminclient.NewCommand(cmd, r.run, r.print)
 }
 
-func (r *restorer) print(w io.Writer, done game.RestoredPlayers) {
-	fmt.Fprintf(w, "the backup is from %s\nplayer\twritten\tdeleted\tskipped\n",
-		r.batch.Backup.Format(time.RFC3339))
-	changed := 0
-	for _, p := range done.Players {
-		changed += min(p.Written+p.Deleted, 1)
-		fmt.Fprintf(w, "%s\t%d\t%d\t%s\n", grid.ID(p.User), p.Written, p.Deleted,
-			cli.Dash(cli.Cell(p.Skipped)))
+func (r *restorer) run(
+	cmd *cobra.Command, t *adminclient.Client, args []string,
+) (none game.RestoredPlayers, err error) {
+	r.cmd = cmd
+	r.node = t
+	if filters := r.filter.filters(); len(filters) > 0 {
+		err = r.selectTouches(filters)
+	} else {
+		err = r.selectCollections()
 	}
-	printTotal(w, r.batch.Preview, changed)
+	if err != nil {
+		return none, err
+	}
+	source, err := chooseBackup(cmd.Context(), args[0], r.began)
+	if err != nil {
+		return none, err
+	} else if source != args[0] {
+		fmt.Fprintf(cmd.ErrOrStderr(), "using %s, the last backup before the damage\n", source)
+	}
+	if err := r.confirm(source); err != nil {
+		return none, err
+	}
+	return r.restore(source)
 }
 
-// restorer reads a backup once, and holds only one batch of players' objects at a time.
-type restorer struct {
-	ctx     context.Context
-	node    *adminclient.Client
-	waiting []game.SavedPlayer // in the order of the backup's rows
-	batch   game.RestoreRequest
-	bytes   int
-	done    game.RestoredPlayers
+func (r *restorer) selectCollections() (err error) {
+	if r.players == "" || len(r.collections) == 0 || len(r.boards) > 0 {
+		return exit.Usagef("give --version, --function or --from; or only --players and --collection")
+	}
+	r.request.Collections = r.collections
+	r.whole, err = readPlayers(r.cmd, r.node, r.players)
+	if err == nil { // this stores the latest grants of purchases, so that their objects are kept
+		_, err = findTouched(r.cmd.Context(), r.node)
+	}
+	return err
 }
 
-const batchBytes = 4 << 20
-
-func compare(p game.SavedPlayer, user route.ID) int { return bytes.Compare(p.User[:], user[:]) }
-
-func (r *restorer) read(from *backup.Reader) (err error) {
-	r.batch.Backup = time.UnixMicro(from.Made()).UTC()
-	if err := cmp.Or(from.Next(), checkRecords(from)); err != nil {
+func (r *restorer) selectTouches(filters []game.WriteFilter) error {
+	found, err := findTouched(r.cmd.Context(), r.node, filters...)
+	if err != nil {
 		return err
+	} else if found.missing {
+		return fmt.Errorf("%w; until then, use only --players and --collection", errNoRecord)
 	}
-	for err = from.Next(); err == nil && from.Part().Kind != backup.KindRecords; err = from.Next() {
-		if from.Part().Kind != backup.KindShard {
-			continue
-		}
-		if _, err := datadir.Scratch().ReadDigest(from, r.findAccounts); err != nil {
-			return err
-		}
-	}
+	warn(r.cmd, found.gaps)
+	all, err := r.ofPlayers(found.touches)
 	if err != nil {
 		return err
 	}
-	found := false
-	_, _, err = from.ReadRows(func(t *record.Table) error {
-		found = found || t.Name == storage.Objects.Name
-		return nil
-	}, r.row)
-	if err == nil && !found {
-		err = errNoRecords
-	}
-	for err == nil && len(r.waiting) > 0 {
-		err = r.finishPlayer()
-	}
-	return err
-}
-
-var errNoRecords = errors.New("the backup has no records: use a scheduled one with " +
-	"backup_records, or one from 'throng backup --with-records'")
-
-// checkRecords refuses a backup whose tables are empty because the records were in a database.
-func checkRecords(from *backup.Reader) error {
-	n, err := from.Node()
-	has := func(key string) bool {
-		return slices.ContainsFunc(n.Settings, func(s backup.Setting) bool { return s.Key == key })
-	}
-	if has(host.DatabaseSetting) && !has(host.RecordsSetting) {
-		return errNoRecords
-	}
-	return err
-}
-
-func (r *restorer) findAccounts(_ int, s *slot.Slot) {
-	s.State(&account.Feature).(*account.Accounts).Export(func(x *account.Account) {
-		if i, listed := slices.BinarySearchFunc(r.waiting, route.ID(x.User), compare); listed {
-			r.waiting[i].Created = time.UnixMicro(x.CreatedMicros())
-		}
-	}, func(grid.ID) {})
-}
-
-func (r *restorer) row(t *record.Table, row *record.Row) error {
-	for t.Name == storage.Objects.Name && len(r.waiting) > 0 {
-		p := &r.waiting[0]
-		if order := compare(*p, route.ID(row.Key[0].UUID())); order < 0 {
-			if err := r.finishPlayer(); err != nil {
-				return err
-			}
-			continue
-		} else if order > 0 || !slices.Contains(r.batch.Collections, row.Key[1].Text()) {
-			break
-		}
-		o, err := storage.Exported(row)
-		p.Objects = append(p.Objects, game.SavedObject{Collection: o.Collection, Key: o.Key,
-			Value: []byte(o.Value), Read: int(o.Read), Write: int(o.Write)})
-		r.bytes += row.Bytes()
+	r.touches = slices.DeleteFunc(slices.Clone(all), func(w game.FoundTouch) bool {
+		return !r.selects(&w)
+	})
+	warn(r.cmd, r.otherBoards(all))
+	warn(r.cmd, ownerless(r.touches))
+	if err := r.checkNames(); err != nil {
 		return err
+	}
+	r.touches = slices.DeleteFunc(r.touches, isOwnerless)
+	r.began = found.doubt
+	for _, w := range r.touches {
+		r.began = earlier(r.began, w.First)
 	}
 	return nil
 }
 
-// finishPlayer adds the first waiting player to the batch, and sends a full or last batch.
-func (r *restorer) finishPlayer() error {
-	r.batch.Players = append(r.batch.Players, r.waiting[0])
-	r.waiting[0], r.waiting = game.SavedPlayer{}, r.waiting[1:]
-	if len(r.waiting) > 0 && len(r.batch.Players) < route.PageMax && r.bytes < batchBytes {
+// ofPlayers applies --players, if it is given.
+func (r *restorer) ofPlayers(all []game.FoundTouch) ([]game.FoundTouch, error) {
+	if r.players == "" {
+		return all, nil
+	}
+	users, err := readPlayers(r.cmd, r.node, r.players)
+	listed := map[route.ID]bool{}
+	for _, user := range users {
+		listed[user] = true
+	}
+	return slices.DeleteFunc(all, func(w game.FoundTouch) bool { return !listed[w.User] }), err
+}
+
+func (r *restorer) selects(w *game.FoundTouch) bool {
+	if w.Board != "" {
+		return slices.Contains(r.boards, w.Board)
+	}
+	return len(r.collections)+len(r.boards) == 0 || slices.Contains(r.collections, w.Collection)
+}
+
+// otherBoards returns a sentence about the damaged boards that are not being restored, if any.
+func (r *restorer) otherBoards(all []game.FoundTouch) []string {
+	var names []string
+	for _, w := range all {
+		if w.Board != "" && w.Backup.IsZero() && !r.selects(&w) {
+			names = append(names, cli.Cell(w.Board))
+		}
+	}
+	if len(names) == 0 {
 		return nil
 	}
-	reply, err := adminclient.Resend(r.ctx, r.node, game.RestoreObjects, &r.batch)
-	r.done.Players, r.batch.Players, r.bytes = append(r.done.Players, reply.Players...), nil, 0
-	return unfinished(err)
+	slices.Sort(names)
+	return []string{"the code has also changed scores, which --board restores: " +
+		some(slices.Compact(names))}
+}
+
+// checkNames refuses flags that select nothing, because they are probably mistyped.
+func (r *restorer) checkNames() error {
+	const hint = ": see 'throng admin damage list'"
+	found := map[game.TouchTarget]bool{}
+	for _, w := range r.touches {
+		found[game.TouchTarget{Collection: w.Collection, Board: w.Board}] = true
+	}
+	for _, name := range r.collections {
+		if !found[game.TouchTarget{Collection: name}] {
+			return fmt.Errorf("no matching write to the collection %q is recorded"+hint, name)
+		}
+	}
+	for _, name := range r.boards {
+		if !found[game.TouchTarget{Board: name}] {
+			return fmt.Errorf("no matching write to the board %q is recorded"+hint, name)
+		}
+	}
+	if len(found) == 0 {
+		return errors.New("no matching write to an object is recorded" + hint)
+	}
+	return nil
+}
+
+// confirm shows a preview and asks the user, if there is one at a terminal.
+func (r *restorer) confirm(source string) error {
+	in, isFile := r.cmd.InOrStdin().(*os.File)
+	if r.yes || r.request.Preview || !isFile || !term.IsTerminal(int(in.Fd())) {
+		return nil
+	}
+	preview := *r
+	preview.request.Preview = true
+	done, err := preview.restore(source)
+	if err != nil {
+		return err
+	}
+	if !slices.ContainsFunc(done.Players, func(p game.RestoredPlayer) bool { return p.Changed() }) {
+		return nil
+	}
+	table := cli.NewTable(r.cmd.ErrOrStderr())
+	preview.print(table, done)
+	if err := table.Flush(); err != nil {
+		return err
+	}
+	return cli.Confirm(r.cmd, "Make these changes?")
+}
+
+func (r *restorer) restore(source string) (game.RestoredPlayers, error) {
+	p := pass{ctx: r.cmd.Context(), node: r.node}
+	bar := progress.New(r.cmd.ErrOrStderr(), "reading the backup")
+	defer bar.Clear()
+	_, err := backups.OpenSource(r.cmd, source, bar, func(from *backup.Reader) error {
+		r.request.Backup = time.UnixMicro(from.Made()).UTC()
+		if !r.began.IsZero() && !r.request.Backup.Before(r.began) {
+			return fmt.Errorf("the backup is from %s, but the damage began at %s: name an earlier "+
+				"backup, or add --from to restore only later damage",
+				stamp(r.request.Backup), stamp(r.began))
+		}
+		p.batch = r.request
+		p.waiting = r.waiting()
+		return p.read(from)
+	})
+	return p.done, err
+}
+
+// waiting returns the players to restore, in the order of a backup's rows. It leaves out whatever
+// was restored from the same backup before, so that a repeated command keeps later progress.
+func (r *restorer) waiting() (all []game.SavedPlayer) {
+	for _, user := range r.whole {
+		all = append(all, game.SavedPlayer{User: user})
+	}
+	targets := map[route.ID][]game.TouchTarget{}
+	for _, w := range r.touches {
+		if !w.Backup.Equal(r.request.Backup) && !slices.Contains(targets[w.User], w.TouchTarget) {
+			targets[w.User] = append(targets[w.User], w.TouchTarget)
+		}
+	}
+	for user, list := range targets {
+		all = append(all, game.SavedPlayer{User: user, Targets: list})
+	}
+	slices.SortFunc(all, func(a, b game.SavedPlayer) int { return compare(a, b.User) })
+	return all
 }

@@ -1,0 +1,57 @@
+package damage
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"github.com/thronggrid/throng/cmd/internal/cli"
+	"github.com/thronggrid/throng/netio/admin/game"
+)
+
+// filterFlags selects the writes of any of its functions in any of its versions.
+type filterFlags struct {
+	functions []string
+	versions  []int
+	period    game.WriteFilter
+}
+
+func (ff *filterFlags) add(f *pflag.FlagSet) {
+	f.StringArrayVar(&ff.functions, "function", nil,
+		"an RPC's `name`, or one that 'list' has shown; may be repeated")
+	f.IntSliceVar(&ff.versions, "version", nil,
+		"the version `number` of the modules; may be repeated")
+	cli.TimeFlag(f, &ff.period.From, "from", cli.Ago, "the start")
+	cli.TimeFlag(f, &ff.period.To, "to", cli.Ago, "the end")
+}
+
+// filters returns single filters that do not overlap, or none if the flags select everything.
+func (ff *filterFlags) filters() (all []game.WriteFilter) {
+	for _, function := range distinct(ff.functions, strings.EqualFold) {
+		for _, version := range distinct(ff.versions, func(a, b int) bool { return a == b }) {
+			f := ff.period
+			f.Function = function
+			f.Version = version
+			if f != (game.WriteFilter{}) {
+				all = append(all, f)
+			}
+		}
+	}
+	return all
+}
+
+// distinct removes repeated values. The zero value selects everything, so it replaces both an empty
+// list and a list that contains it.
+func distinct[T comparable](values []T, equal func(a, b T) bool) (out []T) {
+	var zero T
+	if len(values) == 0 || slices.Contains(values, zero) {
+		return []T{zero}
+	}
+	for _, v := range values {
+		if !slices.ContainsFunc(out, func(other T) bool { return equal(v, other) }) {
+			out = append(out, v)
+		}
+	}
+	return out
+}

@@ -1,0 +1,203 @@
+package damage
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/thronggrid/throng/cmd/internal/cli"
+	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/touch"
+	"github.com/thronggrid/throng/netio/admin"
+	"github.com/thronggrid/throng/netio/admin/game"
+	"github.com/thronggrid/throng/netio/admin/route"
+)
+
+// touched is what the record of the modules' writes has for some filters.
+type touched struct {
+	touches []game.FoundTouch
+	gaps    []string  // a sentence for each gap in the searched period
+	missing bool      // the server keeps no record yet
+	doubt   time.Time // the earliest known time from which a gap may hide a write, or zero
+}
+
+// findTouched makes the nodes store their latest writes, and then searches the record.
+func findTouched(
+	ctx context.Context, t *adminclient.Client, filters ...game.WriteFilter,
+) (found touched, _ error) {
+	gaps, err := adminclient.Resend(ctx, t, game.FindTouchGaps, &route.Empty{})
+	if code := fault.CodeOf(err); code == fault.Unimplemented || code == fault.NotFound {
+		return touched{missing: true, gaps: []string{errNoRecord.Error()}}, nil
+	} else if err != nil {
+		return found, err
+	}
+	for _, f := range filters {
+		found.addGaps(gaps.Gaps, startOf(ctx, t, f), f.To)
+		for q := (game.FindRequest{WriteFilter: f}); ; {
+			page, err := adminclient.Resend(ctx, t, game.FindTouches, &q)
+			if err != nil {
+				return found, err
+			}
+			found.touches = append(found.touches, page.Touches...)
+			q.Cursor = page.Cursor
+			if q.Cursor == "" {
+				break
+			}
+		}
+	}
+	return found, nil
+}
+
+var errNoRecord = fault.New(fault.FailedPrecondition, "deleted objects, overwritten objects and "+
+	"scores are not recorded until you upgrade all nodes and run: throng admin finalise")
+
+// startOf returns the earliest time of a write that f selects, or zero if that is unknown.
+func startOf(ctx context.Context, t *adminclient.Client, f game.WriteFilter) time.Time {
+	if f.Version == 0 {
+		return f.From
+	}
+	// Not every role may list the versions. Without the time, more gaps are reported.
+	all, _ := adminclient.Send(ctx, t, admin.ListModuleVersions, &route.Empty{})
+	for _, v := range all.Versions {
+		if v.Version == f.Version && v.Deployed.After(f.From) {
+			return v.Deployed
+		}
+	}
+	return f.From
+}
+
+// addGaps adds the gaps that overlap a period. A zero time leaves that end of it open.
+func (d *touched) addGaps(gaps []game.TouchGap, from, to time.Time) {
+	for _, g := range gaps {
+		if g.To.Before(from) || !to.IsZero() && !g.From.Before(to) {
+			continue
+		}
+		if g.From.After(from) {
+			d.doubt = earlier(d.doubt, g.From)
+		} else {
+			d.doubt = earlier(d.doubt, from)
+		}
+		if text := describeGap(g); !slices.Contains(d.gaps, text) {
+			d.gaps = append(d.gaps, text)
+		}
+	}
+}
+
+// earlier returns the earlier time, ignoring a zero one.
+func earlier(a, b time.Time) time.Time {
+	if a.IsZero() || !b.IsZero() && b.Before(a) {
+		return b
+	}
+	return a
+}
+
+func stamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
+
+func describeGap(g game.TouchGap) string {
+	why := "dropped writes, because its buffer was full or the database lost data"
+	switch touch.Cause(g.Cause) {
+	case touch.NotKept:
+		return "the record of writes has a gap before " + stamp(g.To) +
+			", when it begins: players who were damaged earlier may be missing"
+	case touch.Crashed:
+		why = "stopped without storing its latest writes"
+	case touch.Silent:
+		why = "is down, or cannot store its latest writes"
+	}
+	return fmt.Sprintf("the record of writes has a gap from %s to %s, so players may be missing: "+
+		"node %d %s", stamp(g.From), stamp(g.To), g.Node, why)
+}
+
+// sourceKey identifies a source.
+type sourceKey struct {
+	function          string
+	version           int
+	collection, board string
+}
+
+// tally counts writes by source and player.
+type tally map[sourceKey]map[route.ID]int
+
+func (t tally) add(key sourceKey, user route.ID, writes int) {
+	if t[key] == nil {
+		t[key] = map[route.ID]int{}
+	}
+	t[key][user] += writes
+}
+
+// tallyOf counts each touched object or score once.
+func tallyOf(touches []game.FoundTouch) tally {
+	all := tally{}
+	for _, w := range touches {
+		all.add(sourceKey{w.Function, w.Version, w.Collection, w.Board}, w.User, 1)
+	}
+	return all
+}
+
+// include raises each count to that of another search for the same writes.
+func (t tally) include(other tally) {
+	for key, users := range other {
+		for user, writes := range users {
+			t.add(key, user, max(writes-t[key][user], 0))
+		}
+	}
+}
+
+func (t tally) sources() []*source {
+	all := []*source{}
+	for key, users := range t {
+		s := &source{Function: key.function, Version: key.version, Collection: key.collection,
+			Board: key.board}
+		for user, writes := range users {
+			s.Writes += writes
+			s.Users = append(s.Users, user)
+		}
+		slices.SortFunc(s.Users, func(a, b route.ID) int { return bytes.Compare(a[:], b[:]) })
+		all = append(all, s)
+	}
+	slices.SortFunc(all, func(a, b *source) int {
+		return cmp.Or(cmp.Compare(a.Function, b.Function), a.Version-b.Version,
+			cmp.Compare(a.Board, b.Board), cmp.Compare(a.Collection, b.Collection))
+	})
+	return all
+}
+
+// unrepaired returns the objects and scores that f's code has changed, and that no restore from an
+// earlier backup has covered since. The sentences describe gaps, and what cannot be restored.
+func unrepaired(
+	ctx context.Context, t *adminclient.Client, f game.WriteFilter,
+) ([]*source, []string, error) {
+	found, err := findTouched(ctx, t, f)
+	if err != nil {
+		return nil, nil, err
+	}
+	left := slices.DeleteFunc(found.touches, func(w game.FoundTouch) bool {
+		return !w.Backup.IsZero()
+	})
+	return tallyOf(left).sources(), append(found.gaps, ownerless(left)...), nil
+}
+
+func isOwnerless(w game.FoundTouch) bool { return w.User == route.ID{} && w.Board == "" }
+
+// ownerless returns a sentence for each collection with touched objects that have no owner.
+func ownerless(touches []game.FoundTouch) (sentences []string) {
+	keys := map[string][]string{}
+	for _, w := range touches {
+		if isOwnerless(w) {
+			keys[w.Collection] = append(keys[w.Collection], cli.Cell(w.Key))
+		}
+	}
+	for collection, all := range keys {
+		slices.Sort(all)
+		all = slices.Compact(all)
+		sentences = append(sentences, fmt.Sprintf(
+			"a restore cannot repair %s without an owner in %s: check %s by hand",
+			cli.Plural(len(all), "object"), cli.Cell(collection), some(all)))
+	}
+	slices.Sort(sentences)
+	return sentences
+}
