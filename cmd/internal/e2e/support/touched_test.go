@@ -2,7 +2,6 @@ package support_test
 
 import (
 	"fmt"
-	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -13,13 +12,14 @@ import (
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/cmd/internal/e2e/game"
 	"github.com/thronggrid/throng/durable/backup/store"
+	"github.com/thronggrid/throng/durable/recordtest/postgres"
 	"github.com/thronggrid/throng/grid"
 )
 
 const touchingModule = `
 local nk = require("nakama")
 nk.leaderboard_create("top", true, "desc", "best")
-local function rpc(name, f) nk.register_rpc(function(c) f(c.query_params.user[1]) return "{}" end, name) end
+local function rpc(name, f) nk.register_rpc(function(_, user) f(user) return "{}" end, name) end
 local function id(user, key) return {collection = "saves", key = key, user_id = user} end
 local function put(user, key, is)
   local o = id(user, key)
@@ -42,22 +42,19 @@ rpc("remove", function(user) nk.leaderboard_record_delete("top", user) end)
 // TestRestoreOnlyTouched repairs overwritten, deleted and added objects and scores, and nothing else.
 func TestRestoreOnlyTouched(t *testing.T) {
 	t.Parallel()
+	t.Run("embedded", func(t *testing.T) { restoreOnlyTouched(t) })
+	t.Run("database", func(t *testing.T) { restoreOnlyTouched(t, "--database-url", postgres.Start(t).Empty(t)) })
+}
+
+func restoreOnlyTouched(t *testing.T, flags ...string) {
 	modules, bucket := t.TempDir(), t.TempDir()
 	program.Must(t, os.WriteFile(filepath.Join(modules, "game.lua"), []byte(touchingModule), 0o600))
-	s := game.Serve(t, "throng", t.TempDir(), "--script-dir", modules)
+	s := game.Serve(t, "throng", t.TempDir(), append(flags, "--script-dir", modules)...)
 	id := func(name string) string { return grid.UserID("custom", name).String() }
 	play := func(function string, names ...string) {
 		for _, name := range names {
 			program.Must(t, s.Login(name))
-			q, err := http.NewRequest("POST", "http://"+s.Addr+"/v2/rpc/"+function+"?unwrap&user="+id(name), nil)
-			program.Must(t, err)
-			q.Header.Set("Authorization", "Bearer "+s.Key)
-			reply, err := http.DefaultClient.Do(q)
-			program.Must(t, err)
-			program.Must(t, reply.Body.Close())
-			if reply.StatusCode != http.StatusOK {
-				t.Fatalf("%s: %s", function, reply.Status)
-			}
+			s.Do(t, fmt.Sprintf(`function.call {"name":%q,"payload":%q}`, function, id(name)))
 		}
 	}
 	has := func(got string, want ...string) {
@@ -79,13 +76,13 @@ func TestRestoreOnlyTouched(t *testing.T) {
 	}
 	play("good", "player-ann", "player-bo", "player-cy")
 	program.Must(t, s.Login("player-di"))
-	s.Admin(t, "backup", filepath.Join(bucket, store.Name(time.Now().Add(-time.Hour), grid.ID{1})))
+	s.Admin(t, "backup", "--with-records", filepath.Join(bucket, store.Name(time.Now().Add(-time.Hour), grid.ID{1})))
 	play("bad", "player-ann")
 	play("inflate", "player-ann", "player-di")
 	play("remove", "player-bo")
 	play("later", "player-ann", "player-cy")
 	tooNew := filepath.Join(bucket, store.Name(time.Now(), grid.ID{1}))
-	s.Admin(t, "backup", tooNew)
+	s.Admin(t, "backup", "--with-records", tooNew)
 
 	has(damage("list", "--version", "1", "--function", "bad", "--function", "inflate"),
 		"bad", "saves", "(board) top", "!later", "!gap")

@@ -97,7 +97,8 @@ func (r *restorer) run(
 
 func (r *restorer) selectCollections() (err error) {
 	if r.players == "" || len(r.collections) == 0 || len(r.boards) > 0 {
-		return exit.Usagef("give --version, --function or --from; or only --players and --collection")
+		return exit.Usagef("give --version, --function or --from; " +
+			"or only --players and --collection")
 	}
 	r.request.Collections = r.collections
 	r.whole, err = readPlayers(r.cmd, r.node, r.players)

@@ -138,7 +138,7 @@ func tallyOf(touches []game.FoundTouch) tally {
 	return all
 }
 
-// include raises each count to that of another search for the same writes.
+// include merges another search for the same writes, and keeps the higher counts.
 func (t tally) include(other tally) {
 	for key, users := range other {
 		for user, writes := range users {
