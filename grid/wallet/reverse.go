@@ -1,11 +1,11 @@
 package wallet
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -14,75 +14,123 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// reversalLevel is the feature level from which no node drops Entry.Reverses.
-const reversalLevel = 5
+const (
+	// reversalLevel is the feature level from which no node drops Entry.Reverses.
+	reversalLevel = 5
+	// replacingLevel is the feature level from which all nodes know every field of a Rule.
+	replacingLevel = 6
+)
 
-// Reversal undoes ledger entries, by adding one entry that records which it has undone. Later
-// reversals skip those, so that none is undone twice.
-//
-// A wallet becomes what it would have been without the entries, if its later spending had stopped
-// at zero. So coins that were already spent are forgiven, and later income is never taken.
-type Reversal struct {
-	grid.Writes
-	// Instead has what each entry should have added. If it is set, other currencies stay.
-	Instead Amounts `json:",omitempty"`
-}
-
-// Reversed is the effect of a Reversal on one wallet.
+// Reversed is the effect of a rule on one wallet.
 type Reversed struct {
-	Entries          int
-	Change, Forgiven Amounts
-	Doubt            string // why an operator should look at this ledger first
+	Selected int      // the entries that the rule selects
+	Entries  int      // those whose right amounts it changes
+	Matched  []string // the keys of Rule.Instead that cover one of their amounts
+	Change   Amounts
+	Forgiven Amounts // by all rules in force
+	Doubt    string  // why an operator should look at this ledger first
 }
 
-func (r *Reversal) covers(e *Entry, currency string) bool {
-	n, listed := r.Instead[currency]
-	listed = listed && (n == 0 || n < 0 == (e.Amounts[currency] < 0)) // a fee is not a reward
-	return (listed || len(r.Instead) == 0) && r.Has(e.Source(), e.Time)
+// Changes reports whether applying the rule writes to the wallet.
+func (r *Reversed) Changes() bool { return len(r.Change) > 0 }
+
+// replay computes the balances that a ledger would have given under its rules. "How a wallet is
+// corrected" in docs/operate/bad-deploy.md is its specification:
+//
+// The newest rule that concerns a change says what it should have been. The ledger is replayed from
+// its start with those amounts, and without the reversals' own entries. A charge that the player
+// could not have paid stops at zero, and the rest of it is forgiven. An import sets the balances as
+// they were.
+func (h *history) replay(rules []Rule) (balances, forgiven Amounts) {
+	balances = Amounts{}
+	forgiven = Amounts{}
+	for step := range h.steps() {
+		e := step.entry
+		switch {
+		case e.Reverses != "":
+			rules = rules[1:] // it has no say about later entries
+		case e.Metadata == ImportMetadata:
+			balances = maps.Clone(step.actual)
+			forgiven = Amounts{}
+		default:
+			for currency, n := range e.Amounts {
+				if !step.unexplained {
+					n, _ = rightAmount(e, currency, rules)
+				}
+				balance := sum(balances[currency], n)
+				if balance < 0 {
+					forgiven[currency] = sum(forgiven[currency], -balance)
+					balance = 0
+				}
+				balances[currency] = balance
+			}
+		}
+	}
+	return balances, forgiven
 }
 
-// Source returns the server code that made the entry.
-func (e *Entry) Source() grid.Source {
-	return grid.Source{Function: e.Function, Version: e.Version}
+// plan computes the effect of adding a rule to a ledger.
+func (h *history) plan(r *Rule) Reversed {
+	done := Reversed{Change: Amounts{}, Doubt: h.doubtAfter(r)}
+	rules := append(slices.Clone(h.rules), *r)
+	for e, earlierRules := range h.correctable() {
+		if r.selects(e) {
+			done.count(e, r, rules[earlierRules:])
+		}
+	}
+	balances, forgiven := h.replay(rules)
+	done.Forgiven = forgiven
+	// The replay of a ledger with gaps is an estimate, which repeating a command must not revise.
+	if done.Entries > 0 || done.Selected > 0 && h.lastGap == 0 {
+		maps.Copy(done.Change, h.changeTo(balances))
+	}
+	return done
 }
 
-var errMoved = &fault.Error{Code: fault.Aborted, Retry: time.Second,
-	Message: "a wallet keeps changing: close the game, or try again"}
+// count adds an entry that r selects. The rules are those that follow the entry, ending with r.
+func (done *Reversed) count(e *Entry, r *Rule, rules []Rule) {
+	done.Selected++
+	changed := false
+	for currency, n := range e.Amounts {
+		if key := r.keyFor(currency, n); key != "" && !slices.Contains(done.Matched, key) {
+			done.Matched = append(done.Matched, key)
+		}
+		before, ruled := rightAmount(e, currency, rules[:len(rules)-1])
+		after, _ := rightAmount(e, currency, rules)
+		if after == before {
+			continue
+		}
+		changed = true
+		done.Change[currency] = 0 // the rule is recorded even if the balance stays
+		if ruled && done.Doubt == "" {
+			done.Doubt = "replaces an earlier rule"
+		}
+	}
+	if changed {
+		done.Entries++
+	}
+}
 
-// Apply reverses one user's entries, or only computes the effect.
-func (r Reversal) Apply(
+// Apply adds the rule to a user's ledger, in one entry that changes the wallet to the result of a
+// replay. It writes nothing if that would change neither the wallet nor what an entry should be.
+func (r Rule) Apply(
 	ctx context.Context, s *grid.Services, user grid.ID, preview bool,
 ) (done Reversed, err error) {
-	if r.Function == "" || r.Version == 0 && r.From == 0 {
-		return done, fault.New(fault.InvalidArgument,
-			"a reversal needs a function, and a version or a start time")
-	} else if err := s.RequireLevel(reversalLevel, "a reversal"); err != nil {
+	if err := r.check(s); err != nil {
 		return done, err
 	}
-	filter, _ := json.Marshal(r) // strings and numbers always encode
-	change := []Change{{User: user, Metadata: `{"reason":"reversal"}`}}
+	r.Replaces = s.AtLevel(replacingLevel)
 	for range 5 {
-		var before map[grid.ID]*wallet
-		err = s.Records.View(ctx, func(from record.Reader) (err error) {
-			before, err = load(from, change)
-			return err
-		})
-		if err == nil {
-			done, err = r.plan(ctx, reader{s.Records}, before[user])
-		}
-		if err != nil || preview || done.Entries == 0 {
+		var h *history
+		h, err = readHistory(ctx, s.Records, user)
+		if err != nil {
 			return done, err
 		}
-		change[0].Amounts = done.Change
-		err = s.Records.Update(ctx, func(tx record.Tx) error {
-			now, err := load(tx, change)
-			if err != nil || now[user].entries != before[user].entries {
-				return cmp.Or(err, error(errMoved))
-			}
-			_, err = limitsOf(s).update(tx, s.Clock.Micros(),
-				updateCommand{changes: change, reverses: string(filter)})
-			return err
-		})
+		done = h.plan(&r)
+		if preview || !done.Changes() {
+			return done, nil
+		}
+		err = r.write(ctx, s, h.wallet, done.Change)
 		if !errors.Is(err, errMoved) {
 			break
 		}
@@ -90,103 +138,45 @@ func (r Reversal) Apply(
 	return done, err
 }
 
-// plan computes the effect on a wallet.
-func (r *Reversal) plan(ctx context.Context, from reader, w *wallet) (Reversed, error) {
-	p := replay{Reversal: r, next: w.entries, sums: map[string]*sums{}}
-	q := LedgerRequest{User: w.user, Limit: PageEntriesMax}
-	for more := true; more; more = q.Cursor != nil {
-		page, err := from.ledger(ctx, nil, &q)
-		q.Cursor = page.Next
-		for _, e := range page.Entries {
-			if e.Number <= w.entries {
-				err = cmp.Or(err, p.add(&e))
-			}
-		}
+func (r *Rule) check(s *grid.Services) error {
+	hasFunction := r.Function != "" || len(r.Functions) > 0
+	hasPeriod := r.Version != 0 || len(r.Versions) > 0 || r.From != 0
+	if !hasFunction || !hasPeriod {
+		return fault.New(fault.InvalidArgument,
+			"a reversal needs a function, and a version or a start time")
+	}
+	if r.Withdrawn && len(r.Instead) > 0 {
+		return fault.New(fault.InvalidArgument, "a withdrawal has no amounts")
+	}
+	if r.needsReplacingLevel() {
+		return s.RequireLevel(replacingLevel,
+			"withdrawing a rule, mapping amounts, or naming several functions or versions")
+	}
+	return s.RequireLevel(reversalLevel, "a reversal")
+}
+
+var errMoved = &fault.Error{Code: fault.Aborted, Retry: time.Second,
+	Message: "a wallet keeps changing: close the game, or try again"}
+
+// write adds the rule's entry, unless the wallet has changed since it was read.
+func (r *Rule) write(ctx context.Context, s *grid.Services, read *wallet, by Amounts) error {
+	text, err := json.Marshal(r)
+	if err != nil {
+		return fmt.Errorf("encoding a rule: %w", err)
+	}
+	changes := []Change{{User: read.user, Amounts: by, Metadata: `{"reason":"reversal"}`}}
+	return s.Records.Update(ctx, func(tx record.Tx) error {
+		now, err := load(tx, changes)
 		if err != nil {
-			return Reversed{}, fmt.Errorf("the ledger of %v: %w", w.user, err)
+			return err
 		}
-	}
-	done := Reversed{Entries: p.found, Change: Amounts{}, Forgiven: Amounts{}, Doubt: p.doubt}
-	for c, s := range p.sums {
-		if s.gap { // what the ledger does not explain may be later income
-			s.earned = sum(s.earned, max(sum(w.amounts[c], -s.all), 0))
+		if now[read.user].entries != read.entries {
+			return errMoved
 		}
-		taken := max(min(s.wrong, w.amounts[c]-s.earned, max(s.owed, 0)), min(s.owed, 0))
-		if s.affected {
-			done.Change[c] = -taken
-		}
-		if taken < s.owed {
-			done.Forgiven[c] = s.owed - taken
-		}
-	}
-	return done, nil
-}
-
-// replay sums up a ledger, newest entry first.
-type replay struct {
-	*Reversal
-	earlier       []Reversal
-	sums          map[string]*sums // by currency
-	next          uint64           // the number of the next entry, if none is missing
-	found         int
-	gap, imported bool
-	later, doubt  string // a doubt about the entries so far, and about those after a wrong one
-}
-
-type sums struct {
-	all, right    int64 // of the amounts as they are, and as they should be
-	wrong, owed   int64 // the difference, and its part that no earlier reversal covers
-	peak, earned  int64 // the maximum of right so far, and at the oldest wrong entry
-	affected, gap bool
-}
-
-// ImportMetadata marks the entry with which an import has replaced a wallet's balances.
-const ImportMetadata = `{"reason":"import"}`
-
-func (p *replay) add(e *Entry) error {
-	if e.Number != p.next {
-		p.gap, p.later = true, "the ledger lacks later changes"
-	}
-	p.next, p.imported = e.Number-1, p.imported || e.Metadata == ImportMetadata
-	found := 0
-	for c, n := range e.Amounts {
-		s := cmp.Or(p.sums[c], new(sums))
-		if p.sums[c], s.all = s, sum(s.all, n); p.imported {
-			continue
-		}
-		should, fresh := p.rightAmount(e, c, p.earlier)
-		s.right = sum(s.right, should)
-		if s.peak = max(s.peak, s.right); should != n {
-			s.wrong, s.earned, s.gap = sum(s.wrong, sum(n, -should)), s.peak, p.gap
-		} else if n < 0 && e.Function == "" {
-			p.later = "staff or a backend deducted later"
-		}
-		if fresh && should != n {
-			s.owed, s.affected, found, p.doubt = sum(s.owed, sum(n, -should)), true, 1, p.later
-		}
-	}
-	if p.found += found; e.Reverses == "" {
-		return nil
-	}
-	p.earlier = append(p.earlier, Reversal{})
-	return json.Unmarshal([]byte(e.Reverses), &p.earlier[len(p.earlier)-1])
-}
-
-// rightAmount returns what an entry should have added to a currency, and whether r is the first to
-// say so. Earlier reversals, newest first, are replayed so that they do not count as spending.
-func (r *Reversal) rightAmount(e *Entry, c string, earlier []Reversal) (n int64, fresh bool) {
-	if e.Reverses != "" {
-		return 0, false
-	}
-	for _, x := range slices.Backward(earlier) {
-		if x.covers(e, c) {
-			return x.Instead[c], false
-		}
-	}
-	if r.covers(e, c) {
-		return r.Instead[c], true
-	}
-	return e.Amounts[c], false
+		command := updateCommand{changes: changes, reverses: string(text)}
+		_, err = limitsOf(s).update(tx, s.Clock.Micros(), command)
+		return err
+	})
 }
 
 // sum adds without overflowing, since a faulty function may pay any amount.
@@ -195,10 +185,4 @@ func sum(a, b int64) int64 {
 		return min(a, AmountMax-b) + b
 	}
 	return max(a, -AmountMax-b) + b
-}
-
-// Written returns the source and the time of a row of Entries.
-func Written(row *record.Row) (grid.Source, int64, error) {
-	e, err := parseLedgerRow(row)
-	return e.Source(), e.Time, err
 }

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/storage"
 	"github.com/thronggrid/throng/grid/wallet"
@@ -35,7 +34,7 @@ var (
 		Scope: route.StorageWrite, Changes: true, Slow: true, BodyBytes: 64 << 20}, restoreObjects)
 
 	damageRoutes = route.List(FindLedgerWrites, FindObjectWrites, ResolvePlayers, ReverseLedger,
-		RestoreObjects)
+		ReviewLedger, RestoreObjects)
 )
 
 // WriteFilter selects writes. A missing field selects all.
@@ -137,59 +136,6 @@ func resolvePlayers(c *route.Call, q *PlayerFile) (ResolvedPlayers, error) {
 	users, p, err := (&GiftRequest{List: q.List}).find(c)
 	ids := convert(users, func(id grid.ID) route.ID { return route.ID(id) })
 	return ResolvedPlayers{ids, p}, err
-}
-
-// ReverseRequest reverses the wallet changes of up to route.PageMax players; see wallet.Reversal.
-type ReverseRequest struct {
-	WriteFilter
-	Instead map[string]route.Int64 `json:"instead,omitempty" audit:"detail"`
-	Users   []route.ID             `json:"user_ids"`
-	Preview bool                   `json:"preview,omitempty" audit:"detail"`
-}
-
-// ReversedWallets lists the players who had something to reverse.
-type ReversedWallets struct {
-	Wallets []ReversedWallet `json:"wallets"`
-}
-
-// ReversedWallet is the effect on one wallet.
-type ReversedWallet struct {
-	User     route.ID               `json:"user_id"`
-	Entries  int                    `json:"entries"`
-	Change   map[string]route.Int64 `json:"change"`
-	Forgiven map[string]route.Int64 `json:"forgiven"`        // already spent
-	Doubt    string                 `json:"doubt,omitempty"` // why to look at the ledger
-}
-
-func reverseLedger(c *route.Call, q *ReverseRequest) (out ReversedWallets, _ error) {
-	filter, err := q.writes()
-	s := *route.Service[*grid.Services](c)
-	s.Records = c.Records
-	if err = cmp.Or(err, c.Require(route.WalletsRead), checkBatch(len(q.Users))); err != nil {
-		return out, err
-	}
-	r := wallet.Reversal{Writes: filter, Instead: convertAmounts[int64](q.Instead)}
-	all := make([]wallet.Reversed, len(q.Users))
-	err = call.Each(len(all), func(i int) (err error) {
-		all[i], err = r.Apply(c, &s, grid.ID(q.Users[i]), q.Preview)
-		if err != nil && isFinal(c, err) {
-			all[i].Entries = 0
-		}
-		return err
-	})
-	for i, done := range all {
-		if done.Entries == 0 {
-			continue
-		} else if !q.Preview {
-			c.Concerns(grid.ID(q.Users[i]))
-		}
-		out.Wallets = append(out.Wallets, ReversedWallet{q.Users[i], done.Entries,
-			convertAmounts[route.Int64](done.Change), convertAmounts[route.Int64](done.Forgiven),
-			done.Doubt})
-	}
-	c.Detail("players", len(out.Wallets))
-	c.Unchanged(q.Preview || len(out.Wallets) == 0)
-	return out, err
 }
 
 func checkBatch(players int) error {

@@ -55,6 +55,8 @@ type LedgerEntry struct {
 	// Function is the server code that made the change, in this version of the modules.
 	Function string `json:"function,omitempty"`
 	Version  int    `json:"version,omitempty"`
+	// Reverses is JSON with the rule that a reversal has applied.
+	Reverses string `json:"reverses,omitempty"`
 }
 
 // Ledger is a page of a wallet's changes, newest first.
@@ -73,7 +75,7 @@ func listLedger(c *route.Call, q *PlayerPageRequest) (Ledger, error) {
 	return Ledger{convert(page.Entries, func(e wallet.Entry) LedgerEntry {
 		return LedgerEntry{
 			e.Number, timeOf(e.Time), convertAmounts[route.Int64](e.Amounts), e.Metadata,
-			e.Function, int(e.Version)}
+			e.Function, int(e.Version), e.Reverses}
 	}), encodeCursor(page.Next)}, err
 }
 

@@ -127,6 +127,14 @@ export interface AddLoginRequest {
   password?: string | undefined;
 }
 
+export interface Admission {
+  closed: boolean;
+  overdue: boolean;
+  starts?: string | undefined;
+  ends?: string | undefined;
+  minimum_version?: string | undefined;
+}
+
 export interface AnnotateLedgerRequest {
   user_id: string;
   number: string;
@@ -288,6 +296,7 @@ export interface Cluster {
   replicas: number;
   database_answers?: boolean | undefined;
   checkpoint_age?: number | undefined;
+  admission?: Admission | undefined;
   nodes?: ClusterNode[] | undefined;
   shards?: ClusterShard[] | undefined;
   meta?: ClusterShard | undefined;
@@ -545,6 +554,23 @@ export interface FoundPlayer {
   matched: string;
 }
 
+export interface FoundTouch {
+  user_id: string;
+  function: string;
+  version: number;
+  collection?: string | undefined;
+  key?: string | undefined;
+  board?: string | undefined;
+  period?: number | undefined;
+  first: string;
+  backup?: string | undefined;
+}
+
+export interface FoundTouches {
+  touches: FoundTouch[];
+  cursor?: string | undefined;
+}
+
 export interface FoundWrite {
   user_id: string;
   function: string;
@@ -734,6 +760,27 @@ export interface LedgerEntry {
   metadata: string;
   function?: string | undefined;
   version?: number | undefined;
+  reverses?: string | undefined;
+}
+
+export interface LedgerFilter {
+  function?: string | undefined;
+  version?: number | undefined;
+  from?: string | undefined;
+  to?: string | undefined;
+  functions?: string[] | undefined;
+  versions?: number[] | undefined;
+  user_ids: string[];
+}
+
+export interface LedgerSum {
+  function: string;
+  version: number;
+  currency: string;
+  entries: number;
+  without_rule: number;
+  written: string;
+  right: string;
 }
 
 export interface Level {
@@ -838,6 +885,7 @@ export interface Maintenance {
   testers: string[];
   minimum_version?: string | undefined;
   update_url?: string | undefined;
+  grace_seconds?: number | undefined;
   behind: number[];
 }
 
@@ -954,6 +1002,7 @@ export interface ModuleVersion {
   deployed?: string | undefined;
   sha256: string;
   state: string;
+  rolled_back?: boolean | undefined;
 }
 
 export interface ModuleVersions {
@@ -965,6 +1014,9 @@ export interface Modules {
   modules: string[];
   nodes: ModulesNode[];
   warnings?: string[] | undefined;
+  rolled_back_matches?: VersionedMatch[] | undefined;
+  restored?: number | undefined;
+  stopped_jobs?: StoppedJob[] | undefined;
 }
 
 export interface ModulesNode {
@@ -1332,6 +1384,14 @@ export interface RestoreRequest {
   collections: string[];
   players: SavedPlayer[];
   preview?: boolean | undefined;
+  overwrite_purchases?: boolean | undefined;
+}
+
+export interface RestoredObject {
+  collection: string;
+  key: string;
+  action: string;
+  bought?: boolean | undefined;
 }
 
 export interface RestoredPlayer {
@@ -1339,10 +1399,20 @@ export interface RestoredPlayer {
   written: number;
   deleted: number;
   skipped?: string | undefined;
+  objects?: RestoredObject[] | undefined;
+  scores?: RestoredScore[] | undefined;
+  purchases?: string[] | undefined;
 }
 
 export interface RestoredPlayers {
   players: RestoredPlayer[];
+}
+
+export interface RestoredScore {
+  board: string;
+  period: number;
+  old?: string | undefined;
+  new?: string | undefined;
 }
 
 export interface Retention {
@@ -1381,8 +1451,11 @@ export interface ReverseRequest {
   version?: number | undefined;
   from?: string | undefined;
   to?: string | undefined;
-  instead?: Record<string, string> | undefined;
+  functions?: string[] | undefined;
+  versions?: number[] | undefined;
   user_ids: string[];
+  instead?: Record<string, string> | undefined;
+  withdraw?: boolean | undefined;
   preview?: boolean | undefined;
 }
 
@@ -1396,6 +1469,20 @@ export interface ReversedWallet {
 
 export interface ReversedWallets {
   wallets: ReversedWallet[];
+  selected: number;
+  matched?: string[] | undefined;
+}
+
+export interface ReviewedWallet {
+  user_id: string;
+  sums?: LedgerSum[] | undefined;
+  forgiven: Record<string, string>;
+  pending: Record<string, string>;
+  doubt?: string | undefined;
+}
+
+export interface ReviewedWallets {
+  wallets: ReviewedWallet[];
 }
 
 export interface RollbackRequest {
@@ -1414,6 +1501,16 @@ export interface SavedPlayer {
   user_id: string;
   created?: string | undefined;
   objects?: SavedObject[] | undefined;
+  scores?: SavedScore[] | undefined;
+  targets?: TouchTarget[] | undefined;
+}
+
+export interface SavedScore {
+  board: string;
+  period: number;
+  score: string;
+  subscore: string;
+  metadata?: string | undefined;
 }
 
 export interface Score {
@@ -1550,6 +1647,13 @@ export interface StaffPolicy {
   require_codes: boolean;
 }
 
+export interface StoppedJob {
+  job: string;
+  node: number;
+  version: number;
+  running: boolean;
+}
+
 export interface StoredNotification {
   id: string;
   subject: string;
@@ -1588,6 +1692,24 @@ export interface TimeRepair {
   boards: string[];
   tournaments: string[];
   restarting?: boolean | undefined;
+}
+
+export interface TouchGap {
+  cause: string;
+  node?: number | undefined;
+  from?: string | undefined;
+  to: string;
+}
+
+export interface TouchGaps {
+  gaps: TouchGap[];
+}
+
+export interface TouchTarget {
+  collection?: string | undefined;
+  key?: string | undefined;
+  board?: string | undefined;
+  period?: number | undefined;
 }
 
 export interface TournamentRules {
@@ -1709,6 +1831,12 @@ export interface Verified {
 export interface VersionRequest {
   version?: string | undefined;
   url?: string | undefined;
+}
+
+export interface VersionedMatch {
+  match_id: string;
+  module: string;
+  version: number;
 }
 
 export interface WaitingTicket {
@@ -1977,7 +2105,9 @@ export const api = {
   playerResolve: json<PlayerFile, ResolvedPlayers>("POST", "/admin/players/resolve", "players.read", false),
   /** Reverse a function's wallet changes. */
   walletReverse: json<ReverseRequest, ReversedWallets>("POST", "/admin/wallet/reverse", "wallets.write", false),
-  /** Replace collections with those in a backup. */
+  /** Sum up a version's wallet changes and their reversals. */
+  walletReview: json<LedgerFilter, ReviewedWallets>("POST", "/admin/wallet/review", "wallets.read", false),
+  /** Replace objects with those in a backup. */
   storageRestore: json<RestoreRequest, RestoredPlayers>("POST", "/admin/storage/restore", "storage.write", false),
   /** Show how long chat and guests are kept. */
   retentionGet: json<Record<string, never>, Retention>("GET", "/admin/retention", "cluster.read", true),
@@ -1985,6 +2115,12 @@ export const api = {
   retentionPreview: json<RetentionPreviewRequest, RetentionPreview>("GET", "/admin/retention/preview", "retention.write", true),
   /** Set how long chat and guests are kept. */
   retentionSet: json<RetentionRequest, Retention>("POST", "/admin/retention/set", "retention.write", false),
+  /** Find the objects and scores that server code has changed. */
+  storageTouches: json<FindRequest, FoundTouches>("GET", "/admin/storage/touches", "storage.read", true),
+  /** Update the record of changes by server code, and list its gaps. */
+  storageTouchGaps: json<Record<string, never>, TouchGaps>("GET", "/admin/storage/touches/gaps", "storage.read", true),
+  /** Replace scores with those in a backup. */
+  scoreRestore: json<RestoreRequest, RestoredPlayers>("POST", "/admin/scores/restore", "boards.write", false),
   /** Corrects a tournament's texts, or moves its end. */
   tournamentEdit: json<{ board?: string; title?: string | null; description?: string | null; end?: string }, Record<string, never>>("POST", "/admin/tournament/edit", "tournaments.write", false),
   /** Deletes a ledger entry, and leaves the balances as they are. */
@@ -2067,7 +2203,7 @@ export const api = {
   modulesReload: json<Record<string, never>, Modules>("POST", "/admin/lua", "modules.write", true),
   /** Upload and deploy modules. */
   modulesDeploy: json<DeployRequest, Modules>("POST", "/admin/modules/deploy", "modules.write", false),
-  /** List the kept versions of the modules. */
+  /** List the deployed versions of the modules. */
   modulesVersions: json<Record<string, never>, ModuleVersions>("GET", "/admin/modules/versions", "modules.read", true),
   /** Return to an earlier version of the modules. */
   modulesRollback: json<RollbackRequest, Modules>("POST", "/admin/modules/rollback", "modules.write", false),

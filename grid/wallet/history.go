@@ -1,0 +1,214 @@
+package wallet
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"iter"
+	"maps"
+	"slices"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/record"
+)
+
+// ImportMetadata marks the entry with which an import has replaced a wallet's balances.
+const ImportMetadata = `{"reason":"import"}`
+
+// Source returns the server code that made the entry.
+func (e *Entry) Source() grid.Source {
+	return grid.Source{Function: e.Function, Version: e.Version}
+}
+
+// Written returns the source and the time of a row of Entries.
+func Written(row *record.Row) (grid.Source, int64, error) {
+	e, err := parseLedgerRow(row)
+	return e.Source(), e.Time, err
+}
+
+// history is a wallet with its whole ledger.
+type history struct {
+	wallet  *wallet
+	entries []Entry // oldest first
+	rules   []Rule  // of the entries that have one, in the same order
+	// lastGap is the highest number that has no entry, or 0. A change can be made without an entry,
+	// and an entry can be removed.
+	lastGap uint64
+}
+
+func readHistory(ctx context.Context, records record.Store, user grid.ID) (*history, error) {
+	h := new(history)
+	err := records.View(ctx, func(from record.Reader) error {
+		all, err := load(from, []Change{{User: user}})
+		h.wallet = all[user]
+		return err
+	})
+	if err == nil {
+		err = h.readEntries(ctx, reader{records})
+	}
+	if err == nil {
+		err = h.index()
+	}
+	if err != nil {
+		return nil, fmt.Errorf("the ledger of %v: %w", user, err)
+	}
+	return h, nil
+}
+
+func (h *history) readEntries(ctx context.Context, from reader) error {
+	q := LedgerRequest{User: h.wallet.user, Limit: PageEntriesMax}
+	for {
+		page, err := from.ledger(ctx, nil, &q)
+		if err != nil {
+			return err
+		}
+		for _, e := range page.Entries {
+			if e.Metadata != ImportMetadata {
+				e.Metadata = "" // it can be large
+			}
+			if e.Number <= h.wallet.entries {
+				h.entries = append(h.entries, e)
+			}
+		}
+		if page.Next == nil {
+			slices.Reverse(h.entries)
+			return nil
+		}
+		q.Cursor = page.Next
+	}
+}
+
+// index sets rules and lastGap.
+func (h *history) index() error {
+	previous := uint64(0)
+	for _, e := range h.entries {
+		if e.Number != previous+1 {
+			h.lastGap = e.Number - 1
+		}
+		previous = e.Number
+		if e.Reverses == "" {
+			continue
+		}
+		var r Rule
+		if err := json.Unmarshal([]byte(e.Reverses), &r); err != nil {
+			return fmt.Errorf("entry %d: %w", e.Number, err)
+		}
+		h.rules = append(h.rules, r)
+	}
+	if previous != h.wallet.entries {
+		h.lastGap = h.wallet.entries
+	}
+	return nil
+}
+
+// correctable yields the entries since the last import, each with the number of rules before it.
+func (h *history) correctable() iter.Seq2[*Entry, int] {
+	imported := -1
+	for i, e := range h.entries {
+		if e.Metadata == ImportMetadata {
+			imported = i
+		}
+	}
+	return func(yield func(*Entry, int) bool) {
+		rules := 0
+		for i := range h.entries {
+			e := &h.entries[i]
+			if e.Reverses != "" {
+				rules++
+			} else if i > imported && !yield(e, rules) {
+				return
+			}
+		}
+	}
+}
+
+// step is one change in a wallet's history.
+type step struct {
+	entry       *Entry
+	unexplained bool    // the entry is made up, for amounts that the ledger does not explain
+	actual      Amounts // the balances afterwards; valid until the next step
+}
+
+// steps yields the entries, and makes up others so that they add up to the wallet. Unexplained
+// amounts are put at the last gap, or at the start if there is none, except for the income that
+// earlier charges have needed. So they count as later income wherever they might be.
+func (h *history) steps() iter.Seq[step] {
+	return func(yield func(step) bool) {
+		actual := Amounts{}
+		unexplained := h.unexplained()
+		add := func(e *Entry, madeUp bool) bool {
+			for currency, n := range e.Amounts {
+				actual[currency] += n
+				if madeUp {
+					unexplained[currency] -= n
+				}
+			}
+			return len(e.Amounts) == 0 && madeUp || yield(step{e, madeUp, actual})
+		}
+		for i := range h.entries {
+			e := &h.entries[i]
+			missing := actual.shortfall(e.Amounts)
+			if e.Number > h.lastGap {
+				missing = nonZero(unexplained)
+			}
+			if !add(&Entry{Amounts: missing}, true) || !add(e, false) {
+				return
+			}
+		}
+		add(&Entry{Amounts: nonZero(unexplained)}, true)
+	}
+}
+
+// unexplained returns the balances less the sum of all entries.
+func (h *history) unexplained() Amounts {
+	rest := Amounts{}
+	maps.Copy(rest, h.wallet.amounts)
+	for _, e := range h.entries {
+		for currency, n := range e.Amounts {
+			rest[currency] -= n
+		}
+	}
+	return rest
+}
+
+// shortfall returns what these balances lack for a change.
+func (a Amounts) shortfall(change Amounts) Amounts {
+	missing := Amounts{}
+	for currency, n := range change {
+		if left := sum(a[currency], n); left < 0 {
+			missing[currency] = -left
+		}
+	}
+	return missing
+}
+
+func nonZero(a Amounts) Amounts {
+	a = maps.Clone(a)
+	maps.DeleteFunc(a, func(_ string, n int64) bool { return n == 0 })
+	return a
+}
+
+// changeTo returns the change that gives the wallet these balances.
+func (h *history) changeTo(balances Amounts) Amounts {
+	return nonZero(h.wallet.amounts.ChangeTo(balances))
+}
+
+// doubtAfter returns what makes the replay unreliable after the first entry that r selects, or "".
+func (h *history) doubtAfter(r *Rule) string {
+	found := false
+	for e := range h.correctable() {
+		found = found || r.selects(e)
+		if !found {
+			continue
+		}
+		if e.Number < h.lastGap {
+			return "the ledger lacks later changes"
+		}
+		for _, n := range e.Amounts {
+			if n < 0 && e.Function == "" {
+				return "staff or a backend deducted later"
+			}
+		}
+	}
+	return ""
+}
