@@ -244,5 +244,5 @@ func (g *Gate) Metrics(r *metrics.Registry) {
 	closed := rules != nil && rules.Closed
 	r.Gauge("throng_game_closed", "1 while players are refused for maintenance.", closed)
 	r.Gauge("throng_game_closed_overdue", "1 while the game is closed past its expected end.",
-		rules.Overdue(g.Clock.Micros()))
+		closed && rules.Overdue(g.Clock.Micros()))
 }

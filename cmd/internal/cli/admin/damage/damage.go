@@ -13,7 +13,6 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
@@ -36,15 +35,8 @@ func New() *cobra.Command {
 	group := cli.Group("damage", "Find and undo the writes of a bad deploy",
 		"Find the players that faulty server code has affected, and repair their data.")
 	group.Example = "  throng admin damage list --version 7"
-	group.AddCommand(newList(), newReverse(), newRestore())
+	group.AddCommand(newList(), newReverse(), newRestore(), newReport())
 	return group
-}
-
-func addFilter(f *pflag.FlagSet, to *game.WriteFilter) {
-	f.StringVar(&to.Function, "function", "", "an RPC's `name`, or one that 'list' has shown")
-	f.IntVar(&to.Version, "version", 0, "the version `number` of the modules")
-	cli.TimeFlag(f, &to.From, "from", cli.Ago, "the start")
-	cli.TimeFlag(f, &to.To, "to", cli.Ago, "the end")
 }
 
 type search = route.Typed[game.FindRequest, game.FoundWrites]

@@ -1,13 +1,17 @@
 package damage
 
 import (
+	"bytes"
+	"context"
 	"slices"
 	"strings"
 
 	"github.com/spf13/pflag"
 
 	"github.com/thronggrid/throng/cmd/internal/cli"
+	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
 	"github.com/thronggrid/throng/netio/admin/game"
+	"github.com/thronggrid/throng/netio/admin/route"
 )
 
 // filterFlags selects the writes of any of its functions in any of its versions.
@@ -29,7 +33,7 @@ func (ff *filterFlags) add(f *pflag.FlagSet) {
 // filters returns single filters that do not overlap, or none if the flags select everything.
 func (ff *filterFlags) filters() (all []game.WriteFilter) {
 	for _, function := range distinct(ff.functions, strings.EqualFold) {
-		for _, version := range distinct(ff.versions, func(a, b int) bool { return a == b }) {
+		for _, version := range distinct(ff.versions, isSame) {
 			f := ff.period
 			f.Function = function
 			f.Version = version
@@ -40,6 +44,39 @@ func (ff *filterFlags) filters() (all []game.WriteFilter) {
 	}
 	return all
 }
+
+// ledgerFilter returns the flags as one filter. It uses the lists only if it must, because nodes
+// below feature level 6 do not accept them.
+func (ff *filterFlags) ledgerFilter() game.LedgerFilter {
+	f := game.LedgerFilter{WriteFilter: ff.period}
+	if functions := distinct(ff.functions, strings.EqualFold); len(functions) > 1 {
+		f.Functions = functions
+	} else {
+		f.Function = functions[0]
+	}
+	if versions := distinct(ff.versions, isSame); len(versions) > 1 {
+		f.Versions = versions
+	} else {
+		f.Version = versions[0]
+	}
+	return f
+}
+
+// findPaid returns the players who have a selected ledger entry.
+func (ff *filterFlags) findPaid(ctx context.Context, t *adminclient.Client) ([]route.ID, error) {
+	var users []route.ID
+	for _, f := range ff.filters() {
+		err := find(ctx, t, game.FindLedgerWrites, f,
+			func(w game.FoundWrite) { users = appendNew(users, w.User) })
+		if err != nil {
+			return nil, err
+		}
+	}
+	slices.SortFunc(users, func(a, b route.ID) int { return bytes.Compare(a[:], b[:]) })
+	return slices.Compact(users), nil
+}
+
+func isSame(a, b int) bool { return a == b }
 
 // distinct removes repeated values. The zero value selects everything, so it replaces both an empty
 // list and a list that contains it.

@@ -3,12 +3,10 @@ package damage
 import (
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/term"
 
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
@@ -197,8 +195,7 @@ func (r *restorer) checkNames() error {
 
 // confirm shows a preview and asks the user, if there is one at a terminal.
 func (r *restorer) confirm(source string) error {
-	in, isFile := r.cmd.InOrStdin().(*os.File)
-	if r.yes || r.request.Preview || !isFile || !term.IsTerminal(int(in.Fd())) {
+	if r.yes || r.request.Preview || !cli.OnTerminal(r.cmd) {
 		return nil
 	}
 	preview := *r

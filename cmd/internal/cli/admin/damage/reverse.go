@@ -1,10 +1,14 @@
 package damage
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"maps"
+	"math/big"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -16,66 +20,216 @@ import (
 	"github.com/thronggrid/throng/netio/admin/route"
 )
 
-const reverseHelp = `Reverse the wallet changes that a function has made, with one new ledger entry
-for each player. No change is ever reversed twice, so the command can be repeated.
+const reverseHelp = `Make a rule that says what some wallet changes should have been, and apply it.
 
-A wallet becomes what it would have been without those changes, if the player's
-spending had stopped at zero. So coins that were already spent are forgiven,
-and what the player has bought or earned since is kept.
+Each wallet becomes what it would have been under all rules in force, if the
+player's spending had stopped at zero. So coins that were already spent are
+forgiven, and what the player has bought or earned since is kept. The order of
+the commands does not matter, and repeating one changes nothing.
 
-With --instead, each change of that sign becomes that amount, and others stay.`
+Without --instead, the changes are undone. With --instead coins=10, each change
+of that sign becomes 10 coins, and with --instead coins:3000=300, each change of
+exactly 3,000 becomes 300, and other gains of coins were right.
 
-func newReverse() *cobra.Command {
-	var q game.ReverseRequest
-	cmd := &cobra.Command{Use: "reverse", Short: "Reverse a function's wallet changes",
-		Long: reverseHelp, Example: "  throng admin damage reverse --function daily --version 7 " +
-			"--instead coins=10 --dry-run"}
-	f := cmd.Flags()
-	addFilter(f, &q.WriteFilter)
-	instead := f.StringToInt64("instead", nil,
-		"what each change should have been: `currency=amount`")
-	players := f.String("players", "", "only the players in this text or CSV `file`")
-	f.BoolVar(&q.Preview, "dry-run", false, "only show the changes")
-	return adminclient.NewCommand(cmd,
-		func(cmd *cobra.Command, t *adminclient.Client, _ []string) (game.ReversedWallets, error) {
-			q.Instead = map[string]route.Int64{}
-			for currency, n := range *instead {
-				q.Instead[currency] = route.Int64(n)
-			}
-			return reverse(cmd, t, q, *players)
-		}, func(w io.Writer, r game.ReversedWallets) {
-			fmt.Fprintln(w, "player\tentries\tcurrency\tchange\tforgiven\tcheck")
-			for _, x := range r.Wallets {
-				for _, c := range slices.Sorted(maps.Keys(x.Change)) {
-					fmt.Fprintf(w, "%s\t%d\t%s\t%+d\t%d\t%s\n", grid.ID(x.User), x.Entries,
-						cli.Cell(c), x.Change[c], x.Forgiven[c], cli.Dash(x.Doubt))
-				}
-			}
-			printTotal(w, q.Preview, len(r.Wallets))
-		})
+A rule replaces earlier ones for the same currency and sign, so name all wrong
+prizes in one command. --withdraw puts the changes back as they were made.`
+
+const reverseExample = `  throng admin damage reverse --function daily --version 7 \
+    --instead coins=10 --dry-run
+  throng admin damage reverse --function match:race --version 7 --version 8 \
+    --instead coins:3000=300 --instead coins:2000=200
+  throng admin damage reverse --function daily --version 7 --withdraw`
+
+// reversal is the state of one reverse command.
+type reversal struct {
+	filterFlags
+	instead     []string
+	withdraw    bool
+	players     string
+	dryRun, yes bool
+
+	cmd    *cobra.Command
+	client *adminclient.Client
 }
 
-func reverse(
-	cmd *cobra.Command, t *adminclient.Client, q game.ReverseRequest, file string,
-) (all game.ReversedWallets, err error) {
+func newReverse() *cobra.Command {
+	var r reversal
+	cmd := &cobra.Command{Use: "reverse", Short: "Correct a function's wallet changes",
+		Long: reverseHelp, Example: reverseExample}
+	f := cmd.Flags()
+	r.filterFlags.add(f)
+	f.StringSliceVar(&r.instead, "instead", nil,
+		"what the changes should have been: `currency[:wrong]=right`; can be repeated")
+	f.BoolVar(&r.withdraw, "withdraw", false, "withdraw the rules for these changes")
+	f.StringVar(&r.players, "players", "", "only the players in this text or CSV `file`")
+	f.BoolVar(&r.dryRun, "dry-run", false, "only show the changes")
+	f.BoolVar(&r.yes, "yes", false, "do not ask for confirmation")
+	return adminclient.NewCommand(cmd,
+		func(cmd *cobra.Command, t *adminclient.Client, _ []string) (game.ReversedWallets, error) {
+			r.cmd = cmd
+			r.client = t
+			return r.run(cmd.Context())
+		}, r.print)
+}
+
+func (r *reversal) run(ctx context.Context) (all game.ReversedWallets, err error) {
+	q, err := r.request()
+	if err != nil {
+		return all, err
+	}
 	var users []route.ID
-	switch all.Wallets = []game.ReversedWallet{}; {
-	case q.Function == "" || q.Version == 0 && q.From.IsZero():
-		err = exit.Usagef("give --function, and --version or --from")
-	case file != "":
-		users, err = readPlayers(cmd, t, file)
-	default:
-		err = find(cmd.Context(), t, game.FindLedgerWrites, q.WriteFilter,
-			func(w game.FoundWrite) { users = appendNew(users, w.User) })
+	if r.players != "" {
+		users, err = readPlayers(r.cmd, r.client, r.players)
+	} else {
+		users, err = r.findPaid(ctx, r.client)
 	}
 	if err != nil {
 		return all, err
 	}
+
+	q.Preview = true
+	all, err = r.send(ctx, q, users)
+	if err != nil {
+		return all, err
+	}
+	if !r.checkNames(q, all) {
+		all.Wallets = []game.ReversedWallet{}
+	}
+	if r.dryRun || len(all.Wallets) == 0 {
+		return all, nil
+	}
+	if err := r.confirm(all); err != nil {
+		return all, err
+	}
+	q.Preview = false
+	all, err = r.send(ctx, q, users)
+	return all, unfinished(err)
+}
+
+func (r *reversal) confirm(preview game.ReversedWallets) error {
+	if r.yes {
+		return nil
+	}
+	return cli.ConfirmOnTerminal(r.cmd, fmt.Sprintf("Change %s, by %s in total?",
+		cli.Plural(len(preview.Wallets), "wallet"), changeOf(preview)))
+}
+
+func (r *reversal) request() (q game.ReverseRequest, err error) {
+	if len(r.functions) == 0 || len(r.versions) == 0 && r.period.From.IsZero() {
+		return q, exit.Usagef("give --function, and --version or --from")
+	}
+	if r.withdraw && len(r.instead) > 0 {
+		return q, exit.Usagef("--withdraw cannot be used with --instead")
+	}
+	q = game.ReverseRequest{LedgerFilter: r.ledgerFilter(), Withdraw: r.withdraw}
+	q.Instead, err = parseInstead(r.instead)
+	return q, err
+}
+
+func parseInstead(texts []string) (map[string]route.Int64, error) {
+	instead := map[string]route.Int64{}
+	for _, text := range texts {
+		key, amount, _ := strings.Cut(text, "=")
+		n, err := strconv.ParseInt(amount, 10, 64)
+		if key == "" || err != nil {
+			return nil, exit.Usagef(
+				"--instead %q: want a form such as coins=10 or coins:3000=300", text)
+		}
+		if _, repeated := instead[key]; repeated {
+			return nil, exit.Usagef(
+				"--instead names %q twice: to tell changes apart, use %s:WRONG=RIGHT", key, key)
+		}
+		instead[key] = route.Int64(n)
+	}
+	return instead, nil
+}
+
+func (r *reversal) send(
+	ctx context.Context, q game.ReverseRequest, users []route.ID,
+) (game.ReversedWallets, error) {
+	all := game.ReversedWallets{Wallets: []game.ReversedWallet{}}
 	for q.Users = range slices.Chunk(users, route.PageMax) {
-		r, err := adminclient.Resend(cmd.Context(), t, game.ReverseLedger, &q)
-		if all.Wallets = append(all.Wallets, r.Wallets...); err != nil {
-			return all, unfinished(err)
+		page, err := adminclient.Resend(ctx, r.client, game.ReverseLedger, &q)
+		all.Wallets = append(all.Wallets, page.Wallets...)
+		all.Selected += page.Selected
+		all.AddMatched(page.Matched)
+		if err != nil {
+			return all, err
 		}
 	}
 	return all, nil
+}
+
+// checkNames warns of names that match nothing. It returns false if the rule as a whole matches
+// nothing, because it would then only withdraw an earlier one.
+func (r *reversal) checkNames(q game.ReverseRequest, preview game.ReversedWallets) bool {
+	warnings := r.cmd.ErrOrStderr()
+	if preview.Selected == 0 {
+		fmt.Fprintln(warnings, "warning: no ledger entry matches: check the function and the "+
+			"version with 'throng admin damage list'")
+		return false
+	}
+	for _, key := range slices.Sorted(maps.Keys(q.Instead)) {
+		if !slices.Contains(preview.Matched, key) {
+			fmt.Fprintf(warnings, "warning: --instead %s matches none of the %d entries: check "+
+				"the currency, the amount and the sign\n", cli.Quote(key), preview.Selected)
+		}
+	}
+	return len(q.Instead) == 0 || len(preview.Matched) > 0
+}
+
+func (r *reversal) print(w io.Writer, all game.ReversedWallets) {
+	forgiven := totals{}
+	fmt.Fprintln(w, "player\tentries\tcurrency\tchange\tforgiven\tcheck")
+	for _, x := range all.Wallets {
+		forgiven.add(x.Forgiven)
+		for _, c := range slices.Sorted(maps.Keys(x.Change)) {
+			fmt.Fprintf(w, "%s\t%d\t%s\t%+d\t%d\t%s\n", grid.ID(x.User), x.Entries,
+				cli.Cell(c), x.Change[c], x.Forgiven[c], cli.Dash(x.Doubt))
+		}
+	}
+	if r.dryRun {
+		fmt.Fprintf(w, "players who would change: %d\n", len(all.Wallets))
+	} else {
+		fmt.Fprintf(w, "players changed: %d\n", len(all.Wallets))
+	}
+	switch {
+	case len(all.Wallets) > 0:
+		fmt.Fprintf(w, "total change: %s\n", changeOf(all))
+		fmt.Fprintf(w, "forgiven to them by all rules: %s\n", forgiven)
+	case all.Selected > 0 && (len(r.instead) == 0 || len(all.Matched) > 0):
+		fmt.Fprintf(w, "this was done before: the %d matching entries follow the rule\n",
+			all.Selected)
+	}
+}
+
+func changeOf(all game.ReversedWallets) totals {
+	change := totals{}
+	for _, w := range all.Wallets {
+		change.add(w.Change)
+	}
+	return change
+}
+
+// totals adds up amounts by currency. The sums of a faulty function can exceed 64 bits.
+type totals map[string]*big.Int
+
+func (t totals) add(amounts map[string]route.Int64) {
+	for currency, n := range amounts {
+		if t[currency] == nil {
+			t[currency] = new(big.Int)
+		}
+		t[currency].Add(t[currency], big.NewInt(int64(n)))
+	}
+}
+
+func (t totals) String() string {
+	var parts []string
+	for _, currency := range slices.Sorted(maps.Keys(t)) {
+		parts = append(parts, fmt.Sprintf("%v %s", t[currency], cli.Cell(currency)))
+	}
+	if parts == nil {
+		return "nothing"
+	}
+	return strings.Join(parts, ", ")
 }

@@ -166,21 +166,6 @@ func (t tally) sources() []*source {
 	return all
 }
 
-// unrepaired returns the objects and scores that f's code has changed, and that no restore from an
-// earlier backup has covered since. The sentences describe gaps, and what cannot be restored.
-func unrepaired(
-	ctx context.Context, t *adminclient.Client, f game.WriteFilter,
-) ([]*source, []string, error) {
-	found, err := findTouched(ctx, t, f)
-	if err != nil {
-		return nil, nil, err
-	}
-	left := slices.DeleteFunc(found.touches, func(w game.FoundTouch) bool {
-		return !w.Backup.IsZero()
-	})
-	return tallyOf(left).sources(), append(found.gaps, ownerless(left)...), nil
-}
-
 func isOwnerless(w game.FoundTouch) bool { return w.User == route.ID{} && w.Board == "" }
 
 // ownerless returns a sentence for each collection with touched objects that have no owner.

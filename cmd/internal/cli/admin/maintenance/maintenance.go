@@ -5,11 +5,9 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"os"
 	"time"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/term"
 
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
@@ -110,8 +108,8 @@ func replacePlan(
 ) (game.Maintenance, error) {
 	starts := plan.Starts.Format(time.RFC3339)
 	if !sure {
-		err := confirm(cmd, "A closure is planned. To edit it, add --at "+starts+".\n"+
-			"Replace it, and close the game now?")
+		err := cli.ConfirmOnTerminal(cmd, "A closure is planned. To edit it, add --at "+starts+
+			".\nReplace it, and close the game now?")
 		if err != nil {
 			return plan, err
 		}
@@ -123,15 +121,6 @@ func replacePlan(
 		return plan, err
 	}
 	return change(cmd, t, game.CloseGame, q, "closing")
-}
-
-// confirm asks a question on a terminal. Scripts are not asked.
-func confirm(cmd *cobra.Command, question string) error {
-	in, isFile := cmd.InOrStdin().(*os.File)
-	if !isFile || !term.IsTerminal(int(in.Fd())) {
-		return nil
-	}
-	return cli.Confirm(cmd, question)
 }
 
 // inherit keeps the details of an existing closure that q does not give.
@@ -165,8 +154,9 @@ func newRequire() *cobra.Command {
 			q.Version = args[0]
 			old, err := adminclient.Send(cmd.Context(), t, game.GetMaintenance, &route.Empty{})
 			if err == nil && !*sure {
-				err = confirm(cmd, fmt.Sprintf("The minimum version is %s. Disconnect and refuse "+
-					"all builds older than %s?", cmp.Or(old.MinimumVersion, "none"), q.Version))
+				err = cli.ConfirmOnTerminal(cmd, fmt.Sprintf(
+					"The minimum version is %s. Disconnect and refuse all builds older than %s?",
+					cmp.Or(old.MinimumVersion, "none"), q.Version))
 			}
 			if err != nil {
 				return old, err

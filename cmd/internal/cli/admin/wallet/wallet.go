@@ -77,16 +77,26 @@ func newLedger() *cobra.Command {
 }
 
 func printLedger(w io.Writer, page game.Ledger) {
-	fmt.Fprintln(w, "NUMBER\tTIME\tCHANGE\tMETADATA")
+	fmt.Fprintln(w, "NUMBER\tTIME\tCHANGE\tMETADATA\tMADE BY")
 	for _, e := range page.Entries {
 		var parts []string
 		for _, currency := range slices.Sorted(maps.Keys(e.Amounts)) {
 			parts = append(parts, fmt.Sprintf("%+d %s", e.Amounts[currency], cli.Cell(currency)))
 		}
-		fmt.Fprintf(w, "%d\t%s\t%s\t%s\n", e.Number, e.Time.Format(time.RFC3339),
-			strings.Join(parts, ", "), cli.Cell(e.Metadata))
+		fmt.Fprintf(w, "%d\t%s\t%s\t%s\t%s\n", e.Number, e.Time.Format(time.RFC3339),
+			strings.Join(parts, ", "), cli.Cell(e.Metadata), cli.Dash(cli.Cell(madeBy(&e))))
 	}
 	adminclient.PrintNext(w, page.Cursor)
+}
+
+func madeBy(e *game.LedgerEntry) string {
+	switch {
+	case e.Reverses != "":
+		return "the rule " + e.Reverses
+	case e.Function != "":
+		return fmt.Sprintf("%s, version %d", e.Function, e.Version)
+	}
+	return ""
 }
 
 func newUpdate() *cobra.Command {
