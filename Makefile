@@ -112,7 +112,8 @@ check-generated:
 check-scripts:
 	@.ci/test-needs scripts
 	shellcheck .ci/*
-	luacheck --quiet --std lua51 --read-globals bit32 --no-unused-args lua/throng.lua cmd/internal/cli/script/templates/lua cmd/internal/e2e/sdk/testdata/play
+	luacheck --quiet --std lua51 --read-globals bit32 --no-unused-args lua/throng.lua cmd/internal/cli/script/templates/lua cmd/internal/e2e/sdk/testdata/play \
+		cmd/internal/e2e/restore/testdata/incident
 check-console:
 	.ci/console
 check-sdks:
