@@ -9,11 +9,16 @@ import (
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/record"
 )
 
 // ImportMetadata marks the entry with which an import has replaced a wallet's balances.
 const ImportMetadata = `{"reason":"import"}`
+
+// ReplayedEntriesMax is the length of the longest ledger that a rule can correct. An entry takes
+// about 400 bytes of memory during the replay.
+const ReplayedEntriesMax = 500_000
 
 // Source returns the server code that made the entry.
 func (e *Entry) Source() grid.Source {
@@ -69,6 +74,11 @@ func (h *history) readEntries(ctx context.Context, from reader) error {
 			if e.Number <= h.wallet.entries {
 				h.entries = append(h.entries, e)
 			}
+		}
+		if len(h.entries) > ReplayedEntriesMax {
+			return fault.New(fault.FailedPrecondition, "the ledger of %v has over %d entries: "+
+				"correct it by hand, and list the other players with --players",
+				h.wallet.user, ReplayedEntriesMax)
 		}
 		if page.Next == nil {
 			slices.Reverse(h.entries)
@@ -129,9 +139,10 @@ type step struct {
 	actual      Amounts // the balances afterwards; valid until the next step
 }
 
-// steps yields the entries, and makes up others so that they add up to the wallet. Unexplained
-// amounts are put at the last gap, or at the start if there is none, except for the income that
-// earlier charges have needed. So they count as later income wherever they might be.
+// steps yields the entries, and makes up others for the amounts that the ledger does not explain.
+// Income that a charge has needed goes just before that charge. The rest goes at the last gap, or
+// at the start if there is none. Income that comes later is safer from a reversal, so this favours
+// the player.
 func (h *history) steps() iter.Seq[step] {
 	return func(yield func(step) bool) {
 		actual := Amounts{}
@@ -143,7 +154,10 @@ func (h *history) steps() iter.Seq[step] {
 					unexplained[currency] -= n
 				}
 			}
-			return len(e.Amounts) == 0 && madeUp || yield(step{e, madeUp, actual})
+			if madeUp && len(e.Amounts) == 0 {
+				return true
+			}
+			return yield(step{e, madeUp, actual})
 		}
 		for i := range h.entries {
 			e := &h.entries[i]

@@ -1,6 +1,7 @@
 package wallet
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -29,6 +30,8 @@ type Reversed struct {
 	Change   Amounts
 	Forgiven Amounts // by all rules in force
 	Doubt    string  // why an operator should look at this ledger first
+
+	overridden bool // an earlier rule stays in force, as it does below replacingLevel
 }
 
 // Changes reports whether applying the rule writes to the wallet.
@@ -40,22 +43,24 @@ func (r *Reversed) Changes() bool { return len(r.Change) > 0 }
 // The newest rule that concerns a change says what it should have been. The ledger is replayed from
 // its start with those amounts, and without the reversals' own entries. A charge that the player
 // could not have paid stops at zero, and the rest of it is forgiven. An import sets the balances as
-// they were.
+// they were. A currency that no rule concerns stays as it is.
 func (h *history) replay(rules []Rule) (balances, forgiven Amounts) {
 	balances = Amounts{}
 	forgiven = Amounts{}
+	concerned := map[string]bool{}
 	for step := range h.steps() {
 		e := step.entry
 		switch {
 		case e.Reverses != "":
-			rules = rules[1:] // it has no say about later entries
+			rules = rules[1:] // this entry holds rules[0], which covers only earlier entries
 		case e.Metadata == ImportMetadata:
 			balances = maps.Clone(step.actual)
 			forgiven = Amounts{}
 		default:
 			for currency, n := range e.Amounts {
-				if !step.unexplained {
-					n, _ = rightAmount(e, currency, rules)
+				if right, ruled := rightAmount(e, currency, rules); ruled && !step.unexplained {
+					n = right
+					concerned[currency] = true
 				}
 				balance := sum(balances[currency], n)
 				if balance < 0 {
@@ -66,12 +71,21 @@ func (h *history) replay(rules []Rule) (balances, forgiven Amounts) {
 			}
 		}
 	}
+	for currency := range balances {
+		if !concerned[currency] {
+			balances[currency] = h.wallet.amounts[currency]
+			delete(forgiven, currency)
+		}
+	}
 	return balances, forgiven
 }
 
 // plan computes the effect of adding a rule to a ledger.
 func (h *history) plan(r *Rule) Reversed {
 	done := Reversed{Change: Amounts{}, Doubt: h.doubtAfter(r)}
+	for i := range h.rules { // the replay applies these again
+		done.Doubt = cmp.Or(done.Doubt, h.doubtAfter(&h.rules[i]))
+	}
 	rules := append(slices.Clone(h.rules), *r)
 	for e, earlierRules := range h.correctable() {
 		if r.selects(e) {
@@ -80,9 +94,13 @@ func (h *history) plan(r *Rule) Reversed {
 	}
 	balances, forgiven := h.replay(rules)
 	done.Forgiven = forgiven
-	// The replay of a ledger with gaps is an estimate, which repeating a command must not revise.
-	if done.Entries > 0 || done.Selected > 0 && h.lastGap == 0 {
-		maps.Copy(done.Change, h.changeTo(balances))
+	// The replay of a ledger with gaps is an estimate, which only a new correction may revise.
+	isExact := h.lastGap == 0
+	for currency, n := range h.changeTo(balances) {
+		_, corrected := done.Change[currency]
+		if corrected || isExact && done.Selected > 0 {
+			done.Change[currency] = n
+		}
 	}
 	return done
 }
@@ -97,6 +115,12 @@ func (done *Reversed) count(e *Entry, r *Rule, rules []Rule) {
 		}
 		before, ruled := rightAmount(e, currency, rules[:len(rules)-1])
 		after, _ := rightAmount(e, currency, rules)
+		if r.concerns(e, currency) && after != r.correct(currency, n) {
+			done.overridden = true
+		}
+		if before != n && !r.concerns(e, currency) && done.Doubt == "" {
+			done.Doubt = "an earlier rule still corrects other amounts of these entries"
+		}
 		if after == before {
 			continue
 		}
@@ -127,6 +151,9 @@ func (r Rule) Apply(
 			return done, err
 		}
 		done = h.plan(&r)
+		if done.overridden {
+			return Reversed{}, s.RequireLevel(replacingLevel, "replacing an earlier rule")
+		}
 		if preview || !done.Changes() {
 			return done, nil
 		}
@@ -150,7 +177,7 @@ func (r *Rule) check(s *grid.Services) error {
 	}
 	if r.needsReplacingLevel() {
 		return s.RequireLevel(replacingLevel,
-			"withdrawing a rule, mapping amounts, or naming several functions or versions")
+			"withdrawing a rule, or naming several functions or versions")
 	}
 	return s.RequireLevel(reversalLevel, "a reversal")
 }

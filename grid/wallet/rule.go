@@ -24,16 +24,11 @@ type Rule struct {
 	// Withdrawn says that the entries were right as they are.
 	Withdrawn bool `json:",omitempty"`
 	// Replaces is set from feature level 6. An earlier rule only corrects the amounts that no
-	// rule before it has corrected.
+	// rule before it has corrected, and all its keys are currencies.
 	Replaces bool `json:",omitempty"`
 }
 
 func (r *Rule) needsReplacingLevel() bool {
-	for key := range r.Instead {
-		if _, _, isExact := parseExactKey(key); isExact {
-			return true
-		}
-	}
 	return r.Withdrawn || len(r.Functions) > 0 || len(r.Versions) > 0
 }
 
@@ -50,14 +45,16 @@ func (r *Rule) selects(e *Entry) bool {
 	return r.Has(e.Source(), e.Time)
 }
 
-// concerns reports whether the rule speaks of changes that have this currency and the sign of n.
-func (r *Rule) concerns(currency string, n int64) bool {
+// concerns reports whether the rule speaks of changes with the currency and sign of this one.
+func (r *Rule) concerns(e *Entry, currency string) bool {
+	n := e.Amounts[currency]
 	if len(r.Instead) == 0 || r.keyFor(currency, n) != "" {
 		return true
 	}
 	for key := range r.Instead {
 		name, wrong, isExact := parseExactKey(key)
-		if isExact && name == currency && sameSign(wrong, n) {
+		_, isCurrency := e.Amounts[key] // such as "item:42"
+		if r.Replaces && isExact && !isCurrency && name == currency && sameSign(wrong, n) {
 			return true
 		}
 	}
@@ -78,7 +75,7 @@ func (r *Rule) correct(currency string, n int64) int64 {
 // keyFor returns the key of Instead that covers a change of n, or "".
 func (r *Rule) keyFor(currency string, n int64) string {
 	exact := currency + ":" + strconv.FormatInt(n, 10)
-	if _, listed := r.Instead[exact]; listed {
+	if _, listed := r.Instead[exact]; listed && r.Replaces {
 		return exact
 	}
 	right, listed := r.Instead[currency]
@@ -107,7 +104,7 @@ func rightAmount(e *Entry, currency string, rules []Rule) (right int64, ruled bo
 	right = written
 	for i := range rules {
 		r := &rules[i]
-		if !r.selects(e) || !r.concerns(currency, written) {
+		if !r.selects(e) || !r.concerns(e, currency) {
 			continue
 		}
 		if r.Replaces || !ruled {

@@ -169,7 +169,11 @@ func TestEarlierRulesStayValid(t *testing.T) {
 	e.pay(ann, "prize", 2, 3000)
 	e.level = 5
 	apply("daily", wallet.Amounts{"coins": 100}, 3030)
-	apply("daily", wallet.Amounts{"coins": 80}, 3030)
+	correction := wallet.Rule{Writes: grid.Writes{Source: grid.Source{Function: "daily", Version: 2}},
+		Instead: wallet.Amounts{"coins": 80}}
+	if _, err := correction.Apply(t.Context(), &e.services, ann, false); err == nil {
+		t.Error("a correction without any effect has succeeded")
+	}
 	apply("daily", wallet.Amounts{"coins": -7}, 3093)
 	withdrawal := wallet.Rule{Functions: []string{"daily"}, Versions: []uint64{2}, Withdrawn: true}
 	if _, err := withdrawal.Apply(t.Context(), &e.services, ann, false); err == nil {
@@ -180,4 +184,35 @@ func TestEarlierRulesStayValid(t *testing.T) {
 	apply("daily", wallet.Amounts{"coins": 80}, 373) // the charge keeps its rule
 	apply("daily", wallet.Amounts{"coins": -5}, 375)
 	apply("daily", wallet.Amounts{"gems": 1}, 375)
+}
+
+// correct applies a rule for version 2 to the first player, and returns its effect.
+func (e *economy) correct(function string, instead wallet.Amounts) wallet.Reversed {
+	rule := wallet.Rule{Writes: grid.Writes{Source: grid.Source{Function: function, Version: 2}}, Instead: instead}
+	done, err := rule.Apply(e.Context(), &e.services, e.users[0], false)
+	slottest.Must(e.T, err)
+	return done
+}
+
+func (e *economy) change(function string, c wallet.Change) {
+	by := studio
+	by.Source = grid.Source{Function: function, Version: 2}
+	c.User = e.users[0]
+	_, err := call.Do(e.Context(), e.calls, by, wallet.Update, &wallet.UpdateRequest{Changes: []wallet.Change{c}})
+	slottest.Must(e.T, err)
+}
+
+func TestRuleLeavesOtherCurrencies(t *testing.T) {
+	e := newEconomy(t)
+	e.change("old", wallet.Change{Amounts: wallet.Amounts{"coins": 5000}, NoLedger: true})
+	e.change("daily", wallet.Change{Amounts: wallet.Amounts{"coins": 10_000}})
+	e.change("shop", wallet.Change{Amounts: wallet.Amounts{"coins": -4000}})
+	e.correct("daily", wallet.Amounts{"coins": 10})
+	e.change("tick", wallet.Change{Amounts: wallet.Amounts{"energy": 1}, NoLedger: true})
+	e.change("loot", wallet.Change{Amounts: wallet.Amounts{"item": 500, "item:42": 100}})
+	e.correct("loot", wallet.Amounts{"item": 5})
+	done := e.correct("loot", wallet.Amounts{"item:42": 1})
+	if len(done.Change) != 1 || done.Change["item:42"] != -99 || e.balance(e.users[0]) != 1010 {
+		t.Errorf("got %+v, and %d coins", done, e.balance(e.users[0]))
+	}
 }

@@ -233,6 +233,7 @@ groups:
       - {limit: grid/wallet.AmountMax, hit: OUT_OF_RANGE}
       - {limit: grid/wallet.CurrencyBytesMax, hit: INVALID_ARGUMENT}
       - {limit: grid/wallet.ChangesMax, bounds: "wallet updates per request", hit: INVALID_ARGUMENT}
+      - {limit: grid/wallet.ReplayedEntriesMax, bounds: "entries of a ledger that a reversal corrects", hit: FAILED_PRECONDITION}
       - {limit: grid/wallet.PageEntriesMax, bounds: "changes in one reply to wallet.ledger", hit: INVALID_ARGUMENT}
       - {limit: grid/bundle.WritesMax, bounds: "writes in a backend's bundle", hit: INVALID_ARGUMENT}
 
