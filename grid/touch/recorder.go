@@ -59,6 +59,14 @@ type Progress struct {
 // Progress reports how far the touches are stored.
 func (r *Recorder) Progress() Progress { return Progress{r.s.Clock.Micros(), r.flushed.Load()} }
 
+// Begin stores that the node runs, so that Gaps reports it if the node ends before Run. Call it
+// before the modules load. After a failure, Run tries again.
+func (r *Recorder) Begin(ctx context.Context) {
+	ctx, cancel := clock.WithTimeout(ctx, r.s.Clock, storeAtStop)
+	defer cancel()
+	_ = r.store(ctx, running)
+}
+
 // Run stores touches until ctx ends, and then stores the rest.
 func (r *Recorder) Run(ctx context.Context, log *slog.Logger) {
 	for failing := false; ctx.Err() == nil; clock.Wait(r.s.Clock, storeNewEvery, ctx.Done()) {

@@ -56,7 +56,8 @@ var Feature = grid.Feature{
 var touches = Touch{}.table(record.Table{Name: "touches",
 	Indexes: []record.Index{tables.ByExpiry}})
 
-// Target names an owner's object, or the owner's score if Board is set.
+// Target names an owner's object, or the owner's score if Board is set. Without an owner, that
+// stands for the deletion of the board.
 type Target struct {
 	Collection string `doc:"collection,omitempty"`
 	Key        string `doc:"key,omitempty"`

@@ -238,6 +238,7 @@ func (n *Node) serveClients(ctx context.Context, s *grid.Services) (err error) {
 	}
 	if s.Records != nil {
 		n.touches = touch.NewRecorder(s, n.core.Router.Origin())
+		n.touches.Begin(ctx)
 	}
 	err = n.scripts.Start(ctx, n.calls, script.Node{Touches: n.touches,
 		Calls: n.calls, Logins: n.api, Gateways: n.core.Forwarder, Stores: n.stores})

@@ -40,10 +40,9 @@ func DoAs[Q grid.Request, R any](
 	by.Script, by.Source = c.Script, c.Source
 	r, err := call.Do(ctx, c.Calls, by, op, q)
 	if op.Write && c.Touches != nil && mayHaveWritten(err) {
-		t := toucher{c.Touches, touch.Write{Source: c.Source}}
-		t.Period = touch.UnknownPeriod
+		t := toucher{c.Touches, touch.UnknownPeriod, touch.Write{Source: c.Source}}
 		if reply, scored := any(&r).(*leaderboard.WriteReply); scored && err == nil {
-			t.Period = reply.End
+			t.period = reply.End
 		}
 		t.request(q)
 	}

@@ -12,7 +12,8 @@ import (
 // toucher notes the objects and scores that a request changes. Its Write has the fields that
 // they share.
 type toucher struct {
-	to *touch.Recorder
+	to     *touch.Recorder
+	period int64 // of the scores
 	touch.Write
 }
 
@@ -30,6 +31,8 @@ func (t *toucher) request(q grid.Request) {
 		t.score(q.Owner, q.Board)
 	case *leaderboard.RemoveRequest:
 		t.score(q.Owner, q.Board)
+	case *leaderboard.DeleteRequest:
+		t.score(grid.ID{}, q.Board)
 	case *bundle.Request:
 		for _, part := range q.Writes { // Commit puts a purchase first
 			t.request(part.Request())
@@ -47,6 +50,6 @@ func (t *toucher) object(id storage.ObjectID) {
 
 func (t *toucher) score(owner grid.ID, board string) {
 	t.Owner = owner
-	t.Board = board
+	t.Target = touch.Target{Board: board, Period: t.period}
 	t.to.Note(&t.Write)
 }

@@ -39,7 +39,7 @@ func restoreScores(c *route.Call, q *RestoreRequest) (RestoredPlayers, error) {
 
 func (q *RestoreRequest) restoreScores(c *route.Call, p *SavedPlayer) (RestoredPlayer, error) {
 	done := RestoredPlayer{User: p.User}
-	skipped, err := checkAccount(c, p)
+	skipped, err := q.checkAccount(c, p)
 	// An owner that has never had an account, such as a group, can have scores.
 	if err != nil || skipped != "" && (skipped != accountDeleted || !p.Created.IsZero()) {
 		done.Skipped = skipped

@@ -106,12 +106,14 @@ func (q *RestoreRequest) each(
 const accountDeleted = "the account was deleted"
 
 // checkAccount returns why a player must be skipped, or "" if the backup has the same account.
-func checkAccount(c *route.Call, p *SavedPlayer) (string, error) {
+// A player who has registered since the backup loses only targets, never whole collections.
+func (q *RestoreRequest) checkAccount(c *route.Call, p *SavedPlayer) (string, error) {
 	switch x, err := accounts(c).Get(c, grid.ID(p.User)); {
 	case fault.CodeOf(err) == fault.NotFound:
 		return accountDeleted, nil
 	case err != nil:
 		return "", err
+	case p.Created.IsZero() && p.Targets != nil && x.CreatedMicros() >= q.Backup.UnixMicro():
 	case p.Created.IsZero():
 		return "the backup does not have the account", nil
 	case x.CreatedMicros() != p.Created.UnixMicro():
@@ -122,7 +124,7 @@ func checkAccount(c *route.Call, p *SavedPlayer) (string, error) {
 
 func (q *RestoreRequest) restore(c *route.Call, p *SavedPlayer) (done RestoredPlayer, err error) {
 	done.User = p.User
-	done.Skipped, err = checkAccount(c, p)
+	done.Skipped, err = q.checkAccount(c, p)
 	if done.Skipped != "" || err != nil {
 		return done, err
 	}

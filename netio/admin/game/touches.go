@@ -49,6 +49,8 @@ type FoundTouch struct {
 	Version  int      `json:"version"`
 	TouchTarget
 	First time.Time `json:"first"` // the earliest possible time of a matching write
+	// Uncertain says that the first and the last write are both outside the searched period.
+	Uncertain bool `json:"uncertain,omitempty"`
 	// Backup is when the backup was taken from which a restore has undone the writes, if one has.
 	Backup time.Time `json:"backup,omitzero"`
 }
@@ -82,6 +84,7 @@ func findTouches(c *route.Call, q *FindRequest) (out FoundTouches, _ error) {
 func foundTouch(t *touch.Touch, filter *grid.Writes) FoundTouch {
 	found := FoundTouch{User: route.ID(t.Owner), Function: t.Function, Version: int(t.Version),
 		TouchTarget: targetOf(t), First: timeOf(t.FirstIn(filter))}
+	found.Uncertain = t.First < filter.From && filter.To != 0 && t.Last >= filter.To
 	if t.Repaired(filter) {
 		found.Backup = timeOf(t.Backup)
 	}

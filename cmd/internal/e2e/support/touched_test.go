@@ -78,7 +78,7 @@ func restoreOnlyTouched(t *testing.T, flags ...string) {
 	program.Must(t, s.Login("player-di"))
 	s.Admin(t, "backup", "--with-records", filepath.Join(bucket, store.Name(time.Now().Add(-time.Hour), grid.ID{1})))
 	play("bad", "player-ann")
-	play("inflate", "player-ann", "player-di")
+	play("inflate", "player-ann", "player-di", "player-new")
 	play("remove", "player-bo")
 	play("later", "player-ann", "player-cy")
 	tooNew := filepath.Join(bucket, store.Name(time.Now(), grid.ID{1}))
@@ -91,6 +91,8 @@ func restoreOnlyTouched(t *testing.T, flags ...string) {
 	has(damage("restore", bucket, "--function", "bad", "--board", "tpo"), "no matching write")
 	has(damage("restore", bucket, "--function", "bad", "--dry-run"), "write saves/item", "delete saves/junk",
 		"!saves/other", "without an owner", "total: 2 objects written, 1 deleted")
+	has(damage("restore", tooNew, "--version", "1", "--function", "inflate", "--board", "top"), "name an earlier")
+	has(damage("restore", bucket, "--version", "1", "--function", "bad", "--dry-run"), "other functions of the")
 	has(saves("player-ann"), "junk")
 	has(damage("restore", bucket, "--function", "bad"), "players changed: 1")
 	has(saves("player-ann"), "item", "progress", "!later", "!junk")
@@ -99,7 +101,7 @@ func restoreOnlyTouched(t *testing.T, flags ...string) {
 	has(damage("restore", bucket, "--function", "bad"), "players changed: 0")
 
 	has(damage("restore", bucket, "--function", "inflate", "--function", "remove", "--board", "top"),
-		"top 9999 -> 10", "top 9999 -> none", "top none -> 10", "players changed: 3")
+		"top 9999 -> 10", "top 9999 -> none", "top none -> 10", "players changed: 4")
 	has(fmt.Sprint(s.Do(t, `board.page {"board":"top","limit":10}`)), "!9999", id("player-bo"), "!"+id("player-di"))
 	has(s.Admin(t, "audit"), "score.restore")
 }

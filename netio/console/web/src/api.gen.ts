@@ -563,6 +563,7 @@ export interface FoundTouch {
   board?: string | undefined;
   period?: number | undefined;
   first: string;
+  uncertain?: boolean | undefined;
   backup?: string | undefined;
 }
 

@@ -27,7 +27,8 @@ With only --players and --collection, the players' whole collections return.
 
 Objects and scores that the backup does not have are deleted. Objects that a
 purchase has granted since the backup stay, and later purchases are listed.
-Players who were deleted or created since the backup are skipped.
+Deleted players are skipped, and for whole collections also those who have
+registered since the backup.
 
 BACKUP is a file or an s3:// URL that 'throng backup list' prints, from before
 the damage. Given a backup_url, the command chooses the last such backup. It is
@@ -47,6 +48,8 @@ type restorer struct {
 	whole   []route.ID        // the players whose whole collections are restored
 	touches []game.FoundTouch // otherwise, what is restored
 	began   time.Time         // when the damage began, or zero if that is unknown
+	// suspect is when any function of the selected versions first wrote to one of the targets.
+	suspect time.Time
 }
 
 func newRestore() *cobra.Command {
@@ -122,7 +125,7 @@ func (r *restorer) selectTouches(filters []game.WriteFilter) error {
 		return !r.selects(&w)
 	})
 	warn(r.cmd, r.otherBoards(all))
-	warn(r.cmd, ownerless(r.touches))
+	warn(r.cmd, ownerless(all))
 	if err := r.checkNames(); err != nil {
 		return err
 	}
@@ -131,7 +134,34 @@ func (r *restorer) selectTouches(filters []game.WriteFilter) error {
 	for _, w := range r.touches {
 		r.began = earlier(r.began, w.First)
 	}
-	return nil
+	if len(r.touches) == 0 {
+		return errors.New("nothing that the code has changed can be restored")
+	}
+	return r.findSuspect()
+}
+
+// findSuspect sets r.suspect. A later backup may have another function's damage.
+func (r *restorer) findSuspect() error {
+	if len(r.filter.functions) == 0 || len(r.filter.versions) == 0 {
+		return nil
+	}
+	type target struct {
+		user route.ID
+		game.TouchTarget
+	}
+	selected := map[target]bool{}
+	for _, w := range r.touches {
+		selected[target{w.User, w.TouchTarget}] = true
+	}
+	allFunctions := r.filter
+	allFunctions.functions = nil
+	found, err := findTouched(r.cmd.Context(), r.node, allFunctions.filters()...)
+	for _, w := range found.touches {
+		if selected[target{w.User, w.TouchTarget}] {
+			r.suspect = earlier(r.suspect, w.First)
+		}
+	}
+	return err
 }
 
 // ofPlayers applies --players, if it is given.
@@ -158,7 +188,7 @@ func (r *restorer) selects(w *game.FoundTouch) bool {
 func (r *restorer) otherBoards(all []game.FoundTouch) []string {
 	var names []string
 	for _, w := range all {
-		if w.Board != "" && w.Backup.IsZero() && !r.selects(&w) {
+		if w.Board != "" && !isOwnerless(w) && w.Backup.IsZero() && !r.selects(&w) {
 			names = append(names, cli.Cell(w.Board))
 		}
 	}
@@ -225,6 +255,11 @@ func (r *restorer) restore(source string) (game.RestoredPlayers, error) {
 			return fmt.Errorf("the backup is from %s, but the damage began at %s: name an earlier "+
 				"backup, or add --from to restore only later damage",
 				stamp(r.request.Backup), stamp(r.began))
+		}
+		if !r.suspect.IsZero() && r.request.Backup.After(r.suspect) {
+			warn(r.cmd, []string{"other functions of the same version had changed these objects " +
+				"or scores before the backup, from " + stamp(r.suspect) + " on: if they were " +
+				"wrong too, name all faulty functions in one command"})
 		}
 		p.batch = r.request
 		p.waiting = r.waiting()

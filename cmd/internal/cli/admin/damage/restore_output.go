@@ -35,6 +35,9 @@ func (r *restorer) print(w io.Writer, done game.RestoredPlayers) {
 		written += p.Written
 		deleted += p.Deleted
 		scores += len(p.Scores)
+		if len(r.whole) == 0 && p.Skipped == "" && len(changesOf(&p)) == 0 {
+			continue
+		}
 		fmt.Fprintf(w, "%s\t%d\t%d\t%s\t%s\n", grid.ID(p.User), p.Written, p.Deleted,
 			cli.Dash(cli.Cell(p.Skipped)), cli.Dash(some(changesOf(&p))))
 	}

@@ -172,7 +172,8 @@ func (r *reversal) checkNames(q game.ReverseRequest, preview game.ReversedWallet
 	for _, key := range slices.Sorted(maps.Keys(q.Instead)) {
 		if !slices.Contains(preview.Matched, key) {
 			fmt.Fprintf(warnings, "warning: --instead %s matches none of the %d entries: check "+
-				"the currency, the amount and the sign\n", cli.Quote(key), preview.Selected)
+				"the currency, the amount and the sign; WRONG=RIGHT needs a finalised upgrade\n",
+				cli.Quote(key), preview.Selected)
 		}
 	}
 	return len(q.Instead) == 0 || len(preview.Matched) > 0

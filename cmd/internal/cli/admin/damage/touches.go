@@ -10,6 +10,7 @@ import (
 
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/touch"
 	"github.com/thronggrid/throng/netio/admin"
@@ -36,7 +37,11 @@ func findTouched(
 		return found, err
 	}
 	for _, f := range filters {
-		found.addGaps(gaps.Gaps, startOf(ctx, t, f), f.To)
+		start, err := startOf(ctx, t, f)
+		if err != nil {
+			return found, err
+		}
+		found.addGaps(gaps.Gaps, start, f.To)
 		for q := (game.FindRequest{WriteFilter: f}); ; {
 			page, err := adminclient.Resend(ctx, t, game.FindTouches, &q)
 			if err != nil {
@@ -49,25 +54,45 @@ func findTouched(
 			}
 		}
 	}
+	found.gaps = append(found.gaps, uncertain(found.touches)...)
 	return found, nil
+}
+
+// uncertain returns a sentence about the touches that may lie outside the searched period, if any.
+func uncertain(touches []game.FoundTouch) []string {
+	var users []string
+	for _, w := range touches {
+		if w.Uncertain {
+			users = append(users, grid.ID(w.User).String())
+		}
+	}
+	if len(users) == 0 {
+		return nil
+	}
+	slices.Sort(users)
+	return []string{"some players are included because they have writes before and after the " +
+		"period, although they may have none in it: " + some(slices.Compact(users))}
 }
 
 var errNoRecord = fault.New(fault.FailedPrecondition, "deleted objects, overwritten objects and "+
 	"scores are not recorded until you upgrade all nodes and run: throng admin finalise")
 
 // startOf returns the earliest time of a write that f selects, or zero if that is unknown.
-func startOf(ctx context.Context, t *adminclient.Client, f game.WriteFilter) time.Time {
+func startOf(ctx context.Context, t *adminclient.Client, f game.WriteFilter) (time.Time, error) {
 	if f.Version == 0 {
-		return f.From
+		return f.From, nil
+	}
+	all, err := adminclient.Resend(ctx, t, admin.ListModuleVersions, &route.Empty{})
+	if fault.CodeOf(err) == fault.Unavailable {
+		return f.From, err
 	}
 	// Not every role may list the versions. Without the time, more gaps are reported.
-	all, _ := adminclient.Send(ctx, t, admin.ListModuleVersions, &route.Empty{})
 	for _, v := range all.Versions {
 		if v.Version == f.Version && v.Deployed.After(f.From) {
-			return v.Deployed
+			return v.Deployed, nil
 		}
 	}
-	return f.From
+	return f.From, nil
 }
 
 // addGaps adds the gaps that overlap a period. A zero time leaves that end of it open.
@@ -76,9 +101,11 @@ func (d *touched) addGaps(gaps []game.TouchGap, from, to time.Time) {
 		if g.To.Before(from) || !to.IsZero() && !g.From.Before(to) {
 			continue
 		}
-		if g.From.After(from) {
+		switch {
+		case from.IsZero(): // the gap may be days older than the damage, so it only warns
+		case g.From.After(from):
 			d.doubt = earlier(d.doubt, g.From)
-		} else {
+		default:
 			d.doubt = earlier(d.doubt, from)
 		}
 		if text := describeGap(g); !slices.Contains(d.gaps, text) {
@@ -166,13 +193,17 @@ func (t tally) sources() []*source {
 	return all
 }
 
-func isOwnerless(w game.FoundTouch) bool { return w.User == route.ID{} && w.Board == "" }
+func isOwnerless(w game.FoundTouch) bool { return w.User == route.ID{} }
 
-// ownerless returns a sentence for each collection with touched objects that have no owner.
+// ownerless returns a sentence for each collection with touched objects that have no owner, and
+// for each deleted board.
 func ownerless(touches []game.FoundTouch) (sentences []string) {
 	keys := map[string][]string{}
 	for _, w := range touches {
-		if isOwnerless(w) {
+		if isOwnerless(w) && w.Board != "" {
+			sentences = append(sentences, fmt.Sprintf("%s has deleted the board %s, which this "+
+				"restore cannot bring back", cli.Cell(w.Function), cli.Cell(w.Board)))
+		} else if isOwnerless(w) {
 			keys[w.Collection] = append(keys[w.Collection], cli.Cell(w.Key))
 		}
 	}
