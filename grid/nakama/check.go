@@ -150,7 +150,7 @@ func isScalar(t reflect.Type) bool {
 
 func isRequestType(t reflect.Type) bool {
 	switch reflect.Zero(t).Interface().(type) {
-	case []string, map[string]string:
+	case []string, map[string]string, Object:
 		return true
 	}
 	return isScalar(t) || FieldsOf(t) != nil

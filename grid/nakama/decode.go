@@ -164,6 +164,11 @@ func decodeValue(b []byte, fields []Field, v reflect.Value) (err error) {
 	case *string:
 		*target, err = jsontext.Text(b)
 		return err
+	case *Object:
+		if b[0] != '{' {
+			return errNotObject
+		}
+		return json.Unmarshal(b, target)
 	case Enum:
 		text := string(b)
 		if b[0] == '"' && unicode.IsLetter(rune(b[1])) { // unquote enum names, but not numbers

@@ -8,9 +8,9 @@
 // # Request structs
 //
 // A field is named by its json tag. It is a string, bool, int or int64, a pointer to one of these
-// if the handler must distinguish zero from absent, a []string, a map[string]string, JSON, an Enum,
-// a struct or a slice of structs. Maps and structs must be in the body. Use int64 only for Nakama's
-// 64-bit fields, which hooks receive as strings. These tags have a special meaning:
+// if the handler must distinguish zero from absent, a []string, a map[string]string, JSON, Object,
+// an Enum, a struct or a slice of structs. Maps and structs must be in the body. Use int64 only for
+// Nakama's 64-bit fields, which hooks receive as strings. These tags have a special meaning:
 //
 //   - json:"-" hides a field from clients and scripts.
 //   - query:"blank" treats an empty query parameter as absent.

@@ -10,6 +10,9 @@ import (
 // functions return it decoded.
 type JSON string
 
+// Object is a request field that holds any JSON object. In protobuf, it is a Struct.
+type Object = map[string]any
+
 // metadataOf returns metadata as a JSON object. The binary protocol accepts any text as metadata,
 // so other text is wrapped as {"text": ...}.
 func metadataOf(metadata string) JSON {

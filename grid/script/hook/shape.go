@@ -34,8 +34,9 @@ var (
 	someNumber, number = shape{check: checkNumber}, omitting(int64(0), checkNumber)
 	someLong, long     = shape{check: checkLong}, omitting("0", checkLong)
 
-	vars  = shape{check: checkVars, zero: tree{}}
-	reals = shape{check: checkReals, zero: tree{}}
+	vars   = shape{check: checkVars, zero: tree{}}
+	reals  = shape{check: checkReals, zero: tree{}}
+	object = shape{check: checkObject, zero: tree{}}
 )
 
 func wrong(v any, want string) error {
@@ -158,6 +159,36 @@ func checkVars(v any) (any, error) {
 	return t, nil
 }
 
+// checkObject accepts a table with any values.
+func checkObject(v any) (any, error) {
+	if _, is := v.(tree); !is {
+		return nil, wrong(v, "a table with string keys")
+	}
+	return withFloats(v), nil
+}
+
+// withFloats returns a copy of a value in which each json.Number is a float64.
+func withFloats(v any) any {
+	switch v := v.(type) {
+	case json.Number:
+		f, _ := v.Float64() // out of range, it is infinite, which the request's encoding refuses
+		return f
+	case []any:
+		out := make([]any, len(v))
+		for i := range v {
+			out[i] = withFloats(v[i])
+		}
+		return out
+	case tree:
+		out := make(tree, len(v))
+		for name, value := range v {
+			out[name] = withFloats(value)
+		}
+		return out
+	}
+	return v
+}
+
 // members maps an object's field names to their shapes. Unlisted fields are dropped.
 type members map[string]shape
 
@@ -232,6 +263,8 @@ func shapeOf(f nakama.Field) shape {
 		return listOf(someText)
 	case map[string]string:
 		return vars
+	case nakama.Object:
+		return object
 	case map[string]float64:
 		return reals
 	case *nakama.Presence:

@@ -56,6 +56,9 @@ func (s shape) typeScript() string {
 	case isList:
 		return "string[]"
 	case isMap:
+		if _, err := s.check(tree{"key": tree{}}); err == nil {
+			return "{[key: string]: any}"
+		}
 		if _, err := s.check(tree{"key": "text"}); err != nil {
 			return "{[key: string]: number}"
 		}

@@ -57,6 +57,11 @@ func (s *shape) append(b []byte, n protowire.Number, v reflect.Value) []byte {
 	case s.form == instant:
 		b, start = begin(b, n)
 		b = appendTime(b, v.Addr().Interface().(*time.Time))
+	case s.form == object && v.IsNil():
+		return b
+	case s.form == object:
+		b, start = begin(b, n)
+		b = appendObject(b, v.Interface().(map[string]any))
 	case s.form == timeText:
 		t, _ := time.Parse(time.RFC3339, v.String()) // invalid text becomes the zero time
 		b, start = begin(b, n)

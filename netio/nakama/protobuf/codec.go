@@ -52,14 +52,16 @@ const (
 	double
 	timeText // a Timestamp that is held as RFC 3339 text
 	instant
+	object
 	message
 	list
 	dictionary
 )
 
 var (
-	timeType  = reflect.TypeFor[time.Time]()
-	bytesType = reflect.TypeFor[[]byte]()
+	timeType   = reflect.TypeFor[time.Time]()
+	bytesType  = reflect.TypeFor[[]byte]()
+	objectType = reflect.TypeFor[map[string]any]()
 )
 
 // New returns the codec for a struct type. Fields with invalid tags are omitted and reported in the
@@ -170,6 +172,8 @@ func shapeOf(t reflect.Type, wrapped bool, key string, depth int) (s shape, err 
 		s.form = instant
 	case t == bytesType:
 		s.form = octets
+	case t == objectType:
+		s.form = object
 	case kind == reflect.String:
 		s.form = text
 	case kind == reflect.Bool:

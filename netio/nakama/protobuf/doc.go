@@ -15,6 +15,7 @@
 //	time.Time                      google.protobuf.Timestamp
 //	structs, pointers to structs   messages; embedded structs are flattened
 //	slices of structs and strings  repeated
+//	map[string]any                 google.protobuf.Struct
 //	map[string]…                   a map, sorted by key
 //	the tag option "value"         a wrapper such as StringValue. A non-pointer field is
 //	                               omitted whenever JSON omits it

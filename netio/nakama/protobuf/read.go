@@ -101,6 +101,8 @@ func (s *shape) read(v *Value, to reflect.Value) error {
 		return s.message.read(v.Bytes, to)
 	case s.form == instant:
 		return readTime(v.Bytes, to.Addr().Interface().(*time.Time))
+	case s.form == object:
+		return readObject(v.Bytes, to.Addr().Interface().(*map[string]any))
 	case s.form == timeText:
 		var t time.Time
 		err := readTime(v.Bytes, &t)

@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoregistry"
 	"google.golang.org/protobuf/types/descriptorpb"
 	"google.golang.org/protobuf/types/dynamicpb"
+	"google.golang.org/protobuf/types/known/structpb"
 	"google.golang.org/protobuf/types/known/timestamppb"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 )
@@ -42,7 +43,8 @@ var scalars = map[string]descriptorpb.FieldDescriptorProto_Type{
 func Describe(table string) (Messages, error) {
 	file := &descriptorpb.FileDescriptorProto{Name: new("table.proto"), Syntax: new("proto3"),
 		Dependency: []string{wrapperspb.File_google_protobuf_wrappers_proto.Path(),
-			timestamppb.File_google_protobuf_timestamp_proto.Path()}}
+			timestamppb.File_google_protobuf_timestamp_proto.Path(),
+			structpb.File_google_protobuf_struct_proto.Path()}}
 	for line := range strings.Lines(table) {
 		words := strings.Fields(line)
 		if len(words) == 0 || words[0] == "#" {
@@ -103,7 +105,7 @@ func field(number int32, name, kind string) *fieldProto {
 		f.Type = scalar.Enum()
 		return f
 	}
-	if strings.HasSuffix(kind, "Value") || kind == "Timestamp" {
+	if strings.HasSuffix(kind, "Value") || kind == "Timestamp" || kind == "Struct" {
 		kind = "google.protobuf." + kind
 	}
 	f.Type, f.TypeName = descriptorpb.FieldDescriptorProto_TYPE_MESSAGE.Enum(), new("."+kind)
