@@ -3,6 +3,9 @@
 // language, so that its functions get the same budgets and metrics. Package golang/nk implements
 // the functions that the module calls.
 //
+// The build tags nakama148 and nakama149 select the interfaces of later versions of nakama-common
+// than the one in go.mod; see cmd/internal/gobuild/bindings.go.
+//
 // # Invariants
 //
 //	I1  InitModule runs once per Module, even if the scripts are reloaded or the node restarts.

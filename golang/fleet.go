@@ -19,14 +19,20 @@ const fleetCallbacksMax = 1 << 16
 const forwardTimeout = 5 * time.Second
 
 func (i *initializer) RegisterFleetManager(fleet runtime.FleetManagerInitializer) error {
+	return i.RegisterFleetManagerByName("", fleet)
+}
+
+func (i *initializer) RegisterFleetManagerByName(
+	name string, fleet runtime.FleetManagerInitializer,
+) error {
 	if fleet == nil {
 		return errors.New("fleet manager cannot be nil")
 	}
-	if err := fleet.Init(i.nk, fleetCallbacks{i.Module}); err != nil {
+	if err := i.initFleet(fleet, name); err != nil {
 		return fmt.Errorf("failed to run fleet manager Init function: %w", err)
 	}
 	return i.change(func(r *registered) error {
-		r.fleet = fleet
+		r.fleets[name] = fleet
 		return nil
 	})
 }

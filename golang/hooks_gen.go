@@ -138,10 +138,6 @@ func (i *initializer) RegisterAfterLeaveGroup(fn func(context.Context, runtime.L
 	return afterRequest(i, "LeaveGroup", fn)
 }
 
-func (i *initializer) RegisterAfterLinkApple(fn func(context.Context, runtime.Logger, *sql.DB, runtime.NakamaModule, *api.AccountApple) error) error {
-	return afterRequest(i, "LinkApple", fn)
-}
-
 func (i *initializer) RegisterAfterLinkCustom(fn func(context.Context, runtime.Logger, *sql.DB, runtime.NakamaModule, *api.AccountCustom) error) error {
 	return afterRequest(i, "LinkCustom", fn)
 }
@@ -164,10 +160,6 @@ func (i *initializer) RegisterAfterLinkFacebookInstantGame(fn func(context.Conte
 
 func (i *initializer) RegisterAfterLinkGameCenter(fn func(context.Context, runtime.Logger, *sql.DB, runtime.NakamaModule, *api.AccountGameCenter) error) error {
 	return afterRequest(i, "LinkGameCenter", fn)
-}
-
-func (i *initializer) RegisterAfterLinkGoogle(fn func(context.Context, runtime.Logger, *sql.DB, runtime.NakamaModule, *api.AccountGoogle) error) error {
-	return afterRequest(i, "LinkGoogle", fn)
 }
 
 func (i *initializer) RegisterAfterLinkSteam(fn func(context.Context, runtime.Logger, *sql.DB, runtime.NakamaModule, *api.LinkSteamRequest) error) error {
@@ -466,10 +458,6 @@ func (i *initializer) RegisterBeforeLeaveGroup(fn func(context.Context, runtime.
 	return before(i, "LeaveGroup", fn)
 }
 
-func (i *initializer) RegisterBeforeLinkApple(fn func(context.Context, runtime.Logger, *sql.DB, runtime.NakamaModule, *api.AccountApple) (*api.AccountApple, error)) error {
-	return before(i, "LinkApple", fn)
-}
-
 func (i *initializer) RegisterBeforeLinkCustom(fn func(context.Context, runtime.Logger, *sql.DB, runtime.NakamaModule, *api.AccountCustom) (*api.AccountCustom, error)) error {
 	return before(i, "LinkCustom", fn)
 }
@@ -492,10 +480,6 @@ func (i *initializer) RegisterBeforeLinkFacebookInstantGame(fn func(context.Cont
 
 func (i *initializer) RegisterBeforeLinkGameCenter(fn func(context.Context, runtime.Logger, *sql.DB, runtime.NakamaModule, *api.AccountGameCenter) (*api.AccountGameCenter, error)) error {
 	return before(i, "LinkGameCenter", fn)
-}
-
-func (i *initializer) RegisterBeforeLinkGoogle(fn func(context.Context, runtime.Logger, *sql.DB, runtime.NakamaModule, *api.AccountGoogle) (*api.AccountGoogle, error)) error {
-	return before(i, "LinkGoogle", fn)
 }
 
 func (i *initializer) RegisterBeforeLinkSteam(fn func(context.Context, runtime.Logger, *sql.DB, runtime.NakamaModule, *api.LinkSteamRequest) (*api.LinkSteamRequest, error)) error {

@@ -28,14 +28,14 @@ type registered struct {
 	matches   map[string]newMatch
 	schedules map[string]string
 	indexes   []index.Definition
-	fleet     runtime.FleetManager
+	fleets    map[string]runtime.FleetManager
 
 	client, console *mux.Router // the HTTP handlers; nil without any
 }
 
 func newRegistered() registered {
 	return registered{functions: make(map[nk.Key]function), matches: make(map[string]newMatch),
-		schedules: make(map[string]string)}
+		schedules: make(map[string]string), fleets: make(map[string]runtime.FleetManager)}
 }
 
 // initializer implements runtime.Initializer. hooks_gen.go has the methods for API calls.

@@ -166,10 +166,10 @@ func (i interpreter) Count() (idle, busy int) { return 0, int(i.running.Load()) 
 // game implements gonk.Game.
 type game struct{ *Module }
 
-func (g game) FleetManager() runtime.FleetManager {
+func (g game) FleetManager(name string) runtime.FleetManager {
 	g.mu.RLock()
 	defer g.mu.RUnlock()
-	return g.registered.fleet
+	return g.registered.fleets[name]
 }
 
 // connector implements driver.Connector for whichever node the module serves.

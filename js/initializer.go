@@ -18,7 +18,8 @@ import (
 // argumentOrders lists the register functions whose argument order differs between JavaScript and
 // Lua. Each list gives the JavaScript position of each Lua argument.
 var argumentOrders = map[string][]int{"register_rpc": {2, 1}, "register_rt_before": {2, 1},
-	"register_rt_after": {2, 1}, "register_turn_based": {2, 1}, "register_cron": {3, 1, 2}}
+	"register_rt_after": {2, 1}, "register_turn_based": {2, 1}, "register_cron": {3, 1, 2},
+	"register_authenticate_provider": {2, 1}}
 
 // initializerFunctions holds the initializer's methods by name, except for registerMatch. They
 // include all of Lua's register functions, but register_req_* becomes one method per API call.
@@ -34,6 +35,8 @@ var initializerFunctions = func() map[string]nk.Function {
 			run := nk.Registers(mode, strings.ToLower(method))
 			all["register"+prefix+method] = registration(run)
 		}
+		// Nakama has this name in JavaScript only.
+		all["register"+prefix+"AuthenticateProvider"] = all["register"+prefix+"Authenticate"]
 	}
 	return all
 }()

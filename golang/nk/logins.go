@@ -46,40 +46,42 @@ func gameCenter(player, bundle string, at int64, salt, signature, url string) si
 }
 
 func (c *call) social(
-	proof signin.Credential, name string, create, friends bool,
+	proof signin.Credential, name string, create bool, imports signin.Imports,
 ) (string, string, bool) {
 	return loggedIn(c.api.AuthenticateSocial(c.ctx, proof,
-		signin.LoginOptions{Username: usernameOf(name), Create: create, ImportFriends: friends}))
+		signin.LoginOptions{Username: usernameOf(name), Create: create, Imports: imports}))
 }
 
-func (c *call) authenticateApple(token, name string, create bool) (string, string, bool) {
-	return c.social(tokenOf(account.Apple, token), name, create, false)
+func (c *call) authenticateApple(token, name string, create, email bool) (string, string, bool) {
+	return c.social(tokenOf(account.Apple, token), name, create, signin.Imports{Email: email})
 }
 
-func (c *call) authenticateGoogle(token, name string, create bool) (string, string, bool) {
-	return c.social(tokenOf(account.Google, token), name, create, false)
+func (c *call) authenticateGoogle(token, name string, create, email bool) (string, string, bool) {
+	return c.social(tokenOf(account.Google, token), name, create, signin.Imports{Email: email})
 }
 
 func (c *call) authenticateSteam(token, name string, create bool) (string, string, bool) {
-	return c.social(tokenOf(account.Steam, token), name, create, false)
+	return c.social(tokenOf(account.Steam, token), name, create, signin.Imports{})
 }
 
 func (c *call) authenticateFacebookInstantGame(
 	info, name string, create bool,
 ) (string, string, bool) {
-	return c.social(tokenOf(account.FacebookInstant, info), name, create, false)
+	return c.social(tokenOf(account.FacebookInstant, info), name, create, signin.Imports{})
 }
 
 func (c *call) authenticateFacebook(
-	token string, friends bool, name string, create bool,
+	token string, friends bool, name string, create, email bool,
 ) (string, string, bool) {
-	return c.social(tokenOf(account.Facebook, token), name, create, friends)
+	imports := signin.Imports{Friends: friends, Email: email}
+	return c.social(tokenOf(account.Facebook, token), name, create, imports)
 }
 
 func (c *call) authenticateGameCenter(
 	player, bundle string, at int64, salt, signature, url, name string, create bool,
 ) (string, string, bool) {
-	return c.social(gameCenter(player, bundle, at, salt, signature, url), name, create, false)
+	proof := gameCenter(player, bundle, at, salt, signature, url)
+	return c.social(proof, name, create, signin.Imports{})
 }
 
 func (c *call) authenticateTokenGenerate(
@@ -94,48 +96,49 @@ func (c *call) sessionLogout(userID, token, refresh string) {
 	check(c.Host.Logins.Logout(c.ctx, parseID(userID, "expects valid user id"), token, refresh))
 }
 
-func (c *call) link(userID, provider, id, password string) {
+func (c *call) linkID(userID, provider, id, password string) {
 	check(c.api.Link(c.ctx, &account.LinkRequest{User: idOf(userID, "user"), Password: password,
 		Identity: account.Identity{Provider: provider, ID: id}}))
 }
 
-func (c *call) unlink(userID, provider, id string) {
+func (c *call) unlinkID(userID, provider, id string) {
 	check(c.api.Unlink(c.ctx, idOf(userID, "user"), account.Identity{Provider: provider, ID: id}))
 }
 
-func (c *call) linkCustom(user, id string)        { c.link(user, account.Custom, id, "") }
-func (c *call) linkDevice(user, id string)        { c.link(user, account.Device, id, "") }
-func (c *call) linkEmail(user, id, secret string) { c.link(user, account.Email, id, secret) }
-func (c *call) unlinkCustom(user, id string)      { c.unlink(user, account.Custom, id) }
-func (c *call) unlinkDevice(user, id string)      { c.unlink(user, account.Device, id) }
-func (c *call) unlinkEmail(user, email string)    { c.unlink(user, account.Email, email) }
+func (c *call) linkCustom(user, id string)        { c.linkID(user, account.Custom, id, "") }
+func (c *call) linkDevice(user, id string)        { c.linkID(user, account.Device, id, "") }
+func (c *call) linkEmail(user, id, secret string) { c.linkID(user, account.Email, id, secret) }
+func (c *call) unlinkCustom(user, id string)      { c.unlinkID(user, account.Custom, id) }
+func (c *call) unlinkDevice(user, id string)      { c.unlinkID(user, account.Device, id) }
+func (c *call) unlinkEmail(user, email string)    { c.unlinkID(user, account.Email, email) }
 
-func (c *call) linkSocial(user string, proof signin.Credential, friends bool) {
-	check(c.api.LinkSocial(c.ctx, idOf(user, "user"), proof, friends))
+func (c *call) linkSocial(user string, proof signin.Credential, imports signin.Imports) {
+	check(c.api.LinkSocial(c.ctx, idOf(user, "user"), proof, imports))
 }
 
-func (c *call) linkApple(user, token string) {
-	c.linkSocial(user, tokenOf(account.Apple, token), false)
+func (c *call) linkApple(user, token string, email bool) {
+	c.linkSocial(user, tokenOf(account.Apple, token), signin.Imports{Email: email})
 }
 
-func (c *call) linkGoogle(user, token string) {
-	c.linkSocial(user, tokenOf(account.Google, token), false)
+func (c *call) linkGoogle(user, token string, email bool) {
+	c.linkSocial(user, tokenOf(account.Google, token), signin.Imports{Email: email})
 }
 
 func (c *call) linkFacebookInstantGame(user, token string) {
-	c.linkSocial(user, tokenOf(account.FacebookInstant, token), false)
+	c.linkSocial(user, tokenOf(account.FacebookInstant, token), signin.Imports{})
 }
 
-func (c *call) linkFacebook(user, _, token string, friends bool) {
-	c.linkSocial(user, tokenOf(account.Facebook, token), friends)
+func (c *call) linkFacebook(user, _, token string, friends, email bool) {
+	imports := signin.Imports{Friends: friends, Email: email}
+	c.linkSocial(user, tokenOf(account.Facebook, token), imports)
 }
 
 func (c *call) linkSteam(user, _, token string, friends bool) {
-	c.linkSocial(user, tokenOf(account.Steam, token), friends)
+	c.linkSocial(user, tokenOf(account.Steam, token), signin.Imports{Friends: friends})
 }
 
 func (c *call) linkGameCenter(user, player, bundle string, at int64, salt, signature, url string) {
-	c.linkSocial(user, gameCenter(player, bundle, at, salt, signature, url), false)
+	c.linkSocial(user, gameCenter(player, bundle, at, salt, signature, url), signin.Imports{})
 }
 
 func (c *call) unlinkSocial(user string, proof signin.Credential) {

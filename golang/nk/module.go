@@ -31,7 +31,8 @@ type Node struct {
 
 // Game is the Go module that a Module serves.
 type Game interface {
-	FleetManager() runtime.FleetManager
+	// FleetManager returns the named fleet manager, or nil. The default one has no name.
+	FleetManager(name string) runtime.FleetManager
 	// MatchParams encodes the parameters of a new match with the named handler.
 	MatchParams(handler string, params map[string]any) (string, error)
 	// Loading reports whether InitModule has not returned yet.

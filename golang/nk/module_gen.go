@@ -60,14 +60,6 @@ func (m *Module) AccountsGetId(ctx context.Context, p1 []string, p2 []string) (r
 	return
 }
 
-// AuthenticateApple implements runtime.NakamaModule.
-func (m *Module) AuthenticateApple(ctx context.Context, p1 string, p2 string, p3 bool) (r0 string, r1 string, r2 bool, err error) {
-	c := m.begin(ctx)
-	defer c.end(&err)
-	r0, r1, r2 = c.authenticateApple(p1, p2, p3)
-	return
-}
-
 // AuthenticateCustom implements runtime.NakamaModule.
 func (m *Module) AuthenticateCustom(ctx context.Context, p1 string, p2 string, p3 bool) (r0 string, r1 string, r2 bool, err error) {
 	c := m.begin(ctx)
@@ -92,14 +84,6 @@ func (m *Module) AuthenticateEmail(ctx context.Context, p1 string, p2 string, p3
 	return
 }
 
-// AuthenticateFacebook implements runtime.NakamaModule.
-func (m *Module) AuthenticateFacebook(ctx context.Context, p1 string, p2 bool, p3 string, p4 bool) (r0 string, r1 string, r2 bool, err error) {
-	c := m.begin(ctx)
-	defer c.end(&err)
-	r0, r1, r2 = c.authenticateFacebook(p1, p2, p3, p4)
-	return
-}
-
 // AuthenticateFacebookInstantGame implements runtime.NakamaModule.
 func (m *Module) AuthenticateFacebookInstantGame(ctx context.Context, p1 string, p2 string, p3 bool) (r0 string, r1 string, r2 bool, err error) {
 	c := m.begin(ctx)
@@ -113,14 +97,6 @@ func (m *Module) AuthenticateGameCenter(ctx context.Context, p1 string, p2 strin
 	c := m.begin(ctx)
 	defer c.end(&err)
 	r0, r1, r2 = c.authenticateGameCenter(p1, p2, p3, p4, p5, p6, p7, p8)
-	return
-}
-
-// AuthenticateGoogle implements runtime.NakamaModule.
-func (m *Module) AuthenticateGoogle(ctx context.Context, p1 string, p2 string, p3 bool) (r0 string, r1 string, r2 bool, err error) {
-	c := m.begin(ctx)
-	defer c.end(&err)
-	r0, r1, r2 = c.authenticateGoogle(p1, p2, p3)
 	return
 }
 
@@ -205,7 +181,7 @@ func (m *Module) Event(ctx context.Context, p1 *api.Event) (err error) {
 }
 
 // FriendMetadataUpdate implements runtime.NakamaModule.
-func (m *Module) FriendMetadataUpdate(ctx context.Context, p1 string, p2 string, p3 map[string]interface{}) (err error) {
+func (m *Module) FriendMetadataUpdate(ctx context.Context, p1 string, p2 string, p3 map[string]any) (err error) {
 	c := m.begin(ctx)
 	defer c.end(&err)
 	c.friendMetadataUpdate(p1, p2, p3)
@@ -213,7 +189,7 @@ func (m *Module) FriendMetadataUpdate(ctx context.Context, p1 string, p2 string,
 }
 
 // FriendsAdd implements runtime.NakamaModule.
-func (m *Module) FriendsAdd(ctx context.Context, p1 string, p2 string, p3 []string, p4 []string, p5 map[string]interface{}) (err error) {
+func (m *Module) FriendsAdd(ctx context.Context, p1 string, p2 string, p3 []string, p4 []string, p5 map[string]any) (err error) {
 	c := m.begin(ctx)
 	defer c.end(&err)
 	c.friendsAdd(p1, p2, p3, p4, p5)
@@ -460,14 +436,6 @@ func (m *Module) LeaderboardsGetId(ctx context.Context, p1 []string) (r0 []*api.
 	return
 }
 
-// LinkApple implements runtime.NakamaModule.
-func (m *Module) LinkApple(ctx context.Context, p1 string, p2 string) (err error) {
-	c := m.begin(ctx)
-	defer c.end(&err)
-	c.linkApple(p1, p2)
-	return
-}
-
 // LinkCustom implements runtime.NakamaModule.
 func (m *Module) LinkCustom(ctx context.Context, p1 string, p2 string) (err error) {
 	c := m.begin(ctx)
@@ -492,14 +460,6 @@ func (m *Module) LinkEmail(ctx context.Context, p1 string, p2 string, p3 string)
 	return
 }
 
-// LinkFacebook implements runtime.NakamaModule.
-func (m *Module) LinkFacebook(ctx context.Context, p1 string, p2 string, p3 string, p4 bool) (err error) {
-	c := m.begin(ctx)
-	defer c.end(&err)
-	c.linkFacebook(p1, p2, p3, p4)
-	return
-}
-
 // LinkFacebookInstantGame implements runtime.NakamaModule.
 func (m *Module) LinkFacebookInstantGame(ctx context.Context, p1 string, p2 string) (err error) {
 	c := m.begin(ctx)
@@ -513,14 +473,6 @@ func (m *Module) LinkGameCenter(ctx context.Context, p1 string, p2 string, p3 st
 	c := m.begin(ctx)
 	defer c.end(&err)
 	c.linkGameCenter(p1, p2, p3, p4, p5, p6, p7)
-	return
-}
-
-// LinkGoogle implements runtime.NakamaModule.
-func (m *Module) LinkGoogle(ctx context.Context, p1 string, p2 string) (err error) {
-	c := m.begin(ctx)
-	defer c.end(&err)
-	c.linkGoogle(p1, p2)
 	return
 }
 
@@ -805,7 +757,7 @@ func (m *Module) StorageWrite(ctx context.Context, p1 []*runtime.StorageWrite) (
 }
 
 // StorageWriteRetry implements runtime.NakamaModule.
-func (m *Module) StorageWriteRetry(ctx context.Context, p1 []*runtime.StorageRead, p2 func([]*api.StorageObject) ([]*runtime.StorageWrite, error), p3 int) (r0 []*api.StorageObjectAck, err error) {
+func (m *Module) StorageWriteRetry(ctx context.Context, p1 []*runtime.StorageRead, p2 func(objects []*api.StorageObject) ([]*runtime.StorageWrite, error), p3 int) (r0 []*api.StorageObjectAck, err error) {
 	c := m.begin(ctx)
 	defer c.end(&err)
 	r0 = c.storageWriteRetry(p1, p2, p3)

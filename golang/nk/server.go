@@ -60,7 +60,7 @@ func (c *call) metricsTimerRecord(name string, tags map[string]string, value tim
 	c.noteMetric(name, c.Host.Series.Record(name, tags, value))
 }
 
-func (c *call) getFleetManager() runtime.FleetManager { return c.game.FleetManager() }
+func (c *call) getFleetManager() runtime.FleetManager { return c.game.FleetManager("") }
 
 // getSatori returns a client that fails like Nakama's when Satori is not configured.
 func (c *call) getSatori() runtime.Satori { return noSatori{} }

@@ -114,6 +114,9 @@ func (a *Accounts) Apply(t *grid.Turn, kind grid.Kind, b, out []byte) ([]byte, e
 // changing returns the Handler of a command that modifies an existing account.
 func changing(change func(*Accounts, *grid.Turn, *Account, body) error) grid.Handler[*Accounts] {
 	return grid.Action(func(a *Accounts, t *grid.Turn, r body) error {
+		if err := r.identity.checkLevel(t); err != nil {
+			return err
+		}
 		x := a.account(r.user)
 		switch {
 		case x == nil:
@@ -135,6 +138,9 @@ func changing(change func(*Accounts, *grid.Turn, *Account, body) error) grid.Han
 func (a *Accounts) create(t *grid.Turn, b, out []byte) ([]byte, error) {
 	r, err := decodeClaim(new(pack.NewCursor(b)))
 	if err != nil {
+		return out, err
+	}
+	if err := r.identity.checkLevel(t); err != nil {
 		return out, err
 	}
 	own := r.identity.User()

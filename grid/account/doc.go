@@ -15,7 +15,7 @@
 // # Identities and user ids
 //
 // An identity is an id from a provider: custom, device, email, jwt, a social login provider such as
-// apple, or an OpenID Connect issuer.
+// apple, an OpenID Connect issuer, or one that the game's modules have registered.
 //
 // A new account gets the user id derived from its identity (grid.UserID). Players had the same id
 // before accounts existed, so they keep their earlier records, sessions and messages. When an

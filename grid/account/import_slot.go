@@ -64,6 +64,18 @@ func parseItem(key, value []byte) (item importItem, err error) {
 	return item, err
 }
 
+func (item *importItem) checkLevel(t *grid.Turn) error {
+	if item.account == nil {
+		return nil
+	}
+	for _, i := range item.account.Identities {
+		if err := i.checkLevel(t); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // applyImport applies kindImport.
 func (a *Accounts) applyImport(t *grid.Turn, b, out []byte) ([]byte, error) {
 	in := pack.NewCursor(b)
@@ -75,6 +87,9 @@ func (a *Accounts) applyImport(t *grid.Turn, b, out []byte) ([]byte, error) {
 		}
 		if item.present && max(a.users.rows.Len(), a.owners.rows.Len())+i >= RowsMax {
 			return out, errFull
+		}
+		if err := item.checkLevel(t); err != nil {
+			return out, err
 		}
 		items[i] = item
 	}

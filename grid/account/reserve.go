@@ -14,6 +14,9 @@ type holdReply struct{ until int64 }
 // hold reserves a username or identity for a user. It succeeds even if this user is already the
 // owner or already has a reservation.
 func (a *Accounts) hold(t *grid.Turn, r claim) (holdReply, error) {
+	if err := r.identity.checkLevel(t); err != nil {
+		return holdReply{}, err
+	}
 	if err := a.checkFree(&r.body); err != nil {
 		return holdReply{}, err
 	}

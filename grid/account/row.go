@@ -209,7 +209,8 @@ func (x *Account) decode(in *pack.Cursor, more int) (err error) {
 }
 
 func (i Identity) check() error {
-	if i.Provider == "" || len(i.Provider) > providerBytesMax || len(i.ID) > IdentityBytesMax {
+	tooLong := len(i.Provider) > providerBytesMax && !IsSocial(i.Provider)
+	if i.Provider == "" || tooLong || len(i.ID) > IdentityBytesMax {
 		return fault.New(fault.InvalidArgument, "%.50q of %.50q is no identity: want 1 to %d "+
 			"bytes, and a provider", i.ID, i.Provider, IdentityBytesMax)
 	}

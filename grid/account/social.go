@@ -25,8 +25,12 @@ const (
 	OIDCPrefix = "oidc-"
 )
 
-// IsSocial reports whether provider is a social login provider or an OpenID Connect issuer.
+// IsSocial reports whether provider is a social login provider, an OpenID Connect issuer, or one of
+// the game's own providers.
 func IsSocial(provider string) bool {
+	if _, isGame := GameProviderName(provider); isGame {
+		return true
+	}
 	name, isOIDC := strings.CutPrefix(provider, OIDCPrefix)
 	return isOIDC && name != "" && len(provider) <= providerBytesMax ||
 		new(SocialIDs).field(provider) != nil

@@ -27,7 +27,8 @@ type Account struct {
 	Devices  []Device `json:"devices,omitempty" pb:"4"`
 	CustomID string   `json:"custom_id,omitempty" pb:"5"`
 	// VerifyTime is set only for accounts that Nakama had marked as verified before an import.
-	VerifyTime time.Time `json:"verify_time,omitzero" pb:"6"`
+	VerifyTime time.Time          `json:"verify_time,omitzero" pb:"6"`
+	Providers  []ProviderIdentity `json:"providers,omitempty" pb:"8"`
 }
 
 // Device is a device ID that is linked to an account.
@@ -50,6 +51,9 @@ func NewAccount(u User, x *account.Account, amounts wallet.Amounts) Account {
 			out.Devices = append(out.Devices, Device{i.ID})
 		case account.Email:
 			out.Email = i.ID
+		}
+		if name, isGame := account.GameProviderName(i.Provider); isGame {
+			out.Providers = append(out.Providers, ProviderIdentity{name, i.ID})
 		}
 	}
 	return out

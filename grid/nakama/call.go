@@ -28,6 +28,8 @@ type Service struct {
 	VerifyExternal func(token string) (account.Identity, error)
 	// Social verifies the credentials of social login providers. It may be nil.
 	Social signin.Providers
+	// GameLogins verifies the credentials of the game's own login providers. It may be nil.
+	GameLogins signin.GameProviders
 	// SingleSession makes a login end the player's earlier sessions.
 	SingleSession bool
 	Unranked      Unranked

@@ -14,6 +14,7 @@
 //
 //   - json:"-" hides a field from clients and scripts.
 //   - query:"blank" treats an empty query parameter as absent.
+//   - query:"only" keeps a field in the query, although the body has all others.
 //   - hook:"only" marks a body field that hooks receive but that is not decoded for the handler.
 //
 // # Reply structs

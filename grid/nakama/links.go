@@ -45,7 +45,7 @@ func linkMethodsOf[Link, Unlink credential](name, provider, inUse string) []Meth
 	link := Handle(func(c *Call, q *Link) (Empty, error) {
 		id, password := (*q).values()
 		if proof, ok := signin.OIDC(c.Social, provider, id); ok {
-			return Empty{}, c.signin().Link(c.Caller.User, proof, false)
+			return Empty{}, c.signin().Link(c.Caller.User, proof, signin.Imports{})
 		}
 		_, err := call.Do(c.Context(), c.Calls, c.CallerWithPeer(), account.Link,
 			&account.LinkRequest{Identity: account.Identity{Provider: provider, ID: id},

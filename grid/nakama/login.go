@@ -40,7 +40,7 @@ type emailCredential struct {
 func authenticateID(provider string) Handler {
 	return Handle(func(c *Call, q *loginRequest[idCredential]) (out Session, err error) {
 		if proof, ok := signin.OIDC(c.Social, provider, q.Account.ID); ok {
-			return q.signIn(c, proof, q.Account.Vars, false)
+			return q.signIn(c, proof, q.Account.Vars, signin.Imports{Email: true})
 		}
 		id, err := identityOf(c, provider, q.Account.ID)
 		if err := cmp.Or(c.Tokens.CheckVars(q.Account.Vars), err, q.checkUsername()); err != nil {

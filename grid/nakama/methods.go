@@ -6,6 +6,7 @@ import "slices"
 // when the program starts.
 var Methods = mustBeValid(slices.Concat(
 	loginMethods, sessionMethods, accountMethods, linkMethods, userMethods, socialMethods,
+	gameProviderMethods,
 	friendMethods, groupMethods, memberMethods, channelMethods, notificationMethods,
 	leaderboardMethods, tournamentMethods, storageMethods, matchMethods, eventMethods,
 	purchaseMethods, subscriptionMethods,

@@ -2,6 +2,7 @@ package nakama
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -11,12 +12,12 @@ import (
 )
 
 var socialMethods = slices.Concat(
-	providerMethods[tokenCredential](account.Apple, "Apple"),
-	providerMethods[tokenCredential](account.Google, "Google"),
+	emailProviderMethods(account.Apple, "Apple"),
+	emailProviderMethods(account.Google, "Google"),
 	providerMethods[instantCredential](account.FacebookInstant, "FacebookInstantGame"),
 	providerMethods[gameCenterCredential](account.GameCenter, "GameCenter"),
-	friendProviderMethods(account.Facebook, "Facebook", "account"),
-	friendProviderMethods(account.Steam, "Steam", "*"),
+	facebookMethods(),
+	steamMethods(),
 )
 
 // socialCredential is a request message that holds a provider's credential.
@@ -73,6 +74,27 @@ type syncLinkRequest struct {
 	Sync    *bool           `json:"sync" pb:"2,value"`
 }
 
+type emailLoginRequest struct {
+	loginRequest[tokenCredential]
+	ImportEmail *bool `json:"import_email" pb:"4,value"`
+}
+
+// emailLinkRequest keeps the message of Nakama 3.40, which later versions wrap in another.
+type emailLinkRequest struct {
+	tokenCredential
+	ImportEmail *bool `json:"import_email" pb:"-" query:"only"`
+}
+
+type facebookLoginRequest struct {
+	syncLoginRequest
+	ImportEmail *bool `json:"import_email" pb:"5,value"`
+}
+
+type facebookLinkRequest struct {
+	syncLinkRequest
+	ImportEmail *bool `json:"import_email" pb:"3,value"`
+}
+
 type importFriendsRequest struct {
 	Account tokenCredential `json:"account" pb:"1"`
 	Reset   *bool           `json:"reset" pb:"2,value"`
@@ -85,12 +107,12 @@ func providerMethods[C socialCredential](provider, name string) []Method {
 		Name: "Authenticate" + name, Route: "POST /v2/account/authenticate/" + end,
 		Body: "account", Login: true,
 		Handler: Handle(func(c *Call, q *loginRequest[C]) (Session, error) {
-			return q.signIn(c, q.Account.proof(provider), q.Account.vars(), false)
+			return q.signIn(c, q.Account.proof(provider), q.Account.vars(), signin.Imports{})
 		}),
 	}, {
 		Name: "Link" + name, Route: "POST /v2/account/link/" + end, Body: "*",
 		Handler: Handle(func(c *Call, q *C) (Empty, error) {
-			return Empty{}, c.signin().Link(c.Caller.User, (*q).proof(provider), false)
+			return Empty{}, c.signin().Link(c.Caller.User, (*q).proof(provider), signin.Imports{})
 		}),
 	}, {
 		Name: "Unlink" + name, Route: "POST /v2/account/unlink/" + end, Body: "*",
@@ -100,48 +122,95 @@ func providerMethods[C socialCredential](provider, name string) []Method {
 	}}
 }
 
-// friendProviderMethods returns the methods of a provider that also has friend lists. linkBody is
-// the Method.Body of its link method.
-func friendProviderMethods(provider, name, linkBody string) []Method {
+// emailProviderMethods returns the methods of a provider that also has email addresses. A link
+// imports the address only on request, because it did not before that field existed.
+func emailProviderMethods(provider, name string) []Method {
 	all := providerMethods[tokenCredential](provider, name)
 	login, link := &all[0], &all[1]
+	login.Handler = Handle(func(c *Call, q *emailLoginRequest) (Session, error) {
+		imports := signin.Imports{Email: valueOr(q.ImportEmail, true)}
+		return q.signIn(c, q.Account.proof(provider), q.Account.Vars, imports)
+	})
+	link.Handler = Handle(func(c *Call, q *emailLinkRequest) (Empty, error) {
+		imports := signin.Imports{Email: valueOr(q.ImportEmail, false)}
+		return Empty{}, c.signin().Link(c.Caller.User, q.proof(provider), imports)
+	})
+	return all
+}
+
+func facebookMethods() []Method {
+	const provider = account.Facebook
+	all := providerMethods[tokenCredential](provider, "Facebook")
+	login, link := &all[0], &all[1]
+	login.Handler = Handle(func(c *Call, q *facebookLoginRequest) (Session, error) {
+		imports := signin.Imports{Friends: valueOr(q.Sync, false),
+			Email: valueOr(q.ImportEmail, true)}
+		return q.signIn(c, q.Account.proof(provider), q.Account.Vars, imports)
+	})
+	link.Body = "account"
+	link.Handler = Handle(func(c *Call, q *facebookLinkRequest) (Empty, error) {
+		imports := signin.Imports{Friends: valueOr(q.Sync, true),
+			Email: valueOr(q.ImportEmail, false)}
+		return Empty{}, c.signin().Link(c.Caller.User, q.Account.proof(provider), imports)
+	})
+	return append(all, importFriendsMethod(provider, "Facebook"))
+}
+
+func steamMethods() []Method {
+	const provider = account.Steam
+	all := providerMethods[tokenCredential](provider, "Steam")
+	login, link := &all[0], &all[1]
 	login.Handler = Handle(func(c *Call, q *syncLoginRequest) (Session, error) {
-		return q.signIn(c, q.Account.proof(provider), q.Account.Vars, valueOr(q.Sync, false))
+		imports := signin.Imports{Friends: valueOr(q.Sync, false)}
+		return q.signIn(c, q.Account.proof(provider), q.Account.Vars, imports)
 	})
-	link.Body = linkBody
 	link.Handler = Handle(func(c *Call, q *syncLinkRequest) (Empty, error) {
-		proof := q.Account.proof(provider)
-		return Empty{}, c.signin().Link(c.Caller.User, proof, valueOr(q.Sync, true))
+		imports := signin.Imports{Friends: valueOr(q.Sync, true)}
+		return Empty{}, c.signin().Link(c.Caller.User, q.Account.proof(provider), imports)
 	})
-	return append(all, Method{
+	return append(all, importFriendsMethod(provider, "Steam"))
+}
+
+func importFriendsMethod(provider, name string) Method {
+	return Method{
 		Name: "Import" + name + "Friends", Route: "POST /v2/friend/" + provider, Body: "account",
 		Handler: Handle(func(c *Call, q *importFriendsRequest) (Empty, error) {
 			proof := q.Account.proof(provider)
 			return Empty{}, c.signin().ImportFriends(c.Caller.User, proof, valueOr(q.Reset, false))
 		}),
-	})
+	}
 }
 
 func (c *Call) signin() signin.Client {
-	return signin.Client{Providers: c.Social, Accounts: &c.Accounts, Level: c.Level(),
-		Context: c.Context, Grant: c.Peer.Grant}
+	return signin.Client{Providers: c.Social, Game: c.GameLogins, Accounts: &c.Accounts,
+		Level: c.Level(), Context: c.Context, Grant: c.Peer.Grant}
 }
 
 // signIn serves a login with a provider's credential.
 func (q *loginRequest[_]) signIn(
-	c *Call, proof signin.Credential, vars map[string]string, importFriends bool,
+	c *Call, proof signin.Credential, vars map[string]string, imports signin.Imports,
 ) (out Session, err error) {
 	if err := cmp.Or(c.Tokens.CheckVars(vars), q.checkUsername()); err != nil {
 		return out, err
 	}
-	importFriends = importFriends && c.CheckGate(grid.ID{}, vars) == nil
+	imports.Friends = imports.Friends && c.CheckGate(grid.ID{}, vars) == nil
+	var added map[string]string
 	x, created, err := c.Rules.LogIn(c.versionOf(vars), valueOr(q.Create, true),
 		func(create bool) (*account.Account, bool, error) {
-			return c.signin().Login(proof, signin.LoginOptions{
-				Create: create, Username: q.Username, ImportFriends: importFriends})
+			l, err := c.signin().Login(proof, signin.LoginOptions{
+				Create: create, Username: q.Username, Imports: imports})
+			added = l.Vars
+			return l.Account, l.Created, err
 		})
 	if err != nil {
 		return out, err
+	}
+	if len(added) > 0 { // the provider's variables win, because server code trusts them
+		vars = maps.Collect(maps.All(vars))
+		maps.Copy(vars, added)
+		if err := c.Tokens.CheckVars(vars); err != nil {
+			return out, err
+		}
 	}
 	c.Caller.User = x.User
 	return startSession(c, x, vars, created)

@@ -15,12 +15,12 @@ import (
 const CallsMax = 1024
 
 // functionBudget returns the concurrency limits of a registered function. The limit adapts to load
-// only for RPCs and before hooks, which a client can retry. A refused after hook or callback would
-// be lost.
+// only for RPCs, before hooks and providers, which a client can retry. A refused after hook or
+// callback would be lost.
 func functionBudget(k nk.Key) budget.Options {
 	return budget.Options{Name: strings.TrimSpace(k.Mode + " " + k.Name), Running: CallsMax,
 		Wait: 2 * time.Second, Stall: 500 * time.Millisecond,
-		Adaptive: k.Mode == nk.RPC || k.Mode == nk.Before}
+		Adaptive: k.Mode == nk.RPC || k.Mode == nk.Before || k.Mode == nk.LoginProvider}
 }
 
 // bcryptBudget returns the concurrency limits for bcrypt hashes in scripts. Such a hash takes ten

@@ -81,6 +81,7 @@ func (r *Runtime) Start(n Node) error {
 	r.services.Logins, r.services.Gateways = n.Logins, n.Gateways
 	r.services.Stores = n.Stores
 	r.services.Touches = n.Touches
+	r.services.GameLogins = &r.Set
 	if n.Starting != nil {
 		n.Starting()
 	}

@@ -29,7 +29,7 @@ func newBinding(m api.Method, route string) *binding {
 		switch {
 		case strings.Contains(route, "{"+f.Name+"}"):
 			b.path = append(b.path, f)
-		case m.Body == "*":
+		case m.Body == "*" && f.Tag.Get("query") != "only":
 			b.body = append(b.body, f)
 		case m.Body == f.Name:
 			for _, nested := range f.Fields {

@@ -40,6 +40,8 @@ type Options struct {
 	Gateways grid.Gateways
 	// Social verifies the credentials of social login providers. It may be nil.
 	Social signin.Providers
+	// GameLogins verifies the credentials of the game's own login providers. It may be nil.
+	GameLogins signin.GameProviders
 	// BackendJWT verifies tokens from the game's own account service. If nil, they are not
 	// accepted.
 	BackendJWT *credential.BackendJWT

@@ -79,7 +79,8 @@ func New(o Options) (*Server, error) {
 	s.service = api.Service{Accounts: account.Client{Calls: o.Calls}, Tokens: tokens{s},
 		SingleSession: o.SingleSession, HookResultBytesMax: o.BodyBytesMax,
 		Social: o.Social, Context: s.callContext, Level: o.Level, Now: o.Calls.Now,
-		WallClock: o.Now, Stores: o.Stores, Tasks: o.Tasks, Unranked: o.Unranked}
+		WallClock: o.Now, Stores: o.Stores, Tasks: o.Tasks, Unranked: o.Unranked,
+		GameLogins: o.GameLogins}
 	if o.BackendJWT != nil {
 		s.service.VerifyExternal = o.BackendJWT.Verify
 	}

@@ -104,7 +104,8 @@ func (s *Social) providerKeys() []Key {
 }
 
 func checkSingleUse(provider string) error {
-	if provider != "none" && !account.IsSocial(provider) {
+	_, isGame := account.GameProviderName(provider)
+	if provider != "none" && (isGame || !account.IsSocial(provider)) {
 		return errors.New("want apple, facebook, facebookinstant, gamecenter, google, steam, " +
 			"oidc-NAME or none")
 	}

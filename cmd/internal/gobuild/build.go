@@ -40,6 +40,7 @@ type builder struct {
 	overlay map[string]string // a file's path → the path of its replacement
 	env     []string
 	mod     *requirements
+	binding Binding // set by inspect
 }
 
 // Build writes the binary, and prints progress and warnings to o.Log.
@@ -125,7 +126,8 @@ func (b *builder) inspect(ctx context.Context) (throng module, _ error) {
 		case m.Path == throngPath:
 			throng = m
 		case m.Path == commonPath:
-			err = checkCommon(cmp.Or(m.Replace, &m).Version, "a dependency of the module")
+			version := cmp.Or(cmp.Or(m.Replace, &m).Version, m.Version) // a directory has none
+			b.binding, err = bindingFor(version, "a dependency of the module")
 		case m.Main || m.Replace != nil && m.Replace.Version == "":
 			for _, name := range p.GoFiles {
 				b.findSQL(filepath.Join(p.Dir, name), places)
@@ -144,6 +146,7 @@ func (b *builder) compile(ctx context.Context, throng module) error {
 		version = throng.Version
 	}
 	args := []string{"-o", b.Out, "-ldflags", "-X " + throngPath + "/cmd/server.version=" + version}
+	args = append(args, b.tagFlags(ctx)...)
 	if b.Debug {
 		args = append(args, "-gcflags", "all=-N -l", "-trimpath=false")
 	} else if b.PGO && !exists(b.Dir, "default.pgo") {

@@ -21,8 +21,8 @@ const (
 	throngPath = "github.com/thronggrid/throng"
 	commonPath = "github.com/heroiclabs/nakama-common"
 
-	// CommonVersion is the version of nakama-common that the server implements. A test compares it
-	// and goVersion with go.mod.
+	// CommonVersion is the version of nakama-common that the server implements by default. A test
+	// compares it and goVersion with go.mod.
 	CommonVersion = "v1.47.0"
 	nakamaVersion = "3.40" // the Nakama that has CommonVersion
 	goVersion     = "1.26.5"
@@ -85,7 +85,7 @@ func (b *builder) require(ctx context.Context) error {
 	}
 	b.mod = &requirements{File: f}
 	b.mod.common = b.mod.version(commonPath)
-	if err := checkCommon(b.mod.common, path); err != nil {
+	if _, err := bindingFor(b.mod.common, path); err != nil {
 		return err
 	}
 	f.DropToolchainStmt()
@@ -108,8 +108,10 @@ func (b *builder) require(ctx context.Context) error {
 			sums = append(append(sums, '\n'), more...)
 		}
 	}
-	return errors.Join(os.WriteFile(filepath.Join(b.work, "go.sum"), sums, 0o600),
-		f.AddRequire(commonPath, CommonVersion), b.saveMod())
+	if semver.Compare(b.mod.common, CommonVersion) < 0 {
+		err = f.AddRequire(commonPath, CommonVersion)
+	}
+	return errors.Join(err, os.WriteFile(filepath.Join(b.work, "go.sum"), sums, 0o600), b.saveMod())
 }
 
 func (b *builder) saveMod() error {
@@ -162,20 +164,14 @@ func moduleIn(dir string) string {
 	return modfile.ModulePath(text)
 }
 
-func checkCommon(version, who string) error {
-	if semver.Compare(version, CommonVersion) <= 0 {
-		return nil
-	}
-	return fmt.Errorf("%s requires nakama-common %s, but this Throng implements %s, as Nakama %s "+
-		"does: run 'go get %s@%[3]s'", who, version, CommonVersion, nakamaVersion, commonPath)
-}
-
 // explain returns the error for a failed go command that printed these messages.
 func (r *requirements) explain(messages string) error {
 	switch fixes := r.fixes(messages); {
 	case strings.Contains(messages, "go: "+throngPath+"@") ||
 		strings.Contains(messages, ": "+throngPath+"@"):
 		return errors.New("the source of Throng is not available: pass a checkout as --throng DIR")
+	case strings.Contains(messages, "requires go >= "):
+		return errors.New("the module needs a newer Go: install that, or set GOTOOLCHAIN=auto")
 	case strings.Contains(messages, "as golang.InitModule value"):
 		return errors.New("InitModule must be a func(context.Context, runtime.Logger, *sql.DB, " +
 			"runtime.NakamaModule, runtime.Initializer) error")

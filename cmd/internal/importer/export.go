@@ -28,10 +28,10 @@ type export struct {
 	conn   connection
 	dryRun bool
 
-	last     *lastExport       // nil unless an export has written to the database before
-	created  bool              // this export has created the tables
-	stored   map[string]Digest // of each table in the target, by name
-	isDevice string            // see Reader.isDevice
+	last    *lastExport       // nil unless an export has written to the database before
+	created bool              // this export has created the tables
+	stored  map[string]Digest // of each table in the target, by name
+	tables  []*copiedTable
 
 	cluster grid.ID // the source of the snapshot
 	stages  map[*stage]*stageBuffer
@@ -94,7 +94,12 @@ func (x *export) download(to *os.File, o ExportOptions) error {
 
 // apply runs the phases that follow the staging of the snapshot.
 func (x *export) apply() error {
-	for _, t := range copiedTables {
+	if x.created {
+		if err := x.addProviderColumn(); err != nil {
+			return fmt.Errorf("add the column user_device.provider: %w", err)
+		}
+	}
+	for _, t := range x.tables {
 		if err := x.prepare(t); err != nil {
 			return fmt.Errorf("prepare the table %s: %w", t.name, err)
 		}

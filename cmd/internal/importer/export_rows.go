@@ -47,11 +47,12 @@ func (c *converter) account(x *account.Account) {
 	row := make([]any, 2+len(loginColumns), 8+len(loginColumns))
 	row[0], row[1] = x.User, x.Username
 	for _, i := range x.Identities {
+		name, isGame := account.GameProviderName(i.Provider)
 		switch column := loginColumn(i.Provider); {
 		case i.Provider != account.Email && utf8.RuneCountInString(i.ID) > loginRunesMax:
 			note(fmt.Sprintf("a login id exceeds %d characters", loginRunesMax), remedyLogin)
-		case i.Provider == account.Device:
-			c.put(deviceStage, x.User, i.ID)
+		case i.Provider == account.Device || isGame:
+			c.put(deviceStage, x.User, i.ID, name)
 		case column < 0:
 			note("Nakama has no logins with JWTs or OpenID Connect", remedyLogin)
 		default:

@@ -2,6 +2,7 @@ package importer
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/thronggrid/throng/grid/notification"
@@ -15,7 +16,7 @@ var (
 	profileStage = &stage{"profiles", "users",
 		"id, avatar_url, lang_tag, location, timezone, metadata, update_time", 1, 1}
 	walletStage    = &stage{"wallets", "users", "id, wallet", 1, 1}
-	deviceStage    = whole("user_device", "user_id, id", 1, 2)
+	deviceStage    = whole("user_device", "user_id, id, ''::varchar(128) AS provider", 1, 3)
 	tombstoneStage = whole("user_tombstone", "user_id", 1, 1)
 	ledgerStage    = whole("wallet_ledger",
 		"id, user_id, changeset, metadata, create_time, update_time", 2, 2)
@@ -151,8 +152,13 @@ const wonByTime = `stamp > 0 AND ctid IN (SELECT place FROM (
 	WHERE id IN (SELECT leaderboard_id FROM throng_leaderboard_record WHERE stamp > 0)
 	) t WHERE overtaken)`
 
-// copiedTables lists the tables that an export writes. A table follows those that it refers to.
-var copiedTables = []*copiedTable{
+// copiedTables returns the tables that an export writes. A table follows those that it refers to.
+func copiedTables(devices *copiedTable) []*copiedTable {
+	return slices.Insert(slices.Clone(fixedTables), 1, devices)
+}
+
+// fixedTables lists the tables that are the same for every schema, starting with users.
+var fixedTables = []*copiedTable{
 	{name: "users", key: "id", columns: accountStage.columns +
 		", avatar_url, lang_tag, location, timezone, metadata, wallet, edge_count",
 		filters: []filter{unowned(profileStage, "id"), unowned(walletStage, "id"),
@@ -168,7 +174,6 @@ var copiedTables = []*copiedTable{
 			LEFT JOIN throng_wallets USING (id) LEFT JOIN (
 			SELECT source_id AS id, count(*) AS edges FROM throng_friends GROUP BY 1
 				) f USING (id)`)},
-	copyOf(deviceStage, "id", unowned(deviceStage, "user_id")),
 	copyOf(tombstoneStage, "user_id"),
 	copyOf(ledgerStage, "id", unowned(ledgerStage, "user_id")),
 	edges("user_edge", "update_time, metadata", "throng_friends"),

@@ -4,6 +4,7 @@ import (
 	_ "embed"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
 
@@ -70,7 +71,7 @@ func (x *export) claim() error {
 	if err := r.listColumns(); err != nil {
 		return err
 	}
-	x.isDevice = r.isDevice()
+	x.chooseTables(slices.Contains(r.columns["user_device"], "provider"))
 	if len(r.columns) == 0 {
 		return x.create()
 	}
@@ -91,7 +92,7 @@ func (x *export) claim() error {
 	}
 	var rows int64
 	x.stored = map[string]Digest{}
-	for _, t := range copiedTables {
+	for _, t := range x.tables {
 		d, err := x.storedDigest(t)
 		if err != nil {
 			return fmt.Errorf("read the table %s: %w", t.name, err)
@@ -138,7 +139,7 @@ func (x *export) checkLastExport() error {
 	if err != nil && !errors.Is(err, pgx.ErrNoRows) {
 		return fmt.Errorf("read the table %s: %w", markerTable, err)
 	}
-	for _, t := range copiedTables {
+	for _, t := range x.tables {
 		if x.stored[t.name] != x.last.digests[t.name] && !x.Overwrite {
 			return x.unlessImported(refusedf("the table %s has changed since the last export, "+
 				"perhaps because Nakama has run on this database: pass --overwrite to discard "+
@@ -188,9 +189,6 @@ func (x *export) unlessImported(refusal error) error {
 			"--overwrite to discard the changes")
 	}
 	for _, f := range source.report.Misfits {
-		if f.Problem == problemProvider {
-			continue // see exportedRows
-		}
 		f.Problem = "the import left it out, because " + f.Problem
 		f.Remedy = "save it elsewhere if you need it; --skip-misfits deletes it from the database"
 		x.report.Misfits = append(x.report.Misfits, f)

@@ -20,7 +20,7 @@ func of(table, columns string) string {
 
 // prepare makes the rows that a table should have, and adds the table to the report.
 func (x *export) prepare(t *copiedTable) error {
-	for _, f := range x.filtersOf(t) {
+	for _, f := range t.filters {
 		key := strings.Join(strings.Split(f.stage.columns, ", ")[:f.stage.key], ", ")
 		query, list, row := "DELETE FROM %s s WHERE %s RETURNING %s", &x.report.Notes, ""
 		if f.remedy == remedyChange {
@@ -60,9 +60,9 @@ func (x *export) digestOf(t *copiedTable, from string) (d Digest, err error) {
 	return d, err
 }
 
-// storedDigest summarizes the exported rows and columns of a table in the target.
+// storedDigest summarizes the exported columns of a table in the target.
 func (x *export) storedDigest(t *copiedTable) (Digest, error) {
-	return x.digestOf(t, t.name+" WHERE "+x.exportedRows(t))
+	return x.digestOf(t, t.name)
 }
 
 // writeTables makes all tables equal to their wanted rows, and verifies the result.
@@ -72,7 +72,7 @@ func (x *export) writeTables() error {
 		return err
 	}
 	x.progress.begin("write", x.report.Rows)
-	for _, t := range copiedTables {
+	for _, t := range x.tables {
 		r := x.report.table(t.name).Sets[0]
 		err := x.writeTable(t, r)
 		if failed, ok := errors.AsType[*pgconn.PgError](err); ok && failed.Code == "23503" {
@@ -137,9 +137,9 @@ func (x *export) writeTable(t *copiedTable, r *SetReport) error {
 	}
 	err := x.exec(derived("changes", fmt.Sprintf(`SELECT %s, wanted, stored
 		FROM (SELECT *, true AS wanted FROM %s) w
-		FULL JOIN (SELECT %s, true AS stored FROM %s WHERE %s) t USING (%s)
+		FULL JOIN (SELECT %s, true AS stored FROM %s) t USING (%s)
 		WHERE (%s) IS DISTINCT FROM (%s); ANALYZE throng_changes`,
-		selected, t.wanted(), t.columns, t.name, x.exportedRows(t), t.key,
+		selected, t.wanted(), t.columns, t.name, t.key,
 		of("w", t.columns), of("t", t.columns))))
 	var added int64
 	if err == nil {
@@ -153,15 +153,14 @@ func (x *export) writeTable(t *copiedTable, r *SetReport) error {
 	r.Deleted = x.stored[t.name].Items + added - r.Source.Items
 	var statements []string
 	if !x.dryRun {
-		statements = append(x.changeStatements(t), insert+"throng_changes WHERE stored IS NULL")
+		statements = append(t.changeStatements(), insert+"throng_changes WHERE stored IS NULL")
 	}
 	return x.exec(strings.Join(append(statements, "DROP TABLE throng_changes"), ";\n"))
 }
 
 // changeStatements returns the statements that delete and update the rows in throng_changes.
-func (x *export) changeStatements(t *copiedTable) []string {
-	same := fmt.Sprintf("throng_changes c WHERE (%s) = (%s) AND %s",
-		of("t", t.key), of("c", t.key), x.exportedRows(t))
+func (t *copiedTable) changeStatements() []string {
+	same := fmt.Sprintf("throng_changes c WHERE (%s) = (%s)", of("t", t.key), of("c", t.key))
 	update := func(columns, values string) string {
 		return fmt.Sprintf("UPDATE %s t SET (%s) = ROW(%s) FROM %s", t.name, columns, values, same)
 	}
@@ -176,7 +175,7 @@ func (x *export) changeStatements(t *copiedTable) []string {
 // verifyTables reads all tables back, and compares their counts and checksums.
 func (x *export) verifyTables() error {
 	x.progress.begin("verify", x.report.Rows)
-	for _, t := range copiedTables {
+	for _, t := range x.tables {
 		r := x.report.table(t.name).Sets[0]
 		d, err := x.storedDigest(t)
 		if err != nil {

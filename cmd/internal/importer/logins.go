@@ -1,41 +1,50 @@
 package importer
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/fault"
 )
 
 // Anyone who knows a device id or a custom id can log in with it. Another column of its row may say
 // that the id is something else, such as a public id, so no such column is dropped silently.
 
-// problemProvider describes the rows of user_device in which Nakama 3.41 keeps the public ids of a
-// game's own login providers.
-const problemProvider = "the login belongs to one of the game's own providers, which Throng " +
-	"does not support"
+// providerMigration adds the column user_device.provider, in Nakama 3.41. A row with a provider
+// holds a public id from one of the game's own login providers.
+const providerMigration = "20260819141500-add-user-provider.sql"
 
-// isDevice returns the SQL condition for the rows of user_device that hold a device id.
-func (r *Reader) isDevice() string {
-	return "coalesce(" + r.Column("user_device", "provider", "''") + "::text, '') = ''"
+// deviceProvider returns the SQL for the provider of a row of user_device, which is empty for a
+// device.
+func (r *Reader) deviceProvider() string {
+	return "coalesce(" + r.Column("user_device", "provider", "''") + "::text, '')"
 }
 
-// reportProviderLogins reports the rows of user_device that are not devices as misfits.
-func (r *Reader) reportProviderLogins() error {
-	if !slices.Contains(r.columns["user_device"], "provider") {
-		return nil
+// deviceRowLogins returns the logins in a user's rows of user_device, in a fixed order.
+func (u *sourceUser) deviceRowLogins(r *Reader) (all []account.Identity) {
+	for i, id := range u.devices {
+		name := u.providers[i]
+		if name == "" {
+			all = append(all, account.Identity{Provider: account.Device, ID: id})
+			continue
+		}
+		identity, err := account.NewGameIdentity(name, id)
+		if err != nil {
+			row := fmt.Sprintf("%s (provider %q)", userLabel(u.id), name)
+			r.run.addFinding(&r.run.report.Misfits, "user_device", row, fault.Of(err).Message,
+				"change the row in Nakama; --skip-misfits imports the account without this login")
+			continue
+		}
+		all = append(all, identity)
 	}
-	var user grid.ID
-	var provider string
-	query := "SELECT user_id, provider::text FROM user_device WHERE NOT (" + r.isDevice() + ")"
-	return r.Each(query, []any{&user, &provider}, func() error {
-		row := fmt.Sprintf("%s (provider %q)", userLabel(user), provider)
-		r.run.addFinding(&r.run.report.Misfits, "user_device", row, problemProvider,
-			"give the player another login; --skip-misfits imports the account without this one")
-		return nil
+	slices.SortFunc(all, func(a, b account.Identity) int {
+		return cmp.Or(cmp.Compare(a.Provider, b.Provider), cmp.Compare(a.ID, b.ID))
 	})
+	return all
 }
 
 // unreviewedColumns returns the tables' unknown columns that hold values and are not in
@@ -91,26 +100,39 @@ func (x *export) checkTargetLogins(r *Reader) error {
 	return nil
 }
 
-// exportedRows returns the SQL condition for the rows of a target's table that an export replaces.
-// Throng has no copy of providers' logins, so they stay for as long as their player does.
-func (x *export) exportedRows(t *copiedTable) string {
-	if t.name == deviceStage.table {
-		return x.isDevice
+// deviceTable returns the copy of user_device for a target with or without the column provider.
+func deviceTable(hasProviders bool) *copiedTable {
+	t := copyOf(deviceStage, "id", unowned(deviceStage, "user_id"))
+	if !hasProviders {
+		t.columns = "user_id, id"
+		t.filters = append(t.filters, filter{deviceStage, "provider <> ''",
+			"a login provider's id needs the schema of Nakama 3.41, from 'nakama migrate up'",
+			remedyChange})
+		return t
 	}
-	return "TRUE"
+	t.columns = "user_id, id, provider"
+	// Anyone can choose a device id, so it must not displace a provider's id.
+	t.filters = append(t.filters, filter{deviceStage, `EXISTS (SELECT FROM throng_user_device o
+		WHERE o.id = s.id AND o.provider > s.provider)`,
+		"Nakama cannot have the same id for two kinds of login", remedyChange})
+	return t
 }
 
-// filtersOf returns a table's filters, including the one that depends on the target's schema.
-func (x *export) filtersOf(t *copiedTable) []filter {
-	if t.name != deviceStage.table {
-		return t.filters
+// chooseTables sets the tables for the target's schema.
+func (x *export) chooseTables(hasProviders bool) {
+	x.tables = copiedTables(deviceTable(hasProviders))
+}
+
+// addProviderColumn upgrades a new database to Nakama 3.41's schema, if the game needs that. Other
+// games can then still move to Nakama 3.40.
+func (x *export) addProviderColumn() error {
+	var needed bool
+	query := "SELECT EXISTS (SELECT FROM " + deviceStage.temp() + " WHERE provider <> '')"
+	if err := x.conn.QueryRow(x.ctx, query).Scan(&needed); err != nil || !needed {
+		return err
 	}
-	taken := filter{
-		stage: deviceStage,
-		where: fmt.Sprintf("id IN (SELECT id FROM user_device WHERE NOT (%s)) AND NOT EXISTS "+
-			"(SELECT FROM user_device d WHERE d.id = s.id AND %[1]s)", x.isDevice),
-		problem: "the database has this device id as the public id of a login provider",
-		remedy:  remedyChange,
-	}
-	return append(slices.Clone(t.filters), taken)
+	x.chooseTables(true)
+	x.report.Schema = providerMigration
+	return x.exec(`ALTER TABLE user_device ADD provider varchar(128) NOT NULL DEFAULT '';
+		INSERT INTO migration_info (id) VALUES ('` + providerMigration + "')")
 }

@@ -1,6 +1,7 @@
 package importer_test
 
 import (
+	"os"
 	"testing"
 
 	"github.com/thronggrid/throng/cmd/internal/importer"
@@ -26,15 +27,14 @@ func (c gameClient) wantDeviceLogin(status int, id string) {
 	c.want(status, "POST /v2/account/authenticate/device?create=false", `{"id":"`+id+`"}`)
 }
 
-func TestProviderLoginsDoNotFit(t *testing.T) {
+func TestProviderLoginsAreNotDevices(t *testing.T) {
 	t.Parallel()
 	src := providerSource(t)
 	c := gameClient{t: t, node: importtest.StartNode(t)}
-	expectFailure(t, importer.Options{From: src.URL}, "do not fit (2)")
 	o := importtest.Options(src, c.node)
-	o.IgnoreColumns = []string{"user_device.provider"}
-	expectFailure(t, o, "do not fit (2)")
-	o.SkipMisfits = true
+	src.Exec(`insert into user_device (id, user_id, provider) values ('public-id-3', p(2), 'a:b')`)
+	expectFailure(t, o, "do not fit (1)")
+	src.Exec(`delete from user_device where id = 'public-id-3'`)
 	importtest.Run(t, o)
 	c.wantDeviceLogin(200, "secret-device")
 	c.wantDeviceLogin(404, "public-id-1")
@@ -88,20 +88,32 @@ func TestUnknownLoginColumnsMustBeNamed(t *testing.T) {
 	}
 }
 
-func TestExportKeepsProviderLogins(t *testing.T) {
+func TestProviderLoginsMoveBothWays(t *testing.T) {
 	t.Parallel()
 	const logins = `select d.id, provider, username from user_device d join users u on u.id = user_id`
+	const module = `require("nakama").register_authenticate_provider(
+		function(_, payload) return {provider_user_id = payload.id} end, "discord")`
+	modules := t.TempDir()
+	if err := os.WriteFile(modules+"/login.lua", []byte(module), 0o600); err != nil {
+		t.Fatal(err)
+	}
 	src := providerSource(t)
-	c := gameClient{t: t, node: importtest.StartNode(t)}
-	in := importtest.Options(src, c.node)
-	in.SkipMisfits = true
-	importtest.Run(t, in)
+	c := gameClient{t: t, node: importtest.StartNode(t, "--script-dir", modules)}
+	importtest.Run(t, importtest.Options(src, c.node))
+	const login = "POST /v2/account/authenticate?create=false"
+	c.want(200, login, `{"provider":"discord","payload":{"id":"public-id-2"}}`)
+	c.want(404, login, `{"provider":"discord","payload":{"id":"secret-device"}}`)
+	c.wantDeviceLogin(404, "public-id-2")
+
+	empty := importtest.NewEmpty(t)
+	export(t, importtest.ExportOptions(empty, c.node))
+	expectRows(t, empty, logins, "(public-id-1,discord,p1) (public-id-2,discord,p2) (secret-device,,p1)")
+
 	one := c.as(1)
-	one.want(200, "POST /v2/account/link/device", `{"id":"second-device"}`)
-	one.want(200, "POST /v2/account/unlink/device", `{"id":"secret-device"}`)
+	one.want(200, "POST /v2/account/link", `{"provider":"discord","payload":{"id":"public-id-3"}}`)
 	o := importtest.ExportOptions(src, c.node)
 	export(t, o)
-	const want = "(public-id-1,discord,p1) (public-id-2,discord,p2) (second-device,,p1)"
+	const want = "(public-id-2,discord,p2) (public-id-3,discord,p1) (secret-device,,p1)"
 	expectRows(t, src, logins, want)
 
 	// A device with the same id must not take over another player's row.

@@ -33,7 +33,7 @@ var migrations = []string{
 }
 
 // knownMigrations adds the migrations up to Nakama 3.41.
-var knownMigrations = slices.Concat(migrations, []string{"20260819141500-add-user-provider.sql"})
+var knownMigrations = slices.Concat(migrations, []string{providerMigration})
 
 const (
 	// migrationTimeBytes is the length of the timestamp that starts a migration's name.

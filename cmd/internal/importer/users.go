@@ -3,7 +3,6 @@ package importer
 import (
 	"cmp"
 	"fmt"
-	"slices"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
@@ -28,30 +27,32 @@ var loginColumns = [...]struct{ name, provider string }{
 	{"steam_id", account.Steam},
 }
 
-// sourceUser is a row of Nakama's users table, with the user's device ids.
+// sourceUser is a row of Nakama's users table, with the user's rows of user_device.
 type sourceUser struct {
 	id                                                      grid.ID
 	name, displayName, avatar, language, location, timezone Text
 	metadata                                                JSON
 	password                                                []byte
 	created, updated, verified, banned                      Time
-	devices                                                 []string
+	devices, providers                                      []string
 	logins                                                  [len(loginColumns)]Text
 }
 
 func readUsers(r *Reader) error {
 	var u sourceUser
 	columns := `id, username, display_name, avatar_url, lang_tag, location, timezone, metadata,
-		password, create_time, update_time, verify_time, disable_time, devices`
+		password, create_time, update_time, verify_time, disable_time, devices, providers`
 	dest := []any{&u.id, &u.name, &u.displayName, &u.avatar, &u.language, &u.location, &u.timezone,
-		&u.metadata, &u.password, &u.created, &u.updated, &u.verified, &u.banned, &u.devices}
+		&u.metadata, &u.password, &u.created, &u.updated, &u.verified, &u.banned, &u.devices,
+		&u.providers}
 	for i, c := range loginColumns {
 		columns += ", " + r.Column("users", c.name, "''")
 		dest = append(dest, &u.logins[i])
 	}
 	err := r.Each(`select `+columns+` from users left join (
-		select user_id, array_agg(id::text) as devices from user_device
-		where `+r.isDevice()+` group by user_id
+		select user_id, array_agg(id::text) as devices,
+			array_agg(`+r.deviceProvider()+`) as providers
+		from user_device group by user_id
 		) d on user_id = id`, dest, func() error {
 		if u.id != (grid.ID{}) {
 			u.putAccount(r)
@@ -62,9 +63,6 @@ func readUsers(r *Reader) error {
 		return nil
 	})
 	if err != nil {
-		return err
-	}
-	if err := r.reportProviderLogins(); err != nil {
 		return err
 	}
 	return noteDeviceSettings(r)
@@ -86,10 +84,7 @@ func (u *sourceUser) putAccount(r *Reader) {
 				account.Identity{Provider: loginColumns[i].provider, ID: string(id)})
 		}
 	}
-	slices.Sort(u.devices)
-	for _, id := range u.devices {
-		x.Identities = append(x.Identities, account.Identity{Provider: account.Device, ID: id})
-	}
+	x.Identities = append(x.Identities, u.deviceRowLogins(r)...)
 	if err := x.CheckImport(); err != nil {
 		r.Misfit(userLabel(u.id), err.Error(), "change the account in Nakama")
 		return

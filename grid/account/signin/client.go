@@ -1,6 +1,7 @@
 package signin
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/thronggrid/throng/grid"
@@ -13,7 +14,8 @@ import (
 // Client serves one request. It acts with a backend's rights, so its caller decides which user the
 // request may change.
 type Client struct {
-	Providers Providers // nil if no provider is configured
+	Providers Providers     // nil if no provider is configured
+	Game      GameProviders // may be nil
 	Accounts  *account.Client
 	Level     uint64                 // the cluster's active feature level
 	Context   func() context.Context // returns the context for one step of the request
@@ -22,9 +24,22 @@ type Client struct {
 
 // LoginOptions configures Client.Login.
 type LoginOptions struct {
-	Create        bool   // create the account if it does not exist
-	Username      string // for a new account; generated if empty
-	ImportFriends bool
+	Create   bool   // create the account if it does not exist
+	Username string // for a new account; generated if empty
+	Imports
+}
+
+// Imports selects what is copied from a provider, besides the player's name and picture.
+type Imports struct {
+	Friends bool
+	Email   bool // only to an account without an address, and at a login only to a new one
+}
+
+// LoggedIn is the result of Client.Login.
+type LoggedIn struct {
+	*account.Account
+	Created bool
+	Vars    map[string]string // what the provider adds to the session's variables
 }
 
 func do[Q grid.Request, R any](c Client, op grid.Operation[Q, R], r Q) (R, error) {
@@ -46,6 +61,9 @@ func OIDC(all Providers, provider, id string) (c Credential, ok bool) {
 
 func (c Client) verify(proof Credential) (Player, error) {
 	provider := proof.Provider
+	if name, isGame := account.GameProviderName(provider); isGame {
+		return c.verifyWithGame(name, proof.Token)
+	}
 	configured := c.Providers != nil && c.Providers.Configured(provider)
 	// For Apple and Steam, Nakama reports missing configuration before a missing token.
 	switch field := proof.missing(); {
@@ -92,34 +110,39 @@ func (c Client) spend(provider string, use account.SingleUse) error {
 
 // Login returns the account of a credential's owner. It succeeds even if the player's profile or
 // friends cannot be copied from the provider.
-func (c Client) Login(
-	proof Credential, o LoginOptions,
-) (x *account.Account, created bool, err error) {
+func (c Client) Login(proof Credential, o LoginOptions) (LoggedIn, error) {
+	var l LoggedIn
 	provider := proof.Provider
 	p, err := c.redeem(proof, func(p Player) (err error) {
 		id := account.Identity{Provider: provider, ID: p.ID}
-		if x, err = c.relink(id, p.PreviousID); fault.CodeOf(err) == fault.NotFound {
-			x, created, err = c.Accounts.Login(c.Context(),
-				account.Registration{Identity: id, Name: o.Username}, o.Create)
+		if l.Account, err = c.relink(id, p.PreviousID); fault.CodeOf(err) == fault.NotFound {
+			r := account.Registration{Identity: id, Name: cmp.Or(p.Username, o.Username)}
+			l.Account, l.Created, err = c.Accounts.Login(c.Context(), r, o.Create)
 		}
-		if err == nil && x.Banned {
+		if err == nil && l.Banned {
 			return account.ErrBanned
 		}
 		return err
 	})
 	if err != nil {
-		return nil, false, err
+		return LoggedIn{}, err
 	}
-	if created && p.Email != "" {
-		c.optional(provider, "store the email address", c.addEmail(x.User, p.Email))
+	if l.Created || provider == account.Google {
+		c.optional(provider, "fill the profile", c.fillProfile(l.User, p))
 	}
-	if created || provider == account.Google {
-		c.optional(provider, "fill the profile", c.fillProfile(x.User, p))
+	c.copyFrom(provider, p, l.User, Imports{Friends: o.Friends, Email: o.Email && l.Created})
+	l.Vars = p.Vars
+	return l, nil
+}
+
+// copyFrom runs the imports that a login or link has asked for, and reports those that fail.
+func (c Client) copyFrom(provider string, p Player, user grid.ID, imports Imports) {
+	if imports.Email && p.Email != "" {
+		c.optional(provider, "store the email address", c.addEmail(user, p.Email))
 	}
-	if o.ImportFriends && p.Friends != nil {
-		c.optional(provider, "import friends", c.importFriends(x.User, provider, p, false))
+	if imports.Friends && p.Friends != nil {
+		c.optional(provider, "import friends", c.importFriends(user, provider, p, p.ResetFriends))
 	}
-	return x, created, nil
 }
 
 // relink finds the account of a player whose ID the provider has replaced, and links the new ID to
@@ -142,8 +165,8 @@ func (c Client) relink(id account.Identity, previous string) (*account.Account, 
 var errNoPreviousID = fault.New(fault.NotFound, "the player has no previous ID")
 
 // Link adds a credential's identity to an account, replacing any other from the same provider. It
-// never changes the account's email address.
-func (c Client) Link(user grid.ID, proof Credential, importFriends bool) error {
+// never replaces the account's email address.
+func (c Client) Link(user grid.ID, proof Credential, imports Imports) error {
 	provider := proof.Provider
 	p, err := c.redeem(proof, func(p Player) error {
 		id := account.Identity{Provider: provider, ID: p.ID}
@@ -160,9 +183,7 @@ func (c Client) Link(user grid.ID, proof Credential, importFriends bool) error {
 		return err
 	}
 	c.optional(provider, "fill the profile", c.fillProfile(user, p))
-	if importFriends && p.Friends != nil {
-		c.optional(provider, "import friends", c.importFriends(user, provider, p, false))
-	}
+	c.copyFrom(provider, p, user, imports)
 	return nil
 }
 
@@ -181,18 +202,23 @@ func (c Client) Unlink(user grid.ID, proof Credential) (err error) {
 }
 
 func (c Client) optional(provider, step string, err error) {
-	if err != nil {
+	if err != nil && c.Providers != nil {
 		c.Providers.Skipped(provider, step, err)
 	}
 }
 
-// addEmail gives a new account an email address without a password.
+// addEmail gives an account an email address without a password, unless it has an address. It fails
+// if another account has this one.
 func (c Client) addEmail(user grid.ID, address string) error {
 	id, err := account.NewIdentity(account.Email, address)
 	if err != nil {
 		return err
 	}
-	return c.Accounts.Link(c.Context(), user, id, nil)
+	x, err := c.Accounts.Get(c.Context(), user)
+	if err != nil || x.Email() != "" {
+		return err
+	}
+	return c.Accounts.LinkWith(c.Context(), c.Grant, user, id, nil)
 }
 
 // fillProfile copies the provider's name and picture to the profile fields that are empty.

@@ -32,7 +32,7 @@ type Providers interface {
 // Credential is a client's proof that the player is signed in with a provider.
 type Credential struct {
 	Provider   string
-	Token      string // for all providers except Game Center
+	Token      string // not for Game Center; for the game's own providers, a JSON object
 	GameCenter GameCenterProof
 }
 
@@ -50,8 +50,13 @@ type Player struct {
 	Name, Picture string
 	Email         string            // set only if the provider has verified it
 	Use           account.SingleUse // zero if the credential may be reused
-	// Friends fetches the provider's IDs of the player's friends. It is set for Facebook and Steam.
+	// Friends fetches the provider's IDs of the player's friends, if the provider has them.
 	Friends func(context.Context) ([]string, error)
+
+	// Only the game's own providers set these.
+	Username     string            // for a new account
+	Vars         map[string]string // for the session
+	ResetFriends bool              // an import of friends ends all other friendships
 }
 
 var labels = map[string]string{account.Apple: "Apple", account.Facebook: "Facebook",
@@ -59,7 +64,12 @@ var labels = map[string]string{account.Apple: "Apple", account.Facebook: "Facebo
 	account.Google: "Google", account.Steam: "Steam"}
 
 // Label returns a provider's name as Nakama's error messages spell it.
-func Label(provider string) string { return cmp.Or(labels[provider], "OpenID Connect") }
+func Label(provider string) string {
+	if name, isGame := account.GameProviderName(provider); isGame {
+		return name
+	}
+	return cmp.Or(labels[provider], "OpenID Connect")
+}
 
 // missing returns Nakama's name for the first required field that is empty, or "" if all are set.
 func (c Credential) missing() string {

@@ -26,6 +26,8 @@ type Node struct {
 	Level    func() uint64    // returns the cluster's active feature level
 	Social   signin.Providers // may be nil
 	Unranked nakama.Unranked
+	// GameLogins holds the login providers of the same version of the modules. It may be nil.
+	GameLogins signin.GameProviders
 	// StateLimits returns the configured limits. If it is nil, the defaults apply.
 	StateLimits func() *grid.Limits
 	// NoteError logs an error if it comes from a limit. It may be nil.

@@ -37,9 +37,10 @@ type imported struct {
 			Google          string `json:"google_id"`
 			Steam           string `json:"steam_id"`
 		}
-		Wallet   string
-		CustomID string `json:"custom_id"`
-		Devices  []nakama.Device
+		Wallet    string
+		CustomID  string `json:"custom_id"`
+		Devices   []nakama.Device
+		Providers []nakama.ProviderIdentity
 	}
 	Objects []struct {
 		Collection, Key, Value string
@@ -76,6 +77,11 @@ func (x *imported) identities() (all []account.Identity, err error) {
 	}
 	for _, d := range x.Account.Devices {
 		add(account.Device, d.ID)
+	}
+	for _, p := range x.Account.Providers {
+		identity, invalid := account.NewGameIdentity(p.Provider, p.UserID)
+		all = append(all, identity)
+		err = cmp.Or(err, invalid)
 	}
 	u := x.Account.User
 	for _, i := range [][2]string{{account.Apple, u.Apple}, {account.Facebook, u.Facebook},

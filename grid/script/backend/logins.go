@@ -22,7 +22,9 @@ func (a *API) Authenticate(
 	ctx context.Context, provider, id, name string, create bool,
 ) (l Login, err error) {
 	if proof, ok := signin.OIDC(a.node.Social, provider, id); ok {
-		return a.AuthenticateSocial(ctx, proof, signin.LoginOptions{Username: name, Create: create})
+		o := signin.LoginOptions{Username: name, Create: create}
+		o.Email = true
+		return a.AuthenticateSocial(ctx, proof, o)
 	}
 	r := account.Registration{Name: name}
 	if r.Identity, err = account.NewIdentity(provider, id); err != nil {
@@ -60,7 +62,8 @@ func (a *API) AuthenticateEmail(
 // withSignin runs f while other scripts continue.
 func (a *API) withSignin(ctx context.Context, f func(signin.Client) error) (err error) {
 	s := signin.Client{Providers: a.node.Social, Accounts: &account.Client{Calls: a.node.Calls},
-		Level: a.node.Level(), Context: func() context.Context { return ctx }}
+		Game: a.node.GameLogins, Level: a.node.Level(),
+		Context: func() context.Context { return ctx }}
 	a.vm.Wait(func() { err = f(s) })
 	return err
 }
@@ -69,8 +72,9 @@ func (a *API) withSignin(ctx context.Context, f func(signin.Client) error) (err 
 func (a *API) AuthenticateSocial(
 	ctx context.Context, proof signin.Credential, o signin.LoginOptions,
 ) (l Login, err error) {
-	err = a.withSignin(ctx, func(s signin.Client) (err error) {
-		l.Account, l.Created, err = s.Login(proof, o)
+	err = a.withSignin(ctx, func(s signin.Client) error {
+		found, err := s.Login(proof, o)
+		l = Login{found.Account, found.Created}
 		return err
 	})
 	return l, err
@@ -78,10 +82,10 @@ func (a *API) AuthenticateSocial(
 
 // LinkSocial verifies a provider's credential and adds that login to an account.
 func (a *API) LinkSocial(
-	ctx context.Context, user grid.ID, proof signin.Credential, importFriends bool,
+	ctx context.Context, user grid.ID, proof signin.Credential, imports signin.Imports,
 ) error {
 	return a.withSignin(ctx,
-		func(s signin.Client) error { return s.Link(user, proof, importFriends) })
+		func(s signin.Client) error { return s.Link(user, proof, imports) })
 }
 
 // UnlinkSocial removes a provider's login from an account.
@@ -96,7 +100,7 @@ var identityNames = map[string]string{
 // Link adds a custom ID, a device ID or an email address to an account.
 func (a *API) Link(ctx context.Context, r *account.LinkRequest) error {
 	if proof, ok := signin.OIDC(a.node.Social, r.Identity.Provider, r.Identity.ID); ok {
-		return a.LinkSocial(ctx, r.User, proof, false)
+		return a.LinkSocial(ctx, r.User, proof, signin.Imports{})
 	}
 	err := run(ctx, a, account.Link, r)
 	if fault.CodeOf(err) == fault.AlreadyExists {

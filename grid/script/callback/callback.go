@@ -20,8 +20,8 @@ type Runtime interface {
 	// to f. Script values must not be used after f returns.
 	//
 	// The VM is nil for a function in Go. Such a function takes one argument, which is not
-	// converted: a *storage.Object, []matchmaker.Entrant, *Choice, *purchase.Notification, *Due
-	// or the fields of an e-mail.
+	// converted: a *storage.Object, []matchmaker.Entrant, *Choice, *purchase.Notification, *Due,
+	// *Login or the fields of an e-mail.
 	Enter(ctx context.Context, k nk.Key, f func(vm nk.VM, run Run) error) error
 	// Fail logs a function's error, and returns the error to send to the client.
 	Fail(function string, err error) error

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account/signin"
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
@@ -433,6 +434,15 @@ func (n *Node) MailCallback() callback.MailFunc {
 		return v.runtime.MailCallback()
 	}
 	return nil
+}
+
+// VerifyLogin implements signin.GameProviders.
+func (n *Node) VerifyLogin(ctx context.Context, name, payload string) (signin.Player, error) {
+	v := n.current.Load()
+	if v == nil {
+		return signin.Player{}, signin.ErrNoProvider(name)
+	}
+	return v.runtime.VerifyLogin(ctx, name, payload)
 }
 
 var _ turn.Rules = (*Node)(nil)

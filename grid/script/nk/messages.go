@@ -28,7 +28,7 @@ var fieldRules = map[reflect.Type]map[string]fieldRule{
 		"google_id": {optional: true}},
 	reflect.TypeFor[nakama.Account](): {
 		"email": {optional: true}, "devices": {optional: true}, "custom_id": {optional: true},
-		"verify_time": {optional: true}},
+		"verify_time": {optional: true}, "providers": {optional: true}},
 	reflect.TypeFor[nakama.Group](): {"id": {format: emptyIfZeroID},
 		"creator_id": {format: emptyIfZeroID}},
 	reflect.TypeFor[nakama.StorageObjectAck](): {

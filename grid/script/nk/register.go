@@ -40,6 +40,8 @@ const (
 	TurnTimeout = "turn_timeout"
 	TurnLeave   = "turn_leave"
 	TurnEnded   = turn.JobEnded
+
+	LoginProvider = "authenticate_provider"
 )
 
 // whileLoading declares a function that modules may call only while they load. Every node loads the

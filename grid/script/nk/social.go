@@ -14,6 +14,10 @@ func hasFriends(provider string) bool {
 	return provider == account.Facebook || provider == account.Steam
 }
 
+func hasEmail(provider string) bool {
+	return provider == account.Apple || provider == account.Facebook || provider == account.Google
+}
+
 // credential reads a provider's credential, starting at argument n. It also returns the number of
 // the next argument.
 func (c Call) credential(provider string, n int) (_ signin.Credential, next int) {
@@ -26,19 +30,20 @@ func (c Call) credential(provider string, n int) (_ signin.Credential, next int)
 	}}, n + 6
 }
 
-// nk.authenticate_apple(token: string, username?: string, create?: boolean): AuthResult - Verifies
-// a credential from Apple, and by default creates the account if necessary.
-// nk.authenticate_facebook(token: string, importFriends?: boolean, username?: string,
-// create?: boolean): AuthResult - Verifies a credential from Facebook, and by default creates the
-// account if necessary.
+// nk.authenticate_apple(token: string, username?: string, create?: boolean, importEmail?: boolean):
+// AuthResult - Verifies a credential from Apple, and by default creates the account if necessary.
+// nk.authenticate_facebook(token: string, importFriends?: boolean, username?: string, create?:
+// boolean, importEmail?: boolean): AuthResult - Verifies a credential from Facebook, and by default
+// creates the account if necessary.
 // nk.authenticate_facebook_instant_game(signedPlayerInfo: string, username?: string,
 // create?: boolean): AuthResult - Verifies a credential from Facebook Instant Games, and by default
 // creates the account if necessary.
 // nk.authenticate_game_center(playerId: string, bundleId: string, timestamp: number, salt: string,
 // signature: string, publicKeyUrl: string, username?: string, create?: boolean): AuthResult -
 // Verifies a credential from Game Center, and by default creates the account if necessary.
-// nk.authenticate_google(token: string, username?: string, create?: boolean): AuthResult - Verifies
-// a credential from Google, and by default creates the account if necessary.
+// nk.authenticate_google(token: string, username?: string, create?: boolean, importEmail?:
+// boolean): AuthResult - Verifies a credential from Google, and by default creates the account if
+// necessary.
 // nk.authenticate_steam(token: string, importFriends?: boolean, username?: string,
 // create?: boolean): AuthResult - Verifies a credential from Steam, and by default creates the
 // account if necessary.
@@ -47,36 +52,43 @@ func (c Call) authenticateSocial(provider string) {
 	proof, n := c.credential(provider, 1)
 	var o signin.LoginOptions
 	if hasFriends(provider) {
-		o.ImportFriends = c.OptBool(n, true)
+		o.Friends = c.OptBool(n, true)
 		n++
 	}
-	o.Username, o.Create = c.newUsername(n), c.OptBool(n+1, true)
+	o.Username = c.newUsername(n)
+	o.Create = c.OptBool(n+1, true)
+	o.Email = hasEmail(provider) && c.OptBool(n+2, true)
 	c.returnLogin(c.api.AuthenticateSocial(c.CallContext(), proof, o))
 }
 
-// nk.link_apple(userId: string, token: string): void - Verifies a credential from Apple and adds
-// that login to an account.
-// nk.link_facebook(userId: string, username: string, token: string,
-// importFriends?: boolean): void - Verifies a credential from Facebook and adds that login to an
+// nk.link_apple(userId: string, token: string, importEmail?: boolean): void - Verifies a credential
+// from Apple and adds that login to an account.
+// nk.link_facebook(userId: string, username: string, token: string, importFriends?: boolean,
+// importEmail?: boolean): void - Verifies a credential from Facebook and adds that login to an
 // account.
 // nk.link_facebook_instant_game(userId: string, signedPlayerInfo: string): void - Verifies a
 // credential from Facebook Instant Games and adds that login to an account.
 // nk.link_gamecenter(userId: string, playerId: string, bundleId: string, timestamp: number,
 // salt: string, signature: string, publicKeyUrl: string): void - Verifies a credential from Game
 // Center and adds that login to an account.
-// nk.link_google(userId: string, token: string): void - Verifies a credential from Google and adds
-// that login to an account.
+// nk.link_google(userId: string, token: string, importEmail?: boolean): void - Verifies a
+// credential from Google and adds that login to an account.
 // nk.link_steam(userId: string, username: string, token: string, importFriends?: boolean): void -
 // Verifies a credential from Steam and adds that login to an account.
-// Differs: never changes the email address
+// Differs: imports an email address only if `importEmail` is true, and never replaces one
 func (c Call) linkSocial(provider string) {
 	user, n := c.id(1, "user ID"), 2
 	if hasFriends(provider) {
 		n++ // skip the username, which is read from the account instead
 	}
 	proof, n := c.credential(provider, n)
-	importFriends := hasFriends(provider) && c.OptBool(n, true)
-	c.check("error linking", c.api.LinkSocial(c.CallContext(), user, proof, importFriends))
+	var imports signin.Imports
+	if hasFriends(provider) {
+		imports.Friends = c.OptBool(n, true)
+		n++
+	}
+	imports.Email = hasEmail(provider) && c.OptBool(n, false)
+	c.check("error linking", c.api.LinkSocial(c.CallContext(), user, proof, imports))
 }
 
 // nk.unlink_apple(userId: string, token?: string): void - Removes an account's Apple login.

@@ -102,6 +102,7 @@ internal sealed class Player(Action<string> print, Action checkThread)
             "facebookInstant" => Login.FacebookInstant(secret),
             "steam" => Login.Steam(secret),
             "oidc" => Login.Oidc(secret),
+            "provider" => Login.Provider("mock", $"{{\"id\":\"{secret}\"}}"),
             "gameCenter" when secret.Split(' ') is var f =>
                 Login.GameCenter(f[0], f[1], long.Parse(f[2]), f[3], f[4], f[5]),
             _ => throw new ArgumentException($"the driver has no login {provider}"),

@@ -207,7 +207,7 @@ namespace Throng
 
         private Task Post(string path, Login login, CancellationToken cancel) => Loop.Run(async () =>
         {
-            var (route, body) = ($"{path}/{login.Provider}", await login.Body(Connection));
+            var (route, body) = (login.PathOf(path), await login.Body(Connection));
             if (route == "account/link/steam") body = Json.Object(("account", body));
             await Connection.Credentials.Call(route, body, cancel);
         });

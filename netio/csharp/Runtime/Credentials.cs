@@ -83,7 +83,7 @@ namespace Throng
             }
             var create = _options.Create == false ? "false" : "true";
             var query = $"create={create}&username={Uri.EscapeDataString(_options.Username ?? "")}";
-            await Authenticate($"authenticate/{_login.Provider}?{query}",
+            await Authenticate($"{_login.PathOf("authenticate")}?{query}",
                 await _login.Body(_connection, _options.Vars));
         }
 

@@ -14,10 +14,11 @@ namespace Throng
     {
         private readonly (string Name, string Value)[] _fields;
 
-        private Login(string provider, params (string, string)[] fields) => (Provider, _fields) = (provider, fields);
+        private Login(string provider, params (string, string)[] fields) => (Name, _fields) = (provider, fields);
 
-        /// <summary>The HTTP API's name for the provider.</summary>
-        internal string Provider { get; }
+        /// <summary>The HTTP API's name for the provider, which is empty for the game's own.</summary>
+        private string Name { get; }
+        private string? Payload { get; set; }
         /// <summary>The provider's name in hello, if the login does not need the HTTP API.</summary>
         internal string? Direct { get; private set; }
         internal Func<Task<string>>? Source { get; private set; }
@@ -49,9 +50,17 @@ namespace Throng
             new("gamecenter", ("player_id", playerId), ("bundle_id", bundleId), ("public_key_url", publicKeyUrl),
                 ("timestamp_seconds", timestamp.ToString(CultureInfo.InvariantCulture)), ("salt", salt),
                 ("signature", signature));
+        /// <summary>
+        /// One of the game's own providers, which server code has registered. It receives the payload, a JSON object.
+        /// </summary>
+        public static Login Provider(string name, string payload = "{}") =>
+            new("", ("provider", name)) { Payload = payload };
         /// <summary>The tokens of an earlier login over HTTP; see <see cref="Client.Tokens"/>.</summary>
         public static Login Token(string token, string? refreshToken = null) =>
             new("") { Stored = new Tokens(token, refreshToken) };
+
+        /// <summary>Returns the HTTP API's path for an action with this provider.</summary>
+        internal string PathOf(string action) => Name == "" ? action : $"{action}/{Name}";
 
         internal async Task<(string Name, string Value)[]> Fields(Connection connection)
         {
@@ -70,7 +79,7 @@ namespace Throng
         {
             var fields = (await Fields(connection)).Select(f => (f.Name, Json.Quote(f.Value)));
             var variables = vars == null ? null : Json.Object(vars.Select(v => (v.Key, Json.Quote(v.Value))));
-            return Json.Object(fields.Append(("vars", variables)));
+            return Json.Object(fields.Append(("vars", variables)).Append(("payload", Payload)));
         }
     }
 

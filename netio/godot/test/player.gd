@@ -30,6 +30,8 @@ func identity(provider, secret, second = ""):
 	if provider == "gameCenter":
 		var p = secret.split(" ")
 		return ThrongIdentity.game_center(p[0], p[1], p[2].to_int(), p[3], p[4], p[5])
+	if provider == "provider":
+		return ThrongIdentity.game_provider("mock", {"id": secret})
 	if provider == "email":
 		return ThrongIdentity.email(secret, second)
 	if provider == "token":

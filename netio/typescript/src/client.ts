@@ -1,6 +1,6 @@
 import { toWebSocket, type Options, type State } from "./connection.ts";
 import { invalid, ThrongError } from "./errors.ts";
-import { credentialOf, type Identity, type Tokens } from "./login.ts";
+import { credentialOf, pathOf, type Identity, type Tokens } from "./login.ts";
 import { Match, matchType, namedMatchId, type MatchOf, type MatchOptions, type PlayOptions } from "./match.ts";
 import type { AnyEvents, AnyMessages, MessageTypes } from "./match.ts";
 import type { Ticket } from "./matchmaker.ts";
@@ -21,7 +21,7 @@ import { checkNames, newId, parseId, toJson } from "./values.ts";
 
 const OPTIONS =
   "device custom jwt email password apple google facebook facebookInstant steam gameCenter oidc token refreshToken " +
-  "apiKey username create vars signal timeout patience resume gameVersion";
+  "provider payload apiKey username create vars signal timeout patience resume gameVersion";
 
 /** How long close waits for unanswered writes and for the end of the session. */
 const CLOSE_WITHIN = 5000;
@@ -272,13 +272,13 @@ export class Client extends Operations {
   /** Adds another way to log in to this account. It uses the HTTP API, so it needs the apiKey option. */
   async link(identity: Identity, options?: CallOptions): Promise<void> {
     const [provider, account] = await credentialOf(identity);
-    await this.http(`account/link/${provider}`, provider === "steam" ? { account } : account, options?.signal);
+    await this.http(pathOf("account/link", provider), provider === "steam" ? { account } : account, options?.signal);
   }
 
   /** Removes a way to log in. It uses the HTTP API, so it needs the apiKey option. */
   async unlink(identity: Identity, options?: CallOptions): Promise<void> {
     const [provider, account] = await credentialOf(identity);
-    await this.http(`account/unlink/${provider}`, account, options?.signal);
+    await this.http(pathOf("account/unlink", provider), account, options?.signal);
   }
 
   /** Adds the player's friends on Facebook or Steam. It uses the HTTP API, so it needs the apiKey option. */

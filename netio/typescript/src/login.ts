@@ -29,7 +29,9 @@ export type Identity =
   | { steam: string }
   | { gameCenter: GameCenterProof }
   /** An OpenID Connect ID token. */
-  | { oidc: string };
+  | { oidc: string }
+  /** One of the game's own providers, which server code has registered. It receives the payload. */
+  | { provider: string; payload?: Record<string, unknown> };
 
 /** The tokens of a login over HTTP. Store them to connect later without the player's password. */
 export interface Tokens {
@@ -51,7 +53,7 @@ export interface LoginOptions {
   gameVersion?: string;
 }
 
-/** Returns the HTTP API's name for an identity's provider, and its credential. */
+/** Returns the HTTP API's name for an identity's provider, which is empty for the game's own, and its credential. */
 export async function credentialOf(i: Identity): Promise<[provider: string, body: Record<string, unknown>]> {
   if ("device" in i) return ["device", { id: i.device }];
   if ("custom" in i) return ["custom", { id: i.custom }];
@@ -64,7 +66,13 @@ export async function credentialOf(i: Identity): Promise<[provider: string, body
   if ("steam" in i) return ["steam", { token: i.steam }];
   if ("facebookInstant" in i) return ["facebookinstantgame", { signedPlayerInfo: i.facebookInstant }];
   if ("gameCenter" in i) return ["gamecenter", { ...i.gameCenter }];
+  if ("provider" in i) return ["", { provider: i.provider, payload: i.payload }];
   throw invalid('the options have no login: add one, such as { device: "…" }');
+}
+
+/** Returns the HTTP API's path for an action with a provider that credentialOf has named. */
+export function pathOf(action: string, provider: string): string {
+  return provider ? `${action}/${provider}` : action;
 }
 
 /** Returns a JWT's claims, or none. The server will report what is wrong with a token. */
@@ -147,7 +155,7 @@ export class Login {
       return;
     }
     const query = new URLSearchParams({ create: String(create ?? true), username: username ?? "" }).toString();
-    await this.authenticate(address, `authenticate/${provider}?${query}`, { ...body, vars });
+    await this.authenticate(address, `${pathOf("authenticate", provider)}?${query}`, { ...body, vars });
   }
 
   private async authenticate(address: URL, path: string, body: object): Promise<void> {

@@ -29,6 +29,7 @@ function identity(provider, secret, second) {
     const [playerId, bundleId, timestampSeconds, salt, signature, publicKeyUrl] = secret.split(" ");
     return { gameCenter: { playerId, bundleId, timestampSeconds, salt, signature, publicKeyUrl } };
   }
+  if (provider === "provider") return { provider: "mock", payload: { id: secret } };
   if (provider === "email") return { email: secret, password: second };
   if (provider === "token") return { token: secret, refreshToken: second || undefined };
   const tokens = [secret, second];

@@ -19,7 +19,7 @@ const help = `Compile a game's Go module and Throng into one static binary, whic
 throng's commands. DIR holds the package with InitModule, or is a directory
 above it. It defaults to the current directory.
 
-The module is written as for Nakama, against nakama-common ` + gobuild.CommonVersion + `. No file of
+The module is written as for Nakama, against nakama-common 1.47 to 1.49. No file of
 the game is changed. The command warns about SQL on Nakama's tables. It needs
 Go, and the first build takes a few minutes.
 

@@ -85,6 +85,11 @@ var credentials = slices.Concat(
 			return object{"player_id": g.PlayerID, "bundle_id": g.BundleID, "timestamp_seconds": g.Timestamp,
 				"salt": g.Salt, "signature": g.Signature, "public_key_url": g.KeyURL}
 		}),
+		{"a login with the game's own provider", linked, "Authenticate", func(p *player) func() bool {
+			proof := object{"provider": "mock", "payload": object{"id": p.name}}
+			p.post(p.login.Token, "account/link", "%s", proof)
+			return func() bool { return p.logsIn("authenticate", proof) }
+		}},
 		login("Email", password, func(p *player) object { return object{"email": p.email(), "password": p.name} }),
 		// This one is last, because using it revokes the others.
 		{"a reset code", password, "recovery.reset recovery.reclaim", func(p *player) func() bool {

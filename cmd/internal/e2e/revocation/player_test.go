@@ -41,6 +41,7 @@ import (
 )
 
 const module = `local nk = require("nakama")
+nk.register_authenticate_provider(function(_, payload) return {provider_user_id = payload.id} end, "mock")
 nk.register_rpc(function(c) nk.session_logout(c.user_id) return "{}" end, "logout")
 nk.register_rpc(function(c) return nk.json_encode({token = (nk.authenticate_token_generate(c.user_id))}) end, "token")`
 

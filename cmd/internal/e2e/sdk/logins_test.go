@@ -16,7 +16,11 @@ func TestSocialLogins(t *testing.T) {
 	providers, dir := socialtest.New(t), t.TempDir()
 	secret := writeFile(t, dir, "secret", socialtest.Secret)
 	root := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: providers.Root.Raw})
+	modules := t.TempDir()
+	writeFile(t, modules, "login.lua", `require("nakama").register_authenticate_provider(
+		function(_, payload) return {provider_user_id = payload.id} end, "mock")`)
 	addr := program.Serve(t, t.TempDir(), "--log-level", "error", "--provider-mock-url", providers.URL,
+		"--script-dir", modules,
 		"--provider-roots-file", writeFile(t, dir, "roots", string(root)),
 		"--apple-client-ids", app, "--google-client-ids", app, "--gamecenter-bundle-ids", app,
 		"--facebook-app-ids", app, "--facebook-app-secret-file", secret, "--facebook-instant-secret-file", secret,
@@ -29,6 +33,7 @@ func TestSocialLogins(t *testing.T) {
 	credentials := map[string]func(player string) string{
 		"apple": idToken("https://appleid.apple.com"), "google": idToken("https://accounts.google.com"),
 		"oidc": idToken(socialtest.Issuer), "facebook": ticket, "steam": ticket,
+		"provider":        func(player string) string { return player },
 		"facebookInstant": func(player string) string { return socialtest.PlayerInfo(player, time.Now()) },
 		"gameCenter": func(player string) string {
 			p := providers.GameCenter(player, time.Now())

@@ -198,12 +198,12 @@ func wake() -> void:
 ## Adds another way to log in to this account. It needs [member api_key].
 func link(identity: ThrongIdentity, cancel: ThrongCancel = null) -> ThrongResult:
 	var body := {"account": identity._body} if identity._provider == "steam" else identity._body
-	return await _post("account/link/" + identity._provider, body, cancel)
+	return await _post(identity._path_of("account/link"), body, cancel)
 
 
 ## Removes a way to log in. It needs [member api_key].
 func unlink(identity: ThrongIdentity, cancel: ThrongCancel = null) -> ThrongResult:
-	return await _post("account/unlink/" + identity._provider, identity._body, cancel)
+	return await _post(identity._path_of("account/unlink"), identity._body, cancel)
 
 
 ## Adds the player's friends on Facebook or Steam. It needs [member api_key].

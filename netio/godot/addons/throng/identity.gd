@@ -93,9 +93,18 @@ static func game_center(
 	return ThrongIdentity.new("gamecenter", proof)
 
 
+## One of the game's own providers, which server code has registered. It receives the payload.
+static func game_provider(name: String, payload := {}) -> ThrongIdentity:
+	return ThrongIdentity.new("game", {"provider": name, "payload": payload})
+
+
 ## The tokens of an earlier login, also of one through nakama-godot.
 static func tokens(token: String, refresh_token := "") -> ThrongIdentity:
 	return ThrongIdentity.new("tokens", {"token": token, "refresh_token": refresh_token})
+
+
+func _path_of(action: String) -> String:
+	return action if _provider == "game" else action + "/" + _provider
 
 
 func _fetch() -> void:

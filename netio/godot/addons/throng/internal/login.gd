@@ -94,7 +94,7 @@ func _log_in(address: String) -> ThrongError:
 		credential = _identity._body["id"]
 		return null
 	var query := "create=%s&username=%s" % [_identity.create, _identity.username.uri_encode()]
-	var path := "authenticate/%s?%s" % [_identity._provider, query]
+	var path := _identity._path_of("authenticate") + "?" + query
 	return await _authenticate(address, path, _identity._body.merged({"vars": _identity.vars}))
 
 
