@@ -73,7 +73,7 @@ func (v *verifier) readFast(token string, c claimSet) bool {
 // HTTP request carries one, so it expects the claims in the order in which Issue writes them. It
 // returns false for anything else, including escapes, which loginClaims must then parse.
 func scanLogin(payload string, now int64) (g Login, ok bool) {
-	s := claimScanner{rest: payload}
+	s := claimScanner{rest: strings.TrimRight(payload, " ")} // see pad
 	issued := s.number(`{"iat":`)
 	g.Expires = s.number(`,"exp":`)
 	g.ID, g.User = s.id(`,"tid":"`), s.id(`,"uid":"`)

@@ -74,7 +74,7 @@ func (l *Logins) Issue(g Login) (w wire.Tokens, err error) {
 			w.SessionUntil = w.RefreshUntil
 		}
 	}
-	var buf [256]byte
+	var buf [258]byte // a multiple of three, so that padding never outgrows it
 	sessionKeys, refreshKeys := l.signingKeys()
 	w.Session = sessionKeys.signJSON(g.encode(buf[:0], now, w.SessionUntil))
 	w.Refresh = refreshKeys.signJSON(g.encode(buf[:0], now, w.RefreshUntil))

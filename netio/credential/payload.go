@@ -19,6 +19,7 @@ import (
 //   - .NET and Unity read UTF-8, but do not decode JSON escapes.
 //   - Defold and nakama-js 2.8 drop "-" and "_" from the base64 before they decode it.
 //   - nakama-js 2.8 also reads the bytes as Latin-1, so it needs ASCII.
+//   - Swift decodes only whole groups of four base64 characters.
 func (g *Login) encode(buf []byte, now, until time.Time) []byte {
 	b := strconv.AppendInt(append(buf, `{"iat":`...), now.Unix(), 10)
 	b = strconv.AppendInt(append(b, `,"exp":`...), until.Unix(), 10)
@@ -38,11 +39,19 @@ func (g *Login) encode(buf []byte, now, until time.Time) []byte {
 	payload := append(b, '}')
 	switch {
 	case !slices.ContainsFunc(payload, func(c byte) bool { return risky(rune(c)) }):
-		return payload
+		return pad(payload)
 	case g.ASCII:
-		return escapeRisky(payload)
+		return pad(escapeRisky(payload))
 	}
-	return alignStrings(payload)
+	return pad(alignStrings(payload))
+}
+
+// pad appends spaces up to a multiple of three bytes, whose base64 encoding needs no "=".
+func pad(payload []byte) []byte {
+	for len(payload)%3 != 0 {
+		payload = append(payload, ' ')
+	}
+	return payload
 }
 
 // appendJSON appends a value as JSON, without escaping HTML.

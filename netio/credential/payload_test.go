@@ -2,6 +2,7 @@ package credential
 
 import (
 	"encoding/base64"
+	"encoding/json"
 	"strings"
 	"testing"
 )
@@ -30,6 +31,46 @@ func TestClaimsHaveNoEscapes(t *testing.T) {
 			if got := must(l.Session(token)); got.Username != g.Username || got.Vars["q"] != g.Vars["q"] {
 				t.Errorf("read back as %+v", got)
 			}
+		}
+	}
+}
+
+// TestClaimsNeedNoBase64Padding decodes claims as the Swift SDK does: as standard base64, without adding "=".
+func TestClaimsNeedNoBase64Padding(t *testing.T) {
+	l, _ := someLogins(t, keyA)
+	for _, g := range []Login{
+		{Username: "ann"}, {Username: "ann", Version: 12}, {Username: "ann", Vars: map[string]string{"a": "b "}},
+		{Username: "Jürgen"}, {Username: "Jürgen", ASCII: true},
+	} {
+		for range 3 {
+			g.User, g.Username = ann().User, g.Username+"a"
+			tokens := issueLogin(t, l, g)
+			for _, token := range []string{tokens.Session, tokens.Refresh} {
+				payload, err := base64.StdEncoding.DecodeString(strings.Split(token, ".")[1])
+				if err != nil || !json.Valid(payload) {
+					t.Errorf("%+v: got %q, %v", g, payload, err)
+				}
+			}
+			// The fast path of earlier releases knows no padding, so they use this parser.
+			if got, err := readLogin(l.session, tokens.Session); err != nil || got.Username != g.Username {
+				t.Errorf("%+v: read back as %+v, %v", g, got, err)
+			}
+		}
+	}
+}
+
+// TestPaddingIsOptionalAndFree checks that the unpadded tokens of earlier releases also stay on the fast path.
+func TestPaddingIsOptionalAndFree(t *testing.T) {
+	l, _ := someLogins(t, keyA)
+	unpadded := strings.TrimRight(ordinaryClaims(l), " ")
+	want := testing.AllocsPerRun(10, func() { scanLogin(unpadded, 0) })
+	for spaces := range 3 {
+		payload := unpadded + "  "[:spaces]
+		if !checkScanLogin(t, l, payload) {
+			t.Errorf("%q is not on the fast path", payload)
+		}
+		if got := testing.AllocsPerRun(10, func() { scanLogin(payload, 0) }); got != want {
+			t.Errorf("%q: %v allocations, want %v", payload, got, want)
 		}
 	}
 }
