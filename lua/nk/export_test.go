@@ -34,3 +34,20 @@ func TestExport(t *testing.T) {
 		assert(not pcall(nk.account_export_id, "4c2ae592-b2a7-445e-98ec-697694478b1c"), "no account")
 	`)
 }
+
+// Nakama exports the system user's account and objects, but none of its other lists.
+func TestExportSystemUser(t *testing.T) {
+	luatest.Run(t, `
+		local system = "00000000-0000-0000-0000-000000000000"
+		local ann = nk.authenticate_device("a-phone-of-ann", "ann")
+		nk.storage_write({{collection = "saves", key = "one", user_id = ann, value = {}, permission_read = 2},
+			{collection = "config", key = "hidden", value = {}, permission_read = 0},
+			{collection = "news", key = "public", value = {}, permission_read = 2}})
+		nk.wallet_update(system, {coins = 10}, {}, true)
+
+		local all = nk.json_decode(nk.account_export_id(system))
+		assert(all.account.user.id == system and all.account.wallet == '{"coins":10}')
+		assert(#all.objects == 2 and all.objects[1].key == "hidden" and all.objects[2].key == "public")
+		assert(all.objects[1].user_id == system and all.wallet_ledgers == nil)
+	`)
+}

@@ -27,10 +27,15 @@ var errExportSize = errors.New("the player's data is too large for one export: "
 	"use 'throng admin user export'")
 
 // ExportAccount returns all of a player's data in Nakama's JSON export format. It fails if the
-// total size of the exported lists exceeds the given number of bytes.
-func (c Client) ExportAccount(ctx context.Context, user grid.ID, limit int) ([]byte, error) {
-	a, err := (&account.Client{Calls: c.Calls}).Get(ctx, user)
-	if err != nil {
+// total size of the exported lists exceeds the given number of bytes. The zero ID selects the
+// system user.
+func (c Client) ExportAccount(ctx context.Context, user grid.ID, limit int) (_ []byte, err error) {
+	user = user.ForNakama()
+	a := &account.Account{User: grid.SystemUser}
+	lists := c.exportLists(ctx, user)
+	if user == (grid.ID{}) { // Nakama exports only the system user's objects
+		lists = map[string]exportList{"objects": lists["objects"]}
+	} else if a, err = (&account.Client{Calls: c.Calls}).Get(ctx, user); err != nil {
 		return nil, err
 	}
 	users, err := c.Users(ctx, []grid.ID{user}, nil)
@@ -41,7 +46,7 @@ func (c Client) ExportAccount(ctx context.Context, user grid.ID, limit int) ([]b
 	if export["account"], err = c.Account(ctx, a, users[0]); err != nil {
 		return nil, err
 	}
-	for name, fetch := range c.exportLists(ctx, user) {
+	for name, fetch := range lists {
 		var items, page []json.RawMessage
 		for cursor, more := []byte(nil), true; more; more = cursor != nil {
 			if page, cursor, err = fetch(cursor); withoutTables(err) {
