@@ -12,6 +12,7 @@ import (
 	"github.com/thronggrid/throng/grid/account/signin"
 	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/core/jsontext"
 	"github.com/thronggrid/throng/grid/core/rate"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/maintenance"
@@ -108,13 +109,14 @@ func (m *Method) Serve(
 		return nil, err
 	}
 	if hook.Before != nil {
+		hadLoneSurrogate := jsontext.HasLoneSurrogate(encoded)
 		if encoded, err = hook.Before(c.Context(), new(c.CallerWithPeer()), encoded); err != nil {
 			return nil, err
 		}
 		if m.Body != "" && len(encoded) > c.HookResultBytesMax {
 			return nil, ErrTooLarge
 		}
-		if request, err = m.DecodeRequest(encoded); err != nil {
+		if request, err = m.decodeHookResult(encoded, hadLoneSurrogate); err != nil {
 			return nil, err
 		}
 	}

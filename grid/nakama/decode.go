@@ -53,8 +53,7 @@ func SplitJSON(b []byte, fields []Field) (map[string]any, error) {
 }
 
 // decode implements DecodeJSON. The body argument names the field that came from the HTTP body, or
-// is "*" for all fields. The Unicode replacement character is rejected in body fields, but allowed
-// in query parameters.
+// is "*" for all fields. Only body fields are subject to Field.checkUnicode.
 func decode(b []byte, fields []Field, v reflect.Value, body string) (err error) {
 	switch b = bytes.Trim(b, " \t\r\n"); {
 	case len(b) == 0:
@@ -128,7 +127,7 @@ func decodeObject(b []byte, fields []Field, v reflect.Value, body string) error 
 		target := v.FieldByIndex(f.Index)
 		err := decodeValue(value, f.Fields, target)
 		if err == nil && (body == "*" || body == f.Name) {
-			err = checkUnicode(target.Addr().Interface())
+			err = f.checkUnicode(value)
 		}
 		if err != nil {
 			return fmt.Errorf("%q: %w", f.Name, err)
@@ -230,28 +229,4 @@ func decodeInt(b []byte) (int64, error) {
 		return int64(f), nil
 	}
 	return 0, fmt.Errorf("%.32s is not a 64-bit integer", b)
-}
-
-// checkUnicode rejects strings that contain U+FFFD, the Unicode replacement character. JSON
-// decoding turns every unpaired surrogate into U+FFFD, so two different player IDs could otherwise
-// become equal.
-func checkUnicode(v any) error {
-	replaced := func(s string) bool { return strings.ContainsRune(s, utf8.RuneError) }
-	bad := false
-	switch v := v.(type) {
-	case *string:
-		bad = replaced(*v)
-	case *JSON:
-		bad = replaced(string(*v))
-	case **string:
-		bad = *v != nil && replaced(**v)
-	case *map[string]string:
-		for key, value := range *v {
-			bad = bad || replaced(key) || replaced(value)
-		}
-	}
-	if bad {
-		return errors.New("text is not valid Unicode")
-	}
-	return nil
 }

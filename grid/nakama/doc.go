@@ -16,6 +16,8 @@
 //   - query:"blank" treats an empty query parameter as absent.
 //   - query:"only" keeps a field in the query, although the body has all others.
 //   - hook:"only" marks a body field that hooks receive but that is not decoded for the handler.
+//   - text:"credential" marks a string in the body that proves an identity or a purchase. It must
+//     not contain U+FFFD.
 //
 // # Reply structs
 //

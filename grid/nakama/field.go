@@ -16,6 +16,7 @@ type Field struct {
 	Index     []int   // for reflect.Value.FieldByIndex
 	Fields    []Field // the nested fields of a struct or a slice of structs
 	hookOnly  bool    // the field is tagged hook:"only", so the handler never receives it
+	exact     bool    // the field must not contain U+FFFD
 }
 
 // Enum is an integer field whose values can also be given by name.
@@ -35,7 +36,7 @@ func FieldsOf(t reflect.Type) (fields []Field) {
 	for _, f := range reflect.VisibleFields(t) {
 		if name, _, _ := strings.Cut(f.Tag.Get("json"), ","); name != "" && name != "-" {
 			fields = append(fields, Field{name, CamelCase(name), f.Type, f.Tag, f.Index,
-				FieldsOf(f.Type), f.Tag.Get("hook") == "only"})
+				FieldsOf(f.Type), f.Tag.Get("hook") == "only", f.Tag.Get("text") == "credential"})
 		}
 	}
 	return fields

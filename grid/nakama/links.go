@@ -17,18 +17,18 @@ var linkMethods = slices.Concat(
 )
 
 type linkID struct {
-	ID   string            `json:"id" pb:"1"`
+	ID   string            `json:"id" pb:"1" text:"credential"`
 	Vars map[string]string `json:"vars" pb:"2" hook:"only"`
 }
 
 type linkEmail struct {
-	Email    string            `json:"email" pb:"1"`
-	Password string            `json:"password" pb:"2"`
+	Email    string            `json:"email" pb:"1" text:"credential"`
+	Password string            `json:"password" pb:"2" text:"credential"`
 	Vars     map[string]string `json:"vars" pb:"3" hook:"only"`
 }
 
 type unlinkEmail struct {
-	Email    string            `json:"email" pb:"1"`
+	Email    string            `json:"email" pb:"1" text:"credential"`
 	Password string            `json:"password" pb:"2" hook:"only"`
 	Vars     map[string]string `json:"vars" pb:"3" hook:"only"`
 }

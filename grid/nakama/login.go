@@ -26,13 +26,13 @@ type loginRequest[Credential any] struct {
 }
 
 type idCredential struct {
-	ID   string            `json:"id" pb:"1"`
+	ID   string            `json:"id" pb:"1" text:"credential"`
 	Vars map[string]string `json:"vars" pb:"2"`
 }
 
 type emailCredential struct {
-	Email    string            `json:"email" pb:"1"`
-	Password string            `json:"password" pb:"2"`
+	Email    string            `json:"email" pb:"1" text:"credential"`
+	Password string            `json:"password" pb:"2" text:"credential"`
 	Vars     map[string]string `json:"vars" pb:"3"`
 }
 

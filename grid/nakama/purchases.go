@@ -65,7 +65,7 @@ func validatePurchase(c *Call, r purchase.Receipt, persist *bool) (purchasesRepl
 }
 
 type receiptRequest struct {
-	Receipt string `json:"receipt" pb:"1"`
+	Receipt string `json:"receipt" pb:"1" text:"credential"`
 	Persist *bool  `json:"persist" pb:"2,value"`
 }
 
@@ -74,7 +74,7 @@ func validatePurchaseApple(c *Call, q *receiptRequest) (purchasesReply, error) {
 }
 
 type googlePurchaseRequest struct {
-	Data    string `json:"purchase" pb:"1"`
+	Data    string `json:"purchase" pb:"1" text:"credential"`
 	Persist *bool  `json:"persist" pb:"2,value"`
 }
 
@@ -83,8 +83,8 @@ func validatePurchaseGoogle(c *Call, q *googlePurchaseRequest) (purchasesReply, 
 }
 
 type huaweiPurchaseRequest struct {
-	Data      string `json:"purchase" pb:"1"`
-	Signature string `json:"signature" pb:"2"`
+	Data      string `json:"purchase" pb:"1" text:"credential"`
+	Signature string `json:"signature" pb:"2" text:"credential"`
 	Persist   *bool  `json:"persist" pb:"3,value"`
 }
 
@@ -94,7 +94,7 @@ func validatePurchaseHuawei(c *Call, q *huaweiPurchaseRequest) (purchasesReply, 
 }
 
 type facebookPurchaseRequest struct {
-	Data    string `json:"signed_request" pb:"1"`
+	Data    string `json:"signed_request" pb:"1" text:"credential"`
 	Persist *bool  `json:"persist" pb:"2,value"`
 }
 
@@ -104,7 +104,7 @@ func validatePurchaseFacebook(c *Call, q *facebookPurchaseRequest) (purchasesRep
 }
 
 type samsungPurchaseRequest struct {
-	ID      string `json:"purchase_id" pb:"1"`
+	ID      string `json:"purchase_id" pb:"1" text:"credential"`
 	Persist *bool  `json:"persist" pb:"2,value"`
 }
 

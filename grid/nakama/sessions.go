@@ -113,7 +113,7 @@ func issueTokens(c *Call, x *account.Account, claims Claims) (Session, error) {
 }
 
 type refreshRequest struct {
-	Token string            `json:"token" pb:"1"`
+	Token string            `json:"token" pb:"1" text:"credential"`
 	Vars  map[string]string `json:"vars" pb:"2"`
 }
 
@@ -144,8 +144,8 @@ func refreshSession(c *Call, q *refreshRequest) (out Session, err error) {
 }
 
 type logoutRequest struct {
-	Token        string `json:"token" pb:"1"`
-	RefreshToken string `json:"refresh_token" pb:"2"`
+	Token        string `json:"token" pb:"1" text:"credential"`
+	RefreshToken string `json:"refresh_token" pb:"2" text:"credential"`
 }
 
 func logout(c *Call, q *logoutRequest) (Empty, error) {

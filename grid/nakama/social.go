@@ -27,22 +27,22 @@ type socialCredential interface {
 }
 
 type tokenCredential struct {
-	Token string            `json:"token" pb:"1"`
+	Token string            `json:"token" pb:"1" text:"credential"`
 	Vars  map[string]string `json:"vars" pb:"2"`
 }
 
 type instantCredential struct {
-	SignedPlayerInfo string            `json:"signed_player_info" pb:"1"`
+	SignedPlayerInfo string            `json:"signed_player_info" pb:"1" text:"credential"`
 	Vars             map[string]string `json:"vars" pb:"2"`
 }
 
 type gameCenterCredential struct {
-	PlayerID  string            `json:"player_id" pb:"1"`
-	BundleID  string            `json:"bundle_id" pb:"2"`
+	PlayerID  string            `json:"player_id" pb:"1" text:"credential"`
+	BundleID  string            `json:"bundle_id" pb:"2" text:"credential"`
 	Timestamp int64             `json:"timestamp_seconds,string" pb:"3"`
-	Salt      string            `json:"salt" pb:"4"`
-	Signature string            `json:"signature" pb:"5"`
-	KeyURL    string            `json:"public_key_url" pb:"6"`
+	Salt      string            `json:"salt" pb:"4" text:"credential"`
+	Signature string            `json:"signature" pb:"5" text:"credential"`
+	KeyURL    string            `json:"public_key_url" pb:"6" text:"credential"`
 	Vars      map[string]string `json:"vars" pb:"7"`
 }
 

@@ -139,6 +139,7 @@ func TestWrongJSON(t *testing.T) {
 func TestText(t *testing.T) {
 	refuses(t, "{\"id\":\"custom-\xff\"}", "not valid UTF-8")
 	refuses(t, `{"id":"custom-\ud800"}`, "not valid Unicode")
+	refuses(t, `{"id":"custom-\ufffd"}`, "not valid Unicode")
 	refuses(t, `{"id":"custom-ann","vars":{"\udc00":""}}`, "not valid Unicode")
 	w := newWorld(t)
 	got := w.ask(loginLine+"?username=%ff", `{"id":"custom-ann"}`, "Authorization", basic(apiKey))

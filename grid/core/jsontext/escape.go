@@ -61,6 +61,26 @@ func appendEscaped(out, text []byte) (_ []byte, size int) {
 	return append(out, text[:size]...), size
 }
 
+// HasLoneSurrogate reports whether JSON contains an escaped half of a surrogate pair without the
+// other half.
+func HasLoneSurrogate(text []byte) bool {
+	for {
+		i := bytes.IndexByte(text, '\\')
+		if i < 0 {
+			return false
+		}
+		text = text[i:]
+		switch first := escapedUnit(text); {
+		case !utf16.IsSurrogate(first):
+			text = text[min(2, len(text)):] // the escaped character may be a backslash
+		case utf16.DecodeRune(first, escapedUnit(text[escapeBytes:])) == utf8.RuneError:
+			return true
+		default:
+			text = text[2*escapeBytes:]
+		}
+	}
+}
+
 // escapedUnit returns the value of a leading \uXXXX, or zero.
 func escapedUnit(text []byte) rune {
 	var unit [2]byte

@@ -16,3 +16,15 @@ func TestPrintable(t *testing.T) {
 		}
 	}
 }
+
+func TestHasLoneSurrogate(t *testing.T) {
+	for text, want := range map[string]bool{
+		``: false, `\`: false, `\ud8`: false, `"\ufffd\n"`: false, `"\uD83D\ude00"`: false, `"\\ud83d"`: false,
+		`"\ud83d"`: true, `"\ude00\ud83d"`: true, `"\\\ud83d"`: true, `"\ud83d\\ude00"`: true,
+		`["\ud83d","\ude00"]`: true, `"\ud83d\ude00\uDE00"`: true,
+	} {
+		if got := HasLoneSurrogate([]byte(text)); got != want {
+			t.Errorf("%s: got %v", text, got)
+		}
+	}
+}
