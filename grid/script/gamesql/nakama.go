@@ -97,6 +97,8 @@ func (u Use) Explain(l Language) error {
 // copyMark is the SQL comment by which a module says that a query is for an exported copy.
 const copyMark = "/* copy */"
 
+const seeExamples = "; see " + fault.Manual + "operate/migrate.md#replace-sql-on-nakamas-tables"
+
 var statementStart = regexp.MustCompile(`(?i)^[\s(]*(select|insert|update|delete|with)\s`)
 
 // CheckLiteral returns a warning if a string in a module is a statement on one of NakamaTables, or
@@ -107,9 +109,10 @@ func CheckLiteral(text string, l Language) string {
 	}
 	switch use := FindUse(text); {
 	case use.writes():
-		return fault.Of(use.Explain(l)).Message
+		return fault.Of(use.Explain(l)).Message + seeExamples
 	case use.Table != "" && !strings.Contains(text, copyMark):
-		return fault.Of(use.Explain(l)).Message + " (for an exported copy, add " + copyMark + ")"
+		return fault.Of(use.Explain(l)).Message + " (for an exported copy, add " + copyMark + ")" +
+			seeExamples
 	}
 	return ""
 }

@@ -69,3 +69,14 @@ func FuzzDecoders(f *testing.F) {
 		_, _ = decodeResult(new(pack.NewCursor([]byte(text))))
 	})
 }
+
+func TestWarningsLinkToTheGuide(t *testing.T) {
+	const section = "/operate/migrate.md#replace-sql-on-nakamas-tables"
+	for _, sql := range []string{"SELECT id FROM users", "DELETE FROM storage"} {
+		for _, l := range []Language{Lua, JavaScript, Go} {
+			if got := CheckLiteral(sql, l); !strings.HasSuffix(got, section) {
+				t.Errorf("%s: got %q", sql, got)
+			}
+		}
+	}
+}
