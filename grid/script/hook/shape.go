@@ -161,10 +161,14 @@ func checkVars(v any) (any, error) {
 
 // checkObject accepts a table with any values.
 func checkObject(v any) (any, error) {
-	if _, is := v.(tree); !is {
+	t, is := v.(tree)
+	if !is {
 		return nil, wrong(v, "a table with string keys")
 	}
-	return withFloats(v), nil
+	if len(t) == 0 {
+		return nil, nil
+	}
+	return withFloats(t), nil
 }
 
 // withFloats returns a copy of a value in which each json.Number is a float64.
