@@ -71,6 +71,7 @@ func (r *interpreter) Load() (all script.Registered, err error) {
 		return all, script.Explain(err)
 	}
 	all.Schedules, all.Indexes = v.Module().Schedules, v.Module().Indexes
+	all.PurchaseProviders = v.Module().PurchaseProviders
 	r.fields = make(map[nk.Key]map[string]bool)
 	for k := range s.handlers {
 		if k.Mode == matchInit {

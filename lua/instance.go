@@ -9,6 +9,7 @@ import (
 
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/index"
+	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/nk"
 	"github.com/thronggrid/throng/lua/sandbox"
@@ -29,6 +30,7 @@ type instance struct {
 	shared    *sandbox.Shared
 	schedules map[string]string // cron expressions by name
 	indexes   []index.Definition
+	stores    purchase.Providers
 	rules     map[string]authoritative.Rules // by module
 
 	mu   sync.Mutex
@@ -64,7 +66,8 @@ func (r *interpreter) load() (*instance, error) {
 		return nil, err
 	}
 	return &instance{environment: s.environment, rules: rules, schedules: s.module.Schedules,
-		indexes: s.module.Indexes, shared: s.Share(variablesFactor * r.Limits.Bytes)}, nil
+		indexes: s.module.Indexes, stores: s.module.PurchaseProviders,
+		shared: s.Share(variablesFactor * r.Limits.Bytes)}, nil
 }
 
 // readRules returns the rules of the loaded modules that are match handlers.

@@ -48,7 +48,7 @@ func (r *interpreter) Load() (script.Registered, error) {
 	}
 	r.instance.Store(in)
 	return script.Registered{Functions: slices.Collect(maps.Keys(r.handlers)),
-		Schedules: in.schedules, Indexes: in.indexes}, nil
+		Schedules: in.schedules, Indexes: in.indexes, PurchaseProviders: in.stores}, nil
 }
 
 func (r *interpreter) Count() (idle, busy int) { return r.instance.Load().count() }

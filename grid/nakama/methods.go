@@ -9,5 +9,5 @@ var Methods = mustBeValid(slices.Concat(
 	gameProviderMethods,
 	friendMethods, groupMethods, memberMethods, channelMethods, notificationMethods,
 	leaderboardMethods, tournamentMethods, storageMethods, matchMethods, eventMethods,
-	purchaseMethods, subscriptionMethods,
+	purchaseMethods, subscriptionMethods, purchaseProviderMethods,
 ))

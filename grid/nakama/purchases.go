@@ -33,13 +33,14 @@ type ValidatedPurchase struct {
 	ProviderResponse string    `json:"provider_response,omitempty" pb:"9"`
 	Environment      int       `json:"environment,omitempty" pb:"10"`
 	SeenBefore       bool      `json:"seen_before,omitempty" pb:"11"`
+	Provider         string    `json:"provider,omitempty" pb:"12"`
 }
 
 // NewValidatedPurchase converts a one-time purchase.
 func NewValidatedPurchase(p *purchase.Purchase) ValidatedPurchase {
-	return ValidatedPurchase{alias.IDText(p.User), p.Product, p.Transaction, int(p.Store),
+	return ValidatedPurchase{alias.IDText(p.User), p.Product, p.Transaction, p.StoreNumber(),
 		exactTime(p.Purchased), timeIfSet(p.Created), timeIfSet(p.Updated), timeIfSet(p.Refunded),
-		p.Response, int(p.Environment), p.SeenBefore}
+		p.Response, int(p.Environment), p.SeenBefore, p.Provider}
 }
 
 // timeIfSet converts Unix microseconds without rounding. It returns the zero time for 0.

@@ -35,6 +35,7 @@ type ValidatedSubscription struct {
 	ProviderResponse      string    `json:"provider_response,omitempty" pb:"11"`
 	ProviderNotification  string    `json:"provider_notification,omitempty" pb:"12"`
 	Active                bool      `json:"active,omitempty" pb:"13"`
+	Provider              string    `json:"provider,omitempty" pb:"14"`
 }
 
 // NewValidatedSubscription converts a subscription. now is the current time in Unix microseconds.
@@ -47,10 +48,10 @@ func NewValidatedSubscription(p *purchase.Purchase, now int64) ValidatedSubscrip
 		}
 		return string(quoteJSON(cmp.Or(message, "{}")))
 	}
-	return ValidatedSubscription{alias.IDText(p.User), p.Product, p.Transaction, int(p.Store),
+	return ValidatedSubscription{alias.IDText(p.User), p.Product, p.Transaction, p.StoreNumber(),
 		exactTime(p.Purchased), timeIfSet(p.Created), timeIfSet(p.Updated), int(p.Environment),
 		exactTime(p.Expires), timeIfSet(p.Refunded), quoted(p.Response), quoted(p.Notification),
-		p.Active(now)}
+		p.Active(now), p.Provider}
 }
 
 type subscriptionReply struct {

@@ -18,6 +18,11 @@ type Receipt struct {
 	Data         string
 	Signature    string // only for Huawei
 	Credentials  Credentials
+
+	// These fields are for the store Custom, instead of Data.
+	Provider  string
+	Payload   map[string]any
+	Overrides map[string]any // only the game's server code can set it
 }
 
 // Credentials lets a script replace the configured credentials. Empty fields replace nothing.

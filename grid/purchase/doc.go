@@ -4,6 +4,8 @@
 // combines that interface with this package's operations to validate receipts. A Record request can
 // be part of a bundle, which then grants the goods in the same transaction.
 //
+// A game can add stores of its own, each a Provider. Their purchases have the store Custom.
+//
 // # Notifications
 //
 // Backlog keeps a store's message as a Task until it is verified and recorded. Recording queues a
@@ -20,9 +22,11 @@
 //	I4  An older report about a subscription never replaces a newer one.
 //	I5  The callbacks for a row run one at a time and in order, with the row's latest state.
 //	I6  The callbacks for one payment's refunds and reversals alternate.
+//	I7  A provider's reports never reach the rows of a built-in store or of another provider.
 //
 // # Concurrency, failure and limits
 //
 // The package keeps no state in memory. Each write is one serializable transaction. Purchases need
-// feature level 3, and tasks need level 4. The limits are in purchase.go and queue.go.
+// feature level 3, tasks level 4, and providers level 6. The limits are in purchase.go, provider.go
+// and queue.go.
 package purchase

@@ -50,7 +50,7 @@ func (b *Backlog) Notify(ctx context.Context, n Notification) (stored *Purchase,
 
 // readMarks returns the keys of a payment's marks, and their values as a purchase.
 func (n *Notification) readMarks(tx record.Tx) (refund, reversal grid.ID, p Purchase, err error) {
-	payment := n.Purchase.Transaction + " " + n.Payment
+	payment := n.Purchase.rowKey() + " " + n.Payment
 	refund, reversal = grid.UserID(Refunded, payment), grid.UserID(RefundReversed, payment)
 	if p.Refunded, err = getNumber(tx, marks, refund); err == nil {
 		p.Reversed, err = getNumber(tx, marks, reversal)
@@ -77,7 +77,7 @@ func (n *Notification) seedMarks(tx record.Tx) error {
 	}
 	// Even zeros are stored. Otherwise a reversal could find this refund in the row before its
 	// callback is queued, and give back goods that the game has never taken.
-	row, err := get(tx, n.Purchase.Subscription, n.Purchase.Transaction)
+	row, err := get(tx, n.Purchase.Subscription, n.Purchase.rowKey())
 	if row != nil && row.comparePeriod(&n.Purchase) == 0 {
 		if told.Reversed = row.Reversed; n.Type == RefundReversed {
 			told.Refunded = row.Refunded
@@ -93,7 +93,7 @@ func (b *Backlog) UndoesRefund(ctx context.Context, n *Notification) (undoes boo
 	key := grid.UserID(RefundReversed, n.ID)
 	err := b.Services.Records.Update(ctx, func(tx record.Tx) error {
 		known, err := getNumber(tx, deliveries, key)
-		row, rowErr := get(tx, n.Purchase.Subscription, n.Purchase.Transaction)
+		row, rowErr := get(tx, n.Purchase.Subscription, n.Purchase.rowKey())
 		// The row does not show the refund of an earlier period.
 		undoes = known != 0 || row != nil &&
 			(row.Refunded != 0 || row.Subscription && row.comparePeriod(&n.Purchase) < 0)
@@ -110,7 +110,7 @@ var ErrUnowned = errors.New("too many notifications are waiting for a player to 
 
 // enqueue queues the callback for a recorded notification.
 func (n Notification) enqueue(tx record.Tx, now int64) error {
-	stored, err := get(tx, n.Purchase.Subscription, n.Purchase.Transaction)
+	stored, err := get(tx, n.Purchase.Subscription, n.Purchase.rowKey())
 	if err != nil || stored.User == (grid.ID{}) && !stored.Subscription {
 		return err // a one-time purchase never gains an owner
 	}
@@ -179,7 +179,7 @@ func (n *Notification) isNews(tx record.Tx, stored *Purchase) (bool, error) {
 // check reads the purchase of a queued notification, and reports whether the callback has become
 // wrong. An expiry is also wrong if the player has the product through another subscription.
 func (n *Notification) check(v record.Reader, now int64) (p *Purchase, outdated bool, err error) {
-	p, err = get(v, n.Purchase.Subscription, n.Purchase.Transaction)
+	p, err = get(v, n.Purchase.Subscription, n.Purchase.rowKey())
 	if p == nil || n.movesMoney() {
 		return p, p == nil, err
 	}
@@ -205,7 +205,7 @@ func hasOtherActive(v record.Reader, p *Purchase, now int64) (bool, error) {
 			if err != nil || other.Expires <= now { // the remaining rows have expired too
 				return false, err
 			}
-			if other.Transaction != p.Transaction && other.Active(now) {
+			if other.rowKey() != p.rowKey() && other.Active(now) {
 				return true, nil
 			}
 		}

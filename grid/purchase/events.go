@@ -1,6 +1,10 @@
 package purchase
 
-import "github.com/thronggrid/throng/grid/event"
+import (
+	"cmp"
+
+	"github.com/thronggrid/throng/grid/event"
+)
 
 var (
 	purchaseChanged = event.NewType("purchase.changed",
@@ -17,7 +21,8 @@ func (p *Purchase) emitEvent(to *event.Batch, old *Purchase) {
 		old.Expires == p.Expires && old.Refunded == p.Refunded {
 		return
 	}
-	t, values := purchaseChanged, []event.Value{event.ID(p.User), event.Text(p.Store.String()),
+	store := cmp.Or(p.Provider, p.Store.String())
+	t, values := purchaseChanged, []event.Value{event.ID(p.User), event.Text(store),
 		event.Text(p.Product), event.Text(p.Transaction), event.Text(p.Environment.String()),
 		event.Bool(old == nil), event.Bool(p.Refunded != 0)}
 	if p.Subscription {

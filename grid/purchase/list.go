@@ -55,7 +55,8 @@ func (r *ListRequest) rows() record.Range {
 	rows := record.Range{Index: byTime, Backward: true, Limit: r.Limit}
 	switch user := record.UUID(r.User); {
 	case r.Transaction != "":
-		rows.Index, rows.Prefix = "", []record.Value{record.String(r.Transaction)}
+		rows.Index = ""
+		rows.From, rows.To = keysOf(r.Transaction)
 	case r.Product != "":
 		rows.Index, rows.Prefix = byProduct, []record.Value{user, record.String(r.Product)}
 	case r.User != grid.ID{}:
@@ -120,7 +121,12 @@ func (s reader) list(
 		if err != nil {
 			return reply, err
 		}
-		reply.Purchases = append(reply.Purchases, *p)
+		if r.Transaction == "" || p.Transaction == r.Transaction {
+			reply.Purchases = append(reply.Purchases, *p)
+		}
+	}
+	if r.Transaction != "" {
+		slices.Reverse(reply.Purchases) // a built-in store's purchase comes first
 	}
 	return reply, nil
 }

@@ -23,6 +23,7 @@ func (p *Purchase) merged(report *Purchase) Purchase {
 	if report.Store != p.Store || report.Environment == Sandbox && p.Environment == Production {
 		return m // an unrelated transaction has the same ID
 	}
+	m.Provider = cmp.Or(report.Provider, p.Provider)
 	if p.Subscription {
 		m.User = cmp.Or(p.User, report.User)
 		m.Response = cmp.Or(m.Response, report.Response)
@@ -46,9 +47,7 @@ func (p *Purchase) mergeSubscription(report *Purchase) {
 	if order < 0 {
 		return
 	}
-	// Within a period, Apple's receipts do not show extensions such as a grace period, so only a
-	// notification can shorten the subscription.
-	shortens := p.Store == Apple && report.Notification == "" && report.Expires < p.Expires
+	shortens := report.Expires < p.Expires && !report.mayShorten()
 	if order > 0 || report.AsOf >= p.AsOf && !shortens {
 		if report.Expires > max(p.Expires, report.AsOf) || order > 0 {
 			p.Refunded = 0 // the player has paid again
@@ -61,12 +60,27 @@ func (p *Purchase) mergeSubscription(report *Purchase) {
 	p.mergeRefund(report)
 }
 
+// mayShorten reports whether the report p can shorten a subscription's current period.
+func (p *Purchase) mayShorten() bool {
+	switch p.Store {
+	case Apple: // its receipts do not show extensions such as a grace period
+		return p.Notification != ""
+	case Custom:
+		// A replayed receipt looks like a current one. If a refund shortened the subscription, such
+		// a receipt would count as a new payment.
+		return p.Notification != "" && p.Refunded == 0
+	}
+	return true
+}
+
 // comparePeriod returns -1, 0 or 1 if the report is about an earlier, the same or a later period
 // than the stored subscription p.
 func (p *Purchase) comparePeriod(report *Purchase) int {
 	switch {
 	case p.Period != 0 && report.Period != 0:
 		return cmp.Compare(report.Period, p.Period)
+	case p.Store == Custom: // a provider need not report the period
+		return 0
 	// The remaining cases estimate the order for an imported row, which has no period.
 	case report.Period > max(p.Updated, p.Refunded) && report.Expires != p.Expires:
 		return 1

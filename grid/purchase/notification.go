@@ -41,7 +41,7 @@ func (n *Notification) Key() grid.ID { return grid.UserID(n.Purchase.Store.Strin
 
 // PaymentKey returns a UUID that is the same for a payment, its refunds and their reversals.
 func (n *Notification) PaymentKey() grid.ID {
-	return grid.UserID("payment", n.Purchase.Transaction+" "+n.Payment)
+	return grid.UserID("payment", n.Purchase.rowKey()+" "+n.Payment)
 }
 
 // eachKey calls f with each key that marks the notification as handled, until f fails.

@@ -19,7 +19,7 @@ const (
 	PageMax = 100
 )
 
-// Store identifies an app store. The numbers match Nakama's.
+// Store identifies an app store. The numbers of the built-in stores match Nakama's.
 type Store uint8
 
 // The supported stores.
@@ -29,20 +29,21 @@ const (
 	Huawei
 	FacebookInstant
 	Samsung
+	Custom // any of the game's own stores; see Provider
 )
 
-// StoreNames holds each store's name in the configuration, in events and in metrics.
+// StoreNames holds each built-in store's name in the configuration, in events and in metrics.
 var StoreNames = [...]string{"apple", "google", "huawei", "facebook_instant", "samsung"}
 
-// String returns the store's entry in StoreNames.
-func (s Store) String() string { return StoreNames[s] }
+// String returns the store's entry in Words.
+func (s Store) String() string { return s.Words()[s] }
 
 // Words returns the names of the stores, indexed by value.
-func (Store) Words() []string { return StoreNames[:] }
+func (Store) Words() []string { return append(StoreNames[:], "custom") }
 
 // Title returns the store's name for use in a sentence.
 func (s Store) Title() string {
-	return [...]string{"Apple", "Google", "Huawei", "Facebook Instant", "Samsung"}[s]
+	return [...]string{"Apple", "Google", "Huawei", "Facebook Instant", "Samsung", "Custom"}[s]
 }
 
 // Environment distinguishes test purchases from paid ones. The numbers match Nakama's.
@@ -89,6 +90,11 @@ type Purchase struct {
 	Response     string `doc:"response"`
 	Notification string `doc:"notification"` // the body of the store's latest notification
 	SeenBefore   bool   // in the reply to a write: the transaction was already recorded
+
+	// Provider names the provider of a Custom purchase. An import from Nakama leaves it empty.
+	Provider string `codec:"omitempty" doc:"provider,omitempty" json:",omitempty"`
+	// Code identifies the provider of a Custom purchase. Each code has its own transaction IDs.
+	Code int `codec:"omitempty" doc:"code,omitempty" json:",omitempty"`
 }
 
 // Active reports whether a subscription is paid for at the given time.
@@ -101,7 +107,7 @@ func (p *Purchase) Check() error {
 		return invalid("a transaction ID must be text of 1 to %d bytes", IDBytesMax)
 	case !isText(p.Product, IDBytesMax):
 		return fault.OverLimit("a product ID must be text of at most %d bytes", IDBytesMax)
-	case int(p.Store) >= len(StoreNames) || p.Environment > Production:
+	case p.Store > Custom || p.Environment > Production:
 		return invalid("unknown store %d or environment %d", p.Store, p.Environment)
 	case !isText(p.Response, ResponseBytesMax) || !isText(p.Notification, ResponseBytesMax):
 		return fault.OverLimit(
@@ -114,7 +120,7 @@ func (p *Purchase) Check() error {
 			return invalid("the time %d of a purchase must be between the years 1970 and 9999", t)
 		}
 	}
-	return nil
+	return p.checkOrigin()
 }
 
 func isText(s string, limit int) bool {

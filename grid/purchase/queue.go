@@ -50,7 +50,7 @@ type Task struct {
 
 // Subject identifies the queue that holds the callbacks for p.
 func (p *Purchase) Subject() grid.ID {
-	return grid.UserID(tableOf(p.Subscription).Name, p.Transaction)
+	return grid.UserID(tableOf(p.Subscription).Name, p.rowKey())
 }
 
 func (t *Task) put(tx record.Tx) error {

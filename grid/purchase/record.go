@@ -2,6 +2,7 @@ package purchase
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/event"
@@ -33,9 +34,19 @@ func readChecked(in *pack.Cursor) (Purchase, error) {
 //codec:generate reply
 type RecordReply struct{ Purchases []Purchase }
 
+// prepareRecord refuses a provider's purchases while an older node could receive them.
+func prepareRecord(s *grid.Services) func(*grid.Caller, RecordRequest) (RecordRequest, error) {
+	return func(_ *grid.Caller, r RecordRequest) (RecordRequest, error) {
+		if slices.ContainsFunc(r.Purchases, func(p Purchase) bool { return p.Store == Custom }) {
+			return r, RequireProviders(s)
+		}
+		return r, nil
+	}
+}
+
 func recordReads(r RecordRequest, want func(*record.Table, ...record.Value)) {
 	for _, p := range r.Purchases {
-		want(tableOf(p.Subscription), record.String(p.Transaction))
+		want(tableOf(p.Subscription), record.String(p.rowKey()))
 		if other := p.otherID(); p.Store == Google {
 			want(tableOf(p.Subscription), record.String(other))
 		}

@@ -31,18 +31,12 @@ func tableOf(subscriptions bool) *record.Table {
 	return Purchases
 }
 
-// Row returns p as a row of Purchases or Subscriptions.
-func (p *Purchase) Row() *record.Row { return p.row() }
-
-// Exported decodes a row of Purchases or Subscriptions.
-func Exported(row *record.Row) (Purchase, error) { return parsePurchase(row) }
-
 // parse decodes a row of table t. It returns nil for a nil row.
 func parse(t *record.Table, row *record.Row) (*Purchase, error) {
 	if row == nil {
 		return nil, nil
 	}
-	p, err := parsePurchase(row)
+	p, err := Exported(row)
 	if err != nil {
 		return nil, err
 	}
@@ -51,8 +45,8 @@ func parse(t *record.Table, row *record.Row) (*Purchase, error) {
 }
 
 // get reads a purchase or a subscription. It returns nil if there is none.
-func get(v record.Reader, subscription bool, transaction string) (*Purchase, error) {
-	row, err := v.Get(tableOf(subscription), record.String(transaction))
+func get(v record.Reader, subscription bool, key string) (*Purchase, error) {
+	row, err := v.Get(tableOf(subscription), record.String(key))
 	if err != nil {
 		return nil, err
 	}

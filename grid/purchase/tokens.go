@@ -51,6 +51,7 @@ func (b *Backlog) Linked(ctx context.Context, token string) (string, error) {
 }
 
 // Items returns the purchase with a transaction ID, and then those with an ItemID based on it.
+// It leaves out the purchases of providers.
 func (b *Backlog) Items(
 	ctx context.Context, subscriptions bool, transaction string,
 ) (all []Purchase, _ error) {
@@ -58,10 +59,13 @@ func (b *Backlog) Items(
 	err := b.each(ctx, t, record.Range{From: []record.Value{record.String(transaction)},
 		To: []record.Value{record.String(transaction + "$")}}, func(row *record.Row) error {
 		p, err := parse(t, row)
-		if id, _ := SplitItemID(purchaseOf(row).Transaction); err == nil && id == transaction {
+		if err != nil || p.Store == Custom {
+			return err
+		}
+		if id, _ := SplitItemID(p.Transaction); id == transaction {
 			all = append(all, *p)
 		}
-		return err
+		return nil
 	})
 	return all, err
 }
@@ -79,7 +83,7 @@ func (p *Purchase) otherID() string {
 // both alone and with the others, and the two reports must not both be new. A new add-on gets the
 // owner of its subscription.
 func (p *Purchase) find(v record.Reader) (*Purchase, error) {
-	old, err := get(v, p.Subscription, p.Transaction)
+	old, err := get(v, p.Subscription, p.rowKey())
 	other := p.otherID()
 	if old != nil || err != nil || p.Store != Google || len(other) > IDBytesMax {
 		return old, err

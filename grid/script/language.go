@@ -7,6 +7,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/index"
+	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/grid/script/limit"
 	"github.com/thronggrid/throng/grid/script/nk"
 	"github.com/thronggrid/throng/grid/script/source"
@@ -87,6 +88,8 @@ type Registered struct {
 	Matches   []string          // the names of match handlers, if the language registers them
 	Schedules map[string]string // cron expressions by name
 	Indexes   []index.Definition
+
+	PurchaseProviders purchase.Providers // without their functions
 }
 
 // VM runs one call at a time.

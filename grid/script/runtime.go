@@ -92,6 +92,9 @@ func (r *Runtime) Start(n Node) error {
 			return err
 		}
 		r.register(l, registered)
+		if err := r.AddPurchaseProviders(registered.PurchaseProviders); err != nil {
+			return err
+		}
 	}
 	return nil
 }
@@ -132,7 +135,14 @@ const jobSteps = 10
 
 // Enter implements callback.Runtime.
 func (r *Runtime) Enter(ctx context.Context, k nk.Key, f func(nk.VM, callback.Run) error) error {
-	c := r.newInvocation(k, &grid.Caller{Server: true})
+	return r.EnterFor(ctx, k, &grid.Caller{Server: true}, f)
+}
+
+// EnterFor implements callback.Runtime.
+func (r *Runtime) EnterFor(
+	ctx context.Context, k nk.Key, by *grid.Caller, f func(nk.VM, callback.Run) error,
+) error {
+	c := r.newInvocation(k, by)
 	if callback.IsJob(k) {
 		c.Limits.Time, c.Limits.Steps = r.options.JobTime, jobSteps*c.Limits.Steps
 	}

@@ -123,8 +123,8 @@ func playSamples(
 }
 
 func TestGRPCAnswersLikeREST(t *testing.T) {
-	if n := len(readService().byName); n != 85 {
-		t.Errorf("the samples cover %d methods, but Nakama has 85", n)
+	if n := len(readService().byName); n != 87 {
+		t.Errorf("the samples cover %d methods, but Nakama has 87", n)
 	}
 	now := time.Now()
 	rest := playSamples(t, now, (*grpcWorld).overREST)
@@ -148,7 +148,8 @@ func fill(v reflect.Value, n *int, flag int) {
 		v.Set(reflect.MakeSlice(v.Type(), 1, 1))
 		fill(v.Index(0), n, flag)
 	case reflect.Map:
-		v.Set(reflect.ValueOf(map[string]string{"key": fmt.Sprint(*n)}))
+		v.Set(reflect.MakeMap(v.Type()))
+		v.SetMapIndex(reflect.ValueOf("key"), reflect.ValueOf(fmt.Sprint(*n)))
 	case reflect.String:
 		v.SetString(at.Format(time.RFC3339)) // valid even for a field that is a Timestamp on the wire
 	case reflect.Bool:

@@ -59,6 +59,7 @@ func (s *Stores) Notifications() http.Handler {
 		mux.HandleFunc("POST /v2/console/"+store.String()+"/notifications/{id...}", serve)
 		mux.HandleFunc("POST /v2/console/"+store.String()+"/subscriptions/{id...}", serve)
 	}
+	mux.HandleFunc("POST /v2/console/{provider}/notifications/{id...}", s.serveProvider)
 	return mux
 }
 
@@ -94,13 +95,21 @@ func (s session) parse(body string) (*message, error) {
 	return s.googleMessage([]byte(body))
 }
 
-func (s session) receive(r *http.Request) error {
+func readMessage(r *http.Request) ([]byte, error) {
 	body, err := io.ReadAll(io.LimitReader(r.Body, purchase.ResponseBytesMax+1))
 	if err != nil {
-		return purchase.Unavailable("the body is incomplete")
+		return nil, purchase.Unavailable("the body is incomplete")
 	}
 	if len(body) > purchase.ResponseBytesMax {
-		return fault.New(fault.InvalidArgument, "The body is too large.")
+		return nil, fault.New(fault.InvalidArgument, "The body is too large.")
+	}
+	return body, nil
+}
+
+func (s session) receive(r *http.Request) error {
+	body, err := readMessage(r)
+	if err != nil {
+		return err
 	}
 	m, err := s.parse(string(body))
 	if err != nil || m == nil {
@@ -156,9 +165,8 @@ func (s session) process(ctx context.Context, body string) (subjects []grid.ID, 
 			p, err = s.saveUnqueued(ctx, &n)
 			inline = append(inline, n)
 		}
-		if errors.Is(err, purchase.ErrUnowned) { // a retry would take the room of paying players
-			s.count(s.store, func(x *Stats) { x.Abandoned++ })
-			s.warn(s.store, "recorded a store's notification, but dropped its callback", err)
+		if errors.Is(err, purchase.ErrUnowned) {
+			s.dropUnowned(s.store, err)
 		} else if err != nil {
 			return subjects, retryable(err)
 		}
@@ -169,6 +177,12 @@ func (s session) process(ctx context.Context, body string) (subjects []grid.ID, 
 		err = cmp.Or(client.Notify(ctx, n, s.callbacks(s.store, n.Purchase.Subscription)), err)
 	}
 	return subjects, retryable(err)
+}
+
+// dropUnowned reports purchase.ErrUnowned. A retry would take the room of paying players.
+func (s *Stores) dropUnowned(store purchase.Store, err error) {
+	s.count(store, func(x *Stats) { x.Abandoned++ })
+	s.warn(store, "recorded a store's notification, but dropped its callback", err)
 }
 
 // saveUnqueued records a notification at feature level 3. It clears the type of a reversal that has

@@ -1,5 +1,6 @@
 // Package purchase verifies receipts with Apple, Google, Huawei, Samsung and Facebook Instant
 // Games, and receives Apple's and Google's notifications. Package grid/purchase stores the results.
+// Receipts and notifications for the game's own stores are passed to their providers.
 //
 // Only a store's signed data and API responses are trusted, and they must name a configured app.
 // No URL comes from a client. Errors and logs contain no credentials, URLs or response bodies.
@@ -38,6 +39,7 @@ type Stores struct {
 
 	backlog   *purchase.Backlog
 	callbacks Callbacks
+	providers func() purchase.Providers
 
 	// Background work does not start once draining is done, and is interrupted once closed is.
 	draining, closed context.Context
@@ -46,9 +48,9 @@ type Stores struct {
 	workers          chan struct{} // holds a value for each busy worker
 
 	mu            sync.Mutex
-	stats         [len(purchase.StoreNames)]Stats
-	warned        [len(purchase.StoreNames)]time.Time // when each store's last warning was logged
-	acknowledging map[string]bool                     // by purchase token
+	stats         [purchase.Custom + 1]Stats
+	warned        [purchase.Custom + 1]time.Time // when each store's last warning was logged
+	acknowledging map[string]bool                // by purchase token
 }
 
 var _ purchase.Stores = (*Stores)(nil)
@@ -60,6 +62,7 @@ func New(client *http.Client, budgets *budget.Set, log *slog.Logger) *Stores {
 	s.draining, s.drain = context.WithCancel(s.closed)
 	s.workers = make(chan struct{}, WorkersMax)
 	s.Configure(new(Settings))
+	s.SetProviders(func() purchase.Providers { return nil })
 	return s
 }
 
@@ -111,6 +114,8 @@ var verifiers = [len(purchase.StoreNames)]struct {
 
 func (s session) verify(ctx context.Context, r *purchase.Receipt) ([]purchase.Purchase, error) {
 	switch {
+	case s.store == purchase.Custom:
+		return s.verifyCustom(ctx, r)
 	case !s.configured():
 		return nil, purchase.NotConfigured(s.store)
 	case r.Data == "" && r.Subscription:

@@ -1,6 +1,7 @@
 package purchase
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -25,8 +26,7 @@ func (s *Stores) Run(ctx context.Context) {
 		if i%600 == 0 {
 			s.resumeAcknowledging(ctx)
 		}
-		x := s.settings.Load()
-		if s.backlog.Queues() && len(x.AppleNotificationIDs)+len(x.GoogleNotificationIDs) > 0 {
+		if s.backlog.Queues() && s.hasEndpoints() {
 			if err := s.poll(ctx); err != nil && ctx.Err() == nil && i%60 == 0 {
 				s.log.Warn("failed to read the stores' waiting notifications", "error", err)
 			}
@@ -44,13 +44,17 @@ func (s *Stores) poll(ctx context.Context) error {
 	for _, subject := range subjects {
 		s.start(ctx, subject)
 	}
-	for store := purchase.Apple; store <= purchase.Google && err == nil; store++ {
-		var n int64
-		if n, err = s.backlog.Waiting(ctx, store); err == nil {
-			s.count(store, func(x *Stats) { x.Waiting = n })
-		}
+	if err != nil {
+		return err
 	}
-	return err
+	for _, store := range []purchase.Store{purchase.Apple, purchase.Google, purchase.Custom} {
+		n, err := s.backlog.Waiting(ctx, store)
+		if err != nil {
+			return err
+		}
+		s.count(store, func(x *Stats) { x.Waiting = n })
+	}
+	return nil
 }
 
 // Drain stops taking work from the backlog, and waits until the running tasks have finished or ctx
@@ -214,7 +218,8 @@ func (s *Stores) settle(t *purchase.Task, failure error) {
 // about returns the log attributes that identify a task.
 func about(t *purchase.Task) []any {
 	if n := t.Notification; n != nil {
-		return []any{"store", t.Store.String(), "type", n.Type, "product", n.Purchase.Product,
+		store := cmp.Or(n.Purchase.Provider, t.Store.String())
+		return []any{"store", store, "type", n.Type, "product", n.Purchase.Product,
 			"transaction", n.Purchase.Transaction, "user", n.Purchase.User.String()}
 	}
 	return []any{"store", t.Store.String(), "message", t.Message}

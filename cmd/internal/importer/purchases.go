@@ -1,8 +1,11 @@
 package importer
 
 import (
+	"context"
 	"fmt"
+	"slices"
 
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/bulk"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/purchase"
@@ -17,7 +20,7 @@ var (
 // receiptTable imports Nakama's purchases or subscriptions. It includes the rows of deleted
 // players, whose receipts could otherwise be redeemed again.
 func receiptTable(name string, to *record.Table) Table {
-	set := bulk.Rows(to)
+	set := receiptSet(to)
 	return Table{Name: name, Sets: []*bulk.Set{set}, Read: func(r *Reader) error {
 		const noTime = "null::timestamptz"
 		text := func(column string) string { return r.Column(name, column, "'{}'") + "::text" }
@@ -30,10 +33,12 @@ func receiptTable(name string, to *record.Table) Table {
 			purchase_time, create_time, update_time from %s`,
 			own, text("raw_response"), r.Column(name, "refund_time", noTime), name)
 		var p purchase.Purchase
+		var store int
 		err := r.Each(query, []any{&p.Transaction, (*Time)(&p.Expires), &p.Notification,
-			&p.Response, (*Time)(&p.Refunded), &p.Product, &p.Store, &p.Environment, &p.User,
+			&p.Response, (*Time)(&p.Refunded), &p.Product, &store, &p.Environment, &p.User,
 			(*Time)(&p.Purchased), (*Time)(&p.Created), (*Time)(&p.Updated),
 		}, func() error {
+			p.SetStore(store)
 			putPurchase(r, set, p)
 			return nil
 		})
@@ -42,6 +47,28 @@ func receiptTable(name string, to *record.Table) Table {
 		}
 		return putLowerCaseSamsungIDs(r, set)
 	}}
+}
+
+// receiptSet returns a set that refuses a provider's purchases while an older node could read them.
+func receiptSet(t *record.Table) *bulk.Set {
+	set := bulk.Rows(t)
+	write := set.Write
+	fromProvider := func(item bulk.Item) bool {
+		row, err := bulk.DecodeRow(t, item)
+		if err != nil || len(item.Value) == 0 { // write refuses an invalid item
+			return false
+		}
+		p, _ := purchase.Exported(row) // the store is set even if the document is damaged
+		return p.Store == purchase.Custom
+	}
+	set.Write = func(ctx context.Context, s *grid.Services, items []bulk.Item) error {
+		tooEarly := purchase.RequireProviders(s)
+		if tooEarly != nil && slices.ContainsFunc(items, fromProvider) {
+			return tooEarly
+		}
+		return write(ctx, s, items)
+	}
+	return set
 }
 
 // putLowerCaseSamsungIDs adds an ownerless row for each hexadecimal Samsung ID that Nakama has only

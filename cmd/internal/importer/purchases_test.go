@@ -1,6 +1,7 @@
 package importer_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -45,5 +46,24 @@ func TestImportedSamsungIDsAreSeenInAnyCase(t *testing.T) {
 	for _, id := range []string{"AB", "ab", "CD"} {
 		mock.SellSamsung(strings.ToLower(id))
 		c.as(1).want(200, "POST /v2/iap/purchase/samsung", `{"purchase_id":"`+id+`"}`, `"seen_before":true`)
+	}
+}
+
+func TestProvidersPurchasesAreImportedAndExported(t *testing.T) {
+	src, to := importtest.NewSource(t), importtest.NewSource(t)
+	src.Exec(`insert into purchase (transaction_id, product_id, store) values ('a', 'gems', 1000), ('b', 'gems', 0)`)
+	c := gameClient{t: t, node: importtest.StartNode(t)}
+	importtest.Import(t, src, c.node)
+	reply := backendCall(c, purchase.Record, &purchase.RecordRequest{Purchases: []purchase.Purchase{
+		{Transaction: "a", Store: purchase.Custom, Code: 1000, Provider: "shop"},
+		{Transaction: "b", Store: purchase.Custom, Code: 1000, Provider: "shop", Response: "paid=1"}}})
+	if a, b := reply.Purchases[0], reply.Purchases[1]; !a.SeenBefore || a.Provider != "shop" || b.SeenBefore {
+		t.Errorf("%+v", reply)
+	}
+	report := export(t, importtest.ExportOptions(to, c.node))
+	expectRows(t, to, `select transaction_id, store, jsonb_typeof(raw_response) from purchase`,
+		"(a,1000,object) (b#1000,1000,object) (b,0,object)")
+	if !strings.Contains(fmt.Sprint(report.Notes), "same transaction id") {
+		t.Errorf("want a note about the repeated id: %+v", report.Notes)
 	}
 }

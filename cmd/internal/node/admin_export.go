@@ -52,7 +52,7 @@ func (n *Node) pending(ctx context.Context) (_ []byte, err error) {
 	p := importer.Pending{OldestToken: n.clock.Micros() - life.Microseconds()}
 	p.Gifts, err = gift.ActiveNames(ctx, &n.services)
 	if backlog := (&purchase.Backlog{Services: &n.services}); backlog.Queues() {
-		for store, name := range purchase.StoreNames {
+		for store, name := range purchase.Custom.Words() {
 			waiting, failed := backlog.Waiting(ctx, purchase.Store(store))
 			if err = cmp.Or(err, failed); waiting > 0 {
 				p.Stores = append(p.Stores, name)

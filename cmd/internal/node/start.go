@@ -224,6 +224,7 @@ func (n *Node) serveClients(ctx context.Context, s *grid.Services) (err error) {
 	n.calls, s.Calls = edge.Calls, edge.Calls
 	n.matches.Connect(n.calls)
 	n.stores.Connect(&purchase.Backlog{Services: s}, n.scripts.PurchaseCallback)
+	n.stores.SetProviders(n.scripts.PurchaseProviders)
 	if n.api, err = n.openAPI(ctx, n.calls, s.Gateways, n.level); err != nil {
 		return err
 	}

@@ -9,7 +9,9 @@ import (
 	"context"
 	"time"
 
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/index"
+	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/grid/script/backend"
 	"github.com/thronggrid/throng/grid/script/nk"
 )
@@ -21,8 +23,10 @@ type Runtime interface {
 	//
 	// The VM is nil for a function in Go. Such a function takes one argument, which is not
 	// converted: a *storage.Object, []matchmaker.Entrant, *Choice, *purchase.Notification, *Due,
-	// *Login or the fields of an e-mail.
+	// *Login, *Validation, *Delivery or the fields of an e-mail.
 	Enter(ctx context.Context, k nk.Key, f func(vm nk.VM, run Run) error) error
+	// EnterFor is like Enter, but the function's context describes the given caller.
+	EnterFor(ctx context.Context, k nk.Key, by *grid.Caller, f func(nk.VM, Run) error) error
 	// Fail logs a function's error, and returns the error to send to the client.
 	Fail(function string, err error) error
 }
@@ -41,6 +45,8 @@ type Set struct {
 	Definitions  []index.Definition // storage indexes, without their filters
 	WholeObjects bool               // ignore Definition.Only
 	JobTime      time.Duration      // the time limit that Runtime applies to jobs
+
+	purchaseProviders purchase.Providers
 }
 
 func (s *Set) backend() backend.Client { return backend.Client{Calls: s.Host.Calls, Script: true} }

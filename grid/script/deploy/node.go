@@ -428,6 +428,14 @@ func (n *Node) PurchaseCallback(store purchase.Store, subscription bool) purchas
 	return nil
 }
 
+// PurchaseProviders returns the current modules' purchase providers.
+func (n *Node) PurchaseProviders() purchase.Providers {
+	if v := n.current.Load(); v != nil {
+		return v.runtime.PurchaseProviders()
+	}
+	return nil
+}
+
 // MailCallback returns the current modules' function that sends e-mails, or nil.
 func (n *Node) MailCallback() callback.MailFunc {
 	if v := n.current.Load(); v != nil {

@@ -13,6 +13,8 @@ import (
 
 // appStores stands in for the app stores during a test. A receipt is its transaction ID.
 type appStores struct {
+	providers func() purchase.Providers // the game's own stores, which run as on a server
+
 	mu   sync.Mutex
 	sold []sale
 }
@@ -33,7 +35,10 @@ func (s *appStores) find(receipt string) *sale {
 }
 
 // Verify implements purchase.Stores.
-func (s *appStores) Verify(_ context.Context, r *purchase.Receipt) ([]purchase.Purchase, error) {
+func (s *appStores) Verify(ctx context.Context, r *purchase.Receipt) ([]purchase.Purchase, error) {
+	if r.Store == purchase.Custom {
+		return s.providers().Verify(ctx, r)
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	p := s.find(r.Data)

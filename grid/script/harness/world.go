@@ -90,6 +90,7 @@ func (w *World) start(o Options, archive []byte) error {
 	}
 	w.matchmaker.Calls = w.calls
 	w.host.Connect(w.calls)
+	w.stores.providers = w.Runtime.PurchaseProviders
 	logins, err := o.Logins(w.calls)
 	if err == nil {
 		err = w.Runtime.Start(script.Node{

@@ -290,5 +290,10 @@ var Families = append([]Family{
 		registerNotification(purchase.Google, false),
 		registerNotification(purchase.Apple, true),
 		registerNotification(purchase.Google, true),
+		{"purchase_validate", validateWithProvider(false)},
+		{"subscription_validate", validateWithProvider(true)},
+		whileLoading("register_purchase_provider", registerPurchaseProvider),
+		registerProviderNotification("register_purchase_notification", false),
+		registerProviderNotification("register_subscription_notification", true),
 	}},
 }, derived()...)

@@ -29,6 +29,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/index"
+	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/grid/script/backend"
 	"github.com/thronggrid/throng/grid/script/cache"
 	"github.com/thronggrid/throng/grid/script/gamesql"
@@ -77,6 +78,8 @@ type Module struct {
 	Schedules map[string]string
 	// Indexes holds the definitions passed to register_storage_index.
 	Indexes []index.Definition
+	// PurchaseProviders holds the providers passed to register_purchase_provider.
+	PurchaseProviders purchase.Providers
 
 	// Refused is the last retryable error that a function raised in the script. TimedOut is set
 	// when an HTTP request times out. BeginCall resets both.

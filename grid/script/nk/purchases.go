@@ -3,6 +3,7 @@ package nk
 import (
 	"reflect"
 	"slices"
+	"strconv"
 
 	"github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/nakama/alias"
@@ -17,10 +18,26 @@ var (
 )
 
 var purchaseRules = map[string]fieldRule{
-	"store":       {format: func(v reflect.Value) any { return storeNames[v.Int()] }},
+	"store":       {format: func(v reflect.Value) any { return storeName(int(v.Int())) }},
 	"environment": {format: func(v reflect.Value) any { return environmentNames[v.Int()] }},
 	"create_time": {optional: true}, "update_time": {optional: true},
-	"refund_time": {optional: true},
+	"refund_time": {optional: true}, "provider": {optional: true},
+}
+
+// storeName returns the name of a built-in store, or a provider's code as text.
+func storeName(number int) string {
+	if number < len(storeNames) {
+		return storeNames[number]
+	}
+	return strconv.Itoa(number)
+}
+
+// storeNumber reverses storeName. It returns -1 for any other text.
+func storeNumber(name string) int {
+	if code, err := strconv.Atoi(name); err == nil && code >= len(storeNames) {
+		return code
+	}
+	return slices.Index(storeNames, name)
 }
 
 var (
@@ -101,11 +118,16 @@ func validateReceipt(store purchase.Store, subscription bool) func(Call) {
 		persist := c.OptBool(flag, true)
 		all, err := c.api.Validate(c.CallContext(), &r, persist)
 		c.check("error validating "+store.Title()+" receipt", err)
-		if subscription {
-			c.Return(Record{{"validated_subscription", c.Purchase(&all[0])}})
-		} else {
-			c.Return(Record{{"validated_purchases", list(all, c.Purchase)}})
-		}
+		c.returnValidated(all)
+	}
+}
+
+// returnValidated returns the result of a validation, which has at least one purchase.
+func (c Call) returnValidated(all []purchase.Purchase) {
+	if all[0].Subscription {
+		c.Return(Record{{"validated_subscription", c.Purchase(&all[0])}})
+	} else {
+		c.Return(Record{{"validated_purchases", list(all, c.Purchase)}})
 	}
 }
 
@@ -162,12 +184,14 @@ func purchaseGrant(c Call) {
 func readPurchase(f fields) *purchase.Purchase {
 	f.c.expect(f.number("create_time", 0) == 0, f.n,
 		"expects a purchase that is not recorded yet: validate it with persist set to false")
-	store := slices.Index(storeNames, f.required("store"))
+	store := storeNumber(f.required("store"))
 	f.expect(store >= 0, "store", "a name such as "+storeNames[0])
-	environment := slices.Index(environmentNames, f.required("environment"))
-	f.expect(environment >= 0, "environment", "SANDBOX or PRODUCTION")
-	return &purchase.Purchase{Transaction: f.required("transaction_id"), User: f.user(),
+	environment, known := ParseEnvironment(f.required("environment"))
+	f.expect(known, "environment", "SANDBOX or PRODUCTION")
+	p := &purchase.Purchase{Transaction: f.required("transaction_id"), User: f.user(),
 		Product: f.required("product_id"), Purchased: f.number("purchase_time", 0) * 1e6,
-		Store: purchase.Store(store), Environment: purchase.Environment(environment),
+		Provider: f.optional("provider"), Environment: environment,
 		Response: f.optional("provider_response")}
+	p.SetStore(store)
+	return p
 }

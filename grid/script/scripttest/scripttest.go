@@ -59,7 +59,7 @@ func New(
 	t.Cleanup(func() { matches.Close(context.Background()) })
 	t.Cleanup(indexes.Close)
 	w := &World{TB: t, Calls: calls, shards: shards, Runtime: runtime}
-	err = w.Runtime.Start(script.Node{Stores: anyReceipt{},
+	err = w.Runtime.Start(script.Node{Stores: anyReceipt{runtime.PurchaseProviders},
 		Calls: w.Calls, Logins: Logins{}, Gateways: &w.Pushes})
 	if err == nil {
 		err = w.Runtime.SetIndexes(indexes)

@@ -9,6 +9,11 @@ function InitModule(ctx, logger, nk, initializer) {
   initializer.registerMatch("idle", {matchInit: init, matchJoinAttempt: keep, matchJoin: keep, matchLeave: keep,
     matchLoop: keep, matchTerminate: keep, matchSignal: signal});
   if (initializer.registerTurnBased) registerTurns(initializer);
+  if (initializer.registerPurchaseProvider) {
+    const sell = (ctx, logger, nk, {id}, {product}) =>
+      [{transactionId: id, originalTransactionId: id, productId: product || "gems", purchaseTime: 5, expiryTime: 6}];
+    initializer.registerPurchaseProvider({name: "shop", code: 1000, validatePurchase: sell, validateSubscription: sell});
+  }
 }
 
 function init(ctx, logger, nk, params) { return {state: {params}, tickRate: 1, label: "idle"}; }
@@ -235,6 +240,10 @@ function wallets(nk, {bob}) {
   nk.subscriptionValidateGoogle(bob, "g", false);
   for (const product of ["gems", "none"]) nk.subscriptionGetByProductId(bob, product);
   nk.subscriptionsList();
+  const own = nk.purchaseValidate("shop", bob, {id: "a"}, false, {product: "coins"}).validatedPurchases[0];
+  for (let i = 0; i < 2; i++) nk.purchaseGrant(own);
+  nk.purchaseValidate("none", bob, {});
+  nk.subscriptionValidate("shop", bob, {id: "a"});
 }
 
 function notifications(nk, {ann, bob}) {

@@ -1,6 +1,7 @@
 package game
 
 import (
+	"slices"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -64,7 +65,7 @@ func listPurchases(c *route.Call, q *PurchasesRequest) (PurchaseList, error) {
 		convert(page.Purchases, func(p purchase.Purchase) grid.ID { return p.User }))
 	return PurchaseList{convert(page.Purchases, func(p purchase.Purchase) Purchase {
 		return Purchase{Transaction: p.Transaction, User: route.ID(p.User), Username: names[p.User],
-			Product: p.Product, Store: p.Store.Title(), Environment: p.Environment.String(),
+			Product: p.Product, Store: p.StoreTitle(), Environment: p.Environment.String(),
 			Status: purchaseStatus(&p), Purchased: timeOf(p.Purchased), Expires: timeOf(p.Expires),
 			Refunded: timeOf(p.Refunded), Response: p.Response, Notification: p.Notification}
 	}), encodeCursor(page.Next)}, err
@@ -87,6 +88,8 @@ type RefundRequest struct {
 	Subscription bool   `json:"subscription,omitempty" audit:"detail"`
 	Transaction  string `json:"transaction_id" audit:"target"`
 	Refunded     bool   `json:"refunded" audit:"detail"`
+	// Store is the purchase's store, as it is listed. It is needed if several have the same id.
+	Store string `json:"store,omitempty" audit:"detail"`
 }
 
 func markRefund(c *route.Call, q *RefundRequest) (done route.Empty, _ error) {
@@ -95,8 +98,14 @@ func markRefund(c *route.Call, q *RefundRequest) (done route.Empty, _ error) {
 	if err != nil {
 		return done, err
 	}
+	found.Purchases = slices.DeleteFunc(found.Purchases,
+		func(p purchase.Purchase) bool { return q.Store != "" && p.StoreTitle() != q.Store })
 	if len(found.Purchases) == 0 {
 		return done, fault.New(fault.NotFound, "no purchase has this transaction id")
+	}
+	if len(found.Purchases) > 1 {
+		return done, fault.New(fault.InvalidArgument,
+			"several stores have this transaction id: name the store")
 	}
 	p := &found.Purchases[0]
 	c.Detail("user_id", route.ID(p.User))

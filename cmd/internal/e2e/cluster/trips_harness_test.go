@@ -156,6 +156,10 @@ func (n *tripNode) providerFlags(t *testing.T) []string {
 // tripModule passes a fixture's variables to Lua code as upvalues, and returns their new values.
 const tripModule = `
 local nk = require("nakama")
+local function sell(_, order)
+  return {{transaction_id = order.id, original_transaction_id = order.id, product_id = "gems", expiry_time = 4e9}}
+end
+nk.register_purchase_provider({name = "shop", code = 100, validate_purchase = sell, validate_subscription = sell})
 local v, a, b, c, g, id, name
 local function define(rpc, f)
   nk.register_rpc(function(_, payload)

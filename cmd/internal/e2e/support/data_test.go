@@ -115,4 +115,13 @@ func (f fixture) purchases(t *testing.T) {
 		}
 		f.run(t, "audit purchase.refund "+transaction, 0, "player=pat")
 	}
+	expect(t, backend.Do(t, http.MethodPost, "/v2/op/purchase.record",
+		`{"purchases":[{"transaction":"GPA.paid","store":"custom","provider":"shop","code":100}]}`,
+	).Status, http.StatusOK)
+	refund := game.RefundRequest{Transaction: "GPA.paid", Refunded: true}
+	admintest.Expect(t, 400, f.staff, game.MarkRefund, &refund)
+	refund.Store = "shop"
+	admintest.Must(t, f.staff, game.MarkRefund, &refund)
+	both := admintest.Must(t, f.staff, game.ListPurchases, &game.PurchasesRequest{Transaction: "GPA.paid"}).Purchases
+	expect(t, both[0].Store+" "+both[1].Store+" "+both[1].Status, "Apple shop refunded")
 }

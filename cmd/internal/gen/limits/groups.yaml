@@ -241,6 +241,7 @@ groups:
     limits:
       - {limit: grid/purchase.IDBytesMax, hit: INVALID_ARGUMENT}
       - {limit: grid/purchase.ResponseBytesMax, hit: INVALID_ARGUMENT}
+      - {limit: grid/purchase.ProviderBytesMax, hit: "the provider is not registered"}
       - {limit: grid/purchase.BatchMax, hit: INVALID_ARGUMENT}
       - {limit: grid/purchase.PageMax, hit: INVALID_ARGUMENT}
       - {limit: netio/purchase.ReceiptBytesMax, hit: INVALID_ARGUMENT}

@@ -74,7 +74,14 @@ function PurchaseActions({ purchase: p, subscription }: { purchase: Purchase; su
               the record: it moves no money or items, and runs no script.
             </>
           }
-          run={() => api.purchaseRefund({ transaction_id: p.transaction_id, subscription, refunded: !p.refunded })}
+          run={() =>
+            api.purchaseRefund({
+              transaction_id: p.transaction_id,
+              store: p.store,
+              subscription,
+              refunded: !p.refunded,
+            })
+          }
           done="The purchase is updated"
         />
       </ActionMenu>

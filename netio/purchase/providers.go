@@ -1,0 +1,104 @@
+package purchase
+
+import (
+	"context"
+	"crypto/subtle"
+	"errors"
+	"net/http"
+	"slices"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/purchase"
+)
+
+// SetProviders gives access to the game's own stores. Call it before serving requests.
+func (s *Stores) SetProviders(current func() purchase.Providers) { s.providers = current }
+
+// verifyCustom checks the feature level first, because a provider may consume the receipt.
+func (s *Stores) verifyCustom(
+	ctx context.Context, r *purchase.Receipt,
+) ([]purchase.Purchase, error) {
+	if err := purchase.RequireProviders(s.backlog.Services); err != nil {
+		return nil, err
+	}
+	return s.providers().Verify(ctx, r)
+}
+
+// hasEndpoints reports whether any store or provider can receive notifications.
+func (s *Stores) hasEndpoints() bool {
+	x := s.settings.Load()
+	hasEndpoint := func(p purchase.Provider) bool { return p.Endpoint != "" }
+	return len(x.AppleNotificationIDs)+len(x.GoogleNotificationIDs) > 0 ||
+		slices.ContainsFunc(s.providers(), hasEndpoint)
+}
+
+// serveProvider answers 200 once a provider's notifications are stored, 400 if the provider has
+// refused the message, and 500 if the store should retry.
+func (s *Stores) serveProvider(w http.ResponseWriter, r *http.Request) {
+	p := s.providers().Named(r.PathValue("provider"))
+	if p == nil || p.Endpoint == "" ||
+		subtle.ConstantTimeCompare([]byte(r.PathValue("id")), []byte(p.Endpoint)) != 1 {
+		http.NotFound(w, r)
+		return
+	}
+	err := s.receiveCustom(p, r)
+	s.count(purchase.Custom, func(x *Stats) { x.Notifications.add(err) })
+	if fault.CodeOf(err) == fault.Unavailable {
+		s.warn(purchase.Custom, "a store's notification failed, and the store will retry it", err)
+		http.Error(w, "Retry later.", http.StatusInternalServerError)
+	} else if err != nil {
+		s.warn(purchase.Custom, "refused a store's notification", err)
+		http.Error(w, fault.Of(err).Message, http.StatusBadRequest)
+	}
+}
+
+// receiveCustom has the provider read a message, records the notifications, and starts their
+// callbacks. Unlike a built-in store's, the message is not queued, because its headers may hold
+// credentials.
+func (s *Stores) receiveCustom(p *purchase.Provider, r *http.Request) error {
+	if err := purchase.RequireProviders(s.backlog.Services); err != nil {
+		return retryable(err)
+	}
+	if !s.backlog.Queues() {
+		return purchase.Unavailable("the cluster has no database")
+	}
+	body, err := readMessage(r)
+	if err != nil {
+		return err
+	}
+	// Do not use the request's context: the work should finish even if the store disconnects.
+	ctx, cancel := context.WithTimeout(s.closed, taskTime)
+	defer cancel()
+	reading, stopReading := context.WithTimeout(ctx, timeout)
+	defer stopReading()
+	all, err := p.Read(reading,
+		&purchase.Message{Body: body, Header: r.Header.Clone(), Query: r.URL.Query()})
+	switch fault.CodeOf(err) {
+	case fault.OK:
+		return s.recordCustom(ctx, all)
+	case fault.InvalidArgument, fault.FailedPrecondition, fault.PermissionDenied,
+		fault.Unauthenticated:
+		return err
+	}
+	return retryable(err)
+}
+
+func (s *Stores) recordCustom(ctx context.Context, all []purchase.Notification) error {
+	var subjects []grid.ID
+	for _, n := range all {
+		_, err := s.backlog.Notify(ctx, n)
+		if errors.Is(err, purchase.ErrUnowned) {
+			s.dropUnowned(purchase.Custom, err)
+		} else if err != nil {
+			return retryable(err)
+		}
+		subjects = append(subjects, n.Purchase.Subject())
+	}
+	waiting, cancel := context.WithTimeout(ctx, replyTime)
+	defer cancel()
+	for _, subject := range subjects {
+		s.startAndWait(waiting, subject, replyTime)
+	}
+	return nil
+}
