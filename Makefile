@@ -10,7 +10,7 @@ TARGETS  ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
 
 .DEFAULT_GOAL := help
 .PHONY: help build build-pgo run cluster release release-sdks image test test-long test-mono test-needs race race-sim
-.PHONY: sim sim-preempted mutants mutants-core stress fuzz soak vulncheck generate profile bench fmt
+.PHONY: test-next-go sim sim-preempted mutants mutants-core stress fuzz soak vulncheck generate profile bench fmt
 
 # Gives the rest of a recipe's line the build flags that all targets share.
 shared = source .ci/env &&
@@ -59,6 +59,10 @@ test: build ## Run the quick tests, which need only Go
 
 test-long: test-needs ## Run the long tests: clusters, databases, browsers, upgrades and the manual
 	@.ci/suite long partial alone
+
+test-next-go: export GOTOOLCHAIN = go1.27.3
+test-next-go: test-needs test ## Run the quick tests with Go 1.27, and build modules for the nakama-common that needs it
+	@.ci/go-test -count=1 -timeout=1h -run=^TestBindings ./cmd/internal/e2e/gomodule
 
 test-mono: test-needs ## Run the SDK conformance suite on Mono, and again compiled ahead of time
 	$(shared) for mode in jit full-aot; do go test ./cmd/internal/e2e/sdk -v -timeout 30m -sdk.mono $$mode \

@@ -16,6 +16,7 @@ import (
 
 	gonk "github.com/thronggrid/throng/golang/nk"
 	"github.com/thronggrid/throng/grid/index"
+	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/grid/script/callback"
 	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/script/nk"
@@ -29,6 +30,8 @@ type registered struct {
 	schedules map[string]string
 	indexes   []index.Definition
 	fleets    map[string]runtime.FleetManager
+
+	purchaseProviders purchase.Providers
 
 	client, console *mux.Router // the HTTP handlers; nil without any
 }

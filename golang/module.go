@@ -158,7 +158,7 @@ func (i interpreter) Load() (script.Registered, error) {
 	r := &m.registered
 	return script.Registered{Functions: slices.SortedFunc(maps.Keys(r.functions), nk.Key.Compare),
 		Matches: slices.Sorted(maps.Keys(r.matches)), Schedules: r.schedules,
-		Indexes: r.indexes}, m.initErr
+		Indexes: r.indexes, PurchaseProviders: r.purchaseProviders}, m.initErr
 }
 
 func (i interpreter) Count() (idle, busy int) { return 0, int(i.running.Load()) }

@@ -124,8 +124,11 @@ func (m *Module) PurchaseGrant(
 		"expects a purchase that is not recorded yet: validate it with persist set to false")
 	p := purchase.Purchase{Transaction: v.TransactionId, User: idOf(v.UserId, "user"),
 		Product: v.ProductId, Purchased: v.GetPurchaseTime().GetSeconds() * 1e6,
-		Store: purchase.Store(v.Store), Environment: purchase.Environment(v.Environment),
-		Response: v.ProviderResponse}
+		Environment: purchase.Environment(v.Environment), Response: v.ProviderResponse}
+	p.SetStore(int(v.Store))
+	if named, has := any(v).(interface{ GetProvider() string }); has { // since nakama-common 1.49
+		p.Provider = named.GetProvider()
+	}
 	granted, err = c.api.Grant(c.ctx, &p, changeset, objectsOf(writes))
 	check(c.explainOverdraft(err, []wallet.Change{{User: p.User, Amounts: changeset}}))
 	return granted, nil

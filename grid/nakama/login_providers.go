@@ -21,7 +21,7 @@ type ProviderIdentity struct {
 }
 
 type providerCredential struct {
-	Provider string            `json:"provider" pb:"1"`
+	Provider string            `json:"provider" pb:"1" text:"credential"`
 	Payload  Object            `json:"payload" pb:"2"`
 	Vars     map[string]string `json:"vars" pb:"3"`
 }

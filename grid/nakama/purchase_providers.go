@@ -11,7 +11,7 @@ var purchaseProviderMethods = []Method{
 }
 
 type providerReceiptRequest struct {
-	Provider string `json:"provider" pb:"1"`
+	Provider string `json:"provider" pb:"1" text:"credential"`
 	Payload  Object `json:"payload" pb:"2"`
 	Persist  *bool  `json:"persist" pb:"3,value"`
 }

@@ -260,12 +260,26 @@ func purchaseOf(row *record.Row) (r Purchase) {
 
 // appendDocument appends the document of the row that stores r.
 func (r *Purchase) appendDocument(b []byte) []byte {
-	n := 2
-	b = pack.AppendMap(slices.Grow(b, 40+len(r.Response)+len(r.Notification)), n)
+	n := 4
+	if !(len(r.Provider) > 0) {
+		n--
+	}
+	if !(r.Code != 0) {
+		n--
+	}
+	b = pack.AppendMap(slices.Grow(b, 72+len(r.Response)+len(r.Notification)+len(r.Provider)), n)
 	b = pack.AppendString(b, "response")
 	b = pack.AppendString(b, r.Response)
 	b = pack.AppendString(b, "notification")
 	b = pack.AppendString(b, r.Notification)
+	if len(r.Provider) > 0 {
+		b = pack.AppendString(b, "provider")
+		b = pack.AppendString(b, r.Provider)
+	}
+	if r.Code != 0 {
+		b = pack.AppendString(b, "code")
+		b = pack.AppendInt(b, int64(r.Code))
+	}
 	return b
 }
 
@@ -278,6 +292,10 @@ func (r *Purchase) decodeDocument(doc []byte) (err error) {
 			r.Response = string(in.String())
 		case "notification":
 			r.Notification = string(in.String())
+		case "provider":
+			r.Provider = string(in.String())
+		case "code":
+			r.Code = int(in.Int())
 		default:
 			in.Skip()
 		}
@@ -299,7 +317,14 @@ func parsePurchase(row *record.Row) (r Purchase, err error) {
 
 // append appends r to b as a msgpack array.
 func (r *Purchase) append(b []byte) []byte {
-	b = pack.AppendArray(b, 17)
+	n := 17
+	if len(r.Provider) > 0 {
+		n = 18
+	}
+	if r.Code != 0 {
+		n = 19
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendBool(b, r.Subscription)
 	b = pack.AppendString(b, r.Transaction)
 	if r.User != (grid.ID{}) {
@@ -321,6 +346,12 @@ func (r *Purchase) append(b []byte) []byte {
 	b = pack.AppendString(b, r.Response)
 	b = pack.AppendString(b, r.Notification)
 	b = pack.AppendBool(b, r.SeenBefore)
+	if n > 17 {
+		b = pack.AppendString(b, r.Provider)
+	}
+	if n > 18 {
+		b = pack.AppendInt(b, int64(r.Code))
+	}
 	return b
 }
 
@@ -348,6 +379,14 @@ func readPurchase(in *pack.Cursor) (r Purchase, err error) {
 	r.Response = string(in.String())
 	r.Notification = string(in.String())
 	r.SeenBefore = in.Bool()
+	if more >= 1 {
+		more -= 1
+		r.Provider = string(in.String())
+		if more >= 1 {
+			more -= 1
+			r.Code = int(in.Int())
+		}
+	}
 	err = in.End(more)
 	return r, err
 }

@@ -123,8 +123,8 @@ func playSamples(
 }
 
 func TestGRPCAnswersLikeREST(t *testing.T) {
-	if n := len(readService().byName); n != 87 {
-		t.Errorf("the samples cover %d methods, but Nakama has 87", n)
+	if n := len(readService().byName); n != 90 {
+		t.Errorf("the samples cover %d methods, but Nakama has 90", n)
 	}
 	now := time.Now()
 	rest := playSamples(t, now, (*grpcWorld).overREST)

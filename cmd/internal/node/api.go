@@ -55,8 +55,8 @@ func (n *Node) openAPI(
 		StoreNotifications: n.stores.Notifications(),
 		NakamaKeys:         func() credential.NakamaKeys { return n.secrets.nakamaKeysAt(level()) },
 		BackendJWT:         n.secrets.studio, SingleSession: c.Clients.SingleSession,
-		GameLogins: n.scripts,
-		Social:     n.social, Ready: n.answersHealthCheck, Now: n.now, Logger: n.log, Custom: custom})
+		Social: n.social, GameLogins: n.scripts,
+		Ready: n.answersHealthCheck, Now: n.now, Logger: n.log, Custom: custom})
 	if err != nil {
 		return nil, fmt.Errorf("serve the HTTP API: %w", err)
 	}

@@ -61,8 +61,9 @@ func TestSocialLoginNeedsLevel3(t *testing.T) {
 	n := startNode(t, socialConfig(t, mock.New(t)))
 	c := signin.Client{Providers: n.social, Accounts: &account.Client{Calls: n.calls}, Level: 2, Context: t.Context}
 	proof := signin.Credential{Provider: account.Facebook, Token: "480:ann"}
-	_, _, err := c.Login(proof, signin.LoginOptions{Create: true})
-	for _, err := range []error{err, c.Link(grid.ID{1}, proof, false), c.ImportFriends(grid.ID{1}, proof, false)} {
+	_, err := c.Login(proof, signin.LoginOptions{Create: true})
+	for _, err := range []error{err, c.Link(grid.ID{1}, proof, signin.Imports{}),
+		c.ImportFriends(grid.ID{1}, proof, false)} {
 		if err == nil || !strings.Contains(err.Error(), "throng admin finalise") {
 			t.Errorf("got %v, want a refusal that names the remedy", err)
 		}

@@ -6,9 +6,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"strings"
+	"unicode/utf8"
 
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/account/signin"
+	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/script/nk"
 )
 
@@ -41,19 +45,16 @@ func (s *Set) VerifyLogin(ctx context.Context, name, payload string) (signin.Pla
 		return signin.Player{}, signin.ErrNoProvider(name)
 	}
 	login := &Login{Payload: payload}
-	err := s.Runtime.Enter(ctx, k, func(vm nk.VM, run Run) error {
-		err := login.call(k, vm, run)
-		if err == nil {
-			err = login.Result.check(name)
+	err := s.callProvider(ctx, k, grid.ID{}, func(vm nk.VM, run Run) error {
+		if err := login.call(k, vm, run); err != nil {
+			return err
 		}
-		if err != nil {
-			return s.Runtime.Fail(k.Mode+" "+name, err)
-		}
-		return nil
+		return login.Result.check(name)
 	})
 	if err != nil {
 		return signin.Player{}, err
 	}
+	budget.MarkChanged(ctx) // the provider may have used up the credential
 	return login.Result.player(), nil
 }
 
@@ -101,6 +102,9 @@ func parseLoginResult(text []byte) (LoginResult, error) {
 
 func (r *LoginResult) check(provider string) error {
 	_, err := account.NewGameIdentity(provider, r.ID)
+	if err == nil && strings.ContainsRune(r.ID, utf8.RuneError) {
+		err = errors.New("the id is not valid Unicode") // two ids may have become the same
+	}
 	if err == nil && r.Username != "" {
 		err = account.CheckName(r.Username)
 	}

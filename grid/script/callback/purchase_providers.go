@@ -61,7 +61,7 @@ func (p *purchaseProvider) verify(
 			"The provider %q has no function %s.", p.Name, k.Mode)
 	}
 	v := &Validation{Receipt: *r}
-	err := p.call(ctx, k, r.User, func(vm nk.VM, run Run) error {
+	err := p.set.callProvider(ctx, k, r.User, func(vm nk.VM, run Run) error {
 		err := v.run(k, vm, run)
 		for i := 0; i < len(v.Purchases) && err == nil; i++ {
 			v.Purchases[i].Subscription = v.Receipt.Subscription
@@ -114,7 +114,7 @@ func (p *purchaseProvider) read(
 ) ([]purchase.Notification, error) {
 	k := nk.Key{Mode: nk.HandleNotification, Name: p.Name}
 	d := &Delivery{Message: m}
-	err := p.call(ctx, k, grid.ID{}, func(vm nk.VM, run Run) error {
+	err := p.set.callProvider(ctx, k, grid.ID{}, func(vm nk.VM, run Run) error {
 		err := d.run(k, vm, run)
 		now := p.set.Host.Now().UnixMicro()
 		for i := 0; i < len(d.Notifications) && err == nil; i++ {
@@ -153,47 +153,4 @@ func stringLists(all map[string][]string) nk.Dictionary {
 		}
 	}
 	return nk.NewDictionary(lists)
-}
-
-// providerDepth is the context key for the number of providers that are waiting for a call.
-type providerDepth struct{}
-
-// providerDepthMax stops a provider that calls itself before it has used up its budget.
-const providerDepthMax = 4
-
-// call passes a VM for the function k to use, and logs use's error. The user may be zero.
-//
-// Go code cannot be interrupted, so call returns when ctx ends even if use is still running. The
-// function keeps its place in its budget until it returns. After an error, the caller must not read
-// anything that use writes.
-func (p *purchaseProvider) call(
-	ctx context.Context, k nk.Key, user grid.ID, use func(nk.VM, Run) error,
-) error {
-	depth, _ := ctx.Value(providerDepth{}).(int)
-	if depth == providerDepthMax {
-		return fault.New(fault.FailedPrecondition,
-			"at most %d purchase providers can call each other", providerDepthMax)
-	}
-	// The function may outlive the request, so it gets none of the request's values. That also
-	// keeps its calls out of a job's history.
-	own := context.WithValue(context.Background(), providerDepth{}, depth+1)
-	own, cancel := context.WithCancel(budget.For(own, user))
-	defer cancel()
-	done := make(chan error, 1)
-	go func() {
-		runtime := p.set.Runtime
-		by := &grid.Caller{User: user, Server: user == grid.ID{}}
-		done <- runtime.EnterFor(own, k, by, func(vm nk.VM, run Run) error {
-			if err := use(vm, run); err != nil {
-				return runtime.Fail(k.Mode+" of "+k.Name, err)
-			}
-			return nil
-		})
-	}()
-	select {
-	case err := <-done:
-		return err
-	case <-ctx.Done():
-		return purchase.Unavailable("The provider %q did not answer in time.", p.Name)
-	}
 }

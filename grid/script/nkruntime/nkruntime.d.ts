@@ -233,15 +233,15 @@ declare namespace nkruntime {
     /** Checks a password, and by default creates the account if necessary. */
     authenticateEmail(email: string, password: string, username?: string | null, create?: boolean | null): AuthResult;
     /** Verifies a credential from Apple, and by default creates the account if necessary. */
-    authenticateApple(token: string, username?: string | null, create?: boolean | null): AuthResult;
+    authenticateApple(token: string, username?: string | null, create?: boolean | null, importEmail?: boolean | null): AuthResult;
     /** Verifies a credential from Facebook, and by default creates the account if necessary. */
-    authenticateFacebook(token: string, importFriends?: boolean | null, username?: string | null, create?: boolean | null): AuthResult;
+    authenticateFacebook(token: string, importFriends?: boolean | null, username?: string | null, create?: boolean | null, importEmail?: boolean | null): AuthResult;
     /** Verifies a credential from Facebook Instant Games, and by default creates the account if necessary. */
     authenticateFacebookInstantGame(signedPlayerInfo: string, username?: string | null, create?: boolean | null): AuthResult;
     /** Verifies a credential from Game Center, and by default creates the account if necessary. */
     authenticateGameCenter(playerId: string, bundleId: string, timestamp: number, salt: string, signature: string, publicKeyUrl: string, username?: string | null, create?: boolean | null): AuthResult;
     /** Verifies a credential from Google, and by default creates the account if necessary. */
-    authenticateGoogle(token: string, username?: string | null, create?: boolean | null): AuthResult;
+    authenticateGoogle(token: string, username?: string | null, create?: boolean | null, importEmail?: boolean | null): AuthResult;
     /** Verifies a credential from Steam, and by default creates the account if necessary. */
     authenticateSteam(token: string, importFriends?: boolean | null, username?: string | null, create?: boolean | null): AuthResult;
     /** Issues a session token. */
@@ -259,15 +259,15 @@ declare namespace nkruntime {
     /** Removes an account's email login. */
     unlinkEmail(userId: string, email?: string | null): void;
     /** Verifies a credential from Apple and adds that login to an account. */
-    linkApple(userId: string, token: string): void;
+    linkApple(userId: string, token: string, importEmail?: boolean | null): void;
     /** Verifies a credential from Facebook and adds that login to an account. */
-    linkFacebook(userId: string, username: string, token: string, importFriends?: boolean | null): void;
+    linkFacebook(userId: string, username: string, token: string, importFriends?: boolean | null, importEmail?: boolean | null): void;
     /** Verifies a credential from Facebook Instant Games and adds that login to an account. */
     linkFacebookInstantGame(userId: string, signedPlayerInfo: string): void;
     /** Verifies a credential from Game Center and adds that login to an account. */
     linkGameCenter(userId: string, playerId: string, bundleId: string, timestamp: number, salt: string, signature: string, publicKeyUrl: string): void;
     /** Verifies a credential from Google and adds that login to an account. */
-    linkGoogle(userId: string, token: string): void;
+    linkGoogle(userId: string, token: string, importEmail?: boolean | null): void;
     /** Verifies a credential from Steam and adds that login to an account. */
     linkSteam(userId: string, username: string, token: string, importFriends?: boolean | null): void;
     /** Removes an account's Apple login. */
@@ -282,6 +282,12 @@ declare namespace nkruntime {
     unlinkGoogle(userId: string, token?: string | null): void;
     /** Removes an account's Steam login. */
     unlinkSteam(userId: string, token?: string | null): void;
+    /** Verifies a credential with one of the game's own providers, and by default creates the account if necessary. */
+    authenticate(provider: string, payload?: Data | null, userId?: string | null, username?: string | null, create?: boolean | null): AuthResult;
+    /** Verifies a credential with one of the game's own providers, and adds that login to an account. */
+    link(userId: string, username: string, provider: string, payload?: Data | null): void;
+    /** Removes an account's login with one of the game's own providers. */
+    unlink(userId: string, provider: string): void;
     /** Closes a session's connection. */
     sessionDisconnect(sessionId: string, reason?: PresenceReason | null): void;
     /** Revokes the given tokens, or all of the player's tokens. */
@@ -492,6 +498,10 @@ declare namespace nkruntime {
     subscriptionsList(userId?: string | null, limit?: number | null, cursor?: string | null): SubscriptionList;
     /** Records a purchase and grants its goods atomically. Returns false if it was already recorded. */
     purchaseGrant(purchase: ValidatedPurchase, changeset?: {[currency: string]: number}, writes?: StorageWriteRequest[] | null): boolean;
+    /** Validates a purchase with a registered provider. */
+    purchaseValidate(provider: string, userId: string, payload: {[key: string]: any}, persist?: boolean | null, overrides?: {[key: string]: any}): ValidatePurchaseResponse;
+    /** Validates a subscription with a registered provider. */
+    subscriptionValidate(provider: string, userId: string, payload: {[key: string]: any}, persist?: boolean | null, overrides?: {[key: string]: any}): ValidateSubscriptionResponse;
     /** Changes how long a board or tournament keeps its past periods. */
     boardKeep(board?: string | null, seconds?: number | null): { records: number };
     /** Corrects a tournament's texts, or moves its end. */
@@ -568,6 +578,21 @@ declare namespace nkruntime {
   }
   type MailFunction = Handler<[mail: Mail]>;
 
+  /** What a login provider knows of the player who has sent a valid credential. */
+  interface AuthenticateProviderResult {
+    providerUserId: string;
+    /** The username of a new account. */
+    username?: string;
+    /** Session variables, which replace the client's of the same names. */
+    vars?: {[key: string]: string};
+    /** The provider's ids of the player's friends. Those with an account become friends. */
+    friends?: string[];
+    /** Ends the player's other friendships. */
+    resetFriends?: boolean;
+  }
+  /** Verifies a client's payload, and throws to refuse the login. */
+  type AuthenticateProviderFunction = Handler<[payload: Data], AuthenticateProviderResult>;
+
   /** Registers handlers. It works only while InitModule runs. */
   interface Initializer {
     /** Makes a function callable by clients and backends. */
@@ -593,6 +618,12 @@ declare namespace nkruntime {
       sortableFields: string[] | null, maxEntries: number, indexOnly?: boolean): void;
     /** Decides which objects an index holds. */
     registerStorageIndexFilter(index: string, fn: StorageIndexFilterFunction): void;
+    /** Adds a way to log in, such as Discord or a console's network. */
+    registerAuthenticateProvider(name: string, fn: AuthenticateProviderFunction): void;
+    /** The same as registerBeforeAuthenticate. */
+    registerBeforeAuthenticateProvider(fn: BeforeHookFunction<AuthenticateRequest>): void;
+    /** The same as registerAfterAuthenticate. */
+    registerAfterAuthenticateProvider(fn: AfterHookFunction<AuthenticateReply, AuthenticateRequest>): void;
     /** Runs on a node that is about to stop. */
     registerShutdown(fn: ShutdownFunction): void;
     /** Throng only: sends the e-mails of account recovery, in place of the SMTP server. */
@@ -613,6 +644,10 @@ declare namespace nkruntime {
     registerBeforeAddGroupUsers(fn: BeforeHookFunction<AddGroupUsersRequest>): void;
     /** Runs after each successful AddGroupUsers request. */
     registerAfterAddGroupUsers<Reply = AddGroupUsersReply>(fn: AfterHookFunction<Reply, AddGroupUsersRequest>): void;
+    /** Checks or changes each Authenticate request. */
+    registerBeforeAuthenticate(fn: BeforeHookFunction<AuthenticateRequest>): void;
+    /** Runs after each successful Authenticate request. */
+    registerAfterAuthenticate<Reply = AuthenticateReply>(fn: AfterHookFunction<Reply, AuthenticateRequest>): void;
     /** Checks or changes each AuthenticateApple request. */
     registerBeforeAuthenticateApple(fn: BeforeHookFunction<AuthenticateAppleRequest>): void;
     /** Runs after each successful AuthenticateApple request. */
@@ -737,6 +772,10 @@ declare namespace nkruntime {
     registerBeforeLeaveGroup(fn: BeforeHookFunction<LeaveGroupRequest>): void;
     /** Runs after each successful LeaveGroup request. */
     registerAfterLeaveGroup<Reply = LeaveGroupReply>(fn: AfterHookFunction<Reply, LeaveGroupRequest>): void;
+    /** Checks or changes each Link request. */
+    registerBeforeLink(fn: BeforeHookFunction<LinkRequest>): void;
+    /** Runs after each successful Link request. */
+    registerAfterLink<Reply = LinkReply>(fn: AfterHookFunction<Reply, LinkRequest>): void;
     /** Checks or changes each LinkApple request. */
     registerBeforeLinkApple(fn: BeforeHookFunction<LinkAppleRequest>): void;
     /** Runs after each successful LinkApple request. */
@@ -853,6 +892,10 @@ declare namespace nkruntime {
     registerBeforeSessionRefresh(fn: BeforeHookFunction<SessionRefreshRequest>): void;
     /** Runs after each successful SessionRefresh request. */
     registerAfterSessionRefresh<Reply = SessionRefreshReply>(fn: AfterHookFunction<Reply, SessionRefreshRequest>): void;
+    /** Checks or changes each Unlink request. */
+    registerBeforeUnlink(fn: BeforeHookFunction<UnlinkRequest>): void;
+    /** Runs after each successful Unlink request. */
+    registerAfterUnlink<Reply = UnlinkReply>(fn: AfterHookFunction<Reply, UnlinkRequest>): void;
     /** Checks or changes each UnlinkApple request. */
     registerBeforeUnlinkApple(fn: BeforeHookFunction<UnlinkAppleRequest>): void;
     /** Runs after each successful UnlinkApple request. */
@@ -897,6 +940,10 @@ declare namespace nkruntime {
     registerBeforeUpdateGroup(fn: BeforeHookFunction<UpdateGroupRequest>): void;
     /** Runs after each successful UpdateGroup request. */
     registerAfterUpdateGroup<Reply = UpdateGroupReply>(fn: AfterHookFunction<Reply, UpdateGroupRequest>): void;
+    /** Checks or changes each ValidatePurchase request. */
+    registerBeforeValidatePurchase(fn: BeforeHookFunction<ValidatePurchaseRequest>): void;
+    /** Runs after each successful ValidatePurchase request. */
+    registerAfterValidatePurchase<Reply = ValidatePurchaseReply>(fn: AfterHookFunction<Reply, ValidatePurchaseRequest>): void;
     /** Checks or changes each ValidatePurchaseApple request. */
     registerBeforeValidatePurchaseApple(fn: BeforeHookFunction<ValidatePurchaseAppleRequest>): void;
     /** Runs after each successful ValidatePurchaseApple request. */
@@ -917,6 +964,10 @@ declare namespace nkruntime {
     registerBeforeValidatePurchaseSamsung(fn: BeforeHookFunction<ValidatePurchaseSamsungRequest>): void;
     /** Runs after each successful ValidatePurchaseSamsung request. */
     registerAfterValidatePurchaseSamsung<Reply = ValidatePurchaseSamsungReply>(fn: AfterHookFunction<Reply, ValidatePurchaseSamsungRequest>): void;
+    /** Checks or changes each ValidateSubscription request. */
+    registerBeforeValidateSubscription(fn: BeforeHookFunction<ValidateSubscriptionRequest>): void;
+    /** Runs after each successful ValidateSubscription request. */
+    registerAfterValidateSubscription<Reply = ValidateSubscriptionReply>(fn: AfterHookFunction<Reply, ValidateSubscriptionRequest>): void;
     /** Checks or changes each ValidateSubscriptionApple request. */
     registerBeforeValidateSubscriptionApple(fn: BeforeHookFunction<ValidateSubscriptionAppleRequest>): void;
     /** Runs after each successful ValidateSubscriptionApple request. */
@@ -1143,6 +1194,8 @@ declare namespace nkruntime {
     customId: string;
     /** Null or undefined if there is none. */
     verifyTime: number;
+    /** Null or undefined if there is none. */
+    providers: ProviderIdentity[];
   }
 
   interface ChannelMessage {
@@ -1227,6 +1280,11 @@ declare namespace nkruntime {
     open: boolean;
     maxSize: number;
     label: string;
+  }
+
+  interface ProviderIdentity {
+    provider: string;
+    providerUserId: string;
   }
 
   interface StorageObject {
@@ -1321,6 +1379,8 @@ declare namespace nkruntime {
     providerResponse: string;
     environment: ValidatedPurchaseEnvironment;
     seenBefore: boolean;
+    /** Null or undefined if there is none. */
+    provider: string;
   }
 
   interface ValidatedSubscription {
@@ -1340,6 +1400,8 @@ declare namespace nkruntime {
     providerResponse: string;
     providerNotification: string;
     active: boolean;
+    /** Null or undefined if there is none. */
+    provider: string;
   }
 
   // Requests and replies in hooks. They follow the HTTP API, so 64-bit integers and JSON are strings.
@@ -1349,7 +1411,9 @@ declare namespace nkruntime {
   type AddFriendsReply = void;
   type AddGroupUsersRequest = {groupId: string; userIds: string[]};
   type AddGroupUsersReply = void;
-  type AuthenticateAppleRequest = {account: {token: string; vars: {[key: string]: string}}; create?: boolean; username: string};
+  type AuthenticateRequest = {account: {payload: {[key: string]: any}; provider: string; vars: {[key: string]: string}}; create?: boolean; username: string};
+  type AuthenticateReply = {created: boolean; refreshToken: string; token: string};
+  type AuthenticateAppleRequest = {account: {token: string; vars: {[key: string]: string}}; create?: boolean; importEmail?: boolean; username: string};
   type AuthenticateAppleReply = {created: boolean; refreshToken: string; token: string};
   type AuthenticateCustomRequest = {account: {id: string; vars: {[key: string]: string}}; create?: boolean; username: string};
   type AuthenticateCustomReply = {created: boolean; refreshToken: string; token: string};
@@ -1357,13 +1421,13 @@ declare namespace nkruntime {
   type AuthenticateDeviceReply = {created: boolean; refreshToken: string; token: string};
   type AuthenticateEmailRequest = {account: {email: string; password: string; vars: {[key: string]: string}}; create?: boolean; username: string};
   type AuthenticateEmailReply = {created: boolean; refreshToken: string; token: string};
-  type AuthenticateFacebookRequest = {account: {token: string; vars: {[key: string]: string}}; create?: boolean; sync?: boolean; username: string};
+  type AuthenticateFacebookRequest = {account: {token: string; vars: {[key: string]: string}}; create?: boolean; importEmail?: boolean; sync?: boolean; username: string};
   type AuthenticateFacebookReply = {created: boolean; refreshToken: string; token: string};
   type AuthenticateFacebookInstantGameRequest = {account: {signedPlayerInfo: string; vars: {[key: string]: string}}; create?: boolean; username: string};
   type AuthenticateFacebookInstantGameReply = {created: boolean; refreshToken: string; token: string};
   type AuthenticateGameCenterRequest = {account: {bundleId: string; playerId: string; publicKeyUrl: string; salt: string; signature: string; timestampSeconds: string; vars: {[key: string]: string}}; create?: boolean; username: string};
   type AuthenticateGameCenterReply = {created: boolean; refreshToken: string; token: string};
-  type AuthenticateGoogleRequest = {account: {token: string; vars: {[key: string]: string}}; create?: boolean; username: string};
+  type AuthenticateGoogleRequest = {account: {token: string; vars: {[key: string]: string}}; create?: boolean; importEmail?: boolean; username: string};
   type AuthenticateGoogleReply = {created: boolean; refreshToken: string; token: string};
   type AuthenticateSteamRequest = {account: {token: string; vars: {[key: string]: string}}; create?: boolean; sync?: boolean; username: string};
   type AuthenticateSteamReply = {created: boolean; refreshToken: string; token: string};
@@ -1392,11 +1456,11 @@ declare namespace nkruntime {
   type EventRequest = {external: boolean; name: string; properties: {[key: string]: string}; timestamp?: string};
   type EventReply = void;
   type GetAccountRequest = void;
-  type GetAccountReply = {customId: string; devices: {id: string; vars: {[key: string]: string}}[]; disableTime?: string; email: string; user: {appleId: string; avatarUrl: string; createTime?: string; displayName: string; edgeCount: number; facebookId: string; facebookInstantGameId: string; gamecenterId: string; googleId: string; id: string; langTag: string; location: string; metadata: string; online: boolean; steamId: string; timezone: string; updateTime?: string; username: string}; verifyTime?: string; wallet: string};
+  type GetAccountReply = {customId: string; devices: {id: string; vars: {[key: string]: string}}[]; disableTime?: string; email: string; providers: {provider: string; providerUserId: string}[]; user: {appleId: string; avatarUrl: string; createTime?: string; displayName: string; edgeCount: number; facebookId: string; facebookInstantGameId: string; gamecenterId: string; googleId: string; id: string; langTag: string; location: string; metadata: string; online: boolean; steamId: string; timezone: string; updateTime?: string; username: string}; verifyTime?: string; wallet: string};
   type GetMatchmakerStatsRequest = void;
   type GetMatchmakerStatsReply = {completions: {completeTime?: string; createTime?: string}[]; oldestTicketCreateTime?: string; ticketCount: number};
   type GetSubscriptionRequest = {productId: string};
-  type GetSubscriptionReply = {active: boolean; createTime?: string; environment: number; expiryTime?: string; originalTransactionId: string; productId: string; providerNotification: string; providerResponse: string; purchaseTime?: string; refundTime?: string; store: number; updateTime?: string; userId: string};
+  type GetSubscriptionReply = {active: boolean; createTime?: string; environment: number; expiryTime?: string; originalTransactionId: string; productId: string; provider: string; providerNotification: string; providerResponse: string; purchaseTime?: string; refundTime?: string; store: number; updateTime?: string; userId: string};
   type GetUsersRequest = {facebookIds: string[]; ids: string[]; usernames: string[]};
   type GetUsersReply = {users: {appleId: string; avatarUrl: string; createTime?: string; displayName: string; edgeCount: number; facebookId: string; facebookInstantGameId: string; gamecenterId: string; googleId: string; id: string; langTag: string; location: string; metadata: string; online: boolean; steamId: string; timezone: string; updateTime?: string; username: string}[]};
   type ImportFacebookFriendsRequest = {account: {token: string; vars: {[key: string]: string}}; reset?: boolean};
@@ -1411,7 +1475,9 @@ declare namespace nkruntime {
   type KickGroupUsersReply = void;
   type LeaveGroupRequest = {groupId: string};
   type LeaveGroupReply = void;
-  type LinkAppleRequest = {token: string; vars: {[key: string]: string}};
+  type LinkRequest = {payload: {[key: string]: any}; provider: string; vars: {[key: string]: string}};
+  type LinkReply = void;
+  type LinkAppleRequest = {importEmail?: boolean; token: string; vars: {[key: string]: string}};
   type LinkAppleReply = void;
   type LinkCustomRequest = {id: string; vars: {[key: string]: string}};
   type LinkCustomReply = void;
@@ -1419,13 +1485,13 @@ declare namespace nkruntime {
   type LinkDeviceReply = void;
   type LinkEmailRequest = {email: string; password: string; vars: {[key: string]: string}};
   type LinkEmailReply = void;
-  type LinkFacebookRequest = {account: {token: string; vars: {[key: string]: string}}; sync?: boolean};
+  type LinkFacebookRequest = {account: {token: string; vars: {[key: string]: string}}; importEmail?: boolean; sync?: boolean};
   type LinkFacebookReply = void;
   type LinkFacebookInstantGameRequest = {signedPlayerInfo: string; vars: {[key: string]: string}};
   type LinkFacebookInstantGameReply = void;
   type LinkGameCenterRequest = {bundleId: string; playerId: string; publicKeyUrl: string; salt: string; signature: string; timestampSeconds: string; vars: {[key: string]: string}};
   type LinkGameCenterReply = void;
-  type LinkGoogleRequest = {token: string; vars: {[key: string]: string}};
+  type LinkGoogleRequest = {importEmail?: boolean; token: string; vars: {[key: string]: string}};
   type LinkGoogleReply = void;
   type LinkSteamRequest = {account: {token: string; vars: {[key: string]: string}}; sync?: boolean};
   type LinkSteamReply = void;
@@ -1452,7 +1518,7 @@ declare namespace nkruntime {
   type ListStorageObjectsRequest = {collection: string; cursor: string; limit?: number; userId: string};
   type ListStorageObjectsReply = {cursor: string; objects: {collection: string; createTime?: string; key: string; permissionRead: number; permissionWrite: number; updateTime?: string; userId: string; value: string; version: string}[]};
   type ListSubscriptionsRequest = {cursor: string; limit?: number};
-  type ListSubscriptionsReply = {cursor: string; prevCursor: string; validatedSubscriptions: {active: boolean; createTime?: string; environment: number; expiryTime?: string; originalTransactionId: string; productId: string; providerNotification: string; providerResponse: string; purchaseTime?: string; refundTime?: string; store: number; updateTime?: string; userId: string}[]};
+  type ListSubscriptionsReply = {cursor: string; prevCursor: string; validatedSubscriptions: {active: boolean; createTime?: string; environment: number; expiryTime?: string; originalTransactionId: string; productId: string; provider: string; providerNotification: string; providerResponse: string; purchaseTime?: string; refundTime?: string; store: number; updateTime?: string; userId: string}[]};
   type ListTournamentRecordsRequest = {cursor: string; expiry?: string; limit?: number; ownerIds: string[]; tournamentId: string};
   type ListTournamentRecordsReply = {nextCursor: string; ownerRecords: {createTime?: string; displayName?: string; expiryTime?: string; leaderboardId: string; maxNumScore: number; metadata: string; numScore: number; ownerId: string; rank: string; score: string; subscore: string; updateTime?: string; username?: string}[]; prevCursor: string; rankCount: string; records: {createTime?: string; displayName?: string; expiryTime?: string; leaderboardId: string; maxNumScore: number; metadata: string; numScore: number; ownerId: string; rank: string; score: string; subscore: string; updateTime?: string; username?: string}[]};
   type ListTournamentRecordsAroundOwnerRequest = {cursor: string; expiry?: string; limit?: number; ownerId: string; tournamentId: string};
@@ -1469,6 +1535,8 @@ declare namespace nkruntime {
   type SessionLogoutReply = void;
   type SessionRefreshRequest = {token: string; vars: {[key: string]: string}};
   type SessionRefreshReply = {created: boolean; refreshToken: string; token: string};
+  type UnlinkRequest = {payload: {[key: string]: any}; provider: string; vars: {[key: string]: string}};
+  type UnlinkReply = void;
   type UnlinkAppleRequest = {token: string; vars: {[key: string]: string}};
   type UnlinkAppleReply = void;
   type UnlinkCustomRequest = {id: string; vars: {[key: string]: string}};
@@ -1491,20 +1559,24 @@ declare namespace nkruntime {
   type UpdateAccountReply = void;
   type UpdateGroupRequest = {avatarUrl?: string; description?: string; groupId: string; langTag?: string; name?: string; open?: boolean};
   type UpdateGroupReply = void;
+  type ValidatePurchaseRequest = {payload: {[key: string]: any}; persist?: boolean; provider: string};
+  type ValidatePurchaseReply = {purchase: {createTime?: string; environment: number; productId: string; provider: string; providerResponse: string; purchaseTime?: string; refundTime?: string; seenBefore: boolean; store: number; transactionId: string; updateTime?: string; userId: string}[]};
   type ValidatePurchaseAppleRequest = {persist?: boolean; receipt: string};
-  type ValidatePurchaseAppleReply = {validatedPurchases: {createTime?: string; environment: number; productId: string; providerResponse: string; purchaseTime?: string; refundTime?: string; seenBefore: boolean; store: number; transactionId: string; updateTime?: string; userId: string}[]};
+  type ValidatePurchaseAppleReply = {validatedPurchases: {createTime?: string; environment: number; productId: string; provider: string; providerResponse: string; purchaseTime?: string; refundTime?: string; seenBefore: boolean; store: number; transactionId: string; updateTime?: string; userId: string}[]};
   type ValidatePurchaseFacebookInstantRequest = {persist?: boolean; signedRequest: string};
-  type ValidatePurchaseFacebookInstantReply = {validatedPurchases: {createTime?: string; environment: number; productId: string; providerResponse: string; purchaseTime?: string; refundTime?: string; seenBefore: boolean; store: number; transactionId: string; updateTime?: string; userId: string}[]};
+  type ValidatePurchaseFacebookInstantReply = {validatedPurchases: {createTime?: string; environment: number; productId: string; provider: string; providerResponse: string; purchaseTime?: string; refundTime?: string; seenBefore: boolean; store: number; transactionId: string; updateTime?: string; userId: string}[]};
   type ValidatePurchaseGoogleRequest = {persist?: boolean; purchase: string};
-  type ValidatePurchaseGoogleReply = {validatedPurchases: {createTime?: string; environment: number; productId: string; providerResponse: string; purchaseTime?: string; refundTime?: string; seenBefore: boolean; store: number; transactionId: string; updateTime?: string; userId: string}[]};
+  type ValidatePurchaseGoogleReply = {validatedPurchases: {createTime?: string; environment: number; productId: string; provider: string; providerResponse: string; purchaseTime?: string; refundTime?: string; seenBefore: boolean; store: number; transactionId: string; updateTime?: string; userId: string}[]};
   type ValidatePurchaseHuaweiRequest = {persist?: boolean; purchase: string; signature: string};
-  type ValidatePurchaseHuaweiReply = {validatedPurchases: {createTime?: string; environment: number; productId: string; providerResponse: string; purchaseTime?: string; refundTime?: string; seenBefore: boolean; store: number; transactionId: string; updateTime?: string; userId: string}[]};
+  type ValidatePurchaseHuaweiReply = {validatedPurchases: {createTime?: string; environment: number; productId: string; provider: string; providerResponse: string; purchaseTime?: string; refundTime?: string; seenBefore: boolean; store: number; transactionId: string; updateTime?: string; userId: string}[]};
   type ValidatePurchaseSamsungRequest = {persist?: boolean; purchaseId: string};
-  type ValidatePurchaseSamsungReply = {validatedPurchases: {createTime?: string; environment: number; productId: string; providerResponse: string; purchaseTime?: string; refundTime?: string; seenBefore: boolean; store: number; transactionId: string; updateTime?: string; userId: string}[]};
+  type ValidatePurchaseSamsungReply = {validatedPurchases: {createTime?: string; environment: number; productId: string; provider: string; providerResponse: string; purchaseTime?: string; refundTime?: string; seenBefore: boolean; store: number; transactionId: string; updateTime?: string; userId: string}[]};
+  type ValidateSubscriptionRequest = {payload: {[key: string]: any}; persist?: boolean; provider: string};
+  type ValidateSubscriptionReply = {subscription: {active: boolean; createTime?: string; environment: number; expiryTime?: string; originalTransactionId: string; productId: string; provider: string; providerNotification: string; providerResponse: string; purchaseTime?: string; refundTime?: string; store: number; updateTime?: string; userId: string}};
   type ValidateSubscriptionAppleRequest = {persist?: boolean; receipt: string};
-  type ValidateSubscriptionAppleReply = {validatedSubscription: {active: boolean; createTime?: string; environment: number; expiryTime?: string; originalTransactionId: string; productId: string; providerNotification: string; providerResponse: string; purchaseTime?: string; refundTime?: string; store: number; updateTime?: string; userId: string}};
+  type ValidateSubscriptionAppleReply = {validatedSubscription: {active: boolean; createTime?: string; environment: number; expiryTime?: string; originalTransactionId: string; productId: string; provider: string; providerNotification: string; providerResponse: string; purchaseTime?: string; refundTime?: string; store: number; updateTime?: string; userId: string}};
   type ValidateSubscriptionGoogleRequest = {persist?: boolean; receipt: string};
-  type ValidateSubscriptionGoogleReply = {validatedSubscription: {active: boolean; createTime?: string; environment: number; expiryTime?: string; originalTransactionId: string; productId: string; providerNotification: string; providerResponse: string; purchaseTime?: string; refundTime?: string; store: number; updateTime?: string; userId: string}};
+  type ValidateSubscriptionGoogleReply = {validatedSubscription: {active: boolean; createTime?: string; environment: number; expiryTime?: string; originalTransactionId: string; productId: string; provider: string; providerNotification: string; providerResponse: string; purchaseTime?: string; refundTime?: string; store: number; updateTime?: string; userId: string}};
   type WriteLeaderboardRecordRequest = {leaderboardId: string; record: {metadata: string; operator: number; score: string; subscore: string}};
   type WriteLeaderboardRecordReply = {createTime?: string; displayName?: string; expiryTime?: string; leaderboardId: string; maxNumScore: number; metadata: string; numScore: number; ownerId: string; rank: string; score: string; subscore: string; updateTime?: string; username?: string};
   type WriteStorageObjectsRequest = {objects: {collection: string; key: string; permissionRead?: number; permissionWrite?: number; value: string; version: string}[]};
@@ -1643,7 +1715,7 @@ declare namespace nkruntime {
 
   // Purchases and subscriptions
 
-  type ValidatedPurchaseStore = "APPLE_APP_STORE" | "GOOGLE_PLAY_STORE" | "HUAWEI_APP_GALLERY" | "FACEBOOK_INSTANT_STORE" | "SAMSUNG_GALAXY_STORE";
+  type ValidatedPurchaseStore = "APPLE_APP_STORE" | "GOOGLE_PLAY_STORE" | "HUAWEI_APP_GALLERY" | "FACEBOOK_INSTANT_STORE" | "SAMSUNG_GALAXY_STORE" | `${number}`;
   type ValidatedPurchaseEnvironment = "UNKNOWN" | "SANDBOX" | "PRODUCTION";
   type StoreNotificationType = "SUBSCRIBED" | "RENEWED" | "EXPIRED" | "CANCELLED" | "REFUNDED" | "UPDATED" | "REFUND_REVERSED" | "PARTIALLY_REFUNDED";
   interface ValidatePurchaseResponse { validatedPurchases: ValidatedPurchase[] }
@@ -1654,7 +1726,27 @@ declare namespace nkruntime {
   type PurchaseNotificationGoogleFunction = Handler<[purchase: ValidatedPurchase, providerPayload: string, type: StoreNotificationType, id: string, payment: string]>;
   type SubscriptionNotificationAppleFunction = Handler<[subscription: ValidatedSubscription, providerPayload: string, type: StoreNotificationType, id: string, payment: string]>;
   type SubscriptionNotificationGoogleFunction = Handler<[subscription: ValidatedSubscription, providerPayload: string, type: StoreNotificationType, id: string, payment: string]>;
+  /** Times are in Unix seconds. */
+  interface ProviderPayment { productId: string; purchaseTime?: number; refundTime?: number; environment?: ValidatedPurchaseEnvironment; rawResponse?: string }
+  interface ProviderPurchase extends ProviderPayment { transactionId: string }
+  interface ProviderSubscription extends ProviderPayment { originalTransactionId: string; expiryTime: number }
+  interface ProviderNotification { type?: "SUBSCRIBED" | "RENEWED" | "EXPIRED" | "CANCELLED" | "REFUNDED"; userId?: string; purchase?: ProviderPurchase; subscription?: ProviderSubscription }
+  interface PurchaseProvider {
+    name: string;
+    /** Identifies the provider's purchases in storage, so it must never change. From 5 to 32767. */
+    code: number;
+    notificationEndpointId?: string;
+    validatePurchase?: Handler<[payload: {[key: string]: any}, overrides: {[key: string]: any}], ProviderPurchase[] | void>;
+    validateSubscription?: Handler<[payload: {[key: string]: any}, overrides: {[key: string]: any}], ProviderSubscription[] | void>;
+    handleNotification?: Handler<[body: string, headers: {[name: string]: string[]}, query: {[name: string]: string[]}], ProviderNotification[] | void>;
+  }
   interface Initializer {
+    /** Adds a store of the game's own. */
+    registerPurchaseProvider(provider: PurchaseProvider): void;
+    /** Runs when a registered provider reports a refund. If it throws, it is retried. */
+    registerPurchaseNotification(fn: PurchaseNotificationAppleFunction): void;
+    /** Runs when a registered provider reports a change to a subscription. If it throws, it is retried. */
+    registerSubscriptionNotification(fn: SubscriptionNotificationAppleFunction): void;
     /** Runs when Apple refunds a purchase or reverses a refund. If it throws, it is retried. */
     registerPurchaseNotificationApple(fn: PurchaseNotificationAppleFunction): void;
     /** Runs when Google refunds a purchase, or some of its units. If it throws, it is retried. */

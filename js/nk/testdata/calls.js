@@ -9,6 +9,9 @@ function InitModule(ctx, logger, nk, initializer) {
   initializer.registerMatch("idle", {matchInit: init, matchJoinAttempt: keep, matchJoin: keep, matchLeave: keep,
     matchLoop: keep, matchTerminate: keep, matchSignal: signal});
   if (initializer.registerTurnBased) registerTurns(initializer);
+  if (initializer.registerAuthenticateProvider) {
+    initializer.registerAuthenticateProvider("discord", (ctx, logger, nk, p) => ({providerUserId: p.code}));
+  }
   if (initializer.registerPurchaseProvider) {
     const sell = (ctx, logger, nk, {id}, {product}) =>
       [{transactionId: id, originalTransactionId: id, productId: product || "gems", purchaseTime: 5, expiryTime: 6}];
@@ -180,6 +183,9 @@ function accounts(nk, {opaque, only, bob}) {
   nk.linkSteam(id, "dan", "token");
   nk.authenticateSteam("token");
   nk.unlinkSteam(id);
+  nk.link(id, "dan", "discord", {code: "c"});
+  nk.authenticate("discord", {code: "c"});
+  nk.unlink(id, "discord");
   nk.accountGetId(nobody);
   nk.accountGetId(undefined);
   nk.usersGetId([bob, nobody]);

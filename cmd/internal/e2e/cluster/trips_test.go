@@ -391,7 +391,7 @@ func TestRoundTrips(t *testing.T) {
 // need one if the feature has players' data in record tables.
 var withoutTripCase = regexp.MustCompile(`^(` + strings.Join([]string{
 	// All kinds of login share the code of the ones that have a case.
-	`(Authenticate|Link|Unlink).*|nk\.(authenticate|link|unlink)_.*`,
+	`(Authenticate|Link|Unlink).*|nk\.(authenticate|link|unlink)(_.*)?`,
 	// These use slots, or the chat archive.
 	`Session.*|.*(Leaderboard|Tournament|Channel).*|Event|ListMatches|ListParties|GetMatchmakerStats`,
 	`nk\.(session|board|leaderboards?|tournaments?|channel|stream|status|match|party|turn)_.*|nk\.storage_index_list`,

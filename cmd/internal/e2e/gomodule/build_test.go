@@ -67,7 +67,7 @@ func main() {}`
 		"requires nakama-common v1.50.0, but":        {"go.mod", mod + "v1.50.0", "a.go", old},
 		"go.mod:1: unknown directive":                {"go.mod", "nonsense", "a.go", old},
 		`(?s)/?a.go:4:\d+: .*written for .* v1.36.0`: {"go.mod", mod + "v1.36.0", "a.go", old},
-		`(?s)a.go:9, a.go:10: [^\n]*use AccountMetadataMerge\n.*AccountsGetId, since v1.45.0: add nil`: {
+		`(?s)a.go:9, a.go:10: [^\n]*use AccountMetadataMerge; .*AccountsGetId, since v1.45.0: add nil`: {
 			"go.mod", strings.Replace(mod, "1.20", "1.13", 1) + "v1.1.1",
 			"a.go", old + "\n" + strings.Repeat("\nconst _ = `UPDATE users SET metadata = $1`", 2)},
 	} {

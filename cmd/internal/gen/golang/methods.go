@@ -46,7 +46,7 @@ func typesOf(list *ast.FieldList) string {
 // wrappedRequests lists the messages that wrap a request of Throng's in the field "account".
 var wrappedRequests = []string{"*api.LinkAppleRequest", "*api.LinkGoogleRequest"}
 
-// adapterFor returns the adapter of a hook, given its messages and those of the before hook.
+// adapterFor returns the adapter of a hook, given its messages and the before hook's.
 func adapterFor(isBefore bool, messages, request []variable) string {
 	isWrapped := len(request) > 0 && slices.Contains(wrappedRequests, request[0].typ)
 	switch {

@@ -1337,6 +1337,7 @@ export interface RefundRequest {
   subscription?: boolean | undefined;
   transaction_id: string;
   refunded: boolean;
+  store?: string | undefined;
 }
 
 export interface RemoveMessagesRequest {

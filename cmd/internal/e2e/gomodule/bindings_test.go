@@ -1,0 +1,108 @@
+package gomodule_test
+
+import (
+	"go/version"
+	"os"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"strings"
+	"testing"
+
+	"github.com/thronggrid/throng/bench/process"
+	"github.com/thronggrid/throng/bench/process/program"
+	"github.com/thronggrid/throng/durable/recordtest/postgres"
+)
+
+// TestBindings builds a module for each later version of nakama-common, and plays it on three nodes.
+func TestBindings(t *testing.T) {
+	t.Run("v1.48.0", func(t *testing.T) { startBinding(t, "v1.48.0").logIn() })
+	t.Run("v1.49.0", func(t *testing.T) {
+		g := startBinding(t, "v1.49.0")
+		ada := g.logIn()
+		g.expect(0, ada, "POST rpc/buy", `""`, `200 .*true`)
+		g.expect(1, ada, "POST rpc/buy", `""`, `200 .*false`)
+		g.expect(2, ada, "GET account", "", `gems\\": ?100}`)
+		g.expect(2, ada, "POST iap/purchase/validate", `{"provider":"shop","payload":{"order":"A1"}}`,
+			`200 .*"store":100.*"seen_before":true,"provider":"shop"`)
+		g.expect(0, ada, "POST iap/purchase/validate", `{"provider":"shop"}`, `^500`)
+		g.expect(1, ada, "POST account/link/apple?import_email=true", `{"token":"t"}`, `400 .*t true`)
+		g.expect(1, ada, "POST account/link/apple", `{"token":"pass"}`, `not configured`)
+	})
+}
+
+// goModFor returns a go.mod that requires a version of nakama-common. With Go 1.26, it uses a copy that accepts that
+// version of Go, so that the server need not be compiled again with another.
+func goModFor(t *testing.T, common string) string {
+	const path = "github.com/heroiclabs/nakama-common"
+	requirement := "require " + path + " " + common + "\n"
+	if version.Compare(runtime.Version(), "go1.27.3") >= 0 {
+		return "module game\ngo 1.27.3\n" + requirement
+	}
+	cache, err := command(t, "", "go", "env", "GOMODCACHE").Output()
+	program.Must(t, err)
+	source := filepath.Join(strings.TrimSpace(string(cache)), path+"@"+common)
+	if _, err := os.Stat(source); err != nil {
+		download := command(t, t.TempDir(), "go", "mod", "download", path+"@"+common)
+		download.Env = append(download.Env, "GOTOOLCHAIN=local")
+		out, _ := download.CombinedOutput() // it reports the version of Go only after the download
+		t.Logf("%s", out)
+	}
+	dir := t.TempDir()
+	for _, pkg := range []string{"api", "rtapi", "runtime"} {
+		program.Must(t, os.CopyFS(filepath.Join(dir, pkg), os.DirFS(filepath.Join(source, pkg))))
+	}
+	mod := regexp.MustCompile(`(?m)^go .*`).ReplaceAllString(read(t, source, "go.mod"), "go 1.26")
+	program.Must(t, os.WriteFile(filepath.Join(dir, "go.mod"), []byte(mod), 0o600))
+	return "module game\ngo 1.26\n" + requirement + "replace " + path + " => " + dir + "\n"
+}
+
+type boundGame struct {
+	*testing.T
+	addrs []string
+}
+
+func startBinding(t *testing.T, common string) boundGame {
+	binary, out, err := build(t, write(t, "go.mod", goModFor(t, common),
+		"main.go", read(t, "testdata/bindings/main.go"), "version.go", read(t, "testdata/bindings", common+".go")))
+	if err != nil {
+		t.Fatalf("%s%v", out, err)
+	}
+	places, err := process.Loopback(3)
+	program.Must(t, err)
+	c, err := process.NewCluster(t.Context(), process.ClusterOptions{Program: binary, Places: places,
+		Dir:  filepath.Join(t.TempDir(), "cluster"),
+		Args: []string{"--shards", "3", "--script-timeout", "1m", "--database-url", postgres.Start(t).Empty(t)}})
+	program.Must(t, err)
+	t.Cleanup(c.Kill)
+	program.Must(t, c.Start(t.Context()), c.Ready(t.Context()))
+	return boundGame{t, c.Addrs()}
+}
+
+// expect sends a request to a node, repeats it while the cluster is unavailable, and checks the reply.
+func (g boundGame) expect(node int, authorization, request, body, pattern string) (reply string) {
+	g.Helper()
+	method, path, _ := strings.Cut(request, " ")
+	program.Eventually(g, "the cluster answers", func() bool {
+		reply = fetch(g.T, method, g.addrs[node]+"/v2/"+path, body, "Authorization", authorization)
+		return !strings.HasPrefix(reply, "503")
+	})
+	if !regexp.MustCompile(pattern).MatchString(reply) {
+		g.Fatalf("%s: got %s, want %s", request, reply, pattern)
+	}
+	return reply
+}
+
+// logIn tries the login provider, and returns a player's authorization.
+func (g boundGame) logIn() string {
+	const apiKey, login = "Basic ZGVmYXVsdGtleTo=", "POST account/authenticate"
+	session := g.expect(0, apiKey, login+"?username=ada", `{"provider":"discord","payload":{"id":"ada"}}`, "^200")
+	ada := "Bearer " + regexp.MustCompile(`"token":"([^"]*)"`).FindStringSubmatch(session)[1]
+	g.expect(1, apiKey, login+"?create=false", `{"provider":"alias","payload":{"id":"ada"}}`, "^200")
+	g.expect(2, apiKey, login+"?username=bob", `{"provider":"DISCORD","payload":{"id":"bob"}}`, "^200")
+	g.expect(0, apiKey, login, `{"provider":"discord","payload":{"id":"wrong"}}`, "401 .*the code is wrong")
+	g.expect(0, apiKey, login, `{"provider":"discord"}`, "500 .*Provider user ID is required")
+	g.expect(1, ada, "GET friend", "", `"username":"bob"`)
+	g.expect(2, ada, "POST rpc/about", `""`, "false ada true false")
+	return ada
+}
