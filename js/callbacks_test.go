@@ -20,7 +20,7 @@ import (
 
 func TestHooks(t *testing.T) {
 	g := start(t, inInit(`
-		for (const name in init) if (/^register(Before|After|Purchase|Subscription)/.test(name)) init[name](() => {})
+		for (const name in init) if (/^register(Before|After|PurchaseN|Subscription)/.test(name)) init[name](() => {})
 		init.registerRtBefore("ChannelJoin", (ctx, l, n, e) => ({...e, mode: ctx.executionMode}))
 		init.registerRtAfter("ChannelJoin", (c, logger, n, reply, request) => logger.info(reply + request))
 		init.registerRtBefore("MatchJoin", () => ({get a() { throw "getter" }}))`))
