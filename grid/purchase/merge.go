@@ -49,8 +49,8 @@ func (p *Purchase) mergeSubscription(report *Purchase) {
 	}
 	shortens := report.Expires < p.Expires && !report.mayShorten()
 	if order > 0 || report.AsOf >= p.AsOf && !shortens {
-		if report.Expires > max(p.Expires, report.AsOf) || order > 0 {
-			p.Refunded = 0 // the player has paid again
+		if order > 0 || p.isPaidAgain(report) {
+			p.Refunded = 0
 		}
 		p.Product, p.Expires = report.Product, report.Expires
 		p.Period, p.AsOf = report.Period, report.AsOf
@@ -58,6 +58,15 @@ func (p *Purchase) mergeSubscription(report *Purchase) {
 		p.Notification = cmp.Or(report.Notification, p.Notification)
 	}
 	p.mergeRefund(report)
+}
+
+// isPaidAgain reports whether a report shows a new payment for the stored subscription p.
+func (p *Purchase) isPaidAgain(report *Purchase) bool {
+	if report.Expires <= max(p.Expires, report.AsOf) {
+		return false
+	}
+	// A provider may answer a replayed receipt with the expiry from before the refund.
+	return p.Store != Custom || report.Notification != "" || report.Period > p.Refunded
 }
 
 // mayShorten reports whether the report p can shorten a subscription's current period.

@@ -91,7 +91,14 @@ func TestReplayDoesNotUndoProvidersRefund(t *testing.T) {
 	if p := w.record(receipt); p.Active(1000) {
 		t.Errorf("after a replay: %+v", p)
 	}
+	expiry := refund
+	expiry.Refunded = 0
+	w.record(expiry)
+	if p := w.record(receipt); p.Active(1000) {
+		t.Errorf("after the expiry and a replay: %+v", p)
+	}
 	renewal := receipt
+	renewal.Period = 5000
 	renewal.Expires = 9000
 	w.record(renewal)
 	if p := w.record(receipt); !p.Active(8000) {

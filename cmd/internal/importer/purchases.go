@@ -24,9 +24,10 @@ func receiptTable(name string, to *record.Table) Table {
 	return Table{Name: name, Sets: []*bulk.Set{set}, Read: func(r *Reader) error {
 		const noTime = "null::timestamptz"
 		text := func(column string) string { return r.Column(name, column, "'{}'") + "::text" }
-		own := "transaction_id, " + noTime + ", ''::text"
+		own := ownTransactionID(name, "transaction_id") + ", " + noTime + ", ''::text"
 		if to == purchase.Subscriptions {
-			own = "original_transaction_id, expire_time, " + text("raw_notification")
+			own = ownTransactionID(name, "original_transaction_id") + ", expire_time, " +
+				text("raw_notification")
 		}
 		query := fmt.Sprintf(`select %s, %s, %s, product_id, store, environment,
 			coalesce(user_id, '00000000-0000-0000-0000-000000000000'),
@@ -47,6 +48,16 @@ func receiptTable(name string, to *record.Table) Table {
 		}
 		return putLowerCaseSamsungIDs(r, set)
 	}}
+}
+
+// ownTransactionID returns the SQL for a transaction id without the code that an export has added;
+// see receipts. With the code, the receipt could be redeemed again.
+func ownTransactionID(table, column string) string {
+	bare := fmt.Sprintf("regexp_replace(%[1]s.%[2]s, '#' || %[1]s.store::text || '$', '')",
+		table, column)
+	return fmt.Sprintf(`case when store < %[4]d then %[2]s else coalesce((select o.%[2]s
+		from %[1]s o where o.%[2]s = %[3]s and o.store < %[1]s.store), %[2]s) end`,
+		table, column, bare, len(purchase.StoreNames))
 }
 
 // receiptSet returns a set that refuses a provider's purchases while an older node could read them.

@@ -66,4 +66,12 @@ func TestProvidersPurchasesAreImportedAndExported(t *testing.T) {
 	if !strings.Contains(fmt.Sprint(report.Notes), "same transaction id") {
 		t.Errorf("want a note about the repeated id: %+v", report.Notes)
 	}
+
+	again := gameClient{t: t, node: importtest.StartNode(t)}
+	importtest.Import(t, to, again.node)
+	reply = backendCall(again, purchase.Record, &purchase.RecordRequest{Purchases: []purchase.Purchase{
+		{Transaction: "b", Store: purchase.Custom, Code: 1000, Provider: "shop"}}})
+	if !reply.Purchases[0].SeenBefore {
+		t.Error("the receipt is new again after an export and an import")
+	}
 }

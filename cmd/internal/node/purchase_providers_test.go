@@ -15,7 +15,9 @@ local function sell(context, order)
 end
 nk.register_purchase_provider({name = "shop", code = 1000, notification_endpoint_id = "secret",
   validate_purchase = sell, validate_subscription = sell,
-  handle_notification = function(_, body) return {{purchase = {transaction_id = nk.json_decode(body).id}}} end})
+  handle_notification = function(_, body)
+    return {{type = "REFUNDED", purchase = {transaction_id = nk.json_decode(body).id}}}
+  end})
 nk.register_rpc(function(context, id)
   local p = nk.purchase_validate("shop", context.user_id, {id = id}, false).validated_purchases[1]
   return tostring(nk.purchase_grant(p, {gems = 100}))

@@ -16,14 +16,14 @@ type providerDepth struct{}
 // providerDepthMax stops a provider that calls itself before it has used up its budget.
 const providerDepthMax = 4
 
-// callProvider passes a VM for the function k to use, and logs use's error. The user may be
-// zero.
+// callProvider reserves a VM for the function k, passes it to call, and logs any error. The user
+// may be zero.
 //
-// Go code cannot be interrupted, so it returns when ctx ends even if use is still running. The
+// Go code cannot be interrupted, so it returns when ctx ends even if call is still running. The
 // function keeps its place in its budget until it returns. After an error, the caller must not read
-// anything that use writes.
+// anything that call writes.
 func (s *Set) callProvider(
-	ctx context.Context, k nk.Key, user grid.ID, use func(nk.VM, Run) error,
+	ctx context.Context, k nk.Key, user grid.ID, call func(nk.VM, Run) error,
 ) error {
 	depth, _ := ctx.Value(providerDepth{}).(int)
 	if depth == providerDepthMax {
@@ -39,7 +39,7 @@ func (s *Set) callProvider(
 	go func() {
 		by := &grid.Caller{User: user, Server: user == grid.ID{}}
 		done <- s.Runtime.EnterFor(own, k, by, func(vm nk.VM, run Run) error {
-			if err := use(vm, run); err != nil {
+			if err := call(vm, run); err != nil {
 				return s.Runtime.Fail(k.Mode+" of "+k.Name, err)
 			}
 			return nil

@@ -104,6 +104,8 @@ func (f *resultFields) notification() purchase.Notification {
 	user := f.text("user_id")
 	once, renewing := f.field("purchase", nk.KindTable), f.field("subscription", nk.KindTable)
 	f.expect(once.Kind != renewing.Kind, "purchase or subscription", "set, but not both")
+	// A forwarded message about a payment must not count as a refund.
+	f.expect(once.Kind == nk.KindNil || n.Type != "", "type", "REFUNDED for a purchase")
 	if f.err != nil {
 		return n
 	}
