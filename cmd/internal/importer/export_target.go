@@ -139,6 +139,9 @@ func (x *export) checkLastExport() error {
 	if err != nil && !errors.Is(err, pgx.ErrNoRows) {
 		return fmt.Errorf("read the table %s: %w", markerTable, err)
 	}
+	if err := x.acceptProviderColumn(); err != nil {
+		return fmt.Errorf("read the table user_device: %w", err)
+	}
 	for _, t := range x.tables {
 		if x.stored[t.name] != x.last.digests[t.name] && !x.Overwrite {
 			return x.unlessImported(refusedf("the table %s has changed since the last export, "+

@@ -136,3 +136,20 @@ func (x *export) addProviderColumn() error {
 	return x.exec(`ALTER TABLE user_device ADD provider varchar(128) NOT NULL DEFAULT '';
 		INSERT INTO migration_info (id) VALUES ('` + providerMigration + "')")
 }
+
+// acceptProviderColumn updates the last export's checksum of user_device, if the only change since
+// then is an empty column provider.
+func (x *export) acceptProviderColumn() error {
+	const table = "user_device"
+	if x.stored[table] == x.last.digests[table] {
+		return nil
+	}
+	// to_jsonb also works if the column is missing.
+	devices, err := x.digestOf(deviceTable(false),
+		table+" d WHERE coalesce(to_jsonb(d)->>'provider', '') = ''")
+	if err == nil && devices == x.last.digests[table] && devices.Items == x.stored[table].Items &&
+		x.last.digests != nil {
+		x.last.digests[table] = x.stored[table]
+	}
+	return err
+}

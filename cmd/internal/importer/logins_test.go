@@ -128,3 +128,16 @@ func TestProviderLoginsMoveBothWays(t *testing.T) {
 	export(t, o)
 	expectRows(t, src, `select id from user_device`, "(public-id-2)")
 }
+
+func TestExportAfterUpgradingNakama(t *testing.T) {
+	t.Parallel()
+	c := gameClient{t: t, node: importtest.StartNode(t)}
+	c.want(200, "POST /v2/account/authenticate/device", `{"id":"secret-device"}`)
+	to := importtest.NewEmpty(t)
+	o := importtest.ExportOptions(to, c.node)
+	export(t, o)
+	to.Exec(`alter table user_device add provider varchar(128) not null default ''`)
+	export(t, o)
+	to.Exec(`update user_device set provider = 'discord'`)
+	expectRefusal(t, o, "user_device has changed")
+}
