@@ -11,7 +11,8 @@ const (
 	// GamePrefix, followed by the name under which a module has registered a login provider, is the
 	// provider of its identities. The prefix keeps these public ids apart from all other logins.
 	GamePrefix = "game-"
-	// GameProviderLevel is the feature level from which a provider may exceed providerBytesMax.
+	// GameProviderLevel is the feature level that introduced the game's own providers. Only from
+	// then on may a provider exceed providerBytesMax.
 	GameProviderLevel = 6
 	// GameProviderBytesMax is the maximum length of such a provider's name, and of its ids.
 	GameProviderBytesMax = 128
@@ -48,11 +49,10 @@ func NewGameIdentity(name, id string) (Identity, error) {
 	return Identity{provider, id}, checkID("Provider user ID", id, 1, GameProviderBytesMax)
 }
 
-// checkLevel refuses an identity that older replicas could not decode.
+// checkLevel refuses an identity that older replicas cannot decode, with the same error as theirs.
 func (i Identity) checkLevel(t *grid.Turn) error {
 	if len(i.Provider) > providerBytesMax && t.FeatureLevel < GameProviderLevel {
-		return fault.New(fault.FailedPrecondition, "the logins of the provider %q are unavailable "+
-			"until the server's upgrade is completed with 'throng admin finalise'", i.Provider)
+		return i.invalid()
 	}
 	return nil
 }

@@ -88,8 +88,8 @@ func (a *Accounts) applyImport(t *grid.Turn, b, out []byte) ([]byte, error) {
 		if item.present && max(a.users.rows.Len(), a.owners.rows.Len())+i >= RowsMax {
 			return out, errFull
 		}
-		if err := item.checkLevel(t); err != nil {
-			return out, err
+		if item.checkLevel(t) != nil {
+			return out, errItem
 		}
 		items[i] = item
 	}

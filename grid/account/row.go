@@ -211,10 +211,14 @@ func (x *Account) decode(in *pack.Cursor, more int) (err error) {
 func (i Identity) check() error {
 	tooLong := len(i.Provider) > providerBytesMax && !IsSocial(i.Provider)
 	if i.Provider == "" || tooLong || len(i.ID) > IdentityBytesMax {
-		return fault.New(fault.InvalidArgument, "%.50q of %.50q is no identity: want 1 to %d "+
-			"bytes, and a provider", i.ID, i.Provider, IdentityBytesMax)
+		return i.invalid()
 	}
 	return nil
+}
+
+func (i Identity) invalid() error {
+	return fault.New(fault.InvalidArgument, "%.50q of %.50q is no identity: want 1 to %d "+
+		"bytes, and a provider", i.ID, i.Provider, IdentityBytesMax)
 }
 
 // parseAccount decodes an account from its value in the users table.

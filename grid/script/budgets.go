@@ -15,8 +15,8 @@ import (
 const CallsMax = 1024
 
 // functionBudget returns the concurrency limits of a registered function. The limit adapts to load
-// only for RPCs, before hooks and providers, which a client can retry. A refused after hook or
-// callback would be lost.
+// only for RPCs, before hooks and login providers, which a client can retry. A refused after hook
+// or callback would be lost.
 func functionBudget(k nk.Key) budget.Options {
 	return budget.Options{Name: strings.TrimSpace(k.Mode + " " + k.Name), Running: CallsMax,
 		Wait: 2 * time.Second, Stall: 500 * time.Millisecond,

@@ -19,9 +19,9 @@ type Binding struct {
 // Bindings lists the bindings, oldest first.
 var Bindings = []Binding{{CommonVersion, ""}, {"v1.48.0", "nakama148"}, {"v1.49.0", "nakama149"}}
 
-// bindingFor returns the binding for a version of nakama-common, which who requires. Versions
-// before the oldest binding are upgraded to it.
-func bindingFor(version, who string) (Binding, error) {
+// bindingFor returns the binding for a version of nakama-common. Versions before the oldest binding
+// are upgraded to it. requiredBy names the requiring module in an error.
+func bindingFor(version, requiredBy string) (Binding, error) {
 	for _, b := range Bindings {
 		if semver.Compare(semver.MajorMinor(version), semver.MajorMinor(b.Common)) <= 0 {
 			return b, nil
@@ -29,7 +29,8 @@ func bindingFor(version, who string) (Binding, error) {
 	}
 	newest := Bindings[len(Bindings)-1].Common
 	return Binding{}, fmt.Errorf("%s requires nakama-common %s, but this Throng implements up to "+
-		"%s: use a newer Throng, or run 'go get %s@%[3]s'", who, version, newest, commonPath)
+		"%s: use a newer Throng, or run 'go get %s@%[3]s'",
+		requiredBy, version, newest, commonPath)
 }
 
 // tagFlags returns the flags that select the binding. They repeat the tags in GOFLAGS, which a flag
@@ -38,7 +39,8 @@ func (b *builder) tagFlags(ctx context.Context) []string {
 	if b.binding.Tag == "" {
 		return nil
 	}
-	goFlags, _ := exec.CommandContext(ctx, "go", "env", "GOFLAGS").Output() // go has run before
+	// If this fails, the build that follows reports why.
+	goFlags, _ := exec.CommandContext(ctx, "go", "env", "GOFLAGS").Output()
 	tags := b.binding.Tag
 	for flag := range strings.FieldsSeq(string(goFlags)) {
 		if others, isTags := strings.CutPrefix(strings.TrimLeft(flag, "-"), "tags="); isTags {

@@ -64,7 +64,7 @@ func main() {}`
 		"a.go declares it, but in another package":   {"a.go", "package game\nfunc InitModule() {}"},
 		"InitModule must be a func":                  {"a.go", "package main\nfunc InitModule() {}"},
 		"these all declare InitModule: a, b":         {"a/a.go", old, "b/b.go", old},
-		"requires nakama-common v1.50.0, but":        {"go.mod", mod + "v1.50.0", "a.go", old},
+		"requires nakama-common v1.999.0, but":       {"go.mod", mod + "v1.999.0", "a.go", old},
 		"go.mod:1: unknown directive":                {"go.mod", "nonsense", "a.go", old},
 		`(?s)/?a.go:4:\d+: .*written for .* v1.36.0`: {"go.mod", mod + "v1.36.0", "a.go", old},
 		`(?s)a.go:9, a.go:10: [^\n]*use AccountMetadataMerge; .*AccountsGetId, since v1.45.0: add nil`: {

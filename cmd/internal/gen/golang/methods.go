@@ -100,7 +100,12 @@ func addedTo(name string, signature, newest *ast.FuncType) (values []string, _ e
 	if newest == nil {
 		return nil, nil
 	}
-	for _, p := range variablesOf(newest.Params)[signature.Params.NumFields():] {
+	old, all := variablesOf(signature.Params), variablesOf(newest.Params)
+	sameType := func(a, b variable) bool { return a.typ == b.typ }
+	if len(all) < len(old) || !slices.EqualFunc(old, all[:len(old)], sameType) {
+		return nil, fmt.Errorf("%s has changed other than by a parameter at the end", name)
+	}
+	for _, p := range all[len(old):] {
 		value, listed := addedArguments[name+"."+p.name]
 		if !listed {
 			return nil, fmt.Errorf("add %s.%s to addedArguments", name, p.name)
