@@ -76,15 +76,15 @@ func _make(data):
 
 
 func _physics_process(_delta):
-	if _per_frame == 0:
+	if _sent == 0 and _per_frame == 0:
 		return
 	for _i in _per_frame:
 		_count.rpc(_sent)
 		_sent += 1
 	var avatar = _things.get_node_or_null("Avatar%d" % _api.get_unique_id())
-	if avatar:
+	if avatar: # on a busy machine, it may arrive after the last RPC was sent
 		avatar.position.x = _sent
-	if _api.is_server() and Engine.get_physics_frames() % 6 == 0:
+	if _per_frame and _api.is_server() and Engine.get_physics_frames() % 6 == 0:
 		_spawner.spawn(["Coin", _spawns])
 		var old = _things.get_node_or_null("Coin%d" % (_spawns - 5))
 		if old:

@@ -234,6 +234,8 @@ func impostors(players []*player) {
 	host.do("peer")
 	guest.do("join", "match", match, "")
 	guest.do("peer")
+	host.sees("peer connected ", "2")
+	guest.sees("peer connected ", "1")
 	finish := play([]*player{host, guest}, 1)
 
 	impostor.do("join", "match", match, "")
