@@ -108,7 +108,8 @@ func TestBadDeployRunbook(t *testing.T) {
 	if got, err := o.call(tester, "daily,show"); got != "10" {
 		t.Errorf("the tester has %q, %v", got, err)
 	}
-	o.run(steps[5].Text, "the game is open")
+	o.run(steps[6].Text, "daily", "Forgiven") // this game has no board for step 5
+	o.run(steps[7].Text, "the game is open")
 	for i, p := range players { // they reconnect by themselves
 		c := badDeployCases[i%len(badDeployCases)]
 		if got, err := o.call(p, "show"); got != c.want {
@@ -120,8 +121,10 @@ func TestBadDeployRunbook(t *testing.T) {
 	}
 	o.run(`curl -s -H "Authorization: Bearer $(cat $THRONG_ADMIN_TOKEN_FILE)" `+
 		"$THRONG_HTTP_ADDR/admin/players/history?user_id="+last, "wallet.reverse", "storage.restore")
-	o.run("throng admin audit", "maintenance.close", "modules.rollback", "wallet.reverse", "storage.restore",
-		"maintenance.open")
+	for _, action := range []string{"maintenance.close", "modules.rollback", "wallet.reverse", "storage.restore",
+		"maintenance.open"} {
+		o.run("throng admin audit --action "+action, action+" ")
+	}
 }
 
 // incident is a cluster, with the operator's directory and token file.

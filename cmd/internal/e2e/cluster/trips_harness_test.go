@@ -54,9 +54,20 @@ func usesPlayersData(statements trip) bool {
 	return slices.ContainsFunc(uses, func(use string) bool { return !backgroundUse.MatchString(use) })
 }
 
+// storesTouches reports whether a transaction's first round trip belongs to the background record of the modules'
+// writes. It reads that table by key, while the deletion of a player scans it.
+func storesTouches(statements trip) bool {
+	return slices.ContainsFunc(statements, func(s string) bool {
+		return slices.Contains(tablesOf(s), "touches") && !strings.Contains(s, "ORDER BY")
+	})
+}
+
 // watch implements postgres.Proxy.Watch. It logs all round trips of the transactions that use players' data, except
 // rollbacks, for which no request waits. That leaves out pings, the setup of connections and background tasks.
 func (l *tripLog) watch(transaction []trip) {
+	if storesTouches(transaction[0]) {
+		return
+	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	last := len(transaction) - 1
