@@ -164,6 +164,9 @@ func (r *reversal) send(
 // nothing, because it would then only withdraw an earlier one.
 func (r *reversal) checkNames(q game.ReverseRequest, preview game.ReversedWallets) bool {
 	warnings := r.cmd.ErrOrStderr()
+	if preview.Selected == 0 && len(preview.Wallets) > 0 { // an older node does not count entries
+		return true
+	}
 	if preview.Selected == 0 {
 		fmt.Fprintln(warnings, "warning: no ledger entry matches: check the function and the "+
 			"version with 'throng admin damage list'")
