@@ -61,12 +61,15 @@ func (b *broadcastLoad) send(ctx context.Context, _ *rand.Rand) error {
 
 // finish sends a final broadcast, and counts the copies of each notification in the player's inbox.
 func (b *broadcastLoad) finish(ctx context.Context) (listed map[grid.ID]int, err error) {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	sending, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	listed, err = map[grid.ID]int{}, b.send(ctx, nil)
+	listed = map[grid.ID]int{}
+	err = b.send(sending, nil)
 	for r, more := (notification.ListRequest{Limit: 2}), true; more && err == nil; {
 		var page notification.ListReply
-		page, err = b.reader.Notifications(ctx, r)
+		listing, cancel := context.WithTimeout(ctx, callTimeout) // a round can have many pages
+		page, err = b.reader.Notifications(listing, r)
+		cancel()
 		for _, n := range page.Notifications {
 			listed[n.ID]++
 		}
