@@ -197,7 +197,9 @@ func (s *Matches) deleted(t *grid.Turn, r Request) error {
 		*p = Player{User: r.User, dismissed: true}
 		m.seat(t, r.User, false)
 	} else {
-		p.deleted, p.view, m.retry = true, "", s.clock.at(t.Stamp)
+		p.deleted = true
+		p.view = ""
+		m.retry = s.clock.at(t.Stamp)
 	}
 	s.store(t, m)
 	return nil
