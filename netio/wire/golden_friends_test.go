@@ -11,7 +11,11 @@ import (
 )
 
 // Micros implements clock.Clock. It returns the time of the last write.
-func (w *world) Micros() int64 { return w.at }
+func (w *world) Micros() int64 {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.at
+}
 
 // AfterFunc implements clock.Clock with a real timer, because no vector depends on it.
 func (*world) AfterFunc(d time.Duration, f func()) clock.Timer { return time.AfterFunc(d, f) }
@@ -20,6 +24,8 @@ func (*world) AfterFunc(d time.Duration, f func()) clock.Timer { return time.Aft
 type gateway struct{ world *world }
 
 func (g gateway) Forward(e *grid.Effects) {
+	g.world.mu.Lock()
+	defer g.world.mu.Unlock()
 	for i := range e.Pushes {
 		g.world.pushed[e.Pushes[i].Kind] = e.Of(e.Pushes[i].Body)
 	}

@@ -3,6 +3,7 @@ package wire
 import (
 	"bytes"
 	"context"
+	"maps"
 	"sync"
 	"testing"
 
@@ -23,7 +24,7 @@ import (
 // clock and inputs are fixed, so its replies are deterministic.
 type world struct {
 	*testing.T
-	writing            sync.Mutex
+	mu                 sync.Mutex // guards slot, at and pushed, which outboxes and matches use concurrently
 	ops                map[grid.Kind]*grid.Op
 	slot               *slot.Slot
 	records            record.Store
@@ -90,16 +91,20 @@ func (c calls) Query(_ context.Context, at grid.Slot, kind grid.Kind, body []byt
 	if gathered && at != 0 {
 		return slot.New().Query(kind, body, nil)
 	}
-	return c.world.slot.Query(kind, body, nil)
+	return c.world.query(kind, body, nil)
 }
 
-func (c calls) Repeat(ctx context.Context, at grid.Slot, kind grid.Kind, body []byte) ([]byte, error) {
-	return c.Command(ctx, at, kind, body)
+// Repeat keeps the latest pushes, because a match updates its slot in the background.
+func (c calls) Repeat(_ context.Context, at grid.Slot, kind grid.Kind, body []byte) ([]byte, error) {
+	c.world.mu.Lock()
+	defer c.world.mu.Unlock()
+	latest := c.world.pushed
+	reply := c.world.writeLocked(at, kind, body)
+	maps.Copy(c.world.pushed, latest)
+	return reply, nil
 }
 
 func (c calls) Command(_ context.Context, at grid.Slot, kind grid.Kind, body []byte) ([]byte, error) {
-	c.world.writing.Lock() // an outbox may write to several slots concurrently
-	defer c.world.writing.Unlock()
 	return c.world.writeAt(at, kind, body), nil
 }
 
@@ -131,7 +136,19 @@ func (w *world) write(key []byte, kind grid.Kind, body []byte) (reply []byte) {
 	return w.writeAt(grid.SlotOf(key), kind, body)
 }
 
+func (w *world) query(kind grid.Kind, body, reply []byte) ([]byte, error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.slot.Query(kind, body, reply)
+}
+
 func (w *world) writeAt(at grid.Slot, kind grid.Kind, body []byte) (reply []byte) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.writeLocked(at, kind, body)
+}
+
+func (w *world) writeLocked(at grid.Slot, kind grid.Kind, body []byte) (reply []byte) {
 	w.at += 1_000_000
 	w.pushed = map[grid.Kind][]byte{}
 	outcome := w.command(&slot.Command{Slot: at, Kind: kind, Body: body})
@@ -218,7 +235,7 @@ func (w *world) serve(c *grid.Caller, request []byte) (reply []byte) {
 		if f.Flags.Level() == grid.Stale {
 			reply = grid.BeginStale(nil, staleBy)
 		}
-		reply, err = w.slot.Query(f.Kind, body, reply)
+		reply, err = w.query(f.Kind, body, reply)
 	}
 	if err != nil {
 		w.Fatalf("%s: %v", op.Name, err)
@@ -239,6 +256,8 @@ func (w *world) ask(
 
 // push adds a test vector for the latest push of the given kind.
 func (w *world) push(to goldens, name, what string, kind grid.Kind, fields []string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
 	body := w.pushed[kind]
 	if body == nil {
 		w.Fatalf("%s: nothing was pushed", name)
