@@ -56,6 +56,25 @@ test("ticket: a lost account is found by a part of its name, and gets the new ph
   expect((await player("NewPhone")).id).toBe(old.id);
 });
 
+test("ticket: a login of the game's own provider is moved, and removed", async ({ page, open }) => {
+  const old = await player("Streamer");
+  await fetch(`http://${addresses().client}/v2/account/authenticate?username=SecondStreamer`, {
+    method: "POST",
+    headers: { authorization: `Basic ${btoa("defaultkey:")}` },
+    body: JSON.stringify({ provider: "discord", payload: { id: "guild:42" } }),
+  });
+  await open(`/players/${old.id}?tab=logins`, "support");
+  await button(page, "Move login here").click();
+  await input(page, "Provider").selectOption("game");
+  await input(page, "Login id").fill("Discord:guild:42");
+  await expect(page.getByRole("dialog")).toContainText("It belongs to SecondStreamer");
+  await submit(page);
+  expect(await old.call("/v2/account")).toMatchObject({ providers: [{ provider_user_id: "guild:42" }] });
+  await button(row(page, "game-discord"), "Remove").click();
+  await submit(page);
+  expect(await old.call("/v2/account")).not.toHaveProperty("providers");
+});
+
 test("ticket: a forgotten password", async ({ page, open }) => {
   const p = await player("Forgetful");
   await p.call("/v2/account/link/email", { email: "forgetful@example.com", password: "old password" });

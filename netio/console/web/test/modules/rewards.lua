@@ -6,3 +6,5 @@ nk.register_rpc(function(context)
 end, "daily_reward")
 
 nk.register_cron(function() end, "rotate_shop", "0 4 * * *")
+
+nk.register_authenticate_provider(function(_, payload) return {provider_user_id = payload.id} end, "discord")

@@ -13,7 +13,16 @@ const providers = [
   "gamecenter",
   "google",
   "steam",
+  "jwt",
+  { value: "game", label: "one of the game's own" },
 ];
+
+/** The id of a login from the game's own provider starts with that provider's name. */
+function loginOf({ provider, id }: { provider: string; id: string }) {
+  if (provider !== "game") return { provider, id };
+  const [name = "", ...rest] = id.split(":");
+  return { provider: `game-${name.toLowerCase()}`, id: rest.join(":") };
+}
 
 export function Logins({ player: { user_id, username, logins } }: { player: Player }) {
   const email = logins.find((l) => l.provider === "email")?.id;
@@ -58,9 +67,12 @@ export function Logins({ player: { user_id, username, logins } }: { player: Play
           description="This takes a login from the account that has it, such as the empty account of a new phone."
           fields={{
             provider: field.select("Provider", providers),
-            id: field.name("Login id", { required: true }),
+            id: field.name("Login id", {
+              required: true,
+              description: "For one of the game's own providers, start with its name, as in discord:1234.",
+            }),
           }}
-          preview={(v) => api.playerFind(v)}
+          preview={(v) => api.playerFind(loginOf(v))}
           renderPreview={(from) =>
             from.user_id === user_id ? (
               "This player already has the login."
@@ -71,7 +83,7 @@ export function Logins({ player: { user_id, username, logins } }: { player: Play
               </div>
             )
           }
-          run={(v) => api.playerMoveLogin({ user_id, ...v })}
+          run={(v) => api.playerMoveLogin({ user_id, ...loginOf(v) })}
           done="The login is moved"
         />
         {email && (
