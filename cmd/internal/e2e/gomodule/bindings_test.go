@@ -11,6 +11,8 @@ import (
 
 	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/bench/process/program"
+	"github.com/thronggrid/throng/cmd/internal/gen/modcache"
+	"github.com/thronggrid/throng/cmd/internal/gobuild"
 	"github.com/thronggrid/throng/durable/recordtest/postgres"
 )
 
@@ -31,6 +33,20 @@ func TestBindings(t *testing.T) {
 	})
 }
 
+// TestBindingsInModuleTests runs a module's own test with the tag of each later version of nakama-common.
+func TestBindingsInModuleTests(t *testing.T) {
+	root := program.Root(t)
+	throng := "require github.com/thronggrid/throng v0.0.0\nreplace github.com/thronggrid/throng => " + root + "\n"
+	for _, binding := range gobuild.Bindings[1:] {
+		dir := write(t, append(moduleFor(t, binding.Common), "go.mod", goModFor(t, binding.Common)+throng,
+			"go.sum", read(t, root, "go.sum"), "main_test.go", read(t, "testdata/bindings/main_test.go"))...)
+		test := command(t, dir, "go", "test", "-mod=mod", "-vet=off", "-v", "-tags", "pebblegozstd,"+binding.Tag)
+		if out, err := test.CombinedOutput(); err != nil || !strings.Contains(string(out), "--- PASS") {
+			t.Errorf("%s: %v\n%s", binding.Tag, err, out)
+		}
+	}
+}
+
 // goModFor returns a go.mod that requires a version of nakama-common. With Go 1.26, it uses a copy that accepts that
 // version of Go, so that the server need not be compiled again with another.
 func goModFor(t *testing.T, common string) string {
@@ -39,15 +55,8 @@ func goModFor(t *testing.T, common string) string {
 	if version.Compare(runtime.Version(), "go1.27.3") >= 0 {
 		return "module game\ngo 1.27.3\n" + requirement
 	}
-	cache, err := command(t, "", "go", "env", "GOMODCACHE").Output()
+	source, err := modcache.Dir(path, common)
 	program.Must(t, err)
-	source := filepath.Join(strings.TrimSpace(string(cache)), path+"@"+common)
-	if _, err := os.Stat(source); err != nil {
-		download := command(t, t.TempDir(), "go", "mod", "download", path+"@"+common)
-		download.Env = append(download.Env, "GOTOOLCHAIN=local")
-		out, _ := download.CombinedOutput() // it reports the version of Go only after the download
-		t.Logf("%s", out)
-	}
 	dir := t.TempDir()
 	for _, pkg := range []string{"api", "rtapi", "runtime"} {
 		program.Must(t, os.CopyFS(filepath.Join(dir, pkg), os.DirFS(filepath.Join(source, pkg))))
@@ -57,14 +66,19 @@ func goModFor(t *testing.T, common string) string {
 	return "module game\ngo 1.26\n" + requirement + "replace " + path + " => " + dir + "\n"
 }
 
+// moduleFor returns the names and contents of a module's source files for a version of nakama-common.
+func moduleFor(t *testing.T, common string) []string {
+	return []string{"main.go", read(t, "testdata/bindings/main.go"),
+		"version.go", read(t, "testdata/bindings", common+".go")}
+}
+
 type boundGame struct {
 	*testing.T
 	addrs []string
 }
 
 func startBinding(t *testing.T, common string) boundGame {
-	binary, out, err := build(t, write(t, "go.mod", goModFor(t, common),
-		"main.go", read(t, "testdata/bindings/main.go"), "version.go", read(t, "testdata/bindings", common+".go")))
+	binary, out, err := build(t, write(t, append(moduleFor(t, common), "go.mod", goModFor(t, common))...))
 	if err != nil {
 		t.Fatalf("%s%v", out, err)
 	}

@@ -1,15 +1,13 @@
 package main
 
 import (
-	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
 	"go/types"
-	"os"
-	"os/exec"
 	"path/filepath"
-	"strings"
+
+	"github.com/thronggrid/throng/cmd/internal/gen/modcache"
 )
 
 // interfaces holds the methods of the interfaces in one version of nakama-common's package runtime,
@@ -18,7 +16,7 @@ type interfaces map[string]map[string]*ast.FuncType
 
 // loadInterfaces parses the source, because one program can link only one version.
 func loadInterfaces(version string) (interfaces, error) {
-	dir, err := download(version)
+	dir, err := modcache.Dir("github.com/heroiclabs/nakama-common", version)
 	if err != nil {
 		return nil, err
 	}
@@ -67,28 +65,6 @@ func qualify(root ast.Node) {
 		}
 		return true
 	})
-}
-
-// download returns the directory of a version in the module cache.
-func download(version string) (string, error) {
-	module := "github.com/heroiclabs/nakama-common@" + version
-	cache, err := exec.Command("go", "env", "GOMODCACHE").Output()
-	if err != nil {
-		return "", err
-	}
-	dir := filepath.Join(strings.TrimSpace(string(cache)), module)
-	if _, err := os.Stat(dir); err == nil {
-		return dir, nil
-	}
-	// For a module that needs a newer Go, the command fails only after the download.
-	cmd := exec.Command("go", "mod", "download", module)
-	cmd.Dir = os.TempDir()
-	cmd.Env = append(os.Environ(), "GOTOOLCHAIN=local")
-	out, _ := cmd.CombinedOutput()
-	if _, err := os.Stat(dir); err != nil {
-		return "", fmt.Errorf("download %s: %s", module, out)
-	}
-	return dir, nil
 }
 
 // A variable is a parameter or a result.
