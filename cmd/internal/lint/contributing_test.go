@@ -13,7 +13,8 @@ import (
 	"github.com/thronggrid/throng/bench/process/program"
 )
 
-const contributing = "CONTRIBUTING.md"
+// recipes matches the pages that CONTRIBUTING.md links to.
+const recipes = "docs/internals/recipes/*.md"
 
 var goFile = regexp.MustCompile("(?ms)^```go file=(\\S+)[^\n]*\n(.*?)^```$")
 
@@ -33,28 +34,25 @@ var derived = map[string]string{
 	"docs/reference/roles.md":              "- `GET /admin/inventory/list` (`inventory.list`)",
 }
 
-// TestContributing adds the code in CONTRIBUTING.md to a copy of the source tree, and runs make generate once.
+// TestContributing adds the code in the recipes to a copy of the source tree, and runs make generate once.
 // It then runs the tests in testdata and in grid/core/slot against that tree.
 func TestContributing(t *testing.T) {
 	if testing.Short() {
 		t.Skip("recompiles much of the server")
 	}
 	t.Chdir(root)
-	page, err := os.ReadFile(contributing)
-	if err != nil {
-		t.Fatal(err)
-	}
+	pages := readRecipes(t)
 	texts := map[string]string{}
-	for _, m := range goFile.FindAllStringSubmatch(string(page), -1) {
+	for _, m := range goFile.FindAllStringSubmatch(pages, -1) {
 		texts[m[1]] = m[2]
 		if strings.Contains(m[2], "Kind: 0x") {
-			t.Errorf("%s, %s: a kind must be a constant, or TestProtocolListsAllKinds misses it", contributing, m[1])
+			t.Errorf("%s, %s: a kind must be a constant, or TestProtocolListsAllKinds misses it", recipes, m[1])
 		}
 	}
 	example := parse(t, texts)
 	for _, check := range []func(*tree) []finding{checkLayers, checkExported, checkColumns} {
 		for _, f := range check(example) {
-			t.Errorf("%s, %s: %s", contributing, f.at, f.text)
+			t.Errorf("%s, %s: %s", recipes, f.at, f.text)
 		}
 	}
 	texts["grid/internal/features/features.go"] = withExamples(readFile(t, "grid/internal/features/features.go"))
@@ -71,7 +69,7 @@ func TestContributing(t *testing.T) {
 		}
 	}
 	modules := map[string]string{}
-	for _, m := range scriptFile.FindAllStringSubmatch(string(page), -1) {
+	for _, m := range scriptFile.FindAllStringSubmatch(pages, -1) {
 		modules[m[1]] = m[2]
 	}
 	const drivers = "cmd/internal/e2e/admintest/"
@@ -81,6 +79,20 @@ func TestContributing(t *testing.T) {
 	}
 	// The tests in grid check every registered feature, and its level. Skip the outbox tests, which are slow.
 	run(t, "go", "test", "-vet=off", "-skip=Outbox", "./grid/core/slot", "./grid/internal/features", "./"+drivers)
+}
+
+// readRecipes returns the text of all recipes. Their examples build on each other, so they are tested together.
+func readRecipes(t *testing.T) string {
+	t.Helper()
+	names, err := filepath.Glob(recipes)
+	if err != nil || len(names) == 0 {
+		t.Fatalf("no page matches %s: %v", recipes, err)
+	}
+	var text strings.Builder
+	for _, name := range names {
+		text.WriteString(readFile(t, name))
+	}
+	return text.String()
 }
 
 func readFile(t *testing.T, name string) string {

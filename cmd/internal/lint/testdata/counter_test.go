@@ -28,7 +28,7 @@ import (
 	"github.com/thronggrid/throng/netio/operations"
 )
 
-// TestCounter calls the counter in CONTRIBUTING.md from the SDK, from within a node and as JSON.
+// TestCounter calls the counter in recipes/feature.md from the SDK, from within a node and as JSON.
 // It checks that its state survives a restore and is deleted with the account.
 // TestContributing runs it.
 func TestCounter(t *testing.T) {
@@ -83,7 +83,7 @@ func TestCounter(t *testing.T) {
 	}
 }
 
-// TestCounterAPI tests the example API call from CONTRIBUTING.md over REST, over gRPC and in hooks. TestContributing
+// TestCounterAPI tests the example call in recipes/api-call.md over REST, over gRPC and in hooks. TestContributing
 // supplies modules, which holds that page's Lua and JavaScript files.
 func TestCounterAPI(t *testing.T) {
 	for _, file := range []string{"counter.lua", "index.js"} {

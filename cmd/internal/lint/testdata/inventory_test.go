@@ -25,7 +25,7 @@ const inventoryJS = `function InitModule(ctx, logger, nk, initializer) {
     JSON.stringify(nk.inventoryGrant(ctx.userId, "potion", JSON.parse(count))));
 }`
 
-// TestInventory calls the inventory in CONTRIBUTING.md through every API that is derived from it. TestContributing
+// TestInventory calls the inventory in recipes/feature.md through every API derived from it. TestContributing
 // runs it.
 func TestInventory(t *testing.T) {
 	ctx, dir := t.Context(), t.TempDir()
