@@ -1,5 +1,5 @@
-// Package cli provides the helpers that all commands share: command groups, argument validation,
-// the -o flag, tables and signal handling.
+// Package cli provides the helpers that all commands share: command groups, help, argument
+// validation, the -o flag, tables and signal handling.
 package cli
 
 import (
@@ -57,9 +57,12 @@ func NoArgs(cmd *cobra.Command, args []string) error {
 	return exit.Usagef("unknown command %q", args[0])
 }
 
-// findByName returns the paths of all descendants of cmd with the given name.
+// findByName returns the paths of all visible descendants of cmd with the given name.
 func findByName(cmd *cobra.Command, name string) (paths []string) {
 	for _, c := range cmd.Commands() {
+		if c.Hidden {
+			continue
+		}
 		if c.Name() == name {
 			paths = append(paths, c.CommandPath())
 		}

@@ -28,7 +28,7 @@ var derived = map[string]string{
 	"docs/protocol.md":                     "| 0x1101 | inventory.grant | W [user, item, count, by] | [count] |",
 	"docs/reference/protocol.json":         `"description": "how many to add; negative to take away"`,
 	"netio/typescript/src/protocol.gen.ts": "inventory.list",
-	"docs/reference/commands.md":           "inventory operations: `grant",
+	"docs/reference/commands.md":           "`throng admin inventory` | Gives items to a player",
 	"docs/reference/functions.md":          "inventory_grant",
 	"docs/reference/roles.md":              "- `GET /admin/inventory/list` (`inventory.list`)",
 }

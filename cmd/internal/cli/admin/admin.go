@@ -40,22 +40,40 @@ of one.
 
 ` + adminclient.Help
 
-// New returns the admin command.
-func New() *cobra.Command {
+// gameHeading is also the heading of new features whose commands are all derived.
+const gameHeading = "Manage the game and its data"
+
+// New returns the admin command. The arguments are its commands for backups, which also exist
+// directly below throng.
+func New(backups ...*cobra.Command) *cobra.Command {
 	group := cli.Group("admin", "Manage a running node or cluster", help)
 	group.Example = `  throng admin status
   throng admin nodes --http-addr 10.0.0.2:7401 --admin-token-file keys/admin.token
   throng admin shards -o json`
-	group.AddCommand(newStatus(), newNodes(), newShards(), newLocate(), newCheck(), newLevel(),
-		newFinalise(), newForget(), newRecover(), newReshard(), newWatch(), newPause(), newResume(),
-		newCancel(), newNode(), newTransfer(), newVerify(), newCheckpoint(), newLua(),
-		newHot(), newRepairTime(), board.New(), score.New(), match.New(), user.New())
-	group.AddCommand(storage.New(), wallet.New(), wipe.New(), maintenance.New(), damage.New())
-	group.AddCommand(retention.New())
-	group.AddCommand(staff.Commands()...)
-	group.AddCommand(support.Commands()...)
-	exposed.AddCommands(group, admin.Routes)
+	cli.AddCommands(group, "Inspect the cluster",
+		newStatus(), newCheck(), newNodes(), newShards(), newHot(), newLocate(), newVerify())
+	players := []*cobra.Command{user.New(), wallet.New()}
+	cli.AddCommands(group, "Support players", slices.Concat(players, support.Commands())...)
+	cli.AddCommands(group, gameHeading,
+		board.New(), score.New(), newTournament(), match.New(), storage.New(), maintenance.New(),
+		retention.New(), wipe.New())
+	cli.AddCommands(group, "Control staff and backend access", staff.Commands()...)
+	cli.AddCommands(group, "Remove and upgrade nodes",
+		newNode(), newTransfer(), newForget(), newLevel(), newFinalise())
+	cli.AddCommands(group, "Reshard a running cluster",
+		newReshard(), newWatch(), newPause(), newResume(), newCancel())
+	repairs := []*cobra.Command{newCheckpoint(), damage.New(), newRecover(), newRepairTime()}
+	cli.AddCommands(group, "Back up and recover", slices.Concat(backups, repairs)...)
+	group.AddCommand(newLua()) // hidden
+	exposed.AddCommands(group, gameHeading, admin.Routes)
 	return group
+}
+
+// newTournament returns the tournament command, whose subcommands are all derived.
+func newTournament() *cobra.Command {
+	return cli.Group("tournament", "Edit a tournament's title, description or end",
+		"Edit a tournament. Its scores are in a leaderboard with the same id: see\n"+
+			"'throng admin board' and 'throng admin score'.")
 }
 
 // requestTimeout is the timeout for requests that make the node query its peers.

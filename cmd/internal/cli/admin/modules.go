@@ -26,10 +26,12 @@ node fails or does not respond within 30 seconds, all nodes keep the current
 modules and the command reports the cause. Calls in progress finish with the old
 modules. Stopped and new nodes get the new modules when they start.`
 
+// newLua returns the lua command, which is hidden because "throng script" replaces it.
 func newLua() *cobra.Command {
 	group := cli.Group("lua", "Show and reload modules (older form of 'throng script')",
 		"Show and reload the modules of all languages. Unlike 'throng script', these\n"+
 			"commands do not read throng.yaml.")
+	group.Hidden = true
 	group.Example = "  throng admin lua status\n  throng admin lua reload"
 	AddModuleCommands(group, "throng admin lua", false)
 	return group

@@ -32,12 +32,18 @@ pass. A missed performance target is reported but is not an error.`
 func New() *cobra.Command {
 	group := cli.Group("bench", "Measure and check a server under load", help)
 	group.Example = "  throng bench chat\n  throng bench crash --cycles 50 -o json"
-	group.AddCommand(newAll(), newPeer(), newTLSBare(), newFloor(), newScaleLoad(), newScaleNode(),
-		newBoards(), newChat(), newCheckpoint(), newConnect(), newHTTP(), newIdle(), newLua(),
-		newMatch(), newMatchmaker(), newPresence(), newRatings(), newScale(), newSocial(), newTLS(),
-		newCrash(), newDiskfull(), newEvents(), newFailover(), newNemesis(), newReshard(),
-		newResume(), newRolling(), newOverload(), newSoak(), newScript(), newImport(),
-		newConsole(), newRelayBare(), newAged())
+	cli.AddCommands(group, "Get an overview, or compare with other servers", newAll(), newPeer())
+	cli.AddCommands(group, "Measure a feature",
+		newBoards(), newRatings(), newChat(), newPresence(), newSocial(), newMatch(),
+		newMatchmaker(), newScript(), newLua(), newConsole())
+	cli.AddCommands(group, "Measure connections and capacity",
+		newConnect(), newHTTP(), newTLS(), newScale(), newOverload(), newSoak(), newIdle())
+	cli.AddCommands(group, "Check guarantees under faults",
+		newCrash(), newDiskfull(), newResume(), newEvents(), newFailover(), newNemesis())
+	cli.AddCommands(group, "Rehearse operations",
+		newRolling(), newReshard(), newCheckpoint(), newImport(), newAged())
+	// The benchmarks start these hidden commands as child processes.
+	group.AddCommand(newTLSBare(), newRelayBare(), newFloor(), newScaleLoad(), newScaleNode())
 	return group
 }
 

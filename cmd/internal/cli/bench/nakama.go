@@ -11,6 +11,7 @@ import (
 
 	"github.com/thronggrid/throng/bench/perf/nakama"
 	"github.com/thronggrid/throng/bench/process"
+	"github.com/thronggrid/throng/cmd/internal/cli"
 )
 
 const nakamaHelp = `Compare Throng with Nakama on sixteen workloads, using the same client and the
@@ -82,7 +83,19 @@ func newNakama() *cobra.Command {
 		fmt.Fprintf(cmd.ErrOrStderr(), "start Nakama with --runtime.path %s\n", *modules)
 		return nil
 	}
+	groupNakamaFlags(c.Command)
 	return c.Command
+}
+
+func groupNakamaFlags(cmd *cobra.Command) {
+	cli.GroupFlags(cmd,
+		cli.FlagGroup{Heading: "Flags"},
+		cli.FlagGroup{Heading: "Nakama", Flags: []string{
+			"nakama", "addr", "key", "pid", "database-pid", "write-modules"}},
+		cli.FlagGroup{Heading: "The servers and their network", Flags: []string{
+			"servers", "nodes", "node-delay", "database-delay"}},
+		cli.FlagGroup{Heading: "The load", Flags: []string{
+			"only", "go", "accounts", "in-flight", "rounds", "seconds"}})
 }
 
 // addNakamaSetup adds the flags that shape the servers, their network and the load.

@@ -71,6 +71,15 @@ func newScale() *cobra.Command {
 	c.intFlag(&o.Machines, "machines", 1, 1000, "with --addr: `number` of load machines")
 	c.intFlag(&o.Machine, "machine", 1, 1000, "`number` of this load machine, from 1")
 	c.choosePopulation(&o)
+	cli.GroupFlags(c.Command,
+		cli.FlagGroup{Heading: "Flags"},
+		cli.FlagGroup{Heading: "The players", Flags: []string{
+			"population", "sessions", "protocol", "active", "friends", "room-size", "stay"}},
+		cli.FlagGroup{Heading: "Servers that the benchmark starts", Flags: []string{
+			"nodes", "in-memory", "kill", "nakama", "dir"}},
+		cli.FlagGroup{Heading: "Servers that are already running", Flags: []string{
+			"addr", "server-key-file", "api-key", "tls", "tls-ca-file", "name", "machines",
+			"machine"}})
 	return c.Command
 }
 

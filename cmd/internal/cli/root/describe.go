@@ -12,7 +12,8 @@ import (
 
 // commandJSON is a command in the output of throng describe.
 type commandJSON struct {
-	Path    string     `json:"path"` // such as "throng bench peer"
+	Path    string     `json:"path"`    // such as "throng bench peer"
+	Heading string     `json:"heading"` // in the parent's help; empty in a short list
 	Short   string     `json:"short"`
 	Long    string     `json:"long"`
 	Usage   string     `json:"usage"`
@@ -43,13 +44,13 @@ func newDescribe() *cobra.Command {
 	}
 }
 
-// described returns descriptions of cmd and all its visible subcommands.
+// described returns descriptions of cmd and all its visible subcommands, in the help's order.
 func described(cmd *cobra.Command) []commandJSON {
 	out := []commandJSON{{
 		Path: cmd.CommandPath(), Short: cmd.Short, Long: cmd.Long, Usage: cmd.UseLine(),
-		Example: cmd.Example, Flags: describedFlags(cmd.Flags()),
+		Heading: cmd.GroupID, Example: cmd.Example, Flags: describedFlags(cmd.Flags()),
 	}}
-	for _, c := range cmd.Commands() {
+	for _, c := range cli.Listed(cmd) {
 		if c.IsAvailableCommand() {
 			out = append(out, described(c)...)
 		}

@@ -48,28 +48,42 @@ func newRoot(v versionInfo, init golang.InitModule) *cobra.Command {
 	root.SetVersionTemplate("throng {{.Version}}\n")
 	root.SilenceErrors = true
 	root.SilenceUsage = true
-	root.CompletionOptions.HiddenDefaultCmd = true
 	root.SetFlagErrorFunc(wrongFlag)
-	operators := admin.New()
-	operators.AddCommand(backup.New("throng admin"), backup.NewRestore("throng admin"))
+	root.SetHelpFunc(cli.PrintHelp)
+	addCommands(root, v, init)
+	return root
+}
+
+// aboutHeading is also the heading of the commands that Cobra adds, help and completion.
+const aboutHeading = "Version, help and shell completion"
+
+func addCommands(root *cobra.Command, v versionInfo, init golang.InitModule) {
+	operators := admin.New(backup.New("throng admin"), backup.NewRestore("throng admin"))
 	scripts := script.New()
 	admin.AddModuleCommands(scripts, "throng script", true)
 	scripts.AddCommand(admin.NewDeploy(script.Archive), admin.NewVersions(), admin.NewRollback())
-	root.AddCommand(keys.New(), health.New(), operators, backup.New("throng"),
-		backup.NewRestore("throng"), database.NewRecords(), database.NewMigrate(), script.NewInit(),
-		scripts, script.NewLua(), dump.New(), importer.Command(), importer.ExportCommand(),
-		build.New(), newVersion(v), newDescribe())
-	// Scripts that start servers commonly append flags to a list of defaults.
-	for _, cmd := range []*cobra.Command{
-		serve.New(init), serve.NewConfig(), cluster.New(), demo.New(), bench.New(),
-	} {
-		if cmd.Annotations == nil {
-			cmd.Annotations = map[string]string{}
-		}
-		cmd.Annotations[cli.AllowsOverrides] = ""
-		root.AddCommand(cmd)
-	}
-	return root
+
+	cli.AddCommands(root, "Get started",
+		allowOverrides(demo.New()), script.NewInit(), allowOverrides(serve.New(init)))
+	cli.AddCommands(root, "Develop and test a game",
+		scripts, build.New(), allowOverrides(cluster.New()), allowOverrides(bench.New()))
+	cli.AddCommands(root, "Set up and operate servers",
+		allowOverrides(serve.NewConfig()), keys.New(), health.New(), operators)
+	cli.AddCommands(root, "Back up and manage stored data",
+		backup.New("throng"), backup.NewRestore("throng"), dump.New(), database.NewMigrate(),
+		database.NewRecords())
+	cli.AddCommands(root, "Move from or to Nakama", importer.Command(), importer.ExportCommand())
+	cli.AddCommands(root, aboutHeading, newVersion(v))
+	root.SetHelpCommandGroupID(aboutHeading)
+	root.SetCompletionCommandGroupID(aboutHeading)
+	root.AddCommand(script.NewLua(), newDescribe()) // hidden
+}
+
+// allowOverrides lets a later flag replace an earlier one. Scripts that start servers commonly
+// append flags to a list of defaults.
+func allowOverrides(cmd *cobra.Command) *cobra.Command {
+	cli.Annotate(cmd, cli.AllowsOverrides, "")
+	return cmd
 }
 
 // wrongFlag converts a flag parsing error to a usage error, and suggests a similar name for an

@@ -21,11 +21,12 @@ func New() *cobra.Command {
 	return group
 }
 
-// NewLua returns the lua command.
+// NewLua returns the lua command, which is hidden because "throng script" replaces it.
 func NewLua() *cobra.Command {
 	group := cli.Group("lua", "Check and test modules (older form of 'throng script')",
 		"Check and test modules. Unlike 'throng script', these commands require a path\n"+
 			"and do not read throng.yaml.")
+	group.Hidden = true
 	group.Example = "  throng lua check modules\n  throng lua test modules"
 	group.AddCommand(newCheck(&target{older: true}), newTest(&target{older: true}))
 	return group

@@ -62,6 +62,8 @@ func newConfigShow() *cobra.Command {
 	flags = config.AddFlags(cmd.Flags())
 	cmd.Flags().BoolVar(&origin, "origin", false, "show where each value comes from")
 	cli.AddOutput(cmd, &output)
+	groups := append([]cli.FlagGroup{{Heading: "Flags"}}, cli.ConfigFlagGroups()...)
+	cli.GroupFlags(cmd, groups...)
 	return cmd
 }
 

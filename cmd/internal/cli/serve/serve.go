@@ -30,9 +30,10 @@ const serveHelp = `Run a node and serve clients until SIGINT or SIGTERM.
 
 The node stores its data in the data directory, which only one process can use
 at a time. Writes are on disk before they are acknowledged, so after a crash or
-power failure the same command recovers them all.
+power failure the same command recovers them all.`
 
-Once the node is ready, it prints its addresses to stdout, with port 0 replaced
+// serveNotes follows the common flags, so that they are on the first screen of the help.
+const serveNotes = `Once the node is ready, it prints its addresses to stdout, with port 0 replaced
 by the chosen port:
 
   ready client=127.0.0.1:7400 http=127.0.0.1:7401
@@ -135,7 +136,22 @@ func newServe(init golang.InitModule, t netio.Transport) *cobra.Command {
 		"close the game to players on all nodes, until 'throng admin maintenance open'")
 	cmd.Flags().StringVar(&faults, "test-faults", "", "`file` with faults to inject, for tests")
 	cmd.Flag("test-faults").Hidden = true
+	cli.GroupFlags(cmd, serveFlagGroups()...)
 	return cmd
+}
+
+// serveFlagGroups puts the flags that most people need before the configuration's sections.
+func serveFlagGroups() []cli.FlagGroup {
+	common := cli.FlagGroup{Heading: "Common flags", After: serveNotes, Flags: []string{
+		"config", "watch", "data-dir", "script-dir", "client-addr", "http-addr", "api-key",
+		"database-url", "bootstrap", "join", "peer-addr", "log-level"}}
+	restore := cli.FlagGroup{Heading: "Restoring and maintenance",
+		Flags: []string{"restore", "restore-nodes", "closed"}}
+	// A terminal shows only the end of the help.
+	last := cli.FlagGroup{Heading: "Development", Flags: []string{"console-link"},
+		After: "The flags that most people need are at the top, under \"Common flags\"."}
+	groups := append([]cli.FlagGroup{common}, cli.ConfigFlagGroups()...)
+	return append(groups, restore, last)
 }
 
 func run(

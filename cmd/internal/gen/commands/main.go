@@ -25,7 +25,7 @@ func files() ([]generated.File, error) {
 }
 
 // command is one command in the output of throng describe.
-type command struct{ Path, Short, Usage string }
+type command struct{ Path, Heading, Short, Usage string }
 
 // describe runs throng describe and returns all commands, starting with the root command.
 func describe() (commands []command, err error) {

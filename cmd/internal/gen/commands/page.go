@@ -1,13 +1,18 @@
 package main
 
-import "strings"
+import (
+	"fmt"
+	"strings"
+)
 
 // head is the page's introduction, with ' in place of each backquote.
 const head = `# Commands
 
-'throng' is a single binary that contains the server and its tools. This page lists its commands.
-Add '--help' to any of them for its description, flags and examples. 'throng serve' has a flag for
-every [configuration key](configuration.md), such as '--client-addr' for 'client_addr'.
+'throng' is a single binary that contains the server and its tools. This page lists its commands
+by task. Add '--help' to any of them for its description, flags and examples. 'throng serve' has a
+flag for every [configuration key](configuration.md), such as '--client-addr' for 'client_addr'.
+The older 'throng lua' and 'throng admin lua' [still work](compatibility.md), but the help does not
+list them.
 
 Every command writes its result to stdout, and logs and progress to stderr. '-o json'
 prints the result as JSON with stable field names. 'throng completion bash' (or zsh, fish,
@@ -33,23 +38,69 @@ powershell) prints a shell completion script.
 
 A crash terminates the process with a signal. As PID 1 in a container it exits with code 2 instead,
 so [use an init process](../operate/configure.md#exit-codes).
+`
 
-## All commands
-
-| Command | Purpose and subcommands |
-| --- | ---`
-
-// page renders a row for each command directly below throng or throng admin, with its subcommands.
-// It omits throng itself, which is the first.
+// page renders a section for each command whose subcommands are grouped by task.
 func page(commands []command) string {
-	text, parent, separator := strings.ReplaceAll(head, "'", "`"), "", ""
-	for _, c := range commands[1:] {
-		usage := strings.NewReplacer(" [flags]", "", "|", `\|`).Replace(c.Usage)
-		if rest, below := strings.CutPrefix(usage, parent+" "); below && parent != "throng admin" {
-			text, separator = text+separator+"`"+rest+"`", ", "
-		} else {
-			text, parent, separator = text+" |\n| `"+usage+"` | "+c.Short, c.Path, ": "
+	var b strings.Builder
+	b.WriteString(strings.ReplaceAll(head, "'", "`"))
+	for _, parent := range commands {
+		if isGrouped(commands, parent) {
+			writeSection(&b, commands, parent)
 		}
 	}
-	return text + " |\n"
+	return b.String()
+}
+
+// writeSection writes a table for each heading in parent's help.
+func writeSection(b *strings.Builder, commands []command, parent command) {
+	fmt.Fprintf(b, "\n## %s\n", parent.Path)
+	heading := ""
+	for _, c := range children(commands, parent) {
+		if c.Heading != heading {
+			heading = c.Heading
+			fmt.Fprintf(b, "\n### %s\n\n", heading)
+			b.WriteString("| Command | Purpose and subcommands |\n| --- | --- |\n")
+		}
+		fmt.Fprintf(b, "| `%s` | %s%s |\n", usage(c), c.Short, subcommands(commands, c))
+	}
+}
+
+// subcommands returns the end of parent's row: its subcommands, or a link to its section.
+func subcommands(commands []command, parent command) string {
+	if isGrouped(commands, parent) {
+		return fmt.Sprintf(": [see below](#%s)", strings.ReplaceAll(parent.Path, " ", "-"))
+	}
+	var names []string
+	for _, c := range commands {
+		if strings.HasPrefix(c.Path, parent.Path+" ") {
+			names = append(names, "`"+strings.TrimPrefix(usage(c), parent.Path+" ")+"`")
+		}
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	return ": " + strings.Join(names, ", ")
+}
+
+// children returns the commands directly below parent.
+func children(commands []command, parent command) []command {
+	var found []command
+	for _, c := range commands {
+		name, below := strings.CutPrefix(c.Path, parent.Path+" ")
+		if below && !strings.Contains(name, " ") {
+			found = append(found, c)
+		}
+	}
+	return found
+}
+
+func isGrouped(commands []command, parent command) bool {
+	below := children(commands, parent)
+	return len(below) > 0 && below[0].Heading != ""
+}
+
+// usage returns a command's name and arguments, escaped for a table.
+func usage(c command) string {
+	return strings.NewReplacer(" [flags]", "", "|", `\|`).Replace(c.Usage)
 }

@@ -6,12 +6,15 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"net/url"
 	"reflect"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
@@ -25,24 +28,57 @@ import (
 	"github.com/thronggrid/throng/netio/operations"
 )
 
+// summaryBytesMax is the longest summary of a feature that is joined from its commands' summaries.
+const summaryBytesMax = 80
+
 // AddCommands adds a command for each derived route to the group that is named after its feature.
-// It creates the group if there is none.
-func AddCommands(admin *cobra.Command, routes []*route.Route) {
+// If admin has no such group, it gets one under the given heading.
+func AddCommands(admin *cobra.Command, heading string, routes []*route.Route) {
+	byFeature := map[string][]*cobra.Command{}
 	for _, r := range routes {
 		if r.Operation == nil {
 			continue
 		}
 		feature, verb, _ := strings.Cut(dashed(r.Name), ".")
-		cmd := newCommand(r, feature, verb)
-		named := func(c *cobra.Command) bool { return c.Name() == feature }
-		if !slices.ContainsFunc(admin.Commands(), named) {
-			short := "Call the " + feature + " operations"
-			admin.AddCommand(cli.Group(feature, short, short+"."))
-		}
-		group := admin.Commands()[slices.IndexFunc(admin.Commands(), named)]
-		group.Example = cmp.Or(group.Example, cmd.Example)
-		group.AddCommand(cmd)
+		byFeature[feature] = append(byFeature[feature], newCommand(r, feature, verb))
 	}
+	for _, feature := range slices.Sorted(maps.Keys(byFeature)) {
+		commands := byFeature[feature]
+		group := subcommand(admin, feature)
+		if group == nil {
+			short := summary(feature, commands)
+			group = cli.Group(feature, short, short+".")
+			cli.AddCommands(admin, heading, group)
+		}
+		group.Example = cmp.Or(group.Example, commands[0].Example)
+		group.AddCommand(commands...)
+	}
+}
+
+// subcommand returns the subcommand with the given name, or nil.
+func subcommand(parent *cobra.Command, name string) *cobra.Command {
+	for _, cmd := range parent.Commands() {
+		if cmd.Name() == name {
+			return cmd
+		}
+	}
+	return nil
+}
+
+// summary describes a feature with the summaries of its commands, which come from the comments on
+// its operations. If they are too long together, it names the commands instead.
+func summary(feature string, commands []*cobra.Command) string {
+	joined := commands[0].Short
+	names := commands[0].Name()
+	for _, cmd := range commands[1:] {
+		first, size := utf8.DecodeRuneInString(cmd.Short)
+		joined += "; " + string(unicode.ToLower(first)) + cmd.Short[size:]
+		names += ", " + cmd.Name()
+	}
+	if len(commands) > 1 && len(joined) > summaryBytesMax {
+		return fmt.Sprintf("Manage %s (%s)", feature, names)
+	}
+	return joined
 }
 
 func dashed(name string) string { return strings.ReplaceAll(name, "_", "-") }
@@ -54,12 +90,15 @@ func newCommand(r *route.Route, feature, verb string) *cobra.Command {
 	for i, m := range r.Operation.Request.Fields() {
 		what := strings.NewReplacer("string", "text", "object", "JSON", "array", "JSON").
 			Replace(m.Schema["type"].(string))
+		fallback := m.Name
 		if m.Name == "user" {
-			what, cmd.Example = "player", cmd.Example+" --user ann"
+			what = "player"
+			fallback = "user id, username or login identity"
+			cmd.Example += " --user ann"
 		} else if i == 0 && what == "text" || m.Name == "number" {
 			cmd.Example += " --" + dashed(m.Name) + " " + strings.ToUpper(m.Name)
 		}
-		comment := strings.ReplaceAll(cmp.Or(comments[m.Field], m.Name), "`", "")
+		comment := strings.ReplaceAll(cmp.Or(comments[m.Field], fallback), "`", "")
 		cmd.Flags().String(dashed(m.Name), "", comment+" (`"+what+"`)")
 	}
 	return adminclient.NewCommand(cmd,

@@ -22,12 +22,15 @@ import (
 	"github.com/thronggrid/throng/netio/admin/route"
 )
 
-// Commands returns the groups "report", "note" and "gift".
+// Commands returns the groups "report", "note", "gift" and "recovery".
 func Commands() []*cobra.Command {
 	return []*cobra.Command{
 		group("report", "Read and decide the reports about players", newResolve()),
 		group("note", "Keep notes on players", newNote()),
 		group("gift", "Send gifts to many players", newGift()),
+		cli.Group("recovery", "E-mail a password reset or verification code to a player",
+			"E-mail a player a code that resets the password or verifies the address. The\n"+
+				"nodes need a mail server: see --smtp-url in 'throng serve --help'."),
 	}
 }
 
