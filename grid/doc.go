@@ -14,7 +14,7 @@
 //
 // A feature is a subpackage that exports a Feature value, which declares its operations and state.
 // Package grid/internal/features lists all features, and grid/core/slot builds slots from that
-// list. CONTRIBUTING.md explains how to add one.
+// list. docs/internals/recipes/feature.md explains how to add one.
 //
 // To serve a request, an edge (such as a netio event loop) looks up the Op for its kind and calls
 // Op.Accept. That validates the request and converts it to the canonical body of a command (a

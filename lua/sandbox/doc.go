@@ -24,5 +24,5 @@
 // A State belongs to one goroutine at a time. After loading modules, State.Share makes their
 // variables available to any number of other states; see Shared. Store instructions pass a write
 // barrier, so calls that change nothing shared run in parallel. Go functions must call
-// State.BeforeWrite themselves; CONTRIBUTING.md lists the rules for them.
+// State.BeforeWrite themselves; docs/internals/recipes/script-function.md lists their rules.
 package sandbox

@@ -22,8 +22,9 @@ import (
 const help = `Manage players on a running server. You can connect to any node.
 
 Identify a player by user id, by username, or by a login identity: custom:ID,
-device:ID, email:ADDRESS or jwt:SUBJECT. If a username looks like an id, write
-name:NAME for the username or id:ID for the user id.`
+device:ID, email:ADDRESS or jwt:SUBJECT. For one of the game's own providers,
+put game- before its name in lower case, as in game-discord:ID. If a username
+looks like an id, write name:NAME for the username or id:ID for the user id.`
 
 // New returns the user command group.
 func New() *cobra.Command {
