@@ -50,14 +50,16 @@ func NewView(all Reports, meta []uint32, shards [][]uint32) *View {
 	return v
 }
 
-// score rates a set of nodes. The last two criteria avoid moving players: a node that cannot reach
-// the meta leader is about to close its sessions anyway.
+// score rates a set of nodes. The last three criteria avoid moving players: a node that cannot
+// reach the meta leader is about to close its sessions anyway, and a node that keeps stalling
+// breaks its own links.
 func (all Reports) score(set []uint32, shards [][]uint32) []int {
 	return []int{
 		count(shards, func(voters []uint32) bool { return all.canLead(set, voters) }),
 		len(set),
 		count(set, func(n uint32) bool { return all[n].Serving }),
 		count(set, func(n uint32) bool { return all[n].LeadsMeta }),
+		count(set, func(n uint32) bool { return !all[n].Stalling }),
 	}
 }
 

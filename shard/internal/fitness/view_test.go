@@ -31,6 +31,7 @@ func TestWhichEndOfALinkIsExcluded(t *testing.T) {
 		"the higher number":             {func(Reports) {}, []uint32{2}},
 		"not the meta leader":           {func(all Reports) { all[2].LeadsMeta = true }, []uint32{1}},
 		"one that has no players":       {func(all Reports) { all[1].Serving = false }, []uint32{1}},
+		"one that keeps stalling":       {func(all Reports) { all[1].Stalling = true }, []uint32{1}},
 		"one with a wrong clock":        {func(all Reports) { all[1].ClockWrong = true }, []uint32{1}},
 		"none, if one may have crashed": {func(all Reports) { all[1].Missing = nil }, nil},
 	} {
