@@ -33,6 +33,16 @@ func (w *world) keepStalling(stall time.Duration, nodes ...*node) (stop func()) 
 	return func() { over.Store(true) }
 }
 
+// restarted counts the nodes that no longer run their first process.
+func restarted(nodes []*node) (count int) {
+	for _, n := range nodes {
+		if _, life := n.running(); life > 1 {
+			count++
+		}
+	}
+	return count
+}
+
 // A stalling node leads shards, votes and caches accounts. After a while, none of that delays the others.
 func TestStallingNodesDelayNoLogout(t *testing.T) {
 	parallel(t)
@@ -64,12 +74,14 @@ func TestStallingNodesDelayNoLogout(t *testing.T) {
 					named := 0
 					for number, said := range survey.Nodes {
 						stalls := func(p cluster.Problem) bool { return p.Check == cluster.CheckStalling }
-						dead := survey.Topology.Is(number, meta.Dead) // it has restarted, and counts its stalls again
+						dead := survey.Topology.Is(number, meta.Dead)
 						if dead || !said.Answered || slices.ContainsFunc(said.Problems, stalls) {
 							named++
 						}
 					}
-					w.failIf(named != c.stalling, "the survey names %d nodes", named)
+					// After a restart, a node counts its stalls from zero.
+					least := c.stalling - restarted(nodes[:c.stalling])
+					w.failIf(named < least || named > c.stalling, "the survey names %d nodes", named)
 					time.Sleep(time.Duration(i) * 13 * time.Millisecond)
 				}
 				stop()
