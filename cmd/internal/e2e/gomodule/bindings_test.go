@@ -16,10 +16,24 @@ import (
 	"github.com/thronggrid/throng/durable/recordtest/postgres"
 )
 
+func hasNextGo() bool { return version.Compare(runtime.Version(), "go1.27.3") >= 0 }
+
+// runBinding runs a subtest for a version of nakama-common. Each version compiles much of the server again, so only
+// make test-next-go tests those before the newest.
+func runBinding(t *testing.T, common string, test func(*testing.T)) {
+	t.Run(common, func(t *testing.T) {
+		newest := gobuild.Bindings[len(gobuild.Bindings)-1]
+		if common != newest.Common && !hasNextGo() {
+			t.Skip("make test-next-go tests this version")
+		}
+		test(t)
+	})
+}
+
 // TestBindings builds a module for each later version of nakama-common, and plays it on three nodes.
 func TestBindings(t *testing.T) {
-	t.Run("v1.48.0", func(t *testing.T) { startBinding(t, "v1.48.0").logIn() })
-	t.Run("v1.49.0", func(t *testing.T) {
+	runBinding(t, "v1.48.0", func(t *testing.T) { startBinding(t, "v1.48.0").logIn() })
+	runBinding(t, "v1.49.0", func(t *testing.T) {
 		g := startBinding(t, "v1.49.0")
 		ada := g.logIn()
 		g.expect(0, ada, "POST rpc/buy", `""`, `200 .*true`)
@@ -35,15 +49,21 @@ func TestBindings(t *testing.T) {
 
 // TestBindingsInModuleTests runs a module's own test with the tag of each later version of nakama-common.
 func TestBindingsInModuleTests(t *testing.T) {
-	root := program.Root(t)
-	throng := "require github.com/thronggrid/throng v0.0.0\nreplace github.com/thronggrid/throng => " + root + "\n"
 	for _, binding := range gobuild.Bindings[1:] {
-		dir := write(t, append(moduleFor(t, binding.Common), "go.mod", goModFor(t, binding.Common)+throng,
-			"go.sum", read(t, root, "go.sum"), "main_test.go", read(t, "testdata/bindings/main_test.go"))...)
-		test := command(t, dir, "go", "test", "-mod=mod", "-vet=off", "-v", "-tags", "pebblegozstd,"+binding.Tag)
-		if out, err := test.CombinedOutput(); err != nil || !strings.Contains(string(out), "--- PASS") {
-			t.Errorf("%s: %v\n%s", binding.Tag, err, out)
-		}
+		runBinding(t, binding.Common, func(t *testing.T) { runModuleTest(t, binding) })
+	}
+}
+
+func runModuleTest(t *testing.T, binding gobuild.Binding) {
+	const throng = "github.com/thronggrid/throng"
+	root := program.Root(t)
+	mod := goModFor(t, binding.Common) + "require " + throng + " v0.0.0\nreplace " + throng + " => " + root + "\n"
+	dir := write(t, append(moduleFor(t, binding.Common), "go.mod", mod, "go.sum", read(t, root, "go.sum"),
+		"main_test.go", read(t, "testdata/bindings/main_test.go"))...)
+	test := command(t, dir, "go", "test", "-mod=mod", "-vet=off", "-v", "-tags", "pebblegozstd,"+binding.Tag)
+	out, err := test.CombinedOutput()
+	if err != nil || !strings.Contains(string(out), "--- PASS") {
+		t.Errorf("%v\n%s", err, out)
 	}
 }
 
@@ -52,7 +72,7 @@ func TestBindingsInModuleTests(t *testing.T) {
 func goModFor(t *testing.T, common string) string {
 	const path = "github.com/heroiclabs/nakama-common"
 	requirement := "require " + path + " " + common + "\n"
-	if version.Compare(runtime.Version(), "go1.27.3") >= 0 {
+	if hasNextGo() {
 		return "module game\ngo 1.27.3\n" + requirement
 	}
 	source, err := modcache.Dir(path, common)
