@@ -14,6 +14,8 @@ TARGETS  ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
 
 # Gives the rest of a recipe's line the build flags that all targets share.
 shared = source .ci/env &&
+# Runs a script of the documentation site.
+site = npm --prefix cmd/internal/gen/site run --silent
 
 help: ## Show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -92,7 +94,7 @@ mutants: ## Check that the tests catch every planted bug, also on real servers
 stress: ## Repeat the test RUN of package PKG under CPU load
 	@RUN='$(value RUN)' .ci/stress
 
-checks = $(addprefix check-,format sizes vet systems staticcheck rules modules generated scripts console sdks godot)
+checks = $(addprefix check-,format sizes vet systems staticcheck rules modules generated scripts console site sdks godot)
 .PHONY: check $(checks)
 check: $(checks) ## Run the linters and the house rules, and check that generated files are current
 
@@ -120,6 +122,9 @@ check-scripts:
 		cmd/internal/e2e/restore/testdata/incident
 check-console:
 	.ci/console
+check-site:
+	@.ci/test-needs site
+	$(site) check
 check-sdks:
 	$(shared) .ci/sdks
 check-godot:
@@ -137,6 +142,18 @@ screenshots: build ## Save every console page to netio/console/web/build/screens
 	@.ci/test-needs
 	CONSOLE_NODES=3 CONSOLE_SCREENSHOTS=1 npm --prefix netio/console/web test
 	cp netio/console/web/build/screenshots/readme-dark.png docs/operate/console.png
+
+.PHONY: docs serve-docs test-docs
+docs: ## Build the documentation site in bin/site/html; needs Node
+	@.ci/test-needs site
+	$(site) build
+
+serve-docs: docs ## Build the documentation site, and serve it on 127.0.0.1:4173
+	$(site) serve
+
+test-docs: docs ## Check the site's links, search and layout in Chromium, and save bin/site/screenshots
+	@.ci/test-needs site-browser
+	$(site) test
 
 # Later generators compile or read the output of those that are named first. Each runs once.
 generate: ## Regenerate the reference pages and generated Go files

@@ -52,6 +52,7 @@ jobs:
           name: ${{ inputs.stage }}
           path: |
             bin/ci/*.log
+            bin/site/test-results
             **/testdata/fuzz
             **/testdata/rapid
             /tmp/throng-sim-*
