@@ -18,7 +18,8 @@ import (
 )
 
 const staffHelp = `Manage the accounts with which staff log in to the web console. A change applies
-at once on all nodes. The manual lists what each role may do:
+at once on all nodes. For a forgotten password, use "update --reset-password".
+The manual lists what each role may do:
 https://github.com/thronggrid/throng/blob/main/docs/reference/roles.md`
 
 func newStaff() *cobra.Command {

@@ -8,13 +8,16 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
 	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/admin/game"
 )
 
-const deleteHelp = `Disconnect a player and delete all their data: account, profile, wallet,
-storage objects, leaderboard records and chat messages. Only the number and
-time of each message remain. With many millions of messages the command may
-time out, and the deletion then continues in the background.
+const deleteHelp = `Disconnect a player and delete their data: account, profile, wallet, storage
+objects, leaderboard records and chat messages. With many millions of messages
+the command may time out, and the deletion then continues in the background.
+
+Some data remains, such as audit entries, evidence in reports and backups:
+` + fault.Manual + `howto/deletion.md
 
 The command asks for confirmation; use --yes in scripts. A deleted player can
 only be restored from an export or a backup, and logging in with the same id
