@@ -242,7 +242,7 @@ func (s *endpoint) send(node uint32, only *link, p message, done ...peer.Done) e
 	}
 	breaks := n.breaks
 	if l.bulk {
-		breaks *= piecesLarge
+		breaks = max(breaks*piecesLarge, n.tears)
 	}
 	if n.rand.Float64() < breaks {
 		n.drop(l, peer.Down, peer.Down)

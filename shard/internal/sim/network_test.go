@@ -17,6 +17,10 @@ const lookEvery = 40 * time.Millisecond
 // A snapshot chunk's latency and failure probability are both multiplied by piecesLarge.
 const piecesLarge = 8
 
+// tearsInFaults is the lowest probability that a snapshot chunk breaks its connection while faults are injected.
+// Without it, a snapshot would be cut off only if it happened to be sent during a bad network.
+const tearsInFaults = 0.02
+
 // network simulates package mesh over TCP. A blocked message arrives late if the link is restored in time, and is
 // otherwise lost with the connection. Machines are identified by address.
 type network struct {
@@ -35,6 +39,7 @@ type network struct {
 	paused    map[string]bool
 	late      map[[2]string]time.Duration // extra delay by {sender, receiver}; sender "" matches all
 	breaks    float64                     // probability that a message breaks its connection
+	tears     float64                     // the lowest such probability for a snapshot chunk
 	slow      time.Duration
 }
 
@@ -192,12 +197,21 @@ func (n *network) setWeather(breaks float64, slow time.Duration) {
 	n.change(func() { n.breaks, n.slow = breaks, slow })
 }
 
+// tearSnapshots makes some snapshot transfers fail, until the network is healed.
+func (n *network) tearSnapshots() {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.tears = tearsInFaults
+}
+
 func (n *network) heal() {
 	n.change(func() {
 		clear(n.cut)
 		clear(n.paused)
 		clear(n.late)
-		n.breaks, n.slow = 0, 2*time.Millisecond
+		n.breaks = 0
+		n.tears = 0
+		n.slow = 2 * time.Millisecond
 	})
 }
 

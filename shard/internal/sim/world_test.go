@@ -197,6 +197,7 @@ func (w *world) live() {
 	}
 	w.createBoards()
 	w.injectFaults(*faultFor)
+	w.net.tearSnapshots()
 	var busy sync.WaitGroup
 	var s *numbers
 	for i := range clients {
