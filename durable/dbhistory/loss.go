@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/manual"
 )
 
 const (
@@ -90,7 +90,7 @@ func (k *Keeper) recordLoss(l Loss) {
 	after := k.state.lastLoss()
 	if before.Repaired() || before.From != after.From {
 		k.log.Error("the database has gone back in time, and has lost commits of this period: "+
-			"see "+fault.Manual+"operate/database-rollback.md",
+			"see "+manual.Page("operate/database-rollback.md"),
 			"from", utc(after.From), "until", utc(after.Until))
 	}
 }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/manual"
 )
 
 // publicRoles are everyone, and the roles with which PostgREST serves strangers, as on Supabase.
@@ -34,8 +34,8 @@ type Exposure struct{ Tables, Roles []string }
 
 func (e *Exposure) Error() string {
 	return fmt.Sprintf("public roles (%s) can use %d of Throng's tables, such as %s; revoke their "+
-		"privileges, as "+fault.Manual+"operate/database.md shows",
-		strings.Join(e.Roles, ", "), len(e.Tables), e.Tables[0])
+		"privileges, as %s shows",
+		strings.Join(e.Roles, ", "), len(e.Tables), e.Tables[0], manual.Page("operate/database.md"))
 }
 
 // CheckPrivate returns an *Exposure if a public role can use one of the current schema's tables.

@@ -10,7 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/thronggrid/throng/durable/pgserver"
-	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/manual"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -134,7 +134,7 @@ func (s *Store) checkEncoding(ctx context.Context, inUse bool) error {
 	case inUse:
 		s.options.Logger.Warn("the database does not use UTF8, so other programs see garbled "+
 			"text and some text may be rejected; "+
-			fault.Manual+"operate/database.md shows how to convert it",
+			manual.Page("operate/database.md")+" shows how to convert it",
 			"server_encoding", server, "client_encoding", client)
 		return nil
 	case slices.Contains(safe, server):

@@ -2,7 +2,7 @@ package fault
 
 import "strings"
 
-// Manual is the address of the manual. Messages link to it, because most users have no checkout.
+// Manual is the address of the manual on the main branch. Messages use package manual instead.
 const Manual = "https://github.com/thronggrid/throng/blob/main/docs/"
 
 // Linked returns e with the full address of the protocol's page, if a decoding error names it.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/manual"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/netio/admin/route"
 )
@@ -24,7 +25,7 @@ func callOperation(c *route.Call) (any, error) {
 	i := slices.IndexFunc(c.Ops, func(o grid.Op) bool { return o.Name == name })
 	if i < 0 {
 		return nil, fault.New(fault.Unimplemented,
-			"this node has no operation %.64q: "+fault.Manual+"protocol.md lists them", name)
+			"this node has no operation %.64q: %s lists them", name, manual.Page("protocol.md"))
 	}
 	if err := c.AllowRequest(&c.Ops[i], q); err != nil {
 		return nil, err

@@ -6,12 +6,13 @@ import (
 
 	"github.com/thronggrid/throng/grid/core/jsontext"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/manual"
 )
 
 // ErrNoRoute is the response to a path that the node does not serve.
 var ErrNoRoute = fault.Define(fault.NotFound, "admin.no_route",
 	"nothing is served under this path: there are /livez, /readyz, /metrics, /console/ and the "+
-		"routes in "+fault.Manual+"reference/roles.md")
+		"routes in "+manual.Main+"docs/reference/roles.md")
 
 // failure is the JSON body of an error response.
 type failure struct {
@@ -25,7 +26,7 @@ type failure struct {
 
 // fail sends err as a JSON error response, with the matching HTTP status.
 func fail(w http.ResponseWriter, err error) {
-	f := fault.Of(err).Linked()
+	f := manual.PinError(fault.Of(err))
 	failAs(w, statusOf(f.Code), &f)
 }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/manual"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
@@ -61,7 +62,7 @@ func (r Reason) String() string {
 // Text returns the reason's description.
 func (r Reason) Text() string {
 	if e, ok := r.entry(); ok {
-		return e.Text
+		return manual.Pin(e.Text)
 	}
 	return r.String()
 }

@@ -10,6 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
+
+	"github.com/thronggrid/throng/grid/manual"
 )
 
 // PrintHelp is the help function of all commands. It has Cobra's layout, but keeps the order of
@@ -28,7 +30,7 @@ func printHelp(cmd *cobra.Command, groups []FlagGroup) {
 		fmt.Fprintf(&b, "\nUse \"%s [command] --help\" for more information about a command.\n",
 			cmd.CommandPath())
 	}
-	fmt.Fprint(cmd.OutOrStdout(), b.String())
+	fmt.Fprint(cmd.OutOrStdout(), manual.Pin(b.String()))
 }
 
 func writeUsage(w io.Writer, cmd *cobra.Command) {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/event"
-	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/manual"
 )
 
 // Events configures the event stream, which is disabled unless File or URL is set.
@@ -66,7 +66,7 @@ func checkWebhook(text string) error {
 
 func checkEventType(pattern string) error {
 	if !slices.ContainsFunc(slot.Events(), func(t *event.Type) bool { return t.Matches(pattern) }) {
-		return errors.New("unknown event type: see " + fault.Manual + "howto/events.md")
+		return errors.New("unknown event type: see " + manual.Page("howto/events.md"))
 	}
 	return nil
 }

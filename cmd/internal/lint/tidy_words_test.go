@@ -121,17 +121,32 @@ func blank(pattern *regexp.Regexp, text string) string {
 
 var (
 	pagePath = regexp.MustCompile(`[ (\n](docs|bench)/[\w/-]+\.md|^.docs/\S+\.md `)
-	// Generators run in a checkout. Replicas may store the texts of the other two files, which the edge completes.
-	mayNamePages = regexp.MustCompile(`^(cmd/internal/gen/|docs/|grid/field.go|grid/fault/)`)
+	// Generators run in a checkout. The edge completes the texts of the other files, which replicas may store.
+	mayNamePages = regexp.MustCompile(`^(cmd/internal/gen/|docs/|grid/field.go|grid/fault/|netio/wire/reasons_gen.go)`)
 )
 
-// checkPagePaths rejects messages that name a page of the manual by its path.
+// namesPage reports whether n names a page by its path, or by an address that does not follow the release.
+func namesPage(n ast.Node) bool {
+	switch n := n.(type) {
+	case *ast.BasicLit:
+		hasPath := strings.Contains(n.Value, ".md") && pagePath.MatchString(n.Value)
+		return hasPath || strings.Contains(n.Value, "throng/blob/main/")
+	case *ast.SelectorExpr:
+		pkg, is := n.X.(*ast.Ident)
+		return is && pkg.Name == "fault" && n.Sel.Name == "Manual"
+	}
+	return false
+}
+
+// checkPagePaths rejects messages that do not link to the manual through package manual.
 func checkPagePaths(t *tree) (out []finding) {
 	for _, s := range t.goFiles() {
+		if s.isTest() || mayNamePages.MatchString(s.path) {
+			continue
+		}
 		ast.Inspect(s.ast, func(n ast.Node) bool {
-			if l, is := n.(*ast.BasicLit); is && strings.Contains(l.Value, ".md") && pagePath.MatchString(l.Value) &&
-				!s.isTest() && !mayNamePages.MatchString(s.path) {
-				out = append(out, finding{t.at(n), "most users have no checkout: link to the page with fault.Manual"})
+			if namesPage(n) {
+				out = append(out, finding{t.at(n), "link to the running release's page with manual.Page"})
 			}
 			return true
 		})

@@ -7,10 +7,10 @@ import (
 	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/directory"
-	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/gift"
 	"github.com/thronggrid/throng/grid/index"
 	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/grid/manual"
 	"github.com/thronggrid/throng/grid/matchmaker"
 	"github.com/thronggrid/throng/grid/party"
 	"github.com/thronggrid/throng/grid/presence"
@@ -36,7 +36,7 @@ func ceilingMetrics(r *metrics.Registry, all []ceiling) {
 	for r, c := range metrics.Each(r, all) {
 		r.With("ceiling", c.name).Gauge("throng_ceiling_used_ratio", "Used share of a fixed "+
 			"limit, where 1 is full; "+
-			fault.Manual+"operate/memory.md lists them. A per-slot limit "+
+			manual.Page("operate/memory.md")+" lists them. A per-slot limit "+
 			"reports the fullest slot on this node.", float64(c.used)/float64(c.limit))
 	}
 }

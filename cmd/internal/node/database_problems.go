@@ -9,14 +9,14 @@ import (
 
 	"github.com/thronggrid/throng/durable/dbhistory"
 	"github.com/thronggrid/throng/grid/core/metrics"
-	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/manual"
 	"github.com/thronggrid/throng/shard/cluster"
 )
 
 // lossShownFor is how long the status and the metrics show a repaired loss.
 const lossShownFor = 24 * time.Hour
 
-const rollbackRunbook = fault.Manual + "operate/database-rollback.md"
+func rollbackRunbook() string { return manual.Page("operate/database-rollback.md") }
 
 // databaseProblems returns this node's findings about the history of the database.
 func (n *Node) databaseProblems() (all []cluster.Problem) {
@@ -67,7 +67,7 @@ func serverProblem(obstacle dbhistory.Obstacle, chosen, others string) cluster.P
 			"cluster uses %s", others, chosen)
 		p.Remedy = "stop the second server, and keep its data if commits were lost"
 	}
-	p.Remedy += "; see " + rollbackRunbook
+	p.Remedy += "; see " + rollbackRunbook()
 	return p
 }
 
@@ -84,7 +84,7 @@ func lossProblem(l dbhistory.Loss) cluster.Problem {
 		Warning: l.Repaired(),
 		Text: fmt.Sprintf("found that the database went back in time, and lost commits from "+
 			"%s to %s", utc(l.From), utc(l.Until)),
-		Remedy: "follow " + rollbackRunbook,
+		Remedy: "follow " + rollbackRunbook(),
 	}
 	if !l.Repaired() {
 		p.Remedy = "wait while the nodes write their data again, then " + p.Remedy

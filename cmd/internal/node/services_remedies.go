@@ -13,6 +13,7 @@ import (
 
 	"github.com/thronggrid/throng/durable/pgserver"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/manual"
 	"github.com/thronggrid/throng/netio/mail"
 )
 
@@ -50,7 +51,7 @@ var (
 			"create the database, or correct its name in the URL"},
 		{`SQLSTATE 53300|no more connections`, "raise the server's limit on connections"},
 		{`; `, included},
-		{``, "see " + fault.Manual + "operate/database.md"},
+		{``, "see " + manual.Main + "docs/operate/database.md"},
 	}
 	backupRemedies = []remedy{
 		{`request signature|SignatureDoes|access key|S3 credentials`,
@@ -96,7 +97,8 @@ func explainService(err error, own []remedy) (cause, advice string) {
 	cause = fmt.Sprintf("%.500s",
 		strings.ReplaceAll(cause, context.DeadlineExceeded.Error(), noAnswer))
 	for _, r := range slices.Concat(commonRemedies, own) {
-		if advice = r.advice; regexp.MustCompile("(?i)" + r.pattern).MatchString(cause) {
+		advice = manual.Pin(r.advice)
+		if regexp.MustCompile("(?i)" + r.pattern).MatchString(cause) {
 			break
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/manual"
 	"github.com/thronggrid/throng/grid/nakama"
 )
 
@@ -97,8 +98,6 @@ func (u Use) Explain(l Language) error {
 // copyMark is the SQL comment by which a module says that a query is for an exported copy.
 const copyMark = "/* copy */"
 
-const seeExamples = "; see " + fault.Manual + "operate/migrate.md#replace-sql-on-nakamas-tables"
-
 var statementStart = regexp.MustCompile(`(?i)^[\s(]*(select|insert|update|delete|with)\s`)
 
 // CheckLiteral returns a warning if a string in a module is a statement on one of NakamaTables, or
@@ -107,6 +106,7 @@ func CheckLiteral(text string, l Language) string {
 	if !statementStart.MatchString(text) {
 		return ""
 	}
+	seeExamples := "; see " + manual.Page("operate/migrate.md#replace-sql-on-nakamas-tables")
 	switch use := FindUse(text); {
 	case use.writes():
 		return fault.Of(use.Explain(l)).Message + seeExamples

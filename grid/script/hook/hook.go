@@ -11,7 +11,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
-	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/manual"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
@@ -112,7 +112,7 @@ func checkName(name string, ops []grid.Op, ways map[grid.Kind][]view) error {
 	i := slices.IndexFunc(ops, func(op grid.Op) bool { return strings.EqualFold(op.Name, name) })
 	if i < 0 {
 		return fmt.Errorf("cannot register a hook for %s: there is no such request; "+
-			fault.Manual+"howto/hooks.md lists the names", name)
+			"%s lists the names", name, manual.Page("howto/hooks.md"))
 	}
 	all := ways[ops[i].Kind]
 	switch {

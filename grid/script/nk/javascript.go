@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/manual"
 	"github.com/thronggrid/throng/grid/nakama"
 )
 
@@ -70,7 +70,7 @@ func JavaScriptWhyMissing(name string) string {
 		return ""
 	}
 	return "nk." + name + " does not exist: " +
-		cmp.Or(why, fault.Manual+"reference/functions.md lists the functions")
+		cmp.Or(why, manual.Page("reference/functions.md")+" lists the functions")
 }
 
 // SnakeCase converts a camelCase name to its spelling in Lua.

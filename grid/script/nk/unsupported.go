@@ -3,7 +3,7 @@ package nk
 import (
 	"cmp"
 
-	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/manual"
 )
 
 // Unsupported reports whether a name belongs to a feature that Nakama has and Throng does not.
@@ -12,7 +12,7 @@ func Unsupported(name string) bool { return WhyUnsupported(name) != "" }
 // WhyMissing is the message for a call to a function that does not exist or is unsupported.
 func WhyMissing(name string) string {
 	return "nakama." + name + " does not exist: " +
-		cmp.Or(WhyUnsupported(name), fault.Manual+"reference/functions.md lists the functions")
+		cmp.Or(WhyUnsupported(name), manual.Page("reference/functions.md")+" lists the functions")
 }
 
 // WhyUnsupported returns the reason for an Unsupported name, and "" for any other.

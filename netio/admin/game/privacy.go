@@ -20,7 +20,7 @@ var (
 		Pattern: "GET /admin/players/export", Doc: "Export all of a player's data",
 		Scope: route.PlayersExport, Export: true, Slow: true}, exportPlayer)
 	DeletePlayer = route.New(route.Spec{Name: "player.delete",
-		Pattern: "POST /admin/players/delete", Doc: "Delete a player and all their data",
+		Pattern: "POST /admin/players/delete", Doc: "Delete a player and their data",
 		Scope: route.PlayersDelete, Changes: true, Slow: true}, deletePlayer)
 	ImportPlayer = route.New(route.Spec{Name: "player.import",
 		Pattern: "POST /admin/players/import", Doc: "Restore a player from an export",

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/manual"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
@@ -58,12 +58,12 @@ func (k *Conn) badFrame(err error) string {
 	}
 	if k.State == Fresh {
 		return fmt.Sprintf("a hello of %d bytes, which has %d to %d: does this speak the "+
-			"protocol of Throng? See "+
-			fault.Manual+"protocol.md", e.Bytes, wire.FrameBytesMin, e.Max)
+			"protocol of Throng? See %s",
+			e.Bytes, wire.FrameBytesMin, e.Max, manual.Page("protocol.md"))
 	}
 	k.loop.server.logRefusal("frame_bytes_max", err.Error())
-	return fmt.Sprintf("a frame of %d bytes, and frame_bytes_max allows %d to %d: see "+
-		fault.Manual+"protocol.md", e.Bytes, wire.FrameBytesMin, e.Max)
+	return fmt.Sprintf("a frame of %d bytes, and frame_bytes_max allows %d to %d: see %s",
+		e.Bytes, wire.FrameBytesMin, e.Max, manual.Page("protocol.md"))
 }
 
 // logRefusal reports that the limit with the given configuration key was exceeded.

@@ -4,6 +4,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/telemetry"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/manual"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/netio/internal/conns"
 	"github.com/thronggrid/throng/netio/wire"
@@ -113,6 +114,6 @@ func (l *Loop) control(k *Conn, q *telemetry.Request, body []byte) {
 			"hello was already sent: open another connection to change user"))
 	default:
 		l.Fail(&k.Client, q, fault.New(fault.Unimplemented,
-			"kind %#04x is not a request: see "+fault.Manual+"protocol.md", uint16(q.Kind)))
+			"kind %#04x is not a request: see %s", uint16(q.Kind), manual.Page("protocol.md")))
 	}
 }

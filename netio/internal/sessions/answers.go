@@ -4,6 +4,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/telemetry"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/manual"
 	"github.com/thronggrid/throng/grid/presence/follow"
 	"github.com/thronggrid/throng/netio/wire"
 )
@@ -64,7 +65,7 @@ func (l *Loop) Sender(q *telemetry.Request) telemetry.Sender {
 
 // Fail answers a request with an error.
 func (l *Loop) Fail(k *Client, q *telemetry.Request, err error) {
-	f := fault.Of(l.server.options.Calls.NoteError(err)).Linked()
+	f := manual.PinError(fault.Of(l.server.options.Calls.NoteError(err)))
 	// Errors thrown by scripts are logged elsewhere, with the script's name.
 	if f.Code == fault.Internal && !f.Thrown {
 		l.server.options.Logger.Error("a request failed inside the server",

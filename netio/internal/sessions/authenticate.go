@@ -6,6 +6,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/manual"
 	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/netio/credential"
 	"github.com/thronggrid/throng/netio/wire"
@@ -99,7 +100,7 @@ func (s *Server) identify(h *wire.Hello) (id identity, err error) {
 			token: token{login.Vars, login.Expires}}, err
 	default:
 		return id, fault.New(fault.Unauthenticated,
-			"there is no provider %q: see "+fault.Manual+"protocol.md", h.Provider)
+			"there is no provider %q: see %s", h.Provider, manual.Page("protocol.md"))
 	}
 	return id, nil
 }

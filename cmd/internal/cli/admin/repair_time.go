@@ -11,7 +11,7 @@ import (
 
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
-	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/manual"
 	"github.com/thronggrid/throng/netio/admin"
 )
 
@@ -24,7 +24,7 @@ again at the true time, so check for rewards that were already paid. Players who
 have connected since the jump reconnect.
 
 The manual lists what this command cannot undo:
-https://github.com/thronggrid/throng/blob/main/docs/operate/clocks.md`
+` + manual.Main + `docs/operate/clocks.md`
 
 // restartWait is how long repair-time waits for a node that restarts.
 const restartWait = 10 * time.Minute
@@ -75,9 +75,8 @@ func printTimeRepair(w io.Writer, r *admin.TimeRepair, dryRun bool) error {
 	}
 	ahead := time.Duration(r.Ahead) * time.Second
 	text := fmt.Sprintf("set the stored time back by %v, and reopened %d boards or tournaments\n"+
-		"next, check the rewards and replace the token keys: see "+
-		fault.Manual+"operate/clocks.md",
-		ahead, len(r.Boards)+len(r.Tournaments))
+		"next, check the rewards and replace the token keys: see %s",
+		ahead, len(r.Boards)+len(r.Tournaments), manual.Page("operate/clocks.md"))
 	if ahead == 0 {
 		text = "the stored time is not ahead of the clock"
 	} else if dryRun {

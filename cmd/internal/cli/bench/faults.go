@@ -14,6 +14,7 @@ import (
 	"github.com/thronggrid/throng/bench/faults/resume"
 	"github.com/thronggrid/throng/bench/faults/rolling"
 	"github.com/thronggrid/throng/bench/load"
+	"github.com/thronggrid/throng/grid/manual"
 )
 
 // quorumNodes is the smallest cluster that survives the loss of a node.
@@ -46,7 +47,7 @@ The disk is a 512 MiB ext4 image on a loop device, which needs root and mkfs.ext
 Each cycle takes about eight seconds.
 
 To recover from a full disk in production, see
-https://github.com/thronggrid/throng/blob/main/docs/operate/emergencies.md`
+` + manual.Main + `docs/operate/emergencies.md`
 
 func newDiskfull() *cobra.Command {
 	o := crash.Defaults()

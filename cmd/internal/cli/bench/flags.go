@@ -19,6 +19,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/serverflags"
 	"github.com/thronggrid/throng/cmd/internal/config"
+	"github.com/thronggrid/throng/grid/manual"
 )
 
 // unlimited is the maximum of an integer flag that has no upper limit.
@@ -90,16 +91,21 @@ func (c *command) seedFlag(p *uint64) {
 func (c *command) onlyFlag(p *[]string, targets []string) {
 	c.Flags().StringSliceVar(p, "only", nil,
 		"comma-separated `targets` to measure, out of "+strings.Join(targets, ", ")+
-			" (see https://github.com/thronggrid/throng/blob/main/bench/README.md)")
+			" (see "+manual.Main+"bench/README.md)")
 	c.check(func() error { return oneOf("only", targets, *p...) })
 }
 
 // baselineFlag adds --baseline, and checks the program before the benchmark starts.
 func (c *command) baselineFlag(p *string, what string) {
-	c.Flags().StringVar(p, "baseline", "", "an earlier throng `binary` to compare "+what)
+	c.programFlag(p, "baseline", "an earlier throng `binary` to compare "+what)
+}
+
+// programFlag adds a flag for an optional program, and checks that the program exists.
+func (c *command) programFlag(p *string, name, usage string) {
+	c.Flags().StringVar(p, name, "", usage)
 	c.check(func() error {
 		if _, err := exec.LookPath(*p); err != nil && *p != "" {
-			return fmt.Errorf("--baseline: %w", err)
+			return fmt.Errorf("--%s: %w", name, err)
 		}
 		return nil
 	})

@@ -12,6 +12,7 @@ import (
 	"github.com/thronggrid/throng/bench/perf/nakama"
 	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/cmd/internal/cli"
+	"github.com/thronggrid/throng/grid/manual"
 )
 
 const nakamaHelp = `Compare Throng with Nakama on sixteen workloads, using the same client and the
@@ -30,7 +31,7 @@ it yourself, use this machine, the benchmark's modules and a new database:
     --socket.address 127.0.0.1 --console.address 127.0.0.1 --logger.level warn
 
 For the method and the report, see
-https://github.com/thronggrid/throng/blob/main/bench/README.md`
+` + manual.Main + `bench/README.md`
 
 func newNakama() *cobra.Command {
 	o := nakama.Defaults()

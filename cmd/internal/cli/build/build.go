@@ -13,6 +13,7 @@ import (
 
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/gobuild"
+	"github.com/thronggrid/throng/grid/manual"
 )
 
 const help = `Compile a game's Go module and Throng into one static binary, which has all of
@@ -26,7 +27,7 @@ Go, and the first build takes a few minutes.
 Throng's source is the version that the game's go.mod requires, if any.
 Otherwise it is the checkout that this program came from, or a download of this
 program's version. The guide has more:
-https://github.com/thronggrid/throng/blob/main/docs/howto/go.md`
+` + manual.Main + `docs/howto/go.md`
 
 // New returns the build command.
 func New() *cobra.Command {

@@ -21,6 +21,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
 	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/cmd/internal/network"
+	"github.com/thronggrid/throng/grid/manual"
 )
 
 const clusterHelp = `Run a cluster on this machine, for development and experiments.
@@ -44,7 +45,7 @@ file, but this command chooses their addresses, data directories and keys.
 
 Do not use this in production, because all nodes share one machine.
 To set up a production cluster, see
-https://github.com/thronggrid/throng/blob/main/docs/operate/production.md`
+` + manual.Main + `docs/operate/production.md`
 
 const clusterExample = `  throng cluster
   throng cluster --config throng.yaml

@@ -16,7 +16,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
 	"github.com/thronggrid/throng/cmd/internal/importer"
-	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/manual"
 )
 
 // targetVariable is the environment variable that can replace --to. It differs from
@@ -65,7 +65,7 @@ func ExportCommand() *cobra.Command {
 
 	group := cli.Group("export", "Copy a game to Nakama's database",
 		"Copy a game to Nakama's database, to go back or to run SQL reports.\n\n"+
-			"See "+fault.Manual+"operate/export.md")
+			"See "+manual.Page("operate/export.md"))
 	group.Example = "  throng export nakama --to postgres@localhost:5432/copy"
 	group.AddCommand(cmd)
 	return group

@@ -18,7 +18,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
 	"github.com/thronggrid/throng/cmd/internal/cli/importer/configcmd"
 	"github.com/thronggrid/throng/cmd/internal/importer"
-	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/manual"
 )
 
 // addressVariable is the environment variable that can replace --from.
@@ -32,7 +32,7 @@ func Command() *cobra.Command {
 	cmd := cli.Group("import", "Move a game from Nakama",
 		"Move a game's data and configuration from Nakama.\n\n"+
 			"This guide goes from the first dry run to the switch:\n"+
-			fault.Manual+"operate/migrate.md")
+			manual.Page("operate/migrate.md"))
 	cmd.Example = "  throng import nakama --from postgres@localhost:5432/nakama --dry-run"
 	cmd.AddCommand(newNakama(), newResets(), newFinish(), configcmd.New())
 	return cmd

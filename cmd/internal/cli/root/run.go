@@ -16,6 +16,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/logging"
 	"github.com/thronggrid/throng/golang"
 	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/manual"
 )
 
 // Run executes a command line and returns the exit code. If version is empty, it is taken from the
@@ -26,7 +27,9 @@ func Run(version string, args []string, stdout, stderr io.Writer) int {
 
 // RunWith is Run for a program that has a game's Go module.
 func RunWith(init golang.InitModule, version string, args []string, stdout, stderr io.Writer) int {
-	root := newRoot(readVersion(version), init)
+	build := readVersion(version)
+	manual.SetVersion(build.Version)
+	root := newRoot(build, init)
 	root.SetArgs(args)
 	root.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error {
 		return cli.CheckFlags(cmd, args)

@@ -22,6 +22,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/logging"
 	"github.com/thronggrid/throng/cmd/internal/node"
 	"github.com/thronggrid/throng/golang"
+	"github.com/thronggrid/throng/grid/manual"
 	"github.com/thronggrid/throng/netio"
 	"github.com/thronggrid/throng/shard/cluster"
 )
@@ -68,7 +69,7 @@ or with a token. To accept JWTs from your own account service, set
 Key and certificate files are reloaded when they change, and on SIGHUP. A key
 file may hold two keys: the first is used and both are accepted.
 To rotate them without rejecting a request, see
-https://github.com/thronggrid/throng/blob/main/docs/operate/secrets.md
+` + manual.Main + `docs/operate/secrets.md
 
 Logs: Logs go to stderr. Once a minute the node logs the number of dropped
 pushes, slow or rejected clients and rate-limited requests, if there were any.

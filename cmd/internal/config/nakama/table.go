@@ -3,7 +3,7 @@ package nakama
 import (
 	"slices"
 
-	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/manual"
 )
 
 // Keys returns all keys of Nakama 3.40.
@@ -25,7 +25,7 @@ func nodeKeys() []Key {
 		{Names: "database.conn_max_lifetime_ms database.max_open_conns database.max_idle_conns " +
 			"database.dns_scan_interval_sec",
 			Dropped: "queries are batched over a few connections (" +
-				fault.Manual + "operate/database.md)"},
+				manual.Page("operate/database.md") + ")"},
 		{Names: "logger.level", To: "log_level"},
 		{Names: "logger.format", To: "log_format"},
 		{Names: "logger.file", Review: true,
@@ -35,11 +35,11 @@ func nodeKeys() []Key {
 			Dropped: "logs go to standard error, for your service manager to store and rotate"},
 		{Names: "metrics.prometheus_port", To: "http_addr", Review: true,
 			Dropped: "scrape /metrics at http_addr instead (" +
-				fault.Manual + "operate/monitoring.md)"},
+				manual.Page("operate/monitoring.md") + ")"},
 		{Names: "metrics.reporting_freq_sec metrics.namespace metrics.prefix " +
 			"metrics.custom_prefix metrics.custom_scope_limit",
 			Dropped: "metrics are current, and have fixed names (" +
-				fault.Manual + "reference/metrics.md)"},
+				manual.Page("reference/metrics.md") + ")"},
 	}
 }
 
@@ -102,7 +102,7 @@ func gameKeys() []Key {
 			"match.join_attempt_queue_size match.deferred_queue_size " +
 			"leaderboard.callback_queue_size leaderboard.callback_queue_workers",
 			Dropped: "these queues and workers have fixed limits (" +
-				fault.Manual + "reference/limits.md)"},
+				manual.Page("reference/limits.md") + ")"},
 		{Names: "match.join_marker_deadline_ms",
 			Dropped: "a match's join handler is called only for players who have completed the " +
 				"join, so none has to be removed after a deadline"},

@@ -82,8 +82,7 @@ func TestDocsPaths(t *testing.T) {
 				return nil
 			}
 			text, err := os.ReadFile(filepath.Join(root, name))
-			text = bytes.ReplaceAll(bytes.ReplaceAll(text, []byte(`Manual + "`), []byte(`Manual+"`)),
-				[]byte(`Manual+"`), []byte("docs/"))
+			text = bytes.ReplaceAll(text, []byte(`manual.Page("`), []byte("docs/"))
 			if bytes.Contains(text, []byte("docs/")) {
 				for _, to := range path.FindAllString(string(text), -1) {
 					named[to] = name

@@ -1951,7 +1951,7 @@ export const api = {
   playerMute: json<MuteRequest, Record<string, never>>("POST", "/admin/players/mute", "players.write", false),
   /** Export all of a player's data. */
   playerExport: download<PlayerRequest>("GET", "/admin/players/export", "players.export", true),
-  /** Delete a player and all their data. */
+  /** Delete a player and their data. */
   playerDelete: json<PlayerRequest, Record<string, never>>("POST", "/admin/players/delete", "players.delete", false),
   /** Restore a player from an export. */
   playerImport: json<ImportPlayerRequest, ImportedPlayer>("POST", "/admin/players/import", "players.link", false),

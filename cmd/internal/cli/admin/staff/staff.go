@@ -13,6 +13,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
+	"github.com/thronggrid/throng/grid/manual"
 	"github.com/thronggrid/throng/netio/admin/access"
 	"github.com/thronggrid/throng/netio/admin/route"
 )
@@ -20,7 +21,7 @@ import (
 const staffHelp = `Manage the accounts with which staff log in to the web console. A change applies
 at once on all nodes. For a forgotten password, use "update --reset-password".
 The manual lists what each role may do:
-https://github.com/thronggrid/throng/blob/main/docs/reference/roles.md`
+` + manual.Main + `docs/reference/roles.md`
 
 func newStaff() *cobra.Command {
 	group := cli.Group("staff", "Manage staff accounts", staffHelp)

@@ -8,7 +8,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
 	"github.com/thronggrid/throng/grid/account"
-	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/manual"
 	"github.com/thronggrid/throng/netio/admin/game"
 )
 
@@ -17,7 +17,7 @@ objects, leaderboard records and chat messages. With many millions of messages
 the command may time out, and the deletion then continues in the background.
 
 Some data remains, such as audit entries, evidence in reports and backups:
-` + fault.Manual + `howto/deletion.md
+` + manual.Main + `docs/howto/deletion.md
 
 The command asks for confirmation; use --yes in scripts. A deleted player can
 only be restored from an export or a backup, and logging in with the same id
@@ -28,7 +28,7 @@ func newDelete() *cobra.Command {
 	o := command{leftovers: true}
 	sure := false
 	cmd := &cobra.Command{
-		Use: "delete", Short: "Delete a player and all their data",
+		Use: "delete", Short: "Delete a player and their data",
 		Long:    deleteHelp,
 		Example: "  throng admin user delete ann\n  throng admin user delete custom:test-1 --yes",
 	}
