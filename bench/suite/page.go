@@ -11,16 +11,18 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/bench/report"
+	"github.com/thronggrid/throng/grid/manual"
 )
 
 //go:embed page.html
 var pageText string
 
 type page struct {
-	Began time.Time
-	Only  string // the value of --only
-	All   *report.Report
-	Parts []part
+	Began   time.Time
+	Flags   string // the flags that selected the benchmarks
+	All     *report.Report
+	Parts   []part // the benchmarks that have ended
+	Planned int
 }
 
 // A target's plot has a logarithmic axis from limit/plotFactor to limit*plotFactor.
@@ -43,7 +45,7 @@ func place(t report.Target, value float64) float64 {
 // writePage writes a self-contained index.html and each benchmark's JSON report.
 func writePage(dir string, p page) error {
 	t := template.Must(template.New("").Funcs(template.FuncMap{"number": report.Number,
-		"place": place, "peers": peerValues}).Parse(pageText))
+		"place": place, "peers": peerValues, "method": methodLink}).Parse(pageText))
 	var b bytes.Buffer
 	err := t.Execute(&b, p)
 	if err == nil {
@@ -60,6 +62,8 @@ func writePage(dir string, p page) error {
 	}
 	return nil
 }
+
+func methodLink() string { return manual.Pin(manual.Main + "bench/README.md") }
 
 // peerValues returns the named metric for each program that Throng is compared with, or "" for a
 // program without that metric.

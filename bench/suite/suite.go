@@ -11,6 +11,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -28,6 +29,8 @@ type Options struct {
 	Valkey   string   // the valkey-server program
 	Baseline string   // optional throng binary of another release, to compare every row with
 	Report   string   // optional directory for the HTML page
+	Full     bool     // also run the longer benchmarks whose results the manual has
+	Nakama   string   // the Nakama executable that Full compares with
 }
 
 type part struct {
@@ -50,6 +53,27 @@ func parts() []part {
 		of("failover", "failover", "T13"),
 		of("rolling", "rolling", "T14"),
 		of("idle", "idle --nodes 3 --shards 64", "T15"),
+	}
+}
+
+// longParts returns the benchmarks that Full adds.
+func (o *Options) longParts() []part {
+	of := func(name, args string, paths ...string) part {
+		return part{Name: name, Args: append(strings.Fields(args), paths...)}
+	}
+	versus := of("nakama", "peer nakama --rounds 3 --nakama", o.Nakama)
+	if o.Report != "" { // for its plot
+		versus.Args = append(versus.Args, "--report", filepath.Join(o.Report, versus.Name))
+	}
+	return []part{
+		versus,
+		of("playing", "scale --population playing --nakama", o.Nakama),
+		of("network", "peer nakama --database-delay 2ms --nodes 3 --node-delay 1ms --nakama", o.Nakama),
+		of("million", "scale --sessions 1000000 --in-memory"),
+		of("quiet", "scale --sessions 12000 --nodes 3 --seconds 20 --kill"),
+		of("aged", "aged"),
+		of("reshard", "reshard"),
+		of("script", "script"),
 	}
 }
 
@@ -88,6 +112,15 @@ func (o *Options) chosen(dir string) (all []part) {
 			all = append(all, p)
 		}
 	}
+	if !o.Full {
+		return all
+	}
+	for _, p := range o.longParts() {
+		if dir != "" {
+			p.Args = append(p.Args, "--dir", dir)
+		}
+		all = append(all, p)
+	}
 	return all
 }
 
@@ -98,32 +131,56 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) error {
 			return fmt.Errorf("--report: %w", err)
 		}
 	}
-	all, began := o.chosen(r.Config.Dir), time.Now()
+	all := o.chosen(r.Config.Dir)
+	began := time.Now()
 	for i := range all {
 		p := &all[i]
 		r.Logf("%d of %d: %s", i+1, len(all), p.Command())
-		if err := p.run(ctx, r.Config.Program, r.Config.Progress); err != nil {
-			p.Report = *report.New(p.Name)
-			p.Report.Check("it ran", false, "%v", err)
-		}
-		if p.baseline != nil && ctx.Err() == nil {
-			r.Logf("%d of %d: the same with the baseline", i+1, len(all))
-			err := p.baseline.run(ctx, o.Baseline, r.Config.Progress)
-			if compare(p.Name, &p.Report, &p.baseline.Report); err != nil {
-				p.Report.Check("the baseline ran", false, "%v", err)
-			} else if !p.baseline.Report.OK {
-				p.Report.Note("the baseline failed a check in %s", p.Name)
-			}
-		}
+		o.measure(ctx, r, p)
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
 		r.Add(p.Name, &p.Report)
+		if o.Report == "" {
+			continue
+		}
+		// Write the page after each benchmark, so that an interrupted run keeps its results.
+		done := page{Began: began.UTC(), Flags: o.flags(), All: r.Report, Parts: all[:i+1], Planned: len(all)}
+		if err := writePage(o.Report, done); err != nil {
+			return err
+		}
 	}
-	if o.Report == "" {
-		return nil
+	return nil
+}
+
+// measure runs one benchmark, and compares it with the baseline if there is one.
+func (o *Options) measure(ctx context.Context, r *runner.Runner, p *part) {
+	if err := p.run(ctx, r.Config.Program, r.Config.Progress); err != nil {
+		p.Report = *report.New(p.Name)
+		p.Report.Check("it ran", false, "%v", err)
 	}
-	return writePage(o.Report, page{began.UTC(), strings.Join(o.Only, ","), r.Report, all})
+	if p.baseline == nil || ctx.Err() != nil {
+		return
+	}
+	r.Logf("the same with the baseline")
+	err := p.baseline.run(ctx, o.Baseline, r.Config.Progress)
+	compare(p.Name, &p.Report, &p.baseline.Report)
+	if err != nil {
+		p.Report.Check("the baseline ran", false, "%v", err)
+	} else if !p.baseline.Report.OK {
+		p.Report.Note("the baseline failed a check in %s", p.Name)
+	}
+}
+
+// flags returns the flags that select the same benchmarks again.
+func (o *Options) flags() string {
+	switch {
+	case o.Full:
+		return "--full --nakama PATH"
+	case len(o.Only) > 0:
+		return "--only " + strings.Join(o.Only, ",")
+	}
+	return ""
 }
 
 // Command returns the command line that runs only this benchmark.

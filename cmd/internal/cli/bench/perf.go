@@ -45,17 +45,27 @@ With --baseline, each benchmark also runs with that binary. The report then comp
 every row, and names the rows that are more than a tenth worse.
 
 Needs redis-server and an otherwise idle machine. The report notes if valkey-server
-or --baseline is missing. Takes about twenty minutes, or forty with --baseline.`
+or --baseline is missing. Takes about twenty minutes, or forty with --baseline.
+
+--full measures all the results in the manual. It adds the comparisons with Nakama,
+playing and quiet players, an aged game, a reshard and scripts. It needs Linux,
+PostgreSQL, --nakama and 12 GiB of memory, and takes over an hour.`
 
 func newAll() *cobra.Command {
 	var o suite.Options
 	c := newCommand("all", o.Run, "Run the core benchmarks and write a combined report", allHelp,
-		"--report ./report", "--only T3,T12 -o json")
+		"--report ./report", "--only T3,T12 -o json", "--full --nakama ./nakama --report ./report")
 	c.Flags().StringVar(&o.Report, "report", "", "`directory` for index.html and the JSON reports")
 	c.Flags().StringVar(&o.Redis, "redis", "", "the redis-server `program`")
 	c.Flags().StringVar(&o.Valkey, "valkey", "", "the valkey-server `program`")
 	c.baselineFlag(&o.Baseline, "every row with")
 	c.onlyFlag(&o.Only, suite.Targets())
+	c.Flags().BoolVar(&o.Full, "full", false, "measure all the results in the manual")
+	c.programFlag(&o.Nakama, "nakama", "with --full, the Nakama `executable` to compare with")
+	c.reject("--full and --nakama need each other",
+		func() bool { return o.Full != (o.Nakama != "") })
+	c.reject("--full cannot be combined with --only or --baseline",
+		func() bool { return o.Full && (len(o.Only) > 0 || o.Baseline != "") })
 	return c.Command
 }
 
