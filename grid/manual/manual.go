@@ -53,7 +53,7 @@ func Pin(text string) string {
 	return strings.ReplaceAll(text, Main, *address)
 }
 
-// PinError returns a copy of the error for a client. The message of a game's own error is unchanged.
+// PinError returns a copy of the error for a client. It does not change a game's own error.
 func PinError(e *fault.Error) fault.Error {
 	linked := e.Linked()
 	if !e.Thrown {

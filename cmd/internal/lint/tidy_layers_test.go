@@ -143,10 +143,13 @@ var stateful = []string{
 	"github.com/hashicorp/go-hclog", "go.uber.org/zap",
 }
 
+// versionHolder keeps the program's version. Only main can know it, and all nodes of a process share it.
+const versionHolder = "grid/manual/manual.go"
+
 func checkPackageState(t *tree) []finding {
 	var out []finding
 	for _, s := range t.goFiles() {
-		if s.isTest() {
+		if s.isTest() || s.path == versionHolder {
 			continue
 		}
 		names := imported(s)

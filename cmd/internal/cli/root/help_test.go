@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/thronggrid/throng/cmd/internal/config"
+	"github.com/thronggrid/throng/grid/manual"
 )
 
 // The longest lists that may have no groups.
@@ -190,5 +191,20 @@ func TestOlderLuaCommandsAreHidden(t *testing.T) {
 	Run("test", []string{"reload"}, io.Discard, &stderr)
 	if !strings.Contains(stderr.String(), "did you mean 'throng script reload'?") {
 		t.Errorf("the suggestion is %q", &stderr)
+	}
+}
+
+func TestHelpLinksToTheRunningRelease(t *testing.T) {
+	manual.SetVersion("v1.2.3")
+	t.Cleanup(func() { manual.SetVersion("") })
+	links := 0
+	eachHelp(t, func(cmd *cobra.Command, help string) {
+		links += strings.Count(help, "/blob/v1.2.3/")
+		if strings.Contains(help, manual.Main) {
+			t.Errorf("the help of %s links to the main branch", cmd.CommandPath())
+		}
+	})
+	if links == 0 {
+		t.Error("no help links to the release")
 	}
 }
