@@ -68,7 +68,8 @@ func (o *Options) longParts() []part {
 	return []part{
 		versus,
 		of("playing", "scale --population playing --nakama", o.Nakama),
-		of("network", "peer nakama --database-delay 2ms --nodes 3 --node-delay 1ms --nakama", o.Nakama),
+		of("network", "peer nakama --database-delay 2ms --nodes 3 --node-delay 1ms --nakama",
+			o.Nakama),
 		of("million", "scale --sessions 1000000 --in-memory"),
 		of("quiet", "scale --sessions 12000 --nodes 3 --seconds 20 --kill"),
 		of("aged", "aged"),
@@ -145,7 +146,8 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) error {
 			continue
 		}
 		// Write the page after each benchmark, so that an interrupted run keeps its results.
-		done := page{Began: began.UTC(), Flags: o.flags(), All: r.Report, Parts: all[:i+1], Planned: len(all)}
+		done := page{Began: began.UTC(), Flags: o.flags(), All: r.Report,
+			Parts: all[:i+1], Planned: len(all)}
 		if err := writePage(o.Report, done); err != nil {
 			return err
 		}

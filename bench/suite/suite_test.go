@@ -3,7 +3,9 @@
 package suite
 
 import (
+	"context"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -62,6 +64,48 @@ func TestRun(t *testing.T) {
 	}
 	if _, err := os.Stat(filepath.Join(o.Report, "rolling.json")); err != nil {
 		t.Error(err)
+	}
+}
+
+// interruptedProgram passes each benchmark, and echoes its arguments in a note. The last one never ends.
+const interruptedProgram = `#!/bin/sh
+if [ "$2" = script ]; then
+  echo hanging >&2
+  exec sleep 600
+fi
+echo "{\"ok\": true, \"notes\": [\"$*\"]}"`
+
+// interrupter cancels a run when its progress shows that interruptedProgram hangs.
+type interrupter context.CancelFunc
+
+func (cancel interrupter) Write(progress []byte) (int, error) {
+	if strings.Contains(string(progress), "hanging") {
+		cancel()
+	}
+	return len(progress), nil
+}
+
+func TestInterruptedFullRunKeepsItsResults(t *testing.T) {
+	dir := t.TempDir()
+	o := Options{Full: true, Nakama: "/my games/nakama", Report: filepath.Join(dir, "report")}
+	var c runner.Config
+	c.Program = filepath.Join(dir, "throng")
+	if err := os.WriteFile(c.Program, []byte(interruptedProgram), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	c.Progress = interrupter(interrupt)
+	if _, err := runner.Do(ctx, "all", c, o.Run); err == nil {
+		t.Error("an interrupted run succeeded")
+	}
+	page, err := os.ReadFile(filepath.Join(o.Report, "index.html"))
+	all := len(parts()) + len(o.longParts())
+	for _, want := range []string{fmt.Sprintf("Only %d of %d benchmarks", all-1, all),
+		"all --full --nakama PATH --report", "bench connect", "playing --nakama /my games/nakama -o json"} {
+		if !strings.Contains(string(page), want) {
+			t.Errorf("the page lacks %s: %v", want, err)
+		}
 	}
 }
 

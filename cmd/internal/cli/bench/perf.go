@@ -49,7 +49,7 @@ or --baseline is missing. Takes about twenty minutes, or forty with --baseline.
 
 --full measures all the results in the manual. It adds the comparisons with Nakama,
 playing and quiet players, an aged game, a reshard and scripts. It needs Linux,
-PostgreSQL, --nakama and 12 GiB of memory, and takes over an hour.`
+PostgreSQL, --nakama and 12 GiB of memory, and takes about an hour.`
 
 func newAll() *cobra.Command {
 	var o suite.Options
