@@ -43,6 +43,8 @@ export default defineConfig({
               /^(an?|and|are|can|do|does|how|i|in|is|my|of|on|the|to|what)$/i.test(term) ? null : term.toLowerCase(),
           },
           searchOptions: {
+            // In a short word, one wrong letter often makes another word, such as "chat" for "cheat".
+            fuzzy: (term: string) => (term.length > 6 ? 1 : false),
             // Guides come before the many short sections of these folders.
             boostDocument: (id: string) => (/\/(typescript\/reference|internals)\//.test(id) ? 0.3 : 1),
           },
