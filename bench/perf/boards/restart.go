@@ -26,7 +26,7 @@ const (
 )
 
 // restarts measures crash recovery of Throng and Redis alternately. This is performance target T7
-// in docs/reference/benchmarks.md.
+// in bench/README.md.
 func (b *bench) restarts(ctx context.Context) (err error) {
 	r, err := b.startRedis(ctx)
 	if err != nil {

@@ -28,7 +28,7 @@ func noteMedians(r *report.Report, rate, cpu string, all []round, of func(*round
 }
 
 // noteLogins reports the cost of logins. For Throng's protocol, it also evaluates the target for
-// login rate and CPU time (T2 in docs/reference/benchmarks.md).
+// login rate and CPU time (T2 in bench/README.md).
 func noteLogins(r *report.Report, native bool, rounds []round) {
 	noteMedians(r, "bare connects", "bare connect CPU", rounds, bareOf)
 	rate := noteMedians(r, "logins on new connections", "login CPU", rounds, loginOf)
@@ -42,7 +42,7 @@ func noteLogins(r *report.Report, native bool, rounds []round) {
 	r.AtMost("T2 CPU", beyond, 60, "µs beyond the bare connect")
 }
 
-// noteHandshakes reports the cost of TLS handshakes (target T24 in docs/reference/benchmarks.md).
+// noteHandshakes reports the cost of TLS handshakes (target T24 in bench/README.md).
 // In each round, the login field holds Throng's handshakes and the bare field the baseline
 // server's.
 func noteHandshakes(r *report.Report, rounds []round) {
