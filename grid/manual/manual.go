@@ -16,7 +16,7 @@ import (
 const (
 	files = "https://github.com/thronggrid/throng/blob/"
 
-	// Main is the address of the files on the main branch. Constants that use it go through Pin.
+	// Main is the address of the files on the main branch. Help may use it, because it is pinned.
 	Main = files + "main/"
 )
 
@@ -38,8 +38,8 @@ func SetVersion(version string) {
 	pinned.Store(&address)
 }
 
-// Page returns the address of a page, such as "operate/database.md". Package-level variables are
-// initialised before the version is set, so they use Main and Pin instead.
+// Page returns the address of a page, such as "operate/database.md". Call it in the function that
+// builds the message: package-level variables are initialised before the version is set.
 func Page(name string) string {
 	return Pin(Main + "docs/" + name)
 }

@@ -113,6 +113,8 @@ var broken = []struct {
 	{"page paths", one("grid/a.go", `package a; const x = "see docs/a.md"`), "manual.Page"},
 	{"page paths", one("grid/a.go", `package a; const x = "throng/blob/main/docs/"`), "manual.Page"},
 	{"page paths", one("grid/a.go", `package a; const x = fault.Manual`), "manual.Page"},
+	{"page links", one("grid/a.go", `package a; import "x/grid/manual"`), "at the edge"},
+	{"page links", one("netio/a.go", `package a; import "x/grid/manual"; var x = manual.Page("")`), "in a function"},
 	{"phrases", one("docs/a.md", "A node alone"), "a single node"},
 	{"phrases", one("docs/a.md", "less processor\ntime"), "CPU time"},
 	{"phrases", one("docs/a.md", "It mends itself."), "repair"},

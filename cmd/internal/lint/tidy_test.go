@@ -78,6 +78,7 @@ var rules = []rule{
 	{"layers", checkLayers},
 	{"clocks and randomness", checkClocks},
 	{"page paths", checkPagePaths},
+	{"page links", checkPageLinks},
 	{"init functions", checkInit},
 	{"package state", checkPackageState},
 	{"package names", checkPackageNames},

@@ -6,6 +6,7 @@ import (
 	"go/ast"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -121,7 +122,7 @@ func blank(pattern *regexp.Regexp, text string) string {
 
 var (
 	pagePath = regexp.MustCompile(`[ (\n](docs|bench)/[\w/-]+\.md|^.docs/\S+\.md `)
-	// Generators run in a checkout. The edge completes the texts of the other files, which replicas may store.
+	// Generators run in a checkout. The other files have released texts, which must not change.
 	mayNamePages = regexp.MustCompile(`^(cmd/internal/gen/|docs/|grid/field.go|grid/fault/|netio/wire/reasons_gen.go)`)
 )
 
@@ -146,10 +147,45 @@ func checkPagePaths(t *tree) (out []finding) {
 		}
 		ast.Inspect(s.ast, func(n ast.Node) bool {
 			if namesPage(n) {
-				out = append(out, finding{t.at(n), "link to the running release's page with manual.Page"})
+				out = append(out, finding{t.at(n), "link with manual.Page, and not at all in a state machine"})
 			}
 			return true
 		})
 	}
 	return out
+}
+
+// pinnedLater lists the files whose package-level texts go through manual.Pin on their way out.
+var pinnedLater = []string{"cmd/internal/node/services_remedies.go", "netio/admin/fail.go"}
+
+// checkPageLinks rejects links that would differ between replicas, or that are built before the version is known.
+func checkPageLinks(t *tree) (out []finding) {
+	for _, s := range t.goFiles() {
+		if s.isTest() || !strings.HasSuffix(imported(s)["manual"], "/grid/manual") {
+			continue
+		}
+		replicated := strings.HasPrefix(s.path, "grid/") || strings.HasPrefix(s.path, "shard/")
+		if replicated && !strings.HasPrefix(s.path, "grid/script/") {
+			out = append(out, finding{t.at(s.ast), "replicas of different releases must store the same texts: " +
+				"add the link at the edge"})
+		}
+		for _, spec := range packageVars(s) {
+			if usesManual(spec) && !slices.Contains(pinnedLater, s.path) {
+				out = append(out, finding{t.at(spec), "a package-level variable always links to main: " +
+					"build the message in a function"})
+			}
+		}
+	}
+	return out
+}
+
+func usesManual(n ast.Node) (uses bool) {
+	ast.Inspect(n, func(n ast.Node) bool {
+		if name, is := n.(*ast.Ident); is && name.Name == "manual" {
+			uses = true
+		}
+		_, isFunction := n.(*ast.FuncLit)
+		return !isFunction
+	})
+	return uses
 }

@@ -68,7 +68,7 @@ func TestDocsLinks(t *testing.T) {
 
 // TestDocsPaths checks that the pages which code, alerts and deployment files name exist.
 func TestDocsPaths(t *testing.T) {
-	path := regexp.MustCompile(`\bdocs/[\w/-]+\.md\b`)
+	path := regexp.MustCompile(`\bdocs/[\w/-]+\.md\b(#[\w-]+)?`)
 	named := map[string]string{"docs/operate/full-disk.md": "the help of release d3e51e44",
 		"docs/operate/ceilings.md": "the alerts of release 94fec2e8"}
 	for _, dir := range []string{"bench", "cmd", "docs/deploy", "durable", "grid", "js", "lua", "netio", "shard"} {
@@ -95,8 +95,11 @@ func TestDocsPaths(t *testing.T) {
 		}
 	}
 	for to, from := range named {
-		if _, err := os.Stat(filepath.Join(root, to)); err != nil {
-			t.Errorf("%s names %s, which is not there", from, to)
+		page, heading, _ := strings.Cut(to, "#")
+		if _, err := os.Stat(filepath.Join(root, page)); err != nil {
+			t.Errorf("%s names %s, which is not there", from, page)
+		} else if heading != "" && !anchors(prose(t, page))[heading] {
+			t.Errorf("%s names #%s of %s, which has no such heading", from, heading, page)
 		}
 	}
 }
@@ -107,7 +110,9 @@ func TestDocsIndex(t *testing.T) {
 	named := map[string]bool{index: true, "docs/plan.md": true,
 		"docs/operate/full-disk.md": true, "docs/operate/ceilings.md": true} // these only redirect
 	for _, m := range links.FindAllStringSubmatch(prose(t, index), -1) {
-		named[filepath.Join("docs", m[1])] = true
+		if m[2] == "" { // the site's navigation has only the links to whole pages
+			named[filepath.Join("docs", m[1])] = true
+		}
 	}
 	err := fs.WalkDir(os.DirFS(root), "docs", func(name string, d fs.DirEntry, err error) error {
 		switch {
