@@ -29,7 +29,7 @@ type Options struct {
 	Valkey   string   // the valkey-server program
 	Baseline string   // optional throng binary of another release, to compare every row with
 	Report   string   // optional directory for the HTML page
-	Full     bool     // also run the longer benchmarks whose results the manual has
+	Full     bool     // also run the longer benchmarks whose results are published
 	Nakama   string   // the Nakama executable that Full compares with
 }
 
@@ -37,6 +37,7 @@ type part struct {
 	Name     string // base name of the benchmark's JSON report file
 	Args     []string
 	targets  []string
+	long     bool // one of longParts
 	Report   report.Report
 	baseline *part // the same benchmark of the baseline binary, or nil
 }
@@ -59,7 +60,7 @@ func parts() []part {
 // longParts returns the benchmarks that Full adds.
 func (o *Options) longParts() []part {
 	of := func(name, args string, paths ...string) part {
-		return part{Name: name, Args: append(strings.Fields(args), paths...)}
+		return part{Name: name, Args: append(strings.Fields(args), paths...), long: true}
 	}
 	versus := of("nakama", "peer nakama --rounds 3 --nakama", o.Nakama)
 	if o.Report != "" { // for its plot
@@ -97,9 +98,7 @@ func (o *Options) chosen(dir string) (all []part) {
 		if o.Redis != "" && (p.Name == "peer" || p.Name == "boards") {
 			p.Args = append(p.Args, "--redis", o.Redis)
 		}
-		if dir != "" {
-			p.Args = append(p.Args, "--dir", dir)
-		}
+		p.useDir(dir)
 		if o.Baseline != "" { // older releases do not have the flags below
 			p.baseline = &part{Args: slices.Clone(p.Args)}
 		}
@@ -117,12 +116,34 @@ func (o *Options) chosen(dir string) (all []part) {
 		return all
 	}
 	for _, p := range o.longParts() {
-		if dir != "" {
-			p.Args = append(p.Args, "--dir", dir)
-		}
+		p.useDir(dir)
 		all = append(all, p)
 	}
 	return all
+}
+
+func (p *part) useDir(dir string) {
+	if dir != "" {
+		p.Args = append(p.Args, "--dir", dir)
+	}
+}
+
+// combined returns the benchmark's share of the suite's report. The long benchmarks repeat each
+// other's target IDs, so their targets and notes start with the benchmark's name.
+func (p *part) combined() *report.Report {
+	if !p.long {
+		return &p.Report
+	}
+	named := p.Report
+	named.Targets = slices.Clone(named.Targets)
+	for i, t := range named.Targets {
+		named.Targets[i].ID = p.Name + ": " + t.ID
+	}
+	named.Notes = slices.Clone(named.Notes)
+	for i, note := range named.Notes {
+		named.Notes[i] = p.Name + ": " + note
+	}
+	return &named
 }
 
 // Run runs the suite. A benchmark that cannot run becomes a failed check, and the rest continue.
@@ -141,7 +162,7 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) error {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
-		r.Add(p.Name, &p.Report)
+		r.Add(p.Name, p.combined())
 		if o.Report == "" {
 			continue
 		}

@@ -67,13 +67,13 @@ func TestRun(t *testing.T) {
 	}
 }
 
-// interruptedProgram passes each benchmark, and echoes its arguments in a note. The last one never ends.
+// interruptedProgram passes each benchmark, and echoes its arguments in a note. The benchmark that replaces %s
+// never ends.
 const interruptedProgram = `#!/bin/sh
-if [ "$2" = script ]; then
-  echo hanging >&2
-  exec sleep 600
-fi
-echo "{\"ok\": true, \"notes\": [\"$*\"]}"`
+case "$*" in
+"bench %s"*) echo hanging >&2; exec sleep 600;;
+*) echo '{"ok": true, "targets": [{"id": "T0"}], "notes": ["'"$*"'"]}';;
+esac`
 
 // interrupter cancels a run when its progress shows that interruptedProgram hangs.
 type interrupter context.CancelFunc
@@ -90,7 +90,10 @@ func TestInterruptedFullRunKeepsItsResults(t *testing.T) {
 	o := Options{Full: true, Nakama: "/my games/nakama", Report: filepath.Join(dir, "report")}
 	var c runner.Config
 	c.Program = filepath.Join(dir, "throng")
-	if err := os.WriteFile(c.Program, []byte(interruptedProgram), 0o700); err != nil {
+	c.Dir = dir
+	long := o.longParts()
+	script := fmt.Sprintf(interruptedProgram, strings.Join(long[len(long)-1].Args, " "))
+	if err := os.WriteFile(c.Program, []byte(script), 0o700); err != nil {
 		t.Fatal(err)
 	}
 	ctx, interrupt := context.WithCancel(t.Context())
@@ -100,9 +103,11 @@ func TestInterruptedFullRunKeepsItsResults(t *testing.T) {
 		t.Error("an interrupted run succeeded")
 	}
 	page, err := os.ReadFile(filepath.Join(o.Report, "index.html"))
-	all := len(parts()) + len(o.longParts())
+	all := len(parts()) + len(long)
 	for _, want := range []string{fmt.Sprintf("Only %d of %d benchmarks", all-1, all),
-		"all --full --nakama PATH --report", "bench connect", "playing --nakama /my games/nakama -o json"} {
+		"all --full --nakama PATH --report", "<td>T0<", "<td>million: T0<",
+		"playing: bench scale --population playing --nakama /my games/nakama --dir " + dir,
+		"--report " + filepath.Join(o.Report, "nakama")} {
 		if !strings.Contains(string(page), want) {
 			t.Errorf("the page lacks %s: %v", want, err)
 		}

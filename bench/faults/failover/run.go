@@ -81,6 +81,7 @@ func (b *bench) open(ctx context.Context) (err error) {
 		if missing := lan.CheckSwitch(); missing != nil {
 			network += fmt.Sprintf("; partitions skipped: %v", missing)
 			b.Logf("skipping partitions: %v", missing)
+			b.Note("partitions were skipped: %v", missing)
 		} else if b.network, err = lan.NewSwitch(ctx, o.Nodes); err != nil {
 			return err
 		} else {

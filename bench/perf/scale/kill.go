@@ -9,7 +9,7 @@ import (
 	"github.com/thronggrid/throng/bench/report"
 )
 
-// Targets for a cluster; see docs/reference/benchmarks.md.
+// Targets for a cluster; see bench/README.md.
 const (
 	bystanderMillisMax = 1000 // at p99
 	joinCPUMillisMax   = 3

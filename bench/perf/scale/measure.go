@@ -13,7 +13,7 @@ import (
 	"github.com/thronggrid/throng/bench/report"
 )
 
-// Targets; see docs/reference/benchmarks.md.
+// Targets; see bench/README.md.
 const (
 	actionMax        = 100 * time.Millisecond // at p99, like joinMax
 	joinMax          = time.Second

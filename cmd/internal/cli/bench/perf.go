@@ -47,9 +47,10 @@ every row, and names the rows that are more than a tenth worse.
 Needs redis-server and an otherwise idle machine. The report notes if valkey-server
 or --baseline is missing. Takes about twenty minutes, or forty with --baseline.
 
---full measures all the results in the manual. It adds the comparisons with Nakama,
-playing and quiet players, an aged game, a reshard and scripts. It needs Linux,
-PostgreSQL, --nakama and 12 GiB of memory, and takes about an hour.`
+--full measures the results on the manual's Benchmarks page. It adds the comparisons
+with Nakama, playing and quiet players, an aged game, a reshard and scripts, and takes
+about an hour. It needs --nakama, root on Linux, PostgreSQL, 12 GiB of memory and an
+open file limit (ulimit -n) of 20,000.`
 
 func newAll() *cobra.Command {
 	var o suite.Options
@@ -60,7 +61,7 @@ func newAll() *cobra.Command {
 	c.Flags().StringVar(&o.Valkey, "valkey", "", "the valkey-server `program`")
 	c.baselineFlag(&o.Baseline, "every row with")
 	c.onlyFlag(&o.Only, suite.Targets())
-	c.Flags().BoolVar(&o.Full, "full", false, "measure all the results in the manual")
+	c.Flags().BoolVar(&o.Full, "full", false, "measure all published results")
 	c.programFlag(&o.Nakama, "nakama", "with --full, the Nakama `executable` to compare with")
 	c.reject("--full and --nakama need each other",
 		func() bool { return o.Full != (o.Nakama != "") })
