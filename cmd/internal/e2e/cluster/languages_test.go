@@ -14,7 +14,7 @@ import (
 // TestReloadOfBothLanguages deploys Lua and TypeScript modules together on three nodes. Their archive has several
 // parts, because the TypeScript module imports data that does not compress.
 func TestReloadOfBothLanguages(t *testing.T) {
-	t.Parallel()
+	// Not parallel: beside seven other clusters, a busy machine can miss the reload's deadline for these 4 MB.
 	dir := t.TempDir()
 	write := func(name, source string) {
 		program.Must(t, os.WriteFile(filepath.Join(dir, name), []byte(source), 0o600))

@@ -94,6 +94,7 @@ func TestDocsPaths(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	delete(named, "docs/plan.md") // the site leaves it out, and it exists only while there is open work
 	for to, from := range named {
 		page, heading, _ := strings.Cut(to, "#")
 		if _, err := os.Stat(filepath.Join(root, page)); err != nil {
