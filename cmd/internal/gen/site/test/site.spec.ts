@@ -117,6 +117,7 @@ for (const [name, viewport] of Object.entries({ desktop, phone })) {
       for (const [query, path] of [
         ["deviceId", `/${reference}/functions/deviceId.html`],
         ["matchmaker", "/docs/howto/matchmaker.html"],
+        ["rollback", "/docs/operate/upgrade.html"],
         ["restore a backup", "/docs/operate/backup.html"],
       ] as const) {
         await page.getByRole("button", { name: "Search" }).click();
