@@ -64,7 +64,7 @@ func TestInventory(t *testing.T) {
 	expect("a forged name", "no such field", n.Token.Do(t, "POST", "/admin/inventory/grant", `{"by": "ann"}`).Body)
 	expect("the generic route", "its own route",
 		n.Token.Do(t, "POST", "/admin/call?operation=inventory.grant", "\x90").Body)
-	expect("a link", "/docs/protocol.md", n.Token.Do(t, "POST", "/admin/call?operation=note.list", "\x90").Body)
+	expect("a link", fault.Manual, n.Token.Do(t, "POST", "/admin/call?operation=note.list", "\x90").Body)
 
 	run := func(args ...string) string {
 		var out strings.Builder
