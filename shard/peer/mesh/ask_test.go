@@ -2,6 +2,9 @@ package mesh
 
 import (
 	"errors"
+	"io"
+	"net"
+	"strings"
 	"testing"
 
 	"github.com/thronggrid/throng/grid"
@@ -45,5 +48,37 @@ func TestAsk(t *testing.T) {
 	}
 	if events := seen.take(); len(events) > 0 {
 		t.Errorf("Ask caused connection events: %v", events)
+	}
+}
+
+// TestAskOfAnotherService checks that the advice is the same however a process that is not a node reacts.
+func TestAskOfAnotherService(t *testing.T) {
+	for name, react := range map[string]func(net.Conn){
+		"rejects": func(c net.Conn) { c.Write([]byte("HTTP/1.1 400 Bad Request\r\n\r\n")) },
+		"closes":  func(net.Conn) {},
+		"waits":   func(c net.Conn) { io.Copy(io.Discard, c) },
+	} {
+		bubble(t, func(t *testing.T, n *memory) {
+			other, err := n.Listen("other:1")
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer other.Close()
+			go func() {
+				c, err := other.Accept()
+				if err != nil {
+					return
+				}
+				defer c.Close()
+				c.Read(make([]byte, 1<<10))
+				react(c)
+			}()
+			m, _ := start(t, memoryOptions(n, 1))
+			got := ask(m, "other:1", peer.Members, "may I")
+			var refusal *peer.Refusal
+			if !errors.As(got.err, &refusal) || !strings.Contains(refusal.Text, "use the peer_addr of a node") {
+				t.Errorf("the process %s, and Ask fails with %v", name, got.err)
+			}
+		})
 	}
 }

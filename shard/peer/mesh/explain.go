@@ -11,6 +11,10 @@ import (
 	"github.com/thronggrid/throng/shard/peer"
 )
 
+// usePeerAddr is the advice for every way in which a process that is not a node may react. An
+// HTTP server rejects a hello that happens to contain a newline, and otherwise waits for more.
+const usePeerAddr = "use the peer_addr of a node (its port is 7402 by default)"
+
 // explain converts a dial or handshake error into a peer.Refusal whose text suggests a fix. It
 // returns nil if the cause is not recognized.
 func explain(err error) *peer.Refusal {
@@ -19,19 +23,18 @@ func explain(err error) *peer.Refusal {
 	case errors.As(err, &refusal):
 		return refusal
 	case errors.Is(err, errGarbage):
-		return refuse(peer.NoNode, "%v: use the peer_addr of a node (its port is 7402 by default)",
-			errGarbage)
+		return refuse(peer.NoNode, "%v: %s", errGarbage, usePeerAddr)
 	case errors.Is(err, io.EOF), errors.Is(err, syscall.ECONNRESET), errors.Is(err, syscall.EPIPE):
-		return refuse(peer.NoNode, "the remote process closed the connection: use the peer_addr "+
-			"of a node (its port is 7402 by default), and give peer_tls_… to all nodes or to none")
+		return refuse(peer.NoNode, "the remote process closed the connection: %s, "+
+			"and give peer_tls_… to all nodes or to none", usePeerAddr)
 	}
 	return nil
 }
 
 // unresponsive returns the error for a process that accepts a connection but never replies.
 func unresponsive() *peer.Refusal {
-	return refuse(peer.NoNode, "the remote process does not answer as a node: use the peer_addr "+
-		"of a running node (its port is 7402 by default) that has already joined")
+	return refuse(peer.NoNode, "the remote process does not answer as a node: %s "+
+		"that is running and has already joined", usePeerAddr)
 }
 
 // explainTLS converts a certificate or TLS configuration error into a peer.Refusal, and returns
