@@ -21,6 +21,8 @@ export class Replica<S> {
   paced = false;
   private readonly pieces = new Pieces();
   private trustUntil = -Infinity;
+  /** The copy has been out of date at some time since its latest frame. */
+  private stale = false;
   private busyUntil = -Infinity;
   private askAt = -Infinity;
 
@@ -33,17 +35,21 @@ export class Replica<S> {
 
   /** Reports whether the frame has repaired the copy. It throws if the frame is malformed. */
   receive(data: Uint8Array, now: number): boolean {
+    this.stale ||= !this.isCurrent(now);
     this.trustUntil = -Infinity;
     const before = this.copy;
     const frame = this.pieces.add(data);
     const copy = typeof frame === "string" ? undefined : applyFrame(before, frame);
+    // A whole frame is not always a repair: a match's last tick also sends one.
+    const repaired = !!before && !!copy?.whole && (this.stale || copy.epoch !== before.epoch);
     if (copy) {
       this.copy = copy;
+      this.stale = false;
       this.timeline.add(copy, before, now, now < this.busyUntil);
     }
     if (copy || frame === "more") this.trustUntil = now + SILENCE_MAX;
     this.check(now);
-    return !!before && !!copy?.whole;
+    return repaired;
   }
 
   /** Asks at once, because the session or the host has changed. */

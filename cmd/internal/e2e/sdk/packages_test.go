@@ -101,6 +101,12 @@ func TestSmoothingFollowsJitter(t *testing.T) {
 	program.Must(t, run(typeScriptDir, "node", "test/smooth.js"))
 }
 
+func TestLastFrameIsNoRepair(t *testing.T) {
+	t.Parallel()
+	sdks[1].ready(t)
+	program.Must(t, run(typeScriptDir, "node", "test/repairs.js"))
+}
+
 func nuGetPackage(t *testing.T, feed string) {
 	project, installed := t.TempDir(), t.TempDir()
 	writeFile(t, project, "Game.csproj", `<Project Sdk="Microsoft.NET.Sdk">
