@@ -47,7 +47,10 @@ func Open(ctx context.Context, dir string, settings ...string) (*Server, error) 
 		return nil, err
 	}
 	s := &Server{dir: filepath.Join(dir, "data"), settings: settings}
-	if err := s.find(); err != nil {
+	if err := s.checkSocket(); err != nil {
+		return nil, err
+	}
+	if s.bin, err = Find(); err != nil {
 		return nil, err
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
@@ -62,40 +65,49 @@ func Open(ctx context.Context, dir string, settings ...string) (*Server, error) 
 	return s, s.Start(ctx)
 }
 
-// find looks for PostgreSQL's programs, which Debian keeps out of the PATH.
-func (s *Server) find() error {
-	if err := mayDemote(); err != nil {
-		return err
-	}
-	if socket := filepath.Join(s.dir, socketName); len(socket) > socketBytesMax ||
-		strings.Contains(socket, ",") {
+// checkSocket fails if PostgreSQL could not create its socket in the data directory.
+func (s *Server) checkSocket() error {
+	socket := filepath.Join(s.dir, socketName)
+	if len(socket) > socketBytesMax || strings.Contains(socket, ",") {
 		return fmt.Errorf("%w: %s is too long for a socket or contains a comma; "+
-			"use another directory",
-			ErrMissing, socket)
+			"use another directory", ErrMissing, socket)
 	}
-	both := func(dir string) bool {
-		_, err := exec.LookPath(filepath.Join(dir, "initdb"))
-		_, err2 := exec.LookPath(filepath.Join(dir, "postgres"))
-		return err == nil && err2 == nil
+	return nil
+}
+
+// Find returns the directory of PostgreSQL's programs, which Debian keeps out of the PATH. It fails
+// with ErrMissing if this process cannot run them.
+func Find() (bin string, _ error) {
+	if err := mayDemote(); err != nil {
+		return "", err
 	}
-	if path, err := exec.LookPath("initdb"); err == nil && both(filepath.Dir(path)) {
-		s.bin = filepath.Dir(path)
-		return nil
+	if path, err := exec.LookPath("initdb"); err == nil && hasPrograms(filepath.Dir(path)) {
+		return filepath.Dir(path), nil
 	}
 	newest := 0
 	all, _ := filepath.Glob("/usr/lib/postgresql/*/bin") // fails only for a bad pattern
 	for _, dir := range all {
 		// The version is 0 if the directory's name is not a number.
 		version, _ := strconv.Atoi(filepath.Base(filepath.Dir(dir)))
-		if version > newest && both(dir) {
-			newest, s.bin = version, dir
+		if version > newest && hasPrograms(dir) {
+			newest = version
+			bin = dir
 		}
 	}
-	if s.bin == "" {
-		return fmt.Errorf("%w: initdb and postgres are neither in PATH nor in "+
+	if bin == "" {
+		return "", fmt.Errorf("%w: initdb and postgres are neither in PATH nor in "+
 			"/usr/lib/postgresql/*/bin; install PostgreSQL", ErrMissing)
 	}
-	return nil
+	return bin, nil
+}
+
+func hasPrograms(dir string) bool {
+	for _, program := range []string{"initdb", "postgres"} {
+		if _, err := exec.LookPath(filepath.Join(dir, program)); err != nil {
+			return false
+		}
+	}
+	return true
 }
 
 // make runs initdb in a temporary directory, which becomes the data directory on success.

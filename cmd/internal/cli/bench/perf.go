@@ -22,6 +22,7 @@ import (
 	"github.com/thronggrid/throng/bench/perf/scripts"
 	"github.com/thronggrid/throng/bench/perf/social"
 	"github.com/thronggrid/throng/bench/perf/tickets"
+	"github.com/thronggrid/throng/bench/postgres"
 	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/bench/suite"
 	"github.com/thronggrid/throng/cmd/internal/cli"
@@ -67,6 +68,13 @@ func newAll() *cobra.Command {
 		func() bool { return o.Full != (o.Nakama != "") })
 	c.reject("--full cannot be combined with --only or --baseline",
 		func() bool { return o.Full && (len(o.Only) > 0 || o.Baseline != "") })
+	c.check(func() error {
+		if !o.Full {
+			return nil
+		}
+		_, err := postgres.Find() // or its absence would show only after twenty minutes
+		return err
+	})
 	return c.Command
 }
 
