@@ -59,20 +59,8 @@ func TestAskOfAnotherService(t *testing.T) {
 		"waits":   func(c net.Conn) { io.Copy(io.Discard, c) },
 	} {
 		bubble(t, func(t *testing.T, n *memory) {
-			other, err := n.Listen("other:1")
-			if err != nil {
-				t.Fatal(err)
-			}
+			other := otherService(t, n, react)
 			defer other.Close()
-			go func() {
-				c, err := other.Accept()
-				if err != nil {
-					return
-				}
-				defer c.Close()
-				c.Read(make([]byte, 1<<10))
-				react(c)
-			}()
 			m, _ := start(t, memoryOptions(n, 1))
 			got := ask(m, "other:1", peer.Members, "may I")
 			var refusal *peer.Refusal

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	mathrand "math/rand/v2"
+	"net"
 	"slices"
 	"strings"
 	"testing"
@@ -313,20 +314,7 @@ func TestNoNode(t *testing.T) {
 			o := memoryOptions(n, 1)
 			o.Logger = slog.New(slog.NewTextHandler(&logs, nil))
 			a, _ := start(t, o)
-			other, err := n.Listen("other:1")
-			if err != nil {
-				t.Fatal(err)
-			}
-			go func() {
-				for {
-					c, err := other.Accept()
-					if err != nil {
-						return
-					}
-					c.Read(make([]byte, 1<<10))
-					c.Close()
-				}
-			}()
+			other := otherService(t, n, func(net.Conn) {})
 			a.SetNodes([]peer.Node{{Number: 2, Address: "other:1"}})
 			time.Sleep(after)
 			if got := a.Stats().Peers[0].Failure; !strings.Contains(got, "peer_tls_") {

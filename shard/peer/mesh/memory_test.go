@@ -218,6 +218,27 @@ func memoryOptions(n *memory, number uint32) Options {
 	return o
 }
 
+// otherService listens at other:1 as a process that is not a node. It reads a hello, calls react, and closes the
+// connection.
+func otherService(t *testing.T, n *memory, react func(net.Conn)) net.Listener {
+	other, err := n.Listen("other:1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	go func() {
+		for {
+			c, err := other.Accept()
+			if err != nil {
+				return
+			}
+			c.Read(make([]byte, 1<<10))
+			react(c)
+			c.Close()
+		}
+	}()
+	return other
+}
+
 // start opens and starts a mesh that echoes every call. It also returns the mesh's connection events.
 func start(t testing.TB, o Options) (*Mesh, *seen) {
 	m := open(t, o)
