@@ -118,6 +118,8 @@ for (const [name, viewport] of Object.entries({ desktop, phone })) {
         ["deviceId", `/${reference}/functions/deviceId.html`],
         ["matchmaker", "/docs/howto/matchmaker.html"],
         ["rollback", "/docs/operate/upgrade.html"],
+        ["typescript call server function", "/docs/start/sdks.html#call-a-server-function"],
+        ["show each player only their own cards", "/docs/howto/shared-state.html"],
         ["restore a backup", "/docs/operate/backup.html"],
       ] as const) {
         await page.getByRole("button", { name: "Search" }).click();
