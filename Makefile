@@ -10,7 +10,7 @@ TARGETS  ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
 
 .DEFAULT_GOAL := help
 .PHONY: help build build-pgo run cluster release release-sdks image test test-postgres test-crashes test-released race
-.PHONY: suites test-long test-mono test-next-go sim sim-preempted mutants-core stress fuzz soak vulncheck generate profile bench fmt
+.PHONY: suites test-long test-mono test-next-go sim sim-scenarios sim-preempted mutants-core stress fuzz soak vulncheck generate profile bench fmt
 
 # Gives the rest of a recipe's line the build flags that all targets share.
 shared = source .ci/env &&
@@ -70,8 +70,14 @@ test-released: build ## Open the data of every release, and upgrade from the las
 race: ## Run the tests of the concurrent core with the race detector
 	@$(suite) run race-core
 
-sim: ## Run the simulation on SEEDS (100) seeds from FIRST (1); a failure can be replayed
-	@$(suite) run sim -sim.first=$(FIRST) $(if $(SEEDS),-sim.seeds=$(SEEDS)) $(if $(REPLAYS),-sim.replays=$(REPLAYS))
+# The simulation's tests that are not scenarios.
+random = '^Test(Sim|Replay)$$'
+
+sim: ## Run the simulation from seed FIRST (1): 100 seeds and the scenarios, or only SEEDS seeds; a failure can be replayed
+	@$(suite) run sim -sim.first=$(FIRST) $(if $(SEEDS),-run=$(random) -sim.seeds=$(SEEDS)) $(if $(REPLAYS),-sim.replays=$(REPLAYS))
+
+sim-scenarios: ## Run each of the simulation's scenarios on SEEDS (50) seeds from FIRST (1)
+	$(shared) go tool sim -skip=$(random) -sim.first=$(FIRST) -sim.seeds=$(or $(SEEDS),50)
 
 mutants-core: ## Check that the tests catch the planted bugs of Raft's safety, leases, retries and revocation
 	@$(suite) run mutants-core

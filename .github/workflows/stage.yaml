@@ -44,7 +44,9 @@ jobs:
         if: inputs.new-seeds
         run: |
           first=$((GITHUB_RUN_NUMBER * 10000))
-          printf 'FIRST=%d\nSEEDS=2000\nREPLAYS=20\nRAPID_SEED=%d\n' "$first" "$first" | tee -a "$GITHUB_ENV"
+          seeds=2000
+          if [ "$STAGE" = sim-scenarios ]; then seeds=50; fi
+          printf 'FIRST=%d\nSEEDS=%d\nREPLAYS=20\nRAPID_SEED=%d\n' "$first" "$seeds" "$first" | tee -a "$GITHUB_ENV"
       - run: git config --global --add safe.directory "$PWD" && .ci/run "$STAGE"
       - uses: actions/upload-artifact@v4
         if: failure()

@@ -118,7 +118,11 @@ func checkCatches(t *testing.T, catches []catch) {
 func (c catch) command(t *testing.T) []string {
 	only := "-run=^" + c.test + "$"
 	if c.dir == sim {
-		return []string{"go", "tool", "sim", only, "-sim.bug", c.bug, "-sim.seeds=200", "-sim.until", c.finding}
+		args := []string{"go", "tool", "sim", only, "-sim.bug", c.bug, "-sim.until", c.finding}
+		if c.test == "TestSim" { // a scenario must catch its bug with the seeds that the gate runs
+			args = append(args, "-sim.seeds=200")
+		}
+		return args
 	}
 	flags, err := BuildFlags(t.TempDir(), c.bug)
 	if err != nil {

@@ -62,7 +62,7 @@ func TestAgeIncludesASleep(t *testing.T) {
 	for name, wrong := range map[string]time.Duration{"ahead": day, "behind": -day} {
 		t.Run(name, func(t *testing.T) {
 			parallel(t)
-			withCluster(t, *first, size{3, 1}, func(w *world) { w.checkAgeAfterSleep(wrong) })
+			withCluster(t, size{3, 1}, func(w *world) { w.checkAgeAfterSleep(wrong) })
 		})
 	}
 }

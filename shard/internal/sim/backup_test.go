@@ -22,32 +22,30 @@ import (
 // restore, the rooms and the sessions must agree on membership.
 func TestABackupOfAClusterIsOneMoment(t *testing.T) {
 	parallel(t)
-	for seed := range uint64(2) {
-		inBubble(t, seed, func(t *testing.T) {
-			w := newWorld(t, seed, size{3, 3})
-			go w.net.run()
-			for _, n := range w.nodes {
-				n.start()
-			}
-			w.await(settleWithin, w.unsettled)
-			var files [][]byte
-			w.busy(func() {
-				for range 4 {
-					time.Sleep(between(w.chance(), 0, time.Second))
-					files = append(files, w.backUp())
-				}
-			})
-			w.close()
-			if err := w.failed(); err != nil {
-				t.Error(err)
-			}
-			for _, b := range files {
-				if err := restored(t, w, b); err != nil {
-					t.Errorf("seed %d: %v", seed, err)
-				}
+	inBubbles(t, 2, func(t *testing.T, seed uint64) {
+		w := newWorld(t, seed, size{3, 3})
+		go w.net.run()
+		for _, n := range w.nodes {
+			n.start()
+		}
+		w.await(settleWithin, w.unsettled)
+		var files [][]byte
+		w.busy(func() {
+			for range 4 {
+				time.Sleep(between(w.chance(), 0, time.Second))
+				files = append(files, w.backUp())
 			}
 		})
-	}
+		w.close()
+		if err := w.failed(); err != nil {
+			t.Error(err)
+		}
+		for _, b := range files {
+			if err := restored(t, w, b); err != nil {
+				t.Errorf("seed %d: %v", seed, err)
+			}
+		}
+	})
 }
 
 // busy runs f while players join and leave rooms and slots migrate.
@@ -130,8 +128,8 @@ func (w *world) checkRestoredRooms() {
 // TestABackupHoldsUpNobody checks that neither a slow backup client nor a hung node blocks writes.
 func TestABackupHoldsUpNobody(t *testing.T) {
 	parallel(t)
-	inBubble(t, 1, func(t *testing.T) {
-		w := newWorld(t, 1, size{3, 3})
+	inBubble(t, func(t *testing.T, seed uint64) {
+		w := newWorld(t, seed, size{3, 3})
 		go w.net.run()
 		for _, n := range w.nodes {
 			n.start()

@@ -120,37 +120,35 @@ func TestCheckpointsUnderFaults(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes several seconds")
 	}
-	for i, of := range []size{{1, 2}, {3, 3}} {
-		seed := *first + uint64(i)
-		inBubble(t, seed, func(t *testing.T) {
-			var taken atomic.Int64
-			w := newWorld(t, seed, of)
-			w.checkpoints = newCheckpoints(w)
-			w.background.Go(func() {
-				var before map[grid.Slot]uint64
-				for ; !w.closing(); time.Sleep(time.Second) {
-					if now := w.checkpoints.take(); now != nil {
-						w.checkpoints.compare(now)
-						for at := range before {
-							w.failIf(now[at] == 0, "slot %d has vanished from the checkpoint", at)
-						}
-						before = now
-						taken.Add(1)
+	clusters := []size{{3, 3}, {1, 2}}
+	inBubbles(t, len(clusters), func(t *testing.T, seed uint64) {
+		var taken atomic.Int64
+		w := newWorld(t, seed, clusters[seed%2])
+		w.checkpoints = newCheckpoints(w)
+		w.background.Go(func() {
+			var before map[grid.Slot]uint64
+			for ; !w.closing(); time.Sleep(time.Second) {
+				if now := w.checkpoints.take(); now != nil {
+					w.checkpoints.compare(now)
+					for at := range before {
+						w.failIf(now[at] == 0, "slot %d has vanished from the checkpoint", at)
 					}
+					before = now
+					taken.Add(1)
 				}
-			})
-			w.runWith(func() {
-				// A node that has missed the end of a checkpoint refuses the next for two minutes.
-				deadline := time.Now().Add(150 * time.Second)
-				want := taken.Load() + 3
-				for taken.Load() < want && time.Now().Before(deadline) {
-					time.Sleep(time.Second)
-				}
-				w.failIf(taken.Load() < want, "the healed cluster takes no checkpoints")
-			})
-			if err := w.failed(); err != nil {
-				t.Fatal(err)
 			}
 		})
-	}
+		w.runWith(func() {
+			// A node that has missed the end of a checkpoint refuses the next for two minutes.
+			deadline := time.Now().Add(150 * time.Second)
+			want := taken.Load() + 3
+			for taken.Load() < want && time.Now().Before(deadline) {
+				time.Sleep(time.Second)
+			}
+			w.failIf(taken.Load() < want, "the healed cluster takes no checkpoints")
+		})
+		if err := w.failed(); err != nil {
+			t.Fatal(err)
+		}
+	})
 }

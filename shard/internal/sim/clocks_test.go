@@ -94,7 +94,7 @@ func TestAllClocksStep(t *testing.T) {
 	} {
 		t.Run(fmt.Sprint(x.nodes, " nodes, ", x.pause, " apart"), func(t *testing.T) {
 			parallel(t)
-			withCluster(t, *first, size{x.nodes, 2}, func(w *world) {
+			withCluster(t, size{x.nodes, 2}, func(w *world) {
 				for _, by := range x.steps {
 					c := w.watchClocks("steps of ", by)
 					c.step(w.nodes, by, x.pause)
@@ -113,7 +113,7 @@ func TestAllClocksStep(t *testing.T) {
 
 func TestClocksDisagree(t *testing.T) {
 	parallel(t)
-	withCluster(t, *first, size{3, 3}, func(w *world) {
+	withCluster(t, size{3, 3}, func(w *world) {
 		for _, by := range []time.Duration{2 * time.Second, -2 * time.Second, day, -day} {
 			c := w.watchClocks("each clock steps by another multiple of ", by)
 			for i := range w.nodes {
@@ -135,7 +135,7 @@ func TestClocksDisagree(t *testing.T) {
 
 func TestClocksStepBackDuringRestarts(t *testing.T) {
 	parallel(t)
-	withCluster(t, *first, size{3, 3}, func(w *world) {
+	withCluster(t, size{3, 3}, func(w *world) {
 		c := w.watchClocks("a restart while times converge")
 		c.step(w.nodes, -10*time.Second, 0)
 		c.serves(cluster.CheckTimeAhead)

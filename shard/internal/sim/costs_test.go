@@ -232,7 +232,7 @@ type meter struct {
 }
 
 func withMeter(t *testing.T, nodes int, f func(*meter)) {
-	withCluster(t, 1, size{nodes, nodes}, func(w *world) {
+	withCluster(t, size{nodes, nodes}, func(w *world) {
 		m := &meter{database: &slowStore{Store: w.records.store}}
 		m.edge, m.other = w.startEdge(w.nodes[0], m.database), w.startEdge(w.nodes[1], m.database)
 		defer m.stop()
@@ -250,33 +250,6 @@ func withMeter(t *testing.T, nodes int, f func(*meter)) {
 			m.online = append(m.online, user.String())
 		}
 		f(m)
-	})
-}
-
-// withCluster runs f on a healthy cluster that takes no snapshots, has no latency, and whose leaders are balanced.
-func withCluster(t *testing.T, seed uint64, of size, f func(*world), setUp ...func(*world)) {
-	inBubble(t, seed, func(t *testing.T) {
-		w := newWorld(t, seed, of)
-		w.calm = true
-		for _, f := range setUp {
-			f(w)
-		}
-		go w.net.run()
-		for _, n := range w.nodes {
-			n.start()
-		}
-		time.Sleep(10 * time.Second)
-		w.await(settleWithin, w.unsettled)
-		time.Sleep(time.Minute)
-		w.net.setWeather(0, 1)
-		if w.failed() == nil {
-			f(w)
-		}
-		w.close()
-		time.Sleep(time.Minute) // idle workers exit
-		if err := w.failed(); err != nil {
-			t.Error(err)
-		}
 	})
 }
 

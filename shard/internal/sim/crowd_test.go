@@ -23,8 +23,8 @@ func TestCrowdOfClients(t *testing.T) {
 	if testing.Short() {
 		t.Skip("applies a quarter of a million commands on three nodes")
 	}
-	inBubble(t, 1, func(t *testing.T) {
-		w := newWorld(t, 1, size{3, 1})
+	inBubble(t, func(t *testing.T, seed uint64) {
+		w := newWorld(t, seed, size{3, 1})
 		go w.net.run()
 		for _, n := range w.nodes {
 			n.start()

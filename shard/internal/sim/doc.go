@@ -41,6 +41,6 @@
 // bug (bench/mutant).
 //
 // With "go tool sim", each run has its own process (process_test.go) on the deterministic runtime
-// of bench/replay, and one seed gives one log (log_test.go), byte for byte. A test starts its run
-// with inBubble, or with a helper that calls it.
+// of bench/replay, and one seed gives one log (log_test.go), byte for byte. A scenario starts its
+// runs with withCluster or inBubble (scenario_test.go), which take the seeds from the flags.
 package sim

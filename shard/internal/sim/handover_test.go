@@ -12,8 +12,8 @@ import (
 // term must start for reads to work again.
 func TestALostHandOver(t *testing.T) {
 	parallel(t)
-	inBubble(t, 1, func(t *testing.T) {
-		w := newWorld(t, 1, size{3, 1})
+	inBubble(t, func(t *testing.T, seed uint64) {
+		w := newWorld(t, seed, size{3, 1})
 		go w.net.run()
 		for _, n := range w.nodes {
 			n.start()

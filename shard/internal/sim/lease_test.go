@@ -46,28 +46,27 @@ func blockRaft(n *node) {
 
 // withLeader runs the callback on the leader of a new cluster with empty boards.
 func withLeader(t *testing.T, try func(w *world, old *node)) {
-	for seed := range uint64(min(16, seedsDefault)) { // use many seeds, because election timing is random
-		inBubble(t, seed, func(t *testing.T) {
-			w := newWorld(t, seed, size{3, 1})
-			go w.net.run()
-			for _, n := range w.nodes {
-				n.start()
-			}
-			if !w.newClient(1, newNumbers(1)).create() {
-				t.Error("the boards could not be created")
-			}
-			w.await(settleWithin, w.unsettled)
-			if old := w.leader(w.chance()); old == nil {
-				t.Error("nobody leads")
-			} else {
-				try(w, old)
-			}
-			w.close()
-			if err := w.failed(); err != nil {
-				t.Error(err)
-			}
-		})
-	}
+	const usual = min(16, seedsDefault) // many seeds, because election timing is random
+	inBubbles(t, usual, func(t *testing.T, seed uint64) {
+		w := newWorld(t, seed, size{3, 1})
+		go w.net.run()
+		for _, n := range w.nodes {
+			n.start()
+		}
+		if !w.newClient(1, newNumbers(1)).create() {
+			t.Error("the boards could not be created")
+		}
+		w.await(settleWithin, w.unsettled)
+		if old := w.leader(w.chance()); old == nil {
+			t.Error("nobody leads")
+		} else {
+			try(w, old)
+		}
+		w.close()
+		if err := w.failed(); err != nil {
+			t.Error(err)
+		}
+	})
 }
 
 // readsOld delays the followers' replies to a leader, and then partitions that leader. It reports whether the old

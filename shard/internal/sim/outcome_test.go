@@ -9,7 +9,7 @@ import (
 // commits the score, so the client must not be told that it failed.
 func TestDeposedLeaderDoesNotKnowTheOutcome(t *testing.T) {
 	parallel(t)
-	withCluster(t, *first, size{3, 1}, func(w *world) {
+	withCluster(t, size{3, 1}, func(w *world) {
 		w.createBoards()
 		old := w.serving(0)
 		c := w.newClient(3, newNumbers(3))

@@ -129,24 +129,30 @@ func (w *world) cutLinks(pattern uint64) (possible bool) {
 	return possible
 }
 
+// linkPatterns returns bit sets for cutLinks: all 64 for three nodes, and a random sample for five.
+func linkPatterns(nodes int, seed uint64) (patterns []uint64) {
+	if nodes == 3 {
+		for pattern := range uint64(64) {
+			patterns = append(patterns, pattern)
+		}
+		return patterns
+	}
+	r := rand.New(rand.NewPCG(seed, 0))
+	for range 16 {
+		patterns = append(patterns, r.Uint64()&r.Uint64()&(1<<20-1))
+	}
+	return patterns
+}
+
 func TestBrokenLinks(t *testing.T) {
 	parallel(t)
-	var every, seeded []uint64
-	for pattern := range uint64(64) {
-		every = append(every, pattern)
-	}
-	for r := rand.New(rand.NewPCG(*first, 0)); len(seeded) < 16; {
-		seeded = append(seeded, r.Uint64()&r.Uint64()&(1<<20-1))
-	}
-	for _, c := range []struct {
-		nodes, replicas int
-		patterns        []uint64
-	}{{3, 3, every}, {5, 3, seeded}, {5, 5, seeded}} {
+	for _, c := range []struct{ nodes, replicas int }{{3, 3}, {5, 3}, {5, 5}} {
 		t.Run(fmt.Sprintf("%d nodes, %d replicas", c.nodes, c.replicas), func(t *testing.T) {
 			parallel(t)
-			withCluster(t, *first, size{c.nodes, c.nodes}, func(w *world) {
+			withCluster(t, size{c.nodes, c.nodes}, func(w *world) {
+				patterns := linkPatterns(c.nodes, w.seed)
 				served := 0
-				for _, pattern := range c.patterns {
+				for _, pattern := range patterns {
 					if w.failed() != nil {
 						return
 					}
@@ -161,7 +167,7 @@ func TestBrokenLinks(t *testing.T) {
 					}
 					w.repair()
 				}
-				t.Logf("%d patterns, %d with broken links and a majority that serves", len(c.patterns), served)
+				t.Logf("%d patterns, %d with broken links and a majority that serves", len(patterns), served)
 				w.failIf(served == 0, "no pattern left a majority")
 			}, func(w *world) { w.replicas = c.replicas })
 		})
@@ -171,7 +177,7 @@ func TestBrokenLinks(t *testing.T) {
 // A link that connects and falls silent again and again counts as broken.
 func TestFlappingLink(t *testing.T) {
 	parallel(t)
-	withCluster(t, 1, size{3, 3}, func(w *world) {
+	withCluster(t, size{3, 3}, func(w *world) {
 		var over atomic.Bool
 		w.background.Go(func() {
 			for !over.Load() {
@@ -190,7 +196,7 @@ func TestFlappingLink(t *testing.T) {
 
 func TestOneWrongClockChangesNothing(t *testing.T) {
 	parallel(t)
-	withCluster(t, 1, size{3, 3}, func(w *world) {
+	withCluster(t, size{3, 3}, func(w *world) {
 		for _, by := range []time.Duration{40 * day, -40 * day, 2 * time.Second, -2 * time.Second} {
 			for _, restarts := range []bool{false, true} {
 				if w.failed() != nil {
@@ -225,7 +231,7 @@ func (w *world) storedLead() time.Duration {
 // All machines sleep, or are corrected at once.
 func TestAMajorityMovesTheTime(t *testing.T) {
 	parallel(t)
-	withCluster(t, 1, size{3, 3}, func(w *world) {
+	withCluster(t, size{3, 3}, func(w *world) {
 		for _, n := range w.nodes {
 			n.wrongClock.Store(time.Hour.Microseconds())
 		}
@@ -242,7 +248,7 @@ func (w *world) leads(n *node) bool {
 
 func TestSlowDisks(t *testing.T) {
 	parallel(t)
-	withCluster(t, 1, size{3, 3}, func(w *world) {
+	withCluster(t, size{3, 3}, func(w *world) {
 		for _, sync := range []time.Duration{200 * time.Millisecond, 1200 * time.Millisecond} {
 			n := w.serving(0)
 			at, _ := w.nodes[(n.index+1)%3].running()

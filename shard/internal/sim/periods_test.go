@@ -36,8 +36,8 @@ type oldPeriods struct {
 
 func withOldPeriods(t *testing.T, of size, f func(*oldPeriods)) {
 	parallel(t)
-	for seed := *first; seed < *first+2; seed++ {
-		withCluster(t, seed, of, func(w *world) {
+	inBubbles(t, 2, func(t *testing.T, seed uint64) {
+		runCluster(t, seed, of, func(w *world) {
 			p := &oldPeriods{world: w, deleted: map[grid.ID]bool{}, clients: map[*assembly.Node]*gridcall.Client{}}
 			create := &leaderboard.CreateRequest{Board: oldBoard, Schedule: "* * * * *", Keep: leaderboard.KeepForever}
 			p.retry("create the board", func(ctx context.Context, calls grid.Calls) error {
@@ -50,7 +50,7 @@ func withOldPeriods(t *testing.T, of size, f func(*oldPeriods)) {
 			time.Sleep(2 * sweepEvery)
 			f(p)
 		})
-	}
+	})
 }
 
 // retry calls f through the running nodes until it succeeds.

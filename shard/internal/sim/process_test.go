@@ -15,7 +15,6 @@ import (
 	"syscall"
 	"testing"
 	"testing/cryptotest"
-	"testing/synctest"
 	"time"
 )
 
@@ -55,6 +54,9 @@ func TestMain(m *testing.M) {
 }
 
 func checkFlags() error {
+	if *seeds < 0 {
+		return fmt.Errorf("-sim.seeds is %d: it must not be negative", *seeds)
+	}
 	if *wantedBug != plantedBug {
 		return fmt.Errorf("this build does not have the bug %q: use go tool sim", *wantedBug)
 	}
@@ -65,29 +67,6 @@ func checkFlags() error {
 		return fmt.Errorf("-sim.dir is %q: it must be an absolute path", *logDir)
 	}
 	return os.MkdirAll(*logDir, 0o755)
-}
-
-// inBubble runs f on a simulated clock, as a parallel subtest that the seed determines. f may run in another process,
-// so it must make all its checks itself.
-func inBubble(t *testing.T, seed uint64, f func(*testing.T)) {
-	withSeed(t, seed, func(t *testing.T) { synctest.Test(t, f) })
-}
-
-// withSeed is like inBubble, but leaves it to f to start the bubble.
-func withSeed(t *testing.T, seed uint64, f func(*testing.T)) {
-	t.Run(seedName(seed), func(t *testing.T) {
-		parallel(t)
-		if stopped.Load() {
-			t.Skip("an earlier failure has stopped the tests")
-		}
-		if !delegates() {
-			begin(t, seed)
-			f(t)
-			return
-		}
-		output, err := runProcess(t, t.Name(), seed)
-		report(t, output, err)
-	})
 }
 
 func seedName(seed uint64) string { return fmt.Sprintf("seed=%d", seed) }

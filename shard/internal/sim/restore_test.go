@@ -25,9 +25,9 @@ func TestRestoreIsSpreadOverTheNodes(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes several seconds")
 	}
-	inBubble(t, *first, func(t *testing.T) {
-		was := checkpointedWorld(t)
-		w := newWorld(t, was.seed, size{5, 5})
+	inBubble(t, func(t *testing.T, seed uint64) {
+		was := checkpointedWorld(t, seed)
+		w := newWorld(t, seed, size{5, 5})
 		w.checkpoints = was.checkpoints
 		r, err := checkpoint.Open(t.Context(), w.checkpoints)
 		if err = cmp.Or(was.failed(), err); err != nil {
@@ -55,8 +55,8 @@ func TestRestoreIsSpreadOverTheNodes(t *testing.T) {
 }
 
 // checkpointedWorld runs and closes a cluster whose nodes have each written a part of a checkpoint.
-func checkpointedWorld(t *testing.T) *world {
-	w := newWorld(t, *first, size{3, 3})
+func checkpointedWorld(t *testing.T, seed uint64) *world {
+	w := newWorld(t, seed, size{3, 3})
 	w.checkpoints = newCheckpoints(w)
 	go w.net.run()
 	defer w.close()

@@ -43,7 +43,7 @@ func TestBanReachesAPartitionedGateway(t *testing.T) {
 		"ban is repeated": func(s scene) { cutOff(s); time.AfterFunc(50*time.Millisecond, func() { handOver(s) }) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			withCluster(t, 2, size{5, 1}, func(w *world) {
+			withCluster(t, size{5, 1}, func(w *world) {
 				var others []*node // they have no replica
 				for _, n := range w.nodes {
 					if at, _ := n.running(); len(at.Shards.Groups()) == 0 {
@@ -86,7 +86,7 @@ func TestBanReachesAPartitionedGateway(t *testing.T) {
 // old slot table and its lease.
 func TestBanAfterAMigration(t *testing.T) {
 	parallel(t)
-	withCluster(t, 3, size{5, 2}, func(w *world) {
+	withCluster(t, size{5, 2}, func(w *world) {
 		metaLeader := w.serving(host.MetaGroup)
 		from := 0
 		if w.serving(from) == metaLeader {

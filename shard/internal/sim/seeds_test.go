@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -11,21 +12,27 @@ import (
 )
 
 var (
-	seeds = flag.Int("sim.seeds", seedsDefault, "how many seeds TestSim runs")
+	seeds = flag.Int("sim.seeds", 0, "how many seeds each test runs; 0 for its usual number")
 	first = flag.Uint64("sim.first", 1, "the first seed")
 )
 
+// chosenSeeds returns the seeds that the flags select for a test. Without -sim.seeds, it runs its usual number.
+func chosenSeeds(usual int) (chosen []uint64) {
+	for i := range cmp.Or(*seeds, usual) {
+		chosen = append(chosen, *first+uint64(i))
+	}
+	return chosen
+}
+
 // TestSim runs the seeds in order, as many at a time as -parallel allows.
 func TestSim(t *testing.T) {
-	if *seeds < 1 {
-		t.Fatalf("-sim.seeds is %d: it must be at least 1", *seeds)
-	}
+	chosen := chosenSeeds(seedsDefault)
 	var (
 		mu    sync.Mutex // protects the following
 		total = stats{}
 		ran   int
 	)
-	forEachSeed(func(seed uint64) {
+	forEachSeed(chosen, func(seed uint64) {
 		if stopped.Load() {
 			return
 		}
@@ -40,7 +47,7 @@ func TestSim(t *testing.T) {
 	switch {
 	case stopped.Load():
 	case ran == 0:
-		t.Errorf("-run selects none of the %d seeds from %d: set -sim.first", *seeds, *first)
+		t.Errorf("-run selects none of the %d seeds from %d: set -sim.first", len(chosen), *first)
 	case *inProcess:
 		encoded, _ := json.Marshal(total) // numbers always encode
 		fmt.Printf("events: %s\n", encoded)
@@ -51,7 +58,7 @@ func TestSim(t *testing.T) {
 }
 
 // forEachSeed calls f on several goroutines. Unlike t.Parallel, it starts the seeds in order.
-func forEachSeed(f func(seed uint64)) {
+func forEachSeed(chosen []uint64, f func(seed uint64)) {
 	workers := flag.Lookup("test.parallel").Value.(flag.Getter).Get().(int)
 	next := make(chan uint64)
 	var all sync.WaitGroup
@@ -62,8 +69,8 @@ func forEachSeed(f func(seed uint64)) {
 			}
 		})
 	}
-	for i := range uint64(*seeds) {
-		next <- *first + i
+	for _, seed := range chosen {
+		next <- seed
 	}
 	close(next)
 	all.Wait()

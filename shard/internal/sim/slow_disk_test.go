@@ -31,7 +31,7 @@ func forSlowSyncs(t *testing.T, name string, nodes int, test func(w *world, sync
 	for _, sync := range syncs {
 		t.Run(fmt.Sprintf("%s of %d at %v", name, nodes, sync), func(t *testing.T) {
 			parallel(t)
-			withCluster(t, *first, size{nodes, 3}, func(w *world) {
+			withCluster(t, size{nodes, 3}, func(w *world) {
 				w.createBoards()
 				test(w, sync)
 				w.heal()
@@ -275,7 +275,7 @@ func TestSlowDisksLetANodeRestart(t *testing.T) {
 
 func TestHungDiskIsReplacedQuickly(t *testing.T) {
 	parallel(t)
-	withCluster(t, *first, size{3, 3}, func(w *world) {
+	withCluster(t, size{3, 3}, func(w *world) {
 		hung := w.serving(host.MetaGroup)
 		rest := w.without(hung)
 		hung.disk.setHang()
@@ -290,7 +290,7 @@ func TestHungDiskIsReplacedQuickly(t *testing.T) {
 
 func TestSlowIdleDisksAreNamedButNoHiccup(t *testing.T) {
 	parallel(t)
-	withCluster(t, *first, size{3, 3}, func(w *world) {
+	withCluster(t, size{3, 3}, func(w *world) {
 		slowDown(w.nodes, 2*time.Second)
 		w.servesAll(w.nodes[0].gateway())
 		slowDown(w.nodes, 0)
@@ -308,7 +308,7 @@ func TestSlowIdleDisksAreNamedButNoHiccup(t *testing.T) {
 // A minority has no meta leader either, but cannot know that the majority has none.
 func TestMinorityWithoutALeaderIsCutOff(t *testing.T) {
 	parallel(t)
-	withCluster(t, *first, size{5, 3}, func(w *world) {
+	withCluster(t, size{5, 3}, func(w *world) {
 		minority := w.nodes[:2]
 		w.cutOff(minority...)
 		time.Sleep(deadAfter - time.Second)

@@ -52,7 +52,7 @@ func TestStallingNodesDelayNoLogout(t *testing.T) {
 		ms       time.Duration
 	}{{3, 1, 300}, {3, 1, 1200}, {3, 1, 3000}, {3, 1, 6000}, {5, 2, 700}} {
 		t.Run(fmt.Sprintf("%d of %d for %d ms", c.stalling, c.nodes, c.ms), func(t *testing.T) {
-			withCluster(t, *first, size{c.nodes, 5}, func(w *world) {
+			withCluster(t, size{c.nodes, 5}, func(w *world) {
 				from := w.serving(host.MetaGroup).index
 				nodes := slices.Concat(w.nodes[from:], w.nodes[:from])
 				at, _ := nodes[c.stalling].running()

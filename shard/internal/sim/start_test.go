@@ -12,8 +12,8 @@ import (
 // time it retries it has been declared dead, so it must restart itself.
 func TestDeclaredDeadWhileItStarts(t *testing.T) {
 	parallel(t)
-	inBubble(t, 1, func(t *testing.T) {
-		w := newWorld(t, 1, size{3, 1})
+	inBubble(t, func(t *testing.T, seed uint64) {
+		w := newWorld(t, seed, size{3, 1})
 		go w.net.run()
 		for _, n := range w.nodes {
 			n.start()
@@ -51,38 +51,36 @@ func TestDeclaredDeadWhileItStarts(t *testing.T) {
 // its data and let others join.
 func TestANodeAloneBecomesTheFirstOfMany(t *testing.T) {
 	parallel(t)
-	for seed := range uint64(2) {
-		inBubble(t, seed, func(t *testing.T) {
-			w := newWorld(t, seed, size{3, 2})
-			w.alone.Store(true)
-			go w.net.run()
-			first := w.nodes[0]
-			first.start()
-			c := w.newClient(1, newNumbers(1))
-			if !c.create() || c.submit(first) != done {
-				t.Error("a single node rejected a score")
-			}
-			w.alone.Store(false)
-			for cut := 1; cut < 16; cut++ {
-				_, life := first.running()
-				first.crash(life)
-				first.cutStart(cut)
-				w.await(settleWithin, func() string { return w.lacksScore(c, first) })
-			}
-			for _, n := range w.nodes[1:] {
-				n.start()
-			}
-			w.await(settleWithin, w.unsettled)
-			c = w.newClient(2, newNumbers(2)) // a new client, because submit made the old one bypass the router
-			for _, n := range w.nodes {
-				w.await(settleWithin, func() string { return w.lacksScore(c, n) })
-			}
-			w.close()
-			if err := w.failed(); err != nil {
-				t.Error(err)
-			}
-		})
-	}
+	inBubbles(t, 2, func(t *testing.T, seed uint64) {
+		w := newWorld(t, seed, size{3, 2})
+		w.alone.Store(true)
+		go w.net.run()
+		first := w.nodes[0]
+		first.start()
+		c := w.newClient(1, newNumbers(1))
+		if !c.create() || c.submit(first) != done {
+			t.Error("a single node rejected a score")
+		}
+		w.alone.Store(false)
+		for cut := 1; cut < 16; cut++ {
+			_, life := first.running()
+			first.crash(life)
+			first.cutStart(cut)
+			w.await(settleWithin, func() string { return w.lacksScore(c, first) })
+		}
+		for _, n := range w.nodes[1:] {
+			n.start()
+		}
+		w.await(settleWithin, w.unsettled)
+		c = w.newClient(2, newNumbers(2)) // a new client, because submit made the old one bypass the router
+		for _, n := range w.nodes {
+			w.await(settleWithin, func() string { return w.lacksScore(c, n) })
+		}
+		w.close()
+		if err := w.failed(); err != nil {
+			t.Error(err)
+		}
+	})
 }
 
 // lacksScore describes why a node does not show the expected score, or returns "".

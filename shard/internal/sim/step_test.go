@@ -93,7 +93,7 @@ func whenMoving(t *testing.T, name string, of size, step string, try func(w *wor
 			}
 			w.close()
 		}
-		withSeed(t, *first, func(t *testing.T) { simulate(t, *first, of, run) })
+		withSeeds(t, 1, func(t *testing.T, seed uint64) { simulate(t, seed, of, run) })
 	})
 }
 

@@ -13,7 +13,7 @@ import (
 // A query for all slots must reach each one exactly once, also while the nodes disagree about the slot table.
 func TestSurveyDuringAReshard(t *testing.T) {
 	parallel(t)
-	withCluster(t, 1, size{3, 3}, func(w *world) {
+	withCluster(t, size{3, 3}, func(w *world) {
 		const players = 100
 		e := w.startEdge(w.nodes[0], nil)
 		defer e.stop()
