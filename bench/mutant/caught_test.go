@@ -69,6 +69,7 @@ var otherCatches = []catch{
 	{"lateentry", "grid/session/blackbox", "TestEnter", `who was just kicked enters`},
 	{"rememberpeace", "grid/friend/blackbox", "TestStream", `enters by node .*: <nil>`},
 	{"readagain", "grid/script/job/blackbox", "TestExactlyOnce", `coins, want|were paid, want|too much is taken`},
+	{"onehostunwatched", "durable/dbhistory", "TestNameMovesWhileConnectionsStay", `until the node reports a second`},
 	{"anyprotocol", "netio", "TestMixedRoom", `a member that speaks .* was sent`},
 }
 

@@ -13,16 +13,7 @@ type Choice struct {
 	Server string // sql.Server.ID
 	Host   string // sql.Server.Host
 	Name   string // sql.Server.Name
-	Moved  uint64 // the Number at which Host last changed, or 0
-}
-
-// moveTo returns the pending choice that follows c.
-func (c Choice) moveTo(s sql.Server) Choice {
-	next := Choice{Number: c.Number + 1, Server: s.ID, Host: s.Host, Name: s.Name, Moved: c.Moved}
-	if c.Host != "" && c.Host != s.Host {
-		next.Moved = next.Number
-	}
-	return next
+	Moved  uint64 // the Number at which the cluster last left its home (home.go), or 0
 }
 
 // activated returns the choice that follows a pending one.

@@ -14,6 +14,10 @@
 // Each node rewrites its mark in the database every second (marks.go). That also reveals a database
 // that was restored inside a running server.
 //
+// Open connections keep their server when a host name moves. So each node also opens a new
+// connection to every address of its URL every five seconds (survey.go), and reports any other
+// server that accepts writes. That alone never moves the cluster: the name may move back.
+//
 // Invariants:
 //
 //	H1  Two servers never acknowledge writes side by side. A node checks Admits after each commit,

@@ -59,6 +59,7 @@ type Keeper struct {
 	options Options // set by Start
 
 	admitted atomic.Pointer[string] // the server that may run transactions, or nil
+	surveyed atomic.Pointer[survey] // a background survey that step has yet to record, or nil
 	wake     chan struct{}          // signals a new choice
 	unsaved  chan struct{}          // signals a change of state
 	stop     context.CancelFunc     // nil until Start
@@ -167,7 +168,13 @@ func (k *Keeper) pause(ctx context.Context, d time.Duration) bool {
 func (k *Keeper) step(ctx context.Context) progress {
 	k.learn(k.options.Cluster.Choice())
 	choice := k.choice()
+	// A survey counts only if the chosen server still answers after it. Otherwise a server that has
+	// just restarted would be reported as a second one.
+	surveyed := k.surveyed.Swap(nil)
 	if choice.Active && choice.Server == k.pinned && k.serve(ctx, choice) {
+		if surveyed != nil {
+			k.recordSurvey(*surveyed)
+		}
 		return serving
 	}
 	if ctx.Err() != nil {

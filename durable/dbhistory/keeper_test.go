@@ -29,6 +29,7 @@ var coins = &record.Table{Name: "coins", Key: []record.Column{{Name: "n", Type: 
 // testCluster connects Keepers in memory.
 type testCluster struct {
 	t      *testing.T
+	lookUp func(context.Context, string) ([]string, error) // see sql.Options
 	mu     sync.Mutex
 	choice Choice
 	live   map[uint32]*testNode
@@ -54,7 +55,7 @@ func (c *testCluster) start(number uint32, url string) *testNode {
 	log := slog.New(slog.NewTextHandler(t.Output(), nil)).With("node", number)
 	n := &testNode{Keeper: New(clock.Real(), log), cluster: c, number: number}
 	store, err := sql.Open(t.Context(), sql.Options{URL: url, Tables: []*record.Table{coins}, Clock: clock.Real(),
-		Random: rand.Int64N, Admits: n.Admits})
+		Random: rand.Int64N, Admits: n.Admits, LookUp: c.lookUp})
 	program.Must(t, err)
 	store.SetOwner(grid.ID{1})
 	n.store = store

@@ -18,15 +18,15 @@ func (k *Keeper) search(ctx context.Context, choice Choice) progress {
 	if k.choice() != choice {
 		return moving
 	}
-	servers := k.survey(ctx)
+	servers := k.surveyNow(ctx)
 	if len(servers) > 0 && k.needsTables() && !slices.ContainsFunc(servers, isOurs) {
 		if k.options.Prepare(ctx) == nil { // an error also fails the start, or the next request
-			servers = k.survey(ctx)
+			servers = k.surveyNow(ctx)
 		}
 	}
 	s := &situation{
 		choice:   choice,
-		homes:    k.homes(choice),
+		home:     k.home(choice),
 		servers:  servers,
 		reports:  reports,
 		complete: complete,
@@ -42,14 +42,6 @@ func (k *Keeper) search(ctx context.Context, choice Choice) progress {
 // needsTables reports whether the node has yet to use its first server. Later servers have the same
 // tables, or the repair of their loss adds them.
 func (k *Keeper) needsTables() bool { return k.pinned == "" }
-
-// homes returns the hosts of this node's URL at which the chosen server is expected.
-func (k *Keeper) homes(choice Choice) []string {
-	if slices.Contains(k.options.Store.Hosts(), choice.Host) {
-		return []string{choice.Host}
-	}
-	return k.Hosts() // the choice was made with another URL
-}
 
 // arrive connects the store to the chosen server, and activates a pending choice.
 func (k *Keeper) arrive(ctx context.Context, s *situation, chosen sql.Server) progress {
@@ -90,7 +82,7 @@ func (k *Keeper) leave(ctx context.Context, s *situation) progress {
 	k.mu.Unlock()
 
 	if obstacle == None {
-		k.commit(ctx, s.choice.moveTo(next))
+		k.commit(ctx, s.moveTo(next))
 	}
 	if s.mayPass(obstacle) {
 		return moving

@@ -14,6 +14,7 @@ import (
 type state struct {
 	Cluster     grid.ID
 	Choice      Choice
+	Addresses   []string            // the addresses that last led to the chosen server
 	Mark        sql.Mark            // the node's last mark
 	PeerMarks   map[uint32]sql.Mark // other nodes' marks, received since Mark was written
 	Highest     int64               // the highest number that the node has given to a mark

@@ -1,22 +1,13 @@
 package dbhistory
 
-import (
-	"context"
-	"slices"
-	"time"
-
-	"github.com/thronggrid/throng/durable/sql"
-	"github.com/thronggrid/throng/grid/core/clock"
-)
-
-// surveyEvery is how often a node with a list of hosts looks for a second primary.
-const surveyEvery = 5 * time.Second
+import "slices"
 
 // Status describes a node's use of the database.
 type Status struct {
 	Serving  bool     // transactions are admitted, and the last heartbeat was written
 	Checked  bool     // the last search for lost commits has succeeded, or is hopeless
 	Unmarked bool     // the database answers, but marks keep failing
+	Replaced bool     // the URL leads to another server in place of the chosen one
 	Obstacle Obstacle // why the node does not move to a server that it reaches
 }
 
@@ -54,41 +45,4 @@ func (k *Keeper) Hosts() []string {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	return k.hosts
-}
-
-// survey returns the servers that this node reaches, and records them for Servers and Hosts.
-func (k *Keeper) survey(ctx context.Context) []sql.Server {
-	choice := k.choice()
-	servers, err := k.options.Store.Survey(ctx)
-	if err != nil { // normal for a standby, and requests log an outage
-		k.log.Debug("a host of the database accepts no writes", "error", err)
-	}
-	var hosts []string
-	for _, server := range servers {
-		if server.ID == choice.Server {
-			hosts = append(hosts, server.Host)
-		}
-	}
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if k.state.Choice.Server != choice.Server { // a slow survey must not undo a move
-		return servers
-	}
-	k.servers = servers
-	if hosts != nil {
-		k.hosts = hosts
-	}
-	return servers
-}
-
-// keepSurveying keeps Servers current while the node is serving. A single host is surveyed only
-// until it leads to the chosen server again.
-func (k *Keeper) keepSurveying(ctx context.Context) {
-	hasList := len(k.options.Store.Hosts()) > 1
-	for clock.Wait(k.clock, surveyEvery, ctx.Done()) {
-		_, others := k.Servers()
-		if hasList || len(others) > 0 {
-			k.survey(ctx)
-		}
-	}
 }

@@ -35,7 +35,7 @@ const (
 // situation is everything that a node knows when it looks for a server.
 type situation struct {
 	choice   Choice
-	homes    []string            // the URL's hosts at which the chosen server may return
+	home     home                // where the chosen server may return
 	servers  []sql.Server        // the servers that this node reaches
 	reports  map[uint32]Report   // from the other nodes
 	complete bool                // every live node has reported
@@ -94,10 +94,18 @@ func (s *situation) isSuperseded(server sql.Server) bool {
 	return s.isBeside(server) && lastChoice(server.Marks) < s.choice.Moved && s.losesData(server)
 }
 
-// isBeside reports whether the URL lists a server beside the chosen one. Otherwise the operator has
-// put it in the chosen one's place.
-func (s *situation) isBeside(server sql.Server) bool {
-	return len(s.homes) > 0 && !slices.Contains(s.homes, server.Host)
+func (s *situation) isBeside(server sql.Server) bool { return s.home.isBeside(server, s.servers) }
+
+// moveTo returns the pending choice that makes a server the successor.
+func (s *situation) moveTo(server sql.Server) Choice {
+	old := s.choice
+	next := Choice{Number: old.Number + 1, Server: server.ID, Host: server.Host, Name: server.Name,
+		Moved: old.Moved}
+	changesHost := old.Host != "" && old.Host != server.Host
+	if changesHost || s.isBeside(server) {
+		next.Moved = next.Number
+	}
+	return next
 }
 
 // patience returns how long to wait for the chosen server, rather than lose data. A restart must

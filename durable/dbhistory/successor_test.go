@@ -16,6 +16,14 @@ func copyAt(host string, choice, count int64) sql.Server {
 		Marks: map[uint32]sql.Mark{1: markAt(choice, count)}}
 }
 
+// behind puts a server at one of the addresses of the host b.
+func behind(s sql.Server, address string, all ...string) sql.Server {
+	s.Host = "b"
+	s.Address = address
+	s.HostAddresses = all
+	return s
+}
+
 func TestSuccessor(t *testing.T) {
 	// The cluster has moved from a to b, and written 50 marks there.
 	former, lagging, current := copyAt("a", 2, 900), copyAt("c", 4, 40), copyAt("d", 4, 50)
@@ -51,14 +59,22 @@ func TestSuccessor(t *testing.T) {
 		{"a failover with a loss", []sql.Server{former, lagging}, favour("on c"), "on c", None},
 		{"only the former primary", []sql.Server{former}, favour("on a"), "", Superseded},
 		{"the former primary, by the operator's wish", []sql.Server{former}, func(s *situation) {
-			s.homes = nil
+			s.home = home{}
 			s.reports = nil
 		}, "on a", None},
 		{"an old backup, restored in place", []sql.Server{former, copyAt("b", 2, 5)}, favour("on b"), "on b", None},
+		{"the former primary at another address of the name", []sql.Server{behind(former, "b2", "b1", "b2")},
+			favour("on a"), "", Superseded},
+		{"the same, once the chosen address is removed", []sql.Server{behind(former, "b2", "b2")},
+			favour("on a"), "on a", None},
+		{"an old backup, restored on a machine with two addresses",
+			[]sql.Server{behind(former, "b2", "b1", "b2"), behind(former, "b1", "b1", "b2")}, func(s *situation) {
+				s.reports = nil
+			}, "on a", None},
 	} {
 		s := &situation{
 			choice:   Choice{Number: 4, Active: true, Server: "gone", Host: "b", Moved: 3},
-			homes:    []string{"b"},
+			home:     home{hosts: []string{"b"}, addresses: []string{"b1"}},
 			servers:  c.servers,
 			reports:  map[uint32]Report{2: {}, 3: {}},
 			complete: true,

@@ -35,6 +35,9 @@ func openPool(ctx context.Context, o *Options) (*pool, error) {
 	given := func(parameter string) bool { return strings.Contains(o.URL, parameter+"=") }
 	conn := c.ConnConfig
 	conn.ConnectTimeout = cmp.Or(conn.ConnectTimeout, connectTimeout)
+	if o.LookUp != nil {
+		conn.LookupFunc = o.LookUp
+	}
 	// After a failover, idle connections may lead to a machine that no longer responds.
 	c.PingTimeout = cmp.Or(c.PingTimeout, conn.ConnectTimeout)
 	c.ShouldPing = func(_ context.Context, p pgxpool.ShouldPingParams) bool {

@@ -31,6 +31,9 @@ type Options struct {
 	// Admits reports whether transactions may begin and be acknowledged on a server, given its
 	// Server.ID. It must be quick. If it is nil, the store uses any server that accepts writes.
 	Admits func(server string) bool
+
+	// LookUp returns the addresses of a host name. If it is nil, the system's resolver is used.
+	LookUp func(ctx context.Context, name string) ([]string, error)
 }
 
 // Store is a record.Store. It is safe for concurrent use.

@@ -20,6 +20,10 @@ type Server struct {
 	Host string // the element of Store.Hosts that leads to it
 	Name string // for operators
 
+	// Both are empty if Host is a Unix socket.
+	Address       string   // the address of Host that leads to it
+	HostAddresses []string // all addresses of Host, also those that do not answer
+
 	Ours    bool            // it has this cluster's database, or a copy of it
 	Marks   map[uint32]Mark // by node
 	LastUse int64           // when the cluster last wrote to it, in µs
@@ -74,6 +78,10 @@ func (s *Store) surveyHost(ctx context.Context, host string) (servers []Server, 
 		if err != nil {
 			errs = append(errs, fmt.Errorf("%s: %w", host, err))
 			continue
+		}
+		if len(addresses) > 0 {
+			server.Address = addresses[next]
+			server.HostAddresses = addresses
 		}
 		servers = append(servers, server)
 	}

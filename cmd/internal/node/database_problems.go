@@ -23,8 +23,13 @@ func (n *Node) databaseProblems() (all []cluster.Problem) {
 	status := n.history.Status()
 	chosen, others := n.history.Servers()
 	refuses := status.Obstacle != dbhistory.None && status.Obstacle != dbhistory.NoServer
-	if len(others) > 0 && (status.Serving || refuses) {
-		all = append(all, serverProblem(status.Obstacle, chosen, strings.Join(others, " and ")))
+	names := strings.Join(others, " and ")
+	switch {
+	case len(others) == 0:
+	case status.Serving && status.Replaced:
+		all = append(all, replacedProblem(chosen, names))
+	case status.Serving || refuses:
+		all = append(all, serverProblem(status.Obstacle, chosen, names))
 	}
 	if status.Unmarked {
 		all = append(all, cluster.Problem{
@@ -39,6 +44,18 @@ func (n *Node) databaseProblems() (all []cluster.Problem) {
 	return all
 }
 
+// replacedProblem describes a node that reaches the chosen server only through its open
+// connections. That is more than a warning, because the cluster moves once they have closed.
+func replacedProblem(chosen, others string) cluster.Problem {
+	return cluster.Problem{
+		Check: checkServer,
+		Text: fmt.Sprintf("still writes to the database server %s, but database_url now leads to "+
+			"a second one that accepts writes: %s", chosen, others),
+		Remedy: "after a failover, stop the first server at once, because its further commits " +
+			"will be lost; otherwise make the host name lead to it again; see " + rollbackRunbook(),
+	}
+}
+
 // serverProblem describes a node that reaches other database servers than the chosen one.
 func serverProblem(obstacle dbhistory.Obstacle, chosen, others string) cluster.Problem {
 	p := cluster.Problem{
@@ -50,11 +67,12 @@ func serverProblem(obstacle dbhistory.Obstacle, chosen, others string) cluster.P
 	case dbhistory.Foreign:
 		p.Remedy = "correct database_url: the node cannot read this cluster's tables there"
 	case dbhistory.InUse, dbhistory.Minority:
-		p.Remedy = "give all nodes the same database_url; if you are moving to that server, go " +
-			"on to restart the other nodes"
+		p.Remedy = "give all nodes the same database_url, and the same addresses for its host " +
+			"names; if you are moving to that server, go on to restart the other nodes"
 	case dbhistory.Superseded:
 		p.Remedy = "start the cluster's server again, because the other one is outdated; if it " +
-			"is lost for good, remove its host from database_url"
+			"is lost for good, remove its host from database_url, or its address from the " +
+			"host name"
 	case dbhistory.Unanswered:
 		p.Remedy = "wait until every node answers or is declared dead"
 	case dbhistory.TooSoon:
@@ -65,7 +83,8 @@ func serverProblem(obstacle dbhistory.Obstacle, chosen, others string) cluster.P
 		p.Warning = true
 		p.Text = fmt.Sprintf("ignores a second database server that accepts writes: %s; the "+
 			"cluster uses %s", others, chosen)
-		p.Remedy = "stop the second server, and keep its data if commits were lost"
+		p.Remedy = "stop the server that should not be the primary, and keep its data if commits " +
+			"were lost"
 	}
 	p.Remedy += "; see " + rollbackRunbook()
 	return p

@@ -47,6 +47,7 @@ var historySteps = []historyStep{
 	{"restart of the primary", (*histories).restartPrimary, true},
 	{"restart of a node", (*histories).restartAnyNode, true},
 	{"failover to a lagging standby", (*histories).failOver, false},
+	{"the name moves, connections stay", (*histories).moveName, false},
 	{"restore to an earlier copy", (*histories).restoreEarlier, false},
 	{"restore to a later copy", (*histories).restoreLater, false},
 }
@@ -81,10 +82,19 @@ func startHistories(t *testing.T, seed uint64) *histories {
 func (h *histories) useServer(t *testing.T, primary *postgres.Server) {
 	h.primary = primary
 	h.second = primary.Copy(t)
+	h.useList(t)
+}
+
+// useList makes the nodes' next start use both hosts, in a random order.
+func (h *histories) useList(t *testing.T) {
 	url := postgres.ListURL(h.primary, h.second)
 	if h.random.IntN(2) == 0 {
 		url = postgres.ListURL(h.second, h.primary)
 	}
+	h.useURL(t, url)
+}
+
+func (h *histories) useURL(t *testing.T, url string) {
 	program.Must(t, os.WriteFile(h.config, fmt.Appendf(nil, "database_url: %q\n", url), 0o600))
 }
 
@@ -176,6 +186,34 @@ func (h *histories) failOver() {
 	h.primary, h.second = h.second, h.primary
 }
 
+// moveName gives the nodes a single host for a while, and moves it to a promoted standby. The old primary keeps running
+// until the status names both servers.
+func (h *histories) moveName() {
+	name := postgres.NewRelay(h.T, h.primary.URL())
+	h.useURL(h.T, name.URL())
+	h.restartAllNodes()
+	h.awaitSpending()
+	h.awaitOK()
+
+	h.replaceSecond()
+	h.second.Follow(h.T, h.primary)
+	h.second.Promote(h.T)
+	name.LeadTo(h.second.URL())
+	moved := time.Now()
+	if text := h.awaitStatus("database_server"); !strings.Contains(text, "still writes to") {
+		h.Fatalf("after the name has moved, the status says %q", text)
+	}
+	h.Logf("the status named both servers after %v", time.Since(moved).Round(time.Second))
+	h.awaitSpending()
+
+	h.primary.Process.Stop()
+	h.primary, h.second = h.second, h.primary
+	h.awaitSpending()
+	h.useList(h.T)
+	h.restartAllNodes()
+	h.restartPrimary() // or the status would keep naming it by the relay's address
+}
+
 func (h *histories) restoreEarlier() { h.restore(&h.backups) }
 
 func (h *histories) restoreLater() {
@@ -209,6 +247,12 @@ func (h *histories) restore(copies *[]*postgres.Server) {
 }
 
 func (h *histories) restartAnyNode() { h.restartNode(h.Nodes[h.random.IntN(len(h.Nodes))]) }
+
+func (h *histories) restartAllNodes() {
+	for _, n := range h.Nodes {
+		h.restartNode(n)
+	}
+}
 
 func (h *histories) restartNode(n *process.Node) {
 	ctx, cancel := context.WithTimeout(h.Context(), program.Patience)
