@@ -44,7 +44,7 @@ func (n *Node) openBackups(ctx context.Context) error {
 	}
 	n.backups = schedule.New(schedule.Options{
 		Store: to, Cluster: n.core.Topology.Topology().Cluster, Interval: c.Interval, Kept: c.Kept,
-		Days: days, Clock: n.clock, Logger: n.log,
+		Days: days, Restored: restoredAt, Clock: n.clock, Logger: n.log,
 		// Only the first node of a cluster can have been started empty by mistake.
 		Inherits: restoredAt != 0 || n.core.Cluster.Number() != 1,
 		Leads:    func() bool { return n.core.Cluster.Leads() && !n.stopping.Load() },

@@ -5,7 +5,8 @@
 // therefore neither skip nor repeat a backup.
 //
 // A Scheduler considers only the backups that carry its cluster's ID. A node that has lost its disk
-// gets a new ID, and so cannot prune the backups of the data that it lost.
+// gets a new ID, and so cannot prune the backups of the data that it lost. A forced recovery
+// keeps the ID, so Options.Restored protects the earlier backups instead.
 //
 // A failure is logged, counted and retried with a growing delay. Err reports lasting failures.
 package schedule
@@ -41,10 +42,13 @@ const (
 
 var errDeposed = errors.New("this node no longer leads the cluster")
 
-// Options configures New. All fields except Inherits and Days are required.
+// Options configures New. All fields except Inherits, Restored and Days are required.
 type Options struct {
 	// Inherits is set if backups of another cluster are to be expected, as after a restore.
 	Inherits bool
+	// Restored is when the cluster last went back to an earlier state, in Unix µs, or 0. Earlier
+	// backups may have the only copy of what was lost, and are never pruned.
+	Restored int64
 
 	Store    *store.Store
 	Cluster  grid.ID
@@ -196,6 +200,9 @@ func (s *Scheduler) prune(ctx context.Context, own []store.Entry) (err error) {
 	kept, retained := 0, 0
 	daily := s.daily(own)
 	for _, e := range own {
+		if s.predatesRestore(e) {
+			continue
+		}
 		if !e.Unfinished && kept < s.o.Kept {
 			kept++
 		} else if daily[e.Name] {
@@ -211,6 +218,14 @@ func (s *Scheduler) prune(ctx context.Context, own []store.Entry) (err error) {
 	}
 	s.retained = retained
 	return err
+}
+
+// predatesRestore reports whether a finished backup was taken before Options.Restored.
+func (s *Scheduler) predatesRestore(e store.Entry) bool {
+	restored := time.UnixMicro(s.o.Restored).Truncate(time.Second) // like the time in a name
+	// A date from a wrong clock would stop all pruning, and fill the store.
+	plausible := restored.Sub(s.now()) <= skewMax
+	return plausible && !e.Unfinished && e.Taken.Before(restored)
 }
 
 // daily returns the names of the first finished backup of each of the latest Days days, in UTC,

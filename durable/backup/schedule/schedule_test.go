@@ -26,6 +26,7 @@ type world struct {
 	dir      string
 	began    time.Time
 	restored bool
+	since    int64 // Options.Restored
 	days     int
 	leader   atomic.Int32
 	writes   atomic.Int32
@@ -62,7 +63,7 @@ func (w *world) start(cluster byte, node int32) (s *Scheduler, stop func()) {
 		w.Fatal(err)
 	}
 	s = New(Options{Store: to, Cluster: grid.ID{cluster}, Interval: time.Hour, Kept: 2, Clock: clock.Real(),
-		Inherits: w.restored, Days: w.days,
+		Inherits: w.restored, Restored: w.since, Days: w.days,
 		Logger: slog.New(slog.NewTextHandler(w, nil)), Leads: func() bool { return w.leader.Load() == node },
 		Write: func(ctx context.Context, to io.Writer) error {
 			w.writes.Add(1)
@@ -159,6 +160,23 @@ func TestPrunesOnlyItsOwnBackups(t *testing.T) {
 		w.until(2 * time.Hour)
 		w.wantFiles(append(others, w.name(1, time.Hour), w.name(1, 2*time.Hour))...)
 		w.wantLog("backups of another cluster")
+	})
+}
+
+func TestKeepsBackupsFromBeforeARecovery(t *testing.T) {
+	simulate(t, func(w *world) {
+		earlier := []string{w.name(1, -4*time.Hour), w.name(1, -3*time.Hour), w.name(1, -2*time.Hour)}
+		w.create(earlier...)
+		w.since = w.began.UnixMicro() + 1
+		_, stop := w.start(1, 0)
+		w.until(3 * time.Hour)
+		w.wantFiles(append(earlier, w.name(1, 2*time.Hour), w.name(1, 3*time.Hour))...)
+
+		stop()
+		w.since = w.began.Add(1000 * time.Hour).UnixMicro() // by a wrong clock
+		w.start(1, 0)
+		w.until(4 * time.Hour)
+		w.wantFiles(w.name(1, 3*time.Hour), w.name(1, 4*time.Hour))
 	})
 }
 
