@@ -11,6 +11,8 @@ import (
 
 const (
 	expiryLevel = 6
+	// misdatedLevel is the feature level from which a message in memory expires with any later one.
+	misdatedLevel = 7
 	// expiringScanMax is how many channels one kindExpiring examines.
 	expiringScanMax = 64
 )
@@ -26,6 +28,7 @@ type expireCommand struct {
 
 // Expire removes a channel's messages from memory if they were sent before a time, in Unix
 // microseconds. The through argument is the last number that the archive has just deleted, or 0.
+// A message is at least as old as its successors, whatever date a wrong clock has given it.
 // Messages that wait for the archive stay until a later call.
 func Expire(ctx context.Context, calls grid.Calls, key string, before int64, through uint64) error {
 	body := appendExpireCommand(nil, expireCommand{[]byte(key), before, through})
@@ -43,7 +46,8 @@ func (c *Channels) expire(t *grid.Turn, r expireCommand) error {
 	}
 	x = c.writable(x)
 	start := min(r.through+1, x.first())
-	for x.tail.len() > 1 && timeOf(x.tail.front()) < r.before && !x.needed() {
+	end := x.first() + uint64(x.expired(r.before, t.FeatureLevel))
+	for x.tail.len() > 1 && x.first() < end && !x.needed() {
 		c.pop(x)
 		start = x.first()
 	}
@@ -53,6 +57,18 @@ func (c *Channels) expire(t *grid.Turn, r expireCommand) error {
 	}
 	c.updateIndexes(x)
 	return nil
+}
+
+// expired returns how many messages at the start of the tail were sent before a time.
+func (x *channel) expired(before int64, level uint64) (n int) {
+	for i, stored := range x.tail.from(0) {
+		if timeOf(stored) < before {
+			n = i + 1
+		} else if level < misdatedLevel {
+			break
+		}
+	}
+	return n
 }
 
 // startAt forgets the archived messages before seq, which must not be above x.first().
@@ -145,9 +161,10 @@ func (c *Channels) expiring(q expireCommand) (page ExpiringPage, _ error) {
 
 // countBefore counts the messages at the start of the tail that were sent before a time.
 func (x *channel) countBefore(before int64) (messages, placeholders int64) {
-	for _, stored := range x.tail.from(0) {
+	n := x.expired(before, misdatedLevel)
+	for i, stored := range x.tail.from(0) {
 		m, err := parse(stored)
-		if err != nil || m.Time >= before {
+		if err != nil || i == n {
 			break
 		}
 		if m.anonymous() {

@@ -38,12 +38,13 @@ type leader struct {
 	now        int64
 	occupied   bool // whether the streams have members
 	loads      int
+	level      uint64
 	applying   sync.Mutex // a shard applies concurrent commands one at a time
 }
 
 func newLeader(t rapid.TB) *leader {
 	store, err := memory.New(history.Table, history.Revisions, history.IDs)
-	l := &leader{t: t, c: chat.New(), store: store, archive: history.New(store).(*history.Archive)}
+	l := &leader{t: t, c: chat.New(), level: 3, store: store, archive: history.New(store).(*history.Archive)}
 	l.must(err)
 	return l
 }
@@ -65,7 +66,7 @@ func (l *leader) Nodes(_ []byte, out []uint32) []uint32 {
 
 func (l *leader) turn() *grid.Turn {
 	l.effects.Reset()
-	return &grid.Turn{Stamp: l.now, Members: l, FeatureLevel: 3, Effects: &l.effects}
+	return &grid.Turn{Stamp: l.now, Members: l, FeatureLevel: l.level, Effects: &l.effects}
 }
 
 func (l *leader) apply(all ...grid.Done) {

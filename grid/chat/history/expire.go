@@ -37,8 +37,8 @@ type expiredRow struct {
 }
 
 // FindExpired returns a page of the messages that were sent before a time, in Unix microseconds.
-// The table has no index by time, so it reads each channel up to its first newer message, and then
-// skips to the next channel.
+// The table has no index by time, so it reads each channel up to its last old message, and then
+// skips to the next channel. An old message takes all earlier ones along, whatever their dates.
 func FindExpired(
 	ctx context.Context, store record.Store, from Position, before int64,
 ) (Expired, error) {
@@ -49,39 +49,95 @@ func FindExpired(
 		return Expired{}, fmt.Errorf("find old messages: %w", err)
 	}
 	e := Expired{before: before}
-	finished := "" // the latest channel in which a newer message was found
-	for i, row := range page.Rows {
-		at := keyOf(row)
-		last := i == len(page.Rows)-1
-		if last && page.Next != nil {
-			// Only the next page shows whether this row is its channel's newest. A full page has
-			// several rows even if they are of the largest size, so the scan advances.
-			e.Next = Position{at.key, at.seq}
-			if at.key == finished {
-				e.Next = Position{Key: at.key + "\x00"}
-			}
-			break
+	for rows := page.Rows; len(rows) > 0; {
+		key := keyOf(rows[0]).key
+		n := slices.IndexFunc(rows, func(row *record.Row) bool { return keyOf(row).key != key })
+		if n < 0 && page.Next != nil {
+			err := e.addUnfinished(ctx, store, rows)
+			return e, err
 		}
-		if at.key == finished {
-			continue
+		if n < 0 {
+			n = len(rows)
 		}
-		m, err := decodeRow(row)
-		if err != nil {
+		if err := e.addFinished(rows[:n]); err != nil {
 			return Expired{}, err
 		}
-		if m.Time >= before {
-			finished = at.key
-			continue
-		}
-		newest := last || keyOf(page.Rows[i+1]).key != at.key
-		if m.Placeholder() != nil {
-			e.Messages++
-		} else if newest {
-			continue
-		}
-		e.rows = append(e.rows, expiredRow{at, m.ImportedID, newest})
+		rows = rows[n:]
 	}
 	return e, nil
+}
+
+// addFinished adds the old messages among rows, which end with their channel's newest message.
+func (e *Expired) addFinished(rows []*record.Row) error {
+	messages, err := decodeRows(rows)
+	if err != nil {
+		return err
+	}
+	for i := range countExpired(messages, e.before) {
+		e.add(expiredRow{keyOf(rows[i]), messages[i].ImportedID, i == len(rows)-1}, messages[i])
+	}
+	return nil
+}
+
+// addUnfinished adds the old messages of a channel that may continue on the next page, and sets
+// e.Next.
+func (e *Expired) addUnfinished(ctx context.Context, store record.Store, rows []*record.Row) error {
+	messages, err := decodeRows(rows)
+	if err != nil {
+		return err
+	}
+	// Only the next page shows whether the last row is the channel's newest, so it starts there. A
+	// full page has several rows even if they are of the largest size, so the scan advances.
+	last := len(rows) - 1
+	at := keyOf(rows[last])
+	e.Next = Position{at.key, at.seq}
+	n := countExpired(messages, e.before)
+	if n <= last {
+		misdated, err := hasOlderSuccessor(ctx, store, at.key, dateOf(messages[last]), e.before)
+		if err != nil {
+			return fmt.Errorf("find old messages: %w", err)
+		}
+		if misdated {
+			n = last
+		} else {
+			e.Next = Position{Key: at.key + "\x00"}
+		}
+	}
+	for i := range min(n, last) {
+		e.add(expiredRow{keyOf(rows[i]), messages[i].ImportedID, false}, messages[i])
+	}
+	return nil
+}
+
+func (e *Expired) add(row expiredRow, m *chat.Message) {
+	if m.Placeholder() != nil {
+		e.Messages++
+	} else if row.newest {
+		return
+	}
+	e.rows = append(e.rows, row)
+}
+
+// countExpired returns the number of messages up to the last one that is dated before a time.
+func countExpired(messages []*chat.Message, before int64) int {
+	for i, m := range slices.Backward(messages) {
+		if m.Time < before {
+			return i + 1
+		}
+	}
+	return 0
+}
+
+func decodeRows(rows []*record.Row) ([]*chat.Message, error) {
+	messages := make([]*chat.Message, len(rows))
+	for i, row := range rows {
+		m, err := decodeRow(row)
+		if err != nil {
+			return nil, err
+		}
+		messages[i] = m
+	}
+	return messages, nil
 }
 
 func keyOf(row *record.Row) messageKey {
