@@ -104,6 +104,7 @@ var commands = grid.Handlers[*Accounts]{
 	kindUse:            changing((*Accounts).use),
 	kindMarkGuest:      grid.Action((*Accounts).markGuest),
 	kindLockGuest:      grid.Command((*Accounts).lockGuest),
+	kindUnlockGuest:    grid.Action((*Accounts).unlockGuest),
 }
 
 // Apply executes one account command. It implements grid.State.

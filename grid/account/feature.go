@@ -47,6 +47,8 @@ var Feature = grid.Feature{
 			Idempotent: true, Since: SeenLevel},
 		{Kind: kindLockGuest, Name: "account.lock_guest", Write: true, Frees: true,
 			Idempotent: true, Since: SeenLevel},
+		{Kind: kindUnlockGuest, Name: "account.unlock_guest", Write: true, Frees: true,
+			Idempotent: true, Since: unlockLevel},
 	},
 	State:  grid.StateOf(New, Decode),
 	Things: [2]string{"accounts", "names"},

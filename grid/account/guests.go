@@ -14,6 +14,8 @@ import (
 //	MarkGuest  From now on, a login, a token or a purchase first writes to the slot.
 //	LockGuest  Follows once earlier logins and purchases have arrived. The slot checks again.
 //	Delete     Is the usual deletion. Until it succeeds, IdleGuests keeps listing the account.
+//
+// After a restore, UnlockGuest takes the place of the last step.
 
 // removal is how far the removal of a guest has come. Its values are stored.
 type removal uint8
@@ -25,9 +27,12 @@ const (
 )
 
 const (
-	kindIdleGuests grid.Kind = 0x05c2
-	kindMarkGuest  grid.Kind = 0x05c3
-	kindLockGuest  grid.Kind = 0x05c4
+	kindIdleGuests  grid.Kind = 0x05c2
+	kindMarkGuest   grid.Kind = 0x05c3
+	kindLockGuest   grid.Kind = 0x05c4
+	kindUnlockGuest grid.Kind = 0x05c5
+
+	unlockLevel = 7
 
 	// idleScanMax is how many accounts one kindIdleGuests examines.
 	idleScanMax = 500
@@ -142,6 +147,20 @@ func (a *Accounts) lockGuest(t *grid.Turn, r guestCommand) (call.BoolReply, erro
 		a.setRemoval(t, x, kept)
 	}
 	return call.BoolReply{Yes: x.removal == locked}, nil
+}
+
+// UnlockGuest cancels a guest's removal, even if the deletion has begun.
+func (c *Client) UnlockGuest(ctx context.Context, user grid.ID) error {
+	command := appendGuestCommand(nil, guestCommand{user: user})
+	_, err := c.Calls.Repeat(ctx, grid.SlotOf(user[:]), kindUnlockGuest, command)
+	return err
+}
+
+func (a *Accounts) unlockGuest(t *grid.Turn, r guestCommand) error {
+	if x := a.account(r.user); x != nil {
+		a.setRemoval(t, x, kept)
+	}
+	return nil
 }
 
 // setRemoval avoids setAccount, which would count as a use of the account.

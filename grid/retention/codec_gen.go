@@ -41,15 +41,53 @@ func (Cursor) Codec() pack.Codec[Cursor] {
 	}
 }
 
+// appendRestoredCommand appends r to b as a msgpack array.
+func appendRestoredCommand(b []byte, r restoredCommand) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendInt(b, r.restore)
+	b = pack.AppendInt(b, r.now)
+	return b
+}
+
+// decodeRestoredCommand decodes one restoredCommand, skipping any fields that a later version added.
+func decodeRestoredCommand(in *pack.Cursor) (r restoredCommand, err error) {
+	more := in.Fields(2)
+	r.restore = in.Int()
+	r.now = in.Int()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (restoredCommand) Codec() pack.Codec[restoredCommand] {
+	return pack.Codec[restoredCommand]{
+		Append: appendRestoredCommand,
+		Parse: func(b []byte) (r restoredCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodeRestoredCommand(&in)
+		},
+	}
+}
+
 // append appends r to b as a msgpack array.
 func (r *State) append(b []byte) []byte {
-	b = pack.AppendArray(b, 7)
+	n := 7
+	if r.restore != 0 {
+		n = 8
+	}
+	if r.unconfirmed {
+		n = 9
+	}
+	if r.unlocking {
+		n = 10
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendUint(b, r.revision)
 	b = pack.AppendArray(b, 2)
 	b = pack.AppendInt(b, r.Rules.ChatDays)
 	b = pack.AppendInt(b, r.Rules.GuestDays)
 	b = pack.AppendInt(b, r.GuestsSince)
-	b = pack.AppendInt(b, r.resumed)
+	b = pack.AppendInt(b, r.IdleSince)
 	b = pack.AppendInt(b, r.Checked)
 	b = pack.AppendBool(b, r.changed)
 	b = pack.AppendArray(b, 5)
@@ -60,6 +98,15 @@ func (r *State) append(b []byte) []byte {
 	b = pack.AppendInt(b, r.Pass.Removed.Messages)
 	b = pack.AppendInt(b, r.Pass.Removed.Guests)
 	b = pack.AppendBool(b, r.Pass.unfinished)
+	if n > 7 {
+		b = pack.AppendInt(b, r.restore)
+	}
+	if n > 8 {
+		b = pack.AppendBool(b, r.unconfirmed)
+	}
+	if n > 9 {
+		b = pack.AppendBool(b, r.unlocking)
+	}
 	return b
 }
 
@@ -74,7 +121,7 @@ func readState(in *pack.Cursor) (r State, err error) {
 		return r, err
 	}
 	r.GuestsSince = in.Int()
-	r.resumed = in.Int()
+	r.IdleSince = in.Int()
 	r.Checked = in.Int()
 	r.changed = in.Bool()
 	more3 := in.Fields(5)
@@ -92,6 +139,18 @@ func readState(in *pack.Cursor) (r State, err error) {
 	r.Pass.unfinished = in.Bool()
 	if err = in.End(more3); err != nil {
 		return r, err
+	}
+	if more >= 1 {
+		more -= 1
+		r.restore = in.Int()
+		if more >= 1 {
+			more -= 1
+			r.unconfirmed = in.Bool()
+			if more >= 1 {
+				more -= 1
+				r.unlocking = in.Bool()
+			}
+		}
 	}
 	err = in.End(more)
 	return r, err

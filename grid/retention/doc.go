@@ -17,10 +17,14 @@
 //	I4  If the time is further than jumpMax from the last stored step, nothing is removed until
 //	    the rules are set again. A clock that has jumped would make everything look old. Every
 //	    guest then counts as seen on that day.
-//	I5  A guest who was locked out is deleted, even if the rules are turned off meanwhile.
+//	I5  A guest who was locked out is deleted, even if the rules are turned off meanwhile. Only
+//	    a restore cancels that.
+//	I6  After a restore, nothing is removed until the rules are set again, and every guest counts
+//	    as seen, even if there are no rules yet (restore.go).
 //
 // # Failure and limits
 //
 // A failed batch is retried after retryDelay. A pass works at most half of the time. Nothing is
-// stored or removed below feature level 6.
+// stored or removed below feature level 6. Level 6 cannot record a restore, so a restored cluster
+// removes nothing until it reaches level 7.
 package retention

@@ -14,10 +14,10 @@ const previewBatches = 8
 
 // Preview counts one page of what the rules would remove if they were set now, in Unix
 // microseconds. The cursor is empty for the first page, and next is nil after the last.
-func Preview(
-	ctx context.Context, calls grid.Calls, records record.Store, r Rules, now int64, cursor []byte,
+func (c Client) Preview(
+	ctx context.Context, records record.Store, r Rules, now int64, cursor []byte,
 ) (found Counts, next []byte, err error) {
-	if !call.AtLevel(calls, level) {
+	if !call.AtLevel(c.Calls, level) {
 		return found, nil, errLevel
 	}
 	if err := r.Check(); err != nil {
@@ -30,11 +30,11 @@ func Preview(
 			return found, nil, grid.ErrCursor
 		}
 	}
-	s, err := Get(ctx, calls)
+	s, err := c.Get(ctx)
 	if err != nil {
 		return found, nil, err
 	}
-	f := newFinder(calls, records, s.cutoffs(r, now))
+	f := newFinder(c.Calls, records, s.cutoffs(r, now))
 	for range previewBatches {
 		b, err := f.find(ctx, at)
 		if err != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 	"strings"
 	"testing"
@@ -45,6 +46,10 @@ type world struct {
 	whileMarked func()
 	// broken makes deletions fail.
 	broken bool
+	// restore identifies the latest restore.
+	restore int64
+	// held is set while the database may have gone back in time.
+	held bool
 }
 
 func newWorld(t *testing.T) *world {
@@ -132,11 +137,18 @@ func (w *world) buy(p purchase.Purchase) error {
 
 func (w *world) set(r retention.Rules) {
 	w.t.Helper()
-	w.must(retention.Set(w.t.Context(), w.services.Calls, r, w.now))
+	w.must(w.client().Set(w.t.Context(), r, w.now))
 }
 
 // work runs a new worker, as after a failover.
-func (w *world) work() error { return retention.NewWorker(&w.services)(w.t.Context()) }
+func (w *world) work() error {
+	held := func() bool { return w.held }
+	return retention.NewWorker(&w.services, w.restore, held, slog.New(slog.DiscardHandler)).Work(w.t.Context())
+}
+
+func (w *world) client() retention.Client {
+	return retention.Client{Calls: w.services.Calls, Restore: w.restore}
+}
 
 // live lets days pass while the node works.
 func (w *world) live(days int) {
@@ -155,7 +167,7 @@ func (w *world) apply(r retention.Rules) retention.Counts {
 }
 
 func (w *world) state() retention.State {
-	s, err := retention.Get(w.t.Context(), w.services.Calls)
+	s, err := w.client().Get(w.t.Context())
 	w.must(err)
 	return s
 }
@@ -163,7 +175,7 @@ func (w *world) state() retention.State {
 func (w *world) preview(r retention.Rules) (sum retention.Counts) {
 	var cursor []byte
 	for {
-		page, next, err := retention.Preview(w.t.Context(), w.services.Calls, w.services.Records, r, w.now, cursor)
+		page, next, err := w.client().Preview(w.t.Context(), w.services.Records, r, w.now, cursor)
 		w.must(err)
 		sum.Messages += page.Messages
 		sum.Guests += page.Guests
@@ -303,7 +315,7 @@ func TestUnknownDayCountsFromTheRule(t *testing.T) {
 	old := w.guest("old")
 	w.connect(old)
 	w.disconnect(old)
-	err := retention.Set(t.Context(), w.services.Calls, month, w.now)
+	err := w.client().Set(t.Context(), month, w.now)
 	slottest.Equal(t, fault.CodeOf(err), fault.FailedPrecondition)
 	w.Tick(w.now + day)
 	w.SetLevel(6)
@@ -440,12 +452,12 @@ func TestBadSettingsAreRefused(t *testing.T) {
 		{ChatDays: -1}, {GuestDays: -1}, {GuestDays: retention.GuestDaysMin - 1},
 		{ChatDays: retention.DaysMax + 1}, {GuestDays: 1 << 62},
 	} {
-		slottest.Equal(t, fault.CodeOf(retention.Set(t.Context(), w.services.Calls, r, w.now)), fault.InvalidArgument)
-		_, _, err := retention.Preview(t.Context(), w.services.Calls, nil, r, w.now, nil)
+		slottest.Equal(t, fault.CodeOf(w.client().Set(t.Context(), r, w.now)), fault.InvalidArgument)
+		_, _, err := w.client().Preview(t.Context(), nil, r, w.now, nil)
 		slottest.Equal(t, fault.CodeOf(err), fault.InvalidArgument)
 	}
 	for _, cursor := range []string{"x", "\x94\x02\xcd\xff\xff\xc4\x00\x00"} { // the second has slot 65535
-		_, _, err := retention.Preview(t.Context(), w.services.Calls, nil, month, w.now, []byte(cursor))
+		_, _, err := w.client().Preview(t.Context(), nil, month, w.now, []byte(cursor))
 		slottest.Equal(t, errors.Is(err, grid.ErrCursor), true)
 	}
 }

@@ -2,6 +2,7 @@ package retention
 
 import (
 	"context"
+	"log/slog"
 	"slices"
 	"sync"
 	"time"
@@ -39,6 +40,12 @@ type seenPart struct {
 	mu    sync.Mutex
 	today map[grid.ID]struct{} // guests who were reported today, or will be
 	fresh []grid.ID            // the ones that run has not taken yet
+}
+
+func newTask(s *grid.Services, _ *slog.Logger) grid.Task {
+	seen := &seenGuests{s: s}
+	s.Seen = seen.add
+	return grid.Task{Run: func(ctx context.Context, _ grid.Origin) { seen.run(ctx) }}
 }
 
 // add implements grid.Services.Seen.

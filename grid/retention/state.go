@@ -1,12 +1,10 @@
 package retention
 
 import (
-	"context"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
-	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -19,10 +17,13 @@ const (
 
 const (
 	level = 6
+	// restoreLevel is the feature level from which the slot records restores.
+	restoreLevel = 7
 
-	kindSet     grid.Kind = 0x3E81
-	kindAdvance grid.Kind = 0x3E82
-	kindGet     grid.Kind = 0x3E91
+	kindSet      grid.Kind = 0x3E81
+	kindAdvance  grid.Kind = 0x3E82
+	kindRestored grid.Kind = 0x3E83
+	kindGet      grid.Kind = 0x3E91
 
 	lacks = "retention has no command"
 
@@ -31,13 +32,15 @@ const (
 	jumpMax = day
 )
 
-// Feature declares the stored rules, and the task that applies them.
+// Feature declares the stored rules, and the task that reports active guests.
 var Feature = grid.Feature{
 	Kinds: 0x3E00, Since: level, Lacks: lacks,
 	Ops: func(grid.Services) []grid.Op { return nil },
 	Internal: []grid.Op{ // a full node needs these to make room
 		{Kind: kindSet, Name: "retention.set", Write: true, Frees: true},
 		{Kind: kindAdvance, Name: "retention.advance", Write: true, Frees: true},
+		{Kind: kindRestored, Name: "retention.restored", Write: true, Frees: true,
+			Since: restoreLevel},
 	},
 	State:  grid.StateOf(func() *State { return new(State) }, decodeState),
 	Things: [2]string{"retention_rules"},
@@ -93,18 +96,33 @@ type State struct {
 	Rules    Rules
 	// GuestsSince is when the rule for guests was first set, or 0.
 	GuestsSince int64
-	// resumed is when the rules were last set during a pause, or 0.
-	resumed int64
+	// IdleSince is when every guest last counted as seen, or 0. A restore sets it, and so does the
+	// end of a pause.
+	IdleSince int64
 	// Checked is the time of the latest step, or of the latest change of the rules.
 	Checked int64
 	changed bool // the rules were set after the latest pass had started
 	Pass    Pass
+
+	// restore is the latest Client.Restore that the slot has recorded.
+	restore int64 `codec:"omitempty"`
+	// unconfirmed is set from a restore until the rules are set again.
+	unconfirmed bool `codec:"omitempty"`
+	// unlocking is set while the pass cancels the removals that were pending at a restore.
+	unlocking bool `codec:"omitempty"`
+	// unrecorded is set by Client.Get if the node knows of a restore that the slot does not.
+	unrecorded bool `codec:"-"`
 }
 
 // Paused reports whether the rules must be set again before they apply at the given time.
 func (s *State) Paused(now int64) bool {
 	gap := max(now-s.Checked, s.Checked-now)
-	return s.Rules != Rules{} && gap > jumpMax.Microseconds()
+	return s.Rules != Rules{} && (s.Restored() || gap > jumpMax.Microseconds())
+}
+
+// Restored reports whether the data has gone back in time since the rules were last set.
+func (s *State) Restored() bool {
+	return s.unrecorded || s.unconfirmed || s.Checked == neverChecked
 }
 
 // cutoffs holds the rules as points in time. The zero value removes nothing.
@@ -121,7 +139,8 @@ func (s *State) cutoffs(r Rules, now int64) (c cutoffs) {
 		c.guests.Before = account.DayOf(now) - r.GuestDays
 	}
 	// Nobody could play during the gap, or its days are lost, so it must not count as idle time.
-	if s.Paused(now) || s.resumed != 0 && c.guests.Before <= account.DayOf(s.resumed) {
+	tooSoon := s.IdleSince != 0 && c.guests.Before <= account.DayOf(s.IdleSince)
+	if tooSoon || s.Paused(now) || s.unrecorded {
 		c.guests.Before = 0
 	}
 	if s.GuestsSince != 0 {
@@ -138,16 +157,22 @@ type setCommand struct {
 
 func (c *setCommand) validate() error { return c.rules.Check() }
 
-func (s *State) set(_ *grid.Turn, c setCommand) error {
+func (s *State) set(t *grid.Turn, c setCommand) error {
 	s.revision++
 	if s.Paused(c.now) {
-		s.resumed = c.now
+		s.IdleSince = c.now
 	}
+	s.unconfirmed = false
 	s.Rules = c.rules
 	s.Checked = c.now
 	s.changed = true
 	if s.GuestsSince == 0 && c.rules.GuestDays > 0 {
 		s.GuestsSince = c.now
+	}
+	if t.FeatureLevel >= restoreLevel && c.rules.GuestDays > 0 {
+		// A date from a wrong clock would keep the guests until then.
+		s.GuestsSince = min(s.GuestsSince, c.now)
+		s.IdleSince = min(s.IdleSince, c.now)
 	}
 	return nil
 }
@@ -173,12 +198,14 @@ func (s *State) advance(_ *grid.Turn, c advanceCommand) (State, error) {
 		s.changed = false
 	}
 	s.Pass = c.pass
+	s.unlocking = s.unlocking && s.Pass.running()
 	return *s, nil
 }
 
 var commands = grid.Handlers[*State]{
-	kindSet:     grid.Action((*State).set),
-	kindAdvance: grid.Command((*State).advance),
+	kindSet:      grid.Action((*State).set),
+	kindAdvance:  grid.Command((*State).advance),
+	kindRestored: grid.Action((*State).recordRestore),
 }
 
 // Apply implements grid.State.
@@ -212,20 +239,3 @@ func decodeState(d *pack.Decoder) (*State, error) {
 }
 
 func home() grid.Slot { return grid.SlotOf([]byte("\x00retention")) }
-
-// Get returns the stored state.
-func Get(ctx context.Context, calls grid.Calls) (State, error) {
-	if !call.AtLevel(calls, level) {
-		return State{}, nil
-	}
-	return call.Reply[State](calls.Query(ctx, home(), kindGet, pack.AppendArray(nil, 0)))
-}
-
-// Set replaces the rules, and confirms that now, in Unix microseconds, is the true time.
-func Set(ctx context.Context, calls grid.Calls, r Rules, now int64) error {
-	if !call.AtLevel(calls, level) {
-		return errLevel
-	}
-	_, err := calls.Command(ctx, home(), kindSet, appendSetCommand(nil, setCommand{r, now}))
-	return err
-}

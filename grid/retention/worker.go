@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -13,6 +13,7 @@ import (
 	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/metrics"
 )
 
 const (
@@ -28,32 +29,38 @@ const (
 	restMin = 10 * time.Millisecond
 )
 
-func newTask(s *grid.Services, log *slog.Logger) grid.Task {
-	w := &worker{s: s, log: log}
-	seen := &seenGuests{s: s}
-	s.Seen = seen.add
-	return grid.Task{Run: func(ctx context.Context, _ grid.Origin) {
-		var both sync.WaitGroup
-		both.Go(func() { seen.run(ctx) })
-		both.Go(func() { w.run(ctx) })
-		both.Wait()
-	}}
-}
-
-// worker makes the passes while its node leads the slot. One goroutine owns it.
-type worker struct {
+// Worker makes the passes while its node leads the slot. One goroutine owns it, but any may call
+// Metrics.
+type Worker struct {
 	s      *grid.Services
+	client Client
+	held   func() bool
 	log    *slog.Logger
-	state  State // as last read or stored, plus the progress since then
-	paused bool  // the pause has been reported
-	rested int64 // when the latest rest ended, in Unix microseconds
+
+	state  State       // as last read or stored, plus the progress since then
+	paused atomic.Bool // this node leads the slot, and has reported the pause
+	rested int64       // when the latest rest ended, in Unix microseconds
 }
 
-func (w *worker) run(ctx context.Context) {
+// NewWorker returns a worker for a node with the given Client.Restore. It removes nothing while
+// held reports that the database may have gone back in time.
+func NewWorker(s *grid.Services, restore int64, held func() bool, log *slog.Logger) *Worker {
+	return &Worker{s: s, client: Client{s.Calls, restore}, held: held, log: log}
+}
+
+// Metrics adds the worker's metrics to r. The worker may be nil.
+func (w *Worker) Metrics(r *metrics.Registry) {
+	r.Gauge("throng_retention_paused", "1 on the node that applies the retention rules, while "+
+		"they wait for 'throng admin retention set'; else 0.", w != nil && w.paused.Load())
+}
+
+// Run works until ctx ends.
+func (w *Worker) Run(ctx context.Context) {
 	delay := pollEvery
 	for clock.Wait(w.s.Clock, delay, ctx.Done()) {
 		delay = pollEvery
 		if !w.s.AtLevel(level) || !w.s.Leads(home()) {
+			w.paused.Store(false)
 			continue
 		}
 		err := w.work(ctx)
@@ -66,17 +73,21 @@ func (w *worker) run(ctx context.Context) {
 }
 
 // work starts a pass if one is due, and continues it for as long as the node leads the slot.
-func (w *worker) work(ctx context.Context) (err error) {
-	w.state, err = Get(ctx, w.s.Calls)
+func (w *Worker) work(ctx context.Context) (err error) {
+	now := w.s.Clock.Micros()
+	w.state, err = w.client.getRecorded(ctx, now)
 	if err != nil {
 		return err
 	}
 	s := &w.state
-	now := w.s.Clock.Micros()
-	w.reportPause(s.Paused(now))
+	paused := s.Paused(now)
+	w.reportPause(paused)
+	off := paused || s.Rules == Rules{}
 	switch {
+	case s.unrecorded || w.held():
+		return nil // even a running pass must wait
 	case s.Pass.running():
-	case (s.Rules == Rules{} || w.paused) && !s.Pass.unfinished:
+	case off && !s.Pass.unfinished:
 		return nil
 	case s.changed || now-s.Pass.Started >= passEvery.Microseconds():
 		s.Pass = Pass{Started: now}
@@ -89,24 +100,26 @@ func (w *worker) work(ctx context.Context) (err error) {
 		return w.save(ctx)
 	}
 	w.rested = now
-	for err == nil && s.Pass.running() && w.s.Leads(home()) {
+	for err == nil && s.Pass.running() && w.s.Leads(home()) && !w.held() {
 		err = w.step(ctx)
 	}
 	return err
 }
 
-func (w *worker) reportPause(paused bool) {
-	if paused && !w.paused {
-		checked := time.UnixMicro(w.state.Checked).UTC().Format(time.RFC3339)
-		w.log.Warn("retention is paused, because the clock has jumped or the game was down for "+
-			"over a day: check the clock, and run 'throng admin retention set'", "checked", checked)
-		w.s.Audit("retention.pause", "checked="+checked)
+func (w *Worker) reportPause(paused bool) {
+	reported := w.paused.Swap(paused)
+	if !paused || reported {
+		return
 	}
-	w.paused = paused
+	s := &w.state
+	checked := time.UnixMicro(s.Checked).UTC().Format(time.RFC3339)
+	w.log.Warn("retention is paused, because "+s.Cause(),
+		"checked", checked, "remedy", w.client.Remedy(s))
+	w.s.Audit("retention.pause", fmt.Sprintf("checked=%s restored=%t", checked, s.Restored()))
 }
 
 // save stores the progress. It fails if the rules have changed, or another node has taken over.
-func (w *worker) save(ctx context.Context) error {
+func (w *Worker) save(ctx context.Context) error {
 	c := advanceCommand{w.state.revision, w.s.Clock.Micros(), w.state.Pass}
 	stored, err := call.Reply[State](
 		w.s.Calls.Command(ctx, home(), kindAdvance, appendAdvanceCommand(nil, c)))
@@ -117,34 +130,37 @@ func (w *worker) save(ctx context.Context) error {
 }
 
 // rest sleeps for as long as the work since the previous rest has taken.
-func (w *worker) rest(ctx context.Context) error {
+func (w *Worker) rest(ctx context.Context) error {
 	worked := time.Duration(w.s.Clock.Micros()-w.rested) * time.Microsecond
 	return w.sleep(ctx, min(max(worked, restMin), retryDelay))
 }
 
-func (w *worker) sleep(ctx context.Context, d time.Duration) error {
+func (w *Worker) sleep(ctx context.Context, d time.Duration) error {
 	err := clock.Sleep(ctx, w.s.Clock, d)
 	w.rested = w.s.Clock.Micros()
 	return err
 }
 
 // step removes one batch.
-func (w *worker) step(ctx context.Context) error {
+func (w *Worker) step(ctx context.Context) error {
 	s := &w.state
 	now := w.s.Clock.Micros()
 	rules := s.Rules
-	if s.Paused(now) {
-		rules = Rules{} // the pass goes on, to delete the guests that are already locked
+	unlocking := s.unlocking
+	if s.Paused(now) || unlocking {
+		rules = Rules{} // the pass goes on, to find the guests that are already locked
 	}
 	f := newFinder(w.s.Calls, w.s.Records, s.cutoffs(rules, now))
 	b, err := f.find(ctx, s.Pass.Cursor)
 	if err != nil {
 		return err
 	}
-	if err := w.removeMessages(ctx, f, &b); err != nil {
-		return err
+	if unlocking {
+		err = unlockGuests(ctx, f, &b)
+	} else {
+		err = w.remove(ctx, f, &b)
 	}
-	if err := w.removeGuests(ctx, f, &b); err != nil {
+	if err != nil {
 		return err
 	}
 	s.Pass.Cursor = b.next
@@ -154,15 +170,31 @@ func (w *worker) step(ctx context.Context) error {
 	if err := w.save(ctx); err != nil {
 		return err
 	}
-	if !s.Pass.running() {
+	if s.Pass.running() {
+		return w.rest(ctx)
+	}
+	if !unlocking {
 		w.s.Audit("retention.finish",
 			fmt.Sprintf("messages=%d guests=%d", s.Pass.Removed.Messages, s.Pass.Removed.Guests))
-		return nil
 	}
-	return w.rest(ctx)
+	return nil
 }
 
-func (w *worker) removeMessages(ctx context.Context, f *finder, b *batch) error {
+func unlockGuests(ctx context.Context, f *finder, b *batch) error {
+	accounts := &account.Client{Calls: f.calls}
+	return call.Each(len(b.locked), func(i int) error {
+		return accounts.UnlockGuest(ctx, b.locked[i])
+	})
+}
+
+func (w *Worker) remove(ctx context.Context, f *finder, b *batch) error {
+	if err := w.removeMessages(ctx, f, b); err != nil {
+		return err
+	}
+	return w.removeGuests(ctx, f, b)
+}
+
+func (w *Worker) removeMessages(ctx context.Context, f *finder, b *batch) error {
 	if err := b.archived.Remove(ctx, f.records, f.calls); err != nil {
 		return err
 	}
@@ -173,7 +205,7 @@ func (w *worker) removeMessages(ctx context.Context, f *finder, b *batch) error 
 }
 
 // removeGuests takes a batch through the steps that package account describes in guests.go.
-func (w *worker) removeGuests(ctx context.Context, f *finder, b *batch) error {
+func (w *Worker) removeGuests(ctx context.Context, f *finder, b *batch) error {
 	for _, user := range b.locked {
 		// This deletion has failed before, and must not stop the rest forever.
 		if err := w.delete(ctx, user); err != nil && ctx.Err() == nil {
@@ -202,7 +234,10 @@ func (w *worker) removeGuests(ctx context.Context, f *finder, b *batch) error {
 	return nil
 }
 
-func (w *worker) removeMarked(ctx context.Context, f *finder, user grid.ID) error {
+func (w *Worker) removeMarked(ctx context.Context, f *finder, user grid.ID) error {
+	if w.held() { // the guest's purchase may be among the lost commits
+		return errOutdated
+	}
 	if err := w.save(ctx); err != nil { // stops the batch if the rules have changed
 		return err
 	}
@@ -221,7 +256,7 @@ func (w *worker) removeMarked(ctx context.Context, f *finder, user grid.ID) erro
 	return w.delete(ctx, user)
 }
 
-func (w *worker) delete(ctx context.Context, user grid.ID) error {
+func (w *Worker) delete(ctx context.Context, user grid.ID) error {
 	_, err := call.Do(ctx, w.s.Calls, grid.Caller{Server: true}, account.Delete,
 		&account.DeleteRequest{User: user})
 	if err != nil {

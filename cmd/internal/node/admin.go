@@ -101,7 +101,7 @@ func (n *Node) adminEnv() route.Env {
 		Services: []any{
 			admin.Deployer(n.deployModules), developView{n}, develop.API(n.api), n.scripts,
 			admin.Rollback(n.rollBackModules),
-			n.calls, n.social, n.gates(), &n.services,
+			n.calls, n.social, n.gates(), &n.services, n.retention,
 			game.MatchHosts{Hosts: n.services.Matches},
 			operatorView{n}, n.clock, game.FlushTouches(n.flushTouches),
 		},

@@ -24,6 +24,7 @@ func (n *Node) survey(ctx context.Context, digests bool) (*admin.Cluster, error)
 	}
 	c := clusterOf(s, !n.clustered)
 	c.Admission = n.admission()
+	n.reportRetention(ctx, c)
 	if standing := n.standing.Load(); standing != nil {
 		setAppliedEarlier(c, standing.appliedEarlier)
 	}

@@ -42,6 +42,9 @@ func (n *Node) repairLoss(ctx context.Context, r *lossRepair) error {
 	if err := outbox.Sweep(ctx, &n.services, n.log); err != nil {
 		return err
 	}
+	if err := n.pauseRetention(ctx); err != nil {
+		return err
+	}
 	if n.history.FinishRepair(r.Repair) {
 		n.log.Info("wrote this node's chat messages and deletions to the database again")
 	}

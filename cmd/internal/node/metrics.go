@@ -41,7 +41,7 @@ func (n *Node) metrics(r *metrics.Registry) {
 	for _, c := range []interface{ Metrics(*metrics.Registry) }{
 		n.edge, n.core, n.mesh, n.records, n.database, n.checkpoints.Load(), n.checkpointWriter,
 		n.backups, n.space, n.memory, &n.gate, n.budgets, n.scripts, n.matches, n.matcher,
-		&n.maintenance,
+		&n.maintenance, n.remover,
 		n.indexes, n.social, n.stores, n.mailer, n.tasks,
 	} {
 		c.Metrics(r)

@@ -38,6 +38,7 @@ import (
 	"github.com/thronggrid/throng/grid/maintenance"
 	"github.com/thronggrid/throng/grid/matchmaker"
 	"github.com/thronggrid/throng/grid/record/outbox"
+	"github.com/thronggrid/throng/grid/retention"
 	"github.com/thronggrid/throng/grid/script/deploy"
 	"github.com/thronggrid/throng/grid/script/nk"
 	"github.com/thronggrid/throng/grid/script/series"
@@ -119,6 +120,8 @@ type Node struct {
 	tasks        grid.Tasks
 	touches      *touch.Recorder // nil without record tables
 	maintenance  maintenance.Gate
+	retention    retention.Client
+	remover      *retention.Worker
 
 	secrets     secrets
 	tokens      *credential.Tokens

@@ -232,6 +232,7 @@ func (n *Node) serveClients(ctx context.Context, s *grid.Services) (err error) {
 	if edge.RolledBackAt, err = n.core.Shards.RolledBackAt(); err != nil {
 		return err
 	}
+	n.openRetention(s, edge.RolledBackAt)
 	if n.startClosed {
 		if err := n.closeGame(ctx); err != nil {
 			return err
@@ -293,6 +294,7 @@ func (n *Node) startBackground(s grid.Services) {
 	n.stateLimits = startStateLimits(grid.Limits(n.config.State),
 		n.core.Shards.Sizes, n.calls.SetStateLimits)
 	n.background.Go(func() { n.maintenance.Run(ctx, n.calls) })
+	n.background.Go(func() { n.remover.Run(ctx) })
 	n.background.Go(func() { n.guard.Run(ctx) })
 	n.background.Go(func() { n.auditNodeFailures(ctx) })
 	n.background.Go(func() { n.watchOverload(ctx) })

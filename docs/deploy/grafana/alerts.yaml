@@ -244,6 +244,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} finds no recent backup at backup_url; check its log and the log of the meta group's leader"
+      - alert: ThrongRetentionPaused
+        expr: max(throng_retention_paused{job="throng"}) == 1
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "old chat and idle guests are not being removed, after a restore or a jump of the clock; see throng admin retention status"
       - alert: ThrongMessagesWait
         expr: throng_unarchived_age_seconds{job="throng"} > 300
         for: 5m

@@ -38,21 +38,30 @@ type Retention struct {
 	Started   time.Time       `json:"started,omitzero"`
 	Finished  time.Time       `json:"finished,omitzero"`
 	Removed   RetentionCounts `json:"removed"`
+	// Cause and Remedy explain a pause.
+	Cause  string `json:"cause,omitempty"`
+	Remedy string `json:"remedy,omitempty"`
+	// IdleSince is when a restore or the end of a pause last made every guest count as seen.
+	IdleSince time.Time `json:"idle_since,omitzero"`
 }
+
+func retentionOf(c *route.Call) retention.Client { return route.Service[retention.Client](c) }
 
 // nodeTime returns the time by which the rules are applied, in Unix microseconds.
 func nodeTime(c *route.Call) int64 { return route.Service[clock.Clock](c).Micros() }
 
 func getRetention(c *route.Call, _ *route.Empty) (Retention, error) {
-	s, err := retention.Get(c, c.Calls)
+	s, err := retentionOf(c).Get(c)
 	r := Retention{State: "on", ChatDays: int(s.Rules.ChatDays), GuestDays: int(s.Rules.GuestDays),
 		Started: timeOf(s.Pass.Started), Finished: timeOf(s.Pass.Finished),
-		Removed: RetentionCounts(s.Pass.Removed)}
+		Removed: RetentionCounts(s.Pass.Removed), IdleSince: timeOf(s.IdleSince)}
 	switch {
 	case s.Rules == retention.Rules{}:
 		r.State = "off"
 	case s.Paused(nodeTime(c)):
 		r.State = "paused"
+		r.Cause = s.Cause()
+		r.Remedy = retentionOf(c).Remedy(&s)
 	case s.Pass.Started != 0 && s.Pass.Finished == 0:
 		r.State = "running"
 	}
@@ -67,7 +76,7 @@ type RetentionRequest struct {
 }
 
 func (q *RetentionRequest) rules(c *route.Call) (retention.Rules, error) {
-	s, err := retention.Get(c, c.Calls)
+	s, err := retentionOf(c).Get(c)
 	if err != nil {
 		return s.Rules, err
 	}
@@ -85,7 +94,7 @@ func setRetention(c *route.Call, q *RetentionRequest) (Retention, error) {
 	if err != nil {
 		return Retention{}, err
 	}
-	if err := retention.Set(c, c.Calls, rules, nodeTime(c)); err != nil {
+	if err := retentionOf(c).Set(c, rules, nodeTime(c)); err != nil {
 		return Retention{}, err
 	}
 	return getRetention(c, nil)
@@ -112,6 +121,6 @@ func previewRetention(c *route.Call, q *RetentionPreviewRequest) (RetentionPrevi
 	if err != nil {
 		return RetentionPreview{}, grid.ErrCursor
 	}
-	found, next, err := retention.Preview(c, c.Calls, c.Records, rules, nodeTime(c), cursor)
+	found, next, err := retentionOf(c).Preview(c, c.Records, rules, nodeTime(c), cursor)
 	return RetentionPreview{RetentionCounts(found), base64.RawURLEncoding.EncodeToString(next)}, err
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -15,16 +16,17 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/cmd/internal/e2e/admintest"
 	"github.com/thronggrid/throng/cmd/internal/node"
+	"github.com/thronggrid/throng/cmd/internal/secret"
 	"github.com/thronggrid/throng/grid/core/audit"
 	"github.com/thronggrid/throng/netio/admin/game"
 	"github.com/thronggrid/throng/netio/admin/route"
 )
 
 // startSkewed starts a node, and returns a function that moves its clock ahead.
-func startSkewed(t *testing.T) (*admintest.Node, func(time.Duration)) {
+func startSkewed(t *testing.T, dir string) (*admintest.Node, func(time.Duration)) {
 	const anyPort = "127.0.0.1:0"
 	c, file := config.Default(), filepath.Join(t.TempDir(), "faults")
-	c.Node.DataDir = t.TempDir()
+	c.Node.DataDir = dir
 	c.Clients.Addr, c.HTTP.Addr, c.Cluster.PeerAddr = anyPort, anyPort, anyPort
 	c.Resources.DiskFreeMin, c.Resources.BallastBytes = 1<<20, 1<<20
 	n, err := node.Start(t.Context(), node.Options{Config: c, Cores: 1, Faults: node.WatchFaults(t.Context(), file)})
@@ -40,7 +42,7 @@ func TestRetention(t *testing.T) {
 		t.Skip("waits 15 seconds before it removes a guest")
 	}
 	t.Parallel()
-	n, skew := startSkewed(t)
+	n, skew := startSkewed(t, t.TempDir())
 	f := fixture{Node: n, staff: n.Token}
 	logIn := func(name string) bool {
 		var session struct{ Created bool }
@@ -82,6 +84,36 @@ func TestRetention(t *testing.T) {
 	expect(t, status().Removed, game.RetentionCounts{Guests: 1})
 	expect(t, logIn("bob"), false)
 	expect(t, logIn("ann"), true)
+}
+
+func TestRestorePausesRetention(t *testing.T) {
+	t.Parallel()
+	throng := func(args ...string) {
+		if out, err := exec.CommandContext(t.Context(), "throng", args...).CombinedOutput(); err != nil {
+			t.Fatalf("%v: %v\n%s", args, err, out)
+		}
+	}
+	file, dir := filepath.Join(t.TempDir(), "today.throng"), t.TempDir()
+	n, _ := startSkewed(t, t.TempDir())
+	fixture{Node: n}.run(t, "retention set --guest-days 18 --yes", 0, "for 18 days")
+	throng("backup", file, "--http-addr", n.Token.Addr, "--admin-token-file", secret.Admin.In("", n.Dir))
+	throng("restore", "--data-dir", dir, file)
+
+	n, _ = startSkewed(t, dir)
+	f := fixture{Node: n}
+	f.run(t, "status", 0, "retention is paused, because the data was restored")
+	f.run(t, "status -o json", 0, `"retention"`)
+	n.Audited(t, audit.OK, "system retention.pause")
+	if !strings.Contains(get(t, n.Token, "/metrics"), "throng_retention_paused 1") {
+		t.Error("the metrics do not show the pause")
+	}
+	f.run(t, "retention set", 1, "would remove 0 messages and 0 guests now")
+	f.run(t, "retention status", 0, "retention is paused")
+	f.run(t, "retention set --guest-days 180 --yes", 0, "unless they return within 180 days")
+	if status := get(t, n.Token, "/admin/cluster"); strings.Contains(status, "retention") {
+		t.Errorf("the confirmed rules are still paused: %s", status)
+	}
+	n.Audited(t, audit.OK, "system retention.start chat_days=0 guest_days=180")
 }
 
 // idleGuests returns the number of guests that a rule would remove.

@@ -1424,6 +1424,9 @@ export interface Retention {
   started?: string | undefined;
   finished?: string | undefined;
   removed: RetentionCounts;
+  cause?: string | undefined;
+  remedy?: string | undefined;
+  idle_since?: string | undefined;
 }
 
 export interface RetentionCounts {

@@ -17,13 +17,14 @@ import (
 )
 
 const setHelp = `Set how many days chat messages and idle guests are kept. With 0, all are kept.
-A rule that you do not give stays as it is. Run 'throng admin retention preview'
-first, because removal is permanent.
+A rule that you do not give stays as it is. Removal is permanent, so the command
+shows a preview before it asks for confirmation.
 
 A guest is a player whose only login is one device id, and who has no purchase,
 ban or mute. The removal starts at once, in the background, and repeats daily.
 
-Without flags, the command resumes rules that a jump of the clock has paused.`
+A restore or a jump of the clock pauses the rules. This command resumes them,
+with or without flags. It then shows the preview even with --yes.`
 
 // New returns the command group.
 func New() *cobra.Command {
@@ -108,26 +109,43 @@ func newSet() *cobra.Command {
 	return adminclient.NewCommand(cmd,
 		func(cmd *cobra.Command, t *adminclient.Client, _ []string) (game.Retention, error) {
 			q := rules()
-			if !*sure {
-				if err := confirm(cmd, t, q); err != nil {
-					return game.Retention{}, err
-				}
+			if err := confirm(cmd, t, q, *sure); err != nil {
+				return game.Retention{}, err
 			}
 			return adminclient.Send(cmd.Context(), t, game.SetRetention, &q)
 		}, show)
 }
 
-// confirm asks the user, unless the request leaves both rules off.
-func confirm(cmd *cobra.Command, t *adminclient.Client, q game.RetentionRequest) error {
+// confirm shows a preview and asks the user, unless the request leaves both rules off. A user who
+// is sure is not asked, and sees the preview only at the end of a pause.
+func confirm(cmd *cobra.Command, t *adminclient.Client, q game.RetentionRequest, sure bool) error {
 	r, err := adminclient.Send(cmd.Context(), t, game.GetRetention, &route.Empty{})
+	if err != nil {
+		return err
+	}
 	if q.ChatDays != nil {
 		r.ChatDays = *q.ChatDays
 	}
 	if q.GuestDays != nil {
 		r.GuestDays = *q.GuestDays
 	}
-	if err != nil || r.ChatDays == 0 && r.GuestDays == 0 {
+	off := r.ChatDays == 0 && r.GuestDays == 0
+	paused := r.State == "paused"
+	routine := sure && !paused
+	if off || routine {
+		return nil
+	}
+	found, err := preview(cmd, t, q)
+	if err != nil {
 		return err
+	}
+	fmt.Fprintf(cmd.ErrOrStderr(), "would remove %s now\n", describe(found))
+	if paused && r.GuestDays > 0 {
+		fmt.Fprintf(cmd.ErrOrStderr(), "every guest counts as having played today, and is removed "+
+			"unless they return within %s\n", cli.Plural(r.GuestDays, "day"))
+	}
+	if sure {
+		return nil
 	}
 	return cli.Confirm(cmd, fmt.Sprintf("Keep chat %s and idle guests %s, and permanently "+
 		"delete the rest?", period(r.ChatDays), period(r.GuestDays)))
@@ -146,11 +164,14 @@ func describe(c game.RetentionCounts) string {
 
 func show(w io.Writer, r game.Retention) {
 	fmt.Fprintf(w, "retention is %s\n", r.State)
-	if r.State == "paused" {
-		fmt.Fprintln(w, "check the clocks, and then resume with: throng admin retention set")
+	if r.Cause != "" {
+		fmt.Fprintf(w, "%s: %s\n", r.Cause, r.Remedy)
 	}
 	fmt.Fprintf(w, "chat is kept\t%s\n", period(r.ChatDays))
 	fmt.Fprintf(w, "idle guests are kept\t%s\n", period(r.GuestDays))
+	if !r.IdleSince.IsZero() {
+		fmt.Fprintf(w, "all guests count as seen\t%s\n", r.IdleSince.Format(time.RFC3339))
+	}
 	if r.Started.IsZero() {
 		return
 	}
