@@ -175,12 +175,12 @@ func breakLink(w *world, n *node, _ int, r *rand.Rand) bool {
 
 // wrongClock sets one system clock of a complete cluster days ahead or back.
 func wrongClock(w *world, n *node, _ int, r *rand.Rand) bool {
-	wrong := func(o *node) bool { return o.wrongClock.Load() != 0 }
+	wrong := func(o *node) bool { return o.wrongClock.Load() != w.clockShift.Load() }
 	if len(w.nodes) == 1 || slices.ContainsFunc(w.nodes, wrong) || w.unsettled() != "" {
 		return false
 	}
-	n.wrongClock.Store(between(r, -10*day, 40*day).Microseconds())
-	w.later(between(r, time.Second, 2*deadAfter), func() { n.wrongClock.Store(0) })
+	n.wrongClock.Add(between(r, -10*day, 40*day).Microseconds())
+	w.later(between(r, time.Second, 2*deadAfter), func() { n.wrongClock.Store(w.clockShift.Load()) })
 	return true
 }
 

@@ -51,6 +51,7 @@ type life struct {
 	end    context.CancelFunc
 
 	follower follower
+	retainer *retainer // nil unless the world retains
 
 	matches *authoritative.Host // set before the process serves clients
 	at      *assembly.Node      // nil until the process is ready; guarded by node.mu
@@ -155,6 +156,9 @@ func (n *node) open(l *life, o assembly.Options, err error) {
 		l.follower.start(n.w, l, at)
 		go n.supervise(l, at)
 		go n.match(l, at.LeadsSlot)
+		if n.w.retains {
+			n.retain(l, at)
+		}
 		return
 	}
 	closed := func() {
@@ -235,7 +239,8 @@ func (n *node) join(l *life, at *assembly.Node) error {
 }
 
 func restarts(err error) bool {
-	return errors.Is(err, cluster.ErrDead) || errors.Is(err, cluster.ErrSetBack)
+	return errors.Is(err, cluster.ErrDead) || errors.Is(err, cluster.ErrSetBack) ||
+		errors.Is(err, cluster.ErrRecovering)
 }
 
 // supervise watches a running process and restarts it if it is declared dead.

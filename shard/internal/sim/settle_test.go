@@ -29,7 +29,7 @@ func (w *world) heal() {
 	w.net.heal()
 	for _, n := range w.nodes {
 		n.mu.Lock()
-		n.wrongClock.Store(0)
+		n.wrongClock.Store(w.clockShift.Load())
 		n.disk.release()
 		n.disk.setFull(false)
 		n.disk.setSlow(0)

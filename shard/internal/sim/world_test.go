@@ -71,6 +71,9 @@ type world struct {
 
 	checkpoints *checkpoints // nil unless the test takes checkpoints
 
+	retains    bool         // the nodes apply retention rules
+	clockShift atomic.Int64 // how far all correct clocks are ahead of synctest's, in µs
+
 	alone atomic.Bool // start nodes in single-node mode
 }
 
