@@ -118,7 +118,7 @@ func (c *Cluster) Leaders(ctx context.Context) (map[int]*Node, error) {
 	status, err := c.Nodes[0].Status(ctx)
 	leaders := map[int]*Node{}
 	for _, s := range status.Shards {
-		if n := c.byID(&status, s.Leader); n != nil {
+		if n := c.ByID(&status, s.Leader); n != nil {
 			leaders[s.Shard] = n
 		}
 	}
@@ -128,7 +128,7 @@ func (c *Cluster) Leaders(ctx context.Context) (map[int]*Node, error) {
 // MetaLeader returns the leader of the meta group, or nil if it has none.
 func (c *Cluster) MetaLeader(ctx context.Context) (*Node, error) {
 	status, err := c.Nodes[0].Status(ctx)
-	return c.byID(&status, status.Meta.Leader), err
+	return c.ByID(&status, status.Meta.Leader), err
 }
 
 // AwaitBalanced waits until all nodes are ready and the cluster has spread its shard leaders
@@ -158,7 +158,8 @@ func (c *Cluster) balanced(leaders map[int]*Node) bool {
 	return slices.Max(leads)-slices.Min(leads) <= 1
 }
 
-func (c *Cluster) byID(status *Status, id uint32) *Node {
+// ByID returns the node that has the given ID in a status, or nil.
+func (c *Cluster) ByID(status *Status, id uint32) *Node {
 	for _, s := range status.Nodes {
 		for _, n := range c.Nodes {
 			if s.Node == id && s.HTTP == n.Place.HTTP {

@@ -33,6 +33,7 @@ type crowd struct {
 	diary     *diary           // nil without a database
 	partyLoad *partyLoad       // nil if the run tests a deliberately planted bug
 	turnUsers []*turnUser      // empty if the planted bug is not in turn-based matches
+	periods   *periodLoad      // nil unless the run damages files
 	queue     *queue
 	markers   *markerLoad
 
@@ -74,6 +75,9 @@ func connectClients(ctx context.Context, w *world, o *Options) (c *crowd, err er
 	}
 	if err == nil && (o.Break == "" || o.Break == playsTwice || o.Break == idleMatch) {
 		c.turnUsers, err = startTurnMatch(ctx, w, c.players[0])
+	}
+	if err == nil && o.damagesFiles() {
+		c.periods, err = newPeriodLoad(ctx, w)
 	}
 	return c, err
 }

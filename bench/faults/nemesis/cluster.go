@@ -41,6 +41,7 @@ type world struct {
 	disks    []*power.Disk    // one per node, or none if they cannot be mounted
 	database *postgres.Server // nil if PostgreSQL is not installed
 	spare    *postgres.Server // the second host in the nodes' database URL; usually stopped
+	damage   *fileDamage      // nil unless the run damages files
 	evidence string           // directory for logs and data of a failed run (--keep), or ""
 }
 

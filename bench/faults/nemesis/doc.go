@@ -1,6 +1,7 @@
 // Package nemesis checks a cluster's guarantees under faults. It kills, pauses, partitions and
 // wipes nodes, and fills their disks. It also adds and removes shards and nodes. Some faults
 // hit all nodes at once (everywhere.go), and one brings back an old database server (primary.go).
+// In a run of a minute or more, two faults damage the files of closed periods (damage.go).
 //
 // Real servers run on a private network (package lan). Where possible, each has its own disk and
 // all share a PostgreSQL database. Each round starts on a healthy cluster with fresh data, injects
@@ -10,6 +11,7 @@
 // # Checks
 //
 //	boards       histories are linearizable, and every acknowledged score is applied once
+//	periods      closed periods read back as acknowledged; no replica stays damaged or empty
 //	rooms        histories have no gaps; members receive each message once and in order
 //	objects      batches are atomic and applied once, and reads are never stale
 //	groups       members receive each channel message once; kicked players receive none
@@ -38,6 +40,7 @@
 //
 // The servers simulate wrong clocks and slow disks themselves. Without root, proxies replace the
 // network and there are no other disk faults.
-// Network faults do not affect the database, which uses a Unix socket. Bytes are never corrupted:
-// peer frames have no checksum of their own, and rely on TCP and TLS.
+// Network faults do not affect the database, which uses a Unix socket. Bytes on the network are
+// never corrupted: peer frames have no checksum of their own, and rely on TCP and TLS. On disk,
+// only the files of closed periods are damaged, and each period keeps an intact copy.
 package nemesis

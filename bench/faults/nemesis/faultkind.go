@@ -24,6 +24,8 @@ type faultKind struct {
 	order bool
 	// database marks a fault of the database rather than of a node.
 	database bool
+	// files marks a fault that damages the files of some replicas.
+	files bool
 	// everywhere marks a fault of all nodes. It lasts until writes have succeeded despite it.
 	everywhere bool
 	// check, if set, must fail in the cluster's status. The fault lasts until it does, and until
@@ -83,7 +85,7 @@ func (w *world) faultKinds() []faultKind {
 				begin: fill, end: free})
 	}
 	return slices.Concat(all, w.databaseKinds(), w.adminKinds(), w.partialKinds(),
-		everywhereKinds())
+		everywhereKinds(), w.damageKinds())
 }
 
 func linkFault(

@@ -121,6 +121,9 @@ func (h *plannedFault) target() string {
 	if h.kind.database || h.kind.everywhere {
 		return "all nodes"
 	}
+	if h.kind.files {
+		return "replicas"
+	}
 	return fmt.Sprintf("node %d", h.node)
 }
 

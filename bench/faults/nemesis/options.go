@@ -55,6 +55,10 @@ func Defaults() Options {
 	return Options{Nodes: 5, Minutes: 10, Clients: 6}
 }
 
+func (o *Options) damagesFiles() bool {
+	return o.Minutes >= damageMinutes && o.Break == "" && !o.Calm
+}
+
 func (o *Options) faultsMin() (faults, sorts int) {
 	faults = max(1, int(math.Floor(o.Minutes*faultsPerMinute)))
 	return faults, min(sortsMin, faults)

@@ -63,6 +63,7 @@ func (b *bench) conclude() {
 	r.Check("every shard has all its replicas in the end", len(b.short) == 0, "%s",
 		examples(b.short))
 	r.Check("all replicas are equal in the end", len(b.unequal) == 0, "%s", examples(b.unequal))
+	b.reportDamage(r)
 	if b.options.Break != "" {
 		shown := v.illegal + v.lost + v.doubled
 		r.Check("the planted bug was found", shown > 0, "%s caused %d violations", b.options.Break,
@@ -76,6 +77,17 @@ func (b *bench) conclude() {
 	} else {
 		b.floors(r, elections, installed)
 	}
+}
+
+// reportDamage adds the results of a run that damages files.
+func (b *bench) reportDamage(r *report.Report) {
+	d := b.world.damage
+	if d == nil {
+		return
+	}
+	r.Metric("files damaged", float64(d.files), "")
+	r.Check("no replica stayed damaged or empty", len(b.unrepaired) == 0, "%s",
+		examples(b.unrepaired))
 }
 
 // rate returns the acknowledged writes per second, given the time that clients were running.
@@ -120,6 +132,12 @@ func (b *bench) floors(r *report.Report, elections, installed float64) {
 	r.Check("authoritative matches went on", f.compared > 0 && f.resumed >= resumedMin,
 		"%d runs compared; %d moves, %d of them from a checkpoint, minimum %d", f.compared,
 		f.moves, f.resumed, resumedMin)
+	if d := b.world.damage; d != nil {
+		p := d.periods
+		r.Check("files were damaged", d.files > 0, "%d files", d.files)
+		r.Check("the players of closed periods changed", p.renamed+p.deletions > 0,
+			"%d renames and %d deletions in %d periods", p.renamed, p.deletions, len(p.ends))
+	}
 	b.recordsFloors(r)
 }
 

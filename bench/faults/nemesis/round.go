@@ -278,6 +278,9 @@ func (b *bench) checkTogether(ctx context.Context, r *round) (err error) {
 	if d := b.crowd.diary; d != nil {
 		b.found.add(d.check(ctx))
 	}
+	if p := b.crowd.periods; p != nil {
+		b.found.add(p.found.take())
+	}
 	for _, d := range b.crowd.turnUsers {
 		b.found.add(d.check(ctx))
 	}
@@ -319,6 +322,9 @@ func (r *round) actors(c *crowd, w *watch) (all []actor) {
 	}
 	if c.diary != nil {
 		all = append(all, actor{diaryName, diaryPauseMax, c.diary.write})
+	}
+	if c.periods != nil {
+		all = append(all, actor{periodsBoard, periodPauseMax, c.periods.act})
 	}
 	all = append(all, c.queue.actors()...)
 	all = append(all, actor{followName, 16 * pauseMax, r.follows.change},

@@ -59,6 +59,7 @@ type bench struct {
 	undone           []string // admin commands that failed or did not finish
 	refused          int      // admin commands rejected during another fault
 	short            []string // cluster health problems at the end of the run
+	unrepaired       []string // replicas whose files stayed damaged or missing
 	unequal          []string // replica mismatches at the end
 	// snapshotsMin is how many snapshots the leaders must have sent by the end of the run. It
 	// counts the wiped nodes that had a snapshot, since each needs a new one to catch up.
@@ -75,6 +76,9 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) (err error) {
 	}
 	if b.crowd, err = connectClients(ctx, b.world, o); err != nil {
 		return err
+	}
+	if b.crowd.periods != nil {
+		b.world.damage = &fileDamage{periods: b.crowd.periods, random: b.random}
 	}
 	b.deck = newDeck(showing(o.Break, b.world.faultKinds()), b.random)
 	if err = runner.Steps(ctx, b.runRounds, b.finish, b.failOver); err == nil {
@@ -120,14 +124,16 @@ func (b *bench) enoughFaults() bool {
 	return b.options.Calm || len(b.faults) >= faults && len(b.sorts()) >= sorts
 }
 
-// noteFinding records an unexpected reply, a node failure or a failed admin command for the report.
-// It returns any other error.
+// noteFinding records an unexpected reply, a node failure, a damaged replica or a failed admin
+// command for the report. It returns any other error.
 func (b *bench) noteFinding(ctx context.Context, err error) error {
 	switch {
 	case ctx.Err() != nil:
 		return err
 	case errors.As(err, new(failure)):
 		b.ended = append(b.ended, err.Error())
+	case errors.As(err, new(unrepaired)):
+		b.unrepaired = append(b.unrepaired, err.Error())
 	case errors.As(err, new(refusal)):
 		b.undone = append(b.undone, err.Error())
 	case errors.As(err, new(*fault.Error)):
@@ -147,7 +153,7 @@ func (b *bench) bad() bool {
 	if b.options.Break != "" {
 		found = b.found.lost+b.found.doubled > 0
 	}
-	return found || len(b.stalled)+len(b.ended)+len(b.undone) > 0
+	return found || len(b.stalled)+len(b.ended)+len(b.undone)+len(b.unrepaired) > 0
 }
 
 func (b *bench) round(ctx context.Context, number int) error {
@@ -221,6 +227,9 @@ func (b *bench) finish(ctx context.Context) error {
 		return err
 	}
 	if err := b.noteFinding(ctx, b.checkLeft(ctx)); err != nil {
+		return err
+	}
+	if err := b.noteFinding(ctx, b.checkPeriods(ctx)); err != nil {
 		return err
 	}
 	err := process.Retry(ctx, repairTimeout, backoffMax, b.Cluster.Nodes[0].Healthy)

@@ -45,7 +45,7 @@ func TestSlowRunContinues(t *testing.T) {
 // never combined. Faults that wipe a node are spaced out.
 func TestDeckDealsAllSorts(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
-	w := &world{nodes: 5, database: &postgres.Server{}}
+	w := &world{nodes: 5, database: &postgres.Server{}, damage: new(fileDamage)}
 	d := newDeck(w.faultKinds(), random)
 	seen := map[string]int{}
 	shards, most := 0, 0 // shards added minus shards removed, and its peak
@@ -112,11 +112,12 @@ func TestDeckDealsAllSorts(t *testing.T) {
 	}
 }
 
-// A run that has enough faults to pass has had the faults of all nodes, and a returning primary.
+// A run that has enough faults to pass has had the faults of all nodes, a returning primary and damaged files.
 func TestTenMinutesIncludeTheFaultsOfAllNodes(t *testing.T) {
 	o := Defaults()
 	faults, _ := o.faultsMin()
-	w := &world{nodes: o.Nodes, database: &postgres.Server{}, disks: make([]*power.Disk, o.Nodes)}
+	w := &world{nodes: o.Nodes, database: &postgres.Server{}, disks: make([]*power.Disk, o.Nodes),
+		damage: new(fileDamage)}
 	for seed := range uint64(1000) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		d := newDeck(w.faultKinds(), random)
@@ -126,7 +127,8 @@ func TestTenMinutesIncludeTheFaultsOfAllNodes(t *testing.T) {
 				drawn = append(drawn, h.kind.name)
 			}
 		}
-		for _, name := range []string{allDisksSlow, allSetBack, allStalling, primaryReturns} {
+		for _, name := range []string{allDisksSlow, allSetBack, allStalling, primaryReturns, filesDamaged,
+			filesDamagedAndOff} {
 			if !slices.Contains(drawn, name) {
 				t.Errorf("seed %d: never %s", seed, name)
 			}
@@ -271,8 +273,9 @@ func TestVerdict(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := &world{rules: rules, database: &postgres.Server{}}
 	fresh := func() *bench {
+		w := &world{rules: rules, database: &postgres.Server{},
+			damage: &fileDamage{files: 1, periods: &periodLoad{renamed: 1}}}
 		o := Defaults()
 		o.Minutes = 0.1
 		b := &bench{
@@ -308,6 +311,9 @@ func TestVerdict(t *testing.T) {
 		"every order was carried out, to its end":          func(b *bench) { b.undone = []string{"x"} },
 		"every shard has all its replicas in the end":      func(b *bench) { b.short = []string{"x"} },
 		"all replicas are equal in the end":                func(b *bench) { b.unequal = []string{"x"} },
+		"no replica stayed damaged or empty":               func(b *bench) { b.unrepaired = []string{"x"} },
+		"files were damaged":                               func(b *bench) { b.world.damage.files = 0 },
+		"the players of closed periods changed":            func(b *bench) { b.world.damage.periods.renamed = 0 },
 		"faults enough, of sorts enough":                   func(b *bench) { b.faults = nil },
 		"writes kept coming":                               func(b *bench) { b.worked *= 2 },
 		"the planted bug was found":                        func(b *bench) { b.options.Break = "ack-early" },

@@ -35,6 +35,10 @@ func newDeck(all []faultKind, random *rand.Rand) deck {
 	if at := slices.IndexFunc(d.cards, opensRun); at > 0 {
 		d.cards[0], d.cards[at] = d.cards[at], d.cards[0]
 	}
+	// A short run must damage files too, so that comes next.
+	if at := slices.IndexFunc(d.cards, damagesFiles); at > 1 {
+		d.cards[1], d.cards[at] = d.cards[at], d.cards[1]
+	}
 	return d
 }
 
@@ -42,7 +46,7 @@ func newDeck(all []faultKind, random *rand.Rand) deck {
 // shards are added as often as they are removed.
 func (d *deck) fill(random *rand.Rand) {
 	more := slices.Clone(d.all)
-	random.Shuffle(len(more), func(i, j int) { more[i], more[j] = more[j], more[i] })
+	shuffle(random, more)
 	d.cards = append(d.cards, more...)
 }
 
@@ -95,6 +99,8 @@ func (d *deck) draw(random *rand.Rand, nodes int, now time.Duration) []plannedFa
 }
 
 func opensRun(t faultKind) bool { return t.database && !t.alone }
+
+func damagesFiles(t faultKind) bool { return t.files }
 
 func (t *faultKind) wipes() bool { return t.name == wiped }
 

@@ -131,6 +131,10 @@ re-added, and restarted in turn. They suffer one-way and full partitions, slow a
 lossy links, full disks and power cuts. The database is killed or restarted.
 Meanwhile throng admin adds and removes shards, and drains and replaces nodes.
 
+In a run of a minute or more, files of closed leaderboard periods are corrupted,
+truncated or deleted on some replicas, also while a node is down. Each period
+keeps one intact copy.
+
 One broken link, a wrong clock and a slow disk each last until the other nodes
 serve and the status names the fault. Finally, the database fails over to a
 standby that is behind. A second table shows what the status said, and when.
@@ -143,6 +147,7 @@ After each fault, the benchmark checks what the clients recorded:
   - No ticket is matched twice, and no turn is played twice.
   - Authoritative matches resume from their last checkpoint, with their players.
   - Each tournament's end callback runs once.
+  - Closed periods read back as acknowledged, and no replica stays damaged.
   - At the end, no stale presences remain and all replicas match.
 
 For each fault, the report lists the writes, the client errors, and two recovery
