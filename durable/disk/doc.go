@@ -22,6 +22,9 @@
 // is always fatal. docs/internals/decisions/0012-full-disk.md explains why waiting is better than
 // failing.
 //
+// Background work writes through Space.Reserve, which refuses each write that would leave less than
+// 120% of FreeMin. The log, a replica's own snapshots and the record tables do not.
+//
 // At shutdown, call Space.GiveUp before closing anything else. Waiting writes then latch
 // ErrGivenUp, which stops further writes but does not indicate a broken disk.
 //
@@ -31,6 +34,7 @@
 //	I2  After a failure is latched, nothing on the disk under a Guard changes.
 //	I3  A write that waited for space resumes where it stopped.
 //	I4  The gate reopens only after the ballast has been restored.
+//	I5  Writes through a Reserve, even concurrent ones, never close the gate.
 //
-// Latch, Guard and Space are safe for concurrent use.
+// Latch, Guard, Space and Reserve are safe for concurrent use.
 package disk

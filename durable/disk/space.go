@@ -45,8 +45,9 @@ const (
 // is low (see "Full disks" in the package comment). It is safe for concurrent use. A nil *Space
 // watches nothing.
 type Space struct {
-	o    SpaceOptions
-	stop chan struct{}
+	o       SpaceOptions
+	stop    chan struct{}
+	reserve *Reserve
 
 	mu struct {
 		sync.Mutex
@@ -90,6 +91,7 @@ func OpenSpace(o SpaceOptions) (*Space, error) {
 		s.o.BallastBytes = min(s.mu.total/16, 128<<20)
 	}
 	s.o.FreeMin, s.o.BallastBytes = max(0, s.o.FreeMin), max(0, s.o.BallastBytes)
+	s.reserve = newReserve(o.FS, o.Dir, Room{Min: s.o.FreeMin})
 	s.mu.ballast = ballast{
 		fs: o.FS, path: o.FS.PathJoin(o.Dir, ballastName), bytes: s.o.BallastBytes,
 	}
@@ -101,6 +103,14 @@ func OpenSpace(o SpaceOptions) (*Space, error) {
 	s.mu.timer = o.Clock.AfterFunc(pollEvery, s.poll)
 	s.update()
 	return s, nil
+}
+
+// Reserve returns the reserve through which background work writes to the disk.
+func (s *Space) Reserve() *Reserve {
+	if s == nil {
+		return nil
+	}
+	return s.reserve
 }
 
 // measure reads the free space. If the file system does not report it, a full disk is detected only
@@ -139,15 +149,22 @@ func (s *Space) poll() {
 // update recreates the ballast (reserve) file if there is room. It then starts or stops rejecting
 // writes, depending on the free space. The caller holds mu.
 func (s *Space) update() {
+	recovered := s.o.FreeMin + s.o.FreeMin/5
 	keep := s.o.FreeMin
 	if s.mu.low {
-		keep += keep / 5
+		keep = recovered
 	}
 	b := &s.mu.ballast
 	if b.bytes > 0 && !b.there && !s.mu.full && s.enough(keep+b.bytes) {
 		s.restore()
 	}
-	s.setLow(!s.enough(keep) || b.bytes > 0 && !b.there)
+	var missing int64
+	if !b.there {
+		missing = b.bytes
+	}
+	s.setLow(!s.enough(keep) || missing > 0)
+	// Background work must not take the space that would end a shortage.
+	s.reserve.kept.Store(recovered + missing)
 }
 
 // restore creates the ballast (reserve) file. After a failure, such as an exceeded quota, it does
@@ -258,7 +275,9 @@ func (s *Space) Close() {
 	s.o.Gate.Open(gate.DiskFull)
 }
 
-// IsFull reports whether err means that the disk is full or a quota is exceeded.
+// IsFull reports whether err means that the disk is full, a quota is exceeded, or a Reserve has
+// refused a write.
 func IsFull(err error) bool {
-	return vfs.IsNoSpaceError(err) || errors.Is(err, syscall.EDQUOT)
+	_, refused := errors.AsType[*NoRoomError](err)
+	return refused || vfs.IsNoSpaceError(err) || errors.Is(err, syscall.EDQUOT)
 }
