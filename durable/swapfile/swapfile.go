@@ -22,8 +22,8 @@ import (
 	"github.com/thronggrid/throng/grid/core/swap"
 )
 
-// dirName is the subdirectory of the data directory that holds swap files.
-const dirName = "swap"
+// Dir returns the subdirectory of a data directory that holds swap files.
+func Dir(fs vfs.FS, dataDir string) string { return fs.PathJoin(dataDir, "swap") }
 
 // fileBytes is how large a file gets before the next one begins.
 const fileBytes = 64 << 20
@@ -34,10 +34,11 @@ const extentBytesMin = 512
 // Disk implements swap.Disk with temporary files. A file is divided into equal extents, whose size
 // is a power of two. Free extents are reused, so a few long-lived values cannot pin much space.
 type Disk struct {
-	fs    vfs.FS
-	dir   string
-	fatal func(error)
-	log   *slog.Logger
+	fs     vfs.FS
+	dir    string
+	prefix string // of the files' names
+	fatal  func(error)
+	log    *slog.Logger
 
 	mu     sync.Mutex
 	files  []*file // oldest first
@@ -59,11 +60,17 @@ type file struct {
 // Open creates an empty swap directory in dataDir, deleting any old one. The callback is called if
 // swapped data later cannot be read.
 func Open(fs vfs.FS, dataDir string, fatal func(error), log *slog.Logger) (*Disk, error) {
-	d := &Disk{fs: fs, dir: fs.PathJoin(dataDir, dirName), fatal: fatal, log: log}
+	d := &Disk{fs: fs, dir: Dir(fs, dataDir), fatal: fatal, log: log}
 	if err := fs.RemoveAll(d.dir); err != nil {
 		return nil, fmt.Errorf("delete old swap files: %w", err)
 	}
 	return d, disk.MakeDir(fs, d.dir)
+}
+
+// Separate returns a Disk with files of its own in the same directory. Short-lived values belong
+// there, because a single long-lived value keeps a whole file from being deleted.
+func (d *Disk) Separate(prefix string) *Disk {
+	return &Disk{fs: d.fs, dir: d.dir, prefix: prefix, fatal: d.fatal, log: d.log}
 }
 
 // Put implements swap.Disk.
@@ -118,7 +125,7 @@ func (d *Disk) fileFor(extentBytes int64) (*file, error) {
 			return f, nil
 		}
 	}
-	path := d.fs.PathJoin(d.dir, fmt.Sprintf("%06d", d.number))
+	path := d.fs.PathJoin(d.dir, fmt.Sprintf("%s%06d", d.prefix, d.number))
 	made, err := d.fs.OpenReadWrite(path, vfs.WriteCategoryUnspecified)
 	if err != nil {
 		return nil, err
@@ -135,13 +142,14 @@ type extent struct {
 }
 
 // release frees an extent for reuse, after the swap.Piece stored in it was garbage collected. If
-// the file has reached its maximum size and is now empty, release deletes the file.
+// the file is now empty, release deletes the file.
 func (e extent) release() {
 	f, d := e.file, e.file.disk
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	f.free = append(f.free, e.at)
-	if f.pieces--; f.pieces == 0 && f.bytes >= fileBytes {
+	f.pieces--
+	if f.pieces == 0 {
 		d.files = slices.DeleteFunc(d.files, func(other *file) bool { return other == f })
 		d.remove(f)
 	}

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"runtime"
 	"testing"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
@@ -47,12 +48,12 @@ func TestPiecesComeBack(t *testing.T) {
 		for range 100 { // poll, because cleanups run asynchronously after garbage collection
 			runtime.GC()
 			files, err := fs.List("data/swap")
-			if left = len(files); err != nil || left == 1 {
+			if left = len(files); err != nil || left == 0 {
 				break
 			}
 			runtime.Gosched()
 		}
-		if left != 1 {
+		if left != 0 {
 			t.Errorf("%d files are left of pieces that nobody has", left)
 		}
 		runtime.KeepAlive(d) // as a running node does
@@ -112,5 +113,25 @@ func TestDamageIsFatal(t *testing.T) {
 	_, _ = d.files[0].WriteAt([]byte("9"), 6)
 	if b := p.Bytes(); fatal == nil || b[0] != 0 {
 		t.Errorf("got %q, %v", b, fatal)
+	}
+}
+
+// TestShortLivedValuesLeaveNoFile checks that neither a small file nor a long-lived value keeps their space in use.
+func TestShortLivedValuesLeaveNoFile(t *testing.T) {
+	fs := vfs.NewMem()
+	d := mustOpen(t, fs)
+	parts := d.Separate("parts-")
+	parts.Put([]byte("short"))
+	kept := d.Put([]byte("long"))
+	var names []string
+	for until := time.Now().Add(time.Minute); len(names) != 1 && time.Now().Before(until); runtime.GC() {
+		names, _ = fs.List(d.dir)
+	}
+	runtime.KeepAlive(parts)
+	if len(names) != 1 || names[0] != "000000" {
+		t.Errorf("the files are %v", names)
+	}
+	if string(kept.Bytes()) != "long" {
+		t.Errorf("came back: %q", kept.Bytes())
 	}
 }
