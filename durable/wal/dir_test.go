@@ -13,14 +13,14 @@ import (
 func TestALockThatCannotBeOpenedIsNobodys(t *testing.T) {
 	dir := t.TempDir()
 	must(t, os.Mkdir(filepath.Join(dir, lockName), 0o700))
-	_, err := lockDir(vfs.Default, dir)
+	_, err := LockDir(vfs.Default, dir)
 	if err == nil || strings.Contains(err.Error(), "another throng") {
 		t.Errorf("a directory in its place: %v", err)
 	}
 	must(t, os.Remove(filepath.Join(dir, lockName)))
-	lock, err := lockDir(vfs.Default, dir)
+	lock, err := LockDir(vfs.Default, dir)
 	must(t, err)
-	_, err = lockDir(vfs.Default, dir)
+	_, err = LockDir(vfs.Default, dir)
 	if err == nil || !strings.Contains(err.Error(), "another throng") {
 		t.Errorf("a lock that is held: %v", err)
 	}

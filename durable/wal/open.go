@@ -24,7 +24,7 @@ func Open(o Options) (*DB, error) {
 	if err := disk.MakeDir(o.FS, o.Dir); err != nil {
 		return nil, err
 	}
-	lock, err := lockDir(o.FS, o.Dir)
+	lock, err := LockDir(o.FS, o.Dir)
 	if err != nil {
 		return nil, err
 	}
@@ -159,8 +159,8 @@ const (
 	lockName = "LOCK" // held while a process has the data directory open
 )
 
-// lockDir keeps other processes out of the data directory.
-func lockDir(fs vfs.FS, dir string) (io.Closer, error) {
+// LockDir keeps other processes out of the data directory.
+func LockDir(fs vfs.FS, dir string) (io.Closer, error) {
 	lock, err := fs.Lock(fs.PathJoin(dir, lockName))
 	if err != nil {
 		return nil, disk.LockError("the data directory "+dir, err)

@@ -60,6 +60,7 @@ func (l *Log) dropFront(limit uint64) error {
 	if err := l.db.commits.commit(&l.announce, 0, &l.change); err != nil {
 		return err
 	}
+	l.db.freeSoon(bytes)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.first = to + 1
@@ -67,6 +68,14 @@ func (l *Log) dropFront(limit uint64) error {
 	l.ring.dropTo(to)
 	l.sizes.dropTo(to)
 	return nil
+}
+
+// freeSoon starts a flush after a large deletion. Pebble frees the space only once it has flushed
+// the deletion, and a node that refuses writes may never fill its memtable.
+func (db *DB) freeSoon(deletedBytes int64) {
+	if deletedBytes >= int64(db.options.MemTableBytes) {
+		_, _ = db.pebble.AsyncFlush() // the next flush frees the space too
+	}
 }
 
 // dropEnd deletes the entries from the given index onward. It first records the log's new end in
