@@ -305,6 +305,7 @@ func TestHistoryIsStreamed(t *testing.T) {
 			t.Fatal(err)
 		}
 		m.UseSwap(disk)
+		m.UsePartsSwap(disk.Separate("parts-"))
 		return m
 	}
 	g := newOldGame(t, newMachine().segments)

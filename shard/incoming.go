@@ -20,6 +20,7 @@ type incoming struct {
 	next  uint64 // sequence number of the next chunk of slot data expected
 	sum   uint64 // checksum of the slot data received so far
 	whole bool   // all of the slot's data has arrived
+	bytes int64  // size of the chunks that this process has decoded
 
 	disks  disks
 	parts  []swap.Piece // received chunks, kept for snapshots until the slot's copy is decoded
@@ -70,6 +71,7 @@ func (in *incoming) add(number uint64, data []byte) error {
 
 // feed passes one received chunk of a migrating slot's data to the decoder.
 func (in *incoming) feed(part []byte) {
+	in.bytes += int64(len(part))
 	if in.slot == nil {
 		in.keep(part)
 	}

@@ -33,7 +33,9 @@ type Machine struct {
 	applied uint64      // log index of the last entry applied
 	halted  bool        // a command could not read a segment, so the state is incomplete
 
-	segments segment.Store // may be nil
+	segments  segment.Store // may be nil
+	partsSwap swap.Disk     // may be nil
+	discarded atomic.Int64  // see DiscardedBytes
 
 	// due is a time, in µs, before which no slot's timer expires. It is atomic because the Due
 	// method updates it while holding only the read lock.

@@ -64,6 +64,20 @@ func (x *move) close() {
 	}
 }
 
+// discard drops the data of an abandoned attempt to move a slot here, if there is any.
+func (m *Machine) discard(x *move) {
+	if x.in == nil {
+		return
+	}
+	m.discarded.Add(x.in.bytes)
+	x.in.close()
+	x.in = nil
+}
+
+// DiscardedBytes returns how much data of arriving slots this replica has discarded since it
+// started. It is safe for concurrent use.
+func (m *Machine) DiscardedBytes() int64 { return m.discarded.Load() }
+
 // elsewhere reports whether a migration keeps this shard from serving the slot.
 func (x *move) elsewhere() bool {
 	return x != nil && (x.gone || x.in != nil || x.out != nil && x.out.held != nil)
@@ -100,10 +114,20 @@ func (m *Machine) applyMove(c *slot.Command, out []byte) []byte {
 	} else {
 		out = pack.AppendArray(append(out, byte(fault.OK)), 0)
 	}
+	if c.Kind == slot.KindMoveDrop {
+		m.forgetLastSlot()
+	}
 	if x.epoch == 0 { // no migration was started
 		p.page[p.at].move = nil
 	}
 	return out
+}
+
+// forgetLastSlot drops the turn's references to the slot of the last command. On an idle shard they
+// would keep a slot that has left in memory, and its files on disk.
+func (m *Machine) forgetLastSlot() {
+	t := &m.turn
+	*t = grid.Turn{Fences: t.Fences, FeatureLevel: t.FeatureLevel, Effects: t.Effects, Swap: t.Swap}
 }
 
 func (m *Machine) stepMove(kind grid.Kind, b *slot.Move, x *move, p place) error {
@@ -119,8 +143,8 @@ func (m *Machine) stepMove(kind grid.Kind, b *slot.Move, x *move, p place) error
 		return m.load(b, x)
 	case slot.KindMoveDiscard:
 		if x.in != nil {
-			x.in.close()
-			x.in, x.gone = nil, true
+			m.discard(x)
+			x.gone = true
 		}
 		x.epoch = b.Epoch
 		return nil
@@ -233,7 +257,7 @@ func (m *Machine) takePart(b *slot.Move, x *move, p place) error {
 		case x.out != nil || p.page[p.at].slot != nil:
 			return errHere
 		}
-		x.close()
+		m.discard(x)
 		x.epoch = b.Epoch
 		x.in = newIncoming(m.disks())
 		x.gone = false

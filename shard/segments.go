@@ -22,7 +22,11 @@ type disks struct {
 	segments segment.Store
 }
 
-func (m *Machine) disks() disks { return disks{m.turn.Swap, m.segments} }
+func (m *Machine) disks() disks { return disks{m.partsSwap, m.segments} }
+
+// UsePartsSwap sets the disk for the parts of arriving slots. Call it before the first Apply or
+// Decode.
+func (m *Machine) UsePartsSwap(d swap.Disk) { m.partsSwap = d }
 
 // UseSegments sets the store for the finished parts of the slots. Call it before the first Apply or
 // Decode.

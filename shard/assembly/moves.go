@@ -27,12 +27,15 @@ func (n *Node) FailingMoves() []MoveFailure { return n.mover.Load().Failing() }
 // reporter is the type of cluster.Options.Report.
 type reporter = func(topic string, request []byte) ([]byte, error)
 
-// reportWrites returns a reporter that answers topicWrites, and passes other topics to next.
-func (n *Node) reportWrites(next reporter) reporter {
+// reportOwn returns a reporter that answers this package's topics, and passes others to next.
+func (n *Node) reportOwn(next reporter) reporter {
 	return func(topic string, request []byte) ([]byte, error) {
 		if m := n.mover.Load(); topic == topicWrites && m != nil {
 			w := m.Writes()
 			return pack.AppendUint(pack.AppendUint(pack.AppendArray(nil, 2), w.All), w.Slow), nil
+		}
+		if topic == topicRoom {
+			return appendRoom(nil, n.Shards.Room()), nil
 		}
 		if next == nil {
 			return nil, fault.New(fault.Unimplemented, "this node has no report %.64q", topic)

@@ -129,7 +129,7 @@ func (n *Node) Join(ctx context.Context, o cluster.Options) (err error) {
 	}
 	o.Host, o.Meta, o.Changed, o.Peers = n.Shards, n.Topology, n.changed, n.peers
 	o.MayBalance = n.eachSlot((*authoritative.Host).Vacate)
-	o.Report = n.reportWrites(o.Report)
+	o.Report = n.reportOwn(o.Report)
 	o.Leader, o.TableChanged = n.Router.Leader, n.tableChanged
 	if n.Cluster, err = cluster.Open(ctx, o); err != nil {
 		return err
@@ -137,7 +137,7 @@ func (n *Node) Join(ctx context.Context, o cluster.Options) (err error) {
 	n.member.Store(n.Cluster)
 	n.mover.Store(migrate.Start(migrate.Options{Host: n.Shards, Open: n.Router.OpenInternal,
 		Clock: o.Clock, Logger: o.Logger, Propose: n.Cluster.Propose,
-		Ready: n.ready, Survey: n.surveyWrites,
+		Ready: n.ready, Survey: n.surveyWrites, CheckRoom: n.checkMoveRoom,
 	}))
 	return nil
 }

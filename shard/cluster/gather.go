@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"slices"
 
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/shard/meta"
@@ -18,9 +19,24 @@ type Report struct {
 // Gather calls Options.Report on every live node, including this one, and returns the replies in
 // node order. It waits at most surveyTimeout, and works without a meta leader.
 func (n *Node) Gather(ctx context.Context, topic string, request []byte) []Report {
+	return n.gather(ctx, func(uint32) bool { return true }, topic, request)
+}
+
+// GatherFrom is like Gather, but asks only the given nodes.
+func (n *Node) GatherFrom(
+	ctx context.Context, nodes []uint32, topic string, request []byte,
+) []Report {
+	chosen := func(node uint32) bool { return slices.Contains(nodes, node) }
+	return n.gather(ctx, chosen, topic, request)
+}
+
+func (n *Node) gather(
+	ctx context.Context, chosen func(node uint32) bool, topic string, request []byte,
+) []Report {
 	var reports []Report
 	for _, node := range n.meta.Topology().Nodes {
-		if node.State == meta.Live || node.Number == n.self.number {
+		isLive := node.State == meta.Live || node.Number == n.self.number
+		if isLive && chosen(node.Number) {
 			reports = append(reports, Report{Node: node.Number})
 		}
 	}

@@ -30,6 +30,7 @@ const (
 	CheckTimeAhead = "time_ahead"
 	CheckSlowDisk  = "slow_disk"
 	CheckCutOff    = "cut_off"
+	CheckSpace     = "replica_space"
 )
 
 func degraded(check, text, remedy string) Problem { return Problem{check, text, remedy, false} }
@@ -71,10 +72,26 @@ func (n *Node) Problems() (all []Problem) {
 			"ask another node for the full status; it rejoins by itself once the cause is fixed"))
 	}
 	all = append(all, n.damageProblems()...)
+	all = append(all, n.spaceProblems()...)
 	if n.options.Problems != nil {
 		all = append(all, n.options.Problems()...)
 	}
 	return all
+}
+
+// spaceProblems describes the first replica whose copy does not fit on this node's disk.
+func (n *Node) spaceProblems() []Problem {
+	all := n.host.Shortages()
+	if len(all) == 0 {
+		return nil
+	}
+	what := fmt.Sprint("shard ", all[0].Shard)
+	if len(all) > 1 {
+		what += fmt.Sprintf(" and %d more", len(all)-1)
+	}
+	return []Problem{degraded(CheckSpace,
+		fmt.Sprintf("cannot receive its copy of %s: %v", what, all[0].Err),
+		"free space on the disk of its data directory, or enlarge it; the copy then continues")}
 }
 
 // checkFit returns an error if this node should not begin to serve.

@@ -45,6 +45,8 @@ type fsm struct {
 	sinceSnapshot atomic.Int64
 	stateBytes    atomic.Int64
 	snapshotting  atomic.Bool // a snapshot is being taken
+	// discardedBefore is Machine.DiscardedBytes when the last snapshot began.
+	discardedBefore atomic.Int64
 
 	busy atomic.Uint64 // total time spent applying entries, in µs
 }
@@ -98,7 +100,7 @@ func (f *fsm) applyAll(logs []*raft.Log) {
 		return
 	}
 	f.advance(logs[len(logs)-1].Index)
-	if f.sinceSnapshot.Load() > f.logBytesMax() {
+	if f.sinceSnapshot.Load() > f.logBytesMax() || f.hasDiscarded() {
 		f.askSnapshot()
 	}
 }
@@ -245,6 +247,7 @@ func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
 	}
 	f.sinceSnapshot.Store(0)
 	if f.g.machine != nil {
+		f.discardedBefore.Store(f.g.machine.DiscardedBytes())
 		return &frozen{g: f.g, shard: f.g.machine.Clone()}, nil
 	}
 	return &frozen{g: f.g, writeMeta: f.g.state.Snapshot()}, nil
@@ -304,7 +307,9 @@ func (s *frozen) write(sink raft.SnapshotSink) (size int64, err error) {
 	if s.shard == nil {
 		return s.writeMeta(w)
 	}
-	return s.shard.EncodeOwn(w, sink.(*snapshotSink).refer)
+	k := sink.(*snapshotSink)
+	k.own = true
+	return s.shard.EncodeOwn(w, k.refer)
 }
 
 // Persist writes the cloned state machine to the snapshot sink. Raft calls it on a separate

@@ -28,6 +28,8 @@ type Host struct {
 	clock       clock.Clock
 	db          *wal.DB
 	swap        *swapfile.Disk // nil if Options.Offline is set
+	partsSwap   *swapfile.Disk // for arriving slots, so that their files empty when they have moved
+	arrivals    arrivals
 	batcher     *batcher
 	allowances  shard.Allowances
 	beat        beat
@@ -86,6 +88,11 @@ func Open(o Options) (*Host, error) {
 	}
 	h := &Host{options: o, clock: o.Clock, stop: make(chan struct{}), demands: slot.Demands(),
 		changing: make(chan struct{}, 1)}
+	if !o.Offline {
+		if err := RemoveTemporary(o.FS, o.Dir); err != nil {
+			return nil, err
+		}
+	}
 	var err error
 	h.db, err = wal.Open(wal.Options{FS: o.FS, Dir: o.Dir, Clock: o.Clock, Fatal: h.fatal,
 		Logger: o.Logger, RetainBytes: o.RetainBytes, Space: o.Space,
@@ -94,10 +101,13 @@ func Open(o Options) (*Host, error) {
 		return nil, err
 	}
 	if !o.Offline {
-		if h.swap, err = swapfile.Open(o.FS, o.Dir, h.fatal, o.Logger); err != nil {
+		h.swap, err = swapfile.Open(h.backgroundFS(), o.Dir, h.fatal, o.Logger)
+		if err != nil {
 			return nil, errors.Join(err, h.db.Close())
 		}
+		h.partsSwap = h.swap.Separate("parts-")
 	}
+	h.arrivals.byGroup = map[int]*arrival{}
 	h.pools.recycle = h.putOutcomes
 	h.watch.change = make(chan struct{})
 	h.damages.all = map[int]Damage{}

@@ -69,12 +69,13 @@ func (h *Host) openGroup(number int, founders []uint32) (*Group, error) {
 func (g *Group) openMachine() {
 	h := g.host
 	g.segments = &segments{Store: h.newSegmentStore(g.number, g.noteDamage),
-		gate: h.options.Gate, publishing: make(chan struct{}, 1),
-		sent: map[raft.ServerID]map[segment.Name]bool{}}
+		publishing: make(chan struct{}, 1),
+		sent:       map[raft.ServerID]map[segment.Name]bool{}}
 	g.machine = shard.NewMachine()
 	g.machine.UseSegments(g.segments)
 	if h.swap != nil {
 		g.machine.UseSwap(h.swap)
+		g.machine.UsePartsSwap(h.partsSwap)
 	}
 	g.state = g.machine
 }
@@ -126,6 +127,7 @@ func (g *Group) start(snapshots raft.SnapshotStore, founders []uint32) error {
 		h.options.HeartbeatTimeout, dropped, log, &h.dead)
 	g.trans.leaving = g.stop
 	g.trans.segments = g.segments
+	g.trans.screenSpace = g.screenSpace
 	g.trans.beat = &h.beat
 	g.trans.unsynced = &g.unsynced
 	g.trans.election = &g.election
@@ -234,6 +236,9 @@ func (g *Group) takeSnapshot() {
 		g.host.options.Logger.Warn("failed to take a snapshot; will retry",
 			"group", groupName(g.number), "in", snapshotPause, "error", err)
 		g.host.clock.AfterFunc(snapshotPause, g.fsm.askSnapshot)
+	}
+	if err == nil {
+		g.reclaim()
 	}
 }
 

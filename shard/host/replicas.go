@@ -157,6 +157,7 @@ func (h *Host) Drop(number int) error {
 		h.options.Meta.Reset()
 	}
 	h.damages.forget(number)
+	h.options.Trim() // the garbage collector releases the replica's part of the swap files
 	h.changed()
 	return nil
 }

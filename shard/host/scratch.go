@@ -1,12 +1,18 @@
 package host
 
 import (
+	"errors"
+	"fmt"
 	"io"
+	"sync/atomic"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/thronggrid/throng/durable/disk"
 	"github.com/thronggrid/throng/durable/segmentfile"
+	"github.com/thronggrid/throng/durable/swapfile"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/segment"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/shard"
 )
@@ -17,25 +23,65 @@ type Scratch struct {
 	FS    vfs.FS
 	Dir   string
 	Clock clock.Clock
+	// Reserve, if set, limits the files to the space that background work may use.
+	Reserve *disk.Reserve
 }
 
 // Scratch returns a scratch directory with the given name, which the next start deletes.
 func (h *Host) Scratch(name string) Scratch {
 	o := &h.options
-	return Scratch{FS: o.FS, Dir: o.FS.PathJoin(o.Dir, "swap", name), Clock: h.clock}
+	return Scratch{FS: o.FS, Dir: o.FS.PathJoin(swapfile.Dir(o.FS, o.Dir), name), Clock: h.clock,
+		Reserve: o.Space.Reserve()}
 }
 
 // Open returns an empty store. End it with Remove. If the directory cannot be written, the segments
 // stay in memory.
 func (s Scratch) Open() *segmentfile.Store {
-	return segmentfile.New(segmentfile.Options{FS: s.FS, Dir: s.Dir, Clock: s.Clock})
+	return segmentfile.New(segmentfile.Options{FS: s.Reserve.FS(s.FS), Dir: s.Dir, Clock: s.Clock})
 }
 
-// ReadDigest is like shard.ReadDigest. The callback must not keep a slot's leaderboards.
+// ReadDigest is like shard.ReadDigest. The callback must not keep a slot's leaderboards. It fails
+// if the reserve refuses a file, since the rest of the history might not fit in memory.
 func (s Scratch) ReadDigest(r io.Reader, each func(int, *slot.Slot)) (shard.Content, error) {
 	store := s.Open()
 	defer store.Remove()
-	return shard.ReadDigest(r, store, each)
+	w := &watchedStore{Store: store, from: r}
+	return shard.ReadDigest(w, w, each)
+}
+
+// watchedStore is a store, and a reader that fails once the disk's reserve has refused a segment.
+type watchedStore struct {
+	segment.Store
+	from    io.Reader
+	refusal atomic.Pointer[disk.NoRoomError]
+}
+
+func (w *watchedStore) Read(b []byte) (int, error) {
+	if refusal := w.refusal.Load(); refusal != nil {
+		return 0, fmt.Errorf("store closed periods temporarily: %w", refusal)
+	}
+	return w.from.Read(b)
+}
+
+func (w *watchedStore) Create() (segment.Sink, error) {
+	sink, err := w.Store.Create()
+	if err != nil {
+		return nil, err
+	}
+	return watchedSink{sink, w}, nil
+}
+
+type watchedSink struct {
+	segment.Sink
+	store *watchedStore
+}
+
+func (k watchedSink) Write(b []byte) (int, error) {
+	n, err := k.Sink.Write(b)
+	if refusal, is := errors.AsType[*disk.NoRoomError](err); is {
+		k.store.refusal.Store(refusal)
+	}
+	return n, err
 }
 
 func (s Scratch) digestOf(r io.Reader) (uint64, error) {

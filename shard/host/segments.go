@@ -11,14 +11,12 @@ import (
 
 	"github.com/thronggrid/throng/durable/segmentfile"
 	"github.com/thronggrid/throng/durable/snapshot"
-	"github.com/thronggrid/throng/grid/core/gate"
 	"github.com/thronggrid/throng/grid/core/segment"
 )
 
 // segments holds the files of a shard's replica that its snapshots refer to (see decision 50).
 type segments struct {
 	*segmentfile.Store
-	gate *gate.Gate
 	// publishing is a lock that keeps the newest snapshot and its files together. It is a channel
 	// because it is held during a sync.
 	publishing chan struct{}
@@ -33,18 +31,8 @@ type segments struct {
 
 func (h *Host) newSegmentStore(group int, damaged func(error)) *segmentfile.Store {
 	o := &h.options
-	return segmentfile.New(segmentfile.Options{FS: o.FS, Clock: h.clock, Damaged: damaged,
-		Dir: segmentfile.ReplicaDir(o.FS, o.Dir, uint32(group))})
-}
-
-var errDiskFull = errors.New("the disk is nearly full")
-
-// Create implements segment.Store. It leaves the last free space to the log.
-func (s *segments) Create() (segment.Sink, error) {
-	if s.gate.ClosedBy(gate.DiskFull) {
-		return nil, errDiskFull
-	}
-	return s.Store.Create()
+	return segmentfile.New(segmentfile.Options{FS: h.backgroundFS(), Clock: h.clock,
+		Damaged: damaged, Dir: segmentfile.ReplicaDir(o.FS, o.Dir, uint32(group))})
 }
 
 func (s *segments) lockPublishing() (unlock func()) {
@@ -79,7 +67,7 @@ func (s snapshotStore) Create(
 		return nil, err
 	}
 	return &snapshotSink{SnapshotSink: sink, g: s.g, index: index,
-		receiver: s.g.segments.NewReceiver(sink)}, nil
+		receiver: s.g.segments.NewReceiver(receivedFile{s.g, sink})}, nil
 }
 
 // Open returns a *snapshotReader.
@@ -108,12 +96,27 @@ type snapshotSink struct {
 	index    uint64
 	receiver *segmentfile.Receiver
 	referred []segment.File // by the replica's own snapshot
+	own      bool
 	ended    bool
 }
 
 func (k *snapshotSink) refer(f segment.File) { k.referred = append(k.referred, f) }
 
-func (k *snapshotSink) Write(b []byte) (int, error) { return k.receiver.Write(b) }
+func (k *snapshotSink) Write(b []byte) (int, error) {
+	if k.own {
+		return k.SnapshotSink.Write(b) // it frees the log, so it may use the disk's reserve
+	}
+	k.g.noteArrived(len(b))
+	return k.receiver.Write(b)
+}
+
+// end releases the space that was promised to a received snapshot.
+func (k *snapshotSink) end() {
+	k.ended = true
+	if !k.own {
+		k.g.endArrival()
+	}
+}
 
 func (k *snapshotSink) Close() error {
 	if k.ended {
@@ -123,7 +126,7 @@ func (k *snapshotSink) Close() error {
 	if err := cmp.Or(k.receiver.Close(), k.g.segments.Sync(files)); err != nil {
 		return errors.Join(err, k.Cancel())
 	}
-	k.ended = true
+	k.end()
 	defer k.g.segments.lockPublishing()()
 	if err := k.SnapshotSink.Close(); err != nil {
 		return err
@@ -133,7 +136,7 @@ func (k *snapshotSink) Close() error {
 }
 
 func (k *snapshotSink) Cancel() error {
-	k.ended = true
+	k.end()
 	_ = k.receiver.Close() // an incomplete stream is expected
 	return k.SnapshotSink.Cancel()
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+	"github.com/hashicorp/raft"
 
 	"github.com/thronggrid/throng/durable/disk"
 	"github.com/thronggrid/throng/grid"
@@ -124,6 +125,73 @@ func TestWhatWaitedForSpaceIsTaken(t *testing.T) {
 		w.space.Close()
 		if got := newCaller(t, open(t, w.mem, nil)).score("b", 1, grid.Leader); got != 12 {
 			t.Errorf("after a start: %d, want 12", got)
+		}
+	})
+}
+
+func TestTemporaryFilesAreRemovedUnlessTheNodeRuns(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		fs := vfs.NewMem()
+		h := open(t, fs, nil)
+		dir := h.options.Dir
+		stays := map[string]bool{"swap/000000": false, "swap/backup/1.seg": false, "segments/7/1.tmp": false,
+			"snapshots/7/1.tmp": false, "segments/7/1.seg": true, "snapshots/7/1.snap": true}
+		for name := range stays {
+			path := fs.PathJoin(dir, name)
+			if err := fs.MkdirAll(fs.PathDir(path), 0o700); err != nil {
+				t.Fatal(err)
+			}
+			f, _ := fs.Create(path, vfs.WriteCategoryUnspecified)
+			_ = f.Close()
+		}
+		check := func(running bool) {
+			if err := RemoveTemporary(fs, dir); err != nil {
+				t.Fatal(err)
+			}
+			for name, want := range stays {
+				if _, err := fs.Stat(fs.PathJoin(dir, name)); (err == nil) != (want || running) {
+					t.Errorf("running: %v, %s: %v", running, name, err)
+				}
+			}
+		}
+		check(true)
+		_ = h.Close()
+		check(false)
+	})
+}
+
+// Two snapshots that fit only one at a time must not both begin.
+func TestSnapshotsAreAdmittedAsFarAsTheyFit(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		fs := vfs.NewMem()
+		fs.TestingSetDiskUsage(vfs.DiskUsage{TotalBytes: 1 << 30, AvailBytes: 112 << 20})
+		space, err := disk.OpenSpace(disk.SpaceOptions{FS: fs, Dir: "/", Clock: clock.Real(), FreeMin: 10 << 20,
+			BallastBytes: -1})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer space.Close()
+		h := open(t, fs, func(o *Options) { o.Space = space })
+		a, b := h.Group(0), h.Group(1)
+		large := &raft.InstallSnapshotRequest{Size: 60 << 20}
+		if errA, errB := a.screenSpace(large), b.screenSpace(large); errA != nil || !disk.IsFull(errB) {
+			t.Errorf("the first gets %v, and the second %v", errA, errB)
+		}
+		if all := h.Shortages(); len(all) != 1 || all[0].Shard != 1 {
+			t.Errorf("the shortages are %v", all)
+		}
+		a.endArrival()
+		if err := b.screenSpace(large); err != nil || len(h.Shortages()) > 0 {
+			t.Errorf("after the first has ended: %v, %v", err, h.Shortages())
+		}
+
+		fs.TestingSetDiskUsage(vfs.DiskUsage{TotalBytes: 1 << 30, AvailBytes: 1 << 20})
+		if err := a.screenSpace(&raft.InstallSnapshotRequest{Size: a.storedBytes()}); err != nil {
+			t.Errorf("a snapshot that adds nothing: %v", err)
+		}
+		old := &raft.AppendEntriesRequest{LeaderCommitIndex: 1000, Entries: []*raft.Log{{Index: 1, Data: []byte("x")}}}
+		if err := a.screenSpace(old); err != nil {
+			t.Errorf("the log of a voter: %v", err)
 		}
 	})
 }

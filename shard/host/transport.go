@@ -51,6 +51,8 @@ type transport struct {
 	segments     *segments // nil for the meta group
 	// applied, if set, returns the last index that Raft has applied.
 	applied func() uint64
+	// screenSpace, if set, rejects requests for which the disk has no room.
+	screenSpace func(command any) error
 
 	leads      func(term uint64) bool // reports whether Raft currently leads in term
 	election   *campaign
@@ -132,6 +134,11 @@ func (t *transport) screen(command any) error {
 	}
 	if t.older(command) {
 		return errOlder
+	}
+	if t.screenSpace != nil {
+		if err := t.screenSpace(command); err != nil {
+			return err
+		}
 	}
 	a, ok := command.(*raft.AppendEntriesRequest)
 	if !ok {

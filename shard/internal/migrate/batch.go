@@ -44,6 +44,10 @@ type batch struct {
 	hurries bool
 	brake   brake
 	froze   int64 // when the slots stopped serving requests, in µs, or 0
+
+	unchecked  int  // bytes sent since the target's disks were last checked
+	overflowed bool // the target ran out of disk space during this attempt
+	overflows  int  // how many earlier attempts ended that way
 }
 
 // leaving tracks the transfer of one slot in a batch.
@@ -145,14 +149,19 @@ func (b *batch) thawed() {
 // copy sends the slots as they were when their moves began.
 func (b *batch) copy() error {
 	b.slots = make([]leaving, len(b.moves))
+	for i, x := range b.moves {
+		// A clone does not keep its sizes.
+		b.slots[i] = leaving{Move: x, size: b.state.SlotBytes(x.Slot)}
+	}
+	if err := b.checkRoomFirst(); err != nil {
+		return err
+	}
 	for i := range b.slots {
 		x := &b.slots[i]
-		x.Move = b.moves[i]
 		copied, fences := b.state.TakeCopy(x.Slot, x.Epoch)
 		if copied == nil {
 			return errOtherLeader
 		}
-		x.size = b.state.SlotBytes(x.Slot) // a clone does not keep its sizes
 		x.parts.Send = func(number uint64, data []byte) error { return b.sendPart(x, number, data) }
 		if err := x.parts.Copy(copied, fences); err != nil {
 			return err
@@ -162,9 +171,12 @@ func (b *batch) copy() error {
 	return nil
 }
 
-// sendPart sends one part of a slot, once the rate allows it.
+// sendPart sends one part of a slot, once the rate and the target's disks allow it.
 func (b *batch) sendPart(x *leaving, number uint64, data []byte) error {
 	if err := b.pace(x.Move, len(data)); err != nil {
+		return err
+	}
+	if err := b.checkRoomAgain(len(data)); err != nil {
 		return err
 	}
 	err := b.write(x.Slot, slot.KindMovePart,

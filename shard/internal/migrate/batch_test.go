@@ -44,6 +44,7 @@ type twoShards struct {
 	refused      int // scores
 	survey       func(context.Context) (map[uint32]Writes, bool)
 	refuse       func(grid.Slot) error // if set, decides which commands the target rejects
+	free         func(sent int) int64  // if set, returns the target's free disk space
 
 	mu    sync.Mutex
 	froze time.Time
@@ -71,7 +72,7 @@ func newTwoShards(t *testing.T, linkRate int) *twoShards {
 func (n *twoShards) start(propose func(context.Context, meta.Command) error) *Mover {
 	m := Start(Options{Host: n, Clock: clock.Real(), Logger: slog.New(slog.DiscardHandler), Propose: propose,
 		Open:  func(deliver grid.Deliver) grid.ShardClient { return link{node: n, deliver: deliver} },
-		Ready: func(grid.Slot, int, int) bool { return true }, Survey: n.survey})
+		Ready: func(grid.Slot, int, int) bool { return true }, Survey: n.survey, CheckRoom: n.checkRoom})
 	n.t.Cleanup(n.machines[0].Close)
 	n.t.Cleanup(n.machines[1].Close)
 	n.t.Cleanup(m.Close)

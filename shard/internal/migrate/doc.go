@@ -30,4 +30,5 @@
 //	I2  A table is used to judge a move only if its version is at least the move's epoch.
 //	I3  A node that paces itself allows at least rateMin.
 //	I4  Writes are refused only after the slot has outrun an attempt in a batch of its own.
+//	I5  Parts are sent only while the rest of their batch fits on every replica of the target.
 package migrate

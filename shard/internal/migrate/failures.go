@@ -11,7 +11,7 @@ import (
 )
 
 // A move keeps failing once failingAttempts in a row have failed over at least failingTime. An
-// election makes attempts fail too, but only briefly.
+// election makes attempts fail too, but only briefly. A lack of disk space counts at once.
 const (
 	failingAttempts = 3
 	failingTime     = 10 * time.Second
@@ -25,6 +25,7 @@ type Failure struct {
 	// first and last are the times of the first and the last failure, in µs.
 	first, last int64
 	outruns     int // how many attempts the slot has outrun in a batch of its own
+	overflows   int // how many attempts have run out of disk space after they began to send
 }
 
 // Busy reports whether the last attempt failed because changes arrived faster than they were sent.
@@ -39,7 +40,8 @@ func (m *Mover) Failing() (all []Failure) {
 	m.forgetFailures(m.Host.Table())
 	for _, s := range slices.Sorted(maps.Keys(m.failures)) {
 		f := m.failures[s]
-		if f.Attempts >= failingAttempts && f.last-f.first >= failingTime.Microseconds() {
+		isLasting := f.Attempts >= failingAttempts && f.last-f.first >= failingTime.Microseconds()
+		if isLasting || f.NoRoom() {
 			all = append(all, f)
 		}
 	}
@@ -66,6 +68,9 @@ func (m *Mover) noteOutcome(b *batch, err error) {
 		f.last = now
 		if b.wasOutrun(err) {
 			f.outruns++
+		}
+		if b.overflowed {
+			f.overflows++
 		}
 		m.failures[x.Slot] = f
 	}

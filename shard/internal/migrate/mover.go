@@ -49,6 +49,9 @@ type Options struct {
 	// Survey returns Mover.Writes of the live nodes by node number, and whether all have answered.
 	// Older releases do not.
 	Survey func(context.Context) (all map[uint32]Writes, complete bool)
+	// CheckRoom returns an error that wraps a *disk.NoRoomError if a node lacks the disk space for
+	// its replicas of some shards to grow. The map has the bytes for each shard.
+	CheckRoom func(context.Context, map[int]int64) error
 }
 
 const (
@@ -174,7 +177,7 @@ func (m *Mover) settleAll(t *shard.Table) bool {
 func due(t *shard.Table, number int, x shard.Moving) (kind grid.Kind, wanted bool) {
 	at, is := t.Migration(x.Slot)
 	here, under := t.Shard(x.Slot) == number, is && at.Epoch >= x.Epoch
-	void := at.Epoch > x.Epoch && (x.Leaves && x.Done || t.Pace().Paused) // a newer attempt exists
+	void := at.Epoch > x.Epoch // the attempt was abandoned, and its data only takes space
 	switch {
 	case x.Epoch == shard.RestoreEpoch:
 		return slot.KindMoveActivate, t.Restore() == nil
@@ -260,6 +263,7 @@ func (m *Mover) beginBatch(b *batch) {
 	}
 	for _, x := range b.moves {
 		m.moving[x.Slot] = true
+		b.overflows = max(b.overflows, m.failures[x.Slot].overflows)
 	}
 	m.running.Go(func() {
 		began := m.Clock.Micros()
@@ -269,11 +273,7 @@ func (m *Mover) beginBatch(b *batch) {
 			m.restAfterBatch()
 		} else if m.ctx.Err() == nil {
 			m.notMoved(b, err)
-			rest := pause
-			if isBusy(err) && b.hurries && b.froze == 0 { // do not keep the target at full load
-				rest += min(time.Duration(m.Clock.Micros()-began)*time.Microsecond, time.Minute)
-			}
-			m.sleep(rest)
+			m.sleep(b.restAfter(err, time.Duration(m.Clock.Micros()-began)*time.Microsecond))
 		}
 		m.mu.Lock()
 		m.batches--
@@ -286,11 +286,27 @@ func (m *Mover) beginBatch(b *batch) {
 	})
 }
 
+// restAfter returns the delay after a failed attempt that took the given time.
+func (b *batch) restAfter(err error, took time.Duration) time.Duration {
+	switch {
+	case isNoRoom(err):
+		return roomPause
+	case isBusy(err) && b.hurries && b.froze == 0: // do not keep the target at full load
+		return pause + min(took, time.Minute)
+	}
+	return pause
+}
+
 // notMoved logs why the migration of a batch of slots failed.
 func (m *Mover) notMoved(b *batch, err error) {
 	if b.wasOutrun(err) {
 		m.Logger.Warn("a slot changes faster than it can be sent; the next attempt will refuse "+
 			"some of its writes", "slot", b.moves[0].Slot, "error", err)
+		return
+	}
+	if b.overflowed {
+		m.Logger.Warn("abandoned a move, and its data on the target is being deleted",
+			"slots", len(b.moves), "error", err)
 		return
 	}
 	m.Logger.Debug("slot migration failed; retrying", "slots", len(b.moves), "error", err)

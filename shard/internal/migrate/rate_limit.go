@@ -25,11 +25,7 @@ func (b *batch) pace(x shard.Move, bytes int) error {
 	if b.urgent {
 		return nil
 	}
-	window := inFlightMax
-	if b.hurries {
-		window = hurriedInFlightMax
-	}
-	if b.unconfirmed+bytes > window {
+	if b.unconfirmed+bytes > b.window() {
 		if err := b.wait(0); err != nil {
 			return err
 		}
@@ -37,6 +33,14 @@ func (b *batch) pace(x shard.Move, bytes int) error {
 	}
 	b.unconfirmed += bytes
 	return b.throttle(x, bytes)
+}
+
+// window returns the limit on the batch's bytes in flight.
+func (b *batch) window() int {
+	if b.hurries {
+		return hurriedInFlightMax
+	}
+	return inFlightMax
 }
 
 // throttle applies the rate limit.

@@ -18,6 +18,7 @@ type simDisk struct {
 	mem *vfs.MemFS
 
 	syncs atomic.Int64
+	limit atomic.Pointer[diskLimit] // nil unless the disk is small
 
 	mu   sync.Mutex
 	fail bool
@@ -45,8 +46,10 @@ func (d *simDisk) crash(r *rand.Rand) *simDisk {
 	d.mu.Lock()
 	full := d.full
 	d.mu.Unlock()
-	return &simDisk{full: full,
+	after := &simDisk{full: full,
 		mem: d.mem.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: share, RNG: r})}
+	after.limit.Store(d.limit.Load())
+	return after
 }
 
 // syncDirs makes the entries of a directory and of all below it durable.

@@ -38,6 +38,48 @@ func (d *simDisk) setFull(full bool) {
 	d.full = full
 }
 
+// diskLimit gives a disk a finite size. Other disks are either full or empty.
+type diskLimit struct {
+	bytes    int64
+	breached func(free int64) // called when a write leaves less than smallFreeMin
+}
+
+// leaveFree resizes a node's disk so that it has the given free space. The first call must precede the start.
+func (w *world) leaveFree(n *node, free int64) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	w.log.Info("resize a disk", "node", n.index, "free", free)
+	n.disk.limit.Store(&diskLimit{n.disk.bytesBelow("/") + free, func(free int64) {
+		w.failIf(true, "background work took the disk of node %d below its minimum: %d bytes are free", n.index, free)
+	}})
+}
+
+// bytesBelow returns the size of the files in a directory and below it.
+func (d *simDisk) bytesBelow(dir string) (bytes int64) {
+	names, _ := d.mem.List(dir)
+	for _, name := range names {
+		path := d.mem.PathJoin(dir, name)
+		info, err := d.mem.Stat(path)
+		switch {
+		case err != nil: // it was removed meanwhile
+		case info.IsDir():
+			bytes += d.bytesBelow(path)
+		default:
+			bytes += info.Size()
+		}
+	}
+	return bytes
+}
+
+// checkMinimum is called after each write.
+func (d *simDisk) checkMinimum() {
+	if limit := d.limit.Load(); limit != nil {
+		if free := limit.bytes - d.bytesBelow("/"); free < smallFreeMin {
+			limit.breached(free)
+		}
+	}
+}
+
 // noSpace returns ENOSPC while the disk is full.
 func (d *simDisk) noSpace() error {
 	d.mu.Lock()
@@ -56,13 +98,20 @@ func (d *simDisk) usage() vfs.DiskUsage {
 	if d.full {
 		return vfs.DiskUsage{TotalBytes: diskBytes, UsedBytes: diskBytes}
 	}
+	if limit := d.limit.Load(); limit != nil {
+		return vfs.DiskUsage{TotalBytes: uint64(limit.bytes), AvailBytes: uint64(max(0, limit.bytes-d.bytesBelow("/")))}
+	}
 	return vfs.DiskUsage{TotalBytes: diskBytes, AvailBytes: diskBytes}
 }
 
 // watch starts monitoring the disk's free space for one server process.
 func (d *simDisk) watch(dir string, c clock.Clock, g *gate.Gate) (*disk.Space, error) {
+	freeMin := int64(diskFreeMin)
+	if d.limit.Load() != nil {
+		freeMin = smallFreeMin
+	}
 	return disk.OpenSpace(disk.SpaceOptions{FS: spaceFS{d.mem, d}, Dir: dir, Clock: c, Gate: g,
-		FreeMin: diskFreeMin, BallastBytes: ballastBytes})
+		FreeMin: freeMin, BallastBytes: ballastBytes})
 }
 
 // spaceFS is the file system given to disk.Space. Its syncs never hang, because Space holds a mutex while it creates
@@ -85,6 +134,7 @@ func (f spaceFS) Create(name string, c vfs.DiskWriteCategory) (vfs.File, error) 
 func (f faultyFile) Write(p []byte) (int, error) {
 	err := f.d.noSpace()
 	if err == nil {
+		defer f.d.checkMinimum()
 		return f.File.Write(p)
 	}
 	n := 0
@@ -92,6 +142,11 @@ func (f faultyFile) Write(p []byte) (int, error) {
 		n, _ = f.File.Write(p[:len(p)/2])
 	}
 	return n, err
+}
+
+func (f faultyFile) WriteAt(p []byte, offset int64) (int, error) {
+	defer f.d.checkMinimum()
+	return f.File.WriteAt(p, offset)
 }
 
 // lastBytes reports whether a write to the full disk should partly succeed. Every second one does.

@@ -1,0 +1,196 @@
+package sim
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/thronggrid/throng/durable/backup"
+	"github.com/thronggrid/throng/durable/disk"
+	"github.com/thronggrid/throng/grid"
+	gridcall "github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/shard/assembly"
+	"github.com/thronggrid/throng/shard/cluster"
+	"github.com/thronggrid/throng/shard/host"
+	"github.com/thronggrid/throng/shard/meta"
+)
+
+const (
+	// smallFreeMin is the minimum of a small disk. Background work must leave smallKept.
+	smallFreeMin = 32 << 20
+	smallKept    = smallFreeMin + smallFreeMin/5
+	plenty       = 256 << 20
+
+	largeBoard       = "large"
+	largeEntrants    = 200
+	largeRecordBytes = 30_000
+)
+
+// smallDisks is a cluster with a history of 6 MB, in which only background work writes much. Any write that takes a
+// disk below its minimum is a violation.
+type smallDisks struct {
+	*oldPeriods
+	from, to int // the history's shard, and the other one
+}
+
+func withSmallDisks(t *testing.T, f func(*smallDisks)) {
+	parallel(t)
+	limitAll := func(w *world) {
+		for _, n := range w.nodes {
+			w.leaveFree(n, plenty)
+		}
+	}
+	withCluster(t, size{3, 2}, func(w *world) {
+		s := &smallDisks{oldPeriods: &oldPeriods{world: w, clients: map[*assembly.Node]*gridcall.Client{}}}
+		s.from = w.topology().Table.Shard(grid.SlotOf(largeBoard))
+		s.to = 1 - s.from
+		s.retry("create the board", func(ctx context.Context, calls grid.Calls) error {
+			_, err := gridcall.Do(ctx, calls, grid.Caller{Server: true}, leaderboard.Create,
+				&leaderboard.CreateRequest{Board: largeBoard, Schedule: "* * * * *", Keep: leaderboard.KeepForever})
+			return err
+		})
+		s.fillPeriod()
+		time.Sleep(time.Minute + 2*sweepEvery)
+		if w.failed() == nil {
+			f(s)
+		}
+	}, limitAll)
+}
+
+func (s *smallDisks) submit(player, bytes int) {
+	s.retry("submit a score", func(ctx context.Context, calls grid.Calls) error {
+		_, err := gridcall.Do(ctx, calls, grid.Caller{Server: true}, leaderboard.Submit, &leaderboard.SubmitRequest{
+			Board: largeBoard, Owner: ownerID(player), Score: 1, Metadata: strings.Repeat("x", bytes)})
+		return err
+	})
+}
+
+func (s *smallDisks) fillPeriod() {
+	time.Sleep(time.Until(time.Now().Truncate(time.Minute).Add(62 * time.Second)))
+	for player := range largeEntrants {
+		s.submit(player, largeRecordBytes)
+	}
+}
+
+// follower returns a node that does not lead a shard.
+func (s *smallDisks) follower(shard int) *node {
+	return s.nodes[(s.serving(shard).index+1)%len(s.nodes)]
+}
+
+// bytesIn returns the size of the files in a folder of a node's data directory.
+func (s *smallDisks) bytesIn(n *node, folder string) int64 {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.disk.bytesBelow("data/" + folder)
+}
+
+// awaitDeleted waits until a folder is empty on all nodes.
+func (s *smallDisks) awaitDeleted(folder string) {
+	for range 3 {
+		runtime.GC() // as a real process does every two minutes
+		time.Sleep(sweepEvery)
+	}
+	for _, n := range s.nodes {
+		left := s.bytesIn(n, folder)
+		s.failIf(left > 0, "node %d keeps %d bytes in %s", n.index, left, folder)
+	}
+}
+
+func (s *smallDisks) awaitFailingMove() {
+	s.await(30*time.Second, func() string {
+		for _, n := range s.nodes {
+			if at, _ := n.running(); at != nil && slices.ContainsFunc(at.FailingMoves(), assembly.MoveFailure.NoRoom) {
+				return ""
+			}
+		}
+		return "no move is reported to lack disk space"
+	})
+}
+
+func TestMoveLeavesRoomOnSmallDisks(t *testing.T) {
+	withSmallDisks(t, func(s *smallDisks) {
+		at, _ := s.nodes[0].running()
+		tight := s.follower(s.to)
+		wish := meta.ReshardRequest{Slots: []grid.Slot{grid.SlotOf(largeBoard)}, To: s.to}
+		s.leaveFree(tight, smallKept+1<<20)
+		plan, _ := s.topology().Reshard(wish)
+		err := at.CheckReshard(context.Background(), s.topology(), plan, func(grid.Slot) int64 { return 6e6 })
+		s.failIf(!disk.IsFull(err), "a plan that cannot fit is answered with: %v", err)
+
+		// The plan may have been accepted before something else took the space.
+		s.order(at, &meta.SetPace{Rate: new(uint64(512 << 10))})
+		time.Sleep(time.Second)
+		s.reshard(at, s.topology(), wish)
+		s.awaitFailingMove()
+
+		s.leaveFree(tight, plenty)
+		s.await(30*time.Second, func() string {
+			if s.bytesIn(tight, "swap") < 2<<20 {
+				return "the move does not start when there is room"
+			}
+			return ""
+		})
+		s.leaveFree(tight, smallKept+1<<20)
+		s.awaitDeleted("swap")
+		s.awaitDeleted(fmt.Sprint("segments/", s.to))
+		s.awaitFailingMove()
+		s.submit(0, 10)
+
+		s.leaveFree(tight, plenty)
+		s.await(settleWithin, s.unsettled)
+		s.awaitDeleted("swap")
+		s.awaitDeleted(fmt.Sprint("segments/", s.from))
+		s.failIf(s.bytesIn(tight, fmt.Sprint("segments/", s.to)) < 6e6, "the history has not moved")
+		s.agrees()
+	})
+}
+
+func TestCopiesLeaveRoomOnSmallDisks(t *testing.T) {
+	withSmallDisks(t, func(s *smallDisks) {
+		const little = smallFreeMin + 2<<20
+		folder := fmt.Sprint("segments/", s.from)
+		n := s.follower(s.from)
+		_, life := n.running()
+		n.wipe(life)
+		s.leaveFree(n, smallKept+1<<20)
+		s.await(settleWithin, func() string {
+			at, _ := n.running()
+			isAboutSpace := func(p cluster.Problem) bool { return p.Check == cluster.CheckSpace }
+			if at == nil || !slices.ContainsFunc(at.Cluster.Problems(), isAboutSpace) {
+				return "the status does not say why a new replica is empty"
+			}
+			return ""
+		})
+		s.failIf(s.bytesIn(n, folder) > 0, "a copy that cannot fit has begun")
+		s.leaveFree(n, plenty)
+		s.await(settleWithin, s.unsettled)
+
+		s.fillPeriod()
+		time.Sleep(time.Until(time.Now().Truncate(time.Minute).Add(59 * time.Second)))
+		sealed := s.bytesIn(n, folder)
+		s.leaveFree(n, little)
+		time.Sleep(2 * sweepEvery)
+		s.failIf(s.bytesIn(n, folder) != sealed, "a period that cannot fit has left a file")
+
+		at, _ := n.running()
+		var file bytes.Buffer
+		_, err := at.Cluster.Backup(context.Background(), &file, "v1", nil)
+		r, errRead := backup.NewReader(&file, "backup")
+		if err = errors.Join(err, errRead); err == nil {
+			_, err = host.VerifyBackup(r, at.Shards.Scratch("backup"))
+		}
+		s.failIf(!disk.IsFull(err) || s.bytesIn(n, "swap") > 0, "verifying a backup without room: %v", err)
+
+		s.leaveFree(n, plenty)
+		time.Sleep(2 * sweepEvery)
+		s.failIf(s.bytesIn(n, folder) < 2*6e6, "the period is not sealed when there is room")
+		s.agrees()
+	})
+}
