@@ -21,6 +21,28 @@ type BackupQuery struct {
 	Records bool // include the records even if they are in a database
 }
 
+// DiskRoom describes a node's disk, in bytes, as disk.Room does. It accompanies a backup, so that a
+// client that writes to the same disk can leave room for the node.
+type DiskRoom struct{ Free, Size, Min, Kept int64 }
+
+const (
+	diskRoomHeader = "Throng-Disk-Room"
+	diskRoomFormat = "free=%d size=%d min=%d kept=%d"
+)
+
+func (r DiskRoom) String() string {
+	return fmt.Sprintf(diskRoomFormat, r.Free, r.Size, r.Min, r.Kept)
+}
+
+// DiskRoomOf returns the DiskRoom in the headers of a backup, or zero if an older release sent it.
+func DiskRoomOf(h http.Header) (r DiskRoom) {
+	_, err := fmt.Sscanf(h.Get(diskRoomHeader), diskRoomFormat, &r.Free, &r.Size, &r.Min, &r.Kept)
+	if err != nil {
+		return DiskRoom{}
+	}
+	return r
+}
+
 // backup streams a backup of the node. An error before the first byte is sent as a response. A
 // later error aborts the connection, leaving the client with an incomplete file.
 func backup(c *route.Call) (any, error) {
@@ -39,6 +61,9 @@ func backup(c *route.Call) (any, error) {
 		q.Keys = true
 	default:
 		return nil, fault.New(fault.InvalidArgument, "keys=%q: want 0 or 1", keys)
+	}
+	if measure := s.options.Node.DiskRoom; measure != nil {
+		c.Writer.Header().Set(diskRoomHeader, measure().String())
 	}
 	out := newStream(c, "throng.backup")
 	err := s.options.Node.Backup(r.Context(), out, q)

@@ -87,6 +87,8 @@ type Node struct {
 	Export func(context.Context, io.Writer) error
 	// Backup writes a backup of the node.
 	Backup Backup
+	// DiskRoom, if set, measures the disk of the data directory.
+	DiskRoom func() DiskRoom
 	// BackupStall, if nonzero, overrides the default write timeout for backups.
 	BackupStall time.Duration
 }

@@ -48,7 +48,7 @@ func (n *Node) startAdmin() (err error) {
 			Recovery: admin.Recovery{Assess: n.planRecovery, Order: n.startRecovery},
 			Hot:      n.hot, Backup: n.backup, Import: n.Import, Export: n.Export,
 			Checked: n.checks.passed, Checkpoints: nodeCheckpoints{n}, Modules: n.modules,
-			RepairTime: n.repairTime},
+			RepairTime: n.repairTime, DiskRoom: n.diskRoom},
 	})
 	if err != nil {
 		return cannotListen("serve HTTP", "http_addr", err)

@@ -34,6 +34,7 @@ func (n *Node) openBackups(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("open backup_url: %w", err)
 	}
+	to.LeaveRoom(n.space.Reserve())
 	restoredAt, err := n.core.Shards.RolledBackAt()
 	if err != nil {
 		return err

@@ -132,7 +132,8 @@ func readEventKeys(c *config.Events) (keys [][]byte, err error) {
 // players.
 func (n *Node) diskTight() bool {
 	s := n.space.Stats()
-	return s.Low || s.Full || s.Known && s.FreeBytes < 2*s.FreeMinBytes
+	room := n.space.Reserve().Room()
+	return s.Low || s.Full || room.Free < 2*room.Min
 }
 
 func (e *events) take(lines []byte) {

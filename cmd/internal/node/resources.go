@@ -7,11 +7,17 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/datadir"
 	"github.com/thronggrid/throng/durable/disk"
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/netio/admin"
+	"github.com/thronggrid/throng/shard/host"
 	"github.com/thronggrid/throng/shard/memory"
 )
 
 // watchSpace starts the monitors that make the node reject new data when disk or memory is low.
 func (n *Node) watchSpace() (err error) {
+	// The files of an earlier process may be what fills the disk.
+	if err := host.RemoveTemporary(n.files, n.config.Node.DataDir); err != nil {
+		return err
+	}
 	n.space, err = disk.OpenSpace(disk.SpaceOptions{
 		FS: n.files, Dir: n.config.Node.DataDir, Clock: n.clock, Gate: &n.gate, Logger: n.log,
 		FreeMin: n.config.Resources.DiskFreeMin, BallastBytes: n.config.Resources.BallastBytes,
@@ -75,3 +81,11 @@ func cacheSizesFor(limit int64) cacheSizes {
 }
 
 func (n *Node) cacheSizes() cacheSizes { return cacheSizesFor(n.memory.Stats().LimitBytes) }
+
+// diskRoom implements admin.Node.DiskRoom.
+func (n *Node) diskRoom() admin.DiskRoom {
+	if !n.ready.Load() {
+		return admin.DiskRoom{}
+	}
+	return admin.DiskRoom(n.space.Reserve().Room())
+}

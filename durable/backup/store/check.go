@@ -22,7 +22,7 @@ const checkTimeout = 15 * time.Second
 // Check makes the requests of a backup with a small file, which it removes again. It describes the
 // result. A directory that it has to create is removed too. Use a Store of its own.
 func (s *Store) Check(ctx context.Context) (found string, err error) {
-	if d, is := s.files.(directory); is {
+	if d, is := s.files.(*directory); is {
 		for _, dir := range slices.Backward(d.missing()) {
 			defer os.Remove(dir)
 		}
@@ -63,8 +63,8 @@ func (s *Store) Check(ctx context.Context) (found string, err error) {
 }
 
 // missing returns the directory and its parents, as far as they do not exist.
-func (d directory) missing() (all []string) {
-	for dir := filepath.Clean(string(d)); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+func (d *directory) missing() (all []string) {
+	for dir := filepath.Clean(d.path); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
 		if _, err := os.Lstat(dir); errors.Is(err, fs.ErrNotExist) {
 			all = append(all, dir)
 		}

@@ -73,7 +73,7 @@ type Store struct {
 
 // Open returns the store at a directory's path or an s3:// URL. It does not access the store.
 func Open(location string, c clock.Clock) (s *Store, err error) {
-	s = &Store{files: directory(location), clock: c, busy: make(chan struct{}, 1)}
+	s = &Store{files: &directory{path: location}, clock: c, busy: make(chan struct{}, 1)}
 	if IsURL(location) {
 		s.files, err = openBucket(location, c)
 	}

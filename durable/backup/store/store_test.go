@@ -175,7 +175,7 @@ func TestS3(t *testing.T) {
 
 // hung is a directory whose writes of backups block, whatever their context, until it is closed.
 type hung struct {
-	directory
+	*directory
 	released chan struct{}
 }
 
@@ -189,7 +189,7 @@ func (h hung) put(ctx context.Context, name string, r io.Reader) error {
 func TestHungStore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, released := open(t, t.TempDir()), make(chan struct{})
-		s.files = hung{s.files.(directory), released}
+		s.files = hung{s.files.(*directory), released}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		began := time.Now()

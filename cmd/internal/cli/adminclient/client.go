@@ -176,6 +176,17 @@ func withUnknownOutcome(ctx context.Context, err error, see string) error {
 func (t *Client) order(
 	ctx context.Context, method, path string, body []byte,
 ) (io.ReadCloser, error) {
+	a, err := t.Response(ctx, method, path, body)
+	if err != nil {
+		return nil, err
+	}
+	return a.Body, nil
+}
+
+// Response is like AdminRequest, but takes a body, which may be nil, and also returns the headers.
+func (t *Client) Response(
+	ctx context.Context, method, path string, body []byte,
+) (*http.Response, error) {
 	token, err := readToken(t.tokenFile)
 	if t.tokenFromFlag && err != nil {
 		return nil, tokenError(err)
@@ -210,7 +221,7 @@ func (t *Client) order(
 	case why.Message != "":
 		return nil, fmt.Errorf("the node refused: %w", why.err())
 	}
-	return a.Body, nil
+	return a, nil
 }
 
 // HasNamedKey reports whether the client's token file holds a named API key.

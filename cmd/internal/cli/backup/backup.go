@@ -18,8 +18,11 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
 	"github.com/thronggrid/throng/cmd/internal/cli/progress"
 	"github.com/thronggrid/throng/cmd/internal/config"
+	"github.com/thronggrid/throng/cmd/internal/datadir"
 	"github.com/thronggrid/throng/cmd/internal/node/offline"
 	"github.com/thronggrid/throng/durable/backup"
+	"github.com/thronggrid/throng/durable/disk"
+	"github.com/thronggrid/throng/netio/admin"
 )
 
 const backupHelp = `Back up a running cluster or single node to a file.
@@ -136,24 +139,25 @@ func (f *backupFlags) run(cmd *cobra.Command, file string) error {
 func (f *backupFlags) save(
 	ctx context.Context, cmd *cobra.Command, file string,
 ) (sum backup.Summary, err error) {
-	from, err := f.open(ctx, cmd.Root().Version)
+	from, room, err := f.open(ctx, cmd.Root().Version)
 	if err != nil {
 		return sum, err
 	}
 	defer from.Close()
 	bar := progress.New(cmd.ErrOrStderr(), "backing up")
 	defer bar.Clear()
-	if sum, err = writeFile(file, from, f.verify, bar); err != nil {
+	if sum, err = writeFile(file, from, room, f.verify, bar); err != nil {
 		err = fmt.Errorf("back up to %s: %w", file, err)
 	}
 	return sum, err
 }
 
-// open starts a backup and returns it as a stream.
-func (f *backupFlags) open(ctx context.Context, version string) (io.ReadCloser, error) {
+// open starts a backup and returns it as a stream, with the state of a running node's disk.
+func (f *backupFlags) open(ctx context.Context, version string) (io.ReadCloser, disk.Room, error) {
 	if f.dataDir != "" {
 		fatal := func(err error) { exit.DiskFailure(slog.Default(), err, nil) }
-		return offline.Backup(ctx, f.dataDir, version, f.keys, fatal)
+		from, err := offline.Backup(ctx, f.dataDir, version, f.keys, fatal)
+		return from, disk.Room{}, err
 	}
 	query := url.Values{}
 	for name, wanted := range map[string]bool{"keys": f.keys, "records": f.records} {
@@ -161,7 +165,11 @@ func (f *backupFlags) open(ctx context.Context, version string) (io.ReadCloser, 
 			query.Set(name, "1")
 		}
 	}
-	return f.node.AdminRequest(ctx, http.MethodPost, "/admin/backup?"+query.Encode())
+	r, err := f.node.Response(ctx, http.MethodPost, "/admin/backup?"+query.Encode(), nil)
+	if err != nil {
+		return nil, disk.Room{}, err
+	}
+	return r.Body, disk.Room(admin.DiskRoomOf(r.Header)), nil
 }
 
 // backupJSON is the output of the backup and restore commands. The JSON names are stable.
@@ -235,7 +243,7 @@ command writes nothing and holds one slot in memory at a time.
 func runVerify(cmd *cobra.Command, file, output string) error {
 	bar := progress.New(cmd.ErrOrStderr(), "verifying")
 	var sum backup.Summary
-	file, err := OpenSource(cmd, file, bar, verifyInto(&sum))
+	file, err := OpenSource(cmd, file, bar, verifyInto(&sum, datadir.Scratch()))
 	bar.Clear()
 	if err != nil {
 		return err

@@ -43,24 +43,27 @@ func checkNew(file string) error {
 }
 
 // writeFile writes a backup to a temporary file, syncs it, optionally verifies its digests, and
-// only then gives it the final name.
+// only then gives it the final name. On the node's own disk, it leaves the room that players need.
 func writeFile(
-	file string, from io.Reader, verify bool, to *progress.Bar,
+	file string, from io.Reader, node disk.Room, verify bool, to *progress.Bar,
 ) (backup.Summary, error) {
 	dir := filepath.Dir(file)
+	reserve := node.ReserveFor(vfs.Default, dir)
+	scratch := datadir.Scratch()
+	scratch.Reserve = node.ReserveFor(vfs.Default, filepath.Dir(scratch.Dir))
 	f, err := os.CreateTemp(dir, "."+filepath.Base(file)+"-*") // readable by its owner only
 	if err != nil {
 		return backup.Summary{}, err
 	}
 	defer os.Remove(f.Name())
 	defer f.Close()
-	sum, err := readParts(io.TeeReader(from, f), file, to)
+	sum, err := readParts(io.TeeReader(from, reserve.Writer(f)), file, to)
 	if err == nil {
 		err = f.Sync()
 	}
 	if err == nil && verify {
 		to.Begin("verifying", int64(sum.Bytes))
-		err = openBackup(f.Name(), to, verifyInto(&sum))
+		err = openBackup(f.Name(), to, verifyInto(&sum, scratch))
 	}
 	if err != nil {
 		return sum, err
@@ -94,9 +97,9 @@ func readParts(from io.Reader, name string, to *progress.Bar) (sum backup.Summar
 }
 
 // verifyInto returns a function that reads a backup and recomputes all its digests.
-func verifyInto(sum *backup.Summary) func(*backup.Reader) error {
+func verifyInto(sum *backup.Summary, scratch host.Scratch) func(*backup.Reader) error {
 	return func(r *backup.Reader) (err error) {
-		*sum, err = host.VerifyBackup(r, datadir.Scratch())
+		*sum, err = host.VerifyBackup(r, scratch)
 		return err
 	}
 }
