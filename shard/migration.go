@@ -1,8 +1,11 @@
 package shard
 
 import (
+	"encoding/binary"
 	"fmt"
 	"slices"
+
+	"github.com/cespare/xxhash/v2"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/slot"
@@ -123,6 +126,17 @@ func (t *Table) Uses(number int) bool {
 
 // Order returns the ID of the last reshard request, or 0 if there was none.
 func (t *Table) Order() uint64 { return t.order }
+
+// Goal returns a checksum of the owners that the slots will have after the pending migrations. It
+// stays the same while they progress, and changes if they are cancelled.
+func (t *Table) Goal() uint64 {
+	owners := t.owner
+	for _, m := range t.migrations {
+		owners[m.Slot] = uint16(m.To)
+	}
+	b, _ := binary.Append(nil, binary.LittleEndian, owners[:]) // cannot fail for integers
+	return xxhash.Sum64(b)
+}
 
 // Planned returns how many migrations the last reshard request started with.
 func (t *Table) Planned() int { return t.planned }

@@ -30,12 +30,20 @@ type Cluster struct {
 	CheckpointAge *float64 `json:"checkpoint_age,omitempty"`
 	// Admission is what the responding node enforces. It is nil if every player may play.
 	Admission *Admission `json:"admission,omitempty"`
+	// Reshard is nil unless slots are waiting to move, or their migration is paused.
+	Reshard *ReshardState `json:"reshard,omitempty"`
 
 	Nodes  []ClusterNode  `json:"nodes,omitempty"`
 	Shards []ClusterShard `json:"shards,omitempty"`
 	Meta   *ClusterShard  `json:"meta,omitempty"` // the Raft group for cluster metadata
 
 	Place *Place `json:"place,omitempty"` // location of the slot given in ?slot=
+}
+
+// ReshardState summarises the migration of slots.
+type ReshardState struct {
+	Left   int  `json:"left"` // slots not yet moved
+	Paused bool `json:"paused"`
 }
 
 // Admission describes a closure of the game, and its minimum version.

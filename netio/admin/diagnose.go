@@ -60,6 +60,7 @@ func (c *Cluster) Diagnose() {
 	c.checkDatabase()
 	c.checkKeys()
 	c.checkClosure()
+	c.checkPausedReshard()
 	slices.SortStableFunc(c.Problems, func(a, b Problem) int {
 		return cmp.Compare(a.Status, b.Status) // "critical" < "degraded" < "warning"
 	})
@@ -223,6 +224,20 @@ func (c *Cluster) checkClosure() {
 	}
 	c.add(StatusWarning, "maintenance", text,
 		"it does not open by itself: run 'throng admin maintenance open' when the work is done")
+}
+
+// checkPausedReshard reports a pause of slot migration. It is only a warning, because operators
+// pause a reshard in order to restart nodes.
+func (c *Cluster) checkPausedReshard() {
+	r := c.Reshard
+	if r == nil || !r.Paused {
+		return
+	}
+	text := "slot migration is paused, so the next reshard will wait"
+	if r.Left > 0 {
+		text = "a reshard is paused, with " + plural(r.Left, "slot") + " left to move"
+	}
+	c.add(StatusWarning, "reshard_paused", text, "run 'throng admin resume' to end the pause")
 }
 
 // checkQuorums reports a group that would lose its majority with one more node, although the shards

@@ -71,6 +71,10 @@ type Moves struct {
 	Left    int    `json:"left"`    // slots not yet moved
 	Paused  bool   `json:"paused"`
 	Rate    uint64 `json:"rate"` // bytes per second per node; 0 if the nodes pace themselves
+	// ID identifies the latest reshard, and Goal the placement of slots that it leads to. If Goal
+	// changes and ID does not, the reshard was cancelled. Older releases send neither.
+	ID   string `json:"id,omitempty"`
+	Goal string `json:"goal,omitempty"`
 	// Steps counts slots by migration phase (sending, frozen, coming, installed) for the shards
 	// that this node leads.
 	Steps map[string]int `json:"steps"`
@@ -100,7 +104,7 @@ func (f FailingMove) String() string {
 	if f.Others > 0 {
 		slots += " and " + plural(f.Others, "other slot")
 	}
-	return fmt.Sprintf("cannot move %s after %d attempts: %s", slots, f.Attempts, f.Cause)
+	return fmt.Sprintf("cannot move %s after %s: %s", slots, plural(f.Attempts, "attempt"), f.Cause)
 }
 
 // NextMove is a pending slot migration.

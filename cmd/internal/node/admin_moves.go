@@ -80,6 +80,10 @@ func (n *Node) failingMove() *admin.FailingMove {
 		remedy = "reduce the writes to this slot, or run 'throng admin cancel' and move it at a " +
 			"quieter time"
 	}
+	if f.NoRoom() {
+		remedy = "free space on that disk or enlarge it, and the move continues; or run 'throng " +
+			"admin cancel'"
+	}
 	return &admin.FailingMove{Slot: int(f.Slot), Attempts: f.Attempts, Cause: f.Err.Error(),
 		Do: remedy, Others: len(all) - 1}
 }

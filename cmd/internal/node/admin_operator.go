@@ -51,12 +51,17 @@ func (v operatorView) Slots() (m operator.SlotMap) {
 	return m
 }
 
-func (v operatorView) PlanDrain(node uint32) (plan operator.DrainPlan, err error) {
+func (v operatorView) PlanDrain(
+	ctx context.Context, node uint32,
+) (plan operator.DrainPlan, err error) {
 	moves, err := v.core.Topology.Topology().PlanDrain(node)
+	if err != nil {
+		return plan, err
+	}
 	for _, move := range moves {
 		plan.Moves = append(plan.Moves, operator.ReplicaMove(move))
 	}
-	return plan, err
+	return plan, v.checkDrainRoom(ctx, moves)
 }
 
 func (v operatorView) Settings(ctx context.Context, node uint32) ([]operator.Setting, error) {

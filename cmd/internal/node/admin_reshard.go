@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"math/rand/v2"
+	"strconv"
 	"time"
 
 	"github.com/thronggrid/throng/grid/core/clock"
@@ -20,13 +21,18 @@ func (o orders) Reshard(ctx context.Context, w *admin.ReshardRequest, version ui
 	if !o.ready.Load() {
 		return o.errNotReady()
 	}
-	c, err := o.core.Topology.Topology().Reshard(meta.ReshardRequest(*w))
+	t := o.core.Topology.Topology()
+	c, err := t.Reshard(meta.ReshardRequest(*w))
 	if err != nil {
 		return err
 	}
 	if c.Version < version {
 		return fault.New(fault.Aborted, "the plan uses slot table version %d, but this node is "+
 			"still at version %d: rerun the same command", version, c.Version)
+	}
+	// The operator may have taken long to confirm.
+	if err := o.checkReshardRoom(ctx, t, c, o.gatherSlotSizes(ctx)); err != nil {
+		return err
 	}
 	// If the slot table has changed since the plan, the meta group rejects the command.
 	c.Version, c.Order = version, rand.Uint64()
@@ -40,7 +46,8 @@ func (o orders) Moves(ctx context.Context) admin.Moves {
 	}
 	p, all := t.Pace(), t.Migrations()
 	out := admin.Moves{Version: t.Version, Planned: t.Planned(), Left: len(all),
-		Paused: p.Paused, Rate: p.Rate, Steps: map[string]int{}}
+		Paused: p.Paused, Rate: p.Rate, Steps: map[string]int{},
+		ID: strconv.FormatUint(t.Order(), 16), Goal: strconv.FormatUint(t.Goal(), 16)}
 	if len(all) > 0 {
 		m := all[0]
 		out.Next = &admin.NextMove{Slot: int(m.Slot), From: t.Shard(m.Slot), To: m.To}
@@ -65,6 +72,13 @@ func (o orders) SetPace(ctx context.Context, paused *bool, rate *uint64) error {
 func (o orders) Cancel(ctx context.Context) error { return o.propose(ctx, &meta.Cancel{}) }
 
 func (o orders) Drain(ctx context.Context, node uint32, undo bool) error {
+	if !undo && o.ready.Load() {
+		// If the drain is impossible, the meta group says so from a newer topology.
+		moves, _ := o.core.Topology.Topology().PlanDrain(node)
+		if err := o.checkDrainRoom(ctx, moves); err != nil {
+			return err
+		}
+	}
 	return o.propose(ctx, &meta.Drain{Number: node, Undo: undo})
 }
 
@@ -118,7 +132,11 @@ func (o orders) planNow(ctx context.Context, w *admin.ReshardRequest) (*admin.Pl
 	if err != nil {
 		return nil, err
 	}
-	return planOf(t, c, now, o.gatherSlotSizes(ctx)), nil
+	sizes := o.gatherSlotSizes(ctx)
+	if err := o.checkReshardRoom(ctx, t, c, sizes); err != nil {
+		return nil, err
+	}
+	return planOf(t, c, now, sizes), nil
 }
 
 // planOf describes the shards before and after a reshard.

@@ -65,6 +65,10 @@ func clusterOf(s *cluster.Survey, alone bool) *admin.Cluster {
 	if alone {
 		c.Replicas = 1
 	}
+	reshard := admin.ReshardState{Left: len(t.Table.Migrations()), Paused: t.Table.Pace().Paused}
+	if reshard.Left > 0 || reshard.Paused {
+		c.Reshard = &reshard
+	}
 	slots := make([]int, len(t.Shards))
 	for i := range grid.Slots {
 		slots[t.Table.Shard(grid.Slot(i))]++

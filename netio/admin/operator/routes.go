@@ -18,7 +18,7 @@ type Cluster interface {
 	// Slots summarises this node's copy of the slot table.
 	Slots() SlotMap
 	// PlanDrain previews the drain of a node, or returns the reason why it would be refused.
-	PlanDrain(node uint32) (DrainPlan, error)
+	PlanDrain(ctx context.Context, node uint32) (DrainPlan, error)
 	// Settings returns a node's configuration without secrets. Zero selects this node.
 	Settings(ctx context.Context, node uint32) ([]Setting, error)
 }
@@ -98,7 +98,7 @@ type ReplicaMove struct {
 }
 
 func planDrain(c *route.Call, q *DrainPlanRequest) (DrainPlan, error) {
-	return route.Service[Cluster](c).PlanDrain(q.Node)
+	return route.Service[Cluster](c).PlanDrain(c.Request.Context(), q.Node)
 }
 
 // ConfigurationRequest names a node. The default is the node that receives the request.

@@ -2,14 +2,17 @@ package admin
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
+	"github.com/thronggrid/throng/netio/admin"
 )
 
 const drainHelp = `Move a node's replicas to other nodes without interrupting service, and stop
-placing new replicas on it. The command fails if there are too few other nodes.
+placing new replicas on it. The command fails if there are too few other nodes,
+or if the replicas do not fit on their disks.
 
 With --wait, the command exits when the node has no replicas left and can be
 stopped. Ctrl-C does not cancel the drain; 'throng admin nodes' shows how many
@@ -43,20 +46,22 @@ const confirmPolls = 3
 
 // waitForDrain waits until the node has no replicas, printing the remaining count when it changes.
 func waitForDrain(cmd *cobra.Command, t *adminclient.Client, node uint32) error {
+	drained := false // the status has shown the drain
 	for last, calm := -1, 0; ; {
 		c, err := fetchStatus(cmd.Context(), t)
 		if err != nil {
 			return err
 		}
-		left := -1
-		for _, n := range c.Nodes {
-			if n.Node == node {
-				left = n.Replicas
-			}
-		}
-		switch {
-		case left < 0:
+		at := slices.IndexFunc(c.Nodes, func(n admin.ClusterNode) bool { return n.Node == node })
+		if at < 0 {
 			return fmt.Errorf("node %d is no longer in the cluster", node)
+		}
+		if drained && !c.Nodes[at].Drains {
+			return fmt.Errorf("the drain of node %d was cancelled", node)
+		}
+		drained = c.Nodes[at].Drains
+		left := c.Nodes[at].Replicas
+		switch {
 		case left == 0 && calm < confirmPolls:
 			calm++
 		case left == 0:

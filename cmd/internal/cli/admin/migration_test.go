@@ -26,3 +26,20 @@ func TestPrintMoves(t *testing.T) {
 		}
 	}
 }
+
+func TestEndOfAMigration(t *testing.T) {
+	last := &admin.Moves{ID: "1", Goal: "a", Left: 5}
+	for name, c := range map[string]struct {
+		now  admin.Moves
+		want error
+	}{
+		"complete":         {admin.Moves{ID: "1", Goal: "a"}, nil},
+		"cancelled":        {admin.Moves{ID: "1", Goal: "b"}, errCancelled},
+		"replaced":         {admin.Moves{ID: "2", Goal: "b", Left: 9}, errReplaced},
+		"an older release": {admin.Moves{}, nil},
+	} {
+		if got := endOf(last, &c.now); got != c.want {
+			t.Errorf("%s: %v", name, got)
+		}
+	}
+}

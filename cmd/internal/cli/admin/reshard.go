@@ -27,7 +27,8 @@ no errors.
 The command shows the plan and asks for confirmation. The migration then runs in
 the background. Follow it with 'throng admin watch', and control it with
 'pause', 'resume' and 'cancel'. Even if nodes fail meanwhile, each slot is
-served by exactly one shard and reaches its destination.
+served by exactly one shard and reaches its destination. A plan that does not
+fit on a node's disk is refused, also with --dry-run.
 
 The migration goes as fast as the latency of players' writes allows. --rate sets
 a fixed speed instead, also for later migrations, until you set --rate 0.`
@@ -180,8 +181,19 @@ func (o *reshardFlags) run(cmd *cobra.Command) error {
 	if err := o.setRate(cmd.Context()); err != nil {
 		return fmt.Errorf("the migration started, but its rate could not be changed: %w", err)
 	}
-	fmt.Fprintln(cmd.ErrOrStderr(), "migration started: follow it with 'throng admin watch'")
+	fmt.Fprintln(cmd.ErrOrStderr(), o.startedText(cmd.Context()))
 	return nil
+}
+
+func (o *reshardFlags) startedText(ctx context.Context) string {
+	m, err := fetchMoves(ctx, &o.Client)
+	switch {
+	case err != nil:
+		return "migration accepted: follow it with 'throng admin watch'"
+	case m.Paused && m.Left > 0:
+		return "migration accepted, but paused: no slot moves until 'throng admin resume'"
+	}
+	return "migration started: follow it with 'throng admin watch'"
 }
 
 // setRate sets how many bytes per second each node may send during a migration. It does nothing

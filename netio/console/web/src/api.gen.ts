@@ -297,6 +297,7 @@ export interface Cluster {
   database_answers?: boolean | undefined;
   checkpoint_age?: number | undefined;
   admission?: Admission | undefined;
+  reshard?: ReshardState | undefined;
   nodes?: ClusterNode[] | undefined;
   shards?: ClusterShard[] | undefined;
   meta?: ClusterShard | undefined;
@@ -1037,6 +1038,8 @@ export interface Moves {
   left: number;
   paused: boolean;
   rate: number;
+  id?: string | undefined;
+  goal?: string | undefined;
   steps: Record<string, number>;
   next?: NextMove | undefined;
   bytes_left?: number | undefined;
@@ -1364,6 +1367,11 @@ export interface ReshardQuery {
   to?: number | undefined;
   balance?: number | undefined;
   version?: number | undefined;
+}
+
+export interface ReshardState {
+  left: number;
+  paused: boolean;
 }
 
 export interface ResolveRequest {
