@@ -261,7 +261,11 @@ func (transfer) Codec() pack.Codec[transfer] {
 
 // append appends r to b as a msgpack array.
 func (r *heartbeat) append(b []byte) []byte {
-	b = pack.AppendArray(b, 3)
+	n := 3
+	if r.crowded {
+		n = 4
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendUint(b, uint64(r.origin))
 	b = pack.AppendUint(b, r.sessions)
 	b = pack.AppendArray(b, len(r.replicas))
@@ -281,6 +285,9 @@ func (r *heartbeat) append(b []byte) []byte {
 		for i3 := range r.replicas[i].Learners {
 			b = pack.AppendUint(b, uint64(r.replicas[i].Learners[i3]))
 		}
+	}
+	if n > 3 {
+		b = pack.AppendBool(b, r.crowded)
 	}
 	return b
 }
@@ -310,6 +317,10 @@ func (r *heartbeat) decode(in *pack.Cursor) (err error) {
 		list = append(list, e)
 	}
 	r.replicas = list
+	if more >= 1 {
+		more -= 1
+		r.crowded = in.Bool()
+	}
 	err = in.End(more)
 	return err
 }

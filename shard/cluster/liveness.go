@@ -213,7 +213,7 @@ func (n *Node) heartbeatMessage() []byte {
 
 func (n *Node) heartbeat() *heartbeat {
 	return &heartbeat{origin: n.host.Origin(), sessions: uint64(n.options.Sessions()),
-		replicas: n.replicas()}
+		replicas: n.replicas(), crowded: n.host.Crowded()}
 }
 
 // replicas returns the state of this node's replicas.

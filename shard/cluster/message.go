@@ -120,11 +120,12 @@ type transfer struct {
 // heartbeat is the periodic message that shows a node is alive. It also reports the state of the
 // node's replicas.
 //
-//codec:generate append=.append decode=.decode
+//codec:generate append=.append decode=.decode required=3
 type heartbeat struct {
 	origin   grid.Origin
 	sessions uint64
 	replicas []Replica
+	crowded  bool `codec:"omitempty"` // see host.Host.Crowded
 }
 
 // Replica is the state of a replica of a group, as its node reports it.

@@ -85,6 +85,9 @@ func (n *Node) world(t *meta.Topology, now int64) world {
 		Seen: make(map[uint32]int64), Leaders: make(map[int]uint32)}}
 	for node, s := range by {
 		w.Seen[node] = s.at
+		if s.heartbeat.crowded {
+			w.Crowded = append(w.Crowded, node)
+		}
 		for i := range s.heartbeat.replicas {
 			if r := &s.heartbeat.replicas[i]; r.Leads {
 				w.noteLeader(t, node, r)

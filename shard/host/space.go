@@ -75,6 +75,19 @@ func (h *Host) Shortages() (all []Shortage) {
 	return all
 }
 
+// Crowded reports whether the node has recently refused a replica's copy for lack of disk space,
+// even if it no longer has that replica.
+func (h *Host) Crowded() bool {
+	h.arrivals.mu.Lock()
+	defer h.arrivals.mu.Unlock()
+	for _, a := range h.arrivals.byGroup {
+		if a.refusal != nil && h.isRecent(a) {
+			return true
+		}
+	}
+	return false
+}
+
 // screenSpace rejects a Raft request that would copy a shard into the disk's reserve. It never
 // rejects the meta group's requests, or the log of a voter.
 func (g *Group) screenSpace(command any) error {

@@ -12,6 +12,8 @@ type candidates struct {
 	live []uint32       // live nodes, sorted by number
 	open []uint32       // live nodes that can accept a replica
 	load map[uint32]int // number of replicas on each node
+
+	crowded []uint32 // see World.Crowded
 }
 
 // newCandidates collects the nodes that the callback considers live.
@@ -35,6 +37,8 @@ func (c *candidates) lives(n uint32) bool {
 	_, is := slices.BinarySearch(c.live, n)
 	return is
 }
+
+func (c *candidates) isCrowded(n uint32) bool { return slices.Contains(c.crowded, n) }
 
 // odd returns the largest odd number that is at most n. Groups have odd sizes because the next even
 // size needs a larger majority without tolerating more failures.
@@ -76,14 +80,16 @@ func (c *candidates) replace(group []uint32) []uint32 {
 	return next
 }
 
-// best returns the node to add to a group, or 0. It prefers the group's least used zone, then the
-// node with the fewest replicas.
+// best returns the node to add to a group, or 0. It prefers a node with disk space, then the
+// group's least used zone, then the node with the fewest replicas.
 func (c *candidates) best(group []uint32) uint32 {
-	return c.first(c.open, func(n uint32) bool { return !slices.Contains(group, n) },
-		func(a, b uint32) int {
-			return cmp.Or(cmp.Compare(c.inZoneOf(a, group), c.inZoneOf(b, group)),
-				cmp.Compare(c.load[a], c.load[b]), cmp.Compare(a, b))
-		})
+	isSpare := func(n uint32) bool { return !slices.Contains(group, n) }
+	hasRoom := func(n uint32) bool { return isSpare(n) && !c.isCrowded(n) }
+	order := func(a, b uint32) int {
+		return cmp.Or(cmp.Compare(c.inZoneOf(a, group), c.inZoneOf(b, group)),
+			cmp.Compare(c.load[a], c.load[b]), cmp.Compare(a, b))
+	}
+	return cmp.Or(c.first(c.open, hasRoom, order), c.first(c.open, isSpare, order))
 }
 
 // worst returns the member to remove first. It prefers the least healthy node, then the group's

@@ -24,6 +24,8 @@ type World struct {
 	Leaders map[int]uint32
 	// Unfit, if set, reports whether a node should get no leaderships.
 	Unfit func(node uint32) bool
+	// Crowded lists the nodes that have recently lacked the disk space for a replica.
+	Crowded []uint32
 }
 
 // A node without a heartbeat for DeadAfter/suspectDivisor is suspect. It gets no new replicas, and
@@ -71,6 +73,9 @@ func Plan(t *Topology, w World) []Command {
 		case p.lost(s.Replicas):
 			p.put(i, p.repair(s))
 			moving++
+		case p.refuser(s) != 0:
+			// Nothing is being copied, so this shard must not hold up the others.
+			p.put(i, p.redirect(s))
 		default:
 			moving++
 		}
@@ -104,6 +109,28 @@ func (p *placement) repair(s *Shard) []uint32 {
 	return next
 }
 
+// refuser returns a node that is to join a shard but has no disk space for it, or 0.
+func (p *placement) refuser(s *Shard) uint32 {
+	for _, n := range s.Replicas {
+		if p.isCrowded(n) && !slices.Contains(s.Voters, n) {
+			return n
+		}
+	}
+	return 0
+}
+
+// redirect replaces a shard's refuser with a spare node, if the shard needs a new voter. A move
+// that only balances the nodes keeps waiting, or balancing would undo the change again and again.
+func (p *placement) redirect(s *Shard) []uint32 {
+	staying := slices.DeleteFunc(slices.Clone(s.Voters),
+		func(n uint32) bool { return !slices.Contains(p.open, n) })
+	spare := p.best(s.Replicas)
+	if len(staying) >= len(s.Replicas) || spare == 0 || p.isCrowded(spare) {
+		return s.Replicas
+	}
+	return swapped(s.Replicas, p.refuser(s), spare)
+}
+
 // deaths returns a DeclareDead command for each node that has been silent for too long.
 func deaths(t *Topology, w *World) []Command {
 	var dead []Command
@@ -135,6 +162,7 @@ func newPlacement(t *Topology, w *World) *placement {
 	p := &placement{candidates: newCandidates(t, w.lives),
 		replicas: make([][]uint32, len(t.Shards)),
 		moved:    make([]bool, len(t.Shards))}
+	p.crowded = w.Crowded
 	for i := range t.Shards {
 		p.replicas[i] = t.Shards[i].Replicas
 		for _, n := range p.replicas[i] {
@@ -193,7 +221,7 @@ func (p *placement) balance() bool {
 		}
 		for _, a := range r {
 			for _, b := range p.open {
-				if p.load[a]-p.load[b] > gain && !slices.Contains(r, b) &&
+				if p.load[a]-p.load[b] > gain && !slices.Contains(r, b) && !p.isCrowded(b) &&
 					p.zones(swapped(r, a, b)) >= p.zones(r) {
 					shard, from, to, gain = i, a, b, p.load[a]-p.load[b]
 				}

@@ -40,14 +40,14 @@ type smallDisks struct {
 	from, to int // the history's shard, and the other one
 }
 
-func withSmallDisks(t *testing.T, f func(*smallDisks)) {
+func withSmallDisks(t *testing.T, nodes int, f func(*smallDisks)) {
 	parallel(t)
 	limitAll := func(w *world) {
 		for _, n := range w.nodes {
 			w.leaveFree(n, plenty)
 		}
 	}
-	withCluster(t, size{3, 2}, func(w *world) {
+	withCluster(t, size{nodes, 2}, func(w *world) {
 		s := &smallDisks{oldPeriods: &oldPeriods{world: w, clients: map[*assembly.Node]*gridcall.Client{}}}
 		s.from = w.topology().Table.Shard(grid.SlotOf(largeBoard))
 		s.to = 1 - s.from
@@ -115,7 +115,7 @@ func (s *smallDisks) awaitFailingMove() {
 }
 
 func TestMoveLeavesRoomOnSmallDisks(t *testing.T) {
-	withSmallDisks(t, func(s *smallDisks) {
+	withSmallDisks(t, 3, func(s *smallDisks) {
 		at, _ := s.nodes[0].running()
 		tight := s.follower(s.to)
 		wish := meta.ReshardRequest{Slots: []grid.Slot{grid.SlotOf(largeBoard)}, To: s.to}
@@ -153,7 +153,7 @@ func TestMoveLeavesRoomOnSmallDisks(t *testing.T) {
 }
 
 func TestCopiesLeaveRoomOnSmallDisks(t *testing.T) {
-	withSmallDisks(t, func(s *smallDisks) {
+	withSmallDisks(t, 3, func(s *smallDisks) {
 		const little = smallFreeMin + 2<<20
 		folder := fmt.Sprint("segments/", s.from)
 		n := s.follower(s.from)
@@ -192,5 +192,31 @@ func TestCopiesLeaveRoomOnSmallDisks(t *testing.T) {
 		time.Sleep(2 * sweepEvery)
 		s.failIf(s.bytesIn(n, folder) < 2*6e6, "the period is not sealed when there is room")
 		s.agrees()
+	})
+}
+
+func TestDrainAvoidsASmallDisk(t *testing.T) {
+	withSmallDisks(t, 5, func(s *smallDisks) {
+		at, _ := s.nodes[0].running()
+		drained := s.topology().Shards[s.from].Replicas[0]
+		moves, _ := s.topology().PlanDrain(drained)
+		target := moves[slices.IndexFunc(moves, func(m meta.ReplicaMove) bool { return m.Shard == s.from })].To
+		for _, n := range s.nodes {
+			if its, _ := n.running(); its.Cluster.Number() == target {
+				s.leaveFree(n, smallKept+1<<20)
+			}
+		}
+		err := at.CheckReplicaMoves(context.Background(), moves, func(int) int64 { return 6e6 })
+		s.failIf(!disk.IsFull(err), "a drain that cannot fit is answered with: %v", err)
+
+		s.order(at, &meta.Drain{Number: drained})
+		s.await(settleWithin, func() string {
+			voters := s.topology().Shards[s.from].Voters
+			s.failIf(len(voters) < 3 || slices.Contains(voters, target), "the voters are %v", voters)
+			if slices.Contains(voters, drained) {
+				return "the replica has not gone to the node that has room"
+			}
+			return ""
+		})
 	})
 }
