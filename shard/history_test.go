@@ -96,7 +96,7 @@ func (g *oldGame) playDays(days, players, metadataBytes int) {
 		g.submit(0, 1, "")
 		for more := true; more; {
 			var err error
-			more, err = g.Seal(g.slot, 0, func() error { return nil })
+			more, err = g.Seal(g.slot, 0, func(string, int64, int64) bool { return true }, func() error { return nil })
 			g.must(err)
 		}
 	}

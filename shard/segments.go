@@ -3,6 +3,7 @@ package shard
 import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/segment"
+	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/core/swap"
 	"github.com/thronggrid/throng/grid/fault"
 )
@@ -32,29 +33,30 @@ func (m *Machine) UsePartsSwap(d swap.Disk) { m.partsSwap = d }
 // Decode.
 func (m *Machine) UseSegments(s segment.Store) { m.segments = s }
 
-// Seal moves some finished data of a slot to segments, and reports whether there may be more. It
-// holds the lock only briefly, and calls pause often. The time is in Unix seconds. It is safe for
-// concurrent use.
-func (m *Machine) Seal(s grid.Slot, now int64, pause func() error) (more bool, err error) {
+// Seal moves some finished data of a slot to segments, and reports whether there may be more, also
+// after an error. It holds the lock only briefly, and calls pause often. The time is in Unix
+// seconds. It is safe for concurrent use.
+func (m *Machine) Seal(
+	s grid.Slot, now int64, admit slot.Admit, pause func() error,
+) (more bool, err error) {
 	defer segment.Catch(&err)
-	job := m.nextSeal(s, now)
+	job := m.nextSeal(s, now, admit)
 	if job == nil {
 		return false, nil
 	}
-	if err := job.Write(m.segments, pause); err != nil {
-		return false, err
-	}
+	more = true
+	err = job.Write(m.segments, pause)
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	job.Commit()
-	return true, nil
+	job.Commit() // keeps the segments that were written despite the error
+	return more, err
 }
 
-func (m *Machine) nextSeal(s grid.Slot, now int64) segment.Job {
+func (m *Machine) nextSeal(s grid.Slot, now int64, admit slot.Admit) segment.Job {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if at := m.slots.get(s); at != nil && !m.halted {
-		return at.NextSeal(now)
+		return at.NextSeal(now, admit)
 	}
 	return nil
 }

@@ -2,6 +2,8 @@ package leaderboard
 
 import (
 	"cmp"
+	"encoding/binary"
+	"fmt"
 	"slices"
 	"time"
 
@@ -18,11 +20,14 @@ const (
 	sealPeriodsMax = 1024
 
 	// A period is written again once its edits take a rewriteShare of the file's size, and at least
-	// rewriteBytesMin. So is any edited period at rewriteAge, which erases deleted players'
-	// records.
+	// rewriteBytesMin.
 	rewriteShare    = 64
 	rewriteBytesMin = 4 << 10
-	rewriteAge      = 7 * 24 * time.Hour
+
+	// Any edited period is written again, which erases deleted players' records. The delay after
+	// its first edit depends on the file's hash, since one player can be in every period.
+	rewriteDelayMin = 3 * 24 * time.Hour
+	rewriteDelayMax = 7 * 24 * time.Hour
 )
 
 // isLarge reports whether the board is too large to move to disk as a whole.
@@ -52,18 +57,53 @@ func (p *period) needsWriting(now int64) bool {
 	if !file.OnDisk() {
 		return file.Size >= segment.FileBytesMin || edits > 0
 	}
-	isOld := now-file.Made >= int64(rewriteAge/time.Second)
-	return edits > max(file.Size/rewriteShare, rewriteBytesMin) || edits > 0 && isOld
+	isWorthIt := edits > max(file.Size/rewriteShare, rewriteBytesMin)
+	return isWorthIt || (edits > 0 && p.sealed.file.isOverdue(now))
+}
+
+// isOverdue reports whether an edited file has waited long enough, at a time in Unix seconds.
+func (f *periodFile) isOverdue(now int64) bool {
+	const spread = uint64((rewriteDelayMax - rewriteDelayMin) / time.Second)
+	name := f.Info().Name
+	delay := int64(rewriteDelayMin/time.Second) + int64(binary.BigEndian.Uint64(name[:])%spread)
+	waited := now - f.lastUnedited()
+	return waited >= delay || waited < 0 // negative if the clock was set back
+}
+
+// lastUnedited returns a time in Unix seconds that is not after the file's first edit. A snapshot
+// stores it as the file's time, so that a restart does not move the deadline.
+func (f *periodFile) lastUnedited() int64 { return cmp.Or(f.uneditedAt.Load(), f.Info().Made) }
+
+// noteUnedited records the time in the board's files that have no edits.
+func (x *board) noteUnedited(now int64) {
+	for i := range x.past {
+		if s := x.past[i].sealed; s != nil && s.editBytes == 0 {
+			s.file.uneditedAt.Store(now)
+		}
+	}
+}
+
+// fileBytes returns the size of the period's segment on disk, or 0.
+func (p *period) fileBytes() int64 {
+	if p.sealed == nil || !p.sealed.file.Info().OnDisk() {
+		return 0
+	}
+	return p.sealed.file.Info().Size
 }
 
 // periodsToSeal returns the periods for the board's next job.
-func (x *board) periodsToSeal(now int64) (due []period) {
+func (x *board) periodsToSeal(now int64, admit admitFunc) (due []period) {
 	if len(x.past) == 0 || !x.isLarge() {
 		return nil
 	}
 	records := 0
 	for _, p := range x.past {
 		if !x.maySeal(p.end) || !p.needsWriting(now) {
+			continue
+		}
+		replaces := p.fileBytes()
+		writes := cmp.Or(replaces, p.bytes())
+		if !admit(x.periodName(&p), writes, replaces) {
 			continue
 		}
 		due = append(due, p)
@@ -75,14 +115,23 @@ func (x *board) periodsToSeal(now int64) (due []period) {
 	return due
 }
 
+func (x *board) periodName(p *period) string {
+	return fmt.Sprintf("period %d of the leaderboard %q", p.end, x.name)
+}
+
+// admitFunc decides whether a job may write a period that is due. It receives a unique name for the
+// period, and the approximate sizes of the new segment and of the one that it replaces.
+type admitFunc = func(name string, writes, replaces int64) bool
+
 // NextSeal returns a job that writes some closed periods to segments, or nil. The time is in Unix
 // seconds. It needs exclusive access to b.
-func (b *Boards) NextSeal(now int64) segment.Job {
+func (b *Boards) NextSeal(now int64, admit admitFunc) segment.Job {
 	var job *sealJob
 	var saved int64
 	b.byName.AscendInMemory("", func(_ string, x *board) bool {
 		saved += x.savedBytes()
-		if due := x.periodsToSeal(now); len(due) > 0 {
+		x.noteUnedited(now)
+		if due := x.periodsToSeal(now, admit); len(due) > 0 {
 			job = &sealJob{boards: b, board: *x, periods: due}
 		}
 		return job == nil
@@ -118,32 +167,41 @@ type sealJob struct {
 	boards  *Boards
 	board   board    // only its settings
 	periods []period // as they were when the job began
+	// written has an element for each period that Write has tried, which is nil after a failure.
 	written []*sealedRecords
 }
 
-// Write implements segment.Job.
-func (j *sealJob) Write(store segment.Store, pause func() error) error {
+// Write implements segment.Job. A period that fails does not hold up the others.
+func (j *sealJob) Write(store segment.Store, pause func() error) (failure error) {
 	for i := range j.periods {
-		if err := j.writeOne(&j.periods[i], store, pause); err != nil {
-			return err
+		if err := pause(); err != nil {
+			return cmp.Or(failure, err)
+		}
+		p := &j.periods[i]
+		sealed, err := j.writeOne(p, store, pause)
+		j.written = append(j.written, sealed)
+		if err != nil && failure == nil {
+			failure = fmt.Errorf("write %s: %w", j.board.periodName(p), err)
 		}
 	}
-	return nil
+	return failure
 }
 
-func (j *sealJob) writeOne(p *period, store segment.Store, pause func() error) error {
+func (j *sealJob) writeOne(
+	p *period, store segment.Store, pause func() error,
+) (_ *sealedRecords, err error) {
+	defer segment.Catch(&err)
 	w := j.board.newFileWriter(store)
 	defer w.Cancel()
-	err := j.board.writePeriod(w, p, func() error { return cmp.Or(w.Err(), pause()) })
+	err = j.board.writePeriod(w, p, func() error { return cmp.Or(w.Err(), pause()) })
 	if err != nil {
-		return err
+		return nil, err
 	}
 	sealed := w.finish()
 	if w.Err() != nil {
-		return w.Err()
+		return nil, w.Err()
 	}
-	j.written = append(j.written, sealed)
-	return nil
+	return sealed, nil
 }
 
 // Commit implements segment.Job. It repeats the changes that a period has had since the job began,
@@ -158,7 +216,7 @@ func (j *sealJob) Commit() {
 	for n, sealed := range j.written {
 		was := &j.periods[n]
 		i, found := x.findPast(was.end)
-		if !found || !x.maySeal(was.end) {
+		if sealed == nil || !found || !x.maySeal(was.end) {
 			continue
 		}
 		p := &past[i]

@@ -38,6 +38,8 @@ type periodFile struct {
 	segment.File
 	tableAt segment.Extent
 	loaded  atomic.Pointer[fileTable] // nil until it is first needed
+	// uneditedAt is when NextSeal last found the period without edits, in Unix seconds, or 0.
+	uneditedAt atomic.Int64
 }
 
 // fileTable locates a periodFile's blocks.

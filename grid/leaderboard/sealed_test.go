@@ -38,13 +38,15 @@ func history(t testing.TB, periods, players int) *Boards {
 	return b.Boards
 }
 
-const week = int64(rewriteAge / time.Second)
+const week = int64(rewriteDelayMax / time.Second)
+
+func admitAll(string, int64, int64) bool { return true }
 
 func noPause() error { return nil }
 
 // sealAll runs the jobs that are due while no segment is old.
 func sealAll(t testing.TB, b *Boards, store segment.Store) {
-	for job := b.NextSeal(0); job != nil; job = b.NextSeal(0) {
+	for job := b.NextSeal(0, admitAll); job != nil; job = b.NextSeal(0, admitAll) {
 		finish(t, job, store)
 	}
 }
@@ -82,7 +84,7 @@ func recode(t testing.TB, b *Boards, store segment.Store, refer bool) (*Boards, 
 func TestSealedPeriodsChangeNoResult(t *testing.T) {
 	const periods, players = 5, 2600
 	warm, cold, disk := history(t, periods, players), history(t, periods, players), new(gridtest.Segments)
-	job := cold.NextSeal(0) // the first changes overlap it
+	job := cold.NextSeal(0, admitAll) // the first changes overlap it
 	clone, before := cold.Clone(), digest(cold)
 	random, cursor := rand.New(rand.NewPCG(1, 2)), []byte(nil)
 	turn := &grid.Turn{Stamp: minute(periods), FeatureLevel: KeepLevel, Outbox: nowhere{}}
@@ -118,7 +120,7 @@ func TestSealedPeriodsChangeNoResult(t *testing.T) {
 			change = func(b *Boards) { _ = b.rename(turn, renames{[]Renaming{{Owner: owner, Names: to}}}) }
 		case 7:
 			if job == nil {
-				job = cold.NextSeal(int64(step%2) * week)
+				job = cold.NextSeal(int64(step%2)*week, admitAll)
 			}
 		case 9:
 			if step >= 60 && job != nil {
@@ -192,7 +194,7 @@ func TestRestartReadsNoSegment(t *testing.T) {
 	want := digest(b)
 	sealAll(t, b, disk)
 	restored, size := recode(t, b, disk, true)
-	if size > 12*80 || disk.Reads.Load() != 0 || restored.NextSeal(week) != nil {
+	if size > 12*80 || disk.Reads.Load() != 0 || restored.NextSeal(week, admitAll) != nil {
 		t.Errorf("the snapshot has %d bytes, and the disk was read %d times", size, disk.Reads.Load())
 	}
 	if digest(restored) != want {
@@ -206,10 +208,10 @@ func TestEditedPeriodsAreRewrittenWhenOld(t *testing.T) {
 	sealAll(t, b, disk)
 	user := person(5)
 	b.DeleteUser(nil, user)
-	if b.NextSeal(week-1) != nil {
+	if b.NextSeal(int64(rewriteDelayMin/time.Second)-1, admitAll) != nil {
 		t.Fatal("one deletion rewrites new files")
 	}
-	finish(t, b.NextSeal(week), disk)
+	finish(t, b.NextSeal(week, admitAll), disk)
 	files := b.Segments(nil)
 	for _, f := range files {
 		if bytes.Contains(disk.Files[f.Info().Name], append([]byte{0xc4, 16}, user[:]...)) {
@@ -221,6 +223,23 @@ func TestEditedPeriodsAreRewrittenWhenOld(t *testing.T) {
 	}
 }
 
+// The deadline counts from the edit, even across a restart, unless the clock is set back.
+func TestRestartMovesNoDeadline(t *testing.T) {
+	const edited = 50 * week
+	b, disk := history(t, 12, 1000), new(gridtest.Segments)
+	sealAll(t, b, disk)
+	b.NextSeal(edited, admitAll)
+	b.DeleteUser(nil, person(5))
+	for now, want := range map[int64]int{edited + 1: 0, edited + week: 12, edited - week: 12} {
+		b, _ = recode(t, b, disk, true)
+		due := 0
+		b.NextSeal(now, func(string, int64, int64) bool { due++; return false })
+		if due != want {
+			t.Errorf("%d s after the edit, %d periods are due, want %d", now-edited, due, want)
+		}
+	}
+}
+
 func TestFullDiskKeepsDecodedPeriodsInMemory(t *testing.T) {
 	b := history(t, 2, 12_000)
 	for _, room := range []int{1, 300 << 10} { // before and after the first write
@@ -229,7 +248,7 @@ func TestFullDiskKeepsDecodedPeriodsInMemory(t *testing.T) {
 		if len(restored.Segments(nil)) != 0 || digest(restored) != digest(b) {
 			t.Fatalf("with room for %d bytes, the board differs or is on disk", room)
 		}
-		if restored.NextSeal(0).Write(disk, noPause) == nil {
+		if restored.NextSeal(0, admitAll).Write(disk, noPause) == nil {
 			t.Error("a job ignores the full disk")
 		}
 		disk.Room = 0

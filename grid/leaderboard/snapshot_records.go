@@ -97,7 +97,7 @@ func encodeReference(e *pack.Encoder, p *period) {
 	b := pack.AppendArray(e.Begin(), referenceFields)
 	b = pack.AppendBytes(b, info.Name[:])
 	b = pack.AppendInt(b, info.Size)
-	b = pack.AppendInt(b, info.Made)
+	b = pack.AppendInt(b, s.file.lastUnedited())
 	b = pack.AppendInt(b, s.file.tableAt.Offset)
 	b = pack.AppendInt(b, s.file.tableAt.Size)
 	b = pack.AppendInt(b, int64(p.extraBytes))

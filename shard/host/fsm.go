@@ -290,7 +290,8 @@ func (f *fsm) adoptSnapshot(files []segment.File) error {
 	}
 	f.members.Store(&members{metas[0].ConfigurationIndex, metas[0].Configuration})
 	if f.g.segments != nil {
-		f.g.segments.keep(metas[0].Index, files, f.g.host.clock.Micros())
+		// Its age is unknown. If it counted as new, frequent restarts would keep replaced files.
+		f.g.segments.keep(metas[0].Index, files, 0)
 	}
 	return nil
 }

@@ -1,11 +1,15 @@
 package host
 
 import (
+	"cmp"
 	"errors"
+	"fmt"
 	"time"
 
+	"github.com/thronggrid/throng/durable/disk"
 	"github.com/thronggrid/throng/grid/core/segment"
 	"github.com/thronggrid/throng/shard"
+	"github.com/thronggrid/throng/shard/internal/chans"
 )
 
 // bytesNotIn returns the size of the files that others does not have.
@@ -20,7 +24,7 @@ func bytesNotIn(files, others []segment.File) (bytes int64) {
 }
 
 // outdatedSnapshotAge is how long a snapshot may refer to other segments than the state does.
-const outdatedSnapshotAge = 24 * time.Hour
+const outdatedSnapshotAge = 12 * time.Hour
 
 // needsSnapshot reports whether the state's segments differ enough from the newest snapshot's. A
 // restart would have to write the new ones again, and the old ones cannot be deleted.
@@ -38,34 +42,96 @@ func (s *segments) needsSnapshot(used []segment.File, snapshotBytes, now int64) 
 func (g *Group) maintainSegments() error {
 	h := g.host
 	pause := newTimeSlices(h.clock, g.stop).pause
-	sealErr := g.sealAll(pause)
+	collectErr := g.segments.Collect() // first, since it makes room for rewrites
+	s := sealing{g: g, tried: map[string]bool{}}
+	sealErr := s.sealAll(pause)
 	used := g.machine.Segments()
+	if s.waiting {
+		g.releaseReplaced(used)
+	}
 	if g.machine.Level() >= shard.SegmentLevel &&
 		g.segments.needsSnapshot(used, g.fsm.stateBytes.Load(), h.clock.Micros()) {
 		g.fsm.askSnapshot()
 	}
-	return errors.Join(sealErr, g.segments.Scrub(used, pause), g.segments.Collect())
+	return errors.Join(collectErr, sealErr, g.segments.Scrub(used, pause))
 }
 
-func (g *Group) sealAll(pause func() error) error {
-	now := g.host.clock.Micros() / 1e6
-	for _, s := range g.machine.Slots() {
-		// A period that changes during its job is due again, so this loop needs a bound.
-		for range sealJobsMax {
-			if !g.host.maySwap() {
-				return nil
-			}
-			more, err := g.machine.Seal(s, now, pause)
+// releaseReplaced lets the next sweep delete the files that the state no longer uses.
+func (g *Group) releaseReplaced(used []segment.File) {
+	g.segments.mu.Lock()
+	inSnapshot := bytesNotIn(g.segments.files, used) > 0
+	g.segments.mu.Unlock()
+	if inSnapshot {
+		g.fsm.askSnapshot() // which ends with Trim
+		return
+	}
+	g.host.options.Trim() // the store learns from the garbage collector that a file is unused
+}
+
+// replacedShare bounds the extra space of rewrites. None starts while the files that are replaced
+// but not yet deleted take 1/replacedShare of the size of those in use.
+const replacedShare = 16
+
+// sealing is one sweep's pass over the segments that a replica has to write.
+type sealing struct {
+	g *Group
+	// tried names the segments that the pass has begun. One that fails, or changes during its job,
+	// is still due, and must wait for the next pass.
+	tried       map[string]bool
+	budget      int64     // how many more bytes rewrites may replace
+	room        disk.Room // without the space of the segments that the pass has begun
+	hasReplaced bool      // replaced files were on disk at the last measurement
+	waiting     bool      // a rewrite waits until replaced files are deleted
+	noRoom      error     // why the first segment that does not fit was skipped
+}
+
+// sealAll continues after a failure, and returns the first.
+func (s *sealing) sealAll(pause func() error) (failure error) {
+	h := s.g.host
+	if err := s.measure(); err != nil {
+		return err
+	}
+	for _, at := range s.g.machine.Slots() {
+		for more := true; more && h.maySwap() && !chans.Closed(s.g.stop); {
+			var err error
+			more, err = s.g.machine.Seal(at, h.clock.Micros()/1e6, s.admit, pause)
 			if err != nil {
-				return err
-			}
-			if !more {
-				break
+				// The failed segment has replaced nothing, so the others get its share.
+				failure = cmp.Or(failure, errors.Join(err, s.measure()))
 			}
 		}
 	}
+	return cmp.Or(failure, s.noRoom)
+}
+
+func (s *sealing) measure() error {
+	used := s.g.machine.Segments()
+	replaced, err := s.g.segments.BytesBesides(used)
+	if err != nil {
+		return fmt.Errorf("measure the replaced files: %w", err)
+	}
+	s.budget = bytesNotIn(used, nil)/replacedShare - replaced
+	s.hasReplaced = replaced > 0
+	s.room = s.g.host.Room()
 	return nil
 }
 
-// sealJobsMax limits the jobs for one slot in one sweep.
-const sealJobsMax = 256
+// admit implements slot.Admit.
+func (s *sealing) admit(name string, writes, replaces int64) bool {
+	if s.tried[name] {
+		return false
+	}
+	if replaces > 0 && s.budget <= 0 {
+		s.waiting = true
+		return false
+	}
+	s.tried[name] = true
+	if err := s.room.Check(writes); err != nil {
+		s.waiting = s.waiting || s.hasReplaced
+		s.noRoom = cmp.Or(s.noRoom, fmt.Errorf("write %s: %w", name, err))
+		return false
+	}
+	s.room.Free -= writes
+	s.budget -= replaces
+	return true
+}
