@@ -9,7 +9,9 @@ import (
 	"log/slog"
 	"math/rand/v2"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -224,6 +226,72 @@ func TestCheckpointsByChangesMatchTheState(t *testing.T) {
 		t.Log("round", round)
 		g.checkpoint()
 		g.compareCheckpoint()
+	}
+}
+
+// movableClock is a real clock that a test can move ahead.
+func movableClock() (clock.Clock, func(time.Duration)) {
+	skew := new(atomic.Int64)
+	return clock.Skewed(nil, skew), func(d time.Duration) { skew.Add(d.Microseconds()) }
+}
+
+func (g *oldGame) checkpointHas(text string) (found bool) {
+	for _, table := range checkpoint.Tables() {
+		g.must(g.store.View(context.Background(), func(r record.Reader) error {
+			page, err := r.Scan(table, record.Range{Limit: record.RowsMax})
+			for _, row := range page.Rows {
+				found = found || bytes.Contains(row.Doc, []byte(text))
+			}
+			return err
+		}))
+	}
+	return found
+}
+
+func TestDeletedScoreLeavesTheCheckpoint(t *testing.T) {
+	const week = 7 * 24 * time.Hour
+	for name, wait := range map[string]func(*oldGame, func(time.Duration)){
+		"nothing else changes": func(g *oldGame, pass func(time.Duration)) {
+			g.checkpoint()
+			if !g.checkpointHas("MainStreet") {
+				t.Error("the deletion was not stored as a change")
+			}
+			pass(week)
+		},
+		"others play": func(g *oldGame, pass func(time.Duration)) {
+			for day := range 7 {
+				g.checkpoint()
+				g.submit(1, int64(day), "")
+				pass(week / 7)
+			}
+		},
+		"no checkpoint in between": func(_ *oldGame, pass func(time.Duration)) { pass(week) },
+		"a new process, as after an upgrade": func(g *oldGame, _ func(time.Duration)) {
+			g.checkpoint()
+			g.writer = checkpoint.NewWriter(g.store, clock.Real())
+		},
+	} {
+		g := newOldGame(t, nil)
+		c, pass := movableClock()
+		g.writer = checkpoint.NewWriter(g.store, c)
+		for n := range 3000 {
+			g.submit(n, int64(n), strings.Repeat("x", 100))
+		}
+		g.submit(7, 7, "MainStreet")
+		g.checkpoint()
+		g.deleteUser(7)
+		wait(g, pass)
+		g.checkpoint()
+		if g.checkpointHas("MainStreet") {
+			t.Errorf("%s: the checkpoint still has the deleted score", name)
+		}
+		g.compareCheckpoint()
+		pass(week)
+		g.checkpoint()
+		pass(week)
+		if encoded := g.checkpoint().Encoded; encoded > 0 {
+			t.Errorf("%s: an unchanged board is encoded again: %d bytes", name, encoded)
+		}
 	}
 }
 

@@ -34,4 +34,6 @@
 //	    any of its transactions.
 //	I6  A Writer verifies the chunks that it reuses, unless it wrote them itself. It reads up to
 //	    verifyBytes of a slot in each checkpoint.
+//	I7  No checkpoint stores a section as changes to a base that is older than baseAgeMax, so
+//	    deleted data leaves the tables even if nothing else changes. A new Writer extends nothing.
 package checkpoint

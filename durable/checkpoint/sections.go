@@ -1,7 +1,9 @@
 package checkpoint
 
 import (
+	"cmp"
 	"slices"
+	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/pack"
@@ -11,6 +13,10 @@ import (
 // sections share a chunk, because many tiny rows are slow to write. It is also the minimum size at
 // which a chunk's content can end the chunk.
 const inlineBytes = 256
+
+// baseAgeMax is the age after which a section that has been extended is written whole again. Its
+// base and its earlier changes still have the records that were deleted since.
+const baseAgeMax = 6 * 24 * time.Hour
 
 // section caches the chunks of one part of a slot's state, so that the part need not be encoded
 // again until its version changes.
@@ -22,7 +28,16 @@ type section struct {
 	children []*section
 	// wholeChunks is how many chunks it had before it was first extended.
 	wholeChunks int
+	wholeAt     int64 // when it was last written whole, in µs
+	// expires is when it has to be encoded again, in µs, because it or a nested section has been
+	// extended. It is 0 if none has.
+	expires int64
 }
+
+func (s *section) hasExpired(now int64) bool { return s.expires != 0 && now >= s.expires }
+
+// baseExpires returns the time from which the section may no longer be stored with changes, in µs.
+func (s *section) baseExpires() int64 { return s.wholeAt + baseAgeMax.Microseconds() }
 
 // remember makes s and its nested sections available for reuse.
 func (e *slotEncoder) remember(s *section) {
@@ -100,8 +115,8 @@ func (e *slotEncoder) Block(k [16]byte, size int, load func() []byte) error {
 // Section implements pack.SectionWriter.
 func (e *slotEncoder) Section(v pack.Version, encode func()) {
 	s := e.known[v]
-	if !e.isStored(s) {
-		s = &section{version: v}
+	if !e.isStored(s) || s.hasExpired(e.now) {
+		s = &section{version: v, wholeAt: e.now}
 		e.fill(s, encode)
 		s.wholeChunks = len(s.sums)
 	}
@@ -116,7 +131,7 @@ func (e *slotEncoder) Extend(c pack.Changes) {
 		return
 	}
 	s := &section{version: c.Version, sums: slices.Clip(was.sums), bytes: was.bytes,
-		wholeChunks: was.wholeChunks}
+		wholeChunks: was.wholeChunks, wholeAt: was.wholeAt, expires: was.baseExpires()}
 	e.fill(s, func() { c.Since(was.version.Number) })
 	e.include(s)
 }
@@ -124,8 +139,11 @@ func (e *slotEncoder) Extend(c pack.Changes) {
 // canExtend reports whether changes may be added to an earlier section. Once they have doubled its
 // chunks, it is written again, which bounds the work of a restore.
 func (e *slotEncoder) canExtend(was *section, c *pack.Changes) bool {
-	return was != nil && c.Oldest <= was.version.Number && was.version.Number < c.Version.Number &&
-		len(was.sums) < 2*was.wholeChunks && e.isStored(was)
+	if !e.isStored(was) || e.now >= was.baseExpires() {
+		return false
+	}
+	knowsChanges := c.Oldest <= was.version.Number && was.version.Number < c.Version.Number
+	return knowsChanges && len(was.sums) < 2*was.wholeChunks
 }
 
 // isStored reports whether the database has all chunks of a section. It may not after a checkpoint
@@ -154,6 +172,9 @@ func (e *slotEncoder) include(s *section) {
 	outer := e.current
 	outer.bytes += s.bytes
 	outer.children = append(outer.children, s)
+	if s.expires != 0 {
+		outer.expires = min(s.expires, cmp.Or(outer.expires, s.expires))
+	}
 	if len(s.sums) == 0 {
 		e.append(s.rest)
 		return

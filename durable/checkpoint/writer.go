@@ -96,7 +96,7 @@ func (w *Writer) Write(
 	}
 	maps.DeleteFunc(w.slots, func(at grid.Slot, _ *written) bool { return slots[at] == nil })
 	u := &upload{ctx: ctx, store: w.store, pause: throttle(w.clock, j.Rate), run: j.Run,
-		number: l.number + 1, node: node, byChanges: j.ByChanges}
+		number: l.number + 1, node: node, byChanges: j.ByChanges, now: w.clock.Micros()}
 	defer func() {
 		w.encoded.Add(u.part.Encoded)
 		w.stored.Add(u.part.Stored)
@@ -129,7 +129,8 @@ func (w *Writer) writeSlot(u *upload, at grid.Slot, s State, base root) (*writte
 	if err != nil && !damaged {
 		return nil, err
 	}
-	if old == was && !damaged && s.Version().Owner != nil && s.Version() == was.version {
+	isReusable := old == was && !damaged && !was.hasExpired(u.now)
+	if isReusable && s.Version().Owner != nil && s.Version() == was.version {
 		return was, nil
 	}
 	e := &slotEncoder{upload: u, at: at, known: map[pack.Version]*section{},
