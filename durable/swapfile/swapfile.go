@@ -53,8 +53,10 @@ type file struct {
 	path        string
 	extentBytes int64
 	free        []int64 // offsets of unused extents
-	bytes       int64
-	pieces      int // number of values in this file that are still referenced
+	// unerased has the size of the old value in each unused extent, until EraseFreed overwrites it.
+	unerased map[int64]int
+	bytes    int64
+	pieces   int // number of values in this file that are still referenced
 }
 
 // Open creates an empty swap directory in dataDir, deleting any old one. The callback is called if
@@ -98,9 +100,13 @@ func (d *Disk) put(b []byte) (*piece, error) {
 	if last >= 0 {
 		p.at = f.free[last]
 	}
+	if rest := f.unerased[p.at] - len(b); rest > 0 {
+		b = slices.Concat(b, make([]byte, rest))
+	}
 	if _, err := f.WriteAt(b, p.at); err != nil {
 		return nil, err
 	}
+	delete(f.unerased, p.at)
 	if last >= 0 {
 		f.free = f.free[:last]
 	} else {
@@ -110,9 +116,10 @@ func (d *Disk) put(b []byte) (*piece, error) {
 	// Use a weak pointer, because the file refers back to p through Disk.fatal and the node's
 	// state. With a strong pointer, a stopped node would never be garbage collected.
 	owner := weak.Make(f)
+	size := p.size
 	runtime.AddCleanup(p, func(at int64) {
 		if f := owner.Value(); f != nil {
-			extent{f, at}.release()
+			extent{f, at}.release(size)
 		}
 	}, p.at)
 	return p, nil
@@ -130,7 +137,8 @@ func (d *Disk) fileFor(extentBytes int64) (*file, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &file{File: made, disk: d, path: path, extentBytes: extentBytes}
+	f := &file{File: made, disk: d, path: path, extentBytes: extentBytes,
+		unerased: map[int64]int{}}
 	d.files, d.number = append(d.files, f), d.number+1
 	return f, nil
 }
@@ -143,11 +151,12 @@ type extent struct {
 
 // release frees an extent for reuse, after the swap.Piece stored in it was garbage collected. If
 // the file is now empty, release deletes the file.
-func (e extent) release() {
+func (e extent) release(size int) {
 	f, d := e.file, e.file.disk
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	f.free = append(f.free, e.at)
+	f.unerased[e.at] = size
 	f.pieces--
 	if f.pieces == 0 {
 		d.files = slices.DeleteFunc(d.files, func(other *file) bool { return other == f })

@@ -1,6 +1,7 @@
 package paged
 
 import (
+	"cmp"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -36,6 +37,8 @@ type entry[V any] struct {
 	used    atomic.Uint32 // Map.now at the last Get or Set
 	deleted bool
 	onPage  bool // a page has an outdated row for this key
+	// changedAt is Map.now plus one at the first Set since that row was written, or 0.
+	changedAt uint32
 }
 
 // swapped is the part of a Map that is on disk.
@@ -103,7 +106,11 @@ func (d *swapped[V]) pageOf(key string) (first string, p *page) {
 // Set stores a value, and reports whether the key is new.
 func (m *Map[V, C]) Set(key string, v V) (added bool) {
 	was := m.take(key)
-	e := &entry[V]{value: v, onPage: was != nil && was.onPage}
+	e := &entry[V]{value: v}
+	if was != nil && was.onPage {
+		e.onPage = true
+		e.changedAt = cmp.Or(was.changedAt, m.now+1)
+	}
 	e.used.Store(m.now)
 	m.entries.Set(key, e)
 	if added = was == nil || was.deleted; added {

@@ -99,7 +99,8 @@ func TestMapAgainstModel(t *testing.T) {
 				}
 			case 5, 6:
 				sweep += rapid.Uint32Range(0, 1).Draw(t, "next sweep")
-				m.SwapIdle(Sweep{disk, sweep, 2})
+				m.now += uint32(rapid.IntRange(0, 5).Draw(t, "pause") / 5 * outdatedSweepsMax)
+				m.SwapIdle(Sweep{disk, sweep, rapid.SampledFrom([]uint32{2, 2, 1000}).Draw(t, "idle")})
 			case 7:
 				m.SwapAll(disk)
 			case 8:
@@ -117,6 +118,31 @@ func TestMapAgainstModel(t *testing.T) {
 			t.Fatal("deleted entries are kept")
 		}
 	})
+}
+
+// An entry that is always in use, or has become too large to swap, must not leave its old value on disk.
+func TestOutdatedRowsLeaveTheDisk(t *testing.T) {
+	var m textMap
+	disk := new(gridtest.Disk)
+	for _, key := range []string{"busy", "idle", "large"} {
+		m.Set(key, "old")
+	}
+	m.SwapAll(disk)
+	m.Set("large", "!new")
+	for sweep := range uint32(outdatedSweepsMax) {
+		m.Set("busy", "new")
+		m.SwapIdle(Sweep{disk, sweep + 1, 2})
+	}
+	var onDisk []string
+	m.disk.ascend("", Any, func(r row) bool {
+		onDisk = append(onDisk, r.key)
+		return true
+	})
+	busy, _ := m.Get("busy")
+	large, _ := m.Get("large")
+	if !slices.Equal(onDisk, []string{"idle"}) || busy != "new" || large != "!new" {
+		t.Errorf("the disk has %v, and the values are %q and %q", onDisk, busy, large)
+	}
 }
 
 func TestOnlyIdleEntriesNeedTheDisk(t *testing.T) {

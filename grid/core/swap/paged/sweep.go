@@ -10,6 +10,10 @@ import (
 // stepBytes is roughly how much one call of SwapIdle writes.
 const stepBytes = 4 * pageBytes
 
+// outdatedSweepsMax is how many sweeps a page may keep the old row of an entry that has changed and
+// stays in memory. The row may have data that was deleted.
+const outdatedSweepsMax = 20
+
 // Sweep is one of a series of passes that move idle entries to disk.
 type Sweep struct {
 	Disk   swap.Disk
@@ -28,15 +32,21 @@ func (m *Map[V, C]) SwapIdle(s Sweep) (more bool) {
 	from := m.resume
 	m.resume = ""
 	m.entries.Ascend(from, func(key string, e *entry[V]) bool {
-		if !e.deleted && m.now-e.used.Load() < s.Idle {
+		isIdle := e.deleted || m.now-e.used.Load() >= s.Idle
+		if !isIdle && !m.isLongOutdated(e) {
 			return true
 		}
-		if more = c.bytes >= stepBytes || !m.add(&c, key, e); more {
+		more = c.bytes >= stepBytes || !m.add(&c, key, e, isIdle)
+		if more {
 			m.resume = key
 		}
 		return !more
 	})
 	return m.commit(s.Disk, &c) && more
+}
+
+func (m *Map[V, C]) isLongOutdated(e *entry[V]) bool {
+	return e.changedAt != 0 && m.now+1-e.changedAt >= outdatedSweepsMax
 }
 
 // SwapAll moves all entries to disk, if disk is not nil.
@@ -53,7 +63,7 @@ func (m *Map[V, C]) Maintain(disk swap.Disk, key string, f func()) {
 	f()
 	if e, found := m.entries.Get(key); found && !inUse && disk != nil {
 		var c change
-		m.add(&c, key, e)
+		m.add(&c, key, e, true)
 		m.commit(disk, &c)
 	}
 }
@@ -82,14 +92,15 @@ type change struct {
 	first string   // the page's first key
 	page  *page    // nil if the map has no pages
 	keys  []string // sorted; includes the keys of deleted entries
+	stay  []string // the keys that only lose their old rows, and stay in memory
 	rows  []row
 	bytes int
 	freed int64
 }
 
-// add adds an entry to the pending page write c, but skips an entry that must stay in memory. It
-// returns false if the entry belongs to another page.
-func (m *Map[V, C]) add(c *change, key string, e *entry[V]) bool {
+// add adds an entry to the pending page write c. For an entry that must stay in memory, it at most
+// removes the old row. It returns false if the entry belongs to another page.
+func (m *Map[V, C]) add(c *change, key string, e *entry[V], isIdle bool) bool {
 	if m.disk != nil {
 		first, p := m.disk.pageOf(key)
 		if len(c.keys) > 0 && p != c.page {
@@ -97,14 +108,23 @@ func (m *Map[V, C]) add(c *change, key string, e *entry[V]) bool {
 		}
 		c.first, c.page = first, p
 	}
-	if !e.deleted {
-		data, tags, ok := m.codec.Encode(key, e.value)
-		if !ok {
-			return true
-		}
+	var data []byte
+	var tags []Tag
+	moves := false
+	if isIdle && !e.deleted {
+		data, tags, moves = m.codec.Encode(key, e.value)
+	}
+	switch {
+	case e.deleted:
+	case moves:
 		r := newRow(key, data, tags)
-		c.rows, c.bytes = append(c.rows, r), c.bytes+r.size()
+		c.rows = append(c.rows, r)
+		c.bytes += r.size()
 		c.freed += m.codec.Size(e.value)
+	case m.isLongOutdated(e):
+		c.stay = append(c.stay, key)
+	default:
+		return true
 	}
 	c.keys = append(c.keys, key)
 	return true
@@ -150,7 +170,12 @@ func (m *Map[V, C]) commit(disk swap.Disk, c *change) bool {
 	d.usage.Count += int64(len(c.rows))
 	d.usage.Freed += c.freed
 	for _, key := range c.keys {
-		m.entries.Delete(key)
+		e, _ := m.entries.Delete(key)
+		if _, stays := slices.BinarySearch(c.stay, key); stays {
+			kept := &entry[V]{value: e.value} // a clone may share e
+			kept.used.Store(e.used.Load())
+			m.entries.Set(key, kept)
+		}
 	}
 	if d.pages.Len() == 0 {
 		m.disk = nil
