@@ -9,7 +9,7 @@
 //
 // A record's position is its byte offset in the whole stream, and the mark is the position of the
 // first undelivered record. A segment is named after its first position, in 16 hex digits. Each
-// start begins a new segment, and fully delivered ones are deleted.
+// start begins a new segment, as does each hour, and fully delivered ones are deleted.
 //
 //	record   u32 length of the lines, u32 CRC-32C of the rest, i64 time in µs, lines
 //	taken    the mark file: u64 position, u32 CRC-32C

@@ -94,7 +94,7 @@ func Open(o Options) (*Spool, error) {
 	}
 	var ctx context.Context
 	ctx, s.cancel = context.WithCancel(context.Background())
-	go (&writer{Spool: s}).run()
+	go (&writer{Spool: s, began: o.Clock.Micros()}).run()
 	go (&deliverer{Spool: s, markFile: mark}).run(ctx)
 	return s, nil
 }

@@ -165,6 +165,33 @@ func TestOutlastsItsReceiver(t *testing.T) {
 	})
 }
 
+func TestDeliveredLinesLeaveTheDisk(t *testing.T) {
+	inWorld(t, func(w *world) {
+		w.away.Store(true)
+		w.send(3)
+		time.Sleep(2 * segmentAgeMax)
+		w.away.Store(false)
+		w.want(lines(0, 3))
+		w.send(2)
+		w.want(lines(3, 5))
+		time.Sleep(segmentAgeMax)
+		names, _ := w.fs.List("events")
+		for _, name := range names {
+			if info, err := w.fs.Stat("events/" + name); err != nil || info.Size() > markBytes {
+				w.Errorf("%s still has lines: %v", name, err)
+			}
+		}
+		w.restart(func() {})
+		w.send(1)
+		time.Sleep(time.Minute)
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		if !bytes.HasSuffix(w.got.Bytes(), lines(5, 6)) {
+			w.Error("a later line is not delivered")
+		}
+	})
+}
+
 func TestDropsWhatHasNoRoom(t *testing.T) {
 	for name, most := range map[string]int{"full": bytesMax, "short of space": DiskLowBytesMax} {
 		inWorld(t, func(w *world) {

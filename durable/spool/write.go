@@ -21,6 +21,9 @@ const (
 	// segmentBytes is the size at which a new segment file is started. A spool with a small
 	// BytesMax uses smaller segments.
 	segmentBytes = 4 << 20
+	// segmentAgeMax is the age at which a new segment file is started. The newest file is never
+	// deleted, and its events may be about players who have been deleted since.
+	segmentAgeMax = time.Hour
 	// calmFor is how long the spool must go without dropping a line before it logs that it has
 	// recovered.
 	calmFor = 10 * time.Second
@@ -39,6 +42,7 @@ type writer struct {
 	file   vfs.File // the current segment, or nil if the next record starts a new one
 	size   int64    // size of the current segment
 	dirty  bool     // the current segment has unsynced data
+	began  int64    // when the newest segment was begun or found, in µs
 	spare  []byte
 	record []byte
 
@@ -60,6 +64,7 @@ func (w *writer) run() {
 			w.writeAll()
 		case <-tick:
 			w.sync()
+			w.retireOldSegment()
 			timer.Reset(syncEvery)
 		case <-w.closing:
 			w.writeAll()
@@ -141,6 +146,7 @@ func (w *writer) beginSegment() error {
 		return errors.Join(err, f.Close())
 	}
 	w.file = f
+	w.began = w.o.Clock.Micros()
 	w.disk.Lock()
 	defer w.disk.Unlock()
 	// If the last segment was empty, the new file has replaced it under the same name, so do not
@@ -149,6 +155,28 @@ func (w *writer) beginSegment() error {
 		w.disk.segments = append(w.disk.segments, segment{from, from})
 	}
 	return nil
+}
+
+// retireOldSegment starts an empty segment, so that the previous one is deleted once it has been
+// delivered.
+func (w *writer) retireOldSegment() {
+	now := w.o.Clock.Micros()
+	if now-w.began < segmentAgeMax.Microseconds() || !w.newestHasRecords() {
+		return
+	}
+	w.began = now // a failure is retried after the same time
+	w.endSegment()
+	if err := w.beginSegment(); err != nil {
+		w.o.Logger.Warn("failed to start a new file of events; will retry", "error", err)
+	}
+	wake(w.wrote)
+}
+
+func (w *writer) newestHasRecords() bool {
+	w.disk.Lock()
+	defer w.disk.Unlock()
+	n := len(w.disk.segments)
+	return n > 0 && w.disk.segments[n-1].from < w.disk.segments[n-1].to
 }
 
 func (w *writer) endSegment() {
