@@ -26,6 +26,8 @@ type Guard struct {
 	before func(name string) error
 	pace   atomic.Pointer[pace] // throttles background writes; nil if throttling is off
 
+	noReuse atomic.Bool // set during EraseWALs
+
 	void *vfs.MemFS // receives all writes after a disk failure
 }
 
@@ -128,6 +130,9 @@ func (g *Guard) ReuseForWrite(
 		}
 		if err := g.before(oldname); err != nil {
 			return nil, err
+		}
+		if g.noReuse.Load() {
+			return replaceWAL(fs, oldname, newname, c)
 		}
 		return fs.ReuseForWrite(oldname, newname, c)
 	})

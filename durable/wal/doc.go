@@ -97,6 +97,8 @@
 //
 // Other replicas still have such entries, but a lost vote may be cast again.
 //
+// Deleted entries stay in Pebble's files until Erase, or until new ones displace them.
+//
 // Inspect reads a stopped node's log without changing it and reports all damage. InspectMarks reads
 // only the marks.
 //

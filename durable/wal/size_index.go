@@ -55,11 +55,11 @@ func (a *sizeIndex) cut(limit uint64, retain int64) (index uint64, bytes int64) 
 	return m.index - 1, m.before - a.steps[0].before
 }
 
-// dropTo discards the size samples of entries up to index. The index must have been returned by
-// sizeIndex.cut.
+// dropTo discards the size samples of entries up to index, except one that also covers later
+// entries.
 func (a *sizeIndex) dropTo(index uint64) {
-	i := sort.Search(len(a.steps), func(i int) bool { return a.steps[i].index > index })
-	a.steps = append(a.steps[:0], a.steps[i:]...)
+	i := sort.Search(len(a.steps), func(i int) bool { return a.steps[i].index > index+1 })
+	a.steps = append(a.steps[:0], a.steps[max(0, i-1):]...)
 }
 
 // dropFrom discards the size samples of entries at or after index.

@@ -53,6 +53,28 @@ func (l *Log) dropFront(limit uint64) error {
 	if to < l.first || bytes < retain/4 {
 		return nil
 	}
+	if err := l.dropThrough(to); err != nil {
+		return err
+	}
+	l.db.freeSoon(bytes)
+	return nil
+}
+
+// DeleteThrough deletes the entries up to an index, without keeping RetainBytes. It does nothing
+// unless a later entry exists.
+func (l *Log) DeleteThrough(to uint64) error {
+	l.writing <- struct{}{}
+	defer func() { <-l.writing }()
+	if err := l.db.refusal(); err != nil {
+		return err
+	}
+	if to < l.first || to >= l.last {
+		return nil
+	}
+	return l.dropThrough(to)
+}
+
+func (l *Log) dropThrough(to uint64) error {
 	l.change.reset()
 	l.change.dropEntries(l.group, l.first, to)
 	l.change.setFirst(l.group, to+1)
@@ -60,7 +82,6 @@ func (l *Log) dropFront(limit uint64) error {
 	if err := l.db.commits.commit(&l.announce, 0, &l.change); err != nil {
 		return err
 	}
-	l.db.freeSoon(bytes)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.first = to + 1
@@ -74,7 +95,7 @@ func (l *Log) dropFront(limit uint64) error {
 // the deletion, and a node that refuses writes may never fill its memtable.
 func (db *DB) freeSoon(deletedBytes int64) {
 	if deletedBytes >= int64(db.options.MemTableBytes) {
-		_, _ = db.pebble.AsyncFlush() // the next flush frees the space too
+		_, _ = db.commits.startFlush() // the next flush frees the space too
 	}
 }
 

@@ -1,6 +1,8 @@
 package host
 
 import (
+	"context"
+
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/gate"
 	"github.com/thronggrid/throng/grid/core/swap/paged"
@@ -11,9 +13,16 @@ import (
 const swapSweeps = 4
 
 // swapIdle moves the idle leaderboards and turn-based matches of all local replicas to the swap
-// files, and closed periods to segments, until the node stops. It pauses while disk space is short.
+// files, and closed periods to segments, and erases deleted data, until the node stops. It pauses
+// while disk space is short.
 func (h *Host) swapIdle() {
 	sweep := paged.Sweep{Disk: h.swap, Idle: swapSweeps + 1}
+	eraser := newEraser(h)
+	ctx, cancel := context.WithCancel(context.Background())
+	h.working.Go(func() {
+		<-h.stop
+		cancel()
+	})
 	for clock.Wait(h.clock, h.options.SwapAfter/swapSweeps, h.stop) {
 		sweep.Number++
 		for _, g := range h.Groups() {
@@ -27,6 +36,10 @@ func (h *Host) swapIdle() {
 				h.options.Logger.Warn("failed to maintain the files of closed periods; will retry",
 					"shard", g.number, "error", err)
 			}
+		}
+		err := eraser.sweep(ctx)
+		if err != nil && !chans.Closed(h.stop) {
+			h.options.Logger.Warn("failed to erase deleted data; will retry", "error", err)
 		}
 	}
 }

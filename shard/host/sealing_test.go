@@ -1,0 +1,306 @@
+package host
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"runtime"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/thronggrid/throng/durable/disk"
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/gate"
+	"github.com/thronggrid/throng/grid/core/slot"
+	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/shard"
+)
+
+const (
+	day        = 24 * time.Hour
+	testSweep  = 250 * time.Millisecond
+	historyDir = "data/segments/0"
+)
+
+// watchedDisk measures the largest size that the segments' folder reaches.
+type watchedDisk struct {
+	vfs.FS
+	watching    atomic.Bool
+	peak        atomic.Int64
+	size        atomic.Int64 // of the disk for the folder; 0 for plenty
+	refuseLarge atomic.Bool  // a large write to a segment fails
+}
+
+func (d *watchedDisk) folder() (names []string, bytes int64) {
+	names, _ = d.List(historyDir)
+	for _, name := range names {
+		if info, err := d.Stat(historyDir + "/" + name); err == nil {
+			bytes += info.Size()
+		}
+	}
+	return names, bytes
+}
+
+func (d *watchedDisk) GetDiskUsage(string) (vfs.DiskUsage, error) {
+	_, used := d.folder()
+	size := cmp.Or(d.size.Load(), 1<<40)
+	return vfs.DiskUsage{TotalBytes: uint64(size), AvailBytes: uint64(size - used)}, nil
+}
+
+func (d *watchedDisk) Rename(from, to string) error {
+	if d.watching.Load() && strings.HasPrefix(to, historyDir) {
+		_, bytes := d.folder()
+		d.peak.Store(max(d.peak.Load(), bytes))
+	}
+	return d.FS.Rename(from, to)
+}
+
+func (d *watchedDisk) Create(name string, c vfs.DiskWriteCategory) (vfs.File, error) {
+	f, err := d.FS.Create(name, c)
+	if err == nil && d.refuseLarge.Load() && strings.HasPrefix(name, historyDir) {
+		f = smallFile{f}
+	}
+	return f, err
+}
+
+type smallFile struct{ vfs.File }
+
+func (f smallFile) Write(b []byte) (int, error) {
+	if len(b) > 100<<10 {
+		return 0, errors.New("no room")
+	}
+	return f.File.Write(b)
+}
+
+// agedNode is a single node whose clock can jump.
+type agedNode struct {
+	*Host
+	t     *testing.T
+	disk  *watchedDisk
+	skew  atomic.Int64
+	level uint64
+	calls *call.Client
+	space *disk.Space // may be nil
+}
+
+func withAgedNode(t *testing.T, level uint64, f func(*agedNode)) {
+	synctest.Test(t, func(t *testing.T) {
+		n := &agedNode{t: t, disk: &watchedDisk{FS: vfs.NewMem()}, level: level}
+		n.start()
+		f(n)
+	})
+}
+
+func (n *agedNode) start() {
+	n.Host = openShards(n.t, n.disk, 1, func(o *Options) {
+		o.Clock = clock.Skewed(nil, &n.skew)
+		o.SwapAfter = swapSweeps * testSweep
+		o.Trim = runtime.GC
+		o.Space = n.space
+	})
+	n.SetLevel(n.level)
+	n.calls = call.New(call.Options{Shards: n.Host, Ops: slot.Ops, Now: clock.Nanos(),
+		Random: func(b []byte) { rand.Read(b) }})
+}
+
+func (n *agedNode) restart() {
+	n.must(n.Close())
+	n.start()
+}
+
+func (n *agedNode) must(err error) {
+	n.t.Helper()
+	if err != nil {
+		n.t.Fatal(err)
+	}
+}
+
+// pass moves the clock ahead, and waits for some sweeps.
+func (n *agedNode) pass(d time.Duration, sweeps int) {
+	n.skew.Add(d.Microseconds())
+	time.Sleep(time.Duration(sweeps) * testSweep)
+	synctest.Wait()
+}
+
+func (n *agedNode) createBoard(schedule string) {
+	r := &leaderboard.CreateRequest{Board: "b", Schedule: schedule}
+	if schedule != "" {
+		r.Keep = leaderboard.KeepForever
+	}
+	_, err := call.Do(n.t.Context(), n.calls, grid.Caller{Server: true}, leaderboard.Create, r)
+	n.must(err)
+}
+
+func (n *agedNode) submit(owner byte, name string, metadataBytes int) {
+	r := &leaderboard.WriteRequest{Board: "b", Owner: grid.ID{owner}, Score: 1,
+		Metadata: strings.Repeat("x", metadataBytes)}
+	r.Username = name
+	_, err := call.Do(n.t.Context(), n.calls, grid.Caller{Server: true}, leaderboard.Write, r)
+	n.must(err)
+}
+
+// renameInHistory plays and seals periods, lets them grow old, and renames a player who is in all of them. It returns
+// the folder's files and size before that. A crowd makes the first period larger than the others.
+func (n *agedNode) renameInHistory(periods, crowd int) (names []string, bytes int64) {
+	n.createBoard("0 * * * *")
+	for owner := range byte(crowd) {
+		n.submit(10+owner, "crowd", 15_000)
+	}
+	for range periods {
+		n.submit(1, "veteran", 0)
+		n.submit(2, "other", 4<<20/periods)
+		n.pass(time.Hour, 0)
+	}
+	n.submit(2, "other", 0)
+	n.pass(0, 4)
+	n.pass(10*day, 6)
+	names, bytes = n.disk.folder()
+	if len(names) != periods {
+		n.t.Fatalf("%d files for %d periods", len(names), periods)
+	}
+	n.disk.watching.Store(true)
+	n.must(leaderboard.Rename(n.t.Context(), n.calls,
+		leaderboard.Renaming{Owner: grid.ID{1}, Names: grid.Names{Username: "renamed"}}))
+	return names, bytes
+}
+
+// left counts the given files that still exist.
+func (n *agedNode) left(names []string) int {
+	now, _ := n.disk.folder()
+	return len(slices.DeleteFunc(now, func(name string) bool { return !slices.Contains(names, name) }))
+}
+
+func (n *agedNode) checkPeak(bytes int64) {
+	peak := n.disk.peak.Load()
+	n.t.Logf("the folder grew from %d to at most %d bytes", bytes, peak)
+	if peak > bytes+bytes/10 {
+		n.t.Errorf("the folder grew by %d%%", (peak-bytes)*100/bytes)
+	}
+}
+
+func TestRenameGrowsTheHistoryByATenthAtMost(t *testing.T) {
+	withAgedNode(t, shard.SegmentLevel, func(n *agedNode) {
+		old, bytes := n.renameInHistory(700, 0)
+		left := len(old)
+		for days := 1; days <= 7; days++ {
+			n.pass(day, 16)
+			was := left
+			left = n.left(old)
+			t.Logf("%d files are left after %d days", left, days)
+			if was-left > len(old)*4/10 {
+				t.Errorf("%d periods were rewritten on one day", was-left)
+			}
+			n.restart()
+		}
+		n.pass(day, 6)
+		n.checkPeak(bytes)
+		if left := n.left(old); left > 0 {
+			t.Errorf("%d old files are left after eight days", left)
+		}
+	})
+}
+
+func TestOverdueRewritesAreBounded(t *testing.T) {
+	for level, periods := range map[uint64]int{shard.SegmentLevel - 1: 90, shard.SegmentLevel: 700} {
+		t.Run(fmt.Sprint("level ", level), func(t *testing.T) {
+			withAgedNode(t, level, func(n *agedNode) {
+				old, bytes := n.renameInHistory(periods, 0)
+				n.pass(30*day, 4*replacedShare)
+				n.pass(outdatedSnapshotAge, 4)
+				runtime.GC() // a running node collects garbage at least every two minutes
+				n.pass(0, 1)
+				n.checkPeak(bytes)
+				if left := n.left(old); left > 0 {
+					t.Errorf("%d old files are left", left)
+				}
+			})
+		})
+	}
+}
+
+func TestFailingRewriteHoldsUpNoOther(t *testing.T) {
+	withAgedNode(t, shard.SegmentLevel, func(n *agedNode) {
+		old, _ := n.renameInHistory(90, 30)
+		n.disk.refuseLarge.Store(true)
+		n.pass(30*day, 4*replacedShare)
+		n.pass(outdatedSnapshotAge, 4)
+		if left := n.left(old); left != 1 {
+			t.Errorf("%d old files are left, want the one that fails", left)
+		}
+		n.disk.refuseLarge.Store(false)
+		n.pass(outdatedSnapshotAge, 4)
+		if left := n.left(old); left != 0 {
+			t.Errorf("the failed rewrite is not retried")
+		}
+	})
+}
+
+// The disk has room for two small files, but not for the large one.
+func TestRewritesLeaveRoomForPlayers(t *testing.T) {
+	withAgedNode(t, shard.SegmentLevel, func(n *agedNode) {
+		const freeMin, room = 1 << 20, 100 << 10
+		old, bytes := n.renameInHistory(90, 30)
+		n.disk.size.Store(bytes + freeMin*6/5 + room)
+		var err error
+		n.space, err = disk.OpenSpace(disk.SpaceOptions{FS: n.disk, Dir: "data", Clock: clock.Real(),
+			Gate: new(gate.Gate), Logger: slog.New(slog.DiscardHandler), FreeMin: freeMin, BallastBytes: -1})
+		n.must(err)
+		defer n.space.Close()
+		n.restart()
+		n.pass(30*day, len(old))
+		n.pass(outdatedSnapshotAge, 4)
+		if left, peak := n.left(old), n.disk.peak.Load(); left != 1 || peak > bytes+room {
+			t.Errorf("%d old files are left, want the large one; the folder grew by %d bytes", left, peak-bytes)
+		}
+	})
+}
+
+func (n *agedNode) logHas(text string) (found bool) {
+	names, err := n.disk.List("data/log")
+	n.must(err)
+	for _, name := range names {
+		if f, err := n.disk.Open("data/log/" + name); err == nil {
+			b, _ := io.ReadAll(f)
+			found = found || bytes.Contains(b, []byte(text))
+			n.must(f.Close())
+		}
+	}
+	return found
+}
+
+func TestOldCommandsLeaveTheLog(t *testing.T) {
+	for _, restarts := range []bool{false, true} {
+		withAgedNode(t, shard.SegmentLevel, func(n *agedNode) {
+			n.createBoard("")
+			n.submit(1, "EveExample", 0)
+			for halfDays := range 5 {
+				if halfDays < 4 && !n.logHas("EveExample") {
+					t.Fatalf("a command is gone after %d hours, so a lagging follower needs a snapshot", 12*halfDays)
+				}
+				if restarts {
+					n.restart()
+				}
+				n.pass(day/2, 4)
+			}
+			if n.logHas("EveExample") {
+				t.Errorf("restarts: %v; the log still has an old command", restarts)
+			}
+			n.restart()
+			if got := newCaller(t, n.Host).score("b", 1, grid.Leader); got != 1 {
+				t.Errorf("the score is %d", got)
+			}
+		})
+	}
+}
