@@ -17,6 +17,7 @@
 //
 //	Dir/records/      Pebble's write-ahead log, sstables and manifest
 //	Dir/records/LOCK  held while a process has the tables open
+//	Dir/records/ERASED when deleted rows were last removed from these files (erase.go)
 //	Dir/records.facts the high-water mark: the last transaction known to be on disk
 //
 // # Keys and values

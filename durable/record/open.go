@@ -36,6 +36,8 @@ func Open(o Options) (*Store, error) {
 		rowCache: newRowCache(o.CacheBytes / 2),
 		seeks:    pebble.IterOptions{UseL6Filters: true}}
 	s.applied.Store(new(writeSet))
+	s.opened = o.Clock.Micros()
+	s.erasedPath = o.FS.PathJoin(dir, erasedName)
 	s.over = make(chan struct{})
 	s.fs = disk.NewGuard(o.FS, s.latch, o.Space, nil)
 	options, stalls := pebbleOptions(o, s.fs, s.latch)

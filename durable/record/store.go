@@ -42,6 +42,9 @@ type Store struct {
 	count    counters
 	last     uint64 // number of the last transaction at the time of Open
 
+	opened     int64  // the time of Open, in µs
+	erasedPath string // see erasedName
+
 	calls atomic.Int64  // twice the number of calls in progress, plus closedBit
 	over  chan struct{} // closed when the last call ends after Close
 }

@@ -211,14 +211,33 @@ func (n *Node) maintainDatabase(ctx context.Context, level uint64) {
 	}
 }
 
-// expireRows deletes expired rows, such as old reports, while this node leads the first slot.
+// expireEvery is how often expired rows are deleted.
+const expireEvery = 5 * time.Minute
+
+// expireRows deletes expired rows, such as old reports, while this node leads the first slot. It
+// also erases deleted rows from a single node's files.
 func (n *Node) expireRows(ctx context.Context, records record.Store) {
-	for clock.Sleep(ctx, n.clock, 5*time.Minute) == nil {
-		if !n.core.LeadsSlot(0) {
+	last := n.clock.Micros()
+	// Timers ignore jumps of the clock, so it is read more often.
+	poll := min(n.config.Node.SwapAfter/4, expireEvery)
+	for clock.Sleep(ctx, n.clock, poll) == nil {
+		now := n.clock.Micros()
+		if now-last < expireEvery.Microseconds() {
 			continue
 		}
-		if err := slot.Expire(ctx, records, n.clock.Micros()); err != nil && ctx.Err() == nil {
+		last = now
+		var err error
+		if n.core.LeadsSlot(0) {
+			err = slot.Expire(ctx, records, now)
+		}
+		if n.records != nil {
+			err = errors.Join(err, n.records.EraseIfDue(ctx, n.checkRoom))
+		}
+		if err != nil && ctx.Err() == nil {
 			n.log.Warn("deleting expired rows failed, and is retried", "error", err)
 		}
 	}
 }
+
+// checkRoom returns an error unless background work may write that many bytes.
+func (n *Node) checkRoom(bytes int64) error { return n.space.Reserve().Room().Check(bytes) }

@@ -175,7 +175,8 @@ func Recover(ctx context.Context, store record.Store, of func(grid.Slot) *Slot) 
 }
 
 // Expire deletes the rows that features no longer need at the given time, in Unix microseconds.
-func Expire(ctx context.Context, store record.Store, now int64) (err error) {
+func Expire(ctx context.Context, store record.Store, now int64) error {
+	err := commit.Expire(ctx, store, now)
 	for i := range features.All {
 		if expire := features.All[i].Expire; expire != nil {
 			err = errors.Join(err, expire(ctx, store, now))

@@ -34,7 +34,8 @@
 //	client_periods    period, client   the 10-minute period of the client's last write
 //
 // Rows live for one to two periods after their last use, and clients stop retrying after half a
-// period. For each client's first write in a period, up to two expired rows are deleted.
+// period. For each client's first write in a period, up to two expired rows are deleted. Expire
+// deletes the rest.
 //
 // # Invariants
 //

@@ -46,6 +46,23 @@ func (c *committer) expireClients(renewed int, now int64) {
 	}()
 }
 
+// Expire deletes the stored write results of all clients that are inactive at a time in Unix µs.
+// Writes do that too, but only a few at a time, and an idle game has none.
+func Expire(ctx context.Context, store record.Store, now int64) error {
+	for at := (expiry{}); !at.done && now >= 2*period; {
+		var next expiry
+		err := store.Update(ctx, func(tx record.Tx) error {
+			next = at
+			return next.expireAt(tx, now, expiresAtOnce)
+		})
+		if err != nil {
+			return err
+		}
+		at = next
+	}
+	return nil
+}
+
 // expireAt is like expire, for the clients that are inactive at the given time.
 func (e *expiry) expireAt(tx record.Tx, now int64, limit int) error {
 	if limit == 0 || now < 2*period {
