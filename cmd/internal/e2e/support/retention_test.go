@@ -23,12 +23,15 @@ import (
 )
 
 // startSkewed starts a node, and returns a function that moves its clock ahead.
-func startSkewed(t *testing.T, dir string) (*admintest.Node, func(time.Duration)) {
+func startSkewed(t *testing.T, dir string, configure ...func(*config.Config)) (*admintest.Node, func(time.Duration)) {
 	const anyPort = "127.0.0.1:0"
 	c, file := config.Default(), filepath.Join(t.TempDir(), "faults")
 	c.Node.DataDir = dir
 	c.Clients.Addr, c.HTTP.Addr, c.Cluster.PeerAddr = anyPort, anyPort, anyPort
 	c.Resources.DiskFreeMin, c.Resources.BallastBytes = 1<<20, 1<<20
+	for _, change := range configure {
+		change(c)
+	}
 	n, err := node.Start(t.Context(), node.Options{Config: c, Cores: 1, Faults: node.WatchFaults(t.Context(), file)})
 	program.Must(t, err)
 	t.Cleanup(func() { program.Must(t, n.Stop(context.Background())) })
