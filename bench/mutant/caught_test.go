@@ -57,7 +57,7 @@ var otherCatches = []catch{
 	{"keepmatched", sim, "TestSim", `was matched twice`},
 	{"skipchange", sim, "TestCheckpointsUnderFaults", `the checkpoint differs from the state`},
 	{"restoreunnoticed", sim, "TestRestoreDuringRetention", `the rules keep`},
-	{"restorelocked", sim, "TestRestoreDuringRetention", `the rules keep`},
+	{"restorelocked", sim, "TestRestoreDuringRetention", `the rules keep|is being deleted`},
 	{"restoreidle", sim, "TestRetentionAfterRestore", `the rules keep`},
 	{"misdatedmemory", sim, "TestRetentionAfterRestore", `has left the old message`},
 	{"misdatedarchive", sim, "TestRetentionAfterRestore", `has left the old message`},

@@ -8,10 +8,12 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/chat"
+	"github.com/thronggrid/throng/grid/chat/history"
 	gridcall "github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/retention"
 	"github.com/thronggrid/throng/shard/assembly"
 )
@@ -58,6 +60,7 @@ type keptGuest struct {
 
 type keptMessage struct {
 	text string
+	seq  uint64
 	sent int64
 	gone bool
 }
@@ -109,8 +112,9 @@ func keptRoom() string { return string(grid.AppendKey(nil, grid.StreamRoom, "kep
 func (g *keptGame) say(text string) {
 	m := &keptMessage{text: text, sent: g.now()}
 	g.must("send a message", func(ctx context.Context, r *retainer) error {
-		_, err := gridcall.Do(ctx, r.calls, chat.Speaker(grid.ID{1}, grid.Names{}), chat.Send,
+		sent, err := gridcall.Do(ctx, r.calls, chat.Speaker(grid.ID{1}, grid.Names{}), chat.Send,
 			&chat.SendRequest{Key: keptRoom(), Content: text})
+		m.seq = sent.Seq
 		return err
 	})
 	g.messages = append(g.messages, m)
@@ -185,7 +189,23 @@ func (g *keptGame) checkRemoved() {
 		g.failIf(g.isIdle(x) && !x.gone, "retention has left the idle %s", x.device.ID)
 	}
 	left := g.checkMessages()
-	for _, m := range g.messages {
-		g.failIf(g.isOld(m, time.Hour) && left[m.text], "retention has left the old message %q", m.text)
+	for i, m := range g.messages {
+		if !g.isOld(m, time.Hour) {
+			break
+		}
+		g.failIf(left[m.text], "retention has left the old message %q", m.text)
+		newest := i == len(g.messages)-1 // its row stays as a placeholder
+		g.failIf(!newest && g.isArchived(m), "retention has left the old message %q in the archive", m.text)
 	}
+}
+
+// isArchived looks for a message's row, which readers no longer see once the room's start has moved past it.
+func (g *keptGame) isArchived(m *keptMessage) (found bool) {
+	err := g.records.store.View(context.Background(), func(r record.Reader) error {
+		row, err := r.Get(history.Table, record.Bytes([]byte(keptRoom())), record.Uint(m.seq))
+		found = row != nil
+		return err
+	})
+	g.failIf(err != nil, "read the archive: %v", err)
+	return found
 }

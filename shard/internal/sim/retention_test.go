@@ -134,7 +134,6 @@ func (g *keptGame) strikeFor(d time.Duration) {
 	g.injectFaults(d)
 	g.faults()
 	g.heal()
-	g.background.Wait()
 	g.await(settleWithin, g.unsettled)
 }
 
@@ -192,8 +191,9 @@ func (g *keptGame) goBack(t *testing.T, choice uint64, undone time.Duration) {
 	g.play(g.guests[1])
 	g.play(g.guests[2])
 	g.checkMessages() // the database does not go back
-	g.restored = g.now()
+	began := g.now()
 	restore()
+	g.restored = began
 	g.confirmed = false
 }
 
@@ -246,9 +246,8 @@ func (g *keptGame) restoreCheckpoint(ctx context.Context, loaders int) error {
 
 // recoverByForce loses all nodes except the first, recovers it, and lets new nodes join.
 func (g *keptGame) recoverByForce() {
-	g.checkGuests() // nothing more is undone than the latest writes
 	survivor := g.nodes[0]
-	at, _ := survivor.running()
+	at, life := survivor.running()
 	for _, n := range g.nodes[1:] {
 		n.close()
 		n.mu.Lock()
@@ -266,7 +265,15 @@ func (g *keptGame) recoverByForce() {
 		}
 		return ""
 	})
-	time.Sleep(10 * time.Second) // the survivor restarts
+	g.await(settleWithin, func() string {
+		if l := survivor.gateway(); l == nil || l.number == life {
+			return "the survivor has not restarted"
+		}
+		return ""
+	})
+	// The pass has run until the loss, and the new process has not begun its work yet.
+	g.checkGuests()
+	g.checkMessages()
 	g.begin()
 }
 

@@ -181,6 +181,8 @@ func TestDatabaseIsRestoredWhileTheNodesAreStopped(t *testing.T) {
 	if s, err := o.Nodes[0].Status(ctx); err != nil || s.Says("database_rollback") != "" {
 		t.Fatalf("after a restart: %v, %v", s.Problems, err)
 	}
+	o.says(0, "for 90 days", "retention", "set", "--chat-days", "90", "--yes")
 	program.Must(t, o.Stop(ctx), database.Process.FailOver(ctx), o.StartTogether(ctx))
 	o.awaitStatus("database_rollback")
+	o.awaitStatus("retention")
 }
