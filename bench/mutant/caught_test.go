@@ -45,6 +45,7 @@ var coreCatches = []catch{
 }
 
 var otherCatches = []catch{
+	{"ignorerival", "shard/host", "TestNoElectionStartsWhileARivalStands", `a second election has started`},
 	{"nograce", sim, "TestSim", `cannot be resumed, though its grace is not over`},
 	{"fullok", sim, "TestSim", `is corrupt: the record .* is damaged`},
 	{"replay", sim, "TestSim", `was pushed twice`},

@@ -15,7 +15,8 @@ import (
 
 // An election lasts as long as its syncs, which no fixed timeout can foresee. So a candidate does
 // not time out while a voter has yet to answer, and a replica that is busy with an election or with
-// its disk refuses pre-votes, which keeps rivals from starting. Neither rule affects safety.
+// its disk refuses pre-votes, which keeps rivals from starting (see also rivals.go). Neither rule
+// affects safety.
 
 const (
 	// campaignMax is the election timeout while votes are outstanding.
@@ -27,7 +28,7 @@ const (
 	reloadPause = 5 * time.Millisecond
 )
 
-var errElecting = errors.New("this replica is waiting for votes or for its disk")
+var errWriting = errors.New("this replica is waiting for its disk")
 
 // campaign is the state of a replica's latest election. It is safe for concurrent use.
 type campaign struct {
@@ -37,6 +38,8 @@ type campaign struct {
 	term     uint64     // the term that the replica stands for
 	preVotes int        // pre-votes that were just granted, and may start the election
 	votes    int        // vote requests that have no answer yet
+	// rivals holds the time (µs) at which each other voter was last seen to campaign.
+	rivals map[raft.ServerID]int64
 }
 
 // update changes the campaign for a term, unless a later one has begun.
@@ -68,11 +71,19 @@ func (c *campaign) notePreVote(term uint64) {
 	clock.Wait(h.clock, reloadPause, c.g.stop)
 }
 
-// busy reports whether the replica must refuse pre-votes.
-func (c *campaign) busy() bool {
+// refusal returns an error if the replica must refuse pre-votes.
+func (c *campaign) refusal() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.g.writing.Load() || c.votes > 0 && c.g.is(raft.Candidate)
+	writing := c.g.writing.Load()
+	electing := writing || c.votes > 0
+	if electing && c.g.is(raft.Candidate) {
+		return errStanding
+	}
+	if writing {
+		return errWriting
+	}
+	return nil
 }
 
 // resetTimer makes Raft check for a silent leader and reset its election timer.
@@ -129,8 +140,9 @@ func (t *transport) screenCandidate(command any) error {
 		if t.stalled() { // the vote would be refused
 			return errDiskStalled
 		}
-		if r.Term != raftnet.PingTerm && t.election.busy() {
-			return errElecting
+		if r.Term != raftnet.PingTerm {
+			t.election.noteRival(raft.ServerID(r.Addr))
+			return t.election.refusal()
 		}
 	case *raft.RequestVoteRequest:
 		if t.stalled() { // the candidate must not wait for a hung disk

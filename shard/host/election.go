@@ -93,10 +93,17 @@ func (t *transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress,
 	}
 	for again, lastContact := 0, t.lastContact.Load(); ; again++ {
 		err := inner.RequestPreVote(id, target, args, resp)
-		if err == nil && resp.Granted {
-			t.election.notePreVote(args.Term)
+		if isStanding(err) { // after a leader's exit, a candidate skips the pre-vote
+			t.election.noteRival(id)
 		}
-		if err != nil || resp.Granted || resp.Term >= args.Term || again == preVoteRetries {
+		if err == nil && resp.Granted {
+			if t.rivalStands(inner, id, args) {
+				return errRivalStands
+			}
+			t.election.notePreVote(args.Term)
+			return nil
+		}
+		if err != nil || resp.Term >= args.Term || again == preVoteRetries {
 			return err
 		}
 		if !clock.Wait(t.clock, t.timeout*3/(2*staggerDivisor), t.leaving) {
