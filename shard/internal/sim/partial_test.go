@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -129,49 +128,65 @@ func (w *world) cutLinks(pattern uint64) (possible bool) {
 	return possible
 }
 
-// linkPatterns returns bit sets for cutLinks: all 64 for three nodes, and a random sample for five.
-func linkPatterns(nodes int, seed uint64) (patterns []uint64) {
-	if nodes == 3 {
-		for pattern := range uint64(64) {
-			patterns = append(patterns, pattern)
-		}
-		return patterns
-	}
-	r := rand.New(rand.NewPCG(seed, 0))
-	for range 16 {
-		patterns = append(patterns, r.Uint64()&r.Uint64()&(1<<20-1))
-	}
-	return patterns
-}
+// patternShares is how many seeds share the 64 patterns of broken links between three nodes.
+const patternShares = 8
 
 func TestBrokenLinks(t *testing.T) {
 	parallel(t)
-	for _, c := range []struct{ nodes, replicas int }{{3, 3}, {5, 3}, {5, 5}} {
+	for _, c := range []struct {
+		nodes    int
+		replicas int
+		try      func(*world) (served int)
+	}{{3, 3, tryShareOfPatterns}, {5, 3, tryRandomPatterns}, {5, 5, tryRandomPatterns}} {
 		t.Run(fmt.Sprintf("%d nodes, %d replicas", c.nodes, c.replicas), func(t *testing.T) {
 			parallel(t)
-			withCluster(t, size{c.nodes, c.nodes}, func(w *world) {
-				patterns := linkPatterns(c.nodes, w.seed)
-				served := 0
-				for _, pattern := range patterns {
-					if w.failed() != nil {
-						return
-					}
-					w.log.Info("cut", "pattern", pattern)
-					if w.cutLinks(pattern) && pattern != 0 {
-						w.contains(fmt.Sprintf("links %#b", pattern), cluster.CheckLinks, "unreachable")
-						served++
-					} else {
-						time.Sleep(serviceWithin)
-						found := w.findings()
-						w.failIf((found == nil) != (pattern == 0), "links %#b: the survey shows %v", pattern, found)
-					}
-					w.repair()
-				}
-				t.Logf("%d patterns, %d with broken links and a majority that serves", len(patterns), served)
-				w.failIf(served == 0, "no pattern left a majority")
-			}, func(w *world) { w.replicas = c.replicas })
+			inBubbles(t, patternShares, func(t *testing.T, seed uint64) {
+				runCluster(t, seed, size{c.nodes, c.nodes}, func(w *world) {
+					served := c.try(w)
+					w.failIf(served == 0, "no pattern left a majority")
+				}, func(w *world) { w.replicas = c.replicas })
+			})
 		})
 	}
+}
+
+// tryShareOfPatterns tries the seed's patterns for three nodes. It returns how many left a majority.
+func tryShareOfPatterns(w *world) (served int) {
+	for pattern := w.seed % patternShares; pattern < 64 && w.failed() == nil; pattern += patternShares {
+		if w.tryPattern(pattern) {
+			served++
+		}
+	}
+	return served
+}
+
+// tryRandomPatterns tries two patterns for five nodes, or more until one has left a majority.
+func tryRandomPatterns(w *world) (served int) {
+	r := w.chance()
+	for tried := 0; tried < 32 && w.failed() == nil; tried++ {
+		if tried >= 2 && served > 0 {
+			break
+		}
+		if w.tryPattern(r.Uint64() & r.Uint64() & (1<<20 - 1)) { // a quarter of the 20 links
+			served++
+		}
+	}
+	return served
+}
+
+// tryPattern cuts links, checks the cluster and repairs it. It reports whether a majority had to serve despite cuts.
+func (w *world) tryPattern(pattern uint64) bool {
+	w.log.Info("cut", "pattern", pattern)
+	defer w.repair()
+	possible := w.cutLinks(pattern)
+	if possible && pattern != 0 {
+		w.contains(fmt.Sprintf("links %#b", pattern), cluster.CheckLinks, "unreachable")
+		return true
+	}
+	time.Sleep(serviceWithin)
+	found := w.findings()
+	w.failIf((found == nil) != (pattern == 0), "links %#b: the survey shows %v", pattern, found)
+	return false
 }
 
 // A link that connects and falls silent again and again counts as broken.
