@@ -130,6 +130,7 @@ func TestABackupHoldsUpNobody(t *testing.T) {
 	parallel(t)
 	inBubble(t, func(t *testing.T, seed uint64) {
 		w := newWorld(t, seed, size{3, 3})
+		w.calm = true // frequent sweeps would take most of the CPU time of this long, idle run
 		go w.net.run()
 		for _, n := range w.nodes {
 			n.start()
