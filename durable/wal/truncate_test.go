@@ -3,6 +3,7 @@ package wal
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/hashicorp/raft"
@@ -121,5 +122,26 @@ func TestVeryLargeCall(t *testing.T) {
 	must(t, db.Close())
 	db = mustOpen(t, o)
 	wantEntries(t, mustLog(t, db, 1), 1, 200, 16<<10)
+	must(t, db.Close())
+}
+
+// A node that refuses writes never fills its memtable.
+func TestLargeTruncationFreesSpaceWithoutFurtherWrites(t *testing.T) {
+	o := testOptions(t, vfs.NewMem())
+	o.MemTableBytes = 256 << 10
+	db := mustOpen(t, o)
+	l := mustLog(t, db, 1)
+	for i := range uint64(200) {
+		must(t, l.StoreLog(entry(1, i+1, 10_000)))
+	}
+	must(t, db.pebble.Flush())
+	must(t, l.DeleteRange(1, 198))
+	stored := func() int64 { return db.pebble.Metrics().Total().TablesSize }
+	for until := time.Now().Add(30 * time.Second); stored() > 1e6 && time.Now().Before(until); {
+		time.Sleep(10 * time.Millisecond)
+	}
+	if bytes := stored(); bytes > 1e6 {
+		t.Errorf("the tables still take %d bytes", bytes)
+	}
 	must(t, db.Close())
 }
