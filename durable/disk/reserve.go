@@ -142,6 +142,14 @@ type reserveFile struct {
 	reserve *Reserve
 }
 
+// Unreserved returns a file of Reserve.FS without the limit, for overwriting what it already holds.
+func Unreserved(f vfs.File) vfs.File {
+	if limited, is := f.(reserveFile); is {
+		return limited.File
+	}
+	return f
+}
+
 // Write implements vfs.File.
 func (f reserveFile) Write(b []byte) (int, error) { return f.reserve.write(b, f.File.Write) }
 

@@ -1,6 +1,10 @@
 package swapfile
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/thronggrid/throng/durable/disk"
+)
 
 // EraseFreed overwrites the values that are no longer referenced, since they may hold data that was
 // deleted.
@@ -19,7 +23,9 @@ func (d *Disk) eraseOne() (found bool, err error) {
 	defer d.mu.Unlock()
 	for _, f := range d.files {
 		for at, size := range f.unerased {
-			if _, err := f.WriteAt(make([]byte, size), at); err != nil {
+			// This takes no further space, so a low disk must not delay it.
+			_, err := disk.Unreserved(f.File).WriteAt(make([]byte, size), at)
+			if err != nil {
 				return true, fmt.Errorf("erase freed space in %s: %w", f.path, err)
 			}
 			delete(f.unerased, at)

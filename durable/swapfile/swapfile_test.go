@@ -10,6 +10,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
+
+	"github.com/thronggrid/throng/durable/disk"
 )
 
 func mustOpen(t *testing.T, fs vfs.FS) *Disk {
@@ -134,4 +136,22 @@ func TestShortLivedValuesLeaveNoFile(t *testing.T) {
 	if string(kept.Bytes()) != "long" {
 		t.Errorf("came back: %q", kept.Bytes())
 	}
+}
+
+func TestLowDiskRefusesNewValuesButNotErasure(t *testing.T) {
+	fs := vfs.NewMem()
+	fs.TestingSetDiskUsage(vfs.DiskUsage{TotalBytes: 1 << 30, AvailBytes: 1 << 20})
+	d := mustOpen(t, disk.Room{Free: 1 << 20, Min: 1000, Kept: 1200}.ReserveFor(fs, "data").FS(fs))
+	kept := d.Put([]byte("kept"))
+	freed := d.Put([]byte("deleted")).(*piece)
+	fs.TestingSetDiskUsage(vfs.DiskUsage{TotalBytes: 1 << 30, AvailBytes: 1100})
+	freed.release(freed.size)
+	err := d.EraseFreed()
+	left := make([]byte, freed.size)
+	_, _ = freed.file.ReadAt(left, freed.at)
+	if err != nil || string(left) == "deleted" || d.Put([]byte("new")) != nil {
+		t.Errorf("the file holds %q: %v", left, err)
+	}
+	runtime.KeepAlive(kept)
+	runtime.KeepAlive(freed)
 }

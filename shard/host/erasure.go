@@ -54,7 +54,7 @@ func (e *eraser) sweep(ctx context.Context) (failures error) {
 	if !e.h.maySwap() {
 		return nil // snapshots and compactions need space before they free any
 	}
-	failures = e.h.swap.EraseFreed()
+	failures = errors.Join(e.h.swap.EraseFreed(), e.h.partsSwap.EraseFreed())
 	for _, g := range e.h.Groups() {
 		deleted, err := g.expireCommands(now)
 		if err != nil {
