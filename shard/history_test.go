@@ -24,6 +24,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/gridtest"
 	"github.com/thronggrid/throng/grid/core/segment"
 	"github.com/thronggrid/throng/grid/core/slot"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/record/memory"
@@ -316,8 +317,15 @@ func TestDamagedSegmentFailsCleanly(t *testing.T) {
 	var e Entry
 	deletion := call.AppendUserQuery(nil, call.UserQuery{User: entrant(29)})
 	g.must(e.Decode(entryOf(g.now+1, []slot.Command{{Slot: g.slot, Kind: slot.KindDeleteUser, Body: deletion}})))
-	if err := g.Apply(1<<60, &e, new(outcomes), nil); !errors.Is(err, segment.ErrChecksum) || page(0) == nil {
-		t.Errorf("a deletion gives %v, and a later read %v", err, page(0))
+	if err := g.Apply(1<<60, &e, new(outcomes), nil); err != nil || page(0) != nil || len(g.Gaps()) == 0 {
+		t.Errorf("a deletion gives %v and %d gaps, and a later read %v", err, len(g.Gaps()), page(0))
+	}
+	g.SetRepairFailed(true)
+	if err := page(g.Gaps()[0].End); fault.CodeOf(err) != fault.DataLoss {
+		t.Errorf("after a failed repair, the damaged period gives %v", err)
+	}
+	if CheckWhole(g.slots.get(g.slot)) == nil {
+		t.Error("a slot with a gap may migrate")
 	}
 }
 

@@ -31,11 +31,12 @@ type Machine struct {
 	fences  grid.Fences // per node, the lowest incarnation that is not dead
 	level   uint64      // highest feature level of any applied entry
 	applied uint64      // log index of the last entry applied
-	halted  bool        // a command could not read a segment, so the state is incomplete
+	halted  bool        // a command needed a damaged segment, so the state is incomplete
 
-	segments  segment.Store // may be nil
-	partsSwap swap.Disk     // may be nil
-	discarded atomic.Int64  // see DiscardedBytes
+	segments     segment.Store // may be nil
+	partsSwap    swap.Disk     // may be nil
+	discarded    atomic.Int64  // see DiscardedBytes
+	repairFailed atomic.Bool   // see SetRepairFailed
 
 	// due is a time, in µs, before which no slot's timer expires. It is atomic because the Due
 	// method updates it while holding only the read lock.
@@ -64,8 +65,8 @@ type Results interface {
 }
 
 // Apply executes an entry's commands in order and appends their pushes to effects, which may be
-// nil. After an error the machine must not be used: the entry cannot be decoded, or it needs a
-// damaged segment (*segment.ReadError). Only one goroutine, the applier, may call it.
+// nil. After an error the machine must not be used: the entry cannot be decoded, or it cannot do
+// without a damaged segment (*segment.ReadError). Only one goroutine, the applier, may call it.
 func (m *Machine) Apply(index uint64, e *Entry, results Results, effects *grid.Effects) error {
 	if e.Level > m.level {
 		m.setLevel(e.Level)
@@ -232,8 +233,8 @@ func (m *Machine) Query(s grid.Slot, kind grid.Kind, body, out []byte) ([]byte, 
 		miss.Load() // read from disk without the lock, so that other requests do not wait
 		reply, err = m.query(s, kind, body, out)
 	}
-	if _, is := err.(*segment.ReadError); is {
-		return out, ErrUnreadable
+	if unreadable, is := err.(*segment.ReadError); is {
+		return out, m.explain(unreadable)
 	}
 	return reply, err
 }

@@ -5,17 +5,11 @@ import (
 	"github.com/thronggrid/throng/grid/core/segment"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/core/swap"
-	"github.com/thronggrid/throng/grid/fault"
 )
 
 // SegmentLevel is the feature level from which a replica's snapshots refer to its segments, and
 // checkpoints store a large leaderboard by its changes.
 const SegmentLevel = 6
-
-// ErrUnreadable is returned by queries that need a damaged segment, and by all queries once a
-// command has needed one.
-var ErrUnreadable = &fault.Error{Code: fault.Unavailable,
-	Message: "this node's copy of the data is damaged; retry, and see 'throng admin status'"}
 
 // disks holds what a decoded slot does not keep in memory. Both fields may be nil.
 type disks struct {
@@ -64,30 +58,8 @@ func (m *Machine) nextSeal(s grid.Slot, now int64, admit slot.Admit) segment.Job
 // Segments returns the segments on disk that a snapshot would refer to. It is safe for concurrent
 // use.
 func (m *Machine) Segments() (all []segment.File) {
-	for i := range len(m.slots) {
-		m.mu.RLock()
-		all = m.slots[i].appendSegments(all)
-		m.mu.RUnlock()
-	}
-	return all
-}
-
-func (p *page) appendSegments(all []segment.File) []segment.File {
-	if p == nil {
-		return all
-	}
-	for i := range p {
-		s := p[i].slot
-		switch x := p[i].move; {
-		case s != nil || x == nil:
-		case x.out != nil:
-			s = x.out.held
-		case x.in != nil:
-			s = x.in.slot
-		}
-		if s != nil {
-			all = s.Segments(all)
-		}
+	for _, s := range m.states() {
+		all = s.Segments(all)
 	}
 	return all
 }

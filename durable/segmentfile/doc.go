@@ -8,8 +8,10 @@
 //
 //	I1  A file exists while its segment.File is reachable. The caller keeps the files of its
 //	    newest snapshot reachable, and opens them before the first Collect.
-//	I2  Sync makes the files and their names durable. Call it before a snapshot is published.
-//	I3  A file is never changed, and is replaced only if it is damaged.
+//	I2  Sync verifies new files, and makes them and their names durable. Call it before a
+//	    snapshot is published.
+//	I3  A file is never changed. It is replaced only if it is damaged, by a verified and synced
+//	    file with the same content.
 //
 // # Concurrency and failure
 //

@@ -1,10 +1,7 @@
 package segmentfile
 
 import (
-	"cmp"
 	"errors"
-	"fmt"
-	"io"
 	"runtime"
 	"syscall"
 	"time"
@@ -76,43 +73,17 @@ func (f *file) open() (vfs.File, error) {
 	return handle, err
 }
 
-// Fail implements segment.File.
-func (f *file) Fail(cause error) error {
-	if errors.Is(cause, io.EOF) {
-		cause = errShort
-	}
-	damage := fmt.Errorf("the file %s is damaged: %v", f.path, cause)
-	if isOutOfFiles(cause) || !f.noteDamage(damage) {
-		return fmt.Errorf("read %s: %v", f.path, cause)
-	}
-	if report := f.store.options.Damaged; report != nil {
-		report(damage)
-	}
-	return damage
-}
-
-// noteDamage returns false if the store is closed, which may have deleted the file.
-func (f *file) noteDamage(err error) bool {
-	f.store.mu.Lock()
-	defer f.store.mu.Unlock()
-	f.entry.damage = cmp.Or(f.entry.damage, err)
-	return !f.store.closed
-}
-
-// sync makes the file durable. It refuses a damaged one, whose records the log or an older snapshot
-// may still have. That includes a file whose sync has failed, since a second sync can succeed
-// without the data.
+// sync verifies the file and makes it durable. It refuses a damaged one, whose records the log or
+// an older snapshot may still have. That includes a file whose sync has failed, since a second sync
+// can succeed without the data.
 func (f *file) sync() error {
-	f.store.mu.RLock()
-	damage := f.entry.damage
-	f.store.mu.RUnlock()
-	if damage != nil {
-		return damage
+	if err := f.damage(); err != nil {
+		return err
 	}
-	fs := f.store.options.FS
-	if _, err := fs.Stat(f.path); err != nil {
+	if err := f.verify(func() bool { return true }); err != nil {
 		return f.Fail(err)
 	}
+	fs := f.store.options.FS
 	handle, err := fs.OpenReadWrite(f.path, vfs.WriteCategoryUnspecified) // as Windows requires
 	if err != nil {
 		return err

@@ -1,6 +1,7 @@
 package segmentfile
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -91,13 +92,16 @@ func (k *sink) Finish() (segment.File, error) {
 }
 
 // finish gives the file its name. If the store has that content already, it uses that file, which a
-// snapshot may refer to.
+// snapshot may refer to, or replaces it if it is damaged.
 func (k *sink) finish(made int64) (*file, error) {
+	s := k.store
+	info := segment.Info{Name: nameOf(k.hash), Size: k.size, Made: made}
+	if s.IsDamaged(info.Name) {
+		return k.replaceDamaged(info)
+	}
 	if err := k.close(); err != nil {
 		return nil, err
 	}
-	s := k.store
-	info := segment.Info{Name: nameOf(k.hash), Size: k.size, Made: made}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.closed {
@@ -112,6 +116,39 @@ func (k *sink) finish(made int64) (*file, error) {
 			return nil, err
 		}
 	}
+	k.discard()
+	return f, nil
+}
+
+// replaceDamaged puts the new file in place of a damaged one. A snapshot may already refer to it,
+// so it is synced at once.
+func (k *sink) replaceDamaged(info segment.Info) (*file, error) {
+	if err := cmp.Or(k.handle.Sync(), k.close()); err != nil {
+		return nil, err
+	}
+	f, err := k.renameOver(info)
+	if err != nil {
+		return nil, err
+	}
+	return f, k.store.syncDirs()
+}
+
+func (k *sink) renameOver(info segment.Info) (*file, error) {
+	s := k.store
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.closed {
+		return nil, errClosed
+	}
+	f := s.find(info.Name)
+	if f == nil {
+		f = s.add(info)
+	}
+	s.closeHandle(f.entry) // Windows cannot replace an open file
+	if err := s.options.FS.Rename(s.path(k.name), f.path); err != nil {
+		return nil, err
+	}
+	s.noteReplaced(f.entry)
 	k.discard()
 	return f, nil
 }

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -30,7 +29,7 @@ type Options struct {
 	FS    vfs.FS
 	Dir   string // created with the first file
 	Clock clock.Clock
-	// Damaged, if set, is called whenever a read finds damage. It must not block.
+	// Damaged, if set, is called when a file is first found damaged. It must not block.
 	Damaged func(error)
 }
 
@@ -44,12 +43,13 @@ type Store struct {
 	options Options
 
 	// mu is read-locked while an entry's handle is in use. It is never held during a sync.
-	mu        sync.RWMutex
-	entries   map[string]*entry // by file name
-	writing   map[string]bool   // the names of the unfinished files
-	temporary int               // the number of files that were begun
-	handles   int
-	closed    bool
+	mu         sync.RWMutex
+	entries    map[string]*entry // by file name
+	writing    map[string]bool   // the names of the unfinished files
+	temporary  int               // the number of files that were begun
+	handles    int
+	lastDamage int64 // when damage was last found, in µs
+	closed     bool
 }
 
 // entry is the state of one file. Store.mu guards it.
@@ -104,12 +104,18 @@ func (s *Store) add(info segment.Info) *file {
 
 // forget closes a file and drops its entry. The caller holds mu.
 func (s *Store) forget(name string) {
-	if e := s.entries[name]; e != nil && e.handle != nil {
+	if e := s.entries[name]; e != nil {
+		s.closeHandle(e)
+	}
+	delete(s.entries, name)
+}
+
+func (s *Store) closeHandle(e *entry) {
+	if e.handle != nil {
 		_ = e.handle.Close() // it was only read
 		e.handle = nil
 		s.handles--
 	}
-	delete(s.entries, name)
 }
 
 // Sync makes files of this store durable.
@@ -165,26 +171,17 @@ func (s *Store) Collect() error {
 			return err
 		}
 	}
-	for _, f := range s.unlisted(names) {
+	for _, f := range s.inUse() {
+		_, isListed := slices.BinarySearch(names, fileName(f.info.Name))
+		if isListed || f.damage() != nil {
+			continue
+		}
 		// The file may be newer than the list.
 		if _, err := s.options.FS.Stat(f.path); errors.Is(err, fs.ErrNotExist) {
-			return f.Fail(err)
+			_ = f.Fail(err) // Options.Damaged receives it
 		}
 	}
 	return nil
-}
-
-// unlisted returns the files in use whose names are not in a sorted list.
-func (s *Store) unlisted(names []string) (files []*file) {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	for _, name := range slices.Sorted(maps.Keys(s.entries)) {
-		_, listed := slices.BinarySearch(names, name)
-		if f := s.entries[name].user.Value(); f != nil && !listed {
-			files = append(files, f)
-		}
-	}
-	return files
 }
 
 func (s *Store) list() ([]string, error) {

@@ -5,12 +5,14 @@ import (
 	"errors"
 	"io"
 	"runtime"
+	"slices"
 	"syscall"
 	"testing"
 	"testing/iotest"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/thronggrid/throng/durable/disk"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/segment"
 )
@@ -91,7 +93,9 @@ func TestCollectKeepsWhatIsReachable(t *testing.T) {
 	must(t, err)
 
 	must(t, fs.Remove(kept.(*file).path))
-	if s.Collect() == nil || s.damages != 1 {
+	must(t, s.Collect())
+	must(t, s.Collect())
+	if s.damages != 1 {
 		t.Error("an open file has disappeared unnoticed")
 	}
 	runtime.KeepAlive(kept)
@@ -120,13 +124,60 @@ func TestScrubFindsDamage(t *testing.T) {
 		s := newStore(fs)
 		must(t, s.Scrub([]segment.File{s.Open(f.Info())}, noPause))
 		damage(fs, f.(*file).path)
-		s = newStore(fs)
-		files := []segment.File{s.Open(f.Info())}
-		_, readErr := read(files[0], at)
-		_, sendErr := io.ReadAll(NewSender(files, nil))
-		if s.Scrub(files, noPause) == nil || readErr == nil || sendErr == nil || s.damages != 3 {
-			t.Errorf("%s: %d of 3 reports; reading gives %v, and sending %v", name, s.damages, readErr, sendErr)
+		for finder, find := range map[string]func(*testStore, []segment.File){
+			"a read":   func(_ *testStore, files []segment.File) { _, _ = read(files[0], at) },
+			"a sender": func(_ *testStore, files []segment.File) { _, _ = io.ReadAll(NewSender(files, included)) },
+			"a scrub":  func(s *testStore, files []segment.File) { must(t, s.Scrub(files, noPause)) },
+		} {
+			s = newStore(fs)
+			files := []segment.File{s.Open(f.Info())}
+			find(s, files)
+			if s.damages != 1 || !s.IsDamaged(f.Info().Name) {
+				t.Errorf("%s: %s gives %d reports", name, finder, s.damages)
+			}
+			runtime.KeepAlive(files)
 		}
+	}
+}
+
+func included(segment.Name) Content { return Included }
+
+// A snapshot refers to a damaged file, so its replacement must survive a power loss at once.
+func TestDamagedFileIsReplaced(t *testing.T) {
+	fs := vfs.NewCrashableMem()
+	s := newStore(fs)
+	f, at := s.write(t, 1)
+	must(t, errors.Join(s.Sync([]segment.File{f}), disk.SyncDir(fs, "/")))
+	handle, err := fs.OpenReadWrite(f.(*file).path, vfs.WriteCategoryUnspecified)
+	must(t, err)
+	_, err = handle.WriteAt([]byte("?"), 5)
+	must(t, errors.Join(err, handle.Sync()))
+	if _, err := read(f, at); err == nil {
+		t.Fatal("the damage is not found")
+	}
+
+	intact, _ := newStore(vfs.NewMem()).write(t, 1)
+	_, _, err = s.receive(bytes.NewReader(stream(t, []segment.File{intact}, nil)))
+	must(t, err)
+	if _, err := read(f, at); err != nil || s.IsDamaged(f.Info().Name) {
+		t.Errorf("the file is not repaired: %v", err)
+	}
+	restarted := newStore(fs.CrashClone(vfs.CrashCloneCfg{}))
+	must(t, restarted.Verify(restarted.Open(f.Info()), noPause))
+}
+
+func TestFileCanBePutBackByHand(t *testing.T) {
+	fs := vfs.NewMem()
+	s := newStore(fs)
+	f, _ := s.write(t, 1)
+	must(t, s.Sync([]segment.File{f}))
+	must(t, fs.Rename(f.(*file).path, "/aside"))
+	if s.Verify(f, noPause) == nil {
+		t.Fatal("the missing file is not noticed")
+	}
+	must(t, fs.Rename("/aside", f.(*file).path))
+	if err := s.Verify(f, noPause); err != nil || s.IsDamaged(f.Info().Name) {
+		t.Errorf("the file still counts as damaged: %v", err)
 	}
 }
 
@@ -136,6 +187,20 @@ func TestDamagedFileIsNeverSynced(t *testing.T) {
 	_ = f.Fail(errors.New("the sync failed"))
 	if s.Sync([]segment.File{f}) == nil {
 		t.Error("a snapshot may refer to a file that is not on disk")
+	}
+}
+
+// The snapshot that Sync precedes lets the log, or the file's predecessor, be deleted.
+func TestSyncVerifiesNewFiles(t *testing.T) {
+	fs := vfs.NewMem()
+	s := newStore(fs)
+	f, _ := s.write(t, 1)
+	handle, err := fs.OpenReadWrite(f.(*file).path, vfs.WriteCategoryUnspecified)
+	must(t, err)
+	_, err = handle.WriteAt([]byte("?"), 5)
+	must(t, err)
+	if s.Sync([]segment.File{f}) == nil {
+		t.Error("a snapshot may refer to a damaged file")
 	}
 }
 
@@ -164,7 +229,12 @@ func TestReadWaitsForAFileDescriptor(t *testing.T) {
 }
 
 func stream(t testing.TB, files []segment.File, has map[segment.Name]bool) []byte {
-	sender := NewSender(files, has)
+	sender := NewSender(files, func(name segment.Name) Content {
+		if has[name] {
+			return Present
+		}
+		return Included
+	})
 	b, err := io.ReadAll(iotest.HalfReader(sender))
 	if err != nil || int64(len(b)) != sender.Size {
 		t.Fatalf("sent %d of %d bytes: %v", len(b), sender.Size, err)
@@ -211,7 +281,11 @@ func FuzzReceiver(f *testing.F) {
 	f.Fuzz(func(t *testing.T, data []byte) {
 		s := newStore(vfs.NewMem())
 		files, _, _ := s.receive(bytes.NewReader(data))
-		_, err := io.ReadAll(NewSender(files, nil))
+		names, _ := s.list()
+		intact := slices.DeleteFunc(files, func(f segment.File) bool { // the others were sent as Lost
+			return !slices.Contains(names, fileName(f.Info().Name))
+		})
+		_, err := io.ReadAll(NewSender(intact, included))
 		must(t, err)
 	})
 }

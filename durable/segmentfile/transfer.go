@@ -13,35 +13,44 @@ import (
 // A snapshot travels to another node after the segments that it refers to. Each has this header, in
 // which integers are little-endian:
 //
-//	+------+----------+------+------+------+
-//	| 0xc1 | included | name | size | made |   then size bytes, if included is 1
-//	| 1    | 1        | 16   | 8    | 8    |
-//	+------+----------+------+------+------+
+//	+------+---------+------+------+------+
+//	| 0xc1 | content | name | size | made |   then size bytes, if content is Included
+//	| 1    | 1       | 16   | 8    | 8    |
+//	+------+---------+------+------+------+
 //
-// The snapshot itself is a zstd stream, which does not start with 0xc1.
+// What follows the segments, a zstd stream or a pack stream, does not start with 0xc1.
 const (
 	headerTag   = 0xc1
 	headerBytes = 34
 )
 
-func appendHeader(b []byte, info segment.Info, included bool) []byte {
-	b = append(b, headerTag, 0)
-	if included {
-		b[len(b)-1] = 1
-	}
+// Content tells whether a segment's bytes are sent.
+type Content byte
+
+// The values of Content.
+const (
+	Present  Content = 0 // the receiver has the file
+	Included Content = 1
+	// Lost means that neither side has the file intact. Releases before 0.7.0 reject it.
+	Lost Content = 2
+)
+
+func appendHeader(b []byte, info segment.Info, content Content) []byte {
+	b = append(b, headerTag, byte(content))
 	b = append(b, info.Name[:]...)
 	b = binary.LittleEndian.AppendUint64(b, uint64(info.Size))
 	return binary.LittleEndian.AppendUint64(b, uint64(info.Made))
 }
 
-func decodeHeader(b []byte) (info segment.Info, included bool, err error) {
+func decodeHeader(b []byte) (info segment.Info, content Content, err error) {
 	info.Name = segment.Name(b[2:])
 	info.Size = int64(binary.LittleEndian.Uint64(b[18:]))
 	info.Made = int64(binary.LittleEndian.Uint64(b[26:]))
-	if b[1] > 1 || info.Size <= 0 {
-		return info, false, errors.New("invalid header of a segment")
+	content = Content(b[1])
+	if content > Lost || info.Size <= 0 {
+		return info, content, errors.New("invalid header of a segment")
 	}
-	return info, b[1] == 1, nil
+	return info, content, nil
 }
 
 // Sender reads the segments that precede a snapshot. It verifies them, and has one open at a time.
@@ -49,17 +58,21 @@ type Sender struct {
 	Size int64 // the bytes that Read returns in total
 
 	files   []segment.File
-	has     map[segment.Name]bool
+	plan    map[segment.Name]Content
 	header  bytes.Reader
 	content *verifier
 }
 
-// NewSender returns a sender of files of a Store. It only names the files that the receiver has.
-func NewSender(files []segment.File, has map[segment.Name]bool) *Sender {
-	s := &Sender{files: files, has: has}
+// NewSender returns a sender of files of a Store. contentOf decides how each name is sent.
+func NewSender(files []segment.File, contentOf func(segment.Name) Content) *Sender {
+	s := &Sender{files: files, plan: make(map[segment.Name]Content, len(files))}
 	for _, f := range files {
+		info := f.Info()
+		if _, isPlanned := s.plan[info.Name]; !isPlanned {
+			s.plan[info.Name] = contentOf(info.Name)
+		}
 		s.Size += headerBytes
-		if info := f.Info(); !has[info.Name] {
+		if s.plan[info.Name] == Included {
 			s.Size += info.Size
 		}
 	}
@@ -90,9 +103,8 @@ func (s *Sender) next() error {
 	}
 	f := s.files[0].(*file)
 	s.files = s.files[1:]
-	included := !s.has[f.info.Name]
-	s.header.Reset(appendHeader(nil, f.info, included))
-	if !included {
+	s.header.Reset(appendHeader(nil, f.info, s.plan[f.info.Name]))
+	if s.plan[f.info.Name] != Included {
 		return nil
 	}
 	content, err := f.openVerifier()
@@ -154,15 +166,19 @@ func (r *Receiver) writeSome(b []byte) (int, error) {
 
 // begin handles a complete header.
 func (r *Receiver) begin() error {
-	info, included, err := decodeHeader(r.header)
+	info, content, err := decodeHeader(r.header)
 	if err != nil {
 		return err
 	}
 	r.header = r.header[:0]
 	r.info = info
-	if included {
+	switch content {
+	case Included:
 		r.sink, err = r.store.create()
 		return err
+	case Lost:
+		r.Files = append(r.Files, r.store.Open(info)) // the first read reports the damage
+		return nil
 	}
 	r.store.mu.RLock()
 	defer r.store.mu.RUnlock()

@@ -87,19 +87,9 @@ func (s *Store) Scrub(files []segment.File, pause func() error) error {
 			break
 		}
 		read += f.info.Size
-		s.mu.Lock()
-		f.entry.verified = now
-		s.mu.Unlock()
-		var stopped error
-		err := f.verify(func() bool {
-			stopped = pause()
-			return stopped == nil
-		})
-		if err != nil {
-			return f.Fail(err)
-		}
-		if stopped != nil {
-			return stopped
+		// Options.Damaged receives any damage, which must not keep the other files unverified.
+		if err := s.Verify(f, pause); err != nil && f.damage() == nil {
+			return err
 		}
 	}
 	return nil

@@ -44,6 +44,7 @@ var commands = grid.Handlers[*Boards]{
 	KindRanks:         grid.Command((*Boards).setRanks),
 	KindEdit:          grid.Command((*Boards).editRules),
 	kindRename:        grid.Action((*Boards).rename),
+	kindAbandon:       grid.Action((*Boards).abandon),
 	kindCorrect:       (*Boards).correct,
 	kindStripe:        grid.Action((*Boards).addStripe),
 	kindUnstripe:      grid.Action((*Boards).dropStripe),

@@ -57,11 +57,12 @@ func New() *Boards { return &Boards{gen: 1, next: math.MaxInt64} }
 func (b *Boards) Len() (boards, records int) { return b.byName.Len() - b.shadows, b.records }
 
 // Clone returns an immutable copy of the slot's boards in constant time. The copy supports only
-// Encode, which may run on any goroutine while the original changes. Afterwards, the original
-// copies shared data before modifying it. The caller must have exclusive access to b.
+// Encode, Segments, Suspend and Gaps, which may run on any goroutine while the original changes.
+// Afterwards, the original copies shared data before modifying it. The caller must have exclusive
+// access to b.
 func (b *Boards) Clone() *Boards {
 	c := &Boards{gen: b.gen, byName: b.byName.Clone(), records: b.records,
-		hashCursors: b.hashCursors}
+		shadows: b.shadows, hashCursors: b.hashCursors, hasSealed: b.hasSealed}
 	b.gen++
 	return c
 }

@@ -12,6 +12,34 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
+// appendAbandonCommand appends r to b as a msgpack array.
+func appendAbandonCommand(b []byte, r abandonCommand) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendString(b, r.key)
+	b = pack.AppendInt(b, r.end)
+	return b
+}
+
+// decodeAbandonCommand decodes one abandonCommand, skipping any fields that a later version added.
+func decodeAbandonCommand(in *pack.Cursor) (r abandonCommand, err error) {
+	more := in.Fields(2)
+	r.key = string(in.String())
+	r.end = in.Int()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (abandonCommand) Codec() pack.Codec[abandonCommand] {
+	return pack.Codec[abandonCommand]{
+		Append: appendAbandonCommand,
+		Parse: func(b []byte) (r abandonCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodeAbandonCommand(&in)
+		},
+	}
+}
+
 // appendCorrectCommand appends r to b as a msgpack array.
 func appendCorrectCommand(b []byte, r correctCommand) []byte {
 	n := 8
@@ -223,6 +251,67 @@ func (EditReply) Codec() pack.Codec[EditReply] {
 			return decodeEditReply(&in)
 		},
 	}
+}
+
+// appendDeferred appends r to b as a msgpack array.
+func appendDeferred(b []byte, r change) []byte {
+	b = pack.AppendArray(b, 5)
+	b = pack.AppendInt(b, r.at)
+	b = pack.AppendInt(b, r.stamp)
+	b = pack.AppendUint(b, r.level)
+	b = pack.AppendUint(b, uint64(r.kind))
+	b = pack.AppendBytes(b, r.body)
+	return b
+}
+
+// decodeDeferred decodes one change, skipping any fields that a later version added.
+func decodeDeferred(in *pack.Cursor) (r change, err error) {
+	more := in.Fields(5)
+	r.at = in.Int()
+	r.stamp = in.Int()
+	r.level = in.Uint()
+	r.kind = grid.Kind(min(in.Uint(), math.MaxUint16))
+	r.body = bytes.Clone(in.Bytes())
+	err = in.End(more)
+	return r, err
+}
+
+// appendCopyHead appends r to b as a msgpack array.
+func appendCopyHead(b []byte, r copyHead) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendInt(b, r.stamp)
+	b = pack.AppendInt(b, r.asOf)
+	return b
+}
+
+// decodeCopyHead decodes one copyHead, skipping any fields that a later version added.
+func decodeCopyHead(in *pack.Cursor) (r copyHead, err error) {
+	more := in.Fields(2)
+	r.stamp = in.Int()
+	r.asOf = in.Int()
+	err = in.End(more)
+	return r, err
+}
+
+// appendGapHead appends r to b as a msgpack array.
+func appendGapHead(b []byte, r gapHead) []byte {
+	b = pack.AppendArray(b, 4)
+	b = pack.AppendInt(b, r.since)
+	b = pack.AppendUint(b, r.hidden)
+	b = pack.AppendBool(b, r.hiddenPinned)
+	b = pack.AppendUint(b, r.changes)
+	return b
+}
+
+// decodeGapHead decodes one gapHead, skipping any fields that a later version added.
+func decodeGapHead(in *pack.Cursor) (r gapHead, err error) {
+	more := in.Fields(4)
+	r.since = in.Int()
+	r.hidden = in.Uint()
+	r.hiddenPinned = in.Bool()
+	r.changes = in.Uint()
+	err = in.End(more)
+	return r, err
 }
 
 // append appends r to b as a msgpack array.
@@ -619,6 +708,47 @@ func decodeOwnedReply(in *pack.Cursor) (r OwnedReply, err error) {
 	r.Next = grid.ReadCursor(in)
 	err = in.End(more)
 	return r, err
+}
+
+// appendOwnedQuery appends r to b as a msgpack array.
+func appendOwnedQuery(b []byte, r ownedQuery) []byte {
+	n := 2
+	if r.endsAfter != 0 {
+		n = 3
+	}
+	b = pack.AppendArray(b, n)
+	b = pack.AppendBytes(b, r.Request.User[:])
+	b = grid.AppendCursor(b, r.Request.Cursor)
+	if n > 2 {
+		b = pack.AppendInt(b, r.endsAfter)
+	}
+	return b
+}
+
+// decodeOwnedQuery decodes one ownedQuery, skipping any fields that a later version added.
+func decodeOwnedQuery(in *pack.Cursor) (r ownedQuery, err error) {
+	more := in.Fields(2)
+	if r.Request.User, err = grid.ReadUser(in); err != nil {
+		return r, err
+	}
+	r.Request.Cursor = grid.ReadCursor(in)
+	if more >= 1 {
+		more -= 1
+		r.endsAfter = in.Int()
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (ownedQuery) Codec() pack.Codec[ownedQuery] {
+	return pack.Codec[ownedQuery]{
+		Append: appendOwnedQuery,
+		Parse: func(b []byte) (r ownedQuery, err error) {
+			in := pack.NewCursor(b)
+			return decodeOwnedQuery(&in)
+		},
+	}
 }
 
 // Fields returns the number of fields that Append appends.

@@ -93,6 +93,12 @@ func (b *Boards) correct(t *grid.Turn, body, out []byte) ([]byte, error) {
 		s := x.stripe(stripeOf(&r.Owner, x.stripes))
 		return pack.AppendString(pack.AppendArray(out, 1), s.key()[len(x.name):]), nil
 	}
+	if !x.canCorrect(&r.Correction) {
+		id := PeriodID{x.name, r.End}
+		b.deferChange([]PeriodID{id}, newChange(t, kindCorrect, slices.Clone(body)))
+		return out, fault.New(fault.DataLoss,
+			"%v is damaged; the correction takes effect when it is repaired", id)
+	}
 	if !x.hasRecord(r.End, &r.Owner) {
 		if x = b.shadow(x); x == nil || !x.hasRecord(r.End, &r.Owner) {
 			return out, noRecord(&r.Owner, displayName(r.Board))
@@ -129,6 +135,26 @@ func (b *Boards) correct(t *grid.Turn, body, out []byte) ([]byte, error) {
 	}
 	out = pack.AppendInt(pack.AppendArray(out, 2), x.sort.key(old.Score))
 	return pack.AppendInt(out, x.sort.key(old.Sub)), nil
+}
+
+// canCorrect reports whether the blocks that a correction needs are readable: the record's chunk,
+// and the one that it moves to.
+func (x *board) canCorrect(r *Correction) bool {
+	i, found := x.findPast(r.End)
+	if !found || x.past[i].sealed == nil {
+		return true
+	}
+	p := x.past[i]
+	return canRead(func() {
+		if _, found := p.sealed.find(&r.Owner); !found {
+			return
+		}
+		scratch := New() // receives the changes of the counts
+		x.edit(&p, &r.Owner, func(own *period) {
+			place, _, _ := own.locate(&r.Owner)
+			scratch.replaceScore(new(grid.Turn), x, own, place, r)
+		})
+	})
 }
 
 // hasRecord reports whether the owner has a record in the period with exactly the given end.

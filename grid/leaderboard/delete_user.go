@@ -7,13 +7,14 @@ import (
 )
 
 // HasUser reports whether the user has a record on any board. It implements grid.PersonalState.
-func (b *Boards) HasUser(user grid.ID) bool { return len(b.boardsOf(&user, "", 1)) > 0 }
+func (b *Boards) HasUser(user grid.ID) bool {
+	return b.needsCommand(func() bool { return len(b.boardsOf(&user, 1)) > 0 })
+}
 
-// boardsOf returns a page of the boards on which the owner has a record in any period. The page
-// starts after the given board name.
-func (b *Boards) boardsOf(owner *grid.ID, after string, limit int) (all []*board) {
-	b.byName.Ascend(after, ownerTag(owner), func(item boardItem) bool {
-		if x := item.Value(); x.name != after && x.has(owner) {
+// boardsOf returns up to limit boards on which the owner has a record in any readable period.
+func (b *Boards) boardsOf(owner *grid.ID, limit int) (all []*board) {
+	b.byName.Ascend("", ownerTag(owner), func(item boardItem) bool {
+		if x := item.Value(); x.has(owner) {
 			all = append(all, x)
 		}
 		return len(all) < limit
@@ -28,8 +29,8 @@ func (x *board) has(owner *grid.ID) bool {
 
 // DeleteUser removes the user's records from all boards, including past periods. It implements
 // grid.PersonalState.
-func (b *Boards) DeleteUser(_ *grid.Turn, user grid.ID) {
-	for _, x := range b.boardsOf(&user, "", b.byName.Len()) {
+func (b *Boards) DeleteUser(t *grid.Turn, user grid.ID) {
+	for _, x := range b.boardsToChange(&user, newChange(t, kindDeleteOwner, user[:])) {
 		was := x.due()
 		x = b.writable(x)
 		b.removeFrom(&x.now, &user)

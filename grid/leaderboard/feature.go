@@ -23,6 +23,8 @@ var Feature = grid.Feature{
 		{Kind: kindCorrect, Name: "board.correct", Write: true, Frees: true,
 			Since: CorrectionLevel},
 		{Kind: kindRename, Name: "board.rename", Write: true, Idempotent: true, Since: EditLevel},
+		{Kind: kindAbandon, Name: "board.abandon", Write: true, Idempotent: true, Frees: true,
+			Since: AbandonLevel},
 		{Kind: kindImportBoards, Name: "board.import", Write: true, Idempotent: true, Since: 3},
 		{Kind: kindImportRecords, Name: "board.import_records", Write: true, Idempotent: true,
 			Since: 3},

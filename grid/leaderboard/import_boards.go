@@ -106,6 +106,7 @@ func (x *board) adoptPeriods(old *board) {
 // was not imported counts as missing, because games create their boards at startup and these must
 // not block the import.
 func (b *Boards) exportBoards(q importBatch) (importBatch, error) {
+	b.failOnGap() // importBoards may convert every record, which cannot be deferred
 	for i := range q.items {
 		x, found := b.get(pack.View(q.items[i].key))
 		q.items[i] = importItem{}

@@ -37,6 +37,7 @@ func (s *settings) attempts() int {
 type recordChange struct {
 	ImportedRecord
 	deleted bool
+	item    importItem // as the command has it
 }
 
 // decodeChanges validates the records of an import command, and groups them by board.
@@ -45,7 +46,8 @@ func decodeChanges(items []importItem) (boards [][]recordChange, err error) {
 	for i, item := range items {
 		at, err := parseRecordKey(item.key)
 		r := &all[i]
-		if *r = (recordChange{at, len(item.value) == 0}); err == nil && !r.deleted {
+		*r = recordChange{ImportedRecord: at, deleted: len(item.value) == 0, item: item}
+		if err == nil && !r.deleted {
 			r.ImportedRecord, err = decodeImportedRecord(new(pack.NewCursor(item.value)))
 			r.Board, r.End, r.Owner = at.Board, at.End, at.Owner
 			err = cmp.Or(err, r.check())
@@ -62,7 +64,7 @@ func decodeChanges(items []importItem) (boards [][]recordChange, err error) {
 }
 
 // importRecords writes or deletes records in any period. It emits no events and queues no jobs.
-func (b *Boards) importRecords(_ *grid.Turn, c importBatch) error {
+func (b *Boards) importRecords(t *grid.Turn, c importBatch) error {
 	boards, err := decodeChanges(c.items)
 	for _, changes := range boards {
 		err = cmp.Or(err, b.checkChanges(changes, len(c.items)))
@@ -75,6 +77,8 @@ func (b *Boards) importRecords(_ *grid.Turn, c importBatch) error {
 		if !found || !x.isImported() {
 			continue // checkChanges has ensured that these are all deletions
 		}
+		changes = b.deferImports(t, x.name, changes)
+		x, _ = b.get(x.name)
 		if s := b.shadow(x); s != nil { // the records of shadow-banned players stay hidden
 			var hidden []recordChange
 			changes = slices.DeleteFunc(changes, func(r recordChange) bool {
@@ -89,6 +93,25 @@ func (b *Boards) importRecords(_ *grid.Turn, c importBatch) error {
 		b.applyChanges(x, changes)
 	}
 	return nil
+}
+
+// deferImports loads the sealed periods that the changes are for. It defers the changes for periods
+// that cannot be read, and returns the others.
+func (b *Boards) deferImports(t *grid.Turn, key string, changes []recordChange) []recordChange {
+	return slices.DeleteFunc(changes, func(r recordChange) bool {
+		x, _ := b.get(key)
+		id := PeriodID{key, x.importedEnd(r.End)}
+		if p := x.period(id.End); p == nil || p.sealed == nil {
+			return false
+		}
+		x = b.writablePast(x)
+		if canRead(func() { x.unseal(x.period(id.End)) }) {
+			return false
+		}
+		body := importBatch{[]importItem{r.item}}
+		b.deferChange([]PeriodID{id}, newChange(t, kindImportRecords, body.append(nil)))
+		return true
+	})
 }
 
 // checkChanges returns an error if a board cannot take the given records. The total argument is the

@@ -89,12 +89,9 @@ func (b *Boards) setKeep(t *grid.Turn, r KeepRequest) (KeepReply, error) {
 		}
 		due := x.due()
 		x = b.writableHead(x)
-		if x.keep = cmp.Or(max(r.Seconds, 0), keepForever); x.keep != keepForever {
-			x.past = slices.Clone(x.past)
-			for i := range x.past {
-				x.past[i].pinned = x.past[i].pinned && x.past[i].end*second > t.Stamp
-			}
-			x.now.pinned = false
+		x.keep = cmp.Or(max(r.Seconds, 0), keepForever)
+		if x.keep != keepForever {
+			x.unpinAll(t)
 		}
 		b.expire(x, t.Stamp)
 		b.setTimer(x, due)
@@ -102,3 +99,19 @@ func (b *Boards) setKeep(t *grid.Turn, r KeepRequest) (KeepReply, error) {
 	}
 	return KeepReply{before - b.records}, nil
 }
+
+// unpinAll lets the board's imported periods expire, except future ones. The board's fields must be
+// safe to modify.
+func (x *board) unpinAll(t *grid.Turn) {
+	x.now.pinned = false
+	x.past = slices.Clone(x.past)
+	for i := range x.past {
+		p := &x.past[i]
+		p.unpin(t.Stamp)
+		if p.gap != nil {
+			p.gap = p.gap.with(newChange(t, KindKeep, nil))
+		}
+	}
+}
+
+func (p *period) unpin(stamp int64) { p.pinned = p.pinned && p.end*second > stamp }

@@ -1,9 +1,12 @@
 package leaderboard
 
 import (
+	"cmp"
 	"context"
+	"slices"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/walk"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -37,22 +40,79 @@ func serveOwned(calls grid.Calls) grid.Op {
 		}, walk.AppendPage)
 }
 
+// RunningRecords returns up to limit of an owner's records in periods that have not ended at now,
+// in Unix seconds. Unlike Owned, it does not read closed periods, so damage to them cannot fail it.
+func RunningRecords(
+	ctx context.Context, calls grid.Calls, owner grid.ID, now int64, limit int,
+) (all []OwnedRecord, err error) {
+	var unfinished []grid.Slot
+	cursors := map[grid.Slot][]byte{}
+	add := func(slot grid.Slot, reply []byte) error {
+		page, err := decodeOwnedReply(new(pack.NewCursor(reply)))
+		for _, r := range page.Records {
+			if r.End == 0 || r.End > now { // an older node also lists the others
+				all = append(all, r)
+			}
+		}
+		if page.Next != nil {
+			unfinished = append(unfinished, slot)
+			cursors[slot] = page.Next
+		}
+		return err
+	}
+	body := appendOwnedQuery(nil, ownedQuery{walk.Request{User: owner}, now})
+	survey := call.Survey{Kind: kindOwned, Body: func() []byte { return body }, Result: add}
+	err = survey.Run(ctx, calls)
+	for err == nil && len(unfinished) > 0 && len(all) < limit {
+		slot := unfinished[0]
+		unfinished = unfinished[1:]
+		next := ownedQuery{walk.Request{User: owner, Cursor: cursors[slot]}, now}
+		var reply []byte
+		reply, err = calls.Query(ctx, slot, kindOwned, appendOwnedQuery(nil, next))
+		if err == nil {
+			err = add(slot, reply)
+		}
+	}
+	slices.SortFunc(all, func(a, b OwnedRecord) int {
+		return cmp.Or(cmp.Compare(a.Board, b.Board), cmp.Compare(a.End, b.End))
+	})
+	return all[:min(len(all), limit)], err
+}
+
+// ownedQuery is the body of kindOwned.
+//
+//codec:generate command
+type ownedQuery struct {
+	walk.Request `codec:"inline"`
+	endsAfter    int64 `codec:"omitempty"` // if set, past periods that end by then are left out
+}
+
 // ownedBoards is the maximum number of boards per page when a slot lists one owner's records.
 const ownedBoards = 100
 
 // owned lists an owner's records in this slot. The pagination cursor is the key of the last board
 // on the previous page.
-func (b *Boards) owned(r walk.Request) (page walk.Page, _ error) {
-	boards := b.boardsOf(&r.User, string(r.Cursor), ownedBoards)
-	for _, x := range boards {
-		for i := range x.past {
-			page.Items = x.appendOwned(page.Items, &x.past[i], &r.User)
+func (b *Boards) owned(q ownedQuery) (page walk.Page, _ error) {
+	boards := 0
+	b.byName.Ascend(string(q.Cursor), ownerTag(&q.User), func(item boardItem) bool {
+		if item.Key == string(q.Cursor) {
+			return true
 		}
-		page.Items = x.appendOwned(page.Items, &x.now, &r.User)
-	}
-	if len(boards) == ownedBoards {
-		page.Next = []byte(boards[ownedBoards-1].name)
-	}
+		x := item.Value()
+		before := len(page.Items)
+		first, _ := x.findPast(q.endsAfter + 1)
+		for i := first; i < len(x.past); i++ {
+			page.Items = x.appendOwned(page.Items, &x.past[i], &q.User)
+		}
+		page.Items = x.appendOwned(page.Items, &x.now, &q.User)
+		if len(page.Items) > before {
+			boards++
+		}
+		if boards == ownedBoards {
+			page.Next = []byte(x.name)
+		}
+		return page.Next == nil
+	})
 	return page, nil
 }
 

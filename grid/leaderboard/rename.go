@@ -53,11 +53,14 @@ func Rename(ctx context.Context, calls grid.Calls, all ...Renaming) error {
 // hasMisnamed reports whether a kindRename would change anything. For an empty list, it reports
 // whether the slot has records.
 func (b *Boards) hasMisnamed(c renames) (call.BoolReply, error) {
-	found := len(c.all) == 0 && b.records > 0
-	for i := 0; i < len(c.all) && !found; i++ {
-		found = slices.ContainsFunc(b.boardsOf(&c.all[i].Owner, "", b.byName.Len()),
-			func(x *board) bool { return len(c.all[i].outdated(x)) > 0 })
+	if len(c.all) == 0 {
+		return call.BoolReply{Yes: b.records > 0}, nil
 	}
+	isMisnamed := func(r Renaming) bool {
+		return slices.ContainsFunc(b.boardsOf(&r.Owner, b.byName.Len()),
+			func(x *board) bool { return len(r.outdated(x)) > 0 })
+	}
+	found := b.needsCommand(func() bool { return slices.ContainsFunc(c.all, isMisnamed) })
 	return call.BoolReply{Yes: found}, nil
 }
 
@@ -87,23 +90,29 @@ func (r *Renaming) outdated(x *board) (ends []int64) {
 	return ends
 }
 
-func (b *Boards) rename(_ *grid.Turn, c renames) error {
+func (b *Boards) rename(t *grid.Turn, c renames) error {
 	for _, r := range c.all {
-		change := func(p *period) {
-			names, _ := r.namesFor(p)
-			o, _, _ := p.locate(&r.Owner)
-			b.extraBytes += p.setNames(o, names)
-		}
-		for _, x := range b.boardsOf(&r.Owner, "", b.byName.Len()) {
-			for _, end := range r.outdated(x) {
-				if x = b.writable(x); end == x.now.end {
-					change(&x.now)
-				} else {
-					x.past = slices.Clone(x.past)
-					x.edit(x.period(end), &r.Owner, change)
-				}
-			}
+		deferred := newChange(t, kindRename, appendRenames(nil, renames{[]Renaming{r}}))
+		for _, x := range b.boardsToChange(&r.Owner, deferred) {
+			b.renameOn(x, &r)
 		}
 	}
 	return nil
+}
+
+func (b *Boards) renameOn(x *board, r *Renaming) {
+	setNames := func(p *period) {
+		names, _ := r.namesFor(p)
+		o, _, _ := p.locate(&r.Owner)
+		b.extraBytes += p.setNames(o, names)
+	}
+	for _, end := range r.outdated(x) {
+		x = b.writable(x)
+		if end == x.now.end {
+			setNames(&x.now)
+			continue
+		}
+		x.past = slices.Clone(x.past)
+		x.edit(x.period(end), &r.Owner, setNames)
+	}
 }

@@ -43,6 +43,10 @@ const (
 	// user's shadow ban is set or lifted.
 	kindMisplaced grid.Kind = 0x0193
 
+	kindAbandon grid.Kind = 0x0189 // command: delete a past period
+	// kindDeleteOwner is DeleteUser as a deferred change. Its body is the user's id.
+	kindDeleteOwner grid.Kind = 0x018A
+
 	kindRename   grid.Kind = 0x0188 // replaces owners' names in their records
 	kindMisnamed grid.Kind = 0x0196 // queries whether a kindRename is needed
 

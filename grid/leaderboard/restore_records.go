@@ -33,13 +33,16 @@ func (x *board) decodePeriodRecords(d *pack.Decoder, p *period, count int, bytes
 func (x *board) decodeOtherForm(d *pack.Decoder, p *period, count int) error {
 	in := d.Next()
 	form := in.Uint()
+	maySeal := p != &x.now && !isShadow(x.name)
 	switch {
 	case in.Err() != nil:
 		return in.Err()
 	case form == formChanges:
 		return x.decodeWithChanges(d, p, count)
-	case form == formReference && p != &x.now && !isShadow(x.name):
-		return x.decodeReference(d, p, count)
+	case form == formReference && maySeal:
+		return x.decodeReference(d, d.Segments, p, count)
+	case form == formGap && maySeal:
+		return x.decodeGap(d, p, count)
 	}
 	return fmt.Errorf("records in the unknown or misplaced form %d", form)
 }
@@ -161,7 +164,7 @@ func (x *board) decodeChange(in *pack.Cursor, p *period) error {
 }
 
 // decodeReference reads records in formReference. It does not read the segment.
-func (x *board) decodeReference(d *pack.Decoder, p *period, count int) error {
+func (x *board) decodeReference(d *pack.Decoder, s segment.Store, p *period, count int) error {
 	in := d.Next()
 	more := in.Fields(referenceFields)
 	var info segment.Info
@@ -174,10 +177,10 @@ func (x *board) decodeReference(d *pack.Decoder, p *period, count int) error {
 	if err := in.End(more); err != nil {
 		return err
 	}
-	if d.Segments == nil || !info.OnDisk() {
+	if s == nil || !info.OnDisk() {
 		return fmt.Errorf("the records are in the data directory's segment %v", info.Name)
 	}
-	file := &periodFile{File: d.Segments.Open(info), tableAt: tableAt}
+	file := &periodFile{File: s.Open(info), tableAt: tableAt}
 	p.sealed = &sealedRecords{identity: new(pack.Identity), file: file, count: count}
 	for range editedChunks {
 		if err := x.decodeEdits(d, p.sealed); err != nil {

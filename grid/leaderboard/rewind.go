@@ -30,6 +30,9 @@ func (b *Boards) eachEarly(now int64, f func(*board)) {
 // Early returns the names of the boards and tournaments that a Rewind to now would reopen.
 func (b *Boards) Early(now int64) (boards, tournaments []string) {
 	b.eachEarly(now, func(x *board) {
+		if x.isAhead(now) {
+			x.readFrom(x.endAfter(now))
+		}
 		switch {
 		case x.part.of != 0 || isShadow(x.name):
 		case x.rules != nil:
@@ -41,9 +44,25 @@ func (b *Boards) Early(now int64) (boards, tournaments []string) {
 	return boards, tournaments
 }
 
+// readFrom reads the sealed periods from the given end on. A Rewind makes their records current,
+// which cannot be deferred, so damage must fail the query that precedes it.
+func (x *board) readFrom(end int64) {
+	for i := range x.past {
+		p := &x.past[i]
+		isReopened := p.end == end || (p.end > end && !p.pinned)
+		if !isReopened || p.sealed == nil {
+			continue
+		}
+		for chunk := range p.sealed.file.table().chunks {
+			p.sealed.file.rows(chunk)
+		}
+	}
+}
+
 // Rewind implements grid.RewoundState. It makes the true period current again, and adds the scores
 // that were written to later ones.
 func (b *Boards) Rewind(t *grid.Turn, _ int64) {
+	b.rewindGaps(t.Stamp)
 	var names []string
 	b.eachEarly(t.Stamp, func(x *board) { names = append(names, x.name) })
 	for _, name := range names {

@@ -52,6 +52,9 @@ func (p *period) needsWriting(now int64) bool {
 	if p.sealed == nil {
 		return true
 	}
+	if p.gap != nil {
+		return false
+	}
 	edits := int64(p.sealed.editBytes)
 	file := p.sealed.file.Info()
 	if !file.OnDisk() {
@@ -77,8 +80,12 @@ func (f *periodFile) lastUnedited() int64 { return cmp.Or(f.uneditedAt.Load(), f
 // noteUnedited records the time in the board's files that have no edits.
 func (x *board) noteUnedited(now int64) {
 	for i := range x.past {
-		if s := x.past[i].sealed; s != nil && s.editBytes == 0 {
-			s.file.uneditedAt.Store(now)
+		p := &x.past[i]
+		if p.gap != nil {
+			continue // a backup encodes its time twice, for the data and for the digest
+		}
+		if p.sealed != nil && p.sealed.editBytes == 0 {
+			p.sealed.file.uneditedAt.Store(now)
 		}
 	}
 }
@@ -148,17 +155,7 @@ func (b *Boards) NextSeal(now int64, admit admitFunc) segment.Job {
 
 // Segments appends the segments on disk that the boards use.
 func (b *Boards) Segments(all []segment.File) []segment.File {
-	if !b.hasSealed {
-		return all
-	}
-	b.byName.AscendInMemory("", func(_ string, x *board) bool {
-		for i := range x.past {
-			if s := x.past[i].sealed; s != nil && s.file.Info().OnDisk() {
-				all = append(all, s.file.File)
-			}
-		}
-		return true
-	})
+	b.eachSealed(func(_ *board, p *period) { all = append(all, p.sealed.file.File) })
 	return all
 }
 

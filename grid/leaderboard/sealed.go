@@ -40,8 +40,12 @@ func (p *period) len() int {
 	return p.set.Len()
 }
 
-// has reports whether an owner has a record in the period.
+// has reports whether an owner has a record in the period. It is false for a gap, which commands
+// skip once they have deferred their change.
 func (p *period) has(owner *grid.ID) bool {
+	if p.gap != nil {
+		return false
+	}
 	if p.sealed != nil {
 		_, found := p.sealed.find(owner)
 		return found

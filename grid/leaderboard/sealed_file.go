@@ -36,8 +36,9 @@ const (
 // periodFile is the segment of a sealed period.
 type periodFile struct {
 	segment.File
-	tableAt segment.Extent
-	loaded  atomic.Pointer[fileTable] // nil until it is first needed
+	tableAt   segment.Extent
+	suspended error                     // what reads fail with, if the period is a gap
+	loaded    atomic.Pointer[fileTable] // nil until it is first needed
 	// uneditedAt is when NextSeal last found the period without edits, in Unix seconds, or 0.
 	uneditedAt atomic.Int64
 }
@@ -65,10 +66,17 @@ const tableBytes = 112
 
 func hashOwner(owner *grid.ID) uint64 { return xxhash.Sum64(owner[:]) }
 
+func (f *periodFile) failIfSuspended() {
+	if f.suspended != nil {
+		panic(&segment.ReadError{Err: f.suspended})
+	}
+}
+
 func (f *periodFile) table() *fileTable {
 	if t := f.loaded.Load(); t != nil {
 		return t
 	}
+	f.failIfSuspended()
 	t, err := decodeFileTable(segment.Read(f.File, f.tableAt))
 	if err != nil {
 		segment.Fail(f, err)

@@ -147,8 +147,8 @@ func TestSealedPeriodsChangeNoResult(t *testing.T) {
 			page := gridtest.Whole(got, DecodePageReply)
 			cursor = [][]byte{page.Next, page.Previous}[step%2]
 		}
-		a, _ := warm.owned(walk.Request{User: owner})
-		if b, _ := cold.owned(walk.Request{User: owner}); fmt.Sprint(a) != fmt.Sprint(b) {
+		a, _ := warm.owned(ownedQuery{Request: walk.Request{User: owner}})
+		if b, _ := cold.owned(ownedQuery{Request: walk.Request{User: owner}}); fmt.Sprint(a) != fmt.Sprint(b) {
 			t.Fatalf("step %d: the records of %v differ", step, owner)
 		}
 	}
@@ -207,7 +207,7 @@ func TestEditedPeriodsAreRewrittenWhenOld(t *testing.T) {
 	b, disk := history(t, 12, 1000), new(gridtest.Segments)
 	sealAll(t, b, disk)
 	user := person(5)
-	b.DeleteUser(nil, user)
+	b.DeleteUser(new(grid.Turn), user)
 	if b.NextSeal(int64(rewriteDelayMin/time.Second)-1, admitAll) != nil {
 		t.Fatal("one deletion rewrites new files")
 	}
@@ -229,7 +229,7 @@ func TestRestartMovesNoDeadline(t *testing.T) {
 	b, disk := history(t, 12, 1000), new(gridtest.Segments)
 	sealAll(t, b, disk)
 	b.NextSeal(edited, admitAll)
-	b.DeleteUser(nil, person(5))
+	b.DeleteUser(new(grid.Turn), person(5))
 	for now, want := range map[int64]int{edited + 1: 0, edited + week: 12, edited - week: 12} {
 		b, _ = recode(t, b, disk, true)
 		due := 0

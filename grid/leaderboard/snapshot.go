@@ -78,10 +78,13 @@ func (x *board) encode(e *pack.Encoder) {
 	e.End(b)
 	x.encodeRecords(e, &x.now)
 	for i := range x.past {
-		p := &x.past[i]
-		e.End(appendPeriodHead(e.Begin(), periodHead{p.end, uint64(p.len()), p.pinned}))
-		x.encodeRecords(e, p)
+		x.encodePeriod(e, &x.past[i])
 	}
+}
+
+func (x *board) encodePeriod(e *pack.Encoder, p *period) {
+	e.End(appendPeriodHead(e.Begin(), periodHead{p.end, uint64(p.len()), p.pinned}))
+	x.encodeRecords(e, p)
 }
 
 // periodHead precedes a past period's records in a snapshot.

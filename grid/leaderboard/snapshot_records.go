@@ -15,9 +15,15 @@ import (
 //	               [segment's name, size, time, offset and size of its table, bytes of metadata
 //	               and details, edited chunks], then for each edited chunk [number, removed,
 //	               added], the removed owners' ids, and [place, record] for each added record
+//
+// A gap has a third form in every encoding and at every level, since its records cannot be read:
+//
+//	formGap        the values of formReference, a gapHead, the hidden records, and then
+//	               [logical time for ordering, logical time, level, kind, body] for each change
 const (
 	formChanges   = 1
 	formReference = 2
+	formGap       = 3
 
 	referenceFields = 7
 	editsFields     = 3
@@ -28,8 +34,11 @@ const sectionBytesMin = 16 << 10
 
 func (x *board) encodeRecords(e *pack.Encoder, p *period) {
 	switch {
-	case p.sealed != nil && e.Refer != nil && p.sealed.file.Info().OnDisk():
-		encodeReference(e, p)
+	case p.gap != nil:
+		encodeReference(e, p, formGap)
+		p.gap.encode(e)
+	case p.isOnDisk() && e.Refer != nil:
+		encodeReference(e, p, formReference)
 	case p.sealed != nil:
 		e.Section(pack.Version{Owner: p.sealed.identity}, func() { e.Fail(p.sealed.encode(e)) })
 	case e.Extends() && p.len() >= ranking.JournalRecordsMin:
@@ -89,11 +98,13 @@ func (s *sealedRecords) encode(e *pack.Encoder) (err error) {
 	return nil
 }
 
-func encodeReference(e *pack.Encoder, p *period) {
+func encodeReference(e *pack.Encoder, p *period, form uint64) {
 	s := p.sealed
-	e.Refer(s.file.File)
+	if e.Refer != nil {
+		e.Refer(s.file.File)
+	}
 	info := s.file.Info()
-	e.End(pack.AppendUint(e.Begin(), formReference))
+	e.End(pack.AppendUint(e.Begin(), form))
 	b := pack.AppendArray(e.Begin(), referenceFields)
 	b = pack.AppendBytes(b, info.Name[:])
 	b = pack.AppendInt(b, info.Size)

@@ -24,8 +24,6 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
-	"github.com/thronggrid/throng/grid/core/call"
-	"github.com/thronggrid/throng/grid/core/walk"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/leaderboard"
@@ -156,16 +154,13 @@ func Write(ctx context.Context, s *grid.Services, user grid.ID) error {
 	old, err := Load(ctx, s.Records, user)
 	// A deletion that is under way has already removed the scores.
 	underWay := old.Created == t.Created && t.expires-old.expires < 10*time.Minute.Microseconds()
-	for q, more := (walk.Request{User: user}), !underWay; more && err == nil; {
-		var page leaderboard.OwnedReply
-		page, err = call.Do(ctx, s.Calls, grid.Caller{Server: true}, leaderboard.Owned, &q)
-		for _, o := range page.Records {
-			if r := &o.Record; (o.End == 0 || o.End > now/1e6) && len(t.scores) < ScoresMax {
-				t.scores = append(t.scores,
-					t.checksum(Score(o.Board, o.End, r.Score, r.Subscore, r.Metadata)))
-			}
-		}
-		q.Cursor, more = page.Next, page.Next != nil
+	var running []leaderboard.OwnedRecord
+	if err == nil && !underWay {
+		running, err = leaderboard.RunningRecords(ctx, s.Calls, user, now/1e6, ScoresMax)
+	}
+	for _, o := range running {
+		score := Score(o.Board, o.End, o.Record.Score, o.Record.Subscore, o.Record.Metadata)
+		t.scores = append(t.scores, t.checksum(score))
 	}
 	if err != nil {
 		return err

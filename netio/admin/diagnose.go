@@ -37,7 +37,7 @@ type Counts struct {
 	Led      int `json:"shards_led"` // shards with a leader
 	Slots    int `json:"slots"`
 	Served   int `json:"slots_served"`     // slots whose shard has a leader
-	Present  int `json:"replicas_present"` // number of reachable voting replicas
+	Present  int `json:"replicas_present"` // number of reachable voters with data
 	Wanted   int `json:"replicas_wanted"`
 	Sessions int `json:"sessions"`
 }
@@ -51,6 +51,7 @@ func (c *Cluster) Diagnose() {
 		c.checkNode(&c.Nodes[i])
 	}
 	c.checkReported()
+	c.checkEmpty()
 	c.checkReplicas()
 	c.checkProgress()
 	c.checkQuorums()
@@ -100,11 +101,16 @@ func (c *Cluster) count() {
 // present returns the number of reachable voting replicas.
 func (s *ClusterShard) present() (count int) {
 	for _, r := range s.Replicas {
-		if r.Voter && r.Answers {
+		if r.Voter && r.Answers && !s.isEmpty(&r) {
 			count++
 		}
 	}
 	return count
+}
+
+// isEmpty reports whether a replica runs, but has nothing of its group's log yet.
+func (s *ClusterShard) isEmpty(r *ClusterReplica) bool {
+	return r.Answers && r.Stored == 0 && r.Applied == 0 && s.Applied > 0
 }
 
 // absent returns the nodes whose voting replicas are unreachable.
@@ -251,6 +257,24 @@ func (c *Cluster) checkQuorums() {
 	}
 }
 
+// checkEmpty reports voters without any data. They can vote, but are no copy of their shard.
+func (c *Cluster) checkEmpty() {
+	for _, g := range c.Groups() {
+		name := fmt.Sprintf("shard %d", g.Shard)
+		if g == c.Meta {
+			name = "the meta group"
+		}
+		for _, r := range g.Replicas {
+			if r.Voter && g.isEmpty(&r) {
+				c.add(StatusDegraded, "replicas",
+					fmt.Sprintf("the replica of %s on node %d is empty", name, r.Node),
+					"wait for the leader's snapshot; if it does not arrive, check that node's "+
+						"free disk space and the leader's log")
+			}
+		}
+	}
+}
+
 // checkReplicas looks for shards with too few replicas, and replicas that are behind.
 func (c *Cluster) checkReplicas() {
 	var few, behind []int
@@ -287,7 +311,7 @@ func (c *Cluster) checkProgress() {
 	for _, g := range c.Groups() {
 		due := min(g.AppliedEarlier, g.Applied) // a new shard may reuse a number
 		for _, r := range g.Replicas {
-			if r.Voter && r.Answers && r.Stored < due {
+			if r.Voter && r.Answers && r.Stored < due && !g.isEmpty(&r) {
 				nodes = append(nodes, r.Node)
 			}
 		}

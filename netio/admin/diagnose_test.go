@@ -52,6 +52,18 @@ func TestAStuckVoterOfAQuietGroupDegrades(t *testing.T) {
 	}
 }
 
+func TestAnEmptyVoterIsNotPresent(t *testing.T) {
+	c := three()
+	s := &c.Shards[0]
+	s.Applied = 9
+	s.Replicas[0].Stored = 9
+	s.Replicas[1].Stored = 9
+	c.Diagnose()
+	if c.Counts.Present != 8 || c.Problems[0].Text != "the replica of shard 0 on node 3 is empty" {
+		t.Errorf("%d replicas are present, with the problems %v", c.Counts.Present, c.Problems)
+	}
+}
+
 func TestDiagnose(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func(*Cluster)

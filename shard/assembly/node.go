@@ -3,6 +3,7 @@ package assembly
 import (
 	"context"
 	"errors"
+	"io"
 	"sync/atomic"
 
 	"github.com/hashicorp/raft"
@@ -75,6 +76,7 @@ func Open(o Options) (*Node, error) {
 	h.MayLead = func() bool {
 		return n.member.Load().MayLead(h.Clock) && (o.Host.MayLead == nil || o.Host.MayLead())
 	}
+	h.Fetch = n.fetch
 	h.OnIncoming = n.slotArriving
 	h.MayHandOver = n.eachSlot((*authoritative.Host).End)
 	h.Transport = func(group uint32) raft.Transport {
@@ -101,6 +103,10 @@ func Open(o Options) (*Node, error) {
 		n.Shards.UseInvalidate(n.invalidator.Invalidate)
 	}
 	return n, nil
+}
+
+func (n *Node) fetch(node uint32, want host.Want) io.Reader {
+	return n.member.Load().Fetch(node, want)
 }
 
 func (n *Node) level() uint64 { return n.Topology.Topology().Level }

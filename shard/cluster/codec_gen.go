@@ -123,6 +123,44 @@ func (r *slotsJob) decode(in *pack.Cursor) (err error) {
 }
 
 // Fields returns the number of fields that Append appends.
+func (r *copyRequest) Fields() int {
+	return 3
+}
+
+// Append appends the fields of the request to b, without an array header.
+func (r *copyRequest) Append(b []byte) []byte {
+	b = pack.AppendUint(b, r.id)
+	b = pack.AppendUint(b, r.offset)
+	b = pack.AppendBytes(b, r.want)
+	return b
+}
+
+// read decodes a request of n fields whose array header has already been read.
+func (r *copyRequest) read(in *pack.Cursor, n int) (err error) {
+	*r = copyRequest{}
+	if err = grid.CheckFields(n, 3); err != nil {
+		return err
+	}
+	r.id = in.Uint()
+	r.offset = in.Uint()
+	r.want = bytes.Clone(in.Bytes())
+	return in.Err()
+}
+
+// Kind returns aboutCopy.
+func (*copyRequest) Kind() grid.Kind { return aboutCopy }
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (copyRequest) Codec() pack.Codec[copyRequest] {
+	return pack.Codec[copyRequest]{
+		Read: func(in *pack.Cursor, n int) (r copyRequest, err error) {
+			err = r.read(in, n)
+			return r, err
+		},
+	}
+}
+
+// Fields returns the number of fields that Append appends.
 func (r *reportRequest) Fields() int {
 	return 2
 }

@@ -115,6 +115,9 @@ func (n *Node) applyShard(number int, s *meta.Shard, current bool) error {
 	}
 	// The group no longer needs this replica (invariant I3 in doc.go).
 	if !part && current && reports(&s.Configuration, &here) {
+		if !n.mayDrop(number, s.Voters) {
+			return nil
+		}
 		n.log.Info("dropping a replica that is no longer assigned to this node", "shard", number)
 		if err := n.host.Drop(number); err != nil {
 			return fmt.Errorf("drop the replica of shard %d: %w", number, err)
@@ -122,6 +125,7 @@ func (n *Node) applyShard(number int, s *meta.Shard, current bool) error {
 		return nil
 	}
 	if part && current {
+		n.drops.forget(number)
 		n.host.SetMembers(number, s.Replicas, nil)
 	}
 	return nil

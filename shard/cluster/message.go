@@ -28,6 +28,7 @@ const (
 	aboutFitness   grid.Kind = 13 // request a fitness.Message: [13]
 	aboutProbe     grid.Kind = 14 // measure a sync of the disk: [14]
 	aboutVacancy   grid.Kind = 15 // request the time without a serving meta leader: [15]
+	aboutCopy      grid.Kind = 16 // request a piece of a replica's files
 )
 
 // request is a struct that holds the fields of a request.

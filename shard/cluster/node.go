@@ -50,8 +50,10 @@ type Node struct {
 	proposals   chan proposal // holds at most one recovery plan waiting to be stored
 	connections connections
 
-	cuts chan cutRequest // backup requests
+	cuts   chan cutRequest // backup requests
+	copies chan copyCall   // requests of other nodes' repairs
 
+	drops      drops
 	liveness   liveness
 	transfers  transfers
 	heartbeats heartbeats
@@ -87,7 +89,8 @@ func Open(ctx context.Context, o Options) (*Node, error) {
 		log: o.Logger, began: o.Clock.Micros(),
 		stop: make(chan struct{}), again: make(chan struct{}, 1), rejected: make(chan error, 1),
 		discovered: make(chan []peer.Node, 1),
-		proposals:  make(chan proposal, 1), cuts: make(chan cutRequest, 4)}
+		proposals:  make(chan proposal, 1), cuts: make(chan cutRequest, 4),
+		copies: make(chan copyCall, host.MetaGroup)}
 	n.ended.done = make(chan struct{})
 	n.transfers.wake = make(chan struct{}, 1)
 	n.gossip.nodes = make(map[uint32]*observed)
@@ -148,13 +151,14 @@ func (n *Node) begin() error {
 	n.running.Go(n.follow)
 	n.running.Go(n.keepAlive)
 	n.running.Go(n.serveCuts)
+	n.running.Go(n.keepRepairing)
 	if !n.self.alone {
 		if kept, is := n.clock.(clock.Kept); is {
 			kept.Keeper().Hold()
 		}
 		n.running.Go(n.keepDiscovering)
 		n.running.Go(n.keepJudging)
-		n.running.Go(n.keepRepairing)
+		n.running.Go(n.serveCopies)
 	} else {
 		n.running.Go(n.followClockAlone)
 	}

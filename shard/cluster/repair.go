@@ -1,13 +1,12 @@
 package cluster
 
 import (
-	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/shard/host"
 )
 
@@ -15,65 +14,126 @@ import (
 const CheckDamage = "damage"
 
 const (
-	// repairPause is the delay between attempts to repair a replica.
-	repairPause = time.Second
+	// A failed repair is tried again after a pause that doubles between these bounds, because each
+	// attempt reads the damaged files.
+	repairPauseMin = time.Second
+	repairPauseMax = 20 * time.Second
+	// restartPause is the least time between two restarts of replicas, in case the disk keeps
+	// damaging what they write.
+	restartPause = time.Minute
 	// A voter may lag by repairLagMax entries and still count as a complete copy.
 	repairLagMax = 1024
 )
 
-// keepRepairing replaces each damaged replica with a new copy from its shard's leader.
+// keepRepairing repairs this node's damaged replicas.
 func (n *Node) keepRepairing() {
+	r := repairer{Node: n}
+	var retry deadline // it never expires while nothing has failed
+	pause := repairPauseMin
 	for {
 		select {
 		case <-n.host.DamageFound():
+			pause = repairPauseMin
+		case <-retry.c:
+			pause = min(2*pause, repairPauseMax)
 		case <-n.stop:
+			retry.stop()
 			return
 		}
-		for all := n.host.Damages(); len(all) > 0; all = n.host.Damages() {
-			for _, d := range all {
-				if err := n.repair(d); err != nil {
-					n.log.Warn("failed to repair a replica", "shard", d.Group, "error", err)
-				}
-			}
-			if !clock.Wait(n.clock, repairPause, n.stop) {
-				return
-			}
+		retry.stop()
+		retry = deadline{}
+		if !r.repairAll() {
+			retry = n.after(pause)
 		}
 	}
 }
 
-// repair takes the next step in replacing a replica, if that is safe now.
-func (n *Node) repair(d host.Damage) error {
-	s, err := n.QuickSurvey(context.Background())
-	if err != nil {
-		return nil // the topology is not known yet
-	}
-	leader, others := s.copiesOf(d.Group)
-	if leader == s.Self {
-		isHeir := func(c shardCopy) bool { return c.current && c.intact }
-		if i := slices.IndexFunc(others, isHeir); i >= 0 {
-			n.transfers.add(transfer{group: d.Group, to: others[i].node})
+// repairer is the state of Node.keepRepairing.
+type repairer struct {
+	*Node
+	restarted int64  // when it last restarted a replica, in µs
+	logged    string // the last failure that it logged
+}
+
+// repairAll reports whether every repair has succeeded.
+func (r *repairer) repairAll() (succeeded bool) {
+	var failures []error
+	for _, d := range r.host.Damages() {
+		if err := r.repair(d.Group); err != nil {
+			failures = append(failures, fmt.Errorf("shard %d: %w", d.Group, err))
 		}
+	}
+	err := errors.Join(failures...)
+	if err == nil {
+		r.logged = ""
+		return true
+	}
+	if err.Error() != r.logged {
+		r.logged = err.Error()
+		r.log.Warn("failed to repair a replica; will retry", "error", err)
+	}
+	return false
+}
+
+func (r *repairer) repair(group int) error {
+	var nodes []uint32
+	for _, other := range *r.others.Load() {
+		nodes = append(nodes, other.Number)
+	}
+	failure := r.host.Repair(group, nodes)
+	if failure == nil {
 		return nil
 	}
-	if leader == 0 || s.hasDamage(leader, d.Group) {
-		return nil
+	s, err := r.QuickSurvey(r.untilStop())
+	if err != nil {
+		return failure
 	}
-	// A replica that still works is kept while the majority needs it, so damaged ones take turns.
-	mustWait := func(c shardCopy) bool { return !c.current || !c.intact && c.node < s.Self }
-	if !d.Halted && slices.ContainsFunc(others, mustWait) {
-		return nil
+	leader, others := s.copiesOf(group)
+	// An intact leader can answer reads of the period meanwhile.
+	heir := slices.IndexFunc(others, func(c shardCopy) bool { return c.current && c.intact })
+	if leader == s.Self && heir >= 0 {
+		r.transfers.add(transfer{group: group, to: others[heir].node})
+		return failure
 	}
-	n.log.Warn("replacing a damaged replica with a copy from the leader", "shard", d.Group)
-	defer n.kick()
-	return n.host.Drop(d.Group)
+	if !errors.Is(failure, host.ErrNeedsRestart) || !r.mayRestart(leader, others) {
+		return failure
+	}
+	r.log.Warn("restarting a damaged replica", "shard", group)
+	r.restarted = r.clock.Micros()
+	defer r.kick()
+	return r.host.Restart(group)
+}
+
+// mayRestart reports whether this node's replica may stop for as long as it takes to load. It is
+// kept while a shard that works needs it for its majority, so damaged replicas take turns.
+func (r *repairer) mayRestart(leader uint32, others []shardCopy) bool {
+	since := r.clock.Micros() - r.restarted
+	if since >= 0 && since < restartPause.Microseconds() {
+		return false
+	}
+	if leader == 0 || len(others) == 0 {
+		return true
+	}
+	staying := 0
+	for _, c := range others {
+		if c.awaitsRestart && c.node < r.self.number {
+			return false
+		}
+		if c.hasLog {
+			staying++
+		}
+	}
+	voters := len(others) + 1
+	return staying > voters/2
 }
 
 // shardCopy is the state of one voter's replica.
 type shardCopy struct {
-	node    uint32
-	current bool // it runs, and is not far behind the leader
-	intact  bool // it has reported no damage
+	node          uint32
+	hasLog        bool // it runs, and its log is not far behind the leader's
+	current       bool // the same holds for its state
+	intact        bool // it has reported no damage
+	awaitsRestart bool
 }
 
 // copiesOf returns a shard's leader, or 0, and its voters apart from the surveying node.
@@ -97,7 +157,10 @@ func (s *Survey) copiesOf(group int) (leader uint32, others []shardCopy) {
 		c := shardCopy{node: node}
 		if r := s.replica(node, group); r != nil {
 			c.current = r.Applied > 0 && r.Applied+repairLagMax >= leading.Applied
-			c.intact = !s.hasDamage(node, group)
+			c.hasLog = r.Last > 0 && r.Last+repairLagMax >= leading.Last
+			damage, isDamaged := s.damage(node, group)
+			c.intact = !isDamaged
+			c.awaitsRestart = damage.Remedy == remedyRestart
 		}
 		others = append(others, c)
 	}
@@ -116,11 +179,17 @@ func (s *Survey) replica(node uint32, group int) *Replica {
 	return &status.Replicas[i]
 }
 
-func (s *Survey) hasDamage(node uint32, group int) bool {
-	return slices.ContainsFunc(s.Nodes[node].Problems, func(p Problem) bool {
-		return p.Check == CheckDamage && strings.HasPrefix(p.Text, damageText(group))
-	})
+func (s *Survey) damage(node uint32, group int) (Problem, bool) {
+	for _, p := range s.Nodes[node].Problems {
+		if p.Check == CheckDamage && strings.HasPrefix(p.Text, damageText(group)) {
+			return p, true
+		}
+	}
+	return Problem{}, false
 }
+
+// remedyRestart is the remedy of a replica that is ready to restart. Other nodes look for it.
+const remedyRestart = "wait: the replica restarts once the shard has a majority without it"
 
 // damageText starts the text of a problem. Other nodes look for it, so it must not change.
 func damageText(group int) string {
@@ -130,13 +199,38 @@ func damageText(group int) string {
 // damageProblems describes this node's damaged replicas.
 func (n *Node) damageProblems() (all []Problem) {
 	for _, d := range n.host.Damages() {
-		text := damageText(d.Group) + d.Err.Error()
-		remedy := "it is copied again once the shard's other replicas are up; if all are " +
-			"damaged, copy the file from another node, and restart this one"
-		if n.self.alone {
-			remedy = "restore a backup, or a copy of the data directory"
-		}
-		all = append(all, degraded(CheckDamage, text, remedy))
+		all = append(all, degraded(CheckDamage, damageText(d.Group)+describe(d), n.remedy(d)))
 	}
 	return all
+}
+
+// gapsNamedMax is how many of a replica's gaps its problem names.
+const gapsNamedMax = 3
+
+func describe(d host.Damage) string {
+	if len(d.Gaps) == 0 {
+		return d.Err.Error()
+	}
+	var names []string
+	for _, gap := range d.Gaps[:min(len(d.Gaps), gapsNamedMax)] {
+		names = append(names, fmt.Sprintf("%v (file %v.seg)", gap.PeriodID, gap.File.Name))
+	}
+	if more := len(d.Gaps) - len(names); more > 0 {
+		names = append(names, fmt.Sprintf("%d more", more))
+	}
+	return "it cannot read " + strings.Join(names, " and ")
+}
+
+func (n *Node) remedy(d host.Damage) string {
+	const byHand = "put it back from a backup, or abandon it: see 'throng admin period'"
+	switch {
+	case d.RepairErr == nil:
+		return "wait: it is being repaired"
+	case errors.Is(d.RepairErr, host.ErrNeedsRestart):
+		return remedyRestart
+	case n.self.alone:
+		return byHand
+	}
+	return fmt.Sprintf("the repair is retried, but has failed (%v); if no node has a copy, %s",
+		d.RepairErr, byHand)
 }

@@ -160,4 +160,27 @@ func (n *Node) after(d time.Duration) deadline {
 	return deadline{c, n.clock.AfterFunc(d, func() { close(c) })}
 }
 
-func (d deadline) stop() { d.timer.Stop() }
+// stop cancels the deadline, which may be the zero value.
+func (d deadline) stop() {
+	if d.timer != nil {
+		d.timer.Stop()
+	}
+}
+
+// stopContext is a context that is done when a channel is closed.
+type stopContext struct {
+	context.Context
+	stop <-chan struct{}
+}
+
+func (c stopContext) Done() <-chan struct{} { return c.stop }
+
+func (c stopContext) Err() error {
+	if chans.Closed(c.stop) {
+		return context.Canceled
+	}
+	return nil
+}
+
+// untilStop returns a context that is done when the node is closed.
+func (n *Node) untilStop() context.Context { return stopContext{context.Background(), n.stop} }

@@ -50,6 +50,8 @@ func (n *Node) take(from grid.Origin, body []byte, answer func([]byte)) {
 		serve(&in, more, answer, n.takeSlots)
 	case aboutCut:
 		serve(&in, more, answer, n.takeCut)
+	case aboutCopy:
+		serve(&in, more, answer, n.takeCopy)
 	case aboutReport:
 		serve(&in, more, answer, n.takeReport)
 	case aboutFitness:

@@ -96,6 +96,10 @@ func (c *Cut) Clone() (all []Cloned, err error) {
 		}
 		all = append(all, Cloned{x.group.number, x.machine, backup.Shard{
 			Term: x.term, Index: x.machine.Applied(), Encode: func(w io.Writer) (uint64, error) {
+				err := x.group.suspendDamaged(x.machine, catchUpWait, c.pause)
+				if err != nil {
+					return 0, err
+				}
 				return x.machine.EncodeDigest(w, c.pause, nil)
 			}}})
 	}

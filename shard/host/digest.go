@@ -76,6 +76,9 @@ func (f *fsm) marked(index uint64, e *shard.Entry) {
 	}
 	clone := g.machine.Clone()
 	g.goroutines.start(func() {
+		if len(clone.Gaps()) > 0 {
+			return // it would differ from the digests of intact replicas
+		}
 		slots := &SlotDigests{Index: index}
 		sum, err := clone.EncodeDigest(io.Discard, newTimeSlices(g.host.clock, g.stop).pause,
 			func(d shard.SlotDigest) { slots.All = append(slots.All, d) })

@@ -291,7 +291,9 @@ func (f *fsm) adoptSnapshot(files []segment.File) error {
 	f.members.Store(&members{metas[0].ConfigurationIndex, metas[0].Configuration})
 	if f.g.segments != nil {
 		// Its age is unknown. If it counted as new, frequent restarts would keep replaced files.
-		f.g.segments.keep(metas[0].Index, files, 0)
+		hasGaps := len(f.g.machine.Gaps()) > 0
+		f.g.segments.keep(keptSnapshot{index: metas[0].Index, files: files, hasGaps: hasGaps})
+		f.g.findGaps()
 	}
 	return nil
 }
@@ -310,6 +312,14 @@ func (s *frozen) write(sink raft.SnapshotSink) (size int64, err error) {
 	}
 	k := sink.(*snapshotSink)
 	k.own = true
+	gaps := s.shard.Gaps()
+	k.hasGaps = len(gaps) > 0
+	for _, gap := range gaps {
+		// The snapshot that this one would replace, or the log, still has the period's records.
+		if d := s.g.segments.Damage(gap.File.Name); d.Unsaved && d.Err != nil {
+			return 0, d.Err
+		}
+	}
 	return s.shard.EncodeOwn(w, k.refer)
 }
 

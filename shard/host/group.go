@@ -27,8 +27,10 @@ type Group struct {
 	unsynced unsynced
 	// snapshots is Raft's snapshot store.
 	snapshots *snapshot.Store
-	segments  *segments   // nil for the meta group
-	halted    atomic.Bool // a log entry needed a damaged segment, so no further one is applied
+	segments  *segments     // nil for the meta group
+	halted    atomic.Bool   // a log entry needed a damaged segment, so no further one is applied
+	haltedAt  atomic.Uint64 // the index of that entry
+	damage    damage
 	lease     *lease
 	trans     *transport
 	// configured is the log index of the latest stored Raft configuration, which may be
@@ -218,6 +220,9 @@ func (g *Group) catchUp() bool {
 func (g *Group) Digest() (applied, digest uint64) {
 	return g.fsm.applied(), g.machine.Digest()
 }
+
+// State returns the shard's state machine, for tests and tools.
+func (g *Group) State() *shard.Machine { return g.machine }
 
 // Raft returns the group's Raft, for tests and tools.
 func (g *Group) Raft() *raft.Raft { return g.raft.Load() }

@@ -38,7 +38,7 @@ type Host struct {
 	evictor     *evictor   // nil unless the archive is a grid.Loader
 	membership  membership
 	count       counters
-	damages     damages
+	damageFound chan struct{}
 	watcher     atomic.Pointer[watch] // set during Watch
 
 	// The slot table is nil until SetTable. The groups array holds the running replicas, indexed by
@@ -110,8 +110,7 @@ func Open(o Options) (*Host, error) {
 	h.arrivals.byGroup = map[int]*arrival{}
 	h.pools.recycle = h.putOutcomes
 	h.watch.change = make(chan struct{})
-	h.damages.all = map[int]Damage{}
-	h.damages.found = make(chan struct{}, 1)
+	h.damageFound = make(chan struct{}, 1)
 	h.batcher = newBatcher(h)
 	h.beat.clock, h.beat.every = o.Clock, o.HeartbeatTimeout.Microseconds()/beatsDivisor
 	h.membership = newMembership(h)

@@ -71,6 +71,7 @@ func (g *Group) openMachine() {
 	g.segments = &segments{Store: h.newSegmentStore(g.number, g.noteDamage),
 		publishing: make(chan struct{}, 1),
 		sent:       map[raft.ServerID]map[segment.Name]bool{}}
+	g.damage.repairing = make(chan struct{}, 1)
 	g.machine = shard.NewMachine()
 	g.machine.UseSegments(g.segments)
 	if h.swap != nil {
@@ -126,7 +127,7 @@ func (g *Group) start(snapshots raft.SnapshotStore, founders []uint32) error {
 	g.trans = newTransport(h.innerTransport(g.number), g.lease, g.diskStalled,
 		h.options.HeartbeatTimeout, dropped, log, &h.dead)
 	g.trans.leaving = g.stop
-	g.trans.segments = g.segments
+	g.trans.sendSnapshot = g.sendSnapshot
 	g.trans.screenSpace = g.screenSpace
 	g.trans.beat = &h.beat
 	g.trans.unsynced = &g.unsynced

@@ -3,6 +3,7 @@ package host
 import (
 	"cmp"
 	"errors"
+	"io"
 	"log/slog"
 	"strconv"
 	"strings"
@@ -52,6 +53,9 @@ type Options struct {
 	// It is called again, with served set to true, when the shard starts serving the slot. It must
 	// not block.
 	OnIncoming func(group int, served bool)
+	// Fetch, if set, reads what Host.OpenCopy returns on another node. Repairs from other
+	// replicas need it.
+	Fetch func(node uint32, want Want) io.Reader
 	// MayLead, if set, reports whether this node may be a leader. If not, the node transfers its
 	// leadership. MayLead is called after winning an election and then once a second. A group's
 	// only voter leads regardless. MayLead must be safe for concurrent use.

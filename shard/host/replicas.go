@@ -11,6 +11,7 @@ import (
 	"github.com/thronggrid/throng/durable/wal"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/shard"
+	"github.com/thronggrid/throng/shard/internal/chans"
 )
 
 // SetTable installs a slot table if it is newer than the current one. Call it before starting the
@@ -65,6 +66,27 @@ func (h *Host) Start(number int, founders []uint32) error {
 		return err
 	}
 	defer h.end()
+	return h.start(number, founders)
+}
+
+// Restart stops a running replica, and starts it from its snapshot and its log.
+func (h *Host) Restart(number int) error {
+	if err := h.begin(); err != nil {
+		return err
+	}
+	defer h.end()
+	if h.Group(number) == nil {
+		return nil
+	}
+	defer h.changed()
+	if err := h.stopReplica(number); err != nil {
+		return err
+	}
+	return h.start(number, nil)
+}
+
+// start implements Start. The caller holds Host.changing.
+func (h *Host) start(number int, founders []uint32) error {
 	switch {
 	case number < 0 || number > MetaGroup:
 		return fmt.Errorf("start group %d: the number must be 0 to %d", number, MetaGroup)
@@ -87,6 +109,7 @@ func (h *Host) Start(number int, founders []uint32) error {
 	slices.SortFunc(all, func(a, b *Group) int { return cmp.Compare(a.number, b.number) })
 	h.roster.Store(&all)
 	g.run()
+	chans.Wake(h.damageFound) // Damages has not listed what the replica found while it loaded
 	return nil
 }
 
@@ -156,7 +179,6 @@ func (h *Host) Drop(number int) error {
 	if number == MetaGroup && h.options.Meta != nil {
 		h.options.Meta.Reset()
 	}
-	h.damages.forget(number)
 	h.options.Trim() // the garbage collector releases the replica's part of the swap files
 	h.changed()
 	return nil
@@ -206,6 +228,7 @@ func (h *Host) retire(groups []*Group) error {
 	for _, g := range groups {
 		g.checkFlights()
 		g.goroutines.wait()
+		g.awaitRepair()
 	}
 	for _, g := range groups {
 		for _, b := range g.pending.drain() { // batches that a fatal error left unapplied

@@ -29,10 +29,9 @@ const outdatedSnapshotAge = 12 * time.Hour
 // needsSnapshot reports whether the state's segments differ enough from the newest snapshot's. A
 // restart would have to write the new ones again, and the old ones cannot be deleted.
 func (s *segments) needsSnapshot(used []segment.File, snapshotBytes, now int64) bool {
-	s.mu.Lock()
-	kept := s.files
-	isOld := now-s.at >= outdatedSnapshotAge.Microseconds()
-	s.mu.Unlock()
+	newest := s.newest()
+	kept := newest.files
+	isOld := now-newest.at >= outdatedSnapshotAge.Microseconds()
 	changed := bytesNotIn(used, kept) + bytesNotIn(kept, used)
 	return changed > 0 && (changed >= snapshotBytes/LogPerState || isOld)
 }
@@ -58,9 +57,7 @@ func (g *Group) maintainSegments() error {
 
 // releaseReplaced lets the next sweep delete the files that the state no longer uses.
 func (g *Group) releaseReplaced(used []segment.File) {
-	g.segments.mu.Lock()
-	inSnapshot := bytesNotIn(g.segments.files, used) > 0
-	g.segments.mu.Unlock()
+	inSnapshot := bytesNotIn(g.segments.newest().files, used) > 0
 	if inSnapshot {
 		g.fsm.askSnapshot() // which ends with Trim
 		return

@@ -21,12 +21,18 @@ type segments struct {
 	// because it is held during a sync.
 	publishing chan struct{}
 
-	mu    sync.Mutex
-	index uint64         // the log index of the newest snapshot
-	at    int64          // when that snapshot was stored or loaded, in µs
-	files []segment.File // what it refers to; holding them keeps them on disk
+	mu   sync.Mutex
+	kept keptSnapshot
 	// sent lists the files of the last snapshot that each follower has accepted.
 	sent map[raft.ServerID]map[segment.Name]bool
+}
+
+// keptSnapshot describes the newest snapshot.
+type keptSnapshot struct {
+	index   uint64
+	at      int64          // when it was stored or loaded, in µs
+	files   []segment.File // what it refers to; holding them keeps them on disk
+	hasGaps bool
 }
 
 func (h *Host) newSegmentStore(group int, damaged func(error)) *segmentfile.Store {
@@ -40,15 +46,19 @@ func (s *segments) lockPublishing() (unlock func()) {
 	return func() { <-s.publishing }
 }
 
-// keep records the files of a snapshot, unless a newer one exists.
-func (s *segments) keep(index uint64, files []segment.File, now int64) {
+// keep records a snapshot, unless a newer one exists.
+func (s *segments) keep(k keptSnapshot) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if index >= s.index {
-		s.index = index
-		s.files = files
-		s.at = now
+	if k.index >= s.kept.index {
+		s.kept = k
 	}
+}
+
+func (s *segments) newest() keptSnapshot {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.kept
 }
 
 // snapshotStore is the store that Raft uses for a shard. It publishes a snapshot only once the
@@ -78,15 +88,13 @@ func (s snapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error
 	if err != nil {
 		return nil, nil, err
 	}
-	segments.mu.Lock()
-	defer segments.mu.Unlock()
-	return meta, &snapshotReader{r, segments.files}, nil
+	return meta, &snapshotReader{r, segments.newest()}, nil
 }
 
 // snapshotReader reads a snapshot, and keeps its segments on disk meanwhile.
 type snapshotReader struct {
 	io.ReadCloser
-	files []segment.File
+	keptSnapshot
 }
 
 // snapshotSink stores the replica's own snapshot, or one that arrives with its segments.
@@ -97,6 +105,7 @@ type snapshotSink struct {
 	receiver *segmentfile.Receiver
 	referred []segment.File // by the replica's own snapshot
 	own      bool
+	hasGaps  bool
 	ended    bool
 }
 
@@ -131,7 +140,7 @@ func (k *snapshotSink) Close() error {
 	if err := k.SnapshotSink.Close(); err != nil {
 		return err
 	}
-	k.g.segments.keep(k.index, files, k.g.host.clock.Micros())
+	k.g.segments.keep(keptSnapshot{k.index, k.g.host.clock.Micros(), files, k.hasGaps})
 	return nil
 }
 
@@ -141,26 +150,20 @@ func (k *snapshotSink) Cancel() error {
 	return k.SnapshotSink.Cancel()
 }
 
-// sendWith calls send with a snapshot's data, preceded by its segments. It leaves out those that
-// the follower got with its previous snapshot, or a long copy could never catch up.
-func (s *segments) sendWith(
-	to raft.ServerID, r raft.InstallSnapshotRequest, data *snapshotReader,
-	send func(*raft.InstallSnapshotRequest, io.Reader) (accepted bool, _ error),
-) error {
+func (s *segments) noteSent(to raft.ServerID, files []segment.File) {
 	s.mu.Lock()
-	has := s.sent[to]
-	delete(s.sent, to) // after a failure, the follower may have nothing
-	s.mu.Unlock()
-	sender := segmentfile.NewSender(data.files, has)
-	defer sender.Close()
-	r.Size += sender.Size
-	accepted, err := send(&r, io.MultiReader(sender, data))
-	if err == nil && accepted {
-		s.mu.Lock()
-		s.sent[to] = namesOf(data.files)
-		s.mu.Unlock()
-	}
-	return err
+	defer s.mu.Unlock()
+	s.sent[to] = namesOf(files)
+}
+
+// takeSent returns and forgets what noteSent has recorded, since a follower may have nothing after
+// a failure.
+func (s *segments) takeSent(to raft.ServerID) map[segment.Name]bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	names := s.sent[to]
+	delete(s.sent, to)
+	return names
 }
 
 func namesOf(files []segment.File) map[segment.Name]bool {

@@ -31,6 +31,7 @@ func (h *Host) swapIdle() {
 					continue
 				}
 			}
+			g.findGaps()
 			err := g.maintainSegments()
 			if err != nil && !chans.Closed(g.stop) {
 				h.options.Logger.Warn("failed to maintain the files of closed periods; will retry",

@@ -48,7 +48,9 @@ type transport struct {
 	leaderCommit atomic.Uint64
 	log          logBounds
 	unsynced     *unsynced
-	segments     *segments // nil for the meta group
+	// sendSnapshot sends a shard's snapshot with its segments.
+	sendSnapshot func(
+		raft.ServerID, raft.InstallSnapshotRequest, *snapshotReader, snapshotSend) error
 	// applied, if set, returns the last index that Raft has applied.
 	applied func() uint64
 	// screenSpace, if set, rejects requests for which the disk has no room.
@@ -274,6 +276,9 @@ func (t *transport) answered(id raft.ServerID, args *raft.AppendEntriesRequest,
 	t.lease.answered(id, args.Term, sent, stored)
 }
 
+// snapshotSend passes a snapshot to the wrapped transport.
+type snapshotSend = func(*raft.InstallSnapshotRequest, io.Reader) (accepted bool, _ error)
+
 // InstallSnapshot sends a snapshot, unless this node must no longer act as leader.
 func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress,
 	args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
@@ -285,7 +290,7 @@ func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress,
 		return resp.Success, err
 	}
 	if snapshot, is := data.(*snapshotReader); is {
-		return t.segments.sendWith(id, *args, snapshot, send)
+		return t.sendSnapshot(id, *args, snapshot, send)
 	}
 	_, err := send(args, data)
 	return err

@@ -30,6 +30,7 @@ func TestLevelOne(t *testing.T) {
 		0x0186:                "boards have no command 0x0186",
 		0x010a:                "boards have no command 0x010a",
 		0x0187:                "boards have no command 0x0187",
+		0x0189:                "boards have no command 0x0189",
 		session.KindJoin:      "sessions have no command 0x0205",
 		session.KindLeave:     "sessions have no command 0x0206",
 		session.KindKnows:     "sessions have no command 0x0289",

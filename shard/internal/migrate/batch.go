@@ -162,6 +162,9 @@ func (b *batch) copy() error {
 		if copied == nil {
 			return errOtherLeader
 		}
+		if err := shard.CheckWhole(copied); err != nil {
+			return err
+		}
 		x.parts.Send = func(number uint64, data []byte) error { return b.sendPart(x, number, data) }
 		if err := x.parts.Copy(copied, fences); err != nil {
 			return err

@@ -34,10 +34,13 @@ type oldPeriods struct {
 	clients map[*assembly.Node]*gridcall.Client
 }
 
-func withOldPeriods(t *testing.T, of size, f func(*oldPeriods)) {
+func withOldPeriods(t *testing.T, of size, f func(*oldPeriods)) { withOldPeriodsOf(t, []size{of}, f) }
+
+// withOldPeriodsOf lets the seed choose one of several sizes.
+func withOldPeriodsOf(t *testing.T, of []size, f func(*oldPeriods)) {
 	parallel(t)
 	inBubbles(t, 2, func(t *testing.T, seed uint64) {
-		runCluster(t, seed, of, func(w *world) {
+		runCluster(t, seed, of[seed%uint64(len(of))], func(w *world) {
 			p := &oldPeriods{world: w, deleted: map[grid.ID]bool{}, clients: map[*assembly.Node]*gridcall.Client{}}
 			create := &leaderboard.CreateRequest{Board: oldBoard, Schedule: "* * * * *", Keep: leaderboard.KeepForever}
 			p.retry("create the board", func(ctx context.Context, calls grid.Calls) error {
@@ -56,27 +59,33 @@ func withOldPeriods(t *testing.T, of size, f func(*oldPeriods)) {
 // retry calls f through the running nodes until it succeeds.
 func (p *oldPeriods) retry(what string, f func(context.Context, grid.Calls) error) {
 	p.await(settleWithin, func() string {
-		at, _ := p.nodes[p.dice(int64(len(p.nodes)))].running()
-		if at == nil {
+		n := p.nodes[p.dice(int64(len(p.nodes)))]
+		at, _ := n.running()
+		if at == nil || n.gateway() == nil {
 			return "no node can " + what
-		}
-		if p.clients[at] == nil {
-			p.clients[at], _ = callsOf(at, nil)
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second)
 		defer cancel()
-		if err := f(ctx, p.clients[at]); err != nil {
+		if err := f(ctx, p.client(at)); err != nil {
 			return fmt.Sprintf("cannot %s: %v", what, err)
 		}
 		return ""
 	})
 }
 
+func (p *oldPeriods) client(at *assembly.Node) *gridcall.Client {
+	if p.clients[at] == nil {
+		p.clients[at], _ = callsOf(at, nil)
+	}
+	return p.clients[at]
+}
+
 func oldMetadata(player int) string { return fmt.Sprint(player, strings.Repeat("x", 8000)) }
 
 // playPeriod fills the next period, and waits for its end.
 func (p *oldPeriods) playPeriod() {
-	time.Sleep(time.Until(time.Now().Truncate(time.Minute).Add(62 * time.Second)))
+	const margin = 2 * time.Second // for the skew of the nodes' clocks
+	time.Sleep(time.Until(time.Now().Add(-margin).Truncate(time.Minute).Add(time.Minute + margin)))
 	end := time.Now().Truncate(time.Minute).Add(time.Minute)
 	for player := range oldEntrants {
 		if p.deleted[ownerID(player)] {
@@ -88,7 +97,7 @@ func (p *oldPeriods) playPeriod() {
 			return err
 		})
 	}
-	p.failIf(time.Until(end) < 2*time.Second, "the period ended before its scores")
+	p.failIf(time.Until(end) < margin, "the period ended before its scores")
 	time.Sleep(time.Until(end))
 	p.ends = append(p.ends, end.Unix())
 }
@@ -268,9 +277,9 @@ func TestDamagedPeriodIsRepaired(t *testing.T) {
 		awaitRepair("two nodes' commands", func() bool { return remains() || leaderRemains() })
 
 		remains = p.damage(follower(), 35)
-		leaderRemains = p.damage(p.serving(0), 0)
+		sourceRemains := p.damage(p.nodes[(p.serving(0).index+2)%len(p.nodes)], 0)
 		p.deletePlayer(35)
-		awaitRepair("a follower's command and then the copy", func() bool { return remains() || leaderRemains() })
+		awaitRepair("a follower's command and then the copy", func() bool { return remains() || sourceRemains() })
 
 		remains = p.damage(follower(), 0)
 		leaderRemains = p.damage(p.serving(0), 30)

@@ -1,0 +1,162 @@
+package shard
+
+import (
+	"fmt"
+	"iter"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/segment"
+	"github.com/thronggrid/throng/grid/core/slot"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/leaderboard"
+)
+
+// A closed period whose segment is damaged becomes a gap on that replica. See decision 50. All
+// methods in this file are safe for concurrent use.
+
+// ErrUnreadable is returned by queries that need a damaged segment while a repair is tried, and by
+// all queries once the machine has halted.
+var ErrUnreadable = &fault.Error{Code: fault.Unavailable,
+	Message: "this node's copy of the data is damaged; retry, and see 'throng admin status'"}
+
+// SetRepairFailed selects the error of queries that meet a gap. At first it is ErrUnreadable, which
+// the router retries. After a failed repair, it is final and names the period.
+func (m *Machine) SetRepairFailed(failed bool) { m.repairFailed.Store(failed) }
+
+func (m *Machine) explain(err *segment.ReadError) error {
+	if gap, isGap := err.Err.(*fault.Error); isGap && m.repairFailed.Load() {
+		return gap
+	}
+	return ErrUnreadable
+}
+
+// state returns the slot, also while it is migrating to or from this shard, or nil.
+func (e *pageEntry) state() *slot.Slot {
+	switch {
+	case e.slot != nil || e.move == nil:
+		return e.slot
+	case e.move.out != nil:
+		return e.move.out.held
+	case e.move.in != nil:
+		return e.move.in.slot
+	}
+	return nil
+}
+
+// states yields every slot's state under the read lock, which it releases after each page.
+func (m *Machine) states() iter.Seq2[grid.Slot, *slot.Slot] {
+	return func(yield func(grid.Slot, *slot.Slot) bool) {
+		for i := range len(m.slots) {
+			m.mu.RLock()
+			more := m.slots[i].yieldStates(grid.Slot(i*slotsPerPage), yield)
+			m.mu.RUnlock()
+			if !more {
+				return
+			}
+		}
+	}
+}
+
+func (p *page) yieldStates(first grid.Slot, yield func(grid.Slot, *slot.Slot) bool) bool {
+	for i := 0; p != nil && i < len(p); i++ {
+		s := p[i].state()
+		if s != nil && !yield(first+grid.Slot(i), s) {
+			return false
+		}
+	}
+	return true
+}
+
+// Gaps returns the closed periods that this replica cannot read.
+func (m *Machine) Gaps() (all []leaderboard.Gap) {
+	for _, s := range m.states() {
+		all = s.Boards().Gaps(all)
+	}
+	return all
+}
+
+// editBoards calls edit under the write lock, with a slot's boards and its logical time, unless the
+// slot is missing or the machine has halted. The callback reports whether it has changed them.
+func (m *Machine) editBoards(at grid.Slot, edit func(*leaderboard.Boards, int64) bool) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	p := m.slots[at/slotsPerPage]
+	if p == nil || m.halted {
+		return
+	}
+	entry := &p[at%slotsPerPage]
+	s := entry.state()
+	if s == nil {
+		return
+	}
+	changed := s.EditBoards(func(b *leaderboard.Boards) bool { return edit(b, s.Stamp()) })
+	if changed && entry.slot != nil {
+		entry.due = min(entry.due, s.Boards().Due())
+		m.lowerDue(entry.due)
+	}
+}
+
+// Suspend turns the periods with a damaged segment into gaps. The machine may be a clone.
+func (m *Machine) Suspend(isDamaged func(segment.Name) bool) {
+	var sealed []grid.Slot
+	for at, s := range m.states() {
+		if len(s.Segments(nil)) > 0 {
+			sealed = append(sealed, at)
+		}
+	}
+	for _, at := range sealed {
+		m.editBoards(at, func(b *leaderboard.Boards, stamp int64) bool {
+			return b.Suspend(stamp, isDamaged)
+		})
+	}
+}
+
+// CopyPeriod returns a copy of a closed period, or nil if this replica has no intact one.
+func (m *Machine) CopyPeriod(id leaderboard.PeriodID) (c *leaderboard.Copy) {
+	asOf := m.Stamp() / 1e6
+	m.editBoards(grid.SlotOf(id.Key), func(b *leaderboard.Boards, stamp int64) bool {
+		c = b.Copy(id, stamp, asOf)
+		return false
+	})
+	return c
+}
+
+// BeginRepair starts to repair a gap, or returns leaderboard.ErrNoGap. The caller prepares the
+// repair without a lock, and then calls CommitRepair.
+func (m *Machine) BeginRepair(id leaderboard.PeriodID) (r *leaderboard.Repair, err error) {
+	err = leaderboard.ErrNoGap
+	m.editBoards(grid.SlotOf(id.Key), func(b *leaderboard.Boards, _ int64) bool {
+		r, err = b.Repair(id)
+		return false
+	})
+	return r, err
+}
+
+// CommitRepair ends a gap. After leaderboard.ErrNewerCopy, it can be called again.
+func (m *Machine) CommitRepair(r *leaderboard.Repair) (err error) {
+	defer segment.Catch(&err)
+	err = leaderboard.ErrNoGap
+	m.editBoards(grid.SlotOf(r.ID.Key), func(b *leaderboard.Boards, stamp int64) bool {
+		err = b.Commit(r, stamp)
+		return err == nil
+	})
+	return err
+}
+
+// DropPeriod deletes a closed period outside the log, so the shard must have no other replica.
+func (m *Machine) DropPeriod(id leaderboard.PeriodID) {
+	m.editBoards(grid.SlotOf(id.Key), func(b *leaderboard.Boards, _ int64) bool {
+		b.DropPeriod(id)
+		return true
+	})
+}
+
+// CheckWhole returns an error if a slot has a gap. Such a slot must not migrate, because the source
+// shard's other replicas would then delete their copies, which may be intact.
+func CheckWhole(s *slot.Slot) error {
+	gaps := s.Boards().Gaps(nil)
+	if len(gaps) > 0 {
+		return fmt.Errorf("%v is damaged; see 'throng admin status'", gaps[0].PeriodID)
+	}
+	return nil
+}

@@ -1,0 +1,352 @@
+package host
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/thronggrid/throng/durable/segmentfile"
+	"github.com/thronggrid/throng/grid/core/segment"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// Want asks another node's replica for a stream of bytes; see Options.Fetch and Host.OpenCopy.
+//
+//codec:generate append=.Append decode=.Decode
+type Want struct {
+	Group   int `codec:"size"`
+	Kind    wantKind
+	Names   []byte // of segments, one after the other
+	Periods []periodID
+	Index   uint64
+}
+
+type wantKind uint64
+
+const (
+	// wantFile asks for the segment in Names, as a segmentfile.Sender sends it.
+	wantFile wantKind = 1
+	// wantPeriod asks for the segment of the period in Periods, and then its leaderboard.Copy.
+	wantPeriod wantKind = 2
+	// wantSnapshot asks for a snapshot from Index or later: its snapshotHead, its segments except
+	// Names, and its data.
+	wantSnapshot wantKind = 3
+	// wantInventory asks for the names of the replica's intact segments. It fails if a snapshot
+	// with gaps at Periods, whose files are Names, would replace an intact copy of one of them.
+	wantInventory wantKind = 4
+	// wantGaps asks for a gapList, from a replica that has caught up.
+	wantGaps wantKind = 5
+)
+
+//codec:generate append=appendPeriodID decode=decodePeriodID
+type periodID struct {
+	Key string
+	End int64
+}
+
+//codec:generate append=.append decode=.decode
+type gapList struct{ periods []periodID }
+
+const nameBytes = len(segment.Name{})
+
+func joinNames(names []segment.Name) (joined []byte) {
+	for _, name := range names {
+		joined = append(joined, name[:]...)
+	}
+	return joined
+}
+
+func splitNames(joined []byte) map[segment.Name]bool {
+	names := make(map[segment.Name]bool, len(joined)/nameBytes)
+	for ; len(joined) >= nameBytes; joined = joined[nameBytes:] {
+		names[segment.Name(joined)] = true
+	}
+	return names
+}
+
+var errNoCopy = fault.New(fault.NotFound, "it has no intact copy")
+
+// OpenCopy answers another node's Want. Reading verifies every file, and reports damage like any
+// other read. The caller must close the reader.
+func (h *Host) OpenCopy(w Want) (io.ReadCloser, error) {
+	g := h.Group(w.Group)
+	if g == nil || g.machine == nil {
+		return nil, fault.New(fault.Unavailable, "its replica is not running")
+	}
+	switch {
+	case w.Kind == wantFile && len(w.Names) == nameBytes:
+		return g.openFile(segment.Name(w.Names))
+	case w.Kind == wantPeriod && len(w.Periods) == 1:
+		return g.openPeriod(leaderboard.PeriodID(w.Periods[0]))
+	case w.Kind == wantSnapshot:
+		return g.openSnapshot(w.Index, splitNames(w.Names))
+	case w.Kind == wantGaps:
+		return g.openGaps()
+	case w.Kind == wantInventory:
+		return g.openInventory(w.Periods, splitNames(w.Names))
+	}
+	return nil, fault.New(fault.InvalidArgument, "invalid request for a copy, of kind %d", w.Kind)
+}
+
+// copyReader reads some streams one after the other.
+type copyReader struct {
+	io.Reader
+	close func()
+}
+
+func (r copyReader) Close() error {
+	r.close()
+	return nil
+}
+
+func included(segment.Name) segmentfile.Content { return segmentfile.Included }
+
+func (g *Group) openFile(name segment.Name) (io.ReadCloser, error) {
+	f := g.segments.Intact(name)
+	if f == nil {
+		return nil, errNoCopy
+	}
+	sender := segmentfile.NewSender([]segment.File{f}, included)
+	return copyReader{sender, sender.Close}, nil
+}
+
+// intactCopy returns a copy of a period in which no damage has been found, or nil.
+func (g *Group) intactCopy(id leaderboard.PeriodID) *leaderboard.Copy {
+	c := g.machine.CopyPeriod(id)
+	if c == nil {
+		return nil
+	}
+	if f := c.File(); f != nil && g.segments.IsDamaged(f.Info().Name) {
+		return nil
+	}
+	return c
+}
+
+// verifiedCopy is like intactCopy, but reads the whole file first.
+func (g *Group) verifiedCopy(id leaderboard.PeriodID) *leaderboard.Copy {
+	c := g.intactCopy(id)
+	if c == nil {
+		return nil
+	}
+	if f := c.File(); f != nil && g.segments.Verify(f, g.pacer()) != nil {
+		return nil
+	}
+	return c
+}
+
+func (g *Group) openPeriod(id leaderboard.PeriodID) (io.ReadCloser, error) {
+	c := g.intactCopy(id)
+	if c == nil {
+		return nil, errNoCopy
+	}
+	var files []segment.File
+	var encoded bytes.Buffer
+	e := pack.NewEncoder(&encoded)
+	e.Refer = func(f segment.File) { files = append(files, f) }
+	c.Encode(e)
+	if err := e.Flush(); err != nil {
+		return nil, err
+	}
+	sender := segmentfile.NewSender(files, included)
+	return copyReader{io.MultiReader(sender, &encoded), sender.Close}, nil
+}
+
+func (g *Group) intactNames() (names []segment.Name) {
+	for _, f := range slices.Concat(g.machine.Segments(), g.segments.newest().files) {
+		if name := f.Info().Name; !g.segments.IsDamaged(name) {
+			names = append(names, name)
+		}
+	}
+	slices.SortFunc(names, func(a, b segment.Name) int { return bytes.Compare(a[:], b[:]) })
+	return slices.Compact(names)
+}
+
+func (g *Group) openInventory(
+	gaps []periodID, gapFiles map[segment.Name]bool,
+) (io.ReadCloser, error) {
+	for _, id := range gaps {
+		c := g.verifiedCopy(leaderboard.PeriodID(id))
+		if c == nil {
+			continue
+		}
+		if f := c.File(); f != nil && gapFiles[f.Info().Name] {
+			continue // the snapshot refers to this file, so it stays
+		}
+		return nil, fault.New(fault.FailedPrecondition,
+			"the snapshot would replace an intact copy of %v with a damaged one", c.ID)
+	}
+	return io.NopCloser(bytes.NewReader(joinNames(g.intactNames()))), nil
+}
+
+// snapshotHead describes a snapshot that is fetched. It is sent after its length, a big-endian
+// uint32.
+//
+//codec:generate append=appendSnapshotHead decode=decodeSnapshotHead
+type snapshotHead struct {
+	index, term        uint64
+	configurationIndex uint64
+	configuration      []byte
+}
+
+func (g *Group) openSnapshot(from uint64, has map[segment.Name]bool) (io.ReadCloser, error) {
+	if g.halted.Load() || len(g.updateDamage()) > 0 {
+		return nil, errNoCopy
+	}
+	store := snapshotStore{g.snapshots, g}
+	metas, err := store.List()
+	if err != nil {
+		return nil, err
+	}
+	if len(metas) == 0 || metas[0].Index < from || g.segments.newest().hasGaps {
+		g.fsm.askSnapshot()
+		return nil, fault.New(fault.Unavailable, "it is taking a snapshot")
+	}
+	meta, data, err := store.Open(metas[0].ID)
+	if err != nil {
+		return nil, err
+	}
+	head := appendSnapshotHead(make([]byte, 4), snapshotHead{meta.Index, meta.Term,
+		meta.ConfigurationIndex, raft.EncodeConfiguration(meta.Configuration)})
+	binary.BigEndian.PutUint32(head, uint32(len(head)-4))
+	sender := segmentfile.NewSender(data.(*snapshotReader).files,
+		func(name segment.Name) segmentfile.Content {
+			if has[name] {
+				return segmentfile.Present
+			}
+			return segmentfile.Included
+		})
+	return copyReader{io.MultiReader(bytes.NewReader(head), sender, data), func() {
+		sender.Close()
+		_ = data.Close() // it was only read
+	}}, nil
+}
+
+func readSnapshotMeta(r io.Reader) (meta raft.SnapshotMeta, err error) {
+	const bytesMax = 1 << 20
+	var size uint32
+	if err := binary.Read(r, binary.BigEndian, &size); err != nil {
+		return meta, err
+	}
+	encoded := make([]byte, min(size, bytesMax))
+	if _, err := io.ReadFull(r, encoded); err != nil {
+		return meta, err
+	}
+	head, err := decodeSnapshotHead(new(pack.NewCursor(encoded)))
+	if err != nil {
+		return meta, fmt.Errorf("decode a snapshot's head: %w", err)
+	}
+	return raft.SnapshotMeta{Index: head.index, Term: head.term,
+		ConfigurationIndex: head.configurationIndex,
+		Configuration:      raft.DecodeConfiguration(head.configuration)}, nil
+}
+
+var errOldFollower = errors.New("the snapshot has a damaged period, which the follower's release " +
+	"cannot store")
+
+// sendSnapshot calls send with a snapshot's data, preceded by the segments that the follower is
+// missing.
+func (g *Group) sendSnapshot(
+	to raft.ServerID, r raft.InstallSnapshotRequest, data *snapshotReader, send snapshotSend,
+) error {
+	has, err := g.inventoryOf(to)
+	if fault.CodeOf(err) == fault.Unimplemented {
+		has, err = g.guessInventory(to, data)
+	}
+	if err != nil {
+		return fmt.Errorf("ask the follower for its files: %w", err)
+	}
+	sender := segmentfile.NewSender(data.files, func(name segment.Name) segmentfile.Content {
+		switch {
+		case has[name]:
+			return segmentfile.Present
+		case g.segments.IsDamaged(name):
+			return segmentfile.Lost
+		}
+		return segmentfile.Included
+	})
+	defer sender.Close()
+	r.Size += sender.Size
+	accepted, err := send(&r, io.MultiReader(sender, data))
+	if err == nil && accepted {
+		g.host.count.segmentBytesSent.Add(uint64(sender.Size))
+		g.segments.noteSent(to, data.files)
+	}
+	return err
+}
+
+// inventoryOf returns the intact segments of another replica. It fails if a snapshot of this
+// replica would destroy a period that only the other one can read.
+func (g *Group) inventoryOf(other raft.ServerID) (map[segment.Name]bool, error) {
+	fetch := g.host.options.Fetch
+	if fetch == nil {
+		return nil, fault.New(fault.Unimplemented, "this node cannot ask others")
+	}
+	want := Want{Group: g.number, Kind: wantInventory}
+	for _, gap := range g.updateDamage() {
+		want.Periods = append(want.Periods, periodID(gap.PeriodID))
+		want.Names = append(want.Names, gap.File.Name[:]...)
+	}
+	names, err := io.ReadAll(fetch(nodeOf(other), want))
+	return splitNames(names), err
+}
+
+// guessInventory stands in for inventoryOf with a follower of a release before 0.7.0. That has the
+// files of the last snapshot that it accepted, or a long copy could never catch up.
+func (g *Group) guessInventory(
+	to raft.ServerID, data *snapshotReader,
+) (map[segment.Name]bool, error) {
+	if data.hasGaps || len(g.segments.damagedOf(data.files)) > 0 {
+		return nil, errOldFollower
+	}
+	return g.segments.takeSent(to), nil
+}
+
+func (g *Group) openGaps() (io.ReadCloser, error) {
+	if g.halted.Load() || !g.host.CaughtUp(g.number) {
+		return nil, fault.New(fault.Unavailable, "its replica is not up to date")
+	}
+	var list gapList
+	for _, gap := range g.updateDamage() {
+		list.periods = append(list.periods, periodID(gap.PeriodID))
+	}
+	return io.NopCloser(bytes.NewReader(list.append(nil))), nil
+}
+
+// HasSegments reports whether a running replica has closed periods on disk.
+func (h *Host) HasSegments(number int) bool {
+	g := h.Group(number)
+	return g != nil && len(g.machine.Segments()) > 0
+}
+
+// CheckRedundant returns nil if another node can read every period that this node's replica can, so
+// that dropping the replica destroys no last copy.
+func (h *Host) CheckRedundant(number int, other uint32) error {
+	g := h.Group(number)
+	if g == nil {
+		return nil
+	}
+	answer, err := io.ReadAll(h.options.Fetch(other, Want{Group: number, Kind: wantGaps}))
+	if fault.CodeOf(err) == fault.Unimplemented {
+		return nil // releases before 0.7.0 could not fetch a copy from here anyway
+	}
+	var list gapList
+	if err == nil {
+		err = list.decode(new(pack.NewCursor(answer)))
+	}
+	if err != nil {
+		return err
+	}
+	for _, id := range list.periods {
+		if c := g.verifiedCopy(leaderboard.PeriodID(id)); c != nil {
+			return fmt.Errorf("it cannot read %v", c.ID)
+		}
+	}
+	return nil
+}

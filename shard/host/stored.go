@@ -1,0 +1,107 @@
+package host
+
+import (
+	"cmp"
+	"errors"
+	"io"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// Stored is the newest snapshot of a replica that is not running. Editing it changes no log entry:
+// the next start replays them on the edited state.
+type Stored struct {
+	g    *Group // only its machine and its stores are set
+	meta *raft.SnapshotMeta
+}
+
+// OpenStored loads a shard's newest snapshot and verifies its segments. It returns nil if there is
+// no snapshot. The replica must not be started before Stored.Close.
+func (h *Host) OpenStored(number int) (*Stored, error) {
+	snapshots, err := h.openSnapshots(number)
+	if err != nil {
+		return nil, err
+	}
+	metas, err := snapshots.List()
+	if err != nil || len(metas) == 0 {
+		return nil, err
+	}
+	g := &Group{host: h, number: number, snapshots: snapshots, stop: h.stop}
+	g.openMachine()
+	g.fsm = newFSM(g)
+	s := &Stored{g, metas[0]}
+	_, data, err := snapshots.Open(s.meta.ID)
+	if err == nil {
+		err = cmp.Or(g.fsm.Restore(data), data.Close())
+	}
+	if err == nil {
+		err = g.suspendDamaged(g.machine, 0, func() error { return nil })
+	}
+	if err != nil {
+		s.Close()
+		return nil, err
+	}
+	return s, nil
+}
+
+// Gaps returns the periods whose files are damaged or missing.
+func (s *Stored) Gaps() (all []leaderboard.Gap) {
+	for _, gap := range s.g.machine.Gaps() {
+		if s.g.segments.IsDamaged(gap.File.Name) { // otherwise, the next start ends the gap
+			all = append(all, gap)
+		}
+	}
+	return all
+}
+
+// Replicas returns how many replicas the shard had when the snapshot was taken.
+func (s *Stored) Replicas() int { return len(s.meta.Configuration.Servers) }
+
+// PutBack is like Host.PutBack.
+func (s *Stored) PutBack(id leaderboard.PeriodID, encoded io.Reader, acceptOlder bool) error {
+	r, err := s.g.machine.BeginRepair(id)
+	if err != nil {
+		return err
+	}
+	d := pack.NewDecoder(encoded)
+	d.Segments = s.g.segments
+	if err := r.UseCopy(d, acceptOlder, func() error { return nil }); err != nil {
+		return err
+	}
+	r.AcceptNewer() // the log has the rest, and repeating a change of a closed period does no harm
+	if err := s.g.machine.CommitRepair(r); err != nil {
+		return err
+	}
+	return s.save()
+}
+
+// Abandon deletes a closed period. Other replicas would keep it, so the shard must have none.
+func (s *Stored) Abandon(id leaderboard.PeriodID) error {
+	if s.Replicas() > 1 {
+		return errors.New("the shard has other replicas, so the running cluster must abandon the " +
+			"period")
+	}
+	s.g.machine.DropPeriod(id)
+	return s.save()
+}
+
+// save replaces the snapshot with the edited state.
+func (s *Stored) save() error {
+	m := s.meta
+	store := snapshotStore{s.g.snapshots, s.g}
+	sink, err := store.Create(m.Version, m.Index, m.Term, m.Configuration,
+		m.ConfigurationIndex, nil)
+	if err != nil {
+		return err
+	}
+	return (&frozen{g: s.g, shard: s.g.machine.Clone()}).Persist(sink)
+}
+
+// Close frees the state.
+func (s *Stored) Close() {
+	s.g.machine.Close()
+	s.g.segments.Close()
+}
