@@ -151,7 +151,8 @@ func (v *vm) encodeJSON(value nk.Value) (text []byte, err error) {
 func (v *vm) run(ctx context.Context, limits limit.Limits, f func()) error {
 	var thrown *goja.Exception
 	err := v.VM.Run(ctx, limits, func() error {
-		if thrown = v.Runtime.Try(f); thrown != nil {
+		thrown = v.Runtime.Try(f)
+		if thrown != nil {
 			return v.thrownError(thrown)
 		}
 		return nil
