@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/thronggrid/throng/durable/recordtest/postgres"
-	other "github.com/thronggrid/throng/durable/recordtest/testdatabase/testdata/helper"
+	other "github.com/thronggrid/throng/durable/recordtest/testdatabase/testdata/wrapper"
 )
 
 // write creates a table, and leaves its connection open.

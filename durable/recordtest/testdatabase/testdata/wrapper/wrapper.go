@@ -1,5 +1,5 @@
-// Package helper reaches a database as the tests' support packages do.
-package helper
+// Package wrapper reaches a database as the tests' support packages do.
+package wrapper
 
 import (
 	"testing"
