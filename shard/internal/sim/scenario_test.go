@@ -25,7 +25,7 @@ func runCluster(t *testing.T, seed uint64, of size, f func(*world), setUp ...fun
 	}
 	time.Sleep(10 * time.Second)
 	w.await(settleWithin, w.unsettled)
-	time.Sleep(time.Minute)
+	time.Sleep(20 * time.Second) // the leaders are balanced in rounds of two seconds
 	w.net.setWeather(0, 1)
 	if w.failed() == nil {
 		f(w)
