@@ -85,6 +85,7 @@ func (d *fileDamage) damage(ctx context.Context, w *world, all []replicaFiles) e
 			return err
 		}
 	}
+	d.periods.damaged.Store(true)
 	for _, path := range chooseVictims(d.random, all, 1+d.random.IntN(damagedPeriodsMax)) {
 		done, err := damageFile(d.random, path)
 		if errors.Is(err, fs.ErrNotExist) {
@@ -154,6 +155,7 @@ func (d *fileDamage) end(ctx context.Context, w *world, _ *process.Node) error {
 		}
 	}
 	_, err := d.awaitComplete(ctx, w)
+	d.periods.damaged.Store(false)
 	return err
 }
 

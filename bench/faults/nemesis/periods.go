@@ -6,12 +6,14 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/thronggrid/throng/bench/internal/player"
 	"github.com/thronggrid/throng/bench/load"
 	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/netio/client"
 )
@@ -36,6 +38,8 @@ type periodLoad struct {
 	backend *client.Client
 	ends    []int64 // the ends of the closed periods
 	files   int     // how many of the periods are certain to be in a file
+
+	damaged atomic.Bool // set from the damage of a fault until its repair
 
 	players   []*periodPlayer
 	changing  []*periodPlayer // the players that may still be renamed or deleted
@@ -138,9 +142,15 @@ func (p *periodLoad) act(ctx context.Context, random *rand.Rand) error {
 		return err
 	}
 	end := p.ends[random.IntN(len(p.ends))]
+	wasDamaged := p.damaged.Load()
 	records, err := readPeriod(ctx, p.backend, end)
 	if err == nil {
 		p.found.add(p.compareScores(end, records))
+	}
+	// A period is unreadable until its repair, which waits if its only intact copy is down.
+	mayBeDamaged := wasDamaged || p.damaged.Load()
+	if mayBeDamaged && fault.CodeOf(err) == fault.DataLoss {
+		return nil
 	}
 	return err
 }
