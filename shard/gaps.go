@@ -143,6 +143,31 @@ func (m *Machine) CommitRepair(r *leaderboard.Repair) (err error) {
 	return err
 }
 
+// GapLevel is the feature level from which a replica's own snapshots have gaps.
+const GapLevel = 7
+
+// RemoveGaps turns a clone's gaps back into references to their damaged files, which releases
+// before GapLevel can read. It fails if a gap has deferred changes, which only the log can keep.
+func (m *Machine) RemoveGaps() error {
+	for _, gap := range m.Gaps() {
+		if gap.Deferred > 0 {
+			return fmt.Errorf("%v is damaged and has changes, which a snapshot can hold only once "+
+				"the upgrade is finalised", gap.PeriodID)
+		}
+		r, err := m.BeginRepair(gap.PeriodID)
+		if err == nil {
+			err = r.UseOwnFile(func() error { return nil }) // without changes, it reads nothing
+		}
+		if err == nil {
+			err = m.CommitRepair(r)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // DropPeriod deletes a closed period outside the log, so the shard must have no other replica.
 func (m *Machine) DropPeriod(id leaderboard.PeriodID) {
 	m.editBoards(grid.SlotOf(id.Key), func(b *leaderboard.Boards, _ int64) bool {

@@ -329,6 +329,27 @@ func TestDamagedSegmentFailsCleanly(t *testing.T) {
 	}
 }
 
+// Below GapLevel, a snapshot must be what the previous release would have written.
+func TestGapsCanBeRemovedFromASnapshot(t *testing.T) {
+	g := newOldGame(t, new(gridtest.Segments))
+	g.playDays(12, 30, 4000)
+	want := g.Digest()
+	g.Suspend(func(segment.Name) bool { return true })
+	clone := g.Clone()
+	g.must(clone.RemoveGaps())
+	if len(g.Gaps()) != 12 || len(clone.Gaps()) != 0 || clone.Digest() != want {
+		t.Errorf("the replica has %d gaps, and its snapshot %d, or it differs", len(g.Gaps()), len(clone.Gaps()))
+	}
+
+	var e Entry
+	deletion := call.AppendUserQuery(nil, call.UserQuery{User: entrant(29)})
+	g.must(e.Decode(entryOf(g.now+1, []slot.Command{{Slot: g.slot, Kind: slot.KindDeleteUser, Body: deletion}})))
+	g.must(g.Apply(1<<60, &e, new(outcomes), nil))
+	if g.Clone().RemoveGaps() == nil {
+		t.Error("a snapshot forgets a deferred deletion")
+	}
+}
+
 // Until the upgrade is finalised, the previous release must be able to read the snapshots.
 func TestSnapshotsHaveNoReferencesAtOlderLevels(t *testing.T) {
 	g := newOldGame(t, new(gridtest.Segments))

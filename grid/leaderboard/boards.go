@@ -57,7 +57,7 @@ func New() *Boards { return &Boards{gen: 1, next: math.MaxInt64} }
 func (b *Boards) Len() (boards, records int) { return b.byName.Len() - b.shadows, b.records }
 
 // Clone returns an immutable copy of the slot's boards in constant time. The copy supports only
-// Encode, Segments, Suspend and Gaps, which may run on any goroutine while the original changes.
+// Encode, Segments and work on gaps, which may run on any goroutine while the original changes.
 // Afterwards, the original copies shared data before modifying it. The caller must have exclusive
 // access to b.
 func (b *Boards) Clone() *Boards {

@@ -68,7 +68,8 @@
 // expires as a whole. The reset is performed by Tick or by the first write at or after the end, so
 // only logical time determines the period of a score. Moderators can still change or remove the
 // records of a finished period (correct.go). Keep can change later (keep.go), and a large
-// board's finished periods are sealed: they leave memory for immutable files (sealed.go).
+// board's finished periods are sealed: they leave memory for immutable files (sealed.go). One
+// whose file is damaged becomes a gap until it is repaired (gap.go).
 //
 // # Cursors
 //
@@ -119,8 +120,8 @@
 //
 //	I1  Apply and Tick depend only on the state, the logical time and the body. The same
 //	    commands produce the same replies and the same bytes from Encode, regardless of
-//	    clones, snapshots and restores.
-//	I2  A command that fails has changed nothing.
+//	    clones, snapshots and restores. With a gap, that holds again after its repair.
+//	I2  A command that fails has changed nothing. A correction of a gap fails, but is deferred.
 //	I3  A clone never changes. A board from an older generation is copied before it is written.
 //	I4  No score or subscore is math.MinInt64, so all can be negated.
 //	I5  Snapshots contain no ordinals or addresses, and list boards by name and records by

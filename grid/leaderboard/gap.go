@@ -72,15 +72,17 @@ func (id PeriodID) String() string {
 // Gap describes a past period whose file is damaged or missing.
 type Gap struct {
 	PeriodID
-	Records int // how many it had when it was suspended
-	File    segment.Info
+	Records  int // how many it had when it was suspended
+	File     segment.Info
+	Deferred int // how many changes wait for its repair
 }
 
 // Gaps appends the suspended periods.
 func (b *Boards) Gaps(all []Gap) []Gap {
 	b.eachSealed(func(x *board, p *period) {
 		if p.gap != nil {
-			all = append(all, Gap{PeriodID{x.name, p.end}, p.len(), p.sealed.file.Info()})
+			all = append(all, Gap{PeriodID: PeriodID{x.name, p.end}, Records: p.len(),
+				File: p.sealed.file.Info(), Deferred: len(p.gap.changes)})
 		}
 	})
 	return all

@@ -334,6 +334,7 @@ func (b *Boards) Commit(r *Repair, stamp int64) error {
 		return err
 	}
 	_, public, hidden := r.copy.periods()
+	b.gen++ // b may be a clone, which shares its boards with the original
 	b.replacePast(x, r.ID.End, public)
 	if hidden != nil {
 		b.addHidden(r.ID.Key, *hidden)

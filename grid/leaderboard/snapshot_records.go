@@ -16,7 +16,8 @@ import (
 //	               and details, edited chunks], then for each edited chunk [number, removed,
 //	               added], the removed owners' ids, and [place, record] for each added record
 //
-// A gap has a third form in every encoding and at every level, since its records cannot be read:
+// A gap has a third form in every encoding, since its records cannot be read. Below level 7, a
+// replica keeps it out of its own snapshots (see shard.Machine.RemoveGaps):
 //
 //	formGap        the values of formReference, a gapHead, the hidden records, and then
 //	               [logical time for ordering, logical time, level, kind, body] for each change

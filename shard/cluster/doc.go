@@ -13,6 +13,7 @@
 //	judge      every node compares its links, clock and disk with the others' (package fitness).
 //	           An unfit node hands over its leaderships, and may fence itself and fall silent.
 //	           Its time follows the clock that a majority shares (clocks.go)
+//	repair     every node fetches its damaged files from the others (repair.go, copies.go)
 //	reconcile  the meta leader proposes the commands from meta.Plan and balances leaders
 //
 // A crash is safe at any point: the next round starts from the topology again, and the topology
@@ -59,7 +60,8 @@
 //	I3  A replica is dropped only if the topology does not place it here, and the last reported
 //	    configuration excludes this node and is at least as new as the replica's own. Until
 //	    then it runs, also after a restart. A topology that predates this start's registration
-//	    neither drops a replica nor removes the node.
+//	    neither drops a replica nor removes the node. A replica with closed periods also stays
+//	    until a voter can read them (drops.go).
 //	I4  A node considers itself alive only after a reply from a meta leader that held its
 //	    lease, counting from when the heartbeat was sent. It stays alive while a majority
 //	    confirms that no meta leader serves (vacancy.go).

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/thronggrid/throng/shard"
 	"github.com/thronggrid/throng/shard/host"
 )
 
@@ -222,7 +223,10 @@ func describe(d host.Damage) string {
 }
 
 func (n *Node) remedy(d host.Damage) string {
-	const byHand = "put it back from a backup, or abandon it: see 'throng admin period'"
+	byHand := "put it back from a backup, or abandon it: see 'throng admin period'"
+	if n.meta.Topology().Level < shard.GapLevel {
+		byHand += "; until then, or until you finalise the upgrade, the log may keep growing"
+	}
 	switch {
 	case d.RepairErr == nil:
 		return "wait: it is being repaired"

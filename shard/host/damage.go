@@ -128,6 +128,21 @@ func (g *Group) hasUnsavedDamage() bool {
 	return slices.ContainsFunc(g.segments.damagedOf(g.machine.Segments()), isUnsaved)
 }
 
+// prepareGaps returns an error unless a clone with its gaps may become the replica's snapshot.
+func (g *Group) prepareGaps(clone *shard.Machine) error {
+	for _, gap := range clone.Gaps() {
+		// The snapshot that this one would replace, or the log, still has the period's records.
+		if d := g.segments.Damage(gap.File.Name); d.Unsaved && d.Err != nil {
+			return d.Err
+		}
+	}
+	// The previous release must be able to start, unless a restored backup has already ended that.
+	if clone.Level() < shard.GapLevel && !g.segments.newest().hasGaps {
+		return clone.RemoveGaps()
+	}
+	return nil
+}
+
 // suspendDamaged verifies the files of a clone, and turns its damaged periods into gaps. Encoding
 // the clone can then not fail halfway through a period. For up to wait, it lets a repair replace
 // the files.

@@ -312,14 +312,10 @@ func (s *frozen) write(sink raft.SnapshotSink) (size int64, err error) {
 	}
 	k := sink.(*snapshotSink)
 	k.own = true
-	gaps := s.shard.Gaps()
-	k.hasGaps = len(gaps) > 0
-	for _, gap := range gaps {
-		// The snapshot that this one would replace, or the log, still has the period's records.
-		if d := s.g.segments.Damage(gap.File.Name); d.Unsaved && d.Err != nil {
-			return 0, d.Err
-		}
+	if err := s.g.prepareGaps(s.shard); err != nil {
+		return 0, err
 	}
+	k.hasGaps = len(s.shard.Gaps()) > 0
 	return s.shard.EncodeOwn(w, k.refer)
 }
 
