@@ -265,11 +265,11 @@ codes:
     go: DataLoss
     http: 500
     retry: never
-    sent: false
+    sent: true
     means: stored data cannot be read
-    when: the code is reserved, because a node that finds corrupt data reports it and exits
-    do: Report it, and do not overwrite the data.
-    operator: check the node's log, its disk and the latest backup
+    when: the request needs a closed period of a leaderboard, whose file is damaged on every node that is up
+    do: Show the period as unavailable. It works again once the file is repaired.
+    operator: run 'throng admin status', which names the period and the remedy
     goodbye: 1003
 
   - number: 16
