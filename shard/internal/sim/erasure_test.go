@@ -1,8 +1,10 @@
 package sim
 
 import (
+	"runtime"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -21,7 +23,10 @@ func TestErasureUnderPowerCuts(t *testing.T) {
 			_, life := n.running()
 			// The next syncs belong to the snapshots and to the erasure of the log.
 			n.whileAlive(life, func() { n.disk.cutAt(1+int(p.dice(30)), func() { n.crash(life) }) })
-			time.Sleep(5 * sweepEvery)
+			for range 5 {
+				time.Sleep(sweepEvery)
+				collectGarbage()
+			}
 			p.check()
 			_, now := p.files(p.nodes[0], 0)
 			p.failIf(slices.Equal(old, now), "the history is not rewritten after eight days")
@@ -30,4 +35,11 @@ func TestErasureUnderPowerCuts(t *testing.T) {
 		p.await(settleWithin, p.unsettled)
 		p.check()
 	})
+}
+
+// collectGarbage lets the nodes find their replaced files, without which rewrites stop. A real node does so in
+// host.Options.Trim, but a simulation collects only after many steps.
+func collectGarbage() {
+	synctest.Wait() // goroutines that ran meanwhile would make the run depend on real time
+	runtime.GC()
 }
