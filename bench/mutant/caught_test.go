@@ -72,6 +72,7 @@ var otherCatches = []catch{
 	{"segmentsresent", sim, "TestLaggingFollowerGetsOnlyMissingFiles", `bytes of history got`},
 	{"repairdrops", sim, "TestDamageOnSeveralReplicas", `cost the majority|history|the present has stopped`},
 	{"dropunchecked", sim, "TestLastCopyOutlivesItsReplica", `history is not repaired`},
+	{"snapshotreplaces", sim, "TestLastCopyOutlivesItsReplica", `history is not repaired`},
 	{"damagehalts", sim, "TestPeriodsWithoutACopy", `stops on a healthy disk|history|the present has stopped`},
 	{"sealforgets", "grid/leaderboard", "TestSealedPeriodsChangeNoResult", `differ`},
 	{"rewriteall", "shard/host", "TestRenameGrowsTheHistoryByATenthAtMost", `the folder grew by`},

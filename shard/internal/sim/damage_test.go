@@ -241,7 +241,8 @@ func TestLastCopyOutlivesItsReplica(t *testing.T) {
 	withOldPeriodsOf(t, []size{{3, 1}, {4, 1}}, func(p *oldPeriods) {
 		end, keeper := p.ends[0], p.diverge(0)
 		others := slices.DeleteFunc(p.replicas(), func(n *node) bool { return n == keeper })
-		time.Sleep(2 * time.Second)
+		p.restart(keeper) // its next sweep deletes the files that it has replaced
+		time.Sleep(2 * sweepEvery)
 		p.score(others[0])
 		time.Sleep(time.Second)
 		p.isolate(keeper, bothWays, time.Minute)
@@ -254,7 +255,10 @@ func TestLastCopyOutlivesItsReplica(t *testing.T) {
 		for _, n := range others {
 			p.snapshot(n)
 		}
-		time.Sleep(time.Until(back))
+		// After a restart, the keeper learns of its removal at once, before a repair is likely to ask it.
+		time.Sleep(time.Until(back) - 50*time.Millisecond)
+		_, life := keeper.running()
+		keeper.crash(life)
 		p.awaitRepairs()
 		p.check()
 	})
