@@ -3,6 +3,7 @@ package sim
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/thronggrid/throng/durable/backup"
+	"github.com/thronggrid/throng/durable/disk"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/bulk"
 	gridcall "github.com/thronggrid/throng/grid/core/call"
@@ -241,8 +243,11 @@ func TestLastCopyOutlivesItsReplica(t *testing.T) {
 	withOldPeriodsOf(t, []size{{3, 1}, {4, 1}}, func(p *oldPeriods) {
 		end, keeper := p.ends[0], p.diverge(0)
 		others := slices.DeleteFunc(p.replicas(), func(n *node) bool { return n == keeper })
-		p.restart(keeper) // its next sweep deletes the files that it has replaced
-		time.Sleep(2 * sweepEvery)
+		// The keeper may still have the others' file, which it has replaced.
+		fs, _ := p.files(keeper, 0)
+		replaced, _ := p.fileOf(others[0], end)
+		_ = errors.Join(fs.Remove(replaced), disk.SyncDir(fs, fs.PathDir(replaced)))
+		time.Sleep(2 * time.Second)
 		p.score(others[0])
 		time.Sleep(time.Second)
 		p.isolate(keeper, bothWays, time.Minute)
