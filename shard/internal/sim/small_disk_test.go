@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -94,7 +93,7 @@ func (s *smallDisks) bytesIn(n *node, folder string) int64 {
 // awaitDeleted waits until a folder is empty on all nodes.
 func (s *smallDisks) awaitDeleted(folder string) {
 	for range 3 {
-		runtime.GC() // as a real process does every two minutes
+		collectGarbage()
 		time.Sleep(sweepEvery)
 	}
 	for _, n := range s.nodes {
