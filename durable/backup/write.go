@@ -3,6 +3,7 @@ package backup
 import (
 	"io"
 
+	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -31,6 +32,9 @@ type Summary struct {
 	Node  Node
 	Parts []Part
 	Bytes uint64 // file size
+	// Gaps lists the periods that are missing because their files were damaged. Only a caller that
+	// decodes the shards can set it.
+	Gaps []leaderboard.Gap
 }
 
 // Write writes s to w as a backup file. After writing each shard, it clears the shard's Encode

@@ -26,19 +26,25 @@ type RestoreOptions struct {
 func Restore(r *backup.Reader, o RestoreOptions) (backup.Summary, error) {
 	now := encodeNumber(uint64(o.Clock.Micros()))
 	scratch := Scratch{FS: o.FS, Dir: o.FS.PathJoin(o.Dir, "swap"), Clock: o.Clock}
-	return backup.Restore(r, backup.Target{
+	found := gapFinder{scratch: scratch}
+	sum, err := backup.Restore(r, backup.Target{
 		FS: o.FS, Dir: o.Dir, Clock: o.Clock, Logger: o.Logger, Secret: o.Secret,
-		Digests: scratch.digestOf, KeyTerm: string(keyTerm),
+		Digests: found.digestOf, KeyTerm: string(keyTerm),
 		Settings: []backup.Setting{{Key: keySetBack, Value: now}},
 		Voters: func(node uint32) raft.Configuration {
 			return raft.Configuration{Servers: servers(node)}
 		},
 	})
+	sum.Gaps = found.gaps
+	return sum, err
 }
 
-// VerifyBackup reads a whole backup and recomputes all its digests.
+// VerifyBackup reads a whole backup, recomputes all its digests, and finds its gaps.
 func VerifyBackup(r *backup.Reader, s Scratch) (backup.Summary, error) {
-	return backup.Verify(r, s.digestOf)
+	found := gapFinder{scratch: s}
+	sum, err := backup.Verify(r, found.digestOf)
+	sum.Gaps = found.gaps
+	return sum, err
 }
 
 // Spread returns a copy of a backup whose shards are the given machines, at log index 1.

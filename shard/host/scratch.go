@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"sync/atomic"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -14,6 +15,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/segment"
 	"github.com/thronggrid/throng/grid/core/slot"
+	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/shard"
 )
 
@@ -84,7 +86,19 @@ func (k watchedSink) Write(b []byte) (int, error) {
 	return n, err
 }
 
-func (s Scratch) digestOf(r io.Reader) (uint64, error) {
-	c, err := s.ReadDigest(r, nil)
+// gapFinder computes the digests of a backup's shards, and collects their gaps.
+type gapFinder struct {
+	scratch Scratch
+	gaps    []leaderboard.Gap
+}
+
+func (f *gapFinder) digestOf(r io.Reader) (uint64, error) {
+	c, err := f.scratch.ReadDigest(r, func(_ int, s *slot.Slot) {
+		for _, gap := range s.Boards().Gaps(nil) {
+			if !slices.Contains(f.gaps, gap) { // a restore reads each shard twice
+				f.gaps = append(f.gaps, gap)
+			}
+		}
+	})
 	return c.Digest, err
 }

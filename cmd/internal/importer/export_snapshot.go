@@ -137,6 +137,11 @@ func (c *converter) part(r *backup.Reader) error {
 }
 
 func (c *converter) slot(number int, s *slot.Slot) {
+	if gaps := s.Boards().Gaps(nil); len(gaps) > 0 {
+		c.err = cmp.Or(c.err, refusedf("%v is damaged: restore or abandon it with "+
+			"'throng admin period', and export again", gaps[0].PeriodID))
+		return
+	}
 	s.State(&account.Feature).(*account.Accounts).
 		Export(c.account, func(user grid.ID) { c.put(tombstoneStage, user) })
 	s.State(&leaderboard.Feature).(*leaderboard.Boards).

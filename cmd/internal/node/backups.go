@@ -56,18 +56,25 @@ func (n *Node) openBackups(ctx context.Context) error {
 			return n.writeBackup(ctx, w, admin.BackupQuery{Keys: true,
 				Records: c.Records && n.level() >= wholeBackupLevel})
 		},
-		Verify: func(from io.Reader, name string) error {
-			r, err := backup.NewReader(from, name)
-			if err == nil {
-				_, err = host.VerifyBackup(r, n.core.Shards.Scratch("backup"))
-			}
-			return err
-		},
+		Verify: n.verifyBackup,
 	})
 	ctx, cancel := context.WithTimeout(ctx, firstListTimeout)
 	defer cancel()
 	_, _ = n.backups.Refresh(ctx) // Run tries again at once, and logs a failure
 	return nil
+}
+
+// verifyBackup implements schedule.Options.Verify.
+func (n *Node) verifyBackup(from io.Reader, name string) (gaps []string, err error) {
+	r, err := backup.NewReader(from, name)
+	if err != nil {
+		return nil, err
+	}
+	sum, err := host.VerifyBackup(r, n.core.Shards.Scratch("backup"))
+	for _, gap := range sum.Gaps {
+		gaps = append(gaps, gap.PeriodID.String())
+	}
+	return gaps, err
 }
 
 // backupProblems reports scheduled backups that keep failing. That is only a warning, because it is

@@ -8,6 +8,9 @@
 // gets a new ID, and so cannot prune the backups of the data that it lost. A forced recovery
 // keeps the ID, so Options.Restored protects the earlier backups instead.
 //
+// If the newest backup is missing a damaged period, the last backup that has it is not pruned. That
+// keeps at most one more backup for each such period, until it is repaired or abandoned.
+//
 // A failure is logged, counted and retried with a growing delay. Err reports lasting failures.
 package schedule
 
@@ -59,9 +62,10 @@ type Options struct {
 	Clock  clock.Clock
 	Logger *slog.Logger
 
-	Leads  func() bool // reports whether this node is responsible for the backups
-	Write  func(context.Context, io.Writer) error
-	Verify func(r io.Reader, name string) error
+	Leads func() bool // reports whether this node is responsible for the backups
+	Write func(context.Context, io.Writer) error
+	// Verify reads a whole backup, and returns the names of the periods that it is missing.
+	Verify func(r io.Reader, name string) (gaps []string, err error)
 }
 
 // A Scheduler takes backups while Run is running. Stats and Err may be called concurrently.
@@ -199,13 +203,17 @@ func (s *Scheduler) Refresh(ctx context.Context) (own []store.Entry, err error) 
 func (s *Scheduler) prune(ctx context.Context, own []store.Entry) (err error) {
 	kept, retained := 0, 0
 	daily := s.daily(own)
+	lastCopies, err := s.lastCopies(ctx, own)
+	if err != nil {
+		return err
+	}
 	for _, e := range own {
 		if s.predatesRestore(e) {
 			continue
 		}
 		if !e.Unfinished && kept < s.o.Kept {
 			kept++
-		} else if daily[e.Name] {
+		} else if daily[e.Name] || slices.Contains(lastCopies, e.Name) {
 			continue
 		} else if failed := s.o.Store.Remove(ctx, e); errors.Is(failed, store.ErrRetained) {
 			retained++
@@ -218,6 +226,19 @@ func (s *Scheduler) prune(ctx context.Context, own []store.Entry) (err error) {
 	}
 	s.retained = retained
 	return err
+}
+
+// lastCopies returns the names of the last backups with the periods that the newest one is missing.
+func (s *Scheduler) lastCopies(ctx context.Context, own []store.Entry) ([]string, error) {
+	newest := slices.IndexFunc(own, func(e store.Entry) bool { return !e.Unfinished })
+	if newest < 0 {
+		return nil, nil
+	}
+	gaps, err := s.o.Store.Gaps(ctx, own[newest])
+	if err != nil {
+		return nil, err
+	}
+	return s.o.Store.FirstWithout(ctx, own[newest+1:], gaps)
 }
 
 // predatesRestore reports whether a finished backup was taken before Options.Restored.
@@ -262,7 +283,13 @@ func (s *Scheduler) take(ctx context.Context) error {
 	name := store.Name(began, s.o.Cluster)
 	where := s.o.Store.Locate(name)
 	err := s.o.Store.Save(ctx, name, s.o.Write, func(r io.Reader) error {
-		return s.o.Verify(&paced{r, ctx, s, s.now()}, where)
+		gaps, err := s.o.Verify(&paced{r, ctx, s, s.now()}, where)
+		if err != nil || len(gaps) == 0 {
+			return err
+		}
+		s.o.Logger.Warn("a scheduled backup is missing damaged periods; see 'throng admin period'",
+			"backup", where, "missing", gaps)
+		return s.o.Store.MarkGaps(ctx, name, gaps)
 	})
 	if err == nil {
 		s.o.Logger.Info("took a scheduled backup", "backup", where,

@@ -30,8 +30,9 @@ type world struct {
 	days     int
 	leader   atomic.Int32
 	writes   atomic.Int32
-	hang     atomic.Bool // writing a backup never finishes
-	corrupt  atomic.Bool // verifying a backup fails
+	hang     atomic.Bool  // writing a backup never finishes
+	corrupt  atomic.Bool  // verifying a backup fails
+	gaps     atomic.Value // the periods that a new backup is missing, a []string
 
 	mu  sync.Mutex
 	log strings.Builder
@@ -74,11 +75,12 @@ func (w *world) start(cluster byte, node int32) (s *Scheduler, stop func()) {
 			}
 			return err
 		},
-		Verify: func(r io.Reader, _ string) error {
+		Verify: func(r io.Reader, _ string) ([]string, error) {
 			if data, err := io.ReadAll(r); string(data) != "data" || w.corrupt.Load() {
-				return errors.Join(errors.New("corrupt"), err)
+				return nil, errors.Join(errors.New("corrupt"), err)
 			}
-			return nil
+			gaps, _ := w.gaps.Load().([]string)
+			return gaps, nil
 		}})
 	ctx, cancel := context.WithCancel(w.Context())
 	var running sync.WaitGroup

@@ -3,7 +3,8 @@
 // A scheduled backup is named after its time and its cluster; see Name. Files with other names are
 // never listed. Save creates the marker NAME.unfinished first, and NAME.verified once the stored
 // copy has been read back. If the store allows deletion, it then removes both in that order, which
-// leaves a backup that earlier releases recognise too.
+// leaves a backup that earlier releases recognise too. A backup that is missing damaged periods
+// keeps the marker NAME.gaps, with one line for each.
 //
 // # Invariants
 //
@@ -44,6 +45,7 @@ const (
 	Extension  = ".throng"
 	unfinished = ".unfinished"
 	verified   = ".verified"
+	withGaps   = ".gaps"
 	timeLayout = "20060102T150405Z"
 )
 
@@ -90,6 +92,7 @@ type Entry struct {
 	Cluster    string    // the ID of the cluster or single node that took it
 	Bytes      int64
 	Unfinished bool // it is being written, or was interrupted
+	HasGaps    bool // see Store.Gaps
 }
 
 // Name returns the file name of a scheduled backup. Names sort by time.
@@ -98,7 +101,7 @@ func Name(taken time.Time, cluster grid.ID) string {
 }
 
 var scheduledName = regexp.MustCompile(
-	`^((\d{8}T\d{6}Z)-([0-9a-f-]{36})\.throng)(\.unfinished|\.verified)?$`)
+	`^((\d{8}T\d{6}Z)-([0-9a-f-]{36})\.throng)(\.unfinished|\.verified|\.gaps)?$`)
 
 // List returns the scheduled backups of all clusters, oldest first.
 func (s *Store) List(ctx context.Context) ([]Entry, error) {
@@ -114,6 +117,7 @@ func (s *Store) List(ctx context.Context) ([]Entry, error) {
 				has[name] = true
 				found[m[1]] = Entry{Name: m[1], Taken: taken, Cluster: m[3],
 					Bytes:      max(found[m[1]].Bytes, bytes),
+					HasGaps:    has[m[1]+withGaps],
 					Unfinished: !has[m[1]] || has[m[1]+unfinished] && !has[m[1]+verified]}
 			}
 		})
@@ -201,6 +205,9 @@ func (s *Store) Remove(ctx context.Context, e Entry) error {
 	err := s.remove(ctx, e.Name)
 	if err == nil && e.Unfinished {
 		err = s.abort(ctx, e.Name)
+	}
+	if err == nil && e.HasGaps {
+		err = s.remove(ctx, e.Name+withGaps)
 	}
 	if err != nil {
 		return err

@@ -42,7 +42,8 @@ modify the directory, which may be read-only.
 
 FILE appears only after the backup is complete, synced and verified;
 --verify=false skips recomputing the digests. The command prints each shard's
-log position (term and index) and state digest.
+log position (term and index) and state digest. A leaderboard period whose file
+is damaged is left out, and the verification names it.
 
 The keys in the data directory (server.key and token.keys) are included only
 with --with-keys; protect such a backup like a password. Without them, a
@@ -180,6 +181,14 @@ type backupJSON struct {
 	Made    time.Time  `json:"made"`    // deprecated alias of Created
 	Version string     `json:"version"` // the program version that wrote the backup
 	Parts   []partJSON `json:"parts"`
+	Gaps    []gapJSON  `json:"missing_periods,omitempty"`
+}
+
+// gapJSON is a period, or one stripe of it, that was damaged when the backup was taken.
+type gapJSON struct {
+	Board   string    `json:"board"`
+	End     time.Time `json:"end"`
+	Records int       `json:"records"`
 }
 
 type partJSON struct {
@@ -203,6 +212,9 @@ func printBackup(stdout io.Writer, output, file string, sum *backup.Summary) err
 		}
 		out.Parts = append(out.Parts, row)
 	}
+	for _, g := range sum.Gaps {
+		out.Gaps = append(out.Gaps, gapJSON{g.Board(), time.Unix(g.End, 0).UTC(), g.Records})
+	}
 	if output == "json" {
 		return cli.PrintJSON(stdout, out)
 	}
@@ -213,6 +225,10 @@ func printBackup(stdout io.Writer, output, file string, sum *backup.Summary) err
 	for _, p := range out.Parts {
 		fmt.Fprintf(t, "%s\t%d\t%d\t%d\t%d\t%s\n",
 			p.Part, p.Term, p.Index, p.Bytes, p.Rows, p.Digest)
+	}
+	for _, g := range sum.Gaps {
+		fmt.Fprintf(t, "missing: %v, with %s, was damaged; see 'throng admin period'\n",
+			g.PeriodID, cli.Plural(g.Records, "record"))
 	}
 	return t.Flush()
 }

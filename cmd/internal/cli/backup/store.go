@@ -1,9 +1,11 @@
 package backup
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -14,6 +16,7 @@ import (
 	"github.com/thronggrid/throng/durable/backup"
 	"github.com/thronggrid/throng/durable/backup/store"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/leaderboard"
 )
 
 const sourceHelp = `FILE may also be a node's backup_url, which selects its latest scheduled backup,
@@ -24,7 +27,7 @@ or the s3:// URL of one backup, as printed by 'throng backup list'.`
 func OpenSource(
 	cmd *cobra.Command, source string, bar *progress.Bar, f func(*backup.Reader) error,
 ) (string, error) {
-	if info, err := os.Stat(source); !store.IsURL(source) && (err != nil || !info.IsDir()) {
+	if isFile(source) {
 		return source, openBackup(source, bar, f)
 	}
 	location, name := store.Split(source)
@@ -48,6 +51,45 @@ func OpenSource(
 	})
 }
 
+// ChooseSource returns the backup to take a period from. If source is a store, that is its latest
+// backup without a gap for the period, or else its latest one.
+func ChooseSource(ctx context.Context, source string, id leaderboard.PeriodID) (string, error) {
+	location, name := store.Split(source)
+	if isFile(source) || name != "" {
+		return source, nil
+	}
+	from, err := store.Open(location, clock.Real())
+	if err != nil {
+		return "", exit.Usagef("%w", err)
+	}
+	latest, err := from.Latest(ctx)
+	if err != nil {
+		return "", err
+	}
+	entries, err := from.List(ctx)
+	if err != nil {
+		return "", err
+	}
+	slices.Reverse(entries)
+	whole, err := from.FirstWithout(ctx, entries, []string{id.String()})
+	if err != nil {
+		return "", err
+	}
+	if len(whole) == 0 {
+		return from.Locate(latest.Name), nil
+	}
+	return from.Locate(whole[0]), nil
+}
+
+// isFile reports whether source names neither a directory nor anything in S3.
+func isFile(source string) bool {
+	if store.IsURL(source) {
+		return false
+	}
+	info, err := os.Stat(source)
+	return err != nil || !info.IsDir()
+}
+
 // entryJSON is one backup in the output of "backup list". The JSON names are stable.
 type entryJSON struct {
 	File     string    `json:"file"`
@@ -55,6 +97,7 @@ type entryJSON struct {
 	Created  time.Time `json:"created"`
 	Cluster  string    `json:"cluster"`
 	Verified bool      `json:"verified"`
+	Gaps     []string  `json:"missing,omitempty"` // the periods that were damaged
 }
 
 func newBackupList(parent string) *cobra.Command {
@@ -94,8 +137,12 @@ func runList(cmd *cobra.Command, location, output string) error {
 	}
 	out := []entryJSON{}
 	for _, e := range entries {
+		gaps, err := from.Gaps(cmd.Context(), e)
+		if err != nil {
+			return err
+		}
 		out = append(out, entryJSON{File: from.Locate(e.Name), Bytes: e.Bytes, Created: e.Taken,
-			Cluster: e.Cluster, Verified: !e.Unfinished})
+			Cluster: e.Cluster, Verified: !e.Unfinished, Gaps: gaps})
 	}
 	if output == "json" {
 		return cli.PrintJSON(cmd.OutOrStdout(), out)
@@ -105,6 +152,11 @@ func runList(cmd *cobra.Command, location, output string) error {
 	for _, e := range out {
 		fmt.Fprintf(t, "%s\t%d\t%t\t%s\n",
 			e.Created.Format(time.RFC3339), e.Bytes, e.Verified, e.File)
+	}
+	for _, e := range out {
+		for _, gap := range e.Gaps {
+			fmt.Fprintf(t, "missing from %s: %s\n", e.File, cli.Plain(gap))
+		}
 	}
 	return t.Flush()
 }

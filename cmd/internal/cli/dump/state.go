@@ -6,10 +6,12 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/segment"
 	"github.com/thronggrid/throng/grid/core/slot"
+	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/shard"
 )
 
@@ -53,10 +55,12 @@ func (d *dumper) state(
 	r io.Reader, segments segment.Store, number uint64, list bool,
 ) (shard.Content, *slot.Sizes, error) {
 	var all slot.Sizes
+	var gaps []leaderboard.Gap
 	slots := d.list("slot")
 	content, err := shard.ReadDigest(r, segments, func(n int, s *slot.Slot) {
 		z := s.Sizes()
 		all.Add(&z)
+		gaps = s.Boards().Gaps(gaps)
 		if d.slot >= 0 && n != d.slot || !list || !slots.next() {
 			return
 		}
@@ -68,10 +72,19 @@ func (d *dumper) state(
 		}
 	})
 	slots.end()
+	d.gaps(number, gaps)
 	if err == nil {
 		_, err = io.Copy(io.Discard, r)
 	}
 	return content, &all, err
+}
+
+// gaps lists the periods that a shard's state is missing because their files were damaged.
+func (d *dumper) gaps(shard uint64, all []leaderboard.Gap) {
+	for _, g := range all {
+		d.row("missing_period", []field{{"shard", shard}, {"board", g.Board()},
+			{"end", time.Unix(g.End, 0).UTC()}, {"missing_records", g.Records}})
+	}
 }
 
 // missing prints a notice if the slot given by --slot was not found.

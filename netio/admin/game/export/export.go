@@ -57,9 +57,12 @@ func Write(to io.Writer, source Source, waiting Callbacks, who *account.FindRepl
 	if err != nil {
 		return err
 	}
+	e := exporter{source, who.User, backend.ListedMessages{}}
+	if err := e.checkPeriods(); err != nil {
+		return err
+	}
 	w := &document{to: to}
 	w.write(head[:len(head)-1])
-	e := exporter{source, who.User, backend.ListedMessages{}}
 	lists := e.lists(waiting)
 	for _, op := range exposed {
 		lists = append(lists, e.listOf(op))

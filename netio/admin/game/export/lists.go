@@ -2,6 +2,7 @@ package export
 
 import (
 	"encoding/json"
+	"fmt"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -73,6 +74,19 @@ func (o exporter) records(cursor []byte) (items []any, next []byte, err error) {
 		items = append(items, item)
 	}
 	return items, page.Next, err
+}
+
+// checkPeriods returns the error of a damaged leaderboard period, which names it. Once a download
+// has begun, an error can only abort it.
+func (o exporter) checkPeriods() error {
+	for cursor, more := []byte(nil), true; more; more = cursor != nil {
+		var err error
+		_, cursor, err = o.records(cursor)
+		if err != nil {
+			return fmt.Errorf("export the player's records: %w", err)
+		}
+	}
+	return nil
 }
 
 func (o exporter) messages(cursor []byte) (items []any, next []byte, err error) {
