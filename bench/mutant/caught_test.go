@@ -56,6 +56,8 @@ var otherCatches = []catch{
 	{"settleearly", sim, "TestSim", `present in room`},
 	{"forgetchannel", sim, "TestSim", `the diary lost its numbering|diary.* was pushed twice`},
 	{"keepmatched", sim, "TestSim", `was matched twice`},
+	{"prunelastcopy", "durable/backup/schedule", "TestLastBackupWithADamagedPeriodIsKept", `the store has`},
+	{"dropheld", "durable/checkpoint", "TestLastVersionWithADamagedPeriodIsHeld", `slot 0 has`},
 	{"skipchange", sim, "TestCheckpointsUnderFaults", `the checkpoint differs from the state`},
 	{"restoreunnoticed", sim, "TestRestoreDuringRetention", `the rules keep`},
 	{"restorelocked", sim, "TestRestoreDuringRetention", `the rules keep|is being deleted`},

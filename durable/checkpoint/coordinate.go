@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/thronggrid/throng/durable/backup"
-	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -43,7 +42,7 @@ func (s *Saver) SaveCut(ctx context.Context, c *Cut, rate int64) (Saved, error) 
 	if u.flush(); u.err != nil {
 		return Saved{}, u.err
 	}
-	list := all.appendSlots(pack.AppendArray(nil, 4))
+	list := all.encodeStored()
 	next.bytes, next.roots = all.Bytes, sumOf(list)
 	uploads := slices.Concat(all.uploads, u.part.uploads)
 	if err := s.commit(ctx, next, func(tx record.Tx) error {

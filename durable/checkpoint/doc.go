@@ -13,6 +13,9 @@
 //   - In the shard format, used below SlotFormatLevel, each shard's snapshot is a list of chunks.
 //     One node reads and splits all snapshots (Saver.Save).
 //
+// If a slot is Incomplete, the checkpoint also holds the slot's last version from before each gap,
+// until the gap has ended. Only Reader.Before reads it.
+//
 // # Tables
 //
 //	checkpoint         one row: the latest checkpoint's metadata, and the ID of the current writer

@@ -23,19 +23,36 @@ type Stats struct {
 type Part struct {
 	Stats
 	roots    [grid.Slots]root
+	held     []held
 	uploads  []uint64 // each node's last batch in checkpoint_loose
 	repaired int      // slots that were damaged in the previous checkpoint
 }
 
-// Encode serializes p for the coordinator: the fields of appendSlots, repaired, and [uploads].
-// Older releases neither send nor read the last two.
+// Encode serializes p for the coordinator: the fields of appendSlots, repaired, [uploads], and the
+// held versions if there are any. Older releases neither send nor read the last three.
 func (p *Part) Encode() []byte {
-	b := pack.AppendInt(p.appendSlots(pack.AppendArray(nil, 6)), int64(p.repaired))
+	fields := 6
+	if len(p.held) > 0 {
+		fields++
+	}
+	b := pack.AppendInt(p.appendSlots(pack.AppendArray(nil, fields)), int64(p.repaired))
 	b = pack.AppendArray(b, len(p.uploads))
 	for _, batch := range p.uploads {
 		b = pack.AppendUint(b, batch)
 	}
+	if len(p.held) > 0 {
+		b = p.appendHeld(b)
+	}
 	return b
+}
+
+// encodeStored returns the slot list that the database stores, in a form that Merge reads.
+func (p *Part) encodeStored() []byte {
+	if len(p.held) == 0 {
+		return p.appendSlots(pack.AppendArray(nil, 4))
+	}
+	stored := Part{Stats: p.Stats, roots: p.roots, held: p.held}
+	return stored.Encode()
 }
 
 // appendSlots appends the four fields that the database stores: Bytes, Encoded, Stored, and
@@ -68,11 +85,18 @@ func (p *Part) Merge(b []byte) error {
 		}
 		p.roots[at] = root{sum(hash), uint8(height)}
 	}
-	if more >= 2 {
+	hasUploads := more >= 2
+	if hasUploads {
 		more -= 2
 		p.repaired += int(in.Int())
 		for range in.Array() {
 			p.uploads = append(p.uploads, in.Uint())
+		}
+	}
+	if more >= 1 && hasUploads {
+		more--
+		if err := p.mergeHeld(&in); err != nil {
+			return err
 		}
 	}
 	return cmp.Or(in.End(more), in.Done())

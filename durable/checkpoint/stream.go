@@ -22,9 +22,9 @@ func (w *Writer) WriteStream(
 		return nil, errOtherWriter
 	}
 	u := &upload{ctx: ctx, store: w.store, pause: throttle(w.clock, j.Rate), run: j.Run,
-		number: l.number + 1, node: 1}
+		number: l.number + 1, node: 1, base: base, baseMade: l.made}
 	write := func(at grid.Slot, s State) error {
-		now, err := w.writeSlot(u, at, s, base.roots[at])
+		now, err := w.writeSlot(u, at, s)
 		if err != nil {
 			return fmt.Errorf("slot %d: %w", at, err)
 		}

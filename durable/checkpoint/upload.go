@@ -21,6 +21,9 @@ type upload struct {
 	byChanges bool  // see Job.ByChanges
 	now       int64 // when the node began its part, in µs
 
+	base     *Part // the latest checkpoint
+	baseMade int64 // its time, in Unix µs
+
 	part    Part
 	rows    []*record.Row // new chunks
 	size    int           // total size of the new chunks

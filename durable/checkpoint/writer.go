@@ -101,8 +101,10 @@ func (w *Writer) Write(
 		w.encoded.Add(u.part.Encoded)
 		w.stored.Add(u.part.Stored)
 	}()
+	u.base = base
+	u.baseMade = l.made
 	for _, at := range slices.Sorted(maps.Keys(slots)) {
-		now, err := w.writeSlot(u, at, slots[at], base.roots[at])
+		now, err := w.writeSlot(u, at, slots[at])
 		if err != nil {
 			return nil, fmt.Errorf("slot %d: %w", at, err)
 		}
@@ -119,12 +121,15 @@ func (w *Writer) Write(
 	return &u.part, u.err
 }
 
-// writeSlot stores a slot's new chunks, and schedules its obsolete chunks for deletion. The base
-// argument identifies the slot's chunks in the latest checkpoint. The result is nil for an unused
-// slot.
-func (w *Writer) writeSlot(u *upload, at grid.Slot, s State, base root) (*written, error) {
+// writeSlot stores a slot's new chunks, and schedules its obsolete chunks for deletion. The result
+// is nil for an unused slot.
+func (w *Writer) writeSlot(u *upload, at grid.Slot, s State) (*written, error) {
+	wasHeld, isHeld, err := u.hold(at, s)
+	if err != nil {
+		return nil, err
+	}
 	was := w.slots[at]
-	old, err := u.chunksOf(at, was, base)
+	old, err := u.chunksOf(at, was, u.base.roots[at])
 	damaged := errors.Is(err, errDamaged)
 	if err != nil && !damaged {
 		return nil, err
@@ -135,7 +140,7 @@ func (w *Writer) writeSlot(u *upload, at grid.Slot, s State, base root) (*writte
 	}
 	e := &slotEncoder{upload: u, at: at, known: map[pack.Version]*section{},
 		byOwner: map[*pack.Identity]*section{}, stored: map[sum]bool{}}
-	for _, k := range slices.Concat(old.index, old.sums) {
+	for _, k := range slices.Concat(old.index, old.sums, wasHeld) {
 		e.stored[k] = !damaged // a chunk that is false is written again, or dropped
 	}
 	if was != nil {
@@ -151,9 +156,12 @@ func (w *Writer) writeSlot(u *upload, at grid.Slot, s State, base root) (*writte
 			delete(e.stored, k)
 		}
 		if !damaged {
-			now.unverified = slices.DeleteFunc(slices.Clone(old.unverified),
-				func(k sum) bool { return e.stored[k] })
+			unverified := slices.Concat(old.unverified, onlyHeld(wasHeld, old))
+			now.unverified = slices.DeleteFunc(unverified, func(k sum) bool { return e.stored[k] })
 		}
+	}
+	for _, k := range isHeld {
+		delete(e.stored, k)
 	}
 	for k := range e.stored {
 		u.drop(k)

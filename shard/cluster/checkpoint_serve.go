@@ -54,9 +54,11 @@ func (x *cutShards) startWriting(argument []byte) error {
 	}
 	slots, written := map[grid.Slot]checkpoint.State{}, make(chan partResult, 1)
 	for _, at := range j.slots {
-		if slots[at] = nil; x.copies.Rank(at) > 0 {
-			slots[at] = x.copies.Take(at)
+		state, err := takeState(x.copies, at)
+		if err != nil {
+			return err
 		}
+		slots[at] = state
 	}
 	j.ByChanges = x.copies.Level() >= shard.SegmentLevel
 	x.copies = nil
@@ -66,6 +68,27 @@ func (x *cutShards) startWriting(argument []byte) error {
 		written <- partResult{part, err}
 	})
 	return nil
+}
+
+// takeState removes a slot from copies, and returns it with its gaps, or nil if it is unused.
+func takeState(copies *shard.DetachedSlots, at grid.Slot) (checkpoint.State, error) {
+	if copies.Rank(at) == 0 {
+		return nil, nil
+	}
+	s := copies.Take(at)
+	var gaps []string
+	for _, gap := range s.Boards().Gaps(nil) {
+		gaps = append(gaps, gap.PeriodID.String())
+	}
+	switch {
+	case len(gaps) == 0:
+		return s, nil
+	case copies.Level() < checkpoint.HeldLevel:
+		return nil, fault.New(fault.FailedPrecondition, "%s is damaged, and the last checkpoint "+
+			"may have its only copy: see 'throng admin period', or run 'throng admin finalise'",
+			gaps[0])
+	}
+	return checkpoint.Incomplete{State: s, Gaps: gaps}, nil
 }
 
 // writtenPart returns the result of startWriting as an encoded checkpoint.Part, or nil if writing
