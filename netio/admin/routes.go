@@ -9,6 +9,7 @@ import (
 	"github.com/thronggrid/throng/netio/admin/develop"
 	"github.com/thronggrid/throng/netio/admin/game"
 	"github.com/thronggrid/throng/netio/admin/operator"
+	"github.com/thronggrid/throng/netio/admin/period"
 	"github.com/thronggrid/throng/netio/admin/route"
 )
 
@@ -22,6 +23,7 @@ var Routes = slices.Concat(
 	develop.Routes,
 	operator.Routes,
 	nodeRoutes,
+	period.Routes,
 	route.List(importRoute, exportRoute),
 )
 

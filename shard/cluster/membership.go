@@ -126,6 +126,7 @@ type Membership struct {
 	Known      bool    // the data directory belongs to a cluster
 	SingleNode bool    // the cluster is a single node without a peer port
 	Cluster    grid.ID // valid if Known
+	Number     uint32  // the node's number; valid if Known
 }
 
 // ReadMembership returns a data directory's cluster membership.
@@ -134,5 +135,5 @@ func ReadMembership(h *host.Host) (Membership, error) {
 	if err := n.loadMembership(); err != nil {
 		return Membership{}, err
 	}
-	return Membership{n.self.number != 0, n.self.alone, n.self.cluster}, nil
+	return Membership{n.self.number != 0, n.self.alone, n.self.cluster, n.self.number}, nil
 }

@@ -57,8 +57,13 @@ func (s *Stored) Gaps() (all []leaderboard.Gap) {
 	return all
 }
 
-// Replicas returns how many replicas the shard had when the snapshot was taken.
-func (s *Stored) Replicas() int { return len(s.meta.Configuration.Servers) }
+// Nodes returns the nodes that had a replica of the shard when the snapshot was taken.
+func (s *Stored) Nodes() (nodes []uint32) {
+	for _, server := range s.meta.Configuration.Servers {
+		nodes = append(nodes, nodeOf(server.ID))
+	}
+	return nodes
+}
 
 // PutBack is like Host.PutBack.
 func (s *Stored) PutBack(id leaderboard.PeriodID, encoded io.Reader, acceptOlder bool) error {
@@ -78,11 +83,20 @@ func (s *Stored) PutBack(id leaderboard.PeriodID, encoded io.Reader, acceptOlder
 	return s.save()
 }
 
-// Abandon deletes a closed period. Other replicas would keep it, so the shard must have none.
-func (s *Stored) Abandon(id leaderboard.PeriodID) error {
-	if s.Replicas() > 1 {
+// CheckAbandon returns an error if the shard has other replicas, which would keep a period that
+// this one abandons.
+func (s *Stored) CheckAbandon() error {
+	if len(s.Nodes()) > 1 {
 		return errors.New("the shard has other replicas, so the running cluster must abandon the " +
 			"period")
+	}
+	return nil
+}
+
+// Abandon deletes a closed period.
+func (s *Stored) Abandon(id leaderboard.PeriodID) error {
+	if err := s.CheckAbandon(); err != nil {
+		return err
 	}
 	s.g.machine.DropPeriod(id)
 	return s.save()

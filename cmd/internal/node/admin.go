@@ -103,7 +103,7 @@ func (n *Node) adminEnv() route.Env {
 			admin.Rollback(n.rollBackModules),
 			n.calls, n.social, n.gates(), &n.services, n.retention,
 			game.MatchHosts{Hosts: n.services.Matches},
-			operatorView{n}, n.clock, game.FlushTouches(n.flushTouches),
+			operatorView{n}, periodStore{n}, n.clock, game.FlushTouches(n.flushTouches),
 		},
 	}
 }

@@ -24,6 +24,8 @@ const (
 	topicStopped   = "stopped"  // the jobs that a rollback has stopped
 	topicMatches   = "matches"  // the matches that run given versions of the modules
 	topicTouches   = "touches"  // how far the modules' writes are recorded
+	topicGaps      = "gaps"     // the periods that a node cannot read
+	topicCopies    = "copies"   // which of the given periods it can read
 	topicGo        = "go"       // a message for the Go module
 )
 
@@ -62,6 +64,10 @@ func (n *Node) report(topic string, request []byte) ([]byte, error) {
 		return json.Marshal(n.slotSizes())
 	case topicTouches:
 		return serveReport(request, n.touchesReport)
+	case topicGaps:
+		return json.Marshal(n.gapsReport())
+	case topicCopies:
+		return serveReport(request, n.copiesReport)
 	case topicLogs:
 		return serveReport(request, n.readScriptLog)
 	}

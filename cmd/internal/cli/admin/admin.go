@@ -19,6 +19,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/exposed"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/maintenance"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/match"
+	"github.com/thronggrid/throng/cmd/internal/cli/admin/period"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/retention"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/score"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/staff"
@@ -62,7 +63,8 @@ func New(backups ...*cobra.Command) *cobra.Command {
 		newNode(), newTransfer(), newForget(), newLevel(), newFinalise())
 	cli.AddCommands(group, "Reshard a running cluster",
 		newReshard(), newWatch(), newPause(), newResume(), newCancel())
-	repairs := []*cobra.Command{newCheckpoint(), damage.New(), newRecover(), newRepairTime()}
+	repairs := []*cobra.Command{
+		newCheckpoint(), damage.New(), period.New(), newRecover(), newRepairTime()}
 	cli.AddCommands(group, "Back up and recover", slices.Concat(backups, repairs)...)
 	group.AddCommand(newLua()) // hidden
 	exposed.AddCommands(group, gameHeading, admin.Routes)

@@ -107,16 +107,25 @@ func (t *Client) Find() error {
 // Request sends a request without a body and returns the response, whatever its status. A non-empty
 // token is sent as a bearer token.
 func (t *Client) Request(ctx context.Context, method, path, token string) (*http.Response, error) {
-	return t.send(ctx, method, path, nil, token)
+	return t.send(ctx, method, path, bodyOf(nil), token)
 }
 
+func bodyOf(b []byte) *io.SectionReader {
+	return io.NewSectionReader(bytes.NewReader(b), 0, int64(len(b)))
+}
+
+// send reads the body from its start, so that a request can be repeated.
 func (t *Client) send(
-	ctx context.Context, method, path string, body []byte, token string,
+	ctx context.Context, method, path string, body *io.SectionReader, token string,
 ) (*http.Response, error) {
 	url := "http://" + t.Addr + path
-	q, err := http.NewRequestWithContext(ctx, method, url, bytes.NewReader(body))
+	q, err := http.NewRequestWithContext(ctx, method, url, http.NoBody)
 	if err != nil {
 		return nil, fmt.Errorf("build the request: %w", err)
+	}
+	if body.Size() > 0 {
+		q.Body = io.NopCloser(io.NewSectionReader(body, 0, body.Size()))
+		q.ContentLength = body.Size()
 	}
 	if token != "" {
 		q.Header.Set("Authorization", "Bearer "+token)
@@ -186,6 +195,13 @@ func (t *Client) order(
 // Response is like AdminRequest, but takes a body, which may be nil, and also returns the headers.
 func (t *Client) Response(
 	ctx context.Context, method, path string, body []byte,
+) (*http.Response, error) {
+	return t.exchange(ctx, method, path, bodyOf(body))
+}
+
+// exchange is like Response, for a body that need not be in memory.
+func (t *Client) exchange(
+	ctx context.Context, method, path string, body *io.SectionReader,
 ) (*http.Response, error) {
 	token, err := readToken(t.tokenFile)
 	if t.tokenFromFlag && err != nil {

@@ -44,6 +44,27 @@ func SendEncoded[R any](
 	if err != nil {
 		return reply, err
 	}
+	return decodeReply[R](to, body)
+}
+
+// Upload is like Send, for a route that has its request in the query and a file in the body. It has
+// no time limit.
+func Upload[Q, R any](
+	ctx context.Context, t *Client, to route.Typed[Q, R], q *Q, file *io.SectionReader,
+) (reply R, err error) {
+	path, _, err := to.Encode(q)
+	if err != nil {
+		return reply, fmt.Errorf("encode the request for %s: %w", to.Name, err)
+	}
+	answer, err := t.exchange(ctx, to.Method(), path, file)
+	if err != nil {
+		return reply, t.explain(ctx, err, to.Changes)
+	}
+	return decodeReply[R](to.Route, answer.Body)
+}
+
+// decodeReply reads and closes the body of a response.
+func decodeReply[R any](to *route.Route, body io.ReadCloser) (reply R, err error) {
 	defer body.Close()
 	if err := json.NewDecoder(io.LimitReader(body, replyBytesMax)).Decode(&reply); err != nil {
 		return reply, fmt.Errorf("decode the reply to %s: %w", to.Name, err)

@@ -1,5 +1,5 @@
 // Package offline reads the data directory of a stopped single node without changing it, to back it
-// up or to copy its record tables into a database.
+// up or to copy its record tables into a database. Only OpenPeriods writes to a directory.
 package offline
 
 import (

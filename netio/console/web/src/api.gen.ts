@@ -120,6 +120,19 @@ export interface APIKey {
   expires?: string | undefined;
 }
 
+export interface AbandonRequest {
+  board: string;
+  end: string;
+  ignore_unavailable?: boolean | undefined;
+}
+
+export interface Abandoned {
+  board: string;
+  end: string;
+  stripes: number;
+  records: number;
+}
+
 export interface AddLoginRequest {
   user_id: string;
   provider: string;
@@ -611,6 +624,18 @@ export interface FunctionsRequest {
   sort?: string | undefined;
 }
 
+export interface Gap {
+  board: string;
+  end: string;
+  key: string;
+  records: number;
+  shard: number;
+  file: string;
+  damaged: number[];
+  intact: number[];
+  unavailable: number[];
+}
+
 export interface GiftPreview {
   players: number;
   column?: string | undefined;
@@ -787,6 +812,10 @@ export interface LedgerSum {
 
 export interface Level {
   level: string;
+}
+
+export interface List {
+  periods: Gap[];
 }
 
 export interface LiveMatch {
@@ -1169,6 +1198,15 @@ export interface PartyList {
 
 export interface PartyRequest {
   party_id: string;
+}
+
+export interface PeriodRestoreRequest {
+  board: string;
+  end: string;
+  key: string;
+  checkpoint?: boolean | undefined;
+  accept_older?: boolean | undefined;
+  ignore_unavailable?: boolean | undefined;
 }
 
 export interface Place {
@@ -2228,6 +2266,14 @@ export const api = {
   nodeProfile: download<Record<string, never>>("GET", "/debug/pprof/", "token", true),
   /** Run an operation, if you have its scopes (audited). */
   operationCall: download<Record<string, never>>("POST", "/admin/call", "self", false),
+  /** List the damaged periods of leaderboards. */
+  periodList: json<Record<string, never>, List>("GET", "/admin/periods", "cluster.read", true),
+  /** Put a damaged period back. */
+  periodRestore: json<PeriodRestoreRequest, Gap>("POST", "/admin/periods/restore", "cluster.write", true),
+  /** Preview abandoning a damaged period. */
+  periodPlan: json<AbandonRequest, Abandoned>("GET", "/admin/periods/abandon", "cluster.read", true),
+  /** Delete a damaged period. */
+  periodAbandon: json<AbandonRequest, Abandoned>("POST", "/admin/periods/abandon", "cluster.write", false),
   /** Import data (its start and end are audited). */
   importRun: download<Record<string, never>>("POST", "/admin/import", "token", false),
   /** Download the snapshot for an export to Nakama. */
