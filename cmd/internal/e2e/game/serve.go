@@ -8,7 +8,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/bench/process/program"
+	"github.com/thronggrid/throng/cmd/internal/datadir"
 	"github.com/thronggrid/throng/cmd/internal/secret"
 )
 
@@ -23,15 +25,38 @@ type Server struct {
 // Serve runs a throng program on a data directory until the test ends.
 func Serve(t testing.TB, throng, dir string, flags ...string) Server {
 	t.Helper()
+	return serve(t, program.StartCommand, throng, dir, flags)
+}
+
+// ServeKillable is like Serve, but the server may crash or be killed.
+func ServeKillable(t testing.TB, throng, dir string, flags ...string) Server {
+	t.Helper()
+	return serve(t, startKillable, throng, dir, flags)
+}
+
+func startKillable(t testing.TB, cmd *exec.Cmd) (string, *os.Process) {
+	t.Helper()
+	child, ready, err := process.AwaitServer(t.Context(), func(line func(string)) (*process.Process, error) {
+		return process.Launch(cmd, nil, line)
+	})
+	program.Must(t, err)
+	t.Cleanup(child.Kill)
+	return strings.TrimPrefix(ready, "ready client="), cmd.Process
+}
+
+func serve(
+	t testing.TB, start func(testing.TB, *exec.Cmd) (string, *os.Process), throng, dir string, flags []string,
+) Server {
+	t.Helper()
 	args := program.ServeArgs(dir, "--http-addr", "127.0.0.1:0", "--chat-tail-bytes", "4KiB",
 		"--ballast-bytes", "1MiB", "--log-level", "warn")
 	cmd := exec.Command(throng, append(args, flags...)...)
 	cmd.Stderr = t.Output()
-	ready, process := program.StartCommand(t, cmd)
+	ready, child := start(t, cmd)
 	key, err := secret.Server.Read(filepath.Join(dir, secret.Server.Base))
 	program.Must(t, err)
 	addrs := strings.Fields(ready)
-	return Server{Node{addrs[0], key}, dir, strings.TrimPrefix(addrs[1], "http="), process}
+	return Server{Node{addrs[0], key}, dir, strings.TrimPrefix(addrs[1], "http="), child}
 }
 
 // Admin runs a subcommand of throng admin, which must succeed.
@@ -64,4 +89,20 @@ func Restore(t testing.TB, file string) string {
 	dir := filepath.Join(t.TempDir(), "data")
 	program.Run(t, "restore", "--data-dir", dir, file)
 	return dir
+}
+
+// Kill ends the server with SIGKILL, and waits until its data directory is free.
+func (s Server) Kill(t testing.TB) {
+	t.Helper()
+	_ = s.Process.Kill() // it may have exited
+	s.AwaitExit(t)
+}
+
+// AwaitExit waits until the server has released its data directory.
+func (s Server) AwaitExit(t testing.TB) {
+	t.Helper()
+	program.Eventually(t, "the server has exited", func() bool {
+		_, runs, err := datadir.Running(s.Dir)
+		return err == nil && !runs
+	})
 }
