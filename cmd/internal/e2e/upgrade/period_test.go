@@ -46,7 +46,10 @@ func TestDirectoryThatADamagedPeriodKeptDown(t *testing.T) {
 		if err == nil || !strings.Contains(string(out), "throng admin finalise") {
 			t.Errorf("abandoning a period before finalising: %v\n%s", err, out)
 		}
-		s.Admin(t, "period", "restore", file, "--board", "saved")
+		s.Admin(t, "period", "restore", file)
+		s.Kill(t)
+		s = game.ServeKillable(t, program.Path(t), dir, flags...)
+		p.AwaitTop(t, s.Addr, "lost", banned)
 		p.AwaitTop(t, s.Addr, "saved", banned)
 	})
 

@@ -37,6 +37,7 @@ type restoreCommand struct {
 	command
 	request period.RestoreRequest // its flags
 	board   string
+	failed  []*outcome // the requests that have failed so far
 }
 
 func newRestore() *cobra.Command {
@@ -78,6 +79,7 @@ type outcome struct {
 
 func (o *outcome) end(err error) {
 	o.Restored = err == nil
+	o.Error = ""
 	if err != nil {
 		o.Error = err.Error()
 	}
@@ -117,7 +119,7 @@ func (c *restoreCommand) run(cmd *cobra.Command, t target, args []string) error 
 func (c *restoreCommand) fromCheckpoint(cmd *cobra.Command, t target, all []outcome) {
 	for i := range all {
 		all[i].From = "the checkpoint"
-		all[i].end(c.putBack(cmd, t, all[i].Gap, io.NewSectionReader(strings.NewReader(""), 0, 0)))
+		c.putBack(cmd, t, &all[i], io.NewSectionReader(strings.NewReader(""), 0, 0))
 	}
 }
 
@@ -162,19 +164,39 @@ func (c *restoreCommand) fromBackup(cmd *cobra.Command, t target, file string, a
 		case c.readOnly:
 			o.end(nil)
 		default:
-			o.end(c.putBack(cmd, t, o.Gap, encoded))
+			c.putBack(cmd, t, o, encoded)
 		}
 	}
 }
 
 func (c *restoreCommand) putBack(
-	cmd *cobra.Command, t target, g period.Gap, encoded *io.SectionReader,
-) error {
+	cmd *cobra.Command, t target, o *outcome, encoded *io.SectionReader,
+) {
 	q := c.request
-	q.Selection = period.Selection{Board: g.Board, End: g.End}
-	q.Key = g.Key
+	q.Selection = period.Selection{Board: o.Board, End: o.End}
+	q.Key = o.Key
 	_, err := t.restore(cmd.Context(), &q, encoded)
-	return err
+	o.end(err)
+	if err != nil {
+		c.failed = append(c.failed, o)
+	} else if len(c.failed) > 0 {
+		c.noteSaved(cmd, t, o.Shard)
+	}
+}
+
+// noteSaved corrects the earlier outcomes of a shard that has just saved a snapshot. Below feature
+// level 7, a period that is back may not be saved until the shard's other gaps have ended too.
+func (c *restoreCommand) noteSaved(cmd *cobra.Command, t target, shard int) {
+	left, err := t.Gaps(cmd.Context())
+	if err != nil {
+		return // the earlier errors stand
+	}
+	for _, o := range c.failed {
+		isDamaged := slices.ContainsFunc(left, func(g period.Gap) bool { return g.ID() == o.ID() })
+		if o.Shard == shard && !isDamaged {
+			o.end(nil)
+		}
+	}
 }
 
 func (c *restoreCommand) printOutcomes(w io.Writer, all []outcome) error {
