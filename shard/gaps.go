@@ -11,7 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid/leaderboard"
 )
 
-// A closed period whose segment is damaged becomes a gap on that replica. See decision 50. All
+// A closed period whose segment is damaged becomes a gap on that replica. See decision 55. All
 // methods in this file are safe for concurrent use.
 
 // ErrUnreadable is returned by queries that need a damaged segment while a repair is tried, and by
@@ -143,6 +143,18 @@ func (m *Machine) CommitRepair(r *leaderboard.Repair) (err error) {
 	return err
 }
 
+// RepairFromOwnFile ends a gap whose file is intact again. It calls pause often.
+func (m *Machine) RepairFromOwnFile(id leaderboard.PeriodID, pause func() error) error {
+	r, err := m.BeginRepair(id)
+	if err != nil {
+		return err
+	}
+	if err := r.UseOwnFile(pause); err != nil {
+		return err
+	}
+	return m.CommitRepair(r)
+}
+
 // GapLevel is the feature level from which a replica's own snapshots have gaps.
 const GapLevel = 7
 
@@ -154,14 +166,8 @@ func (m *Machine) RemoveGaps() error {
 			return fmt.Errorf("%v is damaged and has changes, which a snapshot can hold only once "+
 				"the upgrade is finalised", gap.PeriodID)
 		}
-		r, err := m.BeginRepair(gap.PeriodID)
-		if err == nil {
-			err = r.UseOwnFile(func() error { return nil }) // without changes, it reads nothing
-		}
-		if err == nil {
-			err = m.CommitRepair(r)
-		}
-		if err != nil {
+		// Without changes, this reads nothing.
+		if err := m.RepairFromOwnFile(gap.PeriodID, func() error { return nil }); err != nil {
 			return err
 		}
 	}

@@ -295,8 +295,9 @@ func decodeCopyHead(in *pack.Cursor) (r copyHead, err error) {
 
 // appendGapHead appends r to b as a msgpack array.
 func appendGapHead(b []byte, r gapHead) []byte {
-	b = pack.AppendArray(b, 4)
+	b = pack.AppendArray(b, 5)
 	b = pack.AppendInt(b, r.since)
+	b = pack.AppendBool(b, r.pinned)
 	b = pack.AppendUint(b, r.hidden)
 	b = pack.AppendBool(b, r.hiddenPinned)
 	b = pack.AppendUint(b, r.changes)
@@ -305,8 +306,9 @@ func appendGapHead(b []byte, r gapHead) []byte {
 
 // decodeGapHead decodes one gapHead, skipping any fields that a later version added.
 func decodeGapHead(in *pack.Cursor) (r gapHead, err error) {
-	more := in.Fields(4)
+	more := in.Fields(5)
 	r.since = in.Int()
+	r.pinned = in.Bool()
 	r.hidden = in.Uint()
 	r.hiddenPinned = in.Bool()
 	r.changes = in.Uint()

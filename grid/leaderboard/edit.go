@@ -80,8 +80,9 @@ func (b *Boards) editRules(t *grid.Turn, r EditRequest) (reply EditReply, _ erro
 			edited.updateCatalog(t, true)
 		}()
 	}
-	for _, x := range []*board{x, b.shadow(x)} {
-		if x == nil {
+	for _, name := range []string{x.name, x.name + shadowSuffix} {
+		x, found := b.byName.Get(name) // resetting the public board may replace the hidden one
+		if !found {
 			continue
 		}
 		if moved && x.ended(t.Stamp) { // the round's timer has yet to fire

@@ -20,6 +20,7 @@ import (
 // the newest version appends to changes.
 type gap struct {
 	since   int64 // the slot's logical time up to which the period has all changes
+	pinned  bool  // as the period was then; its own field follows the changes, for expiry
 	hidden  hiddenRows
 	changes []change
 }
@@ -30,6 +31,26 @@ type hiddenRows struct {
 	rows   []byte // encoded as in a snapshot
 	count  int
 	pinned bool
+}
+
+func (h *hiddenRows) has(owner *grid.ID) bool {
+	for _, row := range splitRows(h.rows) {
+		if grid.ID(ownerOf(row)) == *owner {
+			return true
+		}
+	}
+	return false
+}
+
+// A command that changes closed periods must get its boards from boardsToChange, and its query must
+// use needsCommand. A repair runs it again, on a board that has only the gap's period. It must
+// therefore treat each period by itself, use nothing of the Turn but its time and level, and do no
+// harm if it is repeated. Its reply and its error are discarded then.
+
+// deferrable lists the kinds of such commands. Snapshots store them, so a new one needs a feature
+// level.
+var deferrable = []grid.Kind{
+	kindDeleteOwner, kindRename, kindPlace, kindCorrect, kindImportRecords, KindKeep,
 }
 
 // change is a deferred command.
@@ -44,6 +65,9 @@ type change struct {
 }
 
 func newChange(t *grid.Turn, kind grid.Kind, body []byte) change {
+	if !slices.Contains(deferrable, kind) {
+		panic(fmt.Sprintf("a snapshot could not load a deferred change of kind %#x", kind))
+	}
 	return change{at: t.Stamp, stamp: t.Stamp, level: t.FeatureLevel, kind: kind, body: body}
 }
 
@@ -134,7 +158,8 @@ func (b *Boards) suspend(id PeriodID, since int64) {
 	}
 	hidden := b.takeHidden(x, id.End)
 	x = b.writablePast(x)
-	x.period(id.End).becomeGap(id, &gap{since: since, hidden: hidden})
+	p := x.period(id.End)
+	p.becomeGap(id, &gap{since: since, pinned: p.pinned, hidden: hidden})
 }
 
 // writablePast returns a version of the board whose list of past periods is safe to modify.
@@ -215,16 +240,25 @@ func (b *Boards) deferChange(periods []PeriodID, c change) {
 }
 
 // with returns the gap's next version.
-func (g *gap) with(c change) *gap { return &gap{g.since, g.hidden, append(g.changes, c)} }
+func (g *gap) with(c change) *gap {
+	next := *g
+	next.changes = append(next.changes, c)
+	return &next
+}
 
 // canRead calls read, and reports whether the segments that it needed were readable.
 func canRead(read func()) bool {
-	var err error
-	func() {
-		defer segment.Catch(&err)
+	_, err := tryFind(func() bool {
 		read()
-	}()
+		return true
+	})
 	return err == nil
+}
+
+// tryFind calls find, and returns a failed read of a segment as an error.
+func tryFind(find func() bool) (found bool, err error) {
+	defer segment.Catch(&err)
+	return find(), nil
 }
 
 // boardsToChange returns the boards on which a command must change an owner's records. It first
@@ -233,15 +267,16 @@ func (b *Boards) boardsToChange(owner *grid.ID, c change) (boards []*board) {
 	var unreadable []PeriodID
 	b.byName.Ascend("", ownerTag(owner), func(item boardItem) bool {
 		x := item.Value()
-		found := x.now.has(owner)
+		hasRecord := x.now.has(owner)
 		for i := range x.past {
 			p := &x.past[i]
-			read := func() { found = b.findForChange(x, p, owner) || found }
-			if !canRead(read) {
+			found, err := tryFind(func() bool { return b.findForChange(x, p, owner) })
+			if err != nil {
 				unreadable = append(unreadable, PeriodID{x.name, p.end})
 			}
+			hasRecord = hasRecord || found
 		}
-		if found {
+		if hasRecord {
 			boards = append(boards, x)
 		}
 		return true
@@ -270,7 +305,7 @@ func (b *Boards) findForChange(x *board, p *period, owner *grid.ID) bool {
 
 // needsCommand answers a query that asks whether a command would change a player's records. If a
 // period cannot be read, the answer is yes, so that the command is deferred for it.
-func (b *Boards) needsCommand(search func() bool) (yes bool) {
+func (b *Boards) needsCommand(search func() bool) bool {
 	gaps, deferred := 0, 0
 	b.eachSealed(func(_ *board, p *period) {
 		if p.gap != nil {
@@ -281,10 +316,11 @@ func (b *Boards) needsCommand(search func() bool) (yes bool) {
 	if deferred >= deferredMax {
 		b.failOnGap()
 	}
-	if gaps > 0 || !canRead(func() { yes = search() }) {
+	if gaps > 0 {
 		return true
 	}
-	return yes
+	found, err := tryFind(search)
+	return found || err != nil
 }
 
 // rewindGaps keeps the deferred changes in order with later copies, when the slot's logical time is
@@ -293,7 +329,9 @@ func (b *Boards) rewindGaps(now int64) {
 	for _, g := range b.Gaps(nil) {
 		x, _ := b.byName.Get(g.Key)
 		p := b.writablePast(x).period(g.End)
-		next := gap{min(p.gap.since, now-1), p.gap.hidden, slices.Clone(p.gap.changes)}
+		next := *p.gap
+		next.since = min(next.since, now-1)
+		next.changes = slices.Clone(next.changes)
 		for i := range next.changes {
 			next.changes[i].at = min(next.changes[i].at, now)
 		}

@@ -155,6 +155,7 @@ func (r *Repair) UseOwnFile(pause func() error) (err error) {
 	sealed.identity = new(pack.Identity)
 	sealed.file = &periodFile{File: sealed.file.File, tableAt: sealed.file.tableAt}
 	p.sealed = &sealed
+	p.pinned = p.gap.pinned
 	p.gap = nil
 	r.startFrom(p, r.ownHidden(), r.suspended.gap.since)
 	return r.replay(r.suspended.gap.changes, pause)
@@ -254,6 +255,7 @@ func (r *Repair) restoresOwnFile(s segment.Store, p *period, pause func() error)
 // applyEdits gives an earlier copy the records that the suspended period has in memory.
 func (r *Repair) applyEdits(p *period) {
 	own := r.suspended
+	own.pinned = own.gap.pinned
 	p.pinned = own.pinned
 	remove := func(owner grid.ID) {
 		r.board.edit(p, &owner, func(p *period) {

@@ -17,13 +17,15 @@ import (
 //codec:generate append=appendGapHead decode=decodeGapHead
 type gapHead struct {
 	since        int64
+	pinned       bool
 	hidden       uint64
 	hiddenPinned bool
 	changes      uint64
 }
 
 func (g *gap) encode(e *pack.Encoder) {
-	head := gapHead{g.since, uint64(g.hidden.count), g.hidden.pinned, uint64(len(g.changes))}
+	head := gapHead{since: g.since, pinned: g.pinned, hidden: uint64(g.hidden.count),
+		hiddenPinned: g.hidden.pinned, changes: uint64(len(g.changes))}
 	e.End(appendGapHead(e.Begin(), head))
 	e.Values(g.hidden.rows)
 	for _, c := range g.changes {
@@ -44,7 +46,7 @@ func (x *board) decodeGap(d *pack.Decoder, p *period, count int) error {
 	if err != nil {
 		return err
 	}
-	g := &gap{since: head.since}
+	g := &gap{since: head.since, pinned: head.pinned}
 	g.hidden, err = x.decodeHidden(d, head)
 	if err != nil {
 		return err
@@ -67,8 +69,7 @@ func (c *change) isDeferrable() bool {
 	if c.kind == kindDeleteOwner {
 		return len(c.body) == len(grid.ID{})
 	}
-	kinds := []grid.Kind{kindRename, kindPlace, kindCorrect, kindImportRecords, KindKeep}
-	return slices.Contains(kinds, c.kind)
+	return slices.Contains(deferrable, c.kind)
 }
 
 // decodeHidden reads and validates a gap's hidden records.

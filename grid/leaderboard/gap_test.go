@@ -290,6 +290,79 @@ func TestAbandonGivesEqualReplicas(t *testing.T) {
 	}
 }
 
+func gapPair(t *testing.T, setUp func(*replica)) (intact, damaged *replica) {
+	intact, damaged = sealedHistory(t), sealedHistory(t)
+	setUp(intact)
+	setUp(damaged)
+	name, _ := damaged.damage(periodOf(0), rand.New(rand.NewPCG(1, 1)))
+	damaged.Suspend(gapTurn(10).Stamp, func(n segment.Name) bool { return n == name })
+	return intact, damaged
+}
+
+// An imported record pins its period, so a gap must not expire on its replica alone.
+func TestDeferredImportPinsTheGap(t *testing.T) {
+	intact, damaged := gapPair(t, func(r *replica) {
+		if _, err := r.setKeep(gapTurn(1), KeepRequest{"b", 3600}); err != nil {
+			t.Fatal(err)
+		}
+	})
+	record := ImportedRecord{Board: "b", End: periodOf(0).End, Owner: person(1), Score: 7, Created: 1, Updated: 1,
+		Writes: 1, Attempts: UnlimitedAttempts}
+	key, value, _ := record.Item()
+	for _, r := range []*replica{intact, damaged} {
+		if err := r.importRecords(gapTurn(11), importBatch{[]importItem{{key[slotKeyBytes:], value}}}); err != nil {
+			t.Fatal(err)
+		}
+		tick(r.Boards, minute(120))
+	}
+	if intact.records != damaged.records {
+		t.Errorf("the replicas have %d and %d records", intact.records, damaged.records)
+	}
+}
+
+// The public period is dropped as the oldest of PeriodsMax, and a gap takes its hidden records along.
+func TestHiddenRecordsLeaveWithTheirPeriod(t *testing.T) {
+	intact, damaged := gapPair(t, func(r *replica) {
+		_, _ = r.setKeep(gapTurn(1), KeepRequest{"b", 86400})
+		_ = r.place(gapTurn(2), placeCommand{person(1), true})
+	})
+	for _, r := range []*replica{intact, damaged} {
+		for m := gapPeriods + 1; m < gapPeriods+PeriodsMax; m++ {
+			r.Tick(&grid.Turn{Stamp: minute(m), FeatureLevel: evictHiddenLevel, Outbox: nowhere{}})
+			_, err := atLevel{r.Boards, AbandonLevel}.write(&grid.Caller{User: person(2)}, KindSubmit, minute(m)+1,
+				&SubmitRequest{Board: "b", Score: 1})
+			if err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	if intact.records != damaged.records {
+		t.Errorf("the replicas have %d and %d records", intact.records, damaged.records)
+	}
+}
+
+// A new command must be deferrable and in randomCommand, or else be listed here.
+func TestEveryCommandIsReadyForGaps(t *testing.T) {
+	readsNoClosedPeriod := []grid.Kind{KindCreate, KindDelete, KindRanks, KindEdit, kindAbandon, kindStripe,
+		kindUnstripe, kindUnstriped}
+	halts := []grid.Kind{kindImportBoards}
+	for kind := range commands {
+		if !slices.Contains(slices.Concat(deferrable, readsNoClosedPeriod, halts), kind) {
+			t.Errorf("the command %#x may need a damaged period: see deferrable", kind)
+		}
+	}
+	r, random := withGap(t), rand.New(rand.NewPCG(1, 1))
+	for step := range 1000 {
+		randomCommand(random, 11+step)(r.Boards)
+	}
+	_, p := r.findGap(periodOf(0))
+	for _, kind := range deferrable {
+		if !slices.ContainsFunc(p.gap.changes, func(c change) bool { return c.kind == kind }) {
+			t.Errorf("randomCommand never defers the command %#x", kind)
+		}
+	}
+}
+
 func FuzzCopy(f *testing.F) {
 	b, disk := history(f, 12, 1000), new(gridtest.Segments)
 	sealAll(f, b, disk)

@@ -110,8 +110,22 @@ func (b *Boards) deferImports(t *grid.Turn, key string, changes []recordChange) 
 		}
 		body := importBatch{[]importItem{r.item}}
 		b.deferChange([]PeriodID{id}, newChange(t, kindImportRecords, body.append(nil)))
+		if !r.deleted {
+			b.pinGap(id, &r.Owner)
+		}
 		return true
 	})
+}
+
+// pinGap keeps a gap from expiring, as a record that is imported into its period would.
+func (b *Boards) pinGap(id PeriodID, owner *grid.ID) {
+	x, p := b.findGap(id)
+	if p.gap.hidden.has(owner) {
+		return // the record goes to the hidden period
+	}
+	pinned := *p
+	pinned.pinned = true
+	b.replacePast(x, id.End, &pinned)
 }
 
 // checkChanges returns an error if a board cannot take the given records. The total argument is the

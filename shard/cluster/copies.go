@@ -3,6 +3,7 @@ package cluster
 import (
 	"encoding/binary"
 	"io"
+	"math"
 	"slices"
 
 	"github.com/thronggrid/throng/grid/fault"
@@ -92,6 +93,7 @@ func (n *Node) takeCopy(r copyRequest, answer func([]byte)) {
 type copyStream struct {
 	io.ReadCloser
 	id, offset uint64
+	used       int64 // when it was last read, in µs
 }
 
 // copyStreams lists the open streams, starting with the least recently used.
@@ -100,7 +102,7 @@ type copyStreams []*copyStream
 // serveCopies answers the other nodes' fetchers.
 func (n *Node) serveCopies() {
 	var open copyStreams
-	defer open.closeAll()
+	defer open.closeUsedBy(math.MaxInt64)
 	for {
 		var idle deadline
 		if len(open) > 0 {
@@ -110,11 +112,11 @@ func (n *Node) serveCopies() {
 		case call := <-n.copies:
 			call.answer(n.answerCopy(&open, call.copyRequest))
 		case <-idle.c:
-			open.closeAll()
 		case <-n.stop:
 			return
 		}
 		idle.stop()
+		open.closeUsedBy(n.clock.Micros() - copyIdleMax.Microseconds())
 	}
 }
 
@@ -138,6 +140,7 @@ func (n *Node) answerCopy(open *copyStreams, r copyRequest) []byte {
 	if p.last {
 		s.close()
 	} else {
+		s.used = n.clock.Micros()
 		open.add(s)
 	}
 	return done(p.append(nil))
@@ -186,9 +189,9 @@ func (all *copyStreams) add(s *copyStream) {
 	*all = append(*all, s)
 }
 
-func (all *copyStreams) closeAll() {
-	for _, s := range *all {
-		s.close()
+// closeUsedBy closes the streams that have not been read after the given time.
+func (all *copyStreams) closeUsedBy(at int64) {
+	for len(*all) > 0 && (*all)[0].used <= at {
+		all.take((*all)[0].id).close()
 	}
-	*all = nil
 }

@@ -60,8 +60,8 @@
 //	I3  A replica is dropped only if the topology does not place it here, and the last reported
 //	    configuration excludes this node and is at least as new as the replica's own. Until
 //	    then it runs, also after a restart. A topology that predates this start's registration
-//	    neither drops a replica nor removes the node. A replica with closed periods also stays
-//	    until a voter can read them (drops.go).
+//	    neither drops a replica nor removes the node. It also stays until the voters can read
+//	    its closed periods (drops.go).
 //	I4  A node considers itself alive only after a reply from a meta leader that held its
 //	    lease, counting from when the heartbeat was sent. It stays alive while a majority
 //	    confirms that no meta leader serves (vacancy.go).

@@ -7,13 +7,14 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/shard/host"
 )
 
 // A replica that was removed from its shard may have the last intact copy of a closed period. It is
-// therefore kept until a voter can read everything that it can. Meanwhile it serves their repairs.
+// therefore kept, and serves repairs, until the voters can read everything that it can.
 
 // dropPause is the delay before the voters are asked again.
-const dropPause = 5 * time.Second
+const dropPause = 2 * time.Second
 
 type dropState int
 
@@ -75,9 +76,6 @@ func (d *drops) isFirstWait(group int) bool {
 // mayDrop reports whether a removed replica can be deleted. It does not wait for other nodes, but
 // wakes Node.follow when they have answered.
 func (n *Node) mayDrop(group int, voters []uint32) bool {
-	if !n.host.HasSegments(group) {
-		return true
-	}
 	state := n.drops.advance(group)
 	if state == dropUnchecked {
 		n.running.Go(func() { n.checkDrop(group, voters) })
@@ -87,19 +85,32 @@ func (n *Node) mayDrop(group int, voters []uint32) bool {
 
 func (n *Node) checkDrop(group int, voters []uint32) {
 	defer n.kick()
-	var reasons []error
-	for _, voter := range voters {
-		err := n.host.CheckRedundant(group, voter)
-		if err == nil {
-			n.drops.finish(group, dropAllowed)
-			return
-		}
-		reasons = append(reasons, fmt.Errorf("node %d: %w", voter, err))
+	err := n.checkRedundant(group, voters)
+	if err == nil {
+		n.drops.finish(group, dropAllowed)
+		return
 	}
-	if n.drops.isFirstWait(group) {
-		n.log.Warn("keeping a removed replica until a voter can read its closed periods",
-			"shard", group, "reason", errors.Join(reasons...))
+	if errors.Is(err, host.ErrLastCopy) && n.drops.isFirstWait(group) {
+		n.log.Warn("keeping a removed replica until the voters can read its closed periods",
+			"shard", group, "reason", err)
 	}
 	clock.Wait(n.clock, dropPause, n.stop)
 	n.drops.finish(group, dropUnchecked)
+}
+
+// checkRedundant asks every voter, since one may not have noticed its own damage yet. It does not
+// wait for voters that are down, as long as one answers.
+func (n *Node) checkRedundant(group int, voters []uint32) error {
+	answered := false
+	for _, voter := range voters {
+		err := n.host.CheckRedundant(group, voter)
+		if errors.Is(err, host.ErrLastCopy) {
+			return fmt.Errorf("node %d: %w", voter, err)
+		}
+		answered = answered || err == nil
+	}
+	if !answered {
+		return errors.New("no voter has answered")
+	}
+	return nil
 }

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -108,7 +109,8 @@ func (n *Node) applyShard(number int, s *meta.Shard, current bool) error {
 		if s.Index == 0 && slices.Contains(s.Replicas, n.self.number) {
 			founders = s.Replicas
 		}
-		if err := n.host.Start(number, founders); err != nil {
+		err = n.host.Start(number, founders)
+		if err != nil && !errors.Is(err, host.ErrRunning) { // a repair has restarted it
 			return fmt.Errorf("start the replica of shard %d: %w", number, err)
 		}
 		here, _ = n.host.Status(number)

@@ -204,9 +204,9 @@ func (g *Group) openSnapshot(from uint64, has map[segment.Name]bool) (io.ReadClo
 	if err != nil {
 		return nil, err
 	}
-	if len(metas) == 0 || metas[0].Index < from || g.segments.newest().hasGaps {
+	if len(metas) == 0 || metas[0].Index < from || len(g.segments.newest().gaps) > 0 {
 		g.fsm.askSnapshot()
-		return nil, fault.New(fault.Unavailable, "it is taking a snapshot")
+		return nil, errSnapshotting
 	}
 	meta, data, err := store.Open(metas[0].ID)
 	if err != nil {
@@ -255,6 +255,10 @@ var errOldFollower = errors.New("the snapshot has a damaged period, which the fo
 func (g *Group) sendSnapshot(
 	to raft.ServerID, r raft.InstallSnapshotRequest, data *snapshotReader, send snapshotSend,
 ) error {
+	// The follower checks the state's gaps, so the snapshot must have no others.
+	if err := g.checkRepairsSaved(data.keptSnapshot); err != nil {
+		return err
+	}
 	has, err := g.inventoryOf(to)
 	if fault.CodeOf(err) == fault.Unimplemented {
 		has, err = g.guessInventory(to, data)
@@ -302,7 +306,7 @@ func (g *Group) inventoryOf(other raft.ServerID) (map[segment.Name]bool, error) 
 func (g *Group) guessInventory(
 	to raft.ServerID, data *snapshotReader,
 ) (map[segment.Name]bool, error) {
-	if data.hasGaps || len(g.segments.damagedOf(data.files)) > 0 {
+	if len(data.gaps) > 0 || len(g.segments.damagedOf(data.files)) > 0 {
 		return nil, errOldFollower
 	}
 	return g.segments.takeSent(to), nil
@@ -316,25 +320,28 @@ func (g *Group) openGaps() (io.ReadCloser, error) {
 	for _, gap := range g.updateDamage() {
 		list.periods = append(list.periods, periodID(gap.PeriodID))
 	}
+	if err := g.checkRepairsSaved(g.segments.newest()); err != nil {
+		return nil, fault.New(fault.FailedPrecondition, "it has yet to save a repair")
+	}
 	return io.NopCloser(bytes.NewReader(list.append(nil))), nil
 }
 
-// HasSegments reports whether a running replica has closed periods on disk.
-func (h *Host) HasSegments(number int) bool {
-	g := h.Group(number)
-	return g != nil && len(g.machine.Segments()) > 0
-}
+// ErrLastCopy means that another replica does not have an intact and durable copy of a period.
+var ErrLastCopy = errors.New("it may need this replica's copy")
 
-// CheckRedundant returns nil if another node can read every period that this node's replica can, so
-// that dropping the replica destroys no last copy.
+// CheckRedundant returns nil if another node can read every period that this node's replica can.
+// An error other than ErrLastCopy means that the node did not say.
 func (h *Host) CheckRedundant(number int, other uint32) error {
 	g := h.Group(number)
 	if g == nil {
-		return nil
+		return fmt.Errorf("%w, which is not running", ErrLastCopy)
 	}
 	answer, err := io.ReadAll(h.options.Fetch(other, Want{Group: number, Kind: wantGaps}))
-	if fault.CodeOf(err) == fault.Unimplemented {
+	switch fault.CodeOf(err) {
+	case fault.Unimplemented:
 		return nil // releases before 0.7.0 could not fetch a copy from here anyway
+	case fault.FailedPrecondition:
+		return fmt.Errorf("%w: %s", ErrLastCopy, plainText(err))
 	}
 	var list gapList
 	if err == nil {
@@ -345,7 +352,7 @@ func (h *Host) CheckRedundant(number int, other uint32) error {
 	}
 	for _, id := range list.periods {
 		if c := g.verifiedCopy(leaderboard.PeriodID(id)); c != nil {
-			return fmt.Errorf("it cannot read %v", c.ID)
+			return fmt.Errorf("%w of %v", ErrLastCopy, c.ID)
 		}
 	}
 	return nil

@@ -8,6 +8,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hashicorp/raft"
+
 	"github.com/thronggrid/throng/durable/segmentfile"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/segment"
@@ -137,7 +139,7 @@ func (g *Group) prepareGaps(clone *shard.Machine) error {
 		}
 	}
 	// The previous release must be able to start, unless a restored backup has already ended that.
-	if clone.Level() < shard.GapLevel && !g.segments.newest().hasGaps {
+	if clone.Level() < shard.GapLevel && len(g.segments.newest().gaps) == 0 {
 		return clone.RemoveGaps()
 	}
 	return nil
@@ -178,7 +180,7 @@ func (g *Group) hasRepairFailed() bool {
 // halt handles a log entry that cannot do without a damaged segment. The replica keeps its log and
 // its vote, but gives up leadership. Without another replica, the node stops.
 func (g *Group) halt(index uint64, err error) {
-	if len(g.voters()) < 2 {
+	if slices.Equal(g.voters(), []raft.ServerID{g.lease.self}) {
 		g.fsm.fatal(index, fmt.Errorf(
 			"%w; put the period back or abandon it with 'throng admin period --data-dir'", err))
 		return

@@ -291,8 +291,9 @@ func (f *fsm) adoptSnapshot(files []segment.File) error {
 	f.members.Store(&members{metas[0].ConfigurationIndex, metas[0].Configuration})
 	if f.g.segments != nil {
 		// Its age is unknown. If it counted as new, frequent restarts would keep replaced files.
-		hasGaps := len(f.g.machine.Gaps()) > 0
-		f.g.segments.keep(keptSnapshot{index: metas[0].Index, files: files, hasGaps: hasGaps})
+		gaps := f.g.machine.Gaps()
+		f.g.segments.keep(keptSnapshot{index: metas[0].Index, files: files, gaps: gaps})
+		f.g.endIntactGaps(gaps)
 		f.g.findGaps()
 	}
 	return nil
@@ -315,7 +316,7 @@ func (s *frozen) write(sink raft.SnapshotSink) (size int64, err error) {
 	if err := s.g.prepareGaps(s.shard); err != nil {
 		return 0, err
 	}
-	k.hasGaps = len(s.shard.Gaps()) > 0
+	k.gaps = s.shard.Gaps()
 	return s.shard.EncodeOwn(w, k.refer)
 }
 

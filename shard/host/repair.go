@@ -67,7 +67,8 @@ func (g *Group) lockRepairs() (unlock func()) {
 // awaitRepair waits for the repair of a stopping replica, which must not write to its files later.
 func (g *Group) awaitRepair() {
 	if g.machine != nil {
-		g.lockRepairs()()
+		unlock := g.lockRepairs()
+		unlock()
 	}
 }
 
@@ -76,46 +77,64 @@ func (g *Group) repair() error {
 		return g.repairHalted()
 	}
 	var failure error
-	changed := false
 	for _, gap := range g.updateDamage() {
 		err := g.repairGap(gap)
-		if err == nil || errors.Is(err, leaderboard.ErrNoGap) {
-			changed = true
-			continue
+		if !errors.Is(err, leaderboard.ErrNoGap) {
+			failure = cmp.Or(failure, err)
 		}
-		failure = cmp.Or(failure, err)
 	}
-	if changed || g.isSnapshotOutdated() {
-		g.fsm.askSnapshot()
-	}
+	_ = g.checkRepairsSaved(g.segments.newest()) // only for the snapshot that it requests
 	if failure != nil && g.hasUnsavedDamage() {
 		return ErrNeedsRestart
 	}
 	return failure
 }
 
-// isSnapshotOutdated reports whether the newest snapshot needs a damaged file that the state no
-// longer uses.
-func (g *Group) isSnapshotOutdated() bool {
-	used := namesOf(g.machine.Segments())
-	for _, d := range g.segments.damagedOf(g.segments.newest().files) {
-		if !used[d.Name] {
-			return true
+var errSnapshotting = fault.New(fault.Unavailable, "it is taking a snapshot")
+
+// checkRepairsSaved fails if a snapshot has damage that the state has overcome. A restart would
+// then undo the repair, so it also requests a new snapshot.
+func (g *Group) checkRepairsSaved(k keptSnapshot) error {
+	damaged := g.segments.damagedOf(k.files)
+	if len(k.gaps) == 0 && len(damaged) == 0 {
+		return nil
+	}
+	unrepaired := map[segment.Name]bool{}
+	for _, gap := range g.updateDamage() {
+		unrepaired[gap.File.Name] = true
+	}
+	isSaved := true
+	for _, gap := range k.gaps {
+		isSaved = isSaved && unrepaired[gap.File.Name]
+	}
+	for _, d := range damaged {
+		isSaved = isSaved && unrepaired[d.Name]
+	}
+	if isSaved {
+		return nil
+	}
+	g.fsm.askSnapshot()
+	return errSnapshotting
+}
+
+// endIntactGaps ends the gaps of a loaded snapshot whose files are back. That must precede the
+// log's entries, or one that cannot be deferred would halt the replica after every restart.
+func (g *Group) endIntactGaps(gaps []leaderboard.Gap) {
+	noPause := func() error { return nil }
+	for _, gap := range gaps {
+		if g.segments.Verify(g.segments.Open(gap.File), noPause) == nil {
+			_ = g.machine.RepairFromOwnFile(gap.PeriodID, noPause) // Host.Repair tries again
 		}
 	}
-	return false
 }
 
 func (g *Group) repairGap(gap leaderboard.Gap) error {
+	if g.repairFile(gap.File) == nil {
+		return g.machine.RepairFromOwnFile(gap.PeriodID, g.pacer())
+	}
 	r, err := g.machine.BeginRepair(gap.PeriodID)
 	if err != nil {
 		return err
-	}
-	if g.repairFile(gap.File) == nil {
-		if err := r.UseOwnFile(g.pacer()); err != nil {
-			return err
-		}
-		return g.machine.CommitRepair(r)
 	}
 	return g.tryPeers(func(node uint32) error { return g.fetchPeriod(node, r) })
 }
@@ -277,10 +296,13 @@ func (g *Group) repairHalted() error {
 	for _, d := range g.segments.damagedOf(g.segments.newest().files) {
 		failure = cmp.Or(failure, g.repairFile(d.Info))
 	}
-	if failure != nil {
-		failure = g.tryPeers(g.fetchSnapshot)
+	if failure == nil {
+		return ErrNeedsRestart
 	}
-	return cmp.Or(failure, ErrNeedsRestart)
+	if err := g.tryPeers(g.fetchSnapshot); err != nil {
+		return err
+	}
+	return ErrNeedsRestart
 }
 
 // fetchSnapshot stores another replica's snapshot as the newest. The log stays as it is.

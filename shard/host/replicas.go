@@ -55,6 +55,9 @@ func (h *Host) SetLevel(level uint64) {
 	}
 }
 
+// ErrRunning is the error of Start for a replica that runs, as it does once a Restart has finished.
+var ErrRunning = errors.New("already running")
+
 // Start starts the local replica of a group and returns once its log and snapshot are loaded. It
 // fails if the replica is running.
 //
@@ -91,7 +94,7 @@ func (h *Host) start(number int, founders []uint32) error {
 	case number < 0 || number > MetaGroup:
 		return fmt.Errorf("start group %d: the number must be 0 to %d", number, MetaGroup)
 	case h.groups[number].Load() != nil:
-		return fmt.Errorf("start %s: already running", groupName(number))
+		return fmt.Errorf("start %s: %w", groupName(number), ErrRunning)
 	case h.node == 0:
 		return fmt.Errorf("start %s: this node has no number yet", groupName(number))
 	case number == MetaGroup && h.options.Meta == nil:

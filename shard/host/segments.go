@@ -12,6 +12,7 @@ import (
 	"github.com/thronggrid/throng/durable/segmentfile"
 	"github.com/thronggrid/throng/durable/snapshot"
 	"github.com/thronggrid/throng/grid/core/segment"
+	"github.com/thronggrid/throng/grid/leaderboard"
 )
 
 // segments holds the files of a shard's replica that its snapshots refer to (see decision 50).
@@ -29,10 +30,10 @@ type segments struct {
 
 // keptSnapshot describes the newest snapshot.
 type keptSnapshot struct {
-	index   uint64
-	at      int64          // when it was stored or loaded, in µs
-	files   []segment.File // what it refers to; holding them keeps them on disk
-	hasGaps bool
+	index uint64
+	at    int64          // when it was stored or loaded, in µs
+	files []segment.File // what it refers to; holding them keeps them on disk
+	gaps  []leaderboard.Gap
 }
 
 func (h *Host) newSegmentStore(group int, damaged func(error)) *segmentfile.Store {
@@ -105,7 +106,7 @@ type snapshotSink struct {
 	receiver *segmentfile.Receiver
 	referred []segment.File // by the replica's own snapshot
 	own      bool
-	hasGaps  bool
+	gaps     []leaderboard.Gap
 	ended    bool
 }
 
@@ -140,7 +141,7 @@ func (k *snapshotSink) Close() error {
 	if err := k.SnapshotSink.Close(); err != nil {
 		return err
 	}
-	k.g.segments.keep(keptSnapshot{k.index, k.g.host.clock.Micros(), files, k.hasGaps})
+	k.g.segments.keep(keptSnapshot{k.index, k.g.host.clock.Micros(), files, k.gaps})
 	return nil
 }
 

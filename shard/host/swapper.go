@@ -32,6 +32,7 @@ func (h *Host) swapIdle() {
 				}
 			}
 			g.findGaps()
+			_ = g.checkRepairsSaved(g.segments.newest()) // a repair's request may have been ignored
 			err := g.maintainSegments()
 			if err != nil && !chans.Closed(g.stop) {
 				h.options.Logger.Warn("failed to maintain the files of closed periods; will retry",
