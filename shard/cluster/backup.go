@@ -14,6 +14,7 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/shard"
+	"github.com/thronggrid/throng/shard/host"
 	"github.com/thronggrid/throng/shard/meta"
 	"github.com/thronggrid/throng/shard/peer"
 )
@@ -177,7 +178,7 @@ func (b *clusterBackup) cut() (*backup.Source, error) {
 		switch {
 		case shards[i].Encode != nil:
 		case t.Shards[i].Retired():
-			shards[i].Encode = encodeNothing
+			shards[i].Encode = host.EncodeNothing
 		default:
 			return nil, fault.New(fault.Unavailable, "shard %d has no leader at the moment", i)
 		}
@@ -222,11 +223,6 @@ func (b *clusterBackup) pull(w io.Writer, node uint32, number int) (digest uint6
 		}
 	}
 	return p.digest, context.Cause(b.ctx)
-}
-
-// encodeNothing writes the empty state of a retired shard.
-func encodeNothing(w io.Writer) (uint64, error) {
-	return shard.NewMachine().Clone().EncodeDigest(w, func() error { return nil }, nil)
 }
 
 // restoreFences returns the incarnation numbers needed to restore a backup as node 1. The starts

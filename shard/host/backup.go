@@ -37,16 +37,17 @@ func (h *Host) Backup(
 		return sum, fault.New(fault.Unavailable,
 			"this node does not serve all shards; retry when it is ready")
 	}
-	source := backup.Source{Tables: o.Records.Tables(), Secrets: o.Secrets}
-	if source.Node, err = h.backupNode(o.Version); err != nil {
-		return sum, err
-	}
-	source.Node.Settings = append(source.Node.Settings, o.Settings...)
 	c, err := h.Hold(ctx)
 	if err != nil {
 		return sum, err
 	}
 	defer c.End()
+	table := h.table.Load() // the shards are paused, so none has used a newer one
+	source := backup.Source{Tables: o.Records.Tables(), Secrets: o.Secrets}
+	if source.Node, err = h.backupNode(o.Version, table); err != nil {
+		return sum, err
+	}
+	source.Node.Settings = append(source.Node.Settings, o.Settings...)
 	source.Pause = c.pause
 	err = o.Records.View(ctx, func(r record.Reader) error {
 		source.Made, source.Records = h.clock.Micros(), r
@@ -57,13 +58,38 @@ func (h *Host) Backup(
 		if len(all) < len(h.Groups()) {
 			return fault.New(fault.Unavailable, "this node lost the leadership of a shard; retry")
 		}
-		for _, x := range all {
-			source.Shards = append(source.Shards, x.Shard)
+		if source.Shards, err = byNumber(all, table); err != nil {
+			return err
 		}
 		sum, err = backup.Write(c.Paced(w), &source)
 		return err
 	})
 	return sum, err
+}
+
+// byNumber returns every shard of a table at its number. Those that were removed are empty.
+func byNumber(all []Cloned, t *shard.Table) ([]backup.Shard, error) {
+	shards := make([]backup.Shard, t.Shards())
+	for _, x := range all {
+		if x.Number < len(shards) {
+			shards[x.Number] = x.Shard
+		}
+	}
+	for i := range shards {
+		if shards[i].Encode != nil {
+			continue
+		}
+		if t.Uses(i) {
+			return nil, fault.New(fault.Unavailable, "shard %d has not started yet; retry", i)
+		}
+		shards[i].Encode = EncodeNothing
+	}
+	return shards, nil
+}
+
+// EncodeNothing writes the empty state of a retired shard.
+func EncodeNothing(w io.Writer) (digest uint64, _ error) {
+	return shard.NewMachine().Clone().EncodeDigest(w, func() error { return nil }, nil)
 }
 
 // CheckSettled returns an error while slots migrate, when two shards can hold the same slot.
@@ -79,7 +105,7 @@ func CheckSettled(t *shard.Table) error {
 func (h *Host) Pacer() func() error { return newTimeSlices(h.clock, h.stop).pause }
 
 // backupNode returns the settings for a backup of a single node.
-func (h *Host) backupNode(version string) (n backup.Node, err error) {
+func (h *Host) backupNode(version string, t *shard.Table) (n backup.Node, err error) {
 	last, err := h.number(keyIncarnation)
 	if err != nil {
 		return n, err
@@ -88,7 +114,7 @@ func (h *Host) backupNode(version string) (n backup.Node, err error) {
 	if err != nil {
 		return n, err
 	}
-	return h.BackupNode(version, last, gone, h.table.Load())
+	return h.BackupNode(version, last, gone, t)
 }
 
 // restoredNode is the number of the node that a backup is restored to.

@@ -69,14 +69,22 @@ func RestoreSource(source *backup.Source, o RestoreOptions) error {
 
 // ShardsOf returns the number of shards recorded in a backup or checkpoint.
 func ShardsOf(n *backup.Node) (int, error) {
+	t, err := tableOf(n)
+	if err != nil {
+		return 0, err
+	}
+	if t == nil {
+		return 0, errors.New("the slot table is missing")
+	}
+	return t.Shards(), nil
+}
+
+// tableOf returns the slot table recorded in a backup or checkpoint, or nil.
+func tableOf(n *backup.Node) (*shard.Table, error) {
 	for _, s := range n.Settings {
 		if s.Key == TableSetting {
-			t, err := shard.DecodeTable(s.Value)
-			if err != nil {
-				return 0, err
-			}
-			return t.Shards(), nil
+			return shard.DecodeTable(s.Value)
 		}
 	}
-	return 0, errors.New("the slot table is missing")
+	return nil, nil
 }

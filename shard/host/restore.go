@@ -1,6 +1,7 @@
 package host
 
 import (
+	"fmt"
 	"io"
 	"log/slog"
 
@@ -36,7 +37,10 @@ func Restore(r *backup.Reader, o RestoreOptions) (backup.Summary, error) {
 		},
 	})
 	sum.Gaps = found.gaps
-	return sum, err
+	if err != nil {
+		return sum, err
+	}
+	return sum, checkShards(&sum)
 }
 
 // VerifyBackup reads a whole backup, recomputes all its digests, and finds its gaps.
@@ -44,7 +48,32 @@ func VerifyBackup(r *backup.Reader, s Scratch) (backup.Summary, error) {
 	found := gapFinder{scratch: s}
 	sum, err := backup.Verify(r, found.digestOf)
 	sum.Gaps = found.gaps
-	return sum, err
+	if err != nil {
+		return sum, err
+	}
+	return sum, checkShards(&sum)
+}
+
+// checkShards returns an error if a backup is missing a shard that has slots. Before 0.7.0, a
+// single node numbered its shards wrongly once one had been removed.
+func checkShards(sum *backup.Summary) error {
+	t, err := tableOf(&sum.Node)
+	if err != nil || t == nil {
+		return err
+	}
+	shards := 0
+	for _, p := range sum.Parts {
+		if p.Kind == backup.KindShard {
+			shards++
+		}
+	}
+	for i := shards; i < t.Shards(); i++ {
+		if t.Uses(i) {
+			return fmt.Errorf("the backup has no shard %d, so a node restored from it would miss "+
+				"data: use another backup", i)
+		}
+	}
+	return nil
 }
 
 // Spread returns a copy of a backup whose shards are the given machines, at log index 1.

@@ -219,7 +219,7 @@ func (n *Node) checkJoins() error {
 }
 
 // storeSlotTable saves a single node's slot-to-shard table in the data directory, so that an
-// offline backup can read the table.
+// offline backup by an earlier release can read the table.
 func storeSlotTable(h *host.Host, t *shard.Table) error {
 	was, err := h.StoredTable()
 	if err != nil || was != nil && was.Version >= t.Version {

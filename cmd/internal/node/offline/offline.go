@@ -15,8 +15,10 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/slot"
+	"github.com/thronggrid/throng/shard"
 	"github.com/thronggrid/throng/shard/cluster"
 	"github.com/thronggrid/throng/shard/host"
+	"github.com/thronggrid/throng/shard/meta"
 )
 
 // noSnapshotLogBytes is a snapshot threshold that is never reached.
@@ -55,45 +57,72 @@ func Open(
 	if err != nil {
 		return n, err
 	}
-	n.Shards, err = host.Open(host.Options{FS: files, Dir: dir, Clock: clock.Real(),
+	topology := meta.NewMachine(nil)
+	n.Shards, err = host.Open(host.Options{FS: files, Dir: dir, Clock: clock.Real(), Meta: topology,
 		Node: singleNodeNumber, Offline: true, Archive: slot.OpenArchive(n.Records),
 		LogBytesMax: noSnapshotLogBytes, Fatal: fatal, Logger: log})
 	if err != nil {
 		return n, err
 	}
-	if err := n.start(dir); err != nil {
+	if err := n.start(ctx, dir, topology); err != nil {
 		return n, err
 	}
 	return n, n.Shards.Ready(ctx)
 }
 
-// start starts the shards from the stored slot table. The meta group, which normally supplies that
-// table, is not started.
-func (n *Node) start(dir string) error {
+// start starts the shards that have slots.
+func (n *Node) start(ctx context.Context, dir string, topology *meta.Machine) error {
 	is, err := cluster.ReadMembership(n.Shards)
 	if err != nil {
 		return err
 	}
 	n.cluster = is.Cluster
-	t, err := n.Shards.StoredTable()
-	gone, goneErr := n.Shards.Gone()
-	if err := errors.Join(err, goneErr); err != nil {
+	if is.Known && !is.SingleNode {
+		return fmt.Errorf("data directory %s is not from a single node: %w", dir, ErrClustered)
+	}
+	t, err := n.slotTable(ctx, topology)
+	if err != nil {
 		return err
 	}
-	switch {
-	case is.Known && !is.SingleNode:
-		return fmt.Errorf("data directory %s is not from a single node: %w", dir, ErrClustered)
-	case t == nil: // returning ErrClustered here would make the caller discard the record tables
+	if t == nil { // returning ErrClustered here would make the caller discard the record tables
 		return fmt.Errorf("the data directory %s has no slot table", dir)
+	}
+	gone, err := n.Shards.Gone()
+	if err != nil {
+		return err
 	}
 	n.Shards.SetTable(t)
 	n.Shards.SetFences(append(grid.Fences{n.Shards.Origin()}, gone...))
 	for i := range t.Shards() {
+		if !t.Uses(i) {
+			continue
+		}
 		if err := n.Shards.Start(i, []uint32{singleNodeNumber}); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// slotTable returns the meta group's table. The stored one is from the node's last start, and so
+// predates a reshard, but a directory that has not run since its restore has no other.
+func (n *Node) slotTable(ctx context.Context, topology *meta.Machine) (*shard.Table, error) {
+	hasRun, err := n.Shards.Holds(host.MetaGroup)
+	if err != nil {
+		return nil, err
+	}
+	if hasRun {
+		if err := n.Shards.Start(host.MetaGroup, nil); err != nil {
+			return nil, err
+		}
+		if err := n.Shards.Ready(ctx); err != nil {
+			return nil, err
+		}
+	}
+	if t := topology.Topology().Table; t != nil {
+		return t, nil
+	}
+	return n.Shards.StoredTable()
 }
 
 // Close closes the shards and the record tables.
