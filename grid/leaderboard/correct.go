@@ -3,10 +3,12 @@ package leaderboard
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"math"
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard/ranking"
@@ -60,10 +62,30 @@ func (c *correctCommand) validate() error {
 }
 
 // Correct applies a correction, and returns the record's previous score and subscore. It returns
-// NOT_FOUND if the owner has no record in the period.
+// NOT_FOUND if the owner has no record in the period. For a closed period, use CorrectClosed.
 func Correct(ctx context.Context, c grid.Calls, r Correction) (score, subscore int64, _ error) {
+	return r.send(ctx, c.Command)
+}
+
+// CorrectClosed is like Correct, for a period that may be damaged on a replica. It changes nothing
+// if the leader cannot read the period. After an unknown outcome, it is not retried.
+func CorrectClosed(
+	ctx context.Context, c grid.Calls, r Correction,
+) (score, subscore int64, _ error) {
+	read := &OwnersRequest{Board: r.Board, Owners: []grid.ID{r.Owner}, Period: r.End}
+	if _, err := call.Do(ctx, c, grid.Caller{Server: true}, Owners, read); err != nil {
+		return 0, 0, err
+	}
+	// A request id would store the reply, which a replica with a gap cannot know.
+	return r.send(ctx, c.Repeat)
+}
+
+// send passes the correction to the slot of the owner's stripe.
+func (r Correction) send(
+	ctx context.Context, write func(context.Context, grid.Slot, grid.Kind, []byte) ([]byte, error),
+) (score, subscore int64, _ error) {
 	for {
-		reply, err := c.Command(ctx, grid.SlotOf(r.Board), kindCorrect, r.encode())
+		reply, err := write(ctx, grid.SlotOf(r.Board), kindCorrect, r.encode())
 		if err != nil {
 			return 0, 0, err
 		}
@@ -96,8 +118,9 @@ func (b *Boards) correct(t *grid.Turn, body, out []byte) ([]byte, error) {
 	if !x.canCorrect(&r.Correction) {
 		id := PeriodID{x.name, r.End}
 		b.deferChange([]PeriodID{id}, newChange(t, kindCorrect, slices.Clone(body)))
-		return out, fault.New(fault.DataLoss,
-			"%v is damaged; the correction takes effect when it is repaired", id)
+		// The other replicas apply it now, and this one after its repair.
+		return out, &fault.Error{Code: fault.DataLoss, Unknown: true, Message: fmt.Sprintf(
+			"%v is damaged; the correction takes effect when it is repaired", id)}
 	}
 	if !x.hasRecord(r.End, &r.Owner) {
 		if x = b.shadow(x); x == nil || !x.hasRecord(r.End, &r.Owner) {

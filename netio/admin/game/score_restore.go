@@ -152,7 +152,7 @@ func (r *RestoredScore) apply(c *route.Call, owner grid.ID, b *Board, to *SavedS
 		return addScore(c, b, &leaderboard.WriteRequest{Board: r.Board, Owner: owner,
 			Score: int64(to.Score), Subscore: int64(to.Subscore), Metadata: to.Metadata})
 	}
-	_, _, err := leaderboard.Correct(c, c.Calls, leaderboard.Correction{Board: r.Board,
+	_, _, err := b.correct(c, leaderboard.Correction{Board: r.Board,
 		Owner: owner, End: int64(r.Period), Remove: r.New == nil, Score: int64(to.Score),
 		Subscore: new(int64(to.Subscore)), Metadata: to.Metadata})
 	return err

@@ -148,7 +148,7 @@ func (q *ScoreRequest) correct(c *route.Call, b *Board, change leaderboard.Corre
 	change.Board, change.Owner = q.Board, grid.ID(q.Owner)
 	change.End = int64(*cmp.Or(q.Period, &b.Current.End))
 	_, _ = affected(c, q.Owner) // only for the audit entry: the owner need not be a player
-	score, subscore, err := leaderboard.Correct(c, c.Calls, change)
+	score, subscore, err := b.correct(c, change)
 	if fault.CodeOf(err) == fault.NotFound {
 		return fault.New(fault.NotFound, "%v has no score in that period of %.128q",
 			q.Owner, q.Board)
@@ -159,6 +159,15 @@ func (q *ScoreRequest) correct(c *route.Call, b *Board, change leaderboard.Corre
 			*cmp.Or(change.Subscore, &subscore) == subscore)
 	}
 	return err
+}
+
+func (b *Board) correct(
+	c *route.Call, change leaderboard.Correction,
+) (score, subscore int64, _ error) {
+	if change.End == int64(b.Current.End) {
+		return leaderboard.Correct(c, c.Calls, change)
+	}
+	return leaderboard.CorrectClosed(c, c.Calls, change)
 }
 
 // SetScoreRequest replaces a score, whatever the board's operator. A missing score is added, but

@@ -292,6 +292,24 @@ func TestRepairFetchesOneFile(t *testing.T) {
 	})
 }
 
+// A replica that defers a correction does not know its reply, so no replica may store that.
+func TestCorrectionOfADamagedPeriod(t *testing.T) {
+	withOldPeriods(t, size{3, 1}, func(p *oldPeriods) {
+		p.snapshotAll()
+		for i, n := range []*node{p.followers()[0], p.serving(0)} {
+			p.spoil(n, p.ends[i])
+			p.whileServing(n, func(at *assembly.Node) {
+				c := leaderboard.Correction{Board: oldBoard, Owner: ownerID(0), End: p.ends[i], Score: 9}
+				_, _, err := leaderboard.CorrectClosed(context.Background(), p.client(at), c)
+				p.failIf(err != nil, "correct the history: %v", err)
+			})
+			time.Sleep(time.Second)
+			p.awaitRepairs()
+			p.check()
+		}
+	})
+}
+
 func TestLaggingFollowerGetsOnlyMissingFiles(t *testing.T) {
 	withOldPeriods(t, size{3, 1}, func(p *oldPeriods) {
 		leader := p.serving(0)
