@@ -1,6 +1,7 @@
 package shard
 
 import (
+	"errors"
 	"fmt"
 	"iter"
 
@@ -182,12 +183,15 @@ func (m *Machine) DropPeriod(id leaderboard.PeriodID) {
 	})
 }
 
+// ErrNotWhole is wrapped by the error of CheckWhole.
+var ErrNotWhole = errors.New("is damaged")
+
 // CheckWhole returns an error if a slot has a gap. Such a slot must not migrate, because the source
 // shard's other replicas would then delete their copies, which may be intact.
 func CheckWhole(s *slot.Slot) error {
 	gaps := s.Boards().Gaps(nil)
 	if len(gaps) > 0 {
-		return fmt.Errorf("%v is damaged; see 'throng admin status'", gaps[0].PeriodID)
+		return fmt.Errorf("%v %w", gaps[0].PeriodID, ErrNotWhole)
 	}
 	return nil
 }

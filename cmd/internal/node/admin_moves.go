@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"math"
 	"slices"
@@ -79,6 +80,10 @@ func (n *Node) failingMove() *admin.FailingMove {
 	if f.Busy() {
 		remedy = "reduce the writes to this slot, or run 'throng admin cancel' and move it at a " +
 			"quieter time"
+	}
+	if errors.Is(f.Err, shard.ErrNotWhole) {
+		remedy = "restore or abandon the period ('throng admin period'), and the move continues; " +
+			"or run 'throng admin cancel'"
 	}
 	if f.NoRoom() {
 		remedy = "free space on that disk or enlarge it, and the move continues; or run 'throng " +

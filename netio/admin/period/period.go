@@ -68,9 +68,9 @@ func (g Gap) checkLost(ignoreUnavailable bool) error {
 			"replicas repair themselves from it; see 'throng admin status'", g.Intact[0], g.ID())
 	}
 	if len(g.Unavailable) > 0 && !ignoreUnavailable {
-		return fault.New(fault.FailedPrecondition, "node %d is down or lagging, and may have the "+
-			"last intact copy of %v: bring it back, or add --ignore-unavailable to give up that "+
-			"copy", g.Unavailable[0], g.ID())
+		return fault.New(fault.FailedPrecondition, "node %d is down, lagging or not upgraded, and "+
+			"may have the last intact copy of %v: bring it back, or add --ignore-unavailable to "+
+			"give up that copy", g.Unavailable[0], g.ID())
 	}
 	return nil
 }
@@ -133,7 +133,7 @@ func Restore(ctx context.Context, s Store, q *RestoreRequest, from io.Reader) (G
 		return g, notLost
 	case errors.Is(err, leaderboard.ErrOlderCopy):
 		return g, fault.New(fault.FailedPrecondition, "this copy of %v is older than the damaged "+
-			"file, so it may lack scores, and bring back deleted players or old names: use a "+
+			"file, so it may undo deletions of players, renames and corrections: use a "+
 			"later backup, or add --accept-older", g.ID())
 	case err != nil && !errors.As(err, new(*fault.Error)):
 		return g, fault.New(fault.FailedPrecondition, "restore %v: %v", g.ID(), err)

@@ -3,6 +3,7 @@ package period
 import (
 	"fmt"
 	"io"
+	"strconv"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -54,9 +55,9 @@ type abandonedJSON struct {
 }
 
 func (c *abandonCommand) run(cmd *cobra.Command, t target, args []string) error {
-	end, err := time.Parse(time.RFC3339, args[1])
+	end, err := parseEnd(args[1])
 	if err != nil {
-		return exit.Usagef("%s is not a time such as 2027-03-01T00:00:00Z", cli.Quote(args[1]))
+		return err
 	}
 	c.request.Selection = period.Selection{Board: args[0], End: end}
 	plan, err := t.planAbandon(cmd.Context(), &c.request)
@@ -76,6 +77,19 @@ func (c *abandonCommand) run(cmd *cobra.Command, t target, args []string) error 
 		return err
 	}
 	return c.print(cmd, "deleted", done)
+}
+
+// parseEnd also accepts Unix seconds, which is how other commands name a period.
+func parseEnd(text string) (time.Time, error) {
+	if seconds, err := strconv.ParseInt(text, 10, 64); err == nil {
+		return time.Unix(seconds, 0).UTC(), nil
+	}
+	end, err := time.Parse(time.RFC3339, text)
+	if err != nil {
+		return end, exit.Usagef("%s is not Unix seconds, or a time like 2027-03-01T00:00:00Z",
+			cli.Quote(text))
+	}
+	return end, nil
 }
 
 func (c *abandonCommand) print(cmd *cobra.Command, verb string, a period.Abandoned) error {

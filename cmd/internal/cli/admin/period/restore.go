@@ -26,12 +26,12 @@ selects the latest scheduled backup that has each period. With --checkpoint
 instead, the node reads the copy that its database has kept. The command needs
 temporary space for one shard's periods, and for the damaged ones.
 
-A backup that is older than the damaged file may lack scores, and bring back
-deleted players or old names. It is refused without --accept-older, and also
+A backup that is older than the damaged file may undo deletions of players,
+renames, bans and corrections. It is refused without --accept-older, and also
 while a replica has, or may have, an intact copy.
 
---dry-run only checks which periods the backup has. The exit code is 1 if any
-selected period is not restored.`
+--dry-run only checks which periods the backup has, and not whether it is older.
+The exit code is 1 if any selected period is not restored.`
 
 type restoreCommand struct {
 	command
@@ -101,6 +101,10 @@ func (c *restoreCommand) run(cmd *cobra.Command, t target, args []string) error 
 		if c.board == "" || g.Board == c.board {
 			all = append(all, outcome{Gap: g})
 		}
+	}
+	if len(all) == 0 && len(gaps) > 0 {
+		return fmt.Errorf("the board %s has no damaged period; see 'throng admin period list'",
+			cli.Quote(c.board))
 	}
 	if c.request.Checkpoint {
 		c.fromCheckpoint(cmd, t, all)
@@ -209,7 +213,8 @@ func (c *restoreCommand) printOutcomes(w io.Writer, all []outcome) error {
 		case !o.Restored:
 			fmt.Fprintf(&text, "cannot restore %v: %s\n", o.ID(), cli.Plain(o.Error))
 		case c.readOnly:
-			fmt.Fprintf(&text, "would restore %v from %s\n", o.ID(), o.From)
+			fmt.Fprintf(&text, "would restore %v from %s, unless it is older than the "+
+				"damaged file\n", o.ID(), o.From)
 		default:
 			fmt.Fprintf(&text, "restored %v from %s\n", o.ID(), o.From)
 		}
