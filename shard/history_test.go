@@ -426,7 +426,8 @@ func TestHistoryIsStreamed(t *testing.T) {
 
 	var sent, received bytes.Buffer
 	g.snapshot(&sent)
-	sender := segmentfile.NewSender(g.Segments(), nil)
+	included := func(segment.Name) segmentfile.Content { return segmentfile.Included }
+	sender := segmentfile.NewSender(g.Segments(), included)
 	defer sender.Close()
 	replica, replicaSegments := NewMachine(), newSegments()
 	replica.UseSegments(replicaSegments)

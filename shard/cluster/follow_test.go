@@ -2,11 +2,13 @@ package cluster
 
 import (
 	"errors"
+	"io"
 	"log/slog"
 	"slices"
 	"sync/atomic"
 	"syscall"
 	"testing"
+	"testing/iotest"
 	"testing/synctest"
 	"time"
 
@@ -14,6 +16,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/shard"
 	"github.com/thronggrid/throng/shard/host"
 	"github.com/thronggrid/throng/shard/internal/fitness"
@@ -26,6 +29,8 @@ func testNode(t *testing.T, fs vfs.FS) *Node {
 	m := meta.NewMachine(nil)
 	h, err := host.Open(host.Options{FS: fs, Dir: "d", Clock: clock.Real(),
 		Logger: slog.New(slog.DiscardHandler), Meta: m,
+		// The other nodes run a release that has no use for a removed replica's files.
+		Fetch: func(uint32, host.Want) io.Reader { return iotest.ErrReader(fault.New(fault.Unimplemented, "old")) },
 		Fatal: func(err error) { t.Error(err) }})
 	if err != nil {
 		t.Fatal(err)
@@ -225,6 +230,8 @@ func TestAReplicaRunsUntilItsGroupDoesWithoutIt(t *testing.T) {
 		topology.Shards[0].Configuration = meta.Configuration{Term: 1, Index: 0, Voters: []uint32{1}}
 		runs(true, false)
 		topology.Shards[0].Configuration = meta.Configuration{Term: 2, Index: 9, Voters: []uint32{1}}
+		runs(true, false) // until the voter has answered
+		synctest.Wait()
 		runs(false, false)
 		runs(false, false)
 	})
