@@ -57,6 +57,30 @@ func (d *diary) write(ctx context.Context, _ *rand.Rand) error {
 	return err
 }
 
+// diaryLoadTries limits how often loadDiary waits for an eviction.
+const diaryLoadTries = 10
+
+// loadDiary lets the room be evicted and writes to it, unless a room has been loaded already. In a
+// short run, the random pauses may never have done that.
+func (b *bench) loadDiary(ctx context.Context) error {
+	if b.crowd.diary == nil || b.bad() {
+		return nil
+	}
+	for range diaryLoadTries {
+		b.counters.scrape(ctx, b.Cluster)
+		if b.counters.sums[loadsMetric] > 0 {
+			return nil
+		}
+		select {
+		case <-time.After(diaryPauseMax):
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+		_ = b.crowd.diary.write(ctx, nil) // the model has its outcome
+	}
+	return nil
+}
+
 // check sends one more message, reads the history, and returns the violations found since the
 // previous call.
 func (d *diary) check(ctx context.Context) verdict {

@@ -81,7 +81,7 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) (err error) {
 		b.world.damage = &fileDamage{periods: b.crowd.periods, random: b.random}
 	}
 	b.deck = newDeck(showing(o.Break, b.world.faultKinds()), b.random)
-	if err = runner.Steps(ctx, b.runRounds, b.finish, b.failOver); err == nil {
+	if err = runner.Steps(ctx, b.runRounds, b.loadDiary, b.finish, b.failOver); err == nil {
 		b.conclude()
 	}
 	return err
