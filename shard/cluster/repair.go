@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/shard"
 	"github.com/thronggrid/throng/shard/host"
 )
@@ -19,6 +20,8 @@ const (
 	// attempt reads the damaged files.
 	repairPauseMin = time.Second
 	repairPauseMax = 20 * time.Second
+	// repairRest follows every attempt, so that damage which keeps returning cannot occupy a core.
+	repairRest = 100 * time.Millisecond
 	// restartPause is the least time between two restarts of replicas, in case the disk keeps
 	// damaging what they write.
 	restartPause = time.Minute
@@ -43,9 +46,13 @@ func (n *Node) keepRepairing() {
 		}
 		retry.stop()
 		retry = deadline{}
+		if len(n.host.Damages()) == 0 {
+			continue
+		}
 		if !r.repairAll() {
 			retry = n.after(pause)
 		}
+		clock.Wait(n.clock, repairRest, n.stop)
 	}
 }
 

@@ -168,6 +168,7 @@ func (p *oldPeriods) failOnDamage() {
 			}
 		}
 	}
+	p.failIf(p.counter("throng_repair_bytes_total") > 0, "a file of the history had to be repaired")
 }
 
 func TestClosedPeriodsSurvivePowerCuts(t *testing.T) {

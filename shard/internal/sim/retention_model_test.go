@@ -175,12 +175,12 @@ func (g *keptGame) checkMessages() (left map[string]bool) {
 
 // checkRemoved waits for a whole pass to remove everything that the rules do not keep.
 func (g *keptGame) checkRemoved() {
-	began := g.now()
+	began := g.now() - (500 * time.Millisecond).Microseconds() // a node's clock may be behind
 	g.confirm()
 	g.await(20*time.Minute, func() string {
 		time.Sleep(time.Second)
 		if p := g.state().Pass; p.Started < began || p.Finished == 0 {
-			return fmt.Sprintf("the pass does not end: %+v", p)
+			return fmt.Sprintf("the pass since %d does not end: %+v", began, p)
 		}
 		return ""
 	})
