@@ -159,7 +159,16 @@ func (c catch) command(t *testing.T) []string {
 // run runs a test that is expected to fail, and so keeps neither its logs nor its failing input.
 func run(t *testing.T, args ...string) (string, error) {
 	cmd := exec.Command(args[0], args[1:]...)
-	cmd.Env = append(os.Environ(), "TMPDIR="+t.TempDir(), "RAPID_NOFAILFILE=true", "RAPID_SHRINKTIME=0s")
+	// Under root, PostgreSQL runs as another user, who could not reach its socket in t.TempDir.
+	dir, err := os.MkdirTemp("", "mutant")
+	if err == nil {
+		defer os.RemoveAll(dir)
+		err = os.Chmod(dir, 0o755)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	cmd.Env = append(os.Environ(), "TMPDIR="+dir, "RAPID_NOFAILFILE=true", "RAPID_SHRINKTIME=0s")
 	out, err := cmd.CombinedOutput()
 	return string(out), err
 }

@@ -229,6 +229,7 @@ var suites = []suite{{
 }, {
 	name:     "mutants",
 	summary:  "The planted bugs that the gate leaves out, in the simulation and in model tests",
+	needs:    list("postgres pgbouncer"),
 	parts:    []part{{packages: list("bench/mutant"), flags: plantedFlags}},
 	subjects: list("shard durable grid bench/mutant bench/replay cmd/internal/sim"),
 }, {
