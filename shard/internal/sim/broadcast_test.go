@@ -71,11 +71,13 @@ func (a *announcer) retry(f func() error) {
 	}
 }
 
-// register creates an account. It sleeps before and afterwards, so that every broadcast is clearly older or newer than
-// the account, despite clock skew.
+// register creates an account. It waits before and afterwards, so that every broadcast is clearly older or newer than
+// the account, whichever node stamps it.
 func (a *announcer) register() {
 	id := account.Identity{Provider: account.Custom, ID: fmt.Sprint("reader-", len(a.readers))}
+	lastBroadcast := time.Now()
 	time.Sleep(a.w.apart())
+	a.awaitNodeTimes(lastBroadcast)
 	a.retry(func() error {
 		accounts := account.Client{Calls: a.slotCalls}
 		_, _, err := accounts.Login(context.Background(), account.Registration{Identity: id, Name: id.ID}, true)
@@ -83,6 +85,24 @@ func (a *announcer) register() {
 	})
 	time.Sleep(a.w.apart())
 	a.readers = append(a.readers, &inboxModel{user: id.User()})
+}
+
+// awaitNodeTimes waits until the time of every running node has passed t. A node whose machine has slept is behind by
+// the length of its sleep, until a majority confirms its system clock.
+func (a *announcer) awaitNodeTimes(t time.Time) {
+	behind := func(n *node) bool {
+		l := n.process()
+		if l == nil {
+			return false
+		}
+		// Reading the clock of a sleeping node would let its time follow in small steps.
+		isPaused := l.still.held() != nil
+		return isPaused || l.clock.Micros() <= t.UnixMicro()
+	}
+	for slices.ContainsFunc(a.w.nodes, behind) && a.w.failed() == nil {
+		a.w.failIf(a.w.sinceHealed() > 2*healWithin, "a node's time has not reached %v", t)
+		time.Sleep(200 * time.Millisecond)
+	}
 }
 
 // execute runs a notification operation until it succeeds, and returns the reply.
