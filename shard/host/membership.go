@@ -97,8 +97,8 @@ func (g *Group) checkMayLead(now int64) {
 // A newly elected leader does not know which followers are up to date. To find out, transfer first
 // replicates an empty entry (a Raft barrier).
 func (g *Group) transfer() error {
-	r := g.raft.Load()
-	term, all := r.CurrentTerm(), g.voters()
+	term := g.raft.Load().CurrentTerm()
+	all := g.voters()
 	if err := g.barrier(); err != nil {
 		return fmt.Errorf("wait for followers: %w", err)
 	}
@@ -108,7 +108,8 @@ func (g *Group) transfer() error {
 		if !g.follows(id) {
 			continue // Raft would reject writes while waiting for this lagging voter
 		}
-		if r.LeadershipTransferToServer(id, raft.ServerAddress(id)).Error() == nil {
+		err := g.transferTo(id)
+		if err == nil {
 			return nil
 		}
 	}

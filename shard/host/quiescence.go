@@ -96,6 +96,13 @@ func (q *quiescence) endAll() {
 	clear(q.ends)
 }
 
+// holds reports whether the follower is quiescent.
+func (q *quiescence) holds(id raft.ServerID) bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.ends[id] != nil
+}
+
 // wait blocks while the follower is quiescent.
 func (q *quiescence) wait(id raft.ServerID) {
 	q.mu.Lock()

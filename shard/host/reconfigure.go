@@ -146,7 +146,7 @@ func (g *Group) change(does action, id raft.ServerID, from uint64) error {
 	case remove:
 		return r.RemoveServer(id, from, stepTimeout).Error()
 	default:
-		return r.LeadershipTransferToServer(id, addr).Error()
+		return g.transferTo(id)
 	}
 }
 
@@ -171,7 +171,7 @@ func (h *Host) Transfer(number int, to uint32) error {
 		return fmt.Errorf("hand over %s to %s: that replica is lagging or unresponsive",
 			groupName(number), id)
 	}
-	err := g.raft.Load().LeadershipTransferToServer(id, raft.ServerAddress(id)).Error()
+	err := g.transferTo(id)
 	if err != nil {
 		return fmt.Errorf("hand over %s to %s: %w", groupName(number), id, err)
 	}
@@ -225,7 +225,7 @@ func (g *Group) handOver(ctx context.Context) error {
 	r, err := g.raft.Load(), errNobodyFollows
 	for range handOverTries {
 		if to := g.successor(); to != "" {
-			err = r.LeadershipTransferToServer(to, raft.ServerAddress(to)).Error()
+			err = g.transferTo(to)
 		}
 		if err == nil || r.State() != raft.Leader {
 			return nil
@@ -244,7 +244,7 @@ var errNobodyFollows = errors.New("no other voter is up to date enough to take o
 func (g *Group) successor() (to raft.ServerID) {
 	most := uint64(0)
 	for _, id := range g.voters() {
-		if id == g.lease.self || !g.follows(id) {
+		if id == g.lease.self || !g.follows(id) || !g.mayTransferTo(id) {
 			continue
 		}
 		if stored, _ := g.lease.stored(id); stored >= most {

@@ -60,6 +60,7 @@ type transport struct {
 	election   *campaign
 	beat       *beat
 	quiescence quiescence
+	transfers  transfers
 
 	incoming chan raft.RPC
 	stop     chan struct{}
@@ -330,10 +331,13 @@ func (t *transport) AppendEntriesPipeline(
 	if err != nil {
 		return nil, err
 	}
+	counted := countedPipeline{transfers: &t.transfers, id: id}
 	if t.hook != nil {
-		return &gated{AppendPipeline: inner, t: t, id: id}, nil
+		counted.AppendPipeline = &gated{AppendPipeline: inner, t: t, id: id}
+	} else {
+		counted.AppendPipeline = newPipeline(inner, t, id)
 	}
-	return newPipeline(inner, t, id), nil
+	return counted, nil
 }
 
 // onAnswer records a pipelined request's reply for the lease.
