@@ -15,6 +15,10 @@ const (
 	ToleratedSync = 5 * time.Second
 	// slowFactor is how many times as fast other disks must be for a change of leader to help.
 	slowFactor = 4
+	// recoverySyncs is for how many of its slow syncs a disk still counts as slow after a faster
+	// answer. When all disks recover, this node may have just begun a slow sync. That takes one,
+	// and the second leaves time to measure a fast one.
+	recoverySyncs = 2
 )
 
 // NeedsSyncs reports whether any disk may be slow, so that idle nodes must measure theirs.
@@ -61,6 +65,9 @@ type probe struct {
 	asked    int64 // when the outstanding request was sent, or 0
 	answered int64 // when took was received, or 0 if there is no measurement
 	took     int64
+
+	earlier      int64 // an earlier sync time, which may be longer than took
+	earlierUntil int64 // when that stops counting
 }
 
 // Begin records a request to a node. It returns false if the last one is outstanding.
@@ -79,18 +86,31 @@ func (p *Probes) Begin(node uint32, now int64) bool {
 	return true
 }
 
-// End records a node's sync time. A measurement stands for at least as long as it took, so that
-// when all disks recover, the last one to finish a slow sync is not taken for the only slow one.
+// End records a node's sync time. The previous one counts for a while longer, so that when all
+// disks recover, the last one to finish a slow sync is not taken for the only slow one.
 func (p *Probes) End(node uint32, now, took int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	one := p.by[node]
-	one.asked = 0
-	if took >= one.took || now-one.answered > one.took {
-		one.answered = now
-		one.took = min(took, ToleratedSync.Microseconds())
+	one.remember(one.took, now)
+	// An answer waits for two syncs at most. After a much longer wait, the first one was slow.
+	if waited := now - one.asked; waited > slowFactor*took {
+		one.remember(waited, now)
 	}
+	one.asked = 0
+	one.answered = now
+	one.took = took
 	p.by[node] = one
+}
+
+// remember lets an earlier sync time count for recoverySyncs, unless another counts for longer.
+func (p *probe) remember(took, now int64) {
+	took = min(took, ToleratedSync.Microseconds())
+	until := now + recoverySyncs*took
+	if until > p.earlierUntil {
+		p.earlier = took
+		p.earlierUntil = until
+	}
 }
 
 // Fail records that a node gave no measurement.
@@ -124,6 +144,9 @@ func (p probe) syncTime(now int64) time.Duration {
 		return ToleratedSync
 	}
 	took := p.took
+	if now < p.earlierUntil {
+		took = max(took, p.earlier)
+	}
 	if p.asked != 0 {
 		took = max(took, now-p.asked)
 	}
