@@ -37,6 +37,10 @@
 // copy. Each attempt has a higher epoch than the last, and a shard ignores steps of older epochs. A
 // new leader takes over a migration by restarting it in a new epoch.
 //
+// A shard does not know the slot table, so its callers uphold I4. They activate only attempts that
+// the table has switched, and route parts only by a table that is as new as their epoch. Releases
+// up to feature level 6 could break I4; strays.go finds the copies that they have left.
+//
 // Invariants:
 //
 //	I1  Only the goroutine that applies entries (the applier) modifies a machine. Queries
@@ -44,4 +48,5 @@
 //	    every 64 small commands, or fewer large ones.
 //	I2  Equal logs give equal digests, wherever a snapshot was taken and restored.
 //	I3  An undecodable entry stops the node. Skipping it would make replicas diverge.
+//	I4  At most one shard serves a slot, and the meta group's newest table names it.
 package shard

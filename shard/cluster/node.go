@@ -12,6 +12,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/shard"
 	"github.com/thronggrid/throng/shard/host"
 	"github.com/thronggrid/throng/shard/internal/chans"
 	"github.com/thronggrid/throng/shard/internal/fitness"
@@ -259,15 +260,21 @@ func (n *Node) Propose(ctx context.Context, c meta.Command) error {
 
 // Order is like Propose but also waits until the local topology reflects the command.
 func (n *Node) Order(ctx context.Context, c meta.Command) error {
-	version, err := n.proposed(ctx, c)
-	for err == nil && n.meta.Topology().Version < version {
+	reply, err := n.proposed(ctx, c)
+	for err == nil && n.meta.Topology().Version < reply.Version {
 		err = clock.Sleep(ctx, n.clock, readyEvery)
 	}
 	return err
 }
 
-// proposed implements Propose and returns the resulting topology version.
-func (n *Node) proposed(ctx context.Context, c meta.Command) (version uint64, err error) {
+// Switch proposes a meta.Switch, and reports whether all of the moves are known to be complete.
+func (n *Node) Switch(ctx context.Context, moves []shard.Move) (all bool, err error) {
+	reply, err := n.proposed(ctx, &meta.Switch{Moves: moves})
+	return int(reply.Number) == len(moves), err
+}
+
+// proposed implements Propose and returns the meta group's reply.
+func (n *Node) proposed(ctx context.Context, c meta.Command) (meta.Reply, error) {
 	late := n.after(proposeTimeout + n.timeForSyncs(writeSyncs))
 	defer late.stop()
 	for {
@@ -282,15 +289,15 @@ func (n *Node) proposed(ctx context.Context, c meta.Command) (version uint64, er
 		select {
 		case err := <-answered:
 			if err == nil || isPermanent(err) {
-				return r.Version, err
+				return r, err
 			}
 		case <-late.c:
-			return 0, errNoLeader
+			return meta.Reply{}, errNoLeader
 		case <-ctx.Done():
-			return 0, ctx.Err()
+			return meta.Reply{}, ctx.Err()
 		}
 		if err := clock.Sleep(ctx, n.clock, registerPause); err != nil {
-			return 0, err
+			return meta.Reply{}, err
 		}
 	}
 }

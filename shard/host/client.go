@@ -17,6 +17,8 @@ var (
 		Message: "this node could not confirm in time that it still leads the shard; retry"}
 	errQueueFull = &fault.Error{Code: fault.ResourceExhausted, Retry: 100 * time.Millisecond,
 		Message: "too many commands are queued for this shard; send fewer at a time and retry"}
+	errTableBehind = &fault.Error{Code: fault.Unavailable, Retry: 200 * time.Millisecond,
+		Message: "this node's slot table does not have the move yet; retry"}
 	errNotUpToDate = &fault.Error{Code: fault.Unavailable, Retry: 200 * time.Millisecond,
 		Message: "this replica has not yet caught up with its log; retry"}
 )
@@ -84,6 +86,9 @@ func (c *client) Write(
 ) error {
 	if s >= grid.Slots {
 		return noSuchSlot(s)
+	}
+	if slot.ForDestination(kind) && c.host.isBehind(body) {
+		return errTableBehind
 	}
 	g := c.host.groupFor(s, kind)
 	if g == nil || !g.Serving() {

@@ -2,6 +2,7 @@ package host
 
 import (
 	"github.com/thronggrid/throng/grid/core/meter"
+	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/shard"
 )
@@ -35,6 +36,16 @@ func (p *part) returnMoving(h *Host, b *batch) {
 	}
 	back.Err = shard.ErrMoving
 	p.client.deliver(back)
+}
+
+// isBehind reports whether a step of a move is newer than this node's slot table. An older table
+// may still name the target of a cancelled move. That shard would accept the slot, and
+// the table would then switch to a shard that has received nothing.
+func (h *Host) isBehind(step []byte) bool {
+	var b slot.Move
+	err := b.Decode(step) // the shard reports an error
+	t := h.table.Load()
+	return err == nil && t != nil && t.Version < b.Epoch
 }
 
 // Machine returns a shard's state, or nil if this node is not its leader.

@@ -179,7 +179,8 @@ type Reshard struct {
 type Restart struct{ Moves []shard.Move }
 
 // Switch completes migrations by assigning the slots to their target shards. It skips moves that
-// have finished or restarted.
+// have finished or restarted, so success does not mean that all have switched. Reply.Number counts
+// the moves that have. Leaders before feature level 7 always reply with 0.
 //
 //codec:generate kind=KindSwitch
 type Switch struct{ Moves []shard.Move }
@@ -219,7 +220,7 @@ type Drain struct {
 //codec:generate append=.Append decode=.decode
 type Reply struct {
 	Version uint64 // topology version after the command
-	Number  uint32 `codec:"number"` // the affected node, or 0
+	Number  uint32 `codec:"number"` // the affected node, the count of a Switch, or 0
 }
 
 // Decode reads what Append wrote.

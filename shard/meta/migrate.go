@@ -1,8 +1,6 @@
 package meta
 
 import (
-	"slices"
-
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/shard"
 )
@@ -75,11 +73,21 @@ func (c *Restart) apply(t *Topology, _ int64) (uint32, bool, error) {
 }
 
 func (c *Switch) apply(t *Topology, _ int64) (uint32, bool, error) {
-	done := func(m shard.Move) bool { return t.Table.Since(m.Slot) == m.Epoch }
-	if !slices.ContainsFunc(c.Moves, func(m shard.Move) bool { return !done(m) }) {
-		return 0, false, nil // a retry: all of the moves are already complete
+	if n := c.complete(t.Table); int(n) == len(c.Moves) {
+		return n, false, nil // a retry
 	}
-	return t.replaceTable(t.Table.Switch(c.Moves))
+	_, changed, err := t.replaceTable(t.Table.Switch(c.Moves))
+	return c.complete(t.Table), changed, err
+}
+
+// complete returns how many of the command's moves the table has switched.
+func (c *Switch) complete(t *shard.Table) (n uint32) {
+	for _, m := range c.Moves {
+		if t.Since(m.Slot) == m.Epoch {
+			n++
+		}
+	}
+	return n
 }
 
 func (c *Cancel) apply(t *Topology, _ int64) (uint32, bool, error) {

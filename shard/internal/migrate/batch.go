@@ -62,21 +62,37 @@ type leaving struct {
 // move runs the batch's migrations to completion.
 func (b *batch) move() error {
 	defer b.thawed()
+	defer b.end()
 	err := b.send()
 	b.urgent = false
 	if err != nil {
-		if b.Host.Machine(b.from) != nil && b.ctx.Err() == nil {
-			// Restart with a new migration epoch, so that the target ignores all data from this
-			// attempt, including data still in flight.
-			err = cmp.Or(b.Propose(b.ctx, &meta.Restart{Moves: b.moves}), err)
-		}
-		b.end()
+		return cmp.Or(b.restart(), err)
+	}
+	allSwitched, err := b.Switch(b.ctx, b.moves)
+	if err != nil {
 		return err
 	}
-	if err := b.Propose(b.ctx, &meta.Switch{Moves: b.moves}); err != nil {
-		return err
+	// This node's table may be behind, so some of the moves may have restarted, and their slots
+	// stay on the source. In that case, the targets activate the others when they see the table.
+	if allSwitched {
+		err = b.activate()
 	}
-	return b.activate()
+	// Propose the table switch a second time. Raft followers learn that an entry is committed when
+	// they receive the next one, so the duplicate makes the other nodes see the new table sooner.
+	return cmp.Or(b.Propose(b.ctx, &meta.Switch{Moves: b.moves}), err)
+}
+
+// restart gives the moves a new epoch, so that the targets ignore all data from this attempt,
+// including data still in flight.
+func (b *batch) restart() error {
+	if b.Host.Machine(b.from) == nil || b.ctx.Err() != nil {
+		return nil // the next leader restarts them
+	}
+	err := b.Propose(b.ctx, &meta.Restart{Moves: b.moves})
+	if fault.CodeOf(err) == fault.Aborted {
+		return nil // they have already restarted or ended
+	}
+	return err
 }
 
 // send transfers the slots to their target shards. The slots then reject requests until they are
@@ -129,11 +145,7 @@ func (b *batch) activate() error {
 		}
 	}
 	b.client.Flush()
-	// Propose the table switch a second time. Raft followers learn that an entry is committed when
-	// they receive the next one, so the duplicate makes the other nodes see the new table sooner.
-	err := b.Propose(b.ctx, &meta.Switch{Moves: b.moves})
-	b.end()
-	return err
+	return nil
 }
 
 // thawed records how long the batch's slots were unavailable.
@@ -163,11 +175,11 @@ func (b *batch) copy() error {
 			return errOtherLeader
 		}
 		if err := shard.CheckWhole(copied); err != nil {
-			return err
+			return blame(x.Slot, err)
 		}
 		x.parts.Send = func(number uint64, data []byte) error { return b.sendPart(x, number, data) }
 		if err := x.parts.Copy(copied, fences); err != nil {
-			return err
+			return blame(x.Slot, err)
 		}
 		b.noteCopied(x, x.size)
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/binary"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -70,9 +71,14 @@ func newTwoShards(t *testing.T, linkRate int) *twoShards {
 
 // start starts a mover, which stops with the test.
 func (n *twoShards) start(propose func(context.Context, meta.Command) error) *Mover {
+	switchAll := func(ctx context.Context, moves []shard.Move) (bool, error) {
+		err := propose(ctx, &meta.Switch{Moves: moves})
+		return !slices.ContainsFunc(moves, func(x shard.Move) bool { return n.Table().Since(x.Slot) != x.Epoch }), err
+	}
 	m := Start(Options{Host: n, Clock: clock.Real(), Logger: slog.New(slog.DiscardHandler), Propose: propose,
-		Open:  func(deliver grid.Deliver) grid.ShardClient { return link{node: n, deliver: deliver} },
-		Ready: func(grid.Slot, int, int) bool { return true }, Survey: n.survey, CheckRoom: n.checkRoom})
+		Switch: switchAll,
+		Open:   func(deliver grid.Deliver) grid.ShardClient { return link{node: n, deliver: deliver} },
+		Ready:  func(grid.Slot, int, int) bool { return true }, Survey: n.survey, CheckRoom: n.checkRoom})
 	n.t.Cleanup(n.machines[0].Close)
 	n.t.Cleanup(n.machines[1].Close)
 	n.t.Cleanup(m.Close)

@@ -14,6 +14,14 @@
 //
 // Most slots are small, so they are sent in batches, each on its own goroutine. Only the node that
 // began a move has the slot's copy, so a new leader restarts the move in a new epoch.
+// If one slot makes a batch fail, the others start again without it. Such slots are retried alone
+// and in turns, and Mover.Failing reports them.
+//
+// A node's table may be behind, so a batch may contain attempts that have already restarted. The
+// meta group switches only the others.
+//
+// Older releases activated such attempts too, which left a stray copy on the target. Each leader
+// looks for strays every strayPeriod, and deletes one once the slot's owner is seen to serve it.
 //
 // Requests wait from freeze to activation, which takes four log entries: one on the source, two on
 // the target and one in the meta group. If the target stops responding, the attempt is abandoned
@@ -31,4 +39,5 @@
 //	I3  A node that paces itself allows at least rateMin.
 //	I4  Writes are refused only after the slot has outrun an attempt in a batch of its own.
 //	I5  Parts are sent only while the rest of their batch fits on every replica of the target.
+//	I6  A slot is activated only after the meta group has switched that very attempt.
 package migrate

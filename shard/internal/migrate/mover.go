@@ -46,6 +46,8 @@ type Options struct {
 	Ready func(s grid.Slot, from, to int) bool
 	// Propose has the meta group execute a command.
 	Propose func(context.Context, meta.Command) error
+	// Switch proposes a meta.Switch, and reports whether all of the moves are known to be complete.
+	Switch func(context.Context, []shard.Move) (all bool, err error)
 	// Survey returns Mover.Writes of the live nodes by node number, and whether all have answered.
 	// Older releases do not.
 	Survey func(context.Context) (all map[uint32]Writes, complete bool)
@@ -94,6 +96,7 @@ func Start(o Options) *Mover {
 	m.ctx, m.stop = context.WithCancel(context.Background())
 	m.running.Go(m.run)
 	m.running.Go(m.measureUsual)
+	m.running.Go(m.watchStrays)
 	m.Kick()
 	return m
 }
@@ -207,9 +210,10 @@ func (m *Mover) begin(t *shard.Table) bool {
 	// batch limit or a pause.
 	m.beginSome(t, math.MaxInt, func(x shard.Migration) bool { return frozen[x.Slot] })
 	ready := true
+	overdue := m.overdue()
 	for priority := range priorities {
 		m.beginSome(t, batchesMax, func(x shard.Migration) bool {
-			if t.Pace().Paused || frozen[x.Slot] || m.priority(x.Slot) != priority {
+			if t.Pace().Paused || frozen[x.Slot] || m.priority(x.Slot, overdue) != priority {
 				return false
 			}
 			is := m.Ready(x.Slot, t.Shard(x.Slot), x.To)
@@ -325,7 +329,7 @@ func (m *Mover) proposeAll(all []step) error {
 	done := make(chan error, len(all))
 	for _, x := range all {
 		c := &slot.Command{Slot: x.slot, Kind: x.kind, Body: x.body.Append(nil)}
-		m.Host.ProposeTo(x.shard, c, func(_ []byte, err error) { done <- err })
+		m.Host.ProposeTo(x.shard, c, func(_ []byte, err error) { done <- blame(x.slot, err) })
 	}
 	var failed error
 	for range all {

@@ -72,16 +72,9 @@ func TestBusySlotsDoNotKeepOthersWaiting(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const busy = 2 * batchesMax
 		n := newTwoShards(t, 100e6)
-		table := shard.NewTable(2)
-		var all []shard.Destination
-		for s := grid.Slot(0); len(all) < 2*batchMax; s++ {
-			if table.Shard(s) == 0 {
-				all = append(all, shard.Destination{Slot: s, To: 1})
-			}
-		}
-		n.table.Store(table.Reshard(1, 0, all))
+		slots := n.planMoves(2 * batchMax)
 		n.refuse = func(s grid.Slot) error {
-			if s < all[busy].Slot {
+			if s < slots[busy] {
 				return fault.New(fault.ResourceExhausted, "too many changes")
 			}
 			return nil

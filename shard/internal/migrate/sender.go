@@ -44,14 +44,19 @@ func (m *Mover) sender() *sender {
 // write buffers a migration command. If too many are in flight it waits, and may return an earlier
 // command's error.
 func (s *sender) write(at grid.Slot, kind grid.Kind, b *slot.Move) error {
+	return s.writeBody(at, kind, b.Append(nil))
+}
+
+// writeBody is like write, for any command.
+func (s *sender) writeBody(at grid.Slot, kind grid.Kind, body []byte) error {
 	if err := s.wait(stepsMax - 1); err != nil {
 		return err
 	}
-	err := s.client.Write(at, kind, grid.RequestID{}, b.Append(nil), grid.Ref{Kind: kind, Slot: at})
+	err := s.client.Write(at, kind, grid.RequestID{}, body, grid.Ref{Kind: kind, Slot: at})
 	if err == nil {
 		s.open++
 	}
-	return err
+	return blame(at, err)
 }
 
 // wait blocks until at most the given number of commands are in flight, or one fails.
@@ -94,7 +99,7 @@ func (s *sender) end() {
 
 // answered receives command results from the shard client and queues them in s.answers.
 func (s *sender) answered(o *grid.Outcomes) {
-	for i := range o.Refs {
+	for i, ref := range o.Refs {
 		err := o.Err
 		if err == nil {
 			if status, body := o.Body(i); status != byte(fault.OK) {
@@ -102,7 +107,7 @@ func (s *sender) answered(o *grid.Outcomes) {
 				err = fault.Read(&in)
 			}
 		}
-		s.answers <- err
+		s.answers <- blame(ref.Slot, err)
 	}
 	o.Release()
 }
