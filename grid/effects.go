@@ -17,9 +17,10 @@ type Effects struct {
 	Due []Slot
 	// Accounts lists the users whose accounts have changed; see Turn.AccountChanged.
 	Accounts []ID
-	// The Comes flag is set when a slot starts migrating to this shard. The Arrived flag is set
-	// when this shard starts serving a migrated slot.
-	Comes, Arrived bool
+	// Comes is set when a slot starts migrating to this shard.
+	Comes bool
+	// Arrived lists the migrated slots that this shard has started to serve.
+	Arrived []Slot
 	// Events collects events for the event stream. It is nil if the event stream is disabled.
 	Events *event.Batch
 	// Miss is set if the latest command needed an evicted object; see Turn.Missed.
@@ -114,7 +115,7 @@ func (e *Effects) Push(to Address, kind Kind, b []byte) {
 // Reset empties e so that it can be reused for the next log entry.
 func (e *Effects) Reset() {
 	*e = Effects{Pushes: e.Pushes[:0], Bytes: e.Bytes[:0], Nodes: e.Nodes[:0], Due: e.Due[:0],
-		Accounts: e.Accounts[:0], Events: e.Events}
+		Accounts: e.Accounts[:0], Arrived: e.Arrived[:0], Events: e.Events}
 }
 
 // AllAccounts stands for every user in Turn.AccountChanged.

@@ -46,7 +46,7 @@ func TestRecheckFollowsASession(t *testing.T) {
 			}
 			s.shards.silently(t, kind, b)
 		}
-		s.Recheck(allSlots)
+		s.Recheck(grid.EverySlot())
 		s.until("the player is on the other stream", func() bool {
 			studio.done(studio.say(lobby, "here"))
 			player.reply(player.send(session.KindList, 0, pack.AppendArray(nil, 0)))
@@ -73,7 +73,7 @@ func TestRecheckReportsAMissedKick(t *testing.T) {
 	studio.done(studio.send(session.KindJoin, 0, unnumbered(&session.JoinRequest{User: user, Key: string(key)})))
 	player.push(presence.KindEntered)
 	s.shards.silently(t, session.KindLeave, session.LeaveCommand(user, 0, string(key)))
-	s.Recheck(allSlots)
+	s.Recheck(grid.EverySlot())
 	in := pack.NewCursor(player.push(session.KindRefused))
 	if r, err := session.DecodeRefused(&in); err != nil || r.Key != string(key) {
 		t.Errorf("%+v, %v", r, err)

@@ -54,7 +54,7 @@ func TestRenamed(t *testing.T) {
 			for _, name := range []string{"Ada", "Eve"} {
 				s.shards.rename(player.welcome.User, name, lost)
 				if lost {
-					s.Recheck(allSlots)
+					s.Recheck(grid.EverySlot())
 				}
 				s.until("the player speaks as "+name, func() bool { return speaksAs() == name })
 			}

@@ -53,8 +53,6 @@ func (s *fakeShards) takeOver(t *testing.T, p *peer) {
 	s.silently(t, session.KindResume, r.Append(pack.AppendArray(nil, r.Fields())))
 }
 
-func allSlots(grid.Slot) bool { return true }
-
 // Recheck closes a connection if its session has moved elsewhere and the push that reported the move was lost. It
 // queries only the chosen slots.
 func TestRecheckEndsWhatIsNotBound(t *testing.T) {
@@ -65,12 +63,12 @@ func TestRecheckEndsWhatIsNotBound(t *testing.T) {
 		}
 		taken, kept := s.login(), s.login()
 		s.shards.takeOver(t, taken)
-		s.Recheck(func(grid.Slot) bool { return false })
+		s.Recheck(grid.SlotSetOf())
 		taken.works()
 		if n := s.shards.received(session.KindBound); n != 0 {
 			t.Errorf("%d were checked", n)
 		}
-		s.Recheck(allSlots)
+		s.Recheck(grid.EverySlot())
 		taken.goodbye(wire.SessionReplaced)
 		kept.works()
 	}
@@ -89,7 +87,7 @@ func TestRecheckEndsWhatIsDetached(t *testing.T) {
 		turn.Stamp += 1e6
 		s.shards.sessions.Tick(turn)
 		s.shards.mu.Unlock()
-		s.Recheck(allSlots)
+		s.Recheck(grid.EverySlot())
 		p.goodbye(want)
 	}
 }
@@ -101,7 +99,7 @@ func TestRecheckAsksAgain(t *testing.T) {
 	p := s.login()
 	s.shards.takeOver(t, p)
 	s.shards.fail(&fault.Error{Code: fault.Unavailable, Retry: 1, Message: "planted"})
-	s.Recheck(allSlots)
+	s.Recheck(grid.EverySlot())
 	read := remoteRead{grid.Leader, session.KindBound}
 	s.until("it was asked twice", func() bool { return s.shards.remoteReads(read.level, read.kind) > 1 })
 	s.shards.fail(nil)

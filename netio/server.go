@@ -203,16 +203,16 @@ func (s *Server) stop() {
 func (s *Server) SetServerKeys(keys string) { s.sessions.SetServerKeys(keys) }
 
 // Recheck recovers from lost pushes. It compares this node's view of each session with the state in
-// the user's slot, for the slots that the callback selects. If a session has ended or moved,
+// the user's slot, for the given slots. If a session has ended or moved,
 // Recheck closes its connection. Otherwise it corrects the connection's subscriptions. Recheck
 // returns immediately, and the checks run a few sessions at a time. The statuses of followed users
 // are read again too.
-func (s *Server) Recheck(chosen func(grid.Slot) bool) {
-	s.fan.Follows.Recheck(chosen)
+func (s *Server) Recheck(slots *grid.SlotSet) {
+	s.fan.Follows.Recheck(slots)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, l := range s.mu.loops {
-		l.Recheck(chosen)
+		l.Recheck(slots)
 	}
 }
 

@@ -47,9 +47,9 @@ func (e *pageEntry) state() *slot.Slot {
 // states yields every slot's state under the read lock, which it releases after each page.
 func (m *Machine) states() iter.Seq2[grid.Slot, *slot.Slot] {
 	return func(yield func(grid.Slot, *slot.Slot) bool) {
-		for i := range len(m.slots) {
+		for i := range m.slots.scan() {
 			m.mu.RLock()
-			more := m.slots[i].yieldStates(grid.Slot(i*slotsPerPage), yield)
+			more := m.slots.pages[i].yieldStates(grid.Slot(i*slotsPerPage), yield)
 			m.mu.RUnlock()
 			if !more {
 				return
@@ -81,7 +81,7 @@ func (m *Machine) Gaps() (all []leaderboard.Gap) {
 func (m *Machine) editBoards(at grid.Slot, edit func(*leaderboard.Boards, int64) bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	p := m.slots[at/slotsPerPage]
+	p := m.slots.pages[at/slotsPerPage]
 	if p == nil || m.halted {
 		return
 	}

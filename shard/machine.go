@@ -3,6 +3,7 @@ package shard
 import (
 	"io"
 	"math"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -43,7 +44,10 @@ type Machine struct {
 	due atomic.Int64
 	// expected is the feature level of the entries that this node would propose.
 	expected atomic.Uint64
-	sending  atomic.Bool // a slot is migrating to another shard
+
+	moving grid.SlotSet // slots that are leaving or arriving
+	// leaving is the immutable set of the slots that are leaving. It is nil if there are none.
+	leaving atomic.Pointer[grid.SlotSet]
 
 	turn grid.Turn // used only by the goroutine that applies entries
 	run  run       // used only by the goroutine that applies entries
@@ -125,14 +129,7 @@ func (m *Machine) Expect(level uint64) {
 // apply executes a command on its slot and appends the outcome to out.
 func (m *Machine) apply(at int64, c *slot.Command, out []byte) []byte {
 	if slot.IsMove(c.Kind) && m.level >= 2 { // migration requires feature level 2
-		m.lowerDue(0) // an arriving slot may have timers
-		// Another shard will report the slot's changes, so gateways must stop caching it first.
-		if c.Kind == slot.KindMoveBegin {
-			m.turn.AccountChanged(grid.AllAccounts)
-		}
-		out = m.applyMove(c, out)
-		m.noteSending()
-		return out
+		return m.applyStep(c, out)
 	}
 	p := &m.slots.page(c.Slot)[c.Slot%slotsPerPage]
 	if x := p.move; x != nil {
@@ -269,7 +266,7 @@ func (m *Machine) Due(now int64, out []grid.Slot) []grid.Slot {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	first := int64(math.MaxInt64)
-	for i, p := range &m.slots {
+	for i, p := range m.slots.scan() {
 		if p == nil {
 			continue
 		}
@@ -327,9 +324,9 @@ const pagesPerLock = 4
 // Sizes sums the sizes of all slots. It holds the lock for only a few µs at a time, so items that
 // move between slots may be missed or counted twice. It is safe for concurrent use.
 func (m *Machine) Sizes() (all slot.Sizes) {
-	for from := 0; from < len(m.slots); from += pagesPerLock {
+	for pages := range slices.Chunk(m.slots.scan(), pagesPerLock) {
 		m.mu.RLock()
-		for _, p := range m.slots[from : from+pagesPerLock] {
+		for _, p := range pages {
 			p.addSizes(&all)
 		}
 		m.mu.RUnlock()
@@ -448,8 +445,11 @@ func (m *Machine) take(from *Machine) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.slots.close()
-	m.slots, m.fences, m.level, m.applied = from.slots, from.fences, from.level, from.applied
-	m.noteSending()
+	m.slots.pages = from.slots.pages
+	m.fences = from.fences
+	m.level = from.level
+	m.applied = from.applied
+	m.findMoving()
 	m.lowerDue(0)
 }
 

@@ -134,7 +134,10 @@ func (t *Table) Goal() uint64 {
 	for _, m := range t.migrations {
 		owners[m.Slot] = uint16(m.To)
 	}
-	b, _ := binary.Append(nil, binary.LittleEndian, owners[:]) // cannot fail for integers
+	b := make([]byte, 0, 2*len(owners))
+	for _, owner := range &owners {
+		b = binary.LittleEndian.AppendUint16(b, owner)
+	}
 	return xxhash.Sum64(b)
 }
 

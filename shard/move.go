@@ -309,7 +309,7 @@ func (m *Machine) activate(b *slot.Move, x *move, p place) error {
 	p.serve(s)
 	p.checkOutbox(&m.turn)
 	if m.turn.Effects != nil {
-		m.turn.Effects.Arrived = true
+		m.turn.Effects.Arrived = append(m.turn.Effects.Arrived, p.slot)
 	}
 	return nil
 }

@@ -3,6 +3,7 @@ package shard
 import (
 	"iter"
 	"math"
+	"sync/atomic"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/slot"
@@ -14,7 +15,10 @@ const slotsPerPage = 16
 
 // slots is a sparse, paged array of a machine's slots. A node has many machines, and most own only
 // a few slots.
-type slots [grid.Slots / slotsPerPage]*page
+type slots struct {
+	pages [grid.Slots / slotsPerPage]*page
+	scans atomic.Int64 // see Machine.Scans
+}
 
 // page holds consecutive slots. A slot's fields are adjacent in memory because every command reads
 // all of them.
@@ -44,7 +48,7 @@ func (m *Machine) dueAt(e *pageEntry) int64 {
 
 // get returns a slot; nil if nothing was written to it.
 func (s *slots) get(at grid.Slot) *slot.Slot {
-	if p := s[at/slotsPerPage]; p != nil {
+	if p := s.pages[at/slotsPerPage]; p != nil {
 		return p[at%slotsPerPage].slot
 	}
 	return nil
@@ -52,13 +56,13 @@ func (s *slots) get(at grid.Slot) *slot.Slot {
 
 // page returns the page of a slot, making it if necessary.
 func (s *slots) page(at grid.Slot) *page {
-	p := s[at/slotsPerPage]
+	p := s.pages[at/slotsPerPage]
 	if p == nil {
 		p = &page{}
 		for i := range p {
 			p.put(i, nil)
 		}
-		s[at/slotsPerPage] = p
+		s.pages[at/slotsPerPage] = p
 	}
 	return p
 }
@@ -73,16 +77,26 @@ func (p *page) put(at int, one *slot.Slot) {
 
 // move returns a slot's migration state, or nil if it has never moved.
 func (s *slots) move(at grid.Slot) *move {
-	if p := s[at/slotsPerPage]; p != nil {
+	if p := s.pages[at/slotsPerPage]; p != nil {
 		return p[at%slotsPerPage].move
 	}
 	return nil
 }
 
+// scan returns the pages to a caller that visits them all.
+func (s *slots) scan() []*page {
+	s.scans.Add(1)
+	return s.pages[:]
+}
+
+// Scans returns how often all of the machine's slots have been visited. That holds up the shard, so
+// no step of a migration may do it. It is safe for concurrent use.
+func (m *Machine) Scans() int64 { return m.slots.scans.Load() }
+
 // allMoves yields all migration states in slot order.
 func (s *slots) allMoves() iter.Seq2[grid.Slot, *move] {
 	return func(yield func(grid.Slot, *move) bool) {
-		for i, p := range s {
+		for i, p := range s.scan() {
 			if p == nil {
 				continue
 			}
@@ -98,7 +112,7 @@ func (s *slots) allMoves() iter.Seq2[grid.Slot, *move] {
 // all yields the slots in use, in order.
 func (s *slots) all() iter.Seq2[grid.Slot, *slot.Slot] {
 	return func(yield func(grid.Slot, *slot.Slot) bool) {
-		for i, p := range s {
+		for i, p := range s.scan() {
 			if p == nil {
 				continue
 			}

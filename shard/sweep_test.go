@@ -104,7 +104,7 @@ func checkDue(t *rapid.T, m *Machine) {
 		if s := m.slots.get(i); s != nil {
 			due = s.Due()
 		}
-		if p := m.slots[i/slotsPerPage]; p != nil {
+		if p := m.slots.pages[i/slotsPerPage]; p != nil {
 			noted = p[i%slotsPerPage].due
 		}
 		if noted != due {

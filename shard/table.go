@@ -146,6 +146,28 @@ func (t *Table) Shards() int { return t.shards }
 // Shard returns the shard that serves a slot.
 func (t *Table) Shard(s grid.Slot) int { return int(t.owner[s]) }
 
+// MovedSince returns the slots whose shard differs from the one in an earlier table, or all slots
+// if there is none.
+func (t *Table) MovedSince(was *Table) *grid.SlotSet {
+	if was == nil {
+		return grid.EverySlot()
+	}
+	// Comparing blocks of memory finds the few changes without a look at each slot.
+	const block = 64
+	moved := new(grid.SlotSet)
+	for first := 0; first < grid.Slots; first += block {
+		if [block]uint16(t.owner[first:]) == [block]uint16(was.owner[first:]) {
+			continue
+		}
+		for s := first; s < first+block; s++ {
+			if t.owner[s] != was.owner[s] {
+				moved.Add(grid.Slot(s))
+			}
+		}
+	}
+	return moved
+}
+
 // tableFields is the number of fields in an encoded table without migration state.
 const tableFields = 3
 

@@ -167,3 +167,16 @@ func TestSpread(t *testing.T) {
 		}
 	})
 }
+
+func TestMovedSince(t *testing.T) {
+	was := NewTable(3)
+	for _, now := range []*Table{was, NewTable(4), NewTable(1)} {
+		want := grid.SlotsWhere(func(s grid.Slot) bool { return was.Shard(s) != now.Shard(s) })
+		if *now.MovedSince(was) != *want {
+			t.Errorf("the wrong slots have moved on the way to %d shards", now.Shards())
+		}
+	}
+	if *was.MovedSince(nil) != *grid.EverySlot() {
+		t.Error("not all slots are new in the first table")
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -62,7 +63,7 @@ type Host struct {
 	calls  atomic.Pointer[grid.Calls] // access to the slots; nil until Connect is called
 	ctx    context.Context            // cancelled by Close
 	cancel context.CancelFunc
-	rescan chan struct{} // signals that leadership may have changed
+	rescan chan struct{} // signals that unseen has slots
 	done   sync.WaitGroup
 	phases phases
 	pins   [grid.Slots]pins
@@ -81,6 +82,8 @@ type Host struct {
 
 	mu      sync.RWMutex
 	running int // the number of loops
+	bySlot  map[grid.Slot][]*loop
+	unseen  grid.SlotSet // slots whose leaders may have changed since they were last read
 	closed  bool
 }
 
@@ -89,7 +92,7 @@ var _ grid.Matches = (*Host)(nil)
 // NewHost returns a host with no running matches.
 func NewHost(o Options) *Host {
 	o.InputsMax = cmp.Or(o.InputsMax, InputsPerPlayerMax)
-	h := &Host{Options: o, rescan: make(chan struct{}, 1)}
+	h := &Host{Options: o, rescan: make(chan struct{}, 1), bySlot: map[grid.Slot][]*loop{}}
 	h.creationLimit = rate.Every(createInterval, createBurstMax, "")
 	h.ctx, h.cancel = context.WithCancel(context.Background())
 	return h
@@ -117,19 +120,26 @@ func (h *Host) start(r record, begin func(*loop) error) (started bool) {
 	}
 	l := newLoop(h, r)
 	h.loops.Store(r.ID, l)
+	h.bySlot[l.slot] = append(h.bySlot[l.slot], l)
 	h.running++
 	h.done.Go(func() {
 		l.run(begin)
-		h.mu.Lock()
-		h.loops.Delete(r.ID)
-		h.running--
-		h.mu.Unlock()
+		h.forget(l)
 		l.inbox.close(errElsewhere)
 		if l.rescan {
-			h.Look()
+			h.Look(grid.SlotSetOf(l.slot))
 		}
 	})
 	return true
+}
+
+// forget removes a loop that has ended.
+func (h *Host) forget(l *loop) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.loops.Delete(l.ID)
+	h.bySlot[l.slot] = slices.DeleteFunc(h.bySlot[l.slot], func(o *loop) bool { return o == l })
+	h.running--
 }
 
 // Notice wakes the matches that sessions have joined or left, as shown by the pushes in e. The
@@ -148,8 +158,8 @@ func (h *Host) Notice(e *grid.Effects) {
 			l.inbox.notify(streamChanged)
 		} else if p.Kind == kindStarted {
 			// The previous leader created the match, but the command committed after this node
-			// became leader. Rescan the slots to take the match over.
-			h.Look()
+			// became leader. Read its slot again to take it over.
+			h.Look(grid.SlotSetOf(p.Slot))
 		}
 	}
 }
@@ -164,8 +174,8 @@ func (h *Host) Close(ctx context.Context) {
 	h.mu.Lock()
 	h.closed = true
 	h.mu.Unlock()
-	h.notifyAll(nodeStops)
-	h.Look() // wake the goroutine started by Follow, so that it exits
+	h.notify(grid.EverySlot(), nodeStops)
+	h.Look(grid.SlotSetOf()) // wake the goroutine started by Follow, so that it exits
 	defer context.AfterFunc(ctx, h.cancel)()
 	defer h.Clock.AfterFunc(stopMax, h.cancel).Stop()
 	h.done.Wait()

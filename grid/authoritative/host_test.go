@@ -226,7 +226,7 @@ func TestKickedAsksAgain(t *testing.T) {
 		ann := w.joined("ann", id)
 		w.send(ann, id, "kick")
 		time.Sleep(tick)
-		time.AfterFunc(time.Second, w.hosts[1].Look)
+		time.AfterFunc(time.Second, func() { w.hosts[1].Look(grid.EverySlot()) })
 		_, err := w.join(ann, id, "now")
 		w.want("a join", err, "say please")
 	})
@@ -252,7 +252,7 @@ func TestSpread(t *testing.T) {
 		w.create("slow")
 		time.Sleep(5 * time.Second)
 		w.leader.Store(0)
-		w.hosts[2].Look()
+		w.hosts[2].Look(grid.EverySlot())
 		time.Sleep(5 * time.Second)
 		busy := w.hosts[1+w.hosts[2].Stats().Running]
 		for range 50 {

@@ -13,58 +13,74 @@ import (
 // Follow starts a goroutine that takes over the matches of every slot that this node leads, now or
 // later. Call Follow after Connect, once Options.Open is ready to create handlers.
 func (h *Host) Follow() {
-	h.Look()
+	h.Look(grid.EverySlot())
 	h.done.Go(func() {
 		for range h.rescan {
-			h.mu.RLock()
-			closed := h.closed
-			h.mu.RUnlock()
+			slots, closed := h.takeUnseen()
 			if closed {
 				return
 			}
-			if !h.adoptMatches() && h.pause(h.ctx, retryDelay) {
-				h.Look()
+			unread := h.adoptMatches(&slots)
+			if !unread.Empty() && h.pause(h.ctx, retryDelay) {
+				h.Look(&unread)
 			}
 		}
 	})
 }
 
-// Look notifies the host that slot leadership may have changed. It does not block.
-func (h *Host) Look() {
+// Look notifies the host that the leaders of some slots may have changed. It does not block or
+// retain the set.
+func (h *Host) Look(slots *grid.SlotSet) {
+	h.mu.Lock()
+	h.unseen.Merge(slots)
+	h.mu.Unlock()
 	select {
 	case h.rescan <- struct{}{}:
 	default:
 	}
 }
 
-// adoptMatches starts a loop for each match in the slots that this node leads, and reports whether
-// it could read all of these slots. A full scan takes a few milliseconds, and leader changes are
-// rare.
-func (h *Host) adoptMatches() (whole bool) {
+func (h *Host) takeUnseen() (slots grid.SlotSet, closed bool) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	slots = h.unseen
+	h.unseen = grid.SlotSet{}
+	return slots, h.closed
+}
+
+// adoptMatches makes the running matches of some slots check their owner, and starts a loop for the
+// other matches of those that this node leads. It returns the slots that it could not read.
+func (h *Host) adoptMatches(slots *grid.SlotSet) (unread grid.SlotSet) {
 	ctx, cancel := context.WithTimeout(h.ctx, readTimeout)
 	defer cancel()
-	h.notifyAll(leadChanged)
-	whole = true
-	for slot := range grid.Slot(grid.Slots) {
+	h.notify(slots, leadChanged)
+	for slot := range slots.All() {
 		leads, leased := h.Cluster.Leads(slot)
-		if !leads || !leased {
-			whole = whole && !leads
+		if !leads {
+			continue
+		}
+		if !leased {
+			unread.Add(slot)
 			continue
 		}
 		all, err := h.records(ctx, slot)
+		if err != nil {
+			unread.Add(slot)
+		}
 		for _, r := range all {
 			h.start(r, (*loop).resume)
 		}
-		whole = whole && err == nil
 	}
-	return whole
+	return unread
 }
 
-func (h *Host) notifyAll(n notices) {
+func (h *Host) notify(slots *grid.SlotSet, n notices) {
 	h.mu.RLock()
 	defer h.mu.RUnlock()
-	for _, l := range h.loops.Range {
-		l.(*loop).inbox.notify(n)
+	for slot := range slots.All() {
+		for _, l := range h.bySlot[slot] {
+			l.inbox.notify(n)
+		}
 	}
 }
 

@@ -85,7 +85,7 @@ func inWorld(t *testing.T, test func(*world)) {
 // lists.
 func (w *world) lead(node uint32) {
 	w.leader.Store(node)
-	w.hosts[node].Look()
+	w.hosts[node].Look(grid.EverySlot())
 	synctest.Wait()
 }
 

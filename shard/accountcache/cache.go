@@ -40,6 +40,7 @@ type Host interface {
 	Origin() grid.Origin
 	Table() *shard.Table
 	MayGrant(shard int) bool
+	Leaving() grid.SlotSet
 }
 
 // Cache holds the accounts that other nodes have returned to this one.
@@ -68,6 +69,7 @@ type cachedSlot struct {
 	sync.Mutex
 	lease   *lease       // the lease under which the rows were read
 	moved   uint64       // the slot's latest migration at that time
+	barred  int64        // until then, in µs, the slot may be leaving and is not cached
 	version uint64       // increases whenever a reply in flight may become outdated
 	rows    packed.Table // user id → account
 	added   meter.Window // bytes per turnoverPeriod
@@ -100,16 +102,42 @@ func (c *Cache) lock(at grid.Slot) *cachedSlot {
 	if t == nil {
 		return nil
 	}
-	l, s := c.leases[t.Shard(at)].Load(), &c.slots[at]
-	if l == nil || clock.Latest(c.o.Clock) >= l.until.Load() {
+	l := c.leases[t.Shard(at)].Load()
+	if l == nil {
 		return nil
 	}
-	if s.Lock(); s.lease != l || s.moved != t.Since(at) {
-		c.bytes.Add(-s.rows.Bytes())
-		s.lease, s.moved, s.rows = l, t.Since(at), packed.Table{}
-		s.version++
+	now := clock.Latest(c.o.Clock)
+	if now >= l.until.Load() {
+		return nil
+	}
+	s := &c.slots[at]
+	s.Lock()
+	if now < s.barred {
+		s.Unlock()
+		return nil
+	}
+	if s.lease != l || s.moved != t.Since(at) {
+		c.drop(s)
+		s.lease = l
+		s.moved = t.Since(at)
 	}
 	return s
+}
+
+// drop empties a locked slot, and outdates the replies in flight.
+func (c *Cache) drop(s *cachedSlot) {
+	c.bytes.Add(-s.rows.Bytes())
+	s.rows = packed.Table{}
+	s.version++
+}
+
+// bar excludes a slot from all leases that end by the given time.
+func (c *Cache) bar(at grid.Slot, until int64) {
+	s := &c.slots[at]
+	s.Lock()
+	defer s.Unlock()
+	c.drop(s)
+	s.barred = max(s.barred, until)
 }
 
 // Get implements call.AccountCache.
@@ -233,6 +261,9 @@ func (c *Cache) renew(r *renewal, until int64) {
 		s.version++
 		c.bytes.Add(-int64(len(s.rows.Delete(pack.View(user)))))
 		s.Unlock()
+	}
+	for _, at := range r.leaving {
+		c.bar(grid.Slot(at%grid.Slots), until)
 	}
 	// With an outdated table, a slot that has moved could be cached under its former shard's lease.
 	if t := c.o.Host.Table(); t == nil || t.Version < r.table {

@@ -19,16 +19,18 @@ import (
 type pair struct {
 	peer.NoPeers
 	*Cache
-	leader *Invalidator
-	table  *shard.Table
-	origin atomic.Uint64
-	cut    atomic.Bool
-	serve  atomic.Pointer[peer.Handler]
+	leader  *Invalidator
+	table   *shard.Table
+	origin  atomic.Uint64
+	cut     atomic.Bool
+	leaving atomic.Pointer[grid.SlotSet]
+	serve   atomic.Pointer[peer.Handler]
 }
 
 func (p *pair) Origin() grid.Origin                  { return grid.Origin(p.origin.Load()) }
 func (p *pair) Table() *shard.Table                  { return p.table }
 func (p *pair) MayGrant(int) bool                    { return true }
+func (p *pair) Leaving() grid.SlotSet                { return *p.leaving.Load() }
 func (p *pair) Serve(_ peer.Channel, h peer.Handler) { p.serve.Store(&h) }
 
 func (p *pair) Call(_ uint32, _ peer.Channel, body []byte, done peer.Done) {
@@ -45,6 +47,7 @@ func withPair(t *testing.T, f func(*pair)) {
 	synctest.Test(t, func(*testing.T) {
 		p := &pair{table: shard.NewTable(1)}
 		p.origin.Store(2)
+		p.leaving.Store(grid.SlotSetOf())
 		o := Options{Host: p, Peers: p, Clock: clock.Real(), Level: func() uint64 { return peer.Accounts.Since() }}
 		p.Cache, p.leader = NewCache(o), NewInvalidator(o)
 		p.leader.Leads(0, 1, true)
@@ -66,21 +69,51 @@ func (p *pair) change(users ...grid.ID) time.Duration {
 	return time.Since(began)
 }
 
+// move lets a slot leave for a while, and then cancels that.
+func (p *pair) move(at grid.Slot) {
+	p.leaving.Store(grid.SlotSetOf(at))
+	p.change(grid.ID{0xff})
+	p.leaving.Store(grid.SlotSetOf())
+}
+
+// The leases that a gateway took while a slot was leaving never cover the slot, even if it hears nothing more.
+func TestLeavingSlotIsNotCached(t *testing.T) {
+	withPair(t, func(p *pair) {
+		ann, bob := grid.ID{1}, grid.ID{2}
+		p.leaving.Store(grid.SlotSetOf(grid.SlotOf(ann[:])))
+		p.change(grid.ID{0xff})
+		for step := range 100 {
+			p.cut.Store(step >= 50)
+			p.fill(ann)
+			p.fill(bob)
+			if p.Get(ann) != nil {
+				t.Fatalf("step %d: an account of the leaving slot is cached", step)
+			}
+			if !p.cut.Load() && p.Get(bob) == nil {
+				t.Fatalf("step %d: an account of another slot is not cached", step)
+			}
+			time.Sleep(tick / 7)
+		}
+	})
+}
+
 func TestWhatDropsAnAccount(t *testing.T) {
 	ann, bob := grid.ID{1}, grid.ID{2}
 	for name, c := range map[string]struct {
 		event func(*pair)
 		kept  bool
 	}{
-		"an hour":          {func(*pair) { time.Sleep(time.Hour) }, true},
-		"another's change": {func(p *pair) { p.change(bob) }, true},
-		"a lapsed lease":   {func(p *pair) { p.cut.Store(true); time.Sleep(time.Minute) }, true},
-		"its change":       {func(p *pair) { p.change(ann) }, false},
-		"a lost change":    {func(p *pair) { p.cut.Store(true); p.change(ann) }, false},
-		"a migration":      {func(p *pair) { p.change(grid.AllAccounts) }, false},
-		"a new term":       {func(p *pair) { p.leader.Leads(0, 2, true) }, false},
-		"another leader":   {func(p *pair) { p.origin.Store(3) }, false},
-		"too many changes": {func(p *pair) { p.change(slices.Repeat([]grid.ID{bob}, 3*changesKept)...) }, false},
+		"an hour":                   {func(*pair) { time.Sleep(time.Hour) }, true},
+		"another's change":          {func(p *pair) { p.change(bob) }, true},
+		"a lapsed lease":            {func(p *pair) { p.cut.Store(true); time.Sleep(time.Minute) }, true},
+		"its change":                {func(p *pair) { p.change(ann) }, false},
+		"a lost change":             {func(p *pair) { p.cut.Store(true); p.change(ann) }, false},
+		"another slot's move":       {func(p *pair) { p.move(grid.SlotOf(bob[:])) }, true},
+		"its slot's move":           {func(p *pair) { p.move(grid.SlotOf(ann[:])) }, false},
+		"a migration below level 7": {func(p *pair) { p.change(grid.AllAccounts) }, false},
+		"a new term":                {func(p *pair) { p.leader.Leads(0, 2, true) }, false},
+		"another leader":            {func(p *pair) { p.origin.Store(3) }, false},
+		"too many changes":          {func(p *pair) { p.change(slices.Repeat([]grid.ID{bob}, 3*changesKept)...) }, false},
 	} {
 		withPair(t, func(p *pair) {
 			p.fill(ann)
@@ -147,7 +180,7 @@ func TestASlotKeepsToItsShare(t *testing.T) {
 
 func FuzzMessages(f *testing.F) {
 	f.Add(appendPosition(nil, position{2, 9}))
-	f.Add(appendRenewal(nil, renewal{position{2, 1}, make([]byte, 32), 1, []grant{{0, 1}, {65535, 1}}}))
+	f.Add(appendRenewal(nil, renewal{position{2, 1}, make([]byte, 32), 1, []grant{{0, 1}, {65535, 1}}, nil}))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		withPair(t, func(p *pair) {
 			answered := make(chan struct{})

@@ -39,7 +39,11 @@ func (position) Codec() pack.Codec[position] {
 
 // appendRenewal appends r to b as a msgpack array.
 func appendRenewal(b []byte, r renewal) []byte {
-	b = pack.AppendArray(b, 4)
+	n := 4
+	if len(r.leaving) > 0 {
+		n = 5
+	}
+	b = pack.AppendArray(b, n)
 	b = appendPosition(b, r.at)
 	b = pack.AppendBytes(b, r.changed)
 	b = pack.AppendUint(b, r.table)
@@ -48,6 +52,12 @@ func appendRenewal(b []byte, r renewal) []byte {
 		b = pack.AppendArray(b, 2)
 		b = pack.AppendUint(b, uint64(r.grants[i].shard))
 		b = pack.AppendUint(b, r.grants[i].term)
+	}
+	if n > 4 {
+		b = pack.AppendArray(b, len(r.leaving))
+		for i2 := range r.leaving {
+			b = pack.AppendUint(b, uint64(r.leaving[i2]))
+		}
 	}
 	return b
 }
@@ -73,6 +83,17 @@ func decodeRenewal(in *pack.Cursor) (r renewal, err error) {
 		list = append(list, e)
 	}
 	r.grants = list
+	if more >= 1 {
+		more -= 1
+		count2 := in.Array()
+		var list2 []uint16
+		for range count2 {
+			var e2 uint16
+			e2 = uint16(min(in.Uint(), math.MaxUint16))
+			list2 = append(list2, e2)
+		}
+		r.leaving = list2
+	}
 	err = in.End(more)
 	return r, err
 }

@@ -15,8 +15,9 @@
 //	I3  An account is not stored if it may have changed since its request was sent.
 //	I4  A change is acknowledged when every Cache with a lease has confirmed it and the leases of
 //	    earlier leaders have ended, or else after leaseWait.
-//	I5  Another leader or term, a gap in the changes or a migration drops a shard's accounts.
-//	    No lease is granted during a migration, which freezes its slots only after I4.
+//	I5  Another leader or term, or a gap in the changes, drops a shard's accounts.
+//	I6  Every reply lists the slots that are leaving, and its leases do not cover them. A
+//	    migration begins with a change, and freezes its slots only after I4.
 //
 // A Cache reads the clock, so a pause or a forward jump ends its leases. An Invalidator waits only
 // on timers, so that neither can shorten its wait.

@@ -154,6 +154,11 @@ func (v *Invalidator) renewal(g *gateway, now position) []byte {
 			r.grants = append(r.grants, grant{uint16(shard), t.number})
 		}
 	}
+	// Read the table last: a slot that is no longer listed has stayed, or has moved in that table.
+	leaving := v.o.Host.Leaving()
+	for at := range leaving.All() {
+		r.leaving = append(r.leaving, uint16(at))
+	}
 	if t := v.o.Host.Table(); t != nil {
 		r.table = t.Version
 	}

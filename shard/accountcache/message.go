@@ -36,6 +36,8 @@ type renewal struct {
 	changed []byte `codec:"view"` // concatenated user ids; grid.AllAccounts may be among them
 	table   uint64 // version of the slot table to which the grants apply
 	grants  []grant
+	// leaving lists the slots that the grants do not cover, because they are migrating.
+	leaving []uint16 `codec:"omitempty"`
 }
 
 // grant is a lease on one shard.

@@ -27,10 +27,10 @@ func (n *Node) serveMatches(from grid.Origin, body []byte, answer func([]byte)) 
 	}
 }
 
-// wakeMatchHost notifies the match host that slot leadership may have changed.
-func (n *Node) wakeMatchHost() {
+// wakeMatchHost notifies the match host that the leaders of some slots may have changed.
+func (n *Node) wakeMatchHost(slots *grid.SlotSet) {
 	if h := n.matches.Load(); h != nil {
-		h.Look()
+		h.Look(slots)
 	}
 }
 

@@ -35,9 +35,9 @@ type Options struct {
 	Peers func(*host.Host) (peer.Peers, error)
 	// Random returns a number in [0, n). It must be safe for concurrent use.
 	Random func(n int64) int64
-	// PushesLost is called when pushes may have been lost. Its argument reports whether the users
-	// of a slot are affected. It may be called on any goroutine and must not block.
-	PushesLost func(chosen func(grid.Slot) bool)
+	// PushesLost is called when pushes from some slots may have been lost. It may be called on any
+	// goroutine, and must not block or modify the set.
+	PushesLost func(*grid.SlotSet)
 	// AccountCacheBytes is accountcache.Options.BytesMax.
 	AccountCacheBytes int64
 }
@@ -204,16 +204,21 @@ func (n *Node) ready(s grid.Slot, from, to int) bool {
 		(h == nil || n.Router.Leader(to) == n.Shards.Origin().Node() || h.End(s))
 }
 
-// slotArriving is called twice for a slot that migrates to a shard led by this node: when the
-// transfer starts, and with served set when the shard starts serving the slot. Both calls wake the
-// migrate.Mover, which compares the migration with the slot table. The second also resends the
-// state of the slot's streams to the gateways.
-func (n *Node) slotArriving(number int, served bool) {
-	if served {
-		n.Forwarder.Leads(number, 0, true)
-		n.wakeMatchHost()
+// slotArriving is called when a slot starts migrating to a shard led by this node, and again with
+// the slots that the shard starts to serve.
+func (n *Node) slotArriving(arrived []grid.Slot) {
+	if len(arrived) > 0 {
+		n.slotsMoved(grid.SlotSetOf(arrived...))
 	}
 	n.wakeMover()
+}
+
+// slotsMoved resumes the requests, streams and matches of slots that have moved. That needs both
+// the new slot table and the activation, which reach a node in either order.
+func (n *Node) slotsMoved(slots *grid.SlotSet) {
+	n.Router.TableChanged()
+	n.Forwarder.Moved(slots)
+	n.wakeMatchHost(slots)
 }
 
 // leads is called when this node begins to lead a group, or no longer does.
@@ -227,7 +232,7 @@ func (n *Node) leads(group int, term uint64, leads bool) {
 	n.Router.Leads(group, term, leads)
 	n.Forwarder.Leads(group, term, leads)
 	if leads {
-		n.wakeMatchHost()
+		n.wakeMatchHost(n.slotsOf(group))
 	}
 	n.wakeMover()
 }
@@ -235,18 +240,20 @@ func (n *Node) leads(group int, term uint64, leads bool) {
 // tableChanged is called when the slot table changes. Pushes from the previous owners of moved
 // slots may have been lost.
 func (n *Node) tableChanged(was *shard.Table) {
-	if was != nil {
-		n.options.PushesLost(func(s grid.Slot) bool { return n.Shards.ShardOf(s) != was.Shard(s) })
+	moved := n.Shards.Table().MovedSince(was)
+	if was != nil && !moved.Empty() {
+		n.options.PushesLost(moved)
 	}
-	n.Router.TableChanged()
-	n.wakeMatchHost()
+	n.slotsMoved(moved)
 	n.wakeMover()
 }
 
 // leaderChanged is called when a shard's leader changes. Pushes from the old leader may have been
 // lost.
-func (n *Node) leaderChanged(number int) {
-	n.options.PushesLost(func(s grid.Slot) bool { return n.Shards.ShardOf(s) == number })
+func (n *Node) leaderChanged(number int) { n.options.PushesLost(n.slotsOf(number)) }
+
+func (n *Node) slotsOf(number int) *grid.SlotSet {
+	return grid.SlotsWhere(func(s grid.Slot) bool { return n.Shards.ShardOf(s) == number })
 }
 
 // peerChanged handles a change in a peer's state. Pushes that the peer sent while it was
@@ -256,13 +263,21 @@ func (n *Node) peerChanged(e peer.Event) {
 	if e.State != peer.Up {
 		return
 	}
-	n.options.PushesLost(func(s grid.Slot) bool { return n.slotLeader(s) == e.Node.Node() })
+	isLed := func(s grid.Slot) bool { return n.slotLeader(s) == e.Node.Node() }
+	n.options.PushesLost(grid.SlotsWhere(isLed))
 }
 
 // LeadsSlot reports whether this node is the last known leader of the slot's shard.
 func (n *Node) LeadsSlot(s grid.Slot) bool { return n.slotLeader(s) == n.Shards.Origin().Node() }
 
-func (n *Node) slotLeader(s grid.Slot) uint32 { return n.Router.Leader(n.Shards.ShardOf(s)) }
+// slotLeader returns the last known leader of the slot's shard, or 0.
+func (n *Node) slotLeader(s grid.Slot) uint32 {
+	number := n.Shards.ShardOf(s)
+	if number < 0 { // the slot table is not known yet
+		return 0
+	}
+	return n.Router.Leader(number)
+}
 
 func (n *Node) wakeMover() {
 	if m := n.mover.Load(); m != nil {

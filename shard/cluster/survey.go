@@ -90,6 +90,15 @@ func (n *Node) takeStatus(r statusRequest, answer func([]byte)) {
 			n.host.Mark(group)
 		}
 	}
+	if r.quick {
+		answer(done(n.ownStatus(r).append(nil)))
+		return
+	}
+	// The sizes take milliseconds to add up, and Raft's messages share the caller's connection.
+	go func() { answer(done(n.ownStatus(r).append(nil))) }()
+}
+
+func (n *Node) ownStatus(r statusRequest) *statusReply {
 	o := &n.options
 	d, _ := n.host.Database() // disk errors are reported elsewhere
 	s := statusReply{version: o.Version, heartbeat: *n.heartbeat(), database: d.ID,
@@ -105,7 +114,7 @@ func (n *Node) takeStatus(r statusRequest, answer func([]byte)) {
 			s.sizes = append(s.sizes, n.host.Bytes(at.Group))
 		}
 	}
-	answer(done(s.append(nil)))
+	return &s
 }
 
 func (s *NodeStatus) decode(body []byte) error {

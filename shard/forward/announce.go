@@ -18,7 +18,8 @@ const (
 )
 
 // announcer resends the state of streams to gateways that may have lost pushes. It makes a pass
-// over all slots whenever this node becomes a leader or a peer reconnects.
+// over all slots whenever this node becomes a leader or a peer reconnects, and over those that
+// have moved after a migration.
 type announcer struct {
 	stepping sync.Mutex // held while Forwarder.step runs
 	mu       struct {
@@ -39,11 +40,38 @@ type announcer struct {
 
 // reasons lists the events that require stream state to be resent.
 type reasons struct {
-	led  []int    // shards that this node has begun to lead
-	back []uint32 // nodes whose connection has come up
+	led   []int    // shards that this node has begun to lead
+	back  []uint32 // nodes whose connection has come up
+	moved grid.SlotSet
 }
 
-func (r *reasons) none() bool { return len(r.led)+len(r.back) == 0 }
+func (r *reasons) none() bool { return !r.concernAll() && r.moved.Empty() }
+
+func (r *reasons) concernAll() bool { return len(r.led)+len(r.back) > 0 }
+
+// first returns the first slot from the given one that the pass must visit, or grid.Slots.
+func (r *reasons) first(from grid.Slot) grid.Slot {
+	if r.concernAll() {
+		return from
+	}
+	next, found := r.moved.After(from)
+	if !found || next < from {
+		return grid.Slots
+	}
+	return next
+}
+
+// Moved resends the state of the streams in slots that have migrated, if this node leads them. It
+// does not block.
+func (f *Forwarder) Moved(moved *grid.SlotSet) {
+	if moved.Empty() {
+		return
+	}
+	f.announcer.mu.Lock()
+	defer f.announcer.mu.Unlock()
+	f.announcer.mu.next.moved.Merge(moved)
+	f.wake()
+}
 
 // Leads notifies the forwarder that this node gained or lost leadership of a shard. Call it from
 // host.Options.Leads. It does not block.
@@ -104,7 +132,7 @@ func (f *Forwarder) step() {
 	}
 	if n.now.none() {
 		n.now, n.mu.next = n.mu.next, reasons{}
-		n.slot, n.after = 0, ""
+		n.begin(0)
 	}
 	n.mu.Unlock()
 	f.scan()
@@ -120,7 +148,8 @@ func (f *Forwarder) step() {
 func (f *Forwarder) scan() {
 	n := &f.announcer
 	for left := streamsPerStep; left > 0 && n.slot < grid.Slots; left-- {
-		toAll := slices.Contains(n.now.led, f.options.State.ShardOf(n.slot))
+		toAll := n.now.moved.Has(n.slot) ||
+			slices.Contains(n.now.led, f.options.State.ShardOf(n.slot))
 		if toAll != n.toAll {
 			f.flush()
 			n.toAll = toAll
@@ -134,13 +163,19 @@ func (f *Forwarder) scan() {
 				})
 		}
 		if !more {
-			n.slot, n.after = n.slot+1, ""
+			n.begin(n.slot + 1)
 		}
 	}
 	f.flush()
 	if n.slot == grid.Slots {
 		n.now = reasons{}
 	}
+}
+
+// begin continues the pass with the first stream of the next slot that it concerns.
+func (n *announcer) begin(from grid.Slot) {
+	n.slot = n.now.first(from)
+	n.after = ""
 }
 
 // recipients filters a stream's nodes down to the ones that may have lost pushes.

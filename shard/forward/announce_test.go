@@ -60,6 +60,15 @@ func TestATermIsAnnounced(t *testing.T) {
 	}
 }
 
+func TestOnlyMovedSlotsAreAnnounced(t *testing.T) {
+	w := announcingWorld()
+	w.nodes[1].Moved(grid.SlotSetOf(0, 9, 12, grid.Slots-1))
+	expect(t, "node 2", w.ats(2), "other shard 7 <nil>", "two 6 <nil>")
+	if w.announced != 4 {
+		t.Errorf("%d slots were visited, want 4", w.announced)
+	}
+}
+
 // TestReconnectedNodeGetsAnnouncements checks that a leader resends the stream state of all its shards to a node that
 // reconnects, and to no other node.
 func TestReconnectedNodeGetsAnnouncements(t *testing.T) {

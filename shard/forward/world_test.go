@@ -14,13 +14,14 @@ import (
 
 // world is a fake cluster with one forwarder per node. Messages are queued until world.deliver is called.
 type world struct {
-	nodes   map[uint32]*node
-	leader  uint32 // the node that leads all slots
-	members map[string][]uint32
-	cut     map[[2]uint32]bool // broken links, keyed by {sender, receiver}
-	sent    int                // total number of messages sent
-	steps   []func()           // pending timer callbacks
-	streams []stream           // the leader's streams, sorted by slot and key
+	announced int // calls of Announce
+	nodes     map[uint32]*node
+	leader    uint32 // the node that leads all slots
+	members   map[string][]uint32
+	cut       map[[2]uint32]bool // broken links, keyed by {sender, receiver}
+	sent      int                // total number of messages sent
+	steps     []func()           // pending timer callbacks
+	streams   []stream           // the leader's streams, sorted by slot and key
 }
 
 // stream is a stream with members.
@@ -104,6 +105,7 @@ func (n *node) ShardOf(s grid.Slot) int { return int(s) % 4 }
 
 func (n *node) Announce(s grid.Slot, after string, limit int, e *grid.Effects,
 	recipients func([]uint32) []uint32) (last string, more bool) {
+	n.world.announced++
 	if n.world.leader != n.number {
 		return "", false
 	}

@@ -34,7 +34,7 @@ type archiver struct {
 	timer  timer
 	fails  atomic.Bool // the last operation failed
 
-	inFlight slotSet       // slots being notified that their rows are archived
+	inFlight grid.SlotSet  // slots being notified that their rows are archived
 	next     grid.Slot     // slot at which the next scan for unarchived rows starts
 	at       int64         // earliest next archive write in µs, unless the backlog is large
 	pause    time.Duration // current backoff; 0 after a success
@@ -83,7 +83,7 @@ func (a *archiver) run(stop <-chan struct{}) {
 // handleOutcomes processes the results of the commands that marked messages as archived. It
 // requeues the slots, which may have more to archive or need a retry.
 func (a *archiver) handleOutcomes() {
-	var again slotSet
+	var again grid.SlotSet
 	a.outcomes = a.in.answers(a.outcomes)
 	for _, o := range a.outcomes {
 		for i, ref := range o.Refs {
@@ -91,8 +91,8 @@ func (a *archiver) handleOutcomes() {
 				a.result(outcomeOf(o, i))
 			}
 			if ref.ID == ackLast {
-				a.inFlight.remove(grid.Slot(ref.Conn))
-				again.add(grid.Slot(ref.Conn))
+				a.inFlight.Remove(grid.Slot(ref.Conn))
+				again.Add(grid.Slot(ref.Conn))
 			}
 		}
 		o.Release()
@@ -124,10 +124,10 @@ func (a *archiver) round() {
 		return
 	}
 	err := a.store()
-	var again slotSet
+	var again grid.SlotSet
 	for _, k := range a.acks {
 		if err != nil || a.acknowledge(&k) != nil {
-			again.add(k.slot)
+			again.Add(k.slot)
 		}
 	}
 	a.client.Flush()
@@ -159,16 +159,16 @@ func (a *archiver) gather() int {
 	a.rows, a.acks = a.rows[:0], a.acks[:0]
 	pending, bytes := a.in.take(), 0
 	for bytes < archiveBytesMax {
-		s, some := pending.after(a.next)
+		s, some := pending.After(a.next)
 		if !some {
 			break
 		}
-		pending.remove(s)
+		pending.Remove(s)
 		a.next = (s + 1) % grid.Slots
 		switch g := a.host.leader(s); {
 		case g == nil: // no longer led here; the next leader archives the slot
 		case g.dispatcher.Load() != a.owner: // its new dispatcher scans the slot
-		case a.inFlight.has(s): // the slot is requeued when its acknowledgement completes
+		case a.inFlight.Has(s): // the slot is requeued when its acknowledgement completes
 			g.hurryAcks()
 		default:
 			bytes += a.gatherFrom(g, s, archiveBytesMax-bytes)
@@ -203,7 +203,7 @@ func (a *archiver) acknowledge(k *acks) error {
 			return err // earlier acknowledgements remain valid
 		}
 	}
-	a.inFlight.add(k.slot)
+	a.inFlight.Add(k.slot)
 	return nil
 }
 

@@ -14,7 +14,7 @@ type backlog struct {
 	wake chan struct{}
 
 	mu       sync.Mutex
-	pending  slotSet
+	pending  grid.SlotSet
 	bytes    int // approximate size of the messages queued since the last archive write
 	outcomes []*grid.Outcomes
 	closed   bool // the archiver has stopped
@@ -24,13 +24,13 @@ func (b *backlog) kick() { chans.Wake(b.wake) }
 
 // note queues slots with unarchived messages and adds their approximate size to the backlog. It
 // wakes the archiver if the queue was empty or has just reached archiveBytesSoon.
-func (b *backlog) note(slots *slotSet, bytes int) {
-	if slots.empty() {
+func (b *backlog) note(slots *grid.SlotSet, bytes int) {
+	if slots.Empty() {
 		return
 	}
 	b.mu.Lock()
-	first, before := b.pending.empty(), b.bytes
-	b.pending.merge(slots)
+	first, before := b.pending.Empty(), b.bytes
+	b.pending.Merge(slots)
 	b.bytes += bytes
 	much := before < archiveBytesSoon && b.bytes >= archiveBytesSoon
 	b.mu.Unlock()
@@ -43,15 +43,15 @@ func (b *backlog) note(slots *slotSet, bytes int) {
 func (b *backlog) waits() (some, much bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return !b.pending.empty(), b.bytes >= archiveBytesSoon
+	return !b.pending.Empty(), b.bytes >= archiveBytesSoon
 }
 
 // take empties the backlog's set of slots that have messages to archive, and returns the set.
-func (b *backlog) take() slotSet {
+func (b *backlog) take() grid.SlotSet {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	all := b.pending
-	b.pending, b.bytes = slotSet{}, 0
+	b.pending, b.bytes = grid.SlotSet{}, 0
 	return all
 }
 

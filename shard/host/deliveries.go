@@ -22,10 +22,10 @@ const (
 // followed by a KindAcknowledged command to the sender. Each pair of slots has at most one in
 // flight, so a retry cannot race with a later delivery.
 type deliveries struct {
-	dirty slotSet   // slots that may have unsent messages
-	next  grid.Slot // slot at which the next scan starts
+	dirty grid.SlotSet // slots that may have unsent messages
+	next  grid.Slot    // slot at which the next scan starts
 	// waiting holds the slots with outbox messages for a shard that this node does not lead.
-	waiting    slotSet
+	waiting    grid.SlotSet
 	active     map[pair]delivery
 	serial     int64  // serial number of the last delivery
 	backingOff []pair // slot pairs waiting to retry; may include abandoned pairs
@@ -81,7 +81,7 @@ func (d *dispatcher) deliverAll(now int64) int64 {
 		d.retry(now)
 	}
 	for range grid.Slots {
-		s, some := d.dirty.after(d.next)
+		s, some := d.dirty.After(d.next)
 		if !some {
 			break
 		}
@@ -90,7 +90,7 @@ func (d *dispatcher) deliverAll(now int64) int64 {
 			break
 		}
 		d.next = (s + 1) % grid.Slots
-		d.dirty.remove(s)
+		d.dirty.Remove(s)
 		if d.sources[s].inFlight > rescanMax {
 			d.stalled = true
 			continue // the slot is rescanned when one of its deliveries completes
@@ -117,7 +117,7 @@ func (d *dispatcher) wants(to grid.Slot, newest uint64) bool {
 		return false // the slot is rescanned after a completion or retry
 	}
 	if d.host.clients == nil && d.host.leader(to) == nil {
-		d.waiting.add(d.asked)
+		d.waiting.Add(d.asked)
 		return false
 	}
 	return true
@@ -143,7 +143,7 @@ func (d *dispatcher) delivered(p pair, err error) {
 	if err == nil {
 		d.body = slot.AppendAcknowledged(d.body[:0], p.to, d.active[p].last)
 		err = d.write(p, p.from, slot.KindAcknowledged, d.body)
-		d.dirty.add(p.from) // find out whether more messages wait for this acknowledgement
+		d.dirty.Add(p.from) // find out whether more messages wait for this acknowledgement
 	}
 	if err != nil {
 		d.backOff(p)
@@ -171,7 +171,7 @@ func (d *dispatcher) acknowledged(p pair, err error) {
 	d.settle(p)
 	delete(d.active, p)
 	d.sources[p.from].pause = 0
-	d.dirty.add(p.from)
+	d.dirty.Add(p.from)
 }
 
 // settle removes a slot pair's delivery from the in-flight totals.
@@ -206,7 +206,7 @@ func (d *dispatcher) retry(now int64) {
 			kept, next = append(kept, p), min(next, c.until)
 		default:
 			delete(d.active, p)
-			d.dirty.add(p.from)
+			d.dirty.Add(p.from)
 		}
 	}
 	d.backingOff, d.retryAt = kept, next

@@ -32,7 +32,7 @@ type dispatcher struct {
 	table *shard.Table // the slot table in use; nil until one is set
 	last  uint32       // last value assigned to groupTerm.number
 	deliveries
-	ticking  slotSet      // slots with a timer command (KindDue) in flight
+	ticking  grid.SlotSet // slots with a timer command (KindDue) in flight
 	lookAt   int64        // earliest time for the next timer scan, in µs
 	firstDue atomic.Int64 // earliest known slot timer in the shards led here, in µs
 
@@ -118,8 +118,8 @@ func (d *dispatcher) changeLeader(n leaderChange) {
 		d.begin(n.group)
 	}
 	if n.owner != nil { // the messages that wait for a leader may be for this group
-		d.dirty.merge(&d.waiting)
-		d.waiting = slotSet{}
+		d.dirty.Merge(&d.waiting)
+		d.waiting = grid.SlotSet{}
 	}
 }
 
@@ -136,7 +136,7 @@ func (d *dispatcher) begin(g *Group) {
 	d.lookAt = 0
 	d.slots = g.machine.Pending(d.slots[:0])
 	for _, s := range d.slots {
-		d.events.pending.add(s)
+		d.events.pending.Add(s)
 	}
 }
 
@@ -146,23 +146,21 @@ func (d *dispatcher) follow(t *shard.Table) {
 	was := d.table
 	d.table = t
 	d.abandon(func(at grid.Slot, term uint32) bool { return d.term(at).number != term })
-	for s := range grid.Slot(grid.Slots) {
-		if was == nil || was.Shard(s) != t.Shard(s) {
-			d.ticking.remove(s)
-			d.events.pending.add(s)
-		}
+	for s := range t.MovedSince(was).All() {
+		d.ticking.Remove(s)
+		d.events.pending.Add(s)
 	}
 }
 
 // notePending queues the slots that have new work for outbox delivery and for archiving. It skips
 // slots that this node does not lead.
 func (d *dispatcher) notePending() {
-	for s := range d.events.pending.all() {
+	for s := range d.events.pending.All() {
 		if d.term(s).number == 0 {
-			d.events.pending.remove(s)
+			d.events.pending.Remove(s)
 		}
 	}
-	d.dirty.merge(&d.events.pending)
+	d.dirty.Merge(&d.events.pending)
 	if d.archiver != nil {
 		d.archiver.in.note(&d.events.pending, d.events.bytes)
 	}
@@ -177,13 +175,13 @@ func (d *dispatcher) end(g *Group) {
 	for s := range d.sources {
 		if at := grid.Slot(s); d.term(at).group == g {
 			d.sources[s] = source{}
-			d.dirty.remove(at)
-			d.waiting.remove(at)
+			d.dirty.Remove(at)
+			d.waiting.Remove(at)
 		}
 	}
-	for s := range d.ticking.all() {
+	for s := range d.ticking.All() {
 		if d.term(s).group == g {
-			d.ticking.remove(s)
+			d.ticking.Remove(s)
 		}
 	}
 	d.terms[g.number] = groupTerm{}

@@ -35,8 +35,9 @@ func (f *fsm) emit(effects *grid.Effects, bytes int) {
 			(*listener)(effects)
 		}
 	}
-	if (effects.Comes || effects.Arrived) && h.options.OnIncoming != nil {
-		h.options.OnIncoming(f.g.number, effects.Arrived)
+	hasIncoming := effects.Comes || len(effects.Arrived) > 0
+	if hasIncoming && h.options.OnIncoming != nil {
+		h.options.OnIncoming(effects.Arrived)
 	}
 	if d := f.g.dispatcher.Load(); d != nil { // a later one begins by scanning the slots
 		d.expect(f.g.machine.FirstDue())

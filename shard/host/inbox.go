@@ -10,8 +10,8 @@ import (
 // events holds the dispatcher's pending notifications.
 type events struct {
 	changes  []leaderChange
-	pending  slotSet // slots with new outbox messages, or with something new to archive
-	bytes    int     // total size of the log entries that created the pending work
+	pending  grid.SlotSet // slots with new outbox messages, or with something new to archive
+	bytes    int          // total size of the log entries that created the pending work
 	outcomes []*grid.Outcomes
 	fences   bool // the set of dead node incarnations may have grown
 }
@@ -58,7 +58,7 @@ func (i *inbox) fencesRaised() {
 func (i *inbox) pending(slots []grid.Slot, bytes int) {
 	i.mu.Lock()
 	for _, s := range slots {
-		i.events.pending.add(s)
+		i.events.pending.Add(s)
 	}
 	i.events.bytes += bytes
 	i.mu.Unlock()
@@ -83,7 +83,7 @@ func (i *inbox) answer(o *grid.Outcomes) {
 // take moves all queued events to *into. The inbox reuses the slices that *into held before.
 func (i *inbox) take(into *events) {
 	into.changes, into.outcomes = into.changes[:0], into.outcomes[:0]
-	into.pending, into.bytes, into.fences = slotSet{}, 0, false
+	into.pending, into.bytes, into.fences = grid.SlotSet{}, 0, false
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	i.events, *into = *into, i.events

@@ -1,6 +1,9 @@
 package host
 
-import "github.com/thronggrid/throng/grid"
+import (
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/shard"
+)
 
 // Invalidate receives the users whose accounts a log entry has changed. It must not block or retain
 // them. The replies to the entry's commands on accounts are held until it calls done. Their outcome
@@ -10,11 +13,28 @@ type Invalidate func(group int, term uint64, users []grid.ID, done func(ok bool)
 // UseInvalidate sets the receiver of changes to accounts. Call it before starting any group.
 func (h *Host) UseInvalidate(f Invalidate) { h.invalidate = f }
 
-// MayGrant reports whether gateways may cache a shard's accounts: this node holds the shard's Raft
-// lease, and none of its slots is leaving.
-func (h *Host) MayGrant(shard int) bool {
-	m := h.Machine(shard)
-	return m != nil && !m.Sending() && h.Confirmed(shard)
+// MayGrant reports whether gateways may cache a shard's accounts, which needs the shard's Raft
+// lease. Gateways of older releases ignore Leaving, so below that level no slot may be leaving.
+func (h *Host) MayGrant(number int) bool {
+	m := h.Machine(number)
+	if m == nil || !h.Confirmed(number) {
+		return false
+	}
+	return h.level.Load() >= shard.LeavingLevel || m.Leaving() == nil
+}
+
+// Leaving returns the slots that are leaving this node's replicas. It includes followers, because
+// a leader may be deposed while it waits for the gateways, and then be elected again.
+func (h *Host) Leaving() (all grid.SlotSet) {
+	for _, g := range *h.roster.Load() {
+		if g.machine == nil {
+			continue
+		}
+		if leaving := g.machine.Leaving(); leaving != nil {
+			all.Merge(leaving)
+		}
+	}
+	return all
 }
 
 // result locates a command's outcome in a batch.

@@ -49,10 +49,9 @@ type Options struct {
 	// Leads, if set, is called when this node starts or stops serving as a group's leader. Calls
 	// for one group are ordered. It must not block.
 	Leads func(group int, term uint64, leads bool)
-	// OnIncoming, if set, is called when a slot starts migrating to a shard that this node leads.
-	// It is called again, with served set to true, when the shard starts serving the slot. It must
-	// not block.
-	OnIncoming func(group int, served bool)
+	// OnIncoming, if set, is called when a slot starts migrating to a shard that this node leads,
+	// and again with the slots that the shard starts to serve. It must not block or retain them.
+	OnIncoming func(arrived []grid.Slot)
 	// Fetch, if set, reads what Host.OpenCopy returns on another node. Repairs from other
 	// replicas need it.
 	Fetch func(node uint32, want Want) io.Reader

@@ -53,20 +53,20 @@ func (d *dispatcher) tick(g *Group, now int64) {
 	d.body = slot.AppendDue(d.body[:0])
 	room, t := dueBatch, &d.terms[g.number]
 	for _, s := range d.slots {
-		if d.ticking.has(s) {
+		if d.ticking.Has(s) {
 			room--
 		}
 	}
 	from, _ := slices.BinarySearch(d.slots, t.tickFrom)
 	for i := 0; i < len(d.slots) && room > 0; i++ {
 		s := d.slots[(from+i)%len(d.slots)]
-		if d.ticking.has(s) {
+		if d.ticking.Has(s) {
 			continue
 		}
 		if d.write(pair{s, s}, s, slot.KindDue, d.body) != nil {
 			return // retry in the next scan
 		}
-		d.ticking.add(s)
+		d.ticking.Add(s)
 		room, t.tickFrom = room-1, s+1
 	}
 }
@@ -75,7 +75,7 @@ func (d *dispatcher) tick(g *Group, now int64) {
 // another scan. Expired timers may remain, because a slot fires a limited number per command, and
 // none while its outbox is full.
 func (d *dispatcher) ticked(s grid.Slot, err error) {
-	d.ticking.remove(s)
+	d.ticking.Remove(s)
 	if err == nil {
 		d.lookAt = min(d.lookAt, d.host.clock.Micros()+dueAgain.Microseconds())
 	}

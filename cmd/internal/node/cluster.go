@@ -161,12 +161,11 @@ func (n *Node) addresses() cluster.Addresses {
 	return a
 }
 
-// recheckStreams is called when pushes may have been lost from the slots for which chosen returns
-// true. It makes the client-facing server verify that each local session is still a member of its
-// streams in those slots.
-func (n *Node) recheckStreams(chosen func(grid.Slot) bool) {
+// recheckStreams is called when pushes may have been lost from some slots. It makes the
+// client-facing server verify that each local session is still a member of its streams there.
+func (n *Node) recheckStreams(slots *grid.SlotSet) {
 	if n.clustered && n.ready.Load() {
-		n.edge.Recheck(chosen)
+		n.edge.Recheck(slots)
 	}
 }
 

@@ -1,6 +1,7 @@
 package follow
 
 import (
+	"math/bits"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -78,9 +79,9 @@ func (s *mirroredSlot) drop() {
 
 // lose loads the given slots again.
 func (m *mirror) lose(slots *slotSet) {
-	for at := range grid.Slot(grid.Slots) {
-		if slots.has(at) {
-			s := m.lock(at)
+	for i, eight := range slots {
+		for ; eight != 0; eight &= eight - 1 {
+			s := m.lock(grid.Slot(8*i + bits.TrailingZeros8(eight)))
 			m.reload(s, 0)
 			s.Unlock()
 		}

@@ -26,7 +26,7 @@ func TestFollowersFollowARewoundSlot(t *testing.T) {
 			if i < 2 {
 				w.HandlePush(grid.StatusKey(nil, grid.ID{}), nil, presence.KindStatusesLost, allSlots())
 			} else { // as after a change of leader or a reconnect
-				w.Recheck(func(grid.Slot) bool { return true })
+				w.Recheck(grid.EverySlot())
 			}
 			w.set(ann, 1, status)
 			if w.converge(); w.views[1][ann][1] != status {

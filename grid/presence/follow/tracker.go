@@ -122,12 +122,10 @@ func (t *Tracker) HandlePush(key []byte, to grid.Audience, kind grid.Kind, body 
 
 // Recheck refreshes the cached statuses that come from the chosen slots. Call it when pushes from
 // these slots may have been lost.
-func (t *Tracker) Recheck(chosen func(grid.Slot) bool) {
+func (t *Tracker) Recheck(chosen *grid.SlotSet) {
 	var slots slotSet
-	for s := range grid.Slot(grid.Slots) {
-		if chosen(s) {
-			slots.add(s)
-		}
+	for s := range chosen.All() {
+		slots.add(s)
 	}
 	t.lose(slots[:])
 }

@@ -55,7 +55,7 @@ func TestFollowersConverge(t *testing.T) {
 			case 12:
 				if seed%2 == 0 {
 					take(&w.pushes)
-					w.Recheck(func(s grid.Slot) bool { return !w.level5 || used[s] })
+					w.Recheck(grid.SlotsWhere(func(s grid.Slot) bool { return !w.level5 || used[s] }))
 				}
 			case 13:
 				w.remote, w.congested, w.pending = r.IntN(3) > 0, r.IntN(6) == 0, r.IntN(6) == 0
@@ -270,7 +270,7 @@ func TestRereadsArePaced(t *testing.T) {
 	}
 	w.set(userN(30*rereadsMax-1), 1, "a")
 	w.pushes, w.remote = nil, true
-	w.Recheck(func(grid.Slot) bool { return true })
+	w.Recheck(grid.EverySlot())
 	w.run()
 	for range 25 {
 		if w.tick(); len(w.replies) != rereadsMax {
@@ -420,7 +420,7 @@ func TestFollowRereadsStaleUser(t *testing.T) {
 	}
 	w.set(last, 1, "a")
 	w.pushes, w.remote = nil, true
-	w.Recheck(func(grid.Slot) bool { return true })
+	w.Recheck(grid.EverySlot())
 	w.run()
 	w.follow(0, last)
 	w.release(&w.replies) // nothing is pending

@@ -102,8 +102,8 @@ type Loop struct {
 	detachTicks  int                // ticks left for pending detaches during shutdown
 
 	gate    gateSweep
-	recheck recheck // progress of the current Recheck
-	asked   slotSet // slots requested by Recheck; guarded by the Inbox mutex
+	recheck recheck      // progress of the current Recheck
+	asked   grid.SlotSet // slots requested by Recheck; guarded by the Inbox mutex
 
 	exited      grid.Fences // gateways known to have exited, from Options.Exited
 	exitNoticed int64       // when the list of exited gateways changed, in Unix µs

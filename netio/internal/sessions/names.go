@@ -30,6 +30,6 @@ func (l *Loop) named(k *Client, r *session.BoundReply) {
 // username. After a retryable error, it schedules another check of that slot's sessions.
 func (l *Loop) nameAcknowledged(k *Client, err error) {
 	if err != nil && fault.Of(err).Retry > 0 {
-		l.recheck.failed.add(grid.SlotOf(k.User[:]))
+		l.recheck.failed.Add(grid.SlotOf(k.User[:]))
 	}
 }

@@ -8,41 +8,16 @@ import (
 	"github.com/thronggrid/throng/netio/internal/conns"
 )
 
-// slotSet is a set of slots.
-type slotSet [grid.Slots / 64]uint64
-
-func (s *slotSet) add(slot grid.Slot)      { s[slot/64] |= 1 << (slot % 64) }
-func (s *slotSet) has(slot grid.Slot) bool { return s[slot/64]&(1<<(slot%64)) != 0 }
-
-// move adds all slots of another set to s and empties the other set. It reports whether there were
-// any.
-func (s *slotSet) move(from *slotSet) (some bool) {
-	for i, word := range from {
-		s[i] |= word
-		some = some || word != 0
-	}
-	if some {
-		*from = slotSet{}
-	}
-	return some
-}
-
 // errOldAnswer means that a reply may be stale, so the query must be repeated.
 var errOldAnswer = &fault.Error{Code: fault.Aborted, Retry: 1}
 
 // Recheck recovers from lost pushes. It compares the loop's view of each session with the state in
-// the user's slot, for the slots that the callback selects. If a session has ended or moved,
+// the user's slot, for the given slots. If a session has ended or moved,
 // Recheck closes its connection. Otherwise it corrects the connection's streams and names. It is
 // safe for concurrent use.
-func (l *Loop) Recheck(chosen func(grid.Slot) bool) {
-	var slots slotSet
-	for slot := range grid.Slot(grid.Slots) {
-		if chosen(slot) {
-			slots.add(slot)
-		}
-	}
+func (l *Loop) Recheck(slots *grid.SlotSet) {
 	l.Inbox.Lock()
-	l.asked.move(&slots)
+	l.asked.Merge(slots)
 	l.Inbox.Unlock()
 	l.Post()
 }
@@ -50,13 +25,13 @@ func (l *Loop) Recheck(chosen func(grid.Slot) bool) {
 // recheck is the state of a sweep that compares a loop's sessions with their users' slots. Slots
 // requested during a sweep are checked in the next sweep.
 type recheck struct {
-	wanted   slotSet
+	wanted   grid.SlotSet
 	wants    bool // another sweep has been requested
-	slots    slotSet
+	slots    grid.SlotSet
 	walks    bool
-	row      int     // the next row of the connection table to check
-	inFlight int     // queries that are not answered yet
-	failed   slotSet // slots to retry at the next tick
+	row      int          // the next row of the connection table to check
+	inFlight int          // queries that are not answered yet
+	failed   grid.SlotSet // slots to retry at the next tick
 	// movers holds connections whose streams or name changed while queries were in flight, so the
 	// replies may be stale.
 	movers map[uint64]struct{}
@@ -84,10 +59,13 @@ func (r *recheck) answered(conn uint64) (old bool) {
 }
 
 // want schedules the sessions in the given slots for the next sweep, and empties the given set.
-func (r *recheck) want(slots *slotSet) {
-	if r.wanted.move(slots) {
-		r.wants = true
+func (r *recheck) want(slots *grid.SlotSet) {
+	if slots.Empty() {
+		return
 	}
+	r.wanted.Merge(slots)
+	r.wants = true
+	*slots = grid.SlotSet{}
 }
 
 // takeRechecks collects the slots requested by Recheck.
@@ -106,7 +84,7 @@ func (l *Loop) recheckSome(n int) {
 	r := &l.recheck
 	if !r.walks && r.wants {
 		r.slots, r.row, r.walks, r.wants = r.wanted, 0, true, false
-		r.wanted = slotSet{}
+		r.wanted = grid.SlotSet{}
 	}
 	n = min(n, rechecksMax-r.inFlight)
 	for looked := 0; r.walks && n > 0 && looked < recheckRows; looked++ {
@@ -124,7 +102,7 @@ func (l *Loop) recheckSome(n int) {
 			continue
 		}
 		k := sessionOf(c)
-		if slot := grid.SlotOf(k.User[:]); r.slots.has(slot) {
+		if slot := grid.SlotOf(k.User[:]); r.slots.Has(slot) {
 			l.askBound(k, slot)
 			n--
 		}
@@ -158,7 +136,7 @@ func (l *Loop) askBound(k *Client, slot grid.Slot) {
 func (l *Loop) rechecked(k *Client, slot grid.Slot, reply []byte, err error) {
 	if err != nil {
 		if fault.Of(err).Retry > 0 && k != nil {
-			l.recheck.failed.add(slot)
+			l.recheck.failed.Add(slot)
 		}
 		return
 	}

@@ -72,7 +72,7 @@ func TestRecheckIsPaced(t *testing.T) {
 		k.Welcome()
 	}
 	want := func() {
-		l.Recheck(func(s grid.Slot) bool { return s == grid.SlotOf((&grid.ID{})[:]) })
+		l.Recheck(grid.SlotsWhere(func(s grid.Slot) bool { return s == grid.SlotOf((&grid.ID{})[:]) }))
 		l.takeRechecks()
 	}
 	want()

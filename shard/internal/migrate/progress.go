@@ -1,8 +1,11 @@
 package migrate
 
 import (
+	"maps"
 	"math"
 	"time"
+
+	"github.com/thronggrid/throng/shard"
 )
 
 // speedMemory is about how far back the speed of a migration is averaged.
@@ -21,19 +24,23 @@ func (m *Mover) Progress() (p Progress) {
 	if t == nil {
 		return p
 	}
-	for number := range t.Shards() {
-		if m.Host.Machine(number) != nil {
+	led := make([]*shard.Machine, t.Shards())
+	for number := range led {
+		led[number] = m.Host.Machine(number)
+		if led[number] != nil {
 			p.Shards = append(p.Shards, number)
 		}
 	}
+	// The batches must not wait for this lock while the slots are measured.
 	m.mu.Lock()
-	defer m.mu.Unlock()
+	copied := maps.Clone(m.copied)
+	p.Speed = m.speed.perSecond()
+	m.mu.Unlock()
 	for _, x := range t.Migrations() {
-		if state := m.Host.Machine(t.Shard(x.Slot)); state != nil {
-			p.Bytes += max(0, state.SlotBytes(x.Slot)-m.copied[x.Slot])
+		if state := led[t.Shard(x.Slot)]; state != nil {
+			p.Bytes += max(0, state.SlotBytes(x.Slot)-copied[x.Slot])
 		}
 	}
-	p.Speed = m.speed.perSecond()
 	return p
 }
 

@@ -80,8 +80,11 @@ func (f *follower) handlePushes(all []push) {
 
 // pushesLost records that pushes from the chosen slots may have been lost, and makes the status tracker reread those
 // slots.
-func (l *life) pushesLost(chosen func(grid.Slot) bool) {
+func (l *life) pushesLost(chosen *grid.SlotSet) {
 	l.doubts.Add(1)
+	for range chosen.All() {
+		l.visited.Add(1)
+	}
 	if t := l.follower.tracker.Load(); t != nil {
 		t.Recheck(chosen)
 	}

@@ -20,7 +20,7 @@ func (n *node) hostMatches(l *life, at *assembly.Node) {
 		Open: func(_ string, id grid.ID, d authoritative.Dispatcher) (authoritative.Handler, error) {
 			return &referee{Dispatcher: d, w: w, bout: w.arena.bout(id), alive: alive}, nil
 		}})
-	l.matches.Connect(hostCalls{w: w, alive: alive, Calls: calls.New(
+	l.matches.Connect(hostCalls{w: w, life: l, alive: alive, Calls: calls.New(
 		calls.Options{Shards: at.Router, Ops: slot.Ops, Random: w.draw, Now: clock.Nanos()})})
 	l.matches.Follow()
 }
@@ -29,7 +29,14 @@ func (n *node) hostMatches(l *life, at *assembly.Node) {
 type hostCalls struct {
 	grid.Calls
 	w     *world
+	life  *life
 	alive func(func()) // runs its argument unless the node has lost power
+}
+
+// Query implements grid.Calls.
+func (c hostCalls) Query(ctx context.Context, s grid.Slot, kind grid.Kind, body []byte) ([]byte, error) {
+	c.life.visited.Add(1)
+	return c.Calls.Query(ctx, s, kind, body)
 }
 
 // Repeat implements grid.Calls.

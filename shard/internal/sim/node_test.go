@@ -59,6 +59,7 @@ type life struct {
 	crashed atomic.Bool         // the process is dead, although its goroutines may still run
 	cut     atomic.Bool         // the node is isolated and must refuse clients
 	doubts  atomic.Uint64       // counts the events in which pushes to sessions may have been lost
+	visited atomic.Int64        // counts the slots whose sessions were rechecked, or whose matches were read
 	over    atomic.Int64        // when the process first stopped serving, in ns, or 0
 
 	restoring atomic.Pointer[assembly.Node] // set if the process takes part in a restore

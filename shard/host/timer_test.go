@@ -6,58 +6,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"pgregory.net/rapid"
-
-	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
 )
-
-func TestSlotSetIsASet(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		var s, other slotSet
-		model := make(map[grid.Slot]bool)
-		slot := rapid.Map(rapid.Uint16Range(0, grid.Slots-1), func(n uint16) grid.Slot { return grid.Slot(n) })
-		near := rapid.OneOf(slot, rapid.SampledFrom([]grid.Slot{0, 63, 64, 4032, grid.Slots - 1}))
-		for range rapid.IntRange(0, 60).Draw(t, "steps") {
-			at := near.Draw(t, "slot")
-			switch rapid.IntRange(0, 3).Draw(t, "step") {
-			case 0, 1:
-				s.add(at)
-				model[at] = true
-			case 2:
-				s.remove(at)
-				delete(model, at)
-			case 3:
-				other.add(at)
-				s.merge(&other)
-				for o := range other.all() {
-					model[o] = true
-				}
-			}
-		}
-		var want []grid.Slot
-		for at := range model {
-			want = append(want, at)
-		}
-		slices.Sort(want)
-		if got := slices.Collect(s.all()); !slices.Equal(got, want) {
-			t.Fatalf("the set has %v, want %v", got, want)
-		}
-		from := near.Draw(t, "from")
-		got, some := s.after(from)
-		if some != (len(want) > 0) {
-			t.Fatalf("after %d: %v, in a set of %d", from, some, len(want))
-		}
-		if i, _ := slices.BinarySearch(want, from); some && got != want[i%len(want)] {
-			t.Fatalf("after %d comes %d, want %d", from, got, want[i%len(want)])
-		}
-		for at := range model {
-			if !s.has(at) {
-				t.Fatalf("%d is not in the set", at)
-			}
-		}
-	})
-}
 
 func TestATimerFiresWhenItWasSetToLast(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

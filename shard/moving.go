@@ -1,0 +1,112 @@
+package shard
+
+import (
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/slot"
+)
+
+// LeavingLevel is the feature level from which gateways keep caching the accounts of a shard's
+// other slots while a slot is leaving.
+const LeavingLevel = 7
+
+// leavingSlot is reported as a changed account when a slot begins to leave. The gateways then fetch
+// and confirm the new list of leaving slots. Any id but grid.AllAccounts would do.
+var leavingSlot = grid.ID{0: 0xff}
+
+// Moving is a slot that is leaving a shard, or coming to it.
+type Moving struct {
+	Slot   grid.Slot
+	Epoch  uint64
+	Leaves bool
+	Done   bool // an outgoing slot is frozen, or an incoming slot is fully received
+}
+
+// Step returns the migration's phase for display.
+func (x *Moving) Step() string {
+	switch {
+	case x.Leaves && x.Done:
+		return "frozen"
+	case x.Leaves:
+		return "sending"
+	case x.Done:
+		return "installed"
+	}
+	return "coming"
+}
+
+// Moving returns the slots that are migrating to or from this shard. It is safe for concurrent use.
+func (m *Machine) Moving() (all []Moving) {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	for s := range m.moving.All() {
+		x := m.slots.move(s)
+		isFrozen := x.out != nil && x.out.held != nil
+		isInstalled := x.in != nil && x.in.whole
+		all = append(all, Moving{Slot: s, Epoch: x.epoch, Leaves: x.out != nil,
+			Done: isFrozen || isInstalled})
+	}
+	return all
+}
+
+// Leaving returns the slots that are migrating to other shards, or nil if there are none. The
+// caller must not modify them. It never blocks, and is safe for concurrent use.
+func (m *Machine) Leaving() *grid.SlotSet { return m.leaving.Load() }
+
+// applyStep executes a step of a migration. It visits no other slot.
+func (m *Machine) applyStep(c *slot.Command, out []byte) []byte {
+	if c.Kind == slot.KindMoveBegin {
+		m.uncacheAccounts()
+	}
+	out = m.applyMove(c, out)
+	entry := &m.slots.page(c.Slot)[c.Slot%slotsPerPage]
+	m.noteMoving(c.Slot, entry.move)
+	m.lowerDue(m.dueAt(entry)) // a slot that has arrived or thawed may have timers
+	return out
+}
+
+// uncacheAccounts holds the reply to the first step until the gateways have stopped caching the
+// slot's accounts, because another shard will report their changes.
+func (m *Machine) uncacheAccounts() {
+	changed := leavingSlot
+	if m.level < LeavingLevel {
+		changed = grid.AllAccounts
+	}
+	m.turn.AccountChanged(changed)
+}
+
+// noteMoving updates m.moving and m.leaving for one slot, whose migration state may be nil. The
+// caller holds mu.
+func (m *Machine) noteMoving(at grid.Slot, x *move) {
+	leaves := x != nil && x.out != nil
+	arrives := x != nil && x.in != nil
+	m.moving.Remove(at)
+	if leaves || arrives {
+		m.moving.Add(at)
+	}
+	was := m.leaving.Load()
+	if leaves == (was != nil && was.Has(at)) {
+		return
+	}
+	leaving := grid.SlotSetOf(at)
+	if was != nil {
+		leaving.Merge(was)
+	}
+	if !leaves {
+		leaving.Remove(at)
+	}
+	if leaving.Empty() {
+		leaving = nil
+	}
+	m.leaving.Store(leaving)
+}
+
+// findMoving rebuilds m.moving and m.leaving after the slots were replaced. The caller holds mu.
+func (m *Machine) findMoving() {
+	candidates := m.moving
+	for at := range m.slots.allMoves() {
+		candidates.Add(at)
+	}
+	for at := range candidates.All() {
+		m.noteMoving(at, m.slots.move(at))
+	}
+}
