@@ -103,17 +103,17 @@ func TestWhatDropsAnAccount(t *testing.T) {
 		event func(*pair)
 		kept  bool
 	}{
-		"an hour":                   {func(*pair) { time.Sleep(time.Hour) }, true},
-		"another's change":          {func(p *pair) { p.change(bob) }, true},
-		"a lapsed lease":            {func(p *pair) { p.cut.Store(true); time.Sleep(time.Minute) }, true},
-		"its change":                {func(p *pair) { p.change(ann) }, false},
-		"a lost change":             {func(p *pair) { p.cut.Store(true); p.change(ann) }, false},
-		"another slot's move":       {func(p *pair) { p.move(grid.SlotOf(bob[:])) }, true},
-		"its slot's move":           {func(p *pair) { p.move(grid.SlotOf(ann[:])) }, false},
-		"a migration below level 7": {func(p *pair) { p.change(grid.AllAccounts) }, false},
-		"a new term":                {func(p *pair) { p.leader.Leads(0, 2, true) }, false},
-		"another leader":            {func(p *pair) { p.origin.Store(3) }, false},
-		"too many changes":          {func(p *pair) { p.change(slices.Repeat([]grid.ID{bob}, 3*changesKept)...) }, false},
+		"an hour":             {func(*pair) { time.Sleep(time.Hour) }, true},
+		"another's change":    {func(p *pair) { p.change(bob) }, true},
+		"a lapsed lease":      {func(p *pair) { p.cut.Store(true); time.Sleep(time.Minute) }, true},
+		"its change":          {func(p *pair) { p.change(ann) }, false},
+		"a lost change":       {func(p *pair) { p.cut.Store(true); p.change(ann) }, false},
+		"another slot's move": {func(p *pair) { p.move(grid.SlotOf(bob[:])) }, true},
+		"its slot's move":     {func(p *pair) { p.move(grid.SlotOf(ann[:])) }, false},
+		"all accounts":        {func(p *pair) { p.change(grid.AllAccounts) }, false},
+		"a new term":          {func(p *pair) { p.leader.Leads(0, 2, true) }, false},
+		"another leader":      {func(p *pair) { p.origin.Store(3) }, false},
+		"too many changes":    {func(p *pair) { p.change(slices.Repeat([]grid.ID{bob}, 3*changesKept)...) }, false},
 	} {
 		withPair(t, func(p *pair) {
 			p.fill(ann)

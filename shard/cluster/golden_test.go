@@ -215,11 +215,11 @@ func TestRecordedStatus(t *testing.T) {
 		"state/database": &want.DatabaseDown, "state/finishing": &want.Finishing, "state/quick": new(bool)} {
 		*flag = true
 		message := pack.AppendBool([]byte("\x93\x06\xc2"), name == "state/quick")
-		n.take(grid.OriginOf(1, 1), message, func(answer []byte) {
-			body, _, _, _ := answerOf(answer)
-			recorded.check(t, name, body)
-			checkDecoded(name, body)
-		})
+		answers := make(chan []byte, 1)
+		n.take(grid.OriginOf(1, 1), message, func(answer []byte) { answers <- answer })
+		body, _, _, _ := answerOf(<-answers)
+		recorded.check(t, name, body)
+		checkDecoded(name, body)
 		*flag = false
 	}
 	want.DatabaseDown = true

@@ -73,7 +73,7 @@ func TestMovingASlotLeavesOtherAccountsCached(t *testing.T) {
 		for _, user := range users {
 			isCached := gateway.Accounts().Get(user) != nil
 			hasMoved := grid.SlotOf(user[:]) == moved
-			w.failIf(isCached == hasMoved, "the account %v is cached: %v; its slot has moved: %v", user, isCached, hasMoved)
+			w.failIf(isCached == hasMoved, "%v is cached: %v; its slot has moved: %v", user, isCached, hasMoved)
 		}
 	})
 }
