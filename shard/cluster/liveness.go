@@ -28,6 +28,7 @@ const (
 type liveness struct {
 	every time.Duration // heartbeat interval
 
+	founded     atomic.Bool   // the meta group has confirmed that the first topology exists
 	registering atomic.Bool   // a registration request is in flight
 	registered  atomic.Bool   // the meta group has accepted this incarnation
 	since       atomic.Uint64 // topology version at registration; valid once registered is true
@@ -92,7 +93,10 @@ func (n *Node) profile() meta.Profile {
 // register registers this incarnation with the meta group. The first node of a new cluster creates
 // the topology before it registers.
 func (n *Node) register() {
-	if n.meta.Topology().Version == 0 && n.founder() {
+	// A founder that was dead may have left the meta group. It then receives no topology until it
+	// has registered.
+	hasTopology := n.meta.Topology().Version > 0 || n.liveness.founded.Load()
+	if n.founder() && !hasTopology {
 		n.found()
 		return
 	}
@@ -142,7 +146,10 @@ func (n *Node) found() {
 		Gone: gone}
 	n.propose(c, func(_ []byte, err error) {
 		defer n.liveness.registering.Store(false)
-		if err != nil && isPermanent(err) {
+		switch {
+		case err == nil:
+			n.liveness.founded.Store(true)
+		case isPermanent(err):
 			n.end(err)
 		}
 	})
