@@ -69,6 +69,15 @@ func checkpointedWorld(t *testing.T, seed uint64) *world {
 			time.Sleep(100 * time.Millisecond)
 			w.checkpoints.take()
 		}
+		// The database loses replies at random, which can fail all of those.
+		w.await(10*time.Second, func() string {
+			_, err := checkpoint.Open(t.Context(), w.checkpoints)
+			if err == nil {
+				return ""
+			}
+			w.checkpoints.take()
+			return err.Error()
+		})
 	})
 	w.checkpoints.mu.Lock()
 	defer w.checkpoints.mu.Unlock()
