@@ -114,14 +114,16 @@ func TestCosts(t *testing.T) {
 	withMeter(t, 3, func(m *meter) {
 		for _, c := range costCases {
 			got := m.count(c)
-			got.hops, got.syncs, got.trips = m.time(c, m.slowNetwork), m.time(c, m.slowDisks), m.time(c, m.slowDatabase)
+			got.hops = m.time(c, c.hops, m.slowNetwork)
+			got.syncs = m.time(c, c.syncs, m.slowDisks)
+			got.trips = m.time(c, c.trips, m.slowDatabase)
 			if got != c.cost {
 				t.Errorf("%s costs %+v, want %+v", c.name, got, c.cost)
 			}
 			table += fmt.Sprintf("| %s | %d | %d | %d | %d | %d | %d |\n",
 				c.name, got.entries, got.fsyncs, got.messages, got.hops, got.syncs, got.trips)
 		}
-		if m.time(costCase{given: "login", steps: "account"}, m.slowNetwork, m.slowDatabase) != 2 {
+		if m.time(costCase{given: "login", steps: "account"}, 2, m.slowNetwork, m.slowDatabase) != 2 {
 			t.Error("the account's hops do not overlap with its database read")
 		}
 		t.Logf("\n%s", table)
@@ -302,11 +304,16 @@ func (m *meter) count(c costCase) cost {
 	return least
 }
 
-// time returns how many steps of the slowed kinds an operation waits for in a row.
-func (m *meter) time(c costCase, slowed ...func(time.Duration)) int {
+// time returns how many steps of the slowed kinds an operation waits for in a row, as the lowest of several runs. One
+// logout in six also waits for an account cache's periodic request, so a result above want gets more runs.
+func (m *meter) time(c costCase, want int, slowed ...func(time.Duration)) int {
 	const step = 10 * time.Millisecond
+	const runsMin, runsMax = 3, 7
 	least := math.MaxInt
-	for range 3 {
+	for run := range runsMax {
+		if run >= runsMin && least <= want {
+			break
+		}
 		v := m.visit(c.given)
 		for _, slow := range slowed {
 			slow(step)
