@@ -49,7 +49,7 @@ var otherCatches = []catch{
 	{"ignorerival", "shard/host", "TestNoElectionStartsWhileARivalStands", `a second election has started`},
 	{"transferagain", "shard/host", "TestLeaderServesAgainAfterTransfersTimedOut", `node 1 serves again`},
 	{"lastslowsync", "shard/internal/fitness", "TestLastSlowSyncIsNotOutpaced", `the last slow sync is outpaced`},
-	{"foundforever", sim, "TestFounderReturnsAfterItWasReplaced", `node 0 does not serve`},
+	{"foundforever", sim, "TestFounderReturnsAfterItWasReplaced", `the founder has not registered`},
 	{"nograce", sim, "TestSim", `cannot be resumed, though its grace is not over`},
 	{"fullok", sim, "TestSim", `is corrupt: the record .* is damaged`},
 	{"replay", sim, "TestSim", `was pushed twice`},

@@ -311,6 +311,7 @@ func (s *endpoint) Call(node uint32, c peer.Channel, body []byte, done peer.Done
 func (s *endpoint) Ask(address string, c peer.Channel, body []byte, done peer.Done) {
 	n := s.net
 	n.mu.Lock()
+	from := s.origin // 0 until the node has joined, as in the mesh
 	to := n.endpoints[address]
 	bad := to == nil || to.closed || to.origin == 0 || s.closed || n.blocked(s.address, address)
 	delay := n.delay(s.address, address)
@@ -322,7 +323,7 @@ func (s *endpoint) Ask(address string, c peer.Channel, body []byte, done peer.Do
 	go func() {
 		time.Sleep(delay)
 		heard := make(chan []byte, 1)
-		to.handlers[c](0, body, func(b []byte) { heard <- b })
+		to.handlers[c](from, body, func(b []byte) { heard <- b })
 		late := time.NewTimer(peer.SilenceMax)
 		defer late.Stop()
 		select {
