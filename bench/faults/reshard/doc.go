@@ -1,4 +1,4 @@
-// Package reshard measures how adding and removing shards affects players who keep writing. A run
+// Package reshard measures how adding and removing shards affects players who keep playing. A run
 // checks the invariants of package steady, and these:
 //
 //	I1  Every leaderboard and room keeps its preloaded data.

@@ -23,7 +23,9 @@ type Options struct {
 	Records int           // records to preload, over all leaderboards
 	Rooms   int           // rooms to preload, with one message each
 	Aged    int           // accounts of an aged game to add, or 0
-	Rate    float64       // writes a second
+	Load    string        // one of Loads
+	Rate    float64       // score writes a second
+	Samples int           // the migrations are repeated until each p99 has this many samples
 	Quiet   time.Duration // how long to measure before and after the migrations
 	Kill    bool          // kill leaders during migration
 }
@@ -45,7 +47,9 @@ const removedAlone = "3"
 
 // Defaults returns the default options.
 func Defaults() Options {
-	return Options{Records: 2_000_000, Rooms: 1000, Rate: 500, Quiet: 20 * time.Second}
+	// With 1,000 samples, ten lie above the p99.
+	return Options{Records: 2_000_000, Rooms: 1000, Load: gameLoad, Rate: 500, Samples: 1000,
+		Quiet: 20 * time.Second}
 }
 
 const migrationTimeout = 10 * time.Minute
@@ -58,18 +62,24 @@ type bench struct {
 	aged    *agedgame.Game // nil unless Options.Aged is set
 	killing bool           // whether leaders are killed during the current migration
 	kills   []kill
-}
 
-type phase struct {
-	steady.Window
-	took           time.Duration
-	records, bytes float64 // leaderboard records and bytes migrated
+	shardOf map[string]int // where each known leaderboard was after the latest migration
+	before  phase
+	after   phase
+	adds    []phase
+	removes []phase
 }
 
 // Run runs the benchmark. It is a runner.Func.
 func (o *Options) Run(ctx context.Context, r *runner.Runner) (err error) {
 	b := &bench{Runner: r, options: o,
 		ranked: ranked.Boards{Prefix: "moving", Count: Boards, Members: o.Records / Boards}}
+	if o.Load == gameLoad {
+		err = steady.PrepareMatches(r)
+		if err != nil {
+			return err
+		}
+	}
 	if o.Aged > 0 {
 		err = b.startAged(ctx)
 	} else {
@@ -81,29 +91,10 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) (err error) {
 	if err := b.fill(ctx); err != nil {
 		return fmt.Errorf("create the data to migrate: %w", err)
 	}
-	if b.aged != nil {
-		b.load, err = steady.StartOn(ctx, r, agedgame.Boards(), o.Rate)
-	} else {
-		b.load, err = steady.Start(ctx, r, shards, o.Rate)
-	}
+	err = runner.Steps(ctx, b.startLoad, b.locate, b.measure)
 	if err != nil {
 		return err
 	}
-	process.Pause(ctx, o.Quiet/4) // let the cluster settle after preloading
-	before := b.rest(ctx)
-	b.killing = o.Kill
-	add, err := b.move(ctx, "--add-shards", strconv.Itoa(added))
-	if err != nil {
-		return err
-	}
-	remove, err := b.move(ctx, "--remove-shard", strings.Join(removed, ","))
-	if err != nil {
-		return err
-	}
-	if err := b.finishKills(ctx); err != nil {
-		return err
-	}
-	after := b.rest(ctx)
 	if err := b.load.Conclude(ctx); err != nil {
 		return err
 	}
@@ -131,7 +122,7 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) (err error) {
 	}
 	b.ask(ctx, "check", "every slot is served, and all replicas are equal")
 	b.ask(ctx, "verify", "compared slot by slot, no replica differs")
-	b.conclude(before, after, add, remove, alone, freeze)
+	b.conclude(alone, freeze)
 	return nil
 }
 
@@ -175,24 +166,71 @@ func (b *bench) ask(ctx context.Context, command, finds string) {
 	b.Check(finds, err == nil, "%s", detail)
 }
 
-// rest measures write latency while no slots are migrating, as a baseline.
-func (b *bench) rest(ctx context.Context) phase {
-	b.load.Window()
-	process.Pause(ctx, b.options.Quiet)
-	return phase{Window: b.load.Window(), took: b.options.Quiet}
+// measure runs the phases under load.
+func (b *bench) measure(ctx context.Context) error {
+	process.Pause(ctx, b.options.Quiet/4) // let the cluster settle after preloading
+	b.before = b.rest(ctx)
+	b.killing = b.options.Kill
+	err := b.addAndRemove(ctx, added, strings.Join(removed, ","))
+	if err != nil {
+		return err
+	}
+	if b.options.Kill {
+		err = b.finishKills(ctx)
+	} else {
+		err = b.repeat(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	b.after = b.rest(ctx)
+	return nil
 }
 
-// move runs throng admin reshard, and measures write latency until the migration completes.
+func (b *bench) addAndRemove(ctx context.Context, add int, remove string) error {
+	p, err := b.move(ctx, "--add-shards", strconv.Itoa(add))
+	if err != nil {
+		return err
+	}
+	b.adds = append(b.adds, p)
+	p, err = b.move(ctx, "--remove-shard", remove)
+	if err != nil {
+		return err
+	}
+	b.removes = append(b.removes, p)
+	return nil
+}
+
+// repeatsMax ends the repetitions of a run whose rate is too low for enough samples.
+const repeatsMax = 20
+
+// repeat adds two shards and removes them again, until each p99 has enough samples. With little
+// data, one migration is over too soon.
+func (b *bench) repeat(ctx context.Context) error {
+	for i := 0; i < repeatsMax && b.fewestSamples() < b.options.Samples; i++ {
+		first := shards + added + 2*i
+		err := b.addAndRemove(ctx, 2, fmt.Sprintf("%d,%d", first, first+1))
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// rest lets the players play while no slots are migrating.
+func (b *bench) rest(ctx context.Context) phase {
+	from := time.Now()
+	process.Pause(ctx, b.options.Quiet)
+	return phase{from: from, to: time.Now()}
+}
+
+// move runs throng admin reshard, and waits until the migration completes.
 func (b *bench) move(ctx context.Context, flags ...string) (p phase, err error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, migrationTimeout,
 		fmt.Errorf("migration did not finish within %v", migrationTimeout))
 	defer cancel()
 	b.Logf("throng admin reshard %s", strings.Join(flags, " "))
-	was, err := b.places(ctx)
-	if err != nil {
-		return p, err
-	}
-	b.load.Window() // Reset the latency statistics, to exclude the time spent locating boards.
+	p.from = time.Now()
 	if b.killing {
 		flags = append(flags, "--rate", killRate)
 	}
@@ -205,17 +243,24 @@ func (b *bench) move(ctx context.Context, flags ...string) (p phase, err error) 
 	if err := b.await(ctx); err != nil {
 		return p, err
 	}
-	p = phase{Window: b.load.Window(), took: time.Since(begin), bytes: float64(plan.Bytes)}
-	is, err := b.places(ctx)
+	p.to = time.Now()
+	p.took = p.to.Sub(begin)
+	p.bytes = float64(plan.Bytes)
+
+	was := b.shardOf
+	err = b.locate(ctx)
+	if err != nil {
+		return p, err
+	}
+	p.moved = map[grid.Slot]bool{}
 	for board, records := range b.boards() {
-		if is[board] != was[board] {
+		if b.shardOf[board] != was[board] {
+			p.moved[grid.SlotOf(board)] = true
 			p.records += float64(records)
 		}
 	}
-	b.Logf("%d slots moved in %.1f s, with %.0f records; p99 %.1f ms, longest "+
-		"write %.0f ms", plan.Moves, p.took.Seconds(), p.records,
-		report.Millis(p.P99), report.Millis(p.Max))
-	return p, err
+	b.Logf("%d slots moved in %.1f s, with %.0f records", plan.Moves, p.took.Seconds(), p.records)
+	return p, nil
 }
 
 // await waits for migration to complete, killing leaders if b.killing is set.
@@ -239,9 +284,12 @@ func (b *bench) await(ctx context.Context) error {
 
 const pollEvery = 100 * time.Millisecond
 
-// boards returns the number of records on each preloaded leaderboard.
+// boards returns the number of preloaded records on each leaderboard, including the players' own.
 func (b *bench) boards() map[string]int {
 	records := map[string]int{}
+	for _, w := range b.load.Writers {
+		records[w.Board] = 0
+	}
 	for i := range Boards {
 		records[b.ranked.Name(i)] = b.ranked.Members
 	}
@@ -253,19 +301,24 @@ func (b *bench) boards() map[string]int {
 	return records
 }
 
-// places returns the shard of each preloaded leaderboard.
-func (b *bench) places(ctx context.Context) (map[string]int, error) {
+// locate looks up the shard of each leaderboard.
+func (b *bench) locate(ctx context.Context) error {
 	all := map[string]int{}
 	for board := range b.boards() {
 		path := fmt.Sprintf("/admin/cluster?slot=%d", grid.SlotOf(board))
-		at, err := process.Decode[struct{ Place struct{ Shard int } }](
-			b.Cluster.Nodes[0].Get(ctx, path))
+		// Of hundreds of requests, one may time out on a busy machine.
+		err := process.Retry(ctx, process.ReadyWait, pollEvery, func(ctx context.Context) error {
+			at, err := process.Decode[struct{ Place struct{ Shard int } }](
+				b.Cluster.Nodes[0].Get(ctx, path))
+			all[board] = at.Place.Shard
+			return err
+		})
 		if err != nil {
-			return nil, err
+			return err
 		}
-		all[board] = at.Place.Shard
 	}
-	return all, nil
+	b.shardOf = all
+	return nil
 }
 
 func (b *bench) fill(ctx context.Context) error {

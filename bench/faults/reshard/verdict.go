@@ -19,25 +19,30 @@ const (
 	freezeMax = 5
 )
 
-func (b *bench) conclude(before, after, add, remove, alone phase, freeze time.Duration) {
+func (b *bench) conclude(alone phase, freeze time.Duration) {
 	r := b.Report
-	during, calm := max(add.P99, remove.P99), max(add.Calm, remove.Calm)
+	before := b.writes(b.before)
+	after := b.writes(b.after)
+	add := b.writes(b.adds...)
+	remove := b.writes(b.removes...)
+	during := max(add.P99, remove.P99)
+	calm := max(add.Calm, remove.Calm)
 	r.Millis("p99 before", before.P99)
 	r.Millis("p99 while shards were added", add.P99)
 	r.Millis("p99 while shards were removed", remove.P99)
 	r.Millis("p99 after", after.P99)
 	r.Millis("p99 before, without compaction", before.Calm)
 	r.Millis("p99 while slots moved, without compaction", calm)
-	r.Metric("the kernel compacted memory meanwhile",
-		(add.Compacted + remove.Compacted).Seconds(), "s")
+	var compacted time.Duration
+	for _, p := range b.migrations() {
+		compacted += b.load.Compacted(p.from, p.to)
+	}
+	r.Metric("the kernel compacted memory meanwhile", compacted.Seconds(), "s")
 	r.Millis("longest write before", before.Max)
 	r.Millis("longest write while slots moved", max(add.Max, remove.Max))
 	r.Millis("longest freeze of a slot", freeze)
-	took := (add.took + remove.took).Seconds()
-	records := (add.records + remove.records) / took
-	r.Metric("records moved", records, "1/s")
-	r.Metric("memory moved", (add.bytes+remove.bytes)/(1<<20)/took, "MiB/s")
-	r.Metric("slots moved in", took, "s")
+	b.reportSeries()
+	b.reportSpeed()
 	r.Metric("records moved without other load", alone.records/alone.took.Seconds(), "1/s")
 	if b.options.Kill {
 		b.concludeKills()
@@ -49,6 +54,17 @@ func (b *bench) conclude(before, after, add, remove, alone phase, freeze time.Du
 		"× the p99 before, both without compaction")
 	r.AtMost("T17, freeze", ratio(freeze, during), freezeMax,
 		"× the p99 of that time")
+}
+
+// reportSpeed leaves out the repetitions, so that every run reports on the same migrations.
+func (b *bench) reportSpeed() {
+	add, remove := b.adds[0], b.removes[0]
+	seconds := (add.took + remove.took).Seconds()
+	bytes := add.bytes + remove.bytes
+	b.Metric("records moved", (add.records+remove.records)/seconds, "1/s")
+	b.Metric("memory moved", bytes/(1<<20)/seconds, "MiB/s")
+	b.Metric("data moved", bytes/1e6/seconds, "MB/s")
+	b.Metric("slots moved in", seconds, "s")
 }
 
 func ratio(a, b time.Duration) float64 { return float64(a) / float64(max(b, 1)) }

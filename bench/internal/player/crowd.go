@@ -60,6 +60,17 @@ func (c *Crowd) Dial(ctx context.Context, node int, id string) (*client.Client, 
 func (c *Crowd) DialWith(
 	ctx context.Context, node int, id string, o client.Options,
 ) (*client.Client, error) {
+	x, err := c.Open(ctx, node, id, o)
+	if err == nil {
+		c.onClose(func() { x.Close() })
+	}
+	return x, err
+}
+
+// Open is like DialWith, but the caller closes the client.
+func (c *Crowd) Open(
+	ctx context.Context, node int, id string, o client.Options,
+) (*client.Client, error) {
 	if id != Backend {
 		o.Credential = client.Custom(id)
 	}
@@ -68,9 +79,6 @@ func (c *Crowd) DialWith(
 	for i := 0; err != nil && i < c.Retries && ctx.Err() == nil; i++ {
 		process.Pause(ctx, o.BackoffMax)
 		x, err = server.Dial(ctx, o)
-	}
-	if err == nil {
-		c.onClose(func() { x.Close() })
 	}
 	return x, err
 }

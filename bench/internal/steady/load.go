@@ -2,6 +2,7 @@ package steady
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -9,19 +10,34 @@ import (
 	"github.com/thronggrid/throng/bench/load"
 	"github.com/thronggrid/throng/bench/runner"
 	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/netio/client"
 )
 
-// writeTimeout limits one write, including the SDK's retries.
-const writeTimeout = 30 * time.Second
+// requestTimeout limits one write or login, including the SDK's retries.
+const requestTimeout = 30 * time.Second
 
-// Load is a set of players who write scores at a fixed rate. It is safe for concurrent use.
+// Load is a set of players who write scores at a fixed rate. It is safe for concurrent use, except
+// for AddLogins, AddMatches and Window.
 type Load struct {
 	Writers []*Writer
 
-	run    *runner.Runner
-	stop   context.CancelFunc
-	work   sync.WaitGroup
-	totals *totals
+	Writes        Samples
+	Logins        Samples
+	Relayed       Samples // deliveries in relayed matches
+	Authoritative Samples // deliveries in authoritative matches, with the wait for the next tick
+
+	run      *runner.Runner
+	working  context.Context // ends when the load stops
+	stop     context.CancelFunc
+	work     sync.WaitGroup
+	totals   *totals
+	clients  []*client.Client // all that stay connected
+	visitors *visitors        // nil without logins
+	routes   []*route
+
+	// The previous call of Window: its time, and the number of writes that had begun.
+	windowBegan  time.Time
+	windowWrites int
 }
 
 // Start creates one leaderboard per shard, and calls StartOn.
@@ -36,23 +52,46 @@ func Start(ctx context.Context, r *runner.Runner, shards int, rate float64) (*Lo
 // StartOn starts one writer per leaderboard and node. Together they make rate writes per second,
 // until Conclude is called or the run ends. The leaderboards must add up a player's scores.
 func StartOn(ctx context.Context, r *runner.Runner, boards []string, rate float64) (*Load, error) {
-	p := &Load{run: r, totals: newTotals()}
+	var perWriter []string
+	for _, board := range boards {
+		perWriter = append(perWriter, slices.Repeat([]string{board}, len(r.Servers))...)
+	}
+	return start(ctx, r, perWriter, len(perWriter), rate)
+}
+
+// spreadClients is the number of connections that the writers of StartSpread share, for each node.
+const spreadClients = 16
+
+// StartSpread is like StartOn, but starts only one writer per leaderboard, so that there can be
+// hundreds of them.
+func StartSpread(
+	ctx context.Context, r *runner.Runner, boards []string, rate float64,
+) (*Load, error) {
+	return start(ctx, r, boards, spreadClients*len(r.Servers), rate)
+}
+
+// start starts one writer for each element of boards. They are dealt out to the clients in turn.
+func start(
+	ctx context.Context, r *runner.Runner, boards []string, clients int, rate float64,
+) (p *Load, err error) {
+	p = &Load{run: r, totals: newTotals()}
 	r.Players.Options = player.FastFailover()
-	clients, err := r.Players.DialMany(ctx, "writer", len(boards)*len(r.Servers))
+	p.clients, err = r.Players.DialMany(ctx, "writer", clients)
 	if err != nil {
 		return nil, err
 	}
-	working, stop := context.WithCancel(ctx)
-	p.stop = stop
+	p.working, p.stop = context.WithCancel(ctx)
 	r.Defer(p.work.Wait)
-	p.work.Go(func() { p.totals.watch(working) })
-	now, gap := time.Now(), load.Seconds(float64(len(clients))/rate)
-	for i, c := range clients {
-		w := &Writer{Shard: i / len(r.Servers), Node: i%len(r.Servers) + 1, client: c}
-		w.Board, w.observed.last = boards[w.Shard], now
+	p.work.Go(func() { p.totals.watch(p.working) })
+	now := time.Now()
+	gap := load.Seconds(float64(len(boards)) / rate)
+	for i, board := range boards {
+		w := &Writer{Board: board, Shard: i / len(r.Servers), Node: i%len(r.Servers) + 1,
+			client: p.clients[i%clients]}
+		w.observed.last = now
 		p.Writers = append(p.Writers, w)
 		p.work.Go(func() {
-			for due := range load.Schedule(working, now.Add(load.Seconds(float64(i)/rate)), gap) {
+			for due := range load.Schedule(p.working, now.Add(load.Seconds(float64(i)/rate)), gap) {
 				p.work.Go(func() { p.write(ctx, w, due) })
 			}
 		})
@@ -69,10 +108,8 @@ func (p *Load) Mark(began time.Time) {
 	}
 }
 
-// Reconnects returns how often the writers have reconnected.
+// Reconnects returns how often the players have reconnected.
 func (p *Load) Reconnects() (n player.Reconnects) {
-	for _, w := range p.Writers {
-		n.Add(w.client)
-	}
+	n.Add(p.clients...)
 	return n
 }

@@ -21,11 +21,8 @@ type totals struct {
 	mu      sync.Mutex
 	acks    int64
 	latency *hdrhistogram.Histogram // in µs, from each write's scheduled time
-	window  []write                 // writes since the last call of Window; nil before the first
-	// compactions lists the periods in which the kernel compacted memory. The known field counts
-	// those that Window has already reported.
+	// compactions lists the periods in which the kernel compacted memory.
 	compactions []compaction
-	known       int
 	errors      map[string]int // number of failed writes by error code
 	texts       []string       // the first few error messages
 }
@@ -39,9 +36,6 @@ func (s *totals) acked(due, now time.Time) {
 	defer s.mu.Unlock()
 	s.acks++
 	load.Record(s.latency, now.Sub(due))
-	if s.window != nil {
-		s.window = append(s.window, write{due, now})
-	}
 }
 
 func (s *totals) failed(err error) {
@@ -77,8 +71,10 @@ func (p *Load) Verify(ctx context.Context, c *client.Client) (wrong []string, er
 
 // Conclude stops the load and records its checks and metrics. It fails if scores cannot be read.
 func (p *Load) Conclude(ctx context.Context) error {
+	p.checkMatches(ctx)
 	p.stop()
 	p.work.Wait()
+	p.checkLogins()
 	var wrong []string
 	for _, b := range p.Writers {
 		said, err := b.verify(ctx, b.client)

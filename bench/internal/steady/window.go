@@ -9,15 +9,16 @@ import (
 	"github.com/thronggrid/throng/bench/process"
 )
 
-// Window holds the write latencies of one period.
+// Window summarises the latencies of some samples.
 type Window struct {
+	Samples  int
+	Lost     int
 	P99, Max time.Duration
-	// Calm is the p99 latency of the writes that kernel memory compaction did not affect. Compacted
-	// is the time that the kernel spent compacting.
-	Calm, Compacted time.Duration
+	// Calm is the p99 latency of the samples that kernel memory compaction did not affect.
+	Calm time.Duration
+	// Compacted is the time that the kernel spent compacting. Only Load.Window sets it.
+	Compacted time.Duration
 }
-
-type write struct{ due, acked time.Time }
 
 // compaction is a period in which the kernel defragmented memory, which stalls processes.
 type compaction struct{ from, to time.Time }
@@ -44,35 +45,66 @@ func (s *totals) watch(ctx context.Context) {
 	}
 }
 
-// held reports whether a write may have been delayed by the kernel's memory compaction: the write
-// started during the compaction, or while servers were catching up afterwards.
-func (c compaction) held(w write) bool {
-	return w.due.After(c.from.Add(-pollEvery)) && w.due.Before(c.to.Add(catchUp))
+// held reports whether a sample may have been delayed by the kernel's memory compaction: it was due
+// during the compaction, or while servers were catching up afterwards.
+func (c compaction) held(x Sample) bool {
+	return x.Due.After(c.from.Add(-pollEvery)) && x.Due.Before(c.to.Add(catchUp))
 }
 
-// Window returns the write latencies since the previous call. The first call starts recording.
-func (p *Load) Window() (w Window) {
-	s := p.totals
-	s.mu.Lock()
-	writes, compactions, known := s.window, s.compactions, s.known
-	s.window, s.known = []write{}, len(compactions)
-	s.mu.Unlock()
+// Window summarises the writes that have begun since the previous call. It waits until they have
+// ended, because the unanswered ones are the slowest.
+func (p *Load) Window() Window {
+	now := time.Now()
+	begun := p.Writes.count()
+	var writes []Sample
+	process.Await(p.working, requestTimeout, func() (ended bool) {
+		writes, ended = p.Writes.between(p.windowWrites, begun)
+		return ended
+	})
+	w := p.Summarise(writes)
+	w.Compacted = p.Compacted(p.windowBegan, now)
+	p.windowBegan = now
+	p.windowWrites = begun
+	return w
+}
+
+// Summarise returns the percentiles of the samples.
+func (p *Load) Summarise(samples []Sample) Window {
+	compactions := p.totals.compactionsSoFar()
+	w := Window{Samples: len(samples)}
 	var all, calm []time.Duration
-	for _, x := range writes {
-		took := x.acked.Sub(x.due)
-		all = append(all, took)
+	for _, x := range samples {
+		if x.Lost {
+			w.Lost++
+		}
+		all = append(all, x.Took)
 		if !slices.ContainsFunc(compactions, func(c compaction) bool { return c.held(x) }) {
-			calm = append(calm, took)
+			calm = append(calm, x.Took)
 		}
 	}
-	for _, c := range compactions[known:] {
-		w.Compacted += c.to.Sub(c.from)
-	}
 	if len(calm) == 0 {
-		calm = all // memory compaction affected every write
+		calm = all // memory compaction affected every sample
 	}
-	w.P99, w.Max, w.Calm = quantile(all, 0.99), quantile(all, 1), quantile(calm, 0.99)
+	w.P99 = quantile(all, 0.99)
+	w.Max = quantile(all, 1)
+	w.Calm = quantile(calm, 0.99)
 	return w
+}
+
+// Compacted returns the length of the kernel's memory compactions that were noticed in a period.
+func (p *Load) Compacted(from, to time.Time) (sum time.Duration) {
+	for _, c := range p.totals.compactionsSoFar() {
+		if !c.to.Before(from) && c.to.Before(to) {
+			sum += c.to.Sub(c.from)
+		}
+	}
+	return sum
+}
+
+func (s *totals) compactionsSoFar() []compaction {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.compactions // only appended to
 }
 
 // quantile sorts the durations in place and returns the given quantile, or 0 if there are none.

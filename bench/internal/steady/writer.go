@@ -15,7 +15,7 @@ import (
 // Writer is one player who writes to one board.
 type Writer struct {
 	Board string
-	Shard int // the leaderboard's index, which after Start is also its first shard
+	Shard int // after Start, the leaderboard's first shard
 	Node  int // the number of the node that the player's client prefers
 
 	client   *client.Client
@@ -35,18 +35,21 @@ type observation struct {
 }
 
 func (p *Load) write(ctx context.Context, b *Writer, due time.Time) {
-	ctx, cancel := context.WithTimeout(ctx, writeTimeout)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	b.mu.Lock()
 	b.sent++
 	b.mu.Unlock()
+	sample := p.Writes.begin(due, grid.SlotOf(b.Board))
 	_, err := b.client.Submit(ctx, leaderboard.SubmitRequest{Board: b.Board, Score: 1})
 	now := time.Now()
 	if err != nil {
+		p.Writes.fail(sample)
 		b.failed(err)
 		p.totals.failed(fmt.Errorf("%s: %w", b.label(), err))
 		return
 	}
+	p.Writes.succeed(sample, now)
 	b.ack(due, now)
 	p.totals.acked(due, now)
 }
@@ -117,7 +120,7 @@ func (b *Writer) verify(ctx context.Context, c *client.Client) (string, error) {
 	b.mu.Lock()
 	acked := b.acked // the read may miss a write that is acknowledged later
 	b.mu.Unlock()
-	ctx, cancel := context.WithTimeout(ctx, writeTimeout)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	r, err := c.Owners(ctx, leaderboard.OwnersRequest{
 		Board: b.Board, Owners: []grid.ID{b.client.User()},

@@ -209,8 +209,13 @@ func newNemesis() *cobra.Command {
 }
 
 const reshardHelp = `Fill leaderboards and rooms on three nodes with four shards. Then use
-'throng admin reshard' to add four shards and remove two while players write, and
+'throng admin reshard' to add four shards and remove two while players play, and
 measure their latency and the speed of slot migration.
+
+Players write scores to 512 leaderboards, log in, and play relayed and
+authoritative matches. With --load boards, they only write to four leaderboards.
+The report has the writes to moving slots apart from the others. Short
+migrations are repeated until each p99 has 1,000 samples.
 
 Players must see no errors. At the end, each score must equal the number of
 acknowledged writes, all ranks must match a model, and all replicas must match.
@@ -226,9 +231,15 @@ func newReshard() *cobra.Command {
 	c.intFlag(&o.Records, "records", reshard.Boards, unlimited, "`number` of records to preload")
 	c.intFlag(&o.Rooms, "rooms", 1, unlimited, "`number` of rooms to preload")
 	c.agedFlag(&o.Aged)
+	c.Flags().StringVar(&o.Load, "load", o.Load,
+		"`kind` of load: game, or boards for scores on only four leaderboards")
+	c.choices("load", &o.Load, reshard.Loads())
 	c.writeRateFlag(&o.Rate)
 	c.Flags().BoolVar(&o.Kill, "kill", false, "kill nodes while slots migrate")
-	c.smokeFlag(func() { o.Quiet = 100 * time.Millisecond })
+	c.smokeFlag(func() {
+		o.Quiet = 500 * time.Millisecond
+		o.Samples = 10
+	})
 	return c.Command
 }
 

@@ -23,13 +23,21 @@ func operationModes() []mode {
 
 func reshardModes() []mode {
 	const reshard = "reshard --smoke --rooms 20 --rate 100"
-	moved := []string{"records moved", "slots moved in", "longest freeze of a slot"}
+	moved := []string{"records moved", "slots moved in", "longest freeze of a slot", "data moved"}
+	played := []string{"writes to moving slots, p99", "writes to other slots, p99", "logins, p99",
+		"relayed match data, p99", "authoritative match data, p99"}
 	return []mode{{
+		// At this rate, the migrations must usually be repeated for enough samples.
+		name: "reshard boards", args: "reshard --smoke --rooms 20 --rate 3 --records 100 --load boards",
+		measured: slices.Concat(moved, []string{"all writes, p99"}), targets: 3, checks: 6,
+		verify: func(x *trial) { x.want(x.metrics["all writes, samples"] >= 20, "ten samples for each p99") },
+	}, {
 		name: "reshard aged", args: reshard + " --records 10000 --aged 300", setUp: with(postgresInstalled),
-		measured: moved, targets: 3,
+		measured: slices.Concat(moved, played), targets: 3, checks: 10,
 	}, {
 		name: "reshard kill", args: reshard + " --records 100 --kill",
-		measured: []string{"slots moved in", "deaths of who led the meta group"},
+		measured: slices.Concat(played, []string{"slots moved in", "deaths of who led the meta group"}),
+		checks:   10,
 	}}
 }
 
