@@ -60,6 +60,8 @@ var otherCatches = []catch{
 	{"settleearly", sim, "TestSim", `present in room`},
 	{"forgetchannel", sim, "TestSim", `the diary lost its numbering|diary.* was pushed twice`},
 	{"keepmatched", sim, "TestSim", `was matched twice`},
+	{"sharedtables", "durable/wal", "TestManyShardsWriteNoMoreThanFew", `times as much as 4`},
+	{"smalltables", "durable/wal", "TestSlowShardsDoNotCollectSmallFiles", `more than \d+ sstables`},
 	{"prunelastcopy", "durable/backup/schedule", "TestLastBackupWithADamagedPeriodIsKept", `the store has`},
 	{"dropheld", "durable/checkpoint", "TestLastVersionWithADamagedPeriodIsHeld", `slot 0 has`},
 	{"skipchange", sim, "TestCheckpointsUnderFaults", `the checkpoint differs from the state`},

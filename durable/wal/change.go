@@ -36,6 +36,14 @@ func (c *change) dropEntries(group uint32, from, to uint64) {
 	c.end = appendEntryEnd(c.end[:0], group, to)
 }
 
+// spanFrom deletes the empty key range between an entry and the next. That changes no data. But the
+// group's next sstable then starts there, so Pebble merges it with the sstables that it overlaps.
+// Pebble's Compact cannot do that: it leaves files in the last level alone.
+func (c *change) spanFrom(group uint32, index uint64) {
+	c.start = append(appendEntryKey(c.start[:0], group, index), 0)
+	c.end = appendEntryEnd(c.end[:0], group, index)
+}
+
 // setFirst records the first index of a group's log, so that recovery can distinguish deleted
 // entries from lost ones.
 func (c *change) setFirst(group uint32, index uint64) {

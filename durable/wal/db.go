@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -23,6 +24,7 @@ type DB struct {
 	stalls    *disk.Stalls
 	commits   *committer
 	marksFile *marksFile
+	memTables atomic.Uint64 // how many memtables Pebble has started
 
 	settings *stable
 	writing  chan struct{} // serializes writes to the node settings

@@ -41,6 +41,20 @@
 //	S, N     a group's stable value, a node setting
 //	seq      counts the writes to that group's stable values, or to the settings
 //
+// # Sstables
+//
+// An entry is written twice: to Pebble's WAL, and to an sstable. Keys are sorted by group, so an
+// sstable with new entries of two groups would span all older entries of the second, and Pebble
+// would rewrite those to merge it. Each flush therefore writes one sstable for each group. It
+// overlaps nothing, moves to the last level as it is, and stays there until it is truncated.
+//
+// A group that logs under 1/64 of the node's bytes would collect too many small files that way.
+// Its sstables are merged 32 at a time, so its entries are written three times (tables.go). The
+// same happens to all groups while Pebble cannot move sstables as fast as it flushes them.
+//
+// Older releases shared sstables and used several levels. Truncation frees those sstables that it
+// covers entirely, and Erase frees the rest.
+//
 // # High-water marks
 //
 //	+----------+---------+-----+-------+----------+--------+----------
@@ -116,5 +130,6 @@
 // KeyBytesMax and ValueBytesMax limit stable values and settings, which are all kept in memory.
 // Other memory use is up to six memtables, the cache and one ring per group. Log compaction keeps
 // about RetainBytes and deletes at least a quarter of that at a time. Open reads all entries,
-// taking about 60 ms per 16 MiB.
+// taking about 60 ms per 16 MiB. There is at most about one sstable for each 1/64 of a memtable
+// of entries, plus 32 for each group.
 package wal

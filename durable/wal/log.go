@@ -23,6 +23,7 @@ type Log struct {
 	// fake clock in tests (testing/synctest) does not advance while a goroutine waits for a mutex.
 	writing chan struct{}
 	change  change // reusable write buffer; guarded by the write lock
+	run     run    // guarded by the write lock
 
 	mu          sync.RWMutex
 	first, last uint64 // durable index range; both 0 if empty
@@ -58,6 +59,7 @@ func newLog(db *DB, group uint32) *Log {
 		writing: make(chan struct{}, 1),
 	}
 	l.ring.limit = db.options.RingBytes
+	l.run.smallBytes = int64(db.options.MemTableBytes / smallShare)
 	l.sizes.stepBytes = max(1, min(64<<10, db.options.RetainBytes/16))
 	return l
 }
@@ -184,6 +186,8 @@ func (l *Log) StoreLogs(entries []*raft.Log) error {
 	}
 	if begins {
 		l.change.setFirst(l.group, from)
+	} else {
+		l.mergeSmallTables()
 	}
 	if jumps {
 		l.hideAllExcept(span{})
@@ -191,6 +195,7 @@ func (l *Log) StoreLogs(entries []*raft.Log) error {
 	if err := l.db.commits.commit(&l.announce, len(entries), &l.change); err != nil {
 		return err
 	}
+	l.run.add(l.db.memTables.Load(), from, &l.change)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if begins {

@@ -8,6 +8,9 @@ import (
 	"github.com/thronggrid/throng/durable/disk"
 )
 
+// mergedTableBytes is the size at which a compaction starts another sstable (Pebble's default).
+const mergedTableBytes = 4 << 20
+
 // pebbleOptions tunes Pebble for a log, whose entries are written once, read from memory and
 // deleted in bulk.
 func (db *DB) pebbleOptions() (*pebble.Options, *disk.Stalls) {
@@ -22,34 +25,28 @@ func (db *DB) pebbleOptions() (*pebble.Options, *disk.Stalls) {
 		L0StopWritesThreshold:       24,
 		MaxOpenFiles:                128,
 
+		// Move each new sstable out of level 0 at once. Pebble moves only single files, and would
+		// rewrite several that had collected there.
+		L0CompactionFileThreshold: 1,
+		// Use only the last level. Levels in between would delay truncations from freeing space.
+		LBaseMaxBytes: 1 << 50,
+		// Open replays the manifest, which grows with every sstable written.
+		MaxManifestFileSize: int64(o.MemTableBytes),
+
 		DisableAutomaticCompactions: o.NoCompactions,
 	}
+	// Only tableEnd splits a flush. To choose its own splits, Pebble would scan the existing
+	// sstables for each new one. It replaces a FlushSplitBytes of zero with twice level 0's file
+	// size, so the only way to disable that is a size that overflows.
+	po.TargetFileSizes[0] = math.MaxInt64
+	po.TargetFileSizes[1] = mergedTableBytes
 	stalls := disk.Listen(po, "the log", o.Logger, db.latch, o.Clock)
+	// Each memtable has its own WAL file.
+	po.EventListener.WALCreated = func(pebble.WALCreateInfo) { db.memTables.Add(1) }
 	po.Experimental.SpanPolicyFunc = db.tableEnd
 	// Compression is not worth the CPU time: entries are short-lived and may already be compressed.
 	po.ApplyCompressionSettings(func() pebble.DBCompressionSettings {
 		return pebble.DBCompressionNone
 	})
 	return po, stalls
-}
-
-// splitGroupsMax is the maximum number of groups that get separate sstables. With more, the files
-// would be too small.
-const splitGroupsMax = 9
-
-// tableEnd is Pebble's SpanPolicyFunc. It keeps each Raft group's entries in separate sstables. A
-// new sstable then overlaps no older one, so compactions never rewrite it. Keys are sorted by group
-// and then index, so an sstable with new entries from two groups would span all older entries of
-// the second group.
-func (db *DB) tableEnd(first []byte) (_ pebble.SpanPolicy, end []byte, _ error) {
-	switch group, _, is := parseEntryKey(first); {
-	case len(db.Groups()) > splitGroupsMax:
-	case is && group < math.MaxUint32:
-		end = appendEntryKey(nil, group+1, 0)
-	case len(first) == 0 || first[0] < entryPrefix:
-		end = []byte{entryPrefix}
-	case first[0] == entryPrefix:
-		end = []byte{entryPrefix + 1}
-	}
-	return pebble.SpanPolicy{}, end, nil
 }

@@ -1,0 +1,119 @@
+package wal
+
+import (
+	"flag"
+	"math/rand/v2"
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+)
+
+func TestManyShardsWriteNoMoreThanFew(t *testing.T) {
+	load := nodeLoad{shards: 4, rate: evenRate, memTableBytes: 2 << 20, snapshotBytes: 2 << 20, entryBytes: 8 << 10}
+	load.rounds = 4 * load.roundsPerSnapshot()
+	few := load.measure(t)
+	if few.written > 2.35 {
+		t.Errorf("4 shards rewrite their log: %v", few)
+	}
+	load.shards = 48
+	load.rounds = load.roundsPerSnapshot()
+	many := load.measure(t)
+	if many.written > 1.5*few.written {
+		t.Errorf("48 shards write %.1f times as much as 4", many.written/few.written)
+	}
+	if many.diskBytes > many.liveBytes*5/4 {
+		t.Errorf("truncation does not free space: %v", many)
+	}
+}
+
+var costs = flag.Bool("costs", false, "measure the log under several loads, which takes minutes and 3 GiB")
+
+// TestShardCosts prints the figures of decision 2. No load may write an entry a fourth time.
+func TestShardCosts(t *testing.T) {
+	if !*costs {
+		t.Skip("needs -costs")
+	}
+	for _, c := range []struct {
+		name      string
+		shards    int
+		rate      func(int) float64
+		snapshots int // of the busiest shard
+	}{
+		{"few", 4, evenRate, 4},
+		{"many", 48, evenRate, 1},
+		{"idle", 48, halfIdle, 1},
+		{"uneven", 48, zipfRate, 3},
+		{"more", 128, evenRate, 1},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			load := nodeLoad{shards: c.shards, rate: c.rate, memTableBytes: DefaultMemTableBytes,
+				snapshotBytes: 8 << 20, entryBytes: 8 << 10}
+			load.rounds = c.snapshots * load.roundsPerSnapshot()
+			if load.measure(t).written > 3.5 {
+				t.Error("the log is rewritten more than once")
+			}
+		})
+	}
+}
+
+// One busy shard causes frequent flushes, and each has a few bytes of every other shard.
+func TestSlowShardsDoNotCollectSmallFiles(t *testing.T) {
+	load := nodeLoad{shards: 6, rate: oneHotRate, memTableBytes: 256 << 10, snapshotBytes: 512 << 10, entryBytes: 1024,
+		rounds: 40_000}
+	c := load.measure(t)
+	// The warm-up leaves a few large sstables too.
+	if limit := load.shards * (runTables + 16); c.tables > limit {
+		t.Errorf("more than %d sstables: %v", limit, c)
+	}
+	if c.written > 2.7 {
+		t.Errorf("merging rewrites too much: %v", c)
+	}
+}
+
+// Merging uses a range deletion. It must delete no entry, wherever truncation has left the log's ends.
+func TestMergingKeepsEveryEntry(t *testing.T) {
+	const size = 100
+	fs := vfs.NewCrashableMem()
+	db := mustOpen(t, testOptions(t, fs))
+	defer db.Close()
+	l := mustLog(t, db, 1)
+	random := rand.New(rand.NewPCG(1, 2))
+	merges := 0
+	for step := range 20 * runTables {
+		next := l.last + 1
+		if l.run.needsMerge() {
+			merges++
+			within := l.first + random.Uint64N(l.last-l.first+1)
+			switch merges % 4 {
+			case 0:
+				must(t, l.DeleteThrough(within))
+			case 1:
+				must(t, l.DeleteRange(within+1, l.last))
+				next = l.last + 1
+			case 2:
+				next += 10 // as after a snapshot from the leader
+			}
+		}
+		must(t, l.StoreLog(entry(1, next, size)))
+		must(t, db.pebble.Flush())
+		if step%runTables == 0 {
+			crashed := mustOpen(t, testOptions(t, fs.CrashClone(vfs.CrashCloneCfg{})))
+			wantEntries(t, mustLog(t, crashed, 1), l.first, l.last, size)
+			must(t, crashed.Close())
+		}
+	}
+	if merges < 16 {
+		t.Errorf("only %d merges", merges)
+	}
+}
+
+// Pebble offers no direct way to turn off its own splitting of flushes, so an upgrade could turn it on again.
+func TestPebbleDoesNotSplitFlushes(t *testing.T) {
+	db := mustOpen(t, testOptions(t, vfs.NewMem()))
+	defer db.Close()
+	options, _ := db.pebbleOptions()
+	options.EnsureDefaults()
+	if options.FlushSplitBytes > 0 {
+		t.Errorf("FlushSplitBytes is %d, so every flush scans the existing sstables", options.FlushSplitBytes)
+	}
+}
