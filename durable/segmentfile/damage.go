@@ -97,11 +97,11 @@ func (s *Store) Damage(name segment.Name) Damage {
 // IsDamaged reports whether damage has been found in a file.
 func (s *Store) IsDamaged(name segment.Name) bool { return s.Damage(name).Err != nil }
 
-// Intact returns a file in use in which no damage has been found, or nil.
+// Intact returns a file in use that is not awaited and has no known damage, or nil.
 func (s *Store) Intact(name segment.Name) segment.File {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	if f := s.find(name); f != nil && f.entry.damage == nil {
+	if f := s.find(name); f != nil && f.entry.damage == nil && !f.entry.awaited {
 		return f
 	}
 	return nil
@@ -138,10 +138,11 @@ func (s *Store) Verify(each segment.File, pause func() error) error {
 	return nil
 }
 
-// noteReplaced forgets a file's damage, and its handle, which may be to the old content. The caller
-// holds mu.
+// noteReplaced records that a file has its content. It closes the handle, which may be to the old
+// content. The caller holds mu.
 func (s *Store) noteReplaced(e *entry) {
 	s.closeHandle(e)
 	e.damage = nil
+	e.awaited = false
 	e.verified = s.options.Clock.Micros()
 }

@@ -10,8 +10,8 @@
 //	    newest snapshot reachable, and opens them before the first Collect.
 //	I2  Sync verifies new files, and makes them and their names durable. Call it before a
 //	    snapshot is published.
-//	I3  A file is never changed. It is replaced only if it is damaged, by a verified and synced
-//	    file with the same content.
+//	I3  A file is never changed. It is replaced only if it is damaged or awaited, by a verified
+//	    and synced file with the same content. Stores can therefore share a file by hard links.
 //
 // # Concurrency and failure
 //

@@ -9,7 +9,6 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/thronggrid/throng/durable/disk"
 	"github.com/thronggrid/throng/grid/core/segment"
 )
 
@@ -39,16 +38,11 @@ func (s *Store) Create() (segment.Sink, error) {
 func (s *Store) create() (*sink, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.closed {
-		return nil, errClosed
-	}
-	fs := s.options.FS
-	if err := fs.MkdirAll(s.options.Dir, disk.DirMode); err != nil {
+	name, err := s.nextTemporary()
+	if err != nil {
 		return nil, err
 	}
-	s.temporary++
-	name := fmt.Sprint(s.temporary, temporarySuffix)
-	handle, err := fs.Create(s.path(name), vfs.WriteCategoryUnspecified)
+	handle, err := s.options.FS.Create(s.path(name), vfs.WriteCategoryUnspecified)
 	if err != nil {
 		return nil, err
 	}
@@ -92,11 +86,11 @@ func (k *sink) Finish() (segment.File, error) {
 }
 
 // finish gives the file its name. If the store has that content already, it uses that file, which a
-// snapshot may refer to, or replaces it if it is damaged.
+// snapshot may refer to, or replaces it if it is damaged or awaited.
 func (k *sink) finish(made int64) (*file, error) {
 	s := k.store
 	info := segment.Info{Name: nameOf(k.hash), Size: k.size, Made: made}
-	if s.IsDamaged(info.Name) {
+	if s.NeedsContent(info.Name) {
 		return k.replaceDamaged(info)
 	}
 	if err := k.close(); err != nil {
@@ -130,7 +124,7 @@ func (k *sink) replaceDamaged(info segment.Info) (*file, error) {
 	if err != nil {
 		return nil, err
 	}
-	return f, k.store.syncDirs()
+	return f, k.store.SyncDirs()
 }
 
 func (k *sink) renameOver(info segment.Info) (*file, error) {

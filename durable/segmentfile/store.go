@@ -57,6 +57,7 @@ type entry struct {
 	user     weak.Pointer[file]
 	handle   vfs.File // nil unless the file is kept open
 	synced   bool
+	awaited  bool  // see Expect
 	damage   error // the first damage that was found
 	verified int64 // when the content was last known to be right, in µs
 }
@@ -136,7 +137,7 @@ func (s *Store) Sync(files []segment.File) error {
 			return err
 		}
 	}
-	if err := s.syncDirs(); err != nil {
+	if err := s.SyncDirs(); err != nil {
 		return err
 	}
 	s.mu.Lock()
@@ -147,8 +148,8 @@ func (s *Store) Sync(files []segment.File) error {
 	return nil
 }
 
-// syncDirs syncs the store's directory, and the two above it, which Create may have changed.
-func (s *Store) syncDirs() error {
+// SyncDirs syncs the store's directory, and the two above it, which Create may have changed.
+func (s *Store) SyncDirs() error {
 	dir := s.options.Dir
 	for range 3 {
 		if err := disk.SyncDir(s.options.FS, dir); err != nil {
@@ -161,19 +162,33 @@ func (s *Store) syncDirs() error {
 
 // Collect deletes the files that are no longer reachable, or that an earlier process left behind.
 // It reports a file that has disappeared, which reads would not notice while it is open.
-func (s *Store) Collect() error {
+func (s *Store) Collect() error { return s.collect(func(string) bool { return true }) }
+
+// CollectKnown is like Collect, but keeps the finished files that an earlier process left behind.
+func (s *Store) CollectKnown() error {
+	return s.collect(func(name string) bool {
+		s.mu.RLock()
+		defer s.mu.RUnlock()
+		return s.entries[name] != nil || strings.HasSuffix(name, temporarySuffix)
+	})
+}
+
+func (s *Store) collect(mayRemove func(name string) bool) error {
 	names, err := s.list()
 	if err != nil {
 		return err
 	}
 	for _, name := range names {
+		if !mayRemove(name) {
+			continue
+		}
 		if err := s.removeUnused(name); err != nil {
 			return err
 		}
 	}
 	for _, f := range s.inUse() {
 		_, isListed := slices.BinarySearch(names, fileName(f.info.Name))
-		if isListed || f.damage() != nil {
+		if isListed || s.NeedsContent(f.info.Name) {
 			continue
 		}
 		// The file may be newer than the list.

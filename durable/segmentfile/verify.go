@@ -102,7 +102,8 @@ func (s *Store) dueForScrub(files []segment.File, now int64) (due []*file) {
 	for _, each := range files {
 		f := each.(*file)
 		age := now - f.entry.verified
-		if age < 0 || age >= scrubEvery.Microseconds() {
+		isOld := age < 0 || age >= scrubEvery.Microseconds()
+		if isOld && !f.entry.awaited {
 			due = append(due, f)
 		}
 	}

@@ -28,6 +28,16 @@ func (b *Boards) DiskBytes() int64 {
 	return max(0, all-boards.Bytes-records.Bytes)
 }
 
+// SealedBytes returns the size of the periods that are in files, as Sizes and DiskBytes count them
+// together, and the size of those files.
+func (b *Boards) SealedBytes() (records, files int64) {
+	b.eachSealed(func(_ *board, p *period) {
+		records += max(0, p.bytes()-int64(p.sealed.editBytes))
+		files += p.fileBytes()
+	})
+	return records, files
+}
+
 // extraBytes returns the size of the records' metadata and optional fields in all periods.
 func (x *board) extraBytes() int {
 	n := x.now.extraBytes
