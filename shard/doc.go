@@ -15,8 +15,9 @@
 //	slot   [number], then slot.Slot.Encode     … for each slot, in ascending order
 //	move   see move_snapshot.go                … for each slot that is moving or has moved
 //
-// A replica's own snapshots refer to its segments, the files that hold closed periods. Backups,
-// digests and migrations have the same encoding with their content instead.
+// A replica's own snapshots refer to its segments, the files that hold closed periods.
+// So do migrations, from FilesLevel. Backups and digests have the same encoding with their content
+// instead.
 //
 // # Slot migration
 //

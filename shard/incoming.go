@@ -9,6 +9,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/segment"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/core/swap"
 	"github.com/thronggrid/throng/grid/pack"
@@ -23,7 +24,8 @@ type incoming struct {
 	bytes int64  // size of the chunks that this process has decoded
 
 	disks  disks
-	parts  []swap.Piece // received chunks, kept for snapshots until the slot's copy is decoded
+	parts  []swap.Piece   // received chunks, kept for snapshots until the slot's copy is decoded
+	files  []segment.File // the segments that those parts refer to
 	slot   *slot.Slot
 	fences grid.Fences // dead node incarnations that the slot has already cleaned up
 
@@ -46,7 +48,7 @@ func newIncoming(to disks) *incoming {
 func (in *incoming) start() {
 	in.resume, in.stop = iter.Pull(func(wait func(struct{}) bool) {
 		d := pack.NewDecoder(&partReader{in, wait})
-		d.Segments = in.disks.segments
+		d.Segments = partSegments{in}
 		in.err = in.build(d)
 	})
 }
@@ -109,7 +111,7 @@ func (in *incoming) build(d *pack.Decoder) error {
 		if err != nil {
 			return err
 		}
-		in.slot, in.parts = s, nil
+		in.noteDecoded(s)
 	}
 	var room []byte
 	for {
@@ -133,6 +135,15 @@ func (in *incoming) build(d *pack.Decoder) error {
 	}
 }
 
+func (in *incoming) noteDecoded(s *slot.Slot) {
+	if len(in.files) > 0 && in.disks.arrivals != nil {
+		in.disks.arrivals.Decoded()
+	}
+	in.slot = s
+	in.parts = nil
+	in.files = nil
+}
+
 // partReader reads the received chunks of a migrating slot as one stream. When it runs out of data,
 // it suspends the decoding coroutine until more arrives.
 type partReader struct {
@@ -154,7 +165,7 @@ func (r *partReader) Read(b []byte) (int, error) {
 // clone copies the state of a partly received slot, for use in a snapshot.
 func (in *incoming) clone() *incoming {
 	c := &incoming{next: in.next, sum: in.sum, whole: in.whole, fences: in.fences,
-		parts: slices.Clip(in.parts), stop: func() {}}
+		parts: slices.Clip(in.parts), files: slices.Clip(in.files), stop: func() {}}
 	if in.slot != nil {
 		c.slot = in.slot.Clone()
 	}

@@ -36,6 +36,7 @@ type Machine struct {
 
 	segments     segment.Store // may be nil
 	partsSwap    swap.Disk     // may be nil
+	arrivals     Arrivals      // may be nil
 	discarded    atomic.Int64  // see DiscardedBytes
 	repairFailed atomic.Bool   // see SetRepairFailed
 

@@ -61,6 +61,11 @@ func (in *incoming) encode(e *pack.Encoder) {
 	for _, part := range in.parts {
 		e.End(pack.AppendBytes(e.Begin(), part.Bytes()))
 	}
+	if e.Refer != nil {
+		for _, f := range in.files {
+			e.Refer(f)
+		}
+	}
 	if in.slot != nil {
 		in.slot.Encode(e)
 	}

@@ -2,6 +2,7 @@ package shard
 
 import (
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/segment"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -14,6 +15,8 @@ const partBytes = 16 << 10
 type Parts struct {
 	// Send sends the next chunk of the migrating slot and takes ownership of data. It may block.
 	Send func(number uint64, data []byte) error
+	// ByFiles makes the copy refer to the slot's segments, which the target's replicas must have.
+	ByFiles bool
 
 	Number uint64 // number of parts sent
 	Sum    uint64 // checksum of the parts sent
@@ -24,6 +27,9 @@ type Parts struct {
 // incarnations.
 func (p *Parts) Copy(s *slot.Slot, fences grid.Fences) error {
 	e := pack.NewEncoder(p)
+	if p.ByFiles {
+		e.Refer = func(segment.File) {}
+	}
 	e.End(fences.Append(e.Begin()))
 	s.Encode(e)
 	return p.flush(e)

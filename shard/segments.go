@@ -11,13 +11,14 @@ import (
 // checkpoints store a large leaderboard by its changes.
 const SegmentLevel = 6
 
-// disks holds what a decoded slot does not keep in memory. Both fields may be nil.
+// disks holds what a decoded slot does not keep in memory. All fields may be nil.
 type disks struct {
 	swap     swap.Disk
 	segments segment.Store
+	arrivals Arrivals
 }
 
-func (m *Machine) disks() disks { return disks{m.partsSwap, m.segments} }
+func (m *Machine) disks() disks { return disks{m.partsSwap, m.segments, m.arrivals} }
 
 // UsePartsSwap sets the disk for the parts of arriving slots. Call it before the first Apply or
 // Decode.

@@ -110,8 +110,11 @@ func (m *Machine) Decode(r io.Reader) (int64, error) { return m.decodeFrom(r, m.
 // UseSegments.
 func (m *Machine) DecodeOwn(r io.Reader) (int64, []segment.File, error) {
 	opened := &openedSegments{Store: m.segments}
-	size, err := m.decodeFrom(r, disks{m.turn.Swap, opened})
-	return size, opened.files, err
+	size, err := m.decodeFrom(r, disks{m.turn.Swap, opened, m.arrivals})
+	if err != nil {
+		return 0, nil, err
+	}
+	return size, append(opened.files, m.partFiles()...), nil
 }
 
 func (m *Machine) decodeFrom(r io.Reader, to disks) (int64, error) {

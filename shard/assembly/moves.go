@@ -37,6 +37,12 @@ func (n *Node) reportOwn(next reporter) reporter {
 		if topic == topicRoom {
 			return appendRoom(nil, n.Shards.Room()), nil
 		}
+		if topic == topicFiles {
+			return n.takeOffer(request)
+		}
+		if topic == topicHistory {
+			return n.reportHistory(), nil
+		}
 		if next == nil {
 			return nil, fault.New(fault.Unimplemented, "this node has no report %.64q", topic)
 		}

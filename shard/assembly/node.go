@@ -143,7 +143,7 @@ func (n *Node) Join(ctx context.Context, o cluster.Options) (err error) {
 	n.member.Store(n.Cluster)
 	n.mover.Store(migrate.Start(migrate.Options{Host: n.Shards, Open: n.Router.OpenInternal,
 		Clock: o.Clock, Logger: o.Logger, Propose: n.Cluster.Propose, Switch: n.Cluster.Switch,
-		Ready: n.ready, Survey: n.surveyWrites, CheckRoom: n.checkMoveRoom,
+		Ready: n.ready, Survey: n.surveyWrites, CheckRoom: n.checkMoveRoom, Files: movingFiles{n},
 	}))
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/shard"
 	"github.com/thronggrid/throng/shard/internal/migrate"
 	"github.com/thronggrid/throng/shard/meta"
 )
@@ -84,17 +85,64 @@ func (n *Node) CheckReshard(
 		nodesOf = append(nodesOf, holders(&t.Shards[i]))
 	}
 	nodesOf = append(nodesOf, c.Founders...)
-	arriving := map[uint32][]int64{}
+	histories := n.gatherHistory(ctx)
+	logged := map[uint32][]int64{} // the sizes of the slots without their files, by node
+	needed := map[uint32]int64{}
 	for _, move := range c.Moves {
+		history := histories[move.Slot]
 		for _, node := range nodesOf[move.To] {
-			arriving[node] = append(arriving[node], sizeOf(move.Slot))
+			logged[node] = append(logged[node], max(0, sizeOf(move.Slot)-history.Bytes))
+			hasFiles := slices.Contains(nodesOf[t.Table.Shard(move.Slot)], node)
+			if !hasFiles {
+				needed[node] += history.FileBytes
+			}
 		}
 	}
-	needed := map[uint32]int64{}
-	for node, sizes := range arriving {
-		needed[node] = migrate.DiskBytes(sizes...)
+	for node, sizes := range logged {
+		needed[node] += migrate.DiskBytes(sizes...)
 	}
 	return n.checkRoom(ctx, needed)
+}
+
+// topicHistory is the report of the slots that a node leads and that have files. The reply is
+// [slot, bytes, file bytes, …], as in shard.History.
+const topicHistory = "history"
+
+func (n *Node) reportHistory() []byte {
+	var values []byte
+	count := 0
+	for number := range n.Topology.Topology().Shards {
+		state := n.Shards.Machine(number)
+		if state == nil {
+			continue
+		}
+		for _, at := range state.Slots() {
+			if h := state.SlotHistory(at); h.FileBytes > 0 {
+				values = pack.AppendUint(values, uint64(at))
+				values = pack.AppendInt(values, h.Bytes)
+				values = pack.AppendInt(values, h.FileBytes)
+				count += 3
+			}
+		}
+	}
+	return append(pack.AppendArray(nil, count), values...)
+}
+
+// gatherHistory returns the closed periods that would move as files. A slot without a report counts
+// as if all of it passed through the log.
+func (n *Node) gatherHistory(ctx context.Context) map[grid.Slot]shard.History {
+	all := map[grid.Slot]shard.History{}
+	if n.level() < shard.FilesLevel {
+		return all
+	}
+	for _, r := range n.Cluster.Gather(ctx, topicHistory, nil) {
+		in := pack.NewCursor(r.Body)
+		for range in.Array() / 3 {
+			at := grid.Slot(in.Uint())
+			all[at] = shard.History{Bytes: in.Int(), FileBytes: in.Int()}
+		}
+	}
+	return all
 }
 
 // CheckReplicaMoves is like CheckReshard, for copies of whole shards.

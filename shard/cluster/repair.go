@@ -46,7 +46,7 @@ func (n *Node) keepRepairing() {
 		}
 		retry.stop()
 		retry = deadline{}
-		if len(n.host.Damages()) == 0 {
+		if len(n.host.Incomplete()) == 0 {
 			continue
 		}
 		if !r.repairAll() {
@@ -66,9 +66,9 @@ type repairer struct {
 // repairAll reports whether every repair has succeeded.
 func (r *repairer) repairAll() (succeeded bool) {
 	var failures []error
-	for _, d := range r.host.Damages() {
-		if err := r.repair(d.Group); err != nil {
-			failures = append(failures, fmt.Errorf("shard %d: %w", d.Group, err))
+	for _, group := range r.host.Incomplete() {
+		if err := r.repair(group); err != nil {
+			failures = append(failures, fmt.Errorf("shard %d: %w", group, err))
 		}
 	}
 	err := errors.Join(failures...)

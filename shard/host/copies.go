@@ -76,13 +76,14 @@ var errNoCopy = fault.New(fault.NotFound, "it has no intact copy")
 // OpenCopy answers another node's Want. Reading verifies every file, and reports damage like any
 // other read. The caller must close the reader.
 func (h *Host) OpenCopy(w Want) (io.ReadCloser, error) {
+	if w.Kind == wantFile && len(w.Names) == nameBytes {
+		return h.openFile(segment.Name(w.Names))
+	}
 	g := h.Group(w.Group)
 	if g == nil || g.machine == nil {
 		return nil, fault.New(fault.Unavailable, "its replica is not running")
 	}
 	switch {
-	case w.Kind == wantFile && len(w.Names) == nameBytes:
-		return g.openFile(segment.Name(w.Names))
 	case w.Kind == wantPeriod && len(w.Periods) == 1:
 		return g.openPeriod(leaderboard.PeriodID(w.Periods[0]))
 	case w.Kind == wantSnapshot:
@@ -108,13 +109,15 @@ func (r copyReader) Close() error {
 
 func included(segment.Name) segmentfile.Content { return segmentfile.Included }
 
-func (g *Group) openFile(name segment.Name) (io.ReadCloser, error) {
-	f := g.segments.Intact(name)
-	if f == nil {
-		return nil, errNoCopy
+// openFile looks in every shard, because the file's slot may be moving.
+func (h *Host) openFile(name segment.Name) (io.ReadCloser, error) {
+	for _, g := range h.Groups() {
+		if f := g.segments.Intact(name); f != nil {
+			sender := segmentfile.NewSender([]segment.File{f}, included)
+			return copyReader{sender, sender.Close}, nil
+		}
 	}
-	sender := segmentfile.NewSender([]segment.File{f}, included)
-	return copyReader{sender, sender.Close}, nil
+	return nil, errNoCopy
 }
 
 // intactCopy returns a copy of a period in which no damage has been found, or nil.
@@ -160,7 +163,7 @@ func (g *Group) openPeriod(id leaderboard.PeriodID) (io.ReadCloser, error) {
 
 func (g *Group) intactNames() (names []segment.Name) {
 	for _, f := range slices.Concat(g.machine.Segments(), g.segments.newest().files) {
-		if name := f.Info().Name; !g.segments.IsDamaged(name) {
+		if name := f.Info().Name; !g.segments.NeedsContent(name) {
 			names = append(names, name)
 		}
 	}
@@ -315,6 +318,9 @@ func (g *Group) guessInventory(
 func (g *Group) openGaps() (io.ReadCloser, error) {
 	if g.halted.Load() || !g.host.CaughtUp(g.number) {
 		return nil, fault.New(fault.Unavailable, "its replica is not up to date")
+	}
+	if len(g.awaitedFiles()) > 0 {
+		return nil, fault.New(fault.FailedPrecondition, "it has yet to get the files of a new slot")
 	}
 	var list gapList
 	for _, gap := range g.updateDamage() {

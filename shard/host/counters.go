@@ -21,7 +21,7 @@ type counters struct {
 	refused, full                     atomic.Uint64
 	elections, installed              atomic.Uint64
 
-	repairBytes, segmentBytesSent atomic.Uint64
+	repairBytes, segmentBytesSent, movedFileBytes atomic.Uint64
 
 	failedDeliveries atomic.Uint64
 
@@ -60,6 +60,8 @@ func (c *counters) metrics(r *metrics.Registry) {
 		"followers with snapshots.", c.segmentBytesSent.Load())
 	r.Counter("throng_repair_bytes_total", "Bytes fetched from other replicas to repair damaged "+
 		"files.", c.repairBytes.Load())
+	r.Counter("throng_move_period_bytes_total", "Bytes of closed periods that were fetched for "+
+		"slots that moved to this node's replicas.", c.movedFileBytes.Load())
 
 	r.Counter("throng_deliveries_failed_total", "Deliveries that failed and are tried again.",
 		c.failedDeliveries.Load())

@@ -171,6 +171,12 @@ func (g *Group) suspendDamaged(clone *shard.Machine, wait time.Duration, pause f
 	return nil
 }
 
+func (g *Group) isDamaged() bool {
+	g.damage.mu.Lock()
+	defer g.damage.mu.Unlock()
+	return g.damage.first != nil
+}
+
 func (g *Group) hasRepairFailed() bool {
 	g.damage.mu.Lock()
 	defer g.damage.mu.Unlock()

@@ -293,6 +293,7 @@ func (f *fsm) adoptSnapshot(files []segment.File) error {
 		// Its age is unknown. If it counted as new, frequent restarts would keep replaced files.
 		gaps := f.g.machine.Gaps()
 		f.g.segments.keep(keptSnapshot{index: metas[0].Index, files: files, gaps: gaps})
+		f.g.held.releaseLogged(metas[0].Index)
 		f.g.endIntactGaps(gaps)
 		f.g.findGaps()
 	}

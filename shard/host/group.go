@@ -31,6 +31,7 @@ type Group struct {
 	halted    atomic.Bool   // a log entry needed a damaged segment, so no further one is applied
 	haltedAt  atomic.Uint64 // the index of that entry
 	damage    damage
+	held      heldFiles
 	lease     *lease
 	trans     *transport
 	// configured is the log index of the latest stored Raft configuration, which may be

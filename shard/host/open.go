@@ -13,6 +13,7 @@ import (
 
 	"github.com/thronggrid/throng/durable/snapshot"
 	"github.com/thronggrid/throng/durable/wal"
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/segment"
 	"github.com/thronggrid/throng/shard"
 	"github.com/thronggrid/throng/shard/internal/chans"
@@ -47,7 +48,9 @@ func (h *Host) openGroup(number int, founders []uint32) (*Group, error) {
 	if number == MetaGroup {
 		g.state = h.options.Meta
 	} else {
-		g.openMachine()
+		if err := g.openMachine(); err != nil {
+			return nil, err
+		}
 		store = snapshotStore{snapshots, g}
 	}
 	g.flights.watcher, g.confirms.worker = newWorker(), newWorker()
@@ -66,7 +69,7 @@ func (h *Host) openGroup(number int, founders []uint32) (*Group, error) {
 }
 
 // openMachine gives a shard's replica its empty state.
-func (g *Group) openMachine() {
+func (g *Group) openMachine() (err error) {
 	h := g.host
 	g.segments = &segments{Store: h.newSegmentStore(g.number, g.noteDamage),
 		publishing: make(chan struct{}, 1),
@@ -74,11 +77,17 @@ func (g *Group) openMachine() {
 	g.damage.repairing = make(chan struct{}, 1)
 	g.machine = shard.NewMachine()
 	g.machine.UseSegments(g.segments)
+	g.machine.UseArrivals(partFiles{g})
 	if h.swap != nil {
 		g.machine.UseSwap(h.swap)
 		g.machine.UsePartsSwap(h.partsSwap)
 	}
 	g.state = g.machine
+	g.held.offered = map[grid.Slot]offered{}
+	g.held.logged = map[segment.Name]loggedFile{}
+	g.held.started = h.clock.Micros()
+	g.held.logEnd, err = g.log.LastIndex()
+	return err
 }
 
 func (h *Host) openSnapshots(group int) (*snapshot.Store, error) {

@@ -9,6 +9,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -54,9 +55,23 @@ func (h *Host) Repair(number int, nodes []uint32) error {
 		return nil
 	}
 	g.damage.nodes = nodes
+	if g.held.awaits.Load() || g.halted.Load() {
+		g.fetchAwaited()
+	}
 	err := g.repair()
 	g.endRepair(err)
 	return err
+}
+
+// Incomplete returns the shards that need Repair: their replica is damaged, or may be missing the
+// files of a slot that has moved to it.
+func (h *Host) Incomplete() (numbers []int) {
+	for _, g := range h.Groups() {
+		if g.isDamaged() || g.held.awaits.Load() {
+			numbers = append(numbers, g.number)
+		}
+	}
+	return numbers
 }
 
 func (g *Group) lockRepairs() (unlock func()) {
@@ -198,23 +213,37 @@ func (g *Group) repairFile(info segment.Info) error {
 	if g.segments.Verify(g.segments.Open(info), g.pacer()) == nil {
 		return nil
 	}
+	return g.fetchFile(info.Name, &g.host.count.repairBytes)
+}
+
+// fetchFile gets a file that is damaged or awaited from any other node.
+func (g *Group) fetchFile(name segment.Name, count *atomic.Uint64) error {
 	return g.tryPeers(func(node uint32) error {
-		want := Want{Group: g.number, Kind: wantFile, Names: info.Name[:]}
-		if _, err := g.receive(node, want, io.Discard); err != nil {
-			return err
-		}
-		return g.segments.Damage(info.Name).Err
+		want := Want{Group: g.number, Kind: wantFile, Names: name[:]}
+		return g.receiveFile(name, g.fetch(node, want, count))
 	})
 }
 
-// fetch reads another replica's answer, until this replica stops.
-func (g *Group) fetch(node uint32, want Want) io.Reader {
-	return repairReader{g, g.host.options.Fetch(node, want)}
+// receiveFile stores the answer to wantFile.
+func (g *Group) receiveFile(name segment.Name, from io.Reader) error {
+	if _, err := g.receive(from, io.Discard); err != nil {
+		return err
+	}
+	if g.segments.NeedsContent(name) {
+		return cmp.Or(g.segments.Damage(name).Err, errors.New("it has sent another file"))
+	}
+	return nil
+}
+
+// fetch reads another replica's answer, until this replica stops. It adds the bytes to count.
+func (g *Group) fetch(node uint32, want Want, count *atomic.Uint64) io.Reader {
+	return repairReader{g, g.host.options.Fetch(node, want), count}
 }
 
 type repairReader struct {
-	g    *Group
-	from io.Reader
+	g     *Group
+	from  io.Reader
+	count *atomic.Uint64
 }
 
 func (r repairReader) Read(b []byte) (int, error) {
@@ -222,22 +251,22 @@ func (r repairReader) Read(b []byte) (int, error) {
 		return 0, errStopping
 	}
 	n, err := r.from.Read(b)
-	r.g.host.count.repairBytes.Add(uint64(n))
+	r.count.Add(uint64(n))
 	return n, err
 }
 
-// receive fetches segments from another node, and writes what follows them to rest. The store has
-// verified the files that it returns.
-func (g *Group) receive(node uint32, want Want, rest io.Writer) ([]segment.File, error) {
+// receive stores the segments of another node's answer, and writes what follows them to rest. The
+// store has verified the files that it returns.
+func (g *Group) receive(from io.Reader, rest io.Writer) ([]segment.File, error) {
 	receiver := g.segments.NewReceiver(rest)
-	_, err := io.Copy(receiver, g.fetch(node, want))
+	_, err := io.Copy(receiver, from)
 	return receiver.Files, cmp.Or(err, receiver.Close())
 }
 
 func (g *Group) fetchPeriod(node uint32, r *leaderboard.Repair) error {
 	var encoded bytes.Buffer
 	want := Want{Group: g.number, Kind: wantPeriod, Periods: []periodID{periodID(r.ID)}}
-	files, err := g.receive(node, want, &encoded)
+	files, err := g.receive(g.fetch(node, want, &g.host.count.repairBytes), &encoded)
 	if err != nil {
 		return err
 	}
@@ -297,7 +326,8 @@ func (h *Host) PutBack(
 // from after the entry that halted it.
 func (g *Group) repairHalted() error {
 	var failure error
-	for _, d := range g.segments.damagedOf(g.segments.newest().files) {
+	needed := g.segments.damagedOf(slices.Concat(g.segments.newest().files, g.held.loggedFiles()))
+	for _, d := range needed {
 		failure = cmp.Or(failure, g.repairFile(d.Info))
 	}
 	if failure == nil {
@@ -313,7 +343,7 @@ func (g *Group) repairHalted() error {
 func (g *Group) fetchSnapshot(node uint32) error {
 	want := Want{Group: g.number, Kind: wantSnapshot, Names: joinNames(g.intactNames()),
 		Index: g.haltedAt.Load()}
-	from := g.fetch(node, want)
+	from := g.fetch(node, want, &g.host.count.repairBytes)
 	meta, err := readSnapshotMeta(from)
 	if err != nil {
 		return err

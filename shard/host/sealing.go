@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/durable/disk"
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/segment"
 	"github.com/thronggrid/throng/shard"
 	"github.com/thronggrid/throng/shard/internal/chans"
@@ -41,10 +42,12 @@ func (s *segments) needsSnapshot(used []segment.File, snapshotBytes, now int64) 
 func (g *Group) maintainSegments() error {
 	h := g.host
 	pause := newTimeSlices(h.clock, g.stop).pause
-	collectErr := g.segments.Collect() // first, since it makes room for rewrites
+	g.releaseOffered()
+	collectErr := g.collect() // first, since it makes room for rewrites
 	s := sealing{g: g, tried: map[string]bool{}}
 	sealErr := s.sealAll(pause)
 	used := g.machine.Segments()
+	g.maintainHeld(used)
 	if s.waiting {
 		g.releaseReplaced(used)
 	}
@@ -52,7 +55,8 @@ func (g *Group) maintainSegments() error {
 		g.segments.needsSnapshot(used, g.fsm.stateBytes.Load(), h.clock.Micros()) {
 		g.fsm.askSnapshot()
 	}
-	return errors.Join(collectErr, sealErr, g.segments.Scrub(used, pause))
+	scrubErr := g.segments.Scrub(append(used, g.held.offeredFiles()...), pause)
+	return errors.Join(collectErr, sealErr, scrubErr)
 }
 
 // releaseReplaced lets the next sweep delete the files that the state no longer uses.
@@ -82,28 +86,48 @@ type sealing struct {
 	noRoom      error     // why the first segment that does not fit was skipped
 }
 
+// SealNew writes the closed periods that a slot of this node's replica still has in memory, so that
+// they can move as files.
+func (h *Host) SealNew(number int, at grid.Slot) error {
+	g := h.Group(number)
+	if g == nil {
+		return nil
+	}
+	return g.sealNew(at, g.pacer())
+}
+
+func (g *Group) sealNew(at grid.Slot, pause func() error) error {
+	s := sealing{g: g, tried: map[string]bool{}, room: g.host.Room()} // no budget for rewrites
+	return cmp.Or(s.sealSlot(at, pause), s.noRoom)
+}
+
 // sealAll continues after a failure, and returns the first.
 func (s *sealing) sealAll(pause func() error) (failure error) {
-	h := s.g.host
 	if err := s.measure(); err != nil {
 		return err
 	}
 	for _, at := range s.g.machine.Slots() {
-		for more := true; more && h.maySwap() && !chans.Closed(s.g.stop); {
-			var err error
-			more, err = s.g.machine.Seal(at, h.clock.Micros()/1e6, s.admit, pause)
-			if err != nil {
-				// The failed segment has replaced nothing, so the others get its share.
-				failure = cmp.Or(failure, errors.Join(err, s.measure()))
-			}
-		}
+		failure = cmp.Or(failure, s.sealSlot(at, pause))
 	}
 	return cmp.Or(failure, s.noRoom)
 }
 
+func (s *sealing) sealSlot(at grid.Slot, pause func() error) (failure error) {
+	h := s.g.host
+	for more := true; more && h.maySwap() && !chans.Closed(s.g.stop); {
+		var err error
+		more, err = s.g.machine.Seal(at, h.clock.Micros()/1e6, s.admit, pause)
+		if err != nil {
+			// The failed segment has replaced nothing, so the others get its share.
+			failure = cmp.Or(failure, errors.Join(err, s.measure()))
+		}
+	}
+	return failure
+}
+
 func (s *sealing) measure() error {
 	used := s.g.machine.Segments()
-	replaced, err := s.g.segments.BytesBesides(used)
+	replaced, err := s.g.segments.BytesBesides(append(s.g.held.offeredFiles(), used...))
 	if err != nil {
 		return fmt.Errorf("measure the replaced files: %w", err)
 	}

@@ -142,6 +142,7 @@ func (k *snapshotSink) Close() error {
 		return err
 	}
 	k.g.segments.keep(keptSnapshot{k.index, k.g.host.clock.Micros(), files, k.gaps})
+	k.g.held.releaseLogged(k.index)
 	return nil
 }
 

@@ -217,7 +217,7 @@ func (g *Group) reclaim() {
 	if g.segments == nil {
 		return
 	}
-	_ = g.segments.Collect()  // the next sweep tries again, and logs a failure
+	_ = g.collect()           // the next sweep tries again, and logs a failure
 	if g.fsm.hasDiscarded() { // while the snapshot was written
 		g.fsm.askSnapshot()
 	}

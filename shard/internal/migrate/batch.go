@@ -45,6 +45,9 @@ type batch struct {
 	brake   brake
 	froze   int64 // when the slots stopped serving requests, in µs, or 0
 
+	byFiles bool                    // closed periods travel as files
+	files   map[grid.Slot]slotFiles // what the targets were last offered
+
 	unchecked  int  // bytes sent since the target's disks were last checked
 	overflowed bool // the target ran out of disk space during this attempt
 	overflows  int  // how many earlier attempts ended that way
@@ -98,6 +101,9 @@ func (b *batch) restart() error {
 // send transfers the slots to their target shards. The slots then reject requests until they are
 // activated.
 func (b *batch) send() error {
+	if err := b.sendFilesFirst(); err != nil {
+		return err
+	}
 	if err := b.steps(slot.KindMoveBegin); err != nil {
 		return err
 	}
@@ -109,6 +115,9 @@ func (b *batch) send() error {
 		defer b.startBraking()()
 	}
 	if err := b.copy(); err != nil {
+		return err
+	}
+	if err := b.confirmFiles(); err != nil {
 		return err
 	}
 	b.brake.limitTo(1)
@@ -177,6 +186,10 @@ func (b *batch) copy() error {
 		if err := shard.CheckWhole(copied); err != nil {
 			return blame(x.Slot, err)
 		}
+		if err := b.sendLateFiles(x.Slot, copied.Segments(nil)); err != nil {
+			return err
+		}
+		x.parts.ByFiles = b.byFiles
 		x.parts.Send = func(number uint64, data []byte) error { return b.sendPart(x, number, data) }
 		if err := x.parts.Copy(copied, fences); err != nil {
 			return blame(x.Slot, err)

@@ -78,12 +78,18 @@ func (n *twoShards) start(propose func(context.Context, meta.Command) error) *Mo
 	m := Start(Options{Host: n, Clock: clock.Real(), Logger: slog.New(slog.DiscardHandler), Propose: propose,
 		Switch: switchAll,
 		Open:   func(deliver grid.Deliver) grid.ShardClient { return link{node: n, deliver: deliver} },
-		Ready:  func(grid.Slot, int, int) bool { return true }, Survey: n.survey, CheckRoom: n.checkRoom})
+		Ready:  func(grid.Slot, int, int) bool { return true }, Survey: n.survey, CheckRoom: n.checkRoom,
+		Files: noFiles{}})
 	n.t.Cleanup(n.machines[0].Close)
 	n.t.Cleanup(n.machines[1].Close)
 	n.t.Cleanup(m.Close)
 	return m
 }
+
+// noFiles implements Files for shards that have no segments.
+type noFiles struct{ Files }
+
+func (noFiles) Level() uint64 { return shard.FilesLevel - 1 }
 
 // move plays until the first attempt has ended, and reports whether the slot has moved.
 func (n *twoShards) move(scoreEvery time.Duration) bool {

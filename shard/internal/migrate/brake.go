@@ -32,7 +32,7 @@ func (b *batch) wasOutrun(err error) bool {
 // startBraking limits the writes to the batch's only slot until the returned function is called.
 func (b *batch) startBraking() (stop func()) {
 	at := b.moves[0].Slot
-	size := max(1, b.state.SlotBytes(at))
+	size := max(1, b.state.SlotBytes(at)-b.files[at].bytes)
 	b.brake.limitTo(min(1, copyChangesMax/float64(size)))
 	b.brake.allowance = b.Host.Allowances().Limit(at)
 	b.brake.allowance.Add(firstAllowance)

@@ -5,8 +5,8 @@
 // depends on nothing else, so a new leader can take over at any point. For each slot, it acts as
 // follows:
 //
-//	the slot should leave           begin, copy, send changes, freeze, install, and ask
-//	                                the meta group to switch the table
+//	the slot should leave           send files, begin, copy, send changes, freeze, install,
+//	                                and ask the meta group to switch the table
 //	the table shows it has left     drop it
 //	the table shows it has arrived  activate it
 //	its move is not in the table    cancel it on the source, discard it on the target
@@ -40,4 +40,6 @@
 //	I4  Writes are refused only after the slot has outrun an attempt in a batch of its own.
 //	I5  Parts are sent only while the rest of their batch fits on every replica of the target.
 //	I6  A slot is activated only after the meta group has switched that very attempt.
+//	I6  A slot whose parts refer to files is frozen only after most of the target's voters have
+//	    verified and synced those files, and have applied those parts.
 package migrate

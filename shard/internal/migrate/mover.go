@@ -54,6 +54,7 @@ type Options struct {
 	// CheckRoom returns an error that wraps a *disk.NoRoomError if a node lacks the disk space for
 	// its replicas of some shards to grow. The map has the bytes for each shard.
 	CheckRoom func(context.Context, map[int]int64) error
+	Files     Files
 }
 
 const (
@@ -96,6 +97,7 @@ func Start(o Options) *Mover {
 	m.ctx, m.stop = context.WithCancel(context.Background())
 	m.running.Go(m.run)
 	m.running.Go(m.measureUsual)
+	m.running.Go(m.keepFilesCurrent)
 	m.running.Go(m.watchStrays)
 	m.Kick()
 	return m

@@ -65,6 +65,9 @@ func (b *batch) throttle(x shard.Move, bytes int) error {
 // checkBuffers makes the batch hurry if a buffer of changes is filling up. It fails if one has
 // overflowed, because the rest of the copy would be useless.
 func (b *batch) checkBuffers() error {
+	if b.state == nil {
+		return nil // the files are sent before any change is recorded
+	}
 	buffered, err := b.state.Buffered(b.moves)
 	if buffered >= hurryBytes && !b.hurries {
 		b.hurries = true

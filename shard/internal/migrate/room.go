@@ -20,7 +20,8 @@ const (
 )
 
 // DiskBytes estimates the most disk space that slots of the given sizes take on a node while they
-// arrive. It counts no space that their old replicas free, since that happens later.
+// arrive through the log. The sizes exclude closed periods that move as files. It counts no space
+// that their old replicas free, since that happens later.
 func DiskBytes(sizes ...int64) int64 {
 	var all, largest int64
 	for _, size := range sizes {

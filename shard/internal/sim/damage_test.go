@@ -114,7 +114,8 @@ func (p *oldPeriods) rewrite(n *node) {
 	p.whileServing(n, func(at *assembly.Node) {
 		later := time.Now().Add(8 * 24 * time.Hour).Unix()
 		admitAll := func(string, int64, int64) bool { return true }
-		_, err := at.Shards.Group(0).State().Seal(grid.SlotOf(oldBoard), later, admitAll, func() error { return nil })
+		state := at.Shards.Group(p.shard()).State()
+		_, err := state.Seal(grid.SlotOf(oldBoard), later, admitAll, func() error { return nil })
 		p.failIf(err != nil, "write the history again: %v", err)
 	})
 }

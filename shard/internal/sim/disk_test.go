@@ -2,6 +2,7 @@ package sim
 
 import (
 	"errors"
+	"maps"
 	"math/rand/v2"
 	"sync"
 	"sync/atomic"
@@ -15,7 +16,8 @@ var errDisk = errors.New("the simulated disk failed")
 // simDisk is a node's in-memory file system. A crash loses unsynced data. Tests can make syncs fail or hang, and can
 // make writes fail with ENOSPC (see space_test.go).
 type simDisk struct {
-	mem *vfs.MemFS
+	mem   *vfs.MemFS
+	links links
 
 	syncs atomic.Int64
 	limit atomic.Pointer[diskLimit] // nil unless the disk is small
@@ -46,7 +48,9 @@ func (d *simDisk) crash(r *rand.Rand) *simDisk {
 	d.mu.Lock()
 	full := d.full
 	d.mu.Unlock()
-	after := &simDisk{full: full,
+	d.links.mu.Lock()
+	defer d.links.mu.Unlock()
+	after := &simDisk{full: full, links: links{original: maps.Clone(d.links.original)},
 		mem: d.mem.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: share, RNG: r})}
 	after.limit.Store(d.limit.Load())
 	return after

@@ -37,9 +37,16 @@ type oldPeriods struct {
 func withOldPeriods(t *testing.T, of size, f func(*oldPeriods)) { withOldPeriodsOf(t, []size{of}, f) }
 
 // withOldPeriodsOf lets the seed choose one of several sizes.
-func withOldPeriodsOf(t *testing.T, of []size, f func(*oldPeriods)) {
+func withOldPeriodsOf(t *testing.T, of []size, f func(*oldPeriods)) { runOldPeriods(t, 2, of, f) }
+
+// withOldPeriodsOnce is for a scenario in which the seed matters little.
+func withOldPeriodsOnce(t *testing.T, of size, f func(*oldPeriods)) {
+	runOldPeriods(t, 1, []size{of}, f)
+}
+
+func runOldPeriods(t *testing.T, usualSeeds int, of []size, f func(*oldPeriods)) {
 	parallel(t)
-	inBubbles(t, 2, func(t *testing.T, seed uint64) {
+	inBubbles(t, usualSeeds, func(t *testing.T, seed uint64) {
 		runCluster(t, seed, of[seed%uint64(len(of))], func(w *world) {
 			p := &oldPeriods{world: w, deleted: map[grid.ID]bool{}, clients: map[*assembly.Node]*gridcall.Client{}}
 			create := &leaderboard.CreateRequest{Board: oldBoard, Schedule: "* * * * *", Keep: leaderboard.KeepForever}

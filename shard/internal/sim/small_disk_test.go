@@ -113,10 +113,31 @@ func (s *smallDisks) awaitFailingMove() {
 	})
 }
 
-func TestMoveLeavesRoomOnSmallDisks(t *testing.T) {
+// Nodes that have the files need no room for them.
+func TestHistoryMovesWithinSmallDisks(t *testing.T) {
 	withSmallDisks(t, 3, func(s *smallDisks) {
 		at, _ := s.nodes[0].running()
-		tight := s.follower(s.to)
+		for _, n := range s.nodes {
+			s.leaveFree(n, smallKept+1<<20)
+		}
+		wish := meta.ReshardRequest{Slots: []grid.Slot{grid.SlotOf(largeBoard)}, To: s.to}
+		plan, _ := s.topology().Reshard(wish)
+		leader, _ := s.serving(s.from).running()
+		err := at.CheckReshard(context.Background(), s.topology(), plan, leader.Shards.Machine(s.from).SlotBytes)
+		s.failIf(err != nil, "a plan that fits is answered with: %v", err)
+		s.startReshard(wish)
+		s.await(settleWithin, s.unsettled)
+		s.awaitDeleted(fmt.Sprint("segments/", s.from))
+		s.agrees()
+	})
+}
+
+func TestMoveLeavesRoomOnSmallDisks(t *testing.T) {
+	withSmallDisks(t, 5, func(s *smallDisks) {
+		at, _ := s.nodes[0].running()
+		hasFiles := func(n *node) bool { return slices.Contains(s.holders(s.from), n) }
+		tight := slices.DeleteFunc(s.holders(s.to), hasFiles)[0]
+		folder := fmt.Sprint("segments/", s.to)
 		wish := meta.ReshardRequest{Slots: []grid.Slot{grid.SlotOf(largeBoard)}, To: s.to}
 		s.leaveFree(tight, smallKept+1<<20)
 		plan, _ := s.topology().Reshard(wish)
@@ -131,14 +152,14 @@ func TestMoveLeavesRoomOnSmallDisks(t *testing.T) {
 
 		s.leaveFree(tight, plenty)
 		s.await(30*time.Second, func() string {
-			if s.bytesIn(tight, "swap") < 2<<20 {
+			if s.bytesIn(tight, folder) < 2<<20 {
 				return "the move does not start when there is room"
 			}
 			return ""
 		})
 		s.leaveFree(tight, smallKept+1<<20)
 		s.awaitDeleted("swap")
-		s.awaitDeleted(fmt.Sprint("segments/", s.to))
+		s.failIf(s.bytesIn(tight, folder) > 0, "a move that does not fit keeps its files")
 		s.awaitFailingMove()
 		s.submit(0, 10)
 
@@ -146,7 +167,7 @@ func TestMoveLeavesRoomOnSmallDisks(t *testing.T) {
 		s.await(settleWithin, s.unsettled)
 		s.awaitDeleted("swap")
 		s.awaitDeleted(fmt.Sprint("segments/", s.from))
-		s.failIf(s.bytesIn(tight, fmt.Sprint("segments/", s.to)) < 6e6, "the history has not moved")
+		s.failIf(s.bytesIn(tight, folder) < 6e6, "the history has not moved")
 		s.agrees()
 	})
 }

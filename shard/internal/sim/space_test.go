@@ -49,7 +49,7 @@ func (w *world) leaveFree(n *node, free int64) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	w.log.Info("resize a disk", "node", n.index, "free", free)
-	n.disk.limit.Store(&diskLimit{n.disk.bytesBelow("/") + free, func(free int64) {
+	n.disk.limit.Store(&diskLimit{n.disk.usedBytes() + free, func(free int64) {
 		w.failIf(true, "background work took the disk of node %d below its minimum: %d bytes are free", n.index, free)
 	}})
 }
@@ -74,7 +74,7 @@ func (d *simDisk) bytesBelow(dir string) (bytes int64) {
 // checkMinimum is called after each write.
 func (d *simDisk) checkMinimum() {
 	if limit := d.limit.Load(); limit != nil {
-		if free := limit.bytes - d.bytesBelow("/"); free < smallFreeMin {
+		if free := limit.bytes - d.usedBytes(); free < smallFreeMin {
 			limit.breached(free)
 		}
 	}
@@ -99,7 +99,7 @@ func (d *simDisk) usage() vfs.DiskUsage {
 		return vfs.DiskUsage{TotalBytes: diskBytes, UsedBytes: diskBytes}
 	}
 	if limit := d.limit.Load(); limit != nil {
-		return vfs.DiskUsage{TotalBytes: uint64(limit.bytes), AvailBytes: uint64(max(0, limit.bytes-d.bytesBelow("/")))}
+		return vfs.DiskUsage{TotalBytes: uint64(limit.bytes), AvailBytes: uint64(max(0, limit.bytes-d.usedBytes()))}
 	}
 	return vfs.DiskUsage{TotalBytes: diskBytes, AvailBytes: diskBytes}
 }
