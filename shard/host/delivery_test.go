@@ -46,7 +46,7 @@ func TestMessagesWaitForALeader(t *testing.T) {
 		if n := len(present(t, h, room)); n != 0 {
 			t.Fatalf("%d sessions in a room of a shard that nobody leads", n)
 		}
-		if d := h.group(s.slot()).dispatcher.Load(); len(d.active) != 0 || !d.waiting.has(s.slot()) {
+		if d := h.group(s.slot()).dispatcher.Load(); len(d.active) != 0 || !d.waiting.Has(s.slot()) {
 			t.Errorf("%d deliveries, and the slot does not wait", len(d.active))
 		}
 
