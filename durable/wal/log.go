@@ -211,7 +211,7 @@ func (l *Log) StoreLogs(entries []*raft.Log) error {
 }
 
 // remember updates the index ranges, the cache of recent entries and the size index for a newly
-// stored entry.
+// stored entry. The caller holds mu.
 func (l *Log) remember(index uint64, value []byte) {
 	l.last = index
 	l.readable = span{first: l.first, last: index}
@@ -253,6 +253,9 @@ func (l *Log) loadEntry(key, value []byte) error {
 	if reason := verifyEntry(key, value); reason != "" {
 		return disk.Corrupt(entryName(l.group, index), reason)
 	}
+	// Pebble is already open, and its compactions read the index range (DB.tableEnd).
+	l.mu.Lock()
+	defer l.mu.Unlock()
 	if l.last == 0 {
 		l.first = index
 	} else if index != l.last+1 {

@@ -1,8 +1,10 @@
 package wal
 
 import (
+	"bytes"
 	"flag"
 	"math/rand/v2"
+	"sync"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -104,6 +106,27 @@ func TestMergingKeepsEveryEntry(t *testing.T) {
 	}
 	if merges < 16 {
 		t.Errorf("only %d merges", merges)
+	}
+}
+
+// Pebble compacts while Open loads the entries. The race detector checks that tableEnd may be called then.
+func TestTablesAreSplitDuringOpen(t *testing.T) {
+	db := mustOpen(t, testOptions(t, vfs.NewMem()))
+	defer db.Close()
+	l := db.logFor(1)
+	key := appendEntryKey(nil, 1, 7)
+	value := appendEntry(nil, key, entry(1, 7, 100))
+	truncated := appendEntryKey(nil, 1, 1)
+
+	var compaction sync.WaitGroup
+	compaction.Go(func() { _, _, _ = db.tableEnd(truncated) })
+	must(t, l.loadEntry(key, value))
+	compaction.Wait()
+
+	_, end, err := db.tableEnd(truncated)
+	must(t, err)
+	if !bytes.Equal(end, key) {
+		t.Errorf("an sstable of truncated entries ends at %x, not at the first entry", end)
 	}
 }
 
