@@ -46,6 +46,7 @@ var coreCatches = []catch{
 
 var otherCatches = []catch{
 	{"movevisitsall", sim, "TestMovingASlotVisitsNoOthers", `moving an empty slot visits \d{4}`},
+	{"activateunswitched", sim, "TestSenderWithAnOldTable", `but the table names shard`},
 	{"ignorerival", "shard/host", "TestNoElectionStartsWhileARivalStands", `a second election has started`},
 	{"transferagain", "shard/host", "TestLeaderServesAgainAfterTransfersTimedOut", `node 1 serves again`},
 	{"lastslowsync", "shard/internal/fitness", "TestLastSlowSyncIsNotOutpaced", `the last slow sync is outpaced`},

@@ -155,6 +155,9 @@ func (f *fsm) apply(term, index uint64, data []byte) {
 		f.skip(data)
 		return
 	}
+	if observe := f.g.host.options.OnApplied; observe != nil {
+		observe(AppliedEntry{f.g.number, term, index, data, f.g.state})
+	}
 	if e.Count == 0 {
 		f.marked(index, &e)
 	}

@@ -29,4 +29,13 @@ type Machine interface {
 	Digest() uint64
 }
 
+// AppliedEntry is the argument of Options.OnApplied. It is valid only during that call.
+type AppliedEntry struct {
+	Group int
+	Term  uint64
+	Index uint64
+	Data  []byte  // see shard.Entry.Decode
+	State Machine // the replica's state after the entry
+}
+
 var _ Machine = (*shard.Machine)(nil)

@@ -52,6 +52,9 @@ type Options struct {
 	// OnIncoming, if set, is called when a slot starts migrating to a shard that this node leads,
 	// and again with the slots that the shard starts to serve. It must not block or retain them.
 	OnIncoming func(arrived []grid.Slot)
+	// OnApplied, if set, is called after a replica has applied an entry, and before the entry's
+	// replies are sent. The replica waits for it. The simulation uses it to check invariants.
+	OnApplied func(AppliedEntry)
 	// Fetch, if set, reads what Host.OpenCopy returns on another node. Repairs from other
 	// replicas need it.
 	Fetch func(node uint32, want Want) io.Reader

@@ -35,6 +35,9 @@
 //   - every player receives every message once and in order, no push is duplicated, and signals
 //     reach the whole room.
 //
+// In every run, also of a scenario, each log entry is followed by a check that at most one shard
+// serves a slot, and that the table names it (owners_test.go).
+//
 // TestCosts also runs the real edge (edge_test.go), and counts the work of each operation.
 //
 // A run with too little activity fails (stats_test.go), and so does a suite that misses a planted

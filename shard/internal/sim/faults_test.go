@@ -19,11 +19,13 @@ func (w *world) faults() {
 
 // faultKind is one type of fault that the simulation can inject.
 type faultKind struct {
-	name  string // plural noun that labels the fault in statistics
-	share int    // relative probability of this fault
-	// strike injects the fault at a node. It returns false if that is not possible now.
-	strike func(w *world, n *node, life int, r *rand.Rand) bool
+	name   string // plural noun that labels the fault in statistics
+	share  int    // relative probability of this fault
+	strike strike
 }
+
+// strike injects a fault at a node. It returns false if that is not possible now.
+type strike func(w *world, n *node, life int, r *rand.Rand) bool
 
 var faults = []faultKind{
 	{"power cuts", 1, func(_ *world, n *node, life int, _ *rand.Rand) bool { return n.crash(life) }},
@@ -59,8 +61,8 @@ var faults = []faultKind{
 	{"leaders that did not notice", 7, depose},
 	{"hand-overs", 1, handOver},
 	{"restarts", 1, restart},
-	{"slots sent to other shards", 3, sendSlots},
-	{"shards added or removed", 1, reshard},
+	{"slots sent to other shards", 3, withOldTables(sendSlots)},
+	{"shards added or removed", 1, withOldTables(reshard)},
 	{"nodes drained", 1, drain},
 	{"disks that were lost", 1, wipe},
 }

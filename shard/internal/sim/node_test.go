@@ -62,6 +62,8 @@ type life struct {
 	visited atomic.Int64        // counts the slots whose sessions were rechecked, or whose matches were read
 	over    atomic.Int64        // when the process first stopped serving, in ns, or 0
 
+	tableHeldUntil atomic.Int64 // see holdTable; in ns
+
 	restoring atomic.Pointer[assembly.Node] // set if the process takes part in a restore
 }
 
@@ -147,6 +149,7 @@ func (n *node) open(l *life, o assembly.Options, err error) {
 		at, err = assembly.Open(o)
 	}
 	if err == nil {
+		n.w.owners.watch(n, l, at.Topology)
 		err = n.join(l, at)
 	}
 	n.mu.Lock()
@@ -314,6 +317,10 @@ func (n *node) prepare(l *life) (o assembly.Options, err error) {
 			EvictAfter: evictAfter,
 			Cores:      16 >> (n.index % 2), // two dispatchers, or one
 			MayLead:    func() bool { return !l.leaving.Load() },
+			OnApplied: func(e host.AppliedEntry) {
+				n.w.checkOwners(l, e)
+				l.holdTable(e)
+			},
 			// Simulate the process exit, so that the node sends nothing after Fatal returns.
 			Fatal: func(err error) {
 				if errors.Is(err, disk.ErrGivenUp) {

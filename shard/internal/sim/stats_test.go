@@ -28,6 +28,7 @@ var minimums = map[string]int{
 	"nodes declared dead":                   20,
 	"nodes that learned of their death":     2,
 	"replicas relocated":                    50,
+	"moves restarted unseen":                2,
 	"writes that waited for space":          25,
 	"commands refused for want of space":    100,
 	"sessions":                              200,

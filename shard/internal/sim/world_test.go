@@ -50,6 +50,7 @@ type world struct {
 	tickets    tickets
 	fighters   []*fighter
 	arena      arena
+	owners     owners
 
 	mu           sync.Mutex
 	until        time.Time // end of the fault period
@@ -89,6 +90,7 @@ func newWorld(t *testing.T, seed uint64, of size) *world {
 		rand: rand.New(rand.NewPCG(seed, 0)), written: make(written), background: newTasks(),
 		stats: make(stats)}
 	w.openLog(t)
+	w.owners.metas = make([]metaReplica, of.nodes)
 	for i := range of.nodes {
 		w.nodes = append(w.nodes, &node{w: w, index: i, disk: newDisk(),
 			addr: fmt.Sprintf("machine-%d", i)})
