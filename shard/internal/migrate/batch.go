@@ -38,6 +38,7 @@ type batch struct {
 	moves       []shard.Move
 	slots       []leaving
 	state       *shard.Machine // the source shard
+	partBytes   int            // bytes of all parts that have been sent
 	unconfirmed int            // bytes sent since all parts were last confirmed
 	unflushed   int            // bytes of parts that wait in the client's buffer
 	// hurries is set once the rate limit no longer applies, because changes would pile up.
@@ -115,6 +116,9 @@ func (b *batch) send() error {
 		defer b.startBraking()()
 	}
 	if err := b.copy(); err != nil {
+		return err
+	}
+	if err := b.paySmallSlots(); err != nil {
 		return err
 	}
 	if err := b.confirmFiles(); err != nil {
@@ -211,6 +215,7 @@ func (b *batch) sendPart(x *leaving, number uint64, data []byte) error {
 		&slot.Move{Epoch: x.Epoch, Number: number, Data: data})
 	b.noteCopied(x, int64(len(data)))
 	b.brake.noteSent(len(data))
+	b.partBytes += len(data)
 	b.unflushed += len(data)
 	if b.unflushed >= flushBytes {
 		b.client.Flush()

@@ -40,6 +40,6 @@
 //	I4  Writes are refused only after the slot has outrun an attempt in a batch of its own.
 //	I5  Parts are sent only while the rest of their batch fits on every replica of the target.
 //	I6  A slot is activated only after the meta group has switched that very attempt.
-//	I6  A slot whose parts refer to files is frozen only after most of the target's voters have
+//	I7  A slot whose parts refer to files is frozen only after most of the target's voters have
 //	    verified and synced those files, and have applied those parts.
 package migrate

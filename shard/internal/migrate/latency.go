@@ -10,13 +10,15 @@ import (
 
 const (
 	// A node's usual write p99 is the median over its last usualPeriods periods without a
-	// migration. A period lasts for at least usualPeriod and usualWritesMin writes.
+	// migration, so that one bad period does not count. A period lasts for at least usualPeriod,
+	// and for usualWritesMin writes, so that its p99 is not simply its slowest write.
 	usualPeriods   = 3
 	usualPeriod    = 5 * time.Second
 	usualWritesMin = 200
 
 	// A write that takes at most slowMin is never slow, because a single part can delay it that
-	// long. A node that has not measured its usual p99 uses slowDefault.
+	// long. A node that has not measured its usual p99 uses slowDefault, which is a few
+	// syncs of an ordinary disk.
 	slowMin     = 2 * time.Millisecond
 	slowDefault = 16 * time.Millisecond
 )

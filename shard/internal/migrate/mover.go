@@ -58,9 +58,10 @@ type Options struct {
 }
 
 const (
-	// batchMax is the maximum number of slots that migrate in one batch. batchesMax is the maximum
-	// number of batches that a node sends concurrently.
-	batchMax   = 64
+	// batchMax is the maximum number of slots in a batch. They share log entries and one change of
+	// the table, but are also frozen together.
+	batchMax = 64
+	// batchesMax lets a node copy one batch while another waits for its log entries.
 	batchesMax = 2
 	// pause is the delay before retrying a migration step that failed or could not start.
 	pause = 200 * time.Millisecond
@@ -132,9 +133,14 @@ func (m *Mover) run() {
 			return
 		}
 		t := m.Host.Table()
-		if t == nil || m.settleAll(t) && m.begin(t) || rests.Swap(true) {
+		if t == nil {
 			continue
 		}
+		isDone := m.settleAll(t) && m.begin(t)
+		if isDone || rests.Load() {
+			continue
+		}
+		rests.Store(true)
 		m.running.Go(func() {
 			m.sleep(pause)
 			rests.Store(false)
@@ -207,15 +213,24 @@ func (m *Mover) begin(t *shard.Table) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.forgetFailures(t)
-	frozen := m.frozen(t)
 	// A slot frozen by an earlier attempt blocks client requests, so migrate it regardless of the
 	// batch limit or a pause.
-	m.beginSome(t, math.MaxInt, func(x shard.Migration) bool { return frozen[x.Slot] })
+	frozen := m.frozen(t)
+	if len(frozen) > 0 {
+		m.beginSome(t, math.MaxInt, func(x shard.Migration) bool { return frozen[x.Slot] })
+	}
+	if t.Pace().Paused {
+		return true
+	}
+	// Ready is asked even if no batch can start, because it also keeps a slot's matches ending.
 	ready := true
 	overdue := m.overdue()
 	for priority := range priorities {
+		if priority > 0 && len(m.failures) == 0 {
+			break
+		}
 		m.beginSome(t, batchesMax, func(x shard.Migration) bool {
-			if t.Pace().Paused || frozen[x.Slot] || m.priority(x.Slot, overdue) != priority {
+			if frozen[x.Slot] || m.priority(x.Slot, overdue) != priority {
 				return false
 			}
 			is := m.Ready(x.Slot, t.Shard(x.Slot), x.To)
@@ -226,34 +241,58 @@ func (m *Mover) begin(t *shard.Table) bool {
 	return ready
 }
 
-// beginSome starts the migrations that chosen accepts, grouped into batches. The most argument
-// limits the number of running batches. The caller holds mu.
+// beginSome starts the migrations that chosen accepts, in one batch for each source shard. The most
+// argument limits the number of running batches. The caller holds mu.
 func (m *Mover) beginSome(t *shard.Table, most int, chosen func(shard.Migration) bool) {
-	leaving := map[int][]shard.Move{} // by source shard
+	led := m.led(t)
+	leaving := make([][]shard.Move, len(led)) // by source shard
 	for _, x := range t.Migrations() {
 		from := t.Shard(x.Slot)
-		all := leaving[from]
-		fits := len(all) == 0 ||
-			len(all) < batchMax && !m.needsOwnBatch(x.Slot) && !m.needsOwnBatch(all[0].Slot)
-		if !m.moving[x.Slot] && fits && m.Host.Machine(from) != nil && chosen(x) {
-			leaving[from] = append(all, shard.Move{Slot: x.Slot, Epoch: x.Epoch})
+		if led[from] == nil || !m.fits(leaving[from], x.Slot) {
+			continue
+		}
+		if !m.moving[x.Slot] && chosen(x) {
+			leaving[from] = append(leaving[from], shard.Move{Slot: x.Slot, Epoch: x.Epoch})
 		}
 	}
-	for from := range t.Shards() {
-		if moves := leaving[from]; len(moves) > 0 && m.batches < most {
+	for from, moves := range leaving {
+		if len(moves) > 0 && m.batches < most {
 			m.beginBatch(&batch{Mover: m, sender: m.sender(), from: from, moves: moves})
 		}
 	}
 }
 
-// frozen returns the slots that are frozen for migration in the shards that this node leads. A
-// previous leader may have left them frozen.
+// fits reports whether a slot may join a batch. The caller holds mu.
+func (m *Mover) fits(moves []shard.Move, s grid.Slot) bool {
+	switch {
+	case len(moves) == 0:
+		return true
+	case len(moves) == batchMax:
+		return false
+	}
+	return !m.needsOwnBatch(s) && !m.needsOwnBatch(moves[0].Slot)
+}
+
+// led returns the state of each shard by its number, or nil if this node does not lead it.
+func (m *Mover) led(t *shard.Table) []*shard.Machine {
+	all := make([]*shard.Machine, t.Shards())
+	for number := range all {
+		all[number] = m.Host.Machine(number)
+	}
+	return all
+}
+
+// frozen returns the slots that are frozen for migration in the shards that this node leads, and
+// that no batch is sending. A previous leader may have left them frozen. The caller holds mu.
 func (m *Mover) frozen(t *shard.Table) map[grid.Slot]bool {
 	all := map[grid.Slot]bool{}
-	for number := range t.Shards() {
-		if state := m.Host.Machine(number); state != nil {
-			for _, x := range state.Moving() {
-				all[x.Slot] = all[x.Slot] || x.Leaves && x.Done
+	for _, state := range m.led(t) {
+		if state == nil {
+			continue
+		}
+		for _, x := range state.Moving() {
+			if x.Leaves && x.Done && !m.moving[x.Slot] {
+				all[x.Slot] = true
 			}
 		}
 	}
@@ -275,9 +314,7 @@ func (m *Mover) beginBatch(b *batch) {
 		began := m.Clock.Micros()
 		err := b.move()
 		m.noteOutcome(b, err)
-		if err == nil {
-			m.restAfterBatch()
-		} else if m.ctx.Err() == nil {
+		if err != nil && m.ctx.Err() == nil {
 			m.notMoved(b, err)
 			m.sleep(b.restAfter(err, time.Duration(m.Clock.Micros()-began)*time.Microsecond))
 		}

@@ -1,6 +1,7 @@
 package migrate
 
 import (
+	"slices"
 	"time"
 
 	"github.com/thronggrid/throng/grid/core/clock"
@@ -8,20 +9,36 @@ import (
 )
 
 const (
-	// Unless an operator has set a rate, a node starts at rateFirst and never goes below rateMin,
-	// so that a reshard ends even if writes are slow for another reason. Both are bytes per second.
+	// rateFirst is the rate at which a node starts, in bytes per second, unless an operator has
+	// set one. Two cores that run three replicas bear it, so the first adjustment comes in time.
 	rateFirst = 2 << 20
-	rateMin   = 1 << 20
-	// adjustEvery is the time between two changes of that rate.
+	// rateMin lets a reshard end even if writes are slow for another reason. A gigabyte then takes
+	// about a quarter of an hour.
+	rateMin = 1 << 20
+	// adjustEvery is the time between two changes of the rate. In less, a game with a few hundred
+	// writes a second would have too few to judge their p99.
 	adjustEvery = 500 * time.Millisecond
 
-	// batchCostBytes is what a batch counts as, on top of its data. Each batch empties the
-	// gateways' account caches and changes every node's slot table, however small its slots are.
-	batchCostBytes = 128 << 10
+	// Players feel a rate that is too high, and not one that is too low, so it falls quickly and
+	// rises slowly. Three increases undo one decrease.
+	slowDown = 0.5
+	speedUp  = 1.25
+
+	// The rate falls if more than slowShareMax of the writes were slow, which means that their p99
+	// is slow. It rises only up to half of that, so that it can rest in between.
+	slowShareMax  = 0.01
+	slowShareCalm = slowShareMax / 2
+	// slowWritesMin ignores a single slow write, which a game has without any reshard too.
+	slowWritesMin = 2
+
+	// A batch counts as at least slotBytesMin for each slot. However small a slot is, it costs six
+	// steps and is frozen once, so a young game's slots must not all move in one burst. At rateMin,
+	// a node moves 128 slots a second, and all 4,096 in about half a minute.
+	slotBytesMin = 8 << 10
 )
 
-// pacer finds the highest rate at which at most 1% of the cluster's writes are slow. It looks at
-// all nodes, because parts mostly burden the target's replicas.
+// pacer finds the highest rate at which the cluster's write p99 is not slow. It looks at all nodes,
+// because parts mostly burden the target's replicas.
 type pacer struct {
 	rate float64           // bytes per second
 	sent int               // bytes since the last adjustment
@@ -30,24 +47,35 @@ type pacer struct {
 
 // adjust changes the rate, given the nodes' current counts and whether all nodes have reported.
 func (p *pacer) adjust(now map[uint32]Writes, complete bool) {
-	var all, slow uint64
-	for node, w := range now {
-		was, known := p.seen[node]
-		if known && w.All >= was.All && w.Slow >= was.Slow { // a restart resets the counts
-			all += w.All - was.All
-			slow += w.Slow - was.Slow
-		}
-	}
-	// A rate that was not used has not been shown to be harmless.
-	used := float64(p.sent) >= p.rate*adjustEvery.Seconds()/2
+	recent := writesBetween(p.seen, now)
+	slowShare := float64(recent.Slow) / float64(max(recent.All, 1))
+	harms := slowShare > slowShareMax && recent.Slow >= slowWritesMin
+	// A silent node may be the one that suffers.
+	isCalm := slowShare <= slowShareCalm && complete
+	// A rate that was mostly unused has not been shown to be harmless.
+	wasUsed := float64(p.sent) >= p.rate*adjustEvery.Seconds()/2
+
 	switch {
-	case 100*slow > all && slow > 1: // among few writes, a single slow one proves nothing
-		p.rate = max(p.rate/2, rateMin)
-	case 200*slow <= all && used && complete:
-		p.rate *= 1.25
+	case harms:
+		p.rate = max(p.rate*slowDown, rateMin)
+	case isCalm && wasUsed:
+		p.rate *= speedUp
 	}
 	p.sent = 0
 	p.seen = now
+}
+
+// writesBetween sums the writes of the nodes that have reported both times.
+func writesBetween(before, now map[uint32]Writes) (sum Writes) {
+	for node, w := range now {
+		was, known := before[node]
+		hasRestarted := w.All < was.All || w.Slow < was.Slow
+		if known && !hasRestarted {
+			sum.All += w.All - was.All
+			sum.Slow += w.Slow - was.Slow
+		}
+	}
+	return sum
 }
 
 // rate returns how many bytes this node may send per second.
@@ -83,10 +111,8 @@ func (m *Mover) keepPacing() bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	t := m.Host.Table()
-	m.pacing = m.batches > 0
-	for _, x := range t.Migrations() {
-		m.pacing = m.pacing || m.sends(t, x.Slot)
-	}
+	isOurs := func(x shard.Migration) bool { return m.sends(t, x.Slot) }
+	m.pacing = m.batches > 0 || slices.ContainsFunc(t.Migrations(), isOurs)
 	if m.pacing {
 		m.speed.update(m.Clock.Micros())
 	} else {
@@ -104,17 +130,4 @@ func (m *Mover) adjustRate() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.pacer.adjust(writes, complete)
-}
-
-// restAfterBatch waits for batchCostBytes. It does so between batches, when the source shard can
-// let the gateways cache its accounts again. An operator's rate counts only data.
-func (m *Mover) restAfterBatch() {
-	t := m.Host.Table()
-	if t.Pace().Rate != 0 {
-		return
-	}
-	m.mu.Lock()
-	m.pacer.sent += batchCostBytes
-	m.mu.Unlock()
-	m.sleep(time.Duration(batchesMax * batchCostBytes / m.rate(t) * float64(time.Second)))
 }

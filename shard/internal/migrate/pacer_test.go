@@ -120,11 +120,12 @@ func TestBatchesOfEmptySlotsArePaced(t *testing.T) {
 		}
 		n.table.Store(table.Reshard(1, 0, all))
 		n.start(n.execute)
-		time.Sleep(300 * time.Millisecond)
+		const tenBatches = 10 * batchMax * slotBytesMin * time.Second / rateFirst
+		time.Sleep(tenBatches * 3 / 4)
 		if len(n.Table().Migrations()) == 0 {
 			t.Error("ten batches have moved without a rest")
 		}
-		time.Sleep(2 * time.Second)
+		time.Sleep(tenBatches / 2)
 		if left := len(n.Table().Migrations()); left > 0 {
 			t.Errorf("%d slots are left", left)
 		}

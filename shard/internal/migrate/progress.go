@@ -4,8 +4,6 @@ import (
 	"maps"
 	"math"
 	"time"
-
-	"github.com/thronggrid/throng/shard"
 )
 
 // speedMemory is about how far back the speed of a migration is averaged.
@@ -24,10 +22,9 @@ func (m *Mover) Progress() (p Progress) {
 	if t == nil {
 		return p
 	}
-	led := make([]*shard.Machine, t.Shards())
-	for number := range led {
-		led[number] = m.Host.Machine(number)
-		if led[number] != nil {
+	led := m.led(t)
+	for number, state := range led {
+		if state != nil {
 			p.Shards = append(p.Shards, number)
 		}
 	}

@@ -35,6 +35,16 @@ func (b *batch) pace(x shard.Move, bytes int) error {
 	return b.throttle(x, bytes)
 }
 
+// paySmallSlots applies the rate limit to what the batch's copy lacks of slotBytesMin for each
+// slot. An operator's rate counts only data.
+func (b *batch) paySmallSlots() error {
+	missing := len(b.moves)*slotBytesMin - b.partBytes
+	if missing <= 0 || b.Host.Table().Pace().Rate != 0 {
+		return nil
+	}
+	return b.throttle(b.moves[0], missing)
+}
+
 // window returns the limit on the batch's bytes in flight.
 func (b *batch) window() int {
 	if b.hurries {
