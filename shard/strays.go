@@ -10,6 +10,15 @@ func (m *Machine) Serves(s grid.Slot) bool {
 	return m.slots.get(s) != nil
 }
 
+// Stray is a slot that a shard serves although the table assigns it to another.
+type Stray struct {
+	Slot  grid.Slot
+	Epoch uint64 // the epoch in which to delete it
+	// Switched is set if the copy arrived in the attempt that the table has switched. Its parts
+	// then went to the wrong shard, and the owner has never had its data.
+	Switched bool
+}
+
 // Strays returns the slots that this shard, which has the given number, serves although the table
 // assigns them to another. Releases up to feature level 6 could activate a copy whose move had
 // restarted.
@@ -18,16 +27,17 @@ func (m *Machine) Serves(s grid.Slot) bool {
 // and the slot has really moved, they only repeat that move's steps, or are rejected as stale.
 //
 // Strays visits every slot of the shard. It is safe for concurrent use.
-func (m *Machine) Strays(t *Table, number int) (all []Move) {
+func (m *Machine) Strays(t *Table, number int) (all []Stray) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	for s := range m.slots.all() {
 		if t.Shard(s) == number {
 			continue
 		}
-		epoch, is := m.slots.move(s).strayEpoch(t, s)
+		x := m.slots.move(s)
+		epoch, is := x.strayEpoch(t, s)
 		if is {
-			all = append(all, Move{s, epoch})
+			all = append(all, Stray{s, epoch, x != nil && x.epoch == t.Since(s)})
 		}
 	}
 	return all

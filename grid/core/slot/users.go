@@ -16,6 +16,11 @@ import (
 // both is a call.UserQuery, and the reply is a call.BoolReply. 0x00F7 is call.KindSlotBatch.
 const kindHasUser grid.Kind = 0x00F6
 
+// Probe returns a query that every slot answers, for callers that only need to reach the slot.
+func Probe() (kind grid.Kind, body []byte) {
+	return kindHasUser, call.AppendUserQuery(nil, call.UserQuery{User: grid.ID{0: 1}})
+}
+
 // deleteUser deletes a user's data from all slots, the archive and the record tables.
 func deleteUser(ctx context.Context, s *grid.Services, user grid.ID) error {
 	if err := tombstone.Write(ctx, s, user); err != nil {

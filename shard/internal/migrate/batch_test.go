@@ -205,6 +205,16 @@ type link struct {
 
 func (l link) Flush() {}
 
+// Read answers a stale read as a host does.
+func (l link) Read(at grid.Slot, _ grid.Level, kind grid.Kind, body, out []byte) ([]byte, error) {
+	table := l.node.Table()
+	owner := l.node.machines[table.Shard(at)]
+	if !owner.SawMigration(at, table.Since(at)) {
+		return out, fault.New(fault.Unavailable, "the replica has not caught up")
+	}
+	return owner.Query(at, kind, body, out)
+}
+
 func (l link) Write(at grid.Slot, kind grid.Kind, _ grid.RequestID, body []byte, ref grid.Ref) error {
 	if refuse := l.node.refuse; refuse != nil && refuse(at) != nil {
 		return refuse(at)

@@ -59,6 +59,21 @@ func (s *sender) writeBody(at grid.Slot, kind grid.Kind, body []byte) error {
 	return blame(at, err)
 }
 
+// readStale returns an error unless a replica of the slot's owner answers a stale read. The sender
+// must be idle.
+func (s *sender) readStale(at grid.Slot) error {
+	kind, body := slot.Probe()
+	_, err := s.client.Read(at, grid.Stale, kind, body, nil)
+	if err != grid.ErrRemote {
+		return err
+	}
+	if err := s.client.Ask(at, grid.Stale, kind, body, grid.Ref{Kind: kind, Slot: at}); err != nil {
+		return err
+	}
+	s.open++
+	return s.wait(0)
+}
+
 // wait blocks until at most the given number of commands are in flight, or one fails.
 func (s *sender) wait(left int) error {
 	if s.open > left {

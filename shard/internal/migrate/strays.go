@@ -1,9 +1,9 @@
 package migrate
 
 import (
+	"errors"
 	"time"
 
-	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/shard"
@@ -13,6 +13,8 @@ import (
 // visits all slots, so it must not follow each step. It is repeated because older nodes can leave
 // new strays until the last one is upgraded.
 const strayPeriod = 10 * time.Second
+
+var errMisrouted = errors.New("the slot's last move sent its data here instead of to the owner")
 
 // watchStrays deletes the strays of the shards that this node leads, until the mover stops. A stray
 // blocks its slot's move to that shard, and a checkpoint could store it in place of the real slot.
@@ -28,18 +30,18 @@ func (m *Mover) watchStrays() {
 				continue
 			}
 			for _, x := range state.Strays(t, number) {
-				m.dropStray(number, x, t.Shard(x.Slot))
+				m.dropStray(number, x, t.Shard(x.Slot), state.SlotBytes(x.Slot))
 			}
 		}
 	}
 }
 
-// dropStray deletes a stray, provided that the slot's owner serves it. Requests have gone only to
-// the owner then. After a forced recovery, however, the table may be older than the shards, and the
-// stray may be the only copy.
-func (m *Mover) dropStray(number int, x shard.Move, owner int) {
-	log := m.Logger.With("slot", x.Slot, "shard", number, "owner", owner)
-	err := m.confirmServed(x.Slot)
+// dropStray deletes a stray, provided that the slot's owner has received the slot and serves it.
+// Requests have gone only to the owner then. Otherwise the stray may be the only copy: a forced
+// recovery can set the table or the owner back, and older releases could misroute a move's parts.
+func (m *Mover) dropStray(number int, x shard.Stray, owner int, bytes int64) {
+	log := m.Logger.With("slot", x.Slot, "shard", number, "owner", owner, "bytes", bytes)
+	err := m.confirmOwner(x)
 	if err == nil {
 		body := slot.Move{Epoch: x.Epoch}
 		err = m.proposeAll([]step{
@@ -53,17 +55,26 @@ func (m *Mover) dropStray(number int, x shard.Move, owner int) {
 			"because earlier backups and checkpoints may hold that outdated copy")
 	} else if m.ctx.Err() == nil {
 		log.Warn("a shard holds a slot that the table assigns to another; keeping the copy "+
-			"until the owner is seen to serve the slot", "error", err)
+			"until the owner is seen to have the slot's data", "error", err)
 	}
 }
 
-// confirmServed has a slot's owner execute a command that only fires expired timers.
-func (m *Mover) confirmServed(at grid.Slot) error {
+// confirmOwner returns an error unless a stray's owner has the slot's data and serves it.
+func (m *Mover) confirmOwner(x shard.Stray) error {
+	if x.Switched {
+		return errMisrouted
+	}
 	m.mu.Lock()
 	s := m.sender()
 	m.mu.Unlock()
 	defer m.release(s)
-	if err := s.writeBody(at, slot.KindDue, slot.AppendDue(nil)); err != nil {
+	// A shard that knows nothing of the slot would execute the command below on an empty one. It
+	// refuses a stale read, because it has not seen the slot's last move.
+	if err := s.readStale(x.Slot); err != nil {
+		return err
+	}
+	// This command only fires expired timers.
+	if err := s.writeBody(x.Slot, slot.KindDue, slot.AppendDue(nil)); err != nil {
 		return err
 	}
 	return s.wait(0)

@@ -85,6 +85,44 @@ func TestOnlyCopyIsKept(t *testing.T) {
 	})
 }
 
+// A forced recovery has set both shards back to before a move that the table has switched.
+func TestCopyIsKeptIfTheOwnerNeverReceivedIt(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newTwoShards(t, 100e6)
+		x := n.Table().Migrations()[0]
+		source := n.Table().Shard(x.Slot)
+		n.table.Store(n.Table().Switch([]shard.Move{{Slot: x.Slot, Epoch: x.Epoch}}))
+		n.start(n.execute)
+		time.Sleep(time.Minute)
+		if !n.machines[source].Serves(x.Slot) {
+			t.Error("the only copy was deleted")
+		}
+	})
+}
+
+// An older release has routed the parts by an old table, and the new table names a shard that has received nothing.
+// That owner has since taken part in another attempt, so it answers stale reads.
+func TestMisroutedCopyIsKept(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newTwoShards(t, 100e6)
+		x, source, holder := n.activateUnswitched()
+		n.step(source, x.Slot, slot.KindMoveDrop, slot.Move{Epoch: x.Epoch})
+		owner := source // stands in for a third shard
+		n.machines[owner].Reset()
+		for _, kind := range []grid.Kind{slot.KindMoveBegin, slot.KindMoveCancel} {
+			n.step(owner, x.Slot, kind, slot.Move{Epoch: x.Epoch + 1})
+		}
+		before := shard.NewTable(2).Reshard(1, 0, []shard.Destination{{Slot: x.Slot, To: holder}})
+		before.Migrations()[0].To = owner
+		n.table.Store(before.Switch([]shard.Move{x}))
+		n.start(n.execute)
+		time.Sleep(time.Minute)
+		if !n.machines[holder].Serves(x.Slot) {
+			t.Error("the only copy was deleted")
+		}
+	})
+}
+
 func TestSlotIsNoStrayBeforeItsSwitchIsSeen(t *testing.T) {
 	n := newTwoShards(t, 100e6)
 	_, _, target := n.activateUnswitched()

@@ -24,6 +24,7 @@ type owners struct {
 	metas  []metaReplica // by node
 	table  *shard.Table  // the newest that any node has applied
 	shards []servedSlots // by shard
+	exempt grid.SlotSet  // slots of which a scenario has made a stray copy
 }
 
 // metaReplica is the meta group's state in one process.
@@ -47,6 +48,13 @@ func (o *owners) watch(n *node, l *life, state *meta.Machine) {
 	if !l.crashed.Load() {
 		o.metas[n.index] = metaReplica{l, state}
 	}
+}
+
+// allowStray exempts a slot from the check.
+func (o *owners) allowStray(s grid.Slot) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.exempt.Add(s)
 }
 
 // checkOwners fails the run if an entry breaks the invariant.
@@ -75,7 +83,7 @@ func (o *owners) check(e host.AppliedEntry) error {
 	for s := range changed.All() {
 		owner := o.table.Shard(s)
 		for number := range o.shards {
-			if number != owner && o.shards[number].slots.Has(s) {
+			if number != owner && o.shards[number].slots.Has(s) && !o.exempt.Has(s) {
 				return fmt.Errorf("shard %d serves slot %d at index %d, but the table names shard %d in version %d",
 					number, s, o.shards[number].index, owner, o.table.Version)
 			}
