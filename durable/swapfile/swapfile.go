@@ -152,16 +152,25 @@ type extent struct {
 // release frees an extent for reuse, after the swap.Piece stored in it was garbage collected. If
 // the file is now empty, release deletes the file.
 func (e extent) release(size int) {
+	// Deleting a file takes milliseconds, and Put waits for the lock under a shard's lock.
+	if isEmpty := e.markFree(size); isEmpty {
+		e.file.disk.remove(e.file)
+	}
+}
+
+// markFree frees an extent. If its file is now empty, the Disk stops using the file.
+func (e extent) markFree(size int) (isEmpty bool) {
 	f, d := e.file, e.file.disk
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	f.free = append(f.free, e.at)
 	f.unerased[e.at] = size
 	f.pieces--
-	if f.pieces == 0 {
-		d.files = slices.DeleteFunc(d.files, func(other *file) bool { return other == f })
-		d.remove(f)
+	if f.pieces > 0 {
+		return false
 	}
+	d.files = slices.DeleteFunc(d.files, func(other *file) bool { return other == f })
+	return true
 }
 
 func (d *Disk) remove(f *file) {

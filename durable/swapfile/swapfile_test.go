@@ -62,6 +62,27 @@ func TestPiecesComeBack(t *testing.T) {
 	}
 }
 
+func TestDeletingAFileDoesNotBlockPut(t *testing.T) {
+	var d *Disk
+	wasLocked := make(chan bool, 1)
+	d = mustOpen(t, errorfs.Wrap(vfs.NewMem(), errorfs.InjectorFunc(func(op errorfs.Op) error {
+		if op.Kind == errorfs.OpRemove {
+			isFree := d.mu.TryLock()
+			if isFree {
+				d.mu.Unlock()
+			}
+			wasLocked <- !isFree
+		}
+		return nil
+	})))
+	d.Put([]byte("unreferenced"))
+	runtime.GC()
+	if <-wasLocked {
+		t.Error("the file was deleted under the lock")
+	}
+	runtime.KeepAlive(d) // as a running node does
+}
+
 // TestAFullDiskRefuses checks that Put returns nil on a full disk, so that the caller keeps its data in memory.
 func TestAFullDiskRefuses(t *testing.T) {
 	full := false
