@@ -51,7 +51,7 @@ func (x *board) decodeOtherForm(d *pack.Decoder, p *period, count int) error {
 func (x *board) decodeRecords(
 	next func() *pack.Cursor, p *period, count int, bytesMax int64,
 ) error {
-	set := ranking.NewBuilder(x.gen)
+	set := ranking.NewBuilder(x.gen, count)
 	for i := range count {
 		if err := x.decodeRecord(next(), set, p); err != nil {
 			return fmt.Errorf("record %d of %d: %w", i+1, count, err)
@@ -106,7 +106,7 @@ func (x *board) sealDecoded(d *pack.Decoder, p *period, count int) error {
 
 // decodeWithChanges reads records in formChanges.
 func (x *board) decodeWithChanges(d *pack.Decoder, p *period, count int) (err error) {
-	set := ranking.NewBuilder(x.gen)
+	set := ranking.NewBuilder(x.gen, 0) // count applies only after the changes
 	for d.Next().IsArray() {
 		if err := x.decodeRecord(d.Next(), set, p); err != nil {
 			return err

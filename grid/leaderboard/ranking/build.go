@@ -1,6 +1,9 @@
 package ranking
 
-import "errors"
+import (
+	"errors"
+	"slices"
+)
 
 // Errors returned by a Builder.
 var (
@@ -9,10 +12,13 @@ var (
 	ErrSize  = errors.New("too many records for one set")
 )
 
-// Builder bulk-loads a set from records in rank order, about ten times as fast as Insert.
+// Builder bulk-loads a set from records in rank order, about ten times as fast as Insert. Each call
+// takes a short time, whatever the set's size, because a shard waits while it loads a moving slot.
 type Builder struct {
-	set    *Set
-	leaves []subtree
+	set *Set
+	// levels holds the nodes that have no parent yet, for each level from the leaves up.
+	levels [][]subtree
+	index  indexBuilder
 }
 
 // subtree is a tree node that the Builder has built, with its first record and its record count.
@@ -29,8 +35,12 @@ const (
 	branchGood = branchJoin
 )
 
-// NewBuilder returns a builder for a set with the given copy-on-write generation.
-func NewBuilder(gen uint64) *Builder { return &Builder{set: New(gen)} }
+// NewBuilder returns a builder for a set with the given copy-on-write generation. If the expected
+// number of records is wrong, Builder.Set takes time in proportion to the set's size.
+func NewBuilder(gen uint64, expected int) *Builder {
+	return &Builder{set: New(gen), levels: make([][]subtree, 1),
+		index: indexBuilder{records: expected}}
+}
 
 // Add appends the next record. The builder must not be used after an error.
 func (b *Builder) Add(r *Line) error {
@@ -46,13 +56,33 @@ func (b *Builder) Add(r *Line) error {
 		s.table.setDetail(o, *r.Detail, s.gen)
 	}
 	if s.n%leafGood == 0 {
-		b.leaves = append(b.leaves, subtree{first: o, kid: node{l: &leaf{gen: s.gen}}})
+		b.push(0, subtree{first: o, kid: node{l: &leaf{gen: s.gen}}})
 	}
-	last := &b.leaves[len(b.leaves)-1]
+	last := b.lastLeaf()
 	last.kid.l.insert(int(last.count), r.Score, o)
 	last.count++
 	s.n++
+	if last.count == leafGood {
+		last.kid.l.scale(&s.table)
+		b.index.advance(&s.table)
+	}
 	return nil
+}
+
+func (b *Builder) lastLeaf() *subtree { return &b.levels[0][len(b.levels[0])-1] }
+
+// push appends a node to a level. The level's oldest nodes get their parent once enough others
+// follow them, so that the last branch of the level cannot be underfull.
+func (b *Builder) push(level int, t subtree) {
+	if level == len(b.levels) {
+		b.levels = append(b.levels, nil)
+	}
+	nodes := append(b.levels[level], t)
+	if len(nodes) == 2*branchGood {
+		b.push(level+1, b.set.parentOf(nodes[:branchGood]))
+		nodes = slices.Delete(nodes, 0, branchGood)
+	}
+	b.levels[level] = nodes
 }
 
 // Set returns the set of all records that were added.
@@ -61,28 +91,28 @@ func (b *Builder) Set() (*Set, error) {
 	if s.n == 0 {
 		return s, nil
 	}
-	if !s.index.build(&s.table) {
+	if b.index.records != s.n {
+		b.index = indexBuilder{records: s.n}
+	}
+	b.index.advance(&s.table)
+	if b.index.hasDuplicate {
 		return nil, ErrOwner
 	}
-	for _, t := range b.leaves {
-		t.kid.l.scale(&s.table)
-	}
+	*s.index = b.index.index
+	b.lastLeaf().kid.l.scale(&s.table)
 	b.balance()
-	level := b.leaves
-	for len(level) > 1 {
-		level = s.gather(level)
-	}
-	s.root = level[0].kid
+	s.root = b.finishTree()
 	return s, nil
 }
 
 // balance evens out the last two leaves if the last one is underfull.
 func (b *Builder) balance() {
-	n := len(b.leaves)
+	leaves := b.levels[0]
+	n := len(leaves)
 	if n < 2 {
 		return
 	}
-	x, y := &b.leaves[n-2], &b.leaves[n-1]
+	x, y := &leaves[n-2], &leaves[n-1]
 	if y.kid.l.n >= leafLow {
 		return
 	}
@@ -91,21 +121,80 @@ func (b *Builder) balance() {
 	y.first = y.kid.l.ord[0]
 }
 
-// gather builds the next higher level of the tree, distributing the child nodes evenly among new
-// branches.
-func (s *Set) gather(kids []subtree) []subtree {
-	branches := (len(kids) + branchGood - 1) / branchGood
-	level := make([]subtree, 0, branches)
-	for i := range branches {
-		below := kids[len(kids)*i/branches : len(kids)*(i+1)/branches]
-		br := newBranch(s.gen, len(below))
-		up := subtree{first: below[0].first, kid: node{b: br}}
-		for j, k := range below {
-			br.setBound(j, s.At(k.first))
-			br.count[j], br.kid[j] = k.count, k.kid
-			up.count += k.count
+// finishTree gives the remaining nodes their parents, and returns the root.
+func (b *Builder) finishTree() node {
+	for level := 0; ; level++ {
+		kids := b.levels[level]
+		if len(kids) == 1 { // a level below the top has at least branchGood nodes left
+			return kids[0].kid
 		}
-		level = append(level, up)
+		if len(kids) > branchGood {
+			half := len(kids) / 2
+			b.push(level+1, b.set.parentOf(kids[:half]))
+			kids = kids[half:]
+		}
+		b.push(level+1, b.set.parentOf(kids))
 	}
-	return level
+}
+
+// parentOf returns a new branch with the given children.
+func (s *Set) parentOf(kids []subtree) subtree {
+	br := newBranch(s.gen, len(kids))
+	parent := subtree{first: kids[0].first, kid: node{b: br}}
+	for i, k := range kids {
+		br.setBound(i, s.At(k.first))
+		br.count[i] = k.count
+		br.kid[i] = k.kid
+		parent.count += k.count
+	}
+	return parent
+}
+
+// indexBuilder builds the index of a table in small steps, while the table is being filled. It
+// allocates the index's parts during the first half of the records, and indexes all records during
+// the second half. So no part has to be split, and a false number of records cannot make it
+// allocate more than the input justifies.
+type indexBuilder struct {
+	index
+	records      int // the table's final size
+	hasDuplicate bool
+}
+
+// advance does the work that is due at the table's present size. No record may have been deleted.
+func (b *indexBuilder) advance(t *table) {
+	added := int(t.next)
+	if added > b.records {
+		return
+	}
+	parts := (b.records + partRecords - 1) / partRecords
+	for len(b.parts) < parts && len(b.parts)*partRecords < 2*added {
+		room := roomFor(shareOf(len(b.parts), parts, b.records))
+		b.parts = append(b.parts, newPart(Ordinal(b.records), room))
+	}
+	due := 2*added - b.records
+	for b.n < due {
+		b.addBatch(t, min(due-b.n, PrefetchBatch))
+	}
+}
+
+// addBatch indexes the next records, up to PrefetchBatch.
+func (b *indexBuilder) addBatch(t *table, count int) {
+	first := Ordinal(b.n)
+	var room [PrefetchBatch]uint64
+	hashes := room[:count]
+	for i := range hashes {
+		hashes[i] = hash(t.owner(first + Ordinal(i)))
+	}
+	b.prefetchHomes(hashes)
+	for i, h := range hashes {
+		o := first + Ordinal(i)
+		p := &b.parts[b.part(h)]
+		if _, found := p.locate(t, t.owner(o), h); found {
+			b.hasDuplicate = true
+			continue
+		}
+		p.reserve(t, o)
+		p.put(h, o)
+	}
+	b.n += count
 }

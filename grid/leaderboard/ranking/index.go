@@ -50,6 +50,17 @@ func (x *index) part(h uint64) uint64 {
 	return i
 }
 
+// shareOf returns how many of the records belong to subtable i on average, in an index with the
+// given number of subtables.
+func shareOf(i, parts, records int) int {
+	width := bits.Len(uint(parts - 1))
+	half := 1 << width / 2
+	if i < half && i+half >= parts { // it has yet to be split
+		return 2 * records >> width
+	}
+	return records >> width
+}
+
 // home returns the table position at which probing for a hash starts.
 func (p *part) home(h uint64) int { return int((h >> 32) * uint64(len(p.slots)) >> 32) }
 
@@ -108,10 +119,10 @@ func (x *index) add(t *table, owner *grid.ID, o Ordinal) {
 	x.n++
 }
 
-// newPart returns an empty hash subtable. Its entries have one more bit for the record id than is
-// needed now, so the ids still fit after the number of records has doubled.
-func newPart(t *table, slots int) part {
-	return part{slots: make([]uint32, slots), bits: uint8(bits.Len32(uint32(t.next)) + 1)}
+// newPart returns an empty hash subtable for record ids below next. Its entries have one more bit
+// for the id than that needs, so the ids still fit after the number of records has doubled.
+func newPart(next Ordinal, slots int) part {
+	return part{slots: make([]uint32, slots), bits: uint8(bits.Len32(uint32(next)) + 1)}
 }
 
 // roomFor returns the capacity to allocate for a hash subtable with n entries. The subtable can
@@ -125,7 +136,7 @@ func (p *part) reserve(t *table, o Ordinal) {
 		return
 	}
 	old := *p
-	*p = newPart(t, roomFor(old.n))
+	*p = newPart(t.next, roomFor(old.n))
 	for i, s := range old.slots {
 		if s != 0 {
 			o := old.ordinal(i)
@@ -152,7 +163,8 @@ func (x *index) grow(t *table) {
 	}
 	from := n - 1<<(bits.Len(uint(n))-1)
 	old := x.parts[from]
-	x.parts[from], x.parts[n] = newPart(t, roomFor(old.n/2)), newPart(t, roomFor(old.n/2))
+	x.parts[from] = newPart(t.next, roomFor(old.n/2))
+	x.parts[n] = newPart(t.next, roomFor(old.n/2))
 	for i, s := range old.slots {
 		if s == 0 {
 			continue
@@ -163,33 +175,6 @@ func (x *index) grow(t *table) {
 		p.reserve(t, o)
 		p.put(h, o)
 	}
-}
-
-// build indexes all records of a table, and reports whether their owners are unique. The table must
-// have no deleted records. Each subtable is allocated at its final size.
-func (x *index) build(t *table) bool {
-	x.n = int(t.next)
-	x.parts = make([]part, (x.n+partRecords-1)/partRecords)
-	sizes := make([]int, len(x.parts))
-	for o := range t.next {
-		sizes[x.part(hash(t.owner(o)))]++
-	}
-	for i, n := range sizes {
-		x.parts[i] = newPart(t, roomFor(n))
-	}
-	for o := range t.next {
-		if o%PrefetchBatch == 0 {
-			x.prefetchHomes(t, o)
-		}
-		owner := t.owner(o)
-		h := hash(owner)
-		p := &x.parts[x.part(h)]
-		if _, found := p.locate(t, owner, h); found {
-			return false
-		}
-		p.put(h, o)
-	}
-	return true
 }
 
 // remove deletes an owner from the hash table. It shifts later entries back, so that no tombstone

@@ -78,15 +78,14 @@ func (x *index) prefetch(t *table, owners []grid.ID) (sum int64) {
 	return sum
 }
 
-// prefetchHomes warms the CPU cache for indexing the next PrefetchBatch records, starting at the
-// given record id. For each record, it loads the hash table entry at which probing starts.
+// prefetchHomes warms the CPU cache for indexing up to PrefetchBatch owners with the given hashes.
+// For each, it loads the hash table entry at which probing starts.
 //
 //go:noinline
-func (x *index) prefetchHomes(t *table, from Ordinal) (sum uint32) {
+func (x *index) prefetchHomes(hashes []uint64) (sum uint32) {
 	var room [PrefetchBatch]*uint32
-	homes := room[:min(PrefetchBatch, t.next-from)]
-	for i := range homes {
-		h := hash(t.owner(from + Ordinal(i)))
+	homes := room[:len(hashes)]
+	for i, h := range hashes {
 		p := &x.parts[x.part(h)]
 		homes[i] = &p.slots[p.home(h)]
 	}

@@ -214,7 +214,7 @@ func TestOrdinalsAreUsedAgainWithoutHarmToAFork(t *testing.T) {
 
 func TestReadStartsAndEndsAnywhere(t *testing.T) {
 	for _, size := range []int{0, 1, leafGood, 10_000} {
-		b := NewBuilder(1)
+		b := NewBuilder(1, size)
 		for i := range size {
 			if err := b.Add(lineOf(Record{Owner: owner(i), Score: int64(i / 3), Stamp: int64(i)})); err != nil {
 				t.Fatal(err)
@@ -243,7 +243,7 @@ func TestReadStartsAndEndsAnywhere(t *testing.T) {
 
 func TestBuilderMakesSetsThatGoOn(t *testing.T) {
 	for _, n := range []int{0, 1, leafGood, leafGood + 1, 2*leafGood + 3, 60 * leafGood, 70_001} {
-		b, m := NewBuilder(1), model{}
+		b, m := NewBuilder(1, n), model{}
 		for i := range n {
 			r := Record{Owner: owner(i), Score: int64(i / 5), Stamp: int64(i)}
 			if err := b.Add(lineOf(r)); err != nil {
@@ -265,6 +265,55 @@ func TestBuilderMakesSetsThatGoOn(t *testing.T) {
 	}
 }
 
+// builderWith returns a builder that has received n records.
+func builderWith(t *testing.T, n, expected int, afterEach func(*Builder)) *Builder {
+	b := NewBuilder(1, expected)
+	for i := range n {
+		if err := b.Add(lineOf(Record{Owner: owner(i), Score: int64(i)})); err != nil {
+			t.Fatal(err)
+		}
+		afterEach(b)
+	}
+	return b
+}
+
+func TestBuilderWorksInSmallSteps(t *testing.T) {
+	const branch = leafGood * branchGood
+	sizes := []int{branch, branch + 1, 2*branch - leafGood, 2*branch - 1, 2*branch + 1, 2*branchGood*branch + 1}
+	for _, n := range sizes {
+		indexed, parts := 0, 0
+		checkStep := func(b *Builder) {
+			if b.index.n-indexed > 2*leafGood || len(b.index.parts)-parts > 1 || len(b.levels[0]) > 2*branchGood {
+				t.Fatalf("record %d of %d: %d more are indexed, in %d more parts, and %d leaves have no parent",
+					b.set.n, n, b.index.n-indexed, len(b.index.parts)-parts, len(b.levels[0]))
+			}
+			indexed, parts = b.index.n, len(b.index.parts)
+		}
+		b := builderWith(t, n, n, checkStep)
+		s, err := b.Set()
+		if err != nil {
+			t.Fatal(err)
+		}
+		checkStep(b)
+		check(t, s, false)
+	}
+}
+
+func TestBuilderAcceptsAWrongCount(t *testing.T) {
+	const n = 5000
+	for _, expected := range []int{0, 1000, n - 1, n + 1, RecordsMax} {
+		b := builderWith(t, n, expected, func(*Builder) {})
+		if parts := len(b.index.parts); parts > 2*n/partRecords+1 {
+			t.Errorf("expecting %d records: %d parts", expected, parts)
+		}
+		s, err := b.Set()
+		if err != nil {
+			t.Fatal(err)
+		}
+		check(t, s, false)
+	}
+}
+
 func TestBuilderRefusesDisorder(t *testing.T) {
 	first := Record{Owner: owner(1), Score: 5, Sub: 5, Stamp: 5}
 	for name, c := range map[string]struct {
@@ -277,7 +326,7 @@ func TestBuilderRefusesDisorder(t *testing.T) {
 		"owner":    {Record{Owner: owner(1), Score: 9, Sub: 9, Stamp: 9}, ErrOwner},
 		"none":     {Record{Owner: owner(2), Score: 5, Sub: 5, Stamp: 6}, nil},
 	} {
-		b := NewBuilder(1)
+		b := NewBuilder(1, 2)
 		if err := b.Add(lineOf(first)); err != nil {
 			t.Fatal(err)
 		}
