@@ -234,32 +234,48 @@ func Decode(d *pack.Decoder) (*Accounts, error) {
 	if err := in.End(more); err != nil {
 		return nil, fmt.Errorf("decode accounts: %w", err)
 	}
-	if err := a.users.decode(d, users, userKey); err != nil {
+	if err := a.decodeUsers(d, users); err != nil {
 		return nil, fmt.Errorf("decode accounts: %w", err)
 	}
-	if err := a.owners.decode(d, owners, handleKey(len(nobody))); err != nil {
+	if err := a.owners.decode(d, owners, handleKey(len(nobody)), nil); err != nil {
 		return nil, fmt.Errorf("decode names and identities: %w", err)
 	}
-	if err := a.reserved.decode(d, reserved, handleKey(reservationBytes)); err != nil {
+	if err := a.decodeReservations(d, reserved); err != nil {
 		return nil, fmt.Errorf("decode reservations: %w", err)
 	}
-	if err := a.spent.decode(d, spent, spentKey); err != nil {
+	if err := a.spent.decode(d, spent, spentKey, nil); err != nil {
 		return nil, fmt.Errorf("decode used credentials: %w", err)
 	}
-	if err := a.seen.decode(d, seen, seenKey); err != nil {
+	if err := a.seen.decode(d, seen, seenKey, nil); err != nil {
 		return nil, fmt.Errorf("decode the last days of play: %w", err)
 	}
-	a.reserved.all(func(row string) bool {
+	return a, nil
+}
+
+// decodeUsers reads the users table. It indexes each row at once, because a shard that receives a
+// moving slot would have to wait for a later pass over all rows.
+func (a *Accounts) decodeUsers(d *pack.Decoder, count uint64) error {
+	var entries [len(a.byName)]btree.Set[string]
+	err := a.users.decode(d, count, userKey, func(row string) {
+		user, names := splitRow(row)
+		a.scheduleBan(user, "", row[len(user):])
+		for i, name := range indexedNames(names) {
+			if name != "" {
+				entries[i].Insert(nameEntry(Fold(name), user))
+			}
+		}
+	})
+	for i := range a.byName {
+		a.byName[i].fill(&entries[i])
+	}
+	return err
+}
+
+func (a *Accounts) decodeReservations(d *pack.Decoder, count uint64) error {
+	return a.reserved.decode(d, count, handleKey(reservationBytes), func(row string) {
 		h, value := cutHandle(row)
 		a.due.Insert(value[8:16] + string(h))
-		return true
 	})
-	a.users.all(func(row string) bool {
-		a.scheduleBan(grid.ID([]byte(row[:len(nobody)])), "", row[len(nobody):])
-		return true
-	})
-	a.buildIndexes()
-	return a, nil
 }
 
 // userKey returns the key length of an account row, or 0 if the row is invalid.

@@ -2,7 +2,6 @@ package account
 
 import (
 	"iter"
-	"slices"
 	"strings"
 
 	"github.com/tidwall/btree"
@@ -76,6 +75,26 @@ func (x *nameIndex) addPages(entries string) {
 	}
 }
 
+// fill stores the entries in an empty index.
+func (x *nameIndex) fill(entries *btree.Set[string]) {
+	page := make([]byte, 0, namePageBytes)
+	endPage := func() {
+		if len(page) > 0 {
+			x.pages.Load(string(page))
+			x.bytes += int64(len(page))
+			page = page[:0]
+		}
+	}
+	entries.Scan(func(entry string) bool {
+		if len(page)+len(entry) > namePageBytes {
+			endPage()
+		}
+		page = append(page, entry...)
+		return true
+	})
+	endPage()
+}
+
 // from iterates in order over the entries that are >= key. It skips the pages that do not contain
 // the given part, so a search inside names needs no index of its own.
 func (x *nameIndex) from(key, part string) iter.Seq[string] {
@@ -134,22 +153,5 @@ func (a *Accounts) reindex(user grid.ID, before, after grid.Names) {
 		if was != now && now != "" {
 			a.byName[i].set(nameEntry(Fold(now), user), true)
 		}
-	}
-}
-
-// buildIndexes fills the empty name indexes from the users table.
-func (a *Accounts) buildIndexes() {
-	entries := make([]string, 0, a.users.rows.Len())
-	for i := range a.byName {
-		entries = entries[:0]
-		a.users.all(func(row string) bool {
-			user, names := splitRow(row)
-			if name := indexedNames(names)[i]; name != "" {
-				entries = append(entries, nameEntry(Fold(name), user))
-			}
-			return true
-		})
-		slices.Sort(entries)
-		a.byName[i].addPages(strings.Join(slices.Compact(entries), ""))
 	}
 }

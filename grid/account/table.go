@@ -54,8 +54,10 @@ func (t *table) encode(e *pack.Encoder) {
 }
 
 // decode reads n table rows from a snapshot. The keyOf callback returns the length of a row's key,
-// or 0 if the row is invalid.
-func (t *table) decode(d *pack.Decoder, n uint64, keyOf func(row string) int) error {
+// or 0 if the row is invalid. If added is not nil, it receives each valid row.
+func (t *table) decode(
+	d *pack.Decoder, n uint64, keyOf func(row string) int, added func(row string),
+) error {
 	last := ""
 	for range n {
 		in := d.Next()
@@ -71,6 +73,9 @@ func (t *table) decode(d *pack.Decoder, n uint64, keyOf func(row string) int) er
 			t.runs.begin(row[:key])
 		}
 		t.rows.Append(row[:key], row[key:])
+		if added != nil {
+			added(row)
+		}
 		last = row
 	}
 	t.rows.Trim()

@@ -38,7 +38,7 @@ func TestTableAgainstMap(t *testing.T) {
 		check(t, &frozen, then)
 		var again table
 		d := pack.NewDecoder(bytes.NewReader(gridtest.Encode(state{&x})))
-		if err := again.decode(d, uint64(x.rows.Len()), func(string) int { return 3 }); err != nil {
+		if err := again.decode(d, uint64(x.rows.Len()), func(string) int { return 3 }, nil); err != nil {
 			t.Fatal(err)
 		}
 		check(t, &again, model)
