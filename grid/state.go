@@ -82,8 +82,7 @@ type ArchivedState interface {
 
 // SwappedState is a State that can move unused data to disk.
 type SwappedState interface {
-	// Swap moves to the given disk any data that could not be swapped out earlier because no disk
-	// was available.
+	// Swap moves all data that can leave memory to the given disk, whether or not it is idle.
 	Swap(swap.Disk)
 }
 

@@ -16,7 +16,8 @@ import (
 )
 
 // incoming is a slot that is migrating to this shard. A coroutine decodes the parts as they arrive,
-// so that no single command takes long.
+// so that no single command takes long. A feature's decoder must therefore build its indexes as it
+// reads, not in a pass at the end.
 type incoming struct {
 	next  uint64 // sequence number of the next chunk of slot data expected
 	sum   uint64 // checksum of the slot data received so far
@@ -49,6 +50,8 @@ func (in *incoming) start() {
 	in.resume, in.stop = iter.Pull(func(wait func(struct{}) bool) {
 		d := pack.NewDecoder(&partReader{in, wait})
 		d.Segments = partSegments{in}
+		d.Swap = in.disks.swap
+		in.turn.Swap = in.disks.swap
 		in.err = in.build(d)
 	})
 }
@@ -84,7 +87,7 @@ func (in *incoming) feed(part []byte) {
 func (in *incoming) keep(part []byte) {
 	var disk swap.Disk
 	if len(in.parts) >= partsInMemory {
-		disk = in.disks.swap
+		disk = in.disks.parts
 	}
 	in.parts = append(in.parts, swap.Put(disk, part))
 }

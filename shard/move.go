@@ -296,7 +296,6 @@ func (m *Machine) activate(b *slot.Move, x *move, p place) error {
 	s, fences := x.in.slot, x.in.fences
 	x.in.close()
 	x.in = nil
-	s.SwapBacklog(m.turn.Swap) // requests are waiting, and writing out boards takes too long
 	at := s.Stamp()
 	if x.epoch == RestoreEpoch {
 		at = int64(b.Number) // the grace period of restored sessions starts now

@@ -14,11 +14,12 @@ const SegmentLevel = 6
 // disks holds what a decoded slot does not keep in memory. All fields may be nil.
 type disks struct {
 	swap     swap.Disk
+	parts    swap.Disk // for the parts of an arriving slot
 	segments segment.Store
 	arrivals Arrivals
 }
 
-func (m *Machine) disks() disks { return disks{m.partsSwap, m.segments, m.arrivals} }
+func (m *Machine) disks() disks { return disks{m.turn.Swap, m.partsSwap, m.segments, m.arrivals} }
 
 // UsePartsSwap sets the disk for the parts of arriving slots. Call it before the first Apply or
 // Decode.

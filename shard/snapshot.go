@@ -110,7 +110,9 @@ func (m *Machine) Decode(r io.Reader) (int64, error) { return m.decodeFrom(r, m.
 // UseSegments.
 func (m *Machine) DecodeOwn(r io.Reader) (int64, []segment.File, error) {
 	opened := &openedSegments{Store: m.segments}
-	size, err := m.decodeFrom(r, disks{m.turn.Swap, opened, m.arrivals})
+	to := m.disks()
+	to.segments = opened
+	size, err := m.decodeFrom(r, to)
 	if err != nil {
 		return 0, nil, err
 	}
@@ -160,6 +162,7 @@ func decode(
 	size := &ByteCounter{R: bufio.NewReaderSize(z, 64<<10)}
 	d := pack.NewDecoder(size)
 	d.Segments = to.segments
+	d.Swap = to.swap
 	err = decodeValues(d, to, begin, each, moved)
 	return size.N, err
 }

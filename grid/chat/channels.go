@@ -4,7 +4,6 @@ import (
 	"github.com/tidwall/btree"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/core/swap"
 )
 
 // Channels is the state of all channels of one slot.
@@ -122,17 +121,6 @@ func (c *Channels) trim(t *grid.Turn, x *channel, force bool) {
 func (c *Channels) pop(x *channel) {
 	c.senders.add(x.tail.front(), -1)
 	x.tail.pop(c.gen)
-}
-
-// Swap moves excess unarchived messages to disk, once a disk is available. It implements
-// grid.SwappedState.
-func (c *Channels) Swap(disk swap.Disk) {
-	c.unarchived.Scan(func(key string) bool {
-		x, _ := c.byKey.Get(key)
-		x = c.writable(x)
-		x.tail.swap(disk)
-		return true
-	})
 }
 
 // updateIndexes updates the slot's size totals and its set of unarchived channels, after a channel

@@ -89,6 +89,7 @@ func decodeLoad(in *pack.Cursor, gen uint64) (r loadRequest, x *channel, err err
 		if err := x.decodeMessage(in, first+i); err != nil {
 			return r, nil, err
 		}
+		x.tail.spill(gen, x.keep, nil)
 	}
 	x.last = first + count - 1
 	x.messages, x.changed = progress{x.last, x.last}, progress{x.changes, x.changes}

@@ -97,7 +97,7 @@ func Decode(d *pack.Decoder) (*Channels, error) {
 		return nil, fmt.Errorf("%d channels: at most %d", count, ChannelsPerSlotMax)
 	}
 	for i := range count {
-		x, err := decodeChannel(d, c.gen)
+		x, err := c.decodeChannel(d)
 		if err != nil {
 			return nil, fmt.Errorf("channel %d of %d: %w", i+1, count, err)
 		}
@@ -105,17 +105,16 @@ func Decode(d *pack.Decoder) (*Channels, error) {
 			return nil, fmt.Errorf("channel %q does not follow %q", x.key, last)
 		}
 		c.byKey.Set(x.key, x)
-		c.senders.addTail(&x.tail, 1)
 		c.updateIndexes(x)
 	}
 	return c, nil
 }
 
-// decodeChannel reads a channel with its messages.
-func decodeChannel(d *pack.Decoder, gen uint64) (*channel, error) {
+// decodeChannel reads a channel with its messages, and counts their senders.
+func (c *Channels) decodeChannel(d *pack.Decoder) (*channel, error) {
 	in := d.Next()
 	more := in.Fields(channelFields)
-	x := &channel{gen: gen, tail: tail{gen: gen}, key: string(in.Bytes()), last: in.Uint()}
+	x := &channel{gen: c.gen, tail: tail{gen: c.gen}, key: string(in.Bytes()), last: in.Uint()}
 	count := in.Uint()
 	x.changes = in.Uint()
 	x.messages = progress{in.Uint(), in.Uint()}
@@ -147,6 +146,8 @@ func decodeChannel(d *pack.Decoder, gen uint64) (*channel, error) {
 		if err := x.decodeMessage(d.Next(), x.last-count+1+i); err != nil {
 			return nil, fmt.Errorf("%q, message %d of %d: %w", x.key, i+1, count, err)
 		}
+		c.senders.add(x.tail.rows[len(x.tail.rows)-1], 1)
+		x.tail.spill(x.gen, x.keep, d.Swap)
 	}
 	return x, nil
 }
@@ -212,7 +213,6 @@ func (x *channel) decodeMessage(in *pack.Cursor, seq uint64) error {
 	}
 	x.used = max(x.used, m.Time, m.Changed)
 	x.tail.push(x.gen, row)
-	x.tail.spill(x.gen, x.keep, nil)
 	return nil
 }
 

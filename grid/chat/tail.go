@@ -209,19 +209,6 @@ func newRun(rows [][]byte, disk swap.Disk) run {
 	return run{len(rows), len(b), swap.Put(disk, b)}
 }
 
-// swap writes out the message batches that had to stay in memory because no disk was available yet.
-func (t *tail) swap(disk swap.Disk) {
-	if t.spilled == nil {
-		return
-	}
-	a := *t.spilled
-	a.runs = slices.Clone(a.runs)
-	for i := range a.runs {
-		a.runs[i].piece = swap.Put(disk, a.runs[i].piece.Bytes())
-	}
-	t.spilled = &a
-}
-
 // spill moves the oldest messages to disk if the in-memory messages far exceed their target size or
 // count.
 func (t *tail) spill(gen uint64, keep int, disk swap.Disk) {

@@ -7,6 +7,7 @@ import (
 	"io"
 
 	"github.com/thronggrid/throng/grid/core/segment"
+	"github.com/thronggrid/throng/grid/core/swap"
 )
 
 // Decoder reads the chunked stream that an Encoder wrote.
@@ -14,6 +15,8 @@ type Decoder struct {
 	// Segments, if set, receives the finished parts of a decoded state, and has the segments that
 	// the stream refers to.
 	Segments segment.Store
+	// Swap, if set, receives the data of a decoded state that exceeds its memory limits.
+	Swap swap.Disk
 
 	r    io.Reader
 	head [headBytes]byte

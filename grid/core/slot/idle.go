@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/core/swap"
 	"github.com/thronggrid/throng/grid/core/swap/paged"
 )
 
@@ -26,16 +25,6 @@ func (s states) SwapIdle(sweep paged.Sweep) (more bool) {
 		}
 	}
 	return false
-}
-
-// SwapBacklog is like Swap, but leaves in memory what SwapIdle will move later.
-func (s states) SwapBacklog(disk swap.Disk) {
-	for _, f := range s {
-		_, later := f.(pagedState)
-		if f, ok := f.(grid.SwappedState); ok && !later {
-			f.Swap(disk)
-		}
-	}
 }
 
 // noDisk is the bit that WithoutDisk sets in a query's kind. No feature's kinds have it.
