@@ -77,7 +77,7 @@ var otherCatches = []catch{
 	{"moveignoresdisk", sim, "TestMoveLeavesRoomOnSmallDisks", `below its minimum`},
 	{"movekeepsparts", sim, "TestMoveLeavesRoomOnSmallDisks", `keeps \d+ bytes`},
 	{"segmentunsent", sim, "TestClosedPeriodsAreCopied", `is damaged|history`},
-	{"movedunsynced", sim, "TestMovedFilesSurvivePowerCuts", `is damaged|history`},
+	{"movedunsynced", sim, "TestMovedFilesSurvivePowerCutsAlone", `is damaged|history`},
 	{"movedcollected", sim, "TestMovedFilesSurvivePowerCuts", `is damaged|history`},
 	{"movedunlogged", sim, "TestLogKeepsTheMovedFiles", `is damaged|history`},
 	{"movedthroughlog", sim, "TestAddedShardSharesTheFiles", `the move has logged`},

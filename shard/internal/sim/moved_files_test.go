@@ -13,6 +13,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/shard"
+	"github.com/thronggrid/throng/shard/host"
 	"github.com/thronggrid/throng/shard/meta"
 )
 
@@ -281,34 +282,51 @@ func TestPausedMoveFreesReplacedFiles(t *testing.T) {
 	})
 }
 
-// The power fails during a move, and again when only the target's log names the files. The nodes then have no
-// leader for so long that they sweep before they replay that log.
 func TestMovedFilesSurvivePowerCuts(t *testing.T) {
-	withOldPeriodsOf(t, []size{{3, 2}, {5, 2}, {1, 2}}, func(p *oldPeriods) {
-		for round := 0; round < 4 && p.failed() == nil; round++ {
-			from, to := p.shard(), 1-p.shard()
-			p.startMove(to)
-			if round%2 == 1 {
-				n := p.holders(to)[p.dice(int64(len(p.holders(to))))]
-				_, life := n.running()
-				cut := func() { blackout(p.world, nil, 0, nil) }
-				n.whileAlive(life, func() { n.disk.cutAt(1+int(p.dice(25)), cut) })
-				p.deletePlayer(round)
-			}
-			p.awaitMove(to)
-			p.emptySource(from)
-			for _, n := range p.nodes {
-				n.disk.cutAt(0, nil)
-				p.isolate(n, bothWays, sweepEvery+10*time.Second)
-			}
-			blackout(p.world, nil, 0, nil)
-			time.Sleep(sweepEvery + 10*time.Second)
-			p.await(settleWithin, p.unsettled)
-			p.failOnDamage()
-			p.check()
-			sweepAway()
+	withOldPeriodsOf(t, []size{{3, 2}, {5, 2}}, (*oldPeriods).moveThroughPowerCuts)
+}
+
+// A single node cannot fetch a lost file again. Only some power cuts lose one, so the test needs several seeds.
+func TestMovedFilesSurvivePowerCutsAlone(t *testing.T) {
+	runOldPeriods(t, 4, []size{{1, 2}}, (*oldPeriods).moveThroughPowerCuts)
+}
+
+// moveThroughPowerCuts cuts the power during a move, and again when only the target's log names the files. The nodes
+// then have no leader for so long that they sweep before they replay that log.
+func (p *oldPeriods) moveThroughPowerCuts() {
+	for round := 0; round < 4 && p.failed() == nil; round++ {
+		from, to := p.shard(), 1-p.shard()
+		p.startMove(to)
+		if round%2 == 1 {
+			n := p.holders(to)[p.dice(int64(len(p.holders(to))))]
+			_, life := n.running()
+			cut := func() { blackout(p.world, nil, 0, nil) }
+			n.whileAlive(life, func() { n.disk.cutAt(1+int(p.dice(25)), cut) })
+			p.deletePlayer(round)
 		}
-	})
+		p.awaitMove(to)
+		p.emptySource(from)
+		p.snapshotMeta()
+		for _, n := range p.nodes {
+			n.disk.cutAt(0, nil)
+			p.isolate(n, bothWays, sweepEvery+10*time.Second)
+		}
+		blackout(p.world, nil, 0, nil)
+		time.Sleep(sweepEvery + 10*time.Second)
+		p.await(settleWithin, p.unsettled)
+		p.failOnDamage()
+		p.check()
+		sweepAway()
+	}
+}
+
+// snapshotMeta lets the nodes restart with the current table, even without a leader.
+func (p *oldPeriods) snapshotMeta() {
+	for _, n := range p.holders(host.MetaGroup) {
+		if at, _ := n.running(); at != nil {
+			_ = at.Shards.Group(host.MetaGroup).Raft().Snapshot().Error()
+		}
+	}
 }
 
 // The target replaces the files, and loses power before a snapshot has the new ones. Its log needs the old ones.

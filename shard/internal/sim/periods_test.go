@@ -67,7 +67,7 @@ func runOldPeriods(t *testing.T, usualSeeds int, of []size, f func(*oldPeriods))
 func (p *oldPeriods) retry(what string, f func(context.Context, grid.Calls) error) {
 	p.await(settleWithin, func() string {
 		n := p.nodes[p.dice(int64(len(p.nodes)))]
-		at, _ := n.running()
+		at, life := n.running()
 		if at == nil || n.gateway() == nil {
 			return "no node can " + what
 		}
@@ -75,6 +75,10 @@ func (p *oldPeriods) retry(what string, f func(context.Context, grid.Calls) erro
 		defer cancel()
 		if err := f(ctx, p.client(at)); err != nil {
 			return fmt.Sprintf("cannot %s: %v", what, err)
+		}
+		// A crashed single node goes on committing to its old disk, but no client would get its reply.
+		if !n.whileAlive(life, func() {}) {
+			return "the node has crashed before it could " + what
 		}
 		return ""
 	})
