@@ -223,13 +223,16 @@ func TestMovedFilesAreSentOnce(t *testing.T) {
 		p.awaitMove(to)
 
 		for _, n := range newcomers {
-			sent := fetchedBy(n)
+			sent, most := fetchedBy(n), history*11/10
 			if n == first {
 				sent += beforeRestart
+			} else {
+				// The pause and the new leader come when the first node has just completed a file. This one may be a
+				// few bytes behind, and then fetches that file again.
+				most += 2 * history / int64(len(p.ends))
 			}
 			p.log.Info("moved", "node", n.index, "history", history, "sent", sent)
-			p.failIf(sent < history || sent > history*11/10,
-				"node %d got %d bytes of a history of %d", n.index, sent, history)
+			p.failIf(sent < history || sent > most, "node %d got %d bytes of a history of %d", n.index, sent, history)
 		}
 		logged = p.loggedBytes() - logged
 		p.failIf(logged > history/10, "the move has logged %d bytes", logged)
