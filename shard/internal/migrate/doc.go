@@ -21,7 +21,8 @@
 // meta group switches only the others.
 //
 // Older releases activated such attempts too, which left a stray copy on the target. Each leader
-// looks for strays every strayPeriod, and deletes one once the slot's owner is seen to serve it.
+// looks for strays every strayPeriod, and deletes one once the slot's owner is seen to have
+// received the slot and to serve it.
 //
 // Requests wait from freeze to activation, which takes four log entries: one on the source, two on
 // the target and one in the meta group. If the target stops responding, the attempt is abandoned
