@@ -3,6 +3,7 @@ package segmentfile
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -100,7 +101,12 @@ func (s *Store) link(original string) (*sink, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := s.options.FS.Link(original, s.path(name)); err != nil {
+	err = s.options.FS.Link(original, s.path(name))
+	if errors.Is(err, fs.ErrExist) { // an earlier process left it, and Link does not replace files
+		_ = s.remove(name) // if this fails, so does the link
+		err = s.options.FS.Link(original, s.path(name))
+	}
+	if err != nil {
 		return nil, err
 	}
 	s.writing[name] = true

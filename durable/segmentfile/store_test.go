@@ -289,3 +289,20 @@ func FuzzReceiver(f *testing.F) {
 		must(t, err)
 	})
 }
+
+// A process that stops while it verifies a link leaves a temporary name, which the next one uses again.
+func TestLinkReplacesAnUnfinishedFile(t *testing.T) {
+	fs := vfs.NewMem()
+	source := newStore(fs)
+	original, at := source.write(t, 1)
+	options := Options{FS: fs, Dir: "/data/segments/1", Clock: clock.Real()}
+	_, err := New(options).link(original.(*file).path)
+	must(t, err)
+
+	restarted := New(options)
+	f := restarted.Expect(original.Info())
+	must(t, restarted.Link(f, source.Store, noPause))
+	if got, err := read(f, at); err != nil || !bytes.Equal(got, content(1)) {
+		t.Errorf("the linked file: %v", err)
+	}
+}
