@@ -101,8 +101,8 @@ func (m *Machine) HasDecoded(attempt Move) bool {
 type Arrivals interface {
 	// Refer returns a segment, which may not be here yet. It reads nothing.
 	Refer(segment.Info) segment.File
-	// Decoded is called once Machine.Segments lists the segments of another slot.
-	Decoded()
+	// Decoded receives the segments of an arriving slot, once Machine.Segments lists them too.
+	Decoded([]segment.File)
 }
 
 // UseArrivals must be called before the first Apply or Decode. Without it, parts refer to the store

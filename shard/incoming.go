@@ -140,7 +140,7 @@ func (in *incoming) build(d *pack.Decoder) error {
 
 func (in *incoming) noteDecoded(s *slot.Slot) {
 	if len(in.files) > 0 && in.disks.arrivals != nil {
-		in.disks.arrivals.Decoded()
+		in.disks.arrivals.Decoded(in.files)
 	}
 	in.slot = s
 	in.parts = nil

@@ -93,14 +93,15 @@ func (h *heldFiles) has(at grid.Slot) bool {
 	return isHeld
 }
 
-// release frees the offered files of some slots, but keeps their transfer's status.
-func (g *Group) release(slots []shard.SlotFiles) {
-	g.held.mu.Lock()
-	defer g.held.mu.Unlock()
-	for _, x := range slots {
-		if was, isHeld := g.held.offered[x.Slot]; isHeld {
-			g.held.offered[x.Slot] = offered{by: was.by}
-			g.held.released.Store(true)
+// release frees the files of a transfer, but keeps its status. It skips the slots that a newer
+// offer has taken over, because that offer may already count their files as arrived.
+func (h *heldFiles) release(t *transfer) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for _, x := range t.offer.Slots {
+		if h.offered[x.Slot].by == t {
+			h.offered[x.Slot] = offered{by: t}
+			h.released.Store(true)
 		}
 	}
 }
@@ -222,7 +223,12 @@ func (p partFiles) Refer(info segment.Info) segment.File {
 	return f
 }
 
-func (p partFiles) Decoded() { p.g.askForAwaited() }
+func (p partFiles) Decoded(files []segment.File) {
+	// A repair visits every period of the shard, so most moves should not start one.
+	if slices.ContainsFunc(files, p.g.isAwaited) {
+		p.g.askForAwaited()
+	}
+}
 
 // askForAwaited has the next repair look for files that are awaited. The replica has missed their
 // offer, or has restarted since.

@@ -216,7 +216,7 @@ func (t *transfer) fetchAll(missing []wantedFile) error {
 	for _, f := range missing {
 		err := t.fetch(f.Info().Name)
 		if disk.IsFull(err) {
-			t.g.release(t.offer.Slots) // background work must not keep a disk at its limit
+			t.g.held.release(t) // background work must not keep a disk at its limit
 			return err
 		}
 		if err != nil {
