@@ -147,7 +147,7 @@ func (t *Table) Shards() int { return t.shards }
 func (t *Table) Shard(s grid.Slot) int { return int(t.owner[s]) }
 
 // MovedSince returns the slots whose shard differs from the one in an earlier table, or all slots
-// if there is none.
+// if there is none. It omits a slot that has left and returned in between; Since detects that.
 func (t *Table) MovedSince(was *Table) *grid.SlotSet {
 	if was == nil {
 		return grid.EverySlot()

@@ -76,8 +76,8 @@ func (g *Group) hold(x shard.SlotFiles, by *transfer) (wanted []segment.File) {
 	return wanted
 }
 
-// keepOnly handles an offer during a pause. It frees the files that the source has replaced, which
-// may have the records of deleted players.
+// keepOnly handles the offer for slots that are waiting to move, as during a pause. It frees the
+// files that the source has replaced, which may have the records of deleted players.
 func (g *Group) keepOnly(slots []shard.SlotFiles) {
 	for _, x := range slots {
 		if len(x.Files) > 0 || g.held.has(x.Slot) {
@@ -244,8 +244,8 @@ func (g *Group) awaitedFiles() []segment.File {
 }
 
 // fetchAwaited gets the files that the replica was never offered. The other nodes may still be
-// starting, so the next sweep tries again. A file then counts as damaged, and a repair looks for
-// its period instead.
+// starting, so a failure is ignored once. If the next call fails too, the file counts as damaged,
+// and a repair looks for its period instead. Each sweep causes a call while files are awaited.
 func (g *Group) fetchAwaited() {
 	g.held.awaits.Store(false)
 	awaited := g.awaitedFiles()
@@ -273,7 +273,8 @@ func (g *Group) fetchAwaited() {
 // uses reports whether the state refers to a file. It may have replayed an abandoned move.
 func (g *Group) uses(f segment.File) bool { return slices.Contains(g.machine.Segments(), f) }
 
-// collect deletes the files that nothing needs.
+// collect deletes the files that nothing needs. A file is needed while its segment.File is
+// reachable, so the functions above free one by dropping their reference.
 func (g *Group) collect() error {
 	if !g.hasReplayed() {
 		return nil

@@ -292,7 +292,7 @@ func (g *Group) findOnNode(f segment.File, pause func() error) bool {
 		return true
 	}
 	for _, other := range g.host.Groups() {
-		// A file system without hard links fails here. The node then fetches the file from itself.
+		// A file system without hard links fails here, and the caller fetches the file instead.
 		if other != g && g.segments.Link(f, other.segments.Store, pause) == nil {
 			return true
 		}

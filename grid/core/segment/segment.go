@@ -1,6 +1,6 @@
 // Package segment defines immutable files that hold the finished parts of a slot's state, such as
-// the closed periods of a leaderboard. A replica's own snapshots refer to its segments, and every
-// other encoding of the state has their content. See decision 50.
+// the closed periods of a leaderboard. A replica's own snapshots and the parts of a moving slot
+// refer to segments. Every other encoding of the state has their content. See decision 50.
 //
 // A segment is a run of blocks, each followed by its CRC-32C in little-endian order. The feature
 // that wrote it knows where the blocks are.

@@ -30,7 +30,7 @@ type Files interface {
 const (
 	// listingsMax limits how often a batch sends the files that appeared while it sent the last.
 	listingsMax = 3
-	// keepEvery is how often the targets of a paused reshard learn which files are still current.
+	// keepEvery is how often the targets learn which files of the waiting slots are current.
 	keepEvery = 10 * time.Minute
 )
 
@@ -150,8 +150,9 @@ func (b *batch) offerFiles(isDone func(shard.FileStatus) bool) error {
 	return nil
 }
 
-// keepFilesCurrent tells the targets of a paused reshard which files they should keep. The others
-// may have the records of deleted players, and a restarted replica knows of none.
+// keepFilesCurrent lists the files of the slots that are waiting to move, as during a pause. The
+// targets delete any others, which may have the records of deleted players. A restarted replica
+// also needs the list, or it would delete the files that have arrived.
 func (m *Mover) keepFilesCurrent() {
 	for clock.Wait(m.Clock, keepEvery, m.ctx.Done()) {
 		table := m.Host.Table()

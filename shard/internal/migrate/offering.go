@@ -56,8 +56,8 @@ func (o *offering) run() error {
 			return err
 		}
 		o.noteProgress(answers)
-		isAwaited := o.noteWork(answers)
-		if !isAwaited && o.hasMajority(answers, voters) {
+		mustWait := o.noteWork(answers)
+		if !mustWait && o.hasMajority(answers, voters) {
 			o.countShare(1)
 			return nil
 		}
@@ -102,7 +102,7 @@ func firstFailure(answers map[uint32]shard.FileStatus) error {
 }
 
 // noteWork reports whether a replica that is not done is worth waiting for.
-func (o *offering) noteWork(answers map[uint32]shard.FileStatus) (isAwaited bool) {
+func (o *offering) noteWork(answers map[uint32]shard.FileStatus) (mustWait bool) {
 	now := o.Clock.Micros()
 	for node, s := range answers {
 		last, known := o.seen[node]
@@ -113,10 +113,10 @@ func (o *offering) noteWork(answers map[uint32]shard.FileStatus) (isAwaited bool
 			o.active = now
 		}
 		if !s.Complete && now-last.at < laggardWait.Microseconds() {
-			isAwaited = true
+			mustWait = true
 		}
 	}
-	return isAwaited
+	return mustWait
 }
 
 func (o *offering) hasMajority(answers map[uint32]shard.FileStatus, voters []uint32) bool {

@@ -10,7 +10,7 @@ import (
 
 const (
 	// rateFirst is the rate at which a node starts, in bytes per second, unless an operator has
-	// set one. Two cores that run three replicas bear it, so the first adjustment comes in time.
+	// set one. Even two cores that run three replicas can sustain it until the first adjustment.
 	rateFirst = 2 << 20
 	// rateMin lets a reshard end even if writes are slow for another reason. A gigabyte then takes
 	// about a quarter of an hour.
