@@ -80,6 +80,7 @@ func (t *Client) AddAddr(flags *pflag.FlagSet) {
 
 // Find takes the node's address and token file from the configuration, unless flags have set them.
 // It then validates the address. It ignores an invalid configuration file, as a running node does.
+// It may be called more than once.
 func (t *Client) Find() error {
 	sources := new(config.Flags).Sources(os.Environ())
 	if t.InProject {
@@ -91,7 +92,10 @@ func (t *Client) Find() error {
 		c.HTTP.Addr = cmp.Or(os.Getenv("THRONG_HTTP_ADDR"), httpAddrDefault)
 	}
 	t.Addr = cmp.Or(t.Addr, c.HTTP.Addr)
-	t.tokenFromFlag, t.askFirst = t.tokenFile != "", true
+	if !t.askFirst { // after the first call, tokenFile may be the configured path
+		t.tokenFromFlag = t.tokenFile != ""
+	}
+	t.askFirst = true
 	t.tokenFile = cmp.Or(t.tokenFile, secret.Admin.In(c.HTTP.AdminTokenFile, c.Node.DataDir))
 	if t.Addr == "" {
 		return exit.Usagef("http_addr is empty, so the node has no HTTP port")

@@ -43,6 +43,19 @@ func TestFind(t *testing.T) {
 	}
 }
 
+// A command that reads before it writes calls Find twice, and must still ask the node for its token file.
+func TestSecondFindKeepsTheTokenAutomatic(t *testing.T) {
+	for _, flag := range []string{"", "my.token"} {
+		to := Client{Addr: httpAddrDefault, tokenFile: flag}
+		if err := errors.Join(to.Find(), to.Find()); err != nil {
+			t.Fatal(err)
+		}
+		if to.tokenFromFlag != (flag != "") {
+			t.Errorf("with the flag %q, tokenFromFlag is %v", flag, to.tokenFromFlag)
+		}
+	}
+}
+
 // TestAStrangerGetsNoToken checks that a command run by root does not send the admin token to another OS user who is
 // listening on the node's port.
 func TestAStrangerGetsNoToken(t *testing.T) {
