@@ -13,7 +13,7 @@ const speedMemory = 15 * time.Second
 type Progress struct {
 	Shards []int   // the shards that the node leads
 	Bytes  int64   // size of their data that is still to be copied
-	Speed  float64 // bytes copied per second recently, or 0 if unknown
+	Speed  float64 // how many of those bytes it expects to copy per second, or 0 if unknown
 }
 
 // Progress returns this node's part of the running reshard. It visits each pending slot.
@@ -33,10 +33,16 @@ func (m *Mover) Progress() (p Progress) {
 	copied := maps.Clone(m.copied)
 	p.Speed = m.speed.perSecond()
 	m.mu.Unlock()
+	var slots int64
 	for _, x := range t.Migrations() {
 		if state := led[t.Shard(x.Slot)]; state != nil {
 			p.Bytes += max(0, state.SlotBytes(x.Slot)-copied[x.Slot])
+			slots++
 		}
+	}
+	// The measured speed includes what small slots count as, so the rest must include that too.
+	if least := slots * slotBytesMin; t.Pace().Rate == 0 && p.Bytes < least {
+		p.Speed *= float64(p.Bytes) / float64(least)
 	}
 	return p
 }

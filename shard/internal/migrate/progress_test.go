@@ -30,6 +30,38 @@ func TestProgressWithinOneSlot(t *testing.T) {
 	})
 }
 
+// Empty slots move first here. Their few bytes say nothing about how long the board will take.
+func TestTimeLeftAfterSmallSlots(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newTwoShards(t, 100e6)
+		n.survey = players(0, false)
+		table := shard.NewTable(2)
+		last := grid.SlotOf(board)
+		from := table.Shard(last)
+		var all []shard.Destination
+		for s := range last + 1 {
+			if table.Shard(s) == from {
+				all = append(all, shard.Destination{Slot: s, To: 1 - from})
+			}
+		}
+		n.table.Store(table.Reshard(1, 0, all))
+		m := n.start(n.execute)
+		time.Sleep(3 * adjustEvery)
+		p := m.Progress()
+		if p.Bytes < boardBytes {
+			t.Fatalf("the board has begun to move, after only %d slots", len(all))
+		}
+		began := time.Now()
+		for len(n.Table().Migrations()) > 0 {
+			time.Sleep(pause)
+		}
+		expected, took := float64(p.Bytes)/p.Speed, time.Since(began).Seconds()
+		if expected < took/3 || expected > took*3 {
+			t.Errorf("%.1f s were expected, and it took %.1f s", expected, took)
+		}
+	})
+}
+
 func TestMoveThatKeepsFailingIsNamed(t *testing.T) {
 	for _, end := range []string{"repair", "pause", "cancel"} {
 		synctest.Test(t, func(t *testing.T) {

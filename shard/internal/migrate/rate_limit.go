@@ -42,7 +42,13 @@ func (b *batch) paySmallSlots() error {
 	if missing <= 0 || b.Host.Table().Pace().Rate != 0 {
 		return nil
 	}
-	return b.throttle(b.moves[0], missing)
+	if err := b.throttle(b.moves[0], missing); err != nil {
+		return err
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.speed.bytes += float64(missing)
+	return nil
 }
 
 // window returns the limit on the batch's bytes in flight.

@@ -155,7 +155,7 @@ func (o *reshardFlags) checkFlags() error {
 
 func (o *reshardFlags) run(cmd *cobra.Command) error {
 	if len(o.query) == 0 {
-		return o.setRate(cmd.Context())
+		return o.changeRate(cmd)
 	}
 	p, err := fetch[admin.Plan](cmd.Context(), &o.Client, http.MethodPost,
 		"/admin/reshard?"+o.query.Encode(), "the plan")
@@ -182,6 +182,19 @@ func (o *reshardFlags) run(cmd *cobra.Command) error {
 		return fmt.Errorf("the migration started, but its rate could not be changed: %w", err)
 	}
 	fmt.Fprintln(cmd.ErrOrStderr(), o.startedText(cmd.Context()))
+	return nil
+}
+
+// changeRate runs the command if --rate is its only flag.
+func (o *reshardFlags) changeRate(cmd *cobra.Command) error {
+	if err := o.setRate(cmd.Context()); err != nil {
+		return err
+	}
+	text := "migrations now adjust their own rate"
+	if o.bytes > 0 {
+		text = fmt.Sprintf("each node now sends %s per second during migrations", o.rate)
+	}
+	fmt.Fprintln(cmd.ErrOrStderr(), text)
 	return nil
 }
 
@@ -223,7 +236,11 @@ func printPlan(w io.Writer, p *admin.Plan) error {
 	if err := t.Flush(); err != nil {
 		return err
 	}
-	_, err := fmt.Fprintf(w, "\n%d slots move, with about %s\n", p.Moves, mib(p.Bytes))
+	moves := fmt.Sprintf("%d slots move", p.Moves)
+	if p.Moves == 1 {
+		moves = "1 slot moves"
+	}
+	_, err := fmt.Fprintf(w, "\n%s, with about %s\n", moves, mib(p.Bytes))
 	return err
 }
 
