@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -25,6 +26,10 @@ import (
 // A source that still needs them offers them sooner, even during a pause.
 const leftoversKept = time.Hour
 
+// fetchGrace is how long the fetch of an awaited file may fail before it counts as damaged. Every
+// slot of a batch can cause an attempt, so their number says nothing.
+const fetchGrace = 10 * time.Second
+
 // heldFiles keeps the files of arriving slots reachable, and therefore on disk.
 type heldFiles struct {
 	logEnd   uint64      // the log's last index when the replica started
@@ -33,8 +38,9 @@ type heldFiles struct {
 	released atomic.Bool // offered files were freed since the last sweep
 	// awaits is set if the state may refer to files that the replica was never offered.
 	awaits atomic.Bool
-	// fetchFailed is set if the last attempt to get those has failed. damage.repairing guards it.
-	fetchFailed bool
+	// failingSince is when the attempts to get those began to fail, in µs, or 0. damage.repairing
+	// guards it.
+	failingSince int64
 
 	mu      sync.Mutex
 	offered map[grid.Slot]offered
@@ -244,14 +250,16 @@ func (g *Group) awaitedFiles() []segment.File {
 }
 
 // fetchAwaited gets the files that the replica was never offered. The other nodes may still be
-// starting, so a failure is ignored once. If the next call fails too, the file counts as damaged,
-// and a repair looks for its period instead. Each sweep causes a call while files are awaited.
+// starting, so failures are ignored for fetchGrace. The file then counts as damaged, and a repair
+// looks for its period instead. Each sweep causes a call while files are awaited.
 func (g *Group) fetchAwaited() {
 	g.held.awaits.Store(false)
 	awaited := g.awaitedFiles()
 	pause := g.pacer()
-	hadFailed := g.held.fetchFailed
-	g.held.fetchFailed = false
+	now := g.host.clock.Micros()
+	failingSince := cmp.Or(g.held.failingSince, now)
+	isGraceOver := now-failingSince >= fetchGrace.Microseconds()
+	g.held.failingSince = 0
 	for _, f := range awaited {
 		if g.findOnNode(f, pause) {
 			continue
@@ -260,8 +268,8 @@ func (g *Group) fetchAwaited() {
 		if err == nil || chans.Closed(g.stop) {
 			continue
 		}
-		g.held.fetchFailed = true
-		if hadFailed && g.uses(f) {
+		g.held.failingSince = failingSince
+		if isGraceOver && g.uses(f) {
 			g.noteDamage(f.Fail(err))
 		}
 	}

@@ -85,6 +85,35 @@ func TestArrivingSlotNeedsARepairOnlyForAwaitedFiles(t *testing.T) {
 	})
 }
 
+// Each slot of a batch asks for the awaited files, so two failures can follow each other at once.
+func TestAwaitedFileIsDamagedOnlyAfterAWhile(t *testing.T) {
+	withAgedNode(t, shard.FilesLevel, func(n *agedNode) {
+		n.renameInHistory(100, 0)
+		at := grid.SlotOf("b")
+		n.must(n.step(0, at, slot.KindMoveBegin, slot.Move{Epoch: 1}))
+		copied, fences := n.Group(0).machine.TakeCopy(at, 1)
+		n.must(n.Start(1, []uint32{1}))
+		g := n.Group(1)
+		n.pass(0, 8) // for the election
+		n.must(n.disk.RemoveAll(historyDir))
+		parts := shard.Parts{ByFiles: true, Send: func(i uint64, data []byte) error {
+			return n.step(1, at, slot.KindMovePart, slot.Move{Epoch: 1, Number: i, Data: data})
+		}}
+		n.must(parts.Copy(copied, fences))
+
+		g.fetchAwaited()
+		g.fetchAwaited()
+		if g.damage.first != nil {
+			t.Fatalf("damage is reported at once: %v", g.damage.first)
+		}
+		n.skew.Add(fetchGrace.Microseconds())
+		g.fetchAwaited()
+		if g.damage.first == nil {
+			t.Error("a file that stays missing is not reported")
+		}
+	})
+}
+
 // step applies a step of a move to a shard.
 func (n *agedNode) step(number int, at grid.Slot, kind grid.Kind, b slot.Move) error {
 	done := make(chan error, 1)

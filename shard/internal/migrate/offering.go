@@ -16,7 +16,11 @@ import (
 const (
 	// offerEvery is the time between two offers of the same files.
 	offerEvery = 25 * time.Millisecond
-	// One grant allows the bytes of grantTime at the current rate, within these bounds.
+	// The list of files can be large, so a replica that does not accept it gets it less and less
+	// often, and at least every listEveryMax. That must be well below laggardWait.
+	listEveryMax = time.Second
+	// One grant allows the bytes of grantTime at the current rate, within these bounds. While a
+	// silent node delays the answers, it covers that delay instead.
 	grantTime     = 100 * time.Millisecond
 	grantBytesMin = 4 << 10
 	grantBytesMax = 8 << 20
@@ -39,6 +43,9 @@ type offering struct {
 	seen        map[uint32]seenWork // by node
 	active      int64               // when any replica last made progress, in µs
 	wasFetching bool                // a replica was fetching at the last answer
+
+	listed    int64         // when the list of files was last repeated, in µs
+	listEvery time.Duration // how long until it may be repeated again
 }
 
 // seenWork is a replica's last progress.
@@ -51,7 +58,9 @@ func (o *offering) run() error {
 	offer := shard.FileOffer{ID: offerID(o.slots), From: o.from, To: o.to, Slots: o.slots}
 	o.active = o.Clock.Micros()
 	for {
+		asked := o.Clock.Micros()
 		answers, voters := o.Files.Offer(o.ctx, offer)
+		delay := time.Duration(o.Clock.Micros()-asked) * time.Microsecond
 		if err := firstFailure(answers); err != nil {
 			return err
 		}
@@ -66,7 +75,7 @@ func (o *offering) run() error {
 		}
 		o.sleep(offerEvery)
 		offer.Slots = o.slotsFor(answers)
-		offer.Grant = o.nextGrant(answers)
+		offer.Grant = o.nextGrant(answers, max(grantTime, delay))
 		if err := o.awaitTurn(offer.Grant); err != nil {
 			return err
 		}
@@ -129,20 +138,25 @@ func (o *offering) hasMajority(answers map[uint32]shard.FileStatus, voters []uin
 	return done > len(voters)/2
 }
 
-// slotsFor returns the list of files if a replica still needs it.
+// slotsFor returns the list of files if a replica still needs it, and it is due.
 func (o *offering) slotsFor(answers map[uint32]shard.FileStatus) []shard.SlotFiles {
+	isNeeded := false
 	for _, s := range answers {
-		if !s.Known {
-			return o.slots
-		}
+		isNeeded = isNeeded || !s.Known
 	}
-	return nil
+	now := o.Clock.Micros()
+	if !isNeeded || now-o.listed < o.listEvery.Microseconds() {
+		return nil
+	}
+	o.listed = now
+	o.listEvery = min(max(2*o.listEvery, offerEvery), listEveryMax)
+	return o.slots
 }
 
-// nextGrant returns how many more bytes each replica may fetch. As with parts, the rate counts a
-// byte once, however many replicas receive it.
-func (o *offering) nextGrant(answers map[uint32]shard.FileStatus) int64 {
-	bytes := int64(o.rate(o.Host.Table()) * grantTime.Seconds())
+// nextGrant returns how many more bytes each replica may fetch in the given time. As with parts,
+// the rate counts a byte once, however many replicas receive it.
+func (o *offering) nextGrant(answers map[uint32]shard.FileStatus, in time.Duration) int64 {
+	bytes := int64(o.rate(o.Host.Table()) * in.Seconds())
 	bytes = min(max(bytes, grantBytesMin), grantBytesMax)
 	if o.hurries {
 		bytes = grantBytesMax
