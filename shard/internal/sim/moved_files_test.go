@@ -308,10 +308,14 @@ func (p *oldPeriods) moveThroughPowerCuts() {
 			p.deletePlayer(round)
 		}
 		p.awaitMove(to)
+		// A later cut could interrupt the source's snapshots, and it would still need the files that the test deletes.
+		p.await(settleWithin, p.unsettled)
+		for _, n := range p.nodes {
+			n.disk.cutAt(0, nil)
+		}
 		p.emptySource(from)
 		p.snapshotMeta()
 		for _, n := range p.nodes {
-			n.disk.cutAt(0, nil)
 			p.isolate(n, bothWays, sweepEvery+10*time.Second)
 		}
 		blackout(p.world, nil, 0, nil)
