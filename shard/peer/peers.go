@@ -69,7 +69,7 @@ type Peers interface {
 	Serve(c Channel, h Handler)
 	// Watch registers a callback for changes in a node's connection state. Call Watch before Start.
 	// The callback may run on any goroutine and must not block. Calls about the same node never
-	// overlap.
+	// overlap, and the end of a connection is reported before the next one.
 	Watch(f func(Event))
 	// SetNodes sets the list of the cluster's other nodes, and disconnects any node that is not in
 	// the list.

@@ -125,6 +125,18 @@ func (s *endpoint) enqueue(o *endpoint, i item) {
 	b.kick()
 }
 
+// awaitsPredecessorOf reports whether events about an earlier process of a node are still queued. The mesh has one
+// goroutine for each node, so it reports those before the next connection. The caller holds the network's lock.
+func (s *endpoint) awaitsPredecessorOf(o *endpoint) bool {
+	for from, b := range s.boxes {
+		isPredecessor := from.endpoint != o && from.origin.Node() == o.origin.Node()
+		if isPredecessor && !from.bulk && len(b.queue) > 0 {
+			return true
+		}
+	}
+	return false
+}
+
 // receive delivers each queued item once its network delay has passed.
 func (s *endpoint) receive(b *inQueue, from *endpoint) {
 	for {

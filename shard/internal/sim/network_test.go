@@ -124,6 +124,9 @@ func (n *network) connect(a, b *endpoint) {
 		n.blocked(a.address, b.address) || !a.knows(b) || !b.knows(a) {
 		return
 	}
+	if a.awaitsPredecessorOf(b) || b.awaitsPredecessorOf(a) {
+		return
+	}
 	if apart := a.wrongClock.Load() - b.wrongClock.Load(); !clock.Agree(time.Duration(apart)*time.Microsecond, 0) {
 		return // the handshake fails
 	}
