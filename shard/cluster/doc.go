@@ -71,6 +71,7 @@
 //
 //	membership, registration       the heartbeat goroutine
 //	starting and dropping groups   the follow goroutine
+//	installing the slot table      a mutex; the followTable goroutine usually comes first
 //	received heartbeats            their mutex
 //
 // A disk error stops the node through host.Options.Fatal. A node that was declared dead stops with

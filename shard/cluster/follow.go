@@ -13,13 +13,45 @@ import (
 	"github.com/thronggrid/throng/shard/peer"
 )
 
-// follow applies each new topology to this node, until the node is closed. It may
-// take long: a replica that is started reads its snapshot and log.
+// followTable installs each new slot table at once, and leaves the rest of the topology to follow.
+// Requests to a slot that has moved wait for the table, so it must not wait for any replica.
+func (n *Node) followTable() {
+	for {
+		select {
+		case <-n.options.Changed:
+		case <-n.stop:
+			return
+		}
+		// The first table comes with the peers and the feature level, so follow installs that one.
+		t := n.meta.Topology()
+		isUnderstood := t.Version > 0 && t.CheckLevels(levelMin, shard.Level()) == nil
+		if isUnderstood && n.host.Table() != nil {
+			n.installTable(t.Table)
+		}
+		n.kick()
+	}
+}
+
+// installTable does nothing unless the table is newer than the node's.
+func (n *Node) installTable(table *shard.Table) {
+	n.installing.Lock()
+	defer n.installing.Unlock()
+	was := n.host.Table()
+	if was != nil && was.Version >= table.Version {
+		return
+	}
+	n.host.SetTable(table)
+	if n.options.TableChanged != nil {
+		n.options.TableChanged(was)
+	}
+}
+
+// follow applies each new topology to this node, until the node is closed. It may take seconds: a
+// replica that is started reads its snapshot and log, and one that is dropped deletes its files.
 func (n *Node) follow() {
 	for {
 		var err error
 		select {
-		case <-n.options.Changed:
 		case <-n.again:
 		case found := <-n.discovered:
 			err = n.mergePeers(found)
@@ -49,12 +81,7 @@ func (n *Node) applyTopology(t *meta.Topology) error {
 	if err := n.remember(t, current); err != nil {
 		return err
 	}
-	if was := n.host.Table(); was == nil || was.Version < t.Table.Version {
-		n.host.SetTable(t.Table)
-		if n.options.TableChanged != nil {
-			n.options.TableChanged(was)
-		}
-	}
+	n.installTable(t.Table)
 	n.host.SetLevel(t.Level)
 	n.host.SetFences(t.Fences())
 	if current {

@@ -36,6 +36,8 @@ type Node struct {
 	// seen an up-to-date topology.
 	remembered uint64
 
+	installing sync.Mutex // orders the calls of Options.TableChanged
+
 	others     atomic.Pointer[[]peer.Node]
 	leaderHint atomic.Uint32    // probable meta leader, or 0
 	discovered chan []peer.Node // new peers and changed addresses
@@ -149,6 +151,7 @@ func (n *Node) begin() error {
 		return fmt.Errorf("start the meta group: %w", err)
 	}
 	n.liveness.begin(n)
+	n.running.Go(n.followTable)
 	n.running.Go(n.follow)
 	n.running.Go(n.keepAlive)
 	n.running.Go(n.serveCuts)

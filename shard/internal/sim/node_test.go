@@ -63,6 +63,7 @@ type life struct {
 	over    atomic.Int64        // when the process first stopped serving, in ns, or 0
 
 	tableHeldUntil atomic.Int64 // see holdTable; in ns
+	trimTakes      atomic.Int64 // how long host.Options.Trim blocks, in ns
 
 	restoring atomic.Pointer[assembly.Node] // set if the process takes part in a restore
 }
@@ -317,6 +318,7 @@ func (n *node) prepare(l *life) (o assembly.Options, err error) {
 			EvictAfter: evictAfter,
 			Cores:      16 >> (n.index % 2), // two dispatchers, or one
 			MayLead:    func() bool { return !l.leaving.Load() },
+			Trim:       l.trim,
 			OnApplied: func(e host.AppliedEntry) {
 				n.w.checkOwners(l, e)
 				l.holdTable(e)

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/shard"
 	"github.com/thronggrid/throng/shard/assembly"
 	"github.com/thronggrid/throng/shard/host"
@@ -20,6 +21,45 @@ func (l *life) holdTable(e host.AppliedEntry) {
 	if left := time.Until(time.Unix(0, l.tableHeldUntil.Load())); left > 0 {
 		time.Sleep(left)
 	}
+}
+
+// trim stands for the garbage collection with which a replica is dropped.
+func (l *life) trim() {
+	if d := time.Duration(l.trimTakes.Load()); d > 0 {
+		time.Sleep(d)
+	}
+}
+
+// Requests to a moved slot wait until their node has the new table, so that must not wait for a replica to be dropped.
+func TestTableDoesNotWaitForReplicas(t *testing.T) {
+	parallel(t)
+	const dropTakes, moveTakes = 30 * time.Second, 2 * time.Second
+	run := func(w *world) {
+		go w.net.run()
+		defer w.close()
+		w.heal()
+		w.await(settleWithin, w.unsettled)
+		at, _ := w.nodes[0].running()
+		slow := w.nodes[1].process()
+		slowNode, _ := w.nodes[1].running()
+		slow.trimTakes.Store(int64(dropTakes))
+		w.reshard(at, w.topology(), meta.ReshardRequest{Remove: []int{2}})
+		w.await(settleWithin, func() string {
+			if slowNode.Shards.Group(2) != nil {
+				return "the shard is not being dropped"
+			}
+			return ""
+		})
+
+		const moved = 7
+		to := 1 - w.topology().Table.Shard(moved)
+		w.reshard(at, w.topology(), meta.ReshardRequest{Slots: []grid.Slot{moved}, To: to})
+		time.Sleep(moveTakes)
+		w.failIf(slowNode.Shards.ShardOf(moved) != to, "a node that drops a replica still has the old table")
+		slow.trimTakes.Store(0)
+		time.Sleep(dropTakes)
+	}
+	withSeeds(t, 1, func(t *testing.T, seed uint64) { simulate(t, seed, size{3, 3}, run) })
 }
 
 // withOldTables extends a fault that starts moves: most of the time, some of them restart unseen.
