@@ -193,6 +193,8 @@ func (n *agedNode) checkPeak(bytes int64) {
 func TestRenameGrowsTheHistoryByATenthAtMost(t *testing.T) {
 	withAgedNode(t, shard.SegmentLevel, func(n *agedNode) {
 		old, bytes := n.renameInHistory(700, 0)
+		// A restart knows the files' deadlines only from a snapshot, which a node with players takes far more often.
+		n.must(n.Group(0).Raft().Snapshot().Error())
 		left := len(old)
 		for days := 1; days <= 7; days++ {
 			n.pass(day, 16)
