@@ -48,7 +48,9 @@ func (h *Host) openGroup(number int, founders []uint32) (*Group, error) {
 	if number == MetaGroup {
 		g.state = h.options.Meta
 	} else {
-		if err := g.openMachine(); err != nil {
+		g.openMachine()
+		g.held.logEnd, err = log.LastIndex()
+		if err != nil {
 			return nil, err
 		}
 		store = snapshotStore{snapshots, g}
@@ -68,8 +70,8 @@ func (h *Host) openGroup(number int, founders []uint32) (*Group, error) {
 	return g, nil
 }
 
-// openMachine gives a shard's replica its empty state.
-func (g *Group) openMachine() (err error) {
+// openMachine gives a shard's replica its empty state. A Stored has no log, so it must not use one.
+func (g *Group) openMachine() {
 	h := g.host
 	g.segments = &segments{Store: h.newSegmentStore(g.number, g.noteDamage),
 		publishing: make(chan struct{}, 1),
@@ -86,8 +88,6 @@ func (g *Group) openMachine() (err error) {
 	g.held.offered = map[grid.Slot]offered{}
 	g.held.logged = map[segment.Name]loggedFile{}
 	g.held.started = h.clock.Micros()
-	g.held.logEnd, err = g.log.LastIndex()
-	return err
 }
 
 func (h *Host) openSnapshots(group int) (*snapshot.Store, error) {
