@@ -31,7 +31,7 @@ const (
 
 type kill struct {
 	role  string         // the Raft group that the killed node led
-	steps map[string]int // number of the node's slots in each migration step
+	steps map[string]int // number of slots in each migration step, on that node or the source
 }
 
 func (b *bench) kill(ctx context.Context, next *process.Move) error {
@@ -43,7 +43,15 @@ func (b *bench) kill(ctx context.Context, next *process.Move) error {
 	if err != nil || node == nil {
 		return err
 	}
-	own, err := node.Migration(ctx)
+	// The meta group's leader may lead neither shard, so the source's leader shows the progress.
+	mover := node
+	if role == roles[2] {
+		mover, err = b.leader(ctx, roles[0], next)
+		if err != nil || mover == nil {
+			return err
+		}
+	}
+	own, err := mover.Migration(ctx)
 	if err != nil || len(own.Steps) == 0 {
 		return nil // the node is not migrating now; retry later
 	}
