@@ -82,8 +82,7 @@ func (i *inbox) answer(o *grid.Outcomes) {
 
 // take moves all queued events to *into. The inbox reuses the slices that *into held before.
 func (i *inbox) take(into *events) {
-	into.changes, into.outcomes = into.changes[:0], into.outcomes[:0]
-	into.pending, into.bytes, into.fences = grid.SlotSet{}, 0, false
+	*into = events{changes: into.changes[:0], outcomes: into.outcomes[:0]}
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	i.events, *into = *into, i.events
