@@ -48,6 +48,22 @@ func (m *Machine) Seal(
 	return more, err
 }
 
+// SealCopy is like Seal, for a slot that TakeCopy has returned.
+func (m *Machine) SealCopy(
+	copied *slot.Slot, admit slot.Admit, pause func() error,
+) (more bool, err error) {
+	defer segment.Catch(&err)
+	// The copy does not have the later edits of its files, so it must not use a later time.
+	job := copied.NextSeal(copied.Stamp()/1e6, admit)
+	if job == nil {
+		return false, nil
+	}
+	more = true
+	err = job.Write(m.segments, pause)
+	job.Commit()
+	return more, err
+}
+
 func (m *Machine) nextSeal(s grid.Slot, now int64, admit slot.Admit) segment.Job {
 	m.mu.Lock()
 	defer m.mu.Unlock()

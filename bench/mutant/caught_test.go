@@ -81,6 +81,7 @@ var otherCatches = []catch{
 	{"movedcollected", sim, "TestMovedFilesSurvivePowerCuts", `is damaged|history`},
 	{"movedunlogged", sim, "TestLogKeepsTheMovedFiles", `is damaged|history`},
 	{"movedthroughlog", sim, "TestAddedShardSharesTheFiles", `the move has logged`},
+	{"movedlate", "shard/internal/migrate", "TestPeriodThatClosesAsTheMoveBeginsMovesAsAFile", `the parts have`},
 	{"movedagain", sim, "TestMovedFilesAreSentOnce", `bytes of a history of`},
 	{"segmentunchecked", sim, "TestDamagedPeriodIsRepaired", `history|is not repaired`},
 	{"segmentsresent", sim, "TestLaggingFollowerGetsOnlyMissingFiles", `bytes of history got`},

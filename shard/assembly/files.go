@@ -3,6 +3,7 @@ package assembly
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/segment"
+	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/shard"
@@ -26,7 +28,21 @@ type movingFiles struct{ n *Node }
 
 func (f movingFiles) Level() uint64 { return f.n.level() }
 
-func (f movingFiles) Seal(number int, s grid.Slot) error { return f.n.Shards.SealNew(number, s) }
+func (f movingFiles) Seal(number int, s grid.Slot) error {
+	return f.onThisNode(f.n.Shards.SealNew(number, s))
+}
+
+func (f movingFiles) SealCopy(number int, copied *slot.Slot) error {
+	return f.onThisNode(f.n.Shards.SealCopy(number, copied))
+}
+
+// onThisNode names the node in an error, since operators expect a move to need the target's disks.
+func (f movingFiles) onThisNode(err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("node %d, which sends the slot: %w", f.n.Shards.Origin().Node(), err)
+}
 
 func (f movingFiles) Offer(
 	ctx context.Context, o shard.FileOffer,

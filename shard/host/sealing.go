@@ -9,6 +9,7 @@ import (
 	"github.com/thronggrid/throng/durable/disk"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/segment"
+	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/shard"
 	"github.com/thronggrid/throng/shard/internal/chans"
 )
@@ -91,14 +92,32 @@ type sealing struct {
 func (h *Host) SealNew(number int, at grid.Slot) error {
 	g := h.Group(number)
 	if g == nil {
-		return nil
+		return errStopping
 	}
 	return g.sealNew(at, g.pacer())
 }
 
+// SealCopy is like SealNew, for the copy of a leaving slot.
+func (h *Host) SealCopy(number int, copied *slot.Slot) error {
+	g := h.Group(number)
+	if g == nil {
+		return errStopping
+	}
+	s := g.sealingForMove()
+	pause := g.pacer()
+	err := s.runJobs(func() (bool, error) { return g.machine.SealCopy(copied, s.admit, pause) })
+	return cmp.Or(err, s.noRoom)
+}
+
 func (g *Group) sealNew(at grid.Slot, pause func() error) error {
-	s := sealing{g: g, tried: map[string]bool{}, room: g.host.Room()} // no budget for rewrites
-	return cmp.Or(s.sealSlot(at, pause), s.noRoom)
+	s := g.sealingForMove()
+	err := s.sealSlot(at, pause)
+	return cmp.Or(err, s.noRoom)
+}
+
+// sealingForMove returns a pass that has no budget for rewrites.
+func (g *Group) sealingForMove() *sealing {
+	return &sealing{g: g, tried: map[string]bool{}, room: g.host.Room()}
 }
 
 // sealAll continues after a failure, and returns the first.
@@ -107,22 +126,34 @@ func (s *sealing) sealAll(pause func() error) (failure error) {
 		return err
 	}
 	for _, at := range s.g.machine.Slots() {
+		if !s.g.host.maySwap() {
+			break
+		}
 		failure = cmp.Or(failure, s.sealSlot(at, pause))
 	}
 	return cmp.Or(failure, s.noRoom)
 }
 
-func (s *sealing) sealSlot(at grid.Slot, pause func() error) (failure error) {
-	h := s.g.host
-	for more := true; more && h.maySwap() && !chans.Closed(s.g.stop); {
-		var err error
-		more, err = s.g.machine.Seal(at, h.clock.Micros()/1e6, s.admit, pause)
+func (s *sealing) sealSlot(at grid.Slot, pause func() error) error {
+	return s.runJobs(func() (bool, error) {
+		now := s.g.host.clock.Micros() / 1e6
+		return s.g.machine.Seal(at, now, s.admit, pause)
+	})
+}
+
+// runJobs calls sealSome until nothing is left, and returns the first failure.
+func (s *sealing) runJobs(sealSome func() (more bool, err error)) (failure error) {
+	for !chans.Closed(s.g.stop) {
+		more, err := sealSome()
 		if err != nil {
 			// The failed segment has replaced nothing, so the others get its share.
 			failure = cmp.Or(failure, errors.Join(err, s.measure()))
 		}
+		if !more {
+			return failure
+		}
 	}
-	return failure
+	return cmp.Or(failure, errStopping)
 }
 
 func (s *sealing) measure() error {

@@ -190,7 +190,7 @@ func (b *batch) copy() error {
 		if err := shard.CheckWhole(copied); err != nil {
 			return blame(x.Slot, err)
 		}
-		if err := b.sendLateFiles(x.Slot, copied.Segments(nil)); err != nil {
+		if err := b.sendLateFiles(x.Slot, copied); err != nil {
 			return err
 		}
 		x.parts.ByFiles = b.byFiles

@@ -46,6 +46,7 @@ type twoShards struct {
 	survey       func(context.Context) (map[uint32]Writes, bool)
 	refuse       func(grid.Slot) error // if set, decides which commands the target rejects
 	free         func(sent int) int64  // if set, returns the target's free disk space
+	files        Files
 
 	mu    sync.Mutex
 	froze time.Time
@@ -56,7 +57,7 @@ type twoShards struct {
 // newTwoShards returns a node with a board whose slot is about to move.
 func newTwoShards(t *testing.T, linkRate int) *twoShards {
 	n := &twoShards{t: t, linkRate: linkRate, mayFreezeFor: time.Second,
-		ended: make(chan meta.Command, 1), survey: players(0, true),
+		ended: make(chan meta.Command, 1), survey: players(0, true), files: noFiles{},
 		machines: [2]*shard.Machine{shard.NewMachine(), shard.NewMachine()}}
 	n.table.Store(shard.NewTable(2))
 	n.write(leaderboard.KindCreate, &leaderboard.CreateRequest{Board: board, Operator: leaderboard.Incr})
@@ -79,7 +80,7 @@ func (n *twoShards) start(propose func(context.Context, meta.Command) error) *Mo
 		Switch: switchAll,
 		Open:   func(deliver grid.Deliver) grid.ShardClient { return link{node: n, deliver: deliver} },
 		Ready:  func(grid.Slot, int, int) bool { return true }, Survey: n.survey, CheckRoom: n.checkRoom,
-		Files: noFiles{}})
+		Files: n.files})
 	n.t.Cleanup(n.machines[0].Close)
 	n.t.Cleanup(n.machines[1].Close)
 	n.t.Cleanup(m.Close)

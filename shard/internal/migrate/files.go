@@ -6,9 +6,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/thronggrid/throng/durable/disk"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/segment"
+	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/shard"
 )
 
@@ -22,6 +24,8 @@ type Files interface {
 	Level() uint64
 	// Seal writes the closed periods that a slot of this node still has in memory.
 	Seal(number int, s grid.Slot) error
+	// SealCopy does the same for the copy of a leaving slot.
+	SealCopy(number int, copied *slot.Slot) error
 	// Offer sets the offer's sources, and sends it to the target's replicas. It returns the answers
 	// by node, and the target's voters.
 	Offer(context.Context, shard.FileOffer) (map[uint32]shard.FileStatus, []uint32)
@@ -77,8 +81,7 @@ func (b *batch) sendFilesFirst() error {
 func (b *batch) listFiles(state *shard.Machine) (changed bool, err error) {
 	for _, x := range b.moves {
 		if err := b.Files.Seal(b.from, x.Slot); err != nil {
-			b.Logger.Warn("failed to write a closed period; it moves through the log instead",
-				"slot", x.Slot, "error", err)
+			return false, blameSealing(x.Slot, err)
 		}
 		files, err := state.SlotSegments(x.Slot)
 		if err != nil {
@@ -100,13 +103,28 @@ func (b *batch) setFiles(state *shard.Machine, s grid.Slot, files []segment.File
 	return true
 }
 
-// sendLateFiles gives the targets the files of a slot's copy, if the source has written or replaced
-// some since they were listed.
-func (b *batch) sendLateFiles(s grid.Slot, files []segment.File) error {
-	if !b.byFiles || !b.setFiles(b.state, s, files) {
+// sendLateFiles gives the targets the files of a slot's copy, if a period has closed or was written
+// again since they were listed.
+func (b *batch) sendLateFiles(s grid.Slot, copied *slot.Slot) error {
+	if !b.byFiles {
+		return nil
+	}
+	if err := b.Files.SealCopy(b.from, copied); err != nil {
+		return blameSealing(s, err)
+	}
+	if !b.setFiles(b.state, s, copied.Segments(nil)) {
 		return nil
 	}
 	return b.offerFiles(isComplete)
+}
+
+// blameSealing is like blame, for a period that could not be written. If the source is short of
+// space, the other slots should leave, which frees some.
+func blameSealing(s grid.Slot, err error) error {
+	if disk.IsFull(err) {
+		return &slotError{err, s}
+	}
+	return blame(s, err)
 }
 
 // confirmFiles waits until most of each target's voters have the files, and have applied the parts

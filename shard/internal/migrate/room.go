@@ -35,7 +35,7 @@ func DiskBytes(sizes ...int64) int64 {
 	return inLog + stored + unfinished
 }
 
-// NoRoom reports whether the last attempt failed for lack of disk space on the target.
+// NoRoom reports whether the last attempt failed for lack of disk space.
 func (f Failure) NoRoom() bool { return isNoRoom(f.Err) }
 
 func isNoRoom(err error) bool {
