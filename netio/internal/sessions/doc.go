@@ -17,9 +17,9 @@
 // stopping single node with very many connections sends none (conns.Loop.Abandons).
 //
 // Only the slot ends a session; its KindEnded push closes the connection. That push can be lost in
-// a leader change or network failure, so Recheck compares local sessions with the affected slots, a
-// few at a time (recheck.go). Stream subscriptions (streams.go) and usernames (names.go) are kept
-// in sync the same way.
+// a leader change, a move of the slot or a network failure, so Recheck compares local sessions with
+// the affected slots, a few at a time (recheck.go). Stream subscriptions (streams.go) and usernames
+// (names.go) are kept in sync the same way.
 //
 // # Latency
 //
@@ -38,4 +38,5 @@
 //	I1  After a connection closes, its session is eventually ended, detached or bound to
 //	    another connection. If the server exits first, this happens when it next starts.
 //	I2  A loop's pending detaches are bounded by DetachesMax plus the connection limit.
+//	I3  Recheck visits only the sessions of the slots that it is given.
 package sessions

@@ -84,6 +84,7 @@ func (l *Loop) authenticated(k *Client, id identity, err error) {
 
 // welcome completes the handshake by replying to hello, and starts serving requests.
 func (l *Loop) welcome(k *Client, o *opening, streams []string) {
+	l.recheck.sessions.Put(k.Row(), grid.SlotOf(k.User[:]))
 	k.Welcome()
 	l.Hellos.Add(1)
 	l.Replied(&o.Request, fault.OK)

@@ -107,6 +107,7 @@ type Loop struct {
 
 	exited      grid.Fences // gateways known to have exited, from Options.Exited
 	exitNoticed int64       // when the list of exited gateways changed, in Unix µs
+	releases    releaseScan
 
 	sanctions map[*Client]sanction          // too rare for a Client field
 	vars      map[*Client]map[string]string // the variables of the HTTP login tokens that have any
@@ -156,7 +157,8 @@ func (l *Loop) MaintainSessions(ticked bool) (more bool) {
 	l.admitQueued(ticked)
 	l.detachSome(detachesTurn)
 	l.recheckSome(recheckTurn)
-	return l.followGate(ticked) || l.detachesDue() > 0 || l.recheck.busy()
+	l.releaseSome(releaseTurn)
+	return l.followGate(ticked) || l.detachesDue() > 0 || l.recheck.busy() || l.releases.running
 }
 
 // Flush submits staged commands to the shards and records the latency of this event's replies.
@@ -174,6 +176,7 @@ func (l *Loop) EndClient(k *Client) {
 	if k.Is(bound) && !l.Abandons() {
 		l.detach(k)
 	}
+	l.recheck.sessions.Remove(k.Row())
 	l.End(&k.Member)
 	l.sanction(k, sanction{})
 	delete(l.vars, k)

@@ -2,6 +2,7 @@ package sessions
 
 import (
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/byslot"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/session"
@@ -25,11 +26,9 @@ func (l *Loop) Recheck(slots *grid.SlotSet) {
 // recheck is the state of a sweep that compares a loop's sessions with their users' slots. Slots
 // requested during a sweep are checked in the next sweep.
 type recheck struct {
-	wanted   grid.SlotSet
-	wants    bool // another sweep has been requested
-	slots    grid.SlotSet
-	walks    bool
-	row      int          // the next row of the connection table to check
+	sessions byslot.Index // the connection table's rows that have a session, by the user's slot
+	wanted   grid.SlotSet // the slots of the next sweep
+	wants    bool         // wanted is not empty
 	inFlight int          // queries that are not answered yet
 	failed   grid.SlotSet // slots to retry at the next tick
 	// movers holds connections whose streams or name changed while queries were in flight, so the
@@ -77,34 +76,30 @@ func (l *Loop) takeRechecks() {
 
 // busy reports whether the session sweep can make progress. That requires a running or requested
 // sweep, and fewer than rechecksMax queries in flight.
-func (r *recheck) busy() bool { return (r.walks || r.wants) && r.inFlight < rechecksMax }
+func (r *recheck) busy() bool {
+	return (r.wants || r.sessions.Walking()) && r.inFlight < rechecksMax
+}
 
 // recheckSome compares up to n of the loop's sessions with the state in their users' slots.
 func (l *Loop) recheckSome(n int) {
 	r := &l.recheck
-	if !r.walks && r.wants {
-		r.slots, r.row, r.walks, r.wants = r.wanted, 0, true, false
+	if r.wants && !r.sessions.Walking() {
+		r.sessions.Walk(&r.wanted)
 		r.wanted = grid.SlotSet{}
+		r.wants = false
 	}
-	n = min(n, rechecksMax-r.inFlight)
-	for looked := 0; r.walks && n > 0 && looked < recheckRows; looked++ {
-		c, is := l.Row(r.row)
-		if !is {
-			r.walks = false
+	for range min(n, rechecksMax-r.inFlight) {
+		row, slot, found := r.sessions.Next()
+		if !found {
 			return
 		}
-		r.row++
-		if c != nil && l.missedRelease(sessionOf(c)) {
-			l.release(sessionOf(c))
-			n--
-		}
-		if c == nil || c.State != conns.Open {
-			continue
-		}
+		c, _ := l.Row(int(row))
 		k := sessionOf(c)
-		if slot := grid.SlotOf(k.User[:]); r.slots.Has(slot) {
+		if l.missedRelease(k) { // the slot's former leader may have lost the command
+			l.release(k)
+		}
+		if k.State == conns.Open {
 			l.askBound(k, slot)
-			n--
 		}
 	}
 }

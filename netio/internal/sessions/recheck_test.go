@@ -34,13 +34,14 @@ func (s *farShards) Ask(grid.Slot, grid.Level, grid.Kind, []byte, grid.Ref) erro
 }
 
 // farLoop returns a loop whose users' slots are all remote.
-func farLoop(t *testing.T) (*Loop, *farShards) {
+func farLoop(t testing.TB) (*Loop, *farShards) {
 	log, shards := slog.New(slog.DiscardHandler), new(farShards)
 	calls := call.New(call.Options{Now: func() int64 { return 1 }, Logger: log})
 	c := conns.New(t.Context(), conns.Options{Loops: 1, ConnectionsMax: 1 << 20,
 		UnauthenticatedMax: 1 << 20, HelloTimeout: time.Hour, Logger: log})
 	l := new(Loop)
-	l.Init(New(c, Options{Calls: calls}), broadcast.NewFanOut(c, 1, 1, nil, log), shards, connstest.Events{}, nil)
+	fan := broadcast.NewFanOut(c, 1, 1, nil, log)
+	l.Init(New(c, Options{Calls: calls}), fan, shards, connstest.Events{}, closer{l: l})
 	return l, shards
 }
 
@@ -66,10 +67,7 @@ func TestRenamedWhileOpening(t *testing.T) {
 func TestRecheckIsPaced(t *testing.T) {
 	l, shards := farLoop(t)
 	for range 2*rechecksMax + 10 {
-		k := new(Client)
-		l.Open(new(connstest.Socket), &k.Conn, k)
-		k.Greet(false)
-		k.Welcome()
+		connect(l, grid.ID{}, new(int))
 	}
 	want := func() {
 		l.Recheck(grid.SlotsWhere(func(s grid.Slot) bool { return s == grid.SlotOf((&grid.ID{})[:]) }))

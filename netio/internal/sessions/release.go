@@ -22,7 +22,28 @@ func (l *Loop) noticeExits() {
 	}
 	if now := l.server.options.Exited(); !slices.Equal(now, l.exited) {
 		l.exited, l.exitNoticed = now, time.Now().UnixMicro()
-		l.recheck.wants = l.recheck.wants || len(now) > 0
+		l.releases = releaseScan{running: len(now) > 0}
+	}
+}
+
+// releaseScan is the progress of the scan that noticeExits starts. A player of any slot may have
+// come from the gateway that has exited, so it visits all connections.
+type releaseScan struct {
+	running bool
+	row     int // the next row of the connection table
+}
+
+// releaseSome continues the scan, until it has sent n commands or visited releaseRows rows.
+func (l *Loop) releaseSome(n int) {
+	s := &l.releases
+	for visited := 0; s.running && n > 0 && visited < releaseRows; visited++ {
+		c, inTable := l.Row(s.row)
+		s.running = inTable
+		s.row++
+		if k := sessionOf(c); k != nil && l.missedRelease(k) {
+			l.release(k)
+			n--
+		}
 	}
 }
 
