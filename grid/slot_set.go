@@ -1,6 +1,7 @@
 package grid
 
 import (
+	"encoding/binary"
 	"iter"
 	"math/bits"
 )
@@ -48,6 +49,24 @@ func (s *SlotSet) Merge(other *SlotSet) {
 	for i, w := range other {
 		s[i] |= w
 	}
+}
+
+// AppendBitmap appends the set as Slots/8 bytes, lowest bit first. Nodes exchange this encoding.
+func (s *SlotSet) AppendBitmap(b []byte) []byte {
+	for _, w := range s {
+		b = binary.LittleEndian.AppendUint64(b, w)
+	}
+	return b
+}
+
+// SlotsOfBitmap decodes the result of AppendBitmap. It treats missing bytes as zero, and ignores
+// extra bytes.
+func SlotsOfBitmap(bitmap []byte) *SlotSet {
+	s := new(SlotSet)
+	for i := range min(len(bitmap), Slots/8) {
+		s[i/8] |= uint64(bitmap[i]) << (i % 8 * 8)
+	}
+	return s
 }
 
 // All yields the slots in order. It may or may not yield slots added or removed during iteration.

@@ -1,6 +1,7 @@
 package grid_test
 
 import (
+	"bytes"
 	"slices"
 	"testing"
 
@@ -54,4 +55,21 @@ func TestSlotSetIsASet(t *testing.T) {
 			}
 		}
 	})
+}
+
+// Released nodes send and expect these bytes in presence.KindStatusesLost.
+func TestSlotBitmapKeepsItsEncoding(t *testing.T) {
+	slots := grid.SlotSetOf(0, 10, 63, 64, 4095)
+	bitmap := make([]byte, 512)
+	copy(bitmap, []byte{0x01, 0x04, 0, 0, 0, 0, 0, 0x80, 0x01})
+	bitmap[511] = 0x80
+	if got := slots.AppendBitmap(nil); !bytes.Equal(got, bitmap) {
+		t.Errorf("encoded as %x", got)
+	}
+	for length, want := range map[int]*grid.SlotSet{0: {}, 2: grid.SlotSetOf(0, 10), 512: slots, 513: slots} {
+		got := grid.SlotsOfBitmap(append(bitmap, 0xff)[:length])
+		if *got != *want {
+			t.Errorf("%d bytes are decoded as %v", length, slices.Collect(got.All()))
+		}
+	}
 }

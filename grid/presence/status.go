@@ -23,7 +23,7 @@ const (
 	// KindStatusChange is a push to every gateway. Its body is a StatusChange.
 	KindStatusChange grid.Kind = 0x03F3
 	// KindStatusesLost tells a gateway that it may have missed KindStatusChange pushes, or that
-	// logical time was set back. Its body is a bitmap of the affected slots, lowest bit first.
+	// logical time was set back. Its body is the affected slots; see grid.SlotSet.AppendBitmap.
 	KindStatusesLost grid.Kind = 0x03F4
 )
 

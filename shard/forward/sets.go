@@ -96,10 +96,8 @@ func (s *sets) add(stripe *setStripe, x *set, nodes []uint32) {
 // dropStamps lets any list replace the cached lists of the slots in a bitmap, because their logical
 // time may have been set back.
 func (s *sets) dropStamps(bitmap []byte) {
-	for slot := range min(grid.Slots, 8*len(bitmap)) {
-		if bitmap[slot/8]&(1<<(slot%8)) != 0 {
-			s.epochs[slot].Add(1)
-		}
+	for slot := range grid.SlotsOfBitmap(bitmap).All() {
+		s.epochs[slot].Add(1)
 	}
 }
 

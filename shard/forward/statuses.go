@@ -28,11 +28,11 @@ type statuses struct {
 	f *Forwarder
 
 	sync.Mutex
-	peers   []statusPeer         // the connected nodes
-	message []byte               // the unsent changes
-	slots   [grid.Slots / 8]byte // bitmap of the slots that have had a status change on this node
-	paidAt  int64                // when the rate limit will allow a full burst again, in µs
-	timer   clock.Timer          // calls flush; nil if no call is scheduled
+	peers   []statusPeer // the connected nodes
+	message []byte       // the unsent changes
+	slots   grid.SlotSet // the slots that have had a status change on this node
+	paidAt  int64        // when the rate limit will allow a full burst again, in µs
+	timer   clock.Timer  // calls flush; nil if no call is scheduled
 	timerAt int64
 	closed  bool
 }
@@ -97,7 +97,7 @@ func (s *statuses) share(e *grid.Effects) {
 
 // queue adds a push to the unsent message. The caller holds the lock.
 func (s *statuses) queue(e *grid.Effects, p *grid.Push) {
-	s.slots[p.Slot/8] |= 1 << (p.Slot % 8)
+	s.slots.Add(p.Slot)
 	if len(s.message)+sizeOf(p) > MessageBytesMax {
 		s.flush()
 	}
@@ -117,7 +117,7 @@ func (s *statuses) trackPeer(e peer.Event) {
 	if e.State != peer.Up {
 		return
 	}
-	missed := s.slots != [len(s.slots)]byte{}
+	missed := !s.slots.Empty()
 	s.peers = append(s.peers, statusPeer{node, missed})
 	if missed {
 		s.flushIn(statusPause)
@@ -146,7 +146,7 @@ func (s *statuses) flush() {
 		p := &s.peers[i]
 		if p.missed && shares {
 			notice := appendPush([]byte{push}, &grid.Push{Kind: presence.KindStatusesLost}, nil,
-				grid.StatusKey(nil, grid.ID{}), s.slots[:])
+				grid.StatusKey(nil, grid.ID{}), s.slots.AppendBitmap(nil))
 			p.missed = !f.send(p.node, peer.Pushes, notice)
 		}
 		if len(s.message) > 0 {

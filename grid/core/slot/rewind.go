@@ -91,9 +91,7 @@ func (s *Slot) rewind(t *grid.Turn, at int64) {
 
 // announceRewind notifies all gateways, which order what they cache of a slot by its logical time.
 func announceRewind(t *grid.Turn) {
-	var slots [grid.Slots / 8]byte
-	slots[t.Slot/8] = 1 << (t.Slot % 8)
-	body := append(t.Effects.Begin(), slots[:]...)
+	body := grid.SlotSetOf(t.Slot).AppendBitmap(t.Effects.Begin())
 	t.Effects.PushNodes(t, nil, grid.StatusKey(nil, grid.ID{}), presence.KindStatusesLost, body)
 }
 

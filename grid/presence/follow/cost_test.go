@@ -97,6 +97,30 @@ func TestAllocations(t *testing.T) {
 	}
 }
 
+// An iteration visits at most scanTurn users, so the iterations show whether other slots' users are visited.
+func TestRecheckVisitsOnlyItsSlots(t *testing.T) {
+	const players = 3 * scanTurn
+	c := newCrowd(t, 0)
+	moved := grid.SlotSetOf(0, 77, grid.Slots-1)
+	inMoved := 0
+	for n := range players {
+		c.Follow(uint64(n), Users{userN(n)}, func([]byte, error) {})
+		if moved.Has(grid.SlotOf(grid.StatusKey(nil, userN(n)))) {
+			inMoved++
+		}
+	}
+	c.run()
+
+	c.Recheck(moved)
+	turns := 0
+	for runTurn(c.partition) {
+		turns++
+	}
+	if turns != 1 || inMoved == 0 || len(c.due) != inMoved {
+		t.Errorf("%d iterations marked %d users as stale, want 1 and %d", turns, len(c.due), inMoved)
+	}
+}
+
 // BenchmarkCrowd measures a node with 100,000 players.
 func BenchmarkCrowd(b *testing.B) {
 	c := newCrowd(b, 100_000)

@@ -18,6 +18,7 @@
 //	I4  A user is cached only while followed or being read.
 //	I5  The mirror learns of a change or a loss before any partition does. A partition that
 //	    has ignored a change therefore finds it in the mirror.
+//	I6  A loss of changes visits only the users of the slots that it concerns.
 //
 // # Memory
 //

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/byslot"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/grid/session"
@@ -16,6 +17,9 @@ type graph struct {
 	edges     lists[edge]
 	sessions  lists[byte]
 	follows   int
+	// bySlot lists each user under the slot of the latest read. A user whose first read has not
+	// started has no status that a lost push could outdate, and is not listed.
+	bySlot byslot.Index
 }
 
 // user is the cached state of a followed user.

@@ -23,7 +23,7 @@ const (
 	requestsTurn  = 64    // follow requests started per iteration of partition.run
 	refreshesTurn = 1024  // stale users refreshed per iteration of partition.run
 	unfollowsTurn = 4096  // follows of closed connections ended per iteration of partition.run
-	scanTurn      = 16384 // cached users checked for lost pushes per iteration of partition.run
+	scanTurn      = 16384 // users marked as stale after lost pushes per iteration of partition.run
 	usersKept     = 512   // a cache that has held more users is released once it is empty
 	bufferKept    = 4096  // lists with a larger capacity are not reused
 

@@ -1,7 +1,6 @@
 package follow
 
 import (
-	"math/bits"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -78,13 +77,11 @@ func (s *mirroredSlot) drop() {
 }
 
 // lose loads the given slots again.
-func (m *mirror) lose(slots *slotSet) {
-	for i, eight := range slots {
-		for ; eight != 0; eight &= eight - 1 {
-			s := m.lock(grid.Slot(8*i + bits.TrailingZeros8(eight)))
-			m.reload(s, 0)
-			s.Unlock()
-		}
+func (m *mirror) lose(slots *grid.SlotSet) {
+	for at := range slots.All() {
+		s := m.lock(at)
+		m.reload(s, 0)
+		s.Unlock()
 	}
 }
 

@@ -173,3 +173,16 @@ func (s *lastStatuses) Send(conns []uint64, _ []byte, _ grid.Audience, _ grid.Ki
 		}
 	}
 }
+
+// At grid.StatusLevel, a cached user's status moves to another slot, whose losses then concern the user.
+func TestLossFollowsTheStatusToItsNewSlot(t *testing.T) {
+	w, ann := newWorld(t), userN(0)
+	w.follow(1, ann)
+	w.level5 = true
+	w.signal()
+	w.converge()
+	w.set(ann, 1, "a")
+	w.pushes = nil
+	w.Recheck(grid.SlotSetOf(grid.SlotOf(ann[:])))
+	w.converge()
+}

@@ -1,7 +1,6 @@
 package follow
 
 import (
-	"bytes"
 	"context"
 	"sync"
 	"time"
@@ -48,9 +47,7 @@ type partition struct {
 	rereadsLeft int                // how many it may still read from other nodes
 	dataDebt    int64              // when the debt for stream data ends; see dataBurstCost
 	timerSet    bool               // the next refresh is scheduled
-	lost        slotSet            // slots that have lost pushes since the current scan began
-	scanSlots   slotSet            // slots whose users the current scan marks as stale
-	scanAt      userID             // the next user to scan, or zero between scans
+	lost        grid.SlotSet       // slots that have lost pushes since the current scan began
 
 	unloaded []grid.Slot // the slots that this partition has to load into the mirror
 	loads    int         // such loads in flight
@@ -64,23 +61,9 @@ type inbox struct {
 	tasks  []func()
 	pushes grid.Effects
 	closed []uint64
-	lost   slotSet
+	lost   grid.SlotSet
 	drops  uint64 // pushes dropped because the inbox was full
 }
-
-// slotSet is a bitmap of slots, as in presence.KindStatusesLost.
-type slotSet [grid.Slots / 8]byte
-
-func (s *slotSet) add(slot grid.Slot)      { s[slot/8] |= 1 << (slot % 8) }
-func (s *slotSet) has(slot grid.Slot) bool { return s[slot/8]&(1<<(slot%8)) != 0 }
-
-func (s *slotSet) addAll(bitmap []byte) {
-	for i := range min(len(s), len(bitmap)) {
-		s[i] |= bitmap[i]
-	}
-}
-
-func allSlots() []byte { return bytes.Repeat([]byte{0xff}, len(slotSet{})) }
 
 func newPartition(s *shared) *partition {
 	return &partition{shared: s, wake: make(chan struct{}, 1), graph: newGraph(),
@@ -104,8 +87,8 @@ func (p *partition) postPush(key []byte, to grid.Audience, kind grid.Kind, body 
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if e := &p.mu.pushes; len(e.Bytes)+len(body) > InboxBytesMax {
-		p.mu.lost.add(grid.SlotOfStream(key, true))
-		p.mu.lost.add(grid.SlotOfStream(key, p.atLevel()))
+		p.mu.lost.Add(grid.SlotOfStream(key, true))
+		p.mu.lost.Add(grid.SlotOfStream(key, p.atLevel()))
 		p.mu.drops++
 	} else {
 		e.PushNodes(&grid.Turn{}, nil, key, kind, append(e.Begin(), body...))
@@ -115,10 +98,10 @@ func (p *partition) postPush(key []byte, to grid.Audience, kind grid.Kind, body 
 }
 
 // postLoss records that changes from some slots may be missing.
-func (p *partition) postLoss(slots *slotSet) {
+func (p *partition) postLoss(slots *grid.SlotSet) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.mu.lost.addAll(slots[:])
+	p.mu.lost.Merge(slots)
 	p.signal()
 }
 
@@ -175,9 +158,8 @@ func (p *partition) turn() {
 		p.graph = newGraph()
 		p.due = nil
 		p.dueLeft = 0
-		p.scanAt = 0
 	}
-	scans := p.scanAt != 0 || p.lost != (slotSet{}) || p.canLoad()
+	scans := p.bySlot.Walking() || !p.lost.Empty() || p.canLoad()
 	if scans || len(p.closed) > 0 || len(p.queued) > 0 && p.hasRoom() || p.canRefresh() {
 		p.signal()
 	}
@@ -197,7 +179,7 @@ func (p *partition) turn() {
 // so every status is read again.
 func (p *partition) move() {
 	p.moved = true
-	p.lost.addAll(allSlots())
+	p.lost.Merge(grid.EverySlot())
 }
 
 func (p *partition) handleInbox() {
@@ -207,9 +189,7 @@ func (p *partition) handleInbox() {
 	p.mu.rate.Current += int64(len(p.spare.pushes.Pushes)) + int64(p.spare.drops)
 	p.mu.Unlock()
 	in, e := &p.spare, &p.spare.pushes
-	if in.lost != (slotSet{}) {
-		p.lost.addAll(in.lost[:])
-	}
+	p.lost.Merge(&in.lost)
 	p.stats.Skipped += in.drops
 	for i := range e.Pushes {
 		push := &e.Pushes[i]

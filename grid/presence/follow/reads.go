@@ -99,15 +99,15 @@ func (p *partition) startRead(i userID) {
 	}
 	u.reading = true
 	u.stale = false
+	slot := grid.SlotOfStream(p.keyOf(i), p.moved)
+	p.bySlot.Put(i, slot)
 	if p.readMirror(i) {
 		p.finishRead(i, nil)
 		return
 	}
-	key := p.keyOf(i)
-	p.query = pack.AppendBytes(pack.AppendArray(p.query[:0], 3), key)
+	p.query = pack.AppendBytes(pack.AppendArray(p.query[:0], 3), p.keyOf(i))
 	p.query = pack.AppendInt(pack.AppendNil(p.query), presence.PageMembersMax)
-	p.ask(grid.Ref{ID: uint32(i), Kind: presence.KindStampedList,
-		Slot: grid.SlotOfStream(key, p.moved)})
+	p.ask(grid.Ref{ID: uint32(i), Kind: presence.KindStampedList, Slot: slot})
 }
 
 // readMirror caches a user's sessions from the mirror, and reports whether that was possible.
@@ -184,26 +184,21 @@ func (p *partition) markStale(i userID) {
 	}
 }
 
-// scanSome scans the next batch of cached users, and marks a user as stale if pushes from the slot
-// of the user's status stream were lost.
+// scanSome marks as stale the next batch of users whose slots have lost pushes.
 func (p *partition) scanSome() {
-	if p.scanAt == 0 {
-		if p.lost == (slotSet{}) {
+	if !p.bySlot.Walking() {
+		if p.lost.Empty() {
 			return
 		}
-		p.scanSlots = p.lost
-		p.lost = slotSet{}
-		p.scanAt = 1
+		p.bySlot.Walk(&p.lost)
+		p.lost = grid.SlotSet{}
 	}
-	for end := min(p.scanAt+scanTurn, p.users.last()); p.scanAt <= end; p.scanAt++ {
-		i := p.scanAt
-		if p.users.at(i).id != (grid.ID{}) &&
-			p.scanSlots.has(grid.SlotOfStream(p.keyOf(i), p.moved)) {
-			p.markStale(i)
+	for range scanTurn {
+		i, _, found := p.bySlot.Next()
+		if !found {
+			return
 		}
-	}
-	if p.scanAt > p.users.last() {
-		p.scanAt = 0
+		p.markStale(i)
 	}
 }
 

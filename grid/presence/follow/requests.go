@@ -69,6 +69,7 @@ func (p *partition) evict(i userID) {
 	if u := p.users.at(i); !u.reading && u.first == 0 {
 		p.sessions.resize(&u.sessions, 0)
 		p.users.remove(u.id, i)
+		p.bySlot.Remove(i)
 		*u = user{due: u.due}
 	}
 }

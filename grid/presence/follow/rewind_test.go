@@ -1,6 +1,7 @@
 package follow
 
 import (
+	"bytes"
 	"testing"
 	"time"
 
@@ -24,7 +25,8 @@ func TestFollowersFollowARewoundSlot(t *testing.T) {
 		for i, status := range []string{"3: rewound", "4: again", "5: with a lost announcement"} {
 			w.stamp -= (6 * time.Second).Microseconds()
 			if i < 2 {
-				w.HandlePush(grid.StatusKey(nil, grid.ID{}), nil, presence.KindStatusesLost, allSlots())
+				all := bytes.Repeat([]byte{0xff}, 512)
+				w.HandlePush(grid.StatusKey(nil, grid.ID{}), nil, presence.KindStatusesLost, all)
 			} else { // as after a change of leader or a reconnect
 				w.Recheck(grid.EverySlot())
 			}

@@ -109,7 +109,7 @@ func (t *Tracker) HandlePush(key []byte, to grid.Audience, kind grid.Kind, body 
 		return
 	}
 	if kind == presence.KindStatusesLost {
-		t.lose(body)
+		t.Recheck(grid.SlotsOfBitmap(body))
 		return
 	}
 	if m := t.mirror.Load(); m != nil && kind == presence.KindStatusChange {
@@ -120,25 +120,14 @@ func (t *Tracker) HandlePush(key []byte, to grid.Audience, kind grid.Kind, body 
 	}
 }
 
-// Recheck refreshes the cached statuses that come from the chosen slots. Call it when pushes from
+// Recheck refreshes the cached statuses that come from the given slots. Call it when pushes from
 // these slots may have been lost.
-func (t *Tracker) Recheck(chosen *grid.SlotSet) {
-	var slots slotSet
-	for s := range chosen.All() {
-		slots.add(s)
-	}
-	t.lose(slots[:])
-}
-
-// lose records that changes from the slots in a bitmap may be missing.
-func (t *Tracker) lose(bitmap []byte) {
-	var slots slotSet
-	slots.addAll(bitmap)
+func (t *Tracker) Recheck(slots *grid.SlotSet) {
 	if m := t.mirror.Load(); m != nil {
-		m.lose(&slots) // first, for I5
+		m.lose(slots) // first, for I5
 	}
 	for _, p := range t.partitions {
-		p.postLoss(&slots)
+		p.postLoss(slots)
 	}
 }
 
@@ -150,7 +139,7 @@ func (t *Tracker) lose(bitmap []byte) {
 func (t *Tracker) Mirror(bytesMax int64) {
 	t.used.Store(true)
 	t.mirror.Store(newMirror(bytesMax, t.scheduleLoad))
-	t.lose(allSlots())
+	t.Recheck(grid.EverySlot())
 }
 
 // scheduleLoad makes a partition load a slot into the mirror, after a pause.

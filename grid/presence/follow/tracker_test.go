@@ -136,8 +136,9 @@ func TestLostPushesAreMadeUp(t *testing.T) {
 	w.follow(1, ann, userN(1))
 	w.set(ann, 1, "a")
 	w.pushes = nil
-	var slots slotSet
-	slots.add(grid.SlotOf(grid.StatusKey(nil, ann)))
+	var slots [512]byte // as released nodes encode it
+	slot := grid.SlotOf(grid.StatusKey(nil, ann))
+	slots[slot/8] = 1 << (slot % 8)
 	w.HandlePush(grid.StatusKey(nil, grid.ID{}), nil, presence.KindStatusesLost, slots[:])
 	w.converge()
 	w.HandlePush(grid.StatusKey(nil, userN(2)), nil, presence.KindStatusChange, make([]byte, InboxBytesMax))
@@ -187,7 +188,7 @@ func TestMemoryPerFollow(t *testing.T) {
 		return int(m.HeapAlloc)
 	}
 	const follows = 60_000
-	for followersPerUser, limit := range map[int]int{20: 24, 2: 84, 1: 150} {
+	for followersPerUser, limit := range map[int]int{20: 24, 2: 89, 1: 160} {
 		w, count := newWorld(t), follows/followersPerUser
 		for n := range count {
 			w.set(userN(n), 1, "in level 1")
