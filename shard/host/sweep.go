@@ -35,8 +35,13 @@ func (d *dispatcher) sweep(t *groupTerm) {
 	if want := d.host.fences.Load(); want != nil {
 		missing = t.group.machine.Fences().Below(*want)
 	}
+	// Every change of the topology leads here, so search the table only if a node has died.
+	if len(missing) == 0 {
+		d.allSwept(t.group)
+		return
+	}
 	firstSlot, some := d.host.firstSlot(t.group.number)
-	if len(missing) == 0 || !some { // slots that migrate here are cleaned up on arrival
+	if !some { // slots that migrate here are cleaned up on arrival
 		d.allSwept(t.group)
 		return
 	}

@@ -119,3 +119,17 @@ func TestSweepOutlivesItsSlot(t *testing.T) {
 		}
 	})
 }
+
+// Every table change schedules a sweep. This host has no table, so a search of it would panic.
+func TestSweepWithoutDeadNodesVisitsNoSlot(t *testing.T) {
+	h := new(Host)
+	h.SetFences(nil)
+	g := &Group{machine: shard.NewMachine()}
+	g.swept.Store(true)
+	term := &groupTerm{group: g}
+	d := &dispatcher{host: h}
+	d.sweep(term)
+	if term.sweepAt != neverAt || g.machine.Scans() > 0 {
+		t.Errorf("%d scans, and the next sweep is at %d", g.machine.Scans(), term.sweepAt)
+	}
+}
