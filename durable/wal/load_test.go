@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/hashicorp/raft"
@@ -78,9 +79,12 @@ func (c logCosts) String() string {
 		c.written, c.syncs, c.tables, c.diskBytes>>10, c.liveBytes>>10)
 }
 
-// run applies the load to db, and waits for Pebble's background work after each round. In the warm-up, all shards write
-// until each has taken a snapshot, so idle shards have old entries too.
-func (n nodeLoad) run(t *testing.T, db *DB, fs *countingFS) logCosts {
+// run applies the load to a new log, and calls wait for Pebble's background work after each round. In the warm-up, all
+// shards write until each has taken a snapshot, so idle shards have old entries too.
+func (n nodeLoad) run(t testing.TB, wait func(*DB)) logCosts {
+	fs := &countingFS{FS: vfs.NewMem()}
+	db := mustOpen(t, n.options(t, fs))
+	defer db.Close()
 	random := rand.New(rand.NewPCG(1, 2))
 	data := make([]byte, n.entryBytes)
 	sinceSnapshot := make([]int64, n.shards)
@@ -101,7 +105,7 @@ func (n nodeLoad) run(t *testing.T, db *DB, fs *countingFS) logCosts {
 				must(t, l.DeleteRange(l.first, l.last-1))
 			}
 		}
-		synctest.Wait()
+		wait(db)
 	}
 	for range n.roundsPerSnapshot() {
 		round(evenRate)
@@ -120,7 +124,7 @@ func (n nodeLoad) run(t *testing.T, db *DB, fs *countingFS) logCosts {
 // roundsPerSnapshot returns the number of rounds in which every busy shard takes a snapshot.
 func (n nodeLoad) roundsPerSnapshot() int { return int(n.snapshotBytes*11/8)/n.entryBytes + 1 }
 
-func spaceOf(t *testing.T, db *DB) (c logCosts) {
+func spaceOf(t testing.TB, db *DB) (c logCosts) {
 	for _, l := range db.allLogs() {
 		c.liveBytes += l.Bytes()
 	}
@@ -137,7 +141,7 @@ func spaceOf(t *testing.T, db *DB) (c logCosts) {
 	return c
 }
 
-func (n nodeLoad) options(t *testing.T, fs vfs.FS) Options {
+func (n nodeLoad) options(t testing.TB, fs vfs.FS) Options {
 	o := testOptions(t, fs)
 	o.MemTableBytes = n.memTableBytes
 	o.RetainBytes = n.snapshotBytes / 4
@@ -146,11 +150,19 @@ func (n nodeLoad) options(t *testing.T, fs vfs.FS) Options {
 
 func (n nodeLoad) measure(t *testing.T) (c logCosts) {
 	synctest.Test(t, func(t *testing.T) {
-		fs := &countingFS{FS: vfs.NewMem()}
-		db := mustOpen(t, n.options(t, fs))
-		defer db.Close()
-		c = n.run(t, db, fs)
+		c = n.run(t, func(*DB) { synctest.Wait() })
 	})
 	t.Logf("%d shards: %v", n.shards, c)
 	return c
+}
+
+// pollUntilIdle waits for Pebble's flushes and compactions in a benchmark, which cannot use synctest.
+func pollUntilIdle(db *DB) {
+	for {
+		m := db.pebble.Metrics()
+		if m.Flush.NumInProgress+m.Compact.NumInProgress == 0 {
+			return
+		}
+		time.Sleep(time.Millisecond)
+	}
 }

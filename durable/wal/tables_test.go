@@ -2,7 +2,6 @@ package wal
 
 import (
 	"bytes"
-	"flag"
 	"math/rand/v2"
 	"sync"
 	"testing"
@@ -28,13 +27,9 @@ func TestManyShardsWriteNoMoreThanFew(t *testing.T) {
 	}
 }
 
-var costs = flag.Bool("costs", false, "measure the log under several loads, which takes minutes and 3 GiB")
-
-// TestShardCosts prints the figures of decision 2. No load may write an entry a fourth time.
-func TestShardCosts(t *testing.T) {
-	if !*costs {
-		t.Skip("needs -costs")
-	}
+// BenchmarkShardCosts reports the figures of decision 2. It takes minutes and 3 GiB. No load may write an entry a
+// fourth time.
+func BenchmarkShardCosts(b *testing.B) {
 	for _, c := range []struct {
 		name      string
 		shards    int
@@ -47,12 +42,20 @@ func TestShardCosts(t *testing.T) {
 		{"uneven", 48, zipfRate, 3},
 		{"more", 128, evenRate, 1},
 	} {
-		t.Run(c.name, func(t *testing.T) {
+		b.Run(c.name, func(b *testing.B) {
 			load := nodeLoad{shards: c.shards, rate: c.rate, memTableBytes: DefaultMemTableBytes,
 				snapshotBytes: 8 << 20, entryBytes: 8 << 10}
 			load.rounds = c.snapshots * load.roundsPerSnapshot()
-			if load.measure(t).written > 3.5 {
-				t.Error("the log is rewritten more than once")
+			var costs logCosts
+			for b.Loop() {
+				costs = load.run(b, pollUntilIdle)
+			}
+			b.ReportMetric(0, "ns/op") // hides the time, which is mostly spent waiting
+			b.ReportMetric(costs.written, "written-B/logged-B")
+			b.ReportMetric(costs.syncs, "syncs/memtable")
+			b.ReportMetric(float64(costs.tables), "sstables")
+			if costs.written > 3.5 {
+				b.Error("the log is rewritten more than once")
 			}
 		})
 	}
