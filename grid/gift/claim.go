@@ -120,7 +120,8 @@ func (d *Deliverer) claim(ctx context.Context, g *Gift, user grid.ID) error {
 			return err
 		}
 		err = wallet.Apply(tx.Tx, d.services, tx.Now,
-			wallet.Change{User: user, Amounts: g.Amounts, Metadata: string(metadata)})
+			wallet.Change{User: user, Amounts: g.Amounts, Metadata: string(metadata)},
+			wallet.Order{Time: g.Sent})
 		if granted = err == nil; granted {
 			err = notification.Add(tx, n, user)
 		} else if e := fault.Of(err); e.Code == fault.OutOfRange ||

@@ -575,7 +575,7 @@ func ledgerRowOf(row *record.Row) (r ledgerRow) {
 
 // appendDocument appends the document of the row that stores r.
 func (r *ledgerRow) appendDocument(b []byte) []byte {
-	n := 7
+	n := 8
 	if !(r.Entry.ID != (grid.ID{})) {
 		n--
 	}
@@ -591,7 +591,10 @@ func (r *ledgerRow) appendDocument(b []byte) []byte {
 	if !(len(r.Entry.Reverses) > 0) {
 		n--
 	}
-	b = pack.AppendMap(slices.Grow(b, 117+len(r.Entry.Metadata)+len(r.Entry.Function)+len(r.Entry.Reverses)), n)
+	if !(r.Entry.ordered != 0) {
+		n--
+	}
+	b = pack.AppendMap(slices.Grow(b, 134+len(r.Entry.Metadata)+len(r.Entry.Function)+len(r.Entry.Reverses)), n)
 	if r.Entry.ID != (grid.ID{}) {
 		b = pack.AppendString(b, "id")
 		b = appendUUID(b, r.Entry.ID)
@@ -615,6 +618,10 @@ func (r *ledgerRow) appendDocument(b []byte) []byte {
 	if len(r.Entry.Reverses) > 0 {
 		b = pack.AppendString(b, "reverses")
 		b = pack.AppendString(b, r.Entry.Reverses)
+	}
+	if r.Entry.ordered != 0 {
+		b = pack.AppendString(b, "ordered")
+		b = pack.AppendInt(b, r.Entry.ordered)
 	}
 	return b
 }
@@ -640,6 +647,8 @@ func (r *ledgerRow) decodeDocument(doc []byte) (err error) {
 			r.Entry.Version = in.Uint()
 		case "reverses":
 			r.Entry.Reverses = string(in.String())
+		case "ordered":
+			r.Entry.ordered = in.Int()
 		default:
 			in.Skip()
 		}

@@ -1,6 +1,8 @@
 package wallet
 
 import (
+	"cmp"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
@@ -8,9 +10,26 @@ import (
 
 // This file lets another feature change a wallet within its own transaction.
 
+// orderLevel is the feature level from which an entry can have the time of its Order. Older nodes
+// would select the entry by its own time, and so get other results from the same rules.
+const orderLevel = 7
+
+// Order has the source and the time of the request for a change that is made later.
+type Order struct {
+	grid.Source
+	Time int64 // in Unix microseconds
+}
+
+// orderTime returns the time by which searches and rules select the entry.
+func (e *Entry) orderTime() int64 { return cmp.Or(e.ordered, e.Time) }
+
 // Apply makes one change to a wallet. The transaction should declare the user's row of Table.
-func Apply(tx record.Tx, s *grid.Services, now int64, c Change) error {
-	_, err := limitsOf(s).update(tx, now, updateCommand{changes: []Change{c}})
+func Apply(tx record.Tx, s *grid.Services, now int64, c Change, o Order) error {
+	u := updateCommand{changes: []Change{c}, function: o.Function, version: o.Version}
+	if s.AtLevel(orderLevel) {
+		u.ordered = o.Time
+	}
+	_, err := limitsOf(s).update(tx, now, u)
 	return err
 }
 

@@ -28,7 +28,7 @@ func (e *Entry) Source() grid.Source {
 // Written returns the source and the time of a row of Entries.
 func Written(row *record.Row) (grid.Source, int64, error) {
 	e, err := parseLedgerRow(row)
-	return e.Source(), e.Time, err
+	return e.Source(), e.orderTime(), err
 }
 
 // history is a wallet with its whole ledger.

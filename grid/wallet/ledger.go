@@ -28,6 +28,8 @@ type Entry struct {
 	Version  uint64 `codec:"omitempty" doc:"modules,omitempty"` // the version of its modules
 	// in a reversal, JSON that selects the earlier entries that it has undone
 	Reverses string `codec:"omitempty" doc:"reverses,omitempty"`
+	// when the change was ordered, if it was made later, as a gift is; see orderTime
+	ordered int64 `codec:"-" doc:"ordered,omitempty"`
 }
 
 // entryRow returns the row of a ledger entry, or a NOT_FOUND error.

@@ -42,7 +42,7 @@ func (r *Rule) selects(e *Entry) bool {
 	case len(r.Versions) > 0 && !slices.Contains(r.Versions, e.Version):
 		return false
 	}
-	return r.Has(e.Source(), e.Time)
+	return r.Has(e.Source(), e.orderTime())
 }
 
 // concerns reports whether the rule speaks of changes with the currency and sign of this one.

@@ -42,6 +42,7 @@ type updateCommand struct {
 	function string `codec:"omitempty"`
 	version  uint64 `codec:"omitempty"`
 	reverses string `codec:"omitempty"`
+	ordered  int64  `codec:"-"`
 }
 
 // readFlag reads a last field in which clients may have put anything.
@@ -65,8 +66,8 @@ func prepareUpdate(c *grid.Caller, r updateCommand) (updateCommand, error) {
 			return r, err
 		}
 	}
-	return updateCommand{r.changes, r.whole && c.Script, r.replace && c.Script,
-		c.Source.Function, c.Source.Version, ""}, nil
+	return updateCommand{changes: r.changes, whole: r.whole && c.Script,
+		replace: r.replace && c.Script, function: c.Source.Function, version: c.Source.Version}, nil
 }
 
 // updateReads implements grid.Op.Reads. It runs on an event loop, so it decodes only the users.
@@ -126,7 +127,7 @@ func (l limits) update(tx record.Tx, now int64, u updateCommand) (reply UpdateRe
 		}
 		w.entries++
 		entries[i] = Entry{Number: w.entries, Time: now, Amounts: c.Amounts, Metadata: c.Metadata,
-			Function: u.function, Version: u.version, Reverses: u.reverses}
+			Function: u.function, Version: u.version, Reverses: u.reverses, ordered: u.ordered}
 		amounts[i] = make(Amounts, len(c.Amounts))
 		for currency := range c.Amounts {
 			amounts[i][currency] = w.amounts[currency]

@@ -43,6 +43,7 @@ func (f *Form) addFields(t reflect.Type, at []int, o options) (err error) {
 		switch {
 		case field.Anonymous && field.Type.Kind() == reflect.Struct:
 			err = f.addFields(field.Type, m.Index, o)
+		case !field.IsExported() && field.Tag.Get("codec") == "-": // in no message either
 		case !field.IsExported():
 			err = fmt.Errorf("%s is not exported", m.Field)
 		default:
