@@ -40,6 +40,11 @@ type smallDisks struct {
 }
 
 func withSmallDisks(t *testing.T, nodes int, f func(*smallDisks)) {
+	withLargeBoard(t, nodes, "* * * * *", f)
+}
+
+// withLargeBoard is like withSmallDisks. Without a schedule, the 6 MB are in the board's current period.
+func withLargeBoard(t *testing.T, nodes int, schedule string, f func(*smallDisks)) {
 	parallel(t)
 	limitAll := func(w *world) {
 		for _, n := range w.nodes {
@@ -51,8 +56,11 @@ func withSmallDisks(t *testing.T, nodes int, f func(*smallDisks)) {
 		s.from = w.topology().Table.Shard(grid.SlotOf(largeBoard))
 		s.to = 1 - s.from
 		s.retry("create the board", func(ctx context.Context, calls grid.Calls) error {
-			_, err := gridcall.Do(ctx, calls, grid.Caller{Server: true}, leaderboard.Create,
-				&leaderboard.CreateRequest{Board: largeBoard, Schedule: "* * * * *", Keep: leaderboard.KeepForever})
+			r := &leaderboard.CreateRequest{Board: largeBoard, Schedule: schedule}
+			if schedule != "" {
+				r.Keep = leaderboard.KeepForever
+			}
+			_, err := gridcall.Do(ctx, calls, grid.Caller{Server: true}, leaderboard.Create, r)
 			return err
 		})
 		s.fillPeriod()
@@ -132,42 +140,74 @@ func TestHistoryMovesWithinSmallDisks(t *testing.T) {
 	})
 }
 
+// A current period passes through the log, and the target keeps its parts in the swap files.
 func TestMoveLeavesRoomOnSmallDisks(t *testing.T) {
+	withLargeBoard(t, 3, "", func(s *smallDisks) {
+		s.moveOntoTightDisk(s.follower(s.to), "swap")
+		s.agrees()
+	})
+}
+
+func TestMovedFilesLeaveRoomOnSmallDisks(t *testing.T) {
 	withSmallDisks(t, 5, func(s *smallDisks) {
-		at, _ := s.nodes[0].running()
 		hasFiles := func(n *node) bool { return slices.Contains(s.holders(s.from), n) }
 		tight := slices.DeleteFunc(s.holders(s.to), hasFiles)[0]
 		folder := fmt.Sprint("segments/", s.to)
-		wish := meta.ReshardRequest{Slots: []grid.Slot{grid.SlotOf(largeBoard)}, To: s.to}
-		s.leaveFree(tight, smallKept+1<<20)
-		plan, _ := s.topology().Reshard(wish)
-		err := at.CheckReshard(context.Background(), s.topology(), plan, func(grid.Slot) int64 { return 6e6 })
-		s.failIf(!disk.IsFull(err), "a plan that cannot fit is answered with: %v", err)
-
-		// The plan may have been accepted before something else took the space.
-		s.order(at, &meta.SetPace{Rate: new(uint64(512 << 10))})
-		time.Sleep(time.Second)
-		s.reshard(at, s.topology(), wish)
-		s.awaitFailingMove()
-
-		s.leaveFree(tight, plenty)
-		s.await(30*time.Second, func() string {
-			if s.bytesIn(tight, folder) < 2<<20 {
-				return "the move does not start when there is room"
-			}
-			return ""
-		})
-		s.leaveFree(tight, smallKept+1<<20)
-		s.awaitDeleted("swap")
-		s.failIf(s.bytesIn(tight, folder) > 0, "a move that does not fit keeps its files")
-		s.awaitFailingMove()
-		s.submit(0, 10)
-
-		s.leaveFree(tight, plenty)
-		s.await(settleWithin, s.unsettled)
-		s.awaitDeleted("swap")
-		s.awaitDeleted(fmt.Sprint("segments/", s.from))
+		s.moveOntoTightDisk(tight, folder)
 		s.failIf(s.bytesIn(tight, folder) < 6e6, "the history has not moved")
+		s.agrees()
+	})
+}
+
+// moveOntoTightDisk moves the board to a node that twice lacks the room. Its data arrives in the given folder.
+func (s *smallDisks) moveOntoTightDisk(tight *node, folder string) {
+	at, _ := s.nodes[0].running()
+	wish := meta.ReshardRequest{Slots: []grid.Slot{grid.SlotOf(largeBoard)}, To: s.to}
+	s.leaveFree(tight, smallKept+1<<20)
+	plan, _ := s.topology().Reshard(wish)
+	err := at.CheckReshard(context.Background(), s.topology(), plan, func(grid.Slot) int64 { return 6e6 })
+	s.failIf(!disk.IsFull(err), "a plan that cannot fit is answered with: %v", err)
+
+	// The plan may have been accepted before something else took the space.
+	s.order(at, &meta.SetPace{Rate: new(uint64(512 << 10))})
+	time.Sleep(time.Second)
+	s.reshard(at, s.topology(), wish)
+	s.awaitFailingMove()
+
+	s.leaveFree(tight, plenty)
+	s.await(30*time.Second, func() string {
+		if s.bytesIn(tight, folder) < 2<<20 {
+			return "the move does not start when there is room"
+		}
+		return ""
+	})
+	s.leaveFree(tight, smallKept+1<<20)
+	s.awaitDeleted("swap")
+	s.failIf(s.bytesIn(tight, folder) > 0, "a move that does not fit keeps its files")
+	s.awaitFailingMove()
+	s.submit(0, 10)
+
+	s.leaveFree(tight, plenty)
+	s.await(settleWithin, s.unsettled)
+	s.awaitDeleted("swap")
+	s.awaitDeleted(fmt.Sprint("segments/", s.from))
+}
+
+func TestPeriodWaitsForRoomOnItsSource(t *testing.T) {
+	withSmallDisks(t, 3, func(s *smallDisks) {
+		s.fillPeriod()
+		source := s.serving(s.from)
+		s.leaveFree(source, smallKept+1<<20)
+		time.Sleep(time.Minute)
+		logged := s.loggedBytes()
+		s.startReshard(meta.ReshardRequest{Slots: []grid.Slot{grid.SlotOf(largeBoard)}, To: s.to})
+		s.awaitFailingMove()
+
+		s.leaveFree(source, plenty)
+		s.await(settleWithin, s.unsettled)
+		logged = s.loggedBytes() - logged
+		s.failIf(logged > largeRecordBytes, "the move has logged %d bytes", logged)
+		s.failIf(s.bytesIn(source, fmt.Sprint("segments/", s.to)) < 2*6e6, "the history has not moved")
 		s.agrees()
 	})
 }
