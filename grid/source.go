@@ -9,6 +9,16 @@ type Source struct {
 	Version  uint64 // of the modules; 0 for a Go module
 }
 
+// Cause says on whose behalf the server itself makes a write. No request or module can set it.
+type Cause uint8
+
+// The causes that a ledger entry records. Other writes have the zero value.
+const (
+	CauseStaff    Cause = iota + 1 // a change through the admin API
+	CauseImport                    // the import of an account
+	CausePurchase                  // a bundle that has recorded a purchase
+)
+
 // Writes selects writes by their source and time. A zero field selects all.
 type Writes struct {
 	Source

@@ -102,6 +102,12 @@ func (b bundles) prepare(
 		if _, body, err = op.Accept(c, &fields, size, body); err != nil {
 			return nil, out, err
 		}
+		if kind == purchase.KindRecord && c.Source.Function == "" {
+			// A backend's later wallet changes are the purchase's grant, not corrections by hand.
+			granting := *c
+			granting.Cause = grid.CausePurchase
+			c = &granting
+		}
 	}
 	return c.User[:], body, in.Err()
 }

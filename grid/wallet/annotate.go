@@ -76,7 +76,9 @@ func annotateReads(r AnnotateRequest, want func(*record.Table, ...record.Value))
 	}
 }
 
-func annotate(tx record.Tx, now int64, r AnnotateRequest) (reply AnnotateReply, err error) {
+func annotate(
+	tx record.Tx, s *grid.Services, now int64, r AnnotateRequest,
+) (reply AnnotateReply, err error) {
 	if r.ID != (grid.ID{}) {
 		if r.User, r.Number, err = findEntry(tx, r.ID); err != nil {
 			return reply, err
@@ -95,8 +97,10 @@ func annotate(tx record.Tx, now int64, r AnnotateRequest) (reply AnnotateReply, 
 			return reply, err
 		}
 	}
-	if e.Metadata = r.Metadata; e.ID != (grid.ID{}) {
-		e.Updated, reply.User = now, r.User
+	e.setMetadata(s, r.Metadata)
+	if e.ID != (grid.ID{}) {
+		e.Updated = now
+		reply.User = r.User
 	}
 	reply.Entry = e.Entry
 	return reply, tx.Put(Entries, e.row())

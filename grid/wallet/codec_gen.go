@@ -575,7 +575,7 @@ func ledgerRowOf(row *record.Row) (r ledgerRow) {
 
 // appendDocument appends the document of the row that stores r.
 func (r *ledgerRow) appendDocument(b []byte) []byte {
-	n := 8
+	n := 11
 	if !(r.Entry.ID != (grid.ID{})) {
 		n--
 	}
@@ -594,7 +594,16 @@ func (r *ledgerRow) appendDocument(b []byte) []byte {
 	if !(r.Entry.ordered != 0) {
 		n--
 	}
-	b = pack.AppendMap(slices.Grow(b, 134+len(r.Entry.Metadata)+len(r.Entry.Function)+len(r.Entry.Reverses)), n)
+	if !(len(r.Entry.origin) > 0) {
+		n--
+	}
+	if !(len(r.Entry.request) > 0) {
+		n--
+	}
+	if !(r.Entry.importNote) {
+		n--
+	}
+	b = pack.AppendMap(slices.Grow(b, 188+len(r.Entry.Metadata)+len(r.Entry.Function)+len(r.Entry.Reverses)+len(r.Entry.origin)+len(r.Entry.request)), n)
 	if r.Entry.ID != (grid.ID{}) {
 		b = pack.AppendString(b, "id")
 		b = appendUUID(b, r.Entry.ID)
@@ -623,6 +632,18 @@ func (r *ledgerRow) appendDocument(b []byte) []byte {
 		b = pack.AppendString(b, "ordered")
 		b = pack.AppendInt(b, r.Entry.ordered)
 	}
+	if len(r.Entry.origin) > 0 {
+		b = pack.AppendString(b, "origin")
+		b = pack.AppendString(b, r.Entry.origin)
+	}
+	if len(r.Entry.request) > 0 {
+		b = pack.AppendString(b, "request")
+		b = pack.AppendString(b, r.Entry.request)
+	}
+	if r.Entry.importNote {
+		b = pack.AppendString(b, "import_note")
+		b = pack.AppendBool(b, r.Entry.importNote)
+	}
 	return b
 }
 
@@ -649,6 +670,12 @@ func (r *ledgerRow) decodeDocument(doc []byte) (err error) {
 			r.Entry.Reverses = string(in.String())
 		case "ordered":
 			r.Entry.ordered = in.Int()
+		case "origin":
+			r.Entry.origin = string(in.String())
+		case "request":
+			r.Entry.request = string(in.String())
+		case "import_note":
+			r.Entry.importNote = in.Bool()
 		default:
 			in.Skip()
 		}
@@ -734,6 +761,9 @@ func (r *updateCommand) Fields() int {
 	if len(r.reverses) > 0 {
 		n = 6
 	}
+	if len(r.origin) > 0 {
+		n = 7
+	}
 	return n
 }
 
@@ -755,6 +785,9 @@ func (r *updateCommand) Append(b []byte) []byte {
 	}
 	if r.Fields() > 5 {
 		b = pack.AppendString(b, r.reverses)
+	}
+	if r.Fields() > 6 {
+		b = pack.AppendString(b, r.origin)
 	}
 	return b
 }
@@ -794,6 +827,9 @@ func (r *updateCommand) read(in *pack.Cursor, n int) (err error) {
 	if n >= 6 {
 		r.reverses = string(in.String())
 	}
+	if n >= 7 {
+		r.origin = string(in.String())
+	}
 	return in.Err()
 }
 
@@ -812,6 +848,9 @@ func appendUpdateCommand(b []byte, r updateCommand) []byte {
 	if len(r.reverses) > 0 {
 		n = 6
 	}
+	if len(r.origin) > 0 {
+		n = 7
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendArray(b, len(r.changes))
 	for i := range r.changes {
@@ -829,6 +868,9 @@ func appendUpdateCommand(b []byte, r updateCommand) []byte {
 	}
 	if n > 5 {
 		b = pack.AppendString(b, r.reverses)
+	}
+	if n > 6 {
+		b = pack.AppendString(b, r.origin)
 	}
 	return b
 }
@@ -865,6 +907,10 @@ func decodeUpdateCommand(in *pack.Cursor) (r updateCommand, err error) {
 					if more >= 1 {
 						more -= 1
 						r.reverses = string(in.String())
+						if more >= 1 {
+							more -= 1
+							r.origin = string(in.String())
+						}
 					}
 				}
 			}

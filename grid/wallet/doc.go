@@ -19,6 +19,7 @@
 //	                doc                {"changes": {currency: amount, …}, "metadata"}
 //
 // An entry imported from Nakama also has "id" and "updated" in its document, and a row in EntryIDs.
+// Other optional fields hold its source, its origin (origin.go) and a reversal's Rule.
 //
 // # Invariants
 //
@@ -26,6 +27,8 @@
 //	I2  The changes in a user's ledger add up to the wallet, unless a change had NoLedger, an
 //	    entry was removed, or the wallet was imported.
 //	I3  A request is atomic, and executes once even if the client retries it.
+//	I4  No metadata, written or edited, changes what the server takes an entry for.
+//	I5  A stored rule keeps the meaning that it had at the feature level at which it was stored.
 //
 // # Failure and limits
 //

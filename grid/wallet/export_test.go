@@ -1,6 +1,7 @@
 package wallet
 
 import (
+	"errors"
 	"testing"
 
 	"github.com/thronggrid/throng/grid"
@@ -19,5 +20,24 @@ func Fill(t *testing.T, store record.Store, user grid.ID, times int) {
 		if err != nil {
 			t.Fatal(err)
 		}
+	}
+}
+
+// StoreAsLevel6 adds an entry to a wallet as the release with feature level 6 did: without an origin.
+func StoreAsLevel6(t *testing.T, store record.Store, user grid.ID, e Entry) {
+	t.Helper()
+	err := store.Update(t.Context(), func(tx record.Tx) error {
+		all, err := load(tx, []Change{{User: user}})
+		if err != nil {
+			return err
+		}
+		w := all[user]
+		w.entries++
+		e.Number = w.entries
+		return errors.Join(w.amounts.add(e.Amounts, limitsOf(new(grid.Services))),
+			tx.Put(Table, w.row()), tx.Put(Entries, (&ledgerRow{user, e}).row()))
+	})
+	if err != nil {
+		t.Fatal(err)
 	}
 }

@@ -51,7 +51,10 @@ var Feature = grid.Feature{
 		}
 		served := grid.Operation[*updateCommand, UpdateReply]{Op: Update.Typed()}
 		pay := grid.Committed(served, prepareUpdate, update)
-		note := grid.Committed(Annotate, prepareAnnotate, annotate)
+		edit := func(tx record.Tx, now int64, r AnnotateRequest) (AnnotateReply, error) {
+			return annotate(tx, &s, now, r)
+		}
+		note := grid.Committed(Annotate, prepareAnnotate, edit)
 		remove := grid.Committed(RemoveEntry, prepareRemoveEntry, removeEntry)
 		pay.Reads, note.Reads = updateReads, grid.Reading(annotateReads)
 		remove.Reads = grid.Reading(removeEntryReads)

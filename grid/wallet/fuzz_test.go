@@ -53,7 +53,8 @@ func FuzzRequests(f *testing.F) {
 // FuzzRows checks that decoding arbitrary wallet and ledger rows never panics. Valid rows must survive an encoding
 // round trip.
 func FuzzRows(f *testing.F) {
-	f.Add((&ledgerRow{Entry: Entry{1, 2, sample.Amounts, sample.Metadata, grid.ID{5}, 6, "f", 7, "{}", 8}}).row().Doc)
+	f.Add((&ledgerRow{Entry: Entry{1, 2, sample.Amounts, sample.Metadata, grid.ID{5}, 6, "f", 7, "{}", 8,
+		originStaff, "id", true}}).row().Doc)
 	f.Add(appendMap(nil, sample.Amounts))
 	f.Fuzz(func(t *testing.T, doc []byte) {
 		row := &record.Row{Key: []record.Value{record.UUID(grid.ID{1}), record.Uint(7)},
@@ -76,7 +77,7 @@ func FuzzRows(f *testing.F) {
 
 // FuzzReplies checks that decoded replies survive an encoding round trip.
 func FuzzReplies(f *testing.F) {
-	e := Entry{3, 4, sample.Amounts, sample.Metadata, grid.ID{5}, 6, "f", 7, "{}", 0}
+	e := Entry{3, 4, sample.Amounts, sample.Metadata, grid.ID{5}, 6, "f", 7, "{}", 0, "", "", false}
 	f.Add(appendLedgerReply(nil, LedgerReply{[]Entry{e, e}, []byte("next")}))
 	f.Add(appendGetReply(nil, GetReply{sample.Amounts}))
 	f.Fuzz(func(t *testing.T, reply []byte) {

@@ -17,15 +17,20 @@ const orderLevel = 7
 // Order has the source and the time of the request for a change that is made later.
 type Order struct {
 	grid.Source
-	Time int64 // in Unix microseconds
+	Time   int64 // in Unix microseconds
+	Listed bool  // the gift is for listed players, not for everyone
 }
 
 // orderTime returns the time by which searches and rules select the entry.
 func (e *Entry) orderTime() int64 { return cmp.Or(e.ordered, e.Time) }
 
-// Apply makes one change to a wallet. The transaction should declare the user's row of Table.
+// Apply adds a gift to a wallet. The transaction should declare the user's row of Table.
 func Apply(tx record.Tx, s *grid.Services, now int64, c Change, o Order) error {
-	u := updateCommand{changes: []Change{c}, function: o.Function, version: o.Version}
+	u := updateCommand{changes: []Change{c}, function: o.Function, version: o.Version,
+		origin: originGift}
+	if o.Listed {
+		u.origin = originListedGift
+	}
 	if s.AtLevel(orderLevel) {
 		u.ordered = o.Time
 	}

@@ -13,9 +13,6 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// ImportMetadata marks the entry with which an import has replaced a wallet's balances.
-const ImportMetadata = `{"reason":"import"}`
-
 // ReplayedEntriesMax is the length of the longest ledger that a rule can correct. An entry takes
 // about 400 bytes of memory during the replay.
 const ReplayedEntriesMax = 500_000
@@ -39,6 +36,14 @@ type history struct {
 	// lastGap is the highest number that has no entry, or 0. A change can be made without an entry,
 	// and an entry can be removed.
 	lastGap uint64
+	// lastImport is the number of the last import's entry, or 0.
+	lastImport uint64
+	// lastImportNote is the number of the last entry that an old rule takes for an import, or 0.
+	lastImportNote uint64
+
+	// replayed, if set, receives what a replay has added for an entry: its right amount, without
+	// the part that was forgiven.
+	replayed func(e *Entry, currency string, n int64)
 }
 
 func readHistory(ctx context.Context, records record.Store, user grid.ID) (*history, error) {
@@ -68,9 +73,8 @@ func (h *history) readEntries(ctx context.Context, from reader) error {
 			return err
 		}
 		for _, e := range page.Entries {
-			if e.Metadata != ImportMetadata {
-				e.Metadata = "" // it can be large
-			}
+			e.inferOrigin()
+			e.Metadata = "" // it can be large
 			if e.Number <= h.wallet.entries {
 				h.entries = append(h.entries, e)
 			}
@@ -88,7 +92,7 @@ func (h *history) readEntries(ctx context.Context, from reader) error {
 	}
 }
 
-// index sets rules and lastGap.
+// index finds the rules, and the last gap and import.
 func (h *history) index() error {
 	previous := uint64(0)
 	for _, e := range h.entries {
@@ -96,12 +100,21 @@ func (h *history) index() error {
 			h.lastGap = e.Number - 1
 		}
 		previous = e.Number
+		if e.isImport() {
+			h.lastImport = e.Number
+		}
+		if e.importNote {
+			h.lastImportNote = e.Number
+		}
 		if e.Reverses == "" {
 			continue
 		}
 		var r Rule
 		if err := json.Unmarshal([]byte(e.Reverses), &r); err != nil {
 			return fmt.Errorf("entry %d: %w", e.Number, err)
+		}
+		if r.isOld() {
+			r.after = h.lastImportNote
 		}
 		h.rules = append(h.rules, r)
 	}
@@ -113,23 +126,28 @@ func (h *history) index() error {
 
 // correctable yields the entries since the last import, each with the number of rules before it.
 func (h *history) correctable() iter.Seq2[*Entry, int] {
-	imported := -1
-	for i, e := range h.entries {
-		if e.Metadata == ImportMetadata {
-			imported = i
-		}
-	}
 	return func(yield func(*Entry, int) bool) {
 		rules := 0
 		for i := range h.entries {
 			e := &h.entries[i]
 			if e.Reverses != "" {
 				rules++
-			} else if i > imported && !yield(e, rules) {
+			} else if e.Number > h.lastImport && !yield(e, rules) {
 				return
 			}
 		}
 	}
+}
+
+// selectedUpTo counts the entries that r selects, up to and including the given number.
+func (h *history) selectedUpTo(r *Rule, number uint64) (count int) {
+	for i := range h.entries {
+		e := &h.entries[i]
+		if e.Number <= number && r.selects(e) {
+			count++
+		}
+	}
+	return count
 }
 
 // step is one change in a wallet's history.
@@ -205,24 +223,4 @@ func nonZero(a Amounts) Amounts {
 // changeTo returns the change that gives the wallet these balances.
 func (h *history) changeTo(balances Amounts) Amounts {
 	return nonZero(h.wallet.amounts.ChangeTo(balances))
-}
-
-// doubtAfter returns what makes the replay unreliable after the first entry that r selects, or "".
-func (h *history) doubtAfter(r *Rule) string {
-	found := false
-	for e := range h.correctable() {
-		found = found || r.selects(e)
-		if !found {
-			continue
-		}
-		if e.Number < h.lastGap {
-			return "the ledger lacks later changes"
-		}
-		for _, n := range e.Amounts {
-			if n < 0 && e.Function == "" {
-				return "staff or a backend deducted later"
-			}
-		}
-	}
-	return ""
 }

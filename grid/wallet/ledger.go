@@ -30,6 +30,12 @@ type Entry struct {
 	Reverses string `codec:"omitempty" doc:"reverses,omitempty"`
 	// when the change was ordered, if it was made later, as a gift is; see orderTime
 	ordered int64 `codec:"-" doc:"ordered,omitempty"`
+	// how the entry came about; see origin.go
+	origin string `codec:"-" doc:"origin,omitempty"`
+	// the request id of a change by staff
+	request string `codec:"-" doc:"request,omitempty"`
+	// whether rules without a Level take the entry for an import
+	importNote bool `codec:"-" doc:"import_note,omitempty"`
 }
 
 // entryRow returns the row of a ledger entry, or a NOT_FOUND error.

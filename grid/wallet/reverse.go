@@ -1,7 +1,6 @@
 package wallet
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -18,80 +17,41 @@ import (
 const (
 	// reversalLevel is the feature level from which no node drops Entry.Reverses.
 	reversalLevel = 5
-	// replacingLevel is the feature level from which all nodes know every field of a Rule.
+	// replacingLevel is the feature level from which all nodes know Rule.Replaces.
 	replacingLevel = 6
+	// mappingLevel is the feature level from which all nodes know Rule.Level and Rule.Currencies.
+	mappingLevel = 7
 )
 
 // Reversed is the effect of a rule on one wallet.
 type Reversed struct {
-	Selected int      // the entries that the rule selects
+	Selected int      // the entries that the rule selects and can correct
 	Entries  int      // those whose right amounts it changes
-	Matched  []string // the keys of Rule.Instead that cover one of their amounts
+	Matched  []string // the rule's keys that cover one of their amounts
 	Change   Amounts
 	Forgiven Amounts // by all rules in force
 	Doubt    string  // why an operator should look at this ledger first
 
-	overridden bool // an earlier rule stays in force, as it does below replacingLevel
+	Skipped    int    // the entries that the rule selects but cannot correct
+	SkipReason string // set if there are any
 }
 
 // Changes reports whether applying the rule writes to the wallet.
 func (r *Reversed) Changes() bool { return len(r.Change) > 0 }
 
-// replay computes the balances that a ledger would have given under its rules. "How a wallet is
-// corrected" in docs/operate/bad-deploy.md is its specification:
-//
-// The newest rule that concerns a change says what it should have been. The ledger is replayed from
-// its start with those amounts, and without the reversals' own entries. A charge that the player
-// could not have paid stops at zero, and the rest of it is forgiven. An import sets the balances as
-// they were. A currency that no rule concerns stays as it is.
-func (h *history) replay(rules []Rule) (balances, forgiven Amounts) {
-	balances = Amounts{}
-	forgiven = Amounts{}
-	concerned := map[string]bool{}
-	for step := range h.steps() {
-		e := step.entry
-		switch {
-		case e.Reverses != "":
-			rules = rules[1:] // this entry holds rules[0], which covers only earlier entries
-		case e.Metadata == ImportMetadata:
-			balances = maps.Clone(step.actual)
-			forgiven = Amounts{}
-		default:
-			for currency, n := range e.Amounts {
-				if right, ruled := rightAmount(e, currency, rules); ruled && !step.unexplained {
-					n = right
-					concerned[currency] = true
-				}
-				balance := sum(balances[currency], n)
-				if balance < 0 {
-					forgiven[currency] = sum(forgiven[currency], -balance)
-					balance = 0
-				}
-				balances[currency] = balance
-			}
-		}
-	}
-	for currency := range balances {
-		if !concerned[currency] {
-			balances[currency] = h.wallet.amounts[currency]
-			delete(forgiven, currency)
-		}
-	}
-	return balances, forgiven
-}
-
 // plan computes the effect of adding a rule to a ledger.
 func (h *history) plan(r *Rule) Reversed {
-	done := Reversed{Change: Amounts{}, Doubt: h.doubtAfter(r)}
-	for i := range h.rules { // the replay applies these again
-		done.Doubt = cmp.Or(done.Doubt, h.doubtAfter(&h.rules[i]))
-	}
+	done := Reversed{Change: Amounts{}}
 	rules := append(slices.Clone(h.rules), *r)
+	doubts := h.doubtsAfter(rules...) // the replay applies the earlier rules again
 	for e, earlierRules := range h.correctable() {
-		if r.selects(e) {
-			done.count(e, r, rules[earlierRules:])
+		if r.appliesTo(e) {
+			done.count(e, r, h.rules[earlierRules:], &doubts)
 		}
 	}
+	done.Doubt = doubts.String()
+	done.Skipped, done.SkipReason = h.skipped(r)
+
 	balances, forgiven := h.replay(rules)
 	done.Forgiven = forgiven
 	// The replay of a ledger with gaps is an estimate, which only a new correction may revise.
@@ -105,34 +65,64 @@ func (h *history) plan(r *Rule) Reversed {
 	return done
 }
 
-// count adds an entry that r selects. The rules are those that follow the entry, ending with r.
-func (done *Reversed) count(e *Entry, r *Rule, rules []Rule) {
+// count adds an entry to which r applies. The earlier rules are those between the entry and r.
+func (done *Reversed) count(e *Entry, r *Rule, earlier []Rule, doubts *doubts) {
 	done.Selected++
 	changed := false
 	for currency, n := range e.Amounts {
-		if key := r.keyFor(currency, n); key != "" && !slices.Contains(done.Matched, key) {
-			done.Matched = append(done.Matched, key)
-		}
-		before, ruled := rightAmount(e, currency, rules[:len(rules)-1])
-		after, _ := rightAmount(e, currency, rules)
-		if r.concerns(e, currency) && after != r.correct(currency, n) {
-			done.overridden = true
-		}
-		if before != n && !r.concerns(e, currency) && done.Doubt == "" {
-			done.Doubt = "an earlier rule still corrects other amounts of these entries"
-		}
-		if after == before {
+		before := judge(e, currency, earlier)
+		after := r.revise(before, e, currency)
+		if after.sameChange(before) && after.paysZero == before.paysZero {
+			isCorrected := !before.sameChange(verdict{currency: currency, amount: n})
+			if isCorrected && !r.concerns(e, currency, n) {
+				doubts.add("an earlier rule still corrects other amounts of these entries")
+			}
 			continue
 		}
 		changed = true
-		done.Change[currency] = 0 // the rule is recorded even if the balance stays
-		if ruled && done.Doubt == "" {
-			done.Doubt = "replaces an earlier rule"
+		// The rule is recorded even if the balances stay.
+		done.Change[before.currency] = 0
+		done.Change[after.currency] = 0
+		if before.ruled {
+			doubts.add("replaces an earlier rule")
 		}
 	}
 	if changed {
 		done.Entries++
 	}
+}
+
+// skipped counts the entries that r selects but cannot correct, and says why.
+func (h *history) skipped(r *Rule) (count int, reason string) {
+	beforeImport := h.selectedUpTo(r, h.lastImport)
+	beforeNote := h.selectedUpTo(r, r.after)
+	switch {
+	case beforeNote > beforeImport:
+		return beforeNote, "until the upgrade is finalised, an entry with the note \"import\" " +
+			"counts as an import: run 'throng admin finalise', and repeat the command"
+	case beforeImport > 0:
+		return beforeImport, "an import has replaced the balances since: check them by hand"
+	}
+	return 0, ""
+}
+
+// matched returns the keys of r that cover a change to which it applies.
+func (h *history) matched(r *Rule) []string {
+	keys := map[string]bool{}
+	for e, earlierRules := range h.correctable() {
+		if !r.appliesTo(e) {
+			continue
+		}
+		for currency, n := range e.Amounts {
+			keys[r.amountKey(currency, n)] = true
+			keys[r.currencyKey(currency, n)] = true
+			if n == 0 && judge(e, currency, h.rules[earlierRules:]).paysZero {
+				keys[r.amountKey(currency, 1)] = true // a key for gains takes the payment back
+			}
+		}
+	}
+	delete(keys, "")
+	return slices.Sorted(maps.Keys(keys))
 }
 
 // Apply adds the rule to a user's ledger, in one entry that changes the wallet to the result of a
@@ -143,26 +133,38 @@ func (r Rule) Apply(
 	if err := r.check(s); err != nil {
 		return done, err
 	}
-	r.Replaces = s.AtLevel(replacingLevel)
+	r.Replaces = true
+	r.Level = mappingLevel
 	for range 5 {
-		var h *history
-		h, err = readHistory(ctx, s.Records, user)
-		if err != nil {
-			return done, err
-		}
-		done = h.plan(&r)
-		if done.overridden {
-			return Reversed{}, s.RequireLevel(replacingLevel, "replacing an earlier rule")
-		}
-		if preview || !done.Changes() {
-			return done, nil
-		}
-		err = r.write(ctx, s, h.wallet, done.Change)
+		done, err = r.applyOnce(ctx, s, user, preview)
 		if !errors.Is(err, errMoved) {
 			break
 		}
 	}
 	return done, err
+}
+
+func (r Rule) applyOnce(
+	ctx context.Context, s *grid.Services, user grid.ID, preview bool,
+) (Reversed, error) {
+	h, err := readHistory(ctx, s.Records, user)
+	if err != nil {
+		return Reversed{}, err
+	}
+	stored := r
+	if !s.AtLevel(mappingLevel) {
+		stored, err = h.forOlderNodes(s, &r)
+		if err != nil {
+			return Reversed{}, err
+		}
+		r.after = stored.after
+	}
+	done := h.plan(&stored)
+	done.Matched = h.matched(&r)
+	if preview || !done.Changes() {
+		return done, nil
+	}
+	return done, stored.write(ctx, s, h.wallet, done.Change)
 }
 
 func (r *Rule) check(s *grid.Services) error {
@@ -172,10 +174,18 @@ func (r *Rule) check(s *grid.Services) error {
 		return fault.New(fault.InvalidArgument,
 			"a reversal needs a function, and a version or a start time")
 	}
-	if r.Withdrawn && len(r.Instead) > 0 {
+	if r.Withdrawn && r.hasKeys() {
 		return fault.New(fault.InvalidArgument, "a withdrawal has no amounts")
 	}
-	if r.needsReplacingLevel() {
+	for _, currency := range r.Currencies {
+		if err := limitsOf(s).checkCurrency(currency); err != nil {
+			return err
+		}
+	}
+	switch {
+	case len(r.Currencies) > 0:
+		return s.RequireLevel(mappingLevel, "correcting a currency")
+	case r.Withdrawn || len(r.Functions) > 0 || len(r.Versions) > 0:
 		return s.RequireLevel(replacingLevel,
 			"withdrawing a rule, or naming several functions or versions")
 	}

@@ -78,7 +78,7 @@ func TestReversalTakesNoMore(t *testing.T) {
 	}{
 		"a fee of the same function": {[]change{{Amounts: coins(-50)}}, 990},
 		"income without an entry":    {[]change{{Amounts: coins(-1500)}, {Amounts: coins(70), NoLedger: true}}, 0},
-		"an import":                  {[]change{{Amounts: coins(-1000), Metadata: wallet.ImportMetadata}}, 0},
+		"spending noted as import":   {[]change{{Amounts: coins(-1000), Metadata: wallet.ImportMetadata}}, 500},
 	} {
 		var s grid.Services
 		calls, by := slottest.New().Client(func(services *grid.Services) { s = *services }), studio

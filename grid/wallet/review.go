@@ -2,6 +2,7 @@ package wallet
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
@@ -13,7 +14,10 @@ type Review struct {
 	Forgiven Amounts
 	// Pending is the change that the rules still call for. Earlier releases could leave one.
 	Pending Amounts
-	Doubt   string
+	// BeforeImport counts the selected entries that precede an import. No rule can correct them,
+	// and Sums leaves them out.
+	BeforeImport int
+	Doubt        string
 }
 
 // Sum adds up one function's changes to a currency.
@@ -23,7 +27,7 @@ type Sum struct {
 	Entries  int
 	Unruled  int // the entries that no rule concerns
 	Written  int64
-	Right    int64 // by the rules in force
+	Right    int64 // by the rules in force, with the changes that they move to this currency
 }
 
 // ReviewWallet sums up the entries that a rule would select. It changes nothing.
@@ -33,7 +37,13 @@ func ReviewWallet(ctx context.Context, s *grid.Services, user grid.ID, r Rule) (
 		return Review{}, err
 	}
 	balances, forgiven := h.replay(h.rules)
-	review := Review{Forgiven: forgiven, Doubt: h.doubtAfter(&r)}
+	review := Review{Forgiven: forgiven, BeforeImport: h.selectedUpTo(&r, h.lastImport)}
+	doubts := h.doubtsAfter(r)
+	if review.BeforeImport > 0 {
+		doubts.add(fmt.Sprintf("no rule can correct the entries before an import (%d)",
+			review.BeforeImport))
+	}
+	review.Doubt = doubts.String()
 	if h.lastGap == 0 {
 		review.Pending = h.changeTo(balances)
 	}
@@ -47,20 +57,26 @@ func ReviewWallet(ctx context.Context, s *grid.Services, user grid.ID, r Rule) (
 
 func (r *Review) add(e *Entry, rules []Rule) {
 	for currency, n := range e.Amounts {
-		i := slices.IndexFunc(r.Sums, func(s Sum) bool {
-			return s.Source == e.Source() && s.Currency == currency
-		})
-		if i < 0 {
-			i = len(r.Sums)
-			r.Sums = append(r.Sums, Sum{Source: e.Source(), Currency: currency})
+		v := judge(e, currency, rules)
+		written := r.sumOf(e.Source(), currency)
+		written.Entries++
+		written.Written = sum(written.Written, n)
+		if !v.ruled {
+			written.Unruled++
 		}
-		right, ruled := rightAmount(e, currency, rules)
-		s := &r.Sums[i]
-		s.Entries++
-		s.Written = sum(s.Written, n)
-		s.Right = sum(s.Right, right)
-		if !ruled {
-			s.Unruled++
-		}
+		right := r.sumOf(e.Source(), v.currency)
+		right.Right = sum(right.Right, v.amount)
 	}
+}
+
+// sumOf finds or adds a sum. The pointer is valid until the next call.
+func (r *Review) sumOf(source grid.Source, currency string) *Sum {
+	i := slices.IndexFunc(r.Sums, func(s Sum) bool {
+		return s.Source == source && s.Currency == currency
+	})
+	if i < 0 {
+		i = len(r.Sums)
+		r.Sums = append(r.Sums, Sum{Source: source, Currency: currency})
+	}
+	return &r.Sums[i]
 }

@@ -1,44 +1,43 @@
 package wallet_test
 
 import (
-	"context"
-	"errors"
-	"math/rand/v2"
-	"slices"
+	"maps"
+	"strings"
 	"testing"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/slot/slottest"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/profile"
+	"github.com/thronggrid/throng/grid/script/backend"
 	"github.com/thronggrid/throng/grid/wallet"
 )
 
-// economy is three players' wallets, with a model that knows only their changes and the rules in force.
+// economy is three players' wallets.
 type economy struct {
 	*testing.T
 	services grid.Services
 	calls    *call.Client
 	level    uint64
 	users    []grid.ID
-	changes  map[grid.ID][]*modelChange
-}
-
-type modelChange struct {
-	source       grid.Source
-	coins, right int64
 }
 
 func newEconomy(t *testing.T) *economy {
-	e := &economy{T: t, level: 6, users: []grid.ID{{1}, {2}, {3}}, changes: map[grid.ID][]*modelChange{}}
-	e.calls = slottest.New().Client(func(s *grid.Services) { e.services = *s })
-	e.services.FeatureLevel = func() uint64 { return e.level }
+	e := &economy{T: t, level: 7, users: []grid.ID{{1}, {2}, {3}}}
+	e.calls = slottest.New().Client(func(s *grid.Services) {
+		s.FeatureLevel = func() uint64 { return e.level }
+		e.services = *s
+	})
 	return e
 }
 
-func (e *economy) balance(user grid.ID) int64 {
+func (e *economy) balance(user grid.ID) int64 { return e.balances(user)["coins"] }
+
+func (e *economy) balances(user grid.ID) wallet.Amounts {
 	got, err := call.Do(e.Context(), e.calls, studio, wallet.Get, &wallet.GetRequest{User: user})
 	slottest.Must(e.T, err)
-	return got.Amounts["coins"]
+	return got.Amounts
 }
 
 func (e *economy) pay(user grid.ID, function string, version uint64, coins int64) {
@@ -47,110 +46,6 @@ func (e *economy) pay(user grid.ID, function string, version uint64, coins int64
 	_, err := call.Do(e.Context(), e.calls, by, wallet.Update,
 		&wallet.UpdateRequest{Changes: []wallet.Change{{User: user, Amounts: wallet.Amounts{"coins": coins}}}})
 	slottest.Must(e.T, err)
-	e.changes[user] = append(e.changes[user], &modelChange{by.Source, coins, coins})
-}
-
-// play makes one change: a reward, a prize, a purchase, spending or a trade.
-func (e *economy) play(r *rand.Rand) {
-	user, version := e.users[r.IntN(3)], uint64(2+r.IntN(2))
-	switch part := r.Int64N(e.balance(user) + 1); r.IntN(5) {
-	case 0:
-		e.pay(user, "daily", version, 10_000)
-	case 1:
-		e.pay(user, "prize", version, []int64{3000, 2000, 5}[r.IntN(3)])
-	case 2:
-		e.pay(user, "purchase", version, 500)
-	case 3:
-		e.pay(user, "shop", version, -part)
-	case 4:
-		e.pay(user, "trade", version, -part)
-		e.pay(e.users[r.IntN(3)], "trade", version, part)
-	}
-}
-
-// modelRule is a rule with its meaning.
-type modelRule struct {
-	wallet.Rule
-	right     func(coins int64) int64
-	gainsOnly bool // charges keep their earlier rules
-}
-
-func randomRule(r *rand.Rand) modelRule {
-	typo := 1 + r.Int64N(100)
-	rule := []modelRule{
-		{wallet.Rule{}, func(int64) int64 { return 0 }, false},
-		{wallet.Rule{Withdrawn: true}, func(n int64) int64 { return n }, false},
-		{wallet.Rule{Instead: wallet.Amounts{"coins": typo}}, func(int64) int64 { return typo }, true},
-		{wallet.Rule{Instead: wallet.Amounts{"coins:3000": 300, "coins:2000": -200}}, func(n int64) int64 {
-			if mapped, is := map[int64]int64{3000: 300, 2000: -200}[n]; is {
-				return mapped
-			}
-			return n
-		}, true},
-	}[r.IntN(4)]
-	rule.Functions = [][]string{{"daily"}, {"prize"}, {"trade"}, {"daily", "trade", "prize"}}[r.IntN(4)]
-	rule.Versions = [][]uint64{{2}, {3}, {2, 3}}[r.IntN(3)]
-	return rule
-}
-
-// command applies a rule to some players, as a command does that may be interrupted.
-func (e *economy) command(rule modelRule, users []grid.ID) {
-	for _, user := range users {
-		before := e.balance(user)
-		preview, previewErr := rule.Apply(e.Context(), &e.services, user, true)
-		_, err := rule.Apply(e.Context(), &e.services, user, false)
-		slottest.Must(e.T, errors.Join(previewErr, err))
-		if got := e.balance(user) - before; got != preview.Change["coins"] {
-			e.Fatalf("the preview was %+v, but the wallet changed by %d", preview, got)
-		}
-		for _, c := range e.changes[user] {
-			selected := slices.Contains(rule.Functions, c.source.Function) &&
-				slices.Contains(rule.Versions, c.source.Version)
-			if selected && (c.coins >= 0 || !rule.gainsOnly) {
-				c.right = rule.right(c.coins)
-			}
-		}
-	}
-}
-
-func (e *economy) check(seed uint64) {
-	for _, user := range e.users {
-		var want, forgiven int64
-		for _, c := range e.changes[user] {
-			forgiven += max(-want-c.right, 0)
-			want = max(want+c.right, 0)
-		}
-		review, err := wallet.ReviewWallet(e.Context(), &e.services, user, wallet.Rule{})
-		if got := e.balance(user); err != nil || got != want || review.Forgiven["coins"] != forgiven ||
-			len(review.Pending) > 0 {
-			e.Fatalf("seed %d: %d coins, %+v, %v; want %d, and %d forgiven", seed, got, review, err, want, forgiven)
-		}
-	}
-}
-
-// TestRulesDecideTheBalance applies, corrects and withdraws rules in random orders, while the players go on. The
-// balances must always equal a model's, which knows nothing of earlier rules or of the order of commands.
-func TestRulesDecideTheBalance(t *testing.T) {
-	cancelled, cancel := context.WithCancel(t.Context())
-	cancel()
-	commands := 0
-	for seed := range uint64(100) {
-		r, e := rand.New(rand.NewPCG(seed, 0)), newEconomy(t)
-		for range 12 {
-			for range r.IntN(8) {
-				e.play(r)
-			}
-			rule := randomRule(r)
-			e.command(rule, e.users[:r.IntN(4)])
-			if r.IntN(2) == 0 {
-				_, _ = rule.Apply(cancelled, &e.services, e.users[2], false) // it may or may not take effect
-				e.command(rule, e.users)
-			}
-			commands++
-			e.check(seed)
-		}
-	}
-	t.Logf("%d rules in 100 economies: every balance equalled the model's", commands)
 }
 
 // Below level 6, the oldest rule for an amount stays in force. Such rules keep their meaning afterwards.
@@ -214,5 +109,108 @@ func TestRuleLeavesOtherCurrencies(t *testing.T) {
 	done := e.correct("loot", wallet.Amounts{"item:42": 1})
 	if len(done.Change) != 1 || done.Change["item:42"] != -99 || e.balance(e.users[0]) != 1010 {
 		t.Errorf("got %+v, and %d coins", done, e.balance(e.users[0]))
+	}
+}
+
+// importBalances replaces a wallet as an import does: by staff, or by server code if there is a source.
+func (e *economy) importBalances(user grid.ID, by grid.Source, balances wallet.Amounts) {
+	server := backend.Client{Calls: e.calls, Script: true, Source: by}
+	batch, err := server.PlanRestore(e.Context(), profile.UpdateRequest{User: user}, balances, nil, nil)
+	slottest.Must(e.T, err)
+	batch.Profiles = nil // these players have no accounts
+	_, err = server.Commit(e.Context(), batch)
+	slottest.Must(e.T, err)
+}
+
+func (e *economy) annotate(user grid.ID, number uint64, metadata string) {
+	_, err := call.Do(e.Context(), e.calls, studio, wallet.Annotate,
+		&wallet.AnnotateRequest{User: user, Number: number, Metadata: metadata})
+	slottest.Must(e.T, err)
+}
+
+func dailyRule(instead wallet.Amounts) wallet.Rule {
+	return wallet.Rule{Functions: []string{"daily"}, Versions: []uint64{2}, Instead: instead}
+}
+
+// The command applies a rule only if one of its keys matches, so taking back a loser's prize must count as a match.
+func TestRepeatedRuleTakesBackALosersPrize(t *testing.T) {
+	for _, level := range []uint64{6, 7} {
+		e := newEconomy(t)
+		e.level = level
+		e.pay(e.users[0], "daily", 2, 0)
+		wallet.StoreAsLevel6(t, e.services.Records, e.users[0], wallet.Entry{Amounts: wallet.Amounts{"coins": 100},
+			Reverses: `{"Function":"daily","Version":2,"Instead":{"coins":100},"Replaces":true}`})
+		done := e.correct("daily", wallet.Amounts{"coins": 100})
+		if e.balance(e.users[0]) != 0 || len(done.Matched) != 1 || done.Matched[0] != "coins" {
+			t.Errorf("level %d: got %+v, and %d coins", level, done, e.balance(e.users[0]))
+		}
+	}
+}
+
+func TestRefusesWhatOlderNodesWouldReplayDifferently(t *testing.T) {
+	prize := wallet.Rule{Writes: grid.Writes{Source: grid.Source{Function: "daily", Version: 2}},
+		Instead: wallet.Amounts{"coins": 10}}
+	for name, prepare := range map[string]func(e *economy) wallet.Rule{
+		"a mapping": func(e *economy) wallet.Rule {
+			return wallet.Rule{Writes: prize.Writes, Currencies: map[string]string{"coins": "gems"}}
+		},
+		"zero apart from an earlier rule for gains": func(e *economy) wallet.Rule {
+			e.correct("daily", prize.Instead)
+			return dailyRule(wallet.Amounts{"coins:0": 5})
+		},
+		"zero at level 5": func(e *economy) wallet.Rule {
+			e.level = 5
+			return prize
+		},
+		"an import that has lost its note": func(e *economy) wallet.Rule {
+			e.importBalances(e.users[0], grid.Source{}, wallet.Amounts{"coins": 700})
+			e.annotate(e.users[0], 3, `{}`)
+			return prize
+		},
+	} {
+		e := newEconomy(t)
+		e.level = 6
+		e.pay(e.users[0], "daily", 2, 1000)
+		e.pay(e.users[0], "daily", 2, 0)
+		rule := prepare(e)
+		before := e.balances(e.users[0])
+		_, err := rule.Apply(t.Context(), &e.services, e.users[0], false)
+		if fault.CodeOf(err) != fault.Unimplemented || !maps.Equal(before, e.balances(e.users[0])) {
+			t.Errorf("%s: got %v, and the wallet %v", name, err, e.balances(e.users[0]))
+		}
+		e.level = 7
+		if _, err := rule.Apply(t.Context(), &e.services, e.users[0], false); err != nil {
+			t.Errorf("%s, after the upgrade: %v", name, err)
+		}
+	}
+}
+
+func TestOldEntryWithSourceAndImportNote(t *testing.T) {
+	e := newEconomy(t)
+	ann := e.users[0]
+	e.level = 6
+	e.pay(ann, "daily", 2, 10_000)
+	wallet.StoreAsLevel6(t, e.services.Records, ann, wallet.Entry{Amounts: wallet.Amounts{"coins": 5},
+		Metadata: wallet.ImportMetadata, Function: "migrate", Version: 1})
+	done := e.correct("daily", wallet.Amounts{"coins": 10})
+	if done.Changes() || done.Skipped != 1 || !strings.Contains(done.SkipReason, "finalise") {
+		t.Errorf("before the upgrade is finalised: %+v", done)
+	}
+	e.level = 7
+	done = e.correct("daily", wallet.Amounts{"coins": 10})
+	if e.balance(ann) != 15 || done.Skipped != 0 || !strings.Contains(done.Doubt, `"import"`) {
+		t.Errorf("afterwards: %+v, and %d coins", done, e.balance(ann))
+	}
+}
+
+func TestMappingOfUnusualNames(t *testing.T) {
+	e := newEconomy(t)
+	e.change("daily", wallet.Change{Amounts: wallet.Amounts{"item:42": 7, "a=b": 3, "5": 1}})
+	rule := dailyRule(wallet.Amounts{"a=b:3": 30})
+	rule.Currencies = map[string]string{"item:42": "5", "a=b:3": "x:1", "5": "item:42"}
+	_, err := rule.Apply(t.Context(), &e.services, e.users[0], false)
+	want := wallet.Amounts{"item:42": 1, "a=b": 0, "5": 7, "x:1": 30}
+	if got := e.balances(e.users[0]); err != nil || !maps.Equal(got, want) {
+		t.Errorf("got %v, %v; want %v", got, err, want)
 	}
 }

@@ -42,6 +42,7 @@ type updateCommand struct {
 	function string `codec:"omitempty"`
 	version  uint64 `codec:"omitempty"`
 	reverses string `codec:"omitempty"`
+	origin   string `codec:"omitempty"`
 	ordered  int64  `codec:"-"`
 }
 
@@ -67,7 +68,8 @@ func prepareUpdate(c *grid.Caller, r updateCommand) (updateCommand, error) {
 		}
 	}
 	return updateCommand{changes: r.changes, whole: r.whole && c.Script,
-		replace: r.replace && c.Script, function: c.Source.Function, version: c.Source.Version}, nil
+		replace: r.replace && c.Script, function: c.Source.Function, version: c.Source.Version,
+		origin: originOf(c.Cause)}, nil
 }
 
 // updateReads implements grid.Op.Reads. It runs on an event loop, so it decodes only the users.
@@ -128,6 +130,7 @@ func (l limits) update(tx record.Tx, now int64, u updateCommand) (reply UpdateRe
 		w.entries++
 		entries[i] = Entry{Number: w.entries, Time: now, Amounts: c.Amounts, Metadata: c.Metadata,
 			Function: u.function, Version: u.version, Reverses: u.reverses, ordered: u.ordered}
+		entries[i].setOrigin(u.origin)
 		amounts[i] = make(Amounts, len(c.Amounts))
 		for currency := range c.Amounts {
 			amounts[i][currency] = w.amounts[currency]

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/bundle"
 	"github.com/thronggrid/throng/grid/profile"
 	"github.com/thronggrid/throng/grid/purchase"
@@ -24,6 +25,7 @@ type Batch struct {
 	Profiles []profile.UpdateRequest
 
 	replacement *wallet.Change // if set, it is sent in place of the only change in Wallets
+	cause       grid.Cause
 }
 
 // BatchResult is the result of Commit. It is empty if a job's write succeeded but the reply was
@@ -78,7 +80,8 @@ func (c Client) Commit(ctx context.Context, b *Batch) (result BatchResult, err e
 	if len(parts) == 0 {
 		return result, nil
 	}
-	reply, err := Do(ctx, c, bundle.Write, &bundle.Request{Writes: parts})
+	by := grid.Caller{Server: true, Cause: b.cause}
+	reply, err := DoAs(ctx, c, by, bundle.Write, &bundle.Request{Writes: parts})
 	if err != nil || len(reply.Replies) < writesEnd {
 		return result, err
 	}

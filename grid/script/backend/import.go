@@ -167,7 +167,7 @@ func (c Client) PlanRestore(
 	}
 	change := wallet.Change{User: p.User, Amounts: current.Amounts.ChangeTo(amounts),
 		Metadata: wallet.ImportMetadata}
-	b := &Batch{Profiles: []profile.UpdateRequest{p}}
+	b := &Batch{Profiles: []profile.UpdateRequest{p}, cause: grid.CauseImport}
 	inJob := job.Recorded(ctx) // its request must match the one that any release recorded
 	if inJob {
 		for currency, n := range current.Amounts {

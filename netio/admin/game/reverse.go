@@ -46,16 +46,26 @@ func walletServices(c *route.Call) *grid.Services {
 // ReverseRequest applies a rule to some players' wallets; see wallet.Rule.
 type ReverseRequest struct {
 	LedgerFilter
-	Instead  map[string]route.Int64 `json:"instead,omitempty" audit:"detail"`
-	Withdraw bool                   `json:"withdraw,omitempty" audit:"detail"`
-	Preview  bool                   `json:"preview,omitempty" audit:"detail"`
+	Instead map[string]route.Int64 `json:"instead,omitempty" audit:"detail"`
+	// Currencies has the right currency for changes that it names as instead does.
+	Currencies map[string]string `json:"currencies,omitempty" audit:"detail"`
+	Withdraw   bool              `json:"withdraw,omitempty" audit:"detail"`
+	Preview    bool              `json:"preview,omitempty" audit:"detail"`
 }
 
 // ReversedWallets lists the players whose wallets a rule changes.
 type ReversedWallets struct {
 	Wallets  []ReversedWallet `json:"wallets"`
 	Selected int              `json:"selected"`          // entries, also of unchanged wallets
-	Matched  []string         `json:"matched,omitempty"` // the keys of instead that apply to any
+	Matched  []string         `json:"matched,omitempty"` // the request's keys that apply to any
+	Skipped  []SkippedEntries `json:"skipped,omitempty"`
+}
+
+// SkippedEntries counts a player's entries that a rule selects but cannot correct.
+type SkippedEntries struct {
+	User    route.ID `json:"user_id"`
+	Entries int      `json:"entries"`
+	Reason  string   `json:"reason"`
 }
 
 // ReversedWallet is the effect on one wallet.
@@ -80,6 +90,7 @@ func reverseLedger(c *route.Call, q *ReverseRequest) (out ReversedWallets, _ err
 		return out, err
 	}
 	r.Instead = convertAmounts[int64](q.Instead)
+	r.Currencies = q.Currencies
 	r.Withdrawn = q.Withdraw
 	s := walletServices(c)
 	all := make([]wallet.Reversed, len(q.Users))
@@ -93,6 +104,10 @@ func reverseLedger(c *route.Call, q *ReverseRequest) (out ReversedWallets, _ err
 	for i, done := range all {
 		out.Selected += done.Selected
 		out.AddMatched(done.Matched)
+		if done.Skipped > 0 {
+			out.Skipped = append(out.Skipped,
+				SkippedEntries{q.Users[i], done.Skipped, done.SkipReason})
+		}
 		if !done.Changes() {
 			continue
 		}
@@ -120,6 +135,8 @@ type ReviewedWallet struct {
 	Forgiven map[string]route.Int64 `json:"forgiven"`
 	Pending  map[string]route.Int64 `json:"pending"` // what the rules in force still call for
 	Doubt    string                 `json:"doubt,omitempty"`
+	// BeforeImport counts the selected entries that precede an import, and are not in the sums.
+	BeforeImport int `json:"before_import,omitempty"`
 }
 
 // LedgerSum adds up one function's changes to a currency.
@@ -144,7 +161,7 @@ func reviewLedger(c *route.Call, q *LedgerFilter) (ReviewedWallets, error) {
 		review, err := wallet.ReviewWallet(c, s, grid.ID(q.Users[i]), r)
 		all[i] = ReviewedWallet{q.Users[i], convert(review.Sums, ledgerSum),
 			convertAmounts[route.Int64](review.Forgiven),
-			convertAmounts[route.Int64](review.Pending), review.Doubt}
+			convertAmounts[route.Int64](review.Pending), review.Doubt, review.BeforeImport}
 		return err
 	})
 	return ReviewedWallets{all}, err

@@ -88,13 +88,6 @@ type UpdateWalletRequest struct {
 	RequestID string `json:"request_id" audit:"detail"`
 }
 
-// ledgerNote is the metadata of the ledger entries that UpdateWallet adds. It does not name the
-// staff member, because players receive their ledger in an export.
-type ledgerNote struct {
-	Reason    string `json:"reason,omitempty"`
-	RequestID string `json:"admin_request"`
-}
-
 // updateWallet recognises a retry in two ways. An idempotency key covers concurrent requests, but
 // expires after minutes. A person may retry later, so the id is also looked for in the ledger.
 func updateWallet(c *route.Call, q *UpdateWalletRequest) (Wallet, error) {
@@ -107,13 +100,14 @@ func updateWallet(c *route.Call, q *UpdateWalletRequest) (Wallet, error) {
 	if c.Unchanged(applied); applied {
 		c.Detail("already_applied", true)
 	} else if err == nil {
-		note, _ := json.Marshal(ledgerNote{q.Reason, q.RequestID}) // strings always encode
+		// Strings always encode.
+		note, _ := json.Marshal(wallet.StaffNote{Reason: q.Reason, RequestID: q.RequestID})
 		update := &wallet.UpdateRequest{Changes: []wallet.Change{{User: grid.ID(q.User),
 			Amounts: convertAmounts[int64](q.Amounts), Metadata: string(note)}}}
 		// The key covers the whole request, so that a rejected amount can be corrected.
 		key := grid.ClientID(grid.ID{}, update.Append([]byte("admin wallet change ")))
-		_, err = route.Service[*call.Client](c).CallOnce(
-			c, grid.Caller{Server: true}, wallet.Update.Kind, update, key)
+		staff := grid.Caller{Server: true, Cause: grid.CauseStaff}
+		_, err = route.Service[*call.Client](c).CallOnce(c, staff, wallet.Update.Kind, update, key)
 	}
 	if err != nil || !c.Actor.Sees(route.WalletsRead) {
 		return Wallet{}, err
@@ -128,19 +122,15 @@ func updateWallet(c *route.Call, q *UpdateWalletRequest) (Wallet, error) {
 
 // inLedger reports whether the newest page of the ledger has an entry for this request.
 func (q *UpdateWalletRequest) inLedger(c *route.Call) (bool, error) {
-	page, err := route.Do(c, wallet.Ledger, &wallet.LedgerRequest{User: grid.ID(q.User)})
-	for _, e := range page.Entries {
-		var note ledgerNote
-		if json.Unmarshal([]byte(e.Metadata), &note) != nil || note.RequestID != q.RequestID {
-			continue
-		}
-		if !maps.Equal(e.Amounts, convertAmounts[int64](q.Amounts)) {
-			return false, fault.New(fault.AlreadyExists, "this request was already applied with "+
-				"other amounts, as ledger entry %d: start a new change to correct it", e.Number)
-		}
-		return true, nil
+	e, err := wallet.FindStaffChange(c, c.Records, grid.ID(q.User), q.RequestID)
+	if e == nil {
+		return false, err
 	}
-	return false, err
+	if !maps.Equal(e.Amounts, convertAmounts[int64](q.Amounts)) {
+		return false, fault.New(fault.AlreadyExists, "this request was already applied with "+
+			"other amounts, as ledger entry %d: start a new change to correct it", e.Number)
+	}
+	return true, nil
 }
 
 // AnnotateLedgerRequest replaces a ledger entry's metadata. An entry's amounts cannot be changed.

@@ -1506,6 +1506,7 @@ export interface ReverseRequest {
   versions?: number[] | undefined;
   user_ids: string[];
   instead?: Record<string, string> | undefined;
+  currencies?: Record<string, string> | undefined;
   withdraw?: boolean | undefined;
   preview?: boolean | undefined;
 }
@@ -1522,6 +1523,7 @@ export interface ReversedWallets {
   wallets: ReversedWallet[];
   selected: number;
   matched?: string[] | undefined;
+  skipped?: SkippedEntries[] | undefined;
 }
 
 export interface ReviewedWallet {
@@ -1530,6 +1532,7 @@ export interface ReviewedWallet {
   forgiven: Record<string, string>;
   pending: Record<string, string>;
   doubt?: string | undefined;
+  before_import?: number | undefined;
 }
 
 export interface ReviewedWallets {
@@ -1647,6 +1650,12 @@ export interface ShardQuery {
 export interface SharedParts {
   parts: PartInfo[];
   total: number;
+}
+
+export interface SkippedEntries {
+  user_id: string;
+  entries: number;
+  reason: string;
 }
 
 export interface SlotGroup {

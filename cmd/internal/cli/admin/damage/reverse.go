@@ -7,7 +7,6 @@ import (
 	"maps"
 	"math/big"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -27,9 +26,19 @@ player's spending had stopped at zero. So coins that were already spent are
 forgiven, and what the player has bought or earned since is kept. The order of
 the commands does not matter, and repeating one changes nothing.
 
-Without --instead, the changes are undone. With --instead coins=10, each change
-of that sign becomes 10 coins, and with --instead coins:3000=300, each change of
-exactly 3,000 becomes 300, and other gains of coins were right.
+Without --instead, the changes are undone. Otherwise it names changes as they
+were made, and says what they should have been:
+
+  coins=10             each gain of coins: 10 coins
+  coins=-50            each charge of coins: 50 coins
+  coins:3000=300       each change of exactly 3,000: 300; other gains were right
+  coins:0=5            each change of zero: 5 coins; no other form covers zero
+  gems=coins           each gain or charge of gems: as many coins
+  gems=coins:100       each gain of gems: 100 coins
+  gems:1000=coins:100  each change of exactly 1,000 gems: 100 coins
+
+Put the right currency in single quotes if its name has ':' or '=', or starts
+like a number: --instead "gems='item:42':1".
 
 A rule replaces earlier ones for the same currency and sign, so name all wrong
 prizes in one command. --withdraw puts the changes back as they were made.`
@@ -38,6 +47,8 @@ const reverseExample = `  throng admin damage reverse --function daily --version
     --instead coins=10 --dry-run
   throng admin damage reverse --function match:race --version 7 --version 8 \
     --instead coins:3000=300 --instead coins:2000=200
+  throng admin damage reverse --function match:race --version 7 \
+    --instead gems=coins
   throng admin damage reverse --function daily --version 7 --withdraw`
 
 // reversal is the state of one reverse command.
@@ -59,7 +70,7 @@ func newReverse() *cobra.Command {
 	f := cmd.Flags()
 	r.filterFlags.add(f)
 	f.StringSliceVar(&r.instead, "instead", nil,
-		"what the changes should have been: `currency[:wrong]=right`; can be repeated")
+		"what the changes should have been: `wrong=right`, as above; can be repeated")
 	f.BoolVar(&r.withdraw, "withdraw", false, "withdraw the rules for these changes")
 	f.StringVar(&r.players, "players", "", "only the players in this text or CSV `file`")
 	f.BoolVar(&r.dryRun, "dry-run", false, "only show the changes")
@@ -93,6 +104,9 @@ func (r *reversal) run(ctx context.Context) (all game.ReversedWallets, err error
 	if err != nil {
 		return all, err
 	}
+	if err := checkMappedAmounts(q, all); err != nil {
+		return all, err
+	}
 	if !r.checkNames(q, all) {
 		all.Wallets = []game.ReversedWallet{}
 	}
@@ -123,26 +137,8 @@ func (r *reversal) request() (q game.ReverseRequest, err error) {
 		return q, exit.Usagef("--withdraw cannot be used with --instead")
 	}
 	q = game.ReverseRequest{LedgerFilter: r.ledgerFilter(), Withdraw: r.withdraw}
-	q.Instead, err = parseInstead(r.instead, r.cmd.ErrOrStderr())
+	q.Instead, q.Currencies, err = parseInstead(r.instead, r.cmd.ErrOrStderr())
 	return q, err
-}
-
-func parseInstead(texts []string, warnings io.Writer) (map[string]route.Int64, error) {
-	instead := map[string]route.Int64{}
-	for _, text := range texts {
-		key, amount, _ := strings.Cut(text, "=")
-		n, err := strconv.ParseInt(amount, 10, 64)
-		if key == "" || err != nil {
-			return nil, exit.Usagef(
-				"--instead %q: want a form such as coins=10 or coins:3000=300", text)
-		}
-		if earlier, repeated := instead[key]; repeated && earlier != route.Int64(n) {
-			fmt.Fprintf(warnings, "warning: --instead names %q twice: only the last value is "+
-				"used; to tell changes apart, write CURRENCY:WRONG=RIGHT\n", key)
-		}
-		instead[key] = route.Int64(n)
-	}
-	return instead, nil
 }
 
 func (r *reversal) send(
@@ -154,6 +150,7 @@ func (r *reversal) send(
 		all.Wallets = append(all.Wallets, page.Wallets...)
 		all.Selected += page.Selected
 		all.AddMatched(page.Matched)
+		all.Skipped = append(all.Skipped, page.Skipped...)
 		if err != nil {
 			return all, err
 		}
@@ -168,19 +165,40 @@ func (r *reversal) checkNames(q game.ReverseRequest, preview game.ReversedWallet
 	if preview.Selected == 0 && len(preview.Wallets) > 0 { // an older node does not count entries
 		return true
 	}
+	if preview.Selected == 0 && len(preview.Skipped) > 0 { // the output explains these
+		return false
+	}
 	if preview.Selected == 0 {
 		fmt.Fprintln(warnings, "warning: no ledger entry matches: check the function and the "+
 			"version with 'throng admin damage list'")
 		return false
 	}
-	for _, key := range slices.Sorted(maps.Keys(q.Instead)) {
+	keys := slices.AppendSeq(slices.Collect(maps.Keys(q.Instead)), maps.Keys(q.Currencies))
+	slices.Sort(keys)
+	for _, key := range slices.Compact(keys) {
 		if !slices.Contains(preview.Matched, key) {
 			fmt.Fprintf(warnings, "warning: --instead %s matches none of the %d entries: check "+
-				"the currency, the amount and the sign; WRONG=RIGHT needs a finalised upgrade\n",
-				cli.Quote(key), preview.Selected)
+				"the currency, the amount and the sign\n", cli.Quote(key), preview.Selected)
 		}
 	}
-	return len(q.Instead) == 0 || len(preview.Matched) > 0
+	return len(keys) == 0 || len(preview.Matched) > 0
+}
+
+// checkMappedAmounts refuses "gems=coins" with "coins=100" if no change of coins matches. The
+// operator then means the amount for the gems, which the rule would move at their full amount.
+func checkMappedAmounts(q game.ReverseRequest, preview game.ReversedWallets) error {
+	for _, key := range slices.Sorted(maps.Keys(q.Currencies)) {
+		currency := q.Currencies[key]
+		amount, hasAmount := q.Instead[currency]
+		_, hasOwnAmount := q.Instead[key]
+		isUnused := hasAmount && !slices.Contains(preview.Matched, currency)
+		if isUnused && !hasOwnAmount && slices.Contains(preview.Matched, key) {
+			return exit.Usagef("--instead %s=%d matches no change as it was made: to correct "+
+				"both the currency and the amount, write %s=%s:%d",
+				currency, amount, key, currency, amount)
+		}
+	}
+	return nil
 }
 
 func (r *reversal) print(w io.Writer, all game.ReversedWallets) {
@@ -205,6 +223,17 @@ func (r *reversal) print(w io.Writer, all game.ReversedWallets) {
 	case all.Selected > 0 && (len(r.instead) == 0 || len(all.Matched) > 0):
 		fmt.Fprintf(w, "this was done before: the %d matching entries follow the rule\n",
 			all.Selected)
+	}
+	printSkipped(w, all.Skipped)
+}
+
+func printSkipped(w io.Writer, all []game.SkippedEntries) {
+	if len(all) == 0 {
+		return
+	}
+	fmt.Fprintln(w, "\nNot corrected:\nplayer\tentries\treason")
+	for _, x := range all {
+		fmt.Fprintf(w, "%s\t%d\t%s\n", grid.ID(x.User), x.Entries, x.Reason)
 	}
 }
 
