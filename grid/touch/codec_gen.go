@@ -130,7 +130,7 @@ func touchOf(row *record.Row) (r Touch) {
 
 // appendDocument appends the document of the row that stores r.
 func (r *Touch) appendDocument(b []byte) []byte {
-	n := 11
+	n := 13
 	if !(len(r.Target.Collection) > 0) {
 		n--
 	}
@@ -155,7 +155,10 @@ func (r *Touch) appendDocument(b []byte) []byte {
 	if !(r.Backup != 0) {
 		n--
 	}
-	b = pack.AppendMap(slices.Grow(b, 179+len(r.Target.Collection)+len(r.Target.Key)+len(r.Target.Board)+len(r.Function)), n)
+	if !(r.Decided != 0) {
+		n--
+	}
+	b = pack.AppendMap(slices.Grow(b, 212+len(r.Target.Collection)+len(r.Target.Key)+len(r.Target.Board)+len(r.Function)), n)
 	if len(r.Target.Collection) > 0 {
 		b = pack.AppendString(b, "collection")
 		b = pack.AppendString(b, r.Target.Collection)
@@ -194,6 +197,12 @@ func (r *Touch) appendDocument(b []byte) []byte {
 		b = pack.AppendString(b, "backup")
 		b = pack.AppendInt(b, r.Backup)
 	}
+	if r.Decided != 0 {
+		b = pack.AppendString(b, "decided")
+		b = pack.AppendInt(b, r.Decided)
+	}
+	b = pack.AppendString(b, "intact")
+	b = pack.AppendBool(b, r.Intact)
 	return b
 }
 
@@ -224,6 +233,10 @@ func (r *Touch) decodeDocument(doc []byte) (err error) {
 			r.Restored = in.Int()
 		case "backup":
 			r.Backup = in.Int()
+		case "decided":
+			r.Decided = in.Int()
+		case "intact":
+			r.Intact = in.Bool()
 		default:
 			in.Skip()
 		}

@@ -162,6 +162,8 @@ func merge(tx record.Tx, t Touch) error {
 		t.Granted = max(t.Granted, old.Granted)
 		t.Restored = old.Restored
 		t.Backup = old.Backup
+		t.Decided = old.Decided
+		t.Intact = old.Intact
 	}
 	t.expires = expiry(t.Last)
 	return tx.Put(touches, t.row())

@@ -113,11 +113,12 @@ func TestRestoreCoversOnlyEarlierWrites(t *testing.T) {
 	if repaired() {
 		t.Error("repaired without a restore")
 	}
-	w.must(MarkRestored(t.Context(), w.s.Records, w.touches(ann, 1), w.Micros(), w.Micros()))
+	restored := map[Target]Outcome{w.touches(ann, 1)[0].Target: {}}
+	w.must(MarkRestored(t.Context(), w.s.Records, w.touches(ann, 1), restored, w.Micros(), w.Micros()))
 	if repaired() {
 		t.Error("repaired by a damaged backup")
 	}
-	w.must(MarkRestored(t.Context(), w.s.Records, w.touches(ann, 1), good, w.Micros()))
+	w.must(MarkRestored(t.Context(), w.s.Records, w.touches(ann, 1), restored, good, w.Micros()))
 	if !repaired() {
 		t.Error("not repaired by a good backup")
 	}

@@ -80,6 +80,13 @@ type Touch struct {
 	Granted  int64  `doc:"granted,omitempty"`  // the last write that granted a purchase
 	Restored int64  `doc:"restored,omitempty"` // when the target was last restored
 	Backup   int64  `doc:"backup,omitempty"`   // when that restore's backup was taken
+
+	// The following fields only describe a restore, so a node of level 6 may drop them.
+
+	// Decided is the time of the decision by staff that the last restore has respected.
+	Decided int64 `doc:"decided,omitempty"`
+	// Intact is set if the restores have taken nothing away from the target.
+	Intact bool `doc:"intact"`
 }
 
 // Matches reports whether w may select one of the writes. Only the times of the first and the last
@@ -92,13 +99,17 @@ func (t *Touch) Matches(w *grid.Writes) bool {
 // FirstIn returns the earliest possible time of a write that w selects.
 func (t *Touch) FirstIn(w *grid.Writes) int64 { return max(t.First, w.From) }
 
+// LastIn returns the latest possible time of a write that w selects.
+func (t *Touch) LastIn(w *grid.Writes) int64 {
+	if w.To == 0 {
+		return t.Last
+	}
+	return min(t.Last, w.To)
+}
+
 // Repaired reports whether a restore has undone all the writes that w selects.
 func (t *Touch) Repaired(w *grid.Writes) bool {
-	last := t.Last
-	if w.To != 0 {
-		last = min(last, w.To)
-	}
-	return t.Restored >= last && t.Backup < t.FirstIn(w)
+	return t.Restored >= t.LastIn(w) && t.Backup < t.FirstIn(w)
 }
 
 func (t *Touch) setChecksum() {
@@ -141,29 +152,6 @@ func Of(ctx context.Context, s record.Store, owner grid.ID) (all []Touch, _ erro
 		}
 		r.After = next
 	}
-}
-
-// MarkRestored records that the targets of some stored touches were restored from a backup.
-func MarkRestored(ctx context.Context, s record.Store, all []Touch, backup, now int64) error {
-	if len(all) == 0 {
-		return nil
-	}
-	batch := all[:min(len(all), batchRows)]
-	err := s.Update(ctx, func(tx record.Tx) error {
-		stored, err := load(tx, batch)
-		for i := 0; i < len(stored) && err == nil; i++ {
-			if t := &stored[i]; t.expires != 0 {
-				t.Backup = backup
-				t.Restored = max(now, batch[i].Last) // another node's clock may be ahead
-				err = tx.Put(touches, t.row())
-			}
-		}
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	return MarkRestored(ctx, s, all[len(batch):], backup, now)
 }
 
 // load returns the stored state of each touch, which is zero if it has no row.

@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"regexp"
@@ -47,6 +48,13 @@ func (e *Entry) SetPlayers(users []grid.ID) {
 		delete(others, string(id[:]))
 	}
 	e.Players = strings.Join(slices.Sorted(maps.Keys(others)), "")
+}
+
+// HasPlayer reports whether an id is among the Players of a stored entry.
+func HasPlayer(ctx context.Context, calls grid.Calls, e *Entry, id grid.ID) (bool, error) {
+	parts := Query{Text: id.String(), From: e.ID + "_", Before: e.ID + "_~", Limit: 1}
+	found, _, err := Search(ctx, calls, parts)
+	return len(found) > 0, err
 }
 
 // parts encodes the entry, and copies of it that share its Players among them.

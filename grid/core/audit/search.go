@@ -6,6 +6,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/staff"
@@ -36,24 +37,65 @@ type Query struct {
 // continues the search.
 func Search(ctx context.Context, calls grid.Calls, q Query) (all []Entry, next string, err error) {
 	for limit := q.Limit; ; q.Limit = limit - len(all) {
-		b, err := calls.Query(ctx, staff.Home(), kindSearch, appendQuery(nil, q))
+		q.Before, err = query(ctx, calls, q, func(_ Class, e *Entry, _ int) {
+			all = append(all, *e)
+		})
 		if err != nil {
 			return nil, "", err
 		}
-		in := pack.NewCursor(b)
-		count := in.Fields(1)
-		q.Before = string(in.String())
-		for range count {
-			_, e, err := decodeEntry(in.Raw())
-			if err != nil {
-				return nil, "", err
-			}
-			all = append(all, e)
-		}
 		if q.Before == "" || len(all) >= limit {
-			return all, q.Before, in.Done()
+			return all, q.Before, nil
 		}
 	}
+}
+
+// ChangesSince passes the entries of the class Changes from a time on to each, newest first. If the
+// log may have evicted some of them, it returns the time of the oldest one that is left.
+func ChangesSince(
+	ctx context.Context, calls grid.Calls, since time.Time, each func(*Entry),
+) (completeFrom time.Time, err error) {
+	var oldest time.Time
+	var used int64
+	for q := (Query{From: NewID(since, ""), Limit: foundMax}); ; {
+		q.Before, err = query(ctx, calls, q, func(class Class, e *Entry, size int) {
+			if class == Changes {
+				oldest = e.Time
+				used += int64(size + entryOverhead)
+				each(e)
+			}
+		})
+		if err != nil || q.Before == "" {
+			break
+		}
+	}
+	// The oldest entries go first, so none of these is missing unless they fill the class alone.
+	const evictionSlack = 64 << 10
+	if used > classBytes[Changes]-evictionSlack {
+		completeFrom = oldest
+	}
+	return completeFrom, err
+}
+
+// query sends one query to the slot, and passes each entry with its encoded size to each.
+func query(
+	ctx context.Context, calls grid.Calls, q Query, each func(Class, *Entry, int),
+) (next string, _ error) {
+	b, err := calls.Query(ctx, staff.Home(), kindSearch, appendQuery(nil, q))
+	if err != nil {
+		return "", err
+	}
+	in := pack.NewCursor(b)
+	count := in.Fields(1)
+	next = string(in.String())
+	for range count {
+		encoded := in.Raw()
+		class, e, err := decodeEntry(encoded)
+		if err != nil {
+			return "", err
+		}
+		each(class, &e, len(encoded))
+	}
+	return next, in.Done()
 }
 
 func (l *log) Query(kind grid.Kind, body, out []byte) ([]byte, error) {

@@ -19,7 +19,7 @@ var Routes = slices.Concat(
 	friendRoutes, notificationRoutes, purchaseRoutes,
 	groupRoutes, memberRoutes, boardRoutes, scoreRoutes, channelRoutes, messageRoutes,
 	matchRoutes, partyRoutes, matchmakerRoutes, turnRoutes, reportRoutes, noteRoutes, giftRoutes,
-	maintenanceRoutes, damageRoutes, retentionRoutes, touchRoutes,
+	maintenanceRoutes, damageRoutes, retentionRoutes, touchRoutes, route.List(ReviewRestores),
 	exposedRoutes(),
 )
 

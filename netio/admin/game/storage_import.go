@@ -15,6 +15,7 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/script/backend"
 	"github.com/thronggrid/throng/grid/storage"
+	"github.com/thronggrid/throng/netio/admin/game/decision"
 	"github.com/thronggrid/throng/netio/admin/game/sheet"
 	"github.com/thronggrid/throng/netio/admin/route"
 )
@@ -72,6 +73,7 @@ func importObjects(c *route.Call, q *ImportObjectsRequest) (ImportedObjects, err
 	}
 	c.Target(strings.Join(slices.Sorted(maps.Keys(collections)), " "))
 	c.Detail("objects", len(objects))
+	decision.Itemise(c, objects)
 	if err = cmp.Or(checkOwners(c, objects, rows), c.BeginChange()); err != nil {
 		return ImportedObjects{}, err
 	}

@@ -5,20 +5,8 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/purchase"
-	"github.com/thronggrid/throng/grid/touch"
 	"github.com/thronggrid/throng/netio/admin/route"
 )
-
-// grantedSince returns the objects that a purchase's grant has written since a backup.
-func grantedSince(touches []touch.Touch, backup time.Time) map[TouchTarget]bool {
-	granted := map[TouchTarget]bool{}
-	for i := range touches {
-		if touches[i].Granted >= backup.UnixMicro() {
-			granted[targetOf(&touches[i])] = true
-		}
-	}
-	return granted
-}
 
 // purchasesSince returns the products that a player has bought or renewed since a backup. It reads
 // one page of the newest purchases, and one of subscriptions.

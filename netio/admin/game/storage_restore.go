@@ -6,16 +6,24 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/script/backend"
-	"github.com/thronggrid/throng/grid/storage"
 	"github.com/thronggrid/throng/grid/touch"
+	"github.com/thronggrid/throng/netio/admin/game/decision"
 	"github.com/thronggrid/throng/netio/admin/route"
 )
 
 // RestoreRequest replaces some collections or Targets of up to route.PageMax players,
 // each player's objects atomically. Like an import, it undoes no later decision about an account.
+//
+// # Invariants
+//
+//	I1  Without OverwriteDecisions, a target that staff have changed since the backup either stays
+//	    as it is, or returns to the state that they left. The reply names it in both cases.
+//	I2  The reply names each charge in the ledger that has paid for a write which the restore
+//	    undoes.
+//	I3  A preview has the same reply as the restore.
 type RestoreRequest struct {
 	Backup      time.Time     `json:"backup" audit:"detail"` // when it was taken
 	Collections []string      `json:"collections" audit:"detail"`
@@ -23,6 +31,10 @@ type RestoreRequest struct {
 	Preview     bool          `json:"preview,omitempty" audit:"detail"`
 	// OverwritePurchases also restores the objects that a purchase has granted since the backup.
 	OverwritePurchases bool `json:"overwrite_purchases,omitempty" audit:"detail"`
+	// OverwriteDecisions also restores the objects and scores that staff have changed since then.
+	OverwriteDecisions bool `json:"overwrite_decisions,omitempty" audit:"detail"`
+	// Filters select the faulty writes to the Targets. Without them, every write counts as faulty.
+	Filters []WriteFilter `json:"filters,omitempty"`
 }
 
 // SavedPlayer is what a backup has of a player.
@@ -47,6 +59,8 @@ type SavedObject struct {
 // RestoredPlayers has an entry for each player of a RestoreRequest.
 type RestoredPlayers struct {
 	Players []RestoredPlayer `json:"players"`
+	// DecisionsFrom is set if the audit log has lost some decisions between the backup and then.
+	DecisionsFrom time.Time `json:"decisions_known_from,omitzero"`
 }
 
 // RestoredPlayer counts the objects that differed from the backup.
@@ -58,7 +72,11 @@ type RestoredPlayer struct {
 	Objects []RestoredObject `json:"objects,omitempty"`
 	Scores  []RestoredScore  `json:"scores,omitempty"`
 	// Purchases lists the products bought since the backup, if any object differed.
-	Purchases []string `json:"purchases,omitempty"`
+	Purchases []string        `json:"purchases,omitempty"`
+	Paid      *PaidGoods      `json:"paid,omitempty"`
+	Decisions []StaffDecision `json:"decisions,omitempty"`
+	// Sanction is "banned" or "shadow-banned", if such a player's scores change. It stays in force.
+	Sanction string `json:"sanction,omitempty"`
 }
 
 // Changed reports whether the restore changes any of the player's data.
@@ -79,16 +97,43 @@ func restoreObjects(c *route.Call, q *RestoreRequest) (out RestoredPlayers, _ er
 	} else if targeted == (len(q.Collections) > 0) || slices.Contains(q.Collections, "") {
 		return out, invalid("name either the collections to restore, or each player's targets")
 	}
-	return q.each(c, q.restore)
+	return q.each(c, (*playerRestore).objects)
+}
+
+// playerRestore restores one player's objects or scores.
+type playerRestore struct {
+	*route.Call
+	*SavedPlayer
+	request *RestoreRequest
+	faulty  faultyWrites
+	log     *decision.Log
+
+	touches  []touch.Touch
+	staff    decision.Player
+	outcomes map[touch.Target]touch.Outcome
+	done     RestoredPlayer
 }
 
 // each restores all players of the request, and audits those who have changed.
 func (q *RestoreRequest) each(
-	c *route.Call, restore func(*route.Call, *SavedPlayer) (RestoredPlayer, error),
+	c *route.Call, restore func(*playerRestore) error,
 ) (out RestoredPlayers, _ error) {
+	faulty, err := faultyWritesOf(q.Filters)
+	if err != nil {
+		return out, err
+	}
+	log, err := decision.Read(c, &c.Env, q.Backup)
+	if err != nil {
+		return out, err
+	}
+	out.DecisionsFrom = log.CompleteFrom
 	out.Players = make([]RestoredPlayer, len(q.Players))
-	err := call.Each(len(q.Players), func(i int) (err error) {
-		out.Players[i], err = restore(c, &q.Players[i])
+	err = call.Each(len(q.Players), func(i int) error {
+		r := playerRestore{Call: c, SavedPlayer: &q.Players[i], request: q, faulty: faulty,
+			log: log, outcomes: map[touch.Target]touch.Outcome{}}
+		r.done.User = r.User
+		err := restore(&r)
+		out.Players[i] = r.done
 		return err
 	})
 	changed := 0
@@ -105,134 +150,41 @@ func (q *RestoreRequest) each(
 
 const accountDeleted = "the account was deleted"
 
-// checkAccount returns why a player must be skipped, or "" if the backup has the same account.
+// checkAccount returns why the player must be skipped, or "" if the backup has the same account.
 // A player who has registered since the backup loses only targets, never whole collections.
-func (q *RestoreRequest) checkAccount(c *route.Call, p *SavedPlayer) (string, error) {
-	switch x, err := accounts(c).Get(c, grid.ID(p.User)); {
+func (r *playerRestore) checkAccount() (_ *account.Account, skipped string, _ error) {
+	x, err := accounts(r.Call).Get(r, grid.ID(r.User))
+	switch {
 	case fault.CodeOf(err) == fault.NotFound:
-		return accountDeleted, nil
+		return nil, accountDeleted, nil
 	case err != nil:
-		return "", err
-	case p.Created.IsZero() && p.Targets != nil && x.CreatedMicros() >= q.Backup.UnixMicro():
-	case p.Created.IsZero():
-		return "the backup does not have the account", nil
-	case x.CreatedMicros() != p.Created.UnixMicro():
-		return "the account was created again, or the backup is another game's", nil
+		return nil, "", err
+	case r.Created.IsZero() && r.Targets != nil && x.CreatedMicros() >= r.backup():
+	case r.Created.IsZero():
+		skipped = "the backup does not have the account"
+	case x.CreatedMicros() != r.Created.UnixMicro():
+		skipped = "the account was created again, or the backup is another game's"
 	}
-	return "", nil
+	return x, skipped, nil
 }
 
-func (q *RestoreRequest) restore(c *route.Call, p *SavedPlayer) (done RestoredPlayer, err error) {
-	done.User = p.User
-	done.Skipped, err = q.checkAccount(c, p)
-	if done.Skipped != "" || err != nil {
-		return done, err
+// backup returns when the backup was taken, in Unix microseconds.
+func (r *playerRestore) backup() int64 { return r.request.Backup.UnixMicro() }
+
+// load reads what server code and staff have done to the player.
+func (r *playerRestore) load() (err error) {
+	r.touches, err = touch.Of(r, r.Records, grid.ID(r.User))
+	if err == nil {
+		r.staff, err = r.log.Of(r, grid.ID(r.User))
 	}
-	touches, err := touch.Of(c, c.Records, grid.ID(p.User))
-	if err != nil {
-		return done, err
-	}
-	plan := objectPlan{request: q, targets: map[TouchTarget]bool{},
-		bought: grantedSince(touches, q.Backup)}
-	if err := plan.make(c, p); err != nil {
-		return done, err
-	}
-	if len(plan.objects) > 0 {
-		done.Purchases, err = purchasesSince(c, grid.ID(p.User), q.Backup)
-	}
-	if err == nil && !q.Preview {
-		_, err = backend.Client{Calls: c.Calls, Script: true}.Commit(c, &plan.batch)
-	}
-	if err != nil && isFinal(c, err) { // one player who is over a limit must not hold up the others
-		return RestoredPlayer{User: p.User, Skipped: fault.Of(err).Message}, nil
-	} else if err != nil {
-		return done, err
-	}
-	done.Written = len(plan.batch.Writes)
-	done.Deleted = len(plan.batch.Deletes)
-	done.Objects = plan.objects
-	return done, q.mark(c, touches, func(t *touch.Touch) bool {
-		return plan.selects(targetOf(t)) && !plan.keeps(targetOf(t))
-	})
+	return err
 }
 
-// mark records the restore in the touches whose targets it has restored.
-func (q *RestoreRequest) mark(
-	c *route.Call, touches []touch.Touch, restored func(*touch.Touch) bool,
-) error {
-	if q.Preview {
+// mark records the outcomes in the touches.
+func (r *playerRestore) mark() error {
+	if r.request.Preview {
 		return nil
 	}
-	touches = slices.DeleteFunc(touches, func(t touch.Touch) bool { return !restored(&t) })
-	return touch.MarkRestored(c, c.Records, touches, q.Backup.UnixMicro(), time.Now().UnixMicro())
-}
-
-// objectPlan holds the changes to one player's objects.
-type objectPlan struct {
-	request *RestoreRequest
-	targets map[TouchTarget]bool
-	bought  map[TouchTarget]bool
-	batch   backend.Batch
-	objects []RestoredObject
-}
-
-func (o *objectPlan) make(c *route.Call, p *SavedPlayer) error {
-	names := slices.Clone(o.request.Collections)
-	for _, t := range p.Targets {
-		if t.Collection != "" {
-			o.targets[t] = true
-			names = append(names, t.Collection)
-		}
-	}
-	slices.Sort(names)
-	user := grid.ID(p.User)
-	var whole backend.Batch
-	for _, name := range slices.Compact(names) {
-		var objects []storage.Object
-		for _, s := range p.Objects {
-			if s.Collection == name {
-				objects = append(objects, storage.Object{Collection: name, Key: s.Key, Owner: user,
-					Value: string(s.Value), Read: storage.Access(s.Read),
-					Write: storage.Access(s.Write)})
-			}
-		}
-		err := backend.Client{Calls: c.Calls, Script: true}.PlanObjects(c, &whole,
-			storage.ListRequest{Owner: user, Collection: name}, objects,
-			func(int, *storage.Object) {})
-		if err != nil {
-			return err
-		}
-	}
-	for _, object := range whole.Writes {
-		if o.add(object.ID(), "write") {
-			o.batch.Writes = append(o.batch.Writes, object)
-		}
-	}
-	for _, id := range whole.Deletes {
-		if o.add(id, "delete") {
-			o.batch.Deletes = append(o.batch.Deletes, id)
-		}
-	}
-	return nil
-}
-
-// add lists an object that differs from the backup, and reports whether to restore it.
-func (o *objectPlan) add(id storage.ObjectID, action string) bool {
-	t := TouchTarget{Collection: id.Collection, Key: id.Key}
-	if !o.selects(t) {
-		return false
-	}
-	if o.keeps(t) {
-		action = "keep"
-	}
-	o.objects = append(o.objects, RestoredObject{t.Collection, t.Key, action, o.bought[t]})
-	return !o.keeps(t)
-}
-
-func (o *objectPlan) selects(t TouchTarget) bool {
-	return o.targets[t] || slices.Contains(o.request.Collections, t.Collection)
-}
-
-func (o *objectPlan) keeps(t TouchTarget) bool {
-	return o.bought[t] && !o.request.OverwritePurchases
+	return touch.MarkRestored(r, r.Records, r.touches, r.outcomes, r.backup(),
+		time.Now().UnixMicro())
 }

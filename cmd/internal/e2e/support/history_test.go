@@ -79,7 +79,8 @@ var staffActions = []struct{ name, request, results, scope string }{
 // impersonal lists the audited routes for game data that change no particular player.
 const impersonal = `notification.broadcast notification.withdraw group.update group.export board.create board.delete
 	tournament.create tournament.edit import.resets match.signal gift.preview maintenance.close maintenance.open
-	maintenance.require wallet.find storage.find player.resolve retention.set wallet.review storage.touches`
+	maintenance.require wallet.find storage.find player.resolve retention.set wallet.review storage.touches
+	storage.review`
 
 func TestEveryActionIsInTheHistory(t *testing.T) {
 	t.Parallel()

@@ -1166,6 +1166,13 @@ export interface Page {
   cursor?: string | undefined;
 }
 
+export interface PaidGoods {
+  goods?: Payment[] | undefined;
+  other_charges?: Payment[] | undefined;
+  credited?: Record<string, string> | undefined;
+  doubt?: string | undefined;
+}
+
 export interface PartInfo {
   name: string;
   everyone: boolean;
@@ -1198,6 +1205,15 @@ export interface PartyList {
 
 export interface PartyRequest {
   party_id: string;
+}
+
+export interface Payment {
+  function: string;
+  version: number;
+  objects?: TouchTarget[] | undefined;
+  charges: number;
+  spent: Record<string, string>;
+  uncertain?: boolean | undefined;
 }
 
 export interface PeriodRestoreRequest {
@@ -1433,6 +1449,8 @@ export interface RestoreRequest {
   players: SavedPlayer[];
   preview?: boolean | undefined;
   overwrite_purchases?: boolean | undefined;
+  overwrite_decisions?: boolean | undefined;
+  filters?: WriteFilter[] | undefined;
 }
 
 export interface RestoredObject {
@@ -1450,10 +1468,14 @@ export interface RestoredPlayer {
   objects?: RestoredObject[] | undefined;
   scores?: RestoredScore[] | undefined;
   purchases?: string[] | undefined;
+  paid?: PaidGoods | undefined;
+  decisions?: StaffDecision[] | undefined;
+  sanction?: string | undefined;
 }
 
 export interface RestoredPlayers {
   players: RestoredPlayer[];
+  decisions_known_from?: string | undefined;
 }
 
 export interface RestoredScore {
@@ -1524,6 +1546,21 @@ export interface ReversedWallets {
   selected: number;
   matched?: string[] | undefined;
   skipped?: SkippedEntries[] | undefined;
+}
+
+export interface ReviewRequest {
+  filters?: WriteFilter[] | undefined;
+  user_ids?: string[] | undefined;
+}
+
+export interface ReviewedRestore {
+  user_id: string;
+  paid?: PaidGoods | undefined;
+  decisions?: StaffDecision[] | undefined;
+}
+
+export interface ReviewedRestores {
+  players: ReviewedRestore[];
 }
 
 export interface ReviewedWallet {
@@ -1695,6 +1732,17 @@ export interface StaffAction {
 export interface StaffActions {
   actions: StaffAction[];
   cursor?: string | undefined;
+}
+
+export interface StaffDecision {
+  collection?: string | undefined;
+  key?: string | undefined;
+  board?: string | undefined;
+  period?: number | undefined;
+  time: string;
+  action?: string | undefined;
+  outcome: string;
+  uncertain?: boolean | undefined;
 }
 
 export interface StaffPage {
@@ -1916,6 +1964,13 @@ export interface Wallet {
 
 export interface WithdrawRequest {
   id: string;
+}
+
+export interface WriteFilter {
+  function?: string | undefined;
+  version?: number | undefined;
+  from?: string | undefined;
+  to?: string | undefined;
 }
 
 export interface WriteObjectRequest {
@@ -2181,6 +2236,8 @@ export const api = {
   storageTouchGaps: json<Record<string, never>, TouchGaps>("GET", "/admin/storage/touches/gaps", "storage.read", true),
   /** Replace scores with those in a backup. */
   scoreRestore: json<RestoreRequest, RestoredPlayers>("POST", "/admin/scores/restore", "boards.write", false),
+  /** List the paid goods that restores took, and the decisions they kept. */
+  storageReview: json<ReviewRequest, ReviewedRestores>("POST", "/admin/storage/review", "storage.read", false),
   /** Corrects a tournament's texts, or moves its end. */
   tournamentEdit: json<{ board?: string; title?: string | null; description?: string | null; end?: string }, Record<string, never>>("POST", "/admin/tournament/edit", "tournaments.write", false),
   /** Deletes a ledger entry, and leaves the balances as they are. */

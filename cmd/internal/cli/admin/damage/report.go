@@ -34,7 +34,9 @@ type report struct {
 	Forgiven   totals                `json:"forgiven"`
 	Unrestored []*source             `json:"unrestored"`
 	Restored   []*source             `json:"restored"`
-	Notes      []string              `json:"notes"` // what is unknown, or cannot be repaired
+	// Restores lists the paid goods that restores have taken back, and the decisions they kept.
+	Restores []game.ReviewedRestore `json:"restores"`
+	Notes    []string               `json:"notes"` // what is unknown, or cannot be repaired
 }
 
 // payments adds up one function's changes to a currency.
@@ -133,6 +135,7 @@ func printReport(w io.Writer, r *report) {
 	printSources(w, "Not restored, so wrong unless the function was right:", r.Unrestored)
 	printSources(w, "Restored, so these players have also lost their progress since the backup:",
 		r.Restored)
+	printRestores(w, r.Restores)
 	for _, note := range r.Notes {
 		fmt.Fprintf(w, "\n%s\n", note)
 	}
@@ -170,7 +173,10 @@ func (r *report) addTouches(ctx context.Context, t *adminclient.Client, s *filte
 	r.Unrestored = tallyOf(left).sources()
 	r.Restored = tallyOf(restored).sources()
 	r.Notes = append([]string{}, slices.Concat(found.gaps, ownerless(left))...)
-	return err
+	if err != nil {
+		return err
+	}
+	return r.addRestores(ctx, t, s.filters(), found.touches)
 }
 
 func printSources(w io.Writer, heading string, all []*source) {

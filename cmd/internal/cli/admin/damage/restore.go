@@ -26,7 +26,12 @@ you also give --collection.
 With only --players and --collection, the players' whole collections return.
 
 Objects and scores that the backup does not have are deleted. Objects that a
-purchase has granted since the backup stay, and later purchases are listed.
+purchase has granted since the backup stay, and later purchases are listed. Goods
+that were bought with currency are taken back, and listed with their price.
+
+What staff have changed since the backup stays, and is listed. If the code has
+overwritten their removal or corrected score, the state that they left returns.
+
 Deleted players are skipped, and for whole collections also those who have
 registered since the backup.
 
@@ -66,6 +71,8 @@ func newRestore() *cobra.Command {
 	f.StringArrayVar(&r.boards, "board", nil, "a board's `name`; may be repeated")
 	f.BoolVar(&r.request.OverwritePurchases, "overwrite-purchases", false,
 		"also restore the objects that a later purchase has granted")
+	f.BoolVar(&r.request.OverwriteDecisions, "overwrite-decisions", false,
+		"also restore the objects and scores that staff have changed since the backup")
 	f.BoolVar(&r.request.Preview, "dry-run", false, "only show the changes")
 	f.BoolVar(&r.yes, "yes", false, "do not ask for confirmation")
 	cli.MarkChoosesPlayers(f, "players")
@@ -77,12 +84,16 @@ func (r *restorer) run(
 ) (none game.RestoredPlayers, err error) {
 	r.cmd = cmd
 	r.node = t
-	if filters := r.filter.filters(); len(filters) > 0 {
-		err = r.selectTouches(filters)
+	r.request.Filters = r.filter.filters()
+	if len(r.request.Filters) > 0 {
+		err = r.selectTouches(r.request.Filters)
 	} else {
 		err = r.selectCollections()
 	}
 	if err != nil {
+		return none, err
+	}
+	if err := r.checkNode(); err != nil {
 		return none, err
 	}
 	source, err := chooseBackup(cmd.Context(), args[0], r.began)
@@ -95,6 +106,22 @@ func (r *restorer) run(
 		return none, err
 	}
 	return r.restore(source)
+}
+
+// checkNode refuses a node of an earlier release, unless the operator accepts what it would do.
+func (r *restorer) checkNode() error {
+	_, err := adminclient.Resend(r.cmd.Context(), r.node, game.ReviewRestores,
+		&game.ReviewRequest{})
+	if !isUnknownRoute(err) {
+		return err
+	}
+	if !r.request.OverwriteDecisions {
+		return fmt.Errorf("%w: use an upgraded node, or add --overwrite-decisions", errOldNode)
+	}
+	warn(r.cmd, []string{errOldNode.Error()})
+	r.request.OverwriteDecisions = false // the node refuses fields that it does not know
+	r.request.Filters = nil
+	return nil
 }
 
 func (r *restorer) selectCollections() (err error) {
@@ -266,6 +293,7 @@ func (r *restorer) restore(source string) (game.RestoredPlayers, error) {
 		p.waiting = r.waiting()
 		return p.read(from)
 	})
+	warn(r.cmd, unknownDecisions(r.request.Backup, p.done.DecisionsFrom))
 	return p.done, err
 }
 
@@ -277,7 +305,9 @@ func (r *restorer) waiting() (all []game.SavedPlayer) {
 	}
 	targets := map[route.ID][]game.TouchTarget{}
 	for _, w := range r.touches {
-		if !w.Backup.Equal(r.request.Backup) && !slices.Contains(targets[w.User], w.TouchTarget) {
+		// Only the node knows whether the earlier restore has respected a decision.
+		isDue := !w.Backup.Equal(r.request.Backup) || r.request.OverwriteDecisions
+		if isDue && !slices.Contains(targets[w.User], w.TouchTarget) {
 			targets[w.User] = append(targets[w.User], w.TouchTarget)
 		}
 	}

@@ -172,7 +172,7 @@ func (r *pass) send() ([]game.RestoredPlayer, error) {
 	var objects game.RestoredPlayers
 	var err error
 	if r.hasObjects(r.batch.Players) {
-		objects, err = adminclient.Resend(r.ctx, r.node, game.RestoreObjects, &r.batch)
+		objects, err = r.call(game.RestoreObjects)
 	}
 	if err != nil || !hasTarget(r.batch.Players, isScore) {
 		return objects.Players, err
@@ -180,7 +180,7 @@ func (r *pass) send() ([]game.RestoredPlayer, error) {
 	for i := range r.batch.Players {
 		r.batch.Players[i].Objects = nil
 	}
-	scores, err := adminclient.Resend(r.ctx, r.node, game.RestoreScores, &r.batch)
+	scores, err := r.call(game.RestoreScores)
 	if err != nil || objects.Players == nil {
 		return scores.Players, err
 	} else if len(scores.Players) != len(objects.Players) {
@@ -190,7 +190,19 @@ func (r *pass) send() ([]game.RestoredPlayer, error) {
 	for i, s := range scores.Players {
 		p := &objects.Players[i]
 		p.Scores = s.Scores
+		p.Decisions = append(p.Decisions, s.Decisions...)
+		p.Sanction = s.Sanction
 		p.Skipped = cmp.Or(p.Skipped, s.Skipped)
 	}
 	return objects.Players, nil
+}
+
+func (r *pass) call(
+	to route.Typed[game.RestoreRequest, game.RestoredPlayers],
+) (game.RestoredPlayers, error) {
+	reply, err := adminclient.Resend(r.ctx, r.node, to, &r.batch)
+	if reply.DecisionsFrom.After(r.done.DecisionsFrom) {
+		r.done.DecisionsFrom = reply.DecisionsFrom
+	}
+	return reply, err
 }

@@ -43,6 +43,12 @@ func (r *restorer) print(w io.Writer, done game.RestoredPlayers) {
 	}
 	for _, p := range done.Players {
 		printPurchases(w, &p)
+		printPaid(w, p.User, p.Paid)
+		printDecisions(w, p.User, p.Decisions)
+		if p.Sanction != "" {
+			fmt.Fprintf(w, "%s: stays %s, so check the restored scores\n", grid.ID(p.User),
+				p.Sanction)
+		}
 	}
 	fmt.Fprintf(w, "total: %s written, %d deleted, %s changed, %s skipped\n",
 		cli.Plural(written, "object"), deleted, cli.Plural(scores, "score"),
@@ -75,8 +81,9 @@ func printPurchases(w io.Writer, p *game.RestoredPlayer) {
 	var kept, lost, others, products []string
 	for _, o := range p.Objects {
 		switch {
-		case o.Action == "keep":
+		case o.Action == "keep" && o.Bought:
 			kept = append(kept, objectName(o))
+		case o.Action == "keep": // for a decision of staff
 		case o.Bought:
 			lost = append(lost, objectName(o))
 		case len(p.Purchases) > 0:
