@@ -225,6 +225,14 @@ func (a *Accounts) link(t *grid.Turn, x *Account, r body) error {
 	if x.removal == locked {
 		return errRemoving
 	}
+	if t.FeatureLevel >= workingLoginLevel {
+		if r.flag && x.Email() != "" { // see Client.AddEmail
+			return errHasEmail
+		}
+		if err := x.checkReplacement(r.identity, r.secret); err != nil {
+			return err
+		}
+	}
 	isNew := x.identity(r.identity) < 0
 	was, replaces := x.of(r.identity.Provider)
 	replaces = replaces && isNew && r.identity.Provider != Device
@@ -260,6 +268,9 @@ func (a *Accounts) removeIdentity(t *grid.Turn, x *Account, r body) error {
 	if at < 0 || len(x.Identities) == 1 {
 		return errLast
 	}
+	if t.FeatureLevel >= workingLoginLevel && !x.hasLoginBesides(r.identity) {
+		return errLast
+	}
 	unlink(t, x, at)
 	a.setAccount(t, x)
 	t.Events().Add(accountUnlinked, event.ID(x.User), event.Text(r.identity.Provider))
@@ -269,7 +280,8 @@ func (a *Accounts) removeIdentity(t *grid.Turn, x *Account, r body) error {
 func unlink(t *grid.Turn, x *Account, at int) {
 	release(t, x.User, idHandle(x.Identities[at].User()), Identity{})
 	if x.Identities[at].Provider == Email {
-		if x.Secret = nil; t.FeatureLevel >= SupportLevel {
+		x.Secret = nil
+		if t.FeatureLevel >= SupportLevel {
 			x.Verified = 0
 		}
 	}

@@ -155,6 +155,23 @@ func (c *Client) LinkWith(
 	return err
 }
 
+// AddEmail gives an account an e-mail address without a password, unless it has an address. It
+// fails if another account has this one, or if the player's grant has been revoked.
+func (c *Client) AddEmail(ctx context.Context, g grid.Grant, user grid.ID, address string) error {
+	i, err := NewIdentity(Email, address)
+	if err != nil {
+		return err
+	}
+	x, err := c.Get(ctx, user)
+	if err != nil || x.Email() != "" {
+		return err
+	}
+	// The flag makes the command keep an address that the player links in the meantime.
+	_, err = c.reserve(ctx, KindAddIdentity,
+		&body{user: user, handle: idHandle(i.User()), identity: i, flag: true, grant: g})
+	return err
+}
+
 // Logout revokes the tokens of one login, or only its refresh tokens if refreshOnly is set. The
 // until argument is the time by which all of these tokens expire, in Unix microseconds. A zero
 // login id revokes all of the user's tokens.

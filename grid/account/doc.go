@@ -95,6 +95,8 @@
 //	I5  A clone never changes.
 //	I6  A name released by a connected user is unavailable to others for ReservedFor, and
 //	    until all gateways of the user's sessions know the new name.
+//	I7  No link or unlink takes away an account's last working login. An e-mail address without
+//	    a password does not count. Only MoveLogin, for staff, may take the last one.
 //
 // # Concurrency, failure and limits
 //

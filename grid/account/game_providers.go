@@ -1,6 +1,7 @@
 package account
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/thronggrid/throng/grid"
@@ -38,6 +39,12 @@ func GameProviderName(provider string) (name string, ok bool) {
 	}
 	stored, _ := GameProvider(name)
 	return name, stored == provider
+}
+
+// HasGameLogin reports whether the account has a login with one of the game's own providers.
+func (x *Account) HasGameLogin() bool {
+	return slices.ContainsFunc(x.Identities,
+		func(i Identity) bool { return strings.HasPrefix(i.Provider, GamePrefix) })
 }
 
 // NewGameIdentity validates and returns an identity from one of the game's own providers.

@@ -2,14 +2,46 @@ package account
 
 import (
 	"context"
+	"slices"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-var errNoPassword = fault.New(fault.InvalidArgument,
-	"only an e-mail address has a password: leave it out")
+// workingLoginLevel is the feature level from which the commands that link and unlink keep a login
+// that works.
+const workingLoginLevel = 7
+
+var (
+	errNoPassword = fault.New(fault.InvalidArgument,
+		"only an e-mail address has a password: leave it out")
+	errReplacesLast = fault.New(fault.FailedPrecondition, "this e-mail address has no password, "+
+		"and would replace the account's last way to log in: add another login first")
+	errHasEmail = fault.New(fault.AlreadyExists, "the account already has an e-mail address")
+)
+
+// hasLoginBesides reports whether the player could still log in without the given identity. An
+// e-mail address from a social provider has no password, so it does not count.
+func (x *Account) hasLoginBesides(lost Identity) bool {
+	return slices.ContainsFunc(x.Identities, func(i Identity) bool {
+		works := i.Provider != Email || len(x.Secret) > 0
+		return works && i != lost
+	})
+}
+
+// checkReplacement returns an error if linking i would take away the account's last working login.
+// Only an e-mail address without a password can do that.
+func (x *Account) checkReplacement(i Identity, secret []byte) error {
+	if i.Provider != Email || len(secret) > 0 {
+		return nil
+	}
+	old, found := x.of(Email)
+	if found && old != i && len(x.Secret) > 0 && !x.hasLoginBesides(old) {
+		return errReplacesLast
+	}
+	return nil
+}
 
 // LinkRequest adds a login identity to an account. Except for devices, it replaces any existing
 // identity from the same provider. An e-mail address requires a password; linking the same address
@@ -115,9 +147,8 @@ func (k handlers) unlink(
 			return done, nil // as in Nakama, having nothing to unlink is a success
 		}
 	}
-	// An email address from a social provider has no password, so it is not enough to log in.
-	if _, hasEmail := x.of(Email); hasEmail && len(x.Secret) == 0 && len(x.Identities) == 2 &&
-		i.Provider != Email {
+	// Below workingLoginLevel, the command protects only an account's sole identity.
+	if len(x.Identities) > 1 && !x.hasLoginBesides(i) {
 		return done, errLast
 	}
 	return done, k.change(ctx, KindRemoveIdentity,

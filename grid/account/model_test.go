@@ -35,6 +35,7 @@ type place struct {
 // world simulates several slots and the messages in flight between them.
 type world struct {
 	now      int64
+	level    uint64
 	places   map[grid.Slot]*place
 	messages []message
 	under    []request // unfinished requests that have reserved a username or identity
@@ -85,7 +86,7 @@ var (
 
 func newWorld(ahead func() int64) *world {
 	draws.Calls = chance{}
-	w := &world{now: 1000 * second, places: map[grid.Slot]*place{}, made: map[grid.ID]int{},
+	w := &world{now: 1000 * second, level: 3, places: map[grid.Slot]*place{}, made: map[grid.ID]int{},
 		gaveUp: map[string]gaveUp{}, ended: map[grid.ID]grid.Ending{}}
 	for _, i := range ids {
 		w.places[idHandle(i.User()).slot()] = &place{Accounts: New(), ahead: ahead()}
@@ -108,7 +109,7 @@ func (chance) Random(b []byte) { _, _ = chaos.Read(b) }
 func (w *world) turn(at grid.Slot) *grid.Turn {
 	p := w.places[at]
 	p.stamp = max(p.stamp+1, w.now+p.ahead)
-	return &grid.Turn{Slot: at, Stamp: p.stamp, Outbox: sender{w, at}, FeatureLevel: 3, Sessions: w}
+	return &grid.Turn{Slot: at, Stamp: p.stamp, Outbox: sender{w, at}, FeatureLevel: w.level, Sessions: w}
 }
 
 // Attached treats users with even ids as connected.

@@ -116,6 +116,14 @@ func (k handlers) moveLogin(
 	if i.Provider == Email {
 		i.ID, secret = from.Email(), from.Secret
 	}
+	// The link checks this too, but the former account would be logged out by then.
+	to, err := k.Get(ctx, r.User)
+	if err != nil {
+		return reply, err
+	}
+	if err := to.checkReplacement(i, secret); err != nil {
+		return reply, err
+	}
 	ctx = context.WithoutCancel(ctx) // the login must not end up on neither account
 	err = k.change(ctx, kindTakeIdentity, &body{user: from.User, identity: i})
 	if err != nil && !fault.Of(err).Unknown { // if it did not take effect, the links fail

@@ -139,3 +139,24 @@ func TestPassword(t *testing.T) {
 	}
 	d.does([]step{{d.ann, "unlink email:ANN@example.com", fault.OK, "ann custom:custom-ann"}})
 }
+
+// TestMoveKeepsAWorkingLogin moves an address without a password to an account that has only an address.
+func TestMoveKeepsAWorkingLogin(t *testing.T) {
+	d := newDesk(t)
+	d.does([]step{
+		{d.ann, "link email:ann@example.com password", fault.OK, "ann custom:custom-ann email:ann@example.com"},
+		{d.ann, "unlink custom:", fault.OK, "ann email:ann@example.com"},
+	})
+	imported := account.Identity{Provider: account.Email, ID: "bob@example.com"}
+	if err := d.accounts.Link(t.Context(), d.bob.User, imported, nil); err != nil {
+		t.Fatal(err)
+	}
+	_, err := call.Do(t.Context(), d.accounts.Calls, d.studio, account.MoveLogin,
+		&account.MoveLoginRequest{User: d.ann.User, Identity: imported})
+	if fault.CodeOf(err) != fault.FailedPrecondition {
+		t.Errorf("the move: %v", err)
+	}
+	if bob, err := d.accounts.Get(t.Context(), d.bob.User); err != nil || bob.Version != account.FirstVersion {
+		t.Errorf("bob was logged out: %+v, %v", bob, err)
+	}
+}

@@ -1,8 +1,10 @@
 package signin
 
 import (
-	"cmp"
 	"context"
+	"errors"
+	"strings"
+	"unicode/utf8"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
@@ -108,16 +110,16 @@ func (c Client) spend(provider string, use account.SingleUse) error {
 	return explain(provider, err)
 }
 
-// Login returns the account of a credential's owner. It succeeds even if the player's profile or
-// friends cannot be copied from the provider.
+// Login returns the account of a credential's owner. It succeeds even if the player's username,
+// profile or friends cannot be copied from the provider.
 func (c Client) Login(proof Credential, o LoginOptions) (LoggedIn, error) {
 	var l LoggedIn
 	provider := proof.Provider
 	p, err := c.redeem(proof, func(p Player) (err error) {
 		id := account.Identity{Provider: provider, ID: p.ID}
-		if l.Account, err = c.relink(id, p.PreviousID); fault.CodeOf(err) == fault.NotFound {
-			r := account.Registration{Identity: id, Name: cmp.Or(p.Username, o.Username)}
-			l.Account, l.Created, err = c.Accounts.Login(c.Context(), r, o.Create)
+		l.Account, err = c.relink(id, p.PreviousID)
+		if fault.CodeOf(err) == fault.NotFound {
+			l.Account, l.Created, err = c.findOrCreate(id, p.Username, o)
 		}
 		if err == nil && l.Banned {
 			return account.ErrBanned
@@ -135,10 +137,49 @@ func (c Client) Login(proof Credential, o LoginOptions) (LoggedIn, error) {
 	return l, nil
 }
 
+// findOrCreate returns the account of an identity. If the provider has offered a username, a new
+// account gets the first that is usable of that name, the client's and a generated one.
+func (c Client) findOrCreate(
+	id account.Identity, offered string, o LoginOptions,
+) (x *account.Account, created bool, err error) {
+	login := func(name string) (*account.Account, bool, error) {
+		return c.Accounts.Login(c.Context(), account.Registration{Identity: id, Name: name},
+			o.Create)
+	}
+	if offered == "" {
+		return login(o.Username)
+	}
+	unusable := checkOfferedName(offered)
+	if unusable == nil {
+		x, created, err = login(offered)
+		if fault.CodeOf(err) != fault.AlreadyExists {
+			return x, created, err
+		}
+		unusable = err
+	}
+	x, created, err = login(o.Username)
+	if fault.CodeOf(err) == fault.AlreadyExists {
+		// The client cannot expect its name to be used, so it may have no way to offer another.
+		x, created, err = login("")
+	}
+	if created {
+		c.optional(id.Provider, "use the provider's username", unusable)
+	}
+	return x, created, err
+}
+
+func checkOfferedName(name string) error {
+	if strings.ContainsRune(name, utf8.RuneError) { // a script may have cut a character in half
+		return errors.New("the username is not valid Unicode")
+	}
+	return account.CheckName(name)
+}
+
 // copyFrom runs the imports that a login or link has asked for, and reports those that fail.
 func (c Client) copyFrom(provider string, p Player, user grid.ID, imports Imports) {
 	if imports.Email && p.Email != "" {
-		c.optional(provider, "store the email address", c.addEmail(user, p.Email))
+		err := c.Accounts.AddEmail(c.Context(), c.Grant, user, p.Email)
+		c.optional(provider, "store the email address", err)
 	}
 	if imports.Friends && p.Friends != nil {
 		c.optional(provider, "import friends", c.importFriends(user, provider, p, p.ResetFriends))
@@ -207,20 +248,6 @@ func (c Client) optional(provider, step string, err error) {
 	}
 }
 
-// addEmail gives an account an email address without a password, unless it has an address. It fails
-// if another account has this one.
-func (c Client) addEmail(user grid.ID, address string) error {
-	id, err := account.NewIdentity(account.Email, address)
-	if err != nil {
-		return err
-	}
-	x, err := c.Accounts.Get(c.Context(), user)
-	if err != nil || x.Email() != "" {
-		return err
-	}
-	return c.Accounts.LinkWith(c.Context(), c.Grant, user, id, nil)
-}
-
 // fillProfile copies the provider's name and picture to the profile fields that are empty.
 func (c Client) fillProfile(user grid.ID, p Player) error {
 	if p.Name == "" && p.Picture == "" {
@@ -230,11 +257,13 @@ func (c Client) fillProfile(user grid.ID, p Player) error {
 	if err != nil || len(reply.Users) == 0 {
 		return err
 	}
+	var nameErr, pictureErr error // one unusable value must not cost the other
 	if reply.Users[0].DisplayName == "" && p.Name != "" {
-		err = c.Accounts.SetDisplayName(c.Context(), user, p.Name)
+		nameErr = c.Accounts.SetDisplayName(c.Context(), user, p.Name)
 	}
-	if err == nil && reply.Users[0].AvatarURL == "" && p.Picture != "" {
-		_, err = do(c, profile.Update, &profile.UpdateRequest{User: user, AvatarURL: &p.Picture})
+	if reply.Users[0].AvatarURL == "" && p.Picture != "" {
+		update := &profile.UpdateRequest{User: user, AvatarURL: &p.Picture}
+		_, pictureErr = do(c, profile.Update, update)
 	}
-	return err
+	return errors.Join(nameErr, pictureErr)
 }

@@ -34,5 +34,7 @@ func (c Client) verifyWithGame(name, payload string) (Player, error) {
 	if c.Game == nil {
 		return Player{}, ErrNoProvider(name)
 	}
-	return c.Game.VerifyLogin(c.Context(), name, payload)
+	p, err := c.Game.VerifyLogin(c.Context(), name, payload)
+	c.optional(account.GamePrefix+name, "read the provider's result", p.Unusable)
+	return p, err
 }

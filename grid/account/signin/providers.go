@@ -54,9 +54,10 @@ type Player struct {
 	Friends func(context.Context) ([]string, error)
 
 	// Only the game's own providers set these.
-	Username     string            // for a new account
+	Username     string            // for a new account; not validated
 	Vars         map[string]string // for the session
 	ResetFriends bool              // an import of friends ends all other friendships
+	Unusable     error             // why optional parts of the provider's result were left out
 }
 
 var labels = map[string]string{account.Apple: "Apple", account.Facebook: "Facebook",
