@@ -157,6 +157,8 @@ func (s adder) put(ctx context.Context, c *grid.Caller, r *PartyRequest) error {
 	}
 	if r.NeverAlone && len(e.members) == e.Max {
 		e.Properties = neverAlone
+	} else if e.Properties == neverAlone {
+		e.Properties += " " // the game's own property: the same JSON, but not the marker
 	}
 	_, err = s.Calls.Command(ctx, Home(), kindPut, e.appendCommand(nil, c))
 	return err

@@ -104,14 +104,6 @@ func (m *Module) setSource(function string) {
 	}
 }
 
-// Function returns the key as a grid.Source.Function.
-func (k Key) Function() string {
-	if k.Mode == RPC {
-		return k.Name
-	}
-	return k.Mode + ":" + k.Name
-}
-
 // BeginCall resets the state that the module keeps for one call. The player may be zero.
 func (m *Module) BeginCall(function string, player grid.ID) {
 	m.setSource(function)

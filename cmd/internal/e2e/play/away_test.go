@@ -108,3 +108,19 @@ func TestLeadersOtherSessionLeads(t *testing.T) {
 		w.want("the leader", w.team(bo).Leader, ada.Session)
 	})
 }
+
+func TestFullPartyWithThePropertyOfTheServersMarker(t *testing.T) {
+	for _, neverAlone := range []bool{false, true} {
+		inWorld(t, func(w *world) {
+			w.startMatcher()
+			ada, bo := w.connect("ada"), w.connect("bo")
+			w.createParty(ada, true)
+			w.joinParty(bo)
+			ticket := matchmaker.Ticket{ID: ada.User, Min: 2, Max: 2, Properties: `{"throng.never_alone":1}`}
+			must(w, ada, matchmaker.AddParty,
+				&matchmaker.PartyRequest{Ticket: ticket, Party: team, NeverAlone: neverAlone})
+			time.Sleep(time.Second)
+			w.want("the party waits", must(w, ada, matchmaker.Get, &matchmaker.Request{}).Matched == nil, neverAlone)
+		})
+	}
+}

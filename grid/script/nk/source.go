@@ -1,0 +1,33 @@
+package nk
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/thronggrid/throng/grid/script/job"
+)
+
+// Function returns the key as a grid.Source.Function. An RPC has no kind in front of its name,
+// unless the name could pass for another function's, as "cron:daily" does.
+func (k Key) Function() string {
+	if k.Mode == RPC && !startsWithKind(k.Name) {
+		return k.Name
+	}
+	return k.Mode + ":" + k.Name
+}
+
+// startsWithKind reports whether a name starts with a kind of function and a colon. Other names
+// with a colon, such as "shop:buy", stay as earlier releases have recorded them.
+func startsWithKind(name string) bool {
+	kind, _, found := strings.Cut(name, ":")
+	if !found {
+		return false
+	}
+	return slices.Contains([]string{RPC, Before, After, Shutdown, Mail, IndexFilter, Matched,
+		Override, Processor, TurnInit, TurnMove, TurnView, TurnTimeout, TurnLeave, TurnEnded,
+		LoginProvider, ValidatePurchase, ValidateSubscription, HandleNotification, job.BoardReset,
+		job.TournamentEnd, job.TournamentReset, job.Scheduled,
+		"match", "startup", "run_once", "go", "event", "http", "console_http"}, kind) ||
+		strings.HasPrefix(kind, "purchase_notification_") ||
+		strings.HasPrefix(kind, "subscription_notification_")
+}
