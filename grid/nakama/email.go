@@ -31,7 +31,7 @@ func authenticateEmail(c *Call, q *loginRequest[emailCredential]) (out Session, 
 	if err != nil {
 		return out, err
 	}
-	return startSession(c, x, q.Account.Vars, created)
+	return startSession(c, x, clientClaims(q.Account.Vars), created)
 }
 
 // findEmailAccount looks up or creates the account for a login. It does not verify the password.

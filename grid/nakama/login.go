@@ -53,7 +53,7 @@ func authenticateID(provider string) Handler {
 		if err != nil {
 			return out, err
 		}
-		return startSession(c, x, q.Account.Vars, created)
+		return startSession(c, x, clientClaims(q.Account.Vars), created)
 	})
 }
 
@@ -91,7 +91,7 @@ func findAccount(
 
 // startSession issues tokens to an authenticated player.
 func startSession(
-	c *Call, x *account.Account, vars map[string]string, created bool,
+	c *Call, x *account.Account, claims Claims, created bool,
 ) (out Session, err error) {
 	// In single-session mode, end the player's other sessions. Skip this for a new account or a
 	// temporary one (version 0), which has no recorded sessions.
@@ -100,7 +100,7 @@ func startSession(
 			return out, err
 		}
 	}
-	out, err = issueTokens(c, x, Claims{Vars: vars})
+	out, err = issueTokens(c, x, claims)
 	out.Created = created
 	return out, err
 }

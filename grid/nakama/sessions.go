@@ -32,6 +32,9 @@ type Claims struct {
 	Vars     map[string]string // session variables set by the game
 	Version  uint64            // the account's token version when the token was issued
 	Expires  int64             // Unix seconds
+	// ProviderVars names the variables that a login provider has set, which a client cannot change.
+	// It is nil, rather than empty, if the token does not record them. Session tokens never do.
+	ProviderVars []string
 	// FromNakama is set if Nakama issued the token, before the game was imported.
 	FromNakama bool
 }
@@ -46,8 +49,9 @@ type Tokens interface {
 	Issue(c *Claims, ascii bool) (Session, error)
 	// VerifyRefresh checks a refresh token's signature and expiry, and returns its claims.
 	VerifyRefresh(token string) (Claims, error)
-	// CheckVars returns an error if the session variables do not fit into a token.
-	CheckVars(vars map[string]string) error
+	// CheckVars returns an error if the session variables do not fit into a token, together with
+	// the given Claims.ProviderVars.
+	CheckVars(vars map[string]string, providerVars ...string) error
 	// Logout revokes a user's session token and refresh token. If both arguments are empty, it
 	// revokes all of the user's tokens.
 	Logout(ctx context.Context, user grid.ID, token, refresh string) error
@@ -132,10 +136,10 @@ func refreshSession(c *Call, q *refreshRequest) (out Session, err error) {
 		return out, cmp.Or[error](err, errRefreshInvalid)
 	}
 	if len(q.Vars) > 0 {
-		if err := c.Tokens.CheckVars(q.Vars); err != nil {
+		claims.replaceClientVars(x, q.Vars)
+		if err := c.Tokens.CheckVars(claims.Vars, claims.ProviderVars...); err != nil {
 			return out, err
 		}
-		claims.Vars = q.Vars
 	}
 	if err := c.CheckGate(x.User, claims.Vars); err != nil {
 		return out, err

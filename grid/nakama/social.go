@@ -2,7 +2,6 @@ package nakama
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 
@@ -205,13 +204,10 @@ func (q *loginRequest[_]) signIn(
 	if err != nil {
 		return out, err
 	}
-	if len(added) > 0 { // the provider's variables win, because server code trusts them
-		vars = maps.Collect(maps.All(vars))
-		maps.Copy(vars, added)
-		if err := c.Tokens.CheckVars(vars); err != nil {
-			return out, err
-		}
+	claims, err := providerClaims(c.Tokens, added, vars)
+	if err != nil && c.Social != nil {
+		c.Social.Skipped(proof.Provider, "keep all session variables", err)
 	}
 	c.Caller.User = x.User
-	return startSession(c, x, vars, created)
+	return startSession(c, x, claims, created)
 }

@@ -14,6 +14,7 @@
 //	claims   iss, aud "throng" · sub user id · typ "session" or "refresh" · iat, exp
 //	         jti the issuing session and 8 random bytes, base64url
 //	         tid the login token's tid, if the session descends from one
+//	         vrs the session's variables, if it has any
 //
 // Two keys allow rotation: the first signs and both verify. The user's slot decides from jti and
 // tid whether a token is revoked, and records each refresh token's jti to enforce single use.
@@ -23,9 +24,9 @@
 // Nakama's SDKs read these claims without verifying them:
 //
 //	claims   tid login id · uid user id · usn username · vrs session variables
-//	         iat, exp
+//	         iat, exp · pvr the names of a provider's variables, only in a refresh token
 //
-// Session and refresh tokens have identical claims, so each type has its own key: the HMAC-SHA-256
+// No claim tells session and refresh tokens apart, so each type has its own key: the HMAC-SHA-256
 // of its purpose under the node's key. A refresh token is reusable until it expires, as the SDKs
 // expect.
 //

@@ -21,6 +21,9 @@ type Login struct {
 	Username string
 	Vars     map[string]string // session variables, up to MembersMax
 	Version  uint64            // the account's token version; tokens with an older one are revoked
+	// ProviderVars names the variables that a login provider has set. Only a refresh token stores
+	// them. nil, unlike an empty list, leaves the claim out, as releases up to 785f81a77 did.
+	ProviderVars []string
 	// Until, if set, overrides the session token's expiry in Issue. It is capped at the refresh
 	// token's expiry, because the server forgets a logout after that time. A logged-out session
 	// token that lived longer would become valid again.
@@ -76,8 +79,9 @@ func (l *Logins) Issue(g Login) (w wire.Tokens, err error) {
 	}
 	var buf [258]byte // a multiple of three, so that padding never outgrows it
 	sessionKeys, refreshKeys := l.signingKeys()
-	w.Session = sessionKeys.signJSON(g.encode(buf[:0], now, w.SessionUntil))
 	w.Refresh = refreshKeys.signJSON(g.encode(buf[:0], now, w.RefreshUntil))
+	g.ProviderVars = nil // the claim would keep every request off scanLogin's fast path
+	w.Session = sessionKeys.signJSON(g.encode(buf[:0], now, w.SessionUntil))
 	if n := max(len(w.Session), len(w.Refresh)); n > TokenBytesMax {
 		return w, fault.OverLimit(
 			"the session variables make a token of %d bytes: at most %d are allowed, "+
@@ -88,14 +92,14 @@ func (l *Logins) Issue(g Login) (w wire.Tokens, err error) {
 }
 
 // CheckVars returns an error unless vars fit in a token together with the longest possible
-// username.
-func (l *Logins) CheckVars(vars map[string]string) error {
-	if len(vars) == 0 {
+// username, and with the given Login.ProviderVars.
+func (l *Logins) CheckVars(vars map[string]string, providerVars ...string) error {
+	if len(vars) == 0 && len(providerVars) == 0 {
 		return nil
 	}
 	longest := strings.Repeat(`"`, grid.NameBytesMax)
 	// Test the worst case: escaping non-ASCII characters makes the token longer.
-	_, err := l.Issue(Login{Vars: vars, Username: longest, ASCII: true})
+	_, err := l.Issue(Login{Vars: vars, ProviderVars: providerVars, Username: longest, ASCII: true})
 	return err
 }
 
@@ -142,7 +146,7 @@ func readLogin(v *verifier, token string) (Login, error) {
 
 // login converts the verified claims of a token that this server issued.
 func (c *loginClaims) login(v *verifier) (Login, error) {
-	g := Login{Username: c.Username, Vars: c.Vars, Version: c.Version}
+	g := Login{Username: c.Username, Vars: c.Vars, ProviderVars: c.Provider, Version: c.Version}
 	if c.ExpiresAt != nil {
 		g.Expires = c.ExpiresAt.Unix()
 	}
@@ -164,6 +168,7 @@ type loginClaims struct {
 	Username string            `json:"usn"`
 	Vars     map[string]string `json:"vrs,omitempty"`
 	Version  uint64            `json:"ver,omitempty"`
+	Provider []string          `json:"pvr,omitempty"`
 }
 
 // UnmarshalJSON reads the claims of a token whose signature is not yet checked.
@@ -180,6 +185,8 @@ func (c *loginClaims) UnmarshalJSON(b []byte) error {
 			err = json.Unmarshal(value, &c.Vars)
 		case "ver":
 			err = json.Unmarshal(value, &c.Version)
+		case "pvr":
+			err = json.Unmarshal(value, &c.Provider)
 		default:
 			return c.read(name, value)
 		}

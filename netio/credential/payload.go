@@ -36,6 +36,11 @@ func (g *Login) encode(buf []byte, now, until time.Time) []byte {
 	if g.Version != 0 {
 		b = strconv.AppendUint(append(b, `,"ver":`...), g.Version, 10)
 	}
+	if len(g.ProviderVars) > 0 {
+		b = appendJSON(append(b, `,"pvr":`...), g.ProviderVars)
+	} else if g.ProviderVars != nil && len(g.Vars) > 0 {
+		b = append(b, `,"pvr":[]`...)
+	}
 	payload := append(b, '}')
 	switch {
 	case !slices.ContainsFunc(payload, func(c byte) bool { return risky(rune(c)) }):

@@ -83,6 +83,7 @@ type Token struct {
 	Grant grid.Grant
 	ID    grid.ID   // the token's unique id, built by session.TokenID
 	Until time.Time // a used refresh token must be remembered until this time, to detect reuse
+	Vars  map[string]string
 }
 
 // complete applies the defaults and validates o.
@@ -121,9 +122,14 @@ const (
 	refreshToken, loginAgain = "refresh token", "log in again"
 )
 
+// ErrVarsTooLarge is returned if a session's variables make a token too long for a hello. Its code
+// stops SDKs from retrying.
+var ErrVarsTooLarge = fault.New(fault.Unimplemented, "the session variables do not fit into "+
+	"this protocol's tokens: reconnect with a token of the HTTP API")
+
 // Issue returns tokens for the caller's session, which descends from the given login over the HTTP
 // API unless that is zero. It fails for a backend, because tokens do not carry backend rights.
-func (t *Tokens) Issue(c *grid.Caller, login grid.ID) (wire.Tokens, error) {
+func (t *Tokens) Issue(c *grid.Caller, login grid.ID, vars map[string]string) (wire.Tokens, error) {
 	if c.Server {
 		return wire.Tokens{}, fault.New(fault.FailedPrecondition,
 			"there are no tokens for the server's key: connect with the key itself")
@@ -135,21 +141,25 @@ func (t *Tokens) Issue(c *grid.Caller, login grid.ID) (wire.Tokens, error) {
 	}
 	var random [8]byte
 	rand.Read(random[:]) // never fails
-	token := Token{User: c.User, Grant: grid.Grant{Login: login},
+	token := Token{User: c.User, Grant: grid.Grant{Login: login}, Vars: vars,
 		ID: session.TokenID(c.Session, random)}
 	var err error
 	if w.Session, err = t.sign(token, typeSession, now, w.SessionUntil); err != nil {
 		return wire.Tokens{}, err
 	}
 	w.Refresh, err = t.sign(token, typeRefresh, now, w.RefreshUntil)
+	if len(w.Refresh) > wire.TokenBytesMax { // both tokens have the same length
+		return wire.Tokens{}, ErrVarsTooLarge
+	}
 	return w, err
 }
 
 func (t *Tokens) sign(token Token, kind string, now, until time.Time) (string, error) {
 	c := struct {
 		claims
-		Login string `json:"tid,omitempty"`
-	}{claims: claims{
+		Login string            `json:"tid,omitempty"`
+		Vars  map[string]string `json:"vrs,omitempty"`
+	}{Vars: token.Vars, claims: claims{
 		Issuer: self, Audience: jwt.ClaimStrings{self}, Subject: token.User.String(), Type: kind,
 		ID:       base64.RawURLEncoding.EncodeToString(token.ID[:]),
 		IssuedAt: jwt.NewNumericDate(now), ExpiresAt: jwt.NewNumericDate(until),
@@ -170,7 +180,7 @@ func (t *Tokens) Session(text string) (Token, error) {
 		return Token{}, refused(
 			"this is a refresh token, not a session token: use the provider refresh")
 	case err != nil:
-		return Token{}, &Expired{token.User, token.Grant, err}
+		return Token{}, &Expired{token.User, token.Grant, token.Vars, err}
 	}
 	return token, nil
 }
@@ -211,6 +221,7 @@ func verify(v *verifier, text string) (kind string, t Token, err error) {
 	} else if c.IssuedAt != nil { // session tokens up to release 94fec2e8 have no id
 		t.Grant.Opened = c.IssuedAt.UnixMicro()
 	}
+	t.Vars = c.Vars
 	t.Until = c.ExpiresAt.Add(Leeway + spentSlack)
 	return c.Type, t, err
 }

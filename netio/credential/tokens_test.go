@@ -51,7 +51,7 @@ func aPlayer() *grid.Caller { return &grid.Caller{User: grid.UserID("custom", "p
 
 func issue(t testing.TB, tokens *Tokens) wire.Tokens {
 	t.Helper()
-	p, err := tokens.Issue(aPlayer(), grid.ID{})
+	p, err := tokens.Issue(aPlayer(), grid.ID{}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -92,7 +92,7 @@ func TestTokensRoundTrip(t *testing.T) {
 // TestTheServersKeyGetsNoTokens checks that a backend cannot obtain tokens, which would carry only a player's rights.
 func TestTheServersKeyGetsNoTokens(t *testing.T) {
 	tokens, _ := someTokens(t)
-	_, err := tokens.Issue(&grid.Caller{Server: true}, grid.ID{})
+	_, err := tokens.Issue(&grid.Caller{Server: true}, grid.ID{}, nil)
 	if fault.CodeOf(err) != fault.FailedPrecondition {
 		t.Errorf("got %v", err)
 	}

@@ -54,6 +54,7 @@ func newVerifier(
 type Expired struct {
 	User  grid.ID
 	Grant grid.Grant // zero for a backend's JWT
+	Vars  map[string]string
 	why   error
 }
 

@@ -40,11 +40,13 @@ func isJavaScriptSDK(h http.Header) bool {
 // tokens implements api.Tokens with the server's signing keys.
 type tokens struct{ *Server }
 
-func (t tokens) CheckVars(vars map[string]string) error { return t.logins.CheckVars(vars) }
+func (t tokens) CheckVars(vars map[string]string, providerVars ...string) error {
+	return t.logins.CheckVars(vars, providerVars...)
+}
 
 func (t tokens) Issue(c *api.Claims, ascii bool) (api.Session, error) {
 	issued, err := t.logins.Issue(credential.Login{ID: c.ID, User: c.User, Username: c.Username,
-		Vars: c.Vars, Version: c.Version, ASCII: ascii})
+		Vars: c.Vars, ProviderVars: c.ProviderVars, Version: c.Version, ASCII: ascii})
 	c.Expires = issued.SessionUntil.Unix()
 	return api.Session{Token: issued.Session, Refresh: issued.Refresh}, err
 }
@@ -56,7 +58,8 @@ func (t tokens) VerifyRefresh(token string) (api.Claims, error) {
 
 func claimsOf(l *credential.Login) api.Claims {
 	return api.Claims{ID: l.ID, User: l.User, Username: l.Username, Vars: l.Vars,
-		Version: l.Version, Expires: l.Expires, FromNakama: l.FromNakama}
+		ProviderVars: l.ProviderVars, Version: l.Version, Expires: l.Expires,
+		FromNakama: l.FromNakama}
 }
 
 // matchTokenLife is how long matched players can use their token to join the match.

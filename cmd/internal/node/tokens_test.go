@@ -38,7 +38,7 @@ func tokensIn(t *testing.T, dir string) *credential.Tokens {
 func TestTokenKeysAreMadeOnce(t *testing.T) {
 	dir := t.TempDir()
 	user := grid.UserID("custom", "player-0001")
-	issued, err := tokensIn(t, dir).Issue(&grid.Caller{User: user}, grid.ID{})
+	issued, err := tokensIn(t, dir).Issue(&grid.Caller{User: user}, grid.ID{}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -58,7 +58,7 @@ func TestTokenKeysAreMadeOnce(t *testing.T) {
 func TestTokenKeysRotate(t *testing.T) {
 	dir := t.TempDir()
 	file := filepath.Join(dir, "token.keys")
-	issued, err := tokensIn(t, dir).Issue(&grid.Caller{User: grid.ID{1}}, grid.ID{})
+	issued, err := tokensIn(t, dir).Issue(&grid.Caller{User: grid.ID{1}}, grid.ID{}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

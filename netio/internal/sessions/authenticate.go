@@ -37,7 +37,8 @@ func (o *opening) allowExpired(id identity, err error) (identity, error) {
 		return id, err
 	}
 	o.expired = err
-	return identity{user: old.User, known: session.ByAccount, grant: old.Grant}, nil
+	return identity{user: old.User, known: session.ByAccount, grant: old.Grant,
+		token: token{vars: old.Vars}}, nil
 }
 
 // authenticate verifies a credential and passes the result to l.authenticated. Slow checks run on a
@@ -119,6 +120,7 @@ func (s *Server) identifyToken(h *wire.Hello) (id identity, err error) {
 		id.spend, id.spendUntil = t.ID, t.Until.UnixMicro()
 	}
 	id.user, id.known, id.grant = t.User, session.ByAccount, t.Grant
+	id.token.vars = t.Vars
 	return id, err
 }
 

@@ -3,12 +3,14 @@ package sessions
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/telemetry"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/session"
+	"github.com/thronggrid/throng/netio/credential"
 	"github.com/thronggrid/throng/netio/internal/conns"
 	"github.com/thronggrid/throng/netio/wire"
 )
@@ -131,7 +133,7 @@ func (l *Loop) welcome(k *Client, o *opening, streams []string) {
 // nextTokens issues the replacement for a used refresh token. On failure it returns nil, and the
 // old token stays valid.
 func (l *Loop) nextTokens(k *Client) *wire.Tokens {
-	t, err := l.server.options.Tokens.Issue(l.Caller(k), l.logins[k])
+	t, err := l.server.options.Tokens.Issue(l.Caller(k), l.logins[k], l.vars[k])
 	if err != nil {
 		l.server.options.Logger.Error("failed to issue tokens for a welcome", "error", err)
 		return nil
@@ -175,6 +177,7 @@ func (l *Loop) refuse(k *Client, q *telemetry.Request, r wire.Reason, err error)
 // a session stays open after a logout, so it must ask the user's slot.
 func (l *Loop) TokenIssuer(k *Client) func(context.Context) (reply []byte, _ error) {
 	s, c, g := l.server, *l.Caller(k), l.grant(k)
+	vars := l.vars[k]
 	return func(ctx context.Context) ([]byte, error) {
 		if s.options.Tokens == nil {
 			return nil, fault.New(fault.Unimplemented,
@@ -182,12 +185,21 @@ func (l *Loop) TokenIssuer(k *Client) func(context.Context) (reply []byte, _ err
 		}
 		ctx, cancel := context.WithTimeout(ctx, accountTimeout)
 		defer cancel()
-		t, err := s.options.Tokens.Issue(&c, g.Login)
-		if err == nil {
-			_, err = s.accounts.Authorize(ctx, c.User, g)
+		t, err := s.options.Tokens.Issue(&c, g.Login, vars)
+		tooLarge := errors.Is(err, credential.ErrVarsTooLarge)
+		if tooLarge {
+			t, err = s.options.Tokens.Issue(&c, g.Login, nil)
 		}
-		if err != nil && fault.CodeOf(err) != fault.Unimplemented { // level 1 has no accounts
+		if err != nil {
 			return nil, err
+		}
+		x, err := s.accounts.Authorize(ctx, c.User, g)
+		switch {
+		case fault.CodeOf(err) == fault.Unimplemented: // level 1 has no accounts
+		case err != nil:
+			return nil, err
+		case tooLarge && x.HasGameLogin(): // a provider's variables must not get lost
+			return nil, credential.ErrVarsTooLarge
 		}
 		return t.Append(nil), nil
 	}

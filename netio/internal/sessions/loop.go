@@ -110,7 +110,7 @@ type Loop struct {
 	releases    releaseScan
 
 	sanctions map[*Client]sanction          // too rare for a Client field
-	vars      map[*Client]map[string]string // the variables of the HTTP login tokens that have any
+	vars      map[*Client]map[string]string // the variables of the sessions that have any
 	versions  map[*Client]string            // the game versions of the hellos that have one
 	watched   map[*Client]*grid.Caller      // the clients that were passed to Options.Sockets
 	// logins holds grid.Grant.Login for the binary protocol's connections. Other protocols can

@@ -123,7 +123,7 @@ func (a *abuser) tokensAt(text string, at time.Time, user string) wire.Tokens {
 	if err != nil {
 		a.Fatal(err)
 	}
-	issued, err := tokens.Issue(&grid.Caller{User: grid.UserID("custom", user)}, grid.ID{})
+	issued, err := tokens.Issue(&grid.Caller{User: grid.UserID("custom", user)}, grid.ID{}, nil)
 	if err != nil {
 		a.Fatal(err)
 	}

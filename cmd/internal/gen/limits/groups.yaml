@@ -125,7 +125,7 @@ groups:
       - {limit: grid/account.CustomIDBytesMin, bounds: "a custom id", hit: INVALID_ARGUMENT}
       - {limit: grid/account.CustomIDBytesMax, bounds: "a custom id", hit: INVALID_ARGUMENT}
       - {limit: grid/account.GameProviderBytesMax, bounds: "the name of a game's own login provider, and a player's id with it", hit: the login fails}
-      - {limit: grid/script/callback.ProviderFriendsMax, bounds: "friends that a login provider returns", hit: the login fails}
+      - {limit: grid/script/callback.ProviderFriendsMax, bounds: "friends that a login provider returns", hit: the rest are ignored}
       - {limit: grid/account.DeviceIDBytesMin, bounds: "a device id", hit: INVALID_ARGUMENT}
       - {limit: grid/account.DeviceIDBytesMax, bounds: "a device id", hit: INVALID_ARGUMENT}
       - {limit: netio/wire.ServerKeyBytesMax, bounds: "the server key", hit: "the server does not start"}
