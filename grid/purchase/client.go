@@ -89,6 +89,7 @@ func (c Client) Validate(ctx context.Context, r *Receipt, persist bool) ([]Purch
 			if p.Response = all[i].Response; !p.Subscription {
 				p.User = r.User // as in Nakama, a replayed receipt does not reveal its owner
 			}
+			all[i].Variant = p.Variant
 			c.Stores.Acknowledge(ctx, &all[i], r)
 			all[i] = p
 		}

@@ -260,14 +260,17 @@ func purchaseOf(row *record.Row) (r Purchase) {
 
 // appendDocument appends the document of the row that stores r.
 func (r *Purchase) appendDocument(b []byte) []byte {
-	n := 4
+	n := 5
 	if !(len(r.Provider) > 0) {
 		n--
 	}
 	if !(r.Code != 0) {
 		n--
 	}
-	b = pack.AppendMap(slices.Grow(b, 72+len(r.Response)+len(r.Notification)+len(r.Provider)), n)
+	if !(r.refundedAlone) {
+		n--
+	}
+	b = pack.AppendMap(slices.Grow(b, 96+len(r.Response)+len(r.Notification)+len(r.Provider)), n)
 	b = pack.AppendString(b, "response")
 	b = pack.AppendString(b, r.Response)
 	b = pack.AppendString(b, "notification")
@@ -279,6 +282,10 @@ func (r *Purchase) appendDocument(b []byte) []byte {
 	if r.Code != 0 {
 		b = pack.AppendString(b, "code")
 		b = pack.AppendInt(b, int64(r.Code))
+	}
+	if r.refundedAlone {
+		b = pack.AppendString(b, "refunded_alone")
+		b = pack.AppendBool(b, r.refundedAlone)
 	}
 	return b
 }
@@ -296,6 +303,8 @@ func (r *Purchase) decodeDocument(doc []byte) (err error) {
 			r.Provider = string(in.String())
 		case "code":
 			r.Code = int(in.Int())
+		case "refunded_alone":
+			r.refundedAlone = in.Bool()
 		default:
 			in.Skip()
 		}
@@ -324,6 +333,9 @@ func (r *Purchase) append(b []byte) []byte {
 	if r.Code != 0 {
 		n = 19
 	}
+	if len(r.Variant) > 0 {
+		n = 20
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendBool(b, r.Subscription)
 	b = pack.AppendString(b, r.Transaction)
@@ -351,6 +363,9 @@ func (r *Purchase) append(b []byte) []byte {
 	}
 	if n > 18 {
 		b = pack.AppendInt(b, int64(r.Code))
+	}
+	if n > 19 {
+		b = pack.AppendString(b, r.Variant)
 	}
 	return b
 }
@@ -385,6 +400,10 @@ func readPurchase(in *pack.Cursor) (r Purchase, err error) {
 		if more >= 1 {
 			more -= 1
 			r.Code = int(in.Int())
+			if more >= 1 {
+				more -= 1
+				r.Variant = string(in.String())
+			}
 		}
 	}
 	err = in.End(more)

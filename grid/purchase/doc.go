@@ -15,18 +15,20 @@
 //
 // # Invariants
 //
-//	I1  At most one validation finds a transaction ID new. Rows are never deleted.
+//	I1  At most one validation finds a purchase new. Rows are never deleted.
 //	I2  A row keeps its first owner. Deleting the account leaves it ownerless, and a
 //	    subscription then goes to the next player named in a report.
 //	I3  A refund ends only when the store reverses it or a subscription is paid again.
 //	I4  An older report about a subscription never replaces a newer one.
 //	I5  The callbacks for a row run one at a time and in order, with the row's latest state.
 //	I6  The callbacks for one payment's refunds and reversals alternate.
-//	I7  A provider's reports never reach the rows of a built-in store or of another provider.
+//	I7  A purchase is identified by its store, environment, transaction ID and product, and a
+//	    report never changes another purchase. identity.go has the rules for missing parts.
+//	I8  The first purchase with a transaction ID has the key that earlier releases look up.
 //
 // # Concurrency, failure and limits
 //
 // The package keeps no state in memory. Each write is one serializable transaction. Purchases need
-// feature level 3, tasks level 4, and providers level 6. The limits are in purchase.go, provider.go
-// and queue.go.
+// feature level 3, tasks level 4, providers level 6, and purchases that share a transaction ID
+// level 7. The limits are in purchase.go, provider.go and queue.go.
 package purchase

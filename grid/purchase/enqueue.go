@@ -41,10 +41,11 @@ func (b *Backlog) Notify(ctx context.Context, n Notification) (stored *Purchase,
 		}
 	}
 	stored, err = Client{Calls: b.Services.Calls}.Save(ctx, n.Purchase)
-	if err != nil || n.Type == "" {
+	if err != nil || n.Type == "" || stored.ignores(&n.Purchase) {
 		return stored, err
 	}
 	n.Purchase.Transaction = stored.Transaction
+	n.Purchase.Variant = stored.Variant
 	return stored, b.update(ctx, n.enqueue)
 }
 
@@ -61,6 +62,10 @@ func (n *Notification) readMarks(tx record.Tx) (refund, reversal grid.ID, p Purc
 // seedMarks lets the row stand in for what happened at feature level 3 or on Nakama, if the payment
 // has no marks. It runs before the row changes, so that a retry reaches the same result.
 func (n *Notification) seedMarks(tx record.Tx) error {
+	row, err := n.Purchase.lookUp(tx) // the keys of the marks depend on the variant
+	if err != nil {
+		return err
+	}
 	refund, reversal, told, err := n.readMarks(tx)
 	seeded, seededErr := tx.Get(marks, record.UUID(refund))
 	if err := cmp.Or(err, seededErr); err != nil || seeded != nil {
@@ -77,13 +82,12 @@ func (n *Notification) seedMarks(tx record.Tx) error {
 	}
 	// Even zeros are stored. Otherwise a reversal could find this refund in the row before its
 	// callback is queued, and give back goods that the game has never taken.
-	row, err := get(tx, n.Purchase.Subscription, n.Purchase.rowKey())
 	if row != nil && row.comparePeriod(&n.Purchase) == 0 {
 		if told.Reversed = row.Reversed; n.Type == RefundReversed {
 			told.Refunded = row.Refunded
 		}
 	}
-	return cmp.Or(err,
+	return cmp.Or(
 		putNumber(tx, marks, refund, told.Refunded), putNumber(tx, marks, reversal, told.Reversed))
 }
 

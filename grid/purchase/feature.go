@@ -38,7 +38,7 @@ var Feature = grid.Feature{
 	Since:  level,
 	Events: []*event.Type{purchaseChanged, subscriptionChanged},
 	Ops: func(s grid.Services) []grid.Op {
-		save := atLevel(&s, grid.Committed(Record, prepareRecord(&s), commitRecord))
+		save := atLevel(&s, grid.Committed(Record, prepareRecord(&s), recorder{&s}.commit))
 		mark := atLevel(&s, grid.Committed(Deliver, unchanged, commitDeliver))
 		save.Reads, mark.Reads = grid.Reading(recordReads), grid.Reading(deliverReads)
 		list := List.ServedBy(readList, reader{s.Records}.list, appendListReply)

@@ -7,17 +7,30 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// The key of a provider's row is the transaction ID, codeMark and the provider's code. No
-// transaction ID contains codeMark, so the key differs from the keys of all stores and all other
-// providers. The rows that have the same transaction ID are still close to each other.
+// A row's key has one of these forms, where | is codeMark and STORE is StoreNumber:
+//
+//	ID                the plain key for the built-in stores
+//	ID|STORE          the plain key for a provider
+//	ID|STORE|VARIANT  any further purchase with that ID; see identity.go
+//
+// No transaction ID contains codeMark, so the forms cannot collide. The rows that have the same
+// transaction ID are close to each other.
 const codeMark = "\x1f"
 
 // rowKey returns the key of the row that stores p.
 func (p *Purchase) rowKey() string {
-	if p.Store != Custom {
+	if p.Store != Custom && p.Variant == "" {
 		return p.Transaction
 	}
-	return p.Transaction + codeMark + strconv.Itoa(p.Code)
+	return p.Transaction + p.keySuffix()
+}
+
+func (p *Purchase) keySuffix() string {
+	suffix := codeMark + strconv.Itoa(p.StoreNumber())
+	if p.Variant == "" {
+		return suffix
+	}
+	return suffix + codeMark + p.Variant
 }
 
 // Row returns p as a row of Purchases or Subscriptions.
@@ -30,10 +43,34 @@ func (p *Purchase) Row() *record.Row {
 // Exported decodes a row of Purchases or Subscriptions.
 func Exported(row *record.Row) (Purchase, error) {
 	p, err := parsePurchase(row)
-	if p.Store == Custom {
-		p.Transaction, _, _ = strings.Cut(p.Transaction, codeMark)
-	}
+	p.SetUniqueID(p.Transaction)
 	return p, err
+}
+
+// UniqueID returns an ID that no other purchase of p's store has. It is the transaction ID, unless
+// p has a Variant.
+func (p *Purchase) UniqueID() string {
+	if p.Variant == "" {
+		return p.Transaction
+	}
+	return p.rowKey()
+}
+
+// SetUniqueID sets Transaction and Variant from a UniqueID or a row's key. The store, environment
+// and product must be set. If the ID does not fit them, Check refuses the purchase.
+func (p *Purchase) SetUniqueID(id string) {
+	transaction, _, marked := strings.Cut(id, codeMark)
+	if marked {
+		p.Transaction = transaction
+		for _, variant := range []string{"", p.hashVariant(p.Product), p.hashVariant("")} {
+			p.Variant = variant
+			if p.rowKey() == id {
+				return
+			}
+		}
+	}
+	p.Transaction = id
+	p.Variant = ""
 }
 
 // keysOf returns inclusive bounds for the keys of a transaction ID's rows. The bounds also include

@@ -127,6 +127,19 @@ func (s reader) list(
 	}
 	if r.Transaction != "" {
 		slices.Reverse(reply.Purchases) // a built-in store's purchase comes first
+		slices.SortStableFunc(reply.Purchases,
+			func(a, b Purchase) int { return a.lookupRank() - b.lookupRank() })
 	}
 	return reply, nil
+}
+
+// lookupRank orders the purchases that share an ID, for callers that take only the first.
+func (p *Purchase) lookupRank() int {
+	switch {
+	case p.Product == "" && p.Variant != "": // only the refund of an order
+		return 2
+	case p.isTest():
+		return 1
+	}
+	return 0
 }

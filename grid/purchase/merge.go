@@ -15,21 +15,25 @@ func (p *Purchase) Redeemable() bool {
 	return !p.Subscription && p.Response == "" && p.Refunded == 0 && p.Reversed != 0
 }
 
-// merged returns the stored purchase p, updated with a store's report about the same transaction.
+// merged returns the stored purchase p, updated with a store's report about the same purchase.
 // Reports can be repeated and arrive in any order, because clients replay old receipts and stores
 // retry notifications.
 func (p *Purchase) merged(report *Purchase) Purchase {
 	m := *p
-	if report.Store != p.Store || report.Environment == Sandbox && p.Environment == Production {
-		return m // an unrelated transaction has the same ID
+	if p.ignores(report) {
+		return m
 	}
 	m.Provider = cmp.Or(report.Provider, p.Provider)
 	if p.Subscription {
 		m.User = cmp.Or(p.User, report.User)
 		m.Response = cmp.Or(m.Response, report.Response)
+		if p.Store == Custom && p.Variant == "" && p.awaitsEnvironment(report) {
+			m.Environment = report.Environment
+		}
 		m.mergeSubscription(report)
 	} else {
 		m.mergeRefund(report)
+		m.noteRefundScope(report, p.Refunded)
 	}
 	switch {
 	case m.User == (grid.ID{}): // the report may contain details about a deleted player
@@ -40,6 +44,24 @@ func (p *Purchase) merged(report *Purchase) Purchase {
 		m.Response = cmp.Or(report.Response, m.Response)
 	}
 	return m
+}
+
+// ignores reports whether a report is about a test, although the stored purchase p was paid for.
+// Only Google's tokens can lead to such a row; see SameOrder.
+func (p *Purchase) ignores(report *Purchase) bool {
+	return report.isTest() && p.Environment == Production
+}
+
+// noteRefundScope records whether a provider's refund covers the rest of the order. before is the
+// time of the refund that p already had, or 0.
+func (p *Purchase) noteRefundScope(report *Purchase, before int64) {
+	switch {
+	case p.Store != Custom || p.Subscription || p.Variant != "" || report.Refunded == 0:
+	case report.Product == "":
+		p.refundedAlone = false
+	case before == 0:
+		p.refundedAlone = true
+	}
 }
 
 func (p *Purchase) mergeSubscription(report *Purchase) {

@@ -37,7 +37,15 @@ type Notification struct {
 }
 
 // Key returns a UUID that is the same for all duplicates of the notification.
-func (n *Notification) Key() grid.ID { return grid.UserID(n.Purchase.Store.String(), n.ID) }
+func (n *Notification) Key() grid.ID { return n.keyOf(n.ID) }
+
+// keyOf includes the variant, because a notification's ID may contain only the transaction ID.
+func (n *Notification) keyOf(id string) grid.ID {
+	if n.Purchase.Variant != "" {
+		id += n.Purchase.keySuffix()
+	}
+	return grid.UserID(n.Purchase.Store.String(), id)
+}
 
 // PaymentKey returns a UUID that is the same for a payment, its refunds and their reversals.
 func (n *Notification) PaymentKey() grid.ID {
@@ -49,7 +57,7 @@ func (n *Notification) eachKey(f func(grid.ID) error) error {
 	if err := f(n.Key()); err != nil || n.OldID == "" || n.OldID == n.ID {
 		return err
 	}
-	return f(grid.UserID(n.Purchase.Store.String(), n.OldID))
+	return f(n.keyOf(n.OldID))
 }
 
 // Callback runs the game's code for a notification.

@@ -89,12 +89,20 @@ type Purchase struct {
 	// only from notifications.
 	Response     string `doc:"response"`
 	Notification string `doc:"notification"` // the body of the store's latest notification
-	SeenBefore   bool   // in the reply to a write: the transaction was already recorded
+	SeenBefore   bool   // in the reply to a write: the purchase was already recorded
 
 	// Provider names the provider of a Custom purchase. An import from Nakama leaves it empty.
 	Provider string `codec:"omitempty" doc:"provider,omitempty" json:",omitempty"`
 	// Code identifies the provider of a Custom purchase. Each code has its own transaction IDs.
 	Code int `codec:"omitempty" doc:"code,omitempty" json:",omitempty"`
+	// Variant tells apart the purchases that share a transaction. The server sets it, and leaves
+	// it empty for the first.
+	Variant string `codec:"omitempty" json:",omitempty"`
+
+	// refundedAlone is set if a refund named this product, and not its whole order. Earlier
+	// releases knew only refunds of whole orders.
+	refundedAlone bool `codec:"-" doc:"refunded_alone,omitempty"`
+	parallel      bool `codec:"-"` // see markParallel
 }
 
 // Active reports whether a subscription is paid for at the given time.

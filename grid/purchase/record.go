@@ -11,7 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// ErrSeen rejects a RecordRequest with OnlyNew if one of its transactions is already recorded.
+// ErrSeen rejects a RecordRequest with OnlyNew if one of its purchases is already recorded.
 var ErrSeen = fault.Define(fault.AlreadyExists, "purchase.seen", "the purchase is already recorded")
 
 // RecordRequest stores purchases that the caller has verified, or updates their stored state.
@@ -19,7 +19,7 @@ var ErrSeen = fault.Define(fault.AlreadyExists, "purchase.seen", "the purchase i
 //codec:generate request command read=.read required=1
 type RecordRequest struct {
 	Purchases []Purchase `codec:"checked,max=BatchMax"`
-	// OnlyNew makes the request, and a bundle that contains it, fail for a recorded transaction.
+	// OnlyNew makes the request, and a bundle that contains it, fail for a recorded purchase.
 	OnlyNew bool
 }
 
@@ -45,19 +45,33 @@ func prepareRecord(s *grid.Services) func(*grid.Caller, RecordRequest) (RecordRe
 }
 
 func recordReads(r RecordRequest, want func(*record.Table, ...record.Value)) {
+	wantRows := func(p Purchase) {
+		for _, variant := range p.variants() {
+			p.Variant = variant
+			want(tableOf(p.Subscription), record.String(p.rowKey()))
+		}
+	}
 	for _, p := range r.Purchases {
-		want(tableOf(p.Subscription), record.String(p.rowKey()))
-		if other := p.otherID(); p.Store == Google {
-			want(tableOf(p.Subscription), record.String(other))
+		wantRows(p)
+		if other, ok := p.underOtherID(); ok {
+			wantRows(other)
 		}
 	}
 }
 
-func commitRecord(tx record.Tx, now int64, r RecordRequest) (RecordReply, error) {
+// recorder commits a RecordRequest.
+type recorder struct{ services *grid.Services }
+
+func (c recorder) commit(tx record.Tx, now int64, r RecordRequest) (RecordReply, error) {
+	markParallel(r.Purchases, now)
 	for i := range r.Purchases {
 		p := &r.Purchases[i]
-		if err := p.save(tx, now, r.OnlyNew); err != nil {
+		product := p.Product
+		if err := c.save(tx, now, p, r.OnlyNew); err != nil {
 			return RecordReply{}, err
+		}
+		if p.hasFixedProduct() {
+			p.Product = cmp.Or(product, p.Product) // a refunded order's row covers all products
 		}
 		if p.Response != "" {
 			p.Response = "{}"
@@ -67,27 +81,36 @@ func commitRecord(tx record.Tx, now int64, r RecordRequest) (RecordReply, error)
 }
 
 // save merges p into its row, and replaces p with the result.
-func (p *Purchase) save(tx record.Tx, now int64, onlyNew bool) error {
+func (c recorder) save(tx record.Tx, now int64, p *Purchase, onlyNew bool) error {
 	old, err := p.find(tx)
 	if err != nil {
 		return err
 	}
-	p.Created, p.AsOf, p.SeenBefore = now, cmp.Or(p.AsOf, now), false
+	p.Created = now
+	p.AsOf = cmp.Or(p.AsOf, now)
+	p.SeenBefore = false
 	if p.Notification == "" {
 		p.Response = cmp.Or(p.Response, "{}")
 	}
-	if old != nil && p.Notification == "" && old.Redeemable() && old.Store == p.Store {
+	if old != nil && p.Notification == "" && old.Redeemable() {
 		p.mergeRefund(old)
 		old = nil
 	}
-	if old != nil {
-		if onlyNew {
-			return ErrSeen
-		}
+	switch {
+	case old != nil && onlyNew:
+		return ErrSeen
+	case old != nil:
 		old.SeenBefore = true
-		if *p = old.merged(p); *p == *old {
+		*p = old.merged(p)
+		if *p == *old {
 			return nil
 		}
+	case p.Variant != "":
+		if err := RequireVariants(c.services); err != nil {
+			return err
+		}
+	default:
+		p.noteRefundScope(p, 0)
 	}
 	accounts, can := tx.(interface{ CheckAccount(grid.ID) error })
 	if can && p.User != (grid.ID{}) && (old == nil || old.User != p.User) {

@@ -70,25 +70,30 @@ func (b *Backlog) Items(
 	return all, err
 }
 
-// otherID returns the ID under which Google may have reported the same purchase; see find.
-func (p *Purchase) otherID() string {
-	other, product := SplitItemID(p.Transaction)
-	if product == "" && !p.Subscription {
-		return ItemID(other, p.Product)
+// underOtherID returns p with the other ID that Google may have reported for it; see find.
+func (p *Purchase) underOtherID() (other Purchase, ok bool) {
+	if p.Store != Google {
+		return other, false
 	}
-	return other
+	other = *p
+	token, product := SplitItemID(p.Transaction)
+	other.Transaction = token
+	if product == "" && !p.Subscription {
+		other.Transaction = ItemID(token, p.Product)
+	}
+	return other, len(other.Transaction) <= IDBytesMax
 }
 
-// find returns the stored purchase that p reports on, or nil. Google describes an item of a bundle
-// both alone and with the others, and the two reports must not both be new. A new add-on gets the
-// owner of its subscription.
+// find is like lookUp, but also knows that Google describes an item of a bundle both alone and with
+// the others. The two reports must not both be new. A new add-on gets its subscription's owner.
 func (p *Purchase) find(v record.Reader) (*Purchase, error) {
-	old, err := get(v, p.Subscription, p.rowKey())
-	other := p.otherID()
-	if old != nil || err != nil || p.Store != Google || len(other) > IDBytesMax {
+	old, err := p.lookUp(v)
+	other, ok := p.underOtherID()
+	if old != nil || err != nil || !ok {
 		return old, err
 	}
-	switch old, err = get(v, p.Subscription, other); {
+	old, err = other.lookUp(v)
+	switch {
 	case old == nil, !p.Subscription && old.Product == p.Product:
 		return old, err
 	case p.Subscription && old.User != (grid.ID{}):

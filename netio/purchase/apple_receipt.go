@@ -88,15 +88,22 @@ func (s session) verifyAppleReceipt(
 	if err != nil {
 		return nil, err
 	}
-	items, positions := slices.Concat(r.Latest, r.Receipt.InApp), map[string]int{}
+	type identity struct{ transaction, product string }
+	items := slices.Concat(r.Latest, r.Receipt.InApp)
+	positions := map[identity]int{}
 	for _, item := range items {
 		p, err := r.purchase(item)
-		switch i, seen := positions[p.Transaction]; {
+		key := identity{transaction: p.Transaction}
+		if !p.Subscription { // a subscription can change its product
+			key.product = p.Product
+		}
+		switch i, seen := positions[key]; {
 		case err != nil:
 			return nil, s.malformed()
 		case p.Subscription != q.Subscription:
 		case !seen:
-			positions[p.Transaction], all = len(all), append(all, p)
+			positions[key] = len(all)
+			all = append(all, p)
 		case cmp.Or(p.Period-all[i].Period, p.Expires-all[i].Expires, p.Refunded) > 0:
 			all[i] = p
 		}

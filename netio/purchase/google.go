@@ -104,7 +104,7 @@ func (s session) verifyGoogle(
 			}
 		}
 	} else {
-		all, err = s.fetchGooglePurchase(ctx, r)
+		all, err = s.verifyGooglePurchase(ctx, r)
 	}
 	if err == errPending { // remember that a player is waiting, for acknowledgeNotified
 		id, linkErr := s.backlog.Linked(ctx, r.PurchaseToken)
@@ -115,6 +115,40 @@ func (s session) verifyGoogle(
 	}
 	return all, err
 }
+
+// verifyGooglePurchase is like fetchGooglePurchase. If a receipt names one product, but its token
+// is recorded with another, it also asks Google whether both belong to one bundle.
+func (s session) verifyGooglePurchase(
+	ctx context.Context, r googleReceipt,
+) ([]purchase.Purchase, error) {
+	all, err := s.fetchGooglePurchase(ctx, r)
+	if err != nil || len(all) > 1 {
+		return all, err
+	}
+	stored, err := s.googleItems(ctx, false, r.PurchaseToken)
+	if err != nil {
+		return nil, retryable(err)
+	}
+	product := all[0].Product
+	holdsToken := func(p purchase.Purchase) bool {
+		return p.Transaction == r.PurchaseToken && p.Product != product
+	}
+	if !slices.ContainsFunc(stored, holdsToken) {
+		return all, nil
+	}
+	_, bundle, err := s.fetchGoogleProducts(ctx, r)
+	if err != nil {
+		return nil, err
+	}
+	for _, p := range bundle {
+		if p.Product == product {
+			return []purchase.Purchase{p}, nil
+		}
+	}
+	return nil, errOtherProduct
+}
+
+var errOtherProduct = purchase.Refusal("The token belongs to another product.")
 
 // errPending is retryable, so that the game keeps the receipt.
 var errPending error = &fault.Error{Code: fault.Unavailable, Retry: time.Minute,
@@ -152,7 +186,7 @@ func (s session) fetchGooglePurchase(
 		return nil, err
 	}
 	if x.ProductID != "" && x.ProductID != r.ProductID {
-		return nil, purchase.Refusal("The token belongs to another product.")
+		return nil, errOtherProduct
 	}
 	return []purchase.Purchase{{Store: purchase.Google, Transaction: r.PurchaseToken,
 		Product: r.ProductID, Purchased: x.PurchaseTimeMillis.micros(), Response: text,

@@ -57,17 +57,7 @@ func (s session) confirmRefund(
 		return r, err
 	}
 	if kind == purchase.PartiallyRefunded {
-		// Recording a purchase that is not validated yet would cost the player the other units.
-		stored, err := s.storedItems(ctx, false, c.PurchaseToken)
-		units := x.ProductLineItem[0].ProductOfferDetails
-		if err != nil || len(stored) == 0 {
-			return r, err
-		} else if units.RefundableQuantity >= units.Quantity {
-			return r, errUnlisted
-		}
-		id := fmt.Sprint(c.PurchaseToken, " ", units.RefundableQuantity)
-		return report{notifications: []purchase.Notification{
-			{ID: id, Type: kind, Payload: all[0].Response, Purchase: all[0]}}}, nil
+		return s.confirmPartialRefund(ctx, c, &x, all)
 	}
 	if x.PurchaseStateContext.PurchaseState != "CANCELLED" {
 		err = s.findVoided(ctx, c, "")
@@ -78,6 +68,39 @@ func (s session) confirmRefund(
 			purchase.Notification{ID: p.Transaction, Type: kind, Payload: p.Response, Purchase: p})
 	}
 	return r, err
+}
+
+// confirmPartialRefund returns a notification for each recorded product that has refunded units.
+func (s session) confirmPartialRefund(
+	ctx context.Context, c *googleClaim, x *googleProducts, all []purchase.Purchase,
+) (r report, _ error) {
+	stored, err := s.storedItems(ctx, false, c.PurchaseToken)
+	if err != nil || len(stored) == 0 {
+		return r, err
+	}
+	listed := false
+	for i, p := range all {
+		units := x.ProductLineItem[i].ProductOfferDetails
+		if units.RefundableQuantity >= units.Quantity {
+			continue
+		}
+		listed = true
+		// Recording a purchase that is not validated yet would cost the player the other units.
+		isRecorded := func(row purchase.Purchase) bool { return row.Product == p.Product }
+		if !slices.ContainsFunc(stored, isRecorded) {
+			continue
+		}
+		id := fmt.Sprint(c.PurchaseToken, " ", units.RefundableQuantity)
+		if i > 0 { // earlier releases reported only the first product, with this ID
+			id += " " + p.Product
+		}
+		r.notifications = append(r.notifications, purchase.Notification{
+			ID: id, Type: purchase.PartiallyRefunded, Payload: p.Response, Purchase: p})
+	}
+	if !listed {
+		return r, errUnlisted
+	}
+	return r, nil
 }
 
 // confirmLateRefund handles a refund whose token Google no longer knows, which happens 60 days

@@ -78,9 +78,18 @@ func (s session) fetchGoogleSubscription(
 		}
 	}
 	p.User = cmp.Or(p.User, x.OutOfAppPurchaseContext.ExpiredExternalAccountIdentifiers.player())
-	stored, err := s.backlog.Items(ctx, true, id)
+	stored, err := s.googleItems(ctx, true, id)
 	x.assignRows(p, stored)
 	return x, retryable(err)
+}
+
+// googleItems returns Google's recorded purchases with a transaction ID, or an ItemID based on it.
+func (s session) googleItems(
+	ctx context.Context, subscription bool, id string,
+) ([]purchase.Purchase, error) {
+	all, err := s.backlog.Items(ctx, subscription, id)
+	otherStore := func(p purchase.Purchase) bool { return p.Store != purchase.Google }
+	return slices.DeleteFunc(all, otherStore), err
 }
 
 // storedItems returns the recorded purchases that a token belongs to.
@@ -88,7 +97,7 @@ func (s session) storedItems(
 	ctx context.Context, subscription bool, token string,
 ) ([]purchase.Purchase, error) {
 	id, err := s.backlog.Linked(ctx, token)
-	all, itemsErr := s.backlog.Items(ctx, subscription, cmp.Or(id, token))
+	all, itemsErr := s.googleItems(ctx, subscription, cmp.Or(id, token))
 	return all, retryable(cmp.Or(err, itemsErr))
 }
 

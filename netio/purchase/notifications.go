@@ -159,8 +159,10 @@ func (s session) process(ctx context.Context, body string) (subjects []grid.ID, 
 		}
 		allowed, err := s.allowsNotification(ctx, p)
 		if allowed && s.backlog.Queues() {
-			subjects = append(subjects, p.Subject())
 			p, err = s.backlog.Notify(ctx, n)
+			if p != nil {
+				subjects = append(subjects, p.Subject())
+			}
 		} else if allowed {
 			p, err = s.saveUnqueued(ctx, &n)
 			inline = append(inline, n)
@@ -209,7 +211,10 @@ func (s session) allowsNotification(ctx context.Context, p *purchase.Purchase) (
 	}
 	id, _ := purchase.SplitItemID(p.Transaction)
 	stored, err := s.backlog.Items(ctx, p.Subscription, id)
-	if p.User = (grid.ID{}); len(stored) > 0 {
+	unrelated := func(row purchase.Purchase) bool { return !row.SameOrder(p) }
+	stored = slices.DeleteFunc(stored, unrelated)
+	p.User = grid.ID{}
+	if len(stored) > 0 {
 		p.User = stored[0].User
 	}
 	unowned := p.Subscription && p.User == grid.ID{} && len(s.Sandbox) > 0

@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/purchase"
 )
@@ -23,6 +22,20 @@ func (s *Stores) verifyCustom(
 		return nil, err
 	}
 	return s.providers().Verify(ctx, r)
+}
+
+var errRepeated = errors.New("it is granted once: give each unit its own transaction ID")
+
+// checkSharedIDs refuses a receipt if the cluster could record only some of its products.
+func (s session) checkSharedIDs(all []purchase.Purchase) error {
+	different, repeated := purchase.SharedIDs(all)
+	if repeated {
+		s.warn(s.store, "a receipt lists the same product of an order twice", errRepeated)
+	}
+	if different {
+		return purchase.RequireVariants(s.backlog.Services)
+	}
+	return nil
 }
 
 // hasEndpoints reports whether any store or provider can receive notifications.
@@ -85,20 +98,17 @@ func (s *Stores) receiveCustom(p *purchase.Provider, r *http.Request) error {
 }
 
 func (s *Stores) recordCustom(ctx context.Context, all []purchase.Notification) error {
-	var subjects []grid.ID
-	for _, n := range all {
-		_, err := s.backlog.Notify(ctx, n)
-		if errors.Is(err, purchase.ErrUnowned) {
-			s.dropUnowned(purchase.Custom, err)
-		} else if err != nil {
-			return retryable(err)
-		}
-		subjects = append(subjects, n.Purchase.Subject())
-	}
+	subjects, failures := s.backlog.NotifyProvider(ctx, all)
 	waiting, cancel := context.WithTimeout(ctx, replyTime)
 	defer cancel()
 	for _, subject := range subjects {
 		s.startAndWait(waiting, subject, replyTime)
+	}
+	for _, err := range failures {
+		if !errors.Is(err, purchase.ErrUnowned) {
+			return retryable(err)
+		}
+		s.dropUnowned(purchase.Custom, err)
 	}
 	return nil
 }

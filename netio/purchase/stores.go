@@ -85,12 +85,19 @@ func (s *Stores) session(store purchase.Store, override purchase.Credentials) se
 func (s *Stores) Verify(ctx context.Context, r *purchase.Receipt) ([]purchase.Purchase, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	all, err := s.session(r.Store, r.Credentials).verify(ctx, r)
+	session := s.session(r.Store, r.Credentials)
+	all, err := session.verify(ctx, r)
+	if err == nil {
+		err = session.checkSharedIDs(all)
+	}
 	s.count(r.Store, func(x *Stats) { x.Receipts.add(err) })
 	if fault.CodeOf(err) == fault.Unavailable && err != errPending {
 		s.warn(r.Store, "a receipt could not be verified", err)
 	}
-	return all, err
+	if err != nil {
+		return nil, err
+	}
+	return all, nil
 }
 
 // verifiers describes each store.

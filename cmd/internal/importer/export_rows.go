@@ -290,7 +290,7 @@ func (c *converter) message(channel string, m *chat.Message) {
 
 // receipt returns the values of a transaction's id and of receiptColumns.
 func receipt(p *purchase.Purchase) []any {
-	return []any{p.Transaction, p.User, p.Product, p.StoreNumber(), int(p.Environment), p.Response,
+	return []any{p.UniqueID(), p.User, p.Product, p.StoreNumber(), int(p.Environment), p.Response,
 		micros(p.Purchased), micros(p.Refunded), micros(p.Created), micros(p.Updated)}
 }
 

@@ -116,21 +116,31 @@ func copyOf(s *stage, key string, filters ...filter) *copiedTable {
 // go to the system user. Nakama knows a Google purchase of several products only by its token, so
 // one of them gets that id. Otherwise the receipt could be redeemed again. Nakama's stores and
 // providers share their transaction ids, so only the lowest store number keeps a repeated id.
+// The others get their row's key, and so does an id that the import would mistake for one with
+// "#CODE"; see ownTransactionID.
 func receipts(s *stage, key string) *copiedTable {
 	item := fmt.Sprintf("store = %d AND strpos(%s, '#') > 0", purchase.Google, key)
-	repeated := fmt.Sprintf("store >= %[1]d AND EXISTS (SELECT FROM %[2]s o "+
-		"WHERE o.%[3]s = s.%[3]s AND o.store < s.store)", len(purchase.StoreNames), s.temp(), key)
+	lowerStoreHas := func(id string) string {
+		return fmt.Sprintf("EXISTS (SELECT FROM %s o WHERE o.%s = %s AND o.store < s.store)",
+			s.temp(), key, id)
+	}
+	bare := fmt.Sprintf("regexp_replace(s.%s, '#' || s.store::text || '$', '')", key)
+	repeated := fmt.Sprintf("store >= %d AND (%s OR %s)",
+		len(purchase.StoreNames), lowerStoreHas("s."+key), lowerStoreHas(bare))
+	shared := fmt.Sprintf("strpos(%s, chr(31)) > 0", key)
 	t := copyOf(s, key, filter{s, item, "Nakama has one product for each Google purchase token",
 		"it lists the other products, but does not refund or renew them"},
 		filter{s, repeated, "another store has the same transaction id as this provider",
-			"the provider's code is added to the id, so Nakama does not refund or renew it"})
+			"the provider's code is added to the id, so Nakama does not refund or renew it"},
+		filter{s, shared, "another product, environment or store has the same transaction id",
+			"a suffix is added to the id, so Nakama does not refund or renew it"})
 	t.prepare = "UPDATE " + s.temp() + " s SET user_id = '00000000-0000-0000-0000-000000000000' " +
 		"WHERE " + unowned(s, "user_id").where + fmt.Sprintf(`; UPDATE %[1]s SET %[2]s = token
 		FROM (SELECT split_part(%[2]s, '#', 1) AS token, min(%[2]s) AS first FROM %[1]s
 			WHERE %[3]s GROUP BY 1) i
 		WHERE %[2]s = first AND NOT EXISTS (SELECT FROM %[1]s WHERE %[2]s = token)`,
 		s.temp(), key, item)
-	t.prepare += fmt.Sprintf("; UPDATE %[1]s s SET %[2]s = %[2]s || '#' || store WHERE %[3]s",
+	t.prepare += fmt.Sprintf("; UPDATE %[1]s s SET %[2]s = %[2]s || chr(31) || store WHERE %[3]s",
 		s.temp(), key, repeated)
 	return t
 }

@@ -3,7 +3,6 @@ package importer
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/bulk"
@@ -40,6 +39,7 @@ func receiptTable(name string, to *record.Table) Table {
 			(*Time)(&p.Purchased), (*Time)(&p.Created), (*Time)(&p.Updated),
 		}, func() error {
 			p.SetStore(store)
+			p.SetUniqueID(p.Transaction)
 			putPurchase(r, set, p)
 			return nil
 		})
@@ -50,8 +50,8 @@ func receiptTable(name string, to *record.Table) Table {
 	}}
 }
 
-// ownTransactionID returns the SQL for a transaction id without the code that an export has added;
-// see receipts. With the code, the receipt could be redeemed again.
+// ownTransactionID returns the SQL for a transaction id without the "#CODE" that an export by
+// release 0.6.0 has added. With the code, the receipt could be redeemed again.
 func ownTransactionID(table, column string) string {
 	bare := fmt.Sprintf("regexp_replace(%[1]s.%[2]s, '#' || %[1]s.store::text || '$', '')",
 		table, column)
@@ -60,26 +60,37 @@ func ownTransactionID(table, column string) string {
 		table, column, bare, len(purchase.StoreNames))
 }
 
-// receiptSet returns a set that refuses a provider's purchases while an older node could read them.
+// receiptSet returns a set that refuses the purchases that an older node could misread.
 func receiptSet(t *record.Table) *bulk.Set {
 	set := bulk.Rows(t)
 	write := set.Write
-	fromProvider := func(item bulk.Item) bool {
-		row, err := bulk.DecodeRow(t, item)
-		if err != nil || len(item.Value) == 0 { // write refuses an invalid item
-			return false
-		}
-		p, _ := purchase.Exported(row) // the store is set even if the document is damaged
-		return p.Store == purchase.Custom
-	}
 	set.Write = func(ctx context.Context, s *grid.Services, items []bulk.Item) error {
-		tooEarly := purchase.RequireProviders(s)
-		if tooEarly != nil && slices.ContainsFunc(items, fromProvider) {
-			return tooEarly
+		for _, item := range items {
+			if err := checkReceiptLevel(s, t, item); err != nil {
+				return err
+			}
 		}
 		return write(ctx, s, items)
 	}
 	return set
+}
+
+func checkReceiptLevel(s *grid.Services, t *record.Table, item bulk.Item) error {
+	if purchase.RequireVariants(s) == nil {
+		return nil
+	}
+	row, err := bulk.DecodeRow(t, item)
+	if err != nil || len(item.Value) == 0 { // the set's write refuses an invalid item
+		return nil
+	}
+	p, _ := purchase.Exported(row) // the store is set even if the document is damaged
+	switch {
+	case p.Variant != "":
+		return purchase.RequireVariants(s)
+	case p.Store == purchase.Custom:
+		return purchase.RequireProviders(s)
+	}
+	return nil
 }
 
 // putLowerCaseSamsungIDs adds an ownerless row for each hexadecimal Samsung ID that Nakama has only

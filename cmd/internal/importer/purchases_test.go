@@ -61,8 +61,8 @@ func TestProvidersPurchasesAreImportedAndExported(t *testing.T) {
 		t.Errorf("%+v", reply)
 	}
 	report := export(t, importtest.ExportOptions(to, c.node))
-	expectRows(t, to, `select transaction_id, store, jsonb_typeof(raw_response) from purchase`,
-		"(a,1000,object) (b#1000,1000,object) (b,0,object)")
+	expectRows(t, to, `select replace(transaction_id, chr(31), '|'), store, jsonb_typeof(raw_response) from purchase`,
+		"(a,1000,object) (b,0,object) (b|1000,1000,object)")
 	if !strings.Contains(fmt.Sprint(report.Notes), "same transaction id") {
 		t.Errorf("want a note about the repeated id: %+v", report.Notes)
 	}
@@ -73,5 +73,51 @@ func TestProvidersPurchasesAreImportedAndExported(t *testing.T) {
 		{Transaction: "b", Store: purchase.Custom, Code: 1000, Provider: "shop"}}})
 	if !reply.Purchases[0].SeenBefore {
 		t.Error("the receipt is new again after an export and an import")
+	}
+}
+
+func TestPurchasesWithOneIDSurviveExportAndImport(t *testing.T) {
+	var all []purchase.Purchase
+	for _, store := range []int{0, 3, 1000} {
+		for _, id := range []string{"7", "7#1000"} {
+			for _, environment := range []purchase.Environment{purchase.Sandbox, purchase.Production} {
+				for _, product := range []string{"sword", "shield"} {
+					p := purchase.Purchase{Transaction: id, Environment: environment, Product: product}
+					p.SetStore(store)
+					all = append(all, p)
+				}
+			}
+		}
+	}
+	// The second ID looks like the form that release 0.6.0 exported.
+	all = append(all, purchase.Purchase{Transaction: "8", Product: "sword"},
+		purchase.Purchase{Transaction: "8#1000", Product: "sword", Store: purchase.Custom, Code: 1000})
+	expectSeen := func(c gameClient, seen bool) {
+		t.Helper()
+		for _, p := range backendCall(c, purchase.Record, &purchase.RecordRequest{Purchases: all}).Purchases {
+			if p.SeenBefore != seen {
+				t.Errorf("want seen %t: %+v", seen, p)
+			}
+		}
+	}
+	db := importtest.NewSource(t)
+	first := gameClient{t: t, node: importtest.StartNode(t)}
+	expectSeen(first, false)
+	export(t, importtest.ExportOptions(db, first.node))
+	second := gameClient{t: t, node: importtest.StartNode(t)}
+	importtest.Import(t, db, second.node)
+	expectSeen(second, true)
+}
+
+func TestImportOfAnEarlierExportsProviderIDs(t *testing.T) {
+	src := importtest.NewSource(t)
+	src.Exec(`insert into purchase (transaction_id, product_id, store)
+		values ('b#1000', 'gems', 1000), ('b', 'gems', 0)`)
+	c := gameClient{t: t, node: importtest.StartNode(t)}
+	importtest.Import(t, src, c.node)
+	reply := backendCall(c, purchase.Record, &purchase.RecordRequest{Purchases: []purchase.Purchase{
+		{Transaction: "b", Product: "gems", Store: purchase.Custom, Code: 1000}}})
+	if !reply.Purchases[0].SeenBefore {
+		t.Error("the receipt is new again")
 	}
 }

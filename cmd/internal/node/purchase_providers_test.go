@@ -50,3 +50,32 @@ func TestPurchaseProviderOverHTTP(t *testing.T) {
 	ann.expect("account", nil, 200, `gems\": 100`, `shop1000REFUNDED\": 1}`)
 	ann.expect("rpc/buy", "b", 200, "false")
 }
+
+const orderProvider = `
+local nk = require("nakama")
+nk.register_purchase_provider({name = "shop", code = 1000, notification_endpoint_id = "secret",
+  validate_purchase = function(_, order)
+    return {{transaction_id = "7", product_id = "sword", environment = order.environment},
+            {transaction_id = "7", product_id = "shield", environment = order.environment}}
+  end,
+  handle_notification = function(_, body)
+    return {{type = "REFUNDED", purchase = {transaction_id = "7", environment = nk.json_decode(body).environment}}}
+  end})
+nk.register_purchase_notification(function(_, p)
+  nk.wallet_update(p.user_id, {[p.environment .. p.product_id] = 1})
+end)`
+
+func TestOrderWithTwoProductsOverHTTP(t *testing.T) {
+	c := testConfig(t)
+	c.Scripts.Dir = t.TempDir()
+	writeSocialFile(t, c.Scripts.Dir, "shop.lua", orderProvider)
+	ann := socialPlayer{t: t, node: startNode(t, c)}.login("custom", mock.Object{"id": "player"})
+	for _, environment := range []string{"SANDBOX", "PRODUCTION"} {
+		order := mock.Object{"provider": "shop", "payload": mock.Object{"environment": environment}}
+		ann.expect("iap/purchase/validate", order, 200, `"sword"`, `"shield"`, "!seen_before")
+	}
+	for range 2 {
+		ann.expect("console/shop/notifications/secret", mock.Object{"environment": "SANDBOX"}, 200)
+	}
+	ann.expect("account", nil, 200, `SANDBOXsword\": 1`, `SANDBOXshield\": 1`, "!PRODUCTION")
+}

@@ -1,7 +1,6 @@
 package game
 
 import (
-	"slices"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -90,24 +89,59 @@ type RefundRequest struct {
 	Refunded     bool   `json:"refunded" audit:"detail"`
 	// Store is the purchase's store, as it is listed. It is needed if several have the same id.
 	Store string `json:"store,omitempty" audit:"detail"`
+	// Environment is as it is listed. It is needed if a test order has the id of a real one.
+	Environment string `json:"environment,omitempty" audit:"detail"`
+	// Product is needed if the order has several products.
+	Product *string `json:"product_id,omitempty"`
+}
+
+func (q *RefundRequest) selects(p *purchase.Purchase) bool {
+	switch {
+	case q.Store != "" && q.Store != p.StoreTitle():
+		return false
+	case q.Environment != "" && q.Environment != p.Environment.String():
+		return false
+	}
+	return q.Product == nil || *q.Product == p.Product
+}
+
+// findPurchase returns the only purchase that the request selects.
+func findPurchase(c *route.Call, q *RefundRequest) (*purchase.Purchase, error) {
+	if q.Transaction == "" { // the list would have all purchases
+		return nil, fault.New(fault.InvalidArgument, "name the purchase's transaction id")
+	}
+	var found []purchase.Purchase
+	list := purchase.ListRequest{Subscriptions: q.Subscription, Transaction: q.Transaction}
+	for {
+		page, err := route.Do(c, purchase.List, &list)
+		if err != nil {
+			return nil, err
+		}
+		for _, p := range page.Purchases {
+			if q.selects(&p) {
+				found = append(found, p)
+			}
+		}
+		if page.Next == nil {
+			break
+		}
+		list.Cursor = page.Next
+	}
+	switch len(found) {
+	case 0:
+		return nil, fault.New(fault.NotFound, "no purchase has this transaction id")
+	case 1:
+		return &found[0], nil
+	}
+	return nil, fault.New(fault.InvalidArgument,
+		"several purchases have this transaction id: name the store, environment and product")
 }
 
 func markRefund(c *route.Call, q *RefundRequest) (done route.Empty, _ error) {
-	found, err := route.Do(c, purchase.List,
-		&purchase.ListRequest{Subscriptions: q.Subscription, Transaction: q.Transaction})
+	p, err := findPurchase(c, q)
 	if err != nil {
 		return done, err
 	}
-	found.Purchases = slices.DeleteFunc(found.Purchases,
-		func(p purchase.Purchase) bool { return q.Store != "" && p.StoreTitle() != q.Store })
-	if len(found.Purchases) == 0 {
-		return done, fault.New(fault.NotFound, "no purchase has this transaction id")
-	}
-	if len(found.Purchases) > 1 {
-		return done, fault.New(fault.InvalidArgument,
-			"several stores have this transaction id: name the store")
-	}
-	p := &found.Purchases[0]
 	c.Detail("user_id", route.ID(p.User))
 	c.Detail("product", p.Product)
 	_, _ = affected(c, route.ID(p.User)) // only names the buyer, who may be unknown or deleted
@@ -120,6 +154,7 @@ func markRefund(c *route.Call, q *RefundRequest) (done route.Empty, _ error) {
 	default:
 		p.Reversed, p.Refunded = p.Refunded, 0
 	}
-	_, err = route.Do(c, purchase.Record, &purchase.RecordRequest{Purchases: found.Purchases})
+	_, err = route.Do(c, purchase.Record,
+		&purchase.RecordRequest{Purchases: []purchase.Purchase{*p}})
 	return done, err
 }

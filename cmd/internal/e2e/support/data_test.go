@@ -124,4 +124,18 @@ func (f fixture) purchases(t *testing.T) {
 	admintest.Must(t, f.staff, game.MarkRefund, &refund)
 	both := admintest.Must(t, f.staff, game.ListPurchases, &game.PurchasesRequest{Transaction: "GPA.paid"}).Purchases
 	expect(t, both[0].Store+" "+both[1].Store+" "+both[1].Status, "Apple shop refunded")
+
+	for _, item := range []string{`"sword","environment":"sandbox"`, `"sword"`, `"shield"`} {
+		expect(t, backend.Do(t, http.MethodPost, "/v2/op/purchase.record",
+			`{"purchases":[{"transaction":"7","store":"custom","code":100,"product":`+item+`}]}`).Status, http.StatusOK)
+	}
+	refund = game.RefundRequest{Transaction: "7", Refunded: true, Product: new("sword")}
+	admintest.Expect(t, 400, f.staff, game.MarkRefund, &refund)
+	refund.Environment = "unknown"
+	admintest.Must(t, f.staff, game.MarkRefund, &refund)
+	order := admintest.Must(t, f.staff, game.ListPurchases, &game.PurchasesRequest{Transaction: "7"}).Purchases
+	expect(t, len(order), 3)
+	for _, p := range order {
+		expect(t, p.Status == "refunded", p.Product == "sword" && p.Environment == "unknown")
+	}
 }

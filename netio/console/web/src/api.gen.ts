@@ -1395,6 +1395,8 @@ export interface RefundRequest {
   transaction_id: string;
   refunded: boolean;
   store?: string | undefined;
+  environment?: string | undefined;
+  product_id?: string | undefined;
 }
 
 export interface RemoveMessagesRequest {

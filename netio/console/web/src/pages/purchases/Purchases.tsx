@@ -78,6 +78,8 @@ function PurchaseActions({ purchase: p, subscription }: { purchase: Purchase; su
             api.purchaseRefund({
               transaction_id: p.transaction_id,
               store: p.store,
+              environment: p.environment,
+              product_id: p.product_id,
               subscription,
               refunded: !p.refunded,
             })
