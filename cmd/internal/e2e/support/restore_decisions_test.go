@@ -64,7 +64,7 @@ func TestRestoreExplainsLosses(t *testing.T) {
 	contains(t, s.Admin(t, "score", "player", "shadowed"), "888888")
 
 	report := append([]string{"damage", "report"}, faulty...)
-	contains(t, s.Admin(t, report...), goods, refund, "staff changed the score on yearly")
+	contains(t, s.Admin(t, report...), goods, refund, "staff changed the score on yearly (at 2")
 	s.Admin(t, "wallet", "update", "shopper", "coins=90", "--reason", "restored goods")
 	contains(t, s.Admin(t, report...), goods, "have credited 90 coins", "!"+refund)
 }

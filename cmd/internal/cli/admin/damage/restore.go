@@ -112,7 +112,7 @@ func (r *restorer) run(
 func (r *restorer) checkNode() error {
 	_, err := adminclient.Resend(r.cmd.Context(), r.node, game.ReviewRestores,
 		&game.ReviewRequest{})
-	if !isUnknownRoute(err) {
+	if !errors.Is(err, adminclient.ErrOldNode) {
 		return err
 	}
 	if !r.request.OverwriteDecisions {

@@ -14,18 +14,12 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/admin/game"
 	"github.com/thronggrid/throng/netio/admin/route"
 )
 
 var errOldNode = errors.New("this node runs an earlier release, whose restore undoes the " +
 	"decisions of staff, and does not name goods that were bought with currency")
-
-func isUnknownRoute(err error) bool {
-	code := fault.CodeOf(err)
-	return code == fault.Unimplemented || code == fault.NotFound
-}
 
 // unknownDecisions returns a sentence about the period that the audit log has lost, if any.
 func unknownDecisions(backup, knownFrom time.Time) []string {
@@ -53,7 +47,7 @@ func (r *report) addRestores(
 	q := game.ReviewRequest{Filters: filters}
 	for q.Users = range slices.Chunk(users, route.PageMax) {
 		page, err := adminclient.Resend(ctx, t, game.ReviewRestores, &q)
-		if isUnknownRoute(err) {
+		if errors.Is(err, adminclient.ErrOldNode) {
 			r.Notes = append(r.Notes, errOldNode.Error())
 			return nil
 		} else if err != nil {
@@ -163,7 +157,10 @@ func printDecisions(w io.Writer, user route.ID, all []game.StaffDecision) {
 		if d.Uncertain {
 			verb = "may have changed"
 		}
-		when := strings.TrimSpace(cli.Cell(d.Action) + " at " + stamp(d.Time))
+		when := "at " + stamp(d.Time)
+		if d.Action != "" {
+			when = cli.Cell(d.Action) + " " + when
+		}
 		fmt.Fprintf(w, "%s: staff %s %s (%s); %s\n", grid.ID(user), verb, targetName(d.TouchTarget),
 			when, decisionTexts[d.Outcome])
 	}
