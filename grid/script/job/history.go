@@ -38,6 +38,7 @@ type history struct {
 	earlier earlier             // the writes made by earlier runs of the job
 	open    *write              // the previous run's last write, whose outcome may be unknown
 	course  Replay
+	first   uint64 // the version of the modules that first ran the job, if it has run before
 	written uint64 // sequence number of the job's latest write
 	fresh   []byte // encoded history entries not yet sent to the job slot
 	full    bool   // some calls could not be recorded, so the job may not write
@@ -99,6 +100,7 @@ func (j *history) load(ctx context.Context, version uint64) error {
 			j.earlier.add(w)
 		case entryBegin:
 			readAnswer(&in)
+			j.first = key
 			j.course.Reloaded = key != version
 		default:
 			if a := readAnswer(&in); byNumber[key] != nil {

@@ -106,7 +106,13 @@ func (j *history) borrowOrSend(
 		w.taken, w.lent = true, q
 		j.course.Left--
 		j.course.Inexact++
-		reply, err = j.send(ctx, q.by, w)
+		// The content is the earlier run's. If its version was rolled back, the write must not pass
+		// for one of the restored code. A Go module has no version.
+		by := q.by
+		if by.Source.Version != 0 {
+			by.Source.Version = j.first
+		}
+		reply, err = j.send(ctx, by, w)
 		return reply, false, err
 	}
 	if err := j.noteWrite(ctx, q.kind, q.request); err != nil {
