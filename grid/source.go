@@ -19,6 +19,9 @@ const (
 	CausePurchase                  // a bundle that has recorded a purchase
 )
 
+// StartupFunction is the Source.Function of scripts that are loading, as in run_once.
+const StartupFunction = "startup:"
+
 // Writes selects writes by their source and time. A zero field selects all.
 type Writes struct {
 	Source

@@ -23,10 +23,12 @@ type roster struct {
 	version
 	entries []entry        // in the order of their numbers
 	served  func() *served // shared by successive rosters
+	// rolledBack names the gifts that were taken out of entries, and are yet to be stopped.
+	rolledBack []string
 }
 
 type entry struct {
-	Gift
+	Record
 	users []byte // see list.users
 }
 
@@ -46,7 +48,7 @@ func loadRoster(from record.Reader, old *roster, now int64) (*roster, error) {
 		return old, err
 	}
 	all, err := active(from, now)
-	slices.SortFunc(all, func(a, b Gift) int { return cmp.Compare(a.Number, b.Number) })
+	slices.SortFunc(all, func(a, b Record) int { return cmp.Compare(a.Number, b.Number) })
 	for i := 0; i < len(all) && err == nil; i++ {
 		var l list
 		same := func(e entry) bool { return e.Number == all[i].Number && e.Ends == all[i].Ends }
@@ -64,17 +66,17 @@ func loadRoster(from record.Reader, old *roster, now int64) (*roster, error) {
 }
 
 // giftsFor returns the gifts that are for everyone, or that list the user.
-func (r *roster) giftsFor(user grid.ID) (all []*Gift) {
+func (r *roster) giftsFor(user grid.ID) (all []*Record) {
 	for i := range r.entries {
 		if r.entries[i].includes(user) {
-			all = append(all, &r.entries[i].Gift)
+			all = append(all, &r.entries[i].Record)
 		}
 	}
 	return all
 }
 
 // deliver gives a user the gifts in due that the user has not received.
-func (d *Deliverer) deliver(ctx context.Context, due []*Gift, user grid.ID) error {
+func (d *Deliverer) deliver(ctx context.Context, due []*Record, user grid.ID) error {
 	s := d.services
 	x, err := (&account.Client{Calls: s.Calls}).Get(ctx, user)
 	if fault.CodeOf(err) == fault.NotFound {
@@ -82,7 +84,7 @@ func (d *Deliverer) deliver(ctx context.Context, due []*Gift, user grid.ID) erro
 	} else if err != nil {
 		return err
 	}
-	sentSince := func(g *Gift) bool { return g.Sent >= x.CreatedMicros() }
+	sentSince := func(g *Record) bool { return g.Sent >= x.CreatedMicros() }
 	if x.Version == account.FirstVersion && !slices.ContainsFunc(due, sentSince) {
 		return nil // a new account, because a restored one has a later version
 	}
@@ -101,7 +103,7 @@ func (d *Deliverer) deliver(ctx context.Context, due []*Gift, user grid.ID) erro
 
 // claim delivers one gift, unless the user has received it meanwhile or it has ended. A wallet that
 // cannot take the gift forfeits it, so that it does not hold up later gifts.
-func (d *Deliverer) claim(ctx context.Context, g *Gift, user grid.ID) error {
+func (d *Deliverer) claim(ctx context.Context, g *Record, user grid.ID) error {
 	n, p := g.notification(), new(record.Plan)
 	p.Get(claims, record.UUID(user))
 	p.Get(wallet.Table, record.UUID(user))
@@ -114,14 +116,14 @@ func (d *Deliverer) claim(ctx context.Context, g *Gift, user grid.ID) error {
 		granted, refused = false, nil
 		claimed, err := tx.Get(claims, record.UUID(user))
 		row, unread := tx.Get(gifts, g.key()...)
-		current, damaged := parseGift(row)
+		current, damaged := parseRecord(row)
 		if err = cmp.Or(err, unread, damaged); err != nil || claimOf(claimed).last >= g.Number ||
 			current.Stopped || current.Ends <= tx.Now {
 			return err
 		}
 		err = wallet.Apply(tx.Tx, d.services, tx.Now,
 			wallet.Change{User: user, Amounts: g.Amounts, Metadata: string(metadata)},
-			wallet.Order{Time: g.Sent})
+			wallet.Order{Source: g.Source(), Time: g.Sent, Listed: g.Listed > 0})
 		if granted = err == nil; granted {
 			err = notification.Add(tx, n, user)
 		} else if e := fault.Of(err); e.Code == fault.OutOfRange ||

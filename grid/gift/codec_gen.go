@@ -13,105 +13,6 @@ import (
 	"github.com/thronggrid/throng/grid/wallet"
 )
 
-// table returns t with the key and the columns of Gift.
-func (r Gift) table(t record.Table) *record.Table {
-	t.Key = append(t.Key, record.Column{Name: "name", Type: record.TypeString})
-	t.Columns = append(t.Columns, record.Column{Name: "expires", Type: record.TypeInt})
-	t.Columns = append(t.Columns, record.Column{Name: "number", Type: record.TypeUint})
-	return &t
-}
-
-// key returns the key of the row that stores r.
-func (r *Gift) key() []record.Value {
-	return []record.Value{
-		record.String(r.Name),
-	}
-}
-
-// row returns the row that stores r.
-func (r *Gift) row() *record.Row {
-	return &record.Row{
-		Key: r.key(),
-		Columns: []record.Value{
-			record.Int(r.Ends),
-			record.Uint(r.Number),
-		},
-		Doc: r.appendDocument(nil),
-	}
-}
-
-// giftOf decodes a row's key and columns. A nil row gives the zero value.
-func giftOf(row *record.Row) (r Gift) {
-	if row == nil {
-		return r
-	}
-	r.Name = row.Key[0].Text()
-	r.Ends = row.Columns[0].Int()
-	r.Number = row.Columns[1].Uint()
-	return r
-}
-
-// appendDocument appends the document of the row that stores r.
-func (r *Gift) appendDocument(b []byte) []byte {
-	n := 7
-	b = pack.AppendMap(slices.Grow(b, 112+len(r.Subject)+len(r.Content)), n)
-	b = pack.AppendString(b, "amounts")
-	b = wallet.AppendAmounts(b, r.Amounts)
-	b = pack.AppendString(b, "subject")
-	b = pack.AppendString(b, r.Subject)
-	b = pack.AppendString(b, "content")
-	b = pack.AppendString(b, r.Content)
-	b = pack.AppendString(b, "code")
-	b = pack.AppendInt(b, int64(r.Code))
-	b = pack.AppendString(b, "listed")
-	b = pack.AppendInt(b, int64(r.Listed))
-	b = pack.AppendString(b, "sent")
-	b = pack.AppendInt(b, r.Sent)
-	b = pack.AppendString(b, "stopped")
-	b = pack.AppendBool(b, r.Stopped)
-	return b
-}
-
-// decodeDocument sets the fields that a document holds, and skips unknown ones.
-func (r *Gift) decodeDocument(doc []byte) (err error) {
-	in := new(pack.NewCursor(doc))
-	for range in.Map() {
-		switch string(in.String()) {
-		case "amounts":
-			if r.Amounts, err = wallet.DecodeAmounts(in); err != nil {
-				return err
-			}
-		case "subject":
-			r.Subject = string(in.String())
-		case "content":
-			r.Content = string(in.String())
-		case "code":
-			r.Code = int(in.Int())
-		case "listed":
-			r.Listed = int(in.Int())
-		case "sent":
-			r.Sent = in.Int()
-		case "stopped":
-			r.Stopped = in.Bool()
-		default:
-			in.Skip()
-		}
-	}
-	return in.Done()
-}
-
-// parseGift decodes a row with its document. A nil row gives the zero value.
-func parseGift(row *record.Row) (r Gift, err error) {
-	if row == nil {
-		return r, nil
-	}
-	r = giftOf(row)
-	if err = r.decodeDocument(row.Doc); err != nil {
-		err = fault.New(fault.Internal, "decode the gift row %v: %v", row.Key, err)
-	}
-	return r, err
-}
-
 // appendGift appends r to b as a msgpack array.
 func appendGift(b []byte, r Gift) []byte {
 	b = pack.AppendArray(b, 10)
@@ -156,6 +57,159 @@ func (Gift) Codec() pack.Codec[Gift] {
 			return decodeGift(&in)
 		},
 	}
+}
+
+// table returns t with the key and the columns of Record.
+func (r Record) table(t record.Table) *record.Table {
+	t.Key = append(t.Key, record.Column{Name: "name", Type: record.TypeString})
+	t.Columns = append(t.Columns, record.Column{Name: "expires", Type: record.TypeInt})
+	t.Columns = append(t.Columns, record.Column{Name: "number", Type: record.TypeUint})
+	return &t
+}
+
+// key returns the key of the row that stores r.
+func (r *Record) key() []record.Value {
+	return []record.Value{
+		record.String(r.Gift.Name),
+	}
+}
+
+// row returns the row that stores r.
+func (r *Record) row() *record.Row {
+	return &record.Row{
+		Key: r.key(),
+		Columns: []record.Value{
+			record.Int(r.Gift.Ends),
+			record.Uint(r.Gift.Number),
+		},
+		Doc: r.appendDocument(nil),
+	}
+}
+
+// recordOf decodes a row's key and columns. A nil row gives the zero value.
+func recordOf(row *record.Row) (r Record) {
+	if row == nil {
+		return r
+	}
+	r.Gift.Name = row.Key[0].Text()
+	r.Gift.Ends = row.Columns[0].Int()
+	r.Gift.Number = row.Columns[1].Uint()
+	return r
+}
+
+// appendDocument appends the document of the row that stores r.
+func (r *Record) appendDocument(b []byte) []byte {
+	n := 13
+	if !(r.Sourced) {
+		n--
+	}
+	if !(len(r.Function) > 0) {
+		n--
+	}
+	if !(r.Version != 0) {
+		n--
+	}
+	if !(len(r.Checksum) > 0) {
+		n--
+	}
+	if !(r.Early) {
+		n--
+	}
+	if !(r.RolledBack) {
+		n--
+	}
+	b = pack.AppendMap(slices.Grow(b, 218+len(r.Gift.Subject)+len(r.Gift.Content)+len(r.Function)+len(r.Checksum)), n)
+	b = pack.AppendString(b, "amounts")
+	b = wallet.AppendAmounts(b, r.Gift.Amounts)
+	b = pack.AppendString(b, "subject")
+	b = pack.AppendString(b, r.Gift.Subject)
+	b = pack.AppendString(b, "content")
+	b = pack.AppendString(b, r.Gift.Content)
+	b = pack.AppendString(b, "code")
+	b = pack.AppendInt(b, int64(r.Gift.Code))
+	b = pack.AppendString(b, "listed")
+	b = pack.AppendInt(b, int64(r.Gift.Listed))
+	b = pack.AppendString(b, "sent")
+	b = pack.AppendInt(b, r.Gift.Sent)
+	b = pack.AppendString(b, "stopped")
+	b = pack.AppendBool(b, r.Gift.Stopped)
+	if r.Sourced {
+		b = pack.AppendString(b, "sourced")
+		b = pack.AppendBool(b, r.Sourced)
+	}
+	if len(r.Function) > 0 {
+		b = pack.AppendString(b, "function")
+		b = pack.AppendString(b, r.Function)
+	}
+	if r.Version != 0 {
+		b = pack.AppendString(b, "modules")
+		b = pack.AppendUint(b, r.Version)
+	}
+	if len(r.Checksum) > 0 {
+		b = pack.AppendString(b, "checksum")
+		b = pack.AppendString(b, r.Checksum)
+	}
+	if r.Early {
+		b = pack.AppendString(b, "early")
+		b = pack.AppendBool(b, r.Early)
+	}
+	if r.RolledBack {
+		b = pack.AppendString(b, "rolled_back")
+		b = pack.AppendBool(b, r.RolledBack)
+	}
+	return b
+}
+
+// decodeDocument sets the fields that a document holds, and skips unknown ones.
+func (r *Record) decodeDocument(doc []byte) (err error) {
+	in := new(pack.NewCursor(doc))
+	for range in.Map() {
+		switch string(in.String()) {
+		case "amounts":
+			if r.Gift.Amounts, err = wallet.DecodeAmounts(in); err != nil {
+				return err
+			}
+		case "subject":
+			r.Gift.Subject = string(in.String())
+		case "content":
+			r.Gift.Content = string(in.String())
+		case "code":
+			r.Gift.Code = int(in.Int())
+		case "listed":
+			r.Gift.Listed = int(in.Int())
+		case "sent":
+			r.Gift.Sent = in.Int()
+		case "stopped":
+			r.Gift.Stopped = in.Bool()
+		case "sourced":
+			r.Sourced = in.Bool()
+		case "function":
+			r.Function = string(in.String())
+		case "modules":
+			r.Version = in.Uint()
+		case "checksum":
+			r.Checksum = string(in.String())
+		case "early":
+			r.Early = in.Bool()
+		case "rolled_back":
+			r.RolledBack = in.Bool()
+		default:
+			in.Skip()
+		}
+	}
+	return in.Done()
+}
+
+// parseRecord decodes a row with its document. A nil row gives the zero value.
+func parseRecord(row *record.Row) (r Record, err error) {
+	if row == nil {
+		return r, nil
+	}
+	r = recordOf(row)
+	if err = r.decodeDocument(row.Doc); err != nil {
+		err = fault.New(fault.Internal, "decode the gift row %v: %v", row.Key, err)
+	}
+	return r, err
 }
 
 // table returns t with the key and the columns of list.

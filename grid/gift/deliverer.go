@@ -133,7 +133,7 @@ func (d *Deliverer) Await(ctx context.Context, user grid.ID) {
 }
 
 // tryDelivery reports whether a delivery has succeeded, and otherwise queues a retry.
-func (d *Deliverer) tryDelivery(ctx context.Context, due []*Gift, user grid.ID) bool {
+func (d *Deliverer) tryDelivery(ctx context.Context, due []*Record, user grid.ID) bool {
 	ctx, cancel := clock.WithTimeout(ctx, d.services.Clock, timeout)
 	defer cancel()
 	err := d.deliver(ctx, due, user)
@@ -182,6 +182,7 @@ func (d *Deliverer) Run(ctx context.Context, origin grid.Origin) {
 }
 
 // Refresh reloads the active gifts. It keeps the old ones while the database is unavailable.
+// It also stops the gifts of modules that were rolled back.
 func (d *Deliverer) Refresh(ctx context.Context) {
 	s := d.services
 	if !s.AtLevel(account.SupportLevel) {
@@ -191,14 +192,28 @@ func (d *Deliverer) Refresh(ctx context.Context) {
 	defer cancel()
 	d.refreshing.Lock()
 	defer d.refreshing.Unlock()
-	var r *roster
 	old := d.roster.Load()
-	if s.Records.View(ctx, func(v record.Reader) (err error) {
+	var r *roster
+	err := s.Records.View(ctx, func(v record.Reader) (err error) {
 		r, err = loadRoster(v, old, s.Clock.Micros())
 		return err
-	}) == nil && d.keepStopped(ctx, old, r) {
-		if d.roster.Store(r); r.gifts != old.gifts && len(r.entries) > 0 {
-			d.revisit.Store(true)
+	})
+	if err != nil {
+		r = old
+	}
+	// Read the marks after the gifts. A rollback reads in the other order, so one of the two sees
+	// a gift that is sent while its modules are marked.
+	r, err = r.withoutRolledBack(ctx, s.Calls)
+	if err != nil || !d.keepStopped(ctx, old, r) {
+		return
+	}
+	d.roster.Store(r)
+	if r.gifts != old.gifts && len(r.entries) > 0 {
+		d.revisit.Store(true)
+	}
+	for _, name := range r.rolledBack {
+		if _, err := end(ctx, s, name, byRollback); err != nil {
+			return // the next poll retries
 		}
 	}
 }
@@ -223,7 +238,7 @@ func (d *Deliverer) keepStopped(ctx context.Context, old, r *roster) (usable boo
 	usable = true
 	for _, id := range d.stopped {
 		if active[id] {
-			_, err := service{d.services}.stop(ctx, nil, &StopRequest{id.name})
+			_, err := end(ctx, d.services, id.name, byRequest)
 			d.log.Warn("stopping a gift again, because the database has lost its stop",
 				"gift", id.name, "error", err)
 			usable = false

@@ -10,7 +10,7 @@ import (
 
 // ActiveNames returns the names of the gifts that players can still receive.
 func ActiveNames(ctx context.Context, s *grid.Services) (names []string, err error) {
-	var all []Gift
+	var all []Record
 	// released level: gifts
 	if s.AtLevel(account.SupportLevel) {
 		err = s.Records.View(ctx, func(r record.Reader) (err error) {

@@ -17,6 +17,9 @@
 //	I2  Only accounts that existed when a gift was sent receive it. A restored account counts
 //	    from its first creation.
 //	I3  Nobody receives a gift once Stop has returned, or after its end.
+//	I4  A gift's ledger entries have the source and the time of its sending.
+//	I5  Nobody receives a gift of rolled-back modules once StopRolledBack has returned,
+//	    whenever it was sent. Without that call, each node stops it at its next poll.
 package gift
 
 import (
@@ -83,7 +86,7 @@ var Feature = grid.Feature{
 
 // Gift is a gift that was sent.
 //
-//codec:generate reply row
+//codec:generate reply
 type Gift struct {
 	Name    string         `key:"name"`
 	Ends    int64          `column:"expires"` // when its delivery ends, in Unix microseconds
@@ -95,6 +98,32 @@ type Gift struct {
 	Listed  int            `doc:"listed"` // the number of listed players, or 0 for everyone
 	Sent    int64          `doc:"sent"`   // Unix time in microseconds
 	Stopped bool           `doc:"stopped"`
+}
+
+// Record is a gift with its origin. Releases below feature level 7 do not store the origin, and
+// drop it when they stop the gift.
+//
+//codec:generate row
+type Record struct {
+	Gift
+	// Sourced is set if the origin is known. Function is then empty for staff and backends.
+	Sourced  bool   `doc:"sourced,omitempty"`
+	Function string `doc:"function,omitempty"`
+	Version  uint64 `doc:"modules,omitempty"`
+	// Checksum identifies the modules' files. Unlike Version, it is known while a node starts, and
+	// does not repeat after a restore. It is empty for a Go module.
+	Checksum string `doc:"checksum,omitempty"`
+	// Early is set if the gift was sent below sourceLevel, so its entries may not keep I4.
+	Early      bool `doc:"early,omitempty"`
+	RolledBack bool `doc:"rolled_back,omitempty"` // a rollback of its modules has stopped it
+}
+
+// sourceLevel is the feature level from which all nodes keep I4.
+const sourceLevel = 7
+
+// Source returns the server code that sent the gift.
+func (g *Record) Source() grid.Source {
+	return grid.Source{Function: g.Function, Version: g.Version}
 }
 
 //codec:generate row
@@ -121,7 +150,7 @@ type claim struct {
 const byNumber = "by_number"
 
 var (
-	gifts = Gift{}.table(record.Table{Name: "gifts",
+	gifts = Record{}.table(record.Table{Name: "gifts",
 		Indexes: []record.Index{tables.ByExpiry, {Name: byNumber, Columns: []string{"number"}}}})
 	lists = list{}.table(record.Table{Name: "gift_lists",
 		Indexes: []record.Index{tables.ByExpiry}})
@@ -136,20 +165,33 @@ func (g *Gift) notification() *notification.Notification {
 }
 
 // active returns the gifts that have not ended, in no order.
-func active(from record.Reader, now int64) (all []Gift, _ error) {
-	r := record.Range{Index: tables.ByExpiry.Name, From: []record.Value{record.Int(now + 1)},
+func active(from record.Reader, now int64) ([]Record, error) {
+	return endingAfter(from, now, func(*Record) bool { return true })
+}
+
+// endingAfter returns the wanted gifts that end, or were stopped, after a time.
+func endingAfter(from record.Reader, at int64, wanted func(*Record) bool) (all []Record, _ error) {
+	r := record.Range{Index: tables.ByExpiry.Name, From: []record.Value{record.Int(at + 1)},
 		Limit: PageMax, Loose: true} // the row of versions serialises the writers
-	for more := true; more; more = r.After != nil {
+	for {
 		page, err := from.Scan(gifts, r)
-		for _, row := range page.Rows {
-			g, damaged := parseGift(row)
-			all, err = append(all, g), cmp.Or(err, damaged)
-		}
-		if r.After = page.Next; err != nil {
+		if err != nil {
 			return nil, err
 		}
+		for _, row := range page.Rows {
+			g, err := parseRecord(row)
+			if err != nil {
+				return nil, err
+			}
+			if wanted(&g) {
+				all = append(all, g)
+			}
+		}
+		if page.Next == nil {
+			return all, nil
+		}
+		r.After = page.Next
 	}
-	return all, nil
 }
 
 type service struct{ *grid.Services }
@@ -175,8 +217,9 @@ func (s service) list(ctx context.Context, _ *grid.Caller, r *ListRequest) (List
 		record.Range{Index: byNumber, Backward: true, After: r.Cursor, Limit: r.Limit})
 	reply := ListReply{Next: page.Next}
 	for _, row := range page.Rows {
-		g, damaged := parseGift(row)
-		reply.Gifts, err = append(reply.Gifts, g), cmp.Or(err, damaged)
+		g, damaged := parseRecord(row)
+		reply.Gifts = append(reply.Gifts, g.Gift)
+		err = cmp.Or(err, damaged)
 	}
 	return reply, err
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/notification"
 	"github.com/thronggrid/throng/grid/record"
+	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/wallet"
 )
 
@@ -77,7 +78,7 @@ func withoutAccount(
 	return unknown, nil
 }
 
-func (s service) send(ctx context.Context, _ *grid.Caller, r *SendRequest) (sent Gift, _ error) {
+func (s service) send(ctx context.Context, c *grid.Caller, r *SendRequest) (sent Gift, _ error) {
 	if err := r.check(s.Services); err != nil {
 		return sent, err
 	}
@@ -89,14 +90,30 @@ func (s service) send(ctx context.Context, _ *grid.Caller, r *SendRequest) (sent
 		return sent, fault.New(fault.NotFound,
 			"nothing was sent: %d users have no account, such as %v", len(unknown), unknown[0])
 	}
-	g := r.gift(s.Clock.Micros())
+	g := Record{Gift: *r.gift(s.Clock.Micros())}
+	if err := s.setOrigin(ctx, &g, c.Source); err != nil {
+		return sent, err
+	}
 	l := list{name: g.Name, expires: g.Ends}
 	for _, user := range r.Users {
 		l.users = append(l.users, user[:]...)
 	}
-	err := s.Records.Update(ctx, func(tx record.Tx) (err error) {
-		sent, err = store(tx, *g, &l, r.DryRun)
-		return err
+	// An error would keep modules from loading, or end a match or a job halfway through its payout.
+	tolerant := g.RolledBack || g.Function == grid.StartupFunction || job.Recorded(ctx)
+	err := s.Records.Update(ctx, func(tx record.Tx) error {
+		v, was, err := loadForChange(tx, g.Name)
+		switch {
+		case err != nil:
+			return err
+		case was == nil:
+			sent, err = store(tx, v, g, &l, r.DryRun)
+			return err
+		}
+		sent = was.Gift
+		if was.RolledBack && tolerant {
+			return nil
+		}
+		return checkRepeat(tx, was, g.Gift, &l)
 	})
 	if d, is := s.Gifts.(*Deliverer); is && err == nil {
 		d.Refresh(ctx) // at least this node delivers at once
@@ -104,20 +121,22 @@ func (s service) send(ctx context.Context, _ *grid.Caller, r *SendRequest) (sent
 	return sent, err
 }
 
-// store stores a new gift, or returns the equal gift that has its name.
-func store(tx record.Tx, g Gift, l *list, dryRun bool) (Gift, error) {
-	rows, err := tx.GetMany(versions, []record.Value{record.Uint(0)})
+// loadForChange reads the row of versions, which serialises the writers, and then a gift or nil.
+func loadForChange(tx record.Tx, name string) (version, *Record, error) {
+	counter, err := tx.Get(versions, record.Uint(0))
 	if err != nil {
-		return g, err
+		return version{}, nil, err
 	}
-	v := versionOf(rows[0])
-	if row, err := tx.Get(gifts, g.key()...); err != nil || row != nil {
-		was, damaged := parseGift(row)
-		if err = cmp.Or(err, damaged); err == nil {
-			err = checkRepeat(tx, was, g, l)
-		}
-		return was, err
+	row, err := tx.Get(gifts, record.String(name))
+	if err != nil || row == nil {
+		return versionOf(counter), nil, err
 	}
+	g, err := parseRecord(row)
+	return versionOf(counter), &g, err
+}
+
+// store stores a new gift. A gift of rolled-back modules is stored as stopped.
+func store(tx record.Tx, v version, g Record, l *list, dryRun bool) (Gift, error) {
 	all, err := active(tx, g.Sent)
 	listed := g.Listed
 	for i := range all {
@@ -128,28 +147,39 @@ func store(tx record.Tx, g Gift, l *list, dryRun bool) (Gift, error) {
 			"%d gifts are active, which list %d players: stop an old one", len(all),
 			listed-g.Listed)
 	}
-	if err != nil || dryRun {
-		return g, err
+	if g.RolledBack {
+		g.Ends = g.Sent
+		g.Stopped = true
 	}
-	v.gifts, v.changes = v.gifts+1, v.changes+1
-	if g.Number = v.gifts; g.Listed > 0 {
+	if err != nil || dryRun {
+		return g.Gift, err
+	}
+	v.gifts++
+	v.changes++
+	g.Number = v.gifts
+	if g.Listed > 0 {
 		err = tx.Put(lists, l.row())
 	}
-	return g, cmp.Or(err, tx.Put(gifts, g.row()), tx.Put(versions, v.row()))
+	return g.Gift, cmp.Or(err, tx.Put(gifts, g.row()), tx.Put(versions, v.row()))
 }
 
 // checkRepeat returns an error unless g and its list repeat the stored gift, which is still active.
-func checkRepeat(tx record.Tx, was, g Gift, l *list) error {
+// The origins may differ, because every version of the modules may repeat a gift.
+func checkRepeat(tx record.Tx, was *Record, g Gift, l *list) error {
+	if was.RolledBack {
+		return fault.New(fault.AlreadyExists,
+			"the gift %q was stopped by a rollback of the modules: choose another name", g.Name)
+	}
 	if was.Stopped || was.Ends <= g.Sent {
 		return fault.New(fault.AlreadyExists, "the gift %q has ended: choose another name", g.Name)
 	}
 	var users list
-	row, err := tx.Get(lists, g.key()...)
+	row, err := tx.Get(lists, record.String(g.Name))
 	if row != nil {
 		users, err = parseList(row)
 	}
 	g.Number, g.Sent, g.Ends = was.Number, was.Sent, was.Sent+g.Ends-g.Sent
-	if err == nil && (!reflect.DeepEqual(was, g) || !bytes.Equal(users.users, l.users)) {
+	if err == nil && (!reflect.DeepEqual(was.Gift, g) || !bytes.Equal(users.users, l.users)) {
 		err = fault.New(fault.AlreadyExists, "another gift is named %q", g.Name)
 	}
 	return err
@@ -162,22 +192,42 @@ type StopRequest struct {
 	Name string `audit:"target"` // the gift's name
 }
 
-func (s service) stop(ctx context.Context, _ *grid.Caller, r *StopRequest) (g Gift, _ error) {
-	now, name := s.Clock.Micros(), record.String(r.Name)
+func (s service) stop(ctx context.Context, _ *grid.Caller, r *StopRequest) (Gift, error) {
+	return end(ctx, s.Services, r.Name, byRequest)
+}
+
+// A cause is the reason why a gift is stopped.
+type cause int
+
+const (
+	byRequest cause = iota
+	byRollback
+)
+
+// end stops a gift, unless it has ended.
+func end(ctx context.Context, s *grid.Services, name string, why cause) (ended Gift, _ error) {
+	now := s.Clock.Micros()
 	err := s.Records.Update(ctx, func(tx record.Tx) error {
-		counter, err := tx.Get(versions, record.Uint(0))
-		row, unread := tx.Get(gifts, name)
-		if err = cmp.Or(err, unread); err != nil || row == nil {
-			return cmp.Or[error](err, fault.New(fault.NotFound, "there is no gift %.255q", r.Name))
+		v, g, err := loadForChange(tx, name)
+		if err != nil || g == nil {
+			return cmp.Or[error](err, fault.New(fault.NotFound, "there is no gift %.255q", name))
 		}
-		if g, err = parseGift(row); err != nil || g.Stopped || g.Ends <= now {
-			return err
+		ended = g.Gift
+		if g.Stopped || g.Ends <= now {
+			return nil
 		}
-		v := versionOf(counter)
-		g.Ends, g.Stopped, v.changes = now, true, v.changes+1
-		return cmp.Or(tx.Delete(lists, name), tx.Put(gifts, g.row()), tx.Put(versions, v.row()))
+		g.Ends = now
+		g.Stopped = true
+		g.RolledBack = why == byRollback
+		ended = g.Gift
+		v.changes++
+		// After a rollback, the list shows who should get the right gift.
+		if !g.RolledBack {
+			err = tx.Delete(lists, g.key()...)
+		}
+		return cmp.Or(err, tx.Put(gifts, g.row()), tx.Put(versions, v.row()))
 	})
-	return g, err
+	return ended, err
 }
 
 // Waiting reports whether a gift is still being delivered, and returns the players on its list.
@@ -188,7 +238,7 @@ func Waiting(
 	err = s.Records.View(ctx, func(v record.Reader) error {
 		g, err := v.Get(gifts, record.String(name))
 		row, unread := v.Get(lists, record.String(name))
-		active = giftOf(g).Ends > s.Clock.Micros()
+		active = recordOf(g).Ends > s.Clock.Micros()
 		if err = cmp.Or(err, unread); err == nil {
 			l, err = parseList(row)
 		}

@@ -58,19 +58,19 @@ func (trustingProviders) Verify(_ context.Context, c signin.Credential) (signin.
 	return signin.Player{ID: c.Token + c.GameCenter.PlayerID}, nil
 }
 
-// TestCalls runs testdata/calls.js, and compares the result of each call with testdata/calls.txt.
-func TestCalls(t *testing.T) {
+// startCalls starts testdata/calls.js, and returns the payload for its RPC.
+func startCalls(t *testing.T) (*scripttest.World, string) {
 	echo := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header()["Twice"] = []string{"a", "b"}
 		_, _ = io.Copy(w, r.Body)
 	}))
-	defer echo.Close()
+	t.Cleanup(echo.Close)
 	key, err := rsa.GenerateKey(rand.Reader, 1024)
 	if err != nil {
 		t.Fatal(err)
 	}
 	files := map[string]string{"index.js": readFile(t, "testdata/calls.js"), "data.txt": "hello"}
-	w := scripttest.New(t, script.Languages{js.Read}, files, func(o *script.Options) {
+	w := scripttest.NewAudited(t, script.Languages{js.Read}, files, func(o *script.Options) {
 		o.SQL, o.Social = oneRow{}, trustingProviders{}
 		o.Limits.Time, o.Web = 2*time.Minute, web.Options{Hosts: []string{"127.0.0.1"}}
 	})
@@ -79,7 +79,13 @@ func TestCalls(t *testing.T) {
 		"url": echo.URL, "user": player.User.String(), "session": alias.OfSession(player.Session).String(),
 		"rsa": string(pem.EncodeToMemory(&pem.Block{Type: "RSA PRIVATE KEY", Bytes: x509.MarshalPKCS1PrivateKey(key)})),
 	})
-	out := w.Call("calls", string(payload))
+	return w, string(payload)
+}
+
+// TestCalls runs testdata/calls.js, and compares the result of each call with testdata/calls.txt.
+func TestCalls(t *testing.T) {
+	w, payload := startCalls(t)
+	out := w.Call("calls", payload)
 	if *rewrite {
 		if err := os.WriteFile("testdata/calls.txt", []byte(out), 0o644); err != nil {
 			t.Fatal(err)

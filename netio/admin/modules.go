@@ -25,6 +25,9 @@ type Modules struct {
 	Restored uint64 `json:"restored,omitempty"`
 	// StoppedJobs lists the jobs that a rollback has stopped. Only a rollback sets it.
 	StoppedJobs []StoppedJob `json:"stopped_jobs,omitempty"`
+	// StoppedGifts lists the stopped gifts of the versions that a rollback has marked. Only a
+	// rollback sets it.
+	StoppedGifts []StoppedGift `json:"stopped_gifts,omitempty"`
 }
 
 // RolledBackMatchesMax is how many matches of rolled-back versions a reply lists.
@@ -43,6 +46,13 @@ type StoppedJob struct {
 	Node    uint32 `json:"node"`
 	Version uint64 `json:"version"`
 	Running bool   `json:"running"` // it was cancelled, but its code has not returned yet
+}
+
+// StoppedGift is a gift of a rolled-back version.
+type StoppedGift struct {
+	Name     string `json:"name"`
+	Function string `json:"function"`
+	Version  uint64 `json:"version"` // 0 if it was sent while a node started
 }
 
 // ModulesNode reports which version of the scripts one node runs.

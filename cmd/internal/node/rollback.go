@@ -5,18 +5,24 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
+	"time"
 
+	"github.com/thronggrid/throng/grid/gift"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/script/deploy"
 	"github.com/thronggrid/throng/grid/script/module"
 	"github.com/thronggrid/throng/netio/admin"
 )
 
-// matchesNamedMax is how many matches a warning names.
-const matchesNamedMax = 10
+const (
+	matchesNamedMax = 10 // how many matches a warning names
+	giftsNamedMax   = 50
+	stopGiftsMax    = 10 * time.Second
+)
 
-// rollBackModules returns all nodes to an earlier version, and reports the jobs that they stopped.
+// rollBackModules returns all nodes to an earlier version, and reports what that has stopped.
 func (n *Node) rollBackModules(ctx context.Context, version uint64) (admin.Modules, error) {
 	to, err := n.scripts.Rollback(ctx, version)
 	if err != nil {
@@ -25,6 +31,7 @@ func (n *Node) rollBackModules(ctx context.Context, version uint64) (admin.Modul
 	m, err := n.modules(ctx, false)
 	m.Restored = to
 	m.Warnings = slices.Clone(m.Warnings)
+	n.stopRolledBackGifts(ctx, &m)
 	reports, missing := gather[[]deploy.StoppedJob](ctx, n, topicStopped, nil)
 	for _, node := range slices.Sorted(maps.Keys(reports)) {
 		for _, j := range reports[node] {
@@ -39,6 +46,49 @@ func (n *Node) rollBackModules(ctx context.Context, version uint64) (admin.Modul
 			"so they may still run the rolled-back code: restart that node to end them", node))
 	}
 	return m, err
+}
+
+// stopRolledBackGifts stops the gifts of the marked versions, and adds them to m. A failure is only
+// a warning, because the modules must be rolled back while the database is unavailable too.
+func (n *Node) stopRolledBackGifts(ctx context.Context, m *admin.Modules) {
+	if n.services.Gifts == nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, stopGiftsMax)
+	defer cancel()
+	stopped, unknown, err := gift.StopRolledBack(ctx, &n.services, m.Restored)
+	if err != nil {
+		m.Warnings = append(m.Warnings, fmt.Sprintf("gifts of the rolled-back versions may not be "+
+			"stopped yet (%v): the nodes keep trying, so check 'throng admin damage list'", err))
+	}
+	for _, g := range stopped {
+		m.StoppedGifts = append(m.StoppedGifts,
+			admin.StoppedGift{Name: g.Name, Function: g.Function, Version: g.Version})
+	}
+	if len(stopped) > 0 {
+		m.Warnings = append(m.Warnings, "the rollback has stopped these gifts: "+nameGifts(stopped)+
+			"; players keep what they have received, and a corrected gift needs another name")
+	}
+	if len(unknown) > 0 {
+		m.Warnings = append(m.Warnings, "these gifts still pay, because an earlier release has "+
+			"not recorded who sent them: "+nameGifts(unknown)+
+			"; stop any wrong one with 'throng admin gift stop'")
+	}
+}
+
+func nameGifts(all []gift.Record) string {
+	var names []string
+	for _, g := range all[:min(len(all), giftsNamedMax)] {
+		name := strconv.Quote(g.Name)
+		if g.Sourced {
+			name += fmt.Sprintf(" (%s, version %d)", g.Function, g.Version)
+		}
+		names = append(names, name)
+	}
+	if len(all) > len(names) {
+		names = append(names, fmt.Sprintf("and %d more", len(all)-len(names)))
+	}
+	return strings.Join(names, ", ")
 }
 
 func describeStopped(j admin.StoppedJob) string {

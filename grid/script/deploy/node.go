@@ -313,6 +313,7 @@ func (n *Node) load(number uint64, archive []byte) *version {
 	if err == nil {
 		v.names, v.runtime = modules.Names(), n.engine.New(modules)
 		v.runtime.SetVersion(number)
+		v.runtime.Host.Checksum = v.checksum
 		services := n.services
 		services.Starting = func() { n.starting.Store(v.runtime) }
 		err = v.runtime.Start(services)

@@ -23,6 +23,19 @@ type Log []Kept
 // Checksum returns the value of Kept.SHA256 for an archive.
 func Checksum(archive []byte) string { return fmt.Sprintf("%x", sha256.Sum256(archive)) }
 
+type checksumKey struct{}
+
+// WithChecksum returns a context for the calls of the modules that have the given Checksum.
+func WithChecksum(ctx context.Context, checksum string) context.Context {
+	return context.WithValue(ctx, checksumKey{}, checksum)
+}
+
+// ChecksumIn returns the value that WithChecksum has set, or "".
+func ChecksumIn(ctx context.Context) string {
+	checksum, _ := ctx.Value(checksumKey{}).(string)
+	return checksum
+}
+
 // RolledBack returns the newest version with the given files that a rollback has replaced, or 0 if
 // there is none. Deploying the files again does not change the result.
 func (l Log) RolledBack(checksum string) uint64 {
@@ -79,8 +92,8 @@ func (s *Modules) trimLog() {
 	s.log = slices.Delete(s.log, drop, drop+1)
 }
 
-// checksumOf returns the checksum of a logged version's files, or "" if it is not in the log.
-func (l Log) checksumOf(version uint64) string {
+// ChecksumOf returns the checksum of a logged version's files, or "" if it is not in the log.
+func (l Log) ChecksumOf(version uint64) string {
 	for _, k := range l {
 		if k.Version == version {
 			return k.SHA256
@@ -92,7 +105,7 @@ func (l Log) checksumOf(version uint64) string {
 // markLog marks all deploys so far that have the same files as the given version.
 func (s *Modules) markLog(version uint64) {
 	s.log = s.deploys()
-	checksum := s.log.checksumOf(version)
+	checksum := s.log.ChecksumOf(version)
 	for i, k := range s.log {
 		if k.SHA256 == checksum {
 			s.log[i].RolledBack = true

@@ -236,7 +236,7 @@ func (s *Modules) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
 
 // archive returns one part of a version's archive.
 func (s *Modules) archive(q archiveQuery) (archiveReply, error) {
-	checksum := s.log.checksumOf(q.version)
+	checksum := s.log.ChecksumOf(q.version)
 	for _, k := range s.history {
 		if k.SHA256 == checksum {
 			q.version = k.Version // the archive is kept under its newest number

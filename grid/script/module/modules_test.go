@@ -165,7 +165,7 @@ func TestLog(t *testing.T) {
 		t.Errorf("version 4 has %q: %v", r.part, err)
 	}
 	deploy(slices.Repeat([]string{"bad"}, LogMax+10)...)
-	if len(s.log) != LogMax || s.log.RolledBack(bad) != 5 || s.log.checksumOf(1) != good || len(s.history) != 2 {
+	if len(s.log) != LogMax || s.log.RolledBack(bad) != 5 || s.log.ChecksumOf(1) != good || len(s.history) != 2 {
 		t.Errorf("the log has %d entries, and ends with %+v", len(s.log), s.log[len(s.log)-5:])
 	}
 }

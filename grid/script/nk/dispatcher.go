@@ -17,15 +17,15 @@ const broadcastSteps = 100
 // DispatcherFunctions are the functions of the dispatcher that match callbacks receive. They
 // require a prior call to Module.AttachMatch.
 var DispatcherFunctions = []Function{
-	{"broadcast_message", broadcastNow},
-	{"broadcast_message_deferred", broadcastLater},
-	{"match_kick", matchKick},
-	{"match_label_update", matchLabelUpdate},
-	{"match_result", matchResult},
-	{"match_lock", matchLock},
-	{"send_message", sendMessage},
-	{"read_message", readMessage},
-	{"reject_message", rejectMessage},
+	{"broadcast_message", Nothing, broadcastNow},
+	{"broadcast_message_deferred", Nothing, broadcastLater},
+	{"match_kick", Matches, matchKick},
+	{"match_label_update", Matches, matchLabelUpdate},
+	{"match_result", Matches, matchResult},
+	{"match_lock", Matches, matchLock},
+	{"send_message", Nothing, sendMessage},
+	{"read_message", Nothing, readMessage},
+	{"reject_message", Nothing, rejectMessage},
 }
 
 // runningMatch is the authoritative match that a VM runs.

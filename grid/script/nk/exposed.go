@@ -10,6 +10,8 @@ import (
 	"github.com/thronggrid/throng/grid/core/jsonform"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/script/backend"
+	"github.com/thronggrid/throng/grid/script/module"
 )
 
 // Exposed lists the operations that have a derived script function; see grid.Script.
@@ -30,11 +32,38 @@ func derived() (families []Family) {
 	return families
 }
 
+// derivedWrites declares what the derived functions write, unless their operation only reads.
+var derivedWrites = map[string]Writes{
+	"board_keep":                 Boards,
+	"tournament_edit":            Boards,
+	"account_mute":               Moderation,
+	"account_move_login":         Credentials,
+	"report_create":              Moderation,
+	"report_close":               Moderation,
+	"note_add":                   Moderation,
+	"note_remove":                Moderation,
+	"recovery_send_reset":        Credentials,
+	"recovery_reset":             Credentials | Sessions,
+	"recovery_send_verification": Credentials,
+	"recovery_verify":            Credentials,
+	"recovery_reclaim":           Credentials | Sessions,
+	"gift_send":                  Gifts | Notifications,
+	"gift_stop":                  GiftStops,
+}
+
+// writesOf returns 0 for an operation that is missing from derivedWrites, which fails a test.
+func writesOf(o *jsonform.Operation) Writes {
+	if !o.Write && !o.Changes {
+		return Nothing
+	}
+	return derivedWrites[NameOf(o)]
+}
+
 // functionOf derives a script function from an operation. Its arguments are the request's fields in
 // order, and each may be nil. It returns the reply as one table, and its errors keep their code.
 func functionOf(o *jsonform.Operation) Function {
 	fields := o.Request.Fields()
-	return Function{Name: NameOf(o), Run: func(c Call) {
+	return Function{Name: NameOf(o), Writes: writesOf(o), Run: func(c Call) {
 		q := reflect.New(o.Types.Request.Elem())
 		for i, m := range fields {
 			tree := c.treeOf(m.Form, c.Arg(i+1))
@@ -42,7 +71,8 @@ func functionOf(o *jsonform.Operation) Function {
 				c.ArgError(i+1, fault.Of(wrong.In(m.Name).Fault()).Message)
 			}
 		}
-		reply, err := try(c, o.Operation, q.Interface().(grid.Request))
+		ctx := module.WithChecksum(c.CallContext(), c.Checksum) // a gift stores it
+		reply, err := backend.Do(ctx, c.api.Client, o.Operation, q.Interface().(grid.Request))
 		if err != nil {
 			c.Throw(fault.Of(err))
 		}

@@ -1,10 +1,10 @@
 // Package nk implements Nakama's server runtime API, the "nakama" module, for all script languages.
 // Its functions call grid operations with backend permissions.
 //
-// functions.go has one row for each function. Arguments and error messages follow Nakama, and
-// docs/reference/functions.md lists the differences. A language binding implements VM, Frame and
-// Table. A function appears in JavaScript under its camelCase name; javascript.go lists the
-// exceptions.
+// functions.go has one row for each function, with its Writes. Arguments and error messages follow
+// Nakama, and docs/reference/functions.md lists the differences. A language binding implements VM,
+// Frame and Table. A function appears in JavaScript under its camelCase name; javascript.go lists
+// the exceptions.
 //
 // Functions follow three rules:
 //
@@ -46,10 +46,12 @@ type Host struct {
 	Web    *web.Client
 	// Version is the number of these modules. It may be nil, or 0 until they are published.
 	Version *atomic.Uint64
-	SQL     gamesql.Database  // may be nil
-	Config  func() Config     // may be nil
-	Bcrypt  *budget.Budget    // limits concurrent bcrypt hashes
-	Files   map[string][]byte // the files that file_read can return, by path
+	// Checksum identifies the files of these modules. It is empty if they are not deployed.
+	Checksum string
+	SQL      gamesql.Database  // may be nil
+	Config   func() Config     // may be nil
+	Bcrypt   *budget.Budget    // limits concurrent bcrypt hashes
+	Files    map[string][]byte // the files that file_read can return, by path
 
 	// CheckMatch, if set, returns an error if modules that are still loading cannot create a match
 	// with the named handler.
@@ -93,7 +95,7 @@ type Module struct {
 // New returns the module for a VM.
 func New(vm VM, h *Host) *Module {
 	m := &Module{Host: h, VM: vm, api: backend.NewAPI(&h.Node, vm)}
-	m.setSource("startup:")
+	m.setSource(grid.StartupFunction)
 	return m
 }
 

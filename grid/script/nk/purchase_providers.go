@@ -42,7 +42,8 @@ func registerPurchaseProvider(c Call) {
 // Differs: Nakama offers it only in Go; it registers the callback for the notifications of [your
 // own stores](../howto/purchases.md#your-own-store)
 func registerProviderNotification(name string, subscription bool) Function {
-	return whileLoading(name, registerSingle(NotificationMode(purchase.Custom, subscription)))
+	return whileLoading(name, Nothing,
+		registerSingle(NotificationMode(purchase.Custom, subscription)))
 }
 
 // nk.purchase_validate(provider: string, userId: string, payload: {[key: string]: any},

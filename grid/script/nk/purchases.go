@@ -76,7 +76,7 @@ func NotificationMode(store purchase.Store, subscription bool) string {
 // JavaScript and Go
 func registerNotification(store purchase.Store, subscription bool) Function {
 	mode := NotificationMode(store, subscription)
-	return whileLoading("register_"+mode, registerSingle(mode))
+	return whileLoading("register_"+mode, Nothing, registerSingle(mode))
 }
 
 // nk.purchase_validate_apple(userId: string, receipt: string, persist?: boolean,

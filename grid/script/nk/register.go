@@ -46,8 +46,8 @@ const (
 
 // whileLoading declares a function that modules may call only while they load. Every node loads the
 // modules, but a later call runs on one node, so its registration would take effect only there.
-func whileLoading(name string, run func(Call)) Function {
-	return Function{Name: name, Run: func(c Call) {
+func whileLoading(name string, writes Writes, run func(Call)) Function {
+	return Function{Name: name, Writes: writes, Run: func(c Call) {
 		if c.Loaded {
 			c.RaiseError("nakama.%s works only while the modules load: call it at the top of "+
 				"a module, not in a function that runs later", name)

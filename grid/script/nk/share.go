@@ -12,7 +12,9 @@ type Sharing struct {
 }
 
 // Functions returns the object's functions.
-func (s *Sharing) Functions() []Function { return []Function{{"all", s.all}, {"to", s.to}} }
+func (s *Sharing) Functions() []Function {
+	return []Function{{"all", Nothing, s.all}, {"to", Nothing, s.to}}
+}
 
 func (s *Sharing) parts(c Call) *share.Parts {
 	if s.Parts == nil {

@@ -24,6 +24,7 @@ type World struct {
 	Calls   *call.Client
 	Runtime *script.Runtime
 	Pushes  Pushes
+	Audit   *Audit // nil unless the World is from NewAudited
 
 	shards *slottest.Shards
 }
@@ -32,6 +33,22 @@ type World struct {
 // the runtime's options.
 func New(
 	t testing.TB, all script.Languages, files map[string]string, change ...func(*script.Options),
+) *World {
+	t.Helper()
+	return start(t, nil, all, files, change)
+}
+
+// NewAudited is like New, but observes the modules' writes.
+func NewAudited(
+	t testing.TB, all script.Languages, files map[string]string, change ...func(*script.Options),
+) *World {
+	t.Helper()
+	return start(t, new(Audit), all, files, change)
+}
+
+func start(
+	t testing.TB, audit *Audit, all script.Languages, files map[string]string,
+	change []func(*script.Options),
 ) *World {
 	t.Helper()
 	dir := fstest.MapFS{}
@@ -48,19 +65,27 @@ func New(
 	}
 	shards := slottest.New()
 	var indexes *index.Indexes
+	var services grid.Services
 	runtime := script.NewEngine(options).New(modules)
 	matches := authoritative.NewHost(authoritative.Options{Cluster: authoritative.Alone{},
 		Open: runtime.OpenMatch, Rules: runtime.MatchRules, Clock: clock.Real(), Log: options.Log})
 	calls := shards.Client(func(s *grid.Services) {
 		indexes = index.New(index.Options{Records: s.Records, Clock: s.Clock, Log: options.Log})
 		s.Indexes, s.Matches, s.Functions = indexes.Serve, matches, runtime
+		services = *s
 	})
 	matches.Connect(calls)
 	t.Cleanup(func() { matches.Close(context.Background()) })
 	t.Cleanup(indexes.Close)
-	w := &World{TB: t, Calls: calls, shards: shards, Runtime: runtime}
-	err = w.Runtime.Start(script.Node{Stores: anyReceipt{runtime.PurchaseProviders},
-		Calls: w.Calls, Logins: Logins{}, Gateways: &w.Pushes})
+	w := &World{TB: t, Calls: calls, shards: shards, Runtime: runtime, Audit: audit}
+	node := script.Node{Stores: anyReceipt{runtime.PurchaseProviders},
+		Calls: w.Calls, Logins: Logins{}, Gateways: &w.Pushes}
+	if audit != nil {
+		audit.attach(t, calls, services)
+		node.Calls = audit
+		node.Touches = audit.touches
+	}
+	err = w.Runtime.Start(node)
 	if err == nil {
 		err = w.Runtime.SetIndexes(indexes)
 	}

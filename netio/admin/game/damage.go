@@ -34,7 +34,7 @@ var (
 		Scope: route.StorageWrite, Changes: true, Slow: true, BodyBytes: 64 << 20}, restoreObjects)
 
 	damageRoutes = route.List(FindLedgerWrites, FindObjectWrites, ResolvePlayers, ReverseLedger,
-		ReviewLedger, RestoreObjects)
+		ReviewLedger, RestoreObjects, FindGifts)
 )
 
 // WriteFilter selects writes. A missing field selects all.

@@ -136,7 +136,8 @@ func NewVersions() *cobra.Command {
 
 const rollbackHelp = `Deploy the files of an earlier version again, under a new number. By default,
 that is the newest one with other files that were never rolled back. The files of
-all later versions are marked as rolled back, and their running jobs are stopped.
+all later versions are marked as rolled back. Their running jobs and their gifts
+are stopped.
 
 Running matches keep their code: this command and 'throng script status' name
 them. script_dir is not changed. A Go module is part of the server's binary, so

@@ -554,6 +554,23 @@ export interface FindRequest {
   cursor?: string | undefined;
 }
 
+export interface FoundGift {
+  name: string;
+  function: string;
+  version: number;
+  amounts: Record<string, string>;
+  sent: string;
+  state: string;
+  listed: number;
+  user_ids?: string[] | undefined;
+  early?: boolean | undefined;
+}
+
+export interface FoundGifts {
+  gifts: FoundGift[];
+  cursor?: string | undefined;
+}
+
 export interface FoundPlayer {
   user_id: string;
   username: string;
@@ -1048,6 +1065,7 @@ export interface Modules {
   rolled_back_matches?: VersionedMatch[] | undefined;
   restored?: number | undefined;
   stopped_jobs?: StoppedJob[] | undefined;
+  stopped_gifts?: StoppedGift[] | undefined;
 }
 
 export interface ModulesNode {
@@ -1757,6 +1775,12 @@ export interface StaffPolicy {
   require_codes: boolean;
 }
 
+export interface StoppedGift {
+  name: string;
+  function: string;
+  version: number;
+}
+
 export interface StoppedJob {
   job: string;
   node: number;
@@ -2226,6 +2250,8 @@ export const api = {
   walletReview: json<LedgerFilter, ReviewedWallets>("POST", "/admin/wallet/review", "wallets.read", false),
   /** Replace objects with those in a backup. */
   storageRestore: json<RestoreRequest, RestoredPlayers>("POST", "/admin/storage/restore", "storage.write", false),
+  /** Find the gifts that server code has sent. */
+  giftFind: json<FindRequest, FoundGifts>("GET", "/admin/gift/find", "wallets.read", true),
   /** Show how long chat and guests are kept. */
   retentionGet: json<Record<string, never>, Retention>("GET", "/admin/retention", "cluster.read", true),
   /** Count what retention rules would remove. */

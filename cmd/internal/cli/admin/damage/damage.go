@@ -24,6 +24,7 @@ import (
 )
 
 const listHelp = `Count the ledger entries, objects and scores that match, by function and version.
+Also list the gifts that the selected code has sent, and whether they still pay.
 
 Server code's writes and deletions are recorded for a week. The command warns if
 that record has a gap; an object is then found only by its last write.
@@ -80,6 +81,8 @@ type source struct {
 	Board      string     `json:"board,omitempty"`
 	Writes     int        `json:"writes"`
 	Users      []route.ID `json:"user_ids"`
+	// Gift is set in an item that only names a gift. Its ledger entries count as wallet changes.
+	Gift *game.FoundGift `json:"gift,omitempty"`
 }
 
 // target returns a cell that names what was written.
@@ -117,13 +120,21 @@ func newList() *cobra.Command {
 				err = writePlayers(*out, all)
 			}
 			return all, err
-		}, func(w io.Writer, all []*source) {
-			fmt.Fprintln(w, "function\tversion\twrote to\twrites\tplayers")
-			for _, s := range all {
-				fmt.Fprintf(w, "%s\t%d\t%s\t%d\t%d\n", cli.Dash(cli.Cell(s.Function)), s.Version,
-					s.target(), s.Writes, len(s.Users))
-			}
-		})
+		}, printList)
+}
+
+func printList(w io.Writer, all []*source) {
+	var gifts []game.FoundGift
+	fmt.Fprintln(w, "function\tversion\twrote to\twrites\tplayers")
+	for _, s := range all {
+		if s.Gift != nil {
+			gifts = append(gifts, *s.Gift)
+			continue
+		}
+		fmt.Fprintf(w, "%s\t%d\t%s\t%d\t%d\n", cli.Dash(cli.Cell(s.Function)), s.Version,
+			s.target(), s.Writes, len(s.Users))
+	}
+	printGifts(w, gifts)
 }
 
 // list returns the sources that match any of the filters, and sentences about the record's gaps.
@@ -141,8 +152,17 @@ func list(
 		}
 	}
 	found, err := findTouched(ctx, t, filters...)
+	if err != nil {
+		return nil, found.gaps, err
+	}
 	all.include(tallyOf(found.touches))
-	return all.sources(), found.gaps, err
+	sources := all.sources()
+	sent, err := findGifts(ctx, t, filters)
+	for _, g := range sent.gifts {
+		sources = append(sources,
+			&source{Function: g.Function, Version: g.Version, Users: []route.ID{}, Gift: &g})
+	}
+	return sources, append(found.gaps, sent.notes...), err
 }
 
 // appendNew adds a user to a sorted list, unless the user is its last.

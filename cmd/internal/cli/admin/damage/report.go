@@ -7,6 +7,7 @@ import (
 	"io"
 	"math/big"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -22,8 +23,9 @@ const reportHelp = `Show what remains of a bad deploy. It changes nothing.
 
 For wallets, it lists what each function has paid, what that should have been by
 the rules in force, and how many of its changes no rule covers. Only you can tell
-whether those were right. It also lists the objects and scores that were not
-restored, the amounts that were forgiven, and what cannot be repaired.
+whether those were right. It also lists the code's gifts, the objects and scores
+that were not restored, the amounts that were forgiven, and what cannot be
+repaired. It ends with the blind spots: the kinds of writes that are not found.
 With -o json, it names all players.`
 
 // report is what remains of a bad deploy.
@@ -35,8 +37,10 @@ type report struct {
 	Unrestored []*source             `json:"unrestored"`
 	Restored   []*source             `json:"restored"`
 	// Restores lists the paid goods that restores have taken back, and the decisions they kept.
-	Restores []game.ReviewedRestore `json:"restores"`
-	Notes    []string               `json:"notes"` // what is unknown, or cannot be repaired
+	Restores   []game.ReviewedRestore `json:"restores"`
+	Notes      []string               `json:"notes"` // what is unknown, or cannot be repaired
+	Gifts      []game.FoundGift       `json:"gifts"`
+	BlindSpots []blindSpot            `json:"blind_spots"`
 }
 
 // payments adds up one function's changes to a currency.
@@ -62,11 +66,17 @@ func newReport() *cobra.Command {
 				return nil, exit.Usagef("give at least one of --function, --version and --from")
 			}
 			r := &report{Payments: []*payments{}, Wallets: []game.ReviewedWallet{},
-				Forgiven: totals{}}
+				Forgiven: totals{}, BlindSpots: blindSpots()}
 			if err := r.addWallets(cmd.Context(), t, &s); err != nil {
 				return nil, err
 			}
-			return r, r.addTouches(cmd.Context(), t, &s)
+			if err := r.addTouches(cmd.Context(), t, &s); err != nil {
+				return nil, err
+			}
+			sent, err := findGifts(cmd.Context(), t, s.filters())
+			r.Gifts = sent.gifts
+			r.Notes = append(r.Notes, sent.notes...)
+			return r, err
 		}, printReport)
 }
 
@@ -121,16 +131,17 @@ func (r *report) paymentsOf(sum game.LedgerSum) *payments {
 }
 
 func printReport(w io.Writer, r *report) {
-	if len(r.Payments) == 0 {
-		fmt.Fprintln(w, "No wallet change matches.")
-	} else {
+	if len(r.Payments) > 0 {
 		fmt.Fprintln(w,
 			"function\tversion\tcurrency\tplayers\tchanges\twithout a rule\tpaid\tby the rules")
+	} else if len(r.Wallets) == 0 {
+		fmt.Fprintln(w, "No wallet change matches.")
 	}
 	for _, p := range r.Payments {
 		fmt.Fprintf(w, "%s\t%d\t%s\t%d\t%d\t%d\t%v\t%v\n", cli.Dash(cli.Cell(p.Function)),
 			p.Version, cli.Cell(p.Currency), p.Players, p.Entries, p.Unruled, p.Written, p.Right)
 	}
+	printGifts(w, r.Gifts)
 	printWallets(w, r)
 	printSources(w, "Not restored, so wrong unless the function was right:", r.Unrestored)
 	printSources(w, "Restored, so these players have also lost their progress since the backup:",
@@ -139,6 +150,7 @@ func printReport(w io.Writer, r *report) {
 	for _, note := range r.Notes {
 		fmt.Fprintf(w, "\n%s\n", note)
 	}
+	printBlindSpots(w, r.BlindSpots)
 }
 
 func printWallets(w io.Writer, r *report) {
@@ -150,13 +162,18 @@ func printWallets(w io.Writer, r *report) {
 	for _, x := range r.Wallets {
 		forgiven := totals{}
 		forgiven.add(x.Forgiven)
-		check := x.Doubt
+		var checks []string
+		if x.Doubt != "" {
+			checks = append(checks, x.Doubt)
+		}
 		if len(x.Pending) > 0 {
 			pending := totals{}
 			pending.add(x.Pending)
-			check = fmt.Sprintf("repeat a reversal, to change the wallet by %s", pending)
+			checks = append(checks,
+				fmt.Sprintf("repeat a reversal, to change the wallet by %s", pending))
 		}
-		fmt.Fprintf(w, "%s\t%s\t%s\n", grid.ID(x.User), forgiven, cli.Dash(check))
+		fmt.Fprintf(w, "%s\t%s\t%s\n", grid.ID(x.User), forgiven,
+			cli.Dash(strings.Join(checks, "; ")))
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -31,7 +32,7 @@ func findTouched(
 	ctx context.Context, t *adminclient.Client, filters ...game.WriteFilter,
 ) (found touched, _ error) {
 	gaps, err := adminclient.Resend(ctx, t, game.FindTouchGaps, &route.Empty{})
-	if code := fault.CodeOf(err); code == fault.Unimplemented || code == fault.NotFound {
+	if fault.CodeOf(err) == fault.Unimplemented || errors.Is(err, adminclient.ErrOldNode) {
 		return touched{missing: true, gaps: []string{errNoRecord.Error()}}, nil
 	} else if err != nil {
 		return found, err

@@ -1,4 +1,5 @@
 import { Alert, Badge, Group } from "@mantine/core";
+import { notifications } from "@mantine/notifications";
 import { Blocks, RefreshCw, TriangleAlert, Undo2 } from "lucide-react";
 import { useState } from "react";
 import { api, type Modules } from "../../api.gen";
@@ -170,6 +171,13 @@ function Files({ version }: { version: number }) {
   );
 }
 
+/** Shows a rollback's warnings until they are closed, because only its reply names the stopped jobs and gifts. */
+function showWarnings({ warnings = [] }: Modules) {
+  for (const text of warnings) {
+    notifications.show({ color: "orange", autoClose: false, message: <UserText wrap>{text}</UserText> });
+  }
+}
+
 function Versions({ active }: { active: number }) {
   const query = useData(["module versions", active], () => api.modulesVersions({}));
   return (
@@ -193,9 +201,10 @@ function Versions({ active }: { active: number }) {
                     title={`Roll back to version ${version}`}
                     icon={Undo2}
                     right={api.modulesRollback.scope}
-                    danger="This deploys that version's files to all nodes, under a new number."
+                    danger="This deploys that version's files to all nodes, under a new number. It stops the jobs and gifts of later versions."
                     run={() => api.modulesRollback({ version })}
                     done="The modules were rolled back"
+                    onDone={showWarnings}
                   />
                 ),
             },
