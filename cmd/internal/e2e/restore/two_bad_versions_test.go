@@ -151,7 +151,7 @@ func (in *twoBadVersions) correctWallets() {
 	}
 }
 
-// fileOfUnmarked lists the players whom the preview of a rule does not mark. It must mark only the refund by hand.
+// fileOfUnmarked lists the players that the preview of a rule does not mark. It must mark only the refund by hand.
 func (in *twoBadVersions) fileOfUnmarked(rule string) string {
 	var preview game.ReversedWallets
 	in.decode(rule+" --dry-run", &preview)
