@@ -61,7 +61,7 @@ func (n *Node) stopRolledBackGifts(ctx context.Context, m *admin.Modules) {
 		m.Warnings = append(m.Warnings, fmt.Sprintf("gifts of the rolled-back versions may not be "+
 			"stopped yet (%v): the nodes keep trying, so check 'throng admin damage list'", err))
 	}
-	for _, g := range stopped {
+	for _, g := range stopped[max(0, len(stopped)-gift.ActiveMax):] { // the newest
 		m.StoppedGifts = append(m.StoppedGifts,
 			admin.StoppedGift{Name: g.Name, Function: g.Function, Version: g.Version})
 	}
