@@ -102,6 +102,7 @@ func TestEffects(t *testing.T) {
 		{entry{action: "player.import", target: "$ann", details: "changes=2", result: audit.Failed}, Changed, None},
 		{entry{action: "player.delete", target: "$ann"}, Changed, Changed},
 		{entry{action: "explorer.call", target: "DeleteStorageObjects/$ann"}, Possible, None},
+		{entry{action: "explorer.call", target: "DeleteAccount/$ann"}, Changed, Changed},
 		{entry{action: "explorer.call", target: "rpc/buy/$ann"}, None, None},
 		{entry{action: "score.remove", target: "top/$ann"}, None, Removed},
 		{entry{action: "score.remove", target: "top/$ann", details: "period=2000"}, None, Removed},

@@ -41,6 +41,7 @@ var actions = map[string]action{
 	// An import may have brought back a part of the data since.
 	"player.delete":  {everything, Changed},
 	"account.delete": {everything, Changed},
+	"DeleteAccount":  {everything, Changed},
 
 	"score.set":         {namedScore, Scored},
 	"score.remove":      {namedScore, Removed},
