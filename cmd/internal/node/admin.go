@@ -104,6 +104,7 @@ func (n *Node) adminEnv() route.Env {
 			n.calls, n.social, n.gates(), &n.services, n.retention,
 			game.MatchHosts{Hosts: n.services.Matches},
 			operatorView{n}, periodStore{n}, n.clock, game.FlushTouches(n.flushTouches),
+			&n.decisions,
 		},
 	}
 }

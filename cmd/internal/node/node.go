@@ -46,6 +46,7 @@ import (
 	"github.com/thronggrid/throng/netio"
 	"github.com/thronggrid/throng/netio/admin"
 	"github.com/thronggrid/throng/netio/admin/develop"
+	"github.com/thronggrid/throng/netio/admin/game/decision"
 	"github.com/thronggrid/throng/netio/admin/operator"
 	"github.com/thronggrid/throng/netio/credential"
 	"github.com/thronggrid/throng/netio/mail"
@@ -128,6 +129,7 @@ type Node struct {
 	stateLimits *stateLimits
 	admin       *admin.Server // nil if http_addr is empty
 	guard       *admin.Guard
+	decisions   decision.Reader
 	services    grid.Services
 	indexes     *index.Indexes
 	matcher     *matchmaker.Matcher

@@ -122,7 +122,7 @@ func (q *RestoreRequest) each(
 	if err != nil {
 		return out, err
 	}
-	log, err := decision.Read(c, &c.Env, q.Backup)
+	log, err := route.Service[*decision.Reader](c).Read(c, &c.Env, q.Backup)
 	if err != nil {
 		return out, err
 	}

@@ -10,7 +10,7 @@
 //	I1  A change that may have taken effect is found, or lies before Log.CompleteFrom.
 //	I2  A state is reported only if the change is known to have succeeded.
 //
-// A Log and a Player are safe for concurrent use.
+// A Reader, a Log and a Player are safe for concurrent use.
 package decision
 
 import (
@@ -59,37 +59,33 @@ type Log struct {
 	bulk  []*audit.Entry             // whose targets do not name all owners
 }
 
-// Read returns the decisions from a time on.
-func Read(ctx context.Context, env *route.Env, since time.Time) (*Log, error) {
-	l := &Log{calls: env.Calls, named: map[grid.ID][]*audit.Entry{}}
-	if env.CheckStaffStore() != nil { // there is no audit log yet
-		l.CompleteFrom = time.Now().UTC()
-		return l, nil
-	}
-	var err error
-	l.CompleteFrom, err = audit.ChangesSince(ctx, l.calls, since, l.add)
-	if err != nil {
-		return nil, err
-	}
+// checkItemised advances CompleteFrom to the last import that has lost a part of its list.
+func (l *Log) checkItemised(ctx context.Context) error {
 	for _, e := range l.bulk {
 		if detail(e, itemised) == "" {
 			continue
 		}
 		whole, err := audit.HasPlayer(ctx, l.calls, e, listStart)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		if !whole && e.Time.After(l.CompleteFrom) {
 			l.CompleteFrom = e.Time
 		}
 	}
-	return l, nil
+	return nil
+}
+
+func (l *Log) addPeriod(p *period) {
+	if p.completeFrom.After(l.CompleteFrom) {
+		l.CompleteFrom = p.completeFrom
+	}
+	for _, e := range p.entries {
+		l.add(e)
+	}
 }
 
 func (l *Log) add(e *audit.Entry) {
-	if !isDecision(e) {
-		return
-	}
 	if e.Action == "storage.import" || e.Action == "board.delete" || isTruncated(e) {
 		l.bulk = append(l.bulk, e)
 		return

@@ -16,8 +16,9 @@ import (
 // auditLog serves an audit log without a node.
 type auditLog struct {
 	grid.Calls
-	mu    sync.Mutex
-	state grid.State
+	mu      sync.Mutex
+	state   grid.State
+	queries int
 }
 
 func (l *auditLog) Repeat(_ context.Context, _ grid.Slot, kind grid.Kind, body []byte) ([]byte, error) {
@@ -27,6 +28,7 @@ func (l *auditLog) Repeat(_ context.Context, _ grid.Slot, kind grid.Kind, body [
 }
 
 func (l *auditLog) Query(_ context.Context, _ grid.Slot, kind grid.Kind, body []byte) ([]byte, error) {
+	l.queries++
 	return l.state.Query(kind, body, nil)
 }
 
@@ -44,8 +46,9 @@ type entry struct {
 	earlier                         time.Duration
 }
 
-func read(t *testing.T, entries ...entry) (*Log, Player) {
-	calls := &auditLog{state: audit.Feature.State.New()}
+func newAuditLog() *auditLog { return &auditLog{state: audit.Feature.State.New()} }
+
+func (l *auditLog) store(t *testing.T, entries ...entry) {
 	for _, x := range entries {
 		at := backup.Add(10*time.Second - x.earlier)
 		e := audit.Entry{ID: audit.NewID(at, "x"), Time: at, Action: x.action, Details: x.details,
@@ -55,13 +58,22 @@ func read(t *testing.T, entries ...entry) (*Log, Player) {
 		}
 		e.Truncate()
 		e.SetPlayers(x.players)
-		must(t, audit.Store(t.Context(), calls, x.class, &e))
+		must(t, audit.Store(t.Context(), l, x.class, &e))
 	}
-	l, err := Read(t.Context(), &route.Env{Calls: calls, Level: func() uint64 { return 6 }}, backup)
+}
+
+func (l *auditLog) read(t *testing.T, r *Reader, since time.Time) (*Log, Player) {
+	log, err := r.Read(t.Context(), &route.Env{Calls: l, Level: func() uint64 { return 6 }}, since)
 	must(t, err)
-	p, err := l.Of(t.Context(), ann)
+	p, err := log.Of(t.Context(), ann)
 	must(t, err)
-	return l, p
+	return log, p
+}
+
+func read(t *testing.T, entries ...entry) (*Log, Player) {
+	l := newAuditLog()
+	l.store(t, entries...)
+	return l.read(t, new(Reader), backup)
 }
 
 func must(t *testing.T, err error) {
@@ -151,8 +163,39 @@ func TestLostDecisionsAreReported(t *testing.T) {
 	for i := range 21_000 {
 		flood = append(flood, entry{action: text, target: text, details: text, earlier: time.Duration(i) * 1000})
 	}
-	l, p := read(t, flood...)
-	if len(p.entries) > 0 || !l.CompleteFrom.After(backup.Add(time.Second)) {
-		t.Errorf("%d decisions are left, and the log is complete from %v", len(p.entries), l.CompleteFrom)
+	full, r := newAuditLog(), new(Reader)
+	full.store(t, flood...)
+	for range 2 { // the second read does not reach the start of the log
+		l, p := full.read(t, r, backup)
+		if len(p.entries) > 0 || !l.CompleteFrom.After(backup.Add(time.Second)) {
+			t.Errorf("%d decisions are left, and the log is complete from %v", len(p.entries), l.CompleteFrom)
+		}
+	}
+}
+
+func TestLaterBatchesReadOnlyTheEndOfTheLog(t *testing.T) {
+	l, r := newAuditLog(), new(Reader)
+	l.store(t, entry{action: "score.remove", target: "old/$ann"})
+	for i := range 1000 {
+		l.store(t, entry{action: "wallet.update", earlier: time.Duration(i+1) * time.Microsecond})
+	}
+	running := entry{action: "score.remove", target: "top/$ann", result: audit.Unknown, earlier: time.Until(backup)}
+	l.store(t, running)
+	l.read(t, r, backup)
+
+	running.result = audit.OK
+	l.store(t, running, entry{action: "score.remove", target: "new/$ann", earlier: running.earlier - time.Second})
+	l.queries = 0
+	_, p := l.read(t, r, backup)
+	if l.queries != 1 || len(p.entries) != 3 {
+		t.Errorf("%d queries have found %d decisions", l.queries, len(p.entries))
+	}
+	for _, board := range []string{"old", "top", "new"} {
+		if d := p.Score(board, 0, func(time.Time) bool { return true }); d.Effect != Removed {
+			t.Errorf("%s: %+v", board, d)
+		}
+	}
+	if _, p := l.read(t, r, backup.Add(time.Minute)); len(p.entries) != 2 {
+		t.Errorf("%d decisions follow a later backup", len(p.entries))
 	}
 }
