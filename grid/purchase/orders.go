@@ -19,8 +19,9 @@ func (b *Backlog) NotifyProvider(
 			return nil, []error{err}
 		}
 	}
-	if err := b.recordParallel(ctx, all); err != nil {
-		return nil, []error{err}
+	all, err := b.recordParallel(ctx, all)
+	if err != nil {
+		failures = append(failures, err)
 	}
 	notify := func(n Notification) {
 		stored, err := b.Notify(ctx, n)
@@ -82,8 +83,9 @@ func (b *Backlog) inferEnvironment(ctx context.Context, report *Purchase) error 
 }
 
 // recordParallel gives each subscription of an order its own row. One by one, they would look like
-// changes of plan.
-func (b *Backlog) recordParallel(ctx context.Context, all []Notification) error {
+// changes of plan. It returns the notifications that can proceed, which after an error are those
+// about other orders.
+func (b *Backlog) recordParallel(ctx context.Context, all []Notification) ([]Notification, error) {
 	reports := make([]Purchase, len(all))
 	for i := range all {
 		reports[i] = all[i].Purchase
@@ -92,10 +94,18 @@ func (b *Backlog) recordParallel(ctx context.Context, all []Notification) error 
 	markParallel(reports, b.Services.Clock.Micros())
 	reports = slices.DeleteFunc(reports, func(p Purchase) bool { return !p.parallel })
 	if len(reports) == 0 {
-		return nil
+		return all, nil
 	}
 	_, err := Client{Calls: b.Services.Calls}.record(ctx, reports...)
-	return err
+	if err == nil {
+		return all, nil
+	}
+	failed := map[order]bool{}
+	for i := range reports {
+		failed[reports[i].order()] = true
+	}
+	mustWait := func(n Notification) bool { return failed[n.Purchase.order()] }
+	return slices.DeleteFunc(slices.Clone(all), mustWait), err
 }
 
 // refundOrder records a refund that names no product, and returns a notification for each of the

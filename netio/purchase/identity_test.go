@@ -102,6 +102,23 @@ func TestRefundThatMustWaitHoldsUpNoOther(t *testing.T) {
 	w.told("REFUNDED sword")
 }
 
+func TestSubscriptionsThatMustWaitHoldUpNoOther(t *testing.T) {
+	w := newWorld(t)
+	s := w.openShop(100)
+	w.shards.SetLevel(6)
+	other := plans(production, "league")
+	other[0].Transaction = "other"
+	w.want(s.notify(purchase.Subscribed, append(plans(production, "club", "pass"), other...)), "500")
+	_, _ = s.sell(ann, other)
+	w.told("SUBSCRIBED league")
+
+	// The store's retry finds no trace of the first attempt that would look like a change of plan.
+	w.shards.SetLevel(7)
+	w.want(s.notify(purchase.Subscribed, append(plans(production, "club", "pass"), other...)), "200")
+	_, _ = s.sell(ann, plans(production, "club", "pass"))
+	w.told("SUBSCRIBED club, SUBSCRIBED pass")
+}
+
 func TestOrderWithMoreProductsThanAPage(t *testing.T) {
 	w := newWorld(t)
 	s := w.openShop(100)
