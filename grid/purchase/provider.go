@@ -18,7 +18,7 @@ const (
 	ProviderBytesMax = 128
 
 	// Nakama stores a provider's code in the same 16-bit column as a store's number.
-	lowestCode  = len(StoreNames)
+	lowestCode  = int(Custom)
 	highestCode = math.MaxInt16
 
 	providerLevel = 6 // the feature level that introduced the store Custom

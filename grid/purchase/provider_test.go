@@ -2,6 +2,7 @@ package purchase_test
 
 import (
 	"errors"
+	"math"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -44,6 +45,31 @@ func TestProvidersHaveTheirOwnTransactionIDs(t *testing.T) {
 		}
 	}
 	w.record(from(1<<15-1, strings.Repeat("x", purchase.IDBytesMax)))
+}
+
+// TestStoresKeepTheirIdentity fails if a new built-in store could be mistaken for a stored provider.
+func TestStoresKeepTheirIdentity(t *testing.T) {
+	// The names are part of the keys of delivered notifications.
+	names := purchase.Custom.Words()
+	if got := strings.Join(names[:6], " "); got != "apple google huawei facebook_instant samsung custom" {
+		t.Errorf("the released stores are now %s: Words must list a new one after custom", got)
+	}
+	const firstCode = 5
+	if p := from(firstCode, "a"); p.Check() != nil || p.Store != purchase.Custom || p.Code != firstCode {
+		t.Errorf("a provider has lost its code: %+v", p)
+	}
+	for store := range purchase.Store(len(names)) {
+		if store == purchase.Custom {
+			continue
+		}
+		p := purchase.Purchase{Transaction: "a", Store: store}
+		if err := p.Check(); err != nil {
+			t.Errorf("%v: %v", store, err)
+		}
+		if n := p.StoreNumber(); n >= firstCode && n <= math.MaxInt16 || from(n, "a").Store != store {
+			t.Errorf("%v needs a StoreNumber that is not a provider's code, and that SetStore reverses", store)
+		}
+	}
 }
 
 func TestProvidersPurchaseIsGrantedOnce(t *testing.T) {

@@ -126,7 +126,7 @@ func receipts(s *stage, key string) *copiedTable {
 	}
 	bare := fmt.Sprintf("regexp_replace(s.%s, '#' || s.store::text || '$', '')", key)
 	repeated := fmt.Sprintf("store >= %d AND (%s OR %s)",
-		len(purchase.StoreNames), lowerStoreHas("s."+key), lowerStoreHas(bare))
+		purchase.Custom, lowerStoreHas("s."+key), lowerStoreHas(bare))
 	shared := fmt.Sprintf("strpos(%s, chr(31)) > 0", key)
 	t := copyOf(s, key, filter{s, item, "Nakama has one product for each Google purchase token",
 		"it lists the other products, but does not refund or renew them"},

@@ -57,7 +57,7 @@ func ownTransactionID(table, column string) string {
 		table, column)
 	return fmt.Sprintf(`case when store < %[4]d then %[2]s else coalesce((select o.%[2]s
 		from %[1]s o where o.%[2]s = %[3]s and o.store < %[1]s.store), %[2]s) end`,
-		table, column, bare, len(purchase.StoreNames))
+		table, column, bare, purchase.Custom)
 }
 
 // receiptSet returns a set that refuses the purchases that an older node could misread.
