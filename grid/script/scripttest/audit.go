@@ -56,8 +56,9 @@ var operations = []struct {
 	{`gift\.send`, nk.Gifts | nk.Notifications},
 	{`gift\.stop`, nk.GiftStops},
 	{`purchase\..*`, nk.Purchases},
-	{`board\.(write|remove|delete)|tournament\.(write|remove)`, nk.Scores},
-	{`(board|tournament)\..*`, nk.Boards},
+	{`board\.(write|submit|remove|delete)|tournament\.(write|remove)`, nk.Scores},
+	// No wildcard, or a new way to write a score would pass for a board's setting.
+	{`board\.(create|keep|ranks)|tournament\.(edit|join|add_attempts)`, nk.Boards},
 	{`profile\..*|account\.(rename|display_name)|0x058[5e]`, nk.Profiles},
 	{`account\.delete|0x0584`, nk.Accounts},
 	{`account\.(link|unlink|move_login)|recovery\..*|0x058[1267]`, nk.Credentials},
