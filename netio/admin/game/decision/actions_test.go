@@ -15,9 +15,9 @@ import (
 // notDecisions lists the changes that are not decisions about objects or scores. A name that ends
 // with a dot stands for its whole area.
 var notDecisions = strings.Fields(`
-	chat. checkpoint. cluster. event. friend. gift. group. key. log_level. login. maintenance. match.
-	matchmaker. me. message. modules. node. note. notification. party. presence. profile. purchase.
-	recovery. report. reshard. session. shard. staff. time. turn. wallet.
+	checkpoint. cluster. friend. gift. group. key. log_level. login. maintenance. match. me. message.
+	modules. node. note. notification. party. purchase. recovery. report. reshard. session. shard.
+	staff. time. wallet.
 
 	account.ban account.display_name account.link account.logout account.move_login account.mute
 	account.rename account.shadow account.unlink
@@ -27,17 +27,20 @@ var notDecisions = strings.Fields(`
 	tournament.add_attempts tournament.create tournament.edit tournament.join
 	JoinTournament ReadStorageObjects
 
-	explorer.call function.call score.restore storage.restore`)
+	explorer.call score.restore storage.restore`)
 
 // changes returns the audit log's names for the changes that staff can make.
 func changes() (names []string) {
 	for _, r := range admin.Routes {
-		if r.Changes {
+		if r.Changes && r.Operation == nil {
 			names = append(names, r.Name)
 		}
 	}
+	// The operations of other features change only their own data.
+	areas := []string{"account", "board", "bundle", "storage", "tournament"}
 	for _, op := range slot.Ops(new(grid.Services)) {
-		if op.Mutates() {
+		area, _, _ := strings.Cut(op.Name, ".")
+		if op.Mutates() && slices.Contains(areas, area) {
 			names = append(names, op.Name)
 		}
 	}
