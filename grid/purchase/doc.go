@@ -25,6 +25,7 @@
 //	I7  A purchase is identified by its store, environment, transaction ID and product, and a
 //	    report never changes another purchase. identity.go has the rules for missing parts.
 //	I8  The first purchase with a transaction ID has the key that earlier releases look up.
+//	I9  A product joins an order only for the player who has validated that order first.
 //
 // # Concurrency, failure and limits
 //

@@ -80,6 +80,14 @@ func (p *Purchase) awaitsEnvironment(report *Purchase) bool {
 	return onlyNotified && sameBuyer && report.Notification == ""
 }
 
+// mayBeTestOf reports whether a test receipt may be the one that was granted as the stored purchase
+// p, before its provider reported environments. A refund must not rely on that, as p may be real.
+func (p *Purchase) mayBeTestOf(report *Purchase) bool {
+	isUnlabelled := p.Store == Custom && p.Environment == Unknown && p.validated()
+	isReceipt := report.Notification == "" && report.Refunded == 0
+	return isUnlabelled && isReceipt && !p.Subscription && p.Product == report.Product
+}
+
 // refundsOrder reports whether the stored purchase p has a refund that also covers the products of
 // its order that have no row.
 func (p *Purchase) refundsOrder() bool {
@@ -90,7 +98,7 @@ func (p *Purchase) refundsOrder() bool {
 func (p *Purchase) covers(report *Purchase) bool {
 	switch {
 	case !p.SameOrder(report):
-		return false
+		return p.mayBeTestOf(report)
 	case p.Product == report.Product || p.Product == "" || report.Product == "":
 		return true
 	case p.Subscription:

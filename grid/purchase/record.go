@@ -96,8 +96,15 @@ func (c recorder) save(tx record.Tx, now int64, p *Purchase, onlyNew bool) error
 		p.mergeRefund(old)
 		old = nil
 	}
+	mayRecord := old == nil
+	if mayRecord {
+		mayRecord, err = p.joinOrder(tx)
+		if err != nil {
+			return err
+		}
+	}
 	switch {
-	case old != nil && onlyNew:
+	case !mayRecord && onlyNew:
 		return ErrSeen
 	case old != nil:
 		old.SeenBefore = true
@@ -105,6 +112,10 @@ func (c recorder) save(tx record.Tx, now int64, p *Purchase, onlyNew bool) error
 		if *p == *old {
 			return nil
 		}
+	case !mayRecord: // another player's order, which looks like any replayed receipt
+		p.SeenBefore = true
+		p.Updated = now
+		return nil
 	case p.Variant != "":
 		if err := RequireVariants(c.services); err != nil {
 			return err

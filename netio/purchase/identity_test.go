@@ -49,7 +49,8 @@ func TestRowsOfThePreviousRelease(t *testing.T) {
 
 	w.shards.SetLevel(6)
 	s.grants(items("two", production, "sword"), "")
-	s.grants(items("two", production, "sword", "shield"), "finalise")
+	s.grants(items("two", production, "shield", "sword"), "")
+	s.grants(items("two", production, "shield"), "finalise")
 	s.grants(items("new", production, "sword", "shield"), "finalise")
 	s.grants(items("test", production, "sword"), "finalise")
 	w.want(s.notify(purchase.Refunded, items("two", sandbox, "")), "500")

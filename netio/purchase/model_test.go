@@ -37,9 +37,10 @@ type model struct {
 	finalised bool
 	history   []string
 
-	known     map[modelOrder]bool   // any event was recorded
-	cancelled map[modelOrder]bool   // a refund named no product
-	owners    map[modelItem]grid.ID // the granted items; zero once the buyer is deleted
+	known     map[modelOrder]bool    // any event was recorded
+	cancelled map[modelOrder]bool    // a refund named no product
+	owners    map[modelItem]grid.ID  // the granted items; zero once the buyer is deleted
+	buyers    map[modelOrder]grid.ID // the owner of the first granted item
 	refunded  map[modelItem]bool
 	payments  map[grid.ID]modelItem // by the ID that callbacks receive
 }
@@ -55,7 +56,7 @@ func TestModel(t *testing.T) {
 			m := &model{world: w, random: rand.New(rand.NewPCG(seed, 0)),
 				shops: []*shop{w.openShop(10), w.openShop(110)},
 				known: map[modelOrder]bool{}, cancelled: map[modelOrder]bool{}, owners: map[modelItem]grid.ID{},
-				refunded: map[modelItem]bool{}, payments: map[grid.ID]modelItem{}}
+				refunded: map[modelItem]bool{}, payments: map[grid.ID]modelItem{}, buyers: map[modelOrder]grid.ID{}}
 			w.shards.SetLevel(6)
 			for range seed {
 				m.step()
@@ -114,6 +115,7 @@ func (m *model) buy(s *shop, order modelOrder, user grid.ID, report purchase.Pur
 	}
 	m.note("buy", order, products...)
 	validate := pick(m, []func(grid.ID, []purchase.Purchase) ([]string, error){s.sell, s.grant})
+	first := s.oldRow(order.id)
 	got, err := validate(user, reports)
 	if err != nil && !m.finalised && strings.Contains(err.Error(), "finalise") {
 		m.expect("a refusal granted", got, nil)
@@ -122,12 +124,17 @@ func (m *model) buy(s *shop, order modelOrder, user grid.ID, report purchase.Pur
 	m.want(err, "<nil>")
 	var want []string
 	for _, product := range products {
-		if item := (modelItem{order, product}); m.grantable(item) {
+		buyer, sold := m.buyers[order]
+		mayJoin := !sold || buyer == user && m.finalised
+		mayBeReplay := order.test && first != nil && first.Environment == purchase.Unknown && first.Response != "" &&
+			first.Product == product
+		if item := (modelItem{order, product}); m.grantable(item) && mayJoin && !mayBeReplay {
 			want = append(want, product)
 			m.owners[item] = user
+			m.buyers[order] = user
+			m.known[order] = true
 		}
 	}
-	m.known[order] = true
 	m.expect("granted", got, want)
 }
 
@@ -205,6 +212,7 @@ func (m *model) useOldNode(s *shop, order modelOrder, user grid.ID, report purch
 	}
 	report.User = user
 	s.putOldRow(report)
+	m.buyers[order] = user
 	m.owners[item] = user
 	m.known[order] = true
 }
@@ -215,6 +223,7 @@ func (m *model) deleteUser(user grid.ID) {
 	for item, owner := range m.owners {
 		if owner == user {
 			m.owners[item] = grid.ID{}
+			m.buyers[item.modelOrder] = grid.ID{}
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/subtle"
 	"errors"
+	"fmt"
 	"net/http"
 	"slices"
 
@@ -26,16 +27,24 @@ func (s *Stores) verifyCustom(
 
 var errRepeated = errors.New("it is granted once: give each unit its own transaction ID")
 
-// checkSharedIDs refuses a receipt if the cluster could record only some of its products.
-func (s session) checkSharedIDs(all []purchase.Purchase) error {
+var errSkipped = errors.New("validate its receipt again after 'throng admin finalise'")
+
+// checkSharedIDs returns the purchases of a receipt that the cluster can record.
+func (s session) checkSharedIDs(
+	ctx context.Context, all []purchase.Purchase,
+) ([]purchase.Purchase, error) {
 	different, repeated := purchase.SharedIDs(all)
 	if repeated {
 		s.warn(s.store, "a receipt lists the same product of an order twice", errRepeated)
 	}
-	if different {
-		return purchase.RequireVariants(s.backlog.Services)
+	if !different {
+		return all, nil
 	}
-	return nil
+	recordable, err := s.backlog.Recordable(ctx, all)
+	if err == nil && len(recordable) < len(all) {
+		s.warn(s.store, "a recorded order has products that cannot be granted yet", errSkipped)
+	}
+	return recordable, err
 }
 
 // hasEndpoints reports whether any store or provider can receive notifications.
@@ -104,11 +113,33 @@ func (s *Stores) recordCustom(ctx context.Context, all []purchase.Notification) 
 	for _, subject := range subjects {
 		s.startAndWait(waiting, subject, replyTime)
 	}
+	for i := range all {
+		if err := s.warnUnmatched(ctx, &all[i].Purchase); err != nil {
+			return retryable(err)
+		}
+	}
 	for _, err := range failures {
 		if !errors.Is(err, purchase.ErrUnowned) {
 			return retryable(err)
 		}
 		s.dropUnowned(purchase.Custom, err)
 	}
+	return nil
+}
+
+// warnUnmatched logs a refund that takes nothing back, although its order was granted. Each one is
+// logged, because staff may have to act on it.
+func (s *Stores) warnUnmatched(ctx context.Context, refund *purchase.Purchase) error {
+	rows, err := s.backlog.Unmatched(ctx, refund)
+	if len(rows) == 0 {
+		return err
+	}
+	var granted []string
+	for _, p := range rows {
+		granted = append(granted, fmt.Sprintf("%s (%v)", p.Product, p.Environment))
+	}
+	s.log.Warn("a refund matches no granted product of its order, and takes nothing back",
+		"provider", refund.Provider, "transaction", refund.Transaction, "product", refund.Product,
+		"environment", refund.Environment.String(), "granted", granted)
 	return nil
 }

@@ -55,7 +55,7 @@ func items(order string, environment purchase.Environment, products ...string) (
 func (s *shop) sell(user grid.ID, reports []purchase.Purchase) (fresh []string, _ error) {
 	all, err := s.validateReports(user, reports, true)
 	for i, p := range all {
-		if p.Product != reports[i].Product {
+		if len(all) == len(reports) && p.Product != reports[i].Product {
 			s.Errorf("the reply has %.8q in place of %.8q", p.Product, reports[i].Product)
 		}
 		if !p.SeenBefore {

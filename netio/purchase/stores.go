@@ -88,7 +88,7 @@ func (s *Stores) Verify(ctx context.Context, r *purchase.Receipt) ([]purchase.Pu
 	session := s.session(r.Store, r.Credentials)
 	all, err := session.verify(ctx, r)
 	if err == nil {
-		err = session.checkSharedIDs(all)
+		all, err = session.checkSharedIDs(ctx, all)
 	}
 	s.count(r.Store, func(x *Stats) { x.Receipts.add(err) })
 	if fault.CodeOf(err) == fault.Unavailable && err != errPending {
