@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"sort"
+	"strings"
 
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/maintenance"
@@ -20,7 +21,8 @@ func clientClaims(vars map[string]string) Claims {
 
 // providerClaims returns the claims of a login with a provider's variables and the client's. If
 // they do not fit into a token, it leaves some out and also returns the reason. The client's go
-// first, so that a client cannot push out the provider's.
+// first, so that a client cannot push out the provider's. The game's version always stays, because
+// the gate refuses a session without it.
 func providerClaims(t Tokens, provided, fromClient map[string]string) (Claims, error) {
 	if len(provided) == 0 {
 		return clientClaims(fromClient), nil
@@ -32,22 +34,41 @@ func providerClaims(t Tokens, provided, fromClient map[string]string) (Claims, e
 	})
 	c := Claims{Vars: maps.Clone(provided), ProviderVars: slices.Sorted(maps.Keys(provided))}
 	maps.Copy(c.Vars, own)
-	tooLarge := t.CheckVars(c.Vars, c.ProviderVars...)
+	tooLarge := c.checkVars(t, c.Vars)
 	if tooLarge == nil {
 		return c, nil
 	}
 	// A variable that is left out stays in the list, or the client could supply it.
+	version, hasVersion := c.Vars[maintenance.VersionVariable]
 	c.Vars = map[string]string{}
+	if hasVersion {
+		start := version[:min(len(version), versionBytesMax)]
+		c.Vars[maintenance.VersionVariable] = strings.ToValidUTF8(start, "")
+	}
 	c.addWhatFits(t, provided)
 	c.addWhatFits(t, own)
 	return c, tooLarge
 }
 
-// addWhatFits adds as many variables as a token can hold, the shortest first.
+// versionBytesMax is the room that a login keeps for the game's version, as in a hello.
+const versionBytesMax = 64
+
+// checkVars returns an error unless a token can hold vars, with any version that a refresh may set.
+func (c *Claims) checkVars(t Tokens, vars map[string]string) error {
+	padded := maps.Clone(vars)
+	missing := max(0, versionBytesMax-len(vars[maintenance.VersionVariable]))
+	padded[maintenance.VersionVariable] += strings.Repeat("0", missing)
+	return t.CheckVars(padded, c.ProviderVars...)
+}
+
+// addWhatFits adds as many variables as a token can hold, the shortest first. It leaves the
+// game's version as it is.
 func (c *Claims) addWhatFits(t Tokens, vars map[string]string) {
 	names := slices.SortedFunc(maps.Keys(vars), func(a, b string) int {
 		return cmp.Or(len(a)+len(vars[a])-len(b)-len(vars[b]), cmp.Compare(a, b))
 	})
+	names = slices.DeleteFunc(names,
+		func(name string) bool { return name == maintenance.VersionVariable })
 	withFirst := func(n int) map[string]string {
 		all := maps.Clone(c.Vars)
 		for _, name := range names[:n] {
@@ -56,7 +77,7 @@ func (c *Claims) addWhatFits(t Tokens, vars map[string]string) {
 		return all
 	}
 	fitting := sort.Search(len(names), func(i int) bool {
-		return t.CheckVars(withFirst(i+1), c.ProviderVars...) != nil
+		return c.checkVars(t, withFirst(i+1)) != nil
 	})
 	c.Vars = withFirst(fitting)
 }
