@@ -26,10 +26,22 @@ func earliestSend(log module.Log, chosen func(module.Kept) bool) int64 {
 	earliest := int64(math.MaxInt64)
 	for _, k := range log {
 		if chosen(k) {
-			earliest = min(earliest, k.Time-loadingMax.Microseconds())
+			earliest = min(earliest, loadingStart(log, k))
 		}
 	}
 	return earliest
+}
+
+// loadingStart returns the earliest time at which a deploy can have loaded. A deploy replaces the
+// version that is active when it starts, so it is not older than that version.
+func loadingStart(log module.Log, k module.Kept) int64 {
+	start := k.Time - loadingMax.Microseconds()
+	for _, earlier := range log {
+		if earlier.Version < k.Version {
+			start = max(start, earlier.Time)
+		}
+	}
+	return min(start, k.Time) // the clocks of two nodes can differ
 }
 
 // Find returns a page of the gifts that the selected server code has sent, oldest first, and the

@@ -33,6 +33,10 @@ func (c code) as(function string, version uint64) code {
 
 func (w *world) deploy(files string) code {
 	w.wait(time.Hour)
+	return w.deployNow(files)
+}
+
+func (w *world) deployNow(files string) code {
 	modules := module.Client{Calls: w.calls}
 	status, err := modules.Status(w.Context())
 	slottest.Must(w.T, err)
@@ -126,6 +130,19 @@ func TestEntriesHaveTheSourceAndTimeOfTheirGift(t *testing.T) {
 	_, err := rule.Apply(t.Context(), &w.services, bob.User, false)
 	slottest.Must(t, err)
 	w.receives(bob, "10001 good all listed staff")
+}
+
+func TestGiftBeforeThePreviousDeployIsNotSuspected(t *testing.T) {
+	w := newWorld(t)
+	w.sendAs(w.deploy("first"), "older", 1)
+	w.forgetOrigin("older")
+	good := w.deployNow("good")
+	w.sendAs(good, "loading", 1)
+	w.forgetOrigin("loading")
+	bad := w.deployNow("bad")
+	slottest.Equal(t, w.find(grid.Writes{Source: bad.Source}), "loading")
+	w.mark(bad)
+	slottest.Equal(t, w.rollBack(good), "; loading")
 }
 
 func TestRollbackStopsOnlyMarkedGifts(t *testing.T) {
