@@ -92,7 +92,7 @@ func printLedger(w io.Writer, page game.Ledger) {
 func madeBy(e *game.LedgerEntry) string {
 	switch {
 	case e.Reverses != "":
-		return "the rule " + e.Reverses
+		return describeRule(e.Reverses)
 	case e.Function != "":
 		return fmt.Sprintf("%s, version %d", e.Function, e.Version)
 	}
