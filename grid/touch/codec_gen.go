@@ -130,7 +130,7 @@ func touchOf(row *record.Row) (r Touch) {
 
 // appendDocument appends the document of the row that stores r.
 func (r *Touch) appendDocument(b []byte) []byte {
-	n := 13
+	n := 14
 	if !(len(r.Target.Collection) > 0) {
 		n--
 	}
@@ -158,7 +158,7 @@ func (r *Touch) appendDocument(b []byte) []byte {
 	if !(r.Decided != 0) {
 		n--
 	}
-	b = pack.AppendMap(slices.Grow(b, 212+len(r.Target.Collection)+len(r.Target.Key)+len(r.Target.Board)+len(r.Function)), n)
+	b = pack.AppendMap(slices.Grow(b, 233+len(r.Target.Collection)+len(r.Target.Key)+len(r.Target.Board)+len(r.Function)), n)
 	if len(r.Target.Collection) > 0 {
 		b = pack.AppendString(b, "collection")
 		b = pack.AppendString(b, r.Target.Collection)
@@ -201,6 +201,8 @@ func (r *Touch) appendDocument(b []byte) []byte {
 		b = pack.AppendString(b, "decided")
 		b = pack.AppendInt(b, r.Decided)
 	}
+	b = pack.AppendString(b, "store_since")
+	b = pack.AppendInt(b, r.StoreSince)
 	b = pack.AppendString(b, "intact")
 	b = pack.AppendBool(b, r.Intact)
 	return b
@@ -235,6 +237,8 @@ func (r *Touch) decodeDocument(doc []byte) (err error) {
 			r.Backup = in.Int()
 		case "decided":
 			r.Decided = in.Int()
+		case "store_since":
+			r.StoreSince = in.Int()
 		case "intact":
 			r.Intact = in.Bool()
 		default:

@@ -163,6 +163,7 @@ func merge(tx record.Tx, t Touch) error {
 		t.Restored = old.Restored
 		t.Backup = old.Backup
 		t.Decided = old.Decided
+		t.StoreSince = old.StoreSince
 		t.Intact = old.Intact
 	}
 	t.expires = expiry(t.Last)

@@ -14,7 +14,8 @@ type Outcome struct {
 	Intact bool // it is restored, but that takes nothing away
 	// Decided is the time of a decision by staff that the restore respects, or 0. Unless Kept is
 	// set, the target returns to its state at that time.
-	Decided int64
+	Decided    int64
+	StoreSince int64 // see Touch.StoreSince
 }
 
 // MarkRestored records the outcomes of a restore in the stored touches of their targets.
@@ -24,7 +25,7 @@ func MarkRestored(
 ) error {
 	all = slices.DeleteFunc(slices.Clone(all), func(t Touch) bool {
 		o, listed := outcomes[t.Target]
-		return !listed || o.Kept && o.Decided == t.Decided
+		return !listed || o.Kept && o.Decided == t.Decided && o.StoreSince == t.StoreSince
 	})
 	for batch := range slices.Chunk(all, batchRows) {
 		err := s.Update(ctx, func(tx record.Tx) error {
@@ -47,6 +48,7 @@ func MarkRestored(
 
 func (t *Touch) mark(o Outcome, backup, now int64) {
 	t.Decided = o.Decided
+	t.StoreSince = o.StoreSince
 	if o.Kept {
 		return
 	}

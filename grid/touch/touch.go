@@ -85,6 +85,9 @@ type Touch struct {
 
 	// Decided is the time of the decision by staff that the last restore has respected.
 	Decided int64 `doc:"decided,omitempty"`
+	// StoreSince is set if the last restore has named a write for a purchase or a refund. It is the
+	// time from which that restore looked for such writes.
+	StoreSince int64 `doc:"store_since"`
 	// Intact is set if the restores have taken nothing away from the target.
 	Intact bool `doc:"intact"`
 }

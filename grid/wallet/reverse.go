@@ -28,6 +28,7 @@ type Reversed struct {
 	Selected int      // the entries that the rule selects and can correct
 	Entries  int      // those whose right amounts it changes
 	Matched  []string // the rule's keys that cover one of their amounts
+	Used     []string // the rule's right currencies that the wallet has had without any rule
 	Change   Amounts
 	Forgiven Amounts // by all rules in force
 	Doubt    string  // why an operator should look at this ledger first
@@ -125,6 +126,25 @@ func (h *history) matched(r *Rule) []string {
 	return slices.Sorted(maps.Keys(keys))
 }
 
+// used returns the right currencies of r that are not new to the wallet. An earlier rule's entry
+// does not count, because it may have the same typing error.
+func (h *history) used(r *Rule) (all []string) {
+	for _, currency := range r.Currencies {
+		var byGame, byRule bool
+		for i := range h.entries {
+			e := &h.entries[i]
+			_, has := e.Amounts[currency]
+			byGame = byGame || has && e.Reverses == ""
+			byRule = byRule || has && e.Reverses != ""
+		}
+		_, held := h.wallet.amounts[currency]
+		if byGame || held && !byRule {
+			all = append(all, currency)
+		}
+	}
+	return all
+}
+
 // Apply adds the rule to a user's ledger, in one entry that changes the wallet to the result of a
 // replay. It writes nothing if that would change neither the wallet nor what an entry should be.
 func (r Rule) Apply(
@@ -161,6 +181,7 @@ func (r Rule) applyOnce(
 	}
 	done := h.plan(&stored)
 	done.Matched = h.matched(&r)
+	done.Used = h.used(&r)
 	if preview || !done.Changes() {
 		return done, nil
 	}

@@ -28,6 +28,20 @@ func startsWithKind(name string) bool {
 		LoginProvider, ValidatePurchase, ValidateSubscription, HandleNotification, job.BoardReset,
 		job.TournamentEnd, job.TournamentReset, job.Scheduled,
 		"match", "startup", "run_once", "go", "event", "http", "console_http"}, kind) ||
-		strings.HasPrefix(kind, "purchase_notification_") ||
+		isNotification(kind)
+}
+
+func isNotification(kind string) bool {
+	return strings.HasPrefix(kind, "purchase_notification_") ||
 		strings.HasPrefix(kind, "subscription_notification_")
+}
+
+// IsNameless reports whether the functions of a kind have no name, so that their
+// grid.Source.Function ends with a colon.
+func IsNameless(kind string) bool {
+	if strings.Contains(kind, ":") {
+		return false
+	}
+	return isNotification(kind) || slices.Contains([]string{Shutdown, Mail, Matched, Override,
+		Processor, job.BoardReset, job.TournamentEnd, job.TournamentReset, "startup"}, kind)
 }

@@ -51,7 +51,6 @@ func faultyWritesOf(filters []WriteFilter) (all faultyWrites, _ error) {
 // targetHistory sums up the touches of one object or score. Times are in Unix microseconds, or 0.
 type targetHistory struct {
 	changed int64 // the last write
-	granted int64 // the last write that granted a purchase
 	damaged int64 // the last faulty write
 	// restored is set if the same restore was done before. Repeating it would lose later progress.
 	restored bool
@@ -65,7 +64,6 @@ func (r *playerRestore) historyOf(targets ...touch.Target) (h targetHistory) {
 			continue
 		}
 		h.changed = max(h.changed, t.Last)
-		h.granted = max(h.granted, t.Granted)
 		for _, w := range r.faulty {
 			if !t.Matches(&w) {
 				continue

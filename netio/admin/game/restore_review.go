@@ -29,9 +29,10 @@ type ReviewedRestores struct {
 
 // ReviewedRestore is what restores have done to one player.
 type ReviewedRestore struct {
-	User      route.ID        `json:"user_id"`
-	Paid      *PaidGoods      `json:"paid,omitempty"`
-	Decisions []StaffDecision `json:"decisions,omitempty"`
+	User         route.ID        `json:"user_id"`
+	Paid         *PaidGoods      `json:"paid,omitempty"`
+	Decisions    []StaffDecision `json:"decisions,omitempty"`
+	StoreChanges []StoreChange   `json:"store_changes,omitempty"`
 }
 
 func reviewRestores(c *route.Call, q *ReviewRequest) (ReviewedRestores, error) {
@@ -47,11 +48,15 @@ func reviewRestores(c *route.Call, q *ReviewRequest) (ReviewedRestores, error) {
 			return err
 		}
 		all[i] = ReviewedRestore{User: q.Users[i], Decisions: faulty.decisions(touches)}
+		all[i].StoreChanges, err = faulty.storeChanges(c, user, touches)
+		if err != nil {
+			return err
+		}
 		all[i].Paid, err = paidGoods(c, user, touches, touch.Losses(touches, faulty.began(touches)))
 		return err
 	})
 	all = slices.DeleteFunc(all, func(p ReviewedRestore) bool {
-		return p.Paid == nil && len(p.Decisions) == 0
+		return p.Paid == nil && len(p.Decisions) == 0 && len(p.StoreChanges) == 0
 	})
 	return ReviewedRestores{all}, err
 }

@@ -59,6 +59,8 @@ type ReversedWallets struct {
 	Selected int              `json:"selected"`          // entries, also of unchanged wallets
 	Matched  []string         `json:"matched,omitempty"` // the request's keys that apply to any
 	Skipped  []SkippedEntries `json:"skipped,omitempty"`
+	// Used lists the request's right currencies that any of the players has had before.
+	Used []string `json:"used_currencies,omitempty"`
 }
 
 // SkippedEntries counts a player's entries that a rule selects but cannot correct.
@@ -77,11 +79,16 @@ type ReversedWallet struct {
 	Doubt    string                 `json:"doubt,omitempty"` // why to look at the ledger
 }
 
-// AddMatched adds keys to Matched, which lists each once.
-func (r *ReversedWallets) AddMatched(keys []string) {
-	r.Matched = append(r.Matched, keys...)
-	slices.Sort(r.Matched)
-	r.Matched = slices.Compact(r.Matched)
+// AddNames adds to Matched and Used, which list each name once.
+func (r *ReversedWallets) AddNames(matched, used []string) {
+	r.Matched = union(r.Matched, matched)
+	r.Used = union(r.Used, used)
+}
+
+func union(a, b []string) []string {
+	all := slices.Concat(a, b)
+	slices.Sort(all)
+	return slices.Compact(all)
 }
 
 func reverseLedger(c *route.Call, q *ReverseRequest) (out ReversedWallets, _ error) {
@@ -103,7 +110,7 @@ func reverseLedger(c *route.Call, q *ReverseRequest) (out ReversedWallets, _ err
 	})
 	for i, done := range all {
 		out.Selected += done.Selected
-		out.AddMatched(done.Matched)
+		out.AddNames(done.Matched, done.Used)
 		if done.Skipped > 0 {
 			out.Skipped = append(out.Skipped,
 				SkippedEntries{q.Users[i], done.Skipped, done.SkipReason})

@@ -24,12 +24,14 @@ import (
 //	I2  The reply names each charge in the ledger that has paid for a write which the restore
 //	    undoes.
 //	I3  A preview has the same reply as the restore.
+//	I4  Without OverwritePurchases, an object stays if a purchase or a store's notification has
+//	    changed it since the backup. If faulty code wrote to it later, the reply names it too.
 type RestoreRequest struct {
 	Backup      time.Time     `json:"backup" audit:"detail"` // when it was taken
 	Collections []string      `json:"collections" audit:"detail"`
 	Players     []SavedPlayer `json:"players"`
 	Preview     bool          `json:"preview,omitempty" audit:"detail"`
-	// OverwritePurchases also restores the objects that a purchase has granted since the backup.
+	// OverwritePurchases also restores the objects that a later purchase or refund has changed.
 	OverwritePurchases bool `json:"overwrite_purchases,omitempty" audit:"detail"`
 	// OverwriteDecisions also restores the objects and scores that staff have changed since then.
 	OverwriteDecisions bool `json:"overwrite_decisions,omitempty" audit:"detail"`
@@ -72,9 +74,12 @@ type RestoredPlayer struct {
 	Objects []RestoredObject `json:"objects,omitempty"`
 	Scores  []RestoredScore  `json:"scores,omitempty"`
 	// Purchases lists the products bought since the backup, if any object differed.
-	Purchases []string        `json:"purchases,omitempty"`
-	Paid      *PaidGoods      `json:"paid,omitempty"`
-	Decisions []StaffDecision `json:"decisions,omitempty"`
+	Purchases []string `json:"purchases,omitempty"`
+	// Refunds lists the products refunded since the backup, if any object differed.
+	Refunds      []string        `json:"refunds,omitempty"`
+	StoreChanges []StoreChange   `json:"store_changes,omitempty"`
+	Paid         *PaidGoods      `json:"paid,omitempty"`
+	Decisions    []StaffDecision `json:"decisions,omitempty"`
 	// Sanction is "banned" or "shadow-banned", if such a player's scores change. It stays in force.
 	Sanction string `json:"sanction,omitempty"`
 }
@@ -110,6 +115,7 @@ type playerRestore struct {
 
 	touches  []touch.Touch
 	staff    decision.Player
+	store    *storeRecord // nil until it is needed
 	outcomes map[touch.Target]touch.Outcome
 	done     RestoredPlayer
 }

@@ -44,10 +44,11 @@ func (r *playerRestore) replaceObjects() error {
 	r.done.Written = len(batch.Writes)
 	r.done.Deleted = len(batch.Deletes)
 	if len(r.done.Objects) > 0 {
-		r.done.Purchases, err = purchasesSince(r.Call, grid.ID(r.User), r.request.Backup)
-		if err != nil {
+		if err := r.loadStore(); err != nil {
 			return err
 		}
+		r.done.Purchases = r.store.boughtSince(r.backup())
+		r.done.Refunds = r.store.refundedSince(r.backup())
 	}
 	losses := touch.PlannedLosses(r.touches, r.outcomes, r.backup())
 	r.done.Paid, err = paidGoods(r.Call, grid.ID(r.User), r.touches, losses)
@@ -138,13 +139,20 @@ func (r *playerRestore) planObject(o *objectStates, batch *backend.Batch) error 
 		o.saved = nil
 		stateFrom = d.Time.UnixMicro()
 	}
-	bought := h.granted >= stateFrom
-	keepsPurchase := bought && o.differs() && !r.request.OverwritePurchases
-	if keepsPurchase && verdict != "" {
+	forStore := r.faulty.storeWrites(r.touches, o.Target, stateFrom)
+	bought := len(forStore.grants) > 0
+	keptForStore := forStore.exist() && o.differs() && !r.request.OverwritePurchases
+	if keptForStore && verdict != "" {
 		verdict = keptAfter(&d, &h)
 	}
 	outcome := outcomeOf(&d, verdict)
-	outcome.Kept = outcome.Kept || keepsPurchase
+	outcome.Kept = outcome.Kept || keptForStore
+	if verdict == DecisionKept { // staff have seen the earlier writes
+		forStore = r.faulty.storeWrites(r.touches, o.Target, d.Time.UnixMicro())
+	}
+	if err := r.addStoreChanges(o, &forStore, h.damaged, &outcome); err != nil {
+		return err
+	}
 	// A target of faulty code is never intact, because that code may have removed the goods.
 	outcome.Intact = !o.differs() && len(r.request.Collections) > 0
 	r.outcomes[o.Target] = outcome
@@ -158,6 +166,42 @@ func (r *playerRestore) planObject(o *objectStates, batch *backend.Batch) error 
 		r.done.Objects = append(r.done.Objects, RestoredObject{o.Collection, o.Key, action, bought})
 	}
 	return nil
+}
+
+// addStoreChanges names an object's conflicts with the writes for a store, and notes them in the
+// outcome.
+func (r *playerRestore) addStoreChanges(
+	o *objectStates, w *storeWrites, damaged int64, outcome *touch.Outcome,
+) error {
+	if !w.exist() {
+		return nil
+	}
+	if err := r.loadStore(); err != nil {
+		return err
+	}
+	verdict := ""
+	if outcome.Kept {
+		verdict = DecisionKept
+	} else if o.differs() {
+		verdict = DecisionOverwritten
+	}
+	changes := w.changes(r.store, damaged, verdict)
+	if len(changes) == 0 {
+		return nil
+	}
+	r.done.StoreChanges = append(r.done.StoreChanges, changes...)
+	outcome.StoreSince = w.since
+	// If the faulty code has removed the goods, the object equals the backup but is not repaired.
+	outcome.Kept = verdict != DecisionOverwritten
+	return nil
+}
+
+// loadStore reads the player's purchases, unless that was done before.
+func (r *playerRestore) loadStore() (err error) {
+	if r.store == nil {
+		r.store, err = readStoreRecord(r.Call, grid.ID(r.User))
+	}
+	return err
 }
 
 // addTo adds the change that brings back the saved state to a batch, and returns its name.

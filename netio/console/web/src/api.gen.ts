@@ -1488,6 +1488,8 @@ export interface RestoredPlayer {
   objects?: RestoredObject[] | undefined;
   scores?: RestoredScore[] | undefined;
   purchases?: string[] | undefined;
+  refunds?: string[] | undefined;
+  store_changes?: StoreChange[] | undefined;
   paid?: PaidGoods | undefined;
   decisions?: StaffDecision[] | undefined;
   sanction?: string | undefined;
@@ -1566,6 +1568,7 @@ export interface ReversedWallets {
   selected: number;
   matched?: string[] | undefined;
   skipped?: SkippedEntries[] | undefined;
+  used_currencies?: string[] | undefined;
 }
 
 export interface ReviewRequest {
@@ -1577,6 +1580,7 @@ export interface ReviewedRestore {
   user_id: string;
   paid?: PaidGoods | undefined;
   decisions?: StaffDecision[] | undefined;
+  store_changes?: StoreChange[] | undefined;
 }
 
 export interface ReviewedRestores {
@@ -1786,6 +1790,16 @@ export interface StoppedJob {
   node: number;
   version: number;
   running: boolean;
+}
+
+export interface StoreChange {
+  collection?: string | undefined;
+  key?: string | undefined;
+  board?: string | undefined;
+  period?: number | undefined;
+  cause: string;
+  products?: string[] | undefined;
+  outcome: string;
 }
 
 export interface StoredNotification {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
+	"github.com/thronggrid/throng/grid/script/nk"
 	"github.com/thronggrid/throng/netio/admin/game"
 	"github.com/thronggrid/throng/netio/admin/route"
 )
@@ -30,9 +31,21 @@ func (ff *filterFlags) add(f *pflag.FlagSet) {
 	cli.TimeFlag(f, &ff.period.To, "to", cli.Ago, "the end")
 }
 
+// names returns the distinct functions. A callback without a name is recorded with a trailing
+// colon, which the flag may omit. The flag still selects an RPC with that name.
+func (ff *filterFlags) names() []string {
+	all := slices.Clone(ff.functions)
+	for _, name := range ff.functions {
+		if nk.IsNameless(strings.ToLower(name)) {
+			all = append(all, name+":")
+		}
+	}
+	return distinct(all, strings.EqualFold)
+}
+
 // filters returns single filters that do not overlap, or none if the flags select everything.
 func (ff *filterFlags) filters() (all []game.WriteFilter) {
-	for _, function := range distinct(ff.functions, strings.EqualFold) {
+	for _, function := range ff.names() {
 		for _, version := range distinct(ff.versions, isSame) {
 			f := ff.period
 			f.Function = function
@@ -49,7 +62,7 @@ func (ff *filterFlags) filters() (all []game.WriteFilter) {
 // below feature level 6 do not accept them.
 func (ff *filterFlags) ledgerFilter() game.LedgerFilter {
 	f := game.LedgerFilter{WriteFilter: ff.period}
-	if functions := distinct(ff.functions, strings.EqualFold); len(functions) > 1 {
+	if functions := ff.names(); len(functions) > 1 {
 		f.Functions = functions
 	} else {
 		f.Function = functions[0]

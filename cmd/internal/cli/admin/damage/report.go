@@ -36,7 +36,7 @@ type report struct {
 	Forgiven   totals                `json:"forgiven"`
 	Unrestored []*source             `json:"unrestored"`
 	Restored   []*source             `json:"restored"`
-	// Restores lists the paid goods that restores have taken back, and the decisions they kept.
+	// Restores lists the paid goods that are lost, and the refunds and decisions that were kept.
 	Restores   []game.ReviewedRestore `json:"restores"`
 	Notes      []string               `json:"notes"` // what is unknown, or cannot be repaired
 	Gifts      []game.FoundGift       `json:"gifts"`

@@ -26,8 +26,9 @@ you also give --collection.
 With only --players and --collection, the players' whole collections return.
 
 Objects and scores that the backup does not have are deleted. Objects that a
-purchase has granted since the backup stay, and later purchases are listed. Goods
-that were bought with currency are taken back, and listed with their price.
+purchase or a refund has changed since the backup stay, and are listed. If the code
+has overwritten them since, they are listed as not repaired. Goods that were
+bought with currency are taken back, and listed with their price.
 
 What staff have changed since the backup stays, and is listed. If the code has
 overwritten their removal or corrected score, the state that they left returns.
@@ -70,7 +71,7 @@ func newRestore() *cobra.Command {
 	f.StringArrayVar(&r.collections, "collection", nil, "a collection's `name`; may be repeated")
 	f.StringArrayVar(&r.boards, "board", nil, "a board's `name`; may be repeated")
 	f.BoolVar(&r.request.OverwritePurchases, "overwrite-purchases", false,
-		"also restore the objects that a later purchase has granted")
+		"also restore the objects that a later purchase or refund has changed")
 	f.BoolVar(&r.request.OverwriteDecisions, "overwrite-decisions", false,
 		"also restore the objects and scores that staff have changed since the backup")
 	f.BoolVar(&r.request.Preview, "dry-run", false, "only show the changes")

@@ -1,8 +1,10 @@
 package damage
 
 import (
+	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/thronggrid/throng/cmd/internal/cli"
@@ -43,6 +45,7 @@ func (r *restorer) print(w io.Writer, done game.RestoredPlayers) {
 	}
 	for _, p := range done.Players {
 		printPurchases(w, &p)
+		printStoreChanges(w, p.User, p.StoreChanges)
 		printPaid(w, p.User, p.Paid)
 		printDecisions(w, p.User, p.Decisions)
 		if p.Sanction != "" {
@@ -76,30 +79,73 @@ func objectName(o game.RestoredObject) string {
 	return cli.Cell(o.Collection) + "/" + cli.Cell(o.Key)
 }
 
-// printPurchases names a player's later purchases, and every object that may hold their goods.
+// printPurchases names a player's later purchases and refunds, and every object that may hold
+// their goods.
 func printPurchases(w io.Writer, p *game.RestoredPlayer) {
-	var kept, lost, others, products []string
-	for _, o := range p.Objects {
-		switch {
-		case o.Action == "keep" && o.Bought:
-			kept = append(kept, objectName(o))
-		case o.Action == "keep": // for a decision of staff
-		case o.Bought:
-			lost = append(lost, objectName(o))
-		case len(p.Purchases) > 0:
-			others = append(others, objectName(o))
+	damaged := map[string]bool{} // the objects whose goods printStoreChanges names as lost
+	unexplained := slices.Clone(p.Purchases)
+	for _, c := range p.StoreChanges {
+		if c.Cause == game.CausePurchase {
+			damaged[targetName(c.TouchTarget)] = true
+			unexplained = slices.DeleteFunc(unexplained,
+				func(product string) bool { return slices.Contains(c.Products, product) })
 		}
 	}
-	for _, product := range p.Purchases {
-		products = append(products, cli.Cell(product))
+	var kept, lost, others, written []string
+	for _, o := range p.Objects {
+		name := objectName(o)
+		if o.Action == "write" && len(p.Refunds) > 0 {
+			written = append(written, name)
+		}
+		switch {
+		case o.Action == "keep" && o.Bought && !damaged[name]:
+			kept = append(kept, name)
+		case o.Action == "keep": // another line says why
+		case o.Bought:
+			lost = append(lost, name)
+		case len(unexplained) > 0:
+			others = append(others, name)
+		}
 	}
 	say := func(format string, names []string) {
 		if len(names) > 0 {
 			fmt.Fprintf(w, "%s: "+format+"\n", grid.ID(p.User), strings.Join(names, ", "))
 		}
 	}
-	say("purchases since the backup: %s", products)
+	say("purchases since the backup: %s", cells(p.Purchases))
 	say("keeping what a purchase granted, unless you add --overwrite-purchases: %s", kept)
 	say("the restore undoes what a purchase granted, so grant it again: %s", lost)
 	say("check whether the restore removes purchased goods from: %s", others)
+	say("refunds since the backup: %s", cells(p.Refunds))
+	say("check whether the restore brings back refunded goods in: %s", written)
+}
+
+func cells(texts []string) (all []string) {
+	for _, text := range texts {
+		all = append(all, cli.Cell(text))
+	}
+	return all
+}
+
+// notificationTexts describes each outcome of a game.StoreChange that a notification has caused.
+var notificationTexts = map[string]string{
+	game.DecisionKept: "it is kept, unless you add --overwrite-purchases",
+	game.DecisionNotRepaired: "it is NOT REPAIRED, although the code wrote to it later: " +
+		"correct it by hand",
+	game.DecisionOverwritten: "the restore undoes that change",
+}
+
+func printStoreChanges(w io.Writer, user route.ID, all []game.StoreChange) {
+	for _, c := range all {
+		object := targetName(c.TouchTarget)
+		products := cmp.Or(some(cells(c.Products)), "unknown product")
+		if c.Cause == game.CausePurchase {
+			fmt.Fprintf(w, "%s: a purchase (%s) granted %s after the backup, and the code wrote "+
+				"to it later; it is NOT REPAIRED: grant the goods again by hand\n",
+				grid.ID(user), products, object)
+			continue
+		}
+		fmt.Fprintf(w, "%s: a store's refund or notification (%s) changed %s; %s\n",
+			grid.ID(user), products, object, notificationTexts[c.Outcome])
+	}
 }

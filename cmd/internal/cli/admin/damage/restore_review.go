@@ -60,9 +60,10 @@ func (r *report) addRestores(
 
 func printRestores(w io.Writer, all []game.ReviewedRestore) {
 	if len(all) > 0 {
-		fmt.Fprintln(w, "\nPaid goods that restores have taken back, and decisions of staff:")
+		fmt.Fprintln(w, "\nPaid goods that are lost, refunds, and decisions of staff:")
 	}
 	for _, p := range all {
+		printStoreChanges(w, p.User, p.StoreChanges)
 		printPaid(w, p.User, p.Paid)
 		printDecisions(w, p.User, p.Decisions)
 	}

@@ -149,7 +149,7 @@ func (r *reversal) send(
 		page, err := adminclient.Resend(ctx, r.client, game.ReverseLedger, &q)
 		all.Wallets = append(all.Wallets, page.Wallets...)
 		all.Selected += page.Selected
-		all.AddMatched(page.Matched)
+		all.AddNames(page.Matched, page.Used)
 		all.Skipped = append(all.Skipped, page.Skipped...)
 		if err != nil {
 			return all, err
@@ -179,6 +179,12 @@ func (r *reversal) checkNames(q game.ReverseRequest, preview game.ReversedWallet
 		if !slices.Contains(preview.Matched, key) {
 			fmt.Fprintf(warnings, "warning: --instead %s matches none of the %d entries: check "+
 				"the currency, the amount and the sign\n", cli.Quote(key), preview.Selected)
+		}
+	}
+	for _, currency := range slices.Compact(slices.Sorted(maps.Values(q.Currencies))) {
+		if !slices.Contains(preview.Used, currency) {
+			fmt.Fprintf(warnings, "warning: none of these players has had the currency %s, so the "+
+				"rule creates it: check the spelling\n", cli.Quote(currency))
 		}
 	}
 	return len(keys) == 0 || len(preview.Matched) > 0
