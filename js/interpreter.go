@@ -50,21 +50,9 @@ func (r *interpreter) Load() (all script.Registered, err error) {
 		return all, nil
 	}
 	v := r.newVM()
-	s := &startup{vm: v, live: true, globals: make(map[goja.Value]string)}
-	s.seed, s.handlers = rand.Uint64(), make(map[nk.Key]string)
-	s.matches = make(map[string]matchOptions)
-	err = v.run(context.Background(), r.LoadLimits(), func() {
-		must(v.Load(r.program))
-		for name, value := range v.Globals {
-			if isFunction(value) {
-				s.globals[value] = name
-			}
-		}
-		s.initModule()
-	})
-	s.complete = true
-	if r.publish(s.recording); err != nil {
-		return all, script.Explain(err)
+	s := &startup{vm: v}
+	if err := r.record(s); err != nil {
+		return all, err
 	}
 	first, err := r.open(s.recording, false)
 	if err != nil {
@@ -84,6 +72,40 @@ func (r *interpreter) Load() (all script.Registered, err error) {
 	first.watch = watchGlobals(first)
 	r.pool = pool.New(r.Host.Clock, r.Cores(), all.Functions, first, r.openPooled)
 	return all, nil
+}
+
+// LoadMatches implements script.MatchLoader.
+func (r *interpreter) LoadMatches() error {
+	if r.program == nil {
+		return nil
+	}
+	s := &startup{vm: r.newVM(), quiet: true}
+	s.silent = true
+	return r.record(s)
+}
+
+// record runs InitModule for the first time, and publishes its recording.
+func (r *interpreter) record(s *startup) error {
+	s.live = true
+	s.seed = rand.Uint64()
+	s.globals = make(map[goja.Value]string)
+	s.handlers = make(map[nk.Key]string)
+	s.matches = make(map[string]matchOptions)
+	err := s.run(context.Background(), r.LoadLimits(), func() {
+		must(s.Load(r.program))
+		for name, value := range s.Globals {
+			if isFunction(value) {
+				s.globals[value] = name
+			}
+		}
+		s.initModule()
+	})
+	s.complete = true
+	r.publish(s.recording)
+	if err != nil {
+		return script.Explain(err)
+	}
+	return nil
 }
 
 func (r *interpreter) publish(progress recording) {

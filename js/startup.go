@@ -47,6 +47,7 @@ type startup struct {
 	*vm
 	recording
 	live    bool
+	quiet   bool                  // the live run skips side effects; see quiet.go
 	globals map[goja.Value]string // the names of global functions, in the live run
 	bytes   int                   // the size of the recorded results
 }
@@ -58,7 +59,7 @@ func (s *startup) initModule() {
 		s.throw("InitModule must be a function at the top level of the entry point")
 	}
 	module := s.Module()
-	module.Register, module.Warns = s.register, s.live
+	module.Register, module.Warns = s.register, s.live && !s.quiet
 	module.RunOnce = func(nk.Value) {} // allows matchCreate
 	s.Runtime.SetRandSource(rand.New(rand.NewPCG(s.seed, 0)).Float64)
 	s.Runtime.SetTimeSource(func() time.Time {
@@ -100,6 +101,9 @@ func (s *startup) register(k nk.Key, v nk.Value) (replaced bool) {
 
 // intercept handles a call that InitModule makes to an nk function.
 func (s *startup) intercept(name string, args []goja.Value, call func() goja.Value) goja.Value {
+	if f := nk.JavaScriptFunctions[name]; s.quiet && !isSafeToRepeat(f, args) {
+		return s.once(name, func() goja.Value { return s.placeholder(f, args) })
+	}
 	if s.live && len(args) > 0 && (name == "matchCreate" || name == "matchSignal") {
 		progress := s.recording
 		progress.handlers, progress.matches = maps.Clone(s.handlers), maps.Clone(s.matches)

@@ -619,6 +619,12 @@ func (r *savedMatch) append(b []byte) []byte {
 	if r.seats != nil {
 		n = 14
 	}
+	if len(r.code.Checksum) > 0 {
+		n = 15
+	}
+	if r.code.Version != 0 {
+		n = 16
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendInt(b, r.tick)
 	b = pack.AppendString(b, r.label)
@@ -669,6 +675,12 @@ func (r *savedMatch) append(b []byte) []byte {
 		} else {
 			b = pack.AppendNil(b)
 		}
+	}
+	if n > 14 {
+		b = pack.AppendString(b, r.code.Checksum)
+	}
+	if n > 15 {
+		b = pack.AppendUint(b, r.code.Version)
 	}
 	return b
 }
@@ -762,6 +774,14 @@ func (r *savedMatch) decode(in *pack.Cursor) (err error) {
 									r.seats = new(savedSeats)
 									if err = (*r.seats).decode(in); err != nil {
 										return err
+									}
+								}
+								if more >= 1 {
+									more -= 1
+									r.code.Checksum = string(in.String())
+									if more >= 1 {
+										more -= 1
+										r.code.Version = in.Uint()
 									}
 								}
 							}

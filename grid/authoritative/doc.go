@@ -36,6 +36,7 @@
 //	I5  No other session joins between the JoinAttempt that admits a session and its Join.
 //	I6  After two failed checkpoints in a row, the stored checkpoint ends the match.
 //	I7  A match has no more seated users than its Rules allow.
+//	I8  A saved match names its code, and resumes with the tick rate that it started with.
 //
 // # Concurrency, failure and limits
 //

@@ -22,6 +22,9 @@ type loop struct {
 	inbox inbox
 
 	origin atomic.Pointer[Origin] // nil unless SetOrigin was called
+	// savedBy is the code that has saved the state from which this loop resumed.
+	savedBy          Code
+	refusedStrangers bool // the last result of refusesStrangers
 
 	record      // the match's current record, without the checkpoint
 	handler     Handler
@@ -74,6 +77,7 @@ func newLoop(h *Host, r record) *loop {
 // run calls begin to initialize the match. It then runs ticks and serves requests until the match
 // ends or moves to another node.
 func (l *loop) run(begin func(*loop) error) {
+	defer l.releaseCode()
 	defer l.close()
 	l.guarded(func() {
 		if l.endErr = begin(l); l.endErr != nil {

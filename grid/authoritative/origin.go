@@ -1,19 +1,85 @@
 package authoritative
 
-import "github.com/thronggrid/throng/grid"
+import (
+	"context"
 
-// Origin names the code that runs a match.
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/lobby"
+)
+
+// Origin names the code that runs a match. Its functions must be safe for concurrent use.
 type Origin struct {
-	Module string
+	Module   string
+	Checksum string // of the modules' files
 	// Version returns the version of the modules. A match that starts while the modules load gets
-	// its number only later. Version must be safe for concurrent use.
+	// its number only later.
 	Version func() uint64
+	// Outdated reports whether new matches get other files.
+	Outdated func() bool
+	// Release, if set, is called once the match has ended or left this node.
+	Release func()
+}
+
+// Code identifies the modules that have saved a match. It is zero if they are unknown.
+type Code struct {
+	Checksum string `codec:"omitempty"`
+	Version  uint64 `codec:"omitempty"` // 0 if the modules had no number yet
 }
 
 // SetOrigin records which code runs a match. An Open function calls it with its Dispatcher.
 func SetOrigin(d Dispatcher, o Origin) {
 	if l, is := d.(*loop); is {
 		l.origin.Store(&o)
+	}
+}
+
+// SavedCode returns the code that an Open function should use to resume a match. It is zero for a
+// new match. Open may wait for that code until the context ends.
+func SavedCode(d Dispatcher) (context.Context, Code) {
+	if l, is := d.(*loop); is {
+		return l.host.ctx, l.savedBy
+	}
+	return context.Background(), Code{}
+}
+
+// HasOtherCode reports whether a match's state was saved by other or unknown code, so that it may
+// need converting. A handler calls it in Restore.
+func HasOtherCode(d Dispatcher) bool {
+	l, is := d.(*loop)
+	return !is || l.savedBy.Checksum == "" || l.savedBy.Checksum != l.code().Checksum
+}
+
+// code returns the code that runs the match.
+func (l *loop) code() Code {
+	if o := l.origin.Load(); o != nil {
+		return Code{o.Checksum, o.Version()}
+	}
+	return Code{}
+}
+
+// isOutdated reports whether a deploy has replaced the code that runs the match.
+func (l *loop) isOutdated() bool {
+	o := l.origin.Load()
+	return o != nil && o.Outdated()
+}
+
+// refusesStrangers reports whether Play must send newcomers to a match of the active version.
+// Players who share a code have chosen each other, so they still meet in the same match.
+func (l *loop) refusesStrangers() bool {
+	return l.lobby != "" && !lobby.HasCode(l.lobby) && l.isOutdated()
+}
+
+// noteDeploy makes the next update inform the lobby if refusesStrangers has changed.
+func (l *loop) noteDeploy() {
+	if refuses := l.refusesStrangers(); refuses != l.refusedStrangers {
+		l.refusedStrangers = refuses
+		l.seatsChanged = true
+	}
+}
+
+func (l *loop) releaseCode() {
+	if o := l.origin.Load(); o != nil && o.Release != nil {
+		o.Release()
 	}
 }
 
@@ -24,3 +90,7 @@ func (h *Host) Origins(yield func(grid.ID, Origin) bool) {
 		return o == nil || yield(id.(grid.ID), *o)
 	})
 }
+
+// IsFromStartup reports whether the modules have created a match while they were loading. Such a
+// match, for example a lobby, may never end by itself.
+func IsFromStartup(id grid.ID) bool { return isFromStartup(id) }

@@ -134,7 +134,11 @@ func (l *loop) restore(saved []byte) (err error) {
 	if err = cmp.Or(endErrors[m.ending.Cause], l.restoreAttempts([]byte(m.attempts))); err != nil {
 		return err
 	}
-	if err := l.open(); err != nil {
+	l.savedBy = m.code
+	err = l.open()
+	if err != nil && l.host.ctx.Err() != nil {
+		return errNotOwner // the node has stopped while the match waited for its code
+	} else if err != nil {
 		return err
 	}
 	l.restoreSeats(m.seats)

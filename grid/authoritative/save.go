@@ -111,6 +111,7 @@ func (l *loop) create(params []byte) error {
 // update sends the slot any changed directory entry, new kicks and due checkpoint, in the
 // background. It does nothing while an earlier update is in flight.
 func (l *loop) update(now int64) {
+	l.noteDeploy()
 	due := l.interval > 0 && now-l.last >= l.interval.Microseconds()
 	if l.outcome != nil || l.endErr != nil || !due && !l.hasNews(now) {
 		return
@@ -208,6 +209,7 @@ type savedMatch struct {
 	attempts                  string         `codec:"omitempty"`
 	paced                     []Player       `codec:"omitempty"`
 	seats                     *savedSeats    `codec:"omitempty"`
+	code                      Code           `codec:"inline"`
 }
 
 // save encodes the match as a savedMatch.
@@ -220,7 +222,7 @@ func (l *loop) save() ([]byte, error) {
 	m := savedMatch{l.tick, l.Label, l.interval.Microseconds(),
 		sorted(l.present), sorted(l.accepted()), sorted(l.kicked), state,
 		l.awayPlayers(), l.expired, session.Ending{Result: l.result}, string(l.saveAttempts()),
-		l.pacedPlayers(), l.saveSeats()}
+		l.pacedPlayers(), l.saveSeats(), l.code()}
 	return m.append(nil), nil
 }
 

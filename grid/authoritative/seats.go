@@ -122,7 +122,7 @@ func (l *loop) assign(users []grid.ID) error {
 		}
 		newcomers++
 	}
-	if !l.hasRoom(seated, newcomers) {
+	if !l.hasRoom(seated, newcomers) || newcomers > 0 && l.refusesStrangers() {
 		return lobby.ErrFull
 	}
 	for _, user := range users {
@@ -199,7 +199,8 @@ func (l *loop) nextReport() seats {
 	users := sortedIDs(l.seated())
 	l.seatsChanged = false
 	l.reportedAt = now
-	return seats{size: l.rules.size(), locked: l.locked || l.isDeserted(), users: users}
+	closed := l.locked || l.isDeserted() || l.refusesStrangers()
+	return seats{size: l.rules.size(), locked: closed, users: users}
 }
 
 // isDeserted reports whether all players of a public match are away. They have probably quit, so

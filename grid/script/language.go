@@ -82,6 +82,12 @@ type Interpreter interface {
 	OpenMatch(name string, id grid.ID, d authoritative.Dispatcher) (authoritative.Handler, error)
 }
 
+// MatchLoader is an Interpreter that cannot open matches before it has run initialization code.
+type MatchLoader interface {
+	// LoadMatches replaces Load if only HasMatch and OpenMatch follow. It has no side effects.
+	LoadMatches() error
+}
+
 // Registered lists what a program's initialization code has registered.
 type Registered struct {
 	Functions []nk.Key

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account/signin"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/grid/script/callback"
@@ -35,6 +36,17 @@ var _ grid.Functions = (*Runtime)(nil)
 
 // New returns a Runtime for the modules. Call Start before any other method.
 func (e *Engine) New(m *Modules) *Runtime {
+	if e.options.Go == nil {
+		return e.newRuntime(m, m.programs)
+	}
+	return e.newRuntime(m, append([]*Program{e.options.Go}, m.programs...))
+}
+
+// NewForMatches returns a Runtime that only resumes the script matches of an earlier version. Call
+// StartForMatches before OpenMatch.
+func (e *Engine) NewForMatches(m *Modules) *Runtime { return e.newRuntime(m, m.programs) }
+
+func (e *Engine) newRuntime(m *Modules, programs []*Program) *Runtime {
 	r := &Runtime{Engine: e, services: e.shared, handlers: make(map[nk.Key]*handler)}
 	r.services.Files, r.services.CheckMatch = m.files, r.checkMatch
 	r.services.Version = new(atomic.Uint64)
@@ -42,10 +54,7 @@ func (e *Engine) New(m *Modules) *Runtime {
 		Schedules: make(map[string]string), JobTime: e.options.JobTime,
 		WholeObjects: e.options.WholeObjects}
 	env := &Environment{&r.services, e.options.Limits, e.options.Site, e}
-	if p := e.options.Go; p != nil {
-		r.languages = append(r.languages, &language{p, p.New(env)})
-	}
-	for _, p := range m.programs {
+	for _, p := range programs {
 		r.languages = append(r.languages, &language{p, p.New(env)})
 	}
 	return r
@@ -74,14 +83,7 @@ type Node struct {
 // Start runs the modules' top-level code. That code can already call the server's operations, such
 // as storage writes.
 func (r *Runtime) Start(n Node) error {
-	r.services.Calls = job.WithHistory(n.Calls)
-	if c, is := n.Calls.(*call.Client); is {
-		r.services.StateLimits, r.services.NoteError = c.StateLimits, c.NoteError
-	}
-	r.services.Logins, r.services.Gateways = n.Logins, n.Gateways
-	r.services.Stores = n.Stores
-	r.services.Touches = n.Touches
-	r.services.GameLogins = &r.Set
+	r.connect(n, &r.Set)
 	if n.Starting != nil {
 		n.Starting()
 	}
@@ -97,6 +99,32 @@ func (r *Runtime) Start(n Node) error {
 		}
 	}
 	return nil
+}
+
+// StartForMatches prepares the match handlers without the side effects of the modules' startup
+// code. It registers nothing, so the active version must verify the game's own logins.
+func (r *Runtime) StartForMatches(n Node, logins signin.GameProviders) error {
+	r.connect(n, logins)
+	r.started = len(r.languages)
+	for _, l := range r.languages {
+		if loader, is := l.Interpreter.(MatchLoader); is {
+			if err := loader.LoadMatches(); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (r *Runtime) connect(n Node, logins signin.GameProviders) {
+	r.services.Calls = job.WithHistory(n.Calls)
+	if c, is := n.Calls.(*call.Client); is {
+		r.services.StateLimits, r.services.NoteError = c.StateLimits, c.NoteError
+	}
+	r.services.Logins, r.services.Gateways = n.Logins, n.Gateways
+	r.services.Stores = n.Stores
+	r.services.Touches = n.Touches
+	r.services.GameLogins = logins
 }
 
 // register adds a language's functions, except for names that an earlier language has registered.

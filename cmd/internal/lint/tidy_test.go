@@ -39,7 +39,7 @@ func (s *source) isTest() bool {
 var testSupport = regexp.MustCompile(
 	`^(cmd/internal/e2e|durable/recordtest|lua/luatest|grid/core/(slot/slottest|gridtest)|` +
 		`cmd/internal/importer/importtest|durable/internal/conform|grid/script/scripttest|` +
-		`bench/process/program|bench/internal/small|bench/needs)(/|$)`)
+		`js/jstest|bench/process/program|bench/internal/small|bench/needs)(/|$)`)
 
 // A tree holds the files to check, sorted by path.
 type tree struct {

@@ -1,6 +1,7 @@
 package deploy_test
 
 import (
+	"context"
 	"fmt"
 	"io/fs"
 	"log/slog"
@@ -10,12 +11,15 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/fstest"
 	"testing/synctest"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/slot/slottest"
 	"github.com/thronggrid/throng/grid/index"
@@ -23,6 +27,7 @@ import (
 	"github.com/thronggrid/throng/grid/script/deploy"
 	"github.com/thronggrid/throng/grid/script/source"
 	"github.com/thronggrid/throng/grid/script/web"
+	"github.com/thronggrid/throng/js/jstest"
 	"github.com/thronggrid/throng/lua/luatest"
 )
 
@@ -32,6 +37,8 @@ type cluster struct {
 	shards *slottest.Shards
 	newer  string // if set, the source of an extra module whose language needs feature level 3
 	web    web.Options
+	hosts  map[uint32]*authoritative.Host // if set, the nodes run matches
+	leader atomic.Uint32                  // the node that runs all matches
 
 	mu    sync.Mutex
 	known map[uint32]bool // whether each node is live, by node number
@@ -63,6 +70,8 @@ type node struct {
 	number uint32
 	dir    string
 	log    strings.Builder
+	calls  *call.Client
+	host   *authoritative.Host // nil unless cluster.hosts is set
 }
 
 func (n *node) Self() uint32 { return n.number }
@@ -105,14 +114,21 @@ func (c *cluster) try(number uint32, module string) (*node, error) {
 	}
 	c.set(func() { c.known[number] = true })
 	o := deploy.Options{Dir: n.dir, Cluster: n, Clock: clock.Real(),
-		Languages: append(slices.Clone(luatest.Languages), readNewer),
+		Languages: append(slices.Concat(luatest.Languages, jstest.Languages), readNewer),
 		Scripts:   script.Options{Web: c.web, Log: slog.New(slog.NewTextHandler(&n.log, nil))}}
-	calls := c.shards.Client(func(s *grid.Services) {
+	n.calls = c.shards.Client(func(s *grid.Services) {
 		o.Indexes = index.New(index.Options{Records: s.Records, Clock: s.Clock, Log: o.Scripts.Log})
+		n.Node = deploy.New(o)
+		if c.hosts != nil {
+			s.Matches = n.newHost(o.Scripts.Log)
+		}
 	})
-	n.Node = deploy.New(o)
-	c.Cleanup(func() { n.Close(); o.Indexes.Close() })
-	return n, n.Start(c.Context(), calls, script.Node{Calls: calls})
+	c.Cleanup(func() { n.host.Close(context.Background()); n.Close(); o.Indexes.Close() })
+	if n.host != nil {
+		n.host.Connect(n.calls)
+		defer n.host.Follow()
+	}
+	return n, n.Start(c.Context(), n.calls, script.Node{Calls: n.calls})
 }
 
 func (c *cluster) start(number uint32, module string) *node {
@@ -128,7 +144,11 @@ func (n *node) write(module string) {
 	if n.newer != "" {
 		n.writeFile("main.new", n.newer)
 	}
-	n.writeFile("main.lua", module)
+	if strings.HasPrefix(module, "import ") {
+		n.writeFile("main.ts", module)
+	} else {
+		n.writeFile("main.lua", module)
+	}
 }
 
 func (n *node) writeFile(name, module string) {
@@ -139,6 +159,7 @@ func (n *node) writeFile(name, module string) {
 
 func (n *node) stop() {
 	n.Shutdown(n.Context())
+	n.host.Close(n.Context())
 	n.Close()
 	n.set(func() { n.known[n.number] = false })
 }

@@ -10,6 +10,14 @@
 //
 // A Go module is compiled into the node, so it is part of every version (builds.go).
 //
+// # Which modules a match runs
+//
+// A match keeps the version that it started with, even if that is rolled back (matches.go). Its
+// saved state names the checksum and number. A node that resumes it loads that version without its
+// startup code's side effects, shares it among its matches, and frees it with the last one. Each
+// node reports the files that its matches need, so that the cluster keeps them. If they are gone or
+// do not load, the match resumes with the active version.
+//
 // # Concurrency
 //
 // One goroutine polls the cluster, once a second and more often during a reload. It loads versions,

@@ -3,6 +3,7 @@ package deploy
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -101,8 +102,8 @@ func (n *Node) try(ctx context.Context, number uint64) *version {
 	return v
 }
 
-// report tells the cluster which version of the modules this node runs, and which it last tried to
-// load. It sends nothing if the cluster's record is up to date.
+// report tells the cluster which version of the modules this node runs, which it last tried to
+// load, and which its matches need. It sends nothing if the cluster's record is up to date.
 func (n *Node) report(ctx context.Context, s *module.Status) {
 	tried := n.tried.Load()
 	if tried == nil {
@@ -115,11 +116,21 @@ func (n *Node) report(ctx context.Context, s *module.Status) {
 	if tried.err != nil {
 		r.Reason = tried.err.Error()
 	}
-	if was := s.Of(r.Node); was.Runs != r.Runs || was.Tried != r.Tried ||
-		(was.Reason == "") != (r.Reason == "") {
-		ctx, cancel := context.WithTimeout(ctx, askMax)
-		defer cancel()
-		_ = n.modules.Report(ctx, r)
+	if inUse := n.held.inUse(n.options.Clock.Micros()); n.modules.KeepsForMatches() {
+		r.InUse = inUse
+	}
+	was := s.Of(r.Node)
+	sameState := was.Runs == r.Runs && was.Tried == r.Tried &&
+		(was.Reason == "") == (r.Reason == "")
+	// The cluster omits the files that it does not have, so its list can be shorter than ours.
+	sameFiles := slices.Equal(r.InUse, n.reported) && len(was.InUse) <= len(r.InUse)
+	if sameState && sameFiles {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, askMax)
+	defer cancel()
+	if n.modules.Report(ctx, r) == nil {
+		n.reported = r.InUse
 	}
 }
 

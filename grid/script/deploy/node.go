@@ -67,6 +67,9 @@ type Node struct {
 	own      atomic.Pointer[directory]      // script_dir as it was last read
 	wake     chan struct{}
 	jobs     jobs
+	held     held
+	loader   loader
+	reported []string // the last Report.InUse that the cluster has accepted
 	planned  planned
 	failing  int64 // when the cluster's modules first failed during startup
 	refused  int64 // when a failure to publish the modules was last logged
@@ -101,7 +104,9 @@ type directory struct {
 func New(o Options) *Node {
 	o.Scripts.Level = func() uint64 { return o.Cluster.Level() }
 	return &Node{options: o, log: o.Scripts.Log, engine: script.NewEngine(o.Scripts),
-		wake: make(chan struct{}, 1), jobs: jobs{running: make(chan struct{}, JobsMax)}}
+		wake: make(chan struct{}, 1), jobs: jobs{running: make(chan struct{}, JobsMax)},
+		held:   held{matches: map[*script.Runtime]int{}, released: map[string]int64{}},
+		loader: loader{make(chan struct{}, 1), map[authoritative.Code]int64{}}}
 }
 
 // since returns the time that has passed since a reading of the node's clock.
@@ -118,24 +123,6 @@ func (n *Node) Call(
 		return "", function.ErrNone
 	}
 	return v.runtime.Call(ctx, c, name, payload, query)
-}
-
-// OpenMatch loads a match module and returns its handler. It can be used as an authoritative.Open
-// function. A reload does not affect a match that is already open on this node.
-func (n *Node) OpenMatch(
-	module string, id grid.ID, d authoritative.Dispatcher,
-) (authoritative.Handler, error) {
-	r := n.starting.Load() // modules that are still loading may create a match in run_once
-	if v := n.current.Load(); v != nil && (r == nil || v.runtime.HasMatch(module)) {
-		r = v.runtime
-	}
-	if r == nil {
-		return nil, fault.New(fault.NotFound, "there is no module %q: the node runs none", module)
-	}
-	if r.HasScriptMatch(module) { // a rollback does not replace a Go module's matches
-		authoritative.SetOrigin(d, authoritative.Origin{Module: module, Version: r.Version})
-	}
-	return r.OpenMatch(module, id, d)
 }
 
 // MatchRules returns the rules of a match handler in the current modules.
@@ -197,6 +184,7 @@ func (n *Node) begin(ctx context.Context) error {
 		if err != nil {
 			return transient{err}
 		}
+		n.held.inherit(status.Of(n.options.Cluster.Self()).InUse, n.options.Clock.Micros())
 	}
 	same := wrong == nil && bytes.Equal(own, theirs)
 	if status.Version > 0 && (same || rejected || !n.options.Cluster.SingleNode()) {

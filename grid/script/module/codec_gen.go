@@ -32,10 +32,20 @@ func readKept(in *pack.Cursor) (r Kept, err error) {
 
 // appendHistoryReply appends r to b as a msgpack array.
 func appendHistoryReply(b []byte, r historyReply) []byte {
-	b = pack.AppendArray(b, 1)
+	n := 1
+	if len(r.forMatches) > 0 {
+		n = 2
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendArray(b, len(r.all))
 	for i := range r.all {
 		b = r.all[i].append(b)
+	}
+	if n > 1 {
+		b = pack.AppendArray(b, len(r.forMatches))
+		for i2 := range r.forMatches {
+			b = pack.AppendString(b, r.forMatches[i2])
+		}
 	}
 	return b
 }
@@ -53,6 +63,17 @@ func decodeHistoryReply(in *pack.Cursor) (r historyReply, err error) {
 		list = append(list, e)
 	}
 	r.all = list
+	if more >= 1 {
+		more -= 1
+		count2 := in.Array()
+		var list2 []string
+		for range count2 {
+			var e2 string
+			e2 = string(in.String())
+			list2 = append(list2, e2)
+		}
+		r.forMatches = list2
+	}
 	err = in.End(more)
 	return r, err
 }
@@ -406,11 +427,21 @@ func (Status) Codec() pack.Codec[Status] {
 
 // append appends r to b as a msgpack array.
 func (r *Report) append(b []byte) []byte {
-	b = pack.AppendArray(b, 4)
+	n := 4
+	if len(r.InUse) > 0 {
+		n = 5
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendUint(b, uint64(r.Node))
 	b = pack.AppendUint(b, r.Runs)
 	b = pack.AppendUint(b, r.Tried)
 	b = pack.AppendString(b, r.Reason)
+	if n > 4 {
+		b = pack.AppendArray(b, len(r.InUse))
+		for i := range r.InUse {
+			b = pack.AppendString(b, r.InUse[i])
+		}
+	}
 	return b
 }
 
@@ -421,6 +452,17 @@ func decodeReport(in *pack.Cursor) (r Report, err error) {
 	r.Runs = in.Uint()
 	r.Tried = in.Uint()
 	r.Reason = string(in.String())
+	if more >= 1 {
+		more -= 1
+		count := in.Array()
+		var list []string
+		for range count {
+			var e string
+			e = string(in.String())
+			list = append(list, e)
+		}
+		r.InUse = list
+	}
 	if err = in.End(more); err != nil {
 		return r, err
 	}

@@ -17,6 +17,8 @@
 //	I3  Activating a version also activates its job plan.
 //	I4  The log lists each activation with its number and time. Only LogMax removes an entry, and
 //	    nothing clears an entry's RolledBack mark.
+//	I5  A deploy drops no archive that a node reports as in use, unless KeptForMatchesMax newer
+//	    ones are kept for that reason.
 //
 // # Ownership and failure
 //

@@ -29,7 +29,10 @@ type Kept struct {
 }
 
 //codec:generate reply
-type historyReply struct{ all []Kept }
+type historyReply struct {
+	all        []Kept
+	forMatches []string `codec:"omitempty"` // the checksums of the archives beyond KeptMax
+}
 
 // keptVersion is an entry of the history. The active version's shares its parts.
 type keptVersion struct {
@@ -57,12 +60,12 @@ func (s *Modules) remember(t *grid.Turn, v version) {
 	}
 	all := []keptVersion{v.kept(t.Stamp)}
 	for _, k := range s.history {
-		if k.SHA256 != all[0].SHA256 && len(all) <= KeptMax {
+		if k.SHA256 != all[0].SHA256 {
 			all = append(all, k)
 		}
 	}
 	earlier := s.deploys()
-	s.history = all
+	s.history = s.trimHistory(all)
 	if t.FeatureLevel >= logLevel {
 		s.log = slices.Insert(earlier, 0, all[0].Kept)
 		s.trimLog()
@@ -83,7 +86,11 @@ func (s *Modules) reject(t *grid.Turn, c abortCommand) error {
 }
 
 func (s *Modules) queryHistory(struct{}) (historyReply, error) {
-	return historyReply{s.deploys()}, nil
+	r := historyReply{all: s.deploys()}
+	for _, k := range s.history[min(1+KeptMax, len(s.history)):] {
+		r.forMatches = append(r.forMatches, k.SHA256)
+	}
+	return r, nil
 }
 
 // encodeHistory writes each entry and, except for the active version, its parts.
@@ -102,7 +109,7 @@ func (s *Modules) encodeHistory(e *pack.Encoder) {
 func (s *Modules) decodeHistory(d *pack.Decoder, count uint64) (err error) {
 	for i := range count {
 		k := keptVersion{parts: s.current.parts()}
-		if k.Kept, err = readKept(d.Next()); err != nil || i > KeptMax {
+		if k.Kept, err = readKept(d.Next()); err != nil || i > KeptMax+KeptForMatchesMax {
 			return cmp.Or(err, error(errParts))
 		}
 		if i > 0 {

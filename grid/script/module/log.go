@@ -47,7 +47,7 @@ func (l Log) RolledBack(checksum string) uint64 {
 	return 0
 }
 
-// Stored returns the checksums of the archives that the cluster still has: the active archive and
+// Stored returns the checksums of the archives that a rollback can choose: the active archive and
 // the KeptMax that were deployed most recently before it.
 func (l Log) Stored() (checksums []string) {
 	for _, k := range l {

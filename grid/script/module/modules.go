@@ -200,7 +200,11 @@ func (s *Modules) activate(t *grid.Turn, v version, plan job.Plan) {
 
 // report stores a node's latest deployment state. If too many nodes have reported, it drops the
 // oldest reports, which may be from removed nodes.
-func (s *Modules) report(_ *grid.Turn, r Report) error {
+func (s *Modules) report(t *grid.Turn, r Report) error {
+	if len(r.InUse) > 0 && t.FeatureLevel < matchesLevel {
+		r.InUse = nil
+	}
+	r.InUse = s.stored(r.InUse)
 	others := slices.DeleteFunc(slices.Clone(s.reports), func(o Report) bool {
 		return o.Node == r.Node
 	})

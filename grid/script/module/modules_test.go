@@ -96,7 +96,7 @@ func FuzzCommands(f *testing.F) {
 	f.Add(uint16(kindUpload), uploadOf(1))
 	f.Add(uint16(kindCommit), commit(1))
 	f.Add(uint16(kindPublish), publish(0))
-	f.Add(uint16(kindReport), (&Report{1, 2, 3, "why"}).append(nil))
+	f.Add(uint16(kindReport), (&Report{1, 2, 3, "why", []string{"sum"}}).append(nil))
 	f.Fuzz(func(t *testing.T, kind uint16, body []byte) {
 		s := &Modules{last: 1, staged: version{1, "a", nil}}
 		_, _ = s.Apply(&grid.Turn{Outbox: new(plans), FeatureLevel: partsLevel}, grid.Kind(kind), body, nil)
@@ -107,7 +107,7 @@ func FuzzCommands(f *testing.F) {
 
 func FuzzDecode(f *testing.F) {
 	gridtest.FuzzDecode(f, Decode, func(_ *testing.T, s *Modules) { _ = s.report(nil, Report{Node: 1}) },
-		New(), &Modules{2, version{1, "a", nil}, version{2, "b", []string{"c"}}, 9, []Report{{2, 1, 2, "why"}},
+		New(), &Modules{2, version{1, "a", nil}, version{2, "b", []string{"c"}}, 9, []Report{{2, 1, 2, "why", nil}},
 			[]upload{{uploadCommand{string(checksum(1)), "c"}, 9}}, nil, nil})
 }
 

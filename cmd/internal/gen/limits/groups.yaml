@@ -362,6 +362,7 @@ groups:
       - {limit: grid/maintenance.TextBytesMax, bounds: "the message, and the link to an update", hit: INVALID_ARGUMENT}
       - {limit: grid/maintenance.TestersMax, bounds: "testers", hit: INVALID_ARGUMENT}
       - {limit: grid/script/module.KeptMax, bounds: "earlier versions of the modules", hit: the oldest is dropped}
+      - {limit: grid/script/module.KeptForMatchesMax, bounds: "further earlier versions that are kept for their matches", hit: "the oldest is dropped, and its matches resume with the active version"}
       - {limit: grid/script/module.LogMax, bounds: "deploys that `throng script versions` lists", hit: an old one is dropped}
       - {limit: netio/admin.RolledBackMatchesMax, bounds: "matches that a rollback lists", hit: the rest are counted}
 
