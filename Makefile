@@ -139,7 +139,7 @@ check-scripts:
 	@.ci/test-needs linters
 	shellcheck .ci/*
 	luacheck --quiet --std lua51 --read-globals bit32 --no-unused-args lua/throng.lua cmd/internal/cli/script/templates/lua cmd/internal/e2e/sdk/testdata/play \
-		cmd/internal/e2e/restore/testdata
+		cmd/internal/e2e/restore/testdata cmd/internal/languages/testdata
 check-console:
 	.ci/console
 check-site:

@@ -2,6 +2,7 @@ package golang
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"database/sql"
 	"encoding/json"
@@ -57,18 +58,15 @@ func (m *Module) open(name string, id grid.ID, d authoritative.Dispatcher) (*han
 	h.ctx = matchContext{m.newContext(ctx, script.Origin{Caller: &grid.Caller{Server: true},
 		Mode: "match", Name: name}), match.Name(id), h}
 	err := guard(func() (err error) {
-		if h.match, err = m.newMatch(name)(h.ctx, h.log, m.db, m.nk); err == nil {
-			err = checkOptional(h.match)
+		h.match, err = m.newMatch(name)(h.ctx, h.log, m.db, m.nk)
+		if err != nil {
+			return err
 		}
-		if err == nil {
-			h.decimals, err = shareDecimals(h.match)
+		if defined, is := h.match.(attachable); is {
+			h.matchOptions = defined.attach(h)
+			return nil
 		}
-		if err == nil {
-			h.shareRate, err = shareRate(h.match)
-		}
-		if err == nil {
-			h.rules, err = rulesOf(h.match)
-		}
+		h.matchOptions, err = optionsOf(h.match)
 		return err
 	})
 	if err != nil {
@@ -78,8 +76,31 @@ func (m *Module) open(name string, id grid.ID, d authoritative.Dispatcher) (*han
 	return h, nil
 }
 
+// matchOptions holds what the server must know of a match before it starts.
+type matchOptions struct {
+	shares     bool
+	decimals   int
+	shareRate  int
+	rules      authoritative.Rules
+	checkpoint time.Duration // a Checkpointed match sets it after MatchInit
+}
+
+// optionsOf calls the optional methods of a match.
+func optionsOf(m runtime.Match) (o matchOptions, _ error) {
+	if err := checkOptional(m); err != nil {
+		return o, err
+	}
+	var errs [3]error
+	_, o.shares = m.(SharingMatch)
+	o.decimals, errs[0] = shareDecimals(m)
+	o.shareRate, errs[1] = shareRate(m)
+	o.rules, errs[2] = rulesOf(m)
+	return o, cmp.Or(errs[:]...)
+}
+
 // handler implements authoritative.Handler.
 type handler struct {
+	matchOptions
 	module *Module
 	name   string
 	match  runtime.Match
@@ -92,9 +113,6 @@ type handler struct {
 	state      any
 	players    map[grid.SessionID]*player
 	terminated bool
-	decimals   int
-	shareRate  int
-	rules      authoritative.Rules
 }
 
 // pinnedHandler is the handler of a match that is not Movable.
@@ -165,11 +183,10 @@ func (h *handler) Init(encoded []byte) (s authoritative.Settings, _ error) {
 	if err != nil {
 		return s, h.failure("decoding the parameters", err)
 	}
-	var interval time.Duration
 	err = h.enter("MatchInit", func(m *Module) (state any) {
 		state, s.Rate, s.Label = h.match.MatchInit(h.ctx, h.log, m.db, m.nk, params)
 		if c, is := h.match.(Checkpointed); is {
-			interval = min(max(c.MatchCheckpointInterval(), time.Second/10), time.Hour)
+			h.checkpoint = min(max(c.MatchCheckpointInterval(), time.Second/10), time.Hour)
 		}
 		return state
 	})
@@ -181,7 +198,7 @@ func (h *handler) Init(encoded []byte) (s authoritative.Settings, _ error) {
 	if s, err = script.MatchSettings("it", float64(s.Rate), s.Label); err != nil {
 		return s, h.failure("MatchInit", err)
 	}
-	s.Checkpoint = interval
+	s.Checkpoint = h.checkpoint
 	h.configure(s)
 	return s, nil
 }

@@ -57,10 +57,7 @@ func shareDecimals(m runtime.Match) (int, error) {
 	return script.ShareDecimals("the result of MatchShareDecimals", n)
 }
 
-func (h *handler) Shares() (int, bool) {
-	_, is := h.match.(SharingMatch)
-	return h.decimals, is
-}
+func (h *handler) Shares() (int, bool) { return h.decimals, h.shares }
 
 func (h *handler) Share(p *share.Parts) error {
 	s := &sharer{parts: p}

@@ -27,6 +27,9 @@ const (
 	matchObject  = "match" // the object with the callbacks, which they receive as "this"
 )
 
+// definedMember is the property of the dispatcher in which defineMatch finds nk.DefinedFunctions.
+const definedMember = "throngRules"
+
 var (
 	// nakamaCallbacks are the callbacks besides matchInit that Nakama requires.
 	nakamaCallbacks = []string{"matchJoinAttempt", "matchJoin", "matchLeave", matchLoop,
@@ -94,6 +97,9 @@ func (r *interpreter) OpenMatch(
 	v.set(h.ctx, "matchId", match.Name(id))
 	v.set(h.ctx, "matchNode", match.Node)
 	v.Module().AttachMatch(name, id, d, v.binding.Wrap(h.ctx), h.writePlain)
+	if h.defined {
+		_ = h.dispatcher.Set(definedMember, v.binding.Lazy(nk.JavaScriptDefined))
+	}
 	v.Provide("dispatcher", h.dispatcher)
 	v.Provide("ctx", h.ctx)
 	if h.callback(matchShare) != nil {
@@ -208,6 +214,9 @@ var serverFields = []string{"node", "version", "env", "executionMode", "matchId"
 // Save saves the match state, and the fields that the script has added to ctx.
 func (h *matchHandler) Save() (saved []byte, err error) {
 	failed := h.run(context.Background(), h.limits, func() {
+		if h.Module().HasDefinedMatch() {
+			h.binding.Call("save", nk.SaveDefinedMatch)
+		}
 		all, added := h.Runtime.NewObject(), h.Runtime.NewObject()
 		for _, name := range h.ctx.Keys() {
 			if !slices.Contains(serverFields, name) {

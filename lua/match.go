@@ -25,6 +25,9 @@ import (
 var callbacks = [...]string{"match_init", "match_join_attempt", "match_join", "match_leave",
 	"match_loop", "match_terminate", "match_signal"}
 
+// definedMember is the field of the dispatcher in which define_match finds nk.DefinedFunctions.
+const definedMember = "throng_rules"
+
 // matchHandler implements authoritative.Handler. Each match loads its module into its own Lua
 // state, so module variables are private to the match, as on Nakama.
 type matchHandler struct {
@@ -98,6 +101,9 @@ func (r *interpreter) OpenMatch(
 	h.context = h.contextFor(&grid.Caller{Server: true})
 	h.module.AttachMatch(module, id, d, binding.Wrap(h.context), writeValue)
 	h.dispatcher = h.tableOf(nk.DispatcherFunctions)
+	if h.loaded.RawGetString(libraryName) != glua.LNil {
+		h.dispatcher.RawSetString(definedMember, h.tableOf(nk.DefinedFunctions))
+	}
 	h.code.Host, h.code.Context = h.hostTables(libraries), h.context
 	h.SetBaseline()
 	return h, nil
@@ -238,6 +244,12 @@ func (h *matchHandler) settle(s authoritative.Settings) {
 }
 
 func (h *matchHandler) Save() ([]byte, error) {
+	if h.module.HasDefinedMatch() {
+		save := h.NewFunction(binding.Bind(nk.Function{Run: nk.SaveDefinedMatch}))
+		if _, err := h.Run(context.Background(), h.limits, save, 0); err != nil {
+			return nil, h.failed("saving it", err)
+		}
+	}
 	saved, err := h.code.Save(nil, h.kept, authoritative.StateBytesMax)
 	if err != nil {
 		return nil, h.wrong("the state of the match cannot be saved: %v", err)

@@ -114,9 +114,13 @@ func (f *frame) mustConvert(v any) goja.Value {
 	return converted
 }
 
-func (f *frame) Invoke(fn nk.Value, arg any) nk.Value {
+func (f *frame) Invoke(fn nk.Value, args ...any) nk.Value {
 	call, _ := goja.AssertFunction(Unwrap(fn))
-	v, err := call(goja.Undefined(), f.mustConvert(arg))
+	converted := make([]goja.Value, len(args))
+	for i, arg := range args {
+		converted[i] = f.mustConvert(arg)
+	}
+	v, err := call(goja.Undefined(), converted...)
 	if err != nil {
 		panic(err) // rethrows an exception or an interrupt unchanged
 	}

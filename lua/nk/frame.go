@@ -38,10 +38,12 @@ func (f frame) Return(v any) {
 	f.Push(converted)
 }
 
-func (f frame) Invoke(fn nk.Value, arg any) nk.Value {
+func (f frame) Invoke(fn nk.Value, args ...any) nk.Value {
 	f.Push(Unwrap(fn))
-	f.Return(arg)
-	f.Call(1, 1)
+	for _, arg := range args {
+		f.Return(arg)
+	}
+	f.Call(len(args), 1)
 	defer f.Pop(1)
 	return f.Arg(-1)
 }

@@ -69,7 +69,7 @@ type Frame interface {
 	ReturnString(s string)
 	ReturnInt(n int64)
 	// Invoke calls a script function and returns its first result. Errors propagate to the script.
-	Invoke(fn Value, arg any) Value
+	Invoke(fn Value, args ...any) Value
 
 	ArgError(n int, message string)
 	RaiseError(format string, args ...any)

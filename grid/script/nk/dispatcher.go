@@ -35,6 +35,7 @@ type runningMatch struct {
 	context  Value
 	write    func(*share.Writer, Value)
 	values   map[string]int // read from each session's named messages in this callback
+	defined  *definedMatch  // nil for a handler that is written by hand
 	deferred []broadcast
 	bytes    int       // of the deferred data
 	scratch  [16]Value // lets presenceSessions read a short list without allocating

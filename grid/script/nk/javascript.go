@@ -14,6 +14,8 @@ import (
 var (
 	JavaScriptFunctions  = indexFunctions(Families, JavaScriptName)
 	JavaScriptDispatcher = indexFunctions([]Family{{"", DispatcherFunctions}}, JavaScriptName)
+	// JavaScriptDefined holds DefinedFunctions.
+	JavaScriptDefined = indexFunctions([]Family{{"", DefinedFunctions}}, JavaScriptName)
 )
 
 // irregularNames lists the JavaScript names that are not the camelCase form of the Lua name.

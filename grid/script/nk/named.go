@@ -1,6 +1,8 @@
 package nk
 
 import (
+	"fmt"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/named"
@@ -9,9 +11,11 @@ import (
 
 // sendMessage implements dispatcher.send_message(name, value, presences).
 func sendMessage(c Call) {
-	name := c.CheckKind(1, KindString).Text()
-	to := c.presenceSessions(3)
-	text, err := share.JSON(name, c.Spend, func(w *share.Writer) { c.match.write(w, c.Arg(2)) })
+	c.sendValue(c.CheckKind(1, KindString).Text(), c.Arg(2), c.presenceSessions(3))
+}
+
+func (c Call) sendValue(name string, v Value, to []grid.SessionID) {
+	text, err := share.JSON(name, c.Spend, func(w *share.Writer) { c.match.write(w, v) })
 	c.check("", err)
 	data, err := named.EncodeJSON(name, text)
 	c.check("", err)
@@ -32,23 +36,32 @@ func (c Call) sendNamed(data []byte, to []grid.SessionID) {
 
 // readMessage implements dispatcher.read_message(message), which returns its name and its value.
 func readMessage(c Call) {
-	input := c.table(1).Table
+	m, err := c.parseMessage(c.table(1).Table)
+	if err != nil {
+		c.RaiseError("%v", err)
+	}
+	c.Return(Record{{Name: "name", Value: m.Name}, {Name: "data", Value: JSON(m.JSON())}})
+}
+
+// parseMessage reads a player's input as a named message.
+func (c Call) parseMessage(input Table) (m named.Message, _ error) {
 	if op := input.Field(c.spell("op_code", "opCode")).Number; op != named.OpCode {
-		c.RaiseError("the match takes named messages, not the op code %.0f", op)
+		return m, fmt.Errorf("the match takes named messages, not the op code %.0f", op)
 	}
 	data, isBuffer := input.Field("data").Bytes()
 	if !isBuffer {
 		data = []byte(input.Field("data").Text())
 	}
 	sender := senderOf(c, input)
-	c.countValues(sender, len(data)/16) // parsing takes time too
+	if err := c.countValues(sender, len(data)/16); err != nil { // parsing takes time too
+		return m, err
+	}
 	c.Spend(1 + len(data)/16)
 	m, err := named.Parse(data)
 	if err != nil {
-		c.RaiseError("%v", err)
+		return m, err
 	}
-	c.countValues(sender, m.Values())
-	c.Return(Record{{Name: "name", Value: m.Name}, {Name: "data", Value: JSON(m.JSON())}})
+	return m, c.countValues(sender, m.Values())
 }
 
 func (c Call) spell(lua, javaScript string) string {
@@ -66,14 +79,15 @@ func senderOf(c Call, input Table) string {
 	return sender.Table.Field(c.spell("session_id", "sessionId")).Text()
 }
 
-// countValues raises an error once a session has sent too many values for this callback.
-func (c Call) countValues(session string, more int) {
+// countValues returns an error once a session has sent too many values for this callback.
+func (c Call) countValues(session string, more int) error {
 	if c.match.values == nil {
 		c.match.values = make(map[string]int)
 	}
 	c.match.values[session] += more
 	if c.match.values[session] > named.ValuesPerTickMax {
-		c.RaiseError("a player may send %d values in one tick, counting 16 bytes as one more",
+		return fmt.Errorf("a player may send %d values in one tick, counting 16 bytes as one more",
 			named.ValuesPerTickMax)
 	}
+	return nil
 }

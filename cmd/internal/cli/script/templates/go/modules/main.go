@@ -7,6 +7,8 @@ import (
 	"errors"
 
 	"github.com/heroiclabs/nakama-common/runtime"
+
+	"github.com/thronggrid/throng/golang"
 )
 
 // InitModule runs once on each node, when the node starts.
@@ -18,7 +20,7 @@ func InitModule(ctx context.Context, _ runtime.Logger, _ *sql.DB, nk runtime.Nak
 		nk.LeaderboardCreate(ctx, leaderboard, true, "desc", "best", "", nil, true),
 		initializer.RegisterRpc("greet", greet),
 		initializer.RegisterBeforeUpdateAccount(checkDisplayName),
-		initializer.RegisterMatch("race", newRace),
+		golang.Serve(initializer, "race", race),
 	)
 }
 

@@ -1,0 +1,157 @@
+package golang
+
+import (
+	"cmp"
+	"database/sql"
+	"encoding"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"reflect"
+	"time"
+
+	"github.com/heroiclabs/nakama-common/runtime"
+
+	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/script"
+	"github.com/thronggrid/throng/grid/script/nk"
+)
+
+const (
+	defaultTickRate = 20
+	// defaultShareRate applies to matches that tick at least twice as often.
+	defaultShareRate = 20
+)
+
+// Definition has a game's rules, like the argument of defineMatch in TypeScript. Only State is
+// required. docs/howto/realtime.md describes the fields.
+//
+// The state is saved as JSON, so its types must not have unexported fields. A field with the tag
+// `json:"-"` is not saved; Restore can rebuild it.
+type Definition[State any] struct {
+	// State returns the first state.
+	State func(params map[string]any) *State
+	// Restore runs when a saved match resumes, before any other callback.
+	Restore func(*Match[State])
+
+	// An error or a panic in Accept or Join keeps that player out.
+	Accept func(m *Match[State], p *Player, options map[string]string) error
+	Join   func(m *Match[State], p *Player, options map[string]string) error
+	Leave  func(*Match[State], *Player)
+	Away   func(*Match[State], *Player)
+	Back   func(*Match[State], *Player)
+
+	// Messages has a function for each name that players can send. Its error goes to the sender.
+	Messages map[string]func(*Match[State], *Player, Message) error
+	// Timers has the functions that Match.After can run. The Message holds the timer's data.
+	Timers map[string]func(*Match[State], Message)
+	Tick   func(m *Match[State], seconds float64)
+	Signal func(m *Match[State], data string) string
+
+	// Share returns the parts that all players see, and ShareWith those that only one sees.
+	Share     func(*State) map[string]any
+	ShareWith func(*State, *Player) map[string]any
+
+	MaxPlayers    int  // 1,000 by default
+	TickRate      int  // 20 by default
+	ShareRate     int  // by default the tick rate, or about 20 from a tick rate of 40
+	ShareDecimals *int // nil means no rounding
+	// Checkpoint is how often the state is saved: a second by default, or never if it is negative.
+	Checkpoint time.Duration
+}
+
+// Serve registers a match that players can find and create with play.
+func Serve[State any](i runtime.Initializer, name string, d Definition[State]) error {
+	return register(i, name, &d, true)
+}
+
+// DefineMatch registers a match that only the server can create.
+func DefineMatch[State any](i runtime.Initializer, name string, d Definition[State]) error {
+	return register(i, name, &d, false)
+}
+
+func register[State any](
+	i runtime.Initializer, name string, d *Definition[State], offered bool,
+) error {
+	d.TickRate = cmp.Or(d.TickRate, defaultTickRate)
+	options, err := d.options()
+	if err = cmp.Or(d.check(), err); err != nil {
+		return fmt.Errorf("the definition of the match %q: %w", name, err)
+	}
+	options.rules.Offered = offered
+	return i.RegisterMatch(name, func(Context, Logger, *sql.DB, Nakama) (runtime.Match, error) {
+		return &definedMatch[State]{definition: d, matchOptions: options}, nil
+	})
+}
+
+func (d *Definition[State]) check() error {
+	if d.State == nil {
+		return errors.New("the field State must be a function that returns the first state")
+	}
+	if d.TickRate < 1 || d.TickRate > authoritative.RateMax {
+		return fmt.Errorf("TickRate must be from 1 to %d", authoritative.RateMax)
+	}
+	return checkSaved(reflect.TypeFor[State](), map[reflect.Type]bool{})
+}
+
+func (d *Definition[State]) options() (o matchOptions, _ error) {
+	number := func(n float64) nk.Value {
+		if n == 0 {
+			return nk.Value{}
+		}
+		return nk.Value{Kind: nk.KindNumber, Number: n}
+	}
+	shareRate := d.ShareRate
+	if shareRate == 0 && d.TickRate >= 2*defaultShareRate {
+		shareRate = defaultShareRate
+	}
+	var decimals, checkpoint nk.Value
+	if d.ShareDecimals != nil {
+		decimals = nk.Value{Kind: nk.KindNumber, Number: float64(*d.ShareDecimals)}
+	}
+	if d.Checkpoint >= 0 {
+		checkpoint = number(cmp.Or(d.Checkpoint, time.Second).Seconds())
+	}
+	var errs [4]error
+	o.shares = d.Share != nil || d.ShareWith != nil
+	o.shareRate, errs[0] = script.ShareRate("ShareRate", number(float64(shareRate)))
+	o.decimals, errs[1] = script.ShareDecimals("ShareDecimals", decimals)
+	o.rules.MaxPlayers, errs[2] = script.MaxPlayers("MaxPlayers", number(float64(d.MaxPlayers)))
+	o.checkpoint, errs[3] = script.CheckpointInterval("Checkpoint, in seconds,", checkpoint)
+	return o, cmp.Or(errs[:]...)
+}
+
+// checkSaved returns an error if encoding/json would silently leave out a field of the type.
+func checkSaved(t reflect.Type, seen map[reflect.Type]bool) error {
+	pointer := reflect.PointerTo(t)
+	encodesItself := pointer.Implements(reflect.TypeFor[json.Marshaler]()) ||
+		pointer.Implements(reflect.TypeFor[encoding.TextMarshaler]())
+	if seen[t] || encodesItself {
+		return nil
+	}
+	seen[t] = true
+	switch t.Kind() {
+	case reflect.Pointer, reflect.Slice, reflect.Array, reflect.Map:
+		return checkSaved(t.Elem(), seen)
+	case reflect.Struct:
+		return checkSavedFields(t, seen)
+	}
+	return nil
+}
+
+func checkSavedFields(t reflect.Type, seen map[reflect.Type]bool) error {
+	for f := range t.Fields() {
+		if f.Tag.Get("json") == "-" {
+			continue
+		}
+		isEmbeddedStruct := f.Anonymous && f.Type.Kind() == reflect.Struct
+		if !f.IsExported() && !isEmbeddedStruct {
+			return fmt.Errorf("the field %v.%s would not be saved: export it, or tag it "+
+				"with `json:\"-\"`", t, f.Name)
+		}
+		if err := checkSaved(f.Type, seen); err != nil {
+			return err
+		}
+	}
+	return nil
+}

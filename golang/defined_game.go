@@ -1,0 +1,131 @@
+package golang
+
+import (
+	"errors"
+	"strings"
+
+	"github.com/heroiclabs/nakama-common/runtime"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative/defined"
+	"github.com/thronggrid/throng/grid/named"
+	"github.com/thronggrid/throng/grid/script"
+)
+
+// definedGame implements defined.Game and defined.Inputs.
+type definedGame[State any] struct{ *definedMatch[State] }
+
+func (definedGame[State]) SetTime(int64) {} // Match.Elapsed reads it from the rules
+
+func (g definedGame[State]) PutPlayer(p defined.Player) {
+	if g.players[p.User] == nil {
+		g.players[p.User] = new(Player)
+	}
+	*g.players[p.User] = Player{p.User, p.Name, p.Away}
+}
+
+func (g definedGame[State]) DropPlayer(user string) { delete(g.players, user) }
+
+// failureOf runs a callback that one player can make fail.
+func failureOf(callback func() error) *defined.Failure {
+	err := guard(callback)
+	if err == nil {
+		return nil
+	}
+	if e, is := errors.AsType[*script.Error](err); is {
+		return &defined.Failure{Text: e.Message, Detail: strings.Join(e.Trace, "\n")}
+	}
+	return &defined.Failure{Text: err.Error()}
+}
+
+func (g definedGame[State]) Accept(p defined.Player) (bool, string, *defined.Failure) {
+	if g.definition.Accept == nil {
+		return true, "", nil
+	}
+	var refusal error // an ordinary answer, unlike a panic
+	failure := failureOf(func() error {
+		refusal = g.definition.Accept(&g.match, &Player{ID: p.User, Name: p.Name},
+			g.applicant.Options)
+		return nil
+	})
+	if refusal != nil {
+		return false, refusal.Error(), nil
+	}
+	return true, "", failure
+}
+
+func (g definedGame[State]) Join(user string) *defined.Failure {
+	if g.definition.Join == nil {
+		return nil
+	}
+	var options map[string]string
+	if g.applicant.User == user {
+		options = g.applicant.Options
+	}
+	return failureOf(func() error { return g.definition.Join(&g.match, g.players[user], options) })
+}
+
+func (g definedGame[State]) Leave(user string) {
+	p := g.players[user]
+	g.DropPlayer(user)
+	g.tell(g.definition.Leave, p)
+}
+
+func (g definedGame[State]) Away(user string) { g.tell(g.definition.Away, g.players[user]) }
+func (g definedGame[State]) Back(user string) { g.tell(g.definition.Back, g.players[user]) }
+
+func (g definedGame[State]) tell(callback func(*Match[State], *Player), p *Player) {
+	if callback != nil {
+		callback(&g.match, p)
+	}
+}
+
+func (g definedGame[State]) Timer(t defined.Timer) {
+	data, err := named.Parse(g.timerData[t.ID])
+	must(err)
+	delete(g.timerData, t.ID)
+	run := g.definition.Timers[t.Name]
+	if run == nil {
+		g.match.Log.Warn("the timer %s is due, but this version of the match does not have it",
+			t.Name)
+		return
+	}
+	run(&g.match, data)
+}
+
+func (g definedGame[State]) Tick() {
+	if tick := g.definition.Tick; tick != nil {
+		tick(&g.match, 1/float64(g.handler.rate.Load())) // a restored match keeps its rate
+	}
+}
+
+func (g definedGame[State]) Len() int { return len(g.inputs) }
+
+func (g definedGame[State]) Sender(i int) (string, grid.SessionID) {
+	p := presenceOf(g.inputs[i])
+	return p.User, p.Session
+}
+
+func (g definedGame[State]) Deliver(i int, user string) (string, *defined.Failure) {
+	message, err := ReadMessage(g.inputs[i])
+	if err != nil {
+		return "", &defined.Failure{Text: err.Error()}
+	}
+	handle := g.definition.Messages[message.Name]
+	if handle == nil {
+		return message.Name, &defined.Failure{Text: "the match has no message with this name"}
+	}
+	run := func() error { return handle(&g.match, g.players[user], message) }
+	return message.Name, failureOf(run)
+}
+
+// definedHost implements defined.Host.
+type definedHost struct{ dispatcher *dispatcher }
+
+func (h definedHost) Kick(s grid.SessionID) {
+	must(h.dispatcher.MatchKick([]runtime.Presence{presenceOfSession(s)}))
+}
+
+func (h definedHost) Reject(to grid.SessionID, name, text string) {
+	must(RejectMessage(h.dispatcher, presenceOfSession(to), name, errors.New(text)))
+}

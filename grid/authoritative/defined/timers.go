@@ -1,0 +1,54 @@
+package defined
+
+import (
+	"math"
+	"slices"
+	"sort"
+)
+
+// latestTime is the highest time that scripts hold exactly.
+const latestTime = 1 << 53
+
+// Timer is a pending run of one of the game's timers.
+type Timer struct {
+	At   int64 // the match's time
+	Name string
+	ID   int // the binding keeps the timer's data under this number
+}
+
+// After schedules a timer, and returns its ID. The seconds must not be negative or NaN.
+func (m *Match) After(seconds float64, name string) (id int) {
+	m.lastTimer++
+	t := Timer{At: TimeOf(float64(m.Time) + seconds*1000), Name: name, ID: m.lastTimer}
+	later := sort.Search(len(m.Timers), func(i int) bool { return m.Timers[i].At > t.At })
+	m.Timers = slices.Insert(m.Timers, later, t)
+	return t.ID
+}
+
+// TimeOf converts milliseconds, which may be infinite, to a time of a match.
+func TimeOf(milliseconds float64) int64 { return int64(math.Round(min(milliseconds, latestTime))) }
+
+// Cancel removes the pending runs of a timer, and returns their IDs.
+func (m *Match) Cancel(name string) (ids []int) {
+	for _, t := range m.Timers {
+		if t.Name == name {
+			ids = append(ids, t.ID)
+		}
+	}
+	m.Timers = slices.DeleteFunc(m.Timers, func(t Timer) bool { return t.Name == name })
+	return ids
+}
+
+// runTimers runs at most as many timers as were pending, so that a timer which schedules itself
+// without a delay cannot keep the tick from ending.
+func (m *Match) runTimers() {
+	for range len(m.Timers) {
+		isDue := len(m.Timers) > 0 && m.Timers[0].At <= m.Time
+		if !isDue || m.Ended {
+			return
+		}
+		t := m.Timers[0]
+		m.Timers = m.Timers[1:]
+		m.game.Timer(t)
+	}
+}

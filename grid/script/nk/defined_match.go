@@ -1,0 +1,279 @@
+package nk
+
+import (
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative/defined"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/nakama/alias"
+	"github.com/thronggrid/throng/grid/named"
+)
+
+// This file binds package defined to scripts. The module "throng" of each language has only the
+// match object. It calls DefinedFunctions, and they call the functions that it passes to "open".
+
+// DefinedFunctions are for the module "throng" alone. They require a prior call to
+// Module.AttachMatch, and to "open".
+var DefinedFunctions = []Function{
+	{"open", Nothing, openDefined},
+	{"attempt", Nothing, onDefined((*definedMatch).attempt)},
+	{"join", Nothing, onDefined((*definedMatch).join)},
+	{"leave", Matches, onDefined((*definedMatch).leave)},
+	{"away", Nothing, onDefined((*definedMatch).away)},
+	{"tick", Matches, onDefined((*definedMatch).tick)},
+	{"over", Nothing, func(c Call) { c.Return(c.defined().Ended) }},
+	{"send", Nothing, sendDefined},
+	{"reject", Nothing, rejectDefined},
+	{"after", Nothing, afterDefined},
+	{"cancel", Nothing, cancelDefined},
+	{"kick", Matches, func(c Call) { c.defined().Kick(c.Arg(1).Text()) }},
+	{"finish", Matches, func(c Call) { c.defined().End() }},
+}
+
+// definedMatch is a match of defineMatch. It implements defined.Game and defined.Inputs.
+type definedMatch struct {
+	*defined.Match
+	call      Call // from the match handler's running callback
+	functions gameFunctions
+	inputs    Table
+	warned    bool // of a missing recipient
+}
+
+// gameFunctions are the script's side of defined.Game.
+type gameFunctions struct {
+	setTime, putPlayer, dropPlayer, save Value
+	accept, join, leave, away, back      Value
+	message, timer, tick                 Value
+}
+
+func readGameFunctions(t Table) gameFunctions {
+	return gameFunctions{setTime: t.Field("time"), putPlayer: t.Field("put"),
+		dropPlayer: t.Field("drop"), accept: t.Field("accept"), join: t.Field("join"),
+		leave: t.Field("leave"), away: t.Field("away"), back: t.Field("back"),
+		message: t.Field("message"), timer: t.Field("timer"), tick: t.Field("tick"),
+		save: t.Field("save")}
+}
+
+// openDefined implements open(functions, saved, max_players).
+func openDefined(c Call) {
+	m := &definedMatch{functions: readGameFunctions(c.table(1).Table)}
+	m.Match = defined.New(defined.Options{Game: m, Host: definedHost{c.match},
+		Log: c.Log.With("match", match.Name(c.match.id)), MaxPlayers: c.OptInt(3, 0)},
+		c.readDefinedState(c.table(2).Table), c.Now())
+	c.match.defined = m
+}
+
+func (c Call) defined() *definedMatch {
+	if c.match.defined == nil {
+		c.RaiseError("the match has not started")
+	}
+	return c.match.defined
+}
+
+// onDefined returns a function from which the rules may call the game.
+func onDefined(run func(*definedMatch, Call)) func(Call) {
+	return func(c Call) {
+		m := c.defined()
+		m.call = c
+		run(m, c)
+	}
+}
+
+// presenceOf reads a presence that the match handler has received.
+func (c Call) presenceOf(v Value) defined.Presence {
+	c.expect(v.Kind == KindTable, 1, "expects presences")
+	f := fields{v.Table, c, 1}
+	return defined.Presence{User: f.Field("user_id").Text(), Name: f.Field("username").Text(),
+		Session: f.matchSession()}
+}
+
+func (m *definedMatch) attempt(c Call) {
+	accepted, reason := m.Attempt(c.presenceOf(c.Arg(1)))
+	c.returnFields(Field{"accept", accepted}, Field{"reject_message", reason})
+}
+
+func (m *definedMatch) join(c Call) {
+	list := c.table(1).Table
+	all := make([]defined.Presence, list.Len())
+	for i := range all {
+		all[i] = c.presenceOf(list.Index(i))
+	}
+	m.Match.Join(all)
+}
+
+func (m *definedMatch) leave(c Call) {
+	list := c.table(1).Table
+	for i := range list.Len() {
+		v := list.Index(i)
+		m.Match.Leave(c.presenceOf(v), defined.Reason(v.Table.Field("reason").Number))
+	}
+}
+
+// away implements away(presences, is_away).
+func (m *definedMatch) away(c Call) {
+	list := c.table(1).Table
+	for i := range list.Len() {
+		m.SetAway(c.presenceOf(list.Index(i)), c.CheckBool(2))
+	}
+}
+
+func (m *definedMatch) tick(c Call) {
+	m.inputs = c.table(1).Table
+	m.Match.Tick(c.Now(), m)
+	m.inputs = nil
+}
+
+// sendDefined implements send(name, value, user_ids). Only a missing list means everyone. The
+// script passes false for a recipient that is undefined.
+func sendDefined(c Call) {
+	if c.Arg(3).Kind == KindBool {
+		c.defined().warnOfMissingRecipient(c)
+		return
+	}
+	var to []grid.SessionID
+	if c.has(3) {
+		users := c.table(3).Table
+		to = make([]grid.SessionID, 0, users.Len())
+		for i := range users.Len() {
+			if session, found := c.defined().SessionOf(users.Index(i).Text()); found {
+				to = append(to, session)
+			}
+		}
+	}
+	c.sendValue(c.CheckKind(1, KindString).Text(), c.Arg(2), to)
+}
+
+func (m *definedMatch) warnOfMissingRecipient(c Call) {
+	if !m.warned {
+		m.warned = true
+		c.Log.Warn("a match's message was not sent, because its recipient is missing; "+
+			"to reach everyone, leave the argument out", "name", c.Arg(1).Text(),
+			"match", match.Name(c.match.id))
+	}
+}
+
+// rejectDefined implements reject(user_id, name, failure), for a message that fails later.
+func rejectDefined(c Call) {
+	if f := failureOf(c.Arg(3)); f != nil {
+		c.defined().Reject(c.CheckString(1), c.CheckString(2), f)
+	}
+}
+
+// afterDefined implements after(seconds, name), which returns the timer's id.
+func afterDefined(c Call) {
+	m := c.defined()
+	seconds := c.CheckFloat(1)
+	c.expect(seconds >= 0, 1, "expects a number of seconds")
+	c.Spend(len(m.Timers) / 16)
+	c.ReturnInt(int64(m.After(seconds, c.CheckString(2))))
+}
+
+// cancelDefined implements cancel(name), which returns the ids of the cancelled timers.
+func cancelDefined(c Call) {
+	m := c.defined()
+	c.Spend(len(m.Timers))
+	ids := []any{}
+	for _, id := range m.Cancel(c.Arg(1).Text()) {
+		ids = append(ids, id)
+	}
+	c.Return(ids)
+}
+
+// failureOf reads the {text, detail} that the script makes of an error. It is nil for other values.
+func failureOf(v Value) *defined.Failure {
+	if v.Kind != KindTable {
+		return nil
+	}
+	return &defined.Failure{Text: v.Table.Field("text").Text(),
+		Detail: v.Table.Field("detail").Text()}
+}
+
+func (m *definedMatch) SetTime(ms int64) { m.call.Invoke(m.functions.setTime, ms) }
+
+func (m *definedMatch) PutPlayer(p defined.Player) {
+	m.call.Invoke(m.functions.putPlayer, p.User, p.Name, p.Away)
+}
+
+func (m *definedMatch) DropPlayer(user string) { m.call.Invoke(m.functions.dropPlayer, user) }
+
+func (m *definedMatch) Accept(p defined.Player) (bool, string, *defined.Failure) {
+	verdict := m.call.Invoke(m.functions.accept, p.User, p.Name)
+	return verdict.Kind == KindBool && verdict.Truthy, verdict.Text(), failureOf(verdict)
+}
+
+func (m *definedMatch) Join(user string) *defined.Failure {
+	return failureOf(m.call.Invoke(m.functions.join, user))
+}
+
+func (m *definedMatch) Leave(user string) { m.call.Invoke(m.functions.leave, user) }
+func (m *definedMatch) Away(user string)  { m.call.Invoke(m.functions.away, user) }
+func (m *definedMatch) Back(user string)  { m.call.Invoke(m.functions.back, user) }
+func (m *definedMatch) Tick()             { m.call.Invoke(m.functions.tick) }
+
+func (m *definedMatch) Timer(t defined.Timer) { m.call.Invoke(m.functions.timer, t.Name, t.ID) }
+
+func (m *definedMatch) Len() int { return m.inputs.Len() }
+
+func (m *definedMatch) Sender(i int) (string, grid.SessionID) {
+	input := m.inputs.Index(i)
+	m.call.expect(input.Kind == KindTable, 1, "expects messages")
+	p := m.call.presenceOf(input.Table.Field("sender"))
+	return p.User, p.Session
+}
+
+func (m *definedMatch) Deliver(i int, user string) (string, *defined.Failure) {
+	message, err := m.call.parseMessage(m.inputs.Index(i).Table)
+	if err != nil {
+		return "", &defined.Failure{Text: err.Error()}
+	}
+	result := m.call.Invoke(m.functions.message, user, message.Name, JSON(message.JSON()))
+	return message.Name, failureOf(result)
+}
+
+// definedHost implements defined.Host.
+type definedHost struct{ *runningMatch }
+
+func (h definedHost) Reject(to grid.SessionID, name, text string) {
+	e := match.DataEvent{OpCode: named.OpCode, Data: named.Rejection(name, text), Reliable: true}
+	h.Broadcast(e, []grid.SessionID{to})
+}
+
+// The match object holds a defined.State in this form while it is saved:
+//
+//	{time, used, ended, seats: [{presence, away, leaves_at}], timers: [{at, name, id}]}
+
+func (c Call) readDefinedState(saved Table) defined.State {
+	s := defined.State{Time: int64(saved.Field("time").Number), Used: saved.Field("used").Truthy,
+		Ended: saved.Field("ended").Truthy}
+	for _, seat := range saved.Field("seats").entries {
+		field := seat.Table.Field
+		s.Seats = append(s.Seats, &defined.Seat{Presence: c.presenceOf(field("presence")),
+			Away: field("away").Truthy, LeavesAt: int64(field("leaves_at").Number)})
+	}
+	timers := saved.Field("timers").Table
+	for i := range timers.Len() {
+		t := timers.Index(i).Table
+		s.Timers = append(s.Timers, defined.Timer{At: defined.TimeOf(t.Field("at").Number),
+			Name: t.Field("name").Text(), ID: int(t.Field("id").Number)})
+	}
+	return s
+}
+
+// HasDefinedMatch reports whether SaveDefinedMatch must run before the match's state is saved.
+func (m *Module) HasDefinedMatch() bool { return m.match.defined != nil }
+
+// SaveDefinedMatch copies the rules' state into the match object.
+func SaveDefinedMatch(c Call) {
+	m := c.defined()
+	seats := []any{}
+	for _, s := range m.Seats {
+		presence := Record{{"user_id", s.User}, {"username", s.Name},
+			{"session_id", alias.OfSession(s.Session).String()}}
+		seats = append(seats, Record{{"presence", presence}, {"leaves_at", nilIfZero(s.LeavesAt)}})
+	}
+	timers := []any{}
+	for _, t := range m.Timers {
+		timers = append(timers, Record{{"at", t.At}, {"name", t.Name}, {"id", t.ID}})
+	}
+	c.Invoke(m.functions.save,
+		Record{{"used", m.Used}, {"ended", m.Ended}, {"seats", seats}, {"timers", timers}})
+}
