@@ -42,6 +42,34 @@ func (m *Module) MatchPlay(
 	c := m.begin(ctx)
 	defer c.end(&err)
 	r := authoritative.PlayRequest{Module: handler, Code: code}
+	return match.Name(c.play(ctx, r, userIDs, params).ID), nil
+}
+
+// MatchPlayExisting is like MatchPlay, but fails unless a match has the code. Nakama does not have
+// this method.
+func (m *Module) MatchPlayExisting(
+	ctx context.Context, handler string, userIDs []string, code string,
+) (id string, err error) {
+	c := m.begin(ctx)
+	defer c.end(&err)
+	r := authoritative.PlayRequest{Module: handler, Code: code, Existing: true}
+	return match.Name(c.play(ctx, r, userIDs, nil).ID), nil
+}
+
+// MatchPlayNewCode is like MatchPlay, but creates a match with an unused code. Nakama does not have
+// this method.
+func (m *Module) MatchPlayNewCode(
+	ctx context.Context, handler string, userIDs []string, params map[string]any,
+) (id, code string, err error) {
+	c := m.begin(ctx)
+	defer c.end(&err)
+	seats := c.play(ctx, authoritative.PlayRequest{Module: handler, NewCode: true}, userIDs, params)
+	return match.Name(seats.ID), seats.Code, nil
+}
+
+func (c *call) play(
+	ctx context.Context, r authoritative.PlayRequest, userIDs []string, params map[string]any,
+) authoritative.PlayReply {
 	if params != nil {
 		r.Params = string(ok(json.Marshal(params)))
 	}
@@ -51,7 +79,7 @@ func (m *Module) MatchPlay(
 	if own, inMatch := ctx.Value(runtime.RUNTIME_CTX_MATCH_ID).(string); inMatch {
 		r.Except = matchID(own) // it would wait for itself
 	}
-	return match.Name(do(c, authoritative.Play, &r).ID), nil
+	return do(c, authoritative.Play, &r)
 }
 
 func (c *call) matchGet(name string) *api.Match {

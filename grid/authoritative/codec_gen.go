@@ -131,7 +131,14 @@ func (partReply) Codec() pack.Codec[partReply] {
 
 // Fields returns the number of fields that Append appends.
 func (r *PlayRequest) Fields() int {
-	return 6
+	n := 6
+	if r.Existing {
+		n = 7
+	}
+	if r.NewCode {
+		n = 8
+	}
+	return n
 }
 
 // Append appends the fields of the request to b, without an array header.
@@ -152,6 +159,12 @@ func (r *PlayRequest) Append(b []byte) []byte {
 		b = pack.AppendBytes(b, r.Except[:])
 	} else {
 		b = pack.AppendNil(b)
+	}
+	if r.Fields() > 6 {
+		b = pack.AppendBool(b, r.Existing)
+	}
+	if r.Fields() > 7 {
+		b = pack.AppendBool(b, r.NewCode)
 	}
 	return b
 }
@@ -199,6 +212,12 @@ func readPlay(in *pack.Cursor, n int) (r *PlayRequest, err error) {
 			}
 		}
 	}
+	if n >= 7 {
+		r.Existing = in.Bool()
+	}
+	if n >= 8 {
+		r.NewCode = in.Bool()
+	}
 	if err = in.Err(); err != nil {
 		return r, err
 	}
@@ -207,8 +226,15 @@ func readPlay(in *pack.Cursor, n int) (r *PlayRequest, err error) {
 
 // appendPlayReply appends r to b as a msgpack array.
 func appendPlayReply(b []byte, r PlayReply) []byte {
-	b = pack.AppendArray(b, 1)
+	n := 1
+	if len(r.Code) > 0 {
+		n = 2
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.ID[:])
+	if n > 1 {
+		b = pack.AppendString(b, r.Code)
+	}
 	return b
 }
 
@@ -217,6 +243,10 @@ func decodePlayReply(in *pack.Cursor) (r PlayReply, err error) {
 	more := in.Fields(1)
 	if r.ID, err = grid.ReadID(in); err != nil {
 		return r, err
+	}
+	if more >= 1 {
+		more -= 1
+		r.Code = string(in.String())
 	}
 	err = in.End(more)
 	return r, err
@@ -797,7 +827,11 @@ func (r *savedMatch) decode(in *pack.Cursor) (err error) {
 
 // append appends r to b as a msgpack array.
 func (r *savedSeats) append(b []byte) []byte {
-	b = pack.AppendArray(b, 3)
+	n := 3
+	if len(r.lone) > 0 {
+		n = 4
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendBool(b, r.locked)
 	b = pack.AppendArray(b, len(r.reserved))
 	for i := range r.reserved {
@@ -806,6 +840,9 @@ func (r *savedSeats) append(b []byte) []byte {
 	b = pack.AppendArray(b, len(r.unwanted))
 	for i2 := range r.unwanted {
 		b = pack.AppendBytes(b, r.unwanted[i2][:])
+	}
+	if n > 3 {
+		b = pack.AppendString(b, r.lone)
 	}
 	return b
 }
@@ -835,6 +872,10 @@ func (r *savedSeats) decode(in *pack.Cursor) (err error) {
 		list2 = append(list2, e2)
 	}
 	r.unwanted = list2
+	if more >= 1 {
+		more -= 1
+		r.lone = string(in.String())
+	}
 	err = in.End(more)
 	return err
 }

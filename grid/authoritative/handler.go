@@ -52,6 +52,21 @@ type Dispatcher interface {
 	SetLabel(string)
 }
 
+// ReasonDispatcher is the part of a Host's Dispatcher that takes a session out of the match as Kick
+// does, but gives the player another reason than "match.kicked".
+type ReasonDispatcher interface {
+	// Replace removes a session because a newer session of its user has taken the seat.
+	Replace(grid.SessionID)
+	// FailJoin removes a session that the handler could not add. The player's error has the text.
+	FailJoin(s grid.SessionID, text string)
+}
+
+// CodeDispatcher is the part of a Host's Dispatcher that reads the match's code.
+type CodeDispatcher interface {
+	// Code returns the code with which players find the match, in upper case, or "" if it has none.
+	Code() string
+}
+
 // ResultDispatcher is the part of a Host's Dispatcher that concerns the end of the match.
 type ResultDispatcher interface {
 	// SetResult sets the text that players receive when the match ends. It must pass CheckResult.

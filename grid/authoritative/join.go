@@ -1,6 +1,7 @@
 package authoritative
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -81,7 +82,7 @@ func (l *loop) attempt(who *Applicant) ([]byte, error) {
 	}
 	l.forgetLate()
 	_, joined := l.present[who.Session]
-	accepted := l.expected[who.Session].accepted
+	accepted := l.expected[who.Session].isAccepted(who)
 	if !joined && !accepted {
 		// The player has reconnected, but the old session has not left the match yet. Make the
 		// gateway retry.
@@ -95,12 +96,14 @@ func (l *loop) attempt(who *Applicant) ([]byte, error) {
 		if !l.hasSeatFor(who.User) {
 			return nil, errNoSeat
 		}
+		mayGoElsewhere := l.reserved[who.User].stranger // a refusal frees the seat
 		var reason string
-		switch accepted, reason = l.decideWithoutAway(who); {
-		case l.endErr != nil || !accepted && reason == "":
+		accepted, reason = l.decideWithoutAway(who)
+		if l.endErr != nil {
 			return nil, errRejected
-		case !accepted:
-			return nil, fault.New(fault.PermissionDenied, "%.1000s", reason)
+		}
+		if !accepted {
+			return nil, refusal(reason, mayGoElsewhere)
 		}
 	}
 	l.expect(*who, accepted)
@@ -108,6 +111,22 @@ func (l *loop) attempt(who *Applicant) ([]byte, error) {
 	reply := JoinReply{string(l.key), l.Label, sorted(l.present), l.hub != nil,
 		l.hub != nil && who.paced}
 	return appendJoinReply(nil, reply), nil
+}
+
+// isAccepted reports whether the handler has accepted this applicant. An early acceptance counts
+// only for the metadata that the handler has seen.
+func (a arrival) isAccepted(who *Applicant) bool {
+	return a.accepted && (!a.early || maps.Equal(a.Metadata, who.Metadata))
+}
+
+// refusal returns the error for a player that the handler has refused. If another match may accept
+// the player, it has the reason with which the SDKs call Play again.
+func refusal(text string, mayGoElsewhere bool) error {
+	e := fault.New(fault.PermissionDenied, "%.1000s", cmp.Or(text, errRejected.Message))
+	if mayGoElsewhere {
+		e.Reason = errNoSeat.Reason
+	}
+	return e
 }
 
 // decide calls the handler's JoinAttempt. A newly accepted player may take the place of a session
@@ -120,6 +139,8 @@ func (l *loop) decide(who *Applicant) (accepted bool, reason string) {
 	accepted, reason, l.endErr = l.handler.JoinAttempt(l.tick, who)
 	if !accepted {
 		l.turnAway(who.User)
+		delete(l.expected, who.Session) // it may have been accepted early, with other metadata
+		l.stopWaitingFor(who.Session)
 		return false, reason
 	}
 	for session, a := range l.expected {
@@ -137,7 +158,8 @@ func (l *loop) expect(who Applicant, accepted bool) {
 	if accepted {
 		l.reserve(who.User)
 	}
-	l.expected[who.Session] = arrival{who, accepted, now + arrivalMax.Microseconds()}
+	l.expected[who.Session] = arrival{Applicant: who, accepted: accepted,
+		until: now + arrivalMax.Microseconds()}
 }
 
 func (l *loop) forgetLate() {
@@ -156,6 +178,8 @@ func (l *loop) join(came ...Player) {
 		if a, found := l.expected[p.Session]; found {
 			l.applied[p.Session] = a.Applicant
 		}
+		l.founders = nil
+		l.noteJoined(p)
 		l.expired = slices.DeleteFunc(l.expired, func(x Player) bool { return x.User == p.User })
 		delete(l.expected, p.Session)
 		l.stopWaitingFor(p.Session)

@@ -146,6 +146,7 @@ func (l *loop) step() time.Duration {
 		if l.lastLeased = now; now >= l.due && l.endErr == nil {
 			now = l.doTick(now)
 		}
+		l.reseatIfAlone(now)
 		l.update(now)
 	case now-l.lastLeased > pausedMax.Microseconds() || l.host.ctx.Err() != nil ||
 		l.claimed != 0 && now-l.claimed > unreachableMax.Microseconds():
@@ -219,6 +220,9 @@ func (l *loop) doTick(began int64) (now int64) {
 // advance calls the handler for the tick at the given time, in µs.
 func (l *loop) advance(at int64) {
 	inputs := l.takeInputs()
+	if len(inputs) > 0 {
+		l.noteBegun()
+	}
 	if l.endErr == nil {
 		l.endErr = l.handler.Loop(l.tick, inputs)
 	}

@@ -34,6 +34,10 @@ type PlayRequest struct {
 	Users []grid.ID `codec:"max=PlayersMax,of=users"`
 	// for backends: a match not to choose, even if the players have seats there
 	Except grid.ID `codec:"nil"`
+	// fails unless a match has the code, instead of creating one
+	Existing bool `codec:"omitempty" sdk:"late"`
+	// creates a match with an unused code, which the reply has
+	NewCode bool `codec:"omitempty" sdk:"late"`
 }
 
 func (r *PlayRequest) validate() error {
@@ -41,13 +45,19 @@ func (r *PlayRequest) validate() error {
 	if r.Params != "" && !isObject {
 		return fault.New(fault.InvalidArgument, "the params must be a JSON object")
 	}
+	if r.NewCode && (r.Code != "" || r.Existing) {
+		return fault.New(fault.InvalidArgument, "ask for either a new code or a given one")
+	}
 	return checkSize("a module's name", len(r.Module), ModuleBytesMax)
 }
 
 // PlayReply holds the id of the match in which the players have seats.
 //
 //codec:generate append=appendPlayReply decode=decodePlayReply
-type PlayReply struct{ ID grid.ID }
+type PlayReply struct {
+	ID   grid.ID
+	Code string `codec:"omitempty"` // the match's code, in upper case and without spaces
+}
 
 // SeatedEvent is pushed to a party whose members have seats in a match.
 //
@@ -66,8 +76,29 @@ const (
 	createInterval = 3 * time.Second
 )
 
-// refusalsMax is how many matches may refuse the players before they get a new one.
-const refusalsMax = 8
+const (
+	// refusalsMax is how many matches may refuse the players before they get a new one. It is high,
+	// because running games that are not locked come before the match in which somebody waits.
+	refusalsMax = 32
+	// codeTriesMax is how many random codes may be in use before Play gives up.
+	codeTriesMax = 8
+	// codesLevel is the feature level from which every node knows Existing and NewCode.
+	codesLevel = 7
+)
+
+var (
+	errUnknownCode = fault.Define(fault.NotFound, "match.unknown_code", "no match has this code")
+	errCodeTaken   = fault.New(fault.AlreadyExists, "another match has this code")
+)
+
+// creation determines whether a seeker creates a match.
+type creation uint8
+
+const (
+	createIfNeeded creation = iota
+	createNever
+	createAlways // or fail with errCodeTaken
+)
 
 // seeker is a PlayRequest in progress.
 type seeker struct {
@@ -76,6 +107,11 @@ type seeker struct {
 	request lobby.Request
 	create  CreateRequest
 	creator rate.Key // the player who is charged for a new match
+	creates creation
+
+	applicant *Applicant // the join attempt that will follow, if it is known
+	asksFirst bool       // a match must accept the applicant before it gives out seats
+	move      *move      // set if the applicant is a lone player in another match
 }
 
 func (g gateway) play(ctx context.Context, c *grid.Caller, r *PlayRequest) (PlayReply, error) {
@@ -83,13 +119,21 @@ func (g gateway) play(ctx context.Context, c *grid.Caller, r *PlayRequest) (Play
 	if err != nil {
 		return PlayReply{}, err
 	}
-	id, err := s.find(ctx)
-	if err == nil && r.Party != (grid.ID{}) && g.Gateways != nil {
+	find := s.find
+	if r.NewCode {
+		find = s.createWithNewCode
+	}
+	id, err := find(ctx)
+	if err != nil {
+		return PlayReply{}, err
+	}
+	code := lobby.Code(s.request.Lobby)
+	if r.Party != (grid.ID{}) && g.Gateways != nil {
 		key := party.Key(r.Party)
-		e := SeatedEvent{key, id, r.Module, r.Code, r.Params}
+		e := SeatedEvent{key, id, r.Module, cmp.Or(r.Code, code), r.Params}
 		push.Sender{Gateways: g.Gateways}.Stream([]byte(key), KindSeated, e.append(nil))
 	}
-	return PlayReply{id}, err
+	return PlayReply{id, code}, nil
 }
 
 // local lets play reach the parts of a Host that grid.Matches, a released interface, does not have.
@@ -123,10 +167,47 @@ func (g gateway) newSeeker(ctx context.Context, c *grid.Caller, r *PlayRequest) 
 	if c.Server {
 		creator = users[0]
 	}
-	return &seeker{gateway: g, host: host, creator: rate.Key(creator),
+	s := &seeker{gateway: g, host: host, creator: rate.Key(creator),
 		request: lobby.Request{Lobby: key, Users: users, Skip: []grid.ID{r.Except},
 			Size: rules.size()},
-		create: CreateRequest{Module: r.Module, Params: cmp.Or(r.Params, "{}")}}, nil
+		create: CreateRequest{Module: r.Module, Params: cmp.Or(r.Params, "{}")}}
+	s.chooseApplicant(ctx, c, r)
+	return s, s.chooseCreation(r)
+}
+
+// chooseApplicant finds out who will join a public match; see admit.go.
+func (s *seeker) chooseApplicant(ctx context.Context, c *grid.Caller, r *PlayRequest) {
+	if m, is := ctx.Value(moveKey{}).(*move); is {
+		s.move = m
+		s.applicant = &m.who
+		s.asksFirst = true
+		s.request.Skip = append(s.request.Skip, m.refusers...)
+		return
+	}
+	if c.Server || c.Session == 0 || r.Code != "" || r.NewCode || !s.AtLevel(admitLevel) {
+		return
+	}
+	s.applicant = &Applicant{Player: Player{c.Session, c.User, c.Username}}
+	if c.Peer != nil {
+		s.applicant.Peer = *c.Peer
+	}
+	s.asksFirst = len(s.request.Users) > 1
+}
+
+func (s *seeker) chooseCreation(r *PlayRequest) error {
+	switch {
+	case s.move != nil:
+		s.creates = createNever
+	case r.Existing && r.Code == "":
+		return errUnknownCode
+	case r.Existing:
+		s.creates = createNever
+		return s.RequireLevel(codesLevel, "insisting on an existing code")
+	case r.NewCode:
+		s.creates = createAlways
+		return s.RequireLevel(codesLevel, "asking for a new code")
+	}
+	return nil
 }
 
 // usersOf returns the users who need seats, in order.
@@ -154,6 +235,21 @@ func (g gateway) usersOf(ctx context.Context, c *grid.Caller, r *PlayRequest) ([
 	return slices.Compact(users), nil
 }
 
+// createWithNewCode tries random codes until one is unused.
+func (s *seeker) createWithNewCode(ctx context.Context) (id grid.ID, err error) {
+	for range codeTriesMax {
+		s.request.Lobby, err = lobby.Key(s.create.Module, lobby.NewCode(s.Calls.Random))
+		if err != nil {
+			return id, err
+		}
+		id, err = s.find(ctx)
+		if !errors.Is(err, errCodeTaken) {
+			break
+		}
+	}
+	return id, err
+}
+
 // find asks the lobby for a match until one confirms the seats.
 func (s *seeker) find(ctx context.Context) (grid.ID, error) {
 	for refusals := 0; ; refusals++ {
@@ -173,27 +269,53 @@ func (s *seeker) find(ctx context.Context) (grid.ID, error) {
 		if !ended && !refused || released != nil || s.request.Fresh {
 			return grid.ID{}, cmp.Or(released, hideBlock(err))
 		}
-		s.request.Skip = append(s.request.Skip, a.Match)
+		s.noteRefusal(a.Match, err)
+	}
+}
+
+func (s *seeker) noteRefusal(id grid.ID, err error) {
+	s.request.Skip = append(s.request.Skip, id)
+	s.asksFirst = s.asksFirst || s.applicant != nil && isUnwanted(err)
+	if s.move != nil && (isUnwanted(err) || errors.Is(err, friend.ErrApart)) {
+		s.move.refusers = append(s.move.refusers, id)
 	}
 }
 
 // assign gets seats from the lobby. Most players join a match that exists, so a place for a new
 // one is chosen only when it is needed.
 func (s *seeker) assign(ctx context.Context) (lobby.Assignment, error) {
-	r := s.request
-	a, err := s.askLobby(ctx, r)
-	if err != nil || a.Match != (grid.ID{}) {
-		return a, err
+	if s.creates == createAlways {
+		return s.assignNew(ctx)
 	}
+	a, err := s.askLobby(ctx, s.request)
+	switch {
+	case err != nil || a.Match != grid.ID{}:
+		return a, err
+	case s.creates == createNever:
+		return a, errUnknownCode
+	}
+	return s.assignNew(ctx)
+}
+
+// assignNew offers the lobby a new match. The lobby prefers one that exists by now.
+func (s *seeker) assignNew(ctx context.Context) (lobby.Assignment, error) {
 	if err := s.admitCreation(); err != nil {
+		return lobby.Assignment{}, err
+	}
+	r := s.request
+	r.Candidate = s.Matches.Place(context.WithValue(ctx, moduleKey{}, s.create.Module))
+	a, err := lobby.Assign(ctx, s.Calls, r)
+	exists := errors.Is(err, lobby.ErrFull) || err == nil && a.Match != r.Candidate
+	if !exists {
 		return a, err
 	}
-	r.Candidate = s.Matches.Place(context.WithValue(ctx, moduleKey{}, s.create.Module))
-	a, err = lobby.Assign(ctx, s.Calls, r)
-	if err == nil && a.Match != r.Candidate {
-		s.host.creations.Refund(s.creator, &s.host.creationLimit)
+	s.host.creations.Refund(s.creator, &s.host.creationLimit)
+	if s.creates != createAlways {
+		return a, err
 	}
-	return a, err
+	released := lobby.Release(ctx, s.Calls,
+		lobby.Refusal{Lobby: r.Lobby, Match: a.Match, Users: r.Users})
+	return lobby.Assignment{}, cmp.Or(released, error(errCodeTaken))
 }
 
 // askLobby repeats a refused request a few times, because a lobby learns only a moment later that a
@@ -231,15 +353,28 @@ func (s *seeker) confirm(ctx context.Context, a lobby.Assignment) error {
 	if err := s.checkBlocks(ctx, a); err != nil {
 		return err
 	}
-	message := newMessage(askSeats, a.Match, len(s.request.Users))
-	for _, user := range s.request.Users {
-		message = pack.AppendBytes(message, user[:])
-	}
-	_, err := s.host.Ask(ctx, a.Match, message)
+	_, err := s.host.Ask(ctx, a.Match, s.seatsMessage(a.Match))
 	if fault.CodeOf(err) == fault.NotFound {
 		return errEnded
 	}
 	return err
+}
+
+// seatsMessage returns the message that asks a match for the seats.
+func (s *seeker) seatsMessage(id grid.ID) []byte {
+	users := s.request.Users
+	if !s.asksFirst || s.move == nil && !s.readMetadata() {
+		return appendIDs(newMessage(askSeats, id, len(users)), users)
+	}
+	a := admission{*s.applicant, s.move != nil, users}
+	return a.message(id)
+}
+
+// readMetadata takes the applicant's metadata from the params, because the SDKs send a player's
+// options as both. It reports whether the params are valid metadata.
+func (s *seeker) readMetadata() bool {
+	params := []byte(s.create.Params)
+	return len(params) <= MetadataBytesMax && json.Unmarshal(params, &s.applicant.Metadata) == nil
 }
 
 // start creates a match that has not reported yet. All of its first players do so, in case the
@@ -247,6 +382,9 @@ func (s *seeker) confirm(ctx context.Context, a lobby.Assignment) error {
 func (s *seeker) start(ctx context.Context, a lobby.Assignment) error {
 	if a.Started {
 		return nil
+	}
+	if s.move != nil { // it has no params, and the match has no players yet
+		return lobby.ErrFull
 	}
 	message := s.create.Append(newMessage(askCreateIn, a.Match, s.create.Fields()+1))
 	_, err := s.host.Ask(ctx, a.Match, pack.AppendString(message, s.request.Lobby))

@@ -18,7 +18,11 @@ type players struct {
 	present  map[grid.SessionID]Player  // sessions that the handler has seen join
 	expected map[grid.SessionID]arrival // sessions that are joining, but not yet on the stream
 	kicked   map[grid.SessionID]Player  // kicked, but still on the stream
-	replaced map[grid.SessionID]bool    // old sessions whose users are returning with new ones
+	// reasons holds the kicked sessions whose players get another reason than "match.kicked".
+	reasons map[grid.SessionID]session.Ending
+	// sentReasons holds the reasons whose sessions have been sent to the slot; see nextKicks.
+	sentReasons []session.Ending
+	replaced    map[grid.SessionID]bool // old sessions whose users are returning with new ones
 	// displaced holds the away sessions that are still on the stream, although a newer session of
 	// their user has made them leave.
 	displaced map[grid.SessionID]Player
@@ -29,6 +33,7 @@ type arrival struct {
 	Applicant
 	accepted bool // if false, the handler is asked again when the session arrives
 	until    int64
+	early    bool // it was accepted before its own request to join; see admit
 }
 
 // sorted returns the players ordered by session id.
@@ -79,6 +84,8 @@ func (l *loop) syncPlayers() {
 		}
 	}
 	maps.DeleteFunc(l.kicked, func(s grid.SessionID, _ Player) bool { return now[s] == Player{} })
+	maps.DeleteFunc(l.reasons,
+		func(s grid.SessionID, _ session.Ending) bool { return now[s] == Player{} })
 	if len(left) > 0 && l.endErr == nil {
 		l.endErr = l.handler.Leave(l.tick, left)
 	}
@@ -154,35 +161,4 @@ func (l *loop) isLeaving(user grid.ID) bool {
 		}
 	}
 	return false
-}
-
-// Kick implements Dispatcher.
-func (l *loop) Kick(s grid.SessionID) {
-	p, joined := l.present[s]
-	switch {
-	case s == 0 || l.kicked[s] != Player{}:
-	case joined:
-		l.kick(p)
-		if !l.hasOtherSession(p) {
-			l.turnAway(p.User)
-		}
-	case l.displaced[s] != Player{}:
-		l.kick(l.displaced[s])
-	default:
-		l.freeHeldSeat(s)
-	}
-}
-
-func (l *loop) hasOtherSession(p Player) bool {
-	for _, other := range l.present {
-		if other.User == p.User && other.Session != p.Session {
-			return true
-		}
-	}
-	return false
-}
-
-func (l *loop) kick(p Player) {
-	l.kicked[p.Session], l.kicks = p, true
-	l.syncViewer(p)
 }

@@ -76,6 +76,10 @@ func (h *Host) takeRequest(message []byte, done answer) error {
 		var users []grid.ID
 		users, err = readIDs(&in, n-1)
 		r.do = func(l *loop) ([]byte, error) { return nil, l.assign(users) }
+	case askAdmit:
+		var a admission
+		a, err = readAdmission(&in, n-1)
+		r.do, r.joiner = func(l *loop) ([]byte, error) { return nil, l.admit(&a) }, a.Session
 	case askSignal:
 		data := string(in.String())
 		r.do = func(l *loop) ([]byte, error) { return l.signal(data) }

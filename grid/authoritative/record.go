@@ -28,7 +28,7 @@ type record struct {
 type change struct {
 	record `codec:"inline"`
 	leave  []Player
-	ending session.Ending `codec:"inline"` // only in kindEnd
+	ending session.Ending `codec:"inline"` // why those players leave
 	seats  seats          `codec:"inline"`
 }
 

@@ -141,8 +141,9 @@ func (l *loop) hasNews(now int64) bool { return l.sent != l.Entry || l.kicks || 
 func (l *loop) nextUpdate() *change {
 	l.version++
 	l.sent = l.Entry
-	l.kicks = false
-	return &change{record: l.record, leave: sorted(l.kicked), seats: l.nextReport()}
+	c := &change{record: l.record, seats: l.nextReport()}
+	c.leave, c.ending = l.nextKicks()
+	return c
 }
 
 // checkpointNow returns the match's current state, unless the slot could not store it.
@@ -188,7 +189,7 @@ func (l *loop) noteSaved() {
 	l.unconfirmed = true
 	l.sent = directory.Entry{}
 	l.seatsChanged = true
-	l.kicks = len(l.kicked) > 0
+	l.resendKicks()
 	if l.storing && fault.CodeOf(err) == fault.ResourceExhausted {
 		l.noteFailedCheckpoint(err)
 		l.last = l.host.Clock.Micros()
@@ -281,7 +282,8 @@ func (l *loop) end() {
 	for _, p := range l.expired {
 		there[p.Session] = p
 	}
-	if len(l.kicked) > 0 { // so that they are told of the kick; kindEnd removes them in any case
+	l.resendKicks()
+	for l.kicks { // so that they are told of the kick; kindEnd removes them in any case
 		_, _ = l.host.command(kindUpdate, l.nextUpdate())
 	}
 	_, err := l.host.command(kindEnd,

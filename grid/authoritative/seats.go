@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
@@ -35,14 +36,21 @@ type seating struct {
 	locked   bool
 	reserved map[grid.ID]reservation
 	// unwanted holds the users that the handler has rejected or kicked. Play sends them elsewhere.
-	unwanted     map[grid.ID]bool
-	seatsChanged bool
-	reportedAt   int64
+	unwanted map[grid.ID]bool
+	// founders holds the users that Play has created the match for, until somebody joins.
+	founders []grid.ID
+
+	seatsChanged   bool
+	reportedAt     int64
+	reportedClosed bool
+	reseating
 }
 
 type reservation struct {
 	until   int64          // in µs
 	session grid.SessionID // the ended session that had the seat, if any
+	// stranger means that Play has chosen this match for one user, and could choose another.
+	stranger bool
 }
 
 var errNoSeat = fault.Define(fault.PermissionDenied, "match.no_seat",
@@ -61,7 +69,16 @@ func (l *loop) open() (err error) {
 func (l *loop) SetLocked(locked bool) {
 	l.seatsChanged = l.seatsChanged || locked != l.locked
 	l.locked = locked
+	if locked {
+		l.noteBegun()
+	}
 }
+
+// Code implements CodeDispatcher.
+func (l *loop) Code() string { return lobby.Code(l.lobby) }
+
+// isClosed reports whether the match gives out no more seats.
+func (l *loop) isClosed() bool { return l.locked || l.moving }
 
 func (l *loop) countsSeats() bool { return l.rules.MaxPlayers > 0 || l.lobby != "" || l.locked }
 
@@ -87,7 +104,7 @@ func (l *loop) expireSeats(now int64) {
 }
 
 func (l *loop) hasRoom(seated map[grid.ID]bool, newcomers int) bool {
-	return newcomers == 0 || !l.locked && len(seated)+newcomers <= l.rules.size()
+	return newcomers == 0 || !l.isClosed() && len(seated)+newcomers <= l.rules.size()
 }
 
 // hasSeatFor reports whether a user may try to join. Only Play gives out the seats of a match with
@@ -110,20 +127,9 @@ func (l *loop) hasRoomFor(user grid.ID) bool {
 
 // assign reserves seats for all of the users that the lobby has sent, or for none.
 func (l *loop) assign(users []grid.ID) error {
-	l.seatsChanged = true // the lobby waits for a confirmation, or is out of date
 	seated := l.seated()
-	newcomers := 0
-	for _, user := range users {
-		if seated[user] {
-			continue
-		}
-		if l.unwanted[user] {
-			return lobby.ErrFull
-		}
-		newcomers++
-	}
-	if !l.hasRoom(seated, newcomers) || newcomers > 0 && l.refusesStrangers() {
-		return lobby.ErrFull
+	if err := l.checkRoom(seated, users); err != nil {
+		return err
 	}
 	for _, user := range users {
 		_, isReserved := l.reserved[user]
@@ -131,7 +137,55 @@ func (l *loop) assign(users []grid.ID) error {
 			l.reserve(user)
 		}
 	}
+	if len(users) == 1 && l.areStrangers(seated, users) {
+		l.markStranger(users[0])
+	}
 	return nil
+}
+
+// checkRoom returns an error unless all of the users can have seats. It notes the founders.
+func (l *loop) checkRoom(seated map[grid.ID]bool, users []grid.ID) error {
+	l.seatsChanged = true // the lobby waits for a confirmation, or is out of date
+	if l.moved {
+		return lobby.ErrFull
+	}
+	newcomers := 0
+	for _, user := range users {
+		if seated[user] {
+			continue
+		}
+		if l.unwanted[user] {
+			return errUnwanted
+		}
+		newcomers++
+	}
+	if !l.hasRoom(seated, newcomers) || newcomers > 0 && l.refusesStrangers() {
+		return lobby.ErrFull
+	}
+	if l.founders == nil && len(seated) == 0 {
+		l.founders = users
+	}
+	return nil
+}
+
+// errUnwanted is lobby.ErrFull, also to older gateways, with a message that Play recognises.
+var errUnwanted = &fault.Error{Code: lobby.ErrFull.Code, Reason: lobby.ErrFull.Reason,
+	Message: "the match does not admit this player"}
+
+func isUnwanted(err error) bool { return fault.Of(err).Message == errUnwanted.Message }
+
+// areStrangers reports whether Play may send the users elsewhere if the handler refuses them. It
+// must not if the match was created for them, because it would create one match after another.
+func (l *loop) areStrangers(seated map[grid.ID]bool, users []grid.ID) bool {
+	isKnown := func(user grid.ID) bool { return seated[user] || slices.Contains(l.founders, user) }
+	return !lobby.HasCode(l.lobby) && !slices.ContainsFunc(users, isKnown)
+}
+
+func (l *loop) markStranger(user grid.ID) {
+	if r, found := l.reserved[user]; found {
+		r.stranger = true
+		l.reserved[user] = r
+	}
 }
 
 // reserve holds a seat for a user who is about to join or return.
@@ -152,7 +206,7 @@ func (l *loop) reserve(user grid.ID) {
 func (l *loop) holdSeat(p Player) {
 	l.reserve(p.User)
 	if r, found := l.reserved[p.User]; found {
-		l.reserved[p.User] = reservation{r.until, p.Session}
+		l.reserved[p.User] = reservation{until: r.until, session: p.Session}
 	}
 }
 
@@ -187,7 +241,8 @@ func (l *loop) isReportDue(now int64) bool {
 		return false
 	}
 	l.expireSeats(now)
-	return l.seatsChanged || now-l.reportedAt >= lobby.ReportEvery.Microseconds()
+	isOld := now-l.reportedAt >= lobby.ReportEvery.Microseconds()
+	return l.seatsChanged || isOld || l.reportedClosed != l.isClosedToPlay(now)
 }
 
 // nextReport returns the seats for the next update.
@@ -199,14 +254,33 @@ func (l *loop) nextReport() seats {
 	users := sortedIDs(l.seated())
 	l.seatsChanged = false
 	l.reportedAt = now
-	closed := l.locked || l.isDeserted() || l.refusesStrangers()
-	return seats{size: l.rules.size(), locked: closed, users: users}
+	l.reportedClosed = l.isClosedToPlay(now)
+	if l.moved {
+		users = nil
+	}
+	return seats{size: l.rules.size(), locked: l.reportedClosed, users: users}
 }
 
-// isDeserted reports whether all players of a public match are away. They have probably quit, so
-// the lobby should send nobody to play with them.
-func (l *loop) isDeserted() bool {
-	return !lobby.HasCode(l.lobby) && len(l.present) > 0 && len(l.awaySince) == len(l.present)
+// isClosedToPlay reports whether the lobby should send nobody to the match.
+func (l *loop) isClosedToPlay(now int64) bool {
+	return l.locked || l.moved || l.isDeserted(now) || l.refusesStrangers()
+}
+
+// desertedAfter is long enough for a reload or a short loss of the connection.
+const desertedAfter = 5 * time.Second
+
+// isDeserted reports whether all players of a public match have been away for a while. They have
+// probably quit.
+func (l *loop) isDeserted(now int64) bool {
+	if len(l.present) == 0 || len(l.awaySince) < len(l.present) || lobby.HasCode(l.lobby) {
+		return false
+	}
+	for _, since := range l.awaySince {
+		if now-since < desertedAfter.Microseconds() {
+			return false
+		}
+	}
+	return true
 }
 
 // savedSeats is the part of a savedMatch that the list of present players does not imply.
@@ -216,20 +290,23 @@ type savedSeats struct {
 	locked   bool
 	reserved []grid.ID
 	unwanted []grid.ID
+	lone     string `codec:"omitempty"` // see saveLone
 }
 
 func (l *loop) saveSeats() *savedSeats {
-	if !l.locked && len(l.reserved)+len(l.unwanted) == 0 {
+	lone := l.saveLone()
+	if !l.locked && len(l.reserved)+len(l.unwanted)+len(lone) == 0 {
 		return nil
 	}
-	return &savedSeats{l.locked, sortedIDs(l.reserved), sortedIDs(l.unwanted)}
+	return &savedSeats{l.locked, sortedIDs(l.reserved), sortedIDs(l.unwanted), lone}
 }
 
 func (l *loop) restoreSeats(saved *savedSeats) {
 	l.seatsChanged = true
 	if saved == nil {
-		return
+		saved = new(savedSeats)
 	}
+	l.restoreLone(saved.lone)
 	l.locked = saved.locked
 	for _, user := range saved.unwanted {
 		l.turnAway(user)

@@ -31,6 +31,7 @@ const (
 	askParts    // returns SharedParts as JSON
 	askCreateIn // like askCreate, followed by the key of the match's lobby
 	askSeats    // reserves seats; carries the users' IDs
+	askAdmit    // like askSeats, if the handler accepts one of the users; carries an admission
 )
 
 // newMessage returns the header of a message about a match. fields is the number of fields after

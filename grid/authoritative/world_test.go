@@ -69,7 +69,8 @@ func inWorld(t *testing.T, test func(*world)) {
 		w.leader.Store(1)
 		for n := range uint32(2) {
 			w.hosts[n+1] = authoritative.NewHost(authoritative.Options{Cluster: node{w, n + 1}, Gateways: w,
-				Open: w.open, Clock: clock.Real(), Log: slog.New(slog.NewTextHandler(&w.logs, nil))})
+				Open: w.open, Rules: tableRules, Clock: clock.Real(),
+				Log: slog.New(slog.NewTextHandler(&w.logs, nil))})
 		}
 		w.calls = w.shards.Client(func(s *grid.Services) { s.Matches = w.hosts[2] })
 		for _, h := range w.hosts[1:] {
@@ -222,7 +223,11 @@ func (w *world) open(module string, _ grid.ID, d authoritative.Dispatcher) (auth
 	if module == "none" {
 		return nil, fault.New(fault.NotFound, "there is no module")
 	}
-	return &counter{world: w, Dispatcher: d, module: module}, nil
+	c := &counter{world: w, Dispatcher: d, module: module}
+	if strings.HasPrefix(module, "table") {
+		return &table{counter: c}, nil
+	}
+	return c, nil
 }
 
 func (c *counter) Init([]byte) (s authoritative.Settings, _ error) {

@@ -7,6 +7,7 @@ import (
 	"github.com/tidwall/btree"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 )
 
 var commands = grid.Handlers[*Lobbies]{
@@ -20,9 +21,16 @@ func (s *Lobbies) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte,
 	return commands.Run(s, unknownCommand, t, kind, body, out)
 }
 
-// Query implements grid.State. Lobbies have no queries.
-func (s *Lobbies) Query(kind grid.Kind, _, out []byte) ([]byte, error) {
-	return out, grid.NoCommand("lobbies have no query", kind)
+var queries = grid.Handlers[*Lobbies]{kindHasOpen: grid.Query((*Lobbies).hasOpen)}
+
+// Query implements grid.State.
+func (s *Lobbies) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
+	return queries.Run(s, "lobbies have no query", nil, kind, body, out)
+}
+
+func (s *Lobbies) hasOpen(r Request) (call.BoolReply, error) {
+	e, err := s.choose(&r)
+	return call.BoolReply{Yes: e != nil && len(e.others(r.Users)) > 0}, err
 }
 
 func (s *Lobbies) assign(t *grid.Turn, r Request) (Assignment, error) {

@@ -7,6 +7,7 @@
 //	Assign   finds or adds a match for some users, and holds their seats for a short time
 //	Release  takes such seats back
 //	Report   comes from a match's slot, through its outbox, and lists the seats that are taken
+//	HasOpen  lets a match with a lone player find out whether there is another one to join
 //
 // # Invariants
 //

@@ -15,6 +15,9 @@ import (
 // Level is the feature level that introduced lobbies.
 const Level = 6
 
+// HasOpenLevel is the feature level that introduced HasOpen.
+const HasOpenLevel = 7
+
 const (
 	// CodeBytesMax is the maximum length of a code.
 	CodeBytesMax = 64
@@ -36,6 +39,7 @@ const (
 	kindAssign  grid.Kind = 0x2481
 	kindRelease grid.Kind = 0x2482
 	kindReport  grid.Kind = 0x2483
+	kindHasOpen grid.Kind = 0x2491 // a query
 )
 
 const unknownCommand = "lobbies have no command"
@@ -94,10 +98,25 @@ func foldRune(r rune) rune {
 	return unicode.ToUpper(unicode.ToLower(r))
 }
 
-// HasCode reports whether a key belongs to a lobby with a code.
-func HasCode(key string) bool {
+// Code returns the code in a lobby's key, in upper case and without spaces.
+func Code(key string) string {
 	_, code, _ := strings.Cut(key, separator)
-	return code != ""
+	return code
+}
+
+// HasCode reports whether a key belongs to a lobby with a code.
+func HasCode(key string) bool { return Code(key) != "" }
+
+// NewCode returns a random code that is easy to read aloud and to type. It may be in use.
+func NewCode(random func([]byte)) string {
+	// There are no vowels, which would form words, and no characters that resemble others.
+	const alphabet, length = "CDFGHJKMNPQRTVWX234679", 6
+	code := make([]byte, length)
+	random(code)
+	for i, b := range code {
+		code[i] = alphabet[int(b)%len(alphabet)]
+	}
+	return string(code)
 }
 
 func slotOf(key string) grid.Slot { return grid.SlotOf([]byte(key)) }
@@ -128,6 +147,12 @@ type Assignment struct {
 func Assign(ctx context.Context, calls grid.Calls, r Request) (Assignment, error) {
 	body := r.Codec().Append(nil, r)
 	return call.Reply[Assignment](calls.Repeat(ctx, slotOf(r.Lobby), kindAssign, body))
+}
+
+// HasOpen reports whether Assign would now seat the users with other players. It changes nothing.
+func HasOpen(ctx context.Context, calls grid.Calls, r Request) (bool, error) {
+	has, err := call.Query[call.BoolReply](ctx, calls, slotOf(r.Lobby), kindHasOpen, r)
+	return has.Yes, err
 }
 
 // Refusal describes an assignment that has failed.

@@ -27,7 +27,13 @@ const (
 	PartyRemoved
 	PartyDeclined
 	SeatTaken
+	Stopped
+	JoinFailed // the Ending's Result is the handler's error
+	Reseated
 )
+
+// MatchCausesLevel is the feature level that introduced Stopped, JoinFailed and Reseated.
+const MatchCausesLevel = 7
 
 var causes = [...]*fault.Error{
 	0:        errLeft,
@@ -49,6 +55,12 @@ var causes = [...]*fault.Error{
 		"the party's leader has declined the request"),
 	SeatTaken: fault.Define(fault.PermissionDenied, "party.seat_taken",
 		"the party was full, and another player has taken the seat while this one was away"),
+	Stopped: fault.Define(fault.PermissionDenied, "match.stopped",
+		"an operator has ended the match"),
+	JoinFailed: fault.Define(fault.PermissionDenied, "match.join_failed",
+		"the match's handler could not add the player"),
+	Reseated: fault.Define(fault.PermissionDenied, "match.reseated",
+		"the player was waiting alone, and now has a seat with others: call play again"),
 }
 
 // ErrEnded is how the SDKs report a connection that was closed because its session had ended.
@@ -71,6 +83,9 @@ type Ending struct {
 
 func (e Ending) refusal(key []byte) Refused {
 	err := e.Cause.Err()
+	if e.Cause == JoinFailed {
+		return Refused{pack.View(key), err.Code, cmp.Or(e.Result, err.Message), err.Reason, ""}
+	}
 	return Refused{pack.View(key), err.Code, err.Message, err.Reason, e.Result}
 }
 

@@ -76,7 +76,10 @@ func TestDefinedMatch(t *testing.T) {
 			for (let i = 0; i < 4; i++) t.send(m, a, "look", large)
 			t.throws(() => t.tick(m)); t.equal(t.messages(m, a).map((x) => !x.error), [true, true, false, false])
 			say("look", large); t.ok(!t.messages(m, a)[0].error)`,
-		"nobody is sent to players who are all away": `t.away(a); t.ok(t.play("game", b) !== m)`,
+		"a short drop splits nobody": `t.away(a); t.equal(t.play("game", b), m)`,
+		"codes can be new or existing": `const {matchId, code} = t.nk.matchPlayNewCode("game", [b])
+			t.equal(t.play("game", c, {code, create: false}), matchId)
+			t.ok(/no match has/.test(t.throws(() => t.nk.matchPlay("game", [c], "typo", {}, false)).message))`,
 		"a full code is refused": `const own = t.play("game", b, {code: "x"}); t.play("game", a, {code: "X"})
 			t.ok(/full/.test(t.throws(() => t.play("game", c, {code: "x"})).message))
 			t.leave(own, a); t.equal(t.play("game", c, {code: "x"}), own)`,

@@ -18,7 +18,8 @@ import (
 // changes. If the session is lost, its replacement rejoins the match.
 type Match struct {
 	*Stream
-	id grid.ID
+	id   grid.ID
+	code string
 }
 
 // ID returns the id by which others join the match.
@@ -51,7 +52,7 @@ func (c *Client) JoinMatchWith(
 	if _, err := c.track(ctx, s); err != nil {
 		return nil, err
 	}
-	return &Match{s, id}, nil
+	return &Match{Stream: s, id: id}, nil
 }
 
 // StartMatch starts an authoritative match and returns its id. It requires the server key.

@@ -95,7 +95,7 @@ func (p *Party) Get(ctx context.Context) (party.Party, error) {
 
 // Send sends data to the given sessions, or to all other members if none are given. See Match.Send.
 func (p *Party) Send(ctx context.Context, code int64, data []byte, to ...grid.SessionID) error {
-	return (&Match{p.Stream, p.id}).Send(ctx, code, data, to...)
+	return (&Match{Stream: p.Stream, id: p.id}).Send(ctx, code, data, to...)
 }
 
 // Accept approves a join request. Only the leader may call it.

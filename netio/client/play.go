@@ -11,8 +11,8 @@ import (
 	"github.com/thronggrid/throng/grid/named"
 )
 
-// playTriesMax is how often Play asks for a seat, because a match can end or fill up before the
-// player has joined it.
+// playTriesMax is how often Play asks for a seat, because a match can end, fill up or refuse the
+// player before the join.
 const playTriesMax = 5
 
 // PlayOptions configures Client.Play.
@@ -20,6 +20,10 @@ type PlayOptions struct {
 	// Players who give the same code get the same match, which nobody else can join. Case and
 	// spaces do not count.
 	Code string
+	// Existing makes Play fail with the reason "match.unknown_code" unless a match has the code.
+	Existing bool
+	// NewCode creates a match with an unused code, which Match.Code then returns.
+	NewCode bool
 	// Options goes to the handler as the join's metadata, and as the parameters of a new match.
 	Options map[string]string
 }
@@ -38,28 +42,48 @@ func (p *Party) Play(ctx context.Context, name string, o PlayOptions) (*Match, e
 // SeatPlayers finds or creates a match, reserves seats in it, and returns its id. It does not join
 // the match. A backend names the players in the request.
 func (c *Client) SeatPlayers(ctx context.Context, r authoritative.PlayRequest) (grid.ID, error) {
-	reply, err := do(ctx, c, &authoritative.Play, &r)
+	reply, err := c.ReserveSeats(ctx, r)
 	return reply.ID, err
 }
+
+// ReserveSeats is like SeatPlayers, but also returns the match's code.
+func (c *Client) ReserveSeats(
+	ctx context.Context, r authoritative.PlayRequest,
+) (authoritative.PlayReply, error) {
+	reply, err := do(ctx, c, &authoritative.Play, &r)
+	if err == nil && (r.Existing || r.NewCode) && reply.Code == "" {
+		err = fault.New(fault.Unimplemented,
+			"the server is too old for Existing and NewCode: upgrade it")
+	}
+	return reply, err
+}
+
+// Code returns the code with which others join, in upper case, if Play has found the match by one.
+func (m *Match) Code() string { return m.code }
 
 func (c *Client) play(
 	ctx context.Context, name string, o PlayOptions, party grid.ID,
 ) (*Match, error) {
-	r := authoritative.PlayRequest{Module: name, Code: o.Code, Party: party}
+	r := authoritative.PlayRequest{Module: name, Code: o.Code, Party: party,
+		Existing: o.Existing, NewCode: o.NewCode}
 	if o.Options != nil {
 		params, _ := json.Marshal(o.Options) // strings cannot fail
 		r.Params = string(params)
 	}
 	for tries := 1; ; tries++ {
-		id, err := c.SeatPlayers(ctx, r)
+		seat, err := c.ReserveSeats(ctx, r)
 		if err != nil {
 			return nil, err
 		}
-		m, err := c.JoinMatchWith(ctx, id, o.Options)
+		m, err := c.JoinMatchWith(ctx, seat.ID, o.Options)
 		if fault.CodeOf(err) == fault.AlreadyExists {
-			m, err = c.awaitJoined(ctx, id)
+			m, err = c.awaitJoined(ctx, seat.ID)
 		}
-		if err == nil || !hasLostSeat(err) || tries == playTriesMax {
+		if err == nil {
+			m.code = seat.Code
+			return m, nil
+		}
+		if !hasLostSeat(err) || tries == playTriesMax {
 			return m, err
 		}
 	}
@@ -80,7 +104,7 @@ func (c *Client) awaitJoined(ctx context.Context, id grid.ID) (*Match, error) {
 	}
 	select {
 	case <-s.entered:
-		return &Match{s, id}, s.failure()
+		return &Match{Stream: s, id: id}, s.failure()
 	case <-ctx.Done():
 		return nil, fault.New(contextCode(ctx.Err()), "the match was not joined in time")
 	}

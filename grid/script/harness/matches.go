@@ -9,6 +9,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/named"
 	"github.com/thronggrid/throng/grid/script/nk"
@@ -63,32 +64,42 @@ func (w *World) step(c nk.Call, m *recorder, tick bool) {
 
 // join implements test.join(match, player, metadata).
 func (w *World) join(c nk.Call) {
-	w.enter(c, w.running(c), w.connect(c, 2), decode[map[string]string](c, 3))
+	raise(c, w.enter(c, w.running(c), w.connect(c, 2), decode[map[string]string](c, 3)))
 }
 
-// play implements test.play(name, player, {code, options}), which returns the match's ID.
+// play implements test.play(name, player, {code, create, options}), which returns the match's ID.
 func (w *World) play(c nk.Call) {
 	by := w.connect(c, 2)
 	how := decode[struct {
 		Code    string
+		Create  *bool
 		Options map[string]string
 	}](c, 3)
-	r := authoritative.PlayRequest{Module: c.CheckString(1), Code: how.Code}
+	r := authoritative.PlayRequest{Module: c.CheckString(1), Code: how.Code,
+		Existing: how.Create != nil && !*how.Create}
 	if how.Options != nil {
 		r.Params = encode(c, c.Arg(3).Table.Field("options"))
 	}
-	id := do(c, w, by, authoritative.Play, &r).ID
-	w.enter(c, w.recorderOf(c, id), by, how.Options)
-	c.ReturnString(match.Name(id))
+	const triesMax = 5 // as in the SDKs
+	for tries := 1; ; tries++ {
+		id := do(c, w, by, authoritative.Play, &r).ID
+		err := w.enter(c, w.recorderOf(c, id), by, how.Options)
+		if err == nil || fault.Of(err).Reason != "match.no_seat" || tries == triesMax {
+			raise(c, err)
+			c.ReturnString(match.Name(id))
+			return
+		}
+	}
 }
 
-func (w *World) enter(c nk.Call, m *recorder, by grid.Caller, metadata map[string]string) {
+// enter joins a match, and returns its rejection.
+func (w *World) enter(c nk.Call, m *recorder, by grid.Caller, metadata map[string]string) error {
 	ctx := c.CallContext()
 	r := authoritative.JoinRequest{ID: m.id, Metadata: metadata}
 	var rejected error
 	c.Wait(func() { _, rejected = call.Do(ctx, w.calls, by, authoritative.Join, &r) })
 	w.step(c, m, false) // if the match handler failed, raise its error instead of the rejection
-	raise(c, rejected)
+	return rejected
 }
 
 // leave implements test.leave(match, player).

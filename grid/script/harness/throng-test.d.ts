@@ -50,7 +50,7 @@ declare module "throng/test" {
     matched(player: string): { matchId: string; players: string[]; ticket: string } | null;
 
     /** Finds or creates a match as a client's play does, joins it, and returns its id. */
-    play(name: string, player: string, how?: { code?: string; options?: { [name: string]: string } }): string;
+    play(name: string, player: string, how?: { code?: string; create?: boolean; options?: { [name: string]: string } }): string;
     /** Joins an authoritative match. Throws the reason if the match rejects the player. */
     join(match: string, player: string, metadata?: { [name: string]: string }): void;
     /** Leaves a match. */

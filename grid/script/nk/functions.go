@@ -263,6 +263,7 @@ var Families = append([]Family{
 		{"match_list", Nothing, matchList},
 		{"match_create", Matches, matchCreate},
 		{"match_play", Matches, matchPlay},
+		{"match_play_new_code", Matches, matchPlayNewCode},
 		{"match_signal", Matches, matchSignal},
 		whileLoading("register_turn_based", Matches, registerTurnBased),
 		{"turn_match_create", Matches, turnCreate},

@@ -32,11 +32,27 @@ func matchCreate(c Call) {
 	c.ReturnString(match.Name(created.ID))
 }
 
-// nk.match_play(name: string, userIds: string[], code?: string, params?: Data): string - Finds an
-// open match or creates one, reserves seats for the players, and returns its ID.
+// nk.match_play(name: string, userIds: string[], code?: string, params?: Data,
+// create?: boolean): string - Finds an open match or creates one, reserves seats for the players,
+// and returns its ID. If create is false, a match must have the code.
 func matchPlay(c Call) {
-	r := authoritative.PlayRequest{Module: c.CheckString(1), Code: c.OptString(3, ""),
-		Params: c.tableJSON(4)}
+	r := authoritative.PlayRequest{Code: c.OptString(3, ""), Params: c.tableJSON(4)}
+	if create := c.optionalBool(5); create != nil {
+		r.Existing = !*create
+	}
+	c.ReturnString(match.Name(c.play(r).ID))
+}
+
+// nk.match_play_new_code(name: string, userIds: string[], params?: Data): CodedMatch - Creates a
+// match with an unused code, and reserves seats for the players.
+func matchPlayNewCode(c Call) {
+	seats := c.play(authoritative.PlayRequest{NewCode: true, Params: c.tableJSON(3)})
+	c.Return(Record{{"match_id", match.Name(seats.ID)}, {"code", seats.Code}})
+}
+
+// play completes a request with the handler and the users in the first two arguments, and sends it.
+func (c Call) play(r authoritative.PlayRequest) authoritative.PlayReply {
+	r.Module = c.CheckString(1)
 	for _, v := range c.table(2).Table.AppendValues(nil) {
 		id, err := grid.ParseID(v.Text())
 		c.expect(err == nil, 2, "expects a list of user ids")
@@ -45,7 +61,7 @@ func matchPlay(c Call) {
 	if c.match != nil { // it would wait for itself
 		r.Except = c.match.id
 	}
-	c.ReturnString(match.Name(must(c, "error finding a match", authoritative.Play, &r).ID))
+	return must(c, "error finding a match", authoritative.Play, &r)
 }
 
 // matchID parses the match ID in the first argument. It returns zero for a well-formed ID that

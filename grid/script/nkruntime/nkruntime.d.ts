@@ -434,8 +434,10 @@ declare namespace nkruntime {
     matchList(limit?: number | null, authoritative?: boolean | null, label?: string | null, minSize?: number | null, maxSize?: number | null, query?: string | null): Match[];
     /** Starts an authoritative match and returns its ID. */
     matchCreate(name: string, params?: Data | null): string;
-    /** Finds an open match or creates one, reserves seats for the players, and returns its ID. */
-    matchPlay(name: string, userIds: string[], code?: string | null, params?: Data | null): string;
+    /** Finds an open match or creates one, reserves seats for the players, and returns its ID. If create is false, a match must have the code. */
+    matchPlay(name: string, userIds: string[], code?: string | null, params?: Data | null, create?: boolean | null): string;
+    /** Creates a match with an unused code, and reserves seats for the players. */
+    matchPlayNewCode(name: string, userIds: string[], params?: Data | null): CodedMatch;
     /** Calls a match's matchSignal handler and returns its data. */
     matchSignal(id: string, data?: string | null): string;
     /** Starts a turn-based match and returns its ID. */
@@ -1149,6 +1151,7 @@ declare namespace nkruntime {
   interface GroupUserList extends Page { groupUsers?: GroupUser[] }
   interface UserGroupList extends Page { userGroups?: UserGroup[] }
   interface NotificationsList extends Page { notifications: ApiNotification[] }
+  interface CodedMatch { matchId: string; code: string }
   interface PartyList extends Page { parties: Party[] }
   interface TurnMatchList extends Page { matches: TurnView[] }
   interface ChannelMessageList extends TwoWayPage { messages?: ChannelMessage[] }

@@ -364,7 +364,7 @@ function streams(nk, {user, session, ann}) {
   nk.sessionDisconnect(nobody);
 }
 
-function matches(nk) {
+function matches(nk, t) {
   nk.matchList(10, true, null, null, null, "*");
   const id = nk.matchCreate("idle", {snake_case: [], n: 1});
   nk.matchGet(id);
@@ -372,6 +372,7 @@ function matches(nk) {
   nk.matchSignal(id, "hello");
   nk.matchCreate("missing");
   nk.matchPlay("idle", ["11111111-1111-4111-8111-111111111111"], "a code", {n: 1});
+  t.only(v => ({...v, code: v.code.replace(/\w/g, "X")})).matchPlayNewCode("idle", [t.ann], {n: 1});
   nk.partyList(10, null, false);
 }
 

@@ -95,7 +95,7 @@ func (f *File) Literals() iter.Seq[string] { return maps.Keys(f.literals) }
 func (f *File) Needs(module string) bool {
 	return f.literals[module] && slices.ContainsFunc(f.uses, func(u use) bool {
 		loads := u.ref == ref{root: "require"} || u.member == "match_create" ||
-			u.member == "match_play"
+			u.member == "match_play" || u.member == "match_play_new_code"
 		return loads && (u.argument == module || u.argument == "")
 	})
 }

@@ -67,6 +67,7 @@ internal sealed class Player(Action<string> print, Action checkThread)
         "join" => await Join(a[0], a[1], a[2]),
         "cancelJoin" => await CancelJoin(a[0], a[1], int.Parse(a[2]), a[3] != ""),
         "restored" => $"{_client.RestoredMatches[0]} {_client.RestoredParties[0]}",
+        "code" => ((Match)_joined["match"].Stream).Code,
         "members" => Members(a[0]),
         "leave" => await Done(_joined[a[0]].Stream.LeaveAsync()),
         "say" => $"{(await Room.SendAsync(a[0])).Seq}",
@@ -210,13 +211,16 @@ internal sealed class Player(Action<string> print, Action checkThread)
                 await _client.JoinMatchAsync(name,
                     new() { Metadata = new Dictionary<string, string> { ["pass"] = option } }, cancel),
             ("play", _) => await _client.PlayAsync(name, option, cancel: cancel),
+            ("playExisting", _) => await _client.PlayExistingAsync(name, option, cancel: cancel),
+            ("playNew", _) => await _client.PlayNewCodeAsync(name, cancel: cancel),
+            ("partyPlayNew", _) => await Party.PlayNewCodeAsync(name, cancel: cancel),
             ("partyPlay", _) => await Party.PlayAsync(name, option, cancel: cancel),
             ("named", _) => await _client.CreateMatchAsync(name, cancel: cancel),
             ("party", "") => await _client.CreatePartyAsync(open: option == "open", cancel: cancel),
             ("party", _) => await _client.JoinPartyAsync(Guid.Parse(name), cancel),
             _ => await _client.JoinTurnMatchAsync(name, cancel: cancel),
         };
-        kind = kind switch { "direct" or "group" => "room", "named" or "play" or "partyPlay" => "match", _ => kind };
+        kind = kind switch { "direct" or "group" => "room", _ when stream is Match => "match", _ => kind };
         // The members come from the events, so that the suite checks those too.
         var members = new ConcurrentDictionary<ulong, Guid>();
         stream.Joined += m => members[m.Session] = m.User;

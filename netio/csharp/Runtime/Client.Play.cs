@@ -10,7 +10,7 @@ namespace Throng
     // This part of Client finds or creates authoritative matches.
     public sealed partial class Client
     {
-        // A match can end or fill up before the player has joined it.
+        // A match can end, fill up or refuse the player before the join.
         private const int PlayTriesMax = 5;
 
         /// <summary>
@@ -23,16 +23,37 @@ namespace Throng
         /// <param name="cancel">Stops the call.</param>
         public Task<Match> PlayAsync(string name, string code = "", IReadOnlyDictionary<string, string>? options = null,
             CancellationToken cancel = default) =>
-            Play(name, code, options, null, cancel);
+            Play(name, code, Creation.IfNeeded, options, null, cancel);
 
-        internal Task<Match> Play(string name, string code, IReadOnlyDictionary<string, string>? options, Guid? party,
-            CancellationToken cancel) => Loop.Run(async () =>
+        /// <summary>Like PlayAsync, but fails with Reasons.MatchUnknownCode unless a match has the code.</summary>
+        public Task<Match> PlayExistingAsync(string name, string code,
+            IReadOnlyDictionary<string, string>? options = null, CancellationToken cancel = default) =>
+            Play(name, code, Creation.Never, options, null, cancel);
+
+        /// <summary>Like PlayAsync, but creates a match with an unused code, which its Code then has.</summary>
+        public Task<Match> PlayNewCodeAsync(string name, IReadOnlyDictionary<string, string>? options = null,
+            CancellationToken cancel = default) =>
+            Play(name, "", Creation.NewCode, options, null, cancel);
+
+        internal enum Creation { IfNeeded, Never, NewCode }
+
+        internal Task<Match> Play(string name, string code, Creation creation,
+            IReadOnlyDictionary<string, string>? options, Guid? party, CancellationToken cancel) => Loop.Run(async () =>
         {
             var json = options == null ? "" : Json.Object(options.Select(o => (o.Key, Json.Quote(o.Value))));
             for (var tries = 1; ; tries++)
             {
-                var id = (await Match.PlayAsync(name, code, json, party: party, cancel: cancel)).Id;
-                try { return await TakeSeat(id, options, cancel); }
+                var seat = await Match.PlayAsync(name, code, json, party: party, cancel: cancel,
+                    existing: creation == Creation.Never ? true : null,
+                    newCode: creation == Creation.NewCode ? true : null);
+                if (creation != Creation.IfNeeded && string.IsNullOrEmpty(seat.Code))
+                    throw new ThrongException(ErrorCode.Unimplemented, "the server is too old for this: upgrade it");
+                try
+                {
+                    var match = await TakeSeat(seat.Id, options, cancel);
+                    match.Code = seat.Code ?? "";
+                    return match;
+                }
                 catch (ThrongException e) when (tries < PlayTriesMax &&
                     (e.Code == ErrorCode.NotFound || e.Reason is Reasons.MatchNoSeat or Reasons.MatchFinished))
                 { }

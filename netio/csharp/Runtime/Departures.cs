@@ -10,6 +10,8 @@ namespace Throng
     {
         /// <summary>How long the streams of an earlier run wait for the game to join them again.</summary>
         private const double ClaimWithin = 15_000;
+        /// <summary>Leaving an authoritative match can forfeit a game, so it waits as long as the server would.</summary>
+        private const double ClaimSeatWithin = 70_000;
         /// <summary>How long a server may still work on a join from a connection that was lost.</summary>
         private const double LateJoinMax = 30_000;
 
@@ -21,7 +23,7 @@ namespace Throng
         public readonly Dictionary<StreamId, double> Recent = new();
 
         private readonly Client _client;
-        private double _reconnectedAt = double.MinValue, _claimUntil;
+        private double _reconnectedAt = double.MinValue, _restoredAt;
 
         public Departures(Client client) => _client = client;
 
@@ -58,7 +60,7 @@ namespace Throng
             }
             else if (_client.Connection.Saved is { } saved && saved.User == welcome.User)
             {
-                _claimUntil = Now + ClaimWithin;
+                _restoredAt = Now;
                 foreach (var stream in saved.Streams.Where(s => welcome.Resumed || s.Kind != StreamKind.Party))
                     Unclaimed[stream] = (welcome.Streams.Contains(stream), new());
                 foreach (var stream in saved.Leaving) _ = Leave(stream);
@@ -79,8 +81,12 @@ namespace Throng
         {
             if (Recent.Count + Unclaimed.Count == 0) return;
             foreach (var stream in Recent.Keys.Where(s => Now > Recent[s]).ToArray()) Recent.Remove(stream);
-            if (Now < _claimUntil) return;
-            foreach (var stream in Unclaimed.Keys.Except(_client.Streams.Keys).ToArray()) _ = Leave(stream);
+            if (Now < _restoredAt + ClaimWithin) return;
+            foreach (var stream in Unclaimed.Keys.Except(_client.Streams.Keys).ToArray())
+            {
+                var isSeat = stream.Kind == StreamKind.Match && Match.IsAuthoritative(stream.Id);
+                if (!isSeat || Now >= _restoredAt + ClaimSeatWithin) _ = Leave(stream);
+            }
         }
 
         private void LeaveIfStray(StreamId stream)

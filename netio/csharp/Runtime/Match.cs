@@ -71,6 +71,9 @@ namespace Throng
         /// <summary>An authoritative match's label when this player joined.</summary>
         public string Label { get; private set; } = "";
 
+        /// <summary>The code with which others join, in upper case, if the match was found by a code.</summary>
+        public string Code { get; internal set; } = "";
+
         /// <summary>
         /// Returns the version 5 UUID that the server derives when one of Nakama's clients names a match.
         /// </summary>
@@ -90,13 +93,15 @@ namespace Throng
         /// <summary>The server marks the type of a match in the ids that it assigns.</summary>
         private static string Mark(Guid id) => id.ToString()[14..23];
 
+        internal static bool IsAuthoritative(Guid id) => Mark(id) == "8a7c-b001";
+
         internal static bool IsTurnBased(Guid id) => Mark(id) == "8a7c-b002";
 
         private protected override async Task Enter()
         {
             if (Id == Guid.Empty) throw ThrongException.Invalid("the id of the match is empty");
             if (IsTurnBased(Id)) throw ThrongException.Invalid("this match is turn-based: use JoinTurnMatchAsync");
-            if (Mark(Id) != "8a7c-b001") await base.Enter();
+            if (!IsAuthoritative(Id)) await base.Enter();
             else Accepted(await Client.Own.Match.JoinAsync(Id, Options.Metadata, Stop, paced: true));
         }
     }

@@ -54,7 +54,17 @@ namespace Throng
         /// <summary>Gets seats for all members in one match, and joins it as the client's PlayAsync does.</summary>
         public Task<Match> PlayAsync(string name, string code = "", IReadOnlyDictionary<string, string>? options = null,
             CancellationToken cancel = default) =>
-            Client.Play(name, code, options, Id, cancel);
+            Client.Play(name, code, Client.Creation.IfNeeded, options, Id, cancel);
+
+        /// <summary>Like PlayAsync, but fails with Reasons.MatchUnknownCode unless a match has the code.</summary>
+        public Task<Match> PlayExistingAsync(string name, string code,
+            IReadOnlyDictionary<string, string>? options = null, CancellationToken cancel = default) =>
+            Client.Play(name, code, Client.Creation.Never, options, Id, cancel);
+
+        /// <summary>Like PlayAsync, but creates a match with an unused code, which its Code then has.</summary>
+        public Task<Match> PlayNewCodeAsync(string name, IReadOnlyDictionary<string, string>? options = null,
+            CancellationToken cancel = default) =>
+            Client.Play(name, "", Client.Creation.NewCode, options, Id, cancel);
 
         /// <summary>Accepts a join request. Only the leader may call this method and the following ones.</summary>
         public Task AcceptAsync(ulong session, CancellationToken cancel = default) =>

@@ -87,13 +87,22 @@ namespace Throng
         public const string MatchFinished = "match.finished";
 /// <summary>The match is full, or admits no more players.</summary>
         public const string MatchFull = "match.full";
+/// <summary>The match's handler could not add the player.</summary>
+        public const string MatchJoinFailed = "match.join_failed";
 /// <summary>The player was removed from the match.</summary>
         public const string MatchKicked = "match.kicked";
 /// <summary>The match has no seat for this player: it is full or locked, or needs its
         /// code.</summary>
         public const string MatchNoSeat = "match.no_seat";
+/// <summary>The player was waiting alone, and now has a seat with others: call play
+        /// again.</summary>
+        public const string MatchReseated = "match.reseated";
+/// <summary>An operator has ended the match.</summary>
+        public const string MatchStopped = "match.stopped";
 /// <summary>The match was ended because its server is stopping.</summary>
         public const string MatchTerminated = "match.terminated";
+/// <summary>No match has this code.</summary>
+        public const string MatchUnknownCode = "match.unknown_code";
 /// <summary>The matchmaker is full: add the ticket later.</summary>
         public const string MatchmakerFull = "matchmaker.full";
 /// <summary>A player has tickets in a newer session: remove those tickets first.</summary>
@@ -386,13 +395,16 @@ namespace Throng
     public sealed partial class AuthoritativePlayReply
     {
         public Guid Id { get; internal set; } = Guid.Empty;
+/// <summary>The match's code, in upper case and without spaces.</summary>
+        public string Code { get; internal set; } = "";
 
         internal static AuthoritativePlayReply Decode(Reader r)
         {
             var n = r.Array(1);
             var v = new AuthoritativePlayReply();
             v.Id = r.Id();
-            r.Skip(n - 1);
+            if (n > 1) v.Code = r.String();
+            r.Skip(n - 2);
             return v;
         }
     }
@@ -3594,13 +3606,15 @@ namespace Throng
 /// <param name="code">Players who give the same code meet; case and spaces do not count.</param>
 /// <param name="params">A JSON object for the handler, if the match is created.</param>
 /// <param name="users">For backends: the players to seat together.</param>
+/// <param name="existing">Fails unless a match has the code, instead of creating one.</param>
+/// <param name="newCode">Creates a match with an unused code, which the reply has.</param>
 /// <param name="party">Seats all members of the caller's party together.</param>
 /// <param name="except">For backends: a match not to choose, even if the players have seats
         /// there.</param>
-        public Task<AuthoritativePlayReply> PlayAsync(string module, string? code = null, string? @params = null, IReadOnlyList<Guid>? users = null, Guid? party = null, Guid? except = null, CancellationToken cancel = default) =>
+        public Task<AuthoritativePlayReply> PlayAsync(string module, string? code = null, string? @params = null, IReadOnlyList<Guid>? users = null, Guid? party = null, Guid? except = null, CancellationToken cancel = default, bool? existing = null, bool? newCode = null) =>
             _sender.Send("match.play", 0x2005, Mode.Repeatable, w =>
             {
-                var n = except != null ? 6 : users != null ? 5 : party != null ? 4 : @params != null ? 3 : code != null ? 2 : 1;
+                var n = newCode != null ? 8 : existing != null ? 7 : except != null ? 6 : users != null ? 5 : party != null ? 4 : @params != null ? 3 : code != null ? 2 : 1;
                 w.Array(n);
                 w.Field("module").String(module);
                 if (n > 1) w.Field("code").String(code ?? "");
@@ -3608,6 +3622,8 @@ namespace Throng
                 if (n > 3) _ = party is { } v3 ? w.Field("party").Id(v3) : w.Nil();
                 if (n > 4) w.Field("users").List(users ?? Array.Empty<Guid>(), static (w, x) => w.Id(x));
                 if (n > 5) _ = except is { } v5 ? w.Field("except").Id(v5) : w.Nil();
+                if (n > 6) w.Field("existing").Bool(existing ?? false);
+                if (n > 7) w.Field("newCode").Bool(newCode ?? false);
             }, AuthoritativePlayReply.Decode, null, cancel);
     }
 

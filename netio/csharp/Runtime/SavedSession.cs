@@ -58,7 +58,7 @@ namespace Throng
     {
         /// <summary>
         /// The real-time matches that the player was in before a restart; see <see cref="Options.SessionStore"/>. Join
-        /// them again within 15 seconds, or the client leaves them.
+        /// them again within 15 seconds, or 70 for an authoritative match. Otherwise the client leaves them.
         /// </summary>
         public Guid[] RestoredMatches => Restored(StreamKind.Match);
         /// <summary>Like <see cref="RestoredMatches"/>, for parties.</summary>

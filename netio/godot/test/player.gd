@@ -83,6 +83,10 @@ func do_tokens():
 	return client.token + " " + client.refresh_token
 
 
+func do_code():
+	return joined["match"].code
+
+
 func do_restored():
 	return ",".join(client.restored_matches()) + " " + ",".join(client.restored_parties())
 
@@ -251,6 +255,12 @@ func open(kind, target, option, cancel):
 			return await client.create_match()
 		"play":
 			return await client.play(target, option)
+		"playExisting":
+			return await client.play_existing(target, option)
+		"playNew":
+			return await client.play_new_code(target)
+		"partyPlayNew":
+			return await joined["party"].play_new_code(target)
 		"partyPlay":
 			return await joined["party"].play(target, option)
 		"named":

@@ -4,9 +4,13 @@ extends SceneTree
 @warning_ignore_start("untyped_declaration", "unsafe_call_argument", "unsafe_method_access")
 @warning_ignore_start("unsafe_property_access")
 
+const Clock := preload("res://addons/throng/internal/clock.gd")
+const Departures := preload("res://addons/throng/internal/departures.gd")
+const Frames := preload("res://addons/throng/internal/frames.gd")
 const Json := preload("res://addons/throng/internal/json.gd")
 const Link := preload("res://addons/throng/internal/peer_link.gd")
 const Reader := preload("res://addons/throng/internal/reader.gd")
+const SavedSession := preload("res://addons/throng/internal/saved_session.gd")
 const Writer := preload("res://addons/throng/internal/writer.gd")
 
 var _random := RandomNumberGenerator.new()
@@ -22,6 +26,7 @@ func _initialize():
 		_link_survives_loss()
 	_fuzz_decoders()
 	await _calls_fail_before_a_login()
+	_slow_restart_keeps_the_seat()
 	print("%d checks, %d failed" % [_checks, _failed])
 	quit()
 
@@ -103,6 +108,22 @@ func _fuzz_decoders():
 		Reader.new(PackedByteArray([0xdc, 0, 3]) + bytes).any(10)
 		Reader.new(bytes).skip(5)
 		Link.new(200).receive(Link.head(Link.Kind.BATCH, 0) + bytes, 0)
+
+
+func _slow_restart_keeps_the_seat():
+	var client := ThrongClient.new()
+	var seat := "match:00000000-0000-8a7c-b001-000000000000"
+	var saved := SavedSession.new("")
+	saved.streams = PackedStringArray(["room:lobby", seat])
+	var departures := Departures.new(ThrongApi.Operations.new(client._sender), {})
+	departures.restore(saved, Frames.Welcome.new())
+	Clock.wall_offset += 20.0
+	departures.tick()
+	_check(departures.unclaimed.keys() == [seat], "only the seat is kept after 20 s")
+	Clock.wall_offset += 60.0
+	departures.tick()
+	_check(departures.unclaimed.is_empty(), "the seat is given up after 80 s")
+	client.free()
 
 
 func _calls_fail_before_a_login():

@@ -99,7 +99,7 @@ export class Client extends Operations {
 
   /**
    * The real-time matches and the parties that the player was in before a reload. Join them again within 15 seconds, or
-   * the client leaves them.
+   * 70 for an authoritative match. Otherwise the client leaves them.
    */
   get restored(): { matches: string[]; parties: string[] } {
     const streams = [...this.core.departures.unclaimed.keys()];

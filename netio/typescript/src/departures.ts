@@ -1,6 +1,7 @@
 import { WAITING_MAX } from "./emitter.ts";
 import { toError, transient } from "./errors.ts";
 import type { Welcome } from "./frames.ts";
+import { matchType } from "./match.ts";
 import type { Push } from "./protocol.gen.ts";
 import type { Session } from "./session.ts";
 import { now } from "./time.ts";
@@ -8,6 +9,8 @@ import { isParty, type StreamId } from "./values.ts";
 
 /** How long the streams of an earlier run wait for the game to join them again. */
 const CLAIM_WITHIN = 15_000;
+/** Leaving an authoritative match can forfeit a game, so it waits as long as the server does for a closed tab. */
+const CLAIM_SEAT_WITHIN = 70_000;
 /** How long a server may still work on a join from a connection that was lost. */
 const LATE_JOIN_MAX = 30_000;
 
@@ -27,7 +30,7 @@ export class Departures {
   /** The streams that were left recently, and when to forget them. */
   readonly recent = new Map<StreamId, number>();
   private reconnectedAt = -Infinity;
-  private claimUntil = 0;
+  private restoredAt = 0;
 
   constructor(private readonly session: Session) {}
 
@@ -51,7 +54,7 @@ export class Departures {
   connected({ streams, resumed }: Welcome, first: boolean): void {
     const saved = this.session.saver.loaded;
     if (first && saved) {
-      this.claimUntil = now() + CLAIM_WITHIN;
+      this.restoredAt = now();
       for (const id of saved.streams.filter((id) => resumed || !isParty(id)))
         this.unclaimed.set(id, { session: saved.session, present: streams.includes(id), data: [] });
       for (const id of saved.leaving) void this.leave(id);
@@ -72,7 +75,9 @@ export class Departures {
   tick(): void {
     for (const [stream, until] of this.recent) if (now() > until) this.recent.delete(stream);
     for (const stream of this.unclaimed.keys()) {
-      if (now() > this.claimUntil && !this.session.streams.has(stream)) void this.leave(stream);
+      const isSeat = stream.startsWith("match:") && matchType(stream.slice(6)) === "authoritative";
+      const until = this.restoredAt + (isSeat ? CLAIM_SEAT_WITHIN : CLAIM_WITHIN);
+      if (now() > until && !this.session.streams.has(stream)) void this.leave(stream);
     }
   }
 

@@ -24,6 +24,10 @@ export interface MatchOptions extends JoinOptions {
 export interface PlayOptions extends JoinOptions {
   /** Players who give the same code get the same match, which nobody else can join. Case and spaces do not count. */
   code?: string;
+  /** If false, play fails with the reason "match.unknown_code" unless a match has the code. */
+  create?: boolean;
+  /** Creates a match with an unused code, which the match's `code` then has. */
+  newCode?: boolean;
   /** Passed to the handler's `join`, and to its `state` if the match is created. */
   options?: Record<string, string>;
 }
@@ -161,6 +165,8 @@ export class Match<S = object, M extends MessageTypes = AnyMessages, E = AnyEven
 > {
   /** An authoritative match's label when this player joined. */
   label = "";
+  /** The code with which others join, in upper case. It is empty unless play has found the match by a code. */
+  code = "";
   /** @internal */
   readonly realTime = true;
 

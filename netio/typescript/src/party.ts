@@ -19,7 +19,7 @@ export interface PartyEvents extends MatchEvents {
   settings: [settings: PartySettings];
   /** The leader has entered the party into matchmaking. The result is the client's "matched" event. */
   queued: [ticket: string];
-  /** A member has called play, so all members have seats for 15 seconds. Take yours with the client's play. */
+  /** A member has called play, so all members have seats for 15 seconds. Pass the code to the client's play. */
   seated: [name: string, options: Pick<PlayOptions, "code" | "options">];
 }
 

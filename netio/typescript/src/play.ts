@@ -1,21 +1,25 @@
-import { toError } from "./errors.ts";
+import { ThrongError, toError } from "./errors.ts";
 import { Match, type PlayOptions } from "./match.ts";
 import type { Session } from "./session.ts";
 import { checkNames } from "./values.ts";
 
-/** How often play asks for a seat, because a match can end or fill up before the player has joined it. */
+/** How often play asks for a seat, because a match can end, fill up or refuse the player before the join. */
 const TRIES_MAX = 5;
 
 /** Gets a seat, also for the other members of a party, and joins the match. */
 export async function play(session: Session, module: string, given: PlayOptions = {}, party?: string): Promise<Match> {
-  checkNames(given, "code options signal status hidden");
-  const { code, options, ...rest } = given;
+  checkNames(given, "code create newCode options signal status hidden");
+  const { code, create, newCode, options, ...rest } = given;
+  const request = { module, code, params: options, party, existing: create === false || undefined, newCode };
   for (let tries = 1; ; tries++) {
-    const { id } = await session.api.match.play({ module, code, params: options, party }, { signal: given.signal });
-    const joined = session.streams.get(`match:${id}`) as Match | undefined;
+    const seat = await session.api.match.play(request, { signal: given.signal });
+    if ((request.existing || newCode) && !seat.code)
+      throw new ThrongError("UNIMPLEMENTED", "the server is too old for create and newCode: upgrade it");
+    const joined = session.streams.get(`match:${seat.id}`) as Match | undefined;
+    const match = joined ?? new Match(session, `match:${seat.id}`, { ...rest, metadata: options } as object);
+    match.code = seat.code;
     try {
-      return await (joined?.opening ??
-        new Match(session, `match:${id}`, { ...rest, metadata: options } as object).open());
+      return await (match.opening ?? match.open());
     } catch (cause) {
       const error = toError(cause);
       const lostSeat =

@@ -104,12 +104,20 @@ export type Reason =
   | "match.finished"
   /** The match is full, or admits no more players. */
   | "match.full"
+  /** The match's handler could not add the player. */
+  | "match.join_failed"
   /** The player was removed from the match. */
   | "match.kicked"
   /** The match has no seat for this player: it is full or locked, or needs its code. */
   | "match.no_seat"
+  /** The player was waiting alone, and now has a seat with others: call play again. */
+  | "match.reseated"
+  /** An operator has ended the match. */
+  | "match.stopped"
   /** The match was ended because its server is stopping. */
   | "match.terminated"
+  /** No match has this code. */
+  | "match.unknown_code"
   /** The matchmaker is full: add the ticket later. */
   | "matchmaker.full"
   /** A player has tickets in a newer session: remove those tickets first. */
@@ -483,14 +491,17 @@ function writeAuthoritativeJoinRequest(w: Writer, v: AuthoritativeJoinRequest): 
 /** Holds the id of the match in which the players have seats. */
 export interface AuthoritativePlayReply {
   id: string;
+  /** The match's code, in upper case and without spaces. */
+  code: string;
 }
 
 function readAuthoritativePlayReply(r: Reader): AuthoritativePlayReply {
   const n = r.array(1);
   const value: AuthoritativePlayReply = {
     id: r.id(),
+    code: n <= 1 ? "" : r.string(),
   };
-  r.skip(n - 1);
+  r.skip(n - 2);
   return value;
 }
 
@@ -511,11 +522,15 @@ export interface AuthoritativePlayRequest {
   users?: readonly string[];
   /** For backends: a match not to choose, even if the players have seats there. */
   except?: string | null;
+  /** Fails unless a match has the code, instead of creating one. */
+  existing?: boolean;
+  /** Creates a match with an unused code, which the reply has. */
+  newCode?: boolean;
 }
 
 function writeAuthoritativePlayRequest(w: Writer, v: AuthoritativePlayRequest): void {
-  checkNames(v, "module code params party users except");
-  const n = v.except !== undefined ? 6 : v.users !== undefined ? 5 : v.party !== undefined ? 4 : v.params !== undefined ? 3 : v.code !== undefined ? 2 : 1;
+  checkNames(v, "module code params party users except existing newCode");
+  const n = v.newCode !== undefined ? 8 : v.existing !== undefined ? 7 : v.except !== undefined ? 6 : v.users !== undefined ? 5 : v.party !== undefined ? 4 : v.params !== undefined ? 3 : v.code !== undefined ? 2 : 1;
   w.array(n);
   w.field("module").string(v.module);
   if (n > 1) w.field("code").string(v.code ?? "");
@@ -523,6 +538,8 @@ function writeAuthoritativePlayRequest(w: Writer, v: AuthoritativePlayRequest): 
   if (n > 3) v.party == null ? w.nil() : w.field("party").id(v.party);
   if (n > 4) w.field("users").list(v.users ?? [], (x) => w.id(x));
   if (n > 5) v.except == null ? w.nil() : w.field("except").id(v.except);
+  if (n > 6) w.field("existing").bool(v.existing ?? false);
+  if (n > 7) w.field("newCode").bool(v.newCode ?? false);
 }
 
 /** Is a session in a match. */

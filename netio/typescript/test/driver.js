@@ -72,6 +72,7 @@ class Player {
   session = () => this.client.sessionId;
   tokens = () => `${this.client.tokens.token} ${this.client.tokens.refreshToken}`;
   restored = () => `${this.client.restored.matches} ${this.client.restored.parties}`;
+  code = () => this.joined.match.code;
   close = () => this.client.close();
   abort = () => this.calls.abort();
   link = (provider, secret) => this.client.link(identity(provider, secret));
@@ -156,12 +157,15 @@ class Player {
       group: () => client.joinGroupChat(name),
       match: () => (name ? client.joinMatch(name, { metadata: { pass: option }, signal }) : client.createMatch()),
       play: () => client.play(name, { code: option }),
+      playExisting: () => client.play(name, { code: option, create: false }),
+      playNew: () => client.play(name, { newCode: true }),
+      partyPlayNew: () => this.joined.party.play(name, { newCode: true }),
       partyPlay: () => this.joined.party.play(name, { code: option }),
       named: () => client.createMatch({ name }),
       party: () => (name ? client.joinParty(name, { signal }) : client.createParty({ open: option === "open" })),
       turn: () => client.joinTurnMatch(name),
     }[kind]();
-    kind = { direct: "room", group: "room", named: "match", play: "match", partyPlay: "match" }[kind] ?? kind;
+    kind = /play/i.test(kind) ? "match" : ({ direct: "room", group: "room", named: "match" }[kind] ?? kind);
     // The members come from the events, so that the suite checks those too.
     const members = new Map(stream.members.map((m) => [m.session, m.user]));
     stream.on("join", (m) => members.set(m.session, m.user));

@@ -193,6 +193,13 @@ func (p *goPlayer) join(ctx context.Context, kind, name, option string) (_ strin
 	case kind == "play":
 		kind = "match"
 		p.match, err = p.Play(ctx, name, client.PlayOptions{Code: option})
+	case kind == "playExisting" || kind == "playNew":
+		o := client.PlayOptions{Code: option, Existing: kind == "playExisting", NewCode: kind == "playNew"}
+		kind = "match"
+		p.match, err = p.Play(ctx, name, o)
+	case kind == "partyPlayNew":
+		kind = "match"
+		p.match, err = p.party.Play(ctx, name, client.PlayOptions{NewCode: true})
 	case kind == "partyPlay":
 		kind = "match"
 		p.match, err = p.party.Play(ctx, name, client.PlayOptions{Code: option})
@@ -325,6 +332,8 @@ func (p *goPlayer) runOnStream(do string, a []string) (string, error) {
 	case "leading":
 		state, err := p.party.Get(ctx)
 		return fmt.Sprint(state.Leader == p.Session()), err
+	case "code":
+		return p.match.Code(), nil
 	case "shared":
 		return string(p.match.Shared().JSON()), nil
 	case "view":

@@ -101,6 +101,12 @@ func TestSmoothingFollowsJitter(t *testing.T) {
 	program.Must(t, run(typeScriptDir, "node", "test/smooth.js"))
 }
 
+func TestSlowReloadKeepsTheSeat(t *testing.T) {
+	t.Parallel()
+	sdks[1].ready(t)
+	program.Must(t, run(typeScriptDir, "node", "test/unclaimed.js"))
+}
+
 func TestLastFrameIsNoRepair(t *testing.T) {
 	t.Parallel()
 	sdks[1].ready(t)

@@ -51,6 +51,27 @@ func runPlayScenarios(t *testing.T, with []sdk) {
 	})
 }
 
+func TestNewAndExistingCodes(t *testing.T) {
+	addr := program.Serve(t, t.TempDir(), "--script-dir", "testdata/play", "--script-timeout", "1m",
+		"--log-level", "error")
+	each(t, sdks, func(t *testing.T, d *driver) {
+		ada, bo := d.connect(t, addr), d.connect(t, addr)
+		f := bo.start("join", "playExisting", "js", unique()).fails("NOT_FOUND", false)
+		if f.Reason != "match.unknown_code" {
+			t.Errorf("a mistyped code gives %+v", f)
+		}
+		id := ada.do("join", "playNew", "js", "")
+		bo.gets(id, "join", "playExisting", "js", strings.ToLower(ada.do("code")))
+		bo.gets(ada.do("code"), "code")
+
+		bo.do("join", "party", ada.do("join", "party", "", "open"), "")
+		ada.hasMembers("party", ada, bo)
+		id = ada.do("join", "partyPlayNew", "js", "")
+		bo.sees("seated ", "js "+ada.do("code"))
+		bo.gets(id, "join", "play", "js", ada.do("code"))
+	})
+}
+
 func testCodes(t *testing.T, d *driver, addr, name string) {
 	ada, bo, cy := d.connect(t, addr), d.connect(t, addr), d.connect(t, addr)
 	code := unique()

@@ -159,9 +159,13 @@ extends Node
 	return g.Bytes()
 }
 
+// followsCancel reports whether a field's parameter must come last, because released games pass the
+// others by position. The addon's first release already had paced.
+func followsCancel(f *field) bool { return slices.Contains(f.Hints, "late") && f.Name != "paced" }
+
 func (g *gdScript) method(o *operation) {
 	fields := g.fieldsOf(o.Request)
-	all := g.parameters(fields)
+	all := g.parameters(slices.DeleteFunc(slices.Clone(fields), followsCancel))
 	mode := "Sender.Mode." + strings.ToUpper(o.mode())
 	if o.Once {
 		all = append(all, variable{name: "idempotent", kind: "bool", zero: "false",
@@ -179,6 +183,13 @@ func (g *gdScript) method(o *operation) {
 		lane = strconv.Quote(feature)
 	}
 
+	all = append(all, variable{name: "cancel", kind: "ThrongCancel", zero: "null"})
+	for _, f := range fields {
+		if followsCancel(f) {
+			all = append(all, g.variables(f)...)
+		}
+	}
+
 	g.line("")
 	g.doc("\t", sentence(o.Description))
 	for _, v := range all {
@@ -191,7 +202,7 @@ func (g *gdScript) method(o *operation) {
 	for _, v := range all {
 		g.line("\t\t%s,", v.declaration(""))
 	}
-	g.line("\t\tcancel: ThrongCancel = null,\n\t) -> %s:\n\t\tvar w := Writer.new()", result)
+	g.line("\t) -> %s:\n\t\tvar w := Writer.new()", result)
 	g.writer(fields)
 	g.line("\t\tvar reply := %s.new()", result)
 	g.line("\t\tawait _sender.send(%q, 0x%04X, %s, w, reply, %s, cancel)",

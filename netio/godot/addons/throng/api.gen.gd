@@ -275,11 +275,15 @@ class AuthoritativeJoinReply:
 class AuthoritativePlayReply:
 	extends ThrongResult
 	var id: String = ""
+## The match's code, in upper case and without spaces.
+	var code: String = ""
 
 	func _read(r: Reader) -> AuthoritativePlayReply:
 		var n := r.array(1)
 		id = r.id()
-		r.skip(n - 1)
+		if n > 1:
+			code = r.string()
+		r.skip(n - 2)
 		return self
 
 
@@ -4249,6 +4253,10 @@ class MatchOperations:
 ## Seats all members of the caller's party together.
 	## [br][param except]:
 ## For backends: a match not to choose, even if the players have seats there.
+	## [br][param existing]:
+## Fails unless a match has the code, instead of creating one.
+	## [br][param new_code]:
+## Creates a match with an unused code, which the reply has.
 	func play(
 		module: String,
 		code: String = "",
@@ -4257,6 +4265,8 @@ class MatchOperations:
 		party: String = "",
 		except: String = "",
 		cancel: ThrongCancel = null,
+		existing: bool = false,
+		new_code: bool = false,
 	) -> AuthoritativePlayReply:
 		var w := Writer.new()
 		var n := 1
@@ -4270,6 +4280,10 @@ class MatchOperations:
 			n = 5
 		if except:
 			n = 6
+		if existing:
+			n = 7
+		if new_code:
+			n = 8
 		w.array(n)
 		w.field("module").string(module)
 		if n > 1:
@@ -4290,6 +4304,10 @@ class MatchOperations:
 				w.field("except").id(except)
 			else:
 				w.nil()
+		if n > 6:
+			w.field("existing").boolean(existing)
+		if n > 7:
+			w.field("new_code").boolean(new_code)
 		var reply := AuthoritativePlayReply.new()
 		await _sender.send("match.play", 0x2005, Sender.Mode.REPEATABLE, w, reply, "", cancel)
 		return reply

@@ -303,8 +303,24 @@ func join_stream(
 ## [br]Players who give the same [param code] get the same match, which nobody else can join. The
 ## [param options] are Strings for the handler's join, and for its state if the match is created.
 func play(handler: String, code := "", options := {}, cancel: ThrongCancel = null) -> ThrongMatch:
-	var api := ThrongApi.Operations.new(_sender)
-	return await _Seats.play(api, _session, _Seats.Request.new(handler, code, options, cancel))
+	return await _play(_Seats.Request.new(handler, code, options, cancel))
+
+
+## Like [method play], but fails with [constant ThrongError.MATCH_UNKNOWN_CODE] unless a match has
+## the code.
+func play_existing(
+	handler: String, code: String, options := {}, cancel: ThrongCancel = null
+) -> ThrongMatch:
+	var request := _Seats.Request.new(handler, code, options, cancel)
+	request.existing = true
+	return await _play(request)
+
+
+## Like [method play], but creates a match with an unused code: see [member ThrongMatch.code].
+func play_new_code(handler: String, options := {}, cancel: ThrongCancel = null) -> ThrongMatch:
+	var request := _Seats.Request.new(handler, "", options, cancel)
+	request.new_code = true
+	return await _play(request)
 
 
 ## Creates a relayed match, in which the server only forwards data.
@@ -371,7 +387,7 @@ func join_party(id: String, cancel: ThrongCancel = null) -> ThrongParty:
 
 
 ## Returns the real-time matches of the last run; see [member session_file]. Join them again within
-## 15 seconds, or the client leaves them.
+## 15 seconds, or 70 for an authoritative match. Otherwise the client leaves them.
 func restored_matches() -> PackedStringArray:
 	var ids := Array(_restored("match:"))
 	return ids.filter(func(id: String) -> bool: return not _Ids.is_turn_based(id))
@@ -487,6 +503,10 @@ func _join_chat(stream: String, history: int, cancel: ThrongCancel) -> ThrongRoo
 	room._earlier = history
 	await room._open(_session, stream, cancel)
 	return room
+
+
+func _play(request: _Seats.Request) -> ThrongMatch:
+	return await _Seats.play(ThrongApi.Operations.new(_sender), _session, request)
 
 
 func _restored(kind: String) -> PackedStringArray:

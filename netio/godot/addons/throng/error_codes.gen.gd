@@ -76,12 +76,20 @@ const MATCH_FAILED := "match.failed"
 const MATCH_FINISHED := "match.finished"
 ## The match is full, or admits no more players.
 const MATCH_FULL := "match.full"
+## The match's handler could not add the player.
+const MATCH_JOIN_FAILED := "match.join_failed"
 ## The player was removed from the match.
 const MATCH_KICKED := "match.kicked"
 ## The match has no seat for this player: it is full or locked, or needs its code.
 const MATCH_NO_SEAT := "match.no_seat"
+## The player was waiting alone, and now has a seat with others: call play again.
+const MATCH_RESEATED := "match.reseated"
+## An operator has ended the match.
+const MATCH_STOPPED := "match.stopped"
 ## The match was ended because its server is stopping.
 const MATCH_TERMINATED := "match.terminated"
+## No match has this code.
+const MATCH_UNKNOWN_CODE := "match.unknown_code"
 ## The matchmaker is full: add the ticket later.
 const MATCHMAKER_FULL := "matchmaker.full"
 ## A player has tickets in a newer session: remove those tickets first.

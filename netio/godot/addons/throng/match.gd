@@ -29,6 +29,8 @@ const _FIRST_FRAME_WITHIN := 30_000.0
 
 ## An authoritative match's label when this player joined.
 var label := ""
+## The code with which others join, in upper case, if the match was found by a code.
+var code := ""
 ## The parts that the match shares with this player. They are read-only, and a tick replaces the
 ## branches that it changes. All numbers are floats.
 var shared: Dictionary:

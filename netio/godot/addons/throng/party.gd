@@ -11,7 +11,7 @@ signal settings_changed
 ## The leader has entered the party into matchmaking. The result is [signal ThrongClient.matched].
 signal queued(ticket: String)
 ## A member has called [method play], so all members have seats for 15 seconds. Take yours by
-## passing these arguments to [method ThrongClient.play].
+## passing the name and the code to [method ThrongClient.play]. The options are that member's.
 signal seated(name: String, code: String, options: Dictionary)
 
 const _Seats := preload("internal/seats.gd")
@@ -94,7 +94,26 @@ func matchmake(
 ## Gets seats for all members in one match, and joins it as [method ThrongClient.play] does. The
 ## members get [signal seated].
 func play(name: String, code := "", options := {}, cancel: ThrongCancel = null) -> ThrongMatch:
+	return await _play(_Seats.Request.new(name, code, options, cancel))
+
+
+## Like [method ThrongClient.play_existing], for all members.
+func play_existing(
+	name: String, code: String, options := {}, cancel: ThrongCancel = null
+) -> ThrongMatch:
 	var request := _Seats.Request.new(name, code, options, cancel)
+	request.existing = true
+	return await _play(request)
+
+
+## Like [method ThrongClient.play_new_code], for all members.
+func play_new_code(name: String, options := {}, cancel: ThrongCancel = null) -> ThrongMatch:
+	var request := _Seats.Request.new(name, "", options, cancel)
+	request.new_code = true
+	return await _play(request)
+
+
+func _play(request: _Seats.Request) -> ThrongMatch:
 	request.party = id
 	return await _Seats.play(_api(), _session, request)
 

@@ -5,12 +5,15 @@ signal changed
 
 const Clock := preload("clock.gd")
 const Frames := preload("frames.gd")
+const Ids := preload("ids.gd")
 const Latch := preload("latch.gd")
 const Mailbox := preload("mailbox.gd")
 const SavedSession := preload("saved_session.gd")
 
 # How long the streams of an earlier run wait for the game to join them again.
 const CLAIM_WITHIN := 15_000.0
+# Leaving an authoritative match can forfeit a game, so it waits as long as the server would.
+const CLAIM_SEAT_WITHIN := 70_000.0
 # How long a server may still work on a join from a connection that was lost.
 const LATE_JOIN_MAX := 30_000.0
 
@@ -21,7 +24,7 @@ var recent: Dictionary[String, float] = {} # the streams that were left, and whe
 var _api: ThrongApi.Operations
 var _joined: Dictionary # the session's streams
 var _reconnected_at := -INF
-var _claim_until := 0.0
+var _restored_at := 0.0
 
 
 # A stream that the earlier run of the game had joined.
@@ -65,7 +68,7 @@ func was_present(stream: String) -> bool:
 
 
 func restore(saved: SavedSession, welcome: Frames.Welcome) -> void:
-	_claim_until = Clock.now() + CLAIM_WITHIN
+	_restored_at = Clock.now()
 	for stream in saved.streams:
 		if welcome.resumed or not stream.begins_with("party:"):
 			var place := Unclaimed.new()
@@ -101,7 +104,9 @@ func tick() -> void:
 		if Clock.now() > recent[stream]:
 			recent.erase(stream)
 	for stream: String in unclaimed.keys():
-		if Clock.now() > _claim_until and not _joined.has(stream):
+		var is_seat := stream.begins_with("match:") and Ids.is_authoritative(stream.get_slice(":", 1))
+		var until := _restored_at + (CLAIM_SEAT_WITHIN if is_seat else CLAIM_WITHIN)
+		if Clock.now() > until and not _joined.has(stream):
 			leave(stream)
 
 

@@ -4,7 +4,7 @@ extends RefCounted
 const Ids := preload("ids.gd")
 const Session := preload("session.gd")
 
-# How often play asks for a seat, because a match can end or fill up before the player has joined.
+# How often play asks for a seat, because a match can end, fill up or refuse the player.
 const TRIES_MAX := 5
 
 
@@ -13,6 +13,8 @@ class Request:
 	var code: String
 	var options: Dictionary
 	var party := ""
+	var existing := false
+	var new_code := false
 	var cancel: ThrongCancel
 
 	func _init(p_name: String, p_code: String, p_options: Dictionary, p_cancel: ThrongCancel) -> void:
@@ -72,15 +74,24 @@ static func play(api: ThrongApi.Operations, session: Session, r: Request) -> Thr
 	if r.options:
 		params = r.options
 	for _i in TRIES_MAX:
-		var seat := await api.matches.play(r.name, r.code, params, [], r.party, "", r.cancel)
+		var seat := await api.matches.play(
+			r.name, r.code, params, [], r.party, "", r.cancel, r.existing, r.new_code
+		)
 		if seat.error:
 			return failure(seat.error)
+		if (r.existing or r.new_code) and not seat.code:
+			var text := "the server is too old for this: upgrade it"
+			return failure(ThrongError.new(ThrongError.Code.UNIMPLEMENTED, text))
 		game = session.streams.get("match:" + seat.id)
 		if game:
+			game.code = seat.code
 			game.error = await game._opening.wait()
 			_announce(game, session)
 		else:
-			game = await join(session, seat.id, r.options, r.cancel)
+			game = ThrongMatch.new()
+			game.code = seat.code
+			game._metadata = r.options
+			await _open(game, session, seat.id, r.cancel)
 		if not _has_lost_seat(game.error):
 			break
 	return game

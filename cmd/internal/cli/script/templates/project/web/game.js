@@ -48,6 +48,7 @@ async function play(join) {
     match.each((s) => s.runners, { add: (_, user) => addLane(user), remove: (_, user) => $(user).remove() });
     match.on("shared", ({ race }) => ($("light").className = race.winner ? "off" : race.light));
     const ending = await new Promise((resolve) => match.on("close", resolve));
+    if (ending.reason === "match.reseated") return play(() => client.play("race")); // another player is waiting
     if (!ending.result) throw ending;
     $("status").textContent = ending.result === client.userId ? "You win!" : "You lose.";
     await showLeaders();

@@ -1,0 +1,78 @@
+package authoritative
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/lobby"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// Play usually reserves seats without asking the handler, which decides when the player joins. It
+// asks first where a refusal would be costly: after another match has refused the player, before a
+// party is told where to go, and before a lone player gives up a seat.
+
+// admitLevel is the feature level that introduced askAdmit.
+const admitLevel = 7
+
+// admission is the body of askAdmit.
+type admission struct {
+	Applicant
+	moves bool      // the applicant has a seat elsewhere, and only wants one with other players
+	users []grid.ID // who needs seats, including the applicant
+}
+
+func (a *admission) message(id grid.ID) []byte {
+	b := a.Applicant.append(newMessage(askAdmit, id, applicantFields+1+len(a.users)))
+	return appendIDs(pack.AppendBool(b, a.moves), a.users)
+}
+
+// readAdmission reads the n fields of askAdmit.
+func readAdmission(in *pack.Cursor, n int) (a admission, err error) {
+	a.Applicant, err = readApplicant(in)
+	if err != nil {
+		return a, err
+	}
+	a.moves = in.Bool()
+	a.users, err = readIDs(in, n-applicantFields-1)
+	return a, cmp.Or(err, in.Err())
+}
+
+func appendIDs(b []byte, all []grid.ID) []byte {
+	for _, id := range all {
+		b = pack.AppendBytes(b, id[:])
+	}
+	return b
+}
+
+// admit reserves seats if the handler accepts the applicant, whose join then needs no second
+// decision.
+func (l *loop) admit(a *admission) error {
+	seated := l.seated()
+	if err := l.checkRoom(seated, a.users); err != nil {
+		return err
+	}
+	hasSeat := slices.ContainsFunc(a.users, func(user grid.ID) bool { return seated[user] })
+	hasCompany := len(l.present) > len(l.awaySince)
+	switch {
+	case a.moves && (hasSeat || !hasCompany):
+		return lobby.ErrFull
+	case hasSeat:
+		return l.assign(a.users)
+	}
+	areStrangers := l.areStrangers(seated, a.users)
+	if _, err := l.attempt(&a.Applicant); err != nil {
+		if areStrangers && l.unwanted[a.User] {
+			return errUnwanted
+		}
+		return err
+	}
+	arrival := l.expected[a.Session]
+	arrival.early = true
+	l.expected[a.Session] = arrival
+	for _, user := range a.users { // even if the handler has just locked the match
+		l.reserve(user)
+	}
+	return nil
+}
