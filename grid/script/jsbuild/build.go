@@ -60,6 +60,7 @@ func Modules(dir fs.FS, files source.Listing, entrypoint string) (Program, error
 			b.warn("%s: not loaded, because %s has no imports (%d such .js and .ts files)",
 				rest[0], b.Name, len(rest))
 		}
+		b.reportClasses()
 		return b.reportUnused(found, entrypoint == "")
 	})
 }
@@ -106,6 +107,8 @@ type builder struct {
 	mu       sync.Mutex        // guards Inputs and bytes, because esbuild reads files concurrently
 	bytes    int               // source bytes read so far; limited to SourceBytesMax
 	declared map[string]string // the file of each constant that is declared without a value
+	sources  map[string]string // the game's own TypeScript, by path
+	sends    bool              // whether that code can send objects to clients
 }
 
 // run calls build with a builder for dir. Since esbuild resolves imports on disk, a directory that
@@ -116,7 +119,7 @@ func run(dir fs.FS, build func(*builder) error) (Program, error) {
 		return Program{}, err
 	}
 	defer top.Close()
-	b := builder{declared: make(map[string]string)}
+	b := builder{declared: make(map[string]string), sources: make(map[string]string)}
 	if f, ok := top.(*os.File); ok {
 		b.root, err = filepath.Abs(f.Name())
 	} else if b.root, err = os.MkdirTemp("", "throng-build"); err == nil {
@@ -168,6 +171,7 @@ func (b *builder) read(file string) (string, error) {
 	text, err := decode(file, content)
 	if isTypeScript(file) && !source.IsDependency(file) {
 		b.noteDeclared(file, text)
+		b.noteSource(file, text)
 	}
 	return text, err
 }

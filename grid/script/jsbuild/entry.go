@@ -113,7 +113,7 @@ func (b *builder) candidates(files []string) (found, rest []string) {
 			continue
 		}
 		// a separate builder, so that the file is not added to Inputs
-		probe := builder{root: b.root, declared: b.declared}
+		probe := builder{root: b.root, declared: b.declared, sources: make(map[string]string)}
 		text, err := probe.read(file)
 		if err != nil {
 			b.warn("%v", err)

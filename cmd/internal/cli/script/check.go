@@ -29,8 +29,10 @@ on an empty in-memory server. Anything that would keep a node from starting is
 an error, and the exit code is 1. Types are not checked: use 'tsc --noEmit'.
 
 Warnings go to standard error: calls to nk functions that do not exist, files
-that are not loaded, and hooks that are never called. For Lua they also cover
-missing modules and data files, and code that behaves differently from Lua 5.1.
+that are not loaded, and hooks that are never called. For TypeScript they also
+cover classes whose private fields would be sent to players, or whose getters
+would not. For Lua they cover missing modules and data files, and code that
+behaves differently from Lua 5.1.
 A node logs the same warnings when it loads the modules.`
 
 // checkReport is the output of "throng script check -o json".
