@@ -11,7 +11,7 @@ export default defineConfig(
     extends: [ts.configs.recommendedTypeChecked],
     languageOptions: { parserOptions: { projectService: true } },
   },
-  { files: ["test/**"], languageOptions: { globals: globals.node } },
+  { files: ["test/**", "declarations.js"], languageOptions: { globals: globals.node } },
   // The page that `throng init` creates; see .ci/sdks.
   { files: ["game.js"], languageOptions: { sourceType: "script", globals: globals.browser } },
   // The server's built-in module.

@@ -9,8 +9,27 @@ declare module "throng" {
     readonly away: boolean;
   }
 
+  /** A player, a user id, or a list of them. */
+  export type Recipients = Player | string | Iterable<Player | string>;
+
+  /** The names of the events that need no data. */
+  type WithoutData<Events> = string & keyof {
+    [Name in keyof Events as
+      undefined extends Events[Name] ? Name
+      : null extends Events[Name] ? Name
+      : Events[Name] extends Record<string, never> ? Name
+      : never]: true;
+  };
+
+  /** A literal name must be one of the timers. A computed name is checked only when the match runs. */
+  type TimerName<Name extends string, Timers extends string> =
+    string extends Timers ? Name
+    : {} extends Record<Name, true> ? Name
+    : `${Name}` extends `${Timers}` ? Name // an enum's member counts as its text
+    : Timers;
+
   /** A running match, as its callbacks see it. */
-  export interface Match<State, Events = Record<string, any>> {
+  export interface Match<State, Events = Record<string, any>, Timers extends string = string> {
     readonly id: string;
     state: State;
     /** By user id, in the order in which they joined. */
@@ -18,12 +37,14 @@ declare module "throng" {
     /** How long the match has run. It does not count the time that a failover takes. */
     readonly seconds: number;
     readonly nk: nkruntime.Nakama;
-    /** Sends a named message, by default to all players. A player can be given by user id. */
-    send<Name extends keyof Events & string>(name: Name, data?: Events[Name], to?: Player | string | Iterable<Player | string>): void;
+    /** Sends a named message that needs no data. */
+    send(name: WithoutData<Events>, ...rest: [data?: undefined] | [data: undefined, to: Recipients]): void;
+    /** Sends a named message. It goes to all players only if `to` is left out. */
+    send<Name extends keyof Events & string>(name: Name, data: Events[Name], ...to: [] | [to: Recipients]): void;
     /** Runs one of the timers later. */
-    after(seconds: number, timer: string, data?: unknown): void;
+    after<Name extends string>(seconds: number, timer: TimerName<Name, Timers>, data?: unknown): void;
     /** Cancels all pending runs of a timer. */
-    cancel(timer: string): void;
+    cancel<Name extends string>(timer: TimerName<Name, Timers>): void;
     /** Admits no new players, or admits them again. Players who have a seat, even a reserved one, can still join. */
     lock(locked?: boolean): void;
     kick(player: Player | string): void;
@@ -33,11 +54,30 @@ declare module "throng" {
     end(result?: unknown): void;
   }
 
-  export type Messages<State, Events = Record<string, any>> =
-    Record<string, (match: Match<State, Events>, player: Player, data: any) => void>;
+  export type Messages<State, Events = Record<string, any>, Timers extends string = string> =
+    Record<string, (match: Match<State, Events, Timers>, player: Player, data: any) => void>;
+
+  /** A client's value as it arrives at the server. */
+  type Received<T> =
+    0 extends 1 & T ? any
+    : T extends string | number | boolean | null | undefined | Function ? T
+    : T extends Date ? string
+    : T extends ArrayBuffer | ArrayBufferView ? number[]
+    : T extends ReadonlyMap<any, infer Value> ? Record<string, Received<Value>>
+    : T extends ReadonlySet<infer Item> ? Received<Item>[]
+    : T extends readonly (infer Item)[] ? (Item[] extends T ? Received<Item>[] : { [Index in keyof T]: Received<T[Index]> })
+    : T extends object ? { [Key in keyof T]: Received<T[Key]> }
+    : T;
+
+  /** Rejects a message whose data cannot arrive with the type that its function declares. */
+  type CheckedMessages<Inputs> = {
+    [Name in keyof Inputs]: Inputs[Name] extends (match: any, player: any, data: infer Data) => any
+      ? [Received<Data>] extends [Data] ? unknown : "The data arrives as JSON: a Set as an array, a Map as an object, and a Date as text."
+      : unknown;
+  };
 
   /** A game's rules. Only `state` is required. */
-  export interface Definition<State, Common, Own, Inputs, Events> {
+  export interface Definition<State, Common, Own, Inputs, Events, Timers extends string = string> {
     /** Returns the first state. The params come from nk.matchCreate, or are the first player's options. */
     state(params: Record<string, any>, nk: nkruntime.Nakama): State;
     /** The number of seats. The default is 1,000. */
@@ -45,19 +85,19 @@ declare module "throng" {
     /** Ticks a second, from 1 to 60. The default is 20. */
     tickRate?: number;
     /** Decides on a new player. Return true, or else false or the reason. */
-    accept?(match: Match<State, Events>, player: Player, options: Record<string, string>): boolean | string;
+    accept?(match: Match<State, Events, Timers>, player: Player, options: Record<string, string>): boolean | string;
     /** Runs once for each player. If it throws, that player is removed. */
-    join?(match: Match<State, Events>, player: Player, options: Record<string, string>): void;
+    join?(match: Match<State, Events, Timers>, player: Player, options: Record<string, string>): void;
     /** Runs once for each player who has left for good. */
-    leave?(match: Match<State, Events>, player: Player): void;
+    leave?(match: Match<State, Events, Timers>, player: Player): void;
     /** Runs in each tick, after the messages and timers. */
-    tick?(match: Match<State, Events>, seconds: number): void;
+    tick?(match: Match<State, Events, Timers>, seconds: number): void;
     /** The messages that players can send. A client can send any data, whatever its type says. An error goes to the sender. */
-    messages?: Inputs & Messages<State, Events>;
+    messages?: Inputs & Messages<State, Events, Timers> & CheckedMessages<Inputs>;
     /** The functions that match.after can run. */
-    timers?: Record<string, (match: Match<State, Events>, data: any) => void>;
+    timers?: Record<Timers, (match: Match<State, Events, Timers>, data: any) => void>;
     /** Answers nk.matchSignal. */
-    signal?(match: Match<State, Events>, data: string): string | void;
+    signal?(match: Match<State, Events, Timers>, data: string): string | void;
     /** Returns the parts that all players see. */
     share?(state: State): Common;
     /** Returns the parts that only one player sees. */
@@ -72,7 +112,7 @@ declare module "throng" {
     checkpointSeconds?: number | false;
   }
 
-  /** A value as it arrives at a client. */
+  /** A value as it arrives at a client. Types cannot tell a class's getters from its fields, but getters are not sent. */
   export type Sent<T> =
     0 extends 1 & T ? any
     : T extends string | number | boolean | null | undefined ? T
@@ -85,20 +125,24 @@ declare module "throng" {
     : T extends object ? { [Key in keyof T as T[Key] extends Function ? never : Key]: Sent<T[Key]> }
     : T;
 
+  /** A part or an event's data that is null arrives as undefined. */
+  type NullAsUndefined<T> = 0 extends 1 & T ? any : T extends null ? undefined : T;
+  type SentMembers<T> = { [Name in keyof T]: NullAsUndefined<T[Name]> };
+
   /** An ordinary match handler. A client's play<typeof handler> takes its types from it. */
   export interface Handler<Shared, Inputs, Events> extends nkruntime.PartialMatchHandler<any> {
     /** It exists only as a type. */
     readonly types: {
-      shared: Sent<Shared>;
+      shared: SentMembers<Sent<Shared>>;
       messages: { [Name in keyof Inputs]: Inputs[Name] extends (match: any, player: any, ...data: infer Data) => any ? Data : never };
-      events: Sent<Events>;
+      events: SentMembers<Sent<Events>>;
     };
   }
 
   /** Turns a game's rules into a match handler, for serve or initializer.registerMatch. */
   export function defineMatch<State, Common extends object = {}, Own extends object = {}, Events = Record<string, any>,
-    Inputs extends Messages<State, Events> = Messages<State, Events>>(
-    definition: Definition<State, Common, Own, Inputs, Events>): Handler<Common & Own, Inputs, Events>;
+    Inputs extends Messages<State, Events, Timers> = Messages<State, Events>, Timers extends string = string>(
+    definition: Definition<State, Common, Own, Inputs, Events, Timers>): Handler<Common & Own, Inputs, Events>;
 
   /** Returns an InitModule that lets players find and create these matches with play, and then calls `init`. */
   export function serve(matches: Record<string, nkruntime.PartialMatchHandler<any>>, init?: nkruntime.InitModule): nkruntime.InitModule;

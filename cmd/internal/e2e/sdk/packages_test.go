@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/thronggrid/throng/bench/process/program"
+	"github.com/thronggrid/throng/grid/script/nkruntime"
 )
 
 // block returns the first fenced block of a language in a package's README.
@@ -86,6 +87,27 @@ func npmPackage(t *testing.T, archive string) {
 	// The declarations must be complete, although they omit the internal parts.
 	program.Must(t, run(project, source+"/node_modules/.bin/tsc", "--noEmit", "--strict", "--checkJs",
 		"--skipDefaultLibCheck", "--module", "nodenext", "--target", "es2022", "example.js"))
+	checkGameTypes(t, project)
+}
+
+// checkGameTypes compiles a game's server and client code against the installed package, with the oldest supported
+// TypeScript and with the current one.
+func checkGameTypes(t *testing.T, project string) {
+	game, err := os.ReadFile("testdata/types/game.ts")
+	program.Must(t, err)
+	files := []string{
+		writeFile(t, project, "game.ts", string(game)),
+		writeFile(t, project, nkruntime.FileName, nkruntime.Declarations),
+		writeFile(t, project, nkruntime.ModuleFileName, nkruntime.ModuleDeclarations),
+	}
+	program.Must(t, run(project, "npm", "install", "--prefer-offline", "--no-audit", "--no-fund", "typescript@4.9.5"))
+	for _, owner := range []string{project, filepath.Join(program.Root(t), "netio/typescript")} {
+		check := []string{owner + "/node_modules/.bin/tsc", "--noEmit", "--strict", "--skipDefaultLibCheck",
+			"--target", "es2022", "--module", "es2022", "--moduleResolution", "node"}
+		if err := run(project, append(check, files...)...); err != nil {
+			t.Error(err)
+		}
+	}
 }
 
 func TestJavaScriptMistakes(t *testing.T) {
