@@ -169,6 +169,15 @@ func (d *dispatcher) broadcast(
 	return d.queue(len(e.Data), func() { d.to.Broadcast(later, sessions) })
 }
 
+// SendMessageTo is like SendMessage, but an empty or nil list reaches nobody. Use it for a list
+// that the game computes.
+func SendMessageTo(d runtime.MatchDispatcher, to []runtime.Presence, name string, value any) error {
+	if to == nil {
+		to = []runtime.Presence{}
+	}
+	return SendMessage(d, name, value, to...)
+}
+
 func (d *dispatcher) MatchKick(presences []runtime.Presence) error {
 	sessions, err := sessionsOf(presences)
 	if err != nil {

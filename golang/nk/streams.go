@@ -85,9 +85,15 @@ func (c *call) streamClose(mode uint8, subject, sub, label string) {
 	check(c.api.CloseStream(c.ctx, streamOf(mode, subject, sub, label)))
 }
 
+// audienceOf returns nil only for nil, which means everyone.
 func audienceOf(to []runtime.Presence) []grid.SessionID {
-	return each(to,
-		func(p *runtime.Presence) grid.SessionID { return sessionOf((*p).GetSessionId()) })
+	if to == nil {
+		return nil
+	}
+	return each(to, func(p *runtime.Presence) grid.SessionID {
+		expect(*p != nil, "expects each presence to be non-nil")
+		return sessionOf((*p).GetSessionId())
+	})
 }
 
 func (c *call) streamSend(

@@ -2,6 +2,7 @@ package nk_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/thronggrid/throng/grid"
@@ -83,6 +84,21 @@ func TestHiddenMembers(t *testing.T) {
 		w.CallAs(w.Connect(grid.UserID("custom", fmt.Sprint("player-", i)), i+1), "test", "")
 	}
 	w.CallAs(w.Connect(grid.UserID("custom", "visible"), hidden+1), "test", fmt.Sprint(hidden))
+}
+
+func TestStreamDataForAMissingPresenceReachesNobody(t *testing.T) {
+	w := luatest.New(t, luatest.Function(`
+		local presences = {}
+		for _, stream in ipairs({{mode = 123, label = "table"}, {mode = 0, subject = context.user_id}}) do
+			nk.stream_send(stream, "cards", {presences.bob})
+			nk.stream_send_raw(stream, {stream_data = {data = "cards"}}, {presences.bob})
+		end
+		nk.stream_send({mode = 123, label = "table"}, "for all", nil, true)
+	`))
+	w.CallAs(w.Connect(grid.UserID("custom", "ann"), 1), "test", "")
+	if len(w.Pushes) != 1 || !strings.Contains(string(w.Pushes[0].Body), "for all") {
+		t.Errorf("got %d pushes, want only the one for all: %+v", len(w.Pushes), w.Pushes)
+	}
 }
 
 func TestStreamSend(t *testing.T) {

@@ -43,6 +43,10 @@ func TestFriends(t *testing.T) {
 		t.Errorf("friends of friends: %+v, %v", of, err)
 	}
 	brief := notification.Notification{Subject: "Hello", Content: "{}", Code: 1}
+	noWinners := notification.SendRequest{Users: []grid.ID{}, Notification: brief}
+	if users, err := studio.Notify(ctx, noWinners); err == nil {
+		t.Errorf("an empty list has notified %d users", users)
+	}
 	users, err := studio.Notify(ctx, notification.SendRequest{Notification: brief})
 	if err != nil || users != 2 {
 		t.Errorf("%d users are told, %v", users, err)

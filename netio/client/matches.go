@@ -75,10 +75,23 @@ func (c *Client) GetMatch(ctx context.Context, id grid.ID) (directory.Entry, err
 }
 
 // Send sends data with a game-defined op code to the given sessions, or to all other players if
-// none are given. It returns once the data is written to the recipients on this node. In an
-// authoritative match, all data goes to the handler. Delivery is at most once: if the connection
-// ends before the reply, the error is UNAVAILABLE with Unknown set.
+// none are given. A nil slice counts as none given, so use SendTo for a computed list. It returns
+// once the data is written to the recipients on this node. In an authoritative match, all data goes
+// to the handler. Delivery is at most once: if the connection ends before the reply, the error is
+// UNAVAILABLE with Unknown set.
 func (m *Match) Send(ctx context.Context, code int64, data []byte, to ...grid.SessionID) error {
+	if to != nil {
+		return m.SendTo(ctx, to, code, data)
+	}
+	return exec(ctx, m.client, &match.Send,
+		&match.SendRequest{Key: m.key, OpCode: code, Data: data})
+}
+
+// SendTo is like Send, but an empty or nil list reaches nobody.
+func (m *Match) SendTo(ctx context.Context, to []grid.SessionID, code int64, data []byte) error {
+	if len(to) == 0 && match.SortOfKey(m.key) != match.Authoritative {
+		return nil // in the protocol, an empty list means everyone
+	}
 	return exec(ctx, m.client, &match.Send,
 		&match.SendRequest{Key: m.key, OpCode: code, Data: data, To: to})
 }

@@ -41,6 +41,10 @@ func TestMatch(t *testing.T) {
 			t.Errorf("player %d got %+v, want %d %q", i, e, code, data)
 		}
 	}
+	send(9, "nobody", []grid.SessionID{}...)
+	if err := in[0].SendTo(ctx, nil, 9, []byte("nobody")); err != nil {
+		t.Fatal(err)
+	}
 	send(1, "all")
 	send(2, "one", players[2].Session())
 	send(3, "own", players[0].Session())

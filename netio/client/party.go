@@ -98,6 +98,11 @@ func (p *Party) Send(ctx context.Context, code int64, data []byte, to ...grid.Se
 	return (&Match{Stream: p.Stream, id: p.id}).Send(ctx, code, data, to...)
 }
 
+// SendTo is like Send, but an empty or nil list reaches nobody.
+func (p *Party) SendTo(ctx context.Context, to []grid.SessionID, code int64, data []byte) error {
+	return (&Match{Stream: p.Stream, id: p.id}).SendTo(ctx, to, code, data)
+}
+
 // Accept approves a join request. Only the leader may call it.
 func (p *Party) Accept(ctx context.Context, session grid.SessionID) error {
 	return exec(ctx, p.client, &party.Accept, &party.MemberRequest{Party: p.id, Session: session})

@@ -14,7 +14,7 @@ import (
 	"github.com/thronggrid/throng/grid/nakama/alias"
 )
 
-// SendData sends data to the given sessions, or to a whole stream if there are none. It pushes
+// SendData sends data to the given sessions, or to a whole stream if the list is nil. It pushes
 // directly, without an operation, because the sender is not a member and nothing is stored.
 func (a *API) SendData(ctx context.Context, s Stream, data string, to []grid.SessionID) error {
 	if err := a.node.Limits().CheckData(len(data)); err != nil {
@@ -59,7 +59,11 @@ func (a *API) send(
 	ctx context.Context, s Stream, to []grid.SessionID, kind grid.Kind, body []byte,
 ) (err error) {
 	switch {
-	case len(to) > 0:
+	case to != nil && len(to) == 0:
+		// Nakama sends to the whole stream, which leaks data whose recipient has left.
+		a.node.Log.Warn("a module sends stream data to an empty list of presences, which " +
+			"reaches nobody: leave the list out to reach the whole stream")
+	case to != nil:
 		var all []grid.Address
 		if all, err = a.addresses(ctx, to); err == nil {
 			a.sender(ctx).To(all, kind, body)

@@ -120,6 +120,16 @@ func (c Call) readBroadcast() broadcast {
 	return broadcast{e, to}
 }
 
+// messageRecipients is like presenceSessions, but an explicit undefined or nil selects nobody,
+// because that is the result of a failed lookup. Broadcasts cannot do the same, since games for
+// Nakama pass those values for everyone.
+func (c Call) messageRecipients(n int) []grid.SessionID {
+	if v := c.Arg(n); c.ArgCount() >= n && v.Kind == KindNil && !v.IsNull {
+		return []grid.SessionID{}
+	}
+	return c.presenceSessions(n)
+}
+
 // presenceSessions returns the sessions in a list or map of presences. The result is nil only if
 // the argument is nil.
 func (c Call) presenceSessions(n int) []grid.SessionID {

@@ -11,7 +11,7 @@ import (
 
 // sendMessage implements dispatcher.send_message(name, value, presences).
 func sendMessage(c Call) {
-	c.sendValue(c.CheckKind(1, KindString).Text(), c.Arg(2), c.presenceSessions(3))
+	c.sendValue(c.CheckKind(1, KindString).Text(), c.Arg(2), c.messageRecipients(3))
 }
 
 func (c Call) sendValue(name string, v Value, to []grid.SessionID) {

@@ -1062,8 +1062,10 @@ declare namespace nkruntime {
     matchResult(result: string): void;
     /** Throng only: admits only the players who have a seat already, or everyone again. */
     matchLock(locked?: boolean): void;
-    /** Throng only: sends a named message to the listed players, or to all. */
-    sendMessage(name: string, data?: unknown, to?: Presence[] | null): void;
+    /** Throng only: sends a named message to all players. */
+    sendMessage(name: string, data?: unknown): void;
+    /** Throng only: sends a named message to the listed players, or to all if the list is null. */
+    sendMessage(name: string, data: unknown, to: Presence[] | null): void;
     /** Throng only: parses a player's named message. It throws if the message is not one. */
     readMessage(message: MatchMessage): {name: string; data: any};
     /** Throng only: tells a player why a named message has failed. */

@@ -74,6 +74,7 @@ internal sealed class Player(Action<string> print, Action checkThread)
         "edit" => await Done(Room.UpdateAsync(long.Parse(a[0]), a[1])),
         "signal" => await Done(Room.SignalAsync(a[0])),
         "send" => Lower(((DataStream)_joined[a[0]].Stream).Send(long.Parse(a[1]), a[2])),
+        "sendToNobody" => Lower(((DataStream)_joined[a[0]].Stream).Send(long.Parse(a[1]), a[2], Array.Empty<ulong>())),
         "tell" => Lower(((Match)_joined["match"].Stream).SendMessage(a[0], Json.Value(a[1]))),
         "accept" => await Done(Party.AcceptAsync(Session(a[0]))),
         "decline" => await Done(Party.RemoveAsync(Session(a[0]))),

@@ -34,15 +34,16 @@ namespace Throng
         public Guid Id => Stream.Id;
 
         /// <summary>
-        /// Sends data to the other members, or to the listed sessions. In an authoritative match, it goes to the
-        /// handler. Old
-        /// game data is useless, so none is queued or resent: the result is false if the data was dropped because the
-        /// client is
-        /// offline, the connection is congested or the server has throttled it.
+        /// Sends data to the other members, or to the listed sessions. An empty list reaches nobody. In an
+        /// authoritative match, it goes to the handler. Old game data is useless, so none is queued or resent: the
+        /// result is false if the data was dropped because the client is offline, the connection is congested or the
+        /// server has throttled it.
         /// </summary>
         public bool Send(long opCode, ReadOnlySpan<byte> data = default, IReadOnlyList<ulong>? to = null)
         {
             using var scope = Loop.Enter();
+            // In the protocol, an empty list means everyone.
+            if (to is { Count: 0 } && !Match.IsAuthoritative(Id)) return Present;
             return Present && Client.Connection.Requests.Post(Stream, opCode, data, to ?? Array.Empty<ulong>());
         }
 

@@ -390,6 +390,10 @@ func do_send(kind, op_code, text):
 	return joined[kind].send_data(op_code.to_int(), text)
 
 
+func do_send_to_nobody(kind, op_code, text):
+	return joined[kind].send_data(op_code.to_int(), text, [])
+
+
 func do_send_hex(op_code, hex):
 	return joined["match"].send_data(op_code.to_int(), hex.hex_decode())
 

@@ -64,11 +64,14 @@ export class DataStream<E extends MatchEvents & Record<keyof E, unknown[]>> exte
   }
 
   /**
-   * Sends bytes, text or an object as JSON to the other members, or to the listed sessions. In an authoritative match,
-   * it goes to the handler. Old game data is useless, so none is queued or resent: the result is false if the data was
-   * dropped because the client is offline, the connection is congested or the server has throttled it.
+   * Sends bytes, text or an object as JSON to the other members, or to the listed sessions. An empty list reaches
+   * nobody. In an authoritative match, it goes to the handler. Old game data is useless, so none is queued or resent:
+   * the result is false if the data was dropped because the client is offline, the connection is congested or the
+   * server has throttled it.
    */
   send(opCode: Int64, data: Uint8Array | Json = "", to?: readonly string[]): boolean {
+    // In the protocol, an empty list means everyone.
+    if (to?.length === 0 && matchType(this.id) !== "authoritative") return this.present;
     const request = { stream: this.stream, opCode, data: toBytes(data), to, reliable: true };
     return this.present && this.session.connection.requests.post(MATCH_SEND, request);
   }

@@ -300,10 +300,11 @@ func TestStreamsAndSessions(t *testing.T) {
 	g.got(nk.StreamCount(mode, "", "", "s"))("^2$")
 	hidden, err := nk.StreamUserList(mode, "", "", "s", true, false)
 	g.got(hidden, err)(bob.session, "!ada")
+	g.ok(nk.StreamSend(mode, "", "", "s", "for nobody", hidden[:0], true))
 	g.ok(nk.StreamSend(mode, "", "", "s", "for bob", hidden, true), nk.StreamSendRaw(mode, "", "", "s",
 		&rtapi.Envelope{Message: &rtapi.Envelope_Rpc{Rpc: &api.Rpc{Id: "raw"}}}, nil, true))
 	bob.receives("stream_data", "for bob")
-	g.got(ada.receives("raw|for bob"))("rpc:{id:raw")
+	g.got(ada.receives("raw|for bob|for nobody"))("rpc:{id:raw")
 	g.ok(nk.StreamUserKick(mode, "", "", "s", hidden[0]))
 	g.got(nk.StreamCount(mode, "", "", "s"))("^1$")
 	g.ok(nk.StreamUserLeave(mode, "", "", "s", ada.id, ada.session))

@@ -7,9 +7,12 @@ extends ThrongStream
 signal data_received(event: ThrongApi.MatchDataEvent)
 
 const _Frames := preload("internal/frames.gd")
+const _Ids := preload("internal/ids.gd")
 const _Json := preload("internal/json.gd")
 const _Mailbox := preload("internal/mailbox.gd")
 const _Writer := preload("internal/writer.gd")
+
+const _EVERYONE: PackedStringArray = ["everyone"]
 
 ## The id by which others join.
 var id: String:
@@ -19,20 +22,24 @@ var id: String:
 var _data := _Mailbox.new(data_received)
 
 
-## Sends bytes, text, or another value as JSON to the other members, or to the listed sessions. In
-## an authoritative match, it goes to the handler.
+## Sends bytes, text, or another value as JSON to the other members, or to the listed sessions. An
+## empty list reaches nobody. In an authoritative match, it goes to the handler.
 ## [br]Old game data is useless, so none is queued or resent. The result is false if the data was
 ## dropped, because the client is offline, the connection is congested or the data is invalid.
-func send_data(op_code: int, data: Variant = "", to := PackedStringArray()) -> bool:
+func send_data(op_code: int, data: Variant = "", to: PackedStringArray = _EVERYONE) -> bool:
 	if not _present:
 		return false
+	# In the protocol, an empty list means everyone.
+	if to.is_empty() and not _Ids.is_authoritative(id):
+		return true
+	var sessions := PackedStringArray() if to == _EVERYONE else to
 	var w := _Writer.new()
 	w.array(5)
 	w.stream(stream)
 	w.number(op_code)
 	w.field("data").payload(data)
-	w.field("to").array(to.size())
-	for session in to:
+	w.field("to").array(sessions.size())
+	for session in sessions:
 		w.session(session)
 	w.boolean(true) # reliable, as far as Nakama's clients are concerned
 	return _session.connection.requests.post(_Frames.MATCH_SEND, w)

@@ -15,7 +15,6 @@ signal _ticked
 signal _leaving
 
 const _Farewells := preload("internal/farewells.gd")
-const _Ids := preload("internal/ids.gd")
 const _Reader := preload("internal/reader.gd")
 const _Replica := preload("internal/replica.gd")
 const _Timeline := preload("internal/timeline.gd")
