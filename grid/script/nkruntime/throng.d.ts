@@ -31,6 +31,8 @@ declare module "throng" {
   /** A running match, as its callbacks see it. */
   export interface Match<State, Events = Record<string, any>, Timers extends string = string> {
     readonly id: string;
+    /** The code that players give to find the match, in upper case, or "". */
+    readonly code: string;
     state: State;
     /** By user id, in the order in which they joined. */
     readonly players: ReadonlyMap<string, Player>;
@@ -80,6 +82,8 @@ declare module "throng" {
   export interface Definition<State, Common, Own, Inputs, Events, Timers extends string = string> {
     /** Returns the first state. The params come from nk.matchCreate, or are the first player's options. */
     state(params: Record<string, any>, nk: nkruntime.Nakama): State;
+    /** Runs when a saved match resumes, before any other callback. It can convert the state of an earlier version. */
+    restore?(match: Match<State, Events, Timers>): void;
     /** The number of seats. The default is 1,000. */
     maxPlayers?: number;
     /** Ticks a second, from 1 to 60. The default is 20. */
@@ -90,6 +94,10 @@ declare module "throng" {
     join?(match: Match<State, Events, Timers>, player: Player, options: Record<string, string>): void;
     /** Runs once for each player who has left for good. */
     leave?(match: Match<State, Events, Timers>, player: Player): void;
+    /** Runs when a player has lost the connection, and may still return. */
+    away?(match: Match<State, Events, Timers>, player: Player): void;
+    /** Runs when a player who was away has returned. */
+    back?(match: Match<State, Events, Timers>, player: Player): void;
     /** Runs in each tick, after the messages and timers. */
     tick?(match: Match<State, Events, Timers>, seconds: number): void;
     /** The messages that players can send. A client can send any data, whatever its type says. An error goes to the sender. */

@@ -48,6 +48,11 @@ const game = defineMatch({
     // @ts-expect-error
     match.send("ping", undefined, match.players.get(player.id));
   },
+  away: (match, player) => match.after(10, "ring", player.id),
+  back: (match, player) => match.send("note", match.code, player),
+  restore(match) {
+    match.state.seen ??= new Set();
+  },
   messages: {
     // @ts-expect-error
     none: (match) => match.after(1, "rnig"),
