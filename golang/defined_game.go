@@ -7,6 +7,7 @@ import (
 	"github.com/heroiclabs/nakama-common/runtime"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/authoritative/defined"
 	"github.com/thronggrid/throng/grid/named"
 	"github.com/thronggrid/throng/grid/script"
@@ -124,6 +125,22 @@ type definedHost struct{ dispatcher *dispatcher }
 
 func (h definedHost) Kick(s grid.SessionID) {
 	must(h.dispatcher.MatchKick([]runtime.Presence{presenceOfSession(s)}))
+}
+
+func (h definedHost) Replace(s grid.SessionID) {
+	h.later(func(d authoritative.ReasonDispatcher) { d.Replace(s) })
+}
+
+func (h definedHost) FailJoin(s grid.SessionID, text string) {
+	h.later(func(d authoritative.ReasonDispatcher) { d.FailJoin(s, text) })
+}
+
+// later queues a removal behind the callback's kicks.
+func (h definedHost) later(remove func(authoritative.ReasonDispatcher)) {
+	d := h.dispatcher
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	must(d.queue(0, func() { remove(d.to.(authoritative.ReasonDispatcher)) }))
 }
 
 func (h definedHost) Reject(to grid.SessionID, name, text string) {

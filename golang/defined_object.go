@@ -48,6 +48,11 @@ func (m *Match[State]) Players() []*Player {
 // Player returns the player with a user ID, or nil.
 func (m *Match[State]) Player(id string) *Player { return m.run.players[id] }
 
+// Code returns the code with which players find the match, in upper case, or "".
+func (m *Match[State]) Code() string {
+	return m.run.dispatcher.to.(authoritative.CodeDispatcher).Code()
+}
+
 // Elapsed returns how long the match has run. It does not count the time that a failover takes.
 func (m *Match[State]) Elapsed() time.Duration {
 	return time.Duration(m.run.rules.Time) * time.Millisecond

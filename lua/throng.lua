@@ -163,6 +163,7 @@ local function open()
   end
   for id, seat in pairs(saved.seats) do seat.away = (match.players[id] or NONE).away end
   rules = running.dispatcher.throng_rules
+  match.code = rules.code()
   rules.open(game, saved, running.definition.max_players)
 end
 

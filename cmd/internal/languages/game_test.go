@@ -117,6 +117,8 @@ var goTable = golang.Definition[tableState]{
 		switch data {
 		case "restores":
 			return fmt.Sprint(m.State.Restores)
+		case "code":
+			return m.Code()
 		case "step":
 			return fmt.Sprint(m.State.Step)
 		}

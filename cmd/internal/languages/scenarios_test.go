@@ -38,7 +38,7 @@ var scenarios = map[string]func(*table){
 	"a failed join removes one player": func(x *table) {
 		x.join("ada")
 		x.join("bo", "team", "none")
-		x.wantDone(`bo ["join",null,"no such team"]`, "kick bo")
+		x.wantDone(`bo ["join",null,"no such team"]`, "fail bo: no such team")
 		x.leave("bo", byChoice)
 		x.join("cy")
 		x.wantLog("join ada 1, join cy 2")
@@ -112,7 +112,7 @@ var scenarios = map[string]func(*table){
 	},
 	"only the newest session plays": func(x *table) {
 		x.seat("ada", "ada/2")
-		x.wantDone("kick ada")
+		x.wantDone("replace ada")
 		x.say("ada", `["say","old"]`)
 		x.leave("ada", byChoice)
 		x.say("ada/2", `["say","new"]`)
@@ -149,6 +149,7 @@ var scenarios = map[string]func(*table){
 		x.wait(tickTime)
 		x.wantOver()
 	},
+	"the match knows its code": func(x *table) { x.equal(x.signal("code"), "KJ4Q") },
 	"an unused match ends": func(x *table) {
 		x.wait(29 * time.Second)
 		x.wantLog("")

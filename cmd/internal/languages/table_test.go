@@ -250,7 +250,12 @@ func (x *table) Broadcast(e match.DataEvent, to []grid.SessionID) {
 	}
 }
 
-func (x *table) Kick(s grid.SessionID) { x.record("kick %s", x.sessions[s-1]) }
+func (x *table) Kick(s grid.SessionID)    { x.record("kick %s", x.sessions[s-1]) }
+func (x *table) Replace(s grid.SessionID) { x.record("replace %s", x.sessions[s-1]) }
+func (x *table) FailJoin(s grid.SessionID, text string) {
+	x.record("fail %s: %s", x.sessions[s-1], text)
+}
+func (x *table) Code() string          { return "KJ4Q" }
 func (x *table) SetLabel(label string) { x.record("label %s", label) }
 func (x *table) SetResult(text string) { x.record("result %s", text) }
 func (x *table) SetLocked(locked bool) { x.record("locked %v", locked) }

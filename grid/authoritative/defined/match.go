@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
 )
 
 const (
@@ -37,6 +38,7 @@ type Game interface {
 
 // Host is the server's side of a match.
 type Host interface {
+	authoritative.ReasonDispatcher
 	Kick(grid.SessionID)
 	// Reject tells a session why its message with the given name has failed.
 	Reject(to grid.SessionID, name, text string)

@@ -99,7 +99,7 @@ func (m *Match) reseat(seat *Seat, p Presence) {
 	seat.Presence = p
 	seat.LeavesAt = 0
 	if old != p.Session {
-		m.host.Kick(old)
+		m.host.Replace(old)
 	}
 	m.game.PutPlayer(seat.player())
 	m.setAway(seat, false)
@@ -122,8 +122,8 @@ func (m *Match) add(p Presence) {
 		return
 	}
 	m.failures.note("join", "", failure)
-	m.host.Reject(p.Session, "join", failure.Text)
-	m.host.Kick(p.Session)
+	m.host.Reject(p.Session, "join", failure.Text) // Nakama's SDKs get no reason for a kick
+	m.host.FailJoin(p.Session, failure.Text)
 	m.free(seat)
 	m.game.DropPlayer(p.User)
 }

@@ -131,6 +131,16 @@ func (r *recorder) SetLocked(locked bool) {
 	r.Dispatcher.(authoritative.LockDispatcher).SetLocked(locked)
 }
 
+func (r *recorder) Replace(s grid.SessionID) {
+	r.Dispatcher.(authoritative.ReasonDispatcher).Replace(s)
+}
+
+func (r *recorder) FailJoin(s grid.SessionID, text string) {
+	r.Dispatcher.(authoritative.ReasonDispatcher).FailJoin(s, text)
+}
+
+func (r *recorder) Code() string { return r.Dispatcher.(authoritative.CodeDispatcher).Code() }
+
 func (r *recorder) SetLabel(label string) {
 	r.settings.Label = label
 	r.Dispatcher.SetLabel(label)

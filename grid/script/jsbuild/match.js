@@ -25,6 +25,10 @@ class ThrongMatch {
     this._ = { time: 0, seats: new Map(), timers: [], applicant: null, tickedAt: Date.now(), failures: new Map() };
   }
 
+  get code() {
+    return rules.code();
+  }
+
   get seconds() {
     return this._.time / 1000;
   }

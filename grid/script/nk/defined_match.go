@@ -2,6 +2,7 @@ package nk
 
 import (
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/authoritative/defined"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/nakama/alias"
@@ -21,6 +22,7 @@ var DefinedFunctions = []Function{
 	{"away", Nothing, onDefined((*definedMatch).away)},
 	{"tick", Matches, onDefined((*definedMatch).tick)},
 	{"over", Nothing, func(c Call) { c.Return(c.defined().Ended) }},
+	{"code", Nothing, matchCode},
 	{"send", Nothing, sendDefined},
 	{"reject", Nothing, rejectDefined},
 	{"after", Nothing, afterDefined},
@@ -56,7 +58,8 @@ func readGameFunctions(t Table) gameFunctions {
 // openDefined implements open(functions, saved, max_players).
 func openDefined(c Call) {
 	m := &definedMatch{functions: readGameFunctions(c.table(1).Table)}
-	m.Match = defined.New(defined.Options{Game: m, Host: definedHost{c.match},
+	host := definedHost{c.match.Dispatcher, c.match.Dispatcher.(authoritative.ReasonDispatcher)}
+	m.Match = defined.New(defined.Options{Game: m, Host: host,
 		Log: c.Log.With("match", match.Name(c.match.id)), MaxPlayers: c.OptInt(3, 0)},
 		c.readDefinedState(c.table(2).Table), c.Now())
 	c.match.defined = m
@@ -121,6 +124,8 @@ func (m *definedMatch) tick(c Call) {
 	m.Match.Tick(c.Now(), m)
 	m.inputs = nil
 }
+
+func matchCode(c Call) { c.ReturnString(c.match.Dispatcher.(authoritative.CodeDispatcher).Code()) }
 
 // sendDefined implements send(name, value, user_ids). Only a missing list means everyone. The
 // script passes false for a recipient that is undefined.
@@ -230,7 +235,10 @@ func (m *definedMatch) Deliver(i int, user string) (string, *defined.Failure) {
 }
 
 // definedHost implements defined.Host.
-type definedHost struct{ *runningMatch }
+type definedHost struct {
+	authoritative.Dispatcher
+	authoritative.ReasonDispatcher
+}
 
 func (h definedHost) Reject(to grid.SessionID, name, text string) {
 	e := match.DataEvent{OpCode: named.OpCode, Data: named.Rejection(name, text), Reliable: true}

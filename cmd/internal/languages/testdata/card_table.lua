@@ -58,6 +58,7 @@ return throng.serve(throng.define_match({
   tick = function(match, seconds) match.state.step = seconds end,
   signal = function(match, data)
     if data == "restores" then return tostring(match.state.restores) end
+    if data == "code" then return match.code end
     if data == "step" then return tostring(match.state.step) end
     local log = table.concat(match.state.log, ", ")
     match.state.log = {}

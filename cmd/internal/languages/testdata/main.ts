@@ -55,6 +55,7 @@ const table = defineMatch({
   tick: (match, seconds) => void (match.state.step = seconds),
   signal(match, data) {
     if (data === "restores") return String(match.state.restores);
+    if (data === "code") return match.code;
     if (data === "step") return String(match.state.step);
     return match.state.log.splice(0).join(", ");
   },
