@@ -87,6 +87,8 @@ func (h *Host) takeRequest(message []byte, done answer) error {
 		r.do = (*loop).inspect
 	case askParts:
 		r.do = (*loop).inspectParts
+	case askStop:
+		r.do = (*loop).stopForOperator
 	case askHandOver:
 		epoch := in.Uint()
 		r.do, r.handsOver = func(l *loop) ([]byte, error) { return l.handOver(epoch) }, true

@@ -32,6 +32,7 @@ const (
 	askCreateIn // like askCreate, followed by the key of the match's lobby
 	askSeats    // reserves seats; carries the users' IDs
 	askAdmit    // like askSeats, if the handler accepts one of the users; carries an admission
+	askStop     // ends the match for an operator
 )
 
 // newMessage returns the header of a message about a match. fields is the number of fields after

@@ -84,6 +84,7 @@ var listBounds = map[string]string{
 	"game.ReviewedWallet.pending":          "wallet.CurrenciesMax",
 	"game.RestoredPlayers.players":         "route.PageMax",
 	"admin.ModuleVersions.versions":        "module.LogMax",
+	"admin.Modules.earlier_versions":       "one for each deploy that still has matches",
 	"admin.Modules.rolled_back_matches":    "RolledBackMatchesMax",
 	"admin.Modules.stopped_gifts":          "gift.ActiveMax",
 	"admin.Modules.stopped_jobs":           "deploy.JobsMax for each node",

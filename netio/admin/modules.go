@@ -19,6 +19,8 @@ type Modules struct {
 	Nodes   []ModulesNode `json:"nodes"`   // live nodes only
 	// Warnings lists skipped files, missing functions, and rolled-back code that runs.
 	Warnings []string `json:"warnings,omitempty"`
+	// Earlier lists the versions with other files that still have matches, newest first.
+	Earlier []EarlierVersion `json:"earlier_versions,omitempty"`
 	// RolledBackMatches lists the matches that still run a version that was rolled back.
 	RolledBackMatches []VersionedMatch `json:"rolled_back_matches,omitempty"`
 	// Restored is the version whose files a rollback has deployed. Only a rollback sets it.
@@ -28,6 +30,12 @@ type Modules struct {
 	// StoppedGifts lists the stopped gifts of the versions that a rollback has marked. Only a
 	// rollback sets it.
 	StoppedGifts []StoppedGift `json:"stopped_gifts,omitempty"`
+}
+
+// EarlierVersion counts the matches that still run a version of the modules.
+type EarlierVersion struct {
+	Version uint64 `json:"version"`
+	Matches int    `json:"matches"`
 }
 
 // RolledBackMatchesMax is how many matches of rolled-back versions a reply lists.
@@ -132,8 +140,12 @@ type ModuleVersion struct {
 }
 
 func listModuleVersions(c *route.Call, _ *route.Empty) (out ModuleVersions, _ error) {
-	all, err := module.Client{Calls: c.Calls}.Versions(c)
-	stored := all.Stored()
+	modules := module.Client{Calls: c.Calls}
+	all, err := modules.Versions(c)
+	if err != nil {
+		return out, err
+	}
+	stored, err := modules.Stored(c)
 	for i, k := range all {
 		v := ModuleVersion{Version: int(k.Version), SHA256: k.SHA256, State: "kept",
 			RolledBack: all.RolledBack(k.SHA256) != 0}

@@ -102,7 +102,7 @@ func (n *Node) adminEnv() route.Env {
 			admin.Deployer(n.deployModules), developView{n}, develop.API(n.api), n.scripts,
 			admin.Rollback(n.rollBackModules),
 			n.calls, n.social, n.gates(), &n.services, n.retention,
-			game.MatchHosts{Hosts: n.services.Matches},
+			game.MatchHosts{Hosts: n.services.Matches, Find: n.findMatches},
 			operatorView{n}, periodStore{n}, n.clock, game.FlushTouches(n.flushTouches),
 			&n.decisions,
 		},

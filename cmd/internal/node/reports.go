@@ -23,6 +23,8 @@ const (
 	topicLoss      = "loss"     // a message that the database has gone back in time
 	topicStopped   = "stopped"  // the jobs that a rollback has stopped
 	topicMatches   = "matches"  // the matches that run given versions of the modules
+	topicVersion   = "version"  // a page of the matches that run one version
+	topicOutdated  = "outdated" // the matches that run other files than the active ones
 	topicTouches   = "touches"  // how far the modules' writes are recorded
 	topicGaps      = "gaps"     // the periods that a node cannot read
 	topicCopies    = "copies"   // which of the given periods it can read
@@ -56,6 +58,10 @@ func (n *Node) report(topic string, request []byte) ([]byte, error) {
 		return json.Marshal(n.scripts.TakeStoppedJobs())
 	case topicMatches:
 		return serveReport(request, n.matchesOfVersions)
+	case topicVersion:
+		return serveReport(request, n.ownMatches)
+	case topicOutdated:
+		return json.Marshal(n.outdatedMatches())
 	case topicGate:
 		return json.Marshal(n.gateState())
 	case topicMoves:

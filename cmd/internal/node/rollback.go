@@ -43,7 +43,8 @@ func (n *Node) rollBackModules(ctx context.Context, version uint64) (admin.Modul
 	}
 	for _, node := range missing {
 		m.Warnings = append(m.Warnings, fmt.Sprintf("node %d did not report its jobs and matches, "+
-			"so they may still run the rolled-back code: restart that node to end them", node))
+			"so they may still run the rolled-back code: restart that node to stop its jobs, "+
+			"and then check 'throng script status'", node))
 	}
 	return m, err
 }
@@ -144,13 +145,6 @@ func (n *Node) describeRolledBackMatches(ctx context.Context, log module.Log, m 
 	}
 	slices.SortFunc(all, func(a, b admin.VersionedMatch) int { return strings.Compare(a.ID, b.ID) })
 	m.RolledBackMatches = all[:min(len(all), admin.RolledBackMatchesMax)]
-	var names []string
-	for _, x := range all[:min(len(all), matchesNamedMax)] {
-		names = append(names, fmt.Sprintf("%s (%s, version %d)", x.ID, x.Module, x.Version))
-	}
-	if total > len(names) {
-		names = append(names, fmt.Sprintf("and %d more", total-len(names)))
-	}
-	m.Warnings = append(slices.Clone(m.Warnings),
-		"these matches still run rolled-back code until they end: "+strings.Join(names, ", "))
+	m.Warnings = append(slices.Clone(m.Warnings), "these matches still run rolled-back code: "+
+		nameMatches(all, total)+"; end them with 'throng admin match end --version N'")
 }

@@ -122,6 +122,7 @@ func (n *Node) modules(ctx context.Context, reload bool) (m admin.Modules, err e
 		m.Nodes = append(m.Nodes, x)
 	}
 	n.describeBuilds(ctx, &m)
+	n.describeOutdatedMatches(ctx, s.Log, &m)
 	n.describeRolledBackMatches(ctx, s.Log, &m)
 	return m, err
 }

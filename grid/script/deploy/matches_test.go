@@ -292,9 +292,9 @@ func TestVersionIsKeptOnlyWhileItHasMatches(t *testing.T) {
 		for _, want := range []int{1, 0} {
 			c.pass(70)
 			one.reload(named(fmt.Sprint("later", want)))
-			kept, err := module.Client{Calls: one.calls}.KeptForMatches(c.Context())
-			if err != nil || len(kept) != want {
-				c.Fatalf("%d versions are kept for matches, want %d: %v", len(kept), want, err)
+			stored, err := module.Client{Calls: one.calls}.Stored(c.Context())
+			if kept := len(stored) - 1 - module.KeptMax; err != nil || kept != want {
+				c.Fatalf("%d versions are kept for matches, want %d: %v", kept, want, err)
 			}
 			if want == 1 {
 				one.wantAnswer(id, "end", "first")

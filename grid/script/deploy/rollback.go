@@ -34,11 +34,12 @@ func (n *Node) Rollback(ctx context.Context, number uint64) (uint64, error) {
 			"version %d is not listed: see 'throng script versions'", number)
 	case i == 0:
 		return number, nil
-	case !slices.Contains(all.Stored(), all[i].SHA256):
+	}
+	archive, err := n.findArchive(ctx, all[i].SHA256)
+	if fault.CodeOf(err) == fault.NotFound {
 		return 0, fault.New(fault.NotFound,
 			"the files of version %d are no longer kept: deploy them from their source", number)
 	}
-	archive, err := n.archive(ctx, number)
 	if err == nil {
 		err = n.reject(ctx, all[:i], all[i])
 	}
@@ -46,6 +47,13 @@ func (n *Node) Rollback(ctx context.Context, number uint64) (uint64, error) {
 		err = n.activate(ctx, archive)
 	}
 	return number, err
+}
+
+func (n *Node) findArchive(ctx context.Context, checksum string) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, transferMax)
+	defer cancel()
+	_, archive, err := n.modules.Find(ctx, checksum)
+	return archive, err
 }
 
 // lastGood returns the version that a rollback chooses by default.

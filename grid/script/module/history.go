@@ -134,12 +134,16 @@ func (c Client) KeepsVersions() bool { return call.AtLevel(c.Calls, historyLevel
 
 // History returns the log of deploys. It is empty until the first deploy at feature level 5.
 func (c Client) History(ctx context.Context) (Log, error) {
-	if !c.KeepsVersions() {
-		return nil, nil
-	}
-	r, err := call.Reply[historyReply](
-		c.Calls.Query(ctx, home(), kindHistory, pack.AppendArray(nil, 0)))
+	r, err := c.history(ctx)
 	return r.all, err
+}
+
+func (c Client) history(ctx context.Context) (historyReply, error) {
+	if !c.KeepsVersions() {
+		return historyReply{}, nil
+	}
+	return call.Reply[historyReply](
+		c.Calls.Query(ctx, home(), kindHistory, pack.AppendArray(nil, 0)))
 }
 
 // Reject marks a version, and all others so far with the same files, as rolled back.

@@ -47,8 +47,8 @@ func (l Log) RolledBack(checksum string) uint64 {
 	return 0
 }
 
-// Stored returns the checksums of the archives that a rollback can choose: the active archive and
-// the KeptMax that were deployed most recently before it.
+// Stored returns the checksums of the archives that the cluster always keeps: the active archive
+// and the KeptMax that were deployed most recently before it.
 func (l Log) Stored() (checksums []string) {
 	for _, k := range l {
 		if len(checksums) <= KeptMax && !slices.Contains(checksums, k.SHA256) {

@@ -7,7 +7,6 @@ import (
 
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
 // KeptForMatchesMax is how many versions beyond KeptMax are kept because matches still run them.
@@ -49,14 +48,11 @@ func (s *Modules) stored(checksums []string) (found []string) {
 	return found
 }
 
-// KeptForMatches returns the checksums of the archives that the cluster has besides Log.Stored.
-func (c Client) KeptForMatches(ctx context.Context) ([]string, error) {
-	if !c.KeepsForMatches() {
-		return nil, nil
-	}
-	r, err := call.Reply[historyReply](
-		c.Calls.Query(ctx, home(), kindHistory, pack.AppendArray(nil, 0)))
-	return r.forMatches, err
+// Stored returns the checksums of the archives that the cluster has. Like History, it is empty
+// until the first deploy at feature level 5.
+func (c Client) Stored(ctx context.Context) ([]string, error) {
+	r, err := c.history(ctx)
+	return append(Log(r.all).Stored(), r.forMatches...), err
 }
 
 var errDropped = fault.New(fault.NotFound, "the cluster no longer keeps these modules")

@@ -2,6 +2,7 @@ package game
 
 import (
 	"cmp"
+	"context"
 	"strconv"
 	"strings"
 
@@ -30,13 +31,19 @@ var (
 	SignalMatch = route.New(route.Spec{Name: "match.signal", Pattern: "POST /admin/matches/signal",
 		Doc: "Send a signal to an authoritative match", Scope: route.MatchesWrite, Changes: true},
 		signalMatch)
+	EndMatches = route.New(route.Spec{Name: "match.end", Pattern: "POST /admin/matches/end",
+		Doc: "End an authoritative match, or all of a version", Scope: route.MatchesWrite,
+		Changes: true, Slow: true}, endMatches)
 
 	matchRoutes = route.List(ListMatches, GetMatch, MatchPlayers, GetMatchState, GetMatchParts,
-		SignalMatch)
+		SignalMatch, EndMatches)
 )
 
 // MatchHosts is the value in route.Env.Services that reaches running authoritative matches.
-type MatchHosts struct{ Hosts grid.Matches }
+type MatchHosts struct {
+	Hosts grid.Matches
+	Find  func(context.Context, VersionSearch) VersionPage
+}
 
 // MatchRequest names a match. The id may have the suffix that Nakama's clients see, as in
 // "ID.nakama1".
@@ -73,6 +80,7 @@ func liveMatch(e directory.Entry) LiveMatch {
 type MatchesRequest struct {
 	Query         string `json:"q,omitempty"` // a match id, or a query such as +label.map:cave
 	Authoritative *bool  `json:"authoritative,omitempty"`
+	Version       int    `json:"version,omitempty"` // of the modules that the matches run
 	route.Page
 }
 
@@ -83,6 +91,9 @@ type MatchList struct {
 }
 
 func listMatches(c *route.Call, q *MatchesRequest) (list MatchList, err error) {
+	if q.Version != 0 {
+		return listMatchesOfVersion(c, q)
+	}
 	if _, err := parseLiveID(q.Query); err == nil {
 		list.Matches, err = fetchEach([]*MatchRequest{{q.Query}},
 			func(r *MatchRequest) (LiveMatch, error) { return getMatch(c, r) })

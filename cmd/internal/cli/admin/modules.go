@@ -140,8 +140,9 @@ all later versions are marked as rolled back. Their running jobs and their gifts
 are stopped.
 
 Running matches keep their code: this command and 'throng script status' name
-them. script_dir is not changed. A Go module is part of the server's binary, so
-roll that back by starting the earlier binary.`
+them, and 'throng admin match end' ends them. script_dir is not changed. A Go
+module is part of the server's binary, so roll that back by starting the earlier
+binary.`
 
 // NewRollback returns the command "throng script rollback".
 func NewRollback() *cobra.Command {
@@ -190,6 +191,9 @@ func printModules(w io.Writer, m *admin.Modules) error {
 		if n.Error != "" {
 			fmt.Fprintf(w, "  it cannot run version %d: %q\n", m.Version, n.Error)
 		}
+	}
+	for _, v := range m.Earlier {
+		fmt.Fprintf(w, "matches that still run version %d: %d\n", v.Version, v.Matches)
 	}
 	return nil
 }

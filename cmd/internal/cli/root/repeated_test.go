@@ -22,6 +22,7 @@ admin damage restore --players
 admin damage reverse --players
 admin gift send --everyone
 admin gift send --list
+admin match end --version
 admin recovery send-reset --email
 admin storage delete --global
 admin storage delete --user

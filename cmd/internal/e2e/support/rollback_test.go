@@ -1,6 +1,7 @@
 package support_test
 
 import (
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/cmd/internal/e2e/game"
 	"github.com/thronggrid/throng/grid/authoritative"
+	admingame "github.com/thronggrid/throng/netio/admin/game"
 )
 
 func TestRollbackNamesRunningMatches(t *testing.T) {
@@ -31,5 +33,53 @@ func TestRollbackNamesRunningMatches(t *testing.T) {
 	status := s.Admin(t, "lua", "status", "-o", "json")
 	if strings.Count(status, `"match_id"`) != 1 || !strings.Contains(status, "(race, version 2)") {
 		t.Errorf("want only the match of version 2: %s", status)
+	}
+}
+
+func TestOperatorEndsTheMatchesOfAVersion(t *testing.T) {
+	t.Parallel()
+	modules := t.TempDir()
+	write := func(code string) {
+		program.Must(t, os.WriteFile(filepath.Join(modules, "index.js"), []byte(code), 0o600))
+	}
+	write(strings.TrimSuffix(gracefulMatch, "}") + `nk.matchCreate("race") }`)
+	s := game.Serve(t, "throng", t.TempDir(), "--script-dir", modules)
+	backend := program.DialBackend(t, s.Addr, s.Dir)
+	startMatch := func() {
+		_, err := backend.StartMatch(t.Context(), authoritative.CreateRequest{Module: "race"})
+		program.Must(t, err)
+	}
+	want := func(text string, args ...string) {
+		t.Helper()
+		if said := s.Admin(t, args...); !strings.Contains(said, text) {
+			t.Errorf("%v: want %q in %s", args, text, said)
+		}
+	}
+	list := func(args ...string) (page admingame.MatchList) {
+		said := s.Admin(t, append([]string{"match", "list", "-o", "json"}, args...)...)
+		program.Must(t, json.Unmarshal([]byte(said), &page))
+		return page
+	}
+	startMatch()
+	write(gracefulMatch)
+	want("matches that still run version 1: 2", "lua", "reload")
+	want("were created at startup", "lua", "status", "-o", "json")
+	startMatch()
+
+	first := list("--version", "1", "--limit", "1")
+	second := list("--version", "1", "--limit", "1", "--cursor", first.Cursor)
+	if len(first.Matches) != 1 || len(second.Matches) != 1 || first.Matches[0] == second.Matches[0] ||
+		second.Cursor != "" {
+		t.Fatalf("want two pages with one match each: %v, %v", first, second)
+	}
+	want("matches ended: 2", "match", "end", "--version", "1")
+	want("matches ended: 0", "match", "end", "--version", "1")
+	rest := list("--version", "2").Matches
+	if len(rest) != 1 {
+		t.Fatalf("want the match of version 2: %v", rest)
+	}
+	want("matches ended: 1", "match", "end", rest[0].ID)
+	if rest := list("--version", "2").Matches; len(rest) != 0 {
+		t.Errorf("the match still runs: %v", rest)
 	}
 }

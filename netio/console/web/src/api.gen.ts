@@ -475,6 +475,11 @@ export interface DrainQuery {
   undo?: number | undefined;
 }
 
+export interface EarlierVersion {
+  version: number;
+  matches: number;
+}
+
 export interface EditNotificationRequest {
   user_id: string;
   id: string;
@@ -482,9 +487,19 @@ export interface EditNotificationRequest {
   content: string;
 }
 
+export interface EndMatchesRequest {
+  match_id?: string | undefined;
+  version?: number | undefined;
+}
+
 export interface EndSessionRequest {
   user_id: string;
   session_id: string;
+}
+
+export interface EndedMatches {
+  ended: number;
+  remaining: number;
 }
 
 export interface Endpoint {
@@ -969,6 +984,7 @@ export interface MatchState {
 export interface MatchesRequest {
   q?: string | undefined;
   authoritative?: boolean | undefined;
+  version?: number | undefined;
   limit?: number | undefined;
   cursor?: string | undefined;
 }
@@ -1062,6 +1078,7 @@ export interface Modules {
   modules: string[];
   nodes: ModulesNode[];
   warnings?: string[] | undefined;
+  earlier_versions?: EarlierVersion[] | undefined;
   rolled_back_matches?: VersionedMatch[] | undefined;
   restored?: number | undefined;
   stopped_jobs?: StoppedJob[] | undefined;
@@ -2222,6 +2239,8 @@ export const api = {
   matchParts: json<MatchRequest, SharedParts>("GET", "/admin/matches/parts", "matches.read", true),
   /** Send a signal to an authoritative match. */
   matchSignal: json<MatchSignalRequest, MatchSignalReply>("POST", "/admin/matches/signal", "matches.write", false),
+  /** End an authoritative match, or all of a version. */
+  matchEnd: json<EndMatchesRequest, EndedMatches>("POST", "/admin/matches/end", "matches.write", false),
   /** List parties, including hidden ones. */
   partyList: json<PartiesRequest, PartyList>("GET", "/admin/parties", "matches.read", true),
   /** Close a party. */

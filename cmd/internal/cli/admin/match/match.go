@@ -1,4 +1,4 @@
-// Package match implements "throng admin match", which inspects live matches.
+// Package match implements "throng admin match", which inspects and ends live matches.
 package match
 
 import (
@@ -9,6 +9,7 @@ import (
 
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
+	"github.com/thronggrid/throng/cmd/internal/cli/exit"
 	"github.com/thronggrid/throng/netio/admin/game"
 )
 
@@ -19,11 +20,13 @@ const listExample = "  throng admin match list --query +label.map:cave -o json"
 
 // New returns the match command group.
 func New() *cobra.Command {
-	group := cli.Group("match", "Inspect and signal live matches", help)
+	group := cli.Group("match", "Inspect, signal and end live matches", help)
 	group.Example = listExample
-	group.AddCommand(newList(), newShow(), newState(), newSignal())
+	group.AddCommand(newList(), newShow(), newState(), newSignal(), newEnd())
 	return group
 }
+
+const wantVersion = "--version needs a number from 'throng script versions'"
 
 var oneMatch = cli.Args(1, "give one match id")
 
@@ -32,12 +35,17 @@ func newList() *cobra.Command {
 	cmd := &cobra.Command{Use: "list", Short: "List live matches", Example: listExample,
 		Long: "List live matches. Relayed matches have no module or label."}
 	cmd.Flags().StringVar(&q.Query, "query", "", "`query` that the labels must match")
+	cmd.Flags().IntVar(&q.Version, "version", 0,
+		"only matches that run this `number` of the modules")
 	adminclient.AddPage(cmd, &q.Page)
 	return adminclient.NewCommand(cmd,
 		func(cmd *cobra.Command, t *adminclient.Client, _ []string) (game.MatchList, error) {
+			if cmd.Flags().Changed("version") && q.Version <= 0 {
+				return game.MatchList{}, exit.Usagef(wantVersion)
+			}
 			list, err := adminclient.Send(cmd.Context(), t, game.ListMatches, &q)
 			if err == nil && len(list.Matches) == 0 && list.Cursor == "" {
-				cli.NoteNoMatch(cmd, "live matches", "query")
+				cli.NoteNoMatch(cmd, "live matches", "query", "version")
 			}
 			return list, err
 		}, func(w io.Writer, page game.MatchList) {
@@ -105,4 +113,38 @@ func newSignal() *cobra.Command {
 		q := game.MatchSignalRequest{MatchRequest: game.MatchRequest{Match: args[0]}, Data: args[1]}
 		return adminclient.Send(cmd.Context(), t, game.SignalMatch, &q)
 	}, func(w io.Writer, r game.MatchSignalReply) { fmt.Fprintln(w, cli.Plain(r.Data)) })
+}
+
+const endHelp = `End an authoritative match, or all matches that run a version of the modules.
+Each one gets matchTerminate, and its players get the reason match.stopped. To
+preview a version's matches, use 'throng admin match list --version'.`
+
+func newEnd() *cobra.Command {
+	var q game.EndMatchesRequest
+	cmd := &cobra.Command{Use: "end [MATCH]", Short: "End a match, or all of a version",
+		Long: endHelp, Args: cli.OptionalArg("give one match id"),
+		Example: "  throng admin match end $MATCH_ID\n  throng admin match end --version 2"}
+	cmd.Flags().IntVar(&q.Version, "version", 0, "end all matches of this `number` of the modules")
+	cli.MarkChoosesPlayers(cmd.Flags(), "version")
+	yes := cmd.Flags().Bool("yes", false, "do not ask for confirmation")
+	return adminclient.NewCommand(cmd, func(
+		cmd *cobra.Command, t *adminclient.Client, args []string,
+	) (all game.EndedMatches, _ error) {
+		if len(args) > 0 {
+			q.Match = args[0]
+		}
+		if q.Version > 0 && q.Match == "" && !*yes {
+			question := fmt.Sprintf("End all matches of version %d?", q.Version)
+			if err := cli.ConfirmOnTerminal(cmd, question); err != nil {
+				return all, err
+			}
+		}
+		for {
+			page, err := adminclient.Send(cmd.Context(), t, game.EndMatches, &q)
+			all.Ended += page.Ended
+			if err != nil || page.Remaining == 0 {
+				return all, err
+			}
+		}
+	}, func(w io.Writer, r game.EndedMatches) { fmt.Fprintf(w, "matches ended: %d\n", r.Ended) })
 }

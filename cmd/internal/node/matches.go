@@ -1,0 +1,114 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/script/module"
+	"github.com/thronggrid/throng/netio/admin"
+	"github.com/thronggrid/throng/netio/admin/game"
+)
+
+// findMatches returns a page of the matches that run one version, on all live nodes.
+func (n *Node) findMatches(ctx context.Context, q game.VersionSearch) (all game.VersionPage) {
+	reports, missing := gather[game.VersionPage](ctx, n, topicVersion, q)
+	for _, r := range reports {
+		all.IDs = append(all.IDs, r.IDs...)
+		all.Total += r.Total
+	}
+	all.IDs = firstIDs(all.IDs, q.Limit)
+	all.Silent = missing
+	return all
+}
+
+// ownMatches is this node's part of findMatches.
+func (n *Node) ownMatches(q game.VersionSearch) game.VersionPage {
+	var ids []string
+	for id, origin := range n.matches.Origins {
+		if origin.Version() == q.Version && match.Name(id) > q.After {
+			ids = append(ids, match.Name(id))
+		}
+	}
+	return game.VersionPage{Total: len(ids), IDs: firstIDs(ids, q.Limit)}
+}
+
+func firstIDs(ids []string, limit int) []string {
+	slices.Sort(ids)
+	ids = slices.Compact(ids) // two nodes report a match that is moving
+	return ids[:min(len(ids), limit)]
+}
+
+// outdatedReport describes one node's matches that run other files than the active ones.
+type outdatedReport struct {
+	Counts  map[uint64]int         // by version
+	Startup []admin.VersionedMatch // at most matchesNamedMax that the modules created while loading
+}
+
+func (n *Node) outdatedMatches() outdatedReport {
+	r := outdatedReport{Counts: map[uint64]int{}}
+	for id, origin := range n.matches.Origins {
+		if !origin.Outdated() {
+			continue
+		}
+		version := origin.Version()
+		r.Counts[version]++
+		if authoritative.IsFromStartup(id) && len(r.Startup) < matchesNamedMax {
+			r.Startup = append(r.Startup,
+				admin.VersionedMatch{ID: match.Name(id), Module: origin.Module, Version: version})
+		}
+	}
+	return r
+}
+
+// describeOutdatedMatches adds the earlier versions that still have matches to m. It warns of the
+// matches that may never end, and of those that cannot resume with their code.
+func (n *Node) describeOutdatedMatches(ctx context.Context, log module.Log, m *admin.Modules) {
+	if len(log) < 2 {
+		return
+	}
+	reports, _ := gather[outdatedReport](ctx, n, topicOutdated, nil)
+	counts := map[uint64]int{}
+	var startup []admin.VersionedMatch
+	for _, r := range reports {
+		startup = append(startup, r.Startup...)
+		for version, count := range r.Counts {
+			counts[version] += count
+		}
+	}
+	if len(counts) == 0 {
+		return
+	}
+	m.Warnings = slices.Clone(m.Warnings)
+	stored, err := module.Client{Calls: n.calls}.Stored(ctx)
+	for _, version := range slices.Backward(slices.Sorted(maps.Keys(counts))) {
+		m.Earlier = append(m.Earlier,
+			admin.EarlierVersion{Version: version, Matches: counts[version]})
+		if err == nil && !slices.Contains(stored, log.ChecksumOf(version)) {
+			m.Warnings = append(m.Warnings, fmt.Sprintf("the files of version %d are no longer "+
+				"kept, so its matches get the active code if they move or restart", version))
+		}
+	}
+	if len(startup) > 0 {
+		m.Warnings = append(m.Warnings, "these matches were created at startup, and keep their "+
+			"earlier code until 'throng admin match end' ends them: "+nameMatches(startup, 0))
+	}
+}
+
+// nameMatches lists up to matchesNamedMax matches, and counts the rest of the total.
+func nameMatches(all []admin.VersionedMatch, total int) string {
+	slices.SortFunc(all, func(a, b admin.VersionedMatch) int { return cmp.Compare(a.ID, b.ID) })
+	var names []string
+	for _, x := range all[:min(len(all), matchesNamedMax)] {
+		names = append(names, fmt.Sprintf("%s (%s, version %d)", x.ID, x.Module, x.Version))
+	}
+	if more := max(total, len(all)) - len(names); more > 0 {
+		names = append(names, fmt.Sprintf("and %d more", more))
+	}
+	return strings.Join(names, ", ")
+}

@@ -1,0 +1,94 @@
+package game
+
+import (
+	"cmp"
+
+	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/netio/admin/route"
+)
+
+// VersionSearch asks the nodes for the first matches of a version whose ids follow After.
+type VersionSearch struct {
+	Version uint64
+	After   string
+	Limit   int
+}
+
+// VersionPage answers a VersionSearch.
+type VersionPage struct {
+	IDs    []string // in order
+	Total  int      // including the matches beyond the limit
+	Silent []uint32 // the live nodes that did not answer
+}
+
+// checkComplete returns an error if some nodes' matches are missing.
+func (p *VersionPage) checkComplete() error {
+	if len(p.Silent) == 0 {
+		return nil
+	}
+	return fault.New(fault.Unavailable, "nodes %v have not reported their matches: retry once "+
+		"they are up and upgraded, or declared dead", p.Silent)
+}
+
+func findVersion(c *route.Call, version int, after string, limit int) VersionPage {
+	return route.Service[MatchHosts](c).Find(c, VersionSearch{uint64(version), after, limit})
+}
+
+func listMatchesOfVersion(c *route.Call, q *MatchesRequest) (list MatchList, err error) {
+	if q.Version < 0 || q.Query != "" || q.Authoritative != nil && !*q.Authoritative {
+		return list, invalid("version must be positive, and cannot be combined with other filters")
+	}
+	page := findVersion(c, q.Version, q.Cursor, q.Limit)
+	if err := page.checkComplete(); err != nil {
+		return list, err
+	}
+	if page.Total > len(page.IDs) {
+		list.Cursor = page.IDs[len(page.IDs)-1]
+	}
+	list.Matches, err = fetchEach(page.IDs,
+		func(id string) (LiveMatch, error) { return getMatch(c, &MatchRequest{id}) })
+	return list, err
+}
+
+// EndMatchesRequest names one authoritative match, or a version of the modules.
+type EndMatchesRequest struct {
+	Match   string `json:"match_id,omitempty" audit:"target"`
+	Version int    `json:"version,omitempty" audit:"detail"`
+}
+
+// EndedMatches is the result of one EndMatches request, which ends up to route.PageMax matches.
+type EndedMatches struct {
+	Ended     int `json:"ended"`
+	Remaining int `json:"remaining"` // repeat the request to end them
+}
+
+func endMatches(c *route.Call, q *EndMatchesRequest) (r EndedMatches, _ error) {
+	if q.Version < 0 || (q.Version == 0) == (q.Match == "") {
+		return r, invalid("give either a match id or a positive version")
+	}
+	if q.Match != "" {
+		return EndedMatches{Ended: 1}, endMatch(c, q.Match)
+	}
+	// A silent node must not keep the other nodes' matches running, so report it only afterwards.
+	page := findVersion(c, q.Version, "", route.PageMax)
+	ended, err := fetchEach(page.IDs,
+		func(id string) (string, error) { return id, endMatch(c, id) })
+	if err == nil {
+		c.Detail("ended", len(ended))
+	}
+	c.Unchanged(len(page.IDs)+len(page.Silent) == 0)
+	return EndedMatches{len(ended), page.Total - len(page.IDs)}, cmp.Or(err, page.checkComplete())
+}
+
+func endMatch(c *route.Call, name string) error {
+	id, err := parseLiveID(name)
+	if err != nil {
+		return err
+	}
+	if match.SortOf(id) != match.Authoritative {
+		return invalid("only an authoritative match can be ended")
+	}
+	return authoritative.Stop(c, route.Service[MatchHosts](c).Hosts, id)
+}
