@@ -21,6 +21,8 @@ func declarationOf(method string) (script.Function, bool) {
 		return script.Function{Name: method, Writes: script.Nothing}, true
 	case "ReadFile":
 		method = "FileRead"
+	case "MatchPlayExisting":
+		method = "MatchPlay"
 	}
 	method = strings.TrimSuffix(method, "Striped")
 	for _, family := range script.Families {

@@ -2,8 +2,10 @@ package authoritative
 
 import (
 	"context"
+	"errors"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/friend"
 	"github.com/thronggrid/throng/grid/match"
@@ -49,7 +51,8 @@ func (g gateway) signal(
 
 // join serves a JoinRequest. It replies as soon as the user's slot has added the session to the
 // match's stream, which is one commit before the handler sees the join. The client therefore
-// receives the reply before any message from the handler, as Nakama clients expect.
+// receives the reply before any message from the handler, as Nakama clients expect. Only Throng's
+// SDKs may get the reply later; see loop.attempt.
 func (g gateway) join(ctx context.Context, c *grid.Caller, r *JoinRequest) (JoinReply, error) {
 	var reply JoinReply
 	if g.Matches == nil {
@@ -60,7 +63,7 @@ func (g gateway) join(ctx context.Context, c *grid.Caller, r *JoinRequest) (Join
 	if c.Peer != nil {
 		who.Peer = *c.Peer
 	}
-	accepted := false
+	var accepted, mustAwait bool
 	err := session.EnterIf(ctx, g.Services, c, match.Key(r.ID), func() error {
 		err := friend.MayJoin(ctx, &g.Services, c, match.Key(r.ID))
 		if fault.CodeOf(err) == fault.PermissionDenied {
@@ -72,6 +75,7 @@ func (g gateway) join(ctx context.Context, c *grid.Caller, r *JoinRequest) (Join
 		if in := pack.NewCursor(answer); err == nil {
 			accepted = true
 			reply, err = decodeJoinReply(&in)
+			mustAwait = in.Offset() < len(answer) && in.Bool()
 		}
 		return err
 	})
@@ -83,7 +87,40 @@ func (g gateway) join(ctx context.Context, c *grid.Caller, r *JoinRequest) (Join
 		_, _ = g.Matches.Ask(ctx, r.ID,
 			grid.AppendSession(newMessage(askWithdraw, r.ID, 1), c.Session))
 	}
+	if err == nil && mustAwait {
+		err = g.awaitJoin(ctx, c, r.ID)
+	}
 	return reply, err
+}
+
+// awaitJoin returns an error if the handler could not add a session. Other failures do not count,
+// because the session is on the stream by now, and a push reports its removal.
+func (g gateway) awaitJoin(ctx context.Context, c *grid.Caller, id grid.ID) error {
+	ctx, cancel := context.WithTimeout(ctx, seatHeldMax)
+	defer cancel()
+	_, err := g.Matches.Ask(ctx, id, grid.AppendSession(newMessage(askJoined, id, 1), c.Session))
+	if fault.CodeOf(err) == fault.NotFound { // the failure may have ended the match
+		err = g.awaitEnding(ctx, c, id)
+	}
+	if errors.Is(err, errJoinFailed) {
+		return err
+	}
+	return nil
+}
+
+// awaitEnding waits until a session has been removed from a match, and returns the reason.
+func (g gateway) awaitEnding(ctx context.Context, c *grid.Caller, id grid.ID) error {
+	hosted, is := g.Matches.(interface{ local() *Host })
+	r := &session.EndingRequest{Key: string(match.Key(id)), Session: c.Session}
+	for {
+		why, err := call.Do(ctx, g.Calls, *c, session.GetEnding, r)
+		if err == nil {
+			return &fault.Error{Code: why.Code, Reason: why.Reason, Message: why.Message}
+		}
+		if !is || !hosted.local().pause(ctx, retryDelay) {
+			return err
+		}
+	}
 }
 
 // applicantFields is the number of fields in an encoded Applicant.

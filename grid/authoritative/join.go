@@ -7,6 +7,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
 )
 
 // Join attempts are served one at a time, so that they cannot overfill a match. Handlers usually
@@ -26,10 +27,12 @@ var errFull = fault.New(fault.ResourceExhausted,
 	"the match has reached the limit of %d sessions", PlayersMax)
 
 // enqueue queues a join attempt. If the session has already joined or been accepted, the attempt is
-// served at once instead.
+// served at once instead. askJoined waits only for its own session.
 func (l *loop) enqueue(r request) {
 	switch _, joined := l.present[r.joiner]; {
-	case joined || l.expected[r.joiner].accepted:
+	case r.awaits && l.arriving == r.joiner && len(l.waiting) < RequestsMax:
+		l.waiting = slices.Insert(l.waiting, 0, r)
+	case r.awaits || joined || l.expected[r.joiner].accepted:
 		l.serve(r)
 	case len(l.waiting) >= RequestsMax:
 		r.done(nil, errBusy)
@@ -44,6 +47,7 @@ func (l *loop) serveJoins() {
 		switch {
 		case !l.ready():
 			l.retryJoins()
+		case len(l.waiting) == 0: // ready has reported a join, which answered the last request
 		case l.arriving == 0:
 			r := l.waiting[0]
 			l.waiting = slices.Delete(l.waiting, 0, 1)
@@ -110,7 +114,13 @@ func (l *loop) attempt(who *Applicant) ([]byte, error) {
 	l.notePaced(who)
 	reply := JoinReply{string(l.key), l.Label, sorted(l.present), l.hub != nil,
 		l.hub != nil && who.paced}
-	return appendJoinReply(nil, reply), nil
+	answer := appendJoinReply(nil, reply)
+	// Throng's SDKs wait for a match's shared state, and so notice a failed join. Without shared
+	// state, the gateway has to wait for them.
+	if who.paced && !joined && l.hub == nil && l.lobby != "" {
+		answer = pack.AppendBool(answer, true)
+	}
+	return answer, nil
 }
 
 // isAccepted reports whether the handler has accepted this applicant. An early acceptance counts
@@ -186,6 +196,11 @@ func (l *loop) join(came ...Player) {
 	}
 	if len(came) > 0 && l.endErr == nil {
 		l.endErr, l.last = l.handler.Join(l.tick, came), 0 // last = 0 forces a checkpoint
+	}
+	// Answer askJoined now, because a failed join may have ended the match.
+	for len(l.waiting) > 0 && l.waiting[0].awaits && l.arriving == 0 {
+		l.waiting[0].done(l.waiting[0].do(l))
+		l.waiting = slices.Delete(l.waiting, 0, 1)
 	}
 }
 

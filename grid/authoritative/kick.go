@@ -1,12 +1,14 @@
 package authoritative
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/session"
 )
 
@@ -42,6 +44,18 @@ func (l *loop) FailJoin(s grid.SessionID, text string) {
 	}
 	why.Result = fmt.Sprintf("%.1000s", strings.ToValidUTF8(text, "?"))
 	l.kickWith(s, why)
+}
+
+var errJoinFailed = session.JoinFailed.Err()
+
+// joinFailure returns the error of a session that FailJoin is removing, or else nil.
+func (l *loop) joinFailure(s grid.SessionID) error {
+	why := l.reasons[s]
+	if why.Cause != session.JoinFailed {
+		return nil
+	}
+	return &fault.Error{Code: errJoinFailed.Code, Reason: errJoinFailed.Reason,
+		Message: cmp.Or(why.Result, errJoinFailed.Message)}
 }
 
 // kickWith is Kick with a reason. A session that has been kicked already keeps its reason.

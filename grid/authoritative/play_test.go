@@ -1,6 +1,7 @@
 package authoritative_test
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"testing"
@@ -37,6 +38,14 @@ func (t *table) HandlesAway() bool { return true }
 func (t *table) JoinAttempt(_ int64, who *authoritative.Applicant) (bool, string, error) {
 	fmt.Fprint(&t.told, who.Username, " asks")
 	return !t.started && who.Username != "banned", "not here", nil
+}
+
+func (t *table) Join(_ int64, who []authoritative.Player) error {
+	if who[0].User == grid.UserID("test", "clumsy") {
+		t.Dispatcher.(authoritative.ReasonDispatcher).FailJoin(who[0].Session, "no such team")
+		return authoritative.ErrOver
+	}
+	return nil
 }
 
 func (t *table) Signal(_ int64, data string) (string, error) {
@@ -95,6 +104,7 @@ func (g *guest) try(r authoritative.PlayRequest) (reply authoritative.PlayReply,
 			break
 		}
 		g.match = reply.ID
+		time.AfterFunc(time.Millisecond, func() { g.w.hosts[g.w.leader.Load()].Look(grid.EverySlot()) }) // as Notice
 		_, err = call.Do(g.w.Context(), g.w.calls, g.Caller, authoritative.Join,
 			&authoritative.JoinRequest{ID: reply.ID, Paced: !g.nakama})
 		if err == nil || fault.Of(err).Reason != "match.no_seat" {
@@ -348,6 +358,29 @@ func TestNewCodeIsUnused(t *testing.T) {
 			seen[r.Code] = true
 		}
 	})
+}
+
+// lateMatches delays each request, so that the match has ended when the gateway asks for the join's outcome.
+type lateMatches struct{ *authoritative.Host }
+
+func (m lateMatches) Ask(ctx context.Context, id grid.ID, message []byte) ([]byte, error) {
+	m.Look(grid.EverySlot())
+	time.Sleep(200 * time.Millisecond)
+	return m.Host.Ask(ctx, id, message)
+}
+
+func TestPlayFailsWithTheErrorOfJoin(t *testing.T) {
+	for _, late := range []bool{false, true} {
+		inWorld(t, func(w *world) {
+			if late {
+				w.calls = w.shards.Client(func(s *grid.Services) { s.Matches = lateMatches{w.hosts[1]} })
+			}
+			_, err := w.guest("clumsy").try(authoritative.PlayRequest{Module: "table2"})
+			if e := fault.Of(err); e.Reason != "match.join_failed" || e.Message != "no such team" {
+				t.Errorf("late %v: got %v", late, err)
+			}
+		})
+	}
 }
 
 func TestEachRemovedSessionGetsItsOwnReason(t *testing.T) {

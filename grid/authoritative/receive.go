@@ -72,6 +72,11 @@ func (h *Host) takeRequest(message []byte, done answer) error {
 			l.stopWaitingFor(session)
 			return nil, nil
 		}
+	case askJoined:
+		var session grid.SessionID
+		session, err = grid.ReadSession(&in)
+		r.do = func(l *loop) ([]byte, error) { return nil, l.joinFailure(session) }
+		r.joiner, r.awaits = session, true
 	case askSeats:
 		var users []grid.ID
 		users, err = readIDs(&in, n-1)

@@ -33,6 +33,7 @@ const (
 	askSeats    // reserves seats; carries the users' IDs
 	askAdmit    // like askSeats, if the handler accepts one of the users; carries an admission
 	askStop     // ends the match for an operator
+	askJoined   // waits until the handler has seen a session join, and returns its error
 )
 
 // newMessage returns the header of a message about a match. fields is the number of fields after

@@ -61,7 +61,7 @@ func playVectors(w *world) goldens {
 		&party.SettingsRequest{Party: team, Settings: party.Settings{Size: 2}}))
 	w.ask(all, "match_play", "seats for a party", &w.alice, readOf(authoritative.KindPlay, grid.Leader, 84,
 		&authoritative.PlayRequest{Module: "arena", Code: "KJ4Q", Params: `{"map":"ice"}`, Party: team}),
-		names("module", "code", "params", "party", "users", "except"), names("id"))
+		names("module", "code", "params", "party", "users", "except"), names("id", "code"))
 	w.push(all, "match_seated", "the members learn of it", authoritative.KindSeated,
 		names("stream", "match", "module", "code", "params"))
 	return all
