@@ -20,8 +20,9 @@ func ReadMessage(input runtime.MatchData) (Message, error) {
 	return named.Parse(input.GetData())
 }
 
-// SendMessage sends a named message to some players, or to all if none are given. A struct's
-// fields are named by their msgpack tags, or else by their json tags.
+// SendMessage sends a named message to some players, or to all if none are given. A nil slice
+// counts as none, so use SendMessageTo for a computed list. A struct's fields are named by their
+// msgpack tags, or else by their json tags.
 func SendMessage(d runtime.MatchDispatcher, name string, value any, to ...runtime.Presence) error {
 	data, err := named.Encode(name, value)
 	if err != nil {

@@ -42,13 +42,6 @@ func SavedCode(d Dispatcher) (context.Context, Code) {
 	return context.Background(), Code{}
 }
 
-// HasOtherCode reports whether a match's state was saved by other or unknown code, so that it may
-// need converting. A handler calls it in Restore.
-func HasOtherCode(d Dispatcher) bool {
-	l, is := d.(*loop)
-	return !is || l.savedBy.Checksum == "" || l.savedBy.Checksum != l.code().Checksum
-}
-
 // code returns the code that runs the match.
 func (l *loop) code() Code {
 	if o := l.origin.Load(); o != nil {
