@@ -10,7 +10,7 @@ namespace Throng
     {
         /// <summary>How long the streams of an earlier run wait for the game to join them again.</summary>
         private const double ClaimWithin = 15_000;
-        /// <summary>Leaving an authoritative match can forfeit a game, so it waits as long as the server would.</summary>
+        /// <summary>Leaving an authoritative match can forfeit a game, so it waits longer.</summary>
         private const double ClaimSeatWithin = 70_000;
         /// <summary>How long a server may still work on a join from a connection that was lost.</summary>
         private const double LateJoinMax = 30_000;

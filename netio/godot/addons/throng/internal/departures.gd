@@ -104,7 +104,8 @@ func tick() -> void:
 		if Clock.now() > recent[stream]:
 			recent.erase(stream)
 	for stream: String in unclaimed.keys():
-		var is_seat := stream.begins_with("match:") and Ids.is_authoritative(stream.get_slice(":", 1))
+		var id := stream.trim_prefix("match:")
+		var is_seat := id != stream and Ids.is_authoritative(id)
 		var until := _restored_at + (CLAIM_SEAT_WITHIN if is_seat else CLAIM_WITHIN)
 		if Clock.now() > until and not _joined.has(stream):
 			leave(stream)
