@@ -386,10 +386,10 @@ function additions(nk, {ann, bob, only, raw}) {
   nk.sqlExec("delete from wins");
   only(c => ({name: typeof c.name})).getConfig();
   nk.notificationWithdraw(nobody);
-  only(g => g.name).giftSend("spring", {gems: 1}, "Spring", "{}", 1, 1, [ann]);
+  only(g => ({name: g.name})).giftSend("spring", {gems: 1}, "Spring", "{}", 1, 1, [ann]);
   const sword = {collection: "items", key: "sword", userId: ann, value: {}}, saved = raw.accountExportId(ann);
   nk.purchaseGrant(raw.purchaseValidateApple(ann, "sword", false, "secret").validatedPurchases[0], {gems: 1}, [sword]);
-  only(a => a.wallet).accountImportId(saved, ann);
+  only(a => ({wallet: a.wallet})).accountImportId(saved, ann);
   const id = nk.turnMatchCreate("duel", [ann, bob], {});
   nk.turnMatchPlay(id, ann, 1, "move");
   nk.turnMatchPlay(id, ann, 99, "move");

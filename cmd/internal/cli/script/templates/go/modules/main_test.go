@@ -50,11 +50,11 @@ func TestRaceIsRewardedOnce(t *testing.T) {
 }
 
 func TestRedLightSetsAPlayerBackOnce(t *testing.T) {
-	s := &state{Light: "red", Runners: map[string]*runner{"ada": {Steps: 2 * penalty}}}
-	s.step(1, "ada")
-	s.step(2, "ada")
-	if s.Runners["ada"].Steps != penalty {
-		t.Errorf("ada has %d steps, want %d", s.Runners["ada"].Steps, penalty)
+	ada := &runner{Steps: 2 * penalty}
+	ada.step("red")
+	ada.step("red")
+	if ada.Steps != penalty {
+		t.Errorf("ada has %d steps, want %d", ada.Steps, penalty)
 	}
 }
 

@@ -19,6 +19,17 @@ type runner struct {
 	Caught bool `json:"caught"` // the player ran this red light
 }
 
+func (r *runner) step(light string) {
+	switch {
+	case r.Caught:
+	case light == "red":
+		r.Caught = true
+		r.Steps = max(0, r.Steps-penalty)
+	default:
+		r.Steps++
+	}
+}
+
 // The state and the timers are saved every second, so a race survives the crash of its node.
 type state struct {
 	Light, Winner string             // the light is "off" until all players have joined
@@ -89,18 +100,13 @@ func changeLight(m *match, _ golang.Message) {
 // A message with data would call the Message's method Decode.
 func step(m *match, p *golang.Player, _ golang.Message) error {
 	s := m.State
-	r := s.Runners[p.ID]
-	if s.Light == "off" || s.Winner != "" || r.Caught || s.Moved[p.ID] {
+	if s.Light == "off" || s.Winner != "" || s.Moved[p.ID] {
 		return nil
 	}
 	s.Moved[p.ID] = true
 	s.SteppedAt = m.Elapsed()
-	if s.Light == "red" {
-		r.Caught = true
-		r.Steps = max(0, r.Steps-penalty)
-		return nil
-	}
-	r.Steps++
+	r := s.Runners[p.ID]
+	r.step(s.Light)
 	if r.Steps == goal {
 		s.Winner = p.ID
 		m.After(0, "finish", nil)
