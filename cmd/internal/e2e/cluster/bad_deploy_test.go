@@ -80,21 +80,22 @@ func TestBadDeployRunbook(t *testing.T) {
 	program.Must(t, err)
 	o.run(steps[0].Text, "the game is closed")
 	o.run(steps[1].Text)
-	o.run(steps[2].Text, "daily", "250")
+	o.run(steps[2].Text)
+	o.run(steps[3].Text, "daily", "250")
 
 	interrupted := make(chan error)
-	go func() { _, err := o.shell(2, "timeout 15 bash -ec '"+steps[3].Text+"'"); interrupted <- err }()
+	go func() { _, err := o.shell(2, "timeout 15 bash -ec '"+steps[4].Text+"'"); interrupted <- err }()
 	list, err := os.ReadFile(o.dir + "/players.csv") // in the order of the reversal
 	program.Must(t, err)
 	first, last := strings.Fields(string(list))[1], strings.Fields(string(list))[250]
 	awaitReversal(t, server, first)
 	o.Nodes[2].Kill()
-	o.run(steps[3].Text)
-	o.run(steps[4].Text, "players who would change: 250", "players changed: 250")
+	o.run(steps[4].Text)
+	o.run(steps[5].Text, "players who would change: 250", "players changed: 250")
 	program.Must(t, o.Nodes[2].Rejoin(ctx))
 	t.Logf("the interrupted reversal: %v", <-interrupted)
-	o.run(steps[3].Text, "players changed: 0")
 	o.run(steps[4].Text, "players changed: 0")
+	o.run(steps[5].Text, "players changed: 0")
 
 	if _, err := o.dial(2, "player-0"); !errors.Is(err, maintenance.ErrClosed) {
 		t.Errorf("a player on the restarted node: %v", err)
@@ -104,8 +105,8 @@ func TestBadDeployRunbook(t *testing.T) {
 	if got, err := o.call(tester, "daily,show"); got != "10" {
 		t.Errorf("the tester has %q, %v", got, err)
 	}
-	o.run(steps[6].Text, "daily", "Forgiven") // this game has no board for step 5
-	o.run(steps[7].Text, "the game is open")
+	o.run(steps[7].Text, "daily", "Forgiven") // this game has no board for step 6
+	o.run(steps[8].Text, "the game is open")
 	for i, p := range players { // they reconnect by themselves
 		c := badDeployCases[i%len(badDeployCases)]
 		if got, err := o.call(p, "show"); got != c.want {

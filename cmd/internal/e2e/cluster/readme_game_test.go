@@ -73,7 +73,7 @@ func TestReadmeGame(t *testing.T) {
 		r.until(`(match.send("step"), new Promise((wait) => setTimeout(wait, 500)).then(() => own() > 3))`)
 	}
 	for _, r := range []racer{ada, bo} {
-		r.until(`window.result === '{"winner":"nobody"}'`)
+		r.until(`window.result === '{"winner":null}'`)
 	}
-	t.Log("the timer fired in the new code, and both pages have the result", ada.do(`result`))
+	t.Log("the timer fired in the match's own code, and both pages have the result", ada.do(`result`))
 }

@@ -55,6 +55,7 @@ const (
 	findsAdmins  = "finds the admins before it reads their notifications"
 	findsUser    = "finds the recipient first"
 	acknowledges = "also stores the acknowledgement that Google must get"
+	bundleItems  = "reads the other items of a bundle first, and " + acknowledges
 	addOns       = "reads the subscription's other items first, and " + acknowledges
 )
 
@@ -284,7 +285,7 @@ var tripCases = []tripCase{
 
 	// Purchases and subscriptions
 	writes(2, "ValidatePurchaseApple", "", `POST /v2/iap/purchase/apple {"receipt":"$apple"}`),
-	writes(3, "ValidatePurchaseGoogle", "", `POST /v2/iap/purchase/google {"purchase":"$google"}`, acknowledges),
+	writes(4, "ValidatePurchaseGoogle", "", `POST /v2/iap/purchase/google {"purchase":"$google"}`, bundleItems),
 	writes(2, "ValidatePurchaseHuawei", "",
 		`POST /v2/iap/purchase/huawei {"purchase":"$huawei","signature":"$signature"}`),
 	writes(2, "ValidatePurchaseFacebookInstant", "",
@@ -299,7 +300,7 @@ var tripCases = []tripCase{
 	reads(1, "ListSubscriptions", renewing, "POST /v2/iap/subscription {}"),
 	reads(1, "GetSubscription", renewing, "GET /v2/iap/subscription/gems"),
 	writes(2, "nk.purchase_validate_apple", "", bought),
-	writes(3, "nk.purchase_validate_google", "", `nk.purchase_validate_google(a, v.google)`, acknowledges),
+	writes(4, "nk.purchase_validate_google", "", `nk.purchase_validate_google(a, v.google)`, bundleItems),
 	writes(2, "nk.purchase_validate_huawei", "", `nk.purchase_validate_huawei(a, v.signature, v.huawei)`),
 	writes(2, "nk.purchase_validate_facebook_instant", "", `nk.purchase_validate_facebook_instant(a, v.facebook)`),
 	writes(2, "nk.purchase_validate_samsung", "", `nk.purchase_validate_samsung(a, v.samsung)`),
