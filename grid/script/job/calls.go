@@ -165,7 +165,7 @@ func ReplayOf(ctx context.Context) (c Replay) {
 		j.mu.Lock()
 		defer j.mu.Unlock()
 		c = j.course
-		c.Waited, c.Dropped = j.waited.Load(), j.dropped
+		c.Waited = j.waited.Load()
 	}
 	return c
 }

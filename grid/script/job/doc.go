@@ -7,6 +7,7 @@
 //	Plan        lists the wanted jobs; package module sends it with the modules
 //	Add         enqueues a job from a slot's Apply, through the outbox
 //	Runner      claims jobs on a node and runs a function for each
+//	Journal     gives the same guarantee to a function whose owner stores the history
 //	WithHistory records a job's calls, and replays them when the job runs again
 //	ReplayOf    reports how a run differed from earlier runs
 //

@@ -5,7 +5,6 @@ import (
 	"sync"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -25,13 +24,24 @@ const (
 	// entryBegin records which version of the script modules first ran the job. The version is
 	// followed by two unused elements, false and empty bytes.
 	entryBegin
+	// entryRetired takes the place of a refused write that may be made again, so that its number is
+	// not used twice. Only a Journal has it. Its other elements are unused.
+	entryRetired
+	// entryEffect follows a call outside the cluster that has succeeded. Only a Journal has it. Its
+	// other elements are unused.
+	entryEffect
 )
 
 // history records a job's reads and writes. When the job runs again, it replays the recorded
 // results.
 type history struct {
-	*claim
-	stop context.CancelCauseFunc
+	*retrier
+	stop   context.CancelCauseFunc
+	client grid.ID // of the writes' request IDs
+	// persist appends entries to the stored history. It fails with FAILED_PRECONDITION if another
+	// runner has taken over.
+	persist   func(ctx context.Context, entries []byte) error
+	isJournal bool
 
 	mu      sync.Mutex
 	reads   map[uint64][]answer // recorded replies not yet replayed, by request hash
@@ -69,49 +79,67 @@ type request struct {
 func (r request) Fields() int            { return r.n }
 func (r request) Append(b []byte) []byte { return append(b, r.fields...) }
 
-// load fetches and decodes the reads and writes that earlier runs of the job recorded.
-func (j *history) load(ctx context.Context, version uint64) error {
-	var all []byte
-	for place := range j.pieces {
-		query := appendPieceQuery(nil, pieceQuery{j.id, place})
-		r, err := call.Reply[pieceReply](j.retry(ctx, func(ctx context.Context) ([]byte, error) {
-			return j.Calls.Query(ctx, home(), kindPiece, query)
-		}))
-		if err != nil {
-			return err
-		}
-		all = append(all, r.piece...)
-	}
-	j.reads = make(map[uint64][]answer)
-	if j.pieces == 0 {
-		j.noteAnswer(entryBegin, version, nil, nil)
-	}
-	byNumber, in := make(map[uint64]*write), pack.NewCursor(all)
-	for len(in.Rest()) > 0 {
+// entry is a decoded entry of a history.
+type entry struct {
+	what, key uint64
+	request   // of a write
+	answer    // of any other entry
+	encoded   []byte
+}
+
+// readEntries decodes a history. After an error, it still returns the entries before it.
+func readEntries(encoded []byte) (all []entry, _ error) {
+	for in := pack.NewCursor(encoded); len(in.Rest()) > 0; {
+		from := in.Offset()
 		more := in.Fields(4)
-		switch what, key := in.Uint(), in.Uint(); what {
-		case entryRead:
-			j.reads[key] = append(j.reads[key], readAnswer(&in))
-		case entryWrite:
-			j.written++
-			w := &write{kind: grid.Kind(key), number: j.written,
-				request: request{n: int(in.Uint()), fields: in.Bytes()}}
-			byNumber[w.number], j.open = w, w
-			j.earlier.add(w)
-		case entryBegin:
-			readAnswer(&in)
-			j.first = key
-			j.course.Reloaded = key != version
-		default:
-			if a := readAnswer(&in); byNumber[key] != nil {
-				byNumber[key].answer = &a
-			}
+		e := entry{what: in.Uint(), key: in.Uint()}
+		if e.what == entryWrite {
+			e.request = request{n: int(in.Uint()), fields: in.Bytes()}
+		} else {
+			e.answer = readAnswer(&in)
 		}
 		if err := in.End(more); err != nil {
-			return err
+			return all, err
+		}
+		e.encoded = encoded[from:in.Offset()]
+		all = append(all, e)
+	}
+	return all, nil
+}
+
+// load indexes the reads and writes that earlier runs of the job recorded.
+func (j *history) load(encoded []byte, version uint64) error {
+	entries, err := readEntries(encoded)
+	if err != nil {
+		return err
+	}
+	j.reads = make(map[uint64][]answer)
+	if len(entries) == 0 {
+		j.noteAnswer(entryBegin, version, nil, nil)
+	}
+	byNumber := make(map[uint64]*write)
+	for _, e := range entries {
+		switch e.what {
+		case entryRead:
+			j.reads[e.key] = append(j.reads[e.key], e.answer)
+		case entryWrite:
+			j.written++
+			j.open = &write{kind: grid.Kind(e.key), number: j.written, request: e.request}
+			byNumber[j.written] = j.open
+			j.earlier.add(j.open)
+		case entryAnswer:
+			if w := byNumber[e.key]; w != nil {
+				w.answer = &e.answer
+			}
+		case entryBegin:
+			j.first = e.key
+			j.course.Reloaded = e.key != version
+		case entryRetired:
+			j.written++
 		}
 	}
-	j.course.Before, j.course.Left = int(j.written), int(j.written)
+	j.course.Before = len(byNumber)
+	j.course.Left = len(byNumber)
 	return nil
 }
 
@@ -142,12 +170,18 @@ func (j *history) buffer(what, key uint64, reply []byte, err error) {
 		}
 		reply = e.Append(nil)
 	}
-	if j.full = j.full || len(j.fresh)+len(reply) > HistoryBytesMax; j.full {
+	j.full = j.full || len(j.fresh)+len(reply) > HistoryBytesMax
+	if j.full {
 		j.fresh = nil // the job can no longer write, so the buffer will never be sent
 		return
 	}
-	b := pack.AppendUint(pack.AppendUint(pack.AppendArray(j.fresh, 4), what), key)
-	j.fresh = pack.AppendBytes(pack.AppendBool(b, err != nil), reply)
+	j.fresh = appendEntry(j.fresh, what, key, err != nil, reply)
+}
+
+// appendEntry encodes any entry other than a write.
+func appendEntry(b []byte, what, key uint64, refused bool, reply []byte) []byte {
+	b = pack.AppendUint(pack.AppendUint(pack.AppendArray(b, 4), what), key)
+	return pack.AppendBytes(pack.AppendBool(b, refused), reply)
 }
 
 // noteWrite saves a new write request, and the call results buffered before it, in the job's stored
@@ -171,17 +205,14 @@ func (j *history) store(ctx context.Context, b []byte) error {
 	// Block the job's further writes until every chunk of this history update is stored. After a
 	// failure, writes stay blocked, because it is unknown how much was stored.
 	j.full = true
-	for first := true; first || len(b) > 0; first = false {
-		n := min(len(b), pieceBytes)
-		err := j.note(ctx, j.pieces, b[:n], n == len(b))
-		if fault.CodeOf(err) == fault.FailedPrecondition {
-			j.stop(err)
-		}
-		if err != nil {
-			return err
-		}
-		b, j.pieces = b[n:], j.pieces+uint64(min(n, 1))
+	err := j.persist(ctx, b)
+	if fault.CodeOf(err) == fault.FailedPrecondition {
+		j.stop(err)
 	}
-	j.fresh, j.full = j.fresh[:0], false
+	if err != nil {
+		return err
+	}
+	j.fresh = j.fresh[:0]
+	j.full = false
 	return nil
 }

@@ -2,15 +2,15 @@ package job
 
 import (
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
-	"sync/atomic"
-	"time"
+
+	"github.com/cespare/xxhash/v2"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
-	"github.com/thronggrid/throng/grid/fault"
 )
 
 // Calls is the part of call.Client that a Runner needs.
@@ -51,9 +51,14 @@ func (r Runner) RunNext(
 	}
 	running, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	j := &history{claim: c, stop: stop}
+	j := &history{retrier: c.retrier, stop: stop, client: c.clientID(), persist: c.appendHistory}
+	j.course.Dropped = c.dropped
 	r.Clock.AfterFunc(renewEvery, func() { c.renew(running, stop) })
-	if err := j.load(running, version); err != nil {
+	entries, err := c.readHistory(running)
+	if err == nil {
+		err = j.load(entries, version)
+	}
+	if err != nil {
 		return &c.Job, fmt.Errorf("%w: read its history: %w", ErrInterrupted, err)
 	}
 	failed := do(context.WithValue(running, historyKey{}, j), c.Job)
@@ -71,12 +76,11 @@ func (r Runner) RunNext(
 
 // claim is a runner's lease on a job.
 type claim struct {
-	Runner
+	*retrier
 	Job
 	leaseID
-	pieces  uint64      // number of chunks in the job's stored history
-	dropped uint64      // jobs dropped from a full queue, for this runner to log
-	waited  atomic.Bool // a call had to be retried
+	pieces  uint64 // number of chunks in the job's stored history
+	dropped uint64 // jobs dropped from a full queue, for this runner to log
 }
 
 // claim leases the next available job, or returns nil if there is none. It first checks for a job
@@ -94,8 +98,46 @@ func (r Runner) claim(ctx context.Context, version uint64) (*claim, error) {
 	if err != nil || c.id == 0 {
 		return nil, err
 	}
-	return &claim{Runner: r, Job: Job{c.handler, c.subject, c.at}, leaseID: leaseID{c.id, c.stamp},
-		pieces: c.pieces, dropped: c.dropped}, nil
+	return &claim{retrier: &retrier{Runner: r}, Job: Job{c.handler, c.subject, c.at},
+		leaseID: leaseID{c.id, c.stamp}, pieces: c.pieces, dropped: c.dropped}, nil
+}
+
+// clientID returns the client of the job's request IDs, which is the same in every run.
+func (c *claim) clientID() (id grid.ID) {
+	binary.BigEndian.PutUint64(id[:], c.id)
+	binary.BigEndian.PutUint64(id[8:], xxhash.Sum64(c.Job.Append(nil)))
+	return id
+}
+
+// readHistory fetches the entries that earlier runs of the job have stored.
+func (c *claim) readHistory(ctx context.Context) (entries []byte, _ error) {
+	for place := range c.pieces {
+		query := appendPieceQuery(nil, pieceQuery{c.id, place})
+		r, err := call.Reply[pieceReply](c.retry(ctx, func(ctx context.Context) ([]byte, error) {
+			return c.Calls.Query(ctx, home(), kindPiece, query)
+		}))
+		if err != nil {
+			return nil, err
+		}
+		entries = append(entries, r.piece...)
+	}
+	return entries, nil
+}
+
+// appendHistory adds entries to the job's stored history. Without any, it only checks the lease.
+func (c *claim) appendHistory(ctx context.Context, entries []byte) error {
+	if len(entries) == 0 {
+		return c.note(ctx, c.pieces, nil, true)
+	}
+	for len(entries) > 0 {
+		n := min(len(entries), pieceBytes)
+		if err := c.note(ctx, c.pieces, entries[:n], n == len(entries)); err != nil {
+			return err
+		}
+		entries = entries[n:]
+		c.pieces++
+	}
+	return nil
 }
 
 // note renews the job's lease. If piece is not empty, it is also stored as the next chunk of the
@@ -123,48 +165,3 @@ func (c *claim) command(ctx context.Context, kind grid.Kind, body []byte) ([]byt
 		return c.Calls.Repeat(ctx, home(), kind, body)
 	})
 }
-
-// unanswered wraps the error of a call whose outcome is still unknown.
-type unanswered struct{ error }
-
-func (e unanswered) Unwrap() error { return e.error }
-
-// tryMax is the timeout of one attempt of a call.
-const tryMax = 10 * time.Second
-
-// retry repeats a call until it succeeds or fails permanently. If ctx ends during the retries, the
-// outcome is unknown and the error is wrapped in the type unanswered.
-func (c *claim) retry(
-	ctx context.Context, send func(context.Context) ([]byte, error),
-) ([]byte, error) {
-	for lastErr := error(nil); ; {
-		try, cancel := context.WithTimeout(ctx, tryMax)
-		reply, err := send(try)
-		cancel()
-		switch {
-		case err == nil || !isTransient(err):
-			return reply, err
-		case ctx.Err() != nil && lastErr == nil:
-			return nil, err // the job's time limit expired before any retry
-		case ctx.Err() != nil:
-			return nil, unanswered{lastErr}
-		}
-		lastErr = err
-		c.waited.Store(true)
-		_ = clock.Sleep(ctx, c.Clock, retryDelay)
-	}
-}
-
-// isTransient reports whether an error is transient, so that a retry may succeed.
-func isTransient(err error) bool {
-	e := fault.Of(err)
-	if e.Code == fault.Internal || ReplyDropped(err) || errors.Is(err, grid.ErrForgotten) {
-		return false
-	}
-	return e.Retry > 0 || e.Unknown || e.Code == fault.Unavailable
-}
-
-// ReplyDropped reports whether err means that a job's write succeeded but its reply is lost. The
-// job should continue. This happens when a write is resent after a runner crashed, and the original
-// reply was too large for the slot to store for retries.
-func ReplyDropped(err error) bool { return errors.Is(err, grid.ErrDropped) }

@@ -2,9 +2,6 @@ package job
 
 import (
 	"context"
-	"encoding/binary"
-
-	"github.com/cespare/xxhash/v2"
 
 	"github.com/thronggrid/throng/grid"
 )
@@ -128,20 +125,21 @@ func (j *history) send(ctx context.Context, by grid.Caller, w *write) ([]byte, e
 	if w.answer != nil {
 		return w.reply, w.err
 	}
-	id := grid.RequestID{Seq: w.number, Low: w.number, Mark: grid.MarkOf(w.fields)}
+	id := grid.RequestID{Client: j.client, Seq: w.number, Low: w.number,
+		Mark: grid.MarkOf(w.fields)}
 	if o := j.open; o != nil && o.answer == nil && w.number-o.number < grid.RequestsMax {
 		// Keep slots from discarding the stored reply to the previous run's last write, because
 		// that write may still be resent.
 		id.Low = o.number
 	}
-	binary.BigEndian.PutUint64(id.Client[:], j.id)
-	binary.BigEndian.PutUint64(id.Client[8:], xxhash.Sum64(j.Job.Append(nil)))
 	reply, err := j.retry(ctx, func(ctx context.Context) ([]byte, error) {
 		return j.Calls.CallNumbered(ctx, by, w.kind, w.request, id)
 	})
 	j.noteAnswer(entryAnswer, w.number, reply, err)
 	if err == nil || !isTransient(err) {
 		w.answer = &answer{reply, err}
+	} else {
+		j.cutOff.Store(true)
 	}
 	return reply, err
 }

@@ -1,0 +1,73 @@
+package job
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/fault"
+)
+
+// retrier repeats the calls of one run until they get a reply.
+type retrier struct {
+	Runner
+	waited atomic.Bool // a call had to be retried
+	cutOff atomic.Bool // the time ran out during a write, or during a read that had stalled
+}
+
+// unanswered wraps the error of a call whose outcome is still unknown.
+type unanswered struct{ error }
+
+func (e unanswered) Unwrap() error { return e.error }
+
+const (
+	// tryMax is the timeout of one attempt of a call.
+	tryMax = 10 * time.Second
+	// stalledAfter tells a call that hangs from one that a busy function makes just before its time
+	// limit.
+	stalledAfter = time.Second
+)
+
+// retry repeats a call until it succeeds or fails permanently. If ctx ends during the retries, the
+// outcome is unknown and the error is wrapped in the type unanswered.
+func (r *retrier) retry(
+	ctx context.Context, send func(context.Context) ([]byte, error),
+) ([]byte, error) {
+	began := r.Clock.Micros()
+	for lastErr := error(nil); ; {
+		try, cancel := context.WithTimeout(ctx, tryMax)
+		reply, err := send(try)
+		cancel()
+		switch {
+		case err == nil || !isTransient(err):
+			return reply, err
+		case ctx.Err() != nil && lastErr == nil: // the time limit expired before any retry
+			if r.Clock.Micros()-began >= stalledAfter.Microseconds() {
+				r.cutOff.Store(true)
+			}
+			return nil, err
+		case ctx.Err() != nil:
+			return nil, unanswered{lastErr}
+		}
+		lastErr = err
+		r.waited.Store(true)
+		_ = clock.Sleep(ctx, r.Clock, retryDelay)
+	}
+}
+
+// isTransient reports whether an error is transient, so that a retry may succeed.
+func isTransient(err error) bool {
+	e := fault.Of(err)
+	if e.Code == fault.Internal || ReplyDropped(err) || errors.Is(err, grid.ErrForgotten) {
+		return false
+	}
+	return e.Retry > 0 || e.Unknown || e.Code == fault.Unavailable
+}
+
+// ReplyDropped reports whether err means that a job's write succeeded but its reply is lost. The
+// job should continue. This happens when a write is resent after a runner crashed, and the original
+// reply was too large for the slot to store for retries.
+func ReplyDropped(err error) bool { return errors.Is(err, grid.ErrDropped) }
