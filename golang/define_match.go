@@ -41,7 +41,12 @@ type Definition[State any] struct {
 	Away   func(*Match[State], *Player)
 	Back   func(*Match[State], *Player)
 
-	// Messages has a function for each name that players can send. Its error goes to the sender.
+	// Ended runs after every ending, and again after an error or a panic. Its writes apply once if
+	// they use Match.Context. The reason is "finished", "empty", "failed", "stopped" or
+	// "terminated".
+	Ended func(m *Match[State], reason string) error
+	// Messages has a function for each name that players can send or call. Its error goes to the
+	// sender, and Match.Answer sets a call's result.
 	Messages map[string]func(*Match[State], *Player, Message) error
 	// Timers has the functions that Match.After can run. The Message holds the timer's data.
 	Timers map[string]func(*Match[State], Message)
@@ -56,6 +61,9 @@ type Definition[State any] struct {
 	TickRate      int  // 20 by default
 	ShareRate     int  // by default the tick rate, or about 20 from a tick rate of 40
 	ShareDecimals *int // nil means no rounding
+	// Durable saves the state before players see its effects. The callbacks' writes apply once if
+	// they use Match.Context, and depend only on the state, Match.Rand and Match.Elapsed.
+	Durable bool
 	// Checkpoint is how often the state is saved: a second by default, or never if it is negative.
 	Checkpoint time.Duration
 }
@@ -91,6 +99,9 @@ func (d *Definition[State]) check() error {
 	if d.TickRate < 1 || d.TickRate > authoritative.RateMax {
 		return fmt.Errorf("TickRate must be from 1 to %d", authoritative.RateMax)
 	}
+	if d.Durable && d.Checkpoint != 0 {
+		return errors.New("a durable match is saved after each change, so leave out Checkpoint")
+	}
 	return checkSaved(reflect.TypeFor[State](), map[reflect.Type]bool{})
 }
 
@@ -112,6 +123,8 @@ func (d *Definition[State]) options() (o matchOptions, _ error) {
 	if d.Checkpoint >= 0 {
 		checkpoint = number(cmp.Or(d.Checkpoint, time.Second).Seconds())
 	}
+	o.rules = authoritative.Rules{Answers: true, Sleeps: d.Tick == nil, Durable: d.Durable,
+		Ends: d.Ended != nil}
 	var errs [4]error
 	o.shares = d.Share != nil || d.ShareWith != nil
 	o.shareRate, errs[0] = script.ShareRate("ShareRate", number(float64(shareRate)))

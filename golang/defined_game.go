@@ -4,8 +4,6 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/heroiclabs/nakama-common/runtime"
-
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/authoritative/defined"
@@ -107,8 +105,10 @@ func (g definedGame[State]) Sender(i int) (string, grid.SessionID) {
 	return p.User, p.Session
 }
 
+func (g definedGame[State]) IsCall(i int) bool { return g.inputs[i].GetOpCode() == named.OpCall }
+
 func (g definedGame[State]) Deliver(i int, user string) (string, *defined.Failure) {
-	message, err := ReadMessage(g.inputs[i])
+	message, err := named.ParseInput(g.inputs[i].GetOpCode(), g.inputs[i].GetData())
 	if err != nil {
 		return "", &defined.Failure{Text: err.Error()}
 	}
@@ -116,33 +116,46 @@ func (g definedGame[State]) Deliver(i int, user string) (string, *defined.Failur
 	if handle == nil {
 		return message.Name, &defined.Failure{Text: "the match has no message with this name"}
 	}
-	run := func() error { return handle(&g.match, g.players[user], message) }
-	return message.Name, failureOf(run)
+	g.answer = nil
+	failure := failureOf(func() error {
+		if err := handle(&g.match, g.players[user], message); err != nil || !g.IsCall(i) {
+			return err
+		}
+		return g.sendAnswer(i, message.Name)
+	})
+	return message.Name, failure
 }
 
-// definedHost implements defined.Host.
-type definedHost struct{ dispatcher *dispatcher }
-
-func (h definedHost) Kick(s grid.SessionID) {
-	must(h.dispatcher.MatchKick([]runtime.Presence{presenceOfSession(s)}))
+func (g definedGame[State]) sendAnswer(call int, name string) error {
+	answer, err := named.Encode(name, g.answer)
+	if err == nil {
+		err = g.dispatcher.node.Limits().CheckData(len(answer))
+	}
+	if err == nil {
+		g.rules.Answer(call, answer)
+	}
+	return err
 }
+
+// definedHost queues removals behind the callback's own kicks.
+type definedHost struct {
+	authoritative.DefinedDispatcher
+	dispatcher *dispatcher
+}
+
+func (h definedHost) Kick(s grid.SessionID) { h.later(func() { h.DefinedDispatcher.Kick(s) }) }
 
 func (h definedHost) Replace(s grid.SessionID) {
-	h.later(func(d authoritative.ReasonDispatcher) { d.Replace(s) })
+	h.later(func() { h.DefinedDispatcher.Replace(s) })
 }
 
 func (h definedHost) FailJoin(s grid.SessionID, text string) {
-	h.later(func(d authoritative.ReasonDispatcher) { d.FailJoin(s, text) })
+	h.later(func() { h.DefinedDispatcher.FailJoin(s, text) })
 }
 
-// later queues a removal behind the callback's kicks.
-func (h definedHost) later(remove func(authoritative.ReasonDispatcher)) {
+func (h definedHost) later(remove func()) {
 	d := h.dispatcher
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	must(d.queue(0, func() { remove(d.to.(authoritative.ReasonDispatcher)) }))
-}
-
-func (h definedHost) Reject(to grid.SessionID, name, text string) {
-	must(RejectMessage(h.dispatcher, presenceOfSession(to), name, errors.New(text)))
+	must(d.queue(0, remove))
 }

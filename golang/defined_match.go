@@ -5,11 +5,12 @@ import (
 	"encoding/json"
 	"errors"
 	"maps"
+	"math/rand/v2"
 	"slices"
-	"time"
 
 	"github.com/heroiclabs/nakama-common/runtime"
 
+	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/authoritative/defined"
 )
 
@@ -27,6 +28,7 @@ type definedMatch[State any] struct {
 	timerData map[int][]byte // named messages, by defined.Timer.ID
 	applicant applicant
 	inputs    []runtime.MatchData
+	answer    any // to the running message
 }
 
 // applicant keeps the options of the latest join attempt for Definition.Join.
@@ -38,25 +40,61 @@ type applicant struct {
 // attachable is a definedMatch of any state.
 type attachable interface {
 	attach(*handler) matchOptions
+	surround(*authoritative.Step) (undo func())
+	ended(reason string) error
 }
 
 func (x *definedMatch[State]) attach(h *handler) matchOptions {
 	x.handler = h
 	x.dispatcher = &h.dispatcher
 	x.match = Match[State]{ID: h.ctx.id, Context: h.ctx, Log: h.log, DB: h.module.db,
-		Nakama: h.module.nk, run: x}
+		Nakama: h.module.nk, Rand: rand.New(unseeded{}), run: x}
 	x.players = map[string]*Player{}
 	x.timerData = map[int][]byte{}
 	return x.matchOptions
 }
 
-func (x *definedMatch[State]) now() time.Time { return x.handler.module.env.Load().Host.Now() }
+// unseeded is the global source of package rand.
+type unseeded struct{}
+
+func (unseeded) Uint64() uint64 { return rand.Uint64() }
+
+// surround gives the match a step's context and random numbers.
+func (x *definedMatch[State]) surround(step *authoritative.Step) (undo func()) {
+	before := x.match
+	x.match.Context = stepContext{step.Context, before.Context}
+	x.match.Rand = rand.New(rand.NewChaCha8(step.Seed))
+	return func() {
+		x.match.Context = before.Context
+		x.match.Rand = before.Rand
+	}
+}
+
+// stepContext is a step's context, with the values of the match's.
+type stepContext struct {
+	Context
+	match Context
+}
+
+func (c stepContext) Value(key any) any {
+	if v := c.Context.Value(key); v != nil {
+		return v
+	}
+	return c.match.Value(key)
+}
+
+func (x *definedMatch[State]) ended(reason string) error {
+	return x.definition.Ended(&x.match, x.rules.Conclude(reason))
+}
+
+func (x *definedMatch[State]) host() authoritative.DefinedDispatcher {
+	return x.dispatcher.to.(authoritative.DefinedDispatcher)
+}
 
 func (x *definedMatch[State]) open(s defined.State) {
 	log := x.handler.module.env.Load().Host.Log.With("match", x.match.ID)
-	x.rules = defined.New(defined.Options{Game: definedGame[State]{x},
-		Host: definedHost{x.dispatcher}, Log: log, MaxPlayers: x.matchOptions.rules.MaxPlayers},
-		s, x.now())
+	x.rules = defined.New(defined.Options{Game: definedGame[State]{x}, Log: log,
+		Host: definedHost{x.host(), x.dispatcher}, MaxPlayers: x.matchOptions.rules.MaxPlayers}, s)
 	for _, seat := range s.Seats {
 		x.players[seat.User] = &Player{seat.User, seat.Name, seat.Away}
 	}
@@ -92,6 +130,7 @@ func (x *definedMatch[State]) MatchJoinAttempt(
 	p runtime.Presence, options map[string]string,
 ) (any, bool, string) {
 	x.applicant = applicant{p.GetUserId(), options}
+	x.rules.Advance()
 	accepted, reason := x.rules.Attempt(presenceOf(p))
 	return x.state(), accepted, reason
 }
@@ -104,6 +143,7 @@ func (x *definedMatch[State]) MatchJoin(
 	for i, p := range presences {
 		all[i] = presenceOf(p)
 	}
+	x.rules.Advance()
 	x.rules.Join(all)
 	return x.state()
 }
@@ -112,6 +152,7 @@ func (x *definedMatch[State]) MatchLeave(
 	_ Context, _ Logger, _ *sql.DB, _ Nakama, _ runtime.MatchDispatcher, _ int64, _ any,
 	presences []runtime.Presence,
 ) any {
+	x.rules.Advance()
 	for _, p := range presences {
 		x.rules.Leave(presenceOf(p), defined.Reason(p.GetReason()))
 	}
@@ -133,6 +174,7 @@ func (x *definedMatch[State]) MatchBack(
 }
 
 func (x *definedMatch[State]) setAway(presences []runtime.Presence, away bool) any {
+	x.rules.Advance()
 	for _, p := range presences {
 		x.rules.SetAway(presenceOf(p), away)
 	}
@@ -144,7 +186,8 @@ func (x *definedMatch[State]) MatchLoop(
 	inputs []runtime.MatchData,
 ) any {
 	x.inputs = inputs
-	x.rules.Tick(x.now(), definedGame[State]{x})
+	x.rules.Advance()
+	x.rules.Tick(definedGame[State]{x})
 	x.inputs = nil
 	return x.state()
 }
@@ -153,6 +196,7 @@ func (x *definedMatch[State]) MatchSignal(
 	_ Context, _ Logger, _ *sql.DB, _ Nakama, _ runtime.MatchDispatcher, _ int64, _ any,
 	data string,
 ) (_ any, answer string) {
+	x.rules.Advance()
 	if signal := x.definition.Signal; signal != nil {
 		answer = signal(&x.match, data)
 	}

@@ -4,6 +4,7 @@ import (
 	"database/sql"
 	"encoding/json"
 	"fmt"
+	"math/rand/v2"
 	"time"
 
 	"github.com/heroiclabs/nakama-common/runtime"
@@ -32,6 +33,8 @@ type Match[State any] struct {
 	Log     Logger
 	DB      *sql.DB
 	Nakama  Nakama
+	// Rand gives the same numbers again if Ended or a durable match's callback is repeated.
+	Rand *rand.Rand
 
 	run *definedMatch[State]
 }
@@ -49,9 +52,7 @@ func (m *Match[State]) Players() []*Player {
 func (m *Match[State]) Player(id string) *Player { return m.run.players[id] }
 
 // Code returns the code with which players find the match, in upper case, or "".
-func (m *Match[State]) Code() string {
-	return m.run.dispatcher.to.(authoritative.CodeDispatcher).Code()
-}
+func (m *Match[State]) Code() string { return m.run.host().Code() }
 
 // Elapsed returns how long the match has run. It does not count the time that a failover takes.
 func (m *Match[State]) Elapsed() time.Duration {
@@ -81,6 +82,10 @@ func (m *Match[State]) send(name string, value any, to []runtime.Presence) {
 	must(err)
 	must(m.run.dispatcher.BroadcastMessage(named.OpCode, data, to, nil, true))
 }
+
+// Answer sets the result of the running message, which is encoded like Send's data once the
+// message's function has returned. It has no effect unless the player has used call.
+func (m *Match[State]) Answer(result any) { m.run.answer = result }
 
 // After runs one of the timers later. The data is encoded like a message's.
 func (m *Match[State]) After(delay time.Duration, timer string, data any) {

@@ -157,6 +157,10 @@ func (h *handler) failure(step string, err error) error {
 func (h *handler) enter(step string, f func(m *Module) any) error {
 	h.dispatcher.begin()
 	defer h.dispatcher.end()
+	if repeatable := authoritative.StepOf(h.dispatcher.to); repeatable != nil {
+		undo := h.match.(attachable).surround(repeatable)
+		defer undo()
+	}
 	var state any
 	err := guard(func() error {
 		state = f(h.module)
@@ -283,6 +287,20 @@ func (h *handler) Signal(tick int64, data string) (answer string, err error) {
 		return state
 	})
 	return answer, err
+}
+
+var _ authoritative.Ender = (*handler)(nil)
+
+func (h *handler) Ended(_ int64, reason string) error {
+	var failure error
+	err := h.enter("Ended", func(*Module) any {
+		failure = h.match.(attachable).ended(reason)
+		return nil
+	})
+	if failure != nil {
+		return script.MatchError(h.name, "Ended: %v", failure)
+	}
+	return err
 }
 
 func (h *handler) Terminate(tick int64) error { return h.terminate(tick, 0) }

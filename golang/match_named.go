@@ -1,8 +1,6 @@
 package golang
 
 import (
-	"fmt"
-
 	"github.com/heroiclabs/nakama-common/runtime"
 
 	"github.com/thronggrid/throng/grid/named"
@@ -15,7 +13,7 @@ type Message = named.Message
 // Decode's, to RejectMessage.
 func ReadMessage(input runtime.MatchData) (Message, error) {
 	if op := input.GetOpCode(); op != named.OpCode {
-		return Message{}, fmt.Errorf("the match takes named messages, not the op code %d", op)
+		return Message{}, named.ErrOpCode(op)
 	}
 	return named.Parse(input.GetData())
 }

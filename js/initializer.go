@@ -94,7 +94,9 @@ const (
 	shareRateField  = "shareRate"
 	maxPlayersField = "matchMaxPlayers" // released handlers may have their own maxPlayers
 	offeredField    = "matchOffered"
-	definedField    = "throngDefined" // only defineMatch sets it
+	definedField    = "throngDefined" // the game's definition; only defineMatch sets it
+	endedField      = "throngEnded"
+	ownLoopField    = "throngLoop"
 )
 
 func readMatchOptions(handler nk.Value) (o matchOptions, _ error) {
@@ -105,6 +107,9 @@ func readMatchOptions(handler nk.Value) (o matchOptions, _ error) {
 	o.shareRate, errs[2] = script.ShareRate(shareRateField, field(shareRateField))
 	o.rules.MaxPlayers, errs[3] = script.MaxPlayers(maxPlayersField, field(maxPlayersField))
 	o.rules.Offered = field(offeredField).Truthy
+	definition := nk.Definition{Fields: field(definedField), Loop: field(matchLoop),
+		OwnLoop: field(ownLoopField)}
+	o.rules = definition.Rules(o.rules)
 	o.defined = field(definedField).Truthy
 	return o, cmp.Or(errs[:]...)
 }

@@ -115,7 +115,13 @@ func (h *matchHandler) callback(name string) goja.Value {
 // enter runs f in the match's sandbox. The step argument names the callback in errors. It returns
 // ErrOver if the match has ended.
 func (h *matchHandler) enter(step string, f func()) error {
-	if err := h.run(context.Background(), h.limits, f); err != nil {
+	ctx := context.Background()
+	if repeatable := h.Module().Step(); repeatable != nil {
+		ctx = repeatable.Context
+		h.seedRandom(repeatable.Seed)
+		defer h.unseedRandom()
+	}
+	if err := h.run(ctx, h.limits, f); err != nil {
 		if e := err.(*script.Error); len(e.Trace) > 1 { // log the trace, which clients must not see
 			h.Module().Log.Warn("a script failed",
 				"function", step, "match", h.logField[1], "error", e)
@@ -321,6 +327,15 @@ func (h *matchHandler) Signal(tick int64, data string) (answer string, err error
 		}
 	})
 	return answer, err
+}
+
+var _ authoritative.Ender = (*matchHandler)(nil)
+
+func (h *matchHandler) Ended(_ int64, reason string) error {
+	return h.enter("ended", func() {
+		ended := h.this.(*goja.Object).Get(endedField)
+		h.call(ended, h.this, h.ctx, h.dispatcher, h.state, h.Runtime.ToValue(reason))
+	})
 }
 
 func (h *matchHandler) Terminate(tick int64) error { return h.EndWithin(tick, 0) }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"io"
 	"maps"
 	"reflect"
 	"slices"
@@ -29,6 +30,7 @@ type vm struct {
 	nk, logger, env *goja.Object
 	functions       map[nk.Key]goja.Value // the registered handlers
 	roots           goja.Value            // cached result of rootValues
+	random          io.Reader             // for the global "crypto"
 
 	watch    *globalsWatch // detects changed globals; only in a pool's first VM
 	silent   bool          // suppress logging while repeating startup code

@@ -1,8 +1,9 @@
 package js
 
 import (
-	"crypto/rand"
+	cryptorand "crypto/rand"
 	"encoding/binary"
+	"math/rand/v2"
 	"reflect"
 	"time"
 
@@ -15,21 +16,39 @@ const randomBytesMax = 65536
 
 // defineWebGlobals defines the globals of browsers and Node.js that need the server's help.
 func (v *vm) defineWebGlobals() {
+	v.random = cryptorand.Reader
 	crypto := v.Runtime.NewObject()
 	v.method(crypto, "getRandomValues", v.getRandomValues)
 	v.method(crypto, "randomUUID", func(goja.FunctionCall) goja.Value {
-		return v.Runtime.ToValue(uuid.NewString())
+		return v.Runtime.ToValue(uuid.Must(uuid.NewRandomFromReader(v.random)).String())
 	})
 	// The origin is the same in every VM, so that a saved time stays valid on another node.
 	performance := v.Runtime.NewObject()
 	v.set(performance, "timeOrigin", 0)
 	v.method(performance, "now", func(goja.FunctionCall) goja.Value {
-		return v.Runtime.ToValue(float64(time.Now().UnixMicro()) / 1000)
+		now := time.Now()
+		if step := v.Module().Step(); step != nil {
+			now = step.Now
+		}
+		return v.Runtime.ToValue(float64(now.UnixMicro()) / 1000)
 	})
 	global := v.Runtime.GlobalObject()
 	v.set(global, "crypto", crypto)
 	v.set(global, "performance", performance)
 	v.method(global, "structuredClone", v.StructuredClone)
+}
+
+// seedRandom makes Math.random and crypto repeatable, until unseedRandom. They stay unpredictable
+// without the seed.
+func (v *vm) seedRandom(seed [32]byte) {
+	source := rand.NewChaCha8(seed)
+	v.random = source
+	v.Runtime.SetRandSource(rand.New(source).Float64)
+}
+
+func (v *vm) unseedRandom() {
+	v.random = cryptorand.Reader
+	v.Runtime.SetRandSource(rand.Float64)
 }
 
 func (v *vm) getRandomValues(c goja.FunctionCall) goja.Value {
@@ -43,7 +62,7 @@ func (v *vm) getRandomValues(c goja.FunctionCall) goja.Value {
 		v.throw("crypto.getRandomValues fills at most %d bytes, not %d", randomBytesMax, size)
 	}
 	v.Spend(1 + size/16)
-	_ = binary.Read(rand.Reader, binary.LittleEndian, integers) // never fails
+	_ = binary.Read(v.random, binary.LittleEndian, integers) // never fails
 	return array
 }
 

@@ -28,6 +28,13 @@ var callbacks = [...]string{"match_init", "match_join_attempt", "match_join", "m
 // definedMember is the field of the dispatcher in which define_match finds nk.DefinedFunctions.
 const definedMember = "throng_rules"
 
+// Only the modules that define_match returns have these fields.
+const (
+	definedField = "throng_defined" // the game's definition
+	endedField   = "throng_ended"
+	ownLoopField = "throng_loop"
+)
+
 // matchHandler implements authoritative.Handler. Each match loads its module into its own Lua
 // state, so module variables are private to the match, as on Nakama.
 type matchHandler struct {
@@ -63,10 +70,13 @@ func (h *matchHandler) Rules() authoritative.Rules { return h.rules }
 
 // rulesOf reads the rules of a match from its module's table.
 func rulesOf(module *glua.LTable) (r authoritative.Rules, err error) {
-	const field = "match_max_players" // released modules may have their own max_players
-	r.Offered = glua.LVAsBool(module.RawGetString("match_offered"))
-	r.MaxPlayers, err = script.MaxPlayers(field, binding.Wrap(module.RawGetString(field)))
-	return r, err
+	const maxPlayers = "match_max_players" // released modules may have their own max_players
+	field := func(name string) nk.Value { return binding.Wrap(module.RawGetString(name)) }
+	r.Offered = field("match_offered").Truthy
+	r.MaxPlayers, err = script.MaxPlayers(maxPlayers, field(maxPlayers))
+	definition := nk.Definition{Fields: field(definedField), Loop: field("match_loop"),
+		OwnLoop: field(ownLoopField)}
+	return definition.Rules(r), err
 }
 
 func writeValue(w *share.Writer, v nk.Value) { value.Share(w, binding.Unwrap(v)) }
@@ -189,8 +199,13 @@ func (h *matchHandler) call(
 		return nil, nil
 	}
 	h.args = append(append(h.args[:0], of, h.dispatcher, glua.LNumber(tick), h.kept), more...)
-	all, err := h.Run(context.Background(), h.limits, h.functions.RawGetString(name), 1+results,
-		h.args...)
+	ctx := context.Background()
+	if step := h.module.Step(); step != nil {
+		ctx = step.Context
+		h.Freeze(step.Now, step.Seed)
+		defer h.Thaw()
+	}
+	all, err := h.Run(ctx, h.limits, h.functions.RawGetString(name), 1+results, h.args...)
 	clear(h.args)
 	if err != nil {
 		return nil, h.failed(name, err)
@@ -260,7 +275,7 @@ func (h *matchHandler) Save() ([]byte, error) {
 // StateJSON returns the match state as JSON, for a game's tests and the admin API.
 func (h *matchHandler) StateJSON() ([]byte, error) {
 	state := h.kept
-	if match, is := state.(*glua.LTable); is && h.has("throng_defined") {
+	if match, is := state.(*glua.LTable); is && h.has(definedField) {
 		state = match.RawGetString("state")
 	}
 	return value.AppendJSON(nil, state, h.limits.Bytes, false)
@@ -339,6 +354,13 @@ func (h *matchHandler) Signal(tick int64, data string) (answer string, err error
 		answer = glua.LVAsString(all[0])
 	}
 	return answer, err
+}
+
+var _ authoritative.Ender = (*matchHandler)(nil)
+
+func (h *matchHandler) Ended(tick int64, reason string) error {
+	_, err := h.call(endedField, h.context, tick, 0, glua.LString(reason))
+	return err
 }
 
 func (h *matchHandler) Terminate(tick int64) error { return h.EndWithin(tick, 0) }

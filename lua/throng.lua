@@ -9,7 +9,8 @@ local FIELDS = {
   state = "function", restore = "function", accept = "function", join = "function", leave = "function",
   away = "function", back = "function", tick = "function", signal = "function", share = "function",
   share_with = "function", messages = "table", timers = "table", tick_rate = "number", max_players = "number",
-  share_rate = "number", share_decimals = "number", checkpoint_seconds = "number",
+  share_rate = "number", share_decimals = "number", checkpoint_seconds = "number", ended = "function",
+  durable = "boolean",
 }
 local NONE = {}
 
@@ -121,10 +122,15 @@ function game.away(id) call_if_defined("away", running.match.players[id]) end
 
 function game.back(id) call_if_defined("back", running.match.players[id]) end
 
-function game.message(id, name, data)
+local function deliver(handler, id, name, data, call)
+  local result = handler(running.match, running.match.players[id], data)
+  if call then rules.answer(call, name, result) end
+end
+
+function game.message(id, name, data, call)
   local handler = (running.definition.messages or NONE)[name]
   if not handler then return failure_of("the match has no message with this name") end
-  local ok, problem = pcall(handler, running.match, running.match.players[id], data)
+  local ok, problem = pcall(deliver, handler, id, name, data, call)
   if not ok then return failure_of(problem) end
 end
 
@@ -144,7 +150,8 @@ function game.tick() call_if_defined("tick", 1 / running.tick_rate) end
 
 function game.save(state)
   local saved = running.match._
-  saved.used, saved.ended, saved.seats, saved.timers = state.used, state.ended, {}, {}
+  saved.used, saved.ended, saved.empty = state.used, state.ended, state.empty
+  saved.seats, saved.timers = {}, {}
   for _, seat in ipairs(state.seats) do saved.seats[seat.presence.user_id] = seat end
   for index, timer in ipairs(state.timers) do
     local pending = saved.timer_data[timer.id]
@@ -163,8 +170,8 @@ local function open()
   end
   for id, seat in pairs(saved.seats) do seat.away = (match.players[id] or NONE).away end
   rules = running.dispatcher.throng_rules
-  match.code = rules.code()
   rules.open(game, saved, running.definition.max_players)
+  match.code = rules.code()
 end
 
 local function parts_of(parts, callback)
@@ -199,6 +206,9 @@ local function mistake_in(definition)
   end
   local rate = tonumber(definition.tick_rate or TICK_RATE)
   if not rate or rate % 1 ~= 0 or rate < 1 or rate > 60 then return "tick_rate must be a whole number from 1 to 60" end
+  if definition.durable and definition.checkpoint_seconds ~= nil then
+    return "a durable match is saved after each change, so leave out checkpoint_seconds"
+  end
   for key, value in pairs(definition) do
     if not FIELDS[key] then
       return "there is no " .. tostring(key) .. "; use " .. table.concat(sorted_names(FIELDS), ", ")
@@ -222,24 +232,36 @@ local function attempt(presence, options)
   return rules.attempt(presence)
 end
 
+local function signal(data)
+  rules.advance()
+  return running.definition.signal and running.definition.signal(running.match, data)
+end
+
 function M.define_match(definition)
   local mistake = mistake_in(definition)
   if mistake then error("define_match: " .. mistake, 2) end
   local tick_rate = definition.tick_rate or TICK_RATE
+  local function attach(context, dispatcher, match)
+    if rules then return end
+    -- A restored match keeps its rate.
+    running = {definition = definition, match = match, dispatcher = dispatcher, tick_rate = context.match_tick_rate}
+    open()
+  end
   local function callback(step)
     return function(context, dispatcher, _, match, first, second)
-      if not rules then
-        -- A restored match keeps its rate.
-        running = {definition = definition, match = match, dispatcher = dispatcher, tick_rate = context.match_tick_rate}
-        open()
-      end
+      attach(context, dispatcher, match)
       local result, reason = step(first, second)
       return not rules.over() and match or nil, result, reason
     end
   end
+  local loop = callback(function(inputs) rules.tick(inputs) end)
   local shares = definition.share or definition.share_with
   return {
     throng_defined = definition,
+    throng_ended = function(context, dispatcher, _, match, reason)
+      attach(context, dispatcher, match)
+      definition.ended(match, rules.conclude(reason))
+    end,
     match_max_players = definition.max_players,
     checkpoint_seconds = definition.checkpoint_seconds ~= false and (definition.checkpoint_seconds or 1) or nil,
     share_decimals = definition.share_decimals,
@@ -253,8 +275,9 @@ function M.define_match(definition)
     match_leave = callback(function(presences) rules.leave(presences) end),
     match_away = callback(function(presences) rules.away(presences, true) end),
     match_back = callback(function(presences) rules.away(presences, false) end),
-    match_loop = callback(function(inputs) rules.tick(inputs) end),
-    match_signal = callback(function(data) return definition.signal and definition.signal(running.match, data) end),
+    match_loop = loop,
+    throng_loop = loop,
+    match_signal = callback(signal),
     match_share = shares and function(match, out) share(definition, match, out) end or nil,
   }
 end

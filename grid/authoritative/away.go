@@ -52,12 +52,11 @@ func (l *loop) syncAway(away, wentAway map[grid.SessionID]bool) {
 		}
 	}
 	l.seatsChanged = l.seatsChanged || len(gone)+len(back) > 0
-	h, is := l.handler.(AwayHandler)
-	if is && len(gone) > 0 && l.endErr == nil {
-		l.endErr = h.Away(l.tick, gone, true)
+	if len(gone) > 0 {
+		l.deliver(callback{kind: awayCallback, players: gone})
 	}
-	if is && len(back) > 0 && l.endErr == nil {
-		l.endErr = h.Away(l.tick, back, false)
+	if len(back) > 0 {
+		l.deliver(callback{kind: backCallback, players: back})
 	}
 }
 
@@ -81,10 +80,8 @@ func (l *loop) unseat(p Player, replaced bool) {
 	}
 	l.dropPlayer(p)
 	l.Size = len(l.present)
-	if l.endErr == nil {
-		left := Leaver{Player: p, Disconnected: true, Replaced: replaced && l.handlesAway()}
-		l.endErr = l.handler.Leave(l.tick, []Leaver{left})
-	}
+	left := Leaver{Player: p, Disconnected: true, Replaced: replaced && l.handlesAway()}
+	l.deliver(callback{kind: leaveCallback, leavers: []Leaver{left}})
 }
 
 func (l *loop) dropPlayer(p Player) {

@@ -9,6 +9,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/directory"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/named"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/session"
 )
@@ -300,6 +301,9 @@ func appendKeyedChange(b []byte, r keyedChange) []byte {
 	if len(r.change.seats.users) > 0 {
 		n = 13
 	}
+	if r.change.isClosed {
+		n = 14
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.key)
 	b = r.change.record.Entry.Append(b)
@@ -331,6 +335,9 @@ func appendKeyedChange(b []byte, r keyedChange) []byte {
 		for i2 := range r.change.seats.users {
 			b = pack.AppendBytes(b, r.change.seats.users[i2][:])
 		}
+	}
+	if n > 13 {
+		b = pack.AppendBool(b, r.change.isClosed)
 	}
 	return b
 }
@@ -383,6 +390,10 @@ func decodeKeyedChange(in *pack.Cursor) (r keyedChange, err error) {
 								list2 = append(list2, e2)
 							}
 							r.change.seats.users = list2
+							if more >= 1 {
+								more -= 1
+								r.change.isClosed = in.Bool()
+							}
 						}
 					}
 				}
@@ -478,6 +489,9 @@ func appendJoinReply(b []byte, r JoinReply) []byte {
 	if r.Paced {
 		n = 5
 	}
+	if r.Calls {
+		n = 6
+	}
 	b = pack.AppendArray(b, n)
 	b = grid.AppendStream(b, r.Key)
 	b = pack.AppendString(b, r.Label)
@@ -490,6 +504,9 @@ func appendJoinReply(b []byte, r JoinReply) []byte {
 	}
 	if n > 4 {
 		b = pack.AppendBool(b, r.Paced)
+	}
+	if n > 5 {
+		b = pack.AppendBool(b, r.Calls)
 	}
 	return b
 }
@@ -517,6 +534,10 @@ func decodeJoinReply(in *pack.Cursor) (r JoinReply, err error) {
 		if more >= 1 {
 			more -= 1
 			r.Paced = in.Bool()
+			if more >= 1 {
+				more -= 1
+				r.Calls = in.Bool()
+			}
 		}
 	}
 	err = in.End(more)
@@ -655,6 +676,21 @@ func (r *savedMatch) append(b []byte) []byte {
 	if r.code.Version != 0 {
 		n = 16
 	}
+	if len(r.callers) > 0 {
+		n = 17
+	}
+	if r.passed != 0 {
+		n = 18
+	}
+	if r.clockAt != 0 {
+		n = 19
+	}
+	if r.ends {
+		n = 20
+	}
+	if r.step != nil {
+		n = 21
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendInt(b, r.tick)
 	b = pack.AppendString(b, r.label)
@@ -711,6 +747,67 @@ func (r *savedMatch) append(b []byte) []byte {
 	}
 	if n > 15 {
 		b = pack.AppendUint(b, r.code.Version)
+	}
+	if n > 16 {
+		b = pack.AppendArray(b, len(r.callers))
+		for i7 := range r.callers {
+			b = pack.AppendArray(b, 4)
+			b = pack.AppendBytes(b, r.callers[i7].user[:])
+			b = pack.AppendString(b, r.callers[i7].name)
+			b = pack.AppendUint(b, r.callers[i7].next)
+			b = pack.AppendArray(b, len(r.callers[i7].past))
+			for i8 := range r.callers[i7].past {
+				b = pack.AppendArray(b, 3)
+				b = pack.AppendUint(b, r.callers[i7].past[i8].number)
+				b = pack.AppendUint(b, r.callers[i7].past[i8].fingerprint)
+				if r.callers[i7].past[i8].outcome != nil {
+					b = pack.AppendArray(b, 3)
+					b = pack.AppendBytes(b, (*r.callers[i7].past[i8].outcome).Value)
+					b = pack.AppendString(b, (*r.callers[i7].past[i8].outcome).Error)
+					b = pack.AppendBool(b, (*r.callers[i7].past[i8].outcome).Unknown)
+				} else {
+					b = pack.AppendNil(b)
+				}
+			}
+		}
+	}
+	if n > 17 {
+		b = pack.AppendInt(b, r.passed)
+	}
+	if n > 18 {
+		b = pack.AppendInt(b, r.clockAt)
+	}
+	if n > 19 {
+		b = pack.AppendBool(b, r.ends)
+	}
+	if n > 20 {
+		if r.step != nil {
+			b = pack.AppendArray(b, 11)
+			b = pack.AppendUint(b, uint64((*r.step).callback.kind))
+			b = pack.AppendArray(b, len((*r.step).callback.players))
+			for i9 := range (*r.step).callback.players {
+				b = (*r.step).callback.players[i9].append(b)
+			}
+			b = pack.AppendArray(b, len((*r.step).callback.leavers))
+			for i10 := range (*r.step).callback.leavers {
+				b = pack.AppendArray(b, 5)
+				b = grid.AppendSession(b, (*r.step).callback.leavers[i10].Player.Session)
+				b = pack.AppendBytes(b, (*r.step).callback.leavers[i10].Player.User[:])
+				b = pack.AppendString(b, (*r.step).callback.leavers[i10].Player.Username)
+				b = pack.AppendBool(b, (*r.step).callback.leavers[i10].Disconnected)
+				b = pack.AppendBool(b, (*r.step).callback.leavers[i10].Replaced)
+			}
+			b = appendInputs(b, (*r.step).callback.inputs)
+			b = pack.AppendString(b, (*r.step).callback.text)
+			b = pack.AppendBytes(b, (*r.step).id[:])
+			b = pack.AppendBytes(b, (*r.step).seed)
+			b = pack.AppendInt(b, (*r.step).at)
+			b = pack.AppendInt(b, (*r.step).passed)
+			b = pack.AppendInt(b, int64((*r.step).attempts))
+			b = pack.AppendString(b, (*r.step).failure)
+		} else {
+			b = pack.AppendNil(b)
+		}
 	}
 	return b
 }
@@ -812,6 +909,113 @@ func (r *savedMatch) decode(in *pack.Cursor) (err error) {
 									if more >= 1 {
 										more -= 1
 										r.code.Version = in.Uint()
+										if more >= 1 {
+											more -= 1
+											count7 := in.Array()
+											var list7 []caller
+											for range count7 {
+												var e7 caller
+												more2 := in.Fields(4)
+												if e7.user, err = grid.ReadID(in); err != nil {
+													return err
+												}
+												e7.name = string(in.String())
+												e7.next = in.Uint()
+												count8 := in.Array()
+												var list8 []pastCall
+												for range count8 {
+													var e8 pastCall
+													more3 := in.Fields(3)
+													e8.number = in.Uint()
+													e8.fingerprint = in.Uint()
+													if !in.Nil() {
+														e8.outcome = new(named.Outcome)
+														more4 := in.Fields(3)
+														(*e8.outcome).Value = bytes.Clone(in.Bytes())
+														(*e8.outcome).Error = string(in.String())
+														(*e8.outcome).Unknown = in.Bool()
+														if err = in.End(more4); err != nil {
+															return err
+														}
+													}
+													if err = in.End(more3); err != nil {
+														return err
+													}
+													list8 = append(list8, e8)
+												}
+												e7.past = list8
+												if err = in.End(more2); err != nil {
+													return err
+												}
+												list7 = append(list7, e7)
+											}
+											r.callers = list7
+											if more >= 1 {
+												more -= 1
+												r.passed = in.Int()
+												if more >= 1 {
+													more -= 1
+													r.clockAt = in.Int()
+													if more >= 1 {
+														more -= 1
+														r.ends = in.Bool()
+														if more >= 1 {
+															more -= 1
+															if !in.Nil() {
+																r.step = new(step)
+																more5 := in.Fields(11)
+																(*r.step).callback.kind = uint8(min(in.Uint(), math.MaxUint8))
+																count9 := in.Array()
+																var list9 []Player
+																for range count9 {
+																	var e9 Player
+																	if e9, err = readPlayer(in); err != nil {
+																		return err
+																	}
+																	list9 = append(list9, e9)
+																}
+																(*r.step).callback.players = list9
+																count10 := in.Array()
+																var list10 []Leaver
+																for range count10 {
+																	var e10 Leaver
+																	more6 := in.Fields(5)
+																	if e10.Player.Session, err = grid.ReadSession(in); err != nil {
+																		return err
+																	}
+																	if e10.Player.User, err = grid.ReadUser(in); err != nil {
+																		return err
+																	}
+																	e10.Player.Username = string(in.String())
+																	e10.Disconnected = in.Bool()
+																	e10.Replaced = in.Bool()
+																	if err = in.End(more6); err != nil {
+																		return err
+																	}
+																	list10 = append(list10, e10)
+																}
+																(*r.step).callback.leavers = list10
+																if (*r.step).callback.inputs, err = readInputs(in); err != nil {
+																	return err
+																}
+																(*r.step).callback.text = string(in.String())
+																if (*r.step).id, err = grid.ReadID(in); err != nil {
+																	return err
+																}
+																(*r.step).seed = bytes.Clone(in.Bytes())
+																(*r.step).at = in.Int()
+																(*r.step).passed = in.Int()
+																(*r.step).attempts = int(in.Int())
+																(*r.step).failure = string(in.String())
+																if err = in.End(more5); err != nil {
+																	return err
+																}
+															}
+														}
+													}
+												}
+											}
+										}
 									}
 								}
 							}

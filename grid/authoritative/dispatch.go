@@ -13,7 +13,7 @@ func (l *loop) Broadcast(e match.DataEvent, to []grid.SessionID) {
 	if l.hub != nil && share.Reserved(e.OpCode) {
 		l.misused = true
 	} else {
-		l.push(e, to)
+		l.send(e, to)
 	}
 }
 

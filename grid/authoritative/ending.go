@@ -1,6 +1,7 @@
 package authoritative
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,7 +9,6 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/session"
 )
 
@@ -17,7 +17,7 @@ var errTerminated = fmt.Errorf("the node is stopping: %w", ErrOver)
 var errStopped = fmt.Errorf("an operator has ended the match: %w", ErrOver)
 
 // Stop ends a match for an operator, after calling its handler's Terminate. It returns once the
-// match's record is deleted, so that no crash can bring the match back.
+// end is stored, so that no crash can bring the match back.
 func Stop(ctx context.Context, hosts grid.Matches, id grid.ID) error {
 	hosted, is := hosts.(interface{ local() *Host })
 	if !is {
@@ -50,8 +50,7 @@ func (l *loop) stopForOperator() ([]byte, error) {
 	}
 	// Bad code is the usual reason, so its error must not change what the players are told.
 	l.endErr = errStopped
-	l.host.Log.Info("an operator has ended a match", "module", l.Module,
-		"match", match.Name(l.ID), "terminate_error", err)
+	l.log().Info("an operator has ended a match", "terminate_error", err)
 	return nil, nil
 }
 
@@ -94,4 +93,85 @@ func (l *loop) final() []byte {
 		return nil
 	}
 	return m.append(nil)
+}
+
+// end removes all sessions from the match's stream, and deletes its record.
+func (l *loop) end() {
+	if l.step != nil && l.step.kind != endedCallback { // the match has failed to resume
+		l.step = nil
+	}
+	wasStored := l.step != nil
+	if !errors.Is(l.endErr, ErrOver) && !wasStored {
+		l.host.failed.Add(1)
+		l.log().Error("match ended with an error", "tick", l.tick, "error", l.endErr)
+	}
+	if !l.hasSteps() {
+		l.inbox.setFinal(l.final())
+		l.inbox.close(errNotFound)
+	} else if !l.storeEnding() {
+		return
+	}
+	if l.rules.Ends {
+		l.settle()
+	} else {
+		_ = l.remove(l.farewell())
+	}
+}
+
+// farewell returns the change that dismisses the players of an ended match.
+func (l *loop) farewell() *change {
+	there, _, _ := l.onStream() // on an error, the sessions just stay on the unused stream
+	for id, a := range l.expected {
+		there[id] = a.Player
+	}
+	for _, p := range l.expired {
+		there[p.Session] = p
+	}
+	l.resendKicks()
+	for l.kicks { // so that they are told of the kick; the farewell removes them in any case
+		_, _ = l.host.command(kindUpdate, l.nextUpdate())
+	}
+	return &change{record: l.record, leave: sorted(there), ending: l.ending()}
+}
+
+// remove deletes the match's record. After an error, the match's next host does that.
+func (l *loop) remove(c *change) error {
+	err := l.host.dismiss(kindEnd, c, l.hasFailed())
+	if errors.Is(err, errDeposed) {
+		l.awaitHandOver()
+	}
+	return err
+}
+
+func (l *loop) hasFailed() bool { return l.isOver() && !errors.Is(l.endErr, ErrOver) }
+
+// awaitHandOver waits for the request of a node that has taken an ended match over, so that the
+// inbox can reply that the match is over.
+func (l *loop) awaitHandOver() { l.rescan = l.host.pause(l.host.ctx, unreachableMax) }
+
+// dismiss sends kindEnd or kindClose.
+func (h *Host) dismiss(kind grid.Kind, c *change, hasFailed bool) error {
+	_, err := h.command(kind, c)
+	if fault.CodeOf(err) == fault.FailedPrecondition {
+		return errDeposed
+	}
+	if err == nil && hasFailed {
+		h.disconnect(c.leave)
+	}
+	return err
+}
+
+// disconnect closes the realtime sockets of a failed match's players, as Nakama does. Their games
+// would otherwise wait for the match forever.
+func (h *Host) disconnect(all []Player) {
+	errs := make([]error, len(all))
+	_ = call.Each(len(all), func(i int) error { // one unavailable slot must not stop the others
+		ctx, cancel := context.WithTimeout(h.ctx, commandTimeout)
+		defer cancel()
+		errs[i] = session.Disconnect(ctx, h.slots(), all[i].User, all[i].Session)
+		return nil
+	})
+	if err := cmp.Or(errs...); err != nil && fault.CodeOf(err) != fault.Unimplemented {
+		h.Log.Warn("cannot disconnect the players of a failed match", "error", err)
+	}
 }

@@ -27,6 +27,8 @@ const (
 	kindUpdate  grid.Kind = 0x2083
 	kindEnd     grid.Kind = 0x2084
 	kindPart    grid.Kind = 0x2085 // its body is a partCommand
+	kindAppend  grid.Kind = 0x2086 // so is this one's
+	kindClose   grid.Kind = 0x2087 // ends a match, but keeps its record until it is settled
 	kindList    grid.Kind = 0x2091 // a query for the slot's match records, without checkpoints
 	kindGetPart grid.Kind = 0x2092 // a query for a part of a checkpoint
 )
@@ -92,6 +94,10 @@ var Feature = grid.Feature{
 		{Kind: kindUpdate, Name: "match.update", Write: true, Idempotent: true, Enters: true},
 		{Kind: kindEnd, Name: "match.end", Write: true, Idempotent: true, Frees: true},
 		{Kind: kindPart, Name: "match.part", Write: true, Idempotent: true, Since: partsLevel},
+		{Kind: kindAppend, Name: "match.append", Write: true, Idempotent: true, Enters: true,
+			Since: stepsLevel},
+		{Kind: kindClose, Name: "match.close", Write: true, Idempotent: true, Frees: true,
+			Since: stepsLevel},
 	},
 	State:  grid.StateOf(New, Decode),
 	Things: [2]string{"authoritative_matches", "match_checkpoints"},

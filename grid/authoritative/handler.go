@@ -1,6 +1,7 @@
 package authoritative
 
 import (
+	"cmp"
 	"errors"
 	"time"
 	"unicode/utf8"
@@ -8,6 +9,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/named"
 	"github.com/thronggrid/throng/grid/session"
 )
 
@@ -34,6 +36,25 @@ type Handler interface {
 	Terminate(tick int64) error
 }
 
+// Rules are the fixed properties of a handler.
+type Rules struct {
+	MaxPlayers int  // how many users a match admits; 0 means PlayersMax
+	Offered    bool // players may find and create its matches with Play
+	// Answers means that inputs with named.OpCall are calls, which reach Loop only once (calls.go).
+	Answers bool
+	// Sleeps means that Loop runs only for inputs, and when SetIdle's function asks (sleep.go).
+	Sleeps bool
+	// Durable means that the state is saved before players see its effects (durable.go).
+	Durable bool
+	// Ends means that the handler is an Ender (settle.go).
+	Ends bool
+}
+
+func (r Rules) size() int { return cmp.Or(r.MaxPlayers, PlayersMax) }
+
+// Ruled is a Handler that has Rules.
+type Ruled interface{ Rules() Rules }
+
 // ErrOver is returned by a handler to end its match normally.
 var ErrOver = errors.New("the match is over")
 
@@ -52,20 +73,26 @@ type Dispatcher interface {
 	SetLabel(string)
 }
 
-// ReasonDispatcher is the part of a Host's Dispatcher that takes a session out of the match as Kick
-// does, but gives the player another reason than "match.kicked".
-type ReasonDispatcher interface {
-	// Replace removes a session because a newer session of its user has taken the seat.
+// DefinedDispatcher is the part of a Host's Dispatcher that package defined needs.
+type DefinedDispatcher interface {
+	Dispatcher
+	// Replace is like Kick, for a session whose seat a newer session of its user has taken.
 	Replace(grid.SessionID)
 	// FailJoin removes a session that the handler could not add. The player's error has the text.
 	FailJoin(s grid.SessionID, text string)
-}
-
-// CodeDispatcher is the part of a Host's Dispatcher that reads the match's code.
-type CodeDispatcher interface {
 	// Code returns the code with which players find the match, in upper case, or "" if it has none.
 	Code() string
+	// Passed returns how long the match has run since the handler's previous call, in whole
+	// milliseconds. The handler must use it at most once in each call.
+	Passed() time.Duration
+	// SetIdle gives a match with Rules.Sleeps the function that returns when it next needs a tick,
+	// counted from the latest use of Passed.
+	SetIdle(func() time.Duration)
+	// Answer sets the outcome of a call, given its index among the inputs of the running Loop.
+	Answer(input int, o named.Outcome)
 }
+
+var _ DefinedDispatcher = (*loop)(nil)
 
 // ResultDispatcher is the part of a Host's Dispatcher that concerns the end of the match.
 type ResultDispatcher interface {
@@ -101,7 +128,7 @@ type Player struct {
 
 // Leaver is a player who has left a match.
 type Leaver struct {
-	Player
+	Player       `codec:"inline"`
 	Disconnected bool // the session ended, as opposed to leaving or being kicked
 	// Replaced means that the same user is joining with a new session. It is set only for a handler
 	// that handles away players, because others expect one of Nakama's reasons.

@@ -75,6 +75,8 @@ type Host struct {
 	load                                  atomic.Int64
 	ticks, slow, dropped, resumed, failed atomic.Uint64
 	overflows                             atomic.Uint64 // messages dropped because of a full queue
+	endedFailures                         atomic.Uint64 // failed attempts at Ender.Ended
+	unsettled                             atomic.Int64
 	lateness                              meter.Histogram
 
 	// loops maps a match's id to its *loop. Every message reads it, so only writers take mu.
@@ -99,7 +101,7 @@ func NewHost(o Options) *Host {
 }
 
 // Connect gives the host access to the slots, which it needs to create matches. It must be called
-// before Place and Ask.
+// before Place and Ask. For handlers with Rules.Durable or Rules.Ends, calls must be a job.Calls.
 func (h *Host) Connect(calls grid.Calls) { h.calls.Store(&calls) }
 
 func (h *Host) slots() grid.Calls { return *h.calls.Load() }

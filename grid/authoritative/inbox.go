@@ -26,6 +26,8 @@ type request struct {
 	joiner    grid.SessionID // the joining session, if this is a join attempt
 	awaits    bool           // it is askJoined for the joiner, instead of a join attempt
 	handsOver bool           // a handover request, which is served even without the lease
+	reads     bool           // it changes nothing
+	afterEnd  byte           // its type, if a match that is being settled serves it too
 }
 
 // refuse answers a request for a match that has ended. A handover gets final, unless that is nil.
@@ -76,6 +78,10 @@ type inbox struct {
 	large  int
 	closed error  // set when the loop ends; all requests then fail with it
 	final  []byte // see loop.final
+	// settling means that the checkpoint has the ended match, and that some requests pass closed.
+	settling bool
+	// wakesForInputs is set for a match that would otherwise sleep.
+	wakesForInputs bool
 }
 
 func (b *inbox) wakeUp() {
@@ -120,7 +126,9 @@ func (b *inbox) addRequest(r request) error {
 	}
 	defer b.mu.Unlock()
 	switch {
-	case b.closed != nil:
+	case b.settling && r.handsOver:
+		return errElsewhere // so that the new host reads the checkpoint
+	case b.closed != nil && (!b.settling || r.afterEnd == 0):
 		return b.closed
 	case len(b.requests) >= RequestsMax && !r.handsOver:
 		return errBusy
@@ -136,7 +144,29 @@ func (b *inbox) addRequest(r request) error {
 func (b *inbox) add(from grid.SessionID, event []byte, came int64) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	if b.wakesForInputs && len(b.inputs.came) == 0 {
+		defer b.wakeUp()
+	}
 	return b.put(from, event, came)
+}
+
+func (b *inbox) setWakesForInputs(wakes bool) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.wakesForInputs = wakes
+}
+
+func (b *inbox) hasInputs() bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return len(b.inputs.came) > 0
+}
+
+// postpone puts back a request, so that close refuses it.
+func (b *inbox) postpone(r request) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.requests = append(b.requests, r)
 }
 
 // queued describes one session's waiting inputs.
@@ -244,12 +274,21 @@ func (b *inbox) setFinal(final []byte) {
 	b.final = final
 }
 
+func (b *inbox) beginSettling() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.settling = true
+	b.final = nil
+}
+
 // close fails all pending and future requests with the given error.
 func (b *inbox) close(with error) {
 	b.mu.Lock()
 	b.closed = with
+	b.settling = false
+	all := b.requests
+	b.requests = nil
 	b.mu.Unlock()
-	_, all := b.take()
 	for _, r := range all {
 		r.refuse(with, b.final)
 	}

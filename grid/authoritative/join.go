@@ -112,8 +112,8 @@ func (l *loop) attempt(who *Applicant) ([]byte, error) {
 	}
 	l.expect(*who, accepted)
 	l.notePaced(who)
-	reply := JoinReply{string(l.key), l.Label, sorted(l.present), l.hub != nil,
-		l.hub != nil && who.paced}
+	reply := JoinReply{Key: string(l.key), Label: l.Label, Players: sorted(l.present),
+		Shares: l.hub != nil, Paced: l.hub != nil && who.paced, Calls: l.rules.Answers}
 	answer := appendJoinReply(nil, reply)
 	// Throng's SDKs wait for a match's shared state, and so notice a failed join. Without shared
 	// state, the gateway has to wait for them.
@@ -146,6 +146,7 @@ func (l *loop) decide(who *Applicant) (accepted bool, reason string) {
 	if l.endErr != nil {
 		return false, ""
 	}
+	l.noteChange()
 	accepted, reason, l.endErr = l.handler.JoinAttempt(l.tick, who)
 	if !accepted {
 		l.turnAway(who.User)
@@ -194,12 +195,13 @@ func (l *loop) join(came ...Player) {
 		delete(l.expected, p.Session)
 		l.stopWaitingFor(p.Session)
 	}
-	if len(came) > 0 && l.endErr == nil {
-		l.endErr, l.last = l.handler.Join(l.tick, came), 0 // last = 0 forces a checkpoint
+	if len(came) > 0 {
+		l.deliver(callback{kind: joinCallback, players: came})
+		l.last = 0 // forces a checkpoint
 	}
 	// Answer askJoined now, because a failed join may have ended the match.
 	for len(l.waiting) > 0 && l.waiting[0].awaits && l.arriving == 0 {
-		l.waiting[0].done(l.waiting[0].do(l))
+		l.answer(l.waiting[0])
 		l.waiting = slices.Delete(l.waiting, 0, 1)
 	}
 }

@@ -12,8 +12,6 @@ import (
 	"github.com/thronggrid/throng/grid/session"
 )
 
-var _ ReasonDispatcher = (*loop)(nil)
-
 // Kick implements Dispatcher.
 func (l *loop) Kick(s grid.SessionID) {
 	p, joined := l.present[s]
@@ -31,12 +29,12 @@ func (l *loop) Kick(s grid.SessionID) {
 	}
 }
 
-// Replace implements ReasonDispatcher.
+// Replace implements DefinedDispatcher.
 func (l *loop) Replace(s grid.SessionID) {
 	l.kickWith(s, session.Ending{Cause: session.Superseded})
 }
 
-// FailJoin implements ReasonDispatcher.
+// FailJoin implements DefinedDispatcher.
 func (l *loop) FailJoin(s grid.SessionID, text string) {
 	why := session.Ending{Cause: session.JoinFailed}
 	if !call.AtLevel(l.host.slots(), session.MatchCausesLevel) {
@@ -82,6 +80,7 @@ func (l *loop) hasOtherSession(p Player) bool {
 
 func (l *loop) kick(p Player) {
 	l.kicked[p.Session] = p
+	l.unsaved = true
 	l.resendKicks()
 	l.syncViewer(p)
 }

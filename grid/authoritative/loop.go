@@ -3,6 +3,7 @@ package authoritative
 import (
 	"errors"
 	"fmt"
+	"log/slog"
 	"runtime/debug"
 	"sync/atomic"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/named"
 	"github.com/thronggrid/throng/grid/share"
 )
 
@@ -22,12 +24,17 @@ type loop struct {
 	inbox inbox
 
 	origin atomic.Pointer[Origin] // nil unless SetOrigin was called
-	// savedBy is the code that has saved the state from which this loop resumed.
+	// savedBy is the code that has saved the state from which the handler resumes.
 	savedBy          Code
+	usesActiveCode   bool // an operator's attempt at Ended ignores savedBy
 	refusedStrangers bool // the last result of refusesStrangers
+
+	isOutOfSight atomic.Bool               // the match has ended, and is being settled
+	unsettled    atomic.Pointer[Unsettled] // nil unless it waits for an operator
 
 	record      // the match's current record, without the checkpoint
 	handler     Handler
+	rules       Rules
 	pinned      Pinned // the handler, if its match cannot move
 	endsAt      int64  // when a match that has been warned must end
 	created     int64  // when this host created the match, or 0
@@ -43,6 +50,11 @@ type loop struct {
 	joinQueue
 	saveState
 	sharing
+	sleeping
+	matchClock
+	calls
+	steps
+	held []output // see durable.go
 
 	tick       int64
 	due        int64 // time of the next tick, in µs
@@ -77,54 +89,100 @@ func newLoop(h *Host, r record) *loop {
 // run calls begin to initialize the match. It then runs ticks and serves requests until the match
 // ends or moves to another node.
 func (l *loop) run(begin func(*loop) error) {
-	defer l.releaseCode()
 	defer l.close()
-	l.guarded(func() {
-		if l.endErr = begin(l); l.endErr != nil {
-			return
+	l.endErr = guard(func() error {
+		if err := begin(l); err != nil {
+			return err
 		}
-		l.lastLeased = l.host.Clock.Micros()
-		l.phase = l.host.phases.assign(l.Rate, l.lastLeased)
-		l.due = l.nextDue(l.lastLeased)
-		l.startSharing()
-		l.noteLoad(0)
-		timer := l.host.Clock.AfterFunc(0, l.inbox.wakeUp)
-		defer timer.Stop()
-		for l.endErr == nil {
-			<-l.inbox.wake
-			timer.Reset(l.step())
-		}
-		if errors.Is(l.endErr, ErrOver) {
-			l.share(l.host.Clock.Micros())
-		}
+		l.play()
+		return l.endErr
 	})
 	l.retryJoins()
 	l.host.load.Add(-l.load)
-	if !errors.Is(l.endErr, errNotOwner) {
+	if l.isOver() {
+		l.sendAnswers()
 		l.end()
+	}
+	l.releaseHeld(errUnsaved)
+}
+
+// play runs a match that has been created or restored, until it sets endErr.
+func (l *loop) play() {
+	now := l.host.Clock.Micros()
+	l.lastLeased = now
+	l.tickedAt = now
+	l.mustTick = true
+	l.phase = l.host.phases.assign(l.Rate, now)
+	l.due = l.nextDue(now)
+	l.inbox.setWakesForInputs(l.rules.Sleeps)
+	l.startSharing()
+	l.noteLoad(0, l.period())
+	timer := l.host.Clock.AfterFunc(0, l.inbox.wakeUp)
+	defer timer.Stop()
+	for l.endErr == nil {
+		<-l.inbox.wake
+		timer.Reset(l.work())
+	}
+	if errors.Is(l.endErr, ErrOver) {
+		l.share(l.host.Clock.Micros())
 	}
 }
 
-// guarded calls f and recovers from a panic, so that a bug ends one match instead of the node.
-func (l *loop) guarded(f func()) {
+// guard calls f and recovers from a panic, so that a bug ends one match instead of the node.
+func guard(f func() error) (err error) {
 	defer func() {
 		if cause := recover(); cause != nil {
-			l.endErr = fmt.Errorf("panic in match loop: %v\n%s", cause, debug.Stack())
+			err = fmt.Errorf("panic in match loop: %v\n%s", cause, debug.Stack())
 		}
 	}()
-	f()
+	return f()
 }
+
+// isOver reports whether the match has ended, as opposed to running here or elsewhere.
+func (l *loop) isOver() bool { return l.endErr != nil && !errors.Is(l.endErr, errNotOwner) }
+
+func (l *loop) log() *slog.Logger {
+	return l.host.Log.With("module", l.Module, "match", match.Name(l.ID))
+}
+
+// isLogged picks the 1st, 2nd, 4th, 8th… time of a problem that can last for hours.
+func isLogged(times int) bool { return times&(times-1) == 0 }
 
 func (l *loop) period() int64 { return time.Second.Microseconds() / int64(l.Rate) }
 
-// step serves the match's pending requests, and runs a tick if one is due. It returns how long to
-// wait before calling step again.
-func (l *loop) step() time.Duration {
+// work serves the match's pending requests, and runs a tick if one is due. It returns how long to
+// wait before calling work again.
+func (l *loop) work() time.Duration {
+	l.serveInbox()
+	leased := l.ready()
+	now := l.host.Clock.Micros()
+	switch {
+	case l.endErr != nil:
+	case leased && l.stopping:
+		l.stop()
+	case leased:
+		now = l.workAsOwner(now)
+	case l.hasWaitedInVain(now):
+		l.endErr = l.giveUp()
+	default:
+		l.clockAt = now // the match's time stands still
+		l.due = now + retryDelay.Microseconds()
+		l.commit()
+	}
+	// Join attempts are queued, and the session that held them up has joined during the tick. Serve
+	// the next attempt without delay.
+	if len(l.waiting) > 0 && l.arriving == 0 {
+		return 0
+	}
+	return time.Duration(l.due-now) * time.Microsecond
+}
+
+func (l *loop) serveInbox() {
 	news, requests := l.inbox.take()
 	l.changed = l.changed || news&streamChanged != 0
 	l.stopping = l.stopping || news&nodeStops != 0
 	if news&saved != 0 {
-		l.noteSaved()
+		l.awaitUpdate()
 	}
 	l.unconfirmed = l.unconfirmed || news&leadChanged != 0
 	for _, r := range requests {
@@ -135,40 +193,48 @@ func (l *loop) step() time.Duration {
 		}
 	}
 	l.serveJoins()
-	leased := l.ready()
-	now := l.host.Clock.Micros()
+}
+
+// workAsOwner ticks and saves as needed, and sets l.due. It returns the time afterwards.
+func (l *loop) workAsOwner(now int64) int64 {
+	l.lastLeased = now
+	l.advanceClock(now)
+	l.checkGrace(now)
 	switch {
 	case l.endErr != nil:
-	case leased && l.stopping:
-		l.stop()
-	case leased:
-		l.checkGrace(now)
-		if l.lastLeased = now; now >= l.due && l.endErr == nil {
-			now = l.doTick(now)
-		}
-		l.reseatIfAlone(now)
-		l.update(now)
-	case now-l.lastLeased > pausedMax.Microseconds() || l.host.ctx.Err() != nil ||
-		l.claimed != 0 && now-l.claimed > unreachableMax.Microseconds():
-		l.endErr, l.rescan = errNotOwner, true
-	default:
-		l.due = now + retryDelay.Microseconds()
+	case l.rules.Sleeps:
+		now = l.tickIfNeeded(now)
+	case now >= l.due:
+		now = l.doTick(now)
 	}
-	// Join attempts are queued, and the session that held them up has joined during the tick. Serve
-	// the next attempt without delay.
-	if len(l.waiting) > 0 && l.arriving == 0 {
-		return 0
+	l.reseatIfAlone(now)
+	if l.holdsOutput() {
+		l.commit()
+		now = l.host.Clock.Micros()
 	}
-	return time.Duration(l.due-now) * time.Microsecond
+	l.update(now)
+	if l.rules.Sleeps && l.endErr == nil {
+		l.due = l.nextWake(now)
+	}
+	return now
+}
+
+// hasWaitedInVain reports whether a paused match should stop waiting for a lease or a handover.
+func (l *loop) hasWaitedInVain(now int64) bool {
+	wasNotAsked := l.claimed != 0 && now-l.claimed > unreachableMax.Microseconds()
+	return wasNotAsked || now-l.lastLeased > pausedMax.Microseconds() || l.host.ctx.Err() != nil
 }
 
 // serve runs a request, or rejects it if the match has ended or is not running on this node.
 func (l *loop) serve(r request) {
-	if l.endErr == nil && (r.handsOver || l.ready()) {
-		r.done(r.do(l))
-	} else if errors.Is(l.endErr, errNotOwner) || l.endErr == nil {
+	switch {
+	case l.endErr == nil && (r.handsOver || l.ready()):
+		l.answer(r)
+	case !l.isOver():
 		r.done(nil, errElsewhere)
-	} else {
+	case l.hasSteps(): // the end is not stored yet
+		l.inbox.postpone(r)
+	default:
 		r.refuse(errNotFound, l.final())
 	}
 }
@@ -200,35 +266,46 @@ func (l *loop) doTick(began int64) (now int64) {
 	l.advance(began - (began-l.due)%l.period()) // even times make interpolation smooth
 	l.endIfEmpty()
 	now, period := l.host.Clock.Micros(), l.period()
-	if l.due = l.nextDue(l.due); l.due < now {
+	l.due = l.nextDue(l.due)
+	if l.due < now {
 		missed := (now - l.due) / period
 		l.host.lateness.RecordMany(uint64(now-l.due), uint64(missed))
 		l.due += missed * period
 	}
-	if l.noteLoad(now - began); now-began > period {
-		l.host.slow.Add(1)
-		// A handler can stay slow for hours, so log only the 1st, 2nd, 4th, 8th… slow tick.
-		if l.slow++; l.slow&(l.slow-1) == 0 {
-			l.host.Log.Warn("match handler exceeded the tick interval",
-				"module", l.Module, "match", match.Name(l.ID), "times", l.slow,
-				"took", time.Duration(now-began)*time.Microsecond, "ticks_a_second", l.Rate)
-		}
-	}
+	l.noteTick(now-began, period)
 	return now
 }
 
-// advance calls the handler for the tick at the given time, in µs.
+// noteTick records how long a tick has taken, and the time since the previous one, in µs.
+func (l *loop) noteTick(took, interval int64) {
+	l.noteLoad(took, interval)
+	if took <= l.period() {
+		return
+	}
+	l.host.slow.Add(1)
+	l.slow++
+	if isLogged(l.slow) {
+		l.log().Warn("match handler exceeded the tick interval", "times", l.slow,
+			"took", time.Duration(took)*time.Microsecond, "ticks_a_second", l.Rate)
+	}
+}
+
+// advance runs the tick at the given time, in µs.
 func (l *loop) advance(at int64) {
 	inputs := l.takeInputs()
 	if len(inputs) > 0 {
 		l.noteBegun()
 	}
-	if l.endErr == nil {
-		l.endErr = l.handler.Loop(l.tick, inputs)
+	if len(inputs) > 0 || at >= l.handlerDue() {
+		l.mustTick = false
+		l.deliver(callback{kind: tickCallback, inputs: inputs})
 	}
 	l.tick++
-	if l.endErr == nil && l.isShareDue() {
+	if l.endErr == nil && l.isShareDue(at) {
 		l.share(at)
+	}
+	if l.endErr == nil {
+		l.sendAnswers()
 	}
 }
 
@@ -245,16 +322,15 @@ func (l *loop) endIfEmpty() {
 		limit = emptyLobbyMatchMax
 	}
 	if l.endErr == nil && limit > 0 && l.emptyTicks >= int64(limit.Seconds()*float64(l.Rate)) {
-		l.host.Log.Info("ending a match that was empty for match_empty_timeout",
-			"module", l.Module, "match", match.Name(l.ID))
+		l.log().Info("ending a match that was empty for match_empty_timeout")
 		l.endErr = ErrOver
 	}
 }
 
-// noteLoad adds a tick's duration, in µs, to the moving average of the host's load.
-func (l *loop) noteLoad(took int64) {
+// noteLoad adds a tick to the moving average of the host's load; see noteTick.
+func (l *loop) noteLoad(took, interval int64) {
 	const overhead, window = 20, 8 // overhead per tick in µs; averaging window in ticks
-	change := (min(took, l.period())+overhead)*int64(l.Rate) - l.load
+	change := (min(took, interval)+overhead)*time.Second.Microseconds()/interval - l.load
 	if l.load > 0 {
 		change /= window
 	}
@@ -276,10 +352,8 @@ func (l *loop) takeInputs() []Input {
 		if _, kicked := l.kicked[in.Session]; kicked {
 			continue
 		}
-		if _, joined := l.present[in.Session]; joined && l.hub != nil && share.Reserved(in.OpCode) {
-			l.hub.Receive(in.Session, in.OpCode, in.Data)
-		} else if joined {
-			l.messages = append(l.messages, in)
+		if _, joined := l.present[in.Session]; joined {
+			l.receive(&in)
 		} else if _, comes := l.expected[in.Session]; comes {
 			early.add(event, in.Came)
 		} else {
@@ -292,11 +366,22 @@ func (l *loop) takeInputs() []Input {
 	return l.messages
 }
 
+// receive adds a player's input to this tick's messages, unless the loop handles it itself.
+func (l *loop) receive(in *Input) {
+	switch {
+	case l.hub != nil && share.Reserved(in.OpCode):
+		l.hub.Receive(in.Session, in.OpCode, in.Data)
+	case l.rules.Answers && in.OpCode == named.OpCall && !l.admitCall(in):
+	default:
+		l.messages = append(l.messages, *in)
+	}
+}
+
 func (l *loop) signal(data string) ([]byte, error) {
-	answer, err := l.handler.Signal(l.tick, data)
-	if l.endErr = err; err != nil && !errors.Is(err, ErrOver) {
+	answer := l.deliver(callback{kind: signalCallback, text: data})
+	if l.endErr != nil && !errors.Is(l.endErr, ErrOver) {
 		return nil, fault.New(fault.FailedPrecondition, "the match has failed: %s",
-			fault.Of(err).Message)
+			fault.Of(l.endErr).Message)
 	}
 	return []byte(answer), checkSize("an answer", len(answer), grid.DataBytesCeiling)
 }

@@ -2,6 +2,7 @@ package authoritative
 
 import (
 	"context"
+	"io"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/lobby"
@@ -36,18 +37,18 @@ func SetOrigin(d Dispatcher, o Origin) {
 // SavedCode returns the code that an Open function should use to resume a match. It is zero for a
 // new match. Open may wait for that code until the context ends.
 func SavedCode(d Dispatcher) (context.Context, Code) {
-	if l, is := d.(*loop); is {
+	if l, is := d.(*loop); is && !l.usesActiveCode {
 		return l.host.ctx, l.savedBy
 	}
 	return context.Background(), Code{}
 }
 
-// code returns the code that runs the match.
+// code returns the code that runs the match, or that has run it if it has no handler now.
 func (l *loop) code() Code {
-	if o := l.origin.Load(); o != nil {
+	if o := l.origin.Load(); o != nil && !l.usesActiveCode {
 		return Code{o.Checksum, o.Version()}
 	}
-	return Code{}
+	return l.savedBy
 }
 
 // isOutdated reports whether a deploy has replaced the code that runs the match.
@@ -70,17 +71,39 @@ func (l *loop) noteDeploy() {
 	}
 }
 
-func (l *loop) releaseCode() {
-	if o := l.origin.Load(); o != nil && o.Release != nil {
+// open opens the match's handler.
+func (l *loop) open() error {
+	handler, err := l.host.Open(l.Module, l.ID, l)
+	if err != nil && l.host.ctx.Err() != nil {
+		return errNotOwner // the node has stopped while the match waited for its code
+	} else if err != nil {
+		return err
+	}
+	l.handler = handler
+	if h, is := handler.(Ruled); is && !l.isOver() {
+		l.rules = h.Rules()
+	}
+	return nil
+}
+
+// dropHandler frees the handler and its code.
+func (l *loop) dropHandler() {
+	if c, is := l.handler.(io.Closer); is {
+		_ = c.Close() // the handler is gone either way
+	}
+	l.handler = nil
+	l.idle = nil
+	l.savedBy = l.code()
+	if o := l.origin.Swap(nil); o != nil && o.Release != nil {
 		o.Release()
 	}
 }
 
-// Origins iterates over this node's matches that have an Origin, in no particular order.
+// Origins iterates over this node's running matches that have an Origin, in no particular order.
 func (h *Host) Origins(yield func(grid.ID, Origin) bool) {
 	h.loops.Range(func(id, l any) bool {
 		o := l.(*loop).origin.Load()
-		return o == nil || yield(id.(grid.ID), *o)
+		return o == nil || l.(*loop).isOutOfSight.Load() || yield(id.(grid.ID), *o)
 	})
 }
 

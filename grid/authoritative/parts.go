@@ -17,6 +17,8 @@ const (
 	partsLevel   = 6
 	partBytesMax = checkpointBytesMax
 	partsMax     = StateBytesMax/partBytesMax + 1 // the players take room too
+	// savedBytesMax limits a whole checkpoint.
+	savedBytesMax = partsMax*partBytesMax + checkpointBytesMax
 )
 
 // parts holds the first parts of a match's checkpoints. It is immutable.
@@ -67,6 +69,28 @@ func (s *Matches) addPart(_ *grid.Turn, c partCommand) error {
 	}
 	p.next = append(slices.Clip(p.next), c.data)
 	s.setParts(string(c.key), p)
+	return nil
+}
+
+// appendToCheckpoint adds a step's history to the current checkpoint. It ignores c.index.
+func (s *Matches) appendToCheckpoint(t *grid.Turn, c partCommand) error {
+	was, err := s.owned(c.key, c.host, c.epoch)
+	if err != nil || c.version <= was.version {
+		return err
+	}
+	r := *was
+	r.version = c.version
+	r.checkpoint = slices.Concat(was.checkpoint, c.data)
+	if len(r.checkpoint) > checkpointBytesMax {
+		p, _ := s.parts.Get(string(c.key))
+		if err := checkIndex(len(p.current), partsMax); err != nil {
+			return err
+		}
+		p.current = append(slices.Clip(p.current), r.checkpoint[:partBytesMax])
+		r.checkpoint = r.checkpoint[partBytesMax:]
+		s.setParts(string(c.key), p)
+	}
+	s.put(t, was, r)
 	return nil
 }
 

@@ -2,7 +2,6 @@ package authoritative
 
 import (
 	"context"
-	"io"
 	"sync/atomic"
 	"time"
 
@@ -69,9 +68,7 @@ func (l *loop) pin() {
 
 // close frees what the handler holds, once the match has ended or moved.
 func (l *loop) close() {
-	if c, is := l.handler.(io.Closer); is {
-		_ = c.Close() // the match is gone either way
-	}
+	l.dropHandler()
 	if l.pinned != nil {
 		l.host.pins[l.slot].matches.Add(-1)
 	}

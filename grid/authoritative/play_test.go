@@ -42,7 +42,7 @@ func (t *table) JoinAttempt(_ int64, who *authoritative.Applicant) (bool, string
 
 func (t *table) Join(_ int64, who []authoritative.Player) error {
 	if who[0].User == grid.UserID("test", "clumsy") {
-		t.Dispatcher.(authoritative.ReasonDispatcher).FailJoin(who[0].Session, "no such team")
+		t.Dispatcher.(authoritative.DefinedDispatcher).FailJoin(who[0].Session, "no such team")
 		return authoritative.ErrOver
 	}
 	return nil
@@ -61,14 +61,14 @@ func (t *table) Signal(_ int64, data string) (string, error) {
 		case "kick":
 			t.Kick(s)
 		case "replace":
-			t.Dispatcher.(authoritative.ReasonDispatcher).Replace(s)
+			t.Dispatcher.(authoritative.DefinedDispatcher).Replace(s)
 		case "fail":
-			t.Dispatcher.(authoritative.ReasonDispatcher).FailJoin(s, "no such team")
+			t.Dispatcher.(authoritative.DefinedDispatcher).FailJoin(s, "no such team")
 		case "end":
 			return "", authoritative.ErrOver
 		}
 	}
-	return t.Dispatcher.(authoritative.CodeDispatcher).Code(), nil
+	return t.Dispatcher.(authoritative.DefinedDispatcher).Code(), nil
 }
 
 // guest is a player with a session that can be resumed, who plays as the SDKs do.

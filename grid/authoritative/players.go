@@ -71,6 +71,7 @@ func (l *loop) syncPlayers() {
 		}
 		return
 	}
+	l.unsaved = true
 	l.forgetLate()
 	maps.DeleteFunc(l.applied,
 		func(s grid.SessionID, _ Applicant) bool { return now[s] == Player{} })
@@ -86,8 +87,8 @@ func (l *loop) syncPlayers() {
 	maps.DeleteFunc(l.kicked, func(s grid.SessionID, _ Player) bool { return now[s] == Player{} })
 	maps.DeleteFunc(l.reasons,
 		func(s grid.SessionID, _ session.Ending) bool { return now[s] == Player{} })
-	if len(left) > 0 && l.endErr == nil {
-		l.endErr = l.handler.Leave(l.tick, left)
+	if len(left) > 0 {
+		l.deliver(callback{kind: leaveCallback, leavers: left})
 	}
 	var came, undecided []Player
 	for _, p := range sorted(now) {

@@ -41,7 +41,7 @@ func (h *Host) takeRequest(message []byte, done answer) error {
 	if err != nil {
 		return err
 	}
-	r := request{done: done}
+	var r request
 	switch message[0] {
 	case askLoad:
 		var module string
@@ -60,53 +60,70 @@ func (h *Host) takeRequest(message []byte, done answer) error {
 		}
 		// This is a retry and the match is already running, so just report success.
 		r.do = func(*loop) ([]byte, error) { return nil, nil }
+	default:
+		r, err = readRequest(message[0], &in, n-1)
+		if err != nil {
+			return err
+		}
+	}
+	r.done = done
+	if l := h.loop(id); l != nil {
+		return l.inbox.addRequest(r)
+	}
+	return errElsewhere
+}
+
+// readRequest reads the n fields of a request for a running match.
+func readRequest(what byte, in *pack.Cursor, n int) (r request, err error) {
+	switch what {
 	case askJoin:
 		var who Applicant
-		who, err = readApplicant(&in)
-		who.paced = n > 1+applicantFields && in.Bool()
+		who, err = readApplicant(in)
+		who.paced = n > applicantFields && in.Bool()
 		r.do, r.joiner = func(l *loop) ([]byte, error) { return l.attempt(&who) }, who.Session
 	case askWithdraw:
 		var session grid.SessionID
-		session, err = grid.ReadSession(&in)
+		session, err = grid.ReadSession(in)
 		r.do = func(l *loop) ([]byte, error) {
 			l.stopWaitingFor(session)
 			return nil, nil
 		}
 	case askJoined:
 		var session grid.SessionID
-		session, err = grid.ReadSession(&in)
+		session, err = grid.ReadSession(in)
 		r.do = func(l *loop) ([]byte, error) { return nil, l.joinFailure(session) }
 		r.joiner, r.awaits = session, true
 	case askSeats:
 		var users []grid.ID
-		users, err = readIDs(&in, n-1)
+		users, err = readIDs(in, n)
 		r.do = func(l *loop) ([]byte, error) { return nil, l.assign(users) }
 	case askAdmit:
 		var a admission
-		a, err = readAdmission(&in, n-1)
+		a, err = readAdmission(in, n)
 		r.do, r.joiner = func(l *loop) ([]byte, error) { return nil, l.admit(&a) }, a.Session
 	case askSignal:
 		data := string(in.String())
 		r.do = func(l *loop) ([]byte, error) { return l.signal(data) }
 	case askState:
 		r.do = (*loop).inspect
+		r.reads = true
+		r.afterEnd = askState
 	case askParts:
 		r.do = (*loop).inspectParts
+		r.reads = true
+	case askSettle, askDiscard:
+		r.do = func(*loop) ([]byte, error) { return nil, errRunning }
+		r.reads = true
+		r.afterEnd = what
 	case askStop:
 		r.do = (*loop).stopForOperator
 	case askHandOver:
 		epoch := in.Uint()
 		r.do, r.handsOver = func(l *loop) ([]byte, error) { return l.handOver(epoch) }, true
 	default:
-		return fault.New(fault.Unimplemented, "unknown match host request %d", message[0])
+		return r, fault.New(fault.Unimplemented, "unknown match host request %d", what)
 	}
-	if err := cmp.Or(err, in.Err()); err != nil {
-		return err
-	}
-	if l := h.loop(id); l != nil {
-		return l.inbox.addRequest(r)
-	}
-	return errElsewhere
+	return r, cmp.Or(err, in.Err())
 }
 
 // readCreation reads the n fields of askCreate or askCreateIn.

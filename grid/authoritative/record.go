@@ -22,6 +22,8 @@ type record struct {
 	version    uint64 // update number within the epoch; stale updates are ignored
 	checkpoint []byte // the match's last saved state (see loop.save), or nil
 	lobby      string `codec:"-"` // the key of its lobby, if Play created it; see seats.lobbyKey
+	// closed means that the match has ended and has no players, but is not settled yet.
+	closed bool `codec:"-"`
 }
 
 // change holds a match's new record and the players to remove.
@@ -30,6 +32,8 @@ type change struct {
 	leave  []Player
 	ending session.Ending `codec:"inline"` // why those players leave
 	seats  seats          `codec:"inline"`
+	// isClosed is record.closed, after the released fields.
+	isClosed bool `codec:"omitempty"`
 }
 
 // seats is the part of a change that concerns the match's lobby.
@@ -64,6 +68,7 @@ const checkpointBytesMax = 512 << 10
 func (c *change) keyed() keyedChange {
 	k := keyedChange{match.Key(c.ID), *c}
 	k.seats.lobbyKey = c.lobby
+	k.isClosed = c.closed
 	return k
 }
 
@@ -71,6 +76,7 @@ func (c *change) append(b []byte) []byte { return appendKeyedChange(b, c.keyed()
 
 func (c *keyedChange) validate() error {
 	c.lobby = c.seats.lobbyKey
+	c.closed = c.isClosed
 	if len(c.checkpoint) == 0 {
 		c.checkpoint = nil
 	}

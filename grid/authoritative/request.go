@@ -105,6 +105,7 @@ type JoinReply struct {
 	Players []Player // players already in the match; includes the caller on a repeated join
 	Shares  bool     `codec:"omitempty"` // the match shares state, with the op codes -2 and -3
 	Paced   bool     `codec:"omitempty"` // the client must report its progress
+	Calls   bool     `codec:"omitempty"` // the match answers calls, with the op code -6
 }
 
 // SignalRequest passes a string to a match's handler.

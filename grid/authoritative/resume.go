@@ -1,11 +1,9 @@
 package authoritative
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
@@ -48,7 +46,7 @@ func (l *loop) resume() error {
 	}
 	l.host.resumed.Add(1)
 	l.changed = true
-	if !whole {
+	if !whole && l.endErr == nil {
 		l.Broadcast(match.DataEvent{OpCode: OpResumed, Reliable: true,
 			Data: fmt.Appendf(nil, `{"reason":"resumed","tick":%d}`, l.tick)}, nil)
 	}
@@ -98,49 +96,17 @@ func (l *loop) handOver(epoch uint64) ([]byte, error) {
 	if epoch != l.epoch {
 		return nil, errElsewhere
 	}
-	l.endErr, l.rescan = errNotOwner, true
+	l.advanceClock(l.host.Clock.Micros())
+	l.endErr = l.giveUp()
 	saved, err := l.save()
+	if err != nil && l.rules.Ends {
+		l.log().Error("cannot move the match", "error", err)
+		return l.encodeFailure(), nil
+	}
 	if err != nil {
 		_ = l.handler.Terminate(l.tick) // the error is ignored, because the match ends anyway
 		err = fault.New(fault.FailedPrecondition, "cannot move the match: %s",
 			fault.Of(err).Message)
 	}
 	return saved, err
-}
-
-// restore rebuilds the match's players and handler from a state that loop.save encoded.
-func (l *loop) restore(saved []byte) (err error) {
-	var m savedMatch
-	if err := m.decode(new(pack.NewCursor(saved))); err != nil {
-		return fmt.Errorf("decode saved match: %w", err)
-	}
-	l.tick, l.Label, l.interval = m.tick, m.label, time.Duration(m.interval)*time.Microsecond
-	for _, p := range m.present {
-		l.present[p.Session] = p
-	}
-	for _, p := range m.kicked {
-		l.kicked[p.Session] = p
-	}
-	for _, p := range m.paced {
-		l.paced[p.Session] = true
-	}
-	for _, p := range m.accepted {
-		l.expect(Applicant{Player: p}, true)
-	}
-	for _, p := range m.away {
-		l.awaySince[p.Session] = l.host.Clock.Micros()
-	}
-	l.kicks, l.expired, l.result = len(l.kicked) > 0, m.expired, m.ending.Result
-	if err = cmp.Or(endErrors[m.ending.Cause], l.restoreAttempts([]byte(m.attempts))); err != nil {
-		return err
-	}
-	l.savedBy = m.code
-	err = l.open()
-	if err != nil && l.host.ctx.Err() != nil {
-		return errNotOwner // the node has stopped while the match waited for its code
-	} else if err != nil {
-		return err
-	}
-	l.restoreSeats(m.seats)
-	return l.handler.Restore(l.tick, Settings{l.Rate, l.Label, l.interval}, m.state)
 }

@@ -3,7 +3,6 @@ package authoritative
 import (
 	"cmp"
 	"context"
-	"errors"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -11,7 +10,6 @@ import (
 	"github.com/thronggrid/throng/grid/directory"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
-	"github.com/thronggrid/throng/grid/session"
 )
 
 // saveState tracks the commands that update a running match's record in its slot. At most one such
@@ -23,6 +21,7 @@ type saveState struct {
 	last     int64           // time of the last checkpoint
 	failed   int             // number of failed checkpoints
 	missed   int             // how many of them came after the last good one
+	unsaved  bool            // the match has changed since its last checkpoint
 	storing  bool            // the update in flight has the match's state
 
 	outcome chan error // result of the update in flight, or nil if there is none
@@ -76,6 +75,9 @@ func (l *loop) create(params []byte) error {
 	if err := l.open(); err != nil {
 		return err
 	}
+	if l.hasSteps() && !call.AtLevel(l.host.slots(), stepsLevel) {
+		return errNoSteps
+	}
 	l.pin()
 	s, err := l.handler.Init(params)
 	if err != nil {
@@ -84,9 +86,13 @@ func (l *loop) create(params []byte) error {
 	l.Rate = s.Rate
 	l.Label = s.Label
 	l.interval = s.Checkpoint
+	if l.rules.Durable {
+		l.interval = cmp.Or(l.interval, time.Second) // any interval makes it survive a restart
+	}
 	l.sent = l.Entry
 	l.created = l.host.Clock.Micros()
 	l.last = l.created
+	l.clockAt = l.created
 	l.seatsChanged = true
 	c := change{record: l.record, seats: l.nextReport()}
 	if l.interval > 0 {
@@ -98,6 +104,7 @@ func (l *loop) create(params []byte) error {
 	if len(c.checkpoint) > checkpointBytesMax { // the first update stores it
 		c.checkpoint = nil
 		l.last = 0
+		l.unsaved = true
 	}
 	if _, err = l.host.command(kindStart, &c); fault.CodeOf(err) == fault.FailedPrecondition {
 		// A previous leader already created this match, but its reply was lost. Rescan the slots to
@@ -112,7 +119,7 @@ func (l *loop) create(params []byte) error {
 // background. It does nothing while an earlier update is in flight.
 func (l *loop) update(now int64) {
 	l.noteDeploy()
-	due := l.interval > 0 && now-l.last >= l.interval.Microseconds()
+	due := l.unsaved && l.interval > 0 && now-l.last >= l.interval.Microseconds()
 	if l.outcome != nil || l.endErr != nil || !due && !l.hasNews(now) {
 		return
 	}
@@ -120,11 +127,11 @@ func (l *loop) update(now int64) {
 	if due {
 		l.last = now
 		c.checkpoint = l.nextCheckpoint()
+		l.unsaved = c.checkpoint == nil
 	}
 	l.storing = c.checkpoint != nil
 	if !l.storing && l.missed >= missedMax && call.AtLevel(l.host.slots(), partsLevel) {
-		ending := savedMatch{ending: session.Ending{Cause: session.Failed}}
-		c.checkpoint = ending.append(nil)
+		c.checkpoint = l.encodeFailure()
 	}
 	outcome := make(chan error, 1)
 	l.outcome = outcome
@@ -165,18 +172,20 @@ func (l *loop) nextCheckpoint() []byte {
 	return saved
 }
 
-// noteFailedCheckpoint logs only the 1st, 2nd, 4th, 8th… failure, because the cause can last.
 func (l *loop) noteFailedCheckpoint(err error) {
 	l.missed++
 	l.failed++
-	if l.failed&(l.failed-1) == 0 || l.stopping {
-		l.host.Log.Error("cannot checkpoint match; it ends if it loses its node",
-			"module", l.Module, "match", match.Name(l.ID), "error", err, "times", l.failed)
+	if isLogged(l.failed) || l.stopping {
+		l.log().Error("cannot checkpoint match; it ends if it loses its node",
+			"error", err, "times", l.failed)
 	}
 }
 
-// noteSaved handles the completion of a command that updated the match's record.
-func (l *loop) noteSaved() {
+// awaitUpdate waits for the update in flight, if there is one, and handles its result.
+func (l *loop) awaitUpdate() {
+	if l.outcome == nil {
+		return
+	}
 	err := <-l.outcome
 	l.outcome = nil
 	if err == nil {
@@ -190,56 +199,19 @@ func (l *loop) noteSaved() {
 	l.sent = directory.Entry{}
 	l.seatsChanged = true
 	l.resendKicks()
+	l.unsaved = l.unsaved || l.storing
 	if l.storing && fault.CodeOf(err) == fault.ResourceExhausted {
 		l.noteFailedCheckpoint(err)
 		l.last = l.host.Clock.Micros()
 	}
 }
 
-// savedMatch is everything that another loop needs to resume a match.
-//
-//codec:generate append=.append decode=.decode
-type savedMatch struct {
-	tick                      int64
-	label                     string
-	interval                  int64 // between checkpoints, in µs
-	present, accepted, kicked []Player
-	state                     []byte         `codec:"view"`
-	away, expired             []Player       `codec:"omitempty"`
-	ending                    session.Ending `codec:"inline"` // has a cause if the match has ended
-	attempts                  string         `codec:"omitempty"`
-	paced                     []Player       `codec:"omitempty"`
-	seats                     *savedSeats    `codec:"omitempty"`
-	code                      Code           `codec:"inline"`
-}
-
-// save encodes the match as a savedMatch.
-func (l *loop) save() ([]byte, error) {
-	state, err := l.handler.Save()
-	err = cmp.Or(err, checkSize("a state", len(state), StateBytesMax))
-	if err != nil {
-		return nil, err
-	}
-	m := savedMatch{l.tick, l.Label, l.interval.Microseconds(),
-		sorted(l.present), sorted(l.accepted()), sorted(l.kicked), state,
-		l.awayPlayers(), l.expired, session.Ending{Result: l.result}, string(l.saveAttempts()),
-		l.pacedPlayers(), l.saveSeats(), l.code()}
-	return m.append(nil), nil
-}
-
-// accepted returns the players who were accepted but have not joined yet.
-func (l *loop) accepted() map[grid.SessionID]Player {
-	all := make(map[grid.SessionID]Player)
-	for session, a := range l.expected {
-		if a.accepted {
-			all[session] = a.Player
-		}
-	}
-	return all
-}
-
 // stop ends the loop when the node shuts down while it is still the leader.
 func (l *loop) stop() {
+	l.commit()
+	if l.endErr != nil {
+		return
+	}
 	if l.interval > 0 && l.storeLastCheckpoint() {
 		l.endErr = errNotOwner
 	} else {
@@ -250,9 +222,7 @@ func (l *loop) stop() {
 // storeLastCheckpoint reports whether the match can continue after the node has stopped. If the
 // slot does not answer, the previous checkpoint remains, as after a crash.
 func (l *loop) storeLastCheckpoint() bool {
-	if l.outcome != nil { // the parts of two checkpoints must not mix
-		l.noteSaved()
-	}
+	l.awaitUpdate() // the parts of two checkpoints must not mix
 	c := l.nextUpdate()
 	c.checkpoint = l.nextCheckpoint()
 	if c.checkpoint == nil {
@@ -264,50 +234,4 @@ func (l *loop) storeLastCheckpoint() bool {
 		return false
 	}
 	return true
-}
-
-// end deletes the match's record and removes all sessions from its stream.
-func (l *loop) end() {
-	if !errors.Is(l.endErr, ErrOver) {
-		l.host.failed.Add(1)
-		l.host.Log.Error("match ended with an error", "module", l.Module,
-			"match", match.Name(l.ID), "tick", l.tick, "error", l.endErr)
-	}
-	l.inbox.setFinal(l.final())
-	l.inbox.close(errNotFound)
-	there, _, _ := l.onStream() // on an error, the sessions just stay on the unused stream
-	for id, a := range l.expected {
-		there[id] = a.Player
-	}
-	for _, p := range l.expired {
-		there[p.Session] = p
-	}
-	l.resendKicks()
-	for l.kicks { // so that they are told of the kick; kindEnd removes them in any case
-		_, _ = l.host.command(kindUpdate, l.nextUpdate())
-	}
-	_, err := l.host.command(kindEnd,
-		&change{record: l.record, leave: sorted(there), ending: l.ending()})
-	if fault.CodeOf(err) == fault.FailedPrecondition {
-		// Another node has taken the match over, so only that node can delete the record. Wait
-		// until it asks for the match's state, so that this node can reply that the match is over.
-		l.rescan = l.host.pause(l.host.ctx, unreachableMax)
-	} else if err == nil && !errors.Is(l.endErr, ErrOver) {
-		l.host.disconnect(sorted(there))
-	}
-}
-
-// disconnect closes the realtime sockets of a failed match's players, as Nakama does. Their games
-// would otherwise wait for the match forever.
-func (h *Host) disconnect(all []Player) {
-	errs := make([]error, len(all))
-	_ = call.Each(len(all), func(i int) error { // one unavailable slot must not stop the others
-		ctx, cancel := context.WithTimeout(h.ctx, commandTimeout)
-		defer cancel()
-		errs[i] = session.Disconnect(ctx, h.slots(), all[i].User, all[i].Session)
-		return nil
-	})
-	if err := cmp.Or(errs...); err != nil && fault.CodeOf(err) != fault.Unimplemented {
-		h.Log.Warn("cannot disconnect the players of a failed match", "error", err)
-	}
 }

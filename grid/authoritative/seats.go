@@ -2,7 +2,6 @@ package authoritative
 
 import (
 	"bytes"
-	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -11,17 +10,6 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/lobby"
 )
-
-// Rules are the properties of a handler that decide who gets a seat.
-type Rules struct {
-	MaxPlayers int  // how many users a match admits; 0 means PlayersMax
-	Offered    bool // players may find and create its matches with Play
-}
-
-func (r Rules) size() int { return cmp.Or(r.MaxPlayers, PlayersMax) }
-
-// Ruled is a Handler that has Rules.
-type Ruled interface{ Rules() Rules }
 
 // LockDispatcher is the part of a Host's Dispatcher that closes a match to newcomers.
 type LockDispatcher interface {
@@ -32,7 +20,6 @@ type LockDispatcher interface {
 // seating tracks a match's seats. A user has a seat while one of the user's sessions is present, or
 // while the seat is reserved.
 type seating struct {
-	rules    Rules
 	locked   bool
 	reserved map[grid.ID]reservation
 	// unwanted holds the users that the handler has rejected or kicked. Play sends them elsewhere.
@@ -56,15 +43,6 @@ type reservation struct {
 var errNoSeat = fault.Define(fault.PermissionDenied, "match.no_seat",
 	"the match has no seat for this player: it is full or locked, or needs its code")
 
-// open opens the match's handler.
-func (l *loop) open() (err error) {
-	l.handler, err = l.host.Open(l.Module, l.ID, l)
-	if h, is := l.handler.(Ruled); is && err == nil {
-		l.rules = h.Rules()
-	}
-	return err
-}
-
 // SetLocked implements LockDispatcher.
 func (l *loop) SetLocked(locked bool) {
 	l.seatsChanged = l.seatsChanged || locked != l.locked
@@ -74,7 +52,7 @@ func (l *loop) SetLocked(locked bool) {
 	}
 }
 
-// Code implements CodeDispatcher.
+// Code implements DefinedDispatcher.
 func (l *loop) Code() string { return lobby.Code(l.lobby) }
 
 // isClosed reports whether the match gives out no more seats.

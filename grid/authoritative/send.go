@@ -34,6 +34,8 @@ const (
 	askAdmit    // like askSeats, if the handler accepts one of the users; carries an admission
 	askStop     // ends the match for an operator
 	askJoined   // waits until the handler has seen a session join, and returns its error
+	askSettle   // runs Ended again for an operator
+	askDiscard  // deletes an unsettled match
 )
 
 // newMessage returns the header of a message about a match. fields is the number of fields after

@@ -28,12 +28,13 @@ type RateSharer interface {
 
 // sharing is the state of a match whose handler shares.
 type sharing struct {
-	hub     *share.Hub // nil for other matches
-	collect func(*share.Parts) error
-	every   int64                   // ticks between two calls of Share
-	paced   map[grid.SessionID]bool // the sessions that joined with JoinRequest.Paced
-	warned  bool                    // the hub's warning has been logged
-	misused bool                    // the handler has broadcast with a reserved op code
+	hub   *share.Hub              // nil for other matches
+	every int64                   // ticks between two calls of Share
+	paced map[grid.SessionID]bool // the sessions that joined with JoinRequest.Paced
+	// unshared means that the parts or the viewers may have changed since the handler last shared.
+	unshared bool
+	warned   bool // the hub's warning has been logged
+	misused  bool // the handler has broadcast with a reserved op code
 }
 
 // startSharing prepares a match that has been created or restored.
@@ -46,7 +47,7 @@ func (l *loop) startSharing() {
 	if !shares {
 		return
 	}
-	l.collect = s.Share
+	l.unshared = true
 	l.every = 1
 	if r, is := s.(RateSharer); is && r.ShareRate() > 0 {
 		l.every = int64(max(1, divideRounding(l.Rate, r.ShareRate())))
@@ -54,7 +55,7 @@ func (l *loop) startSharing() {
 	rate := divideRounding(l.Rate, int(l.every))
 	l.hub = share.NewHub(share.Options{Decimals: decimals, Rate: rate, Epoch: l.epoch,
 		Send: func(op int64, frame []byte, to []grid.SessionID) {
-			l.push(match.DataEvent{OpCode: op, Data: frame, Reliable: true}, to)
+			l.send(match.DataEvent{OpCode: op, Data: frame, Reliable: true}, to)
 		}})
 	for _, p := range sorted(l.present) {
 		l.syncViewer(p)
@@ -63,7 +64,17 @@ func (l *loop) startSharing() {
 
 func divideRounding(a, b int) int { return (a + b/2) / b }
 
-func (l *loop) isShareDue() bool { return l.hub != nil && l.tick%l.every == 0 }
+func (l *loop) isShareDue(at int64) bool {
+	switch {
+	case l.hub == nil:
+		return false
+	case l.every == 1 || len(l.answers) > 0:
+		return true
+	case l.rules.Sleeps: // its ticks are irregular
+		return at-l.sharedAt >= l.every*l.period()
+	}
+	return l.tick%l.every == 0
+}
 
 // notePaced records how an accepted session reads shared state. A paced session that joins again
 // has lost its copy, for example in a reload.
@@ -107,6 +118,7 @@ func (l *loop) viewerReconnected(s grid.SessionID) {
 
 // syncViewer starts or stops the frames of a player who has joined, left or been kicked.
 func (l *loop) syncViewer(p Player) {
+	l.unshared = true
 	switch {
 	case l.hub == nil:
 	case l.present[p.Session] == Player{} || l.kicked[p.Session] != Player{}:
@@ -123,22 +135,30 @@ func (l *loop) share(at int64) {
 	if l.hub == nil {
 		return
 	}
+	l.noteShared(at)
+	tick := max(l.tick-1, 0)
+	isLast := l.endErr != nil
+	if !l.unshared && !isLast {
+		l.hub.Repeat(tick, at/1000)
+		return
+	}
+	l.unshared = false
 	err := share.ErrReserved
 	if !l.misused {
-		err = l.hub.Tick(max(l.tick-1, 0), at/1000, l.endErr != nil, l.collect)
+		err = l.hub.Tick(tick, at/1000, isLast, l.collect)
 	}
 	if warning := l.hub.Warning(); warning != nil && !l.warned {
 		l.warned = true
-		l.host.Log.Warn("a match shares a value that JSON cannot hold", "module", l.Module,
-			"match", match.Name(l.ID), "error", warning)
+		l.log().Warn("a match shares a value that JSON cannot hold", "error", warning)
 	}
 	if l.endErr == nil {
 		l.endErr = err
 	} else if err != nil { // the match keeps its result
-		l.host.Log.Error("cannot share a match's last state", "module", l.Module,
-			"match", match.Name(l.ID), "error", err)
+		l.log().Error("cannot share a match's last state", "error", err)
 	}
 }
+
+func (l *loop) collect(p *share.Parts) error { return l.handler.(Sharer).Share(p) }
 
 // SharedParts describes what a match shared in its latest tick.
 type SharedParts struct {

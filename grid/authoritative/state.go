@@ -40,6 +40,8 @@ var commands = grid.Handlers[*Matches]{
 	kindUpdate: grid.Action((*Matches).update),
 	kindEnd:    grid.Action((*Matches).end),
 	kindPart:   grid.Action((*Matches).addPart),
+	kindAppend: grid.Action((*Matches).appendToCheckpoint),
+	kindClose:  grid.Action((*Matches).close),
 }
 
 var queries = grid.Handlers[*Matches]{
@@ -92,9 +94,11 @@ type claimReply struct {
 func (s *Matches) claim(t *grid.Turn, c keyedChange) (claimReply, error) {
 	was, err := s.owned(c.key, c.host, c.epoch)
 	if was != nil && c.epoch == was.epoch+1 {
-		s.put(t, was, record{was.Entry, c.host, c.epoch, 0, was.checkpoint, was.lobby})
+		s.put(t, was, record{was.Entry, c.host, c.epoch, 0, was.checkpoint, was.lobby, was.closed})
 		s.abandonParts(string(c.key))
-		t.Events().Add(matchMoved, event.ID(c.ID), event.Int(int(c.host.Node())))
+		if !was.closed {
+			t.Events().Add(matchMoved, event.ID(c.ID), event.Int(int(c.host.Node())))
+		}
 	} else if err != nil {
 		return claimReply{}, err
 	}
@@ -111,8 +115,9 @@ func (s *Matches) update(t *grid.Turn, c keyedChange) error {
 		} else {
 			s.completeParts(string(c.key), c.version)
 		}
+		c.closed = was.closed
 		s.put(t, was, c.record)
-		if c.seats.size > 0 {
+		if c.seats.size > 0 && !was.closed {
 			c.report(t)
 		}
 		c.remove(t)
@@ -122,16 +127,37 @@ func (s *Matches) update(t *grid.Turn, c keyedChange) error {
 
 func (s *Matches) end(t *grid.Turn, c keyedChange) error {
 	was, err := s.owned(c.key, c.host, c.epoch)
-	if err == nil {
-		s.count(was, -1)
-		s.byKey.Delete(string(c.key))
-		s.setParts(string(c.key), parts{})
-		directory.Remove(t, c.key)
-		c.report(t)
-		c.remove(t)
-		t.Events().Add(matchEnded, event.ID(c.ID))
+	if err != nil {
+		return err
 	}
-	return err
+	s.count(was, -1)
+	s.byKey.Delete(string(c.key))
+	s.setParts(string(c.key), parts{})
+	if !was.closed {
+		c.announceEnd(t)
+	}
+	return nil
+}
+
+// close is like end, but keeps the record.
+func (s *Matches) close(t *grid.Turn, c keyedChange) error {
+	was, err := s.owned(c.key, c.host, c.epoch)
+	if err != nil || was.closed {
+		return err
+	}
+	closed := *was
+	closed.closed = true
+	s.put(t, was, closed)
+	c.announceEnd(t)
+	return nil
+}
+
+// announceEnd tells the directory, the lobby, the players and the event stream.
+func (c *keyedChange) announceEnd(t *grid.Turn) {
+	directory.Remove(t, c.key)
+	c.report(t)
+	c.remove(t)
+	t.Events().Add(matchEnded, event.ID(c.ID))
 }
 
 // remove removes the players in c.leave from the match's stream.
@@ -150,7 +176,7 @@ func (s *Matches) put(t *grid.Turn, was *record, r record) {
 	}
 	s.count(&r, 1)
 	s.byKey.Set(string(key), &r)
-	if t != nil && (was == nil || was.Entry != r.Entry) {
+	if t != nil && !r.closed && (was == nil || was.Entry != r.Entry) {
 		directory.Put(t, key, r.Entry)
 	}
 }
@@ -175,7 +201,7 @@ func (s *Matches) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
 type getReply struct{ entry directory.Entry }
 
 func (s *Matches) get(q getQuery) (getReply, error) {
-	if r, found := s.byKey.Get(string(q.key)); found {
+	if r, found := s.byKey.Get(string(q.key)); found && !r.closed {
 		return getReply{r.Entry}, nil
 	}
 	return getReply{}, errNotFound

@@ -3,6 +3,7 @@ package authoritative
 import (
 	"bytes"
 	"log/slog"
+	"slices"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -24,7 +25,7 @@ func (nowhere) Send(grid.Slot, grid.Kind, []byte) {}
 func sample(n byte) *change {
 	return &change{record{Entry: directory.Entry{ID: match.NewID(match.Authoritative, grid.ID{n}), Rate: 10,
 		Module: "m"}, host: 1, checkpoint: []byte("first")}, []Player{{5, grid.ID{1}, "ann"}},
-		session.Ending{}, seats{}}
+		session.Ending{}, seats{}, false}
 }
 
 func apply(s *Matches, kind grid.Kind, body []byte) ([]byte, error) {
@@ -38,7 +39,8 @@ func TestModel(t *testing.T) {
 		s, model := New(), map[grid.ID]record{}
 		for range 60 {
 			c := sample(rapid.ByteRange(1, 2).Draw(t, "match"))
-			kind := grid.Kind(rapid.IntRange(int(kindStart), int(kindEnd)).Draw(t, "kind"))
+			kind := rapid.SampledFrom([]grid.Kind{kindStart, kindClaim, kindUpdate, kindEnd, kindAppend, kindClose}).
+				Draw(t, "kind")
 			c.host, c.epoch = grid.Origin(rapid.IntRange(1, 2).Draw(t, "host")), rapid.Uint64Max(2).Draw(t, "epoch")
 			c.version, c.checkpoint = rapid.Uint64Max(4).Draw(t, "version"), nil
 			if rapid.Bool().Draw(t, "saves") {
@@ -47,7 +49,11 @@ func TestModel(t *testing.T) {
 			was, found := model[c.ID]
 			frozen := s.Clone()
 			before := gridtest.Encode(frozen)
-			reply, err := apply(s, kind, c.append(nil))
+			body := c.append(nil)
+			if kind == kindAppend {
+				body = appendPartCommand(nil, partCommand{match.Key(c.ID), c.host, c.epoch, c.version, 0, c.checkpoint})
+			}
+			reply, err := apply(s, kind, body)
 			next, own := was, found && was.host == c.host && was.epoch == c.epoch
 			claims, starts := found && kind == kindClaim && c.epoch == was.epoch+1, !found && kind == kindStart
 			switch {
@@ -58,6 +64,13 @@ func TestModel(t *testing.T) {
 				model[c.ID] = next
 			case own && kind == kindEnd:
 				delete(model, c.ID)
+			case own && kind == kindClose:
+				next.closed = true
+				model[c.ID] = next
+			case own && kind == kindAppend && c.version > was.version:
+				next.version = c.version
+				next.checkpoint = slices.Concat(was.checkpoint, c.checkpoint)
+				model[c.ID] = next
 			case own && kind == kindUpdate && c.version > was.version:
 				if next.version = c.version; c.checkpoint != nil {
 					next.checkpoint = c.checkpoint
@@ -133,7 +146,7 @@ func FuzzMessages(f *testing.F) {
 	h.Connect(nil)
 	f.Fuzz(func(t *testing.T, b []byte) {
 		s := New()
-		for kind := kindStart; kind <= kindPart; kind++ {
+		for kind := kindStart; kind <= kindClose; kind++ {
 			_, _ = apply(s, kind, b)
 			s = gridtest.Recode(t, Decode, s)
 		}

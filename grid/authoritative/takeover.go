@@ -103,18 +103,29 @@ func (h *Host) records(ctx context.Context, slot grid.Slot) (all []record, _ err
 // confirm rereads the match's record and reports whether this loop still owns the match. Another
 // leader may have claimed or ended it, and players may have joined or left.
 func (l *loop) confirm() bool {
-	ctx, cancel := context.WithTimeout(l.host.ctx, readTimeout)
-	defer cancel()
-	all, err := l.host.records(ctx, l.slot)
+	stored, found, err := l.readRecord()
 	if err != nil {
 		return false
 	}
-	l.unconfirmed, l.changed = false, true
-	switch i := slices.IndexFunc(all, func(r record) bool { return r.ID == l.ID }); {
-	case i < 0:
+	l.unconfirmed = false
+	l.changed = true
+	switch {
+	case !found:
 		l.endErr = errNotOwner
-	case all[i].epoch != l.epoch:
+	case stored.epoch != l.epoch:
 		l.claimed = l.host.Clock.Micros() // the new host may soon request a handover
 	}
 	return l.endErr == nil && l.claimed == 0
+}
+
+// readRecord returns the match's stored record, without the checkpoint.
+func (l *loop) readRecord() (_ record, found bool, _ error) {
+	ctx, cancel := context.WithTimeout(l.host.ctx, readTimeout)
+	defer cancel()
+	all, err := l.host.records(ctx, l.slot)
+	i := slices.IndexFunc(all, func(r record) bool { return r.ID == l.ID })
+	if i < 0 {
+		return record{}, false, err
+	}
+	return all[i], true, nil
 }

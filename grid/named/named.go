@@ -4,6 +4,8 @@
 // rejects one with [name, nil, error text]. Throng's SDKs use MessagePack, and Nakama's use JSON. A
 // handler reads either and sends MessagePack, which the gateway converts for a Nakama socket.
 //
+// A call (call.go) is such a message with a number, which gets an answer.
+//
 // A value is one that JSON can hold, so a handler sees no difference between the formats. As in
 // encoding/json, bytes count as base64 text, and integer keys as text.
 //
@@ -49,7 +51,7 @@ var errShape = errors.New("a named message must be the array [name, value]")
 
 // Parse reads a message in either format. The result may refer to data.
 func Parse(data []byte) (m Message, err error) {
-	if bytes.HasPrefix(bytes.TrimLeft(data, " \t\r\n"), []byte("[")) {
+	if isJSON(data) {
 		data, err = fromJSON(data)
 		if err != nil {
 			return m, err
@@ -74,11 +76,21 @@ func Parse(data []byte) (m Message, err error) {
 	if err := in.Done(); err != nil {
 		return m, fmt.Errorf("malformed message: %w", err)
 	}
+	err = m.convert()
+	return m, err
+}
+
+// convert validates the message's value, and converts it to JSON.
+func (m *Message) convert() error {
 	c := converter{in: pack.NewCursor(m.packed), out: make([]byte, 0, 2*len(m.packed)+8)}
 	c.value(DepthMax)
 	m.text = c.out
 	m.values = c.values
-	return m, cmp.Or(c.err, c.in.Err())
+	return cmp.Or(c.err, c.in.Err())
+}
+
+func isJSON(data []byte) bool {
+	return bytes.HasPrefix(bytes.TrimLeft(data, " \t\r\n"), []byte("["))
 }
 
 func checkName(name string) error {
@@ -154,8 +166,13 @@ func Rejection(name, text string) []byte {
 	if checkName(name) != nil {
 		name = "?"
 	}
+	return pack.AppendString(pack.AppendNil(begin(name, 3)), errorText(text))
+}
+
+// errorText returns a text that is valid UTF-8, and neither empty nor long.
+func errorText(text string) string {
 	text = fmt.Sprintf("%.*s", errorCharactersMax, cmp.Or(text, "the message has failed"))
-	return pack.AppendString(pack.AppendNil(begin(name, 3)), string([]rune(text)))
+	return string([]rune(text))
 }
 
 func begin(name string, fields int) []byte {

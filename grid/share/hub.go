@@ -108,6 +108,24 @@ func (h *Hub) Tick(tick, now int64, last bool, collect func(*Parts) error) error
 	return nil
 }
 
+// Repeat is like Tick with unchanged parts. No session may have joined since the last Tick.
+func (h *Hub) Repeat(tick, now int64) {
+	_ = h.Tick(tick, now, false, h.copyPrevious) // only the handler's parts can fail
+}
+
+func (h *Hub) copyPrevious(p *Parts) error {
+	p.values = append(p.values, h.previous.values...)
+	p.parts = append(p.parts, h.previous.parts...)
+	p.views = append(p.views[:0], h.previous.views...)
+	for _, u := range p.users {
+		u.view = u.before
+	}
+	return nil
+}
+
+// IsBusy reports whether a session waits for a frame, although the parts have not changed.
+func (h *Hub) IsBusy() bool { return slices.ContainsFunc(h.viewers, (*viewer).isWaiting) }
+
 // beginSnapshot keeps the latest parts as the previous ones, and reuses the memory of older ones.
 func (h *Hub) beginSnapshot() {
 	unused := h.previous

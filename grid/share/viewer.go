@@ -34,6 +34,11 @@ func (v *viewer) isDue(now int64) bool {
 	return now >= v.notBefore || clockWentBack
 }
 
+// isWaiting reports whether the viewer needs a whole frame, a skipped patch or another piece.
+func (v *viewer) isWaiting() bool {
+	return v.wanted != 0 || v.behind || v.link != nil && v.link.rest != nil
+}
+
 func (v *viewer) beginWhole(op, now int64) {
 	v.op = op
 	v.wanted = 0

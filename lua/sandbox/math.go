@@ -88,7 +88,7 @@ func (s *State) seed(l *lua.LState) int {
 }
 
 func (s *State) random(l *lua.LState) int {
-	d := &s.budget.dice
+	d := s.randomSource()
 	last := min(l.GetTop(), 2)
 	if last == 0 {
 		return returning(l, lua.LNumber(rand.New(d).Float64()))

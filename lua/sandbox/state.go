@@ -58,6 +58,7 @@ type State struct {
 	base    int  // reachable bytes when SetBaseline was called
 	spoiled bool // a call was aborted, or left too much memory behind
 	kept    kept
+	frozen  *frozen // nil unless Freeze was called
 
 	callClosing *lua.LFunction
 	programs    []*compile.Program // the programs that were loaded before Share was called

@@ -183,7 +183,8 @@ func TestScenarios(t *testing.T) {
 		t.Run(language, func(t *testing.T) {
 			t.Parallel()
 			s := startServer(t, language)
-			if rules, _ := s.MatchRules(gameName); rules != (authoritative.Rules{MaxPlayers: 3, Offered: true}) {
+			rules, _ := s.MatchRules(gameName)
+			if rules != (authoritative.Rules{MaxPlayers: 3, Offered: true, Answers: true}) {
 				t.Errorf("the rules are %+v", rules)
 			}
 			for name, run := range scenarios {

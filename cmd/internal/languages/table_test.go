@@ -76,6 +76,8 @@ type table struct {
 	did      []string // what the handler has asked the server to do
 	inputs   []authoritative.Input
 	sessions []string // by id, less one
+	passed   time.Duration
+	idle     func() time.Duration
 }
 
 func newTable(t testing.TB, s *server, moves bool) *table {
@@ -185,6 +187,7 @@ func (x *table) wait(d time.Duration) {
 	handler := x.ready()
 	for ; d > 0 && x.err == nil; d -= tickTime {
 		x.server.now.Add(tickTime.Milliseconds())
+		x.passed += tickTime
 		x.err = handler.Loop(0, x.inputs)
 		x.inputs = nil
 	}
@@ -259,3 +262,16 @@ func (x *table) Code() string          { return "KJ4Q" }
 func (x *table) SetLabel(label string) { x.record("label %s", label) }
 func (x *table) SetResult(text string) { x.record("result %s", text) }
 func (x *table) SetLocked(locked bool) { x.record("locked %v", locked) }
+
+func (x *table) SetIdle(idle func() time.Duration) { x.idle = idle }
+
+func (x *table) Passed() time.Duration {
+	defer func() { x.passed = 0 }()
+	return x.passed
+}
+
+func (x *table) Answer(input int, o named.Outcome) {
+	call, err := named.ParseCall([]byte(fmt.Sprintf(`["input",%d,1,"any",null]`, input+1)))
+	x.must(err)
+	x.record("answer %s", call.Answer(o))
+}

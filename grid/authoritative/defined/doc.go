@@ -13,7 +13,8 @@
 //	I3  In between, Game.Away and Game.Back alternate, starting with Away.
 //	I4  Messages come only from the session that has the seat, and not after a kick.
 //	I5  Timers run in the order of their times, and then of their creation.
-//	I6  No callback of the game runs after the end.
+//	I6  No callback of the game runs after the end, except for the one that Conclude prepares.
+//	I7  Each call gets one outcome.
 //
 // # Concurrency and failure
 //

@@ -6,14 +6,15 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/named"
 )
 
 const (
 	// firstPlayerWait is how long a new match waits for a player.
 	firstPlayerWait = 30 * time.Second
-	// stepMax is the most that the match's time advances in one tick, so that timers skip a longer
-	// pause, such as a failover.
-	stepMax = time.Second
+	// idleMax stands for ever, without overflowing when it is added to a time.
+	idleMax = 100 * 365 * 24 * time.Hour
 )
 
 // Game is a game's definition, with the match object that its callbacks receive.
@@ -36,19 +37,13 @@ type Game interface {
 	Tick()
 }
 
-// Host is the server's side of a match.
-type Host interface {
-	authoritative.ReasonDispatcher
-	Kick(grid.SessionID)
-	// Reject tells a session why its message with the given name has failed.
-	Reject(to grid.SessionID, name, text string)
-}
-
 // Inputs holds the players' messages for one tick.
 type Inputs interface {
 	Len() int
 	Sender(i int) (user string, _ grid.SessionID)
+	IsCall(i int) bool
 	// Deliver runs the game's function for a message. It returns the message's name, if it has one.
+	// Unless it fails, the binding must pass a call's result to Match.Answer within the tick.
 	Deliver(i int, user string) (name string, _ *Failure)
 }
 
@@ -59,50 +54,89 @@ type State struct {
 	Timers []Timer // the next one first
 	Used   bool    // a player has joined
 	Ended  bool
+	Empty  bool // it has ended because it had no players
 }
 
 // Match applies the rules to one match.
 type Match struct {
 	State
 	game       Game
-	host       Host
+	host       authoritative.DefinedDispatcher
 	maxPlayers int
 	byUser     map[string]*Seat
-	tickedAt   time.Time
-	lastTimer  int // the highest Timer.ID
+	inputs     Inputs // of the running tick
+	lastTimer  int    // the highest Timer.ID
 	failures   failureLog
 }
 
 // Options configures a Match.
 type Options struct {
 	Game       Game
-	Host       Host
+	Host       authoritative.DefinedDispatcher
 	Log        *slog.Logger
 	MaxPlayers int // 0 means no limit
 }
 
 // New returns a match that continues from a state, which is zero for a new match.
-func New(o Options, s State, now time.Time) *Match {
+func New(o Options, s State) *Match {
 	m := &Match{State: s, game: o.Game, host: o.Host, maxPlayers: o.MaxPlayers,
-		byUser: map[string]*Seat{}, tickedAt: now, failures: failureLog{log: o.Log}}
+		byUser: map[string]*Seat{}, failures: failureLog{log: o.Log}}
 	for _, seat := range s.Seats {
 		m.byUser[seat.User] = seat
 	}
 	for _, t := range s.Timers {
 		m.lastTimer = max(m.lastTimer, t.ID)
 	}
+	o.Host.SetIdle(m.idle)
 	return m
 }
 
 // End ends the match after the current callback.
 func (m *Match) End() { m.Ended = true }
 
+// Conclude prepares the game's callback for the end. It turns the server's reason into the game's.
+func (m *Match) Conclude(reason string) string {
+	m.Advance()
+	if reason == "finished" && (m.Empty || !m.Ended) {
+		reason = "empty"
+	}
+	m.End()
+	return reason
+}
+
+// Advance updates the match's time. A binding calls it once in each call of its handler, before any
+// of the methods that run the game's callbacks.
+func (m *Match) Advance() {
+	m.Time += m.host.Passed().Milliseconds()
+	m.game.SetTime(m.Time)
+}
+
+// idle returns how long nothing is due, unless a player acts.
+func (m *Match) idle() time.Duration {
+	if m.Ended {
+		return 0
+	}
+	due := m.Time + idleMax.Milliseconds()
+	if len(m.Timers) > 0 {
+		due = min(due, m.Timers[0].At)
+	}
+	for _, seat := range m.Seats {
+		if seat.isLeaving() {
+			due = min(due, seat.LeavesAt)
+		}
+	}
+	if len(m.Seats) == 0 {
+		due = min(due, firstPlayerWait.Milliseconds()+1)
+	}
+	return time.Duration(max(due-m.Time, 0)) * time.Millisecond
+}
+
 // Tick runs the messages, the timers that are due, and then the game's own tick.
-func (m *Match) Tick(now time.Time, inputs Inputs) {
-	m.advance(now)
+func (m *Match) Tick(inputs Inputs) {
+	m.inputs = inputs
 	m.removeLeavers(m.Time)
-	for i := 0; i < inputs.Len() && !m.Ended; i++ {
-		m.receive(inputs, i)
+	for i := range inputs.Len() {
+		m.receive(i)
 	}
 	m.runTimers()
 	if !m.Ended {
@@ -111,36 +145,61 @@ func (m *Match) Tick(now time.Time, inputs Inputs) {
 	m.endIfEmpty()
 }
 
-func (m *Match) advance(now time.Time) {
-	passed := now.UnixMilli() - m.tickedAt.UnixMilli() // negative if the clock was set back
-	m.Time += min(max(passed, 0), stepMax.Milliseconds())
-	m.tickedAt = now
-	m.game.SetTime(m.Time)
-}
-
-func (m *Match) receive(inputs Inputs, i int) {
-	user, session := inputs.Sender(i)
+func (m *Match) receive(i int) {
+	user, session := m.inputs.Sender(i)
 	seat := m.seatOf(user, session)
-	if seat == nil || seat.isLeaving() {
-		return
-	}
-	name, failure := inputs.Deliver(i, user)
-	if failure != nil {
-		m.Reject(user, name, failure)
+	switch {
+	case m.Ended:
+		m.refuse(i, "the match has ended")
+	case seat == nil || seat.isLeaving():
+		m.refuse(i, "the player has no seat in the match")
+	default:
+		name, failure := m.inputs.Deliver(i, user)
+		if failure != nil {
+			m.Fail(user, name, m.callOf(i), failure)
+		}
 	}
 }
 
-// Reject tells a player that a message has failed.
-func (m *Match) Reject(user, name string, f *Failure) {
-	m.failures.note("a message", name, f)
-	if seat := m.byUser[user]; seat != nil {
-		m.host.Reject(seat.Session, name, f.Text)
+// NoCall takes the place of an input's index if that input is not a call.
+const NoCall = -1
+
+func (m *Match) callOf(input int) int {
+	if m.inputs.IsCall(input) {
+		return input
 	}
+	return NoCall
+}
+
+// refuse fails an input that will not run, if it is a call.
+func (m *Match) refuse(input int, text string) {
+	if m.inputs.IsCall(input) {
+		m.host.Answer(input, named.Failure(text))
+	}
+}
+
+// Answer sets the result of a call of the running tick, given as a named message.
+func (m *Match) Answer(call int, message []byte) { m.host.Answer(call, named.Success(message)) }
+
+// Fail tells a player that a message or a call has failed.
+func (m *Match) Fail(user, name string, call int, f *Failure) {
+	m.failures.note("a message", name, f)
+	if call != NoCall {
+		m.host.Answer(call, named.Failure(f.Text))
+	} else if seat := m.byUser[user]; seat != nil {
+		m.reject(seat.Session, name, f.Text)
+	}
+}
+
+func (m *Match) reject(to grid.SessionID, name, text string) {
+	e := match.DataEvent{OpCode: named.OpCode, Data: named.Rejection(name, text), Reliable: true}
+	m.host.Broadcast(e, []grid.SessionID{to})
 }
 
 func (m *Match) endIfEmpty() {
 	stillWaits := !m.Used && m.Time <= firstPlayerWait.Milliseconds()
-	if len(m.Seats) == 0 && !stillWaits {
+	if len(m.Seats) == 0 && !stillWaits && !m.Ended {
+		m.Empty = true
 		m.End()
 	}
 }

@@ -122,7 +122,7 @@ func (m *Match) add(p Presence) {
 		return
 	}
 	m.failures.note("join", "", failure)
-	m.host.Reject(p.Session, "join", failure.Text) // Nakama's SDKs get no reason for a kick
+	m.reject(p.Session, "join", failure.Text) // Nakama's SDKs get no reason for a kick
 	m.host.FailJoin(p.Session, failure.Text)
 	m.free(seat)
 	m.game.DropPlayer(p.User)

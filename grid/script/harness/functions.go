@@ -21,7 +21,7 @@ func (w *World) Functions() map[string]func(nk.Call) {
 		"queue": w.queue, "matched": w.matched,
 		"receipt": w.receipt, "notify": w.notify,
 		"join": w.join, "send": w.send, "leave": w.leave, "tick": w.tick,
-		"play": w.play, "away": w.away, "back": w.back,
+		"play": w.play, "call": w.callMatch, "away": w.away, "back": w.back,
 		"signal":   nk.Functions["match_signal"].Run,
 		"messages": w.messages, "match": w.describe, "state": w.state, "shared": w.shared,
 	}

@@ -113,9 +113,35 @@ func (w *World) leave(c nk.Call) {
 // tick.
 func (w *World) send(c nk.Call) {
 	m, by := w.member(c)
+	opCode, data := input(c)
+	w.queueInput(c, m, by, opCode, data)
+}
+
+// callMatch implements test.call(match, player, name, data). It ticks, and returns the answer.
+func (w *World) callMatch(c nk.Call) {
+	m, by := w.member(c)
+	name := c.CheckString(3)
+	message, err := named.EncodeJSON(name, []byte(encode(c, c.Arg(4))))
+	raise(c, err)
+	m.calls++
+	m.outcome = nil
+	numbered := named.Call{Caller: "test", Number: m.calls, Oldest: m.calls}
+	w.queueInput(c, m, by, named.OpCall, numbered.Encode(message))
+	w.tickOnce(c, m)
+	if m.outcome == nil {
+		c.RaiseError("the match has not answered the call %q", name)
+	}
+	answer, err := named.ParseAnswer(numbered.Answer(*m.outcome))
+	raise(c, err)
+	if answer.Error != "" {
+		c.RaiseError("the match has rejected the call %q: %s", name, answer.Error)
+	}
+	c.Return(nk.JSON(answer.JSON()))
+}
+
+func (w *World) queueInput(c nk.Call, m *recorder, by grid.Caller, opCode int64, data []byte) {
 	e := match.DataEvent{Kind: grid.StreamMatch, ID: m.id, Session: by.Session, Sender: by.User,
-		Username: by.Username, Reliable: true}
-	e.OpCode, e.Data = input(c)
+		Username: by.Username, Reliable: true, OpCode: opCode, Data: data}
 	raise(c, w.calls.StateLimits().CheckData(len(e.Data)))
 	dropped := w.host.Stats().Dropped
 	w.host.Send(grid.SlotOf(match.Key(m.id)), e.Append(nil))
@@ -141,12 +167,17 @@ func (w *World) tick(c nk.Call) {
 	if count < 0 {
 		c.ArgError(2, "the number of ticks must not be negative")
 	}
-	for rate := int64(m.settings.Rate); count > 0 && m.err == nil; count-- {
-		m.arrival = w.clock.Micros()
-		micros := (m.ticks+1)*1e6/rate - m.ticks*1e6/rate // rounding errors do not add up
-		wait(c, func(ctx context.Context) error { return w.pass(ctx, micros) })
-		w.step(c, m, true)
+	for ; count > 0 && m.err == nil; count-- {
+		w.tickOnce(c, m)
 	}
+}
+
+func (w *World) tickOnce(c nk.Call, m *recorder) {
+	rate := int64(m.settings.Rate)
+	m.arrival = w.clock.Micros()
+	micros := (m.ticks+1)*1e6/rate - m.ticks*1e6/rate // rounding errors do not add up
+	wait(c, func(ctx context.Context) error { return w.pass(ctx, micros) })
+	w.step(c, m, true)
 }
 
 // messages implements test.messages(match, player, binary). It returns the broadcasts that the

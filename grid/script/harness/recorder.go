@@ -3,8 +3,10 @@ package harness
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
@@ -23,8 +25,9 @@ var errUnread = fmt.Errorf("the match has more than %d MiB of unread broadcasts:
 // for a test. The match's goroutine writes the fields only while the test is blocked.
 type recorder struct {
 	authoritative.Handler
-	authoritative.Dispatcher
-	id grid.ID
+	authoritative.DefinedDispatcher
+	id    grid.ID
+	clock *manualClock
 
 	settings authoritative.Settings
 	result   string
@@ -36,13 +39,17 @@ type recorder struct {
 	bytes    int                           // total size of the unread broadcasts
 	rejected error                         // a rejection that the test has yet to see
 	err      error                         // why the match ended, or nil while it runs
+	passedAt int64                         // the simulated time up to which Passed has counted
+	outcome  *named.Outcome                // of the latest call
+	calls    uint64                        // how many calls the test has made
 }
 
 // openMatch implements authoritative.Open.
 func (w *World) openMatch(
 	module string, id grid.ID, d authoritative.Dispatcher,
 ) (_ authoritative.Handler, err error) {
-	r := &recorder{Dispatcher: d, id: id, unread: make(map[grid.ID][]match.DataEvent)}
+	r := &recorder{DefinedDispatcher: d.(authoritative.DefinedDispatcher), id: id, clock: &w.clock,
+		passedAt: w.clock.Micros(), unread: make(map[grid.ID][]match.DataEvent)}
 	if r.Handler, err = w.Runtime.OpenMatch(module, id, r); err != nil {
 		return nil, err
 	}
@@ -125,25 +132,42 @@ func (r *recorder) Share(p *share.Parts) error {
 
 func (r *recorder) SetResult(result string) { r.result = result }
 
-func (r *recorder) Rules() authoritative.Rules { return r.Handler.(authoritative.Ruled).Rules() }
+// Rules keeps the match awake, because the host's clock does not move.
+func (r *recorder) Rules() authoritative.Rules {
+	rules := r.Handler.(authoritative.Ruled).Rules()
+	rules.Sleeps = false
+	return rules
+}
+
+// Ended reports a failure to the test, instead of having the host try again.
+func (r *recorder) Ended(tick int64, reason string) error {
+	err := r.Handler.(authoritative.Ender).Ended(tick, reason)
+	if err != nil && !errors.Is(err, authoritative.ErrOver) {
+		r.err = err
+	}
+	return nil
+}
+
+// Passed counts at most a second for a match with a tick, as the host does after a pause.
+func (r *recorder) Passed() time.Duration {
+	now := r.clock.Micros()
+	passed := time.Duration(now/1000-r.passedAt/1000) * time.Millisecond
+	r.passedAt = now
+	if r.Handler.(authoritative.Ruled).Rules().Sleeps {
+		return passed
+	}
+	return min(passed, time.Second)
+}
+
+func (r *recorder) Answer(_ int, o named.Outcome) { r.outcome = &o }
 
 func (r *recorder) SetLocked(locked bool) {
-	r.Dispatcher.(authoritative.LockDispatcher).SetLocked(locked)
+	r.DefinedDispatcher.(authoritative.LockDispatcher).SetLocked(locked)
 }
-
-func (r *recorder) Replace(s grid.SessionID) {
-	r.Dispatcher.(authoritative.ReasonDispatcher).Replace(s)
-}
-
-func (r *recorder) FailJoin(s grid.SessionID, text string) {
-	r.Dispatcher.(authoritative.ReasonDispatcher).FailJoin(s, text)
-}
-
-func (r *recorder) Code() string { return r.Dispatcher.(authoritative.CodeDispatcher).Code() }
 
 func (r *recorder) SetLabel(label string) {
 	r.settings.Label = label
-	r.Dispatcher.SetLabel(label)
+	r.DefinedDispatcher.SetLabel(label)
 }
 
 func (r *recorder) Broadcast(e match.DataEvent, to []grid.SessionID) {

@@ -62,6 +62,8 @@ declare module "throng/test" {
     /** Queues a player's message for the next tick. */
     send(match: string, player: string, name: string, data?: unknown): void;
     send(match: string, player: string, opCode: number, data?: Payload): void;
+    /** Makes a player's call, runs one tick, and returns the answer. It throws if the call fails. */
+    call(match: string, player: string, name: string, data?: unknown): any;
     /** Runs one tick, or `count` ticks, and moves the clock accordingly. Stops if the match ends. */
     tick(match: string, count?: number): void;
     /** Signals a match, and returns its answer. */

@@ -4,12 +4,13 @@
 const TICK_RATE = 20;
 const SHARE_RATE = 20; // for matches that tick at least twice as often
 
-const FUNCTIONS = "state restore accept join leave away back tick signal share shareWith".split(" ");
+const FUNCTIONS = "state restore accept join leave away back ended tick signal share shareWith".split(" ");
 const TABLES = ["messages", "timers"];
-const OPTIONS = ["events", "tickRate", "maxPlayers", "shareRate", "shareDecimals", "checkpointSeconds"];
+const OPTIONS = ["events", "durable", "tickRate", "maxPlayers", "shareRate", "shareDecimals", "checkpointSeconds"];
 
 // A VM runs one match.
 let definition, match, dispatcher, tickRate;
+let ticks = 0;
 let rules; // the functions of grid/script/nk/defined_match.go
 
 const has = (table, name) => table !== undefined && Object.prototype.hasOwnProperty.call(table, name);
@@ -116,11 +117,17 @@ const game = {
   },
   away: (id) => void definition.away?.(match, match.players.get(id)),
   back: (id) => void definition.back?.(match, match.players.get(id)),
-  message(id, name, data) {
+  message(id, name, data, call) {
+    const answer = (result) => void (typeof call === "number" && rules.answer(call, name, result ?? null));
     try {
       if (!has(definition.messages, name)) throw new Error("the match has no message with this name");
       const result = definition.messages[name](match, match.players.get(id), data ?? undefined);
-      if (result instanceof Promise) result.catch((error) => rules.reject(id, name, failureOf(error)));
+      if (!(result instanceof Promise)) return answer(result);
+      // An index is valid only in its own tick.
+      const tick = ticks;
+      result
+        .then((value) => tick === ticks && answer(value))
+        .catch((error) => rules.reject(id, name, tick === ticks ? call : null, failureOf(error)));
     } catch (error) {
       return failureOf(error);
     }
@@ -132,8 +139,8 @@ const game = {
     else console.warn("the timer %s is due, but this version of the match does not have it", name);
   },
   tick: () => void definition.tick?.(match, 1 / tickRate),
-  save({ used, ended, seats, timers }) {
-    Object.assign(match._, { used, ended, seats: new Map(seats.map((seat) => [seat.presence.userId, seat])) });
+  save({ seats, timers, ...flags }) {
+    Object.assign(match._, flags, { seats: new Map(seats.map((seat) => [seat.presence.userId, seat])) });
     match._.timers = timers.map(({ at, name, id }) => ({ at, name, data: match._.timerData.get(id) }));
   },
 };
@@ -175,6 +182,9 @@ function check(definition) {
     fail("tickRate must be a whole number from 1 to 60");
   const { maxPlayers = 1 } = definition;
   if (!Number.isInteger(maxPlayers) || maxPlayers < 1) fail("maxPlayers must be a whole number, at least 1");
+  if (!["undefined", "boolean"].includes(typeof definition.durable)) fail("durable must be true or false");
+  if (definition.durable && definition.checkpointSeconds !== undefined)
+    fail("a durable match is saved after each change, so leave out checkpointSeconds");
   const known = [...FUNCTIONS, ...TABLES, ...OPTIONS];
   for (const [key, value] of Object.entries(definition)) {
     if (!known.includes(key)) fail(`there is no ${key}; use ${known.join(", ")}`);
@@ -189,17 +199,23 @@ function check(definition) {
 export function defineMatch(given) {
   check(given);
   const rate = given.tickRate ?? TICK_RATE;
+  const attach = (ctx, itsDispatcher, state) => {
+    if (rules !== undefined) return;
+    [definition, match, dispatcher] = [given, state, itsDispatcher];
+    tickRate = ctx.matchTickRate; // a restored match keeps its rate
+    open();
+  };
   const callback = (step) => (ctx, logger, nk, itsDispatcher, tick, state, first, second) => {
-    if (rules === undefined) {
-      [definition, match, dispatcher] = [given, state, itsDispatcher];
-      tickRate = ctx.matchTickRate; // a restored match keeps its rate
-      open();
-    }
+    attach(ctx, itsDispatcher, state);
     const results = step(first, second);
     return { ...results, state: rules.over() ? null : match };
   };
   const handler = {
-    throngDefined: true,
+    throngDefined: given,
+    throngEnded(ctx, itsDispatcher, state, reason) {
+      attach(ctx, itsDispatcher, state);
+      return given.ended(match, rules.conclude(reason));
+    },
     matchMaxPlayers: given.maxPlayers,
     checkpointSeconds: given.checkpointSeconds === false ? undefined : (given.checkpointSeconds ?? 1),
     shareDecimals: given.shareDecimals,
@@ -216,9 +232,16 @@ export function defineMatch(given) {
     matchLeave: callback((presences) => rules.leave(presences)),
     matchAway: callback((presences) => rules.away(presences, true)),
     matchBack: callback((presences) => rules.away(presences, false)),
-    matchLoop: callback((inputs) => rules.tick(inputs)),
-    matchSignal: callback((data) => ({ data: given.signal?.(match, data) })),
+    matchLoop: callback((inputs) => {
+      ticks++;
+      rules.tick(inputs);
+    }),
+    matchSignal: callback((data) => {
+      rules.advance();
+      return { data: given.signal?.(match, data) };
+    }),
   };
+  handler.throngLoop = handler.matchLoop;
   if (given.share || given.shareWith) handler.matchShare = (state, out) => share(given, state, out);
   return handler;
 }

@@ -21,9 +21,12 @@ var DefinedFunctions = []Function{
 	{"leave", Matches, onDefined((*definedMatch).leave)},
 	{"away", Nothing, onDefined((*definedMatch).away)},
 	{"tick", Matches, onDefined((*definedMatch).tick)},
+	{"advance", Nothing, onDefined(func(*definedMatch, Call) {})},
+	{"conclude", Nothing, concludeDefined},
 	{"over", Nothing, func(c Call) { c.Return(c.defined().Ended) }},
 	{"code", Nothing, matchCode},
 	{"send", Nothing, sendDefined},
+	{"answer", Nothing, answerDefined},
 	{"reject", Nothing, rejectDefined},
 	{"after", Nothing, afterDefined},
 	{"cancel", Nothing, cancelDefined},
@@ -34,6 +37,7 @@ var DefinedFunctions = []Function{
 // definedMatch is a match of defineMatch. It implements defined.Game and defined.Inputs.
 type definedMatch struct {
 	*defined.Match
+	host      authoritative.DefinedDispatcher
 	call      Call // from the match handler's running callback
 	functions gameFunctions
 	inputs    Table
@@ -58,10 +62,10 @@ func readGameFunctions(t Table) gameFunctions {
 // openDefined implements open(functions, saved, max_players).
 func openDefined(c Call) {
 	m := &definedMatch{functions: readGameFunctions(c.table(1).Table)}
-	host := definedHost{c.match.Dispatcher, c.match.Dispatcher.(authoritative.ReasonDispatcher)}
-	m.Match = defined.New(defined.Options{Game: m, Host: host,
+	m.host = c.match.Dispatcher.(authoritative.DefinedDispatcher)
+	m.Match = defined.New(defined.Options{Game: m, Host: m.host,
 		Log: c.Log.With("match", match.Name(c.match.id)), MaxPlayers: c.OptInt(3, 0)},
-		c.readDefinedState(c.table(2).Table), c.Now())
+		c.readDefinedState(c.table(2).Table))
 	c.match.defined = m
 }
 
@@ -72,13 +76,22 @@ func (c Call) defined() *definedMatch {
 	return c.match.defined
 }
 
-// onDefined returns a function from which the rules may call the game.
+// onDefined returns a function from which the rules may call the game. Each of the handler's
+// callbacks uses at most one such function.
 func onDefined(run func(*definedMatch, Call)) func(Call) {
 	return func(c Call) {
 		m := c.defined()
 		m.call = c
+		m.Advance()
 		run(m, c)
 	}
+}
+
+// concludeDefined implements conclude(reason), which returns the reason for the game.
+func concludeDefined(c Call) {
+	m := c.defined()
+	m.call = c
+	c.ReturnString(m.Conclude(c.CheckString(1)))
 }
 
 // presenceOf reads a presence that the match handler has received.
@@ -121,11 +134,11 @@ func (m *definedMatch) away(c Call) {
 
 func (m *definedMatch) tick(c Call) {
 	m.inputs = c.table(1).Table
-	m.Match.Tick(c.Now(), m)
+	m.Match.Tick(m)
 	m.inputs = nil
 }
 
-func matchCode(c Call) { c.ReturnString(c.match.Dispatcher.(authoritative.CodeDispatcher).Code()) }
+func matchCode(c Call) { c.ReturnString(c.defined().host.Code()) }
 
 // sendDefined implements send(name, value, user_ids). Only a missing list means everyone. The
 // script passes false for a recipient that is undefined.
@@ -156,10 +169,17 @@ func (m *definedMatch) warnOfMissingRecipient(c Call) {
 	}
 }
 
-// rejectDefined implements reject(user_id, name, failure), for a message that fails later.
+// answerDefined implements answer(call, name, value).
+func answerDefined(c Call) {
+	message := c.encodeValue(c.CheckString(2), c.Arg(3))
+	c.Spend(broadcastSteps + len(message)/4)
+	c.defined().Answer(c.CheckInt(1), message)
+}
+
+// rejectDefined implements reject(user_id, name, call, failure), for a message that fails later.
 func rejectDefined(c Call) {
-	if f := failureOf(c.Arg(3)); f != nil {
-		c.defined().Reject(c.CheckString(1), c.CheckString(2), f)
+	if f := failureOf(c.Arg(4)); f != nil {
+		c.defined().Fail(c.CheckString(1), c.CheckString(2), c.OptInt(3, defined.NoCall), f)
 	}
 }
 
@@ -225,33 +245,54 @@ func (m *definedMatch) Sender(i int) (string, grid.SessionID) {
 	return p.User, p.Session
 }
 
+func (m *definedMatch) IsCall(i int) bool {
+	return m.call.opCodeOf(m.inputs.Index(i).Table) == named.OpCall
+}
+
 func (m *definedMatch) Deliver(i int, user string) (string, *defined.Failure) {
-	message, err := m.call.parseMessage(m.inputs.Index(i).Table)
+	input := m.inputs.Index(i).Table
+	op := m.call.opCodeOf(input)
+	message, err := m.call.parseInput(op, input)
 	if err != nil {
 		return "", &defined.Failure{Text: err.Error()}
 	}
-	result := m.call.Invoke(m.functions.message, user, message.Name, JSON(message.JSON()))
+	var call any
+	if op == named.OpCall {
+		call = i
+	}
+	result := m.call.Invoke(m.functions.message, user, message.Name, JSON(message.JSON()), call)
 	return message.Name, failureOf(result)
 }
 
-// definedHost implements defined.Host.
-type definedHost struct {
-	authoritative.Dispatcher
-	authoritative.ReasonDispatcher
+// Definition holds the fields of a match handler that show whether defineMatch has made it.
+type Definition struct {
+	Fields  Value // the game's definition, or nil
+	Loop    Value // the handler's callback for ticks
+	OwnLoop Value // the one that defineMatch has set
 }
 
-func (h definedHost) Reject(to grid.SessionID, name, text string) {
-	e := match.DataEvent{OpCode: named.OpCode, Data: named.Rejection(name, text), Reliable: true}
-	h.Broadcast(e, []grid.SessionID{to})
+// Rules adds the rules that follow from the definition.
+func (d Definition) Rules(r authoritative.Rules) authoritative.Rules {
+	if d.Fields.Kind != KindTable {
+		return r
+	}
+	field := d.Fields.Table.Field
+	// A game's own wrapper may count ticks, or leave out inputs and so change their indexes.
+	isWrapped := d.Loop.Native != d.OwnLoop.Native
+	r.Answers = !isWrapped
+	r.Sleeps = !isWrapped && field("tick").Kind == KindNil
+	r.Durable = field("durable").Truthy
+	r.Ends = field("ended").Kind != KindNil
+	return r
 }
 
 // The match object holds a defined.State in this form while it is saved:
 //
-//	{time, used, ended, seats: [{presence, away, leaves_at}], timers: [{at, name, id}]}
+//	{time, used, ended, empty, seats: [{presence, away, leaves_at}], timers: [{at, name, id}]}
 
 func (c Call) readDefinedState(saved Table) defined.State {
 	s := defined.State{Time: int64(saved.Field("time").Number), Used: saved.Field("used").Truthy,
-		Ended: saved.Field("ended").Truthy}
+		Ended: saved.Field("ended").Truthy, Empty: saved.Field("empty").Truthy}
 	for _, seat := range saved.Field("seats").entries {
 		field := seat.Table.Field
 		s.Seats = append(s.Seats, &defined.Seat{Presence: c.presenceOf(field("presence")),
@@ -282,6 +323,6 @@ func SaveDefinedMatch(c Call) {
 	for _, t := range m.Timers {
 		timers = append(timers, Record{{"at", t.At}, {"name", t.Name}, {"id", t.ID}})
 	}
-	c.Invoke(m.functions.save,
-		Record{{"used", m.Used}, {"ended", m.Ended}, {"seats", seats}, {"timers", timers}})
+	c.Invoke(m.functions.save, Record{{"used", m.Used}, {"ended", m.Ended}, {"empty", m.Empty},
+		{"seats", seats}, {"timers", timers}})
 }

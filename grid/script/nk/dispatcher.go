@@ -56,6 +56,14 @@ func (m *Module) AttachMatch(
 	m.match = &runningMatch{Dispatcher: d, id: id, context: context, write: write}
 }
 
+// Step returns the surroundings of the running callback of a match, if that may be repeated.
+func (m *Module) Step() *authoritative.Step {
+	if m.match == nil {
+		return nil
+	}
+	return authoritative.StepOf(m.match.Dispatcher)
+}
+
 // SendDeferred finishes a match callback, and sends the broadcasts that it deferred.
 func (m *Module) SendDeferred() {
 	for _, b := range m.match.deferred {

@@ -24,6 +24,7 @@ package nk
 
 import (
 	"sync/atomic"
+	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/budget"
@@ -97,6 +98,14 @@ func New(vm VM, h *Host) *Module {
 	m := &Module{Host: h, VM: vm, api: backend.NewAPI(&h.Node, vm)}
 	m.setSource(grid.StartupFunction)
 	return m
+}
+
+// Now returns the time that scripts see. It stands still during a match's Step.
+func (m *Module) Now() time.Time {
+	if step := m.Step(); step != nil {
+		return step.Now
+	}
+	return m.Host.Now()
 }
 
 // setSource names the function whose writes follow.

@@ -15,12 +15,17 @@ func sendMessage(c Call) {
 }
 
 func (c Call) sendValue(name string, v Value, to []grid.SessionID) {
+	c.sendNamed(c.encodeValue(name, v), to)
+}
+
+// encodeValue returns the data of a named message.
+func (c Call) encodeValue(name string, v Value) []byte {
 	text, err := share.JSON(name, c.Spend, func(w *share.Writer) { c.match.write(w, v) })
 	c.check("", err)
 	data, err := named.EncodeJSON(name, text)
 	c.check("", err)
 	c.check("", c.Limits().CheckData(len(data)))
-	c.sendNamed(data, to)
+	return data
 }
 
 // rejectMessage implements dispatcher.reject_message(presence, name, text).
@@ -36,18 +41,23 @@ func (c Call) sendNamed(data []byte, to []grid.SessionID) {
 
 // readMessage implements dispatcher.read_message(message), which returns its name and its value.
 func readMessage(c Call) {
-	m, err := c.parseMessage(c.table(1).Table)
+	input := c.table(1).Table
+	if op := c.opCodeOf(input); op != named.OpCode {
+		c.RaiseError("%v", named.ErrOpCode(op))
+	}
+	m, err := c.parseInput(named.OpCode, input)
 	if err != nil {
 		c.RaiseError("%v", err)
 	}
 	c.Return(Record{{Name: "name", Value: m.Name}, {Name: "data", Value: JSON(m.JSON())}})
 }
 
-// parseMessage reads a player's input as a named message.
-func (c Call) parseMessage(input Table) (m named.Message, _ error) {
-	if op := input.Field(c.spell("op_code", "opCode")).Number; op != named.OpCode {
-		return m, fmt.Errorf("the match takes named messages, not the op code %.0f", op)
-	}
+func (c Call) opCodeOf(input Table) int64 {
+	return int64(input.Field(c.spell("op_code", "opCode")).Number)
+}
+
+// parseInput reads a player's named message or call.
+func (c Call) parseInput(op int64, input Table) (m named.Message, _ error) {
 	data, isBuffer := input.Field("data").Bytes()
 	if !isBuffer {
 		data = []byte(input.Field("data").Text())
@@ -57,7 +67,7 @@ func (c Call) parseMessage(input Table) (m named.Message, _ error) {
 		return m, err
 	}
 	c.Spend(1 + len(data)/16)
-	m, err := named.Parse(data)
+	m, err := named.ParseInput(op, data)
 	if err != nil {
 		return m, err
 	}

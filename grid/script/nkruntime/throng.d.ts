@@ -78,6 +78,12 @@ declare module "throng" {
       : unknown;
   };
 
+  /**
+   * Why a match has ended: by match.end, without players, with an error, by an operator, or because the game has closed or
+   * its node has stopped.
+   */
+  export type EndReason = "finished" | "empty" | "failed" | "stopped" | "terminated";
+
   /** A game's rules. Only `state` is required. */
   export interface Definition<State, Common, Own, Inputs, Events, Timers extends string = string> {
     /** Returns the first state. The params come from nk.matchCreate, or are the first player's options. */
@@ -98,9 +104,14 @@ declare module "throng" {
     away?(match: Match<State, Events, Timers>, player: Player): void;
     /** Runs when a player who was away has returned. */
     back?(match: Match<State, Events, Timers>, player: Player): void;
-    /** Runs in each tick, after the messages and timers. */
+    /**
+     * Runs after every ending, and again if it throws or its node fails. Its writes apply once, so pay prizes and return
+     * stakes here.
+     */
+    ended?(match: Match<State, Events, Timers>, reason: EndReason): void;
+    /** Runs in each tick, after the messages and timers. Without it, the match runs no code between events. */
     tick?(match: Match<State, Events, Timers>, seconds: number): void;
-    /** The messages that players can send. A client can send any data, whatever its type says. An error goes to the sender. */
+    /** The messages that players can send. A client can send any data, whatever its type says. An error goes to the sender, and a result answers its call. */
     messages?: Inputs & Messages<State, Events, Timers> & CheckedMessages<Inputs>;
     /** The functions that match.after can run. */
     timers?: Record<Timers, (match: Match<State, Events, Timers>, data: any) => void>;
@@ -116,6 +127,8 @@ declare module "throng" {
     shareRate?: number;
     /** Rounds shared numbers to 0 to 9 decimals, which makes patches smaller. */
     shareDecimals?: number;
+    /** Saves the state before players see its effects, and applies the callbacks' writes once. */
+    durable?: boolean;
     /** How often the state is saved, or false for never. The default is 1. */
     checkpointSeconds?: number | false;
   }

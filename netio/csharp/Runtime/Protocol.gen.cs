@@ -376,6 +376,8 @@ namespace Throng
         public bool Shares { get; internal set; } = false;
 /// <summary>The client must report its progress.</summary>
         public bool Paced { get; internal set; } = false;
+/// <summary>The match answers calls, with the op code -6.</summary>
+        public bool Calls { get; internal set; } = false;
 
         internal static AuthoritativeJoinReply Decode(Reader r)
         {
@@ -386,7 +388,8 @@ namespace Throng
             v.Players = r.List(static r => global::Throng.AuthoritativePlayer.Decode(r));
             if (n > 3) v.Shares = r.Bool();
             if (n > 4) v.Paced = r.Bool();
-            r.Skip(n - 5);
+            if (n > 5) v.Calls = r.Bool();
+            r.Skip(n - 6);
             return v;
         }
     }

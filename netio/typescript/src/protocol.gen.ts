@@ -455,6 +455,8 @@ export interface AuthoritativeJoinReply {
   shares: boolean;
   /** The client must report its progress. */
   paced: boolean;
+  /** The match answers calls, with the op code -6. */
+  calls: boolean;
 }
 
 function readAuthoritativeJoinReply(r: Reader): AuthoritativeJoinReply {
@@ -465,8 +467,9 @@ function readAuthoritativeJoinReply(r: Reader): AuthoritativeJoinReply {
     players: r.list(() => readAuthoritativePlayer(r)),
     shares: n <= 3 ? false : r.bool(),
     paced: n <= 4 ? false : r.bool(),
+    calls: n <= 5 ? false : r.bool(),
   };
-  r.skip(n - 5);
+  r.skip(n - 6);
   return value;
 }
 

@@ -354,6 +354,14 @@ groups:
       - {limit: grid/authoritative.InputBytesMax, bounds: "the total size of all such messages in a match", hit: dropped and counted}
       - {limit: grid/authoritative.LargeInputBytesMax, bounds: "the total size of the larger waiting messages in a match; a session that has 1 MiB of them can add no more", hit: dropped and counted}
       - {limit: grid/authoritative.RequestsMax, bounds: "queued joins and signals per match", hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/named.CallsMax, bounds: "a client's calls to one match that have no answer yet", hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/named.CallerBytesMax, bounds: "the name that a client gives itself in its calls", hit: the call is rejected}
+      - {limit: grid/authoritative.CallersPerUserMax, bounds: "one user's clients whose calls a match remembers", hit: "the least recently used one is forgotten"}
+      - {limit: grid/authoritative.CallersMax, bounds: "all clients whose calls a match remembers", hit: "the least recently used one is forgotten"}
+      - {limit: grid/authoritative.AnswersBytesMax, bounds: "the answers that a match keeps for repeated calls", hit: "the oldest are dropped; such a call is not run again, and fails with an unknown outcome"}
+      - {limit: grid/authoritative.EndedAttemptsMax, bounds: "runs of a match's failing ended callback", hit: "the match is unsettled, and waits for an operator"}
+      - {limit: grid/authoritative.UnsettledPerNodeMax, bounds: "unsettled matches per node", hit: "further ones are logged and discarded"}
+      - {limit: grid/authoritative.UnsettledTimeMax, bounds: "how long a match stays unsettled", hit: "it is logged and discarded"}
       - {limit: grid/authoritative.MatchesPerSlotMax, bounds: "matches per slot", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/authoritative.MatchesPerNodeMax, bounds: "matches per node, checked when a match is created", hit: RESOURCE_EXHAUSTED}
 

@@ -255,6 +255,8 @@ class AuthoritativeJoinReply:
 	var shares: bool = false
 ## The client must report its progress.
 	var paced: bool = false
+## The match answers calls, with the op code -6.
+	var calls: bool = false
 
 	func _read(r: Reader) -> AuthoritativeJoinReply:
 		var n := r.array(3)
@@ -267,7 +269,9 @@ class AuthoritativeJoinReply:
 			shares = r.boolean()
 		if n > 4:
 			paced = r.boolean()
-		r.skip(n - 5)
+		if n > 5:
+			calls = r.boolean()
+		r.skip(n - 6)
 		return self
 
 

@@ -1,0 +1,91 @@
+package authoritative
+
+import (
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// The kinds of callbacks. Checkpoints hold these numbers.
+const (
+	tickCallback uint8 = iota + 1
+	joinCallback
+	leaveCallback
+	awayCallback
+	backCallback
+	signalCallback
+	endedCallback
+)
+
+// callback is a call of a handler that can be saved and repeated. JoinAttempt is not one, because
+// its player asks again after a crash.
+type callback struct {
+	kind    uint8
+	players []Player // who has joined, is away or is back
+	leavers []Leaver
+	inputs  []Input `codec:"inputs"`
+	text    string  // a signal's data, or why the match has ended
+}
+
+// deliver calls the handler, unless the match has ended. It returns the answer to a signal.
+func (l *loop) deliver(c callback) (answer string) {
+	if l.endErr != nil {
+		return ""
+	}
+	l.unsaved = true // first, so that a durable match holds what the handler sends
+	if l.rules.Durable {
+		answer, l.endErr = l.beginStep(c)
+	} else {
+		answer, l.endErr = l.invoke(&c)
+	}
+	l.noteChange()
+	l.finishCalls(c.inputs)
+	return answer
+}
+
+// noteChange records that the handler may change its state, or may have done so.
+func (l *loop) noteChange() {
+	l.stateIsOld = true
+	l.unsaved = true
+	l.unshared = true
+}
+
+func (l *loop) invoke(c *callback) (answer string, err error) {
+	switch c.kind {
+	case tickCallback:
+		clear(l.outcomes) // of an interrupted run
+		err = l.handler.Loop(l.tick, c.inputs)
+	case joinCallback:
+		err = l.handler.Join(l.tick, c.players)
+	case leaveCallback:
+		err = l.handler.Leave(l.tick, c.leavers)
+	case awayCallback, backCallback:
+		if h, is := l.handler.(AwayHandler); is {
+			err = h.Away(l.tick, c.players, c.kind == awayCallback)
+		}
+	case signalCallback:
+		answer, err = l.handler.Signal(l.tick, c.text)
+	case endedCallback:
+		err = l.handler.(Ender).Ended(l.tick, c.text)
+	}
+	return answer, err
+}
+
+func appendInputs(b []byte, all []Input) []byte {
+	b = pack.AppendArray(b, len(all))
+	for i := range all {
+		b = all[i].DataEvent.Append(b)
+	}
+	return b
+}
+
+// readInputs returns inputs that refer to the cursor's bytes, and have no arrival times.
+func readInputs(in *pack.Cursor) (all []Input, _ error) {
+	for range in.Array() {
+		e, err := match.DecodeDataEvent(in)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, Input{DataEvent: e})
+	}
+	return all, nil
+}

@@ -1,0 +1,256 @@
+package authoritative
+
+import (
+	"slices"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/named"
+)
+
+// A client numbers its calls, and sends each one again until it has the answer. The match passes
+// them to the handler once and in order, and keeps their outcomes. These are saved with the
+// handler's state, so a checkpoint has either both a call's effect and its outcome, or neither.
+
+// The limits of what a match remembers of calls.
+const (
+	CallersPerUserMax = 4              // clients of one user, such as reloaded pages
+	CallersMax        = 2 * PlayersMax // clients in one match, including those that have left
+	AnswersBytesMax   = 256 << 10      // answers that may have to be sent again
+)
+
+// callerLife is how long a client is remembered. It stops repeating a call after half of that time.
+const callerLife = 10 * time.Minute
+
+// calls holds the state of a match's calls.
+type calls struct {
+	callers     []caller // the least recently used one first
+	answerBytes int
+	outcomes    map[int]named.Outcome // that the running Loop has set, by input
+	answers     []match.DataEvent     // to send after the tick's frames; Session is the recipient
+}
+
+// caller is one client of a user.
+type caller struct {
+	user   grid.ID
+	name   string
+	next   uint64     // the number of its next new call
+	past   []pastCall // the calls for which it may still wait, in order
+	usedAt int64      `codec:"-"`
+}
+
+type pastCall struct {
+	number      uint64
+	fingerprint uint64
+	outcome     *named.Outcome // nil until the handler has run
+}
+
+var (
+	reusedOutcome  = named.Failure("this call's number was used for another call")
+	tooManyOutcome = named.Failure("too many calls have no answer yet")
+	droppedOutcome = named.Outcome{Unknown: true,
+		Error: "the call has run before, and its answer was not kept"}
+	pendingOutcome = named.Outcome{Unknown: true,
+		Error: "the message's function did not finish within its tick"}
+)
+
+// Answer implements DefinedDispatcher.
+func (l *loop) Answer(input int, o named.Outcome) {
+	if l.outcomes == nil {
+		l.outcomes = make(map[int]named.Outcome)
+	}
+	l.outcomes[input] = o
+}
+
+// admitCall reports whether a call is new and its turn has come. It answers a repeated one.
+func (l *loop) admitCall(in *Input) bool {
+	call, err := named.ParseCall(in.Data)
+	if err != nil {
+		l.answers = append(l.answers, match.DataEvent{Session: in.Session, OpCode: named.OpCode,
+			Data: named.Rejection("", err.Error())})
+		return false
+	}
+	c := l.useCaller(in.Sender, call.Caller)
+	l.forgetCalls(c, call.Oldest)
+	switch {
+	case call.Number > c.next: // an earlier call was lost, so the client sends both again
+	case call.Number < c.next:
+		if o := c.outcomeOf(call); o != nil {
+			l.queueAnswer(in, call, *o)
+		}
+	case len(c.past) >= named.CallsMax:
+		l.queueAnswer(in, call, tooManyOutcome)
+	default:
+		c.past = append(c.past, pastCall{number: call.Number, fingerprint: call.Fingerprint()})
+		c.next++
+		return true
+	}
+	return false
+}
+
+func (c *caller) find(number uint64) *pastCall {
+	i := slices.IndexFunc(c.past, func(p pastCall) bool { return p.number == number })
+	if i < 0 {
+		return nil
+	}
+	return &c.past[i]
+}
+
+// outcomeOf returns the outcome of a repeated call, or nil if the first one is in the same tick.
+func (c *caller) outcomeOf(call named.Call) *named.Outcome {
+	switch past := c.find(call.Number); {
+	case past == nil:
+		return &droppedOutcome
+	case past.fingerprint != call.Fingerprint():
+		return &reusedOutcome
+	default:
+		return past.outcome
+	}
+}
+
+func (l *loop) findCaller(user grid.ID, name string) int {
+	for i := len(l.callers) - 1; i >= 0; i-- {
+		if c := &l.callers[i]; c.user == user && c.name == name {
+			return i
+		}
+	}
+	return -1
+}
+
+// useCaller finds or adds a caller. The result is valid until the next use.
+func (l *loop) useCaller(user grid.ID, name string) *caller {
+	now := l.host.Clock.Micros()
+	c := caller{user: user, name: name}
+	if i := l.findCaller(user, name); i >= 0 {
+		c = l.callers[i]
+		l.callers = slices.Delete(l.callers, i, i+1)
+	} else {
+		l.makeRoomForCaller(user, now)
+	}
+	c.usedAt = now
+	l.callers = append(l.callers, c)
+	return &l.callers[len(l.callers)-1]
+}
+
+// makeRoomForCaller evicts the user's own clients first, so that one user cannot make the match
+// forget the calls of others.
+func (l *loop) makeRoomForCaller(user grid.ID, now int64) {
+	var own []int
+	for i := range l.callers {
+		if l.callers[i].user == user {
+			own = append(own, i)
+		}
+	}
+	if len(own) >= CallersPerUserMax {
+		l.dropCaller(own[0])
+	}
+	for len(l.callers) > 0 {
+		hasExpired := now-l.callers[0].usedAt > callerLife.Microseconds()
+		if !hasExpired && len(l.callers) < CallersMax {
+			break
+		}
+		l.dropCaller(0)
+	}
+}
+
+func (l *loop) dropCaller(i int) {
+	c := &l.callers[i]
+	l.forgetCalls(c, c.next)
+	l.callers = slices.Delete(l.callers, i, i+1)
+}
+
+// forgetCalls drops a caller's calls before the oldest one for which it waits. Those that have not
+// arrived yet will not run.
+func (l *loop) forgetCalls(c *caller, oldest uint64) {
+	c.next = max(c.next, oldest)
+	for len(c.past) > 0 && c.past[0].number < oldest {
+		l.answerBytes -= c.past[0].size()
+		c.past = c.past[1:]
+	}
+}
+
+func (p *pastCall) size() int {
+	if p.outcome == nil || p.outcome.Unknown {
+		return 0
+	}
+	return len(p.outcome.Value) + len(p.outcome.Error)
+}
+
+// finishCalls keeps and queues the outcomes of the calls among a tick's inputs.
+func (l *loop) finishCalls(inputs []Input) {
+	if !l.rules.Answers {
+		return
+	}
+	for i := range inputs {
+		in := &inputs[i]
+		if in.OpCode != named.OpCall {
+			continue
+		}
+		outcome, isAnswered := l.outcomes[i]
+		if !isAnswered && l.hasFailed() {
+			continue // the client learns that the match has failed
+		}
+		if !isAnswered {
+			outcome = pendingOutcome
+		}
+		call, _ := named.ParseCall(in.Data) // admitCall has checked it
+		l.keepOutcome(in.Sender, call, outcome)
+		l.queueAnswer(in, call, outcome)
+	}
+	clear(l.outcomes)
+}
+
+func (l *loop) keepOutcome(user grid.ID, call named.Call, o named.Outcome) {
+	i := l.findCaller(user, call.Caller)
+	if i < 0 {
+		return
+	}
+	past := l.callers[i].find(call.Number)
+	if past == nil { // a later call of the same tick has given it up
+		return
+	}
+	past.outcome = &o
+	l.answerBytes += past.size()
+	l.trimAnswers()
+}
+
+// trimAnswers drops the answers that have most probably arrived, until the rest fits.
+func (l *loop) trimAnswers() {
+	for _, c := range l.callers {
+		for i := range c.past {
+			if l.answerBytes <= AnswersBytesMax {
+				return
+			}
+			if size := c.past[i].size(); size > 0 {
+				l.answerBytes -= size
+				c.past[i].outcome = &droppedOutcome
+			}
+		}
+	}
+}
+
+func (l *loop) queueAnswer(in *Input, call named.Call, o named.Outcome) {
+	l.answers = append(l.answers,
+		match.DataEvent{Session: in.Session, OpCode: named.OpCall, Data: call.Answer(o)})
+}
+
+// sendAnswers follows the tick's frames, so that a caller already sees the call's effect.
+func (l *loop) sendAnswers() {
+	for _, a := range l.answers {
+		e := match.DataEvent{OpCode: a.OpCode, Data: a.Data, Reliable: true}
+		l.send(e, []grid.SessionID{a.Session})
+	}
+	l.answers = nil
+}
+
+// restoreCallers gives each caller a full life again, because the nodes' clocks may differ.
+func (l *loop) restoreCallers(saved []caller) {
+	l.callers = saved
+	for i := range saved {
+		saved[i].usedAt = l.host.Clock.Micros()
+		for _, past := range saved[i].past {
+			l.answerBytes += past.size()
+		}
+	}
+}
