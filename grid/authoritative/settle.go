@@ -2,10 +2,10 @@ package authoritative
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/thronggrid/throng/grid/fault"
@@ -97,15 +97,14 @@ func (l *loop) encodeWithHistory() []byte {
 // settle closes the match and runs Ended, until the record is deleted or another node continues.
 func (l *loop) settle() {
 	s := l.step
-	closeOnce := l.prepareClose()
-	timer := l.host.Clock.AfterFunc(closeAfter, closeOnce)
-	defer timer.Stop()
+	closeNow := l.closeSoon()
+	defer closeNow()
 	for s.attempts < EndedAttemptsMax {
 		err := l.tryEnded(s)
 		if errors.Is(err, errNotOwner) {
 			return
 		}
-		closeOnce()
+		closeNow()
 		if err == nil {
 			_ = l.remove(&change{record: l.record})
 			return
@@ -115,21 +114,29 @@ func (l *loop) settle() {
 			return
 		}
 	}
-	closeOnce()
+	closeNow()
 	l.keepUnsettled(s)
 }
 
-// prepareClose returns the function that closes the match. Any goroutine may call it.
-func (l *loop) prepareClose() func() {
+// closeSoon closes the match after closeAfter. Its result closes it at once, and waits for that.
+func (l *loop) closeSoon() (closeNow func()) {
 	l.isOutOfSight.Store(true)
 	if l.closed {
 		return func() {}
 	}
 	farewell := l.farewell()
 	hasFailed := l.hasFailed()
-	return sync.OnceFunc(func() {
-		_ = l.host.dismiss(kindClose, farewell, hasFailed) // it fails only if another host does it
+	waiting, stopWaiting := context.WithCancel(l.host.ctx)
+	closed := make(chan struct{})
+	l.host.done.Go(func() {
+		defer close(closed)
+		l.host.pause(waiting, closeAfter)
+		_ = l.host.dismiss(kindClose, farewell, hasFailed) // after an error, the next host does it
 	})
+	return func() {
+		stopWaiting()
+		<-closed
+	}
 }
 
 // tryEnded runs Ended once. A failure is counted and stored, and the next attempt gets a new

@@ -179,7 +179,7 @@ var scenarios = map[string]func(*table){
 
 // Each scenario runs twice. The second time, the match moves to a new handler before every step.
 func TestScenarios(t *testing.T) {
-	for _, language := range []string{"TypeScript", "Lua", "Go"} {
+	for _, language := range languages {
 		t.Run(language, func(t *testing.T) {
 			t.Parallel()
 			s := startServer(t, language)
@@ -215,7 +215,7 @@ func TestMistakesInAGoDefinition(t *testing.T) {
 }
 
 func BenchmarkTick(b *testing.B) {
-	for _, language := range []string{"TypeScript", "Lua", "Go"} {
+	for _, language := range languages {
 		for _, messages := range []int{0, 6} {
 			b.Run(fmt.Sprint(language, "/messages=", messages), func(b *testing.B) {
 				x := newTable(b, startServer(b, language), false)

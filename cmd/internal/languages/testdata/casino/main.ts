@@ -1,0 +1,47 @@
+// casino.lua and casino_game_test.go have the same game.
+import { defineMatch, serve } from "throng";
+
+const casino = defineMatch({
+  durable: true,
+  state: () => ({ pot: 0, points: 0, hits: 0, first: "" }),
+  join(match, player) {
+    match.nk.walletUpdate(player.id, { coins: -10 });
+    match.state.pot += 10;
+    match.state.first ||= player.id;
+  },
+  messages: {
+    async hit(match, player) {
+      const [more] = crypto.getRandomValues(new Uint16Array(1));
+      const card = 1 + Math.floor(Math.random() * 1e6) + more + (Date.now() % 1e6);
+      match.nk.walletUpdate(player.id, { points: card });
+      match.nk.walletUpdate(player.id, { hits: 1 });
+      match.state.points += card;
+      match.state.hits++;
+      return card;
+    },
+    echo: (match, player, data) => data,
+    wait: (match, player, seconds) => match.after(seconds, "ring"),
+    bomb: (match) => match.after(0, "bomb"),
+    spin() {
+      for (;;);
+    },
+    end(match) {
+      match.end();
+      return "bye";
+    },
+  },
+  timers: {
+    ring: (match) => match.send("ring", Math.floor(match.seconds)),
+    bomb() {
+      throw new Error("boom");
+    },
+  },
+  ended({ nk, state }, reason) {
+    nk.walletUpdate(state.first, { [reason]: 1 });
+    nk.walletUpdate(state.first, { permits: -1 });
+    nk.walletUpdate(state.first, { prize: state.pot, scored: state.points });
+  },
+  share: ({ hits, points }) => ({ hits, points }),
+});
+
+export const InitModule = serve({ casino });
