@@ -35,17 +35,14 @@ func TestReservedNamesAreRejected(t *testing.T) {
 	}
 }
 
-func TestRaceIsRewardedOnce(t *testing.T) {
+func TestTrophiesAddUp(t *testing.T) {
 	s := servertest.Start(t, InitModule)
-	ada, bo := s.Player(t, "ada").User().String(), s.Player(t, "bo").User().String()
-	for _, user := range []string{ada, ada, bo} {
-		if winner, err := reward(t.Context(), s.Nakama, "a race", user); winner != ada {
-			t.Fatalf("the winner is %q, %v; want %s", winner, err, ada)
-		}
-	}
+	ada := s.Player(t, "ada").User().String()
+	must(t, reward(t.Context(), s.Nakama, ada))
+	must(t, reward(t.Context(), s.Nakama, ada))
 	records, _, _, _, err := s.Nakama.LeaderboardRecordsList(t.Context(), leaderboard, nil, 10, "", 0)
-	if len(records) != 1 || records[0].Score != 1 {
-		t.Errorf("got %v, %v; want one record with one win", records, err)
+	if len(records) != 1 || records[0].Score != 2 {
+		t.Errorf("got %v, %v; want one record with two wins", records, err)
 	}
 }
 

@@ -60,30 +60,18 @@ func checkDisplayName(_ context.Context, _ runtime.Logger, _ *sql.DB, _ runtime.
 	return in, nil
 }
 
-// reward gives a race's winner a trophy, and returns the winner. A match repeats its last ticks
-// after a crash, so the trophy is written together with a receipt, and only the first winner
-// counts.
-func reward(ctx context.Context, nk runtime.NakamaModule, match, user string) (string, error) {
-	receipt := struct{ Winner string }{user}
-	version, err := load(ctx, nk, &runtime.StorageRead{Collection: "races", Key: match}, &receipt)
-	if err == nil && version == "*" { // A write with "*" fails if the object exists.
-		_, _, err = nk.MultiUpdate(ctx, nil, []*runtime.StorageWrite{{Collection: "races",
-			Key: match, Value: fmt.Sprintf(`{"winner":%q}`, user), Version: version}}, nil,
-			[]*runtime.WalletUpdate{{UserID: user, Changeset: map[string]int64{"trophies": 1}}},
-			true)
-	}
+// reward gives a race's winner a trophy.
+func reward(ctx context.Context, nk runtime.NakamaModule, winner string) error {
+	wallet, _, err := nk.WalletUpdate(ctx, winner, map[string]int64{"trophies": 1}, nil, true)
 	if err != nil {
-		return "", err
+		return err
 	}
-	account, err := nk.AccountGetId(ctx, receipt.Winner)
+	account, err := nk.AccountGetId(ctx, winner)
 	if err != nil {
-		return "", err
+		return err
 	}
-	var wallet struct{ Trophies int64 }
-	if err := json.Unmarshal([]byte(account.Wallet), &wallet); err != nil {
-		return "", err
-	}
-	_, err = nk.LeaderboardRecordWrite(ctx, leaderboard, receipt.Winner,
-		cmp.Or(account.User.DisplayName, account.User.Username), wallet.Trophies, 0, nil, nil)
-	return receipt.Winner, err
+	name := cmp.Or(account.User.DisplayName, account.User.Username)
+	wins := wallet["trophies"]
+	_, err = nk.LeaderboardRecordWrite(ctx, leaderboard, winner, name, wins, 0, nil, nil)
+	return err
 }

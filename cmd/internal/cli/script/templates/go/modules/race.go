@@ -50,8 +50,9 @@ var race = golang.Definition[state]{
 	},
 	Join:     join,
 	Messages: map[string]func(*match, *golang.Player, golang.Message) error{"step": step},
-	Timers:   map[string]func(*match, golang.Message){"changeLight": changeLight, "finish": finish},
+	Timers:   map[string]func(*match, golang.Message){"changeLight": changeLight},
 	Tick:     tick,
+	Ended:    ended,
 
 	// These say who sees what. The server sends only what has changed.
 	Share: func(s *state) map[string]any {
@@ -100,7 +101,7 @@ func changeLight(m *match, _ golang.Message) {
 // A message with data would call the Message's method Decode.
 func step(m *match, p *golang.Player, _ golang.Message) error {
 	s := m.State
-	if s.Light == "off" || s.Winner != "" || s.Moved[p.ID] {
+	if s.Light == "off" || s.Moved[p.ID] {
 		return nil
 	}
 	s.Moved[p.ID] = true
@@ -109,20 +110,17 @@ func step(m *match, p *golang.Player, _ golang.Message) error {
 	r.step(s.Light)
 	if r.Steps == goal {
 		s.Winner = p.ID
-		m.After(0, "finish", nil)
+		m.End(p.ID)
 	}
 	return nil
 }
 
-// finish retries a failed reward.
-func finish(m *match, _ golang.Message) {
-	winner, err := reward(m.Context, m.Nakama, m.ID, m.State.Winner)
-	if err != nil {
-		m.Log.Warn("cannot reward the winner yet: %v", err)
-		m.After(time.Second, "finish", nil)
-		return
+// ended runs after every ending. Its writes apply once, even through a crash or a database outage.
+func ended(m *match, _ string) error {
+	if m.State.Winner == "" {
+		return nil
 	}
-	m.End(winner)
+	return reward(m.Context, m.Nakama, m.State.Winner)
 }
 
 func tick(m *match, _ float64) {

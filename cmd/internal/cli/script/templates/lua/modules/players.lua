@@ -27,20 +27,12 @@ function M.check_display_name(context, request)
   return request
 end
 
--- Gives a race's winner a trophy, and returns the winner. A match repeats its last ticks after a
--- crash, so the trophy is written together with a receipt, and only the first winner counts.
-function M.reward(match_id, user_id)
-  local receipt = {collection = "races", key = match_id} -- No player owns this object.
-  local stored = nk.storage_read({receipt})[1]
-  local winner = stored and stored.value.winner or user_id
-  if not stored then
-    receipt.value, receipt.version = {winner = winner}, "*" -- "*" fails if it exists.
-    nk.multi_update(nil, {receipt}, nil, {{user_id = winner, changeset = {trophies = 1}}}, true)
-  end
-  local account = nk.account_get_id(winner)
-  local name = account.user.display_name ~= "" and account.user.display_name or account.user.username
-  nk.leaderboard_record_write(M.LEADERBOARD, winner, name, account.wallet.trophies)
-  return winner
+-- Gives a race's winner a trophy.
+function M.reward(winner)
+  local wallet = nk.wallet_update(winner, {trophies = 1})
+  local user = nk.account_get_id(winner).user
+  local name = user.display_name ~= "" and user.display_name or user.username
+  nk.leaderboard_record_write(M.LEADERBOARD, winner, name, wallet.trophies)
 end
 
 return M

@@ -14,9 +14,8 @@ test.case("reserved names are rejected", function()
   test.equal(err, {"That name is reserved.", 3})
 end)
 
-test.case("a race is rewarded once", function()
-  for _, player in ipairs({ada, ada, test.player("bo")}) do
-    test.equal(players.reward("a race", player), ada)
-  end
-  test.equal(nk.account_get_id(ada).wallet, {trophies = 1})
+test.case("trophies add up", function()
+  players.reward(ada)
+  players.reward(ada)
+  test.equal(nk.account_get_id(ada).wallet, {trophies = 2})
 end)

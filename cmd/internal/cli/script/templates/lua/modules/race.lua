@@ -38,14 +38,14 @@ end
 function race.messages.step(match, player)
   local state = match.state
   local runner = state.runners[player.id]
-  if state.race.light == "off" or state.race.winner or runner.caught or state.moved[player.id] then return end
+  if state.race.light == "off" or runner.caught or state.moved[player.id] then return end
   state.moved[player.id] = true
   state.stepped_at = match.seconds
   runner.caught = state.race.light == "red"
   runner.steps = math.max(0, runner.steps + (runner.caught and -PENALTY or 1))
   if runner.steps < GOAL then return end
   state.race.winner = player.id
-  match:after(0, "finish")
+  match:finish(player.id)
 end
 
 function race.timers.change_light(match)
@@ -56,12 +56,9 @@ function race.timers.change_light(match)
   end
 end
 
--- An error in a timer would end the match, so a failed reward is retried.
-function race.timers.finish(match)
-  local ok, result = pcall(players.reward, match.id, match.state.race.winner)
-  if ok then return match:finish(result) end
-  nk.logger_warn("cannot reward the winner yet: " .. tostring(result))
-  match:after(1, "finish")
+-- This runs after every ending. Its writes apply once, even through a crash or a database outage.
+function race.ended(match)
+  if match.state.race.winner then players.reward(match.state.race.winner) end
 end
 
 function race.tick(match)

@@ -14,9 +14,8 @@ test.case("reserved names are rejected", () => {
   test.equal(error.message, "That name is reserved.");
 });
 
-test.case("a race is rewarded once", () => {
-  for (const player of [ada, ada, test.player("bo")]) {
-    test.equal(reward(test.nk, "a race", player), ada);
-  }
-  test.equal(test.nk.accountGetId(ada).wallet, { trophies: 1 });
+test.case("trophies add up", () => {
+  reward(test.nk, ada);
+  reward(test.nk, ada);
+  test.equal(test.nk.accountGetId(ada).wallet, { trophies: 2 });
 });

@@ -1,5 +1,4 @@
 export const LEADERBOARD = "wins";
-const SERVER = "00000000-0000-0000-0000-000000000000"; // owns the objects that no player owns
 
 // An RPC is a function that clients call by name. This one counts each player's visits.
 export const greet: nkruntime.RpcFunction = (ctx, logger, nk) => {
@@ -27,17 +26,9 @@ export const checkDisplayName: nkruntime.BeforeHookFunction<nkruntime.UserUpdate
     return request;
   };
 
-// Gives a race's winner a trophy, and returns the winner. A match repeats its last ticks after a
-// crash, so the trophy is written together with a receipt, and only the first winner counts.
-export function reward(nk: nkruntime.Nakama, matchId: string, userId: string): string {
-  const place = { collection: "races", key: matchId, userId: SERVER };
-  const [stored] = nk.storageRead([place]);
-  const winner: string = stored?.value.winner ?? userId;
-  if (!stored) {
-    const receipt = { ...place, value: { winner }, version: "*" }; // "*" fails if it exists.
-    nk.multiUpdate(null, [receipt], null, [{ userId, changeset: { trophies: 1 } }], true);
-  }
-  const { user, wallet } = nk.accountGetId(winner);
-  nk.leaderboardRecordWrite(LEADERBOARD, winner, user.displayName || user.username, wallet.trophies);
-  return winner;
+// Gives a race's winner a trophy.
+export function reward(nk: nkruntime.Nakama, winner: string) {
+  const { trophies } = nk.walletUpdate(winner, { trophies: 1 }).updated;
+  const { user } = nk.accountGetId(winner);
+  nk.leaderboardRecordWrite(LEADERBOARD, winner, user.displayName || user.username, trophies);
 }

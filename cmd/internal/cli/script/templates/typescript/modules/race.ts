@@ -46,14 +46,14 @@ export const race = defineMatch({
     step(match, player) {
       const { race, runners, moved } = match.state;
       const runner = runners.get(player.id)!;
-      if (race.light === "off" || race.winner || runner.caught || moved.has(player.id)) return;
+      if (race.light === "off" || runner.caught || moved.has(player.id)) return;
       moved.add(player.id);
       match.state.steppedAt = match.seconds;
       runner.caught = race.light === "red";
       runner.steps = Math.max(0, runner.steps + (runner.caught ? -PENALTY : 1));
       if (runner.steps < GOAL) return;
       race.winner = player.id;
-      match.after(0, "finish");
+      match.end(player.id);
     },
   },
 
@@ -64,15 +64,11 @@ export const race = defineMatch({
       else if (light === "green") setLight(match, "yellow", 0.6);
       else setLight(match, "red", 1 + Math.random());
     },
-    // An error in a timer would end the match, so a failed reward is retried.
-    finish(match) {
-      try {
-        match.end(reward(match.nk, match.id, match.state.race.winner!));
-      } catch (error) {
-        console.warn("cannot reward the winner yet: %s", String(error));
-        match.after(1, "finish");
-      }
-    },
+  },
+
+  // This runs after every ending. Its writes apply once, even through a crash or a database outage.
+  ended({ nk, state: { race } }) {
+    if (race.winner) reward(nk, race.winner);
   },
 
   tick(match) {
