@@ -18,6 +18,10 @@
 // directory entry and its latest checkpoint, if any (parts.go). The players are the presences on
 // the stream, and the loop reports their joins and leaves to the handler (players.go).
 //
+// A handler's Rules can ask for more: calls that get an answer (calls.go), no ticks while nothing
+// happens (sleep.go), output that waits for a checkpoint (durable.go), and a callback after the end
+// (settle.go). The last two apply their writes once (journal.go).
+//
 // # Leader changes
 //
 // The loop pauses as soon as its node's lease expires. The next leader finds the record
@@ -37,6 +41,11 @@
 //	I6  After two failed checkpoints in a row, the stored checkpoint ends the match.
 //	I7  A match has no more seated users than its Rules allow.
 //	I8  A saved match names its code, and resumes with the tick rate that it started with.
+//	I9  A call reaches the handler at most once, and after the earlier calls of its client.
+//	I10 A durable match sends nothing that a stored checkpoint does not imply.
+//	I11 A step writes only after the checkpoint has the step, and the history up to that write.
+//	I12 Ended runs only after the end is stored. The record remains until Ended has succeeded, or
+//	    an operator or a limit has discarded it.
 //
 // # Concurrency, failure and limits
 //

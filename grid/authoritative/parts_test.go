@@ -81,3 +81,26 @@ func checkpointOf(t rapid.TB, s *Matches, c *change) (whole []byte) {
 	}
 	return append(whole, claimed.checkpoint...)
 }
+
+func TestAppendFillsParts(t *testing.T) {
+	rapid.Check(t, func(rt *rapid.T) {
+		s, c := New(), sample(1)
+		_, _ = apply(s, kindStart, c.append(nil))
+		want := bytes.Clone(c.checkpoint)
+		for step := range byte(4) {
+			c.version++
+			size := rapid.SampledFrom([]int{0, 1, partBytesMax - 5, partBytesMax}).Draw(rt, "size")
+			data := bytes.Repeat([]byte{step}, size)
+			command := appendPartCommand(nil, partCommand{match.Key(c.ID), c.host, c.epoch, c.version, 0, data})
+			for range 2 {
+				if _, err := apply(s, kindAppend, command); err != nil {
+					rt.Fatal(err)
+				}
+			}
+			want = append(want, data...)
+		}
+		if got := checkpointOf(rt, gridtest.Recode(t, Decode, s), c); !bytes.Equal(got, want) {
+			rt.Fatalf("the checkpoint has %d bytes, want %d", len(got), len(want))
+		}
+	})
+}

@@ -224,6 +224,9 @@ func (w *world) open(module string, _ grid.ID, d authoritative.Dispatcher) (auth
 		return nil, fault.New(fault.NotFound, "there is no module")
 	}
 	c := &counter{world: w, Dispatcher: d, module: module}
+	if strings.HasPrefix(module, "dealer") {
+		return newDealer(c), nil
+	}
 	if strings.HasPrefix(module, "table") {
 		return &table{counter: c}, nil
 	}
@@ -296,6 +299,9 @@ func (c *counter) Loop(_ int64, inputs []authoritative.Input) error {
 		case string(in.Data) == "kick":
 			c.Kick(in.Session)
 		case string(in.Data) == "end":
+			return authoritative.ErrOver
+		case string(in.Data) == "end slowly":
+			time.Sleep(time.Second)
 			return authoritative.ErrOver
 		case string(in.Data) == "fail":
 			return errors.New("the handler is wrong")

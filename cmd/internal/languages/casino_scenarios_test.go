@@ -41,7 +41,7 @@ func (c *casino) playHand() {
 	c.wantSettled()
 }
 
-// The node crashes just before and just after each write of a hand, including those of the game itself.
+// The node crashes just before and just after each write of a hand, including the game's own writes.
 func TestCrashAtEveryWrite(t *testing.T) {
 	for _, language := range languages {
 		t.Run(language, func(t *testing.T) {
