@@ -71,7 +71,7 @@ func (l *loop) isShareDue(at int64) bool {
 	case l.every == 1 || len(l.answers) > 0:
 		return true
 	case l.rules.Sleeps: // its ticks are irregular
-		return at-l.sharedAt >= l.every*l.period()
+		return at-l.sharedAt >= l.every*l.period() || l.hub.IsBeatDue()
 	}
 	return l.tick%l.every == 0
 }
@@ -135,7 +135,7 @@ func (l *loop) share(at int64) {
 	if l.hub == nil {
 		return
 	}
-	l.noteShared(at)
+	l.sharedAt = at
 	tick := max(l.tick-1, 0)
 	isLast := l.endErr != nil
 	if !l.unshared && !isLast {

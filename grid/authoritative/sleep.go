@@ -28,7 +28,7 @@ type sleeping struct {
 	tickedAt int64
 	restedAt int64 // the rate allows no tick before this time
 	sharedAt int64
-	beatAt   int64 // the first time of sharing in the latest second that had one
+	beatAt   int64 // the next of the ticks that come once a second
 }
 
 // matchClock measures how long a match has run, in µs.
@@ -85,13 +85,8 @@ func (l *loop) nextTick(now int64) int64 {
 	if now < l.tickedAt { // the clock was set back
 		l.sleeping = sleeping{idle: l.idle, mustTick: l.mustTick, tickedAt: now}
 	}
-	beat := l.tickedAt
-	hasFrames := false
-	if l.hub != nil {
-		beat = l.beatAt
-		hasFrames = l.unshared || l.hub.IsBusy()
-	}
-	due := min(l.handlerDue(), beat+beatEvery)
+	due := min(l.handlerDue(), l.beatAt)
+	hasFrames := l.hub != nil && (l.unshared || l.hub.IsBusy())
 	if hasFrames || l.inbox.hasInputs() {
 		due = now
 	}
@@ -111,6 +106,9 @@ func (l *loop) tickIfNeeded(began int64) (now int64) {
 	l.emptyTicks += skipped
 	l.tickedAt = began
 	l.restedAt = max(l.restedAt+period, began-(burstTicks-1)*period)
+	if began >= l.beatAt {
+		l.beat(began)
+	}
 	l.host.ticks.Add(1)
 	l.advance(began)
 	l.endIfEmpty()
@@ -134,10 +132,12 @@ func (l *loop) nextWake(now int64) int64 {
 	return wake
 }
 
-// noteShared records the time of a tick that has given the sessions their frames.
-func (l *loop) noteShared(at int64) {
-	l.sharedAt = at
-	if at/beatEvery != l.beatAt/beatEvery {
-		l.beatAt = at
+// beat makes this tick send each session a frame. Matches of one phase beat together, which saves
+// wake-ups of the event loops too.
+func (l *loop) beat(now int64) {
+	sinceBeat := ((now-l.phase)%beatEvery + beatEvery) % beatEvery
+	l.beatAt = now - sinceBeat + beatEvery
+	if l.hub != nil {
+		l.hub.Beat()
 	}
 }

@@ -24,7 +24,7 @@ func (h *Hub) encode(g group, held []member) (needed bool) {
 		return h.jsonFrame(g.base, old, parts) || g.base == noBase
 	}
 	// One frame a second reveals a lost last patch, and sets the client's clock.
-	return h.binaryFrame(g.base, old, parts) || g.base == noBase || h.round.newSecond
+	return h.binaryFrame(g.base, old, parts) || g.base == noBase || h.round.beats
 }
 
 func appendUints(b []byte, all ...int64) []byte {

@@ -30,14 +30,15 @@ type Hub struct {
 	pending  frame
 	piece    []byte // scratch space
 	round    round
+	beats    bool // see Beat
 }
 
 // round describes the current or latest tick.
 type round struct {
-	tick      int64
-	now       int64 // in Unix milliseconds
-	last      bool  // the match has ended
-	newSecond bool  // it is the first tick of a second
+	tick  int64
+	now   int64 // in Unix milliseconds
+	last  bool  // the match has ended
+	beats bool  // it sends binary frames even without changes
 
 	wholes     map[group]bool // the whole frames that it sends
 	wholeBytes int
@@ -90,8 +91,10 @@ func (h *Hub) Tick(tick, now int64, last bool, collect func(*Parts) error) error
 	if err := cmp.Or(collect(&h.Parts), h.Err()); err != nil {
 		return err
 	}
-	h.round = round{tick: tick, now: now, last: last, newSecond: now/1000 != h.round.now/1000,
+	isNewSecond := now/1000 != h.round.now/1000
+	h.round = round{tick: tick, now: now, last: last, beats: h.beats || isNewSecond,
 		wholes: h.round.wholes, held: h.round.held}
+	h.beats = false
 	h.forgetLeavers()
 	h.regroup()
 	clear(h.differ.parts)
@@ -122,6 +125,12 @@ func (h *Hub) copyPrevious(p *Parts) error {
 	}
 	return nil
 }
+
+// Beat makes the next tick send each binary session a frame, as the first tick of a second does.
+func (h *Hub) Beat() { h.beats = true }
+
+// IsBeatDue reports whether no tick has followed Beat yet.
+func (h *Hub) IsBeatDue() bool { return h.beats }
 
 // IsBusy reports whether a session waits for a frame, although the parts have not changed.
 func (h *Hub) IsBusy() bool { return slices.ContainsFunc(h.viewers, (*viewer).isWaiting) }
