@@ -29,7 +29,8 @@ func Read(d script.Directory, files source.Listing) (*script.Program, error) {
 	built, err := readProgram(d, files)
 	var compiled *sandbox.Program
 	p := &script.Program{Language: "JavaScript", Since: 3, CamelCase: true, Skipped: built.Warnings,
-		New: func(e *script.Environment) script.Interpreter { return newInterpreter(e, compiled) }}
+		Notes: built.Notes,
+		New:   func(e *script.Environment) script.Interpreter { return newInterpreter(e, compiled) }}
 	name := built.Name
 	if name != "" {
 		p.Names, p.UsesNPM = []string{name}, true

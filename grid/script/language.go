@@ -45,6 +45,7 @@ type Program struct {
 	Files   map[string][]byte // what the archive must hold to compile the program again, by path
 	Tests   []string          // the paths of test files
 	Skipped []string          // warnings about files that are not loaded
+	Notes   []string          // see Modules.Notes
 
 	// ReadsFiles is set if the code mentions nk.file_read or nk.fileRead. Literals then holds the
 	// code's string literals. A data file of an uncommon type is deployed only if a literal refers

@@ -22,6 +22,7 @@ type Modules struct {
 	names    []string
 	tests    []string
 	skipped  []string
+	notes    []string
 	tooNew   error
 }
 
@@ -66,6 +67,7 @@ func (all Languages) Read(d Directory) (*Modules, error) {
 
 func (m *Modules) add(p *Program) {
 	m.tests, m.skipped = append(m.tests, p.Tests...), append(m.skipped, p.Skipped...)
+	m.notes = append(m.notes, p.Notes...)
 	if len(p.Names)+len(p.Tests) > 0 && p.New != nil { // tests need an interpreter too
 		m.programs, m.names = append(m.programs, p), append(m.names, p.Names...)
 		maps.Copy(m.files, p.Files)
@@ -89,6 +91,10 @@ func (m *Modules) Tests() []string { return m.tests }
 // Skipped returns warnings about files in the module directory that were not loaded. Those files
 // are not in the modules' archive either.
 func (m *Modules) Skipped() []string { return m.skipped }
+
+// Notes describes code that deserves a look, but may well be correct. Like Skipped, it is not in
+// the modules' archive.
+func (m *Modules) Notes() []string { return m.notes }
 
 // Warnings returns the problems that can be found in the source code without running it. Each
 // starts with a file and a line. The optional function reports whether a match handler exists.

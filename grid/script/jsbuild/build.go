@@ -35,6 +35,7 @@ type Program struct {
 	Map      []byte   // the source map or nil; its columns count from 1, as goja's do
 	Inputs   []string // the sorted paths of the files that were read, even if the build failed
 	Warnings []string
+	Notes    []string // describe code that may well be correct
 }
 
 // Modules builds a game's server code. If entrypoint is empty, it searches the listed files for
@@ -135,6 +136,10 @@ func run(dir fs.FS, build func(*builder) error) (Program, error) {
 	slices.Sort(b.Inputs)
 	b.Inputs = slices.Compact(b.Inputs)
 	return b.Program, err
+}
+
+func (b *builder) note(format string, args ...any) {
+	b.Notes = append(b.Notes, fmt.Sprintf(format, args...))
 }
 
 func (b *builder) warn(format string, args ...any) {

@@ -8,8 +8,9 @@ import (
 )
 
 // A client's types omit a class's private fields, which are sent, and include its getters, which
-// are not. TypeScript can express neither fact, so the build warns about such classes. Without a
-// type checker it cannot know which of them reach a client, so it reports all that have no toJSON.
+// are not. TypeScript can express neither fact, so the build reports such classes. Without a type
+// checker it cannot know which of them reach a client, so it reports all that have no toJSON. That
+// includes correct code, so these are notes: a warning would fail "throng script check --strict".
 
 var (
 	// sendsObjects matches code that can pass objects to clients without encoding them itself.
@@ -54,7 +55,7 @@ func (b *builder) noteSource(file, text string) {
 	}
 }
 
-// reportClasses warns about the classes that clients would receive differently from their types.
+// reportClasses adds notes about the classes that clients would receive differently from their types.
 func (b *builder) reportClasses() {
 	if !b.sends {
 		return
@@ -79,12 +80,12 @@ func (b *builder) reportClass(file string, c class) {
 		return
 	}
 	if len(c.private) > 0 {
-		b.warn("%s:%d: if a %s is shared or sent, players receive its private and protected "+
+		b.note("%s:%d: if a %s is shared or sent, players receive its private and protected "+
 			"fields (%s): make them #fields, or add a toJSON method",
 			file, c.line, c.name, strings.Join(c.private, ", "))
 	}
 	if len(c.getters) > 0 {
-		b.warn("%s:%d: if a %s is shared or sent, players do not receive its getters (%s), "+
+		b.note("%s:%d: if a %s is shared or sent, players do not receive its getters (%s), "+
 			"although their types have them: add a toJSON method",
 			file, c.line, c.name, strings.Join(c.getters, ", "))
 	}

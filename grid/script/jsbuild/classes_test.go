@@ -9,7 +9,7 @@ import (
 func TestClassesThatDifferFromTheirTypesAreReported(t *testing.T) {
 	const main = `import {defineMatch} from "throng"; import * as cards from "./cards"
 		export function InitModule() { return [defineMatch, cards] }`
-	warning := regexp.MustCompile(`cards.ts:(\d+): if a (.+) is shared .* (fields|getters) (\(.*\)).*`)
+	note := regexp.MustCompile(`cards.ts:(\d+): if a (.+) is shared .* (fields|getters) (\(.*\)).*`)
 	for code, want := range map[string]string{
 		"class Card { private rank = 1; protected readonly suit?: string; up = true }": "1 Card fields (rank, suit)",
 		"/* {\n */\nclass Card {\n private rank\n f() {}\n}":                           "3 Card fields (rank)",
@@ -31,9 +31,9 @@ func TestClassesThatDifferFromTheirTypesAreReported(t *testing.T) {
 		"class Card { /* private a = 1 */ b = 'private c = 1'; d = {get e() { return 1 }} }": "",
 	} {
 		p, err := tree{"main.ts": main, "cards.ts": code + "\nexport {}"}.build(t, "", "")
-		got := warning.ReplaceAllString(strings.Join(p.Warnings, "\n"), "$1 $2 $3 $4")
-		if err != nil || got != want {
-			t.Errorf("%s: got %q, %v; want %q", code, got, err, want)
+		got := note.ReplaceAllString(strings.Join(p.Notes, "\n"), "$1 $2 $3 $4")
+		if err != nil || got != want || len(p.Warnings) > 0 {
+			t.Errorf("%s: got %q, %v, warnings %q; want %q", code, got, err, p.Warnings, want)
 		}
 	}
 }
@@ -42,8 +42,8 @@ func TestClassesAreReportedOnlyIfAGameCanSendThem(t *testing.T) {
 	for handler, want := range map[string]int{"{matchLoop() {}}": 0, "{matchShare() {}}": 1} {
 		main := "class Card { private rank = 1 }\nfunction InitModule() { return " + handler + " }"
 		p, err := tree{"main.ts": main}.build(t, "", "")
-		if err != nil || len(p.Warnings) != want {
-			t.Errorf("%s: got %q, %v; want %d warnings", handler, p.Warnings, err, want)
+		if err != nil || len(p.Notes) != want {
+			t.Errorf("%s: got %q, %v; want %d notes", handler, p.Notes, err, want)
 		}
 	}
 }

@@ -29,17 +29,19 @@ on an empty in-memory server. Anything that would keep a node from starting is
 an error, and the exit code is 1. Types are not checked: use 'tsc --noEmit'.
 
 Warnings go to standard error: calls to nk functions that do not exist, files
-that are not loaded, and hooks that are never called. For TypeScript they also
-cover classes whose private fields would be sent to players, or whose getters
-would not. For Lua they cover missing modules and data files, and code that
-behaves differently from Lua 5.1.
-A node logs the same warnings when it loads the modules.`
+that are not loaded, and hooks that are never called. For Lua they also cover
+missing modules and data files, and code that behaves differently from Lua 5.1.
+A node logs the same warnings when it loads the modules.
+
+Notes name the TypeScript classes whose private fields would be sent to players,
+or whose getters would not. A game may never send them, so --strict allows notes.`
 
 // checkReport is the output of "throng script check -o json".
 type checkReport struct {
 	OK       bool     `json:"ok"`
 	Modules  []string `json:"modules"`
 	Warnings []string `json:"warnings"`
+	Notes    []string `json:"notes,omitempty"`
 	Error    string   `json:"error,omitempty"`
 }
 
@@ -78,6 +80,9 @@ func (r *checkReport) print(cmd *cobra.Command) error {
 	for _, text := range r.Warnings {
 		fmt.Fprintln(cmd.ErrOrStderr(), "warning:", text)
 	}
+	for _, text := range r.Notes {
+		fmt.Fprintln(cmd.ErrOrStderr(), "note:", text)
+	}
 	if !r.OK {
 		return nil
 	}
@@ -90,7 +95,7 @@ func (r *checkReport) print(cmd *cobra.Command) error {
 	return err
 }
 
-// check builds and starts the modules, and adds their names and warnings to the report.
+// check builds and starts the modules, and adds their names, warnings and notes to the report.
 func (t *target) check(cmd *cobra.Command, r *checkReport) error {
 	if isTest(t.dir) {
 		return fmt.Errorf("%s is a test: run it with 'throng script test'", t.dir.File)
@@ -111,6 +116,7 @@ func (t *target) check(cmd *cobra.Command, r *checkReport) error {
 	r.Modules = append(r.Modules, modules.Names()...)
 	r.Warnings = append(r.Warnings, slices.Concat(modules.Skipped(), modules.Warnings(nil),
 		logged)...)
+	r.Notes = modules.Notes()
 	return err
 }
 

@@ -183,6 +183,16 @@ func TestMixedProject(t *testing.T) {
 	expect(t, "lua test m/a_test.lua", false, "FAIL") // throng.yaml is not read
 }
 
+func TestStrictAllowsClassesThatMayNeverBeSent(t *testing.T) {
+	enter(t, map[string]string{"main.ts": `import { defineMatch, serve } from "throng"
+		class Deck { private cards = [1]; get size() { return this.cards.length } }
+		const game = defineMatch({ state: () => new Deck(), share: (deck) => ({ left: deck.size }) })
+		export const InitModule = serve({ game })`})
+	expect(t, "script check --strict .", true, "0 warnings")
+	expect(t, "script check --strict .", true, "note: main.ts:2: if a Deck is shared")
+	expect(t, "script check --strict . -o json", true, `"warnings":[],"notes":["main.ts:2: if a Deck`)
+}
+
 func TestLuaCreatesJavaScriptMatch(t *testing.T) {
 	enter(t, map[string]string{"modules/a.lua": `local nk = require("nakama")
 		return function() nk.match_create("race") nk.match_create("rcae") end`})
