@@ -21,12 +21,21 @@ declare module "throng" {
       : never]: true;
   };
 
-  /** A literal name must be one of the timers. A computed name is checked only when the match runs. */
-  type TimerName<Name extends string, Timers extends string> =
-    string extends Timers ? Name
-    : {} extends Record<Name, true> ? Name
-    : `${Name}` extends `${Timers}` ? Name // an enum's member counts as its text
-    : Timers;
+  /**
+   * Accepts no value if Proof is never, and otherwise any. Unlike an ordinary condition, it also accepts any value while Proof
+   * depends on a type parameter, so generic functions compile.
+   */
+  type Provided<Proof> = Proof extends unknown ? unknown : unknown;
+
+  /** The names that may be one of the timers. A computed name is checked only when the match runs. */
+  type PossibleTimers<Name extends string, Timers extends string> =
+    Name extends unknown
+      ? {} extends Record<Name, true> ? Name
+        : `${Name}` extends `${Timers}` ? Name // an enum's member counts as its text
+        : never
+      : never;
+
+  type TimerName<Name extends string, Timers extends string> = Timers | (Name & Provided<PossibleTimers<Name, Timers>>);
 
   /** A running match, as its callbacks see it. */
   export interface Match<State, Events = Record<string, any>, Timers extends string = string> {
@@ -39,10 +48,11 @@ declare module "throng" {
     /** How long the match has run. It does not count the time that a failover takes. */
     readonly seconds: number;
     readonly nk: nkruntime.Nakama;
+    /** Sends a named message. It goes to all players only if `to` is left out, and to nobody if `to` is undefined. */
+    send<Name extends keyof Events & string>(name: Name, data: Events[Name] | undefined, to?: Recipients): void;
     /** Sends a named message that needs no data. */
-    send(name: WithoutData<Events>, ...rest: [data?: undefined] | [data: undefined, to: Recipients]): void;
-    /** Sends a named message. It goes to all players only if `to` is left out. */
-    send<Name extends keyof Events & string>(name: Name, data: Events[Name], ...to: [] | [to: Recipients]): void;
+    send<Name extends keyof Events & string>(
+      name: Name & Provided<Extract<Name, WithoutData<Events>>>, data?: Events[Name], to?: Recipients): void;
     /** Runs one of the timers later. */
     after<Name extends string>(seconds: number, timer: TimerName<Name, Timers>, data?: unknown): void;
     /** Cancels all pending runs of a timer. */
@@ -59,23 +69,28 @@ declare module "throng" {
   export type Messages<State, Events = Record<string, any>, Timers extends string = string> =
     Record<string, (match: Match<State, Events, Timers>, player: Player, data: any) => void>;
 
-  /** A client's value as it arrives at the server. */
-  type Received<T> =
+  /** A client's value as it arrives at the server. Tuples counts the enclosing tuples, to stop in a recursive one. */
+  type Received<T, Tuples extends 0[] = []> =
     0 extends 1 & T ? any
+    : Tuples["length"] extends 4 ? T
     : T extends string | number | boolean | null | undefined | Function ? T
     : T extends Date ? string
     : T extends ArrayBuffer | ArrayBufferView ? number[]
     : T extends ReadonlyMap<any, infer Value> ? Record<string, Received<Value>>
     : T extends ReadonlySet<infer Item> ? Received<Item>[]
-    : T extends readonly (infer Item)[] ? (Item[] extends T ? Received<Item>[] : { [Index in keyof T]: Received<T[Index]> })
-    : T extends object ? { [Key in keyof T]: Received<T[Key]> }
+    : T extends readonly (infer Item)[]
+      ? (Item[] extends T ? Received<Item>[] : { [Index in keyof T]: Received<T[Index], [...Tuples, 0]> })
+    // No copy can have the type of a class with private members, so such a class is not checked.
+    : T extends object ? (Pick<T, keyof T> extends T ? { [Key in keyof T]: Received<T[Key]> } : T)
     : T;
 
-  /** Rejects a message whose data cannot arrive with the type that its function declares. */
+  /** Is never for a message's function whose data cannot arrive with the type that it declares. */
+  type Receivable<Callback> =
+    Callback extends (match: any, player: any, data: infer Data) => any ? ([Received<Data>] extends [Data] ? true : never) : true;
+
   type CheckedMessages<Inputs> = {
-    [Name in keyof Inputs]: Inputs[Name] extends (match: any, player: any, data: infer Data) => any
-      ? [Received<Data>] extends [Data] ? unknown : "The data arrives as JSON: a Set as an array, a Map as an object, and a Date as text."
-      : unknown;
+    [Name in keyof Inputs]:
+      Provided<Receivable<Inputs[Name]>> | "The data arrives as JSON: a Set as an array, a Map as an object, and a Date as text.";
   };
 
   /**
@@ -106,15 +121,15 @@ declare module "throng" {
     back?(match: Match<State, Events, Timers>, player: Player): void;
     /**
      * Runs after every ending, and again if it throws or its node fails. Its writes apply once, so pay prizes and return
-     * stakes here.
+     * stakes here. It may be async.
      */
-    ended?(match: Match<State, Events, Timers>, reason: EndReason): void;
+    ended?(match: Match<State, Events, Timers>, reason: EndReason): unknown;
     /** Runs in each tick, after the messages and timers. Without it, the match runs no code between events. */
     tick?(match: Match<State, Events, Timers>, seconds: number): void;
     /** The messages that players can send. A client can send any data, whatever its type says. An error goes to the sender, and a result answers its call. */
     messages?: Inputs & Messages<State, Events, Timers> & CheckedMessages<Inputs>;
     /** The functions that match.after can run. */
-    timers?: Record<Timers, (match: Match<State, Events, Timers>, data: any) => void>;
+    timers?: Record<string, (match: Match<State, Events, Timers>, data: any) => void> & { [Name in Timers]?: unknown };
     /** Answers nk.matchSignal. */
     signal?(match: Match<State, Events, Timers>, data: string): string | void;
     /** Returns the parts that all players see. */
@@ -142,13 +157,16 @@ declare module "throng" {
     : T extends Float32Array | Float64Array ? number[]
     : T extends ReadonlyMap<any, infer Value> ? Record<string, Sent<Value>>
     : T extends ReadonlySet<infer Item> ? Sent<Item>[]
-    : T extends readonly unknown[] ? { [Index in keyof T]: Sent<T[Index]> }
+    : T extends readonly (infer Item)[] ? (Item[] extends T ? Sent<Item>[] : { [Index in keyof T]: Sent<T[Index]> })
     : T extends object ? { [Key in keyof T as T[Key] extends Function ? never : Key]: Sent<T[Key]> }
     : T;
 
-  /** A part or an event's data that is null arrives as undefined. */
+  /** A part, an event's data or an answer that is null arrives as undefined. */
   type NullAsUndefined<T> = 0 extends 1 & T ? any : T extends null ? undefined : T;
   type SentMembers<T> = { [Name in keyof T]: NullAsUndefined<T[Name]> };
+
+  /** The result of a message's function, as it arrives at a client. */
+  type Answer<Result> = 0 extends 1 & Result ? any : Result extends void ? undefined : NullAsUndefined<Sent<Result>>;
 
   /** An ordinary match handler. A client's play<typeof handler> takes its types from it. */
   export interface Handler<Shared, Inputs, Events> extends nkruntime.PartialMatchHandler<any> {
@@ -157,6 +175,12 @@ declare module "throng" {
       shared: SentMembers<Sent<Shared>>;
       messages: { [Name in keyof Inputs]: Inputs[Name] extends (match: any, player: any, ...data: infer Data) => any ? Data : never };
       events: SentMembers<Sent<Events>>;
+      /** What match.call returns for each message. A table that is declared as Messages has no known results. */
+      answers: {
+        [Name in keyof Inputs]: string extends Name ? any
+          : Inputs[Name] extends (...args: any) => infer Result ? Answer<Awaited<Result>>
+          : never;
+      };
     };
   }
 

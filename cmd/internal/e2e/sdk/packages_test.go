@@ -100,6 +100,9 @@ func checkGameTypes(t *testing.T, project string) {
 		writeFile(t, project, nkruntime.FileName, nkruntime.Declarations),
 		writeFile(t, project, nkruntime.ModuleFileName, nkruntime.ModuleDeclarations),
 	}
+	for _, name := range []string{"released_matches.ts", "answers.ts"} {
+		files = append(files, filepath.Join(program.Root(t), "cmd/internal/gen/script/testdata", name))
+	}
 	program.Must(t, run(project, "npm", "install", "--prefer-offline", "--no-audit", "--no-fund", "typescript@4.9.5"))
 	for _, owner := range []string{project, filepath.Join(program.Root(t), "netio/typescript")} {
 		check := []string{owner + "/node_modules/.bin/tsc", "--noEmit", "--strict", "--skipDefaultLibCheck",

@@ -25,7 +25,7 @@ var (
 )
 
 // TestTypeScript compiles TypeScript against the declarations: the manual's code blocks, the example projects, the
-// template of `throng init`, testdata/usage.ts, and the results that the nk functions really return.
+// template of `throng init`, the files in testdata, and the results that the nk functions really return.
 func TestTypeScript(t *testing.T) {
 	tsc, _ := filepath.Abs("testdata/node_modules/typescript/bin/tsc")
 	if _, err := os.Stat(tsc); err != nil {
@@ -36,7 +36,9 @@ func TestTypeScript(t *testing.T) {
 	if !slices.ContainsFunc(slices.Collect(maps.Keys(files)), fromGuide) {
 		t.Error("found no example in the guide to modules")
 	}
-	files["usage.ts"] = readFile(t, "cmd/internal/gen/script/testdata/usage.ts")
+	for _, name := range []string{"usage.ts", "released_matches.ts", "answers.ts"} {
+		files[name] = readFile(t, "cmd/internal/gen/script/testdata/"+name)
+	}
 	files["results.ts"] = `
 		type Loose<T> = unknown extends T ? T : null | (T extends string ? string : {[K in keyof T]?: Loose<T[K]>});
 		type Result<F extends keyof nkruntime.Nakama> = ReturnType<nkruntime.Nakama[F]>;

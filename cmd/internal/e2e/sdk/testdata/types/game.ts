@@ -42,11 +42,11 @@ const game = defineMatch({
     // @ts-expect-error
     match.send("hit");
     // @ts-expect-error
-    match.send("hit", undefined, player);
+    match.send("hit", { by: 1 });
     // @ts-expect-error
-    match.send("hit", { by: "a" }, match.players.get(player.id));
+    match.send("hit", { by: "a", extra: 1 });
     // @ts-expect-error
-    match.send("ping", undefined, match.players.get(player.id));
+    match.send("pnig");
   },
   away: (match, player) => match.after(10, "ring", player.id),
   back: (match, player) => match.send("note", match.code, player),
