@@ -198,6 +198,8 @@ type Stats struct {
 	Resumed  uint64        // matches resumed from another node or from a checkpoint
 	Failed   uint64        // matches that ended with an error or were lost with their node
 	Lateness meter.Reading // delay of each tick in µs, including skipped ticks
+
+	Unsettled int // matches that wait for an operator now
 }
 
 // Stats returns the host's current counters.
@@ -205,5 +207,5 @@ func (h *Host) Stats() Stats {
 	h.mu.RLock()
 	defer h.mu.RUnlock()
 	return Stats{h.running, h.ticks.Load(), h.slow.Load(), h.dropped.Load(), h.resumed.Load(),
-		h.failed.Load(), h.lateness.Read()}
+		h.failed.Load(), h.lateness.Read(), int(h.unsettled.Load())}
 }

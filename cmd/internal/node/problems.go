@@ -56,6 +56,7 @@ func (n *Node) problems() (all []cluster.Problem) {
 	}
 	all = append(all, n.databaseProblems()...)
 	all = append(all, n.moveProblems()...)
+	all = append(all, n.unsettledProblems()...)
 	return all
 }
 

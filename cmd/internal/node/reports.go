@@ -17,18 +17,19 @@ const (
 	topicLogs      = "logs"
 	topicGate      = "gate"
 	topicBuild     = "build"
-	topicMoves     = "moves"    // the progress of a reshard
-	topicSlots     = "slots"    // the size of each slot
-	topicDatabase  = "database" // the cluster's choice of a database server
-	topicLoss      = "loss"     // a message that the database has gone back in time
-	topicStopped   = "stopped"  // the jobs that a rollback has stopped
-	topicMatches   = "matches"  // the matches that run given versions of the modules
-	topicVersion   = "version"  // a page of the matches that run one version
-	topicOutdated  = "outdated" // the matches that run other files than the active ones
-	topicTouches   = "touches"  // how far the modules' writes are recorded
-	topicGaps      = "gaps"     // the periods that a node cannot read
-	topicCopies    = "copies"   // which of the given periods it can read
-	topicGo        = "go"       // a message for the Go module
+	topicMoves     = "moves"     // the progress of a reshard
+	topicSlots     = "slots"     // the size of each slot
+	topicDatabase  = "database"  // the cluster's choice of a database server
+	topicLoss      = "loss"      // a message that the database has gone back in time
+	topicStopped   = "stopped"   // the jobs that a rollback has stopped
+	topicMatches   = "matches"   // the matches that run given versions of the modules
+	topicVersion   = "version"   // a page of the matches that run one version
+	topicOutdated  = "outdated"  // the matches that run other files than the active ones
+	topicTouches   = "touches"   // how far the modules' writes are recorded
+	topicGaps      = "gaps"      // the periods that a node cannot read
+	topicCopies    = "copies"    // which of the given periods it can read
+	topicGo        = "go"        // a message for the Go module
+	topicUnsettled = "unsettled" // a page of the unsettled matches
 )
 
 // report answers a call of gather on any node. It must not block.
@@ -60,6 +61,8 @@ func (n *Node) report(topic string, request []byte) ([]byte, error) {
 		return serveReport(request, n.matchesOfVersions)
 	case topicVersion:
 		return serveReport(request, n.ownMatches)
+	case topicUnsettled:
+		return serveReport(request, n.ownUnsettled)
 	case topicOutdated:
 		return json.Marshal(n.outdatedMatches())
 	case topicGate:

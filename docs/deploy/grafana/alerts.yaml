@@ -372,3 +372,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "a match failed or was lost with its node; check the log of {{ $labels.instance }}"
+      - alert: ThrongMatchesUnsettled
+        expr: throng_matches_unsettled{job="throng"} > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "matches on {{ $labels.instance }} may not have paid their players, because their ended callback keeps failing; see https://github.com/thronggrid/throng/blob/main/docs/operate/bad-deploy.md#unsettled-matches"

@@ -5,7 +5,6 @@ import (
 
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/netio/admin/route"
 )
 
@@ -23,13 +22,13 @@ type VersionPage struct {
 	Silent []uint32 // the live nodes that did not answer
 }
 
-// checkComplete returns an error if some nodes' matches are missing.
-func (p *VersionPage) checkComplete() error {
-	if len(p.Silent) == 0 {
+// checkAllReported returns an error if some nodes' matches are missing.
+func checkAllReported(silent []uint32) error {
+	if len(silent) == 0 {
 		return nil
 	}
 	return fault.New(fault.Unavailable, "nodes %v have not reported their matches: retry once "+
-		"they are up and upgraded, or declared dead", p.Silent)
+		"they are up and upgraded, or declared dead", silent)
 }
 
 func findVersion(c *route.Call, version int, after string, limit int) VersionPage {
@@ -41,14 +40,14 @@ func listMatchesOfVersion(c *route.Call, q *MatchesRequest) (list MatchList, err
 		return list, invalid("version must be positive, and cannot be combined with other filters")
 	}
 	page := findVersion(c, q.Version, q.Cursor, q.Limit)
-	if err := page.checkComplete(); err != nil {
+	if err := checkAllReported(page.Silent); err != nil {
 		return list, err
 	}
 	if page.Total > len(page.IDs) {
 		list.Cursor = page.IDs[len(page.IDs)-1]
 	}
 	list.Matches, err = fetchEach(page.IDs,
-		func(id string) (LiveMatch, error) { return getMatch(c, &MatchRequest{id}) })
+		func(id string) (LiveMatch, error) { return getLiveMatch(c, &MatchRequest{id}) })
 	return list, err
 }
 
@@ -69,7 +68,7 @@ func endMatches(c *route.Call, q *EndMatchesRequest) (r EndedMatches, _ error) {
 		return r, invalid("give either a match id or a positive version")
 	}
 	if q.Match != "" {
-		return EndedMatches{Ended: 1}, endMatch(c, q.Match)
+		return EndedMatches{Ended: 1}, endNamedMatch(c, q.Match)
 	}
 	// A silent node must not keep the other nodes' matches running, so report it only afterwards.
 	page := findVersion(c, q.Version, "", route.PageMax)
@@ -79,16 +78,27 @@ func endMatches(c *route.Call, q *EndMatchesRequest) (r EndedMatches, _ error) {
 		c.Detail("ended", len(ended))
 	}
 	c.Unchanged(len(page.IDs)+len(page.Silent) == 0)
-	return EndedMatches{len(ended), page.Total - len(page.IDs)}, cmp.Or(err, page.checkComplete())
+	err = cmp.Or(err, checkAllReported(page.Silent))
+	return EndedMatches{len(ended), page.Total - len(page.IDs)}, err
+}
+
+// endNamedMatch is like endMatch, but has a better error for an unsettled match.
+func endNamedMatch(c *route.Call, name string) error {
+	err := endMatch(c, name)
+	if fault.CodeOf(err) != fault.NotFound {
+		return err
+	}
+	if _, err := getUnsettled(c, name, err); err != nil {
+		return err
+	}
+	return fault.New(fault.FailedPrecondition,
+		"the match has already ended, but is unsettled: use 'throng admin match settle'")
 }
 
 func endMatch(c *route.Call, name string) error {
-	id, err := parseLiveID(name)
+	id, err := parseAuthoritativeID(name)
 	if err != nil {
 		return err
-	}
-	if match.SortOf(id) != match.Authoritative {
-		return invalid("only an authoritative match can be ended")
 	}
 	return authoritative.Stop(c, route.Service[MatchHosts](c).Hosts, id)
 }

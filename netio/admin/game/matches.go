@@ -18,7 +18,7 @@ import (
 // The routes for live matches.
 var (
 	ListMatches = route.New(route.Spec{Name: "match.list", Pattern: "GET /admin/matches",
-		Doc: "List live matches", Scope: route.MatchesRead}, listMatches)
+		Doc: "List live or unsettled matches", Scope: route.MatchesRead}, listMatches)
 	GetMatch = route.New(route.Spec{Name: "match.get", Pattern: "GET /admin/matches/get",
 		Doc: "Show a match", Scope: route.MatchesRead}, getMatch)
 	MatchPlayers = route.New(route.Spec{Name: "match.players",
@@ -34,15 +34,22 @@ var (
 	EndMatches = route.New(route.Spec{Name: "match.end", Pattern: "POST /admin/matches/end",
 		Doc: "End an authoritative match, or all of a version", Scope: route.MatchesWrite,
 		Changes: true, Slow: true}, endMatches)
+	SettleMatch = route.New(route.Spec{Name: "match.settle", Pattern: "POST /admin/matches/settle",
+		Doc: "Run an unsettled match's ended callback again", Scope: route.MatchesWrite,
+		Changes: true, Slow: true}, settleMatch)
+	DiscardMatch = route.New(route.Spec{Name: "match.discard",
+		Pattern: "POST /admin/matches/discard", Doc: "Delete an unsettled match",
+		Scope: route.MatchesWrite, Changes: true}, discardMatch)
 
 	matchRoutes = route.List(ListMatches, GetMatch, MatchPlayers, GetMatchState, GetMatchParts,
-		SignalMatch, EndMatches)
+		SignalMatch, EndMatches, SettleMatch, DiscardMatch)
 )
 
-// MatchHosts is the value in route.Env.Services that reaches running authoritative matches.
+// MatchHosts is the value in route.Env.Services that reaches authoritative matches.
 type MatchHosts struct {
-	Hosts grid.Matches
-	Find  func(context.Context, VersionSearch) VersionPage
+	Hosts         grid.Matches
+	Find          func(context.Context, VersionSearch) VersionPage
+	FindUnsettled func(context.Context, UnsettledSearch) UnsettledPage
 }
 
 // MatchRequest names a match. The id may have the suffix that Nakama's clients see, as in
@@ -61,6 +68,14 @@ func parseLiveID(text string) (grid.ID, error) {
 	return id, nil
 }
 
+func parseAuthoritativeID(text string) (grid.ID, error) {
+	id, err := parseLiveID(text)
+	if err == nil && match.SortOf(id) != match.Authoritative {
+		err = invalid("only an authoritative match can be ended, settled or discarded")
+	}
+	return id, err
+}
+
 // LiveMatch describes a match. Only an authoritative match has a label, module and tick rate.
 type LiveMatch struct {
 	ID            string `json:"match_id"`
@@ -69,6 +84,8 @@ type LiveMatch struct {
 	Label         string `json:"label"`
 	Module        string `json:"module"`
 	TickRate      int    `json:"tick_rate,omitempty"`
+	// Unsettled is set if the match has ended, and waits for an operator.
+	Unsettled *Unsettled `json:"unsettled,omitempty"`
 }
 
 func liveMatch(e directory.Entry) LiveMatch {
@@ -80,7 +97,8 @@ func liveMatch(e directory.Entry) LiveMatch {
 type MatchesRequest struct {
 	Query         string `json:"q,omitempty"` // a match id, or a query such as +label.map:cave
 	Authoritative *bool  `json:"authoritative,omitempty"`
-	Version       int    `json:"version,omitempty"` // of the modules that the matches run
+	Version       int    `json:"version,omitempty"`   // of the modules that the matches run
+	Unsettled     bool   `json:"unsettled,omitempty"` // list these instead of live matches
 	route.Page
 }
 
@@ -91,12 +109,15 @@ type MatchList struct {
 }
 
 func listMatches(c *route.Call, q *MatchesRequest) (list MatchList, err error) {
+	if q.Unsettled {
+		return listUnsettled(c, q)
+	}
 	if q.Version != 0 {
 		return listMatchesOfVersion(c, q)
 	}
 	if _, err := parseLiveID(q.Query); err == nil {
 		list.Matches, err = fetchEach([]*MatchRequest{{q.Query}},
-			func(r *MatchRequest) (LiveMatch, error) { return getMatch(c, r) })
+			func(r *MatchRequest) (LiveMatch, error) { return getLiveMatch(c, r) })
 		return list, err
 	}
 	r := directory.Search{Query: q.Query, Authoritative: q.Authoritative, Limit: q.Limit}
@@ -108,6 +129,14 @@ func listMatches(c *route.Call, q *MatchesRequest) (list MatchList, err error) {
 }
 
 func getMatch(c *route.Call, q *MatchRequest) (LiveMatch, error) {
+	m, err := getLiveMatch(c, q)
+	if fault.CodeOf(err) == fault.NotFound {
+		return getUnsettled(c, q.Match, err)
+	}
+	return m, err
+}
+
+func getLiveMatch(c *route.Call, q *MatchRequest) (LiveMatch, error) {
 	id, err := parseLiveID(q.Match)
 	if err != nil {
 		return LiveMatch{}, err
@@ -157,7 +186,8 @@ func matchPlayers(c *route.Call, q *MatchPlayersRequest) (list ParticipantList, 
 	return list, err
 }
 
-// MatchState is the state of an authoritative match between two ticks.
+// MatchState is the state of an authoritative match between two ticks, or the last state of an
+// unsettled one.
 type MatchState struct {
 	Tick  int64  `json:"tick,string"`
 	State string `json:"state"` // JSON

@@ -857,6 +857,7 @@ export interface LiveMatch {
   label: string;
   module: string;
   tick_rate?: number | undefined;
+  unsettled?: Unsettled | undefined;
 }
 
 export interface LiveParty {
@@ -985,6 +986,7 @@ export interface MatchesRequest {
   q?: string | undefined;
   authoritative?: boolean | undefined;
   version?: number | undefined;
+  unsettled?: boolean | undefined;
   limit?: number | undefined;
   cursor?: string | undefined;
 }
@@ -1939,6 +1941,13 @@ export interface TurnMatchesRequest {
   cursor?: string | undefined;
 }
 
+export interface Unsettled {
+  version: number;
+  reason: string;
+  ended_at: string;
+  error: string;
+}
+
 export interface UpdateGroupRequest {
   group_id: string;
   name?: string | undefined;
@@ -2227,7 +2236,7 @@ export const api = {
   messageRemove: json<MessageRequest, Record<string, never>>("POST", "/admin/messages/remove", "social.write", false),
   /** Remove several of a player's messages. */
   playerRemoveMessages: json<RemoveMessagesRequest, Record<string, never>>("POST", "/admin/players/messages/remove", "social.write", false),
-  /** List live matches. */
+  /** List live or unsettled matches. */
   matchList: json<MatchesRequest, MatchList>("GET", "/admin/matches", "matches.read", true),
   /** Show a match. */
   matchGet: json<MatchRequest, LiveMatch>("GET", "/admin/matches/get", "matches.read", true),
@@ -2241,6 +2250,10 @@ export const api = {
   matchSignal: json<MatchSignalRequest, MatchSignalReply>("POST", "/admin/matches/signal", "matches.write", false),
   /** End an authoritative match, or all of a version. */
   matchEnd: json<EndMatchesRequest, EndedMatches>("POST", "/admin/matches/end", "matches.write", false),
+  /** Run an unsettled match's ended callback again. */
+  matchSettle: json<MatchRequest, Record<string, never>>("POST", "/admin/matches/settle", "matches.write", false),
+  /** Delete an unsettled match. */
+  matchDiscard: json<MatchRequest, Record<string, never>>("POST", "/admin/matches/discard", "matches.write", false),
   /** List parties, including hidden ones. */
   partyList: json<PartiesRequest, PartyList>("GET", "/admin/parties", "matches.read", true),
   /** Close a party. */

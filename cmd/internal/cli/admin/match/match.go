@@ -1,4 +1,4 @@
-// Package match implements "throng admin match", which inspects and ends live matches.
+// Package match implements "throng admin match", which inspects, ends and settles matches.
 package match
 
 import (
@@ -20,9 +20,9 @@ const listExample = "  throng admin match list --query +label.map:cave -o json"
 
 // New returns the match command group.
 func New() *cobra.Command {
-	group := cli.Group("match", "Inspect, signal and end live matches", help)
+	group := cli.Group("match", "Inspect, signal, end and settle matches", help)
 	group.Example = listExample
-	group.AddCommand(newList(), newShow(), newState(), newSignal(), newEnd())
+	group.AddCommand(newList(), newShow(), newState(), newSignal(), newEnd(), newSettle())
 	return group
 }
 
@@ -30,13 +30,19 @@ const wantVersion = "--version needs a number from 'throng script versions'"
 
 var oneMatch = cli.Args(1, "give one match id")
 
+const listHelp = `List live matches. Relayed matches have no module or label.
+
+--unsettled lists the matches that have ended, but whose ended callback keeps
+failing. They wait for 'throng admin match settle'.`
+
 func newList() *cobra.Command {
 	var q game.MatchesRequest
 	cmd := &cobra.Command{Use: "list", Short: "List live matches", Example: listExample,
-		Long: "List live matches. Relayed matches have no module or label."}
+		Long: listHelp}
 	cmd.Flags().StringVar(&q.Query, "query", "", "`query` that the labels must match")
 	cmd.Flags().IntVar(&q.Version, "version", 0,
 		"only matches that run this `number` of the modules")
+	cmd.Flags().BoolVar(&q.Unsettled, "unsettled", false, "list unsettled matches instead")
 	adminclient.AddPage(cmd, &q.Page)
 	return adminclient.NewCommand(cmd,
 		func(cmd *cobra.Command, t *adminclient.Client, _ []string) (game.MatchList, error) {
@@ -49,7 +55,11 @@ func newList() *cobra.Command {
 			}
 			return list, err
 		}, func(w io.Writer, page game.MatchList) {
-			printMatches(w, page.Matches...)
+			if q.Unsettled {
+				printUnsettled(w, page.Matches...)
+			} else {
+				printMatches(w, page.Matches...)
+			}
 			adminclient.PrintNext(w, page.Cursor)
 		})
 }
@@ -61,39 +71,64 @@ func printMatches(w io.Writer, all ...game.LiveMatch) {
 	}
 }
 
-// details is a match with a page of its players.
+// details is a match with a page of its players, or an unsettled match with its last state.
 type details struct {
 	Match game.LiveMatch `json:"match"`
 	game.ParticipantList
+	State string `json:"state,omitempty"` // JSON
 }
+
+const showHelp = `Show a match's module, label and players. For an unsettled match, show how it has
+ended, its error and its last state.`
 
 func newShow() *cobra.Command {
 	var q game.MatchPlayersRequest
 	cmd := &cobra.Command{Use: "show MATCH", Short: "Show a match and its players", Args: oneMatch,
-		Long:    "Show a match's module, label and players.",
+		Long:    showHelp,
 		Example: "  throng admin match show $MATCH_ID"}
 	adminclient.AddPage(cmd, &q.Page)
 	return adminclient.NewCommand(cmd,
 		func(cmd *cobra.Command, t *adminclient.Client, args []string) (d details, err error) {
 			q.Match = args[0]
 			d.Match, err = adminclient.Send(cmd.Context(), t, game.GetMatch, &q.MatchRequest)
-			if err == nil {
+			switch {
+			case err != nil:
+			case d.Match.Unsettled != nil:
+				d.Players = []game.Participant{}
+				d.State = lastState(cmd, t, &q.MatchRequest)
+			default:
 				d.ParticipantList, err = adminclient.Send(cmd.Context(), t, game.MatchPlayers, &q)
 			}
 			return d, err
-		}, func(w io.Writer, d details) {
-			printMatches(w, d.Match)
-			fmt.Fprintln(w, "\nUSER ID\tUSERNAME")
-			for _, p := range d.Players {
-				fmt.Fprintf(w, "%s\t%s\n", p.User, cli.Cell(p.Username))
-			}
-			adminclient.PrintNext(w, d.Cursor)
-		})
+		}, printDetails)
+}
+
+// lastState only warns of an error, because the match's own error may well explain it.
+func lastState(cmd *cobra.Command, t *adminclient.Client, q *game.MatchRequest) string {
+	s, err := adminclient.Send(cmd.Context(), t, game.GetMatchState, q)
+	if err != nil {
+		fmt.Fprintln(cmd.ErrOrStderr(), "warning: cannot show the state:", cli.Plain(err.Error()))
+	}
+	return s.State
+}
+
+func printDetails(w io.Writer, d details) {
+	if d.Match.Unsettled != nil {
+		printUnsettled(w, d.Match)
+		fmt.Fprintf(w, "\nThe match is unsettled. Its last state:\n%s\n", cli.Cell(d.State))
+		return
+	}
+	printMatches(w, d.Match)
+	fmt.Fprintln(w, "\nUSER ID\tUSERNAME")
+	for _, p := range d.Players {
+		fmt.Fprintf(w, "%s\t%s\n", p.User, cli.Cell(p.Username))
+	}
+	adminclient.PrintNext(w, d.Cursor)
 }
 
 func newState() *cobra.Command {
 	cmd := &cobra.Command{Use: "state MATCH", Short: "Print an authoritative match's state",
-		Long: "Print the current state of an authoritative match as JSON.",
+		Long: "Print the state of a running or unsettled authoritative match as JSON.",
 		Args: oneMatch, Example: "  throng admin match state $MATCH_ID"}
 	return adminclient.NewCommand(cmd,
 		func(cmd *cobra.Command, t *adminclient.Client, args []string) (game.MatchState, error) {
@@ -116,8 +151,9 @@ func newSignal() *cobra.Command {
 }
 
 const endHelp = `End an authoritative match, or all matches that run a version of the modules.
-Each one gets matchTerminate, and its players get the reason match.stopped. To
-preview a version's matches, use 'throng admin match list --version'.`
+Each one gets matchTerminate, or ended with the reason "stopped", in its own
+version. Its players get the reason match.stopped. To preview a version's
+matches, use 'throng admin match list --version'.`
 
 func newEnd() *cobra.Command {
 	var q game.EndMatchesRequest

@@ -16,6 +16,7 @@ import {
   PagedTable,
   Panel,
   PlayerLink,
+  Time,
   useData,
   useParam,
   UserText,
@@ -40,8 +41,23 @@ function Match() {
   return (
     <Loaded query={query}>
       {(m) => (
-        <Page {...heading} badges={matchBadge(m)} actions={m.authoritative && <Signal id={id} />}>
-          {m.authoritative ? (
+        <Page {...heading} badges={matchBadge(m)} actions={m.authoritative && !m.unsettled && <Signal id={id} />}>
+          {m.unsettled ? (
+            <SimpleGrid cols={{ base: 1, md: 2 }}>
+              <Panel title="Unsettled" description="Deploy a fix, and then run throng admin match settle.">
+                <Facts
+                  items={{
+                    Module: m.module,
+                    Version: m.unsettled.version,
+                    Reason: m.unsettled.reason,
+                    Ended: <Time value={m.unsettled.ended_at} />,
+                    Error: m.unsettled.error,
+                  }}
+                />
+              </Panel>
+              <State id={id} />
+            </SimpleGrid>
+          ) : m.authoritative ? (
             <SimpleGrid cols={{ base: 1, md: 2 }}>
               <Stack>
                 <Panel title="Details">

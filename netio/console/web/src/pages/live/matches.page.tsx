@@ -1,7 +1,18 @@
 import { Group } from "@mantine/core";
 import { Swords } from "lucide-react";
 import { api, type LiveMatch } from "../../api.gen";
-import { definePage, href, Page, PagedTable, PageLink, SelectFilter, TextFilter, useParam, UserText } from "../../ui";
+import {
+  type Column,
+  definePage,
+  href,
+  Page,
+  PagedTable,
+  PageLink,
+  SelectFilter,
+  TextFilter,
+  useParam,
+  UserText,
+} from "../../ui";
 import { codeColumn, every, matchBadge } from "./live";
 
 export default definePage({
@@ -16,16 +27,30 @@ const types = [
   { value: "", label: "All types" },
   { value: "authoritative", label: "Authoritative" },
   { value: "relayed", label: "Relayed" },
+  { value: "unsettled", label: "Unsettled" },
+];
+
+const liveColumns: Column<LiveMatch>[] = [
+  codeColumn("Label", (m) => m.label, 340),
+  { title: "Ticks per second", value: (m) => m.tick_rate, numeric: true },
+  { title: "Players", value: (m) => m.players, numeric: true },
+];
+
+const unsettledColumns: Column<LiveMatch>[] = [
+  { title: "Version", value: (m) => m.unsettled?.version, numeric: true },
+  { title: "Reason", value: (m) => m.unsettled?.reason },
+  codeColumn("Error", (m) => m.unsettled?.error ?? "", 340),
 ];
 
 function Matches() {
   const [q] = useParam("q");
   const [type] = useParam("type");
-  const authoritative = type ? type === "authoritative" : undefined;
+  const unsettled = type === "unsettled";
+  const filter = unsettled ? { unsettled } : { q, authoritative: type ? type === "authoritative" : undefined };
   return (
     <Page title="Matches" description="The matches that are running now, on all nodes.">
       <Group gap="xs">
-        <TextFilter param="q" label="Id, or a query such as +label.map:cave" width={340} />
+        {!unsettled && <TextFilter param="q" label="Id, or a query such as +label.map:cave" width={340} />}
         <SelectFilter param="type" label="Type" options={types} />
       </Group>
       <PagedTable<LiveMatch>
@@ -33,9 +58,7 @@ function Matches() {
         deps={[q, type]}
         every={every}
         empty={q || type ? "No match fits these filters" : "No match is running"}
-        load={(cursor) =>
-          api.matchList({ q, authoritative, cursor }).then((r) => ({ rows: r.matches, next: r.cursor }))
-        }
+        load={(cursor) => api.matchList({ ...filter, cursor }).then((r) => ({ rows: r.matches, next: r.cursor }))}
         columns={[
           {
             title: "Match",
@@ -50,9 +73,7 @@ function Matches() {
           },
           { title: "Type", render: matchBadge },
           { title: "Module", value: (m) => m.module },
-          codeColumn("Label", (m) => m.label, 340),
-          { title: "Ticks per second", value: (m) => m.tick_rate, numeric: true },
-          { title: "Players", value: (m) => m.players, numeric: true },
+          ...(unsettled ? unsettledColumns : liveColumns),
         ]}
       />
     </Page>
