@@ -29,8 +29,8 @@ func Read(d script.Directory, files source.Listing) (*script.Program, error) {
 	built, err := readProgram(d, files)
 	var compiled *sandbox.Program
 	p := &script.Program{Language: "JavaScript", Since: 3, CamelCase: true, Skipped: built.Warnings,
-		Notes: built.Notes,
-		New:   func(e *script.Environment) script.Interpreter { return newInterpreter(e, compiled) }}
+		New: func(e *script.Environment) script.Interpreter { return newInterpreter(e, compiled) }}
+	p.Notes = built.Notes
 	name := built.Name
 	if name != "" {
 		p.Names, p.UsesNPM = []string{name}, true

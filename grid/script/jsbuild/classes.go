@@ -55,7 +55,7 @@ func (b *builder) noteSource(file, text string) {
 	}
 }
 
-// reportClasses adds notes about the classes that clients would receive differently from their types.
+// reportClasses notes the classes that clients would receive differently from their types.
 func (b *builder) reportClasses() {
 	if !b.sends {
 		return

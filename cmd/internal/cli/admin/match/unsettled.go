@@ -26,9 +26,9 @@ func printUnsettled(w io.Writer, all ...game.LiveMatch) {
 	}
 }
 
-const settleHelp = `Run the ended callback of unsettled matches once more, with the active version of
-the modules. A match is unsettled if that callback keeps failing, so deploy a
-fix first. Writes that an earlier attempt has made are not repeated.
+const settleHelp = `Run the ended callback of unsettled matches once more, with the
+active version of the modules. A match is unsettled if that callback keeps
+failing, so deploy a fix first. Earlier writes are not repeated.
 
 A match whose callback fails again stays unsettled. The command goes on with the
 others, and its exit code is 1.
