@@ -127,6 +127,8 @@ func (b *inbox) addRequest(r request) error {
 	defer b.mu.Unlock()
 	switch {
 	case b.settling && r.handsOver:
+		b.notices |= leadChanged
+		b.wakeUp()
 		return errElsewhere // so that the new host reads the checkpoint
 	case b.closed != nil && (!b.settling || r.afterEnd == 0):
 		return b.closed
@@ -274,11 +276,26 @@ func (b *inbox) setFinal(final []byte) {
 	b.final = final
 }
 
+// beginSettling is like close, but keeps the requests that a match serves after its end.
 func (b *inbox) beginSettling() {
 	b.mu.Lock()
-	defer b.mu.Unlock()
+	b.closed = errNotFound
 	b.settling = true
+	all, final := b.requests, b.final
+	b.requests = nil
 	b.final = nil
+	var refused []request
+	for _, r := range all {
+		if r.afterEnd != 0 {
+			b.requests = append(b.requests, r)
+		} else {
+			refused = append(refused, r)
+		}
+	}
+	b.mu.Unlock()
+	for _, r := range refused {
+		r.refuse(errNotFound, final)
+	}
 }
 
 // close fails all pending and future requests with the given error.

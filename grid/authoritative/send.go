@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"math"
+	"slices"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
@@ -62,7 +63,7 @@ func (h *Host) Ask(ctx context.Context, id grid.ID, message []byte) ([]byte, err
 		}
 		if message[0] != askCreate && message[0] != askCreateIn {
 			_, err := call.Do(ctx, h.slots(), grid.Caller{Server: true}, Get, &GetRequest{id})
-			if fault.CodeOf(err) == fault.NotFound {
+			if fault.CodeOf(err) == fault.NotFound && !h.mayAwaitOperator(ctx, id, message[0]) {
 				return nil, err
 			}
 		}
@@ -70,6 +71,15 @@ func (h *Host) Ask(ctx context.Context, id grid.ID, message []byte) ([]byte, err
 			return nil, err
 		}
 	}
+}
+
+// mayAwaitOperator reports whether a match that has closed may still serve a request.
+func (h *Host) mayAwaitOperator(ctx context.Context, id grid.ID, what byte) bool {
+	if what != askState && what != askSettle && what != askDiscard {
+		return false
+	}
+	all, err := h.records(ctx, grid.SlotOf(match.Key(id)))
+	return err != nil || slices.ContainsFunc(all, func(r record) bool { return r.ID == id })
 }
 
 // ask sends a request to a node's host and waits for the answer, without retrying.

@@ -60,7 +60,6 @@ func (l *loop) storeEnding() bool {
 		l.awaitHandOver()
 		return false
 	}
-	l.inbox.close(errNotFound)
 	l.inbox.beginSettling()
 	l.unsaved = false
 	if isCurrent {

@@ -231,9 +231,7 @@ func (n *Node) leads(group int, term uint64, leads bool) {
 	}
 	n.Router.Leads(group, term, leads)
 	n.Forwarder.Leads(group, term, leads)
-	if leads {
-		n.wakeMatchHost(n.slotsOf(group))
-	}
+	n.wakeMatchHost(n.slotsOf(group))
 	n.wakeMover()
 }
 
