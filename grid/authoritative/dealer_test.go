@@ -256,6 +256,18 @@ func TestEndedRunsOnceIfTheLeaderChangesAsTheMatchEnds(t *testing.T) {
 	})
 }
 
+func TestCallsNeedTheirFeatureLevel(t *testing.T) {
+	inWorld(t, func(w *world) {
+		id := w.create("dealer")
+		for level, want := range map[uint64]bool{6: false, 7: true} {
+			w.shards.SetLevel(level)
+			if r, err := w.join(w.player(fmt.Sprint("p", level)), id, "please"); err != nil || r.Calls != want {
+				t.Errorf("at level %d, the reply is %+v, %v", level, r, err)
+			}
+		}
+	})
+}
+
 func TestEndedNeedsItsFeatureLevel(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.shards.SetLevel(6)
