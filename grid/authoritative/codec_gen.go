@@ -467,6 +467,9 @@ func (r *JoinRequest) Fields() int {
 	if r.Paced {
 		n = 3
 	}
+	if r.Movable {
+		n = 4
+	}
 	return n
 }
 
@@ -476,6 +479,9 @@ func (r *JoinRequest) Append(b []byte) []byte {
 	b = appendTexts(b, r.Metadata)
 	if r.Fields() > 2 {
 		b = pack.AppendBool(b, r.Paced)
+	}
+	if r.Fields() > 3 {
+		b = pack.AppendBool(b, r.Movable)
 	}
 	return b
 }

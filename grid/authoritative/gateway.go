@@ -59,7 +59,7 @@ func (g gateway) join(ctx context.Context, c *grid.Caller, r *JoinRequest) (Join
 		return reply, errNotFound
 	}
 	who := Applicant{Player: Player{c.Session, c.User, c.Username}, Metadata: r.Metadata,
-		paced: r.Paced}
+		paced: r.Paced, movable: r.Movable}
 	if c.Peer != nil {
 		who.Peer = *c.Peer
 	}
@@ -131,12 +131,12 @@ func (a *Applicant) append(b []byte) []byte {
 	return appendTexts(appendTexts(b, a.Peer.Vars), a.Metadata)
 }
 
-// attempt returns the message that asks a match to accept the applicant.
+// attempt returns the message that asks a match to accept the applicant. Hosts on earlier releases
+// ignore the fields that they do not know.
 func (a *Applicant) attempt(id grid.ID) []byte {
-	if !a.paced {
-		return a.append(newMessage(askJoin, id, applicantFields))
-	}
-	return pack.AppendBool(a.append(newMessage(askJoin, id, applicantFields+1)), true)
+	b := a.append(newMessage(askJoin, id, applicantFields+2))
+	b = pack.AppendBool(b, a.paced)
+	return pack.AppendBool(b, a.movable)
 }
 
 func readApplicant(in *pack.Cursor) (a Applicant, err error) {

@@ -141,6 +141,7 @@ type Applicant struct {
 	Peer     grid.Peer // the client's connection details; Header is not set
 	Metadata map[string]string
 	paced    bool // see JoinRequest
+	movable  bool // see JoinRequest
 }
 
 // Input is data that a player has sent.

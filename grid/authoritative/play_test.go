@@ -74,9 +74,9 @@ func (t *table) Signal(_ int64, data string) (string, error) {
 // guest is a player with a session that can be resumed, who plays as the SDKs do.
 type guest struct {
 	grid.Caller
-	w      *world
-	match  grid.ID
-	nakama bool
+	w     *world
+	match grid.ID
+	stays bool // the SDK does not set Movable
 }
 
 func (w *world) guest(name string) *guest {
@@ -106,7 +106,7 @@ func (g *guest) try(r authoritative.PlayRequest) (reply authoritative.PlayReply,
 		g.match = reply.ID
 		time.AfterFunc(time.Millisecond, func() { g.w.hosts[g.w.leader.Load()].Look(grid.EverySlot()) }) // as Notice
 		_, err = call.Do(g.w.Context(), g.w.calls, g.Caller, authoritative.Join,
-			&authoritative.JoinRequest{ID: reply.ID, Paced: !g.nakama})
+			&authoritative.JoinRequest{ID: reply.ID, Paced: true, Movable: !g.stays})
 		if err == nil || fault.Of(err).Reason != "match.no_seat" {
 			break
 		}
@@ -234,15 +234,38 @@ func TestOnlyAWaitingPlayerIsMoved(t *testing.T) {
 	}
 }
 
-func TestNakamaClientIsNotMoved(t *testing.T) {
+func TestOnlyAMovablePlayerIsMoved(t *testing.T) {
+	for _, c := range []struct{ boStays, failsOver bool }{{true, false}, {true, true}, {false, false}, {false, true}} {
+		inWorld(t, func(w *world) {
+			ada, bo := w.guest("ada"), w.guest("bo")
+			ada.stays = true
+			bo.stays = c.boStays
+			ada.play("table2").drop()
+			w.pass(7 * time.Second)
+			bo.play("table2")
+			if c.failsOver {
+				w.lead(2)
+			}
+			ada.comeBack()
+			w.pass(10 * time.Second)
+			adaMoved, boMoved := follow("table2", ada) > 0, follow("table2", bo) > 0
+			if met := ada.match == bo.match; adaMoved || boMoved == c.boStays || met != boMoved {
+				t.Errorf("%+v: Ada moved: %v, Bo moved: %v, they met: %v", c, adaMoved, boMoved, met)
+			}
+		})
+	}
+}
+
+func TestJoiningAgainCanRuleOutAMove(t *testing.T) {
 	inWorld(t, func(w *world) {
-		ada := w.guest("ada")
-		ada.nakama = true
-		ada.play("table2").drop()
-		w.pass(7 * time.Second)
-		bo := w.guest("bo").play("table2")
-		w.send(bo.Caller, bo.match, "step")
+		ada, bo := w.splitPair("table2")
 		ada.comeBack()
+		for _, g := range []*guest{ada, bo} {
+			_, err := call.Do(w.Context(), w.calls, g.Caller, authoritative.Join, &authoritative.JoinRequest{ID: g.match})
+			if err != nil {
+				t.Fatal(err)
+			}
+		}
 		w.pass(20 * time.Second)
 		if follow("table2", ada, bo) > 0 {
 			t.Error("a player was moved")

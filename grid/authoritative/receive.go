@@ -80,7 +80,12 @@ func readRequest(what byte, in *pack.Cursor, n int) (r request, err error) {
 		var who Applicant
 		who, err = readApplicant(in)
 		who.paced = n > applicantFields && in.Bool()
-		r.do, r.joiner = func(l *loop) ([]byte, error) { return l.attempt(&who) }, who.Session
+		who.movable = n > applicantFields+1 && in.Bool()
+		r.joiner = who.Session
+		r.do = func(l *loop) ([]byte, error) {
+			l.noteAttempt(&who)
+			return l.attempt(&who)
+		}
 	case askWithdraw:
 		var session grid.SessionID
 		session, err = grid.ReadSession(in)

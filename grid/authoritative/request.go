@@ -56,6 +56,8 @@ type JoinRequest struct {
 	Metadata map[string]string `codec:"texts"` // passed to the handler; up to MetadataBytesMax
 	// the client reads shared state in the binary format, and reports its progress
 	Paced bool `codec:"omitempty" sdk:"late"`
+	// the player may be moved while waiting alone: the match then closes with match.reseated
+	Movable bool `codec:"omitempty" sdk:"late"`
 }
 
 func readJoin(in *pack.Cursor, n int) (r *JoinRequest, err error) {
@@ -68,6 +70,7 @@ func readJoin(in *pack.Cursor, n int) (r *JoinRequest, err error) {
 	}
 	metadata := in.Raw()
 	r.Paced = n > 2 && in.Bool()
+	r.Movable = n > 3 && in.Bool()
 	if err := cmp.Or(in.Err(), checkSize("metadata", len(metadata), MetadataBytesMax)); err != nil {
 		return nil, err
 	}

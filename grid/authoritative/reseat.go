@@ -19,6 +19,9 @@ import (
 //  2. It stops giving out seats, so that two lone players cannot swap places.
 //  3. It gets a seat in a match that has a connected player, and whose handler accepts its own.
 //  4. It removes the player with the reason "match.reseated". The next Play gets that seat.
+//
+// Only a player who has joined with JoinRequest.Movable is moved, because other games do not know
+// that they must call Play again. Their matches still accept a moved player.
 
 // reseating is the state of that search.
 type reseating struct {
@@ -68,13 +71,20 @@ func (l *loop) noteJoined(p Player) {
 	who.Player = p
 	isPublic := l.lobby != "" && !lobby.HasCode(l.lobby) && l.rules.Offered
 	isAlone := l.rules.size() > 1 && (l.lone == nil || l.lone.User == p.User)
-	// Only Throng's SDKs set paced. Nakama's would not learn that they must call Play again.
-	if !isPublic || !isAlone || !who.paced {
+	if !isPublic || !isAlone || !who.movable {
 		l.noteBegun()
 		return
 	}
 	l.lone = &who
 	l.delaySearch(l.host.Clock.Micros())
+}
+
+// noteAttempt ends the search if the lone player's session joins again and is no longer movable,
+// as when a reloaded game joins by id.
+func (l *loop) noteAttempt(who *Applicant) {
+	if l.lone != nil && l.lone.Session == who.Session && !who.movable {
+		l.noteBegun()
+	}
 }
 
 // delaySearch sets the time of the next search. The interval differs between matches, so that two
@@ -165,8 +175,8 @@ func (l *loop) search(step func(context.Context) searchResult) {
 	})
 }
 
-// saveLone encodes the lone player. A match that is saved without one counts as begun, because
-// earlier releases do not record that.
+// saveLone encodes the lone player, who is always movable. A match that is saved without one counts
+// as begun, because earlier releases do not record that.
 func (l *loop) saveLone() string {
 	if l.lone == nil {
 		return ""

@@ -3584,14 +3584,17 @@ namespace Throng
 /// <param name="metadata">Passed to the handler; up to 65536 bytes.</param>
 /// <param name="paced">The client reads shared state in the binary format, and reports its
         /// progress.</param>
-        public Task<AuthoritativeJoinReply> JoinAsync(Guid id, IReadOnlyDictionary<string, string>? metadata = null, CancellationToken cancel = default, bool? paced = null) =>
+/// <param name="movable">The player may be moved while waiting alone: the match then closes with
+        /// match.reseated.</param>
+        public Task<AuthoritativeJoinReply> JoinAsync(Guid id, IReadOnlyDictionary<string, string>? metadata = null, CancellationToken cancel = default, bool? paced = null, bool? movable = null) =>
             _sender.Send("match.join", 0x2002, Mode.Repeatable, w =>
             {
-                var n = paced != null ? 3 : 2;
+                var n = movable != null ? 4 : paced != null ? 3 : 2;
                 w.Array(n);
                 w.Field("id").Id(id);
                 w.Field("metadata").Map(metadata ?? null);
                 if (n > 2) w.Field("paced").Bool(paced ?? false);
+                if (n > 3) w.Field("movable").Bool(movable ?? false);
             }, AuthoritativeJoinReply.Decode, StreamId.Match(id), cancel);
 
 /// <summary>Asks for the directory entry of an authoritative match.</summary>

@@ -480,15 +480,18 @@ export interface AuthoritativeJoinRequest {
   metadata?: Record<string, string>;
   /** The client reads shared state in the binary format, and reports its progress. */
   paced?: boolean;
+  /** The player may be moved while waiting alone: the match then closes with match.reseated. */
+  movable?: boolean;
 }
 
 function writeAuthoritativeJoinRequest(w: Writer, v: AuthoritativeJoinRequest): void {
-  checkNames(v, "id metadata paced");
-  const n = v.paced !== undefined ? 3 : 2;
+  checkNames(v, "id metadata paced movable");
+  const n = v.movable !== undefined ? 4 : v.paced !== undefined ? 3 : 2;
   w.array(n);
   w.field("id").id(v.id);
   w.field("metadata").map(v.metadata ?? {});
   if (n > 2) w.field("paced").bool(v.paced ?? false);
+  if (n > 3) w.field("movable").bool(v.movable ?? false);
 }
 
 /** Holds the id of the match in which the players have seats. */

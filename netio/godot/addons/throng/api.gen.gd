@@ -4211,21 +4211,28 @@ class MatchOperations:
 ## Passed to the handler; up to 65536 bytes.
 	## [br][param paced]:
 ## The client reads shared state in the binary format, and reports its progress.
+	## [br][param movable]:
+## The player may be moved while waiting alone: the match then closes with match.reseated.
 	func join(
 		id: String,
 		metadata: Dictionary = {},
 		paced: bool = false,
 		cancel: ThrongCancel = null,
+		movable: bool = false,
 	) -> AuthoritativeJoinReply:
 		var w := Writer.new()
 		var n := 2
 		if paced:
 			n = 3
+		if movable:
+			n = 4
 		w.array(n)
 		w.field("id").id(id)
 		w.field("metadata").map(metadata)
 		if n > 2:
 			w.field("paced").boolean(paced)
+		if n > 3:
+			w.field("movable").boolean(movable)
 		var reply := AuthoritativeJoinReply.new()
 		await _sender.send("match.join", 0x2002, Sender.Mode.REPEATABLE, w, reply, "match:" + id, cancel)
 		return reply
