@@ -52,6 +52,9 @@ func (r *Receiver) Receive(data []byte) (changed bool, _ error) {
 	return r.Apply(frame)
 }
 
+// IsPartial reports whether only some pieces of the latest frame have arrived.
+func (r *Receiver) IsPartial() bool { return r.partial != nil }
+
 func (r *Receiver) note(tick int64, end, bytes int) {
 	r.tick = tick
 	r.end = end

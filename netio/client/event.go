@@ -119,7 +119,7 @@ func (s *Stream) poll() (e Event, from uint64, err error) {
 	for len(s.queue) > 0 {
 		e = s.queue[0]
 		s.queue = s.queue[:copy(s.queue, s.queue[1:])]
-		if !s.isFrame(&e.Data) { // a frame can arrive before the reply to the join
+		if !s.isFrame(&e.Data) && !s.isAnswer(&e.Data) { // both can precede the reply to the join
 			return e, 0, nil
 		}
 	}

@@ -44,15 +44,20 @@ func (c *Client) JoinMatch(ctx context.Context, id grid.ID) (*Match, error) {
 func (c *Client) JoinMatchWith(
 	ctx context.Context, id grid.ID, metadata map[string]string,
 ) (*Match, error) {
-	s := &Stream{key: string(match.Key(id))}
-	if match.SortOf(id) == match.Authoritative {
-		r := &authoritative.JoinRequest{ID: id, Metadata: maps.Clone(metadata), Paced: true}
-		s.enter = func() *call { return c.request(&authoritative.Join.Op, r) }
+	return c.joinMatch(ctx, authoritative.JoinRequest{ID: id, Metadata: metadata})
+}
+
+func (c *Client) joinMatch(ctx context.Context, r authoritative.JoinRequest) (*Match, error) {
+	s := &Stream{key: string(match.Key(r.ID))}
+	if match.SortOf(r.ID) == match.Authoritative {
+		r.Metadata = maps.Clone(r.Metadata)
+		r.Paced = true
+		s.enter = func() *call { return c.request(&authoritative.Join.Op, &r) }
 	}
 	if _, err := c.track(ctx, s); err != nil {
 		return nil, err
 	}
-	return &Match{Stream: s, id: id}, nil
+	return &Match{Stream: s, id: r.ID}, nil
 }
 
 // StartMatch starts an authoritative match and returns its id. It requires the server key.
@@ -98,11 +103,20 @@ func (m *Match) SendTo(ctx context.Context, to []grid.SessionID, code int64, dat
 
 // onData queues pushed match data as an event. The caller holds mu.
 func (s *Stream) onData(in *pack.Cursor) {
-	if s.client.mu.stale && s.isMatch() {
+	e, err := match.DecodeDataEvent(in)
+	switch {
+	case err != nil:
+	case s.isAnswer(&e):
+		s.calls.onAnswer(bytes.Clone(e.Data))
+	case s.client.mu.stale && s.isMatch():
 		s.dropped++
-	} else if e, err := match.DecodeDataEvent(in); err == nil && s.isFrame(&e) {
+		s.calls.noteFrame(s.shared == nil) // the data may have been a frame
+	case s.isFrame(&e):
 		s.onFrame(&e)
-	} else if err == nil {
+	default:
+		if e.OpCode == authoritative.OpResumed {
+			s.resendCalls()
+		}
 		e.Data, e.Username = bytes.Clone(e.Data), strings.Clone(e.Username)
 		s.enqueue(Event{Kind: DataReceived, Data: e})
 	}

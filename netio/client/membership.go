@@ -102,6 +102,9 @@ func (s *Stream) markJoined() {
 		s.queue, s.dropped = append(kept.queue, s.queue...), s.dropped+kept.dropped
 		delete(c.mu.restored, s.key)
 	}
+	if s.on {
+		s.resendCalls()
+	}
 	s.on, s.in = true, c.mu.session
 	s.askShared()
 	s.reportShared()

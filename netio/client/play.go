@@ -75,7 +75,8 @@ func (c *Client) play(
 		if err != nil {
 			return nil, err
 		}
-		m, err := c.JoinMatchWith(ctx, seat.ID, o.Options)
+		m, err := c.joinMatch(ctx,
+			authoritative.JoinRequest{ID: seat.ID, Metadata: o.Options, Movable: true})
 		if fault.CodeOf(err) == fault.AlreadyExists {
 			m, err = c.awaitJoined(ctx, seat.ID)
 		}

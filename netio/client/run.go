@@ -294,6 +294,7 @@ func (c *Client) fail(f *fault.Error) {
 	c.mu.writes.drain(fail)
 	c.mu.reads.drain(fail)
 	for _, s := range c.mu.streams {
+		s.calls.end(f)
 		s.signal()
 	}
 }

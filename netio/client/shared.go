@@ -38,13 +38,17 @@ func (m *Match) Shared() share.Copy {
 	return m.shared.Copy
 }
 
-// onJoinReply starts the copy if the match shares state. The caller holds mu.
+// onJoinReply prepares the match's calls and shared state. The caller holds mu.
 func (s *Stream) onJoinReply(k *call) {
 	if k.err != nil || k.kind != authoritative.Join.Kind {
 		return
 	}
 	r, err := authoritative.Join.Decode(new(pack.NewCursor(k.reply)))
-	if err != nil || !r.Shares {
+	if err != nil {
+		return
+	}
+	s.startCalls(&r)
+	if !r.Shares {
 		return
 	}
 	if s.shared != nil { // a new session has joined
@@ -119,11 +123,13 @@ func (s *Stream) onFrame(e *match.DataEvent) {
 	r := s.shared
 	if e.OpCode == share.OpJSON { // the session or the host has changed
 		r.intact = false
+		s.calls.noteFrame(false)
 		s.askShared()
 		return
 	}
 	changed, err := r.Receive(e.Data)
 	r.intact = err == nil
+	s.calls.noteFrame(r.intact && !r.IsPartial())
 	if err != nil {
 		r.timer.Reset(askSharedEvery - time.Since(r.asked))
 		return

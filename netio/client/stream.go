@@ -38,9 +38,10 @@ type Stream struct {
 	err     error
 	queue   []Event
 	dropped int
-	follow  *follow  // nil except for chat rooms
-	shared  *replica // nil except for matches that share state
-	turn    uint64   // last turn queued, for turn-based matches
+	follow  *follow     // nil except for chat rooms
+	shared  *replica    // nil except for matches that share state
+	calls   *matchCalls // nil except for matches that answer calls
+	turn    uint64      // last turn queued, for turn-based matches
 
 	unlogged bool          // the stream is followed with presence.follow; see FollowAll
 	answered chan struct{} // closed when the latest presence.follow has its reply
@@ -133,6 +134,7 @@ func (c *Client) removeStreamLocked(s *Stream, err error) {
 	if s.err == nil {
 		s.err = err
 	}
+	s.calls.end(s.err)
 	s.resolve()
 }
 
@@ -250,6 +252,7 @@ func (c *Client) pushesLost() {
 // pushesLost records that this stream may have missed pushes. The caller holds mu.
 func (s *Stream) pushesLost() {
 	s.requestView()
+	s.resendCalls()
 	if s.follow != nil {
 		s.follow.pushesLost()
 		s.signal()

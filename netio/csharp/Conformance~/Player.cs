@@ -16,6 +16,7 @@ internal sealed class Player(Action<string> print, Action checkThread)
     private UserStatus? _followed;
 
     private Room Room => (Room)_joined["room"].Stream;
+    private Match Game => (Match)_joined["match"].Stream;
     private Party Party => (Party)_joined["party"].Stream;
     private TurnMatch Turns => (TurnMatch)_joined["turn"].Stream;
 
@@ -67,7 +68,7 @@ internal sealed class Player(Action<string> print, Action checkThread)
         "join" => await Join(a[0], a[1], a[2]),
         "cancelJoin" => await CancelJoin(a[0], a[1], int.Parse(a[2]), a[3] != ""),
         "restored" => $"{_client.RestoredMatches[0]} {_client.RestoredParties[0]}",
-        "code" => ((Match)_joined["match"].Stream).Code,
+        "code" => Game.Code,
         "members" => Members(a[0]),
         "leave" => await Done(_joined[a[0]].Stream.LeaveAsync()),
         "say" => $"{(await Room.SendAsync(a[0])).Seq}",
@@ -75,7 +76,9 @@ internal sealed class Player(Action<string> print, Action checkThread)
         "signal" => await Done(Room.SignalAsync(a[0])),
         "send" => Lower(((DataStream)_joined[a[0]].Stream).Send(long.Parse(a[1]), a[2])),
         "sendToNobody" => Lower(((DataStream)_joined[a[0]].Stream).Send(long.Parse(a[1]), a[2], Array.Empty<ulong>())),
-        "tell" => Lower(((Match)_joined["match"].Stream).SendMessage(a[0], Json.Value(a[1]))),
+        "tell" => Lower(Game.SendMessage(a[0], Json.Value(a[1]))),
+        "ask" => $"{await Game.CallAsync(a[0], Json.Value(a[1]), _calls.Token)} {_shared!.Run("shared")}",
+        "askMany" => string.Join(" ", await Task.WhenAll(Enumerable.Range(0, int.Parse(a[0])).Select(_ => Add()))),
         "accept" => await Done(Party.AcceptAsync(Session(a[0]))),
         "decline" => await Done(Party.RemoveAsync(Session(a[0]))),
         "leading" => Lower(Party.Leading),
@@ -153,6 +156,17 @@ internal sealed class Player(Action<string> print, Action checkThread)
         _client.StatusChanged += status => _followed = status;
         _client.Error += e => Emit($"error {e.Message}");
         return $"{_client.UserId}";
+    }
+
+    private async Task<string> Add()
+    {
+        try { return $"{await Game.CallAsync("add")}"; }
+        catch (ThrongException e)
+        {
+            var code = Json.Snake(e.Code).ToUpperInvariant();
+            print($"refused {code}");
+            return code;
+        }
     }
 
     private string ReportPushes()

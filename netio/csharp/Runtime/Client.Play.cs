@@ -64,7 +64,7 @@ namespace Throng
         {
             Streams.TryGetValue(StreamId.Match(id), out var joined);
             if (joined is Match known) return known.Opening ?? Task.FromResult(known);
-            var match = new Match(this, id, new() { Metadata = options });
+            var match = new Match(this, id, new() { Metadata = options }) { Movable = true };
             return match.Opening = Open(match, cancel);
         }
     }

@@ -115,9 +115,14 @@ namespace Throng
             if (body == null) return; // not a feature's push, or one from a newer server
             if (stream is { } id)
             {
-                if (body is MatchDataEvent && id.Kind == StreamKind.Match && Connection.Stale) return;
+                Streams.TryGetValue(id, out var target);
+                if (body is MatchDataEvent data && id.Kind == StreamKind.Match && Connection.Stale)
+                {
+                    (target as Match)?.Calls.Take(data); // unlike other data, an old answer is still useful
+                    return;
+                }
                 Departures.Receive(id, body);
-                if (Streams.TryGetValue(id, out var target) && target.Begun) target.Receive((PushKind)kind, body);
+                if (target is { Begun: true }) target.Receive((PushKind)kind, body);
             }
             if (body is PresenceChangedEvent changed) _statuses.Changed(changed);
             else if (body is MatchmakerMatched matched) Searches.Matched(matched);

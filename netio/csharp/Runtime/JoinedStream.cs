@@ -359,7 +359,7 @@ namespace Throng
 
         internal virtual void Missed() => Outdate();
 
-        internal void End(ThrongException reason, bool requested = false)
+        internal virtual void End(ThrongException reason, bool requested = false)
         {
             if (IsClosed) return;
             (_reason, Present) = (reason, false);

@@ -4,6 +4,8 @@ using System.Collections;
 using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
 
 namespace Throng
 {
@@ -16,13 +18,16 @@ namespace Throng
         public SharedValue Data { get; }
     }
 
-    // This part of Match encodes and decodes named messages.
+    // This part of Match handles named messages and calls.
     public sealed partial class Match
     {
         private const long OpNamed = -4;
-        private const int DepthMax = 30;
+        private const long OpResumed = -1; // the match has resumed from a checkpoint
+        internal const int DepthMax = 30;
 
         private readonly KeptEvent<MatchMessage> _messages;
+
+        internal MatchCalls Calls { get; }
 
         /// <summary>The handler has sent a named message. Up to 1,024 wait for the first event handler.</summary>
         public event Action<MatchMessage>? MessageReceived
@@ -37,11 +42,29 @@ namespace Throng
         /// </summary>
         /// <param name="name">The message's name.</param>
         /// <param name="data">Null, a bool, a number or a string, or a list or dictionary of those.</param>
-        public bool SendMessage(string name, object? data = null)
-        {
-            var w = new Writer().Field("the message's name").Array(2).String(name);
-            return Send(OpNamed, Write(w, data, DepthMax).Written);
-        }
+        public bool SendMessage(string name, object? data = null) => Send(OpNamed, Encode(name, data).Written);
+
+        /// <summary>
+        /// Sends a named message to a handler from defineMatch, and returns the result of the message's function.
+        /// Shared then shows the call's effect. Calls apply once and in order, also across reconnects and failovers,
+        /// and wait while the client is offline.
+        /// </summary>
+        /// <remarks>
+        /// If the handler rejects the call, the error is InvalidArgument with the handler's text. The call also fails
+        /// after Options.Timeout and when the match closes, with OutcomeUnknown if it was sent.
+        /// </remarks>
+        /// <param name="name">The message's name.</param>
+        /// <param name="data">As for SendMessage.</param>
+        /// <param name="cancel">Stops waiting. A call that was already sent may still take effect.</param>
+        public Task<SharedValue> CallAsync(string name, object? data = null, CancellationToken cancel = default) =>
+            Loop.Run(async () =>
+            {
+                CheckOpen();
+                return await Calls.Add(name, Encode(name, data), cancel);
+            });
+
+        private static Writer Encode(string name, object? data) =>
+            Write(new Writer().Field("the message's name").Array(2).String(name), data, DepthMax);
 
         private static Writer Write(Writer w, object? value, int depth) => value switch
         {
@@ -76,8 +99,22 @@ namespace Throng
 
         internal override void Receive(PushKind kind, object body)
         {
-            var taken = body is MatchDataEvent { OpCode: OpNamed, Sender: null } data && TakeNamed(data.Data);
-            if (!taken) base.Receive(kind, body);
+            if (body is MatchDataEvent answer && Calls.Take(answer)) return;
+            if (body is MatchDataEvent { OpCode: OpNamed, Sender: null } data && TakeNamed(data.Data)) return;
+            base.Receive(kind, body);
+            if (Opened && body is PresenceEnteredEvent or MatchDataEvent { OpCode: OpResumed }) Calls.Resend();
+        }
+
+        internal override void Missed()
+        {
+            base.Missed();
+            Calls.Resend();
+        }
+
+        internal override void End(ThrongException reason, bool requested = false)
+        {
+            Calls.End(reason);
+            base.End(reason, requested);
         }
 
         /// <summary>Returns false for other data, because a game may use the op code for its own.</summary>

@@ -73,7 +73,8 @@ namespace Throng
             _shares = reply.Shares;
             _paced = reply.Paced;
             _trustUntil = _askAt = 0;
-            DropEarly(data => TakeFrame(data.OpCode, data.Data)); // frames can arrive with the reply
+            Calls.Joined(reply);
+            DropEarly(data => TakeFrame(data.OpCode, data.Data) || Calls.Take(data)); // they can precede the reply
             Tick();
         }
 
@@ -85,26 +86,30 @@ namespace Throng
         {
             if (!_shares || op is not (OpJson or OpBinary)) return false;
             var changed = false;
+            var applied = false;
             if (op == OpJson) _askAt = 0; // the session or the host has changed
             _trustUntil = 0;
             try
             {
-                if (op == OpBinary && Apply(data, out changed)) _trustUntil = Loop.Now + SilenceMax;
+                if (op == OpBinary && Apply(data, out applied, out changed)) _trustUntil = Loop.Now + SilenceMax;
             }
             catch (ThrongException e) { Client.ReportError(e); }
             if (!Opened) _arrived.Ring();
+            Calls.NoteFrame(applied);
             Tick();
             if (changed) foreach (var handler in _handlers) Loop.Raise(handler, Shared);
             return true;
         }
 
         /// <summary>Applies a frame or keeps a piece of one. Returns false if an earlier one was lost.</summary>
-        private bool Apply(ReadOnlySpan<byte> data, out bool changed)
+        private bool Apply(ReadOnlySpan<byte> data, out bool applied, out bool changed)
         {
+            applied = false;
             changed = false;
             var outcome = _pieces.Add(ref data);
             if (outcome != Pieces.Outcome.Complete) return outcome == Pieces.Outcome.More;
-            return _patch.Apply(data, Loop.Now, out changed);
+            applied = _patch.Apply(data, Loop.Now, out changed);
+            return applied;
         }
 
         /// <summary>True while frames or pieces arrive as they should.</summary>
@@ -112,6 +117,7 @@ namespace Throng
 
         internal override void Tick()
         {
+            Calls.Flush();
             if (!_shares) return;
             if (!IsCurrent && Loop.Now >= _askAt && Ask()) _askAt = Loop.Now + AskEvery;
             if (IsCurrent && _paced && _pieces.IsReportDue && Report()) _patch.Timeline.NoteReport(Loop.Now);

@@ -63,8 +63,14 @@ namespace Throng
     /// <summary>A relayed or authoritative match.</summary>
     public sealed partial class Match : DataStream
     {
-        internal Match(Client client, Guid id, JoinOptions? options) : base(client, StreamId.Match(id), options) =>
+        internal Match(Client client, Guid id, JoinOptions? options) : base(client, StreamId.Match(id), options)
+        {
             _messages = new(Loop);
+            Calls = new(this, client);
+        }
+
+        /// <summary>True if PlayAsync joins the match, so that the server may move a player who waits alone.</summary>
+        internal bool? Movable { get; set; }
 
         /// <summary>The join that PlayAsync has started, for a second call that gets the same match.</summary>
         internal Task<Match>? Opening { get; set; }
@@ -103,7 +109,7 @@ namespace Throng
             if (Id == Guid.Empty) throw ThrongException.Invalid("the id of the match is empty");
             if (IsTurnBased(Id)) throw ThrongException.Invalid("this match is turn-based: use JoinTurnMatchAsync");
             if (!IsAuthoritative(Id)) await base.Enter();
-            else Accepted(await Client.Own.Match.JoinAsync(Id, Options.Metadata, Stop, paced: true));
+            else Accepted(await Client.Own.Match.JoinAsync(Id, Options.Metadata, Stop, paced: true, movable: Movable));
         }
     }
 

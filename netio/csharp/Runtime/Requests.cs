@@ -79,7 +79,6 @@ namespace Throng
         private const int WindowMax = 64, IdBytes = 20;
 
         private readonly Loop _loop;
-        private readonly double _timeout;
         private readonly List<Call> _calls = new(); // in the order of the calls
         private readonly List<Call> _writes = new(); // the admitted numbered writes, by seq
         private readonly Dictionary<uint, Call> _sent = new();
@@ -93,12 +92,15 @@ namespace Throng
         private Welcome _limits = null!;
         private ThrongException? _closed;
 
-        public Requests(Loop loop, double timeout) => (_loop, _timeout) = (loop, timeout);
+        public Requests(Loop loop, double timeout) => (_loop, Timeout) = (loop, timeout);
 
         /// <summary>
         /// Returns true while the game's requests must wait, because streams are being entered again.
         /// </summary>
         public Func<bool> Held { get; set; } = () => false;
+        /// <summary>The milliseconds for which a request is retried.</summary>
+        public double Timeout { get; }
+        public long FrameBytesMax => _limits.FrameBytesMax;
         public int InFlight => _sent.Count;
         /// <summary>True if a write is unanswered.</summary>
         public bool Writing => _calls.Any(call => call.Mode != Mode.Read && call.Fail != null);
@@ -113,7 +115,7 @@ namespace Throng
             if (!call.Own && (_calls.Count >= CallsMax || _bytes + call.Body.Length > CallsBytesMax))
                 throw new ThrongException(ErrorCode.ResourceExhausted, "too many requests are waiting for the server")
                 { RetryAfter = TimeSpan.FromSeconds(1) };
-            call.Deadline = _loop.Now + _timeout;
+            call.Deadline = _loop.Now + Timeout;
             _calls.Add(call);
             _bytes += call.Body.Length;
             call.Cancellation = _loop.OnCancel(() =>
@@ -181,7 +183,7 @@ namespace Throng
                 if (now > call.Deadline && call.Fail != null)
                 {
                     var why = _link != null ? "no reply in" : "the client is offline, and has waited for";
-                    GiveUp(call, new ThrongException(ErrorCode.DeadlineExceeded, $"{why} {_timeout} ms"));
+                    GiveUp(call, new ThrongException(ErrorCode.DeadlineExceeded, $"{why} {Timeout} ms"));
                     if (call.Id == 0) i--; // it has left the list
                 }
                 if (call.Fail == null && call.Id == 0) continue;

@@ -402,6 +402,26 @@ func do_tell(message, data):
 	return joined["match"].send(message, Json.new().decode(data))
 
 
+func do_ask(message, data):
+	var answer = await joined["match"].call_match(message, Json.new().decode(data), calls)
+	return or_error(answer, "%s %s" % [to_json(answer.value), do_shared()])
+
+
+func do_ask_many(count):
+	var results := {}
+	var add := func(i):
+		var answer = await joined["match"].call_match("add")
+		results[i] = ThrongError.Code.find_key(answer.error.code) if answer.error else to_json(answer.value)
+		if answer.error:
+			emit.call("refused " + results[i])
+	for i in count.to_int():
+		add.call(i)
+	while results.size() < count.to_int():
+		await Clock.next_frame()
+	results.sort()
+	return " ".join(results.values())
+
+
 func do_accept(session):
 	return await joined["party"].accept(session)
 

@@ -4,12 +4,14 @@ extends SceneTree
 @warning_ignore_start("untyped_declaration", "unsafe_call_argument", "unsafe_method_access")
 @warning_ignore_start("unsafe_property_access")
 
+const Calls := preload("res://addons/throng/internal/calls.gd")
 const Clock := preload("res://addons/throng/internal/clock.gd")
 const Departures := preload("res://addons/throng/internal/departures.gd")
 const Frames := preload("res://addons/throng/internal/frames.gd")
 const Json := preload("res://addons/throng/internal/json.gd")
 const Link := preload("res://addons/throng/internal/peer_link.gd")
 const Reader := preload("res://addons/throng/internal/reader.gd")
+const Requests := preload("res://addons/throng/internal/requests.gd")
 const SavedSession := preload("res://addons/throng/internal/saved_session.gd")
 const Writer := preload("res://addons/throng/internal/writer.gd")
 
@@ -27,6 +29,7 @@ func _initialize():
 	_fuzz_decoders()
 	await _calls_fail_before_a_login()
 	_slow_restart_keeps_the_seat()
+	await _match_calls_are_numbered_and_resent()
 	print("%d checks, %d failed" % [_checks, _failed])
 	quit()
 
@@ -126,6 +129,53 @@ func _slow_restart_keeps_the_seat():
 	client.free()
 
 
+func _match_calls_are_numbered_and_resent():
+	var sent := []
+	var results := []
+	var calls := Calls.new(
+		func(_op_code, data):
+			sent.append(Reader.new(data).any(2).slice(1, 3)) # the number and the oldest
+			return true
+	)
+	var requests := Requests.new(60_000)
+	requests.limits.frame_bytes_max = 4096
+	var reply := ThrongApi.AuthoritativeJoinReply.new()
+	reply.calls = true
+	calls.joined(requests, reply)
+	var add := func(data):
+		var result := await calls.perform("a", ThrongMatch._encode("a", data).data_array, null)
+		results.append(result.error.code if result.error else result.value)
+	var answer := func(number):
+		var w := Writer.new()
+		w.any([calls._caller, number, "yes"])
+		var event := ThrongApi.MatchDataEvent.new()
+		event.op_code = Calls.OP_CALL
+		event.data = w.data_array
+		calls.take(event)
+
+	for data in [1, "x".repeat(4000), 2]:
+		add.call(data)
+	Clock.wall_offset += 6.0
+	calls.flush()
+	_check(sent == [[1, 1], [2, 1], [1, 1], [2, 1]], "a large call takes no number, and overdue ones are resent")
+	for number in range(2, 33):
+		answer.call(number)
+		add.call(number)
+	_check(sent[-1] == [32, 1], "numbers stay within 32 of the oldest")
+	answer.call(1)
+	calls.flush()
+	_check(sent[-1] == [33, 33], "the oldest call makes room")
+
+	calls.note_frame(false)
+	answer.call(33)
+	await Clock.next_frame()
+	await Clock.next_frame()
+	_check(results.count("yes") == 32, "an answer waits for the shared state")
+	calls.end(ThrongError.new())
+	await Clock.next_frame()
+	_check(results.count("yes") == 33 and results[0] == ThrongError.Code.INVALID_ARGUMENT, results)
+
+
 func _calls_fail_before_a_login():
 	var client := ThrongClient.new()
 	var room := await client.join_room("lobby")
@@ -135,6 +185,7 @@ func _calls_fail_before_a_login():
 		room, game, party,
 		await room.send("hello"),
 		await game.create_peer(),
+		await game.call_match("move"),
 		await party.play("race"),
 		await party.matchmake(),
 		await client.play("race"),

@@ -210,12 +210,12 @@ export class Client extends Operations {
   }
 
   /** Joins a relayed or authoritative match. A relayed match begins with its first player, so any new id works. */
-  async joinMatch<S = object, M extends MessageTypes = AnyMessages, E = AnyEvents>(
+  async joinMatch<S = object, M extends MessageTypes = AnyMessages, E = AnyEvents, A = AnyEvents>(
     id: string,
     options?: MatchOptions,
-  ): Promise<Match<S, M, E>> {
+  ): Promise<Match<S, M, E, A>> {
     if (matchType(parseId(id)) === "turn-based") throw invalid("this match is turn-based: use joinTurnMatch");
-    return new Match<S, M, E>(this.core, `match:${parseId(id)}`, { ...options }).open();
+    return new Match<S, M, E, A>(this.core, `match:${parseId(id)}`, { ...options }).open();
   }
 
   /** Watches one of the player's turn-based matches. */
@@ -229,10 +229,10 @@ export class Client extends Operations {
   }
 
   /** Waits for the matchmaker, and joins the match. */
-  async findMatch<S = object, M extends MessageTypes = AnyMessages, E = AnyEvents>(
+  async findMatch<S = object, M extends MessageTypes = AnyMessages, E = AnyEvents, A = AnyEvents>(
     ticket?: Ticket,
     options?: MatchOptions,
-  ): Promise<Match<S, M, E>> {
+  ): Promise<Match<S, M, E, A>> {
     return this.joinMatch((await this.matchmake(ticket, options)).match, options);
   }
 

@@ -13,7 +13,7 @@ export type Options = (Identity | Tokens) &
   LoginOptions & {
     /** Aborts the first connection. It has no effect once connect has resolved. */
     signal?: AbortSignal;
-    /** The milliseconds for which a request is retried, up to 300,000. The default is 60,000. */
+    /** The milliseconds for which a request or a match's call is retried, up to 300,000. The default is 60,000. */
     timeout?: number;
     /** The milliseconds of silence before a ping, and the time limit for its reply or a login. The default is 10,000. */
     patience?: number;

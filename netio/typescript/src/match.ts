@@ -1,12 +1,14 @@
+import { Calls, OP_CALL, OP_RESUMED } from "./calls.ts";
 import { Emitter, WAITING_MAX } from "./emitter.ts";
 import { invalid, ThrongError, toError, unavailable } from "./errors.ts";
 import { decodeNamed, encodeNamed, OP_NAMED, rejection, type Named } from "./named.ts";
+import type { CallOptions } from "./operation.ts";
 import { MATCH_SEND, type MatchDataEvent, type Push } from "./protocol.gen.ts";
 import { compare, OP_BINARY, OP_JSON, Replica, type Collection, type EachCallbacks } from "./shared.ts";
 import { Stream, type JoinOptions, type StreamEvents } from "./stream.ts";
 import { Alarm, now } from "./time.ts";
 import type { SmoothOptions } from "./timeline.ts";
-import { decoder, encoder, toJson, versionedId, type Int64, type Json } from "./values.ts";
+import { checkNames, decoder, encoder, toJson, versionedId, type Int64, type Json } from "./values.ts";
 
 /** The events of a match. */
 export interface MatchEvents extends StreamEvents {
@@ -38,11 +40,16 @@ export type AnyMessages = Record<string, [data?: unknown]>;
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- listeners declare their own parameter
 export type AnyEvents = Record<string, any>;
 
+/** The arguments of Match.call after the name, for a message with the arguments D. */
+export type CallArguments<D extends unknown[]> = [] extends D
+  ? [data?: D[0], options?: Pick<CallOptions, "signal">]
+  : [data: D[0], options?: Pick<CallOptions, "signal">];
+
 /** The match for the type of a handler from defineMatch. Any other type describes only the shared parts. */
 export type MatchOf<H> = H extends {
   types: { shared: infer S; messages: infer M extends MessageTypes; events: infer E };
 }
-  ? Match<S, M, E>
+  ? Match<S, M, E, H extends { types: { answers: infer A } } ? A : AnyEvents>
   : Match<H>;
 
 export const toBytes = (data: Uint8Array | Json): Uint8Array => {
@@ -161,9 +168,9 @@ const isFrame = ({ opCode }: MatchDataEvent): boolean => opCode === OP_JSON || o
 
 /**
  * A relayed or authoritative match. S has a member for each shared part, M for each named message that a player sends,
- * and E for each that the server sends.
+ * E for each that the server sends, and A for the answer to each call.
  */
-export class Match<S = object, M extends MessageTypes = AnyMessages, E = AnyEvents> extends DataStream<
+export class Match<S = object, M extends MessageTypes = AnyMessages, E = AnyEvents, A = AnyEvents> extends DataStream<
   SharedEvents<S>
 > {
   /** An authoritative match's label when this player joined. */
@@ -175,11 +182,17 @@ export class Match<S = object, M extends MessageTypes = AnyMessages, E = AnyEven
 
   /** @internal */
   opening?: Promise<this>;
+  /**
+   * The match was joined through play, so the server may move a player who waits alone.
+   * @internal
+   */
+  movable?: true;
 
   private readonly named = new WeakMap<MatchDataEvent, Named>();
   private shares = false;
   private readonly replica = new Replica<S>((data) => this.shares && this.send(OP_BINARY, data));
   private readonly arrived = new Alarm();
+  private readonly calls = new Calls(this.session.connection.requests, (data) => this.send(OP_CALL, data));
 
   /** The parts that the match shares with this player. They are frozen, and a change replaces only its own branch. */
   get shared(): Readonly<S> {
@@ -206,6 +219,21 @@ export class Match<S = object, M extends MessageTypes = AnyMessages, E = AnyEven
   override send(kind: string | Int64, ...[data, to]: unknown[]): boolean {
     if (typeof kind === "string") return super.send(OP_NAMED, encodeNamed(kind, data));
     return super.send(kind, data as Json, to as string[]);
+  }
+
+  /**
+   * Sends a named message to a handler from defineMatch, and returns the result of the message's function. `shared`
+   * then shows the call's effect. Calls apply once and in order, also across reconnects and failovers, and wait while
+   * the client is offline.
+   *
+   * If the handler rejects the call, the error is INVALID_ARGUMENT with the handler's text. The call also fails after
+   * the client's `timeout` and when the match closes, with `outcomeUnknown` if it was sent.
+   */
+  call<K extends keyof M & string>(name: K, ...rest: CallArguments<M[K]>): Promise<A[K & keyof A]>;
+  async call(name: string, ...[data, options]: unknown[]): Promise<unknown> {
+    this.checkOpen();
+    if (options !== undefined) checkNames(options, "signal");
+    return this.calls.add(name, encodeNamed(name, data), (options as CallOptions | undefined)?.signal);
   }
 
   /** Adds a listener for the handler's messages with one name. Up to 1,024 messages wait for their listeners. */
@@ -257,19 +285,34 @@ export class Match<S = object, M extends MessageTypes = AnyMessages, E = AnyEven
       if (message?.error !== undefined) return this.session.error(rejection(message));
       if (message) this.named.set(push.body, message);
     }
+    if (push.name === "match.data" && push.body.opCode === OP_RESUMED) this.calls.resend();
     super.receive(push);
+  }
+
+  /** @internal */
+  protected override entered(): void {
+    super.entered();
+    if (this.opened) this.calls.resend();
+  }
+
+  /** @internal */
+  override missed(): void {
+    super.missed();
+    this.calls.resend();
   }
 
   /** @internal */
   protected override async enter(): Promise<void> {
     if (matchType(this.id) !== "authoritative") return void (await super.enter());
-    const request = { id: this.id, metadata: (this.options as MatchOptions).metadata, paced: true };
+    const { metadata } = this.options as MatchOptions;
+    const request = { id: this.id, metadata, paced: true, movable: this.movable };
     const reply = await this.session.internal.match.join(request, this.own);
     this.label = reply.label;
     this.shares = reply.shares;
     this.replica.paced = reply.paced;
     this.replica.renew(now());
-    this.early = this.early.filter((data) => !this.takeFrame(data)); // frames can arrive with the reply
+    this.calls.joined(reply);
+    this.early = this.early.filter((data) => !this.take(data)); // they can arrive before the reply
   }
 
   /** @internal */
@@ -283,9 +326,14 @@ export class Match<S = object, M extends MessageTypes = AnyMessages, E = AnyEven
   }
 
   /** @internal */
-  takeFrame(data: MatchDataEvent): boolean {
+  take(data: MatchDataEvent): boolean {
+    return this.takeFrame(data) || this.calls.take(data);
+  }
+
+  private takeFrame(data: MatchDataEvent): boolean {
     if (!this.shares || !isFrame(data)) return false;
     const before = this.shared;
+    const { copy } = this.replica;
     try {
       if (data.opCode === OP_JSON) this.replica.renew(now());
       else if (this.replica.receive(data.data, now())) this.session.repaired?.();
@@ -293,6 +341,7 @@ export class Match<S = object, M extends MessageTypes = AnyMessages, E = AnyEven
       this.session.error(toError(error));
     }
     this.arrived.ring();
+    this.calls.noteFrame(this.replica.copy !== copy);
     if (this.shared !== before) this.emit("shared", this.shared, before);
     return true;
   }
@@ -300,12 +349,14 @@ export class Match<S = object, M extends MessageTypes = AnyMessages, E = AnyEven
   /** @internal */
   tick(): void {
     this.replica.check(now());
+    this.calls.flush();
     if (this.shares) this.session.connection.measure();
   }
 
   /** @internal */
   override end(reason: ThrongError, requested = false): void {
     if (this.opened && !this.closed && !requested) this.session.removed?.(reason);
+    this.calls.end(reason);
     super.end(reason, requested);
   }
 }

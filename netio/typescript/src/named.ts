@@ -5,7 +5,7 @@ import { Reader } from "./reader.ts";
 import { Writer } from "./writer.ts";
 
 export const OP_NAMED = -4;
-const DEPTH_MAX = 30;
+export const DEPTH_MAX = 30;
 
 /** A named message, or the server's rejection of one. */
 export interface Named {

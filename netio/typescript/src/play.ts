@@ -18,6 +18,7 @@ export async function play(session: Session, module: string, given: PlayOptions 
     const joined = session.streams.get(`match:${seat.id}`) as Match | undefined;
     const match = joined ?? new Match(session, `match:${seat.id}`, { ...rest, metadata: options } as object);
     match.code = seat.code;
+    if (!joined) match.movable = true;
     try {
       return await (match.opening ?? match.open());
     } catch (cause) {

@@ -55,9 +55,13 @@ export class Requests {
   private closed?: ThrongError;
 
   constructor(
-    private readonly timeout: number,
+    readonly timeout: number,
     private readonly report: (error: ThrongError) => void,
   ) {}
+
+  get frameBytesMax(): number {
+    return this.limits.frameBytesMax;
+  }
 
   get inFlight(): number {
     return this.sent.size;
@@ -115,7 +119,7 @@ export class Requests {
   }
 
   private checkSize(name: string, bytes: number): void {
-    const most = this.limits.frameBytesMax;
+    const most = this.frameBytesMax;
     if (bytes > most) throw invalid(`${name} has ${bytes} bytes, but the server's frame_bytes_max is ${most}`);
   }
 

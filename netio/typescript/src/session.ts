@@ -67,8 +67,8 @@ export interface Subscriber {
   reconnected(present: boolean, resumed: boolean): void;
   missed(): void;
   tick?(): void;
-  /** Handles match data, if it is shared state. */
-  takeFrame?(data: MatchDataEvent): boolean;
+  /** Handles match data, if it is shared state or the answer to a call. */
+  take?(data: MatchDataEvent): boolean;
   end(reason: ThrongError, requested?: boolean): void;
 }
 
@@ -179,7 +179,7 @@ export class Session {
     if (!decoded) return; // from a newer server
     const [push, stream] = decoded;
     const target = stream && this.streams.get(stream);
-    if (push.name === "match.data" && target?.takeFrame?.(push.body)) return this.events.emit("push", push);
+    if (push.name === "match.data" && target?.take?.(push.body)) return this.events.emit("push", push);
     if (push.name === "match.data" && target?.realTime && this.connection.stale) return;
     if (stream) this.departures.receive(stream, push);
     if (target?.begun) target.receive(push);

@@ -205,6 +205,17 @@ class Player {
     return [match.time(), draw(), draw({ angle: 360 }), draw({ snap: 99 }), match.time(), match.roundTrip].join(" ");
   }
 
+  async ask(name, data) {
+    const answer = await this.joined.match.call(name, JSON.parse(data), this.signalled);
+    return `${JSON.stringify(answer ?? null)} ${this.shared()}`;
+  }
+
+  async askMany(count) {
+    const refused = ({ code }) => (this.emit(`refused ${code}`), code);
+    const calls = Array.from({ length: Number(count) }, () => this.joined.match.call("add").catch(refused));
+    return (await Promise.all(calls)).join(" ");
+  }
+
   shared = () => JSON.stringify(this.joined.match.shared);
   leave = (kind) => this.joined[kind].leave();
   say = async (text) => (await this.joined.room.send(text)).seq;

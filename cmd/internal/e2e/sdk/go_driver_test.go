@@ -1,6 +1,7 @@
 package sdk_test
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -323,6 +324,13 @@ func (p *goPlayer) runOnStream(do string, a []string) (string, error) {
 		var value any
 		_ = json.Unmarshal([]byte(a[1]), &value)
 		return "true", p.match.SendMessage(ctx, a[0], value)
+	case "ask":
+		var value any
+		_ = json.Unmarshal([]byte(a[1]), &value)
+		answer, err := p.match.Call(p.calls, a[0], value)
+		return fmt.Sprintf("%s %s", answer.JSON(), p.match.Shared().JSON()), err
+	case "askMany":
+		return p.askMany(int(number(a[0]))), nil
 	case "accept", "decline":
 		session, _ := strconv.ParseUint(a[0], 16, 64)
 		if do == "accept" {
@@ -344,6 +352,25 @@ func (p *goPlayer) runOnStream(do string, a []string) (string, error) {
 		return p.see(v).Data, err
 	}
 	return "", fault.New(fault.Unimplemented, "the driver has no command %s", do)
+}
+
+// askMany sorts its results, because goroutines make their calls in any order.
+func (p *goPlayer) askMany(count int) string {
+	results := make([]string, count)
+	var all sync.WaitGroup
+	for i := range count {
+		all.Go(func() {
+			answer, err := p.match.Call(p.ctx, "add", nil)
+			results[i] = string(answer.JSON())
+			if err != nil {
+				results[i] = fault.CodeOf(err).String()
+				p.emit("refused %s", results[i])
+			}
+		})
+	}
+	all.Wait()
+	slices.SortFunc(results, func(a, b string) int { return cmp.Or(len(a)-len(b), strings.Compare(a, b)) })
+	return strings.Join(results, " ")
 }
 
 func (p *goPlayer) matchmake(add bool, pool string, size int) (_ string, err error) {

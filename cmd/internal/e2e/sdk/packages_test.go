@@ -138,6 +138,12 @@ func TestLastFrameIsNoRepair(t *testing.T) {
 	program.Must(t, run(typeScriptDir, "node", "test/repairs.js"))
 }
 
+func TestCallsAreNumberedAndResent(t *testing.T) {
+	t.Parallel()
+	sdks[1].ready(t)
+	program.Must(t, run(typeScriptDir, "node", "test/calls.js"))
+}
+
 func nuGetPackage(t *testing.T, feed string) {
 	project, installed := t.TempDir(), t.TempDir()
 	writeFile(t, project, "Game.csproj", `<Project Sdk="Microsoft.NET.Sdk">

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/thronggrid/throng/bench/process/program"
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
 )
 
 // shares waits until the player's shared state has exactly these players, who have each joined once.
@@ -69,6 +71,25 @@ func TestNewAndExistingCodes(t *testing.T) {
 		id = ada.do("join", "partyPlayNew", "js", "")
 		bo.sees("seated ", "js "+ada.do("code"))
 		bo.gets(id, "join", "play", "js", ada.do("code"))
+	})
+}
+
+// TestWaitingPlayerIsMoved checks that play lets the server move a player. An unused reservation separates two players,
+// and only one of them has joined through play.
+func TestWaitingPlayerIsMoved(t *testing.T) {
+	each(t, sdks, func(t *testing.T, d *driver) {
+		dir := t.TempDir()
+		addr := program.Serve(t, dir, "--script-dir", "testdata/play", "--script-timeout", "1m", "--log-level", "error")
+		backend := program.DialBackend(t, addr, dir)
+		ada, bo, absent := d.connect(t, addr), d.connect(t, addr), d.connect(t, addr)
+		first, err := backend.SeatPlayers(t.Context(),
+			authoritative.PlayRequest{Module: "js", Users: []grid.ID{id(ada.user), id(absent.user)}})
+		program.Must(t, err)
+		ada.do("join", "match", first.String(), "")
+		bo.do("join", "play", "js", "")
+		bo.sees("ended match ", "match.reseated ")
+		bo.gets(first.String(), "join", "play", "js", "")
+		ada.sees("match close")
 	})
 }
 

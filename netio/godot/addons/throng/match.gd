@@ -3,7 +3,8 @@ extends ThrongDataStream
 ## A relayed or authoritative match.
 ##
 ## In a relayed match, [method create_peer] gives you Godot's own networking. In an authoritative
-## one, use [method send], [signal message_received] and [member shared], or a [ThrongSpawner].
+## one, use [method send], [method call_match], [signal message_received] and [member shared], or a
+## [ThrongSpawner].
 
 ## The handler has sent a named message. Up to 1,024 messages wait until this signal is connected.
 signal message_received(name: String, data: Variant)
@@ -14,16 +15,18 @@ signal _peer_data_received(session: String, data: PackedByteArray)
 signal _ticked
 signal _leaving
 
+const _Calls := preload("internal/calls.gd")
 const _Farewells := preload("internal/farewells.gd")
 const _Reader := preload("internal/reader.gd")
 const _Replica := preload("internal/replica.gd")
 const _Timeline := preload("internal/timeline.gd")
 
+const _OP_RESUMED := -1
 const _OP_JSON := -2
 const _OP_BINARY := -3
 const _OP_NAMED := -4
 const _OP_PEER := -5
-const _DEPTH_MAX := 30
+const _DEPTH_MAX := _Calls.DEPTH_MAX
 const _FIRST_FRAME_WITHIN := 30_000.0
 
 ## An authoritative match's label when this player joined.
@@ -41,6 +44,7 @@ var round_trip: float:
 		return _session.connection.link.round_trip if _is_online() else 0.0
 
 var _metadata := {}
+var _movable := false # joined through play, so the server may move a player who waits alone
 @warning_ignore_start("unused_private_class_variable") # ThrongPeer uses them
 var _may_host := false
 var _has_peer := false
@@ -49,9 +53,10 @@ var _host_mark := ""
 var _farewells := _Farewells.new()
 var _is_leaving := false
 var _shares := false
-var _joining := false # frames can arrive before the reply that announces them
+var _joining := false # frames and answers can arrive before the reply that announces them
 var _early: Array[ThrongApi.MatchDataEvent] = []
 var _replica := _Replica.new(_ask_for_frames)
+var _calls := _Calls.new(send_data)
 var _messages := _Mailbox.new(message_received)
 
 
@@ -59,14 +64,26 @@ var _messages := _Mailbox.new(message_received)
 ## [br]Like [method ThrongDataStream.send_data], it returns false if the message was dropped. If the
 ## handler rejects it, the client emits [signal ThrongClient.error_occurred].
 func send(name: String, data: Variant = null) -> bool:
-	var converter := _Json.new()
-	var value: Variant = converter.plain(data, _DEPTH_MAX)
-	if converter.problem and not is_closed:
-		_session.report(ThrongError._invalid("cannot send %s: %s" % [name, converter.problem]))
+	var message := _encode(name, data)
+	if message.problem and not is_closed:
+		_session.report(ThrongError._invalid(message.problem))
 		return false
-	var w := _Writer.new()
-	w.any([name, value])
-	return send_data(_OP_NAMED, w.data_array)
+	return send_data(_OP_NAMED, message.data_array)
+
+
+## Sends a named message to a handler from defineMatch, and returns the result of the message's
+## function. [member shared] then shows the call's effect. Calls apply once and in order, also
+## across reconnects and failovers, and wait while the client is offline.
+## [br]If the handler rejects the call, the error is INVALID_ARGUMENT with the handler's text. The
+## call also fails after [member ThrongClient.timeout] and when the match closes, with
+## [member ThrongError.outcome_unknown] if it was sent.
+func call_match(name: String, data: Variant = null, cancel: ThrongCancel = null) -> ThrongValue:
+	if is_closed:
+		return _Calls.failure(ThrongError.new(ThrongError.Code.FAILED_PRECONDITION, _stop.reason.message))
+	var message := _encode(name, data)
+	if message.problem:
+		return _Calls.failure(ThrongError._invalid(message.problem))
+	return await _calls.perform(name, message.data_array, cancel)
 
 
 ## Connects to the other players of a relayed match, and returns a peer for
@@ -115,6 +132,17 @@ func set_status(status: String, cancel: ThrongCancel = null) -> ThrongResult:
 	return await super(_host_mark + status, cancel)
 
 
+static func _encode(name: String, data: Variant) -> _Writer:
+	var converter := _Json.new()
+	var value: Variant = converter.plain(data, _DEPTH_MAX)
+	var w := _Writer.new()
+	if converter.problem:
+		w.problem = "cannot send %s: %s" % [name, converter.problem]
+	else:
+		w.any([name, value])
+	return w
+
+
 func _set_host_mark(mark: String) -> void:
 	var status := _status.trim_prefix(_host_mark)
 	_host_mark = mark
@@ -134,16 +162,22 @@ func _ask_for_frames(data: PackedByteArray) -> bool:
 	return _shares and send_data(_OP_BINARY, data)
 
 
+func _begin() -> void:
+	_joining = _Ids.is_authoritative(id) # data from before a restart waits for the reply too
+	await super()
+
+
 func _enter() -> ThrongError:
 	if not _Ids.is_authoritative(id):
 		return await super()
 	_joining = true
-	var reply := await _session.internal.matches.join(id, _metadata, true, _stop)
+	var reply := await _session.internal.matches.join(id, _metadata, true, _stop, _movable)
 	_joining = false
 	if not reply.error:
 		label = reply.label
 		_shares = reply.shares
 		_replica.paced = reply.paced
+		_calls.joined(_session.connection.requests, reply)
 		_replica.renew(_Clock.now())
 	var early := _early
 	_early = []
@@ -165,8 +199,25 @@ func _refresh() -> ThrongError:
 	return failure
 
 
+func _entered() -> void:
+	super()
+	if _opened:
+		_calls.resend()
+
+
+func _missed() -> void:
+	super()
+	_calls.resend()
+
+
+func _end(reason: ThrongError, requested := false) -> void:
+	_calls.end(reason)
+	super(reason, requested)
+
+
 func _tick() -> void:
 	super()
+	_calls.flush()
 	_messages.flush()
 	if _shares and _is_online():
 		_replica.check(_Clock.now())
@@ -177,6 +228,10 @@ func _tick() -> void:
 
 
 func _receive_data(event: ThrongApi.MatchDataEvent) -> void:
+	if _calls.take(event):
+		return
+	if event.op_code == _OP_RESUMED:
+		_calls.resend()
 	if _joining and _early.size() < _Mailbox.WAITING_MAX:
 		_early.append(event)
 	elif event.op_code == _OP_PEER and event.session and not _Ids.is_authoritative(id):
@@ -186,6 +241,7 @@ func _receive_data(event: ThrongApi.MatchDataEvent) -> void:
 		_receive_frame(event.data)
 	elif event.op_code == _OP_JSON and _shares:
 		_replica.renew(_Clock.now())
+		_calls.note_frame(false)
 	elif _is_online() and _session.connection.link.stale:
 		return
 	elif event.op_code != _OP_NAMED or event.sender or not _receive_named(event.data):
@@ -194,8 +250,10 @@ func _receive_data(event: ThrongApi.MatchDataEvent) -> void:
 
 func _receive_frame(data: PackedByteArray) -> void:
 	var before := shared
+	var copy := _replica.copy
 	if not _replica.receive(data, _Clock.now()):
 		_session.report(ThrongError._internal("the server sent a malformed frame of shared state"))
+	_calls.note_frame(_replica.copy != copy)
 	if shared != before:
 		shared_changed.emit()
 

@@ -29,9 +29,9 @@ const WINDOW_MAX := 64
 const ID_BYTES := 20
 
 var held := false # the game's requests wait, because streams are being entered again
+var timeout: float # in milliseconds
 var limits := Frames.Welcome.new()
 
-var _timeout: float
 var _calls: Dictionary[Call, bool] = {} # in the order of the calls
 var _writes: Array[Call] = [] # the admitted numbered writes, by seq
 var _sent: Dictionary[int, Call] = {}
@@ -69,7 +69,7 @@ class Call:
 
 
 func _init(timeout_ms: float) -> void:
-	_timeout = timeout_ms
+	timeout = timeout_ms
 
 
 func has_calls_in_flight() -> bool:
@@ -87,7 +87,7 @@ func perform(c: Call) -> ThrongError:
 	var refusal := _check(c)
 	if refusal:
 		return refusal
-	c.deadline = Clock.now() + _timeout
+	c.deadline = Clock.now() + timeout
 	_calls[c] = true
 	_bytes += c.body.size()
 	if _can_send():
@@ -144,7 +144,7 @@ func flush() -> void:
 		# This precedes sending, because after a long sleep the server may have forgotten the id.
 		if now > c.deadline:
 			var why := "no reply in" if _link else "the client is offline, and has waited for"
-			var text := "%s %s s" % [why, _timeout / 1000]
+			var text := "%s %s s" % [why, timeout / 1000]
 			_give_up(c, ThrongError.new(ThrongError.Code.DEADLINE_EXCEEDED, text))
 		elif c.is_cancelled():
 			_give_up(c, c.cancel.reason)

@@ -91,6 +91,7 @@ static func play(api: ThrongApi.Operations, session: Session, r: Request) -> Thr
 			game = ThrongMatch.new()
 			game.code = seat.code
 			game._metadata = r.options
+			game._movable = true
 			await _open(game, session, seat.id, r.cancel)
 		if not _has_lost_seat(game.error):
 			break

@@ -1,5 +1,5 @@
 // Is only compiled. A line after "@ts-expect-error" is a mistake that the types must catch, and all others are correct.
-import { connect, type MatchDataEvent } from "@thronggrid/client";
+import { connect, type Match as ClientMatch, type MatchDataEvent, type MatchOf } from "@thronggrid/client";
 import { defineMatch, type Match, type Messages, type Player } from "throng";
 
 type Json = string | number | null | Json[] | { [key: string]: Json };
@@ -98,6 +98,22 @@ const timers = { ring: (match: Match<State>) => match.send("rang") };
 defineMatch({ state, messages, timers, tick: (match) => match.after(1, "ring") });
 defineMatch<State>({ state, messages: { step: (match) => match.after(1, "ring") }, timers: { ring() {} } });
 
+type Cards = { shared: {}; messages: { hit: []; bet: [chips: number] }; events: {} };
+
+export async function call(match: MatchOf<{ types: Cards & { answers: { hit: { rank: number }; bet: undefined } } }>) {
+  const rank: number = (await match.call("hit")).rank;
+  // @ts-expect-error
+  (await match.call("hit")).suit;
+  // @ts-expect-error
+  (await match.call("bet", rank)).rank;
+
+  // Without types for the answers, they are any.
+  const earlier: ClientMatch<{}, Cards["messages"], {}> = match;
+  const untyped: MatchOf<{ types: Cards }> = earlier;
+  const plain: ClientMatch = await (await connect("", { device: "" })).play("cards");
+  return [(await untyped.call("hit")).suit, (await plain.call("any", 1)).suit, await plain.call("any")];
+}
+
 export async function play(): Promise<unknown[]> {
   const client = await connect("ws://127.0.0.1:7400", { device: "a-device" });
   const match = await client.play<typeof game>("game");
@@ -109,6 +125,16 @@ export async function play(): Promise<unknown[]> {
   client.noSuchMethod();
   // @ts-expect-error
   match.on("data", (event: MatchDataEvent) => event.noSuchField);
+
+  await match.call("none");
+  await match.call("none", undefined, { signal: AbortSignal.timeout(1) });
+  await match.call("optional", { at: [1], tags: [] });
+  // @ts-expect-error
+  await match.call("optional", 1);
+  // @ts-expect-error
+  await match.call("json");
+  // @ts-expect-error
+  await match.call("nnoe");
 
   match.onMessage("hit", ({ by }) => by.length);
   // @ts-expect-error
