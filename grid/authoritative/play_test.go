@@ -261,8 +261,8 @@ func TestJoiningAgainCanRuleOutAMove(t *testing.T) {
 		ada, bo := w.splitPair("table2")
 		ada.comeBack()
 		for _, g := range []*guest{ada, bo} {
-			_, err := call.Do(w.Context(), w.calls, g.Caller, authoritative.Join, &authoritative.JoinRequest{ID: g.match})
-			if err != nil {
+			r := &authoritative.JoinRequest{ID: g.match, Paced: true}
+			if _, err := call.Do(w.Context(), w.calls, g.Caller, authoritative.Join, r); err != nil {
 				t.Fatal(err)
 			}
 		}

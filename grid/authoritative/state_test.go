@@ -139,7 +139,7 @@ func FuzzMessages(f *testing.F) {
 	who := Applicant{Player: c.leave[0], Metadata: map[string]string{"a": "b"}}
 	f.Add(c.append(nil))
 	f.Add(who.append(newMessage(askJoin, c.ID, applicantFields)))
-	f.Add((&JoinRequest{c.ID, who.Metadata, true}).Append(nil))
+	f.Add((&JoinRequest{c.ID, who.Metadata, true, true}).Append(nil))
 	f.Add((&match.DataEvent{Kind: grid.StreamMatch, ID: c.ID}).Append([]byte{tellData}))
 	h := NewHost(Options{Cluster: Alone{}, Clock: clock.Real(), Log: slog.New(slog.DiscardHandler),
 		Open: func(string, grid.ID, Dispatcher) (Handler, error) { return nil, errNotFound }})

@@ -130,7 +130,8 @@ func (s *Stream) addCall(k *matchCall) error {
 		return fault.New(fault.FailedPrecondition, "this match does not answer calls: "+
 			"it needs a handler from defineMatch, on a current server")
 	case len(s.calls.waiting) >= named.CallsMax:
-		e := fault.New(fault.ResourceExhausted, "%d calls are waiting for the match", named.CallsMax)
+		e := fault.New(fault.ResourceExhausted, "%d calls are waiting for the match",
+			named.CallsMax)
 		e.Retry = overdueMin
 		return e
 	}

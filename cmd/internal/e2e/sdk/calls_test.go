@@ -77,7 +77,8 @@ func callAnswers(c callTable) {
 }
 
 func callRejections(c callTable) {
-	for name, want := range map[string]string{"fail": "not your turn", "typo": "the match has no message with this name"} {
+	texts := map[string]string{"fail": "not your turn", "typo": "the match has no message with this name"}
+	for name, want := range texts {
 		if f := c.start("ask", name, "null").fails("INVALID_ARGUMENT", false); f.Message != want {
 			c.t.Errorf("%s: got %q, want %q", name, f.Message, want)
 		}
@@ -225,14 +226,18 @@ func TestCallsSurviveKilledNodes(t *testing.T) {
 	defer stop.Store(true)
 	for i, p := range players {
 		calling.Go(func() {
+			var slowest time.Duration
 			for n := 1; !stop.Load(); n++ {
+				began := time.Now()
 				if a := p.start("ask", "add", "null").wait(); a.Value != counted(n) {
 					t.Errorf("%s: call %d got %q and %+v", p.d.name, n, a.Value, a.Error)
 					return
 				}
+				slowest = max(slowest, time.Since(began))
 				answered[i].Add(1)
 			}
-			t.Logf("%s: %d calls, %d reconnects", p.d.name, answered[i].Load(), len(p.events("state connected")))
+			t.Logf("%s: %d calls, the slowest in %v, %d reconnects", p.d.name, answered[i].Load(), slowest,
+				len(p.events("state connected")))
 		})
 	}
 	awaitAnswers := func() {
