@@ -242,13 +242,27 @@ func (l *loop) queueAnswer(in *Input, call named.Call, o named.Outcome) {
 		match.DataEvent{Session: in.Session, OpCode: named.OpCall, Data: call.Answer(o)})
 }
 
-// sendAnswers follows the tick's frames, so that a caller already sees the call's effect.
+// sendAnswers follows the tick's frames, so that a caller already sees the call's effect. For that,
+// it keeps the answers of a session on a slow link until the session has its frames.
 func (l *loop) sendAnswers() {
+	if len(l.answers) == 0 {
+		return
+	}
+	counts := map[grid.SessionID]int{}
 	for _, a := range l.answers {
+		counts[a.Session]++
+	}
+	var kept []match.DataEvent
+	for _, a := range l.answers {
+		isBehind := l.endErr == nil && l.hub != nil && l.hub.IsBehind(a.Session)
+		if isBehind && counts[a.Session] <= named.CallsMax { // repeated calls must not pile up
+			kept = append(kept, a)
+			continue
+		}
 		e := match.DataEvent{OpCode: a.OpCode, Data: a.Data, Reliable: true}
 		l.send(e, []grid.SessionID{a.Session})
 	}
-	l.answers = nil
+	l.answers = kept
 }
 
 // restoreCallers gives each caller a full life again, because the nodes' clocks may differ.

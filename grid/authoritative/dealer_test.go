@@ -164,6 +164,21 @@ func TestCallsApplyOnceAndInOrder(t *testing.T) {
 	})
 }
 
+func TestAnswerWaitsForTheFrameThatShowsIt(t *testing.T) {
+	inWorld(t, func(w *world) {
+		id, ann := w.seatedDealer("dealer")
+		w.sendOp(ann, id, share.OpJSON, "")
+		w.pushed.take()
+		w.sendOp(ann, id, share.OpJSON, "") // a second whole frame takes a second
+		w.sendOp(ann, id, named.OpCall, `["tab",1,1,"draw",0]`)
+		time.Sleep(500 * time.Millisecond)
+		if pushed := w.pushed.take(); strings.Contains(pushed, "tab") {
+			t.Errorf("the answer did not wait: %s", pushed)
+		}
+		w.wantText(w.answers(), `[["tab",1,"1"]]`)
+	})
+}
+
 func TestLimitsOfCalls(t *testing.T) {
 	inWorld(t, func(w *world) {
 		id, ann := w.seatedDealer("dealer")

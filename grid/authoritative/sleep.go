@@ -86,7 +86,7 @@ func (l *loop) nextTick(now int64) int64 {
 		l.sleeping = sleeping{idle: l.idle, mustTick: l.mustTick, tickedAt: now}
 	}
 	due := min(l.handlerDue(), l.beatAt)
-	hasFrames := l.hub != nil && (l.unshared || l.hub.IsBusy())
+	hasFrames := l.hub != nil && (l.unshared || l.hub.IsBusy() || len(l.answers) > 0)
 	if hasFrames || l.inbox.hasInputs() {
 		due = now
 	}

@@ -135,6 +135,12 @@ func (h *Hub) IsBeatDue() bool { return h.beats }
 // IsBusy reports whether a session waits for a frame, although the parts have not changed.
 func (h *Hub) IsBusy() bool { return slices.ContainsFunc(h.viewers, (*viewer).isWaiting) }
 
+// IsBehind is like IsBusy, for one session.
+func (h *Hub) IsBehind(s grid.SessionID) bool {
+	v := h.present(s)
+	return v != nil && v.isWaiting()
+}
+
 // beginSnapshot keeps the latest parts as the previous ones, and reuses the memory of older ones.
 func (h *Hub) beginSnapshot() {
 	unused := h.previous
