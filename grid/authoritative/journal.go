@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"time"
 
@@ -102,13 +103,13 @@ func (l *loop) runStep(s *step) (answer string, err error) {
 	l.step = s
 	defer func() { l.step = nil }()
 	before := l.encode()
-	held := len(l.held)
+	undo := l.prepareUndo()
 	for times := 1; ; times++ {
 		answer, err = l.tryStep(s, before)
 		if !errors.Is(err, job.ErrInterrupted) {
 			return answer, err
 		}
-		l.held = l.held[:held]
+		undo()
 		if errors.Is(err, errNotOwner) || !l.waitAsLeader(interruptedDelay) {
 			return "", l.giveUp()
 		}
@@ -118,6 +119,36 @@ func (l *loop) runStep(s *step) (answer string, err error) {
 		}
 		if err := l.reload(); err != nil {
 			return "", err
+		}
+	}
+}
+
+// prepareUndo returns a function that takes back what the handler has done through its Dispatcher
+// since this call. An interrupted step has seen errors that its next run will not see, and may have
+// kicked a player because of them.
+func (l *loop) prepareUndo() (undo func()) {
+	held := len(l.held)
+	label := l.Label
+	result := l.result
+	locked := l.locked
+	kicked := maps.Clone(l.kicked)
+	reasons := maps.Clone(l.reasons)
+	reserved := maps.Clone(l.reserved)
+	unwanted := maps.Clone(l.unwanted)
+	return func() {
+		l.held = l.held[:held]
+		l.Label = label
+		l.result = result
+		l.locked = locked
+		undone := l.kicked
+		l.kicked = maps.Clone(kicked)
+		l.reasons = maps.Clone(reasons)
+		l.reserved = maps.Clone(reserved)
+		l.unwanted = maps.Clone(unwanted)
+		for _, p := range sorted(undone) {
+			if _, wasKicked := kicked[p.Session]; !wasKicked {
+				l.syncViewer(p)
+			}
 		}
 	}
 }
