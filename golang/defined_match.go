@@ -259,5 +259,6 @@ func (x *definedMatch[State]) MatchRestore(
 	if restore := x.definition.Restore; restore != nil {
 		restore(&x.match)
 	}
+	x.rules.Restored()
 	return x, nil // if Restore has ended the match, the next callback says so
 }

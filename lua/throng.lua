@@ -232,6 +232,11 @@ local function attempt(presence, options)
   return rules.attempt(presence)
 end
 
+local function restore()
+  call_if_defined("restore")
+  rules.restored()
+end
+
 local function signal(data)
   rules.advance()
   return running.definition.signal and running.definition.signal(running.match, data)
@@ -269,7 +274,7 @@ function M.define_match(definition)
     match_init = function(context, params)
       return new_match(context.match_id, definition.state(params or {})), tick_rate, ""
     end,
-    match_restore = callback(function() call_if_defined("restore") end),
+    match_restore = callback(restore),
     match_join_attempt = callback(attempt),
     match_join = callback(function(presences) rules.join(presences) end),
     match_leave = callback(function(presences) rules.leave(presences) end),

@@ -43,20 +43,26 @@ func (l *loop) syncAway(away, wentAway map[grid.SessionID]bool) {
 	for _, p := range sorted(l.present) {
 		_, known := l.awaySince[p.Session]
 		if !known && (away[p.Session] || wentAway[p.Session]) {
-			gone, known, l.awaySince[p.Session] = append(gone, p), true, l.host.Clock.Micros()
+			gone = append(gone, p)
+			l.awaySince[p.Session] = l.host.Clock.Micros()
 		}
-		if known && !away[p.Session] {
+	}
+	l.deliverAbsence(awayCallback, gone)
+	// Only now, because a crash during that step must not lose these returns.
+	for _, p := range sorted(l.present) {
+		if _, known := l.awaySince[p.Session]; known && !away[p.Session] {
 			back = append(back, p)
 			delete(l.awaySince, p.Session)
 			l.viewerReconnected(p.Session)
 		}
 	}
-	l.seatsChanged = l.seatsChanged || len(gone)+len(back) > 0
-	if len(gone) > 0 {
-		l.deliver(callback{kind: awayCallback, players: gone})
-	}
-	if len(back) > 0 {
-		l.deliver(callback{kind: backCallback, players: back})
+	l.deliverAbsence(backCallback, back)
+}
+
+func (l *loop) deliverAbsence(kind uint8, who []Player) {
+	if len(who) > 0 {
+		l.seatsChanged = true
+		l.deliver(callback{kind: kind, players: who})
 	}
 }
 

@@ -1,11 +1,13 @@
 package authoritative
 
 import (
+	"fmt"
+
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// The kinds of callbacks. Checkpoints hold these numbers.
+// The kinds of callbacks. Checkpoints hold these numbers, so a new one needs a feature level.
 const (
 	tickCallback uint8 = iota + 1
 	joinCallback
@@ -66,6 +68,8 @@ func (l *loop) invoke(c *callback) (answer string, err error) {
 		answer, err = l.handler.Signal(l.tick, c.text)
 	case endedCallback:
 		err = l.handler.(Ender).Ended(l.tick, c.text)
+	default:
+		err = fmt.Errorf("the checkpoint has a callback of the unknown kind %d", c.kind)
 	}
 	return answer, err
 }

@@ -23,6 +23,10 @@ const (
 // callerLife is how long a client is remembered. It stops repeating a call after half of that time.
 const callerLife = 10 * time.Minute
 
+// repeatEvery limits how often one answer is sent again, because no script limit covers that, and it
+// may be far larger than the call. The SDKs wait twice as long.
+const repeatEvery = 500 * time.Millisecond
+
 // calls holds the state of a match's calls.
 type calls struct {
 	callers     []caller // the least recently used one first
@@ -44,6 +48,7 @@ type pastCall struct {
 	number      uint64
 	fingerprint uint64
 	outcome     *named.Outcome // nil until the handler has run
+	repeatedAt  int64          `codec:"-"`
 }
 
 var (
@@ -83,7 +88,7 @@ func (l *loop) admitCall(in *Input) bool {
 	switch {
 	case call.Number > c.next: // an earlier call was lost, so the client sends both again
 	case call.Number < c.next:
-		if o := c.outcomeOf(call); o != nil {
+		if o := c.repeat(call, c.usedAt); o != nil {
 			l.queueAnswer(in, call, *o)
 		}
 	case len(c.past) >= named.CallsMax:
@@ -104,16 +109,20 @@ func (c *caller) find(number uint64) *pastCall {
 	return &c.past[i]
 }
 
-// outcomeOf returns the outcome of a repeated call, or nil if the first one is in the same tick.
-func (c *caller) outcomeOf(call named.Call) *named.Outcome {
-	switch past := c.find(call.Number); {
+// repeat returns the outcome of a repeated call. It is nil if the first one is in the same tick, or
+// if the outcome has just been repeated.
+func (c *caller) repeat(call named.Call, now int64) *named.Outcome {
+	past := c.find(call.Number)
+	switch {
 	case past == nil:
 		return &droppedOutcome
 	case past.fingerprint != call.Fingerprint():
 		return &reusedOutcome
-	default:
-		return past.outcome
+	case past.outcome == nil || now-past.repeatedAt < repeatEvery.Microseconds():
+		return nil
 	}
+	past.repeatedAt = now
+	return past.outcome
 }
 
 func (l *loop) findCaller(user grid.ID, name string) int {

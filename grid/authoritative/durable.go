@@ -49,7 +49,7 @@ func (l *loop) hold(e match.DataEvent, to []grid.SessionID) {
 // answer runs a request and replies to it.
 func (l *loop) answer(r request) {
 	reply, err := r.do(l)
-	if !r.reads {
+	if err == nil && !r.reads { // a refusal changes nothing, unless the handler has run
 		l.unsaved = true
 	}
 	if r.handsOver || !l.holdsOutput() {

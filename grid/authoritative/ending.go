@@ -97,10 +97,7 @@ func (l *loop) final() []byte {
 
 // end removes all sessions from the match's stream, and deletes its record.
 func (l *loop) end() {
-	if l.step != nil && l.step.kind != endedCallback { // the match has failed to resume
-		l.step = nil
-	}
-	wasStored := l.step != nil
+	wasStored := l.step != nil && (l.step.kind == endedCallback || l.step.attempts > 0)
 	if !errors.Is(l.endErr, ErrOver) && !wasStored {
 		l.host.failed.Add(1)
 		l.log().Error("match ended with an error", "tick", l.tick, "error", l.endErr)

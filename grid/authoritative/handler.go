@@ -88,6 +88,9 @@ type DefinedDispatcher interface {
 	// SetIdle gives a match with Rules.Sleeps the function that returns when it next needs a tick,
 	// counted from the latest use of Passed.
 	SetIdle(func() time.Duration)
+	// HasUnfinishedStep reports whether a callback that may have written is running, or must run
+	// again before any other.
+	HasUnfinishedStep() bool
 	// Answer sets the outcome of a call, given its index among the inputs of the running Loop.
 	Answer(input int, o named.Outcome)
 }

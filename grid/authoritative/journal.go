@@ -23,6 +23,9 @@ import (
 //  3. A host that resumes such a checkpoint runs the step again. It gets the same time and random
 //     numbers, and its calls get their recorded results, so it reaches the same state.
 //  4. The next checkpoint drops the step.
+//
+// The loop's own state is stored as it is when the step begins. Before a step, the loop must
+// therefore record only what that step tells the handler.
 
 // step is a callback, with all that is needed to repeat it.
 type step struct {
@@ -69,6 +72,9 @@ const interruptedDelay = 200 * time.Millisecond
 // hasSteps reports whether the match must keep the handler's latest saved state.
 func (l *loop) hasSteps() bool { return l.rules.Durable || l.rules.Ends }
 
+// HasUnfinishedStep implements DefinedDispatcher.
+func (l *loop) HasUnfinishedStep() bool { return l.step != nil && l.step.kind != endedCallback }
+
 func (l *loop) newStep(c callback) *step {
 	s := &step{callback: c, seed: make([]byte, len(Step{}.Seed))}
 	l.host.slots().Random(s.id[:])
@@ -97,16 +103,16 @@ func (l *loop) repeatStep() {
 	l.finishCalls(s.inputs)
 }
 
-// runStep runs a step until it is not interrupted, which takes as long as an outage of the
-// database. It returns the handler's result, or errNotOwner.
+// runStep runs a step to its end. It returns the handler's result, or errNotOwner. If the step
+// cannot be finished for lack of a handler, it remains in l.step.
 func (l *loop) runStep(s *step) (answer string, err error) {
 	l.step = s
-	defer func() { l.step = nil }()
 	before := l.encode()
 	undo := l.prepareUndo()
 	for times := 1; ; times++ {
 		answer, err = l.tryStep(s, before)
 		if !errors.Is(err, job.ErrInterrupted) {
+			l.step = nil
 			return answer, err
 		}
 		undo()
@@ -118,6 +124,7 @@ func (l *loop) runStep(s *step) (answer string, err error) {
 				"why", err, "times", times)
 		}
 		if err := l.reload(); err != nil {
+			l.closeHandler()
 			return "", err
 		}
 	}
@@ -155,7 +162,7 @@ func (l *loop) prepareUndo() (undo func()) {
 
 // tryStep runs a step once, given the saved match from before it.
 func (l *loop) tryStep(s *step, before []byte) (answer string, err error) {
-	journal := &job.Journal{ID: s.id, Entries: s.history}
+	journal := &job.Journal{ID: s.id, Entries: s.history, IsOwner: l.leads}
 	isStored := false
 	journal.Store = func(added []byte) error {
 		size := len(before) + len(journal.Entries) + len(added)
@@ -190,7 +197,7 @@ func (l *loop) reload() error {
 	if l.state == nil {
 		return fault.New(fault.FailedPrecondition, "the match's state could never be saved")
 	}
-	l.dropHandler()
+	l.closeHandler()
 	if err := l.open(); err != nil {
 		return err
 	}
@@ -250,9 +257,13 @@ func (l *loop) insist(command func() error) error {
 
 // waitAsLeader pauses, and reports whether the node may still own the match.
 func (l *loop) waitAsLeader(d time.Duration) bool {
-	isRunning := l.host.pause(l.host.ctx, d)
+	return l.host.pause(l.host.ctx, d) && l.leads()
+}
+
+// leads is safe for concurrent use.
+func (l *loop) leads() bool {
 	leads, _ := l.host.Cluster.Leads(l.slot)
-	return isRunning && leads
+	return leads
 }
 
 // giveUp returns errNotOwner. If the node owns the match after all, it resumes the checkpoint.

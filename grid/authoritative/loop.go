@@ -314,7 +314,7 @@ func (l *loop) advance(at int64) {
 
 // endIfEmpty ends a match that has had no players for Options.EmptyTime. Like Nakama, it counts
 // ticks and does not call the handler. The count starts again when the match moves, and for a
-// match from startup also after a closure.
+// match from startup also after a closure. Package defined usually ends an empty match sooner.
 func (l *loop) endIfEmpty() {
 	l.emptyTicks++
 	if len(l.present)+len(l.expected) > 0 || isFromStartup(l.ID) && l.host.isGameClosed() {

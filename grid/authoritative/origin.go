@@ -73,6 +73,9 @@ func (l *loop) noteDeploy() {
 
 // open opens the match's handler.
 func (l *loop) open() error {
+	// The previous handler's code is held meanwhile, or it might have to be loaded again.
+	l.savedBy = l.code()
+	defer l.origin.Swap(nil).release()
 	handler, err := l.host.Open(l.Module, l.ID, l)
 	if err != nil && l.host.ctx.Err() != nil {
 		return errNotOwner // the node has stopped while the match waited for its code
@@ -81,20 +84,30 @@ func (l *loop) open() error {
 	}
 	l.handler = handler
 	if h, is := handler.(Ruled); is && !l.isOver() {
+		hadEnded := l.rules.Ends // if other code lacks it, the match must become unsettled
 		l.rules = h.Rules()
+		l.rules.Ends = l.rules.Ends || hadEnded
 	}
 	return nil
 }
 
-// dropHandler frees the handler and its code.
-func (l *loop) dropHandler() {
+func (l *loop) closeHandler() {
 	if c, is := l.handler.(io.Closer); is {
 		_ = c.Close() // the handler is gone either way
 	}
 	l.handler = nil
 	l.idle = nil
+}
+
+// dropHandler frees the handler and its code.
+func (l *loop) dropHandler() {
+	l.closeHandler()
 	l.savedBy = l.code()
-	if o := l.origin.Swap(nil); o != nil && o.Release != nil {
+	l.origin.Swap(nil).release()
+}
+
+func (o *Origin) release() {
+	if o != nil && o.Release != nil {
 		o.Release()
 	}
 }

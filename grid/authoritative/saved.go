@@ -173,7 +173,7 @@ func (l *loop) restoreHandler(m *savedMatch) error {
 		err = l.handler.Restore(l.tick, Settings{l.Rate, l.Label, l.interval}, m.state)
 	}
 	if err != nil && !errors.Is(err, ErrOver) {
-		l.dropHandler()
+		l.closeHandler()
 	}
 	return err
 }

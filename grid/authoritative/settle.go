@@ -51,7 +51,7 @@ const (
 func (l *loop) storeEnding() bool {
 	isCurrent := l.saveLastState()
 	if l.rules.Ends && l.step == nil {
-		l.step = l.newStep(callback{kind: endedCallback, text: endReasons[l.ending().Cause]})
+		l.step = l.newEndedStep()
 	}
 	final := l.encodeWithHistory()
 	l.inbox.setFinal(final)
@@ -68,6 +68,12 @@ func (l *loop) storeEnding() bool {
 		l.releaseHeld(errUnsaved)
 	}
 	return true
+}
+
+func (l *loop) endReason() string { return endReasons[l.ending().Cause] }
+
+func (l *loop) newEndedStep() *step {
+	return l.newStep(callback{kind: endedCallback, text: l.endReason()})
 }
 
 // saveLastState reports whether l.state is current. If not, the handler's state cannot be saved,
@@ -149,7 +155,7 @@ func (l *loop) tryEnded(s *step) error {
 	s.failure = fmt.Sprintf("%.*s", failureBytes, fault.Of(err).Message)
 	l.host.endedFailures.Add(1)
 	l.log().Warn("a match's ended has failed", "attempt", s.attempts, "error", err)
-	l.dropHandler()
+	l.closeHandler()
 	l.step = s
 	return cmp.Or(l.storeNow(l.encodeWithHistory()), err)
 }
@@ -163,9 +169,31 @@ func (l *loop) runEnded(s *step) error {
 	if h, is := l.handler.(Ruled); !is || !h.Rules().Ends {
 		return fault.New(fault.FailedPrecondition, "this version of the match has no ended")
 	}
+	if s.kind != endedCallback {
+		if err := l.finishLastStep(s); err != nil {
+			return err
+		}
+	}
 	_, err := l.runStep(s)
 	if errors.Is(err, ErrOver) {
 		return nil
 	}
 	return err
+}
+
+// finishLastStep runs a step that was pending when the match failed to resume, so that Ended's
+// state accounts for its writes. It then turns the step into the one for Ended.
+func (l *loop) finishLastStep(s *step) error {
+	_, err := l.runStep(s)
+	if isUnfinished := l.step != nil; isUnfinished {
+		return err
+	}
+	l.stateIsOld = true
+	if _, err := l.handlerState(); err != nil {
+		return err
+	}
+	attempts := s.attempts
+	*s = *l.newEndedStep()
+	s.attempts = attempts
+	return nil
 }

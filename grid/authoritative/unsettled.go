@@ -15,6 +15,9 @@ const (
 	UnsettledTimeMax    = 7 * 24 * time.Hour // how long a match stays unsettled
 )
 
+// operatorTime is the least that an operator gets, as after a long stop or a jump of the clock.
+const operatorTime = 24 * time.Hour
+
 // Unsettled describes a match whose Ended has failed EndedAttemptsMax times.
 type Unsettled struct {
 	ID      grid.ID
@@ -58,12 +61,13 @@ var errRunning = fault.New(fault.FailedPrecondition, "the match is still running
 func (l *loop) keepUnsettled(s *step) {
 	count := l.host.unsettled.Add(1)
 	defer l.host.unsettled.Add(-1)
+	l.dropHandler()
 	if count <= UnsettledPerNodeMax {
 		l.describeUnsettled(s)
 		l.log().Error("a match is unsettled, because its ended keeps failing; "+
 			"see 'throng admin match list --unsettled'", "error", s.failure)
 		age := time.Duration(max(l.host.Clock.Micros()-s.at, 0)) * time.Microsecond
-		if !l.awaitOperator(s, UnsettledTimeMax-age) {
+		if !l.awaitOperator(s, max(UnsettledTimeMax-age, operatorTime)) {
 			return
 		}
 	}
@@ -74,7 +78,7 @@ func (l *loop) keepUnsettled(s *step) {
 
 func (l *loop) describeUnsettled(s *step) {
 	l.unsettled.Store(&Unsettled{ID: l.ID, Module: l.Module, Version: l.savedBy.Version,
-		Reason: s.text, EndedAt: time.UnixMicro(s.at), Error: s.failure})
+		Reason: l.endReason(), EndedAt: time.UnixMicro(s.at), Error: s.failure})
 }
 
 // awaitOperator serves the requests about a match that has ended, for up to the given time. It
@@ -102,7 +106,7 @@ func (l *loop) awaitOperator(s *step, d time.Duration) bool {
 
 // hasLostRecord reports whether another node hosts the match, or may do so.
 func (l *loop) hasLostRecord() bool {
-	if leads, _ := l.host.Cluster.Leads(l.slot); !leads {
+	if !l.leads() {
 		return true
 	}
 	stored, found, err := l.readRecord()
@@ -133,8 +137,10 @@ func (l *loop) serveOperator(s *step, requests []request) (remains bool) {
 }
 
 func (l *loop) settleForOperator(s *step) (remains bool, _ error) {
+	l.dropHandler()
 	l.usesActiveCode = true
 	err := l.tryEnded(s)
+	l.dropHandler()
 	l.usesActiveCode = false
 	switch {
 	case err == nil:

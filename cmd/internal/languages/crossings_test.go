@@ -204,9 +204,12 @@ func TestMatchThatLosesItsEndedIsUnsettled(t *testing.T) {
 		c.crash()
 		c.must(authoritative.Stop(c.Context(), c.node.host, c.id))
 		c.wait(time.Minute)
-		if len(c.unsettled()) == 0 {
-			c.wantWallet(amounts{"coins": 100})
-		}
+		c.equal(c.unsettled(), "[this version of the match has no ended]")
+		c.deploy(stakes)
+		c.restart()
+		c.must(authoritative.Settle(c.Context(), c.node.host, c.id))
+		c.wait(time.Second)
+		c.wantWallet(amounts{"coins": 100})
 	})
 }
 
@@ -295,18 +298,18 @@ func TestWriteBeforeAWaitingReadAppliesOnce(t *testing.T) {
 	})
 }
 
-// restore runs again after each interruption, although nothing has crashed.
-func TestOutageDoesNotRunRestore(t *testing.T) {
+// The outage outlasts the script's time limit, so the callback runs again in a restored handler.
+func TestRestoreWaitsForTheCallbackThatAnOutageInterrupted(t *testing.T) {
 	inGame(t, stakes+`restore(match) { match.end(); }`, func(c *casino) {
 		c.sit()
 		c.databaseIsDown.Store(true)
 		c.send(named.OpCall, `["tab",1,1,"bet",null]`)
 		c.wait(2 * time.Minute)
+		c.equal(c.isRunning(), true)
 		c.databaseIsDown.Store(false)
 		c.wait(time.Minute)
-		if !c.isRunning() {
-			t.Error("the outage has ended the match")
-			c.wantWallet(amounts{"coins": 100})
-		}
+		c.equal(c.take(named.OpCall), `[["tab",1,null]]`)
+		c.wantWallet(amounts{"coins": 100})
+		c.wantSettled()
 	})
 }

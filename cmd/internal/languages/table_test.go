@@ -275,3 +275,5 @@ func (x *table) Answer(input int, o named.Outcome) {
 	x.must(err)
 	x.record("answer %s", call.Answer(o))
 }
+
+func (x *table) HasUnfinishedStep() bool { return false }

@@ -20,5 +20,6 @@
 //
 // A Match belongs to the goroutine of its match. The game may call its methods from any callback. A
 // callback that fails for one player returns a Failure. Any other failure is a panic that passes
-// through the Match and ends the match.
+// through the Match and ends the match. A JavaScript promise fails only after its callback has
+// returned, so that binding calls Fail or FailJoin itself, and logs any other rejection.
 package defined

@@ -47,7 +47,8 @@ type Inputs interface {
 	Deliver(i int, user string) (name string, _ *Failure)
 }
 
-// State is what a binding must save of a Match.
+// State is what a binding must save of a Match. For scripts, a new field must be added to
+// grid/script/nk/defined_match.go and to lua/throng.lua.
 type State struct {
 	Time   int64   // how long the match has run, in milliseconds
 	Seats  []*Seat // in the order in which the players joined
@@ -67,6 +68,9 @@ type Match struct {
 	inputs     Inputs // of the running tick
 	lastTimer  int    // the highest Timer.ID
 	failures   failureLog
+	hadEnded   bool // before it was restored
+	endsSoon   bool // see Restored
+	hasCalled  bool // the handler has been called since it was restored
 }
 
 // Options configures a Match.
@@ -80,7 +84,7 @@ type Options struct {
 // New returns a match that continues from a state, which is zero for a new match.
 func New(o Options, s State) *Match {
 	m := &Match{State: s, game: o.Game, host: o.Host, maxPlayers: o.MaxPlayers,
-		byUser: map[string]*Seat{}, failures: failureLog{log: o.Log}}
+		byUser: map[string]*Seat{}, failures: failureLog{log: o.Log}, hadEnded: s.Ended}
 	for _, seat := range s.Seats {
 		m.byUser[seat.User] = seat
 	}
@@ -93,6 +97,15 @@ func New(o Options, s State) *Match {
 
 // End ends the match after the current callback.
 func (m *Match) End() { m.Ended = true }
+
+// Restored must follow the game's callback for a restored match. If that has ended the match, the
+// end waits for an unfinished callback, whose payments the state does not show yet.
+func (m *Match) Restored() {
+	if m.Ended && !m.hadEnded && m.host.HasUnfinishedStep() {
+		m.Ended = false
+		m.endsSoon = true
+	}
+}
 
 // Conclude prepares the game's callback for the end. It turns the server's reason into the game's.
 func (m *Match) Conclude(reason string) string {
@@ -109,11 +122,16 @@ func (m *Match) Conclude(reason string) string {
 func (m *Match) Advance() {
 	m.Time += m.host.Passed().Milliseconds()
 	m.game.SetTime(m.Time)
+	if m.endsSoon && m.hasCalled { // the first call was the unfinished one
+		m.End()
+	}
+	m.hasCalled = true
 }
 
-// idle returns how long nothing is due, unless a player acts.
+// idle returns how long nothing is due, unless a player acts. It must list each deadline that Tick
+// checks, and no other: a deadline that Tick does not remove makes the match tick for ever.
 func (m *Match) idle() time.Duration {
-	if m.Ended {
+	if m.Ended || m.endsSoon {
 		return 0
 	}
 	due := m.Time + idleMax.Milliseconds()
@@ -126,7 +144,7 @@ func (m *Match) idle() time.Duration {
 		}
 	}
 	if len(m.Seats) == 0 {
-		due = min(due, firstPlayerWait.Milliseconds()+1)
+		due = min(due, m.emptyEndsAt())
 	}
 	return time.Duration(max(due-m.Time, 0)) * time.Millisecond
 }
@@ -196,9 +214,17 @@ func (m *Match) reject(to grid.SessionID, name, text string) {
 	m.host.Broadcast(e, []grid.SessionID{to})
 }
 
+// emptyEndsAt returns the time from which the match ends if it has no players. The loop has a
+// second, longer limit for all matches.
+func (m *Match) emptyEndsAt() int64 {
+	if m.Used {
+		return 0
+	}
+	return firstPlayerWait.Milliseconds() + 1
+}
+
 func (m *Match) endIfEmpty() {
-	stillWaits := !m.Used && m.Time <= firstPlayerWait.Milliseconds()
-	if len(m.Seats) == 0 && !stillWaits && !m.Ended {
+	if len(m.Seats) == 0 && m.Time >= m.emptyEndsAt() && !m.Ended {
 		m.Empty = true
 		m.End()
 	}

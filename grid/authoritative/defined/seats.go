@@ -117,15 +117,22 @@ func (m *Match) add(p Presence) {
 	if m.Ended {
 		return
 	}
-	failure := m.game.Join(p.User)
-	if failure == nil {
+	if failure := m.game.Join(p.User); failure != nil {
+		m.FailJoin(p.User, failure)
+	}
+}
+
+// FailJoin removes a player whose callback has failed, without Game.Leave.
+func (m *Match) FailJoin(user string, failure *Failure) {
+	m.failures.note("join", "", failure)
+	seat := m.byUser[user]
+	if seat == nil {
 		return
 	}
-	m.failures.note("join", "", failure)
-	m.reject(p.Session, "join", failure.Text) // Nakama's SDKs get no reason for a kick
-	m.host.FailJoin(p.Session, failure.Text)
+	m.reject(seat.Session, "join", failure.Text) // Nakama's SDKs get no reason for a kick
+	m.host.FailJoin(seat.Session, failure.Text)
 	m.free(seat)
-	m.game.DropPlayer(p.User)
+	m.game.DropPlayer(user)
 }
 
 // SetAway records that a session has lost its connection, or has it again.

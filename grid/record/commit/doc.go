@@ -35,7 +35,7 @@
 //
 // Rows live for one to two periods after their last use, and clients stop retrying after half a
 // period. For each client's first write in a period, up to two expired rows are deleted. Expire
-// deletes the rest.
+// deletes the rest. No row expires just after an outage, because a job retries for that long.
 //
 // # Invariants
 //

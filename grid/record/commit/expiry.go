@@ -2,6 +2,7 @@ package commit
 
 import (
 	"context"
+	"time"
 
 	"github.com/thronggrid/throng/grid/record"
 )
@@ -18,6 +19,25 @@ type expiry struct {
 
 // expiresAtOnce is how many clients are deleted together.
 const expiresAtOnce = 64
+
+// A write whose reply was lost as an outage began is retried when the outage ends, however long
+// that takes, and must then find its outcome. So nothing expires just after a silence.
+const (
+	// silenceMax is the longest time between two commits that is too short for a row to expire.
+	silenceMax = period / 2
+	// retryTime is how long the retries get after a silence, or after the node's start.
+	retryTime = int64(time.Minute / time.Microsecond)
+	// idleDelay replaces that rule for Expire, which does not see the commits.
+	idleDelay = int64(6 * time.Hour / time.Microsecond)
+)
+
+// noteCommit reports whether rows may expire now.
+func (c *committer) noteCommit(now int64) (mayExpire bool) {
+	if now-c.committedAt.Swap(now) > silenceMax {
+		c.resumedAt.Store(now)
+	}
+	return now-c.resumedAt.Load() >= retryTime
+}
 
 // expireClients makes up for the clients that a committed group has renewed, by deleting expired
 // ones. That gets a transaction of its own, or it would delay each group and make concurrent groups
@@ -46,9 +66,10 @@ func (c *committer) expireClients(renewed int, now int64) {
 	}()
 }
 
-// Expire deletes the stored write results of all clients that are inactive at a time in Unix µs.
-// Writes do that too, but only a few at a time, and an idle game has none.
+// Expire deletes the stored write results of all clients that were inactive idleDelay before a time
+// in Unix µs. Writes do that sooner, but only a few at a time, and an idle game has none.
 func Expire(ctx context.Context, store record.Store, now int64) error {
+	now -= idleDelay
 	for at := (expiry{}); !at.done && now >= 2*period; {
 		var next expiry
 		err := store.Update(ctx, func(tx record.Tx) error {

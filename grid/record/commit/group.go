@@ -71,7 +71,7 @@ func (g *group) commit() error {
 	for g.accounts = (accounts{}); ; g.accounts.refuted = false {
 		g.now = g.committer.options.Clock.Micros()
 		err := g.committer.options.Records.Update(context.Background(), g.do)
-		if err == nil {
+		if err == nil && g.committer.noteCommit(g.now) {
 			g.committer.expireClients(g.rows.renewed, g.now)
 		}
 		if g.accounts.open() {

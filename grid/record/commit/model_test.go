@@ -325,11 +325,18 @@ func TestClientsExpire(t *testing.T) {
 	for i := range 32 {
 		write(byte(100 + i))
 	}
+	if n := rows(); n != [2]int{97, 97} {
+		t.Errorf("%d clients just after a silence, when retries may still come", n)
+	}
+	w.now += 60 * 1e6
+	for i := range 32 {
+		write(byte(200 + i))
+	}
 	// A database deletes 64 at a time, in the background.
-	for end := time.Now().Add(time.Minute); rows()[0] > 33 && time.Now().Before(end); {
+	for end := time.Now().Add(time.Minute); rows()[0] > 65 && time.Now().Before(end); {
 		time.Sleep(time.Millisecond)
 	}
-	if n := rows(); n != [2]int{33, 33} {
+	if n := rows(); n != [2]int{65, 65} {
 		t.Errorf("%d clients, want only clients from the last two periods", n)
 	}
 }

@@ -55,6 +55,9 @@ type shared struct {
 	shortLookupsUntil atomic.Int64 // account lookups use the short timeout until then (µs)
 	clients           atomic.Uint64
 
+	committedAt atomic.Int64 // when a group last committed, in µs
+	resumedAt   atomic.Int64 // when one last did after a silence
+
 	expiries atomic.Int64 // how many expired clients to delete next
 	renewed  atomic.Int64 // when a group last renewed clients, in µs
 	expiring atomic.Bool  // a goroutine is deleting them

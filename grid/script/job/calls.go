@@ -114,7 +114,14 @@ func (j *history) read(
 	if before, found := j.recall(key); found {
 		return before.reply, before.err
 	}
-	reply, err := j.retry(ctx, ask)
+	isRetry := false
+	reply, err := j.await(ctx, stalledAfter, func(ctx context.Context) ([]byte, error) {
+		if isRetry && j.journal != nil {
+			j.saveAnswer(ctx)
+		}
+		isRetry = true
+		return ask(ctx)
+	})
 	j.noteRead(key, reply, err)
 	return j.decided(reply, err)
 }

@@ -40,8 +40,9 @@ type history struct {
 	client grid.ID // of the writes' request IDs
 	// persist appends entries to the stored history. It fails with FAILED_PRECONDITION if another
 	// runner has taken over.
-	persist   func(ctx context.Context, entries []byte) error
-	isJournal bool
+	persist func(ctx context.Context, entries []byte) error
+	journal *Journal        // nil for a job of the queue
+	running context.Context // of a journal's run
 
 	mu      sync.Mutex
 	reads   map[uint64][]answer // recorded replies not yet replayed, by request hash

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
@@ -17,10 +18,15 @@ type Journal struct {
 	// Store saves entries after the present ones. OUT_OF_RANGE means that they do not fit, which
 	// fails only the function's write. Any other error interrupts the run.
 	Store func(added []byte) error
+	// IsOwner is asked while a call waits for a service, and interrupts the run by returning false.
+	IsOwner func() bool
 }
 
 // Run calls a function whose writes apply once, however often it runs with the same journal. Like
 // the callback of RunNext, it must make its calls through WithHistory with the given context.
+//
+// A call waits for as long as its service is unavailable, even beyond the function's time limit, so
+// the function never sees a transient error. If that limit has passed by then, it is interrupted.
 //
 // After ErrInterrupted, the function must run again from the same state, whatever it has returned.
 // Any other error is the function's. Another run then repeats the reads and the refused writes that
@@ -30,8 +36,12 @@ func (r Runner) Run(
 ) error {
 	running, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	j := &history{retrier: &retrier{Runner: r}, stop: stop, client: journal.ID, isJournal: true}
+	j := &history{retrier: &retrier{Runner: r}, stop: stop, client: journal.ID,
+		journal: journal, running: running}
 	j.persist = func(_ context.Context, added []byte) error {
+		if running.Err() != nil { // the script may have caught the interruption
+			return context.Cause(running)
+		}
 		err := journal.Store(added)
 		if err == nil {
 			journal.Entries = append(journal.Entries, added...)
@@ -48,8 +58,10 @@ func (r Runner) Run(
 	unsaved := j.finish()
 	switch {
 	case running.Err() != nil:
+		journal.Entries = append(journal.Entries, unsaved...)
 		return fmt.Errorf("%w: %w", ErrInterrupted, context.Cause(running))
-	case j.cutOff.Load() || failed != nil && j.waited.Load():
+	case failed != nil && j.waited.Load():
+		journal.Entries = append(journal.Entries, unsaved...)
 		return fmt.Errorf("%w: %w", ErrInterrupted, errWaited)
 	case failed != nil:
 		journal.Entries = throughLastEffect(append(journal.Entries, unsaved...))
@@ -57,7 +69,49 @@ func (r Runner) Run(
 	return failed
 }
 
-var errWaited = errors.New("it has waited for the grid or the database")
+var (
+	errWaited   = errors.New("it has waited for the grid or the database")
+	errNotOwner = errors.New("another node continues")
+)
+
+// stalledAfter tells a read that has hung from one that an endless loop makes at its time limit.
+const stalledAfter = time.Second
+
+// await is like retry. With a journal, it outlasts ctx, and then interrupts the run if the call has
+// taken at least the given time.
+func (j *history) await(
+	ctx context.Context, long time.Duration, send func(context.Context) ([]byte, error),
+) ([]byte, error) {
+	if j.journal == nil {
+		return j.retry(ctx, send)
+	}
+	patient, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	defer cancel()
+	defer context.AfterFunc(j.running, cancel)()
+	began := j.Clock.Micros()
+	reply, err := j.retry(patient, func(ctx context.Context) ([]byte, error) {
+		reply, err := send(ctx)
+		if err != nil && isTransient(err) && !j.journal.IsOwner() {
+			j.stop(errNotOwner)
+		}
+		return reply, err
+	})
+	hasWaited := j.Clock.Micros()-began >= long.Microseconds()
+	if ctx.Err() != nil && hasWaited {
+		j.stop(errWaited)
+	}
+	return reply, err
+}
+
+// saveAnswer stores the reply to the latest write before a long wait, because the write's request
+// ID is remembered only for a limited time.
+func (j *history) saveAnswer(ctx context.Context) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	if j.written > 0 && len(j.fresh) > 0 {
+		_ = j.store(ctx, j.fresh) // a failure interrupts the run, or fails its next write
+	}
+}
 
 // finish refuses further writes, which a goroutine of a Go module could still attempt. It returns
 // the entries that have not been stored.

@@ -15,7 +15,6 @@ import (
 type retrier struct {
 	Runner
 	waited atomic.Bool // a call had to be retried
-	cutOff atomic.Bool // the time ran out during a write, or during a read that had stalled
 }
 
 // unanswered wraps the error of a call whose outcome is still unknown.
@@ -23,20 +22,14 @@ type unanswered struct{ error }
 
 func (e unanswered) Unwrap() error { return e.error }
 
-const (
-	// tryMax is the timeout of one attempt of a call.
-	tryMax = 10 * time.Second
-	// stalledAfter tells a call that hangs from one that a busy function makes just before its time
-	// limit.
-	stalledAfter = time.Second
-)
+// tryMax is the timeout of one attempt of a call.
+const tryMax = 10 * time.Second
 
 // retry repeats a call until it succeeds or fails permanently. If ctx ends during the retries, the
 // outcome is unknown and the error is wrapped in the type unanswered.
 func (r *retrier) retry(
 	ctx context.Context, send func(context.Context) ([]byte, error),
 ) ([]byte, error) {
-	began := r.Clock.Micros()
 	for lastErr := error(nil); ; {
 		try, cancel := context.WithTimeout(ctx, tryMax)
 		reply, err := send(try)
@@ -44,11 +37,8 @@ func (r *retrier) retry(
 		switch {
 		case err == nil || !isTransient(err):
 			return reply, err
-		case ctx.Err() != nil && lastErr == nil: // the time limit expired before any retry
-			if r.Clock.Micros()-began >= stalledAfter.Microseconds() {
-				r.cutOff.Store(true)
-			}
-			return nil, err
+		case ctx.Err() != nil && lastErr == nil:
+			return nil, err // the job's time limit expired before any retry
 		case ctx.Err() != nil:
 			return nil, unanswered{lastErr}
 		}

@@ -132,14 +132,12 @@ func (j *history) send(ctx context.Context, by grid.Caller, w *write) ([]byte, e
 		// that write may still be resent.
 		id.Low = o.number
 	}
-	reply, err := j.retry(ctx, func(ctx context.Context) ([]byte, error) {
+	reply, err := j.await(ctx, 0, func(ctx context.Context) ([]byte, error) {
 		return j.Calls.CallNumbered(ctx, by, w.kind, w.request, id)
 	})
 	j.noteAnswer(entryAnswer, w.number, reply, err)
 	if err == nil || !isTransient(err) {
 		w.answer = &answer{reply, err}
-	} else {
-		j.cutOff.Store(true)
 	}
 	return reply, err
 }

@@ -105,7 +105,8 @@ const game = {
   join(id) {
     const { applicant } = match._;
     try {
-      definition.join?.(match, match.players.get(id), applicant?.id === id ? applicant.options : {});
+      const result = definition.join?.(match, match.players.get(id), applicant?.id === id ? applicant.options : {});
+      if (result instanceof Promise) result.catch((error) => rules.failJoin(id, failureOf(error)));
     } catch (error) {
       return failureOf(error);
     }
@@ -223,7 +224,10 @@ export function defineMatch(given) {
     matchInit(ctx, logger, nk, params) {
       return { state: new ThrongMatch(ctx.matchId, nk, given.state(params, nk)), tickRate: rate, label: "" };
     },
-    matchRestore: callback(() => void given.restore?.(match)),
+    matchRestore: callback(() => {
+      given.restore?.(match);
+      rules.restored();
+    }),
     matchJoinAttempt: callback((presence, options) => {
       match._.applicant = { id: presence.userId, options };
       return rules.attempt(presence);

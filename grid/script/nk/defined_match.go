@@ -28,6 +28,8 @@ var DefinedFunctions = []Function{
 	{"send", Nothing, sendDefined},
 	{"answer", Nothing, answerDefined},
 	{"reject", Nothing, rejectDefined},
+	{"fail_join", Matches, failJoinDefined},
+	{"restored", Nothing, func(c Call) { c.defined().Restored() }},
 	{"after", Nothing, afterDefined},
 	{"cancel", Nothing, cancelDefined},
 	{"kick", Matches, func(c Call) { c.defined().Kick(c.Arg(1).Text()) }},
@@ -180,6 +182,15 @@ func answerDefined(c Call) {
 func rejectDefined(c Call) {
 	if f := failureOf(c.Arg(4)); f != nil {
 		c.defined().Fail(c.CheckString(1), c.CheckString(2), c.OptInt(3, defined.NoCall), f)
+	}
+}
+
+// failJoinDefined implements fail_join(user_id, failure), for a join that fails later.
+func failJoinDefined(c Call) {
+	m := c.defined()
+	m.call = c
+	if f := failureOf(c.Arg(2)); f != nil {
+		m.FailJoin(c.CheckString(1), f)
 	}
 }
 

@@ -25,7 +25,8 @@ type purse struct {
 func newPurse(t *testing.T) *purse {
 	p := &purse{T: t, calls: slottest.New().Client()}
 	p.user = slottest.SignUp(t, p.calls, "ada").User
-	p.journal = job.Journal{ID: grid.ID{1}, Store: func([]byte) error { return nil }}
+	p.journal = job.Journal{ID: grid.ID{1}, Store: func([]byte) error { return nil },
+		IsOwner: func() bool { return true }}
 	return p
 }
 
