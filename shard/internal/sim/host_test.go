@@ -9,6 +9,8 @@ import (
 	calls "github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/slot"
+	"github.com/thronggrid/throng/grid/record/commit"
+	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/shard/assembly"
 )
 
@@ -16,18 +18,31 @@ import (
 func (n *node) hostMatches(l *life, at *assembly.Node) {
 	w := n.w
 	alive := func(f func()) { n.whileAlive(l.number, f) }
+	open := func(module string, id grid.ID, d authoritative.Dispatcher) (authoritative.Handler, error) {
+		if _, isTable := tableRules(module); isTable {
+			host := d.(authoritative.DefinedDispatcher)
+			return n.openTable(&dealer{w: w, life: l, alive: alive, host: host, id: id}, module), nil
+		}
+		return &referee{Dispatcher: d, w: w, bout: w.arena.bout(id), alive: alive}, nil
+	}
 	l.matches = at.HostMatches(authoritative.Options{Clock: l.clock, Log: w.log.With("node", n.index),
-		Open: func(_ string, id grid.ID, d authoritative.Dispatcher) (authoritative.Handler, error) {
-			return &referee{Dispatcher: d, w: w, bout: w.arena.bout(id), alive: alive}, nil
-		}})
-	l.matches.Connect(hostCalls{w: w, life: l, alive: alive, Calls: calls.New(
-		calls.Options{Shards: at.Router, Ops: slot.Ops, Random: w.draw, Now: clock.Nanos()})})
+		Open: open, Rules: tableRules})
+	l.calls = hostCalls{w: w, life: l, alive: alive, Calls: n.newCalls(l, at)}
+	l.matches.Connect(l.calls)
 	l.matches.Follow()
+}
+
+// newCalls returns a process's client for operations. Like the server's, it has a queue for writes to the database.
+func (n *node) newCalls(l *life, at *assembly.Node) *calls.Client {
+	s := grid.Services{Records: &processRecords{records: n.w.records, of: l}, Clock: l.clock, Matches: l.matches}
+	queue := commit.Over(at.Router, commit.Options{Ops: slot.Ops(new(s)), Records: s.Records, Clock: l.clock})
+	s.Records = queue.Records()
+	return calls.New(calls.Options{Shards: queue, Ops: slot.Ops, Services: s, Random: n.w.draw, Now: clock.Nanos()})
 }
 
 // hostCalls wraps a match host's calls to record acknowledged checkpoints.
 type hostCalls struct {
-	grid.Calls
+	job.Calls
 	w     *world
 	life  *life
 	alive func(func()) // runs its argument unless the node has lost power

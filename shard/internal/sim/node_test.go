@@ -30,7 +30,8 @@ type node struct {
 	index int
 	addr  string
 
-	wrongClock atomic.Int64 // error of the system clock in µs
+	wrongClock atomic.Int64  // error of the system clock in µs
+	deploys    atomic.Uint64 // how many new versions of the card game the node has activated
 
 	mu    sync.Mutex
 	disk  *simDisk
@@ -54,6 +55,7 @@ type life struct {
 	retainer *retainer // nil unless the world retains
 
 	matches *authoritative.Host // set before the process serves clients
+	calls   grid.Calls          // so is this
 	at      *assembly.Node      // nil until the process is ready; guarded by node.mu
 	leaving atomic.Bool         // a graceful shutdown is in progress
 	crashed atomic.Bool         // the process is dead, although its goroutines may still run

@@ -43,6 +43,8 @@ type player struct {
 	scored   int64   // the last score that was submitted
 	scores   []int64 // possible current scores of the player's record
 	recorded bool    // a score was acknowledged, so that record must exist
+	// intercept, if set, gets each push first, and reports whether it has handled the push.
+	intercept func(pushed) bool
 
 	// The fields below are guarded by mu. The nodes' goroutines append pushes to the inbox, and the player's goroutine
 	// writes the rest.
@@ -247,6 +249,9 @@ func (p *player) listen() {
 	p.inbox = nil
 	p.mu.Unlock()
 	for _, x := range all {
+		if p.intercept != nil && p.intercept(x) {
+			continue
+		}
 		switch x.kind {
 		case session.KindEnded:
 			in := pack.NewCursor(x.body)

@@ -71,6 +71,43 @@ func (r *records) Update(ctx context.Context, f func(record.Tx) error) error {
 	return away(true)
 }
 
+// processRecords is one process's connection to the database. It has outages that outlast a callback's time limit.
+type processRecords struct {
+	*records
+	of        *life
+	downUntil time.Time // guarded by records.mu
+	hangs     bool      // calls wait for the end of the outage, instead of failing; also guarded
+}
+
+// outageEvery is how many of a process's transactions pass between two outages, on average.
+const outageEvery = 40
+
+// Update implements record.Store. A paused process may commit long after another has taken its work over.
+func (r *processRecords) Update(ctx context.Context, f func(record.Tx) error) error {
+	left, hangs := r.outage()
+	if left > 0 && !hangs {
+		return away(false)
+	}
+	time.Sleep(left)
+	r.of.still.wait()
+	if r.of.crashed.Load() { // see processArchive
+		return away(false)
+	}
+	return r.records.Update(ctx, f)
+}
+
+// outage may start an outage. It returns how long the present one still lasts.
+func (r *processRecords) outage() (left time.Duration, hangs bool) {
+	faulty := r.w.faulty()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if faulty && time.Now().After(r.downUntil) && r.rand.IntN(outageEvery) == 0 {
+		r.downUntil = time.Now().Add(between(r.rand, 0, 3*callbackWithin))
+		r.hangs = r.rand.IntN(2) == 0
+	}
+	return max(time.Until(r.downUntil), 0), r.hangs
+}
+
 // services returns the grid.Services of a simulated edge.
 func (w *world) services(c *client) grid.Services {
 	return grid.Services{Archive: w.archive, Records: w.records, Clock: clock.Real(), Functions: counting{},

@@ -50,6 +50,7 @@ type world struct {
 	tickets    tickets
 	fighters   []*fighter
 	arena      arena
+	casino     *casino
 	owners     owners
 
 	mu           sync.Mutex
@@ -101,6 +102,7 @@ func newWorld(t *testing.T, seed uint64, of size) *world {
 	for n := range players {
 		w.players = append(w.players, w.newPlayer(n))
 	}
+	w.casino = newCasino(w)
 	w.arena.bouts = make(map[grid.ID]*bout)
 	for n := range fighters {
 		w.fighters = append(w.fighters, w.newFighter(n))
@@ -129,7 +131,8 @@ func (w *world) runWith(further ...func()) {
 	cycles := func() { w.failIf(!w.boardCycle.run(), "no board can be made and deleted in the healed world") }
 	checks := []func(){w.removeMembers, w.settles, w.settleMembers, w.settleOutbox,
 		w.settlePresences, w.settleRooms, w.settleSignals, w.settleTickets, w.settleBoards,
-		w.settleAccounts, w.settleDuel, w.settleBouts, w.settleFollowers, w.diary.settle, cycles, w.agrees}
+		w.settleAccounts, w.settleDuel, w.settleBouts, w.casino.settle, w.settleFollowers, w.diary.settle, cycles,
+		w.agrees}
 	for _, step := range append(checks, further...) {
 		if w.failed() == nil { // each check depends on the earlier ones
 			step()
@@ -261,6 +264,7 @@ func (w *world) live() {
 	for i := range sweepers {
 		w.background.Go(func() { w.sweep(uint64(30 + i)) })
 	}
+	busy.Go(w.casino.run)
 	busy.Go(w.changeStatuses)
 	busy.Go(w.revokeTokens)
 	busy.Go(w.checkAges)
