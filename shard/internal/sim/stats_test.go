@@ -66,6 +66,24 @@ var minimums = map[string]int{
 	"snapshots cut off in the middle":       2,
 
 	"commands that a paused node read late": 50,
+
+	// The card game
+	"calls answered":                         5000,
+	"calls repeated after they had run":      1000,
+	"states shown in a frame":                5000,
+	"states shown in a message":              10_000,
+	"players who could not pay the stake":    100,
+	"payments of tables":                     4000,
+	"steps repeated by their process":        200,
+	"steps replayed by another process":      40,
+	"throws between prizes":                  100,
+	"payouts resumed by another process":     15,
+	"payouts of tables that are not durable": 100,
+	"tables resumed with an old version":     300,
+	"tables that ended as finished":          200,
+	"tables that ended as empty":             200,
+	"tables that ended as failed":            50,
+	"tables that ended as stopped":           50,
 }
 
 const (
