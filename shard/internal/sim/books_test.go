@@ -16,15 +16,37 @@ import (
 // settle waits until all tables have ended by themselves. It then compares their histories with what the players have
 // seen, and with the wallets.
 func (c *casino) settle() {
+	if !c.isOpen() {
+		return
+	}
 	c.w.await(settleWithin, c.remainingTables)
 	if c.w.failed() != nil {
 		return
 	}
-	// No table runs now, so the casino's fields no longer change.
-	c.checkEndings()
-	c.checkShown()
-	c.checkCalls()
-	c.checkWallets()
+	b := c.closeBooks()
+	b.checkEndings()
+	b.checkShown()
+	b.checkCalls()
+	b.checkWallets()
+}
+
+// books is a copy of the casino's records, so that the checks can wait for the database without its lock.
+type books struct {
+	w        *world
+	gamblers []*gambler
+	tables   []tableLog
+	shown    []sighting
+	answers  []callAnswer
+}
+
+func (c *casino) closeBooks() *books {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	b := &books{w: c.w, gamblers: c.gamblers, shown: c.shown, answers: c.answers}
+	for _, t := range c.tables {
+		b.tables = append(b.tables, *t)
+	}
+	return b
 }
 
 // remainingTables reports the match records that are not the arena's. It counts them, because no request finds the
@@ -73,42 +95,42 @@ func (w *world) matchRecords(shard int) (count int64, isServed bool) {
 }
 
 // checkEndings checks that only the game's own error has made a table fail.
-func (c *casino) checkEndings() {
-	for number, t := range c.tables {
+func (b *books) checkEndings() {
+	for number, t := range b.tables {
 		if t.result == nil {
 			continue
 		}
 		hasThrown := t.result.Moves[len(t.result.Moves)-1].What == "misdeal"
-		c.w.failIf(hasThrown != (t.result.reason == "failed"), "table %d has the wrong reason for its end: %+v",
+		b.w.failIf(hasThrown != (t.result.reason == "failed"), "table %d has the wrong reason for its end: %+v",
 			number, *t.result)
-		c.w.count("tables that ended as "+t.result.reason, 1)
+		b.w.count("tables that ended as "+t.result.reason, 1)
 		if !t.hasStakes && len(t.result.prizes) > 0 {
-			c.w.count("payouts of tables that are not durable", 1)
+			b.w.count("payouts of tables that are not durable", 1)
 		}
 	}
 }
 
 // checkShown checks that each view of a durable table is part of its final history.
-func (c *casino) checkShown() {
-	for _, s := range c.shown {
-		t := c.tables[s.Table]
+func (b *books) checkShown() {
+	for _, s := range b.shown {
+		t := b.tables[s.Table]
 		switch {
 		case !t.hasStakes:
 		case t.result == nil:
-			c.w.failIf(true, "table %d has had players, and has never run ended", s.Table)
+			b.w.failIf(true, "table %d has had players, and has never run ended", s.Table)
 		default:
 			isKept := s.Moves <= len(t.result.Moves) && t.result.viewAt(s.Moves) == s.view
-			c.w.failIf(!isKept, "%s has shown a state that was undone: %+v is not in %+v", s.in, s.view, *t.result)
-			c.w.count("states shown in "+s.in, 1)
+			b.w.failIf(!isKept, "%s has shown a state that was undone: %+v is not in %+v", s.in, s.view, *t.result)
+			b.w.count("states shown in "+s.in, 1)
 		}
 	}
 }
 
 // checkCalls checks that the durable tables have applied each call at most once, in order, and as it was answered.
-func (c *casino) checkCalls() {
+func (b *books) checkCalls() {
 	applied := map[callID]view{}
 	latest := map[string]uint64{} // by caller
-	for _, t := range c.tables {
+	for _, t := range b.tables {
 		if !t.hasStakes || t.result == nil {
 			continue
 		}
@@ -117,24 +139,24 @@ func (c *casino) checkCalls() {
 				continue
 			}
 			_, isRepeated := applied[m.Call]
-			c.w.failIf(isRepeated, "the call %v was applied twice: %+v", m.Call, *t.result)
-			c.w.failIf(m.Call.Number < latest[m.Call.Caller], "the call %v was applied out of order: %+v",
+			b.w.failIf(isRepeated, "the call %v was applied twice: %+v", m.Call, *t.result)
+			b.w.failIf(m.Call.Number < latest[m.Call.Caller], "the call %v was applied out of order: %+v",
 				m.Call, *t.result)
 			applied[m.Call] = t.result.viewAt(i + 1)
 			latest[m.Call.Caller] = m.Call.Number
 		}
 	}
-	for _, a := range c.answers { // an error has the zero view, as a call that was not applied has
-		c.w.failIf(applied[a.call] != a.view, "the call %v was answered with %+v %q, but the history has %+v",
+	for _, a := range b.answers { // an error has the zero view, as a call that was not applied has
+		b.w.failIf(applied[a.call] != a.view, "the call %v was answered with %+v %q, but the history has %+v",
 			a.call, a.view, a.err, applied[a.call])
 	}
-	c.w.count("calls answered", len(c.answers))
+	b.w.count("calls answered", len(b.answers))
 }
 
 // duePayments counts the payments in the tables' histories and prizes.
-func (c *casino) duePayments() map[payment]int {
+func (b *books) duePayments() map[payment]int {
 	due := map[payment]int{}
-	for _, t := range c.tables {
+	for _, t := range b.tables {
 		if t.result == nil {
 			continue
 		}
@@ -151,21 +173,21 @@ func (c *casino) duePayments() map[payment]int {
 }
 
 // checkWallets checks that the ledgers have exactly the payments that are due, and that no coin is made or lost.
-func (c *casino) checkWallets() {
-	w := c.w
-	due := c.duePayments()
-	surplus := c.balance(house) - houseCoins
-	for n, g := range c.gamblers {
+func (b *books) checkWallets() {
+	w := b.w
+	due := b.duePayments()
+	surplus := b.balance(house) - houseCoins
+	for n, g := range b.gamblers {
 		want := gamblersCoins[n]
-		for _, p := range c.ledger(g.user) {
-			w.failIf(c.tables[p.Table].result == nil, "table %d has made the payment %+v, and has never run ended",
+		for _, p := range b.ledger(g.user) {
+			w.failIf(b.tables[p.Table].result == nil, "table %d has made the payment %+v, and has never run ended",
 				p.Table, p)
 			w.failIf(due[p] == 0, "the payment %+v is in a ledger more often than in the table's history", p)
 			due[p]--
 			want += p.Coins
 			w.count("payments of tables", 1)
 		}
-		has := c.balance(g.user)
+		has := b.balance(g.user)
 		w.failIf(has != want, "%v has %d coins, but %d according to the histories", g.user, has, want)
 		surplus += has - gamblersCoins[n]
 	}
@@ -181,24 +203,24 @@ func (c *casino) checkWallets() {
 	w.failIf(len(unpaid) > 0, "the payments %v were never made", unpaid)
 }
 
-func (c *casino) balance(user grid.ID) int64 {
-	amounts, err := wallet.OfUser(context.Background(), c.w.records, user)
-	c.w.failIf(err != nil, "read a wallet: %v", err)
+func (b *books) balance(user grid.ID) int64 {
+	amounts, err := wallet.OfUser(context.Background(), b.w.records, user)
+	b.w.failIf(err != nil, "read a wallet: %v", err)
 	return amounts[currency]
 }
 
 // ledger returns the payments in a user's ledger, with the amounts that the wallet has really gained.
-func (c *casino) ledger(user grid.ID) (all []payment) {
+func (b *books) ledger(user grid.ID) (all []payment) {
 	r := wallet.LedgerRequest{User: user}
 	for {
-		reply, err := c.w.fighters[0].asBackend(wallet.KindLedger, &r)
-		c.w.failIf(err != nil, "read a ledger: %v", err)
+		reply, err := b.w.fighters[0].asBackend(wallet.KindLedger, &r)
+		b.w.failIf(err != nil, "read a ledger: %v", err)
 		page, err := wallet.Ledger.Decode(new(pack.NewCursor(reply)))
-		c.w.failIf(err != nil, "decode a ledger: %v", err)
+		b.w.failIf(err != nil, "decode a ledger: %v", err)
 		for _, e := range page.Entries {
 			var p payment
 			err := json.Unmarshal([]byte(e.Metadata), &p)
-			c.w.failIf(err != nil, "decode a payment: %v", err)
+			b.w.failIf(err != nil, "decode a payment: %v", err)
 			p.User = user.String()
 			p.Coins = e.Amounts[currency]
 			all = append(all, p)

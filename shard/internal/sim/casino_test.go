@@ -68,8 +68,14 @@ func newCasino(w *world) *casino {
 	return &casino{w: w, steps: map[[32]byte]*life{}, ran: map[callID]bool{}}
 }
 
+// isOpen reports whether the run has the card game. It adds a sixth to a run's CPU time, so every third seed has none.
+func (c *casino) isOpen() bool { return c.w.seed%3 != 0 }
+
 // run fills the wallets, and then plays until the faults end.
 func (c *casino) run() {
+	if !c.isOpen() {
+		return
+	}
 	w := c.w
 	for n := range gamblersCoins {
 		c.gamblers = append(c.gamblers, w.newGambler(n))

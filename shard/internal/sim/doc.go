@@ -14,12 +14,14 @@
 //
 // Each seed is one run (world_test.go). While faults are injected (faults_test.go), clients use
 // leaderboards at every consistency level, accounts, sessions, open and private chat, shadow bans,
-// parties, the matchmaker, a tournament, and relayed, turn-based and authoritative matches. The
-// faults are then repaired (settle_test.go) and the run checks that:
+// parties, the matchmaker, a tournament, relayed, turn-based and authoritative matches, and a card
+// game with stakes (cards_test.go). The faults are then repaired (settle_test.go) and the run
+// checks that:
 //
 //   - client histories are linearizable (history_test.go) against a simple board model
 //     (model_test.go), whose periods end on time;
 //   - usernames are unique at all times, and each account is created once;
+//   - the card game has undone nothing that it showed, and has paid out all stakes (books_test.go);
 //   - no node accepts a token after its logout was acknowledged;
 //   - writes succeed within ten seconds, and the cluster converges to its topology;
 //   - all replicas of a shard have equal digests;

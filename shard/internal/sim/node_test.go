@@ -55,7 +55,7 @@ type life struct {
 	retainer *retainer // nil unless the world retains
 
 	matches *authoritative.Host // set before the process serves clients
-	calls   grid.Calls          // so is this
+	calls   grid.Calls          // for matches and for Play; set with matches
 	at      *assembly.Node      // nil until the process is ready; guarded by node.mu
 	leaving atomic.Bool         // a graceful shutdown is in progress
 	crashed atomic.Bool         // the process is dead, although its goroutines may still run
