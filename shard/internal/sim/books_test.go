@@ -198,7 +198,7 @@ func (b *books) checkWallets() {
 		}
 	}
 	slices.Sort(unpaid)
-	w.failIf(surplus != 0, "the stakes differ from the prizes: all wallets together have gained %d coins; unpaid are %v",
+	w.failIf(surplus != 0, "the stakes differ from the prizes: the wallets have gained %d coins; unpaid are %v",
 		surplus, unpaid)
 	w.failIf(len(unpaid) > 0, "the payments %v were never made", unpaid)
 }
