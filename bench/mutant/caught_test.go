@@ -67,7 +67,7 @@ var otherCatches = []catch{
 	{"callovertakes", sim, "TestSim", `the call .* was applied out of order`},
 	{"stepunstored", sim, "TestSim", `in a ledger more often than in the table's history`},
 	{"stepreseeded", sim, "TestSim", `in a ledger more often than in the table's history`},
-	{"writeaftercutoff", sim, "TestSim", `in a ledger more often than in the table's history`},
+	{"writecutoff", sim, "TestSim", `in a ledger more often than in the table's history`},
 	{"endedforgets", sim, "TestSim", `For:prize .* in a ledger more often`},
 	{"endedgivesup", sim, "TestSim", `the stakes differ from the prizes`},
 	{"endedkeepsrecord", sim, "TestSim", `the records of \d+ tables remain`},

@@ -20,11 +20,11 @@ const (
 	AnswersBytesMax   = 256 << 10      // answers that may have to be sent again
 )
 
-// callerLife is how long a client is remembered. It stops repeating a call after half of that time.
+// callerLife is how long a client is remembered. It stops repeating a call after half that time.
 const callerLife = 10 * time.Minute
 
-// repeatEvery limits how often one answer is sent again, because no script limit covers that, and it
-// may be far larger than the call. The SDKs wait twice as long.
+// repeatEvery limits how often one answer is sent again, because no script limit covers that, and
+// it may be far larger than the call. The SDKs wait twice as long.
 const repeatEvery = 500 * time.Millisecond
 
 // calls holds the state of a match's calls.

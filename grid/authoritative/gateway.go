@@ -93,11 +93,10 @@ func (g gateway) join(ctx context.Context, c *grid.Caller, r *JoinRequest) (Join
 	return reply, err
 }
 
-// awaitJoin returns an error if the handler could not add a session. Other failures do not count,
-// because the session is on the stream by now, and a push reports its removal.
+// awaitJoin returns an error if the handler could not add a session, or has not tried in time,
+// because it waits for the database. Other failures do not count, because the session is on the
+// stream by now, and a push reports its removal.
 func (g gateway) awaitJoin(ctx context.Context, c *grid.Caller, id grid.ID) error {
-	ctx, cancel := context.WithTimeout(ctx, seatHeldMax)
-	defer cancel()
 	_, err := g.Matches.Ask(ctx, id, grid.AppendSession(newMessage(askJoined, id, 1), c.Session))
 	if fault.CodeOf(err) == fault.NotFound { // the failure may have ended the match
 		err = g.awaitEnding(ctx, c, id)
@@ -105,11 +104,16 @@ func (g gateway) awaitJoin(ctx context.Context, c *grid.Caller, id grid.ID) erro
 	if errors.Is(err, errJoinFailed) {
 		return err
 	}
+	if err != nil && ctx.Err() != nil {
+		return errNoAnswer
+	}
 	return nil
 }
 
 // awaitEnding waits until a session has been removed from a match, and returns the reason.
 func (g gateway) awaitEnding(ctx context.Context, c *grid.Caller, id grid.ID) error {
+	ctx, cancel := context.WithTimeout(ctx, seatHeldMax)
+	defer cancel()
 	hosted, is := g.Matches.(interface{ local() *Host })
 	r := &session.EndingRequest{Key: string(match.Key(id)), Session: c.Session}
 	for {

@@ -388,6 +388,9 @@ func (s *seeker) start(ctx context.Context, a lobby.Assignment) error {
 	}
 	message := s.create.Append(newMessage(askCreateIn, a.Match, s.create.Fields()+1))
 	_, err := s.host.Ask(ctx, a.Match, pack.AppendString(message, s.request.Lobby))
+	if errors.Is(err, errNotFound) { // it has ended before its first report
+		return errEnded
+	}
 	return err
 }
 

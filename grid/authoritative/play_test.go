@@ -41,7 +41,11 @@ func (t *table) JoinAttempt(_ int64, who *authoritative.Applicant) (bool, string
 }
 
 func (t *table) Join(_ int64, who []authoritative.Player) error {
-	if who[0].User == grid.UserID("test", "clumsy") {
+	isSlow := who[0].User == grid.UserID("test", "slow")
+	if isSlow {
+		time.Sleep(5 * time.Second)
+	}
+	if isSlow || who[0].User == grid.UserID("test", "clumsy") {
 		t.Dispatcher.(authoritative.DefinedDispatcher).FailJoin(who[0].Session, "no such team")
 		return authoritative.ErrOver
 	}
@@ -404,6 +408,15 @@ func TestPlayFailsWithTheErrorOfJoin(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestPlayWaitsForASlowJoin(t *testing.T) {
+	inWorld(t, func(w *world) {
+		_, err := w.guest("slow").try(authoritative.PlayRequest{Module: "table2"})
+		if fault.Of(err).Reason != "match.join_failed" {
+			t.Errorf("got %v", err)
+		}
+	})
 }
 
 func TestEachRemovedSessionGetsItsOwnReason(t *testing.T) {

@@ -13,6 +13,10 @@ import (
 
 var errNotFound = fault.New(fault.NotFound, "there is no such authoritative match: it may be over")
 
+// errNoAnswer replaces the bare error of a deadline.
+var errNoAnswer = &fault.Error{Code: fault.DeadlineExceeded, Unknown: true,
+	Message: "the match has not answered in time: a callback may be waiting for the database"}
+
 // readID reads a match id. It returns NOT_FOUND unless the id is for an authoritative match.
 func readID(in *pack.Cursor) (grid.ID, error) {
 	id, err := grid.ReadID(in)

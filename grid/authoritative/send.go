@@ -3,6 +3,7 @@ package authoritative
 import (
 	"bytes"
 	"context"
+	"errors"
 	"math"
 	"slices"
 
@@ -54,6 +55,9 @@ var errElsewhere = &fault.Error{Code: fault.Unavailable, Retry: retryDelay,
 func (h *Host) Ask(ctx context.Context, id grid.ID, message []byte) ([]byte, error) {
 	for {
 		answer, err := h.ask(ctx, h.Cluster.Leader(grid.SlotOf(match.Key(id))), message)
+		if errors.Is(err, context.DeadlineExceeded) && isOperators(message[0]) {
+			return nil, errNoAnswer
+		}
 		if err == nil || ctx.Err() != nil {
 			return answer, err
 		}
@@ -71,6 +75,10 @@ func (h *Host) Ask(ctx context.Context, id grid.ID, message []byte) ([]byte, err
 			return nil, err
 		}
 	}
+}
+
+func isOperators(what byte) bool {
+	return what == askStop || what == askState || what == askSettle || what == askDiscard
 }
 
 // mayAwaitOperator reports whether a match that has closed may still serve a request.

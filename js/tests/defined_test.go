@@ -102,6 +102,25 @@ func TestDefinedMatch(t *testing.T) {
 	}
 }
 
+func TestCallsInATest(t *testing.T) {
+	const game = `import {defineMatch, serve} from "throng"
+		export const InitModule = serve({game: defineMatch({durable: true, state: () => ({}), messages: {
+			double: (m, p, n) => 2 * n,
+			closure(m, p) { m.state.who = () => p },
+		}})})`
+	const setup = `const a = t.player("a"), m = t.play("game", a);`
+	for name, code := range map[string]string{
+		"the answer":      `t.equal(t.call(m, a, "double", 4), 8)`,
+		"an unknown name": `t.ok(/triple/.test(t.throws(() => t.call(m, a, "triple", 4)).message))`,
+		"a state that cannot be saved": `const {message} = t.throws(() => t.call(m, a, "closure"))
+			t.ok(/who/.test(message), message)`,
+	} {
+		if got := run(t, game, setup+code); got != "" {
+			t.Errorf("%s: %s", name, got)
+		}
+	}
+}
+
 func TestMistakesInADefinition(t *testing.T) {
 	for definition, want := range map[string]string{
 		`{}`:                                                   "state must be a function",

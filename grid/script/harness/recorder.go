@@ -114,6 +114,15 @@ func (r *recorder) Signal(tick int64, data string) (string, error) {
 	return answer, r.note(err)
 }
 
+// Save reports a state that ends a durable match.
+func (r *recorder) Save() ([]byte, error) {
+	state, err := r.Handler.Save()
+	if err != nil && r.Rules().Durable {
+		return nil, r.note(err)
+	}
+	return state, err
+}
+
 func (r *recorder) HandlesAway() bool { return r.Handler.(authoritative.AwayHandler).HandlesAway() }
 
 func (r *recorder) Away(tick int64, who []authoritative.Player, away bool) error {

@@ -146,7 +146,10 @@ namespace Throng
             for (var until = Loop.Now + FirstFrameWithin; _shares && !_patch.Ready; await _arrived.Wait(250))
             {
                 if (IsCurrent) until = Loop.Now + FirstFrameWithin; // a download is in progress
-                if (!Present || Loop.Now > until) throw ThrongException.Unavailable("the match has not sent its state");
+                if (Present && Loop.Now <= until) continue;
+                var failure = ThrongException.Unavailable("the match has not sent its state");
+                failure.OutcomeUnknown = true; // its join may have run
+                throw failure;
             }
         }
     }

@@ -1,10 +1,13 @@
 package requests
 
 import (
+	"errors"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/telemetry"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/named"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/netio/internal/conns"
 	"github.com/thronggrid/throng/netio/internal/sessions"
@@ -34,10 +37,29 @@ type Matches interface {
 // acknowledgement once the message is written to the members on this node.
 func (l *Loop) relayRequest(k *Conn, op *grid.Op, q *telemetry.Request, f wire.Frame) {
 	l.Recorder.Relays.Add(1)
-	if err := l.relay(k, op, q, f); err != nil {
-		l.Budget-- // an immediate error reply counts against the read budget
-		l.Fail(&k.Client, q, err)
+	err := l.relay(k, op, q, f)
+	if err == nil {
+		return
 	}
+	l.Budget-- // an immediate error reply counts against the read budget
+	if isLateCall(k, op, f, err) {
+		l.Replied(q, fault.CodeOf(err))
+		return
+	}
+	l.Fail(&k.Client, q, err)
+}
+
+// isLateCall reports whether an SDK's call has arrived after its match has closed. The SDK fails
+// the call when it learns of that, so the error would only be a second, unexplained one.
+func isLateCall(k *Conn, op *grid.Op, f wire.Frame, err error) bool {
+	isSilent := f.Flags&wire.NoReply != 0 && k.Protocol() == nil
+	if !isSilent || op.Kind != match.KindSend || !errors.Is(err, grid.ErrOutside) {
+		return false
+	}
+	in := pack.NewCursor(f.Body)
+	in.Array()
+	key, err := grid.ReadStream(&in, nil)
+	return err == nil && match.SortOfKey(key) == match.Authoritative && in.Int() == named.OpCall
 }
 
 func (l *Loop) relay(k *Conn, op *grid.Op, q *telemetry.Request, f wire.Frame) error {

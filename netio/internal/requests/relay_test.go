@@ -1,10 +1,15 @@
 package requests
 
 import (
+	"context"
 	"testing"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/named"
+	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/netio/internal/sessions"
+	"github.com/thronggrid/throng/netio/wire"
 )
 
 // TestAlone checks that a shadow-banned player's relayed messages reach only the player's own sessions.
@@ -26,6 +31,27 @@ func TestAlone(t *testing.T) {
 			if want := s == 7 && x.own || x.to == nil && s%2 == 1; s != 0 && got != want {
 				t.Errorf("%s: session %d gets it: %v", name, s, got)
 			}
+		}
+	}
+}
+
+func TestLateCall(t *testing.T) {
+	_, k, _ := connect(t)
+	for _, c := range []struct {
+		opCode int64
+		flags  wire.Flags
+		err    error
+		want   bool
+	}{
+		{named.OpCall, wire.NoReply, grid.ErrOutside, true},
+		{named.OpCall, 0, grid.ErrOutside, false},
+		{named.OpCall, wire.NoReply, context.Canceled, false},
+		{named.OpCode, wire.NoReply, grid.ErrOutside, false},
+	} {
+		r := match.SendRequest{Key: string(match.Key(match.NewID(match.Authoritative, grid.ID{1}))), OpCode: c.opCode}
+		f := wire.Frame{Flags: c.flags, Body: r.Append(pack.AppendArray(nil, r.Fields()))}
+		if got := isLateCall(k, &match.Send.Op, f, c.err); got != c.want {
+			t.Errorf("%+v: got %v", c, got)
 		}
 	}
 }

@@ -321,7 +321,8 @@ export class Match<S = object, M extends MessageTypes = AnyMessages, E = AnyEven
     await super.refresh();
     for (let until = now() + FIRST_FRAME_WITHIN; this.shares && !this.replica.copy; await this.arrived.wait(250)) {
       if (this.replica.isCurrent(now())) until = now() + FIRST_FRAME_WITHIN; // a download is in progress
-      if (!this.present || now() > until) throw unavailable("the match has not sent its state");
+      if (this.present && now() <= until) continue;
+      throw unavailable("the match has not sent its state", { outcomeUnknown: true }); // its join may have run
     }
   }
 

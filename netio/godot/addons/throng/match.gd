@@ -194,7 +194,9 @@ func _refresh() -> ThrongError:
 		if _replica.is_current(_Clock.now()): # a download is in progress
 			deadline = _Clock.now() + _FIRST_FRAME_WITHIN
 		if not _present or _Clock.now() > deadline:
-			return ThrongError._unavailable("the match has not sent its state")
+			failure = ThrongError._unavailable("the match has not sent its state")
+			failure.outcome_unknown = true # its join may have run
+			return failure
 		await _Clock.next_frame()
 	return failure
 
