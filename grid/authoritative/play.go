@@ -171,6 +171,9 @@ func (g gateway) newSeeker(ctx context.Context, c *grid.Caller, r *PlayRequest) 
 		request: lobby.Request{Lobby: key, Users: users, Skip: []grid.ID{r.Except},
 			Size: rules.size()},
 		create: CreateRequest{Module: r.Module, Params: cmp.Or(r.Params, "{}")}}
+	if g.AtLevel(lobby.NodesLevel) {
+		s.request.Node = host.playersNode(ctx)
+	}
 	s.chooseApplicant(ctx, c, r)
 	return s, s.chooseCreation(r)
 }

@@ -46,10 +46,15 @@ type seats struct {
 
 // report sends the seats to the match's lobby. A size of 0 removes the match from it.
 func (c *change) report(t *grid.Turn) {
-	if c.lobby != "" {
-		lobby.Report{Lobby: c.lobby, Match: c.ID, Size: c.seats.size, Locked: c.seats.locked,
-			Users: c.seats.users}.Send(t)
+	if c.lobby == "" {
+		return
 	}
+	r := lobby.Report{Lobby: c.lobby, Match: c.ID, Size: c.seats.size, Locked: c.seats.locked,
+		Users: c.seats.users}
+	if t.FeatureLevel >= lobby.NodesLevel {
+		r.Node = c.host.Node()
+	}
+	r.Send(t)
 }
 
 // keyedChange is the encoded form of a change. It starts with the match's stream key, which is the

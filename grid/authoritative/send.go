@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"math"
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
@@ -133,63 +132,4 @@ func readAnswer(b []byte) ([]byte, error) {
 	}
 	in := pack.NewCursor(b[1:])
 	return nil, fault.Read(&in)
-}
-
-// These loads rank the places that should not get a match, from the least bad one.
-const (
-	loadAvoided = math.MaxInt64 - 2 + iota // the slot is about to move
-	loadSilent                             // the node does not respond
-	loadUnable                             // the node does not have the handler
-)
-
-// moduleKey is the context key under which Place finds the name of the match's handler.
-type moduleKey struct{}
-
-// Place picks an id for a new match, and thereby its node. It implements grid.Matches. It chooses
-// the less loaded of two random nodes. That balances almost as well as comparing all nodes, and
-// concurrent callers do not all pick the same node.
-func (h *Host) Place(ctx context.Context) (best grid.ID) {
-	const choices, draws, drawsMax = 2, 8, 64 // drawsMax applies until a place is acceptable
-	module, _ := ctx.Value(moduleKey{}).(string)
-	asked, found, least := make(map[uint32]bool), 0, int64(loadUnable)
-	for i := 0; found < choices && (i < draws || found == 0 && i < drawsMax); i++ {
-		var id grid.ID
-		h.slots().Random(id[:])
-		id = match.NewID(match.Authoritative, markStartup(ctx, id))
-		node := h.Cluster.Leader(grid.SlotOf(match.Key(id)))
-		if asked[node] {
-			continue
-		}
-		load := h.loadOf(ctx, node, id, module)
-		if asked[node] = load != loadAvoided; load < loadAvoided { // another slot may do
-			found++
-		}
-		if load < least || i == 0 {
-			best, least = id, load
-		}
-	}
-	return best
-}
-
-// loadOf asks a node for its loadFor.
-func (h *Host) loadOf(ctx context.Context, node uint32, id grid.ID, module string) int64 {
-	ctx, cancel := context.WithTimeout(ctx, readTimeout)
-	defer cancel()
-	answer, _ := h.ask(ctx, node, pack.AppendString(newMessage(askLoad, id, 1), module))
-	in := pack.NewCursor(answer)
-	if load := in.Int(); in.Err() == nil {
-		return load
-	}
-	return loadSilent
-}
-
-// loadFor returns this node's load, or the reason why it should not get the match.
-func (h *Host) loadFor(id grid.ID, module string) int64 {
-	switch {
-	case module != "" && h.Has != nil && !h.Has(module):
-		return loadUnable
-	case h.pins[grid.SlotOf(match.Key(id))].avoided.Load() > h.Clock.Micros():
-		return loadAvoided
-	}
-	return h.load.Load()
 }

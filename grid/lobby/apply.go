@@ -1,6 +1,8 @@
 package lobby
 
 import (
+	"cmp"
+	"iter"
 	"slices"
 	"strings"
 
@@ -78,15 +80,30 @@ func (s *Lobbies) choose(r *Request) (*entry, error) {
 	case r.Fresh:
 		return nil, nil
 	}
+	return s.fullestOpen(r), nil
+}
+
+// fullestOpen returns the fullest match with room for the users, or nil.
+func (s *Lobbies) fullestOpen(r *Request) (fullest *entry) {
 	prefix := prefixOf(r.Lobby)
-	return s.lookUp(r, &s.open, prefix, prefix+sortable(int64(len(r.Users)))), nil
+	compared := 0
+	for e := range s.scan(r, &s.open, prefix, prefix+sortable(int64(len(r.Users)))) {
+		fullest = cmp.Or(fullest, e)
+		compared++
+		if r.Node == 0 || e.free() > fullest.free() || compared > equalsCompared {
+			break
+		}
+		if e.node == r.Node {
+			return e
+		}
+	}
+	return fullest
 }
 
 // seatedIn returns the match in which some of the users have seats, or nil.
 func (s *Lobbies) seatedIn(r *Request) (own *entry, _ error) {
 	for _, user := range r.Users {
-		prefix := matchKey(r.Lobby, user)
-		e := s.lookUp(r, &s.seats, prefix, prefix)
+		e := s.matchOf(r, user)
 		switch {
 		case e == nil:
 		case own == nil:
@@ -98,20 +115,27 @@ func (s *Lobbies) seatedIn(r *Request) (own *entry, _ error) {
 	return own, nil
 }
 
-// lookUp returns the first match of an index, from a key on, that has the prefix and that the
-// request does not skip.
-func (s *Lobbies) lookUp(r *Request, index *btree.Set[string], prefix, from string) (e *entry) {
-	index.Ascend(from, func(key string) bool {
-		if !strings.HasPrefix(key, prefix) {
-			return false
-		}
-		id := grid.ID([]byte(key[len(key)-len(grid.ID{}):]))
-		if !slices.Contains(r.Skip, id) {
-			e = s.get(r.Lobby, id)
-		}
-		return e == nil
-	})
-	return e
+// matchOf returns the first match in which a user has a seat, or nil.
+func (s *Lobbies) matchOf(r *Request, user grid.ID) *entry {
+	prefix := matchKey(r.Lobby, user)
+	for e := range s.scan(r, &s.seats, prefix, prefix) {
+		return e
+	}
+	return nil
+}
+
+// scan yields the matches of an index, from a key on, that have the prefix and that the request
+// does not skip.
+func (s *Lobbies) scan(r *Request, index *btree.Set[string], prefix, from string) iter.Seq[*entry] {
+	return func(yield func(*entry) bool) {
+		index.Ascend(from, func(key string) bool {
+			if !strings.HasPrefix(key, prefix) {
+				return false
+			}
+			id := grid.ID([]byte(key[len(key)-len(grid.ID{}):]))
+			return slices.Contains(r.Skip, id) || yield(s.get(r.Lobby, id))
+		})
+	}
 }
 
 func (s *Lobbies) first(lobby string) (first *entry) {
@@ -148,7 +172,7 @@ func (s *Lobbies) report(t *grid.Turn, r Report) error {
 		return nil // the match was dropped, and its code now names another
 	}
 	e := &entry{lobby: r.Lobby, id: r.Match, size: r.Size, locked: r.Locked, started: true,
-		expires: t.Stamp + reportLife.Microseconds()}
+		expires: t.Stamp + reportLife.Microseconds(), node: r.Node}
 	for _, user := range r.Users {
 		e.seat(user, 0)
 	}

@@ -11,7 +11,11 @@ import (
 
 // append appends r to b as a msgpack array.
 func (r *entry) append(b []byte) []byte {
-	b = pack.AppendArray(b, 7)
+	n := 7
+	if r.node != 0 {
+		n = 8
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, []byte(r.lobby))
 	b = pack.AppendBytes(b, r.id[:])
 	b = pack.AppendUint(b, uint64(r.size))
@@ -23,6 +27,9 @@ func (r *entry) append(b []byte) []byte {
 		b = pack.AppendArray(b, 2)
 		b = pack.AppendBytes(b, r.seats[i].user[:])
 		b = pack.AppendInt(b, r.seats[i].until)
+	}
+	if n > 7 {
+		b = pack.AppendUint(b, uint64(r.node))
 	}
 	return b
 }
@@ -54,6 +61,10 @@ func (r *entry) decode(in *pack.Cursor) (err error) {
 		list = append(list, e)
 	}
 	r.seats = list
+	if more >= 1 {
+		more -= 1
+		r.node = uint32(min(in.Uint(), math.MaxUint32))
+	}
 	if err = in.End(more); err != nil {
 		return err
 	}
@@ -63,7 +74,11 @@ func (r *entry) decode(in *pack.Cursor) (err error) {
 
 // appendRequest appends r to b as a msgpack array.
 func appendRequest(b []byte, r Request) []byte {
-	b = pack.AppendArray(b, 6)
+	n := 6
+	if r.Node != 0 {
+		n = 7
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, []byte(r.Lobby))
 	b = pack.AppendArray(b, len(r.Users))
 	for i := range r.Users {
@@ -76,6 +91,9 @@ func appendRequest(b []byte, r Request) []byte {
 	b = pack.AppendBool(b, r.Fresh)
 	b = pack.AppendBytes(b, r.Candidate[:])
 	b = pack.AppendUint(b, uint64(r.Size))
+	if n > 6 {
+		b = pack.AppendUint(b, uint64(r.Node))
+	}
 	return b
 }
 
@@ -108,6 +126,10 @@ func decodeRequest(in *pack.Cursor) (r Request, err error) {
 		return r, err
 	}
 	r.Size = int(min(in.Uint(), uint64(math.MaxInt32)))
+	if more >= 1 {
+		more -= 1
+		r.Node = uint32(min(in.Uint(), math.MaxUint32))
+	}
 	err = in.End(more)
 	return r, err
 }
@@ -215,7 +237,11 @@ func (Refusal) Codec() pack.Codec[Refusal] {
 
 // appendReport appends r to b as a msgpack array.
 func appendReport(b []byte, r Report) []byte {
-	b = pack.AppendArray(b, 5)
+	n := 5
+	if r.Node != 0 {
+		n = 6
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, []byte(r.Lobby))
 	b = pack.AppendBytes(b, r.Match[:])
 	b = pack.AppendUint(b, uint64(r.Size))
@@ -223,6 +249,9 @@ func appendReport(b []byte, r Report) []byte {
 	b = pack.AppendArray(b, len(r.Users))
 	for i := range r.Users {
 		b = pack.AppendBytes(b, r.Users[i][:])
+	}
+	if n > 5 {
+		b = pack.AppendUint(b, uint64(r.Node))
 	}
 	return b
 }
@@ -246,6 +275,10 @@ func decodeReport(in *pack.Cursor) (r Report, err error) {
 		list = append(list, e)
 	}
 	r.Users = list
+	if more >= 1 {
+		more -= 1
+		r.Node = uint32(min(in.Uint(), math.MaxUint32))
+	}
 	err = in.End(more)
 	return r, err
 }

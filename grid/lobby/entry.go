@@ -19,6 +19,7 @@ type entry struct {
 	started bool // the match has reported
 	expires int64
 	seats   []seat // sorted by user
+	node    uint32 `codec:"omitempty"` // its host, or 0 if that is unknown
 }
 
 type seat struct {

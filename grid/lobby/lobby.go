@@ -18,6 +18,9 @@ const Level = 6
 // HasOpenLevel is the feature level that introduced HasOpen.
 const HasOpenLevel = 7
 
+// NodesLevel is the feature level that introduced Request.Node and Report.Node.
+const NodesLevel = 7
+
 const (
 	// CodeBytesMax is the maximum length of a code.
 	CodeBytesMax = 64
@@ -28,6 +31,8 @@ const (
 
 	// othersMax limits the players whose blocks count when a match is chosen.
 	othersMax = 100
+	// equalsCompared is how many equally full matches are searched for one on the players' node.
+	equalsCompared = 32
 	// reportLife is how long a match stays after its last report. That matters only if its record
 	// was lost, as in a restore.
 	reportLife = 10 * time.Minute
@@ -132,6 +137,8 @@ type Request struct {
 	// The match to add if there is no other. Without it, the reply then has no match.
 	Candidate grid.ID
 	Size      int `codec:"size"`
+	// Among equally full matches, one that this node hosts comes first.
+	Node uint32 `codec:"omitempty"`
 }
 
 // Assignment names the match in which the users have seats.
@@ -180,6 +187,7 @@ type Report struct {
 	Size   int `codec:"size"` // 0 if the match has ended
 	Locked bool
 	Users  []grid.ID
+	Node   uint32 `codec:"omitempty"` // its host
 }
 
 // Send sends the report from the match's slot.

@@ -30,6 +30,7 @@ type naive struct {
 	lobby           string
 	locked, started bool
 	expires         int64
+	node            uint32
 	seats           map[grid.ID]int64
 }
 
@@ -78,7 +79,12 @@ func (all model) allowed(r Request) (ids []grid.ID, _ error) {
 		return []grid.ID{r.Candidate}, nil
 	}
 	fullest := slices.MaxFunc(open, func(a, b grid.ID) int { return len(all[a].seats) - len(all[b].seats) })
-	return slices.DeleteFunc(open, func(id grid.ID) bool { return len(all[id].seats) < len(all[fullest].seats) }), nil
+	open = slices.DeleteFunc(open, func(id grid.ID) bool { return len(all[id].seats) < len(all[fullest].seats) })
+	near := slices.DeleteFunc(slices.Clone(open), func(id grid.ID) bool { return all[id].node != r.Node })
+	if r.Node != 0 && len(near) > 0 {
+		return near, nil
+	}
+	return open, nil
 }
 
 func (all model) drop(id grid.ID, selected func(user grid.ID, until int64) bool) {
@@ -113,7 +119,8 @@ func (all model) assign(t *testing.T, s *Lobbies, turn *grid.Turn, r Request) {
 // report confirms some of a match's seats, and frees the other confirmed ones.
 func (all model) report(s *Lobbies, turn *grid.Turn, id grid.ID, random *rand.Rand) {
 	m := all[id]
-	r := Report{Lobby: m.lobby, Match: id, Size: size, Locked: random.IntN(5) == 0}
+	r := Report{Lobby: m.lobby, Match: id, Size: size, Locked: random.IntN(5) == 0, Node: random.Uint32N(3)}
+	m.node = r.Node
 	for _, x := range s.get(m.lobby, id).seats {
 		if random.IntN(3) > 0 {
 			r.Users = append(r.Users, x.user)
@@ -149,7 +156,7 @@ func TestAgainstModel(t *testing.T) {
 			switch action := random.IntN(20); {
 			case action < 10 || all[id] == nil:
 				all.assign(t, s, turn, Request{Lobby: []string{"a\x00", "a\x00X", "ab\x00"}[random.IntN(3)],
-					Users: users, Size: size, Candidate: grid.ID{1, byte(step), byte(step >> 8)}})
+					Users: users, Size: size, Candidate: grid.ID{1, byte(step), byte(step >> 8)}, Node: random.Uint32N(3)})
 			case action < 16:
 				all.report(s, turn, id, random)
 			case action < 18:

@@ -3,6 +3,8 @@
 package matchmaker
 
 import (
+	"math"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/party"
@@ -240,6 +242,80 @@ func (nameCommand) Codec() pack.Codec[nameCommand] {
 		Parse: func(b []byte) (r nameCommand, err error) {
 			in := pack.NewCursor(b)
 			return decodeNameCommand(&in)
+		},
+	}
+}
+
+// appendNodesQuery appends r to b as a msgpack array.
+func appendNodesQuery(b []byte, r nodesQuery) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendArray(b, len(r.users))
+	for i := range r.users {
+		b = pack.AppendBytes(b, r.users[i][:])
+	}
+	return b
+}
+
+// decodeNodesQuery decodes one nodesQuery, skipping any fields that a later version added.
+func decodeNodesQuery(in *pack.Cursor) (r nodesQuery, err error) {
+	more := in.Fields(1)
+	count := in.Array()
+	var list []grid.ID
+	for range count {
+		var e grid.ID
+		if e, err = grid.ReadID(in); err != nil {
+			return r, err
+		}
+		list = append(list, e)
+	}
+	r.users = list
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (nodesQuery) Codec() pack.Codec[nodesQuery] {
+	return pack.Codec[nodesQuery]{
+		Append: appendNodesQuery,
+		Parse: func(b []byte) (r nodesQuery, err error) {
+			in := pack.NewCursor(b)
+			return decodeNodesQuery(&in)
+		},
+	}
+}
+
+// appendNodesReply appends r to b as a msgpack array.
+func appendNodesReply(b []byte, r nodesReply) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendArray(b, len(r.nodes))
+	for i := range r.nodes {
+		b = pack.AppendUint(b, uint64(r.nodes[i]))
+	}
+	return b
+}
+
+// decodeNodesReply decodes one nodesReply, skipping any fields that a later version added.
+func decodeNodesReply(in *pack.Cursor) (r nodesReply, err error) {
+	more := in.Fields(1)
+	count := in.Array()
+	var list []uint32
+	for range count {
+		var e uint32
+		e = uint32(min(in.Uint(), math.MaxUint32))
+		list = append(list, e)
+	}
+	r.nodes = list
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (nodesReply) Codec() pack.Codec[nodesReply] {
+	return pack.Codec[nodesReply]{
+		Append: appendNodesReply,
+		Parse: func(b []byte) (r nodesReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeNodesReply(&in)
 		},
 	}
 }

@@ -32,6 +32,7 @@ const (
 	kindRenamed      grid.Kind = 0x228C // a player was renamed
 
 	kindLastMatch grid.Kind = 0x2291 // a query for the id of a user's last match
+	kindNodes     grid.Kind = 0x2293 // a query for the nodes to which players are connected
 	kindWaiting   grid.Kind = 0x2292 // a query for a page of the waiting tickets
 
 	// KindMatched is the push that announces a match, in a Matched. It is repeated until the player

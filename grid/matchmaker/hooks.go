@@ -10,6 +10,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/match"
 )
 
 const (
@@ -114,7 +115,12 @@ func (m *Matcher) nameAll(ctx context.Context, hooks Hooks) error {
 func (m *Matcher) name(ctx context.Context, hooks Hooks, number int64, tickets []Entrant) {
 	var id grid.ID
 	if hooks.Matched != nil {
-		id = hooks.Matched(ctx, tickets)
+		var players []Member
+		for _, t := range tickets {
+			players = append(players, t.Members...)
+		}
+		node := commonestNode(players, m.nodesOf(ctx, players))
+		id = hooks.Matched(match.Near(ctx, node), tickets)
 	}
 	body := appendNameCommand(nil, nameCommand{number, id})
 	for ctx.Err() == nil {

@@ -41,6 +41,7 @@ var queries = grid.Handlers[*pool]{
 	kindChanges:   (*pool).changes,
 	kindLastMatch: grid.Query((*pool).lastMatch),
 	kindWaiting:   grid.Query((*pool).listWaiting),
+	kindNodes:     grid.Query((*pool).nodes),
 	kindUnnamed:   (*pool).listUnnamed,
 }
 

@@ -43,6 +43,8 @@ func (m *Matcher) round(ctx context.Context) (more bool, _ error) {
 	}
 	if hooks.Override != nil && len(groups) > 0 {
 		groups = m.override(ctx, hooks, groups)
+	} else {
+		m.gatherByNode(ctx, groups)
 	}
 	for _, g := range groups {
 		for _, w := range g {

@@ -30,6 +30,7 @@ type world struct {
 	drawn   uint64
 	ended   map[grid.SessionID]bool
 	conns   map[grid.SessionID]uint64 // connections of resumed sessions
+	nodes   map[grid.SessionID]uint32 // may be nil
 	parties map[string][]grid.SessionID
 	outbox  []grid.Done
 	told    []told
@@ -78,7 +79,7 @@ func (w *world) Send(_ grid.Slot, kind grid.Kind, body []byte) {
 }
 
 func (w *world) OfSession(_ grid.ID, s grid.SessionID) (grid.Address, bool) {
-	return grid.Address{Session: s, Origin: 1, Conn: w.conns[s]}, !w.ended[s]
+	return grid.Address{Session: s, Origin: grid.OriginOf(w.nodes[s], 1), Conn: w.conns[s]}, !w.ended[s]
 }
 
 func (w *world) OfParty(key []byte) (all []grid.Address) {
