@@ -20,8 +20,6 @@ import (
 const (
 	matchSize = 4 // SEATS in arena.lua
 	sendEvery = 100 * time.Millisecond
-	// Inputs are due at multiples of sendStep, because waking a thread costs more than sending one.
-	sendStep = 10 * time.Millisecond
 	// An input holds the sender's number in 4 bytes, the moment when it was due in 8, and padding.
 	inputBytes = 24
 	// patience is the least time after which a player leaves a lobby and looks for another.
@@ -79,7 +77,9 @@ func (c *crowd) enter(id string, newcomer *seat) *match {
 	start := c.samples.now() + c.pause
 	m.endsAt.Store(int64(start + length))
 	for _, s := range m.seats {
-		s.first = (start + rand.N(sendEvery)).Truncate(sendStep)
+		// Real players do not send in step. Inputs that arrive together would share the server's
+		// wake-ups and writes, and hide part of their cost.
+		s.first = start + rand.N(sendEvery)
 		s.match = m
 	}
 	delete(c.lobbies, id)

@@ -182,3 +182,18 @@ func TestOnlyRefusalsAreRetried(t *testing.T) {
 		}
 	})
 }
+
+func TestPlayersSendAtRandomPhases(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const players = 400
+		phases := map[moment]bool{}
+		for _, m := range seatedCrowd(t, players).matches {
+			for _, s := range m.seats {
+				phases[s.first%sendEvery] = true
+			}
+		}
+		if len(phases) < players*9/10 {
+			t.Errorf("%d players send at only %d phases", players, len(phases))
+		}
+	})
+}

@@ -132,12 +132,12 @@ func (w *worker) run() {
 		}
 		for ; actionsDue >= 1; actionsDue-- {
 			s := w.sessions[rand.N(n)]
-			if !w.start(func() { s.act(due) }) {
+			if !w.startWithin(due, s.act) {
 				w.stats.addRequest(pickAction(rand.N(100)).name, due, true, errBacklog)
 			}
 		}
 		for ; leavesDue >= 1; leavesDue-- {
-			if !w.start(func() { w.replaceOldest(due) }) {
+			if !w.startWithin(due, w.replaceOldest) {
 				w.stats.addRequest("join", due, false, errBacklog)
 			}
 		}
@@ -165,6 +165,16 @@ func (w *worker) start(task func()) bool {
 		task()
 	}()
 	return true
+}
+
+// startWithin is like start, but the task is due at a random time within the tick that begins now.
+// Requests that arrive together would share the server's wake-ups, and hide part of their cost.
+func (w *worker) startWithin(now time.Time, task func(due time.Time)) bool {
+	due := now.Add(rand.N(tick))
+	return w.start(func() {
+		time.Sleep(time.Until(due))
+		task(due)
+	})
 }
 
 // grow adds players, one at a time, until there are as many as the current order asks for.
