@@ -8,4 +8,6 @@
 //	submit   is written to a file in a batch, synced, and answered with its own score
 //	track    joins the only room
 //	signal   is written to all members, batched with the other signals in flight
+//
+// Relay is a second baseline, which only forwards the inputs of a match's players.
 package floor

@@ -48,6 +48,15 @@ nk.register_rpc(function(context, payload)
   return nk.json_encode({id = found[1 + nk.json_decode(payload).pick % #found].match_id})
 end, "arena_find")
 
+-- The slow function. The benchmark chooses the number of rounds that takes about 30 ms.
+nk.register_rpc(function(_, rounds)
+  local damage = 0
+  for round = 1, tonumber(rounds) do
+    damage = damage + round % 7
+  end
+  return nk.json_encode({damage = damage})
+end, "arena_battle")
+
 local function label(phase)
   return nk.json_encode({mode = "arena", phase = phase})
 end

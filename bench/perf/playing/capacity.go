@@ -29,6 +29,7 @@ type step struct {
 	players int
 	rates   map[string]float64 // of usage.counters
 	rss     float64            // bytes
+	sockets []float64          // of each of Throng's nodes, at the end
 }
 
 // playing returns the average share of the players that was in a running match.
@@ -40,6 +41,20 @@ func (s *step) playing() float64 {
 func (s *step) cores() float64          { return s.rates[serverCPU] + s.rates[databaseCPU] }
 func (s *step) playersPerCore() float64 { return float64(s.players) / s.cores() }
 func (s *step) passed() bool            { return len(s.problems()) == 0 }
+
+// cpuPerDelivery returns the server's CPU time in µs, without the database's.
+func (s *step) cpuPerDelivery() float64 { return 1e6 * s.rates[serverCPU] / s.rate(matchData...) }
+
+// inputs returns how many inputs the players sent in a second.
+func (s *step) inputs() float64 {
+	return float64(s.merged(matchData...).due) / (matchSize - 1) / float64(s.seconds)
+}
+
+// carried reports whether the server did all the work of the population, however late. Only then
+// can its CPU time be compared with another server's.
+func (s *step) carried() bool {
+	return s.merged(matchData...).missing() == 0 && s.playing() >= playingMin
+}
 
 // problems returns the reasons why the population was too large.
 func (s *step) problems() (all []string) {
@@ -144,9 +159,9 @@ func (t *trial) measureEmpty(ctx context.Context) {
 		return
 	}
 	t.sleepUntil(ctx, t.samples.now()+3*time.Second)
-	rates := t.readUsage(ctx).ratesSince(before)
+	t.emptyRates = t.readUsage(ctx).ratesSince(before)
 	for _, c := range perPlayer {
-		t.metric(c.name+" without players", rates[c.counter], c.unit)
+		t.metric(c.name+" without players", t.emptyRates[c.counter], c.unit)
 	}
 }
 
@@ -187,12 +202,14 @@ func (t *trial) measure(ctx context.Context, players int) (*step, error) {
 		return nil, err
 	}
 	t.settle(ctx, players)
-	before := t.readUsage(ctx)
+	// The CPU time and the deliveries must cover the same seconds.
 	from := t.nextSecond(ctx)
+	before := t.readUsage(ctx)
 	to := from + time.Duration(t.Seconds)*time.Second
 	t.sleepUntil(ctx, to)
 	after := t.readUsage(ctx)
-	s := &step{t.finalTally(ctx, from, to), players, after.ratesSince(before), after.rss}
+	s := &step{tally: t.finalTally(ctx, from, to), players: players,
+		rates: after.ratesSince(before), rss: after.rss, sockets: after.sockets}
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}

@@ -21,7 +21,8 @@ const (
 type crowd struct {
 	*Options
 	samples  recorder
-	dialers  []player.Dialer // one per node
+	addrs    []string // one per node
+	newGame  func(*session) game
 	accounts []*account
 	running  sync.WaitGroup
 
@@ -46,25 +47,28 @@ type member struct {
 
 func newCrowd(o *Options, addrs []string) *crowd {
 	c := &crowd{Options: o, members: map[kind][]*member{}, lobbies: map[string]*match{},
-		firsts: map[kind]int{}}
+		firsts: map[kind]int{}, addrs: addrs, newGame: newNakamaGame}
 	c.samples.began = time.Now()
-	for _, addr := range addrs {
-		c.dialers = append(c.dialers, player.TCP(addr, nil))
+	if o.Binary {
+		c.newGame = newSDKGame
 	}
 	return c
 }
 
+// pickNode returns the address of a random node, like a load balancer.
+func (c *crowd) pickNode() string { return c.addrs[rand.N(len(c.addrs))] }
+
 func (c *crowd) newDevice() *player.Device {
-	return &player.Device{Dial: c.dialers[rand.N(len(c.dialers))]}
+	return &player.Device{Dial: player.TCP(c.pickNode(), nil)}
 }
 
 // resize changes the number of players, whose accounts must exist. Surplus players leave at once,
 // and new ones arrive a gap apart. It returns the moment by which all will have arrived.
 func (c *crowd) resize(ctx context.Context, players int, gap time.Duration) moment {
-	half := players / 2
+	inRelayed := c.relayedPlayers(players)
 	modes := slices.Concat(
-		slices.Repeat([]kind{relayed}, c.shrink(relayed, half)),
-		slices.Repeat([]kind{authoritative}, c.shrink(authoritative, players-half)))
+		slices.Repeat([]kind{relayed}, c.shrink(relayed, inRelayed)),
+		slices.Repeat([]kind{authoritative}, c.shrink(authoritative, players-inRelayed)))
 	arrival := c.samples.now()
 	for _, i := range rand.Perm(len(modes)) {
 		for !c.add(ctx, modes[i], arrival) && ctx.Err() == nil {

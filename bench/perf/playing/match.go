@@ -1,34 +1,21 @@
 package playing
 
 import (
-	"bytes"
 	"context"
-	"encoding/base64"
-	"encoding/binary"
-	"errors"
-	"fmt"
 	"math"
 	"math/rand/v2"
 	"slices"
 	"sync/atomic"
 	"time"
 
-	"github.com/thronggrid/throng/bench/internal/player"
 	"github.com/thronggrid/throng/bench/process"
 )
 
 const (
-	matchSize = 4 // SEATS in arena.lua
+	matchSize = 4 // SEATS in arena.lua and field.lua
 	sendEvery = 100 * time.Millisecond
-	// An input holds the sender's number in 4 bytes, the moment when it was due in 8, and padding.
-	inputBytes = 24
 	// patience is the least time after which a player leaves a lobby and looks for another.
 	patience = 3 * time.Second
-)
-
-var (
-	errSocketLost = errors.New("the socket was lost")
-	errWrongData  = errors.New("match data was damaged, repeated or out of order")
 )
 
 // match is the schedule of one match. crowd.mu guards it until it starts. After that, only its end
@@ -44,6 +31,8 @@ type match struct {
 type seat struct {
 	*member
 	first moment // when the player's first input is due
+	// closed is closed when the server ends the player's stay in the match. It may be nil.
+	closed chan struct{}
 }
 
 func (m *match) end() moment { return moment(m.endsAt.Load()) }
@@ -105,6 +94,7 @@ func (c *crowd) awaitStart(m *match, own *seat) bool {
 	select {
 	case <-m.started:
 	case <-own.stay.Done():
+	case <-own.closed:
 	case <-time.After(patience + rand.N(patience)):
 	}
 	c.mu.Lock()
@@ -120,28 +110,25 @@ func (c *crowd) awaitStart(m *match, own *seat) bool {
 
 // sendInputs plays a match to its end. An overdue input is sent at once, and never skipped.
 func (s *session) sendInputs(ctx context.Context, m *match, own *seat) error {
-	const suffix = `"}}`
-	input := make([]byte, inputBytes)
-	binary.BigEndian.PutUint32(input, s.number)
-	blank := base64.StdEncoding.EncodeToString(input)
-	frame := player.AppendMessage(nil,
-		`{"match_data_send":{"match_id":"`+m.id+`","op_code":"1","data":"`+blank+suffix)
-	data := frame[len(frame)-len(suffix)-len(blank):]
+	limited, cancel := context.WithTimeout(ctx, m.end()+requestTimeout-s.samples.now())
+	defer cancel()
+	var replied moment
 	for due := own.first; ; due += sendEvery {
 		time.Sleep(due - s.samples.now()) // short, and cheaper than a timer with a channel
 		if due >= m.end() || ctx.Err() != nil {
 			return ctx.Err()
 		}
-		s.samples.end(lateness, due, nil)
-		binary.BigEndian.PutUint64(input[4:], uint64(due))
-		base64.StdEncoding.Encode(data, input)
-		err := s.device.Post(frame)
+		s.samples.end(lateness, max(due, replied), nil)
+		err := s.game.sendInput(limited, due)
 		if err != nil {
 			// Otherwise the empty seat would count as lost data in later measurements too.
 			s.mu.Lock()
 			m.abort(s.samples.now())
 			s.mu.Unlock()
-			return errSocketLost
+			return err
+		}
+		if s.Binary {
+			replied = s.samples.now() // the SDK waits for a reply, and that delay is the server's
 		}
 	}
 }
@@ -156,71 +143,4 @@ func (s *session) awaitInputs(ctx context.Context, m *match) {
 	}
 	process.Poll(ctx, grace, pollEvery,
 		func() bool { return int(s.inbox.received.Load()) >= expected })
-}
-
-// inbox receives the pushes of one socket, which serves one match.
-type inbox struct {
-	samples  *recorder
-	owner    *member
-	matched  chan []byte   // the matchmaker's result
-	lost     chan struct{} // closed when the socket is lost
-	received atomic.Int64  // inputs of other players
-
-	// Only the socket's reader uses these fields.
-	latest map[uint32]moment // of each sender's inputs
-	buffer []byte
-}
-
-func newInbox(samples *recorder, owner *member) *inbox {
-	return &inbox{samples: samples, owner: owner, matched: make(chan []byte, 1),
-		lost: make(chan struct{}), latest: map[uint32]moment{}}
-}
-
-// Disconnected implements player.SocketEvents.
-func (in *inbox) Disconnected() { close(in.lost) }
-
-// Pushed implements player.SocketEvents.
-func (in *inbox) Pushed(message []byte) {
-	switch {
-	case bytes.HasPrefix(message, []byte(`{"match_data"`)):
-		in.receive(message)
-	case bytes.HasPrefix(message, []byte(`{"matchmaker_matched"`)):
-		select {
-		case in.matched <- bytes.Clone(message):
-		default:
-			in.samples.addError(errors.New("a ticket was matched more than once"))
-		}
-	default:
-		err := player.ErrorIn(message)
-		if player.RetryAfter(err) > 0 { // games do not resend inputs, so this one is also lost
-			in.samples.update(in.samples.now(), func(t *tally) { t.refusals++ })
-		} else if err != nil {
-			in.samples.addError(fmt.Errorf("match data: %w", err))
-		}
-	}
-}
-
-// receive records the inputs in a message. Decoding its JSON would cost more than relaying it does.
-func (in *inbox) receive(message []byte) {
-	_, text, _ := bytes.Cut(message, []byte(`"data":"`))
-	text, _, _ = bytes.Cut(text, []byte(`"`))
-	inputs, err := base64.StdEncoding.AppendDecode(in.buffer[:0], text)
-	if err != nil || len(inputs)%inputBytes != 0 {
-		in.samples.addError(errWrongData)
-		return
-	}
-	in.buffer = inputs
-	for input := range slices.Chunk(inputs, inputBytes) {
-		sender := binary.BigEndian.Uint32(input)
-		due := moment(binary.BigEndian.Uint64(input[4:]))
-		switch {
-		case sender == in.owner.number: // the match handler broadcasts to all players
-		case due <= in.latest[sender] || due > in.samples.now():
-			in.samples.addError(errWrongData)
-		default:
-			in.latest[sender] = due
-			in.samples.end(in.owner.mode, due, nil)
-			in.received.Add(1)
-		}
-	}
 }

@@ -3,6 +3,7 @@ package playing
 import (
 	"context"
 	"math"
+	"sync"
 	"time"
 
 	"github.com/thronggrid/throng/bench/report"
@@ -35,12 +36,24 @@ func (t *trial) overload(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if t.function != nil {
+		err = t.function.logIn(ctx)
+		if err != nil {
+			return err
+		}
+	}
 	t.settle(ctx, players)
 	t.Logf("%s: offering %d players for %d s", t.name, 2*players, t.OverloadSeconds)
 	before := t.readUsage(ctx)
 	length := time.Duration(t.OverloadSeconds) * time.Second
 	from := t.nextSecond(ctx)
 	to := from + length
+	var calling sync.WaitGroup
+	defer calling.Wait()
+	if t.function != nil {
+		calling.Go(func() { t.function.burst(ctx, to) })
+		calling.Go(func() { t.function.watch(ctx, to) })
+	}
 	t.resize(ctx, 2*players, length/10/time.Duration(players))
 	t.sleepUntil(ctx, to)
 	t.resize(ctx, players, 0)
@@ -52,6 +65,7 @@ func (t *trial) overload(ctx context.Context) error {
 	for at := to; at < end; at += time.Second {
 		afterwards = append(afterwards, t.tally(at, at+time.Second))
 	}
+	calling.Wait()
 	const counter = "throng_elections_total"
 	elections := t.readUsage(ctx).counters[counter] - before.counters[counter]
 	if ctx.Err() != nil {
@@ -59,6 +73,9 @@ func (t *trial) overload(ctx context.Context) error {
 	}
 	during := &step{tally: t.tally(from, to), players: 2 * players, rates: rates}
 	t.judgeOverload(during, afterwards, elections)
+	if t.function != nil {
+		t.judgeFunction()
+	}
 	return nil
 }
 

@@ -3,7 +3,6 @@ package playing
 import (
 	"context"
 	"encoding/base64"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"maps"
@@ -34,7 +33,7 @@ func goodStep(players int) *step {
 func TestStepVerdicts(t *testing.T) {
 	for want, change := range map[string]func(*step){
 		"passed":              func(s *step) { s.of(waiting).record(time.Minute) },
-		"login p99 110ms":     func(s *step) { s.of("login").record(latencyMax + 1) },
+		"login p99 101ms":     func(s *step) { s.of("login").record(latencyMax + 1) },
 		"search p99 30s":      func(s *step) { s.of("search").due++ },
 		"1 deliveries lost":   func(s *step) { s.of(relayed).due++ },
 		"1 errors":            func(s *step) { s.errors.add("broken", 1) },
@@ -82,9 +81,10 @@ func TestSearch(t *testing.T) {
 func TestTargets(t *testing.T) {
 	r := report.New("")
 	three := &trial{Runner: &runner.Runner{Report: r}, name: "x", nodes: 3, result: goodStep(1000)}
+	three.crowd = newCrowd(new(Defaults()), nil)
 	nakama := goodStep(1000)
 	nakama.rates[databaseCPU] = 1
-	three.compare(nakama)
+	three.compareWithNakama(nakama)
 	during := goodStep(2000)
 	during.of("finish").completed = 79
 	during.series[accepted] = seriesOf(100, 500*time.Millisecond)
@@ -126,16 +126,14 @@ func TestLostMatchDataIsCounted(t *testing.T) {
 		c := seatedCrowd(t, matchSize)
 		time.Sleep(2 * time.Second)
 		for _, receiver := range c.matches[0].seats {
-			in := newInbox(&c.samples, receiver.member)
+			in := newSocket(newInbox(&c.samples, receiver.member))
 			for _, sender := range c.matches[0].seats {
 				for n := range time.Second / sendEvery {
 					if n == 9 && sender.number == 0 && receiver.number == 1 {
 						n = 8
 					}
-					input := make([]byte, inputBytes)
-					binary.BigEndian.PutUint32(input, sender.number)
-					binary.BigEndian.PutUint64(input[4:], uint64(sender.first+n*sendEvery))
-					in.Pushed([]byte(`{"match_data":{"data":"` + base64.StdEncoding.EncodeToString(input) + `"}}`))
+					input := newInput(sender.number, sender.first+n*sendEvery)
+					in.Pushed([]byte(`{"match_data":{"data":"` + base64.StdEncoding.EncodeToString(input[:]) + `"}}`))
 				}
 			}
 		}
@@ -196,4 +194,103 @@ func TestPlayersSendAtRandomPhases(t *testing.T) {
 			t.Errorf("%d players send at only %d phases", players, len(phases))
 		}
 	})
+}
+
+func TestRatioTargets(t *testing.T) {
+	cheaper := goodStep(1000)
+	cheaper.rates[serverCPU] /= 2
+	lossy := goodStep(1000)
+	lossy.of(relayed).due++
+	for _, c := range []struct {
+		nodes   int
+		options Options
+		other   *step
+		want    string
+	}{
+		{1, Options{Matches: Relayed}, goodStep(1000), "T29 x: relay 1 met"},
+		{1, Options{Matches: Relayed}, cheaper, "T29 x: relay 2 MISSED"},
+		{1, Options{Matches: Relayed}, lossy, ""},
+		{1, Options{Matches: Mixed}, cheaper, ""},
+		{3, Options{Matches: Relayed, Binary: true}, cheaper, "T29 x: one node 50 MISSED"},
+		{3, Options{Matches: Mixed, Binary: true}, goodStep(1000), "T29 x: one node 100 met"},
+		{3, Options{Matches: Mixed, Binary: true}, lossy, ""},
+		{3, Options{Matches: Mixed}, cheaper, ""},
+	} {
+		r := report.New("")
+		x := &trial{Runner: &runner.Runner{Report: r}, crowd: newCrowd(&c.options, nil), name: "x", nodes: c.nodes,
+			result: goodStep(1000)}
+		x.compareWithRelay(c.other)
+		if c.nodes > 1 {
+			x.compareWithSingle(c.other)
+		}
+		got := ""
+		for _, target := range r.Targets {
+			got += fmt.Sprint(target.ID, " ", target.Value, " ", target.Verdict())
+		}
+		if got != c.want {
+			t.Errorf("%d nodes with %+v: got %q, want %q", c.nodes, c.options, got, c.want)
+		}
+	}
+}
+
+// Each row is the next state of another player, whose inputs are due at 100 ms, 200 ms and so on.
+func TestSharedStateShowsInputs(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := seatedCrowd(t, 1)
+		in := newInbox(&c.samples, c.members[relayed][0])
+		time.Sleep(time.Second)
+		for _, row := range []struct {
+			name               string
+			inputs, latest     int
+			deliveries, errors int
+		}{
+			{"no input yet", 0, 0, 0, 0},
+			{"the first", 1, 1, 1, 0},
+			{"unchanged", 1, 1, 1, 0},
+			{"two at once", 3, 3, 3, 0},
+			{"one of two is lost", 4, 5, 4, 0},
+			{"one is repeated", 6, 6, 4, 1},
+			{"the state goes back", 5, 5, 4, 2},
+		} {
+			shown := avatar{Inputs: float64(row.inputs), Due: float64(moment(row.latest) * sendEvery)}
+			in.see(map[string]avatar{"other": shown, in.owner.id: shown})
+			seen := c.tally(0, time.Minute)
+			if seen.of(relayed).ended != row.deliveries || seen.errors.total() != row.errors {
+				t.Errorf("%s: %d deliveries and %s", row.name, seen.of(relayed).ended, seen.errors)
+			}
+		}
+		if slowest := c.tally(0, time.Minute).of(relayed).percentile(99); slowest != 900*time.Millisecond {
+			t.Errorf("the first input took %v", slowest)
+		}
+	})
+}
+
+func TestSlowFunctionRecovery(t *testing.T) {
+	calm := slices.Repeat([]outcome{succeeded}, int(calmPauses*time.Second/probeEvery))
+	for _, c := range []struct {
+		probes []outcome
+		want   float64
+	}{
+		{calm, 0},
+		{calm[1:], math.Inf(1)},
+		{slices.Concat([]outcome{failed, succeeded, unanswered, succeeded, refused}, calm, []outcome{unanswered}), 1},
+		{slices.Concat([]outcome{unanswered}, calm), math.Inf(1)},
+		{slices.Concat(calm, []outcome{failed}), math.Inf(1)},
+	} {
+		f := slowFunction{crowd: newCrowd(new(Defaults()), nil), probes: c.probes}
+		if got := f.recovery(); got != c.want {
+			t.Errorf("%v: got %g s, want %g", c.probes, got, c.want)
+		}
+	}
+}
+
+func TestUsherRefillsOnlyOpenMatches(t *testing.T) {
+	var u usher
+	u.release(u.take())
+	got := []uint32{u.take(), u.take(), u.take(), u.take()}
+	u.release(0)
+	got = append(got, u.take())
+	if !slices.Equal(got, []uint32{0, 0, 0, 0, 1}) {
+		t.Error(got)
+	}
 }

@@ -15,17 +15,16 @@ import (
 	"github.com/thronggrid/throng/bench/report"
 )
 
-// ratioMin holds the targets for players per core relative to Nakama, by the number of nodes.
-var ratioMin = map[int]float64{1: 4, 3: 2}
-
 // profileSecondsMax limits the length of each profile.
 const profileSecondsMax = 15
+
+const peerMessages = "throng_peer_messages_sent_total"
 
 var perPlayer = []struct{ name, counter, unit string }{
 	{transactions, transactions, "1/s"},
 	{databaseLog, databaseLog, "B/s"},
 	{"log commands", "throng_entry_commands_sum", "1/s"},
-	{"messages between nodes", "throng_peer_messages_sent_total", "1/s"},
+	{"messages between nodes", peerMessages, "1/s"},
 	{"bytes between nodes", "throng_peer_sent_bytes_total", "B/s"},
 }
 
@@ -83,6 +82,10 @@ func (t *trial) reportStep(s *step) {
 	t.metric("requests", s.rate(actions...), "1/s")
 	t.metric("finish scripts", s.rate("finish"), "1/s")
 	t.metric("deliveries", s.rate(matchData...), "1/s")
+	t.metric("CPU time per delivery", s.cpuPerDelivery(), "µs")
+	if t.nodes > 1 {
+		t.reportCluster(s)
+	}
 	t.metric("joins of a full or ended lobby", float64(s.seatsTaken), "")
 	t.reportFailures("", s.tally)
 	for _, k := range slices.Concat(judged, []kind{waiting, lateness}) {
@@ -94,7 +97,7 @@ func (t *trial) reportStep(s *step) {
 	}
 	var slowest time.Duration
 	var few []string
-	for _, k := range judged {
+	for _, k := range t.expected() {
 		slowest = max(slowest, s.of(k).percentile(99))
 		if n := s.of(k).due; n < 100 {
 			few = append(few, fmt.Sprintf("%s %d", k, n))
@@ -115,22 +118,27 @@ func (t *trial) reportStep(s *step) {
 	t.AtLeast(id+": playing", 100*s.playing(), 100*playingMin, "% of the players in a match")
 }
 
+// reportCluster shows how well a cluster keeps matches on one node, and spreads its players.
+func (t *trial) reportCluster(s *step) {
+	const name = "messages between nodes per input"
+	t.metric(name, s.rates[peerMessages]/s.inputs(), "")
+	added := max(0, s.rates[peerMessages]-t.emptyRates[peerMessages])
+	t.metric(name+", without idle traffic", added/s.inputs(), "")
+	var all float64
+	for _, n := range s.sockets {
+		all += n
+	}
+	for i, n := range s.sockets {
+		t.metric(fmt.Sprintf("players on node %d", i+1), 100*n/all, "%")
+	}
+	even := all / float64(t.nodes)
+	t.metric("players on the fullest node", slices.Max(s.sockets)/even, "× an even share")
+}
+
 func (t *trial) reportFailures(prefix string, seen *tally) {
 	t.metric(prefix+"deliveries lost", float64(seen.merged(matchData...).missing()), "")
 	t.metric(prefix+"refusals", float64(seen.refusals), "")
 	t.metric(prefix+"errors", float64(seen.errors.total()), "")
-}
-
-// compare reports Throng's players per core relative to Nakama's.
-func (t *trial) compare(nakama *step) {
-	const unit = "× Nakama's players per core"
-	ratio := t.result.playersPerCore() / nakama.playersPerCore()
-	t.metric("players per core over Nakama", ratio, "")
-	if !nakama.passed() || !t.result.passed() {
-		t.Note("%s: the ratio to Nakama is not judged, because a population failed", t.name)
-	} else if limit, found := ratioMin[t.nodes]; found {
-		t.AtLeast("T29 "+t.name+": Nakama", ratio, limit, unit)
-	}
 }
 
 // saveProfiles profiles all of Throng's nodes at the reported population. The profiles are taken

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"runtime"
+	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -17,37 +18,85 @@ import (
 
 // Options configures the benchmark.
 type Options struct {
+	Binary          bool   // players use the Go SDK on Throng's own protocol, except on Nakama
+	Matches         string // the kinds of match: Mixed, Relayed or Authoritative
+	SlowFunction    bool   // the overload includes calls of a slow script function
+	Server          string // optional throng executable to measure instead of the running one
 	Sessions        int    // players to measure; 0 searches for the capacity
 	Seconds         int    // length of each measurement
 	OverloadSeconds int    // length of the overload; 0 leaves it out
 	Friends         int    // of each player, up to 100
-	Nodes           int    // 0 means one, and also three if Nakama is set
+	Nodes           int    // 0 means one, and also three if Nakama or Binary is set
 	Nakama          string // optional executable to compare with
 	Sockets         int    // sockets that one process may open
 	ReportDir       string // optional directory for report.json and the profiles
 
 	matchLength time.Duration
 	pause       time.Duration // of a countdown, and of a player who reads or types
+	callers     int           // of the slow function, during an overload
 }
+
+// The values of Options.Matches.
+const (
+	Mixed         = "mixed" // half of the players play each kind
+	Relayed       = "relayed"
+	Authoritative = "authoritative"
+)
 
 // Defaults returns the default options. The caller must set Sockets.
 func Defaults() Options {
-	return Options{Seconds: 20, Friends: 10, matchLength: 3 * time.Minute, pause: time.Second}
+	return Options{Matches: Mixed, Seconds: 20, Friends: 10, matchLength: 3 * time.Minute,
+		pause: time.Second, callers: callersPerCore * runtime.GOMAXPROCS(0)}
 }
 
 // Shorten makes a player's whole session last only a few seconds, for tests.
 func (o *Options) Shorten() {
 	o.matchLength = time.Second
 	o.pause = 50 * time.Millisecond
+	o.callers = 4
+}
+
+// relayedPlayers returns how many players of a population play relayed matches.
+func (o *Options) relayedPlayers(players int) int {
+	switch o.Matches {
+	case Relayed:
+		return players
+	case Authoritative:
+		return 0
+	}
+	return players / 2
+}
+
+// expected returns the judged kinds that have samples with these options.
+func (o *Options) expected() []kind {
+	unused := []kind{"play"}
+	if o.Binary {
+		unused = []kind{"socket", "search"}
+	}
+	switch o.Matches {
+	case Relayed:
+		unused = append(unused, authoritative, "search", "play")
+	case Authoritative:
+		unused = append(unused, relayed, "ticket")
+		if o.Binary {
+			unused = append(unused, "match join")
+		}
+	}
+	isUnused := func(k kind) bool { return slices.Contains(unused, k) }
+	return slices.DeleteFunc(slices.Clone(judged), isUnused)
 }
 
 // PlayersMax returns the largest population that the open file limit allows. A player needs one
 // socket during a match, and two otherwise.
 func (o *Options) PlayersMax() int {
-	if o.OverloadSeconds > 0 {
-		return o.Sockets * 3 / 10 // the additional players may never get into a match
+	sockets := o.Sockets
+	if o.SlowFunction {
+		sockets = max(0, sockets-o.callers)
 	}
-	return o.Sockets * 8 / 10
+	if o.OverloadSeconds > 0 {
+		return sockets * 3 / 10 // the additional players may never get into a match
+	}
+	return sockets * 8 / 10
 }
 
 // trial is the part of a run that measures one server.
@@ -55,13 +104,15 @@ type trial struct {
 	*runner.Runner
 	*crowd
 	name        string
-	nodes       int          // 0 for Nakama
+	nodes       int          // 0 for Nakama and the bare relay
 	peer        *report.Peer // nil for Throng
 	processes   []*process.Process
-	database    *pgx.Conn
+	database    *pgx.Conn // nil for the bare relay
 	databaseCPU process.Family
-	emptyRSS    float64 // bytes, before the first player
-	result      *step   // the given population, or the result of the search
+	emptyRSS    float64            // bytes, before the first player
+	emptyRates  map[string]float64 // of a cluster's counters, before the first player
+	function    *slowFunction      // nil unless the options ask for it
+	result      *step              // the given population, or the result of the search
 }
 
 // Run runs the benchmark. It is a runner.Func.
@@ -75,46 +126,78 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) error {
 			return fmt.Errorf("--report: %w", err)
 		}
 	}
-	trials := o.trials()
-	for _, t := range trials {
+	err := o.runTrials(ctx, r)
+	if err != nil {
+		r.Check("the run finished", false, "%v", err)
+	}
+	return errors.Join(err, o.writeReport(r.Report))
+}
+
+// runTrials measures one server after the other, and compares each of Throng's with the baselines.
+func (o *Options) runTrials(ctx context.Context, r *runner.Runner) error {
+	byNodes := map[int]*step{}
+	relays := map[int]*step{} // by population
+	for _, t := range o.trials() {
 		err := r.Sub(ctx, func(ctx context.Context, r *runner.Runner) error {
 			t.Runner = r
 			start := func(ctx context.Context) error { return t.start(ctx, o) }
-			return runner.Steps(ctx, start, t.findCapacity, t.saveProfiles, t.overload, t.verify)
+			return runner.Steps(ctx,
+				start, t.calibrate, t.findCapacity, t.saveProfiles, t.overload, t.verify)
 		})
 		if err != nil {
-			err = fmt.Errorf("%s: %w", t.name, err)
-			r.Check("the run finished", false, "%v", err)
-			return errors.Join(err, o.writeReport(r.Report))
+			return fmt.Errorf("%s: %w", t.name, err)
 		}
-		if o.Nakama != "" && t.nodes > 0 {
-			t.compare(trials[0].result)
+		byNodes[t.nodes] = t.result
+		if t.nodes == 0 {
+			continue
+		}
+		players := t.result.players
+		if relays[players] == nil {
+			relays[players], err = o.measureRelay(ctx, r, players)
+			if err != nil {
+				return fmt.Errorf("%s: %w", relayName, err)
+			}
+		}
+		t.compareWithRelay(relays[players])
+		if single := byNodes[1]; single != nil && t.nodes > 1 {
+			t.compareWithSingle(single)
+		}
+		if nakama := byNodes[0]; nakama != nil {
+			t.compareWithNakama(nakama)
 		}
 	}
-	return o.writeReport(r.Report)
+	return nil
 }
 
 // trials returns the servers to measure, with Nakama first.
-func (o *Options) trials() []*trial {
-	throng := &trial{name: "1 node", nodes: 1}
-	if o.Nodes > 1 {
-		throng = &trial{name: fmt.Sprintf("%d nodes", o.Nodes), nodes: o.Nodes}
+func (o *Options) trials() (all []*trial) {
+	if o.Nakama != "" {
+		all = append(all, &trial{name: "Nakama"})
 	}
-	switch {
-	case o.Nakama == "":
-		return []*trial{throng}
-	case o.Nodes > 0:
-		return []*trial{{name: "Nakama"}, throng}
+	if o.Nodes <= 1 {
+		all = append(all, &trial{name: "1 node", nodes: 1})
 	}
-	return []*trial{{name: "Nakama"}, throng, {name: "3 nodes", nodes: 3}}
+	nodes := o.Nodes
+	if nodes == 0 && (o.Nakama != "" || o.Binary) {
+		nodes = 3
+	}
+	if nodes > 1 {
+		all = append(all, &trial{name: fmt.Sprintf("%d nodes", nodes), nodes: nodes})
+	}
+	return all
 }
 
 // verify ends the play, and checks the whole trial, including populations that were too large.
 func (t *trial) verify(ctx context.Context) error {
 	t.empty(ctx)
 	all := t.tally(0, t.samples.now()+time.Second)
-	t.Check(t.name+": both kinds of match were played",
-		all.of(relayed).ended > 0 && all.of(authoritative).ended > 0,
+	check := "both kinds of match were played"
+	played := all.of(relayed).ended > 0 && all.of(authoritative).ended > 0
+	if t.Matches != Mixed {
+		check = t.Matches + " matches were played"
+		played = all.merged(matchData...).ended > 0
+	}
+	t.Check(t.name+": "+check, played,
 		"%d matches; in the whole run, %d deliveries lost and %s",
 		len(t.matches), all.merged(matchData...).missing(), all.errors)
 	found, err := t.readBack(ctx)

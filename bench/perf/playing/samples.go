@@ -24,7 +24,7 @@ const (
 
 var (
 	actions = []kind{"login", "socket", "load save", "friends", "board", "search", "ticket",
-		"match join", "finish", "chat join", "chat", "match leave"}
+		"match join", "play", "finish", "chat join", "chat", "match leave"}
 	matchData = []kind{relayed, authoritative}
 	judged    = slices.Concat(actions, matchData)
 )
@@ -44,10 +44,10 @@ type series struct {
 	completed int                   // successes in the interval, whenever they were due
 }
 
-// record adds a latency, rounded up to two significant digits.
+// record adds a latency, rounded up to 10 µs or to three significant digits.
 func (s *series) record(took time.Duration) {
-	unit := 100 * time.Microsecond
-	for took > 100*unit {
+	unit := 10 * time.Microsecond
+	for took > 1000*unit {
 		unit *= 10
 	}
 	s.latencies[(took+unit-1).Truncate(unit)]++

@@ -1,11 +1,13 @@
 package playing
 
 import (
+	"cmp"
 	"context"
-	_ "embed" // for arena.lua
+	_ "embed" // for the Lua modules
 	"errors"
 	"fmt"
 	"net/url"
+	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -18,6 +20,9 @@ import (
 
 //go:embed arena.lua
 var module string
+
+//go:embed field.lua
+var sdkModule string
 
 // nakamaSettings replaces the defaults that would limit Nakama before its CPU time does.
 // bench/README.md gives the reasons.
@@ -79,12 +84,21 @@ func (t *trial) startNakama(ctx context.Context, o *Options, database, modules s
 		return err
 	}
 	t.processes = []*process.Process{p}
-	t.crowd = newCrowd(o, []string{addr})
+	own := *o
+	own.Binary = false
+	t.crowd = newCrowd(&own, []string{addr})
 	t.peer = t.Peer(t.name, nakamaSettings)
 	return nil
 }
 
 func (t *trial) startThrong(ctx context.Context, o *Options, database, modules string) (err error) {
+	if o.Binary {
+		err = os.WriteFile(filepath.Join(modules, sdkMatch+".lua"), []byte(sdkModule), 0o600)
+		if err != nil {
+			return err
+		}
+	}
+	t.Config.Program = cmp.Or(o.Server, t.Config.Program)
 	t.Config.Limits = true
 	t.Config.Admin = true
 	t.Config.Args = append([]string{"--script-dir", modules}, t.Config.Args...)
@@ -117,6 +131,7 @@ type usage struct {
 	at       time.Time
 	rss      float64            // of all nodes, in bytes
 	counters map[string]float64 // summed over the nodes
+	sockets  []float64          // of each node, without idle HTTP connections
 }
 
 // readUsage ends the run if a process has exited, or does not answer for a minute.
@@ -131,6 +146,28 @@ func (t *trial) readUsage(ctx context.Context) usage {
 		u.counters[serverCPU] += cpu.Seconds()
 		u.rss += float64(memory.RSS)
 	}
+	if t.database != nil {
+		t.readDatabase(ctx, u)
+	}
+	for _, s := range t.Servers {
+		err := process.Retry(ctx, time.Minute, pollEvery, func(ctx context.Context) error {
+			metrics, err := s.Metrics(ctx)
+			if err != nil {
+				return err
+			}
+			for name, value := range metrics {
+				u.counters[name] += value
+			}
+			idle := metrics["throng_connections_http_idle"]
+			u.sockets = append(u.sockets, metrics["throng_connections"]-idle)
+			return nil
+		})
+		t.Fail(err)
+	}
+	return u
+}
+
+func (t *trial) readDatabase(ctx context.Context, u usage) {
 	cpu, err := t.databaseCPU.CPU()
 	t.Fail(err)
 	u.counters[databaseCPU] = cpu.Seconds()
@@ -141,17 +178,6 @@ func (t *trial) readUsage(ctx context.Context) usage {
 	t.Fail(row.Scan(&nextID, &logBytes))
 	u.counters[transactions] = nextID
 	u.counters[databaseLog] = logBytes
-	for _, s := range t.Servers {
-		err := process.Retry(ctx, time.Minute, pollEvery, func(ctx context.Context) error {
-			metrics, err := s.Metrics(ctx)
-			for name, value := range metrics {
-				u.counters[name] += value
-			}
-			return err
-		})
-		t.Fail(err)
-	}
-	return u
 }
 
 // ratesSince returns each counter's growth per second.

@@ -17,7 +17,16 @@ import (
 // Every kind of action succeeds, and the verification finds a lost write and a surplus one.
 func TestSmall(t *testing.T) {
 	t.Parallel()
-	o := Options{Sessions: 16, Seconds: 1, OverloadSeconds: 1, Friends: 3}
+	t.Run("nakama", func(t *testing.T) { runSmall(t, Options{SlowFunction: true}) })
+	t.Run("binary", func(t *testing.T) { runSmall(t, Options{Binary: true}) })
+}
+
+func runSmall(t *testing.T, o Options) {
+	o.Matches = Mixed
+	o.Sessions = 16
+	o.Seconds = 1
+	o.OverloadSeconds = 1
+	o.Friends = 3
 	o.Shorten()
 	_, metrics := small.Run(t, func(ctx context.Context, r *runner.Runner) error {
 		one := o.trials()[0]
@@ -27,12 +36,12 @@ func TestSmall(t *testing.T) {
 			needs.Met(t, err)
 		}
 		program.Must(t, err)
-		program.Must(t, runner.Steps(ctx, one.findCapacity, one.overload))
+		program.Must(t, runner.Steps(ctx, one.calibrate, one.findCapacity, one.overload))
 		// On a busy machine, the measurements may have been too short for a whole session.
 		var seen *tally
 		complete := process.Poll(ctx, process.ReadyWait, pollEvery, func() bool {
 			seen = one.tally(0, one.samples.now())
-			return !slices.ContainsFunc(judged, func(k kind) bool { return seen.of(k).completed == 0 })
+			return !slices.ContainsFunc(o.expected(), func(k kind) bool { return seen.of(k).completed == 0 })
 		})
 		r.Check("every kind of action succeeded", complete, "%s", seen.errors)
 		program.Must(t, one.verify(ctx))
@@ -46,5 +55,8 @@ func TestSmall(t *testing.T) {
 	}, "1 node: no leader changed in the overload")
 	if metrics["1 node: players"] != 16 || metrics["1 node: overload: players offered"] != 32 {
 		t.Error(metrics)
+	}
+	if o.SlowFunction && metrics["1 node: slow function: CPU time"] <= 0 {
+		t.Errorf("the slow function was not measured: %v", metrics)
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"crypto/tls"
 	"fmt"
 	"net"
+	"os"
+	"runtime"
 
 	"github.com/spf13/cobra"
 
@@ -12,6 +14,7 @@ import (
 	"github.com/thronggrid/throng/bench/perf/matches"
 	"github.com/thronggrid/throng/bench/perf/peer"
 	"github.com/thronggrid/throng/bench/process"
+	"github.com/thronggrid/throng/cmd/internal/cli"
 )
 
 // newFloor returns the hidden command that throng bench peer runs as its baseline.
@@ -25,6 +28,28 @@ func newFloor() *cobra.Command {
 				return err
 			}
 			return floor.Serve(cmd.Context(), places[0].Client, args[0], func() {
+				fmt.Fprintf(cmd.OutOrStdout(), "ready client=%s\n", places[0].Client)
+			})
+		},
+	}
+}
+
+// newFloorRelay returns the hidden command that the playing population runs as its baseline.
+func newFloorRelay() *cobra.Command {
+	return &cobra.Command{
+		Use: floor.RelayCommand, Hidden: true, Args: cli.NoArgs,
+		Short: "Run a baseline server that only forwards inputs of a fixed size",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			places, err := process.Loopback(1)
+			if err != nil {
+				return err
+			}
+			// As in a node, loops that block in the kernel get additional threads.
+			loops := runtime.GOMAXPROCS(0)
+			if os.Getenv("GOMAXPROCS") == "" {
+				runtime.GOMAXPROCS(2 * loops)
+			}
+			return floor.Relay(cmd.Context(), places[0].Client, loops, func() {
 				fmt.Fprintf(cmd.OutOrStdout(), "ready client=%s\n", places[0].Client)
 			})
 		},

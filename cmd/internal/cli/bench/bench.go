@@ -43,7 +43,8 @@ func New() *cobra.Command {
 	cli.AddCommands(group, "Rehearse operations",
 		newRolling(), newReshard(), newCheckpoint(), newImport(), newAged())
 	// The benchmarks start these hidden commands as child processes.
-	group.AddCommand(newTLSBare(), newRelayBare(), newFloor(), newScaleLoad(), newScaleNode())
+	group.AddCommand(newTLSBare(), newRelayBare(), newFloor(), newFloorRelay(),
+		newScaleLoad(), newScaleNode())
 	return group
 }
 

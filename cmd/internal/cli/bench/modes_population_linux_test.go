@@ -68,7 +68,8 @@ func playingModes() []mode {
 	// On a busy machine, a run may end before its first matches do. Package playing waits for them in its own test.
 	const played = ": both kinds of match were played"
 	return []mode{{
-		name: "playing overload", args: playing + " --sessions 100 --nodes 3 --overload --report $DIR",
+		name:  "playing overload",
+		args:  playing + " --sessions 100 --nodes 3 --overload --slow-function --report $DIR",
 		setUp: with(postgresInstalled),
 		timed: []string{"3 nodes" + played, "3 nodes: no leader changed in the overload"},
 		verify: func(x *trial) {
@@ -81,6 +82,16 @@ func playingModes() []mode {
 		setUp:  with(nakamaStandIn),
 		timed:  []string{"Nakama" + played, "1 node" + played},
 		verify: func(x *trial) { x.want(len(x.report.Peers) == 1, "the stand-in's results") },
+	}, {
+		name: "playing sdk", args: playing + " --sessions 100 --protocol binary --matches authoritative",
+		setUp:    with(postgresInstalled),
+		timed:    []string{"1 node: authoritative matches were played", "3 nodes: authoritative matches were played"},
+		measured: []string{"3 nodes: players on node 3", "3 nodes: players per core over one node"},
+	}, {
+		name: "playing relayed", args: playing + " --sessions 100 --matches relayed --server $THRONG",
+		setUp:    with(postgresInstalled),
+		timed:    []string{"1 node: relayed matches were played"},
+		measured: []string{"1 node: bare relay: deliveries", "1 node: CPU time per delivery over the bare relay"},
 	}, {
 		// The search ends at the open file limit.
 		name: "playing search", args: playing, sockets: 80, setUp: with(postgresInstalled),

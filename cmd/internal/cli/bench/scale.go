@@ -48,6 +48,7 @@ func newScale() *cobra.Command {
 		"--sessions 5000 --seconds 20 --report ./report", "--sessions 100000 --kill -o json",
 		"--sessions 1000000 --in-memory",
 		"--population playing --nakama ./nakama --report ./report",
+		"--population playing --protocol binary --sessions 800 --seconds 10",
 		"--population playing --sessions 4000 --overload",
 		"--addr a:7400,b:7400 --server-key-file server.key --api-key KEY \\\n"+
 			"    --sessions 40000 --name trial1 --machines 2 --machine 1")
@@ -75,9 +76,10 @@ func newScale() *cobra.Command {
 	cli.GroupFlags(c.Command,
 		cli.FlagGroup{Heading: "Flags"},
 		cli.FlagGroup{Heading: "The players", Flags: []string{
-			"population", "sessions", "protocol", "active", "friends", "room-size", "stay"}},
+			"population", "sessions", "protocol", "matches", "active", "friends", "room-size",
+			"stay"}},
 		cli.FlagGroup{Heading: "Servers that the benchmark starts", Flags: []string{
-			"nodes", "in-memory", "kill", "nakama", "dir"}},
+			"nodes", "in-memory", "kill", "nakama", "server", "dir"}},
 		cli.FlagGroup{Heading: "Servers that are already running", Flags: []string{
 			"addr", "server-key-file", "api-key", "tls", "tls-ca-file", "name", "machines",
 			"machine"}})
