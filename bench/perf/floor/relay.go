@@ -52,9 +52,9 @@ type outbox struct {
 	output   []byte
 }
 
-// Relay runs a minimal match relay on the given number of event loops until ctx ends. It calls ready
-// once it listens. A client's first message starts with the number of its match in four bytes, and
-// is echoed. Every further message goes to the match's other clients.
+// Relay runs a minimal match relay on the given number of event loops until ctx ends. It calls
+// ready once it listens. A client's first message starts with the number of its match in four
+// bytes, and is echoed. Every further message goes to the match's other clients.
 //
 // The relay trusts its clients, and has no sessions or limits. As in a node, a connection gets a
 // random loop, whatever its match.

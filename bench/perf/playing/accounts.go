@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/bench/internal/player"
+	"github.com/thronggrid/throng/bench/internal/population"
 	"github.com/thronggrid/throng/bench/load"
 	"github.com/thronggrid/throng/bench/process"
 )
@@ -32,13 +33,13 @@ func (a *account) customID() string { return fmt.Sprintf("player-%09d", a.number
 func (a *account) rating() int { return 1000 + int(a.number)*7919%10007 }
 
 // call calls a function of arena.lua.
-func call(ctx context.Context, d *player.Device, function, payload string) ([]byte, error) {
+func call(ctx context.Context, d *population.Session, function, payload string) ([]byte, error) {
 	return d.Call(ctx, "POST /v2/rpc/arena_"+function+"?unwrap", payload)
 }
 
 // asPlayer logs in and makes idempotent requests that are not measured. It retries all errors.
 func asPlayer(
-	ctx context.Context, d *player.Device, a *account, requests func(context.Context) error,
+	ctx context.Context, d *population.Session, a *account, requests func(context.Context) error,
 ) error {
 	return process.Retry(ctx, time.Minute, pollEvery, func(ctx context.Context) error {
 		err := d.Login(ctx, player.APIKey, a.customID(), true)
@@ -114,19 +115,17 @@ func (c *crowd) seedFriends(ctx context.Context, friends []*account) error {
 }
 
 // matchesSaved returns the number of matches in the player's save, or -1 if it is missing.
-func (a *account) matchesSaved(ctx context.Context, d *player.Device) (int, error) {
-	type reply struct{ Objects []struct{ Value string } }
-	got, err := process.Decode[reply](d.Call(ctx, "POST /v2/storage",
-		`{"object_ids":[{"collection":"arena","key":"save","user_id":"`+a.id+`"}]}`))
-	if err != nil || len(got.Objects) == 0 {
+func (a *account) matchesSaved(ctx context.Context, d *population.Session) (int, error) {
+	value, err := d.ReadObject(ctx, "arena", "save", a.id)
+	if err != nil || value == nil {
 		return -1, err
 	}
-	save, err := process.Decode[struct{ Matches int }]([]byte(got.Objects[0].Value), nil)
+	save, err := process.Decode[struct{ Matches int }](value, nil)
 	return save.Matches, err
 }
 
 // matchesPaid returns the player's coins. Each match pays one.
-func (a *account) matchesPaid(ctx context.Context, d *player.Device) (int, error) {
+func (a *account) matchesPaid(ctx context.Context, d *population.Session) (int, error) {
 	got, err := process.Decode[struct{ Wallet string }](d.Call(ctx, "GET /v2/account", ""))
 	if err != nil {
 		return 0, err
@@ -136,18 +135,12 @@ func (a *account) matchesPaid(ctx context.Context, d *player.Device) (int, error
 }
 
 // matchesScored returns the number of matches in the player's score, or -1 if it is missing.
-func (a *account) matchesScored(ctx context.Context, d *player.Device) (int, error) {
-	type reply struct {
-		Own []struct {
-			Score int `json:"score,string"`
-		} `json:"owner_records"`
-	}
-	got, err := process.Decode[reply](
-		d.Call(ctx, "GET /v2/leaderboard/arena?limit=1&owner_ids="+a.id, ""))
-	if err != nil || len(got.Own) == 0 {
+func (a *account) matchesScored(ctx context.Context, d *population.Session) (int, error) {
+	score, err := d.ReadScore(ctx, "arena", a.id)
+	if err != nil || score < 0 {
 		return -1, err
 	}
-	return (got.Own[0].Score - a.rating()) / pointsPerMatch, nil
+	return (score - a.rating()) / pointsPerMatch, nil
 }
 
 // audit compares the stored saves, wallets and scores with the calls of the finish script.
@@ -160,7 +153,7 @@ type audit struct {
 
 // readBack reads every player's data. The crowd must be empty.
 func (c *crowd) readBack(ctx context.Context) (audit, error) {
-	type reader func(context.Context, *player.Device) (int, error)
+	type reader func(context.Context, *population.Session) (int, error)
 	stored := make([][3]int, len(c.accounts))
 	err := load.Each(ctx, len(c.accounts), setupAtOnce, func(i int) error {
 		a := c.accounts[i]

@@ -7,6 +7,8 @@ import (
 	"runtime"
 	"strings"
 	"time"
+
+	"github.com/thronggrid/throng/bench/internal/population"
 )
 
 const (
@@ -25,49 +27,52 @@ const (
 
 // step is the measurement of one population.
 type step struct {
-	*tally
+	*population.Tally
 	players int
-	rates   map[string]float64 // of usage.counters
-	rss     float64            // bytes
-	sockets []float64          // of each of Throng's nodes, at the end
+	rates   map[string]float64   // of Usage.Counters
+	rss     float64              // bytes
+	metrics []map[string]float64 // of each of Throng's nodes, at the end
 }
 
 // playing returns the average share of the players that was in a running match.
 func (s *step) playing() float64 {
-	perPlayer := s.seconds * int(time.Second/sendEvery) * (matchSize - 1)
-	return float64(s.merged(matchData...).due) / float64(perPlayer*s.players)
+	perPlayer := s.Seconds * int(time.Second/sendEvery) * (matchSize - 1)
+	return float64(s.Merged(matchData...).Due) / float64(perPlayer*s.players)
 }
 
-func (s *step) cores() float64          { return s.rates[serverCPU] + s.rates[databaseCPU] }
+func (s *step) cores() float64 { return s.rates[population.ServerCPU] + s.rates[databaseCPU] }
+
 func (s *step) playersPerCore() float64 { return float64(s.players) / s.cores() }
 func (s *step) passed() bool            { return len(s.problems()) == 0 }
 
 // cpuPerDelivery returns the server's CPU time in µs, without the database's.
-func (s *step) cpuPerDelivery() float64 { return 1e6 * s.rates[serverCPU] / s.rate(matchData...) }
+func (s *step) cpuPerDelivery() float64 {
+	return 1e6 * s.rates[population.ServerCPU] / s.Rate(matchData...)
+}
 
 // inputs returns how many inputs the players sent in a second.
 func (s *step) inputs() float64 {
-	return float64(s.merged(matchData...).due) / (matchSize - 1) / float64(s.seconds)
+	return float64(s.Merged(matchData...).Due) / (matchSize - 1) / float64(s.Seconds)
 }
 
 // carried reports whether the server did all the work of the population, however late. Only then
 // can its CPU time be compared with another server's.
 func (s *step) carried() bool {
-	return s.merged(matchData...).missing() == 0 && s.playing() >= playingMin
+	return s.Merged(matchData...).Missing() == 0 && s.playing() >= playingMin
 }
 
 // problems returns the reasons why the population was too large.
 func (s *step) problems() (all []string) {
 	for _, k := range judged {
-		if p99 := s.of(k).percentile(99); p99 > latencyMax {
+		if p99 := s.Of(k).Percentile(99); p99 > latencyMax {
 			all = append(all, fmt.Sprintf("%s p99 %v", k, p99))
 		}
 	}
-	if lost := s.merged(matchData...).missing(); lost > 0 {
+	if lost := s.Merged(matchData...).Missing(); lost > 0 {
 		all = append(all, fmt.Sprintf("%d deliveries lost", lost))
 	}
-	if len(s.errors) > 0 {
-		all = append(all, s.errors.String())
+	if len(s.Errors) > 0 {
+		all = append(all, s.Errors.String())
 	}
 	if s.playing() < playingMin {
 		all = append(all, fmt.Sprintf("only %.0f%% in a match", 100*s.playing()))
@@ -77,11 +82,11 @@ func (s *step) problems() (all []string) {
 
 // loadWasLate reports whether the load generator used up much of the latency limit itself. It is
 // about as late in receiving as in sending, and an input can also wait 50 ms for a tick.
-func (t *tally) loadWasLate() bool { return t.of(lateness).percentile(99) > latencyMax/4 }
+func (s *step) loadWasLate() bool { return s.Of(lateness).Percentile(99) > latencyMax/4 }
 
 func (s *step) String() string {
 	return fmt.Sprintf("%d players (cores: server %.2f, database %.2f, load %.2f): %s",
-		s.players, s.rates[serverCPU], s.rates[databaseCPU], s.rates[loadCPU],
+		s.players, s.rates[population.ServerCPU], s.rates[databaseCPU], s.rates[population.LoadCPU],
 		cmp.Or(strings.Join(s.problems(), ", "), "passed"))
 }
 
@@ -98,7 +103,7 @@ func (f *search) first() int { return min(firstPerCore*f.cores, f.playersMax) }
 
 // next takes a measurement, and returns the population to measure next, or 0 at the end.
 func (f *search) next(s *step) int {
-	busy := s.cores()+s.rates[loadCPU] > busyShare*float64(f.cores)
+	busy := s.cores()+s.rates[population.LoadCPU] > busyShare*float64(f.cores)
 	switch {
 	case s.passed():
 		f.passed = s
@@ -154,12 +159,12 @@ func (t *trial) findCapacity(ctx context.Context) error {
 // population's traffic.
 func (t *trial) measureEmpty(ctx context.Context) {
 	before := t.readUsage(ctx)
-	t.emptyRSS = before.rss
+	t.emptyRSS = before.RSS
 	if t.nodes <= 1 {
 		return
 	}
-	t.sleepUntil(ctx, t.samples.now()+3*time.Second)
-	t.emptyRates = t.readUsage(ctx).ratesSince(before)
+	t.sleepUntil(ctx, t.samples.Now()+3*time.Second)
+	t.emptyRates = t.readUsage(ctx).RatesSince(before)
 	for _, c := range perPlayer {
 		t.metric(c.name+" without players", t.emptyRates[c.counter], c.unit)
 	}
@@ -189,7 +194,7 @@ func (t *trial) settle(ctx context.Context, players int) {
 	for range t.Seconds {
 		to := t.nextSecond(ctx)
 		t.sleepUntil(ctx, to+pollEvery)
-		last := step{tally: t.tally(to-time.Second, to), players: players}
+		last := step{Tally: t.tally(to-time.Second, to), players: players}
 		if last.passed() {
 			return
 		}
@@ -208,8 +213,8 @@ func (t *trial) measure(ctx context.Context, players int) (*step, error) {
 	to := from + time.Duration(t.Seconds)*time.Second
 	t.sleepUntil(ctx, to)
 	after := t.readUsage(ctx)
-	s := &step{tally: t.finalTally(ctx, from, to), players: players,
-		rates: after.ratesSince(before), rss: after.rss, sockets: after.sockets}
+	s := &step{Tally: t.finalTally(ctx, from, to), players: players,
+		rates: after.RatesSince(before), rss: after.RSS, metrics: after.Nodes}
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}

@@ -19,10 +19,10 @@ const (
 // compareWithRelay reports the bare relay's figures for the same population, and Throng's CPU time
 // relative to them. Only relayed matches on one node do the same work, and have a target.
 func (t *trial) compareWithRelay(relay *step) {
-	t.metric(relayName+": deliveries", relay.rate(relayed), "1/s")
+	t.metric(relayName+": deliveries", relay.Rate(relayed), "1/s")
 	t.metric(relayName+": CPU time per delivery", relay.cpuPerDelivery(), "µs")
 	for _, p := range []int{50, 99} {
-		took := relay.of(relayed).percentile(p)
+		took := relay.Of(relayed).Percentile(p)
 		t.metric(fmt.Sprintf("%s: %s, p%d", relayName, relayed, p), report.Millis(took), "ms")
 	}
 	if !relay.passed() {

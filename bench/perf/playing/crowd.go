@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/bench/internal/player"
+	"github.com/thronggrid/throng/bench/internal/population"
 	"github.com/thronggrid/throng/bench/process"
 )
 
@@ -20,8 +21,9 @@ const (
 // crowd is the population of one server. Only the benchmark's goroutine seeds and resizes it.
 type crowd struct {
 	*Options
-	samples  recorder
-	addrs    []string // one per node
+	samples  *population.Recorder
+	addrs    []string        // one per node
+	dialers  []player.Dialer // one per node
 	newGame  func(*session) game
 	accounts []*account
 	running  sync.WaitGroup
@@ -48,18 +50,23 @@ type member struct {
 func newCrowd(o *Options, addrs []string) *crowd {
 	c := &crowd{Options: o, members: map[kind][]*member{}, lobbies: map[string]*match{},
 		firsts: map[kind]int{}, addrs: addrs, newGame: newNakamaGame}
-	c.samples.began = time.Now()
+	c.samples = population.NewRecorder()
+	for _, addr := range addrs {
+		c.dialers = append(c.dialers, player.TCP(addr, nil))
+	}
 	if o.Binary {
 		c.newGame = newSDKGame
 	}
 	return c
 }
 
-// pickNode returns the address of a random node, like a load balancer.
-func (c *crowd) pickNode() string { return c.addrs[rand.N(len(c.addrs))] }
+// randomAddr is for the clients that make their own connections.
+func (c *crowd) randomAddr() string { return c.addrs[rand.N(len(c.addrs))] }
 
-func (c *crowd) newDevice() *player.Device {
-	return &player.Device{Dial: player.TCP(c.pickNode(), nil)}
+func (c *crowd) newDevice() *population.Session {
+	d := new(population.Session)
+	d.PickNode(c.dialers)
+	return d
 }
 
 // resize changes the number of players, whose accounts must exist. Surplus players leave at once,
@@ -69,11 +76,11 @@ func (c *crowd) resize(ctx context.Context, players int, gap time.Duration) mome
 	modes := slices.Concat(
 		slices.Repeat([]kind{relayed}, c.shrink(relayed, inRelayed)),
 		slices.Repeat([]kind{authoritative}, c.shrink(authoritative, players-inRelayed)))
-	arrival := c.samples.now()
+	arrival := c.samples.Now()
 	for _, i := range rand.Perm(len(modes)) {
 		for !c.add(ctx, modes[i], arrival) && ctx.Err() == nil {
 			process.Pause(ctx, pollEvery)
-			arrival = max(arrival, c.samples.now())
+			arrival = max(arrival, c.samples.Now())
 		}
 		arrival += gap
 	}
@@ -85,7 +92,7 @@ func (c *crowd) resize(ctx context.Context, players int, gap time.Duration) mome
 func (c *crowd) shrink(mode kind, limit int) int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	now := c.samples.now()
+	now := c.samples.Now()
 	surplus := len(c.members[mode]) - limit
 	dismiss := func(m *member) {
 		if !m.dismissed() {
@@ -100,7 +107,7 @@ func (c *crowd) shrink(mode kind, limit int) int {
 	}
 	for _, m := range slices.Backward(c.members[mode]) {
 		if surplus > 0 && m.inMatch(now) {
-			m.match.abort(c.samples.now())
+			m.match.abort(c.samples.Now())
 			for _, s := range m.match.seats {
 				dismiss(s.member)
 			}
@@ -141,36 +148,36 @@ func (c *crowd) empty(ctx context.Context) {
 
 // sleepUntil reports whether the moment came before ctx ended.
 func (c *crowd) sleepUntil(ctx context.Context, at moment) bool {
-	process.Pause(ctx, at-c.samples.now())
+	process.Pause(ctx, at-c.samples.Now())
 	return ctx.Err() == nil
 }
 
 // nextSecond waits for the next whole second, and returns it.
 func (c *crowd) nextSecond(ctx context.Context) moment {
-	at := c.samples.now().Truncate(time.Second) + time.Second
+	at := c.samples.Now().Truncate(time.Second) + time.Second
 	c.sleepUntil(ctx, at)
 	return at
 }
 
 // tally returns what is known so far about the time between two whole seconds.
-func (c *crowd) tally(from, to moment) *tally {
-	t := c.samples.sum(from, to)
+func (c *crowd) tally(from, to moment) *population.Tally {
+	t := c.samples.Sum(from, to)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, m := range c.matches {
 		for _, s := range m.seats {
-			t.of(s.mode).due += (matchSize - 1) * (m.dueBefore(s, to) - m.dueBefore(s, from))
+			t.Of(s.mode).Due += (matchSize - 1) * (m.dueBefore(s, to) - m.dueBefore(s, from))
 		}
 	}
 	return t
 }
 
 // finalTally is like tally, but first waits for the interval to end and for its missing samples.
-func (c *crowd) finalTally(ctx context.Context, from, to moment) (t *tally) {
+func (c *crowd) finalTally(ctx context.Context, from, to moment) (t *population.Tally) {
 	c.sleepUntil(ctx, to+pollEvery)
 	process.Poll(ctx, grace, pollEvery, func() bool {
 		t = c.tally(from, to)
-		return t.merged(judged...).missing() == 0
+		return t.Merged(judged...).Missing() == 0
 	})
 	return t
 }

@@ -4,10 +4,13 @@
 //	run.go, server.go       start each server in turn, and read its counters
 //	capacity.go             measures and judges one population, and searches for the largest
 //	overload.go             offers twice that population
-//	results.go              the report and the profiles
+//	function.go             floods a slow script function meanwhile
+//	results.go, compare.go  the report, the profiles and the ratios between servers
 //	crowd.go, accounts.go   add and remove players; create their data and read it back
 //	session.go, match.go    what a player does
-//	samples.go              latencies and counts for each second
+//	nakama.go, sdk.go       how the player does it on Nakama's protocol, and with the Go SDK
+//	relay.go                the same players on the bare relay
+//	inbox.go, kinds.go      check match data, and name the samples
 //
 // All players run in this process, each on its own goroutine, so they share one clock. The server
 // decides who plays together. The players of a match agree on its start and end in memory.

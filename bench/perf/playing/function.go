@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/thronggrid/throng/bench/internal/player"
+	"github.com/thronggrid/throng/bench/internal/population"
 	"github.com/thronggrid/throng/bench/load"
 	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/bench/report"
@@ -42,13 +42,13 @@ const (
 // slowFunction floods a script function during an overload, and then watches it recover.
 type slowFunction struct {
 	*crowd
-	rounds  int             // the function's argument, which makes it take functionCPU
-	devices []player.Device // logged in, without connections; each user makes a copy
+	rounds  int                  // the function's argument, which makes it take functionCPU
+	devices []population.Session // logged in, without connections; each user makes a copy
 
 	mu     sync.Mutex
-	during map[outcome]int // the calls of the burst
-	probes []outcome       // the calls after the burst, which are due probeEvery apart
-	errors failures        // of the probes
+	during map[outcome]int     // the calls of the burst
+	probes []outcome           // the calls after the burst, which are due probeEvery apart
+	errors population.Failures // of the probes
 }
 
 // calibrate finds the slow function's argument, if the options ask for that function. The server
@@ -58,7 +58,7 @@ func (t *trial) calibrate(ctx context.Context) error {
 		return nil
 	}
 	t.function = &slowFunction{crowd: t.crowd, rounds: 200_000,
-		during: map[outcome]int{}, errors: failures{}}
+		during: map[outcome]int{}, errors: population.Failures{}}
 	took, err := t.timeFunction(ctx)
 	if err != nil {
 		return err
@@ -77,7 +77,7 @@ func (t *trial) timeFunction(ctx context.Context) (took time.Duration, err error
 	defer d.Close()
 	err = asPlayer(ctx, d, &account{number: firstCaller}, func(ctx context.Context) error {
 		meter := process.NewMeter(t.processes...)
-		took = requestTimeout
+		took = population.RequestTimeout
 		for range calls {
 			began := time.Now()
 			_, err := t.function.call(ctx, d)
@@ -94,19 +94,19 @@ func (t *trial) timeFunction(ctx context.Context) (took time.Duration, err error
 
 // logIn gives each caller an account, because the server limits the calls of one user.
 func (f *slowFunction) logIn(ctx context.Context) error {
-	f.devices = make([]player.Device, f.callers)
+	f.devices = make([]population.Session, f.callers)
 	return load.Each(ctx, f.callers, setupAtOnce, func(i int) error {
 		d := &f.devices[i]
 		// Consecutive probes go to different nodes, because each node recovers by itself.
-		d.Dial = player.TCP(f.addrs[i%len(f.addrs)], nil)
+		d.Dial = f.dialers[i%len(f.dialers)]
 		defer d.Close()
 		a := &account{number: uint32(firstCaller + i)}
 		return asPlayer(ctx, d, a, func(context.Context) error { return nil })
 	})
 }
 
-func (f *slowFunction) call(ctx context.Context, d *player.Device) (outcome, error) {
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+func (f *slowFunction) call(ctx context.Context, d *population.Session) (outcome, error) {
+	ctx, cancel := context.WithTimeout(ctx, population.RequestTimeout)
 	defer cancel()
 	_, err := call(ctx, d, "battle", strconv.Itoa(f.rounds))
 	switch {
@@ -125,7 +125,7 @@ func (f *slowFunction) burst(ctx context.Context, end moment) {
 	for _, d := range f.devices {
 		callers.Go(func() {
 			defer d.Close()
-			for ctx.Err() == nil && f.samples.now() < end {
+			for ctx.Err() == nil && f.samples.Now() < end {
 				result, err := f.call(ctx, &d)
 				f.mu.Lock()
 				f.during[result]++
@@ -159,7 +159,7 @@ func (f *slowFunction) watch(ctx context.Context, from moment) {
 			defer f.mu.Unlock()
 			f.probes[i] = result
 			if err != nil {
-				f.errors.add(err.Error(), 1)
+				f.errors.Add(err.Error(), 1)
 			}
 		})
 	}

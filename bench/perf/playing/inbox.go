@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync/atomic"
 
+	"github.com/thronggrid/throng/bench/internal/population"
 	"github.com/thronggrid/throng/bench/perf/floor"
 )
 
@@ -30,7 +31,7 @@ type avatar struct {
 // inbox checks and records the deliveries of one session, which plays one match. Only one goroutine
 // at a time may pass data to it.
 type inbox struct {
-	samples  *recorder
+	samples  *population.Recorder
 	owner    *member
 	received atomic.Int64 // inputs of other players
 
@@ -38,20 +39,20 @@ type inbox struct {
 	shown  map[string]avatar // the latest shared state, by user ID
 }
 
-func newInbox(samples *recorder, owner *member) *inbox {
+func newInbox(samples *population.Recorder, owner *member) *inbox {
 	return &inbox{samples: samples, owner: owner,
 		latest: map[uint32]moment{}, shown: map[string]avatar{}}
 }
 
 func (in *inbox) deliver(due moment) {
-	in.samples.end(in.owner.mode, due, nil)
+	in.samples.End(in.owner.mode, due, nil)
 	in.received.Add(1)
 }
 
 // receive records the inputs in a message.
 func (in *inbox) receive(inputs []byte) {
 	if len(inputs)%inputBytes != 0 {
-		in.samples.addError(errWrongData)
+		in.samples.AddError(errWrongData)
 		return
 	}
 	for input := range slices.Chunk(inputs, inputBytes) {
@@ -59,8 +60,8 @@ func (in *inbox) receive(inputs []byte) {
 		due := moment(binary.BigEndian.Uint64(input[4:]))
 		switch {
 		case sender == in.owner.number: // the match handler broadcasts to all players
-		case due <= in.latest[sender] || due > in.samples.now():
-			in.samples.addError(errWrongData)
+		case due <= in.latest[sender] || due > in.samples.Now():
+			in.samples.AddError(errWrongData)
 		default:
 			in.latest[sender] = due
 			in.deliver(due)
@@ -80,8 +81,8 @@ func (in *inbox) see(avatars map[string]avatar) {
 		latest := moment(now.Due)
 		earliest := latest - moment(added-1)*sendEvery
 		in.shown[user] = now
-		if added <= 0 || earliest <= moment(before.Due) || latest > in.samples.now() {
-			in.samples.addError(errWrongData)
+		if added <= 0 || earliest <= moment(before.Due) || latest > in.samples.Now() {
+			in.samples.AddError(errWrongData)
 			continue
 		}
 		for due := earliest; due <= latest; due += sendEvery {

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/thronggrid/throng/bench/internal/population"
 	"github.com/thronggrid/throng/bench/process"
 )
 
@@ -63,7 +64,7 @@ func (c *crowd) enter(id string, newcomer *seat) *match {
 	if newcomer.match == nil {
 		length = c.firstLength(newcomer.mode)
 	}
-	start := c.samples.now() + c.pause
+	start := c.samples.Now() + c.pause
 	m.endsAt.Store(int64(start + length))
 	for _, s := range m.seats {
 		// Real players do not send in step. Inputs that arrive together would share the server's
@@ -110,25 +111,25 @@ func (c *crowd) awaitStart(m *match, own *seat) bool {
 
 // sendInputs plays a match to its end. An overdue input is sent at once, and never skipped.
 func (s *session) sendInputs(ctx context.Context, m *match, own *seat) error {
-	limited, cancel := context.WithTimeout(ctx, m.end()+requestTimeout-s.samples.now())
+	limited, cancel := context.WithTimeout(ctx, m.end()+population.RequestTimeout-s.samples.Now())
 	defer cancel()
 	var replied moment
 	for due := own.first; ; due += sendEvery {
-		time.Sleep(due - s.samples.now()) // short, and cheaper than a timer with a channel
+		time.Sleep(due - s.samples.Now()) // short, and cheaper than a timer with a channel
 		if due >= m.end() || ctx.Err() != nil {
 			return ctx.Err()
 		}
-		s.samples.end(lateness, max(due, replied), nil)
+		s.samples.End(lateness, max(due, replied), nil)
 		err := s.game.sendInput(limited, due)
 		if err != nil {
 			// Otherwise the empty seat would count as lost data in later measurements too.
 			s.mu.Lock()
-			m.abort(s.samples.now())
+			m.abort(s.samples.Now())
 			s.mu.Unlock()
 			return err
 		}
 		if s.Binary {
-			replied = s.samples.now() // the SDK waits for a reply, and that delay is the server's
+			replied = s.samples.Now() // the SDK waits for a reply, and that delay is the server's
 		}
 	}
 }

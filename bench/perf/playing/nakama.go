@@ -9,6 +9,7 @@ import (
 	"math/rand/v2"
 
 	"github.com/thronggrid/throng/bench/internal/player"
+	"github.com/thronggrid/throng/bench/internal/population"
 	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/bench/runner"
 )
@@ -25,7 +26,7 @@ const inputSuffix = `"}}`
 // nakamaGame plays with HTTP and a JSON socket, like a game on Nakama's SDKs.
 type nakamaGame struct {
 	*session
-	device  *player.Device
+	device  *population.Session
 	socket  *socket
 	matchID string
 	frame   []byte // the message of an input, in which only the data changes
@@ -34,14 +35,6 @@ type nakamaGame struct {
 func newNakamaGame(s *session) game { return &nakamaGame{session: s, device: s.newDevice()} }
 
 func (g *nakamaGame) close() { g.device.Close() }
-
-// send performs an action that is one socket message.
-func (g *nakamaGame) send(ctx context.Context, k kind, name, fields string) error {
-	return g.act(ctx, k, func(ctx context.Context) error {
-		_, err := g.device.Send(ctx, name, fields)
-		return err
-	})
-}
 
 // list performs an action that reads a list, whose entries each have the given field.
 func (g *nakamaGame) list(ctx context.Context, k kind, route, field string, want int) error {
@@ -128,8 +121,9 @@ func (g *nakamaGame) search(ctx context.Context) (fields string, err error) {
 
 // queue waits for the matchmaker, and returns the fields of the join message.
 func (g *nakamaGame) queue(ctx context.Context) (fields string, err error) {
-	err = g.send(ctx, "ticket", "matchmaker_add", fmt.Sprintf(`{"min_count":%d,"max_count":%[1]d,`+
-		`"query":"+properties.mode:arena","string_properties":{"mode":"arena"}}`, matchSize))
+	err = g.act(ctx, "ticket", func(ctx context.Context) error {
+		return g.device.AddTicket(ctx, matchSize, "mode", "arena")
+	})
 	if err != nil {
 		return "", err
 	}
@@ -138,7 +132,7 @@ func (g *nakamaGame) queue(ctx context.Context) (fields string, err error) {
 	}
 	select {
 	case message := <-g.socket.matched:
-		g.due = g.samples.now()
+		g.due = g.samples.Now()
 		result, err := process.Decode[push](message, nil)
 		return `{"token":"` + result.Matched.Token + `"}`, err
 	case <-g.socket.lost:
@@ -158,9 +152,9 @@ func (g *nakamaGame) sendJoin(ctx context.Context, fields string) (id string, er
 	err = g.act(ctx, "match join", func(ctx context.Context) error {
 		joined, err := process.Decode[reply](g.device.Send(ctx, "match_join", fields))
 		failure, _ := errors.AsType[player.SocketError](err)
-		tooLate := failure.Code == matchNotFound || failure.Code == joinRejected
-		if tooLate && g.mode == authoritative && player.RetryAfter(err) == 0 {
-			g.samples.update(g.due, func(t *tally) { t.seatsTaken++ })
+		isTooLate := failure.Code == matchNotFound || failure.Code == joinRejected
+		if isTooLate && g.mode == authoritative && player.RetryAfter(err) == 0 {
+			g.samples.End(tooLate, g.due, nil)
 			return nil
 		}
 		id = joined.Match.ID
@@ -188,18 +182,23 @@ func (g *nakamaGame) celebrate(ctx context.Context, room string) error {
 	if err != nil {
 		return err
 	}
-	err = g.send(ctx, "chat join", "channel_join",
-		`{"target":"`+room+`","type":1,"persistence":true}`)
+	err = g.act(ctx, "chat join", func(ctx context.Context) error {
+		return g.device.JoinRoom(ctx, room)
+	})
 	if err != nil {
 		return err
 	}
 	g.due += g.pause // the player types
-	return g.send(ctx, "chat", "channel_message_send",
-		fmt.Sprintf(`{"channel_id":"2...%s","content":%q}`, room, chatText))
+	return g.act(ctx, "chat", func(ctx context.Context) error {
+		return g.device.Say(ctx, population.Channel(room), chatText)
+	})
 }
 
 func (g *nakamaGame) leave(ctx context.Context) error {
-	return g.send(ctx, "match leave", "match_leave", `{"match_id":"`+g.matchID+`"}`)
+	return g.act(ctx, "match leave", func(ctx context.Context) error {
+		_, err := g.device.Send(ctx, "match_leave", `{"match_id":"`+g.matchID+`"}`)
+		return err
+	})
 }
 
 // socket receives the pushes of one JSON socket.
@@ -226,14 +225,14 @@ func (s *socket) Pushed(message []byte) {
 		select {
 		case s.matched <- bytes.Clone(message):
 		default:
-			s.samples.addError(errors.New("a ticket was matched more than once"))
+			s.samples.AddError(errors.New("a ticket was matched more than once"))
 		}
 	default:
 		err := player.ErrorIn(message)
 		if player.RetryAfter(err) > 0 { // games do not resend inputs, so this one is also lost
-			s.samples.update(s.samples.now(), func(t *tally) { t.refusals++ })
+			s.samples.AddRefusals(1)
 		} else if err != nil {
-			s.samples.addError(fmt.Errorf("match data: %w", err))
+			s.samples.AddError(fmt.Errorf("match data: %w", err))
 		}
 	}
 }
@@ -244,7 +243,7 @@ func (s *socket) receiveData(message []byte) {
 	text, _, _ = bytes.Cut(text, []byte(`"`))
 	inputs, err := base64.StdEncoding.AppendDecode(s.buffer[:0], text)
 	if err != nil {
-		s.samples.addError(errWrongData)
+		s.samples.AddError(errWrongData)
 		return
 	}
 	s.buffer = inputs

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/thronggrid/throng/bench/internal/population"
 	"github.com/thronggrid/throng/bench/report"
 )
 
@@ -57,21 +58,21 @@ func (t *trial) overload(ctx context.Context) error {
 	t.resize(ctx, 2*players, length/10/time.Duration(players))
 	t.sleepUntil(ctx, to)
 	t.resize(ctx, players, 0)
-	rates := t.readUsage(ctx).ratesSince(before)
+	rates := t.readUsage(ctx).RatesSince(before)
 
 	end := to + time.Duration(min(t.Seconds+normalSeconds, watchSecondsMax))*time.Second
 	t.finalTally(ctx, to, end)
-	var afterwards []*tally
+	var afterwards []*population.Tally
 	for at := to; at < end; at += time.Second {
 		afterwards = append(afterwards, t.tally(at, at+time.Second))
 	}
 	calling.Wait()
 	const counter = "throng_elections_total"
-	elections := t.readUsage(ctx).counters[counter] - before.counters[counter]
+	elections := t.readUsage(ctx).Growth(counter, before)
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
-	during := &step{tally: t.tally(from, to), players: 2 * players, rates: rates}
+	during := &step{Tally: t.tally(from, to), players: 2 * players, rates: rates}
 	t.judgeOverload(during, afterwards, elections)
 	if t.function != nil {
 		t.judgeFunction()
@@ -81,12 +82,12 @@ func (t *trial) overload(ctx context.Context) error {
 
 // secondsUntilNormal returns the index of the first of normalSeconds normal tallies in a row, or
 // infinity. A second has few actions, so their kinds are judged together.
-func secondsUntilNormal(seconds []*tally) float64 {
+func secondsUntilNormal(seconds []*population.Tally) float64 {
 	start := 0
 	for i, t := range seconds {
-		data := t.merged(matchData...)
-		slowest := max(data.percentile(99), t.merged(actions...).percentile(99))
-		if slowest > latencyMax || data.ended == 0 || data.missing()+t.refusals+len(t.errors) > 0 {
+		data := t.Merged(matchData...)
+		slowest := max(data.Percentile(99), t.Merged(actions...).Percentile(99))
+		if slowest > latencyMax || data.Ended == 0 || data.Missing()+t.Refusals+len(t.Errors) > 0 {
 			start = i + 1
 		} else if i+1-start == normalSeconds {
 			return float64(start)
@@ -95,14 +96,14 @@ func secondsUntilNormal(seconds []*tally) float64 {
 	return math.Inf(1)
 }
 
-func (t *trial) judgeOverload(during *step, afterwards []*tally, elections float64) {
+func (t *trial) judgeOverload(during *step, afterwards []*population.Tally, elections float64) {
 	completed := func(name string, kinds ...kind) float64 {
-		usual := t.result.rate(kinds...)
+		usual := t.result.Rate(kinds...)
 		if usual == 0 {
 			t.Note("%s: no %s at capacity to compare with; raise --seconds", t.name, name)
 			return 0
 		}
-		percent := 100 * during.rate(kinds...) / usual
+		percent := 100 * during.Rate(kinds...) / usual
 		t.metric("overload: completed "+name, percent, "% of capacity")
 		return percent
 	}
@@ -111,15 +112,15 @@ func (t *trial) judgeOverload(during *step, afterwards []*tally, elections float
 		completed("finish scripts", "finish"))
 	t.metric("overload: players offered", float64(during.players), "")
 	t.metric("overload: players in a match", during.playing()*float64(during.players), "")
-	for _, name := range []string{serverCPU, databaseCPU, loadCPU} {
+	for _, name := range []string{population.ServerCPU, databaseCPU, population.LoadCPU} {
 		t.metric("overload: "+name, during.rates[name], "cores")
 	}
 	for _, k := range []kind{relayed, authoritative, lateness} {
-		t.metric("overload: "+string(k)+", p99", report.Millis(during.of(k).percentile(99)), "ms")
+		t.metric("overload: "+string(k)+", p99", report.Millis(during.Of(k).Percentile(99)), "ms")
 	}
-	t.reportFailures("overload: ", during.tally)
-	if len(during.errors) > 0 {
-		t.Note("%s: the overload caused %s", t.name, during.errors)
+	t.reportFailures("overload: ", during.Tally)
+	if len(during.Errors) > 0 {
+		t.Note("%s: the overload caused %s", t.name, during.Errors)
 	}
 	if during.passed() {
 		t.Note("%s: %d players did not overload the server", t.name, during.players)
@@ -129,7 +130,7 @@ func (t *trial) judgeOverload(during *step, afterwards []*tally, elections float
 	t.noteLateLoad(during)
 	id := "T30 " + t.name
 	t.AtLeast(id+": completed", work, completedPercentMin, "% of the work at capacity")
-	t.AtMost(id+": accepted", report.Millis(during.of(accepted).percentile(99)),
+	t.AtMost(id+": accepted", report.Millis(during.Of(accepted).Percentile(99)),
 		acceptedMillisMax, "ms at p99 for accepted requests")
 	recovery := secondsUntilNormal(afterwards)
 	t.AtMost(id+": recovery", recovery, recoverySecondsMax, "s until normal")

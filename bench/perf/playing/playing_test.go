@@ -14,29 +14,31 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/bench/internal/player"
+	"github.com/thronggrid/throng/bench/internal/population"
 	"github.com/thronggrid/throng/bench/report"
 	"github.com/thronggrid/throng/bench/runner"
 )
 
-func seriesOf(n int, took time.Duration) *series {
-	return &series{due: n, ended: n, completed: n, latencies: map[time.Duration]int{took: n}}
+func seriesOf(n int, took time.Duration) *population.Series {
+	return &population.Series{Due: n, Ended: n, Completed: n, Latencies: map[time.Duration]int{took: n}}
 }
 
 // goodStep returns one second in which all players play, at 2,000 players per core.
 func goodStep(players int) *step {
-	s := &step{tally: newTally(1), players: players, rates: map[string]float64{serverCPU: float64(players) / 2000}}
-	s.series[relayed] = seriesOf(30*players, time.Millisecond)
-	s.series["finish"] = seriesOf(players/10, latencyMax)
+	s := &step{Tally: population.NewTally(1), players: players,
+		rates: map[string]float64{population.ServerCPU: float64(players) / 2000}}
+	s.Series[relayed] = seriesOf(30*players, time.Millisecond)
+	s.Series["finish"] = seriesOf(players/10, latencyMax)
 	return s
 }
 
 func TestStepVerdicts(t *testing.T) {
 	for want, change := range map[string]func(*step){
-		"passed":              func(s *step) { s.of(waiting).record(time.Minute) },
-		"login p99 101ms":     func(s *step) { s.of("login").record(latencyMax + 1) },
-		"search p99 30s":      func(s *step) { s.of("search").due++ },
-		"1 deliveries lost":   func(s *step) { s.of(relayed).due++ },
-		"1 errors":            func(s *step) { s.errors.add("broken", 1) },
+		"passed":              func(s *step) { s.Of(waiting).Record(time.Minute) },
+		"login p99 101ms":     func(s *step) { s.Of("login").Record(latencyMax + 1) },
+		"search p99 30s":      func(s *step) { s.Of("search").Due++ },
+		"1 deliveries lost":   func(s *step) { s.Of(relayed).Due++ },
+		"1 errors":            func(s *step) { s.Errors.Add("broken", 1) },
 		"only 50% in a match": func(s *step) { s.players *= 2 },
 	} {
 		s := goodStep(1000)
@@ -55,10 +57,10 @@ func TestSearch(t *testing.T) {
 			for players := f.first(); players > 0; {
 				s := goodStep(players)
 				if players > capacity {
-					s.rates[loadCPU] = 2
+					s.rates[population.LoadCPU] = 2
 				}
 				if players > capacity || stallsAtFirst && tried == nil {
-					s.of("login").record(time.Second)
+					s.Of("login").Record(time.Second)
 				}
 				tried = append(tried, players)
 				if len(tried) > 10 {
@@ -86,13 +88,13 @@ func TestTargets(t *testing.T) {
 	nakama.rates[databaseCPU] = 1
 	three.compareWithNakama(nakama)
 	during := goodStep(2000)
-	during.of("finish").completed = 79
-	during.series[accepted] = seriesOf(100, 500*time.Millisecond)
-	during.series[lateness] = seriesOf(100, latencyMax)
-	normal := goodStep(1000).tally
-	refusing := goodStep(1000).tally
-	refusing.refusals = 1
-	afterwards := []*tally{refusing, normal, normal, refusing, normal, normal, normal}
+	during.Of("finish").Completed = 79
+	during.Series[accepted] = seriesOf(100, 500*time.Millisecond)
+	during.Series[lateness] = seriesOf(100, latencyMax)
+	normal := goodStep(1000).Tally
+	refusing := goodStep(1000).Tally
+	refusing.Refusals = 1
+	afterwards := []*population.Tally{refusing, normal, normal, refusing, normal, normal, normal}
 	three.judgeOverload(during, afterwards, 1)
 	got := map[string]string{}
 	for _, target := range r.Targets {
@@ -126,7 +128,7 @@ func TestLostMatchDataIsCounted(t *testing.T) {
 		c := seatedCrowd(t, matchSize)
 		time.Sleep(2 * time.Second)
 		for _, receiver := range c.matches[0].seats {
-			in := newSocket(newInbox(&c.samples, receiver.member))
+			in := newSocket(newInbox(c.samples, receiver.member))
 			for _, sender := range c.matches[0].seats {
 				for n := range time.Second / sendEvery {
 					if n == 9 && sender.number == 0 && receiver.number == 1 {
@@ -137,10 +139,10 @@ func TestLostMatchDataIsCounted(t *testing.T) {
 				}
 			}
 		}
-		data := c.finalTally(t.Context(), time.Second, 2*time.Second).of(relayed)
-		seen := c.tally(0, time.Minute).errors
-		if data.due != 120 || data.missing() != 1 || seen.total() != 1 {
-			t.Errorf("%d of %d are missing; %s", data.missing(), data.due, seen)
+		data := c.finalTally(t.Context(), time.Second, 2*time.Second).Of(relayed)
+		seen := c.tally(0, time.Minute).Errors
+		if data.Due != 120 || data.Missing() != 1 || seen.Total() != 1 {
+			t.Errorf("%d of %d are missing; %s", data.Missing(), data.Due, seen)
 		}
 	})
 }
@@ -151,7 +153,7 @@ func TestShrinkKeepsMatchesFull(t *testing.T) {
 		first := slices.Clone(c.members[relayed][:matchSize])
 		free := c.shrink(relayed, 7)
 		if free != 3 || !slices.Equal(c.members[relayed], first) ||
-			c.tally(time.Second, 2*time.Second).of(relayed).due != 120 {
+			c.tally(time.Second, 2*time.Second).Of(relayed).Due != 120 {
 			t.Errorf("%d players remain, and %d places are free", len(c.members[relayed]), free)
 		}
 	})
@@ -170,12 +172,12 @@ func TestOnlyRefusalsAreRetried(t *testing.T) {
 		}
 		err := s.act(t.Context(), "login", request)
 		got := c.tally(0, time.Minute)
-		if err != nil || got.refusals != 1 || got.of("login").percentile(99) < time.Second ||
-			got.of(accepted).percentile(99) != 0 {
-			t.Errorf("the delay must count only for the action: %v, %+v, %+v", err, got.of("login"), got.of(accepted))
+		if err != nil || got.Refusals != 1 || got.Of("login").Percentile(99) < time.Second ||
+			got.Of(accepted).Percentile(99) != 0 {
+			t.Errorf("the delay must count only for the action: %v, %+v, %+v", err, got.Of("login"), got.Of(accepted))
 		}
 		err = s.act(t.Context(), "chat", request)
-		if took := c.tally(0, time.Minute).of("chat").percentile(99); err == nil || took != requestTimeout {
+		if took := c.tally(0, time.Minute).Of("chat").Percentile(99); err == nil || took != population.RequestTimeout {
 			t.Errorf("a failure took %v: %v", took, err)
 		}
 	})
@@ -198,9 +200,9 @@ func TestPlayersSendAtRandomPhases(t *testing.T) {
 
 func TestRatioTargets(t *testing.T) {
 	cheaper := goodStep(1000)
-	cheaper.rates[serverCPU] /= 2
+	cheaper.rates[population.ServerCPU] /= 2
 	lossy := goodStep(1000)
-	lossy.of(relayed).due++
+	lossy.Of(relayed).Due++
 	for _, c := range []struct {
 		nodes   int
 		options Options
@@ -237,7 +239,7 @@ func TestRatioTargets(t *testing.T) {
 func TestSharedStateShowsInputs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := seatedCrowd(t, 1)
-		in := newInbox(&c.samples, c.members[relayed][0])
+		in := newInbox(c.samples, c.members[relayed][0])
 		time.Sleep(time.Second)
 		for _, row := range []struct {
 			name               string
@@ -255,11 +257,11 @@ func TestSharedStateShowsInputs(t *testing.T) {
 			shown := avatar{Inputs: float64(row.inputs), Due: float64(moment(row.latest) * sendEvery)}
 			in.see(map[string]avatar{"other": shown, in.owner.id: shown})
 			seen := c.tally(0, time.Minute)
-			if seen.of(relayed).ended != row.deliveries || seen.errors.total() != row.errors {
-				t.Errorf("%s: %d deliveries and %s", row.name, seen.of(relayed).ended, seen.errors)
+			if seen.Of(relayed).Ended != row.deliveries || seen.Errors.Total() != row.errors {
+				t.Errorf("%s: %d deliveries and %s", row.name, seen.Of(relayed).Ended, seen.Errors)
 			}
 		}
-		if slowest := c.tally(0, time.Minute).of(relayed).percentile(99); slowest != 900*time.Millisecond {
+		if slowest := c.tally(0, time.Minute).Of(relayed).Percentile(99); slowest != 900*time.Millisecond {
 			t.Errorf("the first input took %v", slowest)
 		}
 	})

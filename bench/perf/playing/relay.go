@@ -42,7 +42,6 @@ func (o *Options) measureRelay(
 		}
 		defer t.empty(ctx)
 		t.resize(ctx, players, o.pause/moment(players))
-		t.sleepUntil(ctx, t.samples.now()+o.pause)
 		result, err = t.measure(ctx, players)
 		return err
 	})
@@ -95,7 +94,7 @@ func (g *relayGame) join(ctx context.Context, _ *seat) (string, error) {
 
 func (g *relayGame) connect(ctx context.Context) error {
 	g.matchNumber = g.seats.take()
-	addr := g.pickNode()
+	addr := g.randomAddr()
 	conn, err := load.DialWith(ctx, load.CrowdDialer(addr), addr, nil, func(conn net.Conn) error {
 		hello := make([]byte, inputBytes)
 		binary.BigEndian.PutUint32(hello, g.matchNumber)

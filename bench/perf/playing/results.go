@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/thronggrid/throng/bench/internal/population"
 	"github.com/thronggrid/throng/bench/load"
 	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/bench/report"
@@ -18,13 +19,11 @@ import (
 // profileSecondsMax limits the length of each profile.
 const profileSecondsMax = 15
 
-const peerMessages = "throng_peer_messages_sent_total"
-
 var perPlayer = []struct{ name, counter, unit string }{
 	{transactions, transactions, "1/s"},
 	{databaseLog, databaseLog, "B/s"},
 	{"log commands", "throng_entry_commands_sum", "1/s"},
-	{"messages between nodes", peerMessages, "1/s"},
+	{"messages between nodes", population.PeerMessages, "1/s"},
 	{"bytes between nodes", "throng_peer_sent_bytes_total", "B/s"},
 }
 
@@ -60,7 +59,7 @@ func (t *trial) noteLateLoad(s *step) {
 	if s.loadWasLate() {
 		t.Note("%s: the load generator was a limit at %d players: it sent %v late at p99, "+
 			"so the server may do better on cores of its own",
-			t.name, s.players, s.of(lateness).percentile(99))
+			t.name, s.players, s.Of(lateness).Percentile(99))
 	}
 }
 
@@ -69,7 +68,7 @@ func (t *trial) reportStep(s *step) {
 	t.metric("players", players, "")
 	t.metric("players in a match", 100*s.playing(), "%")
 	t.metric("players per core", s.playersPerCore(), "")
-	for _, name := range []string{serverCPU, databaseCPU, loadCPU} {
+	for _, name := range []string{population.ServerCPU, databaseCPU, population.LoadCPU} {
 		t.metric(name, s.rates[name], "cores")
 	}
 	t.metric("RSS without players", t.emptyRSS/(1<<20), "MiB")
@@ -79,18 +78,18 @@ func (t *trial) reportStep(s *step) {
 			t.metric(c.name+" per player", rate/players, c.unit)
 		}
 	}
-	t.metric("requests", s.rate(actions...), "1/s")
-	t.metric("finish scripts", s.rate("finish"), "1/s")
-	t.metric("deliveries", s.rate(matchData...), "1/s")
+	t.metric("requests", s.Rate(actions...), "1/s")
+	t.metric("finish scripts", s.Rate("finish"), "1/s")
+	t.metric("deliveries", s.Rate(matchData...), "1/s")
 	t.metric("CPU time per delivery", s.cpuPerDelivery(), "µs")
 	if t.nodes > 1 {
 		t.reportCluster(s)
 	}
-	t.metric("joins of a full or ended lobby", float64(s.seatsTaken), "")
-	t.reportFailures("", s.tally)
+	t.metric(string(tooLate), float64(s.Of(tooLate).Ended), "")
+	t.reportFailures("", s.Tally)
 	for _, k := range slices.Concat(judged, []kind{waiting, lateness}) {
 		for _, p := range []int{50, 99} {
-			if took := s.of(k).percentile(p); took > 0 {
+			if took := s.Of(k).Percentile(p); took > 0 {
 				t.metric(fmt.Sprintf("%s, p%d", k, p), report.Millis(took), "ms")
 			}
 		}
@@ -98,8 +97,8 @@ func (t *trial) reportStep(s *step) {
 	var slowest time.Duration
 	var few []string
 	for _, k := range t.expected() {
-		slowest = max(slowest, s.of(k).percentile(99))
-		if n := s.of(k).due; n < 100 {
+		slowest = max(slowest, s.Of(k).Percentile(99))
+		if n := s.Of(k).Due; n < 100 {
 			few = append(few, fmt.Sprintf("%s %d", k, n))
 		}
 	}
@@ -113,7 +112,7 @@ func (t *trial) reportStep(s *step) {
 	id := "T29 " + t.name
 	t.AtMost(id+": latency", report.Millis(slowest), report.Millis(latencyMax),
 		"ms at p99 for the slowest kind of action or match data")
-	t.AtMost(id+": errors", float64(s.errors.total()+s.merged(matchData...).missing()), 0,
+	t.AtMost(id+": errors", float64(s.Errors.Total()+s.Merged(matchData...).Missing()), 0,
 		"errors and lost deliveries")
 	t.AtLeast(id+": playing", 100*s.playing(), 100*playingMin, "% of the players in a match")
 }
@@ -121,24 +120,28 @@ func (t *trial) reportStep(s *step) {
 // reportCluster shows how well a cluster keeps matches on one node, and spreads its players.
 func (t *trial) reportCluster(s *step) {
 	const name = "messages between nodes per input"
-	t.metric(name, s.rates[peerMessages]/s.inputs(), "")
-	added := max(0, s.rates[peerMessages]-t.emptyRates[peerMessages])
+	t.metric(name, s.rates[population.PeerMessages]/s.inputs(), "")
+	added := max(0, s.rates[population.PeerMessages]-t.emptyRates[population.PeerMessages])
 	t.metric(name+", without idle traffic", added/s.inputs(), "")
+	// A player in a match has one connection, once the idle HTTP connections are left out.
+	var players []float64
 	var all float64
-	for _, n := range s.sockets {
+	for _, metrics := range s.metrics {
+		n := metrics["throng_connections"] - metrics["throng_connections_http_idle"]
+		players = append(players, n)
 		all += n
 	}
-	for i, n := range s.sockets {
+	for i, n := range players {
 		t.metric(fmt.Sprintf("players on node %d", i+1), 100*n/all, "%")
 	}
 	even := all / float64(t.nodes)
-	t.metric("players on the fullest node", slices.Max(s.sockets)/even, "× an even share")
+	t.metric("players on the fullest node", slices.Max(players)/even, "× an even share")
 }
 
-func (t *trial) reportFailures(prefix string, seen *tally) {
-	t.metric(prefix+"deliveries lost", float64(seen.merged(matchData...).missing()), "")
-	t.metric(prefix+"refusals", float64(seen.refusals), "")
-	t.metric(prefix+"errors", float64(seen.errors.total()), "")
+func (t *trial) reportFailures(prefix string, seen *population.Tally) {
+	t.metric(prefix+"deliveries lost", float64(seen.Merged(matchData...).Missing()), "")
+	t.metric(prefix+"refusals", float64(seen.Refusals), "")
+	t.metric(prefix+"errors", float64(seen.Errors.Total()), "")
 }
 
 // saveProfiles profiles all of Throng's nodes at the reported population. The profiles are taken

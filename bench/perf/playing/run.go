@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"runtime"
-	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -65,25 +64,6 @@ func (o *Options) relayedPlayers(players int) int {
 		return 0
 	}
 	return players / 2
-}
-
-// expected returns the judged kinds that have samples with these options.
-func (o *Options) expected() []kind {
-	unused := []kind{"play"}
-	if o.Binary {
-		unused = []kind{"socket", "search"}
-	}
-	switch o.Matches {
-	case Relayed:
-		unused = append(unused, authoritative, "search", "play")
-	case Authoritative:
-		unused = append(unused, relayed, "ticket")
-		if o.Binary {
-			unused = append(unused, "match join")
-		}
-	}
-	isUnused := func(k kind) bool { return slices.Contains(unused, k) }
-	return slices.DeleteFunc(slices.Clone(judged), isUnused)
 }
 
 // PlayersMax returns the largest population that the open file limit allows. A player needs one
@@ -190,16 +170,16 @@ func (o *Options) trials() (all []*trial) {
 // verify ends the play, and checks the whole trial, including populations that were too large.
 func (t *trial) verify(ctx context.Context) error {
 	t.empty(ctx)
-	all := t.tally(0, t.samples.now()+time.Second)
+	all := t.tally(0, t.samples.Now()+time.Second)
 	check := "both kinds of match were played"
-	played := all.of(relayed).ended > 0 && all.of(authoritative).ended > 0
+	played := all.Of(relayed).Ended > 0 && all.Of(authoritative).Ended > 0
 	if t.Matches != Mixed {
 		check = t.Matches + " matches were played"
-		played = all.merged(matchData...).ended > 0
+		played = all.Merged(matchData...).Ended > 0
 	}
 	t.Check(t.name+": "+check, played,
 		"%d matches; in the whole run, %d deliveries lost and %s",
-		len(t.matches), all.merged(matchData...).missing(), all.errors)
+		len(t.matches), all.Merged(matchData...).Missing(), all.Errors)
 	found, err := t.readBack(ctx)
 	if err != nil {
 		return err

@@ -44,11 +44,11 @@ func (g *sdkGame) logIn(ctx context.Context) error {
 	options := client.Options{
 		Credential: client.Custom(g.customID()),
 		// The SDK would reconnect, but a lost connection is an error on Nakama's protocol too.
-		Disconnected: func(*client.Client, error) { g.samples.addError(errSocketLost) },
+		Disconnected: func(*client.Client, error) { g.samples.AddError(errSocketLost) },
 	}
 	return g.act(ctx, "login", func(ctx context.Context) (err error) {
 		if g.client == nil {
-			g.client, err = client.Dial(ctx, g.pickNode(), options)
+			g.client, err = client.Dial(ctx, g.randomAddr(), options)
 		}
 		if err == nil {
 			_, err = g.client.TrackStatus(ctx, "")
@@ -148,7 +148,7 @@ func (g *sdkGame) queue(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("matchmaker: %w", err)
 	}
-	g.due = g.samples.now()
+	g.due = g.samples.Now()
 	return g.act(ctx, "match join", func(ctx context.Context) (err error) {
 		g.current, err = g.client.JoinMatch(ctx, matched.Match)
 		return err
@@ -167,10 +167,10 @@ func (g *sdkGame) listen(ctx context.Context) {
 		case client.SharedChanged:
 			g.readShared()
 		case client.DataDropped:
-			g.samples.update(g.samples.now(), func(t *tally) { t.refusals += int(e.Gone) })
+			g.samples.AddRefusals(int(e.Gone))
 		case client.DataReceived:
 			if message, isNamed := e.Named(); isNamed { // field.lua sends only rejections
-				g.samples.addError(fmt.Errorf("match data: %s", message.Error))
+				g.samples.AddError(fmt.Errorf("match data: %s", message.Error))
 			} else {
 				g.inbox.receive(e.Data.Data)
 			}
@@ -182,7 +182,7 @@ func (g *sdkGame) readShared() {
 	var state struct{ Avatars map[string]avatar }
 	err := g.current.Shared().Decode(&state)
 	if err != nil {
-		g.samples.addError(fmt.Errorf("shared state: %w", err))
+		g.samples.AddError(fmt.Errorf("shared state: %w", err))
 		return
 	}
 	g.inbox.see(state.Avatars)

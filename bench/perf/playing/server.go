@@ -4,17 +4,16 @@ import (
 	"cmp"
 	"context"
 	_ "embed" // for the Lua modules
-	"errors"
 	"fmt"
 	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/thronggrid/throng/bench/internal/population"
 	"github.com/thronggrid/throng/bench/process"
 )
 
@@ -117,74 +116,35 @@ func (t *trial) startThrong(ctx context.Context, o *Options, database, modules s
 	return err
 }
 
-// The counters that are not metrics of Throng. CPU time is in seconds.
+// The database's counters. CPU time is in seconds.
 const (
-	serverCPU    = "server CPU"
 	databaseCPU  = "database CPU"
-	loadCPU      = "load CPU"
 	transactions = "database write transactions"
 	databaseLog  = "database log bytes"
 )
 
-// usage is a reading of the counters of a server, its database and the load.
-type usage struct {
-	at       time.Time
-	rss      float64            // of all nodes, in bytes
-	counters map[string]float64 // summed over the nodes
-	sockets  []float64          // of each node, without idle HTTP connections
-}
-
 // readUsage ends the run if a process has exited, or does not answer for a minute.
-func (t *trial) readUsage(ctx context.Context) usage {
-	u := usage{at: time.Now(), counters: map[string]float64{loadCPU: process.SelfCPU().Seconds()}}
-	for _, p := range t.processes {
-		cpu, cpuErr := p.CPU()
-		memory, memoryErr := p.Memory()
-		if err := errors.Join(cpuErr, memoryErr); err != nil {
-			t.Fail(fmt.Errorf("the server has exited: %w", err))
-		}
-		u.counters[serverCPU] += cpu.Seconds()
-		u.rss += float64(memory.RSS)
+func (t *trial) readUsage(ctx context.Context) population.Usage {
+	u, err := population.ReadUsage(t.processes, nil)
+	if err != nil {
+		t.Fail(fmt.Errorf("the server has exited: %w", err))
 	}
 	if t.database != nil {
 		t.readDatabase(ctx, u)
 	}
-	for _, s := range t.Servers {
-		err := process.Retry(ctx, time.Minute, pollEvery, func(ctx context.Context) error {
-			metrics, err := s.Metrics(ctx)
-			if err != nil {
-				return err
-			}
-			for name, value := range metrics {
-				u.counters[name] += value
-			}
-			idle := metrics["throng_connections_http_idle"]
-			u.sockets = append(u.sockets, metrics["throng_connections"]-idle)
-			return nil
-		})
-		t.Fail(err)
-	}
+	t.Fail(u.AddMetrics(ctx, t.Servers))
 	return u
 }
 
-func (t *trial) readDatabase(ctx context.Context, u usage) {
+func (t *trial) readDatabase(ctx context.Context, u population.Usage) {
 	cpu, err := t.databaseCPU.CPU()
 	t.Fail(err)
-	u.counters[databaseCPU] = cpu.Seconds()
+	u.Counters[databaseCPU] = cpu.Seconds()
 	// Only transactions that write get an ID. PostgreSQL's statistics would lag by seconds.
 	var nextID, logBytes float64
 	row := t.database.QueryRow(ctx, "SELECT txid_snapshot_xmax(txid_current_snapshot())::float8, "+
 		"(pg_current_wal_insert_lsn() - '0/0')::float8")
 	t.Fail(row.Scan(&nextID, &logBytes))
-	u.counters[transactions] = nextID
-	u.counters[databaseLog] = logBytes
-}
-
-// ratesSince returns each counter's growth per second.
-func (u usage) ratesSince(before usage) map[string]float64 {
-	rates := map[string]float64{}
-	for name, value := range u.counters {
-		rates[name] = (value - before.counters[name]) / u.at.Sub(before.at).Seconds()
-	}
-	return rates
+	u.Counters[transactions] = nextID
+	u.Counters[databaseLog] = logBytes
 }

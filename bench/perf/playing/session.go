@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/bench/internal/player"
+	"github.com/thronggrid/throng/bench/internal/population"
 	"github.com/thronggrid/throng/bench/runner"
 	"github.com/thronggrid/throng/grid/fault"
 )
@@ -48,14 +49,14 @@ type session struct {
 // runSessions plays until the member is dismissed. After an error, the player starts again.
 func (c *crowd) runSessions(ctx context.Context, m *member, due moment) {
 	for c.sleepUntil(m.stay, due) {
-		s := &session{crowd: c, member: m, inbox: newInbox(&c.samples, m), due: due}
+		s := &session{crowd: c, member: m, inbox: newInbox(c.samples, m), due: due}
 		s.game = c.newGame(s)
 		err := runner.Steps(ctx, s.game.arrive, s.play)
 		s.game.close()
 		if err != nil && !errors.Is(err, errDismissed) {
-			c.samples.addError(err)
+			c.samples.AddError(err)
 		}
-		due = c.samples.now() + rand.N(2*c.pause)
+		due = c.samples.Now() + rand.N(2*c.pause)
 	}
 }
 
@@ -65,10 +66,10 @@ func (s *session) act(ctx context.Context, k kind, request func(context.Context)
 	if !s.sleepUntil(s.stay, due) {
 		return errDismissed
 	}
-	s.samples.begin(k, due)
+	s.samples.Begin(k, due)
 	err := s.retryRefusals(ctx, request)
-	s.samples.end(k, due, err)
-	s.due = s.samples.now()
+	s.samples.End(k, due, err)
+	s.due = s.samples.Now()
 	if err != nil {
 		return fmt.Errorf("%s: %w", k, err)
 	}
@@ -77,20 +78,20 @@ func (s *session) act(ctx context.Context, k kind, request func(context.Context)
 
 func (s *session) retryRefusals(ctx context.Context, request func(context.Context) error) error {
 	for {
-		s.samples.begin(accepted, s.due)
-		limited, cancel := context.WithTimeout(ctx, requestTimeout)
+		s.samples.Begin(accepted, s.due)
+		limited, cancel := context.WithTimeout(ctx, population.RequestTimeout)
 		err := request(limited)
 		cancel()
 		delay := retryAfter(err)
 		if delay == 0 {
-			s.samples.end(accepted, s.due, err)
+			s.samples.End(accepted, s.due, err)
 			return err
 		}
-		s.samples.update(s.due, func(t *tally) {
-			t.of(accepted).due--
-			t.refusals++
+		s.samples.Update(s.due, func(t *population.Tally) {
+			t.Of(accepted).Due--
+			t.Refusals++
 		})
-		s.due = s.samples.now() + delay + rand.N(delay)/2
+		s.due = s.samples.Now() + delay + rand.N(delay)/2
 		if !s.sleepUntil(s.stay, s.due) {
 			return errDismissed
 		}
@@ -114,7 +115,7 @@ func (s *session) play(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.samples.end(waiting, began, nil)
+	s.samples.End(waiting, began, nil)
 	err = s.sendInputs(ctx, m, own)
 	if err != nil {
 		return err
@@ -125,7 +126,7 @@ func (s *session) play(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.due = s.samples.now() + s.pause // the player reads the chat
+	s.due = s.samples.Now() + s.pause // the player reads the chat
 	return s.game.leave(ctx)
 }
 
@@ -144,7 +145,7 @@ func (s *session) findMatch(ctx context.Context, own *seat) (*match, error) {
 		if s.awaitStart(m, own) {
 			return m, nil
 		}
-		s.due = s.samples.now()
+		s.due = s.samples.Now()
 		err = s.game.leave(ctx)
 		if err != nil {
 			return nil, err

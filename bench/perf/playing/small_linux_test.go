@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/thronggrid/throng/bench/internal/population"
 	"github.com/thronggrid/throng/bench/internal/small"
 	"github.com/thronggrid/throng/bench/needs"
 	"github.com/thronggrid/throng/bench/postgres"
@@ -38,12 +39,12 @@ func runSmall(t *testing.T, o Options) {
 		program.Must(t, err)
 		program.Must(t, runner.Steps(ctx, one.calibrate, one.findCapacity, one.overload))
 		// On a busy machine, the measurements may have been too short for a whole session.
-		var seen *tally
+		var seen *population.Tally
 		complete := process.Poll(ctx, process.ReadyWait, pollEvery, func() bool {
-			seen = one.tally(0, one.samples.now())
-			return !slices.ContainsFunc(o.expected(), func(k kind) bool { return seen.of(k).completed == 0 })
+			seen = one.tally(0, one.samples.Now())
+			return !slices.ContainsFunc(o.expected(), func(k kind) bool { return seen.Of(k).Completed == 0 })
 		})
-		r.Check("every kind of action succeeded", complete, "%s", seen.errors)
+		r.Check("every kind of action succeeded", complete, "%s", seen.Errors)
 		program.Must(t, one.verify(ctx))
 
 		one.accounts[0].finished += one.accounts[0].unknown + 1

@@ -1,19 +1,21 @@
 package scale
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
 	"net/url"
 	"strconv"
 	"strings"
+
+	"github.com/thronggrid/throng/bench/internal/population"
+	"github.com/thronggrid/throng/bench/process"
 )
 
 // action is something that an online player does, such as saving or chatting. Its functions take an
 // increasing sequence number n, which identifies the write when it is read back.
 type action struct {
-	name    string
+	name    population.Kind
 	percent int // share of all actions
 	// do uses Nakama's protocol, and doBinary uses Throng's own.
 	do, doBinary func(s *session, ctx context.Context, n int) error
@@ -42,25 +44,6 @@ func (s *session) login(ctx context.Context, create bool) error {
 	return s.device.Login(ctx, s.APIKey, s.Game.login(s.number), create)
 }
 
-// call sends an HTTP request, and checks that the response contains want.
-func (s *session) call(ctx context.Context, route, body, want string) error {
-	reply, err := s.device.Call(ctx, route, body)
-	return expect(reply, err, want)
-}
-
-// send sends a socket message, and checks that the reply contains want.
-func (s *session) send(ctx context.Context, name, fields, want string) error {
-	reply, err := s.device.Send(ctx, name, fields)
-	return expect(reply, err, want)
-}
-
-func expect(reply []byte, err error, want string) error {
-	if err == nil && !bytes.Contains(reply, []byte(want)) {
-		return fmt.Errorf("want %s in the reply %.300s", want, reply)
-	}
-	return err
-}
-
 // fetch sends an HTTP request and decodes the JSON response.
 func (s *session) fetch(ctx context.Context, route, body string, into any) error {
 	reply, err := s.device.Call(ctx, route, body)
@@ -78,17 +61,17 @@ func (s *session) follow(ctx context.Context) error {
 	if len(ids) == 0 {
 		return nil
 	}
-	return s.send(ctx, "status_follow", `{"user_ids":[`+string(ids[1:])+`]}`, `"presences"`)
+	return s.device.SendFor(ctx, "status_follow",
+		`{"user_ids":[`+string(ids[1:])+`]}`, `"presences"`)
 }
 
 func (s *session) joinRoom(ctx context.Context) error {
-	return s.send(ctx, "channel_join",
-		fmt.Sprintf(`{"target":%q,"type":1,"persistence":true}`, s.room(s.number)), `"self"`)
+	return s.device.JoinRoom(ctx, s.room(s.number))
 }
 
 // save writes a new object each time, so that a later save cannot hide a lost one.
 func (s *session) save(ctx context.Context, n int) error {
-	return s.call(ctx, "PUT /v2/storage",
+	return s.device.CallFor(ctx, "PUT /v2/storage",
 		fmt.Sprintf(`{"objects":[{"collection":"saves","key":"%d","value":%q}]}`, n, savedGame(n)),
 		`"version"`)
 }
@@ -99,33 +82,24 @@ func savedGame(n int) string {
 }
 
 func (s *session) hasSave(ctx context.Context, n int) (bool, error) {
-	var reply struct{ Objects []struct{ Value string } }
-	var value struct{ Turn int }
-	err := s.fetch(ctx, "POST /v2/storage", fmt.Sprintf(
-		`{"object_ids":[{"collection":"saves","key":"%d","user_id":"%s"}]}`, n, s.user(s.number)),
-		&reply)
-	if len(reply.Objects) == 1 {
-		err = json.Unmarshal([]byte(reply.Objects[0].Value), &value)
+	value, err := s.device.ReadObject(ctx, "saves", strconv.Itoa(n), s.user(s.number).String())
+	if err != nil || value == nil {
+		return false, err
 	}
-	return value.Turn == n, err
+	saved, err := process.Decode[struct{ Turn int }](value, nil)
+	return saved.Turn == n, err
 }
 
 func (s *session) score(ctx context.Context, n int) error {
 	score := fmt.Sprintf(`"score":"%d"`, n)
-	return s.call(ctx, "POST /v2/leaderboard/"+s.board(s.number), "{"+score+"}", score)
+	return s.device.CallFor(ctx, "POST /v2/leaderboard/"+s.board(s.number), "{"+score+"}", score)
 }
 
 // hasScore reports whether the player's score is at least n. A later, higher score counts too,
 // because the leaderboard keeps only the best.
 func (s *session) hasScore(ctx context.Context, n int) (bool, error) {
-	var reply struct {
-		Records []struct {
-			Score int `json:",string"`
-		} `json:"owner_records"`
-	}
-	err := s.fetch(ctx, fmt.Sprintf("GET /v2/leaderboard/%s?owner_ids=%s",
-		s.board(s.number), s.user(s.number)), "", &reply)
-	return len(reply.Records) == 1 && reply.Records[0].Score >= n, err
+	score, err := s.device.ReadScore(ctx, s.board(s.number), s.user(s.number).String())
+	return score >= n, err
 }
 
 func (s *session) message(n int) string {
@@ -139,9 +113,7 @@ func (s *session) chat(ctx context.Context, n int) error {
 }
 
 func (s *session) say(ctx context.Context, channel string, n int) error {
-	return s.send(ctx, "channel_message_send",
-		fmt.Sprintf(`{"channel_id":%q,"content":%q}`, channel, s.content(n)),
-		`"channel_message_ack"`)
+	return s.device.Say(ctx, channel, s.content(n))
 }
 
 func (s *session) hasMessage(ctx context.Context, n int) (bool, error) {
@@ -164,14 +136,13 @@ func (s *session) hasMessage(ctx context.Context, n int) (bool, error) {
 }
 
 func (s *session) setStatus(ctx context.Context, n int) error {
-	return s.send(ctx, "status_update", `{"status":"in level `+strconv.Itoa(n)+`"}`, "")
+	return s.device.SendFor(ctx, "status_update", `{"status":"in level `+strconv.Itoa(n)+`"}`, "")
 }
 
 // queue adds a matchmaker ticket for a two-player match. The ticket matches only this run's
 // players, never real players on the same cluster.
 func (s *session) queue(ctx context.Context, _ int) error {
-	return unlessMatched(s.send(ctx, "matchmaker_add", fmt.Sprintf(`{"min_count":2,"max_count":2,`+
-		`"query":"+properties.game:%s","string_properties":{"game":%[1]q}}`, s.Name), `"ticket"`))
+	return unlessMatched(s.device.AddTicket(ctx, 2, "game", s.Name))
 }
 
 // unlessMatched ignores the refusal that a very active player gets for queueing again just as the

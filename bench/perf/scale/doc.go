@@ -14,6 +14,8 @@
 //	binary.go            the same actions on the binary protocol
 //	page.go              the HTML report
 //
+// Package bench/internal/population has the sessions, samples and resource usage.
+//
 // Actions start on a fixed schedule, and their latency is counted from the scheduled time, so a
 // slow server does not reduce its own load. Every acknowledged write is read back at the end.
 package scale

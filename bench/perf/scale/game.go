@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/thronggrid/throng/bench/internal/population"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/netio/wire"
 )
@@ -91,4 +92,4 @@ func (g *Game) room(player int) string {
 }
 
 // channel returns the ID that Nakama's API uses for a player's room.
-func (g *Game) channel(player int) string { return "2..." + g.room(player) }
+func (g *Game) channel(player int) string { return population.Channel(g.room(player)) }

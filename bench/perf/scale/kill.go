@@ -65,15 +65,15 @@ func judgeKill(r *report.Report, s *stats, victim int, killed time.Time) {
 	r.Check("the killed node's players came back", dropped > 0 && len(s.Restored) >= dropped,
 		"%s players; meanwhile %s", count(dropped), s.Errors)
 	r.Check("nobody else was disconnected", others == 0, "%d other sockets were lost", others)
-	bystanders := only(s.acted(), ofBystander)
+	theirs := s.of(bystanders)
 	r.Check("no bystander got an error", len(s.BystanderErrors) == 0, "%s actions, %s",
-		count(len(bystanders)), s.BystanderErrors)
-	r.Metric("after the kill: errors", float64(sum(s.Errors)), "")
-	r.Millis("after the kill: actions, p99", percentile(s.acted(), 99))
-	r.Millis("after the kill: joins of new players, p99", percentile(s.Latencies["join"], 99))
-	if len(bystanders) > 0 {
-		r.Millis("after the kill: bystanders' slowest action", percentile(bystanders, 100))
-		r.AtMost("T26 bystanders", report.Millis(percentile(bystanders, 99)), bystanderMillisMax,
+		count(theirs.Ended), s.BystanderErrors)
+	r.Metric("after the kill: errors", float64(s.Errors.Total()), "")
+	r.Millis("after the kill: actions, p99", s.acted().Percentile(99))
+	r.Millis("after the kill: joins of new players, p99", s.of(joins).Percentile(99))
+	if theirs.Ended > 0 {
+		r.Millis("after the kill: bystanders' slowest action", theirs.Percentile(100))
+		r.AtMost("T26 bystanders", report.Millis(theirs.Percentile(99)), bystanderMillisMax,
 			"ms at p99 for the actions of players on other nodes")
 	}
 	if len(s.Restored) == 0 {

@@ -3,11 +3,10 @@ package scale
 import (
 	"context"
 	"fmt"
-	"maps"
 	"math"
-	"slices"
 	"time"
 
+	"github.com/thronggrid/throng/bench/internal/population"
 	"github.com/thronggrid/throng/bench/load"
 	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/bench/report"
@@ -22,36 +21,15 @@ const (
 	growthMax        = 1.3 // ratio of the cost per player with all players to that with a tenth
 )
 
-// usage is the total resource use of the running nodes. It is zero for external nodes.
-type usage struct {
-	at        time.Time
-	cpu       time.Duration
-	rss, peak float64       // bytes
-	loadCPU   time.Duration // of the load processes and the coordinator
-	loadPeak  float64
-}
-
-func (b *bench) usage() usage {
-	u := usage{at: time.Now(), loadCPU: process.SelfCPU()}
-	for _, p := range b.Processes() {
-		if p != nil {
-			// Errors mean that the node has exited. Its players will report that.
-			cpu, _ := p.CPU()
-			memory, _ := p.Memory()
-			u.cpu, u.rss, u.peak = u.cpu+cpu, u.rss+float64(memory.RSS), u.peak+float64(memory.Peak)
-		}
-	}
+// usage returns the total resource use of the running nodes, which is zero for external nodes.
+func (b *bench) usage() population.Usage {
+	var loads []*process.Process
 	for _, p := range b.fleet {
-		cpu, _ := p.CPU()
-		memory, _ := p.Memory()
-		u.loadCPU, u.loadPeak = u.loadCPU+cpu, u.loadPeak+float64(memory.Peak)
+		loads = append(loads, p.Process)
 	}
+	// An error means that a node has exited. Its players will report that.
+	u, _ := population.ReadUsage(b.Processes(), loads)
 	return u
-}
-
-// cores returns the average number of busy cores since an earlier reading.
-func (u usage) cores(since usage) float64 {
-	return max(0, u.cpu-since.cpu).Seconds() / u.at.Sub(since.at).Seconds()
 }
 
 // cost holds the nodes' resource use with a given number of players online.
@@ -66,7 +44,7 @@ type cost struct {
 // inspect returns the nodes' memory use and connections. It forces a garbage collection to find the
 // live heap, but reads the RSS before that.
 func (b *bench) inspect(ctx context.Context) (cost, error) {
-	c := cost{rss: b.usage().rss}
+	c := cost{rss: b.usage().RSS}
 	for _, s := range b.Servers {
 		if !s.Owned() {
 			continue
@@ -95,9 +73,9 @@ func (b *bench) measureGrowth(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	b.Metric("peak RSS of the load processes", b.usage().loadPeak/(1<<20), "MiB")
+	b.Metric("peak RSS of the load processes", b.usage().LoadPeak/(1<<20), "MiB")
 	judgePlay(b.Report, full.played)
-	b.AtMost("T25 errors", float64(sum(b.total.Errors)+sum(b.total.Dropped)), 0,
+	b.AtMost("T25 errors", float64(b.total.Errors.Total()+sum(b.total.Dropped)), 0,
 		"errors and lost sockets")
 	if !b.Server.Owned() {
 		return nil
@@ -107,7 +85,7 @@ func (b *bench) measureGrowth(ctx context.Context) error {
 		"the nodes have %s", count(int(full.connections)))
 	added := full.players - small.players
 	b.Metric("RSS without players", empty.rss/(1<<20), "MiB")
-	b.Metric("peak RSS", b.usage().peak/(1<<20), "MiB")
+	b.Metric("peak RSS", b.usage().Peak/(1<<20), "MiB")
 	b.Metric("RSS per added player", (full.rss-small.rss)/added, "B")
 	b.Metric("live heap per added player", (full.heap-small.heap)/added, "B")
 	if len(b.Servers) > 1 {
@@ -123,7 +101,7 @@ func (b *bench) measureGrowth(ctx context.Context) error {
 	b.AtMost("T25 memory growth", memory/factor, growthMax, unit)
 	b.AtMost("T25 CPU growth", full.cores/small.cores/factor, growthMax, unit)
 	if b.Sessions >= 1e6 {
-		b.AtMost("T25", b.usage().peak/(1<<30)*1e6/full.players, inMemoryGiBMax,
+		b.AtMost("T25", b.usage().Peak/(1<<30)*1e6/full.players, inMemoryGiBMax,
 			"GiB of peak RSS per million players")
 		b.AtMost("T25 CPU", full.cores*1e6/full.players, inMemoryCoresMax,
 			"cores per million players")
@@ -134,18 +112,18 @@ func (b *bench) measureGrowth(ctx context.Context) error {
 // judgePlay records a latency target for each kind of action, and for joins.
 func judgePlay(r *report.Report, played *stats) {
 	for _, a := range actions {
-		if n := len(played.Latencies[a.name]); n == 0 {
+		if n := played.of(a.name).Ended; n == 0 {
 			r.Note("T25 %s was not measured: raise --active or --seconds", a.name)
 		} else if n < 100 {
 			r.Note("T25 %s is the slowest of only %d requests", a.name, n)
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(played.Latencies)) {
+	for _, name := range played.kinds() {
 		limit := actionMax
-		if name == "join" {
+		if name == joins {
 			limit = joinMax
 		}
-		r.AtMost("T25 "+name, report.Millis(percentile(played.Latencies[name], 99)),
+		r.AtMost("T25 "+string(name), report.Millis(played.of(name).Percentile(99)),
 			report.Millis(limit), "ms at p99")
 	}
 }
@@ -169,28 +147,28 @@ func (b *bench) measure(ctx context.Context, players int) (c cost, err error) {
 	}
 	after := b.usage()
 	b.ordinary = b.readEffort(ctx, b.Servers).since(effortBefore)
-	seconds := after.at.Sub(before.at).Seconds()
-	rate := float64(len(only(s.acted(), succeeded))) / seconds
+	seconds := after.At.Sub(before.At).Seconds()
+	rate := float64(s.of(accepted).Ended) / seconds
 	b.Metric(prefix+"actions", rate, "1/s")
-	if n := len(only(s.acted(), refused)); n > 0 {
+	if n := s.Requests.Total().Refusals; n > 0 {
 		b.Metric(prefix+"refused actions", float64(n)/seconds, "1/s")
-		b.Millis(prefix+"accepted actions, p99", percentile(only(s.acted(), succeeded), 99))
+		b.Millis(prefix+"accepted actions, p99", s.of(accepted).Percentile(99))
 	}
 	b.Metric(prefix+"active in ten seconds",
 		100*rate*activePeriod.Seconds()/float64(b.local(players)), "%")
 	b.Metric(prefix+"players replaced", float64(s.Left)/seconds, "1/s")
 	b.Metric(prefix+"pushes", float64(sum(s.Pushes))/seconds, "1/s")
-	for _, name := range slices.Sorted(maps.Keys(s.Latencies)) {
+	for _, name := range s.kinds() {
 		for _, p := range []int{50, 99} {
-			b.Millis(fmt.Sprintf("%s%s, p%d", prefix, name, p), percentile(s.Latencies[name], p))
+			b.Millis(fmt.Sprintf("%s%s, p%d", prefix, name, p), s.of(name).Percentile(p))
 		}
 	}
-	b.Metric(prefix+"load CPU", (after.loadCPU-before.loadCPU).Seconds()/seconds, "cores")
+	b.Metric(prefix+"load CPU", after.Growth(population.LoadCPU, before)/seconds, "cores")
 	if !b.Server.Owned() {
 		return cost{played: s}, b.meet(ctx)
 	}
 	c, err = b.inspect(ctx)
-	c.players, c.cores, c.joinCPU, c.played = float64(players), after.cores(before), joinCPU, s
+	c.players, c.cores, c.joinCPU, c.played = float64(players), after.Cores(before), joinCPU, s
 	b.Metric(prefix+"server CPU", c.cores, "cores")
 	b.Metric(prefix+"RSS", c.rss/(1<<20), "MiB")
 	b.Metric(prefix+"live heap", c.heap/(1<<20), "MiB")
@@ -200,54 +178,39 @@ func (b *bench) measure(ctx context.Context, players int) (c cost, err error) {
 var workCounters = [...]struct{ name, metric string }{
 	{"log entries", "throng_entry_commands_count"},
 	{"fsyncs", "throng_log_commits_total"},
-	{"messages between nodes", "throng_peer_messages_sent_total"},
-}
-
-// countWork adds up the workCounters of the nodes that the benchmark has started.
-func (b *bench) countWork(ctx context.Context) (sums [len(workCounters)]float64, _ error) {
-	for _, s := range b.Servers {
-		if !s.Owned() {
-			continue
-		}
-		metrics, err := s.Metrics(ctx)
-		if err != nil {
-			return sums, err
-		}
-		for i, c := range workCounters {
-			sums[i] += metrics[c.metric]
-		}
-	}
-	return sums, nil
+	{"messages between nodes", population.PeerMessages},
 }
 
 // measureJoins grows the population, and returns the nodes' CPU time per join.
 func (b *bench) measureJoins(
 	ctx context.Context, prefix string, players int,
 ) (time.Duration, error) {
-	workBefore, err := b.countWork(ctx)
+	before := b.usage()
+	err := before.AddMetrics(ctx, b.Servers)
 	if err != nil {
 		return 0, err
 	}
-	before := b.usage()
 	s, err := b.fill(ctx, "join", players)
 	if err != nil {
 		return 0, err
 	}
-	after, joins := b.usage(), float64(len(s.Latencies["join"]))
-	b.Metric(prefix+"joins while growing", joins/after.at.Sub(before.at).Seconds(), "1/s")
-	b.Millis(prefix+"joins while growing, p99", percentile(s.Latencies["join"], 99))
-	b.Metric(prefix+"load CPU per join", (after.loadCPU-before.loadCPU).Seconds()*1e6/joins, "µs")
+	after := b.usage()
+	err = after.AddMetrics(ctx, b.Servers)
+	if err != nil {
+		return 0, err
+	}
+	joined := float64(s.of(joins).Ended)
+	perJoin := func(counter string) float64 { return after.Growth(counter, before) / joined }
+	b.Metric(prefix+"joins while growing", joined/after.At.Sub(before.At).Seconds(), "1/s")
+	b.Millis(prefix+"joins while growing, p99", s.of(joins).Percentile(99))
+	b.Metric(prefix+"load CPU per join", 1e6*perJoin(population.LoadCPU), "µs")
 	if b.Server.Owned() {
-		b.Metric(prefix+"server CPU per join", (after.cpu-before.cpu).Seconds()*1e6/joins, "µs")
-		work, err := b.countWork(ctx)
-		if err != nil {
-			return 0, err
-		}
-		for i, c := range workCounters {
-			b.Metric(prefix+c.name+" per join", (work[i]-workBefore[i])/joins, "")
+		b.Metric(prefix+"server CPU per join", 1e6*perJoin(population.ServerCPU), "µs")
+		for _, c := range workCounters {
+			b.Metric(prefix+c.name+" per join", perJoin(c.metric), "")
 		}
 	}
-	return time.Duration(float64(after.cpu-before.cpu) / joins), b.meet(ctx)
+	return load.Seconds(perJoin(population.ServerCPU)), b.meet(ctx)
 }
 
 // stopNodes sends SIGTERM to the nodes while all players are online, and times their exit.

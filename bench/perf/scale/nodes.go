@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/bench/internal/player"
+	"github.com/thronggrid/throng/bench/internal/population"
 	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/bench/runner"
 )
@@ -103,7 +104,7 @@ func (b *bench) local(players int) int { return share(players, b.Machine-1, b.Ma
 
 // backend calls an operation with the server key, and returns the JSON reply.
 func (b *bench) backend(ctx context.Context, op, format string, args ...any) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	ctx, cancel := context.WithTimeout(ctx, population.RequestTimeout)
 	defer cancel()
 	d := player.Device{Dial: b.dial}
 	defer d.Close()

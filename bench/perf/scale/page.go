@@ -10,7 +10,9 @@ import (
 	"os"
 	"path/filepath"
 	"sort"
+	"time"
 
+	"github.com/thronggrid/throng/bench/internal/population"
 	"github.com/thronggrid/throng/bench/report"
 )
 
@@ -56,16 +58,20 @@ func (t *timeline) plot(title string, value func(point) float64) plot {
 
 // plotLatency plots the p99 of requests at the time when they were due. Plotted by their end, a
 // stall would show as an interval without latency.
-func (t *timeline) plotLatency(of string, requests []request) plot {
-	due := map[int64][]request{}
-	for _, r := range requests {
-		i := sort.Search(len(t.points)-1, func(i int) bool { return t.points[i].end >= r.Due })
+func (t *timeline) plotLatency(of string, all population.Samples, kinds ...population.Kind) plot {
+	due := map[int64]*population.Tally{} // by the end of a point
+	for _, p := range t.points {
+		due[p.end] = population.NewTally(1)
+	}
+	for second, tally := range all {
+		middle := (second + time.Second/2).Milliseconds()
+		i := sort.Search(len(t.points)-1, func(i int) bool { return t.points[i].end >= middle })
 		if i < len(t.points) {
-			due[t.points[i].end] = append(due[t.points[i].end], r)
+			due[t.points[i].end].Add(tally)
 		}
 	}
 	return t.plot("Latency of "+of+", p99 in ms",
-		func(p point) float64 { return report.Millis(percentile(due[p.end], 99)) })
+		func(p point) float64 { return report.Millis(due[p.end].Merged(kinds...).Percentile(99)) })
 }
 
 // finish writes the page even if the run has failed, because the plots then show what happened.
@@ -85,13 +91,13 @@ func (b *bench) writePage() error {
 	plots := []plot{
 		t.plot("Players online", func(p point) float64 { return p.online }),
 		t.plot("Joins, actions and read-backs per second", func(p point) float64 { return p.rate }),
-		t.plotLatency("actions", b.total.acted()),
-		t.plotLatency("joins", b.total.Latencies["join"]),
+		t.plotLatency("actions", b.total.Requests, b.total.actionKinds()...),
+		t.plotLatency("joins", b.total.Requests, joins),
 		t.plot("Errors per second", func(p point) float64 { return p.errors }),
 	}
 	if b.Kill {
 		plots = append(plots,
-			t.plotLatency("the bystanders' actions", only(b.total.acted(), ofBystander)))
+			t.plotLatency("the bystanders' actions", b.total.Requests, bystanders))
 	}
 	if b.Server.Owned() {
 		plots = append(plots,

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/thronggrid/throng/bench/internal/population"
 	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/bench/report"
 )
@@ -30,13 +31,9 @@ func (b *bench) readEffort(ctx context.Context, nodes []*process.Throng) effort 
 	}
 	e := effort{seconds: time.Since(b.timeline.began).Seconds(), sent: map[string]float64{}}
 	e.pushes = float64(sum(b.total.Pushes))
+	var processes []*process.Process
 	for _, n := range nodes {
-		metrics, err := n.Metrics(ctx)
-		b.Fail(err)
-		cpu, err := n.Process().CPU()
-		b.Fail(err)
-		e.commands += metrics["throng_entry_commands_sum"]
-		e.cpuMillis += report.Millis(cpu)
+		processes = append(processes, n.Process())
 		text, err := n.Get(ctx, "/metrics")
 		b.Fail(err)
 		for _, line := range sentLine.FindAllStringSubmatch(string(text), -1) {
@@ -44,6 +41,11 @@ func (b *bench) readEffort(ctx context.Context, nodes []*process.Throng) effort 
 			b.Fail(err)
 		}
 	}
+	u, err := population.ReadUsage(processes, nil)
+	b.Fail(err)
+	b.Fail(u.AddMetrics(ctx, nodes))
+	e.commands = u.Counters["throng_entry_commands_sum"]
+	e.cpuMillis = 1000 * u.Counters[population.ServerCPU]
 	return e
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/bench/internal/player"
+	"github.com/thronggrid/throng/bench/internal/population"
 	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/bench/report"
 	"github.com/thronggrid/throng/bench/runner"
@@ -98,7 +99,7 @@ func (b *bench) phase(
 		if err != nil {
 			return nil, err
 		}
-		if len(s.Stats.Latencies)+len(s.Stats.Restored)+s.Stats.Verified > 0 ||
+		if len(s.Stats.Requests)+len(s.Stats.Restored)+s.Stats.Verified > 0 ||
 			s.Pending == 0 && s.Online == o.Sessions {
 			progressed = time.Now()
 		}
@@ -107,7 +108,7 @@ func (b *bench) phase(
 		p, isNew := b.timeline.add(name, s, b.usage)
 		if isNew && time.Since(logged) > progressEvery {
 			logged = time.Now()
-			b.Logf("%s, %d errors", p, sum(all.Errors))
+			b.Logf("%s, %d errors", p, all.Errors.Total())
 		}
 		if s.Stats = all; done(s) {
 			return all, nil
@@ -146,22 +147,22 @@ func (b *bench) checkPlay(ctx context.Context) error {
 	t := b.total
 	// Four or more matchmaker tickets cannot all belong to one player, so expect a match.
 	matched := func() bool {
-		return t.Pushes["matchmaker_matched"] > 0 || len(t.Latencies["queue"]) < 4
+		return t.Pushes["matchmaker_matched"] > 0 || t.of("queue").Ended < 4
 	}
 	began := time.Now()
 	_, err := b.phase(ctx, "play", order{Sessions: b.Sessions},
-		func(status) bool { return matched() || time.Since(began) > requestTimeout })
-	if b.Active > 0 && len(only(t.acted(), succeeded)) == 0 {
+		func(status) bool { return matched() || time.Since(began) > population.RequestTimeout })
+	if b.Active > 0 && t.of(accepted).Ended == 0 {
 		b.Check("players acted", false, "no action was completed; raise --active or --seconds")
 	}
 	b.Check("no errors", len(t.Errors) == 0, "%s while all nodes were up", t.Errors)
 	b.Check("no socket was lost", len(t.Dropped) == 0, "%d lost", sum(t.Dropped))
 	messages, statuses := t.Pushes["channel_message"], t.Pushes["status_presence_event"]
-	b.Check("players received pushes", matched() && messages >= len(t.Latencies["chat"]) &&
-		(statuses > len(t.Latencies["join"])+len(t.Latencies["status"]) || b.Friends == 0),
+	b.Check("players received pushes", matched() && messages >= t.of("chat").Ended &&
+		(statuses > t.of(joins).Ended+t.of("status").Ended || b.Friends == 0),
 		"%s chat messages, %s status changes, %s matches for %s tickets",
 		count(messages), count(statuses), count(t.Pushes["matchmaker_matched"]),
-		count(len(t.Latencies["queue"])))
+		count(t.of("queue").Ended))
 	return err
 }
 

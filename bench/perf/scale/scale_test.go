@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/thronggrid/throng/bench/internal/population"
 	"github.com/thronggrid/throng/bench/internal/small"
 	"github.com/thronggrid/throng/bench/load"
 	"github.com/thronggrid/throng/bench/process/program"
@@ -83,7 +84,7 @@ func TestVerifyFindsLostWrites(t *testing.T) {
 }
 
 func TestActionShares(t *testing.T) {
-	picked := map[string]int{}
+	picked := map[population.Kind]int{}
 	for percentile := range 100 {
 		picked[pickAction(percentile).name]++
 	}
@@ -122,10 +123,11 @@ func TestVerdicts(t *testing.T) {
 	for _, bystanderFails := range []bool{false, true} {
 		s := newStats()
 		for range 98 {
-			s.Latencies["save"] = append(s.Latencies["save"], request{Took: time.Millisecond, Bystander: true})
+			s.Requests.Record("save", 0, time.Millisecond, nil)
+			s.Requests.Record(bystanders, 0, time.Millisecond, nil)
 		}
-		s.Latencies["chat"] = []request{{Took: 100 * time.Millisecond}}
-		s.Latencies["join"] = []request{{Took: 900 * time.Millisecond}}
+		s.Requests.Record("chat", 0, 100*time.Millisecond, nil)
+		s.Requests.Record(joins, 0, 900*time.Millisecond, nil)
 		s.addRequest("save", killed, bystanderFails, refused)
 		s.Dropped[2], s.Reconnected, s.Restored = 1, []time.Time{killed}, []time.Time{killed.Add(29 * time.Second)}
 		r := report.New("")
@@ -168,7 +170,10 @@ func TestBystanders(t *testing.T) {
 // A request that waits for two seconds is plotted when it was due, not when it ended.
 func TestLatencyPlot(t *testing.T) {
 	line := timeline{points: []point{{end: 1000, seconds: 1}, {end: 2000, seconds: 2}, {end: 4000, seconds: 4}}}
-	p := line.plotLatency("saves", []request{{Due: 1500, Took: 2 * time.Second}, {Due: 4100, Took: time.Second}})
+	saves := population.Samples{}
+	saves.Record("save", 1500*time.Millisecond, 2*time.Second, nil)
+	saves.Record("save", 4100*time.Millisecond, time.Second, nil)
+	p := line.plotLatency("saves", saves, "save")
 	if want := "100.0,140.0 200.0,0.0 400.0,70.0 "; p.Line != want {
 		t.Errorf("got %q, want %q", p.Line, want)
 	}

@@ -10,13 +10,13 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/bench/internal/player"
+	"github.com/thronggrid/throng/bench/internal/population"
 	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/bench/runner"
 	"github.com/thronggrid/throng/grid"
 )
 
 const (
-	requestTimeout = 30 * time.Second
 	// A player pauses for a random time of up to retryPause before reconnecting. The limit doubles
 	// after each failed attempt, up to retryPauseMax, unless the TCP connection was refused.
 	retryPause    = time.Second
@@ -29,10 +29,9 @@ type session struct {
 	number int
 
 	busy    sync.Mutex // held while the player does anything; guards the fields below
-	device  player.Device
+	device  population.Session
 	binary  player.BinaryDevice // replaces device on the binary protocol
 	entered grid.SessionID      // the binary session that has entered the player's streams
-	node    int                 // index of the node that the player uses
 	joined  bool
 	victim  bool   // the player has been online on the node that --kill kills
 	acts    uint32 // actions so far
@@ -47,7 +46,7 @@ func (s *session) isBystander(at time.Time) bool { return !s.victim && s.since <
 // time at which the socket was opened. The caller holds s.busy.
 func (s *session) join() (connected time.Time) {
 	for pause := retryPause; s.ctx.Err() == nil; {
-		ctx, cancel := context.WithTimeout(s.ctx, requestTimeout)
+		ctx, cancel := context.WithTimeout(s.ctx, population.RequestTimeout)
 		var err error
 		if !s.hasSocket() { // after a refused request, the player keeps the socket
 			err = s.connect(ctx)
@@ -59,7 +58,7 @@ func (s *session) join() (connected time.Time) {
 			err = runner.Steps(ctx, s.follow, s.joinRoom)
 		}
 		if cancel(); err == nil {
-			s.joined, s.victim = true, s.victim || s.node == s.Doomed
+			s.joined, s.victim = true, s.victim || s.device.Node == s.Doomed
 			s.online.Add(1)
 			break
 		}
@@ -69,7 +68,7 @@ func (s *session) join() (connected time.Time) {
 			pause = min(2*pause, retryPauseMax)
 		}
 		if !isOverload(err) { // the pause counts towards the join's latency
-			s.record(func(t *stats) { t.Errors.add("join: "+err.Error(), 1) })
+			s.record(func(t *stats) { t.Errors.Add("join: "+err.Error(), 1) })
 		}
 		process.Pause(s.ctx, rand.N(pause))
 	}
@@ -79,8 +78,7 @@ func (s *session) join() (connected time.Time) {
 // connect logs in and opens the socket at a random node.
 func (s *session) connect(ctx context.Context) (err error) {
 	s.disconnect()
-	s.node = s.pickNode()
-	s.device.Dial = s.dialers[s.node]
+	s.device.PickNode(s.dialers)
 	if s.Binary {
 		err = s.binary.Connect(ctx, s.device.Dial, s.Game.login(s.number), s)
 	} else if err = s.login(ctx, true); err == nil {
@@ -100,7 +98,7 @@ func (s *session) leave() {
 	defer s.busy.Unlock()
 	defer s.disconnect()
 	if s.binary.IsOpen() {
-		ctx, cancel := context.WithTimeout(s.ctx, requestTimeout)
+		ctx, cancel := context.WithTimeout(s.ctx, population.RequestTimeout)
 		defer cancel()
 		if err := s.binary.End(ctx); err != nil {
 			s.record(func(t *stats) { t.addError("leave: "+err.Error(), !s.victim) })
@@ -136,7 +134,7 @@ func (s *session) act(due time.Time) {
 		lane.Lock()
 		defer lane.Unlock()
 	}
-	ctx, cancel := context.WithTimeout(s.ctx, requestTimeout)
+	ctx, cancel := context.WithTimeout(s.ctx, population.RequestTimeout)
 	defer cancel()
 	a, n := s.nextAction(), int(s.lastWrite.Add(1))
 	err := s.perform(ctx, a, n)
@@ -177,7 +175,7 @@ func (s *session) Disconnected() {
 			return // the player has left, or join has already replaced the socket
 		}
 		s.disconnect()
-		s.record(func(t *stats) { t.Dropped[s.node]++ })
+		s.record(func(t *stats) { t.Dropped[s.device.Node]++ })
 		process.Pause(s.ctx, rand.N(retryPause))
 		before := s.entered
 		connected := s.join()

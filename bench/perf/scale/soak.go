@@ -69,20 +69,20 @@ func (b *bench) soak(ctx context.Context, length time.Duration) error {
 	}
 	var samples []sample
 	began := b.usage()
-	for left := max(length, 1); left > 0; left = length - time.Since(began.at) {
+	for left := max(length, 1); left > 0; left = length - time.Since(began.At) {
 		// Players pause for each sample, because whatever the server allocates during a garbage
 		// collection counts as live.
 		if _, err := b.play(ctx, b.Sessions, min(left, sampleEvery)); err != nil {
 			return err
 		}
-		s := sample{at: time.Since(began.at), departed: float64(b.total.Left)}
+		s := sample{at: time.Since(began.At), departed: float64(b.total.Left)}
 		if err := b.sample(ctx, &s); err != nil {
 			return err
 		}
 		samples = append(samples, s)
 	}
-	b.Metric("server CPU", b.usage().cores(began), "cores")
-	b.Metric("peak RSS", b.usage().peak/(1<<20), "MiB")
+	b.Metric("server CPU", b.usage().Cores(began), "cores")
+	b.Metric("peak RSS", b.usage().Peak/(1<<20), "MiB")
 	judge(b.Report, samples)
 	return nil
 }

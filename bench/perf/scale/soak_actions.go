@@ -86,19 +86,20 @@ func (s *session) whisper(ctx context.Context, n int) error {
 }
 
 func (s *session) addFriend(ctx context.Context, _ int) error {
-	return s.call(ctx, "POST /v2/friend?ids="+s.partner().String(), "", "")
+	return s.device.CallFor(ctx, "POST /v2/friend?ids="+s.partner().String(), "", "")
 }
 
 func (s *session) createGroup(ctx context.Context, n int) error {
-	return s.call(ctx, "POST /v2/group", fmt.Sprintf(`{"name":"guild-%d-%d"}`, s.number, n), `"id"`)
+	return s.device.CallFor(ctx, "POST /v2/group",
+		fmt.Sprintf(`{"name":"guild-%d-%d"}`, s.number, n), `"id"`)
 }
 
 func (s *session) createParty(ctx context.Context, _ int) error {
-	return s.send(ctx, "party_create", `{"open":true,"max_size":4}`, `"party_id"`)
+	return s.device.SendFor(ctx, "party_create", `{"open":true,"max_size":4}`, `"party_id"`)
 }
 
 func (s *session) createMatch(ctx context.Context, _ int) error {
-	return s.send(ctx, "match_create", `{}`, `"match_id"`)
+	return s.device.SendFor(ctx, "match_create", `{}`, `"match_id"`)
 }
 
 func (s *session) joinHostedMatch(ctx context.Context, _ int) error {
@@ -106,7 +107,7 @@ func (s *session) joinHostedMatch(ctx context.Context, _ int) error {
 	if err != nil {
 		return err
 	}
-	return s.send(ctx, "match_join", string(match), `"match_id"`)
+	return s.device.SendFor(ctx, "match_join", string(match), `"match_id"`)
 }
 
 // duel starts a turn-based match. Half of the matches end at once, and the rest are abandoned.
@@ -128,7 +129,7 @@ func (s *session) claimReward(ctx context.Context, _ int) error {
 }
 
 func (s *session) rename(ctx context.Context, n int) error {
-	return s.call(ctx, "PUT /v2/account",
+	return s.device.CallFor(ctx, "PUT /v2/account",
 		fmt.Sprintf(`{"username":"p%d-%d","location":"Oslo"}`, s.number, n), "")
 }
 

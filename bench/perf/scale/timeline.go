@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/thronggrid/throng/bench/internal/population"
 	"github.com/thronggrid/throng/bench/report"
 )
 
@@ -37,25 +38,27 @@ func (p point) String() string {
 type timeline struct {
 	began  time.Time
 	points []point
-	last   usage  // resource use at the last point
-	since  *stats // player activity since the last point
+	last   population.Usage // resource use at the last point
+	since  *stats           // player activity since the last point
 }
 
-func newTimeline(u usage) timeline { return timeline{began: u.at, last: u, since: newStats()} }
+func newTimeline(u population.Usage) timeline {
+	return timeline{began: u.At, last: u, since: newStats()}
+}
 
 // add accumulates the load processes' statistics. Once per pointEvery, it also appends a point to
 // the timeline and returns that point.
-func (t *timeline) add(phase string, s status, read func() usage) (p point, isNew bool) {
-	if t.since.add(s.Stats); time.Since(t.last.at) < pointEvery {
+func (t *timeline) add(phase string, s status, read func() population.Usage) (p point, isNew bool) {
+	if t.since.add(s.Stats); time.Since(t.last.At) < pointEvery {
 		return p, false
 	}
 	u, acted := read(), t.since.acted()
-	seconds := u.at.Sub(t.last.at).Seconds()
-	p = point{phase: phase, end: u.at.UnixMilli(), seconds: u.at.Sub(t.began).Seconds(),
+	seconds := u.At.Sub(t.last.At).Seconds()
+	p = point{phase: phase, end: u.At.UnixMilli(), seconds: u.At.Sub(t.began).Seconds(),
 		online: float64(s.Online),
-		rate:   float64(len(acted)+len(t.since.Latencies["join"])+t.since.Verified) / seconds,
-		errors: float64(sum(t.since.Errors)) / seconds, p99: report.Millis(percentile(acted, 99)),
-		cores: u.cores(t.last), mibytes: u.rss / (1 << 20)}
+		rate:   float64(acted.Ended+t.since.of(joins).Ended+t.since.Verified) / seconds,
+		errors: float64(t.since.Errors.Total()) / seconds, p99: report.Millis(acted.Percentile(99)),
+		cores: u.Cores(t.last), mibytes: u.RSS / (1 << 20)}
 	t.points, t.last, t.since = append(t.points, p), u, newStats()
 	return p, true
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/bench/internal/player"
+	"github.com/thronggrid/throng/bench/internal/population"
 	"github.com/thronggrid/throng/bench/load"
 	"github.com/thronggrid/throng/bench/process"
 )
@@ -138,7 +139,7 @@ func (w *worker) run() {
 		}
 		for ; leavesDue >= 1; leavesDue-- {
 			if !w.startWithin(due, w.replaceOldest) {
-				w.stats.addRequest("join", due, false, errBacklog)
+				w.stats.addRequest(joins, due, false, errBacklog)
 			}
 		}
 		for range w.AtOnce - int(w.pending.Load()) {
@@ -219,7 +220,7 @@ func (w *worker) welcome(s *session, due time.Time) {
 	defer s.busy.Unlock()
 	s.join()
 	s.since = time.Now().UnixMilli()
-	w.record(func(t *stats) { t.addRequest("join", due, false, nil) })
+	w.record(func(t *stats) { t.addRequest(joins, due, false, nil) })
 }
 
 // verify reads acknowledged writes back until none is left. It logs in as each writer without
@@ -230,7 +231,7 @@ func (w *worker) verify() {
 	defer s.device.Close()
 	for next, ok := w.takeWrite(); ok; next, ok = w.takeWrite() {
 		s.number = next.player
-		ctx, cancel := context.WithTimeout(w.ctx, requestTimeout)
+		ctx, cancel := context.WithTimeout(w.ctx, population.RequestTimeout)
 		stored, err := s.readBack(ctx, next)
 		// All load processes read from one node, which sheds what it cannot serve.
 		for errors.As(err, new(player.BusyError)) && ctx.Err() == nil {
@@ -240,7 +241,7 @@ func (w *worker) verify() {
 		cancel()
 		w.record(func(t *stats) {
 			if err != nil {
-				t.Errors.add("verify "+next.action.name+": "+err.Error(), 1)
+				t.Errors.Add("verify "+string(next.action.name)+": "+err.Error(), 1)
 				return
 			}
 			t.Verified++
@@ -267,9 +268,6 @@ func (w *worker) takeWrite() (next write, ok bool) {
 	}
 	return next, ok
 }
-
-// pickNode chooses a random node, like a load balancer without health checks.
-func (w *worker) pickNode() int { return rand.N(len(w.dialers)) }
 
 // record updates the stats while holding w.mu.
 func (w *worker) record(update func(*stats)) {
