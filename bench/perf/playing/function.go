@@ -59,14 +59,23 @@ func (t *trial) calibrate(ctx context.Context) error {
 	}
 	t.function = &slowFunction{crowd: t.crowd, rounds: 200_000,
 		during: map[outcome]int{}, errors: population.Failures{}}
-	took, err := t.timeFunction(ctx)
-	if err != nil {
-		return err
+	// A call's fixed cost distorts the first estimate, so one correction may not be enough.
+	const (
+		attemptsMax = 5
+		tolerance   = 0.1
+	)
+	for attempt := 1; ; attempt++ {
+		took, err := t.timeFunction(ctx)
+		if err != nil {
+			return err
+		}
+		factor := functionCPU.Seconds() / took.Seconds()
+		if math.Abs(factor-1) < tolerance || attempt == attemptsMax {
+			t.metric("slow function: CPU time", report.Millis(took), "ms")
+			return nil
+		}
+		t.function.rounds = int(float64(t.function.rounds) * factor)
 	}
-	t.function.rounds = int(float64(t.function.rounds) * functionCPU.Seconds() / took.Seconds())
-	took, err = t.timeFunction(ctx)
-	t.metric("slow function: CPU time", report.Millis(took), "ms")
-	return err
 }
 
 // timeFunction estimates the CPU time of a call. The server's CPU time includes background work,
