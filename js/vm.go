@@ -103,6 +103,7 @@ func (v *vm) Run(ctx context.Context, c *script.Call) (results []nk.Value, err e
 			results = []nk.Value{t.Field("state"), t.Field("next"), t.Field("seconds")}
 		}
 	})
+	c.Usage = v.Usage()
 	if v.watch != nil {
 		v.watch.afterCall(v)
 	}

@@ -93,6 +93,7 @@ func (s vm) Run(ctx context.Context, c *script.Call) ([]nk.Value, error) {
 	}
 	all, err := s.State.Run(ctx, c.Limits, s.functions[c.Key], results, args...)
 	s.origin = script.Origin{}
+	c.Usage = s.Usage()
 	if err != nil {
 		e := s.interpreter.modules.errorOf(err)
 		e.OverBudget = s.OverBudget()

@@ -8,19 +8,31 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/script/limit"
 	"github.com/thronggrid/throng/grid/script/nk"
 )
 
 // CallsMax is how many calls of one script function may be in progress on a node.
 const CallsMax = 1024
 
-// functionBudget returns the concurrency limits of a registered function. The limit adapts to load
-// only for RPCs, before hooks and login providers, which a client can retry. A refused after hook
-// or callback would be lost.
+// functionBudget returns the concurrency limits of a registered function. They follow the load only
+// if a client can retry the call. A refused after hook or callback would be lost.
 func functionBudget(k nk.Key) budget.Options {
 	return budget.Options{Name: strings.TrimSpace(k.Mode + " " + k.Name), Running: CallsMax,
 		Wait: 2 * time.Second, Stall: 500 * time.Millisecond,
-		Adaptive: k.Mode == nk.RPC || k.Mode == nk.Before || k.Mode == nk.LoginProvider}
+		Adaptive: k.Mode == nk.RPC || k.Mode == nk.Before || k.Mode == nk.LoginProvider,
+		Cores:    limit.Cores(), Lossless: !isRetryable(k)}
+}
+
+// isRetryable reports whether a function's refusal reaches a client, which can retry its request.
+func isRetryable(k nk.Key) bool {
+	switch k.Mode {
+	case nk.RPC, nk.Before, nk.LoginProvider:
+		return true
+	case nk.TurnView: // all rules of a turn-based game are entered under this key
+		return true
+	}
+	return false
 }
 
 // bcryptBudget returns the concurrency limits for bcrypt hashes in scripts. Such a hash takes ten

@@ -9,6 +9,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/script/callback"
 	"github.com/thronggrid/throng/grid/script/limit"
 	"github.com/thronggrid/throng/grid/script/nk"
@@ -17,7 +18,7 @@ import (
 // A function that exceeded its CPU or memory limit is likely to do so again, and the resulting
 // garbage collection slows the whole node. The function is therefore put on probation: for a minute
 // it runs with much lower limits. A call that exceeds those limits has its reply delayed, to slow
-// down retries.
+// down retries. Load cannot cause probation; see the invariants of package limit.
 const (
 	probation      = time.Minute
 	probationSteps = 100_000
@@ -39,8 +40,10 @@ type invocation struct {
 	Call
 	runtime  *Runtime
 	handler  *handler
-	late     bool // delay the reply, because the call exceeded its reduced limits
-	timedOut bool // the call failed after it or one of its HTTP requests ran out of time
+	place    budget.Place
+	used     budget.Usage // the sum over the functions that have run in this place
+	late     bool         // delay the reply, because the call exceeded its reduced limits
+	timedOut bool         // the call failed after it or one of its HTTP requests ran out of time
 }
 
 func (r *Runtime) newInvocation(k nk.Key, by *grid.Caller) *invocation {
@@ -68,8 +71,10 @@ func (c *invocation) enter(ctx context.Context, use func(VM) error) error {
 	if err != nil {
 		return err
 	}
+	c.place = place
+	c.Limits.Retryable = isRetryable(c.Key)
 	defer func() {
-		place.Leave(c.timedOut)
+		place.LeaveAfter(c.used, c.timedOut)
 		if c.late {
 			clock.Wait(c.runtime.services.Clock, probationPause, ctx.Done())
 		}
@@ -96,9 +101,12 @@ func (c *invocation) run(ctx context.Context, vm VM, results int, args ...any) (
 		player = by.User
 	}
 	module.BeginCall(c.handler.function, player)
+	c.Usage = limit.Usage{}
 	all, err := vm.Run(ctx, &c.Call)
 	took := time.Duration(e.nanos() - began)
-	c.Limits, c.timedOut = limits, err != nil && (module.TimedOut || took >= limits.Time)
+	c.Limits = limits
+	c.timedOut = err != nil && (module.TimedOut || took-c.Usage.Excused >= limits.Time)
+	c.used.Add(c.Usage.Usage)
 	e.counts.calls.Add(1)
 	e.counts.nanos.Add(uint64(took))
 	c.handler.calls.Add(1)
@@ -119,6 +127,8 @@ func (c *invocation) run(ctx context.Context, vm VM, results int, args ...any) (
 			"reduced limits for up to a minute: " + failure.Message
 	case failure.OverBudget:
 		c.handler.until.Store(e.nanos() + int64(probation))
+	case errors.Is(err, limit.ErrBusy) && limits.Retryable && budget.Unchanged(ctx):
+		failure.refusal = fault.Of(c.place.Refuse())
 	default:
 		failure.refusal = refusal(ctx, module.Refused, failure)
 	}

@@ -123,6 +123,8 @@ type Call struct {
 	// the types that package callback lists.
 	Args    []any
 	Results int // how many values the caller reads
+	// Usage is set by VM.Run, if the language makes long calls take turns on the CPU.
+	Usage limit.Usage
 
 	trace trace
 }

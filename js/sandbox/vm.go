@@ -162,6 +162,9 @@ func (vm *VM) OverBudget() bool {
 	return vm.stopped != nil && (vm.stopped.Reason == errRegexp || vm.meter.OverBudget(vm.stopped))
 }
 
+// Usage returns how the running or last call has spent its time.
+func (vm *VM) Usage() limit.Usage { return vm.meter.Usage() }
+
 // Limits returns the limits of the call in progress.
 func (vm *VM) Limits() limit.Limits { return vm.meter.Limits }
 

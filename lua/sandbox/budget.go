@@ -1,7 +1,6 @@
 package sandbox
 
 import (
-	"context"
 	"time"
 
 	"github.com/thronggrid/throng/grid/script/limit"
@@ -19,12 +18,11 @@ var (
 
 // budget tracks a call's remaining limits. It implements context.Context, because gopher-lua calls
 // the context's Done method before each instruction, which lets the budget count instructions and
-// stop the script. Go code that needs an ordinary context uses budget.context.
+// stop the script. Go code that needs an ordinary context uses State.CallContext.
 type budget struct {
 	state  *State
 	limits Limits
-	parent context.Context
-	ends   time.Time
+	timer  limit.Timer
 	steps  int // instructions until the limits are next checked
 	spare  int // instructions left in the budget after that check
 	work   int // instructions since the last wait, plus a charge for elapsed time
@@ -32,7 +30,6 @@ type budget struct {
 	// instructions until the yield is forced. Normally the call yields sooner, at the end of a loop
 	// iteration, so that a statement like "n = n + 1" is not split.
 	pauseBy int
-	queued  bool   // the call ended while waiting for its turn on the CPU
 	millis  uint32 // the millisecond clock's value at the last check
 	waited  bool   // the call has waited since the last check
 	greedy  bool   // the call requested an oversized string or too many values
@@ -44,9 +41,6 @@ type budget struct {
 	mark   uint64 // bytes that the process had allocated at the last check
 	room   int    // bytes to allow before the script's memory is measured again
 	before int    // reachable bytes before the call
-
-	host   context.Context // context for blocking Go calls; created on first use
-	cancel context.CancelFunc
 }
 
 // over is a closed channel, which Done returns to stop a script.
@@ -83,9 +77,11 @@ func (b *budget) check() {
 // stop aborts the Lua call with err. Every further instruction raises err again.
 func (b *budget) stop(err error) { b.err, b.steps = err, -1 }
 
-func (b *budget) Err() error                  { return b.err }
-func (b *budget) Deadline() (time.Time, bool) { return b.ends, true }
-func (b *budget) Value(key any) any           { return b.parent.Value(key) }
+func (b *budget) Err() error        { return b.err }
+func (b *budget) Value(key any) any { return b.timer.Value(key) }
+
+// Deadline reports none, because time in a queue moves the call's deadline.
+func (b *budget) Deadline() (time.Time, bool) { return time.Time{}, false }
 
 // look stops the call if it was cancelled or has exceeded its instruction, time or memory limit.
 func (b *budget) look() {
@@ -101,13 +97,12 @@ func (b *budget) look() {
 	b.steps = min(left, limit.SliceSteps)
 	b.spare = left - b.steps
 	b.pace(used)
-	switch {
+	switch err := b.timer.Check(); {
+	case b.err != nil: // the call got no turn
 	case left < 0:
 		b.stop(ErrSteps)
-	case !time.Now().Before(b.ends):
-		b.stop(ErrTime)
-	case b.parent.Err() != nil:
-		b.stop(b.parent.Err())
+	case err != nil:
+		b.stop(err)
 	default:
 		b.waited = false
 		b.count()
@@ -159,7 +154,7 @@ func (b *budget) weigh() {
 		if !b.state.writing() {
 			b.pace(limit.SliceSteps)
 		}
-		return time.Now().Before(b.ends)
+		return b.err == nil && b.timer.Used() < b.limits.Time
 	})
 	if left < 0 {
 		b.stop(ErrMemory)
@@ -175,12 +170,4 @@ func (b *budget) spend(steps int) {
 	if b.check(); b.err != nil {
 		b.state.G.CurrentThread.RaiseError("%s", b.err)
 	}
-}
-
-// context returns an ordinary context with the call's deadline.
-func (b *budget) context() context.Context {
-	if b.host == nil {
-		b.host, b.cancel = context.WithDeadline(b.parent, b.ends)
-	}
-	return b.host
 }

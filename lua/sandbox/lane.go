@@ -25,6 +25,9 @@ func (s *State) pause() {
 	if s.wrote && s.shared.outgrown(s) {
 		b.stop(ErrMemory)
 	}
+	if b.err != nil {
+		return
+	}
 	var function limit.Lane
 	if s.profile != nil {
 		function = s.profile.lane
@@ -33,8 +36,9 @@ func (s *State) pause() {
 	if b.limits.Slow {
 		next = s.host.cpu.Throttled
 	}
-	b.queued = !s.turn.Yield(b.context(), s.host.cpu, function, next, b.limits.Slow)
-	if b.limits.Slow && !b.queued {
+	if err := s.turn.Yield(&b.timer, function, next); err != nil {
+		b.stop(err)
+	} else if b.limits.Slow {
 		// Ignore the time spent sleeping, which would otherwise trigger another pause immediately.
 		b.millis = s.host.cpu.Millis()
 	}
@@ -53,13 +57,16 @@ func (s *State) Wait(f func()) {
 func (s *State) addWaits(n int) {
 	s.waitsMu.Lock()
 	defer s.waitsMu.Unlock()
+	b := &s.budget
 	if s.waits == 0 {
 		s.turn.Leave()
 		s.suspend()
+		b.timer.BeginWait()
 	}
-	if s.waits += n; s.waits == 0 {
+	s.waits += n
+	if s.waits == 0 {
+		b.timer.EndWait()
 		s.resume()
-		b := &s.budget
 		b.waited, b.work, b.pauseBy = true, 0, 0
 	}
 }

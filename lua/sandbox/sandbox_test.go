@@ -217,7 +217,7 @@ func TestWaiting(t *testing.T) {
 			if s.turn.Held() {
 				t.Error("it waits in the slow lane")
 			}
-			s.budget.ends = time.Now()
+			s.budget.timer.Begin(t.Context(), Limits{}, host.cpu) // no time is left
 		})
 		return 0
 	}))

@@ -129,6 +129,7 @@ func (s *State) Enter(p *Profile) {
 
 // Leave ends a call and releases the lock taken by Enter.
 func (s *State) Leave() {
+	s.turn.Leave() // converting a large result after Run can have taken a turn
 	if s.budget.err == ErrMemory {
 		s.dropGlobals()
 	}
@@ -154,7 +155,9 @@ func (s *State) suspend() {
 
 func (s *State) resume() {
 	if s.shared != nil {
+		since := s.budget.timer.Now()
 		s.acquire()
+		s.budget.timer.Excuse(since)
 		s.shared.suspended.Delete(s)
 	}
 }
@@ -218,8 +221,10 @@ func (s *State) upgrade() {
 	if h := s.shared; !s.exclusive {
 		h.upgrades.Add(1)
 		s.host.cpu.Tick() // tick the clock, so that long calls soon release the read lock
+		since := s.budget.timer.Now()
 		h.lock.RUnlock()
 		h.lock.Lock()
+		s.budget.timer.Excuse(since)
 		h.upgrades.Add(-1)
 		s.exclusive = true
 	}

@@ -89,7 +89,8 @@ func (h *Host) newState() *State {
 		CallStackSize: callsMax, MinimizeStackMemory: true, SkipOpenLibs: true,
 		RegistrySize: registersFirst, RegistryMaxSize: registersMax,
 		RegistryGrowStep: registersMax / 8})}
-	s.budget = budget{state: s, parent: context.Background()}
+	s.budget = budget{state: s}
+	s.budget.timer.Begin(context.Background(), Limits{}, h.cpu)
 	s.SetContext(&s.budget)
 	s.callClosing = s.NewFunction(callClosing)
 	return s
@@ -115,7 +116,10 @@ func (s *State) Spoiled() bool { return s.spoiled }
 func (s *State) Limits() Limits { return s.budget.limits }
 
 // CallContext returns the current call's context, for use in blocking operations.
-func (s *State) CallContext() context.Context { return s.budget.context() }
+func (s *State) CallContext() context.Context { return s.budget.timer.Context() }
+
+// Usage returns how the running or last call has spent its time.
+func (s *State) Usage() limit.Usage { return s.budget.timer.Usage() }
 
 // Spend charges work done in Go to the call's instruction budget, and raises a Lua error if a limit
 // is exceeded. In a long call, Spend may also let other calls run, and they can change shared
@@ -131,23 +135,20 @@ func (s *State) Run(
 	defer s.host.cpu.End()
 	defer s.turn.Leave()
 	b := &s.budget
-	*b = budget{state: s, limits: limits, parent: ctx, ends: time.Now().Add(limits.Time),
-		millis: s.host.cpu.Millis(), before: s.base}
+	*b = budget{state: s, limits: limits, millis: s.host.cpu.Millis(), before: s.base}
+	b.timer.Begin(ctx, limits, s.host.cpu)
 	b.steps = min(limits.Steps, limit.SliceSteps)
 	b.spare = limits.Steps - b.steps
 	top := s.GetTop()
 	s.Push(s.callClosing) // close upvalues even on stack overflow, or the next call would see them
 	s.Push(fn)
 	err := s.PCall(1+push(s.LState, args), results, nil)
-	if b.cancel != nil {
-		b.cancel()
-	}
-	b.parent, b.host = context.Background(), nil
+	b.timer.End()
 	if b.err != nil {
 		s.spoiled = true
 		return nil, &Stopped{b.err, trace(err)}
 	}
-	s.weighKept(limits.Bytes, limits.Time-time.Until(b.ends))
+	s.weighKept(limits.Bytes, b.timer.Used())
 	if err != nil {
 		s.SetTop(top)
 		return nil, err
@@ -161,16 +162,18 @@ func (s *State) Run(
 }
 
 // OverBudget reports whether the last call failed by using too much CPU time or memory. A timeout
-// while waiting does not count.
+// after mostly waiting does not count.
 func (s *State) OverBudget() bool {
 	b := &s.budget
-	return b.greedy || b.err == ErrSteps || b.err == ErrMemory ||
-		b.err == ErrTime && b.work > limit.QuickSteps && !b.waited && !b.queued
+	if b.greedy || b.err == ErrSteps || b.err == ErrMemory {
+		return true
+	}
+	return b.err == ErrTime && b.work > limit.QuickSteps && b.timer.MostlyComputed()
 }
 
 // Stopped is the error of a script that has reached a limit.
 type Stopped struct {
-	Reason error  // ErrTime, ErrSteps, ErrMemory or a context's error
+	Reason error  // an error of package limit, or a context's error
 	Trace  string // the Lua stack trace
 }
 

@@ -26,6 +26,12 @@ type Options struct {
 	// FailFast refuses calls while the dependency hangs, even below the concurrency limit. A few
 	// calls still run, to detect recovery. It suits dependencies whose calls are all short.
 	FailFast bool
+	// Cores, if positive, is the number of cores on which the calls compute. The budget then runs
+	// only as many calls as those can serve promptly, judging by their Usage.
+	Cores int
+	// Lossless is for calls that nobody would retry. Only Check then applies the limit that follows
+	// from Cores, which lets a caller refuse the request that would lead to the call.
+	Lossless bool
 }
 
 // stripePlacesMin is the fewest places of a stripe. With fewer, calls would often wait in one

@@ -11,6 +11,9 @@
 //   - A call that would finish after its context's deadline is not queued.
 //   - If all calls are overdue by Options.Stall, the dependency hangs, and nothing is queued.
 //
+// A budget can have fewer places than Options.Running: while more calls only make its dependency
+// slower (limit.go), or if its calls need more CPU time than there is (cpu.go).
+//
 // # Fairness
 //
 // The context names the owner of a call, a player or an address (see For). Owners take turns in the

@@ -42,7 +42,7 @@ func (b *stripe) patience(owner grid.ID, now time.Duration) time.Duration {
 
 // mayWait reports whether the queue has room for a call of the owner, and would probably start it
 // within the given time.
-func (b *stripe) mayWait(owner grid.ID, within, now time.Duration) bool {
+func (b *stripe) mayWait(owner grid.ID, places int, within, now time.Duration) bool {
 	rounds, room := 1, WaitingMax
 	if s := b.shares[owner]; s.turn != nil {
 		rounds += s.queue().Len()
@@ -50,8 +50,9 @@ func (b *stripe) mayWait(owner grid.ID, within, now time.Duration) bool {
 	if rounds > 1 || owner == (grid.ID{}) {
 		room -= WaitingMax / 8 // keep room for other owners
 	}
-	ahead := min(b.stats.Waiting, rounds*b.turns.Len()) + max(0, b.stats.Running-b.limit.current)
+	ahead := min(b.stats.Waiting, rounds*b.turns.Len()) + max(0, b.stats.Running-places)
 	wait := time.Duration(ahead) * b.typical / time.Duration(b.limit.current)
+	wait = max(wait, time.Duration(ahead)*b.cpu.interval())
 	return b.stats.Waiting < room && rounds <= WaitingMax/2 && wait <= within && !b.hangs(now)
 }
 
@@ -66,7 +67,7 @@ func (b *stripe) enqueue(ctx context.Context, owner grid.ID, now time.Duration) 
 	if Unchanged(ctx) {
 		within = min(within, b.patience(owner, now))
 	}
-	if !b.mayWait(owner, within, now) {
+	if !b.mayWait(owner, b.places(), within, now) {
 		return nil, b.refuse(now)
 	}
 	if owner == (grid.ID{}) {
@@ -121,7 +122,7 @@ func (b *stripe) await(ctx context.Context, w *waiter) (Place, error) {
 
 // startWaiters gives the free places to queued calls, taking one from each owner in turn.
 func (b *stripe) startWaiters(now time.Duration) {
-	for b.stats.Waiting > 0 && b.stats.Running < b.limit.current {
+	for b.stats.Waiting > 0 && b.stats.Running < b.places() {
 		turn := b.turns.Front()
 		b.turns.MoveToBack(turn)
 		w := turn.Value.(*list.List).Front().Value.(*waiter)

@@ -30,16 +30,36 @@ const (
 // A Lane is a semaphore that limits how many long-running calls compute at once.
 type Lane chan struct{}
 
-// NewLane returns a semaphore with one permit per CPU core.
-func NewLane() Lane { return make(Lane, min(runtime.GOMAXPROCS(0), runtime.NumCPU())) }
+// Cores returns the number of CPU cores that scripts can use.
+func Cores() int { return min(runtime.GOMAXPROCS(0), runtime.NumCPU()) }
 
-// take waits for a permit from the semaphore and returns l. It returns nil if ctx ends first.
-func (l Lane) take(ctx context.Context) Lane {
+// NewLane returns a semaphore with one permit per CPU core.
+func NewLane() Lane { return make(Lane, Cores()) }
+
+// tryTake takes a permit if one is free.
+func (l Lane) tryTake() bool {
 	select {
 	case l <- struct{}{}:
-		return l
-	case <-ctx.Done():
-		return nil
+		return true
+	default:
+		return false
+	}
+}
+
+// take waits for a permit. It fails if ctx is cancelled or expired is closed, which may be nil. It
+// ignores the deadline of ctx, because the wait moves that deadline.
+func (l Lane) take(ctx context.Context, expired <-chan struct{}) error {
+	for done := ctx.Done(); ; done = nil {
+		select {
+		case l <- struct{}{}:
+			return nil
+		case <-expired:
+			return ErrBusy
+		case <-done:
+			if err := ctx.Err(); err != context.DeadlineExceeded {
+				return err
+			}
+		}
 	}
 }
 
@@ -59,28 +79,53 @@ type Turn struct {
 }
 
 // Yield lets other script calls run, and returns once this call holds a permit from the cpu
-// semaphore. If slow is set, it sleeps first. It returns false if ctx ends while the call is
-// queued.
+// semaphore. A call with Limits.Slow sleeps first, and only that time counts against its timer. The
+// error is ErrBusy, or the cancellation of the call's context.
 //
 // The function argument is an optional semaphore that limits concurrent long calls of one script
 // function. Without it, those calls would all hold memory at once, crowd out other functions, and
-// time out together.
-func (t *Turn) Yield(ctx context.Context, c *CPU, function, cpu Lane, slow bool) bool {
+// finish late together.
+func (t *Turn) Yield(timer *Timer, function, cpu Lane) error {
+	now := timer.Now()
 	if t.Held() {
-		took := time.Duration(c.nanos() - t.began)
-		if slow {
-			clock.Wait(c.timers, min(max(restTimes*took, restMin), restMax), nil)
+		took := time.Duration(now - t.began)
+		if timer.limits.Slow {
+			clock.Wait(timer.cpu.timers, min(max(restTimes*took, restMin), restMax), nil)
+			now = timer.Now()
 		} else if took < turnTime && t.cpu == cpu {
-			return true
+			return nil
 		}
 		t.cpu.leave()
 		runtime.Gosched()
 	}
+	defer timer.Excuse(now)
 	if function != nil && t.function == nil {
-		t.function = function.take(ctx)
+		if err := takeInTime(timer, function); err != nil {
+			return err
+		}
+		t.function = function
 	}
-	t.cpu, t.began = cpu.take(ctx), c.nanos()
-	return t.Held()
+	if err := cpu.take(timer.parent, nil); err != nil {
+		return err
+	}
+	t.cpu = cpu
+	t.began = timer.Now()
+	timer.long = true
+	return nil
+}
+
+// takeInTime waits for a permit from a function's semaphore, for as long as the timer allows.
+func takeInTime(timer *Timer, function Lane) error {
+	if function.tryTake() {
+		return nil
+	}
+	began := timer.Now()
+	expired := make(chan struct{})
+	alarm := timer.cpu.timers.AfterFunc(timer.patience(), func() { close(expired) })
+	err := function.take(timer.parent, expired)
+	alarm.Stop()
+	timer.queued += time.Duration(timer.Now() - began)
+	return err
 }
 
 // Held reports whether the call has a turn on the CPU.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"sync"
-	"time"
 
 	"github.com/thronggrid/throng/grid/core/clock"
 )
@@ -29,20 +28,19 @@ type Meter struct {
 	Limits   Limits
 	Function Lane // limits concurrent long calls of the running function; may be nil
 
-	cpu    *CPU
-	lane   Lane
-	turn   Turn
-	ends   int64  // the deadline, as a value of cpu.nanos
-	steps  int    // instructions so far
-	mark   int    // the value of steps at the last check
-	due    int    // the value of steps beyond which the next check is due
-	work   int    // instructions since the last wait, plus a charge for elapsed time
-	millis uint32 // the clock's value at the last check
-	queued bool   // the call ended while waiting for its turn on the CPU
+	cpu     *CPU
+	lane    Lane
+	turn    Turn
+	timer   Timer
+	steps   int    // instructions so far
+	mark    int    // the value of steps at the last check
+	due     int    // the value of steps beyond which the next check is due
+	work    int    // instructions since the last wait, plus a charge for elapsed time
+	millis  uint32 // the clock's value at the last check
+	running bool
 
-	mu          sync.Mutex // serializes concurrent calls of Wait
-	parent, ctx context.Context
-	cancel      context.CancelFunc
+	mu    sync.Mutex // serializes concurrent calls of Wait
+	waits int        // calls of Wait in progress
 }
 
 // Begin starts metering a script call. If the call runs for long, it queues for the CPU on the
@@ -52,33 +50,32 @@ func (m *Meter) Begin(ctx context.Context, limits Limits, cpu *CPU, lane Lane) {
 	if limits.Slow {
 		lane = cpu.Throttled
 	}
-	*m = Meter{Limits: limits, cpu: cpu, lane: lane, parent: ctx, millis: cpu.Millis(),
-		ends: cpu.nanos() + int64(limits.Time), due: min(SliceSteps, limits.Steps)}
+	*m = Meter{Limits: limits, cpu: cpu, lane: lane, running: true, millis: cpu.Millis(),
+		due: min(SliceSteps, limits.Steps)}
+	m.timer.Begin(ctx, limits, cpu)
 }
 
 // End releases the call's permits and context.
 func (m *Meter) End() {
 	m.turn.Leave()
 	m.cpu.End()
-	if m.cancel != nil {
-		m.cancel()
-	}
-	m.parent, m.ctx = nil, nil
+	m.timer.End()
+	m.running = false
 }
 
 // Running reports whether a call has begun and not yet ended.
-func (m *Meter) Running() bool { return m.parent != nil }
+func (m *Meter) Running() bool { return m.running }
 
 // Context returns a context with the call's deadline.
 func (m *Meter) Context() context.Context {
 	if !m.Running() {
 		return context.Background()
 	}
-	if m.ctx == nil {
-		m.ctx, m.cancel = context.WithTimeout(m.parent, time.Duration(m.ends-m.cpu.nanos()))
-	}
-	return m.ctx
+	return m.timer.Context()
 }
+
+// Usage returns how the running or last call has spent its time.
+func (m *Meter) Usage() Usage { return m.timer.Usage() }
 
 // Count adds instructions to the running call, and reports whether it is time to call Check.
 func (m *Meter) Count(steps int) bool {
@@ -120,38 +117,56 @@ func (m *Meter) Check() error {
 // other long calls.
 func (m *Meter) Demote() { m.work += max(QuickSteps, m.Limits.Quick) + 1 }
 
-// Yield waits for a CPU permit from the given semaphore. It returns an error if the call times out
-// or is cancelled first.
+// Yield waits for a CPU permit from the given semaphore. It returns an error if the call has timed
+// out, is cancelled or gets no turn.
 func (m *Meter) Yield(lane Lane) error {
 	if err := m.resume(); err != nil {
 		return err
 	}
-	m.queued = !m.turn.Yield(m.Context(), m.cpu, m.Function, lane, m.Limits.Slow)
+	if err := m.turn.Yield(&m.timer, m.Function, lane); err != nil {
+		return err
+	}
 	return m.resume()
 }
 
 // resume schedules the next check, and returns an error if the call timed out or was cancelled.
 func (m *Meter) resume() error {
-	m.mark, m.due, m.millis = m.steps, min(m.steps+SliceSteps, m.Limits.Steps), m.cpu.Millis()
-	if m.cpu.nanos() >= m.ends {
-		return ErrTime
-	}
-	return m.parent.Err()
+	err := m.timer.Check()
+	m.mark = m.steps
+	m.due = min(m.steps+SliceSteps, m.Limits.Steps)
+	m.millis = m.cpu.Millis()
+	return err
 }
 
 // Wait gives up the call's turn and runs a blocking function. Wait may be nested, or called
 // concurrently by goroutines that the call is waiting for.
 func (m *Meter) Wait(f func()) {
-	m.mu.Lock()
-	m.turn.Leave()
-	m.work = 0
-	m.mu.Unlock()
+	if m.Running() {
+		m.addWaits(1)
+		defer m.addWaits(-1)
+	}
 	f()
 }
 
+func (m *Meter) addWaits(n int) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.waits == 0 {
+		m.turn.Leave()
+		m.work = 0
+		m.timer.BeginWait()
+	}
+	m.waits += n
+	if m.waits == 0 {
+		m.timer.EndWait()
+	}
+}
+
 // OverBudget reports whether err, which ended the last call, means that the call used too much CPU
-// time or memory. A timeout while waiting does not count.
+// time or memory. A timeout after mostly waiting does not count.
 func (m *Meter) OverBudget(err error) bool {
-	return errors.Is(err, ErrSteps) || errors.Is(err, ErrMemory) ||
-		errors.Is(err, ErrTime) && m.work > QuickSteps && !m.queued
+	if errors.Is(err, ErrTime) {
+		return m.work > QuickSteps && m.timer.MostlyComputed()
+	}
+	return errors.Is(err, ErrSteps) || errors.Is(err, ErrMemory)
 }
