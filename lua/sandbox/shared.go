@@ -155,7 +155,7 @@ func (s *State) suspend() {
 
 func (s *State) resume() {
 	if s.shared != nil {
-		since := s.budget.timer.Now()
+		since := s.budget.timer.Mark()
 		s.acquire()
 		s.budget.timer.Excuse(since)
 		s.shared.suspended.Delete(s)
@@ -221,7 +221,7 @@ func (s *State) upgrade() {
 	if h := s.shared; !s.exclusive {
 		h.upgrades.Add(1)
 		s.host.cpu.Tick() // tick the clock, so that long calls soon release the read lock
-		since := s.budget.timer.Now()
+		since := s.budget.timer.Mark()
 		h.lock.RUnlock()
 		h.lock.Lock()
 		s.budget.timer.Excuse(since)

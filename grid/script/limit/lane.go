@@ -86,12 +86,12 @@ type Turn struct {
 // function. Without it, those calls would all hold memory at once, crowd out other functions, and
 // finish late together.
 func (t *Turn) Yield(timer *Timer, function, cpu Lane) error {
-	now := timer.Now()
+	now := timer.Mark()
 	if t.Held() {
 		took := time.Duration(now - t.began)
 		if timer.limits.Slow {
 			clock.Wait(timer.cpu.timers, min(max(restTimes*took, restMin), restMax), nil)
-			now = timer.Now()
+			now = timer.cpu.nanos()
 		} else if took < turnTime && t.cpu == cpu {
 			return nil
 		}
@@ -109,7 +109,7 @@ func (t *Turn) Yield(timer *Timer, function, cpu Lane) error {
 		return err
 	}
 	t.cpu = cpu
-	t.began = timer.Now()
+	t.began = timer.cpu.nanos()
 	timer.long = true
 	return nil
 }
@@ -119,12 +119,12 @@ func takeInTime(timer *Timer, function Lane) error {
 	if function.tryTake() {
 		return nil
 	}
-	began := timer.Now()
+	began := timer.cpu.nanos()
 	expired := make(chan struct{})
 	alarm := timer.cpu.timers.AfterFunc(timer.patience(), func() { close(expired) })
 	err := function.take(timer.parent, expired)
 	alarm.Stop()
-	timer.queued += time.Duration(timer.Now() - began)
+	timer.queued += time.Duration(timer.cpu.nanos() - began)
 	return err
 }
 

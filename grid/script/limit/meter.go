@@ -21,6 +21,9 @@ func NewCPU(timers clock.Clock) *CPU {
 	return &CPU{Clock{timers: timers}, NewLane(), make(Lane, 1), clock.Nanos()}
 }
 
+// crowded reports whether more calls are in progress than there are cores.
+func (c *CPU) crowded() bool { return int(c.running.Load()) > cap(c.Lane) }
+
 // Meter enforces the time and instruction limits of one script call, and makes long calls take
 // turns on the CPU. The VM must share no objects with other VMs, because it can be paused at any
 // instruction.

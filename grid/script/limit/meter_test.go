@@ -121,6 +121,27 @@ func TestTimeoutAfterWaitingIsNotOverBudget(t *testing.T) {
 	})
 }
 
+func TestPreemptedCallIsExcusedOnlyInACrowd(t *testing.T) {
+	for others, want := range map[int]error{0: ErrTime, Cores(): nil} {
+		simulate(t, func(c *core) {
+			for range others {
+				m, _ := c.begin(c.Context(), oneSecond, 0)
+				defer m.End()
+			}
+			m, _ := c.begin(c.Context(), oneSecond, 0)
+			defer m.End()
+			time.Sleep(2 * oneSecond.Time)
+			if err := m.Check(); err != want {
+				c.Errorf("beside %d others: %v", others, err)
+			}
+			time.Sleep(2 * oneSecond.Time)
+			if err := m.Check(); err != ErrTime {
+				c.Errorf("beside %d others, after four times the limit: %v", others, err)
+			}
+		})
+	}
+}
+
 func TestOnlyCallsWithoutEffectsGiveUpEarly(t *testing.T) {
 	for changed, want := range map[bool]time.Duration{false: oneSecond.Time / 2, true: QueuedMax} {
 		simulate(t, func(c *core) {

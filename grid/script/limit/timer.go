@@ -20,6 +20,11 @@ const (
 	// Go preempts a goroutine after 10 ms, and does not report how long it then waits for a core.
 	// A call that takes no turns therefore yields by itself, a little earlier.
 	unyieldingMax = 7 * time.Millisecond
+	// A running call is checked every millisecond. If stretchMax passes without a check while more
+	// scripts run than there are cores, it has probably been waiting for one. It could also have
+	// been in a slow built-in, so only stalledFactor times its time limit is excused in this way.
+	stretchMax    = 20 * time.Millisecond
+	stalledFactor = 2
 	// A call gets a new context once its deadline has moved by 1/contextSlack of the time limit.
 	// Replacing it after each short wait for a lock would cost more than the wait.
 	contextSlack = 100
@@ -37,11 +42,13 @@ type Timer struct {
 	began     int64
 	resumed   int64 // when the call last continued after a wait of any kind
 	waitBegan int64
+	checked   int64 // when the call was last known to be running
 
 	excused   time.Duration // the time in all queues, which does not count against the limit
 	queued    time.Duration // the part of excused that was spent behind the function's other calls
 	waited    time.Duration // the time in blocking functions, without their budgets' queues
 	inBudgets time.Duration // the part of excused that was spent in budgets' queues
+	stalled   time.Duration // the part of excused that was probably spent waiting for a core
 	long      bool          // the call has had a turn on the CPU
 
 	waits      *budget.Waits // nil until the call needs a context
@@ -53,7 +60,7 @@ type Timer struct {
 // Begin starts the timer for a call.
 func (t *Timer) Begin(ctx context.Context, limits Limits, cpu *CPU) {
 	now := cpu.nanos()
-	*t = Timer{cpu: cpu, limits: limits, parent: ctx, began: now, resumed: now}
+	*t = Timer{cpu: cpu, limits: limits, parent: ctx, began: now, resumed: now, checked: now}
 }
 
 // End releases the call's context.
@@ -70,22 +77,34 @@ func (t *Timer) End() {
 // Value returns a value of the context that was passed to Begin.
 func (t *Timer) Value(key any) any { return t.parent.Value(key) }
 
-// Now returns the current time, for a later call of Excuse.
-func (t *Timer) Now() int64 { return t.cpu.nanos() }
-
-// Excuse records that the call has been waiting for other calls since the given time.
-func (t *Timer) Excuse(since int64) {
-	t.resumed = t.Now()
-	t.excused += time.Duration(t.resumed - since)
+// Mark records that the call is running, and returns the current time for a later call of Excuse.
+func (t *Timer) Mark() int64 {
+	now := t.cpu.nanos()
+	if gap := time.Duration(now - t.checked); gap > stretchMax && t.cpu.crowded() {
+		stalled := min(gap-stretchMax, stalledFactor*t.limits.Time-t.stalled)
+		t.stalled += stalled
+		t.excused += stalled
+	}
+	t.checked = now
+	return now
 }
 
+// resume records that the call continues after a wait, and returns the current time.
+func (t *Timer) resume() int64 {
+	t.resumed = t.cpu.nanos()
+	t.checked = t.resumed
+	return t.resumed
+}
+
+// Excuse records that the call has been waiting for other calls since the given time.
+func (t *Timer) Excuse(since int64) { t.excused += time.Duration(t.resume() - since) }
+
 // BeginWait records that the call has started a blocking function.
-func (t *Timer) BeginWait() { t.waitBegan = t.Now() }
+func (t *Timer) BeginWait() { t.waitBegan = t.Mark() }
 
 // EndWait records that the blocking function has returned.
 func (t *Timer) EndWait() {
-	t.resumed = t.Now()
-	took := time.Duration(t.resumed - t.waitBegan)
+	took := time.Duration(t.resume() - t.waitBegan)
 	// Concurrent operations can together have waited for longer than the function took.
 	inBudgets := min(t.waits.Take(), took, QueuedMax-t.inBudgets)
 	t.inBudgets += inBudgets
@@ -94,13 +113,13 @@ func (t *Timer) EndWait() {
 }
 
 // Used returns how much of its time limit the call has used.
-func (t *Timer) Used() time.Duration { return t.usedAt(t.Now()) }
+func (t *Timer) Used() time.Duration { return t.usedAt(t.cpu.nanos()) }
 
 func (t *Timer) usedAt(now int64) time.Duration { return time.Duration(now-t.began) - t.excused }
 
 // Check returns an error if the call has used up its time, or its request has ended.
 func (t *Timer) Check() error {
-	now := t.Now()
+	now := t.Mark()
 	if t.usedAt(now) >= t.limits.Time {
 		return ErrTime
 	}
@@ -186,7 +205,7 @@ func (t *Timer) Usage() Usage {
 	if t.long {
 		// This includes the turns of other functions, so a function gets fewer places when it has
 		// to share the CPU.
-		u.Computing = time.Duration(t.Now()-t.began) - u.Queued - u.Waiting
+		u.Computing = time.Duration(t.cpu.nanos()-t.began) - u.Queued - u.Waiting
 	}
 	return u
 }
