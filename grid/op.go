@@ -86,6 +86,9 @@ type Op struct {
 	// Enters marks a write that only opens a session. A node low on resources rejects it later than
 	// ordinary writes, but earlier than writes marked Frees.
 	Enters bool
+	// Priority determines when a node that is short of CPU time refuses the operation. See
+	// EffectivePriority for the default.
+	Priority Priority
 	// Lingers lets an event loop delay the write by up to LingerTime to batch it with others. Later
 	// writes on the same event loop cannot overtake the delayed write, but any other request can.
 	// Nothing may therefore rely on the write's effect before its reply arrives.

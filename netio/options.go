@@ -89,6 +89,8 @@ type Options struct {
 	// HTTPPaths, HTTP also gets invalid handshakes, and HelloTimeout ends with the request line.
 	HTTP      http.Handler
 	HTTPPaths []string
+	// HTTPPriorities holds the priorities of requests by URL path. All others are ordinary.
+	HTTPPriorities map[string]grid.Priority
 
 	HTTPBodyBytesMax int           // size limit of a request body; default 1 MiB
 	HTTPReadTimeout  time.Duration // time limit for receiving a request; default 30 s

@@ -77,7 +77,7 @@ func Start(o Options) (*Server, error) {
 	}
 	if o.HTTP != nil {
 		s.http = httpserver.New(httpserver.Options{Handler: o.HTTP, Paths: o.HTTPPaths,
-			BodyBytesMax: o.HTTPBodyBytesMax, Logger: o.Logger})
+			Priorities: o.HTTPPriorities, BodyBytesMax: o.HTTPBodyBytesMax, Logger: o.Logger})
 	}
 	s.conns = conns.New(s.running, s.connOptions(policy))
 	s.sessions = sessions.New(s.conns, s.sessionOptions())

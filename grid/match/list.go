@@ -12,7 +12,8 @@ import (
 
 // List lists matches. Each entry's Size is its current number of players.
 var List = grid.Operation[*directory.Search, directory.Page]{
-	Op: grid.Op{Kind: KindList, Name: "match.list"}, Decode: directory.DecodePage}
+	Op:     grid.Op{Kind: KindList, Name: "match.list", Priority: grid.NewMatch},
+	Decode: directory.DecodePage}
 
 // Narrow adds Nakama's label and maximum size filters to a search. An empty label means no label
 // filter. Set bounded if the client gave a maximum size. Only authoritative matches have labels, so

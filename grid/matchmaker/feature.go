@@ -48,15 +48,15 @@ var (
 	// Add adds a ticket for the caller's session.
 	Add = grid.Operation[*Ticket, struct{}]{Decode: grid.DecodeNothing,
 		Op: grid.Op{Kind: KindAdd, Name: "matchmaker.add", Write: true, OfSession: true,
-			Lingers: true}}
+			Lingers: true, Priority: grid.NewMatch}}
 	// AddParty adds one ticket for all members of a party that the caller leads.
 	AddParty = grid.Operation[*PartyRequest, struct{}]{Decode: grid.DecodeNothing,
 		Op: grid.Op{Kind: KindAddParty, Name: "matchmaker.add_party", Changes: true,
-			OfSession: true}}
+			OfSession: true, Priority: grid.NewMatch}}
 	// Remove cancels one of the caller's tickets. If it succeeds, the ticket will not be matched.
 	Remove = grid.Operation[*TicketRequest, struct{}]{Decode: grid.DecodeNothing,
 		Op: grid.Op{Kind: KindRemove, Name: "matchmaker.remove", Write: true, OfSession: true,
-			Frees: true, Lingers: true}}
+			Frees: true, Lingers: true, Priority: grid.Essential}}
 	// Get returns the caller's waiting tickets and unconfirmed match.
 	Get = grid.Operation[*Request, Status]{Decode: decodeStatus,
 		Op: grid.Op{Kind: KindGet, Name: "matchmaker.get", OfSession: true}}

@@ -13,7 +13,8 @@ import (
 )
 
 var matchMethods = []Method{
-	{Name: "ListMatches", Route: "GET /v2/match", Handler: Handle(listMatches)},
+	{Name: "ListMatches", Route: "GET /v2/match", Priority: match.List.Priority,
+		Handler: Handle(listMatches)},
 	{Name: "ListParties", Route: "GET /v2/party", Handler: Handle(listParties)},
 	{Name: "GetMatchmakerStats", Route: "GET /v2/matchmaker/stats", Handler: Handle(getStats)},
 }

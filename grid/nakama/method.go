@@ -24,7 +24,21 @@ type Method struct {
 	Login bool
 	// Large marks a method whose reply can be megabytes long. Transports limit its concurrency.
 	Large bool
+	// Priority determines when a node that is short of CPU time refuses the method. See
+	// EffectivePriority for the default. Only an ordinary method's routes may have wildcards.
+	Priority grid.Priority
 	Handler
+}
+
+// EffectivePriority returns m.Priority or its default.
+func (m *Method) EffectivePriority() grid.Priority {
+	switch {
+	case m.Priority != 0:
+		return m.Priority
+	case m.Login:
+		return grid.NewPlayer
+	}
+	return grid.Ordinary
 }
 
 // Handler is a method's implementation, wrapped so that it can be called without knowing its

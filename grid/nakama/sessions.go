@@ -13,7 +13,8 @@ import (
 
 var sessionMethods = []Method{
 	{Name: "SessionRefresh", Route: "POST /v2/account/session/refresh", Body: "*", Login: true,
-		Handler: Handle(refreshSession)},
+		Priority: grid.Essential, // otherwise the player would have to log in again
+		Handler:  Handle(refreshSession)},
 	{Name: "SessionLogout", Route: "POST /v2/session/logout", Body: "*", Handler: Handle(logout)},
 }
 

@@ -18,7 +18,7 @@ var (
 	// Leave leaves a party, or withdraws a join request.
 	Leave = grid.Operation[*Request, struct{}]{
 		Op: grid.Op{Kind: KindLeave, Name: "party.leave", Write: true, Idempotent: true,
-			OfSession: true, Frees: true}, Decode: grid.DecodeNothing}
+			OfSession: true, Frees: true, Priority: grid.Essential}, Decode: grid.DecodeNothing}
 	// Accept approves a join request.
 	Accept = grid.Operation[*MemberRequest, struct{}]{
 		Op:     grid.Op{Kind: KindAccept, Name: "party.accept", Changes: true},
@@ -37,8 +37,8 @@ var (
 		Decode: grid.DecodeNothing}
 	// Close ends a party.
 	Close = grid.Operation[*Request, struct{}]{
-		Op:     grid.Op{Kind: KindClose, Name: "party.close", Write: true, Frees: true},
-		Decode: grid.DecodeNothing}
+		Op: grid.Op{Kind: KindClose, Name: "party.close", Write: true, Frees: true,
+			Priority: grid.Essential}, Decode: grid.DecodeNothing}
 	// Get asks for a party, with its members.
 	Get = grid.Operation[*Request, Party]{
 		Op: grid.Op{Kind: KindGet, Name: "party.get"}, Decode: Decode}

@@ -8,7 +8,7 @@ var (
 		Op: grid.Op{Kind: KindList, Name: "session.list"}, Decode: DecodeListReply}
 	End = grid.Operation[*EndRequest, EndReply]{
 		Op: grid.Op{Kind: KindEnd, Name: "session.end", Write: true, Idempotent: true,
-			Frees: true}, Decode: DecodeEndReply}
+			Frees: true, Priority: grid.Essential}, Decode: DecodeEndReply}
 	Track = grid.Operation[*TrackRequest, TrackReply]{
 		Op: grid.Op{Kind: KindTrack, Name: "presence.track", Write: true, Idempotent: true,
 			OfSession: true}, Decode: DecodeTrackReply}
@@ -18,7 +18,7 @@ var (
 			OfSession: true}, Decode: DecodeTrackReply}
 	Untrack = grid.Operation[*UntrackRequest, TrackReply]{
 		Op: grid.Op{Kind: KindUntrack, Name: "presence.untrack", Write: true, Idempotent: true,
-			Frees: true, OfSession: true}, Decode: DecodeTrackReply}
+			Frees: true, OfSession: true, Priority: grid.Essential}, Decode: DecodeTrackReply}
 	// GetEnding returns why the caller was recently removed from a match or party.
 	GetEnding = grid.Operation[*EndingRequest, Refused]{
 		Op: grid.Op{Kind: KindEnding, Name: "presence.ending", Since: grid.AwayLevel,

@@ -45,7 +45,8 @@ var (
 		Op:     grid.Op{Kind: KindCreate, Name: "turn.create", Changes: true, ServerOnly: true},
 		Decode: decodeCreateReply}
 	Play = grid.Operation[*PlayRequest, View]{
-		Op: grid.Op{Kind: KindPlay, Name: "turn.play", Changes: true}, Decode: DecodeView}
+		Op:     grid.Op{Kind: KindPlay, Name: "turn.play", Changes: true, Priority: grid.Essential},
+		Decode: DecodeView}
 	// Leave removes a player from a match.
 	Leave = grid.Operation[*Request, struct{}]{
 		Op: grid.Op{Kind: KindLeave, Name: "turn.leave", Changes: true}, Decode: grid.DecodeNothing}

@@ -6,6 +6,7 @@ import (
 	"path"
 	"strings"
 
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	api "github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/netio/operations"
@@ -23,6 +24,24 @@ const (
 
 // Prefixes returns the API's path prefixes, for netio.Options.HTTPPaths.
 func Prefixes() []string { return []string{healthPath, apiPath} }
+
+// Priorities returns the priorities of the REST and gRPC paths that are not ordinary, for
+// netio.Options.HTTPPriorities.
+func Priorities() map[string]grid.Priority {
+	all := make(map[string]grid.Priority)
+	for _, m := range api.Methods {
+		p := m.EffectivePriority()
+		if p == grid.Ordinary {
+			continue
+		}
+		all["/"+grpcService+"/"+m.Name] = p
+		for _, route := range append([]string{m.Route}, m.Aliases...) {
+			_, path, _ := strings.Cut(route, " ")
+			all[path] = p
+		}
+	}
+	return all
+}
 
 // handler serves an authorized request. A REST reply is encoded as JSON; nil means an empty body.
 type handler func(*request) (reply any, err error)

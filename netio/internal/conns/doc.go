@@ -35,10 +35,11 @@
 //
 // Connections are counted per address (address.go). A rejected connection stays open briefly, until
 // its first bytes show whether to send an HTTP error or a goodbye (reject.go). Unauthenticated
-// connections can be evicted after a short grace period (unauthenticated.go). A loop that is short
-// of CPU time holds back logins, and refuses requests that have expired (saturation.go). If that
-// is not enough, it refuses the requests that it cannot serve promptly (overload.go), and new
-// players while its matches are late (fullness.go).
+// connections can be evicted after a short grace period (unauthenticated.go).
+//
+// A loop measures how short of CPU time it is as one load level. That level and a request's
+// declared priority decide whether the request starts (load.go). The loop first holds back logins
+// (logins.go), then limits its requests in progress (backlog.go), and finally refuses new players.
 //
 // # Idle and slow clients
 //

@@ -64,7 +64,7 @@ func (k *Conn) FrameMax() int {
 // Nothing is sent unless End is called.
 func (k *Conn) Head(kind grid.Kind, flags wire.Flags, id uint32) []byte {
 	if flags&wire.Reply != 0 && k.State != Gone {
-		k.loop.overload.finish(&k.loop.table.row(k).ticket)
+		k.loop.load.finish(&k.loop.table.row(k).ticket)
 	}
 	k.begin()
 	k.out.start = len(k.out.frames)

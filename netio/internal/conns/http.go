@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/internal/httpserver"
 	"github.com/thronggrid/throng/netio/wire"
@@ -17,7 +18,7 @@ type httpLoop struct {
 	handled []*httpConn         // requests whose responses are ready, oldest first
 	scratch []byte              // space for the first write of a response
 
-	logins        []login // logins that wait for their turn, oldest first; see saturation.go
+	logins        []login // logins that wait for their turn, oldest first; see logins.go
 	loginPace     Pacer
 	loginsPaced   atomic.Bool  // loginPace has a limit; read by HTTP/2 handlers
 	loginsUnpaced atomic.Int64 // HTTP/2 logins that have started in this tick without a limit
@@ -42,6 +43,7 @@ type httpConn struct {
 	*httpserver.Exchange
 	conn      *Conn
 	phase     httpPhase
+	priority  grid.Priority
 	ticket    ticket
 	ready     time.Time // when the request was complete
 	unsent    []byte    // the part of the response body that has not been written
@@ -147,7 +149,7 @@ func (h *httpConn) start() {
 		h.beginHandling()
 		h.dispatch()
 	default:
-		h.conn.loop.overload.finish(&h.ticket)
+		h.conn.loop.load.finish(&h.ticket)
 		h.shed(fault.Unavailable, tooManyRequests)
 		h.respondSoon()
 	}

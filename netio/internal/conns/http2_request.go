@@ -33,7 +33,7 @@ func (c *http2Conn) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 		s.http.input.release(&h.input)
 		s.options.HTTP.Handle(h.Exchange)
-		c.conn.loop.overload.finish(&h.ticket)
+		c.conn.loop.load.finish(&h.ticket)
 	}
 	if h.Panicked || !h.claimStreamOutput() {
 		panic(http.ErrAbortHandler) // makes net/http reset the stream

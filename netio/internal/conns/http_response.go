@@ -47,7 +47,7 @@ func (l *Loop) sendResponses() {
 	for _, h := range l.http.handled[:min(len(l.http.handled), responsesTurn)] {
 		taken++
 		l.server.http.requests.release(&h.request)
-		l.overload.finish(&h.ticket)
+		l.load.finish(&h.ticket)
 		l.now = h.conn
 		if h.conn.State == Gone {
 			h.recycle()

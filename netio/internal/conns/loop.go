@@ -40,7 +40,7 @@ type Handler interface {
 }
 
 // Loop is the connection state of one gnet event loop. All fields except Inbox, waker, ticks, seen,
-// runner, overload and Counts belong to the loop's goroutine.
+// runner, load and Counts belong to the loop's goroutine.
 type Loop struct {
 	watched map[*Conn]func(wire.Frame) bool // interceptors of outgoing frames; see Conn.Watch
 
@@ -85,7 +85,6 @@ type Loop struct {
 	watchesClosely       bool
 	endsSilence          bool        // this is the client's first input after being idle
 	tick                 uint32      // this loop's clock
-	lateTicks            int         // ticks in a row that were handled late
 	turned               []rejection // connections awaiting rejection, oldest first
 	unauthenticated      []uint64    // connections without a session, oldest first
 	unauthenticatedCount int         // connections that are still unauthenticated
@@ -95,15 +94,14 @@ type Loop struct {
 	Shutdown             bool        // the server is stopping
 	shutdown             shutdown
 
-	Inbox    Inbox
-	Counts   LoopCounts
-	waker    waker
-	runner   runner
-	overload overload
-	fullness fullness
-	ticks    atomic.Uint32             // the current tick; copied to l.tick when the loop runs
-	due      atomic.Pointer[time.Time] // when the oldest unhandled tick was due, or nil
-	seen     atomic.Uint32             // the tick at which the loop last ran
+	Inbox  Inbox
+	Counts LoopCounts
+	waker  waker
+	runner runner
+	load   load
+	ticks  atomic.Uint32             // the current tick; copied to l.tick when the loop runs
+	due    atomic.Pointer[time.Time] // when the oldest unhandled tick was due, or nil
+	seen   atomic.Uint32             // the tick at which the loop last ran
 }
 
 // Inbox passes work to a loop from other goroutines. Upper layers also use its mutex for their own

@@ -58,10 +58,10 @@ type Translator interface {
 }
 
 // KindHook is an internal request with which a Translator runs a script hook for a client's
-// message. The body is an array of three fields: the message's name, such as "channel_join"; the
-// message as JSON; and the server's JSON response to that message. A nil response selects the
-// before-hook, and any other selects the after-hook. The reply has one field: the client's message,
-// which a before-hook may have changed.
+// message. The body is an array of four fields: the message's name, such as "channel_join"; the
+// message as JSON; the server's JSON response to that message; and the message's grid.Priority. A
+// nil response selects the before-hook, and any other selects the after-hook. The reply has one
+// field: the client's message, which a before-hook may have changed.
 const KindHook grid.Kind = 0x0081
 
 // ErrKept is returned by Translator.AppendRequest when a client message must wait behind earlier

@@ -11,15 +11,20 @@
 package httpserver
 
 import (
+	"cmp"
 	"log/slog"
 	"net/http"
 	"runtime/debug"
+
+	"github.com/thronggrid/throng/grid"
 )
 
-// Options configures New. All fields are required.
+// Options configures New. All fields except Priorities are required.
 type Options struct {
 	Handler http.Handler
 	Paths   []string // the API's path prefixes; see Serves
+	// Priorities holds the priorities of requests by URL path. All others are ordinary.
+	Priorities map[string]grid.Priority
 	// BodyBytesMax is the size limit of a request body. A larger body is not received, and the
 	// handler gets an *http.MaxBytesError when it reads.
 	BodyBytesMax int
@@ -34,6 +39,11 @@ type Server struct {
 
 // New returns a server.
 func New(o Options) *Server { return &Server{options: o} }
+
+// Priority returns the priority of a request.
+func (s *Server) Priority(r *http.Request) grid.Priority {
+	return cmp.Or(s.options.Priorities[r.URL.Path], grid.Ordinary)
+}
 
 // Handle runs the handler for x's request on the calling goroutine.
 func (s *Server) Handle(x *Exchange) {

@@ -20,7 +20,8 @@ func (l *Loop) admit(k *Conn, q *telemetry.Request, cost rate.Cost) bool {
 	if !l.withinRates(k, q, cost) {
 		return false
 	}
-	return l.hasCapacity(k, q, priorityOf(l.server.op(q.Kind)))
+	op := l.server.op(q.Kind)
+	return op == nil || l.hasCapacity(k, q, op.EffectivePriority())
 }
 
 // withinRates reports whether a request is within the per-connection and per-user rate limits. If

@@ -48,7 +48,7 @@ func (l *Loop) costOf(f wire.Frame) rate.Cost {
 
 // costOfHooked is like costOf, for a Nakama message that passes through a hook as JSON.
 func costOfHooked(name string, message []byte) rate.Cost {
-	if isData(name) {
+	if name == "match_data_send" || name == "party_data_send" {
 		return dataCost(len(message), broadcastRecipients)
 	}
 	return rate.Whole

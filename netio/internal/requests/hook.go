@@ -188,7 +188,7 @@ func (l *Loop) callNamed(k *Conn, q *telemetry.Request, f wire.Frame) {
 		reply = in.Bytes()
 	} else if !l.admit(k, q, costOfHooked(name, request)) {
 		return
-	} else if !l.hasCapacity(k, q, priorityOfHooked(name)) {
+	} else if !l.hasCapacity(k, q, grid.Priority(in.Uint())) {
 		return
 	}
 	late, caller := *q, *l.Caller(&k.Client)

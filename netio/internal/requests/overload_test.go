@@ -12,56 +12,42 @@ import (
 	"github.com/thronggrid/throng/netio/wire"
 )
 
-// A hook must not change a message's priority.
 func TestPriorities(t *testing.T) {
 	ops := slot.Ops(new(grid.Services))
-	for _, c := range []struct {
-		op, message string
-		want        priority
-	}{
-		{"storage.write", "", ordinary},
-		{"storage.delete", "", ordinary},
-		{"chat.send", "channel_message_send", ordinary},
-		{"function.call", "rpc", ordinary},
-		{"presence.track", "match_join", ordinary},
-		{"match.list", "", newMatch},
-		{"matchmaker.add", "matchmaker_add", newMatch},
-		{"matchmaker.add_party", "party_matchmaker_add", newMatch},
-		{"match.send", "match_data_send", essential},
-		{"turn.play", "", essential},
-		{"presence.untrack", "match_leave", essential},
-		{"party.leave", "party_leave", essential},
-		{"matchmaker.remove", "matchmaker_remove", essential},
-		{"presence.list", "", essential},
+	for want, names := range map[grid.Priority][]string{
+		grid.Essential: {"match.send", "turn.play", "session.end", "presence.untrack", "party.leave", "party.close",
+			"matchmaker.remove", "presence.list"},
+		grid.Ordinary: {"storage.write", "storage.delete", "chat.send", "function.call", "presence.track"},
+		grid.NewMatch: {"match.list", "matchmaker.add", "matchmaker.add_party"},
 	} {
-		i := slices.IndexFunc(ops, func(op grid.Op) bool { return op.Name == c.op })
-		if i < 0 {
-			t.Fatalf("unknown operation %s", c.op)
-		}
-		if got := priorityOf(&ops[i]); got != c.want {
-			t.Errorf("%s has priority %d, want %d", c.op, got, c.want)
-		}
-		if got := priorityOfHooked(c.message); c.message != "" && got != c.want {
-			t.Errorf("%s has priority %d, want %d", c.message, got, c.want)
+		for _, name := range names {
+			i := slices.IndexFunc(ops, func(op grid.Op) bool { return op.Name == name })
+			if i < 0 {
+				t.Fatalf("unknown operation %s", name)
+			}
+			if got := ops[i].EffectivePriority(); got != want {
+				t.Errorf("%s has priority %d, want %d", name, got, want)
+			}
 		}
 	}
 }
 
 // A loop that running matches have filled refuses a ticket before its hook runs, and still lets the player chat.
 func TestFullLoopRefusesHookedTickets(t *testing.T) {
-	for message, refusals := range map[string]uint64{"matchmaker_add": 1, "channel_message_send": 0} {
+	for priority, refusals := range map[grid.Priority]uint64{grid.NewMatch: 1, grid.Ordinary: 0} {
 		l, k, _ := connect(t)
 		for range 8 {
 			l.NoteMatchData(1e9, time.Second)
 			l.TickDue(time.Now())
 			l.Run(t.Context())
 		}
-		body := pack.AppendString(pack.AppendArray(nil, 3), message)
+		body := pack.AppendString(pack.AppendArray(nil, 4), "message")
 		body = pack.AppendNil(pack.AppendBytes(body, []byte("{}")))
+		body = pack.AppendUint(body, uint64(priority))
 		f := wire.Frame{Kind: conns.KindHook, ID: 1, Body: body}
 		l.callNamed(k, l.NewRequest(&k.Client, &f), f)
 		if n := l.Counts.Overloaded.Load(); n != refusals || (k.Jobs == 0) != (refusals == 1) {
-			t.Errorf("%s: %d refusals and %d running hooks", message, n, k.Jobs)
+			t.Errorf("priority %d: %d refusals and %d running hooks", priority, n, k.Jobs)
 		}
 	}
 }

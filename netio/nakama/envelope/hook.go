@@ -105,12 +105,14 @@ func (s *Socket) appendHooked(frames []byte, name string, q *request, hook *hook
 // appendCall appends the frame that runs the before-hook or, if reply is set, the after-hook.
 func (h *hooking) appendCall(frames, reply []byte) []byte {
 	start := len(frames)
-	frames = pack.AppendArray(wire.Begin(frames, conns.KindHook, 0, h.id), 3)
+	frames = pack.AppendArray(wire.Begin(frames, conns.KindHook, 0, h.id), 4)
 	frames = pack.AppendBytes(pack.AppendString(frames, h.name), h.envelope)
 	if reply == nil {
-		return wire.End(pack.AppendNil(frames), start)
+		frames = pack.AppendNil(frames)
+	} else {
+		frames = pack.AppendBytes(frames, reply)
 	}
-	return wire.End(pack.AppendBytes(frames, reply), start)
+	return wire.End(pack.AppendUint(frames, uint64(messages[h.name].priority)), start)
 }
 
 // hookAnswered continues a client message after its script hook has finished. After a before-hook,

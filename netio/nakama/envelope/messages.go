@@ -5,9 +5,13 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/matchmaker"
 	api "github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/party"
 	"github.com/thronggrid/throng/grid/script/function"
+	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
@@ -15,35 +19,45 @@ import (
 var messages = map[string]struct {
 	number protowire.Number // the message's field number in a protobuf envelope
 	create func() message
+	// priority applies to the message's before-hook, which runs before any of its operations.
+	priority grid.Priority
 }{
-	"ping":                    {32, func() message { return new(ping) }},
-	"channel_join":            {3, func() message { return new(channelJoin) }},
-	"channel_leave":           {4, func() message { return new(channelLeave) }},
-	"channel_message_send":    {7, func() message { return new(messageSend) }},
-	"channel_message_update":  {8, func() message { return new(messageUpdate) }},
-	"channel_message_remove":  {9, func() message { return new(messageRemove) }},
-	"match_data_send":         {15, func() message { return new(dataMessage) }},
-	"match_create":            {13, func() message { return new(matchCreate) }},
-	"match_join":              {16, func() message { return new(matchJoin) }},
-	"match_leave":             {17, func() message { return new(matchLeave) }},
-	"matchmaker_add":          {19, func() message { return new(ticketAdd) }},
-	"matchmaker_remove":       {21, func() message { return new(ticketRemove) }},
-	"party_accept":            {40, newPartyAccept},
-	"party_close":             {42, func() message { return new(partyClose) }},
-	"party_create":            {35, func() message { return new(partyCreate) }},
-	"party_data_send":         {49, func() message { return new(partyData) }},
-	"party_join":              {36, func() message { return new(partyJoin) }},
-	"party_join_request_list": {43, func() message { return new(partyRequests) }},
-	"party_leave":             {37, func() message { return new(partyLeave) }},
-	"party_matchmaker_add":    {45, func() message { return new(partyTicketAdd) }},
-	"party_matchmaker_remove": {46, func() message { return new(partyTicketRemove) }},
-	"party_promote":           {38, newPartyPromote},
-	"party_remove":            {41, newPartyRemove},
-	"party_update":            {51, func() message { return new(partyUpdate) }},
-	"rpc":                     {24, func() message { return new(rpc) }},
-	"status_follow":           {26, func() message { return new(statusFollow) }},
-	"status_unfollow":         {28, func() message { return new(statusUnfollow) }},
-	"status_update":           {29, func() message { return new(statusUpdate) }},
+	"ping":                    {32, blank[ping], grid.Essential},
+	"channel_join":            {3, blank[channelJoin], grid.Ordinary},
+	"channel_leave":           {4, blank[channelLeave], session.Untrack.Priority},
+	"channel_message_send":    {7, blank[messageSend], grid.Ordinary},
+	"channel_message_update":  {8, blank[messageUpdate], grid.Ordinary},
+	"channel_message_remove":  {9, blank[messageRemove], grid.Ordinary},
+	"match_data_send":         {15, blank[dataMessage], grid.Essential},
+	"match_create":            {13, blank[matchCreate], grid.Ordinary},
+	"match_join":              {16, blank[matchJoin], grid.Ordinary},
+	"match_leave":             {17, blank[matchLeave], session.Untrack.Priority},
+	"matchmaker_add":          {19, blank[ticketAdd], matchmaker.Add.Priority},
+	"matchmaker_remove":       {21, blank[ticketRemove], matchmaker.Remove.Priority},
+	"party_accept":            {40, newPartyAccept, grid.Ordinary},
+	"party_close":             {42, blank[partyClose], party.Close.Priority},
+	"party_create":            {35, blank[partyCreate], grid.Ordinary},
+	"party_data_send":         {49, blank[partyData], grid.Essential},
+	"party_join":              {36, blank[partyJoin], grid.Ordinary},
+	"party_join_request_list": {43, blank[partyRequests], grid.Ordinary},
+	"party_leave":             {37, blank[partyLeave], party.Leave.Priority},
+	"party_matchmaker_add":    {45, blank[partyTicketAdd], matchmaker.AddParty.Priority},
+	"party_matchmaker_remove": {46, blank[partyTicketRemove], matchmaker.Remove.Priority},
+	"party_promote":           {38, newPartyPromote, grid.Ordinary},
+	"party_remove":            {41, newPartyRemove, grid.Ordinary},
+	"party_update":            {51, blank[partyUpdate], grid.Ordinary},
+	"rpc":                     {24, blank[rpc], grid.Ordinary},
+	"status_follow":           {26, blank[statusFollow], grid.Ordinary},
+	"status_unfollow":         {28, blank[statusUnfollow], session.Untrack.Priority},
+	"status_update":           {29, blank[statusUpdate], grid.Ordinary},
+}
+
+// blank returns a new message of type *T.
+func blank[T any, P interface {
+	*T
+	message
+}]() message {
+	return P(new(T))
 }
 
 // reply is the envelope for a response.

@@ -11,12 +11,19 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/netio/internal/conns/connstest"
 	"github.com/thronggrid/throng/netio/internal/httpserver"
 )
 
 // perTick is joinsMin for the default tick of 100 ms.
 const perTick = joinsMin / 10
+
+const (
+	loginPath     = "/v2/login"
+	grpcLoginPath = grpcPath + "Login"
+	refreshPath   = "/v2/refresh"
+)
 
 // httpClient is a socket that has sent one request.
 type httpClient struct {
@@ -42,6 +49,8 @@ func newBusyLoop(t *testing.T) *busyLoop {
 	synctest.Wait() // the loop's own ticker keeps its long period
 	l.server.options.HelloTimeout = 10 * time.Second
 	l.server.options.HTTP = httpserver.New(httpserver.Options{Paths: []string{"/v2/", grpcPath},
+		Priorities: map[string]grid.Priority{
+			loginPath: grid.NewPlayer, grpcLoginPath: grid.NewPlayer, refreshPath: grid.Essential},
 		Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) { l.handled.Add(1) })})
 	return l
 }
@@ -67,7 +76,7 @@ func (l *busyLoop) tickLate(lag time.Duration) int64 {
 
 func (l *busyLoop) saturate() {
 	for i := range lateTicksMax {
-		if l.Saturated() {
+		if l.load.level() != onTime {
 			l.t.Errorf("saturated after %d late ticks", i)
 		}
 		l.tickLate(2 * lagMax)
@@ -80,13 +89,13 @@ func TestSaturatedLoopDelaysOnlyLogins(t *testing.T) {
 		l.saturate()
 		var clients []*httpClient
 		for range 40 {
-			clients = append(clients, l.request(loginPath+"device"), l.request("/v2/storage"))
+			clients = append(clients, l.request(loginPath), l.request("/v2/storage"))
 		}
 		clients[2*perTick].k.Closed() // the first login that has to wait
 		if n := l.tickLate(2 * lagMax); n != 40+2*perTick {
 			t.Errorf("%d requests ran in two ticks, want all 40 saves and %d logins", n, 2*perTick)
 		}
-		if n := l.tickLate(0) + l.tickLate(0) + l.tickLate(0); n != 39-2*perTick || l.Saturated() {
+		if n := l.tickLate(0) + l.tickLate(0) + l.tickLate(0); n != 39-2*perTick || l.load.level() != onTime {
 			t.Errorf("%d logins ran once the loop was on time, want the others that have a client", n)
 		}
 		for i, c := range clients {
@@ -110,7 +119,7 @@ func TestSaturatedLoopDelaysHTTP2Logins(t *testing.T) {
 		}
 		var refused atomic.Int64
 		for range 3 * perTick {
-			for _, path := range []string{loginPath + "device", grpcPath + "AuthenticateDevice", "/v2/storage"} {
+			for _, path := range []string{loginPath, grpcLoginPath, "/v2/storage"} {
 				go func() {
 					w := httptest.NewRecorder()
 					if c.ServeHTTP(w, httptest.NewRequest("POST", path, nil)); w.Code == http.StatusServiceUnavailable {
@@ -136,7 +145,7 @@ func TestExpiredRequestsDoNotRun(t *testing.T) {
 		l.saturate()
 		clients := []*httpClient{l.request("/v2/storage")}
 		for range 2 * perTick {
-			clients = append(clients, l.request(loginPath+"device"))
+			clients = append(clients, l.request(loginPath))
 		}
 		time.Sleep(httpWaitMax + 1)
 		if n := l.tickLate(0); n != 0 {

@@ -3,47 +3,22 @@ package conns
 import (
 	"context"
 	"net/http"
-	"strings"
 	"time"
 
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 )
 
 // When the CPU is saturated, players who are online come first: a loop starts fewer logins and
-// sessions until it is on time again. It detects saturation from how late it handles its ticks,
-// which includes the waits for a core and behind its own work, but no wait for a disk or a peer.
+// sessions until it is on time again.
 const (
-	// A loop is saturated once it has handled lateTicksMax ticks in a row more than lagMax late.
-	lagMax       = 25 * time.Millisecond
-	lateTicksMax = 3
-	// joinsMin is how many joins may start per second, however saturated the loop is.
+	// joinsMin is how many joins may start per second, however late the loop is. They take only a
+	// few percent of a core, and keep a node on a slow machine from locking its players out.
 	joinsMin = 80
 	// httpWaitMax is how long an HTTP request may wait for its handler to start. Its client has
 	// probably given up by then.
 	httpWaitMax = 5 * time.Second
-
-	loginPath    = "/v2/account/authenticate/"
-	tooSaturated = "the server's CPU is saturated; retry shortly"
 )
-
-// Saturated reports whether the loop has been short of CPU time during its last ticks.
-func (l *Loop) Saturated() bool {
-	return l.lateTicks >= lateTicksMax || l.overload.active() || l.fullness.full.Load()
-}
-
-// noteLag records how late the loop is handling a tick.
-func (l *Loop) noteLag(lag time.Duration) {
-	interval := l.server.options.tickInterval()
-	l.overload.noteTick(time.Duration(l.server.options.Now()), lag, interval)
-	l.fullness.noteTick(lag, interval)
-	l.lateTicks++
-	if lag <= lagMax {
-		l.lateTicks = 0
-	}
-	if l.Saturated() {
-		l.Counts.Saturated.Add(1)
-	}
-}
 
 // Pacer limits how many joins a loop starts per tick. The zero value has no limit.
 type Pacer struct {
@@ -63,7 +38,8 @@ func (p *Pacer) Allow() bool {
 // Tick starts a new tick of the given loop.
 func (p *Pacer) Tick(l *Loop) {
 	tick := l.server.options.tickInterval()
-	p.adapt(l.Saturated(), max(4, int(joinsMin*tick/time.Second))) // a quarter must be at least 1
+	least := max(4, int(joinsMin*tick/time.Second)) // a quarter must be at least 1
+	p.adapt(l.load.level() >= lagging, least)
 }
 
 // adapt halves the joins per tick, down to least, if the loop is saturated. Otherwise it raises the
@@ -88,22 +64,18 @@ type login struct {
 	turn    chan struct{}   // closed when it may start
 }
 
-func isLogin(path string) bool {
-	return strings.HasPrefix(path, loginPath) || strings.HasPrefix(path, grpcPath+"Authenticate")
-}
-
 // dispatch passes a request to its handler's goroutine. A login may have to wait for its turn.
 func (h *httpConn) dispatch() {
 	l := h.conn.loop
 	h.ready = time.Now()
-	starts := !isLogin(h.Request.URL.Path)
+	starts := h.priority != grid.NewPlayer
 	if !starts && len(l.http.logins) == 0 {
 		starts = l.http.loginPace.Allow()
 	}
 	switch {
 	case starts:
 		l.runner.add(h)
-	case l.overload.active(): // the queue would only grow
+	case l.load.level() >= backlogged: // the queue would only grow
 		l.Counts.Overloaded.Add(1)
 		h.shed(fault.Unavailable, tooSaturated)
 		l.http.handled = append(l.http.handled, h)
@@ -117,7 +89,7 @@ func (h *httpConn) dispatch() {
 // start.
 func (h *httpConn) awaitTurn(r *http.Request) bool {
 	l := h.conn.loop
-	if !isLogin(r.URL.Path) {
+	if h.priority != grid.NewPlayer {
 		return true
 	}
 	if !l.http.loginsPaced.Load() {

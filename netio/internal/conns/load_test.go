@@ -10,12 +10,13 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
 // modelNode serves admitted requests in order on one CPU. Each then waits for a dependency.
 type modelNode struct {
-	overload
+	backlog
 	capacity   int // requests per second
 	dependency time.Duration
 
@@ -57,7 +58,7 @@ func TestTwiceTheCapacity(t *testing.T) {
 	for _, capacity := range []int{250, 2000, 10_000} {
 		n := &modelNode{capacity: capacity, now: (ticketsMax - 400) * loadPeriod} // the tickets will wrap around
 		for range 2 {
-			if _, refused := n.offer(capacity*9/10, 5*time.Second); refused > 0 || n.active() {
+			if _, refused := n.offer(capacity*9/10, 5*time.Second); refused > 0 || n.limited() {
 				t.Errorf("capacity %d: %d requests were refused below it", capacity, refused)
 			}
 			accepted, _ := n.offer(2*capacity, time.Minute)
@@ -98,6 +99,33 @@ func TestSlowDependencyIsNoOverload(t *testing.T) {
 	}
 }
 
+func TestAdmissionByLevelAndPriority(t *testing.T) {
+	for level, c := range map[loadLevel]struct {
+		cause   func(*load)
+		refused []grid.Priority
+	}{
+		onTime:  {func(*load) {}, nil},
+		lagging: {func(d *load) { d.lateTicks = lateTicksMax }, nil},
+		backlogged: {func(d *load) { d.backlog = backlog{limit: 1, inProgress: 1} },
+			[]grid.Priority{grid.Ordinary, grid.NewMatch}},
+		full: {func(d *load) { d.matchDelay, d.matchRate = 2*lagMax, fullMessages },
+			[]grid.Priority{grid.NewMatch, grid.NewPlayer}},
+	} {
+		l, _ := newFakeLoop(t)
+		l.server.options.Now = func() int64 { return 1 }
+		c.cause(&l.load)
+		var refused []grid.Priority
+		for p := grid.Essential; p <= grid.NewPlayer; p++ {
+			if !connect(l).k.Admit(p) {
+				refused = append(refused, p)
+			}
+		}
+		if l.load.level() != level || !slices.Equal(refused, c.refused) {
+			t.Errorf("level %d refuses %v, want level %d and %v", l.load.level(), refused, level, c.refused)
+		}
+	}
+}
+
 func (c *httpClient) refused() bool {
 	return bytes.HasPrefix(c.Got, []byte("HTTP/1.1 503")) && bytes.Contains(c.Got, []byte("Retry-After"))
 }
@@ -105,13 +133,13 @@ func (c *httpClient) refused() bool {
 func TestOverloadRefusesBeforeTheHandler(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newBusyLoop(t)
-		l.overload.limit = 2
+		l.load.backlog.limit = 2
 		ann, bob := connect(l.Loop).k, connect(l.Loop).k
-		save, first, second := l.request("/v2/storage"), ann.Admit(), ann.Admit()
-		if !first || !second || bob.Admit() {
+		save, first, second := l.request("/v2/storage"), ann.Admit(grid.Ordinary), ann.Admit(grid.Ordinary)
+		if !first || !second || bob.Admit(grid.Ordinary) {
 			t.Error("the limit does not leave room for exactly one socket")
 		}
-		excess, refresh := l.request("/v2/storage"), l.request("/v2/account/session/refresh")
+		excess, refresh := l.request("/v2/storage"), l.request(refreshPath)
 		stream := httptest.NewRecorder()
 		h2 := &http2Conn{conn: &Conn{loop: l.Loop, State: HTTP}}
 		h2.client = &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}
@@ -124,13 +152,13 @@ func TestOverloadRefusesBeforeTheHandler(t *testing.T) {
 		}
 		ann.AnswerEmpty(wire.KindPing, wire.Reply, 1)
 		h2.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("POST", "/v2/storage", nil))
-		if n := l.overload.inProgress; n != 0 || l.handled.Swap(0) != 1 {
+		if n := l.load.backlog.inProgress; n != 0 || l.handled.Swap(0) != 1 {
 			t.Errorf("%d requests still count after their replies", n)
 		}
 
 		var last *httpClient
 		for range perTick + 1 {
-			last = l.request(loginPath + "device")
+			last = l.request(loginPath)
 		}
 		if n := l.tickLate(0); n != perTick || !last.refused() {
 			t.Errorf("%d logins ran, and the last got %q", n, last.Got)
@@ -157,7 +185,7 @@ func TestLateMatchesKeepNewPlayersOut(t *testing.T) {
 				l.NoteMatchData(c.messages, c.delay)
 				l.tickLate(0)
 			}
-			login, save := l.request(loginPath+"device"), l.request("/v2/storage")
+			login, save := l.request(loginPath), l.request("/v2/storage")
 			l.tickLate(0)
 			if login.refused() != c.full || save.refused() {
 				t.Errorf("%s: a login got %q, and a save %q", c.name, login.Got, save.Got)
