@@ -9,7 +9,8 @@
 // the end of the event (output.go).
 //
 // Work that does not come from a socket runs in turns (Loop.Run). Other goroutines put it in the
-// loop's Inbox and ensure that exactly one turn is scheduled.
+// loop's Inbox and ensure that exactly one turn is scheduled. A quiet loop runs a turn that its own
+// input has caused at once, without a system call (turns.go).
 //
 // # Transports
 //

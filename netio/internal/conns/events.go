@@ -26,8 +26,22 @@ func (l *Loop) Open(c gnet.Conn, k *Conn, owner any) {
 	}
 }
 
-// Receive processes the connection's pending input.
+// Receive processes the connection's pending input. On a quiet loop, it also runs the turns that
+// the input leads to.
 func (k *Conn) Receive() {
+	l := k.loop
+	began := l.age()
+	if began > l.quietAt {
+		l.holdTurns()
+		k.receive()
+		l.runHeldTurns()
+	} else {
+		k.receive()
+	}
+	l.noteWork(began)
+}
+
+func (k *Conn) receive() {
 	l := k.loop
 	defer l.recoverPanic()
 	l.now, l.endsSilence, l.unpolled = k, l.table.heard(k), 0

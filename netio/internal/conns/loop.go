@@ -67,6 +67,10 @@ type Loop struct {
 
 	// unpolled is the time spent running posted work since the loop could last read its sockets.
 	unpolled time.Duration
+	// quietAt is the time from which the loop counts as quiet, unless it gets work; see turns.go.
+	quietAt time.Duration
+	born    time.Time // the origin of quietAt
+	again   bool      // Wake was called in this turn
 
 	Budget     int           // reads still allowed in this loop iteration
 	parked     connQueue     // connections whose input waits for the next iteration
@@ -110,6 +114,8 @@ type Inbox struct {
 	sync.Mutex
 	Closed  bool        // the loop has stopped
 	posted  bool        // a call to Loop.Run is scheduled
+	holding bool        // the loop will run a posted turn by itself; see turns.go
+	held    bool        // such a turn has been posted
 	results []job       // finished worker jobs
 	handled []*httpConn // HTTP requests whose responses are ready
 	logins  []login     // HTTP/2 logins that wait for their turn
@@ -121,6 +127,7 @@ type Inbox struct {
 func (l *Loop) Init(s *Server, e gnet.EventLoop, h Handler) {
 	l.server, l.events, l.handler = s, e, h
 	l.waker, l.Budget = newWaker(), s.options.ReadsPerTurn
+	l.born = time.Now()
 	l.runner.post = l.Post
 	l.http.active = make(map[*Conn]*httpConn)
 	l.http.http2 = make(map[*Conn]*http2Conn)
@@ -153,13 +160,25 @@ func (l *Loop) Post() {
 // checked that Inbox.Closed is false. Without the lock, gnet's Execute could run after shutdown and
 // write to a closed file descriptor, whose number may have been reused.
 func (l *Loop) PostTurn() {
-	if !l.Inbox.posted {
+	switch {
+	case l.Inbox.posted:
+	case l.Inbox.holding:
+		l.Inbox.posted = true
+		l.Inbox.held = true
+	default:
 		l.Inbox.posted = l.events.Execute(context.Background(), l) == nil
 	}
 }
 
-// Wake schedules another call to Run after the loop has polled its sockets.
-func (l *Loop) Wake() { l.waker.wake() }
+// Wake schedules another call to Run. During a turn, it lets the loop poll its sockets first. Only
+// the loop may call it.
+func (l *Loop) Wake() {
+	if l.runner.inTurn {
+		l.again = true
+	} else {
+		l.Post()
+	}
+}
 
 const (
 	// unpolledMax is how long the loop may run posted work before it pauses to read its sockets.
@@ -177,7 +196,7 @@ func (l *Loop) Run(context.Context) error {
 	l.Budget = l.server.options.ReadsPerTurn
 	yield := l.unpolled >= unpolledMax
 	l.runner.inTurn = true
-	defer l.endTurn(time.Now(), yield)
+	defer l.endTurn(l.age(), yield)
 	l.takeInbox(yield)
 	l.evictExcess()
 	if l.server.left.Load() {
@@ -187,7 +206,7 @@ func (l *Loop) Run(context.Context) error {
 	l.sweep()
 	if l.handler.Turn(ticked) || len(l.results) > 0 || l.parked.len() > 0 ||
 		len(l.http.handled) > 0 || l.http.unflushed.len() > 0 {
-		l.waker.wake()
+		l.Wake()
 	}
 	if l.stalled.len() > 0 {
 		l.waker.wakeLater()
@@ -197,15 +216,20 @@ func (l *Loop) Run(context.Context) error {
 
 // endTurn starts the queued tasks, and adds the duration of a loop iteration to l.unpolled. If
 // yield is set, it schedules the next iteration after a short pause, so that gnet can poll.
-func (l *Loop) endTurn(began time.Time, yield bool) {
+func (l *Loop) endTurn(began time.Duration, yield bool) {
 	l.runner.inTurn = false
 	l.runner.dispatch()
-	took := time.Since(began)
+	took := l.noteWork(began)
 	l.unpolled += took
 	if took > longTurn {
 		runtime.Gosched()
 	}
+	again := l.again
+	l.again = false
 	if !yield {
+		if again {
+			l.waker.wake()
+		}
 		return
 	}
 	l.unpolled = 0
@@ -267,5 +291,5 @@ func (l *Loop) recoverPanic() {
 	if k != nil && k.State < Leaving {
 		k.Goodbye(wire.InternalFail)
 	}
-	l.waker.wake() // finish the interrupted work in the next loop iteration
+	l.Wake() // finish the interrupted work in the next loop iteration
 }

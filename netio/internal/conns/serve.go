@@ -118,7 +118,7 @@ func (k *Conn) park() {
 	k.Mark(parked, true)
 	if !k.Is(Choked) { // slow readers are resumed by checkStalled instead
 		l.parked.add(k.Number())
-		l.waker.wake()
+		l.Wake()
 	}
 }
 

@@ -118,7 +118,7 @@ func (l *Loop) continueShutdown() {
 		}
 		if k.State >= Leaving {
 			if ended++; ended == visitsTurn {
-				l.waker.wake()
+				l.Wake()
 				return
 			}
 		}

@@ -38,7 +38,7 @@ func (l *Loop) sweep() {
 	l.cutOff.Step(l, (*Conn).cutOff)
 	pinging, expiring, closing := l.sweepIdle(), l.expireHTTP(), l.endLeaving()
 	if pinging || expiring || closing || !l.cutOff.Done() {
-		l.waker.wake()
+		l.Wake()
 	}
 }
 

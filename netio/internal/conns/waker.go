@@ -2,8 +2,9 @@ package conns
 
 import "time"
 
-// waker schedules a loop's work from a separate goroutine, so that the loop polls its sockets
-// first. See Fairness in the package comment.
+// waker schedules the turn that continues another turn's work. It does so from a separate
+// goroutine, because gnet would otherwise run it before polling. See Fairness in the package
+// comment.
 type waker struct {
 	now   chan struct{} // signalled to run the loop as soon as possible
 	later chan struct{} // signalled to run the loop after chokedPause
