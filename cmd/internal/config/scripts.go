@@ -41,7 +41,8 @@ func (s *Scripts) keys() []Key {
 		value: &path{text: text{at: &s.Entrypoint}},
 	}, {
 		Name: "script_timeout", OldName: "lua_timeout",
-		Doc:   "maximum `time` for a function or hook call, including time spent waiting",
+		Doc: "maximum `time` for a function or hook call, including waits but not time " +
+			"queued behind other calls",
 		value: span(&s.Timeout, script.DefaultTime, 10*time.Millisecond, time.Minute, ""),
 	}, {
 		Name: "match_empty_timeout",

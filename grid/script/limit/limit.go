@@ -9,7 +9,7 @@
 //	I2  A call is over budget only if it exceeds its instruction or memory limit, or times out after
 //	    computing for half of its time limit. Other calls cannot make it so.
 //	I3  A call that has had an effect, or that nobody can retry, keeps waiting for its turn for
-//	    QueuedMax. A match has no such queue.
+//	    queuedMax. A match has no such queue.
 package limit
 
 import (

@@ -143,9 +143,9 @@ func TestPreemptedCallIsExcusedOnlyInACrowd(t *testing.T) {
 }
 
 func TestOnlyCallsWithoutEffectsGiveUpEarly(t *testing.T) {
-	for changed, want := range map[bool]time.Duration{false: oneSecond.Time / 2, true: QueuedMax} {
+	for changed, want := range map[bool]time.Duration{false: oneSecond.Time / 2, true: queuedMax} {
 		simulate(t, func(c *core) {
-			c.occupy(2 * QueuedMax)
+			c.occupy(2 * queuedMax)
 			ctx := budget.For(c.Context(), grid.ID{1})
 			if changed {
 				budget.MarkChanged(ctx)

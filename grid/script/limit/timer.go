@@ -13,10 +13,10 @@ const (
 	// retryableWait is how long a call waits for its first turn, if its client can retry instead.
 	// It is also the longest wait in the function's budget.
 	retryableWait = 2 * time.Second
-	// QueuedMax is how long any other call waits behind the calls of its function, and how much of
+	// queuedMax is how long any other call waits behind the calls of its function, and how much of
 	// its time in budgets' queues is excused. The call would be lost or left half done, so this
 	// only ensures that it ends.
-	QueuedMax = 30 * time.Second
+	queuedMax = 30 * time.Second
 	// Go preempts a goroutine after 10 ms, and does not report how long it then waits for a core.
 	// A call that takes no turns therefore yields by itself, a little earlier.
 	unyieldingMax = 7 * time.Millisecond
@@ -106,7 +106,7 @@ func (t *Timer) BeginWait() { t.waitBegan = t.Mark() }
 func (t *Timer) EndWait() {
 	took := time.Duration(t.resume() - t.waitBegan)
 	// Concurrent operations can together have waited for longer than the function took.
-	inBudgets := min(t.waits.Take(), took, QueuedMax-t.inBudgets)
+	inBudgets := min(t.waits.Take(), took, queuedMax-t.inBudgets)
 	t.inBudgets += inBudgets
 	t.excused += inBudgets
 	t.waited += took - inBudgets
@@ -185,7 +185,7 @@ func (t *Timer) patience() time.Duration {
 	if t.limits.Retryable && !t.long && budget.Unchanged(t.parent) {
 		return min(retryableWait, t.limits.Time/2)
 	}
-	return max(QueuedMax, t.limits.Time) - t.queued
+	return max(queuedMax, t.limits.Time) - t.queued
 }
 
 // MostlyComputed reports whether the call has spent at least half of its time limit computing.
