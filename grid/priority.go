@@ -14,8 +14,8 @@ const (
 	// NewMatch requests are also refused while running matches need all of the CPU time, because
 	// each would add minutes of match data.
 	NewMatch
-	// NewPlayer requests are logins. They wait while the node is late, and are refused when NewMatch
-	// requests are.
+	// NewPlayer requests are logins. They wait while the node is late, and are refused when
+	// NewMatch requests are.
 	NewPlayer
 )
 

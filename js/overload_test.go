@@ -3,6 +3,7 @@ package js_test
 import (
 	"fmt"
 	"runtime"
+	"slices"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -14,7 +15,7 @@ import (
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/scripttest"
 	"github.com/thronggrid/throng/js"
-	"github.com/thronggrid/throng/lua"
+	"github.com/thronggrid/throng/lua/luatest"
 )
 
 // A burst that needs several times the time limit in total fails no call and starts no probation. Its calls
@@ -44,7 +45,7 @@ func TestBurstOfLongCalls(t *testing.T) {
 				init.registerRpc("unfinished", unfinished);
 			}`,
 	} {
-		w := scripttest.New(t, script.Languages{lua.Read, js.Read}, map[string]string{file: source},
+		w := scripttest.New(t, append(slices.Clone(luatest.Languages), js.Read), map[string]string{file: source},
 			func(o *script.Options) { o.Limits.Time = timeLimit })
 		battle := func(player, rounds int) error {
 			by := &grid.Caller{User: grid.ID{1, byte(player)}}

@@ -6,8 +6,8 @@
 //	I1  Only a call's own time counts against its time limit: the time that it computes, and the
 //	    time that its operations take. Waiting for a turn on the CPU, for a lock or for a place in
 //	    a budget does not count (timer.go).
-//	I2  A call is over budget only if it exceeds its instruction or memory limit, or times out after
-//	    computing for half of its time limit. Other calls cannot make it so.
+//	I2  A call is over budget only if it exceeds its instruction or memory limit, or times out
+//	    after computing for half of its time limit. Other calls cannot make it so.
 //	I3  A call that has had an effect, or that nobody can retry, keeps waiting for its turn for
 //	    queuedMax. A match has no such queue.
 package limit

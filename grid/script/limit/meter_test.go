@@ -89,7 +89,8 @@ func TestQueueDoesNotUseTheTimeLimit(t *testing.T) {
 
 func TestBudgetsDoNotUseTheTimeLimit(t *testing.T) {
 	simulate(t, func(c *core) {
-		b := budget.NewSet(clock.Real(), 1).Get(budget.Options{Name: "b", Running: 1, Wait: time.Hour, Stall: time.Hour})
+		o := budget.Options{Name: "b", Running: 1, Wait: time.Hour, Stall: time.Hour}
+		b := budget.NewSet(clock.Real(), 1).Get(o)
 		m, _ := c.begin(c.Context(), oneSecond, 0)
 		defer m.End()
 		for i := range 3 {

@@ -18,10 +18,10 @@ const (
 	// backlogMin is the most requests that are never a backlog. A loop that was idle has measured
 	// no rate, and would take any burst for one.
 	backlogMin = 64
-	// backlogTarget is how much work a late loop keeps in progress. It is enough to fill the batches
-	// of the log and the database, and well below backlogTime.
+	// backlogTarget is how much work a late loop keeps in progress. It is enough to fill the
+	// batches of the log and the database, and well below backlogTime.
 	backlogTarget = 100 * time.Millisecond
-	// progressMin is the lowest limit. The limit grows by eighths, so it could not recover from less.
+	// progressMin is the lowest limit. The limit grows by eighths, so less could not grow.
 	progressMin = 8
 	// A loop that is less late than idleLag has CPU time to spare. Timers alone cause 1 ms.
 	idleLag = 2 * time.Millisecond

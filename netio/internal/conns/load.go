@@ -29,8 +29,8 @@ const (
 // All levels derive from the lag: how late the loop handles its ticks. That includes the waits for
 // a core and behind its own work, but no wait for a disk or a peer.
 const (
-	// lagMax is the lag above which a tick is late. Go lets a goroutine keep a core for 10 to 20 ms,
-	// so a node that keeps up can cause less. It is also under one frame of a 30 Hz game.
+	// lagMax is the lag above which a tick is late. Go lets a goroutine keep a core for up to
+	// 20 ms, so even a node that keeps up has some lag. It is under one frame of a 30 Hz game.
 	lagMax = 25 * time.Millisecond
 	// lateTicksMax is how many ticks in a row make the loop lagging. One pause, such as a garbage
 	// collection, can delay two.
@@ -39,8 +39,8 @@ const (
 	// fullTicks is the length of the moving averages of match data. It is nearly a second, because
 	// refusing players is the most drastic step.
 	fullTicks = 8
-	// matchDelayMax limits what one tick adds to the average delay, so that it takes four late ticks
-	// to exceed lagMax, however long a pause was.
+	// matchDelayMax limits what one tick adds to the average delay, so that it takes four late
+	// ticks to exceed lagMax, however long a pause was.
 	matchDelayMax = 3 * lagMax
 	// fullMessages is the least match data per second of a full loop. Less takes only a few percent
 	// of a core, so something else causes the delay.
