@@ -13,6 +13,8 @@ import (
 //	0                  one session id to exclude
 //	1 to AudienceMax   that many session ids to include
 //	above AudienceMax  a user id; see OfUser, OfOthers and OfServers
+//
+// An Audience can also carry its message's number; see Numbered.
 type Audience []byte
 
 // AudienceMax is the maximum number of sessions that an Audience can list.
@@ -31,6 +33,8 @@ type Listener struct {
 	Session SessionID
 	User    ID
 	Server  bool // the session belongs to a backend
+	// Seen holds the numbers of messages that the session has received through another node.
+	Seen map[uint64]bool
 }
 
 // AllBut appends an Audience of all sessions except s.
@@ -61,6 +65,9 @@ func (a Audience) Has(l *Listener) bool {
 	if len(a) == 0 {
 		return true
 	}
+	if isNumbered(a) {
+		return !l.Seen[a.Number()] && a[numberBytes:].Has(l)
+	}
 	if a[0] > AudienceMax {
 		return a.hasUser(l)
 	}
@@ -83,6 +90,24 @@ const sessionBytes = 8
 
 // CutAudience splits b into its leading Audience and the remaining bytes.
 func CutAudience(b []byte) (a Audience, rest []byte, err error) {
+	if !isNumbered(b) {
+		return cutPlainAudience(b)
+	}
+	size := numberBytes
+	if b[1] != numberedAll {
+		inner, _, err := cutPlainAudience(b[size:])
+		if err != nil {
+			return nil, nil, err
+		}
+		size += len(inner)
+	}
+	return Audience(b[:size:size]), b[size:], nil
+}
+
+func cutPlainAudience(b []byte) (a Audience, rest []byte, err error) {
+	if isNumbered(b) {
+		return nil, nil, errors.New("an audience with two numbers")
+	}
 	if len(b) == 0 {
 		return nil, nil, errors.New("missing audience")
 	}

@@ -37,6 +37,12 @@ func (s *Server) Metrics(r *metrics.Registry) {
 		"Memory used by incomplete HTTP requests and unsent responses.", t.HTTPBytes)
 	r.Counter("throng_hellos_total", "Successful handshakes.", t.Hellos)
 	r.Counter("throng_hellos_resumed_total", "Handshakes that resumed a session.", t.Resumed)
+	r.Counter("throng_session_move_offers_total",
+		"Offers to clients to move to the node of their match.", t.Moves.Offered)
+	r.Counter("throng_session_moves_refused_total", "Moves that were not offered, because the "+
+		"match is too large, or its node is busy or has no public_url.", t.Moves.Refused)
+	r.Counter("throng_session_moves_total", "Sessions that have moved to this node. Far fewer "+
+		"than the cluster's offers mean that clients cannot reach a public_url.", t.Moves.Arrived)
 	r.Gauge("throng_errands_waiting", "Slow reads and token checks waiting for a worker.", t.Jobs)
 	r.Gauge("throng_loops_stuck", "Event loops that have been unresponsive for seconds.",
 		t.LoopsStuck)

@@ -34,6 +34,12 @@ type (
 	Matches = requests.Matches
 )
 
+// Cluster and Moves let players' sessions move to the nodes of their matches.
+type (
+	Cluster = sessions.Cluster
+	Moves   = sessions.MoveOptions
+)
+
 // Options configures Start. Addr and Shards are required; other fields have defaults.
 type Options struct {
 	Addr    string         // host:port; port 0 picks a free port
@@ -51,6 +57,9 @@ type Options struct {
 	Tokens     *credential.Tokens     // issues and verifies binary-protocol tokens; optional
 	Logins     *credential.Logins     // verifies HTTP login tokens; optional
 	BackendJWT *credential.BackendJWT // verifies JWTs signed by the backend; optional
+
+	// Moves, if set, offers clients to move to the nodes of their matches, and accepts them here.
+	Moves *Moves
 
 	// Exited lists the gateways that have exited and are not yet declared dead. It may be nil.
 	Exited func() grid.Fences

@@ -18,6 +18,8 @@ type others struct {
 	told         []string // recipient lists of the messages that have one
 }
 
+func (o *others) Number(to grid.Audience, _ []byte) grid.Audience { return to }
+
 func (o *others) RelayTo(
 	to grid.Audience, slot grid.Slot, key []byte, kind grid.Kind, body []byte, outside bool,
 ) {

@@ -85,6 +85,9 @@ func Start(o Options) (*Server, error) {
 		broadcast.History(s.running, o.Calls), o.Logger)
 	s.fan.TrackFollows(s.running, o.Shards, o.Loops,
 		func() bool { return o.Calls.AtLevel(grid.StatusLevel) })
+	if o.Moves != nil {
+		s.enableMoves(*o.Moves)
+	}
 	s.requests = requests.New(s.conns, s.requestOptions())
 	s.storeLimits(o.Limits)
 	s.options.Shards.Listen(s.fan.HandlePushes) // subscribe before any client can connect
@@ -95,6 +98,15 @@ func Start(o Options) (*Server, error) {
 		}
 	}
 	return s, nil
+}
+
+// enableMoves keeps the last tenth of the connections for players who have no other node.
+func (s *Server) enableMoves(o Moves) {
+	isFit := o.Accepts
+	o.Accepts = func() bool {
+		return isFit() && s.conns.Counts.Open.Load() < int64(s.connections-s.connections/10)
+	}
+	s.sessions.EnableMoves(s.running, s.fan, o)
 }
 
 func (s *Server) openPorts() error {

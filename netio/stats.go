@@ -4,6 +4,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/meter"
 	"github.com/thronggrid/throng/grid/core/telemetry"
 	"github.com/thronggrid/throng/grid/presence/follow"
+	"github.com/thronggrid/throng/netio/internal/sessions"
 )
 
 // Stats holds the server's statistics. The uint64 fields are counters; int and int64 fields are
@@ -40,6 +41,7 @@ type Stats struct {
 	Jobs       int           // jobs waiting for a worker
 	Broadcasts meter.Reading // duration of each broadcast in µs
 
+	Moves   sessions.MoveStats
 	Follows follow.Stats
 	Crowd   int // presences in the largest room with a Nakama client; 0 below 100
 }
@@ -60,6 +62,7 @@ func (s *Server) Stats() Stats {
 	}
 	t.Totals = s.calls.Telemetry.Totals()
 	t.HTTPRequests, t.HTTPBytes = s.conns.HTTPUsage()
+	t.Moves = s.sessions.MoveStats()
 	fan := s.fan.Stats()
 	t.Follows, t.Crowd = s.fan.Follows.Stats(), fan.Crowd
 	t.Broadcasts, t.PushesLost = fan.Took, fan.Lost

@@ -121,6 +121,11 @@ func came(t *grid.Turn, r *EnterRequest, wasAway bool) *fault.Error {
 	if r.Away != wasAway {
 		t.Local.Execute(t, KindPartyAway, r.Append(pack.AppendArray(nil, r.Fields())))
 	}
+	if e := t.Effects; e != nil && r.Mode == Moving {
+		// The party would send the member its state again.
+		before := len(e.Pushes)
+		defer func() { e.Pushes = e.Pushes[:before] }()
+	}
 	at := grid.Address{Session: r.Session, Origin: r.Origin, Conn: r.Conn}
 	if err := t.Parties.Came(t, r.Key, r.User, at, r.Names); err != nil {
 		return fault.Of(err)
@@ -131,7 +136,7 @@ func came(t *grid.Turn, r *EnterRequest, wasAway bool) *fault.Error {
 // pushEntered sends a session the confirmation that it is on the stream. The count argument is the
 // number of visible members.
 func pushEntered(t *grid.Turn, r *EnterRequest, count int) {
-	if t.Effects == nil || r.Mode == Opening {
+	if t.Effects == nil || r.Mode == Opening || r.Mode == Moving {
 		return
 	}
 	event := EnteredEvent{Key: r.Key, Count: count}

@@ -1471,6 +1471,9 @@ func (r *ResumeRequest) Fields() int {
 	if r.Grant != (grid.Grant{}) {
 		n = 9
 	}
+	if r.Move != 0 {
+		n = 10
+	}
 	return n
 }
 
@@ -1504,6 +1507,9 @@ func (r *ResumeRequest) Append(b []byte) []byte {
 		}
 		b = pack.AppendBool(b, r.Grant.Refresh)
 	}
+	if r.Fields() > 9 {
+		b = pack.AppendUint(b, r.Move)
+	}
 	return b
 }
 
@@ -1512,6 +1518,9 @@ func appendResumeRequest(b []byte, r ResumeRequest) []byte {
 	n := 8
 	if r.Grant != (grid.Grant{}) {
 		n = 9
+	}
+	if r.Move != 0 {
+		n = 10
 	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.User[:])
@@ -1541,6 +1550,9 @@ func appendResumeRequest(b []byte, r ResumeRequest) []byte {
 			b = pack.AppendNil(b)
 		}
 		b = pack.AppendBool(b, r.Grant.Refresh)
+	}
+	if n > 9 {
+		b = pack.AppendUint(b, r.Move)
 	}
 	return b
 }
@@ -1588,6 +1600,10 @@ func decodeResumeRequest(in *pack.Cursor) (r ResumeRequest, err error) {
 			r.Grant.Refresh = in.Bool()
 			if err = in.End(more2); err != nil {
 				return r, err
+			}
+			if more >= 1 {
+				more -= 1
+				r.Move = in.Uint()
 			}
 		}
 	}

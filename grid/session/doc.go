@@ -34,7 +34,8 @@
 // The gateway generates a session's secret, and the state stores its truncated hash (Secret). Each
 // resume rotates the secret. The welcome message with the new one may be lost, so the old one stays
 // valid until the client's first frame, when the gateway confirms. Resuming takes the session over,
-// and its previous connection receives KindEnded.
+// and its previous connection receives KindEnded. A move is a resume without these effects
+// (move.go).
 //
 // A connection's commands identify that connection and are ignored unless the session is still
 // bound to it. All are safe to retry: opening from the same connection, or resuming with the same

@@ -205,6 +205,10 @@ func (s *Sessions) resume(t *grid.Turn, body, out []byte) ([]byte, error) {
 	case e.isOf(r.Origin, r.Conn) && e.secret == r.Next:
 		// The gateway is retrying a resume that already succeeded, so change nothing. If the
 		// connection has closed since, the session stays detached.
+	case e.secret == r.Secret && r.Move != 0 && t.FeatureLevel >= grid.MoveLevel:
+		if err := s.move(t, e, &r); err != nil {
+			return out, err
+		}
 	case e.secret == r.Secret, e.hasPrior && e.prior == r.Secret:
 		if r.Refresh != (grid.ID{}) {
 			if _, err := s.checkToken(&r.User, &r.Refresh, r.RefreshUntil, t.Stamp); err != nil {

@@ -269,7 +269,7 @@ func (r *OpenRequest) Append(b []byte) []byte {
 
 // ResumeRequest binds a session to another connection:
 // [user, session, origin, conn, secret, next, refresh or nil, refresh until, grant]. The last
-// three may be missing.
+// four may be missing.
 //
 //codec:generate request command required=6
 type ResumeRequest struct {
@@ -285,6 +285,8 @@ type ResumeRequest struct {
 	RefreshUntil int64   `codec:"grouped"`
 	// Grant is the grant of the token that authenticated the client, if any.
 	Grant grid.Grant `codec:"omitempty"`
+	// Move, if set, makes this a move, which fails unless the session has this Fingerprint.
+	Move uint64 `codec:"omitempty"`
 }
 
 // ConfirmRequest reports that the client received the welcome message after opening or resuming a

@@ -43,6 +43,10 @@ type Client struct {
 		refused *link
 		login   login
 
+		link         *link // the latest connection
+		move         *move // nil unless the client is following an offer
+		mayHaveMoved bool  // a hello that moves was sent during this connection, and not refused
+
 		session grid.SessionID
 		resume  wire.ResumeToken
 		trace   uint64 // the connection's trace id, or 0
@@ -93,6 +97,7 @@ func Dial(ctx context.Context, addr string, o Options) (*Client, error) {
 			return nil, fault.Of(err)
 		}
 	}
+	o.canMove = plain
 	c := newClient(nodes, o)
 	l, err := c.enter(ctx, before.resume)
 	if err != nil {
@@ -162,6 +167,8 @@ type Stats struct {
 	// back, for example by a restore from backup. Writes newer than the restored state are lost,
 	// even if they were acknowledged.
 	SetBack int
+	// Moves counts how often the session has moved to the node of its match. A move is no connect.
+	Moves int
 }
 
 // Stats returns how often the client has connected, resumed its session and seen a server rollback.
@@ -334,6 +341,9 @@ func (c *Client) answer(f wire.Frame, now time.Time) {
 	}
 	if f.Kind == wire.KindPing && f.ID == wakePing {
 		c.mu.stale = false
+	}
+	if f.Kind == wire.KindPing && f.ID == movePing && c.mu.move != nil {
+		c.mu.move.answered = c.mu.move.holds && !c.mu.move.pings
 	}
 	w := &c.mu.writes
 	if f.ID&1 == 1 {

@@ -47,6 +47,9 @@
 // If the server rejects every credential, calls fail with fault.Unauthenticated until
 // SetCredential.
 //
+// In a cluster, the session may move to the node of its match. That calls no callback, and loses no
+// message. Only Stats.Moves and Trace show it.
+//
 // Close ends the session. Suspend keeps it for a program that will restart; see Options.Resume.
 //
 // # Implementation

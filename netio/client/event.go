@@ -180,6 +180,8 @@ func (c *Client) onPush(f wire.Frame) {
 	case wire.KindPing:
 		c.mu.ping = true
 		c.wake()
+	case wire.KindMove:
+		c.onMove(&in)
 	case notification.KindNotified:
 		c.onNotified(&in)
 	case turn.KindChanged:

@@ -22,6 +22,7 @@ type link struct {
 	in      []byte // receive buffer; in[:used] is consumed
 	used    int
 	goodbye *wire.Goodbye
+	moved   bool // it continues the previous link, so the game is not told
 }
 
 // readBytes is the free space added when the receive buffer grows.

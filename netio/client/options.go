@@ -106,11 +106,14 @@ type Options struct {
 	// builds.
 	GameVersion string
 	// Dial opens a connection to addr, for example through a proxy. The default is plain TCP.
+	// With a Dial of its own, the client does not move to the node of its match.
 	Dial func(ctx context.Context, addr string) (net.Conn, error)
 	// TLS enables TLS if set. new(tls.Config) is enough for a certificate that the system trusts.
 	TLS *tls.Config
 
 	reconnecting bool // this is an automatic reconnect
+	canMove      bool // the client follows offers to move
+	moves        bool // this hello accepts one
 }
 
 // Validate returns an error if the options are invalid.
@@ -144,16 +147,15 @@ func (o *Options) hello(resume *wire.ResumeToken) wire.Hello {
 		GameVersion:  o.GameVersion,
 		AnswersPings: true,
 		ComesBack:    o.reconnecting,
+		CanMove:      o.canMove,
+		Moves:        o.moves,
 	}
 }
 
 func (o *Options) defaults() {
 	o.Agent = cmp.Or(o.Agent, "throng-go")
 	if o.Dial == nil {
-		o.Dial = func(ctx context.Context, addr string) (net.Conn, error) {
-			var d net.Dialer
-			return d.DialContext(ctx, "tcp", addr)
-		}
+		o.Dial = dialTCP
 	}
 	if o.TLS != nil {
 		o.Dial = overTLS(o.Dial, o.TLS)
@@ -163,6 +165,11 @@ func (o *Options) defaults() {
 	o.BackoffMin = cmp.Or(o.BackoffMin, 20*time.Millisecond)
 	o.BackoffMax = cmp.Or(o.BackoffMax, 2*time.Second)
 	o.Patience = cmp.Or(o.Patience, 15*time.Second)
+}
+
+func dialTCP(ctx context.Context, addr string) (net.Conn, error) {
+	var d net.Dialer
+	return d.DialContext(ctx, "tcp", addr)
 }
 
 // overTLS wraps dial with a TLS handshake. config.ServerName defaults to the address's host.

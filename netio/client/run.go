@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"math/rand/v2"
@@ -21,8 +22,10 @@ const sendBytes = 32 << 10
 func (c *Client) run(l *link, up bool, ended chan struct{}) {
 	defer close(ended)
 	for {
-		if up {
-			c.serve(l)
+		for up {
+			next := c.serve(l)
+			up = next != nil
+			l = cmp.Or(next, l)
 		}
 		next, err := c.redial(l)
 		if err != nil {
@@ -34,8 +37,9 @@ func (c *Client) run(l *link, up bool, ended chan struct{}) {
 	}
 }
 
-// serve reads from and writes to a connection until it closes.
-func (c *Client) serve(l *link) {
+// serve reads from and writes to a connection until it closes. If the session has moved, it
+// returns the next one.
+func (c *Client) serve(l *link) (next *link) {
 	epoch := c.attach(l)
 	stop := context.AfterFunc(c.life, func() { l.conn.Close() })
 	defer stop()
@@ -46,8 +50,12 @@ func (c *Client) serve(l *link) {
 	}()
 	why := c.readFrom(l)
 	l.conn.Close()
-	c.detach(l, why)
+	next = c.finishMove(l)
+	if next == nil {
+		c.detach(l, why)
+	}
 	<-written
+	return next
 }
 
 // attach prepares the client to send on a new connection. It returns an epoch number, with which
@@ -56,13 +64,20 @@ func (c *Client) attach(l *link) uint64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.mu.epoch++
+	c.mu.link = l
 	c.mu.leaving, c.mu.lost = false, time.Time{}
 	c.mu.again = c.mu.again[:0]
 	c.mu.writes.reset(uint64(l.welcome.RequestsMax))
 	c.mu.reads.reset(uint64(l.welcome.RequestsMax))
 	// A ping confirms to the server that the new tokens have arrived.
 	c.mu.ping = l.welcome.Resumed || l.welcome.Tokens != nil || c.mu.matches+c.mu.parties > 0
-	if c.mu.stale = false; l.welcome.Resumed {
+	c.mu.stale = false
+	if l.moved {
+		c.followAgain()
+		c.wake()
+		return c.mu.epoch
+	}
+	if l.welcome.Resumed {
 		c.mu.resumedAt = time.Now()
 		c.pushesLost()
 	}
@@ -140,6 +155,9 @@ func (c *Client) gather(buf []byte, epoch uint64) ([]byte, bool) {
 		c.mu.ping = false
 		buf = c.appendPing(buf)
 	}
+	if m := c.mu.move; m != nil && m.holds {
+		return m.appendPing(buf), false
+	}
 	for _, k := range c.mu.again {
 		if !k.abandoned && !k.inFlight && !k.finished {
 			buf = c.send(buf, k, now)
@@ -187,6 +205,7 @@ func (c *Client) readFrom(l *link) error {
 			}
 			c.answer(f, now)
 		})
+		c.checkDrained()
 		c.requestTokens(now)
 		tokens := c.mu.login.received != nil
 		more := c.mu.reads.waiting() || c.mu.rejoining == 0 && c.mu.writes.waiting()
@@ -199,6 +218,9 @@ func (c *Client) readFrom(l *link) error {
 		}
 		if err != nil {
 			return err
+		}
+		if l.hasMoved() {
+			return goodbyeError(l.goodbye)
 		}
 		l.conn.SetReadDeadline(now.Add(timeout))
 		switch err := l.fill(); {

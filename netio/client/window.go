@@ -84,6 +84,11 @@ func (w *window) waiting() bool {
 	return w.sent < w.next || w.head < len(w.queue) && w.next < w.low+w.max
 }
 
+// hasInFlight reports whether a call awaits its reply.
+func (w *window) hasInFlight() bool {
+	return slices.ContainsFunc(w.calls[:], func(c *call) bool { return c != nil && c.inFlight })
+}
+
 // find returns the outstanding call whose sequence number has the given low 31 bits, or nil.
 func (w *window) find(number uint32) *call {
 	c := w.calls[number%slots]

@@ -36,6 +36,7 @@
 //	                 slowly, so it should refetch its state
 //	0x0005  token    [] → [session token, expires, refresh token, expires],
 //	                 with times in Unix seconds
+//	0x0006  move     [url], pushed: an offer to move the session to another node
 //	0x01..  boards   grid/leaderboard
 //	0x02..  sessions grid/session
 //	0x03..  presence grid/presence
@@ -52,7 +53,7 @@
 // # Hello
 //
 //	→ [version min, version max, provider, credential, nonce, agent, resume,
-//	   answers pings, comes back, game version]
+//	   answers pings, comes back, game version, can move, moves]
 //	← [version, user id, requests max, frame bytes max, agent,
 //	   session id, resume, resumed, streams, tokens, trace, set back at]
 //

@@ -35,6 +35,7 @@ const (
 	KindPing     grid.Kind = 0x0003
 	KindMissed   grid.Kind = 0x0004
 	KindToken    grid.Kind = 0x0005
+	KindMove     grid.Kind = 0x0006
 	KindFeatures grid.Kind = 0x0100
 )
 

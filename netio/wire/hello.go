@@ -91,12 +91,21 @@ type Hello struct {
 	ComesBack bool
 	// GameVersion is the version of the game's build, such as "1.4.2". It may be empty.
 	GameVersion string
+	// CanMove asks for KindMove pushes, which offer a move to the node of the client's match.
+	CanMove bool
+	// Moves accepts such an offer. The resume token replaces the credential, and the hello never
+	// opens a new session.
+	Moves bool
 }
 
 // Append appends the encoded hello. Trailing false fields are omitted, matching older clients.
 func (h *Hello) Append(b []byte) []byte {
 	n := 7
 	switch {
+	case h.Moves:
+		n = 12
+	case h.CanMove:
+		n = 11
 	case h.GameVersion != "":
 		n = 10
 	case h.ComesBack:
@@ -125,6 +134,12 @@ func (h *Hello) Append(b []byte) []byte {
 	if n > 9 {
 		b = pack.AppendString(b, h.GameVersion)
 	}
+	if n > 10 {
+		b = pack.AppendBool(b, h.CanMove)
+	}
+	if n > 11 {
+		b = pack.AppendBool(b, h.Moves)
+	}
 	return b
 }
 
@@ -151,10 +166,26 @@ func (h *Hello) Decode(c *pack.Cursor) error {
 	}
 	h.AnswersPings = n > 7 && c.Bool()
 	h.ComesBack = n > 8 && c.Bool()
-	if h.GameVersion = ""; n > 9 && c.Kind() == pack.KindString {
-		h.GameVersion, n = string(c.String()), n-1
+	// Released servers skipped the later fields, so a value of another type is no error.
+	left := n - min(n, 9)
+	next := func(want pack.Kind) bool {
+		if left == 0 {
+			return false
+		}
+		left--
+		if c.Kind() == want {
+			return true
+		}
+		c.Skip()
+		return false
 	}
-	return rest(c, n-min(n, 9), "hello")
+	h.GameVersion = ""
+	if next(pack.KindString) {
+		h.GameVersion = string(c.String())
+	}
+	h.CanMove = next(pack.KindBool) && c.Bool()
+	h.Moves = next(pack.KindBool) && c.Bool()
+	return rest(c, left, "hello")
 }
 
 // Check validates a hello's fields; the error is a *fault.Error.

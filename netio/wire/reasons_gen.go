@@ -15,6 +15,7 @@ const (
 	CutOff       Reason = 1006
 	Silent       Reason = 1007
 	Maintenance  Reason = 1008
+	Moved        Reason = 1009
 
 	BadFrame           Reason = 2000
 	HelloExpected      Reason = 2001
@@ -46,6 +47,8 @@ var reasons = [...]Entry{
 		"nothing was received for a minute, not even a reply to a ping: reconnect"},
 	{Maintenance, "maintenance", fault.FailedPrecondition,
 		"the game is closed for maintenance: reconnect after the delay"},
+	{Moved, "moved", fault.Unavailable,
+		"the session has moved to the node of its match: continue there, or reconnect"},
 	{BadFrame, "bad frame", fault.FailedPrecondition,
 		"the frame length is out of bounds: see https://github.com/thronggrid/throng/blob/main/docs/protocol.md"},
 	{HelloExpected, "hello expected", fault.Unauthenticated,

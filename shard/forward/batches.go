@@ -57,7 +57,7 @@ func (f *Forwarder) sendBatches(
 		nodes := b.nodesOf(e, p)
 		if p.Kind == grid.KindNodes && slices.Contains(nodes, f.self) {
 			if b.set.Decode(e.Of(p.Body)) == nil {
-				f.sets.keep(e.Of(p.Stream), &b.set)
+				f.keepSet(e.Of(p.Stream), &b.set)
 			}
 		}
 		f.pack(e, p, nodes, channel, b)

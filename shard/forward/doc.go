@@ -32,6 +32,12 @@
 // stream's nodes and last message number, which lets members detect gaps. When a peer reconnects,
 // the streams with members there are announced to it.
 //
+// # Moves
+//
+// A gateway that expects a session from another node taps the session's streams for a few seconds.
+// All nodes then number those streams' messages, and send them to that gateway too (taps.go).
+// moves.go has the calls between the gateways.
+//
 // # Invariants
 //
 //	I1  Delivery is at most once. A message that cannot be sent immediately is dropped

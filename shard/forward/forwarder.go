@@ -57,7 +57,9 @@ type Forwarder struct {
 	options   Options
 	self      uint32
 	listener  atomic.Pointer[func(*grid.Effects)]
+	gateway   atomic.Pointer[gatewayHandler]
 	sets      sets
+	taps      taps
 	announcer announcer
 	statuses  *striped.Set[statuses]
 	spares    sync.Pool // holds *batches values
@@ -88,6 +90,8 @@ func New(o Options) *Forwarder {
 	f := &Forwarder{options: o, self: o.Self.Node()}
 	stripes := striped.Count(o.Cores)
 	f.sets.init(f.self, stripes)
+	f.taps.self = f.self
+	f.taps.byKey = make(map[string]*tap)
 	f.statuses = striped.New(stripes, func(int) *statuses { return &statuses{f: f} })
 	f.spares.New = func() any { return new(batches) }
 	f.inbound.New = func() any { return new(inbox) }
@@ -107,7 +111,9 @@ func (f *Forwarder) Stats() Stats {
 }
 
 // Forward delivers an entry's pushes locally and to other nodes. Pass it to grid.Shards.Listen.
+// It modifies the pushes of tapped streams.
 func (f *Forwarder) Forward(e *grid.Effects) {
+	f.taps.apply(e)
 	f.deliver(e)
 	f.shareStatuses(e)
 	f.sendRemote(e, peer.Pushes)
@@ -181,7 +187,12 @@ func (f *Forwarder) keep(in *inbox, p *grid.Push) {
 		f.refused.Add(1)
 		return
 	}
-	f.sets.keep(in.Of(p.Stream), &in.set)
+	f.keepSet(in.Of(p.Stream), &in.set)
+}
+
+func (f *Forwarder) keepSet(key []byte, set *grid.NodeSet) {
+	f.sets.keep(key, set)
+	f.taps.noteMembers(key, set.Nodes)
 }
 
 // open decodes a message of pushes or signals from another node. It returns nil if the message is

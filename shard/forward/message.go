@@ -26,6 +26,10 @@ const (
 	push   byte = 1 // deliver the pushes
 	passOn byte = 2 // deliver the pushes and forward them to their streams' other nodes
 	toUser byte = 3 // each key is a user id: forward the push to that user's sessions
+
+	// These two are calls with other contents; see moves.go.
+	tapStreams byte = 4
+	askGateway byte = 5
 )
 
 // sizeOf returns the encoded size of a push in bytes.

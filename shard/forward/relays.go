@@ -12,6 +12,7 @@ type Relayer struct {
 	forwarder *Forwarder
 	direct    batches // signals for their streams' nodes
 	viaLeader batches // signals that a slot's leader passes on
+	numbered  []byte  // the latest result of Number
 }
 
 // NewRelayer returns a Relayer for an event loop.
@@ -22,6 +23,29 @@ func (f *Forwarder) Relay(slot grid.Slot, key []byte, kind grid.Kind, body []byt
 	r := Relayer{forwarder: f}
 	r.RelayTo(nil, slot, key, kind, body, outside)
 	r.Flush()
+}
+
+// Broadcast sends a signal from outside a stream to its members on all nodes, including this one.
+func (f *Forwarder) Broadcast(key []byte, kind grid.Kind, body []byte) {
+	r := Relayer{forwarder: f}
+	to := r.Number(nil, key)
+	slot := grid.SlotOf(key)
+	var here grid.Effects
+	here.PushNodes(&grid.Turn{Slot: slot}, nil, key, kind, append(here.Begin(), body...))
+	here.Select(to)
+	f.deliver(&here)
+	r.RelayTo(to, slot, key, kind, body, true)
+	r.Flush()
+}
+
+// Number returns the audience with which to deliver a signal here, and to pass it to RelayTo. That
+// has a number if the stream is tapped, and is then valid until the next call.
+func (r *Relayer) Number(to grid.Audience, key []byte) grid.Audience {
+	if r.forwarder.taps.of(key) == nil {
+		return to
+	}
+	r.numbered = r.forwarder.taps.number(r.numbered[:0], to)
+	return r.numbered
 }
 
 // Flush implements grid.Gateways. Relay leaves nothing to send.
@@ -46,11 +70,12 @@ func (r *Relayer) RelayTo(
 			nodes = f.options.State.Nodes(slot, key, nil)
 		}
 	}
-	if len(nodes) == 0 && (leader == 0 || leader == f.self) {
-		return
+	viaLeader := len(nodes) == 0 && leader != 0 && leader != f.self
+	if to.Number() != 0 && !viaLeader {
+		nodes = appendMissing(nodes, 0, f.taps.of(key))
 	}
 	p := grid.Push{Kind: kind, Slot: slot}
-	if len(nodes) == 0 {
+	if viaLeader {
 		f.stage(&r.viaLeader, leader, passOn, &p, to, key, body)
 	}
 	for _, node := range nodes {
@@ -96,6 +121,9 @@ const gatheredBytes = 4 << 10
 
 // takeRelay handles a message on the Relays channel.
 func (f *Forwarder) takeRelay(from grid.Origin, body []byte, answer func([]byte)) {
+	if f.takeMoveCall(from, body, answer) {
+		return
+	}
 	in := f.open(from, body, answer)
 	if in == nil {
 		return
@@ -114,6 +142,9 @@ func (f *Forwarder) address(in *inbox, from uint32) {
 		p := &in.Pushes[i]
 		at := len(in.Nodes)
 		in.Nodes = f.options.State.Nodes(p.Slot, in.Of(p.Stream), in.Nodes)
+		if grid.Audience(in.Of(p.Audience)).Number() != 0 {
+			in.Nodes = appendMissing(in.Nodes, at, f.taps.of(in.Of(p.Stream)))
+		}
 		if n := slices.Index(in.Nodes[at:], from); n >= 0 {
 			in.Nodes = slices.Delete(in.Nodes, at+n, at+n+1)
 		}

@@ -1,8 +1,10 @@
 package config
 
 import (
+	"errors"
 	"fmt"
 	"net"
+	neturl "net/url"
 	"time"
 
 	"github.com/thronggrid/throng/shard/meta"
@@ -24,6 +26,7 @@ type Cluster struct {
 	PeerAddr        string
 	AdvertisePeer   string
 	AdvertiseClient string
+	PublicURL       string
 	Zone            string
 	SecretFile      string
 	TLSCertFile     string
@@ -57,6 +60,12 @@ func (k *Cluster) keys() []Key {
 		Name:  "advertise_client_addr",
 		Doc:   "client `address` of this node to show to operators and tools (default client_addr)",
 		value: &text{at: &k.AdvertiseClient, plain: plainAddr, check: optional(checkDialAddr)},
+	}, {
+		Name: "public_url",
+		Doc: "WebSocket `URL` at which players reach this node and no other, such as " +
+			"wss://game.example/node-2; if all nodes have one, Throng's SDKs move to the node of " +
+			"their match",
+		value: &text{at: &k.PublicURL, check: optional(checkPublicURL)},
 	}, {
 		Name: "zone",
 		Doc: "`name` of this node's failure domain, such as a rack or data centre; replicas are " +
@@ -93,6 +102,22 @@ func (k *Cluster) keys() []Key {
 			"with fewer nodes has fewer replicas",
 		value: whole(&k.Replicas, meta.ReplicasDefault, 1, meta.ReplicasMax, ""),
 	}}
+}
+
+// publicURLBytesMax limits public_url, which is sent to players.
+const publicURLBytesMax = 512
+
+func checkPublicURL(text string) error {
+	u, err := neturl.Parse(text)
+	switch {
+	case err != nil || u.Scheme != "ws" && u.Scheme != "wss" || isWildcard(u.Hostname()):
+		return errors.New("want wss://host/path or ws://host:port, as players would dial it")
+	case u.User != nil || u.Fragment != "":
+		return errors.New("want a URL without a user, password or #fragment")
+	case len(text) > publicURLBytesMax:
+		return fmt.Errorf("want at most %d bytes", publicURLBytesMax)
+	}
+	return nil
 }
 
 func checkZone(name string) error {

@@ -17,6 +17,7 @@ import (
 	records "github.com/thronggrid/throng/durable/record"
 	"github.com/thronggrid/throng/durable/wal"
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/netio"
 	"github.com/thronggrid/throng/shard"
 	"github.com/thronggrid/throng/shard/assembly"
 	"github.com/thronggrid/throng/shard/cluster"
@@ -192,6 +193,15 @@ func (n *Node) setIsolated(off bool) {
 	if n.ready.Load() {
 		n.edge.Isolate(off)
 	}
+}
+
+// moves returns the options with which players follow their matches, or nil if they stay.
+func (n *Node) moves() *netio.Moves {
+	if !n.clustered || n.config.Cluster.PublicURL == "" {
+		return nil
+	}
+	return &netio.Moves{Cluster: n.core.Forwarder, URL: n.config.Cluster.PublicURL,
+		Accepts: func() bool { return n.ready.Load() && !n.stopping.Load() && !n.isolated.Load() }}
 }
 
 // sessions returns the number of client connections.

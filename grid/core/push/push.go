@@ -66,8 +66,18 @@ func (s Sender) To(all []grid.Address, kind grid.Kind, body []byte) {
 	s.Gateways.Forward(&e)
 }
 
+// broadcaster is a grid.Gateways that reaches this node and the others in one step. A session that
+// is moving between two of them then gets the event once.
+type broadcaster interface {
+	Broadcast(key []byte, kind grid.Kind, body []byte)
+}
+
 // Stream sends an event, one msgpack array, to all sessions on the stream with the given key.
 func (s Sender) Stream(key []byte, kind grid.Kind, body []byte) {
+	if all, is := s.Gateways.(broadcaster); is {
+		all.Broadcast(key, kind, body)
+		return
+	}
 	var here grid.Effects
 	slot := grid.SlotOf(key)
 	here.PushNodes(&grid.Turn{Slot: slot}, nil, key, kind, append(here.Begin(), body...))

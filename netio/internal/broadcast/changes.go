@@ -32,8 +32,9 @@ func (c *changes) init(ln *lane) {
 }
 
 // change records a join, leave or status change on a stream.
-func (ln *lane) change(slot grid.Slot, key, body []byte) {
-	if ln.fan.interest.in(slot) == 0 {
+func (ln *lane) change(slot grid.Slot, key []byte, to grid.Audience, body []byte) {
+	numbered := to.Number() != 0
+	if ln.fan.interest.in(slot) == 0 && !numbered {
 		return
 	}
 	c := &ln.mu.changes
@@ -54,7 +55,13 @@ func (ln *lane) change(slot grid.Slot, key, body []byte) {
 	}
 	exact := ln.needsEveryChange(key)
 	single := (exact || grid.StreamKind(key[0]) == grid.StreamStatus) && e.singles < singlesMax
-	if exact && (e.Full() || e.Merges(body)) || single && e.Count() <= smallStreamMax {
+	// A numbered change needs an event of its own, because nodes would merge it differently. Only
+	// the summaries of large rooms go without.
+	keepsNumber := func() bool {
+		return numbered && (hasSeats(key) || e.Count() <= smallStreamMax)
+	}
+	mustNotMerge := exact && (e.Full() || e.Merges(body))
+	if mustNotMerge || single && e.Count() <= smallStreamMax || keepsNumber() {
 		ln.pushChange(key, e)
 	}
 	if err := e.Add(body); err != nil {
@@ -63,7 +70,9 @@ func (ln *lane) change(slot grid.Slot, key, body []byte) {
 	if x := ln.mu.translated[string(key)]; x != nil {
 		ln.noteSize(x, int(e.Count()))
 	}
-	if single && e.Count() <= smallStreamMax {
+	if keepsNumber() {
+		ln.pushChangeTo(key, e, to)
+	} else if single && e.Count() <= smallStreamMax {
 		e.singles++
 		ln.pushChange(key, e)
 	}
@@ -72,12 +81,17 @@ func (ln *lane) change(slot grid.Slot, key, body []byte) {
 // needsEveryChange reports whether events on a stream must list every join and leave. The caller
 // holds mu.
 func (ln *lane) needsEveryChange(key []byte) bool {
-	kind := grid.StreamKind(key[0])
-	if kind == grid.StreamMatch || kind == grid.StreamParty {
+	if hasSeats(key) {
 		return true
 	}
 	x := ln.mu.translated[string(key)]
 	return x != nil && !ln.fan.summarises(x)
+}
+
+// hasSeats reports whether a stream is a match or a party.
+func hasSeats(key []byte) bool {
+	kind := grid.StreamKind(key[0])
+	return kind == grid.StreamMatch || kind == grid.StreamParty
 }
 
 // pushChangesOf flushes a stream's pending presence changes ahead of another push, so that a
@@ -107,14 +121,16 @@ func (ln *lane) pushChanges() {
 }
 
 // pushChange flushes a stream's pending presence changes, if any. The caller holds mu.
-func (ln *lane) pushChange(key []byte, e *pendingChanges) {
+func (ln *lane) pushChange(key []byte, e *pendingChanges) { ln.pushChangeTo(key, e, nil) }
+
+func (ln *lane) pushChangeTo(key []byte, e *pendingChanges, to grid.Audience) {
 	if e.Empty() {
 		return
 	}
 	c := &ln.mu.changes
 	c.body = e.Append(c.body[:0], key)
 	e.Reset()
-	ln.push(grid.SlotOf(key), key, nil, presence.KindChanged, c.body)
+	ln.push(grid.SlotOf(key), key, to, presence.KindChanged, c.body)
 }
 
 func (c *changes) take() *pendingChanges {

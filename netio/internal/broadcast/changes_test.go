@@ -22,7 +22,7 @@ func (a *audience) changePresence(t *testing.T, s *presence.Streams, key []byte,
 	defer a.lane.mu.Unlock()
 	for i := range e.Pushes {
 		if p := &e.Pushes[i]; p.Kind == presence.KindChange {
-			a.lane.change(p.Slot, key, e.Of(p.Body))
+			a.lane.change(p.Slot, key, nil, e.Of(p.Body))
 		}
 	}
 }

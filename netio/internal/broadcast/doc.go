@@ -33,6 +33,8 @@
 // detects gaps and repair.go fills them. They receive the statuses of followed users through
 // followers.go.
 //
+// A session that moves between nodes gets each message from one of them (catch.go, handover.go).
+//
 // Pushes may be lost. A stream's backlog beyond StreamBytesMax is dropped, and its members are
 // notified.
 //

@@ -85,6 +85,7 @@ func (f *FanOut) Relay(
 		e.Retry = relayPause
 		return e
 	}
+	ln.catch(key, to, kind, body)
 	if f.Follows != nil {
 		f.Follows.HandlePush(key, to, kind, body)
 	}

@@ -37,6 +37,7 @@ type lane struct {
 		last     pace
 		resumeAt time.Time // when the pause timer fires; zero if stopped
 		changes  changes
+		catches  map[string][]*Catch // by stream key
 		// translated holds the streams that have members on another protocol, such as Nakama's.
 		translated map[string]*translated
 		crowds     map[*translated]bool // the large translated streams
@@ -49,6 +50,7 @@ func newLane(f *FanOut) *lane {
 	ln := &lane{fan: f}
 	ln.mu.translated = make(map[string]*translated)
 	ln.mu.crowds = make(map[*translated]bool)
+	ln.mu.catches = make(map[string][]*Catch)
 	ln.mu.next = newBatch()
 	ln.mu.held = newBatch()
 	ln.mu.changes.init(ln)
@@ -61,6 +63,7 @@ func newLane(f *FanOut) *lane {
 func (ln *lane) push(
 	slot grid.Slot, key []byte, to grid.Audience, kind grid.Kind, body []byte,
 ) {
+	ln.catch(key, to, kind, body)
 	if ln.fan.interest.in(slot) == 0 {
 		return
 	}

@@ -23,15 +23,12 @@ type Member struct {
 	User    grid.ID
 	Session grid.SessionID
 	first   uint32 // the index of its first subscription in the loop's rooms, or 0
+	CanMove bool   // the client follows offers to move to another node
 }
 
 // member returns m. Structs that embed a Member inherit this method, which lets memberOf find the
 // Member.
 func (m *Member) member() *Member { return m }
-
-func (m *Member) listener() *grid.Listener {
-	return &grid.Listener{Session: m.Session, User: m.User, Server: m.Is(conns.IsServer)}
-}
 
 // memberOf returns the Member that embeds k.
 func memberOf(k *conns.Conn) *Member { return k.Owner().(interface{ member() *Member }).member() }
@@ -65,6 +62,7 @@ type Loop struct {
 	unlinked int32           // 1-based head of the free list in links; 0 if empty
 
 	deliveries []*delivery // output of the follow.Tracker, oldest first
+	handovers  handovers
 
 	queue queue
 	Late  atomic.Uint64 // pushes dropped because the connection had closed
@@ -74,6 +72,8 @@ type Loop struct {
 func (l *Loop) Init(f *FanOut, s *conns.Server, e gnet.EventLoop, c conns.Handler, h Handler) {
 	l.fan, l.handler = f, h
 	l.rooms.init()
+	l.handovers.seen = make(map[*Member]map[uint64]bool)
+	l.handovers.redirects = make(map[uint64]func(grid.Kind, []byte))
 	l.Loop.Init(s, e, c)
 	f.loops[l.Number()].Store(l)
 }
@@ -104,6 +104,7 @@ func (l *Loop) HasMore() bool {
 // End unsubscribes a connection from all streams and users, and discards its pending pushes.
 func (l *Loop) End(k *Member) {
 	l.leaveAll(k)
+	l.ForgetSeen(k)
 	if l.fan.Follows != nil && k.Session != 0 && !l.Abandons() {
 		l.fan.Follows.Disconnect(k.Number())
 	}

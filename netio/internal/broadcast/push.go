@@ -75,7 +75,7 @@ func (ln *lane) receive(slot grid.Slot, e *grid.Effects, p *grid.Push) {
 	}
 	switch {
 	case p.Kind == presence.KindChange:
-		ln.change(slot, key, body)
+		ln.change(slot, key, to, body)
 	case !p.Kind.ForGateways() && ln.admit(key, p.Kind, body):
 		ln.pushChangesOf(key)
 		ln.push(p.Slot, key, to, p.Kind, body)
@@ -144,7 +144,9 @@ func (l *Loop) handleNextPush() {
 	if p.removal != nil {
 		l.remove(p.to, p.removal)
 	}
-	if k := l.Find(p.to.Conn); k == nil {
+	if redirect := l.handovers.redirects[p.to.Conn]; redirect != nil {
+		redirect(p.kind, l.pushBytes[p.from:p.end])
+	} else if k := l.Find(p.to.Conn); k == nil {
 		l.Late.Add(1)
 	} else {
 		l.handler.Pushed(k, p.to, p.kind, l.pushBytes[p.from:p.end])

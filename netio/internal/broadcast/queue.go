@@ -119,7 +119,8 @@ func (l *Loop) enqueuePush(p *grid.Push, body []byte, r *removal) bool {
 
 // movesSession reports whether this kind of push ends a session or changes its streams.
 func movesSession(kind grid.Kind) bool {
-	return kind == session.KindEnded || kind == session.KindRefused || kind == session.KindMoved
+	return kind == session.KindEnded || kind == session.KindRefused || kind == session.KindMoved ||
+		kind == session.KindTakenOver
 }
 
 // takeQueue moves input from the shared queue to the loop's own lists, in order. It takes new

@@ -64,7 +64,8 @@ func (l *Loop) remove(to grid.Address, r *removal) {
 	if member.Session != to.Session || !l.IsIn(member, r.key) {
 		return
 	}
-	last := l.framesBefore(r, member.listener())
+	listener := l.listenerOf(member)
+	last := l.framesBefore(r, &listener)
 	l.Leave(member, r.key)
 	if k.Links != 0 { // these are older
 		k.Flush()

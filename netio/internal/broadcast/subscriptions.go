@@ -45,6 +45,9 @@ func (l *Loop) Enter(k *Member, key []byte) {
 		x := s.extend(room)
 		at, x.members = len(x.members), append(x.members, k.Row())
 	}
+	if k.CanMove && grid.StreamKind(key[0]) == grid.StreamMatch {
+		l.handovers.joined = append(l.handovers.joined, k.Number())
+	}
 	*link = s.subscriptions.Add()
 	counted := l.fan.laneOfKey(key).countTranslated(k, key)
 	*s.subscriptions.At(*link) = subscription{room: room, at: uint32(at), translated: counted}

@@ -67,7 +67,7 @@ func TestTranslateChosen(t *testing.T) {
 		for more := true; more; {
 			var part []byte
 			var count int
-			part, count, more = n.take(frames, ends, &Member{Session: session})
+			part, count, more = n.take(frames, ends, &grid.Listener{Session: session})
 			got, all = got+strings.ReplaceAll(string(part), "\x81\x02", ""), all+count
 		}
 		if got != want || all != len(want)/2 {

@@ -95,7 +95,8 @@ func (l *Loop) TakePush(k *conns.Conn) (frames []byte, count int) {
 	frames, ends := n.broadcast.in(k.Protocol(), n.segment)
 	if count = n.segment.count; !n.segment.chosen.none() {
 		var more bool
-		if frames, count, more = n.take(frames, ends, memberOf(k)); more {
+		listener := l.listenerOf(memberOf(k))
+		if frames, count, more = n.take(frames, ends, &listener); more {
 			return k.HoldEarly(key, frames), count
 		}
 	}
@@ -105,12 +106,11 @@ func (l *Loop) TakePush(k *conns.Conn) (frames []byte, count int) {
 	return k.HoldEarly(key, frames), count
 }
 
-// take returns the segment's next consecutive frames addressed to k, and reports whether more
+// take returns the segment's next consecutive frames addressed to s, and reports whether more
 // follow.
 func (n *link) take(
-	frames []byte, ends []uint32, k *Member,
+	frames []byte, ends []uint32, s *grid.Listener,
 ) (taken []byte, count int, more bool) {
-	s := k.listener()
 	from, to := n.segment.chosen.next(int(n.taken), s)
 	if from == to {
 		return nil, 0, false

@@ -21,6 +21,8 @@ type Relays interface {
 	// is a backend that has not joined the stream. RelayTo does not retain its arguments.
 	RelayTo(
 		to grid.Audience, slot grid.Slot, key []byte, kind grid.Kind, body []byte, outside bool)
+	// Number returns the audience to use for a message, on this node and in RelayTo.
+	Number(to grid.Audience, key []byte) grid.Audience
 	// Flush sends the queued messages. Each message reaches a node at most once.
 	Flush()
 }
@@ -106,6 +108,9 @@ func (l *Loop) relay(k *Conn, op *grid.Op, q *telemetry.Request, f wire.Frame) e
 	}
 	if l.Shadowed(&k.Client) {
 		to = shadowAudience(to, &k.Client)
+	}
+	if l.relays != nil {
+		to = l.relays.Number(to, key)
 	}
 	var ref grid.Ref
 	if waits {

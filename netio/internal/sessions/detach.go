@@ -20,7 +20,7 @@ type detach struct {
 
 // detach schedules the detach command for a closed connection.
 func (l *Loop) detach(k *Client) {
-	d := &detach{user: k.User, grace: l.server.options.Grace, opening: k.opening != nil}
+	d := &detach{user: k.User, grace: l.server.options.Grace, opening: k.opening.awaitsSlot()}
 	if k.Protocol() != nil {
 		d.grace = 0 // clients of other protocols cannot resume
 	}

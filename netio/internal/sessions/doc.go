@@ -21,6 +21,10 @@
 // the affected slots, a few at a time (recheck.go). Stream subscriptions (streams.go) and usernames
 // (names.go) are kept in sync the same way.
 //
+// # Moving
+//
+// A player's session can move to the node of its match, without losing a push; see move.go.
+//
 // # Latency
 //
 // All requests in an event share one arrival time, which their Ref carries to the shards and back.

@@ -49,6 +49,11 @@ func (l *Loop) Hello(k *Client, f wire.Frame) {
 	if h.GameVersion != "" {
 		l.versions[k] = h.GameVersion
 	}
+	k.CanMove = h.CanMove && h.Provider != wire.ProviderServer && l.server.moves != nil
+	if h.Moves {
+		l.arrive(k)
+		return
+	}
 	l.authenticate(k, &h)
 }
 
@@ -116,13 +121,19 @@ func (l *Loop) welcome(k *Client, o *opening, streams []string) {
 	if notify := l.server.options.Sockets; notify != nil && !k.Is(conns.IsServer) {
 		c := *l.Caller(k)
 		c.Peer, l.watched[k] = l.Peer(k), &c
-		notify(&c, true)
+		if o.move == nil {
+			notify(&c, true)
+		}
 	}
 	for _, key := range streams {
 		l.Enter(&k.Member, []byte(key))
 	}
 	if o.renamed {
 		l.renamed(k)
+	}
+	if o.move != nil { // the client has had the notice, and its token is not new
+		k.ServeParked()
+		return
 	}
 	l.announce(k, l.gate.rules.Notice())
 	k.ServeParked() // serve the frames that arrived during the handshake

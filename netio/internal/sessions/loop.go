@@ -59,6 +59,7 @@ type Server struct {
 	accountWorkers *conns.Workers // create accounts; separate because they block on shards
 
 	serverKeys credential.Accepted
+	moves      *moves // nil unless EnableMoves was called
 }
 
 // New returns a Server for c's connections.
@@ -77,6 +78,9 @@ func (s *Server) Checking() int { return s.tokenWorkers.Waiting() }
 func (s *Server) Wait() {
 	s.tokenWorkers.Wait()
 	s.accountWorkers.Wait()
+	if s.moves != nil {
+		s.moves.wait()
+	}
 }
 
 // Loop holds an event loop's session state. All fields except Loop.asked and the counters belong to
@@ -109,6 +113,9 @@ type Loop struct {
 	exitNoticed int64       // when the list of exited gateways changed, in Unix µs
 	releases    releaseScan
 
+	players   map[*Client]*player // the clients in a match that can move
+	moveSteps moveSteps
+
 	sanctions map[*Client]sanction          // too rare for a Client field
 	vars      map[*Client]map[string]string // the variables of the sessions that have any
 	versions  map[*Client]string            // the game versions of the hellos that have one
@@ -140,6 +147,7 @@ func (l *Loop) Init(
 	l.logins = make(map[*Client]grid.ID)
 	l.watched = make(map[*Client]*grid.Caller)
 	l.sanctions = make(map[*Client]sanction)
+	l.players = make(map[*Client]*player)
 	l.Recorder = s.options.Calls.Telemetry.NewRecorder()
 	l.Shards = shards.Open(l.Deliver)
 	l.Loop.Init(f, s.conns, e, h, h)
@@ -154,6 +162,7 @@ func (l *Loop) MaintainSessions(ticked bool) (more bool) {
 		l.retryDetaches()
 		l.recheck.want(&l.recheck.failed)
 	}
+	l.maintainMoves(ticked)
 	l.admitQueued(ticked)
 	l.detachSome(detachesTurn)
 	l.recheckSome(recheckTurn)
@@ -178,6 +187,7 @@ func (l *Loop) EndClient(k *Client) {
 	}
 	l.recheck.sessions.Remove(k.Row())
 	l.End(&k.Member)
+	l.forgetPlayer(k)
 	l.sanction(k, sanction{})
 	delete(l.vars, k)
 	delete(l.versions, k)

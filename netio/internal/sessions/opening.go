@@ -34,7 +34,11 @@ type opening struct {
 	ended *wire.ResumeToken
 	// renamed is set if the user was renamed while the session was being opened.
 	renamed bool
+	move    *incoming // nil unless the hello moves the session
 }
+
+// awaitsSlot reports whether the user's slot has yet to answer. o may be nil.
+func (o *opening) awaitsSlot() bool { return o != nil && (o.move == nil || !o.move.resumed) }
 
 // isGatewayKind reports whether kind is a session command or query that the gateway issues itself,
 // as opposed to a client's request.
@@ -116,6 +120,9 @@ func (l *Loop) openSession(k *Client) {
 			User: k.User, Session: o.resume.Session, Origin: l.server.options.Origin,
 			Conn: k.Number(), Secret: session.SecretOf(o.resume.Secret[:]), Next: next,
 			Refresh: o.spend, RefreshUntil: o.spendUntil, Grant: o.grant,
+		}
+		if o.move != nil {
+			r.Move = o.move.fingerprint()
 		}
 		err = l.command(k.Number(), &k.User, session.KindResume, &r)
 	} else {
@@ -223,7 +230,7 @@ func (l *Loop) opened(k *Client, kind grid.Kind, reply []byte, err error) {
 		k.opening = nil // the connection is closing, which will detach the session
 		return
 	}
-	if kind == session.KindResume && fault.CodeOf(err) == fault.NotFound {
+	if kind == session.KindResume && fault.CodeOf(err) == fault.NotFound && o.move == nil {
 		k.Mark(bound, false)
 		if o.expired != nil {
 			l.refuseHello(k, o.expired)
@@ -259,6 +266,10 @@ func (l *Loop) opened(k *Client, kind grid.Kind, reply []byte, err error) {
 	}
 	if err = cmp.Or(err, l.Refusal(k)); err != nil { // the game may have closed meanwhile
 		l.refuseHello(k, err)
+		return
+	}
+	if o.move != nil {
+		l.awaitHandOver(k, streams)
 		return
 	}
 	k.opening = nil

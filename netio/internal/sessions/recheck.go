@@ -138,7 +138,7 @@ func (l *Loop) rechecked(k *Client, slot grid.Slot, reply []byte, err error) {
 	in := pack.NewCursor(reply)
 	r, err := session.DecodeBoundReply(&in)
 	switch {
-	case k == nil || k.State != conns.Open || err != nil:
+	case k == nil || k.State != conns.Open || err != nil || l.isTakenOver(k):
 	case r.Why != session.Bound:
 		l.sessionEnded(k, r.Why)
 	case r.Keys != nil:

@@ -18,6 +18,8 @@ func (l *Loop) Pushed(c *conns.Conn, to grid.Address, kind grid.Kind, body []byt
 		in := pack.NewCursor(body)
 		reason, _ := session.DecodeEnded(&in)
 		l.sessionEnded(k, reason)
+	case k.opening != nil && k.opening.move != nil:
+		l.pushedEarly(k, to, kind, body)
 	case k.State == conns.Greeting:
 		if kind == session.KindNamed && k.opening != nil {
 			k.opening.renamed = true
@@ -25,6 +27,8 @@ func (l *Loop) Pushed(c *conns.Conn, to grid.Address, kind grid.Kind, body []byt
 		}
 		k.MissEarly()
 	case to.Session != k.Session:
+	case kind == session.KindTakenOver:
+		l.takenOver(k, body)
 	case kind == session.KindMoved:
 		l.moved(k, body)
 	case kind == session.KindNamed:

@@ -56,7 +56,8 @@
 // # Invariants
 //
 //	I1  A channel's messages between two nodes are handled in order and at most once. One
-//	    goroutine reads successive connections, and nothing is resent.
+//	    goroutine reads successive connections, and nothing is resent. Except for snapshots,
+//	    that order also holds across channels and replies, which moves of sessions need.
 //	I2  Every call completes once: with a reply, with ErrUnreachable if nothing was sent,
 //	    or with ErrLost if its connection ended.
 //	I3  A queued message is lost only with its connection, and Down (or Gone) is reported

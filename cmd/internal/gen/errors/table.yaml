@@ -389,6 +389,14 @@ reasons:
     help: Show the text, which is the operator's. The delay applies to all nodes, and spreads out the players' return.
     operator: see `throng admin maintenance status`
 
+  - number: 1009
+    name: moved
+    go: Moved
+    code: UNAVAILABLE
+    text: "the session has moved to the node of its match: continue there, or reconnect"
+    help: The SDKs report this only if the connection to the new node failed during the move.
+    operator: if players see it often, check that each node's `public_url` leads to that node
+
   - number: 2000
     name: bad frame
     go: BadFrame

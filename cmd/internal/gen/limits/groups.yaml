@@ -491,6 +491,12 @@ groups:
       - {limit: netio/internal/broadcast.RepairMessagesMax, bounds: "missed room messages that a gateway fetches for realtime sockets", hit: "the affected sockets are closed"}
       - {limit: netio/internal/broadcast.ActiveMax}
       - {limit: netio/internal/broadcast.QueuedPushesMax, bounds: "pushes to individual connections that are queued for one event loop", hit: "pushes are dropped"}
+      - {limit: netio/internal/sessions.MovingPlayersMax, bounds: "players of a match who move to its node", hit: "all stay where they are"}
+      - {limit: netio/internal/sessions.MovesPerSecondMax, bounds: "moves of players from a node in a second, and to it", hit: "they move later"}
+      - {limit: netio/internal/sessions.ArrivalsMax, bounds: "players who are offered a move to one node at once", hit: "they move later"}
+      - {limit: netio/internal/broadcast.CaughtMax, bounds: "messages on a player's streams during a move", hit: "the player stays, or gets `missed`"}
+      - {limit: netio/internal/broadcast.CaughtBytesMax, bounds: "messages that wait for a moving player", hit: "the player stays, or gets `missed`"}
+      - {limit: shard/forward.TapsMax, bounds: "moves of players in a cluster within 10 seconds", hit: "they move later"}
       - {limit: shard/forward.MessageBytesMax, bounds: "a batch of pushes to another node", hit: "the batch is split"}
       - {limit: shard/forward.InboundBytesMax, bounds: "a batch of pushes from another node", hit: "it is dropped and logged"}
       - {limit: shard/forward.SetsMax, bounds: "streams with members on several nodes, as tracked by one gateway", hit: "signals to further streams reach only members on this node"}
