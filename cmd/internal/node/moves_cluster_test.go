@@ -1,6 +1,7 @@
 package node
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"net"
@@ -16,8 +17,12 @@ import (
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/cmd/internal/secret"
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/party"
+	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/netio/client"
+	"github.com/thronggrid/throng/netio/wire"
 )
 
 // echoModule is a match that sends each input to all its players.
@@ -35,6 +40,15 @@ return {
 	end,
 }`
 
+// counterModule is a game whose players see the sum of their inputs.
+const counterModule = `
+import { defineMatch, serve } from "throng";
+export const InitModule = serve({ counter: defineMatch({
+	state: () => ({ sum: 0 }),
+	messages: { add(match, player, n: number) { match.state.sum += n; } },
+	share: ({ sum }) => ({ sum }),
+}) });`
+
 // proxy forwards TCP connections, and can delay or break them.
 type proxy struct {
 	net.Listener
@@ -44,6 +58,8 @@ type proxy struct {
 	refuses atomic.Bool
 	// onMove is called once, after a WebSocket client's first message has been forwarded.
 	onMove atomic.Pointer[func()]
+	// repairs counts the pushes to moved clients that would make an SDK read a stream's state again.
+	repairs atomic.Int64
 }
 
 func startProxy(t *testing.T, target string) *proxy {
@@ -89,9 +105,13 @@ func (p *proxy) copy(from, to net.Conn) {
 		}
 	}()
 	defer to.Close()
-	isWebSocket := false
+	isWebSocket, isToWebSocket := false, false
 	for c := range chunks {
-		upgrades := strings.HasPrefix(string(c.bytes), "GET /node ")
+		isToWebSocket = isToWebSocket || bytes.HasPrefix(c.bytes, []byte("HTTP/1.1 101"))
+		if isToWebSocket {
+			p.countRepairs(c.bytes)
+		}
+		upgrades := bytes.HasPrefix(c.bytes, []byte("GET /node "))
 		if upgrades && p.refuses.Load() {
 			return
 		}
@@ -104,6 +124,15 @@ func (p *proxy) copy(from, to net.Conn) {
 		}
 		isWebSocket = isWebSocket || upgrades
 	}
+}
+
+func (p *proxy) countRepairs(frames []byte) {
+	const lengthBytes = 4
+	for _, kind := range []grid.Kind{presence.KindEntered, party.KindJoined} {
+		p.repairs.Add(int64(bytes.Count(frames, wire.Begin(nil, kind, 0, 0)[lengthBytes:])))
+	}
+	missed := wire.End(append(wire.Begin(nil, wire.KindMissed, 0, 0), wire.EmptyArray), 0)
+	p.repairs.Add(int64(bytes.Count(frames, missed)))
 }
 
 // moveNode is a node whose two ports are behind proxies.
@@ -129,6 +158,7 @@ func startMoveCluster(t *testing.T, size int) *moveCluster {
 	c := new(moveCluster)
 	modules := t.TempDir()
 	program.Must(t, os.WriteFile(filepath.Join(modules, "echo.lua"), []byte(echoModule), 0o600))
+	program.Must(t, os.WriteFile(filepath.Join(modules, "main.ts"), []byte(counterModule), 0o600))
 	dirs := t.TempDir()
 	t.Cleanup(c.stop)
 	for i := range size {
@@ -214,6 +244,18 @@ func (c *moveCluster) relayedOn(node int) grid.ID {
 			return id
 		}
 	}
+}
+
+// echoOn starts echo matches until one runs on the given node, and returns its id.
+func (c *moveCluster) echoOn(t *testing.T, node int) (id grid.ID) {
+	backend := program.DialBackend(t, c.nodes[0].ClientAddr(), c.nodes[0].config.Node.DataDir)
+	program.Eventually(t, "a match runs on the node", func() bool {
+		var err error
+		id, err = backend.StartMatch(t.Context(), authoritative.CreateRequest{Module: "echo"})
+		program.Must(t, err)
+		return c.nodes[node].core.LeadsSlot(grid.SlotOf(match.Key(id)))
+	})
+	return id
 }
 
 // gathered returns an error unless all members of a match are on the live node that leads its slot.

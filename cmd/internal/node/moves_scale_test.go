@@ -8,13 +8,8 @@ import (
 
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/netio/client"
 )
-
-func playRequest(code string) authoritative.PlayRequest {
-	return authoritative.PlayRequest{Module: "echo", Code: code}
-}
 
 // scatteredMatch starts a match whose players are on consecutive nodes. The server places an authoritative one. A
 // relayed one gets a slot of the first node, because so few random ids would not spread evenly.
@@ -27,7 +22,7 @@ func scatteredMatch(t *testing.T, c *moveCluster, first, size int, relayed bool)
 			all = append(all, join(t, p, id))
 			continue
 		}
-		m, err := p.Play(t.Context(), "echo", o)
+		m, err := p.Play(t.Context(), "counter", o)
 		program.Must(t, err)
 		o = client.PlayOptions{Code: m.Code()}
 		all = append(all, m)
@@ -56,7 +51,7 @@ func TestMatchDataStaysOnOneNode(t *testing.T) {
 			for _, m := range seats {
 				senders.Go(func() {
 					for range inputsPerPlayer {
-						if err := m.Send(t.Context(), 1, []byte("input")); err != nil {
+						if err := m.SendMessage(t.Context(), "add", 1); err != nil {
 							t.Error(err)
 							return
 						}

@@ -3,6 +3,8 @@ package node
 import (
 	"context"
 	"fmt"
+	"io"
+	"net"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -10,8 +12,11 @@ import (
 
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/party"
 	"github.com/thronggrid/throng/netio/client"
+	"github.com/thronggrid/throng/netio/wire"
 )
 
 const numberFormat = `{"n":%d}`
@@ -125,14 +130,7 @@ func talkWhileMoving(t *testing.T, c *moveCluster, authoritative bool) {
 	}
 	id := c.relayedOn(2)
 	if authoritative {
-		m, err := players[2].Play(ctx, "echo", client.PlayOptions{NewCode: true})
-		program.Must(t, err)
-		id = m.ID()
-		for _, p := range players {
-			_, err := p.SeatPlayers(ctx, playRequest(m.Code()))
-			program.Must(t, err)
-		}
-		players = append(players[:2], players[3:]...) // the creator only keeps the match alive
+		id = c.echoOn(t, 2)
 	}
 	var others []*client.Match
 	var team *client.Party
@@ -188,6 +186,9 @@ func talkWhileMoving(t *testing.T, c *moveCluster, authoritative bool) {
 	k.senders.Wait()
 	k.await(sources, players)
 	k.watching.Store(false)
+	if repairs := c.nodes[2].clients.repairs.Load(); repairs > 0 {
+		t.Errorf("%d pushes have asked moved players to read their streams again", repairs)
+	}
 	for i, p := range players {
 		if s := p.Stats(); s.Moves > 1 || i == 0 && s.Moves > 0 || s.Connects != 1 || p.disconnects.Load() > 0 {
 			t.Errorf("player %d: %+v and %d disconnects", i, s, p.disconnects.Load())
@@ -222,6 +223,35 @@ func TestMoves(t *testing.T) {
 		}
 	})
 
+	t.Run("a huge match stays spread", func(t *testing.T) {
+		id := c.relayedOn(2)
+		for i := range 128 {
+			join(t, c.dial(t, i, released()), id)
+		}
+		offers, refused := c.offers(), c.nodes[0].edge.Stats().Moves.Refused
+		join(t, c.dial(t, 0, client.Options{}), id)
+		program.Eventually(t, "a refusal", func() bool { return c.nodes[0].edge.Stats().Moves.Refused > refused })
+		if c.offers() > offers {
+			t.Error("the 129th player got an offer")
+		}
+	})
+
+	t.Run("a hello that moves needs an offer and the secret", func(t *testing.T) {
+		c.nodes[2].clients.refuses.Store(true)
+		defer c.nodes[2].clients.refuses.Store(false)
+		before := c.offers()
+		id := c.relayedOn(2)
+		p := c.dial(t, 0, client.Options{})
+		token := &wire.ResumeToken{Session: p.Session()}
+		expectRefusedMove(t, c.nodes[2], nil, fault.Aborted)
+		expectRefusedMove(t, c.nodes[2], token, fault.Aborted)
+		there := join(t, c.dial(t, 2, client.Options{}), id)
+		here := join(t, p, id)
+		program.Eventually(t, "an offer", func() bool { return c.offers() > before })
+		expectRefusedMove(t, c.nodes[2], token, fault.NotFound)
+		reach(t, there, here)
+	})
+
 	t.Run("unreachable URL", func(t *testing.T) {
 		c.nodes[2].clients.refuses.Store(true)
 		before := c.offers()
@@ -236,6 +266,23 @@ func TestMoves(t *testing.T) {
 			t.Errorf("%+v, %d disconnects and %d offers", s, p.disconnects.Load(), c.offers()-before)
 		}
 	})
+}
+
+func expectRefusedMove(t *testing.T, n *moveNode, token *wire.ResumeToken, want fault.Code) {
+	t.Helper()
+	conn, err := net.Dial("tcp", n.ClientAddr())
+	program.Must(t, err)
+	defer conn.Close()
+	h := wire.Hello{VersionMin: 1, VersionMax: 1, Nonce: make([]byte, 8), Resume: token, Moves: true}
+	_, err = conn.Write(wire.End(h.Append(wire.Begin(nil, wire.KindHello, 0, 1)), 0))
+	program.Must(t, err, conn.SetDeadline(time.Now().Add(program.Patience)))
+	all, err := io.ReadAll(conn)
+	program.Must(t, err)
+	f, _, err := wire.Next(all, wire.ReplyBytesMax)
+	program.Must(t, err)
+	if got := fault.Read(new(pack.NewCursor(f.Body))); f.Flags&wire.Error == 0 || fault.CodeOf(got) != want {
+		t.Errorf("got %v, want %v", got, want)
+	}
 }
 
 func join(t *testing.T, p *movePlayer, id grid.ID) *client.Match {

@@ -1,0 +1,46 @@
+package client
+
+import (
+	"bufio"
+	"bytes"
+	"crypto/tls"
+	"io"
+	"net"
+	"strings"
+	"testing"
+	"testing/iotest"
+
+	"github.com/gobwas/ws"
+)
+
+func TestMoveNeverLeavesTLS(t *testing.T) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	listener.Close()
+	for scheme, secure := range map[string]*tls.Config{"ws": {}, "http": nil} {
+		_, err := dialWebSocket(t.Context(), scheme+"://"+listener.Addr().String(), secure)
+		if err == nil || !strings.Contains(err.Error(), "will not connect") {
+			t.Errorf("%s: %v", scheme, err)
+		}
+	}
+}
+
+func TestWebSocketReadContinuesAfterATimeout(t *testing.T) {
+	long := bytes.Repeat([]byte("x"), 300)
+	var sent []byte
+	for _, f := range []ws.Frame{
+		ws.NewBinaryFrame(long), ws.NewPingFrame([]byte("ping")), ws.NewBinaryFrame([]byte("y")), ws.NewCloseFrame(nil),
+	} {
+		sent = append(sent, ws.MustCompileFrame(f)...)
+	}
+	// The timeout comes after the first byte of a header.
+	w := &webSocket{in: bufio.NewReader(iotest.TimeoutReader(iotest.OneByteReader(bytes.NewReader(sent))))}
+	if _, err := io.ReadAll(w); err != iotest.ErrTimeout {
+		t.Fatalf("got %v, want a timeout", err)
+	}
+	if got, err := io.ReadAll(w); err != nil || string(got) != string(long)+"y" {
+		t.Errorf("got %q, %v", got, err)
+	}
+}
