@@ -58,7 +58,7 @@ const (
 	Listing Mode = iota + 1 // also push the stream's first members (KindFirstPage)
 	Opening                 // push no confirmation, because the session is only being opened
 	Copying                 // add a copy of a presence, unless a newer one is here
-	Moving                  // push no confirmation, because the session has missed nothing on its way
+	Moving                  // push no confirmation, because the session has missed nothing
 )
 
 // Decode reads the request from its n encoded fields.

@@ -167,7 +167,7 @@ type Stats struct {
 	// back, for example by a restore from backup. Writes newer than the restored state are lost,
 	// even if they were acknowledged.
 	SetBack int
-	// Moves counts how often the session has moved to the node of its match. A move is no connect.
+	// Moves counts how often the session has moved to the node of its match. Connects omits them.
 	Moves int
 }
 

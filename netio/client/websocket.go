@@ -20,9 +20,8 @@ import (
 // a proxy, which plain TCP cannot reach.
 type webSocket struct {
 	net.Conn
-	in    *bufio.Reader
-	left  int64 // the unread bytes of the current frame
-	skips bool  // that is a ping or pong; the client's own pings keep the connection alive
+	in   *bufio.Reader
+	left int64 // the unread bytes of the current data frame
 }
 
 // dialWebSocket connects to a ws or wss URL. With a TLS configuration, it refuses plain text.
@@ -57,56 +56,67 @@ func dialWebSocket(ctx context.Context, address string, secure *tls.Config) (net
 }
 
 func (w *webSocket) Write(b []byte) (int, error) {
-	frame, err := ws.CompileFrame(ws.MaskFrame(ws.NewBinaryFrame(b)))
-	if err == nil {
-		_, err = w.Conn.Write(frame)
-	}
-	if err != nil {
+	if err := w.writeFrame(ws.NewBinaryFrame(b)); err != nil {
 		return 0, err
 	}
 	return len(b), nil
 }
 
+// writeFrame uses a single write, because the reader goroutine sends pongs.
+func (w *webSocket) writeFrame(f ws.Frame) error {
+	b, err := ws.CompileFrame(ws.MaskFrame(f))
+	if err == nil {
+		_, err = w.Conn.Write(b)
+	}
+	return err
+}
+
 // Read can be repeated after a timeout.
 func (w *webSocket) Read(b []byte) (int, error) {
-	for {
-		if w.left == 0 {
-			if err := w.nextFrame(); err != nil {
-				return 0, err
-			}
-			continue
-		}
-		n, err := w.in.Read(b[:min(int64(len(b)), w.left)])
-		w.left -= int64(n)
-		if !w.skips {
-			return n, err
-		}
-		if err != nil {
+	for w.left == 0 {
+		if err := w.nextFrame(); err != nil {
 			return 0, err
 		}
 	}
+	n, err := w.in.Read(b[:min(int64(len(b)), w.left)])
+	w.left -= int64(n)
+	return n, err
 }
 
-// nextFrame consumes a frame's header, but only once all of it has arrived.
+// nextFrame consumes a data frame's header or a control frame, but only once all of it has arrived.
 func (w *webSocket) nextFrame() error {
-	for size := ws.MinHeaderSize; ; size++ {
-		b, err := w.in.Peek(size)
-		if err != nil {
-			return err
-		}
-		h, err := ws.ReadHeader(bytes.NewReader(b))
-		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-			continue
-		}
-		if err != nil {
-			return err
-		}
-		if h.OpCode == ws.OpClose {
-			return io.EOF
-		}
+	h, size, err := w.peekHeader()
+	switch {
+	case err != nil:
+		return err
+	case h.OpCode == ws.OpClose:
+		return io.EOF
+	case h.OpCode.IsData():
 		w.left = h.Length
-		w.skips = h.OpCode.IsControl()
 		_, err = w.in.Discard(size)
 		return err
+	case h.Length > ws.MaxControlFramePayloadSize:
+		return ws.ErrProtocolControlPayloadOverflow
+	}
+	frame, err := w.in.Peek(size + int(h.Length))
+	if err == nil && h.OpCode == ws.OpPing {
+		err = w.writeFrame(ws.NewPongFrame(frame[size:]))
+	}
+	if err == nil {
+		_, err = w.in.Discard(len(frame))
+	}
+	return err
+}
+
+func (w *webSocket) peekHeader() (h ws.Header, size int, _ error) {
+	for size = ws.MinHeaderSize; ; size++ {
+		b, err := w.in.Peek(size)
+		if err != nil {
+			return h, 0, err
+		}
+		h, err = ws.ReadHeader(bytes.NewReader(b))
+		if !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {
+			return h, size, err
+		}
 	}
 }

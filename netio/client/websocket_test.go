@@ -27,7 +27,15 @@ func TestMoveNeverLeavesTLS(t *testing.T) {
 	}
 }
 
-func TestWebSocketReadContinuesAfterATimeout(t *testing.T) {
+// writtenConn records what is written to it.
+type writtenConn struct {
+	net.Conn
+	written bytes.Buffer
+}
+
+func (c *writtenConn) Write(b []byte) (int, error) { return c.written.Write(b) }
+
+func TestWebSocketAnswersPingsAndSurvivesATimeout(t *testing.T) {
 	long := bytes.Repeat([]byte("x"), 300)
 	var sent []byte
 	for _, f := range []ws.Frame{
@@ -36,11 +44,16 @@ func TestWebSocketReadContinuesAfterATimeout(t *testing.T) {
 		sent = append(sent, ws.MustCompileFrame(f)...)
 	}
 	// The timeout comes after the first byte of a header.
-	w := &webSocket{in: bufio.NewReader(iotest.TimeoutReader(iotest.OneByteReader(bytes.NewReader(sent))))}
+	conn := new(writtenConn)
+	w := &webSocket{Conn: conn, in: bufio.NewReader(iotest.TimeoutReader(iotest.OneByteReader(bytes.NewReader(sent))))}
 	if _, err := io.ReadAll(w); err != iotest.ErrTimeout {
 		t.Fatalf("got %v, want a timeout", err)
 	}
 	if got, err := io.ReadAll(w); err != nil || string(got) != string(long)+"y" {
 		t.Errorf("got %q, %v", got, err)
+	}
+	pong := ws.UnmaskFrame(ws.MustReadFrame(&conn.written))
+	if pong.Header.OpCode != ws.OpPong || string(pong.Payload) != "ping" {
+		t.Errorf("the answer to the ping is %+v", pong)
 	}
 }

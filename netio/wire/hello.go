@@ -166,7 +166,7 @@ func (h *Hello) Decode(c *pack.Cursor) error {
 	}
 	h.AnswersPings = n > 7 && c.Bool()
 	h.ComesBack = n > 8 && c.Bool()
-	// Released servers skipped the later fields, so a value of another type is no error.
+	// Released servers skipped the later fields, so a value of another type is skipped.
 	left := n - min(n, 9)
 	next := func(want pack.Kind) bool {
 		if left == 0 {

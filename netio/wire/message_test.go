@@ -20,7 +20,8 @@ type message interface {
 }
 
 func aHello() *Hello {
-	return &Hello{1, 2, ProviderCustom, "player-0001", []byte("12345678"), "test/1", nil, false, false, ""}
+	return &Hello{1, 2, ProviderCustom, "player-0001", []byte("12345678"), "test/1",
+		nil, false, false, "", false, false}
 }
 
 func aHelloWithPings() *Hello {

@@ -129,7 +129,7 @@ func (t *taps) apply(e *grid.Effects) {
 	}
 }
 
-// appendMissing appends those of more that are not in nodes[from:].
+// appendMissing appends each node in more that is not in nodes[from:].
 func appendMissing(nodes []uint32, from int, more []uint32) []uint32 {
 	for _, node := range more {
 		if !slices.Contains(nodes[from:], node) {

@@ -227,7 +227,7 @@ func (c *moveCluster) dial(t *testing.T, first int, o client.Options) *movePlaye
 	return p
 }
 
-// released returns options with which the client's hello is that of a released SDK.
+// released returns options with which the client says hello as a released SDK does.
 func released() client.Options {
 	return client.Options{Dial: func(ctx context.Context, addr string) (net.Conn, error) {
 		return new(net.Dialer).DialContext(ctx, "tcp", addr)
@@ -281,12 +281,10 @@ func (c *moveCluster) offers() (sum uint64) {
 	return sum
 }
 
-// messages counts all messages between the nodes so far.
-func (c *moveCluster) messages() (sum int64) {
+// forwarded counts the messages with pushes or relayed data between the nodes so far.
+func (c *moveCluster) forwarded() (sum uint64) {
 	for _, n := range c.nodes {
-		for _, p := range n.mesh.Stats().Peers {
-			sum += int64(p.MessagesOut)
-		}
+		sum += n.core.Forwarder.Stats().Sent
 	}
 	return sum
 }

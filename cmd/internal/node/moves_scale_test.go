@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/grid"
@@ -46,7 +45,7 @@ func TestMatchDataStaysOnOneNode(t *testing.T) {
 				program.Await(t, "the players follow their match", func() error { return c.gathered(id) })
 			}
 
-			began, before := time.Now(), c.messages()
+			before := c.forwarded()
 			var senders sync.WaitGroup
 			for _, m := range seats {
 				senders.Go(func() {
@@ -59,15 +58,16 @@ func TestMatchDataStaysOnOneNode(t *testing.T) {
 				})
 			}
 			senders.Wait()
-			busy := c.messages() - before
-			// Heartbeats do not depend on the inputs, so subtract those of an equally long pause.
-			before = c.messages()
-			time.Sleep(time.Since(began))
-			idle := c.messages() - before
-			perInput := float64(busy-idle) / float64(len(seats)*inputsPerPlayer)
-			t.Logf("%.3f messages for each input; %d in all, and %d while idle", perInput, busy, idle)
+			messages := c.forwarded() - before
+			for id := range ids {
+				if c.gathered(id) != nil { // its inputs may have gone to a remote host, which is not counted above
+					messages += playersPerMatch * inputsPerPlayer
+				}
+			}
+			perInput := float64(messages) / float64(len(seats)*inputsPerPlayer)
+			t.Logf("%.3f messages between nodes for each input", perInput)
 			if perInput >= 0.2 {
-				t.Errorf("%.3f messages between nodes for each input", perInput)
+				t.Error("want under 0.2")
 			}
 			for i, n := range c.nodes {
 				if players, share := n.sessions(), len(seats)/size; 2*players > 3*share {

@@ -210,6 +210,7 @@ namespace Throng
             1006 => ErrorCode.Unavailable,
             1007 => ErrorCode.Unavailable,
             1008 => ErrorCode.FailedPrecondition,
+            1009 => ErrorCode.Unavailable,
             2000 => ErrorCode.FailedPrecondition,
             2001 => ErrorCode.Unauthenticated,
             2002 => ErrorCode.Unauthenticated,
