@@ -137,6 +137,9 @@ func (l *Loop) noteLag(lag time.Duration) {
 	}
 }
 
+// IsOverloaded reports whether the loop refuses requests for lack of CPU time.
+func (l *Loop) IsOverloaded() bool { return l.load.level() >= backlogged }
+
 // NoteMatchData records that messages of running matches have taken some time to write.
 func (l *Loop) NoteMatchData(messages int, took time.Duration) {
 	l.load.messages += messages

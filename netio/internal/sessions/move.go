@@ -77,7 +77,7 @@ type moves struct {
 	fan     *broadcast.FanOut
 	tasks   sync.WaitGroup
 
-	busyUntil                 atomic.Int64 // a loop was recently saturated; see call.Client.Now
+	busyUntil                 atomic.Int64 // a loop was recently overloaded; see call.Client.Now
 	offered, refused, arrived atomic.Uint64
 
 	mu       sync.Mutex
@@ -209,7 +209,8 @@ func (l *Loop) maintainMoves(ticked bool) {
 	if !ticked || l.server.moves == nil {
 		return
 	}
-	if l.Saturated() {
+	// A loop that merely lags still takes players, because each move saves the cluster work.
+	if l.IsOverloaded() {
 		l.server.moves.busyUntil.Store(l.Nanos() + int64(time.Second))
 	}
 	l.visitPlayers()
