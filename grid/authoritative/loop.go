@@ -10,6 +10,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/named"
@@ -118,11 +119,14 @@ func (l *loop) play() {
 	l.inbox.setWakesForInputs(l.rules.Sleeps)
 	l.startSharing()
 	l.noteLoad(0, l.period())
-	timer := l.host.Clock.AfterFunc(0, l.inbox.wakeUp)
-	defer timer.Stop()
+	alarm := clock.NewAlarm(l.host.Clock, 0)
+	defer alarm.Stop()
 	for l.endErr == nil {
-		<-l.inbox.wake
-		timer.Reset(l.work())
+		select {
+		case <-l.inbox.wake:
+		case <-alarm.C:
+		}
+		alarm.Reset(l.work())
 	}
 	if errors.Is(l.endErr, ErrOver) {
 		l.share(l.host.Clock.Micros())

@@ -28,10 +28,10 @@ type Timer interface {
 
 // Wait sleeps for d. It returns false early if stop, which may be nil, is closed.
 func Wait(c Clock, d time.Duration, stop <-chan struct{}) bool {
-	over := make(chan struct{})
-	defer c.AfterFunc(d, func() { close(over) }).Stop()
+	alarm := NewAlarm(c, d)
+	defer alarm.Stop()
 	select {
-	case <-over:
+	case <-alarm.C:
 		return true
 	case <-stop:
 		return false

@@ -89,3 +89,22 @@ func TestAfterFunc(t *testing.T) {
 		}
 	})
 }
+
+// wrapped hides the system's clock, as a simulated clock does.
+type wrapped struct{ clock.Clock }
+
+func TestAlarm(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for _, c := range []clock.Clock{clock.Real(), wrapped{clock.Real()}} {
+			start := time.Now()
+			alarm := clock.NewAlarm(c, time.Hour)
+			alarm.Reset(time.Second)
+			<-alarm.C
+			alarm.Reset(2 * time.Second)
+			<-alarm.C
+			if took := time.Since(start); took != 3*time.Second {
+				t.Errorf("%T: rang for the second time after %v, want 3s", c, took)
+			}
+		}
+	})
+}
