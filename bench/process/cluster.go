@@ -22,6 +22,7 @@ type Place struct {
 	HTTP      string
 	Peer      string
 	Advertise string         // the address that peers dial; defaults to Peer
+	PublicURL string         // the node's --public-url; optional
 	Zone      string         // the node's --zone; optional
 	Namespace *lan.Namespace // nil for this process's network
 	// Parent is where the node's data directory is created. It defaults to ClusterOptions.Dir.

@@ -58,6 +58,9 @@ func (n *Node) prepare() error {
 		return fmt.Errorf("create a node's data directory: %w", err)
 	}
 	args := append([]string{"--peer-addr", n.Place.Peer}, n.cluster.secrets...)
+	if n.Place.PublicURL != "" {
+		args = append(args, "--public-url", n.Place.PublicURL)
+	}
 	if n.Place.Advertise != "" {
 		args = append(args, "--advertise-peer-addr", n.Place.Advertise)
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"time"
 )
@@ -97,4 +98,10 @@ func output(ctx context.Context, program string, args ...string) ([]byte, error)
 		err = fmt.Errorf("throng %s: %w: %s", strings.Join(args, " "), err, exit.Stderr)
 	}
 	return out, err
+}
+
+// HasFlag reports whether a throng program's serve command has a flag, such as "--zone".
+func HasFlag(ctx context.Context, program, flag string) (bool, error) {
+	help, err := output(ctx, program, "serve", "--help")
+	return slices.Contains(strings.Fields(string(help)), flag), err
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/thronggrid/throng/bench/internal/population"
 	"github.com/thronggrid/throng/bench/process"
+	"github.com/thronggrid/throng/bench/runner"
 )
 
 //go:embed arena.lua
@@ -105,7 +106,7 @@ func (t *trial) startThrong(ctx context.Context, o *Options, database, modules s
 	if t.nodes == 1 {
 		err = t.Start(ctx)
 	} else {
-		err = t.StartBalanced(ctx, t.nodes, t.nodes)
+		err = t.startCluster(ctx)
 	}
 	// The nodes' data is temporary, so the run need not wait for a clean shutdown.
 	for _, s := range t.Servers {
@@ -114,6 +115,29 @@ func (t *trial) startThrong(ctx context.Context, o *Options, database, modules s
 	t.processes = t.Processes()
 	t.crowd = newCrowd(o, t.Addrs())
 	return err
+}
+
+// startCluster starts one shard for each node. Players can follow their match, unless the server is
+// too old for that.
+func (t *trial) startCluster(ctx context.Context) error {
+	places, err := process.Loopback(t.nodes)
+	if err != nil {
+		return err
+	}
+	hasURLs, err := process.HasFlag(ctx, t.Config.Program, "--public-url")
+	if err != nil {
+		return err
+	}
+	if hasURLs {
+		for i := range places {
+			places[i].PublicURL = "ws://" + places[i].Client
+		}
+	}
+	err = t.StartClusterAt(ctx, places, runner.Shards(t.nodes)...)
+	if err != nil {
+		return err
+	}
+	return t.Cluster.AwaitBalanced(ctx, t.nodes)
 }
 
 // The database's counters. CPU time is in seconds.
