@@ -91,6 +91,8 @@ type ClusterNode struct {
 	// fingerprints of the secret's accepted values. The active value comes first. Keys is absent if
 	// the node does not report fingerprints.
 	Keys map[string][]string `json:"keys,omitempty"`
+	// PublicURL is the node's public_url. It is absent if the node has none, or is unreachable.
+	PublicURL string `json:"public_url,omitempty"`
 	// Problems holds the faults that the node reports. Each text continues "node 2 …".
 	Problems []Problem `json:"-"`
 }

@@ -60,6 +60,7 @@ func (c *Cluster) Diagnose() {
 	c.checkDigests()
 	c.checkDatabase()
 	c.checkKeys()
+	c.checkPublicURLs()
 	c.checkClosure()
 	c.checkPausedReshard()
 	slices.SortStableFunc(c.Problems, func(a, b Problem) int {

@@ -645,6 +645,9 @@ func (r *statusReply) append(b []byte) []byte {
 	if len(r.problems) > 0 {
 		n = 11
 	}
+	if len(r.publicURL) > 0 {
+		n = 12
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendString(b, r.version)
 	b = r.heartbeat.append(b)
@@ -667,6 +670,9 @@ func (r *statusReply) append(b []byte) []byte {
 		for i3 := range r.problems {
 			b = appendProblem(b, r.problems[i3])
 		}
+	}
+	if n > 11 {
+		b = pack.AppendString(b, r.publicURL)
 	}
 	return b
 }
@@ -720,6 +726,10 @@ func (r *statusReply) decode(in *pack.Cursor) (err error) {
 									list2 = append(list2, e2)
 								}
 								r.problems = list2
+								if more >= 1 {
+									more -= 1
+									r.publicURL = string(in.String())
+								}
 							}
 						}
 					}

@@ -75,6 +75,8 @@ type Options struct {
 	Running func() bool
 	// Finishing, if set, provides NodeStatus.Finishing.
 	Finishing func() bool
+	// PublicURL provides NodeStatus.PublicURL.
+	PublicURL string
 	// Report, if set, answers Gather. It is called concurrently and must not block.
 	Report func(topic string, request []byte) ([]byte, error)
 	// Checkpoints writes this node's part of each checkpoint. It is nil without a database.

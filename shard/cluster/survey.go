@@ -44,6 +44,8 @@ type NodeStatus struct {
 	// Finishing reports that the node is stopping, and may still have work that needs the shards.
 	Finishing bool
 	Problems  []Problem
+	// PublicURL is where players reach the node. It is empty if the node has none.
+	PublicURL string
 }
 
 // versionBytesMax is the length to which a node's version string is truncated.
@@ -70,6 +72,7 @@ type statusReply struct {
 	fingerprints map[string][]string `codec:"fingerprints"`
 	finishing    bool
 	problems     []Problem `codec:"omitempty"`
+	publicURL    string    `codec:"omitempty"`
 }
 
 // readSizes ignores a value that is not an array.
@@ -104,7 +107,7 @@ func (n *Node) ownStatus(r statusRequest) *statusReply {
 	s := statusReply{version: o.Version, heartbeat: *n.heartbeat(), database: d.ID,
 		databaseDown: o.DatabaseDown != nil && o.DatabaseDown(),
 		fingerprints: n.secrets().Fingerprints, finishing: o.Finishing != nil && o.Finishing(),
-		problems: n.Problems()}
+		problems: n.Problems(), publicURL: o.PublicURL}
 	if o.Full != nil {
 		s.diskFull, s.memoryFull = o.Full()
 	}
@@ -125,7 +128,8 @@ func (s *NodeStatus) decode(body []byte) error {
 	*s = NodeStatus{Answered: true, Version: r.version[:min(len(r.version), versionBytesMax)],
 		Sessions: r.heartbeat.sessions, Replicas: r.heartbeat.replicas, DiskFull: r.diskFull,
 		MemoryFull: r.memoryFull, Database: r.database, DatabaseDown: r.databaseDown,
-		Fingerprints: r.fingerprints, Finishing: r.finishing, Problems: r.problems}
+		Fingerprints: r.fingerprints, Finishing: r.finishing, Problems: r.problems,
+		PublicURL: r.publicURL}
 	for i := range min(len(s.Replicas), len(r.digests)/2) {
 		s.Replicas[i].Digest = host.Digest{Index: r.digests[2*i], Sum: r.digests[2*i+1]}
 	}

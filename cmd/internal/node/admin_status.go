@@ -140,7 +140,8 @@ func nodeOf(
 		Zone: n.Zone, Client: n.Client, HTTP: n.HTTP, Peer: n.Peer, Version: seen.Version,
 		LevelMin: n.LevelMin, LevelMax: n.LevelMax, Sessions: seen.Sessions,
 		DiskFull: seen.DiskFull, MemoryFull: seen.MemoryFull,
-		DatabaseAway: seen.DatabaseDown, Drains: n.Drains, Keys: seen.Fingerprints}
+		DatabaseAway: seen.DatabaseDown, Drains: n.Drains, Keys: seen.Fingerprints,
+		PublicURL: seen.PublicURL}
 	for _, p := range seen.Problems {
 		status := admin.StatusDegraded
 		if p.Warning {

@@ -82,7 +82,7 @@ func (n *Node) join(ctx context.Context) error {
 	err = n.core.Join(ctx, cluster.Options{
 		Begin: begin, Clock: n.clock, Logger: n.log, Random: func(b []byte) { rand.Read(b) },
 		Bootstrap: c.Cluster.Bootstrap, Join: c.Cluster.Join,
-		Addresses: n.addresses(), Zone: c.Cluster.Zone,
+		Addresses: n.addresses(), Zone: c.Cluster.Zone, PublicURL: c.Cluster.PublicURL,
 		Version: n.version, GoModule: n.goModule != nil,
 		Table: table, Replicas: c.Cluster.Replicas, Expected: n.expected(), Keys: keys,
 		DeadAfter: c.Cluster.DeadAfter, Isolate: n.setIsolated, Sessions: n.sessions, Full: n.full,
