@@ -10,6 +10,7 @@ import (
 
 	"github.com/thronggrid/throng/bench/internal/player"
 	"github.com/thronggrid/throng/bench/load"
+	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/bench/runner"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/netio/client"
@@ -138,12 +139,24 @@ func (d *demo) draw(ctx context.Context) {
 	}
 }
 
+// startCluster starts nodes on which the user's own clients follow their matches.
+func (d *demo) startCluster(ctx context.Context) error {
+	places, err := process.Loopback(d.options.Nodes)
+	if err != nil {
+		return err
+	}
+	for i := range places {
+		places[i].PublicURL = "ws://" + places[i].Client
+	}
+	return d.StartClusterAt(ctx, places)
+}
+
 // start starts the servers, or connects to running ones, and creates the leaderboard.
 func (d *demo) start(ctx context.Context) (err error) {
 	if d.options.Nodes == 1 {
 		d.Config.Selection.Admin = true // for the console
 		err = d.Start(ctx)
-	} else if err = d.StartCluster(ctx, d.options.Nodes); err == nil {
+	} else if err = d.startCluster(ctx); err == nil {
 		for _, n := range d.Cluster.Nodes {
 			d.restarters = append(d.restarters, newRestarter(n, d.counters))
 		}

@@ -1,5 +1,6 @@
 # A three-node cluster with one volume per node. See https://github.com/thronggrid/throng/blob/main/docs/operate/configure.md to start it, or
 # https://github.com/thronggrid/throng/blob/main/docs/operate/production.md to use three machines.
+# For players on other devices, set PUBLIC_HOST to this machine's name or address.
 name: throng
 
 x-environment: &environment
@@ -29,6 +30,7 @@ services:
       <<: *environment
       THRONG_ADVERTISE_PEER_ADDR: node1:7402
       THRONG_ADVERTISE_CLIENT_ADDR: localhost:7400
+      THRONG_PUBLIC_URL: ws://${PUBLIC_HOST:-localhost}:7400
     ports: ["7400:7400"]
     volumes: ["keys:/keys:ro", "node1:/var/lib/throng"]
 
@@ -38,6 +40,7 @@ services:
       <<: *environment
       THRONG_ADVERTISE_PEER_ADDR: node2:7402
       THRONG_ADVERTISE_CLIENT_ADDR: localhost:7410
+      THRONG_PUBLIC_URL: ws://${PUBLIC_HOST:-localhost}:7410
     ports: ["7410:7400"]
     volumes: ["keys:/keys:ro", "node2:/var/lib/throng"]
 
@@ -47,6 +50,7 @@ services:
       <<: *environment
       THRONG_ADVERTISE_PEER_ADDR: node3:7402
       THRONG_ADVERTISE_CLIENT_ADDR: localhost:7420
+      THRONG_PUBLIC_URL: ws://${PUBLIC_HOST:-localhost}:7420
     ports: ["7420:7400"]
     volumes: ["keys:/keys:ro", "node3:/var/lib/throng"]
 

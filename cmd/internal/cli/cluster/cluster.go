@@ -41,7 +41,13 @@ without a TCP port. Use --database-url or THRONG_DATABASE_URL for another
 database, or --no-database to disable these features.
 
 To run a game from 'throng init', add --config throng.yaml. All nodes read that
-file, but this command chooses their addresses, data directories and keys.
+file, but this command chooses their addresses, public URLs, data directories
+and keys.
+
+Throng's SDKs move to the node of their match, as in production. The nodes
+listen only on 127.0.0.1, so a player on another device, who comes through a
+tunnel or proxy, does not move. In a cluster from an earlier release, nobody
+moves until you run 'throng admin finalise'.
 
 Do not use this in production, because all nodes share one machine.
 To set up a production cluster, see
@@ -59,6 +65,7 @@ type clusterOptions struct {
 	nodes, port    int
 	dir, scriptDir string
 	configFile     string
+	certFile       string // the nodes' tls_cert_file
 	revive         time.Duration
 	database       database.Flag
 	noDatabase     bool
@@ -99,19 +106,24 @@ func New() *cobra.Command {
 	return cmd
 }
 
-// readConfig takes the defaults of --script-dir and --database-url from the file in --config.
+// readConfig reads the settings that the nodes will get from their file and the environment. The
+// file in --config also has the defaults of --script-dir and --database-url.
 func (o *clusterOptions) readConfig(stderr io.Writer) error {
 	sources := new(config.Flags).Sources(os.Environ())
-	if o.configFile == "" {
-		if sources.IgnoresProject() {
-			fmt.Fprintln(stderr, "./throng.yaml is not read: to use it, add --config throng.yaml")
-		}
-		return nil
+	sources.File = cmp.Or(o.configFile, sources.File)
+	if o.configFile == "" && sources.IgnoresProject() {
+		fmt.Fprintln(stderr, "./throng.yaml is not read: to use it, add --config throng.yaml")
 	}
-	sources.File = o.configFile
 	c, err := config.Load(sources)
 	if err != nil {
 		return exit.AsUsage(err)
+	}
+	o.certFile = c.Clients.TLSCertFile
+	if c.Cluster.PublicURL != "" {
+		fmt.Fprintln(stderr, "public_url is not used, because each node needs its own")
+	}
+	if o.configFile == "" {
+		return nil
 	}
 	if o.noDatabase && c.Node.DatabaseURL != "" {
 		return exit.Usagef("--no-database: the configuration sets database_url")
@@ -168,7 +180,10 @@ func runCluster(ctx context.Context, stdout, stderr io.Writer, o *clusterOptions
 	if err := o.checkData(dir); err != nil {
 		return err
 	}
-	places := process.Row(o.nodes, o.port)
+	places, err := o.places(stderr)
+	if err != nil {
+		return err
+	}
 	for _, p := range places {
 		for _, addr := range []string{p.Client, p.HTTP, p.Peer} {
 			if err := network.TryListen(addr); err != nil {
@@ -180,6 +195,9 @@ func runCluster(ctx context.Context, stdout, stderr io.Writer, o *clusterOptions
 	options := process.ClusterOptions{Dir: dir, Places: places, Logs: dir, Limits: true}
 	// The nodes cannot share a configured gRPC port. Each still serves gRPC on its client port.
 	options.Args = []string{"--grpc-addr="}
+	if places[0].PublicURL == "" {
+		options.Args = append(options.Args, "--public-url=") // overrides a configured one
+	}
 	if o.scriptDir != "" {
 		options.Args = append(options.Args, "--script-dir", o.scriptDir)
 	}

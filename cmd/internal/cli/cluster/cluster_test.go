@@ -1,12 +1,15 @@
 package cluster
 
 import (
+	"io"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
+	"github.com/thronggrid/throng/cmd/internal/cli/keys"
 )
 
 func TestProjectFile(t *testing.T) {
@@ -27,5 +30,38 @@ func TestProjectFile(t *testing.T) {
 	}
 	if o.noDatabase = true; !exit.IsUsage(o.readConfig(&said)) {
 		t.Error("--no-database was ignored")
+	}
+}
+
+func TestPublicURLs(t *testing.T) {
+	for hosts, want := range map[string]string{
+		"":                       "ws://127.0.0.1:9010",
+		"localhost,127.0.0.1":    "wss://127.0.0.1:9010",
+		"game.example,localhost": "wss://localhost:9010",
+		"game.example":           "",
+	} {
+		t.Run(hosts, func(t *testing.T) {
+			if hosts != "" {
+				dir := t.TempDir()
+				generate := keys.New()
+				generate.SetArgs([]string{"--tls", hosts, dir})
+				generate.SetOut(io.Discard)
+				generate.SetErr(io.Discard)
+				program.Must(t, generate.Execute())
+				t.Setenv("THRONG_TLS_CERT_FILE", filepath.Join(dir, "tls.pem"))
+				t.Setenv("THRONG_TLS_KEY_FILE", filepath.Join(dir, "tls.key"))
+			}
+			o := clusterOptions{nodes: 3, port: 9000}
+			var said strings.Builder
+			program.Must(t, o.readConfig(&said))
+			places, err := o.places(&said)
+			program.Must(t, err)
+			if got := places[1].PublicURL; got != want {
+				t.Errorf("node 2 has the URL %q, want %q", got, want)
+			}
+			if strings.Contains(said.String(), "will not move") != (want == "") {
+				t.Errorf("the notice is %q", &said)
+			}
+		})
 	}
 }

@@ -53,7 +53,8 @@ func checkNode(t *testing.T, node string, founds bool, environment ...map[string
 	}
 	var environ []string
 	for name, value := range all {
-		environ = append(environ, name+"="+strings.ReplaceAll(value, "%H", node))
+		value = strings.NewReplacer("%H", node, "${PUBLIC_HOST:-localhost}", "localhost").Replace(value)
+		environ = append(environ, name+"="+value)
 	}
 	c, err := config.Load(config.Sources{Environ: environ})
 	if err != nil {
@@ -83,6 +84,7 @@ func TestDeployedCluster(t *testing.T) {
 		Services map[string]struct {
 			Environment map[string]string
 			Volumes     []string
+			Ports       []string
 		}
 		Volumes map[string]any
 	}
@@ -100,6 +102,10 @@ func TestDeployedCluster(t *testing.T) {
 	for _, node := range []string{"node1", "node2", "node3"} {
 		checkNode(t, node, false, unit, among)
 		checkNode(t, node, false, image, all.Services[node].Environment)
+		published, _, _ := strings.Cut(all.Services[node].Ports[0], ":")
+		if got := all.Services[node].Environment["THRONG_PUBLIC_URL"]; !strings.HasSuffix(got, ":"+published) {
+			t.Errorf("%s has the public URL %q, but the port %s", node, got, published)
+		}
 		more := records.Services[node].Environment
 		checkNode(t, node, false, image, all.Services[node].Environment, more)
 		if u, err := url.Parse(more[database.URLVariable]); err != nil ||
