@@ -44,10 +44,11 @@ type localCluster struct {
 var nodeRow = regexp.MustCompile(`^\d +127.*(kill -9 .*)`)
 
 // startLocalCluster runs throng cluster until the test ends.
-func startLocalCluster(t *testing.T, dir string, port int) *localCluster {
+func startLocalCluster(t *testing.T, dir string, port int, flags ...string) *localCluster {
 	t.Helper()
 	cmd := exec.Command("throng", "cluster", "--dir", dir, "--port", strconv.Itoa(port),
 		"--revive", "500ms")
+	cmd.Args = append(cmd.Args, flags...)
 	cmd.Stderr = os.Stderr
 	stdout, err := cmd.StdoutPipe()
 	if err != nil {

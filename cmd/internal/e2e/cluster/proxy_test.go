@@ -78,11 +78,13 @@ type proxyAddrs struct{ http, grpc string }
 
 // startProxy runs nginx or HAProxy with the configuration in the manual, on other addresses and without TLS.
 func startProxy(t *testing.T, name string, nodes []string) proxyAddrs {
-	path, err := exec.LookPath(name)
-	if err != nil {
-		path, err = exec.LookPath("/usr/sbin/" + name)
-	}
-	needs.Met(t, err)
+	at := proxyAddrs{program.FreeAddr(t), program.FreeAddr(t)}
+	runProxy(t, name, at, strings.NewReplacer(" ssl;", ";", "ssl_", "#").Replace(proxyConfig(t, name, at, nodes)))
+	return at
+}
+
+// proxyConfig returns the manual's configuration of nginx or HAProxy, with other addresses.
+func proxyConfig(t *testing.T, name string, at proxyAddrs, nodes []string) string {
 	manual := map[string]string{"nginx": "docs/operate/production.md", "haproxy": "docs/operate/proxy.md"}[name]
 	text, err := os.ReadFile(filepath.Join(program.Root(t), manual))
 	program.Must(t, err)
@@ -94,12 +96,21 @@ func startProxy(t *testing.T, name string, nodes []string) proxyAddrs {
 			config = cmp.Or(config, b.Text)
 		}
 	}
-	at := proxyAddrs{program.FreeAddr(t), program.FreeAddr(t)}
 	config = strings.NewReplacer("10.0.0.1:7400", nodes[0], "10.0.0.2:7400", nodes[1], "10.0.0.3:7400", nodes[2],
-		":7350", at.http, "7350", at.http, ":7349", at.grpc, "7349", at.grpc, " ssl;", ";", "ssl_", "#").Replace(config)
+		":7350", at.http, "7350", at.http, ":7349", at.grpc, "7349", at.grpc).Replace(config)
 	if config == "" || strings.Contains(config, "10.0.") {
 		t.Fatalf("%s needs a configuration for %s with three nodes; got %q", manual, name, config)
 	}
+	return config
+}
+
+// runProxy runs nginx or HAProxy until the test ends.
+func runProxy(t *testing.T, name string, at proxyAddrs, config string) {
+	path, err := exec.LookPath(name)
+	if err != nil {
+		path, err = exec.LookPath("/usr/sbin/" + name)
+	}
+	needs.Met(t, err)
 	dir := t.TempDir()
 	file := filepath.Join(dir, "proxy.conf")
 	args := []string{"-db", "-f", file}
@@ -127,5 +138,4 @@ func startProxy(t *testing.T, name string, nodes []string) proxyAddrs {
 		}
 		return err == nil
 	})
-	return at
 }
