@@ -43,6 +43,18 @@ service:
   ports: [7400] # [7349, 7350] for a game that was shipped for Nakama
   annotations: {}
 
+# The address of your ingress as players dial it, without a path, such as wss://game.example. Each pod
+# then gets a URL below it and its own Service, so that players can move to the pod of their match.
+# The image must be version 0.7.0 or later.
+publicURL: ""
+
+# An Ingress for publicURL, which is created if className is set.
+ingress:
+  className: ""
+  # The Secret with the host's certificate.
+  tlsSecret: ""
+  annotations: {}
+
 # Each node's volume. After the installation, the class is fixed and volumes are resized by hand.
 storage:
   size: 20Gi

@@ -46,12 +46,17 @@ func render(t *testing.T, values string) map[string]manifest {
 
 func TestChartRejectsMistakes(t *testing.T) {
 	for values, want := range map[string]string{
-		"nodes=2":                             "nodes",
-		"replicas=5":                          "replicas",
-		"config.client_addr=:7350":            "remove config.client_addr",
-		"modules.path=/m,modules.configMap=m": "set only one",
-		"config.shutdown_timeout=90":          "such as 90s",
-		"upgradeGuard=false":                  "upgradeGuard",
+		"nodes=2":                              "nodes",
+		"replicas=5":                           "replicas",
+		"config.client_addr=:7350":             "remove config.client_addr",
+		"modules.path=/m,modules.configMap=m":  "set only one",
+		"config.shutdown_timeout=90":           "such as 90s",
+		"config.public_url=ws://a":             "with publicURL",
+		"publicURL=https://a":                  "publicURL",
+		"publicURL=wss://a/game":               "publicURL",
+		"ingress.className=c":                  "needs publicURL",
+		"publicURL=ws://a,ingress.tlsSecret=s": "wss://",
+		"upgradeGuard=false":                   "upgradeGuard",
 	} {
 		out, err := helm("template", "--set", values).CombinedOutput()
 		if err == nil || !strings.Contains(string(out), want) {
@@ -65,6 +70,27 @@ func TestChartRestartsPodsOnlyForNewConfiguration(t *testing.T) {
 	for values, want := range map[string]bool{"bootstrap=false": false, "nodes=5": false, "config.api_key=k": true} {
 		if got := !reflect.DeepEqual(render(t, values)["StatefulSet"].Spec.Template, before); got != want {
 			t.Errorf("%s: the pod template changed: %v, want %v", values, got, want)
+		}
+	}
+}
+
+// Released images reject a key that they do not know.
+func TestChartSetsNoPublicURLByDefault(t *testing.T) {
+	if all := strings.ToLower(output(t, helm("template", "game"))); strings.Contains(all, "public_url") {
+		t.Errorf("the default values set public_url:\n%s", all)
+	}
+}
+
+func TestChartAddsRoutesWithoutRestart(t *testing.T) {
+	const values = "publicURL=wss://game.example,ingress.className=c,nodes="
+	three, five := render(t, values+"3"), render(t, values+"5")
+	if !reflect.DeepEqual(three["StatefulSet"].Spec.Template, five["StatefulSet"].Spec.Template) {
+		t.Error("more nodes change the pod template")
+	}
+	all := output(t, helm("template", "--set", values+"5", "game"))
+	for _, part := range []string{"path: /pod/game-4\n", "service: {name: game-4,", "pod-name: game-4\n"} {
+		if !strings.Contains(all, part) {
+			t.Errorf("the fifth pod has no %q", part)
 		}
 	}
 }

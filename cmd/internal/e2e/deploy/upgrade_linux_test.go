@@ -66,7 +66,7 @@ func (r release) upgradeThroughFailures() {
 	r.storeModules("second")
 	r.crash("game-1")
 	before := r.refusals()
-	upgrade := r.upgrade("image=throng:v2,storage.size=30Gi")
+	upgrade := r.upgrade("image=throng:v2,storage.size=30Gi," + ingressValues)
 	r.until("the first restart is refused", func() bool { return r.refusals() > before })
 
 	delete(r.down, "game-1")
@@ -83,6 +83,7 @@ func (r release) upgradeThroughFailures() {
 	r.finish(r.start("kubectl", "delete", "--wait=false", "pod", "game-0"))
 	r.finish(upgrade)
 	r.serves("throng:v2", "second")
+	r.checkRoutes()
 }
 
 // rollBack leaves a version that does not start, for the first one. The operator's ConfigMap keeps the new modules.

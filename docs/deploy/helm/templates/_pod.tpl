@@ -9,6 +9,11 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 .{{ .Release.Name }}-peers.{{ .Release.Namespace }}.svc:7402
 {{- end }}
 
+{{/* The path of a pod's public URL, given the pod's name. */}}
+{{- define "throng.podPath" -}}
+/pod/{{ . }}
+{{- end }}
+
 {{/* The directory of the modules, or nothing if there are none. */}}
 {{- define "throng.moduleDir" -}}
 {{- if and .Values.modules.configMap .Values.modules.path }}

@@ -3,6 +3,9 @@
 {{- fail (printf "remove config.%s, because the chart sets it" .) }}
 {{- end }}
 {{- end }}
+{{- if hasKey .Values.config "public_url" }}
+{{- fail "replace config.public_url with publicURL, because each pod needs its own URL" }}
+{{- end }}
 {{- $peers := list }}
 {{- range until (int .Values.nodes) }}
 {{- $peers = append $peers (printf "%s-%d%s" $.Release.Name . (include "throng.peerSuffix" $)) }}

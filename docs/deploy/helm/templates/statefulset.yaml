@@ -57,6 +57,11 @@ spec:
                 fieldRef: {fieldPath: metadata.name}
             - name: THRONG_CONFIG
               value: /etc/throng/$(POD_NAME).yaml
+            {{- with .Values.publicURL }}
+            # Not in the ConfigMap, where it would also reach pods with an image that rejects the key.
+            - name: THRONG_PUBLIC_URL
+              value: {{ print . (include "throng.podPath" "$(POD_NAME)") | quote }}
+            {{- end }}
           {{- with .Values.envSecret }}
           envFrom:
             - secretRef:
