@@ -339,6 +339,7 @@ export interface ClusterNode {
   memory_full: boolean;
   database_away: boolean;
   keys?: Record<string, string[]> | undefined;
+  public_url?: string | undefined;
 }
 
 export interface ClusterReplica {
