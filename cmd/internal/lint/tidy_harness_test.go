@@ -34,6 +34,7 @@ var harnessReplaces = map[string]string{
 // outsideHarness lists the functions ("dir/file.go Func") that need not use the harness, each with the reason.
 var outsideHarness = map[string]string{
 	"cmd/internal/e2e/abuse/secrets_uses_test.go ask":                  "puts a secret into every part of a request",
+	"cmd/internal/e2e/cluster/moves_test.go checkNodePaths":            "calls a proxy over TLS",
 	"cmd/internal/e2e/cluster/proxy_buyers_test.go post":               "sends a chunked body that Go cannot resend",
 	"cmd/internal/e2e/deploy/kubernetes_linux_test.go call":            "calls Kubernetes over TLS",
 	"cmd/internal/e2e/deploy/kubernetes_linux_test.go startKubernetes": "creates the client for Kubernetes",

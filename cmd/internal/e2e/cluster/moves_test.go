@@ -105,8 +105,8 @@ func checkNodePaths(t *testing.T, c *process.Cluster, proxy string, trust *tls.C
 	}
 }
 
-// followMatch puts one player from each address into a new match. It waits until all but one have moved, and checks that
-// they still get match data.
+// followMatch puts one player from each address into a new match. It waits until all but one have moved, and checks
+// that they still get match data.
 func followMatch(t *testing.T, addrs []string, trust *tls.Config) {
 	ctx, cancel := context.WithTimeout(t.Context(), program.Patience)
 	defer cancel()
