@@ -138,6 +138,9 @@ func (a *Applicant) append(b []byte) []byte {
 // attempt returns the message that asks a match to accept the applicant. Hosts on earlier releases
 // ignore the fields that they do not know.
 func (a *Applicant) attempt(id grid.ID) []byte {
+	if !a.paced && !a.movable {
+		return a.append(newMessage(askJoin, id, applicantFields))
+	}
 	b := a.append(newMessage(askJoin, id, applicantFields+2))
 	b = pack.AppendBool(b, a.paced)
 	return pack.AppendBool(b, a.movable)

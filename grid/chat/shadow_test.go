@@ -39,13 +39,13 @@ func TestShadowedPushes(t *testing.T) {
 		if _, err := c.Apply(&turn, x.kind, body, nil); err != nil {
 			t.Fatal(err)
 		}
-		for who, want := range map[grid.Listener]string{
+		for who, want := range map[*grid.Listener]string{
 			{Session: 1, User: free.User}:                   x.sender,
 			{Session: 5, User: free.User}:                   x.sender, // the sender's other session
 			{Session: 2, User: person(2)}:                   x.others,
 			{Session: 999, User: server.User, Server: true}: x.servers,
 		} {
-			if got := pushedTo(t, &e, &who); got != want {
+			if got := pushedTo(t, &e, who); got != want {
 				t.Errorf("%+v of a player, shadowed: %v: session %d is pushed %q, want %q",
 					x.r, x.who.Shadowed, who.Session, got, want)
 			}

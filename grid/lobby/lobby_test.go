@@ -156,7 +156,8 @@ func TestAgainstModel(t *testing.T) {
 			switch action := random.IntN(20); {
 			case action < 10 || all[id] == nil:
 				all.assign(t, s, turn, Request{Lobby: []string{"a\x00", "a\x00X", "ab\x00"}[random.IntN(3)],
-					Users: users, Size: size, Candidate: grid.ID{1, byte(step), byte(step >> 8)}, Node: random.Uint32N(3)})
+					Users: users, Size: size, Candidate: grid.ID{1, byte(step), byte(step >> 8)},
+					Node: random.Uint32N(3)})
 			case action < 16:
 				all.report(s, turn, id, random)
 			case action < 18:

@@ -12,9 +12,8 @@ type Alarm struct {
 
 // NewAlarm returns an Alarm that rings after d.
 func NewAlarm(c Clock, d time.Duration) Alarm {
-	if _, isReal := c.(*real); isReal {
-		timer := time.NewTimer(d)
-		return Alarm{C: timer.C, Timer: timer}
+	if system, isReal := c.(*real); isReal {
+		return system.newAlarm(d)
 	}
 	rings := make(chan time.Time, 1)
 	ring := func() {

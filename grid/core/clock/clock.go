@@ -96,3 +96,8 @@ func (r *real) Sources() (counted, system int64) {
 func (r *real) Keeper() *Keeper { return &r.keeper }
 
 func (r *real) AfterFunc(d time.Duration, f func()) Timer { return time.AfterFunc(d, f) }
+
+func (r *real) newAlarm(d time.Duration) Alarm {
+	timer := time.NewTimer(d)
+	return Alarm{C: timer.C, Timer: timer}
+}
