@@ -11,6 +11,8 @@ import (
 // closes first, as Throng's SDKs do.
 const (
 	closeDelay = 300 * time.Millisecond
+	// closeDelayMoved outlasts a game that loads a scene, because a move must lose no push.
+	closeDelayMoved = 10 * time.Second
 	// closeDelayStopping lasts three frames of a game. All sockets wait at the same time.
 	closeDelayStopping = 50 * time.Millisecond
 )
@@ -28,11 +30,14 @@ func (k *Conn) delaysClose() bool {
 	if !w.saidGoodbye {
 		return false
 	}
+	delay := closeDelay
+	if w.moved {
+		delay = closeDelayMoved
+	}
 	if w.quietSince == 0 {
 		w.quietSince = l.millis()
-		k.deadline = l.after(closeDelay) + LingerTicks
+		k.deadline = l.after(delay) + LingerTicks
 	}
-	delay := closeDelay
 	if l.Shutdown {
 		delay = closeDelayStopping
 	}

@@ -20,6 +20,7 @@ type webSocket struct {
 	closed      bool           // the close frame was written
 	awaitsClose bool           // the client's close frame is still expected; see shutdown.go
 	saidGoodbye bool           // the close frame is being delayed; see close_delay.go
+	moved       bool           // the goodbye ends a move, so the delay is longer
 	quietSince  uint32         // when that delay began, as returned by millis, or 0
 	translator  Translator     // nil for the binary protocol
 	unfinished  *unfinished    // partial message or unsent upgrade response, or nil
@@ -192,6 +193,7 @@ func (w *webSocket) closing(g *wire.Goodbye) {
 		return
 	}
 	w.saidGoodbye = g.Reason != wire.Silent // a silent client would not read it in time
+	w.moved = g.Reason == wire.Moved
 	w.code, w.text = websocket.PolicyViolation, g.Text
 	if w.translator == nil {
 		w.text = fmt.Sprintf("%d: %s", g.Reason, g.Text)
