@@ -1,7 +1,9 @@
 package client
 
 import (
+	"cmp"
 	"context"
+	"crypto/tls"
 	"errors"
 	"time"
 
@@ -29,6 +31,7 @@ type move struct {
 	drained  chan struct{} // signalled when all requests have their replies too
 	cancel   context.CancelFunc
 	done     chan struct{} // closed when the goroutine has ended
+	secure   *tls.Config   // nil unless the old link uses TLS
 	next     *link         // the new link, once it is welcomed
 }
 
@@ -41,6 +44,7 @@ func (c *Client) onMove(in *pack.Cursor) {
 	}
 	ctx, cancel := context.WithCancel(c.life)
 	m := &move{drained: make(chan struct{}, 1), cancel: cancel, done: make(chan struct{})}
+	m.secure = cmp.Or(c.options.TLS, tlsOf(c.mu.link.conn))
 	c.mu.move = m
 	token := c.mu.resume
 	go func() {
@@ -68,7 +72,7 @@ func (c *Client) dialMove(
 ) (next *link, inDoubt bool) {
 	dialing, cancel := context.WithTimeout(ctx, c.options.HelloIn)
 	defer cancel()
-	conn, err := dialWebSocket(dialing, url, c.options.TLS)
+	conn, err := dialWebSocket(dialing, url, m.secure)
 	if err != nil {
 		return nil, false
 	}

@@ -55,6 +55,16 @@ func dialWebSocket(ctx context.Context, address string, secure *tls.Config) (net
 	return &webSocket{Conn: conn, in: cmp.Or(in, bufio.NewReader(conn))}, nil
 }
 
+// tlsOf returns the default TLS configuration if conn is a wss connection, and otherwise nil.
+func tlsOf(conn net.Conn) *tls.Config {
+	if w, is := conn.(*webSocket); is {
+		if _, isSecure := w.Conn.(*tls.Conn); isSecure {
+			return new(tls.Config)
+		}
+	}
+	return nil
+}
+
 func (w *webSocket) Write(b []byte) (int, error) {
 	if err := w.writeFrame(ws.NewBinaryFrame(b)); err != nil {
 		return 0, err

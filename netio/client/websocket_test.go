@@ -19,7 +19,8 @@ func TestMoveNeverLeavesTLS(t *testing.T) {
 		t.Fatal(err)
 	}
 	listener.Close()
-	for scheme, secure := range map[string]*tls.Config{"ws": {}, "http": nil} {
+	afterMoveToTLS := tlsOf(&webSocket{Conn: new(tls.Conn)})
+	for scheme, secure := range map[string]*tls.Config{"ws": afterMoveToTLS, "http": nil} {
 		_, err := dialWebSocket(t.Context(), scheme+"://"+listener.Addr().String(), secure)
 		if err == nil || !strings.Contains(err.Error(), "will not connect") {
 			t.Errorf("%s: %v", scheme, err)
