@@ -91,6 +91,8 @@ namespace Throng
             if (!first) Loop.Raise(Missed);
         }
 
+        internal void Moved() => _statuses.Reconnected();
+
         internal void Changed(ConnectionState state, ThrongException? reason)
         {
             if (state == ConnectionState.Closed)

@@ -27,6 +27,7 @@ namespace Throng
         private readonly CancellationTokenSource _closed = new();
         private readonly Alarm _backoff = new();
         private Link? _link;
+        private Move? _move; // the latest attempt
         private byte[]? _resume, _lateResume;
         private int _lateHellos;
         private double _welcomedAt;
@@ -106,6 +107,7 @@ namespace Throng
             State = ConnectionState.Closed;
             _closed.Cancel();
             Requests.Close(reason);
+            _move?.Abandon();
             _link?.End(reason);
             _backoff.Ring();
             Client.Changed(State, reason);
@@ -125,6 +127,7 @@ namespace Throng
                 await Task.Delay((int)Math.Clamp(_patience / 4, 1, 250));
                 _link?.Tick(Client.Streams.Values.Any(static stream => stream is Match),
                     Client.Searches.Tickets.Length > 0 || Client.Streams.Values.Any(static stream => stream is Party));
+                _move?.Tick();
                 Client.Departures.Tick();
                 foreach (var stream in Client.Streams.Values) stream.Tick();
                 Requests.Flush();
@@ -159,12 +162,55 @@ namespace Throng
         {
             var ((provider, credential), resume) = (await Credentials.Current(), _resume);
             Closed.ThrowIfCancellationRequested();
-            var link = _link = new Link(this, _patience);
-            var hello = Frames.HelloFrame(provider, credential, _nonce, resume, Welcome != null, Options.GameVersion);
-            var error = await link.Run(Address, Options, hello);
-            if (link.Stage == Stage.SentHello && resume != null)
-                (_lateHellos, _lateResume) = (Math.Min(_lateHellos + 1, LateHellosMax), resume);
+            var link = _link = new Link(this, Address, _patience);
+            var moving = Move.IsPossible(Address, Options) ? Moving.IfOffered : Moving.Never;
+            link.Start(
+                Frames.HelloFrame(provider, credential, _nonce, resume, Welcome != null, Options.GameVersion, moving));
+            var error = await EndOf(link);
+            if (link.Stage == Stage.SentHello && resume != null) ExpectLateHello(resume);
             return error;
+        }
+
+        /// <summary>Waits for the end of a link, and of the links to which the session moves from it.</summary>
+        private async Task<ThrongException> EndOf(Link link)
+        {
+            for (; ; link = _link!)
+            {
+                var error = await link.Completion;
+                if (_move != null) await _move.Over;
+                if (_link == link) return error;
+            }
+        }
+
+        private void Follow(Reader offer, Link old)
+        {
+            var busy = _move is { IsOver: false } || Requests.Held();
+            offer.Array(1);
+            var target = Move.Target(old.Address, offer.String());
+            if (busy || !old.Open || target == null || !Move.IsPossible(Address, Options)) return;
+            var hello = Frames.HelloFrame("", "", _nonce, _resume, reconnects: true, Options.GameVersion, Moving.Now);
+            var next = new Link(this, target, _patience);
+            _move = new Move(this, old, next, hello);
+            next.Start(hello: null);
+        }
+
+        /// <summary>Continues the session on a link, whose frames follow.</summary>
+        public void Moved(Link link, Welcome welcome)
+        {
+            _link = link;
+            Requests.Attach(link, welcome);
+            link.Ping(_patience); // tells the new node how closely to watch this client
+            Requests.Resume();
+            Client.Moved();
+        }
+
+        /// <summary>Notes that the hello of a failed move may have taken the session, or may still do so.</summary>
+        public void MayHaveMoved() => ExpectLateHello(_resume!);
+
+        private void ExpectLateHello(byte[] resume)
+        {
+            _lateHellos = Math.Min(_lateHellos + 1, LateHellosMax);
+            _lateResume = resume;
         }
 
         /// <summary>
@@ -198,7 +244,9 @@ namespace Throng
 
         public void Frame(int kind, int flags, uint id, Reader body)
         {
-            if ((flags & Frames.Reply) == 0) Client.Receive(kind, body);
+            var isPush = (flags & Frames.Reply) == 0;
+            if (isPush && kind == Frames.Move) Follow(body, _link!);
+            else if (isPush) Client.Receive(kind, body);
             else if (Requests.Answer(kind, flags, id, body) is { } error) Client.ReportError(error);
             if (_link!.Goodbye != null && Requests.InFlight == 0) _link.End(_link.Goodbye);
         }

@@ -9,10 +9,11 @@ namespace Throng
     /// </summary>
     internal static class Frames
     {
-        public const int Hello = 0x0001, Goodbye = 0x0002, Ping = 0x0003, Missed = 0x0004;
+        public const int Hello = 0x0001, Goodbye = 0x0002, Ping = 0x0003, Missed = 0x0004, Move = 0x0006;
         public const int Follow = 0x0303, Unfollow = 0x0304, MatchSend = 0x0C01;
         public const int Reply = 1, Error = 2, NoReply = 4;
         public const int HeaderBytes = 12, BytesMax = 16 << 20, Maintenance = 1008, Outdated = 2007, SessionEnded = 2005, SessionReplaced = 2006;
+        public const int Moved = 1009;
         private const int Version = 1;
 
         /// <summary>Empties the writer, and starts a frame in it.</summary>
@@ -29,13 +30,15 @@ namespace Throng
         }
 
         public static byte[] HelloFrame(string provider, string credential, byte[] nonce, byte[]? resume,
-            bool reconnects, string? gameVersion)
+            bool reconnects, string? gameVersion, Moving moving)
         {
-            var w = new Writer().Begin(Hello, 0, 1).Array(gameVersion == null ? 9 : 10);
+            var w = new Writer().Begin(Hello, 0, 1).Array(moving == Moving.Now ? 12 : 11);
             w.Number(Version).Number(Version);
             w.String(provider).Field("the login").String(credential).Bytes(nonce).String("throng-csharp");
             (resume == null ? w.Nil() : w.Bytes(resume)).Bool(true).Bool(reconnects);
-            return (gameVersion == null ? w : w.String(gameVersion)).End().ToArray();
+            w.String(gameVersion ?? "").Bool(moving != Moving.Never);
+            if (moving == Moving.Now) w.Bool(true);
+            return w.End().ToArray();
         }
 
         private static TimeSpan Delay(Reader r) => TimeSpan.FromMilliseconds(Math.Clamp(r.Number(), 0, int.MaxValue));
@@ -65,6 +68,9 @@ namespace Throng
             return new(code, r.String()) { Goodbye = number, Reason = reason, RetryAfter = Delay(r) };
         }
     }
+
+    /// <summary>Whether a hello declines offers to move, asks for them, or accepts one.</summary>
+    internal enum Moving { Never, IfOffered, Now }
 
     /// <summary>The reply to hello.</summary>
     internal sealed class Welcome

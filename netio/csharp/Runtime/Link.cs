@@ -7,7 +7,7 @@ using System.Threading.Tasks;
 namespace Throng
 {
     /// <summary>How far a link's handshake got.</summary>
-    internal enum Stage { Opening, SentHello, Rejected, Welcomed }
+    internal enum Stage { Opening, Opened, SentHello, Rejected, Welcomed }
 
     /// <summary>One socket, from its hello to its end.</summary>
     internal sealed class Link
@@ -15,11 +15,12 @@ namespace Throng
         /// <summary>
         /// The unsent bytes above which match data is dropped. It also limits a write, and reading ahead.
         /// </summary>
-        private const int BacklogBytesMax = 256 << 10;
+        public const int BacklogBytesMax = 256 << 10;
         private const int ReadBytes = 16 << 10;
         /// <summary>The frame id of the ping that follows a pause.</summary>
         private const uint WakePing = uint.MaxValue;
         private const uint TimedPing = WakePing - 1;
+        private const uint DrainPing = WakePing - 2;
         private const double MeasureEvery = 2000;
 
         private readonly Connection _connection;
@@ -44,11 +45,27 @@ namespace Throng
         private double _ranAt, _measureAt;
         private double? _timedAt; // when the unanswered TimedPing was sent
         private int _ticks; // since the deadline was set
+        private int _drains; // unanswered DrainPings
+        private bool _keeps; // the frames after a move's welcome wait for Release
 
-        public Link(Connection connection, double patience) =>
-            (_connection, _loop, _patience, _deadline) =
-                (connection, connection.Loop, patience, connection.Loop.Now + patience);
+        public Link(Connection connection, Uri address, double patience)
+        {
+            _connection = connection;
+            _loop = connection.Loop;
+            _patience = patience;
+            _deadline = _loop.Now + patience;
+            Address = address;
+        }
 
+        public Uri Address { get; }
+        /// <summary>Called after the socket has opened, after data has been handled, and at the end.</summary>
+        public Action? Changed { get; set; }
+        public Welcome? Welcome { get; private set; }
+        /// <summary>Set when the link has ended.</summary>
+        public ThrongException? Reason { get; private set; }
+        /// <summary>Completes with the reason.</summary>
+        public Task<ThrongException> Completion => _ended.Task;
+        public bool Drained => _drains == 0;
         public Stage Stage { get; private set; }
         /// <summary>Set when the server has said goodbye. It still answers requests, but reads no more.</summary>
         public ThrongException? Goodbye { get; private set; }
@@ -60,23 +77,57 @@ namespace Throng
         /// <summary>The silence before a ping, and its time limit. In a match, other players are waiting.</summary>
         private double SilenceMax => _playing ? Math.Max(_patience / 5, Math.Min(_patience, 2000)) : _patience;
         private bool Ended => _stop.IsCancellationRequested;
+        private bool Keeping => _keeps && Welcome != null;
 
-        /// <summary>Connects, and returns the reason when the link has ended.</summary>
-        public Task<ThrongException> Run(Uri address, Options options, byte[] hello)
+        /// <summary>
+        /// Connects. Without a hello, the link is for a move: it waits for Greet, and calls its connection only after
+        /// Release.
+        /// </summary>
+        public void Start(byte[]? hello)
         {
-            _ = Serve(address, options, hello);
-            return _ended.Task;
+            _keeps = hello == null;
+            _ = Serve(hello);
         }
 
-        private async Task Serve(Uri address, Options options, byte[] hello)
+        public void Greet(byte[] hello)
+        {
+            Stage = Stage.SentHello;
+            Send(hello);
+        }
+
+        /// <summary>Sends a ping, whose reply shows that the server has read all earlier frames.</summary>
+        public void Drain()
+        {
+            _drains++;
+            SendPing(DrainPing);
+        }
+
+        /// <summary>Continues the state of the link from which the session has moved.</summary>
+        public void Inherit(Link old)
+        {
+            _playing = old._playing;
+            _waiting = old._waiting;
+            Stale = old.Stale;
+            _ranAt = _loop.Now;
+        }
+
+        /// <summary>Handles the frames that have followed a move's welcome.</summary>
+        public void Release()
+        {
+            _keeps = false;
+            Consume();
+        }
+
+        private async Task Serve(byte[]? hello)
         {
             try
             {
-                var transport = _transport = await Transports.Dial(address, options, _stop.Token);
+                var transport = _transport = await Transports.Dial(Address, _connection.Options, _stop.Token);
                 _stop.Token.Register(transport.Dispose);
                 if (Ended) return;
-                Stage = Stage.SentHello;
-                Send(hello);
+                Stage = Stage.Opened;
+                if (hello != null) Greet(hello);
+                Changed?.Invoke();
                 try { await Task.Run(() => ReadAhead(transport)); }
                 finally { Consume(); } // the last frame may say why the connection has ended
                 End(ThrongException.Unavailable("the connection was closed"));
@@ -105,6 +156,7 @@ namespace Throng
         /// <summary>Handles the whole frames that have arrived.</summary>
         private void Consume()
         {
+            if (Keeping && !Ended) return; // ReadAhead stops at its limit
             lock (_readLock)
             {
                 if (_arrived.Length >= 1024 && Open) Heard(); // it may be part of a large frame
@@ -116,7 +168,7 @@ namespace Throng
             var at = 0;
             try
             {
-                while (_input.Length - at >= 4 && !Ended)
+                while (_input.Length - at >= 4 && !Ended && !Keeping)
                 {
                     var length = BinaryPrimitives.ReadUInt32BigEndian(_input.Written[at..]);
                     if (length is <= Frames.HeaderBytes - 4 or > Frames.BytesMax)
@@ -130,6 +182,7 @@ namespace Throng
             catch (Exception e) { End(ThrongException.Of(e)); }
             if (at > 0) _input.Written[at..].CopyTo(_input.Buffer);
             _input.Length -= at;
+            Changed?.Invoke();
         }
 
         private void Dispatch(int kind, int flags, uint id, Reader body)
@@ -139,6 +192,7 @@ namespace Throng
             {
                 if (Goodbye == null) Heard();
                 if (kind == Frames.Ping && (flags & Frames.Reply) == 0) Ping(SilenceMax);
+                else if (kind == Frames.Ping && id == DrainPing) _drains--;
                 else if (kind == Frames.Ping && id == TimedPing && _timedAt is { } sent)
                     (_connection.RoundTrip, _timedAt) = (Stale ? _connection.RoundTrip : _loop.Now - sent, null);
                 else if (kind == Frames.Ping && id == WakePing && Stale)
@@ -152,10 +206,10 @@ namespace Throng
             {
                 Stage = Stage.Rejected;
                 if (Goodbye != null || (flags & Frames.Error) != 0) throw Goodbye ?? Frames.ReadError(body);
-                var welcome = new Welcome(body);
+                Welcome = new Welcome(body);
                 Stage = Stage.Welcomed;
                 Heard();
-                _connection.Welcomed(this, welcome);
+                if (!_keeps) _connection.Welcomed(this, Welcome);
             }
         }
 
@@ -199,14 +253,19 @@ namespace Throng
         public void Ping(double patience)
         {
             if (!Open) return;
-            // Ask the server to watch the connection closely while other players depend on this one.
-            var seconds = _playing || _waiting ? (long)Math.Ceiling(SilenceMax / 1000) : 0;
             var id = Stale ? WakePing : _timedAt == null ? TimedPing : 0;
             if (id == TimedPing) _timedAt = _loop.Now;
             _measureAt = _loop.Now + MeasureEvery;
-            Send(_ping.Begin(Frames.Ping, 0, id).Array(1).Number(seconds).End());
+            SendPing(id);
             if (_deadline == double.MaxValue) _ticks = 0;
             _deadline = Math.Min(_deadline, _loop.Now + patience);
+        }
+
+        private void SendPing(uint id)
+        {
+            // Ask the server to watch the connection closely while other players depend on this one.
+            var seconds = _playing || _waiting ? (long)Math.Ceiling(SilenceMax / 1000) : 0;
+            Send(_ping.Begin(Frames.Ping, 0, id).Array(1).Number(seconds).End());
         }
 
         /// <summary>Keeps the round-trip time current.</summary>
@@ -242,7 +301,12 @@ namespace Throng
 
         public void End(ThrongException reason)
         {
-            if (_ended.TrySetResult(Goodbye ?? reason)) _stop.Cancel();
+            if (Reason != null) return;
+            Reason = Goodbye ?? reason;
+            _ended.SetResult(Reason);
+            _stop.Cancel();
+            lock (_readLock) _room?.TrySetResult(true); // ReadAhead may be waiting for Release
+            Changed?.Invoke();
         }
     }
 }

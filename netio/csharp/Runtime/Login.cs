@@ -123,7 +123,10 @@ namespace Throng
         /// does, connecting fails before the login is sent on it.
         /// </summary>
         public RemoteCertificateValidationCallback? ValidateCertificate { get; set; }
-        /// <summary>Opens the connections instead of the SDK's sockets. Logins over HTTP do not use it.</summary>
+        /// <summary>
+        /// Opens the connections instead of the SDK's sockets. Logins over HTTP do not use it. If the game's address is
+        /// ws:// or wss://, it also gets the WebSocket URLs of the nodes to which the session moves.
+        /// </summary>
         public TransportFactory? Transport { get; set; }
         /// <summary>Keeps the session, so that a restarted game gets its places in matches and parties back.</summary>
         public ISessionStore? SessionStore { get; set; }

@@ -89,6 +89,7 @@ namespace Throng
         private uint _lastId;
         private double _throttledUntil;
         private Link? _link;
+        private Writer? _paused; // during a move, the match data that waits
         private Welcome _limits = null!;
         private ThrongException? _closed;
 
@@ -133,11 +134,28 @@ namespace Throng
         {
             _frame.Begin(Frames.MatchSend, Frames.NoReply, 0).Array(5).Stream(stream).Number(opCode).Bytes(data);
             CheckSize("match.send", _frame.List(to, static (w, session) => w.Session(session)).Bool(true).Length);
-            if (_link is not { Open: true, Congested: false } || _throttledUntil > 0 && _loop.Now < _throttledUntil)
-                return false;
+            if (_throttledUntil > 0 && _loop.Now < _throttledUntil) return false;
             _throttledUntil = 0;
+            if (_paused != null)
+            {
+                if (_paused.Length > Link.BacklogBytesMax) return false;
+                _paused.Raw(_frame.End());
+                return true;
+            }
+            if (_link is not { Open: true, Congested: false }) return false;
             _link.Send(_frame.End());
             return true;
+        }
+
+        /// <summary>Queues everything until Resume, even match data.</summary>
+        public void Pause() => _paused = new Writer();
+
+        /// <summary>Sends the queue. Match data goes first, so that a request to leave does not overtake it.</summary>
+        public void Resume()
+        {
+            if (_paused is { Length: > 0 } && _link is { Open: true }) _link.Send(_paused.Written);
+            _paused = null;
+            Flush();
         }
 
         private void CheckSize(string name, int bytes)
@@ -189,7 +207,7 @@ namespace Throng
                 if (call.Fail == null && call.Id == 0) continue;
                 var behind = call.Lane != null && !_lanes.Add(call.Lane);
                 if (call.Id != 0 || now < call.NotBefore || !call.Own && (held || behind)) continue;
-                if (_link?.Open == true && Admit(call)) Transmit(call, _link);
+                if (_link?.Open == true && _paused == null && Admit(call)) Transmit(call, _link);
             }
         }
 

@@ -2,6 +2,7 @@ import { invalid, ThrongError, toError, transient } from "./errors.ts";
 import * as frames from "./frames.ts";
 import { Link, webSocketClass, type Activity } from "./link.ts";
 import { Login, type Identity, type LoginOptions, type Tokens } from "./login.ts";
+import { mayFollow, Move } from "./move.ts";
 import type { Reader } from "./reader.ts";
 import { Requests } from "./requests.ts";
 import type { Saver, SessionStore } from "./saved.ts";
@@ -34,6 +35,8 @@ export interface ConnectionHandler {
   tick(): void;
   refused(message: string): void;
   connected(welcome: frames.Welcome): void;
+  /** The session has moved to another node, without losing a push. */
+  moved(): void;
   changed(state: State, reason?: ThrongError): void;
   push(kind: number, body: Reader): void;
   tokens(tokens: Tokens): void;
@@ -79,6 +82,8 @@ export class Connection {
   private readonly closed = new AbortController();
   private readonly backoff = new Alarm();
   private link?: Link;
+  private move?: Move; // the latest attempt
+  private Socket!: typeof WebSocket;
   private resume?: Uint8Array;
   private lateHellos = 0;
   private lateResume?: Uint8Array;
@@ -140,6 +145,7 @@ export class Connection {
     if (this.closed.signal.aborted) return;
     this.closed.abort(error);
     this.requests.close(error);
+    this.move?.abandon();
     this.link?.end(error);
     this.backoff.ring();
     this.handler.changed((this.state = "closed"), reason);
@@ -165,6 +171,7 @@ export class Connection {
 
   private tick(): void {
     this.link?.tick(this.handler.activity);
+    this.move?.tick();
     this.handler.tick();
     this.requests.flush();
     if (this.state === "connected")
@@ -190,7 +197,7 @@ export class Connection {
 
   private async dial(): Promise<ThrongError> {
     const [provider, credential] = await this.login.credential(this.address);
-    const Socket = await webSocketClass();
+    this.Socket = await webSocketClass();
     if (this.closed.signal.aborted) throw this.closed.signal.reason;
     const resume = this.resume ?? this.handler.saver.load(credential);
     const hello = frames.helloFrame({
@@ -201,13 +208,62 @@ export class Connection {
       reconnects: !!this.welcome,
       gameVersion: this.login.options.gameVersion,
     });
-    const link = new Link(new Socket(toWebSocket(this.address.href), "throng.v1"), hello, this, this.patience);
-    const error = await (this.link = link).ended;
-    if (link.stage === "sent hello" && resume) {
-      this.lateHellos = Math.min(this.lateHellos + 1, LATE_HELLOS_MAX);
-      this.lateResume = resume;
-    }
+    const link = this.openLink(toWebSocket(this.address.href), hello);
+    this.link = link;
+    const error = await this.endOf(link);
+    if (link.stage === "sent hello" && resume) this.expectLateHello(resume);
     return error;
+  }
+
+  private openLink(url: string, hello?: Uint8Array<ArrayBuffer>): Link {
+    return new Link(url, new this.Socket(url, "throng.v1"), hello, this, this.patience);
+  }
+
+  /** Waits for the end of a link, and of the links to which the session moves from it. */
+  private async endOf(link: Link): Promise<ThrongError> {
+    const error = await link.ended;
+    await this.move?.over;
+    return this.link === link ? error : this.endOf(this.link!);
+  }
+
+  private follow(offer: Reader, old: Link): void {
+    const busy = this.move?.isOver === false || this.requests.held();
+    offer.array(1);
+    const url = offer.string();
+    if (busy || !old.open || !mayFollow(old.url, url)) return;
+    const hello = frames.helloFrame({
+      provider: "",
+      credential: "",
+      nonce: this.nonce,
+      resume: this.resume,
+      reconnects: true,
+      gameVersion: this.login.options.gameVersion,
+      moves: true,
+    });
+    try {
+      this.move = new Move(old, this.openLink(url), hello, this, this.patience);
+    } catch {
+      // The URL is malformed, or the browser forbids it. The server counts the offers that are not followed.
+    }
+  }
+
+  /** @internal */
+  moved(link: Link, welcome: frames.Welcome): void {
+    this.link = link;
+    this.requests.attach(link, welcome);
+    link.ping(); // tells the new node how closely to watch this client
+    this.requests.resume();
+    this.handler.moved();
+  }
+
+  /** @internal */
+  mayHaveMoved(): void {
+    this.expectLateHello(this.resume!);
+  }
+
+  private expectLateHello(resume: Uint8Array): void {
+    this.lateHellos = Math.min(this.lateHellos + 1, LATE_HELLOS_MAX);
+    this.lateResume = resume;
   }
 
   /**
@@ -244,6 +300,7 @@ export class Connection {
   /** @internal */
   frame(kind: number, flags: number, id: number, body: Reader): void {
     if (flags & frames.REPLY) this.requests.answer(kind, flags, id, body);
+    else if (kind === frames.MOVE) this.follow(body, this.link!);
     else if (kind !== frames.GOODBYE) this.handler.push(kind, body);
     if (this.link?.goodbye && this.requests.inFlight === 0) this.link.end(this.link.goodbye);
   }

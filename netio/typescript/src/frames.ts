@@ -11,6 +11,7 @@ export const HELLO = 0x0001;
 export const GOODBYE = 0x0002;
 export const PING = 0x0003;
 export const MISSED = 0x0004;
+export const MOVE = 0x0006;
 
 export const REPLY = 1;
 export const ERROR = 2;
@@ -18,6 +19,7 @@ export const NO_REPLY = 4;
 
 export const HEADER_BYTES = 12;
 export const FRAME_BYTES_MAX = 16 << 20;
+export const MOVED = 1009;
 export const SESSION_REPLACED = 2006;
 
 const VERSION = 1;
@@ -45,11 +47,13 @@ export interface Hello {
   /** An automatic reconnect must not replace a newer login. */
   reconnects: boolean;
   gameVersion?: string;
+  /** The hello accepts an offer to move. */
+  moves?: boolean;
 }
 
 export const helloFrame = (h: Hello): Uint8Array<ArrayBuffer> =>
   frame(HELLO, 0, 1, (w) => {
-    w.array(h.gameVersion ? 10 : 9)
+    w.array(h.moves ? 12 : 11)
       .number(VERSION)
       .number(VERSION)
       .string(h.provider)
@@ -57,7 +61,9 @@ export const helloFrame = (h: Hello): Uint8Array<ArrayBuffer> =>
       .string(h.credential);
     w.bytes(h.nonce).string("throng-typescript");
     (h.resume ? w.bytes(h.resume) : w.nil()).bool(true).bool(h.reconnects);
-    if (h.gameVersion) w.field("gameVersion").string(h.gameVersion);
+    w.field("gameVersion").string(h.gameVersion || "");
+    w.bool(true); // the client can move
+    if (h.moves) w.bool(true);
   });
 
 export interface Welcome {

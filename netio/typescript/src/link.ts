@@ -4,11 +4,14 @@ import { Reader } from "./reader.ts";
 import { now } from "./time.ts";
 
 /** The unsent bytes above which match data is dropped, because it would arrive too late to be of use. */
-const BACKLOG_BYTES_MAX = 256 << 10;
+export const BACKLOG_BYTES_MAX = 256 << 10;
+/** The most bytes that a move's new link keeps while the old one ends. */
+const KEPT_BYTES_MAX = 2 * frames.FRAME_BYTES_MAX;
 
 /** The frame id of the ping that follows a pause. */
 const WAKE_PING = 0xffffffff;
 const TIMED_PING = WAKE_PING - 1;
+const DRAIN_PING = WAKE_PING - 2;
 const MEASURE_EVERY = 2000;
 
 /** Other players depend on a player who is "playing" a real-time match, or "waiting" in a party or a search. */
@@ -30,8 +33,13 @@ export async function webSocketClass(): Promise<typeof WebSocket> {
 export class Link {
   /** Resolves with the reason when the link has ended. */
   readonly ended: Promise<ThrongError>;
+  /** Set when the link has ended. */
+  reason?: ThrongError;
+  welcome?: frames.Welcome;
+  /** Called after the socket has opened, after each message, and at the end. */
+  changed?: () => void;
   /** How far the handshake got. */
-  stage: "opening" | "sent hello" | "rejected" | "welcomed" = "opening";
+  stage: "opening" | "opened" | "sent hello" | "rejected" | "welcomed" = "opening";
   /** Set when the server has said goodbye. It still answers requests, but reads no more. */
   goodbye?: ThrongError;
   /** True from a long pause in a match until the server has answered a ping. */
@@ -47,21 +55,33 @@ export class Link {
   private heard = false; // data has arrived since the last tick
   private deadline: number; // when to give up unless data arrives, or Infinity
   private ticks = 0; // since the deadline was set
+  private drains = 0; // unanswered DRAIN_PINGs
+  private kept?: Uint8Array[]; // the messages after a move's welcome, until release
+  private keptBytes = 0;
 
+  /** Without a hello, the link is for a move: it waits for greet, and calls its handler only after release. */
   constructor(
+    readonly url: string,
     private readonly socket: WebSocket,
-    hello: Uint8Array<ArrayBuffer>,
+    hello: Uint8Array<ArrayBuffer> | undefined,
     private readonly handler: LinkHandler,
     private readonly patience: number,
   ) {
     this.deadline = now() + patience;
     this.ended = new Promise((resolve) => (this.finish = resolve));
     socket.binaryType = "arraybuffer";
+    if (!hello) this.kept = [];
     socket.onopen = () => {
-      this.stage = "sent hello";
-      socket.send(hello);
+      this.stage = "opened";
+      if (hello) this.greet(hello);
+      this.changed?.();
     };
-    socket.onmessage = (event) => this.receive(event.data);
+    socket.onmessage = (event) => {
+      if (typeof event.data === "string")
+        this.end(new ThrongError("INTERNAL", "the server sent text instead of frames"));
+      else this.receive(new Uint8Array(event.data as ArrayBuffer));
+      this.changed?.();
+    };
     socket.onerror = (event) => this.end(unavailable((event as ErrorEvent).message || "the connection failed"));
     socket.onclose = () => this.end(unavailable("the connection was closed"));
   }
@@ -75,8 +95,38 @@ export class Link {
     return this.socket.bufferedAmount > BACKLOG_BYTES_MAX;
   }
 
+  greet(hello: Uint8Array<ArrayBuffer>): void {
+    this.stage = "sent hello";
+    this.socket.send(hello);
+  }
+
   send(frame: Uint8Array<ArrayBuffer>): void {
     if (this.open) this.socket.send(frame);
+  }
+
+  /** Sends a ping, whose reply shows that the server has read all earlier frames. */
+  drain(): void {
+    this.drains++;
+    this.sendPing(DRAIN_PING);
+  }
+
+  get drained(): boolean {
+    return this.drains === 0;
+  }
+
+  /** Continues the state of the link from which the session has moved. */
+  inherit(old: Link): void {
+    this.activity = old.activity;
+    this.stale = old.stale;
+    this.pinged = old.pinged;
+    this.ranAt = now();
+  }
+
+  /** Handles the frames that have followed a move's welcome. */
+  release(): void {
+    const kept = this.kept ?? [];
+    this.kept = undefined;
+    for (const bytes of kept) this.receive(bytes);
   }
 
   /** The silence before a ping, and the ping's time limit. In a match, other players are waiting. */
@@ -87,13 +137,17 @@ export class Link {
   /** Sends a ping, and gives up if nothing arrives in time. It tells the server how closely to watch this client. */
   ping(patience = this.silenceMax): void {
     if (!this.open) return;
-    const seconds = this.activity !== "idle" ? Math.min(Math.ceil(this.silenceMax / 1000), 60) : 0;
     const id = this.stale ? WAKE_PING : this.timedAt ? 0 : TIMED_PING;
     if (id === TIMED_PING) this.timedAt = now();
     this.measureAt = now() + MEASURE_EVERY;
-    this.send(frames.frame(frames.PING, 0, id, (w) => w.array(1).number(seconds)));
+    this.sendPing(id);
     if (this.deadline === Infinity) this.ticks = 0;
     this.deadline = Math.min(this.deadline, now() + patience);
+  }
+
+  private sendPing(id: number): void {
+    const seconds = this.activity !== "idle" ? Math.min(Math.ceil(this.silenceMax / 1000), 60) : 0;
+    this.send(frames.frame(frames.PING, 0, id, (w) => w.array(1).number(seconds)));
   }
 
   /** Keeps the round-trip time current. */
@@ -135,15 +189,16 @@ export class Link {
     const socket = this.socket as WebSocket & { terminate?: () => void };
     if (socket.terminate) socket.terminate();
     else socket.close();
-    finish(this.goodbye ?? reason);
+    this.reason = this.goodbye ?? reason;
+    finish(this.reason);
+    this.changed?.();
   }
 
-  private receive(message: unknown): void {
+  private receive(bytes: Uint8Array): void {
     this.notePause();
     try {
-      if (typeof message === "string") throw new ThrongError("INTERNAL", "the server sent text instead of frames");
-      const bytes = new Uint8Array(message as ArrayBuffer);
       for (let at = 0; at < bytes.length && this.finish;) {
+        if (this.kept && this.welcome) return this.keep(this.kept, bytes.subarray(at));
         const length = new Reader(bytes, at).uint(4);
         const end = at + 4 + length;
         if (end <= at + frames.HEADER_BYTES || length > frames.FRAME_BYTES_MAX || end > bytes.length) {
@@ -158,6 +213,12 @@ export class Link {
     }
   }
 
+  private keep(kept: Uint8Array[], bytes: Uint8Array): void {
+    kept.push(bytes);
+    this.keptBytes += bytes.length;
+    if (this.keptBytes > KEPT_BYTES_MAX) this.end(unavailable("too much data has arrived during a move"));
+  }
+
   private dispatch(kind: number, flags: number, id: number, body: Reader): void {
     if (kind === frames.GOODBYE) {
       this.goodbye = frames.readGoodbye(body);
@@ -170,11 +231,12 @@ export class Link {
       if (kind !== frames.HELLO) return;
       this.stage = "rejected";
       if (flags & frames.ERROR) return this.end(frames.readError(body));
-      const welcome = frames.readWelcome(body);
+      this.welcome = frames.readWelcome(body);
       this.stage = "welcomed";
       this.deadline = Infinity;
       this.heard = true;
-      return this.handler.welcomed(this, welcome);
+      if (!this.kept) this.handler.welcomed(this, this.welcome);
+      return;
     } else if (!this.goodbye) {
       this.deadline = Infinity;
       this.heard = true;
@@ -182,6 +244,8 @@ export class Link {
     if (kind === frames.PING && !(flags & frames.REPLY)) {
       this.pinged = true;
       this.ping();
+    } else if (kind === frames.PING && id === DRAIN_PING) {
+      this.drains--;
     } else if (kind === frames.PING && id === TIMED_PING && this.timedAt) {
       if (!this.stale) this.handler.roundTrip = now() - this.timedAt;
       this.timedAt = undefined;

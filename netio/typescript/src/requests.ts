@@ -1,6 +1,6 @@
 import { invalid, ThrongError, toError, unavailable } from "./errors.ts";
 import { ERROR, frame, HEADER_BYTES, NO_REPLY, readError, type Welcome } from "./frames.ts";
-import type { Link } from "./link.ts";
+import { BACKLOG_BYTES_MAX, type Link } from "./link.ts";
 import type { CallOptions, Mode, Operation } from "./operation.ts";
 import { Reader } from "./reader.ts";
 import { now, onAbort } from "./time.ts";
@@ -51,6 +51,7 @@ export class Requests {
   private lastId = 0;
   private throttledUntil = 0;
   private link?: Link;
+  private paused?: { posts: Uint8Array<ArrayBuffer>[]; bytes: number }; // during a move
   private limits = { requestsMax: 1, frameBytesMax: 0, trace: "" };
   private closed?: ThrongError;
 
@@ -112,10 +113,30 @@ export class Requests {
   post<Q>(op: Operation<Q, unknown>, request: Q): boolean {
     const bytes = frame(op.kind, NO_REPLY, 0, (w) => op.write(w, request));
     this.checkSize(op.name, bytes.length);
-    if (!this.link?.open || this.link.congested || (this.throttledUntil && now() < this.throttledUntil)) return false;
+    if (this.throttledUntil && now() < this.throttledUntil) return false;
     this.throttledUntil = 0;
+    if (this.paused) {
+      if (this.paused.bytes > BACKLOG_BYTES_MAX) return false;
+      this.paused.posts.push(bytes);
+      this.paused.bytes += bytes.length;
+      return true;
+    }
+    if (!this.link?.open || this.link.congested) return false;
     this.link.send(bytes);
     return true;
+  }
+
+  /** Queues everything until resume, even the requests that get no reply. */
+  pause(): void {
+    this.paused = { posts: [], bytes: 0 };
+  }
+
+  /** Sends the queue. Match data goes first, so that a request to leave does not overtake it. */
+  resume(): void {
+    const posts = this.paused?.posts ?? [];
+    this.paused = undefined;
+    for (const bytes of posts) this.link?.send(bytes);
+    this.flush();
   }
 
   private checkSize(name: string, bytes: number): void {
@@ -163,7 +184,7 @@ export class Requests {
       if (!call.settle && !call.id) continue;
       const behind = call.lane !== undefined && lanes.size === lanes.add(call.lane).size;
       if (call.id || time < call.notBefore || (!call.internal && (held || behind))) continue;
-      if (this.link?.open && this.admit(call)) this.transmit(call, this.link);
+      if (this.link?.open && !this.paused && this.admit(call)) this.transmit(call, this.link);
     }
   }
 

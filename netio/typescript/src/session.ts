@@ -156,6 +156,10 @@ export class Session {
     if (!first) this.events.emit("missed");
   }
 
+  moved(): void {
+    this.statuses.reconnected();
+  }
+
   changed(state: State, reason?: ThrongError): void {
     if (state === "closed") {
       this.saver.close();

@@ -2,6 +2,7 @@ extends RefCounted
 # Keeps a session connected to one of a cluster's nodes.
 
 signal connected(welcome: Frames.Welcome)
+signal moved # to another node, without losing a push
 signal interrupted(reason: ThrongError)
 signal refused(message: String) # the game is closed for maintenance
 signal ended(reason: ThrongError)
@@ -13,6 +14,7 @@ const Frames := preload("frames.gd")
 const Ids := preload("ids.gd")
 const Link := preload("link.gd")
 const Login := preload("login.gd")
+const Move := preload("move.gd")
 const Options := preload("options.gd")
 const Reader := preload("reader.gd")
 const Requests := preload("requests.gd")
@@ -45,6 +47,8 @@ var _resume := PackedByteArray()
 var _late_hellos := 0
 var _late_resume := PackedByteArray()
 var _welcomed_at := 0.0
+var _move: Move # the latest attempt
+var _ticking := false
 
 
 func _init(identity: ThrongIdentity, options: Options, saved: SavedSession) -> void:
@@ -93,6 +97,8 @@ func close(reason: ThrongError) -> void:
 	closed._stop(reason)
 	is_online = false
 	requests.close(reason)
+	if _move:
+		_move.abandon()
 	if link:
 		link.end(reason)
 	_backoff.ring()
@@ -107,9 +113,23 @@ func wake() -> void:
 		_backoff.ring()
 
 
+# Lets run() return now, after close(), because no frame may follow.
+func unwind() -> void:
+	if link:
+		link.ended.resume_waiters()
+	if _move:
+		_move.over.resume_waiters()
+
+
 func tick(activity: Link.Activity) -> void:
+	if _ticking:
+		return # a signal's listener has called this, and later frames must not overtake its own
+	_ticking = true
 	if link:
 		link.tick(activity)
+	if _move:
+		_move.tick(activity)
+	_ticking = false
 	if is_online and login.take_due_renewal():
 		_renew()
 
@@ -162,21 +182,67 @@ func _dial() -> ThrongError:
 	var error := await login.prepare(address())
 	if error or closed.reason:
 		return error if error else closed.reason
-	var hello := Frames.Hello.new()
+	var hello := _new_hello()
 	hello.provider = login.provider
 	hello.credential = login.credential
-	hello.nonce = _nonce
 	hello.resume = _resume if _resume else _saved.read(login.credential)
-	hello.reconnects = welcome != null
-	hello.game_version = _options.game_version
 	link = Link.new(address(), hello.encode(), _options)
 	link.welcomed.connect(_on_welcomed)
 	link.received.connect(_on_received)
-	error = await link.ended.wait()
+	error = await _end_of_links()
 	if link.stage == Link.Stage.SENT_HELLO and hello.resume:
-		_late_hellos = mini(_late_hellos + 1, LATE_HELLOS_MAX)
-		_late_resume = hello.resume
+		_expect_late_hello(hello.resume)
 	return error
+
+
+func _new_hello() -> Frames.Hello:
+	var hello := Frames.Hello.new()
+	hello.nonce = _nonce
+	hello.reconnects = welcome != null
+	hello.game_version = _options.game_version
+	return hello
+
+
+# Waits for the end of the link, and of the links to which the session moves from it.
+func _end_of_links() -> ThrongError:
+	var last: Link = null
+	while last != link:
+		last = link
+		await last.ended.wait()
+		var move := _move # a later offer must not free it during the wait
+		if move:
+			await move.over.wait()
+	return last.ended.error
+
+
+func _follow(offer: Reader) -> void:
+	var busy := (_move != null and not _move.over.is_open) or requests.held
+	offer.array(1)
+	var url := offer.string()
+	if offer.problem:
+		return link.end(offer.error())
+	if busy or not link.is_open() or not Move.may_follow(link.url, url):
+		return
+	var hello := _new_hello()
+	hello.resume = _resume
+	hello.moves = true
+	_move = Move.new(link, url, hello.encode(), requests, _options)
+	_move.succeeded.connect(_on_moved)
+	_move.may_have_moved.connect(_expect_late_hello.bind(_resume))
+
+
+func _on_moved(next: Link) -> void:
+	link = next
+	link.received.connect(_on_received)
+	requests.attach(link, link.welcome)
+	link.ping() # tells the new node how closely to watch this client
+	requests.resume()
+	moved.emit()
+
+
+func _expect_late_hello(resume: PackedByteArray) -> void:
+	_late_hellos = mini(_late_hellos + 1, LATE_HELLOS_MAX)
+	_late_resume = resume
 
 
 # A slow node can process a hello after the client has given up on it, which takes the session from
@@ -216,6 +282,8 @@ func _shuffle_other_addresses() -> void:
 func _on_received(kind: int, flags: int, id: int, body: Reader) -> void:
 	if flags & Frames.REPLY:
 		requests.answer(kind, flags, id, body)
+	elif kind == Frames.MOVE:
+		_follow(body)
 	elif kind != Frames.GOODBYE:
 		pushed.emit(kind, body)
 	if link.goodbye and not requests.has_calls_in_flight():

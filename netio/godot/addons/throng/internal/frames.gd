@@ -9,6 +9,7 @@ const HELLO := 0x0001
 const GOODBYE := 0x0002
 const PING := 0x0003
 const MISSED := 0x0004
+const MOVE := 0x0006
 const SESSION_END := 0x0204
 const FOLLOW := 0x0303
 const UNFOLLOW := 0x0304
@@ -20,6 +21,7 @@ const NO_REPLY := 4
 
 const VERSION := 1
 const HEADER_BYTES := 12
+const MOVED := 1009
 const SESSION_REPLACED := 2006
 const GOODBYE_REASONS: Dictionary[int, String] = {
 	1008: ThrongError.GAME_CLOSED,
@@ -36,10 +38,11 @@ class Hello:
 	var resume: PackedByteArray
 	var reconnects: bool # an automatic reconnect must not replace a newer login
 	var game_version: String
+	var moves: bool # it accepts an offer to move
 
 	func encode() -> PackedByteArray:
 		var w := Writer.new()
-		w.array(10 if game_version else 9)
+		w.array(12 if moves else 11)
 		w.number(VERSION)
 		w.number(VERSION)
 		w.string(provider)
@@ -52,8 +55,10 @@ class Hello:
 			w.nil()
 		w.boolean(true) # the client answers pings
 		w.boolean(reconnects)
-		if game_version:
-			w.string(game_version)
+		w.string(game_version)
+		w.boolean(true) # the client can move
+		if moves:
+			w.boolean(true)
 		return w.data_array
 
 

@@ -4,7 +4,7 @@ extends RefCounted
 signal welcomed(welcome: Frames.Welcome)
 signal received(kind: int, flags: int, id: int, body: Reader)
 
-enum Stage { OPENING, SENT_HELLO, REJECTED, WELCOMED }
+enum Stage { OPENING, OPENED, SENT_HELLO, REJECTED, WELCOMED }
 # Other players depend on a player who is PLAYING a match, or WAITING in a party or a search.
 enum Activity { IDLE, WAITING, PLAYING }
 
@@ -18,12 +18,15 @@ const Reader := preload("reader.gd")
 const BACKLOG_BYTES_MAX := 256 << 10
 const MEASURE_EVERY := 2000.0
 const CLOSE_TOO_BIG := 1009
-# The frame ids of the ping that follows a pause, and of the one that measures the round trip.
+# The frame ids of the pings that follow a pause, measure the round trip, and precede a move.
 const WAKE_PING := 0xffffffff
 const TIMED_PING := WAKE_PING - 1
+const DRAIN_PING := WAKE_PING - 2
 
 var ended := Latch.new() # its error is the reason
+var url: String
 var stage := Stage.OPENING
+var welcome: Frames.Welcome
 var goodbye: ThrongError # the server still answers requests, but reads no more
 var stale := false # from a long pause in a match until the server has answered a ping
 var round_trip := 0.0
@@ -37,11 +40,17 @@ var _received_at := Clock.now()
 var _measure_at := 0.0
 var _timed_at := 0.0 # when the unanswered TIMED_PING was sent
 var _deadline: float # when to give up unless data arrives
-var _late_ticks := 0
+var _late_since := -1 # the first frame after the deadline
+var _drains := 0 # unanswered DRAIN_PINGs
+var _keeps: bool # the frames after a move's welcome wait for release()
+var _kept := PackedByteArray() # the rest of the welcome's message; later ones stay in the socket
 
 
-func _init(url: String, hello: PackedByteArray, options: Options) -> void:
-	_hello = Frames.frame(Frames.HELLO, 0, 1, hello)
+# With an empty hello, the link is for a move: it waits for greet(), and emits only after release().
+func _init(address: String, hello: PackedByteArray, options: Options) -> void:
+	url = address
+	_hello = hello
+	_keeps = hello.is_empty()
 	_patience = options.patience_ms
 	_deadline = Clock.now() + _patience
 	_socket.supported_protocols = ["throng.v1"]
@@ -61,6 +70,38 @@ func is_congested() -> bool:
 	return _socket.get_current_outbound_buffered_amount() > BACKLOG_BYTES_MAX
 
 
+func greet(hello: PackedByteArray) -> void:
+	stage = Stage.SENT_HELLO
+	_socket.send(Frames.frame(Frames.HELLO, 0, 1, hello))
+
+
+# Sends a ping, whose reply shows that the server has read all earlier frames.
+func drain() -> void:
+	_drains += 1
+	_send_ping(DRAIN_PING)
+
+
+func is_drained() -> bool:
+	return _drains == 0
+
+
+# Continues the state of the link from which the session has moved.
+func inherit(activity: Activity, was_stale: bool, last_round_trip: float) -> void:
+	_activity = activity
+	stale = was_stale
+	round_trip = last_round_trip
+	_ran_at = Clock.now()
+	_received_at = _ran_at
+
+
+# Handles the frames that have followed a move's welcome.
+func release() -> void:
+	_keeps = false
+	_split(_kept)
+	_kept = PackedByteArray()
+	poll()
+
+
 func send(frame: PackedByteArray) -> void:
 	var can_send := is_open() and _socket.get_ready_state() == WebSocketPeer.STATE_OPEN
 	if can_send and _socket.send(frame) != OK:
@@ -78,8 +119,7 @@ func ping(limit_ms := _silence_max()) -> void:
 	elif not _timed_at:
 		id = TIMED_PING
 		_timed_at = Clock.now()
-	var seconds := 0 if _activity == Activity.IDLE else mini(ceili(_silence_max() / 1000), 60)
-	send(Frames.frame(Frames.PING, 0, id, [0x91, seconds]))
+	_send_ping(id)
 	_measure_at = Clock.now() + MEASURE_EVERY
 	_deadline = minf(_deadline, Clock.now() + limit_ms)
 
@@ -90,22 +130,42 @@ func measure() -> void:
 		ping(2 * _silence_max())
 
 
-# Reads the socket, and detects a dead connection. Call it in each frame.
+# Reads the socket, and detects a dead connection. Call it at least once in each frame.
 func tick(activity: Activity) -> void:
 	if ended.is_open:
 		return
 	var now := Clock.now()
 	_note_pause(now)
-	_poll(now)
+	poll()
 	if is_open() and activity != _activity:
 		_activity = activity
 		ping()
-	# After a long frame, the answer may be just about to arrive. So one late tick proves nothing.
-	_late_ticks = _late_ticks + 1 if now > _deadline else 0
-	if _late_ticks > 2:
+	# After a long frame, the answer may be just about to arrive. So one late frame proves nothing.
+	if now <= _deadline:
+		_late_since = -1
+	elif _late_since < 0:
+		_late_since = Engine.get_process_frames()
+	if _late_since >= 0 and Engine.get_process_frames() - _late_since >= 2:
 		end(ThrongError._unavailable("the server does not answer"))
 	elif _deadline == INF and now - _received_at >= _silence_max():
 		ping()
+
+
+# Only reads the socket.
+func poll() -> void:
+	if ended.is_open or _is_keeping():
+		return
+	_socket.poll()
+	var state := _socket.get_ready_state()
+	if state == WebSocketPeer.STATE_OPEN and stage == Stage.OPENING:
+		stage = Stage.OPENED
+		if _hello:
+			greet(_hello)
+	while not ended.is_open and not _is_keeping() and _socket.get_available_packet_count() > 0:
+		_received_at = _ran_at
+		_split(_socket.get_packet())
+	if state == WebSocketPeer.STATE_CLOSED:
+		end(_close_reason())
 
 
 func end(reason: ThrongError) -> void:
@@ -132,17 +192,13 @@ func _note_pause(now: float) -> void:
 		ping()
 
 
-func _poll(now: float) -> void:
-	_socket.poll()
-	var state := _socket.get_ready_state()
-	if state == WebSocketPeer.STATE_OPEN and stage == Stage.OPENING:
-		stage = Stage.SENT_HELLO
-		_socket.send(_hello)
-	while not ended.is_open and _socket.get_available_packet_count() > 0:
-		_received_at = now
-		_split(_socket.get_packet())
-	if state == WebSocketPeer.STATE_CLOSED:
-		end(_close_reason())
+func _is_keeping() -> bool:
+	return _keeps and welcome != null
+
+
+func _send_ping(id: int) -> void:
+	var seconds := 0 if _activity == Activity.IDLE else mini(ceili(_silence_max() / 1000), 60)
+	send(Frames.frame(Frames.PING, 0, id, [0x91, seconds]))
 
 
 # Godot discards a goodbye that arrives with the close frame, whose text then gives its number.
@@ -163,6 +219,9 @@ func _close_reason() -> ThrongError:
 func _split(message: PackedByteArray) -> void:
 	var at := 0
 	while at < message.size() and not ended.is_open:
+		if _is_keeping():
+			_kept = message.slice(at)
+			return
 		var next := at + 4 + Reader.new(message, at).uint(4)
 		if next <= at + Frames.HEADER_BYTES or next > message.size():
 			return end(ThrongError._internal("the server sent a frame with a wrong length"))
@@ -173,11 +232,11 @@ func _split(message: PackedByteArray) -> void:
 		if stage == Stage.WELCOMED:
 			_dispatch(kind, flags, id, r)
 		else:
-			_greet(kind, flags, r)
+			_read_greeting(kind, flags, r)
 		at = next
 
 
-func _greet(kind: int, flags: int, body: Reader) -> void:
+func _read_greeting(kind: int, flags: int, body: Reader) -> void:
 	if kind != Frames.HELLO and kind != Frames.GOODBYE:
 		return
 	stage = Stage.REJECTED
@@ -185,13 +244,15 @@ func _greet(kind: int, flags: int, body: Reader) -> void:
 		return end(Frames.read_goodbye(body))
 	if flags & Frames.ERROR:
 		return end(Frames.read_error(body))
-	var welcome := Frames.Welcome.new()
-	welcome.read(body)
+	var reply := Frames.Welcome.new()
+	reply.read(body)
 	if body.problem:
 		return end(body.error())
 	stage = Stage.WELCOMED
+	welcome = reply
 	_deadline = INF
-	welcomed.emit(welcome)
+	if not _keeps:
+		welcomed.emit(welcome)
 
 
 func _dispatch(kind: int, flags: int, id: int, body: Reader) -> void:
@@ -204,6 +265,8 @@ func _dispatch(kind: int, flags: int, id: int, body: Reader) -> void:
 		received.emit(kind, flags, id, body)
 	elif not flags & Frames.REPLY:
 		ping()
+	elif id == DRAIN_PING:
+		_drains -= 1
 	elif id == TIMED_PING and _timed_at:
 		if not stale:
 			round_trip = Clock.now() - _timed_at

@@ -41,6 +41,9 @@ var _last_seq := 0
 var _last_id := 0
 var _throttled_until := 0.0
 var _link: Link
+var _paused := false # during a move
+var _posts: Array[PackedByteArray] = [] # the frames without a reply that wait meanwhile
+var _posts_bytes := 0
 var _closed: ThrongError
 
 
@@ -102,10 +105,31 @@ func post(kind: int, body: Writer) -> bool:
 	if error:
 		failed.emit(error)
 		return false
-	if not _can_send() or _link.is_congested() or Clock.now() < _throttled_until:
+	if not _has_room_to_post() or Clock.now() < _throttled_until:
 		return false
-	_link.send(Frames.frame(kind, Frames.NO_REPLY, 0, body.data_array))
+	var frame := Frames.frame(kind, Frames.NO_REPLY, 0, body.data_array)
+	if _paused:
+		_posts.append(frame)
+		_posts_bytes += size
+	else:
+		_link.send(frame)
 	return true
+
+
+# Queues everything until resume(), even the requests that get no reply.
+func pause() -> void:
+	_paused = true
+
+
+# Sends the queue. Match data goes first, so that a request to leave does not overtake it.
+func resume() -> void:
+	_paused = false
+	for frame in _posts:
+		if _can_send():
+			_link.send(frame)
+	_posts.clear()
+	_posts_bytes = 0
+	flush()
 
 
 func attach(link: Link, welcome: Frames.Welcome) -> void:
@@ -185,7 +209,13 @@ func answer(kind: int, flags: int, id: int, body: Reader) -> void:
 
 
 func _can_send() -> bool:
-	return _link != null and _link.is_open()
+	return _link != null and _link.is_open() and not _paused
+
+
+func _has_room_to_post() -> bool:
+	if _paused:
+		return _posts_bytes <= Link.BACKLOG_BYTES_MAX
+	return _can_send() and not _link.is_congested()
 
 
 func _check(c: Call) -> ThrongError:

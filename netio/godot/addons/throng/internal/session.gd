@@ -56,6 +56,7 @@ func _init(owner: ThrongClient, identity: ThrongIdentity, options: Options) -> v
 	statuses = Statuses.new(connection, internal)
 
 	connection.connected.connect(_on_connected)
+	connection.moved.connect(statuses.reconnected)
 	connection.interrupted.connect(_on_interrupted)
 	connection.refused.connect(_on_refused)
 	connection.ended.connect(_on_ended)
@@ -147,8 +148,7 @@ func abandon() -> void:
 		connection.link.send(Frames.frame(Frames.SESSION_END, 0, 0, [0x92, 0, 0]))
 	_saved = SavedSession.new("")
 	connection.close(ThrongError.new(ThrongError.Code.CANCELLED, "the client was freed"))
-	if connection.link:
-		connection.link.ended.resume_waiters()
+	connection.unwind()
 
 
 func _has_unsent_data() -> bool:
