@@ -146,7 +146,7 @@ var suites = []suite{{
 	name:    "sdks",
 	summary: "The SDKs for Go, TypeScript, C# and Godot, and their last release",
 	// The test in Chromium uses the console's Playwright.
-	needs: list("postgres typescript dotnet mono godot xvfb chromium console"),
+	needs: list("postgres typescript dotnet mono godot xvfb chromium console proxies"),
 	parts: []part{{packages: list("cmd/internal/e2e/sdk")}},
 	subjects: list(`
 		netio/typescript netio/csharp netio/godot netio/client netio/wire netio/internal

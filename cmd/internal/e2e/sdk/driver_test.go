@@ -136,7 +136,7 @@ func (s sdk) ready(t *testing.T) {
 func (s sdk) start(t *testing.T, env ...string) *driver {
 	d := &driver{sdk: s, waiting: map[int]chan answer{}, events: map[int][]string{}}
 	if s.command == nil {
-		d.send = newGoDriver(t, d.receive)
+		d.send = newGoDriver(t, d.receive, env)
 		return d
 	}
 	s.ready(t)

@@ -3,8 +3,11 @@ package sdk_test
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
+	"crypto/x509"
 	"encoding/json"
 	"fmt"
+	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard"
@@ -40,7 +44,21 @@ type goPlayer struct {
 	view    turn.View
 }
 
-func newGoDriver(t *testing.T, receive func(answer)) func(request) {
+// trustedBy returns the certificates that a driver's environment names.
+func trustedBy(t *testing.T, env []string) *x509.CertPool {
+	pool := x509.NewCertPool()
+	for _, variable := range env {
+		if file, is := strings.CutPrefix(variable, "TRUSTED_CERTIFICATE="); is {
+			text, err := os.ReadFile(file)
+			program.Must(t, err)
+			pool.AppendCertsFromPEM(text)
+		}
+	}
+	return pool
+}
+
+func newGoDriver(t *testing.T, receive func(answer), env []string) func(request) {
+	trusted := trustedBy(t, env)
 	var players sync.Map
 	t.Cleanup(func() {
 		for _, p := range players.Range {
@@ -58,7 +76,7 @@ func newGoDriver(t *testing.T, receive func(answer)) func(request) {
 				p.emit = func(format string, args ...any) {
 					receive(answer{Player: r.Player, Value: fmt.Sprintf(format, args...)})
 				}
-				if a.Value, err = p.connect(r.Args); err == nil {
+				if a.Value, err = p.connect(r.Args, trusted); err == nil {
 					players.Store(r.Player, p)
 				}
 			}
@@ -83,12 +101,17 @@ func id(text string) grid.ID {
 
 var savedSessions sync.Map // by login.store
 
-func (p *goPlayer) connect(a []string) (_ string, err error) {
+func (p *goPlayer) connect(a []string, trusted *x509.CertPool) (_ string, err error) {
+	var secure *tls.Config
+	addrs, usesTLS := strings.CutPrefix(a[0], "tls://")
+	if usesTLS {
+		secure = &tls.Config{RootCAs: trusted}
+	}
 	patience := time.Duration(number(a[5])) * time.Millisecond
 	p.calls, p.abort = context.WithCancel(p.ctx)
 	saved, _ := savedSessions.LoadOrStore(a[7], []byte(nil))
-	p.Client, err = client.Dial(p.ctx, a[0], client.Options{
-		Resume: saved.([]byte), GameVersion: "1.5",
+	p.Client, err = client.Dial(p.ctx, addrs, client.Options{
+		Resume: saved.([]byte), GameVersion: "1.5", TLS: secure,
 		Credential: map[string]client.Credential{"device": client.Device(a[2]), "custom": client.Custom(a[2]),
 			"jwt": client.JWT(a[2]), "email": client.Email(a[2], a[3], "defaultkey")}[a[1]],
 		HelloIn: patience, PingEvery: patience, Patience: time.Duration(number(a[6])) * time.Millisecond,

@@ -151,7 +151,7 @@ func goodbyes(t *testing.T, d *driver) {
 	c.leave()
 	payment.value()
 	next := m.accept()
-	if h := next.hello; !reflect.DeepEqual(h[4:], list{c.hello[4], c.hello[5], mockResume, true, true, "1.5"}) {
+	if h := next.hello; !reflect.DeepEqual(h[4:], list{c.hello[4], c.hello[5], mockResume, true, true, "1.5", true}) {
 		t.Errorf("the first hello was %v, and the second %v", c.hello, h)
 	}
 	if time.Since(said) < delay/2 { // the Go SDK's jitter can halve it

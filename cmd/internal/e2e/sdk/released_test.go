@@ -49,6 +49,7 @@ func TestReleasedSDKs(t *testing.T) {
 		))
 	})
 	t.Run("play", func(t *testing.T) { runPlayScenarios(t, released) })
+	t.Run("moves", func(t *testing.T) { testNeverAskedToMove(t, released) })
 }
 
 // checkGodotAPI fails if the current addon has lost part of the API of the addon in another project.
