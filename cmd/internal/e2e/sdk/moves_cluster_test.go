@@ -26,6 +26,8 @@ const (
 	atHello   moveStep = "hello"   // it has stopped sending, but the session has not moved
 	atWelcome moveStep = "welcome" // the session has moved, and the old node's goodbye comes first
 	atGoodbye moveStep = "goodbye" // the session has moved, and the new node's welcome comes first
+
+	afterOffer moveStep = "offer" // each read from the old node, from the offer on
 )
 
 // movePlan has a function for some steps. It may block, and returns false to break the connection.
@@ -184,9 +186,14 @@ type mover struct {
 func (m *mover) door(t *testing.T, to string, plan movePlan) string {
 	return listen(t, func(client net.Conn) {
 		defer m.left.Store(true)
+		saidGoodbye := false
 		splice(client, to, passAll, func(b []byte) bool {
 			m.offers.Add(int64(bytes.Count(b, []byte("://127.0.0.1:"))))
-			return m.left.Load() || !bytes.Contains(b, []byte(wire.Moved.Text())) || plan.reach(atGoodbye)
+			if bytes.Contains(b, []byte(wire.Moved.Text())) && !saidGoodbye {
+				saidGoodbye = true // the close frame repeats the text
+				return plan.reach(atGoodbye)
+			}
+			return m.offers.Load() == 0 || saidGoodbye || plan.reach(afterOffer)
 		})
 	})
 }

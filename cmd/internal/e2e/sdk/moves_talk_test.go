@@ -2,6 +2,7 @@ package sdk_test
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -185,7 +186,8 @@ func talkUntil(
 	t *testing.T, c *moveCluster, drivers []*driver, o talkOptions, plan movePlan, done func(*talk) bool,
 ) (talks []*talk) {
 	flowing := newSignal(t)
-	gated := movePlan{atHello: plan[atHello], atWelcome: plan[atWelcome], atGoodbye: plan[atGoodbye]}
+	gated := movePlan{}
+	maps.Copy(gated, plan)
 	gated[atDial] = func() bool {
 		<-flowing.Done()
 		return plan.reach(atDial)

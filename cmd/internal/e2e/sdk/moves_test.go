@@ -26,11 +26,24 @@ var matchKinds = map[string]bool{"relayed": false, "authoritative": true}
 
 func haveMoved(k *talk) bool { return k.moves() >= awayFromMatch }
 
-// late delays a step for longer than an ordinary goodbye precedes its close frame, which Godot must not get too soon.
-func late() bool {
-	time.Sleep(600 * time.Millisecond)
-	return true
+func delay(d time.Duration) func() bool {
+	return func() bool {
+		time.Sleep(d)
+		return true
+	}
 }
+
+var (
+	// late lets several messages of each player pile up.
+	late = delay(10 * sayEvery)
+
+	slowMoves = map[string]movePlan{
+		"late welcome": {atWelcome: late},
+		// The last pushes come with the goodbye. An ordinary goodbye's close frame would catch up with them, and Godot
+		// would discard them.
+		"late goodbye": {afterOffer: delay(4 * sayEvery), atGoodbye: delay(2 * time.Second)},
+	}
+)
 
 // TestMoves has the players of all SDKs follow their match. The scenarios share a cluster, and the last one breaks it.
 func TestMoves(t *testing.T) {
@@ -38,9 +51,9 @@ func TestMoves(t *testing.T) {
 	c := startDirect(t)
 	drivers := c.startDrivers(t, sdks)
 	for kind, authoritative := range matchKinds {
-		for _, last := range []moveStep{atWelcome, atGoodbye} {
-			t.Run(fmt.Sprintf("%s with a late %s", kind, last), func(t *testing.T) {
-				talkUntil(t, c, drivers, talkOptions{authoritative: authoritative}, movePlan{last: late}, haveMoved)
+		for name, plan := range slowMoves {
+			t.Run(fmt.Sprintf("%s with a %s", kind, name), func(t *testing.T) {
+				talkUntil(t, c, drivers, talkOptions{authoritative: authoritative}, plan, haveMoved)
 			})
 		}
 	}
