@@ -49,8 +49,10 @@ func newMoveCluster(t *testing.T, shards int) *moveCluster {
 	c := &moveCluster{certificate: peer[1], key: peer[5]}
 	c.plan.Store(new(movePlan))
 	c.Cluster = program.NewCluster(t, program.Options{
-		Modules:   "testdata/moves",
-		Flags:     []string{"--script-timeout", "1m", "--session-grace", "10m", "--hello-timeout", "1m"},
+		Modules: "testdata/moves",
+		// A move that is held for two seconds releases more inputs at once than a match takes by default.
+		Flags: []string{"--match-inputs-max", "4096",
+			"--script-timeout", "1m", "--session-grace", "10m", "--hello-timeout", "1m"},
 		Bootstrap: []string{"--shards", fmt.Sprint(shards)},
 	})
 	return c
