@@ -115,8 +115,9 @@ func pathOf(n *process.Node) string { return fmt.Sprint("/node-", n.Number()) }
 
 // startDrivers starts drivers that trust the cluster's certificate.
 func (c *moveCluster) startDrivers(t *testing.T, all []sdk) (drivers []*driver) {
+	env := []string{"NODE_EXTRA_CA_CERTS=" + c.certificate, "TRUSTED_CERTIFICATE=" + c.certificate}
 	for _, s := range all {
-		drivers = append(drivers, s.start(t, "NODE_EXTRA_CA_CERTS="+c.certificate, "TRUSTED_CERTIFICATE="+c.certificate))
+		drivers = append(drivers, s.start(t, env...))
 	}
 	return drivers
 }
