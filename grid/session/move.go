@@ -36,6 +36,15 @@ func Fingerprint(at grid.Address, keys []string) uint64 {
 
 // move binds a connected session to a connection on another gateway.
 func (s *Sessions) move(t *grid.Turn, e entry, r *ResumeRequest) error {
+	switch {
+	case e.secret == r.Secret:
+	case e.hasPrior && e.prior == r.Secret:
+		// The client has given up this move and reconnected. An ordinary resume accepts the prior
+		// secret, but here that would close the live connection and void its resume token.
+		return errMoveOutdated
+	default:
+		return errUnknown
+	}
 	var keys []string
 	for key := range e.streams.all {
 		keys = append(keys, string(key))
