@@ -90,8 +90,7 @@ func New(o Options) *Forwarder {
 	f := &Forwarder{options: o, self: o.Self.Node()}
 	stripes := striped.Count(o.Cores)
 	f.sets.init(f.self, stripes)
-	f.taps.self = f.self
-	f.taps.byKey = make(map[string]*tap)
+	f.taps.init(f.self, o.Clock.Micros())
 	f.statuses = striped.New(stripes, func(int) *statuses { return &statuses{f: f} })
 	f.spares.New = func() any { return new(batches) }
 	f.inbound.New = func() any { return new(inbox) }

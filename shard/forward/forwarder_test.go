@@ -141,7 +141,7 @@ func BenchmarkPushes(b *testing.B) {
 	listener := func(e *grid.Effects) { received += len(e.Pushes) }
 	for name, nodes := range map[string][]uint32{"direct": nil, "alone": {1}, "remote": {1, 2, 3}} {
 		b.Run(name, func(b *testing.B) {
-			c := New(Options{Self: grid.OriginOf(1, 1), Peers: sink{}})
+			c := New(Options{Self: grid.OriginOf(1, 1), Peers: sink{}, Clock: new(world)})
 			c.Listen(listener)
 			e := &grid.Effects{}
 			for i := range 100 {

@@ -72,6 +72,7 @@ func (f *Forwarder) AskGateway(
 // Barrier waits until all connected nodes have received what this node has sent them so far, and
 // until this node has received what they have sent.
 func (f *Forwarder) Barrier(ctx context.Context) error {
+	// The call is a message without pushes. Only its place in the queue matters.
 	return f.callAll(ctx, f.connected(), []byte{push}, func([]byte) error { return nil })
 }
 

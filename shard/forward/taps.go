@@ -19,7 +19,7 @@ type taps struct {
 	self     uint32
 	count    atomic.Int32  // the requests in force; without any, no message looks at nodes
 	nodes    sync.Map      // stream key → []uint32, never modified; written under mu
-	numbered atomic.Uint64 // counts the messages that this node has numbered
+	numbered atomic.Uint64 // the latest message number, without the node
 
 	mu    sync.Mutex
 	byKey map[string]*tap
@@ -35,6 +35,14 @@ type tap struct {
 
 // counterBits is the part of a message number that counts. The rest is the node's number.
 const counterBits = 40
+
+// init starts the numbers at the time in µs, because a moved player may still skip those of this
+// node's previous run. That run has numbered fewer than one message in each µs.
+func (t *taps) init(self uint32, micros int64) {
+	t.self = self
+	t.byKey = make(map[string]*tap)
+	t.numbered.Store(uint64(micros))
+}
 
 // change adds a node's request for some streams, or removes it if by is -1.
 func (t *taps) change(node uint32, keys [][]byte, by int) {
