@@ -554,6 +554,8 @@ func (s *fakeShards) read(kind grid.Kind, body, out []byte) ([]byte, error) {
 		return s.sessions.Query(kind, body, out)
 	case session.KindBound:
 		return s.bound(body, out)
+	case presence.KindCount:
+		return s.streams.Query(kind, body, out)
 	case kindBlock:
 		s.block()
 		return pack.AppendInt(pack.AppendArray(out, 1), 7), nil

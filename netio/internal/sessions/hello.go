@@ -118,12 +118,8 @@ func (l *Loop) welcome(k *Client, o *opening, streams []string) {
 	if !k.Is(conns.IsServer) {
 		l.server.options.Tasks.Active(k.User)
 	}
-	if notify := l.server.options.Sockets; notify != nil && !k.Is(conns.IsServer) {
-		c := *l.Caller(k)
-		c.Peer, l.watched[k] = l.Peer(k), &c
-		if o.move == nil {
-			notify(&c, true)
-		}
+	if c := l.watch(k); c != nil && o.move == nil {
+		l.server.options.Sockets(c, true)
 	}
 	for _, key := range streams {
 		l.Enter(&k.Member, []byte(key))
@@ -131,7 +127,7 @@ func (l *Loop) welcome(k *Client, o *opening, streams []string) {
 	if o.renamed {
 		l.renamed(k)
 	}
-	if o.move != nil { // the client has had the notice, and its token is not new
+	if o.move != nil { // finishMove decides about the notice, and the token is not new
 		k.ServeParked()
 		return
 	}
@@ -139,6 +135,18 @@ func (l *Loop) welcome(k *Client, o *opening, streams []string) {
 	k.ServeParked() // serve the frames that arrived during the handshake
 	// Only frames sent after the welcome can acknowledge the new tokens.
 	k.Mark(unconfirmed, w.Resumed || w.Tokens != nil)
+}
+
+// watch makes EndClient report k to Options.Sockets. It returns k's caller, or nil if k is not
+// reported.
+func (l *Loop) watch(k *Client) *grid.Caller {
+	if l.server.options.Sockets == nil || k.Is(conns.IsServer) {
+		return nil
+	}
+	c := *l.Caller(k)
+	c.Peer = l.Peer(k)
+	l.watched[k] = &c
+	return &c
 }
 
 // nextTokens issues the replacement for a used refresh token. On failure it returns nil, and the

@@ -38,7 +38,8 @@ const (
 	overlap = 200 * time.Millisecond
 	// offerTime is how long a client has to accept an offer.
 	offerTime = 5 * time.Second
-	// moveTime is how long the nodes keep anything for a move.
+	// moveTime is how long the nodes keep anything for a move. It covers the tap, both pauses,
+	// the offer and the barrier. A move that takes longer ends with wire.KindMissed.
 	moveTime = 10 * time.Second
 	// stepTime limits each wait for other nodes.
 	stepTime = 2 * time.Second

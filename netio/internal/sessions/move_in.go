@@ -5,22 +5,26 @@ import (
 	"context"
 	"encoding/json"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/netio/internal/broadcast"
 	"github.com/thronggrid/throng/netio/internal/conns"
 )
 
-// arrival is a session that may move to this node. It does not change.
+// arrival is a session that may move to this node. Only greeted changes.
 type arrival struct {
 	ticket
 	catch *broadcast.Catch
 	until time.Duration // when the offer expires
+	// greeted is set by the first hello that accepts the offer.
+	greeted atomic.Bool
 }
 
 // incoming is the state of a connection between a hello that moves and its welcome.
@@ -83,6 +87,7 @@ func (s *Server) expect(t ticket) (url []byte) {
 	if err != nil || size.Count > MovingPlayersMax {
 		return nil
 	}
+	// The catch must end no later than any node's tap, or it would seem complete when it is not.
 	tapEnds := time.Now().Add(moveTime)
 	if err := m.Cluster.Tap(ctx, t.Keys, moveTime); err != nil {
 		s.options.Logger.Debug("a session cannot move to this node", "error", err)
@@ -144,7 +149,13 @@ func (l *Loop) arrive(k *Client) {
 	if login := grid.ID(a.Login); login != (grid.ID{}) {
 		l.logins[k] = login
 	}
-	l.admit(k, grid.ID(a.User))
+	// The client is holding back its inputs, so it must not wait behind logins. The offers are
+	// paced already. Further hellos do wait, because nobody has checked their secret yet.
+	if a.greeted.Swap(true) {
+		l.admit(k, grid.ID(a.User))
+	} else {
+		l.openAs(k, grid.ID(a.User))
+	}
 }
 
 // awaitHandOver continues a move after the user's slot has bound the session to k.
@@ -152,10 +163,12 @@ func (l *Loop) awaitHandOver(k *Client, streams []string) {
 	o := k.opening
 	o.move.resumed = true
 	o.move.streams = streams
+	l.watch(k) // the old node no longer reports the end of the socket
 	if o.move.handedOver != nil {
 		l.finishMove(k)
 		return
 	}
+	// The old node's barrier may take one step, and the pushes to and from that node another.
 	l.postAfter(2*stepTime, func() {
 		if k.opening == o {
 			o.move.handedOver = new(handedOver) // the old node has failed
@@ -186,28 +199,60 @@ func (l *Loop) pushedEarly(k *Client, to grid.Address, kind grid.Kind, body []by
 }
 
 // finishMove welcomes a moved session, and writes the pushes that its old node has not written.
+//
+// The loop's sweeps, for maintenance and for Recheck, skip a connection without a welcome. One may
+// have passed since the user's slot answered, so finishMove repeats their checks.
 func (l *Loop) finishMove(k *Client) {
 	m := l.server.moves
 	o := k.opening
 	in := o.move
-	k.opening = nil
 	defer m.endArrival(in.arrival)
 	if k.State != conns.Greeting {
+		k.opening = nil
 		return
 	}
+	if err := l.Refusal(k); err != nil {
+		l.refuseHello(k, err)
+		return
+	}
+	k.opening = nil
 	if !in.handedOver.Complete {
-		k.MissEarly()
+		k.MissEarly() // this also drops the caught messages, which the client may have had
 	}
 	m.arrived.Add(1)
 	l.welcome(k, o, in.streams)
 	l.TakeOver(&k.Member, in.catch, in.handedOver.Seen)
 	l.postAfter(moveTime, func() { l.ForgetSeen(&k.Member) })
-	for _, p := range in.early {
+	if notice := l.gate.rules.Notice(); !bytes.Equal(notice, in.handedOver.Notice) {
+		l.announce(k, notice)
+	}
+	l.pushEarly(k, in.early)
+	if k.State != conns.Open {
+		return
+	}
+	if k.CanMove {
+		l.players[k] = &player{nextAt: time.Duration(l.Nanos()) + settleTime}
+	}
+	l.FollowSession(k)
+}
+
+// pushEarly handles the pushes that have waited for k's welcome.
+func (l *Loop) pushEarly(k *Client, early []earlyPush) {
+	for _, p := range early {
 		if k.State == conns.Open {
 			l.Pushed(&k.Conn, p.to, p.kind, p.body)
 		}
 	}
-	if k.State == conns.Open && k.CanMove {
-		l.players[k] = &player{nextAt: time.Duration(l.Nanos()) + settleTime}
+	// Nothing has caught the messages of a stream that the session has joined meanwhile.
+	if slices.ContainsFunc(early, earlyPush.joinsStream) {
+		k.Miss()
 	}
+}
+
+func (p earlyPush) joinsStream() bool {
+	if p.kind != session.KindMoved {
+		return false
+	}
+	m, err := session.DecodeMoved(new(pack.NewCursor(p.body)))
+	return err == nil && m.On
 }

@@ -42,6 +42,7 @@ type departure struct {
 type handedOver struct {
 	Seen     []uint64 // the numbers of the messages that the old node has dealt with
 	Complete bool     // the client has missed nothing
+	Notice   []byte   // the maintenance notice that the client has had, if any
 }
 
 // visitPlayers checks a random sample of the loop's players.
@@ -70,13 +71,15 @@ func (l *Loop) visitPlayer(k *Client, p *player) {
 		return
 	}
 	key, count := l.Matches(&k.Member)
+	// The entry outlives the match until the pause is over, so that joining again does not end it.
 	if count == 0 && now >= p.nextAt {
 		delete(l.players, k)
 	}
-	if count != 1 {
+	if count != 1 { // a player in several matches would bounce between their nodes
 		return
 	}
 	target := m.Cluster.OtherLeader(key)
+	// A relayed match runs nowhere. Its slot's leader is only a meeting place that all agree on.
 	needsNoHost := match.SortOfKey(key) == match.Relayed && !m.Cluster.IsSpread(key)
 	if target == 0 || needsNoHost {
 		return
@@ -194,7 +197,7 @@ func (l *Loop) takenOver(k *Client, body []byte) {
 		err := m.Cluster.Barrier(ctx)
 		l.post(func() {
 			seen, complete := l.HandOver(&k.Member, d.catch)
-			l.sendOff(k, to, handedOver{seen, complete && err == nil})
+			l.sendOff(k, to, handedOver{Seen: seen, Complete: complete && err == nil})
 		})
 	})
 }
@@ -205,6 +208,7 @@ func (l *Loop) sendOff(k *Client, to grid.Address, h handedOver) {
 	if k.State == conns.Open {
 		k.Goodbye(wire.Moved)
 	}
+	h.Notice = l.gate.rules.Notice()
 	body, _ := json.Marshal(h) // cannot fail
 	m.push(to, session.KindHandedOver, body)
 	// Parties and the matchmaker learn the new address a little later.

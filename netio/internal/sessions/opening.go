@@ -264,12 +264,12 @@ func (l *Loop) opened(k *Client, kind grid.Kind, reply []byte, err error) {
 		k.Session, k.Names = r.Session, r.Names
 		l.sanction(k, sanction{r.Shadowed, r.MutedUntil})
 	}
-	if err = cmp.Or(err, l.Refusal(k)); err != nil { // the game may have closed meanwhile
-		l.refuseHello(k, err)
+	if err == nil && o.move != nil {
+		l.awaitHandOver(k, streams)
 		return
 	}
-	if o.move != nil {
-		l.awaitHandOver(k, streams)
+	if err = cmp.Or(err, l.Refusal(k)); err != nil { // the game may have closed meanwhile
+		l.refuseHello(k, err)
 		return
 	}
 	k.opening = nil
