@@ -4,10 +4,11 @@ package grid
 // and the routes of Nakama's API declare it, and all transports apply it in the same way.
 type Priority uint8
 
-// The priorities, from the last to be refused to the first. Zero selects a default.
+// The priorities, from the last to be refused to the first. Zero selects a default. Package
+// conns compares them by that order. Op.Frees is about disk and memory, and implies no priority.
 const (
-	// Essential requests are never refused. They keep a running match or a session going, or free
-	// resources.
+	// Essential requests are never refused. They keep a running match or a session going, or end
+	// one.
 	Essential Priority = 1 + iota
 	// Ordinary requests are refused once more are in progress than the node can finish promptly.
 	Ordinary
