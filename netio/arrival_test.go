@@ -141,7 +141,8 @@ func TestStreamJoinedDuringAMoveLosesNothingSilently(t *testing.T) {
 	a := serveArrival(t, nil)
 	studio, lobby := a.loginServer(), roomKey("lobby")
 	p, handOver := a.begin()
-	studio.done(studio.send(session.KindJoin, 0, unnumbered(&session.JoinRequest{User: a.old.welcome.User, Key: lobby})))
+	join := &session.JoinRequest{User: a.old.welcome.User, Key: lobby}
+	studio.done(studio.send(session.KindJoin, 0, unnumbered(join)))
 	a.shards.wait()
 	studio.done(studio.say(lobby, "before the welcome"))
 	handOver()
@@ -156,15 +157,16 @@ func TestMoveDoesNotQueueBehindLogins(t *testing.T) {
 	a.expect()
 	a.shards.freeze()
 	const logins = 100 // the window lets 16 start at once, and then four each second
-	before := a.metric("throng_frames_received_total")
+	frames := func() uint64 { return a.metric("throng_frames_received_total") }
+	before := frames()
 	for i := range logins {
 		a.dial().send(wire.KindHello, 0, playerHello(100+i).Append(nil))
 	}
-	a.until("the logins wait", func() bool { return a.metric("throng_frames_received_total") == before+logins })
+	a.until("the logins wait", func() bool { return frames() == before+logins })
 	// Anyone who knows the session's id can send such a hello, so only one may skip the queue.
 	a.hello()
 	a.hello()
-	a.until("the hellos have arrived", func() bool { return a.metric("throng_frames_received_total") == before+logins+2 })
+	a.until("the hellos have arrived", func() bool { return frames() == before+logins+2 })
 	a.turn()
 	if resumes := a.shards.received(session.KindResume); resumes != 1 {
 		t.Errorf("%d hellos have skipped the queue, want 1", resumes)

@@ -36,8 +36,8 @@ type tap struct {
 // counterBits is the part of a message number that counts. The rest is the node's number.
 const counterBits = 40
 
-// init starts the numbers at the time in µs, because a moved player may still skip those of this
-// node's previous run. That run has numbered fewer than one message in each µs.
+// init starts the numbers at the time in µs, because a moved player may still skip the numbers of
+// this node's previous run. That run has numbered fewer than one message in each µs.
 func (t *taps) init(self uint32, micros int64) {
 	t.self = self
 	t.byKey = make(map[string]*tap)

@@ -19,7 +19,8 @@ func (c laterClock) Micros() int64 { return c.elapsed.Microseconds() }
 func TestRestartedNodeDoesNotRepeatNumbers(t *testing.T) {
 	w := newWorld(1)
 	n := w.nodes[1]
-	restarted := New(Options{Self: grid.OriginOf(1, 2), Peers: n, State: n, Clock: laterClock{w, time.Second}, Cores: 1})
+	later := laterClock{w, time.Second}
+	restarted := New(Options{Self: grid.OriginOf(1, 2), Peers: n, State: n, Clock: later, Cores: 1})
 	seen := map[uint64]bool{}
 	for _, f := range []*Forwarder{n.Forwarder, restarted} {
 		for range 1000 {
