@@ -17,6 +17,7 @@ import (
 	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/netio/internal/requests"
+	"github.com/thronggrid/throng/netio/internal/sessions"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
@@ -59,17 +60,23 @@ func serveArrival(t *testing.T, change func(*Options)) *arriving {
 
 // expect sends the old node's ticket.
 func (a *arriving) expect() {
+	if !a.acceptsTicket(1) {
+		a.t.Fatal("the ticket was refused")
+	}
+}
+
+// acceptsTicket sends the ticket of a node that has a given number of connections.
+func (a *arriving) acceptsTicket(connections int) bool {
 	w := &a.old.welcome
 	conn := a.onLoop(a.old, func(k *requests.Conn) int { return int(k.Number()) })
 	question, _ := json.Marshal(map[string]any{
 		"From": grid.Address{Session: w.Session, Origin: a.shards.Origin(), Conn: uint64(conn)},
 		"User": w.User[:], "Match": []byte(roomKey("match")), "Login": make([]byte, len(grid.ID{})),
+		"Connections": connections,
 	})
 	url := make(chan []byte, 1)
 	a.ticket(question, func(answer []byte) { url <- answer })
-	if len(<-url) == 0 {
-		a.t.Fatal("the ticket was refused")
-	}
+	return len(<-url) > 0
 }
 
 // hello sends the hello that moves on a new connection.
@@ -202,5 +209,18 @@ func TestMoveIsSilent(t *testing.T) {
 	p.done(p.send(wire.KindPing, 0, pack.AppendArray(nil, 0)))
 	if len(p.pushed) > 0 || p.welcome.Resume != a.old.welcome.Resume {
 		t.Errorf("%+v, then %+v", p.welcome, p.pushed)
+	}
+}
+
+func TestPlayersDoNotMoveToAMuchFullerNode(t *testing.T) {
+	a := serveArrival(t, nil)
+	for i := range sessions.MovingPlayersMax + 30 {
+		a.loginAs(playerHello(2 + i))
+	}
+	if a.acceptsTicket(20) {
+		t.Error("a node with 159 connections takes a player from one with 20")
+	}
+	if !a.acceptsTicket(21) {
+		t.Error("a node with 159 connections refuses a player from one with 21")
 	}
 }

@@ -22,14 +22,20 @@ import (
 //  5. After a barrier to all nodes, the old node writes its last frames and says goodbye. It sends
 //     the new node the numbers that it has noted.
 //  6. The new node welcomes the client, and continues with the messages that have other numbers.
+//
+// Between steps 4 and 6, the session belongs to a connection that is not open yet. Whatever visits
+// the open connections, such as a recheck or maintenance, misses it, so step 6 must catch up.
 
 // Limits of moves.
 const (
 	// MovesPerSecondMax is how many moves from a node may start in a second, and how many to it.
+	// A move costs about as much as a join, so this takes about a quarter of a core.
 	MovesPerSecondMax = 200
-	// ArrivalsMax is how many sessions a node may expect at once.
+	// ArrivalsMax is how many sessions a node may expect at once. It is reached only if clients
+	// take seconds to accept, and bounds the messages that are kept for them.
 	ArrivalsMax = 512
-	// MovingPlayersMax is the size of the largest match whose players move to its node.
+	// MovingPlayersMax is the size of the largest match whose players move to its node. In a larger
+	// one, the writes to players cost far more than a message to each node, and are better spread.
 	MovingPlayersMax = 128
 
 	// overlap is the pause before a node relies on a tap, and again before the offer. A goroutine
@@ -93,6 +99,8 @@ type ticket struct {
 	User  []byte
 	Match []byte
 	Keys  [][]byte // all of the session's streams
+	// Connections is how many the old node has.
+	Connections int64
 	// The rest comes from the credential, which the client does not show again.
 	Login   []byte
 	Expires int64

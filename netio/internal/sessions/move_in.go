@@ -50,7 +50,7 @@ var errNoOffer = fault.New(fault.Aborted,
 func (s *Server) answerTicket(question []byte, answer func([]byte)) {
 	var t ticket
 	err := json.Unmarshal(question, &t)
-	if err != nil || !t.isValid() || !s.mayExpect() {
+	if err != nil || !t.isValid() || s.isMuchFuller(t.Connections) || !s.mayExpect() {
 		answer(nil)
 		return
 	}
@@ -63,6 +63,13 @@ func (t *ticket) isValid() bool {
 	isBad := func(key []byte) bool { return grid.CheckKey(key) != nil }
 	hasIDs := len(t.User) == len(grid.ID{}) && len(t.Login) == len(grid.ID{})
 	return hasIDs && !isBad(t.Match) && !slices.ContainsFunc(t.Keys, isBad)
+}
+
+// isMuchFuller reports whether this node has over one and a half times the connections of another.
+// Players would otherwise all gather on a few nodes, if only those lead shards. One whole match is
+// always allowed, so that a nearly empty cluster moves its players too.
+func (s *Server) isMuchFuller(other int64) bool {
+	return s.conns.Counts.Open.Load() > other+other/2+MovingPlayersMax
 }
 
 // mayExpect reports whether the node has room for another move, and counts it if so.

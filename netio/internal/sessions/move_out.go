@@ -109,6 +109,7 @@ func (l *Loop) ticketOf(k *Client, matchKey []byte) ticket {
 		From: grid.Address{Session: k.Session, Origin: l.server.options.Origin, Conn: k.Number()},
 		User: user[:], Match: append([]byte(nil), matchKey...), Keys: l.Streams(&k.Member),
 		Login: login[:], Expires: k.expires, Vars: l.vars[k],
+		Connections: l.server.conns.Counts.Open.Load(),
 	}
 }
 
