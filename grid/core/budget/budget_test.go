@@ -262,3 +262,12 @@ func TestStripesShareThePlaces(t *testing.T) {
 		}
 	}
 }
+
+func TestAWaitCountsForEachEnclosingCall(t *testing.T) {
+	outer := CountWaits(t.Context())
+	inner := CountWaits(context.WithoutCancel(outer))
+	countWait(inner, second)
+	if got := fmt.Sprint(inner.Take(), outer.Take()); got != "1s 1s" {
+		t.Errorf("the inner and the outer call have waited for %s", got)
+	}
+}

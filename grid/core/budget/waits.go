@@ -34,8 +34,14 @@ func (w *Waits) Take() time.Duration {
 	return time.Duration(w.nanos.Swap(0))
 }
 
+// countWait adds to each Waits of ctx, because a script waits along with one that it has called.
 func countWait(ctx context.Context, d time.Duration) {
-	if w, counts := ctx.Value(waitsKey{}).(*Waits); counts {
+	for {
+		w, counts := ctx.Value(waitsKey{}).(*Waits)
+		if !counts {
+			return
+		}
 		w.nanos.Add(int64(max(0, d)))
+		ctx = w.Context
 	}
 }
