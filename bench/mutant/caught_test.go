@@ -62,7 +62,7 @@ var otherCatches = []catch{
 	{"forgetchannel", sim, "TestSim", `the diary lost its numbering|diary.* was pushed twice`},
 	{"keepmatched", sim, "TestSim", `was matched twice`},
 	{"showunsaved", sim, "TestSim", `has shown a state that was undone`},
-	{"keepkicks", sim, "TestSim", `a dismissal has shown a state that was undone`},
+	{"keepkicks", "grid/authoritative", "TestInterruptedStepLeavesNoTrace", `has had an effect`},
 	{"forgetcallers", sim, "TestSim", `the call .* was applied twice`},
 	{"callovertakes", sim, "TestSim", `the call .* was applied out of order`},
 	{"stepunstored", sim, "TestSim", `in a ledger more often than in the table's history`},

@@ -230,6 +230,19 @@ func TestDurableMatchShowsNothingBeforeItsCheckpoint(t *testing.T) {
 	})
 }
 
+func TestInterruptedStepLeavesNoTrace(t *testing.T) {
+	inWorld(t, func(w *world) {
+		id, ann := w.seatedDealer("dealer durable")
+		w.send(ann, id, "falter")
+		time.Sleep(time.Minute)
+		w.send(ann, id, "say ace")
+		pushed := w.pushed.take()
+		if strings.Contains(pushed, "too early") || !strings.Contains(pushed, "7 ace") {
+			t.Errorf("the interrupted step has had an effect: the player got %q", pushed)
+		}
+	})
+}
+
 func TestDurableMatchEndsIfItCannotBeSaved(t *testing.T) {
 	inWorld(t, func(w *world) {
 		id, ann := w.seatedDealer("dealer durable")

@@ -23,6 +23,7 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/session"
 )
 
@@ -39,6 +40,8 @@ type world struct {
 	logs   journal
 	told   journal // log of the calls to match handlers
 	pushed journal
+
+	wasInterrupted atomic.Bool // the input "falter" has failed once
 }
 
 // journal collects lines. It is safe for concurrent use.
@@ -298,6 +301,10 @@ func (c *counter) Loop(_ int64, inputs []authoritative.Input) error {
 			c.SetLabel(`{"map":"hill"}`)
 		case string(in.Data) == "kick":
 			c.Kick(in.Session)
+		case string(in.Data) == "falter" && !c.wasInterrupted.Swap(true):
+			c.Kick(in.Session)
+			c.Broadcast(match.DataEvent{OpCode: 7, Data: []byte("too early")}, nil)
+			return job.ErrInterrupted
 		case string(in.Data) == "end":
 			return authoritative.ErrOver
 		case string(in.Data) == "end slowly":
