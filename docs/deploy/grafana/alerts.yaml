@@ -87,6 +87,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} keeps failing to move a slot; throng admin status has the cause and the remedy"
+      - alert: ThrongPlayersCannotFollow
+        expr: >
+          sum(increase(throng_session_move_offers_total{job="throng"}[15m]))
+          > 20 + 1.25 * sum(increase(throng_session_moves_total{job="throng"}[15m]))
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Many players do not reach the node of their match; check that each public_url leads to its own node"
       - alert: ThrongStoredTimeAhead
         expr: throng_node_problem{job="throng", check="stored_time"} == 1
         for: 1m

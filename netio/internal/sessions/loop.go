@@ -60,6 +60,7 @@ type Server struct {
 
 	serverKeys credential.Accepted
 	moves      *moves // nil unless EnableMoves was called
+	strayMoves atomic.Uint64
 }
 
 // New returns a Server for c's connections.

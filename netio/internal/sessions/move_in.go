@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"math/bits"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -144,6 +145,7 @@ func (l *Loop) arrive(k *Client) {
 	o := k.opening
 	a := l.arrivalOf(o)
 	if a == nil {
+		l.server.noteStrayMove()
 		l.refuseHello(k, errNoOffer)
 		return
 	}
@@ -162,6 +164,17 @@ func (l *Loop) arrive(k *Client) {
 		l.admit(k, grid.ID(a.User))
 	} else {
 		l.openAs(k, grid.ID(a.User))
+	}
+}
+
+// noteStrayMove logs the 16th, 32nd, 64th… hello that moves without an offer. Slow clients cause a
+// few, and any client can send more.
+func (s *Server) noteStrayMove() {
+	const firstLogged = 16
+	times := s.strayMoves.Add(1)
+	if times >= firstLogged && bits.OnesCount64(times) == 1 {
+		s.options.Logger.Warn("players try to move here without an offer: "+
+			"check that no other node's public_url leads to this node", "times", times)
 	}
 }
 
