@@ -26,6 +26,10 @@ func _initialize():
 	_bad_values_are_errors()
 	for _i in 20:
 		_link_survives_loss()
+	for rate in [10_000, 40_000, 1_000_000]:
+		for delay in [10, 200]:
+			_link_skips_what_would_queue(rate, delay, 1000)
+			_link_skips_what_would_queue(rate, delay, 6000)
 	_fuzz_decoders()
 	await _calls_fail_before_a_login()
 	_slow_restart_keeps_the_seat()
@@ -78,7 +82,7 @@ func _bytes(size):
 	return bytes
 
 
-# Reliable packets arrive once and in order, and no unreliable one overtakes an earlier reliable one.
+# Reliable packets arrive once and in order, and an unreliable one keeps its place among them.
 func _link_survives_loss():
 	var sender := Link.new(200)
 	var receiver := Link.new(200)
@@ -97,11 +101,51 @@ func _link_survives_loss():
 					if record.type == Link.Type.RELIABLE:
 						got.append(record.bytes)
 					else:
-						_check(bytes_to_var(record.bytes) <= got.size(), "overtaken")
+						_check(bytes_to_var(record.bytes) == got.size(), "overtaken")
 			return true
+		if step < 300 and _random.randf() < 0.02:
+			[sender, receiver][step % 2].resync(now)
 		sender.flush(now, carry.bind(receiver))
 		receiver.flush(now, carry.bind(sender))
 	_check(got == sent and not sender.problem and not receiver.problem, "a lossy link")
+
+
+# Sends state at 60 frames a second over a path with this many bytes a second, and this delay in
+# each direction. After the first seconds, the state is fresh and the path is well used.
+func _link_skips_what_would_queue(rate, delay, frame_bytes):
+	var sender := Link.new(16 << 10)
+	var receiver := Link.new(16 << 10)
+	var forth := []
+	var back := []
+	var path := {"free_at": 0.0}
+	var ages := []
+	for step in 1800:
+		var now := step * 1000.0 / 60
+		while forth and forth[0][0] <= now:
+			for record in receiver.receive(forth.pop_front()[1], now):
+				if now > 10_000:
+					ages.append(now - record.bytes.decode_double(0) - delay)
+		while back and back[0][0] <= now:
+			sender.receive(back.pop_front()[1], now)
+		var state := PackedByteArray()
+		state.resize(frame_bytes)
+		state.encode_double(0, now)
+		sender.skips = sender.is_congested()
+		sender.put(Link.Type.ORDERED, state)
+		var send := func(_session, batch):
+			path.free_at = maxf(path.free_at, now) + batch.size() * 1000.0 / rate
+			forth.append([path.free_at + delay, batch])
+			return true
+		sender.flush(now, send)
+		var reply := func(_session, batch):
+			back.append([now + delay, batch])
+			return true
+		receiver.flush(now, reply)
+	var possible := minf(1200, 20.0 * rate / frame_bytes)
+	var age_max: float = 300 + 1000.0 * (4096 + 2 * frame_bytes) / rate
+	var what := "%d B/s, %d ms, %d B: %d updates, up to %d ms late"
+	var result := what % [rate, delay, frame_bytes, ages.size(), ages.max()]
+	_check(ages.max() < age_max and ages.size() > 0.7 * possible, result)
 
 
 # The decoders must return without a script error.
@@ -110,7 +154,10 @@ func _fuzz_decoders():
 		var bytes = _bytes(_random.randi_range(0, 60))
 		Reader.new(PackedByteArray([0xdc, 0, 3]) + bytes).any(10)
 		Reader.new(bytes).skip(5)
-		Link.new(200).receive(Link.head(Link.Kind.BATCH, 0) + bytes, 0)
+		var head := Link._head(Link.Kind.BATCH, 0, Link.HEAD_BYTES)
+		head.encode_u32(13, 1) # the serial
+		Link.new(200).receive(head + bytes, 0)
+		Link.new(200).receive(head.slice(0, 5) + _bytes(18) + bytes, 0)
 
 
 func _slow_restart_keeps_the_seat():

@@ -89,7 +89,7 @@ func leave() -> void:
 	_cancel.cancel()
 	_reset()
 	multiplayer_peer._leave()
-	multiplayer_peer._emit_end()
+	multiplayer_peer._emit_end(multiplayer_peer._other_ids()) # as Nakama's bridge does
 
 
 ## Returns a NakamaRTAPI.UserPresence, or null.

@@ -115,6 +115,7 @@ var _sender := ThrongApi.Sender.new()
 var _session: _Session
 var _sessions: Array[_Session] = [] # also the earlier ones that still finish their writes
 var _own_status: ThrongStream
+var _is_ticking := false
 
 
 func _init() -> void:
@@ -123,9 +124,7 @@ func _init() -> void:
 
 
 func _process(_delta: float) -> void:
-	for session: _Session in _sessions:
-		if session.client:
-			session.tick()
+	_tick()
 
 
 func _notification(what: int) -> void:
@@ -424,6 +423,17 @@ func follow(users: PackedStringArray) -> ThrongResult:
 
 func unfollow(users: PackedStringArray) -> ThrongResult:
 	return ThrongResult._of(await _session.statuses.unfollow(users) if _session else null)
+
+
+# A ThrongPeer also calls this when it is polled, which a game may do from one of the signals.
+func _tick() -> void:
+	if _is_ticking:
+		return
+	_is_ticking = true
+	for session: _Session in _sessions:
+		if session.client:
+			session.tick()
+	_is_ticking = false
 
 
 func _read_options() -> _Options:

@@ -38,9 +38,11 @@ var code := ""
 var shared: Dictionary:
 	get:
 		return _replica.copy.state if _replica.copy else {}
-## The milliseconds that a recent ping took.
+## The milliseconds that a recent ping of the server took. Once the game has read it, it is measured
+## every two seconds. See also [method ThrongPeer.get_round_trip].
 var round_trip: float:
 	get:
+		_measures = true
 		return _session.connection.link.round_trip if _is_online() else 0.0
 
 var _metadata := {}
@@ -53,6 +55,7 @@ var _host_mark := ""
 var _farewells := _Farewells.new()
 var _is_leaving := false
 var _shares := false
+var _measures := false # the game reads round_trip
 var _joining := false # frames and answers can arrive before the reply that announces them
 var _early: Array[ThrongApi.MatchDataEvent] = []
 var _replica := _Replica.new(_ask_for_frames)
@@ -154,6 +157,18 @@ func _is_online() -> bool:
 	return not is_closed and _session.connection.is_online
 
 
+# Reads the socket now, instead of later in the frame.
+func _read_socket() -> void:
+	if _session.client:
+		_session.client._tick()
+
+
+# Also notices a peer that the game has detached earlier in this frame.
+func _has_begun_to_leave() -> bool:
+	_ticked.emit()
+	return _is_leaving
+
+
 func _send_to_peer(session: String, batch: PackedByteArray) -> bool:
 	return send_data(_OP_PEER, batch, [session])
 
@@ -223,6 +238,7 @@ func _tick() -> void:
 	_messages.flush()
 	if _shares and _is_online():
 		_replica.check(_Clock.now())
+	if (_shares or _measures) and _is_online():
 		_session.connection.link.measure()
 	if not _farewells.is_empty():
 		_farewells.tick(self)

@@ -10,6 +10,10 @@ const Clock := preload("clock.gd")
 
 const MARK := "[host]"
 const CONFIRM_WITHIN := 5000.0
+# Longer than the server keeps the seat of a host who has crashed, by default.
+const CONNECT_WITHIN := 75_000.0
+# A player who has joined by id cannot become the host, and waits only this long for one.
+const FIND_HOST_WITHIN := 10_000.0
 
 
 # Returns the sessions that have the mark.
@@ -19,6 +23,22 @@ static func claimants(game: ThrongMatch) -> PackedStringArray:
 		if member.status.begins_with(MARK):
 			sessions.append(member.session)
 	return sessions
+
+
+# Returns an error if a player without a role has waited for too long.
+static func check_wait(game: ThrongMatch, waited: float) -> ThrongError:
+	var hosts := claimants(game)
+	if waited <= (CONNECT_WITHIN if hosts or game._may_host else FIND_HOST_WITHIN):
+		return null
+	if hosts.is_empty():
+		return ThrongError.new(ThrongError.Code.NOT_FOUND, "the match has no host")
+	var text := "the host does not answer" if hosts.size() == 1 else "two players claim to be the host"
+	return ThrongError.new(ThrongError.Code.DEADLINE_EXCEEDED, text)
+
+
+static func may_claim(game: ThrongMatch) -> bool:
+	var hosts := claimants(game)
+	return game._may_host and (hosts.is_empty() or game._session.id() in hosts)
 
 
 # Returns true if this player has become the host.

@@ -16,6 +16,7 @@ func is_empty() -> bool:
 # The link's receiver is told to disconnect once it has everything, unless the player is leaving.
 func add(link: Link, game: ThrongMatch) -> void:
 	_deadlines[link] = Clock.now() + LINGER_MAX
+	link.flush(Clock.now(), game._send_to_peer) # also its last unreliable packets
 	tick(game)
 
 
@@ -25,7 +26,7 @@ func receive(session: String, batch: PackedByteArray) -> bool:
 		if link.session == session and Link.token_of(batch) == link.token:
 			if batch[0] == Link.Kind.CLOSE:
 				_deadlines[link] = 0.0
-			elif batch[0] != Link.Kind.HELLO:
+			elif Link.is_batch(batch):
 				link.receive(batch, Clock.now())
 			return true
 	return false
@@ -39,4 +40,4 @@ func tick(game: ThrongMatch) -> void:
 			continue
 		_deadlines.erase(link)
 		if not game._is_leaving:
-			game._send_to_peer(link.session, Link.head(Link.Kind.CLOSE, link.token))
+			game._send_to_peer(link.session, Link.close(link.token))

@@ -48,7 +48,7 @@ static func _open(
 	elif Ids.is_turn_based(id):
 		game.error = ThrongError._invalid("this match is turn-based: use join_turn_match")
 	var earlier: ThrongMatch = session.streams.get(stream) if session and not game.error else null
-	if earlier and earlier._is_leaving:
+	if earlier and earlier._has_begun_to_leave():
 		await earlier.leave()
 	await game._open(session, stream, cancel)
 	return _announce(game, session)

@@ -1,0 +1,120 @@
+extends "peer_role.gd"
+# The host admits guests, gives them their ids, and tells them which player has which id.
+
+const READMIT_AFTER := 2000.0
+const REPORT_EVERY := 1000.0
+
+var refuses := false # new connections
+# Guests wait for the game's next poll, because a listener for one guest may refuse the next. Before
+# the game has begun to use the peer, they are welcomed at once.
+var is_in_use := false
+
+var _next_id := HOST + 1
+var _admitted_at: Dictionary[String, float] = {} # by session
+var _unwelcomed: Dictionary[int, bool] = {}
+var _reported_at := -INF
+
+
+func _init(game: ThrongMatch, events: Events) -> void:
+	super(game, events)
+	id = HOST
+	members[HOST] = _member_of(game._session.id())
+
+
+func admit(peer_id: int) -> bool:
+	var link: Link = links.get(peer_id)
+	if not link:
+		# It has left again. The game still gets what a welcomed guest has sent.
+		return not _unwelcomed.has(peer_id)
+	if refuses:
+		_game._send_to_peer(link.session, Link.close(link.token, Link.Cause.REFUSED))
+		_events.discard(peer_id)
+		_remove(link, "was refused")
+		return false
+	if _unwelcomed.has(peer_id):
+		_welcome(link)
+	return true
+
+
+func forget(peer_id: int) -> void:
+	if members.has(peer_id) and not _unwelcomed.has(peer_id):
+		for link in _welcomed_links():
+			link.put(Link.Type.REMOVE, _describe(peer_id))
+	_unwelcomed.erase(peer_id)
+	super(peer_id)
+
+
+func _receive_unlinked(session: String, message: PackedByteArray) -> void:
+	var kind := message[0]
+	var token := Link.token_of(message)
+	if kind == Link.Kind.CLOSE:
+		return
+	if kind != Link.Kind.HELLO and kind != Link.Kind.HELLO_0:
+		_game._send_to_peer(session, Link.close(token))
+	elif Link.version_of(message) != Link.VERSION:
+		_game._send_to_peer(session, Link.close(token, Link.Cause.VERSION))
+		_report_version(session, Link.version_of(message))
+	elif refuses or links.size() >= PEERS_MAX:
+		_game._send_to_peer(session, Link.close(token, Link.Cause.REFUSED))
+	elif _may_arrive(session):
+		_arrive(session, token)
+
+
+# If not, the guest repeats its hello.
+func _may_arrive(session: String) -> bool:
+	var is_due: bool = Clock.now() > _admitted_at.get(session, -INF) + READMIT_AFTER
+	return is_due and _game._roster.by_session.has(session)
+
+
+func _arrive(session: String, token: int) -> void:
+	if _by_session.has(session):
+		_drop(_by_session[session], "has restarted")
+	_admitted_at[session] = Clock.now()
+	var link := _add_link(_next_id, session, token)
+	_next_id += 1
+	_unwelcomed[link.id] = true
+	_events.add(Events.Kind.CONNECTED, link.id)
+	if not is_in_use:
+		_welcome(link)
+
+
+func _welcome(link: Link) -> void:
+	link.put(Link.Type.WELCOME, _describe(link.id))
+	for other_id in members:
+		if other_id != HOST and not _unwelcomed.has(other_id):
+			link.put(Link.Type.ADD, _describe(other_id))
+	for other in _welcomed_links():
+		other.put(Link.Type.ADD, _describe(link.id))
+	_unwelcomed.erase(link.id)
+
+
+func _welcomed_links() -> Array[Link]:
+	var welcomed: Array[Link] = []
+	for link: Link in links.values():
+		if not _unwelcomed.has(link.id):
+			welcomed.append(link)
+	return welcomed
+
+
+# Encodes a guest's id and session.
+func _describe(peer_id: int) -> PackedByteArray:
+	return PackedInt32Array([peer_id]).to_byte_array() + members[peer_id].session.hex_decode()
+
+
+func _report_version(session: String, version: int) -> void:
+	if Clock.now() < _reported_at + REPORT_EVERY:
+		return
+	_reported_at = Clock.now()
+	var age := "an older" if version < Link.VERSION else "a newer"
+	var text := "the player with the session %s was refused, because its game has %s Throng addon"
+	_game._session.report(ThrongError.new(ThrongError.Code.FAILED_PRECONDITION, text % [session, age]))
+
+
+func _remove(link: Link, why: String) -> void:
+	super(link, why)
+	_events.add(Events.Kind.DISCONNECTED, link.id)
+
+
+func _on_member_left(member: ThrongMember) -> void:
+	_admitted_at.erase(member.session)
+	super(member)
