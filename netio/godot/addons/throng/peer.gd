@@ -239,8 +239,6 @@ func _end(reason: ThrongError) -> void:
 func _poll() -> void:
 	if game and not _ended:
 		game._read_socket()
-	if _role:
-		_role.note_poll()
 	var events := _events
 	if events.packets:
 		return

@@ -19,6 +19,12 @@ const PEERS_MAX := 256
 const BATCH_BYTES_MAX := 16 << 10
 # What a message of match data adds to a batch.
 const ENVELOPE_BYTES := 128
+# The first byte of SceneMultiplayer's packets, and the head that it adds to relay one. They only
+# decide how soon a packet leaves.
+const COMMAND_MASK := 7
+const COMMAND_SYNC := 6
+const COMMAND_SYSTEM := 7
+const RELAY_BYTES := 6
 
 var id := 0 # until a guest is admitted
 var members: Dictionary[int, ThrongMember] = {} # by peer id, including this peer
@@ -30,7 +36,6 @@ var _pacer: Pacer
 var _by_session: Dictionary[String, Link] = {}
 var _epoch: int # the connection on which the links have last sent
 var _frame := -1
-var _is_polling := false
 var _has_round := false # a deferred call is waiting
 
 
@@ -76,12 +81,6 @@ func tick() -> void:
 	_plan_round()
 
 
-# Godot is about to relay packets and to send the synchronizers' state, which should leave together.
-func note_poll() -> void:
-	_is_polling = true
-	_plan_round()
-
-
 # The target is a peer id, 0 for all peers, or a negative id for all except that peer.
 func put(target: int, type: int, channel: int, packet: PackedByteArray) -> void:
 	if links.has(target):
@@ -112,9 +111,20 @@ func forget(peer_id: int) -> void:
 func _put_on(link: Link, type: int, channel: int, packet: PackedByteArray) -> void:
 	if not link.put(type, packet, channel):
 		return
-	if type == Link.Type.RELIABLE or not _is_polling:
+	if not _is_routine(type, packet):
 		_pacer.send_early(link, type, Clock.now())
 	_plan_round()
+
+
+# Returns true for the synchronizers' state, and for unreliable packets that the host relays. There
+# are many of them in each poll, so they leave together right after it.
+func _is_routine(type: int, packet: PackedByteArray) -> bool:
+	var command := packet[0] & COMMAND_MASK if packet else 0
+	if command == COMMAND_SYSTEM and packet.size() > RELAY_BYTES:
+		if id == HOST and type != Link.Type.RELIABLE:
+			return true
+		command = packet[RELAY_BYTES] & COMMAND_MASK
+	return command == COMMAND_SYNC
 
 
 func _plan_round() -> void:
@@ -125,7 +135,6 @@ func _plan_round() -> void:
 
 func _send_round() -> void:
 	_has_round = false
-	_is_polling = false
 	for link: Link in links.values():
 		if link.problem:
 			push_warning("Throng: peer %d is disconnected, because %s" % [link.id, link.problem])

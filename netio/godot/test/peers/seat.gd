@@ -1,0 +1,50 @@
+extends Node
+# One player among many in a process. It has its own branch, MultiplayerAPI and frame rate.
+
+signal got(value: Variant)
+
+const Thing := preload("thing.gd")
+
+var api := SceneMultiplayer.new()
+var client: ThrongClient # null on ENet
+var peer: MultiplayerPeer
+var things := MultiplayerSpawner.new()
+var period := 1 # it runs in one of this many frames
+var stalled_until := 0 # a frame
+var offline_until := 0 # a frame
+var calls := []
+
+
+func _ready() -> void:
+	things.name = "Things"
+	things.spawn_path = ^"."
+	things.spawn_function = Thing.new
+	add_child(things)
+	get_tree().process_frame.connect(_run_frame)
+
+
+func is_playing() -> bool:
+	return api.has_multiplayer_peer() and (api.is_server() or 1 in api.get_peers())
+
+
+func _run_frame() -> void:
+	var frame := Engine.get_process_frames()
+	var runs := frame % period == 0 and frame >= stalled_until
+	if client:
+		client.set_process(runs)
+		if frame < offline_until and client._session.connection.link:
+			client._session.connection.link.end(ThrongError._unavailable("the test has cut it"))
+	if runs:
+		api.poll()
+
+
+@rpc("any_peer", "reliable")
+func sure(value: Variant) -> void:
+	calls.append(value)
+	got.emit(value)
+
+
+@rpc("any_peer", "unreliable_ordered")
+func loose(value: Variant) -> void:
+	calls.append(value)
+	got.emit(value)
