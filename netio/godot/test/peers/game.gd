@@ -137,8 +137,7 @@ func _leave(player: Recorder, how: Plan.Do) -> void:
 func _change_thing(player: Recorder, step: Plan.Step) -> void:
 	var thing: Thing = player.things.get_node(step.thing)
 	if step.do == Plan.Do.SPAWN_PART:
-		var part: Thing = thing.parts.spawn([step.label, player.peer.get_unique_id()])
-		part.position.x = step.number
+		thing.parts.spawn([step.label, step.number])
 	else:
 		thing.position.x = step.number
 		thing.level += 1

@@ -63,8 +63,8 @@ func describe() -> Array[String]:
 	if is_in_match():
 		for id in api.get_peers():
 			lines.append("has the peer " + _tag(id))
-		for thing: Thing in find_children("*", "Node2D", true, false):
-			lines.append("%s at %d, level %d" % [get_path_to(thing), thing.position.x, thing.level])
+		for node: Node2D in find_children("*", "Node2D", true, false):
+			lines.append("%s at %d, level %s" % [get_path_to(node), node.position.x, node.get(&"level")])
 	return lines
 
 

@@ -1,8 +1,6 @@
 extends Node2D
 # A spawned node whose owner synchronizes it, and can spawn children in it.
 
-const Thing := preload("thing.gd")
-
 var level := 0 # synchronized when it changes
 var parts := MultiplayerSpawner.new()
 
@@ -21,10 +19,19 @@ func _init(data: Array) -> void:
 	add_child(synchronizer)
 	parts.name = "Parts"
 	parts.spawn_path = ^"."
-	parts.spawn_function = Thing.new
+	parts.spawn_function = _new_part
 	add_child(parts)
 	var owner_id: int = data[1]
 	set_multiplayer_authority(owner_id)
+
+
+# A part has no synchronizer. Each peer numbers those of its own spawns, and when Godot frees one, it
+# also forgets the other peers' synchronizers with that number. That would depend on timing.
+static func _new_part(data: Array) -> Node2D:
+	var part := Node2D.new()
+	part.name = data[0]
+	part.position.x = data[1]
+	return part
 
 
 @rpc("authority", "reliable")
