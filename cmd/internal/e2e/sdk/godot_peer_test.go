@@ -232,9 +232,10 @@ func impostors(players []*player) {
 
 	impostor.do("join", "match", match, "")
 	random := rand.New(rand.NewPCG(1, 2))
+	kinds := []byte{1, 2, 3, 5, 6} // all except the hellos, with which anyone can become a guest
 	for i := range 200 {
-		batch := binary.LittleEndian.AppendUint32([]byte{byte(1 + i%3)}, uint32(i%2))
-		batch = append(batch, make([]byte, 8*(i%2))...)
+		batch := binary.LittleEndian.AppendUint32([]byte{kinds[i%len(kinds)]}, uint32(i%2))
+		batch = append(batch, make([]byte, 18*(i%2))...)
 		for range random.IntN(40) {
 			batch = append(batch, byte(random.IntN(8)))
 		}
