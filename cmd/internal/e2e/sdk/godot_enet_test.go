@@ -150,5 +150,8 @@ func TestGodotVersionsRefuseEachOther(t *testing.T) {
 	host.sees("error the player with the session "+guest.do("session"),
 		" was refused, because its game has an older Throng addon")
 
-	play(connectPeers(released.connect(t, addr), released.connect(t, addr)), 1)()
+	// Players who all have the old addon still play on the current server.
+	peers := connectPeers(released.connect(t, addr), released.connect(t, addr))
+	peers[1].world("blob", 5)
+	peers[0].sees("blob 2 5 true", " 4611686018427387905 🎮")
 }
