@@ -28,6 +28,8 @@ type Services struct {
 	// HasSeat reports whether the user is already a participant of the match or party with the
 	// given stream key. slot.Ops sets this field.
 	HasSeat func(ctx context.Context, user ID, key []byte) (bool, error)
+	// Guesses limits how many wrong codes of matches a player can try. slot.Ops sets this field.
+	Guesses Guesses
 	// Events receives the events that are emitted outside a command or transaction. It may be nil.
 	Events *event.Stream
 	// Published, if set, receives each custom event. The time is in Unix microseconds, or 0. The
@@ -90,6 +92,14 @@ func (s *Services) RequireLevel(level uint64, action string) error {
 	}
 	return fault.New(fault.Unimplemented,
 		"%s is unavailable until you run: throng admin finalise", action)
+}
+
+// Guesses counts the codes that players try. See lobby.Guess.
+type Guesses interface {
+	// Take counts a guess at the given Unix time in microseconds, or refuses it.
+	Take(user ID, now int64) error
+	// Refund undoes a successful Take.
+	Refund(user ID)
 }
 
 // Functions calls the custom functions that a game adds to the server. See package function.

@@ -240,3 +240,15 @@ func MatchSort[T string | []byte](key T) uint8 {
 	}
 	return key[end]
 }
+
+// HostedSort is the match type of a hosted match, and HostedLevel the feature level that introduced
+// it. See package hosted.
+const (
+	HostedSort  = 3
+	HostedLevel = 7
+)
+
+// IsHosted reports whether the rules for hosted matches apply to a stream.
+func (t *Turn) IsHosted(key []byte) bool {
+	return MatchSort(key) == HostedSort && t.FeatureLevel >= HostedLevel
+}

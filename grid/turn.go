@@ -20,6 +20,8 @@ type Turn struct {
 	Channels Channels
 	// Parties is notified when sessions join or leave this slot's party streams.
 	Parties Parties
+	// Hosted is notified when sessions join or leave this slot's hosted matches.
+	Hosted HostedMatches
 	// Tickets is notified when sessions or parties change. It may be nil.
 	Tickets Tickets
 	// Addresses locates the connections of sessions and party members.
@@ -115,6 +117,15 @@ type Parties interface {
 	// Gone is called when a session leaves a party's stream or fails to join it. It reports whether
 	// the change affects a party that still exists.
 	Gone(t *Turn, key []byte, session SessionID) bool
+}
+
+// HostedMatches is notified of presence changes on the streams of hosted matches.
+type HostedMatches interface {
+	// Seat is called before a session joins a match's stream, and when its connection changes. If
+	// it returns false, it has asked the user's slot to take the session off the stream.
+	Seat(t *Turn, key []byte, user ID, at Address, isAway bool) bool
+	// Unseat is called when a session has left a match's stream, or has failed to join it.
+	Unseat(t *Turn, key []byte, session SessionID)
 }
 
 // Channels gives other features access to the chat channels in a slot.

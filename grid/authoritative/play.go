@@ -80,15 +80,8 @@ const (
 	// refusalsMax is how many matches may refuse the players before they get a new one. It is high,
 	// because running games that are not locked come before the match in which somebody waits.
 	refusalsMax = 32
-	// codeTriesMax is how many random codes may be in use before Play gives up.
-	codeTriesMax = 8
 	// codesLevel is the feature level from which every node knows Existing and NewCode.
 	codesLevel = 7
-)
-
-var (
-	errUnknownCode = fault.Define(fault.NotFound, "match.unknown_code", "no match has this code")
-	errCodeTaken   = fault.New(fault.AlreadyExists, "another match has this code")
 )
 
 // creation determines whether a seeker creates a match.
@@ -97,7 +90,7 @@ type creation uint8
 const (
 	createIfNeeded creation = iota
 	createNever
-	createAlways // or fail with errCodeTaken
+	createAlways // or fail with lobby.ErrCodeTaken
 )
 
 // seeker is a PlayRequest in progress.
@@ -119,11 +112,18 @@ func (g gateway) play(ctx context.Context, c *grid.Caller, r *PlayRequest) (Play
 	if err != nil {
 		return PlayReply{}, err
 	}
-	find := s.find
-	if r.NewCode {
-		find = s.createWithNewCode
+	var id grid.ID
+	switch {
+	case r.NewCode:
+		id, err = s.createWithNewCode(ctx)
+	case r.Code != "":
+		err = lobby.Guess(&g.Services, c, func() (err error) {
+			id, err = s.find(ctx)
+			return err
+		})
+	default:
+		id, err = s.find(ctx)
 	}
-	id, err := find(ctx)
 	if err != nil {
 		return PlayReply{}, err
 	}
@@ -202,7 +202,7 @@ func (s *seeker) chooseCreation(r *PlayRequest) error {
 	case s.move != nil:
 		s.creates = createNever
 	case r.Existing && r.Code == "":
-		return errUnknownCode
+		return lobby.ErrUnknownCode
 	case r.Existing:
 		s.creates = createNever
 		return s.RequireLevel(codesLevel, "insisting on an existing code")
@@ -240,13 +240,13 @@ func (g gateway) usersOf(ctx context.Context, c *grid.Caller, r *PlayRequest) ([
 
 // createWithNewCode tries random codes until one is unused.
 func (s *seeker) createWithNewCode(ctx context.Context) (id grid.ID, err error) {
-	for range codeTriesMax {
+	for range lobby.CodeTries {
 		s.request.Lobby, err = lobby.Key(s.create.Module, lobby.NewCode(s.Calls.Random))
 		if err != nil {
 			return id, err
 		}
 		id, err = s.find(ctx)
-		if !errors.Is(err, errCodeTaken) {
+		if !errors.Is(err, lobby.ErrCodeTaken) {
 			break
 		}
 	}
@@ -295,7 +295,7 @@ func (s *seeker) assign(ctx context.Context) (lobby.Assignment, error) {
 	case err != nil || a.Match != grid.ID{}:
 		return a, err
 	case s.creates == createNever:
-		return a, errUnknownCode
+		return a, lobby.ErrUnknownCode
 	}
 	return s.assignNew(ctx)
 }
@@ -318,7 +318,7 @@ func (s *seeker) assignNew(ctx context.Context) (lobby.Assignment, error) {
 	}
 	released := lobby.Release(ctx, s.Calls,
 		lobby.Refusal{Lobby: r.Lobby, Match: a.Match, Users: r.Users})
-	return lobby.Assignment{}, cmp.Or(released, error(errCodeTaken))
+	return lobby.Assignment{}, cmp.Or(released, error(lobby.ErrCodeTaken))
 }
 
 // askLobby repeats a refused request a few times, because a lobby learns only a moment later that a

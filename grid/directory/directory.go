@@ -90,11 +90,8 @@ func readEntry(in *pack.Cursor, n int) (key string, e Entry, err error) {
 		return key, e, err
 	}
 	key = string(in.Bytes())
-	if err = cmp.Or(in.Err(), grid.CheckKey([]byte(key))); err != nil {
+	if err = cmp.Or(in.Err(), checkKey(key)); err != nil {
 		return key, e, err
-	}
-	if kind := grid.StreamKind(key[0]); kind != grid.StreamMatch && kind != grid.StreamParty {
-		return key, e, fault.New(fault.InvalidArgument, "streams of kind %d are not listed", kind)
 	}
 	copy(e.ID[:], key[1:])
 	known := 1
@@ -103,6 +100,23 @@ func readEntry(in *pack.Cursor, n int) (key string, e Entry, err error) {
 		e.readRest(in)
 	}
 	return key, e, in.End(n - known)
+}
+
+// Hosted takes the place of the stream kind in the keys of hosted matches, so that they have a list
+// of their own. No stream has this kind. It needs grid.HostedLevel.
+const Hosted grid.StreamKind = 0x80 | grid.StreamMatch
+
+func checkKey(key string) error {
+	if len(key) == 1+len(grid.ID{}) && grid.StreamKind(key[0]) == Hosted {
+		return nil
+	}
+	if err := grid.CheckKey([]byte(key)); err != nil {
+		return err
+	}
+	if kind := grid.StreamKind(key[0]); kind != grid.StreamMatch && kind != grid.StreamParty {
+		return fault.New(fault.InvalidArgument, "streams of kind %d are not listed", kind)
+	}
+	return nil
 }
 
 // put adds or replaces the directory entry for a stream key. Adding fails if the slot already has

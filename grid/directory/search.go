@@ -28,6 +28,9 @@ type Search struct {
 
 func readSize(in *pack.Cursor) int { return int(min(in.Uint(), math.MaxInt32)) }
 
+// Check validates a search that was not decoded from a request.
+func (s *Search) Check() error { return s.validate() }
+
 func (s *Search) validate() error {
 	switch {
 	case s.Limit > PageMax:

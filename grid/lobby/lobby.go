@@ -26,6 +26,8 @@ const (
 	CodeBytesMax = 64
 	// SeatsPerSlotMax limits the taken seats of one slot's lobbies.
 	SeatsPerSlotMax = 4 << 20
+	// CodeTries is how many new codes may be in use before a request gives up.
+	CodeTries = 8
 	// ReportEvery is how often a match must report, even if nothing has changed.
 	ReportEvery = 3 * time.Minute
 
@@ -75,16 +77,33 @@ var (
 		"the lobbies of one slot may have %d players", SeatsPerSlotMax)
 )
 
+// The errors of requests that name a code.
+var (
+	ErrUnknownCode = fault.Define(fault.NotFound, "match.unknown_code", "no match has this code")
+	ErrCodeTaken   = fault.Define(fault.AlreadyExists, "match.code_taken",
+		"another match has this code")
+)
+
 // separator ends the handler's name in a lobby's key.
 const separator = "\x00"
 
 // Key returns the key of a lobby. Case and white space make no difference to the code, which is
 // empty for the handler's public lobby.
 func Key(module, code string) (string, error) {
+	if strings.Contains(module, separator) {
+		return "", fault.New(fault.InvalidArgument, "the match's name contains a null character")
+	}
+	plain, err := NormalCode(code)
+	if err != nil {
+		return "", err
+	}
+	return module + separator + plain, nil
+}
+
+// NormalCode validates a code, and returns it in upper case and without spaces.
+func NormalCode(code string) (string, error) {
 	plain := strings.Map(foldRune, code)
 	switch {
-	case strings.Contains(module, separator):
-		return "", fault.New(fault.InvalidArgument, "the match's name contains a null character")
 	case !utf8.ValidString(code):
 		return "", fault.New(fault.InvalidArgument, "the code is not UTF-8")
 	case plain == "" && code != "":
@@ -92,7 +111,7 @@ func Key(module, code string) (string, error) {
 	case len(plain) > CodeBytesMax:
 		return "", fault.OverLimit("a code of %d bytes: use up to %d", len(plain), CodeBytesMax)
 	}
-	return module + separator + plain, nil
+	return plain, nil
 }
 
 // foldRune drops spaces, and the invisible characters that come along when a code is pasted.

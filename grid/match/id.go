@@ -12,10 +12,14 @@ type Sort uint8
 
 // The match types.
 const (
-	Relayed       Sort = iota // the server only forwards the players' data
-	Authoritative             // the server runs a game loop; see package authoritative
-	TurnBased                 // the server decides each turn; see package turn
+	Relayed       Sort = iota            // the server only forwards the players' data
+	Authoritative                        // the server runs a game loop; see package authoritative
+	TurnBased                            // the server decides each turn; see package turn
+	Hosted        Sort = grid.HostedSort // like Relayed, with a code, a limit and a host; see package hosted
 )
+
+// IsRelayed reports whether the server forwards the players' data to each other.
+func (s Sort) IsRelayed() bool { return s == Relayed || s == Hosted }
 
 // NewID builds a match id of the given type from random bytes.
 func NewID(sort Sort, random grid.ID) grid.ID { return grid.MarkMatch(random, uint8(sort)) }
@@ -39,7 +43,7 @@ const Node = "nakama1"
 
 // NodeOf returns the node suffix of a match's "id.node" name. It is empty for a relayed match.
 func NodeOf(id grid.ID) string {
-	if SortOf(id) == Relayed {
+	if SortOf(id).IsRelayed() {
 		return ""
 	}
 	return Node

@@ -41,6 +41,7 @@ func (s *Streams) enter(t *grid.Turn, r EnterRequest) error {
 	// Ignore the error. A party rejects an existing member only after removing that member, who is
 	// then about to leave the stream anyway.
 	_ = came(t, &r, old.text.away())
+	seat(t, &r) // a member has a seat, unless the match has ended
 	var room [valueRoom]byte
 	text := old.text.after(room[:0], t, &r)
 	count := x.seen - old.text.seen() + text.seen()
@@ -90,6 +91,9 @@ func (s *Streams) join(t *grid.Turn, x stream, r *EnterRequest) {
 		t.Outbox.Send(grid.SlotOf(r.User[:]), KindDropped, appendDroppedRequest(nil, d))
 		return
 	}
+	if !seat(t, r) {
+		return
+	}
 	var room [valueRoom]byte
 	m := member{r.Session, r.User, r.Origin, text("").after(room[:0], t, r)}
 	count := x.seen + m.text.seen()
@@ -131,6 +135,16 @@ func came(t *grid.Turn, r *EnterRequest, wasAway bool) *fault.Error {
 		return fault.Of(err)
 	}
 	return nil
+}
+
+// seat notifies a hosted match of a session's join or new connection, and reports whether the
+// session may be on the stream.
+func seat(t *grid.Turn, r *EnterRequest) bool {
+	if t.Hosted == nil || !t.IsHosted(r.Key) {
+		return true
+	}
+	at := grid.Address{Session: r.Session, Origin: r.Origin, Conn: r.Conn}
+	return t.Hosted.Seat(t, r.Key, r.User, at, r.Away)
 }
 
 // pushEntered sends a session the confirmation that it is on the stream. The count argument is the
@@ -180,13 +194,21 @@ func (s *Streams) full(x stream) *fault.Error {
 }
 
 func (s *Streams) leave(t *grid.Turn, r LeaveRequest) error {
+	s.removeMember(t, &r)
+	if t.Hosted != nil && t.IsHosted(r.Key) { // members learn of the leave, and then of a new host
+		t.Hosted.Unseat(t, r.Key, r.Session)
+	}
+	return nil
+}
+
+func (s *Streams) removeMember(t *grid.Turn, r *LeaveRequest) {
 	x := s.get(r.Key)
 	m := s.find(r.Key, x, r.Session)
 	// When a party has ended, all members leave and need no notifications about each other.
 	tell := t.Parties == nil || grid.StreamKind(r.Key[0]) != grid.StreamParty ||
 		t.Parties.Gone(t, r.Key, r.Session)
 	if m.session == 0 {
-		return nil
+		return
 	}
 	count := x.seen - m.text.seen()
 	m.emitEvent(t, r.Key, matchLeft)
@@ -197,7 +219,6 @@ func (s *Streams) leave(t *grid.Turn, r LeaveRequest) error {
 	if x.len > 1 && !s.get(r.Key).on(m.origin) {
 		s.pushNodes(t, r.Key, m.origin)
 	}
-	return nil
 }
 
 // pushNews broadcasts a member's join, leave or update, if the change is visible to other members.

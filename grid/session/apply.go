@@ -66,6 +66,9 @@ func (s *Sessions) track(t *grid.Turn, r trackBody) (reply TrackReply, _ error) 
 	if err := e.mayEnter(t, r.key, r.hidden, cmp.Or(r.most, StreamsMax)); err != nil {
 		return reply, err
 	}
+	if err := s.mayEnterHosted(t, e.user, r.key, r.hidden); err != nil {
+		return reply, err
+	}
 	s.addStream(t, e, r.key, r.status, r.hidden)
 	return TrackReply{pack.View(r.key)}, nil
 }

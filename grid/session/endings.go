@@ -6,6 +6,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/lobby"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
@@ -30,6 +31,8 @@ const (
 	Stopped
 	JoinFailed // the Ending's Result is the handler's error
 	Reseated
+	HostLeft // needs grid.HostedLevel
+	NoSeat   // needs grid.HostedLevel
 )
 
 // MatchCausesLevel is the feature level that introduced Stopped, JoinFailed and Reseated.
@@ -61,6 +64,9 @@ var causes = [...]*fault.Error{
 		"the match's handler could not add the player"),
 	Reseated: fault.Define(fault.PermissionDenied, "match.reseated",
 		"the player was waiting alone, and now has a seat with others: call play again"),
+	HostLeft: fault.Define(fault.PermissionDenied, "hosted.host_left",
+		"the match has ended, because its host has left or was away for too long"),
+	NoSeat: lobby.ErrFull,
 }
 
 // ErrEnded is how the SDKs report a connection that was closed because its session had ended.

@@ -119,7 +119,7 @@ func (s *Sessions) named(r *leaveBody) (all []entry, err error) {
 
 func (s *Sessions) join(t *grid.Turn, r joinBody) (JoinReply, error) {
 	all, err := s.named(&r.leaveBody)
-	err = cmp.Or(t.CheckStream(r.key), err)
+	err = cmp.Or(t.CheckStream(r.key), err, s.mayEnterHosted(t, r.user, r.key, r.hidden))
 	for _, e := range all {
 		if err == nil && r.removals != uncounted && r.removals != uint64(e.removals) {
 			err = errRemoved

@@ -5,6 +5,7 @@ package client
 import "context"
 import "github.com/thronggrid/throng/grid/account"
 import "github.com/thronggrid/throng/grid/gift"
+import "github.com/thronggrid/throng/grid/hosted"
 import "github.com/thronggrid/throng/grid/leaderboard"
 import "github.com/thronggrid/throng/grid/note"
 import "github.com/thronggrid/throng/grid/recovery"
@@ -123,4 +124,45 @@ func (c *Client) GiftList(ctx context.Context, r gift.ListRequest) (gift.ListRep
 // GiftStop ends a gift. Players who have received it keep it. It requires the server key.
 func (c *Client) GiftStop(ctx context.Context, r gift.StopRequest) (gift.Gift, error) {
 	return do(ctx, c, &gift.Stop, &r)
+}
+
+// HostedCreate creates a hosted match, with the caller's session as its host. Join the match by its
+// id within 15 seconds.
+func (c *Client) HostedCreate(ctx context.Context, r hosted.CreateRequest) (hosted.Listing, error) {
+	return do(ctx, c, &hosted.Create, &r)
+}
+
+// HostedFind looks up a hosted match by its code. Join the match by its id next.
+func (c *Client) HostedFind(ctx context.Context, r hosted.FindRequest) (hosted.Listing, error) {
+	return do(ctx, c, &hosted.Find, &r)
+}
+
+// HostedList asks for a page of the public hosted matches.
+func (c *Client) HostedList(ctx context.Context, r hosted.ListRequest) (hosted.Page, error) {
+	return do(ctx, c, &hosted.List, &r)
+}
+
+// HostedGet names a hosted match.
+func (c *Client) HostedGet(ctx context.Context, r hosted.Request) (hosted.Host, error) {
+	return do(ctx, c, &hosted.Get, &r)
+}
+
+// HostedStore replaces the snapshot that the next host can load. Only the host may send it.
+func (c *Client) HostedStore(ctx context.Context, r hosted.StoreRequest) error {
+	return exec(ctx, c, &hosted.Store, &r)
+}
+
+// HostedLoad names a hosted match.
+func (c *Client) HostedLoad(ctx context.Context, r hosted.Request) (hosted.Snapshot, error) {
+	return do(ctx, c, &hosted.Load, &r)
+}
+
+// HostedRemove takes a player out of a match. Only the host or a backend may send it.
+func (c *Client) HostedRemove(ctx context.Context, r hosted.RemoveRequest) error {
+	return exec(ctx, c, &hosted.Remove, &r)
+}
+
+// HostedClose names a hosted match.
+func (c *Client) HostedClose(ctx context.Context, r hosted.Request) error {
+	return exec(ctx, c, &hosted.Close, &r)
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/core/slot"
+	"github.com/thronggrid/throng/grid/hosted"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/notification"
 	"github.com/thronggrid/throng/grid/pack"
@@ -70,6 +71,7 @@ func allVectors(t *testing.T) goldens {
 		matchVectors(newWorld(t)),
 		authoritativeVectors(newWorld(t)),
 		playVectors(newWorld(t)),
+		hostedVectors(newWorld(t)),
 		partyVectors(newWorld(t)),
 		turnVectors(newWorld(t)),
 		ticketVectors(newWorld(t)),
@@ -165,6 +167,7 @@ func pushes() map[grid.Kind]string {
 		chat.KindEnvelope:         "chat.envelope",
 		notification.KindNotified: "notification.notified",
 		authoritative.KindSeated:  "match.seated",
+		hosted.KindChanged:        "hosted.changed",
 		turn.KindChanged:          "turn.changed",
 		match.KindData:            "match.data",
 		party.KindJoined:          "party.joined", party.KindUpdated: "party.updated", party.KindLed: "party.led",

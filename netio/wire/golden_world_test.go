@@ -23,6 +23,8 @@ import (
 // world is the fake server that generates the test vectors. It has a few sessions and keeps all data in one slot. Its
 // clock and inputs are fixed, so its replies are deterministic.
 type world struct {
+	levelMin uint64 // the lowest feature level at which commands run
+
 	*testing.T
 	mu                 sync.Mutex // guards slot, at and pushed, which outboxes and matches use concurrently
 	ops                map[grid.Kind]*grid.Op
@@ -178,7 +180,7 @@ func (w *world) writeLocked(at grid.Slot, kind grid.Kind, body []byte) (reply []
 
 func (w *world) command(c *slot.Command) (outcome []byte) {
 	var effects grid.Effects
-	level := uint64(2)
+	level := max(2, w.levelMin)
 	for _, op := range slot.Commands() {
 		if op.Kind == c.Kind && op.Since >= 4 {
 			level = op.Since

@@ -13,6 +13,7 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/internal/features"
 	"github.com/thronggrid/throng/grid/internal/tables"
+	"github.com/thronggrid/throng/grid/lobby"
 	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/record/commit"
 	recordoutbox "github.com/thronggrid/throng/grid/record/outbox"
@@ -28,6 +29,7 @@ func Ops(s *grid.Services) (all []grid.Op) {
 	s.DeleteUser = func(ctx context.Context, user grid.ID) error {
 		return deleteUser(ctx, s, user)
 	}
+	s.Guesses = lobby.NewGuesses()
 	s.Ops = func() []grid.Op { return all }
 	s.ShadowUser = func(ctx context.Context, user grid.ID, shadowed bool) error {
 		return shadowUser(ctx, s.Calls, user, shadowed)

@@ -39,6 +39,7 @@ func (s *Slot) Apply(t *grid.Turn, at int64, c *Command, out []byte) []byte {
 	t.Slot, t.Stamp, t.Outbox, t.Members, t.Channels = c.Slot, s.stamp, &s.outbox, s, s
 	t.Users, t.Sessions, t.Parties = nil, s, s
 	t.Tickets, t.Addresses, t.Local = s, s, s
+	t.Hosted = s
 	if t.FeatureLevel >= features.All[usersAt].Since {
 		t.Users = s.at(usersAt).(grid.Users)
 	}

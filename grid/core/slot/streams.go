@@ -7,6 +7,7 @@ var (
 	membersAt, channelsAt = find[members](), find[grid.Channels]()
 	usersAt, sessionsAt   = find[grid.Users](), find[grid.Sessions]()
 	partiesAt             = find[grid.Parties]()
+	hostedAt              = find[grid.HostedMatches]()
 )
 
 // members is implemented by the presence feature's state.
@@ -49,6 +50,16 @@ func (s states) Came(
 // this affects a party that still exists. It implements grid.Parties.
 func (s states) Gone(t *grid.Turn, key []byte, session grid.SessionID) bool {
 	return s.at(partiesAt).(grid.Parties).Gone(t, key, session)
+}
+
+// Seat implements grid.HostedMatches. Like Came, it cannot modify the shared empty state.
+func (s states) Seat(t *grid.Turn, key []byte, user grid.ID, at grid.Address, isAway bool) bool {
+	return s.at(hostedAt).(grid.HostedMatches).Seat(t, key, user, at, isAway)
+}
+
+// Unseat implements grid.HostedMatches.
+func (s states) Unseat(t *grid.Turn, key []byte, session grid.SessionID) {
+	s.at(hostedAt).(grid.HostedMatches).Unseat(t, key, session)
 }
 
 // Attached implements grid.Sessions.

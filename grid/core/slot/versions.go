@@ -12,7 +12,7 @@ type featureSet uint64
 const allFeatures = ^featureSet(0)
 
 // linked holds the features that any other feature can change through grid.Turn.
-var linked = featureSet(1<<usersAt | 1<<sessionsAt | 1<<partiesAt | 1<<ticketsAt)
+var linked = featureSet(1<<usersAt | 1<<sessionsAt | 1<<partiesAt | 1<<ticketsAt | 1<<hostedAt)
 
 // versions lets a checkpoint skip the features that have not changed. Features need not report
 // their changes: each one that a command could have modified gets a new version.

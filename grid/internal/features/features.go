@@ -18,6 +18,7 @@ import (
 	"github.com/thronggrid/throng/grid/friend"
 	"github.com/thronggrid/throng/grid/gift"
 	"github.com/thronggrid/throng/grid/group"
+	"github.com/thronggrid/throng/grid/hosted"
 	"github.com/thronggrid/throng/grid/index"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/lobby"
@@ -86,4 +87,5 @@ var All = []grid.Feature{
 	retention.Feature,
 	lobby.Feature,
 	touch.Feature,
+	hosted.Feature,
 }

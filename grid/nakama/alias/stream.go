@@ -58,7 +58,7 @@ func (s Stream) Key() ([]byte, error) {
 	case modeMatch, modeHosted:
 		key = match.Key(s.Subject)
 		// The label is the name of the match's node, which modules take from several sources.
-		if match.SortOfKey(key) != match.Relayed && s.Subcontext == (grid.ID{}) {
+		if !match.SortOfKey(key).IsRelayed() && s.Subcontext == (grid.ID{}) {
 			return key, nil
 		}
 	case modeParty:
@@ -104,7 +104,7 @@ func OfStream[T string | []byte](key T) Stream {
 		return Stream{Mode: modeDirect, Subject: grid.ID([]byte(name[:16])),
 			Subcontext: grid.ID([]byte(name[16:]))}
 	case grid.StreamMatch:
-		if match.SortOfKey(key) != match.Relayed {
+		if !match.SortOfKey(key).IsRelayed() {
 			return Stream{Mode: modeHosted, Subject: grid.ID([]byte(name)), Label: match.Node}
 		}
 		return Stream{Mode: modeMatch, Subject: grid.ID([]byte(name))}

@@ -14,7 +14,7 @@ import (
 // without players.
 func (a *API) Match(ctx context.Context, id grid.ID) (_ *directory.Entry, err error) {
 	e := directory.Entry{ID: id}
-	if match.SortOf(id) == match.Relayed {
+	if match.SortOf(id).IsRelayed() {
 		var r presence.CountReply
 		r, err = Do(ctx, a.Client, presence.Count, &presence.CountRequest{Key: match.Key(id)})
 		e.Size = r.Count

@@ -76,11 +76,21 @@ namespace Throng
         public const string GroupFull = "group.full";
 /// <summary>Group name is in use.</summary>
         public const string GroupNameTaken = "group.name_taken";
+/// <summary>The hosted match has ended, or never existed.</summary>
+        public const string HostedEnded = "hosted.ended";
+/// <summary>The match has ended, because its host has left or was away for too long.</summary>
+        public const string HostedHostLeft = "hosted.host_left";
+/// <summary>Only the match's current host may do this: see hosted.get.</summary>
+        public const string HostedNotHost = "hosted.not_host";
+/// <summary>The player is in too many hosted matches: leave one first.</summary>
+        public const string HostedTooMany = "hosted.too_many";
 /// <summary>The job has finished, or another node has taken it over.</summary>
         public const string JobLost = "job.lost";
 /// <summary>One of the players has a seat in a match that has no room for the others, and must
         /// leave it first.</summary>
         public const string MatchApart = "match.apart";
+/// <summary>Another match has this code.</summary>
+        public const string MatchCodeTaken = "match.code_taken";
 /// <summary>The match's handler has failed, or its server was lost: see the server's log.</summary>
         public const string MatchFailed = "match.failed";
 /// <summary>The match has finished.</summary>
@@ -101,6 +111,8 @@ namespace Throng
         public const string MatchStopped = "match.stopped";
 /// <summary>The match was ended because its server is stopping.</summary>
         public const string MatchTerminated = "match.terminated";
+/// <summary>The player has tried too many codes: wait a few seconds.</summary>
+        public const string MatchTooManyCodes = "match.too_many_codes";
 /// <summary>No match has this code.</summary>
         public const string MatchUnknownCode = "match.unknown_code";
 /// <summary>The matchmaker is full: add the ticket later.</summary>
@@ -1027,6 +1039,87 @@ namespace Throng
             if (!r.Nil()) v.State = (GroupState)r.Number();
             v.Since = r.Number();
             r.Skip(n - 3);
+            return v;
+        }
+    }
+
+/// <summary>Says who hosts a match. It is pushed when it changes, and to a session that enters or
+    /// returns. Keep the one with the highest term.</summary>
+    public sealed partial class HostedHost
+    {
+        public StreamId Stream { get; internal set; } = default;
+/// <summary>The host's session; none while the host has left and all guests are away.</summary>
+        public ulong? Session { get; internal set; } = null;
+/// <summary>1 for the creator, and higher after each change of the host.</summary>
+        public long Term { get; internal set; } = 0;
+
+        internal static HostedHost Decode(Reader r)
+        {
+            var n = r.Array(3);
+            var v = new HostedHost();
+            v.Stream = r.Stream();
+            if (!r.Nil()) v.Session = r.Session();
+            v.Term = r.Number();
+            r.Skip(n - 3);
+            return v;
+        }
+    }
+
+/// <summary>Describes a hosted match.</summary>
+    public sealed partial class HostedListing
+    {
+        public Guid Id { get; internal set; } = Guid.Empty;
+/// <summary>In upper case and without spaces.</summary>
+        public string Code { get; internal set; } = "";
+        public string Label { get; internal set; } = "";
+/// <summary>The seats that are taken, including those of absent players.</summary>
+        public long Players { get; internal set; } = 0;
+        public long Limit { get; internal set; } = 0;
+
+        internal static HostedListing Decode(Reader r)
+        {
+            var n = r.Array(5);
+            var v = new HostedListing();
+            v.Id = r.Id();
+            v.Code = r.String();
+            v.Label = r.String();
+            v.Players = r.Number();
+            v.Limit = r.Number();
+            r.Skip(n - 5);
+            return v;
+        }
+    }
+
+/// <summary>Is a page of hosted matches, ordered by id.</summary>
+    public sealed partial class HostedPage
+    {
+        public IReadOnlyList<HostedListing> Matches { get; internal set; } = Array.Empty<HostedListing>();
+/// <summary>Cursor of the next page, or null on the last page.</summary>
+        public byte[]? Next { get; internal set; } = null;
+
+        internal static HostedPage Decode(Reader r)
+        {
+            var n = r.Array(2);
+            var v = new HostedPage();
+            v.Matches = r.List(static r => global::Throng.HostedListing.Decode(r));
+            if (!r.Nil()) v.Next = r.Bytes();
+            r.Skip(n - 2);
+            return v;
+        }
+    }
+
+/// <summary>Holds what a host has stored last.</summary>
+    public sealed partial class HostedSnapshot
+    {
+/// <summary>Empty if there is no snapshot.</summary>
+        public byte[] Data { get; internal set; } = Array.Empty<byte>();
+
+        internal static HostedSnapshot Decode(Reader r)
+        {
+            var n = r.Array(1);
+            var v = new HostedSnapshot();
+            v.Data = r.Bytes();
+            r.Skip(n - 1);
             return v;
         }
     }
@@ -2437,6 +2530,8 @@ namespace Throng
         MatchmakerMatched = 0x22E1,
 /// <summary>A <c>MatchmakerQueued</c> for all party members except the leader.</summary>
         MatchmakerQueued = 0x22E2,
+/// <summary>A <c>HostedHost</c> for all on the stream.</summary>
+        HostedChanged = 0x25E1,
     }
 
     internal static class Pushes
@@ -2466,6 +2561,7 @@ namespace Throng
             case PushKind.TurnChanged: { var v = global::Throng.TurnView.Decode(r); return (v, StreamId.Match(v.Match)); }
             case PushKind.MatchmakerMatched: { var v = global::Throng.MatchmakerMatched.Decode(r); return (v, null); }
             case PushKind.MatchmakerQueued: { var v = global::Throng.MatchmakerQueued.Decode(r); return (v, StreamId.Party(v.Party)); }
+            case PushKind.HostedChanged: { var v = global::Throng.HostedHost.Decode(r); return (v, v.Stream); }
             default: return (null, null);
             }
         }
@@ -2494,6 +2590,7 @@ namespace Throng
             Event = new EventOperations(sender);
             Turn = new TurnOperations(sender);
             Matchmaker = new MatchmakerOperations(sender);
+            Hosted = new HostedOperations(sender);
             Recovery = new RecoveryOperations(sender);
             Report = new ReportOperations(sender);
         }
@@ -2516,6 +2613,7 @@ namespace Throng
         public EventOperations Event { get; }
         public TurnOperations Turn { get; }
         public MatchmakerOperations Matchmaker { get; }
+        public HostedOperations Hosted { get; }
         public RecoveryOperations Recovery { get; }
         public ReportOperations Report { get; }
     }
@@ -3983,6 +4081,115 @@ namespace Throng
                 var n = 0;
                 w.Array(n);
             }, MatchmakerStats.Decode, null, cancel);
+    }
+
+    public sealed class HostedOperations
+    {
+        private readonly Sender _sender;
+
+        internal HostedOperations(Sender sender) => _sender = sender;
+
+/// <summary>Creates a hosted match, with the caller's session as its host. Join the match by its id
+        /// within 15 seconds.</summary>
+/// <param name="limit">1 to 256 players, including the host.</param>
+/// <param name="code">Case and spaces do not count; empty for an unused one.</param>
+/// <param name="label">Text or JSON that listings show and search.</param>
+/// <param name="public">The match is listed.</param>
+/// <param name="handover">A guest replaces a lost host; otherwise the match ends with its
+        /// host.</param>
+/// <param name="waitMs">How many milliseconds to wait for an absent host; 0 means ten
+        /// seconds.</param>
+/// <param name="nonce">Random; a retry with the same nonce gets the same match. The default is
+        /// random.</param>
+        public Task<HostedListing> CreateAsync(long limit, string? code = null, string? label = null, bool? public = null, bool? handover = null, long? waitMs = null, Guid? nonce = null, CancellationToken cancel = default) =>
+            _sender.Send("hosted.create", 0x2501, Mode.Repeatable, w =>
+            {
+                var n = nonce != null ? 7 : waitMs != null ? 6 : handover != null ? 5 : public != null ? 4 : label != null ? 3 : code != null ? 2 : 1;
+                w.Array(n);
+                w.Field("limit").Number(limit);
+                if (n > 1) w.Field("code").String(code ?? "");
+                if (n > 2) w.Field("label").String(label ?? "");
+                if (n > 3) w.Field("public").Bool(public ?? false);
+                if (n > 4) w.Field("handover").Bool(handover ?? false);
+                if (n > 5) w.Field("waitMs").Number(waitMs ?? 0);
+                if (n > 6) w.Field("nonce").Id(nonce ?? Guid.NewGuid());
+            }, HostedListing.Decode, "hosted", cancel);
+
+/// <summary>Looks up a hosted match by its code. Join the match by its id next.</summary>
+/// <param name="code">Case and spaces do not count.</param>
+        public Task<HostedListing> FindAsync(string code, CancellationToken cancel = default) =>
+            _sender.Send("hosted.find", 0x2502, Mode.Read, w =>
+            {
+                var n = 1;
+                w.Array(n);
+                w.Field("code").String(code);
+            }, HostedListing.Decode, null, cancel);
+
+/// <summary>Asks for a page of the public hosted matches.</summary>
+/// <param name="query">A filter on the labels, such as +label.map:cave.</param>
+/// <param name="open">Only matches with a free seat.</param>
+/// <param name="limit">The page size; the default and maximum is 100.</param>
+/// <param name="cursor"><c>next</c> from the previous page, or null.</param>
+        public Task<HostedPage> ListAsync(string? query = null, bool? open = null, long? limit = null, byte[]? cursor = null, CancellationToken cancel = default) =>
+            _sender.Send("hosted.list", 0x2503, Mode.Read, w =>
+            {
+                var n = cursor != null ? 4 : limit != null ? 3 : open != null ? 2 : query != null ? 1 : 0;
+                w.Array(n);
+                if (n > 0) w.Field("query").String(query ?? "");
+                if (n > 1) w.Field("open").Bool(open ?? false);
+                if (n > 2) w.Field("limit").Number(limit ?? 0);
+                if (n > 3) _ = cursor is { } v3 ? w.Field("cursor").Bytes(v3) : w.Nil();
+            }, HostedPage.Decode, null, cancel);
+
+/// <summary>Names a hosted match.</summary>
+        public Task<HostedHost> GetAsync(Guid id, CancellationToken cancel = default) =>
+            _sender.Send("hosted.get", 0x2504, Mode.Read, w =>
+            {
+                var n = 1;
+                w.Array(n);
+                w.Field("id").Id(id);
+            }, HostedHost.Decode, null, cancel);
+
+/// <summary>Replaces the snapshot that the next host can load. Only the host may send it.</summary>
+/// <param name="term">The term in which the caller is the host.</param>
+/// <param name="data">Up to 60 KiB, which the server never decodes.</param>
+        public Task StoreAsync(Guid id, long term, byte[] data, CancellationToken cancel = default) =>
+            _sender.Send("hosted.store", 0x2505, Mode.Numbered, w =>
+            {
+                var n = 3;
+                w.Array(n);
+                w.Field("id").Id(id);
+                w.Field("term").Number(term);
+                w.Field("data").Bytes(data);
+            }, static _ => true, "hosted", cancel);
+
+/// <summary>Names a hosted match.</summary>
+        public Task<HostedSnapshot> LoadAsync(Guid id, CancellationToken cancel = default) =>
+            _sender.Send("hosted.load", 0x2506, Mode.Read, w =>
+            {
+                var n = 1;
+                w.Array(n);
+                w.Field("id").Id(id);
+            }, HostedSnapshot.Decode, null, cancel);
+
+/// <summary>Takes a player out of a match. Only the host or a backend may send it.</summary>
+        public Task RemoveAsync(Guid id, ulong session, CancellationToken cancel = default) =>
+            _sender.Send("hosted.remove", 0x2507, Mode.Numbered, w =>
+            {
+                var n = 2;
+                w.Array(n);
+                w.Field("id").Id(id);
+                w.Field("session").Session(session);
+            }, static _ => true, "hosted", cancel);
+
+/// <summary>Names a hosted match.</summary>
+        public Task CloseAsync(Guid id, CancellationToken cancel = default) =>
+            _sender.Send("hosted.close", 0x2508, Mode.Numbered, w =>
+            {
+                var n = 1;
+                w.Array(n);
+                w.Field("id").Id(id);
+            }, static _ => true, "hosted", cancel);
     }
 
     public sealed class RecoveryOperations

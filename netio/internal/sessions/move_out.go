@@ -80,7 +80,7 @@ func (l *Loop) visitPlayer(k *Client, p *player) {
 	}
 	target := m.Cluster.OtherLeader(key)
 	// A relayed match runs nowhere. Its slot's leader is only a meeting place that all agree on.
-	needsNoHost := match.SortOfKey(key) == match.Relayed && !m.Cluster.IsSpread(key)
+	needsNoHost := match.SortOfKey(key).IsRelayed() && !m.Cluster.IsSpread(key)
 	if target == 0 || needsNoHost {
 		return
 	}

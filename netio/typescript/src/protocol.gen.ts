@@ -93,12 +93,22 @@ export type Reason =
   | "group.full"
   /** Group name is in use. */
   | "group.name_taken"
+  /** The hosted match has ended, or never existed. */
+  | "hosted.ended"
+  /** The match has ended, because its host has left or was away for too long. */
+  | "hosted.host_left"
+  /** Only the match's current host may do this: see hosted.get. */
+  | "hosted.not_host"
+  /** The player is in too many hosted matches: leave one first. */
+  | "hosted.too_many"
   /** The job has finished, or another node has taken it over. */
   | "job.lost"
   /**
 * One of the players has a seat in a match that has no room for the others, and must leave it first.
    */
   | "match.apart"
+  /** Another match has this code. */
+  | "match.code_taken"
   /** The match's handler has failed, or its server was lost: see the server's log. */
   | "match.failed"
   /** The match has finished. */
@@ -117,6 +127,8 @@ export type Reason =
   | "match.stopped"
   /** The match was ended because its server is stopping. */
   | "match.terminated"
+  /** The player has tried too many codes: wait a few seconds. */
+  | "match.too_many_codes"
   /** No match has this code. */
   | "match.unknown_code"
   /** The matchmaker is full: add the ticket later. */
@@ -1708,6 +1720,198 @@ function writeGroupUsersRequest(w: Writer, v: GroupUsersRequest): void {
   w.array(n);
   w.field("group").id(v.group);
   w.field("users").list(v.users, (x) => w.id(x));
+}
+
+/**
+* Creates a hosted match, with the caller's session as its host. Join the match by its id within 15
+ * seconds.
+ */
+export interface HostedCreateRequest {
+  /** 1 to 256 players, including the host. */
+  limit: number;
+  /** Case and spaces do not count; empty for an unused one. */
+  code?: string;
+  /** Text or JSON that listings show and search. */
+  label?: string;
+  /** The match is listed. */
+  public?: boolean;
+  /** A guest replaces a lost host; otherwise the match ends with its host. */
+  handover?: boolean;
+  /** How many milliseconds to wait for an absent host; 0 means ten seconds. */
+  waitMs?: number;
+  /** Random; a retry with the same nonce gets the same match. The default is random. */
+  nonce?: string | null;
+}
+
+function writeHostedCreateRequest(w: Writer, v: HostedCreateRequest): void {
+  checkNames(v, "limit code label public handover waitMs nonce");
+  const n = v.nonce !== undefined ? 7 : v.waitMs !== undefined ? 6 : v.handover !== undefined ? 5 : v.public !== undefined ? 4 : v.label !== undefined ? 3 : v.code !== undefined ? 2 : 1;
+  w.array(n);
+  w.field("limit").number(v.limit);
+  if (n > 1) w.field("code").string(v.code ?? "");
+  if (n > 2) w.field("label").string(v.label ?? "");
+  if (n > 3) w.field("public").bool(v.public ?? false);
+  if (n > 4) w.field("handover").bool(v.handover ?? false);
+  if (n > 5) w.field("waitMs").number(v.waitMs ?? 0);
+  if (n > 6) w.field("nonce").id(v.nonce ?? newId());
+}
+
+/** Looks up a hosted match by its code. Join the match by its id next. */
+export interface HostedFindRequest {
+  /** Case and spaces do not count. */
+  code: string;
+}
+
+function writeHostedFindRequest(w: Writer, v: HostedFindRequest): void {
+  checkNames(v, "code");
+  const n = 1;
+  w.array(n);
+  w.field("code").string(v.code);
+}
+
+/**
+* Says who hosts a match. It is pushed when it changes, and to a session that enters or returns.
+ * Keep the one with the highest term.
+ */
+export interface HostedHost {
+  stream: StreamId;
+  /** The host's session; none while the host has left and all guests are away. */
+  session: string | null;
+  /** 1 for the creator, and higher after each change of the host. */
+  term: number;
+}
+
+function readHostedHost(r: Reader): HostedHost {
+  const n = r.array(3);
+  const value: HostedHost = {
+    stream: r.stream(),
+    session: r.nil() ? null : r.session(),
+    term: r.number(),
+  };
+  r.skip(n - 3);
+  return value;
+}
+
+/** Asks for a page of the public hosted matches. */
+export interface HostedListRequest {
+  /** A filter on the labels, such as +label.map:cave. */
+  query?: string;
+  /** Only matches with a free seat. */
+  open?: boolean;
+  /** The page size; the default and maximum is 100. */
+  limit?: number;
+  /** `next` from the previous page, or null. */
+  cursor?: Uint8Array | null;
+}
+
+function writeHostedListRequest(w: Writer, v: HostedListRequest): void {
+  checkNames(v, "query open limit cursor");
+  const n = v.cursor !== undefined ? 4 : v.limit !== undefined ? 3 : v.open !== undefined ? 2 : v.query !== undefined ? 1 : 0;
+  w.array(n);
+  if (n > 0) w.field("query").string(v.query ?? "");
+  if (n > 1) w.field("open").bool(v.open ?? false);
+  if (n > 2) w.field("limit").number(v.limit ?? 0);
+  if (n > 3) v.cursor == null ? w.nil() : w.field("cursor").bytes(v.cursor);
+}
+
+/** Describes a hosted match. */
+export interface HostedListing {
+  id: string;
+  /** In upper case and without spaces. */
+  code: string;
+  label: string;
+  /** The seats that are taken, including those of absent players. */
+  players: number;
+  limit: number;
+}
+
+function readHostedListing(r: Reader): HostedListing {
+  const n = r.array(5);
+  const value: HostedListing = {
+    id: r.id(),
+    code: r.string(),
+    label: r.string(),
+    players: r.number(),
+    limit: r.number(),
+  };
+  r.skip(n - 5);
+  return value;
+}
+
+/** Is a page of hosted matches, ordered by id. */
+export interface HostedPage {
+  matches: HostedListing[];
+  /** Cursor of the next page, or null on the last page. */
+  next: Uint8Array | null;
+}
+
+function readHostedPage(r: Reader): HostedPage {
+  const n = r.array(2);
+  const value: HostedPage = {
+    matches: r.list(() => readHostedListing(r)),
+    next: r.nil() ? null : r.bytes(),
+  };
+  r.skip(n - 2);
+  return value;
+}
+
+/** Takes a player out of a match. Only the host or a backend may send it. */
+export interface HostedRemoveRequest {
+  id: string;
+  session: string;
+}
+
+function writeHostedRemoveRequest(w: Writer, v: HostedRemoveRequest): void {
+  checkNames(v, "id session");
+  const n = 2;
+  w.array(n);
+  w.field("id").id(v.id);
+  w.field("session").session(v.session);
+}
+
+/** Names a hosted match. */
+export interface HostedRequest {
+  id: string;
+}
+
+function writeHostedRequest(w: Writer, v: HostedRequest): void {
+  checkNames(v, "id");
+  const n = 1;
+  w.array(n);
+  w.field("id").id(v.id);
+}
+
+/** Holds what a host has stored last. */
+export interface HostedSnapshot {
+  /** Empty if there is no snapshot. */
+  data: Uint8Array;
+}
+
+function readHostedSnapshot(r: Reader): HostedSnapshot {
+  const n = r.array(1);
+  const value: HostedSnapshot = {
+    data: r.bytes(),
+  };
+  r.skip(n - 1);
+  return value;
+}
+
+/** Replaces the snapshot that the next host can load. Only the host may send it. */
+export interface HostedStoreRequest {
+  id: string;
+  /** The term in which the caller is the host. */
+  term: number;
+  /** Up to 60 KiB, which the server never decodes. */
+  data: Uint8Array;
+}
+
+function writeHostedStoreRequest(w: Writer, v: HostedStoreRequest): void {
+  checkNames(v, "id term data");
+  const n = 3;
+  w.array(n);
+  w.field("id").id(v.id);
+  w.field("term").number(v.term);
+  w.field("data").bytes(v.data);
 }
 
 /**
@@ -3993,6 +4197,8 @@ export type Push =
   | { name: "matchmaker.matched"; body: MatchmakerMatched }
   /** Sent to all party members except the leader. */
   | { name: "matchmaker.queued"; body: MatchmakerQueued }
+  /** Sent to all on the stream. */
+  | { name: "hosted.changed"; body: HostedHost }
 
 /** @internal */
 export const PUSHES: Record<number, (r: Reader) => [Push, StreamId?]> = {
@@ -4016,6 +4222,7 @@ export const PUSHES: Record<number, (r: Reader) => [Push, StreamId?]> = {
   0x21e1: (r) => { const body = readTurnView(r); return [{ name: "turn.changed", body }, `match:${body.match}`]; },
   0x22e1: (r) => { const body = readMatchmakerMatched(r); return [{ name: "matchmaker.matched", body }]; },
   0x22e2: (r) => { const body = readMatchmakerQueued(r); return [{ name: "matchmaker.queued", body }, `party:${body.party}`]; },
+  0x25e1: (r) => { const body = readHostedHost(r); return [{ name: "hosted.changed", body }, body.stream]; },
 };
 
 /** @internal */
@@ -4469,6 +4676,46 @@ export const MATCHMAKER_STATS: Operation<object, MatchmakerStats> = {
 };
 
 /** @internal */
+export const HOSTED_CREATE: Operation<HostedCreateRequest, HostedListing> = {
+  name: "hosted.create", kind: 0x2501, mode: "repeatable", write: writeHostedCreateRequest, read: readHostedListing,
+};
+
+/** @internal */
+export const HOSTED_FIND: Operation<HostedFindRequest, HostedListing> = {
+  name: "hosted.find", kind: 0x2502, mode: "read", write: writeHostedFindRequest, read: readHostedListing,
+};
+
+/** @internal */
+export const HOSTED_LIST: Operation<HostedListRequest, HostedPage> = {
+  name: "hosted.list", kind: 0x2503, mode: "read", write: writeHostedListRequest, read: readHostedPage,
+};
+
+/** @internal */
+export const HOSTED_GET: Operation<HostedRequest, HostedHost> = {
+  name: "hosted.get", kind: 0x2504, mode: "read", write: writeHostedRequest, read: readHostedHost,
+};
+
+/** @internal */
+export const HOSTED_STORE: Operation<HostedStoreRequest, void> = {
+  name: "hosted.store", kind: 0x2505, mode: "numbered", write: writeHostedStoreRequest, read: () => {},
+};
+
+/** @internal */
+export const HOSTED_LOAD: Operation<HostedRequest, HostedSnapshot> = {
+  name: "hosted.load", kind: 0x2506, mode: "read", write: writeHostedRequest, read: readHostedSnapshot,
+};
+
+/** @internal */
+export const HOSTED_REMOVE: Operation<HostedRemoveRequest, void> = {
+  name: "hosted.remove", kind: 0x2507, mode: "numbered", write: writeHostedRemoveRequest, read: () => {},
+};
+
+/** @internal */
+export const HOSTED_CLOSE: Operation<HostedRequest, void> = {
+  name: "hosted.close", kind: 0x2508, mode: "numbered", write: writeHostedRequest, read: () => {},
+};
+
+/** @internal */
 export const RECOVERY_SEND_RESET: Operation<RecoverySendResetRequest, void> = {
   name: "recovery.send_reset", kind: 0x3601, mode: "once", write: writeRecoverySendResetRequest, read: () => {},
 };
@@ -4901,6 +5148,36 @@ export class Operations {
     /** Returns the number of waiting tickets and recent wait times. */
     stats: (request: object = {}, options?: CallOptions): Promise<MatchmakerStats> =>
       this.#send(MATCHMAKER_STATS, request, options),
+  };
+
+  readonly hosted = {
+    /**
+* Creates a hosted match, with the caller's session as its host. Join the match by its id within 15
+     * seconds.
+     */
+    create: (request: HostedCreateRequest, options?: CallOptions): Promise<HostedListing> =>
+      this.#send(HOSTED_CREATE, request, options, "hosted"),
+    /** Looks up a hosted match by its code. Join the match by its id next. */
+    find: (request: HostedFindRequest, options?: CallOptions): Promise<HostedListing> =>
+      this.#send(HOSTED_FIND, request, options),
+    /** Asks for a page of the public hosted matches. */
+    list: (request: HostedListRequest = {}, options?: CallOptions): Promise<HostedPage> =>
+      this.#send(HOSTED_LIST, request, options),
+    /** Names a hosted match. */
+    get: (request: HostedRequest, options?: CallOptions): Promise<HostedHost> =>
+      this.#send(HOSTED_GET, request, options),
+    /** Replaces the snapshot that the next host can load. Only the host may send it. */
+    store: (request: HostedStoreRequest, options?: CallOptions): Promise<void> =>
+      this.#send(HOSTED_STORE, request, options, "hosted"),
+    /** Names a hosted match. */
+    load: (request: HostedRequest, options?: CallOptions): Promise<HostedSnapshot> =>
+      this.#send(HOSTED_LOAD, request, options),
+    /** Takes a player out of a match. Only the host or a backend may send it. */
+    remove: (request: HostedRemoveRequest, options?: CallOptions): Promise<void> =>
+      this.#send(HOSTED_REMOVE, request, options, "hosted"),
+    /** Names a hosted match. */
+    close: (request: HostedRequest, options?: CallOptions): Promise<void> =>
+      this.#send(HOSTED_CLOSE, request, options, "hosted"),
   };
 
   readonly recovery = {

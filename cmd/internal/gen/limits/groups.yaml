@@ -330,6 +330,18 @@ groups:
     limits:
       - {limit: grid.AudienceMax, bounds: "recipients listed in one match message", hit: INVALID_ARGUMENT}
 
+  - title: Hosted matches
+    limits:
+      - {limit: grid/hosted.PlayersMax, bounds: "the player limit of a hosted match", hit: INVALID_ARGUMENT}
+      - {limit: grid/hosted.LabelBytesMax, bounds: "its label", hit: INVALID_ARGUMENT}
+      - {limit: grid/hosted.WaitMax, bounds: "its wait for an absent host", hit: INVALID_ARGUMENT}
+      - {limit: grid/hosted.SnapshotBytesMax, bounds: "the snapshot that its host stores", hit: INVALID_ARGUMENT}
+      - {limit: grid/hosted.StoreBurstMax, bounds: "snapshots that a player stores at once, and then two a second", hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/session.HostedMatchesMax, bounds: "hosted matches that one user is in", hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/lobby.GuessBurstMax, bounds: "unused codes that a player tries at once on one node, also with play, and then one every two seconds", hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/hosted.MatchesPerSlotMax, bounds: "hosted matches per slot", hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/hosted.SnapshotsPerSlotBytesMax, bounds: "the total size of one slot's snapshots", hit: RESOURCE_EXHAUSTED}
+
   - title: Authoritative matches
     limits:
       - {limit: grid/authoritative.RateMax, bounds: "ticks per second", hit: FAILED_PRECONDITION}

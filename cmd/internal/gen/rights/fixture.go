@@ -17,6 +17,7 @@ type fixture struct {
 	eve        grid.ID // a second player, who is in both rooms and appears offline
 	eveSession grid.SessionID
 	applicant  grid.SessionID // a session that has asked to join the player's party
+	hosted     grid.ID        // the id of a match that the player hosts, with Eve as a guest
 	lobby      grid.ID        // the id of an authoritative match
 
 	token, refresh string // the player's tokens from an HTTP login

@@ -3,14 +3,18 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/hosted"
 	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/matchmaker"
 	"github.com/thronggrid/throng/grid/party"
+	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/grid/turn"
 	"github.com/thronggrid/throng/grid/wallet"
@@ -50,6 +54,7 @@ func (v *testServer) fixture(t *testing.T) *liveFixture {
 	s.group(t)
 	s.joinRooms(t)
 	s.createParties(t)
+	s.createHostedMatch(t)
 	s.createTurnMatch(t)
 	s.createTickets(t, v)
 	for _, read := range v.probes(s) {
@@ -173,6 +178,34 @@ func (s *liveFixture) createParties(t *testing.T) {
 		program.Must(t, err, err2)
 		return len(parties.Entries) == 1 && len(matches.Entries) == 1 &&
 			matches.Entries[0].Size == len(s.callers)+1
+	})
+}
+
+// createHostedMatch lets the player host a match with a snapshot, and Eve join it.
+func (s *liveFixture) createHostedMatch(t *testing.T) {
+	t.Helper()
+	ann, backend := s.callers[own].frames, s.callers[backend].sdk
+	do := func(w *wireClient, r *request) {
+		t.Helper()
+		_, err := w.ask(r, &s.fixture)
+		program.Must(t, err)
+	}
+	do(ann, ask(hosted.Create, func(*fixture) *hosted.CreateRequest {
+		return &hosted.CreateRequest{Limit: 8, Code: s.name, Label: s.name, Public: true}
+	}))
+	found, err := backend.HostedFind(t.Context(), hosted.FindRequest{Code: s.name})
+	program.Must(t, err)
+	s.hosted = found.ID
+	do(ann, enterHosted())
+	do(s.eveConn, enterHosted())
+	do(ann, storeSnapshot("the first world"))
+	program.Eventually(t, "both are in the listed match", func() bool {
+		page, err := backend.HostedList(t.Context(), *s.listsHosted())
+		count, err2 := s.callers[own].frames.ask(ask(presence.Count, func(*fixture) *presence.CountRequest {
+			return &presence.CountRequest{Key: match.Key(s.hosted)}
+		}), &s.fixture)
+		program.Must(t, err, err2)
+		return len(page.Matches) == 1 && strings.Contains(count, "2")
 	})
 }
 

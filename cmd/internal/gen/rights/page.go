@@ -23,6 +23,7 @@ func groups() []group {
 		{"Rooms", append(rooms(), roomChat()...)},
 		{"Messages", messages()},
 		{"Matches", matches()},
+		{"Hosted matches", hostedMatches()},
 		{"Turn-based matches", turns()},
 		{"Parties", parties()},
 		{"Matchmaker", tickets()},

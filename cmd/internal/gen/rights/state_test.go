@@ -50,6 +50,7 @@ func (v *testServer) probes(s *liveFixture) (all []func() string) {
 	add("in the duel", backend, ask(presence.Count, func(s *fixture) *presence.CountRequest {
 		return &presence.CountRequest{Key: match.Key(s.inDuel().Match)}
 	}))
+	add("the snapshot", own, loadSnapshot())
 	token := func() string {
 		_, err := v.http("Bearer "+s.token, "GET /v2/account")
 		return fmt.Sprintln("token", fault.CodeOf(err))

@@ -17,6 +17,7 @@ var defaults = map[string]string{
 	"storage.written.read":            "owner",
 	"storage.written.write":           "owner",
 	"group.CreateRequest.id":          random,
+	"hosted.CreateRequest.nonce":      random,
 	"party.SettingsRequest.size":      "4",
 	"custom.Request.id":               random,
 	"matchmaker.Ticket.min":           "2",

@@ -64,6 +64,8 @@ enum Push {
 	MATCHMAKER_MATCHED = 0x22E1,
 ## A MatchmakerQueued for all party members except the leader.
 	MATCHMAKER_QUEUED = 0x22E2,
+## A HostedHost for all on the stream.
+	HOSTED_CHANGED = 0x25E1,
 }
 
 
@@ -110,6 +112,8 @@ static func _read_push(kind: int, r: Reader) -> ThrongResult:
 			return MatchmakerMatched.new()._read(r)
 		Push.MATCHMAKER_QUEUED:
 			return MatchmakerQueued.new()._read(r)
+		Push.HOSTED_CHANGED:
+			return HostedHost.new()._read(r)
 	return null
 
 
@@ -152,6 +156,8 @@ static func _stream_of(kind: int, body: ThrongResult) -> String:
 			return "match:" + (body as TurnView).match_id
 		Push.MATCHMAKER_QUEUED:
 			return "party:" + (body as MatchmakerQueued).party
+		Push.HOSTED_CHANGED:
+			return (body as HostedHost).stream
 	return ""
 
 
@@ -860,6 +866,79 @@ class GroupStanding:
 			state = r.number() as GroupState
 		since = r.number()
 		r.skip(n - 3)
+		return self
+
+
+## Says who hosts a match. It is pushed when it changes, and to a session that enters or returns.
+## Keep the one with the highest term.
+class HostedHost:
+	extends ThrongResult
+	var stream: String = ""
+## The host's session; none while the host has left and all guests are away.
+	var session: String = ""
+## 1 for the creator, and higher after each change of the host.
+	var term: int = 0
+
+	func _read(r: Reader) -> HostedHost:
+		var n := r.array(3)
+		stream = r.stream()
+		if not r.nil():
+			session = r.session()
+		term = r.number()
+		r.skip(n - 3)
+		return self
+
+
+## Describes a hosted match.
+class HostedListing:
+	extends ThrongResult
+	var id: String = ""
+## In upper case and without spaces.
+	var code: String = ""
+	var label: String = ""
+## The seats that are taken, including those of absent players.
+	var players: int = 0
+	var limit: int = 0
+
+	func _read(r: Reader) -> HostedListing:
+		var n := r.array(5)
+		id = r.id()
+		code = r.string()
+		label = r.string()
+		players = r.number()
+		limit = r.number()
+		r.skip(n - 5)
+		return self
+
+
+## Is a page of hosted matches, ordered by id.
+class HostedPage:
+	extends ThrongResult
+	var matches: Array[HostedListing] = []
+## Cursor of the next page, or null on the last page.
+	var next: PackedByteArray = PackedByteArray()
+
+	func _read(r: Reader) -> HostedPage:
+		var n := r.array(2)
+		for _i: int in r.array():
+			if not r.problem:
+				matches.append(HostedListing.new()._read(r))
+		if not r.nil():
+			next = r.bytes()
+		r.skip(n - 2)
+		return self
+
+
+## Holds what a host has stored last.
+class HostedSnapshot:
+	extends ThrongResult
+## Empty if there is no snapshot.
+	var data: PackedByteArray = PackedByteArray()
+
+	func _read(r: Reader) -> HostedSnapshot:
+		var n := r.array(1)
+		data = r.bytes()
+		r.skip(n - 1)
 		return self
 
 
@@ -4910,6 +4989,205 @@ class MatchmakerOperations:
 		return reply
 
 
+## The operations that the protocol calls "hosted.*".
+class HostedOperations:
+	extends RefCounted
+	var _sender: Sender
+
+	func _init(sender: Sender) -> void:
+		_sender = sender
+
+## Creates a hosted match, with the caller's session as its host. Join the match by its id within 15
+	## seconds.
+	## [br][param limit]:
+## 1 to 256 players, including the host.
+	## [br][param code]:
+## Case and spaces do not count; empty for an unused one.
+	## [br][param label]:
+## Text or JSON that listings show and search.
+	## [br][param public]:
+## The match is listed.
+	## [br][param handover]:
+## A guest replaces a lost host; otherwise the match ends with its host.
+	## [br][param wait_ms]:
+## How many milliseconds to wait for an absent host; 0 means ten seconds.
+	## [br][param nonce]:
+## Random; a retry with the same nonce gets the same match. The default is random.
+	func create(
+		limit: int,
+		code: String = "",
+		label: String = "",
+		public: bool = false,
+		handover: bool = false,
+		wait_ms: int = 0,
+		nonce: String = "",
+		cancel: ThrongCancel = null,
+	) -> HostedListing:
+		var w := Writer.new()
+		var n := 1
+		if code:
+			n = 2
+		if label:
+			n = 3
+		if public:
+			n = 4
+		if handover:
+			n = 5
+		if wait_ms:
+			n = 6
+		if nonce:
+			n = 7
+		w.array(n)
+		w.field("limit").number(limit)
+		if n > 1:
+			w.field("code").string(code)
+		if n > 2:
+			w.field("label").string(label)
+		if n > 3:
+			w.field("public").boolean(public)
+		if n > 4:
+			w.field("handover").boolean(handover)
+		if n > 5:
+			w.field("wait_ms").number(wait_ms)
+		if n > 6:
+			w.field("nonce").id(nonce if nonce else Ids.new_id())
+		var reply := HostedListing.new()
+		await _sender.send("hosted.create", 0x2501, Sender.Mode.REPEATABLE, w, reply, "hosted", cancel)
+		return reply
+
+## Looks up a hosted match by its code. Join the match by its id next.
+	## [br][param code]:
+## Case and spaces do not count.
+	func find(
+		code: String,
+		cancel: ThrongCancel = null,
+	) -> HostedListing:
+		var w := Writer.new()
+		var n := 1
+		w.array(n)
+		w.field("code").string(code)
+		var reply := HostedListing.new()
+		await _sender.send("hosted.find", 0x2502, Sender.Mode.READ, w, reply, "", cancel)
+		return reply
+
+## Asks for a page of the public hosted matches.
+	## [br][param query]:
+## A filter on the labels, such as +label.map:cave.
+	## [br][param open]:
+## Only matches with a free seat.
+	## [br][param limit]:
+## The page size; the default and maximum is 100.
+	## [br][param cursor]:
+## [code]next[/code] from the previous page, or null.
+	func list(
+		query: String = "",
+		open: bool = false,
+		limit: int = 0,
+		cursor: PackedByteArray = PackedByteArray(),
+		cancel: ThrongCancel = null,
+	) -> HostedPage:
+		var w := Writer.new()
+		var n := 0
+		if query:
+			n = 1
+		if open:
+			n = 2
+		if limit:
+			n = 3
+		if cursor:
+			n = 4
+		w.array(n)
+		if n > 0:
+			w.field("query").string(query)
+		if n > 1:
+			w.field("open").boolean(open)
+		if n > 2:
+			w.field("limit").number(limit)
+		if n > 3:
+			if cursor:
+				w.field("cursor").bytes(cursor)
+			else:
+				w.nil()
+		var reply := HostedPage.new()
+		await _sender.send("hosted.list", 0x2503, Sender.Mode.READ, w, reply, "", cancel)
+		return reply
+
+## Names a hosted match.
+	func fetch(
+		id: String,
+		cancel: ThrongCancel = null,
+	) -> HostedHost:
+		var w := Writer.new()
+		var n := 1
+		w.array(n)
+		w.field("id").id(id)
+		var reply := HostedHost.new()
+		await _sender.send("hosted.get", 0x2504, Sender.Mode.READ, w, reply, "", cancel)
+		return reply
+
+## Replaces the snapshot that the next host can load. Only the host may send it.
+	## [br][param term]:
+## The term in which the caller is the host.
+	## [br][param data]:
+## Up to 60 KiB, which the server never decodes.
+	func store(
+		id: String,
+		term: int,
+		data: PackedByteArray,
+		cancel: ThrongCancel = null,
+	) -> ThrongResult:
+		var w := Writer.new()
+		var n := 3
+		w.array(n)
+		w.field("id").id(id)
+		w.field("term").number(term)
+		w.field("data").bytes(data)
+		var reply := ThrongResult.new()
+		await _sender.send("hosted.store", 0x2505, Sender.Mode.NUMBERED, w, reply, "hosted", cancel)
+		return reply
+
+## Names a hosted match.
+	func load(
+		id: String,
+		cancel: ThrongCancel = null,
+	) -> HostedSnapshot:
+		var w := Writer.new()
+		var n := 1
+		w.array(n)
+		w.field("id").id(id)
+		var reply := HostedSnapshot.new()
+		await _sender.send("hosted.load", 0x2506, Sender.Mode.READ, w, reply, "", cancel)
+		return reply
+
+## Takes a player out of a match. Only the host or a backend may send it.
+	func remove(
+		id: String,
+		session: String,
+		cancel: ThrongCancel = null,
+	) -> ThrongResult:
+		var w := Writer.new()
+		var n := 2
+		w.array(n)
+		w.field("id").id(id)
+		w.field("session").session(session)
+		var reply := ThrongResult.new()
+		await _sender.send("hosted.remove", 0x2507, Sender.Mode.NUMBERED, w, reply, "hosted", cancel)
+		return reply
+
+## Names a hosted match.
+	func close(
+		id: String,
+		cancel: ThrongCancel = null,
+	) -> ThrongResult:
+		var w := Writer.new()
+		var n := 1
+		w.array(n)
+		w.field("id").id(id)
+		var reply := ThrongResult.new()
+		await _sender.send("hosted.close", 0x2508, Sender.Mode.NUMBERED, w, reply, "hosted", cancel)
+		return reply
+
+
 ## The operations that the protocol calls "recovery.*".
 class RecoveryOperations:
 	extends RefCounted
@@ -5167,6 +5445,7 @@ class Operations:
 	var events: EventOperations
 	var turns: TurnOperations
 	var matchmaker: MatchmakerOperations
+	var hosted: HostedOperations
 	var recovery: RecoveryOperations
 	var reports: ReportOperations
 
@@ -5189,5 +5468,6 @@ class Operations:
 		events = EventOperations.new(sender)
 		turns = TurnOperations.new(sender)
 		matchmaker = MatchmakerOperations.new(sender)
+		hosted = HostedOperations.new(sender)
 		recovery = RecoveryOperations.new(sender)
 		reports = ReportOperations.new(sender)

@@ -65,11 +65,21 @@ const GAME_OUTDATED := "game.outdated"
 const GROUP_FULL := "group.full"
 ## Group name is in use.
 const GROUP_NAME_TAKEN := "group.name_taken"
+## The hosted match has ended, or never existed.
+const HOSTED_ENDED := "hosted.ended"
+## The match has ended, because its host has left or was away for too long.
+const HOSTED_HOST_LEFT := "hosted.host_left"
+## Only the match's current host may do this: see hosted.get.
+const HOSTED_NOT_HOST := "hosted.not_host"
+## The player is in too many hosted matches: leave one first.
+const HOSTED_TOO_MANY := "hosted.too_many"
 ## The job has finished, or another node has taken it over.
 const JOB_LOST := "job.lost"
 ## One of the players has a seat in a match that has no room for the others, and must leave it
 ## first.
 const MATCH_APART := "match.apart"
+## Another match has this code.
+const MATCH_CODE_TAKEN := "match.code_taken"
 ## The match's handler has failed, or its server was lost: see the server's log.
 const MATCH_FAILED := "match.failed"
 ## The match has finished.
@@ -88,6 +98,8 @@ const MATCH_RESEATED := "match.reseated"
 const MATCH_STOPPED := "match.stopped"
 ## The match was ended because its server is stopping.
 const MATCH_TERMINATED := "match.terminated"
+## The player has tried too many codes: wait a few seconds.
+const MATCH_TOO_MANY_CODES := "match.too_many_codes"
 ## No match has this code.
 const MATCH_UNKNOWN_CODE := "match.unknown_code"
 ## The matchmaker is full: add the ticket later.

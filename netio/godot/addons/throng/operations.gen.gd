@@ -21,6 +21,7 @@ var functions: ThrongApi.FunctionOperations
 var events: ThrongApi.EventOperations
 var turns: ThrongApi.TurnOperations
 var matchmaker: ThrongApi.MatchmakerOperations
+var hosted: ThrongApi.HostedOperations
 var recovery: ThrongApi.RecoveryOperations
 var reports: ThrongApi.ReportOperations
 
@@ -43,5 +44,6 @@ func _init(sender: ThrongApi.Sender) -> void:
 	events = ThrongApi.EventOperations.new(sender)
 	turns = ThrongApi.TurnOperations.new(sender)
 	matchmaker = ThrongApi.MatchmakerOperations.new(sender)
+	hosted = ThrongApi.HostedOperations.new(sender)
 	recovery = ThrongApi.RecoveryOperations.new(sender)
 	reports = ThrongApi.ReportOperations.new(sender)

@@ -1,0 +1,193 @@
+package hosted
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/binary"
+	"errors"
+	"slices"
+	"time"
+	"unicode/utf8"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/lobby"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/session"
+)
+
+// CreateRequest creates a hosted match, with the caller's session as its host. Join the match by
+// its id within 15 seconds.
+//
+//codec:generate request read=readCreate required=1
+type CreateRequest struct {
+	Limit    int    `codec:"size" sdk:"required"` // 1 to 256 players, including the host
+	Code     string // case and spaces do not count; empty for an unused one
+	Label    string // text or JSON that listings show and search
+	Public   bool   // the match is listed
+	Handover bool   // a guest replaces a lost host; otherwise the match ends with its host
+	// how many milliseconds to wait for an absent host; 0 means ten seconds
+	WaitMs int     `codec:"size"`
+	Nonce  grid.ID `codec:"nil"` // random; a retry with the same nonce gets the same match
+}
+
+func (r *CreateRequest) validate() error {
+	switch {
+	case r.Limit < 1 || r.Limit > PlayersMax:
+		return fault.InvalidOrOver(r.Limit > 0, "a limit of %d players: use 1 to %d",
+			r.Limit, PlayersMax)
+	case len(r.Label) > LabelBytesMax:
+		return fault.OverLimit("a label of %d bytes: use up to %d", len(r.Label), LabelBytesMax)
+	case !utf8.ValidString(r.Label):
+		return fault.New(fault.InvalidArgument, "the label is not UTF-8")
+	case int64(r.WaitMs) > WaitMax.Milliseconds():
+		return fault.OverLimit("a wait of %d ms: use up to %d", r.WaitMs, WaitMax.Milliseconds())
+	}
+	return nil
+}
+
+// startCommand stores a new match.
+//
+//codec:generate command
+type startCommand struct {
+	id       grid.ID
+	settings settings
+	user     grid.ID
+	session  grid.SessionID
+}
+
+func (g *gateway) create(ctx context.Context, c *grid.Caller, r *CreateRequest) (Listing, error) {
+	code, err := lobby.NormalCode(r.Code)
+	err = cmp.Or(requireLevel(&g.Services), c.CheckSession(), err)
+	if err != nil {
+		return Listing{}, err
+	}
+	// Success and failure both tell the caller whether the code was in use, so each attempt counts.
+	err = lobby.ChargeGuess(&g.Services, c)
+	if err != nil {
+		return Listing{}, err
+	}
+	err = session.MayEnterHosted(ctx, g.Calls, c.User)
+	if err != nil {
+		return Listing{}, err
+	}
+	nonce := r.Nonce
+	if nonce == (grid.ID{}) {
+		g.Calls.Random(nonce[:])
+	}
+	wait := cmp.Or(time.Duration(r.WaitMs)*time.Millisecond, defaultWait)
+	cmd := startCommand{user: c.User, session: c.Session, settings: settings{
+		code: code, label: r.Label, limit: r.Limit, wait: wait.Microseconds(),
+		public: r.Public && !c.Shadowed, handover: r.Handover}}
+	if code == "" {
+		return g.startWithNewCode(ctx, cmd, nonce)
+	}
+	return g.startWithCode(ctx, cmd, nonce)
+}
+
+// startWithCode waits for the code if the players of its match are just leaving.
+func (g *gateway) startWithCode(
+	ctx context.Context, cmd startCommand, nonce grid.ID,
+) (created Listing, err error) {
+	cmd.id = idFor(cmd.settings.code, cmd.user, nonce)
+	start := func() error {
+		created, err = g.start(ctx, cmd)
+		return err
+	}
+	mayFreeCode := func() (bool, error) {
+		v, err := inspectCode(ctx, g.Calls, cmd.settings.code)
+		if errors.Is(err, lobby.ErrUnknownCode) {
+			return true, nil
+		}
+		if err != nil {
+			return false, err
+		}
+		return isAnyLeaving(ctx, g.Calls, match.Key(v.listing.ID), v.seats)
+	}
+	err = retryDuringLeaves(ctx, &g.Services, start, lobby.ErrCodeTaken, mayFreeCode)
+	return created, err
+}
+
+// startWithNewCode tries codes until one is unused. A retry tries the same ones.
+func (g *gateway) startWithNewCode(
+	ctx context.Context, cmd startCommand, nonce grid.ID,
+) (created Listing, err error) {
+	for try := range byte(lobby.CodeTries) {
+		seed := sha256.Sum256(slices.Concat([]byte{try}, cmd.user[:], nonce[:]))
+		cmd.settings.code = lobby.NewCode(func(b []byte) { copy(b, seed[:]) })
+		cmd.id = idFor(cmd.settings.code, cmd.user, nonce)
+		created, err = g.start(ctx, cmd)
+		if !errors.Is(err, lobby.ErrCodeTaken) {
+			break
+		}
+	}
+	return created, err
+}
+
+func (g *gateway) start(ctx context.Context, cmd startCommand) (Listing, error) {
+	body := cmd.Codec().Append(nil, cmd)
+	return call.Reply[Listing](g.Calls.Repeat(ctx, slotOf(cmd.settings.code), kindStart, body))
+}
+
+func slotOf(code string) grid.Slot { return grid.SlotOf(code) }
+
+// idFor derives an id whose stream is in the slot of the code. Finding one takes 4,096 hashes of 17
+// bytes on average.
+func idFor(code string, user, nonce grid.ID) grid.ID {
+	seed := sha256.Sum256(slices.Concat(user[:], nonce[:], []byte(code)))
+	key := match.Key(match.NewID(match.Hosted, grid.ID(seed[:len(grid.ID{})])))
+	counter := key[len(key)-4:]
+	for want := slotOf(code); grid.SlotOf(key) != want; {
+		binary.BigEndian.PutUint32(counter, binary.BigEndian.Uint32(counter)+1)
+	}
+	return grid.ID(key[1:])
+}
+
+var errMatches = fault.New(fault.ResourceExhausted,
+	"this code's slot has %d hosted matches: choose another code", MatchesPerSlotMax)
+
+func (s *Matches) start(t *grid.Turn, r startCommand) (Listing, error) {
+	other, isTaken := s.byCode.Get(r.settings.code)
+	switch {
+	case isTaken && other.id == r.id:
+		return s.restart(t, other, &r), nil
+	case isTaken && !other.isAbandonedBy(r.user, r.session), s.get(match.Key(r.id)) != nil:
+		return Listing{}, lobby.ErrCodeTaken
+	case isTaken:
+		s.end(t, other, session.Superseded)
+	case s.byKey.Len() >= MatchesPerSlotMax:
+		return Listing{}, errMatches
+	}
+	m := &record{id: r.id, settings: r.settings, host: r.session, term: 1,
+		seats: []seat{newReservation(t, r.user, r.session)}}
+	s.update(t, m)
+	return m.listing(), nil
+}
+
+// restart answers a repeated start. If the creator has lost its session before it could enter, the
+// new session takes the reservation.
+func (s *Matches) restart(t *grid.Turn, m *record, r *startCommand) Listing {
+	host := m.seatOf(m.host)
+	// A user's session ids rise, so a delayed request of the lost session changes nothing.
+	isNewSession := host != nil && host.user == r.user && r.session > host.session
+	if !isNewSession || host.isOnStream() || m.seatOf(r.session) != nil {
+		return m.listing()
+	}
+	m = m.clone()
+	*m.seatOf(m.host) = newReservation(t, r.user, r.session)
+	m.host = r.session
+	m.term++
+	s.update(t, m)
+	return m.listing()
+}
+
+// isAbandonedBy reports whether only a user's absent sessions, or the given session's own
+// reservation, keep a match alive. A game that has crashed can then use its code again at once.
+func (m *record) isAbandonedBy(user grid.ID, id grid.SessionID) bool {
+	isLeftOver := func(s seat) bool {
+		return s.user == user && s.state == away || s.session == id && s.state == reserved
+	}
+	return m.countSeats(isLeftOver) == len(m.seats)
+}

@@ -1,0 +1,30 @@
+// Package hosted implements hosted matches: relayed matches that have a code, a player limit and
+// one player as their host. See docs/internals/decisions/0058-hosted-matches.md.
+//
+// A match's id is chosen so that its stream is in the slot of its code. That one slot therefore
+// decides about the code, the seats, the presences, the host and the snapshot:
+//
+//	Create           stores the match, and reserves the host's seat (create.go)
+//	Find, List       return its id (find.go)
+//	presence.enter   reserves a seat (admit.go), and then adds the session to the stream
+//	grid/presence    reports arrivals, absences and leaves (seats.go)
+//	Store, Load      let the host keep a snapshot for its successor (host.go)
+//
+// The players' data is ordinary match data (package match), and never reaches this package.
+//
+// # Invariants
+//
+//	I1  A code names at most one match, and is free once that match has ended.
+//	I2  Each presence on a match's stream has a seat, and there are no more than its limit.
+//	I3  A match has at most one host, who has a seat. Its term rises whenever the host changes.
+//	I4  Only the host can store or load the snapshot, and it stores only in its current term.
+//	I5  A host loses its role only by leaving, or by being away for the whole wait. The role goes
+//	    to the guest who has been seated longest among those who are present.
+//	I6  A match without handover ends instead. Any match ends with its last seat.
+//
+// # Concurrency, failure and limits
+//
+// The slot's lock guards Matches. A stored match is immutable, so an update replaces it. All state
+// is replicated, including the timers. Pushes can be lost, so a new leader repeats them, and Get
+// returns the same information. See limits.go.
+package hosted

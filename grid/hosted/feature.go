@@ -1,0 +1,110 @@
+package hosted
+
+import (
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/rate"
+	"github.com/thronggrid/throng/grid/directory"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/match"
+)
+
+// Level is the feature level that introduced hosted matches.
+const Level = grid.HostedLevel
+
+// Message kinds of the client requests.
+const (
+	KindCreate grid.Kind = 0x2501
+	KindFind   grid.Kind = 0x2502
+	KindList   grid.Kind = 0x2503
+	KindGet    grid.Kind = 0x2504
+	KindStore  grid.Kind = 0x2505
+	KindLoad   grid.Kind = 0x2506
+	KindRemove grid.Kind = 0x2507
+	KindClose  grid.Kind = 0x2508
+)
+
+// KindChanged is the push of a match's Host.
+const KindChanged grid.Kind = 0x25E1
+
+// Message kinds that a gateway sends to a match's slot.
+const (
+	kindStart   grid.Kind = 0x2581
+	kindReserve grid.Kind = 0x2582
+	kindInspect grid.Kind = 0x2591 // a query
+)
+
+const unknownCommand = "hosted matches have no command"
+
+// The client operations on hosted matches.
+var (
+	Create = grid.Operation[*CreateRequest, Listing]{Decode: decodeListing, Op: grid.Op{
+		Kind: KindCreate, Name: "hosted.create", Changes: true, OfSession: true,
+		Priority: grid.NewMatch, Expose: grid.SDK}}
+	Find = grid.Operation[*FindRequest, Listing]{Decode: decodeListing, Op: grid.Op{
+		Kind: KindFind, Name: "hosted.find", Expose: grid.SDK}}
+	List = grid.Operation[*ListRequest, Page]{Decode: decodePage, Op: grid.Op{
+		Kind: KindList, Name: "hosted.list", Priority: grid.NewMatch, Expose: grid.SDK}}
+	Get = grid.Operation[*Request, Host]{Decode: DecodeHost, Op: grid.Op{
+		Kind: KindGet, Name: "hosted.get", Expose: grid.SDK}}
+	Store = grid.Operation[*StoreRequest, struct{}]{Decode: grid.DecodeNothing, Op: grid.Op{
+		Kind: KindStore, Name: "hosted.store", Write: true, OfSession: true, Expose: grid.SDK}}
+	Load = grid.Operation[*Request, Snapshot]{Decode: decodeSnapshot, Op: grid.Op{
+		Kind: KindLoad, Name: "hosted.load", OfSession: true, Expose: grid.SDK}}
+	Remove = grid.Operation[*RemoveRequest, struct{}]{Decode: grid.DecodeNothing, Op: grid.Op{
+		Kind: KindRemove, Name: "hosted.remove", Write: true, Frees: true,
+		Priority: grid.Essential, Expose: grid.SDK}}
+	Close = grid.Operation[*Request, struct{}]{Decode: grid.DecodeNothing, Op: grid.Op{
+		Kind: KindClose, Name: "hosted.close", Write: true, Frees: true,
+		Priority: grid.Essential, Expose: grid.SDK}}
+)
+
+// Feature registers hosted matches with a node.
+var Feature = grid.Feature{
+	Kinds:  0x2500,
+	Since:  Level,
+	Lacks:  unknownCommand,
+	Scopes: "matches",
+	Pushes: []grid.PushType{grid.PushOf[Host](KindChanged, "hosted.changed", "all on S")},
+	Ops: func(s grid.Services) []grid.Op {
+		g := &gateway{Services: s, storeLimit: rate.Every(storeInterval, StoreBurstMax, "")}
+		return []grid.Op{
+			Create.ServedBy(readCreate, g.create, appendListing),
+			Find.ServedBy(readFind, g.find, appendListing),
+			List.ServedBy(readList, g.list, appendPage),
+			grid.Prepared(Get, g.prepare),
+			grid.Prepared(Store, g.prepareStore),
+			grid.Prepared(Load, g.prepare),
+			grid.Prepared(Remove, g.prepareRemove),
+			grid.Prepared(Close, g.prepare),
+		}
+	},
+	Internal: []grid.Op{
+		{Kind: kindStart, Name: "hosted.start", Write: true, Idempotent: true},
+		{Kind: kindReserve, Name: "hosted.reserve", Write: true, Idempotent: true, Enters: true},
+	},
+	Closed: []grid.StreamKind{grid.StreamMatch},
+	Owns:   func(key []byte) bool { return match.SortOfKey(key) == match.Hosted },
+	Admit:  admit,
+	State:  grid.StateOf(New, Decode),
+	Things: [2]string{"hosted_matches", "hosted_seats"},
+}
+
+// gateway serves the operations on the caller's node.
+type gateway struct {
+	grid.Services
+	stores     rate.Buckets // by user
+	storeLimit rate.Limit
+}
+
+func requireLevel(s *grid.Services) error { return s.RequireLevel(Level, "a hosted match") }
+
+// The errors of hosted matches, besides those of package lobby.
+var (
+	ErrEnded = fault.Define(fault.NotFound, "hosted.ended",
+		"the hosted match has ended, or never existed")
+	ErrNotHost = fault.Define(fault.PermissionDenied, "hosted.not_host",
+		"only the match's current host may do this: see hosted.get")
+)
+
+// listedKey returns the key of a match's entry in the directory.
+func listedKey(id grid.ID) []byte { return grid.AppendKey(nil, directory.Hosted, id[:]) }

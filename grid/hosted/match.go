@@ -1,0 +1,111 @@
+package hosted
+
+import (
+	"math"
+	"slices"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/match"
+)
+
+// settings are what a match's creator chooses.
+type settings struct {
+	code     string
+	label    string
+	limit    int   `codec:"size"`
+	wait     int64 // for an absent host, in µs
+	public   bool
+	handover bool
+}
+
+// record is the state of one match.
+//
+//codec:generate append=.append decode=.decode
+type record struct {
+	id       grid.ID
+	settings settings
+	host     grid.SessionID `codec:"nil"` // 0 while no guest is present to take over
+	term     uint64
+	seats    []seat // oldest first
+	snapshot []byte // never modified, so copies of the record share it
+}
+
+// seat is a session's place in a match.
+type seat struct {
+	session grid.SessionID
+	user    grid.ID
+	origin  grid.Origin // the session's gateway
+	state   seatState
+	until   int64 // the logical time at which the reservation or the wait for this session ends
+}
+
+// seatState values are stored.
+type seatState uint8
+
+const (
+	reserved seatState = iota // not on the stream yet
+	present
+	away
+	removed // by the host, and about to leave the stream
+)
+
+func (m *record) key() []byte { return match.Key(m.id) }
+
+func (m *record) clone() *record {
+	c := *m
+	c.seats = slices.Clone(m.seats)
+	return &c
+}
+
+// seatOf returns a session's seat, or nil.
+func (m *record) seatOf(session grid.SessionID) *seat {
+	return m.firstSeat(func(s seat) bool { return s.session == session })
+}
+
+func (m *record) firstSeat(selected func(seat) bool) *seat {
+	i := slices.IndexFunc(m.seats, selected)
+	if i < 0 {
+		return nil
+	}
+	return &m.seats[i]
+}
+
+func (m *record) countSeats(selected func(seat) bool) (n int) {
+	for _, s := range m.seats {
+		if selected(s) {
+			n++
+		}
+	}
+	return n
+}
+
+func (s seat) isPresent() bool  { return s.state == present }
+func (s seat) isOnStream() bool { return s.state != reserved }
+
+// due returns the logical time at which the match changes by itself, or math.MaxInt64.
+func (m *record) due() int64 {
+	// With a handover, the end of the wait changes nothing until a guest is present.
+	waitMatters := !m.settings.handover || m.firstSeat(seat.isPresent) != nil
+	at := int64(math.MaxInt64)
+	for _, s := range m.seats {
+		isAwaitedHost := s.session == m.host && s.state == away && waitMatters
+		if s.state == reserved || isAwaitedHost {
+			at = min(at, s.until)
+		}
+	}
+	return at
+}
+
+func (m *record) listing() Listing {
+	return Listing{ID: m.id, Code: m.settings.code, Label: m.settings.label,
+		Players: min(len(m.seats), m.settings.limit), Limit: m.settings.limit}
+}
+
+// isListed reports whether the match belongs in the directory. It must have a player to meet.
+func (m *record) isListed() bool {
+	return m.settings.public && m.firstSeat(seat.isPresent) != nil
+}
+
+func (m *record) hostState() Host {
+	return Host{Key: string(m.key()), Session: m.host, Term: m.term}
+}

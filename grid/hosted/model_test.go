@@ -1,0 +1,367 @@
+package hosted_test
+
+import (
+	"cmp"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/hosted"
+	"github.com/thronggrid/throng/grid/lobby"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/session"
+)
+
+// No deadline is a multiple of the step, so the few µs that commands take never decide anything.
+const (
+	step        = 700 * time.Millisecond
+	wait        = 2500 * time.Millisecond
+	reservation = 15 * time.Second
+)
+
+// actor is a session.
+type actor struct {
+	*grid.Caller
+	isAway bool
+}
+
+type member struct {
+	*actor
+	hasEntered bool
+	since      time.Duration // of the reservation or the absence
+}
+
+// naive is the model of a match.
+type naive struct {
+	hosted.CreateRequest
+	id       grid.ID
+	members  []*member
+	host     *member
+	term     uint64
+	snapshot string
+	hasEnded bool
+}
+
+func (m *naive) find(a *actor) *member {
+	for _, x := range m.members {
+		if x.actor == a {
+			return x
+		}
+	}
+	return nil
+}
+
+func (m *naive) selected(by func(*member) bool) []*member {
+	return slices.DeleteFunc(slices.Clone(m.members), func(x *member) bool { return !by(x) })
+}
+
+func (x *member) isAbsent() bool  { return x.hasEntered && x.isAway }
+func (x *member) isPresent() bool { return x.hasEntered && !x.isAway }
+func (x *member) isInside() bool  { return x.hasEntered }
+
+func (m *naive) isHostedBy(a *actor) bool { return m.host != nil && m.host.actor == a }
+
+// model drives the real features and the naive matches with the same random actions.
+type model struct {
+	*world
+	random  *rand.Rand
+	actors  []*actor
+	matches []*naive
+	seen    map[string]int
+}
+
+func (o *model) end(m *naive) {
+	m.hasEnded = true
+	m.members = nil
+	m.host = nil
+}
+
+// settle applies the rules for a missing host.
+func (o *model) settle(m *naive) {
+	m.members = m.selected(func(x *member) bool { return x.hasEntered || o.now-x.since < reservation })
+	hasLeft := !slices.Contains(m.members, m.host)
+	isOverdue := !hasLeft && m.host.isAbsent() && o.now-m.host.since > wait
+	present := m.selected((*member).isPresent)
+	switch {
+	case m.hasEnded || !hasLeft && !isOverdue:
+	case len(m.members) == 0 || !m.Handover:
+		o.seen["ended with the host"]++
+		o.end(m)
+	case len(present) > 0:
+		o.seen[fmt.Sprint("handed over, after a wait: ", isOverdue)]++
+		m.host = present[0]
+		m.term++
+	case hasLeft && m.host != nil:
+		o.seen["without a host"]++
+		m.host = nil
+		m.term++
+	}
+}
+
+func (o *model) drop(m *naive, a *actor) {
+	m.members = m.selected(func(x *member) bool { return x.actor != a || !x.hasEntered })
+	o.settle(m)
+}
+
+func (o *model) create(a *actor) {
+	r := hosted.CreateRequest{Code: fmt.Sprint("C", o.random.IntN(2)), Limit: 1 + o.random.IntN(4),
+		Public: o.random.IntN(2) == 0, Handover: o.random.IntN(4) > 0, WaitMs: int(wait.Milliseconds())}
+	created, err := do(o.world, a.Caller, hosted.Create, &r)
+	for _, m := range o.matches {
+		if m.hasEnded || m.Code != r.Code {
+			continue
+		}
+		leftOver := m.selected(func(x *member) bool {
+			return x.User == a.User && x.isAbsent() || x.actor == a && !x.hasEntered
+		})
+		if len(leftOver) < len(m.members) {
+			o.seen["taken"]++
+			o.want(err, lobby.ErrCodeTaken)
+			return
+		}
+		o.end(m)
+	}
+	o.want(err, nil)
+	host := &member{actor: a, since: o.now}
+	m := &naive{CreateRequest: r, id: created.ID, members: []*member{host}, host: host, term: 1}
+	// The oldest of the ended matches are no longer checked.
+	o.matches = slices.DeleteFunc(o.matches, func(m *naive) bool { return m.hasEnded && o.random.IntN(2) == 0 })
+	o.matches = append(o.matches, m)
+	if o.random.IntN(5) > 0 {
+		o.join(m, a)
+	}
+}
+
+// expectSeat returns the error of a request for a seat.
+func (o *model) expectSeat(m *naive, a *actor) error {
+	absent := m.selected(func(x *member) bool { return x.User == a.User && x.isAbsent() })
+	coming := m.selected(func(x *member) bool { return x.User == a.User && !x.hasEntered })
+	switch {
+	case m.hasEnded:
+		return lobby.ErrUnknownCode
+	case m.find(a) != nil:
+	case len(m.members) >= m.Limit && len(absent) <= len(coming):
+		o.seen["full"]++
+		return lobby.ErrFull
+	default:
+		m.members = append(m.members, &member{actor: a, since: o.now})
+	}
+	return nil
+}
+
+func (o *model) join(m *naive, a *actor) {
+	want := o.expectSeat(m, a)
+	o.want(o.enter(a.Caller, m.id), want)
+	if want == nil {
+		o.arrive(m, a)
+	}
+}
+
+// arrive puts a session on the stream, if it has a reservation or a seat is free.
+func (o *model) arrive(m *naive, a *actor) {
+	if own := m.find(a); own != nil && own.hasEntered {
+		return
+	}
+	for _, x := range m.selected(func(x *member) bool { return x.User == a.User && x.isAbsent() }) {
+		o.seen["replaced an own session"]++
+		o.drop(m, x.actor)
+	}
+	own := m.find(a)
+	switch {
+	case m.hasEnded:
+	case own == nil && len(m.members) < m.Limit:
+		m.members = append(m.members, &member{actor: a, hasEntered: true})
+	case own != nil && len(m.selected((*member).isInside)) < m.Limit:
+		own.hasEntered = true
+	default:
+		o.seen["refused by the stream"]++
+		m.members = m.selected(func(x *member) bool { return x != own })
+	}
+}
+
+func (o *model) disconnect(a *actor) {
+	o.cut(a.Caller)
+	a.isAway = true
+	for _, m := range o.matches {
+		if own := m.find(a); own != nil && own.hasEntered {
+			own.since = o.now
+		}
+	}
+}
+
+// replace ends a session, and opens another for the same user.
+func (o *model) replace(a *actor) {
+	_, err := do(o.world, &backend, session.End, &session.EndRequest{User: a.User, Session: a.Session})
+	o.want(err, nil)
+	for _, m := range o.matches {
+		o.drop(m, a)
+	}
+	o.actors[slices.Index(o.actors, a)] = &actor{Caller: o.connect(a.User, o.Origin())}
+}
+
+func (o *model) expectHost(m *naive, a *actor) error {
+	switch {
+	case m.hasEnded:
+		return hosted.ErrEnded
+	case !m.isHostedBy(a):
+		return hosted.ErrNotHost
+	}
+	return nil
+}
+
+// store may come from an absent session, and name an earlier term, as a delayed request does.
+func (o *model) store(m *naive, a *actor) {
+	r := hosted.StoreRequest{ID: m.id, Term: m.term - uint64(o.random.IntN(2)), Data: fmt.Append(nil, o.random.Int())}
+	_, err := do(o.world, a.Caller, hosted.Store, &r)
+	want := o.expectHost(m, a)
+	if want == nil && r.Term != m.term {
+		want = hosted.ErrNotHost
+	}
+	o.want(err, want)
+	if want == nil {
+		o.seen["stored"]++
+		m.snapshot = string(r.Data)
+	}
+}
+
+func (o *model) remove(m *naive, a *actor) {
+	target := o.actors[o.random.IntN(len(o.actors))]
+	_, err := do(o.world, a.Caller, hosted.Remove, &hosted.RemoveRequest{ID: m.id, Session: target.Session})
+	o.want(err, o.expectHost(m, a))
+	if err == nil {
+		o.drop(m, target)
+	}
+}
+
+func (o *model) close(m *naive, a *actor) {
+	_, err := do(o.world, a.Caller, hosted.Close, &hosted.Request{ID: m.id})
+	o.want(err, o.expectHost(m, a))
+	if err == nil {
+		o.end(m)
+	}
+}
+
+func (o *model) act() {
+	a := o.actors[o.random.IntN(len(o.actors))]
+	m := o.matches[o.random.IntN(len(o.matches))]
+	switch dice := o.random.IntN(30); {
+	case dice < 8:
+		o.pass(step * time.Duration(1+o.random.IntN(3)))
+	case dice < 11:
+		o.store(m, a)
+	case dice < 12:
+		o.replace(a)
+	case dice < 13:
+		o.want(o.Freeze()(), nil)
+	case a.isAway && dice < 20:
+		o.resume(a.Caller)
+		a.isAway = false
+	case a.isAway:
+	case dice < 17:
+		o.disconnect(a)
+	case dice < 19:
+		o.create(a)
+	case dice < 24:
+		o.join(m, a)
+	case dice < 25: // a join that stops halfway
+		o.want(o.services.Admit(o.t.Context(), a.Caller, match.Key(m.id)), o.expectSeat(m, a))
+	case dice < 26: // a backend needs no reservation
+		_, err := do(o.world, &backend, session.Join,
+			&session.JoinRequest{User: a.User, Session: a.Session, Key: string(match.Key(m.id))})
+		o.want(err, nil)
+		o.arrive(m, a)
+	case dice < 27:
+		o.leave(a.Caller, m.id)
+		o.drop(m, a)
+	case dice < 29:
+		o.remove(m, a)
+	default:
+		o.close(m, a)
+	}
+}
+
+// check compares a match's members, host and snapshot with the model.
+func (o *model) check(m *naive) {
+	var want []grid.SessionID
+	for _, x := range m.selected((*member).isInside) {
+		want = append(want, x.Session)
+	}
+	slices.Sort(want)
+	got := o.members(m.id)
+	if !slices.Equal(got, want) || len(got) > m.Limit {
+		o.t.Fatalf("the members are %v, want %v, with a limit of %d", got, want, m.Limit)
+	}
+	switch {
+	case m.hasEnded:
+		_, err := o.hostOf(m.id)
+		o.want(err, hosted.ErrEnded)
+	case m.host == nil:
+		o.wantHost(m.id, &grid.Caller{}, m.term)
+	default:
+		o.wantHost(m.id, m.host.Caller, m.term)
+	}
+	for _, a := range o.actors {
+		loaded, err := do(o.world, a.Caller, hosted.Load, &hosted.Request{ID: m.id})
+		o.want(err, o.expectHost(m, a))
+		if err == nil && string(loaded.Data) != m.snapshot {
+			o.t.Fatalf("the snapshot is %q, want %q", loaded.Data, m.snapshot)
+		}
+	}
+}
+
+func (o *model) checkList() {
+	onlyOpen := o.random.IntN(2) == 0
+	var want []hosted.Listing
+	for _, m := range o.matches {
+		isWanted := !onlyOpen || len(m.members) < m.Limit
+		if m.Public && isWanted && len(m.selected((*member).isPresent)) > 0 {
+			want = append(want,
+				hosted.Listing{ID: m.id, Code: m.Code, Players: min(len(m.members), m.Limit), Limit: m.Limit})
+		}
+	}
+	slices.SortFunc(want, func(a, b hosted.Listing) int { return cmp.Compare(a.ID.String(), b.ID.String()) })
+	if got := o.listed(hosted.ListRequest{Open: onlyOpen}); !slices.Equal(got, want) {
+		o.t.Fatalf("the list is %v, want %v", got, want)
+	}
+}
+
+func runModel(t *testing.T, seed uint64, seen map[string]int) {
+	o := &model{world: newWorld(t, withoutRates), random: rand.New(rand.NewPCG(seed, 0)), seen: seen}
+	for i := range 3 { // each user has two sessions
+		first := o.player(fmt.Sprint("player", i))
+		o.actors = append(o.actors, &actor{Caller: first}, &actor{Caller: o.connect(first.User, o.Origin())})
+	}
+	o.create(o.actors[0])
+	for range 600 {
+		o.act()
+		for _, m := range o.matches {
+			o.settle(m)
+			o.check(m)
+		}
+		o.checkList()
+	}
+	for _, a := range slices.Clone(o.actors) {
+		o.replace(a)
+	}
+	o.pass(reservation + step)
+	for _, things := range []string{"hosted_matches", "hosted_seats", "listed_matches"} {
+		if size := o.Sizes().Of(things); size != (grid.Size{}) {
+			t.Errorf("%s are left: %v", things, size)
+		}
+	}
+}
+
+func TestModel(t *testing.T) {
+	seen := map[string]int{}
+	for seed := range uint64(30) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { runModel(t, seed, seen) })
+	}
+	t.Log(seen)
+	const cases = 9
+	if len(seen) != cases {
+		t.Errorf("the runs have reached %d of %d cases", len(seen), cases)
+	}
+}

@@ -1,0 +1,109 @@
+package hosted
+
+import (
+	"slices"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/lobby"
+	"github.com/thronggrid/throng/grid/session"
+)
+
+// reserveCommand asks for a seat.
+//
+//codec:generate command
+type reserveCommand struct {
+	key     []byte
+	user    grid.ID
+	session grid.SessionID
+}
+
+func newReservation(t *grid.Turn, user grid.ID, id grid.SessionID) seat {
+	return seat{session: id, user: user, until: t.Stamp + reservationLife.Microseconds()}
+}
+
+func (s *Matches) reserve(t *grid.Turn, r reserveCommand) error {
+	m := s.get(r.key)
+	switch {
+	case m == nil:
+		return lobby.ErrUnknownCode
+	case m.seatOf(r.session) != nil:
+		return nil
+	case len(m.seats) >= m.settings.limit && !m.hasSeatToReplace(r.user):
+		return lobby.ErrFull
+	}
+	m = m.clone()
+	m.seats = append(m.seats, newReservation(t, r.user, r.session))
+	s.update(t, m)
+	return nil
+}
+
+// hasSeatToReplace reports whether a user has an absent session whose seat a new one can take. The
+// user's slot removes the absent session from the stream before it adds the new one.
+func (m *record) hasSeatToReplace(user grid.ID) bool {
+	absent := m.countSeats(func(s seat) bool { return s.user == user && s.state == away })
+	coming := m.countSeats(func(s seat) bool { return s.user == user && s.state == reserved })
+	return absent > coming
+}
+
+// Seat implements grid.HostedMatches. It enforces the limit once more, because a reservation can
+// expire, and a backend adds sessions without one.
+func (s *Matches) Seat(t *grid.Turn, key []byte, user grid.ID, at grid.Address, isAway bool) bool {
+	m := s.get(key)
+	if m == nil {
+		session.Dismiss(t, user, at.Session, key, session.Ending{Cause: session.Finished})
+		return false
+	}
+	if !m.admits(at.Session) {
+		session.Dismiss(t, user, at.Session, key, session.Ending{Cause: session.NoSeat})
+		return false
+	}
+	m = m.clone()
+	if m.seatOf(at.Session) == nil {
+		m.seats = append(m.seats, seat{session: at.Session, user: user})
+	}
+	own := m.seatOf(at.Session)
+	own.origin = at.Origin
+	switch {
+	case own.state == removed:
+	case isAway:
+		m.markAway(t, own)
+	default:
+		own.state = present
+		own.until = 0
+	}
+	s.update(t, m)
+	// The session may have missed a change while it was away, and gets no broadcast yet if it is new.
+	m = s.get(key)
+	if m != nil && !isAway && t.Effects != nil {
+		t.Effects.Push(at, KindChanged, appendHost(t.Effects.Begin(), m.hostState()))
+	}
+	return true
+}
+
+// admits reports whether a session may be on the match's stream.
+func (m *record) admits(id grid.SessionID) bool {
+	own := m.seatOf(id)
+	if own == nil {
+		return len(m.seats) < m.settings.limit
+	}
+	return own.isOnStream() || m.countSeats(seat.isOnStream) < m.settings.limit
+}
+
+// markAway starts the wait for a session, unless it has started.
+func (m *record) markAway(t *grid.Turn, s *seat) {
+	if s.state != away {
+		s.state = away
+		s.until = t.Stamp + m.settings.wait
+	}
+}
+
+// Unseat implements grid.HostedMatches.
+func (s *Matches) Unseat(t *grid.Turn, key []byte, id grid.SessionID) {
+	m := s.get(key)
+	if m == nil || m.seatOf(id) == nil {
+		return
+	}
+	m = m.clone()
+	m.seats = slices.DeleteFunc(m.seats, func(s seat) bool { return s.session == id })
+	s.update(t, m)
+}
