@@ -2,6 +2,7 @@ package authoritative_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -11,6 +12,7 @@ import (
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/lobby"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/party"
@@ -354,6 +356,30 @@ func TestExistingAndNewCodes(t *testing.T) {
 		_, _ = w.signal(created.ID, "end")
 		if _, err := bo.try(join); fault.Of(err).Reason != "match.unknown_code" {
 			t.Errorf("after the end: %v", err)
+		}
+	})
+}
+
+func TestGuessingCodesIsLimited(t *testing.T) {
+	inWorld(t, func(w *world) {
+		ada, bo := w.guest("ada"), w.guest("bo")
+		created, _ := ada.try(authoritative.PlayRequest{Module: "table2", NewCode: true})
+		guess := func(code string) error {
+			_, err := bo.try(authoritative.PlayRequest{Module: "table2", Code: code, Existing: true})
+			return err
+		}
+		for i := range lobby.GuessBurstMax {
+			if err := guess(fmt.Sprint(i)); !errors.Is(err, lobby.ErrUnknownCode) {
+				t.Fatal(err)
+			}
+		}
+		err := guess(created.Code)
+		if fault.Of(err).Reason != "match.too_many_codes" {
+			t.Fatalf("a right code after too many wrong ones: %v", err)
+		}
+		time.Sleep(fault.Of(err).Retry + time.Second)
+		if err := guess(created.Code); err != nil {
+			t.Error(err)
 		}
 	})
 }

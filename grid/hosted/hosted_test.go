@@ -155,7 +155,7 @@ func TestOnlyBlocksWithTheHostCount(t *testing.T) {
 	ann, bob, cat, dan := w.player("ann"), w.player("bob"), w.player("cat"), w.player("dan")
 	id := w.start(hosted.CreateRequest{Limit: 4}, ann, bob)
 	for by, blocked := range map[*grid.Caller]*grid.Caller{bob: cat, ann: dan} {
-		_, err := do(w, by, friend.Block, &friend.Request{Users: []grid.ID{blocked.User}})
+		_, err := do(w, by, friend.Block, &friend.ChangeRequest{Users: []grid.ID{blocked.User}})
 		w.want(err, nil)
 	}
 	w.want(w.enter(cat, id), nil)

@@ -23,8 +23,6 @@ import (
 // world is the fake server that generates the test vectors. It has a few sessions and keeps all data in one slot. Its
 // clock and inputs are fixed, so its replies are deterministic.
 type world struct {
-	levelMin uint64 // the lowest feature level at which commands run
-
 	*testing.T
 	mu                 sync.Mutex // guards slot, at and pushed, which outboxes and matches use concurrently
 	ops                map[grid.Kind]*grid.Op
@@ -32,6 +30,7 @@ type world struct {
 	records            record.Store
 	at                 int64  // the current time in Unix µs
 	drawn              uint64 // counter that replaces random numbers
+	levelMin           uint64 // the lowest feature level at which commands run
 	alice, bob, server grid.Caller
 
 	pushed  map[grid.Kind][]byte // the pushes caused by the latest command

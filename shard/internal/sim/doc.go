@@ -28,6 +28,7 @@
 //   - a room's presences match the players' sessions;
 //   - a private room admits exactly its authorized members;
 //   - a party's members are the sessions on its stream and include its leader;
+//   - a hosted match has one host in each term, who is a member, and keeps its limit;
 //   - each move in a turn-based match is applied once, despite retries;
 //   - an authoritative match runs on one node at a time, receives no input twice, and resumes
 //     with its players from at least its last committed checkpoint;

@@ -10,6 +10,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/hosted"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/matchmaker"
 	"github.com/thronggrid/throng/grid/pack"
@@ -230,6 +231,9 @@ func (p *player) play() {
 	if p.rand.IntN(3) == 0 && p.connected() {
 		p.queue()
 	}
+	if p.rand.IntN(6) == 0 && p.connected() {
+		p.visitHosted()
+	}
 	p.listen()
 }
 
@@ -278,6 +282,8 @@ func (p *player) listen() {
 			p.w.failIf(err != nil, "decode a signal: %v", err)
 			p.w.failIf(p.signals[e.Content], "%v was given the signal %q twice", p.user, e.Content)
 			p.signals[e.Content] = true
+		case hosted.KindChanged:
+			p.w.sawHost(x.body)
 		case matchmaker.KindMatched:
 			p.heardMatch(x.body)
 		case match.KindData:
@@ -330,7 +336,7 @@ func (p *player) connect() bool {
 	p.gate, p.life, p.at = gate, life, at
 	p.on = make(map[string]bool)
 	for _, k := range keys {
-		p.on[k] = grid.StreamKind(k[0]) != grid.StreamParty // party membership is checked separately
+		p.on[k] = isModelled(k)
 	}
 	p.mu.Unlock()
 	for _, r := range p.rooms {

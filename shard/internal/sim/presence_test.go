@@ -45,12 +45,12 @@ func (w *world) ghosts() string {
 				if !p.may(k) {
 					return fmt.Sprintf("%v is in %x, and may not be there", p.user, k)
 				}
-				if !p.hides(k) || grid.StreamKind(k[0]) == grid.StreamParty {
+				if !p.hides(k) || !isModelled(k) {
 					want[k] = append(want[k], s.ID)
 				}
 			}
 			for k, on := range p.on {
-				if grid.StreamKind(k[0]) != grid.StreamParty && on != slices.Contains(s.Keys, k) {
+				if isModelled(k) && on != slices.Contains(s.Keys, k) {
 					return fmt.Sprintf("session %v of %v is on %q; its player knows %v", s.ID, p.user, s.Keys, p.on)
 				}
 			}
@@ -71,6 +71,9 @@ func (w *world) ghosts() string {
 		if count, ok := w.players[0].rooms[n].present(grid.Linearizable); !ok || count != len(got) {
 			return fmt.Sprintf("present in room %d are the sessions %v, and counted are %d", n, got, count)
 		}
+	}
+	if stray := w.hostedStrays(want); stray != "" {
+		return stray
 	}
 	return w.strays(want)
 }

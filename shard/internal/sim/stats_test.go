@@ -48,6 +48,8 @@ var minimums = map[string]int{
 	"scores that are for their owner alone": 100,
 	"messages that are hidden":              300,
 	"parties joined":                        200,
+	"hosts replaced":                        100,
+	"snapshots of hosts loaded":             100,
 	"parties looked at":                     200,
 	"scores in a tournament":                100,
 	"tournaments listed":                    100,

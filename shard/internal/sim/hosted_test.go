@@ -1,0 +1,124 @@
+package sim
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/hosted"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/session"
+)
+
+// The players compete for one code, and for fewer seats than there are players.
+const (
+	hostedCode  = "SIM"
+	hostedLimit = 2
+)
+
+// hostedTerm names one term of a hosted match.
+type hostedTerm struct {
+	key  string
+	term uint64
+}
+
+// isModelled reports whether players track their membership of a stream. Parties and hosted matches can remove a
+// session at any time, so they are checked separately.
+func isModelled(key string) bool {
+	return grid.StreamKind(key[0]) != grid.StreamParty && match.SortOfKey(key) != match.Hosted
+}
+
+// visitHosted performs a random operation on the hosted match, or creates it.
+func (p *player) visitHosted() {
+	reply, err := p.serve(hosted.KindFind, &hosted.FindRequest{Code: hostedCode})
+	isNew := err != nil
+	if isNew {
+		reply, err = p.serve(hosted.KindCreate, &hosted.CreateRequest{
+			Limit: hostedLimit, Code: hostedCode, Public: true, Handover: p.rand.IntN(4) > 0, WaitMs: 300})
+	}
+	if err != nil {
+		return
+	}
+	found, err := hosted.Find.Decode(new(pack.NewCursor(reply)))
+	p.w.failIf(err != nil, "decode a hosted match: %v", err)
+	key := string(match.Key(found.ID))
+	one := &hosted.Request{ID: found.ID}
+	switch dice := p.rand.IntN(12); {
+	case isNew || dice < 6:
+		_, _ = p.serve(session.KindEnter, &session.TrackRequest{Key: key})
+	case dice < 9:
+		p.send(session.KindUntrack, &session.UntrackRequest{Key: key})
+	case dice == 9:
+		target := p.w.players[p.rand.IntN(len(p.w.players))].session()
+		p.send(hosted.KindRemove, &hosted.RemoveRequest{ID: found.ID, Session: cmp.Or(target, 1)})
+	case dice == 10:
+		p.send(hosted.KindClose, one)
+	default:
+		_, _ = p.serve(hosted.KindList, &hosted.ListRequest{})
+	}
+	p.useSnapshot(one)
+}
+
+// useSnapshot stores the player's term and session, whoever the host is. A host must load only what a host has stored.
+func (p *player) useSnapshot(one *hosted.Request) {
+	reply, err := p.ask(grid.Leader, hosted.KindGet, one)
+	if err != nil {
+		return
+	}
+	h := p.w.sawHost(reply)
+	reply, err = p.ask(grid.Leader, hosted.KindLoad, one)
+	if err == nil {
+		loaded, err := hosted.Load.Decode(new(pack.NewCursor(reply)))
+		p.w.failIf(err != nil, "decode a snapshot: %v", err)
+		if len(loaded.Data) > 0 {
+			p.w.sawHost(loaded.Data)
+			p.w.count("snapshots of hosts loaded", 1)
+		}
+	}
+	claim := grid.AppendSession(grid.AppendStream(pack.AppendArray(nil, 3), h.Key), p.caller.Session)
+	r := &hosted.StoreRequest{ID: one.ID, Term: h.Term, Data: pack.AppendUint(claim, h.Term)}
+	op := p.ops[hosted.KindStore]
+	key, body, err := op.Accept(&p.caller, new(pack.NewCursor(r.Append(nil))), r.Fields(), nil)
+	if err == nil { // the rate limit may refuse it
+		p.w.count(op.Name, 1)
+		p.attempt(op.Kind, grid.SlotOf(key), grid.RequestID{}, body)
+	}
+}
+
+// sawHost checks that each term of a match has one host, and returns the decoded message.
+func (w *world) sawHost(body []byte) hosted.Host {
+	h, err := hosted.DecodeHost(new(pack.NewCursor(body)))
+	w.failIf(err != nil, "decode a host: %v", err)
+	earlier, wasSeen := w.hosts.LoadOrStore(hostedTerm{h.Key, h.Term}, h.Session)
+	w.failIf(earlier != h.Session, "term %d of %x has the hosts %v and %v", h.Term, h.Key, earlier, h.Session)
+	if !wasSeen && h.Term > 1 {
+		w.count("hosts replaced", 1)
+	}
+	return h
+}
+
+// hostedStrays describes a hosted match whose presences, limit or host disagree with the sessions, or returns "".
+func (w *world) hostedStrays(on map[string][]grid.SessionID) string {
+	p := w.players[0]
+	p.caller.Server = true
+	defer func() { p.caller.Server = false }()
+	for _, key := range slices.Sorted(maps.Keys(on)) {
+		if match.SortOfKey(key) != match.Hosted {
+			continue
+		}
+		want := slices.Sorted(slices.Values(on[key]))
+		got, isListed := p.present(key)
+		reply, isRead := p.read(grid.Linearizable, hosted.KindGet, &hosted.Request{ID: grid.ID([]byte(key[1:]))})
+		if !isListed || !isRead || reply == nil {
+			return fmt.Sprintf("the hosted match of %v cannot be read", want)
+		}
+		host := w.sawHost(reply).Session
+		if !slices.Equal(got, want) || len(got) > hostedLimit || !slices.Contains(got, host) {
+			return fmt.Sprintf("%v hosts %v; on the stream are %v", host, got, want)
+		}
+	}
+	return ""
+}
