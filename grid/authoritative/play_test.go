@@ -365,7 +365,8 @@ func TestGuessingCodesIsLimited(t *testing.T) {
 		ada, bo := w.guest("ada"), w.guest("bo")
 		created, _ := ada.try(authoritative.PlayRequest{Module: "table2", NewCode: true})
 		guess := func(code string) error {
-			_, err := bo.try(authoritative.PlayRequest{Module: "table2", Code: code, Existing: true})
+			_, err := call.Do(w.Context(), w.calls, bo.Caller, authoritative.Play,
+				&authoritative.PlayRequest{Module: "table2", Code: code, Existing: true})
 			return err
 		}
 		for i := range lobby.GuessBurstMax {

@@ -142,7 +142,7 @@ func (c *Client) HostedList(ctx context.Context, r hosted.ListRequest) (hosted.P
 	return do(ctx, c, &hosted.List, &r)
 }
 
-// HostedGet names a hosted match.
+// HostedGet names a hosted match, to get its host, to load its snapshot or to close it.
 func (c *Client) HostedGet(ctx context.Context, r hosted.Request) (hosted.Host, error) {
 	return do(ctx, c, &hosted.Get, &r)
 }
@@ -152,7 +152,7 @@ func (c *Client) HostedStore(ctx context.Context, r hosted.StoreRequest) error {
 	return exec(ctx, c, &hosted.Store, &r)
 }
 
-// HostedLoad names a hosted match.
+// HostedLoad names a hosted match, to get its host, to load its snapshot or to close it.
 func (c *Client) HostedLoad(ctx context.Context, r hosted.Request) (hosted.Snapshot, error) {
 	return do(ctx, c, &hosted.Load, &r)
 }
@@ -162,7 +162,7 @@ func (c *Client) HostedRemove(ctx context.Context, r hosted.RemoveRequest) error
 	return exec(ctx, c, &hosted.Remove, &r)
 }
 
-// HostedClose names a hosted match.
+// HostedClose names a hosted match, to get its host, to load its snapshot or to close it.
 func (c *Client) HostedClose(ctx context.Context, r hosted.Request) error {
 	return exec(ctx, c, &hosted.Close, &r)
 }

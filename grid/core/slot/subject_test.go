@@ -34,13 +34,13 @@ func partySubjects() map[grid.Kind]subjectOf {
 	return all
 }
 
-// lobby is so long that its length takes two bytes in a command.
-var lobby = strings.Repeat("l", grid.StreamNameBytesMax)
+// longName is so long that its length takes two bytes in a command.
+var longName = strings.Repeat("l", grid.StreamNameBytesMax)
 
 // Command.Subject must return the same key that Prepare used to route the command.
 func TestSubject(t *testing.T) {
 	caller := grid.Caller{User: grid.ID{1}, Server: true, Address: grid.Address{Session: 9}}
-	room := func(b []byte) []byte { return grid.AppendStream(b, grid.AppendKey(nil, grid.StreamRoom, lobby)) }
+	room := func(b []byte) []byte { return grid.AppendStream(b, grid.AppendKey(nil, grid.StreamRoom, longName)) }
 	number := func(b []byte) []byte { return pack.AppendUint(b, 1) }
 	text := func(b []byte) []byte { return pack.AppendString(b, "hi") }
 	board := leaderboard.CreateRequest{Board: "b"}
@@ -73,9 +73,9 @@ func TestSubject(t *testing.T) {
 		session.KindEnd:             {end.Fields(), []func([]byte) []byte{end.Append}, caller.User.String()},
 		session.KindJoin:            {join.Fields(), []func([]byte) []byte{join.Append}, caller.User.String()},
 		session.KindLeave:           {leave.Fields(), []func([]byte) []byte{leave.Append}, caller.User.String()},
-		chat.KindSend:               {2, []func([]byte) []byte{room, text}, lobby},
-		chat.KindUpdate:             {3, []func([]byte) []byte{room, number, text}, lobby},
-		chat.KindRemove:             {2, []func([]byte) []byte{room, number}, lobby},
+		chat.KindSend:               {2, []func([]byte) []byte{room, text}, longName},
+		chat.KindUpdate:             {3, []func([]byte) []byte{room, number, text}, longName},
+		chat.KindRemove:             {2, []func([]byte) []byte{room, number}, longName},
 	}
 	maps.Copy(requests, partySubjects())
 	for _, op := range Ops(new(grid.Services)) {

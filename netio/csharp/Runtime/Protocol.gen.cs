@@ -4141,7 +4141,7 @@ namespace Throng
                 if (n > 3) _ = cursor is { } v3 ? w.Field("cursor").Bytes(v3) : w.Nil();
             }, HostedPage.Decode, null, cancel);
 
-/// <summary>Names a hosted match.</summary>
+/// <summary>Names a hosted match, to get its host, to load its snapshot or to close it.</summary>
         public Task<HostedHost> GetAsync(Guid id, CancellationToken cancel = default) =>
             _sender.Send("hosted.get", 0x2504, Mode.Read, w =>
             {
@@ -4163,7 +4163,7 @@ namespace Throng
                 w.Field("data").Bytes(data);
             }, static _ => true, "hosted", cancel);
 
-/// <summary>Names a hosted match.</summary>
+/// <summary>Names a hosted match, to get its host, to load its snapshot or to close it.</summary>
         public Task<HostedSnapshot> LoadAsync(Guid id, CancellationToken cancel = default) =>
             _sender.Send("hosted.load", 0x2506, Mode.Read, w =>
             {
@@ -4182,7 +4182,7 @@ namespace Throng
                 w.Field("session").Session(session);
             }, static _ => true, "hosted", cancel);
 
-/// <summary>Names a hosted match.</summary>
+/// <summary>Names a hosted match, to get its host, to load its snapshot or to close it.</summary>
         public Task CloseAsync(Guid id, CancellationToken cancel = default) =>
             _sender.Send("hosted.close", 0x2508, Mode.Numbered, w =>
             {

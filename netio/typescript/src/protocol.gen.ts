@@ -1869,7 +1869,7 @@ function writeHostedRemoveRequest(w: Writer, v: HostedRemoveRequest): void {
   w.field("session").session(v.session);
 }
 
-/** Names a hosted match. */
+/** Names a hosted match, to get its host, to load its snapshot or to close it. */
 export interface HostedRequest {
   id: string;
 }
@@ -5163,19 +5163,19 @@ export class Operations {
     /** Asks for a page of the public hosted matches. */
     list: (request: HostedListRequest = {}, options?: CallOptions): Promise<HostedPage> =>
       this.#send(HOSTED_LIST, request, options),
-    /** Names a hosted match. */
+    /** Names a hosted match, to get its host, to load its snapshot or to close it. */
     get: (request: HostedRequest, options?: CallOptions): Promise<HostedHost> =>
       this.#send(HOSTED_GET, request, options),
     /** Replaces the snapshot that the next host can load. Only the host may send it. */
     store: (request: HostedStoreRequest, options?: CallOptions): Promise<void> =>
       this.#send(HOSTED_STORE, request, options, "hosted"),
-    /** Names a hosted match. */
+    /** Names a hosted match, to get its host, to load its snapshot or to close it. */
     load: (request: HostedRequest, options?: CallOptions): Promise<HostedSnapshot> =>
       this.#send(HOSTED_LOAD, request, options),
     /** Takes a player out of a match. Only the host or a backend may send it. */
     remove: (request: HostedRemoveRequest, options?: CallOptions): Promise<void> =>
       this.#send(HOSTED_REMOVE, request, options, "hosted"),
-    /** Names a hosted match. */
+    /** Names a hosted match, to get its host, to load its snapshot or to close it. */
     close: (request: HostedRequest, options?: CallOptions): Promise<void> =>
       this.#send(HOSTED_CLOSE, request, options, "hosted"),
   };

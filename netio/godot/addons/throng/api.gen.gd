@@ -5112,7 +5112,7 @@ class HostedOperations:
 		await _sender.send("hosted.list", 0x2503, Sender.Mode.READ, w, reply, "", cancel)
 		return reply
 
-## Names a hosted match.
+## Names a hosted match, to get its host, to load its snapshot or to close it.
 	func fetch(
 		id: String,
 		cancel: ThrongCancel = null,
@@ -5146,7 +5146,7 @@ class HostedOperations:
 		await _sender.send("hosted.store", 0x2505, Sender.Mode.NUMBERED, w, reply, "hosted", cancel)
 		return reply
 
-## Names a hosted match.
+## Names a hosted match, to get its host, to load its snapshot or to close it.
 	func load(
 		id: String,
 		cancel: ThrongCancel = null,
@@ -5174,7 +5174,7 @@ class HostedOperations:
 		await _sender.send("hosted.remove", 0x2507, Sender.Mode.NUMBERED, w, reply, "hosted", cancel)
 		return reply
 
-## Names a hosted match.
+## Names a hosted match, to get its host, to load its snapshot or to close it.
 	func close(
 		id: String,
 		cancel: ThrongCancel = null,
