@@ -98,7 +98,7 @@ type gateway struct {
 
 func requireLevel(s *grid.Services) error { return s.RequireLevel(Level, "a hosted match") }
 
-// The errors of hosted matches, besides those of package lobby.
+// The errors of hosted matches. Package lobby has the errors about codes and seats.
 var (
 	ErrEnded = fault.Define(fault.NotFound, "hosted.ended",
 		"the hosted match has ended, or never existed")

@@ -20,7 +20,7 @@ type Listing struct {
 	ID      grid.ID
 	Code    string // in upper case and without spaces
 	Label   string
-	Players int `codec:"size"` // the seats that are taken, including those of absent players
+	Players int `codec:"size"` // the seats that are taken, also by absent players
 	Limit   int `codec:"size"`
 }
 

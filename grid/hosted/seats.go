@@ -72,7 +72,7 @@ func (s *Matches) Seat(t *grid.Turn, key []byte, user grid.ID, at grid.Address, 
 		own.until = 0
 	}
 	s.update(t, m)
-	// The session may have missed a change while it was away, and gets no broadcast yet if it is new.
+	// The session may have missed a change while it was away, or before it joined.
 	m = s.get(key)
 	if m != nil && !isAway && t.Effects != nil {
 		t.Effects.Push(at, KindChanged, appendHost(t.Effects.Begin(), m.hostState()))

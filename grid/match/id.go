@@ -12,11 +12,13 @@ type Sort uint8
 
 // The match types.
 const (
-	Relayed       Sort = iota            // the server only forwards the players' data
-	Authoritative                        // the server runs a game loop; see package authoritative
-	TurnBased                            // the server decides each turn; see package turn
-	Hosted        Sort = grid.HostedSort // like Relayed, with a code, a limit and a host; see package hosted
+	Relayed       Sort = iota // the server only forwards the players' data
+	Authoritative             // the server runs a game loop; see package authoritative
+	TurnBased                 // the server decides each turn; see package turn
 )
+
+// Hosted is like Relayed, but has a code, a player limit and a host; see package hosted.
+const Hosted Sort = grid.HostedSort
 
 // IsRelayed reports whether the server forwards the players' data to each other.
 func (s Sort) IsRelayed() bool { return s == Relayed || s == Hosted }

@@ -1072,7 +1072,7 @@ namespace Throng
 /// <summary>In upper case and without spaces.</summary>
         public string Code { get; internal set; } = "";
         public string Label { get; internal set; } = "";
-/// <summary>The seats that are taken, including those of absent players.</summary>
+/// <summary>The seats that are taken, also by absent players.</summary>
         public long Players { get; internal set; } = 0;
         public long Limit { get; internal set; } = 0;
 

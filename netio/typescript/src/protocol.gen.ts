@@ -1820,7 +1820,7 @@ export interface HostedListing {
   /** In upper case and without spaces. */
   code: string;
   label: string;
-  /** The seats that are taken, including those of absent players. */
+  /** The seats that are taken, also by absent players. */
   players: number;
   limit: number;
 }

@@ -896,7 +896,7 @@ class HostedListing:
 ## In upper case and without spaces.
 	var code: String = ""
 	var label: String = ""
-## The seats that are taken, including those of absent players.
+## The seats that are taken, also by absent players.
 	var players: int = 0
 	var limit: int = 0
 
