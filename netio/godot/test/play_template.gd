@@ -1,43 +1,57 @@
 extends SceneTree
-# Plays the game of "throng init --godot": the guest walks to the coin, and then the host quits.
+# Plays the game of "throng init --godot". It takes commands from stdin, and prints what it shows.
 
 @warning_ignore_start("untyped_declaration", "unsafe_call_argument", "unsafe_method_access")
 @warning_ignore_start("unsafe_property_access")
 
 var _main
+var _shown := ""
+var _input := Thread.new()
 
 
 func _initialize():
 	_main = load("res://main.tscn").instantiate()
 	root.add_child(_main)
-	await _until(func(): return _main.get_node("Players").get_child_count() == 2)
-	var id := get_multiplayer().get_unique_id()
-	if id != 1:
-		await _walk(_main.get_node("Players/%d" % id))
-	await _until(_has_scored)
-	print(root.get_node("Throng").user_id, " sees the guest's point")
-	await RenderingServer.frame_post_draw
-	var path := OS.get_environment("SCREENSHOTS").path_join("player%d.png" % id)
-	root.get_texture().get_image().save_png(path)
-	if id == 1:
-		await _until(func(): return FileAccess.file_exists(path.replace("player1", "player2")))
-	else:
-		await _until(func(): return _main.get_node("Status").text.begins_with("You are player 1"))
-		print("the guest has become the host")
-	quit()
+	_input.start(_read_commands)
 
 
-func _has_scored():
-	return RegEx.create_from_string("Player 2: [1-9]").search(_main.get_node("Scores").text) != null
+func _process(_delta):
+	var players := []
+	for player in _main.get_node("Players").get_children():
+		players.append("%d@%s" % [player.number, Vector2i(player.position)])
+	players.sort()
+	var scores = _main.get_node("Scores").text.replace("\n", ";")
+	var coin := Vector2i(_main.get_node("Coin").position)
+	var shown := "%s|%s|%s|%s" % [_main.get_node("Status").text, " ".join(players), scores, coin]
+	if shown != _shown:
+		_shown = shown
+		print("shows ", shown.replace("\n", " "))
 
 
-func _until(condition):
-	while not condition.call():
-		await process_frame
+func _read_commands():
+	var line := OS.read_string_from_stdin()
+	while line:
+		_perform.call_deferred(line.split(" ", true, 1))
+		line = OS.read_string_from_stdin()
+	quit.call_deferred()
+
+
+func _perform(command):
+	match command[0]:
+		"score":
+			await _walk(_main.get_node("Players/%d" % get_multiplayer().get_unique_id()))
+			await create_timer(1.5).timeout # the host stores its world twice a second
+		"screenshot":
+			await RenderingServer.frame_post_draw
+			root.get_texture().get_image().save_png(command[1])
+		"end":
+			get_multiplayer().multiplayer_peer.end_game()
+	print("done")
 
 
 func _walk(player):
-	while not _has_scored():
+	var scores = _main.get_node("Scores").text
+	while _main.get_node("Scores").text == scores:
 		var way = _main.get_node("Coin").position - player.position
 		var keys := {"ui_left": -way.x, "ui_right": way.x, "ui_up": -way.y, "ui_down": way.y}
 		for action in keys:

@@ -33,7 +33,7 @@ func peersProject(t *testing.T) string {
 	}
 	dir := program.Released(t, program.LastRelease, "netio/godot")
 	program.Must(t, run(godotDir, "cp", "-r", "test/peers", dir+"/test"),
-		run(dir, "rm", "test/peers/rules.gd"), importProject(dir))
+		run(dir, "rm", "test/peers/rules.gd", "test/peers/rooms.gd"), importProject(dir))
 	return dir
 }
 

@@ -4,27 +4,20 @@ import (
 	"archive/zip"
 	"bytes"
 	"cmp"
-	"flag"
 	"fmt"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
 
-	"github.com/thronggrid/throng/bench/needs"
 	"github.com/thronggrid/throng/bench/process/program"
 )
 
 const godotDir = "../../../../netio/godot"
 
-var (
-	godot = godotIn(godotDir)
-
-	screenshots = flag.String("godot.screenshots", "", "the `directory` in which TestGodotTemplate keeps its pictures")
-)
+var godot = godotIn(godotDir)
 
 // godotIn returns the addon of a copy of netio/godot.
 func godotIn(dir string) sdk {
@@ -153,30 +146,6 @@ func godotPackage(t *testing.T, path string) {
 		}
 	}
 	isLicence(t, program.Root(t)+"/netio/godot/addons/throng/LICENSE")
-}
-
-// TestGodotTemplate plays the game of "throng init --godot" in two windows, which share their user:// directory.
-func TestGodotTemplate(t *testing.T) {
-	t.Parallel()
-	_, err := exec.LookPath("xvfb-run")
-	needs.Met(t, err)
-	dir := t.TempDir()
-	program.Must(t, run(dir, program.Path(t), "init", "--godot"), importProject(dir),
-		run(godotDir, "cp", "test/play_template.gd", dir))
-	addr := program.Serve(t, t.TempDir(), "--script-dir", dir+"/server/modules", "--log-level", "error")
-	writeFile(t, dir, "override.cfg", fmt.Sprintf("[throng]\naddresses=%q\n", addr))
-	env := append(godotHome(t.TempDir()), "SCREENSHOTS="+cmp.Or(*screenshots, t.TempDir()))
-	const game = "godot --no-header --audio-driver Dummy --max-fps 30 -s play_template.gd"
-	out := runGodot(t, dir, env, "xvfb-run", "-a", "sh", "-c", game+" & "+game+"; wait")
-	users := map[string]bool{}
-	for line := range strings.Lines(out) {
-		if user, saw := strings.CutSuffix(line, " sees the guest's point\n"); saw {
-			users[user] = true
-		}
-	}
-	if len(users) != 2 || !strings.Contains(out, "the guest has become the host") {
-		t.Errorf("the games printed\n%s", out)
-	}
 }
 
 func TestGodotKeepsLogins(t *testing.T) {

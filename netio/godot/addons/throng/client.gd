@@ -53,6 +53,7 @@ enum State {
 const _Ids := preload("internal/ids.gd")
 const _Json := preload("internal/json.gd")
 const _Options := preload("internal/options.gd")
+const _Rooms := preload("internal/rooms.gd")
 const _Seats := preload("internal/seats.gd")
 const _Session := preload("internal/session.gd")
 const _Settings := preload("internal/settings.gd")
@@ -320,6 +321,37 @@ func play_new_code(handler: String, options := {}, cancel: ThrongCancel = null) 
 	var request := _Seats.Request.new(handler, "", options, cancel)
 	request.new_code = true
 	return await _play(request)
+
+
+## Creates a room, and returns its host's peer for [member MultiplayerAPI.multiplayer_peer]. An
+## empty [param code] gets an unused one: see [member ThrongPeer.code]. [param max_players] includes
+## the host.
+## [br]If the code is in use, the reason of [member ThrongPeer.error] is
+## [constant ThrongError.MATCH_CODE_TAKEN].
+func host_game(
+	code := "", max_players := 16, options: ThrongHostOptions = null, cancel: ThrongCancel = null
+) -> ThrongPeer:
+	if not options:
+		options = ThrongHostOptions.new()
+	var game := await _Rooms.host(_session, code, max_players, options, cancel)
+	return await game.create_peer(cancel)
+
+
+## Joins the room with this code, and returns a peer for [member MultiplayerAPI.multiplayer_peer].
+## It never creates a room.
+## [br]The reason of [member ThrongPeer.error] may be [constant ThrongError.MATCH_UNKNOWN_CODE] or
+## [constant ThrongError.MATCH_FULL].
+func join_game(code: String, cancel: ThrongCancel = null) -> ThrongPeer:
+	var game := await _Rooms.join(_session, code, cancel)
+	return await game.create_peer(cancel)
+
+
+## Lists up to 100 public rooms that have a free seat. The [param query] searches their labels, as
+## in [code]+label.map:cave[/code]. For more, pass the page's [code]next[/code] as the cursor.
+func list_games(
+	query := "", cursor := PackedByteArray(), cancel: ThrongCancel = null
+) -> ThrongApi.HostedPage:
+	return await hosted.list(query, true, 0, cursor, cancel)
 
 
 ## Creates a relayed match, in which the server only forwards data.

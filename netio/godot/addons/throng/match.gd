@@ -17,6 +17,7 @@ signal _leaving
 
 const _Calls := preload("internal/calls.gd")
 const _Farewells := preload("internal/farewells.gd")
+const _Hosting := preload("internal/hosting.gd")
 const _Reader := preload("internal/reader.gd")
 const _Replica := preload("internal/replica.gd")
 const _Timeline := preload("internal/timeline.gd")
@@ -29,7 +30,7 @@ const _OP_PEER := -5
 const _DEPTH_MAX := _Calls.DEPTH_MAX
 const _FIRST_FRAME_WITHIN := 30_000.0
 
-## An authoritative match's label when this player joined.
+## An authoritative match's label when this player joined, or the label of a room joined by its code.
 var label := ""
 ## The code with which others join, in upper case, if the match was found by a code.
 var code := ""
@@ -52,6 +53,7 @@ var _may_host := false
 var _has_peer := false
 @warning_ignore_restore("unused_private_class_variable")
 var _host_mark := ""
+var _hosting: _Hosting # null unless the match is a room
 var _farewells := _Farewells.new()
 var _is_leaving := false
 var _shares := false
@@ -91,8 +93,9 @@ func call_match(name: String, data: Variant = null, cancel: ThrongCancel = null)
 
 ## Connects to the other players of a relayed match, and returns a peer for
 ## [member MultiplayerAPI.multiplayer_peer]. Check its [member ThrongPeer.error].
-## [br]If the match has no host yet, this player becomes the host, unless it has joined by id. As with
-## other peers, a guest must wait for [signal MultiplayerAPI.connected_to_server] before an RPC.
+## [br]If the match has no host yet, this player becomes the host, unless it has joined by id. In a
+## room, the server names the host: see [method ThrongClient.host_game]. As with other
+## peers, a guest must wait for [signal MultiplayerAPI.connected_to_server] before an RPC.
 func create_peer(cancel: ThrongCancel = null) -> ThrongPeer:
 	var peer := ThrongPeer.new()
 	await peer._connect_to(self, cancel)
@@ -107,6 +110,8 @@ func leave() -> ThrongResult:
 		_leaving.emit()
 	while not _farewells.is_empty() and not is_closed:
 		await _Clock.next_frame()
+	if _hosting and not is_closed:
+		await _hosting.finish()
 	return await super()
 
 
@@ -173,11 +178,18 @@ func _send_to_peer(session: String, batch: PackedByteArray) -> bool:
 	return send_data(_OP_PEER, batch, [session])
 
 
+func _free_seat(session: String) -> void:
+	if _hosting and _roster.by_session.has(session):
+		_hosting.free_seat(session)
+
+
 func _ask_for_frames(data: PackedByteArray) -> bool:
 	return _shares and send_data(_OP_BINARY, data)
 
 
 func _begin() -> void:
+	if _Ids.is_hosted(id):
+		_hosting = _Hosting.new(_session, id, _stop)
 	_joining = _Ids.is_authoritative(id) # data from before a restart waits for the reply too
 	await super()
 
@@ -204,6 +216,8 @@ func _enter() -> ThrongError:
 func _refresh() -> ThrongError:
 	_replica.check(_Clock.now())
 	var failure := await super()
+	if _hosting and not failure:
+		failure = await _hosting.refresh() # the push may have been lost
 	var deadline := _Clock.now() + _FIRST_FRAME_WITHIN
 	while not failure and _shares and not _replica.copy:
 		if _replica.is_current(_Clock.now()): # a download is in progress
@@ -242,7 +256,16 @@ func _tick() -> void:
 		_session.connection.link.measure()
 	if not _farewells.is_empty():
 		_farewells.tick(self)
+	if _hosting and not is_closed:
+		_hosting.tick()
 	_ticked.emit()
+
+
+func _receive(kind: int, body: ThrongResult) -> void:
+	if kind == ThrongApi.Push.HOSTED_CHANGED and _hosting:
+		_hosting.note(body as ThrongApi.HostedHost)
+	else:
+		super(kind, body)
 
 
 func _receive_data(event: ThrongApi.MatchDataEvent) -> void:

@@ -5,11 +5,21 @@ extends MultiplayerPeerExtension
 ## [annotation @GDScript.@rpc], [MultiplayerSpawner] and [MultiplayerSynchronizer] work unchanged.
 ## The peer stays connected while a player reconnects, and reliable packets arrive once and in
 ## order. Closing or freeing it leaves the match, and so does removing it from its
-## [MultiplayerAPI]. When the host leaves, all peers disconnect.
+## [MultiplayerAPI]. When the host leaves, all peers disconnect, unless the room has
+## [member ThrongHostOptions.handover].
 ## [codeblock]
-## var game := await Throng.join_named_match("ABCD")
-## multiplayer.multiplayer_peer = await game.create_peer()
+## multiplayer.multiplayer_peer = await Throng.host_game("ABCD", 4)
+## multiplayer.multiplayer_peer = await Throng.join_game("ABCD") # the other players
 ## [/codeblock]
+
+## This player now hosts the room, with the id 1 and no guests yet. Build the world from the last
+## [method store_snapshot] of any earlier host. The snapshot is null if there is none, as for the
+## room's creator, who gets this signal too.
+signal became_host(snapshot: Variant)
+## The room has lost its host, which may be this player. After this signal, all peers disconnect,
+## and the nodes of all [MultiplayerSpawner]s are freed. Then comes [signal became_host], or
+## [signal MultiplayerAPI.connected_to_server] with a new peer id.
+signal handover_started
 
 signal _connected # after Godot has learnt of a peer, and before any of its packets
 
@@ -21,11 +31,17 @@ const _Host := preload("internal/peer_host.gd")
 const _Ids := preload("internal/ids.gd")
 const _Link := preload("internal/peer_link.gd")
 const _Role := preload("internal/peer_role.gd")
+const _Scene := preload("internal/peer_scene.gd")
+const _Snapshot := preload("internal/snapshot.gd")
 
 ## Why the peer could not connect, or has disconnected. It is null if the game has closed it.
 var error: ThrongError
 ## The match that carries the packets.
 var game: ThrongMatch
+## The code with which others join the room, in upper case.
+var code: String:
+	get:
+		return game.code if game else ""
 
 var _role: _Role # null until the peer has a match
 var _events := _Events.new() # replaced with the role, which a listener may cause at any signal
@@ -38,6 +54,9 @@ var _target := 0
 var _mode := TRANSFER_MODE_RELIABLE
 var _channel := 0
 var _refusing := false
+var _term := 0 # of the room's host, to which the role belongs
+var _inheritance: ThrongValue # the snapshot for became_host, until the game polls
+var _is_rejoining := false # a handover has interrupted the connection
 
 
 ## Returns the player behind a peer id, or null.
@@ -74,6 +93,47 @@ func get_backlog(peer_id := 0) -> int:
 	return largest
 
 
+## Stores the state from which the room's next host continues: bytes or any other value without
+## objects, up to 60 KiB when encoded. Call it as often as you like. The newest value is sent twice a
+## second, and before the peer leaves. Peer ids change in a handover, so identify players by
+## [member ThrongMember.user].
+## [br]Returns false, and emits [signal ThrongClient.error_occurred], if the value is invalid or this
+## player does not host a room.
+func store_snapshot(snapshot: Variant) -> bool:
+	if not _check_hosts_room("store a snapshot"):
+		return false
+	var problem := _Snapshot.check(snapshot)
+	var bytes := PackedByteArray() if problem else var_to_bytes(snapshot)
+	if bytes.size() > _Snapshot.BYTES_MAX:
+		problem = "it has %d bytes, but the limit is %d" % [bytes.size(), _Snapshot.BYTES_MAX]
+	if problem:
+		game._session.report(ThrongError._invalid("cannot store the snapshot: " + problem))
+		return false
+	if not _has_new_term(): # otherwise the game's next poll starts the handover
+		game._hosting.store(bytes)
+	return true
+
+
+## Like [method MultiplayerPeer.close], but ends the room for all players, without a handover. Only
+## the host can do this.
+func end_game() -> void:
+	if _check_hosts_room("end the game"):
+		game._hosting.ends_with_leave = true
+		close()
+
+
+func _check_hosts_room(action: String) -> bool:
+	if game and game._hosting and _is_server():
+		return not _ended
+	var text := "only the host of a room can " + action
+	var failure := ThrongError.new(ThrongError.Code.PERMISSION_DENIED, text, ThrongError.HOSTED_NOT_HOST)
+	if game:
+		game._session.report(failure)
+	else:
+		push_warning("Throng: %s" % failure)
+	return false
+
+
 func _links_to(peer_id: int) -> Array[_Link]:
 	var found: Array[_Link] = []
 	if _role:
@@ -105,7 +165,10 @@ func _connect_to(relayed: ThrongMatch, cancel: ThrongCancel) -> void:
 	var listeners := _listeners()
 	for source: Signal in listeners:
 		source.connect(listeners[source])
-	await _find_role(cancel)
+	if game._hosting:
+		await _join_room(cancel)
+	else:
+		await _find_role(cancel)
 
 
 func _listeners() -> Dictionary[Signal, Callable]:
@@ -144,14 +207,112 @@ func _find_role(cancel: ThrongCancel) -> void:
 
 
 func _is_waiting(guest: _Guest) -> bool:
-	return _role == guest and not guest.id and not _ended
+	return _role == guest and not guest.id and not guest.is_dismissed and not _ended
+
+
+# Nothing polls the peer yet, so this follows the changes of the host.
+func _join_room(cancel: ThrongCancel) -> void:
+	while not _ended:
+		if _has_new_term():
+			_follow_term()
+		if cancel and cancel.reason:
+			return _end(cancel.reason)
+		if _role.id or _inheritance:
+			return
+		await _Clock.next_frame()
+
+
+func _has_new_term() -> bool:
+	return game and game._hosting and game._hosting.term != _term and not _ended
+
+
+# Takes the role that the server's record gives this player. Members' statuses do not count.
+func _follow_term() -> void:
+	var guest := _become_guest()
+	_term = game._hosting.term
+	if game._hosting.is_host():
+		await _inherit(guest)
+		return
+	var host := game._hosting.host
+	var deadline := _Clock.now() + _Election.CONNECT_WITHIN
+	while _is_waiting(guest) and not _has_new_term():
+		if _Clock.now() > deadline:
+			return _end(ThrongError.new(ThrongError.Code.DEADLINE_EXCEEDED, "the host does not answer"))
+		if host:
+			guest.greet(host)
+		await _Clock.next_frame()
+
+
+# A successor gets the id 1 only together with became_host. Otherwise its game could overwrite the
+# snapshot with a world that it has not restored yet.
+func _inherit(guest: _Guest) -> void:
+	var snapshot := await game._hosting.load_snapshot()
+	if snapshot.error:
+		await game._hosting.refresh() # the term may be over already
+	if not _is_waiting(guest) or _has_new_term():
+		return
+	if snapshot.error:
+		return _end(snapshot.error)
+	if _term == 1 and snapshot.value == null:
+		_become_host()
+	_inheritance = snapshot
+	_events.add(_Events.Kind.HOSTING, _Role.HOST)
+
+
+func _announce_hosting() -> void:
+	if _ended or _has_new_term():
+		return
+	var snapshot: Variant = _inheritance.value
+	_inheritance = null
+	if not _is_server():
+		_become_host()
+		for member in game.members:
+			(_role as _Host).inherited[member.session] = true
+	_is_rejoining = false
+	became_host.emit(snapshot)
+
+
+# Disconnects the game from the last term's peers. Any listener may close or detach this peer.
+func _hand_over() -> void:
+	var api := _Scene.api_of(self)
+	var peer_ids := api.get_peers() if api else _other_ids()
+	var was_connected := _status == CONNECTION_CONNECTED
+	_role.stop()
+	if was_connected:
+		_is_rejoining = true
+		_role.id = 0 # so that a former host's listeners do not act as the server
+		handover_started.emit()
+		for peer_id in peer_ids:
+			if not _ended:
+				peer_disconnected.emit(peer_id)
+	if api != _Scene.api_of(self):
+		return _close()
+	if _ended:
+		return
+	_follow_term()
+	if api and was_connected:
+		_Scene.reset(api)
+
+
+# In a room, the link also ends when the host is replaced, and that news may still be on its way.
+func _on_dismissed(reason: ThrongError) -> void:
+	if not game._hosting:
+		return _end(reason)
+	var guest := _role
+	var failure := await game._hosting.refresh()
+	if guest != _role or _has_new_term() or game.is_closed:
+		return
+	if failure and failure.reason == ThrongError.HOSTED_ENDED:
+		game._check_ending(reason) # closes the match with the server's reason
+	else:
+		_end(reason)
 
 
 # Starts again in the same match, as a guest who has yet to greet a host.
 func _become_guest() -> _Guest:
 	_drop_role()
 	var guest := _Guest.new(game, _events)
-	guest.ended.connect(_end)
+	guest.ended.connect(_on_dismissed)
 	_role = guest
 	return guest
 
@@ -171,6 +332,7 @@ func _drop_role() -> void:
 	_role = null
 	_events = _Events.new()
 	_departed.clear()
+	_inheritance = null
 	_status = CONNECTION_CONNECTING
 	_was_attached = false
 
@@ -185,6 +347,8 @@ func _restart() -> void:
 	game = null
 	error = null
 	_ended = false
+	_term = 0
+	_is_rejoining = false
 
 
 func _update_host() -> void:
@@ -200,11 +364,7 @@ func _note_attachment() -> void:
 
 
 func _is_attached() -> bool:
-	for connection: Dictionary in peer_connected.get_connections():
-		var listener: Callable = connection["callable"]
-		if listener.get_object() is MultiplayerAPI:
-			return true
-	return false
+	return _Scene.api_of(self) != null
 
 
 func _tick() -> void:
@@ -215,6 +375,8 @@ func _tick() -> void:
 	if game._is_online() and game._session.id() != _session:
 		var text := "the session was lost, so the other players have seen this one leave"
 		return _end(ThrongError.new(ThrongError.Code.ABORTED, text, ThrongError.SESSION_EXPIRED))
+	if _has_new_term():
+		_role.stop() # the handover follows once the game has polled the last packets
 	_role.tick()
 
 
@@ -242,14 +404,22 @@ func _poll() -> void:
 	var events := _events
 	if events.packets:
 		return
+	if _ended and _is_rejoining and _status == CONNECTION_CONNECTING:
+		# For one poll, so that Godot emits server_disconnected instead of connection_failed.
+		_status = CONNECTION_CONNECTED
+		return
 	for peer_id in _departed:
 		_role.forget(peer_id)
 	_departed.clear()
 	while events == _events and _status != CONNECTION_DISCONNECTED:
 		var event := events.poll()
-		if not event:
-			return events.finish_poll()
-		_emit(event)
+		if event:
+			_emit(event)
+			continue
+		events.finish_poll()
+		if events.packets.is_empty() and _has_new_term():
+			_hand_over()
+		return
 
 
 func _emit(event: _Events.Event) -> void:
@@ -258,6 +428,7 @@ func _emit(event: _Events.Event) -> void:
 		_Events.Kind.CONNECTED:
 			if role.admit(event.peer):
 				_status = CONNECTION_CONNECTED
+				_is_rejoining = false
 				peer_connected.emit(event.peer)
 				_connected.emit()
 			else:
@@ -268,6 +439,8 @@ func _emit(event: _Events.Event) -> void:
 				role.forget(event.peer)
 		_Events.Kind.FORGOTTEN:
 			_departed.append(event.peer)
+		_Events.Kind.HOSTING:
+			_announce_hosting()
 		_Events.Kind.ENDED:
 			# As with ENet, a guest is told only that the host is gone.
 			_emit_end(_other_ids() if _is_server() else PackedInt32Array([_Role.HOST]))

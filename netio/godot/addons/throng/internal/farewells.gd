@@ -41,3 +41,4 @@ func tick(game: ThrongMatch) -> void:
 		_deadlines.erase(link)
 		if not game._is_leaving:
 			game._send_to_peer(link.session, Link.close(link.token))
+			game._free_seat(link.session)

@@ -52,6 +52,10 @@ static func is_turn_based(id: String) -> bool:
 	return id.substr(14, 9) == "8a7c-b002"
 
 
+static func is_hosted(id: String) -> bool:
+	return id.substr(14, 9) == "8a7c-b003"
+
+
 # Returns a JWT's claims, or none. The server will report what is wrong with a token.
 static func claims_of(token: String) -> Dictionary:
 	var base64 := token.get_slice(".", 1).replace("-", "+").replace("_", "/")

@@ -1,7 +1,7 @@
 extends RefCounted
 # Holds what has arrived for a peer until the game polls it.
 
-enum Kind { PACKET, CONNECTED, DISCONNECTED, FORGOTTEN, ENDED }
+enum Kind { PACKET, CONNECTED, DISCONNECTED, FORGOTTEN, HOSTING, ENDED }
 
 const Link := preload("peer_link.gd")
 

@@ -8,6 +8,8 @@ const DESCRIPTION_BYTES := 12 # a peer id and a session
 # Guests who have left stay members until the game has polled.
 const MEMBERS_MAX := 4 * PEERS_MAX
 
+var is_dismissed := false # the host has refused it, or their link has ended
+
 var _token := Ids.random_bytes(4).decode_u32(0)
 var _greeted := "" # a session
 var _hello_at := 0.0
@@ -27,9 +29,10 @@ func greet(host: String) -> void:
 
 # The link starts with the host's first batch. Before then, the host would close it.
 func _receive_unlinked(session: String, message: PackedByteArray) -> void:
-	if id or session != _greeted or Link.token_of(message) != _token:
+	if id or is_dismissed or session != _greeted or Link.token_of(message) != _token:
 		return
 	if message[0] == Link.Kind.CLOSE:
+		is_dismissed = true
 		ended.emit(_explain_refusal(message))
 	elif Link.is_batch(message):
 		_receive_batch(_add_link(HOST, session, _token), message)
@@ -62,4 +65,5 @@ func _receive_control(record: Link.Record) -> void:
 
 func _remove(link: Link, why: String) -> void:
 	super(link, why)
+	is_dismissed = true
 	ended.emit(ThrongError.new(ThrongError.Code.ABORTED, "the host " + why))

@@ -8,9 +8,12 @@ var refuses := false # new connections
 # Guests wait for the game's next poll, because a listener for one guest may refuse the next. Before
 # the game has begun to use the peer, they are welcomed at once.
 var is_in_use := false
+# The sessions that were in the room at the handover. Their first connection is not a new one.
+var inherited: Dictionary[String, bool] = {}
 
 var _next_id := HOST + 1
 var _admitted_at: Dictionary[String, float] = {} # by session
+var _refused_at: Dictionary[String, float] = {} # by session
 var _unwelcomed: Dictionary[int, bool] = {}
 var _reported_at := -INF
 
@@ -26,11 +29,12 @@ func admit(peer_id: int) -> bool:
 	if not link:
 		# It has left again. The game still gets what a welcomed guest has sent.
 		return not _unwelcomed.has(peer_id)
-	if refuses:
-		_game._send_to_peer(link.session, Link.close(link.token, Link.Cause.REFUSED))
+	if _refuses(link.session):
+		_refuse(link.session, link.token, Link.Cause.REFUSED)
 		_events.discard(peer_id)
 		_remove(link, "was refused")
 		return false
+	inherited.erase(link.session)
 	if _unwelcomed.has(peer_id):
 		_welcome(link)
 	return true
@@ -52,12 +56,24 @@ func _receive_unlinked(session: String, message: PackedByteArray) -> void:
 	if kind != Link.Kind.HELLO and kind != Link.Kind.HELLO_0:
 		_game._send_to_peer(session, Link.close(token))
 	elif Link.version_of(message) != Link.VERSION:
-		_game._send_to_peer(session, Link.close(token, Link.Cause.VERSION))
+		_refuse(session, token, Link.Cause.VERSION)
 		_report_version(session, Link.version_of(message))
-	elif refuses or links.size() >= PEERS_MAX:
-		_game._send_to_peer(session, Link.close(token, Link.Cause.REFUSED))
+	elif _refuses(session) or links.size() >= PEERS_MAX:
+		_refuse(session, token, Link.Cause.REFUSED)
 	elif _may_arrive(session):
 		_arrive(session, token)
+
+
+func _refuses(session: String) -> bool:
+	return refuses and not inherited.has(session)
+
+
+func _refuse(session: String, token: int, cause: Link.Cause) -> void:
+	_game._send_to_peer(session, Link.close(token, cause))
+	# A guest may repeat its hello at any rate, which must not use up the host's requests.
+	if Clock.now() > _refused_at.get(session, -INF) + READMIT_AFTER:
+		_refused_at[session] = Clock.now()
+		_game._free_seat(session)
 
 
 # If not, the guest repeats its hello.
@@ -117,4 +133,6 @@ func _remove(link: Link, why: String) -> void:
 
 func _on_member_left(member: ThrongMember) -> void:
 	_admitted_at.erase(member.session)
+	_refused_at.erase(member.session)
+	inherited.erase(member.session)
 	super(member)

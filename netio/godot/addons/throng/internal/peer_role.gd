@@ -139,6 +139,7 @@ func _send_round() -> void:
 		if link.problem:
 			push_warning("Throng: peer %d is disconnected, because %s" % [link.id, link.problem])
 			_drop(link, "is disconnected, because " + link.problem)
+			_game._free_seat(link.session)
 	if _game._is_online():
 		_pacer.send_round(links.values(), Clock.now())
 

@@ -28,7 +28,7 @@ class Request:
 static func enter(session: Session, id: String, cancel: ThrongCancel) -> ThrongMatch:
 	var game := ThrongMatch.new()
 	game._may_host = true
-	return await _open(game, session, id, cancel)
+	return await open(game, session, id, cancel)
 
 
 static func join(
@@ -36,10 +36,10 @@ static func join(
 ) -> ThrongMatch:
 	var game := ThrongMatch.new()
 	game._metadata = metadata
-	return await _open(game, session, id, cancel)
+	return await open(game, session, id, cancel)
 
 
-static func _open(
+static func open(
 	game: ThrongMatch, session: Session, id: String, cancel: ThrongCancel
 ) -> ThrongMatch:
 	var stream := "match:" + Ids.parse(id)
@@ -92,7 +92,7 @@ static func play(api: ThrongApi.Operations, session: Session, r: Request) -> Thr
 			game.code = seat.code
 			game._metadata = r.options
 			game._movable = true
-			await _open(game, session, seat.id, r.cancel)
+			await open(game, session, seat.id, r.cancel)
 		if not _has_lost_seat(game.error):
 			break
 	return game

@@ -2,14 +2,15 @@ extends Node2D
 
 const SPEED := 240.0
 
+var number := 0
+
 @onready var _body: ColorRect = $Body
 @onready var _number: Label = $Number
 
 
 func _ready() -> void:
-	var id := get_multiplayer_authority()
-	_body.color = Color.from_hsv(fmod(0.3 + id * 0.29, 1), 0.6, 0.8)
-	_number.text = str(id)
+	_body.color = Color.from_hsv(fmod(0.3 + number * 0.29, 1), 0.6, 0.8)
+	_number.text = str(number)
 	set_physics_process(is_multiplayer_authority())
 
 

@@ -1,0 +1,402 @@
+extends SceneTree
+# Tests rooms and handovers. Each test starts with a host and two guests, in a room for four.
+
+const Seat := preload("seat.gd")
+const Snapshot := preload("res://addons/throng/internal/snapshot.gd")
+const Table := preload("table.gd")
+const Thing := preload("thing.gd")
+
+const FOREVER := 1 << 60 # a frame
+const SHORT_WAIT := 0.3
+const LONG_WAIT := 120.0
+
+var _failed := 0
+var _test := ""
+var _table: Table
+var _code := ""
+var _a: Player # the first host
+var _b: Player
+var _c: Player
+
+
+# A game in which the host spawns a thing for each player, and each player moves its own.
+class Player:
+	extends Seat
+
+	var room: ThrongPeer
+	var clock := Thing.new(["Clock", 1]) # part of the scene, and synchronized by the host
+	var snapshots := []
+	var signals: Array[String] = []
+	var errors: Array[String] = []
+	var present: Dictionary[int, bool] = {} # by Godot's signals
+	var locks := false # refuses new connections as soon as it hosts
+
+	func _ready() -> void:
+		super()
+		add_child(clock)
+		api.peer_connected.connect(_on_connected)
+		api.peer_disconnected.connect(_on_disconnected)
+		api.server_disconnected.connect(signals.append.bind("ended"))
+		api.connection_failed.connect(signals.append.bind("failed"))
+		client.error_occurred.connect(func(error: ThrongError) -> void: errors.append(error.message))
+
+	func use(created: ThrongPeer) -> ThrongError:
+		if not created.error:
+			room = created
+			peer = created
+			room.became_host.connect(_on_became_host)
+			room.handover_started.connect(signals.append.bind("handover"))
+			api.multiplayer_peer = room
+		return created.error
+
+	func spawned() -> Array[Node]:
+		return find_children("T*", "Node2D", false, false)
+
+	func _on_became_host(snapshot: Variant) -> void:
+		snapshots.append(snapshot)
+		room.refuse_new_connections = locks
+		things.spawn(["T1", 1])
+
+	func _on_connected(id: int) -> void:
+		present[id] = true
+		if api.is_server():
+			things.spawn(["T%d" % id, id])
+
+	func _on_disconnected(id: int) -> void:
+		present.erase(id)
+		if api.is_server() and has_node("T%d" % id):
+			get_node("T%d" % id).queue_free()
+
+
+func _initialize() -> void:
+	Engine.max_fps = 60
+	await process_frame
+	var tests: Dictionary[Callable, ThrongHostOptions] = {
+		_errors_and_listing: _options(false, LONG_WAIT),
+		_second_match_has_the_same_code: _options(false, LONG_WAIT),
+		_room_ends_after_the_wait: _options(false, SHORT_WAIT),
+		_refusals_and_kicks_free_the_seat: _options(true, LONG_WAIT),
+		_status_does_not_make_a_host: _options(true, LONG_WAIT),
+		_bad_snapshots_are_refused: _options(true, LONG_WAIT),
+		_two_handovers_keep_the_newest_snapshot: _options(true, LONG_WAIT),
+		_host_returns_in_time: _options(true, LONG_WAIT),
+		_host_returns_as_a_guest: _options(true, SHORT_WAIT),
+		_host_returns_at_the_last_moment: _options(true, SHORT_WAIT),
+		_guest_reconnects_during_the_handover: _options(true, LONG_WAIT),
+		_newcomer_inherits_the_room: _options(true, SHORT_WAIT),
+		_locked_room_keeps_its_guests: _options(true, LONG_WAIT),
+		_end_during_a_handover_disconnects: _options(true, LONG_WAIT),
+		_host_ends_the_game: _options(true, LONG_WAIT),
+	}
+	if OS.get_cmdline_user_args() == PackedStringArray(["cluster"]):
+		tests = {_handover_follows_a_killed_node: _options(true, LONG_WAIT)}
+	for test in tests:
+		_test = test.get_method()
+		await _gather(tests[test])
+		await test.call()
+		for player: Player in _table.seats:
+			_check(player.errors.is_empty(), "errors: %s" % [player.errors])
+		_table.clear()
+	print("%d failed" % _failed)
+	await process_frame
+	quit()
+
+
+func _options(handover: bool, host_wait: float) -> ThrongHostOptions:
+	var options := ThrongHostOptions.new()
+	options.handover = handover
+	options.host_wait = host_wait
+	options.public = not handover
+	options.label = '{"map": "cave"}'
+	return options
+
+
+func _check(ok: bool, what: String) -> void:
+	if not ok:
+		_failed += 1
+		print("%s failed: %s" % [_test, what])
+
+
+func _expect(condition: Callable, what: String) -> void:
+	_check(await _table.until(condition), what)
+
+
+func _new_player() -> Player:
+	return _table.add_seat(Player.new(), await _table.log_in())
+
+
+func _join(player: Player) -> Player:
+	var error := player.use(await player.client.join_game(_code.to_lower()))
+	_check(not error, "joining: %s" % error)
+	return player
+
+
+func _gather(options: ThrongHostOptions) -> void:
+	_table = Table.new(false)
+	_a = await _new_player()
+	_a.use(await _a.client.host_game("", 4, options))
+	_code = _a.room.code
+	_check(_a.api.is_server() and _code.length() == 6, "hosting " + _code)
+	_b = await _join(await _new_player())
+	_c = await _join(await _new_player())
+	await _play([_a, _b, _c])
+	_check(_a.snapshots == [null], "the first host got %s" % [_a.snapshots])
+
+
+# Checks that exactly these players play, with the first as the host: spawns, synchronizers and RPCs.
+func _play(players: Array[Player]) -> void:
+	var is_complete := func(player: Player) -> bool:
+		var is_right_role := player.api.is_server() == (player == players[0])
+		var knows_all := player.present.size() == players.size() - 1
+		return is_right_role and knows_all and player.spawned().size() == players.size()
+	if not await _table.until(players.all.bind(is_complete)):
+		return _check(false, "the players have %s" % [players.map(func(p: Player) -> Array: return p.spawned())])
+	var mark := randi_range(1, 1_000_000)
+	players[0].clock.level = mark
+	for player in players:
+		var own: Thing = player.get_node("T%d" % player.api.get_unique_id())
+		own.position.x = mark
+		player.calls.clear()
+		player.sure.rpc(mark)
+	var has_moved := func(thing: Thing) -> bool: return thing.position.x == mark
+	var has_all := func(player: Player) -> bool:
+		var has_calls := player.calls.count(mark) == players.size() - 1
+		return has_calls and player.clock.level == mark and player.spawned().all(has_moved)
+	await _expect(players.all.bind(has_all), "some state or RPCs have not arrived")
+
+
+func _store(host: Player, snapshot: Variant) -> void:
+	_check(host.room.store_snapshot(snapshot), "storing")
+	await host.room.game._hosting.finish()
+
+
+func _cut(player: Player) -> void:
+	player.offline_until = FOREVER
+	await _expect(func() -> bool: return player.client.state != ThrongClient.State.CONNECTED, "a cut")
+
+
+func _restore(player: Player) -> void:
+	player.offline_until = 0
+	player.client.wake()
+
+
+func _expect_away(observer: Player, absent: Player) -> void:
+	var roster := observer.room.game._roster
+	await _expect(func() -> bool: return roster.by_session[absent.client.session_id].away, "not away")
+
+
+func _expect_end(player: Player, reason: String) -> void:
+	await _expect(func() -> bool: return "ended" in player.signals, "no server_disconnected")
+	_check(player.room.error.reason == reason, "the reason is " + player.room.error.reason)
+	player.present.clear()
+
+
+func _errors_and_listing() -> void:
+	var d := await _new_player()
+	var e := await _new_player()
+	var peer := await d.client.host_game(_code)
+	_check(peer.error.reason == ThrongError.MATCH_CODE_TAKEN, str(peer.error))
+	for _i in 2: # the first attempt has created nothing
+		peer = await d.client.join_game("no such room")
+		_check(peer.error.reason == ThrongError.MATCH_UNKNOWN_CODE, str(peer.error))
+	d.api.multiplayer_peer = peer
+	await _expect(func() -> bool: return d.signals == ["failed"], "no connection_failed")
+	var too_long := ThrongHostOptions.new()
+	too_long.label = "x".repeat(2049)
+	for options: ThrongHostOptions in [too_long, _options(true, NAN), _options(true, -1), null]:
+		peer = await d.client.host_game("", 2 if options else 0, options)
+		_check(peer.error.code == ThrongError.Code.INVALID_ARGUMENT, str(peer.error))
+	var page := await d.client.list_games("+label.map:cave")
+	while page.matches.is_empty() and not page.error:
+		page = await d.client.list_games("+label.map:cave")
+	_check(page.matches[0].code == _code and page.matches[0].players == 3, "the listing")
+	await _join(d)
+	peer = await e.client.join_game(_code)
+	_check(peer.error.reason == ThrongError.MATCH_FULL, str(peer.error))
+	await _play([_a, _b, _c, d])
+
+
+func _second_match_has_the_same_code() -> void:
+	_a.sure.rpc("last words")
+	_a.api.multiplayer_peer = null
+	_a.present.clear()
+	for thing in _a.spawned():
+		thing.free()
+	var error := _a.use(await _a.client.host_game(_code, 2))
+	_check(not error, "hosting again: %s" % error)
+	await _expect_end(_b, ThrongError.HOSTED_HOST_LEFT)
+	_check("last words" in _b.calls and _b.signals == ["ended"], str(_b.signals))
+	await _play([_a, await _join(_b)])
+
+
+func _room_ends_after_the_wait() -> void:
+	await _cut(_a)
+	await _expect_end(_b, ThrongError.HOSTED_HOST_LEFT)
+	_restore(_a)
+	await _expect_end(_a, ThrongError.HOSTED_HOST_LEFT)
+
+
+# Neither guest leaves by itself: one is offline, and the other has stopped after its hello.
+func _refusals_and_kicks_free_the_seat() -> void:
+	await _cut(_c)
+	_a.room.disconnect_peer(_c.api.get_unique_id())
+	await _expect(func() -> bool: return _a.room.game.count == 2, "a kicked guest has its seat")
+	_restore(_c)
+	await _expect_end(_c, ThrongError.MATCH_KICKED)
+	_a.room.refuse_new_connections = true
+	var d := await _new_player()
+	var game := await d.client.join_match(_a.room.game.id)
+	game._send_to_peer(_a.client.session_id, ThrongPeer._Link.hello(1))
+	await _expect(func() -> bool: return game.is_closed, "a refused guest has its seat")
+	var peer := await d.client.join_game(_code)
+	_check(peer.error != null, "a guest was not refused")
+	await _play([_a, _b])
+
+
+func _status_does_not_make_a_host() -> void:
+	await _c.room.game.set_status("[host]")
+	var d := await _join(await _new_player())
+	await _play([_a, _b, _c, d])
+	_a.room.close()
+	await _play([_b, _c, d])
+
+
+func _bad_snapshots_are_refused() -> void:
+	var cycle := []
+	cycle.append(cycle)
+	for bad: Variant in [null, [{"node": _a}], {_a: 1}, _check, cycle, "x".repeat(Snapshot.BYTES_MAX)]:
+		_check(not _a.room.store_snapshot(bad), "a bad snapshot was stored")
+	cycle.clear()
+	_check(not _b.room.store_snapshot(1), "a guest has stored a snapshot")
+	_check(_a.errors.size() == 6 and _b.errors.size() == 1, str(_a.errors, _b.errors))
+	for bytes: PackedByteArray in [var_to_bytes_with_objects([Resource.new()]), PackedByteArray([255])]:
+		_check(Snapshot.decode(bytes) == null, "bad bytes were decoded")
+	await _a.client.hosted.store(_a.room.game.id, 1, var_to_bytes([_a]))
+	_a.room.close()
+	await _play([_b, _c])
+	_check(_b.snapshots == [null] and _b.errors.size() == 2, str(_b.snapshots, _b.errors))
+	_a.errors.clear()
+	_b.errors.clear()
+
+
+func _two_handovers_keep_the_newest_snapshot() -> void:
+	var d := await _join(await _new_player())
+	for i in 100:
+		_a.room.store_snapshot({"turn": i, "at": Vector2(1, 2)})
+	_a.sure.rpc("last words")
+	_a.room.close()
+	await _expect(func() -> bool: return "handover" in _c.signals, "no handover")
+	_check("last words" in _c.calls, "the last RPC was lost")
+	await _play([_b, _c, d])
+	_check(_b.snapshots == [{"turn": 99, "at": Vector2(1, 2)}], str(_b.snapshots))
+	var largest := Crypto.new().generate_random_bytes(Snapshot.BYTES_MAX - 8)
+	_b.room.store_snapshot(largest)
+	await _b.client.logout()
+	await _play([_c, d])
+	_check(_c.snapshots == [largest] and d.snapshots.is_empty(), "the second snapshot")
+	_check(d.signals == ["handover", "handover"], str(d.signals))
+
+
+func _host_returns_in_time() -> void:
+	await _cut(_a)
+	await _expect_away(_b, _a)
+	_restore(_a)
+	await _play([_a, _b, _c])
+	_check(_a.signals.is_empty() and _b.signals.is_empty(), "a handover")
+
+
+func _host_returns_as_a_guest() -> void:
+	await _store(_a, "stored")
+	await _cut(_a)
+	_a.room.store_snapshot("too late")
+	await _play([_b, _c])
+	_restore(_a)
+	await _play([_b, _a, _c])
+	_b.room.close()
+	await _play([_a, _c])
+	_check(_a.snapshots == [null, "stored"] and _b.snapshots == ["stored"], str(_a.snapshots))
+
+
+# Either outcome is right, but all must agree on it.
+func _host_returns_at_the_last_moment() -> void:
+	var players: Array[Player] = [_a, _b, _c]
+	for absence: float in [0.1, 0.2, 0.25, 0.3, 0.35]:
+		await _cut(players[0])
+		await create_timer(absence).timeout
+		_restore(players[0])
+		var hosting := players[0].room.game._hosting
+		await hosting.refresh()
+		for player: Player in players.duplicate():
+			if player.client.session_id == hosting.host:
+				players.erase(player)
+				players.push_front(player)
+		await _play(players)
+
+
+# The guest who would be next is offline, and misses two terms.
+func _guest_reconnects_during_the_handover() -> void:
+	var d := await _join(await _new_player())
+	await _play([_a, _b, _c, d])
+	await _cut(_b)
+	await _expect_away(_a, _b)
+	_a.room.close()
+	await _play([_c, d])
+	_c.room.close()
+	await _play([d])
+	_restore(_b)
+	await _play([d, _b])
+	_check(_b.signals == ["handover"] and _b.snapshots.is_empty(), str(_b.signals))
+
+
+func _newcomer_inherits_the_room() -> void:
+	await _store(_a, "stored")
+	_b.room.close()
+	_c.room.close()
+	await _play([_a])
+	await _cut(_a)
+	var d := await _join(await _new_player())
+	_check(not d.api.is_server(), "the host's id came before the snapshot")
+	await _play([d])
+	_check(d.snapshots == ["stored"], str(d.snapshots))
+
+
+func _locked_room_keeps_its_guests() -> void:
+	_b.locks = true
+	_a.room.close()
+	await _play([_b, _c])
+	var peer := await _a.client.join_game(_code)
+	_check(peer.error != null, "a newcomer was admitted")
+
+
+func _end_during_a_handover_disconnects() -> void:
+	_b.stalled_until = FOREVER
+	_a.room.game._hosting.free_seat(_a.client.session_id)
+	await _expect(func() -> bool: return "handover" in _c.signals, "no handover")
+	_b.client.hosted.close(_b.room.game.id)
+	process_frame.connect(_b.client._tick) # its peer is still not polled
+	await _expect_end(_c, ThrongError.MATCH_FINISHED)
+	_check(_c.signals == ["handover", "ended"], str(_c.signals))
+
+
+func _host_ends_the_game() -> void:
+	_a.sure.rpc("game over")
+	_a.room.end_game()
+	var error := _a.use(await _a.client.host_game(_code))
+	_check(not error, "hosting again: %s" % error)
+	await _expect_end(_b, ThrongError.MATCH_FINISHED)
+	_check(_b.signals == ["ended"] and "game over" in _b.calls, str(_b.signals))
+
+
+# The room's node, to which the players move, is killed between the host's last snapshot and its leave.
+func _handover_follows_a_killed_node() -> void:
+	var has_moved := func(player: Player) -> bool:
+		var link := player.client._session.connection.link
+		return link and link.url.ends_with("/moved")
+	await _expect(func() -> bool: return _table.seats.filter(has_moved).size() >= 2, "no moves")
+	await _store(_a, "stored")
+	print("kill the node")
+	OS.read_string_from_stdin()
+	await _play([_a, _b, _c])
+	_a.room.close()
+	await _play([_b, _c])
+	_check(_b.snapshots == ["stored"] and _c.signals == ["handover"], str(_b.snapshots, _c.signals))
