@@ -59,7 +59,9 @@ func (w *window) do(command string) {
 	program.Eventually(w.t, command, func() bool { return w.done.Load() > before })
 }
 
-func (w *window) isHost() bool { return strings.Contains(w.screen.Load().status, "the host.") }
+func (s *screen) isHost() bool { return strings.Contains(s.status, "the host. Move") }
+
+func (w *window) isHost() bool { return w.screen.Load().isHost() }
 
 // arcade runs copies of the template on one display. They share their user:// directory.
 type arcade struct {
@@ -125,13 +127,16 @@ func (a *arcade) agree() (world *screen) {
 	program.AwaitEvery(a.t, "all show the same world", 10*time.Millisecond, func() error {
 		world = a.windows[0].screen.Load()
 		hosts := 0
+		var screens []screen
 		for _, w := range a.windows {
-			s := w.screen.Load()
+			screens = append(screens, *w.screen.Load())
+		}
+		for _, s := range screens {
 			isPlaying := strings.HasPrefix(s.status, "You are") && len(s.players) == len(a.windows)
 			if !isPlaying || !slices.Equal(s.players, world.players) || s.rest != world.rest {
-				return fmt.Errorf("one shows %v, and the first %v", s, world)
+				return fmt.Errorf("they show %v", screens)
 			}
-			if w.isHost() {
+			if s.isHost() {
 				hosts++
 			}
 		}

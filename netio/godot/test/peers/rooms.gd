@@ -50,7 +50,7 @@ class Player:
 		return created.error
 
 	func spawned() -> Array[Node]:
-		return find_children("T*", "Node2D", false, false)
+		return things.get_children()
 
 	func _on_became_host(snapshot: Variant) -> void:
 		snapshots.append(snapshot)
@@ -64,8 +64,8 @@ class Player:
 
 	func _on_disconnected(id: int) -> void:
 		present.erase(id)
-		if api.is_server() and has_node("T%d" % id):
-			get_node("T%d" % id).queue_free()
+		if api.is_server() and things.has_node("T%d" % id):
+			things.get_node("T%d" % id).queue_free()
 
 
 func _initialize() -> void:
@@ -154,7 +154,7 @@ func _play(players: Array[Player]) -> void:
 	var mark := randi_range(1, 1_000_000)
 	players[0].clock.level = mark
 	for player in players:
-		var own: Thing = player.get_node("T%d" % player.api.get_unique_id())
+		var own: Thing = player.things.get_node("T%d" % player.api.get_unique_id())
 		own.position.x = mark
 		player.calls.clear()
 		player.sure.rpc(mark)
