@@ -98,7 +98,8 @@ func newArcade(t *testing.T) *arcade {
 func (a *arcade) open(addrs []string) *window {
 	writeFile(a.t, a.dir, "override.cfg", fmt.Sprintf("[application]\nrun/flush_stdout_on_print=true\n"+
 		"[throng]\naddresses=%q\n", strings.Join(addrs, ",")))
-	cmd := command(a.dir, "godot", "--no-header", "--audio-driver", "Dummy", "--max-fps", "30", "-s", "play_template.gd")
+	cmd := command(a.dir, "godot", "--no-header", "--audio-driver", "Dummy", "--max-fps", "30",
+		"-s", "play_template.gd")
 	cmd.Env = append(cmd.Env, a.env...)
 	cmd.Stderr = &godotLog{t: a.t}
 	input, inErr := cmd.StdinPipe()
@@ -112,6 +113,7 @@ func (a *arcade) open(addrs []string) *window {
 		for lines := bufio.NewScanner(output); lines.Scan(); {
 			w.read(lines.Text())
 		}
+		w.screen.Store(&screen{status: "the game has exited"})
 	}()
 	a.t.Cleanup(func() {
 		_ = w.Kill()
@@ -164,7 +166,8 @@ func (a *arcade) loseHost(signal syscall.Signal) *window {
 	began := time.Now()
 	program.Must(a.t, host.Signal(signal))
 	after := a.agree()
-	a.t.Logf("the host is %v: play resumes %.2f s after the wait", signal, (time.Since(began) - templateHostWait).Seconds())
+	delay := time.Since(began) - templateHostWait
+	a.t.Logf("the host is %v: play resumes %.2f s after the wait", signal, delay.Seconds())
 	hasMoved := func(player string) bool { return !slices.Contains(before.players, player) }
 	if after.rest != before.rest || slices.ContainsFunc(after.players, hasMoved) {
 		a.t.Errorf("the world was %v, and is %v", before, after)
@@ -199,7 +202,7 @@ func TestGodotTemplate(t *testing.T) {
 	}
 	a.photograph("3-returned-host")
 
-	cluster.Nodes[2].Kill() // the third player hosts now
+	cluster.Nodes[2].Kill() // the first node of the third player, who hosts now
 	frozen.do("score")
 	if after := a.agree(); after.rest == before.rest || strings.Count(after.rest, ": 0;") > 1 {
 		t.Errorf("the world was %v, and after a point it is %v", before, after)
