@@ -102,6 +102,8 @@ func (a *arcade) open(addrs []string) *window {
 		"-s", "play_template.gd")
 	cmd.Env = append(cmd.Env, a.env...)
 	cmd.Stderr = &godotLog{t: a.t}
+	// A stopped game in the test's process group would get SIGHUP if the shell that started the test exits.
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	input, inErr := cmd.StdinPipe()
 	output, outErr := cmd.StdoutPipe()
 	program.Must(a.t, inErr, outErr)
