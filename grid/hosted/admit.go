@@ -8,6 +8,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/friend"
 	"github.com/thronggrid/throng/grid/lobby"
+	"github.com/thronggrid/throng/grid/session"
 )
 
 // admit reserves a seat for a player who enters a match's stream, through any API.
@@ -26,6 +27,15 @@ func admit(ctx context.Context, s grid.Services, c *grid.Caller, key []byte) err
 	err = checkBlocks(ctx, &s, c.User, key, &v)
 	if err != nil {
 		return err
+	}
+	// The user's slot checks this too, but by then the seat would be reserved. Another session of a
+	// member adds no match to the user's count.
+	isMember := func(x seat) bool { return x.user == c.User && x.isOnStream() }
+	if !slices.ContainsFunc(v.seats, isMember) {
+		err = session.MayEnterHosted(ctx, s.Calls, c.User)
+		if err != nil {
+			return err
+		}
 	}
 	cmd := reserveCommand{key, c.User, c.Session}
 	reserve := func() error {

@@ -84,6 +84,7 @@ func updateDirectory(t *grid.Turn, old, m *record) {
 	switch {
 	case wasListed && !isListed:
 		directory.Remove(t, listedKey(old.id))
+	// An entry has only the label, which never changes, and whether a seat is free.
 	case isListed && (!wasListed || old.listing().isOpen() != m.listing().isOpen()):
 		entry := directory.Entry{Open: m.listing().isOpen(), Label: m.settings.label}
 		directory.Put(t, listedKey(m.id), entry)

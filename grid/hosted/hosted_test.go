@@ -220,3 +220,18 @@ func TestListsAreSeparate(t *testing.T) {
 		t.Errorf("match.list has %v: %v", others, err)
 	}
 }
+
+// The host can neither see nor remove a reservation, so a refused player must not be left with one.
+func TestRefusedPlayerHoldsNoSeat(t *testing.T) {
+	w := newWorld(t)
+	ann, bob, cat := w.player("ann"), w.player("bob"), w.player("cat")
+	id := w.start(hosted.CreateRequest{Limit: 3}, ann)
+	_, err := do(w, bob, session.Enter, &session.TrackRequest{Key: string(match.Key(id)), Hidden: true})
+	wantCode(t, err, fault.InvalidArgument, "hidden")
+	for range session.HostedMatchesMax {
+		w.start(hosted.CreateRequest{Limit: 2}, cat)
+	}
+	wantCode(t, w.enter(cat, id), fault.ResourceExhausted, "too many hosted matches")
+	w.want(w.enter(w.player("dan"), id), nil)
+	w.want(w.enter(w.player("eve"), id), nil)
+}

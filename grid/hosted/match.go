@@ -96,6 +96,7 @@ func (m *record) due() int64 {
 	return at
 }
 
+// listing caps the players, because a seat that replaces an absent one can exceed the limit.
 func (m *record) listing() Listing {
 	return Listing{ID: m.id, Code: m.settings.code, Label: m.settings.label,
 		Players: min(len(m.seats), m.settings.limit), Limit: m.settings.limit}

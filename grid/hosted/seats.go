@@ -64,7 +64,7 @@ func (s *Matches) Seat(t *grid.Turn, key []byte, user grid.ID, at grid.Address, 
 	own := m.seatOf(at.Session)
 	own.origin = at.Origin
 	switch {
-	case own.state == removed:
+	case own.state == removed: // a reconnect must not undo the removal
 	case isAway:
 		m.markAway(t, own)
 	default:

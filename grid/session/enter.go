@@ -46,6 +46,9 @@ func (d enterHandler) enter(
 	if err := checkTrack(c, []byte(r.Key), []byte(r.Status), r.Hidden); err != nil {
 		return reply, err
 	}
+	if r.Hidden && !c.Server && grid.MatchSort(r.Key) == grid.HostedSort {
+		return reply, errHiddenInHosted // before Admit, which would reserve a seat
+	}
 	slot := grid.SlotOf(c.User[:])
 	for range entersMax {
 		before, err := call.Reply[removalsReply](d.Calls.Query(ctx, slot, KindRemovals,
