@@ -78,6 +78,23 @@ func TestFrozenClients(t *testing.T) {
 	s.areDetached()
 }
 
+// A frozen client never closes its socket. Other players wait for the news, so it must not linger.
+func TestCloselyWatchedClientIsDetachedWithItsGoodbye(t *testing.T) {
+	const seconds = 2
+	s := serveLaps(t, nil)
+	p := s.loginPinging(wire.ProviderCustom, "player-0001")
+	p.send(wire.KindPing, 0, []byte{0x91, seconds})
+	p.frame() // the server's ping and its reply
+	p.frame()
+	s.laps(2 * (seconds + 1))
+	if v := s.Stats(); v.Silent != 1 || v.Connections != 0 {
+		t.Fatalf("%d ended for silence, and %d still connected", v.Silent, v.Connections)
+	}
+	s.areDetached()
+	p.push(wire.KindPing)
+	p.goodbye(wire.Silent)
+}
+
 // TestClientDeadBehindAProxy checks that a dead client is detected even if a proxy keeps its connection open and
 // acknowledges every packet.
 func TestClientDeadBehindAProxy(t *testing.T) {

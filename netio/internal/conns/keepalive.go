@@ -138,6 +138,11 @@ func (l *Loop) checkIdle(r *row) {
 		k.ping()
 	case r.silent >= waits.end && hasInput(k.socket.Fd()):
 		r.silent = 0 // the client has answered, but the loop is behind
+	case r.silent >= waits.end && r.pingAt&closely != 0:
+		// Other players learn of the absence only when the connection closes, and a frozen client
+		// would leave it open for LingerTicks more.
+		l.Counts.Silent.Add(1)
+		k.drop(wire.Goodbye{Reason: wire.Silent})
 	case r.silent >= waits.end:
 		l.Counts.Silent.Add(1)
 		k.Goodbye(wire.Silent)
