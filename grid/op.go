@@ -182,7 +182,7 @@ func (o *Op) Allow(c *Caller) error {
 }
 
 // ErrOutside rejects a request about a closed stream from a player who is not on it. See Op.Closes.
-var ErrOutside = fault.New(fault.PermissionDenied,
+var ErrOutside = fault.Define(fault.PermissionDenied, "stream.not_member",
 	"only members of the stream may do this: enter it first with presence.enter")
 
 // Closes reports whether the caller must be on the stream with this key to use the operation.

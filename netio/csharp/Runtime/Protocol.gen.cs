@@ -189,6 +189,8 @@ namespace Throng
         public const string StorageReplySize = "storage.reply_size";
 /// <summary>Storage write rejected - version check failed.</summary>
         public const string StorageVersion = "storage.version";
+/// <summary>Only members of the stream may do this: enter it first with presence.enter.</summary>
+        public const string StreamNotMember = "stream.not_member";
 /// <summary>The record counts the attempts that its owner has used: only a server may remove
         /// it.</summary>
         public const string TournamentAttemptsUsed = "tournament.attempts_used";

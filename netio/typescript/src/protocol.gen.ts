@@ -205,6 +205,8 @@ export type Reason =
   | "storage.reply_size"
   /** Storage write rejected - version check failed. */
   | "storage.version"
+  /** Only members of the stream may do this: enter it first with presence.enter. */
+  | "stream.not_member"
   /** The record counts the attempts that its owner has used: only a server may remove it. */
   | "tournament.attempts_used"
   /** The tournament is not open now: tournament.get says when it is. */

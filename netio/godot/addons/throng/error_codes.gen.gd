@@ -170,6 +170,8 @@ const SESSION_TOO_MANY := "session.too_many"
 const STORAGE_REPLY_SIZE := "storage.reply_size"
 ## Storage write rejected - version check failed.
 const STORAGE_VERSION := "storage.version"
+## Only members of the stream may do this: enter it first with presence.enter.
+const STREAM_NOT_MEMBER := "stream.not_member"
 ## The record counts the attempts that its owner has used: only a server may remove it.
 const TOURNAMENT_ATTEMPTS_USED := "tournament.attempts_used"
 ## The tournament is not open now: tournament.get says when it is.

@@ -239,9 +239,8 @@ func _check_size(name: String, size: int) -> ThrongError:
 func _report(error: ThrongError) -> void:
 	if not error or error.reason == ThrongError.GAME_CLOSED: # maintenance has its own signal
 		return
-	# Data was under way when the player was removed, which the stream's own signal reports. The error
-	# has no reason that would identify it.
-	if error.message.begins_with("only members of the stream"):
+	# Data was under way when the player was removed, which the stream's own signal reports.
+	if error.reason == ThrongError.STREAM_NOT_MEMBER:
 		return
 	if error.code == ThrongError.Code.RESOURCE_EXHAUSTED:
 		_throttled_until = Clock.now() + error.retry_after * 1000
