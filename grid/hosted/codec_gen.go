@@ -287,12 +287,13 @@ func appendView(b []byte, r view) []byte {
 	}
 	b = pack.AppendArray(b, len(r.seats))
 	for i := range r.seats {
-		b = pack.AppendArray(b, 5)
+		b = pack.AppendArray(b, 6)
 		b = grid.AppendSession(b, r.seats[i].session)
 		b = pack.AppendBytes(b, r.seats[i].user[:])
 		b = pack.AppendUint(b, uint64(r.seats[i].origin))
 		b = pack.AppendUint(b, uint64(r.seats[i].state))
 		b = pack.AppendInt(b, r.seats[i].until)
+		b = pack.AppendBool(b, r.seats[i].isApproved)
 	}
 	return b
 }
@@ -312,7 +313,7 @@ func decodeView(in *pack.Cursor) (r view, err error) {
 	var list []seat
 	for range count {
 		var e seat
-		more2 := in.Fields(5)
+		more2 := in.Fields(6)
 		if e.session, err = grid.ReadSession(in); err != nil {
 			return r, err
 		}
@@ -322,6 +323,7 @@ func decodeView(in *pack.Cursor) (r view, err error) {
 		e.origin = grid.Origin(in.Uint())
 		e.state = seatState(min(in.Uint(), math.MaxUint8))
 		e.until = in.Int()
+		e.isApproved = in.Bool()
 		if err = in.End(more2); err != nil {
 			return r, err
 		}
@@ -455,15 +457,29 @@ func (StoreRequest) Codec() pack.Codec[StoreRequest] {
 
 // appendSnapshot appends r to b as a msgpack array.
 func appendSnapshot(b []byte, r Snapshot) []byte {
-	b = pack.AppendArray(b, 1)
+	b = pack.AppendArray(b, 2)
 	b = pack.AppendBytes(b, r.Data)
+	b = pack.AppendArray(b, len(r.Approved))
+	for i := range r.Approved {
+		b = grid.AppendSession(b, r.Approved[i])
+	}
 	return b
 }
 
 // decodeSnapshot decodes one Snapshot, skipping any fields that a later version added.
 func decodeSnapshot(in *pack.Cursor) (r Snapshot, err error) {
-	more := in.Fields(1)
+	more := in.Fields(2)
 	r.Data = bytes.Clone(in.Bytes())
+	count := in.Array()
+	var list []grid.SessionID
+	for range count {
+		var e grid.SessionID
+		if e, err = grid.ReadSession(in); err != nil {
+			return r, err
+		}
+		list = append(list, e)
+	}
+	r.Approved = list
 	err = in.End(more)
 	return r, err
 }
@@ -475,6 +491,43 @@ func (Snapshot) Codec() pack.Codec[Snapshot] {
 		Parse: func(b []byte) (r Snapshot, err error) {
 			in := pack.NewCursor(b)
 			return decodeSnapshot(&in)
+		},
+	}
+}
+
+// Fields returns the number of fields that Append appends.
+func (r *ApproveRequest) Fields() int {
+	return 2
+}
+
+// Append appends the fields of the request to b, without an array header.
+func (r *ApproveRequest) Append(b []byte) []byte {
+	b = pack.AppendBytes(b, r.ID[:])
+	b = grid.AppendSession(b, r.Session)
+	return b
+}
+
+// read decodes a request of n fields whose array header has already been read.
+func (r *ApproveRequest) read(in *pack.Cursor, n int) (err error) {
+	*r = ApproveRequest{}
+	if err = grid.CheckFields(n, 2); err != nil {
+		return err
+	}
+	if r.ID, err = grid.ReadID(in); err != nil {
+		return err
+	}
+	if r.Session, err = grid.ReadSession(in); err != nil {
+		return err
+	}
+	return in.Err()
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (ApproveRequest) Codec() pack.Codec[ApproveRequest] {
+	return pack.Codec[ApproveRequest]{
+		Read: func(in *pack.Cursor, n int) (r ApproveRequest, err error) {
+			err = r.read(in, n)
+			return r, err
 		},
 	}
 }
@@ -587,12 +640,13 @@ func (r *record) append(b []byte) []byte {
 	b = pack.AppendUint(b, r.term)
 	b = pack.AppendArray(b, len(r.seats))
 	for i := range r.seats {
-		b = pack.AppendArray(b, 5)
+		b = pack.AppendArray(b, 6)
 		b = grid.AppendSession(b, r.seats[i].session)
 		b = pack.AppendBytes(b, r.seats[i].user[:])
 		b = pack.AppendUint(b, uint64(r.seats[i].origin))
 		b = pack.AppendUint(b, uint64(r.seats[i].state))
 		b = pack.AppendInt(b, r.seats[i].until)
+		b = pack.AppendBool(b, r.seats[i].isApproved)
 	}
 	b = pack.AppendBytes(b, r.snapshot)
 	return b
@@ -625,7 +679,7 @@ func (r *record) decode(in *pack.Cursor) (err error) {
 	var list []seat
 	for range count {
 		var e seat
-		more3 := in.Fields(5)
+		more3 := in.Fields(6)
 		if e.session, err = grid.ReadSession(in); err != nil {
 			return err
 		}
@@ -635,6 +689,7 @@ func (r *record) decode(in *pack.Cursor) (err error) {
 		e.origin = grid.Origin(in.Uint())
 		e.state = seatState(min(in.Uint(), math.MaxUint8))
 		e.until = in.Int()
+		e.isApproved = in.Bool()
 		if err = in.End(more3); err != nil {
 			return err
 		}

@@ -161,9 +161,15 @@ func (s *Matches) start(t *grid.Turn, r startCommand) (Listing, error) {
 		return Listing{}, errMatches
 	}
 	m := &record{id: r.id, settings: r.settings, host: r.session, term: 1,
-		seats: []seat{newReservation(t, r.user, r.session)}}
+		seats: []seat{r.creatorSeat(t)}}
 	s.update(t, m)
 	return m.listing(), nil
+}
+
+func (r *startCommand) creatorSeat(t *grid.Turn) seat {
+	s := newReservation(t, r.user, r.session)
+	s.isApproved = true
+	return s
 }
 
 // restart answers a repeated start. If the creator has lost its session before it could enter, the
@@ -176,7 +182,7 @@ func (s *Matches) restart(t *grid.Turn, m *record, r *startCommand) Listing {
 		return m.listing()
 	}
 	m = m.clone()
-	*m.seatOf(m.host) = newReservation(t, r.user, r.session)
+	*m.seatOf(m.host) = r.creatorSeat(t)
 	m.host = r.session
 	m.term++
 	s.update(t, m)

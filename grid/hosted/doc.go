@@ -8,6 +8,7 @@
 //	Find, List       return its id (find.go)
 //	presence.enter   reserves a seat (admit.go), and then adds the session to the stream
 //	grid/presence    reports arrivals, absences and leaves (seats.go)
+//	Approve          lets a guest succeed the host (host.go)
 //	Store, Load      let the host keep a snapshot for its successor (host.go)
 //
 // The players' data is ordinary match data (package match), and never reaches this package.
@@ -18,9 +19,10 @@
 //	I2  Each presence on a match's stream has a seat, and there are no more than its limit.
 //	I3  A match has at most one host, who has a seat. Its term rises whenever the host changes.
 //	I4  Only the host can store or load the snapshot, and it stores only in its current term.
-//	I5  A host loses its role only by leaving, or by being away for the whole wait. The role goes
-//	    to the guest who has been seated longest among those who are present.
-//	I6  A match without handover ends instead. Any match ends with its last seat.
+//	I5  A host loses its role only by leaving, or by being away for the whole wait while another
+//	    player is present. The role goes to the longest seated guest who is present and approved.
+//	I6  A match without handover or an approved guest ends instead. Any match ends with its last
+//	    seat.
 //
 // # Concurrency, failure and limits
 //

@@ -13,14 +13,15 @@ const Level = grid.HostedLevel
 
 // Message kinds of the client requests.
 const (
-	KindCreate grid.Kind = 0x2501
-	KindFind   grid.Kind = 0x2502
-	KindList   grid.Kind = 0x2503
-	KindGet    grid.Kind = 0x2504
-	KindStore  grid.Kind = 0x2505
-	KindLoad   grid.Kind = 0x2506
-	KindRemove grid.Kind = 0x2507
-	KindClose  grid.Kind = 0x2508
+	KindCreate  grid.Kind = 0x2501
+	KindFind    grid.Kind = 0x2502
+	KindList    grid.Kind = 0x2503
+	KindGet     grid.Kind = 0x2504
+	KindStore   grid.Kind = 0x2505
+	KindLoad    grid.Kind = 0x2506
+	KindRemove  grid.Kind = 0x2507
+	KindClose   grid.Kind = 0x2508
+	KindApprove grid.Kind = 0x2509
 )
 
 // KindChanged is the push of a match's Host.
@@ -50,6 +51,9 @@ var (
 		Kind: KindStore, Name: "hosted.store", Write: true, OfSession: true, Expose: grid.SDK}}
 	Load = grid.Operation[*Request, Snapshot]{Decode: decodeSnapshot, Op: grid.Op{
 		Kind: KindLoad, Name: "hosted.load", OfSession: true, Expose: grid.SDK}}
+	Approve = grid.Operation[*ApproveRequest, struct{}]{Decode: grid.DecodeNothing, Op: grid.Op{
+		Kind: KindApprove, Name: "hosted.approve", Write: true,
+		Priority: grid.Essential, Expose: grid.SDK}}
 	Remove = grid.Operation[*RemoveRequest, struct{}]{Decode: grid.DecodeNothing, Op: grid.Op{
 		Kind: KindRemove, Name: "hosted.remove", Write: true, Frees: true,
 		Priority: grid.Essential, Expose: grid.SDK}}
@@ -76,6 +80,7 @@ var Feature = grid.Feature{
 			grid.Prepared(Load, g.prepare),
 			grid.Prepared(Remove, g.prepareRemove),
 			grid.Prepared(Close, g.prepare),
+			grid.Prepared(Approve, g.prepareApprove),
 		}
 	},
 	Internal: []grid.Op{

@@ -15,7 +15,7 @@ func (s *Matches) update(t *grid.Turn, m *record) {
 	old := s.get(m.key())
 	m.expireSeats(t)
 	needsHost := m.needsHost(t.Stamp)
-	if len(m.seats) == 0 || needsHost && !m.settings.handover {
+	if len(m.seats) == 0 || needsHost && !m.hasHeir() {
 		s.end(t, m, session.HostLeft)
 		return
 	}
@@ -41,17 +41,20 @@ func (m *record) expireSeats(t *grid.Turn) {
 	}
 }
 
-// needsHost reports whether the host has gone, or has been away for the whole wait.
+// needsHost reports whether the host has gone, or has been away for the whole wait. While all
+// players are away, the server is the more likely cause, so the host is not given up.
 func (m *record) needsHost(now int64) bool {
 	host := m.seatOf(m.host)
-	return host == nil || host.state == removed || host.state == away && host.until <= now
+	if host == nil || host.state == removed {
+		return true
+	}
+	return host.state == away && host.until <= now && m.isAnyonePresent()
 }
 
-// chooseHost passes the role to the present guest who has been seated longest. If there is none, an
-// absent host keeps the role for now.
+// chooseHost passes the role to a present heir. If there is none, an absent host keeps it for now.
 func (m *record) chooseHost() {
 	var next grid.SessionID
-	guest := m.firstSeat(seat.isPresent)
+	guest := m.presentHeir()
 	host := m.seatOf(m.host)
 	if guest != nil {
 		next = guest.session

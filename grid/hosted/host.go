@@ -39,7 +39,16 @@ type StoreRequest struct {
 //
 //codec:generate reply
 type Snapshot struct {
-	Data []byte // empty if there is no snapshot
+	Data     []byte           // empty if there is no snapshot
+	Approved []grid.SessionID // the guests whom earlier hosts have approved
+}
+
+// ApproveRequest lets a guest become a later host. Only the host or a backend may send it.
+//
+//codec:generate request read=.read
+type ApproveRequest struct {
+	ID      grid.ID
+	Session grid.SessionID `sdk:"required"`
 }
 
 // RemoveRequest takes a player out of a match. Only the host or a backend may send it.
@@ -57,7 +66,7 @@ type command struct {
 	key       []byte
 	by        grid.SessionID `codec:"nil"`
 	isBackend bool
-	target    grid.SessionID `codec:"nil"` // for KindRemove
+	target    grid.SessionID `codec:"nil"` // for KindApprove and KindRemove
 	term      uint64         // for KindStore
 	data      []byte         // for KindStore
 }
@@ -71,6 +80,10 @@ func (g *gateway) prepareRemove(c *grid.Caller, r RemoveRequest) (command, error
 	cmd, err := g.prepare(c, Request{r.ID})
 	cmd.target = r.Session
 	return cmd, err
+}
+
+func (g *gateway) prepareApprove(c *grid.Caller, r ApproveRequest) (command, error) {
+	return g.prepareRemove(c, RemoveRequest(r))
 }
 
 func (g *gateway) prepareStore(c *grid.Caller, r StoreRequest) (command, error) {
@@ -160,7 +173,28 @@ func (s *Matches) load(r command) (Snapshot, error) {
 	if err != nil {
 		return Snapshot{}, err
 	}
-	return Snapshot{m.snapshot}, nil
+	loaded := Snapshot{Data: m.snapshot}
+	for _, guest := range m.seats {
+		if guest.isApproved && guest.session != m.host {
+			loaded.Approved = append(loaded.Approved, guest.session)
+		}
+	}
+	return loaded, nil
+}
+
+func (s *Matches) approve(t *grid.Turn, r command) error {
+	m, err := s.asModerator(&r)
+	if err != nil {
+		return err
+	}
+	m = m.clone()
+	target := m.seatOf(r.target)
+	if target == nil {
+		return nil // the player has just left
+	}
+	target.isApproved = true
+	s.update(t, m)
+	return nil
 }
 
 // remove dismisses a player. The seat stays taken until the session has left the stream (I2).

@@ -235,3 +235,37 @@ func TestRefusedPlayerHoldsNoSeat(t *testing.T) {
 	w.want(w.enter(w.player("dan"), id), nil)
 	w.want(w.enter(w.player("eve"), id), nil)
 }
+
+func TestUnapprovedPlayerNeverGetsTheSnapshot(t *testing.T) {
+	w := newWorld(t)
+	ann, bob, eve := w.player("ann"), w.player("bob"), w.player("eve")
+	id := w.start(hosted.CreateRequest{Limit: 4, Handover: true}, ann)
+	w.want(w.enter(eve, id), nil)
+	w.want(w.enter(bob, id), nil)
+	_, err := do(w, eve, hosted.Approve, &hosted.ApproveRequest{ID: id, Session: eve.Session})
+	w.want(err, hosted.ErrNotHost)
+	_, err = do(w, ann, hosted.Approve, &hosted.ApproveRequest{ID: id, Session: bob.Session})
+	w.want(err, nil)
+	w.leave(ann, id)
+	w.wantHost(id, bob, 2)
+	w.leave(bob, id)
+	if got := w.ending(eve, id); got != "hosted.host_left" {
+		t.Errorf("the match has ended with %q", got)
+	}
+}
+
+func TestHostKeepsItsRoleThroughAnOutage(t *testing.T) {
+	for _, handover := range []bool{false, true} {
+		w := newWorld(t)
+		ann, bob := w.player("ann"), w.player("bob")
+		id := w.start(hosted.CreateRequest{Limit: 2, Handover: handover, WaitMs: 1000}, ann, bob)
+		w.cut(ann)
+		w.cut(bob)
+		w.pass(30 * time.Second)
+		w.resume(bob)
+		w.pass(8 * time.Second)
+		w.resume(ann)
+		w.pass(time.Minute)
+		w.wantHost(id, ann, 1)
+	}
+}

@@ -19,7 +19,7 @@ const (
 
 const (
 	storeInterval = 500 * time.Millisecond
-	// defaultWait outlasts a reconnect to another node.
+	// defaultWait outlasts a reconnect to another node, and the SDKs' longest backoff.
 	defaultWait = 10 * time.Second
 	// reservationLife is how long a seat waits for its session, as in an authoritative match.
 	reservationLife = 15 * time.Second

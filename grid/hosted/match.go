@@ -37,6 +37,9 @@ type seat struct {
 	origin  grid.Origin // the session's gateway
 	state   seatState
 	until   int64 // the logical time at which the reservation or the wait for this session ends
+	// isApproved is set for the creator, and for players whom a host has let into its game. Anybody
+	// with the code can take a seat, but must not get the role and the snapshot in that way.
+	isApproved bool
 }
 
 // seatState values are stored.
@@ -82,10 +85,24 @@ func (m *record) countSeats(selected func(seat) bool) (n int) {
 func (s seat) isPresent() bool  { return s.state == present }
 func (s seat) isOnStream() bool { return s.state != reserved }
 
+func (m *record) isAnyonePresent() bool { return m.firstSeat(seat.isPresent) != nil }
+
+// isHeir reports whether a seat may get the host's role, now or when its session is present.
+func (m *record) isHeir(s seat) bool {
+	return m.settings.handover && s.isApproved && s.state != removed && s.session != m.host
+}
+
+func (m *record) hasHeir() bool { return m.firstSeat(m.isHeir) != nil }
+
+// presentHeir returns the present heir who has been seated longest, or nil.
+func (m *record) presentHeir() *seat {
+	return m.firstSeat(func(s seat) bool { return s.isPresent() && m.isHeir(s) })
+}
+
 // due returns the logical time at which the match changes by itself, or math.MaxInt64.
 func (m *record) due() int64 {
-	// With a handover, the end of the wait changes nothing until a guest is present.
-	waitMatters := !m.settings.handover || m.firstSeat(seat.isPresent) != nil
+	wouldEnd := m.isAnyonePresent() && !m.hasHeir()
+	waitMatters := wouldEnd || m.presentHeir() != nil
 	at := int64(math.MaxInt64)
 	for _, s := range m.seats {
 		isAwaitedHost := s.session == m.host && s.state == away && waitMatters
@@ -104,7 +121,7 @@ func (m *record) listing() Listing {
 
 // isListed reports whether the match belongs in the directory. It must have a player to meet.
 func (m *record) isListed() bool {
-	return m.settings.public && m.firstSeat(seat.isPresent) != nil
+	return m.settings.public && m.isAnyonePresent()
 }
 
 func (m *record) hostState() Host {

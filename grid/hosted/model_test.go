@@ -20,6 +20,7 @@ const (
 	step        = 700 * time.Millisecond
 	wait        = 2500 * time.Millisecond
 	reservation = 15 * time.Second
+	secondWait  = 10 * time.Second // for the host, after all players were away
 )
 
 // actor is a session.
@@ -32,6 +33,8 @@ type member struct {
 	*actor
 	hasEntered bool
 	since      time.Duration // of the reservation or the absence
+	isApproved bool
+	isAwaited  bool // since is the start of secondWait
 }
 
 // naive is the model of a match.
@@ -62,6 +65,21 @@ func (x *member) isAbsent() bool  { return x.hasEntered && x.isAway }
 func (x *member) isPresent() bool { return x.hasEntered && !x.isAway }
 func (x *member) isInside() bool  { return x.hasEntered }
 
+func (x *member) isOverdue(now time.Duration) bool {
+	if x.isAwaited {
+		return x.isAbsent() && now-x.since > secondWait
+	}
+	return x.isAbsent() && now-x.since > wait
+}
+
+// noteComing is called just before a member becomes present.
+func (m *naive) noteComing(now time.Duration) {
+	if m.host != nil && m.host.isAbsent() && len(m.selected((*member).isPresent)) == 0 {
+		m.host.since = now
+		m.host.isAwaited = true
+	}
+}
+
 func (m *naive) isHostedBy(a *actor) bool { return m.host != nil && m.host.actor == a }
 
 // model drives the real features and the naive matches with the same random actions.
@@ -83,11 +101,12 @@ func (o *model) end(m *naive) {
 func (o *model) settle(m *naive) {
 	m.members = m.selected(func(x *member) bool { return x.hasEntered || o.now-x.since < reservation })
 	hasLeft := !slices.Contains(m.members, m.host)
-	isOverdue := !hasLeft && m.host.isAbsent() && o.now-m.host.since > wait
-	present := m.selected((*member).isPresent)
+	isOverdue := !hasLeft && m.host.isOverdue(o.now) && len(m.selected((*member).isPresent)) > 0
+	heirs := m.selected(func(x *member) bool { return m.Handover && x.isApproved && x != m.host })
+	present := slices.DeleteFunc(slices.Clone(heirs), func(x *member) bool { return !x.isPresent() })
 	switch {
 	case m.hasEnded || !hasLeft && !isOverdue:
-	case len(m.members) == 0 || !m.Handover:
+	case len(heirs) == 0:
 		o.seen["ended with the host"]++
 		o.end(m)
 	case len(present) > 0:
@@ -125,7 +144,7 @@ func (o *model) create(a *actor) {
 		o.end(m)
 	}
 	o.want(err, nil)
-	host := &member{actor: a, since: o.now}
+	host := &member{actor: a, since: o.now, isApproved: true}
 	m := &naive{CreateRequest: r, id: created.ID, members: []*member{host}, host: host, term: 1}
 	// The oldest of the ended matches are no longer checked.
 	o.matches = slices.DeleteFunc(o.matches, func(m *naive) bool { return m.hasEnded && o.random.IntN(2) == 0 })
@@ -147,7 +166,8 @@ func (o *model) expectSeat(m *naive, a *actor) error {
 		o.seen["full"]++
 		return lobby.ErrFull
 	default:
-		m.members = append(m.members, &member{actor: a, since: o.now})
+		approved := m.selected(func(x *member) bool { return x.User == a.User && x.isApproved })
+		m.members = append(m.members, &member{actor: a, since: o.now, isApproved: len(approved) > 0})
 	}
 	return nil
 }
@@ -173,8 +193,10 @@ func (o *model) arrive(m *naive, a *actor) {
 	switch {
 	case m.hasEnded:
 	case own == nil && len(m.members) < m.Limit:
+		m.noteComing(o.now)
 		m.members = append(m.members, &member{actor: a, hasEntered: true})
 	case own != nil && len(m.selected((*member).isInside)) < m.Limit:
+		m.noteComing(o.now)
 		own.hasEntered = true
 	default:
 		o.seen["refused by the stream"]++
@@ -188,7 +210,27 @@ func (o *model) disconnect(a *actor) {
 	for _, m := range o.matches {
 		if own := m.find(a); own != nil && own.hasEntered {
 			own.since = o.now
+			own.isAwaited = false
 		}
+	}
+}
+
+func (o *model) reconnect(a *actor) {
+	o.resume(a.Caller)
+	for _, m := range o.matches {
+		if own := m.find(a); own != nil && own.hasEntered {
+			m.noteComing(o.now)
+		}
+	}
+	a.isAway = false
+}
+
+// approve lets by approve a session.
+func (o *model) approve(m *naive, by, target *actor) {
+	_, err := do(o.world, by.Caller, hosted.Approve, &hosted.ApproveRequest{ID: m.id, Session: target.Session})
+	o.want(err, o.expectHost(m, by))
+	if own := m.find(target); err == nil && own != nil {
+		own.isApproved = true
 	}
 }
 
@@ -257,8 +299,7 @@ func (o *model) act() {
 	case dice < 13:
 		o.want(o.Freeze()(), nil)
 	case a.isAway && dice < 20:
-		o.resume(a.Caller)
-		a.isAway = false
+		o.reconnect(a)
 	case a.isAway:
 	case dice < 17:
 		o.disconnect(a)
@@ -266,6 +307,11 @@ func (o *model) act() {
 		o.create(a)
 	case dice < 24:
 		o.join(m, a)
+		o.settle(m)
+		o.approve(m, a, a)
+		if m.host != nil && o.random.IntN(4) > 0 {
+			o.approve(m, m.host.actor, a)
+		}
 	case dice < 25: // a join that stops halfway
 		o.want(o.services.Admit(o.t.Context(), a.Caller, match.Key(m.id)), o.expectSeat(m, a))
 	case dice < 26: // a backend needs no reservation

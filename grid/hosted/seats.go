@@ -32,9 +32,17 @@ func (s *Matches) reserve(t *grid.Turn, r reserveCommand) error {
 		return lobby.ErrFull
 	}
 	m = m.clone()
-	m.seats = append(m.seats, newReservation(t, r.user, r.session))
+	added := newReservation(t, r.user, r.session)
+	added.isApproved = m.isApproved(r.user) // so that a crashed host can take its match over again
+	m.seats = append(m.seats, added)
 	s.update(t, m)
 	return nil
+}
+
+// isApproved reports whether a user has an approved seat.
+func (m *record) isApproved(user grid.ID) bool {
+	isValid := func(s seat) bool { return s.user == user && s.isApproved && s.state != removed }
+	return m.firstSeat(isValid) != nil
 }
 
 // hasSeatToReplace reports whether a user has an absent session whose seat a new one can take. The
@@ -68,6 +76,7 @@ func (s *Matches) Seat(t *grid.Turn, key []byte, user grid.ID, at grid.Address, 
 	case isAway:
 		m.markAway(t, own)
 	default:
+		m.extendWaitIfDeserted(t)
 		own.state = present
 		own.until = 0
 	}
@@ -94,6 +103,15 @@ func (m *record) markAway(t *grid.Turn, s *seat) {
 	if s.state != away {
 		s.state = away
 		s.until = t.Stamp + m.settings.wait
+	}
+}
+
+// extendWaitIfDeserted gives an absent host more time when the first player returns. After a
+// restart of the server, the players reconnect seconds apart, and the fastest must not win.
+func (m *record) extendWaitIfDeserted(t *grid.Turn) {
+	host := m.seatOf(m.host)
+	if host != nil && host.state == away && !m.isAnyonePresent() {
+		host.until = t.Stamp + max(m.settings.wait, defaultWait.Microseconds())
 	}
 }
 

@@ -40,6 +40,7 @@ var commands = grid.Handlers[*Matches]{
 	kindStart:   grid.Command((*Matches).start),
 	kindReserve: grid.Action((*Matches).reserve),
 	KindStore:   grid.Action((*Matches).store),
+	KindApprove: grid.Action((*Matches).approve),
 	KindRemove:  grid.Action((*Matches).remove),
 	KindClose:   grid.Action((*Matches).close),
 }

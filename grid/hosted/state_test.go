@@ -34,6 +34,7 @@ func sample() *Matches {
 	_, _ = s.start(t, sampleStart())
 	for _, id := range []grid.SessionID{1, 2, 3} {
 		s.Seat(t, sampleKey, grid.ID{byte(id)}, grid.Address{Session: id}, id != 2)
+		_ = s.approve(t, command{key: sampleKey, by: 1, target: id})
 	}
 	_ = s.reserve(t, reserveCommand{sampleKey, grid.ID{4}, 4})
 	_ = s.store(t, command{key: sampleKey, by: 1, term: 1, data: []byte("world")})
@@ -103,7 +104,7 @@ func FuzzApply(f *testing.F) {
 	f.Add(uint16(kindStart), appendStartCommand(nil, sampleStart()))
 	f.Add(uint16(kindReserve), appendReserveCommand(nil, reserveCommand{sampleKey, grid.ID{3}, 5}))
 	f.Add(uint16(kindInspect), appendInspectQuery(nil, inspectQuery{code: "A"}))
-	for _, kind := range []grid.Kind{KindGet, KindStore, KindLoad, KindRemove, KindClose} {
+	for _, kind := range []grid.Kind{KindGet, KindStore, KindLoad, KindApprove, KindRemove, KindClose} {
 		f.Add(uint16(kind), appendCommand(nil, command{key: sampleKey, by: 1, target: 2, term: 1}))
 	}
 	f.Fuzz(func(t *testing.T, kind uint16, body []byte) {
@@ -144,6 +145,7 @@ func FuzzMessages(f *testing.F) {
 		_, _ = readList(fields())
 		_ = new(Request).read(fields())
 		_ = new(StoreRequest).read(fields())
+		_ = new(ApproveRequest).read(fields())
 		_ = new(RemoveRequest).read(fields())
 		_, _ = decodePage(new(pack.NewCursor(body)))
 		_, _ = decodeView(new(pack.NewCursor(body)))

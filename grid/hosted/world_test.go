@@ -97,13 +97,15 @@ func (w *world) leave(c *grid.Caller, id grid.ID) {
 	w.want(err, nil)
 }
 
-// start creates a match, and lets its host and some guests enter it.
+// start creates a match, lets its host and some guests enter it, and approves them.
 func (w *world) start(r hosted.CreateRequest, host *grid.Caller, guests ...*grid.Caller) grid.ID {
 	w.t.Helper()
 	created, err := do(w, host, hosted.Create, &r)
 	w.want(err, nil)
 	for _, c := range append([]*grid.Caller{host}, guests...) {
 		w.want(w.enter(c, created.ID), nil)
+		_, err = do(w, host, hosted.Approve, &hosted.ApproveRequest{ID: created.ID, Session: c.Session})
+		w.want(err, nil)
 	}
 	return created.ID
 }

@@ -38,12 +38,15 @@ func hostedVectors(w *world) goldens {
 	w.ask(all, "hosted_store", "the host stores a snapshot", &w.alice,
 		writeOf(hosted.KindStore, 95, 1, 1, &hosted.StoreRequest{ID: created.ID, Term: 1, Data: []byte{1, 2, 3}}),
 		names("seq", "low", "id", "term", "data"), nil)
+	w.ask(all, "hosted_approve", "the host approves a guest", &w.alice,
+		writeOf(hosted.KindApprove, 99, 2, 2, &hosted.ApproveRequest{ID: created.ID, Session: w.bob.Session}),
+		names("seq", "low", "id", "session"), nil)
 	w.ask(all, "hosted_load", "the host loads it", &w.alice,
-		readOf(hosted.KindLoad, grid.Leader, 96, one), names("id"), names("data"))
+		readOf(hosted.KindLoad, grid.Leader, 96, one), names("id"), names("data", "approved"))
 	w.ask(all, "hosted_remove", "the host removes a guest", &w.alice,
-		writeOf(hosted.KindRemove, 97, 2, 2, &hosted.RemoveRequest{ID: created.ID, Session: w.bob.Session}),
+		writeOf(hosted.KindRemove, 97, 3, 3, &hosted.RemoveRequest{ID: created.ID, Session: w.bob.Session}),
 		names("seq", "low", "id", "session"), nil)
 	w.ask(all, "hosted_close", "the host ends the match", &w.alice,
-		writeOf(hosted.KindClose, 98, 3, 3, one), names("seq", "low", "id"), nil)
+		writeOf(hosted.KindClose, 98, 4, 4, one), names("seq", "low", "id"), nil)
 	return all
 }

@@ -192,6 +192,7 @@ func checkHandovers(t *testing.T, c *moveCluster) {
 	for _, w := range []*hostWatcher{ada, bo, cy} {
 		w.match = join(t, w.movePlayer, id)
 		w.awaitHost(t, ada.Session(), 1)
+		program.Must(t, ada.HostedApprove(ctx, hosted.ApproveRequest{ID: id, Session: w.Session()}))
 	}
 	world := bytes.Repeat([]byte{0xc1}, hosted.SnapshotBytesMax)
 	program.Must(t, ada.HostedStore(ctx, hosted.StoreRequest{ID: id, Term: 1, Data: world}))
@@ -245,6 +246,7 @@ func TestHostedMatchSurvivesARestart(t *testing.T) {
 	one := hosted.Request{ID: created.ID}
 	join(t, ada, one.ID)
 	join(t, bo, one.ID)
+	program.Must(t, ada.HostedApprove(ctx, hosted.ApproveRequest{ID: one.ID, Session: bo.Session()}))
 	program.Must(t, ada.HostedStore(ctx, hosted.StoreRequest{ID: one.ID, Term: 1, Data: []byte("world")}))
 	bosState, adasState := bo.Suspend(), ada.Suspend()
 	program.Must(t, first.Stop(context.Background()))

@@ -49,6 +49,7 @@ func (p *player) visitHosted() {
 	switch dice := p.rand.IntN(12); {
 	case isNew || dice < 6:
 		_, _ = p.serve(session.KindEnter, &session.TrackRequest{Key: key})
+		p.getApproval(found.ID)
 	case dice < 9:
 		p.send(session.KindUntrack, &session.UntrackRequest{Key: key})
 	case dice == 9:
@@ -60,6 +61,14 @@ func (p *player) visitHosted() {
 		_, _ = p.serve(hosted.KindList, &hosted.ListRequest{})
 	}
 	p.useSnapshot(one)
+}
+
+// getApproval lets a backend approve the player, who can then become the host.
+func (p *player) getApproval(id grid.ID) {
+	r := &hosted.ApproveRequest{ID: id, Session: p.caller.Session}
+	p.caller.Server = true
+	defer func() { p.caller.Server = false }()
+	p.send(hosted.KindApprove, r)
 }
 
 // useSnapshot stores the player's term and session, whoever the host is. A host must load only what a host has stored.

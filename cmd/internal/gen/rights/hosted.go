@@ -50,6 +50,11 @@ func hostedMatches() []rule {
 	}, {
 		what: "load that snapshot", may: own, idle: true, ask: loadSnapshot(),
 	}, {
+		what: "approve a guest as a later host", may: own | backend, idle: true,
+		ask: ask(hosted.Approve, func(s *fixture) *hosted.ApproveRequest {
+			return &hosted.ApproveRequest{ID: s.hosted, Session: s.eveSession}
+		}),
+	}, {
 		what: "remove a guest from that match", may: own | backend,
 		ask: ask(hosted.Remove, func(s *fixture) *hosted.RemoveRequest {
 			return &hosted.RemoveRequest{ID: s.hosted, Session: s.eveSession}
