@@ -149,6 +149,13 @@ func abandon() -> void:
 	_saved = SavedSession.new("")
 	connection.close(ThrongError.new(ThrongError.Code.CANCELLED, "the client was freed"))
 	connection.unwind()
+	_keep_alive.call_deferred(self)
+
+
+# The failed calls resume later in the frame. Godot leaks a chain of coroutines if the object of one
+# of them is freed before that, so the argument keeps this session and its operations alive.
+static func _keep_alive(_session: RefCounted) -> void:
+	pass
 
 
 func _has_unsent_data() -> bool:
