@@ -253,6 +253,7 @@ func _inherit(guest: _Guest) -> void:
 		return
 	if snapshot.error:
 		return _end(snapshot.error)
+	# The creator has nothing to restore, and its game expects the id 1 when host_game returns.
 	if _term == 1 and snapshot.value == null:
 		_become_host()
 	_inheritance = snapshot
@@ -308,11 +309,18 @@ func _on_dismissed(reason: ThrongError) -> void:
 		_end(reason)
 
 
+# A restarted game keeps its session, so the server starts no new term. Its links and nodes are gone
+# all the same, so this peer forgets the term, which starts a handover.
+func _on_host_restarted() -> void:
+	_term = 0
+
+
 # Starts again in the same match, as a guest who has yet to greet a host.
 func _become_guest() -> _Guest:
 	_drop_role()
 	var guest := _Guest.new(game, _events)
 	guest.ended.connect(_on_dismissed)
+	guest.host_restarted.connect(_on_host_restarted)
 	_role = guest
 	return guest
 

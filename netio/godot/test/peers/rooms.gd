@@ -1,5 +1,6 @@
 extends SceneTree
 # Tests rooms and handovers. Each test starts with a host and two guests, in a room for four.
+# The environment variable SCENARIO selects tests by a part of their name.
 
 const Seat := preload("seat.gd")
 const Snapshot := preload("res://addons/throng/internal/snapshot.gd")
@@ -76,6 +77,9 @@ func _initialize() -> void:
 		_second_match_has_the_same_code: _options(false, LONG_WAIT),
 		_room_ends_after_the_wait: _options(false, SHORT_WAIT),
 		_refusals_and_kicks_free_the_seat: _options(true, LONG_WAIT),
+		_member_without_a_link_loses_its_seat: _options(true, LONG_WAIT),
+		_stray_messages_get_few_answers: _options(true, LONG_WAIT),
+		_restarted_host_keeps_its_guests: _options(true, LONG_WAIT),
 		_status_does_not_make_a_host: _options(true, LONG_WAIT),
 		_bad_snapshots_are_refused: _options(true, LONG_WAIT),
 		_two_handovers_keep_the_newest_snapshot: _options(true, LONG_WAIT),
@@ -92,14 +96,38 @@ func _initialize() -> void:
 		tests = {_handover_follows_a_killed_node: _options(true, LONG_WAIT)}
 	for test in tests:
 		_test = test.get_method()
+		if not _test.match("*%s*" % OS.get_environment("SCENARIO")):
+			continue
 		await _gather(tests[test])
 		await test.call()
 		for player: Player in _table.seats:
 			_check(player.errors.is_empty(), "errors: %s" % [player.errors])
-		_table.clear()
+		await _clear()
 	print("%d failed" % _failed)
 	await process_frame
 	quit()
+
+
+# Frees the players, and checks that no reference cycle keeps the addon's objects.
+func _clear() -> void:
+	var objects := _watch_objects()
+	_c.client._session.api.hosted.find(_code) # still unanswered when its client is freed
+	_table.clear()
+	for _i in 10:
+		await process_frame
+	for name in objects:
+		_check(objects[name].get_ref() == null, name + " has leaked")
+
+
+func _watch_objects() -> Dictionary[String, WeakRef]:
+	var objects: Dictionary[String, WeakRef] = {}
+	for player: Player in _table.seats:
+		if player.room:
+			objects[player.name + "'s peer"] = weakref(player.room)
+			objects[player.name + "'s match"] = weakref(player.room.game)
+			objects[player.name + "'s session"] = weakref(player.room.game._session)
+			objects[player.name + "'s requests"] = weakref(player.room.game._session.connection.requests)
+	return objects
 
 
 func _options(handover: bool, host_wait: float) -> ThrongHostOptions:
@@ -251,6 +279,56 @@ func _refusals_and_kicks_free_the_seat() -> void:
 	var peer := await d.client.join_game(_code)
 	_check(peer.error != null, "a guest was not refused")
 	await _play([_a, _b])
+
+
+# One member never greets the host, and another has closed its link. An absent guest keeps its seat.
+func _member_without_a_link_loses_its_seat() -> void:
+	await _cut(_c)
+	await _expect_away(_b, _c)
+	var d := await _new_player()
+	var silent := await d.client.join_match(_a.room.game.id)
+	var notice := ThrongPeer._Link.close(_b.room._role.links[1].token)
+	_b.room._role.stop()
+	_b.room.game._send_to_peer(_a.client.session_id, notice)
+	await _expect(func() -> bool: return silent.is_closed and _b.room.game.is_closed, "seats are kept")
+	_restore(_c)
+	await _play([_a, _c])
+
+
+# Each answer counts against the host's rate limit, which all guests depend on.
+func _stray_messages_get_few_answers() -> void:
+	var d := await _new_player()
+	var game := await d.client.join_match(_a.room.game.id)
+	var answers: Array[PackedByteArray] = []
+	game._peer_data_received.connect(func(_from: String, data: PackedByteArray) -> void: answers.append(data))
+	var stray := ThrongPeer._Link.hello(1)
+	stray[0] = ThrongPeer._Link.Kind.BATCH
+	for _i in 200:
+		game._send_to_peer(_a.client.session_id, stray)
+	game._send_to_peer(_a.client.session_id, ThrongPeer._Link.hello(2))
+	var is_welcomed := func() -> bool: return answers.any(ThrongPeer._Link.is_batch)
+	await _expect(is_welcomed, "no welcome")
+	_check(answers.size() < 20, "%d answers" % answers.size())
+
+
+func _restarted_host_keeps_its_guests() -> void:
+	var device := "device-%d" % randi()
+	var host := _table.add_seat(Player.new(), await _table.log_in(device)) as Player
+	host.use(await host.client.host_game("", 4, _options(true, LONG_WAIT)))
+	_code = host.room.code
+	var d := await _join(await _new_player())
+	var e := await _join(await _new_player())
+	await _play([host, d, e])
+	await _store(host, "stored")
+	host.client.free()
+	host.client = null
+	var restarted := _table.add_seat(Player.new(), await _table.log_in(device)) as Player
+	await _join(restarted)
+	await _expect(func() -> bool: return not d.signals.is_empty(), "the restart was not noticed")
+	_check(d.signals == ["handover"], str(d.signals))
+	if d.signals == ["handover"]:
+		await _play([restarted, d, e])
+	_check(restarted.snapshots == ["stored"], str(restarted.snapshots))
 
 
 func _status_does_not_make_a_host() -> void:

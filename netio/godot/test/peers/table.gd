@@ -34,8 +34,9 @@ func frames(count: int) -> void:
 		await get_tree().process_frame
 
 
-# Returns null on ENet. Each client prefers another node.
-func log_in() -> ThrongClient:
+# Returns null on ENet. Each client prefers another node. With a device id, the client continues that
+# device's last session, as a restarted game does.
+func log_in(device := "") -> ThrongClient:
 	if is_enet:
 		return null
 	var addresses := OS.get_environment("ADDRESSES").split(",")
@@ -44,8 +45,12 @@ func log_in() -> ThrongClient:
 	client.keeps_login = false
 	client.patience = 30 # the machine may be busy
 	client.addresses = ",".join(addresses.slice(first) + addresses.slice(0, first))
+	if device:
+		client.session_file = "user://" + device
+	else:
+		device = "device-%d-%d" % [randi(), randi()]
 	add_child(client)
-	var login := await client.login(ThrongIdentity.device("device-%d-%d" % [randi(), randi()]))
+	var login := await client.login(ThrongIdentity.device(device))
 	assert(not login.error, str(login.error))
 	return client
 

@@ -1,6 +1,8 @@
 extends "peer_role.gd"
 # A guest greets the host until it is admitted, and learns from it which player has which id.
 
+signal host_restarted # and it continues the room from its snapshot
+
 const Ids := preload("ids.gd")
 
 const HELLO_EVERY := 250.0
@@ -45,6 +47,13 @@ static func _explain_refusal(notice: PackedByteArray) -> ThrongError:
 	var age := "an older" if version < Link.VERSION else "a newer"
 	var text := "the host's game has %s Throng addon: all players need the same version of the game"
 	return ThrongError.new(ThrongError.Code.FAILED_PRECONDITION, text % age)
+
+
+func _receive_close(link: Link, cause: int) -> void:
+	if cause == Link.Cause.RESTARTED and _game._hosting:
+		host_restarted.emit()
+	else:
+		super(link, cause)
 
 
 func _receive_control(record: Link.Record) -> void:

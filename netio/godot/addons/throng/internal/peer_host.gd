@@ -1,19 +1,27 @@
 extends "peer_role.gd"
 # The host admits guests, gives them their ids, and tells them which player has which id.
 
+# Each admission makes the game spawn a player, so a guest cannot repeat it at will.
 const READMIT_AFTER := 2000.0
+# A member without a link gets at most one answer in this time. It is below a guest's HELLO_EVERY.
+const ANSWER_EVERY := 200.0
+# How long a connected member of a room may have no link. It outlasts a handover and a farewell.
+const GREET_WITHIN := 15_000.0
 const REPORT_EVERY := 1000.0
 
 var refuses := false # new connections
 # Guests wait for the game's next poll, because a listener for one guest may refuse the next. Before
 # the game has begun to use the peer, they are welcomed at once.
 var is_in_use := false
-# The sessions that were in the room at the handover. Their first connection is not a new one.
+# The sessions that were in the room at the handover, or at this game's restart. Their first
+# connection is not a new one.
 var inherited: Dictionary[String, bool] = {}
 
 var _next_id := HOST + 1
 var _admitted_at: Dictionary[String, float] = {} # by session
 var _refused_at: Dictionary[String, float] = {} # by session
+var _answered_at: Dictionary[String, float] = {} # by session
+var _greet_by: Dictionary[String, float] = {} # by session, for connected members without a link
 var _unwelcomed: Dictionary[int, bool] = {}
 var _reported_at := -INF
 
@@ -22,6 +30,12 @@ func _init(game: ThrongMatch, events: Events) -> void:
 	super(game, events)
 	id = HOST
 	members[HOST] = _member_of(game._session.id())
+
+
+func tick() -> void:
+	super()
+	if _game._hosting and not is_stopped():
+		_free_unused_seats()
 
 
 func admit(peer_id: int) -> bool:
@@ -54,7 +68,8 @@ func _receive_unlinked(session: String, message: PackedByteArray) -> void:
 	if kind == Link.Kind.CLOSE:
 		return
 	if kind != Link.Kind.HELLO and kind != Link.Kind.HELLO_0:
-		_game._send_to_peer(session, Link.close(token))
+		var cause := Link.Cause.RESTARTED if inherited.has(session) else Link.Cause.DISCONNECTED
+		_answer(session, Link.close(token, cause))
 	elif Link.version_of(message) != Link.VERSION:
 		_refuse(session, token, Link.Cause.VERSION)
 		_report_version(session, Link.version_of(message))
@@ -64,12 +79,36 @@ func _receive_unlinked(session: String, message: PackedByteArray) -> void:
 		_arrive(session, token)
 
 
+# The game never learns of a member without a link, and so cannot disconnect it. That member would
+# keep its seat for good, and could become the next host.
+func _free_unused_seats() -> void:
+	var deadlines: Dictionary[String, float] = {}
+	for member: ThrongMember in _game._roster.by_session.values():
+		var can_greet := _game._is_online() and not member.away
+		if not can_greet or _by_session.has(member.session) or member.session == _game._session.id():
+			continue
+		var deadline: float = _greet_by.get(member.session, Clock.now() + GREET_WITHIN)
+		if Clock.now() > deadline:
+			_game._free_seat(member.session) # if that fails, the wait starts again
+		else:
+			deadlines[member.session] = deadline
+	_greet_by = deadlines
+
+
+# A member may send at any rate, which must not use up the host's rate limit on the server. An honest
+# guest repeats its message until it has the answer.
+func _answer(session: String, notice: PackedByteArray) -> void:
+	if Clock.now() > _answered_at.get(session, -INF) + ANSWER_EVERY:
+		_answered_at[session] = Clock.now()
+		_game._send_to_peer(session, notice)
+
+
 func _refuses(session: String) -> bool:
 	return refuses and not inherited.has(session)
 
 
 func _refuse(session: String, token: int, cause: Link.Cause) -> void:
-	_game._send_to_peer(session, Link.close(token, cause))
+	_answer(session, Link.close(token, cause))
 	# A guest may repeat its hello at any rate, which must not use up the host's requests.
 	if Clock.now() > _refused_at.get(session, -INF) + READMIT_AFTER:
 		_refused_at[session] = Clock.now()
@@ -134,5 +173,6 @@ func _remove(link: Link, why: String) -> void:
 func _on_member_left(member: ThrongMember) -> void:
 	_admitted_at.erase(member.session)
 	_refused_at.erase(member.session)
+	_answered_at.erase(member.session)
 	inherited.erase(member.session)
 	super(member)

@@ -18,7 +18,7 @@ extends RefCounted
 # is 0. So hello and close must keep their layout, for all versions to refuse each other.
 
 enum Kind { HELLO_0 = 0, CLOSE = 3, HELLO, BATCH, BATCH_AFTER_GAP }
-enum Cause { DISCONNECTED, REFUSED, VERSION }
+enum Cause { DISCONNECTED, REFUSED, VERSION, RESTARTED }
 # A PIECE is followed by the rest of its packet. WELCOME, ADD and REMOVE come only from the host.
 enum Type { UNRELIABLE, ORDERED, RELIABLE, PIECE, WELCOME, ADD, REMOVE }
 

@@ -51,12 +51,16 @@ func _init(game: ThrongMatch, events: Events) -> void:
 
 # Drops the links without telling the other peers.
 func stop() -> void:
-	if _game._peer_data_received.is_connected(_receive):
+	if not is_stopped():
 		_game._peer_data_received.disconnect(_receive)
 		_game.member_left.disconnect(_on_member_left)
 		_game.member_back.disconnect(_on_member_back)
 	links.clear()
 	_by_session.clear()
+
+
+func is_stopped() -> bool:
+	return not _game._peer_data_received.is_connected(_receive)
 
 
 # Stops, but lets the match deliver the last packets.
@@ -181,10 +185,14 @@ func _receive(session: String, message: PackedByteArray) -> void:
 	if not link or link.token != token:
 		_receive_unlinked(session, message)
 	elif message[0] == Link.Kind.CLOSE:
-		var is_refused := Link.cause_of(message) == Link.Cause.REFUSED
-		_remove(link, "has refused this player" if is_refused else "has disconnected this player")
+		_receive_close(link, Link.cause_of(message))
 	elif Link.is_batch(message):
 		_receive_batch(link, message)
+
+
+func _receive_close(link: Link, cause: int) -> void:
+	var is_refused := cause == Link.Cause.REFUSED
+	_remove(link, "has refused this player" if is_refused else "has disconnected this player")
 
 
 func _receive_batch(link: Link, batch: PackedByteArray) -> void:
