@@ -166,3 +166,8 @@ func (c *Client) HostedRemove(ctx context.Context, r hosted.RemoveRequest) error
 func (c *Client) HostedClose(ctx context.Context, r hosted.Request) error {
 	return exec(ctx, c, &hosted.Close, &r)
 }
+
+// HostedApprove lets a guest become a later host. Only the host or a backend may send it.
+func (c *Client) HostedApprove(ctx context.Context, r hosted.ApproveRequest) error {
+	return exec(ctx, c, &hosted.Approve, &r)
+}

@@ -53,7 +53,11 @@ func TestWebSocketAnswersPingsAndSurvivesATimeout(t *testing.T) {
 	if got, err := io.ReadAll(w); err != nil || string(got) != string(long)+"y" {
 		t.Errorf("got %q, %v", got, err)
 	}
-	pong := ws.UnmaskFrame(ws.MustReadFrame(&conn.written))
+	masked, err := ws.ReadFrame(&conn.written)
+	if err != nil {
+		t.Fatal(err)
+	}
+	pong := ws.UnmaskFrame(masked)
 	if pong.Header.OpCode != ws.OpPong || string(pong.Payload) != "ping" {
 		t.Errorf("the answer to the ping is %+v", pong)
 	}

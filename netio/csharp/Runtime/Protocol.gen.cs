@@ -1115,13 +1115,16 @@ namespace Throng
     {
 /// <summary>Empty if there is no snapshot.</summary>
         public byte[] Data { get; internal set; } = Array.Empty<byte>();
+/// <summary>The guests whom earlier hosts have approved.</summary>
+        public IReadOnlyList<ulong> Approved { get; internal set; } = Array.Empty<ulong>();
 
         internal static HostedSnapshot Decode(Reader r)
         {
-            var n = r.Array(1);
+            var n = r.Array(2);
             var v = new HostedSnapshot();
             v.Data = r.Bytes();
-            r.Skip(n - 1);
+            v.Approved = r.List(static r => r.Session());
+            r.Skip(n - 2);
             return v;
         }
     }
@@ -4191,6 +4194,16 @@ namespace Throng
                 var n = 1;
                 w.Array(n);
                 w.Field("id").Id(id);
+            }, static _ => true, "hosted", cancel);
+
+/// <summary>Lets a guest become a later host. Only the host or a backend may send it.</summary>
+        public Task ApproveAsync(Guid id, ulong session, CancellationToken cancel = default) =>
+            _sender.Send("hosted.approve", 0x2509, Mode.Numbered, w =>
+            {
+                var n = 2;
+                w.Array(n);
+                w.Field("id").Id(id);
+                w.Field("session").Session(session);
             }, static _ => true, "hosted", cancel);
     }
 

@@ -1724,6 +1724,20 @@ function writeGroupUsersRequest(w: Writer, v: GroupUsersRequest): void {
   w.field("users").list(v.users, (x) => w.id(x));
 }
 
+/** Lets a guest become a later host. Only the host or a backend may send it. */
+export interface HostedApproveRequest {
+  id: string;
+  session: string;
+}
+
+function writeHostedApproveRequest(w: Writer, v: HostedApproveRequest): void {
+  checkNames(v, "id session");
+  const n = 2;
+  w.array(n);
+  w.field("id").id(v.id);
+  w.field("session").session(v.session);
+}
+
 /**
 * Creates a hosted match, with the caller's session as its host. Join the match by its id within 15
  * seconds.
@@ -1887,14 +1901,17 @@ function writeHostedRequest(w: Writer, v: HostedRequest): void {
 export interface HostedSnapshot {
   /** Empty if there is no snapshot. */
   data: Uint8Array;
+  /** The guests whom earlier hosts have approved. */
+  approved: string[];
 }
 
 function readHostedSnapshot(r: Reader): HostedSnapshot {
-  const n = r.array(1);
+  const n = r.array(2);
   const value: HostedSnapshot = {
     data: r.bytes(),
+    approved: r.list(() => r.session()),
   };
-  r.skip(n - 1);
+  r.skip(n - 2);
   return value;
 }
 
@@ -4718,6 +4735,11 @@ export const HOSTED_CLOSE: Operation<HostedRequest, void> = {
 };
 
 /** @internal */
+export const HOSTED_APPROVE: Operation<HostedApproveRequest, void> = {
+  name: "hosted.approve", kind: 0x2509, mode: "numbered", write: writeHostedApproveRequest, read: () => {},
+};
+
+/** @internal */
 export const RECOVERY_SEND_RESET: Operation<RecoverySendResetRequest, void> = {
   name: "recovery.send_reset", kind: 0x3601, mode: "once", write: writeRecoverySendResetRequest, read: () => {},
 };
@@ -5180,6 +5202,9 @@ export class Operations {
     /** Names a hosted match, to get its host, to load its snapshot or to close it. */
     close: (request: HostedRequest, options?: CallOptions): Promise<void> =>
       this.#send(HOSTED_CLOSE, request, options, "hosted"),
+    /** Lets a guest become a later host. Only the host or a backend may send it. */
+    approve: (request: HostedApproveRequest, options?: CallOptions): Promise<void> =>
+      this.#send(HOSTED_APPROVE, request, options, "hosted"),
   };
 
   readonly recovery = {

@@ -934,11 +934,16 @@ class HostedSnapshot:
 	extends ThrongResult
 ## Empty if there is no snapshot.
 	var data: PackedByteArray = PackedByteArray()
+## The guests whom earlier hosts have approved.
+	var approved: PackedStringArray = []
 
 	func _read(r: Reader) -> HostedSnapshot:
-		var n := r.array(1)
+		var n := r.array(2)
 		data = r.bytes()
-		r.skip(n - 1)
+		for _i: int in r.array():
+			if not r.problem:
+				approved.append(r.session())
+		r.skip(n - 2)
 		return self
 
 
@@ -5185,6 +5190,21 @@ class HostedOperations:
 		w.field("id").id(id)
 		var reply := ThrongResult.new()
 		await _sender.send("hosted.close", 0x2508, Sender.Mode.NUMBERED, w, reply, "hosted", cancel)
+		return reply
+
+## Lets a guest become a later host. Only the host or a backend may send it.
+	func approve(
+		id: String,
+		session: String,
+		cancel: ThrongCancel = null,
+	) -> ThrongResult:
+		var w := Writer.new()
+		var n := 2
+		w.array(n)
+		w.field("id").id(id)
+		w.field("session").session(session)
+		var reply := ThrongResult.new()
+		await _sender.send("hosted.approve", 0x2509, Sender.Mode.NUMBERED, w, reply, "hosted", cancel)
 		return reply
 
 

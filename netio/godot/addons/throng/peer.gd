@@ -122,6 +122,13 @@ func end_game() -> void:
 		close()
 
 
+## Frees the seat of a member who has no peer id, such as a former host who is away. Only the host
+## of a room can do this.
+func remove_member(member: ThrongMember) -> void:
+	if _check_hosts_room("remove a member"):
+		game._free_seat(member.session)
+
+
 func _check_hosts_room(action: String) -> bool:
 	if game and game._hosting and _is_server():
 		return not _ended
@@ -267,8 +274,8 @@ func _announce_hosting() -> void:
 	_inheritance = null
 	if not _is_server():
 		_become_host()
-		for member in game.members:
-			(_role as _Host).inherited[member.session] = true
+		for session: String in game._hosting.approved:
+			(_role as _Host).inherited[session] = true
 	_is_rejoining = false
 	became_host.emit(snapshot)
 
@@ -409,6 +416,7 @@ func _end(reason: ThrongError) -> void:
 func _poll() -> void:
 	if game and not _ended:
 		game._read_socket()
+		_approve_guests()
 	var events := _events
 	if events.packets:
 		return
@@ -428,6 +436,17 @@ func _poll() -> void:
 		if events.packets.is_empty() and _has_new_term():
 			_hand_over()
 		return
+
+
+# A MultiplayerAPI lists a guest only once it has passed the game's auth_callback.
+func _approve_guests() -> void:
+	var host := _role as _Host
+	if not host or not game._hosting or not host.has_unapproved_guests():
+		return
+	var api := _Scene.api_of(self)
+	var peer_ids := api.get_peers() if api else _other_ids()
+	for peer_id in peer_ids:
+		host.approve(peer_id)
 
 
 func _emit(event: _Events.Event) -> void:

@@ -87,7 +87,9 @@ func _initialize() -> void:
 		_host_returns_as_a_guest: _options(true, SHORT_WAIT),
 		_host_returns_at_the_last_moment: _options(true, SHORT_WAIT),
 		_guest_reconnects_during_the_handover: _options(true, LONG_WAIT),
-		_newcomer_inherits_the_room: _options(true, SHORT_WAIT),
+		_unauthenticated_guest_inherits_nothing: _options(true, LONG_WAIT),
+		_lost_host_lets_no_stranger_in: _options(true, LONG_WAIT),
+		_successor_frees_the_former_hosts_seat: _options(true, SHORT_WAIT),
 		_locked_room_keeps_its_guests: _options(true, LONG_WAIT),
 		_end_during_a_handover_disconnects: _options(true, LONG_WAIT),
 		_host_ends_the_game: _options(true, LONG_WAIT),
@@ -426,16 +428,44 @@ func _guest_reconnects_during_the_handover() -> void:
 	_check(_b.signals == ["handover"] and _b.snapshots.is_empty(), str(_b.signals))
 
 
-func _newcomer_inherits_the_room() -> void:
-	await _store(_a, "stored")
+func _unauthenticated_guest_inherits_nothing() -> void:
+	await _store(_a, "secret")
 	_b.room.close()
 	_c.room.close()
 	await _play([_a])
-	await _cut(_a)
+	_a.api.auth_timeout = 0
+	_a.api.auth_callback = func(_id: int, _data: PackedByteArray) -> void: pass
 	var d := await _join(await _new_player())
-	_check(not d.api.is_server(), "the host's id came before the snapshot")
-	await _play([d])
-	_check(d.snapshots == ["stored"], str(d.snapshots))
+	await _table.frames(10)
+	_a.room.close()
+	await _expect(func() -> bool: return d.room.error != null or not d.snapshots.is_empty(), "no end")
+	_check(d.snapshots.is_empty(), "the stranger has got %s" % [d.snapshots])
+
+
+func _lost_host_lets_no_stranger_in() -> void:
+	_b.locks = true
+	await _a.room.game._hosting.finish()
+	await _cut(_a)
+	var d := await _new_player()
+	var joined: Array[ThrongPeer] = []
+	var join := func() -> void: joined.append(await d.client.join_game(_code))
+	join.call()
+	await _expect(func() -> bool: return _b.room.game.members.size() == 4, "the stranger has no seat")
+	_a.room.close()
+	_restore(_a)
+	await _expect(func() -> bool: return not joined.is_empty(), "the stranger still waits")
+	_check(joined.all(func(peer: ThrongPeer) -> bool: return peer.error != null), "it was admitted")
+	await _play([_b, _c])
+
+
+func _successor_frees_the_former_hosts_seat() -> void:
+	await _a.room.game._hosting.finish()
+	await _cut(_a)
+	await _play([_b, _c])
+	for member in _b.room.game.members:
+		if member.away:
+			_b.room.remove_member(member)
+	await _expect(func() -> bool: return _c.room.game.members.size() == 2, "the seat is still taken")
 
 
 func _locked_room_keeps_its_guests() -> void:

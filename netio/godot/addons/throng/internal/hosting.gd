@@ -11,6 +11,7 @@ const FINISH_WITHIN := 10_000.0
 
 var host := "" # a session; empty while the host has left and all guests are away
 var term := 0 # rises with each change of the host
+var approved: Array = [] # the sessions of the guests that this host has inherited
 var ends_with_leave := false # the room, for all players
 
 var _session: Session
@@ -19,6 +20,7 @@ var _stop: ThrongCancel
 var _unsent := PackedByteArray() # the newest snapshot
 var _is_storing := false
 var _store_at := 0.0
+var _approvals := 0 # under way
 
 
 func _init(session: Session, id: String, stop: ThrongCancel) -> void:
@@ -62,12 +64,22 @@ func load_snapshot() -> ThrongValue:
 	var reply := await _session.internal.hosted.load(_id, _stop)
 	var result := ThrongValue.new()
 	result.error = reply.error
+	approved = Array(reply.approved)
 	if reply.error or reply.data.is_empty():
 		return result
 	result.value = Snapshot.decode(reply.data)
 	if result.value == null:
 		_session.report(ThrongError._invalid("the room's snapshot is malformed or has an object"))
 	return result
+
+
+# Lets a guest succeed this host. Returns false if it is worth trying again.
+func approve(session: String) -> bool:
+	_approvals += 1
+	var reply := await _session.internal.hosted.approve(_id, session, _stop)
+	_approvals -= 1
+	_report(reply.error)
+	return not reply.error or not reply.error.is_transient()
 
 
 # Removes a player whom the host has refused or disconnected, and who may never leave by itself.
@@ -84,7 +96,7 @@ func finish() -> void:
 		var reply := await _session.internal.hosted.close(_id, _stop)
 		return _report(reply.error)
 	var deadline := Clock.now() + FINISH_WITHIN
-	while (_unsent or _is_storing) and not _stop.reason and Clock.now() < deadline:
+	while (_unsent or _is_storing or _approvals) and not _stop.reason and Clock.now() < deadline:
 		_send_snapshot()
 		await Clock.next_frame()
 

@@ -13,7 +13,7 @@ var refuses := false # new connections
 # Guests wait for the game's next poll, because a listener for one guest may refuse the next. Before
 # the game has begun to use the peer, they are welcomed at once.
 var is_in_use := false
-# The sessions that were in the room at the handover, or at this game's restart. Their first
+# The sessions that an earlier host had approved, or this game before its restart. Their first
 # connection is not a new one.
 var inherited: Dictionary[String, bool] = {}
 
@@ -23,6 +23,7 @@ var _refused_at: Dictionary[String, float] = {} # by session
 var _answered_at: Dictionary[String, float] = {} # by session
 var _greet_by: Dictionary[String, float] = {} # by session, for connected members without a link
 var _unwelcomed: Dictionary[int, bool] = {}
+var _approved: Dictionary[int, bool] = {} # guests with a link
 var _reported_at := -INF
 
 
@@ -52,6 +53,20 @@ func admit(peer_id: int) -> bool:
 	if _unwelcomed.has(peer_id):
 		_welcome(link)
 	return true
+
+
+func has_unapproved_guests() -> bool:
+	return _approved.size() < links.size()
+
+
+# Tells the server that the game has accepted a guest, who may then become a later host.
+func approve(peer_id: int) -> void:
+	if not links.has(peer_id) or _unwelcomed.has(peer_id) or _approved.has(peer_id):
+		return
+	_approved[peer_id] = true
+	var is_settled := await _game._hosting.approve(links[peer_id].session)
+	if not is_settled:
+		_approved.erase(peer_id)
 
 
 func forget(peer_id: int) -> void:
@@ -167,6 +182,7 @@ func _report_version(session: String, version: int) -> void:
 
 func _remove(link: Link, why: String) -> void:
 	super(link, why)
+	_approved.erase(link.id)
 	_events.add(Events.Kind.DISCONNECTED, link.id)
 
 
