@@ -4106,15 +4106,15 @@ namespace Throng
         /// seconds.</param>
 /// <param name="nonce">Random; a retry with the same nonce gets the same match. The default is
         /// random.</param>
-        public Task<HostedListing> CreateAsync(long limit, string? code = null, string? label = null, bool? public = null, bool? handover = null, long? waitMs = null, Guid? nonce = null, CancellationToken cancel = default) =>
+        public Task<HostedListing> CreateAsync(long limit, string? code = null, string? label = null, bool? @public = null, bool? handover = null, long? waitMs = null, Guid? nonce = null, CancellationToken cancel = default) =>
             _sender.Send("hosted.create", 0x2501, Mode.Repeatable, w =>
             {
-                var n = nonce != null ? 7 : waitMs != null ? 6 : handover != null ? 5 : public != null ? 4 : label != null ? 3 : code != null ? 2 : 1;
+                var n = nonce != null ? 7 : waitMs != null ? 6 : handover != null ? 5 : @public != null ? 4 : label != null ? 3 : code != null ? 2 : 1;
                 w.Array(n);
                 w.Field("limit").Number(limit);
                 if (n > 1) w.Field("code").String(code ?? "");
                 if (n > 2) w.Field("label").String(label ?? "");
-                if (n > 3) w.Field("public").Bool(public ?? false);
+                if (n > 3) w.Field("public").Bool(@public ?? false);
                 if (n > 4) w.Field("handover").Bool(handover ?? false);
                 if (n > 5) w.Field("waitMs").Number(waitMs ?? 0);
                 if (n > 6) w.Field("nonce").Id(nonce ?? Guid.NewGuid());

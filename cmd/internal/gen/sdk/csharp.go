@@ -193,7 +193,7 @@ func (g *cSharp) parameters(fields []*field) []parameter {
 }
 
 func argument(name string) string {
-	if slices.Contains([]string{"operator", "params", "in", "event", "default"}, name) {
+	if slices.Contains([]string{"operator", "params", "in", "event", "default", "public"}, name) {
 		return "@" + name
 	}
 	return camel(name)

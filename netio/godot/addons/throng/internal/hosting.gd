@@ -73,13 +73,16 @@ func load_snapshot() -> ThrongValue:
 	return result
 
 
-# Lets a guest succeed this host. Returns false if it is worth trying again.
-func approve(session: String) -> bool:
+# Lets a guest succeed this host.
+func approve(session: String) -> void:
 	_approvals += 1
-	var reply := await _session.internal.hosted.approve(_id, session, _stop)
+	var is_settled := false
+	while not is_settled and not _stop.reason:
+		var reply := await _session.internal.hosted.approve(_id, session, _stop)
+		# Requests retry all other transient errors by themselves.
+		is_settled = not reply.error or reply.error.code != ThrongError.Code.DEADLINE_EXCEEDED
+		_report(reply.error)
 	_approvals -= 1
-	_report(reply.error)
-	return not reply.error or not reply.error.is_transient()
 
 
 # Removes a player whom the host has refused or disconnected, and who may never leave by itself.

@@ -64,9 +64,7 @@ func approve(peer_id: int) -> void:
 	if not links.has(peer_id) or _unwelcomed.has(peer_id) or _approved.has(peer_id):
 		return
 	_approved[peer_id] = true
-	var is_settled := await _game._hosting.approve(links[peer_id].session)
-	if not is_settled:
-		_approved.erase(peer_id)
+	_game._hosting.approve(links[peer_id].session)
 
 
 func forget(peer_id: int) -> void:
