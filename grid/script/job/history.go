@@ -156,7 +156,9 @@ func readAnswer(in *pack.Cursor) answer {
 // noteAnswer buffers a call's result for the job's history. Buffered results are saved in the job
 // queue's slot before the job's next write.
 func (j *history) noteAnswer(what, key uint64, reply []byte, err error) {
-	if err == nil || !isTransient(err) {
+	// An interruption cancels the calls that follow it, and the next run must not see their errors.
+	isInterrupted := j.running != nil && j.running.Err() != nil
+	if err == nil || !isTransient(err) && !isInterrupted {
 		j.buffer(what, key, reply, err)
 	}
 }

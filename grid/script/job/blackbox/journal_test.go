@@ -105,3 +105,26 @@ func TestFullJournalFailsOnlyTheWrite(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+// cancelledReads fails each read, as a store does whose caller has given up.
+type cancelledReads struct{ *call.Client }
+
+func (cancelledReads) Call(context.Context, grid.Caller, grid.Kind, grid.Request) ([]byte, error) {
+	return nil, fault.New(fault.Cancelled, "the read was cancelled")
+}
+
+func TestJournalForgetsErrorsAfterAnInterruption(t *testing.T) {
+	p := newPurse(t)
+	running, interrupt := context.WithCancel(t.Context())
+	runner := job.Runner{Calls: cancelledReads{p.calls}, Clock: clock.Real()}
+	read := func(ctx context.Context) error {
+		interrupt()
+		_, err := call.Do(ctx, job.WithHistory(p.calls), grid.Caller{Server: true}, wallet.Get,
+			&wallet.GetRequest{User: p.user})
+		return err
+	}
+	if err := runner.Run(running, &p.journal, 1, read); !errors.Is(err, job.ErrInterrupted) {
+		t.Fatalf("got %v", err)
+	}
+	slottest.Must(t, p.run(read))
+}
