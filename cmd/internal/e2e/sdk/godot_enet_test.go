@@ -118,8 +118,9 @@ func TestGodotTraffic(t *testing.T) {
 	t.Logf("%sat 60 frames a second, the server receives %.0f messages and %.0f bytes, and sends %.0f and %.0f", out,
 		60*perFrame("frames_received"), 60*perFrame("received_bytes"),
 		60*perFrame("frames_sent"), 60*perFrame("sent_bytes"))
-	// Each link carries a message in each direction. Pings and acknowledgements add some on a slow machine.
-	if messages := perFrame("frames_received"); messages < guests || messages > 3*guests {
+	// Each link carries a message in each direction. Pings and acknowledgements follow the clock, so they add as many
+	// again at a few frames a second. Links between all players would need guests² messages.
+	if messages := perFrame("frames_received"); messages < guests || messages > guests*guests/2 {
 		t.Errorf("%.1f messages in each frame", messages)
 	}
 	if !strings.HasSuffix(out, "\n0 frozen\n") {

@@ -31,6 +31,30 @@ const ada = await logIn("ada"), bo = await logIn("bo"), client = ada;
 </Project>`
 )
 
+// guideExample is the code of one game, by the blocks' language and role.
+type guideExample struct {
+	name string
+	code map[string]string
+}
+
+// guideExamples returns an example for each page. A page's second InitModule starts another.
+func guideExamples(t *testing.T) (all []guideExample) {
+	for _, p := range page.All(t, program.Root(t)) {
+		code := map[string]string{}
+		all = append(all, guideExample{p.Path, code})
+		for i, b := range p.Blocks {
+			role := b.Lang + " " + b.Word
+			startsGame := role == "ts module" && strings.Contains(b.Text, "InitModule")
+			if startsGame && strings.Contains(code[role], "InitModule") {
+				code = map[string]string{}
+				all = append(all, guideExample{fmt.Sprint(p.Path, "-", i), code})
+			}
+			code[role] += b.Text
+		}
+	}
+	return all
+}
+
 // TestGuides type-checks and runs the manual's client code in TypeScript and GDScript, and compiles that in C#.
 func TestGuides(t *testing.T) {
 	t.Parallel()
@@ -43,25 +67,22 @@ func TestGuides(t *testing.T) {
 		writeFile(t, dir, nkruntime.FileName, nkruntime.Declarations),
 		writeFile(t, dir, nkruntime.ModuleFileName, nkruntime.ModuleDeclarations)}
 	cSharp := ""
-	for i, p := range page.All(t, program.Root(t)) {
-		code := map[string]string{}
-		for _, b := range p.Blocks {
-			code[b.Lang+" "+b.Word] += b.Text
-		}
+	for i, p := range guideExamples(t) {
+		code := p.code
 		if code["gdscript client"] != "" {
-			t.Run("godot/"+p.Path, func(t *testing.T) { runGodotGuide(t, code) })
+			t.Run("godot/"+p.name, func(t *testing.T) { runGodotGuide(t, code) })
 		}
 		if code["ts client"] == "" {
 			continue
 		}
-		cSharp += fmt.Sprintf(guideCSharp, i, p.Path, code["csharp client"])
-		home := filepath.Join(dir, strings.ReplaceAll(p.Path, "/", "-"))
+		cSharp += fmt.Sprintf(guideCSharp, i, p.name, code["csharp client"])
+		home := filepath.Join(dir, strings.ReplaceAll(p.name, "/", "-"))
 		game := fmt.Sprintf(guideTypeScript, code["ts client"], len(code["text output"]))
 		program.Must(t, os.MkdirAll(home+"/modules", 0o700))
 		writeFile(t, home, "modules/shared.ts", code["ts types"])
 		check = append(check, writeFile(t, home, "game.ts", game),
 			writeFile(t, home, "modules/main.ts", cmp.Or(code["ts module"], "function InitModule() {}")))
-		t.Run(p.Path, func(t *testing.T) {
+		t.Run(p.name, func(t *testing.T) {
 			t.Parallel()
 			addr := program.Serve(t, t.TempDir(), "--script-dir", home+"/modules", "--log-level", "error")
 			writeFile(t, home, "game.mjs", string(api.Transform(game, api.TransformOptions{Loader: api.LoaderTS}).Code))
