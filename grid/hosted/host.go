@@ -40,7 +40,7 @@ type StoreRequest struct {
 //codec:generate reply
 type Snapshot struct {
 	Data     []byte           // empty if there is no snapshot
-	Approved []grid.SessionID // the guests whom earlier hosts have approved
+	Approved []grid.SessionID // the guests that earlier hosts have approved
 }
 
 // ApproveRequest lets a guest become a later host. Only the host or a backend may send it.

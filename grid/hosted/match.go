@@ -37,7 +37,7 @@ type seat struct {
 	origin  grid.Origin // the session's gateway
 	state   seatState
 	until   int64 // the logical time at which the reservation or the wait for this session ends
-	// isApproved is set for the creator, and for players whom a host has let into its game. Anybody
+	// isApproved is set for the creator, and for players that a host has let into its game. Anybody
 	// with the code can take a seat, but must not get the role and the snapshot in that way.
 	isApproved bool
 }

@@ -1115,7 +1115,7 @@ namespace Throng
     {
 /// <summary>Empty if there is no snapshot.</summary>
         public byte[] Data { get; internal set; } = Array.Empty<byte>();
-/// <summary>The guests whom earlier hosts have approved.</summary>
+/// <summary>The guests that earlier hosts have approved.</summary>
         public IReadOnlyList<ulong> Approved { get; internal set; } = Array.Empty<ulong>();
 
         internal static HostedSnapshot Decode(Reader r)

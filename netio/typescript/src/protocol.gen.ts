@@ -1901,7 +1901,7 @@ function writeHostedRequest(w: Writer, v: HostedRequest): void {
 export interface HostedSnapshot {
   /** Empty if there is no snapshot. */
   data: Uint8Array;
-  /** The guests whom earlier hosts have approved. */
+  /** The guests that earlier hosts have approved. */
   approved: string[];
 }
 

@@ -934,7 +934,7 @@ class HostedSnapshot:
 	extends ThrongResult
 ## Empty if there is no snapshot.
 	var data: PackedByteArray = PackedByteArray()
-## The guests whom earlier hosts have approved.
+## The guests that earlier hosts have approved.
 	var approved: PackedStringArray = []
 
 	func _read(r: Reader) -> HostedSnapshot:
