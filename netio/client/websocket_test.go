@@ -53,11 +53,11 @@ func TestWebSocketAnswersPingsAndSurvivesATimeout(t *testing.T) {
 	if got, err := io.ReadAll(w); err != nil || string(got) != string(long)+"y" {
 		t.Errorf("got %q, %v", got, err)
 	}
-	masked, err := ws.ReadFrame(&conn.written)
+	header, err := ws.ReadHeader(&conn.written)
 	if err != nil {
 		t.Fatal(err)
 	}
-	pong := ws.UnmaskFrame(masked)
+	pong := ws.UnmaskFrame(ws.Frame{Header: header, Payload: conn.written.Bytes()})
 	if pong.Header.OpCode != ws.OpPong || string(pong.Payload) != "ping" {
 		t.Errorf("the answer to the ping is %+v", pong)
 	}
