@@ -106,12 +106,14 @@ func (c *invocation) run(ctx context.Context, vm VM, results int, args ...any) (
 	took := time.Duration(e.nanos() - began)
 	c.Limits = limits
 	c.timedOut = err != nil && (module.TimedOut || took-c.Usage.Excused >= limits.Time)
-	c.used.Add(c.Usage.Usage)
 	e.counts.calls.Add(1)
 	e.counts.nanos.Add(uint64(took))
 	c.handler.calls.Add(1)
 	c.handler.nanos.Add(uint64(took))
 	if err == nil {
+		// A failed call has stopped before the waits that others make, so it would mislead the
+		// budget about their need for CPU time.
+		c.used.Add(c.Usage.Usage)
 		return all, nil
 	}
 	e.counts.failed.Add(1)
