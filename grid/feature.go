@@ -49,13 +49,15 @@ type Feature struct {
 	Task func(*Services, *slog.Logger) Task
 
 	// Closed lists this feature's members-only stream kinds. A player can join such a stream only
-	// if Admit returns nil.
+	// if Admit returns nil. Admit must change nothing, because other requests also call it.
 	Closed []StreamKind
 	Admit  func(ctx context.Context, s Services, c *Caller, key []byte) error
 	// Owns, if set, reports whether this feature controls access to the given stream. It lets two
 	// features list the same stream kind in Closed. The feature with Owns controls the streams for
 	// which it returns true, and the feature without Owns controls the rest.
 	Owns func(key []byte) bool
+	// HoldSeat, if set, runs the join of an admitted player while it holds a seat for the session.
+	HoldSeat func(ctx context.Context, s Services, c *Caller, key []byte, join func() error) error
 	// Entered, if set, is called after a player joins one of the feature's closed streams with
 	// presence.enter. Its error is ignored, because the player has already joined.
 	Entered func(ctx context.Context, s Services, c *Caller, key []byte) error

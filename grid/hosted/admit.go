@@ -6,12 +6,12 @@ import (
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/friend"
 	"github.com/thronggrid/throng/grid/lobby"
-	"github.com/thronggrid/throng/grid/session"
 )
 
-// admit reserves a seat for a player who enters a match's stream, through any API.
+// admit lets a player into a match that exists, unless there is a block with its host.
 func admit(ctx context.Context, s grid.Services, c *grid.Caller, key []byte) error {
 	err := requireLevel(&s)
 	if err != nil {
@@ -24,32 +24,62 @@ func admit(ctx context.Context, s grid.Services, c *grid.Caller, key []byte) err
 	if slices.ContainsFunc(v.seats, func(x seat) bool { return x.session == c.Session }) {
 		return nil
 	}
-	err = checkBlocks(ctx, &s, c.User, key, &v)
-	if err != nil {
+	return checkBlocks(ctx, &s, c.User, key, &v)
+}
+
+// holdSeat reserves a seat for a session while it joins the stream, through any API. The host can
+// neither see nor remove a reservation, so none may outlast a join that has failed (I7).
+func holdSeat(
+	ctx context.Context, s grid.Services, c *grid.Caller, key []byte, join func() error,
+) error {
+	cmd := reserveCommand{key: key, user: c.User, session: c.Session}
+	err := reserveSeat(ctx, &s, cmd)
+	if errors.Is(err, lobby.ErrFull) || errors.Is(err, lobby.ErrUnknownCode) {
 		return err
 	}
-	// The user's slot checks this too, but by then the seat would be reserved. Another session of a
-	// member adds no match to the user's count.
-	isMember := func(x seat) bool { return x.user == c.User && x.isOnStream() }
-	if !slices.ContainsFunc(v.seats, isMember) {
-		err = session.MayEnterHosted(ctx, s.Calls, c.User)
-		if err != nil {
-			return err
-		}
+	if err == nil {
+		err = join()
 	}
-	cmd := reserveCommand{key, c.User, c.Session}
+	if err != nil {
+		releaseSeat(ctx, &s, cmd)
+	}
+	return err
+}
+
+// reserveSeat waits briefly if the match is full, but one of its seats may be about to become free.
+func reserveSeat(ctx context.Context, s *grid.Services, cmd reserveCommand) error {
 	reserve := func() error {
-		_, err := s.Calls.Repeat(ctx, grid.SlotOf(key), kindReserve, cmd.Codec().Append(nil, cmd))
+		body := cmd.Codec().Append(nil, cmd)
+		_, err := s.Calls.Repeat(ctx, grid.SlotOf(cmd.key), kindReserve, body)
 		return err
 	}
 	mayFreeSeat := func() (bool, error) {
-		v, err := inspectKey(ctx, s.Calls, key)
-		if err != nil || v.listing.isOpen() {
+		v, err := inspectKey(ctx, s.Calls, cmd.key)
+		if err != nil || v.listing.isOpen() || v.isGuestJoining() {
 			return true, err
 		}
-		return isAnyLeaving(ctx, s.Calls, key, v.seats)
+		return isAnyLeaving(ctx, s.Calls, cmd.key, v.seats)
 	}
-	return retryDuringLeaves(ctx, &s, reserve, lobby.ErrFull, mayFreeSeat)
+	return retryDuringLeaves(ctx, s, reserve, lobby.ErrFull, mayFreeSeat)
+}
+
+// isGuestJoining reports whether a guest has a reservation, whose join can still fail.
+func (v *view) isGuestJoining() bool {
+	isJoining := func(x seat) bool { return x.state == reserved && x.session != v.host }
+	return slices.ContainsFunc(v.seats, isJoining)
+}
+
+// releaseSeat gives a reservation up, even if the caller has disconnected. That is also safe if the
+// join's outcome is unknown, because Seat does not need a reservation.
+func releaseSeat(ctx context.Context, s *grid.Services, cmd reserveCommand) {
+	ctx = context.WithoutCancel(ctx)
+	if s.Clock != nil {
+		limited, cancel := clock.WithTimeout(ctx, s.Clock, reservationLife)
+		defer cancel()
+		ctx = limited
+	}
+	// If this fails, the reservation expires.
+	_, _ = s.Calls.Repeat(ctx, grid.SlotOf(cmd.key), kindRelease, cmd.Codec().Append(nil, cmd))
 }
 
 // checkBlocks keeps a player out if there is a block with the host. Blocks with guests do not

@@ -153,7 +153,9 @@ func (s *Matches) start(t *grid.Turn, r startCommand) (Listing, error) {
 	switch {
 	case isTaken && other.id == r.id:
 		return s.restart(t, other, &r), nil
-	case isTaken && !other.isAbandonedBy(r.user, r.session), s.get(match.Key(r.id)) != nil:
+	case isTaken && !other.isAbandonedBy(r.user, r.session):
+		return Listing{}, lobby.ErrCodeTaken
+	case s.get(match.Key(r.id)) != nil: // another code has led to the same id
 		return Listing{}, lobby.ErrCodeTaken
 	case isTaken:
 		s.end(t, other, session.Superseded)
@@ -193,7 +195,9 @@ func (s *Matches) restart(t *grid.Turn, m *record, r *startCommand) Listing {
 // reservation, keep a match alive. A game that has crashed can then use its code again at once.
 func (m *record) isAbandonedBy(user grid.ID, id grid.SessionID) bool {
 	isLeftOver := func(s seat) bool {
-		return s.user == user && s.state == away || s.session == id && s.state == reserved
+		isOwnAbsence := s.user == user && s.state == away
+		isOwnReservation := s.session == id && s.state == reserved
+		return isOwnAbsence || isOwnReservation
 	}
 	return m.countSeats(isLeftOver) == len(m.seats)
 }

@@ -23,6 +23,7 @@
 //	    player is present. The role goes to the longest seated guest who is present and approved.
 //	I6  A match without handover or an approved guest ends instead. Any match ends with its last
 //	    seat.
+//	I7  A guest's reservation lasts only while its join is under way, unless its gateway dies.
 //
 // # Concurrency, failure and limits
 //

@@ -31,6 +31,7 @@ const KindChanged grid.Kind = 0x25E1
 const (
 	kindStart   grid.Kind = 0x2581
 	kindReserve grid.Kind = 0x2582
+	kindRelease grid.Kind = 0x2583
 	kindInspect grid.Kind = 0x2591 // a query
 )
 
@@ -86,12 +87,14 @@ var Feature = grid.Feature{
 	Internal: []grid.Op{
 		{Kind: kindStart, Name: "hosted.start", Write: true, Idempotent: true},
 		{Kind: kindReserve, Name: "hosted.reserve", Write: true, Idempotent: true, Enters: true},
+		{Kind: kindRelease, Name: "hosted.release", Write: true, Idempotent: true, Frees: true},
 	},
-	Closed: []grid.StreamKind{grid.StreamMatch},
-	Owns:   func(key []byte) bool { return match.SortOfKey(key) == match.Hosted },
-	Admit:  admit,
-	State:  grid.StateOf(New, Decode),
-	Things: [2]string{"hosted_matches", "hosted_seats"},
+	Closed:   []grid.StreamKind{grid.StreamMatch},
+	Owns:     func(key []byte) bool { return match.SortOfKey(key) == match.Hosted },
+	Admit:    admit,
+	HoldSeat: holdSeat,
+	State:    grid.StateOf(New, Decode),
+	Things:   [2]string{"hosted_matches", "hosted_seats"},
 }
 
 // gateway serves the operations on the caller's node.

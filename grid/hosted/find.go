@@ -124,6 +124,10 @@ func (g *gateway) list(ctx context.Context, _ *grid.Caller, r *ListRequest) (Pag
 		}
 		return err
 	})
-	isOutdated := func(l Listing) bool { return l == Listing{} || r.Open && !l.isOpen() }
+	isOutdated := func(l Listing) bool {
+		hasEnded := l == Listing{}
+		hasFilledUp := r.Open && !l.isOpen()
+		return hasEnded || hasFilledUp
+	}
 	return Page{slices.DeleteFunc(all, isOutdated), found.Next}, err
 }

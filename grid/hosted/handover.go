@@ -15,7 +15,8 @@ func (s *Matches) update(t *grid.Turn, m *record) {
 	old := s.get(m.key())
 	m.expireSeats(t)
 	needsHost := m.needsHost(t.Stamp)
-	if len(m.seats) == 0 || needsHost && !m.hasHeir() {
+	isOrphaned := needsHost && !m.hasHeir()
+	if len(m.seats) == 0 || isOrphaned {
 		s.end(t, m, session.HostLeft)
 		return
 	}

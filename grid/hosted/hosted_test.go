@@ -1,6 +1,7 @@
 package hosted_test
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"testing"
@@ -14,6 +15,7 @@ import (
 	"github.com/thronggrid/throng/grid/hosted"
 	"github.com/thronggrid/throng/grid/lobby"
 	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/grid/session"
 )
 
@@ -232,6 +234,26 @@ func TestRefusedPlayerHoldsNoSeat(t *testing.T) {
 		w.start(hosted.CreateRequest{Limit: 2}, cat)
 	}
 	wantCode(t, w.enter(cat, id), fault.ResourceExhausted, "too many hosted matches")
+
+	for i := range session.StreamsMax {
+		key := grid.AppendKey(nil, grid.StreamRoom, fmt.Append(nil, "room", i))
+		_, err = do(w, bob, session.Enter, &session.TrackRequest{Key: string(key)})
+		w.want(err, nil)
+	}
+	wantCode(t, w.enter(bob, id), fault.ResourceExhausted, "streams")
+
+	gone := w.player("gone")
+	ctx, disconnect := context.WithCancel(t.Context())
+	err = w.services.HoldSeat(ctx, gone, match.Key(id), func() error {
+		disconnect()
+		return ctx.Err()
+	})
+	w.want(err, context.Canceled)
+
+	// Without a socket, a request about the stream gets the same permission check as a join.
+	_, err = do(w, &grid.Caller{User: gone.User}, presence.List, &presence.ListRequest{Key: match.Key(id), Limit: 1})
+	w.want(err, nil)
+
 	w.want(w.enter(w.player("dan"), id), nil)
 	w.want(w.enter(w.player("eve"), id), nil)
 }

@@ -2,6 +2,7 @@ package hosted_test
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -180,6 +181,20 @@ func (o *model) join(m *naive, a *actor) {
 	}
 }
 
+// holdSeat begins a join that either fails, or stops halfway as if its gateway had died.
+func (o *model) holdSeat(m *naive, a *actor) {
+	var result error
+	if o.random.IntN(2) == 0 {
+		result = errors.New("the join has failed")
+	}
+	err := o.services.HoldSeat(o.t.Context(), a.Caller, match.Key(m.id), func() error { return result })
+	refusal := o.expectSeat(m, a)
+	o.want(err, cmp.Or(refusal, result))
+	if result != nil && !m.isHostedBy(a) {
+		m.members = m.selected(func(x *member) bool { return x.actor != a || x.hasEntered })
+	}
+}
+
 // arrive puts a session on the stream, if it has a reservation or a seat is free.
 func (o *model) arrive(m *naive, a *actor) {
 	if own := m.find(a); own != nil && own.hasEntered {
@@ -312,8 +327,8 @@ func (o *model) act() {
 		if m.host != nil && o.random.IntN(4) > 0 {
 			o.approve(m, m.host.actor, a)
 		}
-	case dice < 25: // a join that stops halfway
-		o.want(o.services.Admit(o.t.Context(), a.Caller, match.Key(m.id)), o.expectSeat(m, a))
+	case dice < 25:
+		o.holdSeat(m, a)
 	case dice < 26: // a backend needs no reservation
 		_, err := do(o.world, &backend, session.Join,
 			&session.JoinRequest{User: a.User, Session: a.Session, Key: string(match.Key(m.id))})

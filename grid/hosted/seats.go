@@ -8,7 +8,7 @@ import (
 	"github.com/thronggrid/throng/grid/session"
 )
 
-// reserveCommand asks for a seat.
+// reserveCommand asks for a seat, or gives up its reservation.
 //
 //codec:generate command
 type reserveCommand struct {
@@ -36,6 +36,19 @@ func (s *Matches) reserve(t *grid.Turn, r reserveCommand) error {
 	added.isApproved = m.isApproved(r.user) // so that a crashed host can take its match over again
 	m.seats = append(m.seats, added)
 	s.update(t, m)
+	return nil
+}
+
+// release drops a guest's reservation. The creator keeps its own, so that it can try again.
+func (s *Matches) release(t *grid.Turn, r reserveCommand) error {
+	m := s.get(r.key)
+	if m == nil || r.session == m.host {
+		return nil
+	}
+	own := m.seatOf(r.session)
+	if own != nil && own.state == reserved {
+		s.Unseat(t, r.key, r.session)
+	}
 	return nil
 }
 

@@ -39,6 +39,7 @@ func (s *Matches) Clone() *Matches { return &Matches{byKey: *s.byKey.Copy()} }
 var commands = grid.Handlers[*Matches]{
 	kindStart:   grid.Command((*Matches).start),
 	kindReserve: grid.Action((*Matches).reserve),
+	kindRelease: grid.Action((*Matches).release),
 	KindStore:   grid.Action((*Matches).store),
 	KindApprove: grid.Action((*Matches).approve),
 	KindRemove:  grid.Action((*Matches).remove),

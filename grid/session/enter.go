@@ -46,9 +46,6 @@ func (d enterHandler) enter(
 	if err := checkTrack(c, []byte(r.Key), []byte(r.Status), r.Hidden); err != nil {
 		return reply, err
 	}
-	if r.Hidden && !c.Server && grid.MatchSort(r.Key) == grid.HostedSort {
-		return reply, errHiddenInHosted // before Admit, which would reserve a seat
-	}
 	slot := grid.SlotOf(c.User[:])
 	for range entersMax {
 		before, err := call.Reply[removalsReply](d.Calls.Query(ctx, slot, KindRemovals,
@@ -59,9 +56,7 @@ func (d enterHandler) enter(
 		if err := d.Admit(ctx, c, []byte(r.Key)); err != nil {
 			return reply, err
 		}
-		body := joinBody{leaveBody{c.User, c.Session, []byte(r.Key)}, []byte(r.Status), r.Hidden,
-			StreamsOf(c.Limits), true, before.count}
-		_, err = d.Calls.Repeat(ctx, slot, KindJoin, appendJoinBody(nil, body))
+		err = d.join(ctx, c, r, before.count)
 		if err == nil && d.Entered != nil {
 			d.Entered(ctx, c, []byte(r.Key))
 		}
@@ -70,6 +65,23 @@ func (d enterHandler) enter(
 		}
 	}
 	return reply, errRemoved
+}
+
+// join puts an admitted session on the stream, unless its count of removals has changed.
+func (d enterHandler) join(
+	ctx context.Context, c *grid.Caller, r *TrackRequest, removals uint64,
+) error {
+	key := []byte(r.Key)
+	body := joinBody{leaveBody{c.User, c.Session, key}, []byte(r.Status), r.Hidden,
+		StreamsOf(c.Limits), true, removals}
+	send := func() error {
+		_, err := d.Calls.Repeat(ctx, grid.SlotOf(c.User[:]), KindJoin, appendJoinBody(nil, body))
+		return err
+	}
+	if d.HoldSeat == nil {
+		return send()
+	}
+	return d.HoldSeat(ctx, c, key, send)
 }
 
 //codec:generate command

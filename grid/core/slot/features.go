@@ -37,6 +37,13 @@ func Ops(s *grid.Services) (all []grid.Op) {
 	s.Admit = func(ctx context.Context, c *grid.Caller, key []byte) error {
 		return admit(ctx, s, c, key)
 	}
+	s.HoldSeat = func(ctx context.Context, c *grid.Caller, key []byte, join func() error) error {
+		f := closedBy(key)
+		if f == nil || f.HoldSeat == nil || c.Server {
+			return join()
+		}
+		return f.HoldSeat(ctx, *s, c, key, join)
+	}
 	s.HasSeat = func(ctx context.Context, user grid.ID, key []byte) (bool, error) {
 		return hasSeat(ctx, s.Calls, user, key)
 	}
