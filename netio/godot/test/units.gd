@@ -30,6 +30,9 @@ func _initialize():
 		for delay in [10, 200]:
 			_link_skips_what_would_queue(rate, delay, 1000)
 			_link_skips_what_would_queue(rate, delay, 6000)
+	_link_limits_resends()
+	_link_limits_what_it_decodes()
+	_link_delivers_a_burst_above_its_intake()
 	_fuzz_decoders()
 	await _calls_fail_before_a_login()
 	_slow_restart_keeps_the_seat()
@@ -146,6 +149,56 @@ func _link_skips_what_would_queue(rate, delay, frame_bytes):
 	var what := "%d B/s, %d ms, %d B: %d updates, up to %d ms late"
 	var result := what % [rate, delay, frame_bytes, ages.size(), ages.max()]
 	_check(ages.max() < age_max and ages.size() > 0.7 * possible, result)
+
+
+# For ten seconds, the other peer acknowledges nothing, and reports a gap or reconnects in each frame.
+func _link_limits_resends():
+	var link := Link.new(16 << 10)
+	link.put(Link.Type.RELIABLE, _bytes(1 << 20))
+	var gap := Link._head(Link.Kind.BATCH_AFTER_GAP, 0, Link.HEAD_BYTES)
+	gap.encode_u32(17, 0xffffffff) # the last serial that it claims to have received
+	var sent := {"bytes": 0}
+	var count := func(_session, batch):
+		sent.bytes += batch.size()
+		return true
+	for frame in 600:
+		var now := frame * 1000.0 / 60
+		if frame % 2 == 0:
+			link.receive(gap, now)
+		else:
+			link.resync(now)
+		link.flush(now, count)
+	_check(sent.bytes > 1 << 20 and sent.bytes < 4 << 20, "%d bytes were resent" % sent.bytes)
+
+
+# For a second, the other peer sends the most batches that the server allows, full of empty records.
+func _link_limits_what_it_decodes():
+	var link := Link.new(16 << 10)
+	link.intake = Link.Budget.new(20_000, 40_000)
+	var batch := Link._head(Link.Kind.BATCH, 0, Link.HEAD_BYTES + 4000 * Link.RECORD_HEAD_BYTES)
+	var decoded := 0
+	for ms in 1000:
+		batch.encode_u32(13, ms + 1) # the serial
+		decoded += link.receive(batch, ms).size()
+	_check(decoded >= 56_000 and decoded <= 64_000, "%d records were decoded" % decoded)
+
+
+func _link_delivers_a_burst_above_its_intake():
+	var sender := Link.new(200)
+	var receiver := Link.new(200)
+	receiver.intake = Link.Budget.new(200, 400)
+	for i in 2000:
+		sender.put(Link.Type.RELIABLE, var_to_bytes(i))
+	var got := []
+	for frame in 1200:
+		var now := frame * 1000.0 / 60
+		var carry := func(_session, batch, to):
+			for record in to.receive(batch, now):
+				got.append(bytes_to_var(record.bytes))
+			return true
+		sender.flush(now, carry.bind(receiver))
+		receiver.flush(now, carry.bind(sender))
+	_check(got == range(2000), "%d of a burst's records have arrived" % got.size())
 
 
 # The decoders must return without a script error.

@@ -1,5 +1,5 @@
 extends RefCounted
-# A token bucket for messages. It may be overdrawn, and then takes longer to recover.
+# A token bucket. It may be overdrawn, and then takes longer to recover.
 
 var _per_ms: float
 var _burst: float
@@ -20,5 +20,5 @@ func exceeds(share: float, now: float) -> bool:
 	return _left > share * _burst
 
 
-func spend(messages: int) -> void:
-	_left -= messages
+func spend(amount: int) -> void:
+	_left -= amount

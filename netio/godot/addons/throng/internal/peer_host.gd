@@ -8,6 +8,10 @@ const ANSWER_EVERY := 200.0
 # How long a connected member of a room may have no link. It outlasts a handover and a farewell.
 const GREET_WITHIN := 15_000.0
 const REPORT_EVERY := 1000.0
+# The packets that one guest can make the host decode: over 300 in each frame at 60 a second. Within
+# the server's limits, a guest could send millions of empty ones, which would freeze the host.
+const GUEST_PACKETS_PER_SECOND := 20_000.0
+const GUEST_PACKETS_BURST := 40_000.0
 
 var refuses := false # new connections
 # Guests wait for the game's next poll, because a listener for one guest may refuse the next. Before
@@ -139,6 +143,7 @@ func _arrive(session: String, token: int) -> void:
 		_drop(_by_session[session], "has restarted")
 	_admitted_at[session] = Clock.now()
 	var link := _add_link(_next_id, session, token)
+	link.intake = Link.Budget.new(GUEST_PACKETS_PER_SECOND, GUEST_PACKETS_BURST)
 	_next_id += 1
 	_unwelcomed[link.id] = true
 	_events.add(Events.Kind.CONNECTED, link.id)

@@ -47,6 +47,10 @@ const MEASURE_AFTER := 2000.0
 # Packets that leave before the frame's other packets: two in each frame, or a burst of broadcasts.
 const EARLY_PER_SECOND := 120.0
 const EARLY_BURST := 128.0
+# The other peer can report a gap in every batch. Resending to it must leave the server's message
+# rate to the other links, so each link resends about two full windows a second.
+const RESENT_BYTES_PER_SECOND := 2.0 * IN_FLIGHT_BYTES_MAX
+const RESENT_BYTES_BURST := 4.0 * IN_FLIGHT_BYTES_MAX
 
 var id: int
 var session: String
@@ -55,6 +59,7 @@ var problem := "" # why the link must be dropped
 var backlog := 0 # the bytes of reliable records that are not acknowledged
 var window := PeerWindow.new()
 var early := Budget.new(EARLY_PER_SECOND, EARLY_BURST)
+var intake: Budget # of received records; null if there is no limit
 var skips := false # unreliable packets
 
 var _batch_bytes: int
@@ -66,7 +71,9 @@ var _kept_bytes := 0
 var _acked := 0
 var _progress_at := 0.0
 var _sent_at := -INF
+var _must_rewind := false
 var _rewound_after := 0 # a serial
+var _resends := Budget.new(RESENT_BYTES_PER_SECOND, RESENT_BYTES_BURST)
 
 var _received := 0
 var _last_serial := 0
@@ -147,7 +154,7 @@ func put(type: int, packet: PackedByteArray, channel := 0) -> bool:
 # Sends all kept records again, and asks the other peer to do the same.
 func resync(now: float) -> void:
 	_drop_loose()
-	_rewind()
+	_must_rewind = true
 	window.restart()
 	_progress_at = now
 	_sent_at = -INF
@@ -161,6 +168,8 @@ func flush(now: float, send: Callable) -> int:
 		_progress_at = now
 	if backlog > STALLED_BYTES_MAX and now - _progress_at > STALLED_AFTER:
 		problem = "it has stopped acknowledging, with 4 MiB of reliable packets waiting"
+	if _must_rewind and _resends.exceeds(0, now):
+		_rewind()
 	var batches := 0
 	while _send_batch(now, send):
 		batches += 1
@@ -185,6 +194,9 @@ func receive(batch: PackedByteArray, now: float) -> Array[Record]:
 	if first > _received: # nothing may overtake a lost spawn
 		_has_gap = true
 		return []
+	# The batch counts as lost. The next one shows a gap if this one had reliable records.
+	if intake and not intake.exceeds(0, now):
+		return []
 	return _read_records(batch, first)
 
 
@@ -202,6 +214,8 @@ func _read_records(batch: PackedByteArray, first: int) -> Array[Record]:
 		record.channel = batch[at + 1]
 		at = start + batch.decode_u16(at + 2)
 		record.bytes = batch.slice(start, at)
+		if intake:
+			intake.spend(1)
 		if record.type < Type.RELIABLE:
 			records.append(record)
 			continue
@@ -255,6 +269,8 @@ func _drop_loose() -> void:
 
 
 func _rewind() -> void:
+	_must_rewind = false
+	_resends.spend(_kept_bytes)
 	_queue = _kept + _queue
 	_kept = []
 	_kept_bytes = 0
@@ -272,7 +288,7 @@ func _take_acknowledgement(batch: PackedByteArray, now: float) -> void:
 		return
 	# All batches behind a lost one report the same gap, and one rewind answers them all.
 	if serial > _rewound_after:
-		_rewind()
+		_must_rewind = true
 	_sent_at = -INF
 
 
