@@ -10,7 +10,7 @@ import (
 	"github.com/thronggrid/throng/lua/internal/compile"
 )
 
-// TestDeliberateDifferences checks the intentional deviations from Lua 5.1 that docs/reference/lua-language.md lists
+// TestDeliberateDifferences checks the intentional deviations from Lua 5.1 that docs/reference/script-languages.md lists
 // for Nakama compatibility.
 func TestDeliberateDifferences(t *testing.T) {
 	expectPrinted(t, [][2]string{
