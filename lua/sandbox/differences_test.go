@@ -10,8 +10,8 @@ import (
 	"github.com/thronggrid/throng/lua/internal/compile"
 )
 
-// TestDeliberateDifferences checks the intentional deviations from Lua 5.1 that docs/reference/script-languages.md lists
-// for Nakama compatibility.
+// TestDeliberateDifferences checks the intentional deviations from Lua 5.1 that
+// docs/reference/script-languages.md lists for Nakama compatibility.
 func TestDeliberateDifferences(t *testing.T) {
 	expectPrinted(t, [][2]string{
 		{`print(1737201600123456, "id" .. 2^53, 2^63, -0, 0/0)`,
