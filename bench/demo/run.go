@@ -145,9 +145,7 @@ func (d *demo) startCluster(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	for i := range places {
-		places[i].PublicURL = "ws://" + places[i].Client
-	}
+	process.AddPublicURLs(places)
 	return d.StartClusterAt(ctx, places)
 }
 

@@ -104,3 +104,11 @@ func canBind(port int) bool {
 	defer closeSocket(fd)
 	return syscall.Bind(fd, &syscall.SockaddrInet4{Port: port, Addr: [4]byte{127, 0, 0, 1}}) == nil
 }
+
+// AddPublicURLs gives each place its client address as its public URL. Throng's SDKs can then move
+// to the node of their match.
+func AddPublicURLs(places []Place) {
+	for i := range places {
+		places[i].PublicURL = "ws://" + places[i].Client
+	}
+}

@@ -69,6 +69,9 @@ func (o *Options) longParts() []part {
 	return []part{
 		versus,
 		of("playing", "scale --population playing --nakama", o.Nakama),
+		of("sdk", "scale --population playing --protocol binary --sessions 800"),
+		of("relay", "scale --population playing --matches relayed --sessions 1000"),
+		of("tables", "tables"),
 		of("network", "peer nakama --database-delay 2ms --nodes 3 --node-delay 1ms --nakama",
 			o.Nakama),
 		of("million", "scale --sessions 1000000 --in-memory"),

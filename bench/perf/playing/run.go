@@ -158,7 +158,8 @@ func (o *Options) trials() (all []*trial) {
 		all = append(all, &trial{name: "1 node", nodes: 1})
 	}
 	nodes := o.Nodes
-	if nodes == 0 && (o.Nakama != "" || o.Binary) {
+	comparesCluster := o.Nakama != "" || o.Binary
+	if nodes == 0 && comparesCluster {
 		nodes = 3
 	}
 	if nodes > 1 {

@@ -129,9 +129,7 @@ func (t *trial) startCluster(ctx context.Context) error {
 		return err
 	}
 	if hasURLs {
-		for i := range places {
-			places[i].PublicURL = "ws://" + places[i].Client
-		}
+		process.AddPublicURLs(places)
 	}
 	err = t.StartClusterAt(ctx, places, runner.Shards(t.nodes)...)
 	if err != nil {

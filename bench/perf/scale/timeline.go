@@ -49,7 +49,8 @@ func newTimeline(u population.Usage) timeline {
 // add accumulates the load processes' statistics. Once per pointEvery, it also appends a point to
 // the timeline and returns that point.
 func (t *timeline) add(phase string, s status, read func() population.Usage) (p point, isNew bool) {
-	if t.since.add(s.Stats); time.Since(t.last.At) < pointEvery {
+	t.since.add(s.Stats)
+	if time.Since(t.last.At) < pointEvery {
 		return p, false
 	}
 	u, acted := read(), t.since.acted()

@@ -35,7 +35,7 @@ func New() *cobra.Command {
 	cli.AddCommands(group, "Get an overview, or compare with other servers", newAll(), newPeer())
 	cli.AddCommands(group, "Measure a feature",
 		newBoards(), newRatings(), newChat(), newPresence(), newSocial(), newMatch(),
-		newMatchmaker(), newScript(), newLua(), newConsole())
+		newTables(), newMatchmaker(), newScript(), newLua(), newConsole())
 	cli.AddCommands(group, "Measure connections and capacity",
 		newConnect(), newHTTP(), newTLS(), newScale(), newOverload(), newSoak(), newIdle())
 	cli.AddCommands(group, "Check guarantees under faults",

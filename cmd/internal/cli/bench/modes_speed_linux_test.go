@@ -116,6 +116,9 @@ func matchModes() []mode {
 			x.want(x.report.Targets[0].Value > 0, "a result against the bare relay")
 		},
 	}, {
+		name: "tables", args: "tables --smoke --tables 3 --seconds 0.3", setUp: with(postgresInstalled), checks: 4,
+		measured: []string{"plain call, p50", "durable call, p50", "wallet call, p99"},
+	}, {
 		// The sockets suffice for the 16 players, but not for the bare relay's too.
 		name: "match cluster", args: "match --smoke --nodes 3 --matches 2 --rate 60 --seconds 1", sockets: 31,
 		measured: []string{"at the rate, deliveries"}, checks: 2,

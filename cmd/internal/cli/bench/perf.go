@@ -50,9 +50,9 @@ Needs redis-server and an otherwise idle machine. The report notes if valkey-ser
 or --baseline is missing. Takes about twenty minutes, or forty with --baseline.
 
 --full measures the results on the manual's Benchmarks page. It adds the comparisons
-with Nakama, playing and quiet players, an aged game, a reshard and scripts, and takes
-about an hour. It needs --nakama, root on Linux, PostgreSQL, 12 GiB of memory and an
-open file limit (ulimit -n) of 20,000.`
+with Nakama, playing and quiet players, card tables, an aged game, a reshard and
+scripts, and takes about an hour. It needs --nakama, root on Linux, PostgreSQL, 12 GiB
+of memory and an open file limit (ulimit -n) of 20,000.`
 
 func newAll() *cobra.Command {
 	var o suite.Options

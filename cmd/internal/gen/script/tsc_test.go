@@ -31,7 +31,8 @@ func TestTypeScript(t *testing.T) {
 	if _, err := os.Stat(tsc); err != nil {
 		needs.Met(t, fmt.Errorf("the TypeScript compiler is not installed: %w", err))
 	}
-	files := examples(t, "README.md", "CONTRIBUTING.md", "docs", "cmd/internal/cli", "grid/script")
+	files := examples(t, "README.md", "CONTRIBUTING.md", "docs", "cmd/internal/cli", "grid/script",
+		"bench/perf/tables")
 	fromGuide := func(name string) bool { return strings.HasPrefix(name, "docs/howto/modules.md/") }
 	if !slices.ContainsFunc(slices.Collect(maps.Keys(files)), fromGuide) {
 		t.Error("found no example in the guide to modules")
