@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"os"
 	"path/filepath"
 	"testing"
@@ -44,6 +45,9 @@ func (v *testServer) clear() {
 	if v.set == nil {
 		return
 	}
+	// Eve's absent sessions would keep their seats, and a user can be in only a few hosted matches.
+	// This fails if the test has closed the match.
+	_ = v.set.callers[backend].sdk.HostedClose(context.Background(), *v.set.inHosted())
 	for _, a := range v.set.callers {
 		a.frames.Close()
 		a.sdk.Close()
