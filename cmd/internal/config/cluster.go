@@ -109,8 +109,9 @@ const publicURLBytesMax = 512
 
 func checkPublicURL(text string) error {
 	u, err := neturl.Parse(text)
+	isWebSocket := err == nil && (u.Scheme == "ws" || u.Scheme == "wss")
 	switch {
-	case err != nil || u.Scheme != "ws" && u.Scheme != "wss" || isWildcard(u.Hostname()):
+	case !isWebSocket || isWildcard(u.Hostname()):
 		return errors.New("want wss://host/path or ws://host:port, as players would dial it")
 	case u.User != nil || u.Fragment != "":
 		return errors.New("want a URL without a user, password or #fragment")

@@ -158,7 +158,8 @@ func readAnswer(in *pack.Cursor) answer {
 func (j *history) noteAnswer(what, key uint64, reply []byte, err error) {
 	// An interruption cancels the calls that follow it, and the next run must not see their errors.
 	isInterrupted := j.running != nil && j.running.Err() != nil
-	if err == nil || !isTransient(err) && !isInterrupted {
+	isFinalError := err != nil && !isTransient(err) && !isInterrupted
+	if err == nil || isFinalError {
 		j.buffer(what, key, reply, err)
 	}
 }

@@ -93,10 +93,12 @@ func (l *Loop) TakePush(k *conns.Conn) (frames []byte, count int) {
 	n := &l.links[at-1]
 	key := n.segment.key
 	frames, ends := n.broadcast.in(k.Protocol(), n.segment)
-	if count = n.segment.count; !n.segment.chosen.none() {
+	count = n.segment.count
+	if !n.segment.chosen.none() {
 		var more bool
 		listener := l.listenerOf(memberOf(k))
-		if frames, count, more = n.take(frames, ends, &listener); more {
+		frames, count, more = n.take(frames, ends, &listener)
+		if more {
 			return k.HoldEarly(key, frames), count
 		}
 	}
