@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/meter"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/fault"
@@ -56,11 +57,11 @@ func (h *Host) Watch(ctx context.Context, d time.Duration) (*Heat, error) {
 			Message: "another watch is running on this node; retry shortly"}
 	}
 	defer h.watcher.Store(nil)
-	over, began := make(chan struct{}), h.clock.Micros()
-	timer := h.clock.AfterFunc(d, func() { close(over) })
-	defer timer.Stop()
+	began := h.clock.Micros()
+	over := clock.NewAlarm(h.clock, d)
+	defer over.Stop()
 	select {
-	case <-over:
+	case <-over.C:
 	case <-ctx.Done():
 	case <-h.stop:
 	}

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/thronggrid/throng/grid/core/clock"
 )
 
 // A candidate requests votes only after it has stored its term. Until then, the other voters know
@@ -13,7 +15,8 @@ import (
 // second election every time, and split the vote. So before a granted pre-vote counts, the replica
 // asks its rivals whether one of them is standing already.
 
-// rivalWaitDivisor limits the wait for a rival's answer, as a fraction of HeartbeatTimeout.
+// rivalWaitDivisor limits the wait for a rival's answer, as a fraction of HeartbeatTimeout. That is
+// half of the time between two candidates' turns; see staggerDivisor.
 const rivalWaitDivisor = 10
 
 // errStanding is a candidate's reply to a pre-vote. Other nodes recognise it by its text.
@@ -70,16 +73,15 @@ func (t *transport) rivalStands(
 			asked++
 		}
 	}
-	late := make(chan struct{})
-	timer := t.clock.AfterFunc(t.timeout/rivalWaitDivisor, func() { close(late) })
-	defer timer.Stop()
+	late := clock.NewAlarm(t.clock, t.timeout/rivalWaitDivisor)
+	defer late.Stop()
 	for range asked {
 		select {
 		case reply := <-replies:
 			if isStanding(reply) {
 				return true
 			}
-		case <-late: // a silent rival must not prevent an election
+		case <-late.C: // a silent rival must not prevent an election
 			return false
 		}
 	}

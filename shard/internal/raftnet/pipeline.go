@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/thronggrid/throng/grid/core/clock"
 )
 
 // pipelineMax is how many requests may be in flight to one node, including replies that Raft has
@@ -75,13 +77,12 @@ func (p *pipeline) enter() error {
 	// The pipeline may be full of empty requests that are delayed for batching, so send them now. A
 	// leadership transfer creates many such requests, and blocks writes until they are answered.
 	p.t.net.heartbeats.flush()
-	late := make(chan struct{})
-	timer := p.t.net.options.Clock.AfterFunc(callTimeout, func() { close(late) })
-	defer timer.Stop()
+	late := clock.NewAlarm(p.t.net.options.Clock, callTimeout)
+	defer late.Stop()
 	select {
 	case p.room <- struct{}{}:
 		return nil
-	case <-late:
+	case <-late.C:
 		return ErrTimeout
 	case <-p.stop:
 		return raft.ErrPipelineShutdown

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/shard/peer"
 )
 
@@ -156,14 +157,13 @@ func (s *sending) send(as pieceType, body []byte) {
 
 // wait waits for the reply to the oldest unanswered snapshot chunk.
 func (s *sending) wait(timeout time.Duration) (reply, error) {
-	late := make(chan struct{})
-	timer := s.t.net.options.Clock.AfterFunc(timeout, func() { close(late) })
-	defer timer.Stop()
+	late := clock.NewAlarm(s.t.net.options.Clock, timeout)
+	defer late.Stop()
 	select {
 	case r := <-s.window:
 		s.inFlight--
 		return r, r.err
-	case <-late:
+	case <-late.C:
 		return reply{}, ErrTimeout
 	case <-s.t.stop:
 		return reply{}, raft.ErrTransportShutdown
