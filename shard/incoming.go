@@ -37,7 +37,8 @@ type incoming struct {
 	stop   func()
 }
 
-// partsInMemory is how many parts of an incoming slot are kept in memory. The rest go to disk.
+// partsInMemory is how many parts of an incoming slot are kept in memory. The rest go to disk. So a
+// slot of up to about half a megabyte needs no disk, and a large one is not in memory twice.
 const partsInMemory = 32
 
 func newIncoming(to disks) *incoming {
@@ -120,7 +121,8 @@ func (in *incoming) build(d *pack.Decoder) error {
 	for {
 		c := d.Next()
 		more := c.Fields(changeFields)
-		at, level := c.Int(), c.Uint()
+		at := c.Int()
+		level := c.Uint()
 		fences, err := grid.ReadFences(c)
 		if err != nil {
 			return err
@@ -133,7 +135,8 @@ func (in *incoming) build(d *pack.Decoder) error {
 			return err
 		}
 		in.fences = fences
-		in.turn.Fences, in.turn.FeatureLevel = fences, level
+		in.turn.Fences = fences
+		in.turn.FeatureLevel = level
 		room = in.slot.Apply(&in.turn, at, &command, room[:0])
 	}
 }

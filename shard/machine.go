@@ -24,6 +24,9 @@ const (
 	dueBytes     = 2 << 10
 )
 
+// migrationLevel is the feature level from which shards execute the steps of a migration.
+const migrationLevel = 2
+
 // Machine is the state of one shard: a map of slots.
 type Machine struct {
 	// mu is write-locked while entries are applied, and read-locked by queries.
@@ -76,7 +79,9 @@ func (m *Machine) Apply(index uint64, e *Entry, results Results, effects *grid.E
 	if e.Level > m.level {
 		m.setLevel(e.Level)
 	}
-	m.turn.Fences, m.turn.FeatureLevel, m.turn.Effects = m.fences, m.level, effects
+	m.turn.Fences = m.fences
+	m.turn.FeatureLevel = m.level
+	m.turn.Effects = effects
 	defer m.run.release()
 	for {
 		more, err := m.run.read(e)
@@ -129,7 +134,7 @@ func (m *Machine) Expect(level uint64) {
 
 // apply executes a command on its slot and appends the outcome to out.
 func (m *Machine) apply(at int64, c *slot.Command, out []byte) []byte {
-	if slot.IsMove(c.Kind) && m.level >= 2 { // migration requires feature level 2
+	if slot.IsMove(c.Kind) && m.level >= migrationLevel {
 		return m.applyStep(c, out)
 	}
 	p := &m.slots.page(c.Slot)[c.Slot%slotsPerPage]
@@ -145,7 +150,8 @@ func (m *Machine) apply(at int64, c *slot.Command, out []byte) []byte {
 		p.slot = slot.New()
 	}
 	out = p.slot.Apply(&m.turn, at, c, out)
-	p.due, p.expiry = p.slot.Due(), p.slot.ExpiryDue()
+	p.due = p.slot.Due()
+	p.expiry = p.slot.ExpiryDue()
 	if p.upgrade || m.level < grid.StatusLevel {
 		p.upgrade = p.slot.NeedsUpgrade()
 	}
@@ -178,12 +184,14 @@ func (m *Machine) sweep(at int64, c *slot.Command) {
 	m.turn.Fences = m.fences
 	swept := 0
 	one := func(i grid.Slot) {
-		if swept++; swept%sweptPerLock == 0 {
+		swept++
+		if swept%sweptPerLock == 0 {
 			m.admitQueries()
 		}
 		if i != c.Slot {
 			other := *c
-			other.Slot, other.ID = i, grid.RequestID{}
+			other.Slot = i
+			other.ID = grid.RequestID{}
 			m.apply(at, &other, nil)
 		}
 	}
@@ -212,7 +220,7 @@ func (m *Machine) Stranded(fences grid.Fences, limit int) (all []Stranded) {
 		for s := from; s < from+slotsPerPage && len(all) < limit; s++ {
 			if one := m.slots.get(s); one != nil {
 				one.Stranded(fences, func(user grid.ID, at grid.Address) bool {
-					all = append(all, Stranded{s, user, at})
+					all = append(all, Stranded{Slot: s, User: user, Address: at})
 					return len(all) < limit
 				})
 			}
@@ -273,7 +281,8 @@ func (m *Machine) Due(now int64, out []grid.Slot) []grid.Slot {
 		}
 		for k := range p {
 			due := m.dueAt(&p[k])
-			if first = min(first, due); due <= now {
+			first = min(first, due)
+			if due <= now {
 				out = append(out, grid.Slot(i*slotsPerPage+k))
 			}
 		}
@@ -391,7 +400,8 @@ func (m *Machine) Clone() *Machine {
 	cloned := 0
 	for i, s := range m.slots.all() {
 		c.slots.page(i)[i%slotsPerPage].slot = s.Clone()
-		if cloned++; cloned%clonedPerLock == 0 {
+		cloned++
+		if cloned%clonedPerLock == 0 {
 			m.admitQueries()
 		}
 	}

@@ -82,7 +82,8 @@ func (t *Table) Since(s grid.Slot) uint64 {
 func (t *Table) next() *Table {
 	c := *t
 	c.Version++
-	c.migrations, c.settled = slices.Clone(t.migrations), slices.Clone(t.settled)
+	c.migrations = slices.Clone(t.migrations)
+	c.settled = slices.Clone(t.settled)
 	return &c
 }
 
@@ -95,7 +96,7 @@ func (t *Table) Reshard(order uint64, add int, all []Destination) *Table {
 	c.shards += add
 	for _, d := range all {
 		if c.Shard(d.Slot) != d.To {
-			c.migrations = append(c.migrations, Migration{d.Slot, d.To, c.Version})
+			c.migrations = append(c.migrations, Migration{Slot: d.Slot, To: d.To, Epoch: c.Version})
 		}
 	}
 	c.planned = len(c.migrations)
@@ -169,7 +170,8 @@ func (t *Table) Switch(all []Move) *Table {
 // progress. For every one that is, it calls each with the copy and the migration's index in the
 // copy's list.
 func (t *Table) change(all []Move, each func(c *Table, i int)) *Table {
-	c, changed := t.next(), false
+	c := t.next()
+	changed := false
 	for _, m := range all {
 		i, is := slices.BinarySearchFunc(c.migrations, m.Slot, bySlot)
 		if is && c.migrations[i].Epoch == m.Epoch {
@@ -226,7 +228,7 @@ func (t *Table) decodeMigrations(c *pack.Cursor) error {
 		if err != nil || to >= uint64(t.shards) {
 			return fmt.Errorf("invalid migration to shard %d of %d: %w", to, t.shards, err)
 		}
-		t.migrations = append(t.migrations, Migration{s, int(to), c.Uint()})
+		t.migrations = append(t.migrations, Migration{Slot: s, To: int(to), Epoch: c.Uint()})
 	}
 	last = -1
 	for range c.Array() / 2 {

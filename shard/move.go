@@ -45,7 +45,7 @@ type place struct {
 }
 
 func (m *Machine) place(s grid.Slot) place {
-	return place{m.slots.page(s), s, int(s % slotsPerPage)}
+	return place{page: m.slots.page(s), slot: s, at: int(s % slotsPerPage)}
 }
 
 func (p *place) serve(s *slot.Slot) { p.put(p.at, s) }
@@ -80,8 +80,15 @@ func (m *Machine) DiscardedBytes() int64 { return m.discarded.Load() }
 
 // elsewhere reports whether a migration keeps this shard from serving the slot.
 func (x *move) elsewhere() bool {
-	return x != nil && (x.gone || x.in != nil || x.out != nil && x.out.held != nil)
+	if x == nil {
+		return false
+	}
+	isFrozen := x.out != nil && x.out.held != nil
+	return x.gone || x.in != nil || isFrozen
 }
+
+// isActive reports whether this shard serves the slot, and no migration of it is in progress.
+func (x *move) isActive() bool { return x.in == nil && x.out == nil && !x.gone }
 
 // clone copies a slot's migration state, for use in a snapshot.
 func (x *move) clone() *move {
@@ -193,9 +200,11 @@ func (m *Machine) beginMove(epoch uint64, x *move, p place) error {
 	if p.page[p.at].slot == nil {
 		p.serve(slot.New())
 	}
-	x.epoch, x.out = epoch, &outgoing{}
+	x.epoch = epoch
+	x.out = &outgoing{}
 	if m.turn.Effects != nil { // only the proposing node needs a copy to send to the target
-		x.out.copy, x.out.fences = p.page[p.at].slot.Clone(), m.fences
+		x.out.copy = p.page[p.at].slot.Clone()
+		x.out.fences = m.fences
 	}
 	return nil
 }
@@ -220,7 +229,9 @@ func (p *place) checkOutbox(t *grid.Turn) {
 // leave executes a step of the current migration on the source shard.
 func (x *move) leave(t *grid.Turn, kind grid.Kind, b *slot.Move, p place) error {
 	if x.out == nil {
-		if x.gone == (kind == slot.KindMoveDrop) && x.in == nil {
+		// A drop leaves the slot gone, and a cancellation leaves it here.
+		isDone := x.gone == (kind == slot.KindMoveDrop)
+		if isDone && x.in == nil {
 			return nil // this step was already applied
 		}
 		return errStaleMove
@@ -242,7 +253,8 @@ func (x *move) leave(t *grid.Turn, kind grid.Kind, b *slot.Move, p place) error 
 		if x.out.held == nil {
 			return errHere
 		}
-		x.out, x.gone = nil, true
+		x.out = nil
+		x.gone = true
 	}
 	return nil
 }
@@ -273,8 +285,8 @@ func (m *Machine) takePart(b *slot.Move, x *move, p place) error {
 
 func (m *Machine) install(b *slot.Move, x *move, p place) error {
 	switch {
-	case x.in == nil && x.out == nil && !x.gone:
-		return nil // the slot is already active here
+	case x.isActive():
+		return nil
 	case x.in == nil:
 		return errStaleMove
 	case x.in.slot == nil || x.in.next != b.Number || x.in.sum != b.Sum:
@@ -288,12 +300,13 @@ func (m *Machine) install(b *slot.Move, x *move, p place) error {
 // source shard did not, the slot first cleans up their sessions.
 func (m *Machine) activate(b *slot.Move, x *move, p place) error {
 	switch {
-	case x.in == nil && x.out == nil && !x.gone:
-		return nil // the slot is already active here
+	case x.isActive():
+		return nil
 	case x.in == nil || !x.in.whole:
 		return errParts
 	}
-	s, fences := x.in.slot, x.in.fences
+	s := x.in.slot
+	fences := x.in.fences
 	x.in.close()
 	x.in = nil
 	at := s.Stamp()

@@ -26,18 +26,25 @@ const (
 	incomingFields = 6
 )
 
+// The directions in that format.
+const (
+	directionIdle     = 0
+	directionOutgoing = 1
+	directionIncoming = 2
+)
+
 func (x *move) encode(e *pack.Encoder, s grid.Slot) {
 	b := pack.AppendUint(pack.AppendArray(e.Begin(), moveFields), uint64(s))
 	b = pack.AppendBool(pack.AppendUint(b, x.epoch), x.gone)
 	switch {
 	case x.out != nil:
-		e.End(pack.AppendUint(b, 1))
+		e.End(pack.AppendUint(b, directionOutgoing))
 		x.out.encode(e)
 	case x.in != nil:
-		e.End(pack.AppendUint(b, 2))
+		e.End(pack.AppendUint(b, directionIncoming))
 		x.in.encode(e)
 	default:
-		e.End(pack.AppendUint(b, 0))
+		e.End(pack.AppendUint(b, directionIdle))
 	}
 }
 
@@ -94,9 +101,9 @@ func decodeMove(d *pack.Decoder, to disks) (s grid.Slot, x *move, err error) {
 		return 0, nil, fmt.Errorf("invalid migration of slot %d with epoch %d", number, x.epoch)
 	}
 	switch what {
-	case 1:
+	case directionOutgoing:
 		x.out, err = decodeOutgoing(d)
-	case 2:
+	case directionIncoming:
 		x.in, err = decodeIncoming(d, to)
 	}
 	return grid.Slot(number), x, err
@@ -107,7 +114,8 @@ func decodeOutgoing(d *pack.Decoder) (*outgoing, error) {
 	more := c.Fields(outgoingFields)
 	o := &outgoing{first: c.Uint()}
 	changes := c.Uint()
-	overflowed, held := c.Bool(), c.Bool()
+	overflowed := c.Bool()
+	held := c.Bool()
 	if err := c.End(more); err != nil {
 		return nil, err
 	}
@@ -132,15 +140,18 @@ func decodeIncoming(d *pack.Decoder, to disks) (*incoming, error) {
 	more := c.Fields(incomingFields)
 	in := &incoming{disks: to, next: c.Uint(), sum: c.Uint(), whole: c.Bool()}
 	var err error
-	if in.fences, err = grid.ReadFences(c); err != nil {
+	in.fences, err = grid.ReadFences(c)
+	if err != nil {
 		return nil, err
 	}
-	parts, built := c.Uint(), c.Bool()
+	parts := c.Uint()
+	built := c.Bool()
 	if err := c.End(more); err != nil {
 		return nil, err
 	}
 	if built {
-		if in.slot, err = slot.Decode(d); err != nil {
+		in.slot, err = slot.Decode(d)
+		if err != nil {
 			return nil, err
 		}
 	}

@@ -10,7 +10,8 @@ import (
 )
 
 // ChangesBytesMax limits the recorded changes of an outgoing slot. If it is exceeded, the
-// migration must restart.
+// migration must restart. Every replica of the source holds them in memory. The limit decides the
+// outcome of a freeze, so changing it needs a feature level.
 const ChangesBytesMax = 64 << 20
 
 // ErrOverflow ends an attempt to move a slot.
@@ -50,7 +51,9 @@ func (o *outgoing) add(change []byte) {
 	o.changes = append(o.changes, change)
 	o.bytes += len(change)
 	if o.bytes > ChangesBytesMax {
-		o.changes, o.bytes, o.overflowed = nil, 0, true
+		o.changes = nil
+		o.bytes = 0
+		o.overflowed = true
 	}
 }
 
@@ -66,7 +69,9 @@ func (o *outgoing) forget(number uint64) {
 // clone copies the migration state of a departing slot, for use in a snapshot.
 func (o *outgoing) clone() *outgoing {
 	c := *o
-	c.copy, c.fences, c.changes = nil, nil, slices.Clip(o.changes)
+	c.copy = nil
+	c.fences = nil
+	c.changes = slices.Clip(o.changes)
 	if o.held != nil {
 		c.held = o.held.Clone()
 	}

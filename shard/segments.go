@@ -19,7 +19,9 @@ type disks struct {
 	arrivals Arrivals
 }
 
-func (m *Machine) disks() disks { return disks{m.turn.Swap, m.partsSwap, m.segments, m.arrivals} }
+func (m *Machine) disks() disks {
+	return disks{swap: m.turn.Swap, parts: m.partsSwap, segments: m.segments, arrivals: m.arrivals}
+}
 
 // UsePartsSwap sets the disk for the parts of arriving slots. Call it before the first Apply or
 // Decode.

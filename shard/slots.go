@@ -69,9 +69,13 @@ func (s *slots) page(at grid.Slot) *page {
 
 // put stores a slot, which may be nil, and caches the time of its next timer.
 func (p *page) put(at int, one *slot.Slot) {
-	p[at].slot, p[at].due, p[at].expiry = one, math.MaxInt64, math.MaxInt64
-	if p[at].upgrade = one != nil && one.NeedsUpgrade(); one != nil {
-		p[at].due, p[at].expiry = one.Due(), one.ExpiryDue()
+	p[at].slot = one
+	p[at].due = math.MaxInt64
+	p[at].expiry = math.MaxInt64
+	p[at].upgrade = one != nil && one.NeedsUpgrade()
+	if one != nil {
+		p[at].due = one.Due()
+		p[at].expiry = one.ExpiryDue()
 	}
 }
 

@@ -122,7 +122,9 @@ func (m *Machine) DecodeOwn(r io.Reader) (int64, []segment.File, error) {
 func (m *Machine) decodeFrom(r io.Reader, to disks) (int64, error) {
 	fresh := NewMachine()
 	size, err := decode(r, to, func(h head) {
-		fresh.applied, fresh.fences, fresh.level = h.applied, h.fences, max(h.level, 1)
+		fresh.applied = h.applied
+		fresh.fences = h.fences
+		fresh.level = max(h.level, 1)
 	}, func(number int, s *slot.Slot) {
 		s.Swap(m.turn.Swap)
 		fresh.slots.page(grid.Slot(number)).put(number%slotsPerPage, s)
@@ -210,13 +212,18 @@ func decodeValues(
 
 func decodeHead(in *pack.Cursor) (h head, err error) {
 	more := in.Fields(snapshotFields)
-	format, level := in.Uint(), in.Uint()
-	h.level, h.applied, h.slots = level, in.Uint(), in.Uint()
-	if in.Err() == nil && (format != snapshotFormat || level > Level()) {
+	format := in.Uint()
+	level := in.Uint()
+	h.level = level
+	h.applied = in.Uint()
+	h.slots = in.Uint()
+	isReadable := format == snapshotFormat && level <= Level()
+	if in.Err() == nil && !isReadable {
 		return h, fmt.Errorf("decode a snapshot: format %d at level %d, this program reads %d "+
 			"at %d; run a newer one", format, level, snapshotFormat, Level())
 	}
-	if h.fences, err = grid.ReadFences(in); err == nil {
+	h.fences, err = grid.ReadFences(in)
+	if err == nil {
 		if more > 0 {
 			h.moves = in.Uint()
 			more--

@@ -37,7 +37,8 @@ func (m *Machine) Strays(t *Table, number int) (all []Stray) {
 		x := m.slots.move(s)
 		epoch, is := x.strayEpoch(t, s)
 		if is {
-			all = append(all, Stray{s, epoch, x != nil && x.epoch == t.Since(s)})
+			switched := x != nil && x.epoch == t.Since(s)
+			all = append(all, Stray{Slot: s, Epoch: epoch, Switched: switched})
 		}
 	}
 	return all

@@ -177,7 +177,8 @@ func (t *Table) Append(b []byte) []byte {
 	moved := len(t.migrations)+len(t.settled) > 0 || t.pace != Pace{} || t.order != 0
 	switch {
 	case t.restore != nil:
-		b, moved = pack.AppendArray(b, tableFields+4), true
+		b = pack.AppendArray(b, tableFields+4)
+		moved = true
 	case moved:
 		b = pack.AppendArray(b, tableFields+3)
 	default:
@@ -203,9 +204,11 @@ func DecodeTable(b []byte) (*Table, error) {
 	c := pack.NewCursor(b)
 	n := c.Array()
 	t := &Table{Version: c.Uint()}
-	shards, slots := c.Uint(), c.Array()
-	if c.Err() == nil &&
-		(n < tableFields || shards < 1 || shards > ShardsMax || slots != grid.Slots) {
+	shards := c.Uint()
+	slots := c.Array()
+	shardsInRange := 1 <= shards && shards <= ShardsMax
+	isValid := n >= tableFields && shardsInRange && slots == grid.Slots
+	if c.Err() == nil && !isValid {
 		return nil, fmt.Errorf("decode a slot table: %d shards, %d slots", shards, slots)
 	}
 	t.shards = int(shards)

@@ -175,7 +175,9 @@ func (c *Cache) Put(version uint64, user grid.ID, account []byte) {
 	defer s.Unlock()
 	slotBytesMax := c.o.BytesMax / grid.Slots
 	size := int64(len(user) + len(account))
-	if s.version != version || size > slotBytesMax/2 {
+	isOutdated := s.version != version  // invariant I3 in doc.go
+	isTooLarge := size > slotBytesMax/2 // it would displace most of the slot's accounts
+	if isOutdated || isTooLarge {
 		return
 	}
 	key := string(user[:])
@@ -216,7 +218,8 @@ func (c *Cache) nodeChanged(e peer.Event) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	p := &poller{node: e.Node.Node()}
-	if delete(c.pollers, p.node); e.State == peer.Up && c.pollers != nil {
+	delete(c.pollers, p.node)
+	if e.State == peer.Up && c.pollers != nil {
 		c.pollers[p.node] = p
 		c.o.Clock.AfterFunc(0, func() { c.poll(p) })
 	}
@@ -242,6 +245,7 @@ func (c *Cache) poll(p *poller) {
 			return
 		}
 		c.renew(&r, sent+leaseTime.Microseconds())
+		// The next poll confirms the changes, so the accounts must have been dropped by now.
 		p.seen = r.at
 		c.poll(p)
 	})
@@ -295,7 +299,9 @@ func (c *Cache) Metrics(r *metrics.Registry) {
 	var hits, misses uint64
 	var bytes int64
 	if c != nil {
-		hits, misses, bytes = c.hits.Load(), c.misses.Load(), c.bytes.Load()
+		hits = c.hits.Load()
+		misses = c.misses.Load()
+		bytes = c.bytes.Load()
 	}
 	r.Counter("throng_account_cache_hits_total",
 		"Lookups of another node's accounts, as in token checks, that needed no message.", hits)

@@ -72,7 +72,7 @@ func (v *Invalidator) Invalidate(shard int, term uint64, users []grid.ID, done f
 	defer v.finish(false)
 	v.latest += uint64(len(users))
 	v.changes = append(v.changes, users...)
-	if len(v.changes) > 2*changesKept {
+	if len(v.changes) > 2*changesKept { // trim rarely, so that each change is copied only once
 		v.changes = slices.Clone(v.changes[len(v.changes)-changesKept:])
 	}
 	w := &wait{number: v.latest, after: v.ticks + leaseTicks, done: done}
@@ -116,7 +116,8 @@ func (v *Invalidator) finish(renewAll bool) {
 	var calls []func()
 	for _, g := range v.gateways {
 		now := position{v.o.Host.Origin(), v.latest}
-		if answer := g.answer; answer != nil && (renewAll || g.seen != now) {
+		isDue := renewAll || g.seen != now
+		if answer := g.answer; answer != nil && isDue {
 			reply := v.renewal(g, now)
 			calls = append(calls, func() { answer(reply) })
 			g.answer = nil
@@ -125,7 +126,8 @@ func (v *Invalidator) finish(renewAll bool) {
 	}
 	confirmed := v.confirmed()
 	v.waits = slices.DeleteFunc(v.waits, func(w *wait) bool {
-		ok := w.late || w.number <= confirmed && w.after <= v.ticks
+		isConfirmed := w.number <= confirmed && w.after <= v.ticks
+		ok := w.late || isConfirmed // invariant I4 in doc.go
 		if ok || v.closed {
 			w.timer.Stop()
 			calls = append(calls, func() { w.done(ok) })

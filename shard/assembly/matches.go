@@ -12,7 +12,8 @@ import (
 // HostMatches creates the host for this node's authoritative matches and subscribes it to cluster
 // events. It sets o.Cluster and o.Gateways. Call it after Join.
 func (n *Node) HostMatches(o authoritative.Options) *authoritative.Host {
-	o.Cluster, o.Gateways = hosts{n}, n.Forwarder
+	o.Cluster = hosts{n}
+	o.Gateways = n.Forwarder
 	h := authoritative.NewHost(o)
 	n.matches.Store(h)
 	return h
@@ -38,7 +39,8 @@ func (n *Node) wakeMatchHost(slots *grid.SlotSet) {
 // are all free to move.
 func (n *Node) eachSlot(vacate func(*authoritative.Host, grid.Slot) bool) func(shard int) bool {
 	return func(shard int) bool {
-		h, free := n.matches.Load(), true
+		h := n.matches.Load()
+		free := true
 		for s := range grid.Slot(grid.Slots) {
 			if h != nil && n.Shards.ShardOf(s) == shard {
 				free = vacate(h, s) && free

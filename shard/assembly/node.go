@@ -72,9 +72,13 @@ func Open(o Options) (*Node, error) {
 		chans.Wake(n.changed)
 	})
 	h := o.Host
-	h.Meta, h.Leads = n.Topology, n.leads
+	h.Meta = n.Topology
+	h.Leads = n.leads
 	h.MayLead = func() bool {
-		return n.member.Load().MayLead(h.Clock) && (o.Host.MayLead == nil || o.Host.MayLead())
+		if !n.member.Load().MayLead(h.Clock) {
+			return false
+		}
+		return o.Host.MayLead == nil || o.Host.MayLead()
 	}
 	h.Fetch = n.fetch
 	h.OnIncoming = n.slotArriving
@@ -83,10 +87,12 @@ func Open(o Options) (*Node, error) {
 		return n.rafts.Transport(n.Shards.Origin().Node(), group)
 	}
 	var err error
-	if n.Shards, err = host.Open(h); err != nil {
+	n.Shards, err = host.Open(h)
+	if err != nil {
 		return nil, err
 	}
-	if n.peers, err = o.Peers(n.Shards); err != nil {
+	n.peers, err = o.Peers(n.Shards)
+	if err != nil {
 		return nil, errors.Join(err, n.Shards.Close())
 	}
 	n.rafts = raftnet.New(raftnet.Options{Peers: n.peers, Clock: h.Clock, Random: o.Random})
@@ -133,11 +139,16 @@ func (n *Node) Join(ctx context.Context, o cluster.Options) (err error) {
 		n.Shards.Listen(n.pushed)
 		begin(id)
 	}
-	o.Host, o.Meta, o.Changed, o.Peers = n.Shards, n.Topology, n.changed, n.peers
+	o.Host = n.Shards
+	o.Meta = n.Topology
+	o.Changed = n.changed
+	o.Peers = n.peers
 	o.MayBalance = n.eachSlot((*authoritative.Host).Vacate)
 	o.Report = n.reportOwn(o.Report)
-	o.Leader, o.TableChanged = n.Router.Leader, n.tableChanged
-	if n.Cluster, err = cluster.Open(ctx, o); err != nil {
+	o.Leader = n.Router.Leader
+	o.TableChanged = n.tableChanged
+	n.Cluster, err = cluster.Open(ctx, o)
+	if err != nil {
 		return err
 	}
 	n.member.Store(n.Cluster)
@@ -160,6 +171,7 @@ func (n *Node) Metrics(r *metrics.Registry) {
 
 // Close stops all of the node's components. Every pending command receives a result.
 func (n *Node) Close() error {
+	// The mover needs the cluster and the router, and all three need the shards, which stop last.
 	var errs []error
 	if m := n.mover.Load(); m != nil {
 		m.Close()
@@ -198,10 +210,19 @@ func (n *Node) replicas(number int, out []uint32) []uint32 {
 // ready reports whether a migration's target shard has at least as many voters as its source, and
 // whether the slot's matches can follow it.
 func (n *Node) ready(s grid.Slot, from, to int) bool {
-	t, h := n.Topology.Topology(), n.matches.Load()
-	return max(from, to) < len(t.Shards) &&
-		len(t.Shards[to].Voters) >= len(t.Shards[from].Voters) &&
-		(h == nil || n.Router.Leader(to) == n.Shards.Origin().Node() || h.End(s))
+	t := n.Topology.Topology()
+	h := n.matches.Load()
+	if max(from, to) >= len(t.Shards) {
+		return false
+	}
+	if len(t.Shards[to].Voters) < len(t.Shards[from].Voters) {
+		return false
+	}
+	if h == nil || n.Router.Leader(to) == n.Shards.Origin().Node() {
+		return true // no match has to leave this node
+	}
+	// This comes last, because it starts to end the slot's matches.
+	return h.End(s)
 }
 
 // slotArriving is called when a slot starts migrating to a shard led by this node, and again with

@@ -21,7 +21,8 @@ import (
 
 const (
 	// cutTries is the number of attempts to capture all shards at one point in time (a cut). An
-	// attempt can fail during a leader change.
+	// attempt can fail during a leader change, which takes about two seconds if the old leader is
+	// silent. The pauses add up to a little more.
 	cutTries = 10
 	cutPause = 300 * time.Millisecond
 	// pieceTimeout is how long a node may take to send one piece of a shard's state.
@@ -37,7 +38,8 @@ func (n *Node) Backup(
 	var sum backup.Summary
 	b := &clusterBackup{Node: n, ctx: ctx, urgent: true}
 	err := b.run(func(source *backup.Source) (err error) {
-		source.Node.Version, source.Secrets = version, secrets
+		source.Node.Version = version
+		source.Secrets = secrets
 		sum, err = backup.Write(w, source)
 		return err
 	})
@@ -55,8 +57,10 @@ func (b *clusterBackup) run(f func(*backup.Source) error) error {
 	defer b.end()
 	source, err := b.cut()
 	for range cutTries - 1 {
-		if err == nil || fault.CodeOf(err) != fault.Unavailable ||
-			clock.Sleep(b.ctx, b.clock, cutPause) != nil {
+		if err == nil || fault.CodeOf(err) != fault.Unavailable {
+			break
+		}
+		if stopped := clock.Sleep(b.ctx, b.clock, cutPause); stopped != nil {
 			break
 		}
 		b.end()
@@ -93,7 +97,7 @@ type clusterBackup struct {
 // askAll sends a backup step to all nodes concurrently, and fails if any node fails.
 func (b *clusterBackup) askAll(step cutStep, take func(node uint32, body []byte) error) error {
 	errs := b.collect(b.ctx, len(b.nodes), heldMax, func(i int, answered peer.Done) {
-		b.call(b.nodes[i], encode(&stepRequest{b.id, step, 0}), answered)
+		b.call(b.nodes[i], encode(&stepRequest{id: b.id, step: step}), answered)
 	}, func(i int, body []byte) error { return take(b.nodes[i], body) })
 	for i, err := range errs {
 		if err != nil {
@@ -114,7 +118,7 @@ func (b *clusterBackup) keep(written <-chan struct{}) {
 // tell asks all nodes to perform one step of the backup, and ignores their replies.
 func (b *clusterBackup) tell(step cutStep) {
 	for _, node := range b.nodes {
-		b.call(node, encode(&stepRequest{b.id, step, 0}), func([]byte, error) {})
+		b.call(node, encode(&stepRequest{id: b.id, step: step}), func([]byte, error) {})
 	}
 }
 
@@ -162,7 +166,8 @@ func (b *clusterBackup) cut() (*backup.Source, error) {
 	if t.Table.Restore() != nil {
 		return nil, fault.New(fault.Unavailable, "the cluster is still restoring a checkpoint")
 	}
-	if b.table = t.Table; b.paused != nil {
+	b.table = t.Table
+	if b.paused != nil {
 		if err := b.paused(); err != nil {
 			return nil, err
 		}
@@ -210,7 +215,7 @@ func (b *clusterBackup) pull(w io.Writer, node uint32, number int) (digest uint6
 	var p piece
 	for !p.last {
 		err := b.collect(b.ctx, 1, pieceTimeout, func(_ int, answered peer.Done) {
-			b.call(node, encode(&stepRequest{b.id, cutPiece, number}), answered)
+			b.call(node, encode(&stepRequest{id: b.id, step: cutPiece, shard: number}), answered)
 		}, func(_ int, body []byte) error {
 			if err := parse("a piece", body, p.decode); err != nil {
 				return err

@@ -52,7 +52,8 @@ func (x *cutShards) startWriting(argument []byte) error {
 	case x.options.Checkpoints == nil:
 		return fault.New(fault.FailedPrecondition, "the node has no database: set database_url")
 	}
-	slots, written := map[grid.Slot]checkpoint.State{}, make(chan partResult, 1)
+	slots := map[grid.Slot]checkpoint.State{}
+	written := make(chan partResult, 1)
 	for _, at := range j.slots {
 		state, err := takeState(x.copies, at)
 		if err != nil {
@@ -99,7 +100,8 @@ func (x *cutShards) writtenPart() ([]byte, error) {
 	}
 	select {
 	case r := <-x.written:
-		if x.written = nil; r.err != nil {
+		x.written = nil
+		if r.err != nil {
 			return nil, fault.New(fault.Unavailable, "%v", r.err)
 		}
 		return r.part.Encode(), nil

@@ -16,7 +16,8 @@ import (
 const (
 	// copiesMax is how many streams a node serves at once. A new one ends the least recently used.
 	copiesMax = 16
-	// copyIdleMax is how long an unused stream keeps its files on disk.
+	// copyIdleMax is how long an unused stream keeps its files on disk. It must outlast the wait
+	// for one piece.
 	copyIdleMax = 2 * pieceTimeout
 )
 
@@ -124,7 +125,8 @@ func (n *Node) answerCopy(open *copyStreams, r copyRequest) []byte {
 	s := open.take(r.id)
 	if s == nil && r.offset == 0 {
 		var err error
-		if s, err = n.openCopy(r); err != nil {
+		s, err = n.openCopy(r)
+		if err != nil {
 			return refused(err)
 		}
 	}

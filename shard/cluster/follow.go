@@ -71,8 +71,11 @@ func (n *Node) follow() {
 
 // applyTopology updates this node's peers, slot table and replicas to match a topology.
 func (n *Node) applyTopology(t *meta.Topology) error {
-	me, current := t.Node(n.self.number), n.current(t)
-	if me != nil && me.Identity != n.self.identity || me == nil && current {
+	me := t.Node(n.self.number)
+	current := n.current(t)
+	isReplaced := me != nil && me.Identity != n.self.identity
+	isForgotten := me == nil && current // an old topology may be from before this node joined
+	if isReplaced || isForgotten {
 		return ErrRemoved
 	}
 	if err := t.CheckLevels(levelMin, shard.Level()); err != nil {
@@ -81,6 +84,7 @@ func (n *Node) applyTopology(t *meta.Topology) error {
 	if err := n.remember(t, current); err != nil {
 		return err
 	}
+	// The table comes before the replicas, because a shard cannot start without one.
 	n.installTable(t.Table)
 	n.host.SetLevel(t.Level)
 	n.host.SetFences(t.Fences())
@@ -119,12 +123,14 @@ func (n *Node) applyShard(number int, s *meta.Shard, current bool) error {
 	if s.Retired() {
 		return n.endShard(number, current)
 	}
-	part := slices.Contains(s.Replicas, n.self.number) ||
-		slices.Contains(s.Voters, n.self.number) ||
-		slices.Contains(s.Learners, n.self.number) || n.recoveredHere(number, s)
+	isPlaced := slices.Contains(s.Replicas, n.self.number)
+	isMember := slices.Contains(s.Voters, n.self.number) ||
+		slices.Contains(s.Learners, n.self.number)
+	part := isPlaced || isMember || n.recoveredHere(number, s)
 	here, running := n.host.Status(number)
 	if !running {
-		held, err := part, error(nil)
+		held := part
+		var err error
 		if !part { // a replica on disk may be a voter that the topology does not list yet
 			held, err = n.host.Holds(number)
 		}
@@ -133,7 +139,7 @@ func (n *Node) applyShard(number int, s *meta.Shard, current bool) error {
 		}
 		var founders []uint32
 		// Bootstrap the Raft group of a new shard (invariant I2 in doc.go).
-		if s.Index == 0 && slices.Contains(s.Replicas, n.self.number) {
+		if s.Index == 0 && isPlaced {
 			founders = s.Replicas
 		}
 		err = n.host.Start(number, founders)
@@ -182,7 +188,10 @@ func (n *Node) endShard(number int, current bool) error {
 // the local replica's configuration. The topology lags behind Raft, so trusting an older c could
 // drop a replica that has just become a voter.
 func reports(c *meta.Configuration, here *host.Status) bool {
-	return c.Term > here.Term || c.Term == here.Term && c.Index >= here.Configured
+	if c.Term != here.Term {
+		return c.Term > here.Term
+	}
+	return c.Index >= here.Configured
 }
 
 // remember stores the peers' addresses for the next start. After a cluster-wide power loss, they

@@ -14,7 +14,7 @@ import (
 
 const (
 	// A node sends heartbeatsPerDeath heartbeats per Options.DeadAfter, and at least one per
-	// heartbeatMax.
+	// heartbeatMax. So a node can lose several in a row before it is cut off; see Node.fence.
 	heartbeatsPerDeath = 10
 	heartbeatMax       = time.Second
 	// levelMin is the lowest feature level that this program can work at.
@@ -108,6 +108,7 @@ func (n *Node) register() {
 		}
 		switch {
 		case err == nil:
+			// Set registered last, because Node.current relies on since once it is true.
 			n.liveness.since.Store(r.Version)
 			n.liveness.confirm(n.clock.Micros())
 			n.liveness.registered.Store(true)
@@ -165,6 +166,7 @@ func (n *Node) waitsFor(what string, err error) {
 
 // sendHeartbeat sends a heartbeat to the meta leader.
 func (n *Node) sendHeartbeat() {
+	// One interval of silence is normal here. The other half allows for a late reply.
 	lastUnanswered := n.silence() > n.liveness.every*3/2
 	if lastUnanswered {
 		n.askVoters()
@@ -264,7 +266,9 @@ func (n *Node) takeHeartbeat(in *pack.Cursor, answer func([]byte)) {
 func (n *Node) fence() {
 	l := &n.liveness
 	silent := n.silence()
-	cut := l.dead.Load() || silent > n.options.DeadAfter/2 || n.judge.verdict.Load().excluded
+	// Half of DeadAfter leaves time to close the sessions before other nodes may take them over.
+	mayBeDead := l.dead.Load() || silent > n.options.DeadAfter/2
+	cut := mayBeDead || n.judge.verdict.Load().excluded
 	if l.cut.Swap(cut) == cut {
 		return
 	}

@@ -36,7 +36,8 @@ type membership struct {
 }
 
 func readFormat(in *pack.Cursor) (format uint64, err error) {
-	if format = in.Uint(); in.Err() == nil && format != membershipFormat {
+	format = in.Uint()
+	if in.Err() == nil && format != membershipFormat {
 		err = fmt.Errorf("format %d, this program reads %d; run a newer one",
 			format, membershipFormat)
 	}
@@ -135,5 +136,6 @@ func ReadMembership(h *host.Host) (Membership, error) {
 	if err := n.loadMembership(); err != nil {
 		return Membership{}, err
 	}
-	return Membership{n.self.number != 0, n.self.alone, n.self.cluster, n.self.number}, nil
+	return Membership{Known: n.self.number != 0, SingleNode: n.self.alone, Cluster: n.self.cluster,
+		Number: n.self.number}, nil
 }

@@ -92,7 +92,8 @@ func answerOf(answer []byte) (body []byte, leader peer.Node, again bool, err err
 	case o == outcomeDone:
 		body = in.Bytes()
 	case o == outcomeRedirect:
-		leader.Number, again = readNumber(&in), true
+		leader.Number = readNumber(&in)
+		again = true
 		if more > 0 {
 			leader.Address = string(in.String())
 			more--

@@ -122,7 +122,8 @@ func (n *Node) open(ctx context.Context) error {
 	n.generation = max(n.self.generation, n.recovery.generation)
 	others := n.self.peers
 	n.others.Store(&others)
-	n.options.Begin(Identity{n.self.cluster, n.host.Origin(), n.generation})
+	n.options.Begin(Identity{Cluster: n.self.cluster, Origin: n.host.Origin(),
+		Generation: n.generation})
 	if n.generation > n.self.generation {
 		n.recovering.Store(true)
 		n.running.Go(func() {
@@ -173,11 +174,12 @@ func (n *Node) begin() error {
 // ensureNumber obtains a node number, if there is none yet, by joining or founding a cluster.
 func (n *Node) ensureNumber(ctx context.Context) error {
 	o := &n.options
+	wasSingle := n.self.number != 0 && n.self.alone
 	switch {
-	case n.self.number != 0 && n.self.alone && len(o.Join) > 0:
+	case wasSingle && len(o.Join) > 0:
 		return errors.New("this data directory belongs to a single node and cannot join others: " +
 			"start with an empty data directory, or leave --join out")
-	case n.self.number != 0 && n.self.alone && o.Bootstrap:
+	case wasSingle && o.Bootstrap:
 		n.self.alone = false // other nodes may join from now on
 		return n.storeMembership()
 	case n.self.number != 0:
@@ -185,7 +187,8 @@ func (n *Node) ensureNumber(ctx context.Context) error {
 	case len(o.Join) > 0:
 		return n.join(ctx)
 	}
-	n.self.number, n.self.alone = founderNumber, !o.Bootstrap
+	n.self.number = founderNumber
+	n.self.alone = !o.Bootstrap
 	o.Random(n.self.cluster[:])
 	return n.storeMembership()
 }

@@ -33,7 +33,9 @@ const (
 	CheckSpace     = "replica_space"
 )
 
-func degraded(check, text, remedy string) Problem { return Problem{check, text, remedy, false} }
+func degraded(check, text, remedy string) Problem {
+	return Problem{Check: check, Text: text, Remedy: remedy}
+}
 
 // linkProblems describes this node's broken links, and those that a handshake keeps refusing.
 func (n *Node) linkProblems(all fitness.Reports, self uint32) (problems []Problem) {
@@ -42,8 +44,9 @@ func (n *Node) linkProblems(all fitness.Reports, self uint32) (problems []Proble
 		isBroken := slices.Contains(broken, node)
 		text := fmt.Sprintf("has no working link to node %d", node)
 		r := n.refusal(node)
+		isProblem := isBroken || isLasting(r)
 		switch {
-		case r != nil && (isBroken || r.Final() || r.Reason == peer.BadClock):
+		case isProblem && r != nil:
 			reason, remedy, _ := strings.Cut(r.Text, ": ")
 			problems = append(problems, degraded(CheckLinks, text+": "+reason,
 				cmp.Or(remedy, "see the logs of both nodes")))
@@ -53,6 +56,14 @@ func (n *Node) linkProblems(all fitness.Reports, self uint32) (problems []Proble
 		}
 	}
 	return problems
+}
+
+// isLasting reports whether a refusal, which may be nil, needs an operator to end it.
+func isLasting(r *peer.Refusal) bool {
+	if r == nil {
+		return false
+	}
+	return r.Final() || r.Reason == peer.BadClock
 }
 
 func (n *Node) refusal(node uint32) *peer.Refusal {

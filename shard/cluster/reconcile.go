@@ -111,11 +111,13 @@ func (w *world) noteLeader(t *meta.Topology, node uint32, r *Replica) {
 		return
 	}
 	if r.Group != host.MetaGroup && r.Term >= w.terms[r.Group] {
-		w.terms[r.Group], w.Leaders[r.Group] = r.Term, node
+		w.terms[r.Group] = r.Term
+		w.Leaders[r.Group] = node
 	}
 	// Record a new Raft term even if the members are unchanged. A node drops a removed replica only
 	// after the topology has caught up with that replica's term.
-	if c.Term > was.Term || c.Term == was.Term && !same(&c, was) {
+	changedInTerm := c.Term == was.Term && !same(&c, was)
+	if c.Term > was.Term || changedInTerm {
 		w.reports = append(w.reports, &meta.Report{Shard: r.Group, Configuration: c})
 	}
 }

@@ -25,7 +25,8 @@ const (
 	// restartPause is the least time between two restarts of replicas, in case the disk keeps
 	// damaging what they write.
 	restartPause = time.Minute
-	// A voter may lag by repairLagMax entries and still count as a complete copy.
+	// A voter may lag by repairLagMax entries and still count as a complete copy. The nodes answer
+	// a survey at different times, so even a healthy voter may seem to lag.
 	repairLagMax = 1024
 )
 
@@ -150,7 +151,10 @@ func (s *Survey) copiesOf(group int) (leader uint32, others []shardCopy) {
 	for i := range s.Topology.Nodes {
 		node := s.Topology.Nodes[i].Number
 		r := s.replica(node, group)
-		if r != nil && r.Leads && (leading == nil || r.Term > leading.Term) {
+		if r == nil || !r.Leads {
+			continue
+		}
+		if leading == nil || r.Term > leading.Term { // a deposed leader may not know it yet
 			leading = r
 			leader = node
 		}

@@ -129,7 +129,10 @@ func (n *Node) readAnswer(answer []byte, done func(body []byte, err error)) {
 func (n *Node) noteLeader(leader peer.Node) {
 	others := n.others.Load()
 	known := func(o peer.Node) bool { return o.Number == leader.Number }
-	if leader.Address == "" || others != nil && slices.ContainsFunc(*others, known) {
+	if leader.Address == "" {
+		return
+	}
+	if others != nil && slices.ContainsFunc(*others, known) {
 		return
 	}
 	// Dropping the address is safe, since the next redirect repeats it.
@@ -144,8 +147,12 @@ func (n *Node) propose(c meta.Command, done func(reply []byte, err error)) {
 // isPermanent reports whether err is a permanent rejection that a retry cannot fix.
 func isPermanent(err error) bool {
 	var f *fault.Error
-	return errors.As(err, &f) && f.Retry == 0 && !f.Unknown &&
-		f.Code != fault.Unavailable && f.Code != fault.ResourceExhausted
+	if !errors.As(err, &f) {
+		return false
+	}
+	invitesRetry := f.Retry != 0 || f.Unknown
+	isTemporary := f.Code == fault.Unavailable || f.Code == fault.ResourceExhausted
+	return !invitesRetry && !isTemporary
 }
 
 // deadline is a timer that closes c when it expires.

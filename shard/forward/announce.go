@@ -131,7 +131,8 @@ func (f *Forwarder) step() {
 		return
 	}
 	if n.now.none() {
-		n.now, n.mu.next = n.mu.next, reasons{}
+		n.now = n.mu.next
+		n.mu.next = reasons{}
 		n.begin(0)
 	}
 	n.mu.Unlock()

@@ -106,12 +106,14 @@ func (f *Forwarder) Listen(pushes func(*grid.Effects)) { f.listener.Store(&pushe
 
 // Stats returns the forwarder's counters.
 func (f *Forwarder) Stats() Stats {
-	return Stats{f.sent.Load(), f.lost.Load(), f.refused.Load(), f.sets.len()}
+	return Stats{Sent: f.sent.Load(), Lost: f.lost.Load(), Refused: f.refused.Load(),
+		Sets: f.sets.len()}
 }
 
 // Forward delivers an entry's pushes locally and to other nodes. Pass it to grid.Shards.Listen.
 // It modifies the pushes of tapped streams.
 func (f *Forwarder) Forward(e *grid.Effects) {
+	// Number the pushes first, so that a moving player sees the same numbers from both gateways.
 	f.taps.apply(e)
 	f.deliver(e)
 	f.shareStatuses(e)
@@ -144,7 +146,10 @@ func (f *Forwarder) isRemote(e *grid.Effects, p *grid.Push) bool {
 		return node != f.self && node != 0
 	}
 	nodes := e.NodesOf(p)
-	return len(nodes) > 1 || len(nodes) == 1 && nodes[0] != f.self
+	if len(nodes) == 1 {
+		return nodes[0] != f.self
+	}
+	return len(nodes) > 1
 }
 
 // send queues a message for another node, and reports whether it was queued.

@@ -91,8 +91,10 @@ func decodePush(b []byte, at int, e *grid.Effects) (int, error) {
 		Kind: grid.Kind(binary.BigEndian.Uint16(rest)),
 		Slot: grid.Slot(binary.BigEndian.Uint16(rest[2:])),
 	}
-	size, body := binary.BigEndian.Uint16(rest[4:]), binary.BigEndian.Uint32(rest[6:])
-	key, head := int(size&^hasAudience), headBytes
+	size := binary.BigEndian.Uint16(rest[4:])
+	body := binary.BigEndian.Uint32(rest[6:])
+	key := int(size &^ hasAudience)
+	head := headBytes
 	if size&hasAudience != 0 {
 		to, _, err := grid.CutAudience(rest[head:])
 		if err != nil {
@@ -102,7 +104,8 @@ func decodePush(b []byte, at int, e *grid.Effects) (int, error) {
 		head += len(to)
 	}
 	if size == 0 {
-		if head += addressBytes; len(rest) < head {
+		head += addressBytes
+		if len(rest) < head {
 			return 0, fmt.Errorf("header has %d bytes, want %d", len(rest), head)
 		}
 		p.To = grid.Address{

@@ -64,7 +64,7 @@ func (s *sets) keep(key []byte, now *grid.NodeSet) {
 	useful := len(now.Nodes) > 1 && slices.Contains(now.Nodes, s.self)
 	if at == nil {
 		if useful {
-			s.add(stripe, &set{string(key), now.Stamp, epoch}, now.Nodes)
+			s.add(stripe, &set{key: string(key), stamp: now.Stamp, epoch: epoch}, now.Nodes)
 		}
 		return
 	}
@@ -76,7 +76,7 @@ func (s *sets) keep(key []byte, now *grid.NodeSet) {
 		slices.Sort(both)
 		s.nodes.Store(x.key, slices.Compact(both))
 	case useful:
-		*x = set{x.key, now.Stamp, epoch}
+		*x = set{key: x.key, stamp: now.Stamp, epoch: epoch}
 		s.nodes.Store(x.key, slices.Clone(now.Nodes))
 		stripe.order.MoveToBack(at)
 	default:

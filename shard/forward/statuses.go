@@ -168,8 +168,17 @@ func (s *statuses) flush() {
 // flushIn makes sure that flush is called within d. The caller holds the lock.
 func (s *statuses) flushIn(d time.Duration) {
 	at := s.f.options.Clock.Micros() + d.Microseconds()
-	if s.closed || s.timer != nil && (s.timerAt <= at || !s.timer.Stop()) {
+	if s.closed {
 		return
+	}
+	if s.timer != nil {
+		if s.timerAt <= at {
+			return
+		}
+		stopped := s.timer.Stop()
+		if !stopped {
+			return // it has fired, and flushes as soon as it gets the lock
+		}
 	}
 	s.timerAt = at
 	s.timer = s.f.options.Clock.AfterFunc(d, func() {

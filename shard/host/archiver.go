@@ -108,7 +108,9 @@ func (a *archiver) ready() bool {
 	case !some:
 		a.timer.set(neverAt)
 		return false
-	case much && a.pause == 0 || a.at <= a.host.clock.Micros():
+	case much && a.pause == 0: // a large backlog skips the batching delay, but not a backoff
+		return true
+	case a.at <= a.host.clock.Micros():
 		return true
 	}
 	a.timer.set(a.at)
@@ -123,6 +125,7 @@ func (a *archiver) round() {
 		a.fails.Store(false) // nothing waits, for example because the shards have other leaders now
 		return
 	}
+	// Store before acknowledging, because a slot may evict the messages that count as archived.
 	err := a.store()
 	var again grid.SlotSet
 	for _, k := range a.acks {
@@ -142,7 +145,8 @@ func (a *archiver) store() error {
 	if len(a.rows) == 0 {
 		return nil // already archived; only the acknowledgements are missing
 	}
-	rows, began := len(a.rows), a.host.clock.Micros()
+	rows := len(a.rows)
+	began := a.host.clock.Micros()
 	err := a.to.Store(a.rows)
 	a.host.count.stored(rows, began, a.host.clock.Micros(), err)
 	clear(a.rows)
@@ -156,8 +160,10 @@ func (a *archiver) store() error {
 // rest stays queued for the next round. It returns the size of the rows.
 func (a *archiver) gather() int {
 	clear(a.acks)
-	a.rows, a.acks = a.rows[:0], a.acks[:0]
-	pending, bytes := a.in.take(), 0
+	a.rows = a.rows[:0]
+	a.acks = a.acks[:0]
+	pending := a.in.take()
+	bytes := 0
 	for bytes < archiveBytesMax {
 		s, some := pending.After(a.next)
 		if !some {

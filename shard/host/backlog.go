@@ -29,7 +29,8 @@ func (b *backlog) note(slots *grid.SlotSet, bytes int) {
 		return
 	}
 	b.mu.Lock()
-	first, before := b.pending.Empty(), b.bytes
+	first := b.pending.Empty()
+	before := b.bytes
 	b.pending.Merge(slots)
 	b.bytes += bytes
 	much := before < archiveBytesSoon && b.bytes >= archiveBytesSoon
@@ -51,7 +52,8 @@ func (b *backlog) take() grid.SlotSet {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	all := b.pending
-	b.pending, b.bytes = grid.SlotSet{}, 0
+	b.pending = grid.SlotSet{}
+	b.bytes = 0
 	return all
 }
 

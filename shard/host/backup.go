@@ -44,13 +44,15 @@ func (h *Host) Backup(
 	defer c.End()
 	table := h.table.Load() // the shards are paused, so none has used a newer one
 	source := backup.Source{Tables: o.Records.Tables(), Secrets: o.Secrets}
-	if source.Node, err = h.backupNode(o.Version, table); err != nil {
+	source.Node, err = h.backupNode(o.Version, table)
+	if err != nil {
 		return sum, err
 	}
 	source.Node.Settings = append(source.Node.Settings, o.Settings...)
 	source.Pause = c.pause
 	err = o.Records.View(ctx, func(r record.Reader) error {
-		source.Made, source.Records = h.clock.Micros(), r
+		source.Made = h.clock.Micros()
+		source.Records = r
 		all, err := c.Clone()
 		if err != nil {
 			return err
@@ -58,7 +60,8 @@ func (h *Host) Backup(
 		if len(all) < len(h.Groups()) {
 			return fault.New(fault.Unavailable, "this node lost the leadership of a shard; retry")
 		}
-		if source.Shards, err = byNumber(all, table); err != nil {
+		source.Shards, err = byNumber(all, table)
+		if err != nil {
 			return err
 		}
 		sum, err = backup.Write(c.Paced(w), &source)

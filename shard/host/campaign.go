@@ -21,7 +21,8 @@ import (
 const (
 	// campaignMax is the election timeout while votes are outstanding.
 	campaignMax = time.Minute
-	// voteTriesMax is how often a vote is requested from a voter that does not answer in time.
+	// voteTriesMax is how often a vote is requested from a voter that does not answer in time. A
+	// voter syncs before it answers, so a slow disk may need several timeouts.
 	voteTriesMax = 8
 	// reloadPause lets Raft see a new timeout before the pre-vote. If both are waiting, it takes
 	// them in random order, and the wrong order can cost a slow disk another election.

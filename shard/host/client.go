@@ -49,8 +49,11 @@ func (s *stage) reset() {
 	if cap(s.commands) > keptBytesMax {
 		s.commands = nil
 	}
-	s.commands, s.ends = s.commands[:0], s.ends[:0]
-	s.refs, s.confirms, s.group = s.refs[:0], s.confirms[:0], nil
+	s.commands = s.commands[:0]
+	s.ends = s.ends[:0]
+	s.refs = s.refs[:0]
+	s.confirms = s.confirms[:0]
+	s.group = nil
 }
 
 // client implements grid.ShardClient. It belongs to one goroutine, but other goroutines may call
@@ -133,7 +136,8 @@ func (c *client) Confirm(s grid.Slot, ref grid.Ref) error {
 
 // Flush submits all buffered commands and reads to their groups.
 func (c *client) Flush() {
-	commands, anyFull := 0, false
+	commands := 0
+	anyFull := false
 	for _, i := range c.used {
 		s := &c.stages[i]
 		g := s.group
@@ -141,7 +145,8 @@ func (c *client) Flush() {
 			if full, err := g.queue.add(c, s); err != nil {
 				c.refuse(s, err)
 			} else {
-				commands, anyFull = commands+len(s.refs), anyFull || full
+				commands += len(s.refs)
+				anyFull = anyFull || full
 			}
 		}
 		if len(s.confirms) > 0 {

@@ -207,7 +207,8 @@ func (g *Group) openSnapshot(from uint64, has map[segment.Name]bool) (io.ReadClo
 	if err != nil {
 		return nil, err
 	}
-	if len(metas) == 0 || metas[0].Index < from || len(g.segments.newest().gaps) > 0 {
+	isRecent := len(metas) > 0 && metas[0].Index >= from
+	if !isRecent || len(g.segments.newest().gaps) > 0 {
 		g.fsm.askSnapshot()
 		return nil, errSnapshotting
 	}
@@ -215,8 +216,12 @@ func (g *Group) openSnapshot(from uint64, has map[segment.Name]bool) (io.ReadClo
 	if err != nil {
 		return nil, err
 	}
-	head := appendSnapshotHead(make([]byte, 4), snapshotHead{meta.Index, meta.Term,
-		meta.ConfigurationIndex, raft.EncodeConfiguration(meta.Configuration)})
+	head := appendSnapshotHead(make([]byte, 4), snapshotHead{
+		index:              meta.Index,
+		term:               meta.Term,
+		configurationIndex: meta.ConfigurationIndex,
+		configuration:      raft.EncodeConfiguration(meta.Configuration),
+	})
 	binary.BigEndian.PutUint32(head, uint32(len(head)-4))
 	sender := segmentfile.NewSender(data.(*snapshotReader).files,
 		func(name segment.Name) segmentfile.Content {
@@ -232,7 +237,7 @@ func (g *Group) openSnapshot(from uint64, has map[segment.Name]bool) (io.ReadClo
 }
 
 func readSnapshotMeta(r io.Reader) (meta raft.SnapshotMeta, err error) {
-	const bytesMax = 1 << 20
+	const bytesMax = 1 << 20 // far above any real head, so that a bad length cannot exhaust memory
 	var size uint32
 	if err := binary.Read(r, binary.BigEndian, &size); err != nil {
 		return meta, err

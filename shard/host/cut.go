@@ -37,7 +37,7 @@ func (h *Host) Hold(ctx context.Context) (*Cut, error) {
 		return nil, fault.New(fault.ResourceExhausted,
 			"another backup of this node is in progress; retry when it has finished")
 	}
-	c := &Cut{h, h.Groups(), ctx, newTimeSlices(h.clock, h.stop), true}
+	c := &Cut{host: h, held: h.Groups(), ctx: ctx, work: newTimeSlices(h.clock, h.stop), trim: true}
 	for _, g := range c.held {
 		g.fsm.between.hold()
 	}
@@ -76,9 +76,11 @@ func (c *Cut) Clone() (all []Cloned, err error) {
 	var clones []cloned
 	for _, g := range c.held {
 		if c.host.Confirmed(g.number) {
-			clones = append(clones, cloned{g, g.fsm.term, g.machine.Clone()})
+			clones = append(clones, cloned{group: g, term: g.fsm.term, machine: g.machine.Clone()})
 		}
 	}
+	// Resume only after the last clone, or they would not show one moment. The disk reads below
+	// must not hold up the shards.
 	c.release()
 	c.work.since = c.host.clock.Micros()
 	for i := range clones {
@@ -94,7 +96,7 @@ func (c *Cut) Clone() (all []Cloned, err error) {
 				x.term = metas[0].Term
 			}
 		}
-		all = append(all, Cloned{x.group.number, x.machine, backup.Shard{
+		all = append(all, Cloned{Number: x.group.number, Machine: x.machine, Shard: backup.Shard{
 			Term: x.term, Index: x.machine.Applied(), Encode: func(w io.Writer) (uint64, error) {
 				err := x.group.suspendDamaged(x.machine, catchUpWait, c.pause)
 				if err != nil {

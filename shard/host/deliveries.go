@@ -113,7 +113,8 @@ func (d *dispatcher) full() bool {
 // machine's read lock.
 func (d *dispatcher) wants(to grid.Slot, newest uint64) bool {
 	if c, busy := d.active[pair{d.asked, to}]; busy || d.full() {
-		d.stalled = d.stalled || newest > c.last && c.until == 0
+		waitsForAck := newest > c.last && c.until == 0 // it has newer messages, and no backoff
+		d.stalled = d.stalled || waitsForAck
 		return false // the slot is rescanned after a completion or retry
 	}
 	if d.host.clients == nil && d.host.leader(to) == nil {
@@ -197,19 +198,22 @@ func (d *dispatcher) backOff(p pair) {
 
 // retry schedules an outbox scan for each slot whose backoff has expired.
 func (d *dispatcher) retry(now int64) {
-	kept, next := d.backingOff[:0], int64(neverAt)
+	kept := d.backingOff[:0]
+	next := int64(neverAt)
 	for _, p := range d.backingOff {
 		c, known := d.active[p]
 		switch {
 		case !known || c.until == 0: // the delivery was abandoned or has already restarted
 		case c.until > now:
-			kept, next = append(kept, p), min(next, c.until)
+			kept = append(kept, p)
+			next = min(next, c.until)
 		default:
 			delete(d.active, p)
 			d.dirty.Add(p.from)
 		}
 	}
-	d.backingOff, d.retryAt = kept, next
+	d.backingOff = kept
+	d.retryAt = next
 }
 
 // abandon stops tracking the outbox deliveries that the callback selects. Their results will be

@@ -93,7 +93,10 @@ func (f *fsm) marked(index uint64, e *shard.Entry) {
 func (g *Group) note(d *digested) {
 	for {
 		was := g.digest.Load()
-		if was != nil && was.Index >= d.Index || g.digest.CompareAndSwap(was, d) {
+		if was != nil && was.Index >= d.Index {
+			return
+		}
+		if g.digest.CompareAndSwap(was, d) {
 			return
 		}
 	}

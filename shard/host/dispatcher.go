@@ -65,7 +65,8 @@ func newDispatcher(h *Host) *dispatcher {
 	d.in.wake = make(chan struct{}, 1)
 	d.timer = timer{clock: h.clock, wake: d.in.kick, at: neverAt}
 	d.deliveries = newDeliveries()
-	d.want, d.each = d.wants, d.offer
+	d.want = d.wants
+	d.each = d.offer
 	return d
 }
 
@@ -106,6 +107,7 @@ func (d *dispatcher) round() {
 	}
 	now := d.host.clock.Micros()
 	next := min(d.sweepAll(now), d.tickAll(now), d.deliverAll(now))
+	// Flush first, so that the acknowledgements of this round are queued when they are hurried.
 	d.client.Flush()
 	d.hurryAcks()
 	d.updateGauges()

@@ -21,7 +21,8 @@ const (
 	slackDivisor = 30
 )
 
-// preVoteRetries is how many times a candidate retries a rejected pre-vote.
+// preVoteRetries is how many times a candidate retries a rejected pre-vote. After that it leaves
+// the election to Raft's own timer.
 const preVoteRetries = 2
 
 // watchLeaders starts elections promptly, until stop is closed. Raft's random timer can take three
@@ -54,18 +55,21 @@ func (g *Group) checkLeader(now int64) int64 {
 	if g.raft.Load() == nil {
 		return neverAt
 	}
-	s, timeout := g.raftState(), g.host.options.HeartbeatTimeout
+	s := g.raftState()
+	timeout := g.host.options.HeartbeatTimeout
 	rank := s.Rank(g.lease.self, s.Leader, uint32(g.number))
 	if !s.Follower || s.Leader == "" || rank < 0 {
 		return neverAt
 	}
 	wait := timeout + timeout/slackDivisor + time.Duration(rank)*timeout/staggerDivisor
 	lastContact := g.trans.lastContact.Load()
+	// Idle heartbeats come every third of the timeout, so half of it allows for some delay.
+	isHealthy := now-lastContact < (timeout / 2).Microseconds()
 	// While the leader is healthy, reset Raft's election timer before it fires. Otherwise each
 	// replica's timer would wake an idle node separately. Skip a replica that has just started: its
 	// Raft may not have accepted a request yet, and would react to the reset by starting an
 	// election during the leader's lease.
-	if now-lastContact < (timeout/2).Microseconds() && !g.trans.quiet.Load() {
+	if isHealthy && !g.trans.quiet.Load() {
 		g.election.resetTimer()
 	}
 	if at := lastContact + wait.Microseconds(); at > now {
@@ -91,7 +95,8 @@ func (t *transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress,
 	if !ok {
 		return errors.New("the transport has no pre-vote")
 	}
-	for again, lastContact := 0, t.lastContact.Load(); ; again++ {
+	lastContact := t.lastContact.Load()
+	for again := 0; ; again++ {
 		err := inner.RequestPreVote(id, target, args, resp)
 		if isStanding(err) { // after a leader's exit, a candidate skips the pre-vote
 			t.election.noteRival(id)
@@ -103,10 +108,16 @@ func (t *transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress,
 			t.election.notePreVote(args.Term)
 			return nil
 		}
-		if err != nil || resp.Term >= args.Term || again == preVoteRetries {
+		if err != nil {
 			return err
 		}
-		if !clock.Wait(t.clock, t.timeout*3/(2*staggerDivisor), t.leaving) {
+		isOvertaken := resp.Term >= args.Term // a retry for this term cannot succeed
+		if isOvertaken || again == preVoteRetries {
+			return nil
+		}
+		// One and a half turns, so that the first retry falls between two other candidates' turns.
+		retryPause := t.timeout * 3 / (2 * staggerDivisor)
+		if !clock.Wait(t.clock, retryPause, t.leaving) {
 			return nil // stop retrying, because Raft's shutdown waits for this call
 		}
 		if t.lastContact.Load() != lastContact { // a leader has appeared

@@ -120,7 +120,11 @@ func turn(node uint32, group int) int64 { return (int64(node) - 1 + int64(group)
 
 // askSnapshot starts a snapshot, unless one is being taken. It is safe for concurrent use.
 func (f *fsm) askSnapshot() {
-	if f.snapshotting.CompareAndSwap(false, true) && !f.g.goroutines.start(f.g.takeSnapshot) {
+	if !f.snapshotting.CompareAndSwap(false, true) {
+		return
+	}
+	started := f.g.goroutines.start(f.g.takeSnapshot)
+	if !started {
 		f.snapshotting.Store(false)
 	}
 }
@@ -156,7 +160,8 @@ func (f *fsm) apply(term, index uint64, data []byte) {
 		return
 	}
 	if observe := f.g.host.options.OnApplied; observe != nil {
-		observe(AppliedEntry{f.g.number, term, index, data, f.g.state})
+		observe(AppliedEntry{Group: f.g.number, Term: term, Index: index, Data: data,
+			State: f.g.state})
 	}
 	if e.Count == 0 {
 		f.marked(index, &e)
@@ -176,17 +181,20 @@ func (f *fsm) apply(term, index uint64, data []byte) {
 		f.g.host.batcher.noteLatency(b, now)
 		f.g.host.batcher.settled(f.g, b)
 		f.g.host.count.applied(b, &f.collect.tally, f.took, now)
-		steps, pushes := b.steps(f.took, now), effects != nil && len(effects.Pushes) > 0
+		steps := b.steps(f.took, now)
+		pushes := effects != nil && len(effects.Pushes) > 0
 		held = f.hold(b, steps)
+		answersSomeLater := f.collect.moving || parks || len(held) > 0
 		for i := range b.parts {
-			if f.collect.moving || parks || len(held) > 0 {
+			if answersSomeLater {
 				b.parts[i].returnMoving(f.g.host, b)
 			}
 			if len(b.parts[i].out.Refs) == 0 { // all its commands were returned, parked or held
 				b.parts[i].out.Release()
 				continue
 			}
-			b.parts[i].out.Steps, b.parts[i].out.PushesFollow = steps, pushes
+			b.parts[i].out.Steps = steps
+			b.parts[i].out.PushesFollow = pushes
 			b.parts[i].client.deliver(b.parts[i].out)
 		}
 		f.g.host.putBatch(b)
@@ -365,8 +373,14 @@ type collector struct {
 }
 
 func (c *collector) begin(b *batch, effects *grid.Effects) {
-	c.effects, c.missed, c.changes, c.accounts = effects, nil, 0, c.accounts[:0]
-	c.batch, c.part, c.tally, c.moving = b, 0, tally{}, false
+	c.effects = effects
+	c.missed = nil
+	c.changes = 0
+	c.accounts = c.accounts[:0]
+	c.batch = b
+	c.part = 0
+	c.tally = tally{}
+	c.moving = false
 }
 
 // Buffer returns the slice to which the next command's result must be appended.
@@ -392,14 +406,18 @@ func (c *collector) Done(b []byte) {
 	status := b[len(o.Bytes)]
 	if e := c.effects; e != nil && e.Miss != nil {
 		if status == byte(grid.ErrEvicted.Code) {
-			c.missed = append(c.missed, missed{e.Miss, c.part, len(o.Ends)})
+			c.missed = append(c.missed, missed{Miss: e.Miss, part: c.part, index: len(o.Ends)})
 			status = grid.StatusRedirect // for the statistics: the command will be retried
 		}
 		e.Miss = nil
 	}
-	if e := c.effects; e != nil && status != shard.StatusMoving &&
-		(len(e.Accounts) > c.changes || account.MayChange(o.Refs[len(o.Ends)].Kind)) {
-		c.changes, c.accounts = len(e.Accounts), append(c.accounts, result{c.part, len(o.Ends)})
+	if e := c.effects; e != nil && status != shard.StatusMoving {
+		hasChanged := len(e.Accounts) > c.changes
+		// A repeated command changes nothing, but the first may still be waiting for the caches.
+		if hasChanged || account.MayChange(o.Refs[len(o.Ends)].Kind) {
+			c.changes = len(e.Accounts)
+			c.accounts = append(c.accounts, result{c.part, len(o.Ends)})
+		}
 	}
 	c.tally.note(status)
 	c.moving = c.moving || status == shard.StatusMoving

@@ -129,11 +129,13 @@ func (p *pending) drain() []*batch {
 // propose submits a batch to Raft as one log entry. The caller holds batcher.proposing. It does
 // not block, because Raft buffers 64 proposals, more than entriesInFlightMax plus pendingMarks.
 func (g *Group) propose(b *batch) {
-	b.number, b.proposed = g.host.numbers.Add(1), g.host.clock.Micros()
+	b.number = g.host.numbers.Add(1)
+	b.proposed = g.host.clock.Micros()
 	e := shard.Entry{Level: g.host.level.Load(), At: b.proposed,
 		Origin: uint64(g.host.origin), Number: b.number, Count: b.count}
 	data := b.encode(&e)
 	g.host.count.left(b, len(data))
+	// Register the batch first, because the entry may be applied before ApplyLog returns.
 	g.pending.add(b)
 	f := g.raft.Load().ApplyLog(raft.Log{Data: data}, 0)
 	g.flights.add(flight{f, e.Number})
@@ -183,7 +185,8 @@ func (g *Group) readLeader(s grid.Slot, kind grid.Kind, body, out []byte) ([]byt
 	if !g.lease.holds(r.term) || !g.leads(r) {
 		return out, errLeaseOver
 	}
-	if kind == presence.KindStatusPending && err == nil && presence.IsPending(reply[len(out):]) {
+	isStatusPoll := kind == presence.KindStatusPending && err == nil
+	if isStatusPoll && presence.IsPending(reply[len(out):]) {
 		g.hurryAcks() // a follower polls until the status change has left the outbox
 	}
 	return reply, err

@@ -112,7 +112,8 @@ func Open(o Options) (*Host, error) {
 	h.watch.change = make(chan struct{})
 	h.damageFound = make(chan struct{}, 1)
 	h.batcher = newBatcher(h)
-	h.beat.clock, h.beat.every = o.Clock, o.HeartbeatTimeout.Microseconds()/beatsDivisor
+	h.beat.clock = o.Clock
+	h.beat.every = o.HeartbeatTimeout.Microseconds() / beatsDivisor
 	h.membership = newMembership(h)
 	h.level.Store(1)
 	h.roster.Store(new([]*Group))
@@ -251,6 +252,7 @@ func (h *Host) Ready(ctx context.Context) error {
 	h.reportReplay()
 	for {
 		h.watch.Lock()
+		// Take the channel before the check, or a change in between would be missed.
 		change := h.watch.change
 		h.watch.Unlock()
 		if h.leads() {

@@ -69,7 +69,9 @@ func (f *fsm) invalidate(term uint64, effects *grid.Effects, held []part) {
 	report(f.g.number, term, effects.Accounts, func(ok bool) {
 		for _, p := range held {
 			if !ok {
-				p.out.Err, p.out.Ends, p.out.Bytes = errUnknown, nil, nil
+				p.out.Err = errUnknown
+				p.out.Ends = nil
+				p.out.Bytes = nil
 			}
 			p.client.deliver(p.out)
 		}

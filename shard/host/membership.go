@@ -53,7 +53,8 @@ func (m *membership) run(stop <-chan struct{}) {
 // round starts any needed membership change or leadership transfer in the groups that this node
 // leads. It returns the time of the next check, in µs.
 func (m *membership) round() int64 {
-	now, next := m.host.clock.Micros(), int64(neverAt)
+	now := m.host.clock.Micros()
+	next := int64(neverAt)
 	for _, g := range *m.host.roster.Load() {
 		if g.raft.Load().State() != raft.Leader {
 			continue
@@ -72,8 +73,11 @@ func (m *membership) round() int64 {
 // barred reports whether this node must not lead the group.
 func (g *Group) barred() bool {
 	may := g.host.options.MayLead
-	isUnfit := g.halted.Load() || may != nil && !may()
-	return isUnfit && len(g.voters()) > 1
+	isUnfit := g.halted.Load()
+	if !isUnfit && may != nil {
+		isUnfit = !may()
+	}
+	return isUnfit && len(g.voters()) > 1 // a sole voter has no successor
 }
 
 // checkMayLead transfers leadership if Options.MayLead forbids this node to lead. If leading is

@@ -11,7 +11,8 @@ import (
 // returns them to the client for rerouting. It also drops the outcomes of commands that are waiting
 // for an evicted object or for the account caches, since those commands are answered later.
 func (p *part) returnMoving(h *Host, b *batch) {
-	back, rest := h.takeOutcomes(), h.takeOutcomes()
+	back := h.takeOutcomes()
+	rest := h.takeOutcomes()
 	commands := b.commands[p.from:p.to]
 	in := pack.NewCursor(commands)
 	for i, ref := range p.out.Refs {

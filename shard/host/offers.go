@@ -19,7 +19,8 @@ import (
 // replica takes each file from the first place that has it: its own folder, the folder of another
 // shard on this node, or another node. held.go keeps the files until the log refers to them.
 
-// offerIdleMax is how long a replica waits for the source to allow more bytes.
+// offerIdleMax is how long a replica waits for the source to allow more bytes. A source that has
+// died sends no last message, so only its silence ends the transfer.
 const offerIdleMax = 30 * time.Second
 
 var errOfferEnded = errors.New("the source no longer offers the files")
@@ -182,6 +183,7 @@ func (t *transfer) run(wanted []wantedFile) error {
 	if err := t.fetchAll(missing); err != nil {
 		return err
 	}
+	// Sync before the status is complete: the source may then move the slot and delete its files.
 	return t.g.segments.SyncDirs()
 }
 
@@ -268,7 +270,8 @@ func (r grantedReader) Read(b []byte) (int, error) {
 func (t *transfer) awaitCredit() (int64, error) {
 	for {
 		t.mu.Lock()
-		credit, ended := t.status.Credit, t.ended
+		credit := t.status.Credit
+		ended := t.ended
 		t.mu.Unlock()
 		if ended || chans.Closed(t.g.stop) {
 			return 0, errOfferEnded

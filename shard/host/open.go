@@ -23,7 +23,8 @@ const (
 	// trailingLogs is the minimum number of log entries that Raft retains after taking a snapshot.
 	// The write-ahead log retains further entries, up to Options.RetainBytes.
 	trailingLogs = 128
-	// commitTimeout is how long an idle leader waits before sending followers the commit index.
+	// commitTimeout is how long an idle leader waits before sending followers the commit index. A
+	// shorter time would show followers the last write sooner, but wake an idle node more often.
 	commitTimeout = 250 * time.Millisecond
 	// snapshotPause is the delay before retrying a failed snapshot.
 	snapshotPause = time.Minute
@@ -55,7 +56,8 @@ func (h *Host) openGroup(number int, founders []uint32) (*Group, error) {
 		}
 		store = snapshotStore{snapshots, g}
 	}
-	g.flights.watcher, g.confirms.worker = newWorker(), newWorker()
+	g.flights.watcher = newWorker()
+	g.confirms.worker = newWorker()
 	g.flights.check = timer{clock: h.clock, wake: g.checkFlights, at: neverAt}
 	g.leaderToken <- struct{}{}
 	g.fsm = newFSM(g)
@@ -103,7 +105,8 @@ func (g *Group) checkStart(snapshots raft.SnapshotStore) error {
 		return err
 	}
 	if len(metas) > 0 {
-		g.snapshotIndex, g.snapshotBytes = metas[0].Index, metas[0].Size
+		g.snapshotIndex = metas[0].Index
+		g.snapshotBytes = metas[0].Size
 	}
 	first, err := g.log.FirstIndex()
 	if err != nil {
@@ -120,7 +123,8 @@ func (g *Group) checkStart(snapshots raft.SnapshotStore) error {
 // start starts Raft from the stored log and snapshots.
 func (g *Group) start(snapshots raft.SnapshotStore, founders []uint32) error {
 	h := g.host
-	conf, log := h.raftConfig(g), raftLog{g.log, g}
+	conf := h.raftConfig(g)
+	log := raftLog{g.log, g}
 	if err := g.found(log, founders); err != nil {
 		return fmt.Errorf("bootstrap its log: %w", err)
 	}
@@ -131,7 +135,8 @@ func (g *Group) start(snapshots raft.SnapshotStore, founders []uint32) error {
 	}
 	if dropped.index > 0 { // a re-added replica must not campaign until it has caught up
 		g.catchingUp.Store(true)
-		conf.HeartbeatTimeout, conf.ElectionTimeout = never, never
+		conf.HeartbeatTimeout = never
+		conf.ElectionTimeout = never
 	}
 	g.trans = newTransport(h.innerTransport(g.number), g.lease, g.diskStalled,
 		h.options.HeartbeatTimeout, dropped, log, &h.dead)
@@ -210,6 +215,7 @@ func (h *Host) raftConfig(g *Group) *raft.Config {
 	c.LocalID = serverID(h.node)
 	c.HeartbeatTimeout = h.options.HeartbeatTimeout
 	c.ElectionTimeout = h.options.HeartbeatTimeout
+	// A leader steps down after two idle heartbeats without a reply; see beatsDivisor.
 	c.LeaderLeaseTimeout = 2 * h.options.HeartbeatTimeout / beatsDivisor
 	c.CommitTimeout = commitTimeout
 	c.BatchApplyCh = true
@@ -229,7 +235,9 @@ func (h *Host) raftConfig(g *Group) *raft.Config {
 // can lead.
 func (g *Group) run() {
 	go g.lead()
-	if v := g.voters(); len(v) == 1 && v[0] == g.lease.self && !g.catchingUp.Load() {
+	voters := g.voters()
+	isSoleVoter := len(voters) == 1 && voters[0] == g.lease.self
+	if isSoleVoter && !g.catchingUp.Load() {
 		g.trans.campaign()
 	}
 }

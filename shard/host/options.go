@@ -103,7 +103,11 @@ type Options struct {
 }
 
 const (
+	// defaultHeartbeat trades the time to replace a silent leader against needless elections after
+	// a short pause.
 	defaultHeartbeat = 1500 * time.Millisecond
+	// defaultLogBytes keeps a small state from taking snapshots all the time. A restart replays
+	// about that much of each log.
 	defaultLogBytes  = 64 << 20
 	defaultSwapAfter = 2 * time.Minute
 	defaultGrace     = time.Minute

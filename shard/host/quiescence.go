@@ -131,8 +131,8 @@ func (p *gated) AppendEntries(args *raft.AppendEntriesRequest,
 	// On an idle group, Raft repeats the same empty request every commitTimeout. Only such a repeat
 	// marks the follower as idle. An empty request that comes sooner is part of a leadership
 	// transfer and must not be blocked.
-	repeats := len(args.Entries) == 0 && args.LeaderCommitIndex == p.commit &&
-		p.t.clock.Micros()-p.sent >= commitTimeout.Microseconds()
+	hasNoNews := len(args.Entries) == 0 && args.LeaderCommitIndex == p.commit
+	repeats := hasNoNews && p.t.clock.Micros()-p.sent >= commitTimeout.Microseconds()
 	if !repeats || !p.hasAll(args) { // a follower that is syncing needs its heartbeats
 		return p.send(args, resp)
 	}
@@ -163,13 +163,17 @@ func (p *gated) AppendEntries(args *raft.AppendEntriesRequest,
 func (p *gated) hasAll(args *raft.AppendEntriesRequest) bool {
 	stored, _ := p.t.lease.stored(p.id)
 	last, err := p.t.log.LastIndex()
-	return err == nil && stored == last && args.LeaderCommitIndex == last &&
-		!p.t.quiescence.hurried.Load()
+	if err != nil {
+		return false
+	}
+	isCaughtUp := stored == last && args.LeaderCommitIndex == last
+	return isCaughtUp && !p.t.quiescence.hurried.Load()
 }
 
 func (p *gated) send(args *raft.AppendEntriesRequest,
 	resp *raft.AppendEntriesResponse) (_ raft.AppendFuture, err error) {
-	if p.sent, err = p.t.sending(args); err != nil {
+	p.sent, err = p.t.sending(args)
+	if err != nil {
 		return nil, err
 	}
 	p.commit = args.LeaderCommitIndex

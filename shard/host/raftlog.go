@@ -44,6 +44,7 @@ func (l raftLog) StoreLog(e *raft.Log) error { return l.StoreLogs([]*raft.Log{e}
 
 // StoreLogs stores entries. On a leader they may not be durable yet; see unsynced.go.
 func (l raftLog) StoreLogs(all []*raft.Log) error {
+	// Earlier entries must be on disk first, or a crash could leave a hole in the log.
 	if !l.g.unsynced.awaitAll() {
 		return errDead
 	}

@@ -14,6 +14,8 @@ import (
 )
 
 // caughtUpEntries is how many log entries a learner may lag behind and still be promoted to voter.
+// Under load, a replica rarely has the last entry. A larger lag could make commits wait for the new
+// voter.
 const caughtUpEntries = 64
 
 // steering tracks a Raft group's progress toward its desired set of voters and learners.
@@ -135,7 +137,8 @@ func (g *Group) steer() bool {
 // change performs one membership change and waits for it. The change fails unless the group's
 // configuration is still the one at log index from.
 func (g *Group) change(does action, id raft.ServerID, from uint64) error {
-	r, addr := g.raft.Load(), raft.ServerAddress(id)
+	r := g.raft.Load()
+	addr := raft.ServerAddress(id)
 	switch does {
 	case addLearner:
 		return r.AddNonvoter(id, addr, from, stepTimeout).Error()
@@ -154,8 +157,11 @@ func (g *Group) change(does action, id raft.ServerID, from uint64) error {
 // log.
 func (g *Group) follows(id raft.ServerID) bool {
 	stored, at := g.lease.stored(id)
-	return stored+caughtUpEntries >= g.raft.Load().LastIndex() && stored > 0 &&
-		g.host.clock.Micros()-at < g.host.options.HeartbeatTimeout.Microseconds()
+	isCaughtUp := stored+caughtUpEntries >= g.raft.Load().LastIndex() && stored > 0
+	if !isCaughtUp {
+		return false
+	}
+	return g.host.clock.Micros()-at < g.host.options.HeartbeatTimeout.Microseconds()
 }
 
 // Transfer asks Raft to pass a group's leadership to another voter; Status shows the result. It
@@ -213,6 +219,8 @@ func (h *Host) HandOver(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
+// A stopping node retries for about 200 ms, besides the transfers themselves. More tries delay its
+// exit, and giving up costs the shard an election.
 const (
 	handOverTries = 10
 	handOverPause = 20 * time.Millisecond
@@ -222,7 +230,8 @@ const (
 // retried after a short pause, because the voter may have just started or another transfer may be
 // running.
 func (g *Group) handOver(ctx context.Context) error {
-	r, err := g.raft.Load(), errNobodyFollows
+	r := g.raft.Load()
+	err := errNobodyFollows
 	for range handOverTries {
 		if to := g.successor(); to != "" {
 			err = g.transferTo(to)
@@ -248,7 +257,8 @@ func (g *Group) successor() (to raft.ServerID) {
 			continue
 		}
 		if stored, _ := g.lease.stored(id); stored >= most {
-			to, most = id, stored
+			to = id
+			most = stored
 		}
 	}
 	return to

@@ -237,7 +237,7 @@ func (g *Group) receiveFile(name segment.Name, from io.Reader) error {
 
 // fetch reads another replica's answer, until this replica stops. It adds the bytes to count.
 func (g *Group) fetch(node uint32, want Want, count *atomic.Uint64) io.Reader {
-	return repairReader{g, g.host.options.Fetch(node, want), count}
+	return repairReader{g: g, from: g.host.options.Fetch(node, want), count: count}
 }
 
 type repairReader struct {

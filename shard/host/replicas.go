@@ -123,6 +123,7 @@ func (h *Host) begin() error {
 	case <-h.stop:
 		return errStopping
 	}
+	// If both cases were ready, the select above chose at random.
 	select {
 	case <-h.stop:
 		<-h.changing
@@ -172,6 +173,8 @@ func (h *Host) Drop(number int) error {
 	if err := h.stopReplica(number); err != nil {
 		return err
 	}
+	// Store the log's end before erasing it. Otherwise, after a crash, the replica could vote for a
+	// candidate that is missing committed entries.
 	err := h.noteDropped(number)
 	if err == nil {
 		err = h.erase(number)
@@ -268,6 +271,7 @@ func (h *Host) close() error {
 	h.batching.Wait()
 	h.working.Wait()
 	h.archiving.Wait()
+	// The log closes last, because the goroutines above may use it until they end.
 	return errors.Join(err, h.db.Close())
 }
 

@@ -25,7 +25,8 @@ func bytesNotIn(files, others []segment.File) (bytes int64) {
 	return bytes
 }
 
-// outdatedSnapshotAge is how long a snapshot may refer to other segments than the state does.
+// outdatedSnapshotAge is how long a snapshot may refer to other segments than the state does. It
+// bounds how long replaced files, which may have the records of deleted players, stay on disk.
 const outdatedSnapshotAge = 12 * time.Hour
 
 // needsSnapshot reports whether the state's segments differ enough from the newest snapshot's. A
@@ -35,7 +36,9 @@ func (s *segments) needsSnapshot(used []segment.File, snapshotBytes, now int64) 
 	kept := newest.files
 	isOld := now-newest.at >= outdatedSnapshotAge.Microseconds()
 	changed := bytesNotIn(used, kept) + bytesNotIn(kept, used)
-	return changed > 0 && (changed >= snapshotBytes/LogPerState || isOld)
+	isWorthIt := changed >= snapshotBytes/LogPerState // a snapshot rewrites the whole state
+	isDue := isWorthIt || isOld
+	return changed > 0 && isDue
 }
 
 // maintainSegments writes the replica's finished data to segments, verifies some, and deletes those

@@ -141,7 +141,9 @@ func (k *snapshotSink) Close() error {
 	if err := k.SnapshotSink.Close(); err != nil {
 		return err
 	}
-	k.g.segments.keep(keptSnapshot{k.index, k.g.host.clock.Micros(), files, k.gaps})
+	// Only now may older files be deleted: until here, a restart needed the previous snapshot.
+	k.g.segments.keep(keptSnapshot{index: k.index, at: k.g.host.clock.Micros(), files: files,
+		gaps: k.gaps})
 	k.g.held.releaseLogged(k.index)
 	return nil
 }

@@ -11,7 +11,8 @@ import (
 const (
 	// dueEvery and dueIdle are the minimum and maximum intervals between scans for expired slot
 	// timers. The maximum ensures that timers still fire promptly if the clock jumps forward.
-	dueEvery, dueIdle = 100 * time.Millisecond, 2 * time.Second
+	dueEvery = 100 * time.Millisecond
+	dueIdle  = 2 * time.Second
 	// dueAgain is the delay before rescanning after a slot has processed timers.
 	dueAgain = 5 * time.Millisecond
 	// dueBatch limits a shard's timer commands in flight. After a node has died, sessions expire in
@@ -26,7 +27,8 @@ func (d *dispatcher) tickAll(now int64) int64 {
 		return neverAt
 	}
 	d.firstDue.Store(neverAt) // any timer added during the scan must wake the dispatcher
-	first, looks := now+dueIdle.Microseconds(), now >= d.lookAt
+	first := now + dueIdle.Microseconds()
+	looks := now >= d.lookAt
 	for _, g := range d.led {
 		g.machine.Expect(d.host.level.Load())
 		if looks && g.machine.FirstDue() <= now {
@@ -51,7 +53,8 @@ func (d *dispatcher) expect(due int64) {
 func (d *dispatcher) tick(g *Group, now int64) {
 	d.slots = g.machine.Due(now, d.slots[:0])
 	d.body = slot.AppendDue(d.body[:0])
-	room, t := dueBatch, &d.terms[g.number]
+	room := dueBatch
+	t := &d.terms[g.number]
 	for _, s := range d.slots {
 		if d.ticking.Has(s) {
 			room--
@@ -67,7 +70,8 @@ func (d *dispatcher) tick(g *Group, now int64) {
 			return // retry in the next scan
 		}
 		d.ticking.Add(s)
-		room, t.tickFrom = room-1, s+1
+		room--
+		t.tickFrom = s + 1
 	}
 }
 

@@ -68,7 +68,9 @@ func (h *Host) Shortages() (all []Shortage) {
 	h.arrivals.mu.Lock()
 	defer h.arrivals.mu.Unlock()
 	for _, g := range h.Groups() {
-		if a := h.arrivals.byGroup[g.number]; a != nil && a.refusal != nil && h.isRecent(a) {
+		a := h.arrivals.byGroup[g.number]
+		wasRefused := a != nil && a.refusal != nil
+		if wasRefused && h.isRecent(a) {
 			all = append(all, Shortage{g.number, a.refusal})
 		}
 	}

@@ -16,6 +16,7 @@ const swapSweeps = 4
 // files, and closed periods to segments, and erases deleted data, until the node stops. It pauses
 // while disk space is short.
 func (h *Host) swapIdle() {
+	// One sweep more than a period, because the last use may have come just before a sweep.
 	sweep := paged.Sweep{Disk: h.swap, Idle: swapSweeps + 1}
 	eraser := newEraser(h)
 	ctx, cancel := context.WithCancel(context.Background())

@@ -30,7 +30,8 @@ func (d *dispatcher) sweepAll(now int64) int64 {
 // The applier executes that command in one piece. So while the shard has sweepBatch such sessions
 // or more, sweep instead detaches a batch of them with ordinary commands, and then runs again.
 func (d *dispatcher) sweep(t *groupTerm) {
-	t.sweepAt, t.unswept = neverAt, false
+	t.sweepAt = neverAt
+	t.unswept = false
 	var missing []grid.Origin
 	if want := d.host.fences.Load(); want != nil {
 		missing = t.group.machine.Fences().Below(*want)
@@ -92,7 +93,8 @@ func (d *dispatcher) swept(t *groupTerm, err error) {
 		t.sweepPause = nextBackoff(t.sweepPause, pauseMin, pauseMax)
 		t.sweepAt = d.host.clock.Micros() + t.sweepPause.Microseconds()
 	default:
-		t.sweepPause, t.sweepAt = 0, 0
+		t.sweepPause = 0
+		t.sweepAt = 0
 	}
 }
 

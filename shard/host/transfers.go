@@ -20,7 +20,8 @@ const (
 	// transferTimeoutText is the error of such a transfer. The library exports no value for it.
 	transferTimeoutText = "leadership transfer timeout"
 	// drainSends is how many pipelined requests show that the channel is empty. Before each one,
-	// Raft selects between that channel and one other, and Go chooses at random.
+	// Raft selects between that channel and one other, and Go chooses at random. So the chance that
+	// a request is still there is 1 in 2^32.
 	drainSends = 32
 )
 

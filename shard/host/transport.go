@@ -170,10 +170,15 @@ func (t *transport) older(command any) bool {
 // no longer in the log.
 func (t *transport) trimCompacted(a *raft.AppendEntriesRequest) {
 	first, err := t.log.FirstIndex()
-	if err != nil || a.PrevLogEntry+1 > first || isHeartbeat(a) {
+	if err != nil || isHeartbeat(a) {
 		return
 	}
-	a.PrevLogEntry, a.PrevLogTerm = 0, 0
+	hasPrevious := a.PrevLogEntry+1 > first
+	if hasPrevious {
+		return
+	}
+	a.PrevLogEntry = 0
+	a.PrevLogTerm = 0
 	for len(a.Entries) > 0 && a.Entries[0].Index < first {
 		a.Entries = a.Entries[1:]
 	}
@@ -246,6 +251,7 @@ func (t *transport) sending(args *raft.AppendEntriesRequest) (at int64, err erro
 	if commit := t.unsynced.limit(args.LeaderCommitIndex); commit != args.LeaderCommitIndex {
 		args.LeaderCommitIndex = commit // a request that is sent again must not be written to
 	}
+	// The lease counts from before the request leaves, so it ends before the follower's timeout.
 	at = t.clock.Micros()
 	t.lease.enter(args.Term)
 	return at, nil
@@ -305,6 +311,7 @@ func (t *transport) SetHeartbeatHandler(func(raft.RPC)) {}
 // TimeoutNow ends this term's lease and then asks the target to take over leadership.
 func (t *transport) TimeoutNow(id raft.ServerID, target raft.ServerAddress,
 	args *raft.TimeoutNowRequest, resp *raft.TimeoutNowResponse) error {
+	// The target may win and accept writes before this call returns, so the lease must end first.
 	t.lease.handOver()
 	return t.Transport.TimeoutNow(id, target, args, resp)
 }
@@ -356,7 +363,9 @@ func (t *transport) hurry(on bool) {
 	if t.hook != nil {
 		t.hook.Hurry(on)
 	}
-	if t.quiescence.hurried.Store(on); on {
+	// Set the flag first, or a follower that was just woken could become quiescent again.
+	t.quiescence.hurried.Store(on)
+	if on {
 		t.quiescence.endAll()
 	}
 }

@@ -109,7 +109,10 @@ func (c *candidates) first(
 	of []uint32, want func(uint32) bool, order func(a, b uint32) int,
 ) (first uint32) {
 	for _, n := range of {
-		if want(n) && (first == 0 || order(n, first) < 0) {
+		if !want(n) {
+			continue
+		}
+		if first == 0 || order(n, first) < 0 {
 			first = n
 		}
 	}

@@ -94,7 +94,8 @@ func (c *Cancel) apply(t *Topology, _ int64) (uint32, bool, error) {
 	stays := false
 	for i := range t.Shards {
 		if s := &t.Shards[i]; s.Leaving {
-			s.Leaving, stays = false, true
+			s.Leaving = false
+			stays = true
 		}
 	}
 	if len(t.Table.Migrations()) == 0 {

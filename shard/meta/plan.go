@@ -29,7 +29,8 @@ type World struct {
 }
 
 // A node without a heartbeat for DeadAfter/suspectDivisor is suspect. It gets no new replicas, and
-// planning does not count it as live.
+// planning does not count it as live. With ten or more heartbeats in DeadAfter, that takes at least
+// two lost ones.
 const suspectDivisor = 4
 
 // lastSeen returns the time (µs) from which a node's silence is measured.
@@ -80,8 +81,13 @@ func Plan(t *Topology, w World) []Command {
 			moving++
 		}
 	}
+	// Each call plans one move, and the first kind that finds one wins: drains, zones, then counts.
 	better := func() bool { return p.improve(p.drained) || p.improve(p.spreadOut) || p.balance() }
-	for ; moving < movesMax && better(); moving++ {
+	for ; moving < movesMax; moving++ {
+		improved := better()
+		if !improved {
+			break
+		}
 	}
 	return append(p.commands(), retirements(t)...)
 }
@@ -183,7 +189,8 @@ func (p *placement) put(i int, replicas []uint32) bool {
 	for _, n := range replicas {
 		p.load[n]++
 	}
-	p.replicas[i], p.moved[i] = replicas, true
+	p.replicas[i] = replicas
+	p.moved[i] = true
 	return true
 }
 
@@ -213,17 +220,21 @@ func (p *placement) improve(better func([]uint32) []uint32) bool {
 // must be at least two, and the shard must not end up in fewer zones. It reports whether a replica
 // was moved.
 func (p *placement) balance() bool {
-	shard, from, to := -1, uint32(0), uint32(0)
-	gain := 1
+	shard := -1
+	var from, to uint32
+	gain := 1 // with a difference of one, a move would only swap the two counts
 	for i, r := range p.replicas {
 		if !p.movable(i) {
 			continue
 		}
 		for _, a := range r {
 			for _, b := range p.open {
-				if p.load[a]-p.load[b] > gain && !slices.Contains(r, b) && !p.isCrowded(b) &&
-					p.zones(swapped(r, a, b)) >= p.zones(r) {
-					shard, from, to, gain = i, a, b, p.load[a]-p.load[b]
+				difference := p.load[a] - p.load[b]
+				if difference > gain && p.maySwap(r, a, b) {
+					shard = i
+					from = a
+					to = b
+					gain = difference
 				}
 			}
 		}
@@ -232,6 +243,14 @@ func (p *placement) balance() bool {
 		p.put(shard, swapped(p.replicas[shard], from, to))
 	}
 	return shard >= 0
+}
+
+// maySwap reports whether node in can take over node out's replica, without costing a zone.
+func (p *placement) maySwap(group []uint32, out, in uint32) bool {
+	if slices.Contains(group, in) || p.isCrowded(in) {
+		return false
+	}
+	return p.zones(swapped(group, out, in)) >= p.zones(group)
 }
 
 // commands returns a Place command for each shard that the plan changed.

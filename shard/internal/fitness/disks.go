@@ -13,7 +13,8 @@ const (
 	SlowSync = 300 * time.Millisecond
 	// ToleratedSync is the longest sync time with which leaders stay.
 	ToleratedSync = 5 * time.Second
-	// slowFactor is how many times as fast other disks must be for a change of leader to help.
+	// slowFactor is how many times as fast other disks must be for a change of leader to help. A
+	// smaller factor would move leaders between similar disks, and each move interrupts a shard.
 	slowFactor = 4
 	// recoverySyncs is for how many of its slow syncs a disk still counts as slow after a faster
 	// answer. When all disks recover, this node may have just begun a slow sync. That takes one,
@@ -35,7 +36,8 @@ func (all Reports) NeedsSyncs() bool {
 // older release may send no report, and counts as fast.
 func (all Reports) ElectsQuickly(node uint32, voters []uint32) bool {
 	fast := func(n uint32) bool { return all[n] == nil || all[n].SyncMax < SlowSync.Microseconds() }
-	usable := func(n uint32) bool { return fast(n) && (all[node] == nil || all.reaches(node, n)) }
+	reachable := func(n uint32) bool { return all[node] == nil || all.reaches(node, n) }
+	usable := func(n uint32) bool { return fast(n) && reachable(n) }
 	return fast(node) && 2*count(voters, usable) > len(voters)
 }
 

@@ -15,11 +15,14 @@ const (
 	// Migrating slots stop serving (are frozen) once at most changesFew of their recorded commands
 	// remain to be sent. Client requests wait while these last commands are transferred.
 	changesFew = 64
-	// They are never frozen while more than frozenBytesMax remain.
+	// They are never frozen while more than frozenBytesMax remain, because a few commands may be
+	// large. Lower values of both shorten the freeze, but a busy slot needs more rounds.
 	frozenBytesMax = 2 << 20
 	// An attempt fails once stalledRoundsMax rounds of changes have not brought that within reach.
+	// More rounds outlast a longer burst of writes, but load the target for longer in vain.
 	stalledRoundsMax = 32
-	// The source shard drops a slot's recorded changes once the sender has taken keptBytesMax.
+	// The source shard drops a slot's recorded changes once the sender has taken keptBytesMax. Each
+	// drop costs a log entry, so small ones are not worth it.
 	keptBytesMax = 1 << 20
 )
 
@@ -105,6 +108,8 @@ func (b *batch) send() error {
 	if err := b.sendFilesFirst(); err != nil {
 		return err
 	}
+	// The source copies a slot and starts to record its changes in one step, so that each command
+	// is in exactly one of the two.
 	if err := b.steps(slot.KindMoveBegin); err != nil {
 		return err
 	}
@@ -121,6 +126,7 @@ func (b *batch) send() error {
 	if err := b.paySmallSlots(); err != nil {
 		return err
 	}
+	// This waits for the target's disks, so it precedes the freeze (invariant I7 in doc.go).
 	if err := b.confirmFiles(); err != nil {
 		return err
 	}
@@ -133,6 +139,7 @@ func (b *batch) send() error {
 		return err
 	}
 	b.urgent = true
+	// Only now are the recorded changes complete, because a frozen slot rejects new commands.
 	if _, err := b.sendChanges(); err != nil {
 		return err
 	}
@@ -144,6 +151,7 @@ func (b *batch) send() error {
 			return err
 		}
 	}
+	// The table may switch only after the target has confirmed that it has the whole slot.
 	return b.wait(0)
 }
 
@@ -238,7 +246,8 @@ func (b *batch) catchUp() error {
 			return err
 		}
 		unsent := b.unsentBytes()
-		if (n <= changesFew || n >= last) && unsent <= frozenBytesMax {
+		isConverged := n <= changesFew || n >= last // another round would not shorten the freeze
+		if isConverged && unsent <= frozenBytesMax {
 			return nil
 		}
 		if unsent < leastUnsent {
@@ -297,7 +306,8 @@ func (b *batch) takeChanges(x *leaving) ([][]byte, error) {
 	}
 	x.kept = 0
 	taken := slot.Move{Epoch: x.Epoch, Number: x.sent}
-	return changes, b.proposeAll([]step{{b.from, x.Slot, slot.KindMoveSent, taken}})
+	sent := step{shard: b.from, slot: x.Slot, kind: slot.KindMoveSent, body: taken}
+	return changes, b.proposeAll([]step{sent})
 }
 
 // steps executes a migration command of the given kind on the source shard, for every slot in the
@@ -305,7 +315,7 @@ func (b *batch) takeChanges(x *leaving) ([][]byte, error) {
 func (b *batch) steps(kind grid.Kind) error {
 	all := make([]step, len(b.moves))
 	for i, x := range b.moves {
-		all[i] = step{b.from, x.Slot, kind, slot.Move{Epoch: x.Epoch}}
+		all[i] = step{shard: b.from, slot: x.Slot, kind: kind, body: slot.Move{Epoch: x.Epoch}}
 	}
 	return b.proposeAll(all)
 }

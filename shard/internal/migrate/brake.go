@@ -18,7 +18,8 @@ type brake struct {
 }
 
 const (
-	// copyChangesMax is the part of their buffer that changes may fill during the copy.
+	// copyChangesMax is the part of their buffer that changes may fill during the copy. The rest is
+	// for the changes that arrive while those are sent.
 	copyChangesMax = shard.ChangesBytesMax / 2
 	// firstAllowance lasts until the first part has been sent.
 	firstAllowance = 1 << 20
@@ -26,7 +27,8 @@ const (
 
 // wasOutrun reports whether an attempt failed because its only slot changed too quickly.
 func (b *batch) wasOutrun(err error) bool {
-	return len(b.moves) == 1 && (err == errOutrun || err == shard.ErrOverflow)
+	isTooBusy := err == errOutrun || err == shard.ErrOverflow
+	return len(b.moves) == 1 && isTooBusy
 }
 
 // startBraking limits the writes to the batch's only slot until the returned function is called.

@@ -32,9 +32,11 @@ type Files interface {
 }
 
 const (
-	// listingsMax limits how often a batch sends the files that appeared while it sent the last.
+	// listingsMax limits how often a batch sends the files that appeared while it sent the last. A
+	// slot that keeps getting new files must still begin to move; sendLateFiles sends the rest.
 	listingsMax = 3
-	// keepEvery is how often the targets learn which files of the waiting slots are current.
+	// keepEvery is how often the targets learn which files of the waiting slots are current. It
+	// must be well below the hour for which a restarted replica keeps unknown files.
 	keepEvery = 10 * time.Minute
 )
 
@@ -99,7 +101,8 @@ func (b *batch) setFiles(state *shard.Machine, s grid.Slot, files []segment.File
 	if slices.Equal(files, b.files[s].files) {
 		return false
 	}
-	b.files[s] = slotFiles{files, state.SlotHistory(s).Bytes, b.files[s].counted}
+	b.files[s] = slotFiles{files: files, bytes: state.SlotHistory(s).Bytes,
+		counted: b.files[s].counted}
 	return true
 }
 

@@ -62,7 +62,9 @@ func (m *Mover) measureUsual() {
 	for clock.Wait(m.Clock, usualPeriod, m.ctx.Done()) {
 		t := m.Host.Table()
 		now := m.Host.Latency()
-		quiet := t != nil && table != nil && t.Version == table.Version && !underWay(t)
+		// A whole reshard may have passed within the period, which only the version shows.
+		isSameTable := t != nil && table != nil && t.Version == table.Version
+		quiet := isSameTable && !underWay(t)
 		if quiet && now.Count()-before.Count() < usualWritesMin {
 			continue
 		}

@@ -65,6 +65,9 @@ const (
 	batchesMax = 2
 	// pause is the delay before retrying a migration step that failed or could not start.
 	pause = 200 * time.Millisecond
+	// busyRestMax bounds the rest after an attempt that ran at full speed, so that a long copy is
+	// still retried soon.
+	busyRestMax = time.Minute
 )
 
 // Mover migrates slots to and from the shards that this node leads.
@@ -176,7 +179,7 @@ func (m *Mover) settleAll(t *shard.Table) bool {
 				if x.Epoch == shard.RestoreEpoch {
 					b.Number = uint64(m.Clock.Micros())
 				}
-				all = append(all, step{number, x.Slot, kind, b})
+				all = append(all, step{shard: number, slot: x.Slot, kind: kind, body: b})
 			}
 		}
 	}
@@ -186,9 +189,11 @@ func (m *Mover) settleAll(t *shard.Table) bool {
 // due compares migration x on the given shard with the slot table, and returns the command that
 // finishes or cancels the migration. It returns false if the migration should just continue.
 func due(t *shard.Table, number int, x shard.Moving) (kind grid.Kind, wanted bool) {
-	at, is := t.Migration(x.Slot)
-	here, under := t.Shard(x.Slot) == number, is && at.Epoch >= x.Epoch
+	at, isPending := t.Migration(x.Slot)
+	here := t.Shard(x.Slot) == number
 	void := at.Epoch > x.Epoch // the attempt was abandoned, and its data only takes space
+	isCurrent := isPending && at.Epoch >= x.Epoch && !void
+	takesPart := x.Leaves || at.To == number
 	switch {
 	case x.Epoch == shard.RestoreEpoch:
 		return slot.KindMoveActivate, t.Restore() == nil
@@ -199,7 +204,7 @@ func due(t *shard.Table, number int, x shard.Moving) (kind grid.Kind, wanted boo
 		return slot.KindMoveDrop, true
 	case !x.Leaves && here && t.Since(x.Slot) == x.Epoch:
 		return slot.KindMoveActivate, true
-	case under && !void && (x.Leaves || at.To == number):
+	case isCurrent && takesPart:
 		return 0, false
 	case x.Leaves:
 		return slot.KindMoveCancel, true
@@ -316,6 +321,7 @@ func (m *Mover) beginBatch(b *batch) {
 		m.noteOutcome(b, err)
 		if err != nil && m.ctx.Err() == nil {
 			m.notMoved(b, err)
+			// The slots still count as moving during the rest, or begin would retry them at once.
 			m.sleep(b.restAfter(err, time.Duration(m.Clock.Micros()-began)*time.Microsecond))
 		}
 		m.mu.Lock()
@@ -331,11 +337,12 @@ func (m *Mover) beginBatch(b *batch) {
 
 // restAfter returns the delay after a failed attempt that took the given time.
 func (b *batch) restAfter(err error, took time.Duration) time.Duration {
+	ranAtFullSpeed := b.hurries && b.froze == 0 // after a freeze, requests may wait for the retry
 	switch {
 	case isNoRoom(err):
 		return roomPause
-	case isBusy(err) && b.hurries && b.froze == 0: // do not keep the target at full load
-		return pause + min(took, time.Minute)
+	case isBusy(err) && ranAtFullSpeed: // do not keep the target at full load
+		return pause + min(took, busyRestMax)
 	}
 	return pause
 }

@@ -14,7 +14,8 @@ import (
 )
 
 const (
-	// offerEvery is the time between two offers of the same files.
+	// offerEvery is the time between two offers of the same files. A longer time saves calls, but
+	// the batch learns later that the files have arrived.
 	offerEvery = 25 * time.Millisecond
 	// The list of files can be large, so a replica that does not accept it gets it less and less
 	// often, and at least every listEveryMax. That must be well below laggardWait.
@@ -25,7 +26,8 @@ const (
 	grantBytesMin = 4 << 10
 	grantBytesMax = 8 << 20
 	// A replica that makes no progress for laggardWait is left behind if most voters are done. It
-	// gets the files later, by itself. Without those voters, the attempt ends after stuckWait.
+	// gets the files later, by itself. Without those voters, the attempt ends after stuckWait. Both
+	// trade the time that a hung replica costs against giving up on one that is only slow.
 	laggardWait = 3 * time.Second
 	stuckWait   = 15 * time.Second
 )

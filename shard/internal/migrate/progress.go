@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-// speedMemory is about how far back the speed of a migration is averaged.
+// speedMemory is about how far back the speed of a migration is averaged. A longer time gives a
+// steadier estimate, which follows a change of the rate later.
 const speedMemory = 15 * time.Second
 
 // Progress describes the slots that one node has yet to send. Sizes come from slot.Slot.Bytes.

@@ -66,8 +66,11 @@ func (b *batch) throttle(x shard.Move, bytes int) error {
 		if at, is := t.Migration(x.Slot); !is || at.Epoch != x.Epoch {
 			return errCancelled
 		}
-		if err := b.checkBuffers(); err != nil || b.hurries {
+		if err := b.checkBuffers(); err != nil {
 			return err
+		}
+		if b.hurries {
+			return nil
 		}
 		wait := b.debt(bytes, b.rate(t))
 		if wait == 0 {
@@ -102,6 +105,7 @@ func (m *Mover) debt(bytes int, rate float64) time.Duration {
 	m.owed -= rate * float64(now-m.paid) / 1e6
 	m.paid = now
 	if m.owed > 0 {
+		// The extra µs keeps a tiny debt from rounding to 0, which would mean "send now".
 		return time.Duration(min(m.owed/rate, 1)*1e9) + time.Microsecond
 	}
 	m.owed = float64(bytes)

@@ -11,9 +11,10 @@ const (
 	// logBuffersBytes is about the most that the log stores a second time, in Pebble's own log.
 	logBuffersBytes = 16 << 20
 	// roomCheckBytes is how much a batch sends between two checks of the target's disks, unless it
-	// hurries.
+	// hurries. Each check costs a call to the target's nodes, but a disk may fill up between two.
 	roomCheckBytes = 512 << 10
-	// roomPause is the delay before retrying a batch that did not fit.
+	// roomPause is the delay before retrying a batch that did not fit. Disk space rarely comes back
+	// as quickly as a leader does.
 	roomPause = 5 * time.Second
 	// doublingsMax keeps a doubled estimate from overflowing.
 	doublingsMax = 16

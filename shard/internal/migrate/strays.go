@@ -44,10 +44,11 @@ func (m *Mover) dropStray(number int, x shard.Stray, owner int, bytes int64) {
 	err := m.confirmOwner(x)
 	if err == nil {
 		body := slot.Move{Epoch: x.Epoch}
+		// A shard drops only a frozen slot, and freezes only one whose move has begun.
 		err = m.proposeAll([]step{
-			{number, x.Slot, slot.KindMoveBegin, body},
-			{number, x.Slot, slot.KindMoveFreeze, body},
-			{number, x.Slot, slot.KindMoveDrop, body},
+			{shard: number, slot: x.Slot, kind: slot.KindMoveBegin, body: body},
+			{shard: number, slot: x.Slot, kind: slot.KindMoveFreeze, body: body},
+			{shard: number, slot: x.Slot, kind: slot.KindMoveDrop, body: body},
 		})
 	}
 	if err == nil {
