@@ -56,7 +56,8 @@ var Feature = grid.Feature{
 		}
 		note := grid.Committed(Annotate, prepareAnnotate, edit)
 		remove := grid.Committed(RemoveEntry, prepareRemoveEntry, removeEntry)
-		pay.Reads, note.Reads = updateReads, grid.Reading(annotateReads)
+		pay.Reads = updateReads
+		note.Reads = grid.Reading(annotateReads)
 		remove.Reads = grid.Reading(removeEntryReads)
 		get := func(ctx context.Context, c *grid.Caller, r *GetRequest) (GetReply, error) {
 			s.Tasks.Await(ctx, c)

@@ -48,6 +48,8 @@ type history struct {
 
 func readHistory(ctx context.Context, records record.Store, user grid.ID) (*history, error) {
 	h := new(history)
+	// Read the wallet first. The ledger takes several transactions, and the wallet's count lets
+	// readEntries leave out the entries that are added meanwhile.
 	err := records.View(ctx, func(from record.Reader) error {
 		all, err := load(from, []Change{{User: user}})
 		h.wallet = all[user]
@@ -165,29 +167,36 @@ func (h *history) steps() iter.Seq[step] {
 	return func(yield func(step) bool) {
 		actual := Amounts{}
 		unexplained := h.unexplained()
-		add := func(e *Entry, madeUp bool) bool {
+		yieldStored := func(e *Entry) bool {
 			for currency, n := range e.Amounts {
 				actual[currency] += n
-				if madeUp {
-					unexplained[currency] -= n
-				}
 			}
-			if madeUp && len(e.Amounts) == 0 {
+			return yield(step{entry: e, actual: actual})
+		}
+		yieldMadeUp := func(amounts Amounts) bool {
+			if len(amounts) == 0 {
 				return true
 			}
-			return yield(step{e, madeUp, actual})
+			for currency, n := range amounts {
+				actual[currency] += n
+				unexplained[currency] -= n
+			}
+			return yield(step{entry: &Entry{Amounts: amounts}, unexplained: true, actual: actual})
 		}
 		for i := range h.entries {
 			e := &h.entries[i]
 			missing := actual.shortfall(e.Amounts)
-			if e.Number > h.lastGap {
+			if e.Number > h.lastGap { // no later gap could hold the rest
 				missing = nonZero(unexplained)
 			}
-			if !add(&Entry{Amounts: missing}, true) || !add(e, false) {
+			if !yieldMadeUp(missing) {
+				return
+			}
+			if !yieldStored(e) {
 				return
 			}
 		}
-		add(&Entry{Amounts: nonZero(unexplained)}, true)
+		yieldMadeUp(nonZero(unexplained))
 	}
 }
 

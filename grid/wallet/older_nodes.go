@@ -57,7 +57,7 @@ func (h *history) differences(r, old *Rule) (all []difference) {
 			before := judge(e, currency, h.rules[earlierRules:])
 			meant := r.revise(before, e, currency)
 			if !meant.sameChange(old.revise(before, e, currency)) {
-				all = append(all, difference{currency, n, meant.amount})
+				all = append(all, difference{currency: currency, written: n, meant: meant.amount})
 			}
 		}
 	}

@@ -21,7 +21,7 @@ func (h *history) replay(rules []Rule) (balances, forgiven Amounts) {
 		switch {
 		case e.Reverses != "":
 			rules = rules[1:] // this entry holds rules[0], which covers only earlier entries
-		case e.isImport() || e.importNote && areAllOld(rules):
+		case e.countsAsImport(rules):
 			balances = maps.Clone(step.actual)
 			forgiven = Amounts{}
 		case step.unexplained:
@@ -56,6 +56,14 @@ func mappedCurrencies(rules []Rule) map[string]bool {
 		}
 	}
 	return all
+}
+
+// countsAsImport reports whether the entry resets a replay, given the rules that follow it.
+func (e *Entry) countsAsImport(rules []Rule) bool {
+	if e.isImport() {
+		return true
+	}
+	return e.importNote && areAllOld(rules)
 }
 
 // areAllOld reports whether there are rules, and all of them are old. Their results rest on

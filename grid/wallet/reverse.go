@@ -23,6 +23,10 @@ const (
 	mappingLevel = 7
 )
 
+// ruleAttemptsMax is how often Apply replays a ledger that changes before the rule is written. More
+// attempts would help with a busy wallet, but each one reads the whole ledger again.
+const ruleAttemptsMax = 5
+
 // Reversed is the effect of a rule on one wallet.
 type Reversed struct {
 	Selected int      // the entries that the rule selects and can correct
@@ -57,9 +61,10 @@ func (h *history) plan(r *Rule) Reversed {
 	done.Forgiven = forgiven
 	// The replay of a ledger with gaps is an estimate, which only a new correction may revise.
 	isExact := h.lastGap == 0
+	revisesAllCurrencies := isExact && done.Selected > 0
 	for currency, n := range h.changeTo(balances) {
 		_, corrected := done.Change[currency]
-		if corrected || isExact && done.Selected > 0 {
+		if corrected || revisesAllCurrencies {
 			done.Change[currency] = n
 		}
 	}
@@ -133,12 +138,18 @@ func (h *history) used(r *Rule) (all []string) {
 		var byGame, byRule bool
 		for i := range h.entries {
 			e := &h.entries[i]
-			_, has := e.Amounts[currency]
-			byGame = byGame || has && e.Reverses == ""
-			byRule = byRule || has && e.Reverses != ""
+			if _, has := e.Amounts[currency]; !has {
+				continue
+			}
+			if e.Reverses == "" {
+				byGame = true
+			} else {
+				byRule = true
+			}
 		}
 		_, held := h.wallet.amounts[currency]
-		if byGame || held && !byRule {
+		heldWithoutRule := held && !byRule
+		if byGame || heldWithoutRule {
 			all = append(all, currency)
 		}
 	}
@@ -155,7 +166,7 @@ func (r Rule) Apply(
 	}
 	r.Replaces = true
 	r.Level = mappingLevel
-	for range 5 {
+	for range ruleAttemptsMax {
 		done, err = r.applyOnce(ctx, s, user, preview)
 		if !errors.Is(err, errMoved) {
 			break
@@ -203,10 +214,11 @@ func (r *Rule) check(s *grid.Services) error {
 			return err
 		}
 	}
-	switch {
+	hasLists := len(r.Functions) > 0 || len(r.Versions) > 0
+	switch { // the highest level first, since it implies the others
 	case len(r.Currencies) > 0:
 		return s.RequireLevel(mappingLevel, "correcting a currency")
-	case r.Withdrawn || len(r.Functions) > 0 || len(r.Versions) > 0:
+	case r.Withdrawn || hasLists:
 		return s.RequireLevel(replacingLevel,
 			"withdrawing a rule, or naming several functions or versions")
 	}
@@ -228,6 +240,7 @@ func (r *Rule) write(ctx context.Context, s *grid.Services, read *wallet, by Amo
 		if err != nil {
 			return err
 		}
+		// Every change raises this count, even one without a ledger entry.
 		if now[read.user].entries != read.entries {
 			return errMoved
 		}

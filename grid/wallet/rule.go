@@ -64,7 +64,10 @@ func (r *Rule) appliesTo(e *Entry) bool { return e.Number > r.after && r.selects
 
 // concerns reports whether the rule speaks of an entry's changes with this currency and n's sign.
 func (r *Rule) concerns(e *Entry, currency string, n int64) bool {
-	if !r.hasKeys() || r.amountKey(currency, n) != "" || r.currencyKey(currency, n) != "" {
+	if !r.hasKeys() { // it speaks of all changes
+		return true
+	}
+	if r.amountKey(currency, n) != "" || r.currencyKey(currency, n) != "" {
 		return true
 	}
 	if !r.Replaces {
@@ -74,7 +77,10 @@ func (r *Rule) concerns(e *Entry, currency string, n int64) bool {
 		for key := range keys {
 			name, wrong, isExact := parseExactKey(key)
 			_, isCurrency := e.Amounts[key] // such as "item:42"
-			if isExact && !isCurrency && name == currency && r.sign(wrong) == r.sign(n) {
+			if !isExact || isCurrency {
+				continue
+			}
+			if name == currency && r.sign(wrong) == r.sign(n) {
 				return true
 			}
 		}
@@ -189,7 +195,9 @@ func (r *Rule) correct(currency string, n int64) verdict {
 	}
 	if key := r.amountKey(currency, n); key != "" {
 		v.amount = r.Instead[key]
-		v.paysZero = n == 0 && v.amount != 0 && key == currency
+		isPlainKey := key == currency // a key such as "coins:0" pays for zero on purpose
+		turnsZeroIntoPayment := n == 0 && v.amount != 0
+		v.paysZero = isPlainKey && turnsZeroIntoPayment
 	}
 	if key := r.currencyKey(currency, n); key != "" && v.amount != 0 {
 		v.currency = r.Currencies[key]

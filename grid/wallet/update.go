@@ -89,7 +89,8 @@ func (a Amounts) ChangeTo(target Amounts) Amounts {
 	change := Amounts{}
 	maps.Copy(change, target)
 	for currency, n := range a {
-		if change[currency] -= n; change[currency] == 0 {
+		change[currency] -= n
+		if change[currency] == 0 {
 			delete(change, currency)
 		}
 	}
@@ -115,8 +116,8 @@ func (l limits) update(tx record.Tx, now int64, u updateCommand) (reply UpdateRe
 		w := all[c.User]
 		// Check that the account exists only when creating a wallet. An existing wallet implies an
 		// account, because both are deleted together.
-		if accounts, can := tx.(accountChecker); can && w.entries == 0 &&
-			c.User != grid.SystemUser {
+		needsAccount := w.entries == 0 && c.User != grid.SystemUser
+		if accounts, can := tx.(accountChecker); can && needsAccount {
 			if err := accounts.CheckAccount(c.User); err != nil {
 				return reply, err
 			}
@@ -135,7 +136,8 @@ func (l limits) update(tx record.Tx, now int64, u updateCommand) (reply UpdateRe
 		for currency := range c.Amounts {
 			amounts[i][currency] = w.amounts[currency]
 		}
-		if reply.Wallets[i] = amounts[i]; u.whole {
+		reply.Wallets[i] = amounts[i]
+		if u.whole {
 			reply.Wallets[i] = maps.Clone(w.amounts)
 		}
 	}
@@ -153,7 +155,7 @@ func (l limits) update(tx record.Tx, now int64, u updateCommand) (reply UpdateRe
 			if err := tx.Put(Table, w.row()); err != nil {
 				return reply, err
 			}
-			delete(all, user)
+			delete(all, user) // a user with several changes is written once
 		}
 	}
 	return reply, nil
