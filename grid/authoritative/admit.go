@@ -55,8 +55,9 @@ func (l *loop) admit(a *admission) error {
 	}
 	hasSeat := slices.ContainsFunc(a.users, func(user grid.ID) bool { return seated[user] })
 	hasCompany := len(l.present) > len(l.awaySince)
+	isWorthMoving := hasCompany && !hasSeat
 	switch {
-	case a.moves && (hasSeat || !hasCompany):
+	case a.moves && !isWorthMoving:
 		return lobby.ErrFull
 	case hasSeat:
 		return l.assign(a.users)

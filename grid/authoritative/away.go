@@ -42,7 +42,8 @@ func (l *loop) syncAway(away, wentAway map[grid.SessionID]bool) {
 	var gone, back []Player
 	for _, p := range sorted(l.present) {
 		_, known := l.awaySince[p.Session]
-		if !known && (away[p.Session] || wentAway[p.Session]) {
+		hasBeenAway := away[p.Session] || wentAway[p.Session]
+		if hasBeenAway && !known {
 			gone = append(gone, p)
 			l.awaySince[p.Session] = l.host.Clock.Micros()
 		}

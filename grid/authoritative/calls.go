@@ -263,7 +263,8 @@ func (l *loop) sendAnswers() {
 	}
 	var kept []match.DataEvent
 	for _, a := range l.answers {
-		isBehind := l.endErr == nil && l.hub != nil && l.hub.IsBehind(a.Session)
+		framesWillFollow := l.endErr == nil && l.hub != nil
+		isBehind := framesWillFollow && l.hub.IsBehind(a.Session)
 		if isBehind && counts[a.Session] <= named.CallsMax { // repeated calls must not pile up
 			kept = append(kept, a)
 			continue

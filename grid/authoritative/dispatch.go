@@ -18,13 +18,16 @@ func (l *loop) Broadcast(e match.DataEvent, to []grid.SessionID) {
 }
 
 func (l *loop) push(e match.DataEvent, to []grid.SessionID) {
-	var room [8]uint32
+	var room [8]uint32 // for the usual few nodes; the slice grows if there are more
 	nodes := l.host.Cluster.Gateways(l.slot, l.key, room[:0])
 	if len(nodes) == 0 {
 		return
 	}
-	if e.Kind, e.ID = grid.StreamMatch, l.ID; e.Sender == (grid.ID{}) {
-		e.Session, e.Username = 0, "" // the protocol has no session without a user
+	e.Kind = grid.StreamMatch
+	e.ID = l.ID
+	if e.Sender == (grid.ID{}) { // the protocol has no session without a user
+		e.Session = 0
+		e.Username = ""
 	}
 	push := func() {
 		l.effects.PushNodes(&grid.Turn{Slot: l.slot}, nodes, l.key, match.KindData,

@@ -78,6 +78,7 @@ func (l *loop) commit() {
 		l.endErr = err
 		return
 	}
+	// Only now may players see the changes, because a crash can no longer take them back.
 	l.unsaved = false
 	l.releaseHeld(nil)
 }

@@ -97,12 +97,12 @@ func (l *loop) final() []byte {
 
 // end removes all sessions from the match's stream, and deletes its record.
 func (l *loop) end() {
-	wasStored := l.step != nil && (l.step.kind == endedCallback || l.step.attempts > 0)
-	if !errors.Is(l.endErr, ErrOver) && !wasStored {
+	if !errors.Is(l.endErr, ErrOver) && !l.wasEndStored() {
 		l.host.failed.Add(1)
 		l.log().Error("match ended with an error", "tick", l.tick, "error", l.endErr)
 	}
 	if !l.hasSteps() {
+		// In this order, so that close answers a queued handover with the ending.
 		l.inbox.setFinal(l.final())
 		l.inbox.close(errNotFound)
 	} else if !l.storeEnding() {
@@ -113,6 +113,15 @@ func (l *loop) end() {
 	} else {
 		_ = l.remove(l.farewell())
 	}
+}
+
+// wasEndStored reports whether the match has resumed from a checkpoint that was taken after its
+// end. The previous host has then counted and logged any failure.
+func (l *loop) wasEndStored() bool {
+	if l.step == nil {
+		return false
+	}
+	return l.step.kind == endedCallback || l.step.attempts > 0
 }
 
 // farewell returns the change that dismisses the players of an ended match.

@@ -58,8 +58,7 @@ func (g gateway) join(ctx context.Context, c *grid.Caller, r *JoinRequest) (Join
 	if g.Matches == nil {
 		return reply, errNotFound
 	}
-	who := Applicant{Player: Player{c.Session, c.User, c.Username}, Metadata: r.Metadata,
-		paced: r.Paced, movable: r.Movable}
+	who := Applicant{Player: playerOf(c), Metadata: r.Metadata, paced: r.Paced, movable: r.Movable}
 	if c.Peer != nil {
 		who.Peer = *c.Peer
 	}
@@ -125,6 +124,10 @@ func (g gateway) awaitEnding(ctx context.Context, c *grid.Caller, id grid.ID) er
 			return err
 		}
 	}
+}
+
+func playerOf(c *grid.Caller) Player {
+	return Player{Session: c.Session, User: c.User, Username: c.Username}
 }
 
 // applicantFields is the number of fields in an encoded Applicant.

@@ -126,6 +126,7 @@ func (h *Host) start(r record, begin func(*loop) error) (started bool) {
 	h.running++
 	h.done.Go(func() {
 		l.run(begin)
+		// Forget the loop before the rescan, or start would take the match for still running.
 		h.forget(l)
 		l.inbox.close(errElsewhere)
 		if l.rescan {
@@ -149,8 +150,10 @@ func (h *Host) forget(l *loop) {
 func (h *Host) Notice(e *grid.Effects) {
 	for i := range e.Pushes {
 		p := &e.Pushes[i]
-		if p.Kind != presence.KindChange && p.Kind != kindStarted ||
-			match.SortOfKey(e.Of(p.Stream)) != match.Authoritative {
+		if p.Kind != presence.KindChange && p.Kind != kindStarted {
+			continue
+		}
+		if match.SortOfKey(e.Of(p.Stream)) != match.Authoritative {
 			continue
 		}
 		if l := h.loop(idOf(e.Of(p.Stream))); l != nil {
@@ -173,11 +176,13 @@ func (h *Host) Close(ctx context.Context) {
 	if h == nil {
 		return
 	}
+	// Set closed before notifying, so that no loop can start and miss the notice.
 	h.mu.Lock()
 	h.closed = true
 	h.mu.Unlock()
 	h.notify(grid.EverySlot(), nodeStops)
 	h.Look(grid.SlotSetOf()) // wake the goroutine started by Follow, so that it exits
+	// The loops need h.ctx for their last checkpoints, so it ends after them, or at a deadline.
 	defer context.AfterFunc(ctx, h.cancel)()
 	defer h.Clock.AfterFunc(stopMax, h.cancel).Stop()
 	h.done.Wait()
@@ -206,6 +211,14 @@ type Stats struct {
 func (h *Host) Stats() Stats {
 	h.mu.RLock()
 	defer h.mu.RUnlock()
-	return Stats{h.running, h.ticks.Load(), h.slow.Load(), h.dropped.Load(), h.resumed.Load(),
-		h.failed.Load(), h.lateness.Read(), int(h.unsettled.Load())}
+	return Stats{
+		Running:   h.running,
+		Ticks:     h.ticks.Load(),
+		Slow:      h.slow.Load(),
+		Dropped:   h.dropped.Load(),
+		Resumed:   h.resumed.Load(),
+		Failed:    h.failed.Load(),
+		Lateness:  h.lateness.Read(),
+		Unsettled: int(h.unsettled.Load()),
+	}
 }

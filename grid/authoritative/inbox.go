@@ -47,7 +47,8 @@ type inputs struct {
 }
 
 func (s *inputs) add(event []byte, came int64) {
-	s.events, s.came = append(s.events, event...), append(s.came, came)
+	s.events = append(s.events, event...)
+	s.came = append(s.came, came)
 }
 
 // all yields each input together with its encoded bytes.
@@ -110,7 +111,8 @@ func (b *inbox) noteAway(id grid.SessionID) {
 func (b *inbox) takeAway() (all map[grid.SessionID]bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	all, b.wentAway = b.wentAway, nil
+	all = b.wentAway
+	b.wentAway = nil
 	return all
 }
 
@@ -125,12 +127,13 @@ func (b *inbox) addRequest(r request) error {
 		return nil
 	}
 	defer b.mu.Unlock()
+	isServedWhileSettling := b.settling && r.afterEnd != 0
 	switch {
 	case b.settling && r.handsOver:
 		b.notices |= leadChanged
 		b.wakeUp()
 		return errElsewhere // so that the new host reads the checkpoint
-	case b.closed != nil && (!b.settling || r.afterEnd == 0):
+	case b.closed != nil && !isServedWhileSettling:
 		return b.closed
 	case len(b.requests) >= RequestsMax && !r.handsOver:
 		return errBusy
@@ -180,6 +183,15 @@ type queued struct {
 // largeEventBytes is above the size of any event with up to match.DataBytesMax bytes of data.
 const largeEventBytes = match.DataBytesMax + 1<<10
 
+const (
+	// A session may queue no further large message once it has largeBytesPerSession. As with
+	// PlayerBytesMax, it thus takes about 32 sessions to fill a match's queue.
+	largeBytesPerSession = LargeInputBytesMax / 32
+	// sessionBytesCeiling limits a session's quota, which grows with Options.InputsMax. Otherwise
+	// one session could fill the queue.
+	sessionBytesCeiling = InputBytesMax / 4
+)
+
 // put queues an event, or returns false if the queue has no room. The caller must hold mu.
 func (b *inbox) put(from grid.SessionID, event []byte, came int64) bool {
 	if b.reserve(from, event) {
@@ -208,7 +220,7 @@ func (b *inbox) reserve(from grid.SessionID, event []byte) bool {
 	large := b.large
 	// Large messages have their own quota, so that they do not displace ordinary ones.
 	if len(event) > largeEventBytes {
-		if own.large >= LargeInputBytesMax/32 {
+		if own.large >= largeBytesPerSession {
 			return false
 		}
 		large += len(event)
@@ -216,9 +228,11 @@ func (b *inbox) reserve(from grid.SessionID, event []byte) bool {
 	} else {
 		own.Bytes += int64(len(event))
 	}
-	quota := min(PlayerBytesMax*max(1, b.countMax/InputsPerPlayerMax), InputBytesMax/4)
-	if own.Count > b.countMax || own.Bytes > quota ||
-		large > LargeInputBytesMax || len(b.inputs.events)+len(event)-large > InputBytesMax {
+	quota := min(PlayerBytesMax*max(1, b.countMax/InputsPerPlayerMax), sessionBytesCeiling)
+	ordinary := len(b.inputs.events) + len(event) - large
+	sessionIsFull := own.Count > b.countMax || own.Bytes > quota
+	matchIsFull := large > LargeInputBytesMax || ordinary > InputBytesMax
+	if sessionIsFull || matchIsFull {
 		return false
 	}
 	b.large = large
@@ -235,7 +249,8 @@ func (b *inbox) putBack(early inputs) (dropped uint64) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	since := b.inputs
-	b.inputs, b.large = inputs{}, 0
+	b.inputs = inputs{}
+	b.large = 0
 	clear(b.counts)
 	for _, part := range []inputs{early, since} {
 		for in, event := range part.all {
@@ -251,13 +266,18 @@ func (b *inbox) putBack(early inputs) (dropped uint64) {
 func (b *inbox) take() (n notices, all []request) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	n, all, b.notices, b.requests = b.notices, b.requests, 0, nil
+	n = b.notices
+	all = b.requests
+	b.notices = 0
+	b.requests = nil
 	return n, all
 }
 
 // swap removes and returns the queued inputs. Its argument holds the previous tick's inputs, whose
 // buffers are reused for the new queue.
 func (b *inbox) swap(before inputs) inputs {
+	// Reuse saves an allocation in each tick, but a burst must not leave every match a large
+	// buffer.
 	const keptBytesMax = 16 << 10
 	if cap(before.events) > keptBytesMax {
 		before = inputs{}
@@ -265,7 +285,8 @@ func (b *inbox) swap(before inputs) inputs {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	now := b.inputs
-	b.inputs, b.large = inputs{before.events[:0], before.came[:0]}, 0
+	b.inputs = inputs{before.events[:0], before.came[:0]}
+	b.large = 0
 	clear(b.counts)
 	return now
 }
@@ -281,7 +302,8 @@ func (b *inbox) beginSettling() {
 	b.mu.Lock()
 	b.closed = errNotFound
 	b.settling = true
-	all, final := b.requests, b.final
+	all := b.requests
+	final := b.final
 	b.requests = nil
 	b.final = nil
 	var refused []request

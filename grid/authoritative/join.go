@@ -29,10 +29,13 @@ var errFull = fault.New(fault.ResourceExhausted,
 // enqueue queues a join attempt. If the session has already joined or been accepted, the attempt is
 // served at once instead. askJoined waits only for its own session.
 func (l *loop) enqueue(r request) {
-	switch _, joined := l.present[r.joiner]; {
-	case r.awaits && l.arriving == r.joiner && len(l.waiting) < RequestsMax:
-		l.waiting = slices.Insert(l.waiting, 0, r)
-	case r.awaits || joined || l.expected[r.joiner].accepted:
+	_, joined := l.present[r.joiner]
+	isAdmitted := joined || l.expected[r.joiner].accepted
+	awaitsArriving := r.awaits && l.arriving == r.joiner
+	switch {
+	case awaitsArriving && len(l.waiting) < RequestsMax:
+		l.waiting = slices.Insert(l.waiting, 0, r) // join answers it from the front
+	case r.awaits || isAdmitted:
 		l.serve(r)
 	case len(l.waiting) >= RequestsMax:
 		r.done(nil, errBusy)
@@ -56,7 +59,8 @@ func (l *loop) serveJoins() {
 			// The accepted session did not join in time, so its gateway may have died. Other queued
 			// join attempts may come from that gateway. Discard all queued attempts with a
 			// retryable error, so that only live gateways send theirs again.
-			l.arriving, l.changed = 0, true
+			l.arriving = 0
+			l.changed = true
 			l.retryJoins()
 		default:
 			return
@@ -117,7 +121,9 @@ func (l *loop) attempt(who *Applicant) ([]byte, error) {
 	answer := appendJoinReply(nil, reply)
 	// Throng's SDKs wait for a match's shared state, and so notice a failed join. Without shared
 	// state, the gateway has to wait for them.
-	if who.paced && !joined && l.hub == nil && l.lobby != "" {
+	isNewSDKSession := who.paced && !joined
+	isFromPlay := l.lobby != ""
+	if isNewSDKSession && isFromPlay && l.hub == nil {
 		answer = pack.AppendBool(answer, true)
 	}
 	return answer, nil
@@ -126,7 +132,10 @@ func (l *loop) attempt(who *Applicant) ([]byte, error) {
 // isAccepted reports whether the handler has accepted this applicant. An early acceptance counts
 // only for the metadata that the handler has seen.
 func (a arrival) isAccepted(who *Applicant) bool {
-	return a.accepted && (!a.early || maps.Equal(a.Metadata, who.Metadata))
+	if !a.accepted {
+		return false
+	}
+	return !a.early || maps.Equal(a.Metadata, who.Metadata)
 }
 
 // refusal returns the error for a player that the handler has refused. If another match may accept
@@ -164,7 +173,8 @@ func (l *loop) decide(who *Applicant) (accepted bool, reason string) {
 func (l *loop) expect(who Applicant, accepted bool) {
 	now := l.host.Clock.Micros()
 	if accepted && !l.expected[who.Session].accepted {
-		l.arriving, l.deadline = who.Session, now+seatHeldMax.Microseconds()
+		l.arriving = who.Session
+		l.deadline = now + seatHeldMax.Microseconds()
 	}
 	if accepted {
 		l.reserve(who.User)

@@ -67,6 +67,7 @@ type steps struct {
 }
 
 // interruptedDelay is the pause before a step runs again that has waited in vain for a service.
+// The match stands still meanwhile, but each run also opens and restores a handler.
 const interruptedDelay = 200 * time.Millisecond
 
 // hasSteps reports whether the match must keep the handler's latest saved state.
@@ -86,6 +87,7 @@ func (l *loop) newStep(c callback) *step {
 
 // beginStep runs a callback of a durable match.
 func (l *loop) beginStep(c callback) (answer string, _ error) {
+	// Save the state before the handler changes it, because a repeated step starts from there.
 	if _, err := l.handlerState(); err != nil {
 		return "", err
 	}
@@ -106,7 +108,7 @@ func (l *loop) repeatStep() {
 // runStep runs a step to its end. It returns the handler's result, or errNotOwner. If the step
 // cannot be finished for lack of a handler, it remains in l.step.
 func (l *loop) runStep(s *step) (answer string, err error) {
-	l.step = s
+	l.step = s // before encode, so that the checkpoint has the step
 	before := l.encode()
 	undo := l.prepareUndo()
 	for times := 1; ; times++ {
@@ -123,6 +125,7 @@ func (l *loop) runStep(s *step) (answer string, err error) {
 			l.log().Warn("a match's callback was interrupted, and runs again",
 				"why", err, "times", times)
 		}
+		// The interrupted run has changed the handler's state, so the next one needs a new handler.
 		if err := l.reload(); err != nil {
 			l.closeHandler()
 			return "", err
@@ -201,16 +204,20 @@ func (l *loop) reload() error {
 	if err := l.open(); err != nil {
 		return err
 	}
-	err := l.handler.Restore(l.tick, Settings{l.Rate, l.Label, l.interval}, l.state)
+	err := l.handler.Restore(l.tick, l.settings(), l.state)
 	if errors.Is(err, ErrOver) && l.isOver() {
 		return nil
 	}
 	return err
 }
 
+func (l *loop) settings() Settings {
+	return Settings{Rate: l.Rate, Label: l.Label, Checkpoint: l.interval}
+}
+
 // storeNow replaces the match's checkpoint, and waits for that. Its only error is errNotOwner.
 func (l *loop) storeNow(checkpoint []byte) error {
-	l.awaitUpdate()
+	l.awaitUpdate() // the parts of two checkpoints must not mix
 	l.version++
 	l.sent = l.Entry
 	return l.insist(func() error {

@@ -102,10 +102,10 @@ func (l *loop) run(begin func(*loop) error) {
 	l.retryJoins()
 	l.host.load.Add(-l.load)
 	if l.isOver() {
-		l.sendAnswers()
+		l.sendAnswers() // before end takes their recipients off the stream
 		l.end()
 	}
-	l.releaseHeld(errUnsaved)
+	l.releaseHeld(errUnsaved) // last, because end may still store the state and send the output
 }
 
 // play runs a match that has been created or restored, until it sets endErr.
@@ -229,13 +229,14 @@ func (l *loop) workAsOwner(now int64) int64 {
 // hasWaitedInVain reports whether a paused match should stop waiting for a lease or a handover.
 func (l *loop) hasWaitedInVain(now int64) bool {
 	wasNotAsked := l.claimed != 0 && now-l.claimed > unreachableMax.Microseconds()
-	return wasNotAsked || now-l.lastLeased > pausedMax.Microseconds() || l.host.ctx.Err() != nil
+	isPausedTooLong := now-l.lastLeased > pausedMax.Microseconds()
+	return wasNotAsked || isPausedTooLong || l.host.ctx.Err() != nil
 }
 
 // serve runs a request, or rejects it if the match has ended or is not running on this node.
 func (l *loop) serve(r request) {
 	switch {
-	case l.endErr == nil && (r.handsOver || l.ready()):
+	case l.mayServe(r):
 		l.answer(r)
 	case !l.isOver():
 		r.done(nil, errElsewhere)
@@ -244,6 +245,15 @@ func (l *loop) serve(r request) {
 	default:
 		r.refuse(errNotFound, l.final())
 	}
+}
+
+// mayServe reports whether a request may run now. A handover needs no lease, because it comes from
+// the node that has taken over the slot.
+func (l *loop) mayServe(r request) bool {
+	if l.endErr != nil {
+		return false
+	}
+	return r.handsOver || l.ready()
 }
 
 // ready reports whether the handler may be called now. If so, it first delivers pending joins and
@@ -272,7 +282,8 @@ func (l *loop) doTick(began int64) (now int64) {
 	l.host.ticks.Add(1)
 	l.advance(began - (began-l.due)%l.period()) // even times make interpolation smooth
 	l.endIfEmpty()
-	now, period := l.host.Clock.Micros(), l.period()
+	now = l.host.Clock.Micros()
+	period := l.period()
 	l.due = l.nextDue(l.due)
 	if l.due < now {
 		missed := (now - l.due) / period
@@ -321,22 +332,30 @@ func (l *loop) advance(at int64) {
 // match from startup also after a closure. Package defined usually ends an empty match sooner.
 func (l *loop) endIfEmpty() {
 	l.emptyTicks++
-	if len(l.present)+len(l.expected) > 0 || isFromStartup(l.ID) && l.host.isGameClosed() {
+	hasPlayers := len(l.present)+len(l.expected) > 0
+	if hasPlayers || l.awaitsReopening() {
 		l.emptyTicks = 0
 	}
 	limit := l.host.EmptyTime
 	if limit == 0 && l.lobby != "" { // players can create such matches
 		limit = emptyLobbyMatchMax
 	}
-	if l.endErr == nil && limit > 0 && l.emptyTicks >= int64(limit.Seconds()*float64(l.Rate)) {
+	isEmptyTooLong := limit > 0 && l.emptyTicks >= int64(limit.Seconds()*float64(l.Rate))
+	if l.endErr == nil && isEmptyTooLong {
 		l.log().Info("ending a match that was empty for match_empty_timeout")
 		l.endErr = ErrOver
 	}
 }
 
+// awaitsReopening reports whether the match is from startup, and a closure keeps its players out.
+func (l *loop) awaitsReopening() bool { return isFromStartup(l.ID) && l.host.isGameClosed() }
+
 // noteLoad adds a tick to the moving average of the host's load; see noteTick.
 func (l *loop) noteLoad(took, interval int64) {
-	const overhead, window = 20, 8 // overhead per tick in µs; averaging window in ticks
+	const (
+		overhead = 20 // estimated µs that a tick costs besides its measured time
+		window   = 8  // in ticks; a longer one is steadier, but Place learns of new load later
+	)
 	change := (min(took, interval)+overhead)*time.Second.Microseconds()/interval - l.load
 	if l.load > 0 {
 		change /= window
@@ -378,7 +397,10 @@ func (l *loop) receive(in *Input) {
 	switch {
 	case l.hub != nil && share.Reserved(in.OpCode):
 		l.hub.Receive(in.Session, in.OpCode, in.Data)
-	case l.rules.Answers && in.OpCode == named.OpCall && !l.admitCall(in):
+	case l.rules.Answers && in.OpCode == named.OpCall:
+		if l.admitCall(in) {
+			l.messages = append(l.messages, *in)
+		}
 	default:
 		l.messages = append(l.messages, *in)
 	}

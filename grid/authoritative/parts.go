@@ -161,7 +161,8 @@ func decodeParts(d *pack.Decoder) (key string, p parts, err error) {
 	more := head.Fields(4)
 	key = string(head.String())
 	p.version = head.Uint()
-	current, next := head.Uint(), head.Uint()
+	current := head.Uint()
+	next := head.Uint()
 	if err := head.End(more); err != nil {
 		return "", p, err
 	}

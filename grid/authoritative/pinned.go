@@ -16,7 +16,11 @@ type Pinned interface {
 }
 
 // vacateFor is how long a call of Vacate or End has an effect, unless it is repeated.
+// It expires so that an abandoned move does not keep matches away from its slot for ever.
 const vacateFor = 30 * time.Second
+
+// pinnedPollEvery is longer than retryDelay, because each round of EndPinned visits every slot.
+const pinnedPollEvery = 4 * retryDelay
 
 // pins holds one slot's pinned matches and the requests to clear the slot. Times are in µs.
 type pins struct {
@@ -37,7 +41,8 @@ func (h *Host) Vacate(s grid.Slot) (free bool) {
 
 // End is like Vacate, but also gives the slot's pinned matches Options.Grace to end.
 func (h *Host) End(s grid.Slot) (free bool) {
-	p, now := &h.pins[s], h.Clock.Micros()
+	p := &h.pins[s]
+	now := h.Clock.Micros()
 	if p.ending.Load() < now {
 		p.deadline.Store(now + h.Grace.Microseconds())
 	}
@@ -54,14 +59,15 @@ func (h *Host) EndPinned(ctx context.Context) {
 			free = h.End(s) && free
 		}
 		if !free {
-			h.pause(ctx, 4*retryDelay)
+			h.pause(ctx, pinnedPollEvery)
 		}
 	}
 }
 
 // pin counts the match as pinned if its handler is.
 func (l *loop) pin() {
-	if l.pinned, _ = l.handler.(Pinned); l.pinned != nil {
+	l.pinned, _ = l.handler.(Pinned)
+	if l.pinned != nil {
 		l.host.pins[l.slot].matches.Add(1)
 	}
 }
@@ -91,16 +97,22 @@ func (l *loop) checkGrace(now int64) {
 	if l.host.Closure != nil {
 		warn, closes = l.host.Closure()
 	}
-	closing := l.created < closes && now >= min(warn, closes-endingTime) && !isFromStartup(l.ID)
+	lastMoment := closes - endingTime
+	isAffected := l.created < closes && !isFromStartup(l.ID)
+	closing := isAffected && now >= min(warn, lastMoment)
+	closesNow := closing && now >= lastMoment
+	wasWarned := l.endsAt != 0
+	isTimeUp := now >= l.endsAt || closesNow
 	var tell func(int64, time.Duration) error
 	switch p := &l.host.pins[l.slot]; {
-	case l.endsAt != 0 && (now >= l.endsAt || closing && now >= closes-endingTime):
+	case wasWarned && isTimeUp:
 		l.endErr = errTerminated
-	case l.endsAt != 0:
+	case wasWarned:
 	case l.pinned != nil && p.ending.Load() >= now:
-		l.endsAt, tell = p.deadline.Load(), l.pinned.Warn
+		l.endsAt = p.deadline.Load()
+		tell = l.pinned.Warn
 	case closing:
-		l.endsAt = closes - endingTime
+		l.endsAt = lastMoment
 		if h, is := l.handler.(Graceful); is {
 			tell = h.EndWithin
 		}

@@ -114,8 +114,9 @@ func (h *Host) loadOf(ctx context.Context, node uint32, id grid.ID, module strin
 
 // loadFor returns this node's load, or the reason why it should not get the match.
 func (h *Host) loadFor(id grid.ID, module string) int64 {
+	canCheckModule := module != "" && h.Has != nil
 	switch {
-	case module != "" && h.Has != nil && !h.Has(module):
+	case canCheckModule && !h.Has(module):
 		return loadUnable
 	case h.pins[grid.SlotOf(match.Key(id))].avoided.Load() > h.Clock.Micros():
 		return loadAvoided

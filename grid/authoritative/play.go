@@ -45,7 +45,8 @@ func (r *PlayRequest) validate() error {
 	if r.Params != "" && !isObject {
 		return fault.New(fault.InvalidArgument, "the params must be a JSON object")
 	}
-	if r.NewCode && (r.Code != "" || r.Existing) {
+	wantsGivenCode := r.Code != "" || r.Existing
+	if r.NewCode && wantsGivenCode {
 		return fault.New(fault.InvalidArgument, "ask for either a new code or a given one")
 	}
 	return checkSize("a module's name", len(r.Module), ModuleBytesMax)
@@ -130,7 +131,8 @@ func (g gateway) play(ctx context.Context, c *grid.Caller, r *PlayRequest) (Play
 	code := lobby.Code(s.request.Lobby)
 	if r.Party != (grid.ID{}) && g.Gateways != nil {
 		key := party.Key(r.Party)
-		e := SeatedEvent{key, id, r.Module, cmp.Or(r.Code, code), r.Params}
+		e := SeatedEvent{Key: key, Match: id, Module: r.Module, Code: cmp.Or(r.Code, code),
+			Params: r.Params}
 		push.Sender{Gateways: g.Gateways}.Stream([]byte(key), KindSeated, e.append(nil))
 	}
 	return PlayReply{id, code}, nil
@@ -152,7 +154,8 @@ func (g gateway) newSeeker(ctx context.Context, c *grid.Caller, r *PlayRequest) 
 		return nil, err
 	}
 	rules, found := host.Rules(r.Module)
-	if !found || !rules.Offered && !c.Server {
+	isAllowed := rules.Offered || c.Server
+	if !found || !isAllowed {
 		return nil, fault.New(fault.NotFound, "the game offers no match named %q", r.Module)
 	}
 	users, err := g.usersOf(ctx, c, r)
@@ -187,10 +190,12 @@ func (s *seeker) chooseApplicant(ctx context.Context, c *grid.Caller, r *PlayReq
 		s.request.Skip = append(s.request.Skip, m.refusers...)
 		return
 	}
-	if c.Server || c.Session == 0 || r.Code != "" || r.NewCode || !s.AtLevel(admitLevel) {
+	isPlayerSession := !c.Server && c.Session != 0
+	isPublic := r.Code == "" && !r.NewCode
+	if !isPlayerSession || !isPublic || !s.AtLevel(admitLevel) {
 		return
 	}
-	s.applicant = &Applicant{Player: Player{c.Session, c.User, c.Username}}
+	s.applicant = &Applicant{Player: playerOf(c)}
 	if c.Peer != nil {
 		s.applicant.Peer = *c.Peer
 	}
@@ -262,15 +267,24 @@ func (s *seeker) find(ctx context.Context) (grid.ID, error) {
 			return grid.ID{}, err
 		}
 		err = s.confirm(ctx, a)
-		if err == nil || fault.Of(err).Unknown || ctx.Err() != nil {
-			return a.Match, err // a retry gets the same seats
+		if err == nil {
+			return a.Match, nil
+		}
+		mayHaveSeats := fault.Of(err).Unknown || ctx.Err() != nil
+		if mayHaveSeats {
+			return a.Match, err // without a release, a retry gets the same seats
 		}
 		ended := errors.Is(err, errEnded)
 		refused := errors.Is(err, lobby.ErrFull) || errors.Is(err, friend.ErrApart)
-		released := lobby.Release(ctx, s.Calls, lobby.Refusal{Lobby: s.request.Lobby,
+		releaseErr := lobby.Release(ctx, s.Calls, lobby.Refusal{Lobby: s.request.Lobby,
 			Match: a.Match, Users: s.request.Users, Ended: ended})
-		if !ended && !refused || released != nil || s.request.Fresh {
-			return grid.ID{}, cmp.Or(released, hideBlock(err))
+		if releaseErr != nil {
+			return grid.ID{}, releaseErr
+		}
+		anotherMayAccept := ended || refused
+		wasLastAttempt := s.request.Fresh
+		if !anotherMayAccept || wasLastAttempt {
+			return grid.ID{}, hideBlock(err)
 		}
 		s.noteRefusal(a.Match, err)
 	}
@@ -278,8 +292,13 @@ func (s *seeker) find(ctx context.Context) (grid.ID, error) {
 
 func (s *seeker) noteRefusal(id grid.ID, err error) {
 	s.request.Skip = append(s.request.Skip, id)
-	s.asksFirst = s.asksFirst || s.applicant != nil && isUnwanted(err)
-	if s.move != nil && (isUnwanted(err) || errors.Is(err, friend.ErrApart)) {
+	unwanted := isUnwanted(err)
+	if unwanted && s.applicant != nil {
+		s.asksFirst = true
+	}
+	// A full match may have room at the next search, but these refusals would be repeated.
+	isLasting := unwanted || errors.Is(err, friend.ErrApart)
+	if isLasting && s.move != nil {
 		s.move.refusers = append(s.move.refusers, id)
 	}
 }
@@ -308,7 +327,8 @@ func (s *seeker) assignNew(ctx context.Context) (lobby.Assignment, error) {
 	r := s.request
 	r.Candidate = s.Matches.Place(context.WithValue(ctx, moduleKey{}, s.create.Module))
 	a, err := lobby.Assign(ctx, s.Calls, r)
-	exists := errors.Is(err, lobby.ErrFull) || err == nil && a.Match != r.Candidate
+	choseAnother := err == nil && a.Match != r.Candidate
+	exists := choseAnother || errors.Is(err, lobby.ErrFull)
 	if !exists {
 		return a, err
 	}
@@ -316,19 +336,23 @@ func (s *seeker) assignNew(ctx context.Context) (lobby.Assignment, error) {
 	if s.creates != createAlways {
 		return a, err
 	}
-	released := lobby.Release(ctx, s.Calls,
+	releaseErr := lobby.Release(ctx, s.Calls,
 		lobby.Refusal{Lobby: r.Lobby, Match: a.Match, Users: r.Users})
-	return lobby.Assignment{}, cmp.Or(released, error(lobby.ErrCodeTaken))
+	return lobby.Assignment{}, cmp.Or(releaseErr, error(lobby.ErrCodeTaken))
 }
 
 // askLobby repeats a refused request a few times, because a lobby learns only a moment later that a
 // player has left.
 func (s *seeker) askLobby(ctx context.Context, r lobby.Request) (lobby.Assignment, error) {
+	// The pauses add up to 375 ms, which is also how long a player waits to learn of a full match.
 	const retries = 4
 	for try := 0; ; try++ {
 		a, err := lobby.Assign(ctx, s.Calls, r)
 		refused := errors.Is(err, lobby.ErrFull) || errors.Is(err, lobby.ErrApart)
-		if !refused || try == retries || !s.host.pause(ctx, retryDelay<<try) {
+		if !refused || try == retries {
+			return a, err
+		}
+		if !s.host.pause(ctx, retryDelay<<try) {
 			return a, err
 		}
 	}
@@ -366,11 +390,20 @@ func (s *seeker) confirm(ctx context.Context, a lobby.Assignment) error {
 // seatsMessage returns the message that asks a match for the seats.
 func (s *seeker) seatsMessage(id grid.ID) []byte {
 	users := s.request.Users
-	if !s.asksFirst || s.move == nil && !s.readMetadata() {
+	if !s.prepareAdmission() {
 		return appendIDs(newMessage(askSeats, id, len(users)), users)
 	}
-	a := admission{*s.applicant, s.move != nil, users}
+	a := admission{Applicant: *s.applicant, moves: s.move != nil, users: users}
 	return a.message(id)
+}
+
+// prepareAdmission reports whether the handler must be asked first, and can be. It needs the
+// applicant's metadata, which a moving player has from an earlier join.
+func (s *seeker) prepareAdmission() bool {
+	if !s.asksFirst {
+		return false
+	}
+	return s.move != nil || s.readMetadata()
 }
 
 // readMetadata takes the applicant's metadata from the params, because the SDKs send a player's

@@ -46,16 +46,19 @@ func sorted(all map[grid.SessionID]Player) []Player {
 func (l *loop) onStream() (map[grid.SessionID]Player, map[grid.SessionID]bool, error) {
 	ctx, cancel := context.WithTimeout(l.host.ctx, readTimeout)
 	defer cancel()
-	all, away := make(map[grid.SessionID]Player), make(map[grid.SessionID]bool)
+	all := make(map[grid.SessionID]Player)
+	away := make(map[grid.SessionID]bool)
 	for r := (presence.ListRequest{Key: l.key}); ; {
 		page, err := call.Do(ctx, l.host.slots(), grid.Caller{Server: true, Script: true},
 			presence.List, &r)
 		for _, m := range page.Members {
-			if all[m.Session] = (Player{m.Session, m.User, m.Username}); m.Away {
+			all[m.Session] = Player{Session: m.Session, User: m.User, Username: m.Username}
+			if m.Away {
 				away[m.Session] = true
 			}
 		}
-		if r.After = page.Next; err != nil || r.After == 0 {
+		r.After = page.Next
+		if err != nil || r.After == 0 {
 			return all, away, err
 		}
 	}
@@ -65,7 +68,8 @@ func (l *loop) onStream() (map[grid.SessionID]Player, map[grid.SessionID]bool, e
 func (l *loop) syncPlayers() {
 	wentAway := l.inbox.takeAway()
 	now, away, err := l.onStream()
-	if l.changed = err != nil; l.changed {
+	l.changed = err != nil // so that a failed read is repeated
+	if err != nil {
 		for id := range wentAway {
 			l.inbox.noteAway(id)
 		}
@@ -78,6 +82,7 @@ func (l *loop) syncPlayers() {
 	l.forgetPaced(now)
 	maps.DeleteFunc(l.displaced,
 		func(s grid.SessionID, _ Player) bool { return now[s] == Player{} })
+	// Leaves come before joins, so that the handler has freed their seats when it decides.
 	var left []Leaver
 	for _, p := range sorted(l.present) {
 		if _, stays := now[p.Session]; !stays {
@@ -116,11 +121,15 @@ func (l *loop) noteLeft(p Player) Leaver {
 	_, wasAway := l.awaySince[p.Session]
 	_, wasKicked := l.kicked[p.Session]
 	ended := l.hasEnded(p)
-	if !ended && !wasKicked && l.handlesAway() && l.isSuperseded(p) {
+	isUnexplained := !ended && !wasKicked
+	if isUnexplained && l.handlesAway() && l.isSuperseded(p) {
 		l.replaced[p.Session] = true
 	}
-	left := Leaver{p, ended, l.replaced[p.Session] && l.handlesAway()}
-	if !wasKicked && (l.replaced[p.Session] || left.Disconnected && wasAway) {
+	isReplaced := l.replaced[p.Session]
+	left := Leaver{Player: p, Disconnected: ended, Replaced: isReplaced && l.handlesAway()}
+	endedWhileAway := ended && wasAway
+	mayReturn := isReplaced || endedWhileAway
+	if mayReturn && !wasKicked {
 		l.holdSeat(p)
 	}
 	delete(l.replaced, p.Session)
@@ -128,10 +137,14 @@ func (l *loop) noteLeft(p Player) Leaver {
 	return left
 }
 
+// endedReadTimeout is short, because the match stands still for that long for each player who was
+// lost with a node. The price is that a slow answer counts as a disconnection.
+const endedReadTimeout = readTimeout / 10
+
 // hasEnded reports whether a player's session has ended. It also returns true if the user's slot
 // does not respond, because the slot's leader has probably died with the player's node.
 func (l *loop) hasEnded(p Player) bool {
-	ctx, cancel := context.WithTimeout(l.host.ctx, readTimeout/10)
+	ctx, cancel := context.WithTimeout(l.host.ctx, endedReadTimeout)
 	defer cancel()
 	ended, err := session.HasEnded(ctx, l.host.slots(), p.User, p.Session)
 	return ended || err != nil

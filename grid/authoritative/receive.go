@@ -97,7 +97,8 @@ func readRequest(what byte, in *pack.Cursor, n int) (r request, err error) {
 		var session grid.SessionID
 		session, err = grid.ReadSession(in)
 		r.do = func(l *loop) ([]byte, error) { return nil, l.joinFailure(session) }
-		r.joiner, r.awaits = session, true
+		r.joiner = session
+		r.awaits = true
 	case askSeats:
 		var users []grid.ID
 		users, err = readIDs(in, n)
@@ -105,7 +106,8 @@ func readRequest(what byte, in *pack.Cursor, n int) (r request, err error) {
 	case askAdmit:
 		var a admission
 		a, err = readAdmission(in, n)
-		r.do, r.joiner = func(l *loop) ([]byte, error) { return nil, l.admit(&a) }, a.Session
+		r.do = func(l *loop) ([]byte, error) { return nil, l.admit(&a) }
+		r.joiner = a.Session
 	case askSignal:
 		data := string(in.String())
 		r.do = func(l *loop) ([]byte, error) { return l.signal(data) }
@@ -124,7 +126,8 @@ func readRequest(what byte, in *pack.Cursor, n int) (r request, err error) {
 		r.do = (*loop).stopForOperator
 	case askHandOver:
 		epoch := in.Uint()
-		r.do, r.handsOver = func(l *loop) ([]byte, error) { return l.handOver(epoch) }, true
+		r.do = func(l *loop) ([]byte, error) { return l.handOver(epoch) }
+		r.handsOver = true
 	default:
 		return r, fault.New(fault.Unimplemented, "unknown match host request %d", what)
 	}
@@ -171,8 +174,9 @@ func (h *Host) create(
 		host: h.Cluster.Self(), lobby: lobby}
 	return h.start(r, func(l *loop) error {
 		err := l.create([]byte(q.Params))
-		if done(nil, err); err != nil {
-			return errNotOwner
+		done(nil, err)
+		if err != nil {
+			return errNotOwner // stops the loop without ending a match that it has not stored
 		}
 		return nil
 	}), nil

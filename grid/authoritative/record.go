@@ -137,7 +137,8 @@ func Decode(d *pack.Decoder) (*Matches, error) {
 	if err := head.End(more); err != nil {
 		return nil, fmt.Errorf("decode authoritative match count: %w", err)
 	}
-	s, last := New(), grid.ID{}
+	s := New()
+	last := grid.ID{}
 	for i := range count {
 		c, err := decodeKeyedChange(d.Next())
 		if err == nil && bytes.Compare(c.ID[:], last[:]) <= 0 {

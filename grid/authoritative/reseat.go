@@ -70,8 +70,9 @@ func (l *loop) noteJoined(p Player) {
 	who := l.applied[p.Session]
 	who.Player = p
 	isPublic := l.lobby != "" && !lobby.HasCode(l.lobby) && l.rules.Offered
-	isAlone := l.rules.size() > 1 && (l.lone == nil || l.lone.User == p.User)
-	if !isPublic || !isAlone || !who.movable {
+	isOnlyUser := l.lone == nil || l.lone.User == p.User
+	waitsForOthers := isOnlyUser && l.rules.size() > 1
+	if !isPublic || !waitsForOthers || !who.movable {
 		l.noteBegun()
 		return
 	}
@@ -82,7 +83,8 @@ func (l *loop) noteJoined(p Player) {
 // noteAttempt ends the search if the lone player's session joins again and is no longer movable,
 // as when a reloaded game joins by id.
 func (l *loop) noteAttempt(who *Applicant) {
-	if l.lone != nil && l.lone.Session == who.Session && !who.movable {
+	isLone := l.lone != nil && l.lone.Session == who.Session
+	if isLone && !who.movable {
 		l.noteBegun()
 	}
 }
@@ -90,6 +92,7 @@ func (l *loop) noteAttempt(who *Applicant) {
 // delaySearch sets the time of the next search. The interval differs between matches, so that two
 // that have refused each other in step 3 do not collide again.
 func (l *loop) delaySearch(now int64) {
+	// The id's last byte, which is random, picks a fraction of searchEvery.
 	spread := searchEvery * time.Duration(l.ID[len(l.ID)-1]) / 256
 	l.searchAt = now + (searchEvery + spread).Microseconds()
 }
@@ -142,7 +145,8 @@ func (l *loop) continueSearch(result searchResult) {
 
 // findOpenMatch starts step 1.
 func (l *loop) findOpenMatch() {
-	calls, refusers := l.host.slots(), l.refusers
+	calls := l.host.slots()
+	refusers := l.refusers
 	r := lobby.Request{Lobby: l.lobby, Users: []grid.ID{l.lone.User},
 		Skip: append(slices.Clone(refusers), l.ID)}
 	l.search(func(ctx context.Context) searchResult {

@@ -16,7 +16,11 @@ var errLost = errors.New("the match was lost with its node and has no checkpoint
 // resume takes over a match from its previous host, and restores the match's state.
 func (l *loop) resume() error {
 	last := l.record
-	l.record.host, l.epoch, l.version = l.host.Cluster.Self(), last.epoch+1, 0
+	l.record.host = l.host.Cluster.Self()
+	l.epoch = last.epoch + 1
+	l.version = 0
+	// Claim before asking for the state. The slot then refuses the previous host's commands (I2),
+	// so the checkpoint in the reply is the last one.
 	reply, err := call.Reply[claimReply](l.host.command(kindClaim, &change{record: l.record}))
 	if err != nil {
 		l.rescan = l.host.pause(l.host.ctx, retryDelay)
@@ -84,8 +88,8 @@ func (l *loop) askLastHost(last *record, hasCheckpoint bool) ([]byte, error) {
 	for until := l.host.Clock.Micros() + patience.Microseconds(); ; {
 		saved, err := l.host.ask(ctx, last.host.Node(),
 			pack.AppendUint(newMessage(askHandOver, l.ID, 1), last.epoch))
-		if fault.CodeOf(err) != fault.Unavailable || l.host.Clock.Micros() >= until ||
-			!l.host.pause(ctx, retryDelay) {
+		mayRetry := fault.CodeOf(err) == fault.Unavailable && l.host.Clock.Micros() < until
+		if !mayRetry || !l.host.pause(ctx, retryDelay) {
 			return saved, err
 		}
 	}

@@ -48,8 +48,11 @@ func (h *Host) repeat(id grid.ID, kind grid.Kind, body []byte) ([]byte, error) {
 			return reply, nil
 		}
 		e := fault.Of(err)
+		// A refusal with a delay, as when memory is short, fails a new match or a large checkpoint.
+		// The other commands wait, because a running match depends on them.
 		optional := kind == kindStart || kind == kindPart
-		transient := e.Unknown || e.Code == fault.Unavailable || e.Retry > 0 && !optional
+		waitsForRoom := e.Retry > 0 && !optional
+		transient := e.Unknown || e.Code == fault.Unavailable || waitsForRoom
 		if !transient || !h.pause(h.ctx, max(retryDelay, e.Retry)) {
 			return nil, err
 		}
@@ -119,8 +122,11 @@ func (l *loop) create(params []byte) error {
 // background. It does nothing while an earlier update is in flight.
 func (l *loop) update(now int64) {
 	l.noteDeploy()
-	due := l.unsaved && l.interval > 0 && now-l.last >= l.interval.Microseconds()
-	if l.outcome != nil || l.endErr != nil || !due && !l.hasNews(now) {
+	if l.outcome != nil || l.endErr != nil {
+		return
+	}
+	due := l.needsCheckpoint() && now-l.last >= l.interval.Microseconds()
+	if !due && !l.hasNews(now) {
 		return
 	}
 	c := l.nextUpdate()
@@ -130,16 +136,21 @@ func (l *loop) update(now int64) {
 		l.unsaved = c.checkpoint == nil
 	}
 	l.storing = c.checkpoint != nil
-	if !l.storing && l.missed >= missedMax && call.AtLevel(l.host.slots(), partsLevel) {
+	storedIsTooOld := !l.storing && l.missed >= missedMax
+	if storedIsTooOld && call.AtLevel(l.host.slots(), partsLevel) {
 		c.checkpoint = l.encodeFailure()
 	}
 	outcome := make(chan error, 1)
 	l.outcome = outcome
 	l.host.done.Go(func() {
+		// The result comes before the notice, so that awaitUpdate does not block the loop.
 		outcome <- l.host.store(c)
 		l.inbox.notify(saved)
 	})
 }
+
+// needsCheckpoint reports whether the match takes checkpoints, and has changed since the last one.
+func (l *loop) needsCheckpoint() bool { return l.unsaved && l.interval > 0 }
 
 // hasNews reports whether the match's slot is out of date, apart from the checkpoint.
 func (l *loop) hasNews(now int64) bool { return l.sent != l.Entry || l.kicks || l.isReportDue(now) }

@@ -77,7 +77,8 @@ func (l *loop) describe(state []byte) savedMatch {
 	if l.rules.Sleeps {
 		m.passed = l.passed
 	}
-	if l.rules.Sleeps && l.endErr == nil && !l.stopping {
+	keepsRunning := l.endErr == nil && !l.stopping
+	if l.rules.Sleeps && keepsRunning {
 		m.clockAt = l.clockAt
 	}
 	return m
@@ -120,6 +121,7 @@ func (l *loop) restore(saved []byte) error {
 	l.matchClock = matchClock{cmp.Or(m.clockAt, l.host.Clock.Micros()), m.passed}
 	l.restorePlayers(&m)
 	l.restoreCallers(m.callers)
+	// Before the check below, because a match that has ended needs its state and step to settle.
 	l.restoreSteps(&m, in.Rest())
 	if err := cmp.Or(endErrors[m.ending.Cause], l.restoreAttempts([]byte(m.attempts))); err != nil {
 		return err
@@ -127,6 +129,7 @@ func (l *loop) restore(saved []byte) error {
 	if err := l.restoreHandler(&m); err != nil {
 		return err
 	}
+	// The step comes first, because it may set the timer at which catchUp must stop.
 	l.repeatStep()
 	l.catchUp(m.clockAt)
 	return nil
@@ -159,7 +162,8 @@ func (l *loop) restoreSteps(m *savedMatch, history []byte) {
 	if m.step != nil {
 		m.step.history = history
 	}
-	if len(m.state) > 0 && (m.ends || m.step != nil) {
+	mayRunStep := m.ends || m.step != nil
+	if mayRunStep && len(m.state) > 0 {
 		l.state = m.state
 	}
 }
@@ -170,7 +174,7 @@ func (l *loop) restoreHandler(m *savedMatch) error {
 	err := l.open()
 	if err == nil {
 		l.restoreSeats(m.seats)
-		err = l.handler.Restore(l.tick, Settings{l.Rate, l.Label, l.interval}, m.state)
+		err = l.handler.Restore(l.tick, l.settings(), m.state)
 	}
 	if err != nil && !errors.Is(err, ErrOver) {
 		l.closeHandler()

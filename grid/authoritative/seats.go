@@ -82,7 +82,10 @@ func (l *loop) expireSeats(now int64) {
 }
 
 func (l *loop) hasRoom(seated map[grid.ID]bool, newcomers int) bool {
-	return newcomers == 0 || !l.isClosed() && len(seated)+newcomers <= l.rules.size()
+	if newcomers == 0 { // even a closed match admits the users who have seats
+		return true
+	}
+	return !l.isClosed() && len(seated)+newcomers <= l.rules.size()
 }
 
 // hasSeatFor reports whether a user may try to join. Only Play gives out the seats of a match with
@@ -137,7 +140,10 @@ func (l *loop) checkRoom(seated map[grid.ID]bool, users []grid.ID) error {
 		}
 		newcomers++
 	}
-	if !l.hasRoom(seated, newcomers) || newcomers > 0 && l.refusesStrangers() {
+	if !l.hasRoom(seated, newcomers) {
+		return lobby.ErrFull
+	}
+	if newcomers > 0 && l.refusesStrangers() {
 		return lobby.ErrFull
 	}
 	if l.founders == nil && len(seated) == 0 {
@@ -250,7 +256,8 @@ const desertedAfter = 5 * time.Second
 // isDeserted reports whether all players of a public match have been away for a while. They have
 // probably quit.
 func (l *loop) isDeserted(now int64) bool {
-	if len(l.present) == 0 || len(l.awaySince) < len(l.present) || lobby.HasCode(l.lobby) {
+	areAllAway := len(l.present) > 0 && len(l.awaySince) >= len(l.present)
+	if !areAllAway || lobby.HasCode(l.lobby) {
 		return false
 	}
 	for _, since := range l.awaySince {
@@ -276,7 +283,8 @@ func (l *loop) saveSeats() *savedSeats {
 	if !l.locked && len(l.reserved)+len(l.unwanted)+len(lone) == 0 {
 		return nil
 	}
-	return &savedSeats{l.locked, sortedIDs(l.reserved), sortedIDs(l.unwanted), lone}
+	return &savedSeats{locked: l.locked, reserved: sortedIDs(l.reserved),
+		unwanted: sortedIDs(l.unwanted), lone: lone}
 }
 
 func (l *loop) restoreSeats(saved *savedSeats) {
@@ -286,6 +294,7 @@ func (l *loop) restoreSeats(saved *savedSeats) {
 	}
 	l.restoreLone(saved.lone)
 	l.locked = saved.locked
+	// Before the reservations, because turnAway frees a user's seat.
 	for _, user := range saved.unwanted {
 		l.turnAway(user)
 	}

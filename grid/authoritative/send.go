@@ -61,7 +61,9 @@ func (h *Host) Ask(ctx context.Context, id grid.ID, message []byte) ([]byte, err
 			return answer, err
 		}
 		// Do not retry a signal that may have been delivered. All other messages are idempotent.
-		if e := fault.Of(err); e.Code != fault.Unavailable || e.Unknown && message[0] == askSignal {
+		e := fault.Of(err)
+		mayRunTwice := e.Unknown && message[0] == askSignal
+		if e.Code != fault.Unavailable || mayRunTwice {
 			return nil, err
 		}
 		if message[0] != askCreate && message[0] != askCreateIn {
@@ -76,13 +78,18 @@ func (h *Host) Ask(ctx context.Context, id grid.ID, message []byte) ([]byte, err
 	}
 }
 
-func isOperators(what byte) bool {
-	return what == askStop || what == askState || what == askSettle || what == askDiscard
+// isOperators reports whether a type of request comes from an operator.
+func isOperators(what byte) bool { return what == askStop || isServedAfterEnd(what) }
+
+// isServedAfterEnd reports whether a match serves a type of request until it is settled. That
+// excludes askStop, because Stop has succeeded once the match has closed.
+func isServedAfterEnd(what byte) bool {
+	return what == askState || what == askSettle || what == askDiscard
 }
 
 // mayAwaitOperator reports whether a match that has closed may still serve a request.
 func (h *Host) mayAwaitOperator(ctx context.Context, id grid.ID, what byte) bool {
-	if what != askState && what != askSettle && what != askDiscard {
+	if !isServedAfterEnd(what) {
 		return false
 	}
 	all, err := h.records(ctx, grid.SlotOf(match.Key(id)))

@@ -38,6 +38,8 @@ const EndedAttemptsMax = 6
 
 const (
 	// endedDelay is the pause after the first failure of Ended. It doubles with each further one.
+	// The attempts thus span 31 seconds. Longer pauses would outlast a longer outage, but an
+	// operator would learn of a bug later.
 	endedDelay = time.Second
 	// closeAfter is how long the players' dismissal waits for Ended. That is usually enough for a
 	// game to find the prize in the wallet when the match closes.
@@ -54,6 +56,7 @@ func (l *loop) storeEnding() bool {
 		l.step = l.newEndedStep()
 	}
 	final := l.encodeWithHistory()
+	// Before storeNow, which can block: a node that takes over meanwhile gets the ending at once.
 	l.inbox.setFinal(final)
 	if l.storeNow(final) != nil {
 		l.inbox.close(errElsewhere)

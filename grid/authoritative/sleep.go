@@ -40,6 +40,8 @@ type matchClock struct {
 // SetIdle implements DefinedDispatcher.
 func (l *loop) SetIdle(idle func() time.Duration) { l.idle = idle }
 
+func (l *loop) knowsIdleTime() bool { return l.rules.Sleeps && l.idle != nil }
+
 // Passed implements DefinedDispatcher.
 func (l *loop) Passed() time.Duration {
 	if l.step != nil {
@@ -65,7 +67,7 @@ func (l *loop) advanceClock(now int64) {
 // how much of it was the outage, so it stops short of the next timer.
 func (l *loop) catchUp(savedAt int64) {
 	l.clockAt = l.host.Clock.Micros()
-	if savedAt == 0 || !l.rules.Sleeps || l.idle == nil {
+	if savedAt == 0 || !l.knowsIdleTime() {
 		return
 	}
 	spare := (l.idle() - resumeGrace).Microseconds() - l.passed
@@ -74,7 +76,7 @@ func (l *loop) catchUp(savedAt int64) {
 
 // handlerDue returns when the handler needs a tick without inputs.
 func (l *loop) handlerDue() int64 {
-	if !l.rules.Sleeps || l.idle == nil || l.mustTick {
+	if !l.knowsIdleTime() || l.mustTick {
 		return math.MinInt64
 	}
 	return l.clockAt + l.idle().Microseconds() - l.passed
@@ -86,11 +88,18 @@ func (l *loop) nextTick(now int64) int64 {
 		l.sleeping = sleeping{idle: l.idle, mustTick: l.mustTick, tickedAt: now}
 	}
 	due := min(l.handlerDue(), l.beatAt)
-	hasFrames := l.hub != nil && (l.unshared || l.hub.IsBusy() || len(l.answers) > 0)
-	if hasFrames || l.inbox.hasInputs() {
+	if l.hasFramesToSend() || l.inbox.hasInputs() {
 		due = now
 	}
 	return max(due, l.restedAt)
+}
+
+// hasFramesToSend reports whether the match has shared state to send, or answers that wait for it.
+func (l *loop) hasFramesToSend() bool {
+	if l.hub == nil {
+		return false
+	}
+	return l.unshared || l.hub.IsBusy() || len(l.answers) > 0
 }
 
 // tickIfNeeded runs a tick of a sleeping match if one is due. It returns the time afterwards.
@@ -123,7 +132,7 @@ func (l *loop) nextWake(now int64) int64 {
 	if l.changed { // the stream could not be read
 		wake = min(wake, now+retryDelay.Microseconds())
 	}
-	if l.unsaved && l.interval > 0 && l.outcome == nil {
+	if l.needsCheckpoint() && l.outcome == nil { // an update in flight wakes the loop itself
 		wake = min(wake, l.last+l.interval.Microseconds())
 	}
 	if l.endsAt != 0 {

@@ -94,7 +94,8 @@ type claimReply struct {
 func (s *Matches) claim(t *grid.Turn, c keyedChange) (claimReply, error) {
 	was, err := s.owned(c.key, c.host, c.epoch)
 	if was != nil && c.epoch == was.epoch+1 {
-		s.put(t, was, record{was.Entry, c.host, c.epoch, 0, was.checkpoint, was.lobby, was.closed})
+		s.put(t, was, record{Entry: was.Entry, host: c.host, epoch: c.epoch, version: 0,
+			checkpoint: was.checkpoint, lobby: was.lobby, closed: was.closed})
 		s.abandonParts(string(c.key))
 		if !was.closed {
 			t.Events().Add(matchMoved, event.ID(c.ID), event.Int(int(c.host.Node())))
@@ -176,13 +177,17 @@ func (s *Matches) put(t *grid.Turn, was *record, r record) {
 	}
 	s.count(&r, 1)
 	s.byKey.Set(string(key), &r)
-	if t != nil && !r.closed && (was == nil || was.Entry != r.Entry) {
+	if t == nil || r.closed {
+		return
+	}
+	if was == nil || was.Entry != r.Entry {
 		directory.Put(t, key, r.Entry)
 	}
 }
 
 func (s *Matches) count(r *record, by int64) {
-	const recordBytes = int64(unsafe.Sizeof(record{})) + 48
+	const indexBytes = 48 // an estimate for the record's key and its place in byKey
+	const recordBytes = int64(unsafe.Sizeof(record{})) + indexBytes
 	s.matches.Count += by
 	s.matches.Bytes += by * (recordBytes + int64(len(r.Module)+len(r.Label)+len(r.lobby)))
 	if r.checkpoint != nil {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
 )
 
@@ -84,24 +85,33 @@ func (l *loop) describeUnsettled(s *step) {
 // awaitOperator serves the requests about a match that has ended, for up to the given time. It
 // reports whether the match is still this loop's to settle.
 func (l *loop) awaitOperator(s *step, d time.Duration) bool {
-	expired := make(chan struct{})
-	defer l.host.Clock.AfterFunc(d, func() { close(expired) }).Stop()
+	expiry := clock.NewAlarm(l.host.Clock, d)
+	defer expiry.Stop()
 	for {
 		news, requests := l.inbox.take()
 		if !l.serveOperator(s, requests) {
 			return false
 		}
 		l.stopping = l.stopping || news&nodeStops != 0
-		if l.stopping || news&leadChanged != 0 && l.hasLostRecord() {
+		if l.mustStopSettling(news) {
 			l.rescan = true
 			return false
 		}
 		select {
 		case <-l.inbox.wake:
-		case <-expired:
+		case <-expiry.C:
 			return true
 		}
 	}
+}
+
+// mustStopSettling reports whether the match's next host must continue. It reads the slot only
+// after a change of leader.
+func (l *loop) mustStopSettling(news notices) bool {
+	if l.stopping {
+		return true
+	}
+	return news&leadChanged != 0 && l.hasLostRecord()
 }
 
 // hasLostRecord reports whether another node hosts the match, or may do so.

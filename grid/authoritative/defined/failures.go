@@ -38,7 +38,8 @@ func (l *failureLog) note(callback, name string, f *Failure) {
 	}
 	l.times[key]++
 	times := l.times[key]
-	if times&(times-1) != 0 {
+	isPowerOfTwo := times&(times-1) == 0
+	if !isPowerOfTwo {
 		return
 	}
 	log := l.log

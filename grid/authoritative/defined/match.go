@@ -11,7 +11,8 @@ import (
 )
 
 const (
-	// firstPlayerWait is how long a new match waits for a player.
+	// firstPlayerWait is how long a new match waits for a player. It outlasts the 15 seconds
+	// for which Play reserves a seat.
 	firstPlayerWait = 30 * time.Second
 	// idleMax stands for ever, without overflowing when it is added to a time.
 	idleMax = 100 * 365 * 24 * time.Hour
@@ -101,7 +102,8 @@ func (m *Match) End() { m.Ended = true }
 // Restored must follow the game's callback for a restored match. If that has ended the match, the
 // end waits for an unfinished callback, whose payments the state does not show yet.
 func (m *Match) Restored() {
-	if m.Ended && !m.hadEnded && m.host.HasUnfinishedStep() {
+	hasJustEnded := m.Ended && !m.hadEnded
+	if hasJustEnded && m.host.HasUnfinishedStep() {
 		m.Ended = false
 		m.endsSoon = true
 	}
@@ -110,7 +112,9 @@ func (m *Match) Restored() {
 // Conclude prepares the game's callback for the end. It turns the server's reason into the game's.
 func (m *Match) Conclude(reason string) string {
 	m.Advance()
-	if reason == "finished" && (m.Empty || !m.Ended) {
+	// If Ended is not set, the loop has ended the match, at its own limit for empty matches.
+	endedByGame := m.Ended && !m.Empty
+	if reason == "finished" && !endedByGame {
 		reason = "empty"
 	}
 	m.End()
@@ -224,7 +228,8 @@ func (m *Match) emptyEndsAt() int64 {
 }
 
 func (m *Match) endIfEmpty() {
-	if len(m.Seats) == 0 && m.Time >= m.emptyEndsAt() && !m.Ended {
+	isAbandoned := len(m.Seats) == 0 && m.Time >= m.emptyEndsAt()
+	if isAbandoned && !m.Ended {
 		m.Empty = true
 		m.End()
 	}

@@ -9,6 +9,7 @@ import (
 )
 
 // returnWait is how long a player whose session has ended may take to return with a new one.
+// A longer wait would help slow logins, but keep the seat from other players.
 const returnWait = 10 * time.Second
 
 // kicked takes the place of Seat.LeavesAt, and is before any time. Saved matches have this value.
@@ -34,7 +35,7 @@ type Seat struct {
 	LeavesAt int64
 }
 
-func (s *Seat) player() Player { return Player{s.User, s.Name, s.Away} }
+func (s *Seat) player() Player { return Player{User: s.User, Name: s.Name, Away: s.Away} }
 
 func (s *Seat) isLeaving() bool { return s.LeavesAt != 0 }
 
@@ -164,7 +165,8 @@ func (m *Match) Leave(p Presence, why Reason) {
 		return
 	}
 	// A session that ends while its player is connected was closed on purpose.
-	mayReturn := why == Replaced || why == Disconnected && seat.Away
+	endedWhileAway := why == Disconnected && seat.Away
+	mayReturn := why == Replaced || endedWhileAway
 	if mayReturn && seat.LeavesAt != kicked {
 		seat.LeavesAt = m.Time + returnWait.Milliseconds()
 		m.setAway(seat, true)
