@@ -39,11 +39,13 @@ func (s *Saver) SaveCut(ctx context.Context, c *Cut, rate int64) (Saved, error) 
 	for k := range s.has { // drop the previous checkpoint's chunks if it was stored per shard
 		u.drop(k)
 	}
-	if u.flush(); u.err != nil {
+	u.flush()
+	if u.err != nil {
 		return Saved{}, u.err
 	}
 	list := all.encodeStored()
-	next.bytes, next.roots = all.Bytes, sumOf(list)
+	next.bytes = all.Bytes
+	next.roots = sumOf(list)
 	uploads := slices.Concat(all.uploads, u.part.uploads)
 	if err := s.commit(ctx, next, func(tx record.Tx) error {
 		if err := checkUploads(tx, next.number, uploads); err != nil {
@@ -53,6 +55,7 @@ func (s *Saver) SaveCut(ctx context.Context, c *Cut, rate int64) (Saved, error) 
 	}); err != nil {
 		return Saved{}, err
 	}
+	// Only after the commit, because the previous checkpoint needs its chunks until then (I1).
 	_ = s.sweep(ctx) // the next checkpoint starts with the same cleanup, and reports its error
 	return Saved{Number: next.number, Repaired: all.repaired, Stats: all.Stats}, nil
 }

@@ -3,7 +3,6 @@ package checkpoint
 import (
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
@@ -47,7 +46,7 @@ func (p *Part) heldAfter(at grid.Slot, s State, made int64) (all []held) {
 		if i >= 0 {
 			all = append(all, before[i])
 		} else if p.roots[at].height > 0 {
-			all = append(all, held{at, gap, made, p.roots[at]})
+			all = append(all, held{slot: at, gap: gap, made: made, root: p.roots[at]})
 		}
 	}
 	return all
@@ -116,10 +115,11 @@ func (p *Part) mergeHeld(in *pack.Cursor) error {
 		made := in.Int()
 		height := in.Uint()
 		hash := in.Bytes()
-		if at >= grid.Slots || height == 0 || height > math.MaxUint8 || len(hash) != len(sum{}) {
+		if at >= grid.Slots || !isValidRoot(height, hash) {
 			return fmt.Errorf("decode a checkpoint's slot list: invalid held slot %d", at)
 		}
-		p.held = append(p.held, held{grid.Slot(at), gap, made, root{sum(hash), uint8(height)}})
+		p.held = append(p.held,
+			held{slot: grid.Slot(at), gap: gap, made: made, root: root{sum(hash), uint8(height)}})
 	}
 	return nil
 }
@@ -135,7 +135,7 @@ func (r *Reader) Before(at grid.Slot, gap string) *Reader {
 		source.Made = h.made
 		one := new(Part)
 		one.roots[at] = h.root
-		return &Reader{r.Number, &source, r.Level, r.store, one}
+		return &Reader{Number: r.Number, Source: &source, Level: r.Level, store: r.store, all: one}
 	}
 	return r
 }

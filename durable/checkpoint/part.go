@@ -55,6 +55,8 @@ func (p *Part) encodeStored() []byte {
 	return stored.Encode()
 }
 
+const rootFields = 3 // slot, tree height and root hash
+
 // appendSlots appends the four fields that the database stores: Bytes, Encoded, Stored, and
 // [slot, tree height, root hash, …].
 func (p *Part) appendSlots(b []byte) []byte {
@@ -69,18 +71,22 @@ func (p *Part) appendSlots(b []byte) []byte {
 	}
 	b = pack.AppendInt(b, p.Bytes)
 	b = pack.AppendInt(pack.AppendInt(b, p.Encoded), p.Stored)
-	return append(pack.AppendArray(b, 3*count), list...)
+	return append(pack.AppendArray(b, rootFields*count), list...)
 }
 
 // Merge adds an encoded part to p. It fails if both contain the same slot.
 func (p *Part) Merge(b []byte) error {
 	in := pack.NewCursor(b)
 	more := in.Fields(4)
-	p.Stats = Stats{p.Bytes + in.Int(), p.Encoded + in.Int(), p.Stored + in.Int()}
-	for range in.Array() / 3 {
-		at, height, hash := in.Uint(), in.Uint(), in.Bytes()
-		if at >= grid.Slots || height == 0 || height > math.MaxUint8 || len(hash) != len(sum{}) ||
-			p.roots[at].height > 0 {
+	p.Bytes += in.Int()
+	p.Encoded += in.Int()
+	p.Stored += in.Int()
+	for range in.Array() / rootFields {
+		at := in.Uint()
+		height := in.Uint()
+		hash := in.Bytes()
+		isValid := at < grid.Slots && isValidRoot(height, hash)
+		if !isValid || p.roots[at].height > 0 {
 			return fmt.Errorf("decode a checkpoint's slot list: invalid or repeated slot %d", at)
 		}
 		p.roots[at] = root{sum(hash), uint8(height)}
@@ -100,6 +106,11 @@ func (p *Part) Merge(b []byte) error {
 		}
 	}
 	return cmp.Or(in.End(more), in.Done())
+}
+
+// isValidRoot reports whether decoded fields fit into a root. Height 0 stands for an unused slot.
+func isValidRoot(height uint64, hash []byte) bool {
+	return height > 0 && height <= math.MaxUint8 && len(hash) == len(sum{})
 }
 
 // rootsKey returns the key of the row in checkpoint_pages that lists the checkpoint's slots.

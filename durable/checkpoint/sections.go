@@ -71,6 +71,7 @@ func (e *slotEncoder) Value(b []byte) error {
 // append adds whole values to the current chunk.
 func (e *slotEncoder) append(b []byte) {
 	s := e.current
+	// The content usually ends a chunk. This bounds the size of one whose content never does.
 	if len(s.rest)+len(b) > 2*chunkBytesTarget {
 		e.endChunk()
 	}

@@ -54,7 +54,8 @@ func (u *upload) add(k sum, chunk []byte) {
 
 // drop schedules a chunk for deletion once the new checkpoint is valid.
 func (u *upload) drop(k sum) {
-	if u.dropped = append(u.dropped, k); len(u.dropped) >= pageSums {
+	u.dropped = append(u.dropped, k)
+	if len(u.dropped) >= pageSums {
 		u.flush()
 	}
 }
@@ -63,14 +64,19 @@ func (u *upload) drop(k sum) {
 func (u *upload) flush() {
 	if u.err == nil && len(u.rows)+len(u.dropped) > 0 {
 		u.batches++
-		if u.err = updateAs(u.ctx, u.store, u.run, u.write); u.err == nil {
+		u.err = updateAs(u.ctx, u.store, u.run, u.write)
+		if u.err == nil {
 			u.part.Stored += int64(u.size)
-			if u.part.uploads = []uint64{u.batch(0)}; len(u.rows) == 0 {
+			// The next transaction looks for a row that this one has written (I5).
+			u.part.uploads = []uint64{u.batch(0)}
+			if len(u.rows) == 0 {
 				u.part.uploads[0] = u.batch(droppedBit)
 			}
 		}
 	}
-	u.rows, u.size, u.dropped = nil, 0, nil
+	u.rows = nil
+	u.size = 0
+	u.dropped = nil
 }
 
 func (u *upload) write(tx record.Tx) error {

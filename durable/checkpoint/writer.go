@@ -55,6 +55,7 @@ type written struct {
 }
 
 // verifyBytes is roughly how much of a slot one checkpoint reads, to verify chunks that it reuses.
+// More would find damage sooner, but slow down the first checkpoints after a restart.
 const verifyBytes = 4 << 20
 
 // NewWriter returns a writer that has not seen any slot yet.
@@ -110,7 +111,8 @@ func (w *Writer) Write(
 		}
 		delete(slots, at)
 		if now != nil {
-			w.slots[at], u.part.roots[at] = now, now.root
+			w.slots[at] = now
+			u.part.roots[at] = now.root
 			u.part.Bytes += now.bytes
 			if listLost || now.repair {
 				u.part.repaired++
@@ -135,7 +137,7 @@ func (w *Writer) writeSlot(u *upload, at grid.Slot, s State) (*written, error) {
 		return nil, err
 	}
 	isReusable := old == was && !damaged && !was.hasExpired(u.now)
-	if isReusable && s.Version().Owner != nil && s.Version() == was.version {
+	if isReusable && hasSameVersion(s, was) {
 		return was, nil
 	}
 	e := &slotEncoder{upload: u, at: at, known: map[pack.Version]*section{},
@@ -160,6 +162,7 @@ func (w *Writer) writeSlot(u *upload, at grid.Slot, s State) (*written, error) {
 			now.unverified = slices.DeleteFunc(unverified, func(k sum) bool { return e.stored[k] })
 		}
 	}
+	// Whatever then remains in e.stored belongs neither to the new version nor to a held one.
 	for _, k := range isHeld {
 		delete(e.stored, k)
 	}
@@ -169,12 +172,19 @@ func (w *Writer) writeSlot(u *upload, at grid.Slot, s State) (*written, error) {
 	return now, u.err
 }
 
+// hasSameVersion reports whether a slot is known to be unchanged. A version without an owner proves
+// nothing.
+func hasSameVersion(s State, was *written) bool {
+	return s.Version().Owner != nil && s.Version() == was.version
+}
+
 // chunksOf returns the hashes of a slot's chunks in the latest checkpoint, which is was itself if
 // this writer wrote them. It verifies some of the chunks. With errDamaged, the result has the
 // hashes only if the slot's index is whole.
 func (u *upload) chunksOf(at grid.Slot, was *written, base root) (old *written, err error) {
 	old = was
-	if was == nil || was.root != base || was.repair {
+	wroteBase := was != nil && was.root == base
+	if !wroteBase || was.repair {
 		old = new(written)
 		old.index, old.sums, err = base.expand(u.ctx, u.store, at)
 		if err != nil {

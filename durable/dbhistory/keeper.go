@@ -119,7 +119,7 @@ func (k *Keeper) Stop(ctx context.Context) {
 		return
 	}
 	k.stop()
-	k.running.Wait()
+	k.running.Wait() // so that no step replaces the mark at the same time
 	if k.Status().Serving {
 		_ = k.mark(ctx, k.choice()) // after a failure, the commits themselves are saved
 	}
@@ -171,7 +171,8 @@ func (k *Keeper) step(ctx context.Context) progress {
 	// A survey counts only if the chosen server still answers after it. Otherwise a server that has
 	// just restarted would be reported as a second one.
 	surveyed := k.surveyed.Swap(nil)
-	if choice.Active && choice.Server == k.pinned && k.serve(ctx, choice) {
+	usesChoice := choice.Active && choice.Server == k.pinned
+	if usesChoice && k.serve(ctx, choice) {
 		if surveyed != nil {
 			k.recordSurvey(*surveyed)
 		}

@@ -19,7 +19,8 @@ func (k *Keeper) search(ctx context.Context, choice Choice) progress {
 		return moving
 	}
 	servers := k.surveyNow(ctx)
-	if len(servers) > 0 && k.needsTables() && !slices.ContainsFunc(servers, isOurs) {
+	noneIsOurs := len(servers) > 0 && !slices.ContainsFunc(servers, isOurs)
+	if noneIsOurs && k.needsTables() {
 		if k.options.Prepare(ctx) == nil { // an error also fails the start, or the next request
 			servers = k.surveyNow(ctx)
 		}
@@ -64,6 +65,7 @@ func (k *Keeper) arrive(ctx context.Context, s *situation, chosen sql.Server) pr
 		if s.losesData(chosen) {
 			k.foundLoss(chosen.LastUse, s.lastMarkTime())
 		}
+		// Last, because the nodes resume their writes as soon as the choice is active (H3).
 		k.commit(ctx, s.choice.activated())
 	}
 	return moving

@@ -30,6 +30,10 @@ const (
 	// If the chosen server may return, the node waits one more second for each lostPerWait seconds
 	// that the move would lose.
 	lostPerWait = 4
+	// noticeTime lets each other node take a step and notice a failure, with one step to spare.
+	noticeTime = 2 * Interval
+	// agreeTime is lossDelay, and as long again for the other nodes to favour the same server.
+	agreeTime = 2 * lossDelay
 )
 
 // situation is everything that a node knows when it looks for a server.
@@ -77,12 +81,13 @@ func (s *situation) successor() (sql.Server, Obstacle) {
 	best := slices.MaxFunc(candidates, s.compare)
 	nodes := 1 + len(s.reports)
 	inFavour := 1 + s.count(func(r Report) bool { return r.Favours == best.ID })
+	hasMajority := 2*inFavour > nodes
 	switch {
 	case s.losesData(best) && s.silence < s.patience(best):
 		return sql.Server{}, TooSoon
 	case !s.complete:
 		return best, Unanswered
-	case s.losesData(best) && 2*inFavour <= nodes: // one wrong URL must not cost data
+	case s.losesData(best) && !hasMajority: // one wrong URL must not cost data
 		return best, Minority
 	}
 	return best, None
@@ -91,7 +96,8 @@ func (s *situation) successor() (sql.Server, Obstacle) {
 // isSuperseded reports whether a server is a former primary, or as old as one. Moving there would
 // turn every restart of the present primary into the loss of all its commits.
 func (s *situation) isSuperseded(server sql.Server) bool {
-	return s.isBeside(server) && lastChoice(server.Marks) < s.choice.Moved && s.losesData(server)
+	predatesMove := lastChoice(server.Marks) < s.choice.Moved
+	return s.isBeside(server) && predatesMove && s.losesData(server)
 }
 
 func (s *situation) isBeside(server sql.Server) bool { return s.home.isBeside(server, s.servers) }
@@ -124,9 +130,9 @@ func (s *situation) mayPass(o Obstacle) bool {
 	case None, Unanswered:
 		return true
 	case InUse: // the other nodes may not have noticed the failure yet
-		return s.silence < 2*Interval
+		return s.silence < noticeTime
 	case TooSoon, Minority:
-		return s.silence < 2*lossDelay
+		return s.silence < agreeTime
 	}
 	return false
 }

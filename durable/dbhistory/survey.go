@@ -11,6 +11,7 @@ import (
 
 const (
 	// surveyEvery is how often a serving node looks for a second primary.
+	// A shorter time would report one sooner, but each survey opens a connection to every address.
 	surveyEvery = 5 * time.Second
 	// A survey that misses a known server visits the hosts up to visitsMax times, and begins no
 	// visit after revisitTime.

@@ -47,6 +47,8 @@ func NewGuard(
 func (g *Guard) do(what, name string, real, void func() error) error {
 	return g.once(what, name, func() error {
 		err := real()
+		// Check the latch after retry, which can wait: another write may have failed meanwhile
+		// (I2).
 		for err != nil && g.space.retry(err, g.latch.Armed()) && g.latch.Err() == nil {
 			err = real()
 		}

@@ -21,7 +21,9 @@ type Room struct {
 
 // Check returns a *NoRoomError unless background work may write that many more bytes.
 func (r Room) Check(needed int64) error {
-	if r.Kept == 0 || needed <= 0 || r.Free-needed >= r.Kept {
+	isUnlimited := r.Kept == 0
+	fits := needed <= 0 || r.Free-needed >= r.Kept
+	if isUnlimited || fits {
 		return nil
 	}
 	return &NoRoomError{Room: r, Needed: needed}
@@ -78,6 +80,7 @@ func (r *Reserve) measure(claimed int64) Room {
 // write calls do, which writes b, unless that would use the reserve.
 func (r *Reserve) write(b []byte, do func([]byte) (int, error)) (int, error) {
 	bytes := int64(len(b))
+	// Claim before measuring, or two concurrent writes could both take the last space (I5).
 	others := r.claimed.Add(bytes) - bytes
 	defer r.claimed.Add(-bytes)
 	if err := r.measure(others).Check(bytes); err != nil {
@@ -160,6 +163,7 @@ func (f reserveFile) WriteAt(b []byte, offset int64) (int, error) {
 
 // Two measurements of free space are taken for one disk if they differ by at most sharedSlack, or
 // by sameSizeSlack for disks of equal size.
+// Some slack is needed because other writes go on between the measurements.
 const (
 	sharedSlack   = 1 << 20
 	sameSizeSlack = 64 << 20

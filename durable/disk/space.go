@@ -41,6 +41,21 @@ const (
 	restorePause = 30 * time.Second
 )
 
+// The defaults of SpaceOptions grow with the disk. Their upper limits keep a large disk from
+// wasting space, and a small one from being mostly reserve.
+const (
+	freeMinShare      = 20
+	freeMinLeastBytes = 64 << 20
+	freeMinMostBytes  = 1 << 30
+	freeMinMostShare  = 4
+	ballastShare      = 16
+	ballastMostBytes  = 128 << 20
+)
+
+// recoveryShare puts the end of a shortage a fifth above FreeMin. Without that margin, the first
+// accepted writes would close the gate again.
+const recoveryShare = 5
+
 // Space monitors the free space on the disk of a data directory, and rejects new writes while space
 // is low (see "Full disks" in the package comment). It is safe for concurrent use. A nil *Space
 // watches nothing.
@@ -85,12 +100,14 @@ func OpenSpace(o SpaceOptions) (*Space, error) {
 	s.mu.polled = make(chan struct{})
 	s.measure()
 	if s.o.FreeMin == 0 {
-		s.o.FreeMin = min(max(s.mu.total/20, 64<<20), 1<<30, s.mu.total/4)
+		wanted := max(s.mu.total/freeMinShare, freeMinLeastBytes)
+		s.o.FreeMin = min(wanted, freeMinMostBytes, s.mu.total/freeMinMostShare)
 	}
 	if s.o.BallastBytes == 0 {
-		s.o.BallastBytes = min(s.mu.total/16, 128<<20)
+		s.o.BallastBytes = min(s.mu.total/ballastShare, ballastMostBytes)
 	}
-	s.o.FreeMin, s.o.BallastBytes = max(0, s.o.FreeMin), max(0, s.o.BallastBytes)
+	s.o.FreeMin = max(0, s.o.FreeMin)
+	s.o.BallastBytes = max(0, s.o.BallastBytes)
 	s.reserve = newReserve(o.FS, o.Dir, Room{Min: s.o.FreeMin})
 	s.mu.ballast = ballast{
 		fs: o.FS, path: o.FS.PathJoin(o.Dir, ballastName), bytes: s.o.BallastBytes,
@@ -120,7 +137,8 @@ func (s *Space) measure() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.mu.known = err == nil
-	s.mu.free, s.mu.total = int64(usage.AvailBytes), int64(usage.TotalBytes)
+	s.mu.free = int64(usage.AvailBytes)
+	s.mu.total = int64(usage.TotalBytes)
 }
 
 // poll measures the free space, updates which writes are rejected, and wakes the writes that are
@@ -149,13 +167,15 @@ func (s *Space) poll() {
 // update recreates the ballast (reserve) file if there is room. It then starts or stops rejecting
 // writes, depending on the free space. The caller holds mu.
 func (s *Space) update() {
-	recovered := s.o.FreeMin + s.o.FreeMin/5
+	recovered := s.o.FreeMin + s.o.FreeMin/recoveryShare
 	keep := s.o.FreeMin
 	if s.mu.low {
 		keep = recovered
 	}
 	b := &s.mu.ballast
-	if b.bytes > 0 && !b.there && !s.mu.full && s.enough(keep+b.bytes) {
+	needsBallast := b.bytes > 0 && !b.there
+	hasRoom := !s.mu.full && s.enough(keep+b.bytes)
+	if needsBallast && hasRoom {
 		s.restore()
 	}
 	var missing int64

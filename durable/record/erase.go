@@ -16,13 +16,16 @@ import (
 )
 
 const (
-	// eraseEvery is how often EraseIfDue works. It may rewrite all the tables.
+	// eraseEvery is how often EraseIfDue works. It may rewrite all the tables, so it is rare, but
+	// docs/howto/deletion.md promises that deleted rows are gone within six days.
 	eraseEvery = 5 * 24 * time.Hour
 	// eraseStepBytes is roughly how much of the tables is compacted at once.
 	eraseStepBytes = 32 << 20
 	// erasedName is a file in Pebble's directory with the start of the last complete erasure, in
 	// Unix µs. It keeps restarts from postponing the next one.
 	erasedName = "ERASED"
+	// erasedBytesMax fits any int64 in decimal.
+	erasedBytesMax = 32
 )
 
 // EraseIfDue removes the bytes of deleted and overwritten rows from Pebble's files, where they
@@ -42,7 +45,8 @@ func (s *Store) EraseIfDue(ctx context.Context, checkRoom func(bytes int64) erro
 		return err
 	}
 	now := s.clock.Micros()
-	if last <= now && now-last < eraseEvery.Microseconds() {
+	isPlausible := last <= now // a wrong clock must not postpone the erasure
+	if isPlausible && now-last < eraseEvery.Microseconds() {
 		return nil
 	}
 	if err := s.erase(ctx, checkRoom); err != nil {
@@ -52,6 +56,7 @@ func (s *Store) EraseIfDue(ctx context.Context, checkRoom func(bytes int64) erro
 }
 
 func (s *Store) erase(ctx context.Context, checkRoom func(int64) error) error {
+	// This flushes the memtables, so it comes first: compactAll finds its ranges in the sstables.
 	if err := s.fs.EraseWALs(ctx, s.pebble, s.pebble.AsyncFlush); err != nil {
 		return err
 	}
@@ -132,7 +137,7 @@ func (s *Store) readErased() (int64, error) {
 		return 0, err
 	}
 	defer f.Close()
-	text, err := io.ReadAll(io.LimitReader(f, 32))
+	text, err := io.ReadAll(io.LimitReader(f, erasedBytesMax))
 	micros, _ := strconv.ParseInt(string(text), 10, 64)
 	return micros, err
 }

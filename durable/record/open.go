@@ -76,6 +76,7 @@ func (s *Store) open(o Options) error {
 	if s.mark, acknowledged, err = openMark(s.fs, o.Dir); err != nil {
 		return err
 	}
+	// Before any write below, which would replace the mark and so hide a loss.
 	if err := check(last, acknowledged); err != nil {
 		return err
 	}

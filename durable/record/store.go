@@ -52,6 +52,9 @@ type Store struct {
 // closedBit is set in Store.calls by Close.
 const closedBit = 1
 
+// oneCall is what a call adds to Store.calls. It leaves closedBit alone.
+const oneCall = 2
+
 var _ record.Store = (*Store)(nil)
 
 // Last returns the number of the last transaction that the store had when it was opened.
@@ -97,14 +100,14 @@ func (s *Store) enter() error {
 		if calls&closedBit != 0 {
 			return errClosed()
 		}
-		if s.calls.CompareAndSwap(calls, calls+2) {
+		if s.calls.CompareAndSwap(calls, calls+oneCall) {
 			return nil
 		}
 	}
 }
 
 func (s *Store) leave() {
-	if s.calls.Add(-2) == closedBit {
+	if s.calls.Add(-oneCall) == closedBit {
 		close(s.over)
 	}
 }

@@ -41,7 +41,7 @@ func (s *Store) HasArrived(name segment.Name) bool {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	f := s.find(name)
-	return f != nil && f.entry.synced && !f.entry.awaited && f.entry.damage == nil
+	return f != nil && f.entry.synced && f.entry.isIntact()
 }
 
 // NeedsContent reports whether a file in use is awaited or damaged.
@@ -83,6 +83,7 @@ func (s *Store) Link(each segment.File, from *Store, pause func() error) error {
 	}
 	defer k.Cancel()
 	linked := &file{store: s, info: info, path: s.path(k.name)}
+	// Under the temporary name, so that only a good file can replace the old one (I3).
 	if err := linked.verifyAndSync(pause); err != nil {
 		if used := from.Intact(info.Name); used != nil {
 			return errors.Join(err, from.Verify(used, pause))

@@ -101,7 +101,7 @@ func (s *Store) IsDamaged(name segment.Name) bool { return s.Damage(name).Err !=
 func (s *Store) Intact(name segment.Name) segment.File {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	if f := s.find(name); f != nil && f.entry.damage == nil && !f.entry.awaited {
+	if f := s.find(name); f != nil && f.entry.isIntact() {
 		return f
 	}
 	return nil

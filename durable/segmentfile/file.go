@@ -43,7 +43,9 @@ func (f *file) keepOrClose(handle vfs.File) {
 	s := f.store
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.closed || s.handles == handlesMax || f.entry.handle != nil {
+	mayKeepMore := !s.closed && s.handles != handlesMax
+	isOpenAlready := f.entry.handle != nil // by a concurrent read
+	if !mayKeepMore || isOpenAlready {
 		_ = handle.Close() // it was only read
 		return
 	}

@@ -21,6 +21,7 @@ const (
 	temporarySuffix = ".tmp"
 
 	// handlesMax is how many files a store keeps open. It opens the others for each read.
+	// More would save those calls, but take file descriptors from the node's connections.
 	handlesMax = 512
 )
 
@@ -61,6 +62,8 @@ type entry struct {
 	damage   error // the first damage that was found
 	verified int64 // when the content was last known to be right, in µs
 }
+
+func (e *entry) isIntact() bool { return e.damage == nil && !e.awaited }
 
 var _ segment.Store = (*Store)(nil)
 
@@ -142,6 +145,7 @@ func (s *Store) Sync(files []segment.File) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	// Only after SyncDirs: if that fails, the next Sync must not skip these files.
 	for _, f := range unsynced {
 		f.entry.synced = true
 	}
@@ -214,8 +218,10 @@ func (s *Store) list() ([]string, error) {
 func (s *Store) removeUnused(name string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	e := s.entries[name]
-	if s.closed || s.writing[name] || e != nil && e.user.Value() != nil {
+	if s.closed || s.writing[name] {
+		return nil
+	}
+	if e := s.entries[name]; e != nil && e.user.Value() != nil { // it is still reachable
 		return nil
 	}
 	s.forget(name)

@@ -81,7 +81,7 @@ func NewSender(files []segment.File, contentOf func(segment.Name) Content) *Send
 
 // Read implements io.Reader.
 func (s *Sender) Read(b []byte) (int, error) {
-	for s.header.Len() == 0 && (s.content == nil || s.content.left == 0) {
+	for s.header.Len() == 0 && !s.hasContentLeft() {
 		if err := s.next(); err != nil {
 			return 0, err
 		}
@@ -95,6 +95,8 @@ func (s *Sender) Read(b []byte) (int, error) {
 	}
 	return n, nil
 }
+
+func (s *Sender) hasContentLeft() bool { return s.content != nil && s.content.left != 0 }
 
 func (s *Sender) next() error {
 	s.Close()
@@ -149,10 +151,11 @@ func (r *Receiver) Write(b []byte) (written int, err error) {
 }
 
 func (r *Receiver) writeSome(b []byte) (int, error) {
-	switch {
-	case r.sink != nil:
+	if r.sink != nil {
 		return r.writeContent(b)
-	case r.passes || len(r.header) == 0 && b[0] != headerTag:
+	}
+	beginsSnapshot := len(r.header) == 0 && b[0] != headerTag
+	if r.passes || beginsSnapshot {
 		r.passes = true
 		return r.rest.Write(b)
 	}

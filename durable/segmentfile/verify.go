@@ -54,6 +54,10 @@ func (v *verifier) Read(b []byte) (int, error) {
 
 func (v *verifier) Close() error { return v.handle.Close() }
 
+// verifyStepBytes is the size of one read. Larger ones need fewer system calls, but make the
+// caller's pauses rarer.
+const verifyStepBytes = 256 << 10
+
 // verify reads the whole file. It stops early if more returns false.
 func (f *file) verify(more func() bool) error {
 	v, err := f.openVerifier()
@@ -61,7 +65,7 @@ func (f *file) verify(more func() bool) error {
 		return err
 	}
 	defer v.Close()
-	buffer := make([]byte, min(f.info.Size, 256<<10))
+	buffer := make([]byte, min(f.info.Size, verifyStepBytes))
 	for v.left > 0 && more() {
 		if _, err := v.Read(buffer); err != nil {
 			return err
@@ -71,7 +75,8 @@ func (f *file) verify(more func() bool) error {
 }
 
 const (
-	// scrubEvery is how often Scrub verifies a file.
+	// scrubEvery is how often Scrub verifies a file. It trades the time for which damage goes
+	// unnoticed against the load of reading every file.
 	scrubEvery = 24 * time.Hour
 	// scrubBytes is roughly how much one call of Scrub reads.
 	scrubBytes = 64 << 20

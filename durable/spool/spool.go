@@ -118,6 +118,8 @@ func (s *Spool) Close() {
 	s.in.Lock()
 	s.in.closed = true
 	s.in.Unlock()
+	// Take accepts no more lines, so the writer's last round gets them all. The time for delivery
+	// starts only once they are on disk.
 	close(s.closing)
 	<-s.written
 	defer s.o.Clock.AfterFunc(drainTimeout, s.cancel).Stop()

@@ -27,6 +27,11 @@ const (
 	// calmFor is how long the spool must go without dropping a line before it logs that it has
 	// recovered.
 	calmFor = 10 * time.Second
+	// spareBytesMax is the largest buffer that is reused, so that a burst does not keep its memory.
+	spareBytesMax = WaitingBytesMax / 16
+	// A segment holds about 1/segmentShare of BytesMax at most, because its delivered lines stay on
+	// disk until the whole segment is delivered (I3).
+	segmentShare = 8
 )
 
 var (
@@ -82,7 +87,8 @@ func (w *writer) writeAll() {
 	all := w.in.lines
 	w.in.lines = w.spare[:0]
 	w.in.Unlock()
-	if w.spare = all; cap(all) > WaitingBytesMax/16 {
+	w.spare = all
+	if cap(all) > spareBytesMax {
 		w.spare = nil
 	}
 	for len(all) > 0 {
@@ -109,7 +115,7 @@ func (w *writer) write(lines []byte) error {
 	case backlog > DiskLowBytesMax && w.o.DiskLow():
 		return errTight
 	}
-	if w.size >= min(segmentBytes, w.o.BytesMax/8) {
+	if w.size >= min(segmentBytes, w.o.BytesMax/segmentShare) {
 		w.endSegment()
 	}
 	if w.file == nil {
@@ -122,7 +128,9 @@ func (w *writer) write(lines []byte) error {
 		w.endSegment() // switch files: records after a partial write would be unreadable
 		return err
 	}
-	w.size, w.dirty = w.size+int64(len(w.record)), true
+	w.size += int64(len(w.record))
+	w.dirty = true
+	// Only now, because the deliverer reads up to disk.end.
 	w.disk.Lock()
 	w.disk.end += int64(len(w.record))
 	w.disk.segments[len(w.disk.segments)-1].to = w.disk.end
@@ -183,7 +191,8 @@ func (w *writer) endSegment() {
 	if w.file != nil {
 		w.sync()
 		_ = w.file.Close() // w.sync has already logged any I/O error
-		w.file, w.size = nil, 0
+		w.file = nil
+		w.size = 0
 	}
 }
 
@@ -204,14 +213,19 @@ func (w *writer) report() {
 	case dropped > w.seen:
 		if !w.dropping {
 			w.o.Logger.Error("events are being dropped", "why", cmp.Or(w.why, errSlow))
-			w.dropping, w.before = true, w.seen
+			w.dropping = true
+			w.before = w.seen
 		}
-		w.seen, w.dropTime = dropped, w.o.Clock.Micros()
-	case w.dropping && w.o.Clock.Micros()-w.dropTime >= calmFor.Microseconds() && w.hasRoom():
+		w.seen = dropped
+		w.dropTime = w.o.Clock.Micros()
+	case w.dropping && w.isCalm() && w.hasRoom():
 		w.o.Logger.Warn("events are no longer being dropped", "dropped", dropped-w.before)
-		w.dropping, w.why = false, nil
+		w.dropping = false
+		w.why = nil
 	}
 }
+
+func (w *writer) isCalm() bool { return w.o.Clock.Micros()-w.dropTime >= calmFor.Microseconds() }
 
 // hasRoom reports whether the backlog is at most 90% of its limit. Without this check, a full spool
 // would seem to have recovered whenever no events arrive.

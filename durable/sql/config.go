@@ -49,7 +49,8 @@ func openPool(ctx context.Context, o *Options) (*pool, error) {
 	if !given("pool_max_conn_idle_time") {
 		c.MaxConnIdleTime = idleTimeout
 	}
-	if conn.ValidateConnect == nil && !given("target_session_attrs") && !o.AllowStandby {
+	urlChoosesServers := conn.ValidateConnect != nil || given("target_session_attrs")
+	if !urlChoosesServers && !o.AllowStandby {
 		conn.ValidateConnect = requireWritable
 	}
 	p := &pool{clock: o.Clock, log: o.Logger, permits: make(chan struct{}, c.MaxConns),
@@ -63,7 +64,8 @@ func openPool(ctx context.Context, o *Options) (*pool, error) {
 	// A non-default query mode in the URL suggests a connection pooler. In that case always use
 	// pgx's cache_describe mode, because the other non-default modes cannot encode our arguments.
 	p.unnamed.Store(conn.DefaultQueryExecMode != pgx.QueryExecModeCacheStatement)
-	c.BeforeConnect, c.AfterConnect = p.beforeConnect, p.afterConnect
+	c.BeforeConnect = p.beforeConnect
+	c.AfterConnect = p.afterConnect
 	keepOpen := conn.OnPgError
 	conn.OnPgError = func(c *pgconn.PgConn, e *pgconn.PgError) bool {
 		if isReadOnly(e) && c.CustomData()[stateKey] != nil {
@@ -113,8 +115,10 @@ func (s *Store) ReloadCredentials(url string) error {
 	if err != nil {
 		return err
 	}
-	was, now := s.pool.conns.Config().ConnConfig, c.ConnConfig
-	if url == "" || now.Host != was.Host || now.Port != was.Port || now.Database != was.Database {
+	was := s.pool.conns.Config().ConnConfig
+	now := c.ConnConfig
+	isSameDatabase := now.Host == was.Host && now.Port == was.Port && now.Database == was.Database
+	if url == "" || !isSameDatabase {
 		return errors.New("the database's host, port and name change only with a restart")
 	}
 	s.pool.credentials.Store(now)

@@ -127,7 +127,8 @@ func (s *Store) readUse(ctx context.Context, c *pgx.Conn, server *Server) error 
 		return err
 	}
 	expected := s.expectedID()
-	server.Ours = cluster == *s.owner.Load() && (expected == grid.ID{} || expected == id)
+	hasExpectedID := expected == grid.ID{} || expected == id
+	server.Ours = cluster == *s.owner.Load() && hasExpectedID
 	if err := c.QueryRow(ctx, selectLastUse).Scan(&server.LastUse); err != nil {
 		return err
 	}

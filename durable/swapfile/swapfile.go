@@ -26,6 +26,7 @@ import (
 func Dir(fs vfs.FS, dataDir string) string { return fs.PathJoin(dataDir, "swap") }
 
 // fileBytes is how large a file gets before the next one begins.
+// Larger files need fewer descriptors, but one live value keeps a whole file on disk.
 const fileBytes = 64 << 20
 
 // extentBytesMin is the minimum file space that is reserved for one value.
@@ -91,15 +92,17 @@ func (d *Disk) Put(b []byte) swap.Piece {
 }
 
 func (d *Disk) put(b []byte) (*piece, error) {
-	f, err := d.fileFor(max(extentBytesMin, int64(1)<<bits.Len(uint(max(1, len(b))-1))))
+	nextPowerOfTwo := int64(1) << bits.Len(uint(max(1, len(b))-1))
+	f, err := d.fileFor(max(extentBytesMin, nextPowerOfTwo))
 	if err != nil {
 		return nil, err
 	}
-	p := &piece{extent{f, f.bytes}, len(b), xxhash.Sum64(b)}
+	p := &piece{extent: extent{f, f.bytes}, size: len(b), sum: xxhash.Sum64(b)}
 	last := len(f.free) - 1
 	if last >= 0 {
 		p.at = f.free[last]
 	}
+	// Overwrite all of the extent's old value, because EraseFreed will no longer see it.
 	if rest := f.unerased[p.at] - len(b); rest > 0 {
 		b = slices.Concat(b, make([]byte, rest))
 	}
@@ -128,7 +131,8 @@ func (d *Disk) put(b []byte) (*piece, error) {
 // fileFor returns the oldest file with room for an extent of the given size, or creates one.
 func (d *Disk) fileFor(extentBytes int64) (*file, error) {
 	for _, f := range d.files {
-		if f.extentBytes == extentBytes && (len(f.free) > 0 || f.bytes < fileBytes) {
+		hasRoom := len(f.free) > 0 || f.bytes < fileBytes
+		if f.extentBytes == extentBytes && hasRoom {
 			return f, nil
 		}
 	}
@@ -139,7 +143,8 @@ func (d *Disk) fileFor(extentBytes int64) (*file, error) {
 	}
 	f := &file{File: made, disk: d, path: path, extentBytes: extentBytes,
 		unerased: map[int64]int{}}
-	d.files, d.number = append(d.files, f), d.number+1
+	d.files = append(d.files, f)
+	d.number++
 	return f, nil
 }
 
@@ -160,7 +165,8 @@ func (e extent) release(size int) {
 
 // markFree frees an extent. If its file is now empty, the Disk stops using the file.
 func (e extent) markFree(size int) (isEmpty bool) {
-	f, d := e.file, e.file.disk
+	f := e.file
+	d := f.disk
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	f.free = append(f.free, e.at)

@@ -20,7 +20,9 @@ type change struct {
 }
 
 func (c *change) reset() {
-	c.start, c.end, c.ends = c.start[:0], c.end[:0], c.ends[:0]
+	c.start = c.start[:0]
+	c.end = c.end[:0]
+	c.ends = c.ends[:0]
 	if cap(c.buf) > scratchBytesMax {
 		c.buf = nil
 	}

@@ -104,7 +104,7 @@ func (db *DB) put(s *stable, a *announcer, ch *change, pairs ...Pair) error {
 	if err := db.commits.commit(a, 0, ch); err != nil {
 		return err
 	}
-	s.keep(pairs)
+	s.keep(pairs) // only now, so that nobody reads a vote that a crash could lose (I3)
 	return nil
 }
 
@@ -162,6 +162,8 @@ func (db *DB) Close() error {
 	}
 	db.life.closed = true
 	db.life.Unlock()
+	// The clean marks must equal the data exactly, so they are written after everything that can
+	// change it. The lock comes last, or another process could open the log without them.
 	db.commits.close()
 	err := db.closePebble()
 	if err == nil {

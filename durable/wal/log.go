@@ -60,7 +60,7 @@ func newLog(db *DB, group uint32) *Log {
 	}
 	l.ring.limit = db.options.RingBytes
 	l.run.smallBytes = int64(db.options.MemTableBytes / smallShare)
-	l.sizes.stepBytes = max(1, min(64<<10, db.options.RetainBytes/16))
+	l.sizes.stepBytes = max(1, min(sizeStepBytesMax, db.options.RetainBytes/sizeStepsMin))
 	return l
 }
 
@@ -195,6 +195,7 @@ func (l *Log) StoreLogs(entries []*raft.Log) error {
 	if err := l.db.commits.commit(&l.announce, len(entries), &l.change); err != nil {
 		return err
 	}
+	// The entries are on disk, so readers and the marks may now see them (I3, I4).
 	l.run.add(l.db.memTables.Load(), from, &l.change)
 	l.mu.Lock()
 	defer l.mu.Unlock()

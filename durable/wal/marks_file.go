@@ -35,6 +35,7 @@ type marksFile struct {
 }
 
 // marksEvery is the maximum delay between a commit and the update of the high-water marks file.
+// After a crash, a loss within that time goes undetected. Each update costs two syncs.
 const marksEvery = time.Second
 
 func newMarksFile(db *DB) *marksFile {
@@ -60,7 +61,7 @@ func (w *marksFile) soon() {
 		return
 	}
 	w.db.options.Clock.AfterFunc(marksEvery, func() {
-		w.due.Store(false)
+		w.due.Store(false) // first, so that a commit during the write schedules another
 		// The error can be ignored: a disk failure has already been recorded, and after Close there
 		// is nothing to write.
 		_ = w.write(false)
@@ -96,13 +97,15 @@ func (w *marksFile) writeLocked(clean bool) error {
 
 // replace atomically and durably replaces the contents of the high-water marks file with b.
 func (w *marksFile) replace(b []byte) error {
-	fs, dir := w.db.fs, w.db.options.Dir
+	fs := w.db.fs
+	dir := w.db.options.Dir
 	path := fs.PathJoin(dir, marksName)
 	f, err := fs.Create(path+".tmp", vfs.WriteCategoryUnspecified)
 	if err != nil {
 		return err
 	}
 	_, err = f.Write(b)
+	// Sync before the rename, or a power loss could leave a partial file, which Open rejects.
 	err = errors.Join(err, f.Sync(), f.Close())
 	if err != nil {
 		return err
@@ -128,7 +131,9 @@ func readMarks(fsys vfs.FS, dir string) (f marks, ok bool, err error) {
 		return f, false, fmt.Errorf("read %s: %w", path, err)
 	}
 	n := len(marksMagic)
-	if len(b) > n && string(b[:n]) == marksMagic && b[n] > formatVersion {
+	// Check the version before decoding, or a newer format would be reported as corruption.
+	hasHeader := len(b) > n && string(b[:n]) == marksMagic
+	if hasHeader && b[n] > formatVersion {
 		return f, false, fmt.Errorf("%s was written by a newer version of throng "+
 			"(log format %d, this one reads %d): start the newer version", dir, b[n], formatVersion)
 	}
@@ -185,7 +190,8 @@ func (g *groupMarks) check(first, last uint64, votes *stable, clean bool) error 
 		return disk.Corrupt(what, fmt.Sprintf(
 			"it ends at entry %d, entries up to %d were acknowledged", last, g.last))
 	}
-	if clean && (last != g.last || first != g.first) {
+	isSameRange := first == g.first && last == g.last
+	if clean && !isSameRange {
 		return disk.Corrupt(what, fmt.Sprintf(
 			"it holds entries %d to %d, it held %d to %d when it was closed",
 			first, last, g.first, g.last))

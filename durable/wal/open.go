@@ -59,10 +59,12 @@ func (db *DB) open() error {
 		if has {
 			return disk.Corrupt(o.Dir, "it holds a log but no file "+marksName)
 		}
+		// Before Pebble creates its files, or a crash would leave a log without marks.
 		if err := db.marksFile.write(false); err != nil {
 			return err
 		}
 	}
+	// Before Pebble opens the files, because it takes some damage for the end of its WAL.
 	if err := verifyFiles(o.FS, o.FS.PathJoin(o.Dir, logName)); err != nil {
 		return err
 	}
@@ -77,7 +79,7 @@ func (db *DB) open() error {
 	if err == nil {
 		err = db.check(old)
 	}
-	if err == nil {
+	if err == nil { // only after the check, because new marks would hide a loss
 		err = db.marksFile.write(false)
 	}
 	if err = disk.Damage(dir, db.latch, err); err != nil {
@@ -137,7 +139,8 @@ func unknownKey(key []byte) error {
 type firstIndexes map[uint32]uint64
 
 func (f firstIndexes) load(key, value []byte) error {
-	if len(value) != disk.SealBytes+8 || value[0] != entryVersion || !disk.Sealed(key, value) {
+	isWellFormed := len(value) == disk.SealBytes+8 && value[0] == entryVersion
+	if !isWellFormed || !disk.Sealed(key, value) {
 		return disk.Corrupt(fmt.Sprintf("the first index of group %d", groupOf(key)),
 			"its checksum does not match")
 	}
@@ -147,7 +150,10 @@ func (f firstIndexes) load(key, value []byte) error {
 
 // check returns a corruption error if a non-empty log does not begin at its recorded first index.
 func (f firstIndexes) check(group uint32, first, last uint64) error {
-	if want, ok := f[group]; last != 0 && (!ok || want != first) {
+	if last == 0 {
+		return nil
+	}
+	if want, ok := f[group]; !ok || want != first {
 		return disk.Corrupt(fmt.Sprintf("the log of group %d", group),
 			fmt.Sprintf("it begins at entry %d instead of %d", first, want))
 	}

@@ -2,6 +2,13 @@ package wal
 
 import "sort"
 
+// Smaller steps make sizes more exact, and take more memory. A log is truncated only at a step, so
+// even a small Options.RetainBytes is divided into sizeStepsMin of them.
+const (
+	sizeStepBytesMax = 64 << 10
+	sizeStepsMin     = 16
+)
+
 // sizeIndex maps log indexes to cumulative sizes. It keeps only one sample per stepBytes, so it can
 // overestimate a size by stepBytes plus one entry. The log's lock guards it.
 type sizeIndex struct {

@@ -13,7 +13,8 @@ const (
 	// allow more files. A lower one would rewrite the logs of 48 equally busy groups, which is
 	// three replicas for each of 16 cores.
 	smallShare = 64
-	// runTables is how many small sstables are merged at once.
+	// runTables is how many small sstables are merged at once. A higher value would allow more
+	// files. With a lower one, the result would more often be small, and be merged again.
 	runTables = 32
 	// nodeBytes is about what a memtable needs for an entry, besides its key and value.
 	nodeBytes = 48

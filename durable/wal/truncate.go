@@ -15,8 +15,10 @@ func (l *Log) DeleteRange(from, to uint64) error {
 	if err := l.db.refusal(); err != nil {
 		return err
 	}
+	isEmpty := l.last == 0 || from > to
+	isOutside := to < l.first || from > l.last
 	switch {
-	case l.last == 0 || from > to || to < l.first || from > l.last:
+	case isEmpty || isOutside:
 		return nil
 	case to >= l.last:
 		return l.dropEnd(max(from, l.first))
@@ -44,13 +46,17 @@ func (l *Log) hideAllExcept(kept span) {
 	l.deletions++
 }
 
+// dropFront waits until it can delete 1/truncationShare of RetainBytes. Smaller steps would keep
+// the log shorter, but each costs a commit and leaves a range deletion in Pebble.
+const truncationShare = 4
+
 // dropFront deletes old entries up to the given index, but keeps at least RetainBytes of the log.
 func (l *Log) dropFront(limit uint64) error {
 	retain := l.db.options.RetainBytes
 	l.mu.RLock()
 	to, bytes := l.sizes.cut(limit, retain)
 	l.mu.RUnlock()
-	if to < l.first || bytes < retain/4 {
+	if to < l.first || bytes < retain/truncationShare {
 		return nil
 	}
 	if err := l.dropThrough(to); err != nil {

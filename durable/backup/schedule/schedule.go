@@ -94,7 +94,11 @@ type Stats struct {
 // Stats returns the current statistics.
 func (s *Scheduler) Stats() Stats {
 	last := s.last.Load()
-	return Stats{last == 0, max(0, s.now().Sub(time.UnixMicro(last))), s.failures.Load()}
+	return Stats{
+		Missing:  last == 0,
+		Age:      max(0, s.now().Sub(time.UnixMicro(last))),
+		Failures: s.failures.Load(),
+	}
 }
 
 // Metrics adds the scheduler's metrics to r.
@@ -182,13 +186,15 @@ func (s *Scheduler) Refresh(ctx context.Context) (own []store.Entry, err error) 
 	}
 	var last int64
 	for _, e := range slices.Backward(all) {
+		isOwn := e.Cluster == s.o.Cluster.String()
+		isUnexpected := !isOwn && !e.Unfinished && !s.o.Inherits
 		switch {
-		case e.Cluster != s.o.Cluster.String() && !e.Unfinished && !s.warned && !s.o.Inherits:
+		case isUnexpected && !s.warned:
 			s.warned = true
 			s.o.Logger.Warn("backup_url has backups of another cluster, which are never pruned; "+
 				"if this node has lost its data, stop it and restore",
 				"backup", s.o.Store.Locate(e.Name))
-		case e.Cluster == s.o.Cluster.String() && e.Taken.Sub(s.now()) <= skewMax:
+		case isOwn && e.Taken.Sub(s.now()) <= skewMax:
 			own = append(own, e)
 			if !e.Unfinished {
 				last = max(last, e.Taken.UnixMicro())
@@ -201,7 +207,8 @@ func (s *Scheduler) Refresh(ctx context.Context) (own []store.Entry, err error) 
 
 // prune removes the unfinished backups, and the finished ones that are not to be kept.
 func (s *Scheduler) prune(ctx context.Context, own []store.Entry) (err error) {
-	kept, retained := 0, 0
+	kept := 0
+	retained := 0
 	daily := s.daily(own)
 	lastCopies, err := s.lastCopies(ctx, own)
 	if err != nil {
@@ -255,7 +262,8 @@ func (s *Scheduler) daily(own []store.Entry) map[string]bool {
 	first := map[string]string{} // by date
 	for _, e := range own {      // newest first
 		date := e.Taken.UTC().Format(time.DateOnly)
-		if !e.Unfinished && (first[date] != "" || len(first) < s.o.Days) {
+		isKeptDay := first[date] != "" || len(first) < s.o.Days
+		if isKeptDay && !e.Unfinished {
 			first[date] = e.Name
 		}
 	}
@@ -272,7 +280,8 @@ func (s *Scheduler) take(ctx context.Context) error {
 	defer cancel(nil)
 	go func() {
 		for missed := 0; clock.Wait(s.o.Clock, time.Second, ctx.Done()); {
-			if missed++; s.o.Leads() {
+			missed++
+			if s.o.Leads() {
 				missed = 0
 			} else if missed == deposedAfter {
 				cancel(errDeposed)
@@ -283,7 +292,7 @@ func (s *Scheduler) take(ctx context.Context) error {
 	name := store.Name(began, s.o.Cluster)
 	where := s.o.Store.Locate(name)
 	err := s.o.Store.Save(ctx, name, s.o.Write, func(r io.Reader) error {
-		gaps, err := s.o.Verify(&paced{r, ctx, s, s.now()}, where)
+		gaps, err := s.o.Verify(&paced{r: r, ctx: ctx, s: s, since: s.now()}, where)
 		if err != nil || len(gaps) == 0 {
 			return err
 		}
@@ -307,9 +316,14 @@ type paced struct {
 	since time.Time
 }
 
+const (
+	pacedWorkMin  = time.Millisecond // shorter work is not worth a timer
+	pacedSleepMax = time.Second      // or a jump of the clock would stall the verification
+)
+
 func (p *paced) Read(b []byte) (int, error) {
-	if worked := p.s.now().Sub(p.since); worked >= time.Millisecond {
-		clock.Wait(p.s.o.Clock, min(2*worked, time.Second), p.ctx.Done())
+	if worked := p.s.now().Sub(p.since); worked >= pacedWorkMin {
+		clock.Wait(p.s.o.Clock, min(2*worked, pacedSleepMax), p.ctx.Done())
 	}
 	n, err := p.r.Read(b)
 	p.since = p.s.now()

@@ -17,6 +17,8 @@ import (
 	"github.com/thronggrid/throng/grid/core/clock"
 )
 
+// checkTimeout replaces the caller's context once Check begins to write. It is far below
+// StallTimeout, because an operator waits and cannot interrupt it.
 const checkTimeout = 15 * time.Second
 
 // Check makes the requests of a backup with a small file, which it removes again. It describes the
@@ -54,7 +56,8 @@ func (s *Store) Check(ctx context.Context) (found string, err error) {
 	if err == nil && isBucket { // give abort something to do; a lock may refuse that
 		_, _ = b.client.NewMultipartUpload(ctx, b.url.Host, b.prefix+name, minio.PutObjectOptions{})
 	}
-	if err = cmp.Or(err, s.abort(ctx, name), s.remove(ctx, name)); errors.Is(err, ErrRetained) {
+	err = cmp.Or(err, s.abort(ctx, name), s.remove(ctx, name)) // cleans up after an error too
+	if errors.Is(err, ErrRetained) {
 		return "wrote and read " + name + ", which stays because of a retention lock", nil
 	} else if err == nil && isBucket && b.hid {
 		return "wrote, read and hid a file; old versions need a lifecycle rule", nil

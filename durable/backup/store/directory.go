@@ -59,6 +59,7 @@ func (d *directory) put(_ context.Context, name string, r io.Reader) error {
 		return err
 	}
 	defer os.Remove(f.Name())
+	// Sync before the rename, or a power loss could leave a partial file under the final name.
 	if err = d.copy(f, name, r); err == nil {
 		err = f.Sync()
 	}

@@ -105,7 +105,8 @@ var scheduledName = regexp.MustCompile(
 
 // List returns the scheduled backups of all clusters, oldest first.
 func (s *Store) List(ctx context.Context) ([]Entry, error) {
-	found, has := map[string]Entry{}, map[string]bool{}
+	found := map[string]Entry{}
+	has := map[string]bool{}
 	err := s.call(ctx, "list", "", func(ctx context.Context, progress func()) error {
 		return s.files.list(ctx, func(name string, bytes int64) {
 			progress()
@@ -115,10 +116,12 @@ func (s *Store) List(ctx context.Context) ([]Entry, error) {
 			}
 			if taken, err := time.Parse(timeLayout, m[2]); err == nil {
 				has[name] = true
-				found[m[1]] = Entry{Name: m[1], Taken: taken, Cluster: m[3],
-					Bytes:      max(found[m[1]].Bytes, bytes),
-					HasGaps:    has[m[1]+withGaps],
-					Unfinished: !has[m[1]] || has[m[1]+unfinished] && !has[m[1]+verified]}
+				backup := m[1] // the name without a marker's suffix
+				isUnverified := has[backup+unfinished] && !has[backup+verified]
+				found[backup] = Entry{Name: backup, Taken: taken, Cluster: m[3],
+					Bytes:      max(found[backup].Bytes, bytes),
+					HasGaps:    has[backup+withGaps],
+					Unfinished: !has[backup] || isUnverified}
 			}
 		})
 	})
@@ -212,7 +215,7 @@ func (s *Store) Remove(ctx context.Context, e Entry) error {
 	if err != nil {
 		return err
 	}
-	return s.removeMarkers(ctx, e.Name)
+	return s.removeMarkers(ctx, e.Name) // last, or an unfinished backup could look finished
 }
 
 func (s *Store) abort(ctx context.Context, name string) error {
@@ -220,6 +223,8 @@ func (s *Store) abort(ctx context.Context, name string) error {
 		func(ctx context.Context, _ func()) error { return s.files.abort(ctx, name) })
 }
 
+// removeMarkers removes NAME.verified last. A crash in between would otherwise leave only
+// NAME.unfinished, and a good backup would be pruned.
 func (s *Store) removeMarkers(ctx context.Context, name string) error {
 	if err := s.remove(ctx, name+unfinished); err != nil {
 		return err
@@ -279,7 +284,8 @@ func (s *Store) Latest(ctx context.Context) (latest Entry, err error) {
 	newest := map[string]string{}
 	for _, e := range entries {
 		if !e.Unfinished {
-			latest, newest[e.Cluster] = e, fmt.Sprintf("%s (%d bytes)", s.Locate(e.Name), e.Bytes)
+			latest = e
+			newest[e.Cluster] = fmt.Sprintf("%s (%d bytes)", s.Locate(e.Name), e.Bytes)
 		}
 	}
 	switch len(newest) {

@@ -41,7 +41,8 @@ func (l *Local) Create(t testing.TB) string {
 // Copy dumps a database, restores the dump into a new one, and returns the URL of the copy.
 func (l *Local) Copy(t testing.TB, from string) string {
 	t.Helper()
-	dump, to := filepath.Join(t.TempDir(), "dump"), l.Create(t)
+	dump := filepath.Join(t.TempDir(), "dump")
+	to := l.Create(t)
 	l.run(t, "pg_dump", "--format=custom", "--file", dump, from)
 	l.run(t, "pg_restore", "--single-transaction", "--dbname", to, dump)
 	return to

@@ -65,7 +65,8 @@ func NewProxy(t testing.TB, address string) (p *Proxy, through string) {
 	if u.Host != "" {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
 		check(t, err)
-		p.network, p.here = "tcp", l.Addr().String()
+		p.network = "tcp"
+		p.here = l.Addr().String()
 		u.Host = p.here
 		q.Set("sslmode", "disable")
 		_ = l.Close()
@@ -168,7 +169,8 @@ func (p *Proxy) serve(client net.Conn) {
 			part = p.inspect(s, part)
 		}
 		time.Sleep(p.Latency)
-		if ready && part[0] != 'd' && one(&p.Conflicts) { // never inject a conflict into COPY data
+		mayConflict := ready && part[0] != 'd' // never inject a conflict into COPY data
+		if mayConflict && one(&p.Conflicts) {
 			if err := s.refuse(); err != nil {
 				return
 			}

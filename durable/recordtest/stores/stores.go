@@ -24,6 +24,9 @@ import (
 // Variable is the environment variable that holds the database URL.
 const Variable = "THRONG_TEST_STORE"
 
+// createAttempts is above 1 because injected faults can hit the creation of a schema too.
+const createAttempts = 10
+
 // New returns an empty store with the given tables.
 func New(tables ...*record.Table) (record.Store, error) {
 	address := os.Getenv(Variable)
@@ -36,7 +39,7 @@ func New(tables ...*record.Table) (record.Store, error) {
 	}
 	ctx := context.Background()
 	schema := fmt.Sprintf("s%x", rand.Uint64())
-	for range 10 { // retry, because injected faults can hit this statement too
+	for range createAttempts {
 		if err = create(ctx, address, schema); err == nil {
 			break
 		}
