@@ -129,7 +129,7 @@ func (r release) storeModules(version string) {
 		fmt.Sprintf(`require("nakama").register_rpc(function() return %q end, "version")`, version))
 	guide := strings.Split(read(r.T, repo+"/docs/deploy/kubernetes.md"), "\n")
 	at := slices.IndexFunc(guide, func(line string) bool { return strings.HasPrefix(line, "kubectl create configmap") })
-	r.finish(r.start("bash", "-o", "pipefail", "-c", guide[at]))
+	r.finish(r.start("bash", "-o", "pipefail", "-c", guide[at]+guide[at+1]))
 }
 
 func (r release) upgrade(values string) *process.Process {
