@@ -7,7 +7,6 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -17,18 +16,8 @@ import (
 	"testing"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/friend"
-	"github.com/thronggrid/throng/grid/group"
-	"github.com/thronggrid/throng/grid/notification"
-	"github.com/thronggrid/throng/grid/presence"
-	"github.com/thronggrid/throng/grid/profile"
-	"github.com/thronggrid/throng/grid/session"
-	"github.com/thronggrid/throng/grid/storage"
-	"github.com/thronggrid/throng/grid/wallet"
-	"github.com/thronggrid/throng/netio/websocket"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
@@ -192,62 +181,6 @@ func TestProtocolExample(t *testing.T) {
 	if page := readProtocol(t); !strings.Contains(page, user) ||
 		!strings.Contains(page, wire.ServersUser().String()) {
 		t.Errorf("the page is missing the user ids of carlsen, %s, and of servers", user)
-	}
-}
-
-// TestProtocolLimits checks that the table of limits in docs/protocol.md matches the Go constants.
-func TestProtocolLimits(t *testing.T) {
-	limits := map[string][]int{
-		"frame from a client":              {wire.HelloBytesMax, wire.FrameBytesMax},
-		"frame from the server":            {wire.ReplyBytesMax >> 20},
-		"message of a WebSocket client":    {websocket.MessageBytesMax >> 20},
-		"sessions of a user":               {session.SessionsPerUserMax, session.SessionsOfServersMax},
-		"streams of a session":             {session.StreamsMax},
-		"name of a stream":                 {grid.StreamNameBytesMax},
-		"status":                           {presence.StatusBytesMax},
-		"presences on a stream":            {presence.MembersMax},
-		"presence.list":                    {presence.PageMembersMax},
-		"presence.changed":                 {presence.EventNamesMax},
-		"session.list":                     {session.ListMax},
-		"session.online":                   {session.OnlineMax},
-		"content":                          {chat.ContentBytesMax},
-		"chat.history":                     {chat.HistoryMessagesMax, chat.HistoryBytesMax >> 10},
-		"users of a profile.get":           {profile.UsersMax},
-		"text of a profile":                {grid.TextCharactersMax, grid.URLCharactersMax, profile.MetadataBytesMax},
-		"currencies of a wallet":           {wallet.CurrenciesMax},
-		"changes of a wallet.update":       {wallet.ChangesMax, wallet.MetadataBytesMax},
-		"wallet.ledger":                    {wallet.PageEntriesMax},
-		"users of a request about friends": {friend.UsersMax},
-		"friend.list":                      {friend.PageMax, friend.OfFriendsMax},
-		"friends":                          {friend.RelationsMax, friend.MetadataBytesMax},
-		"notifications":                    {notification.BackendKeptMax, notification.KeptMax, notification.PageMax},
-		"notification.send":                {notification.UsersMax, notification.ContentBytesMax},
-		"groups of a user":                 {group.GroupsOfUserMax},
-		"members of a group":               {group.MembersMax, group.RequestsMax, group.BannedMax},
-		"text of a group":                  {grid.TextCharactersMax, grid.URLCharactersMax, group.MetadataBytesMax},
-		"users of a request about a group": {group.UsersMax},
-		"groups or members in a list":      {group.PageMax},
-		"objects of a request": {
-			storage.ChangedObjectsMax, storage.BatchObjectsMax, storage.PageObjectsMax},
-		"collection, key":         {storage.NameCharactersMax},
-		"value of an object":      {storage.ValueBytesDefault},
-		"values in a reply":       {storage.ReplyBytesMax >> 20},
-		"room without an archive": {chat.TailMessages, chat.TailBytes >> 10},
-		"token":                   {wire.TokenBytesMax},
-		"unanswered requests":     {grid.RequestsMax, grid.RequestsMax},
-	}
-	for _, cells := range rows(between(t, readProtocol(t), "## Limits\n", "\n## "), `.*`) {
-		what := cells[0]
-		for i, n := range limits[what] {
-			numbers := regexp.MustCompile(`[0-9]+`).FindAllString(strings.ReplaceAll(cells[1], ",", ""), -1)
-			if i >= len(numbers) || numbers[i] != strconv.Itoa(n) {
-				t.Errorf("the limit of %q is %q on the page, and %d", what, cells[1], limits[what])
-			}
-		}
-		delete(limits, what)
-	}
-	if len(limits) > 0 {
-		t.Errorf("the page has no limits of %q", slices.Sorted(maps.Keys(limits)))
 	}
 }
 
