@@ -17,6 +17,7 @@ import (
 
 // Defaults that the URL can override.
 const (
+	// connectTimeout is short, because the URL's next host is tried only after it.
 	connectTimeout = 2 * time.Second
 	// idleTimeout closes connections left over from a burst, so that other nodes can use the
 	// capacity.

@@ -16,14 +16,18 @@ const mergedTableBytes = 4 << 20
 func (db *DB) pebbleOptions() (*pebble.Options, *disk.Stalls) {
 	o := db.options
 	po := &pebble.Options{
-		FS:                          db.fs,
-		CacheSize:                   o.CacheBytes,
-		FormatMajorVersion:          o.Formats.At(1),
-		MemTableSize:                o.MemTableBytes,
+		FS:                 db.fs,
+		CacheSize:          o.CacheBytes,
+		FormatMajorVersion: o.Formats.At(1),
+		MemTableSize:       o.MemTableBytes,
+
+		// A write stall stops every shard of the node, so both limits are above Pebble's defaults of
+		// 2 and 12. That costs memory during a slow flush, and speed for the rare reads from disk.
 		MemTableStopWritesThreshold: 6,
-		L0CompactionThreshold:       4,
 		L0StopWritesThreshold:       24,
-		MaxOpenFiles:                128,
+		L0CompactionThreshold:       4, // Pebble's default
+		// Sstables are rarely read, and players' sockets need the file descriptors.
+		MaxOpenFiles: 128,
 
 		// Move each new sstable out of level 0 at once. Pebble moves only single files, and would
 		// rewrite several that had collected there.

@@ -106,7 +106,8 @@ func (n *Node) applyTopology(t *meta.Topology) error {
 	return nil
 }
 
-// spacePause is the delay before retrying to start a replica on a full disk.
+// spacePause is the delay before retrying to start a replica on a full disk. Nothing reports
+// that space has become free, and each attempt logs a warning.
 const spacePause = 2 * time.Second
 
 // current reports whether the topology is recent enough to include this incarnation's registration.

@@ -36,7 +36,7 @@ type digested struct {
 }
 
 // markLife is the age after which a digest request in the log (see Mark) is ignored. This avoids
-// computing unneeded digests during log replay.
+// computing unneeded digests during log replay, but leaves room for a lagging replica.
 const markLife = time.Minute
 
 // pendingMarks limits a group's unapplied digest requests. On a stalled disk they could otherwise

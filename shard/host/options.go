@@ -108,9 +108,11 @@ const (
 	defaultHeartbeat = 1500 * time.Millisecond
 	// defaultLogBytes keeps a small state from taking snapshots all the time. A restart replays
 	// about that much of each log.
-	defaultLogBytes  = 64 << 20
+	defaultLogBytes = 64 << 20
+	// defaultSwapAfter trades memory for idle data against a disk read when it is used again.
 	defaultSwapAfter = 2 * time.Minute
-	defaultGrace     = time.Minute
+	// defaultGrace outlasts a phone's change of network, and a restart of a node.
+	defaultGrace = time.Minute
 	// LogPerState is the log growth between snapshots, as a multiple of the state size. It trades
 	// replay time against snapshot cost.
 	LogPerState = 4

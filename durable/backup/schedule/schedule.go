@@ -33,8 +33,10 @@ import (
 
 const (
 	listInterval = time.Minute // the longest time between listings of the store
-	retryMin     = 5 * time.Second
-	retryMax     = 10 * time.Minute
+	// The pause after a failed backup grows between these bounds. A short outage of the store then
+	// delays a backup little, and a long one does not keep the node writing backups in vain.
+	retryMin = 5 * time.Second
+	retryMax = 10 * time.Minute
 	// deposedAfter is how many seconds a backup continues without the leadership, whose lease can
 	// lapse briefly on a busy node.
 	deposedAfter = 3
