@@ -52,6 +52,9 @@ func checkLanguage(b *page.Block, dir string) error {
 	case "sh":
 		return checkPasted(b.Text)
 	case "go":
+		if b.Opts["from"] != "" { // an excerpt need not be a whole file, and its source is compiled
+			return nil
+		}
 		_, err := parser.ParseFile(token.NewFileSet(), b.At(), b.Text, parser.SkipObjectResolution)
 		return orElse(err, checkPlace(b))
 	case "lua":
@@ -149,6 +152,7 @@ func TestDocsRules(t *testing.T) {
 		{"sh parsed", "curl localhost:7401/debug?x=1"},
 		{"sh parsed", "cat >a <<'END'\nif !ok {\nEND"},
 		{"go from=cmd/throng/main.go", "func no("},
+		{"go file=main.go", "func no("},
 		{"go", "package main"},
 		{"go from=README.md", "package nowhere"},
 		{"yaml", "client_adr: 127.0.0.1:7400"},

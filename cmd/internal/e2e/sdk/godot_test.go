@@ -127,7 +127,11 @@ func runGodotGuide(t *testing.T, code map[string]string) {
 	writeFile(t, dir, "main.gd", fmt.Sprintf(guideGDScript, example))
 	writeFile(t, dir, "main.tscn", guideScene)
 	got := runGodot(t, dir, godotHome(t.TempDir()), "godot", "--headless", "--no-header", "main.tscn")
-	if want := code["text godot"]; got != want {
+	want := code["text godot"]
+	if want == "" && strings.Contains(example, "print(") { // the page's tabs share one output
+		want = code["text output"]
+	}
+	if got != want {
 		t.Errorf("the example printed\n%s, want\n%s", got, want)
 	}
 }

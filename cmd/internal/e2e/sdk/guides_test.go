@@ -50,12 +50,16 @@ func guideExamples(t *testing.T) (all []guideExample) {
 				all = append(all, guideExample{fmt.Sprint(p.Path, "-", i), code})
 			}
 			code[role] += b.Text
+			if role == "lua module" {
+				code["lua file"] = cmp.Or(b.Opts["file"], "main.lua") // a match has its file's name
+			}
 		}
 	}
 	return all
 }
 
 // TestGuides type-checks and runs the manual's client code in TypeScript and GDScript, and compiles that in C#.
+// If a page has its module in Lua too, the TypeScript client must print the same with either.
 func TestGuides(t *testing.T) {
 	t.Parallel()
 	sdks[1].ready(t)
@@ -82,20 +86,28 @@ func TestGuides(t *testing.T) {
 		writeFile(t, home, "modules/shared.ts", code["ts types"])
 		check = append(check, writeFile(t, home, "game.ts", game),
 			writeFile(t, home, "modules/main.ts", cmp.Or(code["ts module"], "function InitModule() {}")))
-		t.Run(p.name, func(t *testing.T) {
-			t.Parallel()
-			addr := program.Serve(t, t.TempDir(), "--script-dir", home+"/modules", "--log-level", "error")
-			writeFile(t, home, "game.mjs", string(api.Transform(game, api.TransformOptions{Loader: api.LoaderTS}).Code))
-			out, err := command(home, "timeout", "60", "node", "game.mjs", addr).CombinedOutput()
-			if want := code["text output"]; err != nil || string(out) != want {
-				t.Errorf("the example printed\n%s(%v), want\n%s", out, err, want)
-			}
-		})
+		writeFile(t, home, "game.mjs", string(api.Transform(game, api.TransformOptions{Loader: api.LoaderTS}).Code))
+		t.Run(p.name, func(t *testing.T) { runGuide(t, home, home+"/modules", code["text output"]) })
+		if code["lua module"] != "" {
+			modules := t.TempDir()
+			writeFile(t, modules, code["lua file"], code["lua module"])
+			t.Run("lua/"+p.name, func(t *testing.T) { runGuide(t, home, modules, code["text output"]) })
+		}
 	}
 	writeFile(t, dir, "Guides.csproj", fmt.Sprintf(guideProject, program.Root(t)))
 	writeFile(t, dir, "Guides.cs", "using Throng;\nclass Guides {\n"+cSharp+"}")
 	if err := errors.Join(run(dir, check...),
 		run(dir, "dotnet", "build", "-clp:ErrorsOnly", "--disable-build-servers")); err != nil {
 		t.Error(err)
+	}
+}
+
+// runGuide runs the client game.mjs in home against a server with the given modules.
+func runGuide(t *testing.T, home, modules, want string) {
+	t.Parallel()
+	addr := program.Serve(t, t.TempDir(), "--script-dir", modules, "--log-level", "error")
+	out, err := command(home, "timeout", "60", "node", "game.mjs", addr).CombinedOutput()
+	if err != nil || string(out) != want {
+		t.Errorf("the example printed\n%s(%v), want\n%s", out, err, want)
 	}
 }

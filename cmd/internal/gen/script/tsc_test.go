@@ -20,8 +20,10 @@ import (
 var (
 	typeScriptBlock = regexp.MustCompile("(?ms)^```(?:ts|typescript)\\b(?: file=(\\S+))?[^\n]*\n(.*?)^```$")
 	hereDocument    = regexp.MustCompile(`(?ms)cat >+ ?(\S+\.ts) <<[^\n]+\n(.*?)^[A-Z]+$`)
-	guideBlock      = regexp.MustCompile("^```ts (client|module|types)") // TestGuides checks these
 	recordedResult  = regexp.MustCompile(`(?m)^(\w+) = (.*)$`)
+
+	// TestGuides checks the blocks that have a role, and an excerpt is checked as part of its file.
+	checkedElsewhere = regexp.MustCompile("^```ts (client|module|types|from=)")
 )
 
 // TestTypeScript compiles TypeScript against the declarations: the manual's code blocks, the example projects, the
@@ -85,7 +87,7 @@ func examples(t *testing.T, roots ...string) map[string]string {
 			page := readFile(t, path)
 			blocks := typeScriptBlock.FindAllStringSubmatch(page, -1)
 			for i, m := range append(blocks, hereDocument.FindAllStringSubmatch(page, -1)...) {
-				if guideBlock.MatchString(m[0]) {
+				if checkedElsewhere.MatchString(m[0]) {
 					continue
 				}
 				name := path + "/" + m[1]

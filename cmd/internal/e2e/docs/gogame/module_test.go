@@ -1,0 +1,64 @@
+package gogame
+
+import (
+	"testing"
+	"time"
+
+	"github.com/thronggrid/throng/cmd/servertest"
+	"github.com/thronggrid/throng/netio/client"
+)
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestWelcomeCountsVisits(t *testing.T) {
+	ada := servertest.Start(t, InitModule).Player(t, "ada")
+	reply, err := ada.CallFunction(t.Context(), "welcome", "")
+	if want := `{"visits":1}`; reply != want {
+		t.Errorf("got %s, %v; want %s", reply, err, want)
+	}
+}
+
+func TestPullMovesTheRope(t *testing.T) {
+	s, ctx := servertest.Start(t, InitModule), t.Context()
+	game, err := s.Player(t, "ada").Play(ctx, "tug", client.PlayOptions{})
+	must(t, err)
+	_, err = s.Player(t, "bo").Play(ctx, "tug", client.PlayOptions{})
+	must(t, err)
+	if _, err := game.Call(ctx, "pull", 3); err == nil {
+		t.Error("a force of 3 was accepted")
+	}
+	must(t, game.SendMessage(ctx, "pull", 2))
+	var seen struct{ Rope, Side int }
+	for seen.Rope == 0 {
+		_, err := game.Next(ctx)
+		must(t, err)
+		must(t, game.Shared().Decode(&seen))
+	}
+	if seen.Rope != -2 || seen.Side != -1 {
+		t.Errorf("got %+v, want the rope at -2 and the side -1", seen)
+	}
+}
+
+func TestResetPaysTheWinner(t *testing.T) {
+	s, ctx := servertest.Start(t, InitModule), t.Context()
+	ada := s.Player(t, "ada").User().String()
+	const everyTwoSeconds = "*/2 * * * * * *"
+	must(t, s.Nakama.LeaderboardCreate(ctx, "race", true, "desc", "best", everyTwoSeconds, nil, true))
+	_, err := s.Nakama.LeaderboardRecordWrite(ctx, "race", ada, "ada", 4200, 0, nil, nil)
+	must(t, err)
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
+		account, err := s.Nakama.AccountGetId(ctx, ada)
+		must(t, err)
+		if account.Wallet == `{"coins":300}` {
+			return
+		}
+		if time.Now().After(deadline) {
+			t.Fatalf("the wallet is %s, want 300 coins", account.Wallet)
+		}
+	}
+}
