@@ -173,7 +173,7 @@ var suites = []suite{{
 	name:     "docs",
 	summary:  "The manual's commands and examples, its generators, and the site",
 	needs:    list("postgres minio chromium examples typescript tsc modules"),
-	parts:    []part{{packages: list("cmd/internal/e2e/docs cmd/internal/gen/...")}},
+	parts:    []part{{packages: list("cmd/internal/e2e/docs/... cmd/internal/gen/...")}},
 	alsoMake: "test-docs",
 	subjects: list(`
 		*.md docs cmd/internal/gen cmd/internal/cli cmd/internal/config grid/manual grid/script`),

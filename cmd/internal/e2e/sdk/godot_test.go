@@ -128,8 +128,8 @@ func runGodotGuide(t *testing.T, code map[string]string) {
 	writeFile(t, dir, "main.tscn", guideScene)
 	got := runGodot(t, dir, godotHome(t.TempDir()), "godot", "--headless", "--no-header", "main.tscn")
 	want := code["text godot"]
-	if want == "" && strings.Contains(example, "print(") { // the page's tabs share one output
-		want = code["text output"]
+	if want == "" && strings.Contains(example, "print(") { // the first tabs share one output
+		want = code["first output"]
 	}
 	if got != want {
 		t.Errorf("the example printed\n%s, want\n%s", got, want)

@@ -50,6 +50,9 @@ func guideExamples(t *testing.T) (all []guideExample) {
 				all = append(all, guideExample{fmt.Sprint(p.Path, "-", i), code})
 			}
 			code[role] += b.Text
+			if role == "text output" && code["first output"] == "" {
+				code["first output"] = b.Text
+			}
 			if role == "lua module" {
 				code["lua file"] = cmp.Or(b.Opts["file"], "main.lua") // a match has its file's name
 			}
