@@ -2,8 +2,8 @@ package gogame
 
 import (
 	"testing"
-	"time"
 
+	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/cmd/servertest"
 	"github.com/thronggrid/throng/netio/client"
 )
@@ -51,14 +51,9 @@ func TestResetPaysTheWinner(t *testing.T) {
 	must(t, s.Nakama.LeaderboardCreate(ctx, "race", true, "desc", "best", everyTwoSeconds, nil, true))
 	_, err := s.Nakama.LeaderboardRecordWrite(ctx, "race", ada, "ada", 4200, 0, nil, nil)
 	must(t, err)
-	for deadline := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
+	program.Eventually(t, "the winner has 300 coins", func() bool {
 		account, err := s.Nakama.AccountGetId(ctx, ada)
 		must(t, err)
-		if account.Wallet == `{"coins":300}` {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("the wallet is %s, want 300 coins", account.Wallet)
-		}
-	}
+		return account.Wallet == `{"coins":300}`
+	})
 }
