@@ -153,7 +153,7 @@ check-godot:
 vulncheck: ## Look for known vulnerabilities in the dependencies; needs the network
 	$(shared) go run golang.org/x/vuln/cmd/govulncheck@latest ./...
 
-.PHONY: console screenshots
+.PHONY: console screenshots picture
 console: ## Rebuild the web console's embedded files; needs Node
 	@.ci/test-needs console
 	npm --prefix netio/console/web run --silent build -- --outDir ../dist
@@ -162,6 +162,10 @@ screenshots: build ## Save every console page to netio/console/web/build/screens
 	@.ci/test-needs postgres chromium console
 	CONSOLE_NODES=3 CONSOLE_SCREENSHOTS=1 npm --prefix netio/console/web test
 	cp netio/console/web/build/screenshots/readme-dark.png docs/operate/console.png
+
+picture: build ## Kill a node under a real game, and take the README's picture
+	@.ci/test-needs postgres chromium examples emoji
+	$(shared) go test -count=1 -v -vet=off -run=^TestCrashPicture ./cmd/internal/e2e/cluster -picture="$(CURDIR)/docs/start/crash.png"
 
 .PHONY: docs serve-docs test-docs
 docs: ## Build the documentation site in bin/site/html; needs Node
