@@ -23,6 +23,7 @@ export default defineConfig({
     contextOptions: { reducedMotion: "reduce" },
     launchOptions: {
       executablePath: chromium.trim(),
+      ignoreDefaultArgs: ["--hide-scrollbars"], // they take some of the width
       args: ["--disable-gpu", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"],
     },
   },

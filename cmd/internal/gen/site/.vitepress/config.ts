@@ -5,7 +5,9 @@ import { defineConfig } from "vitepress";
 import { likeGitHub } from "../src/markdown";
 import { copyPages, writeReference } from "../src/pages";
 import { htmlDir, output, pagesDir, reference, repository, root } from "../src/paths";
+import { search } from "../src/search";
 import { sidebar } from "../src/sidebar";
+import { languageTabs } from "../src/tabs";
 
 const pages = await copyPages();
 await writeReference();
@@ -20,7 +22,11 @@ export default defineConfig({
   cacheDir: resolve(output, "cache"),
   metaChunk: true, // or every page would contain the sidebar's data
   ignoreDeadLinks: "localhostLinks",
-  markdown: { anchor: { slugify: (text) => slug(text) }, attrs: { disable: true }, config: likeGitHub },
+  markdown: {
+    anchor: { slugify: (text) => slug(text) },
+    attrs: { disable: true },
+    config: (md) => md.use(likeGitHub).use(languageTabs),
+  },
   vite: { build: { chunkSizeWarningLimit: 4000 } }, // kB: the search index is one chunk
   themeConfig: {
     logo: "/logo.svg",
@@ -31,25 +37,6 @@ export default defineConfig({
     ],
     sidebar: sidebar(pages),
     outline: [2, 3],
-    search: {
-      provider: "local",
-      options: {
-        detailedView: true,
-        // These functions are copied to the browser, so they cannot use other names from this file.
-        miniSearch: {
-          options: {
-            // As prefixes, the short words of a question would match nearly everything.
-            processTerm: (term) =>
-              /^(an?|and|are|can|do|does|how|i|in|is|my|of|on|the|to|what)$/i.test(term) ? null : term.toLowerCase(),
-          },
-          searchOptions: {
-            // In a short word, one wrong letter often makes another word, such as "chat" for "cheat".
-            fuzzy: (term: string) => (term.length > 6 ? 1 : false),
-            // Guides come before the many short sections of these folders.
-            boostDocument: (id: string) => (/\/(typescript\/reference|internals)\//.test(id) ? 0.3 : 1),
-          },
-        },
-      },
-    },
+    search: { provider: "local", options: search },
   },
 });

@@ -1,47 +1,8 @@
-import { expect, test as base, type Page } from "@playwright/test";
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { expect } from "@playwright/test";
+import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { htmlDir, output, reference, repository, root } from "../src/paths";
-
-const origin = process.env.SITE_URL ?? "";
-const phone = { width: 360, height: 740 };
-const desktop = { width: 1366, height: 768 };
-
-const files = readdirSync(htmlDir, { recursive: true, encoding: "utf8" });
-const pages = files.filter((file) => file.endsWith(".html") && file !== "404.html").map((file) => `/${file}`);
-
-// Every test fails if a page reports an error, misses a file or requests anything from another host.
-const test = base.extend({
-  page: async ({ page }, use) => {
-    const problems: string[] = [];
-    const report = (text: string) => problems.push(`${page.url()}: ${text}`);
-    page.on("request", (request) => {
-      if (new URL(request.url()).origin !== origin) report(`requests ${request.url()}`);
-    });
-    page.on("pageerror", (error) => report(error.message));
-    page.on("console", (message) => {
-      if (message.type() === "error") report(`${message.text()} ${message.location().url}`);
-    });
-    await use(page);
-    expect(problems).toEqual([]);
-  },
-});
-
-/** Loads a page, and waits until its scripts have taken over. */
-async function open(page: Page, path: string) {
-  await page.goto(origin + path);
-  await page.waitForFunction(() => "__vue_app__" in document.querySelector("#app")!);
-}
-
-/** Runs in the browser, and follows a link to path. That is several times faster than loading the site again. */
-async function follow(path: string) {
-  const previous = document.querySelector(".vp-doc > div");
-  const link = document.body.appendChild(document.createElement("a"));
-  link.href = path;
-  link.click();
-  link.remove();
-  while (previous?.isConnected) await new Promise((done) => setTimeout(done, 10));
-}
+import { reference, repository, root } from "../src/paths";
+import { desktop, follow, open, origin, pages, phone, screenshot, sourceOf, test } from "./harness";
 
 /** Runs in the browser, and describes the current page. */
 async function inspect() {
@@ -54,15 +15,55 @@ async function inspect() {
     links: [...document.links].map((link) => link.href),
     brokenImages: images.filter((image) => image.naturalWidth === 0).map((image) => image.src),
     diagrams: document.querySelectorAll(".diagram img").length,
+    tabs: document.querySelectorAll(".tab-set [role=tab]").length,
     width: document.documentElement.scrollWidth,
   };
 }
 
-/** Returns the Markdown of a page, or "" if the page is generated. */
-function sourceOf(path: string): string {
-  const file = root + path.replace(/index\.html$/, "README.html").replace(/html$/, "md");
-  return existsSync(file) ? readFileSync(file, "utf8") : "";
+/** Counts the tabs that Markdown asks for, without the site's parser. */
+function countTabs(markdown: string): number {
+  const tab = /^ *\*\*(?:TypeScript|Lua|Go|C#|GDScript)\*\*\n+ *```.*\n(?:(?! *```).*\n)* *```\n*/gm;
+  const sets = markdown.replaceAll(tab, "\0").match(/\0{2,}/g) ?? [];
+  return sets.join("").length;
 }
+
+/** Runs in the browser, and describes what a reader would have to scroll sideways, also in hidden tabs. */
+async function findCutOff(): Promise<string[]> {
+  await document.fonts.ready;
+  for (const panel of document.querySelectorAll<HTMLElement>("[role=tabpanel]")) panel.hidden = false;
+  for (const details of document.querySelectorAll("details")) details.open = true;
+  const blocks = [document.documentElement, ...document.querySelectorAll(".vp-doc :is(pre, table)")];
+  const scrolling = blocks.filter((block) => block.scrollWidth > block.clientWidth);
+  // Wrapping alone would pass the check above, so a line of 100 columns must also fit.
+  const narrow = [...document.querySelectorAll(".vp-doc pre code")].filter((code) => {
+    const ruler = code.appendChild(document.createElement("div"));
+    const room = ruler.offsetWidth;
+    ruler.style.width = "100ch";
+    const needed = ruler.offsetWidth;
+    ruler.remove();
+    return room < needed;
+  });
+  const describe = (block: Element) => `${block.localName} "${block.textContent.trim().slice(0, 50)}"`;
+  return [
+    ...scrolling.map((block) => `${describe(block)} hides ${block.scrollWidth - block.clientWidth} pixels`),
+    ...narrow.map((block) => `${describe(block)} has no room for 100 columns`),
+  ];
+}
+
+test("no example or table scrolls sideways on a desktop", async ({ page }) => {
+  const problems: string[] = [];
+  await open(page, pages.at(-1)!);
+  for (const path of pages) {
+    await page.evaluate(follow, path);
+    // The outline is a menu at the first width, and a column at the second.
+    for (const width of [1280, 1440]) {
+      await page.setViewportSize({ ...desktop, width });
+      const found = await page.evaluate(findCutOff);
+      problems.push(...found.map((problem) => `${path} at ${width}: ${problem}`));
+    }
+  }
+  expect(problems).toEqual([]);
+});
 
 test("every page fits a phone, shows its pictures and diagrams, and has no broken link", async ({ page }) => {
   const anchors = new Map<string, string[]>();
@@ -77,6 +78,7 @@ test("every page fits a phone, shows its pictures and diagrams, and has no broke
     expect.soft(found.width, `width of ${path}`).toBeLessThanOrEqual(phone.width);
     expect.soft(found.brokenImages, `broken pictures of ${path}`).toEqual([]);
     expect.soft(found.diagrams, `diagrams of ${path}`).toBe(diagrams.length);
+    expect.soft(found.tabs, `tabs of ${path}`).toBe(countTabs(sourceOf(path)));
     anchors.set(path, ["", ...found.ids]);
     for (const link of found.links) links.set(link, path);
   }
@@ -106,42 +108,19 @@ test("the sidebar has every page that the index links to", async ({ page }) => {
 });
 
 for (const [name, viewport] of Object.entries({ desktop, phone })) {
-  const screenshot = (page: Page, subject: string) =>
-    page.screenshot({ path: resolve(output, `screenshots/${name}-${subject}.png`), animations: "disabled" });
-
   test.describe(name, () => {
     test.use({ viewport });
 
-    test("search finds guides and the SDK's reference", async ({ page }) => {
-      await open(page, "/");
-      for (const [query, path] of [
-        ["deviceId", `/${reference}/functions/deviceId.html`],
-        ["matchmaker", "/docs/howto/matchmaker.html"],
-        ["rollback", "/docs/operate/upgrade.html"],
-        ["typescript call server function", "/docs/start/sdks.html#call-a-server-function"],
-        ["show each player only their own cards", "/docs/howto/shared-state.html"],
-        ["restore a backup", "/docs/operate/backup.html"],
-      ] as const) {
-        await page.getByRole("button", { name: "Search" }).click();
-        await page.locator("#localsearch-input").fill(query);
-        const result = page.locator(`.results li:nth-child(-n + 5) a[href^="${path}"]`).first();
-        await expect(result).toBeVisible();
-        await screenshot(page, "search");
-        await result.click();
-        await expect(page).toHaveURL(new RegExp(path));
-      }
-    });
-
     test("the sidebar leads to a page", async ({ page }) => {
       await open(page, "/");
-      await screenshot(page, "home");
+      await screenshot(page, `${name}-home`);
       if (viewport === phone) await page.getByRole("button", { name: "Menu" }).click();
-      await screenshot(page, "menu");
+      await screenshot(page, `${name}-menu`);
       await page.locator(".VPSidebar").getByRole("link", { name: "Architecture", exact: true }).click();
       await expect(page.locator("h1")).toContainText("Architecture");
       await page.locator(".diagram img").first().scrollIntoViewIfNeeded();
       await page.evaluate(inspect);
-      await screenshot(page, "diagram");
+      await screenshot(page, `${name}-diagram`);
     });
 
     test("wide tables and code stay inside the page", async ({ page }) => {
@@ -150,7 +129,7 @@ for (const [name, viewport] of Object.entries({ desktop, phone })) {
         await open(page, path);
         const { width } = await page.evaluate(inspect);
         expect(width).toBeLessThanOrEqual(viewport.width);
-        await screenshot(page, subject);
+        await screenshot(page, `${name}-${subject}`);
       }
     });
   });

@@ -1,3 +1,6 @@
+import type { Theme } from "vitepress";
+import DefaultTheme from "vitepress/theme";
 import "./style.css";
+import { useTabs } from "./tabs";
 
-export { default } from "vitepress/theme";
+export default { extends: DefaultTheme, setup: useTabs } satisfies Theme;
