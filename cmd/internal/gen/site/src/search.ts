@@ -9,6 +9,7 @@ export const search: DefaultTheme.LocalSearchOptions = {
   miniSearch: {
     options: {
       // A file's name is often another word for its title, such as "migrate" for "Move from Nakama".
+      // @ts-expect-error VitePress passes this option on, although its type omits it.
       fields: ["title", "titles", "text", "file"],
       extractField: (section: Record<string, string>, field) =>
         (field === "file" ? section.id?.replace(/.*\/|\.html.*|#.*/g, "") : section[field]) ?? "",
