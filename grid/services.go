@@ -22,8 +22,8 @@ type Services struct {
 	// Admit returns an error if the caller may not join a members-only stream. It asks the feature
 	// that owns the stream. slot.Ops sets this field.
 	Admit func(ctx context.Context, c *Caller, key []byte) error
-	// HoldSeat calls join, through Feature.HoldSeat if the stream's feature has seats. slot.Ops sets
-	// this field.
+	// HoldSeat calls join, through Feature.HoldSeat if the stream's feature has seats. slot.Ops
+	// sets this field.
 	HoldSeat func(ctx context.Context, c *Caller, key []byte, join func() error) error
 	// Entered notifies the owning feature that a player has joined a members-only stream. slot.Ops
 	// sets this field.

@@ -21,8 +21,8 @@ func (db *DB) pebbleOptions() (*pebble.Options, *disk.Stalls) {
 		FormatMajorVersion: o.Formats.At(1),
 		MemTableSize:       o.MemTableBytes,
 
-		// A write stall stops every shard of the node, so both limits are above Pebble's defaults of
-		// 2 and 12. That costs memory during a slow flush, and speed for the rare reads from disk.
+		// A write stall stops every shard of the node, so both limits are above Pebble's defaults
+		// of 2 and 12. That costs memory in a slow flush, and speed for the rare reads from disk.
 		MemTableStopWritesThreshold: 6,
 		L0StopWritesThreshold:       24,
 		L0CompactionThreshold:       4, // Pebble's default

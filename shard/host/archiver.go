@@ -17,8 +17,8 @@ const (
 	// rowBytes is the approximate size of a row, excluding its key and message.
 	rowBytes = 64
 
-	// Bounds of the retry backoff. Messages pile up in memory while the archive fails, so its return
-	// must be noticed within seconds.
+	// Bounds of the retry backoff. Messages pile up in memory while the archive fails, so its
+	// return must be noticed within seconds.
 	archivePauseMin = 100 * time.Millisecond
 	archivePauseMax = 10 * time.Second
 )

@@ -61,7 +61,7 @@ func (b bench) readUsage(ctx context.Context) (usage, error) {
 	process.Pause(ctx, load.Seconds(b.Seconds))
 	cpu := meter.PerOp(time.Since(began).Milliseconds())
 	if math.IsNaN(cpu) {
-		return usage{}, errors.New("cannot read CPU time: the node has exited, or this is not Linux")
+		return usage{}, errors.New("cannot read CPU time: the node exited, or this is not Linux")
 	}
 	memory, err := server.Memory()
 	if err != nil {

@@ -7,8 +7,8 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli/serverflags"
 )
 
-const tablesHelp = `Measure a card game in TypeScript: the CPU time and memory of an idle table of four
-on one node, and the latency of a player's call on three nodes. Calls go to a
+const tablesHelp = `Measure a card game in TypeScript: the CPU time and memory of an idle table of
+four on one node, and the latency of a player's call on three nodes. Calls go to a
 plain match, to a durable one, and to one that also writes a wallet. Needs Linux
 and PostgreSQL. Takes a minute and a half.`
 
