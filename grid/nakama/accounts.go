@@ -26,7 +26,7 @@ type Account struct {
 	Email    string   `json:"email,omitempty" pb:"3"`
 	Devices  []Device `json:"devices,omitempty" pb:"4"`
 	CustomID string   `json:"custom_id,omitempty" pb:"5"`
-	// VerifyTime is set only for accounts that Nakama had marked as verified before an import.
+	// VerifyTime is set when the player enters a code from an e-mail, or by an import from Nakama.
 	VerifyTime time.Time          `json:"verify_time,omitzero" pb:"6"`
 	Providers  []ProviderIdentity `json:"providers,omitempty" pb:"8"`
 }

@@ -8,7 +8,7 @@ import (
 )
 
 // nk.account_get_id(userId: string): Account - Returns an account, or throws if it does not exist.
-// Differs: only imported accounts have a `verify_time`
+// Differs: only an import or a code by e-mail sets `verify_time`
 func accountGet(c Call) {
 	user := c.id(1, "user ID")
 	c.returnAccount("failed to get account for user_id "+user.String(), user)
@@ -28,7 +28,7 @@ func (c Call) returnAccount(failure string, user grid.ID) {
 
 // nk.accounts_get_id(userIds?: string[], deviceIds?: string[]): Account[] - Returns the accounts
 // that exist.
-// Differs: only imported accounts have a `verify_time`
+// Differs: only an import or a code by e-mail sets `verify_time`
 func accountsGet(c Call) {
 	users, devices := c.ids(1, "user ID"), c.stringList(2, "device ID")
 	all, err := c.api.FindAccounts(c.CallContext(), users, devices)
