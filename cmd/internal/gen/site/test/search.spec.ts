@@ -21,6 +21,7 @@ const firstResults = {
   godot: "docs/start/godot",
   "restore a backup": "docs/operate/backup",
   "shrink the cluster": "docs/operate/reshard",
+  "add a node": "docs/operate/reshard",
   "migrate from nakama": "docs/operate/migrate",
   tls: "docs/operate/proxy",
   upgrade: "docs/operate/upgrade",
