@@ -50,7 +50,7 @@ func hostedMatches() []rule {
 	}, {
 		what: "load that snapshot", may: own, idle: true, ask: loadSnapshot(),
 	}, {
-		what: "approve a guest as a later host", may: own | backend, idle: true,
+		what: "approve a guest as a later host", may: own | backend,
 		ask: ask(hosted.Approve, func(s *fixture) *hosted.ApproveRequest {
 			return &hosted.ApproveRequest{ID: s.hosted, Session: s.eveSession}
 		}),
