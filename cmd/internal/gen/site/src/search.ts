@@ -21,8 +21,8 @@ export const search: DefaultTheme.LocalSearchOptions = {
           .split(/[^\p{L}\p{N}#]+/u),
       processTerm: (term) => {
         // These words of a question would match nearly everything.
-        const stopWords = `a an and are at be by can do does for from how i if in is it me my of on or our should
-          that the their this to we what when where which why with you your`;
+        const stopWords = `a an and are at be by can do does each for from how i if in is it me my of on only or our
+          own should that the their this to we what when where which why with you your`;
         if (stopWords.split(/\s+/).includes(term)) return null;
         // "Restore", "restores", "restored" and "restoring" all become "restor", and "banned" becomes "ban".
         return term
