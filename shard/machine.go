@@ -25,7 +25,7 @@ const (
 )
 
 // migrationLevel is the feature level from which shards execute the steps of a migration.
-const migrationLevel = 2
+const migrationLevel = 2 // released level: moving slots
 
 // Machine is the state of one shard: a map of slots.
 type Machine struct {
@@ -134,7 +134,7 @@ func (m *Machine) Expect(level uint64) {
 
 // apply executes a command on its slot and appends the outcome to out.
 func (m *Machine) apply(at int64, c *slot.Command, out []byte) []byte {
-	if slot.IsMove(c.Kind) && m.level >= migrationLevel {
+	if slot.IsMove(c.Kind) && m.level >= migrationLevel { // released level: moving slots
 		return m.applyStep(c, out)
 	}
 	p := &m.slots.page(c.Slot)[c.Slot%slotsPerPage]
