@@ -8,13 +8,6 @@ import (
 	"github.com/thronggrid/throng/netio/client"
 )
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 func TestWelcomeCountsVisits(t *testing.T) {
 	ada := servertest.Start(t, InitModule).Player(t, "ada")
 	reply, err := ada.CallFunction(t.Context(), "welcome", "")
@@ -26,18 +19,18 @@ func TestWelcomeCountsVisits(t *testing.T) {
 func TestPullMovesTheRope(t *testing.T) {
 	s, ctx := servertest.Start(t, InitModule), t.Context()
 	game, err := s.Player(t, "ada").Play(ctx, "tug", client.PlayOptions{})
-	must(t, err)
+	program.Must(t, err)
 	_, err = s.Player(t, "bo").Play(ctx, "tug", client.PlayOptions{})
-	must(t, err)
+	program.Must(t, err)
 	if _, err := game.Call(ctx, "pull", 3); err == nil {
 		t.Error("a force of 3 was accepted")
 	}
-	must(t, game.SendMessage(ctx, "pull", 2))
+	program.Must(t, game.SendMessage(ctx, "pull", 2))
 	var seen struct{ Rope, Side int }
 	for seen.Rope == 0 {
 		_, err := game.Next(ctx)
-		must(t, err)
-		must(t, game.Shared().Decode(&seen))
+		program.Must(t, err)
+		program.Must(t, game.Shared().Decode(&seen))
 	}
 	if seen.Rope != -2 || seen.Side != -1 {
 		t.Errorf("got %+v, want the rope at -2 and the side -1", seen)
@@ -48,12 +41,12 @@ func TestResetPaysTheWinner(t *testing.T) {
 	s, ctx := servertest.Start(t, InitModule), t.Context()
 	ada := s.Player(t, "ada").User().String()
 	const everyTwoSeconds = "*/2 * * * * * *"
-	must(t, s.Nakama.LeaderboardCreate(ctx, "race", true, "desc", "best", everyTwoSeconds, nil, true))
+	program.Must(t, s.Nakama.LeaderboardCreate(ctx, "race", true, "desc", "best", everyTwoSeconds, nil, true))
 	_, err := s.Nakama.LeaderboardRecordWrite(ctx, "race", ada, "ada", 4200, 0, nil, nil)
-	must(t, err)
+	program.Must(t, err)
 	program.Eventually(t, "the winner has 300 coins", func() bool {
 		account, err := s.Nakama.AccountGetId(ctx, ada)
-		must(t, err)
+		program.Must(t, err)
 		return account.Wallet == `{"coins":300}`
 	})
 }

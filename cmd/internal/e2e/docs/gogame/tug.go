@@ -33,7 +33,9 @@ var tug = golang.Definition[state]{
 	Messages: map[string]func(*match, *golang.Player, golang.Message) error{
 		"pull": func(m *match, p *golang.Player, message golang.Message) error {
 			var force int
-			if message.Decode(&force) != nil || (force != 1 && force != 2) {
+			err := message.Decode(&force)
+			isAllowed := force == 1 || force == 2
+			if err != nil || !isAllowed {
 				return errors.New("pull with a force of 1 or 2")
 			}
 			m.State.Rope += force * m.State.Sides[p.ID]
