@@ -20,7 +20,7 @@ import (
 // cheating bot must be kicked. When the match's node is killed, players on other nodes must be notified once and keep
 // playing.
 func TestArena(t *testing.T) {
-	// Not parallel: beside seven other clusters, the browser misses the example's three-second ping timeout.
+	// Not parallel: other clusters would take the CPU time that the match and the browser need for 20 ticks a second.
 	program.Run(t, "lua", "test", example+"/arena/modules")
 	ctx, stop := context.WithTimeout(t.Context(), 3*program.Patience) // covers all the steps together
 	defer stop()
@@ -38,8 +38,10 @@ func TestArena(t *testing.T) {
 	for _, n := range o.Nodes {
 		nodes = append(nodes, "http://"+n.Place.Client)
 	}
+	// A killed node closes its sockets. With a short ping timeout, players would also leave a node that is only busy.
+	pingTimeout := fmt.Sprint(program.Patience.Milliseconds())
 	opens := func(node int) arenaPage {
-		asked := url.Values{"name": {"ada"}, "match": {name}, "node": {nodes[node]}}
+		asked := url.Values{"name": {"ada"}, "match": {name}, "node": {nodes[node]}, "ping-timeout": {pingTimeout}}
 		page, err := b.Page(b.URL("arena/arena.html?" + asked.Encode()))
 		program.Must(t, err)
 		ada := arenaPage{t, page}
@@ -48,7 +50,7 @@ func TestArena(t *testing.T) {
 	}
 	at := (o.runsTheMatch() + 1) % 3
 	ada := opens(at)
-	bots := startArenaBots(ctx, t, append([]string{"--match", name}, nodes...))
+	bots := startArenaBots(ctx, t, append([]string{"--match", name, "--ping-timeout", pingTimeout}, nodes...))
 	bots.await(`bot1: sent off`, `"name":"cheat`)
 	ada.until(`news.innerText.includes('is sent off') && !field.innerText.includes('cheat')`)
 	ada.until(`/bot\d [1-9]/.test(field.innerText)`) // wait until a bot has collected a coin

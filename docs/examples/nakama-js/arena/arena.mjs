@@ -1,5 +1,5 @@
 // The arena page, where the player follows the pointer. URL parameters: node (repeatable), and
-// optionally name and match.
+// optionally name, match, key and ping-timeout.
 import { $, make, onSubmit } from '../together/dom.mjs';
 import { run } from './runner.mjs';
 
@@ -39,7 +39,9 @@ function told(what, about) {
 async function play(name) {
   $('#login').hidden = true;
   const nodes = asked.has('node') ? asked.getAll('node') : ['http://127.0.0.1:7400'];
-  await run({ name, nodes, key: asked.get('key') ?? undefined, match: asked.get('match'), goal: () => goal, sees, told })
+  const key = asked.get('key') ?? undefined;
+  const pingTimeout = Number(asked.get('ping-timeout')) || undefined;
+  await run({ name, nodes, key, match: asked.get('match'), pingTimeout, goal: () => goal, sees, told })
     .catch(() => told('error', 'you cannot log in with that name'));
   $('#login').hidden = false;
 }

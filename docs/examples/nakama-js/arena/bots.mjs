@@ -7,8 +7,10 @@ import { run } from './runner.mjs';
 globalThis.WebSocket ??= WebSocket; // for Node before 22
 globalThis.window ??= {};
 
-const { values, positionals: nodes } = parseArgs({ options: { match: { type: 'string' } }, allowPositionals: true });
+const options = { match: { type: 'string' }, 'ping-timeout': { type: 'string' } };
+const { values, positionals: nodes } = parseArgs({ options, allowPositionals: true });
 if (nodes.length === 0) nodes.push('http://127.0.0.1:7400');
+const pingTimeout = Number(values['ping-timeout']) || undefined;
 let { match } = values;
 
 // bot starts a bot and resolves once it has joined the arena.
@@ -16,7 +18,7 @@ const bot = (name, first, haste) => new Promise((joined, fail) => {
   let heard = {}, before = {}, resumed = false; // the latest two ticks, with their arrival times
   const say = (text) => console.log(`${name}: ${text}`);
   run({
-    name, match, haste, nodes: [...nodes.slice(first), ...nodes.slice(0, first)],
+    name, match, haste, pingTimeout, nodes: [...nodes.slice(first), ...nodes.slice(0, first)],
     goal: (world) => world.coin,
     sees({ tick }) {
       [before, heard] = [heard, { tick, at: performance.now() }];

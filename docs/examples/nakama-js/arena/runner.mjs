@@ -15,11 +15,12 @@ const step = 0.95; // a little less than is allowed in a tick
  * @param {string} [player.key] the API key
  * @param {string} [player.match] the id of an arena; without one the server finds one
  * @param {number} [player.haste] speed multiplier; above 1 is cheating
+ * @param {number} [player.pingTimeout] see stayConnected
  * @param {(world: object) => ({x: number, y: number} | undefined)} player.goal returns the target for this tick
  * @param {(world: object, me: string) => void} [player.sees] is called for each tick
  * @param {(what: string, about: object) => void} player.told joined, refused, sent off, resumed, lost, or error
  */
-export function run({ name, nodes, key = 'defaultkey', match, haste = 1, goal, sees, told }) {
+export function run({ name, nodes, key = 'defaultkey', match, haste = 1, pingTimeout, goal, sees, told }) {
   let place, at, putBack; // putBack counts the position corrections seen so far
 
   function tick(world) {
@@ -50,6 +51,7 @@ export function run({ name, nodes, key = 'defaultkey', match, haste = 1, goal, s
   return stayConnected(nodes, key, {
     logIn: (client) => client.authenticateCustom(`arena-${name}`, true, name),
     hears: { onmatchdata },
+    pingTimeout,
     async enter(now) {
       [place, at] = [now, undefined];
       match ??= (await place.socket.rpc('arena_find')).payload;

@@ -3,7 +3,6 @@
 import { Client } from '@heroiclabs/nakama-js';
 
 const connectIn = 3000; // connect timeout per node, in ms
-const pongIn = 3000; // ping interval and timeout, in ms
 const pause = 300; // ms before trying the next node
 
 /**
@@ -27,8 +26,10 @@ const pause = 300; // ms before trying the next node
  * @param {object} game.hears socket handlers, such as onchannelmessage
  * @param {(place: Place) => Promise<void>} game.enter joins chats and matches after each connect
  * @param {(node: string, why: any) => void} game.lost is called when a connection fails
+ * @param {number} [game.pingTimeout] how long a node may be silent before the player leaves it, in ms
  */
 export async function stayConnected(nodes, apiKey, game) {
+  const { pingTimeout = 3000 } = game;
   let session;
   for (let turn = 0; ; turn++) {
     const node = nodes[turn % nodes.length];
@@ -36,7 +37,7 @@ export async function stayConnected(nodes, apiKey, game) {
     const secure = protocol === 'https:';
     const client = new Client(apiKey, hostname, port || (secure ? '443' : '80'), secure);
     const socket = client.createSocket(secure);
-    socket.setHeartbeatTimeoutMs(pongIn);
+    socket.setHeartbeatTimeoutMs(pingTimeout);
     try {
       if (!session || session.isexpired(Date.now() / 1000 + 60)) session = await game.logIn(client);
       // A crashed node closes the socket. An unreachable one is detected by the ping timeout.
@@ -51,6 +52,7 @@ export async function stayConnected(nodes, apiKey, game) {
     } catch (error) {
       if (!session && error.status < 500) throw error; // every node would reject this login
       game.lost(node, error);
+      for (const handler of Object.keys(game.hears)) socket[handler] = () => {}; // a slow node may still send
       socket.disconnect(false); // still open if game.enter failed
       await new Promise((wake) => setTimeout(wake, pause));
     }
