@@ -129,7 +129,7 @@ func (g boundGame) logIn() string {
 	g.expect(1, "", login+"?create=false", `{"provider":"alias","payload":{"id":"ada"}}`, "^200")
 	g.expect(2, "", login+"?username=bob", `{"provider":"DISCORD","payload":{"id":"bob"}}`, "^200")
 	g.expect(0, "", login, `{"provider":"discord","payload":{"id":"wrong"}}`, "401 .*the code is wrong")
-	g.expect(0, "", login, `{"provider":"discord"}`, "500 .*Provider user ID is required")
+	g.expect(0, "", login, `{"provider":"discord"}`, "500 .*the provider user ID is required")
 	g.expect(1, ada, "GET friend", "", `"username":"bob"`)
 	g.expect(2, ada, "POST rpc/about", `""`, "false ada true false")
 	return ada
