@@ -13,7 +13,7 @@ import (
 // A replica that was removed from its shard may have the last intact copy of a closed period. It is
 // therefore kept, and serves repairs, until the voters can read everything that it can.
 
-// dropPause is the delay before the voters are asked again. Waiting only costs disk space.
+// dropPause is the delay before the voters are asked again. Meanwhile the replica uses memory.
 const dropPause = 2 * time.Second
 
 type dropState int

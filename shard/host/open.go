@@ -23,8 +23,8 @@ const (
 	// trailingLogs is the minimum number of log entries that Raft retains after taking a snapshot.
 	// The write-ahead log retains further entries, up to Options.RetainBytes.
 	trailingLogs = 128
-	// commitTimeout is how long an idle leader waits before sending followers the commit index. A
-	// shorter time would show followers the last write sooner, but wake an idle node more often.
+	// commitTimeout is how long an idle leader waits before sending followers the commit index. It
+	// must be long enough to tell that from a leadership transfer; see gated.AppendEntries.
 	commitTimeout = 250 * time.Millisecond
 	// snapshotPause is the delay before retrying a failed snapshot.
 	snapshotPause = time.Minute

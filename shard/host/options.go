@@ -107,11 +107,11 @@ const (
 	// a short pause.
 	defaultHeartbeat = 1500 * time.Millisecond
 	// defaultLogBytes keeps a small state from taking snapshots all the time. A restart replays
-	// about that much of each log.
+	// up to about that much of such a shard's log.
 	defaultLogBytes = 64 << 20
-	// defaultSwapAfter trades memory for idle data against a disk read when it is used again.
+	// defaultSwapAfter is for tests and tools. The server passes swap_after.
 	defaultSwapAfter = 2 * time.Minute
-	// defaultGrace outlasts a phone's change of network, and a restart of a node.
+	// defaultGrace is for tests and tools. The server passes session_grace.
 	defaultGrace = time.Minute
 	// LogPerState is the log growth between snapshots, as a multiple of the state size. It trades
 	// replay time against snapshot cost.

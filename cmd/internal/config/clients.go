@@ -17,8 +17,8 @@ import (
 // Clients configures the client port.
 type Clients struct {
 	Addr             string
-	GRPCAddr         string // empty disables the extra port
-	SessionGrace     time.Duration
+	GRPCAddr         string        // empty disables the extra port
+	SessionGrace     time.Duration // the default outlasts a phone's change of network
 	SingleSession    bool
 	SingleSocket     bool
 	SingleMatch      bool

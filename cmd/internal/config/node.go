@@ -11,7 +11,7 @@ type Node struct {
 	DataDir          string
 	Shards           int // 0 means one per core
 	SnapshotLogBytes int64
-	SwapAfter        time.Duration
+	SwapAfter        time.Duration // trades memory against a disk read when data is used again
 	ServerKeyFile    string
 	ShutdownTimeout  time.Duration
 	DatabaseURL      string // empty if there is no database
