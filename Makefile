@@ -163,9 +163,11 @@ screenshots: build ## Save every console page to netio/console/web/build/screens
 	CONSOLE_NODES=3 CONSOLE_SCREENSHOTS=1 npm --prefix netio/console/web test
 	cp netio/console/web/build/screenshots/readme-dark.png docs/operate/console.png
 
-picture: build ## Kill a node under a real game, and take the README's picture
+# The server embeds the console, so it is built second. With CI, a missing program fails the test instead of skipping it.
+picture: console ## Kill a node under a real game, and take the README's picture
+	@$(MAKE) --no-print-directory build
 	@.ci/test-needs postgres chromium examples emoji
-	$(shared) go test -count=1 -v -vet=off -run=^TestCrashPicture ./cmd/internal/e2e/cluster -picture="$(CURDIR)/docs/start/crash.png"
+	$(shared) CI=true go test -count=1 -v -vet=off -run=^TestCrashPicture ./cmd/internal/e2e/cluster -picture="$(CURDIR)/docs/start/crash.png"
 
 .PHONY: docs serve-docs test-docs
 docs: ## Build the documentation site in bin/site/html; needs Node

@@ -118,7 +118,7 @@ var suites = []suite{{
 		shard durable grid netio/internal netio/admin cmd/internal/node cmd/internal/cli/admin
 		cmd/internal/cli/cluster cmd/internal/cli/script bench/process docs/examples README.md
 		docs/operate/proxy.md docs/operate/production.md docs/operate/bad-deploy.md
-		docs/reference/guarantees.md`),
+		docs/reference/guarantees.md netio/console/web/src/pages/cluster`),
 }, {
 	name:    "restore",
 	summary: "Backups and restores, and imports from Nakama",
