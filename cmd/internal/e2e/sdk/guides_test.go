@@ -79,10 +79,15 @@ func TestGuides(t *testing.T) {
 		if code["gdscript client"] != "" {
 			t.Run("godot/"+p.name, func(t *testing.T) { runGodotGuide(t, code) })
 		}
+		if code["csharp client"] != "" {
+			cSharp += fmt.Sprintf(guideCSharp, i, p.name, code["csharp client"])
+		}
 		if code["ts client"] == "" {
+			if code["lua module"] != "" {
+				t.Errorf("%s: no `ts client` block runs its `lua module`", p.name)
+			}
 			continue
 		}
-		cSharp += fmt.Sprintf(guideCSharp, i, p.name, code["csharp client"])
 		home := filepath.Join(dir, strings.ReplaceAll(p.name, "/", "-"))
 		game := fmt.Sprintf(guideTypeScript, code["ts client"], len(code["text output"]))
 		program.Must(t, os.MkdirAll(home+"/modules", 0o700))

@@ -20,9 +20,9 @@ async function inspect() {
   };
 }
 
-/** Counts the tabs that Markdown asks for, without the site's parser. */
+/** Counts the tabs that Markdown asks for, without the site's parser. A label that the site does not know counts too. */
 function countTabs(markdown: string): number {
-  const tab = /^ *\*\*(?:TypeScript|Lua|Go|C#|GDScript)\*\*\n+ *```.*\n(?:(?! *```).*\n)* *```\n*/gm;
+  const tab = /^ *\*\*[^*\s]+\*\*\n+ *```.*\n(?:(?! *```).*\n)* *```\n*/gm;
   const sets = markdown.replaceAll(tab, "\0").match(/\0{2,}/g) ?? [];
   return sets.join("").length;
 }
