@@ -5,7 +5,7 @@ image: throng:latest
 imagePullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# The number of nodes. Remove a node from the cluster before you lower this.
+# The number of nodes. Drain a node before you lower this, and remove it afterwards.
 nodes: 3
 
 # Makes the first pod create the cluster. Set it for the first installation only: if that pod lost
