@@ -105,7 +105,7 @@ func (c *Clients) keys() []Key {
 		value:      &text{at: &c.APIKey, check: checkAPIKey},
 	}, {
 		Name: "http_key",
-		Doc: "`keys` that call Lua functions over HTTP without a player, as Nakama's " +
+		Doc: "`keys` that call RPCs over HTTP without a player, as Nakama's " +
 			"runtime.http_key does, and allow nothing else; never shown (default none)",
 		Reloadable: true,
 		value:      &list{at: &c.HTTPKeys, check: checkHTTPKey, secret: true, opaque: true},

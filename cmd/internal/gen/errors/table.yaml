@@ -193,7 +193,8 @@ codes:
     when: the request id was already answered or abandoned
     do: >-
       The server no longer knows whether the write was applied, so read the state before you send
-      another. The cause is a very late retry, or two clients that use the same nonce.
+      another. The cause is a very late retry, or two clients that use the same nonce. If the error
+      has a reason, something else has expired, such as the session; do what its message says.
     operator: nothing
     goodbye: 1000
     hello: the cluster has declared this node dead

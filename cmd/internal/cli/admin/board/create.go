@@ -24,7 +24,8 @@ differences and changes nothing.
 A schedule is a five-field cron expression in UTC (minute, hour, day of month,
 month, day of week), or one of @hourly, @daily, @weekly, @monthly and @yearly.
 Each reset starts a new, empty period. Past periods stay readable for the
-duration given by --keep.`
+duration given by --keep. Without it, a reset deletes the period's records, even
+before a reset callback can read them.`
 
 // creation holds the flags of "board create".
 type creation struct {
