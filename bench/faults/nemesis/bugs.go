@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/thronggrid/throng/bench/mutant"
 	"github.com/thronggrid/throng/bench/process"
@@ -24,7 +25,7 @@ type bug struct {
 func bugs() map[string]bug {
 	return map[string]bug{
 		"ack-early":    {"ackearly", []string{cutOff}},
-		"stale-status": {"stalestatus", []string{"paused"}},
+		staleStatus:    {"stalestatus", []string{"paused"}},
 		forgetsEvicted: {"forgetevicted", []string{"killed"}},
 		"keep-matched": {"keepmatched", []string{"killed"}},
 		"lose-changes": {"losechanges", []string{addsShard, removesShard}},
@@ -47,6 +48,18 @@ func showing(name string, all []faultKind) []faultKind {
 	return slices.DeleteFunc(all, func(t faultKind) bool {
 		return !slices.Contains(bugs()[name].shown, t.name)
 	})
+}
+
+// deadAfterWith returns the servers' dead_after for a run with the named bug.
+//
+// A paused node loses pushes only once its peers have closed their connections, after four seconds.
+// After half of dead_after, it also disconnects its followers, which hides the loss. Few pauses fall
+// between the two, unless dead_after is more than twice the longest pause.
+func deadAfterWith(bug string) time.Duration {
+	if bug == staleStatus {
+		return 2 * deadAfter
+	}
+	return deadAfter
 }
 
 // build compiles a server with a planted bug into dir, and returns its path.

@@ -70,7 +70,7 @@ func open(ctx context.Context, r *runner.Runner, o *Options) (w *world, err erro
 		return w, err
 	}
 	args := []string{
-		"--dead-after", deadAfter.String(), "--session-grace", sessionGrace.String(),
+		"--dead-after", deadAfterWith(o.Break).String(), "--session-grace", sessionGrace.String(),
 		"--snapshot-log-bytes", strconv.Itoa(snapshotLogBytes),
 		// Boards and matches leave memory whenever a fault stalls them, and outbox receipts are
 		// dropped every 12 seconds.

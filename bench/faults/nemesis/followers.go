@@ -23,6 +23,8 @@ const (
 	followName = "nemesis/followers"
 	// followedEach is the number of followed players in a round.
 	followedEach = 24
+	// staleStatus is the planted bug that this workload must find.
+	staleStatus = "stale-status"
 )
 
 // followLoad is a workload in which a Nakama socket on each node follows players on all nodes. Each

@@ -19,7 +19,7 @@ func TestPlantedBugIsFound(t *testing.T) {
 
 func findPlanted(t *testing.T, name string) {
 	o := nemesis.Defaults()
-	// A run ends when it finds the bug. Few faults lose a push, so stale-status can take five minutes.
+	// A run ends when it finds the bug, usually within a few faults.
 	o.Nodes, o.Minutes, o.Clients, o.Seed = 3, 20, 3, 1
 	o.Break, o.ReadCheckpoint = name, readCheckpoint
 	c := runner.Config{Progress: t.Output()}
