@@ -53,8 +53,8 @@ func showing(name string, all []faultKind) []faultKind {
 // deadAfterWith returns the servers' dead_after for a run with the named bug.
 //
 // A paused node loses pushes only once its peers have closed their connections, after four seconds.
-// After half of dead_after, it also disconnects its followers, which hides the loss. Few pauses fall
-// between the two, unless dead_after is more than twice the longest pause.
+// After half of dead_after, it also disconnects its followers, which hides the loss. Few pauses
+// fall between the two, unless dead_after is more than twice the longest pause.
 func deadAfterWith(bug string) time.Duration {
 	if bug == staleStatus {
 		return 2 * deadAfter
