@@ -64,6 +64,9 @@ type Host struct {
 	level   atomic.Uint64               // feature level written into new entries
 	numbers atomic.Uint64               // sequence number of the last log entry proposed here
 
+	// releasedAt is when releaseLingering last ran, in µs. The goroutine of swapIdle owns it.
+	releasedAt int64
+
 	dead      atomic.Bool // Fatal was called
 	backingUp atomic.Bool // a backup is being taken
 	stop      chan struct{}

@@ -54,6 +54,8 @@ func (g *Group) maintainSegments() error {
 	g.maintainHeld(used)
 	if s.waiting {
 		g.releaseReplaced(used)
+	} else if s.hasReplaced {
+		g.releaseLingering(used)
 	}
 	if g.machine.Level() >= shard.SegmentLevel &&
 		g.segments.needsSnapshot(used, g.fsm.stateBytes.Load(), h.clock.Micros()) {
@@ -65,12 +67,38 @@ func (g *Group) maintainSegments() error {
 
 // releaseReplaced lets the next sweep delete the files that the state no longer uses.
 func (g *Group) releaseReplaced(used []segment.File) {
-	inSnapshot := bytesNotIn(g.segments.newest().files, used) > 0
-	if inSnapshot {
+	if g.segments.snapshotHasReplaced(used) {
 		g.fsm.askSnapshot() // which ends with Trim
 		return
 	}
 	g.host.options.Trim() // the store learns from the garbage collector that a file is unused
+}
+
+// snapshotHasReplaced reports whether the newest snapshot refers to files that the state does not.
+func (s *segments) snapshotHasReplaced(used []segment.File) bool {
+	return bytesNotIn(s.newest().files, used) > 0
+}
+
+// releaseEvery limits releaseLingering while a backup or a move still reads the files. Go's runtime
+// collects garbage that often anyway.
+const releaseEvery = 2 * time.Minute
+
+// releaseLingering collects garbage for replaced files that have outlasted their last snapshot.
+//
+// The sweep must do that itself. It reads a weak pointer to each file, which keeps the file alive
+// through any collection that is running, and on a busy node all other collections overlap a sweep.
+func (g *Group) releaseLingering(used []segment.File) {
+	if g.fsm.snapshotting.Load() || g.segments.snapshotHasReplaced(used) {
+		return
+	}
+	h := g.host
+	now := h.clock.Micros()
+	waited := time.Duration(now-h.releasedAt) * time.Microsecond
+	if waited.Abs() < releaseEvery { // negative if the clock was set back
+		return
+	}
+	h.releasedAt = now
+	h.options.Trim()
 }
 
 // replacedShare bounds the extra space of rewrites. None starts while the files that are replaced

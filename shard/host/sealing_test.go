@@ -9,6 +9,7 @@ import (
 	"io"
 	"log/slog"
 	"runtime"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -93,6 +94,8 @@ type agedNode struct {
 	level uint64
 	calls *call.Client
 	space *disk.Space // may be nil
+	// missedTrims is how many of the next garbage collections free nothing.
+	missedTrims atomic.Int64
 }
 
 func withAgedNode(t *testing.T, level uint64, f func(*agedNode)) {
@@ -107,12 +110,18 @@ func (n *agedNode) start() {
 	n.Host = openShards(n.t, n.disk, 1, func(o *Options) {
 		o.Clock = clock.Skewed(nil, &n.skew)
 		o.SwapAfter = swapSweeps * testSweep
-		o.Trim = runtime.GC
+		o.Trim = n.trim
 		o.Space = n.space
 	})
 	n.SetLevel(n.level)
 	n.calls = call.New(call.Options{Shards: n.Host, Ops: slot.Ops, Now: clock.Nanos(),
 		Random: func(b []byte) { rand.Read(b) }})
+}
+
+func (n *agedNode) trim() {
+	if n.missedTrims.Add(-1) < 0 {
+		runtime.GC()
+	}
 }
 
 func (n *agedNode) restart() {
@@ -228,6 +237,33 @@ func TestOverdueRewritesAreBounded(t *testing.T) {
 					t.Errorf("%d old files are left", left)
 				}
 			})
+		})
+	}
+}
+
+// On a busy node, every collection can overlap a sweep, which keeps the files alive.
+func TestReplacedFileGoesAfterAMissedCollection(t *testing.T) {
+	defer debug.SetGCPercent(debug.SetGCPercent(-1))
+	for _, missed := range []int64{1, 2} {
+		withAgedNode(t, shard.SegmentLevel, func(n *agedNode) {
+			n.createBoard("0 * * * *")
+			for owner := range byte(80) {
+				n.submit(1+owner, "crowd", 15_000)
+			}
+			n.pass(day, 6)
+			old, _ := n.disk.folder()
+			if len(old) != 1 {
+				t.Fatalf("the period is in %d files", len(old))
+			}
+			n.must(leaderboard.Rename(n.t.Context(), n.calls,
+				leaderboard.Renaming{Owner: grid.ID{1}, Names: grid.Names{Username: "renamed"}}))
+			n.pass(2*day, 6) // the commands expire now, because that takes a snapshot too
+			n.missedTrims.Store(missed)
+			n.pass(5*day, 4)
+			n.pass(releaseEvery, 2)
+			if n.left(old) > 0 {
+				t.Errorf("the old file is left after %d missed collections", missed)
+			}
 		})
 	}
 }
