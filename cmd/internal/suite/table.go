@@ -265,6 +265,8 @@ var unraced = []string{
 	"TestMemoryPerFollow", "TestBytesPerObject", "TestPagesVisitFewEntries", "TestIdleHTTPIsSmall",
 	"TestCostOfAJoinGrowsOnlyByItsStatus", "TestABackupHoldsUpNobody",
 	"TestSearchesVisitFewEntries", "TestWideConditions", "TestChatDoesNotWaitForEarlierRounds",
+	// A single call would take its whole time limit.
+	"TestBurstOfLongCalls",
 	// They repeat other tests with another database or other faults.
 	"TestCluster", "TestFeaturesOnADatabase", "TestAsOnCockroach", "TestStoreConformsBehindFaults",
 	"TestCheckpointsUnderFaults", "TestSlowDisksElectLeaders", "TestOneWrongClockChangesNothing",
