@@ -101,10 +101,11 @@ func TestCIChargesEachStageItsOwnCPUTime(t *testing.T) {
 func TestGoCachesResults(t *testing.T) {
 	enterToyProject(t)
 	// The flag that tunes the compiler's garbage collector must not reach the tests.
-	// The random text keeps Go from finding the results of this test's last run.
-	writeFile(t, "cached/a_test.go", `package a; import ("os"; "testing"); var Run = "`+rand.Text()+`"
-		func TestA(t *testing.T) { if os.Getenv("GOGC") == "off" { t.Fail() } }`)
-	shell(t, ".ci/go-test -short ./cached", 0)
+	// The random text keeps Go from finding the results of this test's last run. The test must use it, or the linker
+	// drops it and builds the same executable.
+	writeFile(t, "cached/a_test.go", `package a; import ("os"; "testing")
+		func TestA(t *testing.T) { if os.Getenv("GOGC") == "off" { t.Error("`+rand.Text()+`") } }`)
+	shell(t, ".ci/go-test -short ./cached", 0, `ok .*\ds `)
 	shell(t, ".ci/go-test -short ./cached", 0, `ok .*\(cached\)`)
 	shell(t, ".ci/go-test -count=1 -short ./cached", 0, `ok .*\ds `)
 	shell(t, "RAPID_SEED=2 .ci/go-test -short ./cached", 0, `ok .*\ds `)
