@@ -10,3 +10,11 @@ import (
 func PlayWith(ctx context.Context, s grid.Services, c *grid.Caller, r *PlayRequest) (PlayReply, error) {
 	return gateway{s}.play(ctx, c, r)
 }
+
+const KindStart = kindStart
+
+// CreateMessage returns the request to create a match with a chosen id.
+func CreateMessage(id grid.ID, module string) []byte {
+	r := CreateRequest{Module: module}
+	return r.Append(newMessage(askCreate, id, r.Fields()))
+}

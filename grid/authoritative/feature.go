@@ -89,7 +89,8 @@ var Feature = grid.Feature{
 		}
 	},
 	Internal: []grid.Op{
-		{Kind: kindStart, Name: "match.start", Write: true, Idempotent: true},
+		// Not idempotent, so that the router does not send it again either (I13).
+		{Kind: kindStart, Name: "match.start", Write: true},
 		{Kind: kindClaim, Name: "match.claim", Write: true, Idempotent: true, Frees: true},
 		{Kind: kindUpdate, Name: "match.update", Write: true, Idempotent: true, Enters: true},
 		{Kind: kindEnd, Name: "match.end", Write: true, Idempotent: true, Frees: true},

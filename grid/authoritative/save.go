@@ -1,7 +1,6 @@
 package authoritative
 
 import (
-	"cmp"
 	"context"
 	"time"
 
@@ -37,7 +36,7 @@ func (h *Host) command(kind grid.Kind, c *change) ([]byte, error) {
 }
 
 // repeat sends a command to a match's slot. It retries until the slot accepts or rejects the
-// command, or the node stops.
+// command, or the node stops. Only kindStart can end with an unknown outcome before that.
 func (h *Host) repeat(id grid.ID, kind grid.Kind, body []byte) ([]byte, error) {
 	slot := grid.SlotOf(match.Key(id))
 	for {
@@ -48,15 +47,22 @@ func (h *Host) repeat(id grid.ID, kind grid.Kind, body []byte) ([]byte, error) {
 			return reply, nil
 		}
 		e := fault.Of(err)
-		// A refusal with a delay, as when memory is short, fails a new match or a large checkpoint.
-		// The other commands wait, because a running match depends on them.
-		optional := kind == kindStart || kind == kindPart
-		waitsForRoom := e.Retry > 0 && !optional
-		transient := e.Unknown || e.Code == fault.Unavailable || waitsForRoom
-		if !transient || !h.pause(h.ctx, max(retryDelay, e.Retry)) {
+		if !mayResend(kind, e) || !h.pause(h.ctx, max(retryDelay, e.Retry)) {
 			return nil, err
 		}
 	}
+}
+
+// mayResend reports whether a command that has failed should be sent again.
+func mayResend(kind grid.Kind, e *fault.Error) bool {
+	if e.Unknown {
+		return kind != kindStart // see storeFirst
+	}
+	// A refusal with a delay, as when memory is short, fails a new match or a large checkpoint.
+	// The other commands wait, because a running match depends on them.
+	optional := kind == kindStart || kind == kindPart
+	waitsForRoom := e.Retry > 0 && !optional
+	return e.Code == fault.Unavailable || waitsForRoom
 }
 
 // store sends an update to the match's slot, preceded by the first parts of a large checkpoint.
@@ -70,51 +76,6 @@ func (h *Host) store(c *change) error {
 		c.checkpoint = c.checkpoint[partBytesMax:]
 	}
 	_, err := h.command(kindUpdate, c)
-	return err
-}
-
-// create initializes the handler of a new match, and stores the match's record in its slot.
-func (l *loop) create(params []byte) error {
-	if err := l.open(); err != nil {
-		return err
-	}
-	if l.hasSteps() && !call.AtLevel(l.host.slots(), stepsLevel) {
-		return errNoSteps
-	}
-	l.pin()
-	s, err := l.handler.Init(params)
-	if err != nil {
-		return err
-	}
-	l.Rate = s.Rate
-	l.Label = s.Label
-	l.interval = s.Checkpoint
-	if l.rules.Durable {
-		l.interval = cmp.Or(l.interval, time.Second) // any interval makes it survive a restart
-	}
-	l.sent = l.Entry
-	l.created = l.host.Clock.Micros()
-	l.last = l.created
-	l.clockAt = l.created
-	l.seatsChanged = true
-	c := change{record: l.record, seats: l.nextReport()}
-	if l.interval > 0 {
-		c.checkpoint, err = l.checkpointNow()
-		if err != nil {
-			return err
-		}
-	}
-	if len(c.checkpoint) > checkpointBytesMax { // the first update stores it
-		c.checkpoint = nil
-		l.last = 0
-		l.unsaved = true
-	}
-	if _, err = l.host.command(kindStart, &c); fault.CodeOf(err) == fault.FailedPrecondition {
-		// A previous leader already created this match, but its reply was lost. Rescan the slots to
-		// take the match over.
-		l.rescan = true
-		return errElsewhere
-	}
 	return err
 }
 

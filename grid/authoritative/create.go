@@ -1,0 +1,68 @@
+package authoritative
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/fault"
+)
+
+// create initializes the handler of a new match, and stores the match's record in its slot.
+func (l *loop) create(params []byte) error {
+	if err := l.open(); err != nil {
+		return err
+	}
+	if l.hasSteps() && !call.AtLevel(l.host.slots(), stepsLevel) {
+		return errNoSteps
+	}
+	l.pin()
+	s, err := l.handler.Init(params)
+	if err != nil {
+		return err
+	}
+	l.Rate = s.Rate
+	l.Label = s.Label
+	l.interval = s.Checkpoint
+	if l.rules.Durable {
+		l.interval = cmp.Or(l.interval, time.Second) // any interval makes it survive a restart
+	}
+	l.sent = l.Entry
+	l.created = l.host.Clock.Micros()
+	l.last = l.created
+	l.clockAt = l.created
+	l.seatsChanged = true
+	c := change{record: l.record, seats: l.nextReport()}
+	if l.interval > 0 {
+		c.checkpoint, err = l.checkpointNow()
+		if err != nil {
+			return err
+		}
+	}
+	if len(c.checkpoint) > checkpointBytesMax { // the first update stores it
+		c.checkpoint = nil
+		l.last = 0
+		l.unsaved = true
+	}
+	return l.storeFirst(&c)
+}
+
+// storeFirst stores the record of a new match.
+//
+// After an unknown outcome, it asks whether the record exists, instead of sending it again. Another
+// node may have taken the match over and ended it since, and the slot would then accept the record
+// a second time (I13).
+func (l *loop) storeFirst(c *change) error {
+	_, err := l.host.command(kindStart, c)
+	if err != nil && fault.Of(err).Unknown {
+		// A claim at the record's own epoch changes nothing, and succeeds only for its owner.
+		_, err = l.host.command(kindClaim, &change{record: l.record})
+	}
+	switch fault.CodeOf(err) {
+	case fault.FailedPrecondition, fault.NotFound:
+		// Another leader has stored the record, or it may still arrive. Rescan to take it over.
+		l.rescan = true
+		return errElsewhere
+	}
+	return err
+}
