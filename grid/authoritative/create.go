@@ -8,6 +8,11 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 )
 
+// errStartLost means that a new match was never stored, or has already ended. Its id must not be
+// used again, so the code is one that Ask does not retry.
+var errStartLost = &fault.Error{Code: fault.Aborted, Unknown: true,
+	Message: "the match's node lost contact with the cluster while it created the match"}
+
 // create initializes the handler of a new match, and stores the match's record in its slot.
 func (l *loop) create(params []byte) error {
 	if err := l.open(); err != nil {
@@ -59,10 +64,10 @@ func (l *loop) storeFirst(c *change) error {
 		_, err = l.host.command(kindClaim, &change{record: l.record})
 	}
 	switch fault.CodeOf(err) {
-	case fault.FailedPrecondition, fault.NotFound:
-		// Another leader has stored the record, or it may still arrive. Rescan to take it over.
-		l.rescan = true
+	case fault.FailedPrecondition: // another leader has stored or claimed the record
 		return errElsewhere
+	case fault.NotFound:
+		return errStartLost
 	}
 	return err
 }

@@ -73,16 +73,25 @@ func TestCreateAfterAnUnknownOutcome(t *testing.T) {
 	}
 }
 
+func TestPlayAfterALostStart(t *testing.T) {
+	inWorld(t, func(w *world) {
+		calls := &lostStart{Calls: w.calls}
+		w.hosts[1].Connect(calls)
+		_, err := call.Do(w.Context(), w.calls, w.player("ann"), authoritative.Play,
+			&authoritative.PlayRequest{Module: "table2"})
+		slottest.Must(w.T, err)
+		slottest.Equal(w.T, calls.starts.Load(), 2)
+	})
+}
+
 // Another node takes a new match over and ends it, while its first host still waits to hear that it has started.
 func TestLostReplyDoesNotReviveAMatch(t *testing.T) {
 	inWorld(t, func(w *world) {
 		ended := make(chan struct{})
 		w.hosts[1].Connect(&lostStart{Calls: w.calls, applies: true, meanwhile: func() { <-ended }})
-		ctx, cancel := context.WithCancel(w.Context())
-		id := w.hosts[2].Place(ctx)
-		go func() { _, _ = w.hosts[2].Ask(ctx, id, authoritative.CreateMessage(id, "saved")) }()
+		id := w.hosts[2].Place(w.Context())
+		go func() { _, _ = w.hosts[2].Ask(w.Context(), id, authoritative.CreateMessage(id, "saved")) }()
 		synctest.Wait()
-		cancel()
 
 		w.dead.Store(1)
 		w.lead(2)

@@ -46,8 +46,8 @@
 //	I11 A step writes only after the checkpoint has the step, and the history up to that write.
 //	I12 Ended runs only after the end is stored. The record remains until Ended has succeeded, or
 //	    an operator or a limit has discarded it.
-//	I13 The record that one call of Init produces is stored at most once, so no ended match
-//	    returns from its first checkpoint.
+//	I13 The record that one call of Init produces is stored at most once, so an ended match
+//	    never resumes. A request that arrives after the end can create a new one with the same id.
 //
 // # Concurrency, failure and limits
 //

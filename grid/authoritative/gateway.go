@@ -30,9 +30,14 @@ func (g gateway) create(
 	if err := c.Limits.CheckData(len(r.Params)); err != nil {
 		return CreateReply{}, err
 	}
-	id := g.Matches.Place(context.WithValue(ctx, moduleKey{}, r.Module))
-	_, err := g.Matches.Ask(ctx, id, r.Append(newMessage(askCreate, id, r.Fields())))
-	return CreateReply{id}, err
+	for {
+		id := g.Matches.Place(context.WithValue(ctx, moduleKey{}, r.Module))
+		_, err := g.Matches.Ask(ctx, id, r.Append(newMessage(askCreate, id, r.Fields())))
+		needsNewID := errors.Is(err, errStartLost)
+		if !needsNewID || ctx.Err() != nil {
+			return CreateReply{id}, err
+		}
+	}
 }
 
 func (g gateway) signal(

@@ -424,7 +424,8 @@ func (s *seeker) start(ctx context.Context, a lobby.Assignment) error {
 	}
 	message := s.create.Append(newMessage(askCreateIn, a.Match, s.create.Fields()+1))
 	_, err := s.host.Ask(ctx, a.Match, pack.AppendString(message, s.request.Lobby))
-	if errors.Is(err, errNotFound) { // it has ended before its first report
+	// errNotFound means that the match has ended before its first report.
+	if errors.Is(err, errNotFound) || errors.Is(err, errStartLost) {
 		return errEnded
 	}
 	return err

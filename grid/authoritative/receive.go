@@ -176,6 +176,7 @@ func (h *Host) create(
 		err := l.create([]byte(q.Params))
 		done(nil, err)
 		if err != nil {
+			l.rescan = true    // to take over a record that another attempt has stored meanwhile
 			return errNotOwner // stops the loop without ending a match that it has not stored
 		}
 		return nil
