@@ -114,6 +114,19 @@ func System(c Clock) int64 {
 // not jumped.
 func (k *Keeper) ignored(counted, wall int64) int64 { return wall - counted - k.missed.Load() }
 
+// harmless returns the part of Keeper.ignored that cannot be a recent sleep.
+func (k *Keeper) harmless(counted, wall int64) int64 {
+	ignored := k.ignored(counted, wall)
+	settled := k.settled.Load()
+	wasSetBack := ignored < settled-missedMin
+	if !wasSetBack {
+		return min(ignored, settled)
+	}
+	// A wrong clock may have been corrected during a sleep, which is then its lead over the time.
+	lead := ignored + k.slew.Load().dropped(counted)
+	return ignored - max(lead, 0)
+}
+
 // Latest is like c.Micros, but includes a forward jump of the system clock that the time has not
 // followed, because it is being held or the time was ahead. Use it to check a lease, since the
 // machine may have slept.
@@ -124,7 +137,7 @@ func Latest(c Clock) int64 {
 	}
 	k := kept.Keeper()
 	counted, system := kept.Sources()
-	withAllJumps := system - k.settled.Load() - k.slew.Load().dropped(counted)
+	withAllJumps := system - k.harmless(counted, system) - k.slew.Load().dropped(counted)
 	return max(k.Micros(counted, system), withAllJumps)
 }
 
@@ -138,8 +151,10 @@ func Settle(c Kept) {
 		k.seen = ignored
 		k.seenAt = counted
 	}
-	if ignored < k.settled.Load() || counted-k.seenAt >= settleAfter.Microseconds() {
+	if counted-k.seenAt >= settleAfter.Microseconds() {
 		k.settled.Store(ignored)
+	} else {
+		k.settled.Store(k.harmless(counted, system))
 	}
 }
 

@@ -1,6 +1,7 @@
 package clock_test
 
 import (
+	"fmt"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -63,6 +64,51 @@ func TestASleepEndsLeases(t *testing.T) {
 				clock.Settle(c)
 			}
 		})
+	}
+}
+
+// A machine often gets the right time when it wakes. If its clock was ahead, the sleep then shows as a jump back.
+func TestASleepEndsLeasesWhenAWrongClockIsCorrected(t *testing.T) {
+	for _, workedOff := range []time.Duration{0, 4 * time.Second} {
+		for _, wrong := range []time.Duration{-time.Hour, 2 * time.Second, 10 * time.Second, time.Hour} {
+			for _, slept := range []time.Duration{0, 1400 * time.Millisecond, time.Minute} {
+				name := fmt.Sprintf("an earlier lead of %v, wrong by %v, asleep for %v", workedOff, wrong, slept)
+				t.Run(name, func(t *testing.T) {
+					synctest.Test(t, func(t *testing.T) { checkCorrection(t, workedOff, wrong, slept) })
+				})
+			}
+		}
+	}
+}
+
+func checkCorrection(t *testing.T, workedOff, wrong, slept time.Duration) {
+	var skew atomic.Int64
+	c := clock.Skewed(nil, &skew).(clock.Kept)
+	c.Keeper().Hold()
+	skew.Add(-workedOff.Microseconds())
+	follow(t, c, 100*time.Second)
+	skew.Add(wrong.Microseconds())
+	for range 5 {
+		clock.Settle(c)
+		time.Sleep(time.Second)
+	}
+	until := c.Micros() + 1_350_000
+	skew.Add((slept - wrong).Microseconds())
+	if slept == 0 && wrong > 0 {
+		if clock.Latest(c) >= until {
+			t.Error("a correction without a sleep has ended a lease")
+		}
+		return
+	}
+	for range 40 {
+		if clock.Latest(c) < until {
+			t.Fatal("a lease has outlived a sleep")
+		}
+		time.Sleep(100 * time.Millisecond)
+		clock.Settle(c)
+	}
+	if early := clock.Latest(c) - c.Micros(); early != 0 {
+		t.Errorf("new leases still end %d µs early", early)
 	}
 }
 

@@ -181,7 +181,11 @@ func wrongClock(w *world, n *node, _ int, r *rand.Rand) bool {
 	if len(w.nodes) == 1 || slices.ContainsFunc(w.nodes, wrong) || w.unsettled() != "" {
 		return false
 	}
-	n.wrongClock.Add(between(r, -10*day, 40*day).Microseconds())
+	by := between(r, -10*day, 40*day)
+	if n.mayBeAsleep() { // leases assume that the clock shows a sleep, and setting it back would hide one
+		by = by.Abs()
+	}
+	n.wrongClock.Add(by.Microseconds())
 	w.later(between(r, time.Second, 2*deadAfter), func() { n.wrongClock.Store(w.clockShift.Load()) })
 	return true
 }

@@ -156,6 +156,12 @@ func (n *node) process() *life {
 	return n.now
 }
 
+// mayBeAsleep reports whether the node is paused, or its time has not yet made up for a sleep.
+func (n *node) mayBeAsleep() bool {
+	l := n.process()
+	return l != nil && (l.still.held() != nil || clock.Step(l.clock) > clock.OffsetMax)
+}
+
 // say calls f, which sends replies to clients. If the given process is paused, the call is deferred until it resumes.
 // If the process has died, f is not called.
 func (n *node) say(life int, f func()) {
