@@ -21,8 +21,9 @@ func (s *sleeps) note(now, step, confirmed int64) {
 		return
 	}
 	slept := jump
-	if jump < -sleepMin { // a wrong clock was corrected, perhaps during a sleep
-		slept = step
+	hasJumped := jump > sleepMin || jump < -sleepMin
+	if hasJumped { // a wrong clock may have been corrected during a sleep
+		slept = max(jump, step)
 	}
 	if slept > sleepMin {
 		s.total = s.after(confirmed) + slept

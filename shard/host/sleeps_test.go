@@ -21,6 +21,8 @@ func TestSleepsCountUntilALaterTimeIsConfirmed(t *testing.T) {
 		{"that is confirmed", 100, 90_000, 95, 0},
 		{"the clock is corrected during a sleep", 110, 11_000, 95, 11_000},
 		{"the node's time catches up", 11_120, 0, 11_115, 0},
+		{"the clock is set ahead again", 11_130, 10_000, 11_125, 10_000},
+		{"it is corrected during a slightly longer sleep", 11_150, 10_500, 11_140, 10_500},
 	} {
 		s.note(c.now*ms, c.step*ms, c.confirmed*ms)
 		if got := s.after(c.confirmed * ms); got != c.want*ms {

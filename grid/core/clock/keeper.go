@@ -114,22 +114,23 @@ func System(c Clock) int64 {
 // not jumped.
 func (k *Keeper) ignored(counted, wall int64) int64 { return wall - counted - k.missed.Load() }
 
-// harmless returns the part of Keeper.ignored that cannot be a recent sleep.
-func (k *Keeper) harmless(counted, wall int64) int64 {
+// leftOut returns the part of Keeper.ignored that does not count as a sleep.
+func (k *Keeper) leftOut(counted, wall int64) int64 {
 	ignored := k.ignored(counted, wall)
 	settled := k.settled.Load()
-	wasSetBack := ignored < settled-missedMin
-	if !wasSetBack {
-		return min(ignored, settled)
+	hasJumped := ignored > settled+missedMin || ignored < settled-missedMin
+	if !hasJumped {
+		return min(settled, ignored)
 	}
-	// A wrong clock may have been corrected during a sleep, which is then its lead over the time.
+	// A wrong clock may have been corrected during a sleep, so the sleep can be longer than the
+	// jump: as long as the wall clock's whole lead over the time.
 	lead := ignored + k.slew.Load().dropped(counted)
-	return ignored - max(lead, 0)
+	return min(settled, ignored-max(lead, 0))
 }
 
 // Latest is like c.Micros, but includes a forward jump of the system clock that the time has not
 // followed, because it is being held or the time was ahead. Use it to check a lease, since the
-// machine may have slept.
+// machine may have slept. After a jump in either direction, it is at least the system clock.
 func Latest(c Clock) int64 {
 	kept, is := c.(Kept)
 	if !is {
@@ -137,11 +138,11 @@ func Latest(c Clock) int64 {
 	}
 	k := kept.Keeper()
 	counted, system := kept.Sources()
-	withAllJumps := system - k.harmless(counted, system) - k.slew.Load().dropped(counted)
+	withAllJumps := system - k.leftOut(counted, system) - k.slew.Load().dropped(counted)
 	return max(k.Micros(counted, system), withAllJumps)
 }
 
-// Settle makes Latest leave out the system clock's past jumps. Call it regularly. A forward jump
+// Settle makes Latest leave out the system clock's past jumps. Call it regularly. A possible sleep
 // counts until every lease from before it has expired anyway.
 func Settle(c Kept) {
 	k := c.Keeper()
@@ -154,7 +155,7 @@ func Settle(c Kept) {
 	if counted-k.seenAt >= settleAfter.Microseconds() {
 		k.settled.Store(ignored)
 	} else {
-		k.settled.Store(k.harmless(counted, system))
+		k.settled.Store(k.leftOut(counted, system))
 	}
 }
 

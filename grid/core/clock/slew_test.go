@@ -71,7 +71,7 @@ func TestASleepEndsLeases(t *testing.T) {
 func TestASleepEndsLeasesWhenAWrongClockIsCorrected(t *testing.T) {
 	for _, workedOff := range []time.Duration{0, 4 * time.Second} {
 		for _, wrong := range []time.Duration{-time.Hour, 2 * time.Second, 10 * time.Second, time.Hour} {
-			for _, slept := range []time.Duration{0, 1400 * time.Millisecond, time.Minute} {
+			for _, slept := range []time.Duration{0, 1400 * time.Millisecond, 10500 * time.Millisecond, time.Minute} {
 				name := fmt.Sprintf("an earlier lead of %v, wrong by %v, asleep for %v", workedOff, wrong, slept)
 				t.Run(name, func(t *testing.T) {
 					synctest.Test(t, func(t *testing.T) { checkCorrection(t, workedOff, wrong, slept) })
