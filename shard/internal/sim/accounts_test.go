@@ -104,9 +104,13 @@ func (r *registrar) observe(in naming) (err error) {
 			o.Input, out.name, err = in, "", nil
 		}
 	default:
+		before := r.unsureCreates
 		var x *account.Account
 		x, out.created, err = r.accounts.Login(ctx, account.Registration{Identity: id, Name: in.name}, true)
 		out.name, err = nameOf(x, err)
+		if err == nil && r.unsureCreates > before {
+			r.recordLostAttempt(o)
+		}
 	}
 	o.Output, o.Return = out, r.w.event()
 	switch code := fault.CodeOf(err); {
@@ -128,6 +132,15 @@ func (r *registrar) observe(in naming) (err error) {
 	}
 	r.w.record(o, err == nil)
 	return err
+}
+
+// recordLostAttempt records a login's earlier attempt as an operation of its own. It may have created the account, and
+// the next attempt then returns that account with any changes that others have made in between.
+func (r *registrar) recordLostAttempt(login porcupine.Operation) {
+	login.ClientId = r.w.name()
+	login.Output = named{}
+	login.Return = math.MaxInt64
+	r.w.record(login, false)
 }
 
 // nameOf returns the username from an account lookup, or "" if the account does not exist.
@@ -232,6 +245,9 @@ func (c slotCalls) Command(
 		return nil, errDown
 	}
 	a, fate := c.repeat(kind, grid.MarkOf(body), func() (grid.Slot, []byte) { return s, body })
+	if kind == account.KindCreate && fate == unknown {
+		c.unsureCreates++
+	}
 	switch {
 	case fate != done:
 		return nil, &fault.Error{Code: fault.Unavailable, Message: "no answer", Unknown: fate == unknown}

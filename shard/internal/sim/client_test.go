@@ -41,6 +41,8 @@ type client struct {
 	// name is the client's ID in the linearizability history. The client gets a new ID after an unknown outcome,
 	// because that operation may still be running.
 	name int
+	// unsureCreates counts the commands that may have created an account without a reply.
+	unsureCreates int
 	// turn is a semaphore for the code under test, which may call one client from several goroutines.
 	turn chan struct{}
 
