@@ -6,7 +6,7 @@
 #   docker run --init -p 7400:7400 -v throng-keys:/keys:ro -v throng:/var/lib/throng throng
 #
 # /var/lib/throng is all that is kept, /keys are your secrets. docs/operate/configure.md has more.
-FROM golang:1.26-bookworm AS build
+FROM golang:1.27-bookworm AS build
 WORKDIR /src
 COPY go.mod go.sum ./
 RUN go mod download

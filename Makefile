@@ -10,7 +10,7 @@ TARGETS  ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
 
 .DEFAULT_GOAL := help
 .PHONY: help build build-pgo run cluster release release-sdks image test test-postgres test-crashes test-released race
-.PHONY: suites test-long test-mono test-next-go sim sim-scenarios sim-preempted mutants-core stress fuzz soak vulncheck generate profile bench fmt
+.PHONY: suites test-long test-mono sim sim-scenarios sim-preempted mutants-core stress fuzz soak vulncheck generate profile bench fmt
 
 # Gives the rest of a recipe's line the build flags that all targets share.
 shared = source .ci/env &&
@@ -90,11 +90,6 @@ suite-%: build ## Run one suite, such as suite-cluster, and install what it need
 
 test-long: ## Run all suites, and print their times
 	@$(shared) list=$$(go tool suite list) && .ci/run $$(cut -d ' ' -f 1 <<<"$$list")
-
-test-next-go: export GOTOOLCHAIN = go1.27.3
-test-next-go: test ## Run the quick tests with Go 1.27, and build modules for the nakama-common that needs it
-	@.ci/test-needs modules
-	@.ci/go-test -count=1 -timeout=1h -run=^TestBindings ./cmd/internal/e2e/gomodule
 
 test-mono: build ## Run the SDK conformance suite on Mono, and again compiled ahead of time
 	@.ci/test-needs postgres typescript dotnet mono godot

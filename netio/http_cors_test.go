@@ -191,8 +191,8 @@ func TestHandshakeOrRequest(t *testing.T) {
 		on("GET /ws HTTP/1.1") + "upgrade: websocket, WebSocket\r\n\r\n":             101,
 		on("POST /v2/a HTTP/1.1") + "\r\n":                                           200,
 		on("GET /v2/a HTTP/1.1") + "Content-Length: 1\r\n\r\nx":                      200,
-		"GET /v2/a" + fixed:                                                          200,
-		"GET /" + fixed:                                                              200,
+		"GET /v2/a" + fixed: 200,
+		"GET /" + fixed:     200,
 	} {
 		for _, c := range []net.Conn{s.dial(), s.idle()} {
 			io.WriteString(c, request)

@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [sim, sim-scenarios, sim-preempted, test, test-next-go, test-mono, fuzz, vulncheck]
+        stage: [sim, sim-scenarios, sim-preempted, test, test-mono, fuzz, vulncheck]
     uses: ./.github/workflows/stage.yaml
     with:
       stage: ${{ matrix.stage }}

@@ -21,7 +21,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 300
     container:
-      image: golang:1.26-bookworm # the tests install Debian's packages
+      image: golang:1.27-bookworm # the tests install Debian's packages
       options: --privileged --init # they create network namespaces and mount disk images
     env:
       STAGE: ${{ inputs.stage }}

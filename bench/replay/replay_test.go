@@ -115,11 +115,20 @@ func TestEveryHashIsReplaced(t *testing.T) {
 	}
 	// These are for keys without addresses, or only print.
 	exempt := regexp.MustCompile(`_(test|fast32|faststr|debug)\.go$`)
+	// The code for keys of 64 bits calls the hash functions directly.
+	directCall := regexp.MustCompile(`= memHash\w*AES\(`)
 	paths, _ := filepath.Glob(filepath.Join(goroot, "src/internal/runtime/maps/*.go"))
 	for _, path := range slices.DeleteFunc(paths, exempt.MatchString) {
 		original, err := os.ReadFile(path)
-		if err != nil || strings.Contains(cmp.Or(edited[path], string(original)), ".Hasher(") {
-			t.Errorf("%s does not use replayHash (%v)", path, err)
+		if err != nil {
+			t.Fatal(err)
+		}
+		source := cmp.Or(edited[path], string(original))
+		if strings.Contains(source, ".Hasher(") {
+			t.Errorf("%s does not use replayHash", path)
+		}
+		if len(directCall.FindAllString(source, -1)) != strings.Count(source, "replaySameHash(") {
+			t.Errorf("%s does not use replaySameHash before each direct call of a hash function", path)
 		}
 	}
 }

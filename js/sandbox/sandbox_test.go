@@ -220,7 +220,7 @@ func TestCompileIsBounded(t *testing.T) {
 
 func TestLinkedVersions(t *testing.T) {
 	modules, err := os.ReadFile("../../go.mod")
-	for _, version := range []string{"goja v0.0.0-20261118204651-8dfece3d1e1d", "regexp2/v2 v2.11.0"} {
+	for _, version := range []string{"goja v0.0.0-20261203221755-2444fb574d84", "regexp2/v2 v2.21.0"} {
 		if !strings.Contains(string(modules), version) {
 			t.Errorf("go.mod does not have %s (%v). Compare inside.go, inspect.go, operatorFor "+
 				"and the uses of heap.Lookup "+

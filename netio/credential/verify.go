@@ -114,7 +114,7 @@ func onlyExpired(err error) bool {
 			func(err error) bool { return err == jwt.ErrTokenInvalidClaims })
 		return len(all) == 1 && onlyExpired(all[0])
 	}
-	return err == jwt.ErrTokenExpired
+	return errors.Is(err, jwt.ErrTokenExpired)
 }
 
 // plain reports whether token contains only base64url characters and dots. This check is needed

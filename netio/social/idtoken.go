@@ -44,7 +44,8 @@ func (c check) idToken(
 ) (p signin.Player, claims jwt.MapClaims, err error) {
 	claims = jwt.MapClaims{}
 	text := func(name string) string { s, _ := claims[name].(string); return s }
-	_, err = jwt.ParseWithClaims(c.Token, claims, func(t *jwt.Token) (any, error) {
+	token := strings.TrimRight(c.Token, "\r\n") // as read from a file; the parser refuses line ends
+	_, err = jwt.ParseWithClaims(token, claims, func(t *jwt.Token) (any, error) {
 		if !slices.Contains(by.issuers, text("iss")) {
 			return nil, refuse("the token's issuer is not %s", by.issuers[0])
 		}
@@ -65,7 +66,7 @@ func (c check) idToken(
 	}
 	expiry, _ := claims.GetExpirationTime() // the parser has validated it
 	p = signin.Player{ID: text("sub"), Name: text("name"), Picture: text("picture"),
-		Use: c.use(c.Token[:strings.LastIndex(c.Token, ".")], expiry.Sub(c.options.Now()))}
+		Use: c.use(token[:strings.LastIndex(token, ".")], expiry.Sub(c.options.Now()))}
 	if v := claims["email_verified"]; v == true || v == "true" { // Apple sends either form
 		p.Email = text("email")
 	}

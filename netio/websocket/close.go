@@ -16,8 +16,6 @@ const (
 	Unsupported     Code = 1003 // text instead of binary, or the reverse
 	PolicyViolation Code = 1008 // the client violated the application protocol
 	TooBig          Code = 1009
-
-	codeMax = 4999
 )
 
 // CloseError is a client's protocol violation, with the close code to send.

@@ -207,7 +207,7 @@ func closeCode(payload []byte) (Code, error) {
 	if !utf8.Valid(payload[2:]) {
 		return 0, errCloseText
 	}
-	if code > codeMax || ws.CheckCloseFrameData(ws.StatusCode(code), "") != nil {
+	if ws.CheckCloseFrameData(ws.StatusCode(code), "") != nil {
 		return 0, errCloseCode
 	}
 	return Code(code), nil

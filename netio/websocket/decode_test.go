@@ -135,7 +135,7 @@ func (s *seen) gobwasControl(h ws.Header, body io.Reader) error {
 		s.control("ping", payload)
 	case ws.OpClose:
 		code, reason := ws.ParseCloseFrameData(payload)
-		if len(payload) == 1 || code > codeMax {
+		if len(payload) == 1 || code > 4999 {
 			return ws.ErrProtocolStatusCodeUnknown
 		}
 		if len(payload) > 0 {
@@ -288,11 +288,11 @@ func TestDecodeInPieces(t *testing.T) {
 	}
 }
 
-// TestCloseCodes checks that clients may send exactly the close codes that RFC 6455 allows.
+// TestCloseCodes checks that clients may send exactly the close codes that RFC 6455 allows or IANA has added.
 func TestCloseCodes(t *testing.T) {
 	for code := range 1 << 16 {
 		c := Code(code)
-		good := c >= 1000 && c <= 1003 || c >= 1007 && c <= 1011 || c >= 3000 && c <= 4999
+		good := c >= 1000 && c <= 1003 || c >= 1007 && c <= 1014 || c >= 3000 && c <= 4999
 		got := decode(t, closing(c, "why"), 1<<10)
 		if c == 0 {
 			continue // code 0 produces a close frame without a code

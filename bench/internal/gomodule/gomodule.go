@@ -55,7 +55,7 @@ func Plugin(ctx context.Context, r *runner.Runner, nakama, dir string) error {
 	if err != nil {
 		return err
 	}
-	mod := "module bench\ngo 1.26\n"
+	mod := "module bench\ngo 1.27\n"
 	for _, m := range info.Deps {
 		if m.Path == "github.com/heroiclabs/nakama-common" ||
 			m.Path == "google.golang.org/protobuf" {

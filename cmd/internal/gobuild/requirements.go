@@ -25,7 +25,7 @@ const (
 	// compares it and goVersion with go.mod.
 	CommonVersion = "v1.47.0"
 	nakamaVersion = "3.40" // the Nakama that has CommonVersion
-	goVersion     = "1.26.5"
+	goVersion     = "1.27.0"
 
 	// Older versions of genproto contain packages that gRPC now gets from another module.
 	genprotoPath    = "google.golang.org/genproto"

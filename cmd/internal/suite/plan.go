@@ -50,7 +50,6 @@ type command struct {
 	run      []string // if there are any, only these tests run
 	skip     []string
 	cached   bool
-	oneCPU   bool
 }
 
 // owner returns the part that runs a test with or without the race detector, or nil. Among the
@@ -196,15 +195,13 @@ func (p plan) packageCommand(of *part, dir string) (c command, found bool) {
 	if of.mode == quick || of.mode == raced {
 		c.cached = !p.TestDependencies(dir)[runsServer]
 	}
-	// Go 1.26's race detector crashes when two timers of a synctest bubble fire at once.
-	c.oneCPU = of.mode == raced && slices.Contains(p.Packages[dir].TestImports, "testing/synctest")
 	return c, len(own) > 0
 }
 
 // canMerge reports whether one command can do the work of two. Its -run and -skip apply to all its
 // packages, which may have tests of the same name.
 func (p plan) canMerge(a, b command) bool {
-	if a.cached != b.cached || a.oneCPU != b.oneCPU {
+	if a.cached != b.cached {
 		return false
 	}
 	return slices.Equal(p.selected(merge(a, b)), slices.Concat(p.selected(a), p.selected(b)))
@@ -253,9 +250,6 @@ func (c command) args(more []string) []string {
 		args = append(args, "-short")
 	case raced:
 		args = append(args, "-race")
-	}
-	if c.oneCPU {
-		args = append(args, "-cpu=1")
 	}
 	if c.part.tag != "" {
 		args = append(args, "-tags=pebblegozstd,"+c.part.tag) // it replaces the tag of .ci/env

@@ -268,7 +268,7 @@ func TestCommands(t *testing.T) {
 		runsServer + "/build.go": ``,
 		"support/support.go":     `import "./` + runsServer + `"`,
 		"unit/a/a_test.go":       `import "testing"; func TestA() {}; func TestSlow() { testing.Short() }`,
-		"unit/b/b_test.go":       `import "testing/synctest"; func TestB() {}; func TestCluster() {}`,
+		"unit/b/b_test.go":       `func TestB() {}; func TestCluster() {}`,
 		"unit/cli/cli_test.go":   `import "./support"; func TestCLI() {}`,
 		"long/x/x_test.go":       `func TestCore() {}; func TestX() {}`,
 		"long/y/y_test.go":       `func TestCore() {}`,
@@ -286,7 +286,7 @@ func TestCommands(t *testing.T) {
 		"core":  {"-count=1 -run=^(TestCore)$ ./long/x"},
 		// One command would also skip the other package's TestCore.
 		"long": {"-count=1 -skip=^(TestCore)$ -p=3 ./long/x", "-count=1 -p=3 ./long/y"},
-		"race": {"-race ./unit/a", "-race -cpu=1 -skip=^(TestCluster)$ ./unit/b"},
+		"race": {"-race -skip=^(TestCluster)$ ./unit/a ./unit/b"},
 	} {
 		var got []string
 		for _, c := range p.commands(name) {

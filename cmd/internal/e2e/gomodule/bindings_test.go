@@ -1,38 +1,19 @@
 package gomodule_test
 
 import (
-	"go/version"
-	"os"
-	"path/filepath"
 	"regexp"
-	"runtime"
 	"strings"
 	"testing"
 
 	"github.com/thronggrid/throng/bench/process/program"
-	"github.com/thronggrid/throng/cmd/internal/gen/modcache"
 	"github.com/thronggrid/throng/cmd/internal/gobuild"
 	"github.com/thronggrid/throng/durable/recordtest/postgres"
 )
 
-func hasNextGo() bool { return version.Compare(runtime.Version(), "go1.27.3") >= 0 }
-
-// runBinding runs a subtest for a version of nakama-common. Each version compiles much of the server again, so only
-// make test-next-go tests those before the newest.
-func runBinding(t *testing.T, common string, test func(*testing.T)) {
-	t.Run(common, func(t *testing.T) {
-		newest := gobuild.Bindings[len(gobuild.Bindings)-1]
-		if common != newest.Common && !hasNextGo() {
-			t.Skip("make test-next-go tests this version")
-		}
-		test(t)
-	})
-}
-
 // TestBindings builds a module for each later version of nakama-common, and plays it on three nodes.
 func TestBindings(t *testing.T) {
-	runBinding(t, "v1.48.0", func(t *testing.T) { startBinding(t, "v1.48.0").logIn() })
-	runBinding(t, "v1.49.0", func(t *testing.T) {
+	t.Run("v1.48.0", func(t *testing.T) { startBinding(t, "v1.48.0").logIn() })
+	t.Run("v1.49.0", func(t *testing.T) {
 		g := startBinding(t, "v1.49.0")
 		ada := g.logIn()
 		g.expect(0, ada, "POST rpc/buy", `""`, `200 .*true`)
@@ -49,14 +30,14 @@ func TestBindings(t *testing.T) {
 // TestBindingsInModuleTests runs a module's own test with the tag of each later version of nakama-common.
 func TestBindingsInModuleTests(t *testing.T) {
 	for _, binding := range gobuild.Bindings[1:] {
-		runBinding(t, binding.Common, func(t *testing.T) { runModuleTest(t, binding) })
+		t.Run(binding.Common, func(t *testing.T) { runModuleTest(t, binding) })
 	}
 }
 
 func runModuleTest(t *testing.T, binding gobuild.Binding) {
 	const throng = "github.com/thronggrid/throng"
 	root := program.Root(t)
-	mod := goModFor(t, binding.Common) + "require " + throng + " v0.0.0\nreplace " + throng + " => " + root + "\n"
+	mod := goModFor(binding.Common) + "require " + throng + " v0.0.0\nreplace " + throng + " => " + root + "\n"
 	dir := write(t, append(moduleFor(t, binding.Common), "go.mod", mod, "go.sum", read(t, root, "go.sum"),
 		"main_test.go", read(t, "testdata/bindings/main_test.go"))...)
 	test := command(t, dir, "go", "test", "-mod=mod", "-vet=off", "-v", "-tags", "pebblegozstd,"+binding.Tag)
@@ -66,23 +47,9 @@ func runModuleTest(t *testing.T, binding gobuild.Binding) {
 	}
 }
 
-// goModFor returns a go.mod that requires a version of nakama-common. With Go 1.26, it uses a copy that accepts that
-// version of Go, so that the server need not be compiled again with another.
-func goModFor(t *testing.T, common string) string {
-	const path = "github.com/heroiclabs/nakama-common"
-	requirement := "require " + path + " " + common + "\n"
-	if hasNextGo() {
-		return "module game\ngo 1.27.3\n" + requirement
-	}
-	source, err := modcache.Dir(path, common)
-	program.Must(t, err)
-	dir := t.TempDir()
-	for _, pkg := range []string{"api", "rtapi", "runtime"} {
-		program.Must(t, os.CopyFS(filepath.Join(dir, pkg), os.DirFS(filepath.Join(source, pkg))))
-	}
-	mod := regexp.MustCompile(`(?m)^go .*`).ReplaceAllString(read(t, source, "go.mod"), "go 1.26")
-	program.Must(t, os.WriteFile(filepath.Join(dir, "go.mod"), []byte(mod), 0o600))
-	return "module game\ngo 1.26\n" + requirement + "replace " + path + " => " + dir + "\n"
+// goModFor returns a go.mod that requires a version of nakama-common.
+func goModFor(common string) string {
+	return "module game\ngo 1.27.3\nrequire github.com/heroiclabs/nakama-common " + common + "\n"
 }
 
 // moduleFor returns the names and contents of a module's source files for a version of nakama-common.
@@ -97,7 +64,7 @@ type boundGame struct {
 }
 
 func startBinding(t *testing.T, common string) boundGame {
-	binary, out, err := build(t, write(t, append(moduleFor(t, common), "go.mod", goModFor(t, common))...))
+	binary, out, err := build(t, write(t, append(moduleFor(t, common), "go.mod", goModFor(common))...))
 	if err != nil {
 		t.Fatalf("%s%v", out, err)
 	}
