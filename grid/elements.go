@@ -36,8 +36,8 @@ func (e Element) Has(option string) bool {
 func Elements(t reflect.Type) []Element {
 	all := make([]Element, 0, t.NumField())
 	var merged []string // the fields that share an earlier field's element
-	for i := range t.NumField() {
-		e := Element{t.Field(i), t}
+	for field := range t.Fields() {
+		e := Element{field, t}
 		for name, argument := range e.Options {
 			if name == "with" {
 				merged = append(merged, strings.Split(argument, "+")...)

@@ -24,7 +24,7 @@ func TestPurchaseProvidersResults(t *testing.T) {
 	type object = map[string]any
 	one := func(id any, name string, value any) object {
 		p := object{"transaction_id": id, "transactionId": id, "product_id": "gems", "productId": "gems"}
-		for _, spelling := range strings.Fields(name) {
+		for spelling := range strings.FieldsSeq(name) {
 			p[spelling] = value
 		}
 		return object{"result": []any{p}}

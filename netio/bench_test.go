@@ -120,9 +120,7 @@ func exchange(b *testing.B, kind grid.Kind, body []byte, limits *Limits, hooked 
 	b.ResetTimer()
 	var wg sync.WaitGroup
 	for i := range peers {
-		wg.Add(1)
-		go func() {
-			defer wg.Done()
+		wg.Go(func() {
 			buf := make([]byte, answer)
 			for range max(1, b.N/conns/depth) {
 				peers[i].Write(batch)
@@ -131,7 +129,7 @@ func exchange(b *testing.B, kind grid.Kind, body []byte, limits *Limits, hooked 
 					return
 				}
 			}
-		}()
+		})
 	}
 	wg.Wait()
 	b.StopTimer()

@@ -299,10 +299,9 @@ func TestStopAndBadPlans(t *testing.T) {
 			t.Errorf("%+v was started", p)
 		}
 	}
-	var refused *net.OpError
 	_, err = Start(t.Context(), Plan{Addrs: []string{"127.0.0.1:1"}, Conns: 1, Depth: 1, Dialect: Redis(nil, 0),
 		Source: Random(Rank, 1, 1)})
-	if !errors.As(err, &refused) {
+	if _, ok := errors.AsType[*net.OpError](err); !ok {
 		t.Errorf("%v", err)
 	}
 }

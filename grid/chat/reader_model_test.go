@@ -137,7 +137,7 @@ func (w *wire) step(t *rapid.T) {
 		if w.quiet {
 			return
 		}
-		for i := len(w.pushes) - 1; i >= 0; i-- {
+		for i := range slices.Backward(w.pushes) {
 			w.lose(i)
 		}
 		w.request, w.page = nil, nil

@@ -241,7 +241,7 @@ func TestQueriesAndOrders(t *testing.T) {
 func TestTheOldestGo(t *testing.T) {
 	w := newWorld(t)
 	x := w.node(heroes(3))
-	for _, key := range strings.Fields("a b c a d") {
+	for key := range strings.FieldsSeq("a b c a d") {
 		w.write(hero(key, `{"level": 1}`))
 		w.keys(x, index.FindRequest{})
 	}

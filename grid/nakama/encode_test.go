@@ -17,8 +17,8 @@ func fillRandomly(v reflect.Value, r *rand.Rand, text string) {
 			time.Unix(1, 1).In(time.FixedZone("", 3600))}
 		v.Set(reflect.ValueOf(times[r.IntN(len(times))]))
 	case v.Kind() == reflect.Struct:
-		for i := range v.NumField() {
-			fillRandomly(v.Field(i), r, text)
+		for _, field := range v.Fields() {
+			fillRandomly(field, r, text)
 		}
 	case !v.CanSet():
 	case v.CanInt():

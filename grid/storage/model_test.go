@@ -112,9 +112,7 @@ func (m *model) remove(c *grid.Caller, batch []storage.ObjectID) (why string) {
 
 func clone(m model) model {
 	out := model{}
-	for n, o := range m {
-		out[n] = o
-	}
+	maps.Copy(out, m)
 	return out
 }
 

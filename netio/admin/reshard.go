@@ -150,7 +150,7 @@ func readWish(q url.Values) (*ReshardRequest, error) {
 	}
 	if q.Has("remove") {
 		kinds++
-		for _, text := range strings.Split(q.Get("remove"), ",") {
+		for text := range strings.SplitSeq(q.Get("remove"), ",") {
 			n, failed := strconv.ParseUint(text, 10, 31)
 			out.Remove = append(out.Remove, int(n))
 			err = cmp.Or(err, failed)

@@ -11,6 +11,7 @@ import (
 	"crypto/x509"
 	"encoding/base64"
 	"encoding/pem"
+	"maps"
 	"math/big"
 	"slices"
 	"strings"
@@ -66,9 +67,7 @@ func studios() map[string]aStudio {
 func (s aStudio) sign(t testing.TB, algorithm string, more map[string]any, c jwt.MapClaims) string {
 	t.Helper()
 	token := jwt.NewWithClaims(jwt.GetSigningMethod(algorithm), c)
-	for name, value := range more {
-		token.Header[name] = value
-	}
+	maps.Copy(token.Header, more)
 	text, err := token.SignedString(s.private)
 	if err != nil {
 		t.Fatal(err)
@@ -174,9 +173,7 @@ func TestStudioClaims(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			c := someClaims()
-			for name, value := range tc.more {
-				c[name] = value
-			}
+			maps.Copy(c, tc.more)
 			_, err := s.server(t, tc.option).Verify(s.sign(t, "HS256", nil, c))
 			if tc.says != "" {
 				wantRefused(t, err, tc.says)

@@ -80,8 +80,7 @@ func (q *request) readBody() ([]byte, error) {
 
 // bodyError converts an error from reading the body to a client error.
 func bodyError(err error) error {
-	var large *http.MaxBytesError
-	if errors.As(err, &large) {
+	if _, ok := errors.AsType[*http.MaxBytesError](err); ok {
 		return api.ErrTooLarge
 	}
 	if e := (*fault.Error)(nil); errors.As(err, &e) {

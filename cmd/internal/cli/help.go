@@ -91,7 +91,7 @@ func wrapFlag(line string, columns int) string {
 		return line
 	}
 	var lines []string
-	for _, word := range strings.Fields(line[len(name):]) {
+	for word := range strings.FieldsSeq(line[len(name):]) {
 		last := len(lines) - 1
 		if last >= 0 && len(lines[last])+1+len(word) <= room {
 			lines[last] += " " + word

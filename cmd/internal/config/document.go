@@ -68,7 +68,7 @@ func (k *Key) yaml() string {
 // split.
 func wrapped(text string, most int) (lines []string) {
 	line := ""
-	for _, word := range strings.Fields(text) {
+	for word := range strings.FieldsSeq(text) {
 		if line != "" && len(line)+1+len(word) > most {
 			lines, line = append(lines, line), ""
 		}

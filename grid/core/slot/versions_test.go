@@ -63,8 +63,8 @@ func TestUnlinkedFeaturesAreOnlyRead(t *testing.T) {
 			continue
 		}
 		for _, path := range paths {
-			for k := range path.NumMethod() {
-				name := path.Method(k).Name
+			for method := range path.Methods() {
+				name := method.Name
 				if _, has := reflect.TypeOf(state).MethodByName(name); has && !slices.Contains(safe, name) {
 					t.Errorf("other features can call %T.%s: add the feature to linked, or list the method here if "+
 						"it changes nothing", state, name)

@@ -64,7 +64,6 @@ func (s *script) before(
 		return nil, fault.New(fault.InvalidArgument, "%s cannot be read: %v", s.name, err)
 	}
 	returned, err := s.Before(ctx, c, shown)
-	var told *fault.Error
 	switch {
 	case err != nil:
 	// These requests have no fields for a hook to change, so ignore the hook's return value.
@@ -82,7 +81,7 @@ func (s *script) before(
 				fmt.Sprint(returned))
 		}
 	}
-	if errors.As(err, &told) {
+	if told, ok := errors.AsType[*fault.Error](err); ok {
 		return nil, told
 	}
 	s.log.Warn("a script failed", "function", "before "+s.name,

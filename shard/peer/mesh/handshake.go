@@ -161,8 +161,7 @@ func verdictOf(r *peer.Refusal, now int64) *verdict {
 // explainVersion converts a protocol version mismatch into a peer.Refusal that advises an upgrade.
 // It returns other errors unchanged.
 func explainVersion(err error) error {
-	var v errVersion
-	if errors.As(err, &v) {
+	if v, ok := errors.AsType[errVersion](err); ok {
 		return refuse(peer.BadVersion, "%v: upgrade the older node, by one release at a time", v)
 	}
 	return err

@@ -86,8 +86,7 @@ func wrongFlag(cmd *cobra.Command, err error) error {
 			return err
 		}
 	}
-	var invalid *pflag.InvalidValueError
-	if errors.As(err, &invalid) {
+	if invalid, ok := errors.AsType[*pflag.InvalidValueError](err); ok {
 		return wrongValue(invalid)
 	}
 	var unknown *pflag.NotExistError

@@ -343,10 +343,8 @@ func (g *guest) goodbye(reasons ...wire.Reason) (said wire.Reason) {
 			break
 		}
 	}
-	for _, r := range reasons {
-		if r == said {
-			return said
-		}
+	if slices.Contains(reasons, said) {
+		return said
 	}
 	g.t.Errorf("goodbye %v, want %v", said, reasons)
 	return said

@@ -187,7 +187,7 @@ func (k *secretServer) configure(more string) {
 	} {
 		k.write(k.key(s.base), s.text)
 		lines = append(lines, s.key+": "+k.key(s.base))
-		for _, one := range strings.Fields(s.text) {
+		for one := range strings.FieldsSeq(s.text) {
 			k.add(s.key, one)
 		}
 	}

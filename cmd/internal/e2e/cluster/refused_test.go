@@ -48,7 +48,7 @@ func newFirstNode(t *testing.T, args ...string) *firstNode {
 
 // mentions returns the log lines that contain the given text.
 func mentions(log, what string) (found []string) {
-	for _, line := range strings.Split(log, "\n") {
+	for line := range strings.SplitSeq(log, "\n") {
 		if strings.Contains(line, what) {
 			found = append(found, line)
 		}

@@ -90,7 +90,7 @@ func TestEveryActionIsInTheHistory(t *testing.T) {
 	})}
 	ann, values := f.busyPlayer(t)
 	readers, covered, export := map[string]program.Caller{}, strings.Fields(impersonal), ""
-	for _, s := range strings.Fields("notes players wallets storage social boards matches reports audit") {
+	for s := range strings.FieldsSeq("notes players wallets storage social boards matches reports audit") {
 		readers[s] = f.Key(t, s, route.NotesRead, route.Scope(s+".read"))
 	}
 	for _, a := range staffActions {
@@ -157,7 +157,7 @@ func TestOperationsAreInTheHistory(t *testing.T) {
 	t.Parallel()
 	f := fixture{Node: admintest.Start(t)}
 	ann, bob, pay := f.player(t, "ann"), newPlayer(t, f.Node, "bob"), new(wallet.UpdateRequest)
-	for _, name := range strings.Fields("a b c d e f g h i j k l m n o ann") { // more than a target holds
+	for name := range strings.FieldsSeq("a b c d e f g h i j k l m n o ann") { // more than a target holds
 		pay.Changes = append(pay.Changes,
 			wallet.Change{User: grid.ID(newPlayer(t, f.Node, name)), Amounts: wallet.Amounts{"gems": 1}})
 	}

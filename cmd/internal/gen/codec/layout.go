@@ -88,7 +88,7 @@ func (w *writer) fields(d *decl, value string) (all []field) {
 				continue
 			}
 			w.checkApplies(f)
-			for _, other := range strings.Fields(strings.ReplaceAll(f.tag["with"], "+", " ")) {
+			for other := range strings.FieldsSeq(strings.ReplaceAll(f.tag["with"], "+", " ")) {
 				f.with, paired[other] = f.with+", "+value+"."+other, true
 			}
 			inner := w.declOf(f.typ)

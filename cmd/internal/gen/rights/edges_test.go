@@ -53,8 +53,8 @@ func callSDK(
 ) (string, error) {
 	on, request := reflect.ValueOf(c), reflect.ValueOf(q).Elem()
 	var fields []reflect.Value
-	for i := range request.NumField() {
-		fields = append(fields, request.Field(i))
+	for _, field := range request.Fields() {
+		fields = append(fields, field)
 	}
 	if request.Type().Field(0).Name == "Key" { // SDK methods take a room name instead of a stream key
 		fields[0] = reflect.ValueOf(fmt.Sprintf("%s", fields[0])[1:])

@@ -92,7 +92,7 @@ func describe(m *messageProto, word string) error {
 // entryName returns the name that protobuf requires for a map's entry type, such as
 // ScoresByNameEntry for scores_by_name.
 func entryName(field string) (name string) {
-	for _, word := range strings.Split(field, "_") {
+	for word := range strings.SplitSeq(field, "_") {
 		name += strings.ToUpper(word[:1]) + word[1:]
 	}
 	return name + "Entry"
