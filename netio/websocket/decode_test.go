@@ -135,7 +135,7 @@ func (s *seen) gobwasControl(h ws.Header, body io.Reader) error {
 		s.control("ping", payload)
 	case ws.OpClose:
 		code, reason := ws.ParseCloseFrameData(payload)
-		if len(payload) == 1 || code > 4999 {
+		if len(payload) == 1 {
 			return ws.ErrProtocolStatusCodeUnknown
 		}
 		if len(payload) > 0 {

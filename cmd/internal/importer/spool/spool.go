@@ -8,6 +8,7 @@ import (
 	"os"
 
 	"github.com/klauspost/compress/s2"
+	"github.com/klauspost/compress/snappy"
 
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -74,7 +75,7 @@ func (l *List) Add(key, value []byte) {
 
 func (l *List) writeBlock() {
 	if f := l.file; len(l.pending) > 0 && l.err == nil {
-		f.buf = s2.Encode(f.buf[:cap(f.buf)], l.pending)
+		f.buf = snappy.Encode(f.buf[:cap(f.buf)], l.pending)
 		_, l.err = f.file.WriteAt(f.buf, f.size)
 		l.blocks = append(l.blocks, extent{f.size, int64(len(f.buf))})
 		f.size += int64(len(f.buf))
@@ -139,6 +140,7 @@ func (r *Reader) load() error {
 	if err != nil {
 		return err
 	}
+	// Earlier releases stored blocks as S2, which is a superset of Snappy.
 	if size, err := s2.DecodedLen(b); err != nil || size > decodedBytes {
 		return errors.New("a block is missing or corrupt")
 	}

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/klauspost/compress/s2"
+	"github.com/klauspost/compress/snappy"
 )
 
 // Sorting works with more runs than one merge takes, with shared key prefixes, and with pairs larger than a block.
@@ -52,7 +52,7 @@ func TestSort(t *testing.T) {
 // A block yields a pair or an error, so a damaged manifest is never taken for an empty one.
 func FuzzReader(f *testing.F) {
 	f.Add([]byte(nil))
-	f.Add(s2.Encode(nil, []byte("\xc4\x01k\xc4\x01v")))
+	f.Add(snappy.Encode(nil, []byte("\xc4\x01k\xc4\x01v")))
 	f.Fuzz(func(t *testing.T, block []byte) {
 		r, pairs := NewReader(1, func(int) ([]byte, error) { return block, nil }), 0
 		for r.Next() {
