@@ -75,11 +75,8 @@ async function main(): Promise<number> {
     ...thresholds("max-errors", ["0", ...(flags["max-errors"] ?? [])]),
     ...thresholds("max-p99", flags["max-p99"]),
   ]);
-  // Node.js 20 has WebSocket behind a flag.
-  const execArgv =
-    "WebSocket" in globalThis ? undefined : [...process.execArgv, "--experimental-websocket", "--no-warnings"];
   const workers = Array.from({ length: plan.threads }, (_, thread) =>
-    new Worker(new URL(import.meta.url), { execArgv, workerData: { ...plan, thread } }).on("message", (batch: Batch) =>
+    new Worker(new URL(import.meta.url), { workerData: { ...plan, thread } }).on("message", (batch: Batch) =>
       report.add(batch),
     ),
   );

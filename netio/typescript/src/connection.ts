@@ -1,6 +1,6 @@
 import { invalid, ThrongError, toError, transient } from "./errors.ts";
 import * as frames from "./frames.ts";
-import { Link, webSocketClass, type Activity } from "./link.ts";
+import { Link, type Activity } from "./link.ts";
 import { Login, type Identity, type LoginOptions, type Tokens } from "./login.ts";
 import { mayFollow, Move } from "./move.ts";
 import type { Reader } from "./reader.ts";
@@ -83,7 +83,6 @@ export class Connection {
   private readonly backoff = new Alarm();
   private link?: Link;
   private move?: Move; // the latest attempt
-  private Socket!: typeof WebSocket;
   private resume?: Uint8Array;
   private lateHellos = 0;
   private lateResume?: Uint8Array;
@@ -197,7 +196,6 @@ export class Connection {
 
   private async dial(): Promise<ThrongError> {
     const [provider, credential] = await this.login.credential(this.address);
-    this.Socket = await webSocketClass();
     if (this.closed.signal.aborted) throw this.closed.signal.reason;
     const resume = this.resume ?? this.handler.saver.load(credential);
     const hello = frames.helloFrame({
@@ -216,7 +214,7 @@ export class Connection {
   }
 
   private openLink(url: string, hello?: Uint8Array<ArrayBuffer>): Link {
-    return new Link(url, new this.Socket(url, "throng.v1"), hello, this, this.patience);
+    return new Link(url, new WebSocket(url, "throng.v1"), hello, this, this.patience);
   }
 
   /** Waits for the end of a link, and of the links to which the session moves from it. */

@@ -24,11 +24,6 @@ export interface LinkHandler {
   frame(kind: number, flags: number, id: number, body: Reader): void;
 }
 
-/** Returns the platform's WebSocket class. Node.js has its own from version 22. */
-export async function webSocketClass(): Promise<typeof WebSocket> {
-  return globalThis.WebSocket ?? ((await import("ws")).default as unknown as typeof WebSocket);
-}
-
 /** One WebSocket, from its hello to its end. */
 export class Link {
   /** Resolves with the reason when the link has ended. */
@@ -185,7 +180,7 @@ export class Link {
     if (!finish) return;
     this.finish = undefined;
     this.socket.onmessage = this.socket.onopen = null;
-    // In Node.js, a graceful close of a dead connection would keep the process alive.
+    // A graceful close of a dead connection keeps Node.js alive. A replacement for WebSocket, such as ws, can skip it.
     const socket = this.socket as WebSocket & { terminate?: () => void };
     if (socket.terminate) socket.terminate();
     else socket.close();

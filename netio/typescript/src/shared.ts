@@ -4,7 +4,8 @@ import { ASK_WHOLE, Pieces } from "./pieces.ts";
 import { Timeline } from "./timeline.ts";
 
 /** The op codes of a match that shares state. */
-export const [OP_JSON, OP_BINARY] = [-2, -3];
+export const OP_JSON = -2;
+export const OP_BINARY = -3;
 
 /** The server answers one request a second, and sends at least one frame a second. */
 const ASK_EVERY = 1000;

@@ -104,9 +104,11 @@ func checkGameTypes(t *testing.T, project string) {
 		files = append(files, filepath.Join(program.Root(t), "cmd/internal/gen/script/testdata", name))
 	}
 	program.Must(t, run(project, "npm", "install", "--prefer-offline", "--no-audit", "--no-fund", "typescript@4.9.5"))
-	for _, owner := range []string{project, filepath.Join(program.Root(t), "netio/typescript")} {
+	// TypeScript 4.9 does not have the resolution "bundler", and TypeScript 7 does not have "node".
+	resolutions := map[string]string{project: "node", filepath.Join(program.Root(t), "netio/typescript"): "bundler"}
+	for owner, resolution := range resolutions {
 		check := []string{owner + "/node_modules/.bin/tsc", "--noEmit", "--strict", "--skipDefaultLibCheck",
-			"--target", "es2022", "--module", "es2022", "--moduleResolution", "node"}
+			"--target", "es2022", "--module", "es2022", "--moduleResolution", resolution}
 		if err := run(project, append(check, files...)...); err != nil {
 			t.Error(err)
 		}

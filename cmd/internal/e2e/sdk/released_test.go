@@ -20,7 +20,10 @@ func TestReleasedSDKs(t *testing.T) {
 	gd := program.Released(t, program.LastRelease, "netio/godot")
 	built := cs + "/.build/bin/Driver/release_net8.0/"
 	program.Must(t, os.Symlink(filepath.Join(program.Root(t), "netio/typescript/node_modules"), ts+"/node_modules"))
-	buildTS := sync.OnceValue(func() error { return run(ts, "npm", "run", "--silent", "build", "--", "--noCheck") })
+	buildTS := sync.OnceValue(func() error {
+		// TypeScript 7 requires rootDir, which a release's tsconfig.json may not set.
+		return run(ts, "npm", "run", "--silent", "build", "--", "--noCheck", "--rootDir", "src")
+	})
 	buildCS := sync.OnceValue(func() error {
 		return run(cs, "dotnet", "build", "Conformance~", "-c", "Release", "--disable-build-servers",
 			"-p:RunAnalyzers=false")
