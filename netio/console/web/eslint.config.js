@@ -10,7 +10,7 @@ export default defineConfig(
   { languageOptions: { parserOptions: { projectService: true } } },
   {
     files: ["src/**"],
-    extends: [hooks.configs["recommended-latest"]],
+    extends: [hooks.configs.flat.recommended],
     rules: {
       "no-restricted-syntax": [
         "error",

@@ -2,7 +2,6 @@
 import { Client } from "@heroiclabs/nakama-js";
 import type { Locator, Page } from "@playwright/test";
 import { readFile } from "node:fs/promises";
-import WebSocket from "ws";
 import { admin, connect, expect, op, player, screenshot, submit, test } from "./harness";
 import { addresses, nodes, type Player } from "./server";
 
@@ -32,7 +31,7 @@ async function say(sender: Player, target: string, contents: string[]) {
 
 /** Logs in and joins a room with Nakama's own client. */
 async function nakama(name: string, node: number) {
-  Object.assign(globalThis, { WebSocket, window: globalThis });
+  Object.assign(globalThis, { window: globalThis });
   const [host, port] = addresses(node).client.split(":");
   const client = new Client("defaultkey", host, port);
   const session = await client.authenticateDevice(`device-of-${name}`, true, name);

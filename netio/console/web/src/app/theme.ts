@@ -1,8 +1,9 @@
-import { createTheme, type CSSVariablesResolver } from "@mantine/core";
+import { createTheme, v8CssVariablesResolver, type CSSVariablesResolver } from "@mantine/core";
 
 export const theme = createTheme({
   fontFamily: "Inter, system-ui, sans-serif",
   fontSizes: { xs: "0.75rem", sm: "0.84375rem", md: "0.875rem" },
+  fontWeights: { medium: "500" },
   headings: {
     fontWeight: "620",
     sizes: { h1: { fontSize: "1.375rem" }, h2: { fontSize: "0.9375rem" }, h3: { fontSize: "0.875rem" } },
@@ -24,9 +25,8 @@ export const theme = createTheme({
   },
 });
 
-/** The colours that differ between the themes. The light theme darkens text colours for contrast. */
-export const colors: CSSVariablesResolver = () => ({
-  variables: {},
+/** The light theme darkens text colours for contrast. */
+const overrides = {
   light: {
     "--canvas": "#f6f6fa",
     "--line": "#e4e4ed",
@@ -46,4 +46,13 @@ export const colors: CSSVariablesResolver = () => ({
     "--mantine-color-error": "#ff8787",
     "--mantine-color-placeholder": "#9194ab",
   },
-});
+};
+
+/**
+ * The colours that differ between the themes. They start from Mantine 8's, because the default "light-color" shades are
+ * almost white in the dark theme, where JSON and warnings would lose their colours.
+ */
+export const colors: CSSVariablesResolver = (theme) => {
+  const { light, dark } = v8CssVariablesResolver(theme);
+  return { variables: {}, light: { ...light, ...overrides.light }, dark: { ...dark, ...overrides.dark } };
+};

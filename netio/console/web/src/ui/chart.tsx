@@ -1,4 +1,4 @@
-import { useElementSize } from "@mantine/hooks";
+import { useElementSize, useMergedRef } from "@mantine/hooks";
 import { useEffect, useRef } from "react";
 import uPlot from "uplot";
 
@@ -59,16 +59,18 @@ function options({ lines, format }: Omit<ChartProps, "data">, width: number): uP
 
 /** A line chart over time that fills the available width. */
 export function Chart({ lines, data, format }: ChartProps) {
-  const { ref, width } = useElementSize<HTMLDivElement>();
+  const { ref: measure, width } = useElementSize<HTMLDivElement>();
+  const container = useRef<HTMLDivElement>(null);
+  const ref = useMergedRef(container, measure);
   const plot = useRef<uPlot>(null);
   useEffect(() => {
-    if (!ref.current || width === 0) return;
-    plot.current = new uPlot(options({ lines, format }, width), undefined, ref.current);
+    if (!container.current || width === 0) return;
+    plot.current = new uPlot(options({ lines, format }, width), undefined, container.current);
     return () => {
       plot.current?.destroy();
       plot.current = null;
     };
-  }, [ref, lines, format, width]);
+  }, [lines, format, width]);
   useEffect(() => plot.current?.setData(data));
   const latest = lines.map(({ label }, i) => `${label}: ${format(data[i + 1]?.at(-1) ?? 0)}`);
   return (

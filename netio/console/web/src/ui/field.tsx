@@ -178,13 +178,7 @@ export function checkboxes<T extends string>(label: string, options: readonly T[
     initial: s.initial ?? [],
     check: (value) => (value.length === 0 ? "Choose at least one." : undefined),
     render: (value, set, error) => (
-      <Checkbox.Group
-        label={label}
-        description={s.description}
-        value={value}
-        error={error}
-        onChange={(next) => set(next as T[])}
-      >
+      <Checkbox.Group label={label} description={s.description} value={value} error={error} onChange={set}>
         <SimpleGrid cols={2} spacing="xs" my="xs">
           {options.map((option) => (
             <Checkbox key={option} value={option} label={option} />

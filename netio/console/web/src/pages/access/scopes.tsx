@@ -12,7 +12,7 @@ export function scopesField(grants: Grant[], initial: Scope[] = []): field.Field
     initial,
     check: (value) => (value.length === 0 ? "Choose at least one." : undefined),
     render: (value, set, error) => (
-      <Checkbox.Group label="Scopes" withAsterisk value={value} error={error} onChange={(next) => set(next as Scope[])}>
+      <Checkbox.Group label="Scopes" withAsterisk value={value} error={error} onChange={set}>
         <SimpleGrid cols={3} spacing="xs" my="xs">
           {grants
             .toSorted((a, b) => a.scope.localeCompare(b.scope))

@@ -39,11 +39,12 @@ function squares(first: number, count: number) {
 
 function Squares({ groups }: { groups: SlotGroup[] }) {
   let total = 0;
-  const paths = groups.map(({ shard, target, slots }) => {
+  const paths = [];
+  for (const { shard, target, slots } of groups) {
     const first = total;
     const moving = target !== shard;
     total += slots;
-    return (
+    paths.push(
       <path
         key={first}
         d={squares(first, slots)}
@@ -54,9 +55,9 @@ function Squares({ groups }: { groups: SlotGroup[] }) {
         data-moving={moving}
       >
         <title>{`${plural(slots, "slot")} on shard ${shard}${moving ? `, moving to shard ${target}` : ""}`}</title>
-      </path>
+      </path>,
     );
-  });
+  }
   return (
     <svg role="img" aria-label="Slots by shard" viewBox={`0 0 ${total / rows} ${rows}`}>
       {paths}
