@@ -4,9 +4,7 @@ import { deepStrictEqual as same } from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Client } from '@heroiclabs/nakama-js';
-import WebSocket from 'ws';
 
-globalThis.WebSocket ??= WebSocket; // for Node before 22
 globalThis.window ??= {};
 
 const nodes = process.argv.slice(2).map((address) => {

@@ -96,7 +96,7 @@ func needsNode(t *testing.T) {
 	t.Helper()
 	_, err := exec.LookPath("node")
 	if err == nil {
-		_, err = os.Stat(filepath.Join(root, "docs/examples/nakama-js/node_modules/ws"))
+		_, err = os.Stat(filepath.Join(root, "docs/examples/nakama-js/node_modules/@heroiclabs/nakama-js"))
 	}
 	if err != nil {
 		needs.Met(t, err)

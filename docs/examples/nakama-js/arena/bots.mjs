@@ -1,10 +1,8 @@
 // Runs one honest bot per node, and one that moves five times too fast, until interrupted. See
 // ../../README.md.
 import { parseArgs } from 'node:util';
-import WebSocket from 'ws';
 import { run } from './runner.mjs';
 
-globalThis.WebSocket ??= WebSocket; // for Node before 22
 globalThis.window ??= {};
 
 const options = { match: { type: 'string' }, 'ping-timeout': { type: 'string' } };
