@@ -80,7 +80,7 @@ test("the explorer calls as a player, with hooks and exact numbers", async ({ pa
   await send.click();
   await expect(response).toContainText("update the game");
 
-  await page.getByRole("textbox", { name: "Endpoint" }).fill("WriteLead");
+  await page.getByRole("combobox", { name: "Endpoint" }).fill("WriteLead");
   await page.getByRole("option", { name: "WriteLeaderboardRecord" }).click();
   const fields = page.getByLabel("Fields");
   await expect(fields).toHaveValue(/"score": 0/);

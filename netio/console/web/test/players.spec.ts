@@ -200,7 +200,7 @@ test("support notifies one player and all players", async ({ page, open }) => {
   const reader = await player("Reader");
   await open("/notifications", "support");
   await button(page, "Send notification").click();
-  await page.getByRole("textbox", { name: "Recipient" }).fill("read");
+  await page.getByRole("combobox", { name: "Recipient" }).fill("read");
   await page.getByRole("option", { name: "Reader" }).click();
   await input(page, "Subject").fill("Your sword is back");
   await screenshot(page, "notification-send");
@@ -215,7 +215,7 @@ test("support notifies one player and all players", async ({ page, open }) => {
   await expect(page.getByRole("dialog")).toContainText("for all players");
   await submit(page);
   await open(`/notifications?player=${reader.id}`, "support");
-  await expect(page.getByRole("textbox", { name: "Player" })).toHaveValue("Reader");
+  await expect(page.getByRole("combobox", { name: "Player" })).toHaveValue("Reader");
   await expect(page.getByRole("row")).toHaveText([/Subject/, /Your sword is back/]);
   await screenshot(page, "notifications-player");
 });

@@ -40,6 +40,8 @@ export function Dialogs({ children }: { children: ReactNode }) {
       <Modal
         opened={!!dialog && !locked}
         keepMounted={unsaved}
+        // In the default mode, a change of keepMounted mounts the form again, which loses the first edit.
+        keepMountedMode="display-none"
         onClose={unsaved ? () => setAsked(dialog) : close}
         title={<Value wrap>{dialog?.title}</Value>}
         size={dialog?.wide ? 760 : 500}
