@@ -33,7 +33,7 @@ func bundleSDK(entry string, format api.Format) (string, error) {
 func readEmbeddedSDK(b api.PluginBuild) {
 	b.OnResolve(api.OnResolveOptions{Filter: "."},
 		func(a api.OnResolveArgs) (api.OnResolveResult, error) {
-			if a.Path == "ws" || strings.HasPrefix(a.Path, "node:") { // only Node.js loads these
+			if strings.HasPrefix(a.Path, "node:") { // only Node.js loads these
 				return api.OnResolveResult{Path: a.Path, External: true}, nil
 			}
 			return api.OnResolveResult{Path: path.Join("src", a.Path), Namespace: "sdk"}, nil
