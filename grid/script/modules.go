@@ -1,13 +1,10 @@
 package script
 
 import (
-	"archive/zip"
-	"bytes"
 	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
-	"slices"
 
 	"github.com/thronggrid/throng/grid/script/source"
 )
@@ -119,29 +116,4 @@ func LogWarnings(log *slog.Logger, warnings []string) {
 	if more := len(warnings) - loggedMax; more > 0 {
 		log.Warn("modules: run 'throng script check' to see all warnings", "more", more)
 	}
-}
-
-// Archive returns the modules and their data files as a zip archive, which Unpack can read. The
-// output is deterministic.
-func (m *Modules) Archive() []byte {
-	var b bytes.Buffer
-	w := zip.NewWriter(&b)
-	for _, name := range slices.Sorted(maps.Keys(m.files)) {
-		file, _ := w.Create(name) // writing to memory does not fail
-		_, _ = file.Write(m.files[name])
-	}
-	_ = w.Close()
-	return b.Bytes()
-}
-
-// Unpack compiles the modules in an archive. Empty input gives an empty set.
-func (all Languages) Unpack(archive []byte) (*Modules, error) {
-	if len(archive) == 0 {
-		return &Modules{}, nil
-	}
-	files, err := zip.NewReader(bytes.NewReader(archive), int64(len(archive)))
-	if err != nil {
-		return nil, fmt.Errorf("unpack the modules: %w", err)
-	}
-	return all.Read(Directory{FS: files, Packed: true})
 }

@@ -1,7 +1,6 @@
 package deploy
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -179,6 +178,9 @@ func (n *Node) begin(ctx context.Context) error {
 			theirs, err = n.archive(ctx, status.Version)
 		}
 		if err == nil {
+			own, err = n.asStored(ctx, own)
+		}
+		if err == nil {
 			rejected, err = n.wasRolledBack(ctx, own)
 		}
 		if err != nil {
@@ -186,7 +188,7 @@ func (n *Node) begin(ctx context.Context) error {
 		}
 		n.held.inherit(status.Of(n.options.Cluster.Self()).InUse, n.options.Clock.Micros())
 	}
-	same := wrong == nil && bytes.Equal(own, theirs)
+	same := wrong == nil && script.SameFiles(own, theirs)
 	if status.Version > 0 && (same || rejected || !n.options.Cluster.SingleNode()) {
 		if rejected && !same {
 			n.log.Warn("the node runs the modules of the cluster, because the files in script_dir "+

@@ -1,7 +1,6 @@
 package deploy
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"slices"
@@ -9,6 +8,7 @@ import (
 
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/module"
 )
 
@@ -30,7 +30,7 @@ func (n *Node) Status(ctx context.Context) (Status, error) {
 	var all Status
 	if v := n.current.Load(); v != nil {
 		all.Modules, all.Warnings = v.names, v.warnings
-		if own := n.own.Load(); own != nil && bytes.Equal(own.archive, v.archive) {
+		if own := n.own.Load(); own != nil && script.SameFiles(own.archive, v.archive) {
 			all.Warnings = slices.Concat(own.skipped, v.warnings)
 		}
 	}
@@ -65,6 +65,15 @@ func (n *Node) Reload(ctx context.Context) error {
 	case archive == nil:
 		return fault.New(fault.FailedPrecondition,
 			"this node has no script_dir: restart it with --script-dir, or use a node that has one")
+	}
+	return n.deployFiles(ctx, archive)
+}
+
+// deployFiles activates the files of an archive, under the checksum that they already have.
+func (n *Node) deployFiles(ctx context.Context, archive []byte) error {
+	archive, err := n.asStored(ctx, archive)
+	if err != nil {
+		return unchanged(fault.CodeOf(err), err)
 	}
 	return n.activate(ctx, archive)
 }

@@ -49,13 +49,6 @@ func (n *Node) Rollback(ctx context.Context, number uint64) (uint64, error) {
 	return number, err
 }
 
-func (n *Node) findArchive(ctx context.Context, checksum string) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, transferMax)
-	defer cancel()
-	_, archive, err := n.modules.Find(ctx, checksum)
-	return archive, err
-}
-
 // lastGood returns the version that a rollback chooses by default.
 func lastGood(all module.Log) (uint64, error) {
 	others := slices.DeleteFunc(slices.Clone(all),

@@ -27,7 +27,7 @@ func (n *Node) Deploy(ctx context.Context, archive []byte) error {
 	if len(modules.Names()) == 0 { // a wrong path must not remove a game's code
 		return unchanged(fault.InvalidArgument, errors.New("the upload contains no modules"))
 	}
-	return n.activate(ctx, archive)
+	return n.deployFiles(ctx, archive)
 }
 
 // readUpload compiles an uploaded archive, so that an invalid one never reaches the other nodes.
