@@ -79,16 +79,31 @@ func decodeBody(body io.Reader, q any) error {
 			return invalid("the request has more than %d bytes: %s", large.Limit, upload.Limit())
 		}
 		return invalid("the request has more than %d bytes", large.Limit)
-	} else if end != io.EOF {
+	}
+	if end != io.EOF {
 		return invalid("the body is not valid JSON")
-	} else if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-		return invalid("%.64s cannot be a JSON %.32s", cmp.Or(wrong.Field, "the body"), wrong.Value)
-	} else if err != nil && strings.Contains(err.Error(), ",string struct tag") { // has no type
-		return invalid(`a 64-bit number must be a JSON string of digits, such as "5"`)
-	} else if err != nil && err != io.EOF { // the body may be empty
+	}
+	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		return wrongType(wrong)
+	}
+	if err != nil && err != io.EOF { // the body may be empty
 		return invalid("invalid request: %.200s", strings.TrimPrefix(err.Error(), "json: "))
 	}
 	return nil
+}
+
+// wrongType describes a JSON value that does not fit its field.
+func wrongType(e *json.UnmarshalTypeError) error {
+	field := cmp.Or(e.Field, "the body")
+	// Package json adds the text of a number that it has tried to parse, even if that was quoted.
+	if text, parsed := strings.CutPrefix(e.Value, "number "); parsed {
+		return invalid("%.64s cannot be %.32q", field, text)
+	}
+	is64Bits := e.Type.Kind() == reflect.Int64 || e.Type.Kind() == reflect.Uint64
+	if is64Bits && e.Value == "number" { // the field has the option "string"
+		return invalid(`%.64s: a 64-bit number must be a JSON string of digits, such as "5"`, field)
+	}
+	return invalid("%.64s cannot be a JSON %.32s", field, e.Value)
 }
 
 func decodeQuery(raw string, fields []Field, v reflect.Value) error {

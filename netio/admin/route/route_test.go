@@ -92,6 +92,8 @@ func TestInvalidRequests(t *testing.T) {
 		`POST {"name": "a"} {}`:       "not valid JSON",
 		`POST {"name": 1}`:            "name cannot be a JSON number",
 		`POST {"name": "a", "b": 1}`:  "unknown field",
+		`POST {"score": 5}`:           "score: a 64-bit number must be a JSON string",
+		`POST {"score": "x"}`:         `score cannot be "x"`,
 		`POST {"amounts": {"a": ""}}`: "64-bit",
 	} {
 		method, text, _ := strings.Cut(request, " ")
