@@ -68,6 +68,7 @@ func writeFlags(w io.Writer, cmd *cobra.Command, groups []FlagGroup) {
 			fmt.Fprintf(w, "\n%s:\n", groups[i].Heading)
 		}
 		for line := range strings.Lines(flags.FlagUsages()) {
+			line = strings.Replace(line, switchValues, strings.Repeat(" ", len(switchValues)), 1)
 			fmt.Fprint(w, wrapFlag(line, columns))
 		}
 		if groups[i].After != "" {
@@ -75,6 +76,9 @@ func writeFlags(w io.Writer, cmd *cobra.Command, groups []FlagGroup) {
 		}
 	}
 }
+
+// switchValues is what pflag prints after its own boolean flags, but not after the configuration's.
+const switchValues = "[=true|false]"
 
 // descriptionColumnsMin is the narrowest column into which a flag's description is wrapped.
 const descriptionColumnsMin = 24

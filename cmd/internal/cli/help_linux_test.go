@@ -22,6 +22,9 @@ func TestHelpWrapsFlagsOnlyOnTerminal(t *testing.T) {
 	if !strings.Contains(piped.String(), usage) {
 		t.Errorf("the description is not on one line:\n%s", &piped)
 	}
+	if strings.Contains(piped.String(), "--long[") {
+		t.Errorf("a switch is listed with its values:\n%s", &piped)
+	}
 
 	person, program := terminaltest.Open(t, 24, columns)
 	cmd.SetOut(program)
