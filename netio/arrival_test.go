@@ -103,7 +103,8 @@ func (a *arriving) begin() (p *peer, handOver func()) {
 
 // closeGame schedules maintenance, and waits until the loop has told its players.
 func (a *arriving) closeGame(gate *maintenance.Gate, bystander *peer, in time.Duration) {
-	gate.Set(maintenance.Settings{Revision: 1, Closure: maintenance.Closure{Starts: time.Now().Add(in).UnixMicro()}})
+	starts := gate.Clock.Micros() + in.Microseconds() // this clock can lag behind time.Now
+	gate.Set(maintenance.Settings{Revision: 1, Closure: maintenance.Closure{Starts: starts}})
 	bystander.push(notification.KindNotified)
 	a.turn()
 }
