@@ -109,18 +109,14 @@ func wrongFlag(cmd *cobra.Command, err error) error {
 	return exit.AsUsage(err)
 }
 
-// wrongValue replaces strconv's error text with a description of the expected value.
+// wrongValue names a flag whose value cannot be parsed, and says what it expects.
 func wrongValue(err *pflag.InvalidValueError) error {
-	want := err.Unwrap()
-	if wrong := new(strconv.NumError); errors.As(want, &wrong) {
-		want = errors.New("want a number")
-		if errors.Is(wrong, strconv.ErrRange) {
-			want = errors.New("this number is too large")
-		} else if t := err.GetFlag().Value.Type(); strings.Contains(t, "int") {
-			want = errors.New("want a whole number")
-		} else if t == "bool" {
-			want = errors.New("want true or false")
-		}
+	reason := err.Unwrap()
+	_, parseErr := strconv.ParseUint(err.GetValue(), 10, 64)
+	isWholeNumber := parseErr == nil || errors.Is(parseErr, strconv.ErrRange)
+	// pflag gives the same reason for an integer that overflows as for any other text.
+	if isWholeNumber && strings.HasSuffix(reason.Error(), " integer") {
+		reason = errors.New("this number is too large")
 	}
-	return exit.Usagef("--%s %q: %w", err.GetFlag().Name, err.GetValue(), want)
+	return exit.Usagef("--%s %q: %w", err.GetFlag().Name, err.GetValue(), reason)
 }
