@@ -37,6 +37,13 @@ var broken = []struct {
 	{"clocks and randomness", one("grid/a.go", "package grid\n\nimport \"time\"\n\nconst d = time.Second"), ""},
 	{"clocks and randomness", one(clockFile, "package clock\n\nimport \"time\"\n\nvar _ = time.Now()"), ""},
 
+	{"mixed conditions", one("shard/a.go", "package shard\n\nvar _ = a && b || c"), "shard/a.go:3: the condition"},
+	{"mixed conditions", one("durable/a.go", "package durable\n\nvar _ = a || b && c"), "mixes && with ||"},
+	{"mixed conditions", one("shard/a.go", "package shard\n\nvar _ = a && (b || c)"), ""},
+	{"mixed conditions", one("netio/a.go", "package netio\n\nvar _ = a && b || c"), ""},
+	{"mixed conditions", one(stillMixed[0], "package store\n\nvar _ = a && b || c"), ""},
+	{"mixed conditions", one(stillMixed[0], "package store"), "remove the file from stillMixed"},
+
 	{"init functions", one("netio/a.go", "package netio\n\nfunc init() {}"), "netio/a.go:3: an init function"},
 	{"init functions", one("netio/a.go", "package netio\n\ntype t int\n\nfunc (t) init() {}"), ""},
 

@@ -88,6 +88,7 @@ var rules = []rule{
 	{"file size", checkFileSize},
 	{"function size", checkFuncSize},
 	{"columns", checkColumns},
+	{"mixed conditions", checkConditions},
 	{"fuzz targets", checkFuzz},
 	{"harness", checkHarness},
 	{"words", checkWords},
