@@ -1,7 +1,7 @@
 # A static binary, and nothing else, run by a user that is not root. The binary has the root
 # certificates of public authorities built in.
 #
-#   docker build -t throng --build-arg VERSION=v0.7.0 .
+#   docker build -t throng --build-arg VERSION=v0.8.0 .
 #   docker run --rm -v throng-keys:/keys throng keys /keys
 #   docker run --init -p 7400:7400 -v throng-keys:/keys:ro -v throng:/var/lib/throng throng
 #

@@ -12,7 +12,8 @@ var FeatureLevels = [...]struct {
 	{4, "94fec2e8"},
 	{5, "72acebc8"},
 	{6, "785f81a77"},
-	{7, ""},
+	{7, "9f5f8bdfb"},
+	{8, ""},
 }
 
 // NextRelease is empty in normal builds. Upgrade tests set it with the linker's -X flag to simulate

@@ -8,7 +8,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli/root"
 )
 
-// version is set by a release build: -ldflags "-X main.version=v0.7.0".
+// version is set by a release build: -ldflags "-X main.version=v0.8.0".
 var version string
 
 func main() { os.Exit(root.Run(version, os.Args[1:], os.Stdout, os.Stderr)) }

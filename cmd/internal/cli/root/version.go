@@ -14,7 +14,7 @@ import (
 )
 
 // release is the version of these sources. The SDKs and the chart have the same.
-const release = "0.7.0"
+const release = "0.8.0"
 
 // untagged names the release in Go's versions for a build without a tag.
 var untagged = strings.NewReplacer("(devel)", "v"+release+"-dev+local",
