@@ -24,11 +24,8 @@ func TestIdleSlotFreesRequestIDs(t *testing.T) {
 		}
 	}
 	apply(t, m, entryOf(1, []slot.Command{write}))
-	m.setLevel(slot.ExpiryLevel - 1)
-	want("at the old level", m, later)
-	m.setLevel(slot.ExpiryLevel)
 	want("before the expiry", m, slot.RowLife)
-	want("after the upgrade", m, later, 7)
+	want("after the expiry", m, later, 7)
 	want("after a restart", restored(t, m), later, 7)
 	apply(t, m, entryOf(later, []slot.Command{due}))
 	want("after the timer", m, math.MaxInt64-1)

@@ -8,10 +8,6 @@ import (
 	"github.com/thronggrid/throng/grid/core/segment"
 )
 
-// FilesLevel is the feature level from which the parts of a moving slot refer to its segments. The
-// target's replicas get those as files, outside the log. See decision 50.
-const FilesLevel = 7
-
 // SlotFiles lists the segments of a moving slot.
 type SlotFiles struct {
 	Move

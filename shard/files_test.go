@@ -12,7 +12,7 @@ import (
 
 // partsByFiles returns the parts of the game's slot, and their checksum.
 func (g *oldGame) partsByFiles() (all [][]byte, sum uint64) {
-	parts := Parts{ByFiles: true, Send: func(_ uint64, data []byte) error {
+	parts := Parts{Send: func(_ uint64, data []byte) error {
 		all = append(all, data)
 		return nil
 	}}

@@ -165,7 +165,7 @@ func (m *Machine) RemoveGaps() error {
 	for _, gap := range m.Gaps() {
 		if gap.Deferred > 0 {
 			return fmt.Errorf("%v is damaged and has changes, which a snapshot can hold only once "+
-				"the upgrade is finalised", gap.PeriodID)
+				"the data is migrated", gap.PeriodID)
 		}
 		// Without changes, this reads nothing.
 		if err := m.RepairFromOwnFile(gap.PeriodID, func() error { return nil }); err != nil {

@@ -26,6 +26,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/record/memory"
 )
@@ -109,7 +110,6 @@ func (g *oldGame) playDays(days, players, metadataBytes int) {
 func (g *oldGame) checkpoint() (stats checkpoint.Stats) {
 	slots := map[grid.Slot]checkpoint.State{g.slot: g.Clone().slots.get(g.slot)}
 	write := func(j checkpoint.Job) (*checkpoint.Part, error) {
-		j.ByChanges = true
 		part, err := g.writer.Write(context.Background(), j, 1, slots)
 		if err == nil {
 			stats = part.Stats
@@ -457,10 +457,13 @@ func TestHistoryIsStreamed(t *testing.T) {
 		w.passed(len(data))
 		return nil
 	}}
-	g.must(parts.Copy(g.slots.get(g.slot), nil))
+	e := pack.NewEncoder(&parts) // below level 7, the parts in a log contain the periods
+	e.End(grid.Fences{}.Append(e.Begin()))
+	g.slots.get(g.slot).Encode(e)
+	g.must(parts.flush(e))
 	target.do(slot.KindMoveInstall, (&slot.Move{Epoch: 2, Number: parts.Number, Sum: parts.Sum}).Append(nil))
 	target.do(slot.KindMoveActivate, (&slot.Move{Epoch: 2}).Append(nil))
-	check("a migration", w, target.Machine)
+	check("the replay of a migration", w, target.Machine)
 }
 
 // watchingWriter counts each write of a compressed stream as a megabyte of its content.

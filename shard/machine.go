@@ -25,7 +25,7 @@ const (
 )
 
 // migrationLevel is the feature level from which shards execute the steps of a migration.
-const migrationLevel = 2 // released level: moving slots
+const migrationLevel = 2
 
 // Machine is the state of one shard: a map of slots.
 type Machine struct {
@@ -46,8 +46,6 @@ type Machine struct {
 	// due is a time, in µs, before which no slot's timer expires. It is atomic because the Due
 	// method updates it while holding only the read lock.
 	due atomic.Int64
-	// expected is the feature level of the entries that this node would propose.
-	expected atomic.Uint64
 
 	moving grid.SlotSet // slots that are leaving or arriving
 	// leaving is the immutable set of the slots that are leaving. It is nil if there are none.
@@ -119,22 +117,11 @@ func (m *Machine) setLevel(level uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.level = level
-	m.lowerDue(0) // recheck the timers, since a new feature level may enable more of them
-}
-
-// Expect sets the feature level of future entries, so that Due lists the slots that need an upgrade
-// even if the shard is idle. It is safe for concurrent use.
-func (m *Machine) Expect(level uint64) {
-	if m.expected.Swap(level) != level {
-		m.mu.Lock()
-		defer m.mu.Unlock()
-		m.lowerDue(0)
-	}
 }
 
 // apply executes a command on its slot and appends the outcome to out.
 func (m *Machine) apply(at int64, c *slot.Command, out []byte) []byte {
-	if slot.IsMove(c.Kind) && m.level >= migrationLevel { // released level: moving slots
+	if slot.IsMove(c.Kind) && m.level >= migrationLevel {
 		return m.applyStep(c, out)
 	}
 	p := &m.slots.page(c.Slot)[c.Slot%slotsPerPage]
@@ -155,7 +142,7 @@ func (m *Machine) apply(at int64, c *slot.Command, out []byte) []byte {
 	if p.upgrade || m.level < grid.StatusLevel {
 		p.upgrade = p.slot.NeedsUpgrade()
 	}
-	m.lowerDue(m.dueAt(p))
+	m.lowerDue(p.dueAt())
 	return out
 }
 
@@ -280,7 +267,7 @@ func (m *Machine) Due(now int64, out []grid.Slot) []grid.Slot {
 			continue
 		}
 		for k := range p {
-			due := m.dueAt(&p[k])
+			due := p[k].dueAt()
 			first = min(first, due)
 			if due <= now {
 				out = append(out, grid.Slot(i*slotsPerPage+k))

@@ -5,10 +5,6 @@ import (
 	"github.com/thronggrid/throng/grid/core/slot"
 )
 
-// LeavingLevel is the feature level from which gateways keep caching the accounts of a shard's
-// other slots while a slot is leaving.
-const LeavingLevel = 7
-
 // leavingSlot is reported as a changed account when a slot begins to leave. The gateways then fetch
 // and confirm the new list of leaving slots. Any id but grid.AllAccounts would do.
 var leavingSlot = grid.ID{0: 0xff}
@@ -55,23 +51,15 @@ func (m *Machine) Leaving() *grid.SlotSet { return m.leaving.Load() }
 // applyStep executes a step of a migration. It visits no other slot.
 func (m *Machine) applyStep(c *slot.Command, out []byte) []byte {
 	if c.Kind == slot.KindMoveBegin {
-		m.uncacheAccounts()
+		// This holds the reply until the gateways have stopped caching the slot's accounts, because
+		// another shard will report their changes.
+		m.turn.AccountChanged(leavingSlot)
 	}
 	out = m.applyMove(c, out)
 	entry := &m.slots.page(c.Slot)[c.Slot%slotsPerPage]
 	m.noteMoving(c.Slot, entry.move)
-	m.lowerDue(m.dueAt(entry)) // a slot that has arrived or thawed may have timers
+	m.lowerDue(entry.dueAt()) // a slot that has arrived or thawed may have timers
 	return out
-}
-
-// uncacheAccounts holds the reply to the first step until the gateways have stopped caching the
-// slot's accounts, because another shard will report their changes.
-func (m *Machine) uncacheAccounts() {
-	changed := leavingSlot
-	if m.level < LeavingLevel {
-		changed = grid.AllAccounts
-	}
-	m.turn.AccountChanged(changed)
 }
 
 // noteMoving updates m.moving and m.leaving for one slot, whose migration state may be nil. The

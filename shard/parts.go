@@ -15,8 +15,6 @@ const partBytes = 16 << 10
 type Parts struct {
 	// Send sends the next chunk of the migrating slot and takes ownership of data. It may block.
 	Send func(number uint64, data []byte) error
-	// ByFiles makes the copy refer to the slot's segments, which the target's replicas must have.
-	ByFiles bool
 
 	Number uint64 // number of parts sent
 	Sum    uint64 // checksum of the parts sent
@@ -24,12 +22,10 @@ type Parts struct {
 }
 
 // Copy sends the slot's initial copy, together with the source shard's record of dead node
-// incarnations.
+// incarnations. The copy refers to the slot's segments, which the target's replicas must have.
 func (p *Parts) Copy(s *slot.Slot, fences grid.Fences) error {
 	e := pack.NewEncoder(p)
-	if p.ByFiles {
-		e.Refer = func(segment.File) {}
-	}
+	e.Refer = func(segment.File) {}
 	e.End(fences.Append(e.Begin()))
 	s.Encode(e)
 	return p.flush(e)

@@ -7,8 +7,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/swap"
 )
 
-// SegmentLevel is the feature level from which a replica's snapshots refer to its segments, and
-// checkpoints store a large leaderboard by its changes.
+// SegmentLevel is the feature level from which a replica's snapshots refer to its segments.
 const SegmentLevel = 6
 
 // disks holds what a decoded slot does not keep in memory. All fields may be nil.

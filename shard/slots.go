@@ -34,14 +34,11 @@ type pageEntry struct {
 	upgrade bool
 }
 
-// dueAt returns when a slot's next timer expires. The feature level determines whether an upgrade
-// and the expiry of request ids count as timers.
-func (m *Machine) dueAt(e *pageEntry) int64 {
-	if e.upgrade && m.expected.Load() >= grid.StatusLevel {
+// dueAt returns when the slot's next timer expires. An upgrade and the expiry of request ids count as
+// timers.
+func (e *pageEntry) dueAt() int64 {
+	if e.upgrade {
 		return 0
-	}
-	if m.level < slot.ExpiryLevel {
-		return e.due
 	}
 	return min(e.due, e.expiry)
 }

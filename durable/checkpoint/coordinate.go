@@ -8,24 +8,19 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// SlotFormatLevel is the feature level from which checkpoints are stored per slot instead of per
-// shard.
-const SlotFormatLevel = 3
-
 // Cut is a snapshot of all slots at one moment. Each slot's data stays on the node that leads the
 // slot.
 type Cut struct {
 	Made  int64 // when the state was captured, in Unix µs
 	Node  backup.Node
-	Level uint64 // the cluster's feature level, at least SlotFormatLevel
+	Level uint64 // the cluster's feature level
 	// Write makes every node store the slots that it leads, and returns the nodes' merged results.
 	Write func(Job) (*Part, error)
 }
 
-// SaveCut coordinates a per-slot checkpoint. Each node writes the slots that it leads, at up to
+// SaveCut coordinates a checkpoint. Each node writes the slots that it leads, at up to
 // rate bytes per second. A final transaction then makes the checkpoint valid.
 func (s *Saver) SaveCut(ctx context.Context, c *Cut, rate int64) (Saved, error) {
-	s.has = nil // make begin register a new writer ID, so that writes of earlier attempts fail
 	defer func() { s.has = nil }()
 	if err := s.begin(ctx); err != nil {
 		return Saved{}, err

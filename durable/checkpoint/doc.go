@@ -10,8 +10,8 @@
 //     section again if its pack.Version is unchanged, nor a block whose hash the database has.
 //     A section that knows its changes is extended with them. A restored backup becomes a
 //     checkpoint through Writer.WriteStream.
-//   - In the shard format, used below SlotFormatLevel, each shard's snapshot is a list of chunks.
-//     One node reads and splits all snapshots (Saver.Save).
+//   - In the shard format, which feature levels 1 and 2 wrote, each shard's snapshot is a list of
+//     chunks. The next checkpoint replaces it.
 //
 // If a slot is Incomplete, the checkpoint also holds the slot's last version from before each gap,
 // until the gap has ended. Only Reader.Before reads it.

@@ -66,7 +66,7 @@ func TestFailoverLosesTransactions(t *testing.T) {
 				c.slots[made%4].set(0, uint64(made*20))
 				c.slots[(made+1)%4].set(1, uint64(made*30))
 				states[made] = c.slots
-				_, err := s.SaveCut(t.Context(), &Cut{Made: made, Level: SlotFormatLevel, Write: c.write}, 1<<50)
+				_, err := s.SaveCut(t.Context(), &Cut{Made: made, Level: testLevel, Write: c.write}, 1<<50)
 				if err != nil && (last || !errors.Is(err, errOtherWriter) && !errors.Is(err, errUploadLost)) {
 					t.Fatalf("transactions %d to %d lost: %v", from, store.to, err)
 				}
@@ -116,7 +116,7 @@ func TestDamagedCheckpointIsRepaired(t *testing.T) {
 				t.Fatal(err)
 			}
 			c.writers = newFakeCluster(store).writers
-			failing := &Cut{Level: SlotFormatLevel, Write: func(j Job) (*Part, error) {
+			failing := &Cut{Level: testLevel, Write: func(j Job) (*Part, error) {
 				_, err := c.write(j)
 				return nil, errors.Join(err, errBroken)
 			}}

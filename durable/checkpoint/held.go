@@ -9,10 +9,6 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// HeldLevel is the feature level from which a checkpoint can hold earlier versions of a slot. Below
-// it, a slot with gaps must not be written.
-const HeldLevel = 7
-
 // Incomplete is a State that is missing data, such as a period whose file is damaged.
 type Incomplete struct {
 	State

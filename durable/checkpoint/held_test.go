@@ -26,7 +26,7 @@ func TestLastVersionWithADamagedPeriodIsHeld(t *testing.T) {
 			all := new(Part)
 			return all, all.Merge(part.Encode())
 		}
-		_, err := saver(store, int(made)).SaveCut(t.Context(), &Cut{Made: made, Level: HeldLevel, Write: write}, 1<<50)
+		_, err := saver(store, int(made)).SaveCut(t.Context(), &Cut{Made: made, Level: testLevel, Write: write}, 1<<50)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -29,7 +29,7 @@ type Part struct {
 }
 
 // Encode serializes p for the coordinator: the fields of appendSlots, repaired, [uploads], and the
-// held versions if there are any. Older releases neither send nor read the last three.
+// held versions if there are any.
 func (p *Part) Encode() []byte {
 	fields := 6
 	if len(p.held) > 0 {

@@ -3,11 +3,8 @@ package checkpoint
 import (
 	"context"
 	"errors"
-	"fmt"
-	"io"
 	"slices"
 
-	"github.com/thronggrid/throng/durable/backup"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/record"
 )
@@ -25,23 +22,16 @@ type Saver struct {
 	// Random fills a buffer with random bytes. They form the ID with which this Saver registers in
 	// the database as the only checkpoint writer.
 	Random func([]byte)
-	// Pause throttles the Saver. It is called with the number of bytes read or written, and an
-	// error aborts the checkpoint.
-	Pause func(ctx context.Context, bytes int) error
 
-	run   grid.ID
-	last  *last
-	has   map[sum]bool // hashes of the last checkpoint's chunks, or nil if not loaded
-	batch []*record.Row
-	size  int
-	next  uint64 // counter for the row keys of the checkpoint_loose table
+	run  grid.ID
+	last *last
+	has  map[sum]bool // the chunks of the last checkpoint, if it has the shard format
 }
 
 // Saved holds the statistics of a completed checkpoint.
 type Saved struct {
-	Number      uint64
-	Chunks, New int // total and newly written chunks; counted only in the shard format
-	Repaired    int // slots that were damaged in the previous checkpoint
+	Number   uint64
+	Repaired int // slots that were damaged in the previous checkpoint
 	Stats
 }
 
@@ -49,82 +39,9 @@ type Saved struct {
 var errOtherWriter = errors.New("another node has taken over writing checkpoints, or the " +
 	"database has lost recent transactions")
 
-// Save writes source as a new checkpoint in the shard format. After storing each shard, it clears
-// the shard's Encode function, so that the shard's memory can be freed.
-func (s *Saver) Save(ctx context.Context, source *backup.Source) (out Saved, err error) {
-	if err := s.begin(ctx); err != nil {
-		return out, err
-	}
-	defer func() {
-		if err != nil {
-			s.has = nil // make the next Save reload the chunk hashes and delete unused chunks
-		}
-	}()
-	if s.last.bySlot() {
-		return out, fmt.Errorf("the last checkpoint is from feature level %d, which this node has "+
-			"not reached", s.last.level)
-	}
-	next := &last{number: s.last.number + 1, made: source.Made, node: source.Node}
-	out.Number = next.number
-	fresh := map[sum]bool{} // chunks of the new checkpoint
-	for i := range source.Shards {
-		info, err := s.saveShard(ctx, &source.Shards[i], i, fresh, &out)
-		if err != nil {
-			return out, fmt.Errorf("shard %d: %w", i, err)
-		}
-		next.shards = append(next.shards, info)
-		source.Shards[i].Encode = nil
-	}
-	if err := s.markUnused(ctx, fresh); err != nil {
-		return out, err
-	}
-	if err := s.commit(ctx, *next, func(record.Tx) error { return nil }); err != nil {
-		return out, err
-	}
-	s.has, out.Encoded = fresh, out.Bytes
-	if s.sweep(ctx) != nil {
-		s.has = nil // the next Save retries the cleanup
-	}
-	return out, nil
-}
-
-// markUnused records the chunks that the new checkpoint no longer needs, so that they are deleted
-// later.
-func (s *Saver) markUnused(ctx context.Context, fresh map[sum]bool) error {
-	var gone []sum
-	for k := range s.has {
-		if !fresh[k] {
-			gone = append(gone, k)
-		}
-	}
-	for some := range slices.Chunk(gone, pageSums) {
-		err := s.update(ctx, func(tx record.Tx) error { return s.putLoose(tx, some) })
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// putLoose adds chunk hashes to the checkpoint_loose table. A later cleanup deletes the listed
-// chunks that no checkpoint uses.
-func (s *Saver) putLoose(tx record.Tx, sums []sum) error {
-	s.next++
-	return tx.Put(looseTable, &record.Row{Doc: wrap(joinSums(sums)), Key: []record.Value{
-		record.Uint(s.last.number + 1), record.Uint(s.next)}})
-}
-
 // begin registers s in the database as the only checkpoint writer. It also deletes the leftovers of
 // unfinished checkpoints.
 func (s *Saver) begin(ctx context.Context) (err error) {
-	s.batch, s.size, s.next = nil, 0, 0
-	if s.has != nil { // the cached chunk hashes are valid unless another writer took over
-		err := s.update(ctx, func(record.Tx) error { return nil })
-		if !errors.Is(err, errOtherWriter) {
-			return err
-		}
-		s.has = nil
-	}
 	s.Random(s.run[:])
 	err = s.Store.Update(ctx, func(tx record.Tx) error {
 		if s.last, err = load(tx); err != nil {
@@ -136,22 +53,17 @@ func (s *Saver) begin(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	has := map[sum]bool{}
+	s.has = map[sum]bool{}
 	for i := range s.last.shards {
 		sums, err := s.last.sums(ctx, s.Store, i)
 		if err != nil {
 			return err
 		}
 		for _, k := range sums {
-			has[k] = true
+			s.has[k] = true
 		}
 	}
-	s.has = has
-	if err := s.sweep(ctx); err != nil {
-		s.has = nil
-		return err
-	}
-	return nil
+	return s.sweep(ctx)
 }
 
 // update runs f in a transaction, or returns errOtherWriter if another writer has taken over.
@@ -188,82 +100,6 @@ func updateAs(ctx context.Context, store record.Store, run grid.ID, f func(recor
 		}
 		return f(tx)
 	})
-}
-
-func (s *Saver) saveShard(
-	ctx context.Context, x *backup.Shard, number int, fresh map[sum]bool, out *Saved,
-) (info shardInfo, err error) {
-	info = shardInfo{term: x.Term, index: x.Index}
-	var sums []sum
-	r, w := io.Pipe()
-	digest := make(chan uint64, 1)
-	go func() {
-		d, err := x.Encode(w)
-		digest <- d
-		_ = w.CloseWithError(err)
-	}()
-	err = cut(r, func(chunk []byte) error {
-		k := sumOf(chunk)
-		sums = append(sums, k)
-		info.bytes += uint64(len(chunk))
-		out.Chunks, out.Bytes = out.Chunks+1, out.Bytes+int64(len(chunk))
-		known := fresh[k] || s.has[k]
-		fresh[k] = true
-		if known {
-			return s.Pause(ctx, len(chunk))
-		}
-		out.New, out.Stored = out.New+1, out.Stored+int64(len(chunk))
-		if err := s.add(ctx, k, chunk); err != nil {
-			return err
-		}
-		return s.Pause(ctx, 2*len(chunk))
-	})
-	_ = r.CloseWithError(err)
-	info.digest = <-digest
-	if err == nil {
-		err = s.flush(ctx)
-	}
-	info.chunks, info.pages = uint64(len(sums)), uint64(len(sums)+pageSums-1)/pageSums
-	for page := uint64(0); page < info.pages && err == nil; page++ {
-		part := sums[page*pageSums : min(uint64(len(sums)), (page+1)*pageSums)]
-		err = s.update(ctx, func(tx record.Tx) error {
-			return tx.Put(pagesTable, &record.Row{Doc: wrap(joinSums(part)), Key: []record.Value{
-				record.Uint(s.last.number + 1), record.Uint(uint64(number)), record.Uint(page)}})
-		})
-	}
-	return info, err
-}
-
-// add buffers a chunk, and stores the buffered chunks once there are enough for a transaction.
-func (s *Saver) add(ctx context.Context, k sum, chunk []byte) error {
-	s.batch = append(s.batch,
-		&record.Row{Key: []record.Value{record.UUID(k)}, Doc: wrap(chunk)})
-	s.size += len(chunk)
-	if len(s.batch) < batchChunks && s.size < batchBytes {
-		return nil
-	}
-	return s.flush(ctx)
-}
-
-// flush stores the buffered chunks in one transaction.
-func (s *Saver) flush(ctx context.Context) error {
-	if len(s.batch) == 0 {
-		return nil
-	}
-	var sums []sum
-	for _, r := range s.batch {
-		sums = append(sums, r.Key[0].UUID())
-	}
-	err := s.update(ctx, func(tx record.Tx) error {
-		for _, r := range s.batch {
-			if err := tx.Put(chunksTable, r); err != nil {
-				return err
-			}
-		}
-		return s.putLoose(tx, sums)
-	})
-	s.batch, s.size = nil, 0
-	return err
 }
 
 func (s *Saver) remove(ctx context.Context, t *record.Table, keys [][]record.Value) error {

@@ -9,7 +9,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/thronggrid/throng/durable/backup"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/fault"
@@ -36,12 +35,8 @@ type SchedulerOptions struct {
 
 	// IsLeader reports whether this node is responsible for the periodic checkpoints.
 	IsLeader func() bool
-	// Snapshot passes the state of all shards at one point in time to the callback.
-	Snapshot func(ctx context.Context, save func(*backup.Source) error) error
-	// Cut captures the state of all slots at one point in time. It is used instead of Snapshot once
-	// the cluster's feature level reaches SlotFormatLevel.
-	Cut   func(ctx context.Context, save func(*Cut) error) error
-	Level func() uint64
+	// Cut captures the state of all slots at one point in time.
+	Cut func(ctx context.Context, save func(*Cut) error) error
 }
 
 // Status describes the checkpoints that one Scheduler has written.
@@ -179,26 +174,17 @@ func (s *Scheduler) save(parent context.Context, rate int64) {
 		"written", saved.Stored, "took", s.status.Took)
 }
 
-// write writes one checkpoint, in the format of the cluster's feature level.
+// write writes one checkpoint.
 func (s *Scheduler) write(ctx context.Context, rate int64) (saved Saved, err error) {
-	if s.o.Level() >= SlotFormatLevel {
-		err = s.o.Cut(ctx, func(c *Cut) (err error) {
-			c.Node.Version = s.o.Version
-			saved, err = s.saver.SaveCut(ctx, c, rate)
-			return err
-		})
-		return saved, err
-	}
-	s.saver.Pause = throttle(s.o.Clock, rate)
-	err = s.o.Snapshot(ctx, func(b *backup.Source) (err error) {
-		b.Node.Version = s.o.Version
-		saved, err = s.saver.Save(ctx, b)
+	err = s.o.Cut(ctx, func(c *Cut) (err error) {
+		c.Node.Version = s.o.Version
+		saved, err = s.saver.SaveCut(ctx, c, rate)
 		return err
 	})
 	return saved, err
 }
 
-// throttle returns a Saver.Pause function that limits throughput to rate bytes per second.
+// throttle returns a function that limits throughput to rate bytes per second.
 func throttle(c clock.Clock, rate int64) func(context.Context, int) error {
 	var delay time.Duration
 	return func(ctx context.Context, bytes int) error {

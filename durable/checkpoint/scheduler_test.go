@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/thronggrid/throng/durable/backup"
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/record/memory"
 )
@@ -22,12 +22,13 @@ func TestScheduler(t *testing.T) {
 		var leader atomic.Bool
 		c := clock.Real()
 		s := NewScheduler(SchedulerOptions{Store: store, Clock: c, Logger: slog.New(slog.DiscardHandler),
-			Random: func(b []byte) { b[0] = 1 }, Interval: time.Minute, Rate: 1 << 20, IsLeader: leader.Load,
-			Level: func() uint64 { return SlotFormatLevel - 1 },
-			Snapshot: func(_ context.Context, save func(*backup.Source) error) error {
-				source := world{{"a value that is slow to read at one byte per second"}}.source()
-				source.Made = c.Micros()
-				return save(source)
+			Random: saver(store, 0).Random, Interval: time.Minute, Rate: 1 << 20, IsLeader: leader.Load,
+			Cut: func(ctx context.Context, save func(*Cut) error) error {
+				return save(&Cut{Made: c.Micros(), Level: testLevel, Write: func(j Job) (*Part, error) {
+					var slot fakeSlot
+					slot.set(0, 20)
+					return NewWriter(store, c).Write(ctx, j, 1, map[grid.Slot]State{0: &slot})
+				}})
 			}})
 		go s.Run(t.Context())
 		expect := func(step string, err error, after time.Duration, number uint64, running bool) {

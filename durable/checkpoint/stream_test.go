@@ -41,7 +41,7 @@ func TestWriteStream(t *testing.T) {
 			}
 			return result
 		}
-		_, err := s.SaveCut(t.Context(), &Cut{Level: SlotFormatLevel, Write: func(j Job) (*Part, error) {
+		_, err := s.SaveCut(t.Context(), &Cut{Level: testLevel, Write: func(j Job) (*Part, error) {
 			return NewWriter(store, clock.Real()).WriteStream(t.Context(), j, stream)
 		}}, 1<<50)
 		r, openErr := Open(t.Context(), store)

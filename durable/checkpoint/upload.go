@@ -18,8 +18,7 @@ type upload struct {
 	number uint64 // the number of the new checkpoint
 	node   uint32 // the writing node, or 0 for the coordinator's own writes
 
-	byChanges bool  // see Job.ByChanges
-	now       int64 // when the node began its part, in µs
+	now int64 // when the node began its part, in µs
 
 	base     *Part // the latest checkpoint
 	baseMade int64 // its time, in Unix µs

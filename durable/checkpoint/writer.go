@@ -20,9 +20,6 @@ import (
 type Job struct {
 	Run  grid.ID // identifies this attempt; the database rejects the writes of earlier attempts
 	Rate int64   // throughput limit in bytes per second
-	// ByChanges lets a large section be stored as an earlier version and its changes. Each node
-	// sets it for itself, once no older release can restore the checkpoint.
-	ByChanges bool `codec:"-"`
 }
 
 // State is an immutable copy of a slot.
@@ -97,7 +94,7 @@ func (w *Writer) Write(
 	}
 	maps.DeleteFunc(w.slots, func(at grid.Slot, _ *written) bool { return slots[at] == nil })
 	u := &upload{ctx: ctx, store: w.store, pause: throttle(w.clock, j.Rate), run: j.Run,
-		number: l.number + 1, node: node, byChanges: j.ByChanges, now: w.clock.Micros()}
+		number: l.number + 1, node: node, now: w.clock.Micros()}
 	defer func() {
 		w.encoded.Add(u.part.Encoded)
 		w.stored.Add(u.part.Stored)
@@ -218,9 +215,7 @@ func (e *slotEncoder) encode(s State) (*written, error) {
 	now := &written{section: section{version: s.Version()}}
 	e.current = &now.section
 	to := pack.NewSectionEncoder(e)
-	if e.byChanges {
-		to.UseExtender(e)
-	}
+	to.UseExtender(e)
 	s.Encode(to)
 	e.endChunk()
 	now.rest = nil

@@ -75,7 +75,7 @@ func (c *fakeCluster) write(j Job) (*Part, error) {
 }
 
 func (c *fakeCluster) save(s *Saver) (Saved, error) {
-	return s.SaveCut(context.Background(), &Cut{Level: SlotFormatLevel, Write: c.write}, 1<<50)
+	return s.SaveCut(context.Background(), &Cut{Level: testLevel, Write: c.write}, 1<<50)
 }
 
 // values is a pack.SectionWriter that collects all encoded bytes, even of unchanged sections.
@@ -117,7 +117,7 @@ func TestSlotCheckpointsSurviveFailures(t *testing.T) {
 	rapid.Check(t, func(r *rapid.T) {
 		store := &breaking{mustOpen(t), 1e9}
 		c, savers := newFakeCluster(store), []*Saver{saver(store, 1000), saver(store, 2000)}
-		if _, err := savers[0].Save(t.Context(), world{{"old"}}.source()); err != nil {
+		if err := saveByShard(t.Context(), store); err != nil {
 			r.Fatal(err)
 		}
 		number, saved, used := uint64(1), c.slots, 0
@@ -140,7 +140,7 @@ func TestSlotCheckpointsSurviveFailures(t *testing.T) {
 				number, saved = from.Number, c.slots
 			}
 			if number == 1 {
-				check(r, store, []world{{{"old"}}})
+				checkByShard(r, from)
 			} else {
 				used = checkSlots(r, from, saved)
 			}
@@ -194,14 +194,11 @@ func TestLateWriterIsRejected(t *testing.T) {
 	if late.flush(); first != nil || second != nil || !errors.Is(late.err, errOtherWriter) {
 		t.Errorf("saves: %v, %v; late write: %v", first, second, late.err)
 	}
-	if _, err := s.Save(t.Context(), world{{"old"}}.source()); err == nil {
-		t.Error("the shard format replaced the slot format")
-	}
 }
 
 func FuzzMetadata(f *testing.F) {
 	f.Add((&Part{roots: [grid.Slots]root{7: {sum{1}, 2}}}).Encode())
-	f.Add((&last{level: SlotFormatLevel}).encode())
+	f.Add((&last{level: testLevel}).encode())
 	f.Fuzz(func(t *testing.T, b []byte) {
 		_ = (&last{number: 1}).decode(b)
 		var p, again Part

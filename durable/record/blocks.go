@@ -19,10 +19,7 @@ import (
 // Reads pay instead: they find the rows of a block entry by scanning its block. Put still writes an
 // entry per row, so a row may be covered twice.
 
-const (
-	blockRows  = 256
-	blockLevel = 4 // the feature level from which block entries are written
-)
+const blockRows = 256
 
 // blockValue is the value of a block entry. The entry of a single row has no value.
 var blockValue = []byte{1}
@@ -36,7 +33,7 @@ func blockOf(entry []byte) []byte { return entry[: len(entry)-1 : len(entry)-1] 
 // setEntries writes the sorted index entries of new rows.
 func (x *tx) setEntries(s *shape, entries [][]byte) (err error) {
 	var value []byte
-	if s.Bulk && s.coarse && x.store.level.Load() >= blockLevel {
+	if s.Bulk && s.coarse {
 		for i := range entries {
 			entries[i] = blockOf(entries[i])
 		}

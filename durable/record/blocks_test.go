@@ -86,10 +86,7 @@ func TestCoarseIndexMatchesModel(t *testing.T) {
 			}
 			return nil
 		}
-		for step := range 60 {
-			if step == 3 {
-				must(t, s.Raise(blockLevel))
-			}
+		for range 60 {
 			must(t, s.Update(t.Context(), func(tx record.Tx) error {
 				must(t, change(tx))
 				must(t, change(tx))
@@ -110,24 +107,20 @@ func TestCoarseIndexMatchesModel(t *testing.T) {
 	}
 }
 
-// TestBlockEntriesWaitForTheirLevel counts the index keys of 1,024 rows from four writers. Older releases need one per
-// row.
-func TestBlockEntriesWaitForTheirLevel(t *testing.T) {
-	for level, want := range map[uint64]int{blockLevel - 1: 1024, blockLevel: 16} {
-		table := lines()
-		s := mustOpen(t, testOptions(t, vfs.NewMem(), table))
-		must(t, s.Raise(level))
-		var rows []*record.Row
-		for n := range uint64(1024) {
-			rows = append(rows, &record.Row{Key: uints(1, n), Columns: uints(n % 4)})
-		}
-		must(t, s.Update(t.Context(), func(tx record.Tx) error { return tx.(record.Adder).Add(table, rows...) }))
-		keys := 0
-		count := func(_, _ []byte) error { keys++; return nil }
-		must(t, disk.Scan(s.pebble, []byte{indexPrefix}, []byte{indexPrefix + 1}, count))
-		if must(t, s.Close()); keys != want {
-			t.Errorf("level %d: %d keys, want %d", level, keys, want)
-		}
+// TestRowsShareBlockEntries counts the index keys of 1,024 rows from four writers.
+func TestRowsShareBlockEntries(t *testing.T) {
+	table := lines()
+	s := mustOpen(t, testOptions(t, vfs.NewMem(), table))
+	var rows []*record.Row
+	for n := range uint64(1024) {
+		rows = append(rows, &record.Row{Key: uints(1, n), Columns: uints(n % 4)})
+	}
+	must(t, s.Update(t.Context(), func(tx record.Tx) error { return tx.(record.Adder).Add(table, rows...) }))
+	keys := 0
+	count := func(_, _ []byte) error { keys++; return nil }
+	must(t, disk.Scan(s.pebble, []byte{indexPrefix}, []byte{indexPrefix + 1}, count))
+	if must(t, s.Close()); keys != 16 {
+		t.Errorf("%d keys, want 16", keys)
 	}
 }
 
@@ -138,7 +131,6 @@ func TestInspectChecksBlockEntries(t *testing.T) {
 	} {
 		table, fs := lines(), vfs.NewMem()
 		s := mustOpen(t, testOptions(t, fs, table))
-		must(t, s.Raise(blockLevel))
 		rows := []*record.Row{{Key: uints(1, 1), Columns: uints(1)}, {Key: uints(1, 2), Columns: uints(2)}}
 		must(t, s.Update(t.Context(), func(tx record.Tx) error { return tx.(record.Adder).Add(table, rows...) }))
 		must(t, s.pebble.Delete(damage(s.shapes.Load().of[table], rows[0]), nil))

@@ -25,7 +25,6 @@ func (s *Store) Raise(level uint64) error {
 	if err := s.formats.Raise(s.pebble, level); err != nil {
 		return err
 	}
-	s.level.Store(max(level, s.level.Load()))
 	for _, t := range s.shapes.Load().tables() {
 		if err := s.migrate(t, level); err != nil {
 			return fmt.Errorf("migrate table %s to feature level %d: %w", t.Name, level, err)

@@ -28,7 +28,6 @@ type Store struct {
 	pebble   *pebble.DB
 	formats  disk.Formats
 	raising  chan struct{} // serializes calls to Raise
-	level    atomic.Uint64 // the highest feature level passed to Raise
 	stalls   *disk.Stalls
 	mark     *mark                  // the high-water mark file; nil until opened
 	shapes   atomic.Pointer[shapes] // table layouts; replaced only under the write lock

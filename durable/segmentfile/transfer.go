@@ -31,7 +31,7 @@ type Content byte
 const (
 	Present  Content = 0 // the receiver has the file
 	Included Content = 1
-	// Lost means that neither side has the file intact. Releases before 0.7.0 reject it.
+	// Lost means that neither side has the file intact.
 	Lost Content = 2
 )
 

@@ -24,7 +24,7 @@ const appendRow = `WITH _counted AS (%[1]s WHERE %[2]s ON CONFLICT (%[3]s) DO UP
 // CanAppend implements record.Appender.
 func (x *tx) CanAppend() bool {
 	return x.needs != nil && !x.needs.noAppend && x.conn == nil && !x.writes() &&
-		x.shapes.level >= lockingLevel && !x.store.pool.cockroach.Load() // released level: locks
+		!x.store.pool.cockroach.Load()
 }
 
 // Append implements record.Appender.

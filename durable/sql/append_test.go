@@ -25,8 +25,7 @@ func TestAppendIsRefused(t *testing.T) {
 		})
 	}
 	nothing := func(record.Tx) error { return nil }
-	must(t, enter(mustOpen(t, url, lockingLevel-1, seats, rooms), 2, nothing))
-	s := mustOpen(t, url, lockingLevel, seats, rooms)
+	s := mustOpen(t, url, testLevel, seats, rooms)
 	must(t, enter(s, 3, getStep(rooms, 1)))
 	must(t, enter(s, 4, func(tx record.Tx) error { return tx.Put(seats, seat(2, 4, 0)) }))
 	must(t, enter(s, 5, nothing))

@@ -16,13 +16,13 @@ import (
 // BenchmarkArchive stores chat messages; an op is a message.
 func BenchmarkArchive(b *testing.B) {
 	server := postgres.Start(b)
-	conform.BenchArchive(b, mustOpen(b, server.Empty(b), lockingLevel, history.Table))
+	conform.BenchArchive(b, mustOpen(b, server.Empty(b), testLevel, history.Table))
 }
 
 // BenchmarkGet reads one of 300,000 rows per View: either a random row or a single hot one.
 func BenchmarkGet(b *testing.B) {
 	table := objects()
-	s := mustOpen(b, postgres.Start(b).Empty(b), lockingLevel, table)
+	s := mustOpen(b, postgres.Start(b).Empty(b), testLevel, table)
 	const owners = 100_000
 	fill(b, s, table, owners)
 	for name, among := range map[string]uint64{"any": owners, "hot": 1} {
@@ -62,7 +62,7 @@ func BenchmarkUpdate(b *testing.B) {
 			var nodes sync.WaitGroup
 			stores := make([]*Store, c.nodes)
 			for i := range stores {
-				stores[i] = mustOpen(b, url, lockingLevel, table)
+				stores[i] = mustOpen(b, url, testLevel, table)
 			}
 			fill(b, stores[0], table, c.owners)
 			next.Store(c.owners)

@@ -34,7 +34,7 @@ func disguise(t *testing.T, url string, tables ...*record.Table) *disguised {
 	}
 	d.relay.Up(t)
 	t.Cleanup(d.relay.ExpectReviewed)
-	d.Store = mustOpen(t, d.url, lockingLevel, tables...)
+	d.Store = mustOpen(t, d.url, testLevel, tables...)
 	return d
 }
 

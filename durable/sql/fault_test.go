@@ -26,10 +26,10 @@ func TestEachTransactionCountsOnce(t *testing.T) {
 		Key:     []record.Column{{Name: "writer", Type: record.TypeUint}, {Name: "n", Type: record.TypeUint}},
 		Columns: []record.Column{{Name: "times", Type: record.TypeUint}}}
 	home := server.Empty(t)
-	direct := mustOpen(t, home, lockingLevel, table)
+	direct := mustOpen(t, home, testLevel, table)
 	p, through := postgres.NewProxy(t, home)
 	p.Up(t)
-	s := mustOpen(t, through, lockingLevel, table)
+	s := mustOpen(t, through, testLevel, table)
 	p.Cuts.Store(12)
 	p.Conflicts.Store(12)
 	p.Delays.Store(12)
@@ -105,10 +105,10 @@ func TestEachTransactionCountsOnce(t *testing.T) {
 func TestMessagesThroughFaults(t *testing.T) {
 	server := postgres.Start(t)
 	home := server.Empty(t)
-	direct := history.New(mustOpen(t, home, lockingLevel, history.Table, history.Revisions))
+	direct := history.New(mustOpen(t, home, testLevel, history.Table, history.Revisions))
 	p, through := postgres.NewProxy(t, home)
 	p.Up(t)
-	archive := history.New(mustOpen(t, through, lockingLevel, history.Table, history.Revisions))
+	archive := history.New(mustOpen(t, through, testLevel, history.Table, history.Revisions))
 	p.Cuts.Store(5)
 	const archivers, rounds, each = 4, 5, 200
 	room := func(a int) string { return string(grid.AppendKey(nil, grid.StreamRoom, fmt.Sprint("room ", a))) }
@@ -155,7 +155,7 @@ func TestMessagesThroughFaults(t *testing.T) {
 func TestADatabaseThatComesLater(t *testing.T) {
 	table := &record.Table{Name: "writes", Key: []record.Column{{Name: "n", Type: record.TypeUint}}}
 	p, through := postgres.NewProxy(t, postgres.Start(t).Empty(t))
-	s := mustOpen(t, through, lockingLevel, table)
+	s := mustOpen(t, through, testLevel, table)
 	put := func() error {
 		return s.Update(t.Context(), func(tx record.Tx) error {
 			return tx.Put(table, &record.Row{Key: []record.Value{record.Uint(1)}})
@@ -173,7 +173,7 @@ func TestADatabaseThatComesLater(t *testing.T) {
 // TestWritersOfTheSameRows checks that transactions that write the same rows in different orders do not deadlock.
 func TestWritersOfTheSameRows(t *testing.T) {
 	table := &record.Table{Name: "writes", Key: []record.Column{{Name: "n", Type: record.TypeUint}}}
-	s := mustOpen(t, postgres.Start(t).Empty(t), lockingLevel, table)
+	s := mustOpen(t, postgres.Start(t).Empty(t), testLevel, table)
 	const writers, rows, times = 4, 50, 10
 	var all sync.WaitGroup
 	for w := range writers {

@@ -74,9 +74,5 @@ func (s *Store) WriteBatches() int {
 
 // WriteBatchesMax returns how many batches of writes may run at once if all of them are full.
 func (s *Store) WriteBatchesMax() int {
-	all := s.stored.Load()
-	if all == nil || all.level < lockingLevel && !s.pool.cockroach.Load() {
-		return 1 // serializable batches would abort each other
-	}
 	return max(1, s.pool.size()/2)
 }

@@ -34,8 +34,6 @@ const (
 )
 
 const (
-	// lockingLevel is the feature level from which every node respects the locks.
-	lockingLevel = 4
 	// locksMax limits a transaction's use of PostgreSQL's lock table, which by default holds about
 	// 7,000 locks for the whole server.
 	locksMax = record.RowsMax + 100
@@ -70,7 +68,7 @@ func (x *tx) isolation() isolation {
 	switch n := x.needs; {
 	case n.last == nil || x.store.pool.cockroach.Load():
 		return serializable
-	case n.bulk || n.wide || x.shapes.level < lockingLevel:
+	case n.bulk || n.wide:
 		return fenced
 	}
 	return locking
@@ -157,7 +155,7 @@ func (x *tx) opening() []string {
 	if x.needs == nil {
 		return []string{"BEGIN ISOLATION LEVEL SERIALIZABLE READ ONLY"}
 	}
-	if x.began = x.isolation(); x.began == fenced && x.shapes.level >= lockingLevel {
+	if x.began = x.isolation(); x.began == fenced {
 		x.store.logFence(x.needs)
 	}
 	return x.shapes.openings[x.began]
@@ -193,7 +191,7 @@ func (x *tx) lock(b *pgx.Batch, begins bool) error {
 		return nil
 	case x.began != x.isolation():
 		return x.fail(errRestart)
-	case x.began == fenced && begins && x.shapes.level >= lockingLevel:
+	case x.began == fenced && begins:
 		statement, owners = waitForLocks, nil // only for its timeout
 	case x.began != locking || !begins && len(owners) == 0:
 		return nil

@@ -59,7 +59,7 @@ func TestLocks(t *testing.T) {
 // testStrangers overlaps transactions on an empty table, all but one of which SERIALIZABLE would abort.
 func testStrangers(t *testing.T, url string) {
 	const n = 4
-	s := mustOpen(t, url, lockingLevel, seats)
+	s := mustOpen(t, url, testLevel, seats)
 	var all sync.WaitGroup
 	var runs atomic.Int32
 	overlap := make(chan struct{})
@@ -83,10 +83,9 @@ func testStrangers(t *testing.T, url string) {
 	}
 }
 
-// testLimits fills a room, and gives a guest rooms, in every way of isolating a transaction at once. That includes a
-// node that has yet to see the feature level rise.
+// testLimits fills a room, and gives a guest rooms, in every way of isolating a transaction at once.
 func testLimits(t *testing.T, url string) {
-	stores := []*Store{mustOpen(t, url, lockingLevel, seats), mustOpen(t, url, lockingLevel-1, seats)}
+	stores := []*Store{mustOpen(t, url, testLevel, seats), mustOpen(t, url, testLevel, seats)}
 	const rounds, writers = 20, 8
 	for round := range uint64(rounds) {
 		var all sync.WaitGroup
@@ -117,7 +116,7 @@ func testLimits(t *testing.T, url string) {
 
 // testFrozenNode checks that the database takes the locks from a node that stops in a transaction.
 func testFrozenNode(t *testing.T, url string) {
-	s, room := mustOpen(t, url, lockingLevel, seats), record.Range{Prefix: key(1), Limit: 1}
+	s, room := mustOpen(t, url, testLevel, seats), record.Range{Prefix: key(1), Limit: 1}
 	var once sync.Once
 	must(t, s.Update(t.Context(), func(tx record.Tx) error {
 		return sit(tx, room, seat(1, 2, 0), func() {
@@ -134,7 +133,7 @@ func testFrozenNode(t *testing.T, url string) {
 
 // testSharedRow checks that readers of a shared row overlap, and that its writers lose no update.
 func testSharedRow(t *testing.T, url string) {
-	s, at := mustOpen(t, url, lockingLevel, seats), seat(1, 2, 0).Key
+	s, at := mustOpen(t, url, testLevel, seats), seat(1, 2, 0).Key
 	shared := func(f func(record.Tx, *record.Row) error) error {
 		var p record.Plan
 		p.Share(seats, at...)
@@ -175,7 +174,7 @@ func testSharedRow(t *testing.T, url string) {
 
 // testLooseScan checks that a loose scan holds up no strangers, but locks the rows that it returns.
 func testLooseScan(t *testing.T, url string) {
-	s := mustOpen(t, url, lockingLevel, seats)
+	s := mustOpen(t, url, testLevel, seats)
 	must(t, s.Update(t.Context(), func(tx record.Tx) error { return tx.Put(seats, seat(1, 2, 0)) }))
 	must(t, s.run(t.Context(), new(needs), func(x *tx) error {
 		page, err := x.Scan(seats, record.Range{Limit: 5, Loose: true})
@@ -192,7 +191,7 @@ func testLooseScan(t *testing.T, url string) {
 func testFetchedRanges(t *testing.T, url string) {
 	model, err := memory.New(seats)
 	must(t, err)
-	stores := []record.Store{mustOpen(t, url, lockingLevel, seats), model}
+	stores := []record.Store{mustOpen(t, url, testLevel, seats), model}
 	for seed := range uint64(12) {
 		var seen [2]string
 		for i, s := range stores {
@@ -239,7 +238,7 @@ func TestConcurrencyFollowsLatency(t *testing.T) {
 		c, got := &steppedClock{Clock: clock.Real()}, ""
 		s, err := Open(t.Context(), Options{URL: url, Clock: c, Random: rand.Int64N})
 		must(t, err)
-		s.stored.Store(&shapes{level: lockingLevel})
+		s.stored.Store(&shapes{level: testLevel})
 		for _, micros := range []int64{300, 1900, 2500, 10_500, 80_000, 300} {
 			for range 2 {
 				c.now += latencyWindow.Microseconds()

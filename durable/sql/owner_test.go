@@ -28,7 +28,7 @@ func TestOwnerCopies(t *testing.T) {
 			return tx.Put(table, &record.Row{Key: []record.Value{record.Uint(1)}})
 		})
 	}
-	first := mustOpen(t, url, lockingLevel, table)
+	first := mustOpen(t, url, testLevel, table)
 
 	locker, err := pgx.Connect(ctx, url)
 	must(t, err)

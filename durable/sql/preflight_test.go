@@ -28,7 +28,7 @@ func testWrongSchema(t *testing.T, server *postgres.Server) {
 	wrong := map[string]string{pooled + "&search_path=game": "ignores",
 		pooled + "&options=-csearch_path%3Dgame": "ignores", direct + "&search_path=typo,public": `"typo"; create`}
 	for url, want := range wrong {
-		s, err := open(t, url, lockingLevel, hot)
+		s, err := open(t, url, testLevel, hot)
 		wantError(t, err, want)
 		_, err = s.Status(t.Context()) // a restore must not take the database for empty
 		wantError(t, err, want)
@@ -44,9 +44,9 @@ func testWrongSchema(t *testing.T, server *postgres.Server) {
 		t.Errorf("%s tables were created in public", n)
 	}
 	// An earlier release has put its tables there.
-	must(t, putHot(mustOpen(t, pooled+"&search_path=public", lockingLevel, hot), 1))
+	must(t, putHot(mustOpen(t, pooled+"&search_path=public", testLevel, hot), 1))
 	for url, want := range wrong {
-		must(t, checkHot(mustOpen(t, url, lockingLevel, hot), 1))
+		must(t, checkHot(mustOpen(t, url, testLevel, hot), 1))
 		wantError(t, check(t, url), want)
 	}
 }
@@ -55,7 +55,7 @@ func testPublicRoles(t *testing.T, server *postgres.Server) {
 	psql(t, server.URL(), "CREATE DATABASE hosted", "CREATE ROLE anon", "CREATE ROLE analyst")
 	url := server.URL() + "&dbname=hosted"
 	psql(t, url, "ALTER DEFAULT PRIVILEGES GRANT ALL ON TABLES TO anon, analyst, PUBLIC")
-	s, log := mustOpen(t, url, lockingLevel, hot), new(strings.Builder)
+	s, log := mustOpen(t, url, testLevel, hot), new(strings.Builder)
 	got := psql(t, url, "SELECT string_agg(DISTINCT grantee, ' ') FROM information_schema.table_privileges "+
 		"WHERE table_schema = 'public'")
 	if must(t, check(t, url)); got != "analyst throng" {

@@ -154,7 +154,7 @@ func testPgBouncer(t *testing.T, server *postgres.Server) {
 	psql(t, url, "CREATE SCHEMA game")
 	for _, more := range []string{"", "", "&search_path=game&lock_timeout=1h",
 		"&default_query_exec_mode=exec", "&default_query_exec_mode=simple_protocol"} {
-		s := mustOpen(t, url+more, lockingLevel, hot)
+		s := mustOpen(t, url+more, testLevel, hot)
 		exercise(t, s)
 		if got := setting(t, s, "enable_seqscan"); got != "off" {
 			t.Errorf("%q: enable_seqscan is %s in our transactions", more, got)
@@ -171,14 +171,14 @@ func testPgBouncer(t *testing.T, server *postgres.Server) {
 	if got := psql(t, url, "SELECT count(*) FROM game.hot"); got != "16" {
 		t.Errorf("the schema that search_path names has %s rows", got)
 	}
-	_, err := open(t, url+"&options=-cwork_mem%3D1MB", lockingLevel, hot)
+	_, err := open(t, url+"&options=-cwork_mem%3D1MB", testLevel, hot)
 	wantError(t, err, "pooler")
-	exercise(t, mustOpen(t, server.Bouncer(t, "max_client_conn=2").URL()+"&dbname=pooled", lockingLevel, hot))
+	exercise(t, mustOpen(t, server.Bouncer(t, "max_client_conn=2").URL()+"&dbname=pooled", testLevel, hot))
 }
 
 func testConnectionLimit(t *testing.T, server *postgres.Server) {
 	psql(t, server.URL(), "CREATE ROLE few LOGIN CONNECTION LIMIT 1", "CREATE SCHEMA AUTHORIZATION few")
-	s := mustOpen(t, server.URL()+"&user=few&pool_max_conns=8", lockingLevel, hot)
+	s := mustOpen(t, server.URL()+"&user=few&pool_max_conns=8", testLevel, hot)
 	held, err := s.pool.acquire(t.Context())
 	must(t, err)
 	var requests sync.WaitGroup
@@ -191,7 +191,7 @@ func testConnectionLimit(t *testing.T, server *postgres.Server) {
 
 func testReadOnly(t *testing.T, server *postgres.Server) {
 	url := server.Empty(t)
-	s := mustOpen(t, url, lockingLevel, hot)
+	s := mustOpen(t, url, testLevel, hot)
 	psql(t, url, "ALTER SYSTEM SET default_transaction_read_only = on", "SELECT pg_reload_conf()")
 	await(t, "writes fail", func() bool {
 		err := putHot(s, 1)
@@ -213,13 +213,13 @@ func testReadOnly(t *testing.T, server *postgres.Server) {
 // testFailover restarts the primary as a standby before the new primary is reachable.
 func testFailover(t *testing.T, next *postgres.Server) {
 	old := postgres.StartOwn(t)
-	must(t, putHot(mustOpen(t, next.URL(), lockingLevel, hot), 2))
+	must(t, putHot(mustOpen(t, next.URL(), testLevel, hot), 2))
 	next.Process.Stop()
 	stores := []*Store{
-		mustOpen(t, old.URL()+","+next.Dir, lockingLevel, hot),
+		mustOpen(t, old.URL()+","+next.Dir, testLevel, hot),
 		// This URL disables the standby check at login, so the store drops the connection only when its first
 		// transaction fails.
-		mustOpen(t, next.URL()+","+old.Dir+"&target_session_attrs=any", lockingLevel, hot),
+		mustOpen(t, next.URL()+","+old.Dir+"&target_session_attrs=any", testLevel, hot),
 	}
 	old.Process.Stop()
 	must(t, os.WriteFile(filepath.Join(old.Dir, "standby.signal"), nil, 0o666))
@@ -237,15 +237,15 @@ func testFailover(t *testing.T, next *postgres.Server) {
 func testRestrictedRole(t *testing.T, server *postgres.Server) {
 	url := server.URL() + "&search_path=locked"
 	psql(t, url, "CREATE ROLE node LOGIN", "CREATE SCHEMA locked")
-	_, err := open(t, url+"&user=node", lockingLevel, hot)
+	_, err := open(t, url+"&user=node", testLevel, hot)
 	wantError(t, err, "USAGE")
 	psql(t, url, "GRANT USAGE ON SCHEMA locked TO node",
 		"ALTER DEFAULT PRIVILEGES IN SCHEMA locked GRANT SELECT, INSERT, UPDATE, DELETE ON TABLES TO node")
-	_, err = open(t, url+"&user=node", lockingLevel, hot)
+	_, err = open(t, url+"&user=node", testLevel, hot)
 	wantError(t, err, "throng migrate up")
 	wantError(t, check(t, url+"&user=node"), "throng migrate up")
-	mustOpen(t, url, lockingLevel, hot)
-	s := mustOpen(t, url+"&user=node", lockingLevel, hot)
+	mustOpen(t, url, testLevel, hot)
+	s := mustOpen(t, url+"&user=node", testLevel, hot)
 	exercise(t, s)
 	must(t, errors.Join(s.Prepare(t.Context(), 1), check(t, url+"&user=node")))
 	psql(t, url, "REVOKE UPDATE ON hot FROM node")
@@ -254,7 +254,7 @@ func testRestrictedRole(t *testing.T, server *postgres.Server) {
 
 func testTimeouts(t *testing.T, server *postgres.Server) {
 	url := server.Empty(t)
-	mustOpen(t, url, lockingLevel, hot)
+	mustOpen(t, url, testLevel, hot)
 	other, err := pgx.Connect(t.Context(), url)
 	must(t, err)
 	defer other.Close(t.Context())
@@ -296,7 +296,7 @@ func testEncodings(t *testing.T, server *postgres.Server) {
 		urls = append(urls, server.URL()+"&dbname="+name)
 	}
 	for _, url := range urls {
-		s, err := open(t, url, lockingLevel, hot)
+		s, err := open(t, url, testLevel, hot)
 		wantError(t, err, "UTF8")
 		wantError(t, s.Prepare(t.Context(), 1), "UTF8")
 		if n := psql(t, url, countTables); n != "0" {
@@ -313,7 +313,7 @@ func testExistingLatin1(t *testing.T, server *postgres.Server) {
 	psql(t, url, tables, create(hot, 0, 1)[0],
 		fmt.Sprintf(`INSERT INTO throng_tables VALUES ('hot', '\x%x')`, schema.Encode(hot)),
 		`INSERT INTO hot VALUES (1, 1, '{"name": "`+hotText+`"}')`)
-	old := mustOpen(t, url, lockingLevel, hot)
+	old := mustOpen(t, url, testLevel, hot)
 	must(t, errors.Join(checkHot(old, 1), putHot(old, 2)))
 
 	page, err := os.ReadFile("../../docs/operate/database.md")
@@ -326,7 +326,7 @@ func testExistingLatin1(t *testing.T, server *postgres.Server) {
 		t.Fatalf("%v: %s", err, out)
 	}
 	url += "_utf8"
-	s := mustOpen(t, url, lockingLevel, hot)
+	s := mustOpen(t, url, testLevel, hot)
 	must(t, errors.Join(checkHot(s, 1), checkHot(s, 2)))
 	if got := psql(t, url, "SELECT doc->>'name' FROM hot"); got != hotText || s.ID() != old.ID() {
 		t.Errorf("the converted database has %q and the id %v, want %v", got, s.ID(), old.ID())
@@ -342,7 +342,7 @@ func testTakenNames(t *testing.T, server *postgres.Server) {
 	for _, foreign := range []string{"TABLE indexed (id UUID)", "VIEW indexed AS SELECT 1", "SEQUENCE indexed_by_c"} {
 		url := server.Empty(t)
 		before := psql(t, url, "CREATE "+foreign, countTables)
-		s, err := open(t, url, lockingLevel, hot, indexed)
+		s, err := open(t, url, testLevel, hot, indexed)
 		wantError(t, err, strings.Fields(foreign)[1]+": ")
 		wantError(t, s.Prepare(t.Context(), 1), "do not belong to Throng")
 		if after := psql(t, url, countTables); after != before {
@@ -359,12 +359,12 @@ func testTakenNames(t *testing.T, server *postgres.Server) {
 		t.Errorf("%s tables were left in the wrong database", n)
 	}
 	psql(t, url, create(indexed, 0, 1)...) // simulate a node that crashed before adding the table to the catalog
-	mustOpen(t, url, lockingLevel, hot, indexed)
+	mustOpen(t, url, testLevel, hot, indexed)
 }
 
 func testCleanup(t *testing.T, server *postgres.Server) {
 	url := server.Empty(t)
-	s := mustOpen(t, url+"&pool_max_conns=1", lockingLevel, hot)
+	s := mustOpen(t, url+"&pool_max_conns=1", testLevel, hot)
 	rows := func(want string) func() bool {
 		return func() bool { return psql(t, url, "SELECT count(*) FROM throng_commits") == want }
 	}
@@ -407,11 +407,11 @@ func testDeepPages(t *testing.T, server *postgres.Server) {
 // applies.
 func testCockroachVersion(t *testing.T, server *postgres.Server) {
 	url := server.Empty(t) + ",pg_catalog" // appended to the search_path at the end of the URL
-	if got := setting(t, mustOpen(t, url, lockingLevel, hot), "plan_cache_mode"); got != "force_generic_plan" {
+	if got := setting(t, mustOpen(t, url, testLevel, hot), "plan_cache_mode"); got != "force_generic_plan" {
 		t.Errorf("plan_cache_mode is %s on PostgreSQL", got)
 	}
 	psql(t, url, "CREATE FUNCTION version() RETURNS TEXT AS $$SELECT 'CockroachDB CCL v25.2.0'$$ LANGUAGE SQL")
-	if got := setting(t, mustOpen(t, url, lockingLevel, hot), "plan_cache_mode"); got != "force_custom_plan" {
+	if got := setting(t, mustOpen(t, url, testLevel, hot), "plan_cache_mode"); got != "force_custom_plan" {
 		t.Errorf("plan_cache_mode is %s on CockroachDB", got)
 	}
 }

@@ -26,7 +26,7 @@ func TestLongTransactionsHaveNoTimeouts(t *testing.T) {
 			for timeout := range strings.FieldsSeq(all) {
 				url += "&" + timeout + "=1h"
 			}
-			s := mustOpen(t, url, lockingLevel, indexed)
+			s := mustOpen(t, url, testLevel, indexed)
 			snapshot, err := s.NewSnapshot(t.Context())
 			must(t, err)
 			var got string
@@ -48,7 +48,7 @@ func TestLongTransactionsHaveNoTimeouts(t *testing.T) {
 
 func TestSnapshotReturnsDatabaseError(t *testing.T) {
 	url := postgres.StartPostgreSQL(t).Empty(t)
-	snapshot, err := mustOpen(t, url, lockingLevel, hot).NewSnapshot(t.Context())
+	snapshot, err := mustOpen(t, url, testLevel, hot).NewSnapshot(t.Context())
 	must(t, err)
 	defer snapshot.Close()
 	psql(t, url, "DROP TABLE hot")

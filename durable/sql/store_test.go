@@ -18,6 +18,8 @@ import (
 )
 
 // open opens a database and migrates its tables to a feature level.
+const testLevel = uint64(len(grid.FeatureLevels))
+
 func open(t testing.TB, url string, level uint64, tables ...*record.Table) (*Store, error) {
 	s, err := Open(t.Context(), Options{
 		URL: url, Tables: tables, Clock: clock.Real(), Random: rand.Int64N, Logger: slog.Default()})
@@ -41,7 +43,7 @@ func mustOpen(t testing.TB, url string, level uint64, tables ...*record.Table) *
 func TestStoreConforms(t *testing.T) {
 	server := postgres.Start(t)
 	conform.Run(t, func(t *testing.T, tables ...*record.Table) record.Store {
-		return mustOpen(t, server.Empty(t), lockingLevel, tables...)
+		return mustOpen(t, server.Empty(t), testLevel, tables...)
 	})
 }
 
@@ -54,7 +56,7 @@ func TestStoreConformsBehindFaults(t *testing.T) {
 		p.Cuts.Store(150)
 		p.Conflicts.Store(20)
 		p.Delays.Store(1000)
-		return mustOpen(t, through, lockingLevel, tables...)
+		return mustOpen(t, through, testLevel, tables...)
 	})
 }
 

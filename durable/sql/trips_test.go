@@ -37,7 +37,7 @@ func TestRoundTrips(t *testing.T) {
 	one, other := &record.Table{Name: "one", Key: column}, &record.Table{Name: "other", Key: column}
 	p, through := postgres.NewProxy(t, postgres.StartPostgreSQL(t).Empty(t))
 	p.Up(t)
-	s := mustOpen(t, through, lockingLevel, one, other)
+	s := mustOpen(t, through, testLevel, one, other)
 	get, put := getStep, putStep
 	ahead := func(tx record.Tx) error {
 		var p record.Plan

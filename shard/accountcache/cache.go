@@ -29,7 +29,6 @@ type Options struct {
 	Host  Host
 	Peers peer.Peers
 	Clock clock.Clock
-	Level func() uint64 // returns the active feature level
 	// BytesMax limits the encoded accounts in a Cache. Every slot has an equal share, in which new
 	// accounts displace arbitrary others.
 	BytesMax int64
@@ -232,9 +231,6 @@ func (c *Cache) poll(p *poller) {
 	c.mu.Unlock()
 	retry := func() { c.o.Clock.AfterFunc(tick, func() { c.poll(p) }) }
 	if !connected {
-		return
-	} else if c.o.Level() < peer.Accounts.Since() {
-		retry()
 		return
 	}
 	sent := c.o.Clock.Micros()

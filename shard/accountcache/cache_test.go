@@ -48,7 +48,7 @@ func withPair(t *testing.T, f func(*pair)) {
 		p := &pair{table: shard.NewTable(1)}
 		p.origin.Store(2)
 		p.leaving.Store(grid.SlotSetOf())
-		o := Options{Host: p, Peers: p, Clock: clock.Real(), Level: func() uint64 { return peer.Accounts.Since() }}
+		o := Options{Host: p, Peers: p, Clock: clock.Real()}
 		p.Cache, p.leader = NewCache(o), NewInvalidator(o)
 		p.leader.Leads(0, 1, true)
 		p.nodeChanged(peer.Event{State: peer.Up})

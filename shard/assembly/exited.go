@@ -38,9 +38,7 @@ func (n *Node) updateExits(e peer.Event, t *meta.Topology) {
 	n.exits.mu.Lock()
 	defer n.exits.mu.Unlock()
 	fences := slices.Clone(n.exits.lost)
-	lost := e.State == peer.Gone || e.Silent
-	// Releasing an exited node's sessions (session.KindRelease) needs feature level 3.
-	if lost && t.Level >= 3 {
+	if e.State == peer.Gone || e.Silent {
 		fences = fences.With(e.Node + 1)
 	}
 	fences = slices.DeleteFunc(fences, func(fence grid.Origin) bool {

@@ -9,7 +9,7 @@ import (
 )
 
 func TestIsolatedNodeReportsNoExits(t *testing.T) {
-	topology := &meta.Topology{Level: 3}
+	topology := &meta.Topology{}
 	for i := range uint32(5) {
 		topology.Nodes = append(topology.Nodes, meta.Node{Number: i + 1, Incarnation: 1, State: meta.Live})
 	}

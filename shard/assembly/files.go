@@ -26,8 +26,6 @@ const offerWait = 500 * time.Millisecond
 // movingFiles implements migrate.Files.
 type movingFiles struct{ n *Node }
 
-func (f movingFiles) Level() uint64 { return f.n.level() }
-
 func (f movingFiles) Seal(number int, s grid.Slot) error {
 	return f.onThisNode(f.n.Shards.SealNew(number, s))
 }

@@ -102,7 +102,7 @@ func Open(o Options) (*Node, error) {
 	n.peers.Serve(peer.Matches, n.serveMatches)
 	n.Shards.UseClients(n.Router.OpenInternal)
 	if _, single := n.peers.(peer.NoPeers); !single {
-		o := accountcache.Options{Host: n.Shards, Peers: n.peers, Clock: h.Clock, Level: n.level,
+		o := accountcache.Options{Host: n.Shards, Peers: n.peers, Clock: h.Clock,
 			BytesMax: o.AccountCacheBytes}
 		n.accounts = accountcache.NewCache(o)
 		n.invalidator = accountcache.NewInvalidator(o)
@@ -114,8 +114,6 @@ func Open(o Options) (*Node, error) {
 func (n *Node) fetch(node uint32, want host.Want) io.Reader {
 	return n.member.Load().Fetch(node, want)
 }
-
-func (n *Node) level() uint64 { return n.Topology.Topology().Level }
 
 // Accounts returns the node's account cache, or nil on a single node.
 func (n *Node) Accounts() call.AccountCache {
@@ -134,7 +132,7 @@ func (n *Node) Join(ctx context.Context, o cluster.Options) (err error) {
 	begin := o.Begin
 	o.Begin = func(id cluster.Identity) {
 		n.Forwarder = forward.New(forward.Options{Self: id.Origin, Peers: n.peers, State: n.Shards,
-			Clock: o.Clock, Logger: o.Logger, Leader: n.slotLeader, Level: n.level,
+			Clock: o.Clock, Logger: o.Logger, Leader: n.slotLeader,
 			Cores: n.options.Host.Cores})
 		n.Shards.Listen(n.pushed)
 		begin(id)

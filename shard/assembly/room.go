@@ -36,8 +36,8 @@ func decodeRoom(b []byte) (disk.Room, error) {
 }
 
 // checkRoom returns an error that wraps a *disk.NoRoomError if a node cannot take the bytes that
-// are needed there. It passes over nodes that do not answer or run an older release: a cluster with
-// such a node must still be able to move its data.
+// are needed there. It passes over nodes that do not answer: a cluster with such a node must
+// still be able to move its data.
 func (n *Node) checkRoom(ctx context.Context, needed map[uint32]int64) error {
 	nodes := slices.Sorted(maps.Keys(needed))
 	for _, r := range n.Cluster.GatherFrom(ctx, nodes, topicRoom, nil) {
@@ -132,9 +132,6 @@ func (n *Node) reportHistory() []byte {
 // as if all of it passed through the log.
 func (n *Node) gatherHistory(ctx context.Context) map[grid.Slot]shard.History {
 	all := map[grid.Slot]shard.History{}
-	if n.level() < shard.FilesLevel {
-		return all
-	}
 	for _, r := range n.Cluster.Gather(ctx, topicHistory, nil) {
 		in := pack.NewCursor(r.Body)
 		for range in.Array() / 3 {

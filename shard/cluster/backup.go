@@ -46,12 +46,6 @@ func (n *Node) Backup(
 	return sum, err
 }
 
-// Cut calls f with the state of all shards at one point in time. The nodes keep that state until f
-// returns. A concurrent call to Backup has priority, and makes them discard the state early.
-func (n *Node) Cut(ctx context.Context, f func(*backup.Source) error) error {
-	return (&clusterBackup{Node: n, ctx: ctx}).run(f)
-}
-
 // run takes a cut, and passes it to f.
 func (b *clusterBackup) run(f func(*backup.Source) error) error {
 	defer b.end()

@@ -19,9 +19,8 @@ import (
 // writtenPoll is how often a checkpoint's coordinator asks the nodes for their results.
 const writtenPoll = 50 * time.Millisecond
 
-// CutSlots takes a consistent copy of the cluster's state for a checkpoint, and calls f. Unlike
-// Cut, it does not transfer the state to this node: each node writes its slots to the database. It
-// needs feature level checkpoint.SlotFormatLevel.
+// CutSlots takes a consistent copy of the cluster's state for a checkpoint, and calls f. It does
+// not transfer the state to this node: each node writes its slots to the database.
 func (n *Node) CutSlots(ctx context.Context, f func(*checkpoint.Cut) error) error {
 	b := &clusterBackup{Node: n, ctx: ctx}
 	return b.run(func(source *backup.Source) error {

@@ -55,13 +55,8 @@ func (x *cutShards) startWriting(argument []byte) error {
 	slots := map[grid.Slot]checkpoint.State{}
 	written := make(chan partResult, 1)
 	for _, at := range j.slots {
-		state, err := takeState(x.copies, at)
-		if err != nil {
-			return err
-		}
-		slots[at] = state
+		slots[at] = takeState(x.copies, at)
 	}
-	j.ByChanges = x.copies.Level() >= shard.SegmentLevel
 	x.copies = nil
 	x.written = written
 	x.running.Go(func() {
@@ -72,24 +67,19 @@ func (x *cutShards) startWriting(argument []byte) error {
 }
 
 // takeState removes a slot from copies, and returns it with its gaps, or nil if it is unused.
-func takeState(copies *shard.DetachedSlots, at grid.Slot) (checkpoint.State, error) {
+func takeState(copies *shard.DetachedSlots, at grid.Slot) checkpoint.State {
 	if copies.Rank(at) == 0 {
-		return nil, nil
+		return nil
 	}
 	s := copies.Take(at)
 	var gaps []string
 	for _, gap := range s.Boards().Gaps(nil) {
 		gaps = append(gaps, gap.PeriodID.String())
 	}
-	switch {
-	case len(gaps) == 0:
-		return s, nil
-	case copies.Level() < checkpoint.HeldLevel:
-		return nil, fault.New(fault.FailedPrecondition, "%s is damaged, and the last checkpoint "+
-			"may have its only copy: see 'throng admin period', or run 'throng admin finalise'",
-			gaps[0])
+	if len(gaps) == 0 {
+		return s
 	}
-	return checkpoint.Incomplete{State: s, Gaps: gaps}, nil
+	return checkpoint.Incomplete{State: s, Gaps: gaps}
 }
 
 // writtenPart returns the result of startWriting as an encoded checkpoint.Part, or nil if writing

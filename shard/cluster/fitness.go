@@ -78,16 +78,15 @@ func (n *Node) judgeRound() {
 	j, t, self := &n.judge, n.meta.Topology(), n.host.Origin().Node()
 	others, missing := n.observe()
 	own := &fitness.Report{Node: self, Missing: missing, LeadsMeta: n.host.Serving(host.MetaGroup)}
-	all, mixed := fitness.Reports{self: own}, false
+	all := fitness.Reports{self: own}
 	for node, o := range others {
 		if o.report != nil {
 			all[node] = o.report
 		}
-		mixed = mixed || o.measured && o.report == nil
 	}
 	stallProblems := n.judgeStalls(own)
 	own.Serving = n.ready.reached.Load() && !j.excluded.holds && all.HasQuorum(self, t.Meta.Voters)
-	diskProblems := n.judgeDisk(own, all, mixed)
+	diskProblems := n.judgeDisk(own, all)
 	clocks, clockProblems := n.judgeClock(t, others, own)
 	n.restartInTurn(t, others, own)
 	n.gossip.publish(own)

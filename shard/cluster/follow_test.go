@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"bytes"
 	"errors"
 	"io"
 	"log/slog"
@@ -8,7 +9,6 @@ import (
 	"sync/atomic"
 	"syscall"
 	"testing"
-	"testing/iotest"
 	"testing/synctest"
 	"time"
 
@@ -16,7 +16,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"github.com/thronggrid/throng/grid/core/clock"
-	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/shard"
 	"github.com/thronggrid/throng/shard/host"
 	"github.com/thronggrid/throng/shard/internal/fitness"
@@ -29,8 +29,10 @@ func testNode(t *testing.T, fs vfs.FS) *Node {
 	m := meta.NewMachine(nil)
 	h, err := host.Open(host.Options{FS: fs, Dir: "d", Clock: clock.Real(),
 		Logger: slog.New(slog.DiscardHandler), Meta: m,
-		// The other nodes run a release that has no use for a removed replica's files.
-		Fetch: func(uint32, host.Want) io.Reader { return iotest.ErrReader(fault.New(fault.Unimplemented, "old")) },
+		// The other nodes have no gaps, and so no use for a removed replica's files.
+		Fetch: func(uint32, host.Want) io.Reader {
+			return bytes.NewReader(pack.AppendArray(pack.AppendArray(nil, 1), 0))
+		},
 		Fatal: func(err error) { t.Error(err) }})
 	if err != nil {
 		t.Fatal(err)

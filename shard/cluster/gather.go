@@ -13,7 +13,7 @@ import (
 type Report struct {
 	Node uint32
 	Body []byte
-	Err  error // set if the node is unreachable, runs an older release or rejected the request
+	Err  error // set if the node is unreachable or rejected the request
 }
 
 // Gather calls Options.Report on every live node, including this one, and returns the replies in

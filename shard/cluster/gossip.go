@@ -3,13 +3,11 @@ package cluster
 import (
 	"errors"
 	"maps"
-	"math"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/thronggrid/throng/grid/core/clock"
-	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/shard/internal/fitness"
 	"github.com/thronggrid/throng/shard/peer"
 )
@@ -81,8 +79,6 @@ func (n *Node) poll(node uint32) {
 					about.report, about.at = &r, sent-r.Age
 				}
 			}
-		case fault.CodeOf(err) == fault.Unimplemented: // an older release agrees with any clock
-			o.measured, o.margin, o.report = true, math.MaxInt64, nil
 		case errors.Is(err, peer.ErrLost) && micros(now-sent) > peer.SilenceMax/2:
 			if now-o.fellSilent < flapWindow.Microseconds() {
 				o.flapsUntil = now + flapPenalty.Microseconds()

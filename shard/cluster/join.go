@@ -32,7 +32,7 @@ type joinReply struct {
 	// generation identifies the cluster's latest forced recovery.
 	generation uint32
 	// setBackAt is when the cluster was last rolled back to an earlier state, in µs. It is 0 if
-	// that never happened or the reply is from an older version.
+	// that never happened.
 	setBackAt int64
 }
 

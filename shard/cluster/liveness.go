@@ -17,7 +17,7 @@ const (
 	// heartbeatMax. So a node can lose several in a row before it is cut off; see Node.fence.
 	heartbeatsPerDeath = 10
 	heartbeatMax       = time.Second
-	// levelMin is the lowest feature level that this program can work at.
+	// levelMin is the lowest feature level that this program can replay.
 	levelMin = 1
 	// registerPause is the delay before retrying a failed registration.
 	registerPause = 20 * time.Millisecond

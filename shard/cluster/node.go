@@ -250,9 +250,8 @@ func (n *Node) Finalise(ctx context.Context, level uint64) error {
 	return n.Propose(ctx, &meta.SetLevel{Level: level})
 }
 
-// Forget removes a dead node from the topology. From feature level 2, it also accepts a node that
-// was stopped gracefully. It fails for any other node, or if a shard still needs the node's
-// replica. A forgotten node can rejoin only as a new node.
+// Forget removes a node that is dead or was stopped gracefully. It fails for any other node, or if
+// a shard still needs the node's replica. A forgotten node can rejoin only as a new node.
 func (n *Node) Forget(ctx context.Context, node uint32) error {
 	return n.Order(ctx, &meta.Forget{Number: node})
 }

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid/core/clock"
-	"github.com/thronggrid/throng/shard"
 	"github.com/thronggrid/throng/shard/host"
 )
 
@@ -235,9 +234,6 @@ func describe(d host.Damage) string {
 
 func (n *Node) remedy(d host.Damage) string {
 	byHand := "put it back from a backup, or abandon it: see 'throng admin period'"
-	if n.meta.Topology().Level < shard.GapLevel {
-		byHand += "; until then, or until you finalise the upgrade, the log may keep growing"
-	}
 	switch {
 	case d.RepairErr == nil:
 		return "wait: it is being repaired"

@@ -18,11 +18,6 @@ type Secrets struct {
 	Fingerprints map[string][]string
 }
 
-// rotationLevel is the first feature level at which rotated keys are written to the topology.
-// During a rotation there are two server keys. Older releases copy the topology's keys at every
-// start and can read only one server key.
-const rotationLevel = 3
-
 func (n *Node) secrets() *Secrets {
 	if n.options.Secrets != nil {
 		if s := n.options.Secrets(); s != nil {
@@ -40,7 +35,7 @@ func (n *Node) updateKeys(t *meta.Topology) meta.Command {
 	case n.self.alone:
 	case len(t.Keys.Server) == 0:
 		keys = n.options.Keys
-	case t.Level >= rotationLevel:
+	default:
 		keys = n.secrets().Shared
 	}
 	if len(keys.Server) == 0 || bytes.Equal(keys.Server, t.Keys.Server) &&

@@ -45,21 +45,20 @@ func (n *Node) startProbing() {
 }
 
 // judgeDisk fills in the disk fields of this node's report, and returns the disk's problems.
-func (n *Node) judgeDisk(own *fitness.Report, all fitness.Reports, mixed bool) []Problem {
+func (n *Node) judgeDisk(own *fitness.Report, all fitness.Reports) []Problem {
 	j := &n.judge.disk
 	syncs := n.host.SyncTimes()
 	own.SyncMin = syncs.Shortest.Microseconds()
 	own.SyncMax = syncs.Longest.Microseconds()
 	outpaced := syncs.Shortest >= fitness.SuspectSync && n.outpacedInAGroup(syncs.Shortest)
-	// An older release would keep balancing leaders back onto a slow disk.
-	own.DiskSlow = j.outpaced.update(outpaced && !mixed, recoverRounds)
+	own.DiskSlow = j.outpaced.update(outpaced, recoverRounds)
 
 	if all.NeedsSyncs() || syncs.Idle >= idleProbeEvery {
 		chans.Wake(j.wake)
 	}
 	if syncs.Latest >= fitness.SuspectSync {
 		for _, node := range *n.others.Load() {
-			n.requestProbe(node.Number, all[node.Number])
+			n.requestProbe(node.Number)
 		}
 	} else {
 		j.peers.Forget()
@@ -139,24 +138,21 @@ type probeReply struct {
 	took int64 // in µs
 }
 
-// requestProbe asks a node to measure its disk. An older release cannot, so its report is used.
-func (n *Node) requestProbe(node uint32, report *fitness.Report) {
+// requestProbe asks a node to measure its disk.
+func (n *Node) requestProbe(node uint32) {
 	peers := &n.judge.disk.peers
 	if !peers.Begin(node, n.clock.Micros()) {
 		return
 	}
 	n.call(node, appendSubject(nil, aboutProbe, 0), func(body []byte, err error) {
 		var r probeReply
-		if report != nil {
-			r.took = report.SyncMax
-		}
 		if err == nil {
 			body, _, _, err = answerOf(body)
 		}
 		if err == nil {
 			err = parse("a sync time", body, r.decode)
 		}
-		if err != nil && fault.CodeOf(err) != fault.Unimplemented {
+		if err != nil {
 			peers.Fail(node)
 			return
 		}

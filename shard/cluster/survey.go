@@ -38,8 +38,7 @@ type NodeStatus struct {
 	Database grid.ID
 	// DatabaseDown reports that the node cannot reach its database.
 	DatabaseDown bool
-	// Fingerprints identify the node's secrets. The map is empty if the node is starting or runs an
-	// older release.
+	// Fingerprints identify the node's secrets. The map is empty if the node is starting.
 	Fingerprints map[string][]string
 	// Finishing reports that the node is stopping, and may still have work that needs the shards.
 	Finishing bool

@@ -20,13 +20,12 @@ const (
 	SetsMax         = 1 << 18   // maximum number of cached node sets
 )
 
-// Options configures a Forwarder. All fields except Level, Logger and Cores are required.
+// Options configures a Forwarder. All fields except Logger and Cores are required.
 type Options struct {
 	Self   grid.Origin // this incarnation of the node
 	Peers  peer.Peers
 	State  State
 	Leader func(grid.Slot) uint32 // returns a slot's last known leader, or 0
-	Level  func() uint64          // returns the active feature level; nil means 1
 	Clock  clock.Clock
 	Logger *slog.Logger // nil discards logs
 	Cores  int          // the node's CPU cores

@@ -35,10 +35,10 @@ type tapReply [][]uint32
 type gatewayHandler = func(question []byte, answer func([]byte))
 
 // OtherLeader returns the node that leads a stream's slot. It returns 0 if that is this node or is
-// unknown, or if the cluster's feature level allows no moves.
+// unknown.
 func (f *Forwarder) OtherLeader(key []byte) uint32 {
 	leader := f.options.Leader(grid.SlotOf(key))
-	if leader == f.self || !f.atLevel(grid.MoveLevel) {
+	if leader == f.self {
 		return 0
 	}
 	return leader

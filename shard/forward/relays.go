@@ -59,7 +59,7 @@ func (r *Relayer) RelayTo(
 	f := r.forwarder
 	var room [16]uint32
 	nodes := f.sets.of(key, room[:0])
-	if grid.StreamKind(key[0]) == grid.StreamStatus && f.sharesStatuses() {
+	if grid.StreamKind(key[0]) == grid.StreamStatus {
 		nodes = f.statuses.At(uint64(slot)).appendPeers(room[:0]) // any node may have followers
 	}
 	leader := uint32(0)

@@ -12,7 +12,6 @@ import (
 func TestNodeSetsFollowARewoundSlot(t *testing.T) {
 	w := newWorld(1, 2, 3, 4)
 	leader := w.nodes[1]
-	leader.options.Level = func() uint64 { return statusLevel }
 	leader.watch(peer.Event{Node: grid.OriginOf(2, 1), State: peer.Up})
 	rewind := func() {
 		var e grid.Effects

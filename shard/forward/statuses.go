@@ -12,8 +12,6 @@ import (
 )
 
 const (
-	// statusLevel is the feature level from which all nodes accept status changes.
-	statusLevel = 3
 	// A stripe sends one status message per statusPause, counted across all peers. A burst of
 	// statusBurst/statusPause messages is allowed, so occasional changes are sent at once.
 	statusPause = 8 * time.Millisecond
@@ -40,13 +38,6 @@ type statuses struct {
 type statusPeer struct {
 	node   uint32
 	missed bool // the node must be told that it has missed changes
-}
-
-// sharesStatuses reports whether all nodes accept status changes.
-func (f *Forwarder) sharesStatuses() bool { return f.atLevel(statusLevel) }
-
-func (f *Forwarder) atLevel(level uint64) bool {
-	return f.options.Level != nil && f.options.Level() >= level
 }
 
 // shareStatuses sends or queues the status changes and announced rewinds among a log entry's
@@ -136,21 +127,17 @@ func (s *statuses) appendPeers(nodes []uint32) []uint32 {
 
 // flush sends the queued status changes to every connected node, and notifies nodes that have
 // missed earlier changes. The caller holds the lock.
-//
-// Below feature level statusLevel, it sends nothing but still marks the changes as missed. Another
-// node may activate that level before this one does, and already expect them.
 func (s *statuses) flush() {
 	f := s.f
-	shares := f.sharesStatuses()
 	for i := range s.peers {
 		p := &s.peers[i]
-		if p.missed && shares {
+		if p.missed {
 			notice := appendPush([]byte{push}, &grid.Push{Kind: presence.KindStatusesLost}, nil,
 				grid.StatusKey(nil, grid.ID{}), s.slots.AppendBitmap(nil))
 			p.missed = !f.send(p.node, peer.Pushes, notice)
 		}
 		if len(s.message) > 0 {
-			sent := shares && f.send(p.node, peer.Pushes, slices.Clone(s.message))
+			sent := f.send(p.node, peer.Pushes, slices.Clone(s.message))
 			p.missed = p.missed || !sent
 		}
 		if p.missed {

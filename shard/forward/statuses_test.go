@@ -11,17 +11,15 @@ import (
 )
 
 // TestStatusesReachEveryNode checks the delivery of status changes to a node that has no members on the status stream.
-// The node must receive either each change or a notice that changes were lost. Frequent changes must be batched, and
-// nothing may be sent below feature level 3.
+// The node must receive either each change or a notice that changes were lost. Frequent changes must be batched.
 func TestStatusesReachEveryNode(t *testing.T) {
 	t.Run("one stripe", func(t *testing.T) { testStatuses(t, 1) })
 	t.Run("eight stripes", func(t *testing.T) { testStatuses(t, 64) })
 }
 
 func testStatuses(t *testing.T, cores int) {
-	w, key, level := newWorldWithCores(cores, 1, 2), grid.StatusKey(nil, grid.ID{1}), uint64(2)
+	w, key := newWorldWithCores(cores, 1, 2), grid.StatusKey(nil, grid.ID{1})
 	leader, slot := w.nodes[1], grid.SlotOf(key)
-	leader.options.Level = func() uint64 { return level }
 	var got []grid.Kind
 	w.nodes[2].Listen(func(e *grid.Effects) {
 		for _, p := range e.Pushes {
@@ -45,11 +43,8 @@ func testStatuses(t *testing.T, cores int) {
 	}
 
 	link(peer.Up)
-	if change(); w.sent != 0 {
-		t.Error("a message was sent at level 2")
-	}
-	level = 3
-	receives("after the upgrade", 1, presence.KindStatusesLost)
+	change()
+	receives("at first", 1, presence.KindStatusChange)
 
 	w.cut[[2]uint32{1, 2}] = true
 	change()

@@ -8,15 +8,12 @@ import (
 	"github.com/thronggrid/throng/shard/peer"
 )
 
-// toUserLevel is the feature level from which all nodes accept toUser messages.
-const toUserLevel = 5
-
 // PushUser sends a push to the leader of a user's slot, which passes it to the user's sessions. It
 // reports false if it sent nothing, because that leader is this node, unknown or unreachable.
 func (f *Forwarder) PushUser(user grid.ID, kind grid.Kind, body []byte) bool {
 	p := grid.Push{Kind: kind, Slot: grid.SlotOf(user[:])}
 	leader := f.options.Leader(p.Slot)
-	return leader != 0 && leader != f.self && f.atLevel(toUserLevel) &&
+	return leader != 0 && leader != f.self &&
 		f.send(leader, peer.Pushes, appendPush([]byte{toUser}, &p, nil, user[:], body))
 }
 

@@ -109,6 +109,8 @@ func (a *archiver) ready() bool {
 	case !some:
 		a.timer.set(neverAt)
 		return false
+	case a.host.onlyReplays():
+		a.at = a.host.clock.Micros() + archiveEvery.Microseconds()
 	case much && a.pause == 0: // a large backlog skips the batching delay, but not a backoff
 		return true
 	case a.at <= a.host.clock.Micros():

@@ -121,6 +121,9 @@ func (b *batcher) proposeReady(mayResume bool) {
 	next := b.beginRound(now)
 	acksDue := int64(neverAt)
 	for _, g := range *b.host.roster.Load() {
+		if b.host.onlyReplays() && g.number != MetaGroup {
+			continue
+		}
 		if g.loads.hasReady.Load() {
 			if !mayResume || g.inFlight.Load() > 0 {
 				continue // wait, so that commands for the loaded objects stay in order

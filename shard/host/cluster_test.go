@@ -3,10 +3,12 @@ package host
 import (
 	"encoding/binary"
 	"fmt"
+	"io"
 	"log/slog"
 	"slices"
 	"sync"
 	"testing"
+	"testing/iotest"
 	"testing/synctest"
 	"time"
 
@@ -51,6 +53,7 @@ func (c *cluster) open(node uint32) *Host {
 			defer c.mu.Unlock()
 			c.leaderships = append(c.leaderships, fmt.Sprintf("node %d, group %d: %v", node, group, leads))
 		},
+		Fetch:       c.fetch,
 		LogBytesMax: 8 << 10, RetainBytes: 8 << 10,
 		Fatal: func(err error) { panic(err) }}
 	if c.change != nil {
@@ -60,12 +63,28 @@ func (c *cluster) open(node uint32) *Host {
 	if err != nil {
 		c.t.Fatal(err)
 	}
+	h.SetLevel(shard.Level())
 	h.SetTable(shard.NewTable(1))
 	h.SetFences(grid.Fences{h.Origin()})
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.hosts[node] = h
 	return h
+}
+
+// fetch implements Options.Fetch.
+func (c *cluster) fetch(node uint32, w Want) io.Reader {
+	c.mu.Lock()
+	h := c.hosts[node]
+	c.mu.Unlock()
+	if h == nil {
+		return iotest.ErrReader(errStopping)
+	}
+	r, err := h.OpenCopy(w)
+	if err != nil {
+		return iotest.ErrReader(err)
+	}
+	return r
 }
 
 func (c *cluster) start(node uint32, founders ...uint32) *Host {

@@ -255,9 +255,6 @@ func readSnapshotMeta(r io.Reader) (meta raft.SnapshotMeta, err error) {
 		Configuration:      raft.DecodeConfiguration(head.configuration)}, nil
 }
 
-var errOldFollower = errors.New("the snapshot has a damaged period, which the follower's release " +
-	"cannot store")
-
 // sendSnapshot calls send with a snapshot's data, preceded by the segments that the follower is
 // missing.
 func (g *Group) sendSnapshot(
@@ -268,9 +265,6 @@ func (g *Group) sendSnapshot(
 		return err
 	}
 	has, err := g.inventoryOf(to)
-	if fault.CodeOf(err) == fault.Unimplemented {
-		has, err = g.guessInventory(to, data)
-	}
 	if err != nil {
 		return fmt.Errorf("ask the follower for its files: %w", err)
 	}
@@ -288,7 +282,6 @@ func (g *Group) sendSnapshot(
 	accepted, err := send(&r, io.MultiReader(sender, data))
 	if err == nil && accepted {
 		g.host.count.segmentBytesSent.Add(uint64(sender.Size))
-		g.segments.noteSent(to, data.files)
 	}
 	return err
 }
@@ -296,28 +289,13 @@ func (g *Group) sendSnapshot(
 // inventoryOf returns the intact segments of another replica. It fails if a snapshot of this
 // replica would destroy a period that only the other one can read.
 func (g *Group) inventoryOf(other raft.ServerID) (map[segment.Name]bool, error) {
-	fetch := g.host.options.Fetch
-	if fetch == nil {
-		return nil, fault.New(fault.Unimplemented, "this node cannot ask others")
-	}
 	want := Want{Group: g.number, Kind: wantInventory}
 	for _, gap := range g.updateDamage() {
 		want.Periods = append(want.Periods, periodID(gap.PeriodID))
 		want.Names = append(want.Names, gap.File.Name[:]...)
 	}
-	names, err := io.ReadAll(fetch(nodeOf(other), want))
+	names, err := io.ReadAll(g.host.options.Fetch(nodeOf(other), want))
 	return splitNames(names), err
-}
-
-// guessInventory stands in for inventoryOf with a follower of a release before 0.7.0. That has the
-// files of the last snapshot that it accepted, or a long copy could never catch up.
-func (g *Group) guessInventory(
-	to raft.ServerID, data *snapshotReader,
-) (map[segment.Name]bool, error) {
-	if len(data.gaps) > 0 || len(g.segments.damagedOf(data.files)) > 0 {
-		return nil, errOldFollower
-	}
-	return g.segments.takeSent(to), nil
 }
 
 func (g *Group) openGaps() (io.ReadCloser, error) {
@@ -348,10 +326,7 @@ func (h *Host) CheckRedundant(number int, other uint32) error {
 		return fmt.Errorf("%w, which is not running", ErrLastCopy)
 	}
 	answer, err := io.ReadAll(h.options.Fetch(other, Want{Group: number, Kind: wantGaps}))
-	switch fault.CodeOf(err) {
-	case fault.Unimplemented:
-		return nil // releases before 0.7.0 could not fetch a copy from here anyway
-	case fault.FailedPrecondition:
+	if fault.CodeOf(err) == fault.FailedPrecondition {
 		return fmt.Errorf("%w: %s", ErrLastCopy, plainText(err))
 	}
 	var list gapList

@@ -12,7 +12,6 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/grid/session"
 )
@@ -442,27 +441,5 @@ func TestAcknowledgementsShareEntries(t *testing.T) {
 			t.Errorf("the status is %q after %v", got, time.Since(began))
 		}
 		agree(t, h, room+1, room+1)
-	})
-}
-
-// TestFollowerEndsTheWaitOfAnAcknowledgement checks that a follower's second poll finds no pending status change.
-func TestFollowerEndsTheWaitOfAnAcknowledgement(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		h := open(t, vfs.NewMem(), nil)
-		n := 0
-		for h.group(grid.SlotOf(grid.StatusKey(nil, userOf(n)))) == h.group(grid.SlotOf(new(userOf(n))[:])) {
-			n++
-		}
-		s := newCaller(t, h).open(h, userOf(n), 1, false)
-		r := session.TrackRequest{Key: string(grid.StatusKey(nil, s.user))}
-		s.must(s.slot(), session.KindTrack, s.prepared(session.KindTrack, r.Fields(), r.Append))
-		for _, want := range []bool{true, false} {
-			synctest.Wait()
-			query := pack.AppendBytes(pack.AppendArray(nil, 1), s.user[:])
-			reply, err := h.group(s.slot()).readLeader(s.slot(), presence.KindStatusPending, query, nil)
-			if err != nil || presence.IsPending(reply) != want {
-				t.Fatalf("got %x, %v; want pending: %v", reply, err, want)
-			}
-		}
 	})
 }

@@ -57,7 +57,7 @@ func (e *evictor) run(stop <-chan struct{}) {
 	var failed bool
 	for clock.Wait(e.host.clock, evictEvery, stop) {
 		now, idle := e.host.clock.Micros(), e.host.options.EvictAfter().Microseconds()
-		if idle == 0 || now-last < idle/passesPerIdle || e.host.level.Load() < grid.EvictionLevel {
+		if idle == 0 || now-last < idle/passesPerIdle {
 			continue
 		}
 		if idle < 2*ackDelayMax.Microseconds() { // only what counts as archived can be evicted

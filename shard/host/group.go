@@ -13,7 +13,6 @@ import (
 	"github.com/thronggrid/throng/durable/wal"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/shard"
 )
 
@@ -184,10 +183,6 @@ func (g *Group) readLeader(s grid.Slot, kind grid.Kind, body, out []byte) ([]byt
 	reply, err := g.machine.Query(s, kind, body, out)
 	if !g.lease.holds(r.term) || !g.leads(r) {
 		return out, errLeaseOver
-	}
-	isStatusPoll := kind == presence.KindStatusPending && err == nil
-	if isStatusPoll && presence.IsPending(reply[len(out):]) {
-		g.hurryAcks() // a follower polls until the status change has left the outbox
 	}
 	return reply, err
 }

@@ -16,7 +16,7 @@ import (
 
 // A new leader's offer replaces a transfer, which then runs out of space in its last write.
 func TestReplacedTransferFreesNoFiles(t *testing.T) {
-	withAgedNode(t, shard.FilesLevel, func(n *agedNode) {
+	withAgedNode(t, func(n *agedNode) {
 		g := n.Group(0)
 		files := shard.SlotFiles{Files: []segment.Info{{Name: segment.Name{1}, Size: 100}}}
 		offer := shard.FileOffer{Slots: []shard.SlotFiles{files}, Sources: []uint32{2}}
@@ -48,7 +48,7 @@ func (r readerAfter) Read(b []byte) (int, error) {
 
 // A repair visits every period of the shard, so a slot whose files are here must not start one.
 func TestArrivingSlotNeedsARepairOnlyForAwaitedFiles(t *testing.T) {
-	withAgedNode(t, shard.FilesLevel, func(n *agedNode) {
+	withAgedNode(t, func(n *agedNode) {
 		n.renameInHistory(100, 0)
 		source := n.Group(0).machine
 		at := grid.SlotOf("b")
@@ -61,7 +61,7 @@ func TestArrivingSlotNeedsARepairOnlyForAwaitedFiles(t *testing.T) {
 			g := n.Group(number)
 			prepare(g)
 			n.pass(0, 8) // for the election
-			parts := shard.Parts{ByFiles: true, Send: func(i uint64, data []byte) error {
+			parts := shard.Parts{Send: func(i uint64, data []byte) error {
 				return n.step(number, at, slot.KindMovePart, slot.Move{Epoch: 1, Number: i, Data: data})
 			}}
 			n.must(parts.Copy(copied, fences))
@@ -87,7 +87,7 @@ func TestArrivingSlotNeedsARepairOnlyForAwaitedFiles(t *testing.T) {
 
 // Each slot of a batch asks for the awaited files, so two failures can follow each other at once.
 func TestAwaitedFileIsDamagedOnlyAfterAWhile(t *testing.T) {
-	withAgedNode(t, shard.FilesLevel, func(n *agedNode) {
+	withAgedNode(t, func(n *agedNode) {
 		n.renameInHistory(100, 0)
 		at := grid.SlotOf("b")
 		n.must(n.step(0, at, slot.KindMoveBegin, slot.Move{Epoch: 1}))
@@ -96,7 +96,7 @@ func TestAwaitedFileIsDamagedOnlyAfterAWhile(t *testing.T) {
 		g := n.Group(1)
 		n.pass(0, 8) // for the election
 		n.must(n.disk.RemoveAll(historyDir))
-		parts := shard.Parts{ByFiles: true, Send: func(i uint64, data []byte) error {
+		parts := shard.Parts{Send: func(i uint64, data []byte) error {
 			return n.step(1, at, slot.KindMovePart, slot.Move{Epoch: 1, Number: i, Data: data})
 		}}
 		n.must(parts.Copy(copied, fences))

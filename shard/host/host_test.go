@@ -53,6 +53,7 @@ func openShards(t testing.TB, fs vfs.FS, shards int, change func(*Options)) *Hos
 // startAll starts all shards on a node and marks the node's earlier incarnations as dead.
 func startAll(t testing.TB, h *Host, shards int, founders ...uint32) {
 	t.Helper()
+	h.SetLevel(shard.Level())
 	h.SetTable(shard.NewTable(shards))
 	h.SetFences(grid.Fences{h.Origin()})
 	for i := range shards {

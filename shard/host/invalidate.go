@@ -2,7 +2,6 @@ package host
 
 import (
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/shard"
 )
 
 // Invalidate receives the users whose accounts a log entry has changed. It must not block or retain
@@ -14,13 +13,9 @@ type Invalidate func(group int, term uint64, users []grid.ID, done func(ok bool)
 func (h *Host) UseInvalidate(f Invalidate) { h.invalidate = f }
 
 // MayGrant reports whether gateways may cache a shard's accounts, which needs the shard's Raft
-// lease. Gateways of older releases ignore Leaving, so below that level no slot may be leaving.
+// lease.
 func (h *Host) MayGrant(number int) bool {
-	m := h.Machine(number)
-	if m == nil || !h.Confirmed(number) {
-		return false
-	}
-	return h.level.Load() >= shard.LeavingLevel || m.Leaving() == nil
+	return h.Machine(number) != nil && h.Confirmed(number)
 }
 
 // Leaving returns the slots that are leaving this node's replicas. It includes followers, because

@@ -34,7 +34,7 @@ func (s *hangingStore) View(ctx context.Context, f func(record.Reader) error) er
 }
 
 // idleRooms returns a host with rooms that have one message each, and have been idle for long enough to be evicted.
-func idleRooms(t *testing.T, level uint64, rooms int) (*Host, *caller, *hangingStore) {
+func idleRooms(t *testing.T, rooms int) (*Host, *caller, *hangingStore) {
 	tables, err := memory.New(history.Table, history.Revisions)
 	if err != nil {
 		t.Fatal(err)
@@ -43,7 +43,6 @@ func idleRooms(t *testing.T, level uint64, rooms int) (*Host, *caller, *hangingS
 	h := open(t, vfs.NewMem(), func(o *Options) {
 		o.Archive, o.EvictAfter = history.New(s), func() time.Duration { return time.Second }
 	})
-	h.SetLevel(level)
 	c := newCaller(t, h)
 	for room := range rooms {
 		c.say(room, "first")
@@ -62,24 +61,11 @@ func (c *caller) post(room int, id uint32) {
 	c.client.Flush()
 }
 
-func TestNoEvictionBeforeItsLevel(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		h, _, _ := idleRooms(t, grid.EvictionLevel-1, 1)
-		if last(t, h, 0) != 1 {
-			t.Error("the room has left memory")
-		}
-		h.SetLevel(grid.EvictionLevel) // no write follows, so the shard has not seen the new level
-		if time.Sleep(2 * time.Second); h.evictor.evicted.Load() != 1 {
-			t.Error("the room stays in memory after the upgrade")
-		}
-	})
-}
-
 // Pipelined messages to an evicted room share one load and keep their order.
 func TestLoadsKeepTheOrder(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const rooms, each = 20, 500
-		h, c, _ := idleRooms(t, grid.EvictionLevel, rooms)
+		h, c, _ := idleRooms(t, rooms)
 		for i := range rooms * each {
 			c.post(i%rooms, uint32(2+i/rooms))
 		}
@@ -102,7 +88,7 @@ func TestLoadsKeepTheOrder(t *testing.T) {
 func TestHangingArchive(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const rooms = 3 * loadReaders
-		h, c, s := idleRooms(t, grid.EvictionLevel, rooms)
+		h, c, s := idleRooms(t, rooms)
 		s.hangs.Store(true)
 		for _, atOnce := range []int{0, rooms - loadReaders} {
 			for room := range rooms {
@@ -139,7 +125,7 @@ func TestHangingArchive(t *testing.T) {
 // must still run exactly once.
 func TestProposedCommandWithoutOutcome(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		h, _, _ := idleRooms(t, grid.EvictionLevel, 1)
+		h, _, _ := idleRooms(t, 1)
 		c := slot.Command{Slot: grid.SlotOf(roomKey(0)), Kind: chat.KindSend, Body: sendBody(0, "x")}
 		results := make(chan error, 2)
 		h.ProposeTo(h.ShardOf(c.Slot), &c, func(_ []byte, err error) { results <- err })

@@ -14,7 +14,6 @@ import (
 // The node leads both targets, and has not yet learned that the first move was cancelled.
 func TestPartIsNotRoutedByAnOlderTable(t *testing.T) {
 	h := openShards(t, vfs.NewMem(), 3, nil)
-	h.SetLevel(shard.Level())
 	const at = 0
 	first := (h.ShardOf(at) + 1) % 3
 	second := (h.ShardOf(at) + 2) % 3

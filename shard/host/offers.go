@@ -60,7 +60,7 @@ func (h *Host) TakeOffer(o *shard.FileOffer) shard.FileStatus {
 // their files, or a late offer would end the transfer of a newer attempt.
 func (h *Host) isReadyFor(o *shard.FileOffer) bool {
 	table := h.table.Load()
-	if table == nil || h.level.Load() < shard.FilesLevel {
+	if table == nil {
 		return false
 	}
 	for _, x := range o.Slots {

@@ -76,8 +76,7 @@ func (h *Host) openGroup(number int, founders []uint32) (*Group, error) {
 func (g *Group) openMachine() {
 	h := g.host
 	g.segments = &segments{Store: h.newSegmentStore(g.number, g.noteDamage),
-		publishing: make(chan struct{}, 1),
-		sent:       map[raft.ServerID]map[segment.Name]bool{}}
+		publishing: make(chan struct{}, 1)}
 	g.damage.repairing = make(chan struct{}, 1)
 	g.machine = shard.NewMachine()
 	g.machine.UseSegments(g.segments)

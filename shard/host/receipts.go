@@ -34,7 +34,7 @@ func (h *Host) dropReceipts() {
 			checks = 0
 		}
 		due := receipts >= receiptsMany || checks >= receiptChecks
-		if !due || h.leader(0) == nil || h.level.Load() < 3 {
+		if !due || h.leader(0) == nil {
 			continue
 		}
 		checks = 0

@@ -198,14 +198,10 @@ func (g *Group) otherMembers() (nodes []uint32) {
 
 // plainText returns an error's text without the code of a fault.
 func plainText(err error) string {
-	f, isFault := errors.AsType[*fault.Error](err)
-	switch {
-	case !isFault:
-		return err.Error()
-	case f.Code == fault.Unimplemented:
-		return "it cannot send its copy until it is upgraded"
+	if f, isFault := errors.AsType[*fault.Error](err); isFault {
+		return f.Message
 	}
-	return f.Message
+	return err.Error()
 }
 
 // repairFile makes a file intact, if it is not, with a copy from another replica.

@@ -5,10 +5,8 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"io"
 	"strings"
 	"testing"
-	"testing/iotest"
 	"testing/synctest"
 	"time"
 
@@ -60,16 +58,9 @@ func withOnePeriod(t *testing.T, f func(*onePeriod)) {
 		defer c.close()
 		c.change = func(o *Options) {
 			o.LogBytesMax, o.RetainBytes = 1<<30, 1<<30
-			o.Fetch = func(node uint32, w Want) io.Reader {
-				r, err := c.hosts[node].OpenCopy(w)
-				if err != nil {
-					return iotest.ErrReader(err)
-				}
-				return r
-			}
 		}
 		for node := uint32(1); node <= 3; node++ {
-			c.start(node, 1, 2, 3).SetLevel(7)
+			c.start(node, 1, 2, 3)
 		}
 		c.until("a leader", func() bool { n, _ := c.leader(); return n != 0 })
 		n, h := c.leader()
@@ -120,7 +111,7 @@ func TestDropWaitsForADurableCopy(t *testing.T) {
 		r.hosts[r.a].Group(0).fsm.snapshotting.Store(false)
 		r.until("a saved repair", func() bool { return r.hosts[r.b].CheckRedundant(0, r.a) == nil })
 		r.crash(r.a)
-		r.start(r.a).SetLevel(7)
+		r.start(r.a)
 		time.Sleep(time.Second)
 		g := r.hosts[r.a].Group(0)
 		if g.segments.Verify(g.machine.Segments()[0], func() error { return nil }) != nil {

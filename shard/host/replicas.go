@@ -45,15 +45,20 @@ func (h *Host) SetFences(f grid.Fences) {
 }
 
 // SetLevel sets the feature level of future entries, initially 1. It also enables the log file
-// format of that level.
+// format of that level. Below shard.ServedLevel, commands for shards wait in their queues.
 func (h *Host) SetLevel(level uint64) {
 	if h.level.Swap(level) != level {
-		h.dispatchers.kick()
+		h.batcher.kick()
 	}
 	if err := h.db.Raise(level); err != nil && !errors.Is(err, wal.ErrClosed) {
 		h.options.Logger.Error("failed to upgrade the log's file format", "error", err)
 	}
 }
+
+// onlyReplays reports whether the shards' data has yet to be migrated, or this node has yet to
+// learn of that. The data then stays as its release has left it, so that a backup can be taken and
+// that release can still start, and no new command gets old rules.
+func (h *Host) onlyReplays() bool { return h.level.Load() < shard.ServedLevel }
 
 // ErrRunning is the error of Start for a replica that runs, as it does once a Restart has finished.
 var ErrRunning = errors.New("already running")

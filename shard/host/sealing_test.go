@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"crypto/rand"
 	"errors"
-	"fmt"
 	"io"
 	"log/slog"
 	"runtime"
@@ -26,7 +25,6 @@ import (
 	"github.com/thronggrid/throng/grid/core/gate"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/leaderboard"
-	"github.com/thronggrid/throng/shard"
 )
 
 const (
@@ -91,16 +89,15 @@ type agedNode struct {
 	t     *testing.T
 	disk  *watchedDisk
 	skew  atomic.Int64
-	level uint64
 	calls *call.Client
 	space *disk.Space // may be nil
 	// missedTrims is how many of the next garbage collections free nothing.
 	missedTrims atomic.Int64
 }
 
-func withAgedNode(t *testing.T, level uint64, f func(*agedNode)) {
+func withAgedNode(t *testing.T, f func(*agedNode)) {
 	synctest.Test(t, func(t *testing.T) {
-		n := &agedNode{t: t, disk: &watchedDisk{FS: vfs.NewMem()}, level: level}
+		n := &agedNode{t: t, disk: &watchedDisk{FS: vfs.NewMem()}}
 		n.start()
 		f(n)
 	})
@@ -113,7 +110,6 @@ func (n *agedNode) start() {
 		o.Trim = n.trim
 		o.Space = n.space
 	})
-	n.SetLevel(n.level)
 	n.calls = call.New(call.Options{Shards: n.Host, Ops: slot.Ops, Now: clock.Nanos(),
 		Random: func(b []byte) { rand.Read(b) }})
 }
@@ -200,7 +196,7 @@ func (n *agedNode) checkPeak(bytes int64) {
 }
 
 func TestRenameGrowsTheHistoryByATenthAtMost(t *testing.T) {
-	withAgedNode(t, shard.SegmentLevel, func(n *agedNode) {
+	withAgedNode(t, func(n *agedNode) {
 		old, bytes := n.renameInHistory(700, 0)
 		// A restart knows the files' deadlines only from a snapshot, which a node with players takes far more often.
 		n.must(n.Group(0).Raft().Snapshot().Error())
@@ -224,33 +220,29 @@ func TestRenameGrowsTheHistoryByATenthAtMost(t *testing.T) {
 }
 
 func TestOverdueRewritesAreBounded(t *testing.T) {
-	for level, periods := range map[uint64]int{shard.SegmentLevel - 1: 90, shard.SegmentLevel: 700} {
-		t.Run(fmt.Sprint("level ", level), func(t *testing.T) {
-			withAgedNode(t, level, func(n *agedNode) {
-				old, bytes := n.renameInHistory(periods, 0)
-				n.pass(30*day, 4*replacedShare)
-				n.pass(outdatedSnapshotAge, 4)
-				runtime.GC() // a running node collects garbage at least every two minutes
-				n.pass(0, 1)
-				n.checkPeak(bytes)
-				if left := n.left(old); left > 0 {
-					t.Errorf("%d old files are left", left)
-				}
-			})
-		})
-	}
+	withAgedNode(t, func(n *agedNode) {
+		old, bytes := n.renameInHistory(700, 0)
+		n.pass(30*day, 4*replacedShare)
+		n.pass(outdatedSnapshotAge, 4)
+		runtime.GC() // a running node collects garbage at least every two minutes
+		n.pass(0, 1)
+		n.checkPeak(bytes)
+		if left := n.left(old); left > 0 {
+			t.Errorf("%d old files are left", left)
+		}
+	})
 }
 
 // On a busy node, every collection can overlap a sweep, which keeps the files alive.
 func TestReplacedFileGoesAfterAMissedCollection(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(-1))
 	for _, missed := range []int64{1, 2} {
-		withAgedNode(t, shard.SegmentLevel, func(n *agedNode) {
+		withAgedNode(t, func(n *agedNode) {
 			n.createBoard("0 * * * *")
 			for owner := range byte(80) {
 				n.submit(1+owner, "crowd", 15_000)
 			}
-			n.pass(day, 6)
+			n.pass(day, int(dueIdle/testSweep)+6) // the timers notice a jump of the clock within dueIdle
 			old, _ := n.disk.folder()
 			if len(old) != 1 {
 				t.Fatalf("the period is in %d files", len(old))
@@ -269,7 +261,7 @@ func TestReplacedFileGoesAfterAMissedCollection(t *testing.T) {
 }
 
 func TestFailingRewriteHoldsUpNoOther(t *testing.T) {
-	withAgedNode(t, shard.SegmentLevel, func(n *agedNode) {
+	withAgedNode(t, func(n *agedNode) {
 		old, _ := n.renameInHistory(90, 30)
 		n.disk.refuseLarge.Store(true)
 		n.pass(30*day, 4*replacedShare)
@@ -287,7 +279,7 @@ func TestFailingRewriteHoldsUpNoOther(t *testing.T) {
 
 // The disk has room for two small files, but not for the large one.
 func TestRewritesLeaveRoomForPlayers(t *testing.T) {
-	withAgedNode(t, shard.SegmentLevel, func(n *agedNode) {
+	withAgedNode(t, func(n *agedNode) {
 		const freeMin, room = 1 << 20, 100 << 10
 		old, bytes := n.renameInHistory(90, 30)
 		n.disk.size.Store(bytes + freeMin*6/5 + room)
@@ -320,7 +312,7 @@ func (n *agedNode) logHas(text string) (found bool) {
 
 func TestOldCommandsLeaveTheLog(t *testing.T) {
 	for _, restarts := range []bool{false, true} {
-		withAgedNode(t, shard.SegmentLevel, func(n *agedNode) {
+		withAgedNode(t, func(n *agedNode) {
 			n.createBoard("")
 			n.submit(1, "EveExample", 0)
 			for halfDays := range 5 {

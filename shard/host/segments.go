@@ -24,8 +24,6 @@ type segments struct {
 
 	mu   sync.Mutex
 	kept keptSnapshot
-	// sent lists the files of the last snapshot that each follower has accepted.
-	sent map[raft.ServerID]map[segment.Name]bool
 }
 
 // keptSnapshot describes the newest snapshot.
@@ -152,22 +150,6 @@ func (k *snapshotSink) Cancel() error {
 	k.end()
 	_ = k.receiver.Close() // an incomplete stream is expected
 	return k.SnapshotSink.Cancel()
-}
-
-func (s *segments) noteSent(to raft.ServerID, files []segment.File) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.sent[to] = namesOf(files)
-}
-
-// takeSent returns and forgets what noteSent has recorded, since a follower may have nothing after
-// a failure.
-func (s *segments) takeSent(to raft.ServerID) map[segment.Name]bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	names := s.sent[to]
-	delete(s.sent, to)
-	return names
 }
 
 func namesOf(files []segment.File) map[segment.Name]bool {

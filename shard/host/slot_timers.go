@@ -30,7 +30,6 @@ func (d *dispatcher) tickAll(now int64) int64 {
 	first := now + dueIdle.Microseconds()
 	looks := now >= d.lookAt
 	for _, g := range d.led {
-		g.machine.Expect(d.host.level.Load())
 		if looks && g.machine.FirstDue() <= now {
 			d.tick(g, now)
 			d.lookAt = now + dueEvery.Microseconds()

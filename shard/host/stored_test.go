@@ -2,12 +2,10 @@ package host
 
 import (
 	"testing"
-
-	"github.com/thronggrid/throng/shard"
 )
 
 func TestStoredReplicaNamesItsMissingPeriods(t *testing.T) {
-	withAgedNode(t, shard.FilesLevel, func(n *agedNode) {
+	withAgedNode(t, func(n *agedNode) {
 		const periods = 100
 		n.renameInHistory(periods, 0)
 		n.must(n.Group(0).Raft().Snapshot().Error())

@@ -40,17 +40,18 @@ func TestIdleBoardLeavesMemoryUnlessTheDiskIsLow(t *testing.T) {
 	})
 }
 
-func TestReceiptsAreDroppedFromLevel3(t *testing.T) {
+func TestReceiptsAreDropped(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := open(t, vfs.NewMem(), func(o *Options) { o.SwapAfter = time.Second })
 		user, room := apart(h)
 		newCaller(t, h).open(h, user, 1, false).track(room, "")
-		for i, want := range []int{1, 0} {
-			h.SetLevel(uint64(2 + i))
-			time.Sleep(40 * time.Second)
-			if got := h.group(grid.SlotOf(roomKey(room))).machine.Receipts(); got != want {
-				t.Errorf("%d receipts at level %d, want %d", got, 2+i, want)
+		machine := h.group(grid.SlotOf(roomKey(room))).machine
+		for _, want := range []int{1, 0} {
+			time.Sleep(100 * time.Millisecond)
+			if got := machine.Receipts(); got != want {
+				t.Errorf("%d receipts, want %d", got, want)
 			}
+			time.Sleep(40 * time.Second)
 		}
 	})
 }

@@ -25,15 +25,6 @@ const (
 	ChannelsEnd = 10
 )
 
-// Since returns the feature level that added the channel. A node without that level closes its
-// connection on such a message, so Peers treats the node as unreachable on this channel.
-func (c Channel) Since() uint64 {
-	if c == Accounts {
-		return 5
-	}
-	return 0
-}
-
 const (
 	// BodyBytesMax is the maximum size of a message body or a reply.
 	BodyBytesMax = 16 << 20

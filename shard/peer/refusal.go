@@ -10,7 +10,7 @@ const (
 	BadCluster     Reason = 2  // the nodes belong to different clusters
 	BadClock       Reason = 3  // the clocks are more than 500 ms apart
 	BadVersion     Reason = 4  // the nodes have no protocol version in common
-	BadLevel       Reason = 5  // the nodes have no feature level in common
+	BadLevel       Reason = 5  // one node's release is too old for the other
 	UnknownNode    Reason = 6  // the node's number is not in the topology
 	StaleNode      Reason = 7  // a newer incarnation of the node has already connected
 	DuplicateNode  Reason = 8  // two processes claim to be the same node

@@ -30,8 +30,8 @@ const (
 	// refused is the status of a request that was rejected because the node is not the shard's
 	// leader.
 	refused = 0xfd
-	// refusalBytes is the length of a "not the leader" reply, without its optional shard number.
-	refusalBytes = 14
+	// refusalBytes is the length of a "not the leader" reply.
+	refusalBytes = 16
 )
 
 var errShort = errors.New("truncated router message")
@@ -112,16 +112,12 @@ func appendRefusal(b []byte, unknown bool, number int, l leadership) []byte {
 	return binary.BigEndian.AppendUint16(b, uint16(number))
 }
 
-// readRefusal decodes a "not the leader" reply. Older releases send no shard number, in which case
-// number is set to asked.
-func readRefusal(b []byte, asked int) (unknown bool, number int, l leadership, err error) {
+// readRefusal decodes a "not the leader" reply.
+func readRefusal(b []byte) (unknown bool, number int, l leadership, err error) {
 	if len(b) < refusalBytes {
 		return false, 0, 0, errShort
 	}
-	number = asked
-	if rest := b[refusalBytes:]; len(rest) >= 2 {
-		number = int(binary.BigEndian.Uint16(rest))
-	}
+	number = int(binary.BigEndian.Uint16(b[14:]))
 	node, term := binary.BigEndian.Uint32(b[2:]), binary.BigEndian.Uint64(b[6:])
 	return b[1] != 0, number, leads(node&(1<<nodeBits-1), term), nil
 }

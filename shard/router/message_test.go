@@ -35,7 +35,7 @@ func FuzzMessages(f *testing.F) {
 				t.Fatal("an outcome is not what was read")
 			}
 			if body[0] == refused {
-				_, _, _, _ = readRefusal(body, 0)
+				_, _, _, _ = readRefusal(body)
 			}
 			rest = more
 		}

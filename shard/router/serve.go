@@ -241,7 +241,7 @@ func (r *Router) settle(c *client, from uint32, n itemID, outcome []byte, out *g
 	request, until := slices.Clone(b.bytes[t.from:t.to]), b.until
 	c.settle(b, &b.items[n.place])
 	c.inFlight.Unlock()
-	unknown, at, leader, err := readRefusal(outcome, r.shardOf(t.ref.Slot, t.ref.Kind))
+	unknown, at, leader, err := readRefusal(outcome)
 	if err == nil && at >= 0 && at < len(r.leaders) {
 		r.correct(at, from, leader)
 	}

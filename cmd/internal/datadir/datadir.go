@@ -28,6 +28,7 @@ const (
 	Snapshots   = "snapshots"     // the snapshots of all shards
 	Segments    = "segments"      // the closed periods that the snapshots refer to
 	Swap        = "swap"          // temporary copies of state that has left memory
+	Backups     = "backups"       // the backup from before a migration, unless backup_url is set
 	Events      = "events"        // events waiting for delivery
 
 	AuditBacklog = "audit-backlog.json" // audit entries waiting to be replicated

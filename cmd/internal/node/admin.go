@@ -12,6 +12,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/secret"
 	"github.com/thronggrid/throng/durable/disk"
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/netio"
@@ -128,9 +129,7 @@ func (n *Node) writeBackup(ctx context.Context, w io.Writer, q admin.BackupQuery
 		}
 	}
 	if n.database != nil && q.Records {
-		if err = n.services.RequireLevel(wholeBackupLevel, "a backup with records"); err == nil {
-			err = n.writeWholeBackup(ctx, w, o)
-		}
+		err = n.writeWholeBackup(ctx, w, n.database.Store, slot.Tables(), o)
 	} else if n.records == nil {
 		_, err = n.core.Cluster.Backup(ctx, w, o.Version, o.Secrets)
 	} else {

@@ -40,7 +40,7 @@ func (n *Node) gatherMoves(ctx context.Context) (all []movesReport) {
 }
 
 // addProgress adds the nodes' reports to m. It leaves out the size and the time if a source shard
-// is missing from them, as when its leader runs an older release.
+// is missing from them.
 func addProgress(m *admin.Moves, t *shard.Table, reports []movesReport) {
 	reported := map[int]bool{}
 	var bytes uint64
@@ -121,7 +121,7 @@ func (n *Node) slotSizes() slotSizes {
 	return all
 }
 
-// gatherSlotSizes asks the leaders for their sizes. Older releases report none.
+// gatherSlotSizes asks the leaders for their sizes.
 func (n *Node) gatherSlotSizes(ctx context.Context) slotSizes {
 	reports, _ := gather[slotSizes](ctx, n, topicSlots, nil)
 	all := slotSizes{}

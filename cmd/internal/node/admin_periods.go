@@ -114,14 +114,8 @@ func (s periodStore) PutBack(
 	return shards.PutBackFromCheckpoint(ctx, s.database, g.Shard, g.ID(), acceptOlder)
 }
 
-func (s periodStore) CheckAbandon(period.Gap) error {
-	if s.level() < leaderboard.AbandonLevel {
-		return fault.New(fault.FailedPrecondition, "abandoning a period needs feature level %d: "+
-			"run 'throng admin finalise', or stop a single node and use --data-dir",
-			leaderboard.AbandonLevel)
-	}
-	return nil
-}
+// CheckAbandon implements period.Store. A running node abandons a period on all replicas.
+func (periodStore) CheckAbandon(period.Gap) error { return nil }
 
 func (s periodStore) Abandon(ctx context.Context, g period.Gap) error {
 	if err := leaderboard.Abandon(ctx, s.calls, g.ID()); err != nil {

@@ -53,7 +53,7 @@ func (n *Node) openAPI(
 		APIKey:        apiKeys(c), Refuse: a.refusal, Level: level,
 		Stores: n.stores, Tasks: n.tasks, Gate: &n.maintenance, Unranked: c.Game.UnrankedBoards,
 		StoreNotifications: n.stores.Notifications(),
-		NakamaKeys:         func() credential.NakamaKeys { return n.secrets.nakamaKeysAt(level()) },
+		NakamaKeys:         func() credential.NakamaKeys { return *n.secrets.nakamaKeys.Load() },
 		BackendJWT:         n.secrets.studio, SingleSession: c.Clients.SingleSession,
 		Social: n.social, GameLogins: n.scripts,
 		Ready: n.answersHealthCheck, Now: n.now, Logger: n.log, Custom: custom})

@@ -50,11 +50,7 @@ func (n *Node) openBackups(ctx context.Context) error {
 		Inherits: restoredAt != 0 || n.core.Cluster.Number() != 1,
 		Leads:    func() bool { return n.core.Cluster.Leads() && !n.stopping.Load() },
 		Write: func(ctx context.Context, w io.Writer) error {
-			if c.Records && n.database != nil && n.level() < wholeBackupLevel {
-				n.log.Warn("backups lack the database's records until 'throng admin finalise'")
-			}
-			return n.writeBackup(ctx, w, admin.BackupQuery{Keys: true,
-				Records: c.Records && n.level() >= wholeBackupLevel})
+			return n.writeBackup(ctx, w, admin.BackupQuery{Keys: true, Records: c.Records})
 		},
 		Verify: n.verifyBackup,
 	})

@@ -18,8 +18,7 @@ func (n *Node) newCheckpoints() *checkpoint.Scheduler {
 	return checkpoint.NewScheduler(checkpoint.SchedulerOptions{
 		Store: n.database, Clock: n.clock, Logger: n.log, Random: func(b []byte) { rand.Read(b) },
 		Interval: n.config.Node.CheckpointInterval, Rate: n.config.Node.CheckpointRate,
-		Version: n.version, IsLeader: n.core.Cluster.Leads, Snapshot: n.core.Cluster.Cut,
-		Cut: n.core.Cluster.CutSlots, Level: n.level,
+		Version: n.version, IsLeader: n.core.Cluster.Leads, Cut: n.core.Cluster.CutSlots,
 	})
 }
 

@@ -15,9 +15,6 @@ import (
 // storedLeadMax is how far stored time may be ahead of the clock before the status reports it.
 const storedLeadMax = time.Minute
 
-// announcingLevel is the highest feature level of the first release that announces a rewind.
-const announcingLevel = 6
-
 // now returns the time for tokens and scripts. In a cluster, it ignores an unconfirmed jump.
 func (n *Node) now() time.Time {
 	if n.clustered {
@@ -50,7 +47,7 @@ func (n *Node) storedLead() time.Duration {
 
 // repairTime sets the stored time back to the clock, or only reports what that would change.
 func (n *Node) repairTime(ctx context.Context, dryRun bool) (r admin.TimeRepair, err error) {
-	restartsPending, err := n.mayRepairTime(ctx, dryRun)
+	restartsPending, err := n.mayRepairTime(ctx)
 	if err != nil {
 		return r, err
 	}
@@ -80,13 +77,9 @@ func (n *Node) repairTime(ctx context.Context, dryRun bool) (r admin.TimeRepair,
 
 // mayRepairTime returns an error if the time cannot be repaired now. It also reports whether nodes
 // of a cluster have yet to restart with the corrected clock, which they do by themselves.
-func (n *Node) mayRepairTime(ctx context.Context, dryRun bool) (restartsPending bool, err error) {
+func (n *Node) mayRepairTime(ctx context.Context) (restartsPending bool, err error) {
 	if !n.ready.Load() || n.stopping.Load() {
 		return false, fault.New(fault.Unavailable, "the node is starting or stopping; retry later")
-	}
-	if n.level() < slot.RewindLevel && !dryRun {
-		return false, fault.New(fault.FailedPrecondition,
-			"the upgrade is not finalised: run 'throng admin finalise' first")
 	}
 	s, err := n.core.Cluster.QuickSurvey(ctx)
 	if err != nil {
@@ -97,10 +90,6 @@ func (n *Node) mayRepairTime(ctx context.Context, dryRun bool) (restartsPending 
 	for _, node := range s.Topology.Nodes {
 		if node.State != meta.Dead {
 			members++
-		}
-		if node.State != meta.Dead && node.LevelMax < announcingLevel && !dryRun {
-			return false, fault.New(fault.FailedPrecondition,
-				"node %d runs an earlier release: upgrade it first", node.Number)
 		}
 		for _, p := range s.Nodes[node.Number].Problems {
 			if p.Check == cluster.CheckClock {

@@ -60,8 +60,8 @@ func (n *Node) openShards(ctx context.Context) (err error) {
 	return secret.RemoveUnfinished(n.config.Node.DataDir)
 }
 
-// join creates, joins or rejoins a cluster and waits until it is ready. A single node forms a
-// cluster of one.
+// join creates, joins or rejoins a cluster and waits until it is ready and its data is migrated. A
+// single node forms a cluster of one.
 func (n *Node) join(ctx context.Context) error {
 	c := n.config
 	keys, err := n.firstKeys()
@@ -102,6 +102,12 @@ func (n *Node) join(ctx context.Context) error {
 	if err := n.core.Cluster.Ready(ctx); err != nil {
 		return err
 	}
+	if err := n.expected().Check(n.core.Topology.Topology()); err != nil {
+		return err
+	}
+	if err := n.migrate(ctx); err != nil {
+		return err
+	}
 	if err := n.startDatabase(ctx); err != nil {
 		return err
 	}
@@ -109,9 +115,6 @@ func (n *Node) join(ctx context.Context) error {
 		return err
 	}
 	t := n.core.Topology.Topology()
-	if err := n.expected().Check(t); err != nil {
-		return err
-	}
 	if err := n.migrateRecords(ctx, t.Level); err != nil {
 		return err
 	}
@@ -126,9 +129,6 @@ func (n *Node) join(ctx context.Context) error {
 	}
 	if n.clustered {
 		return n.adoptKeys(&t.Keys)
-	}
-	if err := storeSlotTable(n.core.Shards, t.Table); err != nil {
-		return err
 	}
 	return n.core.Shards.Ready(ctx)
 }
@@ -225,14 +225,4 @@ func (n *Node) checkJoins() error {
 			"--bootstrap", dir)
 	}
 	return nil
-}
-
-// storeSlotTable saves a single node's slot-to-shard table in the data directory, so that an
-// offline backup by an earlier release can read the table.
-func storeSlotTable(h *host.Host, t *shard.Table) error {
-	was, err := h.StoredTable()
-	if err != nil || was != nil && was.Version >= t.Version {
-		return err
-	}
-	return h.PutSetting(host.TableSetting, t.Append(nil))
 }

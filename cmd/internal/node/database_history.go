@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"slices"
 
 	"github.com/thronggrid/throng/durable/dbhistory"
 	"github.com/thronggrid/throng/shard/meta"
@@ -50,9 +49,6 @@ func (c historyCluster) Choice() dbhistory.Choice {
 }
 
 func (c historyCluster) Commit(ctx context.Context, choice dbhistory.Choice) error {
-	if c.node.level() < meta.DatabaseLevel {
-		return nil // the choice spreads only through Exchange
-	}
 	return c.node.core.Cluster.Propose(ctx, new(meta.Database(choice)))
 }
 
@@ -62,25 +58,19 @@ func (c historyCluster) Exchange(
 	// A pending choice can arrive before the topology that lists the nodes to wait for. Committing
 	// it again changes nothing, and waits for that topology.
 	current := true
-	if !choice.Active && c.Choice().Number < choice.Number && c.node.level() >= meta.DatabaseLevel {
+	if !choice.Active && c.Choice().Number < choice.Number {
 		limited, cancel := context.WithTimeout(ctx, dbhistory.Interval)
 		defer cancel()
 		current = c.node.core.Cluster.Order(limited, new(meta.Database(choice))) == nil
 	}
 	reports, missing := gather[dbhistory.Report](ctx, c.node, topicDatabase, choice)
 	delete(reports, c.node.core.Cluster.Number())
-	return reports, current && !slices.ContainsFunc(missing, c.takesPart)
+	return reports, current && len(missing) == 0
 }
 
 func (c historyCluster) Announce(ctx context.Context, l dbhistory.Loss) bool {
 	_, missing := gather[struct{}](ctx, c.node, topicLoss, l)
-	return !slices.ContainsFunc(missing, c.takesPart)
+	return len(missing) == 0
 }
 
 func (c historyCluster) InContact() bool { return c.node.core.Cluster.InContact() }
-
-// takesPart reports whether a node runs a release that knows the cluster's choice of a server.
-func (c historyCluster) takesPart(number uint32) bool {
-	other := c.node.core.Topology.Topology().Node(number)
-	return other != nil && other.LevelMax >= meta.DatabaseLevel
-}

@@ -69,11 +69,6 @@ func (n *Node) builds(ctx context.Context) (map[uint32]deploy.Build, []uint32) {
 // checkGoModule stops a node without a Go module from serving in a cluster that has one. While only
 // some nodes have it, the module is being added or removed, and either kind of node may start.
 func (n *Node) checkGoModule(ctx context.Context) error {
-	if n.goModule != nil && n.level() < golang.Level {
-		return fmt.Errorf("a Go module needs feature level %d, and the data is at level %d: start "+
-			"this release without the module, and run 'throng admin finalise'", golang.Level,
-			n.level())
-	}
 	if n.goModule != nil || !n.clustered {
 		return nil
 	}

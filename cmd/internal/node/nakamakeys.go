@@ -43,15 +43,3 @@ func readNakamaKey(file string) ([]byte, error) {
 	}
 	return key, withoutPath(err)
 }
-
-// nakamaKeysAt returns the keys for Nakama's tokens. There are none below the feature level of
-// imports, because older replicas would open sessions for players who have no account. They sign
-// from level 4, because an older node would ignore the version in such a token.
-func (s *secrets) nakamaKeysAt(level uint64) credential.NakamaKeys {
-	if level < 3 {
-		return credential.NakamaKeys{}
-	}
-	k := *s.nakamaKeys.Load()
-	k.Sign = k.Sign && level >= 4
-	return k
-}

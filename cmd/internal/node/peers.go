@@ -63,7 +63,8 @@ func (n *Node) openMesh(incarnation uint64) error {
 	n.mesh, err = mesh.Open(mesh.Options{
 		Network: network.TCP{}, Random: func(b []byte) { rand.Read(b) }, Clock: n.clock,
 		Logger: n.log, Listen: c.PeerAddr, Address: c.AdvertisePeer, Incarnation: incarnation,
-		LevelMin: 1, LevelMax: shard.Level(), Secret: secret, ExtraSecret: extra, TLS: tls,
+		LevelMin: shard.ServedLevel, LevelMax: shard.Level(),
+		Secret: secret, ExtraSecret: extra, TLS: tls,
 	})
 	if err != nil {
 		return fmt.Errorf("serve other nodes: %w", err)

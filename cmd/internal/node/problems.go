@@ -8,7 +8,6 @@ import (
 
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/metrics"
-	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/netio/admin"
 	"github.com/thronggrid/throng/shard/cluster"
 )
@@ -42,13 +41,9 @@ func (n *Node) problems() (all []cluster.Problem) {
 		add(checkServing, "is stopping", "wait until it is back")
 	}
 	if lead := n.storedLead(); lead > storedLeadMax {
-		command := "'throng admin repair-time'"
-		if n.level() < slot.RewindLevel {
-			command = "'throng admin finalise' and " + command
-		}
 		add(checkStoredTime, "has stored time in the future, up to "+
 			utc(clock.System(n.clock)+lead.Microseconds()),
-			"make sure that the clock is right, take a backup, then run "+command)
+			"make sure that the clock is right, take a backup, then run 'throng admin repair-time'")
 	}
 	all = append(all, n.backupProblems()...)
 	if p := n.nextStart.Load(); p != nil {

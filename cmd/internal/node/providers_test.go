@@ -9,8 +9,6 @@ import (
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/account"
-	"github.com/thronggrid/throng/grid/account/signin"
 	mock "github.com/thronggrid/throng/netio/social/socialtest"
 )
 
@@ -50,22 +48,6 @@ func TestNakamaKeysReload(t *testing.T) {
 		use(key, 200)
 	}
 	use("first", 401)
-	if n.secrets.nakamaKeysAt(2).Session != nil {
-		t.Error("Nakama's tokens are accepted below feature level 3")
-	}
 	n.Reload(c)
 	use("second", 401)
-}
-
-func TestSocialLoginNeedsLevel3(t *testing.T) {
-	n := startNode(t, socialConfig(t, mock.New(t)))
-	c := signin.Client{Providers: n.social, Accounts: &account.Client{Calls: n.calls}, Level: 2, Context: t.Context}
-	proof := signin.Credential{Provider: account.Facebook, Token: "480:ann"}
-	_, err := c.Login(proof, signin.LoginOptions{Create: true})
-	for _, err := range []error{err, c.Link(grid.ID{1}, proof, signin.Imports{}),
-		c.ImportFriends(grid.ID{1}, proof, false)} {
-		if err == nil || !strings.Contains(err.Error(), "throng admin finalise") {
-			t.Errorf("got %v, want a refusal that names the remedy", err)
-		}
-	}
 }

@@ -36,7 +36,7 @@ func RestoreCheckpoint(
 		return errors.Join(err, fmt.Errorf("the data directory %s is not empty: nothing was "+
 			"restored; omit --restore to use its data, or choose another directory", dir))
 	}
-	db, err := readDatabase(ctx, c.Node.DatabaseURL, log)
+	db, err := readDatabase(ctx, c.Node.DatabaseURL, DatabaseTables(), log)
 	if err != nil {
 		return err
 	}

@@ -50,7 +50,7 @@ func (n *Node) adoptDatabase(ctx context.Context) error {
 		return errors.New("the restored backup has its record tables in a database: " +
 			whichDatabase)
 	}
-	db, err := readDatabase(ctx, url, n.log)
+	db, err := readDatabase(ctx, url, DatabaseTables(), n.log)
 	if err != nil {
 		return err
 	}
@@ -127,8 +127,10 @@ func checkSameDatabase(want host.Database, has *sql.Status) error {
 }
 
 // readDatabase opens a database for reading, whichever cluster it belongs to.
-func readDatabase(ctx context.Context, url string, log *slog.Logger) (*sql.Store, error) {
-	return sql.Open(ctx, sql.Options{URL: url, Tables: DatabaseTables(),
+func readDatabase(
+	ctx context.Context, url string, tables []*record.Table, log *slog.Logger,
+) (*sql.Store, error) {
+	return sql.Open(ctx, sql.Options{URL: url, Tables: tables,
 		Clock: clock.Real(), Random: mathrand.Int64N, Logger: log, Reads: true})
 }
 

@@ -22,12 +22,11 @@ import (
 	"github.com/thronggrid/throng/shard/host"
 )
 
-// wholeBackupLevel is the feature level from which a backup can hold a database's records.
-const wholeBackupLevel = 5
-
 // writeWholeBackup writes a backup of the cluster and its database, as of one moment.
-func (n *Node) writeWholeBackup(ctx context.Context, w io.Writer, o host.BackupOptions) error {
-	rows, err := n.database.NewSnapshot(ctx)
+func (n *Node) writeWholeBackup(
+	ctx context.Context, w io.Writer, db *sql.Store, tables []*record.Table, o host.BackupOptions,
+) error {
+	rows, err := db.NewSnapshot(ctx)
 	if err != nil {
 		return err
 	}
@@ -35,7 +34,7 @@ func (n *Node) writeWholeBackup(ctx context.Context, w io.Writer, o host.BackupO
 	var id grid.ID
 	rand.Read(id[:]) // never fails
 	o.Settings = []backup.Setting{{Key: host.RecordsSetting, Value: id[:]}}
-	return n.core.Cluster.BackupWith(ctx, w, rows, slices.SortedFunc(slices.Values(slot.Tables()),
+	return n.core.Cluster.BackupWith(ctx, w, rows, slices.SortedFunc(slices.Values(tables),
 		func(a, b *record.Table) int { return cmp.Compare(a.Name, b.Name) }), o)
 }
 
@@ -58,7 +57,7 @@ func (n *Node) fillDatabase(
 		n.log.Warn("the database is not empty, so the backup's records are not restored")
 		return false, nil
 	}
-	return true, n.copyRecords(ctx, grid.ID(id), wholeBackupLevel)
+	return true, n.copyRecords(ctx, grid.ID(id))
 }
 
 // fillFromSingleNode is fillDatabase for the backup of a node that kept its records on its disk.
@@ -74,7 +73,7 @@ func (n *Node) fillFromSingleNode(
 		return false, errors.New("the restored backup has a single node's records, which " +
 			"--restore-nodes copies into the database: set database_url to an empty database")
 	}
-	return true, n.copyRecords(ctx, owner, shard.Level())
+	return true, n.copyRecords(ctx, owner)
 }
 
 // hasLocalRecords reports whether the record tables in the data directory have any rows.
@@ -96,9 +95,9 @@ func (n *Node) hasLocalRecords(ctx context.Context) (found bool, err error) {
 	return found, errors.Join(err, local.Close())
 }
 
-// copyRecords copies the data directory's record tables into the database, at the given feature
-// level. It then reconciles or spreads the restored slots.
-func (n *Node) copyRecords(ctx context.Context, owner grid.ID, level uint64) (err error) {
+// copyRecords copies the data directory's record tables into the database. It then reconciles or
+// spreads the restored slots.
+func (n *Node) copyRecords(ctx context.Context, owner grid.ID) (err error) {
 	from, err := records.Open(n.recordOptions())
 	if err != nil {
 		return err
@@ -112,7 +111,7 @@ func (n *Node) copyRecords(ctx context.Context, owner grid.ID, level uint64) (er
 	}
 	defer to.Close()
 	to.SetOwner(owner)
-	if err = to.Raise(ctx, level); err == nil {
+	if err = to.Raise(ctx, shard.Level()); err == nil {
 		var logged time.Time
 		_, err = transfer.Copy(ctx, transfer.Options{From: from, To: to, Tables: slot.Tables(),
 			Step: func(table string, rows uint64, compared bool) {

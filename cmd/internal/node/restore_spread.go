@@ -70,7 +70,7 @@ func (n *Node) writeCheckpoint(ctx context.Context, db *sql.Store, t *shard.Tabl
 	if err := errors.Join(atErr, goneErr, err); err != nil {
 		return 0, err
 	}
-	err = db.Raise(ctx, 1) // only creates missing tables; the new cluster migrates them
+	err = db.Raise(ctx, shard.Level())
 	if err != nil {
 		return 0, err
 	}

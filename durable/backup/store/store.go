@@ -2,9 +2,8 @@
 //
 // A scheduled backup is named after its time and its cluster; see Name. Files with other names are
 // never listed. Save creates the marker NAME.unfinished first, and NAME.verified once the stored
-// copy has been read back. If the store allows deletion, it then removes both in that order, which
-// leaves a backup that earlier releases recognise too. A backup that is missing damaged periods
-// keeps the marker NAME.gaps, with one line for each.
+// copy has been read back. If the store allows deletion, it then removes both in that order. A
+// backup that is missing damaged periods keeps the marker NAME.gaps, with one line for each.
 //
 // # Invariants
 //
@@ -157,6 +156,19 @@ func (s *Store) Save(
 	defer cancel()
 	_ = s.Remove(ctx, Entry{Name: name, Unfinished: true}) // if this fails too, the marker stays
 	return err
+}
+
+// Replace is like Save, for a name that an earlier or interrupted call may have used.
+func (s *Store) Replace(
+	ctx context.Context, name string,
+	write func(context.Context, io.Writer) error, verify func(io.Reader) error,
+) error {
+	err := cmp.Or(s.abort(ctx, name+unfinished), s.abort(ctx, name+verified),
+		s.Remove(ctx, Entry{Name: name, Unfinished: true}))
+	if err != nil {
+		return err
+	}
+	return s.Save(ctx, name, write, verify)
 }
 
 func (s *Store) put(

@@ -32,8 +32,8 @@ func (all Reports) NeedsSyncs() bool {
 	return false
 }
 
-// ElectsQuickly reports whether a node and a majority of the voters have no slow disk. A node of an
-// older release may send no report, and counts as fast.
+// ElectsQuickly reports whether a node and a majority of the voters have no slow disk. A node
+// without a report counts as fast.
 func (all Reports) ElectsQuickly(node uint32, voters []uint32) bool {
 	fast := func(n uint32) bool { return all[n] == nil || all[n].SyncMax < SlowSync.Microseconds() }
 	reachable := func(n uint32) bool { return all[node] == nil || all.reaches(node, n) }

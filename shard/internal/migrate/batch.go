@@ -49,8 +49,7 @@ type batch struct {
 	brake   brake
 	froze   int64 // when the slots stopped serving requests, in µs, or 0
 
-	byFiles bool                    // closed periods travel as files
-	files   map[grid.Slot]slotFiles // what the targets were last offered
+	files map[grid.Slot]slotFiles // what the targets were last offered
 
 	unchecked  int  // bytes sent since the target's disks were last checked
 	overflowed bool // the target ran out of disk space during this attempt
@@ -201,7 +200,6 @@ func (b *batch) copy() error {
 		if err := b.sendLateFiles(x.Slot, copied); err != nil {
 			return err
 		}
-		x.parts.ByFiles = b.byFiles
 		x.parts.Send = func(number uint64, data []byte) error { return b.sendPart(x, number, data) }
 		if err := x.parts.Copy(copied, fences); err != nil {
 			return blame(x.Slot, err)

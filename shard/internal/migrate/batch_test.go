@@ -90,7 +90,8 @@ func (n *twoShards) start(propose func(context.Context, meta.Command) error) *Mo
 // noFiles implements Files for shards that have no segments.
 type noFiles struct{ Files }
 
-func (noFiles) Level() uint64 { return shard.FilesLevel - 1 }
+func (noFiles) Seal(int, grid.Slot) error      { return nil }
+func (noFiles) SealCopy(int, *slot.Slot) error { return nil }
 
 // move plays until the first attempt has ended, and reports whether the slot has moved.
 func (n *twoShards) move(scoreEvery time.Duration) bool {

@@ -14,14 +14,11 @@ import (
 	"github.com/thronggrid/throng/shard"
 )
 
-// From shard.FilesLevel, the closed periods of a slot travel as files, and its parts have only
-// their names. The files go first, before the source records changes, so a long history cannot make
-// those overflow.
+// The closed periods of a slot travel as files, and its parts have only their names. The files go
+// first, before the source records changes, so a long history cannot make those overflow.
 
 // Files connects a Mover to the replicas' files.
 type Files interface {
-	// Level returns the cluster's feature level.
-	Level() uint64
 	// Seal writes the closed periods that a slot of this node still has in memory.
 	Seal(number int, s grid.Slot) error
 	// SealCopy does the same for the copy of a leaving slot.
@@ -57,10 +54,9 @@ func infosOf(files []segment.File) []segment.Info {
 
 // sendFilesFirst gives the targets the slots' current files, before the moves begin.
 func (b *batch) sendFilesFirst() error {
-	b.byFiles = b.Files.Level() >= shard.FilesLevel
 	b.files = map[grid.Slot]slotFiles{}
 	state := b.Host.Machine(b.from)
-	if !b.byFiles || state == nil {
+	if state == nil {
 		return nil
 	}
 	// An earlier attempt may have left a slot frozen, and only the next step ends that.
@@ -109,9 +105,6 @@ func (b *batch) setFiles(state *shard.Machine, s grid.Slot, files []segment.File
 // sendLateFiles gives the targets the files of a slot's copy, if a period has closed or was written
 // again since they were listed.
 func (b *batch) sendLateFiles(s grid.Slot, copied *slot.Slot) error {
-	if !b.byFiles {
-		return nil
-	}
 	if err := b.Files.SealCopy(b.from, copied); err != nil {
 		return blameSealing(s, err)
 	}
@@ -177,7 +170,7 @@ func (b *batch) offerFiles(isDone func(shard.FileStatus) bool) error {
 func (m *Mover) keepFilesCurrent() {
 	for clock.Wait(m.Clock, keepEvery, m.ctx.Done()) {
 		table := m.Host.Table()
-		if table == nil || m.Files.Level() < shard.FilesLevel {
+		if table == nil {
 			continue
 		}
 		for to, slots := range m.waitingFiles(table) {

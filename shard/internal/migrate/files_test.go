@@ -69,8 +69,6 @@ func (h *history) playPeriod() {
 	h.writeBoard(leaderboard.KindSubmit, &leaderboard.SubmitRequest{Board: h.board, Owner: grid.ID{1}})
 }
 
-func (h *history) Level() uint64 { return shard.FilesLevel }
-
 func (h *history) Seal(number int, s grid.Slot) error {
 	if s == grid.SlotOf(h.board) {
 		defer h.afterSeal()

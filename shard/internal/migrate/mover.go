@@ -49,7 +49,6 @@ type Options struct {
 	// Switch proposes a meta.Switch, and reports whether all of the moves are known to be complete.
 	Switch func(context.Context, []shard.Move) (all bool, err error)
 	// Survey returns Mover.Writes of the live nodes by node number, and whether all have answered.
-	// Older releases do not.
 	Survey func(context.Context) (all map[uint32]Writes, complete bool)
 	// CheckRoom returns an error that wraps a *disk.NoRoomError if a node lacks the disk space for
 	// its replicas of some shards to grow. The map has the bytes for each shard.

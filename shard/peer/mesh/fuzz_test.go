@@ -66,7 +66,7 @@ func FuzzHello(f *testing.F) {
 		if err != nil || again != h || len(raw) > len(b) {
 			t.Errorf("%+v is read again as %+v, %v", h, again, err)
 		}
-		checkCompatible(&hello{number: 1}, &h, 0, 0)
+		(&Mesh{o: Options{LevelMin: 2}}).checkCompatible(&handshake{us: hello{number: 1}, them: h})
 	})
 }
 

@@ -34,7 +34,7 @@ func (m *Mesh) newHello(p purpose) hello {
 	self := m.self.Load()
 	h := hello{versionMin: versionMin, versionMax: versionMax, purpose: p, number: self.number,
 		cluster: self.cluster, generation: self.generation, incarnation: m.o.Incarnation,
-		levelMin: m.o.LevelMin, levelMax: m.o.LevelMax, instance: m.instance, address: m.o.Address}
+		levelMax: m.o.LevelMax, instance: m.instance, address: m.o.Address}
 	m.o.Random(h.nonce[:])
 	return h
 }
@@ -76,7 +76,7 @@ func (m *Mesh) dialHandshake(g *handshake, check func(*hello) *peer.Refusal) err
 		return explainVersion(explainTLS(err))
 	}
 	g.measure(sent, clock.System(m.o.Clock), g.them.clock)
-	refusal := checkCompatible(&g.us, &g.them, g.offset, g.roundTrip/2)
+	refusal := m.checkCompatible(g)
 	if refusal == nil && g.them.purpose != g.us.purpose {
 		return errGarbage
 	}
@@ -139,7 +139,7 @@ func (m *Mesh) acceptHandshake(g *handshake) (
 	case theirs.reason != 0:
 		refusal = &peer.Refusal{Reason: theirs.reason, Text: theirs.text, ByPeer: true}
 	default:
-		refusal = checkCompatible(&g.us, &g.them, g.offset, g.roundTrip/2)
+		refusal = m.checkCompatible(g)
 	}
 	return seal, refusal, nil
 }
@@ -162,7 +162,7 @@ func verdictOf(r *peer.Refusal, now int64) *verdict {
 // It returns other errors unchanged.
 func explainVersion(err error) error {
 	if v, ok := errors.AsType[errVersion](err); ok {
-		return refuse(peer.BadVersion, "%v: upgrade the older node, by one release at a time", v)
+		return refuse(peer.BadVersion, "%v: stop all nodes, and start them with the newer release", v)
 	}
 	return err
 }

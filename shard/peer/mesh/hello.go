@@ -49,7 +49,7 @@ type hello struct {
 	cluster     grid.ID
 	generation  uint32 // number of the sender's latest forced cluster recovery
 	incarnation uint64
-	levelMin    uint64
+	levelMin    uint64 // always 0, so that the newer node refuses, and explains the upgrade
 	levelMax    uint64
 	clock       int64  // the sender's time, in Unix microseconds
 	instance    uint64 // random ID of the sender's process

@@ -264,7 +264,7 @@ func TestRefusals(t *testing.T) {
 		"cluster": {func(o *Options) { o.Cluster = grid.ID{9} }, peer.BadCluster, "empty data directory"},
 		"ahead":   {func(o *Options) { o.Clock = offsetClock{o.Clock, 600 * time.Millisecond} }, peer.BadClock, "NTP"},
 		"behind":  {func(o *Options) { o.Clock = offsetClock{o.Clock, -600 * time.Millisecond} }, peer.BadClock, "NTP"},
-		"level":   {func(o *Options) { o.LevelMin, o.LevelMax = 6, 7 }, peer.BadLevel, "upgrade"},
+		"level":   {func(o *Options) { o.LevelMin, o.LevelMax = 6, 7 }, peer.BadLevel, "stop all nodes"},
 		"unknown": {func(o *Options) { o.Number = 3 }, peer.UnknownNode, "not in the topology"},
 		"TLS":     {func(o *Options) { o.TLS = ours }, peer.BadCertificate, "speaks TLS and the other does not"},
 	} {

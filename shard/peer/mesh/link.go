@@ -56,7 +56,7 @@ func (l *link) send(c peer.Channel, body []byte, done peer.Done) error {
 	if to == nil && l.purpose == forBulk {
 		to = l.open()
 	}
-	if to == nil || l.purpose == forMain && to.handshake.them.levelMax < c.Since() {
+	if to == nil {
 		return peer.ErrUnreachable
 	}
 	return to.send(c, body, done)

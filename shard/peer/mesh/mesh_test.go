@@ -1,7 +1,6 @@
 package mesh
 
 import (
-	"errors"
 	"testing"
 
 	"go.uber.org/goleak"
@@ -49,17 +48,6 @@ func TestCalls(t *testing.T) {
 				}
 			}
 		}
-	}
-}
-
-// An old release that starts in a newer cluster must stay connected to learn that it is too old.
-func TestOldNodeIsNotSentANewChannel(t *testing.T) {
-	m, _ := pair(t, func(o *Options) { o.LevelMax = peer.Accounts.Since() + 1 - uint64(o.Number) })
-	if got := call(m[0], 2, peer.Accounts, "new"); !errors.Is(got.err, peer.ErrUnreachable) {
-		t.Errorf("a new channel: %+v", got)
-	}
-	if got := call(m[0], 2, peer.Members, "old"); got.err != nil {
-		t.Errorf("an old channel: %+v", got)
 	}
 }
 

@@ -47,7 +47,8 @@ type Options struct {
 	Generation uint32
 	// Incarnation counts the starts of this node.
 	Incarnation uint64
-	// LevelMin and LevelMax are the feature levels that this node can run at.
+	// LevelMax is the highest feature level that this node knows. It refuses nodes that do not know
+	// LevelMin.
 	LevelMin, LevelMax uint64
 
 	// Secret is the shared secret with which nodes authenticate each other. It must have at least

@@ -66,9 +66,9 @@ func refuse(reason peer.Reason, format string, args ...any) *peer.Refusal {
 }
 
 // checkCompatible returns the reason to refuse an authenticated peer, or nil if the peer is
-// compatible. offset is how far the peer's clock is ahead, and margin is the uncertainty of that
-// measurement.
-func checkCompatible(us, them *hello, offset, margin time.Duration) *peer.Refusal {
+// compatible.
+func (m *Mesh) checkCompatible(g *handshake) *peer.Refusal {
+	us, them := &g.us, &g.them
 	var none grid.ID
 	joining := us.purpose == forAsk && (us.number == 0 || them.number == 0)
 	switch {
@@ -85,16 +85,21 @@ func checkCompatible(us, them *hello, offset, margin time.Duration) *peer.Refusa
 			"two processes say that they are node %d, incarnations %d "+
 				"and %d: stop one, and never start two nodes from copies of one data directory",
 			us.number, us.incarnation, them.incarnation)
-	case us.levelMax < them.levelMin || them.levelMax < us.levelMin:
-		return refuse(peer.BadLevel, "node %d runs feature levels %d to %d, node %d %d to %d: "+
-			"upgrade the older one, by one release at a time", us.number, us.levelMin,
-			us.levelMax, them.number, them.levelMin, them.levelMax)
-	case !clock.Agree(offset, margin):
+	case them.levelMax < m.o.LevelMin:
+		return tooOld(them, m.o.LevelMin)
+	case !clock.Agree(g.offset, g.roundTrip/2):
 		return refuse(peer.BadClock, "the clocks of node %d and node %d are %v apart, at most %v "+
 			"are allowed: synchronize them with NTP or chrony", us.number, them.number,
-			offset.Abs().Round(time.Millisecond), clock.OffsetMax)
+			g.offset.Abs().Round(time.Millisecond), clock.OffsetMax)
 	}
 	return nil
+}
+
+func tooOld(h *hello, level uint64) *peer.Refusal {
+	return refuse(peer.BadLevel, "the node at %.100s runs a release of feature level %d, which "+
+		"cannot share a cluster with this one (level %d or later): stop all nodes that run the "+
+		"old release, and start them with the new binary, which backs up and migrates their data",
+		h.address, h.levelMax, level)
 }
 
 func twin(h *hello) *peer.Refusal {

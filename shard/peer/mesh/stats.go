@@ -33,6 +33,7 @@ type PeerStats struct {
 	Incarnation uint64 // the most recently connected incarnation, or 0 if none
 	Address     string
 	State       peer.State // 0 if the node was never reached
+	LevelMax    uint64     // the highest feature level that the node knows, while it is connected
 	Failure     string     // error of the last connection attempt, if any
 	// These fields count all traffic with the peer, including snapshots. Bytes include headers and
 	// pings, and messages include replies.
@@ -64,6 +65,9 @@ func (n *node) stats() PeerStats {
 		out.Failure = n.mu.why.Error()
 	}
 	n.mu.Unlock()
+	if c := n.links[forMain].senders.Load(); c != nil {
+		out.LevelMax = c.handshake.them.levelMax
+	}
 	for _, l := range n.links {
 		out.BytesIn += l.counts.bytesIn.Load()
 		out.BytesOut += l.counts.bytesOut.Load()

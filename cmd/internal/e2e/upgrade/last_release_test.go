@@ -47,7 +47,7 @@ func copyAsCrashed(t *testing.T, s game.Server, to string) {
 // singleNode checks that this version can start from the data directory of a crashed node of the old release. It also
 // checks that this version can restore that node's backup.
 func singleNode(t *testing.T, old string) {
-	s := game.Serve(t, old, t.TempDir(), "--lua-dir", game.Modules, "--snapshot-log-bytes", "16KiB")
+	s := game.Serve(t, old, t.TempDir(), "--script-dir", game.Modules, "--snapshot-log-bytes", "16KiB")
 	checkRepairs := game.Repair(t, s)
 	lasting := game.WriteLasting(t, s)
 	g := game.Fill(t, s.Node, "game")
@@ -61,7 +61,7 @@ func singleNode(t *testing.T, old string) {
 	checkRepairs(restored)
 	lasting.Finish(t, restored)
 
-	upgraded := game.Serve(t, "throng", crashed, "--lua-dir", game.Modules, game.KeepSeats)
+	upgraded := game.Serve(t, "throng", crashed, "--script-dir", game.Modules, game.KeepSeats)
 	g.Check(t, upgraded.Node)
 	lasting.Tables.Check(t, upgraded.Node)
 	upgraded.Admin(t, "finalise")
@@ -77,7 +77,7 @@ func stoppedNode(t *testing.T, old string) {
 	dir, url := t.TempDir(), postgres.Start(t).Empty(t)
 	var g *game.Game
 	if t.Run("fill", func(t *testing.T) {
-		g = game.Fill(t, game.Serve(t, old, dir, "--lua-dir", game.Modules, "--database-url", url).Node, "game")
+		g = game.Fill(t, game.Serve(t, old, dir, "--script-dir", game.Modules, "--database-url", url).Node, "game")
 	}) {
 		g.Check(t, game.Serve(t, "throng", game.Restore(t, backUpStopped(t, old, dir)), "--database-url", url).Node)
 	}
@@ -89,7 +89,7 @@ func stoppedNode(t *testing.T, old string) {
 func mixedCluster(t *testing.T, old string) {
 	pg, next := postgres.StartLocal(t), program.Path(t)
 	url, file := pg.Create(t), filepath.Join(t.TempDir(), "today.throng")
-	u := newUpgrade(t, old, "--database-url", url, "--lua-dir", game.Modules, "--chat-tail-bytes", "4KiB",
+	u := newUpgrade(t, old, "--database-url", url, "--script-dir", game.Modules, "--chat-tail-bytes", "4KiB",
 		game.KeepSeats)
 	nodes := u.cluster.Nodes
 	at := func(i int) game.Node { return game.Node{Addr: nodes[i].Addr, Key: u.cluster.Key} }

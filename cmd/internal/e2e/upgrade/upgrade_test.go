@@ -3,7 +3,6 @@ package upgrade_test
 import (
 	"context"
 	"fmt"
-	"net/http"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -14,43 +13,9 @@ import (
 	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/netio/client"
 )
-
-// TestUpgradeFromRelease does a rolling upgrade of three nodes, from the first release to a build that simulates the
-// next feature level. It rolls back, upgrades again and finalises. Players write throughout, and all replicas must be
-// equal after each step.
-func TestUpgradeFromRelease(t *testing.T) {
-	t.Parallel()
-	old := firstRelease(t)
-	next := program.Path(t)
-	u := newUpgrade(t, old)
-	u.writeScoreCode = fault.Unimplemented
-	nodes := u.cluster.Nodes
-	u.roll(next, nodes[:1])
-	u.says("upgrade it first", "finalise")
-	if code := u.login("create=false"); code != http.StatusOK {
-		u.Errorf("a login over HTTP at a new node beside old ones: %d", code)
-	}
-	u.compare()
-	u.roll(next, nodes[1:])
-	u.play(old)
-	u.roll(old, nodes)
-	u.roll(next, nodes)
-	u.says("raised from 1 to ", "finalise", "--dry-run")
-	u.says("from now on", "finalise")
-	program.Eventually(u, "the new rule", func() bool { return !strings.HasPrefix(u.status(), " ") })
-	program.Eventually(u, "writes as Nakama counts them", func() bool { return u.writeScore() == fault.OK })
-	program.Eventually(u, "accounts", func() bool { return u.login("create=false") == http.StatusNotFound })
-	program.Eventually(u, "an account", func() bool {
-		return u.login("create=true") == http.StatusOK && u.login("create=false") == http.StatusOK
-	})
-	u.compare()
-	u.stop()
-	u.refuses(old)
-}
 
 // refuses checks that an old program cannot be started on a node after the upgrade is finalised.
 func (u *upgrade) refuses(old string) {
@@ -68,13 +33,12 @@ func (u *upgrade) refuses(old string) {
 // upgrade is a test cluster that players keep writing to while it is upgraded.
 type upgrade struct {
 	*testing.T
-	cluster        *process.Cluster
-	player         *client.Client
-	stream         *client.Stream
-	writes         atomic.Int64 // acknowledged writes
-	writeScoreCode fault.Code   // what writeScore returns until the upgrade is finalised
-	end            context.CancelFunc
-	ended          sync.WaitGroup
+	cluster *process.Cluster
+	player  *client.Client
+	stream  *client.Stream
+	writes  atomic.Int64 // acknowledged writes
+	end     context.CancelFunc
+	ended   sync.WaitGroup
 }
 
 const upgradeBoard = "scores"
@@ -167,27 +131,11 @@ func (u *upgrade) roll(to string, nodes []*process.Node) {
 		if now := u.player.Session(); now != session {
 			u.Errorf("the player's session %v was replaced by %v", session, now)
 		}
-		if code := u.writeScore(); code != u.writeScoreCode {
-			u.Errorf("WriteScore before the upgrade is finalised: %v", code)
-		}
 		u.compare()
 		if got := u.status(); !strings.HasPrefix(got, " ") {
 			u.Errorf("the status is %q before the upgrade is finalised", got)
 		}
 	}
-}
-
-// writeScore calls WriteScore, a replicated command that the first release does not support, and returns its code.
-func (u *upgrade) writeScore() fault.Code {
-	_, err := u.player.WriteScore(u.Context(), leaderboard.WriteRequest{Board: upgradeBoard})
-	return fault.CodeOf(err)
-}
-
-// login logs a player in over HTTP at the first node, and returns the status.
-func (u *upgrade) login(query string) int {
-	u.Helper()
-	app := program.API(u.cluster.Nodes[0].Place.Client, "")
-	return app.Do(u, "POST", "/v2/account/authenticate/custom?"+query, `{"id":"upgrade-phone"}`).Status
 }
 
 // compare checks that all replicas of each shard are present and equal.

@@ -104,8 +104,8 @@ func (n *Node) start(ctx context.Context, dir string, topology *meta.Machine) er
 	return nil
 }
 
-// slotTable returns the meta group's table. The stored one is from the node's last start, and so
-// predates a reshard, but a directory that has not run since its restore has no other.
+// slotTable returns the meta group's table. The stored one may predate a reshard, but a directory
+// that has not run since its restore has no other.
 func (n *Node) slotTable(ctx context.Context, topology *meta.Machine) (*shard.Table, error) {
 	hasRun, err := n.Shards.Holds(host.MetaGroup)
 	if err != nil {
