@@ -47,20 +47,11 @@ func TestRowsOfThePreviousRelease(t *testing.T) {
 	s.putOldRefund(paid("refunded", production))
 	s.putOldRow(purchase.Purchase{Transaction: "early", Refunded: 1, Notification: "{}"})
 
-	w.shards.SetLevel(6)
-	s.grants(items("two", production, "sword"), "")
-	s.grants(items("two", production, "shield", "sword"), "")
-	s.grants(items("two", production, "shield"), "finalise")
-	s.grants(items("new", production, "sword", "shield"), "finalise")
-	s.grants(items("test", production, "sword"), "finalise")
-	w.want(s.notify(purchase.Refunded, items("two", sandbox, "")), "500")
-	w.told("")
-
-	w.shards.SetLevel(7)
 	for _, c := range []struct {
 		reports []purchase.Purchase
 		want    string
 	}{
+		{items("two", production, "sword"), ""},
 		{items("two", production, "shield", "sword"), "shield"},
 		{items("new", production, "sword", "shield"), "sword shield"},
 		{items("test", sandbox, "sword"), ""},
@@ -92,32 +83,6 @@ func TestRefundWithoutEnvironment(t *testing.T) {
 	s.grants(items("test", production, "sword"), "sword")
 	s.notify(purchase.Refunded, items("test", unknown, ""))
 	w.told("REFUNDED sword")
-}
-
-func TestRefundThatMustWaitHoldsUpNoOther(t *testing.T) {
-	w := newWorld(t)
-	s := w.openShop(100)
-	w.shards.SetLevel(6)
-	s.grants(items("7", production, "sword"), "sword")
-	w.want(s.notify(purchase.Refunded, items("7", production, "shield", "sword")), "500")
-	w.told("REFUNDED sword")
-}
-
-func TestSubscriptionsThatMustWaitHoldUpNoOther(t *testing.T) {
-	w := newWorld(t)
-	s := w.openShop(100)
-	w.shards.SetLevel(6)
-	other := plans(production, "league")
-	other[0].Transaction = "other"
-	w.want(s.notify(purchase.Subscribed, append(plans(production, "club", "pass"), other...)), "500")
-	_, _ = s.sell(ann, other)
-	w.told("SUBSCRIBED league")
-
-	// The store's retry finds no trace of the first attempt that would look like a change of plan.
-	w.shards.SetLevel(7)
-	w.want(s.notify(purchase.Subscribed, append(plans(production, "club", "pass"), other...)), "200")
-	_, _ = s.sell(ann, plans(production, "club", "pass"))
-	w.told("SUBSCRIBED club, SUBSCRIBED pass")
 }
 
 func TestOrderWithMoreProductsThanAPage(t *testing.T) {

@@ -32,10 +32,9 @@ type modelItem struct {
 // model applies random events to a world, and to maps that are keyed by a purchase's full identity.
 type model struct {
 	*world
-	random    *rand.Rand
-	shops     []*shop
-	finalised bool
-	history   []string
+	random  *rand.Rand
+	shops   []*shop
+	history []string
 
 	known     map[modelOrder]bool    // any event was recorded
 	cancelled map[modelOrder]bool    // a refund named no product
@@ -47,8 +46,8 @@ type model struct {
 
 func pick[T any](m *model, all []T) T { return all[m.random.IntN(len(all))] }
 
-// TestModel checks that each purchase is granted and refunded once, and never in place of another. Each run begins at
-// level 6, where nodes of the previous release use the same table.
+// TestModel checks that each purchase is granted and refunded once, and never in place of another. Each run begins
+// with rows that release 0.6.0 has stored.
 func TestModel(t *testing.T) {
 	for seed := range uint64(20) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -57,12 +56,9 @@ func TestModel(t *testing.T) {
 				shops: []*shop{w.openShop(10), w.openShop(110)},
 				known: map[modelOrder]bool{}, cancelled: map[modelOrder]bool{}, owners: map[modelItem]grid.ID{},
 				refunded: map[modelItem]bool{}, payments: map[grid.ID]modelItem{}, buyers: map[modelOrder]grid.ID{}}
-			w.shards.SetLevel(6)
 			for range seed {
-				m.step()
+				m.storeOld(m.pickEvent())
 			}
-			w.shards.SetLevel(7)
-			m.finalised = true
 			for range 150 {
 				m.step()
 			}
@@ -70,17 +66,19 @@ func TestModel(t *testing.T) {
 	}
 }
 
-func (m *model) step() {
+func (m *model) pickEvent() (*shop, modelOrder, grid.ID, purchase.Purchase) {
 	s := pick(m, m.shops)
 	report := purchase.Purchase{Transaction: pick(m, modelOrders), Product: pick(m, modelProducts),
 		Environment: purchase.Environment(m.random.IntN(3)), Response: pick(m, modelMetadata)}
 	order := modelOrder{s.Code, report.Environment == purchase.Sandbox, report.Transaction}
-	user := pick(m, []grid.ID{ann, bob})
+	return s, order, pick(m, []grid.ID{ann, bob}), report
+}
+
+func (m *model) step() {
+	s, order, user, report := m.pickEvent()
 	switch n := m.random.IntN(40); {
 	case n == 0:
 		m.deleteUser(user)
-	case n < 16 && !m.finalised:
-		m.useOldNode(s, order, user, report)
 	case n < 30:
 		m.buy(s, order, user, report)
 	default:
@@ -117,15 +115,11 @@ func (m *model) buy(s *shop, order modelOrder, user grid.ID, report purchase.Pur
 	validate := pick(m, []func(grid.ID, []purchase.Purchase) ([]string, error){s.sell, s.grant})
 	first := s.oldRow(order.id)
 	got, err := validate(user, reports)
-	if err != nil && !m.finalised && strings.Contains(err.Error(), "finalise") {
-		m.expect("a refusal granted", got, nil)
-		return
-	}
 	m.want(err, "<nil>")
 	var want []string
 	for _, product := range products {
 		buyer, sold := m.buyers[order]
-		mayJoin := !sold || buyer == user && m.finalised
+		mayJoin := !sold || buyer == user
 		mayBeReplay := order.test && first != nil && first.Environment == purchase.Unknown && first.Response != "" &&
 			first.Product == product
 		if item := (modelItem{order, product}); m.grantable(item) && mayJoin && !mayBeReplay {
@@ -154,12 +148,7 @@ func (m *model) refund(s *shop, order modelOrder, report purchase.Purchase) {
 		products = modelProducts
 	}
 	m.note("refund", order, report.Product)
-	status := s.notify(purchase.Refunded, []purchase.Purchase{report})
-	if status == 500 && !m.finalised {
-		m.told("")
-		return
-	}
-	m.want(status, "200")
+	m.want(s.notify(purchase.Refunded, []purchase.Purchase{report}), "200")
 	var want []string
 	for _, product := range products {
 		item := modelItem{order, product}
@@ -194,8 +183,8 @@ func (m *model) refundedProducts(order modelOrder) (all []string) {
 	return all
 }
 
-// useOldNode grants an order's first product if the order has no row, and otherwise refunds the whole order.
-func (m *model) useOldNode(s *shop, order modelOrder, user grid.ID, report purchase.Purchase) {
+// storeOld grants an order's first product if the order has no row, and otherwise refunds the whole order.
+func (m *model) storeOld(s *shop, order modelOrder, user grid.ID, report purchase.Purchase) {
 	stored := s.oldRow(order.id)
 	if stored != nil {
 		order.test = stored.Environment == purchase.Sandbox
@@ -207,9 +196,6 @@ func (m *model) useOldNode(s *shop, order modelOrder, user grid.ID, report purch
 	}
 	m.note("old grant", order, report.Product)
 	item := modelItem{order, report.Product}
-	if !m.grantable(item) {
-		m.expect("an old node granted", []string{item.product}, nil)
-	}
 	report.User = user
 	s.putOldRow(report)
 	m.buyers[order] = user

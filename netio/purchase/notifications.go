@@ -1,7 +1,6 @@
 package purchase
 
 import (
-	"cmp"
 	"context"
 	"crypto/subtle"
 	"errors"
@@ -29,6 +28,8 @@ func (s *Stores) Connect(b *purchase.Backlog, callbacks Callbacks) {
 }
 
 var errNotPubSub = purchase.Refusal("It must be a Pub/Sub message: turn off payload unwrapping.")
+
+var errNoDatabase = purchase.Unavailable("the cluster has no database")
 
 // Notifications returns the handler for Nakama's notification paths. It answers 200 once a
 // notification is stored, and 500 if the store should retry. An invalid notification gets 400 if
@@ -115,13 +116,12 @@ func (s session) receive(r *http.Request) error {
 	if err != nil || m == nil {
 		return err
 	}
+	if !s.backlog.Queues() {
+		return errNoDatabase
+	}
 	// Do not use the request's context: the work should finish even if the store disconnects.
 	ctx, cancel := context.WithTimeout(s.closed, taskTime)
 	defer cancel()
-	if !s.backlog.Queues() {
-		_, err := s.process(ctx, string(body))
-		return err
-	}
 	subject := grid.UserID(s.store.String()+" message", m.id)
 	if err := s.backlog.Accept(ctx, subject, s.store, string(body)); err != nil {
 		return retryable(err)
@@ -139,7 +139,7 @@ func retryable(err error) error {
 }
 
 // process verifies and records a message, and returns the subjects whose callbacks it has queued.
-// Without a queue it runs the callbacks. Only an UNAVAILABLE error is worth a retry.
+// Only an UNAVAILABLE error is worth a retry.
 func (s session) process(ctx context.Context, body string) (subjects []grid.ID, _ error) {
 	m, err := s.parse(body)
 	if err != nil || m == nil {
@@ -149,8 +149,7 @@ func (s session) process(ctx context.Context, body string) (subjects []grid.ID, 
 	if err != nil {
 		return nil, err
 	}
-	client, owned := purchase.Client{Calls: s.backlog.Services.Calls}, false
-	var inline []purchase.Notification
+	owned := false
 	for _, n := range r.notifications {
 		p := &n.Purchase
 		p.Response, p.Notification = "", body
@@ -158,14 +157,11 @@ func (s session) process(ctx context.Context, body string) (subjects []grid.ID, 
 			return subjects, err
 		}
 		allowed, err := s.allowsNotification(ctx, p)
-		if allowed && s.backlog.Queues() {
+		if allowed {
 			p, err = s.backlog.Notify(ctx, n)
 			if p != nil {
 				subjects = append(subjects, p.Subject())
 			}
-		} else if allowed {
-			p, err = s.saveUnqueued(ctx, &n)
-			inline = append(inline, n)
 		}
 		if errors.Is(err, purchase.ErrUnowned) {
 			s.dropUnowned(s.store, err)
@@ -174,32 +170,13 @@ func (s session) process(ctx context.Context, body string) (subjects []grid.ID, 
 		}
 		owned = owned || allowed && p.User != grid.ID{}
 	}
-	err = s.acknowledgeNotified(ctx, r, owned)
-	for _, n := range inline {
-		err = cmp.Or(client.Notify(ctx, n, s.callbacks(s.store, n.Purchase.Subscription)), err)
-	}
-	return subjects, retryable(err)
+	return subjects, retryable(s.acknowledgeNotified(ctx, r, owned))
 }
 
 // dropUnowned reports purchase.ErrUnowned. A retry would take the room of paying players.
 func (s *Stores) dropUnowned(store purchase.Store, err error) {
 	s.count(store, func(x *Stats) { x.Abandoned++ })
 	s.warn(store, "recorded a store's notification, but dropped its callback", err)
-}
-
-// saveUnqueued records a notification at feature level 3. It clears the type of a reversal that has
-// overtaken its refund, because the game has taken nothing that it could give back.
-func (s session) saveUnqueued(
-	ctx context.Context, n *purchase.Notification,
-) (*purchase.Purchase, error) {
-	if n.Type == purchase.RefundReversed {
-		if undoes, err := s.backlog.UndoesRefund(ctx, n); err != nil {
-			return nil, err
-		} else if !undoes {
-			n.Type = ""
-		}
-	}
-	return purchase.Client{Calls: s.backlog.Services.Calls}.Save(ctx, n.Purchase)
 }
 
 // allowsNotification reports whether the purchase's environment is allowed for the player that the

@@ -15,38 +15,6 @@ import (
 // SetProviders gives access to the game's own stores. Call it before serving requests.
 func (s *Stores) SetProviders(current func() purchase.Providers) { s.providers = current }
 
-// verifyCustom checks the feature level first, because a provider may consume the receipt.
-func (s *Stores) verifyCustom(
-	ctx context.Context, r *purchase.Receipt,
-) ([]purchase.Purchase, error) {
-	if err := purchase.RequireProviders(s.backlog.Services); err != nil {
-		return nil, err
-	}
-	return s.providers().Verify(ctx, r)
-}
-
-var errRepeated = errors.New("it is granted once: give each unit its own transaction ID")
-
-var errSkipped = errors.New("validate its receipt again after 'throng admin finalise'")
-
-// checkSharedIDs returns the purchases of a receipt that the cluster can record.
-func (s session) checkSharedIDs(
-	ctx context.Context, all []purchase.Purchase,
-) ([]purchase.Purchase, error) {
-	different, repeated := purchase.SharedIDs(all)
-	if repeated {
-		s.warn(s.store, "a receipt lists the same product of an order twice", errRepeated)
-	}
-	if !different {
-		return all, nil
-	}
-	recordable, err := s.backlog.Recordable(ctx, all)
-	if err == nil && len(recordable) < len(all) {
-		s.warn(s.store, "a recorded order has products that cannot be granted yet", errSkipped)
-	}
-	return recordable, err
-}
-
 // hasEndpoints reports whether any store or provider can receive notifications.
 func (s *Stores) hasEndpoints() bool {
 	x := s.settings.Load()
@@ -79,11 +47,8 @@ func (s *Stores) serveProvider(w http.ResponseWriter, r *http.Request) {
 // callbacks. Unlike a built-in store's, the message is not queued, because its headers may hold
 // credentials.
 func (s *Stores) receiveCustom(p *purchase.Provider, r *http.Request) error {
-	if err := purchase.RequireProviders(s.backlog.Services); err != nil {
-		return retryable(err)
-	}
 	if !s.backlog.Queues() {
-		return purchase.Unavailable("the cluster has no database")
+		return errNoDatabase
 	}
 	body, err := readMessage(r)
 	if err != nil {

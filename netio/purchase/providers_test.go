@@ -68,11 +68,3 @@ func TestProvidersNotifications(t *testing.T) {
 		w.want(w.post(path, purchase.Expired), "404")
 	}
 }
-
-func TestProviderIsNotCalledBelowItsLevel(t *testing.T) {
-	w := newWorld(t)
-	w.stores.SetProviders(func() purchase.Providers { return purchase.Providers{{Name: "one", Endpoint: "id"}} })
-	w.backlog.Services.FeatureLevel = func() uint64 { return 5 }
-	w.want(w.subscribeWith("one"), "throng admin finalise")
-	w.want(w.post("one/notifications/id", ""), "500")
-}

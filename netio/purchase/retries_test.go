@@ -16,7 +16,6 @@ import (
 
 func TestDuplicateOfEarlierReleaseIsIgnored(t *testing.T) {
 	w := newWorld(t)
-	w.shards.SetLevel(3)
 	w.subscribe(purchase.Apple, w.period(2))
 	// Release d3e51e44 ran the callback, and recorded it under Apple's notificationUUID.
 	old := purchase.Notification{ID: "uuid-1", Purchase: purchase.Purchase{Store: purchase.Apple}}
@@ -49,16 +48,11 @@ func TestGoogleRenewalOfEarlierReleaseIsIgnored(t *testing.T) {
 }
 
 func TestEarlyReversalGrantsNothing(t *testing.T) {
-	for _, level := range []uint64{3, 4} {
-		t.Run(fmt.Sprint(level), func(t *testing.T) {
-			w := newWorld(t)
-			w.shards.SetLevel(level)
-			w.buy(purchase.Apple, w.Transaction("a"))
-			w.apple("REFUND_REVERSED", w.Transaction("a"))
-			w.apple("REFUND", w.Transaction("a", object{"revocationDate": days(-1)}))
-			w.told("")
-		})
-	}
+	w := newWorld(t)
+	w.buy(purchase.Apple, w.Transaction("a"))
+	w.apple("REFUND_REVERSED", w.Transaction("a"))
+	w.apple("REFUND", w.Transaction("a", object{"revocationDate": days(-1)}))
+	w.told("")
 }
 
 func TestNodeWithOlderSettingsKeepsMessage(t *testing.T) {
@@ -109,11 +103,9 @@ func TestRetriedReversalIsReported(t *testing.T) {
 	for _, fails := range []bool{false, true} {
 		t.Run(fmt.Sprint("first attempt fails ", fails), func(t *testing.T) {
 			w := newWorld(t)
-			w.shards.SetLevel(3)
 			w.buy(purchase.Apple, w.Transaction("a"))
 			w.apple("REFUND", w.Transaction("a", object{"revocationDate": days(-1)}))
 			w.told("REFUNDED gems")
-			w.shards.SetLevel(4)
 			empty := func() {}
 			if fails { // stands in for any failure between Save and enqueue
 				empty = w.fill((&purchase.Purchase{Transaction: "a"}).Subject(), purchase.TasksMax/16)

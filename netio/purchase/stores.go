@@ -9,12 +9,12 @@
 // request has a timeout, and an outage is a retryable UNAVAILABLE error.
 //
 // A notification is stored before it is answered. Workers then confirm it, record it and run its
-// callbacks, and retry each step through purchase.Backlog. Below feature level 4 the request does
-// all of that itself, and the store retries.
+// callbacks, and retry each step through purchase.Backlog.
 package purchase
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"net/http"
 	"slices"
@@ -81,14 +81,15 @@ func (s *Stores) session(store purchase.Store, override purchase.Credentials) se
 	return session{s, s.settings.Load(), store, override}
 }
 
+var errRepeated = errors.New("it is granted once: give each unit its own transaction ID")
+
 // Verify implements purchase.Stores.
 func (s *Stores) Verify(ctx context.Context, r *purchase.Receipt) ([]purchase.Purchase, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	session := s.session(r.Store, r.Credentials)
-	all, err := session.verify(ctx, r)
-	if err == nil {
-		all, err = session.checkSharedIDs(ctx, all)
+	all, err := s.session(r.Store, r.Credentials).verify(ctx, r)
+	if _, repeated := purchase.SharedIDs(all); err == nil && repeated {
+		s.warn(r.Store, "a receipt lists the same product of an order twice", errRepeated)
 	}
 	s.count(r.Store, func(x *Stats) { x.Receipts.add(err) })
 	if fault.CodeOf(err) == fault.Unavailable && err != errPending {
@@ -122,7 +123,7 @@ var verifiers = [len(purchase.StoreNames)]struct {
 func (s session) verify(ctx context.Context, r *purchase.Receipt) ([]purchase.Purchase, error) {
 	switch {
 	case s.store == purchase.Custom:
-		return s.verifyCustom(ctx, r)
+		return s.providers().Verify(ctx, r)
 	case !s.configured():
 		return nil, purchase.NotConfigured(s.store)
 	case r.Data == "" && r.Subscription:

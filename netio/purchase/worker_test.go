@@ -161,40 +161,6 @@ func TestReviewerGetsEarlyNotification(t *testing.T) {
 	w.told("SUBSCRIBED vip")
 }
 
-func TestLevel3LeavesRetriesToTheStore(t *testing.T) {
-	w := newWorld(t)
-	w.shards.SetLevel(3)
-	first := w.period(1)
-	subscribed := w.Notification("SUBSCRIBED", first)
-	refund := w.Notification("REFUND", w.period(1, object{"revocationDate": days(-1)}))
-	w.want(w.post(appleHook, subscribed), "500 nothing")
-	w.subscribe(purchase.Apple, first)
-	w.during = func() error { return errors.New("the callback fails") }
-	w.want(w.post(appleHook, subscribed), "500 SUBSCRIBED")
-	w.during = nil
-	w.want(w.post(appleHook, subscribed), "200 SUBSCRIBED")
-	w.want(w.post(appleHook, refund), "200 REFUNDED")
-	w.waiting(purchase.Apple, 0)
-
-	// Without stored links, a chain of tokens is followed through Google.
-	w.setGoogle("a", "ACTIVE", -3, nil, item("vip", 1, "1"))
-	w.subscribe(purchase.Google, storetest.GoogleReceipt("a"))
-	w.setGoogle("b", "EXPIRED", -2, object{"linkedPurchaseToken": "a"}, item("vip", -1, "2"))
-	w.setGoogle("c", "ACTIVE", -1, object{"linkedPurchaseToken": "b"}, item("vip", 9, "3"))
-	w.google("c", 4)
-	w.google("b", 13)
-	w.told("SUBSCRIBED vip")
-	link, _ := w.backlog.Linked(t.Context(), "c")
-
-	w.shards.SetLevel(4)
-	if later, err := w.backlog.Linked(t.Context(), "c"); link+later != "" || err != nil {
-		t.Errorf("level 3 stored the link %q (%v)", later, err)
-	}
-	w.want(w.post(appleHook, subscribed), "200 nothing")
-	w.want(w.post(appleHook, refund), "200 nothing")
-	w.want(w.post(appleHook, w.Notification("REFUND_REVERSED", first)), "200 REFUND_REVERSED")
-}
-
 // TestManualListsEvents compares the tables of events in the manual with those that the server uses.
 func TestManualListsEvents(t *testing.T) {
 	page, err := os.ReadFile("../../docs/howto/purchases.md")

@@ -1,10 +1,8 @@
 package importer
 
 import (
-	"context"
 	"fmt"
 
-	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/bulk"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/purchase"
@@ -19,7 +17,7 @@ var (
 // receiptTable imports Nakama's purchases or subscriptions. It includes the rows of deleted
 // players, whose receipts could otherwise be redeemed again.
 func receiptTable(name string, to *record.Table) Table {
-	set := receiptSet(to)
+	set := bulk.Rows(to)
 	return Table{Name: name, Sets: []*bulk.Set{set}, Read: func(r *Reader) error {
 		const noTime = "null::timestamptz"
 		text := func(column string) string { return r.Column(name, column, "'{}'") + "::text" }
@@ -58,39 +56,6 @@ func ownTransactionID(table, column string) string {
 	return fmt.Sprintf(`case when store < %[4]d then %[2]s else coalesce((select o.%[2]s
 		from %[1]s o where o.%[2]s = %[3]s and o.store < %[1]s.store), %[2]s) end`,
 		table, column, bare, purchase.Custom)
-}
-
-// receiptSet returns a set that refuses the purchases that an older node could misread.
-func receiptSet(t *record.Table) *bulk.Set {
-	set := bulk.Rows(t)
-	write := set.Write
-	set.Write = func(ctx context.Context, s *grid.Services, items []bulk.Item) error {
-		for _, item := range items {
-			if err := checkReceiptLevel(s, t, item); err != nil {
-				return err
-			}
-		}
-		return write(ctx, s, items)
-	}
-	return set
-}
-
-func checkReceiptLevel(s *grid.Services, t *record.Table, item bulk.Item) error {
-	if purchase.RequireVariants(s) == nil {
-		return nil
-	}
-	row, err := bulk.DecodeRow(t, item)
-	if err != nil || len(item.Value) == 0 { // the set's write refuses an invalid item
-		return nil
-	}
-	p, _ := purchase.Exported(row) // the store is set even if the document is damaged
-	switch {
-	case p.Variant != "":
-		return purchase.RequireVariants(s)
-	case p.Store == purchase.Custom:
-		return purchase.RequireProviders(s)
-	}
-	return nil
 }
 
 // putLowerCaseSamsungIDs adds an ownerless row for each hexadecimal Samsung ID that Nakama has only
