@@ -34,7 +34,7 @@ func (r DiskRoom) String() string {
 	return fmt.Sprintf(diskRoomFormat, r.Free, r.Size, r.Min, r.Kept)
 }
 
-// DiskRoomOf returns the DiskRoom in the headers of a backup, or zero if an older release sent it.
+// DiskRoomOf returns the DiskRoom in the headers of a backup, or zero if they have none.
 func DiskRoomOf(h http.Header) (r DiskRoom) {
 	_, err := fmt.Sscanf(h.Get(diskRoomHeader), diskRoomFormat, &r.Free, &r.Size, &r.Min, &r.Kept)
 	if err != nil {

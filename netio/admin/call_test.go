@@ -25,13 +25,15 @@ func (e echo) Call(ctx context.Context, _ grid.Caller, _ grid.Kind, q grid.Reque
 	return q.Append(pack.AppendArray(nil, q.Fields())), nil
 }
 
+// Repeat accepts the audit log's entries.
+func (echo) Repeat(context.Context, grid.Slot, grid.Kind, []byte) ([]byte, error) { return nil, nil }
+
 // TestCall checks that /admin/call passes an operation's request, reply and errors through unchanged.
 func TestCall(t *testing.T) {
 	q := &leaderboard.InfoRequest{Board: "weekly"}
 	array := string(q.Append(pack.AppendArray(nil, q.Fields())))
 	s := started(t, func(o *Options) {
-		o.Guard = guardOf(route.Env{Calls: echo{t: t}, Ops: []grid.Op{leaderboard.Info.Op},
-			Level: func() uint64 { return 2 }})
+		o.Guard = guardOf(route.Env{Calls: echo{t: t}, Ops: []grid.Op{leaderboard.Info.Op}})
 	})
 	bearer := "Bearer " + token
 	for _, c := range []struct {

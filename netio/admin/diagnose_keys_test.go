@@ -20,7 +20,7 @@ func TestKeysThatDiffer(t *testing.T) {
 		c := Cluster{Nodes: []ClusterNode{
 			{Node: 1, Keys: map[string][]string{x.name: strings.Fields(x.one)}},
 			{Node: 2, Keys: map[string][]string{x.name: strings.Fields(x.two)}},
-			{Node: 3}, // reports no keys, like a node that is down or runs an older release
+			{Node: 3}, // reports no keys, like a node that is down
 		}}
 		c.checkKeys()
 		got := StatusOK

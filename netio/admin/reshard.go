@@ -72,7 +72,7 @@ type Moves struct {
 	Paused  bool   `json:"paused"`
 	Rate    uint64 `json:"rate"` // bytes per second per node; 0 if the nodes pace themselves
 	// ID identifies the latest reshard, and Goal the placement of slots that it leads to. If Goal
-	// changes and ID does not, the reshard was cancelled. Older releases send neither.
+	// changes and ID does not, the reshard was cancelled.
 	ID   string `json:"id,omitempty"`
 	Goal string `json:"goal,omitempty"`
 	// Steps counts slots by migration phase (sending, frozen, coming, installed) for the shards
@@ -81,7 +81,7 @@ type Moves struct {
 	// Next is one of the slot migrations that are still pending.
 	Next *NextMove `json:"next,omitempty"`
 	// BytesLeft is the size of the data that is still to be copied. It is absent if the leader of a
-	// source shard does not answer, or runs an older release.
+	// source shard does not answer.
 	BytesLeft *uint64 `json:"bytes_left,omitempty"`
 	// SecondsLeft estimates the remaining time from the recent speed, if that is known.
 	SecondsLeft *float64 `json:"seconds_left,omitempty"`

@@ -96,7 +96,7 @@ func (n *Node) adminEnv() route.Env {
 		return route.Env{NotReady: n.errNotReady()}
 	}
 	return route.Env{
-		Calls: n.calls, Ops: n.calls.Ops(), Level: n.level, Events: n.events.stream,
+		Calls: n.calls, Ops: n.calls.Ops(), Events: n.events.stream,
 		Records:  cmp.Or[record.Store](n.services.Records, record.None{}),
 		Gateways: n.services.Gateways,
 		Services: []any{

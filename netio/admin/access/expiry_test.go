@@ -33,7 +33,7 @@ func TestCredentialsExpire(t *testing.T) {
 	start := time.Unix(1e9, 0)
 	at, w := start, httptest.NewRecorder()
 	c := &route.Call{Context: t.Context(), Request: httptest.NewRequest("GET", "/", nil), Writer: w,
-		Env: route.Env{Calls: local{state: staff.Feature.State.New()}, Level: func() uint64 { return 3 },
+		Env: route.Env{Calls: local{state: staff.Feature.State.New()},
 			Services: []any{&Service{now: func() time.Time { return at }}}}}
 	expires := func(life time.Duration, text string, use func() error) {
 		t.Helper()

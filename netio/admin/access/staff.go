@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/admin/route"
 )
@@ -44,21 +43,16 @@ func (m *member) describe() StaffAccount {
 		m.Name, m.Kind, m.Role, m.Disabled, m.Codes.enabled(), m.Created, m.LastLogin, m.Scopes}
 }
 
-// scopesLevel is the feature level from which accounts can be limited. Older nodes ignore a limit.
-const scopesLevel = 4
-
 // limit sets the account's Scopes.
-func (m *member) limit(c *route.Call, scopes []route.Scope) error {
+func (m *member) limit(scopes []route.Scope) error {
 	for _, s := range scopes {
 		if !slices.Contains(m.Role.Scopes(), s) || s == route.StaffManage {
 			return fault.New(fault.InvalidArgument, "a limited %s account cannot have the scope "+
 				"%.32q: 'throng admin key scopes' lists the scopes and their roles", m.Role, s)
 		}
 	}
-	if m.Scopes = slices.Compact(slices.Sorted(slices.Values(scopes))); len(scopes) == 0 {
-		return nil
-	}
-	return (&grid.Services{FeatureLevel: c.Level}).RequireLevel(scopesLevel, "limiting an account")
+	m.Scopes = slices.Compact(slices.Sorted(slices.Values(scopes)))
+	return nil
 }
 
 // StaffPolicy holds the rules for all staff accounts.
@@ -102,7 +96,7 @@ func createStaff(c *route.Call, q *CreateStaffRequest) (StaffAccount, error) {
 		return StaffAccount{}, err
 	}
 	m := member{Name: q.Name, Kind: route.ByPassword, Role: q.Role, Created: now(c), Password: hash}
-	if err := m.limit(c, q.Scopes); err != nil {
+	if err := m.limit(q.Scopes); err != nil {
 		return StaffAccount{}, err
 	}
 	return m.describe(), members.create(c, q.Name, m)
@@ -145,7 +139,7 @@ func updateStaff(c *route.Call, q *UpdateStaffRequest) (updated StaffAccount, er
 		}
 		err := m.Role.Check()
 		if err == nil && q.Scopes != nil {
-			err = m.limit(c, *q.Scopes)
+			err = m.limit(*q.Scopes)
 		}
 		updated = m.describe()
 		return err

@@ -26,7 +26,10 @@ func (s collection[T]) key(name string) string { return string(s) + "/" + name }
 
 // get returns a document and its stored text. If it is missing, both are zero.
 func (s collection[T]) get(c *route.Call, name string) (doc T, text string, err error) {
-	if err = c.CheckStaffStore(); err == nil && utf8.ValidString(name) {
+	if c.NotReady != nil {
+		return doc, "", c.NotReady
+	}
+	if utf8.ValidString(name) {
 		text, err = staff.Get(c, c.Calls, s.key(name))
 	}
 	if text != "" && err == nil {
@@ -36,8 +39,8 @@ func (s collection[T]) get(c *route.Call, name string) (doc T, text string, err 
 }
 
 func (s collection[T]) list(c *route.Call, p *route.Page) (all []T, cursor string, err error) {
-	if err := c.CheckStaffStore(); err != nil {
-		return nil, "", err
+	if c.NotReady != nil {
+		return nil, "", c.NotReady
 	}
 	stored, err := staff.List(c, c.Calls, s.key(""), p.Cursor, p.Limit+1)
 	if len(stored) > p.Limit {

@@ -119,8 +119,8 @@ func (r *Recorder) storeOrQueue(p pending) {
 
 func (r *Recorder) store(ctx context.Context, p pending) error {
 	env := r.env()
-	if err := env.CheckStaffStore(); err != nil {
-		return err
+	if env.NotReady != nil {
+		return env.NotReady
 	}
 	err := audit.Store(ctx, env.Calls, p.Class, &p.Entry)
 	r.failing.Store(err != nil)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/audit"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/admin/route"
 )
 
@@ -26,9 +27,9 @@ func (c *counter) Repeat(context.Context, grid.Slot, grid.Kind, []byte) ([]byte,
 	return nil, nil
 }
 
-func recorderAt(level uint64, file string, out io.Writer) (*Recorder, *counter) {
+func newRecorder(notReady error, file string, out io.Writer) (*Recorder, *counter) {
 	calls := &counter{}
-	env := route.Env{Calls: calls, Level: func() uint64 { return level }}
+	env := route.Env{Calls: calls, NotReady: notReady}
 	r := NewRecorder(func() route.Env { return env }, file, slog.New(slog.NewTextHandler(out, nil)))
 	r.now = func() int64 { return 1 }
 	return r, calls
@@ -36,7 +37,7 @@ func recorderAt(level uint64, file string, out io.Writer) (*Recorder, *counter) 
 
 func TestAnonymousFloodIsCounted(t *testing.T) {
 	var lines strings.Builder
-	r, calls := recorderAt(3, "", &lines)
+	r, calls := newRecorder(nil, "", &lines)
 	for range anonymousBurst + 5000 {
 		r.End(audit.Anonymous, route.NewEntry())
 	}
@@ -48,10 +49,10 @@ func TestAnonymousFloodIsCounted(t *testing.T) {
 	}
 }
 
-// Below feature level 3 nothing can be stored. The admin token's entry outlasts a flood and a restart.
+// While the node starts, nothing can be stored. The admin token's entry outlasts a flood and a restart.
 func TestBacklog(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "backlog")
-	r, calls := recorderAt(2, file, io.Discard)
+	r, calls := newRecorder(fault.New(fault.Unavailable, "starting"), file, io.Discard)
 	if err := r.Begin(t.Context(), audit.Changes, audit.Entry{Actor: "staff:ann"}); err == nil {
 		t.Error("a change by staff goes ahead without an entry")
 	}
@@ -66,9 +67,9 @@ func TestBacklog(t *testing.T) {
 	}
 	drain := func() { r.backlog.drain(func(p pending) error { return r.store(t.Context(), p) }) }
 	if drain(); calls.stored.Load() != 0 {
-		t.Error("entries were sent below the feature level")
+		t.Error("entries were sent before the node was ready")
 	}
-	if r, calls = recorderAt(3, file, io.Discard); r.backlog.entries[0].Entry != e {
+	if r, calls = newRecorder(nil, file, io.Discard); r.backlog.entries[0].Entry != e {
 		t.Errorf("the oldest entry is %v", r.backlog.entries[0])
 	}
 	drain()

@@ -77,7 +77,7 @@ func (q *AuditRequest) check() error {
 }
 
 func list(c *route.Call, q *AuditRequest) (page AuditPage, err error) {
-	if err := cmp.Or(q.check(), c.CheckStaffStore()); err != nil {
+	if err := cmp.Or(q.check(), c.NotReady); err != nil {
 		return page, err
 	}
 	query := audit.Query{Text: q.Search, Actor: q.Actor, Action: q.Action, Result: q.Result,

@@ -58,17 +58,19 @@ func listJobs(c *route.Call, q *NameFilter) (out Jobs, err error) {
 	out.Missing = missing
 	out.Jobs, out.Cursor, err = pageOf(out.Jobs, q.Page)
 	for i, j := range out.Jobs {
-		out.Jobs[i].Next = nextRun(j.Schedule, c.Level())
+		out.Jobs[i].Next = nextRun(j.Schedule)
 	}
 	return out, err
 }
 
 // nextRun returns when a schedule is next due, or the zero time if it never is.
-func nextRun(schedule string, level uint64) time.Time {
-	if stored, err := cron.ForLevel(schedule, level); err == nil && schedule != "" {
-		if at, found := cron.Next(stored, time.Now().Unix()); found {
-			return time.Unix(at, 0).UTC()
-		}
+func nextRun(schedule string) time.Time {
+	if schedule == "" {
+		return time.Time{}
 	}
-	return time.Time{}
+	at, found := cron.Next(cron.Normalize(schedule), time.Now().Unix())
+	if !found {
+		return time.Time{}
+	}
+	return time.Unix(at, 0).UTC()
 }

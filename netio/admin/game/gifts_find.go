@@ -49,7 +49,7 @@ func findGifts(c *route.Call, q *FindRequest) (out FoundGifts, _ error) {
 	if err = cmp.Or(badFilter, err); err != nil {
 		return out, err
 	}
-	s := walletServices(c)
+	s := services(c)
 	all, next, err := gift.Find(c, s, filter, cursor)
 	if err != nil {
 		return out, err

@@ -89,9 +89,7 @@ func sanctionNames(s account.Sanctions) (all []string) {
 }
 
 func (r *restorer) recreate(s account.Sanctions) error {
-	level := grid.Services{FeatureLevel: r.Level}
-	if err := cmp.Or(level.RequireLevel(account.SupportLevel, "restoring a deleted account"),
-		grid.CheckText("reason", r.BanReason)); err != nil {
+	if err := grid.CheckText("reason", r.BanReason); err != nil {
 		return err
 	}
 	if r.unknown {
@@ -106,12 +104,7 @@ func (r *restorer) recreate(s account.Sanctions) error {
 	}
 	x := &account.Account{Names: grid.Names{Username: r.Username}}
 	create := func() error {
-		if level.AtLevel(account.RestoreLevel) {
-			return accounts(r.Call).Restore(r, r.user, x.Username, first, s, r.BanReason)
-		} else if err := accounts(r.Call).Recreate(r, r.user, x.Username, first); err != nil {
-			return err
-		}
-		return r.impose(s)
+		return accounts(r.Call).Restore(r, r.user, x.Username, first, s, r.BanReason)
 	}
 	outdated := !r.trust && !r.stone.Has(tombstone.Text(tombstone.Username, r.Username))
 	err := r.taken(accounts(r.Call).Named(r, r.Username))
@@ -127,22 +120,6 @@ func (r *restorer) recreate(s account.Sanctions) error {
 		for _, what := range sanctionNames(s) {
 			r.changed("restore %s", what)
 		}
-	}
-	return err
-}
-
-// impose sets the sanctions below account.RestoreLevel.
-func (r *restorer) impose(s account.Sanctions) (err error) {
-	if s.Banned {
-		_, err = route.Do(r.Call, account.Ban, &account.BanRequest{User: r.user, Banned: true,
-			Reason: r.BanReason, Until: s.BanUntil})
-	}
-	if left := time.Until(r.MutedUntil); err == nil && left > 0 {
-		_, err = route.Do(r.Call, account.Mute,
-			&account.MuteRequest{User: r.user, Seconds: int64(left.Seconds())})
-	}
-	if err == nil && s.Shadowed {
-		err = accounts(r.Call).Shadow(r, r.user, true)
 	}
 	return err
 }
@@ -212,7 +189,7 @@ func (r *restorer) address(i account.Identity) error {
 	const what = "the verification of the address"
 	r.skipped("the password: set a new one, or let the player reset it")
 	at := r.stone.Verified
-	if r.unknown && r.Level() >= account.RestoreLevel {
+	if r.unknown {
 		at = r.Verified.Unix()
 	}
 	if at > 0 {

@@ -16,42 +16,42 @@ import (
 	"github.com/thronggrid/throng/netio/admin/route"
 )
 
-// TestImportWithoutTombstone covers an expired tombstone, and a feature level that has none.
+// TestImportWithoutTombstone imports a player whose tombstone has expired.
 func TestImportWithoutTombstone(t *testing.T) {
-	for level, age := range map[uint64]time.Duration{4: 0, 5: tombstone.KeptFor + time.Hour} {
-		shards := slottest.New()
-		shards.SetLevel(level)
-		c := &route.Call{Context: t.Context(), Env: route.Env{Level: shards.Level}}
-		for _, g := range route.Grants {
-			c.Actor.Scopes = append(c.Actor.Scopes, g.Scope)
-		}
-		calls := shards.Client(func(s *grid.Services) { c.Records = s.Records })
-		c.Calls = calls
-		ann, bob := slottest.SignUp(t, calls, "ann").User, slottest.SignUp(t, calls, "bob").User
-		exported := func() string {
-			var file strings.Builder
-			who, err := route.Do(c, account.Find, &account.FindRequest{User: ann})
-			slottest.Must(t, err)
-			slottest.Must(t, export.Write(&file, sourceOf(c), nil, &who))
-			return file.String()
-		}
-		slottest.Must(t, errorOf(route.Do(c, friend.Add,
-			&friend.ChangeRequest{For: ann, Users: []grid.ID{bob}, Provider: "steam"})))
-		slottest.Must(t, accounts(c).Ban(c, ann, true))
-		file := exported()
-		slottest.Must(t, errorOf(route.Do(c, account.Delete, &account.DeleteRequest{User: ann})))
-		slottest.Must(t, slot.Expire(c, c.Records, time.Now().Add(age).UnixMicro()))
-		for _, trust := range []bool{false, true} {
-			left, cancel := context.WithCancel(c) // the client has gone
-			cancel()
-			call := &route.Call{Context: left, Env: c.Env, Actor: c.Actor}
-			slottest.Must(t, errorOf(importPlayer(call, &ImportPlayerRequest{Export: file, Trust: trust})))
-			now := exported()
-			for part, want := range map[string]bool{`"ann"`: trust, `"provider"`: trust, `"banned":true`: true,
-				bob.String(): false} {
-				if strings.Contains(now, part) != want {
-					t.Errorf("level %d, trust %v: want %s to be there: %v\n%s", level, trust, part, want, now)
-				}
+	shards := slottest.New()
+	c := &route.Call{Context: t.Context()}
+	for _, g := range route.Grants {
+		c.Actor.Scopes = append(c.Actor.Scopes, g.Scope)
+	}
+	calls := shards.Client(func(s *grid.Services) {
+		c.Records = s.Records
+		c.Services = []any{s}
+	})
+	c.Calls = calls
+	ann, bob := slottest.SignUp(t, calls, "ann").User, slottest.SignUp(t, calls, "bob").User
+	exported := func() string {
+		var file strings.Builder
+		who, err := route.Do(c, account.Find, &account.FindRequest{User: ann})
+		slottest.Must(t, err)
+		slottest.Must(t, export.Write(&file, sourceOf(c), nil, &who))
+		return file.String()
+	}
+	slottest.Must(t, errorOf(route.Do(c, friend.Add,
+		&friend.ChangeRequest{For: ann, Users: []grid.ID{bob}, Provider: "steam"})))
+	slottest.Must(t, accounts(c).Ban(c, ann, true))
+	file := exported()
+	slottest.Must(t, errorOf(route.Do(c, account.Delete, &account.DeleteRequest{User: ann})))
+	slottest.Must(t, slot.Expire(c, c.Records, time.Now().Add(tombstone.KeptFor+time.Hour).UnixMicro()))
+	for _, trust := range []bool{false, true} {
+		left, cancel := context.WithCancel(c) // the client has gone
+		cancel()
+		call := &route.Call{Context: left, Env: c.Env, Actor: c.Actor}
+		slottest.Must(t, errorOf(importPlayer(call, &ImportPlayerRequest{Export: file, Trust: trust})))
+		now := exported()
+		for part, want := range map[string]bool{`"ann"`: trust, `"provider"`: trust, `"banned":true`: true,
+			bob.String(): false} {
+			if strings.Contains(now, part) != want {
+				t.Errorf("trust %v: want %s to be there: %v\n%s", trust, part, want, now)
 			}
 		}
 	}

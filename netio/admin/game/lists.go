@@ -6,7 +6,6 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
-	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/admin/route"
 )
@@ -47,9 +46,11 @@ func timeOf(micros int64) time.Time {
 
 func accounts(c *route.Call) *account.Client { return &account.Client{Calls: c.Calls} }
 
+// services returns the node's services, with the records as the caller may use them.
 func services(c *route.Call) *grid.Services {
-	return &grid.Services{Calls: c.Calls, Records: c.Records, Gateways: c.Gateways,
-		Clock: clock.Real(), FeatureLevel: c.Level}
+	s := *route.Service[*grid.Services](c)
+	s.Records = c.Records
+	return &s
 }
 
 // usernames returns the current usernames of users. It omits ids that have no account.

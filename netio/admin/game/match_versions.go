@@ -28,7 +28,7 @@ func checkAllReported(silent []uint32) error {
 		return nil
 	}
 	return fault.New(fault.Unavailable, "nodes %v have not reported their matches: retry once "+
-		"they are up and upgraded, or declared dead", silent)
+		"they are up, or declared dead", silent)
 }
 
 func findVersion(c *route.Call, version int, after string, limit int) VersionPage {

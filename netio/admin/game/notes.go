@@ -114,8 +114,8 @@ func deletedPlayers(c *route.Call, q *DeletedPlayersRequest) (StaffActions, erro
 func staffActions(
 	c *route.Call, q audit.Query, p route.Page, show func(*audit.Entry) bool,
 ) (list StaffActions, err error) {
-	if err := c.CheckStaffStore(); err != nil {
-		return list, err
+	if c.NotReady != nil {
+		return list, c.NotReady
 	}
 	var found []audit.Entry
 	q.Before, q.Limit = p.Cursor, p.Limit

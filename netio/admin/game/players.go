@@ -150,7 +150,7 @@ func updatePlayer(c *route.Call, q *UpdatePlayerRequest) (route.Empty, error) {
 // rename, it takes effect at once, and also replaces older names.
 func renameOnBoards(c *route.Call, user grid.ID) error {
 	x, err := accounts(c).Get(c, user)
-	if err != nil || c.Level() < leaderboard.EditLevel {
+	if err != nil {
 		return err
 	}
 	return leaderboard.Rename(c, c.Calls, leaderboard.Renaming{Owner: user, Names: x.Names})

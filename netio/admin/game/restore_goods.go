@@ -50,7 +50,7 @@ func paidGoods(
 		period.To = max(period.To, loss.To)
 	}
 	since := period.From - touch.ChargeWithin.Microseconds()
-	spending, err := wallet.SpendingSince(c, walletServices(c), user, since)
+	spending, err := wallet.SpendingSince(c, services(c), user, since)
 	if err != nil && isFinal(c, err) { // a ledger that is too long must not prevent the restore
 		return &PaidGoods{Doubt: fault.Of(err).Message}, nil
 	} else if err != nil {

@@ -36,13 +36,6 @@ func (f *LedgerFilter) rule() (wallet.Rule, error) {
 	return r, cmp.Or(err, checkBatch(len(f.Users)))
 }
 
-// walletServices returns the node's services, with the records as the caller may use them.
-func walletServices(c *route.Call) *grid.Services {
-	s := *route.Service[*grid.Services](c)
-	s.Records = c.Records
-	return &s
-}
-
 // ReverseRequest applies a rule to some players' wallets; see wallet.Rule.
 type ReverseRequest struct {
 	LedgerFilter
@@ -99,7 +92,7 @@ func reverseLedger(c *route.Call, q *ReverseRequest) (out ReversedWallets, _ err
 	r.Instead = convertAmounts[int64](q.Instead)
 	r.Currencies = q.Currencies
 	r.Withdrawn = q.Withdraw
-	s := walletServices(c)
+	s := services(c)
 	all := make([]wallet.Reversed, len(q.Users))
 	err = call.Each(len(all), func(i int) (err error) {
 		all[i], err = r.Apply(c, s, grid.ID(q.Users[i]), q.Preview)
@@ -162,7 +155,7 @@ func reviewLedger(c *route.Call, q *LedgerFilter) (ReviewedWallets, error) {
 	if err != nil {
 		return ReviewedWallets{}, err
 	}
-	s := walletServices(c)
+	s := services(c)
 	all := make([]ReviewedWallet, len(q.Users))
 	err = call.Each(len(all), func(i int) error {
 		review, err := wallet.ReviewWallet(c, s, grid.ID(q.Users[i]), r)

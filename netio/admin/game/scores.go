@@ -137,14 +137,6 @@ type ScoreRequest struct {
 
 // correct applies a change to the named score on board b, and audits the previous score.
 func (q *ScoreRequest) correct(c *route.Call, b *Board, change leaderboard.Correction) error {
-	level := uint64(leaderboard.CorrectionLevel)
-	if change.Old != nil {
-		level = leaderboard.EditLevel
-	}
-	if c.Level() < level {
-		return fault.New(fault.FailedPrecondition, "changing a score needs feature level %d: "+
-			"run 'throng admin finalise'", level)
-	}
 	change.Board, change.Owner = q.Board, grid.ID(q.Owner)
 	change.End = int64(*cmp.Or(q.Period, &b.Current.End))
 	_, _ = affected(c, q.Owner) // only for the audit entry: the owner need not be a player

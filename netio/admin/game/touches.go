@@ -105,10 +105,6 @@ type TouchGap struct {
 }
 
 func findTouchGaps(c *route.Call, _ *route.Empty) (TouchGaps, error) {
-	level := grid.Services{FeatureLevel: c.Level}
-	if err := level.RequireLevel(touch.Level, "the record of the modules' writes"); err != nil {
-		return TouchGaps{}, err
-	}
 	gaps, err := touch.Gaps(c, c.Records, route.Service[FlushTouches](c)(c))
 	return TouchGaps{convert(gaps, func(g touch.Gap) TouchGap {
 		return TouchGap{string(g.Cause), int(g.Node), timeOf(g.From), timeOf(g.To)}

@@ -68,7 +68,7 @@ func (g Gap) checkLost(ignoreUnavailable bool) error {
 			"replicas repair themselves from it; see 'throng admin status'", g.Intact[0], g.ID())
 	}
 	if len(g.Unavailable) > 0 && !ignoreUnavailable {
-		return fault.New(fault.FailedPrecondition, "node %d is down, lagging or not upgraded, and "+
+		return fault.New(fault.FailedPrecondition, "node %d is down or lagging, and "+
 			"may have the last intact copy of %v: bring it back, or add --ignore-unavailable to "+
 			"give up that copy", g.Unavailable[0], g.ID())
 	}

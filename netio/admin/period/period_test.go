@@ -44,7 +44,7 @@ func TestNoIntactCopyIsGivenUp(t *testing.T) {
 	}{
 		{name: "all damaged"},
 		{name: "intact", intact: []uint32{2}, ignore: true, refusal: "node 2 can still read"},
-		{name: "down", unavailable: []uint32{3}, refusal: "node 3 is down, lagging or not upgraded"},
+		{name: "down", unavailable: []uint32{3}, refusal: "node 3 is down or lagging"},
 		{name: "down and ignored", unavailable: []uint32{3}, ignore: true},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -177,7 +177,7 @@ func (c *Call) entryWith(result string) audit.Entry {
 		e.Address = host
 	}
 	e.Truncate()
-	if len(c.players) > 0 && c.begun && !c.Backend && c.Level() >= audit.PlayersLevel {
+	if len(c.players) > 0 && c.begun && !c.Backend {
 		e.SetPlayers(c.players)
 	}
 	return e

@@ -13,7 +13,6 @@ import (
 	"github.com/thronggrid/throng/grid/core/audit"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
-	"github.com/thronggrid/throng/grid/core/staff"
 	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/nakama"
@@ -31,17 +30,7 @@ type Env struct {
 	Records  record.Store // fails every call in a cluster without a database
 	Gateways grid.Gateways
 	Events   *event.Stream // may be nil
-	Level    func() uint64 // returns the cluster's feature level
 	Services []any         // further values, which handlers find with the function Service
-}
-
-// CheckStaffStore returns an error if staff accounts, keys and the audit log cannot be used yet.
-func (e *Env) CheckStaffStore() error {
-	if e.NotReady == nil && e.Level() < staff.Feature.Since {
-		return fault.New(fault.FailedPrecondition, "staff accounts, API keys and the audit log "+
-			"need feature level %d: run 'throng admin finalise'", staff.Feature.Since)
-	}
-	return e.NotReady
 }
 
 // Call is the state of one request. It is also the request's context. Its audit methods are not
@@ -114,8 +103,9 @@ func Nakama[R any](c *Call, name string, user grid.ID, request any) (reply R, er
 	if err = cmp.Or(err, nakama.DecodeJSON(b, m.Fields, reflect.ValueOf(q).Elem())); err != nil {
 		return reply, err
 	}
-	out, err := m.Run(c, nakama.ScriptEnv{Calls: c.Calls, Level: c.Level, Now: clock.Nanos()},
-		grid.Caller{User: user, Server: user == grid.ID{}}, q)
+	env := nakama.ScriptEnv{Calls: c.Calls, Now: clock.Nanos()}
+	env.Level = func() uint64 { return ^uint64(0) }
+	out, err := m.Run(c, env, grid.Caller{User: user, Server: user == grid.ID{}}, q)
 	if err != nil {
 		return reply, err
 	}

@@ -63,7 +63,7 @@ func (l *auditLog) store(t *testing.T, entries ...entry) {
 }
 
 func (l *auditLog) read(t *testing.T, r *Reader, since time.Time) (*Log, Player) {
-	log, err := r.Read(t.Context(), &route.Env{Calls: l, Level: func() uint64 { return 6 }}, since)
+	log, err := r.Read(t.Context(), &route.Env{Calls: l}, since)
 	must(t, err)
 	p, err := log.Of(t.Context(), ann)
 	must(t, err)

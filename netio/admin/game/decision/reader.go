@@ -35,10 +35,6 @@ type period struct {
 func (r *Reader) Read(ctx context.Context, env *route.Env, since time.Time) (*Log, error) {
 	l := &Log{calls: env.Calls, named: map[grid.ID][]*audit.Entry{}}
 	now := time.Now().UTC()
-	if env.CheckStaffStore() != nil { // there is no audit log yet
-		l.CompleteFrom = now
-		return l, nil
-	}
 	older := r.settled.Load()
 	isKept := older != nil && older.from.Equal(since)
 	if !isKept {
