@@ -83,8 +83,7 @@ func Start(o Options) (*Server, error) {
 	s.sessions = sessions.New(s.conns, s.sessionOptions())
 	s.fan = broadcast.NewFanOut(s.conns, o.Shards.Origin(), o.Loops,
 		broadcast.History(s.running, o.Calls), o.Logger)
-	s.fan.TrackFollows(s.running, o.Shards, o.Loops,
-		func() bool { return o.Calls.AtLevel(grid.StatusLevel) })
+	s.fan.TrackFollows(s.running, o.Shards, o.Loops)
 	if o.Moves != nil {
 		s.enableMoves(*o.Moves)
 	}

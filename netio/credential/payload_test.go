@@ -51,7 +51,7 @@ func TestClaimsNeedNoBase64Padding(t *testing.T) {
 					t.Errorf("%+v: got %q, %v", g, payload, err)
 				}
 			}
-			// The fast path of earlier releases knows no padding, so they use this parser.
+			// The general parser must accept the padding too.
 			if got, err := readLogin(l.session, tokens.Session); err != nil || got.Username != g.Username {
 				t.Errorf("%+v: read back as %+v, %v", g, got, err)
 			}

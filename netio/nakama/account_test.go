@@ -129,38 +129,3 @@ func TestRaces(t *testing.T) {
 		t.Errorf("%d have the same name, %d were refused", created, refused)
 	}
 }
-
-// TestNoAccounts checks that until an upgrade is finalised, logins work without accounts and write nothing.
-func TestNoAccounts(t *testing.T) {
-	w := newWorld(t)
-	w.service.Level = func() uint64 { return 1 }
-	w.shards.Hold() // any write would now hang
-	for _, query := range []string{"create=false", "create=true", "username=ann"} {
-		status, answer := w.enter("custom-ann", query)
-		if status != 200 || answer["created"] != nil {
-			t.Errorf("%s: %d %v", query, status, answer)
-		}
-	}
-	token, refresh := w.login("custom-bob", "ann") // no account owns this name
-	want(t, w.ask("PUT /v2/account", `{"username":"bob"}`, "Authorization", "Bearer "+token), 404,
-		failed(5, "Not Found: accounts are unavailable until the server's upgrade is completed "+
-			"with 'throng admin finalise'"))
-	got := w.ask("POST /v2/account/session/refresh", `{"token":"`+refresh+`"}`, "Authorization", basic(apiKey))
-	if name := claims(t, bodyOf(t, got)["token"].(string))["usn"]; name != "ann" {
-		t.Errorf("after a refresh the player is called %v", name)
-	}
-	w.shards.Release()
-	w.service.Level = func() uint64 { return 2 }
-	w.shards.SetLevel(1) // the shard's feature level lags behind
-	if status, answer := w.enter("custom-ann", "username=ann"); status != 200 || answer["created"] != nil {
-		t.Errorf("%d %v", status, answer)
-	}
-	w.shards.SetLevel(2)
-	want(t, w.ask("GET /v2/user", "", "Authorization", "Bearer "+token), 200, object{})
-	want(t, w.ask("PUT /v2/account", `{"username":"bob"}`, "Authorization", "Bearer "+token), 404,
-		failed(5, "User account not found."))
-	now, _ := w.login("custom-bob", "bob")
-	if was, is := claims(t, token)["uid"], claims(t, now)["uid"]; was != is {
-		t.Errorf("who had logged in before is %v, and was %v", is, was)
-	}
-}

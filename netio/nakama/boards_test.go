@@ -146,20 +146,6 @@ func TestTies(t *testing.T) {
 	}
 }
 
-// TestOldLevel checks that until an upgrade is finalised, boards use the old scoring rules and reject operator
-// overrides.
-func TestOldLevel(t *testing.T) {
-	l := newLeague(t)
-	l.shards.SetLevel(1)
-	l.as("ann", "POST /v2/leaderboard/decr", `{"score":5}`)(200, line("decr", "ann", "-5", "", 1, nil))
-	l.as("ann", "POST /v2/leaderboard/weekly", `{"score":5}`)(200,
-		line("weekly", "ann", "5", "", 1, object{"expiry_time": "2026-03-09T00:00:00Z"}))
-	l.as("ann", "POST /v2/leaderboard/nope", `{"score":5}`)(404, failed(5, "Leaderboard not found."))
-	l.as("ann", "POST /v2/leaderboard/decr", `{"score":5,"operator":2}`)(400, failed(9, "*"))
-	l.shards.SetLevel(2)
-	l.as("ann", "POST /v2/leaderboard/decr", `{"score":5}`)(200, line("decr", "ann", "", "", 1, writes(2, "{}")))
-}
-
 func TestRefusedWrites(t *testing.T) {
 	l := newLeague(t)
 	noBoard := failed(5, "Leaderboard not found.")

@@ -55,9 +55,6 @@ type Options struct {
 	SingleSession bool
 	// Unranked lists boards whose replies have no ranks.
 	Unranked api.Unranked
-	// Level returns the active feature level, by default the newest. It must be safe for concurrent
-	// use.
-	Level func() uint64
 	// Refuse, if set, is called before each request. If it returns an error, the request fails with
 	// that error. It must be safe for concurrent use.
 	Refuse func() error

@@ -60,9 +60,6 @@ func New(o Options) (*Server, error) {
 	if o.Now == nil {
 		o.Now = time.Now
 	}
-	if o.Level == nil {
-		o.Level = func() uint64 { return math.MaxUint64 }
-	}
 	if o.Refuse == nil {
 		o.Refuse = func() error { return nil }
 	}
@@ -78,9 +75,10 @@ func New(o Options) (*Server, error) {
 	s.socket = envelope.Socket{Match: s.matches.Match, Token: s.matchToken, Hooks: o.Calls}
 	s.service = api.Service{Accounts: account.Client{Calls: o.Calls}, Tokens: tokens{s},
 		SingleSession: o.SingleSession, HookResultBytesMax: o.BodyBytesMax,
-		Social: o.Social, Context: s.callContext, Level: o.Level, Now: o.Calls.Now,
+		Social: o.Social, Context: s.callContext, Now: o.Calls.Now,
 		WallClock: o.Now, Stores: o.Stores, Tasks: o.Tasks, Unranked: o.Unranked,
 		GameLogins: o.GameLogins}
+	s.service.Level = func() uint64 { return math.MaxUint64 }
 	if o.BackendJWT != nil {
 		s.service.VerifyExternal = o.BackendJWT.Verify
 	}

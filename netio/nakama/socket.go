@@ -5,7 +5,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/maintenance"
 	"github.com/thronggrid/throng/netio/credential"
@@ -69,8 +68,6 @@ func (s *Server) Detect(r *websocket.Request) (conns.Translator, *wire.Hello, er
 	}
 	socket := new(s.socket)
 	socket.Format, socket.User, socket.Username = format, login.User, login.Username
-	socket.Tracked = s.options.Level() >= 3
-	socket.OpensStatus = s.options.Level() >= grid.StatusLevel
 	if lang := query.Get("lang"); lang != "en" && len(lang) <= langBytesMax {
 		socket.Language = strings.Clone(lang) // a substring would keep the whole request in memory
 	}

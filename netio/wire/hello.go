@@ -98,7 +98,7 @@ type Hello struct {
 	Moves bool
 }
 
-// Append appends the encoded hello. Trailing false fields are omitted, matching older clients.
+// Append appends the encoded hello. Trailing false fields are omitted.
 func (h *Hello) Append(b []byte) []byte {
 	n := 7
 	switch {
@@ -155,7 +155,7 @@ func (h *Hello) Decode(c *pack.Cursor) error {
 	h.Credential = string(c.String())
 	h.Nonce = append([]byte(nil), c.Bytes()...)
 	h.Agent = string(c.String())
-	if n == 6 { // older clients send no resume token
+	if n == 6 { // the resume token is optional
 		return rest(c, 0, "hello")
 	}
 	if h.Resume = nil; !c.Nil() {
@@ -166,7 +166,7 @@ func (h *Hello) Decode(c *pack.Cursor) error {
 	}
 	h.AnswersPings = n > 7 && c.Bool()
 	h.ComesBack = n > 8 && c.Bool()
-	// Released servers skipped the later fields, so a value of another type is skipped.
+	// Among the later fields, a value of another type is skipped, as an unknown field is.
 	left := n - min(n, 9)
 	next := func(want pack.Kind) bool {
 		if left == 0 {

@@ -116,7 +116,7 @@ func TestMessagesGrowAtTheEnd(t *testing.T) {
 		case *Hello:
 			m.GameVersion, optional = "1.2", 4
 		case *Welcome:
-			m.SetBackAt, optional = 1, 3
+			m.SetBackAt, optional = 1, 1
 		}
 		b := c.in.Append(nil)
 		b[0]++ // increase the array's length by one
@@ -133,24 +133,7 @@ func TestMessagesGrowAtTheEnd(t *testing.T) {
 	}
 }
 
-// Welcomes from older servers decode without a trace id or tokens.
-func TestOlderWelcomes(t *testing.T) {
-	want := aResumed()
-	want.Trace = 0
-	b := aResumed().Append(nil)
-	const trace, tokens = 2 + 8, 1 // encoded sizes in bytes
-	for _, cut := range []int{trace, tokens} {
-		b[0]--
-		b = b[:len(b)-cut]
-		w := Welcome{Trace: 1}
-		cur := pack.NewCursor(b)
-		if err := w.Decode(&cur); err != nil || !reflect.DeepEqual(&w, want) || cur.Done() != nil {
-			t.Errorf("%+v, %v", w, err)
-		}
-	}
-}
-
-// A hello from an older client decodes without a resume token.
+// A hello may omit the resume token.
 func TestHelloWithoutResume(t *testing.T) {
 	b := aHello().Append(nil)
 	b[0]--

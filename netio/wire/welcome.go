@@ -62,7 +62,7 @@ func (w *Welcome) Append(b []byte) []byte {
 
 // Decode decodes a welcome.
 func (w *Welcome) Decode(c *pack.Cursor) error {
-	n, err := fields(c, 9, "welcome")
+	n, err := fields(c, 11, "welcome")
 	if err != nil {
 		return err
 	}
@@ -88,22 +88,16 @@ func (w *Welcome) Decode(c *pack.Cursor) error {
 		return err
 	}
 	w.Tokens, w.Trace, w.SetBackAt = nil, 0, 0
-	if n == 9 { // older servers send no tokens
-		return rest(c, 0, "welcome")
-	}
 	if !c.Nil() {
 		w.Tokens = new(Tokens)
 		if err := w.Tokens.Decode(c); err != nil {
 			return err
 		}
 	}
-	if n == 10 { // older servers send no trace id
-		return rest(c, 0, "welcome")
-	}
 	if w.Trace, err = decodeEight(c, "trace"); err != nil {
 		return err
 	}
-	if n == 11 { // no rollback, or an older server
+	if n == 11 { // there was no rollback
 		return rest(c, 0, "welcome")
 	}
 	w.SetBackAt = c.Int()

@@ -50,7 +50,7 @@ func (n *Node) openAPI(
 		BodyBytesMax:  c.Limits.RequestBytesMax,
 		ScriptTimeout: c.Scripts.Timeout,
 		Headers:       c.Clients.Headers(),
-		APIKey:        apiKeys(c), Refuse: a.refusal, Level: level,
+		APIKey:        apiKeys(c), Refuse: a.refusal,
 		Stores: n.stores, Tasks: n.tasks, Gate: &n.maintenance, Unranked: c.Game.UnrankedBoards,
 		StoreNotifications: n.stores.Notifications(),
 		NakamaKeys:         func() credential.NakamaKeys { return *n.secrets.nakamaKeys.Load() },

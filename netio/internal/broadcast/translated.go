@@ -211,9 +211,7 @@ func (ln *lane) admit(key []byte, kind grid.Kind, body []byte) bool {
 				x.messages.skipTo(at.Last)
 			}
 			x.messages.hear(at.Last)
-			if at.Change > 0 || at.Loaded { // older releases do not send Change
-				x.edits.hear(at.Change)
-			}
+			x.edits.hear(at.Change)
 		}
 	}
 	if x.hasGap() {

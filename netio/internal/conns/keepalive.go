@@ -69,8 +69,8 @@ func (o *Options) lapTicks() int {
 }
 
 // watch enables ping timeouts for a client that answers pings. It also disables TCP keepalive,
-// which would otherwise disconnect the client sooner. Older clients do not answer pings and may
-// idle indefinitely, so they keep TCP keepalive (package listen).
+// which would otherwise disconnect the client sooner. A client that does not answer pings may
+// idle indefinitely, so it keeps TCP keepalive (package listen).
 func (k *Conn) watch(answers bool) {
 	l := k.loop
 	if !answers {

@@ -30,8 +30,6 @@ type Protocol interface {
 type Translator interface {
 	framing() *webSocket // see Framing
 	Protocol() Protocol
-	// AppendOpening appends the request frames to serve right after hello.
-	AppendOpening(frames []byte) []byte
 	// AppendRequest appends the request frame for a client message, if it needs one. An error is
 	// sent to the client and closes the connection.
 	AppendRequest(frames, text []byte) ([]byte, error)
@@ -153,8 +151,7 @@ func (k *Conn) greet(h *wire.Hello) {
 	h.Nonce = make([]byte, wire.NonceBytesMin)
 	rand.Read(h.Nonce) // never fails
 	l := k.loop
-	b := wire.End(h.Append(wire.Begin(l.asked[:0], wire.KindHello, 0, 0)), 0)
-	l.asked = k.ws.translator.AppendOpening(b)
+	l.asked = wire.End(h.Append(wire.Begin(l.asked[:0], wire.KindHello, 0, 0)), 0)
 	k.take(l.asked)
 }
 

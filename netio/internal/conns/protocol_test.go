@@ -22,7 +22,6 @@ func (mute) Busy() bool                                     { return false }
 func (mute) AppendReleased(b []byte) []byte                 { return b }
 func (mute) Overdue()                                       {}
 func (mute) Binary() bool                                   { return false }
-func (mute) AppendOpening(frames []byte) []byte             { return frames }
 func (mute) AppendNext(frames []byte) []byte                { return frames }
 func (mute) AppendRequest(frames, _ []byte) ([]byte, error) { return frames, nil }
 func (mute) AppendFrame(text []byte, _ wire.Frame) []byte   { return text }

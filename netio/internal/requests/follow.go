@@ -63,9 +63,8 @@ func (l *Loop) checkFollow(k *Conn, users follow.Users) error {
 	switch {
 	case slices.Contains(users, k.User):
 		return fault.New(fault.InvalidArgument, "a client cannot follow its own user")
-	case k.Session == 0 || !calls.AtLevel(3):
-		return fault.New(fault.Unimplemented,
-			"presence.follow needs a session and feature level 3: use presence.track")
+	case k.Session == 0:
+		return fault.New(fault.Unimplemented, "presence.follow needs a session: use presence.track")
 	case hooked(session.KindTrack, &session.TrackRequest{Key: key, Hidden: true}),
 		hooked(session.KindUntrack, &session.UntrackRequest{Key: key}):
 		return fault.New(fault.Unimplemented,

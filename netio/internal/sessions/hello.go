@@ -214,7 +214,6 @@ func (l *Loop) TokenIssuer(k *Client) func(context.Context) (reply []byte, _ err
 		}
 		x, err := s.accounts.Authorize(ctx, c.User, g)
 		switch {
-		case fault.CodeOf(err) == fault.Unimplemented: // level 1 has no accounts
 		case err != nil:
 			return nil, err
 		case tooLarge && x.HasGameLogin(): // a provider's variables must not get lost

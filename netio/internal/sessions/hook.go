@@ -8,7 +8,6 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/core/call"
-	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/maintenance"
 	"github.com/thronggrid/throng/netio/wire"
 )
@@ -99,11 +98,6 @@ func (s *Server) login(
 			return s.accounts.Login(ctx, account.Registration{Identity: who, Name: r.Username},
 				create)
 		})
-	// A cluster that is upgrading from a release without accounts cannot store them until the
-	// upgrade is finalised. Let the player log in without an account.
-	if fault.CodeOf(err) == fault.Unimplemented {
-		x, err = &account.Account{User: who.User()}, nil
-	}
 	if err == nil && hook.After != nil && (created || h.Resume == nil || h.Resume.Session == 0) {
 		reply := `{}`
 		if created {

@@ -51,7 +51,7 @@ func isGatewayKind(kind grid.Kind) bool {
 func (l *Loop) openAs(k *Client, user grid.ID) {
 	k.User, k.ID = user, grid.ClientID(user, k.opening.nonce)
 	if o := k.opening; o.known == session.ByIdentity && o.resume == nil &&
-		l.server.options.Calls.AtLevel(grid.StatusLevel) && l.server.accounts.SeemsNew(o.login) {
+		l.server.accounts.SeemsNew(o.login) {
 		l.openElsewhere(k, grid.ID{}) // saves the log entry of an attempt without an account
 		return
 	}

@@ -1,7 +1,6 @@
 package envelope
 
 import (
-	"bytes"
 	"encoding/json"
 	"strings"
 	"testing"
@@ -97,25 +96,6 @@ func TestLostPush(t *testing.T) {
 		if asks := err == nil && f.Kind == presence.KindList && f.ID == join.ID; asks != (i == 2) {
 			t.Errorf("after ping %d comes %+v, %v", i+1, f, err)
 		}
-	}
-}
-
-// TestShown: each socket first joins its user's status stream, visibly if Shown is set.
-func TestShown(t *testing.T) {
-	s, hello := Socket{User: grid.ID{1}, Shown: true}, []byte("hello")
-	hidden := Socket{User: grid.ID{1}}
-	// The request to join as a hidden presence must end with true, which is 0xc3 in MessagePack.
-	if b := hidden.AppendOpening(nil); !bytes.HasSuffix(b, []byte{0xc3}) {
-		t.Errorf("who is not to be seen asks with %x", b)
-	}
-	b := s.AppendOpening(hello)
-	f, size, err := wire.Next(b[len(hello):], wire.FrameBytesMax)
-	if err != nil || size != len(b)-len(hello) || f.Kind != session.KindTrack {
-		t.Errorf("%x, %v", b, err)
-	}
-	f.Flags = wire.Reply
-	if text := s.AppendFrame(nil, f); len(text) > 0 {
-		t.Errorf("the client reads %s", text)
 	}
 }
 

@@ -79,7 +79,7 @@ func TestDirectJSON(t *testing.T) {
 		}
 		cid, again, keeps := text.Draw(t, "cid"), rapid.Bool().Draw(t, "again"), rapid.Bool().Draw(t, "keeps")
 		replies := func(h *hooking) []byte { // with a hook running, the socket builds the structs
-			s := &Socket{Tracked: true, User: grid.ID{9}, Username: "me", session: 2, hooking: h}
+			s := &Socket{User: grid.ID{9}, Username: "me", session: 2, hooking: h}
 			got := replyTo(nil, s, cid, &statusFollow{found: true}, followReply(a, b, c))
 			join := &channelJoin{ChannelJoin: api.ChannelJoin{Persistence: &keeps},
 				entry: entry{key: key, again: again, asked: true}}
@@ -94,7 +94,7 @@ func TestDirectJSON(t *testing.T) {
 // A reply from the shards that is cut short becomes an error, not invalid JSON.
 func TestTruncatedStatuses(t *testing.T) {
 	body := followReply([]presence.Member{{Session: 1, User: grid.ID{1}}})
-	got := replyTo(nil, &Socket{Tracked: true}, "1", &statusFollow{found: true}, body[:len(body)-4])
+	got := replyTo(nil, &Socket{}, "1", &statusFollow{found: true}, body[:len(body)-4])
 	if !strings.HasPrefix(string(got), `{"cid":"1","error":{`) {
 		t.Errorf("got %s", got)
 	}
@@ -110,7 +110,7 @@ func TestAllocationsForPresences(t *testing.T) {
 	lobby := string(grid.AppendKey(nil, grid.StreamRoom, "lobby"))
 	status := changedFrame(string(grid.StatusKey(nil, grid.ID{1})), all, all, all)
 	room := changedFrame(lobby, all, all, nil)
-	s, text, online := &Socket{Tracked: true}, make([]byte, 0, 64<<10), followReply(all)
+	s, text, online := &Socket{}, make([]byte, 0, 64<<10), followReply(all)
 	for name, x := range map[string]struct {
 		most float64
 		run  func()

@@ -38,12 +38,6 @@ type Socket struct {
 	Format   Format
 	User     grid.ID
 	Shown    bool // the user appears online as soon as the socket opens
-	// OpensStatus is set if opening the session also joins the user's status stream. It requires
-	// grid.StatusLevel.
-	OpensStatus bool
-	// Tracked is set if the socket follows users through the node's follow.Tracker, instead of
-	// joining their status streams. It requires feature level 3.
-	Tracked bool
 	// Match returns the id of the match that a token is for.
 	Match    func(token string) (grid.ID, error)
 	Token    func(match grid.ID) (string, error) // issues a match token
@@ -118,24 +112,10 @@ func (s *Socket) Protocol() conns.Protocol { return s.Format }
 
 // OpeningStatus returns the socket's session.OpenRequest.Status.
 func (s *Socket) OpeningStatus() session.Status {
-	switch {
-	case !s.OpensStatus:
-		return session.NoStatus
-	case s.Shown:
+	if s.Shown {
 		return session.Shown
 	}
 	return session.Hidden
-}
-
-// AppendOpening appends the request that joins the user's own status stream, if one is needed. The
-// client gets no reply to that request. AppendOpening implements conns.Translator.
-func (s *Socket) AppendOpening(frames []byte) []byte {
-	if s.OpensStatus {
-		return frames
-	}
-	r := session.TrackRequest{Key: string(grid.StatusKey(nil, s.User)), Hidden: !s.Shown}
-	return s.append(frames, 0, new(request),
-		&call{kind: session.KindTrack, writes: true, again: true, fields: &r})
 }
 
 // appendInTurn appends a call's frame, or queues the call.

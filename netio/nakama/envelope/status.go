@@ -11,11 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid/presence/follow"
 	"github.com/thronggrid/throng/grid/profile"
 	"github.com/thronggrid/throng/grid/session"
-	"github.com/thronggrid/throng/netio/wire"
 )
-
-// A socket follows users through the node's follow.Tracker. If the socket was opened below feature
-// level 3, it joins their status streams as a hidden presence instead.
 
 const (
 	// usersMax limits the user ids in one status_follow or status_unfollow message.
@@ -92,29 +88,14 @@ func (s *Socket) others(users []grid.ID) follow.Users {
 	return kept
 }
 
-// statusKeys returns the keys of the users' status streams.
-func statusKeys(users []grid.ID) (keys []string) {
-	for _, user := range users {
-		keys = append(keys, string(grid.StatusKey(nil, user)))
-	}
-	return keys
-}
-
-// statusFollow subscribes to users' statuses and returns the users who are online.
+// statusFollow subscribes to users' statuses through the node's follow.Tracker, and returns the
+// users who are online.
 type statusFollow struct {
 	basicMessage
 	api.StatusFollow
 
 	users []grid.ID
 	found bool // users is complete: Names is empty or has been looked up
-
-	// The remaining fields are used only without Socket.Tracked. The socket then joins all status
-	// streams before it lists their presences, so no change is missed.
-	keys []string // status stream keys
-	calls
-	awaited []string // the keys of the streams that the session is not on yet
-	listed  bool     // all streams are joined, and their presences are being listed
-	online  []api.StatusPresence
 }
 
 func (m *statusFollow) begin(s *Socket) (_ *call, f *failure) {
@@ -130,10 +111,8 @@ func (m *statusFollow) begin(s *Socket) (_ *call, f *failure) {
 
 // follow returns the first call to make once all user ids are known.
 func (m *statusFollow) follow(s *Socket) *call {
-	if m.users = s.others(m.users); s.Tracked {
-		return &call{kind: follow.KindFollow, fields: follow.Users(m.users)}
-	}
-	return &call{kind: wire.KindPing}
+	m.users = s.others(m.users)
+	return &call{kind: follow.KindFollow, fields: follow.Users(m.users)}
 }
 
 // readStatuses converts the reply to follow.KindFollow.
@@ -164,58 +143,12 @@ func (m *statusFollow) answered(s *Socket, in *pack.Cursor, r *reply) (_ []*call
 		}
 		m.found = true
 		return []*call{m.follow(s)}, false, nil
-	case s.Tracked && s.writesDirectly():
+	case s.writesDirectly():
 		r.direct = func(b []byte) ([]byte, error) { return appendStatuses(b, in) }
 		return nil, true, nil
-	case s.Tracked:
-		r.Status, e = readStatuses(in)
-		return nil, true, e
-	case m.keys == nil:
-		return m.enter(r)
-	case !m.listed:
-		next, _ := m.done()
-		return append(next, m.list()...), false, nil
 	}
-	page, err := presence.DecodeListReply(in)
-	m.online = append(m.online, statuses(page.Members)...)
-	r.Status = &api.Status{Presences: m.online}
-	next, all := m.done()
-	return next, all, err
-}
-
-// enter queues a call for each status stream, to join it as a hidden presence. It returns the calls
-// that may be sent now.
-func (m *statusFollow) enter(r *reply) ([]*call, bool, error) {
-	m.online = []api.StatusPresence{}
-	r.Status = &api.Status{Presences: m.online}
-	m.keys = statusKeys(m.users)
-	m.awaited = slices.Clone(m.keys)
-	for _, key := range m.keys {
-		m.todo = append(m.todo, &call{kind: session.KindTrack, writes: true, again: true,
-			fields: &session.TrackRequest{Key: key, Hidden: true}})
-	}
-	return m.more(), len(m.keys) == 0, nil
-}
-
-// list starts listing presences once every stream is joined. It returns the calls that may be sent
-// now.
-func (m *statusFollow) list() []*call {
-	if m.listed || m.open > 0 || len(m.awaited) > 0 {
-		return nil
-	}
-	m.listed = true
-	for _, key := range m.keys {
-		m.todo = append(m.todo, &call{kind: presence.KindList,
-			fields: &presence.ListRequest{Key: []byte(key)}})
-	}
-	return m.more()
-}
-
-func (m *statusFollow) awaits() []string { return m.awaited }
-
-func (m *statusFollow) arrived(key string) []*call {
-	m.awaited = slices.DeleteFunc(m.awaited, func(k string) bool { return k == key })
-	return m.list()
+	r.Status, e = readStatuses(in)
+	return nil, true, e
 }
 
 // statusUnfollow unsubscribes from users' statuses.
@@ -223,7 +156,7 @@ type statusUnfollow struct {
 	basicMessage
 	api.StatusUnfollow
 
-	asked bool // the next reply is for follow.KindUnfollow
+	unfollowed bool // follow.KindUnfollow has been answered
 	calls
 }
 
@@ -232,28 +165,22 @@ func (m *statusUnfollow) begin(s *Socket) (*call, *failure) {
 	if f != nil {
 		return nil, f
 	}
-	m.Users, m.open = nil, 1
-	if m.asked = s.Tracked; m.asked {
-		return &call{kind: follow.KindUnfollow, fields: s.others(users)}, nil
-	}
-	m.leave(s.others(users))
-	return &call{kind: wire.KindPing}, nil
-}
-
-// leave queues the calls that take the session off the users' status streams.
-func (m *statusUnfollow) leave(users []grid.ID) {
-	for _, key := range statusKeys(users) {
-		m.todo = append(m.todo, leave(key))
-	}
+	m.Users = nil
+	m.open = 1
+	return &call{kind: follow.KindUnfollow, fields: s.others(users)}, nil
 }
 
 func (m *statusUnfollow) answered(_ *Socket, in *pack.Cursor, _ *reply) ([]*call, bool, error) {
-	if m.asked {
+	if !m.unfollowed {
+		m.unfollowed = true
+		// The session may also be on some of the users' status streams, which it must leave.
 		joined, err := follow.DecodeUsers(in)
-		if m.asked = false; err != nil {
+		if err != nil {
 			return nil, false, err
 		}
-		m.leave(joined)
+		for _, user := range joined {
+			m.todo = append(m.todo, leave(string(grid.StatusKey(nil, user))))
+		}
 	}
 	next, all := m.done()
 	return next, all, nil
