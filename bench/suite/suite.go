@@ -102,7 +102,7 @@ func (o *Options) chosen(dir string) (all []part) {
 			p.Args = append(p.Args, "--redis", o.Redis)
 		}
 		p.useDir(dir)
-		if o.Baseline != "" { // older releases do not have the flags below
+		if o.Baseline != "" { // the baseline does not repeat the comparisons below
 			p.baseline = &part{Args: slices.Clone(p.Args)}
 		}
 		if o.Valkey != "" && p.Name == "peer" {

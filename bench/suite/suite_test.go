@@ -28,7 +28,7 @@ case "$*" in
 *) echo begun >&2; echo "no room" >&2; exit 1;;
 esac`
 
-// oldProgram imitates an earlier release, which has neither --beside nor --baseline.
+// oldProgram imitates the baseline, which must get neither --beside nor --baseline.
 const oldProgram = `#!/bin/sh
 case "$*" in
 "bench peer redis --rounds 5 --only T3 --redis r -o json")

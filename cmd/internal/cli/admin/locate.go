@@ -94,7 +94,7 @@ func (l *location) find(cmd *cobra.Command, c *adminclient.Client, slot grid.Slo
 		return err
 	}
 	if all.Place == nil {
-		return fmt.Errorf("cannot locate slot %d: the node's version is too old", slot)
+		return fmt.Errorf("cannot locate slot %d: the node's reply does not name its shard", slot)
 	}
 	l.Slot, l.Shard, l.Replicas = int(slot), all.Place.Shard, []uint32{}
 	for i := range all.Shards {

@@ -51,14 +51,12 @@ type update struct {
 }
 
 func watch(cmd *cobra.Command, t *adminclient.Command, once bool) error {
-	began := time.Now()
-	var first, last *admin.Moves
+	var last *admin.Moves
 	for {
 		m, err := fetchMoves(cmd.Context(), &t.Client)
 		if err != nil {
 			return err
 		}
-		first = cmp.Or(first, m)
 		end := endOf(last, m)
 		out := cmd.OutOrStdout()
 		switch {
@@ -66,9 +64,7 @@ func watch(cmd *cobra.Command, t *adminclient.Command, once bool) error {
 			err = cli.PrintJSON(out, update{m, end == errCancelled})
 		case end != nil: // the error says it all
 		case m.Left > 0 || last == nil:
-			err = printMoves(out, m, first.Left-m.Left, time.Since(began))
-		case m.Goal == "" || last.Goal == "": // an older release does not show a cancellation
-			_, err = fmt.Fprintln(out, "the migration has ended")
+			err = printMoves(out, m)
 		default:
 			_, err = fmt.Fprintln(out, "all slots have moved")
 		}
@@ -93,7 +89,7 @@ var (
 // over and not known to be complete.
 func endOf(last, now *admin.Moves) error {
 	switch {
-	case last == nil || last.Goal == "" || now.Goal == "" || now.Goal == last.Goal:
+	case last == nil || now.Goal == last.Goal:
 		return nil
 	case now.ID == last.ID:
 		return errCancelled
@@ -101,9 +97,8 @@ func endOf(last, now *admin.Moves) error {
 	return errReplaced
 }
 
-// printMoves prints the migration's progress. If the cluster reports no sizes, it estimates the
-// remaining time from the slots that have moved while it watched.
-func printMoves(w io.Writer, m *admin.Moves, seen int, in time.Duration) error {
+// printMoves prints the migration's progress.
+func printMoves(w io.Writer, m *admin.Moves) error {
 	if m.Left == 0 {
 		_, err := fmt.Fprintln(w, "no migration is in progress")
 		return err
@@ -117,9 +112,6 @@ func printMoves(w io.Writer, m *admin.Moves, seen int, in time.Duration) error {
 		line += ", paused: 'throng admin resume' continues the migration"
 	case m.SecondsLeft != nil:
 		line += fmt.Sprintf(", about %s left", time.Duration(*m.SecondsLeft)*time.Second)
-	case m.BytesLeft == nil && seen > 0:
-		left := in * time.Duration(m.Left) / time.Duration(seen)
-		line += fmt.Sprintf(", about %s left", left.Round(time.Second))
 	}
 	for _, f := range m.Failing {
 		line += fmt.Sprintf("\n  %s; %s", f, f.Do)

@@ -71,15 +71,15 @@ func (t *Client) explainDelay(ctx context.Context) (stop func() bool) {
 	}).Stop
 }
 
-// ErrOldNode is the error for a route that the node does not have.
-var ErrOldNode = errors.New("the node's version is too old for this command: upgrade it, or " +
+// errNoRoute replaces admin.ErrNoRoute, because a command asks only for routes of its own release.
+var errNoRoute = errors.New("the node's version is too old for this command: upgrade it, or " +
 	"choose another node with --http-addr")
 
 // explain adds a cause or a remedy to the error of a request. It returns nil for nil.
 func (t *Client) explain(ctx context.Context, err error, write bool) error {
 	switch {
-	case errors.Is(err, admin.ErrNoRoute): // the node runs an older release
-		return ErrOldNode
+	case errors.Is(err, admin.ErrNoRoute):
+		return errNoRoute
 	case fault.CodeOf(err) == fault.InvalidArgument:
 		return exit.AsUsage(err) // a bad argument is the user's command-line mistake
 	case fault.CodeOf(err) == fault.Unavailable:

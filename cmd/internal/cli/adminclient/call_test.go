@@ -81,8 +81,6 @@ func TestCallThatFails(t *testing.T) {
 		{"", "outcome is unknown", fault.Internal, exit.Failed},
 		{"a proxy's page", "404 Not Found a proxy's page", fault.Internal, exit.Failed},
 		{`{"error": {"code": "NOT_FOUND", "message": "no board"}}`, "NOT_FOUND: no board", fault.NotFound, exit.Failed},
-		{`{"error": {"code": "NOT_FOUND", "message": "nothing is served under this path: there are"}}`,
-			"upgrade it", fault.Internal, exit.Failed},
 		{`{"error": {"code": "NOT_FOUND", "message": "reworded", "reason": "admin.no_route"}}`,
 			"upgrade it", fault.Internal, exit.Failed},
 		{`{"error": {"code": "INVALID_ARGUMENT", "message": "odd"}}`, "odd", fault.InvalidArgument, exit.Usage},

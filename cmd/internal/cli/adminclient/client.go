@@ -28,7 +28,6 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/secret"
 	"github.com/thronggrid/throng/cmd/internal/spelling"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/netio/admin"
 	"github.com/thronggrid/throng/netio/admin/access"
 	"github.com/thronggrid/throng/netio/credential"
 )
@@ -326,10 +325,6 @@ type refusal struct {
 // err converts the error response to a Go error, which is a *fault.Error if the response has a
 // known error code.
 func (r *refusal) err() error {
-	// Releases up to d3e51e44 send no reason, and each lists its own routes.
-	if r.Reason == "" && strings.HasPrefix(r.Message, "nothing is served under this path") {
-		return admin.ErrNoRoute
-	}
 	for code := fault.OK; code <= fault.Unauthenticated; code++ {
 		if code.String() == r.Code {
 			return fault.Define(code, r.Reason, "%s", r.Message)

@@ -2,11 +2,9 @@ package adminclient
 
 import (
 	"context"
-	"errors"
 	"io"
 	"net/http"
 
-	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/admin"
 )
 
@@ -16,9 +14,6 @@ func (t *Client) Import(ctx context.Context, request []byte) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, admin.WriteTimeout)
 	defer cancel()
 	body, err := t.order(ctx, http.MethodPost, "/admin/import", request)
-	if errors.Is(err, admin.ErrNoRoute) {
-		return nil, errors.New("the node's version is too old to import: upgrade it")
-	}
 	if err != nil {
 		return nil, err
 	}
@@ -28,9 +23,5 @@ func (t *Client) Import(ctx context.Context, request []byte) ([]byte, error) {
 
 // Export starts to download the snapshot for an export.
 func (t *Client) Export(ctx context.Context) (io.ReadCloser, error) {
-	body, err := t.order(ctx, http.MethodPost, "/admin/export", nil)
-	if errors.Is(err, admin.ErrNoRoute) {
-		err = fault.New(fault.Unimplemented, "the node's version is too old to export: upgrade it")
-	}
-	return body, err
+	return t.order(ctx, http.MethodPost, "/admin/export", nil)
 }

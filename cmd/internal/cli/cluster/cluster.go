@@ -46,8 +46,7 @@ and keys.
 
 Throng's SDKs move to the node of their match, as in production. The nodes
 listen only on 127.0.0.1, so a player on another device, who comes through a
-tunnel or proxy, does not move. In a cluster from an earlier release, nobody
-moves until you run 'throng admin finalise'.
+tunnel or proxy, does not move.
 
 Do not use this in production, because all nodes share one machine.
 To set up a production cluster, see

@@ -58,8 +58,7 @@ func (ff *filterFlags) filters() (all []game.WriteFilter) {
 	return all
 }
 
-// ledgerFilter returns the flags as one filter. It uses the lists only if it must, because nodes
-// below feature level 6 do not accept them.
+// ledgerFilter returns the flags as one filter. It uses a list only for several values.
 func (ff *filterFlags) ledgerFilter() game.LedgerFilter {
 	f := game.LedgerFilter{WriteFilter: ff.period}
 	if functions := ff.names(); len(functions) > 1 {

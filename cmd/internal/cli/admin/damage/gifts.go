@@ -2,7 +2,6 @@ package damage
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 
@@ -25,11 +24,7 @@ func findGifts(
 	for _, f := range filters {
 		for q := (game.FindRequest{WriteFilter: f}); ; {
 			page, err := adminclient.Resend(ctx, t, game.FindGifts, &q)
-			if errors.Is(err, adminclient.ErrOldNode) {
-				found.notes = append(found.notes, "this node's release cannot search for gifts: "+
-					"check 'throng admin gift list'")
-				return found, nil
-			} else if err != nil {
+			if err != nil {
 				return found, err
 			}
 			for _, g := range page.Gifts {

@@ -94,9 +94,6 @@ func (r *restorer) run(
 	if err != nil {
 		return none, err
 	}
-	if err := r.checkNode(); err != nil {
-		return none, err
-	}
 	source, err := chooseBackup(cmd.Context(), args[0], r.began)
 	if err != nil {
 		return none, err
@@ -107,22 +104,6 @@ func (r *restorer) run(
 		return none, err
 	}
 	return r.restore(source)
-}
-
-// checkNode refuses a node of an earlier release, unless the operator accepts what it would do.
-func (r *restorer) checkNode() error {
-	_, err := adminclient.Resend(r.cmd.Context(), r.node, game.ReviewRestores,
-		&game.ReviewRequest{})
-	if !errors.Is(err, adminclient.ErrOldNode) {
-		return err
-	}
-	if !r.request.OverwriteDecisions {
-		return fmt.Errorf("%w: use an upgraded node, or add --overwrite-decisions", errOldNode)
-	}
-	warn(r.cmd, []string{errOldNode.Error()})
-	r.request.OverwriteDecisions = false // the node refuses fields that it does not know
-	r.request.Filters = nil
-	return nil
 }
 
 func (r *restorer) selectCollections() (err error) {
@@ -142,8 +123,6 @@ func (r *restorer) selectTouches(filters []game.WriteFilter) error {
 	found, err := findTouched(r.cmd.Context(), r.node, filters...)
 	if err != nil {
 		return err
-	} else if found.missing {
-		return fmt.Errorf("%w; until then, use only --players and --collection", errNoRecord)
 	}
 	warn(r.cmd, found.gaps)
 	all, err := r.ofPlayers(found.touches)

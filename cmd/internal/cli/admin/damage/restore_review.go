@@ -2,7 +2,6 @@ package damage
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -17,9 +16,6 @@ import (
 	"github.com/thronggrid/throng/netio/admin/game"
 	"github.com/thronggrid/throng/netio/admin/route"
 )
-
-var errOldNode = errors.New("this node runs an earlier release, whose restore undoes the " +
-	"decisions of staff, and does not name goods that were bought with currency")
 
 // unknownDecisions returns a sentence about the period that the audit log has lost, if any.
 func unknownDecisions(backup, knownFrom time.Time) []string {
@@ -47,10 +43,7 @@ func (r *report) addRestores(
 	q := game.ReviewRequest{Filters: filters}
 	for q.Users = range slices.Chunk(users, route.PageMax) {
 		page, err := adminclient.Resend(ctx, t, game.ReviewRestores, &q)
-		if errors.Is(err, adminclient.ErrOldNode) {
-			r.Notes = append(r.Notes, errOldNode.Error())
-			return nil
-		} else if err != nil {
+		if err != nil {
 			return err
 		}
 		r.Restores = append(r.Restores, page.Players...)

@@ -162,9 +162,6 @@ func (r *reversal) send(
 // nothing, because it would then only withdraw an earlier one.
 func (r *reversal) checkNames(q game.ReverseRequest, preview game.ReversedWallets) bool {
 	warnings := r.cmd.ErrOrStderr()
-	if preview.Selected == 0 && len(preview.Wallets) > 0 { // an older node does not count entries
-		return true
-	}
 	if preview.Selected == 0 && len(preview.Skipped) > 0 { // the output explains these
 		return false
 	}

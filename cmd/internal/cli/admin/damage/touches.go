@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -23,7 +22,6 @@ import (
 type touched struct {
 	touches []game.FoundTouch
 	gaps    []string  // a sentence for each gap in the searched period
-	missing bool      // the server keeps no record yet
 	doubt   time.Time // the earliest known time from which a gap may hide a write, or zero
 }
 
@@ -32,9 +30,7 @@ func findTouched(
 	ctx context.Context, t *adminclient.Client, filters ...game.WriteFilter,
 ) (found touched, _ error) {
 	gaps, err := adminclient.Resend(ctx, t, game.FindTouchGaps, &route.Empty{})
-	if fault.CodeOf(err) == fault.Unimplemented || errors.Is(err, adminclient.ErrOldNode) {
-		return touched{missing: true, gaps: []string{errNoRecord.Error()}}, nil
-	} else if err != nil {
+	if err != nil {
 		return found, err
 	}
 	for _, f := range filters {
@@ -74,9 +70,6 @@ func uncertain(touches []game.FoundTouch) []string {
 	return []string{"some players are included because they have writes before and after the " +
 		"period, although they may have none in it: " + some(slices.Compact(users))}
 }
-
-var errNoRecord = fault.New(fault.FailedPrecondition, "deleted objects, overwritten objects and "+
-	"scores are not recorded until you upgrade all nodes and run: throng admin finalise")
 
 // startOf returns the earliest time of a write that f selects, or zero if that is unknown.
 func startOf(ctx context.Context, t *adminclient.Client, f game.WriteFilter) (time.Time, error) {

@@ -21,8 +21,7 @@ The command shows the number of records and asks for confirmation; use --yes in
 scripts. It refuses if the period is not damaged, or if a replica can read it.
 A node that is down or lagging may have the last copy, so bring it back first.
 
-A running cluster must be at feature level 7. --data-dir works at any level, but
-only if the shard has no other replica.`
+--data-dir works only if the shard has no other replica.`
 
 const ignoreUsage = "give up the copies on nodes that are down or lagging"
 

@@ -188,8 +188,9 @@ func (c *restoreCommand) putBack(
 	}
 }
 
-// noteSaved corrects the earlier outcomes of a shard that has just saved a snapshot. Below feature
-// level 7, a period that is back may not be saved until the shard's other gaps have ended too.
+// noteSaved corrects the earlier outcomes of a shard that has just saved a snapshot. In a data
+// directory of a release before 0.7.0, a period that is back may not be saved until the shard's
+// other gaps have ended too.
 func (c *restoreCommand) noteSaved(cmd *cobra.Command, t target, shard int) {
 	left, err := t.Gaps(cmd.Context())
 	if err != nil {

@@ -10,8 +10,8 @@ import (
 	"github.com/thronggrid/throng/netio/admin/route"
 )
 
-// lookUp finds an account. The operation account.find works on nodes of every release, but reveals
-// the player's logins, so a named key uses a route that needs only the scope players.read.
+// lookUp finds an account. The operation account.find reveals the player's logins, so a named key
+// uses a route that needs only the scope players.read.
 func lookUp(
 	ctx context.Context, t *adminclient.Client, r *account.FindRequest,
 ) (account.FindReply, error) {
