@@ -1,6 +1,7 @@
 # https://github.com/thronggrid/throng/blob/main/docs/deploy/kubernetes.md explains how to install, upgrade and resize the cluster.
 
-# The image that `make image` builds, as you named it in your registry.
+# The image that `make image` builds, as you named it in your registry. A new image restarts the
+# pods one at a time. To upgrade from a release before 0.7.0, delete all pods while Helm waits.
 image: throng:latest
 imagePullPolicy: IfNotPresent
 imagePullSecrets: []
@@ -45,7 +46,6 @@ service:
 
 # The address of your ingress as players dial it, without a path, such as wss://game.example. Each pod
 # then gets a URL below it and its own Service, so that players can move to the pod of their match.
-# The image must be version 0.7.0 or later.
 publicURL: ""
 
 # An Ingress for publicURL, which is created if className is set.

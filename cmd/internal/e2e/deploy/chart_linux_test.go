@@ -74,7 +74,6 @@ func TestChartRestartsPodsOnlyForNewConfiguration(t *testing.T) {
 	}
 }
 
-// Released images reject a key that they do not know.
 func TestChartSetsNoPublicURLByDefault(t *testing.T) {
 	if all := strings.ToLower(output(t, helm("template", "game"))); strings.Contains(all, "public_url") {
 		t.Errorf("the default values set public_url:\n%s", all)
@@ -129,5 +128,13 @@ func TestChartWithoutPolicies(t *testing.T) {
 		if _, got := render(t, "upgradeGuard="+guard)["ValidatingAdmissionPolicy"]; got != want {
 			t.Errorf("upgradeGuard=%s: the release has policies: %v, want %v", guard, got, want)
 		}
+	}
+}
+
+// A release that is always upgraded with --reuse-values keeps the values of its first chart, which had fewer keys.
+func TestChartWithoutNewerValues(t *testing.T) {
+	got := output(t, helm("template", "--set", "upgradeGuard=null,publicURL=null,ingress=null,secrets=null", "game"))
+	if want := output(t, helm("template", "game")); got != want {
+		t.Errorf("got\n%s\nwant the same objects as with the default values:\n%s", got, want)
 	}
 }

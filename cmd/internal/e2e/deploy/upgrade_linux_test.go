@@ -13,9 +13,6 @@ import (
 	"github.com/thronggrid/throng/netio/admin"
 )
 
-// unguardedLevel is the feature level of the last release whose chart has no admission policies.
-const unguardedLevel = 3
-
 // A release is an installation of the chart, named "game".
 type release struct {
 	*kubelet
@@ -30,34 +27,36 @@ func TestChartOnKubernetes(t *testing.T) {
 	image := buildImage(t)
 	r := release{newKubelet(startKubernetes(t), image), chart}
 	r.deleted = r.checkWhole
-	r.installReleasedChart()
-	release{r.kubelet, program.Released(t, program.LastRelease, "docs/deploy/helm")}.adoptChart()
+	last := release{r.kubelet, program.Released(t, program.LastRelease, "docs/deploy/helm")}
+	last.install()
+	last.addPolicies()
 	r.upgradeThroughFailures()
 	r.rollBack()
 	r.startCold()
 }
 
-func (r release) installReleasedChart() {
-	chart := program.Released(r, unguardedLevel, "docs/deploy/helm")
+func (r release) install() {
 	program.Run(r, "keys", r.dir+"/keys")
 	r.finish(r.start("kubectl", "create", "secret", "generic", "throng-keys", "--from-file=keys"))
 	r.storeModules("first")
-	r.finish(r.start("helm", "install", "game", chart, "--wait", "--set", "bootstrap=true,image=throng:v1",
+	r.finish(r.start("helm", "install", "game", r.chart, "--wait",
+		"--set", "bootstrap=true,image=throng:v1,upgradeGuard=start",
 		"--set", "modules.configMap=throng-modules,config.http_key={key},config.shutdown_timeout=8s"))
 	r.serves("throng:v1", "first")
 }
 
-// adoptChart upgrades a release that has no policies yet, and whose values lack the newer defaults.
-func (r release) adoptChart() {
+// addPolicies upgrades a release that has no admission policies yet.
+func (r release) addPolicies() {
+	const values = "bootstrap=false,upgradeGuard=policy"
 	r.crash("game-0")
 	r.until("Kubernetes counts two ready pods", func() bool { return r.status().ReadyReplicas == 2 })
-	refused := r.upgrade("bootstrap=false")
+	refused := r.upgrade(values)
 	if refused.Wait() == nil || !strings.Contains(refused.Ended().Error(), "only 2 of 3 pods are ready") {
 		r.Fatalf("the upgrade of a degraded cluster was not refused: %v", refused.Ended())
 	}
 	delete(r.down, "game-0")
 	r.until("Kubernetes counts three ready pods", func() bool { return r.status().ReadyReplicas == 3 })
-	r.finish(r.upgrade("bootstrap=false"))
+	r.finish(r.upgrade(values))
 	r.serves("throng:v1", "first")
 }
 

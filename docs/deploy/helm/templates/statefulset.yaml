@@ -58,7 +58,6 @@ spec:
             - name: THRONG_CONFIG
               value: /etc/throng/$(POD_NAME).yaml
             {{- with .Values.publicURL }}
-            # Not in the ConfigMap, where it would also reach pods with an image that rejects the key.
             - name: THRONG_PUBLIC_URL
               value: {{ print . (include "throng.podPath" "$(POD_NAME)") | quote }}
             {{- end }}
