@@ -6,8 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"github.com/heroiclabs/nakama-common/runtime"
 )
 
@@ -42,7 +42,7 @@ func (i *initializer) RegisterFleetManagerByName(
 // others, which also works for IDs that a fleet manager has made itself.
 type fleetCallbacks struct{ *Module }
 
-func (fleetCallbacks) GenerateCallbackId() string { return uuid.NewString() }
+func (fleetCallbacks) GenerateCallbackId() string { return uuid.New().String() }
 
 func (f fleetCallbacks) SetCallback(id string, fn runtime.FmCreateCallbackFn) {
 	if fn != nil && f.callbacks.Add(id, fn) {

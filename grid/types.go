@@ -5,6 +5,8 @@ import (
 	"encoding/hex"
 	"fmt"
 	"log/slog"
+	"strings"
+	"uuid"
 
 	"github.com/cespare/xxhash/v2"
 )
@@ -49,6 +51,20 @@ func ParseID(text string) (id ID, err error) {
 	return id, nil
 }
 
+// ParseUUID parses an id that a game has written. Unlike ParseID, it also accepts upper case,
+// missing dashes, the prefix "urn:uuid:", and one pair of braces, quotes or other delimiters.
+func ParseUUID(text string) (ID, error) {
+	const size, urn = 36, "urn:uuid:"
+	// The standard parser accepts only braces, and the prefix only in lower case.
+	if len(text) == size+2 {
+		text = text[1 : 1+size]
+	} else if len(text) == len(urn)+size && strings.EqualFold(text[:len(urn)], urn) {
+		text = text[len(urn):]
+	}
+	id, err := uuid.Parse(text)
+	return ID(id), err
+}
+
 // String formats the id as a standard UUID with dashes.
 func (id ID) String() string {
 	var b [36]byte
@@ -91,17 +107,18 @@ var users = ID{
 
 // UserID returns the user id of the first account created for an identity, given its provider (such
 // as "custom") and id. The result is a UUIDv5, so it is the same on every node.
-func UserID(provider, id string) ID { return derive(users, provider+":"+id) }
+func UserID(provider, id string) ID { return DeriveID(users, provider+":"+id) }
 
 // IsDerived reports whether id is a UUIDv5, as user ids are unless they were imported.
 func (id ID) IsDerived() bool { return id[6]>>4 == 5 && id[8]>>6 == 2 }
 
 // ClientID derives the namespace for a client's request ids from its user and a nonce chosen by the
 // client. Including the user prevents access to other users' request ids.
-func ClientID(user ID, nonce []byte) ID { return derive(user, string(nonce)) }
+func ClientID(user ID, nonce []byte) ID { return DeriveID(user, string(nonce)) }
 
-// derive computes a UUIDv5 as defined in RFC 9562.
-func derive(space ID, name string) ID {
+// DeriveID returns the UUIDv5 of a name in a namespace, as defined in RFC 9562. Such ids are
+// stored, so the result must never change.
+func DeriveID(space ID, name string) ID {
 	h := sha1.New()
 	h.Write(space[:])
 	h.Write([]byte(name))

@@ -4,9 +4,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-
-	"github.com/google/uuid"
-	"pgregory.net/rapid"
+	"uuid"
 )
 
 // TestUserIDGolden checks that credentials always give the same user ids. If the ids changed, players would lose access
@@ -24,23 +22,35 @@ func TestUserIDGolden(t *testing.T) {
 	}
 }
 
-// TestDerivedIDs checks that user and client ids match the UUIDv5 that a UUID library computes.
-func TestDerivedIDs(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		provider, id := rapid.String().Draw(t, "provider"), rapid.String().Draw(t, "id")
-		user := UserID(provider, id)
-		if want := uuid.NewSHA1(uuid.UUID(users), []byte(provider+":"+id)); uuid.UUID(user) != want {
-			t.Fatalf("user %s, want %s", user, want)
+// TestDeriveID uses the example of RFC 9562, and values from Python's uuid5.
+func TestDeriveID(t *testing.T) {
+	dns := ID(uuid.MustParse("6ba7b810-9dad-11d1-80b4-00c04fd430c8"))
+	for want, got := range map[string]ID{
+		"2ed6657d-e927-568b-95e1-2665a8aea6a2": DeriveID(dns, "www.example.com"),
+		"e129f27c-5103-5c5c-844b-cdf0a15e160d": DeriveID(ID{}, ""),
+		"19df9bee-3ed4-5323-8e07-457d8ab8524f": ClientID(dns, []byte("nonce")),
+	} {
+		if got.String() != want {
+			t.Errorf("got %s, want %s", got, want)
 		}
-		nonce := rapid.SliceOf(rapid.Byte()).Draw(t, "nonce")
-		client := ClientID(user, nonce)
-		if want := uuid.NewSHA1(uuid.UUID(user), nonce); uuid.UUID(client) != want {
-			t.Fatalf("client %s, want %s", client, want)
+	}
+}
+
+func TestParseUUID(t *testing.T) {
+	const text = "6ba7b810-9dad-11d1-80b4-00c04fd430c8"
+	digits := strings.ReplaceAll(text, "-", "")
+	for _, good := range []string{text, strings.ToUpper(text), digits, "{" + text + "}", `"` + text + `"`,
+		"urn:uuid:" + text, "URN:UUID:" + text} {
+		if id, err := ParseUUID(good); err != nil || id.String() != text {
+			t.Errorf("%s: got %s, %v", good, id, err)
 		}
-		if user.String() != uuid.UUID(user).String() {
-			t.Fatalf("user prints as %s, want %s", user, uuid.UUID(user))
+	}
+	for _, bad := range []string{"", text[1:], " " + text, text[:35] + "g", digits + "0000", "{" + digits + "}",
+		"{{" + text + "}}", "urn:uuid:" + digits, "urn:guid:" + text} {
+		if id, err := ParseUUID(bad); err == nil || id != (ID{}) {
+			t.Errorf("%s: got %s, %v", bad, id, err)
 		}
-	})
+	}
 }
 
 // TestSlotGolden checks that keys always hash to the same slots. If the hash changed, requests would look for stored

@@ -3,12 +3,13 @@ package js
 import (
 	cryptorand "crypto/rand"
 	"encoding/binary"
+	"io"
 	"math/rand/v2"
 	"reflect"
 	"time"
+	"uuid"
 
 	"github.com/dop251/goja"
-	"github.com/google/uuid"
 )
 
 // randomBytesMax is the limit of crypto.getRandomValues in browsers.
@@ -20,7 +21,11 @@ func (v *vm) defineWebGlobals() {
 	crypto := v.Runtime.NewObject()
 	v.method(crypto, "getRandomValues", v.getRandomValues)
 	v.method(crypto, "randomUUID", func(goja.FunctionCall) goja.Value {
-		return v.Runtime.ToValue(uuid.Must(uuid.NewRandomFromReader(v.random)).String())
+		var id uuid.UUID
+		_, _ = io.ReadFull(v.random, id[:]) // never fails
+		id[6] = id[6]&0x0f | 4<<4           // set the UUID version to 4
+		id[8] = id[8]&0x3f | 0x80           // set the standard UUID variant bits
+		return v.Runtime.ToValue(id.String())
 	})
 	// The origin is the same in every VM, so that a saved time stays valid on another node.
 	performance := v.Runtime.NewObject()

@@ -12,7 +12,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/google/uuid"
 	"github.com/heroiclabs/nakama-common/runtime"
 	"github.com/spf13/pflag"
 
@@ -20,6 +19,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/logging"
 	"github.com/thronggrid/throng/cmd/internal/node"
 	"github.com/thronggrid/throng/golang"
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/netio/client"
 )
 
@@ -79,7 +79,7 @@ func (s *Server) Player(t testing.TB, username string) *client.Client {
 	t.Helper()
 	q, err := http.NewRequestWithContext(t.Context(), http.MethodPost,
 		"http://"+s.Addr+"/v2/account/authenticate/device?username="+url.QueryEscape(username),
-		strings.NewReader(`{"id":"`+uuid.NewSHA1(uuid.Nil, []byte(username)).String()+`"}`))
+		strings.NewReader(`{"id":"`+grid.DeriveID(grid.ID{}, username).String()+`"}`))
 	must(t, err)
 	q.SetBasicAuth(s.apiKey, "")
 	r, err := http.DefaultClient.Do(q)

@@ -6,8 +6,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/google/uuid"
-
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/nakama/alias"
 )
@@ -15,18 +13,18 @@ import (
 // The functions in this file validate arguments. Their messages are Nakama's where it has one.
 
 func parseID(text, message string) grid.ID {
-	id, err := uuid.Parse(text)
+	id, err := grid.ParseUUID(text)
 	expect(err == nil, message)
-	return grid.ID(id)
+	return id
 }
 
 // idOf parses an ID that the noun describes.
 func idOf(text, noun string) grid.ID {
-	id, err := uuid.Parse(text)
+	id, err := grid.ParseUUID(text)
 	if err != nil {
 		check(fmt.Errorf("expects %s ID to be a valid identifier", noun))
 	}
-	return grid.ID(id)
+	return id
 }
 
 // optionalID is like idOf, but returns zero for "".

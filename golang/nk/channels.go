@@ -3,7 +3,6 @@ package nk
 import (
 	"cmp"
 
-	"github.com/google/uuid"
 	"github.com/heroiclabs/nakama-common/api"
 	"github.com/heroiclabs/nakama-common/rtapi"
 	"github.com/heroiclabs/nakama-common/runtime"
@@ -18,7 +17,7 @@ import (
 
 func (c *call) channelIdBuild(senderID, target string, kind runtime.ChannelType) string {
 	sender := optionalID(senderID, "sender")
-	switch id, invalid := uuid.Parse(target); {
+	switch id, invalid := grid.ParseUUID(target); {
 	case kind == 0 || kind == runtime.Room:
 		if key, err := alias.Room(target); err == nil {
 			return alias.OfChannel(key)
@@ -29,7 +28,7 @@ func (c *call) channelIdBuild(senderID, target string, kind runtime.ChannelType)
 	case kind == runtime.Group:
 		return alias.OfChannel(grid.AppendKey(nil, grid.StreamGroup, id[:]))
 	case sender != grid.ID{}:
-		return alias.OfChannel(grid.DirectKey(sender, grid.ID(id)))
+		return alias.OfChannel(grid.DirectKey(sender, id))
 	}
 	return ok("", runtime.ErrInvalidChannelTarget)
 }

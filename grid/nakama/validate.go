@@ -3,8 +3,6 @@ package nakama
 import (
 	"strings"
 
-	"github.com/google/uuid"
-
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/nakama/alias"
@@ -58,23 +56,23 @@ func (p pagination) parse(fallback, maximum int) (limit int, cursor []byte, err 
 
 // parseID parses a UUID, and returns the given error if the text is invalid.
 func parseID(text string, malformed error) (grid.ID, error) {
-	id, err := uuid.Parse(text)
+	id, err := grid.ParseUUID(text)
 	if err != nil {
 		return grid.ID{}, malformed
 	}
-	return grid.ID(id), nil
+	return id, nil
 }
 
 // parseIDs parses UUIDs and drops the zero ID, which belongs to the system user. For a malformed ID
 // it returns InvalidArgument with the given message, in which {id} stands for that ID.
 func parseIDs(texts []string, message string) (ids []grid.ID, err error) {
 	for _, text := range texts {
-		id, err := uuid.Parse(text)
+		id, err := grid.ParseUUID(text)
 		if err != nil {
 			return nil, invalid("%s", strings.Replace(message, "{id}", text, 1))
 		}
-		if id != uuid.Nil {
-			ids = append(ids, grid.ID(id))
+		if id != (grid.ID{}) {
+			ids = append(ids, id)
 		}
 	}
 	return ids, nil

@@ -4,8 +4,6 @@ import (
 	"encoding/binary"
 	"encoding/json"
 
-	"github.com/google/uuid"
-
 	"github.com/thronggrid/throng/grid"
 )
 
@@ -106,6 +104,6 @@ func Banned() *Notification {
 func action(by grid.ID, code int, about grid.ID, subject string, content any) *Notification {
 	text, _ := json.Marshal(content) // cannot fail for these structs
 	of := binary.BigEndian.AppendUint64(about[:], uint64(code))
-	return &Notification{ID: grid.ID(uuid.NewSHA1(uuid.UUID(by), of)), Subject: subject,
+	return &Notification{ID: grid.DeriveID(by, string(of)), Subject: subject,
 		Content: string(text), Code: code, Sender: by, Persistent: true}
 }

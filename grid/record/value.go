@@ -5,8 +5,7 @@ import (
 	"cmp"
 	"fmt"
 	"strconv"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/thronggrid/throng/grid/core/invariant"
 )

@@ -4,8 +4,9 @@ import (
 	"encoding/binary"
 	"sync"
 	"sync/atomic"
+	"uuid"
 
-	"github.com/google/uuid"
+	"github.com/thronggrid/throng/grid"
 )
 
 // traces issues the trace ids of a node's calls. Few modules read them, so a call only takes a
@@ -13,7 +14,7 @@ import (
 type traces struct {
 	calls atomic.Uint64
 	once  sync.Once
-	base  uuid.UUID // random, so that ids differ between nodes and restarts
+	base  grid.ID // random, so that ids differ between nodes and restarts
 }
 
 // A trace identifies one call. The zero value has no id.
@@ -25,6 +26,6 @@ type trace struct {
 func (t *traces) next() trace { return trace{t, t.calls.Add(1)} }
 
 func (t trace) id() string {
-	t.of.once.Do(func() { t.of.base = uuid.New() })
-	return uuid.NewSHA1(t.of.base, binary.BigEndian.AppendUint64(nil, t.number)).String()
+	t.of.once.Do(func() { t.of.base = grid.ID(uuid.New()) })
+	return grid.DeriveID(t.of.base, string(binary.BigEndian.AppendUint64(nil, t.number))).String()
 }

@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/golang-jwt/jwt/v5"
-	"github.com/google/uuid"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/purchase"
@@ -52,8 +51,8 @@ func (t *appleTransaction) purchase() purchase.Purchase {
 // playerID returns the first of a purchase's account IDs that is a UUID, or zero.
 func playerID(accounts ...string) grid.ID {
 	for _, text := range accounts {
-		if id, err := uuid.Parse(text); err == nil {
-			return grid.ID(id)
+		if id, err := grid.ParseUUID(text); err == nil {
+			return id
 		}
 	}
 	return grid.ID{}

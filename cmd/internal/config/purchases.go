@@ -4,8 +4,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/thronggrid/throng/grid/purchase"
 	stores "github.com/thronggrid/throng/netio/purchase"

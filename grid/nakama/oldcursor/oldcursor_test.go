@@ -8,12 +8,15 @@ import (
 	"testing"
 	"time"
 
-	"github.com/google/uuid"
-
 	"github.com/thronggrid/throng/grid"
 )
 
 type timestamp struct{ Seconds, Nanos int64 }
+
+// binaryID is encoded as Nakama's UUID type is.
+type binaryID [16]byte
+
+func (id binaryID) MarshalBinary() ([]byte, error) { return id[:], nil }
 
 type sample struct {
 	Mode        uint8
@@ -21,14 +24,14 @@ type sample struct {
 	Next        bool
 	Owner       string
 	Raw         []byte
-	User        uuid.UUID
+	User        binaryID
 	At          time.Time
 	Stamp       *timestamp
 }
 
 func encodeSample(t testing.TB, id grid.ID, at time.Time) []byte {
 	var b bytes.Buffer
-	err := gob.NewEncoder(&b).Encode(&sample{200, 0, math.MinInt64, true, id.String(), id[:], uuid.UUID(id), at,
+	err := gob.NewEncoder(&b).Encode(&sample{200, 0, math.MinInt64, true, id.String(), id[:], binaryID(id), at,
 		&timestamp{at.Unix(), int64(at.Nanosecond())}})
 	if err != nil {
 		t.Fatal(err)

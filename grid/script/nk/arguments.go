@@ -1,10 +1,6 @@
 package nk
 
-import (
-	"github.com/google/uuid"
-
-	"github.com/thronggrid/throng/grid"
-)
+import "github.com/thronggrid/throng/grid"
 
 // The methods in this file read argument n of a script's call. A parameter named "what" describes
 // that argument in error messages.
@@ -110,22 +106,16 @@ func (c Call) intBetween(n, fallback, low, high int, message string) int {
 // and 0 otherwise.
 func (c Call) lenientInt(n int) int64 { return clamp(c.ToFloat(n)) }
 
-// parseID parses a UUID. Like Nakama, it also accepts upper case, missing dashes and braces.
-func parseID(text string) (grid.ID, error) {
-	id, err := uuid.Parse(text)
-	return grid.ID(id), err
-}
-
 // idFrom parses an ID that came from argument n. If the ID is invalid, it raises an error with the
 // given message.
 func (c Call) idFrom(n int, text, message string) grid.ID {
-	id, err := parseID(text)
+	id, err := grid.ParseUUID(text)
 	c.expect(err == nil, n, message)
 	return id
 }
 
 func (c Call) id(n int, what string) grid.ID {
-	id, err := parseID(c.CheckString(n))
+	id, err := grid.ParseUUID(c.CheckString(n))
 	if err != nil {
 		c.ArgError(n, "expects "+what+" to be a valid identifier")
 	}
@@ -151,7 +141,7 @@ func (c Call) caller(n int) grid.Caller {
 // ids parses the script's optional argument n as a list of UUIDs.
 func (c Call) ids(n int, what string) (all []grid.ID) {
 	for _, v := range c.array(n, c.optionalTable(n)).entries {
-		id, err := parseID(v.Text())
+		id, err := grid.ParseUUID(v.Text())
 		if err != nil {
 			c.ArgError(n, "expects each "+what+" to be a valid identifier")
 		}

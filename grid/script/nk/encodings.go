@@ -5,8 +5,7 @@ import (
 	"encoding/hex"
 	"strings"
 	"unicode/utf8"
-
-	"github.com/google/uuid"
+	"uuid"
 )
 
 // nk.json_encode
@@ -105,9 +104,9 @@ func uuidV4(c Call) {
 // nk.uuid_bytes_to_string(data: Bytes): string - Formats 16 bytes as a UUID.
 // Differs in JavaScript: Nakama's JavaScript has `uuidv4`, but not the two conversions
 func uuidBytesToString(c Call) {
-	id, err := uuid.FromBytes([]byte(c.data(1, "a UUID byte string")))
-	c.expect(err == nil, 1, "not a valid UUID byte string")
-	c.ReturnString(id.String())
+	data := []byte(c.data(1, "a UUID byte string"))
+	c.expect(len(data) == len(uuid.UUID{}), 1, "not a valid UUID byte string")
+	c.ReturnString(uuid.UUID(data).String())
 }
 
 // nk.uuid_string_to_bytes(uuid: string): ArrayBuffer - Returns a UUID's 16 bytes.

@@ -145,7 +145,7 @@ func (f fields) streamID(name string) grid.ID {
 	if v.Kind == KindNil {
 		return grid.ID{}
 	}
-	id, err := parseID(v.Text())
+	id, err := grid.ParseUUID(v.Text())
 	if err != nil {
 		f.c.ArgError(f.n, "stream "+name+" must be a valid identifier")
 	}

@@ -2,8 +2,7 @@ package envelope
 
 import (
 	"strings"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
@@ -17,7 +16,7 @@ import (
 )
 
 // matchNames is the UUIDv5 namespace of the ids of matches that were created with a name.
-var matchNames = uuid.UUID{0x52, 0x1b, 0xe7, 0x36, 0x0d, 0x8c, 0x4c, 0x41,
+var matchNames = grid.ID{0x52, 0x1b, 0xe7, 0x36, 0x0d, 0x8c, 0x4c, 0x41,
 	0x9a, 0x7e, 0x14, 0x5f, 0x83, 0xc2, 0x6b, 0xd0}
 
 var (
@@ -94,7 +93,7 @@ type matchCreate struct {
 func (m *matchCreate) begin(s *Socket) (*call, *failure) {
 	id := grid.ID(uuid.New())
 	if m.Name != "" {
-		id = grid.ID(uuid.NewSHA1(matchNames, []byte(m.Name)))
+		id = grid.DeriveID(matchNames, m.Name)
 	}
 	m.key = matchKey(id)
 	return m.enter(s, "", false), nil

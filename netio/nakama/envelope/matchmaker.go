@@ -1,7 +1,7 @@
 package envelope
 
 import (
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"

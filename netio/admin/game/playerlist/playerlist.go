@@ -12,7 +12,6 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/google/uuid"
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/thronggrid/throng/grid"
@@ -127,11 +126,11 @@ func (c *column) read(in *sheet.Reader) Row {
 }
 
 func idOf(cell string) grid.ID {
-	id, err := uuid.Parse(trim(strings.Trim(trim(cell), `="'`))) // a spreadsheet may write ="text"
+	id, err := grid.ParseUUID(trim(strings.Trim(trim(cell), `="'`))) // a spreadsheet may write ="text"
 	if err != nil {
 		return grid.ID{}
 	}
-	return grid.ID(id)
+	return id
 }
 
 // column locates the players in a file.
