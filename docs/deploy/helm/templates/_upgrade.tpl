@@ -20,7 +20,7 @@ late for the first pod, because Helm creates them after it updates the StatefulS
 {{- $wanted := min .Values.nodes (dig "spec" "replicas" 0 $live) | int }}
 {{- if and (gt $ready 0) (lt $ready $wanted) (ne (toString .Values.upgradeGuard) "none") }}
 {{- if not (and (include "throng.guarded" .) (include "throng.policiesInForce" .)) }}
-{{- fail (printf "only %d of %d pods are ready, so restarting another could stop the cluster: repair them first, or set upgradeGuard=none to upgrade anyway. If a pod's log says that it waits for the other nodes to be upgraded, run: kubectl -n %s delete pods -l app.kubernetes.io/instance=%s" $ready $wanted .Release.Namespace .Release.Name) }}
+{{- fail (printf "only %d of %d pods are ready, so restarting another could stop the cluster: repair them first, or set upgradeGuard=none to upgrade anyway. If a pod's log says to stop all nodes and start them with the new binary, run: kubectl -n %s delete pods -l app.kubernetes.io/instance=%s" $ready $wanted .Release.Namespace .Release.Name) }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -51,6 +51,8 @@ spec:
       containers:
         - name: throng
           args: [serve]
+          # Shows in the pod's status why a node has exited, such as an upgrade that cannot roll.
+          terminationMessagePolicy: FallbackToLogsOnError
           env:
             - name: POD_NAME
               valueFrom:
