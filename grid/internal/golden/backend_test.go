@@ -32,7 +32,8 @@ func playModules(g *game) {
 	g.step("stage").ok(c.Stage(g.ctx, bytes.Repeat([]byte("x"), module.PartBytesMax+5)))
 	g.step("commit").ok(c.Commit(g.ctx, 3, plan))
 	g.step("archive").ok(c.Archive(g.ctx, 3))
-	g.step("archive").fails(c.Archive(g.ctx, 1))
+	g.step("archive").ok(c.Archive(g.ctx, 1))
+	g.step("archive").fails(c.Archive(g.ctx, 2))
 	g.step("publish").ok(c.Publish(g.ctx, 3, []byte("fourth"), &job.Plan{}))
 }
 

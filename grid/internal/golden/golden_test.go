@@ -1,6 +1,6 @@
-// Package golden_test checks that the features still write and read the bytes of release d3e51e44.
+// Package golden_test checks that the features still write and read the bytes of release 0.7.0.
 //
-// Each scene plays a short game against real slots and record tables in memory, at feature level 3, with a fixed clock
+// Each scene plays a short game against real slots and record tables in memory, at feature level 7, with a fixed clock
 // and fixed random bytes. Its transcript must equal the file of the same name in testdata. A line starts with the
 // number and name of a step, followed by one of these items. Bytes are in hex, or hashed if they are long.
 //
@@ -13,7 +13,7 @@
 //	commit KIND BYTES -> REPLY                 a command in a record transaction
 //	put TABLE KEY COLUMNS DOCUMENT
 //	delete TABLE KEY
-//	reply BYTES                                or: error CODE MESSAGE
+//	reply BYTES                                or: error CODE REASON
 //	value …                                    a decoded reply or push, without its zero fields
 //	snapshot slot=N BYTES
 //
@@ -22,13 +22,14 @@
 //
 // # The recording
 //
-// The files were recorded by copying this folder into a checkout of d3e51e44, and running there:
+// The files were recorded by copying this folder into a checkout of 9f5f8bdfb, and running there:
 //
 //	go test ./grid/internal/golden -rewrite
 //
 // Never rewrite them with later code, which would compare that code with itself. To add a step, record in such a
 // checkout again. The scenes must therefore compile at both commits. A mismatch means that nodes of the two releases
-// would disagree during an upgrade. To reword an error, keep its old message with fault.Error.Formerly.
+// would disagree during an upgrade. The error of a command is part of its slot's state, so rewording it needs a
+// feature level.
 package golden_test
 
 import (
@@ -45,7 +46,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/slot"
 )
 
-var rewrite = flag.Bool("rewrite", false, "write testdata instead of comparing; only for a checkout of d3e51e44")
+var rewrite = flag.Bool("rewrite", false, "write testdata instead of comparing; only for a checkout of 9f5f8bdfb")
 
 var scenes = []struct {
 	name string
@@ -92,8 +93,8 @@ func TestGolden(t *testing.T) {
 	}
 }
 
-// TestComplete checks that the recording contains every operation, command and table of the release, which
-// testdata/declared.txt lists, and that each of them still exists.
+// TestComplete checks that the recording contains every operation, command and table that testdata/declared.txt
+// lists, and that each of them still exists. The list has those of feature level 3, for which the scenes were written.
 func TestComplete(t *testing.T) {
 	var declared []string
 	for _, op := range slices.Concat(slot.Ops(new(grid.Services)), slot.Commands()) {
@@ -101,9 +102,6 @@ func TestComplete(t *testing.T) {
 	}
 	for _, table := range slot.Tables() {
 		declared = append(declared, table.Name+" table")
-	}
-	if slices.Sort(declared); *rewrite {
-		compare(t, "declared", slices.Compact(declared))
 	}
 	recorded := map[string]bool{}
 	for _, scene := range scenes {
@@ -141,32 +139,12 @@ func compare(t *testing.T, name string, got []string) {
 		}
 		return
 	}
-	// Before it hashes a password, newer code reads account.MoveMarker, with a query that the release answers too.
-	got = slices.DeleteFunc(got, func(line string) bool {
-		return strings.Contains(line, " query 059b slot=2191 91c413088f74c7aa5219560252828c269064fbdb6786 ")
-	})
-	// For a page of the default size, a search now asks each slot for 17 results. The release accepts any such limit.
-	for i, line := range got {
-		got[i] = strings.Replace(line, " 0e91 slots=16 9a05a0c0000011", " 0e91 slots=16 9a05a0c0000000", 1)
-	}
-	// Deleting an account now also deletes its rows in newer tables, and the friend requests that it has sent. A list
-	// of notifications reads the current names of their senders. Expired clients are deleted in batches, and not by the
-	// next write.
-	declared := recording(t, "declared")
-	changed := func(line string) bool {
-		f := strings.Fields(line)
-		return f[1] == "delete" && !slices.Contains(declared, f[2]+" table") ||
-			name == "friends" && f[0] == "32:account.delete" && strings.HasPrefix(f[2], "notification") ||
-			strings.Contains(line, ":notification.list query 058d ") ||
-			strings.Contains(line, ":expires delete client_")
-	}
-	got = slices.DeleteFunc(got, changed)
-	want, same := slices.DeleteFunc(recording(t, name), changed), 0
+	want, same := recording(t, name), 0
 	for same < min(len(want), len(got)) && want[same] == got[same] {
 		same++
 	}
 	if same < max(len(want), len(got)) {
 		from := func(lines []string) string { return strings.Join(lines[same:min(same+3, len(lines))], "\n\t") }
-		t.Errorf("%s: d3e51e44 has\n\t%s\nbut this code has\n\t%s", pathOf(name), from(want), from(got))
+		t.Errorf("%s: the release has\n\t%s\nbut this code has\n\t%s", pathOf(name), from(want), from(got))
 	}
 }

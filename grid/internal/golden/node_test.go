@@ -29,8 +29,8 @@ import (
 	"github.com/thronggrid/throng/grid/turn"
 )
 
-// level is the feature level of d3e51e44.
-const level = 3
+// level is the feature level of release 0.7.0.
+const level = 7
 
 // node holds the slots and the record tables of a scene, and writes all that reaches them to the transcript. It
 // implements grid.Shards, grid.Gateways, record.Store and clock.Clock.
@@ -293,7 +293,7 @@ func (n *node) ops(s *grid.Services) []grid.Op {
 			all[i].Commit = func(tx record.Tx, now int64, body, out []byte) ([]byte, error) {
 				reply, err := op.Commit(tx, now, body, out)
 				if err != nil {
-					reply, err = out, released(err)
+					reply = out
 				}
 				n.addOnce("commit %04x %s -> %s", uint16(op.Kind), hexOf(body), outcome(reply[len(out):], err))
 				return reply, err

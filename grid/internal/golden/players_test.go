@@ -212,9 +212,7 @@ func playStreams(g *game) {
 	g.step("lookup").ok(presence.Lookup(g.ctx, g.calls, []byte(lobby), cat.Session))
 	do(g, bob, session.Online, &session.OnlineRequest{Users: []grid.ID{ann.User, cat.User}})
 	list := pack.AppendInt(pack.AppendNil(pack.AppendBytes(pack.AppendArray(nil, 3), status)), 5)
-	g.step("stamped_list").ok(g.calls.Query(g.ctx, grid.SlotOf(status), presence.KindStampedList, list))
-	user := pack.AppendBytes(pack.AppendArray(nil, 1), ann.User[:])
-	g.step("status_pending").ok(g.calls.Query(g.ctx, ann.Session.Slot(), presence.KindStatusPending, user))
+	g.step("stamped_list").ok(g.calls.Query(g.ctx, ann.Session.Slot(), presence.KindStampedList, list))
 
 	do(g, ann, session.Untrack, &session.UntrackRequest{Key: string(status)})
 	do(g, server, session.Leave, &session.LeaveRequest{User: bob.User, Key: grid.DirectKey(bob.User, cat.User)})

@@ -97,7 +97,7 @@ func hexOf(b []byte) string {
 	return fmt.Sprintf("%x", b)
 }
 
-// outcome formats a reply or an error.
+// outcome formats a reply or an error. It leaves out the message, which may be reworded unless a slot stores it.
 func outcome(reply []byte, err error) string {
 	switch err {
 	case nil:
@@ -105,21 +105,12 @@ func outcome(reply []byte, err error) string {
 	case grid.ErrPartial:
 		return "partial " + hexOf(reply)
 	}
-	e := released(err)
-	text := fmt.Sprintf("error %d %q", e.Code, e.Message)
+	e := fault.Of(err)
+	text := fmt.Sprintf("error %d %q", e.Code, e.Reason)
 	if e.Retry != 0 || e.Unknown {
 		text += fmt.Sprintf(" retry=%v unknown=%v", e.Retry, e.Unknown)
 	}
 	return text
-}
-
-// released returns an error in the wording of d3e51e44, which has no method AtLevel. It is not used for the errors of
-// commands: slots must store those in the old wording by themselves.
-func released(err error) *fault.Error {
-	if e, ok := any(fault.Of(err)).(interface{ AtLevel(uint64) *fault.Error }); ok {
-		return e.AtLevel(level)
-	}
-	return fault.Of(err)
 }
 
 // stored formats the result of Slot.Apply, which is a status byte and a body.
