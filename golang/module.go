@@ -94,7 +94,7 @@ func (m *Module) Attach(n Node) *script.Program {
 	m.node.Store(&n)
 	m.db.SetMaxOpenConns(n.Connections)
 	m.db.SetMaxIdleConns(n.Connections)
-	return &script.Program{Language: "Go", Since: Level,
+	return &script.Program{Language: "Go",
 		New: func(e *script.Environment) script.Interpreter { return interpreter{m, e} }}
 }
 

@@ -180,15 +180,6 @@ func (t *Turn) CheckStream(key []byte) error {
 	return nil
 }
 
-// CheckStreamName rejects a long stream name below feature level 4. A feature whose older replicas
-// do not check the length while decoding calls it before it sends a command.
-func (s *Services) CheckStreamName(key []byte) error {
-	if len(key) > 1+shortNameBytes && !s.AtLevel(4) {
-		return errNameLength(len(key)-1, shortNameBytes)
-	}
-	return nil
-}
-
 func errNameLength(length, limit int) error {
 	return fault.InvalidOrOver(length > 0,
 		"a stream's name of %d bytes: use 1 to %d", length, limit)

@@ -28,15 +28,15 @@ var pathLiteral = regexp.MustCompile("[\"'`}]([\\pL\\d_./@ -]+)[\"'`$]")
 func Read(d script.Directory, files source.Listing) (*script.Program, error) {
 	built, err := readProgram(d, files)
 	var compiled *sandbox.Program
-	p := &script.Program{Language: "JavaScript", Since: 3, CamelCase: true, Skipped: built.Warnings,
+	p := &script.Program{Language: "JavaScript", CamelCase: true, Skipped: built.Warnings,
 		New: func(e *script.Environment) script.Interpreter { return newInterpreter(e, compiled) }}
 	p.Notes = built.Notes
 	name := built.Name
+	if err != nil {
+		return nil, err
+	}
 	if name != "" {
 		p.Names, p.UsesNPM = []string{name}, true
-	}
-	if err != nil {
-		return p, err
 	}
 	if !d.Packed {
 		p.Tests = jsbuild.Tests(d.FS, files.Other)

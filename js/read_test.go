@@ -1,11 +1,8 @@
 package js_test
 
 import (
-	"fmt"
-	"slices"
 	"strings"
 	"testing"
-	"testing/fstest"
 
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/scripttest"
@@ -26,21 +23,6 @@ func TestLuaReadsAnyFileOfAPackage(t *testing.T) {
 		"main.lua": `local nk = require("nakama")
 			nk.register_rpc(function(_, path) return nk.file_read(path) end, "f")`})
 	equal(t, w.Call("f", "node_modules/words/en.txt"), "2")
-}
-
-func TestBrokenJavaScriptDoesNotStopAnUpgrade(t *testing.T) {
-	languages := append(slices.Clone(luatest.Languages), js.Read)
-	dir := fstest.MapFS{"game.lua": {Data: []byte("return {}")},
-		"src/main.ts": {Data: []byte(`import "./gone"; ` + inInit(""))}}
-	m, err := languages.Read(script.Directory{FS: dir, Level: 2})
-	if err != nil {
-		t.Fatal(err)
-	}
-	equal(t, fmt.Sprint(m.Names()), "[game]")
-	wantError(t, m.CheckLevel(), "need feature level 3")
-	equal(t, strings.Contains(fmt.Sprint(m.Skipped()), "./gone"), true)
-	_, err = languages.Read(script.Directory{FS: dir, Level: 3})
-	wantError(t, err, "./gone")
 }
 
 func TestStatsWithOnlyTests(t *testing.T) {

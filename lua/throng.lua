@@ -222,8 +222,8 @@ local function mistake_in(definition)
 end
 
 local function new_match(id, state)
-  -- The seats and timers are current only in a checkpoint. Earlier releases need the last three fields.
-  local saved = {time = 0, seats = {}, timers = {}, ticked_at = nk.time(), failures = {}, failure_texts = 0}
+  -- The seats and timers are current only in a checkpoint.
+  local saved = {time = 0, seats = {}, timers = {}}
   return setmetatable({id = id, state = state, players = {}, player_count = 0, seconds = 0, _ = saved}, Match)
 end
 

@@ -57,7 +57,7 @@ func newWorld(t *testing.T) *world {
 	w := &world{Module: New(nil), t: t, shards: slottest.New()}
 	w.shards.SetTime(noon * 1e6)
 	w.calls.Calls = w.shards.Client(w.shards.Timed)
-	w.Attach(Node{Host: &script.Host{Node: backend.Node{Calls: &w.calls, Clock: clock.Real(), Level: w.shards.Level,
+	w.Attach(Node{Host: &script.Host{Node: backend.Node{Calls: &w.calls, Clock: clock.Real(),
 		Log: slog.New(slog.NewTextHandler(&w.log, nil))}}})
 	return w
 }

@@ -14,8 +14,6 @@ import (
 const (
 	// BanYearsMax is the maximum length of a temporary ban.
 	BanYearsMax = 100
-	// banLevel is the feature level from which a ban can have a reason and an end.
-	banLevel = 3
 )
 
 var errBanEnd = fault.New(fault.InvalidArgument,
@@ -30,9 +28,6 @@ func (k handlers) ban(ctx context.Context, c *grid.Caller, r *BanRequest) (done 
 		return done, k.Ban(ctx, user, r.Banned)
 	case !r.Banned:
 		return done, fault.New(fault.InvalidArgument, "lifting a ban takes no reason or end")
-	case !k.services.AtLevel(banLevel):
-		return done, fault.New(fault.Unimplemented,
-			"a ban cannot have a reason or an end until you run: throng admin finalise")
 	}
 	if err := grid.CheckText("reason", r.Reason); err != nil {
 		return done, err
@@ -41,7 +36,7 @@ func (k handlers) ban(ctx context.Context, c *grid.Caller, r *BanRequest) (done 
 		&body{user: user, flag: true, text: r.Reason, until: r.Until})
 }
 
-// setBanned applies a KindSetBanned command. Nodes send a reason or an end only from banLevel.
+// setBanned applies a KindSetBanned command.
 func (a *Accounts) setBanned(t *grid.Turn, x *Account, r body) error {
 	const longest = BanYearsMax * 366 * 24 * time.Hour
 	why, wasBanned := grid.LoggedOut, x.Banned

@@ -5,7 +5,6 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
-	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
@@ -41,9 +40,6 @@ const barrierLevel = 5
 // before reporting success for a change that was skipped because another caller has made it.
 func AwaitCaches(ctx context.Context, calls grid.Calls, user grid.ID) error {
 	_, err := calls.Repeat(ctx, grid.SlotOf(user[:]), kindBarrier, pack.AppendArray(nil, 0))
-	if fault.CodeOf(err) == fault.Unimplemented { // below barrierLevel
-		return nil
-	}
 	return err
 }
 

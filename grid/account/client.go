@@ -12,7 +12,7 @@ import (
 )
 
 // Client looks up and modifies accounts for the protocol handlers. Its errors are safe to show to
-// players. Below feature level 2, which introduced accounts, its methods fail with UNIMPLEMENTED.
+// players.
 type Client struct {
 	Calls grid.Calls
 	drawn drawn

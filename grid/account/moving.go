@@ -5,7 +5,6 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/bulk"
-	"github.com/thronggrid/throng/grid/fault"
 )
 
 // MoveMarker returns the item of ImportedTombstones that exists from an import until the end of the
@@ -19,8 +18,5 @@ func MoveMarker() bulk.Item {
 // Moving reports whether the game could still go back to Nakama.
 func (c *Client) Moving(ctx context.Context) (bool, error) {
 	values, err := readItems(ctx, &grid.Services{Calls: c.Calls}, [][]byte{MoveMarker().Key})
-	if fault.CodeOf(err) == fault.Unimplemented { // the slot's node is too old to import
-		return false, nil
-	}
 	return values[0] != nil, err
 }

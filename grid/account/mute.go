@@ -32,9 +32,6 @@ func (r *MuteRequest) validate() error {
 }
 
 func (k handlers) mute(ctx context.Context, _ *grid.Caller, r *MuteRequest) (done Done, _ error) {
-	if err := k.services.RequireLevel(SupportLevel, "muting"); err != nil {
-		return done, err
-	}
 	err := k.change(ctx, kindSetMuted, &body{user: r.User, text: r.Reason, until: r.Seconds})
 	if err == nil {
 		k.awaitGateways(ctx, r.User)

@@ -100,9 +100,6 @@ type MoveLoginReply struct {
 func (k handlers) moveLogin(
 	ctx context.Context, _ *grid.Caller, r *MoveLoginRequest,
 ) (reply MoveLoginReply, _ error) {
-	if err := k.services.RequireLevel(SupportLevel, "moving a login"); err != nil {
-		return reply, err
-	}
 	if err := k.Check(ctx, r.User); err != nil {
 		return reply, err
 	}

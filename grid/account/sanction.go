@@ -13,7 +13,7 @@ import (
 
 const (
 	kindSanction grid.Kind = 0x05b0
-	// sanctionLevel introduced kindSanction. Below it, only the sender compares two sanctions.
+	// sanctionLevel introduced kindSanction.
 	sanctionLevel = 5
 	// sanctionMemory is how long a slot recognises a repeated sanction.
 	sanctionMemory = 30 * 24 * time.Hour
@@ -61,11 +61,8 @@ func (n *Sanction) Prepare(ctx context.Context, s *grid.Services) (all []Command
 		b.user = n.User
 		r := sanctionCommand{kind: uint16(kind), shorten: n.Shorten, body: b}
 		err = cmp.Or(err, r.check(x, s.Clock.Micros()))
-		if s.Calls.Random(r.id[:]); s.AtLevel(sanctionLevel) {
-			all = append(all, Command{kindSanction, r.append(nil)})
-		} else {
-			all = append(all, Command{kind, b.append(nil)})
-		}
+		s.Calls.Random(r.id[:])
+		all = append(all, Command{kindSanction, r.append(nil)})
 	}
 	switch {
 	case n.Username != "":
@@ -76,13 +73,8 @@ func (n *Sanction) Prepare(ctx context.Context, s *grid.Services) (all []Command
 		add(KindSetName, r)
 		add(KindSetDisplayName, body{})
 	case n.MuteSeconds > 0:
-		err = s.RequireLevel(SupportLevel, "muting") // released level: mutes
 		add(kindSetMuted, body{text: n.Reason, until: n.MuteSeconds})
 	default:
-		if n.Reason != "" || n.BanUntil != 0 {
-			// released level: reasons and ends of bans
-			err = s.RequireLevel(banLevel, "a ban with a reason or an end")
-		}
 		add(KindSetBanned, body{flag: true, text: n.Reason, until: n.BanUntil})
 	}
 	if errors.Is(err, ErrLonger) { // the caller may rely on the longer sanction

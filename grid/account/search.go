@@ -15,8 +15,6 @@ import (
 const (
 	// SearchPageMax is the maximum number of users on a page of search results.
 	SearchPageMax = 100
-	// searchLevel is the feature level from which all nodes answer kindSearch.
-	searchLevel = 3
 	// positionBytes is an upper bound on the length of a search result's sort key. It allows for
 	// folding, which turns one character into up to 33 bytes.
 	positionBytes = 9 << 10
@@ -68,12 +66,8 @@ type SearchResult struct {
 func (k handlers) search(
 	ctx context.Context, _ *grid.Caller, r *SearchRequest,
 ) (reply SearchReply, err error) {
-	if !k.services.AtLevel(searchLevel) {
-		return reply, fault.New(fault.Unimplemented,
-			"searching for players is unavailable until you run: throng admin finalise")
-	}
 	// Ask for one extra result, to learn whether there is another page.
-	// The slots remove the accents, because the index of a node of an older release has them.
+	// The slots remove the accents.
 	q := slotSearch{prefix: foldCase(r.Text), field: cmp.Or(r.Field, ByName), limit: r.Limit + 1,
 		inside: r.Inside}
 	list := []byte(q.field + " " + q.prefix)

@@ -13,9 +13,6 @@ import (
 // asks first where a refusal would be costly: after another match has refused the player, before a
 // party is told where to go, and before a lone player gives up a seat.
 
-// admitLevel is the feature level that introduced askAdmit.
-const admitLevel = 7
-
 // admission is the body of askAdmit.
 type admission struct {
 	Applicant

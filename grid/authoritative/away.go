@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
@@ -126,7 +125,7 @@ const savedAttemptsMax = 64 << 10
 
 // saveAttempts encodes the join attempts that unseat may make it necessary to repeat.
 func (l *loop) saveAttempts() (b []byte) {
-	if l.handlesAway() || !call.AtLevel(l.host.slots(), grid.AwayLevel) {
+	if l.handlesAway() {
 		return nil
 	}
 	for _, id := range slices.Sorted(maps.Keys(l.applied)) {

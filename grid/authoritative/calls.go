@@ -60,13 +60,6 @@ var (
 		Error: "the message's function did not finish within its tick"}
 )
 
-// callsLevel is the feature level from which every host keeps the outcomes of calls.
-const callsLevel = 7
-
-func (l *loop) offersCalls() bool {
-	return l.rules.Answers && l.atLevel(callsLevel)
-}
-
 // Answer implements DefinedDispatcher.
 func (l *loop) Answer(input int, o named.Outcome) {
 	if l.outcomes == nil {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 )
 
@@ -17,9 +16,6 @@ var errStartLost = &fault.Error{Code: fault.Aborted, Unknown: true,
 func (l *loop) create(params []byte) error {
 	if err := l.open(); err != nil {
 		return err
-	}
-	if l.hasSteps() && !call.AtLevel(l.host.slots(), stepsLevel) {
-		return errNoSteps
 	}
 	l.pin()
 	s, err := l.handler.Init(params)
@@ -39,7 +35,7 @@ func (l *loop) create(params []byte) error {
 	l.seatsChanged = true
 	c := change{record: l.record, seats: l.nextReport()}
 	if l.interval > 0 {
-		c.checkpoint, err = l.checkpointNow()
+		c.checkpoint, err = l.save()
 		if err != nil {
 			return err
 		}

@@ -11,7 +11,6 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
-	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/named"
 	"github.com/thronggrid/throng/grid/share"
@@ -284,25 +283,10 @@ func TestEndedRunsOnceIfTheLeaderChangesAsTheMatchEnds(t *testing.T) {
 	})
 }
 
-func TestCallsNeedTheirFeatureLevel(t *testing.T) {
+func TestJoinOffersCalls(t *testing.T) {
 	inWorld(t, func(w *world) {
-		id := w.create("dealer")
-		for level, want := range map[uint64]bool{6: false, 7: true} {
-			w.shards.SetLevel(level)
-			if r, err := w.join(w.player(fmt.Sprint("p", level)), id, "please"); err != nil || r.Calls != want {
-				t.Errorf("at level %d, the reply is %+v, %v", level, r, err)
-			}
-		}
-	})
-}
-
-func TestEndedNeedsItsFeatureLevel(t *testing.T) {
-	inWorld(t, func(w *world) {
-		w.shards.SetLevel(6)
-		_, err := call.Do(w.Context(), w.calls, backend, authoritative.Create,
-			&authoritative.CreateRequest{Module: "dealer"})
-		if !strings.Contains(fmt.Sprint(err), "feature level 7") {
-			t.Errorf("got %v", err)
+		if r, err := w.join(w.player("ann"), w.create("dealer"), "please"); err != nil || !r.Calls {
+			t.Errorf("the reply is %+v, %v", r, err)
 		}
 	})
 }

@@ -16,9 +16,6 @@ import (
 // stepsLevel is the feature level that introduced Rules.Durable and Rules.Ends.
 const stepsLevel = 7
 
-var errNoSteps = fault.New(fault.FailedPrecondition,
-	"durable and ended need feature level %d: finalise the upgrade", stepsLevel)
-
 // output is a message or a reply that waits for a checkpoint. It gets an error if none follows.
 type output func(error)
 

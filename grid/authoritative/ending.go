@@ -32,10 +32,7 @@ func Stop(ctx context.Context, hosts grid.Matches, id grid.ID) error {
 			return err
 		}
 		_, err = h.Ask(ctx, id, newMessage(askStop, id, 0))
-		if fault.CodeOf(err) == fault.Unimplemented {
-			return fault.New(fault.FailedPrecondition,
-				"the match's node runs an earlier release, which cannot end it: upgrade that node")
-		} else if err != nil && fault.CodeOf(err) != fault.NotFound {
+		if err != nil && fault.CodeOf(err) != fault.NotFound {
 			return err
 		}
 		h.pause(ctx, retryDelay) // if ctx has ended, the next Get fails
@@ -73,11 +70,9 @@ var endErrors = map[session.Cause]error{
 // ending returns what the players of an ended match are told.
 func (l *loop) ending() session.Ending {
 	switch {
-	case !call.AtLevel(l.host.slots(), grid.AwayLevel):
-		return session.Ending{}
-	case errors.Is(l.endErr, errStopped) && call.AtLevel(l.host.slots(), session.MatchCausesLevel):
+	case errors.Is(l.endErr, errStopped):
 		return session.Ending{Cause: session.Stopped, Result: l.result}
-	case errors.Is(l.endErr, errTerminated) || errors.Is(l.endErr, errStopped):
+	case errors.Is(l.endErr, errTerminated):
 		return session.Ending{Cause: session.Terminated, Result: l.result}
 	case errors.Is(l.endErr, ErrOver):
 		return session.Ending{Cause: session.Finished, Result: l.result}
@@ -86,12 +81,9 @@ func (l *loop) ending() session.Ending {
 }
 
 // final returns the savedMatch for a node that has claimed the match just as it ended, and must
-// therefore tell the players. It returns nil below grid.AwayLevel.
+// therefore tell the players.
 func (l *loop) final() []byte {
 	m := savedMatch{kicked: sorted(l.kicked), expired: l.expired, ending: l.ending()}
-	if m.ending.Cause == 0 {
-		return nil
-	}
 	return m.append(nil)
 }
 
@@ -177,7 +169,7 @@ func (h *Host) disconnect(all []Player) {
 		errs[i] = session.Disconnect(ctx, h.slots(), all[i].User, all[i].Session)
 		return nil
 	})
-	if err := cmp.Or(errs...); err != nil && fault.CodeOf(err) != fault.Unimplemented {
+	if err := cmp.Or(errs...); err != nil {
 		h.Log.Warn("cannot disconnect the players of a failed match", "error", err)
 	}
 }

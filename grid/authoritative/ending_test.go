@@ -9,23 +9,20 @@ import (
 )
 
 func TestOperatorStopsAMatch(t *testing.T) {
-	for level, want := range map[uint64]string{6: "match.terminated", 7: "match.stopped"} {
-		inWorld(t, func(w *world) {
-			w.shards.SetLevel(level)
-			id := w.create("saved")
-			ann := w.resumablePlayer("ann", id)
-			if err := authoritative.Stop(w.Context(), w.hosts[2], id); err != nil {
-				w.Fatal(err)
-			}
-			if err := authoritative.Stop(w.Context(), w.hosts[2], id); fault.CodeOf(err) != fault.NotFound {
-				w.Errorf("the match still exists after Stop has returned: %v", err)
-			}
-			if told := w.told.take(); strings.Count(told, "terminate") != 1 {
-				w.Errorf("want one call of Terminate: %s", told)
-			}
-			if got := w.endingOf(ann, id); got != want {
-				w.Errorf("at level %d, the ending is %q, want %q", level, got, want)
-			}
-		})
-	}
+	inWorld(t, func(w *world) {
+		id := w.create("saved")
+		ann := w.resumablePlayer("ann", id)
+		if err := authoritative.Stop(w.Context(), w.hosts[2], id); err != nil {
+			w.Fatal(err)
+		}
+		if err := authoritative.Stop(w.Context(), w.hosts[2], id); fault.CodeOf(err) != fault.NotFound {
+			w.Errorf("the match still exists after Stop has returned: %v", err)
+		}
+		if told := w.told.take(); strings.Count(told, "terminate") != 1 {
+			w.Errorf("want one call of Terminate: %s", told)
+		}
+		if got := w.endingOf(ann, id); got != "match.stopped" {
+			w.Errorf("the ending is %q", got)
+		}
+	})
 }

@@ -143,8 +143,7 @@ func (a *Applicant) append(b []byte) []byte {
 	return appendTexts(appendTexts(b, a.Peer.Vars), a.Metadata)
 }
 
-// attempt returns the message that asks a match to accept the applicant. Hosts on earlier releases
-// ignore the fields that they do not know.
+// attempt returns the message that asks a match to accept the applicant.
 func (a *Applicant) attempt(id grid.ID) []byte {
 	if !a.paced && !a.movable {
 		return a.append(newMessage(askJoin, id, applicantFields))

@@ -117,7 +117,7 @@ func (l *loop) attempt(who *Applicant) ([]byte, error) {
 	l.expect(*who, accepted)
 	l.notePaced(who)
 	reply := JoinReply{Key: string(l.key), Label: l.Label, Players: sorted(l.present),
-		Shares: l.hub != nil, Paced: l.hub != nil && who.paced, Calls: l.offersCalls()}
+		Shares: l.hub != nil, Paced: l.hub != nil && who.paced, Calls: l.rules.Answers}
 	answer := appendJoinReply(nil, reply)
 	// Throng's SDKs wait for a match's shared state, and so notice a failed join. Without shared
 	// state, the gateway has to wait for them.

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/session"
 )
@@ -37,9 +36,6 @@ func (l *loop) Replace(s grid.SessionID) {
 // FailJoin implements DefinedDispatcher.
 func (l *loop) FailJoin(s grid.SessionID, text string) {
 	why := session.Ending{Cause: session.JoinFailed}
-	if !call.AtLevel(l.host.slots(), session.MatchCausesLevel) {
-		why.Cause = session.Kicked
-	}
 	why.Result = fmt.Sprintf("%.1000s", strings.ToValidUTF8(text, "?"))
 	l.kickWith(s, why)
 }

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
@@ -145,8 +144,6 @@ func guard(f func() error) (err error) {
 
 // isOver reports whether the match has ended, as opposed to running here or elsewhere.
 func (l *loop) isOver() bool { return l.endErr != nil && !errors.Is(l.endErr, errNotOwner) }
-
-func (l *loop) atLevel(level uint64) bool { return call.AtLevel(l.host.slots(), level) }
 
 func (l *loop) log() *slog.Logger {
 	return l.host.Log.With("module", l.Module, "match", match.Name(l.ID))

@@ -81,8 +81,6 @@ const (
 	// refusalsMax is how many matches may refuse the players before they get a new one. It is high,
 	// because running games that are not locked come before the match in which somebody waits.
 	refusalsMax = 32
-	// codesLevel is the feature level from which every node knows Existing and NewCode.
-	codesLevel = 7
 )
 
 // creation determines whether a seeker creates a match.
@@ -149,7 +147,7 @@ func (g gateway) newSeeker(ctx context.Context, c *grid.Caller, r *PlayRequest) 
 	}
 	host := hosted.local()
 	key, err := lobby.Key(r.Module, r.Code)
-	err = cmp.Or(g.RequireLevel(lobby.Level, "match.play"), err, c.Limits.CheckData(len(r.Params)))
+	err = cmp.Or(err, c.Limits.CheckData(len(r.Params)))
 	if err != nil {
 		return nil, err
 	}
@@ -174,9 +172,7 @@ func (g gateway) newSeeker(ctx context.Context, c *grid.Caller, r *PlayRequest) 
 		request: lobby.Request{Lobby: key, Users: users, Skip: []grid.ID{r.Except},
 			Size: rules.size()},
 		create: CreateRequest{Module: r.Module, Params: cmp.Or(r.Params, "{}")}}
-	if g.AtLevel(lobby.NodesLevel) {
-		s.request.Node = host.playersNode(ctx)
-	}
+	s.request.Node = host.playersNode(ctx)
 	s.chooseApplicant(ctx, c, r)
 	return s, s.chooseCreation(r)
 }
@@ -192,7 +188,7 @@ func (s *seeker) chooseApplicant(ctx context.Context, c *grid.Caller, r *PlayReq
 	}
 	isPlayerSession := !c.Server && c.Session != 0
 	isPublic := r.Code == "" && !r.NewCode
-	if !isPlayerSession || !isPublic || !s.AtLevel(admitLevel) {
+	if !isPlayerSession || !isPublic {
 		return
 	}
 	s.applicant = &Applicant{Player: playerOf(c)}
@@ -210,10 +206,8 @@ func (s *seeker) chooseCreation(r *PlayRequest) error {
 		return lobby.ErrUnknownCode
 	case r.Existing:
 		s.creates = createNever
-		return s.RequireLevel(codesLevel, "insisting on an existing code")
 	case r.NewCode:
 		s.creates = createAlways
-		return s.RequireLevel(codesLevel, "asking for a new code")
 	}
 	return nil
 }

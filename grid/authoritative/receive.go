@@ -44,10 +44,7 @@ func (h *Host) takeRequest(message []byte, done answer) error {
 	var r request
 	switch message[0] {
 	case askLoad:
-		var module string
-		if n > 1 { // earlier releases do not send it
-			module = string(in.String())
-		}
+		module := string(in.String())
 		done(pack.AppendInt(nil, h.loadFor(id, module)), nil)
 		return nil
 	case askCreate, askCreateIn:

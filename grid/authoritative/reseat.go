@@ -122,8 +122,7 @@ func (l *loop) reseatIfAlone(now int64) {
 		return
 	}
 	l.delaySearch(now)
-	mayMove := l.isLoneWaiting() && len(l.refusers) < refusersMax
-	if mayMove && call.AtLevel(l.host.slots(), lobby.HasOpenLevel) {
+	if l.isLoneWaiting() && len(l.refusers) < refusersMax {
 		l.findOpenMatch()
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/directory"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
@@ -98,7 +97,7 @@ func (l *loop) update(now int64) {
 	}
 	l.storing = c.checkpoint != nil
 	storedIsTooOld := !l.storing && l.missed >= missedMax
-	if storedIsTooOld && call.AtLevel(l.host.slots(), partsLevel) {
+	if storedIsTooOld {
 		c.checkpoint = l.encodeFailure()
 	}
 	outcome := make(chan error, 1)
@@ -125,18 +124,9 @@ func (l *loop) nextUpdate() *change {
 	return c
 }
 
-// checkpointNow returns the match's current state, unless the slot could not store it.
-func (l *loop) checkpointNow() ([]byte, error) {
-	saved, err := l.save()
-	if err == nil && !call.AtLevel(l.host.slots(), partsLevel) {
-		err = checkSize("until the upgrade is finalised, a state", len(saved), checkpointBytesMax)
-	}
-	return saved, err
-}
-
 // nextCheckpoint returns the checkpoint that is due, or nil if the state cannot be saved.
 func (l *loop) nextCheckpoint() []byte {
-	saved, err := l.checkpointNow()
+	saved, err := l.save()
 	if err != nil {
 		l.noteFailedCheckpoint(err)
 		return nil

@@ -152,7 +152,7 @@ func (l *loop) checkRoom(seated map[grid.ID]bool, users []grid.ID) error {
 	return nil
 }
 
-// errUnwanted is lobby.ErrFull, also to older gateways, with a message that Play recognises.
+// errUnwanted is lobby.ErrFull with a message that Play recognises.
 var errUnwanted = &fault.Error{Code: lobby.ErrFull.Code, Reason: lobby.ErrFull.Reason,
 	Message: "the match does not admit this player"}
 

@@ -25,18 +25,16 @@ const (
 	askJoin          // a join attempt; carries an Applicant, returns a JoinReply
 	askSignal        // carries a signal's data and returns the handler's answer
 	askHandOver      // carries the previous host's epoch and returns the saved match
-	// askWithdraw reports that an accepted session failed to join. Hosts on older releases just
-	// return an error.
-	askWithdraw
-	askState    // returns the tick, followed by the match's state as JSON
-	askParts    // returns SharedParts as JSON
-	askCreateIn // like askCreate, followed by the key of the match's lobby
-	askSeats    // reserves seats; carries the users' IDs
-	askAdmit    // like askSeats, if the handler accepts one of the users; carries an admission
-	askStop     // ends the match for an operator
-	askJoined   // waits until the handler has seen a session join, and returns its error
-	askSettle   // runs Ended again for an operator
-	askDiscard  // deletes an unsettled match
+	askWithdraw      // reports that an accepted session failed to join
+	askState         // returns the tick, followed by the match's state as JSON
+	askParts         // returns SharedParts as JSON
+	askCreateIn      // like askCreate, followed by the key of the match's lobby
+	askSeats         // reserves seats; carries the users' IDs
+	askAdmit         // like askSeats, if the handler accepts one of the users; carries an admission
+	askStop          // ends the match for an operator
+	askJoined        // waits until the handler has seen a session join, and returns its error
+	askSettle        // runs Ended again for an operator
+	askDiscard       // deletes an unsettled match
 )
 
 // newMessage returns the header of a message about a match. fields is the number of fields after

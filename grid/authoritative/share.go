@@ -6,7 +6,6 @@ import (
 	"maps"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/share"
 )
@@ -99,7 +98,7 @@ func (l *loop) forgetPaced(onStream map[grid.SessionID]Player) {
 
 // pacedPlayers returns the paced players for a savedMatch.
 func (l *loop) pacedPlayers() (all []Player) {
-	if l.hub == nil || !call.AtLevel(l.host.slots(), partsLevel) {
+	if l.hub == nil {
 		return nil
 	}
 	for _, p := range sorted(l.present) {

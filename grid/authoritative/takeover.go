@@ -6,7 +6,6 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
-	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
@@ -88,10 +87,7 @@ func (h *Host) notify(slots *grid.SlotSet, n notices) {
 func (h *Host) records(ctx context.Context, slot grid.Slot) (all []record, _ error) {
 	reply, err := call.Reply[listReply](
 		h.slots().Query(ctx, slot, kindList, pack.AppendArray(nil, 0)))
-	// Authoritative matches are disabled until an upgrade is finalised, so there are no records.
-	if fault.CodeOf(err) == fault.Unimplemented {
-		return nil, nil
-	} else if err != nil {
+	if err != nil {
 		return nil, err
 	}
 	for _, c := range reply.matches {

@@ -17,7 +17,7 @@ func Ops(archive grid.Archive) []grid.Op { return opsOf(&grid.Services{Archive: 
 // opsOf returns the chat operations. If s has a clock, reading an evicted channel from the archive
 // has a timeout.
 func opsOf(s *grid.Services) []grid.Op {
-	p := preparer{archive: s.Archive != nil, services: s}
+	p := preparer{archive: s.Archive != nil}
 	history, info := History.PreparedBy(p.history), Info.PreparedBy(p.info)
 	if p.archive {
 		from := completer{s.Archive, s.Clock}
@@ -36,8 +36,7 @@ func opsOf(s *grid.Services) []grid.Op {
 // preparer validates requests and encodes the bodies of commands and queries. It reads requests by
 // hand, because a generated decoder would allocate the stream key.
 type preparer struct {
-	archive  bool // the cluster has an archive
-	services *grid.Services
+	archive bool // the cluster has an archive
 }
 
 func (p preparer) send(
@@ -178,8 +177,7 @@ func (p preparer) readKeyAsSender(
 	if err := c.CheckSession(); err != nil {
 		return nil, err
 	}
-	key, err := readChannelKey(in, n, want, buf)
-	return key, cmp.Or(err, p.services.CheckStreamName(key))
+	return readChannelKey(in, n, want, buf)
 }
 
 // readChannelKey checks a request's field count, reads the stream from the first field, and appends

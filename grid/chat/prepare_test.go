@@ -142,21 +142,17 @@ func TestPrepareLeavesOptionalAndLaterFields(t *testing.T) {
 	}
 }
 
-// TestLongRoomsNeedLevel4 checks that no command gets a long name while older replicas, which would answer it in other
-// words, may still run.
-func TestLongRoomsNeedLevel4(t *testing.T) {
+func TestLongRoomNames(t *testing.T) {
 	key, me := string(grid.AppendKey(nil, grid.StreamRoom, strings.Repeat("r", 129))), caller(1)
 	requests := map[grid.Kind]grid.Request{KindSend: &SendRequest{Key: key, Content: "hi"},
 		KindUpdate: &UpdateRequest{Key: key, Seq: 1, Content: "hi"}, KindRemove: &RemoveRequest{Key: key, Seq: 1}}
-	for _, level := range []uint64{3, 4} {
-		for _, op := range opsOf(&grid.Services{FeatureLevel: func() uint64 { return level }}) {
-			if !op.Write {
-				continue
-			}
-			in := pack.NewCursor(requests[op.Kind].Append(nil))
-			if _, _, err := op.Prepare(&me, &in, requests[op.Kind].Fields(), nil); (err == nil) != (level == 4) {
-				t.Errorf("%s at level %d: %v", op.Name, level, err)
-			}
+	for _, op := range Ops(nil) {
+		if !op.Write {
+			continue
+		}
+		in := pack.NewCursor(requests[op.Kind].Append(nil))
+		if _, _, err := op.Prepare(&me, &in, requests[op.Kind].Fields(), nil); err != nil {
+			t.Errorf("%s: %v", op.Name, err)
 		}
 	}
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/record"
@@ -185,9 +184,6 @@ func (d *Deliverer) Run(ctx context.Context, origin grid.Origin) {
 // It also stops the gifts of modules that were rolled back.
 func (d *Deliverer) Refresh(ctx context.Context) {
 	s := d.services
-	if !s.AtLevel(account.SupportLevel) {
-		return
-	}
 	ctx, cancel := clock.WithTimeout(ctx, s.Clock, timeout)
 	defer cancel()
 	d.refreshing.Lock()

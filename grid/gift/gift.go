@@ -113,13 +113,10 @@ type Record struct {
 	// Checksum identifies the modules' files. Unlike Version, it is known while a node starts, and
 	// does not repeat after a restore. It is empty for a Go module.
 	Checksum string `doc:"checksum,omitempty"`
-	// Early is set if the gift was sent below sourceLevel, so its entries may not keep I4.
+	// Early is set if the gift was sent below feature level 7, so its entries may not keep I4.
 	Early      bool `doc:"early,omitempty"`
 	RolledBack bool `doc:"rolled_back,omitempty"` // a rollback of its modules has stopped it
 }
-
-// sourceLevel is the feature level from which all nodes keep I4.
-const sourceLevel = 7
 
 // Source returns the server code that sent the gift.
 func (g *Record) Source() grid.Source {

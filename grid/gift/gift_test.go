@@ -145,8 +145,6 @@ func TestRefusals(t *testing.T) {
 		slottest.Must(t, w.send(fmt.Sprint(i), 1))
 	}
 	slottest.Equal(t, fault.CodeOf(w.send("too many", 1)), fault.ResourceExhausted)
-	w.SetLevel(3)
-	slottest.Equal(t, fault.CodeOf(w.send("too early", 1)), fault.Unimplemented)
 }
 
 // BenchmarkOffer measures what an active gift adds to the request of a player who has received it.

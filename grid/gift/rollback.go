@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/script/module"
 )
@@ -27,7 +26,6 @@ func (s service) setOrigin(ctx context.Context, g *Record, source grid.Source) e
 	g.Sourced = true
 	g.Function = source.Function
 	g.Version = source.Version
-	g.Early = !s.AtLevel(sourceLevel)
 	g.Checksum = module.ChecksumIn(ctx)
 	if g.Version == 0 && g.Checksum == "" {
 		return nil
@@ -71,10 +69,6 @@ func (r *roster) withoutRolledBack(ctx context.Context, calls grid.Calls) (*rost
 func StopRolledBack(
 	ctx context.Context, s *grid.Services, target uint64,
 ) (stopped, unknown []Record, _ error) {
-	// released level: gifts
-	if !s.AtLevel(account.SupportLevel) {
-		return nil, nil, nil
-	}
 	log, err := module.Client{Calls: s.Calls}.History(ctx)
 	if err != nil {
 		return nil, nil, err

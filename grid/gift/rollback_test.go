@@ -3,7 +3,6 @@ package gift_test
 import (
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"strings"
 	"testing"
@@ -146,48 +145,43 @@ func TestGiftBeforeThePreviousDeployIsNotSuspected(t *testing.T) {
 }
 
 func TestRollbackStopsOnlyMarkedGifts(t *testing.T) {
-	for _, level := range []uint64{6, 7} {
-		t.Run(fmt.Sprint("level ", level), func(t *testing.T) {
-			w := newWorld(t)
-			w.SetLevel(level)
-			ann := slottest.SignUp(t, w.calls, "ann")
-			good := w.deploy("good")
-			slottest.Must(t, w.send("older", 1))
-			w.forgetOrigin("older")
-			w.sendAs(good, "good", 1)
-			bad := w.deploy("bad")
-			w.sendAs(bad.as(grid.StartupFunction, 0), "start", 100)
-			w.sendAs(bad, "bad", 100)
-			w.sendAs(bad, "old", 1)
-			w.forgetOrigin("old")
-			slottest.Must(t, w.send("staff", 1))
-			w.sendAs(code{}.as("daily", 0), "native", 1)
-			worse := w.deploy("worse")
-			w.sendAs(worse, "listed", 100, ann.User)
-			unaware := w.node()
-			w.mark(bad)
-			w.mark(worse)
-			for range 2 {
-				slottest.Equal(t, w.rollBack(good), "start bad listed; old")
-			}
-			restored := w.deploy("good")
-
-			late := w.sendAs(bad.as("match:duel", bad.Version), "late", 100, ann.User)
-			slottest.Equal(t, late.Stopped, true)
-			_, listed, _ := gift.Waiting(t.Context(), &w.services, "listed")
-			slottest.Equal(t, len(listed), 1)
-			unaware.Await(t.Context(), ann.User)
-			w.receives(ann, "5 older good old staff native")
-			slottest.Equal(t, w.find(grid.Writes{Source: grid.Source{Version: bad.Version}}), "start bad old late")
-
-			_, err := w.trySend(restored, "bad", 1)
-			slottest.Equal(t, fault.CodeOf(err), fault.AlreadyExists)
-			// The marked files load again, although they repeat their gift. Only their new gifts pay.
-			w.sendAs(bad.as(grid.StartupFunction, restored.Version+1), "start", 100)
-			w.sendAs(w.deploy("bad"), "again", 10)
-			w.receives(ann, "15 older good old staff native again")
-		})
+	w := newWorld(t)
+	ann := slottest.SignUp(t, w.calls, "ann")
+	good := w.deploy("good")
+	slottest.Must(t, w.send("older", 1))
+	w.forgetOrigin("older")
+	w.sendAs(good, "good", 1)
+	bad := w.deploy("bad")
+	w.sendAs(bad.as(grid.StartupFunction, 0), "start", 100)
+	w.sendAs(bad, "bad", 100)
+	w.sendAs(bad, "old", 1)
+	w.forgetOrigin("old")
+	slottest.Must(t, w.send("staff", 1))
+	w.sendAs(code{}.as("daily", 0), "native", 1)
+	worse := w.deploy("worse")
+	w.sendAs(worse, "listed", 100, ann.User)
+	unaware := w.node()
+	w.mark(bad)
+	w.mark(worse)
+	for range 2 {
+		slottest.Equal(t, w.rollBack(good), "start bad listed; old")
 	}
+	restored := w.deploy("good")
+
+	late := w.sendAs(bad.as("match:duel", bad.Version), "late", 100, ann.User)
+	slottest.Equal(t, late.Stopped, true)
+	_, listed, _ := gift.Waiting(t.Context(), &w.services, "listed")
+	slottest.Equal(t, len(listed), 1)
+	unaware.Await(t.Context(), ann.User)
+	w.receives(ann, "5 older good old staff native")
+	slottest.Equal(t, w.find(grid.Writes{Source: grid.Source{Version: bad.Version}}), "start bad old late")
+
+	_, err := w.trySend(restored, "bad", 1)
+	slottest.Equal(t, fault.CodeOf(err), fault.AlreadyExists)
+	// The marked files load again, although they repeat their gift. Only their new gifts pay.
+	w.sendAs(bad.as(grid.StartupFunction, restored.Version+1), "start", 100)
+	w.sendAs(w.deploy("bad"), "again", 10)
+	w.receives(ann, "15 older good old staff native again")
 }
 
 // away is a record store that can be unavailable, and that can run a function before its next change.

@@ -47,8 +47,7 @@ func (r *SendRequest) check(s *grid.Services) error {
 	} else if len(r.Content) > notification.ContentBytesMax {
 		return fault.OverLimit("a gift's content has up to %d bytes", notification.ContentBytesMax)
 	}
-	return cmp.Or(s.RequireLevel(account.SupportLevel, "sending a gift"),
-		grid.CheckText("name", r.Name), wallet.CheckGrant(s, r.Amounts),
+	return cmp.Or(grid.CheckText("name", r.Name), wallet.CheckGrant(s, r.Amounts),
 		r.gift(0).notification().Check())
 }
 

@@ -54,10 +54,6 @@ func (s *service) edit(ctx context.Context, c *grid.Caller, r *UpdateRequest) (D
 				return err
 			}
 		}
-		if x.Creator != was.Creator && !s.AtLevel(CreatorLevel) {
-			return fault.New(fault.Unimplemented,
-				"a group's creator cannot change until you run: throng admin finalise")
-		}
 		x.Updated = x.Now
 		x.Events().Add(groupUpdated, event.ID(x.ID), event.Text(x.Name), event.Bool(x.Open))
 		return nil

@@ -31,9 +31,6 @@ func (r *CreateRequest) group(creator grid.ID, now int64) *Group {
 
 func (r *CreateRequest) validate() error { return r.group(r.User, 0).check() }
 
-// CreatorLevel is the feature level from which UpdateRequest.Creator is available.
-const CreatorLevel = 3
-
 // UpdateRequest changes a group. Nil fields are unchanged, and "" clears a field.
 //
 //codec:generate request read=readUpdate

@@ -13,10 +13,6 @@ import (
 
 // admit lets a player into a match that exists, unless there is a block with its host.
 func admit(ctx context.Context, s grid.Services, c *grid.Caller, key []byte) error {
-	err := requireLevel(&s)
-	if err != nil {
-		return err
-	}
 	v, err := inspectKey(ctx, s.Calls, key)
 	if err != nil {
 		return err

@@ -60,7 +60,7 @@ type startCommand struct {
 
 func (g *gateway) create(ctx context.Context, c *grid.Caller, r *CreateRequest) (Listing, error) {
 	code, err := lobby.NormalCode(r.Code)
-	err = cmp.Or(requireLevel(&g.Services), c.CheckSession(), err)
+	err = cmp.Or(c.CheckSession(), err)
 	if err != nil {
 		return Listing{}, err
 	}

@@ -76,12 +76,12 @@ var Feature = grid.Feature{
 			Create.ServedBy(readCreate, g.create, appendListing),
 			Find.ServedBy(readFind, g.find, appendListing),
 			List.ServedBy(readList, g.list, appendPage),
-			grid.Prepared(Get, g.prepare),
+			grid.Prepared(Get, prepare),
 			grid.Prepared(Store, g.prepareStore),
-			grid.Prepared(Load, g.prepare),
-			grid.Prepared(Remove, g.prepareRemove),
-			grid.Prepared(Close, g.prepare),
-			grid.Prepared(Approve, g.prepareApprove),
+			grid.Prepared(Load, prepare),
+			grid.Prepared(Remove, prepareRemove),
+			grid.Prepared(Close, prepare),
+			grid.Prepared(Approve, prepareApprove),
 		}
 	},
 	Internal: []grid.Op{
@@ -103,8 +103,6 @@ type gateway struct {
 	stores     rate.Buckets // by user
 	storeLimit rate.Limit
 }
-
-func requireLevel(s *grid.Services) error { return s.RequireLevel(Level, "a hosted match") }
 
 // The errors of hosted matches. Package lobby has the errors about codes and seats.
 var (

@@ -1,7 +1,6 @@
 package hosted
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -89,7 +88,6 @@ func inspectKey(ctx context.Context, calls grid.Calls, key []byte) (view, error)
 
 func (g *gateway) find(ctx context.Context, c *grid.Caller, r *FindRequest) (Listing, error) {
 	code, err := lobby.NormalCode(r.Code)
-	err = cmp.Or(requireLevel(&g.Services), err)
 	if err != nil {
 		return Listing{}, err
 	}
@@ -107,7 +105,7 @@ func (g *gateway) list(ctx context.Context, _ *grid.Caller, r *ListRequest) (Pag
 	if r.Open {
 		search.Open = new(true)
 	}
-	err := cmp.Or(requireLevel(&g.Services), search.Check())
+	err := search.Check()
 	if err != nil {
 		return Page{}, err
 	}

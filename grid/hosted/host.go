@@ -71,26 +71,24 @@ type command struct {
 	data      []byte         // for KindStore
 }
 
-func (g *gateway) prepare(c *grid.Caller, r Request) (command, error) {
-	cmd := command{key: match.Key(r.ID), by: c.Session, isBackend: c.Server}
-	return cmd, requireLevel(&g.Services)
+func newCommand(c *grid.Caller, id grid.ID) command {
+	return command{key: match.Key(id), by: c.Session, isBackend: c.Server}
 }
 
-func (g *gateway) prepareRemove(c *grid.Caller, r RemoveRequest) (command, error) {
-	cmd, err := g.prepare(c, Request{r.ID})
+func prepare(c *grid.Caller, r Request) (command, error) { return newCommand(c, r.ID), nil }
+
+func prepareRemove(c *grid.Caller, r RemoveRequest) (command, error) {
+	cmd := newCommand(c, r.ID)
 	cmd.target = r.Session
-	return cmd, err
+	return cmd, nil
 }
 
-func (g *gateway) prepareApprove(c *grid.Caller, r ApproveRequest) (command, error) {
-	return g.prepareRemove(c, RemoveRequest(r))
+func prepareApprove(c *grid.Caller, r ApproveRequest) (command, error) {
+	return prepareRemove(c, RemoveRequest(r))
 }
 
 func (g *gateway) prepareStore(c *grid.Caller, r StoreRequest) (command, error) {
-	cmd, err := g.prepare(c, Request{r.ID})
-	if err != nil {
-		return cmd, err
-	}
+	cmd := newCommand(c, r.ID)
 	if len(r.Data) > SnapshotBytesMax {
 		return cmd, fault.OverLimit("a snapshot of %d bytes: use up to %d",
 			len(r.Data), SnapshotBytesMax)

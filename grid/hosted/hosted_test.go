@@ -79,20 +79,12 @@ func TestBadRequestsAreRefused(t *testing.T) {
 	}
 }
 
-func TestNeedsLevel7(t *testing.T) {
+// Below its level, the stream of a hosted match was an ordinary one, which a backend could use.
+func TestOldCommandsSeeAnOrdinaryStream(t *testing.T) {
 	w := newWorld(t)
 	ann := w.player("ann")
 	w.SetLevel(hosted.Level - 1)
 	id := match.NewID(match.Hosted, grid.ID{1})
-	_, create := do(w, ann, hosted.Create, &hosted.CreateRequest{Limit: 2})
-	_, find := do(w, ann, hosted.Find, &hosted.FindRequest{Code: "A"})
-	_, list := do(w, ann, hosted.List, &hosted.ListRequest{})
-	_, store := do(w, ann, hosted.Store, &hosted.StoreRequest{ID: id})
-	_, get := w.hostOf(id)
-	for _, err := range []error{create, find, list, store, get, w.enter(ann, id)} {
-		wantCode(t, err, fault.Unimplemented, "throng admin finalise")
-	}
-	// An older replica lets a backend use any stream, so this one must too.
 	_, err := do(w, &backend, session.Join, &session.JoinRequest{User: ann.User, Key: string(match.Key(id))})
 	if err != nil || len(w.members(id)) != 1 {
 		t.Fatalf("%v, with the members %v", err, w.members(id))

@@ -12,14 +12,9 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-const (
-	// positionLevel is the feature level from which a cursor holds the sort position of the last
-	// result. Earlier releases accept only an offset.
-	positionLevel = 3
-	// longCursorBytes limits the size of a cursor. If the last result's sort keys do not fit,
-	// because one is a long string, the cursor uses an offset instead.
-	longCursorBytes = 2 << 10
-)
+// longCursorBytes limits the size of a cursor. If the last result's sort keys do not fit, because
+// one is a long string, the cursor uses an offset instead.
+const longCursorBytes = 2 << 10
 
 var errCursor = fault.New(fault.InvalidArgument,
 	"invalid cursor: it must come from the same index, query and order")
@@ -82,11 +77,9 @@ func parseCursor(r *FindRequest, keys int) (c cursor, err error) {
 
 // nextCursor returns the cursor for the next page, given the current page and its cursor. The
 // current page must not be empty.
-func (x *Indexes) nextCursor(r *FindRequest, from cursor, page []hit) []byte {
-	if level := x.options.FeatureLevel; level == nil || level() >= positionLevel {
-		if b := (cursor{after: &page[len(page)-1]}).encode(r); len(b) <= longCursorBytes {
-			return b
-		}
+func nextCursor(r *FindRequest, from cursor, page []hit) []byte {
+	if b := (cursor{after: &page[len(page)-1]}).encode(r); len(b) <= longCursorBytes {
+		return b
 	}
 	return cursor{from.after, from.skip + len(page)}.encode(r)
 }

@@ -26,7 +26,7 @@ func (x *Indexes) find(ctx context.Context, r *FindRequest) (reply storage.ListR
 	done := 0
 	reply.Objects, done, err = f.objects(ctx, by, hits[:min(r.Limit, len(hits))])
 	if err == nil && done < len(hits) {
-		reply.Next = x.nextCursor(r, from, hits[:done])
+		reply.Next = nextCursor(r, from, hits[:done])
 	}
 	return reply, err
 }

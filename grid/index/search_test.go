@@ -33,7 +33,7 @@ func parse(t testing.TB, text string) *query.Query {
 }
 
 // pages returns the keys on all pages of a query, and the most postings that one page visited.
-func pages(t *testing.T, x *Indexes, root *node, r FindRequest) (keys []string, visited int) {
+func pages(t *testing.T, root *node, r FindRequest) (keys []string, visited int) {
 	for q := parse(t, r.Query); len(keys) <= root.count; {
 		s := newSearch(root, q, callerOf(&r), r.Order)
 		from, hits, err := s.page(&r)
@@ -46,7 +46,7 @@ func pages(t *testing.T, x *Indexes, root *node, r FindRequest) (keys []string, 
 		if visited = max(visited, s.visited); len(hits) <= r.Limit {
 			break
 		}
-		r.Cursor = x.nextCursor(&r, from, hits[:r.Limit])
+		r.Cursor = nextCursor(&r, from, hits[:r.Limit])
 	}
 	return keys, visited
 }
@@ -163,7 +163,6 @@ func (d dice) request() (r FindRequest) {
 // snapshot is queried only after later changes, which must not affect it.
 func TestSameResultsAsAScan(t *testing.T) {
 	d, index, model := dice{rand.New(rand.NewPCG(1, 2))}, newEntries(), map[string]scanned{}
-	x := &Indexes{options: Options{FeatureLevel: func() uint64 { return min(2+d.Uint64N(8), 3) }}}
 	for round := range 20 {
 		root, requests, want := index.snapshot(), make([]FindRequest, 100), make([][]string, 100)
 		for i := range requests {
@@ -180,7 +179,7 @@ func TestSameResultsAsAScan(t *testing.T) {
 			}
 		}
 		for i, r := range requests {
-			if got, _ := pages(t, x, root, r); !slices.Equal(got, want[i]) {
+			if got, _ := pages(t, root, r); !slices.Equal(got, want[i]) {
 				t.Fatalf("round %d: %+v finds\n%v, want\n%v", round, r, got, want[i])
 			}
 		}
@@ -234,12 +233,12 @@ func TestPagesVisitFewEntries(t *testing.T) {
 		{"+value.b:<10000 value.c:c1", "", 10_000, 800},
 	} {
 		r := FindRequest{Query: c.query, Order: strings.Fields(c.order), Limit: limit}
-		if keys, visited := pages(t, new(Indexes), root, r); len(keys) != c.found || visited > c.visited {
+		if keys, visited := pages(t, root, r); len(keys) != c.found || visited > c.visited {
 			t.Errorf("%+v: found %d objects, and one page visited %d", c, len(keys), visited)
 		}
 	}
 	own := FindRequest{Reader: grid.ID{7}, Limit: limit}
-	if keys, visited := pages(t, new(Indexes), root, own); len(keys) != 1 || visited != 1 {
+	if keys, visited := pages(t, root, own); len(keys) != 1 || visited != 1 {
 		t.Errorf("a player found %v among private objects, and visited %d", keys, visited)
 	}
 }
@@ -260,14 +259,6 @@ func TestBytesPerObject(t *testing.T) {
 	used := (with - heap()) / objects
 	if t.Logf("%d bytes per object, estimated as %d", used, estimate); used > 750 || used > estimate*11/10 {
 		t.Fail()
-	}
-}
-
-// TestCursorsBelowLevel3 checks that cursors keep the format that earlier releases in the same cluster can read.
-func TestCursorsBelowLevel3(t *testing.T) {
-	x, r := &Indexes{options: Options{FeatureLevel: func() uint64 { return 2 }}}, new(FindRequest)
-	if got := x.nextCursor(r, cursor{skip: 4}, make([]hit, 3)); string(got) != string(r.hash())+"\x00\x00\x00\x07" {
-		t.Errorf("the cursor is %x", got)
 	}
 }
 

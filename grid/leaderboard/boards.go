@@ -108,8 +108,8 @@ func (b *Boards) lookup(key string, out []byte) (*board, []byte, error) {
 // returns to gateways. Nodes at feature level 1 send only these fields.
 const partFields = 4
 
-// boardHash returns the hash of the board's name to include in cursors. It returns 0 below feature
-// level 2, because older nodes reject cursors that contain a hash.
+// boardHash returns the hash of the board's name to include in cursors. It returns 0 if the
+// slot has run no command since feature level 1.
 func (b *Boards) boardHash(x *board) uint32 {
 	if !b.hashCursors {
 		return 0

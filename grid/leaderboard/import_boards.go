@@ -57,7 +57,11 @@ func (b *Boards) importBoard(t *grid.Turn, r *ImportedBoard, deleted bool) {
 		return
 	}
 	x := &board{gen: b.gen, name: r.Name, settings: r.settings(), entrants: r.Entrants}
-	x.keep = int64(NakamaKeep(x.schedule, t.Stamp/second, t.FeatureLevel) / time.Second)
+	keep := NakamaKeep(x.schedule, t.Stamp/second)
+	if t.FeatureLevel < KeepLevel {
+		keep = DefaultKeep(x.schedule, t.Stamp/second)
+	}
+	x.keep = int64(keep / time.Second)
 	x.now = period{end: x.endAfter(t.Stamp), set: ranking.New(b.gen)}
 	x.window = x.windowAt(t.Stamp)
 	x.updateCatalog(t, true)

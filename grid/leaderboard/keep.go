@@ -10,7 +10,7 @@ import (
 )
 
 // KeepForever, as a board's Keep, retains its past periods until the board is deleted or Keep is
-// changed, up to ImportedPeriodsMax of them. It requires KeepLevel.
+// changed, up to ImportedPeriodsMax of them.
 const KeepForever = KeepMax + 24*time.Hour
 
 // KeepLevel is the feature level from which KeepForever and SetKeep are available.
@@ -20,9 +20,9 @@ const keepForever = int64(KeepForever / time.Second)
 
 // NakamaKeep returns the Keep of a board that a script or an import creates. Like Nakama, such a
 // board keeps all its periods. The time now is in Unix seconds.
-func NakamaKeep(schedule string, now int64, level uint64) time.Duration {
+func NakamaKeep(schedule string, now int64) time.Duration {
 	keep := DefaultKeep(schedule, now)
-	if keep > 0 && level >= KeepLevel {
+	if keep > 0 {
 		return KeepForever
 	}
 	return keep

@@ -92,10 +92,6 @@ func serveList(calls grid.Calls) grid.Op {
 		func(ctx context.Context, _ *grid.Caller, r *ListRequest) (ListReply, error) {
 			l := listing{ListRequest: *r}
 			err := call.Survey{Kind: kindListed, Body: l.query, Result: l.merge}.Run(ctx, calls)
-			if fault.CodeOf(err) == fault.Unimplemented {
-				err = fault.New(fault.Unimplemented,
-					"a node is too old to list boards: retry when all are upgraded")
-			}
 			return l.reply(), err
 		}, appendList)
 }

@@ -49,11 +49,7 @@ func RunningRecords(
 	cursors := map[grid.Slot][]byte{}
 	add := func(slot grid.Slot, reply []byte) error {
 		page, err := decodeOwnedReply(new(pack.NewCursor(reply)))
-		for _, r := range page.Records {
-			if r.End == 0 || r.End > now { // an older node also lists the others
-				all = append(all, r)
-			}
-		}
+		all = append(all, page.Records...)
 		if page.Next != nil {
 			unfinished = append(unfinished, slot)
 			cursors[slot] = page.Next

@@ -44,7 +44,7 @@ func (r *PageRequest) Fields() int {
 func (r *PageRequest) Append(b []byte) []byte {
 	b = pack.AppendString(b, r.Board)
 	rank, period := cmp.Or(r.Rank, 1), r.Period
-	if len(r.Cursor) > 0 { // older servers validate rank and period even with a cursor
+	if len(r.Cursor) > 0 { // the cursor replaces both
 		rank, period = 1, 0
 	}
 	b = pack.AppendInt(b, int64(rank))

@@ -12,7 +12,6 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
-	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/fault"
@@ -96,7 +95,7 @@ func (g *Gate) Run(ctx context.Context, calls grid.Calls) {
 // announce makes a closure that was stored below waitLevel take its full effect, and reports
 // whether that is done. It does no harm to a newer closure.
 func (g *Gate) announce(ctx context.Context, calls grid.Calls) bool {
-	if !call.AtLevel(calls, waitLevel) || g.Refresh(ctx, calls) != nil {
+	if g.Refresh(ctx, calls) != nil {
 		return false
 	}
 	if g.Rules().Notice() == nil {

@@ -160,9 +160,6 @@ func home() grid.Slot { return grid.SlotOf([]byte("\x00modules")) }
 
 // Get returns the stored settings.
 func Get(ctx context.Context, c grid.Calls) (Settings, error) {
-	if !call.AtLevel(c, Level) {
-		return Settings{}, nil
-	}
 	return call.Reply[Settings](c.Query(ctx, home(), kindGet, pack.AppendArray(nil, 0)))
 }
 
@@ -177,10 +174,6 @@ func (m Minimum) Store(ctx context.Context, calls grid.Calls) error {
 }
 
 func store(ctx context.Context, c grid.Calls, kind grid.Kind, body []byte) error {
-	if !call.AtLevel(c, Level) {
-		return fault.New(fault.FailedPrecondition,
-			"older nodes would let players in: run 'throng admin finalise' first")
-	}
 	_, err := c.Command(ctx, home(), kind, body)
 	return err
 }

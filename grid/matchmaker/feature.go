@@ -95,7 +95,7 @@ var Feature = grid.Feature{
 	Events: []*event.Type{playerMatched},
 	Ops: func(s grid.Services) []grid.Op {
 		return []grid.Op{
-			Add.PreparedBy(adder{&s}.prepareAdd),
+			Add.PreparedBy(prepareAdd),
 			AddParty.ServedBy(readPartyRequest, adder{&s}.addParty, grid.AppendNothing),
 			Remove.PreparedBy(prepareTicket),
 			Get.PreparedBy(prepareGet),

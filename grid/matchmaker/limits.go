@@ -10,14 +10,11 @@ const (
 	CountMax            = 256       // players in a match
 	PropertiesMax       = 256       // properties per ticket
 	// PropertiesBytesMax is the size of a ticket's properties, as JSON, that any server accepts.
-	// From feature level 4, metadata_bytes_max applies instead.
+	// The setting metadata_bytes_max usually allows more.
 	PropertiesBytesMax = 4 << 10
-	// MatchBytesMax limits the size of a ticket's properties multiplied by its maximum player
-	// count, below feature level 4.
-	MatchBytesMax = 256 << 10
 	// PushedBytesMax limits the size of a ticket's properties multiplied by the square of its
 	// maximum player count, because each player receives the properties of all players.
-	PushedBytesMax  = MatchBytesMax * CountMax
+	PushedBytesMax  = 64 << 20
 	StagesMax       = 16             // entries in a ticket's Wider list
 	QueriesBytesMax = 8 << 10        // total size of a ticket's queries
 	QueryStepsMax   = 512            // cost of a query's terms, wildcards and regular expressions

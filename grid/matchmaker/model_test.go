@@ -218,15 +218,9 @@ func TestATicketThatIsSentAgain(t *testing.T) {
 	}
 }
 
-// TestLargeTickets checks that tickets above 4 KiB wait for feature level 4, and that a list has all of them although
-// they need several pages.
+// TestLargeTickets checks that a list has all large tickets, although they need several pages.
 func TestLargeTickets(t *testing.T) {
 	x := Ticket{Min: 2, Max: 2, Query: "+properties.b:1", Properties: `{"a":"` + strings.Repeat("x", 200_000) + `"}`}
-	in, old := pack.NewCursor(x.Append(nil)), adder{&grid.Services{FeatureLevel: func() uint64 { return 3 }}}
-	if _, _, err := old.prepareAdd(callerOf(1), &in, x.Fields(), nil); err == nil ||
-		!strings.Contains(err.Error(), "up to 4096") {
-		t.Errorf("at level 3: %v", err)
-	}
 	w := newWorld(t)
 	for session := range grid.SessionID(9) {
 		if _, err := w.add(x, session+1); err != nil {

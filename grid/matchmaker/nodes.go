@@ -16,9 +16,6 @@ import (
 // swapsTried is how many tickets of a group's node are tried in place of one from another node.
 const swapsTried = 8
 
-// nodesLevel is the feature level that introduced nodesQuery.
-const nodesLevel = 7
-
 //codec:generate command
 type nodesQuery struct{ users []grid.ID }
 
@@ -35,9 +32,6 @@ func (p *pool) nodes(q nodesQuery) (r nodesReply, _ error) {
 
 // nodesOf returns each player's node. After an error it is empty, which costs only the preference.
 func (m *Matcher) nodesOf(ctx context.Context, players []Member) map[grid.ID]uint32 {
-	if !call.AtLevel(m.Calls, nodesLevel) {
-		return nil
-	}
 	var q nodesQuery
 	for _, p := range players {
 		q.users = append(q.users, p.User)

@@ -69,15 +69,13 @@ func readTicket(in *pack.Cursor, n, want int) (t Ticket, err error) {
 	return t, t.checkTexts()
 }
 
-// adder validates and serves the requests that add tickets.
+// adder serves the request that adds a party's ticket.
 type adder struct{ *grid.Services }
 
-func (s adder) prepareAdd(
-	c *grid.Caller, in *pack.Cursor, n int, out []byte,
-) (key, body []byte, err error) {
+func prepareAdd(c *grid.Caller, in *pack.Cursor, n int, out []byte) (key, body []byte, err error) {
 	t, err := readTicket(in, n, ticketFields)
 	if err == nil {
-		err = cmp.Or(t.checkAllowed(s.Services, c), c.CheckSession())
+		err = cmp.Or(c.Limits.CheckMetadata(len(t.Properties)), c.CheckSession())
 	}
 	if err != nil {
 		return nil, out, err
@@ -137,7 +135,7 @@ func (s adder) retryWhileMatched(ctx context.Context, f func() error) error {
 }
 
 func (s adder) put(ctx context.Context, c *grid.Caller, r *PartyRequest) error {
-	if err := cmp.Or(r.checkAllowed(s.Services, c), c.CheckSession()); err != nil {
+	if err := cmp.Or(c.Limits.CheckMetadata(len(r.Properties)), c.CheckSession()); err != nil {
 		return err
 	}
 	backend := grid.Caller{User: c.User, Server: true, Address: c.Address}

@@ -115,30 +115,15 @@ func (t *Ticket) checkCounts() error {
 
 func (t *Ticket) checkSizes() error {
 	players := min(max(t.Max, 1), CountMax)
-	if err := t.limitProperties(PushedBytesMax / (players * players)); err != nil {
-		return err
+	if most := PushedBytesMax / (players * players); len(t.Properties) > most {
+		return fault.OverLimit("properties of %d bytes: use up to %d for a match of %d",
+			len(t.Properties), most, t.Max)
 	}
 	if queries := t.bytes() - len(t.Properties); queries > QueriesBytesMax {
 		return fault.OverLimit(
 			"queries of %d bytes together: use up to %d", queries, QueriesBytesMax)
 	}
 	return nil
-}
-
-func (t *Ticket) limitProperties(most int) error {
-	if len(t.Properties) > most {
-		return fault.OverLimit("properties of %d bytes: use up to %d for a match of %d",
-			len(t.Properties), most, t.Max)
-	}
-	return nil
-}
-
-// checkAllowed applies the limits that depend on the feature level and the configuration.
-func (t *Ticket) checkAllowed(s *grid.Services, c *grid.Caller) error {
-	if !s.AtLevel(4) { // earlier releases cannot decode larger tickets
-		return t.limitProperties(min(PropertiesBytesMax, MatchBytesMax/t.Max))
-	}
-	return c.Limits.CheckMetadata(len(t.Properties))
 }
 
 func (t *Ticket) checkTimes() error {

@@ -216,5 +216,3 @@ func (w *world) groups(all []told) (groups [][]grid.SessionID) {
 	slices.SortFunc(groups, slices.Compare)
 	return groups
 }
-
-var prepareAdd = adder{new(grid.Services)}.prepareAdd

@@ -59,17 +59,7 @@ func NewAccount(u User, x *account.Account, amounts wallet.Amounts) Account {
 	return out
 }
 
-var errNoAccounts = fault.New(fault.NotFound, "Not Found: accounts are unavailable until the "+
-	"server's upgrade is completed with 'throng admin finalise'")
-
-// hasAccounts reports whether the cluster stores accounts. It is false until an upgrade from a
-// release without accounts has been finalised.
-func (s *Service) hasAccounts() bool { return s.Level() >= account.Feature.Since }
-
 func getAccount(c *Call, _ *Empty) (out Account, err error) {
-	if !c.hasAccounts() {
-		return out, errNoAccounts
-	}
 	ctx := c.Context()
 	c.Tasks.Await(ctx, &c.Caller) // first, because the wallet is read with the profile
 	ctx = ReadingUsers(ctx, wallet.Table)
@@ -90,9 +80,6 @@ func getAccount(c *Call, _ *Empty) (out Account, err error) {
 }
 
 func deleteAccount(c *Call, _ *Empty) (Empty, error) {
-	if !c.hasAccounts() {
-		return Empty{}, errNoAccounts
-	}
 	return noReply(do(c, account.Delete, &account.DeleteRequest{}))
 }
 
@@ -113,8 +100,6 @@ type updateStep struct{ check, apply func() error }
 func updateAccount(c *Call, q *updateAccountRequest) (out Empty, err error) {
 	steps := q.steps(c)
 	switch {
-	case !c.hasAccounts():
-		return out, errNoAccounts
 	case len(steps) == 0:
 		return out, invalid("No fields to update.")
 	case c.Account.Version == 0: // the token is from a release without accounts

@@ -49,11 +49,6 @@
 //     storage.ChangedObjectsMax objects.
 //   - In single-session mode, a login also closes the player's existing sockets.
 //
-// Until a cluster's upgrade to feature level 2 is finalised, there are no accounts: every ID can
-// log in, "create" is ignored, "created" is never set, and the username comes from the last login
-// or is derived from the user ID. Leaderboards then use the binary protocol's scoring rules and
-// reject operator overrides.
-//
 // # Concurrency and errors
 //
 // A Service and the Methods are safe for concurrent use. A Call belongs to one goroutine. Errors

@@ -17,9 +17,6 @@ func authenticateEmail(c *Call, q *loginRequest[emailCredential]) (out Session, 
 	if err := c.Tokens.CheckVars(q.Account.Vars); err != nil {
 		return out, err
 	}
-	if !c.hasAccounts() {
-		return out, errNoAccounts
-	}
 	ctx := c.Context()
 	x, created, err := c.Rules.LogIn(c.versionOf(q.Account.Vars), valueOr(q.Create, true),
 		func(create bool) (*account.Account, bool, error) {

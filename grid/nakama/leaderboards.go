@@ -81,9 +81,6 @@ func writeRecord(c *Call, q *writeRecordRequest) (out LeaderboardRecord, err err
 		return out, err
 	}
 	reply, err := write(c, leaderboard.Write, r)
-	if fault.CodeOf(err) == fault.Unimplemented {
-		reply, err = submitDuringUpgrade(c, r)
-	}
 	switch fault.CodeOf(err) {
 	case fault.OK:
 		out = writtenRecord(c, Period{Board: q.ID, Expiry: reply.End}, &reply)

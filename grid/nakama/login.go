@@ -4,10 +4,8 @@ import (
 	"cmp"
 	"strings"
 
-	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/account/signin"
-	"github.com/thronggrid/throng/grid/fault"
 )
 
 var loginMethods = []Method{
@@ -49,7 +47,9 @@ func authenticateID(provider string) Handler {
 		c.Caller.User = id.User()
 		r := account.Registration{Identity: id, Name: q.Username}
 		x, created, err := c.Rules.LogIn(c.versionOf(q.Account.Vars), valueOr(q.Create, true),
-			func(create bool) (*account.Account, bool, error) { return findAccount(c, r, create) })
+			func(create bool) (*account.Account, bool, error) {
+				return c.Accounts.Login(c.Context(), r, create)
+			})
 		if err != nil {
 			return out, err
 		}
@@ -72,21 +72,6 @@ func identityOf(c *Call, provider, id string) (account.Identity, error) {
 		return c.VerifyExternal(id)
 	}
 	return account.NewIdentity(provider, id)
-}
-
-// findAccount looks up or creates the account for a login. If the cluster does not store accounts
-// yet, it builds a temporary one from the request.
-func findAccount(
-	c *Call, r account.Registration, create bool,
-) (x *account.Account, created bool, err error) {
-	if c.hasAccounts() {
-		x, created, err = c.Accounts.Login(c.Context(), r, create)
-		if fault.CodeOf(err) != fault.Unimplemented { // the account's shard may not be upgraded yet
-			return x, created, err
-		}
-	}
-	name := cmp.Or(r.Name, account.LettersOf(r.User()))
-	return &account.Account{User: r.User(), Names: grid.Names{Username: name}}, false, nil
 }
 
 // startSession issues tokens to an authenticated player.

@@ -109,9 +109,8 @@ func (p Period) omitsRanks(info *leaderboard.InfoReply) bool {
 }
 
 // clearRanks removes the ranks of records that were looked up by owner, if Nakama omits them.
-// Earlier releases did so only on imported boards, which stays until an operator can turn ranks on.
-func (p Period) clearRanks(c *Call, info *leaderboard.InfoReply, records []leaderboard.Record) {
-	if p.omitsRanks(info) && (info.Created != 0 || c.Level() >= leaderboard.EditLevel) {
+func (p Period) clearRanks(info *leaderboard.InfoReply, records []leaderboard.Record) {
+	if p.omitsRanks(info) {
 		for i := range records {
 			records[i].Rank = 0
 		}
@@ -163,7 +162,7 @@ func (q *recordPage) list(
 	page, err := leaderboard.ReadOwners(
 		leaderboard.OwnersRequest{Board: board, Owners: owners, Period: expiry}, info.Stripes, send)
 	slices.SortFunc(page.Records, func(a, b leaderboard.Record) int { return a.Rank - b.Rank })
-	p.clearRanks(c, info, page.Records)
+	p.clearRanks(info, page.Records)
 	owned := newRecordList(c, p, &page, info)
 	out.OwnerRecords, out.RankCount = owned.Records, owned.RankCount
 	return out, err
@@ -213,7 +212,7 @@ func (q *aroundPage) around(
 		return out, nil
 	}
 	p := q.period(board, &info)
-	p.clearRanks(c, &info, page.Records)
+	p.clearRanks(&info, page.Records)
 	// Around a tournament record, Nakama returns a previous cursor exactly when it returns a next
 	// one. Imported tournaments keep that behaviour.
 	if info.Tournament != nil && info.Created != 0 && (page.Next == nil || page.Previous == nil) {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard"
 )
 
@@ -59,26 +58,4 @@ func ownRecord(c *Call, p Period) *leaderboard.Record {
 		return nil
 	}
 	return &page.Records[0]
-}
-
-// submitDuringUpgrade writes a score with the older Submit operation, because Write is unavailable
-// until the upgrade to feature level 2 is finalised.
-func submitDuringUpgrade(
-	c *Call, w *leaderboard.WriteRequest,
-) (r leaderboard.WriteReply, err error) {
-	if w.Override {
-		return r, fault.New(fault.FailedPrecondition,
-			"The operator of a leaderboard cannot be overridden until the server's upgrade ends.")
-	}
-	done, err := write(c, leaderboard.Submit, &leaderboard.SubmitRequest{
-		Board: w.Board, Score: w.Score, Subscore: w.Subscore, Metadata: w.Metadata})
-	if err != nil {
-		return r, err
-	}
-	r.Record = leaderboard.Record{Owner: c.Caller.User, Score: done.Score,
-		Subscore: done.Subscore, Metadata: w.Metadata}
-	if info, err := boardInfo(c, w.Board); err == nil {
-		r.End = info.End
-	}
-	return r, nil
 }

@@ -94,9 +94,6 @@ func (c *Call) setClaims(claims *Claims) {
 // tokenAccount returns the account that a session or refresh token belongs to. It returns nil if
 // the token was revoked or the account was deleted.
 func (c *Call) tokenAccount(t *Claims, refresh bool) (*account.Account, error) {
-	if !c.hasAccounts() {
-		return &account.Account{User: t.User, Names: grid.Names{Username: t.Username}}, nil
-	}
 	x, err := c.Accounts.Authorize(c.Context(), t.User, t.grant(refresh))
 	if !errors.Is(err, grid.ErrRevoked) {
 		return x, err
@@ -154,8 +151,5 @@ type logoutRequest struct {
 }
 
 func logout(c *Call, q *logoutRequest) (Empty, error) {
-	if !c.hasAccounts() {
-		return Empty{}, errNoAccounts
-	}
 	return Empty{}, c.Tokens.Logout(c.Context(), c.Caller.User, q.Token, q.RefreshToken)
 }

@@ -182,7 +182,7 @@ func importFriendsMethod(provider, name string) Method {
 
 func (c *Call) signin() signin.Client {
 	return signin.Client{Providers: c.Social, Game: c.GameLogins, Accounts: &c.Accounts,
-		Level: c.Level(), Context: c.Context, Grant: c.Peer.Grant}
+		Context: c.Context, Grant: c.Peer.Grant}
 }
 
 // signIn serves a login with a provider's credential.

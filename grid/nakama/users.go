@@ -78,9 +78,6 @@ type userList struct {
 }
 
 func getUsers(c *Call, q *getUsersRequest) (out userList, err error) {
-	if !c.hasAccounts() {
-		return out, errNoAccounts
-	}
 	if n := len(q.IDs) + len(q.Usernames) + len(q.FacebookIDs); n > usersMax {
 		return out, fault.OverLimit("%d users requested: the maximum is %d.", n, usersMax)
 	}

@@ -58,10 +58,7 @@ func convertAll[T, U any](all []T, convert func(*T) U) []U {
 // normalizeWithinLimit formats leaderboard metadata as Nakama's database would. That format adds
 // spaces, so the metadata is left unchanged if the result could exceed a size limit.
 func normalizeWithinLimit[T ~string](object T) T {
-	limit := 4096 // the size limit at feature level 2, which the cluster may still be on
-	if len(object) > limit {
-		limit = 14 << 10 // the limit at level 3; larger metadata is stored as it was sent
-	}
+	const limit = 14 << 10 // larger metadata is stored as it was sent
 	if len(object) <= limit {
 		if normalized := normalize(object); len(normalized) <= limit {
 			return normalized

@@ -133,8 +133,7 @@ type RemoveRequest struct {
 type notes struct{ *grid.Services }
 
 func (s notes) add(ctx context.Context, _ *grid.Caller, r *AddRequest) (Done, error) {
-	if err := cmp.Or(s.RequireLevel(account.SupportLevel, "adding a note"),
-		(&account.Client{Calls: s.Calls}).Check(ctx, r.User)); err != nil {
+	if err := (&account.Client{Calls: s.Calls}).Check(ctx, r.User); err != nil {
 		return Done{}, err
 	}
 	n := stored{r.User, Note{r.ID, s.Clock.Micros(), r.Author, r.Text}}

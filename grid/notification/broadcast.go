@@ -15,9 +15,6 @@ import (
 	"github.com/thronggrid/throng/grid/session"
 )
 
-// broadcastLevel is the feature level from which a persistent broadcast is stored only once.
-const broadcastLevel = account.ExactCreationLevel
-
 // broadcastsTable has one row per persistent broadcast.
 var broadcastsTable = broadcast{}.table(record.Table{Name: "notification_broadcasts",
 	Indexes: []record.Index{{Name: byNumber, Columns: []string{"number"}}}})

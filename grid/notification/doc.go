@@ -25,8 +25,8 @@
 //
 // # Broadcasts
 //
-// The tables above hold personal notifications. From feature level 3, a persistent notification to
-// all users (a broadcast) is stored once, and merged into a user's list when the list is read.
+// The tables above hold personal notifications. A persistent notification to all users (a
+// broadcast) is stored once, and merged into a user's list when the list is read.
 //
 //	notification_broadcasts  one row per broadcast (broadcast.go)
 //	notification_roster      one row with the ids and times of all broadcasts (roster.go)

@@ -35,7 +35,7 @@ var (
 		Decode: decodeEditReply}
 	Withdraw = grid.Operation[*WithdrawRequest, WithdrawReply]{
 		Op: grid.Op{Kind: KindWithdraw, Name: "notification.withdraw", Write: true, Frees: true,
-			ServerOnly: true, Since: broadcastLevel},
+			ServerOnly: true, Since: 3},
 		Decode: decodeWithdrawReply}
 )
 

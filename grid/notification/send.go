@@ -82,10 +82,8 @@ func (s sender) send(ctx context.Context, c *grid.Caller, r *SendRequest) (SendR
 		return SendReply{Users: len(all)}, s.addEach(ctx, all)
 	case len(r.Users) > 0:
 		return SendReply{Users: len(r.Users)}, s.add(ctx, &n, r.Users)
-	case n.Persistent && s.services.AtLevel(broadcastLevel):
-		return s.broadcast(ctx, &n, r.Cursor)
 	case n.Persistent:
-		return s.storeForAll(ctx, &n, r.Cursor)
+		return s.broadcast(ctx, &n, r.Cursor)
 	}
 	return s.pushToAll(ctx, &n, r.Cursor, c.User)
 }
@@ -176,8 +174,8 @@ func (s sender) outOfTime(n *Notification) bool {
 	return s.services.Clock.Micros()-n.Created > sendingMax.Microseconds()
 }
 
-// storeForAll stores a separate copy of a notification for every account, as is necessary below
-// broadcastLevel. After sendingMax it stops, and returns the last user id as the cursor.
+// storeForAll stores a separate copy of a notification for every account, because some already
+// have such a copy. After sendingMax it stops, and returns the last user id as the cursor.
 func (s sender) storeForAll(
 	ctx context.Context, n *Notification, cursor []byte,
 ) (reply SendReply, _ error) {

@@ -10,9 +10,6 @@ import (
 // kindListHidden is like KindList for a stream's hidden presences. Clients cannot send it.
 const kindListHidden grid.Kind = 0x0395
 
-// ListHiddenLevel is the feature level from which all nodes answer ListHidden.
-const ListHiddenLevel = 3
-
 // ListHidden returns a page of a stream's hidden presences, which have no names and no status.
 func ListHidden(ctx context.Context, calls grid.Calls, r ListRequest) (ListReply, error) {
 	body := appendListQuery(nil, listQuery{r.Key, r.After, r.Limit})

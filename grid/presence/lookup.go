@@ -26,13 +26,12 @@ type Standing struct {
 }
 
 // Lookup returns a session's presence on a stream. The result may lag, because the stream's slot
-// learns of joins and leaves shortly after the user's slot has acknowledged them. Nodes of earlier
-// releases answer with fault.Unimplemented.
+// learns of joins and leaves shortly after the user's slot has acknowledged them.
 func Lookup(
 	ctx context.Context, calls grid.Calls, key []byte, session grid.SessionID,
 ) (Standing, error) {
 	body := appendLookupQuery(nil, lookupQuery{key, session})
-	return call.Reply[Standing](calls.Query(ctx, call.SlotOfStream(calls, key), kindLookup, body))
+	return call.Reply[Standing](calls.Query(ctx, grid.SlotOfStream(key, true), kindLookup, body))
 }
 
 func (s *Streams) lookup(q lookupQuery) (reply Standing, _ error) {

@@ -6,8 +6,8 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// The messages with which gateways track the statuses of followed users; see package follow. They
-// pass between nodes only from feature level 3, and clients never see them.
+// The messages with which gateways track the statuses of followed users; see package follow. Clients
+// never see them.
 const (
 	// KindStampedList lists a stream's presences like KindList, and adds a timestamp. Its reply is
 	// [the slot's logical time, ListReply].
@@ -16,9 +16,9 @@ const (
 	// status stream. The body is a call.UserQuery, and the reply a call.BoolReply. It is not
 	// needed from grid.StatusLevel.
 	KindStatusPending grid.Kind = 0x0392
-	// KindStatuses lists a slot's visible statuses, from grid.StatusLevel. The body is a
-	// StatusesQuery. The reply is [the slot's logical time, bytes], and the bytes hold pairs of a
-	// stream's user id and a Member.
+	// KindStatuses lists a slot's visible statuses. The body is a StatusesQuery. The reply is
+	// [the slot's logical time, bytes], and the bytes hold pairs of a stream's user id and a
+	// Member.
 	KindStatuses grid.Kind = 0x0396
 	// KindStatusChange is a push to every gateway. Its body is a StatusChange.
 	KindStatusChange grid.Kind = 0x03F3

@@ -49,16 +49,11 @@ func (b *Backlog) Each(ctx context.Context, f func(Acknowledgement)) error {
 	})
 }
 
-// stores reports whether the cluster can store purchases.
-func (b *Backlog) stores() bool {
-	return b != nil && b.Services.Records != nil && b.Services.AtLevel(level)
-}
-
 // each calls f for each row in a range, outside any transaction.
 func (b *Backlog) each(
 	ctx context.Context, t *record.Table, rows record.Range, f func(*record.Row) error,
 ) error {
-	for rows.Limit = PageMax; b.stores(); {
+	for rows.Limit = PageMax; b.Queues(); {
 		page, err := tables.Scan(ctx, b.Services.Records, t, rows)
 		for _, row := range page.Rows {
 			err = cmp.Or(err, f(row))
@@ -73,7 +68,7 @@ func (b *Backlog) each(
 // Throttle enforces a store's quota for the whole cluster. It allows a burst of calls with the same
 // name, and then one for each interval. Other calls fail with UNAVAILABLE.
 func (b *Backlog) Throttle(ctx context.Context, name string, burst int, each time.Duration) error {
-	if !b.stores() {
+	if !b.Queues() {
 		return record.ErrNone
 	}
 	return b.update(ctx, func(tx record.Tx, now int64) error {

@@ -24,12 +24,11 @@
 //	I6  The callbacks for one payment's refunds and reversals alternate.
 //	I7  A purchase is identified by its store, environment, transaction ID and product, and a
 //	    report never changes another purchase. identity.go has the rules for missing parts.
-//	I8  The first purchase with a transaction ID has the key that earlier releases look up.
+//	I8  The first purchase with a transaction ID has the plain key, without a Variant.
 //	I9  A product joins an order only for the player who has validated that order first.
 //
 // # Concurrency, failure and limits
 //
-// The package keeps no state in memory. Each write is one serializable transaction. Purchases need
-// feature level 3, tasks level 4, providers level 6, and purchases that share a transaction ID
-// level 7. The limits are in purchase.go, provider.go and queue.go.
+// The package keeps no state in memory. Each write is one serializable transaction. The limits
+// are in purchase.go, provider.go and queue.go.
 package purchase

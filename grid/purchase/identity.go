@@ -11,10 +11,10 @@ import (
 
 // Several purchases can have one transaction ID: the products of an order, a test order and the
 // real one, or the purchases of two built-in stores. The first to be recorded gets the plain key,
-// which is the only one that earlier releases know. Each later one gets a Variant.
+// as every purchase did below feature level 7. Each later one gets a Variant.
 //
-// Giving every new row a longer key would be simpler. But a node of an earlier release would not
-// find such a row, and would grant its purchase again.
+// Giving every new row a longer key would be simpler. But the stored rows have the plain key, and a
+// purchase whose row is not found is granted again.
 
 const variantLevel = 7 // the feature level that introduced Variant
 

@@ -31,8 +31,8 @@ type Notification struct {
 	Purchase Purchase
 	Payload  string // the store's details as JSON, for scripts
 	Payment  string // the store's ID of the payment that the notification is about
-	// OldID is the ID that release d3e51e44 gives a payment's notification, if it is different.
-	// A duplicate may reach either release during an upgrade, so both IDs are checked and recorded.
+	// OldID is the ID that release 0.3.0 gave a payment's notification, if it is different. That
+	// release's marks are still stored, so both IDs are checked and recorded.
 	OldID string `json:"-"`
 }
 
@@ -81,7 +81,7 @@ func (c Client) Save(ctx context.Context, report Purchase) (*Purchase, error) {
 	return &stored[0], nil
 }
 
-// Notify handles a notification without a queue, for script tests and feature level 3. It records
+// Notify handles a notification without a queue, for example in script tests. It records
 // the notification and runs the callback, which may be nil, unless the notification is a duplicate,
 // is outdated or has no player. After an error, the store must send the notification again.
 func (c Client) Notify(ctx context.Context, n Notification, callback Callback) error {

@@ -92,17 +92,6 @@ func TestProvidersPurchaseIsGrantedOnce(t *testing.T) {
 	}
 }
 
-func TestProvidersNeedTheirFeatureLevel(t *testing.T) {
-	w := newWorld(t)
-	w.FeatureLevel = func() uint64 { return 5 }
-	w.record(from(0, "a"))
-	r := purchase.RecordRequest{Purchases: []purchase.Purchase{from(0, "b"), from(100, "c")}}
-	if _, err := do(w, purchase.Record, &r); err == nil || !strings.Contains(err.Error(), "finalise") {
-		t.Errorf("got %v", err)
-	}
-	w.list(purchase.ListRequest{}, "a")
-}
-
 func TestReplayDoesNotUndoProvidersRefund(t *testing.T) {
 	w := newWorld(t)
 	receipt := from(100, "s")

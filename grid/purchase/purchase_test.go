@@ -185,14 +185,6 @@ func TestReportsInAnyOrder(t *testing.T) {
 	}
 }
 
-func TestNeedsLevel3(t *testing.T) {
-	w := newWorld(t)
-	w.FeatureLevel = func() uint64 { return 2 }
-	if _, err := do(w, purchase.Record, new(purchase.RecordRequest)); fault.CodeOf(err) != fault.FailedPrecondition {
-		t.Error(err)
-	}
-}
-
 func FuzzRequests(f *testing.F) {
 	for _, q := range []grid.Request{&purchase.RecordRequest{Purchases: []purchase.Purchase{{Transaction: "a"}}},
 		&purchase.RecordRequest{Purchases: []purchase.Purchase{{Transaction: "a", Store: 9}}},

@@ -22,9 +22,8 @@ const (
 	// LeaseTime is how long a task stays with a node that has stopped renewing it.
 	LeaseTime = 15 * time.Second
 
-	queueLevel = 4  // the feature level that introduced tasks, marks and tokens
-	lanes      = 16 // tasks are counted in this many rows, so that transactions rarely conflict
-	byDue      = "by_due"
+	lanes = 16 // tasks are counted in this many rows, so that transactions rarely conflict
+	byDue = "by_due"
 )
 
 // tasks holds a queue for each subject, which is a purchase or an unverified message. Only the
@@ -117,8 +116,8 @@ func pop(tx record.Tx, t *Task) (*Task, error) {
 	return next, next.put(tx)
 }
 
-// Queues reports whether the cluster has what the Backlog needs to keep tasks and tokens.
-func (b *Backlog) Queues() bool { return b.stores() && b.Services.AtLevel(queueLevel) }
+// Queues reports whether the Backlog has record tables, in which to keep its work.
+func (b *Backlog) Queues() bool { return b != nil && b.Services.Records != nil }
 
 func (b *Backlog) update(ctx context.Context, f func(tx record.Tx, now int64) error) error {
 	return b.Services.Records.Update(ctx,

@@ -2,7 +2,6 @@ package purchase
 
 import (
 	"cmp"
-	"slices"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/event"
@@ -34,16 +33,6 @@ func readChecked(in *pack.Cursor) (Purchase, error) {
 //codec:generate reply
 type RecordReply struct{ Purchases []Purchase }
 
-// prepareRecord refuses a provider's purchases while an older node could receive them.
-func prepareRecord(s *grid.Services) func(*grid.Caller, RecordRequest) (RecordRequest, error) {
-	return func(_ *grid.Caller, r RecordRequest) (RecordRequest, error) {
-		if slices.ContainsFunc(r.Purchases, func(p Purchase) bool { return p.Store == Custom }) {
-			return r, RequireProviders(s)
-		}
-		return r, nil
-	}
-}
-
 func recordReads(r RecordRequest, want func(*record.Table, ...record.Value)) {
 	wantRows := func(p Purchase) {
 		for _, variant := range p.variants() {
@@ -59,15 +48,12 @@ func recordReads(r RecordRequest, want func(*record.Table, ...record.Value)) {
 	}
 }
 
-// recorder commits a RecordRequest.
-type recorder struct{ services *grid.Services }
-
-func (c recorder) commit(tx record.Tx, now int64, r RecordRequest) (RecordReply, error) {
+func commitRecord(tx record.Tx, now int64, r RecordRequest) (RecordReply, error) {
 	markParallel(r.Purchases, now)
 	for i := range r.Purchases {
 		p := &r.Purchases[i]
 		product := p.Product
-		if err := c.save(tx, now, p, r.OnlyNew); err != nil {
+		if err := save(tx, now, p, r.OnlyNew); err != nil {
 			return RecordReply{}, err
 		}
 		if p.hasFixedProduct() {
@@ -81,7 +67,7 @@ func (c recorder) commit(tx record.Tx, now int64, r RecordRequest) (RecordReply,
 }
 
 // save merges p into its row, and replaces p with the result.
-func (c recorder) save(tx record.Tx, now int64, p *Purchase, onlyNew bool) error {
+func save(tx record.Tx, now int64, p *Purchase, onlyNew bool) error {
 	old, err := p.find(tx)
 	if err != nil {
 		return err
@@ -116,11 +102,7 @@ func (c recorder) save(tx record.Tx, now int64, p *Purchase, onlyNew bool) error
 		p.SeenBefore = true
 		p.Updated = now
 		return nil
-	case p.Variant != "":
-		if err := RequireVariants(c.services); err != nil {
-			return err
-		}
-	default:
+	case p.Variant == "":
 		p.noteRefundScope(p, 0)
 	}
 	accounts, can := tx.(interface{ CheckAccount(grid.ID) error })

@@ -26,7 +26,7 @@ func SplitItemID(id string) (transaction, product string) {
 	return transaction, product
 }
 
-// Link stores the transaction ID of a token. It does nothing below feature level 4.
+// Link stores the transaction ID of a token. It does nothing without record tables.
 func (b *Backlog) Link(ctx context.Context, token, transaction string) error {
 	if !b.Queues() {
 		return nil

@@ -174,8 +174,8 @@ type service struct {
 
 // admit applies the limits that depend only on the caller, so that an error reveals nothing.
 func (s *service) admit(c *grid.Caller) error {
-	if err := s.RequireLevel(account.SupportLevel, "account recovery"); err != nil || c.Server {
-		return err
+	if c.Server {
+		return nil
 	}
 	var err error
 	now := s.Clock.Micros() * 1000
@@ -268,9 +268,6 @@ func (s *service) reset(ctx context.Context, c *grid.Caller, r *ResetRequest) (D
 func (s *service) reclaim(
 	ctx context.Context, c *grid.Caller, r *ReclaimRequest,
 ) (reply ReclaimReply, _ error) {
-	if err := s.RequireLevel(grid.GrantLevel, Reclaim.Name); err != nil {
-		return reply, err
-	}
 	x, secret, err := s.prepareReset(ctx, c, &ResetRequest{r.Email, r.Code, r.Password})
 	if err != nil {
 		return reply, err

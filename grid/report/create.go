@@ -61,9 +61,6 @@ var errNoMessage = fault.New(fault.NotFound,
 	"The message was not found. Report its sender instead.")
 
 func (s service) create(ctx context.Context, c *grid.Caller, q *CreateRequest) (_ Done, err error) {
-	if err := s.RequireLevel(account.SupportLevel, "reporting"); err != nil {
-		return Done{}, err
-	}
 	now := s.Clock.Micros()
 	r := stored{q.User, Report{Created: now, Expires: now + KeptFor.Microseconds(),
 		Reporter: q.By, Reason: q.Reason, Details: q.Details}}

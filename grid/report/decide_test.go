@@ -90,20 +90,17 @@ func TestLateRenameStillRemovesName(t *testing.T) {
 }
 
 func TestLongerSanctionStays(t *testing.T) {
-	for _, level := range []uint64{4, 5} {
-		for short, long := range map[account.Sanction]account.Sanction{
-			{BanUntil: 1e9}: {}, {BanUntil: 2e9}: {BanUntil: 3e9}, {MuteSeconds: 60}: {MuteSeconds: 600},
-		} {
-			r := newReported(t)
-			r.shards.SetLevel(level)
-			overtaken := r.prepare(short)
-			slottest.Must(t, r.deliver(r.prepare(long)))
-			short.User = r.user
-			slottest.Equal(t, errors.Is(short.Impose(t.Context(), &r.Services), account.ErrLonger), true)
-			slottest.Equal(t, level == 4 || errors.Is(r.deliver(overtaken), account.ErrLonger), true)
-			short.Shorten = true
-			slottest.Must(t, short.Impose(t.Context(), &r.Services))
-			slottest.Equal(t, r.account().BanUntil == short.BanUntil && r.account().MutedUntil < 100e6, true)
-		}
+	for short, long := range map[account.Sanction]account.Sanction{
+		{BanUntil: 1e9}: {}, {BanUntil: 2e9}: {BanUntil: 3e9}, {MuteSeconds: 60}: {MuteSeconds: 600},
+	} {
+		r := newReported(t)
+		overtaken := r.prepare(short)
+		slottest.Must(t, r.deliver(r.prepare(long)))
+		short.User = r.user
+		slottest.Equal(t, errors.Is(short.Impose(t.Context(), &r.Services), account.ErrLonger), true)
+		slottest.Equal(t, errors.Is(r.deliver(overtaken), account.ErrLonger), true)
+		short.Shorten = true
+		slottest.Must(t, short.Impose(t.Context(), &r.Services))
+		slottest.Equal(t, r.account().BanUntil == short.BanUntil && r.account().MutedUntil < 100e6, true)
 	}
 }

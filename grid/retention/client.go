@@ -19,9 +19,6 @@ type Client struct {
 
 // Get returns the stored state.
 func (c Client) Get(ctx context.Context) (State, error) {
-	if !call.AtLevel(c.Calls, level) {
-		return State{}, nil
-	}
 	s, err := call.Reply[State](c.Calls.Query(ctx, home(), kindGet, pack.AppendArray(nil, 0)))
 	s.unrecorded = c.Restore != 0 && c.Restore != s.restore
 	return s, err
@@ -29,9 +26,6 @@ func (c Client) Get(ctx context.Context) (State, error) {
 
 // Set replaces the rules and ends a pause. It also confirms that now is the true time.
 func (c Client) Set(ctx context.Context, r Rules, now int64) error {
-	if !call.AtLevel(c.Calls, level) {
-		return errLevel
-	}
 	// Otherwise a worker that is slower than the operator would pause the confirmed rules.
 	if _, err := c.getRecorded(ctx, now); err != nil {
 		return err
@@ -43,10 +37,7 @@ func (c Client) Set(ctx context.Context, r Rules, now int64) error {
 // Remedy tells an operator how to end the pause of a state.
 func (c Client) Remedy(s *State) string {
 	const confirm = "run 'throng admin retention set', which shows a preview"
-	switch {
-	case s.unrecorded && !call.AtLevel(c.Calls, restoreLevel):
-		return "run 'throng admin finalise', check the rules, and " + confirm
-	case s.Restored():
+	if s.Restored() {
 		return "check the rules, and " + confirm
 	}
 	return "check the clocks, and " + confirm

@@ -24,7 +24,5 @@
 //
 // # Failure and limits
 //
-// A failed batch is retried after retryDelay. A pass works at most half of the time. Nothing is
-// stored or removed below feature level 6. Level 6 cannot record a restore, so a restored cluster
-// removes nothing until it reaches level 7.
+// A failed batch is retried after retryDelay. A pass works at most half of the time.
 package retention

@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
 )
@@ -17,9 +16,6 @@ const previewBatches = 8
 func (c Client) Preview(
 	ctx context.Context, records record.Store, r Rules, now int64, cursor []byte,
 ) (found Counts, next []byte, err error) {
-	if !call.AtLevel(c.Calls, level) {
-		return found, nil, errLevel
-	}
 	if err := r.Check(); err != nil {
 		return found, nil, err
 	}

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/core/call"
 )
 
 // No restore has to edit the slot. Every node knows its cluster's latest restore, and treats the
@@ -13,7 +12,7 @@ import (
 // the backups of every release, and a crash at any point.
 
 const (
-	// neverChecked is a State.Checked that every release takes for a jump of the clock.
+	// neverChecked is the State.Checked with which feature level 6 stored a database's rollback.
 	neverChecked = 1
 	// skewMax is how far another node's clock may be ahead.
 	skewMax = time.Minute
@@ -46,10 +45,10 @@ func (c Client) record(ctx context.Context, r restoredCommand) error {
 	return err
 }
 
-// getRecorded is like Get, but first records a new restore if the feature level allows that.
+// getRecorded is like Get, but first records a new restore.
 func (c Client) getRecorded(ctx context.Context, now int64) (State, error) {
 	s, err := c.Get(ctx)
-	if err != nil || !s.unrecorded || !call.AtLevel(c.Calls, restoreLevel) {
+	if err != nil || !s.unrecorded {
 		return s, err
 	}
 	if err := c.record(ctx, restoredCommand{c.Restore, now}); err != nil {
@@ -67,13 +66,8 @@ func (c Client) RecordRollback(ctx context.Context, found, now int64) error {
 		return err
 	}
 	known := found < s.IdleSince && s.IdleSince < now+skewMax.Microseconds()
-	switch {
-	case known:
-		return nil
-	case call.AtLevel(c.Calls, restoreLevel):
-		return c.record(ctx, restoredCommand{now: now})
-	case s.Rules == Rules{}:
+	if known {
 		return nil
 	}
-	return c.Set(ctx, s.Rules, neverChecked)
+	return c.record(ctx, restoredCommand{now: now})
 }

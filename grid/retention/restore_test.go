@@ -79,7 +79,7 @@ func TestEachRestorePauses(t *testing.T) {
 	}
 }
 
-func TestRestoreBeforeFinalising(t *testing.T) {
+func TestRestoreOfAPassFromLevel6(t *testing.T) {
 	w := newWorld(t)
 	w.SetLevel(6)
 	ann := w.guest("ann")
@@ -90,41 +90,32 @@ func TestRestoreBeforeFinalising(t *testing.T) {
 	w.broken = false
 
 	w.restore = 1
-	w.must(w.work())
-	w.apply(month)
-	slottest.Equal(t, w.paused() && w.exists(ann), true)
-
 	w.SetLevel(7)
 	w.must(w.work())
-	slottest.Equal(t, w.paused(), true)
+	slottest.Equal(t, w.paused() && w.exists(ann), true)
 	w.set(month)
 	w.expectFullMonth(ann)
 }
 
 func TestDatabaseRollbackPauses(t *testing.T) {
-	for _, level := range []uint64{6, 7} {
-		t.Run(fmt.Sprint("level ", level), func(t *testing.T) {
-			w := newWorld(t)
-			w.SetLevel(level)
-			ann := w.guest("ann")
-			w.wait(31)
-			w.set(month)
-			w.whileMarked = func() { w.held = true }
-			slottest.Equal(t, fault.CodeOf(w.work()), fault.Aborted)
-			w.must(w.work())
-			w.whileMarked = nil
+	w := newWorld(t)
+	ann := w.guest("ann")
+	w.wait(31)
+	w.set(month)
+	w.whileMarked = func() { w.held = true }
+	slottest.Equal(t, fault.CodeOf(w.work()), fault.Aborted)
+	w.must(w.work())
+	w.whileMarked = nil
 
-			found := w.now - 1
-			w.must(w.client().RecordRollback(t.Context(), found, w.now))
-			w.held = false
-			w.must(w.work())
-			slottest.Equal(t, w.paused() && w.exists(ann), true)
+	found := w.now - 1
+	w.must(w.client().RecordRollback(t.Context(), found, w.now))
+	w.held = false
+	w.must(w.work())
+	slottest.Equal(t, w.paused() && w.exists(ann), true)
 
-			w.set(month)
-			w.must(w.client().RecordRollback(t.Context(), found, w.now)) // a slower node
-			w.expectFullMonth(ann)
-		})
-	}
+	w.set(month)
+	w.must(w.client().RecordRollback(t.Context(), found, w.now)) // a slower node
+	w.expectFullMonth(ann)
 }
 
 func TestRuleFromAWrongClockHoldsUpNoGuest(t *testing.T) {
@@ -137,4 +128,17 @@ func TestRuleFromAWrongClockHoldsUpNoGuest(t *testing.T) {
 	w.now -= 1000 * day
 	w.set(month)
 	w.expectFullMonth(old)
+}
+
+// Level 6 stored a rollback as rules that were set at the time 1.
+func TestRollbackFromLevel6StillPauses(t *testing.T) {
+	w := newWorld(t)
+	w.SetLevel(6)
+	ann := w.guest("ann")
+	w.wait(31)
+	w.must(w.client().Set(t.Context(), month, 1))
+	w.SetLevel(7)
+	w.must(w.work())
+	state := w.state()
+	slottest.Equal(t, w.paused() && state.Restored() && w.exists(ann), true)
 }

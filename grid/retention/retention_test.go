@@ -56,7 +56,7 @@ func newWorld(t *testing.T) *world {
 	w := &world{Shards: slottest.New(), t: t}
 	w.CheckAccounts = true
 	w.wait(20_000)
-	w.services = grid.Services{Records: w.Records(), Clock: w, FeatureLevel: w.Level,
+	w.services = grid.Services{Records: w.Records(), Clock: w,
 		Leads: func(grid.Slot) bool { return true },
 		Audit: func(action, details string) { w.audited = append(w.audited, action+" "+details) }}
 	w.services.Seen, w.report = retention.NewSeen(&w.services)
@@ -315,10 +315,8 @@ func TestUnknownDayCountsFromTheRule(t *testing.T) {
 	old := w.guest("old")
 	w.connect(old)
 	w.disconnect(old)
-	err := w.client().Set(t.Context(), month, w.now)
-	slottest.Equal(t, fault.CodeOf(err), fault.FailedPrecondition)
 	w.Tick(w.now + day)
-	w.SetLevel(6)
+	w.SetLevel(7)
 	w.wait(500)
 	slottest.Equal(t, w.preview(month), retention.Counts{})
 	slottest.Equal(t, w.apply(month), retention.Counts{})

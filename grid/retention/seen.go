@@ -80,8 +80,7 @@ func (g *seenGuests) collect() {
 		return
 	}
 	day := account.DayOf(g.s.Clock.Micros())
-	// Below the level nothing is recorded, so the guests must be reported again afterwards.
-	forget := day != g.day || !g.s.AtLevel(account.SeenLevel)
+	forget := day != g.day
 	g.day = day
 	for i := range g.parts {
 		p := &g.parts[i]
@@ -97,10 +96,6 @@ func (g *seenGuests) collect() {
 
 // report records the guests that are due. After an error, the rest stay due.
 func (g *seenGuests) report(ctx context.Context) {
-	if len(g.due) == 0 || !g.s.AtLevel(account.SeenLevel) {
-		g.due = nil
-		return
-	}
 	accounts := &account.Client{Calls: g.s.Calls}
 	for guests := range slices.Chunk(g.due, seenBatch) {
 		if accounts.RecordSeen(ctx, guests, g.s.Clock.Micros()) != nil {

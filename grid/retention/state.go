@@ -47,11 +47,7 @@ var Feature = grid.Feature{
 	Task:   newTask,
 }
 
-var (
-	errLevel = fault.New(fault.FailedPrecondition,
-		"retention is unavailable until you run: throng admin finalise")
-	errOutdated = fault.New(fault.Aborted, "the rules have changed, or another node applies them")
-)
+var errOutdated = fault.New(fault.Aborted, "the rules have changed, or another node applies them")
 
 // Rules holds how many days things are kept. With 0, they are kept forever.
 type Rules struct {

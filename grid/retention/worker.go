@@ -59,7 +59,7 @@ func (w *Worker) Run(ctx context.Context) {
 	delay := pollEvery
 	for clock.Wait(w.s.Clock, delay, ctx.Done()) {
 		delay = pollEvery
-		if !w.s.AtLevel(level) || !w.s.Leads(home()) {
+		if !w.s.Leads(home()) {
 			w.paused.Store(false)
 			continue
 		}

@@ -3,7 +3,6 @@ package script
 import (
 	"cmp"
 	"log/slog"
-	"math"
 	"reflect"
 	"sync"
 	"time"
@@ -54,8 +53,6 @@ type Options struct {
 	// Go is the module that is compiled into the server, or nil. It takes precedence over scripts.
 	Go *Program
 
-	// Level returns the cluster's active feature level. If it is nil, all features are active.
-	Level func() uint64
 	// Failed, if set, receives the details of each error that a client gets from a script.
 	Failed func(*Failure)
 }
@@ -86,11 +83,8 @@ func NewEngine(o Options) *Engine {
 		c := clock.Real()
 		o.Now = func() time.Time { return time.UnixMicro(c.Micros()) }
 	}
-	if o.Level == nil {
-		o.Level = func() uint64 { return math.MaxUint64 }
-	}
 	return &Engine{options: o, nanos: clock.Nanos(), shared: nk.Host{
-		Node: backend.Node{Now: o.Now, Log: o.Log, Clock: clock.Real(), Level: o.Level,
+		Node: backend.Node{Now: o.Now, Log: o.Log, Clock: clock.Real(),
 			Social: o.Social, Unranked: o.Unranked, CheckEnvelope: o.CheckEnvelope,
 			Senders: make(chan struct{}, backend.SendersMax)},
 		Cache: cache.New(o.Now, o.Cores), Series: o.Series, SQL: o.SQL, Config: o.Config,

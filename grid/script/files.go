@@ -42,13 +42,9 @@ func (m *Modules) readData(dir fs.FS, files []string) error {
 	// The remaining data files were selected only because their name or extension occurs in a
 	// module's string literal. The match may be a coincidence, so if these files are too large or
 	// unreadable, skip them and let the node start.
-	most := module.PartBytesMax // the archive size limit below feature level 3
-	if slices.ContainsFunc(m.programs, func(p *Program) bool { return p.Since >= 3 }) {
-		most = module.ArchiveBytesMax
-	}
 	_, err = m.addData(dir, named, left)
-	if err == nil && len(m.Archive()) > most {
-		err = fmt.Errorf("the modules would exceed %d KiB compressed", most>>10)
+	if err == nil && len(m.Archive()) > module.ArchiveBytesMax {
+		err = fmt.Errorf("the modules would exceed %d KiB compressed", module.ArchiveBytesMax>>10)
 	}
 	if err != nil {
 		for _, file := range named {

@@ -14,8 +14,7 @@ import (
 )
 
 // A Language compiles the modules of one script language in a directory, ignoring all other files.
-// If there are no such modules, it returns nil or a Program with empty Names. On error it may still
-// return a Program, in which only the fields Language, Since and Names are set.
+// If there are no such modules, it returns nil or a Program with empty Names.
 type Language func(d Directory, files source.Listing) (*Program, error)
 
 // Directory is a module directory, or an archive of one.
@@ -24,9 +23,6 @@ type Directory struct {
 	Path       string // the directory's path on disk, if it has one
 	Entrypoint string // the configured JavaScript entry file, or "" to search for one
 	File       string // if set, only this file and its dependencies are read
-	// Level is the cluster's feature level. Languages that need a higher level are left out, unless
-	// Level is 0.
-	Level uint64
 	// Packed is set if FS is an archive made by Modules.Archive. An archive also holds data files,
 	// which a language must not mistake for its entry point.
 	Packed bool
@@ -38,7 +34,6 @@ type Directory struct {
 // Program is the compiled, immutable form of one language's modules.
 type Program struct {
 	Language  string // "Lua", "JavaScript" or "Go"
-	Since     uint64 // the feature level that a cluster needs to run the language
 	CamelCase bool   // hooks receive messages in JavaScript's form; see hook.Script
 
 	Names   []string          // the modules' names, in load order

@@ -20,7 +20,6 @@ type Modules struct {
 	tests    []string
 	skipped  []string
 	notes    []string
-	tooNew   error
 }
 
 // NoModules is the warning about a directory without scripts.
@@ -39,14 +38,6 @@ func (all Languages) Read(d Directory) (*Modules, error) {
 	var errs []error
 	for _, read := range all {
 		switch p, err := read(d, list); {
-		case p != nil && len(p.Names) > 0 && d.Level != 0 && d.Level < p.Since:
-			m.tooNew = fmt.Errorf("%s: %s modules need feature level %d, and the cluster is at "+
-				"level %d: run 'throng admin finalise', then 'throng script reload'",
-				p.Names[0], p.Language, p.Since, d.Level)
-			m.skip("not loaded: %v", m.tooNew)
-			if err != nil { // only warn, because the previous release started despite these files
-				m.skip("fix or remove this file before you finalise: %v", err)
-			}
 		case err != nil:
 			errs = append(errs, err)
 		case p != nil:
@@ -74,10 +65,6 @@ func (m *Modules) add(p *Program) {
 func (m *Modules) skip(format string, args ...any) {
 	m.skipped = append(m.skipped, fmt.Sprintf(format, args...))
 }
-
-// CheckLevel returns an error if modules were skipped because the cluster's feature level is too
-// low for their language.
-func (m *Modules) CheckLevel() error { return m.tooNew }
 
 // Names returns the names of the modules, in the order in which they run.
 func (m *Modules) Names() []string { return m.names }

@@ -13,7 +13,7 @@ type disconnectCommand struct {
 }
 
 // Disconnect closes the connection of a session that cannot be resumed, which on Nakama's realtime
-// socket is the only sign that a match has failed. It needs feature level 4.
+// socket is the only sign that a match has failed.
 func Disconnect(ctx context.Context, c grid.Calls, user grid.ID, id grid.SessionID) error {
 	_, err := c.Repeat(ctx, grid.SlotOf(user[:]), kindDisconnect,
 		appendDisconnectCommand(nil, disconnectCommand{user, id}))

@@ -31,12 +31,9 @@ const (
 	Stopped
 	JoinFailed // the Ending's Result is the handler's error
 	Reseated
-	HostLeft // needs grid.HostedLevel
-	NoSeat   // needs grid.HostedLevel
+	HostLeft
+	NoSeat
 )
-
-// MatchCausesLevel is the feature level that introduced Stopped, JoinFailed and Reseated.
-const MatchCausesLevel = 7
 
 var causes = [...]*fault.Error{
 	0:        errLeft,

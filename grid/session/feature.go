@@ -20,7 +20,7 @@ var Feature = grid.Feature{
 	Events: events,
 	Lacks:  unknownCommandPrefix,
 	Ops: func(s grid.Services) []grid.Op {
-		return append(opsOf(&s),
+		return append(Ops(),
 			grid.Prepared(GetEnding, prepareEnding),
 			Online.ServedDirectlyBy(readOnline, onlineHandler{s.Calls}.online, appendOnline),
 			Enter.ServedBy(readEnter, enterHandler{s}.enter, appendTrackReply))

@@ -54,18 +54,10 @@ func (r *joinBody) validate() error {
 	return nil
 }
 
-// joiner validates session.join.
-type joiner struct{ *grid.Services }
-
-func (j joiner) prepare(
-	c *grid.Caller, in *pack.Cursor, n int, out []byte,
-) (key, body []byte, err error) {
+func prepareJoin(c *grid.Caller, in *pack.Cursor, n int, out []byte) (key, body []byte, err error) {
 	r := joinBody{most: StreamsOf(c.Limits)}
 	if r.leaveBody, err = readLeave(in, n, 4, new(keyRoom)); err == nil {
 		r.status, r.hidden, err = presence.ReadStatus(in)
-	}
-	if err == nil && !j.AtLevel(4) { // earlier releases cannot decode a longer status
-		err = presence.CheckShortStatus(r.status)
 	}
 	long := c.Limits.CheckOr(grid.StatusBytesBound, len(r.status), presence.StatusBytesDefault)
 	if err = cmp.Or(err, long); err != nil {

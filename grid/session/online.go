@@ -36,7 +36,7 @@ func (s onlineHandler) haveStatus(users []grid.ID, online []bool) call.Queries {
 	return call.Queries{Kind: presence.KindCount, Count: len(users),
 		Body: func(i int, b []byte) (grid.Slot, []byte) {
 			key := grid.StatusKey(make([]byte, 0, 1+len(grid.ID{})), users[i])
-			return call.SlotOfStream(s.calls, key), pack.AppendBytes(pack.AppendArray(b, 1), key)
+			return grid.SlotOfStream(key, true), pack.AppendBytes(pack.AppendArray(b, 1), key)
 		},
 		Result: func(i int, reply []byte, err error) error {
 			r, err := call.Reply[presence.CountReply](reply, err)

@@ -116,7 +116,6 @@ func seen(t *grid.Turn, user grid.ID) {
 }
 
 // add stores a new session, and puts it on its user's status stream if the request asks for that.
-// It needs no feature level, because gateways ask only when every replica supports it.
 func (s *Sessions) add(t *grid.Turn, r *OpenRequest, id grid.SessionID) {
 	e := entry{user: r.User, id: id, secret: r.Secret, origin: r.Origin, conn: r.Conn, only: r.Only}
 	if r.Status == NoStatus {
@@ -130,8 +129,7 @@ func (s *Sessions) add(t *grid.Turn, r *OpenRequest, id grid.SessionID) {
 		Mode: presence.Opening})
 }
 
-// appendOpened appends the reply to a request to open a session. Gateways running an older release
-// read only its first field, the session id.
+// appendOpened appends the reply to a request to open a session.
 func appendOpened(out []byte, id grid.SessionID, user grid.ID, n calledAs) []byte {
 	if n == (calledAs{}) && id != 0 {
 		return grid.AppendSession(pack.AppendArray(out, 1), id)

@@ -13,15 +13,13 @@ var errClosed = fault.New(fault.PermissionDenied,
 	"this stream requires permission: enter it with presence.enter")
 
 // Ops returns the client operations that are executed directly by a user's slot.
-func Ops() []grid.Op { return opsOf(new(grid.Services)) }
-
-func opsOf(s *grid.Services) []grid.Op {
+func Ops() []grid.Op {
 	return []grid.Op{
 		grid.Prepared(List, prepareList),
 		grid.Prepared(End, prepareEnd),
 		Track.PreparedBy(prepareTrack),
 		Untrack.PreparedBy(prepareUntrack),
-		Join.PreparedBy(joiner{s}.prepare),
+		Join.PreparedBy(prepareJoin),
 		Leave.PreparedBy(prepareLeave),
 	}
 }

@@ -170,7 +170,7 @@ type OpenRequest struct {
 	// that session is ended.
 	Spend      grid.ID
 	SpendUntil int64
-	Known      Known // how the user was authenticated; older releases omit it
+	Known      Known // how the user was authenticated; commands of level 1 omit it
 	Login      Login // the login that issued the client's token; set only if Known == ByLogin
 	// Single allows the player only one login at a time; see single.go.
 	Single bool
@@ -179,8 +179,7 @@ type OpenRequest struct {
 	Left grid.SessionID
 	Only Only
 	// Grant is the grant of the token or linked identity, if Known == ByAccount.
-	Grant grid.Grant
-	// Status needs grid.StatusLevel, unless it is NoStatus.
+	Grant  grid.Grant
 	Status Status
 }
 

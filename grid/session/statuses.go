@@ -14,8 +14,8 @@ import (
 //	  → session's     KindCopied     ignored if the session has left the stream
 //	  → new slot      KindEnter      ignored if the session has set a status since
 //
-// The former slot keeps its presence until the session leaves, for gateways that have not seen the
-// new level yet. The user's slot refuses to list a status that is on its way (AwaitsStatus).
+// The former slot keeps its presence until the session leaves. The user's slot refuses to list a
+// status that is on its way (AwaitsStatus).
 
 // MustMoveStatuses reports whether the slot has sessions and has not called MoveStatuses.
 func (s *Sessions) MustMoveStatuses() bool { return s.movedAt == 0 && s.rows.Len() > 0 }

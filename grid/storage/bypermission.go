@@ -17,7 +17,6 @@ const permissionCursor = "by read:"
 const (
 	permissions  = 3  // number of distinct read permissions; see Access.Number
 	passScansMax = 16 // maximum database pages that one request scans per permission
-	unseenLevel  = 3  // feature level from which cursors include permissionList.unseen
 )
 
 // permissionList builds one page of storage objects, ordered by read permission.
@@ -33,9 +32,7 @@ type permissionList struct {
 // listByPermission lists one owner's objects by read permission and then by key, as Nakama does. No
 // database index has that order, so a short page could require reading all of a large collection.
 // If the first page needs more than passScansMax scans, the listing falls back to ordering by key.
-func (s reader) listByPermission(
-	r record.Reader, c *grid.Caller, q *ListRequest,
-) (ListReply, error) {
+func listByPermission(r record.Reader, c *grid.Caller, q *ListRequest) (ListReply, error) {
 	l := permissionList{ListRequest: q, unseen: 1<<permissions - 1}
 	from, permission := []byte(nil), byte(0)
 	if rest, is := bytes.CutPrefix(q.Cursor, []byte(permissionCursor)); is {
@@ -62,7 +59,7 @@ func (s reader) listByPermission(
 			return listOwn(r, c, q)
 		}
 	}
-	if l.reply.Next != nil && s.atLevel(unseenLevel) {
+	if l.reply.Next != nil {
 		l.reply.Next[len(permissionCursor)] |= l.unseen << 2
 	}
 	return l.reply, nil

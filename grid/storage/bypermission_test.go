@@ -77,20 +77,18 @@ func (c *scanCounter) Scan(t *record.Table, r record.Range) (record.Page, error)
 }
 
 // TestLastPageByPermission lists a collection that has only private objects. The last page must not rescan the
-// collection in search of public objects. Below feature level 3 the rescan is expected, because the cursor cannot
-// record which permissions were seen.
+// collection in search of public objects.
 func TestLastPageByPermission(t *testing.T) {
 	w := newWorld(t)
 	w.fill(t, strings.Repeat("1", 24), "{}")
-	for level, want := range map[uint64]int{2: 3 + 24, 3: 3 + 1} {
-		counter := &scanCounter{Store: w.store}
-		services := grid.Services{Records: counter, FeatureLevel: func() uint64 { return level }}
-		for _, op := range storage.Feature.Ops(services) {
-			w.ops[op.Kind] = &op
-		}
-		if got := w.pagesByPermission(t, &grid.Caller{User: grid.ID{1}}, 3); len(got) != 8 || counter.most != want {
-			t.Errorf("level %d: one of the pages %q scanned %d rows, want %d", level, got, counter.most, want)
-		}
+	const want = 3 + 1
+	counter := &scanCounter{Store: w.store}
+	services := grid.Services{Records: counter}
+	for _, op := range storage.Feature.Ops(services) {
+		w.ops[op.Kind] = &op
+	}
+	if got := w.pagesByPermission(t, &grid.Caller{User: grid.ID{1}}, 3); len(got) != 8 || counter.most != want {
+		t.Errorf("one of the pages %q scanned %d rows, want %d", got, counter.most, want)
 	}
 }
 

@@ -62,13 +62,9 @@ func checkName(what string, name []byte) error {
 }
 
 // checkValue checks that value is a JSON object within the size limits.
-func (w writer) checkValue(value []byte, l *grid.Limits) error {
-	limit := ValueBytesMax
-	if len(value) > oldValueBytesMax && !w.AtLevel(largeValueLevel) {
-		limit = oldValueBytesMax
-	}
-	if len(value) > limit {
-		return fault.OverLimit("a value of %d bytes: use up to %d", len(value), limit)
+func checkValue(value []byte, l *grid.Limits) error {
+	if len(value) > ValueBytesMax {
+		return fault.OverLimit("a value of %d bytes: use up to %d", len(value), ValueBytesMax)
 	}
 	if err := l.Check(grid.StorageValueBytesBound, len(value)); err != nil {
 		return err

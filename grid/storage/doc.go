@@ -24,7 +24,7 @@
 //	storage_public   collection, key, user_id   one row per publicly readable object
 //
 // A user's objects are thus contiguous and sorted by collection and key, and private objects do not
-// slow down public listings. From feature level 3, an index by collection serves the admin API.
+// slow down public listings. An index by collection serves the admin API.
 //
 //	I1  An object is in storage_public exactly if its Read is ByAll.
 //	I2  Values are stored verbatim.

@@ -11,8 +11,8 @@ var Feature = grid.Feature{
 	Scopes: "storage",
 	Events: events,
 	Ops: func(s grid.Services) []grid.Op {
-		from, to := reader{s.Records, s.AtLevel}, writer{&s}
-		put := Write.CommittedBy(prepareEach(to.prepareWrite), to.write)
+		from, to := reader{s.Records}, writer{&s}
+		put := Write.CommittedBy(prepareEach(prepareWrite), to.write)
 		drop := Delete.CommittedBy(prepareEach(prepareDelete), to.remove)
 		put.Reads, drop.Reads = changed, changed
 		put.SharedReads, drop.SharedReads = laneHeads, laneHeads

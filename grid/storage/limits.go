@@ -7,10 +7,6 @@ const (
 	NameCharactersMax = 128
 	// ValueBytesMax is the highest configurable limit on an object's value.
 	ValueBytesMax = 4<<20 - 1<<10
-	// oldValueBytesMax replaces ValueBytesMax below feature level largeValueLevel, because older
-	// releases cannot read larger rows from a backup.
-	oldValueBytesMax = 1<<20 - 1<<10
-	largeValueLevel  = 3
 	// ValueBytesDefault is the default limit on an object's value.
 	ValueBytesDefault = 2 << 20
 	// BatchObjectsMax is how many objects one request may read. A write of more objects is too

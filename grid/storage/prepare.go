@@ -78,11 +78,11 @@ func openCommand(body []byte) (server bool, n int, in pack.Cursor) {
 	return server, n, in
 }
 
-// writer validates and executes writes and deletes.
+// writer executes writes and deletes.
 type writer struct{ *grid.Services }
 
 // prepareWrite validates one object to be written. The checks run in the same order as Nakama's.
-func (w writer) prepareWrite(c *grid.Caller, in *pack.Cursor, b []byte) ([]byte, error) {
+func prepareWrite(c *grid.Caller, in *pack.Cursor, b []byte) ([]byte, error) {
 	o, err := decodeSentObject(in)
 	switch {
 	case err != nil:
@@ -94,7 +94,7 @@ func (w writer) prepareWrite(c *grid.Caller, in *pack.Cursor, b []byte) ([]byte,
 	case o.write == invalidAccess || o.write == ByAll:
 		return b, errWriteAccess
 	}
-	if err := w.checkValue(o.value, c.Limits); err != nil {
+	if err := checkValue(o.value, c.Limits); err != nil {
 		return b, err
 	}
 	owner, may := ownerFor(c, o.owner)

@@ -10,10 +10,7 @@ import (
 )
 
 // reader implements the operations that read and list storage objects.
-type reader struct {
-	store   record.Store
-	atLevel func(uint64) bool // reports whether a feature level is active
-}
+type reader struct{ store record.Store }
 
 // mayRead reports whether a caller may read an object.
 func mayRead(c *grid.Caller, owner grid.ID, a Access) bool {
@@ -126,7 +123,7 @@ func (s reader) list(
 		case q.Public:
 			reply, err = listPublic(r, c, q)
 		case q.ByPermission:
-			reply, err = s.listByPermission(r, c, q)
+			reply, err = listByPermission(r, c, q)
 		default:
 			reply, err = listOwn(r, c, q)
 		}

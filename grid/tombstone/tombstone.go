@@ -133,7 +133,7 @@ func Edit(ctx context.Context, s record.Store, user grid.ID, edit func(*Tombston
 // Write stores the tombstone of an account that is about to be deleted.
 func Write(ctx context.Context, s *grid.Services, user grid.ID) error {
 	_, none := s.Records.(record.None)
-	if none || s.Clock == nil || !s.AtLevel(account.RestoreLevel) {
+	if none || s.Clock == nil {
 		return nil
 	}
 	x, err := (&account.Client{Calls: s.Calls}).Get(ctx, user)

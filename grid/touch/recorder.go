@@ -93,13 +93,6 @@ func (r *Recorder) Run(ctx context.Context, log *slog.Logger) {
 // store writes the new touches. Given a state, it writes all touches, and then the run's row.
 func (r *Recorder) store(ctx context.Context, state string) error {
 	now := r.s.Clock.Micros()
-	if r.run.state == "" && !r.s.AtLevel(Level) {
-		r.take(true)
-		r.due = nil
-		r.lost = period{}
-		r.run.from = r.s.Clock.Micros()
-		return nil
-	}
 	// While the store fails, no more is taken, so the parts fill up and bound the memory.
 	if err := r.storeDue(ctx); err != nil {
 		return err

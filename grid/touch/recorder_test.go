@@ -20,10 +20,9 @@ import (
 type world struct {
 	testing.TB
 	clock.Clock
-	s     grid.Services
-	now   int64
-	level uint64
-	runs  uint64
+	s    grid.Services
+	now  int64
+	runs uint64
 }
 
 func (w *world) Micros() int64 {
@@ -32,10 +31,10 @@ func (w *world) Micros() int64 {
 }
 
 func newWorld(t testing.TB) *world {
-	w := &world{TB: t, Clock: clock.Real(), now: 1e15, level: Level}
+	w := &world{TB: t, Clock: clock.Real(), now: 1e15}
 	store, err := stores.New(slices.Concat(Feature.Tables, tombstone.Feature.Tables)...)
 	w.must(err)
-	w.s = grid.Services{Records: store, Clock: w, FeatureLevel: func() uint64 { return w.level }}
+	w.s = grid.Services{Records: store, Clock: w}
 	return w
 }
 
@@ -169,20 +168,6 @@ func TestOutageLosesOnlyWhatDoesNotFit(t *testing.T) {
 		t.Errorf("got %+v, want the time %d", g, lost)
 	}
 	w.touches(ann, partNotesMax)
-}
-
-func TestNothingIsStoredBelowTheLevel(t *testing.T) {
-	w := newWorld(t)
-	w.level--
-	r := w.start()
-	r.Note(save("a", 2))
-	lost := w.now
-	w.must(r.store(t.Context(), running))
-	w.level++
-	if g := w.gaps(r, NotKept)[0]; g.To < lost {
-		t.Errorf("%+v does not include %d", g, lost)
-	}
-	w.touches(ann, 0)
 }
 
 func TestExpiry(t *testing.T) {

@@ -9,7 +9,6 @@
 //	I1  Noting a touch never blocks on I/O and never fails a write.
 //	I2  If a touch may be missing, Gaps returns a period that includes its time.
 //	I3  A row is kept for at least KeptFor after its last touch, or until its player is deleted.
-//	I4  Nothing is stored below Level, because older nodes would not delete a player's rows.
 package touch
 
 import (
@@ -25,7 +24,7 @@ import (
 )
 
 const (
-	// Level is the feature level from which touches are stored.
+	// Level is the feature level that introduced touches.
 	Level = 6
 	// KeptFor is how long a touch is kept.
 	KeptFor = 7 * 24 * time.Hour
@@ -81,7 +80,7 @@ type Touch struct {
 	Restored int64  `doc:"restored,omitempty"` // when the target was last restored
 	Backup   int64  `doc:"backup,omitempty"`   // when that restore's backup was taken
 
-	// The following fields only describe a restore, so a node of level 6 may drop them.
+	// The following fields only describe a restore.
 
 	// Decided is the time of the decision by staff that the last restore has respected.
 	Decided int64 `doc:"decided,omitempty"`

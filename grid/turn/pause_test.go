@@ -84,7 +84,7 @@ func TestPlannedClosureChangesNoDeadline(t *testing.T) {
 	}
 }
 
-func TestClocksStopOnceTheUpgradeIsFinalised(t *testing.T) {
+func TestClosureFromAnOldLevelStopsClocks(t *testing.T) {
 	w := newWorld(t)
 	w.shards.SetLevel(turn.PauseLevel - 1)
 	id := w.create(1, users[:2]...)

@@ -54,12 +54,12 @@ func readAmounts(in *pack.Cursor) (Amounts, error) {
 	return a, in.Err()
 }
 
-func (l limits) checkCurrency(name string) error {
-	if name == "" || len(name) > l.currencyBytes || !utf8.ValidString(name) ||
+func checkCurrency(name string) error {
+	if name == "" || len(name) > CurrencyBytesMax || !utf8.ValidString(name) ||
 		strings.Contains(name, "\x00") {
-		return fault.InvalidOrOver(len(name) > l.currencyBytes,
+		return fault.InvalidOrOver(len(name) > CurrencyBytesMax,
 			"invalid currency name %.100q: use 1 to %d bytes of UTF-8 without the "+
-				"character U+0000", name, l.currencyBytes)
+				"character U+0000", name, CurrencyBytesMax)
 	}
 	return nil
 }
@@ -90,14 +90,14 @@ func (a Amounts) add(change Amounts, l limits) error {
 	room := max(l.currencies, len(a))
 	for _, currency := range change.currencies(make([]string, 0, 8)) {
 		has, exists := a[currency]
-		if err := l.checkCurrency(currency); err != nil && !exists {
+		if err := checkCurrency(currency); err != nil && !exists {
 			return err
 		}
 		by := change[currency]
 		switch {
-		case by > 0 && has > l.amount-by:
+		case by > 0 && has > AmountMax-by:
 			return fault.New(fault.OutOfRange, "%d of %q and %d more: a wallet has up to %d",
-				has, currency, by, l.amount)
+				has, currency, by, int64(AmountMax))
 		case has+by < 0 || has < 0 && by < 0: // the sum of two negative numbers can overflow
 			return fault.Define(fault.FailedPrecondition, "wallet.insufficient",
 				"wallet update rejected negative value at path '%s': there are %d, and the "+
@@ -108,13 +108,8 @@ func (a Amounts) add(change Amounts, l limits) error {
 	if len(a) > room { // too many currencies: drop the ones with a zero balance
 		maps.DeleteFunc(a, func(_ string, has int64) bool { return has == 0 })
 	}
-	switch n := max(len(a), len(change)); {
-	case n <= room:
-		return nil
-	case l.fixed:
-		return fault.New(fault.ResourceExhausted,
-			"a wallet has at most %d currencies", l.currencies)
-	default:
+	if n := max(len(a), len(change)); n > room {
 		return grid.CurrenciesBound.Exceeded(fault.ResourceExhausted, n, l.currencies)
 	}
+	return nil
 }

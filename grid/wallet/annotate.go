@@ -76,9 +76,7 @@ func annotateReads(r AnnotateRequest, want func(*record.Table, ...record.Value))
 	}
 }
 
-func annotate(
-	tx record.Tx, s *grid.Services, now int64, r AnnotateRequest,
-) (reply AnnotateReply, err error) {
+func annotate(tx record.Tx, now int64, r AnnotateRequest) (reply AnnotateReply, err error) {
 	if r.ID != (grid.ID{}) {
 		if r.User, r.Number, err = findEntry(tx, r.ID); err != nil {
 			return reply, err
@@ -97,7 +95,7 @@ func annotate(
 			return reply, err
 		}
 	}
-	e.setMetadata(s, r.Metadata)
+	e.setMetadata(r.Metadata)
 	if e.ID != (grid.ID{}) {
 		e.Updated = now
 		reply.User = r.User

@@ -13,9 +13,9 @@ const (
 	KindGet    grid.Kind = 0x0801
 	KindUpdate grid.Kind = 0x0802
 	KindLedger grid.Kind = 0x0803
-	// KindAnnotate replaces a ledger entry's metadata. Older releases do not support it.
+	// KindAnnotate replaces a ledger entry's metadata.
 	KindAnnotate grid.Kind = 0x0804
-	// KindRemoveEntry deletes a ledger entry. Older releases do not support it.
+	// KindRemoveEntry deletes a ledger entry.
 	KindRemoveEntry grid.Kind = 0x0805
 )
 
@@ -51,10 +51,7 @@ var Feature = grid.Feature{
 		}
 		served := grid.Operation[*updateCommand, UpdateReply]{Op: Update.Typed()}
 		pay := grid.Committed(served, prepareUpdate, update)
-		edit := func(tx record.Tx, now int64, r AnnotateRequest) (AnnotateReply, error) {
-			return annotate(tx, &s, now, r)
-		}
-		note := grid.Committed(Annotate, prepareAnnotate, edit)
+		note := grid.Committed(Annotate, prepareAnnotate, annotate)
 		remove := grid.Committed(RemoveEntry, prepareRemoveEntry, removeEntry)
 		pay.Reads = updateReads
 		note.Reads = grid.Reading(annotateReads)

@@ -10,10 +10,6 @@ import (
 
 // This file lets another feature change a wallet within its own transaction.
 
-// orderLevel is the feature level from which an entry can have the time of its Order. Older nodes
-// would select the entry by its own time, and so get other results from the same rules.
-const orderLevel = 7
-
 // Order has the source and the time of the request for a change that is made later.
 type Order struct {
 	grid.Source
@@ -27,12 +23,9 @@ func (e *Entry) orderTime() int64 { return cmp.Or(e.ordered, e.Time) }
 // Apply adds a gift to a wallet. The transaction should declare the user's row of Table.
 func Apply(tx record.Tx, s *grid.Services, now int64, c Change, o Order) error {
 	u := updateCommand{changes: []Change{c}, function: o.Function, version: o.Version,
-		origin: originGift}
+		origin: originGift, ordered: o.Time}
 	if o.Listed {
 		u.origin = originListedGift
-	}
-	if s.AtLevel(orderLevel) {
-		u.ordered = o.Time
 	}
 	_, err := limitsOf(s).update(tx, now, u)
 	return err

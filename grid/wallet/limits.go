@@ -20,18 +20,9 @@ const (
 	PageEntriesMax = 100
 )
 
-// limits holds the limits that depend on the feature level or the configuration.
-type limits struct {
-	amount                    int64
-	currencies, currencyBytes int
-	fixed                     bool // no setting raises the number of currencies
-}
+// limits holds the limits that depend on the configuration.
+type limits struct{ currencies int }
 
-// limitsOf returns the limits in force. Nodes of earlier releases cannot read larger wallets.
 func limitsOf(s *grid.Services) limits {
-	if !s.AtLevel(3) {
-		return limits{1<<53 - 1, 100, 64, true}
-	}
-	currencies := s.LimitOr(grid.CurrenciesBound, CurrenciesMax)
-	return limits{AmountMax, currencies, CurrencyBytesMax, false}
+	return limits{currencies: s.LimitOr(grid.CurrenciesBound, CurrenciesMax)}
 }

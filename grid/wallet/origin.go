@@ -27,9 +27,6 @@ const (
 	originUnclear = "unclear"
 )
 
-// originLevel is the feature level from which no node finds imports by their metadata.
-const originLevel = 7
-
 // ImportMetadata is the note on the entry with which an import has replaced a wallet's balances.
 // A game's change with the same metadata is not an import.
 const ImportMetadata = `{"reason":"import"}`
@@ -73,13 +70,10 @@ func (e *Entry) inferOrigin() {
 }
 
 // setMetadata replaces a stored entry's metadata, and keeps its origin.
-func (e *Entry) setMetadata(s *grid.Services, metadata string) {
+func (e *Entry) setMetadata(metadata string) {
 	e.inferOrigin()
 	e.Metadata = metadata
 	e.disownNotes()
-	if !s.AtLevel(originLevel) { // older nodes can still add rules, and they see the new metadata
-		e.importNote = metadata == ImportMetadata
-	}
 }
 
 // disownNotes keeps inferOrigin from reading a game's metadata as an earlier release's note.

@@ -14,14 +14,8 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-const (
-	// reversalLevel is the feature level from which no node drops Entry.Reverses.
-	reversalLevel = 5
-	// replacingLevel is the feature level from which all nodes know Rule.Replaces.
-	replacingLevel = 6
-	// mappingLevel is the feature level from which all nodes know Rule.Level and Rule.Currencies.
-	mappingLevel = 7
-)
+// ruleVersion is the Rule.Level of new rules.
+const ruleVersion = 7
 
 // ruleAttemptsMax is how often Apply replays a ledger that changes before the rule is written. More
 // attempts would help with a busy wallet, but each one reads the whole ledger again.
@@ -55,7 +49,10 @@ func (h *history) plan(r *Rule) Reversed {
 		}
 	}
 	done.Doubt = doubts.String()
-	done.Skipped, done.SkipReason = h.skipped(r)
+	done.Skipped = h.selectedUpTo(r, h.lastImport)
+	if done.Skipped > 0 {
+		done.SkipReason = "an import has replaced the balances since: check them by hand"
+	}
 
 	balances, forgiven := h.replay(rules)
 	done.Forgiven = forgiven
@@ -96,20 +93,6 @@ func (done *Reversed) count(e *Entry, r *Rule, earlier []Rule, doubts *doubts) {
 	if changed {
 		done.Entries++
 	}
-}
-
-// skipped counts the entries that r selects but cannot correct, and says why.
-func (h *history) skipped(r *Rule) (count int, reason string) {
-	beforeImport := h.selectedUpTo(r, h.lastImport)
-	beforeNote := h.selectedUpTo(r, r.after)
-	switch {
-	case beforeNote > beforeImport:
-		return beforeNote, "until the upgrade is finalised, an entry with the note \"import\" " +
-			"counts as an import: run 'throng admin finalise', and repeat the command"
-	case beforeImport > 0:
-		return beforeImport, "an import has replaced the balances since: check them by hand"
-	}
-	return 0, ""
 }
 
 // matched returns the keys of r that cover a change to which it applies.
@@ -161,11 +144,11 @@ func (h *history) used(r *Rule) (all []string) {
 func (r Rule) Apply(
 	ctx context.Context, s *grid.Services, user grid.ID, preview bool,
 ) (done Reversed, err error) {
-	if err := r.check(s); err != nil {
+	if err := r.check(); err != nil {
 		return done, err
 	}
 	r.Replaces = true
-	r.Level = mappingLevel
+	r.Level = ruleVersion
 	for range ruleAttemptsMax {
 		done, err = r.applyOnce(ctx, s, user, preview)
 		if !errors.Is(err, errMoved) {
@@ -182,24 +165,16 @@ func (r Rule) applyOnce(
 	if err != nil {
 		return Reversed{}, err
 	}
-	stored := r
-	if !s.AtLevel(mappingLevel) {
-		stored, err = h.forOlderNodes(s, &r)
-		if err != nil {
-			return Reversed{}, err
-		}
-		r.after = stored.after
-	}
-	done := h.plan(&stored)
+	done := h.plan(&r)
 	done.Matched = h.matched(&r)
 	done.Used = h.used(&r)
 	if preview || !done.Changes() {
 		return done, nil
 	}
-	return done, stored.write(ctx, s, h.wallet, done.Change)
+	return done, r.write(ctx, s, h.wallet, done.Change)
 }
 
-func (r *Rule) check(s *grid.Services) error {
+func (r *Rule) check() error {
 	hasFunction := r.Function != "" || len(r.Functions) > 0
 	hasPeriod := r.Version != 0 || len(r.Versions) > 0 || r.From != 0
 	if !hasFunction || !hasPeriod {
@@ -210,19 +185,11 @@ func (r *Rule) check(s *grid.Services) error {
 		return fault.New(fault.InvalidArgument, "a withdrawal has no amounts")
 	}
 	for _, currency := range r.Currencies {
-		if err := limitsOf(s).checkCurrency(currency); err != nil {
+		if err := checkCurrency(currency); err != nil {
 			return err
 		}
 	}
-	hasLists := len(r.Functions) > 0 || len(r.Versions) > 0
-	switch { // the highest level first, since it implies the others
-	case len(r.Currencies) > 0:
-		return s.RequireLevel(mappingLevel, "correcting a currency")
-	case r.Withdrawn || hasLists:
-		return s.RequireLevel(replacingLevel,
-			"withdrawing a rule, or naming several functions or versions")
-	}
-	return s.RequireLevel(reversalLevel, "a reversal")
+	return nil
 }
 
 var errMoved = &fault.Error{Code: fault.Aborted, Retry: time.Second,

@@ -41,8 +41,8 @@ type Rule struct {
 	after uint64
 }
 
-// isOld reports whether the rule has the meaning that it has on nodes below mappingLevel.
-func (r *Rule) isOld() bool { return r.Level < mappingLevel }
+// isOld reports whether the rule was stored below feature level 7, and so has no Level.
+func (r *Rule) isOld() bool { return r.Level < ruleVersion }
 
 func (r *Rule) hasKeys() bool { return len(r.Instead) > 0 || len(r.Currencies) > 0 }
 

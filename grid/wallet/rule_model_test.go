@@ -13,7 +13,6 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/slot/slottest"
-	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/wallet"
 )
@@ -26,13 +25,8 @@ func TestRulesDecideTheBalance(t *testing.T) {
 			m := &model{economy: newEconomy(t), random: rand.New(rand.NewPCG(seed, 0)),
 				changes: map[grid.ID][]*modelChange{}}
 			oldRounds := m.random.IntN(5)
-			mixedRounds := m.random.IntN(4)
 			for round := range 14 {
-				m.level = 7
-				if round < oldRounds+mixedRounds {
-					m.level = 6
-				}
-				m.oldRelease = round < oldRounds || m.level == 6 && m.random.IntN(3) == 0
+				m.oldRelease = round < oldRounds
 				m.round()
 			}
 		})
@@ -185,7 +179,7 @@ func (m *model) importWallet(user grid.ID, source grid.Source) {
 func (m *model) editMetadata(user grid.ID) {
 	page, err := call.Do(m.Context(), m.calls, studio, wallet.Ledger, &wallet.LedgerRequest{User: user})
 	slottest.Must(m.T, err)
-	if m.level < 7 {
+	if m.oldRelease {
 		return
 	}
 	for _, e := range page.Entries {
@@ -230,7 +224,7 @@ func (m *model) randomRule() modelRule {
 		{wallet.Rule{Instead: amounts{"coins:3000": 300, "coins:2000": -200}}, "coins", "+",
 			only(map[int64]int64{3000: 300, 2000: -200}), nil},
 	}
-	if m.level >= 7 {
+	if !m.oldRelease {
 		toCoins := func(int64) string { return "coins" }
 		rules = append(rules,
 			modelRule{wallet.Rule{Currencies: names{"gems": "coins"}}, "gems", "+-", same, toCoins},
@@ -308,9 +302,9 @@ func (r *modelRule) isCorrectedByHand(changes []*modelChange) bool {
 
 // command applies a rule to one player, and to the model.
 func (m *model) command(rule modelRule, user grid.ID) {
-	skipped, reached := m.splitAt(user, func(c *modelChange) bool { return isImport(c) || m.level < 7 && c.hasNote })
-	if !m.oldRelease && !m.apply(rule, user, skipped, reached) {
-		return
+	skipped, reached := m.splitAt(user, func(c *modelChange) bool { return isImport(c) || m.oldRelease && c.hasNote })
+	if !m.oldRelease {
+		m.apply(rule, user, skipped, reached)
 	}
 	for _, c := range reached {
 		if rule.selects(c) {
@@ -327,13 +321,10 @@ func (m *model) command(rule modelRule, user grid.ID) {
 	}
 }
 
-// apply previews and applies a rule. It returns false if the rule has to wait for the upgrade.
-func (m *model) apply(rule modelRule, user grid.ID, skipped, reached []*modelChange) bool {
+// apply previews and applies a rule.
+func (m *model) apply(rule modelRule, user grid.ID, skipped, reached []*modelChange) {
 	before := m.balances(user)
 	preview, err := rule.Apply(m.Context(), &m.services, user, true)
-	if m.level < 7 && rule.signs == "0" && fault.CodeOf(err) == fault.Unimplemented {
-		return false
-	}
 	slottest.Must(m.T, err)
 	done, err := rule.Apply(m.Context(), &m.services, user, false)
 	slottest.Must(m.T, err)
@@ -348,7 +339,6 @@ func (m *model) apply(rule modelRule, user grid.ID, skipped, reached []*modelCha
 			m.Fatalf("got %+v, want %d skipped entries", result, rule.count(skipped))
 		}
 	}
-	return true
 }
 
 func (m *model) replay(user grid.ID) (balances, forgiven wallet.Amounts) {
@@ -378,7 +368,7 @@ func (m *model) check(rule modelRule, user grid.ID) {
 	slottest.Must(m.T, err)
 	want, forgiven := m.replay(user)
 	if got := m.balances(user); !sameAmounts(got, want) || len(review.Pending) > 0 {
-		m.Fatalf("level %d: the wallet has %v, with %v pending; want %v", m.level, got, review.Pending, want)
+		m.Fatalf("the wallet has %v, with %v pending; want %v", got, review.Pending, want)
 	}
 	skipped, reached := m.splitAt(user, isImport)
 	// Old rules forget what was forgiven before a note that they take for an import.

@@ -8,7 +8,6 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/slot/slottest"
-	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/profile"
 	"github.com/thronggrid/throng/grid/script/backend"
 	"github.com/thronggrid/throng/grid/wallet"
@@ -19,16 +18,12 @@ type economy struct {
 	*testing.T
 	services grid.Services
 	calls    *call.Client
-	level    uint64
 	users    []grid.ID
 }
 
 func newEconomy(t *testing.T) *economy {
-	e := &economy{T: t, level: 7, users: []grid.ID{{1}, {2}, {3}}}
-	e.calls = slottest.New().Client(func(s *grid.Services) {
-		s.FeatureLevel = func() uint64 { return e.level }
-		e.services = *s
-	})
+	e := &economy{T: t, users: []grid.ID{{1}, {2}, {3}}}
+	e.calls = slottest.New().Client(func(s *grid.Services) { e.services = *s })
 	return e
 }
 
@@ -62,19 +57,12 @@ func TestEarlierRulesStayValid(t *testing.T) {
 	e.pay(ann, "daily", 2, 10_000)
 	e.pay(ann, "daily", 2, -70)
 	e.pay(ann, "prize", 2, 3000)
-	e.level = 5
-	apply("daily", wallet.Amounts{"coins": 100}, 3030)
-	correction := wallet.Rule{Writes: grid.Writes{Source: grid.Source{Function: "daily", Version: 2}},
-		Instead: wallet.Amounts{"coins": 80}}
-	if _, err := correction.Apply(t.Context(), &e.services, ann, false); err == nil {
-		t.Error("a correction without any effect has succeeded")
+	for _, old := range []wallet.Entry{
+		{Amounts: wallet.Amounts{"coins": -9900}, Reverses: `{"Function":"daily","Version":2,"Instead":{"coins":100}}`},
+		{Amounts: wallet.Amounts{"coins": 63}, Reverses: `{"Function":"daily","Version":2,"Instead":{"coins":-7}}`},
+	} {
+		wallet.StoreAsLevel6(t, e.services.Records, ann, old)
 	}
-	apply("daily", wallet.Amounts{"coins": -7}, 3093)
-	withdrawal := wallet.Rule{Functions: []string{"daily"}, Versions: []uint64{2}, Withdrawn: true}
-	if _, err := withdrawal.Apply(t.Context(), &e.services, ann, false); err == nil {
-		t.Error("a node of the last release could not read this rule")
-	}
-	e.level = 6
 	apply("prize", wallet.Amounts{"coins": 300}, 393)
 	apply("daily", wallet.Amounts{"coins": 80}, 373) // the charge keeps its rule
 	apply("daily", wallet.Amounts{"coins": -5}, 375)
@@ -134,72 +122,25 @@ func dailyRule(instead wallet.Amounts) wallet.Rule {
 
 // The command applies a rule only if one of its keys matches, so taking back a loser's prize must count as a match.
 func TestRepeatedRuleTakesBackALosersPrize(t *testing.T) {
-	for _, level := range []uint64{6, 7} {
-		e := newEconomy(t)
-		e.level = level
-		e.pay(e.users[0], "daily", 2, 0)
-		wallet.StoreAsLevel6(t, e.services.Records, e.users[0], wallet.Entry{Amounts: wallet.Amounts{"coins": 100},
-			Reverses: `{"Function":"daily","Version":2,"Instead":{"coins":100},"Replaces":true}`})
-		done := e.correct("daily", wallet.Amounts{"coins": 100})
-		if e.balance(e.users[0]) != 0 || len(done.Matched) != 1 || done.Matched[0] != "coins" {
-			t.Errorf("level %d: got %+v, and %d coins", level, done, e.balance(e.users[0]))
-		}
-	}
-}
-
-func TestRefusesWhatOlderNodesWouldReplayDifferently(t *testing.T) {
-	prize := wallet.Rule{Writes: grid.Writes{Source: grid.Source{Function: "daily", Version: 2}},
-		Instead: wallet.Amounts{"coins": 10}}
-	for name, prepare := range map[string]func(e *economy) wallet.Rule{
-		"a mapping": func(e *economy) wallet.Rule {
-			return wallet.Rule{Writes: prize.Writes, Currencies: map[string]string{"coins": "gems"}}
-		},
-		"zero apart from an earlier rule for gains": func(e *economy) wallet.Rule {
-			e.correct("daily", prize.Instead)
-			return dailyRule(wallet.Amounts{"coins:0": 5})
-		},
-		"zero at level 5": func(e *economy) wallet.Rule {
-			e.level = 5
-			return prize
-		},
-		"an import that has lost its note": func(e *economy) wallet.Rule {
-			e.importBalances(e.users[0], grid.Source{}, wallet.Amounts{"coins": 700})
-			e.annotate(e.users[0], 3, `{}`)
-			return prize
-		},
-	} {
-		e := newEconomy(t)
-		e.level = 6
-		e.pay(e.users[0], "daily", 2, 1000)
-		e.pay(e.users[0], "daily", 2, 0)
-		rule := prepare(e)
-		before := e.balances(e.users[0])
-		_, err := rule.Apply(t.Context(), &e.services, e.users[0], false)
-		if fault.CodeOf(err) != fault.Unimplemented || !maps.Equal(before, e.balances(e.users[0])) {
-			t.Errorf("%s: got %v, and the wallet %v", name, err, e.balances(e.users[0]))
-		}
-		e.level = 7
-		if _, err := rule.Apply(t.Context(), &e.services, e.users[0], false); err != nil {
-			t.Errorf("%s, after the upgrade: %v", name, err)
-		}
+	e := newEconomy(t)
+	e.pay(e.users[0], "daily", 2, 0)
+	wallet.StoreAsLevel6(t, e.services.Records, e.users[0], wallet.Entry{Amounts: wallet.Amounts{"coins": 100},
+		Reverses: `{"Function":"daily","Version":2,"Instead":{"coins":100},"Replaces":true}`})
+	done := e.correct("daily", wallet.Amounts{"coins": 100})
+	if e.balance(e.users[0]) != 0 || len(done.Matched) != 1 || done.Matched[0] != "coins" {
+		t.Errorf("got %+v, and %d coins", done, e.balance(e.users[0]))
 	}
 }
 
 func TestOldEntryWithSourceAndImportNote(t *testing.T) {
 	e := newEconomy(t)
 	ann := e.users[0]
-	e.level = 6
 	e.pay(ann, "daily", 2, 10_000)
 	wallet.StoreAsLevel6(t, e.services.Records, ann, wallet.Entry{Amounts: wallet.Amounts{"coins": 5},
 		Metadata: wallet.ImportMetadata, Function: "migrate", Version: 1})
 	done := e.correct("daily", wallet.Amounts{"coins": 10})
-	if done.Changes() || done.Skipped != 1 || !strings.Contains(done.SkipReason, "finalise") {
-		t.Errorf("before the upgrade is finalised: %+v", done)
-	}
-	e.level = 7
-	done = e.correct("daily", wallet.Amounts{"coins": 10})
 	if e.balance(ann) != 15 || done.Skipped != 0 || !strings.Contains(done.Doubt, `"import"`) {
-		t.Errorf("afterwards: %+v, and %d coins", done, e.balance(ann))
+		t.Errorf("got %+v, and %d coins", done, e.balance(ann))
 	}
 }
 

@@ -75,33 +75,26 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-func atLevel2() *call.Client {
-	return slottest.New().Client(func(s *grid.Services) { s.FeatureLevel = func() uint64 { return 2 } })
-}
-
-func TestLargerWalletsNeedLevel3(t *testing.T) {
+func TestLargeWallets(t *testing.T) {
 	many := wallet.Amounts{}
 	for i := range 101 {
 		many[fmt.Sprint(i)] = 1
 	}
-	old, current := atLevel2(), slottest.New().Client()
-	for want, amounts := range map[fault.Code]wallet.Amounts{
-		fault.OutOfRange: {"coins": 1 << 53}, fault.InvalidArgument: {strings.Repeat("x", 65): 1},
-		fault.ResourceExhausted: many,
-	} {
+	calls := slottest.New().Client()
+	for _, amounts := range []wallet.Amounts{{"coins": 1 << 53}, {strings.Repeat("x", 65): 1}, many} {
 		r := &wallet.UpdateRequest{Changes: []wallet.Change{{User: grid.ID{1}, Amounts: amounts}}}
-		if _, err := call.Do(t.Context(), old, studio, wallet.Update, r); fault.CodeOf(err) != want {
-			t.Errorf("at level 2: %v, want %v", err, want)
-		}
-		if _, err := call.Do(t.Context(), current, studio, wallet.Update, r); err != nil {
-			t.Errorf("at level 3: %v", err)
+		if _, err := call.Do(t.Context(), calls, studio, wallet.Update, r); err != nil {
+			t.Error(err)
 		}
 	}
 }
 
 // TestSpentCurrencies checks that a full wallet drops currencies with a zero balance to make room for new ones.
 func TestSpentCurrencies(t *testing.T) {
-	calls := atLevel2() // a wallet is full at 100 currencies
+	calls := slottest.New().Client()
+	var limits grid.Limits
+	limits[grid.CurrenciesBound] = 100
+	calls.SetStateLimits(limits)
 	for week := range 101 {
 		for _, by := range []int64{5, -5} {
 			_, err := call.Do(t.Context(), calls, studio, wallet.Update, &wallet.UpdateRequest{Changes: []wallet.Change{

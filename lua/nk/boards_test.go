@@ -88,20 +88,17 @@ func TestRecords(t *testing.T) {
 	`)
 }
 
-// TestRanksDisableDuringAnUpgrade checks that the call succeeds without effect while older nodes may still run.
-func TestRanksDisableDuringAnUpgrade(t *testing.T) {
-	for level, want := range map[uint64]string{3: "1 1", 4: "0 0"} {
-		w := luatest.New(t, luatest.Function(`
-			local user = "4c2ae592-b2a7-445e-98ec-000000000001"
-			nk.leaderboard_create("race", false, "desc", "best", "", {}, true)
-			nk.leaderboard_ranks_disable("race")
-			local written = nk.leaderboard_record_write("race", user, "ann", 1)
-			local _, owned = nk.leaderboard_records_list("race", {user}, 1)
-			return written.rank .. " " .. owned[1].rank`),
-			func(o *script.Options) { o.Level = func() uint64 { return level } })
-		if got, err := w.Runtime.Call(t.Context(), &grid.Caller{Server: true}, "test", "", ""); got != want {
-			t.Errorf("level %d: %q, %v", level, got, err)
-		}
+func TestRanksDisable(t *testing.T) {
+	w := luatest.New(t, luatest.Function(`
+		local user = "4c2ae592-b2a7-445e-98ec-000000000001"
+		nk.leaderboard_create("race", false, "desc", "best", "", {}, true)
+		nk.leaderboard_ranks_disable("race")
+		local written = nk.leaderboard_record_write("race", user, "ann", 1)
+		local _, owned = nk.leaderboard_records_list("race", {user}, 1)
+		return written.rank .. " " .. owned[1].rank`),
+		func(*script.Options) {})
+	if got, err := w.Runtime.Call(t.Context(), &grid.Caller{Server: true}, "test", "", ""); got != "0 0" {
+		t.Errorf("got %q, %v", got, err)
 	}
 }
 

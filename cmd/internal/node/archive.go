@@ -43,10 +43,10 @@ func (n *Node) indexSenders(ctx context.Context, archive grid.Archive) {
 		if !n.core.LeadsSlot(0) {
 			continue
 		}
-		switch complete, err := a.IndexSenders(ctx); {
-		case complete:
+		switch err := a.IndexSenders(ctx); {
+		case err == nil:
 			return
-		case err != nil && ctx.Err() == nil && !warned:
+		case ctx.Err() == nil && !warned:
 			warned = true
 			n.log.Warn("cannot index the senders of archived messages; retrying", "error", err)
 		}

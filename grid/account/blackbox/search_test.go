@@ -17,7 +17,7 @@ func TestSearch(t *testing.T) {
 	shards, ctx, backend := slottest.New(), t.Context(), grid.Caller{Server: true}
 	calls := shards.Client()
 	accounts, users := account.Client{Calls: calls}, map[string]grid.ID{}
-	shards.SetLevel(2) // the accounts have the previous release's format
+	shards.SetLevel(2) // the accounts have an old release's format
 	for name, display := range map[string]string{"Ann": "Annie", "anna": "", "ANTON": "anton", "bob": "Andy",
 		"Jörg": "Straße", "odysseus": "ΟΔΥΣΣΕΥΣ", "İpek": "王小明", "50%": ""} {
 		email := account.Identity{Provider: account.Email, ID: strings.ToLower(name) + "@example.com"}
@@ -33,8 +33,7 @@ func TestSearch(t *testing.T) {
 			t.Errorf("%+v: %v, want %v", r, err, want)
 		}
 	}
-	refused(backend, account.SearchRequest{}, fault.Unimplemented)
-	shards.SetLevel(3)
+	shards.SetLevel(7)
 	refused(grid.Caller{User: users["bob"]}, account.SearchRequest{}, fault.PermissionDenied)
 	for _, r := range []account.SearchRequest{{Field: "id"}, {Limit: 101}, {Text: "a\x00"}, {Text: "\xff"},
 		{Text: strings.Repeat("a", 256)}, {Cursor: []byte("from another search")}} {

@@ -19,7 +19,6 @@ type Client struct {
 	Providers Providers     // nil if no provider is configured
 	Game      GameProviders // may be nil
 	Accounts  *account.Client
-	Level     uint64                 // the cluster's active feature level
 	Context   func() context.Context // returns the context for one step of the request
 	Grant     grid.Grant             // the authority of the player who asks; zero for server code
 }
@@ -74,9 +73,6 @@ func (c Client) verify(proof Credential) (Player, error) {
 	case !configured:
 		return Player{}, fault.New(fault.FailedPrecondition,
 			"%s authentication is not configured.", Label(provider))
-	case c.Level < account.SocialLevel:
-		return Player{}, fault.New(fault.FailedPrecondition, "Social logins are unavailable "+
-			"until the server's upgrade is completed with 'throng admin finalise'.")
 	}
 	p, err := c.Providers.Verify(c.Context(), proof)
 	return p, explain(provider, err)

@@ -27,10 +27,6 @@ func GameCredential(name, payload string) (Credential, error) {
 }
 
 func (c Client) verifyWithGame(name, payload string) (Player, error) {
-	if c.Level < account.GameProviderLevel {
-		return Player{}, fault.New(fault.FailedPrecondition, "The game's own login providers are "+
-			"unavailable until the server's upgrade is completed with 'throng admin finalise'.")
-	}
 	if c.Game == nil {
 		return Player{}, ErrNoProvider(name)
 	}

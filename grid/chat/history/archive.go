@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"sync"
-	"sync/atomic"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/chat"
@@ -42,10 +41,8 @@ const (
 
 // Archive stores chat messages in a record table. It implements grid.Archive.
 type Archive struct {
-	store     record.Store
-	deletions deletions
-	migrated  atomic.Bool   // the table is known to have its index by sender
-	indexing  chan struct{} // a semaphore that lets only one IndexSenders call run at a time
+	store    record.Store
+	indexing chan struct{} // a semaphore that lets only one IndexSenders call run at a time
 }
 
 var _ grid.Archive = (*Archive)(nil)
@@ -57,12 +54,7 @@ func New(store record.Store) grid.Archive {
 
 // Store writes new messages and edits to the table. It implements grid.Archive.
 func (a *Archive) Store(rows []grid.ArchiveRow) error {
-	migrated, err := a.isMigrated(context.Background())
-	if err != nil {
-		return fmt.Errorf("archive %d messages: %w", len(rows), err)
-	}
 	b := batches.Get().(*batch)
-	b.migrated = migrated
 	defer b.release()
 	for len(rows) > 0 {
 		n, bytes := 1, len(rows[0].Message)
@@ -84,14 +76,12 @@ func (a *Archive) Store(rows []grid.ArchiveRow) error {
 // store archives a batch of messages in one transaction. Most messages are unedited, and an
 // unedited message never replaces a stored one, so these are inserted without reading first.
 func store(tx record.Tx, rows []grid.ArchiveRow, b *batch) error {
-	if b.migrated {
-		if err := raiseRevisions(tx, rows); err != nil {
-			return err
-		}
+	if err := raiseRevisions(tx, rows); err != nil {
+		return err
 	}
 	to, is := tx.(record.Adder)
 	if !is {
-		return merge(tx, rows, b.migrated)
+		return merge(tx, rows)
 	}
 	changed := map[messageKey]bool{}
 	for _, r := range rows {
@@ -115,7 +105,7 @@ func store(tx record.Tx, rows []grid.ArchiveRow, b *batch) error {
 		}
 	}
 	if len(others) > 0 {
-		if err := merge(tx, others, b.migrated); err != nil {
+		if err := merge(tx, others); err != nil {
 			return err
 		}
 	}
@@ -131,7 +121,6 @@ type batch struct {
 	docs   []byte
 	key    string // the channel key of the last row added
 
-	migrated bool // the table has the sender column
 }
 
 var batches = sync.Pool{New: func() any { return new(batch) }}
@@ -163,8 +152,7 @@ func (b *batch) add(key string, seq uint64, message []byte) {
 		b.values = append(b.values, record.Bytes([]byte(key)))
 	}
 	b.key = key
-	b.values = append(b.values, record.Uint(seq), record.Uint(0),
-		senderColumn(message, b.migrated))
+	b.values = append(b.values, record.Uint(seq), record.Uint(0), senderColumn(message))
 	b.docs = appendDocument(b.docs, message)
 	r := &b.room[len(b.rows)]
 	r.Key, r.Columns = b.values[n:n+2:n+2], b.values[n+2:n+4:n+4]
@@ -182,9 +170,9 @@ func (p messageKey) values() []record.Value {
 	return []record.Value{record.Bytes([]byte(p.key)), record.Uint(p.seq)}
 }
 
-func (p messageKey) row(revision uint64, message []byte, migrated bool) *record.Row {
+func (p messageKey) row(revision uint64, message []byte) *record.Row {
 	return &record.Row{Key: p.values(), Doc: appendDocument(nil, message),
-		Columns: []record.Value{record.Uint(revision), senderColumn(message, migrated)}}
+		Columns: []record.Value{record.Uint(revision), senderColumn(message)}}
 }
 
 // storedMessage holds an archived message while incoming edits are merged into it.
@@ -197,7 +185,7 @@ type storedMessage struct {
 
 // merge combines each incoming message or edit with the archived version, and writes the messages
 // that changed.
-func merge(tx record.Tx, rows []grid.ArchiveRow, migrated bool) error {
+func merge(tx record.Tx, rows []grid.ArchiveRow) error {
 	all, err := load(tx, rows)
 	if err != nil {
 		return err
@@ -218,7 +206,7 @@ func merge(tx record.Tx, rows []grid.ArchiveRow, migrated bool) error {
 	}
 	for i := range all {
 		if k := &all[i]; k.changed {
-			if err := tx.Put(Table, k.row(k.revision, k.message, migrated)); err != nil {
+			if err := tx.Put(Table, k.row(k.revision, k.message)); err != nil {
 				return err
 			}
 		}

@@ -2,7 +2,6 @@ package history
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -23,8 +22,6 @@ var Revisions = &record.Table{
 
 var _ grid.Loader = (*Archive)(nil)
 
-var errNotMigrated = errors.New("the table chat_messages has not been migrated yet")
-
 // Load returns the command that restores an evicted channel. It implements grid.Loader.
 func (a *Archive) Load(ctx context.Context, request []byte) (grid.Done, error) {
 	return chat.Load(ctx, a, request)
@@ -34,12 +31,7 @@ func (a *Archive) Load(ctx context.Context, request []byte) (grid.Done, error) {
 // would otherwise not have it for edits that were archived below feature level 3. BeforeEvict
 // implements grid.Loader.
 func (a *Archive) BeforeEvict(ctx context.Context, rows []grid.ArchiveRow) error {
-	switch migrated, err := a.isMigrated(ctx); {
-	case err != nil:
-		return err
-	case !migrated:
-		return errNotMigrated
-	case len(rows) == 0: // only check that the store responds
+	if len(rows) == 0 { // only check that the store responds
 		_, err := tables.Scan(ctx, a.store, Table, record.Range{Limit: 1})
 		return err
 	}

@@ -150,12 +150,8 @@ func (e *Expired) Remove(ctx context.Context, store record.Store, calls grid.Cal
 	if len(e.rows) == 0 {
 		return nil
 	}
-	migrated, err := (&Archive{store: store}).isMigrated(ctx)
-	if err != nil {
-		return fmt.Errorf("delete old messages: %w", err)
-	}
 	for rows := range slices.Chunk(e.rows, eraseRows) {
-		err := store.Update(ctx, func(tx record.Tx) error { return expire(tx, rows, migrated) })
+		err := store.Update(ctx, func(tx record.Tx) error { return expire(tx, rows) })
 		if err != nil {
 			return fmt.Errorf("delete old messages: %w", err)
 		}
@@ -171,7 +167,7 @@ func (e *Expired) Remove(ctx context.Context, store record.Store, calls grid.Cal
 	})
 }
 
-func expire(tx record.Tx, rows []expiredRow, migrated bool) error {
+func expire(tx record.Tx, rows []expiredRow) error {
 	var newest [][]record.Value
 	for _, row := range rows {
 		if row.importedID != (grid.ID{}) {
@@ -202,6 +198,6 @@ func expire(tx record.Tx, rows []expiredRow, migrated bool) error {
 		if left == nil {
 			return nil
 		}
-		return tx.Put(Table, keyOf(row).row(row.Columns[0].Uint(), left, migrated))
+		return tx.Put(Table, keyOf(row).row(row.Columns[0].Uint(), left))
 	})
 }

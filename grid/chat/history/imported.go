@@ -150,8 +150,7 @@ func writeImported(ctx context.Context, s *grid.Services, items []bulk.Item) (er
 		if *m, err = parseItemKey(item.Key); err == nil && item.Value != nil {
 			m.Message, err = chat.Unmarshal(item.Value)
 		}
-		err = cmp.Or(err, chat.CheckImported(m.channel, &m.Message))
-		if err := cmp.Or(err, s.CheckStreamName([]byte(m.channel))); err != nil {
+		if err := cmp.Or(err, chat.CheckImported(m.channel, &m.Message)); err != nil {
 			return err
 		}
 	}

@@ -63,7 +63,7 @@ func (w *importWriter) put(channel string, seq uint64, m chat.Message, isNew boo
 		}
 	}
 	m.Seq = seq
-	write(Table, messageKey{channel, seq}.row(m.Revision, chat.Marshal(&m), true))
+	write(Table, messageKey{channel, seq}.row(m.Revision, chat.Marshal(&m)))
 	if !m.Removed && m.ImportedID != (grid.ID{}) {
 		write(IDs, &record.Row{Key: idKey(channel, m.ImportedID),
 			Columns: []record.Value{record.Uint(seq)}})

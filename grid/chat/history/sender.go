@@ -7,7 +7,6 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/chat"
-	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/record"
 )
@@ -25,9 +24,9 @@ var (
 
 const (
 	// senderRows is the number of messages in one page of Sent, and in one transaction that indexes
-	// messages or erases them by a scan.
+	// messages.
 	senderRows = 100
-	// eraseRows is the number of messages in one transaction that erases them through the index.
+	// eraseRows is the number of messages in one transaction that erases them.
 	// The embedded store reads up to 256 rows for each, while other writes wait.
 	eraseRows = 20
 )
@@ -36,12 +35,8 @@ const (
 // was issued before the index existed, and continues a scan of the whole table.
 const indexCursor = "\xffs"
 
-// senderColumn returns the value to store in a message's sender column. Until the schema migration
-// has added that column, the value must be the default.
-func senderColumn(message []byte, migrated bool) record.Value {
-	if !migrated {
-		return record.UUID(unindexed)
-	}
+// senderColumn returns the value to store in a message's sender column.
+func senderColumn(message []byte) record.Value {
 	if sender := chat.SenderOf(message); sender != (grid.ID{}) {
 		return record.UUID(sender)
 	}
@@ -53,36 +48,16 @@ func sentBy(user grid.ID, limit int) record.Range {
 	return record.Range{Index: bySender, Prefix: []record.Value{record.UUID(user)}, Limit: limit}
 }
 
-// isMigrated reports whether the table has the sender column and its index.
-func (a *Archive) isMigrated(ctx context.Context) (bool, error) {
-	if a.migrated.Load() {
-		return true, nil
-	}
-	_, err := tables.Scan(ctx, a.store, Table, sentBy(unindexed, 1))
-	switch {
-	case err == nil:
-		a.migrated.Store(true)
-	case fault.CodeOf(err) != fault.Unimplemented:
-		return false, err
-	}
-	return err == nil, nil
-}
-
-// IndexSenders fills in the sender column of the messages that were archived without it. It reports
-// whether the index is complete, which is impossible until the table is migrated. The work is done
-// in small transactions, so an interrupted call loses nothing.
-func (a *Archive) IndexSenders(ctx context.Context) (complete bool, err error) {
-	if migrated, err := a.isMigrated(ctx); !migrated {
-		return false, err
-	}
+// IndexSenders fills in the sender column of the messages that were archived without it. The work
+// is done in small transactions, so an interrupted call loses nothing.
+func (a *Archive) IndexSenders(ctx context.Context) error {
 	select {
 	case a.indexing <- struct{}{}:
 		defer func() { <-a.indexing }()
 	case <-ctx.Done():
-		return false, ctx.Err()
+		return ctx.Err()
 	}
-	err = a.rewrite(ctx, sentBy(unindexed, senderRows), func(grid.ID) bool { return false })
-	return err == nil, err
+	return a.rewrite(ctx, sentBy(unindexed, senderRows), func(grid.ID) bool { return false })
 }
 
 // Sent returns a page of a user's messages. It implements grid.Archive.
@@ -92,7 +67,8 @@ func (a *Archive) Sent(
 	after, indexed := bytes.CutPrefix(after, []byte(indexCursor))
 	if len(after) == 0 {
 		after = nil
-		if indexed, err = a.IndexSenders(ctx); err != nil {
+		indexed = true
+		if err := a.IndexSenders(ctx); err != nil {
 			return nil, nil, err
 		}
 	}
@@ -104,7 +80,7 @@ func (a *Archive) Sent(
 		return nil
 	}
 	if !indexed {
-		next, err = a.scan(ctx, after, sentRows, add)
+		next, err = a.scan(ctx, after, add)
 		return rows, next, err
 	}
 	r := sentBy(user, senderRows)
@@ -123,11 +99,8 @@ func (a *Archive) Sent(
 // DeleteUser erases the content and sender of a user's archived messages. It implements
 // grid.Archive.
 func (a *Archive) DeleteUser(ctx context.Context, user grid.ID) error {
-	switch indexed, err := a.IndexSenders(ctx); {
-	case err != nil:
+	if err := a.IndexSenders(ctx); err != nil {
 		return err
-	case !indexed:
-		return a.deleteByScan(ctx, user)
 	}
 	return a.rewrite(ctx, sentBy(user, eraseRows),
 		func(sender grid.ID) bool { return sender == user })
@@ -157,7 +130,6 @@ func (a *Archive) rewrite(ctx context.Context, r record.Range, gone func(grid.ID
 func (a *Archive) rewriteRows(
 	ctx context.Context, keys [][]record.Value, gone func(grid.ID) bool,
 ) error {
-	migrated := a.migrated.Load()
 	return a.store.Update(ctx, func(tx record.Tx) error {
 		rows, err := tx.GetMany(Table, keys...)
 		if err != nil {
@@ -171,7 +143,7 @@ func (a *Archive) rewriteRows(
 			if left != nil {
 				message, row.Doc = left, appendDocument(nil, left)
 			}
-			row.Columns = []record.Value{row.Columns[0], senderColumn(message, migrated)}
+			row.Columns = []record.Value{row.Columns[0], senderColumn(message)}
 			return tx.Put(Table, row)
 		})
 	})

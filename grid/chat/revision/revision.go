@@ -15,7 +15,6 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
-	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
@@ -84,12 +83,8 @@ func (l List) Of(key string, seq uint64) (contents []string) {
 
 // By returns the earlier texts of a player's messages.
 func By(ctx context.Context, calls grid.Calls, sender grid.ID) (List, error) {
-	l, err := call.Query[List](ctx, calls, grid.SlotOf(sender[:]), kindList,
+	return call.Query[List](ctx, calls, grid.SlotOf(sender[:]), kindList,
 		call.UserQuery{User: sender})
-	if fault.CodeOf(err) == fault.Unimplemented { // an older release keeps none
-		err = nil
-	}
-	return l, err
 }
 
 // texts is a slot's state. Clones share the list, so it is replaced instead of modified.

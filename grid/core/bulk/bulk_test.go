@@ -37,9 +37,8 @@ func TestAppendRowIgnoresKeyOrder(t *testing.T) {
 
 func TestServeNamesWhatIsMissing(t *testing.T) {
 	for want, s := range map[string]*grid.Services{
-		"database_url":          {},
-		"throng admin finalise": {Records: record.None{}, FeatureLevel: func() uint64 { return 2 }},
-		"the same version":      {Records: record.None{}},
+		"database_url":     {},
+		"the same version": {Records: record.None{}},
 	} {
 		_, err := Serve(t.Context(), s, nil, &Request{Action: WriteItems, Set: "unknown"})
 		if err == nil || !strings.Contains(err.Error(), want) {

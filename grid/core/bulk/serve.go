@@ -21,9 +21,6 @@ func Serve(ctx context.Context, s *grid.Services, sets []*Set, q *Request) ([]by
 	switch {
 	case s.Records == nil:
 		return nil, record.ErrNone
-	case !s.AtLevel(Feature.Since):
-		return nil, fault.New(fault.FailedPrecondition,
-			"importing is unavailable until you run: throng admin finalise")
 	case q.Action < HashItems:
 		var reply []byte
 		err := s.Records.Update(ctx, func(tx record.Tx) (err error) {

@@ -17,11 +17,6 @@ func Query[R message[R], Q message[Q]](
 	return Reply[R](c.Query(ctx, slot, kind, query.Codec().Append(nil, query)))
 }
 
-// SlotOfStream returns the slot that stores a stream's presences at the active feature level.
-func SlotOfStream(calls grid.Calls, key []byte) grid.Slot {
-	return grid.SlotOfStream(key, AtLevel(calls, grid.StatusLevel))
-}
-
 // AtLevel reports whether a feature level is active. A wrapper around a Client must have the method
 // AtLevel too. A test's fake need not, and is at every level.
 func AtLevel(calls grid.Calls, level uint64) bool {
@@ -32,7 +27,7 @@ func AtLevel(calls grid.Calls, level uint64) bool {
 // SlotOf returns the slot that serves an operation, given the routing key from Op.Accept.
 func (c *Client) SlotOf(op *grid.Op, key []byte) grid.Slot {
 	if op.OfStream {
-		return SlotOfStream(c, key)
+		return grid.SlotOfStream(key, true)
 	}
 	return grid.SlotOf(key)
 }

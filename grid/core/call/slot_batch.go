@@ -18,7 +18,6 @@ import (
 const KindSlotBatch grid.Kind = 0x00F7
 
 const (
-	slotBatchLevel = 6
 	// A node leaves the other slots to the next request once it has reached one of these limits.
 	slotBatchBytes = 64 << 10
 	slotBatchTime  = 100 * time.Millisecond

@@ -22,8 +22,7 @@ type Survey struct {
 }
 
 // Run asks the slots' leaders, and stops at the first error. It sends one request to each shard,
-// and more only if the replies are large or slow, or a slot has just moved. Below
-// slotBatchLevel, it sends one to each slot.
+// and more only if the replies are large or slow, or a slot has just moved.
 func (s Survey) Run(ctx context.Context, calls grid.Calls) error {
 	r := &surveyRun{Survey: s, calls: calls}
 	groups := slotGroups(calls)
@@ -40,7 +39,7 @@ func (s Survey) Run(ctx context.Context, calls grid.Calls) error {
 func slotGroups(calls grid.Calls) (groups [][]grid.Slot) {
 	groupOf := func(slot grid.Slot) int { return int(slot) }
 	// A wrapper around the client must see each query.
-	if c, ok := calls.(*Client); ok && c.options.ShardOf != nil && c.AtLevel(slotBatchLevel) {
+	if c, ok := calls.(*Client); ok && c.options.ShardOf != nil {
 		groupOf = c.options.ShardOf
 	}
 	positions := make(map[int]int)

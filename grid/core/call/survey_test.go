@@ -62,10 +62,9 @@ type threeShards struct {
 
 func shardOfThree(slot grid.Slot) int { return int(slot % 3) }
 
-func (s *threeShards) client(level uint64) *Client {
+func (s *threeShards) client() *Client {
 	return New(Options{Shards: s, Ops: func(*grid.Services) []grid.Op { return nil }, Random: func([]byte) {},
-		Now: clock.Nanos(), ShardOf: shardOfThree,
-		Services: grid.Services{FeatureLevel: func() uint64 { return level }}})
+		Now: clock.Nanos(), ShardOf: shardOfThree})
 }
 
 func (s *threeShards) Open(grid.Deliver) grid.ShardClient { return s }
@@ -104,17 +103,15 @@ func (s oneShard) Read(slot grid.Slot, _ grid.Level, _ grid.Kind, _, out []byte)
 func TestSurveyAsksEachShardOnce(t *testing.T) {
 	for name, c := range map[string]struct {
 		shards   *threeShards
-		level    uint64
 		requests int32
 	}{
-		"small replies":    {&threeShards{}, slotBatchLevel, 3},
-		"slots have moved": {&threeShards{moved: 7}, slotBatchLevel, 6},
-		"large replies":    {&threeShards{padding: 100}, slotBatchLevel, 9},
-		"slow replies":     {&threeShards{delay: 100 * time.Microsecond}, slotBatchLevel, 6},
-		"older nodes":      {&threeShards{}, slotBatchLevel - 1, grid.Slots},
+		"small replies":    {&threeShards{}, 3},
+		"slots have moved": {&threeShards{moved: 7}, 6},
+		"large replies":    {&threeShards{padding: 100}, 9},
+		"slow replies":     {&threeShards{delay: 100 * time.Microsecond}, 6},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			surveyAll(t, c.shards.client(c.level))
+			surveyAll(t, c.shards.client())
 			if got := c.shards.requests.Load(); got != c.requests {
 				t.Errorf("%s: %d requests, want %d", name, got, c.requests)
 			}
@@ -125,11 +122,11 @@ func TestSurveyAsksEachShardOnce(t *testing.T) {
 func TestSurveySkipsNoFailedSlot(t *testing.T) {
 	shards := &threeShards{broken: 2000}
 	s := Survey{Kind: 1, Body: func() []byte { return nil }, Result: func(grid.Slot, []byte) error { return nil }}
-	if err := s.Run(t.Context(), shards.client(slotBatchLevel)); err != error(errBroken) {
+	if err := s.Run(t.Context(), shards.client()); err != error(errBroken) {
 		t.Errorf("the error is %v", err)
 	}
 	s.Wanted = func(slot grid.Slot) bool { return slot != shards.broken }
-	if err := s.Run(t.Context(), shards.client(slotBatchLevel)); err != nil {
+	if err := s.Run(t.Context(), shards.client()); err != nil {
 		t.Errorf("an unwanted slot was asked: %v", err)
 	}
 }

@@ -79,13 +79,12 @@ func admit(ctx context.Context, s *grid.Services, c *grid.Caller, key []byte) er
 	return fault.New(fault.Unimplemented, "streams of kind %d cannot be joined", kind)
 }
 
-// hasSeat reports whether any feature lists the user as a participant of a match or party. Nodes
-// running an older release answer Unimplemented, which is treated as false.
+// hasSeat reports whether any feature lists the user as a participant of a match or party.
 func hasSeat(ctx context.Context, calls grid.Calls, user grid.ID, key []byte) (bool, error) {
 	for i := range features.All {
 		if ask := features.All[i].HasSeat; ask != nil {
 			has, err := ask(ctx, calls, user, key)
-			if has || err != nil && fault.CodeOf(err) != fault.Unimplemented {
+			if has || err != nil {
 				return has, err
 			}
 		}

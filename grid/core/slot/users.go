@@ -61,7 +61,7 @@ func deleteUser(ctx context.Context, s *grid.Services, user grid.ID) error {
 // meanwhile, so the affected slots are then sent KindDeleteUser again, with the given body.
 func deleteArchived(ctx context.Context, s *grid.Services, user grid.ID, body []byte) error {
 	var keys []string // the channels in which the user has written
-	for cursor, more := []byte(nil), s.AtLevel(grid.EvictionLevel); more; more = cursor != nil {
+	for cursor, more := []byte(nil), true; more; more = cursor != nil {
 		rows, next, err := s.Archive.Sent(ctx, user, cursor)
 		if err != nil {
 			return err

@@ -25,7 +25,8 @@ const (
 // Run sends renames whenever leads reports that this node leads renames.Home, until ctx ends.
 func Run(ctx context.Context, s *grid.Services, leads func() bool, log *slog.Logger) {
 	for more := false; more || clock.Sleep(ctx, s.Clock, pause) == nil; {
-		if more = leads() && s.AtLevel(renames.Level); more {
+		more = leads()
+		if more {
 			var err error
 			if more, err = sendBatch(ctx, s, log); err != nil && ctx.Err() == nil && leads() {
 				log.Warn("updating names on leaderboards failed, and is retried", "error", err)

@@ -291,16 +291,15 @@ func TestManyBroadcasts(t *testing.T) {
 // the cursor must still work, and retrying the broadcast must not duplicate it.
 func TestBroadcastsAcrossAnUpgrade(t *testing.T) {
 	w := newTickingWorld(t, briefStep)
-	w.services.FeatureLevel = w.shards.Level
 	w.begin()
 	w.shards.SetLevel(2)
 	user := w.register(0)
-	w.sendAll(sample("before"))
+	w.send(sample("before"), user.User) // level 2 stored a copy for each account
 	got, saved := w.list(user, 0, nil)
 	if got != "before " || string(saved) != "\x00\x00\x00\x00\x00\x00\x00\x01" {
 		t.Errorf("at level 2: %q, with the cursor %x", got, saved)
 	}
-	w.shards.SetLevel(3)
+	w.shards.SetLevel(7)
 	w.sendAll(sample("before"))
 	w.sendAll(sample("after"))
 	w.send(sample("personal"), user.User)

@@ -165,11 +165,10 @@ func TestMany(t *testing.T) {
 	}
 }
 
-// TestKeptForAll checks that at feature level 2, a persistent broadcast is stored for every account. A retry must not
-// push it again.
+// TestKeptForAll checks that a persistent broadcast is stored for every account if one already has it as a personal
+// notification. A retry must not push it again.
 func TestKeptForAll(t *testing.T) {
 	w := newWorld(t)
-	w.services.FeatureLevel = func() uint64 { return 2 }
 	w.services.Clock = new(hasty)
 	w.begin()
 	accounts := account.Client{Calls: w.services.Calls}
@@ -185,6 +184,7 @@ func TestKeptForAll(t *testing.T) {
 		}
 	}
 	there := w.open(all[0])
+	w.send(sample("gift"), all[1])
 	for range 2 {
 		if told, requests := w.sendAll(sample("gift")); told != len(all) || requests != 2 {
 			t.Errorf("%d requests notified %d of %d users", requests, told, len(all))

@@ -12,10 +12,7 @@ import (
 func (p *partition) pushed(key []byte, to grid.Audience, kind grid.Kind, body []byte) {
 	if kind == presence.KindStatusChange {
 		c, err := viewChange(body)
-		if c.Moved && !p.moved { // another node has seen the level first
-			p.move()
-		}
-		if err == nil && p.moved && isFromFormerSlot(key, &c) {
+		if err == nil && isFromFormerSlot(key, &c) {
 			return
 		}
 	}

@@ -30,10 +30,7 @@ func newCrowd(t testing.TB, players int) *crowd {
 
 func (c *crowd) Send([]uint64, []byte, grid.Audience, grid.Kind, []byte) { c.events++ }
 
-func (c *crowd) Read(_ grid.Slot, _ grid.Level, kind grid.Kind, body, out []byte) ([]byte, error) {
-	if kind == presence.KindStatusPending {
-		return pack.AppendBool(pack.AppendArray(out, 1), false), nil
-	}
+func (c *crowd) Read(_ grid.Slot, _ grid.Level, _ grid.Kind, body, out []byte) ([]byte, error) {
 	in := pack.NewCursor(body)
 	in.Array()
 	m := presence.Member{Session: 1, User: grid.ID(in.Bytes()[1:]), Status: "in level 1"}
@@ -105,7 +102,7 @@ func TestRecheckVisitsOnlyItsSlots(t *testing.T) {
 	inMoved := 0
 	for n := range players {
 		c.Follow(uint64(n), Users{userN(n)}, func([]byte, error) {})
-		if moved.Has(grid.SlotOf(grid.StatusKey(nil, userN(n)))) {
+		if moved.Has(grid.SlotOf(new(userN(n))[:])) {
 			inMoved++
 		}
 	}

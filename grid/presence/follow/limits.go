@@ -44,11 +44,6 @@ const (
 	rereadsMax = 256
 	// refreshPause is the interval at which stale users are read again.
 	refreshPause = 50 * time.Millisecond
-	// A follow request polls until pending status changes have arrived. The pause starts at
-	// pendingPause and doubles each time. No pause starts that would end after pendingWaitMax, so
-	// an overloaded cluster, whose replies are slow, is polled less often.
-	pendingPause   = 2 * time.Millisecond
-	pendingWaitMax = 600 * time.Millisecond
 
 	// Status events are rate limited per followed user. Each event adds to the user's debt:
 	// followerCost per follower, but at least eventCost. The debt drains in real time. While it

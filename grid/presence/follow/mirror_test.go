@@ -19,7 +19,7 @@ const slotBytesMax = 32 << 10
 
 // mirrorAll loads the mirror from other nodes.
 func (w *world) mirrorAll() {
-	w.level5, w.remote = true, true
+	w.remote = true
 	w.Mirror(slotBytesMax * grid.Slots)
 	w.converge()
 }
@@ -75,10 +75,10 @@ func TestFullSlotIsReadFromItsLeader(t *testing.T) {
 func TestChangeFromTheFormerSlotIsIgnored(t *testing.T) {
 	w, ann := newWorld(t), userN(0)
 	w.follow(1, ann)
-	w.stamp = 1000
+	w.stamp, w.formerSlot = 1000, true
 	w.set(ann, 1, "ghost")
 	late := w.pushes
-	w.pushes, w.stamp, w.level5 = nil, 10, true
+	w.pushes, w.stamp, w.formerSlot = nil, 10, false
 	w.set(ann, 1, "")
 	w.mirrorAll()
 	w.release(&late)
@@ -172,17 +172,4 @@ func (s *lastStatuses) Send(conns []uint64, _ []byte, _ grid.Audience, _ grid.Ki
 			s.t.Errorf("connection %d goes back from %q to %q", conn, was, status)
 		}
 	}
-}
-
-// At grid.StatusLevel, a cached user's status moves to another slot, whose losses then concern the user.
-func TestLossFollowsTheStatusToItsNewSlot(t *testing.T) {
-	w, ann := newWorld(t), userN(0)
-	w.follow(1, ann)
-	w.level5 = true
-	w.signal()
-	w.converge()
-	w.set(ann, 1, "a")
-	w.pushes = nil
-	w.Recheck(grid.SlotSetOf(grid.SlotOf(ann[:])))
-	w.converge()
 }

@@ -23,7 +23,6 @@ type partition struct {
 
 	// The remaining fields belong to run.
 	graph
-	moved   bool             // statuses are read from their users' slots; see grid.StatusLevel
 	shards  grid.ShardClient // nil until the first query
 	spare   inbox
 	now     int64 // start of run's current iteration, in µs
@@ -35,10 +34,8 @@ type partition struct {
 	flushPaidAt   int64 // when the debt for flushes ends, in µs; see queryCost
 	flushSet      bool  // the next flush is scheduled
 
-	queued   []*request          // follow requests that have not started, oldest first
-	checking map[uint64]*request // requests with KindStatusPending queries in flight
-	serial   uint64              // the latest key in checking
-	closed   []uint64            // closed connections whose follows have yet to end
+	queued []*request // follow requests that have not started, oldest first
+	closed []uint64   // closed connections whose follows have yet to end
 
 	waiting     map[userID]waiters // what waits for the reads in flight
 	rereads     int                // reads in flight that refresh a stale user
@@ -67,7 +64,7 @@ type inbox struct {
 
 func newPartition(s *shared) *partition {
 	return &partition{shared: s, wake: make(chan struct{}, 1), graph: newGraph(),
-		checking: map[uint64]*request{}, waiting: map[userID]waiters{}}
+		waiting: map[userID]waiters{}}
 }
 
 // addStats adds the sizes and counters as of run's latest iteration.
@@ -88,7 +85,6 @@ func (p *partition) postPush(key []byte, to grid.Audience, kind grid.Kind, body 
 	defer p.mu.Unlock()
 	if e := &p.mu.pushes; len(e.Bytes)+len(body) > InboxBytesMax {
 		p.mu.lost.Add(grid.SlotOfStream(key, true))
-		p.mu.lost.Add(grid.SlotOfStream(key, p.atLevel()))
 		p.mu.drops++
 	} else {
 		e.PushNodes(&grid.Turn{}, nil, key, kind, append(e.Begin(), body...))
@@ -146,9 +142,6 @@ func (p *partition) run(ctx context.Context) {
 // of other work.
 func (p *partition) turn() {
 	p.now = p.clock.Micros()
-	if !p.moved && p.atLevel() {
-		p.move()
-	}
 	p.handleInbox()
 	p.disconnectSome()
 	p.scanSome()
@@ -173,13 +166,6 @@ func (p *partition) turn() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.mu.stats = p.stats
-}
-
-// move switches to the users' slots. Their logical times cannot be compared with the cached ones,
-// so every status is read again.
-func (p *partition) move() {
-	p.moved = true
-	p.lost.Merge(grid.EverySlot())
 }
 
 func (p *partition) handleInbox() {

@@ -76,8 +76,6 @@ func (p *partition) answered(ref grid.Ref, reply []byte, err error) {
 	case ref.Kind == presence.KindStatuses:
 		p.loads--
 		p.mirror.Load().finishLoad(ref.Slot, reply, err)
-	case ref.Kind == presence.KindStatusPending:
-		p.checked(ref.Conn, int(ref.ID), reply)
 	case err != nil:
 		p.finishRead(i, err)
 	default:
@@ -99,7 +97,7 @@ func (p *partition) startRead(i userID) {
 	}
 	u.reading = true
 	u.stale = false
-	slot := grid.SlotOfStream(p.keyOf(i), p.moved)
+	slot := grid.SlotOfStream(p.keyOf(i), true)
 	p.bySlot.Put(i, slot)
 	if p.readMirror(i) {
 		p.finishRead(i, nil)
@@ -113,7 +111,7 @@ func (p *partition) startRead(i userID) {
 // readMirror caches a user's sessions from the mirror, and reports whether that was possible.
 func (p *partition) readMirror(i userID) bool {
 	m := p.mirror.Load()
-	if m == nil || !p.moved {
+	if m == nil {
 		return false
 	}
 	u := p.users.at(i)
@@ -261,5 +259,5 @@ func (p *partition) loadSome() (sent int) {
 }
 
 func (p *partition) canLoad() bool {
-	return p.moved && len(p.unloaded) > 0 && p.loads < p.share(loadsMax)
+	return len(p.unloaded) > 0 && p.loads < p.share(loadsMax)
 }

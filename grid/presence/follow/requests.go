@@ -2,32 +2,19 @@ package follow
 
 import (
 	"bytes"
-	"slices"
-	"time"
 
-	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/presence"
 )
 
-// request is a call of Follow that waits for the users' statuses.
-//
-// Below grid.StatusLevel, a connect or status update reaches the status stream slightly after it is
-// acknowledged. A request then polls the users' slots until no change is pending. It reads the
-// statuses that are not cached together with its first poll, and reads those that had a pending
-// change again after its last. At any level, a change that the reply misses, because its push is
-// still on its way, follows as an event.
+// request is a call of Follow that waits for the users' statuses. A change that the reply
+// misses, because its push is still on its way, follows as an event.
 type request struct {
-	conn    uint64
-	users   Users
-	done    func(reply []byte, err error)
-	pending []int // indexes of the users that had a pending change in this round
-	changed []int // the same for the first round; in the end, without those still pending
-	open    int   // unanswered queries of this round
-	round   int
-	began   int64 // start of the first round, in µs
-	cached  int   // users[:cached] are known to be in the cache
+	conn   uint64
+	users  Users
+	done   func(reply []byte, err error)
+	cached int // users[:cached] are known to be in the cache
 }
 
 var errReplySize = fault.New(fault.ResourceExhausted,
@@ -83,7 +70,7 @@ func (p *partition) isAbandoned(r *request) bool { return p.followers.find(r.con
 func (p *partition) awaited(r *request, n int) userID {
 	i := p.users.find(r.users[n])
 	u := p.users.at(i)
-	if (u.version == 0 || u.reading && slices.Contains(r.changed, n)) && !p.isAbandoned(r) {
+	if u.version == 0 && !p.isAbandoned(r) {
 		return i
 	}
 	return 0
@@ -95,76 +82,21 @@ func (p *partition) startSome() {
 		r := p.queued[0]
 		p.queued[0] = nil
 		p.queued = p.queued[1:]
-		r.began = p.now
-		p.check(r)
+		p.start(r)
 	}
 }
 
-// check starts a round of queries for pending changes. The first round covers all of the request's
-// users, and later rounds only the users that still had a pending change.
-func (p *partition) check(r *request) {
-	p.serial++
-	serial := p.serial
-	again := r.pending
-	p.checking[serial] = r
-	r.pending = nil
-	r.open = 1 // released by the final call below
-	ask := func(n int) {
-		r.open++
-		p.query = pack.AppendBytes(pack.AppendArray(p.query[:0], 1), r.users[n][:])
-		p.ask(grid.Ref{Conn: serial, ID: uint32(n), Kind: presence.KindStatusPending,
-			Slot: grid.SlotOf(r.users[n][:])})
-	}
-	switch {
-	case p.isAbandoned(r):
-	case r.round == 0:
-		for n := range r.users {
-			if !p.moved {
-				ask(n)
-			}
+// start reads the statuses of a request's users that are not cached.
+func (p *partition) start(r *request) {
+	if !p.isAbandoned(r) {
+		for _, id := range r.users {
 			// Stale users go ahead of the others. Any difference follows as an event.
-			i := p.users.find(r.users[n])
-			if u := p.users.at(i); i != 0 && (u.version == 0 || u.stale && !p.isThrottled(i)) {
+			i := p.users.find(id)
+			u := p.users.at(i)
+			mayRefresh := u.stale && !p.isThrottled(i)
+			if i != 0 && (u.version == 0 || mayRefresh) {
 				p.startRead(i)
 			}
-		}
-	default:
-		for _, n := range again {
-			ask(n)
-		}
-	}
-	p.checked(serial, 0, nil)
-}
-
-// checked records whether a request's n-th user has a pending status change. The reply is nil if
-// the query failed. It is not retried, since the follower will get any such change as an event.
-func (p *partition) checked(serial uint64, n int, reply []byte) {
-	r := p.checking[serial]
-	// A read that is in flight may predate the change, so wait for it to end as well.
-	if presence.IsPending(reply) ||
-		reply != nil && r.round > 0 && p.users.at(p.users.find(r.users[n])).reading {
-		r.pending = append(r.pending, n)
-	}
-	r.open--
-	if r.open > 0 {
-		return
-	}
-	delete(p.checking, serial)
-	if r.round == 0 {
-		r.changed = r.pending
-	}
-	pause := pendingPause << r.round
-	waited := time.Duration(p.now-r.began) * time.Microsecond
-	if len(r.pending) > 0 && waited+pause <= pendingWaitMax {
-		p.postAfter(pause, func() { p.check(r) })
-		r.round++
-		return
-	}
-	r.changed = slices.DeleteFunc(slices.Clone(r.changed),
-		func(n int) bool { return slices.Contains(r.pending, n) })
-	for _, n := range r.changed {
-		if i := p.users.find(r.users[n]); i != 0 && !p.isThrottled(i) && !p.isAbandoned(r) {
-			p.startRead(i)
 		}
 	}
 	p.post(func() { p.advance(r) }) // recent changes may still be in the inbox

@@ -34,7 +34,6 @@ type shared struct {
 	open    func(grid.Deliver) grid.ShardClient
 	gateway Gateway
 	clock   clock.Clock
-	atLevel func() bool            // reports whether grid.StatusLevel is active
 	mirror  atomic.Pointer[mirror] // nil on a single node
 	count   int                    // of the partitions
 }
@@ -50,8 +49,7 @@ func New(
 	moved func() bool,
 ) *Tracker {
 	partitions := striped.Count(loops)
-	t := &Tracker{shared: shared{open: open, gateway: g, clock: c, atLevel: moved,
-		count: partitions}}
+	t := &Tracker{shared: shared{open: open, gateway: g, clock: c, count: partitions}}
 	for range partitions {
 		t.partitions = append(t.partitions, newPartition(&t.shared))
 	}
@@ -132,7 +130,7 @@ func (t *Tracker) Recheck(slots *grid.SlotSet) {
 }
 
 // Mirror makes the Tracker keep all statuses, so that a follow asks no other node. Call it once
-// HandlePush receives the gateway's pushes. It takes effect at grid.StatusLevel.
+// HandlePush receives the gateway's pushes.
 //
 // An online player takes about 38 bytes, plus the status. Every slot has an equal share of
 // bytesMax. Follows of the users in a slot that exceeds it ask the slot's leader.

@@ -55,10 +55,10 @@ func TestFollowersConverge(t *testing.T) {
 			case 12:
 				if seed%2 == 0 {
 					take(&w.pushes)
-					w.Recheck(grid.SlotsWhere(func(s grid.Slot) bool { return !w.level5 || used[s] }))
+					w.Recheck(grid.SlotsWhere(func(s grid.Slot) bool { return used[s] }))
 				}
 			case 13:
-				w.remote, w.congested, w.pending = r.IntN(3) > 0, r.IntN(6) == 0, r.IntN(6) == 0
+				w.remote, w.congested = r.IntN(3) > 0, r.IntN(6) == 0
 			case 14:
 				w.tick()
 			default:
@@ -76,7 +76,7 @@ func TestFollowersConverge(t *testing.T) {
 			}
 		}
 		for _, p := range w.partitions {
-			if s := w.Stats(); s.Users+s.Followers+len(p.waiting)+len(p.checking)+len(p.due)+p.queries != 0 {
+			if s := w.Stats(); s.Users+s.Followers+len(p.waiting)+len(p.due)+p.queries != 0 {
 				t.Fatalf("seed %d: state remains after all followers have left: %+v", seed, s)
 			}
 		}
@@ -93,23 +93,6 @@ func TestChangeOvertakesFirstRead(t *testing.T) {
 	w.release(&w.pushes)
 	if w.release(&w.replies); w.views[1][ann][1] != "here" || w.lists != 1 {
 		t.Errorf("the follower sees %v after %d reads", w.views[1], w.lists)
-	}
-}
-
-// TestReplyAwaitsPendingChange checks that a follow waits for an acknowledged change, but not forever.
-func TestReplyAwaitsPendingChange(t *testing.T) {
-	w, ann := newWorld(t), userN(0)
-	w.pending = true
-	w.follow(1, ann)
-	w.set(ann, 1, "here")
-	w.pending = false
-	if w.tick(); w.views[1][ann][1] != "here" {
-		t.Errorf("the reply has %v", w.views[1])
-	}
-	w.pending = true
-	w.follow(2, ann)
-	if w.converge(); w.views[2][ann] == nil {
-		t.Error("the follow is never answered")
 	}
 }
 
@@ -137,7 +120,7 @@ func TestLostPushesAreMadeUp(t *testing.T) {
 	w.set(ann, 1, "a")
 	w.pushes = nil
 	var slots [512]byte // as released nodes encode it
-	slot := grid.SlotOf(grid.StatusKey(nil, ann))
+	slot := grid.SlotOf(ann[:])
 	slots[slot/8] = 1 << (slot % 8)
 	w.HandlePush(grid.StatusKey(nil, grid.ID{}), nil, presence.KindStatusesLost, slots[:])
 	w.converge()
@@ -319,55 +302,20 @@ func TestMessagesPerJoin(t *testing.T) {
 	}
 }
 
-// TestSlowReadIsRepeated checks that a read from before a pending change does not answer the follow.
-func TestSlowReadIsRepeated(t *testing.T) {
-	w, ann := newWorld(t), userN(0)
-	w.remote, w.pending = true, true
-	w.follow(1, ann)
-	read := w.replies[1]
-	w.replies = w.replies[:1]
-	w.set(ann, 1, "here")
-	w.pending, w.pushes = false, nil
-	for step := range 100 {
-		if step == 10 {
-			read()
-		}
-		w.release(&w.replies)
-		w.pass(time.Millisecond)
-	}
-	if w.views[1][ann][1] != "here" {
-		t.Errorf("the reply has %v", w.views[1])
-	}
-}
-
-// TestSlowClusterIsPolledLess checks that the wait for a pending change is limited in time, not in rounds.
-func TestSlowClusterIsPolledLess(t *testing.T) {
-	w := newWorld(t)
-	w.remote, w.pending = true, true
-	w.follow(1, userN(0))
-	sent := w.messages
-	w.pass(pendingWaitMax)
-	if w.converge(); w.messages != sent || w.views[1] == nil {
-		t.Errorf("%d messages after the first round's %d; the follower sees %v", w.messages, sent, w.views[1])
-	}
-}
-
 // TestClosedConnectionCausesNoQueries closes a connection at each stage of its follow request.
 func TestClosedConnectionCausesNoQueries(t *testing.T) {
-	for _, pending := range []bool{false, true} {
-		w, ann := newWorld(t), userN(0)
-		w.remote, w.pending = true, pending
-		w.Follow(1, Users{ann}, func([]byte, error) {})
-		w.Disconnect(1)
-		if w.run(); w.messages != 0 {
-			t.Errorf("a request that had not started sent %d messages", w.messages)
-		}
-		w.follow(2, ann)
-		w.Disconnect(2)
-		sent := w.messages
-		if w.converge(); sent == 0 || w.messages != sent || w.Stats().Users != 0 {
-			t.Errorf("pending %v: %d messages, %d before the close; %+v", pending, w.messages, sent, w.Stats())
-		}
+	w, ann := newWorld(t), userN(0)
+	w.remote = true
+	w.Follow(1, Users{ann}, func([]byte, error) {})
+	w.Disconnect(1)
+	if w.run(); w.messages != 0 {
+		t.Errorf("a request that had not started sent %d messages", w.messages)
+	}
+	w.follow(2, ann)
+	w.Disconnect(2)
+	sent := w.messages
+	if w.converge(); sent == 0 || w.messages != sent || w.Stats().Users != 0 {
+		t.Errorf("%d messages, %d before the close; %+v", w.messages, sent, w.Stats())
 	}
 }
 
@@ -424,7 +372,6 @@ func TestFollowRereadsStaleUser(t *testing.T) {
 	w.Recheck(grid.EverySlot())
 	w.run()
 	w.follow(0, last)
-	w.release(&w.replies) // nothing is pending
 	w.release(&w.replies)
 	if u := w.users.at(w.users.find(last)); u.stale || u.reading {
 		t.Errorf("the user is still stale: %+v", u)

@@ -27,8 +27,7 @@ type world struct {
 	streams           *presence.Streams
 	stamp, micros     int64
 	remote, congested bool
-	level5            bool
-	pending           bool // the reply to KindStatusPending
+	formerSlot        bool // changes come from the slots that had the statuses below grid.StatusLevel
 	timers            []timer
 	unsent            []func()           // replies to the queries that wait for Flush
 	nodes             map[grid.Slot]bool // the nodes that these queries go to
@@ -49,7 +48,7 @@ func newWorld(t testing.TB) *world { return newPartitionedWorld(t, 1) }
 func newPartitionedWorld(t testing.TB, partitions int) *world {
 	w := &world{t: t, streams: presence.New(), views: map[uint64]map[grid.ID]view{}, nodes: map[grid.Slot]bool{}}
 	open := func(deliver grid.Deliver) grid.ShardClient { return client{w, deliver} }
-	w.Tracker = New(open, w, partitions*striped.Cores, w, func() bool { return w.level5 })
+	w.Tracker = New(open, w, partitions*striped.Cores, w, nil)
 	w.partition = w.partitions[0]
 	return w
 }
@@ -76,9 +75,6 @@ func (w *world) AfterFunc(d time.Duration, f func()) clock.Timer {
 }
 
 func (w *world) answer(kind grid.Kind, body, out []byte) ([]byte, error) {
-	if kind == presence.KindStatusPending {
-		return pack.AppendBool(pack.AppendArray(out, 1), w.pending), nil
-	}
 	if kind == presence.KindStampedList {
 		w.lists, kind = w.lists+1, presence.KindList
 	}
@@ -141,7 +137,7 @@ func (w *world) set(user grid.ID, session grid.SessionID, status string) {
 	e := new(grid.Effects)
 	r := presence.EnterRequest{Key: grid.StatusKey(nil, user), Session: session, User: user, Origin: 1,
 		Status: []byte(status), HasStatus: true, Hidden: status == "", Names: grid.Names{Username: "a username"}}
-	turn := &grid.Turn{Slot: grid.SlotOfStream(r.Key, w.level5), Stamp: w.stamp, FeatureLevel: 3, Effects: e}
+	turn := &grid.Turn{Slot: grid.SlotOfStream(r.Key, !w.formerSlot), Stamp: w.stamp, FeatureLevel: 3, Effects: e}
 	body := r.Append(pack.AppendArray(nil, r.Fields()))
 	if _, err := w.streams.Apply(turn, presence.KindEnter, body, nil); err != nil {
 		w.t.Fatal(err)

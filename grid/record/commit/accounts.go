@@ -105,7 +105,7 @@ func (g *group) lookUp() (found bool) {
 	g.accounts.running, found = nil, true
 	for i, err := range l.errs {
 		switch fault.CodeOf(err) {
-		case fault.OK, fault.Unimplemented: // there are no accounts below feature level 2
+		case fault.OK:
 		case fault.NotFound:
 			g.accounts.results[users[i]] = fault.New(fault.NotFound, "user not found: %v", users[i])
 		default:

@@ -177,15 +177,12 @@ func (g *group) call(x *trackedTx, r *request, out []byte) (_ []byte, err error)
 	return r.op.Commit(x, g.now, r.body, out)
 }
 
-// appendError encodes a write's error in the form that every node of the cluster would store.
+// appendError encodes a write's error.
 func (g *group) appendError(out []byte, err error) []byte {
 	if failed := g.committer.options.Failed; failed != nil {
 		failed(err)
 	}
 	e := fault.Of(err)
-	if level := g.committer.options.FeatureLevel; level != nil {
-		e = e.AtLevel(level())
-	}
 	return e.Append(append(out, byte(e.Code)))
 }
 

@@ -11,12 +11,7 @@ import (
 // lane is a random prefix that spreads inserts over several key ranges. The time lets the Sweeper
 // scan only recent ids. A full scan would have to step over deleted rows, which CockroachDB keeps
 // for hours.
-const (
-	lanes = 8
-	// orderedLevel is the feature level from which all nodes write time-ordered command ids. Older
-	// releases write fully random ids.
-	orderedLevel = 3
-)
+const lanes = 8
 
 // firstID returns the lowest command id with the given lane (prefix byte) and creation time in Unix
 // microseconds.

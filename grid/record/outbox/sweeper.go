@@ -38,14 +38,14 @@ type Sweeper struct {
 	timer    clock.Timer
 
 	// The following times are in Unix microseconds.
-	orderedSince int64 // commands created after this time have time-ordered ids
-	swept        int64 // commands created before this time have been delivered
-	nextFull     int64
+	started  int64
+	swept    int64 // commands created before this time have been delivered
+	nextFull int64
 }
 
 // Start returns a Sweeper that runs until it is closed.
 func Start(s grid.Services, log *slog.Logger) *Sweeper {
-	w := &Sweeper{services: &s, log: log, orderedSince: s.Clock.Micros()}
+	w := &Sweeper{services: &s, log: log, started: s.Clock.Micros()}
 	w.running, w.stop = context.WithCancel(context.Background())
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -83,14 +83,11 @@ func (w *Sweeper) run() {
 }
 
 // sweep resends overdue commands. It normally scans only recently created ids. It scans the whole
-// table once per fullSweepEvery, and also as long as the table may hold commands from an older
-// release, whose ids are not ordered by time.
+// table once per fullSweepEvery, and also until the commands from before its start are delivered.
+// Below feature level 3, their ids were not ordered by time.
 func (w *Sweeper) sweep() (err error) {
 	now := w.services.Clock.Micros()
-	if !w.services.AtLevel(orderedLevel) {
-		w.orderedSince = now
-	}
-	if w.swept <= w.orderedSince || now >= w.nextFull {
+	if w.swept <= w.started || now >= w.nextFull {
 		if err = Sweep(w.running, w.services, w.log); err == nil {
 			w.nextFull = now + fullSweepEvery.Microseconds()
 		}

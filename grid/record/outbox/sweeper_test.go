@@ -49,27 +49,23 @@ func (s *lateSlots) Repeat(context.Context, grid.Slot, grid.Kind, []byte) ([]byt
 	return nil, nil
 }
 
-// TestSweeperSkipsDeletedRows checks that commands are delivered after a long outage without a full table scan. At
-// feature level 2 full scans are expected, because older nodes may write random ids.
+// TestSweeperSkipsDeletedRows checks that commands are delivered after a long outage without a full table scan.
 func TestSweeperSkipsDeletedRows(t *testing.T) {
-	for _, level := range []uint64{2, 3} {
-		synctest.Test(t, func(t *testing.T) {
-			store, err := memory.New(outbox.Table)
-			if err != nil {
-				t.Fatal(err)
-			}
-			var full atomic.Int64
-			to := &lateSlots{from: time.Now().Add(6 * time.Minute)}
-			s := grid.Services{Records: scanCounter{Store: store, full: &full}, Calls: to, Clock: clock.Real(),
-				FeatureLevel: func() uint64 { return level }}
-			defer outbox.Start(s, slog.New(slog.DiscardHandler)).Close()
-			time.Sleep(2 * time.Minute)
-			full.Store(0)
-			err = outbox.Update(t.Context(), &s, nil, func(tx *outbox.Tx) error { return tx.Send(nil, 7, nil) })
-			time.Sleep(5 * time.Minute)
-			if err != nil || to.arrived.Load() != 1 || (full.Load() == 0) != (level == 3) {
-				t.Errorf("level %d: %d arrived after %d full scans: %v", level, to.arrived.Load(), full.Load(), err)
-			}
-		})
-	}
+	synctest.Test(t, func(t *testing.T) {
+		store, err := memory.New(outbox.Table)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var full atomic.Int64
+		to := &lateSlots{from: time.Now().Add(6 * time.Minute)}
+		s := grid.Services{Records: scanCounter{Store: store, full: &full}, Calls: to, Clock: clock.Real()}
+		defer outbox.Start(s, slog.New(slog.DiscardHandler)).Close()
+		time.Sleep(2 * time.Minute)
+		full.Store(0)
+		err = outbox.Update(t.Context(), &s, nil, func(tx *outbox.Tx) error { return tx.Send(nil, 7, nil) })
+		time.Sleep(5 * time.Minute)
+		if err != nil || to.arrived.Load() != 1 || full.Load() != 0 {
+			t.Errorf("%d arrived after %d full scans: %v", to.arrived.Load(), full.Load(), err)
+		}
+	})
 }

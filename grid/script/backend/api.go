@@ -23,7 +23,6 @@ type Node struct {
 	Log      *slog.Logger
 	Now      func() time.Time // the time that scripts see; script tests can override it
 	Clock    clock.Clock      // the real clock, which script tests do not override
-	Level    func() uint64    // returns the cluster's active feature level
 	Social   signin.Providers // may be nil
 	Unranked nakama.Unranked
 	// GameLogins holds the login providers of the same version of the modules. It may be nil.

@@ -33,14 +33,9 @@ const ignoredSettings = "a module's settings for an existing leaderboard or tour
 const ignoredRanks = "a board's ranks stay as they are, although a module creates it with the " +
 	"opposite setting: to change them, use 'throng admin board ranks'"
 
-// DisableRanks turns a board's ranks off. During an upgrade it only warns, because modules that
-// call it must still load.
+// DisableRanks turns a board's ranks off.
 func (a *API) DisableRanks(ctx context.Context, board string) error {
-	if a.node.Level() >= leaderboard.EditLevel {
-		return run(ctx, a, leaderboard.SetRanks, &leaderboard.RanksRequest{Board: board})
-	}
-	a.node.Log.Warn("a module cannot disable ranks until the upgrade is finalised", "board", board)
-	return run(ctx, a, leaderboard.Info, &leaderboard.InfoRequest{Board: board})
+	return run(ctx, a, leaderboard.SetRanks, &leaderboard.RanksRequest{Board: board})
 }
 
 // CreateBoard creates a leaderboard or a tournament. As on Nakama, an existing one keeps its
@@ -48,7 +43,7 @@ func (a *API) DisableRanks(ctx context.Context, board string) error {
 func (a *API) CreateBoard(
 	ctx context.Context, r *leaderboard.CreateRequest, warn func(message string, attributes ...any),
 ) error {
-	r.Keep = leaderboard.NakamaKeep(r.Schedule, a.node.Clock.Micros()/1e6, a.node.Level())
+	r.Keep = leaderboard.NakamaKeep(r.Schedule, a.node.Clock.Micros()/1e6)
 	exists := a.createAndWait(ctx, r)
 	if fault.CodeOf(exists) != fault.AlreadyExists {
 		return exists

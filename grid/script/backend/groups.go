@@ -18,7 +18,7 @@ func (a *API) CreateGroup(
 ) (group.Group, error) {
 	a.Replayable(ctx).Random(r.ID[:])
 	reply, err := Do(ctx, a.Client, group.Create, r)
-	if err != nil || cmp.Or(creator, r.User) == r.User || a.node.Level() < group.CreatorLevel {
+	if err != nil || cmp.Or(creator, r.User) == r.User {
 		return reply.Group, err
 	}
 	reply.Group.Creator = creator

@@ -62,8 +62,7 @@ func (a *API) AuthenticateEmail(
 // withSignin runs f while other scripts continue.
 func (a *API) withSignin(ctx context.Context, f func(signin.Client) error) (err error) {
 	s := signin.Client{Providers: a.node.Social, Accounts: &account.Client{Calls: a.node.Calls},
-		Game: a.node.GameLogins, Level: a.node.Level(),
-		Context: func() context.Context { return ctx }}
+		Game: a.node.GameLogins, Context: func() context.Context { return ctx }}
 	a.vm.Wait(func() { err = f(s) })
 	return err
 }

@@ -172,9 +172,10 @@ func (l *Ranking) List(
 // withoutRanks clears the ranks of an unranked board's records that were found by their owner. As
 // on Nakama, a page from the top still numbers its records.
 func (l *Ranking) withoutRanks(records []leaderboard.Record) []leaderboard.Record {
-	hide := l.info.Unranked && l.api.node.Level() >= leaderboard.EditLevel // SetRanks is available
-	for i := 0; i < len(records) && hide; i++ {
-		records[i].Rank = 0
+	if l.info.Unranked {
+		for i := range records {
+			records[i].Rank = 0
+		}
 	}
 	return records
 }

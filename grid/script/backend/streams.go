@@ -206,8 +206,7 @@ func (a *API) eachVisible(ctx context.Context, s Stream, visit func(*presence.Me
 func (a *API) hiddenPage(
 	ctx context.Context, s Stream, after grid.SessionID, limit int,
 ) (presence.ListReply, error) {
-	if a.node.Level() < presence.ListHiddenLevel || s.Mode == alias.ModeNotifications ||
-		grid.StreamKind(s.key[0]) == grid.StreamStatus {
+	if s.Mode == alias.ModeNotifications || grid.StreamKind(s.key[0]) == grid.StreamStatus {
 		return presence.ListReply{}, nil
 	}
 	r := presence.ListRequest{Key: s.key, After: after, Limit: limit}

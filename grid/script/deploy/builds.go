@@ -1,7 +1,6 @@
 package deploy
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -69,7 +68,7 @@ func (n *Node) planJobs(ctx context.Context) {
 		plan.Include(new(builds[node].Jobs))
 	}
 	plan.Version = v.number
-	err := cmp.Or(plan.AtLevel(n.options.Cluster.Level()), plan.Set(ctx, n.calls))
+	err := plan.Set(ctx, n.calls)
 	if fault.CodeOf(err) == fault.InvalidArgument {
 		n.log.Error("the jobs of the Go module cannot be scheduled", "error", err)
 	}

@@ -3,7 +3,6 @@ package deploy_test
 import (
 	"context"
 	"fmt"
-	"io/fs"
 	"log/slog"
 	"maps"
 	"os"
@@ -13,7 +12,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"testing/fstest"
 	"testing/synctest"
 	"time"
 
@@ -25,7 +23,6 @@ import (
 	"github.com/thronggrid/throng/grid/index"
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/deploy"
-	"github.com/thronggrid/throng/grid/script/source"
 	"github.com/thronggrid/throng/grid/script/web"
 	"github.com/thronggrid/throng/js/jstest"
 	"github.com/thronggrid/throng/lua/luatest"
@@ -35,20 +32,18 @@ import (
 type cluster struct {
 	*testing.T
 	shards *slottest.Shards
-	newer  string // if set, the source of an extra module whose language needs feature level 3
 	web    web.Options
 	hosts  map[uint32]*authoritative.Host // if set, the nodes run matches
 	leader atomic.Uint32                  // the node that runs all matches
 
 	mu    sync.Mutex
 	known map[uint32]bool // whether each node is live, by node number
-	level uint64
 }
 
 // inCluster runs a test in simulated time.
 func inCluster(t *testing.T, test func(*cluster)) {
 	synctest.Test(t, func(t *testing.T) {
-		c := &cluster{T: t, shards: slottest.New(), known: map[uint32]bool{}, level: 2}
+		c := &cluster{T: t, shards: slottest.New(), known: map[uint32]bool{}}
 		c.shards.Tick(time.Now().UnixMicro())
 		t.Cleanup(func() { time.Sleep(time.Minute) }) // let remaining timers fire
 		test(c)
@@ -88,12 +83,6 @@ func (c *cluster) SingleNode() bool {
 	return len(c.known) == 1
 }
 
-func (c *cluster) Level() uint64 {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.level
-}
-
 func (c *cluster) set(change func()) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -114,7 +103,7 @@ func (c *cluster) try(number uint32, module string) (*node, error) {
 	}
 	c.set(func() { c.known[number] = true })
 	o := deploy.Options{Dir: n.dir, Cluster: n, Clock: clock.Real(),
-		Languages: append(slices.Concat(luatest.Languages, jstest.Languages), readNewer),
+		Languages: slices.Concat(luatest.Languages, jstest.Languages),
 		Scripts:   script.Options{Web: c.web, Log: slog.New(slog.NewTextHandler(&n.log, nil))}}
 	n.calls = c.shards.Client(func(s *grid.Services) {
 		o.Indexes = index.New(index.Options{Records: s.Records, Clock: s.Clock, Log: o.Scripts.Log})
@@ -141,9 +130,6 @@ func (c *cluster) start(number uint32, module string) *node {
 }
 
 func (n *node) write(module string) {
-	if n.newer != "" {
-		n.writeFile("main.new", n.newer)
-	}
 	if strings.HasPrefix(module, "import ") {
 		n.writeFile("main.ts", module)
 	} else {
@@ -212,7 +198,7 @@ func TestReload(t *testing.T) {
 }
 
 // TestStart checks which modules a starting node runs. A single node runs its own. In a cluster, the first node with
-// modules publishes them. Until an upgrade is finalised, each node runs its own.
+// modules publishes them.
 func TestStart(t *testing.T) {
 	inCluster(t, func(c *cluster) {
 		for _, text := range []string{"first", "second", "second", ""} {
@@ -228,16 +214,6 @@ func TestStart(t *testing.T) {
 		one, two := c.start(1, ""), c.start(2, says("late"))
 		c.pass(2)
 		c.allSay("late", one, two)
-	})
-	inCluster(t, func(c *cluster) {
-		c.level = 1
-		one, two := c.start(1, says("own")), c.start(2, "")
-		c.pass(2)
-		c.allSay("own", one)
-		c.allSay("", two)
-		c.set(func() { c.level = 2 })
-		c.pass(3)
-		c.allSay("own", one, two)
 	})
 }
 
@@ -306,39 +282,5 @@ func TestReloadWarns(t *testing.T) {
 				c.Errorf("want %q in %q and in the log:\n%s", want, s.Warnings, &n.log)
 			}
 		}
-	})
-}
-
-// readNewer is a language that needs feature level 3. Its only module is the Lua code in main.new.
-func readNewer(d script.Directory, _ source.Listing) (*script.Program, error) {
-	code, err := fs.ReadFile(d.FS, "main.new")
-	if err != nil {
-		return nil, nil
-	}
-	d.FS = fstest.MapFS{"new.lua": {Data: code}}
-	p, err := luatest.Languages[0](d, source.Listing{Lua: []string{"new.lua"}})
-	if err == nil {
-		p.Language, p.Since, p.Files = "Newer", 3, map[string][]byte{"main.new": code}
-	}
-	return p, err
-}
-
-// TestLanguageNeedsFeatureLevel checks that, before an upgrade is finalised, a node starts without the modules of a
-// newer language and refuses to deploy them.
-func TestLanguageNeedsFeatureLevel(t *testing.T) {
-	inCluster(t, func(c *cluster) {
-		c.newer = says("new")
-		n := c.start(1, "-- registers nothing")
-		const want = "Newer modules need feature level 3"
-		s, _ := n.Status(c.Context())
-		if err := n.Reload(c.Context()); strings.Count(fmt.Sprint(s.Warnings, err), want) != 2 {
-			c.Errorf("warnings: %q; reload: %v", s.Warnings, err)
-		}
-		c.allSay("", n)
-		c.set(func() { c.level = 3 })
-		if err := n.Reload(c.Context()); err != nil {
-			c.Fatal(err)
-		}
-		c.allSay("new", n)
 	})
 }

@@ -6,7 +6,6 @@
 // A single node activates the modules in its directory at startup. So does the first node of a
 // cluster that has modules. Every other node runs the cluster's version and ignores its own
 // directory. Reload replaces the modules on all nodes or on none; see package grid/script/module.
-// Until an upgrade is finalised the cluster cannot store modules, so each node runs its own.
 //
 // A Go module is compiled into the node, so it is part of every version (builds.go).
 //

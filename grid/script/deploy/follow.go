@@ -28,7 +28,7 @@ const (
 func (n *Node) follow(ctx context.Context) {
 	for ctx.Err() == nil {
 		next := pollEvery
-		if n.canStore() && n.look(ctx) {
+		if n.look(ctx) {
 			next = reloadPollEvery
 		}
 		timer := n.options.Clock.AfterFunc(next, n.pollNow)
@@ -56,7 +56,7 @@ func (n *Node) look(ctx context.Context) (reloads bool) {
 		return false
 	}
 	switch runs, tried := n.current.Load(), n.tried.Load(); {
-	// A server upgrade was just finalised, so the cluster can now store modules. Publish ours.
+	// The cluster has lost its modules, for example in a forced recovery. Publish ours.
 	case s.Version == 0 && runs != nil && runs.archive != nil:
 		err := n.publish(ctx, 0, runs)
 		if err != nil && n.since(n.refused) > time.Minute {
@@ -116,9 +116,7 @@ func (n *Node) report(ctx context.Context, s *module.Status) {
 	if tried.err != nil {
 		r.Reason = tried.err.Error()
 	}
-	if inUse := n.held.inUse(n.options.Clock.Micros()); n.modules.KeepsForMatches() {
-		r.InUse = inUse
-	}
+	r.InUse = n.held.inUse(n.options.Clock.Micros())
 	was := s.Of(r.Node)
 	sameState := was.Runs == r.Runs && was.Tried == r.Tried &&
 		(was.Reason == "") == (r.Reason == "")

@@ -156,12 +156,12 @@ func (n *Node) loadEarlier(ctx context.Context, code authoritative.Code) (*scrip
 // awaitArchive returns the files with a checksum, and their newest number. It waits while the
 // modules' slot is unavailable, because a match that has changed its code cannot go back.
 func (n *Node) awaitArchive(ctx context.Context, checksum string) (uint64, []byte, error) {
-	for n.canStore() {
+	for {
 		attempt, cancel := context.WithTimeout(ctx, transferMax)
 		number, archive, err := n.modules.Find(attempt, checksum)
 		cancel()
 		if fault.CodeOf(err) == fault.NotFound {
-			break
+			return 0, nil, errNoCode
 		}
 		if err == nil {
 			return number, archive, nil
@@ -170,7 +170,6 @@ func (n *Node) awaitArchive(ctx context.Context, checksum string) (uint64, []byt
 			return 0, nil, err
 		}
 	}
-	return 0, nil, errNoCode
 }
 
 // held tracks the runtimes of this node's matches. It is the only reference to an earlier version

@@ -19,7 +19,6 @@ var backend = grid.Caller{Server: true}
 // withMatches runs a test in a cluster whose node 1 leads all slots.
 func withMatches(t *testing.T, test func(*cluster)) {
 	inCluster(t, func(c *cluster) {
-		c.level = 7
 		c.hosts = map[uint32]*authoritative.Host{}
 		c.leader.Store(1)
 		test(c)
@@ -252,27 +251,25 @@ func TestEarlierVersionLoadsWithoutSideEffects(t *testing.T) {
 }
 
 func TestVersionsAreKeptForMatchesWithinALimit(t *testing.T) {
-	for level, kept := range map[uint64]int{6: module.KeptMax, 7: module.KeptMax + module.KeptForMatchesMax} {
-		withMatches(t, func(c *cluster) {
-			const last = module.KeptMax + module.KeptForMatchesMax + 2
-			c.shards.SetLevel(level)
-			one := c.start(1, named(0))
-			var ids []grid.ID
-			for i := range last {
-				ids = append(ids, one.create("main"))
-				one.reload(named(i + 1))
+	withMatches(t, func(c *cluster) {
+		const kept = module.KeptMax + module.KeptForMatchesMax
+		const last = kept + 2
+		one := c.start(1, named(0))
+		var ids []grid.ID
+		for i := range last {
+			ids = append(ids, one.create("main"))
+			one.reload(named(i + 1))
+		}
+		one.stop()
+		one = c.start(1, named(last))
+		for i, id := range ids {
+			want := i
+			if i < last-kept {
+				want = last
 			}
-			one.stop()
-			one = c.start(1, named(last))
-			for i, id := range ids {
-				want := i
-				if i < last-kept {
-					want = last
-				}
-				one.wantAnswer(id, "", fmt.Sprint(want))
-			}
-		})
-	}
+			one.wantAnswer(id, "", fmt.Sprint(want))
+		}
+	})
 }
 
 // TestVersionIsKeptOnlyWhileItHasMatches deploys by restarts, which leave the node no time to report its matches.

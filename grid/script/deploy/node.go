@@ -34,7 +34,6 @@ type Cluster interface {
 	Self() uint32
 	Live() []uint32   // the nodes known to be running or starting
 	SingleNode() bool // reports whether there are no other nodes, not even stopped ones
-	Level() uint64    // the active feature level
 }
 
 // Options configures New.
@@ -101,7 +100,6 @@ type directory struct {
 
 // New returns a Node without modules. Call Start before any other method.
 func New(o Options) *Node {
-	o.Scripts.Level = func() uint64 { return o.Cluster.Level() }
 	return &Node{options: o, log: o.Scripts.Log, engine: script.NewEngine(o.Scripts),
 		wake: make(chan struct{}, 1), jobs: jobs{running: make(chan struct{}, JobsMax)},
 		held:   held{matches: map[*script.Runtime]int{}, released: map[string]int64{}},
@@ -168,26 +166,23 @@ type transient struct{ error }
 // begin decides at startup whether to run the cluster's modules or the ones in script_dir, and
 // activates them.
 func (n *Node) begin(ctx context.Context) error {
-	own, wrong := n.read(false)
-	var status module.Status
+	own, wrong := n.read()
 	var theirs []byte
 	var rejected bool
-	if n.canStore() {
-		var err error
-		if status, err = n.status(ctx); err == nil && status.Version > 0 {
-			theirs, err = n.archive(ctx, status.Version)
-		}
-		if err == nil {
-			own, err = n.asStored(ctx, own)
-		}
-		if err == nil {
-			rejected, err = n.wasRolledBack(ctx, own)
-		}
-		if err != nil {
-			return transient{err}
-		}
-		n.held.inherit(status.Of(n.options.Cluster.Self()).InUse, n.options.Clock.Micros())
+	status, err := n.status(ctx)
+	if err == nil && status.Version > 0 {
+		theirs, err = n.archive(ctx, status.Version)
 	}
+	if err == nil {
+		own, err = n.asStored(ctx, own)
+	}
+	if err == nil {
+		rejected, err = n.wasRolledBack(ctx, own)
+	}
+	if err != nil {
+		return transient{err}
+	}
+	n.held.inherit(status.Of(n.options.Cluster.Self()).InUse, n.options.Clock.Micros())
 	same := wrong == nil && script.SameFiles(own, theirs)
 	if status.Version > 0 && (same || rejected || !n.options.Cluster.SingleNode()) {
 		if rejected && !same {
@@ -244,18 +239,13 @@ func (n *Node) othersRun(s *module.Status) bool {
 	})
 }
 
-// canStore reports whether the cluster's feature level supports storing modules.
-func (n *Node) canStore() bool { return n.options.Cluster.Level() >= module.Feature.Since }
-
 // publish makes v the cluster's active version and switches this node to it. The was argument is
 // the number of the version that v replaces.
 func (n *Node) publish(ctx context.Context, was uint64, v *version) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, transferMax)
 	defer cancel()
 	now := *v
-	if n.canStore() {
-		now.number, err = n.modules.Publish(ctx, was, v.archive, v.runtime.Plan())
-	}
+	now.number, err = n.modules.Publish(ctx, was, v.archive, v.runtime.Plan())
 	switch {
 	case fault.CodeOf(err) == fault.InvalidArgument:
 		return err
@@ -266,9 +256,8 @@ func (n *Node) publish(ctx context.Context, was uint64, v *version) (err error) 
 }
 
 // read compiles the modules in script_dir and returns them as an archive, or nil if script_dir is
-// not set. It logs warnings about skipped files. Modules are skipped if the cluster's feature level
-// is too low for their language. If complete is true, such modules cause an error instead.
-func (n *Node) read(complete bool) ([]byte, error) {
+// not set. It logs warnings about skipped files.
+func (n *Node) read() ([]byte, error) {
 	if n.options.Dir == "" {
 		return nil, nil
 	}
@@ -277,11 +266,7 @@ func (n *Node) read(complete bool) ([]byte, error) {
 		return nil, fmt.Errorf("read the modules: %w", err)
 	}
 	modules, err := n.options.Languages.Read(
-		script.Directory{FS: dir, Path: n.options.Dir, Entrypoint: n.options.Entrypoint,
-			Level: max(1, n.options.Cluster.Level())})
-	if err == nil && complete {
-		err = modules.CheckLevel()
-	}
+		script.Directory{FS: dir, Path: n.options.Dir, Entrypoint: n.options.Entrypoint})
 	if err != nil {
 		return nil, fmt.Errorf("read the modules in %s: %w", n.options.Dir, err)
 	}

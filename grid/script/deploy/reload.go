@@ -34,9 +34,6 @@ func (n *Node) Status(ctx context.Context) (Status, error) {
 			all.Warnings = slices.Concat(own.skipped, v.warnings)
 		}
 	}
-	if !n.canStore() {
-		return all, nil
-	}
 	s, err := n.status(ctx)
 	all.Version = s.Version
 	for _, node := range n.options.Cluster.Live() {
@@ -58,7 +55,7 @@ func (n *Node) Status(ctx context.Context) (Status, error) {
 // error normally means that all nodes keep their old modules. If the error's Unknown flag is set,
 // the new modules may be active.
 func (n *Node) Reload(ctx context.Context) error {
-	archive, err := n.read(true)
+	archive, err := n.read()
 	switch {
 	case err != nil:
 		return unchanged(fault.FailedPrecondition, err)
@@ -80,10 +77,6 @@ func (n *Node) deployFiles(ctx context.Context, archive []byte) error {
 
 // activate has every live node load an archive. If they all succeed, they all switch to it.
 func (n *Node) activate(ctx context.Context, archive []byte) error {
-	if !n.canStore() {
-		return fault.New(fault.FailedPrecondition, "modules can be reloaded once the upgrade is "+
-			"finalised: until then, restart each node")
-	}
 	// Continue even if the caller disconnects, so that the reload is not left half finished.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*answerMax+askMax)
 	defer cancel()

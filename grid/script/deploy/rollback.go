@@ -13,10 +13,6 @@ import (
 // all later versions as rolled back. If the number is 0, it takes the newest version with other
 // files that were never rolled back. It returns the chosen version.
 func (n *Node) Rollback(ctx context.Context, number uint64) (uint64, error) {
-	if !n.modules.KeepsVersions() {
-		return 0, fault.New(fault.FailedPrecondition, "earlier versions are kept only once the "+
-			"upgrade is finalised: deploy the earlier files, or see 'throng admin finalise'")
-	}
 	all, err := n.modules.Versions(ctx)
 	if err != nil {
 		return 0, err

@@ -13,11 +13,6 @@ import (
 	"github.com/thronggrid/throng/grid/script/module"
 )
 
-func (c *cluster) setLevel(level uint64) {
-	c.set(func() { c.level = level })
-	c.shards.SetLevel(level)
-}
-
 func (n *node) deploy(modules ...string) {
 	n.Helper()
 	for _, source := range modules {
@@ -43,7 +38,7 @@ func TestRollback(t *testing.T) {
 
 func testRollback(t *testing.T, level uint64) {
 	inCluster(t, func(c *cluster) {
-		c.setLevel(level)
+		c.shards.SetLevel(level)
 		n := c.start(1, says("1"))
 		for version := 2; version <= 15; version++ { // reloads of the same files displace nothing
 			n.write(says(fmt.Sprint(min(version, 7))))
@@ -70,7 +65,7 @@ func testRollback(t *testing.T, level uint64) {
 
 func TestRolledBackFilesStayMarked(t *testing.T) {
 	inCluster(t, func(c *cluster) {
-		c.setLevel(6)
+		c.shards.SetLevel(6)
 		n := c.start(1, says("good"))
 		n.deploy(says("bad"), says("bad"), says("worse"))
 		n.rollBack(1, 1)
@@ -102,17 +97,12 @@ func TestRolledBackFilesStayMarked(t *testing.T) {
 
 func TestVersionsAfterAnUpgrade(t *testing.T) {
 	inCluster(t, func(c *cluster) {
-		c.setLevel(4)
+		c.shards.SetLevel(4)
 		n := c.start(1, says("old"))
-		if _, err := n.Rollback(c.Context(), 0); err == nil || !strings.Contains(err.Error(), "finalise") {
-			c.Errorf("a rollback before the upgrade is finalised: %v", err)
-		}
-		for _, level := range []uint64{4, 6} {
-			c.setLevel(level)
-			all, err := module.Client{Calls: c.shards.Client()}.Versions(c.Context())
-			if err != nil || len(all) != 1 || all[0].Version != 1 {
-				c.Errorf("level %d lists %+v: %v", level, all, err)
-			}
+		c.shards.SetLevel(7)
+		all, err := module.Client{Calls: c.shards.Client()}.Versions(c.Context())
+		if err != nil || len(all) != 1 || all[0].Version != 1 {
+			c.Errorf("the versions are %+v: %v", all, err)
 		}
 		n.deploy(says("new"))
 		n.rollBack(0, 1)
@@ -146,7 +136,7 @@ func TestRollbackStopsJobs(t *testing.T) {
 			end, "say")`, coins)
 	}
 	inCluster(t, func(c *cluster) {
-		c.setLevel(6)
+		c.shards.SetLevel(6)
 		c.web.Transport = slowService{}
 		c.web.Hosts = []string{"service.test"}
 		one := c.start(1, pays(1))

@@ -12,7 +12,7 @@ import (
 // Rollbacks and matches know files by their archive's checksum, which would otherwise change when
 // another build of Throng compresses them differently.
 func (n *Node) asStored(ctx context.Context, archive []byte) ([]byte, error) {
-	if archive == nil || !n.canStore() {
+	if archive == nil {
 		return archive, nil
 	}
 	all, err := n.modules.History(ctx)

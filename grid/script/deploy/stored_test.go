@@ -36,7 +36,7 @@ func TestRolledBackFilesStayMarkedWithAnotherCompressor(t *testing.T) {
 	for _, level := range []uint64{5, 6} {
 		t.Run(fmt.Sprint("level ", level), func(t *testing.T) {
 			inCluster(t, func(c *cluster) {
-				c.setLevel(level)
+				c.shards.SetLevel(level)
 				n := c.start(1, says("good"))
 				n.uploadUncompressed(says("bad"))
 				bad := n.versions()[0].SHA256
@@ -59,7 +59,7 @@ func TestAnotherCompressorDeploysNothingAtAStart(t *testing.T) {
 	for _, level := range []uint64{4, 5, 6} {
 		t.Run(fmt.Sprint("level ", level), func(t *testing.T) {
 			inCluster(t, func(c *cluster) {
-				c.setLevel(level)
+				c.shards.SetLevel(level)
 				n := c.start(1, says("first"))
 				n.uploadUncompressed(says("second"))
 				n.stop()

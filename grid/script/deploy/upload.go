@@ -21,9 +21,6 @@ func (n *Node) Deploy(ctx context.Context, archive []byte) error {
 	if err != nil {
 		return unchanged(fault.InvalidArgument, err)
 	}
-	if err := modules.CheckLevel(); err != nil {
-		return unchanged(fault.FailedPrecondition, err)
-	}
 	if len(modules.Names()) == 0 { // a wrong path must not remove a game's code
 		return unchanged(fault.InvalidArgument, errors.New("the upload contains no modules"))
 	}
@@ -43,6 +40,5 @@ func (n *Node) readUpload(archive []byte) (*script.Modules, error) {
 		}
 		left -= f.UncompressedSize64
 	}
-	return n.options.Languages.Read(
-		script.Directory{FS: files, Packed: true, Level: max(1, n.options.Cluster.Level())})
+	return n.options.Languages.Read(script.Directory{FS: files, Packed: true})
 }

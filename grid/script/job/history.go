@@ -168,11 +168,7 @@ func (j *history) noteAnswer(what, key uint64, reply []byte, err error) {
 // records temporary errors.
 func (j *history) buffer(what, key uint64, reply []byte, err error) {
 	if err != nil {
-		e := fault.Of(err)
-		if !j.Calls.AtLevel(fault.ReasonLevel) { // an older node may replay the job
-			e = e.AtLevel(0)
-		}
-		reply = e.Append(nil)
+		reply = fault.Of(err).Append(nil)
 	}
 	j.full = j.full || len(j.fresh)+len(reply) > HistoryBytesMax
 	if j.full {

@@ -99,11 +99,15 @@ type Schedule struct{ Name, Cron string }
 // call Send.
 func (p *Plan) Send(t *grid.Turn) { t.Outbox.Send(home(), kindPlan, p.Append(nil)) }
 
-// PlanLevel is the feature level from which a node may call Plan.Set.
+// PlanLevel is the feature level from which the slot ignores the plan of an earlier version.
 const PlanLevel = 4
 
-// Set replaces the active plan, unless that is for a newer version of the modules.
+// Set replaces the active plan, unless that is for a newer version of the modules. It
+// normalizes the plan's cron expressions first.
 func (p *Plan) Set(ctx context.Context, calls grid.Calls) error {
+	for i := range p.Schedules {
+		p.Schedules[i].Cron = cron.Normalize(p.Schedules[i].Cron)
+	}
 	_, err := calls.Repeat(ctx, home(), kindPlan, p.Append(nil))
 	return err
 }

@@ -22,8 +22,8 @@ class ThrongMatch {
     this.nk = nk;
     this.state = state;
     this.players = new Map();
-    // The seats and timers are current only in a checkpoint. Earlier releases need tickedAt and failures.
-    this._ = { time: 0, seats: new Map(), timers: [], applicant: null, tickedAt: Date.now(), failures: new Map() };
+    // The seats and timers are current only in a checkpoint.
+    this._ = { time: 0, seats: new Map(), timers: [], applicant: null };
   }
 
   get code() {

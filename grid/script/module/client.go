@@ -8,7 +8,6 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
-	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/script/job"
 )
@@ -49,10 +48,6 @@ func (c Client) upload(ctx context.Context, archive []byte) (s stageCommand, _ e
 		sum := sha256.Sum256(part)
 		body := appendUploadCommand(nil, uploadCommand{string(sum[:]), string(part)})
 		_, err := c.Calls.Repeat(ctx, home(), kindUpload, body)
-		if fault.CodeOf(err) == fault.Unimplemented {
-			err = fault.New(fault.InvalidArgument, "%s until the upgrade is finalised",
-				errTooLarge(len(archive), PartBytesMax).Message)
-		}
 		if err != nil {
 			return s, err
 		}

@@ -16,19 +16,16 @@ func TestLargeArchives(t *testing.T) {
 	for i := range data {
 		data[i] = byte(i % 251)
 	}
-	for level, limit := range map[uint64]int{2: module.PartBytesMax, 3: module.ArchiveBytesMax} {
-		shards := slottest.New()
-		shards.SetLevel(level)
-		c := module.Client{Calls: shards.Client()}
-		if _, err := c.Stage(t.Context(), data[:limit+1]); fault.CodeOf(err) != fault.InvalidArgument {
-			t.Errorf("level %d, too large: %v", level, err)
-		}
-		active, publishErr := c.Publish(t.Context(), 0, data[:limit], new(job.Plan))
-		staged, stageErr := c.Stage(t.Context(), data[7:limit])
-		for version, want := range map[uint64][]byte{active: data[:limit], staged: data[7:limit]} {
-			if got, err := c.Archive(t.Context(), version); !bytes.Equal(got, want) {
-				t.Errorf("level %d: got %d bytes: %v", level, len(got), errors.Join(publishErr, stageErr, err))
-			}
+	const limit = module.ArchiveBytesMax
+	c := module.Client{Calls: slottest.New().Client()}
+	if _, err := c.Stage(t.Context(), data[:limit+1]); fault.CodeOf(err) != fault.InvalidArgument {
+		t.Errorf("too large: %v", err)
+	}
+	active, publishErr := c.Publish(t.Context(), 0, data[:limit], new(job.Plan))
+	staged, stageErr := c.Stage(t.Context(), data[7:limit])
+	for version, want := range map[uint64][]byte{active: data[:limit], staged: data[7:limit]} {
+		if got, err := c.Archive(t.Context(), version); !bytes.Equal(got, want) {
+			t.Errorf("got %d bytes: %v", len(got), errors.Join(publishErr, stageErr, err))
 		}
 	}
 }

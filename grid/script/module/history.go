@@ -129,9 +129,6 @@ func (s *Modules) decodeHistory(d *pack.Decoder, count uint64) (err error) {
 	return nil
 }
 
-// KeepsVersions reports whether the cluster's feature level keeps earlier versions.
-func (c Client) KeepsVersions() bool { return call.AtLevel(c.Calls, historyLevel) }
-
 // History returns the log of deploys. It is empty until the first deploy at feature level 5.
 func (c Client) History(ctx context.Context) (Log, error) {
 	r, err := c.history(ctx)
@@ -139,9 +136,6 @@ func (c Client) History(ctx context.Context) (Log, error) {
 }
 
 func (c Client) history(ctx context.Context) (historyReply, error) {
-	if !c.KeepsVersions() {
-		return historyReply{}, nil
-	}
 	return call.Reply[historyReply](
 		c.Calls.Query(ctx, home(), kindHistory, pack.AppendArray(nil, 0)))
 }

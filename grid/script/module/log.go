@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
@@ -139,9 +138,6 @@ func (c Client) Versions(ctx context.Context) (Log, error) {
 	all, err := c.History(ctx)
 	if err != nil || len(all) > 0 {
 		return all, err
-	}
-	if !call.AtLevel(c.Calls, Feature.Since) { // released level: stored modules
-		return nil, nil
 	}
 	status, err := c.Status(ctx)
 	if err != nil || status.Version == 0 {

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 )
 
@@ -14,9 +13,6 @@ const KeptForMatchesMax = 10
 
 // matchesLevel is the feature level from which versions are kept for their matches.
 const matchesLevel = 7
-
-// KeepsForMatches reports whether the cluster's feature level supports Report.InUse.
-func (c Client) KeepsForMatches() bool { return call.AtLevel(c.Calls, matchesLevel) }
 
 // trimHistory returns the entries of a history that remain: the active version, the KeptMax before
 // it, and the newest KeptForMatchesMax others that have matches.

@@ -16,7 +16,7 @@ import (
 // The limits of this feature.
 const (
 	ArchiveBytesMax = partsMax * PartBytesMax // the files of all modules, compressed
-	PartBytesMax    = 960 << 10               // the compressed modules below feature level 3
+	PartBytesMax    = 960 << 10               // one part of an archive; see parts.go
 
 	ReasonBytesMax = 2 << 10     // the error text in a node's report
 	StagedMax      = time.Minute // how long a staged version waits for its commit
