@@ -81,7 +81,8 @@ func (s *Services) LimitOr(b Bound, unset int) int {
 	return cmp.Or(s.Limits().Of(b), unset)
 }
 
-// AtLevel reports whether a feature level is active, which means that every node supports it. If
+// AtLevel reports whether a feature level is active, which means that every node supports it. Only
+// the open level needs this check, because a node serves at no level below the last release's. If
 // s.FeatureLevel is nil, as in tests, AtLevel always returns true. Apply must use Turn.FeatureLevel
 // instead, which can lag behind for a moment after an upgrade is finalised.
 func (s *Services) AtLevel(level uint64) bool {
@@ -130,10 +131,17 @@ func (s *Services) AwaitGifts(ctx context.Context, c *Caller) {
 
 // Matches gives access to authoritative matches running on any node. See package authoritative.
 type Matches interface {
+	// Offer returns the number of seats in a match of a handler, and whether players may ask for
+	// one. It returns 0 if there is no such handler.
+	Offer(module string) (seats int, isOffered bool)
+	// PlayersNode returns the node of the players for which ctx makes a request, or 0.
+	PlayersNode(ctx context.Context) uint32
 	// Place returns an id for a new match, chosen so that it runs on a lightly loaded node.
-	Place(ctx context.Context) ID
+	Place(ctx context.Context, module string) ID
 	// Ask sends a message to the node that runs the match and returns its reply.
 	Ask(ctx context.Context, match ID, message []byte) ([]byte, error)
+	// Stop ends a match for an operator, and returns once the end is stored.
+	Stop(ctx context.Context, match ID) error
 }
 
 // Gateways sends pushes to clients connected to any node. Package shard/forward implements it. Its
@@ -162,4 +170,8 @@ type Calls interface {
 	// Compute runs a CPU- or memory-intensive function, limiting how many run at once on the node.
 	// If the queue is full or ctx is done first, Compute skips the function and returns false.
 	Compute(ctx context.Context, run func()) (ran bool)
+	// AtLevel is like Services.AtLevel.
+	AtLevel(level uint64) bool
+	// Seen calls Services.Seen, if it is set.
+	Seen(guest ID)
 }

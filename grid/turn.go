@@ -75,17 +75,13 @@ type Users interface {
 	Names(user ID) Names
 	// Shadowed reports whether a user in this slot is shadow-banned.
 	Shadowed(user ID) bool
+	// MutedUntil returns when the mute of a user in this slot ends, in Unix microseconds, or 0.
+	MutedUntil(user ID) int64
+	// Seen records that a user in this slot has played today.
+	Seen(t *Turn, user ID)
 	// EndLogins revokes all of a user's logins made before the given logical time. The caller must
 	// call Turn.AccountChanged.
 	EndLogins(user ID, before int64)
-}
-
-// MutedUntil returns when the mute of a user in this slot ends, in Unix microseconds, or 0.
-func MutedUntil(users Users, user ID) int64 {
-	if mutes, is := users.(interface{ MutedUntil(ID) int64 }); is {
-		return mutes.MutedUntil(user)
-	}
-	return 0
 }
 
 // Ending is the reason for ending all of a user's sessions.

@@ -184,6 +184,8 @@ func (c called) Names(user grid.ID) grid.Names { return c[user] }
 func (called) Accepts(grid.ID, grid.Grant) bool { return true }
 func (called) Shadowed(grid.ID) bool            { return false }
 func (called) EndLogins(grid.ID, int64)         {}
+func (called) MutedUntil(grid.ID) int64         { return 0 }
+func (called) Seen(*grid.Turn, grid.ID)         {}
 
 type fakeMessage struct {
 	to   grid.Slot

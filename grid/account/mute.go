@@ -57,7 +57,7 @@ func (a *Accounts) storeMute(t *grid.Turn, x *Account, reason string, until int6
 	t.Sessions.Renamed(t, x.User) // also propagates the mute to the user's gateways
 }
 
-// MutedUntil returns when the user's mute ends, or 0. See grid.MutedUntil.
+// MutedUntil returns when the user's mute ends, or 0. It implements grid.Users.
 func (a *Accounts) MutedUntil(user grid.ID) int64 {
 	row, _ := a.users.get(string(user[:]))
 	in := pack.NewCursor(unsafe.Slice(unsafe.StringData(row), len(row)))

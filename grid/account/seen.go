@@ -117,7 +117,7 @@ func (c *Client) played(ctx context.Context, x *Account) error {
 		return c.use(ctx, x.User)
 	}
 	if x.isGuest() {
-		call.Seen(c.Calls, x.User)
+		c.Calls.Seen(x.User)
 	}
 	return nil
 }

@@ -89,14 +89,14 @@ func TestLostReplyDoesNotReviveAMatch(t *testing.T) {
 	inWorld(t, func(w *world) {
 		ended := make(chan struct{})
 		w.hosts[1].Connect(&lostStart{Calls: w.calls, applies: true, meanwhile: func() { <-ended }})
-		id := w.hosts[2].Place(w.Context())
+		id := w.hosts[2].Place(w.Context(), "saved")
 		go func() { _, _ = w.hosts[2].Ask(w.Context(), id, authoritative.CreateMessage(id, "saved")) }()
 		synctest.Wait()
 
 		w.dead.Store(1)
 		w.lead(2)
 		time.Sleep(time.Second)
-		slottest.Must(w.T, authoritative.Stop(w.Context(), w.hosts[2], id))
+		slottest.Must(w.T, w.hosts[2].Stop(w.Context(), id))
 
 		w.dead.Store(0)
 		close(ended)

@@ -17,13 +17,8 @@ var errTerminated = fmt.Errorf("the node is stopping: %w", ErrOver)
 var errStopped = fmt.Errorf("an operator has ended the match: %w", ErrOver)
 
 // Stop ends a match for an operator, after calling its handler's Terminate. It returns once the
-// end is stored, so that no crash can bring the match back.
-func Stop(ctx context.Context, hosts grid.Matches, id grid.ID) error {
-	hosted, is := hosts.(interface{ local() *Host })
-	if !is {
-		return errNoHosts
-	}
-	h := hosted.local()
+// end is stored, so that no crash can bring the match back. It implements grid.Matches.
+func (h *Host) Stop(ctx context.Context, id grid.ID) error {
 	for asked := false; ; asked = true {
 		_, err := call.Do(ctx, h.slots(), grid.Caller{Server: true}, Get, &GetRequest{id})
 		if asked && fault.CodeOf(err) == fault.NotFound {
@@ -173,3 +168,6 @@ func (h *Host) disconnect(all []Player) {
 		h.Log.Warn("cannot disconnect the players of a failed match", "error", err)
 	}
 }
+
+// Stop calls hosts.Stop.
+func Stop(ctx context.Context, hosts grid.Matches, id grid.ID) error { return hosts.Stop(ctx, id) }

@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/fault"
 )
 
@@ -12,10 +11,10 @@ func TestOperatorStopsAMatch(t *testing.T) {
 	inWorld(t, func(w *world) {
 		id := w.create("saved")
 		ann := w.resumablePlayer("ann", id)
-		if err := authoritative.Stop(w.Context(), w.hosts[2], id); err != nil {
+		if err := w.hosts[2].Stop(w.Context(), id); err != nil {
 			w.Fatal(err)
 		}
-		if err := authoritative.Stop(w.Context(), w.hosts[2], id); fault.CodeOf(err) != fault.NotFound {
+		if err := w.hosts[2].Stop(w.Context(), id); fault.CodeOf(err) != fault.NotFound {
 			w.Errorf("the match still exists after Stop has returned: %v", err)
 		}
 		if told := w.told.take(); strings.Count(told, "terminate") != 1 {

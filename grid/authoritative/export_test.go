@@ -8,7 +8,7 @@ import (
 
 // PlayWith serves a PlayRequest with the given services.
 func PlayWith(ctx context.Context, s grid.Services, c *grid.Caller, r *PlayRequest) (PlayReply, error) {
-	return gateway{s}.play(ctx, c, r)
+	return newGateway(s).play(ctx, c, r)
 }
 
 const KindStart = kindStart

@@ -79,7 +79,7 @@ var Feature = grid.Feature{
 	Since:  2,
 	Lacks:  unknownCommandPrefix,
 	Ops: func(s grid.Services) []grid.Op {
-		g := gateway{s}
+		g := newGateway(s)
 		return []grid.Op{
 			Create.ServedBy(readCreate, g.create, appendCreateReply),
 			Join.ServedBy(readJoin, g.join, appendJoinReply),

@@ -3,9 +3,12 @@ package authoritative
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/rate"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/friend"
 	"github.com/thronggrid/throng/grid/match"
@@ -14,7 +17,21 @@ import (
 )
 
 // gateway serves requests on the caller's node by forwarding them to the match's host.
-type gateway struct{ grid.Services }
+type gateway struct {
+	grid.Services
+	creations     *rate.Buckets // limits the matches that each user creates through Play
+	creationLimit *rate.Limit
+}
+
+func newGateway(s grid.Services) gateway {
+	return gateway{Services: s, creations: new(rate.Buckets),
+		creationLimit: new(rate.Every(createInterval, createBurstMax, ""))}
+}
+
+// pause sleeps for d, and reports whether the caller may retry.
+func (g gateway) pause(ctx context.Context, d time.Duration) bool {
+	return g.Clock != nil && clock.Sleep(ctx, g.Clock, d) == nil && ctx.Err() == nil
+}
 
 var (
 	errNoHosts  = fault.New(fault.FailedPrecondition, "authoritative matches are not enabled")
@@ -31,7 +48,7 @@ func (g gateway) create(
 		return CreateReply{}, err
 	}
 	for {
-		id := g.Matches.Place(context.WithValue(ctx, moduleKey{}, r.Module))
+		id := g.Matches.Place(ctx, r.Module)
 		_, err := g.Matches.Ask(ctx, id, r.Append(newMessage(askCreate, id, r.Fields())))
 		needsNewID := errors.Is(err, errStartLost)
 		if !needsNewID || ctx.Err() != nil {
@@ -118,14 +135,13 @@ func (g gateway) awaitJoin(ctx context.Context, c *grid.Caller, id grid.ID) erro
 func (g gateway) awaitEnding(ctx context.Context, c *grid.Caller, id grid.ID) error {
 	ctx, cancel := context.WithTimeout(ctx, seatHeldMax)
 	defer cancel()
-	hosted, is := g.Matches.(interface{ local() *Host })
 	r := &session.EndingRequest{Key: string(match.Key(id)), Session: c.Session}
 	for {
 		why, err := call.Do(ctx, g.Calls, *c, session.GetEnding, r)
 		if err == nil {
 			return &fault.Error{Code: why.Code, Reason: why.Reason, Message: why.Message}
 		}
-		if !is || !hosted.local().pause(ctx, retryDelay) {
+		if !g.pause(ctx, retryDelay) {
 			return err
 		}
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/meter"
-	"github.com/thronggrid/throng/grid/core/rate"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/presence"
 )
@@ -68,9 +67,6 @@ type Host struct {
 	phases phases
 	pins   [grid.Slots]pins
 
-	creations     rate.Buckets // limits the matches that each user creates
-	creationLimit rate.Limit
-
 	// load is the estimated time, in µs per second, that this node spends running matches.
 	load                                  atomic.Int64
 	ticks, slow, dropped, resumed, failed atomic.Uint64
@@ -95,7 +91,6 @@ var _ grid.Matches = (*Host)(nil)
 func NewHost(o Options) *Host {
 	o.InputsMax = cmp.Or(o.InputsMax, InputsPerPlayerMax)
 	h := &Host{Options: o, rescan: make(chan struct{}, 1), bySlot: map[grid.Slot][]*loop{}}
-	h.creationLimit = rate.Every(createInterval, createBurstMax, "")
 	h.ctx, h.cancel = context.WithCancel(context.Background())
 	return h
 }

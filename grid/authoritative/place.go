@@ -28,9 +28,6 @@ const (
 	placesDrawn = 128
 )
 
-// moduleKey is the context key under which Place finds the name of the match's handler.
-type moduleKey struct{}
-
 // place is a possible id of a new match.
 type place struct {
 	id   grid.ID
@@ -43,13 +40,13 @@ type place struct {
 // It compares two nodes: the players' node if that is known, and otherwise a random one, with
 // another random one. That balances almost as well as comparing all nodes, and concurrent callers
 // do not all pick the same node.
-func (h *Host) Place(ctx context.Context) grid.ID {
-	near := h.playersNode(ctx)
-	first := h.findPlace(ctx, func(node uint32) bool { return near == 0 || node == near })
+func (h *Host) Place(ctx context.Context, module string) grid.ID {
+	near := h.PlayersNode(ctx)
+	first := h.findPlace(ctx, module, func(node uint32) bool { return near == 0 || node == near })
 	if first.load <= spareLoad && first.node == near {
 		return first.id
 	}
-	second := h.findPlace(ctx, func(node uint32) bool { return node != first.node })
+	second := h.findPlace(ctx, module, func(node uint32) bool { return node != first.node })
 	limit := second.load
 	if first.node == near && second.load < loadAvoided {
 		limit += second.load/busierShare + spareLoad
@@ -60,8 +57,9 @@ func (h *Host) Place(ctx context.Context) grid.ID {
 	return second.id
 }
 
-// playersNode returns the node of the players for which ctx makes a request, or 0.
-func (h *Host) playersNode(ctx context.Context) uint32 {
+// PlayersNode returns the node of the players for which ctx makes a request, or 0. It
+// implements grid.Matches.
+func (h *Host) PlayersNode(ctx context.Context) uint32 {
 	if node := match.PlayersNode(ctx); node != 0 {
 		return node
 	}
@@ -72,8 +70,9 @@ func (h *Host) playersNode(ctx context.Context) uint32 {
 }
 
 // findPlace returns the first acceptable place on one of the wanted nodes, or else the least bad.
-func (h *Host) findPlace(ctx context.Context, isWanted func(node uint32) bool) place {
-	module, _ := ctx.Value(moduleKey{}).(string)
+func (h *Host) findPlace(
+	ctx context.Context, module string, isWanted func(node uint32) bool,
+) place {
 	best := place{load: loadUnable}
 	unfit := map[uint32]bool{}
 	for i := 0; i < placesDrawn && best.load >= loadAvoided; i++ {

@@ -95,7 +95,6 @@ const (
 // seeker is a PlayRequest in progress.
 type seeker struct {
 	gateway
-	host    *Host
 	request lobby.Request
 	create  CreateRequest
 	creator rate.Key // the player who is charged for a new match
@@ -136,43 +135,49 @@ func (g gateway) play(ctx context.Context, c *grid.Caller, r *PlayRequest) (Play
 	return PlayReply{id, code}, nil
 }
 
-// local lets play reach the parts of a Host that grid.Matches, a released interface, does not have.
-func (h *Host) local() *Host { return h }
+// Offer implements grid.Matches.
+func (h *Host) Offer(module string) (seats int, isOffered bool) {
+	if h.Rules == nil {
+		return 0, false
+	}
+	rules, found := h.Rules(module)
+	if !found {
+		return 0, false
+	}
+	return rules.size(), rules.Offered
+}
 
 // newSeeker checks a request.
 func (g gateway) newSeeker(ctx context.Context, c *grid.Caller, r *PlayRequest) (*seeker, error) {
-	hosted, is := g.Matches.(interface{ local() *Host })
-	if !is || hosted.local().Rules == nil {
+	if g.Matches == nil {
 		return nil, errNoHosts
 	}
-	host := hosted.local()
 	key, err := lobby.Key(r.Module, r.Code)
 	err = cmp.Or(err, c.Limits.CheckData(len(r.Params)))
 	if err != nil {
 		return nil, err
 	}
-	rules, found := host.Rules(r.Module)
-	isAllowed := rules.Offered || c.Server
-	if !found || !isAllowed {
+	seats, isOffered := g.Matches.Offer(r.Module)
+	isAllowed := isOffered || c.Server
+	if seats == 0 || !isAllowed {
 		return nil, fault.New(fault.NotFound, "the game offers no match named %q", r.Module)
 	}
 	users, err := g.usersOf(ctx, c, r)
 	if err != nil {
 		return nil, err
 	}
-	if len(users) > rules.size() {
+	if len(users) > seats {
 		return nil, fault.New(fault.InvalidArgument, "%d players do not fit into a match for %d",
-			len(users), rules.size())
+			len(users), seats)
 	}
 	creator := c.User
 	if c.Server {
 		creator = users[0]
 	}
-	s := &seeker{gateway: g, host: host, creator: rate.Key(creator),
+	s := &seeker{gateway: g, creator: rate.Key(creator),
 		request: lobby.Request{Lobby: key, Users: users, Skip: []grid.ID{r.Except},
-			Size: rules.size()},
+			Size: seats, Node: g.Matches.PlayersNode(ctx)},
 		create: CreateRequest{Module: r.Module, Params: cmp.Or(r.Params, "{}")}}
-	s.request.Node = host.playersNode(ctx)
 	s.chooseApplicant(ctx, c, r)
 	return s, s.chooseCreation(r)
 }
@@ -319,14 +324,14 @@ func (s *seeker) assignNew(ctx context.Context) (lobby.Assignment, error) {
 		return lobby.Assignment{}, err
 	}
 	r := s.request
-	r.Candidate = s.Matches.Place(context.WithValue(ctx, moduleKey{}, s.create.Module))
+	r.Candidate = s.Matches.Place(ctx, s.create.Module)
 	a, err := lobby.Assign(ctx, s.Calls, r)
 	choseAnother := err == nil && a.Match != r.Candidate
 	exists := choseAnother || errors.Is(err, lobby.ErrFull)
 	if !exists {
 		return a, err
 	}
-	s.host.creations.Refund(s.creator, &s.host.creationLimit)
+	s.creations.Refund(s.creator, s.creationLimit)
 	if s.creates != createAlways {
 		return a, err
 	}
@@ -346,15 +351,15 @@ func (s *seeker) askLobby(ctx context.Context, r lobby.Request) (lobby.Assignmen
 		if !refused || try == retries {
 			return a, err
 		}
-		if !s.host.pause(ctx, retryDelay<<try) {
+		if !s.pause(ctx, retryDelay<<try) {
 			return a, err
 		}
 	}
 }
 
 func (s *seeker) admitCreation() error {
-	now := cmp.Or(s.Clock, s.host.Clock).Micros() * int64(time.Microsecond)
-	err := s.host.creations.Take(s.creator, &s.host.creationLimit, now)
+	now := s.Clock.Micros() * int64(time.Microsecond)
+	err := s.creations.Take(s.creator, s.creationLimit, now)
 	if err == nil {
 		return nil
 	}
@@ -374,7 +379,7 @@ func (s *seeker) confirm(ctx context.Context, a lobby.Assignment) error {
 	if err := s.checkBlocks(ctx, a); err != nil {
 		return err
 	}
-	_, err := s.host.Ask(ctx, a.Match, s.seatsMessage(a.Match))
+	_, err := s.Matches.Ask(ctx, a.Match, s.seatsMessage(a.Match))
 	if fault.CodeOf(err) == fault.NotFound {
 		return errEnded
 	}
@@ -417,7 +422,7 @@ func (s *seeker) start(ctx context.Context, a lobby.Assignment) error {
 		return lobby.ErrFull
 	}
 	message := s.create.Append(newMessage(askCreateIn, a.Match, s.create.Fields()+1))
-	_, err := s.host.Ask(ctx, a.Match, pack.AppendString(message, s.request.Lobby))
+	_, err := s.Matches.Ask(ctx, a.Match, pack.AppendString(message, s.request.Lobby))
 	// errNotFound means that the match has ended before its first report.
 	if errors.Is(err, errNotFound) || errors.Is(err, errStartLost) {
 		return errEnded

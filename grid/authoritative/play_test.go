@@ -11,6 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/lobby"
 	"github.com/thronggrid/throng/grid/match"
@@ -399,7 +400,7 @@ func (r repeatedCodes) Random(b []byte) {
 
 func TestNewCodeIsUnused(t *testing.T) {
 	inWorld(t, func(w *world) {
-		s := grid.Services{Matches: w.hosts[2], Calls: repeatedCodes{w.calls, new(int)}}
+		s := grid.Services{Matches: w.hosts[2], Calls: repeatedCodes{w.calls, new(int)}, Clock: clock.Real()}
 		seen := map[string]bool{}
 		for i := range 3 {
 			c := w.guest(fmt.Sprint("host", i)).Caller

@@ -23,7 +23,7 @@ func (w *world) unsettledMatch() grid.ID {
 		}
 	}
 	id := w.create("saved")
-	if err := authoritative.Stop(w.Context(), w.hosts[2], id); err != nil {
+	if err := w.hosts[2].Stop(w.Context(), id); err != nil {
 		w.Fatal(err)
 	}
 	time.Sleep(time.Minute)

@@ -110,8 +110,8 @@ func (s *Sessions) open(t *grid.Turn, body, out []byte) ([]byte, error) {
 // seen records the day on the user's account. A session does so when it opens, loses its connection
 // and ends, because it may last for weeks.
 func seen(t *grid.Turn, user grid.ID) {
-	if users, records := t.Users.(interface{ Seen(*grid.Turn, grid.ID) }); records {
-		users.Seen(t, user)
+	if t.Users != nil {
+		t.Users.Seen(t, user)
 	}
 }
 

@@ -87,7 +87,7 @@ func (s *Sessions) knows(t *grid.Turn, r KnowsRequest) error {
 		return err
 	}
 	if t.Users != nil && t.Users.Names(e.user).Username == r.Name &&
-		t.Users.Shadowed(e.user) == r.Shadowed && grid.MutedUntil(t.Users, e.user) == r.MutedUntil {
+		t.Users.Shadowed(e.user) == r.Shadowed && t.Users.MutedUntil(e.user) == r.MutedUntil {
 		s.untold.Delete(entry{user: e.user, id: e.id})
 	}
 	return nil

@@ -157,5 +157,5 @@ type calledAs struct {
 }
 
 func newCalledAs(users grid.Users, user grid.ID, names grid.Names) calledAs {
-	return calledAs{names, users.Shadowed(user), grid.MutedUntil(users, user)}
+	return calledAs{names, users.Shadowed(user), users.MutedUntil(user)}
 }

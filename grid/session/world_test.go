@@ -67,6 +67,9 @@ func (c called) Enter(id grid.ID, _ bool) (grid.ID, grid.Names, error) { return 
 
 func (c called) Names(user grid.ID) grid.Names { return c[user] }
 
+func (called) MutedUntil(grid.ID) int64 { return 0 }
+func (called) Seen(*grid.Turn, grid.ID) {}
+
 // accounts is a fake account store that implements grid.Users.
 type accounts struct {
 	called

@@ -35,13 +35,13 @@ func newHosts(w *world) hosts {
 	return hosts{h}
 }
 
-func (hosts) Place(context.Context) grid.ID {
+func (hosts) Place(context.Context, string) grid.ID {
 	return match.NewID(match.Authoritative, grid.ID{0: 0x4d, 15: 0x02})
 }
 
 // authoritativeVectors returns the test vectors for authoritative matches.
 func authoritativeVectors(w *world) goldens {
-	all, id := goldens{}, hosts{}.Place(w.Context())
+	all, id := goldens{}, hosts{}.Place(w.Context(), "arena")
 	w.ask(all, "match_create", "an authoritative match", &w.server, readOf(authoritative.KindCreate, grid.Leader, 80,
 		&authoritative.CreateRequest{Module: "arena", Params: `{"size":4}`}), names("module", "params"), names("id"))
 	w.ask(all, "match_get", "what lists say of it", &w.bob, readOf(authoritative.KindGet, grid.Leader, 81,

@@ -109,6 +109,8 @@ func (c calls) Command(_ context.Context, at grid.Slot, kind grid.Kind, body []b
 	return c.world.writeAt(at, kind, body), nil
 }
 
+func (calls) Seen(grid.ID) {}
+
 func (calls) Compute(_ context.Context, run func()) bool {
 	run()
 	return true

@@ -101,7 +101,7 @@ var casinoScenarios = map[string]func(*casino){
 		c.wantEnded("failed")
 	},
 	"ended runs for an operator": func(c *casino) {
-		c.must(authoritative.Stop(c.Context(), c.node.host, c.id))
+		c.must(c.node.host.Stop(c.Context(), c.id))
 		c.wantEnded("stopped")
 	},
 	"a failed ended runs again, but not its writes": func(c *casino) {

@@ -202,7 +202,7 @@ func TestMatchThatLosesItsEndedIsUnsettled(t *testing.T) {
 		c.call(1, "bet", "null")
 		c.deploy(`state: () => ({})`)
 		c.crash()
-		c.must(authoritative.Stop(c.Context(), c.node.host, c.id))
+		c.must(c.node.host.Stop(c.Context(), c.id))
 		c.wait(time.Minute)
 		c.equal(c.unsettled(), "[this version of the match has no ended]")
 		c.deploy(stakes)

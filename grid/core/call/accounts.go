@@ -23,14 +23,6 @@ func AccountsOf(calls grid.Calls) AccountCache {
 	return nil
 }
 
-// Seen calls grid.Services.Seen. A wrapper around a Client must have the method Seen too, if
-// players log in through it.
-func Seen(calls grid.Calls, guest grid.ID) {
-	if c, ok := calls.(interface{ Seen(grid.ID) }); ok {
-		c.Seen(guest)
-	}
-}
-
 // Seen calls grid.Services.Seen, if it is set.
 func (c *Client) Seen(guest grid.ID) {
 	if seen := c.options.Services.Seen; seen != nil {

@@ -17,13 +17,6 @@ func Query[R message[R], Q message[Q]](
 	return Reply[R](c.Query(ctx, slot, kind, query.Codec().Append(nil, query)))
 }
 
-// AtLevel reports whether a feature level is active. A wrapper around a Client must have the method
-// AtLevel too. A test's fake need not, and is at every level.
-func AtLevel(calls grid.Calls, level uint64) bool {
-	c, ok := calls.(interface{ AtLevel(uint64) bool })
-	return !ok || c.AtLevel(level)
-}
-
 // SlotOf returns the slot that serves an operation, given the routing key from Op.Accept.
 func (c *Client) SlotOf(op *grid.Op, key []byte) grid.Slot {
 	if op.OfStream {

@@ -1,7 +1,6 @@
 package leaderboard_test
 
 import (
-	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -15,7 +14,6 @@ import (
 	"github.com/thronggrid/throng/grid/core/slot/slottest"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
 var backend = grid.Caller{User: grid.ID{1}, Server: true}
@@ -112,27 +110,5 @@ func BenchmarkList(b *testing.B) {
 		if err != nil || len(r.Boards) != leaderboard.BoardsListedMax {
 			b.Fatal(len(r.Boards), err)
 		}
-	}
-}
-
-// lastRelease simulates a cluster in which some nodes are too old to list boards.
-type lastRelease struct{ grid.Calls }
-
-func (c lastRelease) Query(ctx context.Context, at grid.Slot, kind grid.Kind, body []byte) ([]byte, error) {
-	if at%3 == 0 {
-		return nil, fault.New(fault.Unimplemented, "boards have no query %#04x", uint16(kind))
-	}
-	return c.Calls.Query(ctx, at, kind, body)
-}
-
-// Listing boards fails during an upgrade. The error must explain that it will work once all nodes are upgraded.
-func TestListDuringUpgrade(t *testing.T) {
-	ops := leaderboard.Feature.Ops(grid.Services{Calls: lastRelease{slottest.New().Client()}})
-	list := ops[slices.IndexFunc(ops, func(o grid.Op) bool { return o.Kind == leaderboard.KindList })]
-	q := leaderboard.ListRequest{}
-	in := pack.NewCursor(q.Append(nil))
-	_, err := list.Serve(t.Context(), &backend, &in, q.Fields(), nil)
-	if fault.CodeOf(err) != fault.Unimplemented || !strings.Contains(err.Error(), "when all are upgraded") {
-		t.Error(err)
 	}
 }

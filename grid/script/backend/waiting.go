@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/core/call"
 )
 
 // noVM is the VM of Go modules, which neither take turns nor have an instruction budget.
@@ -55,4 +54,6 @@ func (w waitingCalls) Compute(ctx context.Context, run func()) (ran bool) {
 
 func (w waitingCalls) Random(b []byte) { w.calls.Random(b) }
 
-func (w waitingCalls) Seen(guest grid.ID) { call.Seen(w.calls, guest) }
+func (w waitingCalls) Seen(guest grid.ID) { w.calls.Seen(guest) }
+
+func (w waitingCalls) AtLevel(level uint64) bool { return w.calls.AtLevel(level) }

@@ -9,7 +9,6 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/core/call"
 )
 
 // WithHistory wraps a grid.Calls so that a job's operations and queries are recorded, and are
@@ -23,12 +22,6 @@ func WithoutHistory(ctx context.Context) context.Context {
 }
 
 type withHistory struct{ grid.Calls }
-
-// AtLevel serves call.AtLevel.
-func (c withHistory) AtLevel(level uint64) bool { return call.AtLevel(c.Calls, level) }
-
-// Seen serves call.Seen.
-func (c withHistory) Seen(guest grid.ID) { call.Seen(c.Calls, guest) }
 
 type historyKey struct{}
 
@@ -83,9 +76,6 @@ type drawing struct {
 	grid.Calls
 	history *history
 }
-
-// Seen serves call.Seen.
-func (d drawing) Seen(guest grid.ID) { call.Seen(d.Calls, guest) }
 
 // Random implements grid.Calls.
 func (d drawing) Random(b []byte) {

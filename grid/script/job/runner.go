@@ -18,8 +18,6 @@ type Calls interface {
 	grid.Calls
 	// Changes reports whether an operation may modify data.
 	Changes(kind grid.Kind) bool
-	// AtLevel reports whether a feature level is active.
-	AtLevel(level uint64) bool
 	// CallNumbered calls an operation with an explicit request ID, so that a retry is applied only
 	// once.
 	CallNumbered(ctx context.Context, c grid.Caller, kind grid.Kind, q grid.Request,

@@ -191,6 +191,9 @@ type slotCalls struct {
 	*client
 }
 
+// Seen implements grid.Calls.
+func (slotCalls) Seen(grid.ID) {}
+
 // Random implements grid.Calls.
 func (c slotCalls) Random(b []byte) {
 	defer c.takeTurn()()

@@ -146,7 +146,7 @@ func (c *casino) stopTables() {
 		}
 		id := newest[r.IntN(len(newest))].id
 		ctx, cancel := context.WithTimeout(l.ctx, askWithin)
-		err := authoritative.Stop(ctx, l.matches, id)
+		err := l.matches.Stop(ctx, id)
 		w.log.Info("stop a table", "match", id, "error", err)
 		isExpected := err == nil || ctx.Err() != nil || transient(err) || fault.CodeOf(err) == fault.NotFound
 		w.failIf(!isExpected, "stop a table: %v", err)

@@ -79,10 +79,29 @@ func (c edgeMatches) host() (*node, *life) {
 	return n, nil
 }
 
-// Place implements grid.Matches.
-func (c edgeMatches) Place(ctx context.Context) (id grid.ID) {
+// Offer implements grid.Matches.
+func (c edgeMatches) Offer(module string) (seats int, isOffered bool) {
 	if _, l := c.host(); l != nil {
-		id = l.matches.Place(ctx)
+		return l.matches.Offer(module)
+	}
+	return 0, false
+}
+
+// PlayersNode implements grid.Matches.
+func (edgeMatches) PlayersNode(context.Context) uint32 { return 0 }
+
+// Stop implements grid.Matches.
+func (c edgeMatches) Stop(ctx context.Context, id grid.ID) error {
+	if _, l := c.host(); l != nil {
+		return l.matches.Stop(ctx, id)
+	}
+	return errDown
+}
+
+// Place implements grid.Matches.
+func (c edgeMatches) Place(ctx context.Context, module string) (id grid.ID) {
+	if _, l := c.host(); l != nil {
+		id = l.matches.Place(ctx, module)
 	}
 	return id
 }
