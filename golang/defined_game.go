@@ -139,18 +139,18 @@ func (g definedGame[State]) sendAnswer(call int, name string) error {
 
 // definedHost queues removals behind the callback's own kicks.
 type definedHost struct {
-	authoritative.DefinedDispatcher
+	authoritative.Dispatcher
 	dispatcher *dispatcher
 }
 
-func (h definedHost) Kick(s grid.SessionID) { h.later(func() { h.DefinedDispatcher.Kick(s) }) }
+func (h definedHost) Kick(s grid.SessionID) { h.later(func() { h.Dispatcher.Kick(s) }) }
 
 func (h definedHost) Replace(s grid.SessionID) {
-	h.later(func() { h.DefinedDispatcher.Replace(s) })
+	h.later(func() { h.Dispatcher.Replace(s) })
 }
 
 func (h definedHost) FailJoin(s grid.SessionID, text string) {
-	h.later(func() { h.DefinedDispatcher.FailJoin(s, text) })
+	h.later(func() { h.Dispatcher.FailJoin(s, text) })
 }
 
 func (h definedHost) later(remove func()) {

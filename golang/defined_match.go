@@ -87,8 +87,8 @@ func (x *definedMatch[State]) ended(reason string) error {
 	return x.definition.Ended(&x.match, x.rules.Conclude(reason))
 }
 
-func (x *definedMatch[State]) host() authoritative.DefinedDispatcher {
-	return x.dispatcher.to.(authoritative.DefinedDispatcher)
+func (x *definedMatch[State]) host() authoritative.Dispatcher {
+	return x.dispatcher.to
 }
 
 func (x *definedMatch[State]) open(s defined.State) {

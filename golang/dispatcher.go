@@ -214,5 +214,5 @@ func (d *dispatcher) MatchResult(result string) error {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return d.queue(len(result), func() { d.to.(authoritative.ResultDispatcher).SetResult(result) })
+	return d.queue(len(result), func() { d.to.SetResult(result) })
 }

@@ -44,7 +44,7 @@ type LockDispatcher interface {
 func (d *dispatcher) MatchLock(locked bool) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return d.queue(0, func() { d.to.(authoritative.LockDispatcher).SetLocked(locked) })
+	return d.queue(0, func() { d.to.SetLocked(locked) })
 }
 
 func rulesOf(m runtime.Match) (r authoritative.Rules, err error) {

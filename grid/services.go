@@ -114,19 +114,8 @@ type Functions interface {
 
 // Gifts delivers the gifts that players have not received yet. See package gift.
 type Gifts interface {
-	// Offer starts the delivery to a user who is active on this node. It does not block.
-	Offer(user ID)
-	// Await delivers a user's gifts before it returns. A failed delivery is retried later.
-	Await(ctx context.Context, user ID)
-}
-
-// AwaitGifts lets a player who has just logged in see the gifts in the wallet or the notifications.
-//
-// The server calls s.Tasks.Await, which includes the gifts.
-func (s *Services) AwaitGifts(ctx context.Context, c *Caller) {
-	if s.Gifts != nil && !c.Server {
-		s.Gifts.Await(ctx, c.User)
-	}
+	// Refresh reloads the active gifts.
+	Refresh(ctx context.Context)
 }
 
 // Matches gives access to authoritative matches running on any node. See package authoritative.

@@ -23,6 +23,8 @@ func registerMatch(callbacks string) string {
 // room is a match that a test drives. It is its own dispatcher.
 type room struct {
 	authoritative.Handler
+	authoritative.Dispatcher // nil, for the methods that the tests do not call
+
 	settings authoritative.Settings
 	sent     string // the last broadcast
 }

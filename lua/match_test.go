@@ -27,7 +27,10 @@ func handlerWith(some string) string {
 }
 
 // dispatched is an authoritative.Dispatcher that records its calls.
-type dispatched struct{ strings.Builder }
+type dispatched struct {
+	strings.Builder
+	authoritative.Dispatcher // nil, for the methods that the tests do not call
+}
 
 func (d *dispatched) Broadcast(e match.DataEvent, to []grid.SessionID) {
 	fmt.Fprintf(d, "%d %s from %d to %v %v; ", e.OpCode, e.Data, e.Session, to, to == nil)

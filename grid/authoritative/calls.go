@@ -60,7 +60,7 @@ var (
 		Error: "the message's function did not finish within its tick"}
 )
 
-// Answer implements DefinedDispatcher.
+// Answer implements Dispatcher.
 func (l *loop) Answer(input int, o named.Outcome) {
 	if l.outcomes == nil {
 		l.outcomes = make(map[int]named.Outcome)

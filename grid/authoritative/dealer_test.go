@@ -21,7 +21,7 @@ import (
 type dealer struct{ *counter }
 
 func newDealer(c *counter) dealer {
-	c.Dispatcher.(authoritative.DefinedDispatcher).SetIdle(func() time.Duration { return time.Hour })
+	c.Dispatcher.SetIdle(func() time.Duration { return time.Hour })
 	return dealer{c}
 }
 
@@ -34,7 +34,7 @@ func (dealer) Init([]byte) (authoritative.Settings, error) {
 }
 
 func (d dealer) Loop(tick int64, inputs []authoritative.Input) error {
-	host := d.Dispatcher.(authoritative.DefinedDispatcher)
+	host := d.Dispatcher
 	host.Passed()
 	fmt.Fprint(&d.told, "tick with ", len(inputs))
 	err := d.counter.Loop(tick, inputs)

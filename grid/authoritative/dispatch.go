@@ -47,5 +47,5 @@ func (l *loop) push(e match.DataEvent, to []grid.SessionID) {
 // SetLabel implements Dispatcher.
 func (l *loop) SetLabel(label string) { l.Label = label }
 
-// SetResult implements ResultDispatcher.
+// SetResult implements Dispatcher.
 func (l *loop) SetResult(result string) { l.result = result }

@@ -71,11 +71,13 @@ type Dispatcher interface {
 	Kick(grid.SessionID)
 	// SetLabel sets the label shown in match listings, which may have up to LabelBytesMax bytes.
 	SetLabel(string)
-}
+	// SetLocked sets whether the match admits only the users who have a seat already.
+	SetLocked(bool)
+	// SetResult sets the text that players receive when the match ends. It must pass CheckResult.
+	SetResult(string)
 
-// DefinedDispatcher is the part of a Host's Dispatcher that package defined needs.
-type DefinedDispatcher interface {
-	Dispatcher
+	// The other methods serve package defined.
+
 	// Replace is like Kick, for a session whose seat a newer session of its user has taken.
 	Replace(grid.SessionID)
 	// FailJoin removes a session that the handler could not add. The player's error has the text.
@@ -93,14 +95,6 @@ type DefinedDispatcher interface {
 	HasUnfinishedStep() bool
 	// Answer sets the outcome of a call, given its index among the inputs of the running Loop.
 	Answer(input int, o named.Outcome)
-}
-
-var _ DefinedDispatcher = (*loop)(nil)
-
-// ResultDispatcher is the part of a Host's Dispatcher that concerns the end of the match.
-type ResultDispatcher interface {
-	// SetResult sets the text that players receive when the match ends. It must pass CheckResult.
-	SetResult(string)
 }
 
 // CheckResult returns an error if a text cannot be a match's result.

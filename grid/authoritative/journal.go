@@ -73,7 +73,7 @@ const interruptedDelay = 200 * time.Millisecond
 // hasSteps reports whether the match must keep the handler's latest saved state.
 func (l *loop) hasSteps() bool { return l.rules.Durable || l.rules.Ends }
 
-// HasUnfinishedStep implements DefinedDispatcher.
+// HasUnfinishedStep implements Dispatcher.
 func (l *loop) HasUnfinishedStep() bool { return l.step != nil && l.step.kind != endedCallback }
 
 func (l *loop) newStep(c callback) *step {

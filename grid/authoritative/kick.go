@@ -28,12 +28,12 @@ func (l *loop) Kick(s grid.SessionID) {
 	}
 }
 
-// Replace implements DefinedDispatcher.
+// Replace implements Dispatcher.
 func (l *loop) Replace(s grid.SessionID) {
 	l.kickWith(s, session.Ending{Cause: session.Superseded})
 }
 
-// FailJoin implements DefinedDispatcher.
+// FailJoin implements Dispatcher.
 func (l *loop) FailJoin(s grid.SessionID, text string) {
 	why := session.Ending{Cause: session.JoinFailed}
 	why.Result = fmt.Sprintf("%.1000s", strings.ToValidUTF8(text, "?"))

@@ -49,7 +49,7 @@ func (t *table) Join(_ int64, who []authoritative.Player) error {
 		time.Sleep(5 * time.Second)
 	}
 	if isSlow || who[0].User == grid.UserID("test", "clumsy") {
-		t.Dispatcher.(authoritative.DefinedDispatcher).FailJoin(who[0].Session, "no such team")
+		t.Dispatcher.FailJoin(who[0].Session, "no such team")
 		return authoritative.ErrOver
 	}
 	return nil
@@ -64,18 +64,18 @@ func (t *table) Signal(_ int64, data string) (string, error) {
 		case "start":
 			t.started = true
 		case "lock":
-			t.Dispatcher.(authoritative.LockDispatcher).SetLocked(true)
+			t.Dispatcher.SetLocked(true)
 		case "kick":
 			t.Kick(s)
 		case "replace":
-			t.Dispatcher.(authoritative.DefinedDispatcher).Replace(s)
+			t.Dispatcher.Replace(s)
 		case "fail":
-			t.Dispatcher.(authoritative.DefinedDispatcher).FailJoin(s, "no such team")
+			t.Dispatcher.FailJoin(s, "no such team")
 		case "end":
 			return "", authoritative.ErrOver
 		}
 	}
-	return t.Dispatcher.(authoritative.DefinedDispatcher).Code(), nil
+	return t.Dispatcher.Code(), nil
 }
 
 // guest is a player with a session that can be resumed, who plays as the SDKs do.

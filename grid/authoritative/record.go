@@ -32,13 +32,13 @@ type change struct {
 	leave  []Player
 	ending session.Ending `codec:"inline"` // why those players leave
 	seats  seats          `codec:"inline"`
-	// isClosed is record.closed, after the released fields.
+	// isClosed is record.closed, after the older fields.
 	isClosed bool `codec:"omitempty"`
 }
 
 // seats is the part of a change that concerns the match's lobby.
 type seats struct {
-	lobbyKey string    `codec:"omitempty"`      // record.lobby, after the released fields
+	lobbyKey string    `codec:"omitempty"`      // record.lobby, after the older fields
 	size     int       `codec:"omitempty,size"` // 0 unless the change has a report for the lobby
 	locked   bool      `codec:"omitempty"`
 	users    []grid.ID `codec:"omitempty"`

@@ -11,12 +11,6 @@ import (
 	"github.com/thronggrid/throng/grid/lobby"
 )
 
-// LockDispatcher is the part of a Host's Dispatcher that closes a match to newcomers.
-type LockDispatcher interface {
-	// SetLocked sets whether the match admits only the users who have a seat already.
-	SetLocked(bool)
-}
-
 // seating tracks a match's seats. A user has a seat while one of the user's sessions is present, or
 // while the seat is reserved.
 type seating struct {
@@ -43,7 +37,7 @@ type reservation struct {
 var errNoSeat = fault.Define(fault.PermissionDenied, "match.no_seat",
 	"the match has no seat for this player: it is full or locked, or needs its code")
 
-// SetLocked implements LockDispatcher.
+// SetLocked implements Dispatcher.
 func (l *loop) SetLocked(locked bool) {
 	l.seatsChanged = l.seatsChanged || locked != l.locked
 	l.locked = locked
@@ -52,7 +46,7 @@ func (l *loop) SetLocked(locked bool) {
 	}
 }
 
-// Code implements DefinedDispatcher.
+// Code implements Dispatcher.
 func (l *loop) Code() string { return lobby.Code(l.lobby) }
 
 // isClosed reports whether the match gives out no more seats.

@@ -37,12 +37,12 @@ type matchClock struct {
 	passed  int64 // since the handler last used Passed
 }
 
-// SetIdle implements DefinedDispatcher.
+// SetIdle implements Dispatcher.
 func (l *loop) SetIdle(idle func() time.Duration) { l.idle = idle }
 
 func (l *loop) knowsIdleTime() bool { return l.rules.Sleeps && l.idle != nil }
 
-// Passed implements DefinedDispatcher.
+// Passed implements Dispatcher.
 func (l *loop) Passed() time.Duration {
 	if l.step != nil {
 		return time.Duration(l.step.passed) * time.Microsecond

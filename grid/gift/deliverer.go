@@ -99,7 +99,7 @@ func (d *Deliverer) pending(user grid.ID) *roster {
 	return nil
 }
 
-// Offer implements grid.Gifts.
+// Offer starts the delivery to a user who is active on this node. It does not block.
 func (d *Deliverer) Offer(user grid.ID) {
 	if d.pending(user) != nil {
 		d.enqueue(d.offered, user)
@@ -114,7 +114,7 @@ func (d *Deliverer) enqueue(queue chan<- grid.ID, user grid.ID) {
 	}
 }
 
-// Await implements grid.Gifts.
+// Await delivers a user's gifts before it returns. A failed delivery is retried later.
 func (d *Deliverer) Await(ctx context.Context, user grid.ID) {
 	r := d.pending(user)
 	if r == nil {

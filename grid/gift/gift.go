@@ -100,8 +100,8 @@ type Gift struct {
 	Stopped bool           `doc:"stopped"`
 }
 
-// Record is a gift with its origin. Releases below feature level 7 do not store the origin, and
-// drop it when they stop the gift.
+// Record is a gift with its origin. A gift has none if a release below feature level 7 has sent or
+// stopped it.
 //
 //codec:generate row
 type Record struct {

@@ -114,8 +114,8 @@ func (s service) send(ctx context.Context, c *grid.Caller, r *SendRequest) (sent
 		}
 		return checkRepeat(tx, was, g.Gift, &l)
 	})
-	if d, is := s.Gifts.(*Deliverer); is && err == nil {
-		d.Refresh(ctx) // at least this node delivers at once
+	if s.Gifts != nil && err == nil {
+		s.Gifts.Refresh(ctx) // at least this node delivers at once
 	}
 	return sent, err
 }

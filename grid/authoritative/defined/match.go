@@ -63,7 +63,7 @@ type State struct {
 type Match struct {
 	State
 	game       Game
-	host       authoritative.DefinedDispatcher
+	host       authoritative.Dispatcher
 	maxPlayers int
 	byUser     map[string]*Seat
 	inputs     Inputs // of the running tick
@@ -77,7 +77,7 @@ type Match struct {
 // Options configures a Match.
 type Options struct {
 	Game       Game
-	Host       authoritative.DefinedDispatcher
+	Host       authoritative.Dispatcher
 	Log        *slog.Logger
 	MaxPlayers int // 0 means no limit
 }

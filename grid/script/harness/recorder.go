@@ -25,7 +25,7 @@ var errUnread = fmt.Errorf("the match has more than %d MiB of unread broadcasts:
 // for a test. The match's goroutine writes the fields only while the test is blocked.
 type recorder struct {
 	authoritative.Handler
-	authoritative.DefinedDispatcher
+	authoritative.Dispatcher
 	id    grid.ID
 	clock *manualClock
 
@@ -48,7 +48,7 @@ type recorder struct {
 func (w *World) openMatch(
 	module string, id grid.ID, d authoritative.Dispatcher,
 ) (_ authoritative.Handler, err error) {
-	r := &recorder{DefinedDispatcher: d.(authoritative.DefinedDispatcher), id: id, clock: &w.clock,
+	r := &recorder{Dispatcher: d, id: id, clock: &w.clock,
 		passedAt: w.clock.Micros(), unread: make(map[grid.ID][]match.DataEvent)}
 	if r.Handler, err = w.Runtime.OpenMatch(module, id, r); err != nil {
 		return nil, err
@@ -171,12 +171,12 @@ func (r *recorder) Passed() time.Duration {
 func (r *recorder) Answer(_ int, o named.Outcome) { r.outcome = &o }
 
 func (r *recorder) SetLocked(locked bool) {
-	r.DefinedDispatcher.(authoritative.LockDispatcher).SetLocked(locked)
+	r.Dispatcher.SetLocked(locked)
 }
 
 func (r *recorder) SetLabel(label string) {
 	r.settings.Label = label
-	r.DefinedDispatcher.SetLabel(label)
+	r.Dispatcher.SetLabel(label)
 }
 
 func (r *recorder) Broadcast(e match.DataEvent, to []grid.SessionID) {

@@ -39,7 +39,7 @@ var DefinedFunctions = []Function{
 // definedMatch is a match of defineMatch. It implements defined.Game and defined.Inputs.
 type definedMatch struct {
 	*defined.Match
-	host      authoritative.DefinedDispatcher
+	host      authoritative.Dispatcher
 	call      Call // from the match handler's running callback
 	functions gameFunctions
 	inputs    Table
@@ -64,7 +64,7 @@ func readGameFunctions(t Table) gameFunctions {
 // openDefined implements open(functions, saved, max_players).
 func openDefined(c Call) {
 	m := &definedMatch{functions: readGameFunctions(c.table(1).Table)}
-	m.host = c.match.Dispatcher.(authoritative.DefinedDispatcher)
+	m.host = c.match.Dispatcher
 	m.Match = defined.New(defined.Options{Game: m, Host: m.host,
 		Log: c.Log.With("match", match.Name(c.match.id)), MaxPlayers: c.OptInt(3, 0)},
 		c.readDefinedState(c.table(2).Table))

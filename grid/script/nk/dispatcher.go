@@ -106,11 +106,11 @@ func matchLabelUpdate(c Call) {
 func matchResult(c Call) {
 	result := c.CheckKind(1, KindString).Text()
 	c.check("", authoritative.CheckResult(result))
-	c.match.Dispatcher.(authoritative.ResultDispatcher).SetResult(result)
+	c.match.Dispatcher.SetResult(result)
 }
 
 func matchLock(c Call) {
-	c.match.Dispatcher.(authoritative.LockDispatcher).SetLocked(c.OptBool(1, true))
+	c.match.Dispatcher.SetLocked(c.OptBool(1, true))
 }
 
 // readBroadcast reads the script's arguments for a match broadcast: the op code, data, recipients,

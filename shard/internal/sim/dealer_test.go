@@ -27,7 +27,7 @@ type dealer struct {
 	w         *world
 	life      *life
 	alive     func(func()) // runs its argument unless the node has lost power
-	host      authoritative.DefinedDispatcher
+	host      authoritative.Dispatcher
 	id        grid.ID
 	version   uint64
 	hasStakes bool

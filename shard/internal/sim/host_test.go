@@ -20,7 +20,7 @@ func (n *node) hostMatches(l *life, at *assembly.Node) {
 	alive := func(f func()) { n.whileAlive(l.number, f) }
 	open := func(module string, id grid.ID, d authoritative.Dispatcher) (authoritative.Handler, error) {
 		if _, isTable := tableRules(module); isTable {
-			host := d.(authoritative.DefinedDispatcher)
+			host := d
 			return n.openTable(&dealer{w: w, life: l, alive: alive, host: host, id: id}, module), nil
 		}
 		return &referee{Dispatcher: d, w: w, bout: w.arena.bout(id), alive: alive}, nil
