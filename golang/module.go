@@ -27,9 +27,6 @@ import (
 type InitModule = func(
 	context.Context, runtime.Logger, *sql.DB, runtime.NakamaModule, runtime.Initializer) error
 
-// Level is the feature level that a cluster needs. Nodes of earlier releases would skip the hooks.
-const Level = job.PlanLevel
-
 // Node holds what a Module needs from the node, besides a script.Environment.
 type Node struct {
 	Dir string // script_dir

@@ -14,9 +14,6 @@ const (
 	numberBytes       = 10
 )
 
-// MoveLevel is the feature level from which sessions move to the nodes of their matches.
-const MoveLevel = 7
-
 // Numbered appends an Audience that adds a nonzero message number to one that has none.
 func Numbered(b []byte, number uint64, to Audience) []byte {
 	form := numberedAll

@@ -7,9 +7,6 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 )
 
-// EvictionLevel is the feature level from which idle objects are evicted from memory.
-const EvictionLevel = 3
-
 // LoadTimeMax is the longest that a request waits for an evicted object to be read.
 const LoadTimeMax = 2 * time.Second
 
@@ -55,11 +52,4 @@ func (t *Turn) Missed(m Miss) error {
 		t.Effects.Miss = &m
 	}
 	return ErrEvicted
-}
-
-// EvictedChannels is implemented by Channels that can be evicted.
-type EvictedChannels interface {
-	// MayBeEvicted reports whether the stream may have a channel that exists only in the archive.
-	// If so, the result of Channels.Last is meaningless.
-	MayBeEvicted(key []byte) bool
 }

@@ -74,7 +74,8 @@ const AwayLevel = 5
 // players want them. It covers a page reload or a reconnect.
 const PlaceHeld = 3 * time.Second
 
-// SlotOfStream returns the slot that stores a stream's presences. Set moved from StatusLevel.
+// SlotOfStream returns the slot that stores a stream's presences. Only a slot that has not reached
+// StatusLevel passes false for moved.
 func SlotOfStream(key []byte, moved bool) Slot {
 	if moved && StreamKind(key[0]) == StreamStatus {
 		key = key[1:]

@@ -129,6 +129,9 @@ type Channels interface {
 	// Last returns the sequence numbers of a channel's latest message and of its latest edit or
 	// removal. Each is 0 if there is none.
 	Last(key []byte) (message, change uint64)
+	// MayBeEvicted reports whether the stream may have a channel that exists only in the archive.
+	// If so, the result of Last is meaningless.
+	MayBeEvicted(key []byte) bool
 }
 
 // Origin identifies one incarnation (run) of a node. Every start of a node gets a unique Origin.

@@ -163,7 +163,7 @@ func (a *Accounts) create(t *grid.Turn, b, out []byte) ([]byte, error) {
 	x := &Account{User: r.user, Names: grid.Names{Username: string(r.handle[1:])},
 		Created: t.Stamp / 1_000_000, Version: FirstVersion,
 		Identities: []Identity{r.identity}, Secret: r.secret}
-	if t.FeatureLevel >= ExactCreationLevel {
+	if t.FeatureLevel >= exactCreationLevel {
 		x.fraction = t.Stamp % 1_000_000
 	}
 	a.setAccount(t, x)
@@ -281,7 +281,7 @@ func unlink(t *grid.Turn, x *Account, at int) {
 	release(t, x.User, idHandle(x.Identities[at].User()), Identity{})
 	if x.Identities[at].Provider == Email {
 		x.Secret = nil
-		if t.FeatureLevel >= SupportLevel {
+		if t.FeatureLevel >= supportLevel {
 			x.Verified = 0
 		}
 	}

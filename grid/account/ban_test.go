@@ -29,7 +29,7 @@ func TestBanExpires(t *testing.T) {
 	}
 	w.now = end
 	w.tick(slot)
-	if x := p.account(user); x.Banned || x.BanReason != "" || x.Good(FirstVersion, grid.ID{}, false) {
+	if x := p.account(user); x.Banned || x.BanReason != "" || x.Accepts(grid.Grant{Version: FirstVersion}) {
 		t.Fatalf("after the end: %+v", x)
 	}
 	if p.Due() != math.MaxInt64 || clone.Due() != end {

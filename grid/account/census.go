@@ -10,12 +10,12 @@ import (
 // kindCensus queries a slot with a censusRequest. The reply is a Census.
 const kindCensus grid.Kind = 0x0598
 
-// ExactCreationLevel is the feature level from which new accounts store their creation time in
+// exactCreationLevel is the feature level from which new accounts store their creation time in
 // microseconds, and Client.Census is available.
-const ExactCreationLevel = 3
+const exactCreationLevel = 3
 
 // CreatedMicros returns when the account was created, in Unix microseconds. The time is rounded
-// down to a second for accounts from before ExactCreationLevel.
+// down to a second for accounts from before exactCreationLevel.
 func (x *Account) CreatedMicros() int64 { return x.Created*1_000_000 + x.fraction }
 
 // storedCreation encodes the creation time as seconds, or as negated microseconds if it has a

@@ -10,8 +10,6 @@
 //	Client.Confirm, Recreate   verify an address, reset a password, undo a deletion
 //	Client.HashPassword, Authenticate
 //
-// Accounts require feature level 2.
-//
 // # Identities and user ids
 //
 // An identity is an id from a provider: custom, device, email, jwt, a social login provider such as

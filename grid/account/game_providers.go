@@ -12,9 +12,9 @@ const (
 	// GamePrefix, followed by the name under which a module has registered a login provider, is the
 	// provider of its identities. The prefix keeps these public ids apart from all other logins.
 	GamePrefix = "game-"
-	// GameProviderLevel is the feature level that introduced the game's own providers. Only from
+	// gameProviderLevel is the feature level that introduced the game's own providers. Only from
 	// then on may a provider exceed providerBytesMax.
-	GameProviderLevel = 6
+	gameProviderLevel = 6
 	// GameProviderBytesMax is the maximum length of such a provider's name, and of its ids.
 	GameProviderBytesMax = 128
 )
@@ -58,7 +58,7 @@ func NewGameIdentity(name, id string) (Identity, error) {
 
 // checkLevel refuses an identity that older replicas cannot decode, with the same error as theirs.
 func (i Identity) checkLevel(t *grid.Turn) error {
-	if len(i.Provider) > providerBytesMax && t.FeatureLevel < GameProviderLevel {
+	if len(i.Provider) > providerBytesMax && t.FeatureLevel < gameProviderLevel {
 		return i.invalid()
 	}
 	return nil

@@ -14,9 +14,8 @@ import (
 
 // This file gives an account back to a player who has lost access to it.
 
-// SupportLevel is the feature level that introduced mutes and the commands in this file. Recovery,
-// reports and gifts came with them, and require it too.
-const SupportLevel = 4
+// supportLevel is the feature level that introduced mutes and the commands in this file.
+const supportLevel = 4
 
 // Confirm records that a player has proved to own the account's e-mail address. If secret is not
 // nil, it becomes the password hash, and all of the player's sessions and logins end. The error is

@@ -7,8 +7,8 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// RestoreLevel is the feature level that introduced tombstones and the commands in this file.
-const RestoreLevel = 5
+// restoreLevel is the feature level that introduced tombstones and the commands in this file.
+const restoreLevel = 5
 
 const kindRestore, kindSetVerified grid.Kind = 0x05b8, 0x05b9
 

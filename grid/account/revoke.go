@@ -38,11 +38,6 @@ func (x *Account) Accepts(g grid.Grant) bool {
 	return g.Version == x.Version || g.Version == 0 && (g.Opened != 0 || g.Identity != grid.ID{})
 }
 
-// Good is Accepts for a token of the HTTP API. Set refresh for a refresh token.
-func (x *Account) Good(version uint64, login grid.ID, refresh bool) bool {
-	return x.Accepts(grid.Grant{Login: login, Version: version, Refresh: refresh})
-}
-
 // Accepts implements grid.Users. Enter has already rejected a user whose account was deleted.
 //
 // A token from before accounts were introduced is accepted although its user has no account. A

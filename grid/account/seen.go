@@ -14,9 +14,9 @@ import (
 // The last day of play has a table of its own. In the account's row, each new day would have to
 // wait for the gateways' caches, and would make a checkpoint write the accounts again.
 
-// SeenLevel is the feature level from which slots record the last day of play, and idle guests can
+// seenLevel is the feature level from which slots record the last day of play, and idle guests can
 // be removed.
-const SeenLevel = 6
+const seenLevel = 6
 
 const (
 	kindUse      grid.Kind = 0x05c0 // records the day, and cancels a guest's pending removal
@@ -29,7 +29,7 @@ const (
 // unknown day, so it is never returned.
 func DayOf(micros int64) int64 { return 1 + max(micros, 0)/(24*time.Hour).Microseconds() }
 
-// day returns the last day on which a user has played, or 0 if that was before SeenLevel.
+// day returns the last day on which a user has played, or 0 if that was before seenLevel.
 func (a *Accounts) day(user grid.ID) int64 {
 	value, found := a.seen.get(string(user[:]))
 	if !found {
@@ -41,7 +41,7 @@ func (a *Accounts) day(user grid.ID) int64 {
 // Seen records the day, if the user has an account. Sessions call it through grid.Turn.Users.
 func (a *Accounts) Seen(t *grid.Turn, user grid.ID) {
 	today := DayOf(t.Stamp)
-	if t.FeatureLevel < SeenLevel || a.day(user) == today {
+	if t.FeatureLevel < seenLevel || a.day(user) == today {
 		return
 	}
 	if _, found := a.users.get(string(user[:])); !found {

@@ -8,8 +8,8 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 )
 
-// SocialLevel is the feature level that introduced social logins.
-const SocialLevel = 3
+// socialLevel is the feature level that introduced social logins.
+const socialLevel = 3
 
 // KindSpend fails if a credential has been used before, and can record its use. It is sent to the
 // slot of the credential's digest.

@@ -168,6 +168,3 @@ func (h *Host) disconnect(all []Player) {
 		h.Log.Warn("cannot disconnect the players of a failed match", "error", err)
 	}
 }
-
-// Stop calls hosts.Stop.
-func Stop(ctx context.Context, hosts grid.Matches, id grid.ID) error { return hosts.Stop(ctx, id) }

@@ -47,7 +47,7 @@ type idleChannel struct {
 func (c *Channels) Evicted() int64 { return c.evictions.count }
 
 // MayBeEvicted reports whether the stream may have a channel that exists only in the archive. It
-// implements grid.EvictedChannels.
+// implements grid.Channels.
 func (c *Channels) MayBeEvicted(key []byte) bool {
 	e, k := &c.evictions, pack.View(key)
 	if k == e.absent || !e.filter.has(k) || checkKey(key) != nil {

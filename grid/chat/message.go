@@ -259,8 +259,8 @@ func errContentLength(length, limit int) error {
 	return fault.New(fault.InvalidArgument, "a content of %d bytes: use 1 to %d", length, limit)
 }
 
-// checkAtLevel applies earlier releases' stricter rules for message size and stream keys, until an
-// upgrade is finalised. It returns the same errors as replicas that run those releases.
+// checkAtLevel applies earlier releases' stricter rules for message size and stream keys to the
+// commands of their feature levels. It returns the same errors as those releases.
 func checkAtLevel(t *grid.Turn, key, content []byte) error {
 	const contentBytes = 4096
 	if t.FeatureLevel < 4 && len(content) > ContentBytesMax {

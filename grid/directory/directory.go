@@ -103,7 +103,7 @@ func readEntry(in *pack.Cursor, n int) (key string, e Entry, err error) {
 }
 
 // Hosted takes the place of the stream kind in the keys of hosted matches, so that they have a list
-// of their own. No stream has this kind. It needs grid.HostedLevel.
+// of their own. No stream has this kind.
 const Hosted grid.StreamKind = 0x80 | grid.StreamMatch
 
 func checkKey(key string) error {

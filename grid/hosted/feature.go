@@ -8,9 +8,6 @@ import (
 	"github.com/thronggrid/throng/grid/match"
 )
 
-// Level is the feature level that introduced hosted matches.
-const Level = grid.HostedLevel
-
 // Message kinds of the client requests.
 const (
 	KindCreate  grid.Kind = 0x2501
@@ -66,7 +63,7 @@ var (
 // Feature registers hosted matches with a node.
 var Feature = grid.Feature{
 	Kinds:  0x2500,
-	Since:  Level,
+	Since:  grid.HostedLevel,
 	Lacks:  unknownCommand,
 	Scopes: "matches",
 	Pushes: []grid.PushType{grid.PushOf[Host](KindChanged, "hosted.changed", "all on S")},

@@ -83,7 +83,7 @@ func TestBadRequestsAreRefused(t *testing.T) {
 func TestOldCommandsSeeAnOrdinaryStream(t *testing.T) {
 	w := newWorld(t)
 	ann := w.player("ann")
-	w.SetLevel(hosted.Level - 1)
+	w.SetLevel(grid.HostedLevel - 1)
 	id := match.NewID(match.Hosted, grid.ID{1})
 	_, err := do(w, &backend, session.Join, &session.JoinRequest{User: ann.User, Key: string(match.Key(id))})
 	if err != nil || len(w.members(id)) != 1 {

@@ -15,7 +15,7 @@ type discard struct{}
 func (discard) Send(grid.Slot, grid.Kind, []byte) {}
 
 func turnAt(stamp int64) *grid.Turn {
-	return &grid.Turn{Stamp: stamp, FeatureLevel: Level, Outbox: discard{}, Effects: new(grid.Effects)}
+	return &grid.Turn{Stamp: stamp, FeatureLevel: grid.HostedLevel, Outbox: discard{}, Effects: new(grid.Effects)}
 }
 
 var (

@@ -21,8 +21,6 @@ type Options struct {
 	Records record.Store // if nil, queries return an error
 	Clock   clock.Clock
 	Log     *slog.Logger
-	// FeatureLevel returns the feature level in force. If it is nil, all features are enabled.
-	FeatureLevel func() uint64
 }
 
 // Indexes holds a node's storage indexes. It is safe for concurrent use.

@@ -6,8 +6,8 @@ import (
 	"github.com/thronggrid/throng/grid"
 )
 
-// AbandonLevel is the feature level from which Abandon is available.
-const AbandonLevel = 7
+// abandonLevel is the feature level from which Abandon is available.
+const abandonLevel = 7
 
 // Abandon deletes a past period on all replicas, whether or not they can read it. It is for a
 // period of which no intact copy is left, and does nothing if the period does not exist.

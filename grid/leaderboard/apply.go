@@ -81,7 +81,7 @@ func (b *Boards) applyCreate(t *grid.Turn, body, out []byte) ([]byte, error) {
 	if _, err := r.decode(in, n); err != nil {
 		return out, err
 	}
-	if r.Keep > KeepMax && t.FeatureLevel < KeepLevel {
+	if r.Keep > KeepMax && t.FeatureLevel < keepLevel {
 		return out, errKeep(keepForever)
 	}
 	if err := ofBoard.checkAtLevel(t, r.Board, r.Metadata); err != nil {
@@ -117,7 +117,7 @@ func (b *Boards) create(
 		return out, err
 	}
 	if x, ok := b.byName.Get(r.Board); ok {
-		if t.FeatureLevel >= KeepLevel && set.schedule != "" {
+		if t.FeatureLevel >= keepLevel && set.schedule != "" {
 			set.keep = x.keep // SetKeep may have changed it since a backend first sent this request
 		}
 		switch {

@@ -15,8 +15,8 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// CorrectionLevel is the feature level from which Correct is available.
-const CorrectionLevel = 3
+// correctionLevel is the feature level from which Correct is available.
+const correctionLevel = 3
 
 // Correction is a moderator's change to an existing record, in any retained period. It ignores the
 // board's operator and a tournament's rules. Only the admin API can make corrections.
@@ -28,8 +28,7 @@ type Correction struct {
 	Score    int64
 	Subscore *int64 `codec:"default=new(int64)"` // nil keeps the subscore
 	Metadata string // "" keeps the metadata
-	// Old, if set, makes the correction fail with ErrChanged unless the record has this score. It
-	// requires EditLevel.
+	// Old, if set, makes the correction fail with ErrChanged unless the record has this score.
 	Old *OldScore `codec:"-"`
 }
 
@@ -127,7 +126,7 @@ func (b *Boards) correct(t *grid.Turn, body, out []byte) ([]byte, error) {
 			return out, noRecord(&r.Owner, displayName(r.Board))
 		}
 	}
-	if r.old != nil && t.FeatureLevel >= EditLevel && x.scoreOf(r.End, &r.Owner) != *r.old {
+	if r.old != nil && t.FeatureLevel >= editLevel && x.scoreOf(r.End, &r.Owner) != *r.old {
 		return out, ErrChanged
 	}
 	due := x.due()

@@ -7,9 +7,9 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 )
 
-// EditLevel is the feature level from which Edit, SetRanks, Rename and Correction.Old are
+// editLevel is the feature level from which Edit, SetRanks, Rename and Correction.Old are
 // available.
-const EditLevel = 4
+const editLevel = 4
 
 // stripedNotice is how many seconds before a striped tournament's round closes an edit must move
 // that time, so that every stripe hears of it first.
@@ -17,7 +17,7 @@ const stripedNotice = 60
 
 // Edit corrects a tournament's texts, or moves its end. Its scores stay.
 var Edit = grid.Operation[*EditRequest, EditReply]{Decode: decodeEditReply, Op: grid.Op{
-	Kind: KindEdit, Name: "tournament.edit", Write: true, ServerOnly: true, Since: EditLevel,
+	Kind: KindEdit, Name: "tournament.edit", Write: true, ServerOnly: true, Since: editLevel,
 	Scope: "tournaments.write", Expose: grid.Script | grid.SDK | grid.Admin}}
 
 // EditRequest changes the fields that it sets.

@@ -21,10 +21,10 @@ var Feature = grid.Feature{
 	Internal: []grid.Op{
 		{Kind: kindPlace, Name: "board.place", Write: true, Idempotent: true, Since: 2},
 		{Kind: kindCorrect, Name: "board.correct", Write: true, Frees: true,
-			Since: CorrectionLevel},
-		{Kind: kindRename, Name: "board.rename", Write: true, Idempotent: true, Since: EditLevel},
+			Since: correctionLevel},
+		{Kind: kindRename, Name: "board.rename", Write: true, Idempotent: true, Since: editLevel},
 		{Kind: kindAbandon, Name: "board.abandon", Write: true, Idempotent: true, Frees: true,
-			Since: AbandonLevel},
+			Since: abandonLevel},
 		{Kind: kindImportBoards, Name: "board.import", Write: true, Idempotent: true, Since: 3},
 		{Kind: kindImportRecords, Name: "board.import_records", Write: true, Idempotent: true,
 			Since: 3},

@@ -37,7 +37,7 @@ func sealedHistory(t *testing.T) *replica {
 }
 
 func gapTurn(step int) *grid.Turn {
-	return &grid.Turn{Stamp: minute(gapPeriods) + int64(step)*1000, FeatureLevel: AbandonLevel, Outbox: nowhere{}}
+	return &grid.Turn{Stamp: minute(gapPeriods) + int64(step)*1000, FeatureLevel: abandonLevel, Outbox: nowhere{}}
 }
 
 func periodOf(n int) PeriodID { return PeriodID{"b", minute(1+n) / second} }
@@ -329,7 +329,7 @@ func TestHiddenRecordsLeaveWithTheirPeriod(t *testing.T) {
 	for _, r := range []*replica{intact, damaged} {
 		for m := gapPeriods + 1; m < gapPeriods+PeriodsMax; m++ {
 			r.Tick(&grid.Turn{Stamp: minute(m), FeatureLevel: evictHiddenLevel, Outbox: nowhere{}})
-			_, err := atLevel{r.Boards, AbandonLevel}.write(&grid.Caller{User: person(2)}, KindSubmit, minute(m)+1,
+			_, err := atLevel{r.Boards, abandonLevel}.write(&grid.Caller{User: person(2)}, KindSubmit, minute(m)+1,
 				&SubmitRequest{Board: "b", Score: 1})
 			if err != nil {
 				t.Fatal(err)

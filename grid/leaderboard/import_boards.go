@@ -58,7 +58,7 @@ func (b *Boards) importBoard(t *grid.Turn, r *ImportedBoard, deleted bool) {
 	}
 	x := &board{gen: b.gen, name: r.Name, settings: r.settings(), entrants: r.Entrants}
 	keep := NakamaKeep(x.schedule, t.Stamp/second)
-	if t.FeatureLevel < KeepLevel {
+	if t.FeatureLevel < keepLevel {
 		keep = DefaultKeep(x.schedule, t.Stamp/second)
 	}
 	x.keep = int64(keep / time.Second)

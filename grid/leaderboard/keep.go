@@ -13,8 +13,8 @@ import (
 // changed, up to ImportedPeriodsMax of them.
 const KeepForever = KeepMax + 24*time.Hour
 
-// KeepLevel is the feature level from which KeepForever and SetKeep are available.
-const KeepLevel = 4
+// keepLevel is the feature level from which KeepForever and SetKeep are available.
+const keepLevel = 4
 
 const keepForever = int64(KeepForever / time.Second)
 
@@ -37,7 +37,7 @@ func errKeep(seconds int64) error {
 // once, including those that were imported.
 var SetKeep = grid.Operation[*KeepRequest, KeepReply]{Decode: decodeKeepReply, Op: grid.Op{
 	Kind: KindKeep, Name: "board.keep", Write: true, Frees: true, ServerOnly: true,
-	Since: KeepLevel, Scope: "boards.manage", Expose: grid.Script | grid.SDK}}
+	Since: keepLevel, Scope: "boards.manage", Expose: grid.Script | grid.SDK}}
 
 // KeepRequest changes how long a board keeps its past periods.
 //

@@ -5,7 +5,7 @@ import "github.com/thronggrid/throng/grid"
 // SetRanks enables or disables the ranks of a board or tournament. Its records keep their order.
 // A Create that is repeated afterwards must have the new setting.
 var SetRanks = grid.Operation[*RanksRequest, RanksReply]{Decode: decodeRanksReply, Op: grid.Op{
-	Kind: KindRanks, Name: "board.ranks", Write: true, ServerOnly: true, Since: EditLevel,
+	Kind: KindRanks, Name: "board.ranks", Write: true, ServerOnly: true, Since: editLevel,
 	Scope: "boards.manage", Expose: grid.SDK}}
 
 // RanksRequest changes the setting that CreateRequest.Unranked made.

@@ -34,8 +34,7 @@ func (r *renames) validate() (err error) {
 	return err
 }
 
-// Rename replaces the names in records of all boards and periods. It queries every slot, and
-// requires EditLevel.
+// Rename replaces the names in records of all boards and periods. It queries every slot.
 func Rename(ctx context.Context, calls grid.Calls, all ...Renaming) error {
 	// Most slots have no boards, and need not decode the list.
 	slots, err := call.AllSlots().Where(ctx, calls, kindMisnamed, appendRenames(nil, renames{}))

@@ -18,7 +18,7 @@ import (
 
 // history returns a board that keeps all its periods, with the given number of finished minutes.
 func history(t testing.TB, periods, players int) *Boards {
-	b := atLevel{New(), KeepLevel}
+	b := atLevel{New(), keepLevel}
 	_, err := b.write(&server, KindCreate, minute(0),
 		&CreateRequest{Board: "b", Schedule: "* * * * *", Keep: KeepForever})
 	for p := range periods {
@@ -87,7 +87,7 @@ func TestSealedPeriodsChangeNoResult(t *testing.T) {
 	job := cold.NextSeal(0, admitAll) // the first changes overlap it
 	clone, before := cold.Clone(), digest(cold)
 	random, cursor := rand.New(rand.NewPCG(1, 2)), []byte(nil)
-	turn := &grid.Turn{Stamp: minute(periods), FeatureLevel: KeepLevel, Outbox: nowhere{}}
+	turn := &grid.Turn{Stamp: minute(periods), FeatureLevel: keepLevel, Outbox: nowhere{}}
 	for step := range 1500 {
 		// A few players are used often, so that their changes build on each other.
 		owner, end := person(random.IntN([]int{12, players + 5}[step%2])), minute(1+random.IntN(periods))/second
@@ -290,7 +290,7 @@ func TestKeepCanChange(t *testing.T) {
 		{KeepRequest{"b", 600}, periods - 10, fault.OK},
 		{KeepRequest{"b", -1}, 0, fault.OK},
 	} {
-		got, err := do(atLevel{b, KeepLevel}, &server, KindKeep, minute(periods), &c.r, decodeKeepReply)
+		got, err := do(atLevel{b, keepLevel}, &server, KindKeep, minute(periods), &c.r, decodeKeepReply)
 		if got.Records != c.deleted || fault.CodeOf(err) != c.code {
 			t.Errorf("%+v: %+v, %v", c, got, err)
 		}
@@ -299,11 +299,11 @@ func TestKeepCanChange(t *testing.T) {
 		t.Errorf("%d periods are left", b.records)
 	}
 	r := &CreateRequest{Board: "b", Schedule: "* * * * *", Keep: time.Hour}
-	if _, err := (atLevel{b, KeepLevel}).write(&server, KindCreate, minute(0), r); err != nil {
+	if _, err := (atLevel{b, keepLevel}).write(&server, KindCreate, minute(0), r); err != nil {
 		t.Error("the board cannot be created again:", err)
 	}
 	r = &CreateRequest{Board: "c", Schedule: "@daily", Keep: KeepForever}
-	if _, err := (atLevel{b, KeepLevel - 1}).write(&server, KindCreate, minute(0), r); err == nil {
+	if _, err := (atLevel{b, keepLevel - 1}).write(&server, KindCreate, minute(0), r); err == nil {
 		t.Error("a board keeps all periods while older replicas would refuse it")
 	}
 }

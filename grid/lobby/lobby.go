@@ -15,9 +15,6 @@ import (
 // Level is the feature level that introduced lobbies.
 const Level = 6
 
-// HasOpenLevel is the feature level that introduced HasOpen.
-const HasOpenLevel = 7
-
 // NodesLevel is the feature level that introduced Request.Node and Report.Node.
 const NodesLevel = 7
 

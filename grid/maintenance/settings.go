@@ -21,9 +21,6 @@ import (
 	"github.com/thronggrid/throng/grid/turn"
 )
 
-// Level is the feature level that introduced maintenance.
-const Level = 5
-
 // waitLevel is the feature level from which turn deadlines and reward callbacks wait.
 const waitLevel = max(job.HoldLevel, turn.PauseLevel)
 
@@ -44,7 +41,7 @@ const (
 
 // Feature declares the stored settings.
 var Feature = grid.Feature{
-	Kinds: 0x3A00, Since: Level, Lacks: lacks,
+	Kinds: 0x3A00, Since: 5, Lacks: lacks,
 	Ops: func(grid.Services) []grid.Op { return nil },
 	Internal: []grid.Op{ // an operator needs these most when memory or disk is short
 		{Kind: kindClose, Name: "maintenance.close", Write: true, Frees: true},

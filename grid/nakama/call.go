@@ -39,8 +39,6 @@ type Service struct {
 	// Context returns the context for one operation. A call may run several operations, and each
 	// has its own timeout.
 	Context func() context.Context
-	// Level returns the cluster's active feature level.
-	Level func() uint64
 	// Now returns the time of a monotonic clock, in nanoseconds.
 	Now func() int64
 	// WallClock returns the current date and time.

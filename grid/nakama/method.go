@@ -63,8 +63,7 @@ func (h *Handler) NewRequest() any { return reflect.New(h.Request).Interface() }
 // ScriptEnv holds the node services that Handler.Run needs. All fields are required.
 type ScriptEnv struct {
 	Calls grid.Calls
-	Level func() uint64 // returns the cluster's active feature level
-	Now   func() int64  // returns monotonic time in nanoseconds
+	Now   func() int64 // returns monotonic time in nanoseconds
 }
 
 // Run serves a request from within the node, with the caller's rights and without hooks. It does
@@ -77,7 +76,6 @@ func (h *Handler) Run(
 		Service: &Service{
 			Accounts: account.Client{Calls: env.Calls},
 			Context:  func() context.Context { return ctx },
-			Level:    env.Level,
 			Now:      env.Now,
 		}}
 	if !caller.Server {

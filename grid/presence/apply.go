@@ -156,9 +156,9 @@ func pushEntered(t *grid.Turn, r *EnterRequest, count int) {
 	event := EnteredEvent{Key: r.Key, Count: count}
 	if t.Channels != nil {
 		event.Last, event.Change = t.Channels.Last(r.Key)
-	}
-	if c, ok := t.Channels.(grid.EvictedChannels); ok && c.MayBeEvicted(r.Key) {
-		event.Since = t.Stamp
+		if t.Channels.MayBeEvicted(r.Key) {
+			event.Since = t.Stamp
+		}
 	}
 	to := grid.Address{Session: r.Session, Origin: r.Origin, Conn: r.Conn}
 	t.Effects.Push(to, KindEntered, event.append(t.Effects.Begin()))

@@ -11,7 +11,7 @@ const (
 )
 
 // StatusBytesDefault is the default of status_bytes_max, and StatusBytesCeiling its maximum. Only
-// session.join can exceed StatusBytesMax, from feature level 4.
+// session.join can exceed StatusBytesMax.
 const StatusBytesDefault, StatusBytesCeiling = 16 << 10, 64 << 10
 
 // NotKept is the status of a Nakama client that joined a chat channel with persistence disabled. It

@@ -46,11 +46,11 @@ type EnterRequest struct {
 	Hidden     bool
 	grid.Names `codec:"omitempty,view"` // the user's current username and display name
 	Mode       Mode                     `codec:"omitempty"`
-	// Away marks a disconnected session in a match or party. It needs grid.AwayLevel.
+	// Away marks a disconnected session in a match or party.
 	Away bool `codec:"omitempty"`
 }
 
-// Mode selects a variant of an EnterRequest. All but zero need grid.StatusLevel.
+// Mode selects a variant of an EnterRequest.
 type Mode uint8
 
 // The variants of an EnterRequest.
@@ -89,7 +89,7 @@ func readNewStatus(in *pack.Cursor) (status []byte, has, hidden bool, err error)
 type LeaveRequest struct {
 	Key     []byte `codec:"rawKey"` // the stream key
 	Session grid.SessionID
-	Silent  bool `codec:"omitempty"` // notify nobody; needs grid.StatusLevel
+	Silent  bool `codec:"omitempty"` // notify nobody
 }
 
 // Decode reads the request from its n encoded fields.

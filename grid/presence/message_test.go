@@ -85,6 +85,8 @@ func TestRequestBytes(t *testing.T) {
 // lastOf is a grid.Channels in which one channel has seven messages.
 type lastOf []byte
 
+func (lastOf) MayBeEvicted([]byte) bool { return false }
+
 func (key lastOf) Last(of []byte) (message, change uint64) {
 	if bytes.Equal(key, of) {
 		return 7, 0

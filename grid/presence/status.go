@@ -6,16 +6,12 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// The messages with which gateways track the statuses of followed users; see package follow. Clients
-// never see them.
+// The messages with which gateways track the statuses of followed users; see package follow.
+// Clients never see them.
 const (
 	// KindStampedList lists a stream's presences like KindList, and adds a timestamp. Its reply is
 	// [the slot's logical time, ListReply].
 	KindStampedList grid.Kind = 0x0391
-	// KindStatusPending asks a user's slot whether a change may still be on its way to the user's
-	// status stream. The body is a call.UserQuery, and the reply a call.BoolReply. It is not
-	// needed from grid.StatusLevel.
-	KindStatusPending grid.Kind = 0x0392
 	// KindStatuses lists a slot's visible statuses. The body is a StatusesQuery. The reply is
 	// [the slot's logical time, bytes], and the bytes hold pairs of a stream's user id and a
 	// Member.
@@ -26,12 +22,6 @@ const (
 	// logical time was set back. Its body is the affected slots; see grid.SlotSet.AppendBitmap.
 	KindStatusesLost grid.Kind = 0x03F4
 )
-
-// IsPending decodes the reply to KindStatusPending. A missing reply counts as false.
-func IsPending(reply []byte) bool {
-	in := pack.NewCursor(reply)
-	return reply != nil && in.Array() > 0 && in.Bool()
-}
 
 // StatusChange is the new state of one session on a status stream.
 //

@@ -91,24 +91,6 @@ func (n *Notification) seedMarks(tx record.Tx) error {
 		putNumber(tx, marks, refund, told.Refunded), putNumber(tx, marks, reversal, told.Reversed))
 }
 
-// UndoesRefund reports whether a reversal follows its refund, at feature level 3. Call it before
-// recording the reversal. The answer is remembered for the store's retries.
-func (b *Backlog) UndoesRefund(ctx context.Context, n *Notification) (undoes bool, _ error) {
-	key := grid.UserID(RefundReversed, n.ID)
-	err := b.Services.Records.Update(ctx, func(tx record.Tx) error {
-		known, err := getNumber(tx, deliveries, key)
-		row, rowErr := get(tx, n.Purchase.Subscription, n.Purchase.rowKey())
-		// The row does not show the refund of an earlier period.
-		undoes = known != 0 || row != nil &&
-			(row.Refunded != 0 || row.Subscription && row.comparePeriod(&n.Purchase) < 0)
-		if err := cmp.Or(err, rowErr); err != nil || !undoes {
-			return err
-		}
-		return putNumber(tx, deliveries, key, forever)
-	})
-	return undoes, err
-}
-
 // ErrUnowned means that a callback was not queued, because too many are waiting for a player.
 var ErrUnowned = errors.New("too many notifications are waiting for a player to validate")
 

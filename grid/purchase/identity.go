@@ -16,14 +16,6 @@ import (
 // Giving every new row a longer key would be simpler. But the stored rows have the plain key, and a
 // purchase whose row is not found is granted again.
 
-const variantLevel = 7 // the feature level that introduced Variant
-
-// RequireVariants returns an error unless every node can read a row that has a Variant.
-func RequireVariants(s *grid.Services) error {
-	return s.RequireLevel(variantLevel,
-		"recording a second product, environment or store under one transaction ID")
-}
-
 // isTest reports whether p cost nothing. An unknown environment counts as production, so that a
 // provider can start to report it.
 func (p *Purchase) isTest() bool { return p.Environment == Sandbox }
@@ -166,14 +158,12 @@ func markParallel(all []Purchase, now int64) {
 	}
 }
 
-// SharedIDs compares the one-time purchases of one receipt that have the same transaction ID. It
-// reports whether some are different purchases, and whether a purchase is listed twice.
-func SharedIDs(all []Purchase) (different, repeated bool) {
+// HasRepeats reports whether a receipt lists a one-time purchase twice.
+func HasRepeats(all []Purchase) bool {
 	type identity struct {
 		order
 		product string
 	}
-	ids := map[string]bool{}
 	identities := map[identity]bool{}
 	for i := range all {
 		p := &all[i]
@@ -182,12 +172,9 @@ func SharedIDs(all []Purchase) (different, repeated bool) {
 		}
 		key := identity{p.order(), p.Product}
 		if identities[key] {
-			repeated = true
-		} else if ids[p.Transaction] {
-			different = true
+			return true
 		}
-		ids[p.Transaction] = true
 		identities[key] = true
 	}
-	return different, repeated
+	return false
 }

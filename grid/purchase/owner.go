@@ -74,39 +74,6 @@ func (p *Purchase) joinOrder(v record.Reader) (bool, error) {
 	return true, nil
 }
 
-// Recordable returns the purchases of a receipt that the cluster can record. Below feature level 7,
-// it leaves out the further products of a recorded order, and refuses a new order with several.
-func (b *Backlog) Recordable(ctx context.Context, all []Purchase) ([]Purchase, error) {
-	different, _ := SharedIDs(all)
-	if !different || b.Services.AtLevel(variantLevel) {
-		return all, nil
-	}
-	recorded := map[order]string{} // the product of each order that has a row
-	for i := range all {
-		report := &all[i]
-		rows, err := b.orderRows(ctx, report)
-		if err != nil {
-			return nil, err
-		}
-		if slices.ContainsFunc(rows, report.isValidatedAs) {
-			recorded[report.order()] = report.Product
-		}
-	}
-	all = slices.DeleteFunc(all, func(p Purchase) bool {
-		product, found := recorded[p.order()]
-		return found && p.Product != product
-	})
-	if different, _ := SharedIDs(all); different {
-		return nil, RequireVariants(b.Services)
-	}
-	return all, nil
-}
-
-// isValidatedAs reports whether a row with the transaction ID of the report p has its product.
-func (p *Purchase) isValidatedAs(stored Purchase) bool {
-	return stored.validated() && stored.SameOrder(p) && stored.Product == p.Product
-}
-
 // Unmatched returns the validated purchases with the transaction ID of a refund, if the refund is
 // about none of them. The store may then have spelled the product or environment differently.
 func (b *Backlog) Unmatched(ctx context.Context, refund *Purchase) ([]Purchase, error) {

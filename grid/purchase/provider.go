@@ -9,7 +9,6 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 )
 
@@ -20,8 +19,6 @@ const (
 	// Nakama stores a provider's code in the same 16-bit column as a store's number.
 	lowestCode  = int(Custom)
 	highestCode = math.MaxInt16
-
-	providerLevel = 6 // the feature level that introduced the store Custom
 )
 
 // Provider is a store that the game's own code implements.
@@ -94,11 +91,6 @@ func (all Providers) Verify(ctx context.Context, r *Receipt) ([]Purchase, error)
 			"No purchase provider is registered under the name %.128q.", r.Provider)
 	}
 	return p.Verify(ctx, r)
-}
-
-// RequireProviders returns an error unless every node can read a provider's purchases.
-func RequireProviders(s *grid.Services) error {
-	return s.RequireLevel(providerLevel, "a game's own purchase provider")
 }
 
 // Accept marks a purchase that the provider has reported as the provider's own, and validates it.

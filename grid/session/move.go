@@ -11,6 +11,9 @@ import (
 	"github.com/thronggrid/throng/grid/presence"
 )
 
+// moveLevel is the feature level from which sessions move to the nodes of their matches.
+const moveLevel = 7
+
 // A move is a resume that nobody notices, because the two gateways have prepared it. They lose no
 // push, so the session is never away, and its resume token stays the same.
 

@@ -10,7 +10,7 @@ import (
 // A client gives up a move and reconnects. Its abandoned hello reaches the slot after that.
 func TestALateMoveDoesNotTakeAResumedSession(t *testing.T) {
 	w := newWorld()
-	w.level = grid.MoveLevel
+	w.level = moveLevel
 	id := w.open(t, OpenRequest{User: alice, Origin: gateway, Conn: 1, Secret: secret(0)})
 	late := ResumeRequest{User: alice, Session: id, Origin: gateway2, Conn: 1, Secret: secret(0), Next: secret(0),
 		Move: Fingerprint(grid.Address{Origin: gateway, Conn: 1}, nil)}

@@ -203,7 +203,7 @@ func (s *Sessions) resume(t *grid.Turn, body, out []byte) ([]byte, error) {
 	case e.isOf(r.Origin, r.Conn) && e.secret == r.Next:
 		// The gateway is retrying a resume that already succeeded, so change nothing. If the
 		// connection has closed since, the session stays detached.
-	case r.Move != 0 && t.FeatureLevel >= grid.MoveLevel:
+	case r.Move != 0 && t.FeatureLevel >= moveLevel:
 		if err := s.move(t, e, &r); err != nil {
 			return out, err
 		}

@@ -80,16 +80,6 @@ func (s *Sessions) Attached(user grid.ID) (attached bool) {
 	return attached
 }
 
-// IsOpening reports whether one of the user's Nakama sockets is still connecting: it has a session,
-// but has not yet joined the user's status stream.
-func (s *Sessions) IsOpening(user grid.ID) (opening bool) {
-	s.each(&user, 0, func(e entry) bool {
-		opening = len(e.streams) == 0 && e.ends == 0 && !e.resumable()
-		return !opening
-	})
-	return opening
-}
-
 // OfSession returns a session's current or last connection. It implements grid.Addresses.
 func (s *Sessions) OfSession(user grid.ID, id grid.SessionID) (grid.Address, bool) {
 	e, found := s.find(&user, id)

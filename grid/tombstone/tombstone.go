@@ -40,7 +40,7 @@ const (
 // Feature declares the tables.
 var Feature = grid.Feature{
 	Kinds:  0x3d00,
-	Since:  account.RestoreLevel,
+	Since:  5,
 	Ops:    func(grid.Services) []grid.Op { return nil },
 	Tables: []*record.Table{tombstones, Marks},
 	// The account may have changed while the other features deleted their data.

@@ -24,8 +24,6 @@ import (
 )
 
 const (
-	// Level is the feature level that introduced touches.
-	Level = 6
 	// KeptFor is how long a touch is kept.
 	KeptFor = 7 * 24 * time.Hour
 	// UnknownPeriod is the Target.Period of a score write whose reply names no period.
@@ -37,7 +35,7 @@ const (
 // Feature declares the tables.
 var Feature = grid.Feature{
 	Kinds:  0x3f00,
-	Since:  Level,
+	Since:  6,
 	Ops:    func(grid.Services) []grid.Op { return nil },
 	Tables: []*record.Table{touches, spans},
 	// A node can do without these tables, so they must not stop it from joining a cluster.

@@ -34,7 +34,7 @@ func TestToken(t *testing.T) {
 			t.Error(err)
 		}
 		now, err := w.service.Accounts.Get(t.Context(), x.User)
-		if err != nil || now.Good(login.Version, login.ID, false) {
+		if err != nil || now.Accepts(grid.Grant{Login: login.ID, Version: login.Version}) {
 			t.Errorf("the token is good after the logout: %v", err)
 		}
 	}

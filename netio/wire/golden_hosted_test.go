@@ -11,7 +11,7 @@ import (
 // hostedVectors returns the test vectors for a match that Alice hosts and Bob joins.
 func hostedVectors(w *world) goldens {
 	all := goldens{}
-	w.levelMin = hosted.Level
+	w.levelMin = grid.HostedLevel
 	listing := names("id", "code", "label", "players", "limit")
 	host := names("stream", "session", "term")
 	w.ask(all, "hosted_create", "a public match for four", &w.alice, readOf(hosted.KindCreate, grid.Leader, 90,

@@ -60,8 +60,7 @@ type scriptCluster struct {
 	hasModules bool // script_dir is set
 }
 
-func (n scriptCluster) Self() uint32  { return n.core.Cluster.Number() }
-func (n scriptCluster) Level() uint64 { return n.level() }
+func (n scriptCluster) Self() uint32 { return n.core.Cluster.Number() }
 
 // SingleNode reports whether the modules in script_dir replace the stored modules at startup.
 // That is normally true if there is only one node. A node restored from a backup keeps the backup's

@@ -199,8 +199,7 @@ func (n *Node) start(ctx context.Context) error {
 // serveClients adds the services that s does not have yet, such as storage indexes. It then loads
 // the Lua modules and opens the client port.
 func (n *Node) serveClients(ctx context.Context, s *grid.Services) (err error) {
-	n.indexes = index.New(index.Options{Records: s.Records, Clock: n.clock, Log: n.log,
-		FeatureLevel: n.level})
+	n.indexes = index.New(index.Options{Records: s.Records, Clock: n.clock, Log: n.log})
 	n.gameDatabase = n.newGameDatabase()
 	if err := n.configureScripts(n.config); err != nil {
 		return err
@@ -317,7 +316,7 @@ func (n *Node) edgeOptions(s *grid.Services) netio.Options {
 	s.Limits = func() *grid.Limits { return calls.StateLimits() }
 	queue := commit.Options{Ops: slot.Ops(new(*s)), Records: s.Records, Clock: n.clock,
 		Gate: &n.gate, Logger: n.log, FindAccount: accounts.Check, Budgets: n.budgets,
-		Linger: commit.DefaultLinger, FeatureLevel: n.level,
+		Linger:    commit.DefaultLinger,
 		Queues:    striped.Count(n.cores),
 		GroupsMax: func() int { return n.cores },
 		Failed:    func(err error) { _ = calls.NoteError(err) }}

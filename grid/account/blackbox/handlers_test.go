@@ -125,7 +125,8 @@ func TestLogoutAll(t *testing.T) {
 		t.Error(err)
 	}
 	now, err := accounts.Get(ctx, x.User)
-	if err != nil || now.Good(x.Version, grid.ID{1}, false) || !now.Good(now.Version, grid.ID{1}, true) {
+	if err != nil || now.Accepts(grid.Grant{Login: grid.ID{1}, Version: x.Version}) ||
+		!now.Accepts(grid.Grant{Login: grid.ID{1}, Version: now.Version, Refresh: true}) {
 		t.Errorf("%+v, %v", now, err)
 	}
 }

@@ -27,8 +27,8 @@ const (
 	unknownCommand = "the queue of renames has no command"
 )
 
-// Level is the feature level that introduced the queue.
-const Level = 4
+// queueLevel is the feature level that introduced the queue.
+const queueLevel = 4
 
 // exactRemoveLevel is the feature level from which Remove needs a rename that is in the queue.
 const exactRemoveLevel = 6
@@ -36,7 +36,7 @@ const exactRemoveLevel = 6
 // Feature declares the queue.
 var Feature = grid.Feature{
 	Kinds: 0x3900,
-	Since: Level,
+	Since: queueLevel,
 	Lacks: unknownCommand,
 	Ops:   func(grid.Services) []grid.Op { return nil },
 	Internal: []grid.Op{{Kind: kindAdd, Name: "renames.add", Write: true},
@@ -59,7 +59,7 @@ type Rename struct {
 
 // Add queues the rename that a command is applying.
 func Add(t *grid.Turn, user grid.ID, was string) {
-	if t.FeatureLevel >= Level {
+	if t.FeatureLevel >= queueLevel {
 		t.Scratch = appendRename(t.Scratch[:0], Rename{User: user, Was: was})
 		t.Outbox.Send(Home(), kindAdd, t.Scratch)
 	}

@@ -13,8 +13,8 @@ import (
 // sentRows is the number of archived messages scanned per page when listing a user's messages.
 const sentRows = 10 * record.RowsMax
 
-// scan calls f for about sentRows archived messages, starting after the given cursor. It returns the
-// next cursor, or nil at the end of the table.
+// scan calls f for about sentRows archived messages, starting after the given cursor. It returns
+// the next cursor, or nil at the end of the table.
 func (a *Archive) scan(
 	ctx context.Context, after []byte, f func(row *record.Row, message []byte) error,
 ) (next []byte, err error) {

@@ -12,8 +12,6 @@ import (
 )
 
 const (
-	// PlayersLevel is the feature level from which Entry.Players can be stored.
-	PlayersLevel = 5
 	// partPlayers is the number of players in one entry of the class Lists.
 	partPlayers = 4096
 )

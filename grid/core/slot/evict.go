@@ -15,7 +15,7 @@ func (s *Slot) Idle(since int64) (rows []grid.ArchiveRow, evict []grid.Done) {
 	return rows, evict
 }
 
-// MayBeEvicted implements grid.EvictedChannels.
+// MayBeEvicted implements grid.Channels.
 func (s states) MayBeEvicted(key []byte) bool {
-	return s.at(channelsAt).(grid.EvictedChannels).MayBeEvicted(key)
+	return s.at(channelsAt).(grid.Channels).MayBeEvicted(key)
 }

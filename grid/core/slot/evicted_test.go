@@ -40,7 +40,7 @@ func (s *crowdSlot) runDue() {
 // that all its memory is freed once the clients have left.
 func TestFullTableAdmitsNewClients(t *testing.T) {
 	const clients = RowsMax + 1000
-	s := newCrowdSlot(ExpiryLevel)
+	s := newCrowdSlot(expiryLevel)
 	want := func(what string, outcome []byte, c fault.Code) {
 		if code(outcome) != c {
 			t.Fatalf("%s: %q, want %v", what, outcome, c)
@@ -57,9 +57,9 @@ func TestFullTableAdmitsNewClients(t *testing.T) {
 	want("the retry after that write", s.write(0, 1, 1), fault.Aborted)
 	want("a retry of a recent client", s.write(clients-1, 1, 1), fault.OK)
 
-	s.turn.FeatureLevel = ExpiryLevel - 1
+	s.turn.FeatureLevel = expiryLevel - 1
 	want("a new client at the old level", s.write(clients, 1, 1), fault.ResourceExhausted)
-	s.turn.FeatureLevel = ExpiryLevel
+	s.turn.FeatureLevel = expiryLevel
 	s.requests.evicted.count += ClientsMax
 	want("a client beyond ClientsMax", s.write(clients, 1, 1), fault.ResourceExhausted)
 	s.requests.evicted.count -= ClientsMax
@@ -79,7 +79,7 @@ func TestFullTableAdmitsNewClients(t *testing.T) {
 
 // Replicas that run an older release do not expire request ids on KindDue, so newer replicas must not either.
 func TestDueKeepsRowsAtOldLevels(t *testing.T) {
-	s := newCrowdSlot(ExpiryLevel - 1)
+	s := newCrowdSlot(expiryLevel - 1)
 	s.write(1, 1, 1)
 	s.now = 2 * RowLife
 	if s.runDue(); s.requests.live != 1 {
@@ -97,7 +97,7 @@ func TestEvictionModel(t *testing.T) {
 		outcome  []byte
 	}
 	rapid.Check(t, func(t *rapid.T) {
-		s, last := newCrowdSlot(ExpiryLevel), map[int]uint64{}
+		s, last := newCrowdSlot(expiryLevel), map[int]uint64{}
 		frozen, was := s.Clone(), gridtest.Encode(s.Slot)
 		var done []write
 		send := func(client int) {

@@ -239,7 +239,7 @@ func Commands() []grid.Op {
 		grid.Op{Kind: KindDue, Name: "slot.due", Write: true, Idempotent: true},
 		grid.Op{Kind: KindSweep, Name: "slot.sweep", Write: true, Idempotent: true},
 		grid.Op{Kind: kindRewind, Name: "slot.rewind", Write: true, Idempotent: true, Frees: true,
-			Since: RewindLevel},
+			Since: rewindLevel},
 		step(KindMoveLoad, "load"),
 		step(KindMoveBegin, "begin"), step(KindMoveSent, "sent"), step(KindMoveFreeze, "freeze"),
 		step(KindMoveCancel, "cancel"), step(KindMoveDrop, "drop"), step(KindMovePart, "part"),

@@ -15,7 +15,7 @@ const (
 	// logical time. Clients stop retrying after half of this time.
 	RowLife = 10 * 60 * 1_000_000
 	// RowsMax is how many clients may have stored results in one slot. At the limit, a new client
-	// evicts the least recently active one. Below ExpiryLevel, the new client is rejected instead.
+	// evicts the least recently active one. Below expiryLevel, the new client is rejected instead.
 	RowsMax = 1 << 18
 	// ClientsMax is how many clients a slot remembers, including clients whose results were
 	// evicted.
@@ -170,7 +170,7 @@ func (t *requests) admitClient(id *grid.RequestID, stamp int64, level uint64) (u
 		low = max(low, highest+1)
 	}
 	if t.live >= RowsMax {
-		if level < ExpiryLevel || t.live+t.evicted.count >= ClientsMax {
+		if level < expiryLevel || t.live+t.evicted.count >= ClientsMax {
 			return 0, errRowsFull
 		}
 		t.evictOldest()

@@ -3,9 +3,9 @@ package slot
 import "math"
 
 const (
-	// ExpiryLevel is the feature level from which a full request table evicts its oldest row, and
+	// expiryLevel is the feature level from which a full request table evicts its oldest row, and
 	// KindDue removes expired request ids.
-	ExpiryLevel = 3
+	expiryLevel = 3
 
 	// A write removes at most expiresMax expired clients from the request table, and a KindDue
 	// command at most expiresDueMax. This bounds the latency when many clients leave at once.
@@ -18,7 +18,7 @@ const (
 )
 
 // ExpiryDue returns the logical time at which the slot needs a KindDue command to free expired
-// request ids, or math.MaxInt64 if it has none. The caller must ignore it below ExpiryLevel.
+// request ids, or math.MaxInt64 if it has none. The caller must ignore it below expiryLevel.
 func (s *Slot) ExpiryDue() int64 {
 	t, due := &s.requests, int64(math.MaxInt64)
 	if t.oldest != 0 {

@@ -11,8 +11,8 @@ import (
 	"github.com/thronggrid/throng/grid/presence"
 )
 
-// RewindLevel is the feature level from which a slot's time can be set back.
-const RewindLevel = 5
+// rewindLevel is the feature level from which a slot's time can be set back.
+const rewindLevel = 5
 
 const (
 	// kindRewind sets the slot's logical time back to the time of its log entry.

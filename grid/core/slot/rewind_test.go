@@ -18,7 +18,7 @@ func TestEveryTimerCanBeRewound(t *testing.T) {
 func TestARewindIsAnnounced(t *testing.T) {
 	s := New()
 	s.stamp = 2 * rewindMin
-	turn := &grid.Turn{FeatureLevel: RewindLevel, Effects: new(grid.Effects)}
+	turn := &grid.Turn{FeatureLevel: rewindLevel, Effects: new(grid.Effects)}
 	for range 2 { // the second command changes nothing
 		s.Apply(turn, 1, &Command{Slot: 10, Kind: kindRewind}, nil)
 	}

@@ -71,7 +71,7 @@ func TestSizesAreNearTheTruth(t *testing.T) {
 				body(r.Fields(), r.Append), nil)
 		}, func(z *Sizes) grid.Size { return z.Of("presences") }},
 		"requests": {func(s *Slot, i int) {
-			o, _, err := s.requests.admit(&grid.RequestID{Client: id(i), Seq: 1, Low: 1}, 1, 1, ExpiryLevel)
+			o, _, err := s.requests.admit(&grid.RequestID{Client: id(i), Seq: 1, Low: 1}, 1, 1, expiryLevel)
 			if err == nil {
 				s.requests.record(o, 1, 1, make([]byte, 100))
 			}

@@ -43,10 +43,10 @@ func (s *Slot) Apply(t *grid.Turn, at int64, c *Command, out []byte) []byte {
 	if t.FeatureLevel >= features.All[usersAt].Since {
 		t.Users = s.at(usersAt).(grid.Users)
 	}
-	if c.Kind == KindDue && t.FeatureLevel >= ExpiryLevel {
+	if c.Kind == KindDue && t.FeatureLevel >= expiryLevel {
 		s.requests.expire(s.stamp, expiresDueMax)
 	}
-	if c.Kind == kindRewind && t.FeatureLevel >= RewindLevel {
+	if c.Kind == kindRewind && t.FeatureLevel >= rewindLevel {
 		s.rewind(t, at)
 		return pack.AppendArray(append(out, byte(fault.OK)), 0)
 	}
@@ -130,7 +130,7 @@ func (s *Slot) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
 		return s.stamped(presence.KindList, body, out)
 	case kind == presence.KindStatuses:
 		return s.stamped(kind, body, out)
-	case kind == presence.KindStatusPending, f == nil:
+	case f == nil:
 		return internalQueries.Run(s, lacks, nil, kind, body, out)
 	}
 	if f, ok := f.(grid.NamedState); ok {
@@ -140,9 +140,8 @@ func (s *Slot) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
 }
 
 var internalQueries = grid.Handlers[*Slot]{
-	presence.KindStatusPending: grid.Query((*Slot).statusPending),
-	kindAhead:                  grid.Query((*Slot).ahead),
-	kindHasUser:                grid.Query((*Slot).hasUser),
+	kindAhead:   grid.Query((*Slot).ahead),
+	kindHasUser: grid.Query((*Slot).hasUser),
 }
 
 // lacks is the prefix of the error for an unknown kind.

@@ -101,12 +101,12 @@ func TestRequestsBeyondTheWindowAreRefused(t *testing.T) {
 
 func TestALargeResultLeavesAMark(t *testing.T) {
 	var r requests
-	o, _, err := r.admit(&grid.RequestID{Seq: 1, Low: 1}, 7, 1, ExpiryLevel)
+	o, _, err := r.admit(&grid.RequestID{Seq: 1, Low: 1}, 7, 1, expiryLevel)
 	if err != nil {
 		t.Fatal(err)
 	}
 	r.record(o, 1, 7, make([]byte, ResultBytesMax+1))
-	if _, _, err := r.admit(&grid.RequestID{Seq: 1, Low: 1}, 7, 2, ExpiryLevel); err != grid.ErrDropped {
+	if _, _, err := r.admit(&grid.RequestID{Seq: 1, Low: 1}, 7, 2, expiryLevel); err != grid.ErrDropped {
 		t.Fatalf("a dropped result answers %v", err)
 	}
 }
@@ -114,12 +114,12 @@ func TestALargeResultLeavesAMark(t *testing.T) {
 func TestKeptResultsAreBounded(t *testing.T) {
 	var r requests
 	r.bytes = KeptBytesMax
-	o, _, err := r.admit(&grid.RequestID{Seq: 1, Low: 1}, 7, 1, ExpiryLevel)
+	o, _, err := r.admit(&grid.RequestID{Seq: 1, Low: 1}, 7, 1, expiryLevel)
 	if err != nil {
 		t.Fatal(err)
 	}
 	r.record(o, 1, 7, []byte{0})
-	if _, _, err := r.admit(&grid.RequestID{Seq: 1, Low: 1}, 7, 2, ExpiryLevel); err != grid.ErrDropped {
+	if _, _, err := r.admit(&grid.RequestID{Seq: 1, Low: 1}, 7, 2, expiryLevel); err != grid.ErrDropped {
 		t.Fatalf("a result beyond the limit answers %v", err)
 	}
 }

@@ -2,7 +2,6 @@ package slot
 
 import (
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/presence"
@@ -47,15 +46,6 @@ func (s *Slot) stamped(kind grid.Kind, body, out []byte) ([]byte, error) {
 		return out, err
 	}
 	return reply, nil
-}
-
-// statusPending answers presence.KindStatusPending: whether a change to a user's status may still
-// be on its way to the status stream.
-func (s *Slot) statusPending(q call.UserQuery) (call.BoolReply, error) {
-	var key [1 + len(q.User)]byte
-	_, pending := s.outbox.queues.Get(uint16(grid.SlotOf(grid.StatusKey(key[:0], q.User))))
-	pending = pending || s.at(sessionsAt).(*session.Sessions).IsOpening(q.User)
-	return call.BoolReply{Yes: pending}, nil
 }
 
 // Stranded lists the sessions on dead gateways; see session.Sessions.Stranded.

@@ -20,7 +20,7 @@ type crowd struct {
 
 func newCrowd(t testing.TB, players int) *crowd {
 	c := &crowd{world: &world{t: t}, players: players, ids: make(Users, 20)}
-	c.Tracker = New(func(grid.Deliver) grid.ShardClient { return c }, c, 1, c, func() bool { return false })
+	c.Tracker = New(func(grid.Deliver) grid.ShardClient { return c }, c, 1, c)
 	c.partition = c.partitions[0]
 	for range players {
 		c.join()

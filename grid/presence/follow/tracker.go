@@ -42,12 +42,8 @@ type shared struct {
 func (s *shared) share(limit int) int { return limit / s.count }
 
 // New returns a Tracker for a gateway with the given number of event loops. It does nothing until
-// Run is called. The open argument is grid.Shards.Open, and moved reports whether grid.StatusLevel
-// is active.
-func New(
-	open func(grid.Deliver) grid.ShardClient, g Gateway, loops int, c clock.Clock,
-	moved func() bool,
-) *Tracker {
+// Run is called. The open argument is grid.Shards.Open.
+func New(open func(grid.Deliver) grid.ShardClient, g Gateway, loops int, c clock.Clock) *Tracker {
 	partitions := striped.Count(loops)
 	t := &Tracker{shared: shared{open: open, gateway: g, clock: c, count: partitions}}
 	for range partitions {

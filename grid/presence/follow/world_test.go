@@ -48,7 +48,7 @@ func newWorld(t testing.TB) *world { return newPartitionedWorld(t, 1) }
 func newPartitionedWorld(t testing.TB, partitions int) *world {
 	w := &world{t: t, streams: presence.New(), views: map[uint64]map[grid.ID]view{}, nodes: map[grid.Slot]bool{}}
 	open := func(deliver grid.Deliver) grid.ShardClient { return client{w, deliver} }
-	w.Tracker = New(open, w, partitions*striped.Cores, w, nil)
+	w.Tracker = New(open, w, partitions*striped.Cores, w)
 	w.partition = w.partitions[0]
 	return w
 }

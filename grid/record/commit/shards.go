@@ -38,8 +38,6 @@ type Options struct {
 	// GroupsMax returns how many groups of all queues may run at once. A queue uses its share while
 	// enough writes wait to fill another group. It may be nil.
 	GroupsMax func() int
-	// FeatureLevel returns the feature level in force. If it is nil, every level is.
-	FeatureLevel func() uint64
 	// FindAccount returns NOT_FOUND if a user has no account. If FindAccount is nil, every user is
 	// assumed to have an account.
 	FindAccount func(context.Context, grid.ID) error

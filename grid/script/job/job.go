@@ -99,8 +99,8 @@ type Schedule struct{ Name, Cron string }
 // call Send.
 func (p *Plan) Send(t *grid.Turn) { t.Outbox.Send(home(), kindPlan, p.Append(nil)) }
 
-// PlanLevel is the feature level from which the slot ignores the plan of an earlier version.
-const PlanLevel = 4
+// planLevel is the feature level from which the slot ignores the plan of an earlier version.
+const planLevel = 4
 
 // Set replaces the active plan, unless that is for a newer version of the modules. It
 // normalizes the plan's cron expressions first.

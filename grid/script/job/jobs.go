@@ -89,7 +89,7 @@ func (s *Jobs) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte, er
 // setPlan replaces the set of job handlers and cron schedules. Unchanged schedules keep their next
 // due time.
 func (s *Jobs) setPlan(t *grid.Turn, p Plan) error {
-	if t.FeatureLevel >= PlanLevel && p.Version < s.plan.Version {
+	if t.FeatureLevel >= planLevel && p.Version < s.plan.Version {
 		return nil // a reload has overtaken Plan.Set
 	}
 	timers := make([]timer, len(p.Schedules))

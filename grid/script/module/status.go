@@ -19,8 +19,8 @@ type Report struct {
 	Runs   uint64 // the modules version that the node is running
 	Tried  uint64 // the last version that the node tried to load
 	Reason string // the error from the last load attempt, or "" if it succeeded
-	// InUse has the checksums of the archives that the node's matches run. It needs feature level
-	// 7, and only those that the cluster has are stored.
+	// InUse has the checksums of the archives that the node's matches run. Only those that the
+	// cluster has are stored.
 	InUse []string `codec:"omitempty"`
 }
 

@@ -37,7 +37,7 @@ type follower struct {
 // start runs the tracker until the process ends.
 func (f *follower) start(w *world, l *life, at *assembly.Node) {
 	const loops = 16 // enough for two partitions
-	t := follow.New(at.Router.Open, f, loops, l.clock, func() bool { return true })
+	t := follow.New(at.Router.Open, f, loops, l.clock)
 	f.w = w
 	f.tracker.Store(t)
 	t.Mirror(128 << 20)

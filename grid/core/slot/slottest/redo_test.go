@@ -65,10 +65,10 @@ func TestRedoRepeatsDeletions(t *testing.T) {
 	}
 	restore := func() { Must(t, w.accounts.Restore(ctx, user, "ann", device(1), account.Sanctions{}, "")) }
 
-	w.SetLevel(slot.RewindLevel - 1)
+	w.SetLevel(4)
 	Must(t, w.accounts.Delete(ctx, user))
 	erases(since(-day))
-	w.SetLevel(slot.RewindLevel)
+	w.SetLevel(5)
 	restore()
 	w.goTo(jump)
 	Must(t, w.accounts.Delete(ctx, user))

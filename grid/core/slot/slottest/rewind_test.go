@@ -153,13 +153,13 @@ func (w *world) ranking(c grid.Caller, board string) string {
 
 func TestRewindNeedsLevel5(t *testing.T) {
 	w := newWorld(t)
-	w.SetLevel(slot.RewindLevel - 1)
+	w.SetLevel(4)
 	w.goTo(jump)
 	w.login(1)
 	w.SetTime(micros(repaired))
 	Equal(t, fault.CodeOf(slot.Rewind(t.Context(), w.calls)), fault.Unimplemented)
 	Equal(t, w.ahead().Stamp >= micros(jump), true)
-	w.SetLevel(slot.RewindLevel)
+	w.SetLevel(5)
 	w.rewind()
 }
 
