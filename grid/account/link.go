@@ -63,7 +63,7 @@ func readLink(in *pack.Cursor, n int) (*LinkRequest, error) {
 // UnlinkRequest removes a login identity from an account. The id is optional except for devices.
 // The last identity cannot be removed.
 //
-//protocol:wire user:id? provider:string id:string?
+//protocol:wire User:id? Provider:string ID:string?
 type UnlinkRequest struct {
 	User     grid.ID  // defaults to the caller; only a backend may name another user
 	Identity Identity `codec:"inline"`

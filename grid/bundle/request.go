@@ -10,7 +10,7 @@ import (
 // Request lists writes to execute atomically. Each is a storage, profile, wallet or purchase write,
 // without a request id. Build each write with the Of function.
 //
-//protocol:wire writes:bundle.Part[] |
+//protocol:wire Writes:bundle.Part[] |
 type Request struct{ Writes []Part }
 
 // Part is one write of a bundle.
@@ -42,7 +42,7 @@ func (r *Request) Append(b []byte) []byte {
 
 // Reply holds the encoded reply to each write, in order. Decode each reply with ReplyTo.
 //
-//protocol:wire replies:any[] |
+//protocol:wire Replies:any[] |
 type Reply struct{ Replies [][]byte }
 
 func decodeReply(in *pack.Cursor) (r Reply, err error) {

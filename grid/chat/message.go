@@ -16,8 +16,8 @@ import (
 // Message is a chat message. Its content is encoded as a string, as nil if it was removed, or as a
 // number if the message is a Note.
 //
-//protocol:wire seq:number time:number revision:number sender:id session:session content:any
-//protocol:wire | names:names changed:number shadowed:bool imported_id:id
+//protocol:wire Seq:number Time:number Revision:number Sender:id Session:session Content:any
+//protocol:wire | Names:names Changed:number Shadowed:bool ImportedID:id
 type Message struct {
 	Seq uint64 // the message's number in its channel, from 1 and without gaps
 	// Time is when the message was sent, in Unix microseconds by the slot's clock. Time, Sender and
@@ -25,11 +25,12 @@ type Message struct {
 	Time int64
 	// Revision identifies the message's latest edit or removal, or is 0 if there was none. All
 	// edits and removals in a channel share one counter.
-	Revision   uint64
-	Sender     grid.ID
-	Session    grid.SessionID
-	Content    string
-	Note       Note // the group event that the message reports, or 0 for a text message
+	Revision uint64
+	Sender   grid.ID
+	Session  grid.SessionID
+	Content  string
+	// Note is the group event that the message reports, or 0 for a text message.
+	Note       Note `name:"group_event"`
 	Removed    bool // the content was permanently removed
 	grid.Names      // the sender's names at the time of sending
 	// Changed is when the content was last edited, in Unix microseconds. It is 0 if the message was

@@ -31,8 +31,8 @@ type Acquaintance struct {
 //
 //codec:generate append=appendOfFriendsReply decode=decodeOfFriendsReply
 type OfFriendsReply struct {
-	All  []Acquaintance
-	Next []byte `codec:"cursor"` // cursor of the next page, or nil on the last page
+	All  []Acquaintance `name:"entries"`
+	Next []byte         `codec:"cursor"` // cursor of the next page, or nil on the last page
 }
 
 func (s reader) ofFriends(

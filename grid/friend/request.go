@@ -12,7 +12,7 @@ import (
 type ChangeRequest struct {
 	// For is the owner of the friend list, by default the caller. Only a backend may name another
 	// user.
-	For   grid.ID   `codec:"user,nil"`
+	For   grid.ID   `name:"user" codec:"user,nil"`
 	Users []grid.ID `nakama:"ids"`
 	Names []string  `nakama:"usernames"` // usernames; at most UsersMax together with Users
 	// Metadata is a JSON object that Add stores in the user's friend list. The other player cannot
@@ -20,7 +20,7 @@ type ChangeRequest struct {
 	Metadata string `sdk:"json"`
 	// Note makes Add only update the metadata of friends and sent requests, without sending new
 	// requests.
-	Note bool `codec:"omitempty"`
+	Note bool `name:"metadata_only" codec:"omitempty"`
 	// Provider marks the request as an import from a service such as "steam". Only a backend may
 	// set it. Add then makes the players friends at once, and stores the provider in the metadata
 	// of both. Remove keeps blocks and notifies nobody.

@@ -20,7 +20,8 @@ type Group struct {
 	Open    bool `column:"open"`         // players can join without an admin's approval
 	Members int  `column:"members,uint"` // member count, including admins and superadmins
 
-	Most    int   `doc:"most"`    // member limit; a value above MembersMax acts as MembersMax
+	// Most is the member limit. A value above MembersMax acts as MembersMax.
+	Most    int   `name:"max_members" doc:"most"`
 	Created int64 `doc:"created"` // creation time, in Unix microseconds
 	Updated int64 `doc:"updated"` // time of the last edit, join or leave, in Unix microseconds
 }

@@ -34,7 +34,7 @@ type RankRequest struct {
 	// rank, and the request is not idempotent.
 	State State `codec:"rankState"`
 	// Up sets the direction if State is None: true promotes, and false (the default) demotes.
-	Up bool
+	Up bool `name:"promote"`
 }
 
 func (r *RankRequest) users() *UsersRequest { return &UsersRequest{r.Group, r.Users} }

@@ -49,6 +49,6 @@ type MembersReply struct {
 //
 //codec:generate append=appendPlacesReply decode=decodePlacesReply
 type PlacesReply struct {
-	Places []Place
-	Next   []byte `codec:"cursor"` // cursor of the next page, or nil on the last page
+	Places []Place `name:"memberships"`
+	Next   []byte  `codec:"cursor"` // cursor of the next page, or nil on the last page
 }

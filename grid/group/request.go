@@ -18,7 +18,8 @@ type CreateRequest struct {
 	Name  string  `sdk:"required"`
 	Texts `codec:"inline"`
 	Open  bool
-	Most  int `nakama:"max_count"` // maximum member count; 0 means MembersDefault
+	// Most is the maximum member count; 0 means MembersDefault.
+	Most int `name:"max_members" nakama:"max_count"`
 }
 
 // group returns the group that r describes, with no members yet.
@@ -42,7 +43,7 @@ type UpdateRequest struct {
 	AvatarURL         *string
 	Metadata          *string `sdk:"json"` // backend only
 	Open              *bool
-	Most              int // maximum member count; 0 leaves it unchanged
+	Most              int `name:"max_members"` // maximum member count; 0 leaves it unchanged
 
 	// replaces the recorded creator without changing any membership; backend only
 	Creator grid.ID `codec:"user,nil,omitempty"`

@@ -17,7 +17,7 @@ type InfoRequest struct {
 // PageRequest reads a page of records, starting at a rank or a cursor. On the wire, the rank and
 // the limit are required.
 //
-//protocol:wire board:string rank:number limit:number | period:number cursor:bytes?
+//protocol:wire Board:string Rank:number Limit:number | Period:number Cursor:bytes?
 type PageRequest struct {
 	Board  string `nakama:"leaderboard_id" audit:"target" sdk:"required"`
 	Rank   int    // the rank of the first record; the default is 1
@@ -69,8 +69,8 @@ func appendLimit(b []byte, limit int) []byte {
 // AroundRequest reads a page centred on an owner's record. On the wire, the limit is required, and
 // only a gateway may set the flag own_view.
 //
-//protocol:wire board:string owner:id? limit:number | period:number
-//protocol:wire own_view:bool extra_behind:bool
+//protocol:wire Board:string Owner:id? Limit:number | Period:number
+//protocol:wire own_view:bool ExtraBehind:bool
 type AroundRequest struct {
 	Board string  `nakama:"leaderboard_id" audit:"target" sdk:"required"`
 	Owner grid.ID // defaults to the caller
@@ -80,7 +80,7 @@ type AroundRequest struct {
 	// ExtraBehind decides where the extra record goes if Limit is even. With a Limit of 10, the
 	// page has five records before the owner's and four after it by default, or four before and
 	// five after if ExtraBehind is set.
-	ExtraBehind bool
+	ExtraBehind bool `name:"extra_after" protocol:"extra_behind"`
 }
 
 // before returns how many records to show before the owner's record, assuming that the owner is not

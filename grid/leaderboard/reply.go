@@ -107,15 +107,16 @@ type PageReply struct {
 
 // Record is one owner's entry on a board.
 //
-//protocol:wire owner:id score:number subscore:number stamp:number rank:number
-//protocol:wire | metadata:string? names:names created:number writes:number extra_attempts:number
+//protocol:wire Owner:id Score:number Subscore:number Stamp:number Rank:number
+//protocol:wire | Metadata:string? Names:names Created:number Writes:number ExtraAttempts:number
 type Record struct {
 	Owner           grid.ID
 	Score, Subscore int64 `sdk:"int64"`
-	Stamp           int64 // when the score was reached, in Unix microseconds by the slot's clock
-	Rank            int   // starts at 1
-	Metadata        string
-	grid.Names      // the owner's names, from the last write that included them
+	// Stamp is when the score was reached, in Unix microseconds by the slot's clock.
+	Stamp      int64 `name:"score_time" protocol:"stamp"`
+	Rank       int   // starts at 1
+	Metadata   string
+	grid.Names // the owner's names, from the last write that included them
 	// Created is when the record was created, in Unix seconds. Only a WriteRequest sets it.
 	Created int64
 	Writes  int // how often the record was written; 0 unless a WriteRequest has written it

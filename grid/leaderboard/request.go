@@ -62,8 +62,8 @@ const (
 
 // CreateRequest creates a board. It requires the server key.
 //
-//protocol:wire board:string sort:number operator:number | authoritative:bool schedule:string
-//protocol:wire keep:number metadata:string stripes:number options:leaderboard.options
+//protocol:wire Board:string Sort:number Operator:number | Authoritative:bool Schedule:string
+//protocol:wire Keep:number Metadata:string Stripes:number options:leaderboard.options
 type CreateRequest struct {
 	Board         string `audit:"target"`
 	Sort          Sort

@@ -9,8 +9,8 @@ import (
 // DataEvent is the push that delivers match or party data. The username is omitted if the sender
 // has no account. The session and the sender are nil in messages from the server.
 //
-//protocol:wire stream:stream session:session? sender:id? op_code:number data:bytes reliable:bool
-//protocol:wire | username:string
+//protocol:wire stream:stream Session:session? Sender:id? OpCode:number Data:bytes Reliable:bool
+//protocol:wire | Username:string
 type DataEvent struct {
 	Kind     grid.StreamKind // StreamMatch or StreamParty
 	ID       grid.ID         // the match or party id

@@ -70,7 +70,7 @@ type Status struct {
 type Stats struct {
 	Tickets int    `codec:"count"` // number of waiting tickets
 	Oldest  int64  // when the oldest ticket was added, in µs since 1970, or 0
-	Last    []Wait // up to ten recently matched tickets, newest last
+	Last    []Wait `name:"completions"` // up to ten recently matched tickets, newest last
 }
 
 // Wait records when a ticket was added and matched, in µs since 1970.

@@ -17,7 +17,7 @@ type Member struct {
 	Status     string                   `codec:"view"`
 	grid.Names `codec:"omitempty,view"` // the user's current names
 	// Was is the previous status. It is set only in leave and update events.
-	Was string `codec:"omitempty,view"`
+	Was string `name:"previous_status" codec:"omitempty,view"`
 	// Away is true while a member of a match or party is disconnected, and may still return.
 	Away bool `codec:"omitempty"`
 }
@@ -58,7 +58,7 @@ func readMember(in *pack.Cursor, known int) (Member, error) {
 
 // readLeft reads [session, user], which may continue with the user's names and last status.
 //
-//protocol:wire session:session user:id | names:names previous_status:string
+//protocol:wire Session:session User:id | Names:names Was:string
 func readLeft(in *pack.Cursor) (Member, error) { return readMember(in, 2) }
 
 // ViewMember reads one member of a stream, whose strings alias the input. The known argument is the

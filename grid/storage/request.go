@@ -23,8 +23,8 @@ type WriteRequest struct {
 
 // appendWritten encodes an object without the fields that the server sets.
 //
-//protocol:wire collection:string key:string owner:id? value:string version:string
-//protocol:wire read:number=none,owner,all write:number=none,owner,all
+//protocol:wire Collection:string Key:string Owner:id? Value:string Version:string
+//protocol:wire Read:number=none,owner,all Write:number=none,owner,all
 func appendWritten(b []byte, o Object) []byte {
 	b = pack.AppendString(pack.AppendString(pack.AppendArray(b, 7), o.Collection), o.Key)
 	b = pack.AppendString(pack.AppendString(appendOwner(b, o.Owner), o.Value), o.Version)
