@@ -43,9 +43,6 @@ type Redirect struct {
 // fault.Code.
 const StatusRedirect = 0xff
 
-// StatusElsewhere is an alias of StatusRedirect, kept for compatibility.
-const StatusElsewhere = StatusRedirect
-
 // Error describes the redirect for callers that do not follow it.
 func (e *Redirect) Error() string { return fmt.Sprintf("the command belongs to slot %d", e.Slot) }
 

@@ -113,7 +113,16 @@ func (n *Node) Ready(ctx context.Context) error {
 
 // Admin runs a throng admin command against this node and returns its output.
 func (n *Node) Admin(ctx context.Context, args ...string) ([]byte, error) {
-	args = append(append([]string{"admin"}, args...),
+	return n.command(ctx, "admin", args)
+}
+
+// Script runs a throng script command, such as reload, against this node and returns its output.
+func (n *Node) Script(ctx context.Context, args ...string) ([]byte, error) {
+	return n.command(ctx, "script", args)
+}
+
+func (n *Node) command(ctx context.Context, group string, args []string) ([]byte, error) {
+	args = append(append([]string{group}, args...),
 		"--http-addr", n.Place.HTTP, "--admin-token-file", n.cluster.secret(adminFile))
 	return output(ctx, n.cluster.options.Program, args...)
 }

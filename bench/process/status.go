@@ -15,11 +15,12 @@ import (
 type Status struct {
 	Status   string // "ok" if there are no problems
 	Problems []struct{ Status, Check, Text string }
-	Asked    uint32 // ID of the node that answered
+	Asked    uint32 `json:"responding_node"` // ID of the node that answered
 	Nodes    []struct {
-		Node                      uint32
-		HTTP                      string `json:"http_addr"`
-		Replicas, Leads, Sessions int
+		Node               uint32
+		HTTP               string `json:"http_addr"`
+		Replicas, Sessions int
+		Leads              int `json:"shards_led"`
 	}
 	Shards []ShardStatus // sorted by number, without removed shards
 	Meta   ShardStatus
@@ -42,8 +43,9 @@ type ShardStatus struct {
 	Leader       uint32 // 0 if there is no leader
 	Term         uint64
 	Replicas     []struct {
-		Node           uint32
-		Voter, Answers bool
+		Node    uint32
+		Voter   bool
+		Answers bool `json:"reachable"`
 	}
 }
 

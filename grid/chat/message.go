@@ -14,7 +14,7 @@ import (
 )
 
 // Message is a chat message. Its content is encoded as a string, as nil if it was removed, or as a
-// number if the message is a Note.
+// number if the message reports a group event.
 //
 //protocol:wire Seq:number Time:number Revision:number Sender:id Session:session Content:any
 //protocol:wire | Names:names Changed:number Shadowed:bool ImportedID:id

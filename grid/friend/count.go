@@ -9,7 +9,7 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// CountRequest asks how many relationships each user has, in any State.
+// CountRequest asks how many relationships each user has, in any state.
 //
 //codec:generate request read=readCount
 type CountRequest struct {

@@ -2,7 +2,7 @@ package friend
 
 import "github.com/thronggrid/throng/grid/event"
 
-var friendChanged = event.NewType("friend.changed", "user other state previous_state was",
+var friendChanged = event.NewType("friend.changed", "user other state previous_state",
 	"a relationship changed (one event per player); states are `friend`, `sent`, "+
 		"`received`, `blocked` or `none`")
 
@@ -15,6 +15,6 @@ var stateWords = [...]string{Friend: "friend", Sent: "sent", Received: "received
 func (s *side) addEvent(to *event.Batch, was State) {
 	if is, was := stateWords[min(s.state, unrelated)], stateWords[min(was, unrelated)]; is != was {
 		to.Add(friendChanged, event.ID(s.user), event.ID(s.other), event.Text(is),
-			event.Text(was), event.Text(was)) // previous_state and its deprecated alias
+			event.Text(was))
 	}
 }

@@ -8,7 +8,7 @@ var (
 	groupUpdated = event.NewType("group.updated", "group name open", "a group was edited")
 	groupDeleted = event.NewType("group.deleted", "group name",
 		"a group was deleted, or its last member left")
-	groupMember = event.NewType("group.member_changed", "group user state previous_state was",
+	groupMember = event.NewType("group.member_changed", "group user state previous_state",
 		"a user's state in a group changed: `superadmin`, `admin`, `member`, `request`, "+
 			"`banned` or `none`")
 
@@ -23,7 +23,6 @@ func (s *membership) addEvent(to *event.Batch, was State) {
 	if s.State != was {
 		previous := event.Text(stateWords[min(was, Banned)])
 		to.Add(groupMember, event.ID(s.group), event.ID(s.User),
-			// The old state is sent twice, as "previous_state" and as its alias "was".
-			event.Text(stateWords[min(s.State, Banned)]), previous, previous)
+			event.Text(stateWords[min(s.State, Banned)]), previous)
 	}
 }

@@ -121,7 +121,7 @@ type Record struct {
 	Created int64
 	Writes  int // how often the record was written; 0 unless a WriteRequest has written it
 	// ExtraAttempts is the number of attempts granted to the owner beyond the tournament's
-	// MaxAttempts.
+	// limit.
 	ExtraAttempts int
 }
 

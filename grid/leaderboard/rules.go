@@ -80,7 +80,7 @@ func (r *Rules) Ended(at int64) bool { return r.End != 0 && at >= r.End }
 type Round struct {
 	Opens, Closes int64 // scores are accepted from Opens until just before Closes
 	// Reset is when the next round begins or the tournament ends, or 0 for never. Pass it as the
-	// Period of a read request to read this round.
+	// period of a read request to read this round.
 	Reset int64
 }
 

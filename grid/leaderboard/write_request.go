@@ -27,7 +27,7 @@ type WriteRequest struct {
 	Subscore int64   `sdk:"int64"`          // any value except math.MinInt64
 	// Metadata is game-defined text, such as JSON. If it is empty, the record keeps its metadata.
 	Metadata string `codec:"nil" sdk:"json"`
-	// Override makes the write use Operator instead of the board's operator.
+	// If this is set, the write uses the given Operator instead of the board's.
 	Override bool `codec:"override,with=Operator"`
 	Operator Operator
 	// Names are the owner's public names. If the username is empty, the record keeps its names.

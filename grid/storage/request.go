@@ -95,8 +95,8 @@ type DeleteRequest struct {
 }
 
 // ListRequest lists the objects in a collection that the caller may read: [collection, owner or
-// nil, limit, cursor]. One owner's objects are sorted by key. If Public is set, the owner is
-// encoded as nil.
+// nil, limit, cursor]. One owner's objects are sorted by key. A listing of public objects encodes
+// the owner as nil.
 //
 //codec:generate request
 type ListRequest struct {
@@ -107,7 +107,7 @@ type ListRequest struct {
 	Public bool
 	Limit  int    // page size, up to PageObjectsMax; 0 means the maximum
 	Cursor []byte // the Next value of the previous reply; nil for the first page
-	// Hidden extends a Public listing with the non-public objects, which come last and are sorted
+	// Hidden extends a public listing with the non-public objects, which come last and are sorted
 	// by owner. It is ignored for players. The listing then scans all objects, so pages may be
 	// empty.
 	Hidden bool `codec:"omitempty"`

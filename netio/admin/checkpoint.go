@@ -12,17 +12,17 @@ import (
 // Checkpoint describes the latest checkpoint: a copy of the cluster's in-memory state, stored in
 // the database.
 type Checkpoint struct {
-	Number uint64    `json:"number"` // 0 if there is no checkpoint
-	Made   time.Time `json:"made"`   // when the state was captured
-	Age    float64   `json:"age"`    // seconds since the state was captured
-	Bytes  int64     `json:"bytes"`  // total size
+	Number uint64    `json:"number"`  // 0 if there is no checkpoint
+	Made   time.Time `json:"created"` // when the state was captured
+	Age    float64   `json:"age"`     // seconds since the state was captured
+	Bytes  int64     `json:"bytes"`   // total size
 	// Interval is the time between checkpoints in seconds, or 0 if they are only taken on request.
 	Interval float64 `json:"interval"`
 	// Running reports whether the responding node is writing a checkpoint.
 	Running bool `json:"running"`
 	// Took is how many seconds this node's last checkpoint took, and Written is how many changed
 	// bytes it stored. Both are 0 if the node has not written a checkpoint.
-	Took    float64 `json:"took"`
+	Took    float64 `json:"duration_seconds"`
 	Written int64   `json:"written"`
 	// Encoded is how many bytes of state the nodes encoded for the latest checkpoint, in order to
 	// find what had changed.

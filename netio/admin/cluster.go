@@ -18,13 +18,13 @@ type Cluster struct {
 	Counts   Counts    `json:"counts"`
 
 	ID       string `json:"cluster"`
-	Asked    uint32 `json:"asked"`    // the responding node
-	Alone    bool   `json:"alone"`    // true for a single node that others cannot join
-	Level    uint64 `json:"level"`    // the cluster's current feature level
-	Replicas int    `json:"replicas"` // target replicas per shard
+	Asked    uint32 `json:"responding_node"` // the responding node
+	Alone    bool   `json:"single_node"`     // true for a single node that others cannot join
+	Level    uint64 `json:"level"`           // the cluster's current feature level
+	Replicas int    `json:"replicas"`        // target replicas per shard
 	// DatabaseAnswers reports whether the responding node can reach the database. It is nil if no
 	// database is configured.
-	DatabaseAnswers *bool `json:"database_answers,omitempty"`
+	DatabaseAnswers *bool `json:"database_reachable,omitempty"`
 	// CheckpointAge is the latest checkpoint's age in seconds. It is nil if there is no checkpoint
 	// or the age is unknown.
 	CheckpointAge *float64 `json:"checkpoint_age,omitempty"`
@@ -67,7 +67,7 @@ type ClusterNode struct {
 	State       string    `json:"state"` // joining, live, dead or left
 	Since       time.Time `json:"since"` // when State last changed
 	Incarnation uint64    `json:"incarnation"`
-	Answers     bool      `json:"answers"` // reachable from the responding node
+	Answers     bool      `json:"reachable"` // reachable from the responding node
 	// Silent is the time in seconds since the meta leader heard from the node, or nil if unknown.
 	Silent   *float64 `json:"silent_seconds,omitempty"`
 	Zone     string   `json:"zone"`
@@ -78,15 +78,15 @@ type ClusterNode struct {
 	LevelMin uint64   `json:"level_min"`
 	LevelMax uint64   `json:"level_max"`
 	Replicas int      `json:"replicas"` // number of shard replicas on the node
-	Leads    int      `json:"leads"`
+	Leads    int      `json:"shards_led"`
 	Sessions uint64   `json:"sessions"`
-	Drains   bool     `json:"drains"` // the node is being drained
+	Drains   bool     `json:"draining"` // the node is being drained
 	// DiskFull and MemoryFull are set while the node rejects new data because it is low on disk
 	// space or memory.
 	DiskFull   bool `json:"disk_full"`
 	MemoryFull bool `json:"memory_full"`
 	// DatabaseAway is set if the node cannot reach the database.
-	DatabaseAway bool `json:"database_away"`
+	DatabaseAway bool `json:"database_unavailable"`
 	// Keys maps the setting that configures each secret, such as token_keys_file, to the
 	// fingerprints of the secret's accepted values. The active value comes first. Keys is absent if
 	// the node does not report fingerprints.
@@ -138,11 +138,11 @@ func (s *ClusterShard) Differ() bool {
 // ClusterReplica is one replica of a shard.
 type ClusterReplica struct {
 	Node    uint32 `json:"node"`
-	Voter   bool   `json:"voter"`   // false for a Raft learner, which does not vote
-	Wanted  bool   `json:"wanted"`  // false if the replica is due to be removed
-	Answers bool   `json:"answers"` // whether the node responded; if not, the rest is zero
-	Applied uint64 `json:"applied"` // index of the last log entry applied
-	Lag     uint64 `json:"lag"`     // number of log entries behind the leader
+	Voter   bool   `json:"voter"`     // false for a Raft learner, which does not vote
+	Wanted  bool   `json:"wanted"`    // false if the replica is due to be removed
+	Answers bool   `json:"reachable"` // whether the node responded; if not, the rest is zero
+	Applied uint64 `json:"applied"`   // index of the last log entry applied
+	Lag     uint64 `json:"lag"`       // number of log entries behind the leader
 
 	// Stored is the index of the last entry in the replica's log.
 	Stored uint64 `json:"-"`

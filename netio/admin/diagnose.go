@@ -24,7 +24,7 @@ type Problem struct {
 	Status Status `json:"status"` // warning, degraded or critical
 	Check  string `json:"check"`  // stable name of the check
 	Text   string `json:"text"`
-	Do     string `json:"do"`
+	Do     string `json:"remedy"`
 }
 
 // Counts holds a cluster's numbers of nodes, shards, slots, replicas and sessions.

@@ -38,8 +38,8 @@ type Hot struct {
 type HotRow struct {
 	Name     string `json:"name"` // a slot number, board name or stream name
 	Slot     int    `json:"slot"`
-	Requests uint64 `json:"requests"` // estimated count, never below the true count
-	Over     uint64 `json:"over"`     // maximum overestimate in Requests
+	Requests uint64 `json:"requests"`      // estimated count, never below the true count
+	Over     uint64 `json:"max_overcount"` // maximum overestimate in Requests
 }
 
 func (s *Server) hot(r *http.Request) (any, error) {

@@ -19,12 +19,12 @@ type Loss struct {
 	// Refusal explains why forced recovery is impossible or unsafe. It is empty if recovery can
 	// proceed.
 	Refusal   string     `json:"refusal"`
-	Asked     uint32     `json:"asked"` // the responding node
+	Asked     uint32     `json:"responding_node"` // the responding node
 	Survivors []uint32   `json:"survivors"`
 	Lost      []LostNode `json:"lost"`
 	// Unsure is set if Groups may be incomplete: a shard that lost all of its replicas may be
 	// missing from the list.
-	Unsure bool        `json:"unsure"`
+	Unsure bool        `json:"incomplete"`
 	Groups []LostGroup `json:"groups"`
 }
 

@@ -61,7 +61,7 @@ type PlannedShard struct {
 	After      int    `json:"slots_after"`
 	BytesAfter uint64 `json:"bytes_after"`
 	New        bool   `json:"new"`
-	Ends       bool   `json:"ends"`
+	Ends       bool   `json:"removed"`
 }
 
 // Moves is the progress of slot migration. Its JSON names are stable.

@@ -61,7 +61,7 @@ func (o *operation) describe(c jsonform.Comments) object {
 		return object{"application/json": object{"schema": f.Describe(c, request)}}
 	}
 	feature, _, _ := strings.Cut(o.Name, ".")
-	comment := o.Request.WithPreferredNames(c[o.Name])
+	comment := c[o.Name]
 	d := object{
 		"operationId": strings.ReplaceAll(o.Name, ".", "_"),
 		"tags":        []string{feature},

@@ -89,9 +89,9 @@ func (b *bench) checkpoint(ctx context.Context, flags ...string) error {
 		if leader == nil {
 			return errors.New("the meta group has no leader")
 		}
-		stored, err := process.Decode[struct{ Made time.Time }](leader.Admin(ctx, args...))
-		if err == nil && stored.Made.Before(began) { // the scheduled one finished first
-			return fmt.Errorf("the latest checkpoint is from %v", stored.Made)
+		stored, err := process.Decode[struct{ Created time.Time }](leader.Admin(ctx, args...))
+		if err == nil && stored.Created.Before(began) { // the scheduled one finished first
+			return fmt.Errorf("the latest checkpoint is from %v", stored.Created)
 		}
 		return err
 	})

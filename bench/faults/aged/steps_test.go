@@ -13,7 +13,7 @@ func TestCheckReplicas(t *testing.T) {
 	on := func(nodes ...int) string {
 		var all []string
 		for _, n := range nodes {
-			all = append(all, fmt.Sprintf(`{"node":%d,"voter":%t,"answers":%t}`, n, n != 8, n != 9))
+			all = append(all, fmt.Sprintf(`{"node":%d,"voter":%t,"reachable":%t}`, n, n != 8, n != 9))
 		}
 		return `{"replicas":[` + strings.Join(all, ",") + `]}`
 	}

@@ -76,7 +76,7 @@ func open(ctx context.Context, r *runner.Runner, o *Options) (w *world, err erro
 		// dropped every 12 seconds.
 		"--swap-after", "400ms",
 		"--chat-evict-after", evictAfter.String(),
-		"--lua-dir", filepath.Join(w.dir, "modules"),
+		"--script-dir", filepath.Join(w.dir, "modules"),
 		"--api-key", "defaultkey", // without it, only local clients can use Nakama's protocol
 	}
 	if err := os.CopyFS(w.dir, modules); err != nil {

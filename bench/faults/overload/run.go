@@ -94,8 +94,8 @@ func (b *bench) start(ctx context.Context, o *Options) error {
 	}
 	b.Config.Admin = true
 	// The benchmark acts as a trusted proxy, so that players can have different addresses.
-	err = b.Start(ctx, "--database-url", b.database.url, "--lua-dir", filepath.Dir(module),
-		"--lua-http-hosts", "127.0.0.1", "--trusted-proxies", "127.0.0.1/32",
+	err = b.Start(ctx, "--database-url", b.database.url, "--script-dir", filepath.Dir(module),
+		"--script-http-hosts", "127.0.0.1", "--trusted-proxies", "127.0.0.1/32",
 		"--api-key", player.APIKey)
 	if err != nil {
 		return err

@@ -107,9 +107,9 @@ func (b *bench) open(
 
 // saved is the JSON output of throng admin checkpoint now.
 type saved struct {
-	Made                    time.Time
+	Made                    time.Time `json:"created"`
 	Bytes, Encoded, Written int64
-	Took                    float64
+	Took                    float64 `json:"duration_seconds"`
 }
 
 // save takes a checkpoint, limited to rate bytes per second.

@@ -62,7 +62,7 @@ func (b *ticking) start(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	args := []string{"--lua-dir", filepath.Dir(module)}
+	args := []string{"--script-dir", filepath.Dir(module)}
 	if o.Go {
 		args = []string{"--script-env", fmt.Sprint("RATE=", o.Rate)}
 		if err := gomodule.Server(ctx, b.Runner, fmt.Sprint("--pgo=", !o.NoPGO)); err != nil {

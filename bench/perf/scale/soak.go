@@ -52,7 +52,7 @@ func (o *Soak) Run(ctx context.Context, r *runner.Runner) error {
 	if err != nil {
 		return err
 	}
-	r.Config.Args = append(r.Config.Args, "--lua-dir", filepath.Dir(module))
+	r.Config.Args = append(r.Config.Args, "--script-dir", filepath.Dir(module))
 	r.Config.Env = append(r.Config.Env, heapSampling)
 	b, err := o.start(ctx, r)
 	if err != nil {

@@ -77,7 +77,7 @@ func (o *Options) start(
 	}
 	s := &hostileRun{Runner: r, Options: o, dir: filepath.Dir(file)}
 	r.Config.Admin = true
-	if err := r.Start(ctx, "--lua-dir", s.dir); err != nil {
+	if err := r.Start(ctx, "--script-dir", s.dir); err != nil {
 		return nil, err
 	}
 	return s, s.connect(ctx)

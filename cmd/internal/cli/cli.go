@@ -41,34 +41,12 @@ func NoArgs(cmd *cobra.Command, args []string) error {
 	if !cmd.HasSubCommands() {
 		return exit.Usagef("unknown argument %q: %s takes only flags", args[0], cmd.CommandPath())
 	}
-	near := findByName(cmd, args[0])
-	slices.SortStableFunc(near, func(a, b string) int { // suggest the least nested command first
-		return strings.Count(a, " ") - strings.Count(b, " ")
-	})
-	if len(near) == 0 {
-		for _, name := range cmd.SuggestionsFor(args[0]) {
-			near = append(near, cmd.CommandPath()+" "+name)
-		}
-	}
+	near := suggestCommands(cmd, args)
 	if len(near) > 0 {
 		return exit.Usagef("unknown command %q: did you mean '%s'?", args[0],
 			strings.Join(near[:min(len(near), 6)], "' or '"))
 	}
 	return exit.Usagef("unknown command %q", args[0])
-}
-
-// findByName returns the paths of all visible descendants of cmd with the given name.
-func findByName(cmd *cobra.Command, name string) (paths []string) {
-	for _, c := range cmd.Commands() {
-		if c.Hidden {
-			continue
-		}
-		if c.Name() == name {
-			paths = append(paths, c.CommandPath())
-		}
-		paths = append(paths, findByName(c, name)...)
-	}
-	return paths
 }
 
 // Args requires exactly n positional arguments, and otherwise fails with the given usage message.

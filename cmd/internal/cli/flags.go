@@ -79,7 +79,6 @@ func FlagWarnings(cmd *cobra.Command) []string {
 func repeatedFlags(flags *pflag.FlagSet, args []string) (names []string) {
 	again := pflag.NewFlagSet("", pflag.ContinueOnError)
 	again.SetOutput(io.Discard)
-	again.SetNormalizeFunc(flags.GetNormalizeFunc())
 	again.AddFlagSet(flags)
 	first := map[string]string{}
 	// The arguments have been parsed once, so they are valid. ParseAll sets no value.

@@ -1,7 +1,6 @@
 package config
 
 import (
-	"cmp"
 	"maps"
 )
 
@@ -102,9 +101,8 @@ func (c *Config) Changes(next *Config) []Change {
 	after := next.Keys()
 	for i, k := range c.Keys() {
 		if was, is := k.Text(), after[i].Text(); was != is {
-			name := cmp.Or(next.origins[k.Name].OldName, k.Name)
 			changes = append(changes,
-				Change{name, k.Redacted(), after[i].Redacted(), k.Reloadable})
+				Change{k.Name, k.Redacted(), after[i].Redacted(), k.Reloadable})
 		}
 	}
 	return changes

@@ -135,9 +135,6 @@ func (k *Key) meaning() string {
 	if k.Reloadable {
 		s += "; *reload*"
 	}
-	if k.OldName != "" {
-		s += "; also accepted as `" + k.OldName + "`"
-	}
 	return s
 }
 

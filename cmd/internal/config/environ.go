@@ -20,7 +20,7 @@ var links = regexp.MustCompile(`^THRONG_([A-Z0-9_]+_)?(SERVICE_HOST|SERVICE_PORT
 	`PORT_[0-9]+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)=|^THRONG_([A-Z0-9_]+_)?PORT=[a-z]+://`)
 
 // readEnviron returns the settings in environ, and an error for each unknown THRONG_ variable.
-func readEnviron(environ []string, names []string) (entries []entry, wrong Mistakes) {
+func readEnviron(environ []string, names []Known) (entries []entry, wrong Mistakes) {
 	for _, line := range environ {
 		variable, value := variableIn(line)
 		rest, ours := strings.CutPrefix(variable, variablePrefix)
@@ -30,7 +30,8 @@ func readEnviron(environ []string, names []string) (entries []entry, wrong Mista
 		e := entry{
 			key: strings.ToLower(rest), text: value, origin: Origin{Source: FromEnvironment},
 		}
-		if !slices.Contains(names, e.key) || variable != e.origin.spell(e.key) {
+		isKey := slices.ContainsFunc(names, func(k Known) bool { return k.Name == e.key })
+		if !isKey || variable != e.origin.spell(e.key) {
 			wrong = append(wrong, unknownVariable(variable, e.key, names))
 			continue
 		}

@@ -27,11 +27,6 @@ func AddFlags(flags *pflag.FlagSet) *Flags {
 		if k.isBool() {
 			option.NoOptDefVal = "true"
 		}
-		if old := k; k.OldName != "" {
-			old.Name = k.OldName
-			alias := flags.VarPF(&flagValue{flags: f, key: &old}, old.Flag(), "", usage)
-			alias.NoOptDefVal, alias.Hidden = option.NoOptDefVal, true
-		}
 	}
 	return f
 }

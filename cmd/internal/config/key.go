@@ -10,8 +10,6 @@ import (
 type Key struct {
 	// Name is the key in the file, in snake_case.
 	Name string
-	// OldName, if set, is the key's name in earlier releases. It is accepted wherever Name is.
-	OldName string
 	// Doc describes the key. As in a flag's usage, a backquoted word names its value.
 	Doc string
 	// Reloadable marks a key whose new value takes effect on SIGHUP.

@@ -61,13 +61,10 @@ func load(file found, s Sources) (*Config, error) {
 	entries, wrong := file.entries, file.wrong
 	c := Default()
 	keys := map[string]*Key{}
-	var names []string
+	var names []Known
 	for _, k := range c.Keys() {
 		keys[k.Name] = &k
-		names = append(names, k.Name)
-		if k.OldName != "" {
-			keys[k.OldName], names = &k, append(names, k.OldName)
-		}
+		names = append(names, Known{Name: k.Name, Doc: k.Doc})
 	}
 	fromEnviron, more := readEnviron(s.Environ, names)
 	entries, wrong = append(entries, fromEnviron...), append(wrong, more...)
@@ -77,14 +74,6 @@ func load(file found, s Sources) (*Config, error) {
 		if k == nil {
 			wrong = append(wrong, unknownKey(e, names))
 			continue
-		}
-		if e.key == k.OldName {
-			e.origin.OldName = e.key
-		}
-		if first := c.origins[k.Name]; first.Source == e.origin.Source &&
-			first.OldName != e.origin.OldName {
-			wrong = append(wrong, e.origin.mistake(k.Name,
-				" is another name for %s: remove one of the two", first.spell(k.Name)))
 		}
 		if err := k.set(&e); err != nil {
 			wrong = append(wrong, wrongValue(k, &e, err))
@@ -107,9 +96,7 @@ func load(file found, s Sources) (*Config, error) {
 func flagEntries(settings []Setting, keys map[string]*Key) []entry {
 	var entries []entry
 	for _, s := range settings {
-		i := slices.IndexFunc(entries, func(e entry) bool {
-			return e.key == s.Key || keys[s.Key] != nil && keys[e.key] == keys[s.Key]
-		})
+		i := slices.IndexFunc(entries, func(e entry) bool { return e.key == s.Key })
 		switch {
 		case i < 0:
 			entries = append(entries,
@@ -117,7 +104,7 @@ func flagEntries(settings []Setting, keys map[string]*Key) []entry {
 		case keys[s.Key] != nil && keys[s.Key].isList():
 			entries[i].text += "," + s.Text
 		default:
-			entries[i].key, entries[i].text = s.Key, s.Text
+			entries[i].text = s.Text
 		}
 	}
 	return entries

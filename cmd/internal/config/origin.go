@@ -1,9 +1,6 @@
 package config
 
-import (
-	"cmp"
-	"fmt"
-)
+import "fmt"
 
 // A Source is the kind of place that a configuration value comes from. A higher Source overrides a
 // lower one.
@@ -19,10 +16,9 @@ const (
 
 // An Origin records where a value was set.
 type Origin struct {
-	Source  Source
-	File    string // set only for FromFile
-	Line    int    // 1-based; set only for FromFile
-	OldName string // the key's old name, if the value was set under that name
+	Source Source
+	File   string // set only for FromFile
+	Line   int    // 1-based; set only for FromFile
 }
 
 // Of formats the origin of key: "default", "throng.yaml:3", "env THRONG_SHARDS" or "flag --shards".
@@ -41,7 +37,7 @@ func (o Origin) Of(key string) string {
 // spell returns the key's name in the form used where it was set: a YAML key, an environment
 // variable or a flag. For a key that was left at its default, spell returns the flag.
 func (o Origin) spell(key string) string {
-	k := Key{Name: cmp.Or(o.OldName, key)}
+	k := Key{Name: key}
 	switch o.Source {
 	case FromFile:
 		return k.Name

@@ -30,7 +30,7 @@ type Scripts struct {
 
 func (s *Scripts) keys() []Key {
 	return []Key{{
-		Name: "script_dir", OldName: "lua_dir",
+		Name: "script_dir",
 		Doc: "`directory` of Lua, TypeScript and JavaScript modules; a cluster keeps its " +
 			"current modules until they are reloaded",
 		value: &path{text: text{at: &s.Dir, check: checkPath}},
@@ -40,9 +40,9 @@ func (s *Scripts) keys() []Key {
 			"script_dir, such as build/index.js (default: found automatically)",
 		value: &path{text: text{at: &s.Entrypoint}},
 	}, {
-		Name: "script_timeout", OldName: "lua_timeout",
-		Doc: "maximum `time` for a function or hook call, including waits but not time " +
-			"queued behind other calls",
+		Name: "script_timeout",
+		Doc: "maximum `time` for a call of a Lua, JavaScript or Go function or hook, including " +
+			"waits but not time queued behind other calls",
 		value: span(&s.Timeout, script.DefaultTime, 10*time.Millisecond, time.Minute, ""),
 	}, {
 		Name: "match_empty_timeout",
@@ -55,31 +55,33 @@ func (s *Scripts) keys() []Key {
 			"next tick",
 		value: whole(&s.MatchInputsMax, authoritative.InputsPerPlayerMax, 1, 1<<16, ""),
 	}, {
-		Name: "script_job_timeout", OldName: "lua_job_timeout",
-		Doc:   "maximum `time` for a job, which is a scheduled or leaderboard reset callback",
+		Name: "script_job_timeout",
+		Doc: "maximum `time` for a job, which is a scheduled or leaderboard reset callback in " +
+			"Lua, JavaScript or Go",
 		value: span(&s.JobTimeout, script.DefaultJobTime, time.Second, 24*time.Hour, ""),
 	}, {
-		Name: "script_instructions_max", OldName: "lua_instructions_max",
-		Doc:   "maximum `number` of instructions per call; jobs get ten times as many",
+		Name: "script_instructions_max",
+		Doc: "maximum `number` of instructions per Lua or JavaScript call; jobs get ten times " +
+			"as many",
 		value: whole(&s.InstructionsMax, script.DefaultSteps, 10_000, 1<<40, ""),
 	}, {
-		Name: "script_memory_max", OldName: "lua_memory_max",
-		Doc:   "maximum memory `size` per call or job",
+		Name:  "script_memory_max",
+		Doc:   "maximum memory `size` per Lua or JavaScript call or job",
 		value: size(&s.BytesMax, script.DefaultBytes, 1<<20, 1<<30, ""),
 	}, {
-		Name: "script_http_hosts", OldName: "lua_http_hosts",
-		Doc: "`hosts` that modules may send HTTP requests to, on any port, such as " +
-			"api.example.com (default none)",
+		Name: "script_http_hosts",
+		Doc: "`hosts` that Lua and JavaScript modules may send HTTP requests to, on any port, " +
+			"such as api.example.com (default none)",
 		value: &list{at: &s.HTTPHosts, check: checkHost},
 	}, {
-		Name: "script_http_private", OldName: "lua_http_private",
-		Doc: "whether names in script_http_hosts may resolve to private or loopback addresses; " +
-			"a listed IP address is always allowed",
+		Name: "script_http_private",
+		Doc: "whether Lua and JavaScript modules may reach names in script_http_hosts that " +
+			"resolve to private or loopback addresses; a listed IP address is always allowed",
 		value: &yesNo{at: &s.HTTPPrivate},
 	}, {
-		Name: "script_env", OldName: "lua_env",
-		Doc: "KEY=value `variables` for context.env; the values may be secrets and are never " +
-			"shown (default none)",
+		Name: "script_env",
+		Doc: "KEY=value `variables` for context.env in Lua, JavaScript and Go; the values may be " +
+			"secrets and are never shown (default none)",
 		value: &list{at: &s.Env, check: checkVariable, secret: true},
 	}, {
 		Name:  "script_node_name",

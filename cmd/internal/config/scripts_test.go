@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-
-	"github.com/spf13/pflag"
 )
 
 func TestCheckHost(t *testing.T) {
@@ -20,29 +18,21 @@ func TestCheckHost(t *testing.T) {
 	}
 }
 
-func TestOldNamesOfKeys(t *testing.T) {
-	set := pflag.NewFlagSet("", pflag.ContinueOnError)
-	flags := AddFlags(set)
-	file := written(t, "lua_dir: game\nscript_timeout: 1s\n")
-	args := []string{"--config", file, "--lua-http-private", "--lua-env=A=1", "--script-env=B=2"}
-	if err := set.Parse(args); err != nil {
-		t.Fatal(err)
+// TestSuggestsKeyForAnotherSubject checks names whose first word only the key's description has.
+func TestSuggestsKeyForAnotherSubject(t *testing.T) {
+	keys := map[string]string{"postgresql_url": "database_url", "typescript_dir": "script_dir"}
+	for end := range strings.FieldsSeq("dir timeout job_timeout instructions_max memory_max http_hosts http_private env") {
+		keys["lua_"+end] = "script_" + end
 	}
-	c, err := Load(flags.Sources([]string{"THRONG_LUA_TIMEOUT=2s"}))
-	if err != nil {
-		t.Fatal(err)
-	}
-	s := c.Scripts
-	got := fmt.Sprintln(s.Dir, s.Timeout, s.HTTPPrivate, s.Env, c.Origin("script_timeout").Of("script_timeout"))
-	if got != "game 2s true [A=1 B=2] env THRONG_LUA_TIMEOUT\n" {
-		t.Error(got)
-	}
-	for text, want := range map[string]string{
-		"lua_timeout: soon":         ":1: lua_timeout",
-		"lua_dir: a\nscript_dir: b": ":2: script_dir is another name for lua_dir",
-	} {
-		if _, err := Load(Sources{File: written(t, text)}); !strings.Contains(fmt.Sprint(err), want) {
-			t.Errorf("got %v, want %q", err, want)
+	for name, want := range keys {
+		_, err := Load(Sources{File: written(t, name+": 1")})
+		if !strings.HasSuffix(fmt.Sprint(err), "did you mean "+want+"?") {
+			t.Errorf("%s in a file: got %v, want a suggestion of %s", name, err, want)
+		}
+		name, want = strings.ToUpper("throng_"+name), strings.ToUpper("throng_"+want)
+		_, err = Load(Sources{Environ: []string{name + "=1"}})
+		if !strings.HasSuffix(fmt.Sprint(err), "did you mean "+want+"?") {
+			t.Errorf("%s: got %v, want a suggestion of %s", name, err, want)
 		}
 	}
 }

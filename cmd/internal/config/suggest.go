@@ -8,31 +8,32 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/thronggrid/throng/cmd/internal/config/nakama"
+	"github.com/thronggrid/throng/cmd/internal/spelling"
 )
 
 // NameBytesMax is the maximum length of a name for which Nearest makes a suggestion.
 const NameBytesMax = 64
 
 // unknownKey returns the Mistake for an unknown key in the file.
-func unknownKey(e entry, names []string) Mistake {
+func unknownKey(e entry, names []Known) Mistake {
 	name := shortened(e.key)
 	if hint := nakama.Hint(e.key, e.origin.spell); hint != "" {
 		return e.origin.lineMistake("unknown key %q: %s", name, hint)
 	}
-	if near := Nearest(e.key, names); near != "" {
+	if near := Suggest(e.key, names); near != "" {
 		return e.origin.lineMistake("unknown key %q: did you mean %s?", name, near)
 	}
 	return e.origin.lineMistake("unknown key %q: 'throng config doc' lists all keys", name)
 }
 
 // unknownVariable returns the Mistake for an unknown THRONG_ variable.
-func unknownVariable(variable, key string, names []string) Mistake {
+func unknownVariable(variable, key string, names []Known) Mistake {
 	o := Origin{Source: FromEnvironment}
 	m := Mistake{Origin: o, At: shortened(variable)}
 	m.Text = " is not a known variable: unset it, or see 'throng config doc' for all keys"
 	if hint := nakama.Hint(key, o.spell); hint != "" {
 		m.Text = " is not a known variable: " + hint
-	} else if near := Nearest(key, append(slices.Clone(names), "config")); near != "" {
+	} else if near := Suggest(key, append(slices.Clone(names), Known{Name: "config"})); near != "" {
 		m.Text = fmt.Sprintf(" is not a known variable: did you mean %s?", o.spell(near))
 	}
 	return m
@@ -57,6 +58,37 @@ func nestedKeys(section string, mapping *yaml.Node) string {
 	return " has nested keys, but all keys are flat: remove the indentation"
 }
 
+// Known is a valid key or flag.
+type Known struct {
+	Name string
+	Doc  string
+}
+
+// plainName makes the spellings of keys and flags comparable.
+func plainName(name string) string {
+	return strings.NewReplacer("-", "_", ".", "_").Replace(strings.ToLower(name))
+}
+
+// Suggest returns the known name that a user may have meant by an unknown one, or "".
+//
+// A user who guesses a name often gets its end right, and calls the subject by another word, as in
+// postgresql_url for database_url. So Suggest prefers the shortest name that has the same end, and
+// whose description mentions the first word. Otherwise it assumes a typing error; see Nearest.
+func Suggest(name string, known []Known) string {
+	subject, end, _ := strings.Cut(plainName(name), "_")
+	var names, sameEnd []string
+	for _, k := range known {
+		names = append(names, k.Name)
+		if strings.HasSuffix(plainName(k.Name), "_"+end) && spelling.Mentions(k.Doc, subject) {
+			sameEnd = append(sameEnd, k.Name)
+		}
+	}
+	if len(sameEnd) == 0 {
+		return Nearest(name, names)
+	}
+	return slices.MinFunc(sameEnd, func(a, b string) int { return len(a) - len(b) })
+}
+
 // Nearest suggests a correction for a misspelled name. It returns the closest candidate by edit
 // distance or, if none is close, the first candidate that starts with the name. It returns "" if
 // neither exists. It ignores case and treats "-", "." and "_" as equal.
@@ -64,16 +96,15 @@ func Nearest(name string, names []string) string {
 	if name == "" || len(name) > NameBytesMax {
 		return ""
 	}
-	plain := strings.NewReplacer("-", "_", ".", "_")
-	name = strings.TrimPrefix(plain.Replace(strings.ToLower(name)), strings.ToLower(variablePrefix))
+	name = strings.TrimPrefix(plainName(name), strings.ToLower(variablePrefix))
 	best, least := "", max(2, len(name)/3)+1
 	for _, candidate := range names {
-		if d := distance(name, plain.Replace(candidate)); d < least {
+		if d := distance(name, plainName(candidate)); d < least {
 			best, least = candidate, d
 		}
 	}
 	if i := slices.IndexFunc(names, func(candidate string) bool {
-		return strings.HasPrefix(plain.Replace(candidate), name+"_")
+		return strings.HasPrefix(plainName(candidate), name+"_")
 	}); best == "" && i >= 0 {
 		return names[i]
 	}

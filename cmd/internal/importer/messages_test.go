@@ -115,7 +115,7 @@ func TestImportedMessagesChangeByID(t *testing.T) {
 	modules := t.TempDir()
 	program.Must(t, os.WriteFile(filepath.Join(modules, "moderate.lua"), []byte(`local nk = require("nakama")
 		nk.register_rpc(function(_, id) nk.channel_message_remove("2...lobby", id) end, "remove")`), 0o600))
-	src, node := playerSource(t, 1), importtest.StartNode(t, "--lua-dir", modules)
+	src, node := playerSource(t, 1), importtest.StartNode(t, "--script-dir", modules)
 	addMessages(src, `select n, n, 0, '{}' from generate_series(1, 300) n`)
 	importtest.Import(t, src, node)
 	c := gameClient{t: t, node: node}.as(1)

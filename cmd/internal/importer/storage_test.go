@@ -101,7 +101,7 @@ func TestStorageIndexFollowsImports(t *testing.T) {
 	modules := t.TempDir()
 	program.Must(t, os.WriteFile(filepath.Join(modules, "index.lua"),
 		[]byte(`require("nakama").register_storage_index("numbers", "c", "", {"n"}, {"n"}, 100, true)`), 0o600))
-	s, n := importtest.NewSource(t), importtest.StartNode(t, "--lua-dir", modules)
+	s, n := importtest.NewSource(t), importtest.StartNode(t, "--script-dir", modules)
 	for _, objects := range []string{"", "a1 b2 c3 ", "c3 a4 d5 "} {
 		setObjects(s, objects)
 		importtest.Import(t, s, n)

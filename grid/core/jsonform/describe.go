@@ -23,10 +23,8 @@ func (f *Form) Describe(c Comments, request bool) object {
 		properties, names := object{}, []string{}
 		for _, m := range f.Members {
 			p := m.Describe(c, request)
-			if m.AliasOf != "" {
-				p["deprecated"], p["description"] = true, "Deprecated alias of `"+m.AliasOf+"`."
-			} else if text := c[m.Field]; text != "" && p["description"] == nil {
-				p["description"] = f.WithPreferredNames(text)
+			if text := c[m.Field]; text != "" && p["description"] == nil {
+				p["description"] = text
 			}
 			properties[m.Name], names = p, append(names, m.Name)
 		}
@@ -68,7 +66,7 @@ func (f *Form) TypeScript(spell func(string) string, request bool) (t string) {
 
 func (f *Form) objectType(spell func(string) string, request bool) string {
 	var members []string
-	for _, m := range f.Fields() {
+	for _, m := range f.Members {
 		name := spell(m.Name)
 		if request {
 			name += "?"

@@ -11,6 +11,7 @@
 //	time.Duration         whole seconds, with _seconds appended to the name
 //	a number with Words   the word at that index
 //	a key `is:"stream"`   "room:lobby" or "group:UUID", named stream
+//	a field `name:"x"`    named x, whatever its Go name
 //
 // # Invariants
 //
@@ -18,8 +19,6 @@
 //	    Missing and null fields are zero.
 //	I2  Replies always include every field.
 //	I3  Names are public API: renaming a field changes openapi.json.
-//	I4  A field in preferredNames has two names. Replies include both. Requests may use either,
-//	    or both with the same value.
 //
 // A Form is immutable and safe for concurrent use. Memory use is proportional to the size of the
 // input, which the caller must limit.

@@ -17,6 +17,10 @@ func TestTypesWithoutForm(t *testing.T) {
 		"make it a uint8 with":           struct{ A *colour }{},
 		"a is not exported":              struct{ a int }{},
 		"second field called id":         struct{ ID, Id int }{},
+		"second field called a": struct {
+			A int
+			B int `name:"a"`
+		}{},
 	} {
 		if _, err := Of(reflect.TypeOf(of)); err == nil || !strings.Contains(err.Error(), why) {
 			t.Errorf("%T: %v, want %s", of, err, why)

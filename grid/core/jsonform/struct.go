@@ -11,15 +11,13 @@ import (
 	"unicode"
 )
 
-// Member is a named value in a JSON object. A struct field that has both a preferred and a
-// deprecated JSON name becomes two members.
+// Member is a named value in a JSON object.
 type Member struct {
 	*Form
-	Name    string
-	Index   []int
-	Field   string // the qualified Go field name, used as the key in Comments and preferredNames
-	Tag     reflect.StructTag
-	AliasOf string // the preferred name, if Name is deprecated
+	Name  string
+	Index []int
+	Field string // the qualified Go field name, used as the key in Comments
+	Tag   reflect.StructTag
 }
 
 // Member returns the member with the given name, or nil.
@@ -38,7 +36,7 @@ func structForm(t reflect.Type, o options) (*Form, error) {
 
 func (f *Form) addFields(t reflect.Type, at []int, o options) (err error) {
 	for field := range t.Fields() {
-		m := Member{Name: nameOf(field), Index: slices.Concat(at, field.Index),
+		m := Member{Name: NameOf(field), Index: slices.Concat(at, field.Index),
 			Field: t.String() + "." + field.Name, Tag: field.Tag}
 		switch {
 		case field.Anonymous && field.Type.Kind() == reflect.Struct:
@@ -59,26 +57,19 @@ func (f *Form) addFields(t reflect.Type, at []int, o options) (err error) {
 	return nil
 }
 
-// addMember adds m to the JSON object, under the name derived from its Go field. If the field has a
-// preferred name, m is added under that name too.
 func (f *Form) addMember(m Member) error {
-	members := []Member{m}
-	if name := preferredNames[m.Field]; name != "" {
-		preferred, alias := m, m
-		preferred.Name, alias.AliasOf = name, name
-		members = []Member{preferred, alias}
+	if f.Member(m.Name) != nil {
+		return fmt.Errorf("%s is the second field called %s", m.Field, m.Name)
 	}
-	for _, m := range members {
-		if f.Member(m.Name) != nil {
-			return fmt.Errorf("%s is the second field called %s", m.Field, m.Name)
-		}
-		f.Members = append(f.Members, m)
-	}
+	f.Members = append(f.Members, m)
 	return nil
 }
 
-func nameOf(field reflect.StructField) string {
+// NameOf returns the JSON name of a field: its name tag, or else a name derived from the Go field.
+func NameOf(field reflect.StructField) string {
 	switch {
+	case field.Tag.Get("name") != "":
+		return field.Tag.Get("name")
 	case field.Tag.Get("is") == "stream":
 		return strings.Replace(Name(field.Name), "key", "stream", 1)
 	case field.Type == reflect.TypeFor[time.Duration]():
@@ -117,13 +108,13 @@ func (f *Form) readStruct(to reflect.Value, tree any) *FieldError {
 			return wrong.In("." + name)
 		}
 	}
-	return f.checkAliases(to, all)
+	return nil
 }
 
-// Known lists the object's valid field names for an error message, leaving out deprecated ones.
+// Known lists the object's valid field names for an error message.
 func (f *Form) Known() string {
 	var names []string
-	for _, m := range f.Fields() {
+	for _, m := range f.Members {
 		names = append(names, m.Name)
 	}
 	return "use " + cmp.Or(strings.Join(names, ", "), "none")
@@ -144,10 +135,4 @@ func ListOf(name string, item *Form) *Form {
 		Members: []Member{{Form: sliceForm(item), Name: name, Index: []int{0}}}}
 	f.Read, f.Append = f.readStruct, f.appendStruct
 	return f
-}
-
-// Fields returns the members of a struct without their deprecated aliases.
-func (f *Form) Fields() []Member {
-	isAlias := func(m Member) bool { return m.AliasOf != "" }
-	return slices.DeleteFunc(slices.Clone(f.Members), isAlias)
 }

@@ -88,7 +88,7 @@ func (c *cluster) checkDocuments(t *testing.T) {
 func (c *cluster) create(t *testing.T, user grid.ID, open bool, most int) grid.ID {
 	t.Helper()
 	id := grid.UserID("group", fmt.Sprint(rand.Uint64()))
-	request := fmt.Sprintf(`POST op/group.create {"id":"%v","user":"%v","name":"%[1]v","open":%[3]t,"most":%d}`,
+	request := fmt.Sprintf(`POST op/group.create {"id":"%v","user":"%v","name":"%[1]v","open":%[3]t,"max_members":%d}`,
 		id, user, open, most)
 	succeed(t, together(3, func(node int) string { return c.send(node, c.key, request, nil) })) // idempotent
 	return id
@@ -105,7 +105,7 @@ type step struct {
 func (s step) String() string { return fmt.Sprintf("\n%d: %s: %q", s.by, s.request, s.why) }
 
 // backendVerbs has the operation of each verb, and the fields of its request.
-var backendVerbs = map[string]string{"add": `add {`, "kick": `kick {`, "ban": `ban {`, "promote": `rank {"up":true,`,
+var backendVerbs = map[string]string{"add": `add {`, "kick": `kick {`, "ban": `ban {`, "promote": `rank {"promote":true,`,
 	"demote": `rank {`, "to superadmin": `rank {"state":"superadmin",`, "to admin": `rank {"state":"admin",`,
 	"to member": `rank {"state":"member",`}
 

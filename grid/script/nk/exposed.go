@@ -62,7 +62,7 @@ func writesOf(o *jsonform.Operation) Writes {
 // functionOf derives a script function from an operation. Its arguments are the request's fields in
 // order, and each may be nil. It returns the reply as one table, and its errors keep their code.
 func functionOf(o *jsonform.Operation) Function {
-	fields := o.Request.Fields()
+	fields := o.Request.Members
 	return Function{Name: NameOf(o), Writes: writesOf(o), Run: func(c Call) {
 		q := reflect.New(o.Types.Request.Elem())
 		for i, m := range fields {
@@ -141,7 +141,7 @@ func resultOf(f *jsonform.Form, v reflect.Value) any {
 		return NewDictionary(values)
 	case f.Members != nil:
 		var r Record
-		for _, m := range f.Fields() {
+		for _, m := range f.Members {
 			r = append(r, Field{m.Name, resultOf(m.Form, v.FieldByIndex(m.Index))})
 		}
 		return r

@@ -354,8 +354,8 @@ namespace Throng
         }
     }
 
-/// <summary>Holds a player's <c>id</c> with each social login provider. An <c>id</c> is empty if
-    /// the provider is not linked. As in Nakama, other players can see these IDs.</summary>
+/// <summary>Holds a player's ID with each social login provider. An ID is empty if the provider is
+    /// not linked. As in Nakama, other players can see these IDs.</summary>
     public sealed partial class AccountSocialIds
     {
         public string Apple { get; internal set; } = "";
@@ -471,7 +471,7 @@ namespace Throng
 
 /// <summary>Announces the numbers of a channel's latest message and of its latest edit or removal.
     /// A client that has received only lower numbers has missed a push. Trailing fields after
-    /// <c>last</c> are omitted if they are zero.</summary>
+    /// <c>Last</c> are omitted if they are zero.</summary>
     public sealed partial class ChatAtEvent
     {
 /// <summary>The stream's key.</summary>
@@ -479,7 +479,7 @@ namespace Throng
         public long Last { get; internal set; } = 0;
 /// <summary>The number of the latest update or removal, or 0.</summary>
         public long Change { get; internal set; } = 0;
-/// <summary><c>loaded</c> is set if the channel has just been loaded from the archive. All its
+/// <summary><c>Loaded</c> is set if the channel has just been loaded from the archive. All its
         /// messages then predate the joins of its current members, so no member has missed a
         /// push.</summary>
         public bool Loaded { get; internal set; } = false;
@@ -557,7 +557,7 @@ namespace Throng
         public long First { get; internal set; } = 0;
 /// <summary>The number of the channel's latest message.</summary>
         public long Last { get; internal set; } = 0;
-/// <summary><c>messages</c> are in ascending order, even for a backward request.</summary>
+/// <summary><c>Messages</c> are in ascending order, even for a backward request.</summary>
         public IReadOnlyList<ChatMessage> Messages { get; internal set; } = Array.Empty<ChatMessage>();
 
         internal static ChatHistoryReply Decode(Reader r)
@@ -590,16 +590,16 @@ namespace Throng
     }
 
 /// <summary>Is a chat message. Its content is encoded as a string, as null if it was removed, or as
-    /// a number if the message is a <c>groupEvent</c>.</summary>
+    /// a number if the message reports a group event.</summary>
     public sealed partial class ChatMessage
     {
 /// <summary>The message's number in its channel, from 1 and without gaps.</summary>
         public long Seq { get; internal set; } = 0;
-/// <summary><c>time</c> is when the message was sent, in Unix microseconds. <c>time</c>,
-        /// <c>sender</c> and <c>session</c> are zero in an amendment, which is a change to a
+/// <summary><c>Time</c> is when the message was sent, in Unix microseconds. <c>Time</c>,
+        /// <c>Sender</c> and <c>Session</c> are zero in an amendment, which is a change to a
         /// message that is no longer in memory.</summary>
         public long Time { get; internal set; } = 0;
-/// <summary><c>revision</c> identifies the message's latest edit or removal, or is 0 if there was
+/// <summary><c>Revision</c> identifies the message's latest edit or removal, or is 0 if there was
         /// none. All edits and removals in a channel share one counter.</summary>
         public long Revision { get; internal set; } = 0;
         public Guid Sender { get; internal set; } = Guid.Empty;
@@ -613,13 +613,13 @@ namespace Throng
         public string Username { get; internal set; } = "";
 /// <summary>Optional and not unique.</summary>
         public string DisplayName { get; internal set; } = "";
-/// <summary><c>changed</c> is when the content was last edited, in Unix microseconds. It is 0 if
+/// <summary><c>Changed</c> is when the content was last edited, in Unix microseconds. It is 0 if
         /// the message was never edited, or was edited at feature level 1.</summary>
         public long Changed { get; internal set; } = 0;
-/// <summary><c>shadowed</c> is set if the sender was shadow-banned. Other players then see a
+/// <summary><c>Shadowed</c> is set if the sender was shadow-banned. Other players then see a
         /// removed message without a sender. Only backends see this flag.</summary>
         public bool Shadowed { get; internal set; } = false;
-/// <summary><c>importedId</c> is the id that the message had on Nakama, or zero unless it was
+/// <summary><c>ImportedId</c> is the id that the message had on Nakama, or zero unless it was
         /// imported.</summary>
         public Guid? ImportedId { get; internal set; } = null;
 
@@ -643,7 +643,7 @@ namespace Throng
     }
 
 /// <summary>Announces a new or changed message. If a changed message is no longer in the server's
-    /// memory, its <c>time</c>, <c>sender</c> and <c>session</c> are zero.</summary>
+    /// memory, its <c>Time</c>, <c>Sender</c> and <c>Session</c> are zero.</summary>
     public sealed partial class ChatMessageEvent
     {
 /// <summary>The stream's key.</summary>
@@ -681,8 +681,8 @@ namespace Throng
     }
 
 /// <summary>Is a message that is pushed but never stored. Trailing fields after content are omitted
-    /// if empty. <c>chat.signal</c> request explains <c>time</c>, <c>edits</c> and
-    /// <c>removes</c>.</summary>
+    /// if empty. <c>chat.signal</c> request explains <c>Time</c>, <c>Edits</c> and
+    /// <c>Removes</c>.</summary>
     public sealed partial class ChatSignalEvent
     {
 /// <summary>The stream's key.</summary>
@@ -695,7 +695,7 @@ namespace Throng
 /// <summary>Optional and not unique.</summary>
         public string DisplayName { get; internal set; } = "";
         public long Time { get; internal set; } = 0;
-/// <summary><c>time</c> of the earlier signal that this one replaces, or 0.</summary>
+/// <summary><c>Time</c> of the earlier signal that this one replaces, or 0.</summary>
         public long Edits { get; internal set; } = 0;
         public bool Removes { get; internal set; } = false;
 
@@ -726,7 +726,7 @@ namespace Throng
         public long Size { get; internal set; } = 0;
 /// <summary>Searchable text set by the game.</summary>
         public string Label { get; internal set; } = "";
-/// <summary><c>module</c> is the handler of an authoritative match, and <c>rate</c> its ticks per
+/// <summary><c>Module</c> is the handler of an authoritative match, and <c>Rate</c> its ticks per
         /// second.</summary>
         public string Module { get; internal set; } = "";
         public long Rate { get; internal set; } = 0;
@@ -747,7 +747,7 @@ namespace Throng
     }
 
 /// <summary>Is a page of search results, ordered by id. A short or empty page is not the last one
-    /// if <c>next</c> is set. Such pages occur when a search has to skip many entries, or when
+    /// if <c>Next</c> is set. Such pages occur when a search has to skip many entries, or when
     /// labels are long.</summary>
     public sealed partial class DirectoryPage
     {
@@ -893,7 +893,7 @@ namespace Throng
         public bool Open { get; internal set; } = false;
 /// <summary>Member count, including admins and superadmins.</summary>
         public long Members { get; internal set; } = 0;
-/// <summary>Member limit; a value above 10000 acts as 10000.</summary>
+/// <summary><c>MaxMembers</c> is the member limit. A value above 10000 acts as 10000.</summary>
         public long MaxMembers { get; internal set; } = 0;
 /// <summary>Creation time, in Unix microseconds.</summary>
         public long Created { get; internal set; } = 0;
@@ -1129,7 +1129,7 @@ namespace Throng
         }
     }
 
-/// <summary>Has a board's settings and size. Decoding preserves <c>sort</c> and <c>operator</c>
+/// <summary>Has a board's settings and size. Decoding preserves <c>Sort</c> and <c>Operator</c>
     /// values that this version does not know.</summary>
     public sealed partial class LeaderboardInfoReply
     {
@@ -1147,16 +1147,16 @@ namespace Throng
         public long Stripes { get; internal set; } = 0;
 /// <summary>The current period's end in Unix seconds, or 0 for never.</summary>
         public long End { get; internal set; } = 0;
-/// <summary><c>periods</c> lists the retained past periods, oldest first. It has only the latest
+/// <summary><c>Periods</c> lists the retained past periods, oldest first. It has only the latest
         /// 100.</summary>
         public IReadOnlyList<LeaderboardPeriod> Periods { get; internal set; } = Array.Empty<LeaderboardPeriod>();
         public bool Unranked { get; internal set; } = false;
 /// <summary>Null for an ordinary board.</summary>
         public LeaderboardRules? Tournament { get; internal set; } = null;
-/// <summary><c>created</c> is when Nakama created the board, in Unix seconds, or 0 unless it was
+/// <summary><c>Created</c> is when Nakama created the board, in Unix seconds, or 0 unless it was
         /// imported.</summary>
         public long Created { get; internal set; } = 0;
-/// <summary><c>entrants</c> is the size of the tournament round that was imported last, or null. It
+/// <summary><c>Entrants</c> is the size of the tournament round that was imported last, or null. It
         /// can exceed the round's number of records, because Nakama keeps counting deleted
         /// players.</summary>
         public LeaderboardPeriod? Entrants { get; internal set; } = null;
@@ -1207,10 +1207,10 @@ namespace Throng
 /// <summary>The number of records in the period.</summary>
         public long Total { get; internal set; } = 0;
         public IReadOnlyList<LeaderboardRecord> Records { get; internal set; } = Array.Empty<LeaderboardRecord>();
-/// <summary><c>next</c> and <c>previous</c> are the cursors for the adjacent pages. Each is null if
+/// <summary><c>Next</c> and <c>Previous</c> are the cursors for the adjacent pages. Each is null if
         /// there are no more records in its direction.</summary>
         public byte[]? Next { get; internal set; } = null;
-/// <summary><c>next</c> and <c>previous</c> are the cursors for the adjacent pages. Each is null if
+/// <summary><c>Next</c> and <c>Previous</c> are the cursors for the adjacent pages. Each is null if
         /// there are no more records in its direction.</summary>
         public byte[]? Previous { get; internal set; } = null;
 
@@ -1251,7 +1251,7 @@ namespace Throng
         public Guid Owner { get; internal set; } = Guid.Empty;
         public long Score { get; internal set; } = 0;
         public long Subscore { get; internal set; } = 0;
-/// <summary>When the score was reached, in Unix microseconds.</summary>
+/// <summary><c>Stamp</c> is when the score was reached, in Unix microseconds.</summary>
         public long Stamp { get; internal set; } = 0;
 /// <summary>Starts at 1.</summary>
         public long Rank { get; internal set; } = 0;
@@ -1260,14 +1260,14 @@ namespace Throng
         public string Username { get; internal set; } = "";
 /// <summary>Optional and not unique.</summary>
         public string DisplayName { get; internal set; } = "";
-/// <summary><c>created</c> is when the record was created, in Unix seconds. Only a
+/// <summary><c>Created</c> is when the record was created, in Unix seconds. Only a
         /// <c>board.write</c> request sets it.</summary>
         public long Created { get; internal set; } = 0;
 /// <summary>How often the record was written; 0 unless a <c>board.write</c> request has written
         /// it.</summary>
         public long Writes { get; internal set; } = 0;
-/// <summary><c>extraAttempts</c> is the number of attempts granted to the owner beyond the
-        /// tournament's <c>maxAttempts</c>.</summary>
+/// <summary><c>ExtraAttempts</c> is the number of attempts granted to the owner beyond the
+        /// tournament's limit.</summary>
         public long ExtraAttempts { get; internal set; } = 0;
 
         internal static LeaderboardRecord Decode(Reader r)
@@ -1312,7 +1312,7 @@ namespace Throng
         public long Start { get; internal set; } = 0;
 /// <summary>When the tournament ends, or 0 for never.</summary>
         public long End { get; internal set; } = 0;
-/// <summary><c>duration</c> is how many seconds a round accepts scores, counted from <c>start</c>
+/// <summary><c>Duration</c> is how many seconds a round accepts scores, counted from <c>Start</c>
         /// or, with a schedule, from each scheduled time.</summary>
         public long Duration { get; internal set; } = 0;
 /// <summary>The maximum number of owners per round, or 0 for unlimited.</summary>
@@ -1371,7 +1371,7 @@ namespace Throng
 /// <summary>Is the reply to a <c>board.write</c> request.</summary>
     public sealed partial class LeaderboardWriteReply
     {
-/// <summary><c>record</c> is the record after the write. Its rank is 0 on a striped or unranked
+/// <summary><c>Record</c> is the record after the write. Its rank is 0 on a striped or unranked
         /// board.</summary>
         public LeaderboardRecord Record { get; internal set; } = null!;
 /// <summary>The period's end in Unix seconds, or 0 if it never ends.</summary>
@@ -1471,7 +1471,7 @@ namespace Throng
 /// <summary>The recipient's ticket.</summary>
         public Guid Ticket { get; internal set; } = Guid.Empty;
         public Guid Match { get; internal set; } = Guid.Empty;
-/// <summary><c>named</c> is true if a script chose the match id, and false for a new relayed
+/// <summary><c>Named</c> is true if a script chose the match id, and false for a new relayed
         /// match.</summary>
         public bool Named { get; internal set; } = false;
 /// <summary>When the match was made, in µs since 1970; increases for each player.</summary>
@@ -1510,7 +1510,7 @@ namespace Throng
     }
 
 /// <summary>Is a replacement query for a ticket. It takes effect once the ticket has waited for the
-    /// duration <c>after</c>.</summary>
+    /// duration <c>After</c>.</summary>
     public sealed class MatchmakerStage
     {
 /// <summary>A number of milliseconds.</summary>
@@ -1601,7 +1601,7 @@ namespace Throng
         public string Subject { get; internal set; } = "";
 /// <summary>A JSON object, for the game.</summary>
         public string Content { get; internal set; } = "";
-/// <summary><c>code</c> is the notification's type. Games use positive codes. Negative codes, such
+/// <summary><c>Code</c> is the notification's type. Games use positive codes. Negative codes, such
         /// as -1, are built in.</summary>
         public long Code { get; internal set; } = 0;
 /// <summary>Zero if sent by the server.</summary>
@@ -1632,7 +1632,7 @@ namespace Throng
     {
 /// <summary>A short page means that there are no more yet.</summary>
         public IReadOnlyList<Notification> Notifications { get; internal set; } = Array.Empty<Notification>();
-/// <summary><c>next</c> is the cursor after this page. It is always set, so a client can use it
+/// <summary><c>Next</c> is the cursor after this page. It is always set, so a client can use it
         /// later to fetch newer notifications.</summary>
         public byte[]? Next { get; internal set; } = null;
 
@@ -1679,7 +1679,7 @@ namespace Throng
     }
 
 /// <summary>Reports whether the caller has joined the party or must wait for approval.
-    /// <c>before</c> is sent only if it is true.</summary>
+    /// <c>Before</c> is sent only if it is true.</summary>
     public sealed partial class PartyJoinReply
     {
 /// <summary>The session is a member; otherwise it awaits approval.</summary>
@@ -1747,7 +1747,7 @@ namespace Throng
         public bool Open { get; internal set; } = false;
 /// <summary>The party is omitted from listings.</summary>
         public bool Hidden { get; internal set; } = false;
-/// <summary><c>size</c> is the maximum number of members, up to 256. If it is 0, nobody can join
+/// <summary><c>Size</c> is the maximum number of members, up to 256. If it is 0, nobody can join
         /// the creator.</summary>
         public long Size { get; internal set; } = 0;
 /// <summary>Searchable text set by the game; up to 2048 bytes of UTF-8.</summary>
@@ -1755,12 +1755,12 @@ namespace Throng
         public ulong Leader { get; internal set; } = 0;
 /// <summary>In join order.</summary>
         public IReadOnlyList<PartyMember> Members { get; internal set; } = Array.Empty<PartyMember>();
-/// <summary><c>requests</c> lists the pending join requests, oldest first. Only the leader sees
+/// <summary><c>Requests</c> lists the pending join requests, oldest first. Only the leader sees
         /// them.</summary>
         public IReadOnlyList<PartyMember> Requests { get; internal set; } = Array.Empty<PartyMember>();
 /// <summary>The disconnected members.</summary>
         public IReadOnlyList<ulong> Away { get; internal set; } = Array.Empty<ulong>();
-/// <summary><c>leftOut</c> lists the members who have been away for too long to be on the party's
+/// <summary><c>LeftOut</c> lists the members who have been away for too long to be on the party's
         /// tickets.</summary>
         public IReadOnlyList<ulong> LeftOut { get; internal set; } = Array.Empty<ulong>();
 
@@ -1791,7 +1791,7 @@ namespace Throng
         public bool Open { get; internal set; } = false;
 /// <summary>The party is omitted from listings.</summary>
         public bool Hidden { get; internal set; } = false;
-/// <summary><c>size</c> is the maximum number of members, up to 256. If it is 0, nobody can join
+/// <summary><c>Size</c> is the maximum number of members, up to 256. If it is 0, nobody can join
         /// the creator.</summary>
         public long Size { get; internal set; } = 0;
 /// <summary>Searchable text set by the game; up to 2048 bytes of UTF-8.</summary>
@@ -1817,7 +1817,7 @@ namespace Throng
     /// while the counters cover all changes; see Events. Entries describe the current state, so
     /// they may repeat a session or mention an unknown one. Events can be lost. A client that needs
     /// the full membership should list the presences again if a counter exceeds the length of its
-    /// list or <c>count</c> disagrees with its own tally.</summary>
+    /// list or <c>Count</c> disagrees with its own tally.</summary>
     public sealed partial class PresenceChangedEvent
     {
 /// <summary>The stream key.</summary>
@@ -1825,7 +1825,7 @@ namespace Throng
 /// <summary>Number of visible presences.</summary>
         public long Count { get; internal set; } = 0;
         public IReadOnlyList<PresenceMember> Joined { get; internal set; } = Array.Empty<PresenceMember>();
-/// <summary>Members who left; <c>was</c> holds their last status.</summary>
+/// <summary>Members who left; <c>PreviousStatus</c> holds their last status.</summary>
         public IReadOnlyList<PresenceLeft> Left { get; internal set; } = Array.Empty<PresenceLeft>();
 /// <summary>Members who changed, with their new status.</summary>
         public IReadOnlyList<PresenceMember> Updated { get; internal set; } = Array.Empty<PresenceMember>();
@@ -1866,7 +1866,7 @@ namespace Throng
     }
 
 /// <summary>Confirms that a session has joined a stream or moved to another gateway. Trailing zeros
-    /// after <c>last</c> are omitted. Chat messages numbered above <c>last</c> will be pushed to
+    /// after <c>Last</c> are omitted. Chat messages numbered above <c>Last</c> will be pushed to
     /// the session, but it may have missed earlier ones.</summary>
     public sealed partial class PresenceEnteredEvent
     {
@@ -1876,11 +1876,11 @@ namespace Throng
         public long Count { get; internal set; } = 0;
 /// <summary>The channel's latest message number, or 0.</summary>
         public long Last { get; internal set; } = 0;
-/// <summary><c>change</c> is the number of the chat channel's latest message edit or removal, or
+/// <summary><c>Change</c> is the number of the chat channel's latest message edit or removal, or
         /// 0.</summary>
         public long Change { get; internal set; } = 0;
-/// <summary><c>since</c> is the time of the join in Unix microseconds. It is set only if the
-        /// channel is not in memory, in which case <c>last</c> and <c>change</c> are unknown.
+/// <summary><c>Since</c> is the time of the join in Unix microseconds. It is set only if the
+        /// channel is not in memory, in which case <c>Last</c> and <c>Change</c> are unknown.
         /// Messages with a later time will be pushed.</summary>
         public long Since { get; internal set; } = 0;
 
@@ -1906,6 +1906,8 @@ namespace Throng
         public string Username { get; internal set; } = "";
 /// <summary>Optional and not unique.</summary>
         public string DisplayName { get; internal set; } = "";
+/// <summary><c>PreviousStatus</c> is the previous status. It is set only in leave and update
+        /// events.</summary>
         public string PreviousStatus { get; internal set; } = "";
 
         internal static PresenceLeft Decode(Reader r)
@@ -1952,10 +1954,10 @@ namespace Throng
         public string Username { get; internal set; } = "";
 /// <summary>Optional and not unique.</summary>
         public string DisplayName { get; internal set; } = "";
-/// <summary><c>previousStatus</c> is the previous status. It is set only in leave and update
+/// <summary><c>PreviousStatus</c> is the previous status. It is set only in leave and update
         /// events.</summary>
         public string PreviousStatus { get; internal set; } = "";
-/// <summary><c>away</c> is true while a member of a match or party is disconnected, and may still
+/// <summary><c>Away</c> is true while a member of a match or party is disconnected, and may still
         /// return.</summary>
         public bool Away { get; internal set; } = false;
 
@@ -2223,7 +2225,7 @@ namespace Throng
         }
     }
 
-/// <summary>Is a page of objects. <c>objects</c> are encoded as in a ReadReply.</summary>
+/// <summary>Is a page of objects. <c>Objects</c> are encoded as in a ReadReply.</summary>
     public sealed partial class StorageListReply
     {
         public IReadOnlyList<StorageObject> Objects { get; internal set; } = Array.Empty<StorageObject>();
@@ -2248,12 +2250,12 @@ namespace Throng
         public string Collection { get; internal set; } = "";
 /// <summary>1 to 128 characters each.</summary>
         public string Key { get; internal set; } = "";
-/// <summary><c>owner</c> is the owning user, or zero for a global object, which only a backend can
+/// <summary><c>Owner</c> is the owning user, or zero for a global object, which only a backend can
         /// write. In a player's write, zero means that player.</summary>
         public Guid? Owner { get; internal set; } = null;
 /// <summary>A JSON object, stored verbatim.</summary>
         public string Value { get; internal set; } = "";
-/// <summary><c>version</c> is a hash of <c>value</c>. In a write it is the expected current
+/// <summary><c>Version</c> is a hash of <c>Value</c>. In a write it is the expected current
         /// version, which prevents lost updates: "" skips the check, and "*" requires that the
         /// object does not exist.</summary>
         public string Version { get; internal set; } = "";
@@ -2345,7 +2347,7 @@ namespace Throng
         public string Key { get; set; }
 /// <summary>A JSON object, stored verbatim.</summary>
         public string Value { get; set; }
-/// <summary><c>version</c> is a hash of <c>value</c>. In a write it is the expected current
+/// <summary><c>Version</c> is a hash of <c>Value</c>. In a write it is the expected current
         /// version, which prevents lost updates: "" skips the check, and "*" requires that the
         /// object does not exist.</summary>
         public string? Version { get; set; }
@@ -2353,7 +2355,7 @@ namespace Throng
         public Permission? Read { get; set; }
 /// <summary>The default is owner.</summary>
         public Permission? Write { get; set; }
-/// <summary><c>owner</c> is the owning user, or zero for a global object, which only a backend can
+/// <summary><c>Owner</c> is the owning user, or zero for a global object, which only a backend can
         /// write. In a player's write, zero means that player.</summary>
         public Guid? Owner { get; set; }
 
@@ -2378,16 +2380,16 @@ namespace Throng
     public sealed partial class Tournament
     {
         public string Board { get; internal set; } = "";
-/// <summary><c>info.tournament</c> holds the rules.</summary>
+/// <summary><c>Info.Tournament</c> holds the rules.</summary>
         public LeaderboardInfoReply Info { get; internal set; } = null!;
 /// <summary>Time of this status, in seconds since 1970.</summary>
         public long Now { get; internal set; } = 0;
-/// <summary>Scores are accepted from <c>opens</c> until just before <c>closes</c>.</summary>
+/// <summary>Scores are accepted from <c>Opens</c> until just before <c>Closes</c>.</summary>
         public long Opens { get; internal set; } = 0;
-/// <summary>Scores are accepted from <c>opens</c> until just before <c>closes</c>.</summary>
+/// <summary>Scores are accepted from <c>Opens</c> until just before <c>Closes</c>.</summary>
         public long Closes { get; internal set; } = 0;
-/// <summary><c>reset</c> is when the next round begins or the tournament ends, or 0 for never. Pass
-        /// it as the <c>period</c> of a read request to read this round.</summary>
+/// <summary><c>Reset</c> is when the next round begins or the tournament ends, or 0 for never. Pass
+        /// it as the period of a read request to read this round.</summary>
         public long Reset { get; internal set; } = 0;
 
         internal static Tournament Decode(Reader r)
@@ -2449,12 +2451,12 @@ namespace Throng
         public string Game { get; internal set; } = "";
 /// <summary>The turn number to send with the next move.</summary>
         public long Turn { get; internal set; } = 0;
-/// <summary><c>players</c> lists all players in their original order, including any who have
+/// <summary><c>Players</c> lists all players in their original order, including any who have
         /// left.</summary>
         public IReadOnlyList<Guid> Players { get; internal set; } = Array.Empty<Guid>();
 /// <summary>The players to move next; empty if the match has ended.</summary>
         public IReadOnlyList<Guid> Next { get; internal set; } = Array.Empty<Guid>();
-/// <summary><c>deadline</c> is when the turn times out or the ended match is deleted, in µs since
+/// <summary><c>Deadline</c> is when the turn times out or the ended match is deleted, in µs since
         /// 1970.</summary>
         public long Deadline { get; internal set; } = 0;
 /// <summary>The JSON that the rules show to this player.</summary>
@@ -2659,8 +2661,8 @@ namespace Throng
             }, LeaderboardRemoveReply.Decode, board, cancel);
 
 /// <summary>Writes a score with Nakama's semantics and returns the record. It differs from a
-        /// <c>board.submit</c> request as follows: - <c>best</c> keeps the better score and the
-        /// better subscore independently. - <c>decr</c> starts at 0 and never goes below 0. - Ties
+        /// <c>board.submit</c> request as follows: - <c>Best</c> keeps the better score and the
+        /// better subscore independently. - <c>Decr</c> starts at 0 and never goes below 0. - Ties
         /// are broken by owner id, in the board's sort order. Tied records from a
         /// <c>board.submit</c> request rank first. - The record stores the owner's names, its
         /// creation time and the number of writes.</summary>
@@ -2668,8 +2670,8 @@ namespace Throng
 /// <param name="subscore">Any value except -2^63.</param>
 /// <param name="metadata"><c>metadata</c> is game-defined text, such as JSON. If it is empty, the
         /// record keeps its metadata.</param>
-/// <param name="operator"><c>override</c> makes the write use <c>operator</c> instead of the
-        /// board's operator.</param>
+/// <param name="operator">If this is set, the write uses the given <c>operator</c> instead of the
+        /// board's.</param>
 /// <param name="owner">Defaults to the caller; only a backend may name another.</param>
         public Task<LeaderboardWriteReply> WriteAsync(string board, long score, long? subscore = null, string? metadata = null, ScoreOperator? @operator = null, Guid? owner = null, CancellationToken cancel = default) =>
             _sender.Send("board.write", 0x0105, Mode.Numbered, w =>
@@ -2700,7 +2702,7 @@ namespace Throng
 /// <param name="limit">Up to 1000; the default is 10.</param>
 /// <param name="period">The period's end in Unix seconds, or 0 for the current period.</param>
 /// <param name="cursor"><c>cursor</c> continues from an earlier page of the same board: pass that
-        /// reply's <c>next</c> or <c>previous</c> value. If <c>cursor</c> is set, <c>rank</c> and
+        /// reply's <c>Next</c> or <c>Previous</c> value. If <c>cursor</c> is set, <c>rank</c> and
         /// <c>period</c> are ignored.</param>
         public Task<LeaderboardPageReply> PageAsync(string board, long? rank = null, long? limit = null, long? period = null, byte[]? cursor = null, CancellationToken cancel = default) =>
             _sender.Send("board.page", 0x0111, Mode.Read, w =>
@@ -2718,9 +2720,9 @@ namespace Throng
         /// a gateway may set the flag own_view.</summary>
 /// <param name="limit">Up to 1000, including the owner's record; the default is 10.</param>
 /// <param name="period">The period's end in Unix seconds, or 0 for the current period.</param>
-/// <param name="extraBehind"><c>extraAfter</c> decides where the extra record goes if <c>limit</c>
+/// <param name="extraBehind"><c>extraBehind</c> decides where the extra record goes if <c>limit</c>
         /// is even. With a <c>limit</c> of 10, the page has five records before the owner's and
-        /// four after it by default, or four before and five after if <c>extraAfter</c> is
+        /// four after it by default, or four before and five after if <c>extraBehind</c> is
         /// set.</param>
 /// <param name="owner">Defaults to the caller.</param>
         public Task<LeaderboardPageReply> AroundAsync(string board, long? limit = null, long? period = null, bool? ownView = null, bool? extraBehind = null, Guid? owner = null, CancellationToken cancel = default) =>
@@ -2776,8 +2778,8 @@ namespace Throng
 /// <param name="subscore">Any value except -2^63.</param>
 /// <param name="metadata"><c>metadata</c> is game-defined text, such as JSON. If it is empty, the
         /// record keeps its metadata.</param>
-/// <param name="operator"><c>override</c> makes the write use <c>operator</c> instead of the
-        /// board's operator.</param>
+/// <param name="operator">If this is set, the write uses the given <c>operator</c> instead of the
+        /// board's.</param>
 /// <param name="owner">Defaults to the caller; only a backend may name another.</param>
         public Task<LeaderboardWriteReply> WriteAsync(string board, long score, long? subscore = null, string? metadata = null, ScoreOperator? @operator = null, Guid? owner = null, CancellationToken cancel = default) =>
             _sender.Send("tournament.write", 0x0107, Mode.Numbered, w =>
@@ -2822,7 +2824,7 @@ namespace Throng
         /// that have already ended. Zero selects all tournaments that have not ended yet. -1
         /// selects the tournaments without an end time.</param>
 /// <param name="limit">Page size; the default and maximum is 100.</param>
-/// <param name="cursor"><c>next</c> from the previous page, or null.</param>
+/// <param name="cursor"><c>Next</c> from the previous page, or null.</param>
         public Task<TournamentPage> ListAsync(long? firstCategory = null, long? lastCategory = null, long? startsFrom = null, long? endsBy = null, long? limit = null, byte[]? cursor = null, CancellationToken cancel = default) =>
             _sender.Send("tournament.list", 0x2311, Mode.Read, w =>
             {
@@ -2885,9 +2887,9 @@ namespace Throng
 
         internal PresenceOperations(Sender sender) => _sender = sender;
 
-/// <summary>Joins a stream or updates the session's status on it. If <c>hidden</c> is set, the
-        /// status is encoded as the boolean true. The Track operation accepts only streams that
-        /// need no permission. The Enter operation is slower and accepts any stream.</summary>
+/// <summary>Joins a stream or updates the session's status on it. The status of a hidden session is
+        /// encoded as the boolean true. The Track operation accepts only streams that need no
+        /// permission. The Enter operation is slower and accepts any stream.</summary>
 /// <param name="stream">The stream key.</param>
 /// <param name="status">Game-defined text that the other members see.</param>
 /// <param name="hidden">Receive pushes without appearing as a member.</param>
@@ -2938,7 +2940,7 @@ namespace Throng
 
 /// <summary>Asks for the presences on a stream, in order of sessions.</summary>
 /// <param name="stream">The stream key.</param>
-/// <param name="after">The <c>next</c> value of the previous reply; zero for the first
+/// <param name="after">The <c>Next</c> value of the previous reply; zero for the first
         /// page.</param>
 /// <param name="limit">Page size, up to 100; 0 means the maximum. The default is 100.</param>
         public Task<PresenceListReply> ListAsync(StreamId stream, ulong? after = null, long? limit = null, CancellationToken cancel = default) =>
@@ -3193,15 +3195,15 @@ namespace Throng
             }, static _ => true, "storage", cancel);
 
 /// <summary>Lists the objects in a collection that the caller may read. One owner's objects are
-        /// sorted by key. If <c>public</c> is set, the owner is encoded as null.</summary>
+        /// sorted by key. A listing of public objects encodes the owner as null.</summary>
 /// <param name="collection"><c>collection</c> may be empty, which lists all of the owner's
         /// collections in order.</param>
 /// <param name="limit">Page size, up to 100; 0 means the maximum.</param>
-/// <param name="cursor">The <c>next</c> value of the previous reply; null for the first
+/// <param name="cursor">The <c>Next</c> value of the previous reply; null for the first
         /// page.</param>
-/// <param name="hidden"><c>hidden</c> extends a <c>public</c> listing with the non-public objects,
-        /// which come last and are sorted by owner. It is ignored for players. The listing then
-        /// scans all objects, so pages may be empty.</param>
+/// <param name="hidden"><c>hidden</c> extends a public listing with the non-public objects, which
+        /// come last and are sorted by owner. It is ignored for players. The listing then scans all
+        /// objects, so pages may be empty.</param>
 /// <param name="byPermission"><c>byPermission</c> orders one owner's objects by read permission
         /// (none, owner, all) and then by key. Very large collections are listed by key alone. Use
         /// the same value for every page.</param>
@@ -3280,7 +3282,7 @@ namespace Throng
 
 /// <summary>Lists a user's stored notifications, oldest first.</summary>
 /// <param name="limit">Page size; the default and maximum is 100.</param>
-/// <param name="cursor"><c>next</c> from the previous page, or null.</param>
+/// <param name="cursor"><c>Next</c> from the previous page, or null.</param>
 /// <param name="user">Defaults to the caller; only a backend may name another user.</param>
         public Task<NotificationListReply> ListAsync(long? limit = null, byte[]? cursor = null, Guid? user = null, CancellationToken cancel = default) =>
             _sender.Send("notification.list", 0x0901, Mode.Read, w =>
@@ -3391,7 +3393,7 @@ namespace Throng
 /// <summary>Lists a user's relationships, ordered by <c>state</c> and then by age.</summary>
 /// <param name="state">Optional filter by relationship state.</param>
 /// <param name="limit">Page size; the default and maximum is 1000.</param>
-/// <param name="cursor"><c>next</c> from the previous page, or null.</param>
+/// <param name="cursor"><c>Next</c> from the previous page, or null.</param>
 /// <param name="users"><c>users</c> optionally restricts the list to the given users, at most 100.
         /// They are returned on one page, in the order given.</param>
 /// <param name="user">Defaults to the caller; only a backend may name another user.</param>
@@ -3409,7 +3411,7 @@ namespace Throng
 
 /// <summary>Asks for the friends of a user's friends.</summary>
 /// <param name="limit">Page size; default and maximum 100.</param>
-/// <param name="cursor"><c>next</c> from the previous page, or null.</param>
+/// <param name="cursor"><c>Next</c> from the previous page, or null.</param>
 /// <param name="user">Defaults to the caller; only a backend may name another user.</param>
         public Task<FriendOfFriendsReply> OfFriendsAsync(long? limit = null, byte[]? cursor = null, Guid? user = null, CancellationToken cancel = default) =>
             _sender.Send("friend.of_friends", 0x0A05, Mode.Read, w =>
@@ -3421,7 +3423,7 @@ namespace Throng
                 _ = cursor is { } v2 ? w.Field("cursor").Bytes(v2) : w.Nil();
             }, FriendOfFriendsReply.Decode, null, cancel);
 
-/// <summary>Asks how many relationships each user has, in any <c>state</c>.</summary>
+/// <summary>Asks how many relationships each user has, in any state.</summary>
         public Task<FriendCountReply> CountAsync(IReadOnlyList<Guid> users, CancellationToken cancel = default) =>
             _sender.Send("friend.count", 0x0A06, Mode.Read, w =>
             {
@@ -3440,7 +3442,7 @@ namespace Throng
 /// <summary>Creates a group with a player as its superadmin.</summary>
 /// <param name="language">A language tag, such as "en".</param>
 /// <param name="metadata">A JSON object for the game's use; only a backend can set it.</param>
-/// <param name="maxMembers">Maximum member count; 0 means 100.</param>
+/// <param name="maxMembers"><c>maxMembers</c> is the maximum member count; 0 means 100.</param>
 /// <param name="id"><c>id</c> is a random id for the new group. A retry with the same id returns
         /// the existing group. If <c>id</c> is zero the server generates one, and a retry fails
         /// because the name is taken. The default is random.</param>
@@ -3545,11 +3547,11 @@ namespace Throng
 
 /// <summary>Promotes or demotes members. If neither <c>state</c> nor <c>promote</c> is set, each
         /// member is demoted by one rank.</summary>
-/// <param name="state"><c>state</c> is the new rank: <c>superadmin</c>, <c>admin</c> or
-        /// <c>member</c>. If it is <c>none</c>, each member moves by one rank, and the request is
-        /// not idempotent.</param>
-/// <param name="promote"><c>promote</c> sets the direction if <c>state</c> is <c>none</c>: true
-        /// promotes, and false (the default) demotes.</param>
+/// <param name="state"><c>state</c> is the new rank: <c>Superadmin</c>, <c>Admin</c> or
+        /// <c>Member</c>. If it is null, each member moves by one rank, and the request is not
+        /// idempotent.</param>
+/// <param name="promote"><c>promote</c> sets the direction if <c>state</c> is null: true promotes,
+        /// and false (the default) demotes.</param>
 /// <param name="idempotent">Lets the SDK resend the request if its reply is lost.</param>
         public Task RankAsync(Guid group, IReadOnlyList<Guid> users, GroupRank? state = null, bool? promote = null, bool? idempotent = null, CancellationToken cancel = default) =>
             _sender.Send("group.rank", 0x0B09, idempotent == true ? Mode.Repeatable : Mode.Once, w =>
@@ -3570,7 +3572,7 @@ namespace Throng
 /// <param name="open">If set, only open or only closed groups.</param>
 /// <param name="members">Maximum member count, or 0 for any.</param>
 /// <param name="limit">Page size; the default and maximum is 100.</param>
-/// <param name="cursor"><c>next</c> from the previous page, or null.</param>
+/// <param name="cursor"><c>Next</c> from the previous page, or null.</param>
 /// <param name="from"><c>from</c>, if set, lists groups in id order, starting at this id. Ids are
         /// random. It cannot be combined with filters.</param>
         public Task<GroupListReply> ListAsync(string? name = null, string? language = null, bool? open = null, long? members = null, long? limit = null, byte[]? cursor = null, Guid? from = null, CancellationToken cancel = default) =>
@@ -3598,9 +3600,9 @@ namespace Throng
 
 /// <summary>Lists a group's members and join requests, ordered by <c>state</c> and then by join
         /// time.</summary>
-/// <param name="state">Filter; <c>none</c> selects all states except <c>banned</c>.</param>
+/// <param name="state">Filter; null selects all states except <c>Banned</c>.</param>
 /// <param name="limit">Page size; the default and maximum is 100.</param>
-/// <param name="cursor"><c>next</c> from the previous page, or null.</param>
+/// <param name="cursor"><c>Next</c> from the previous page, or null.</param>
         public Task<GroupMembersReply> MembersAsync(Guid group, GroupState? state = null, long? limit = null, byte[]? cursor = null, CancellationToken cancel = default) =>
             _sender.Send("group.members", 0x0B13, Mode.Read, w =>
             {
@@ -3614,10 +3616,10 @@ namespace Throng
 
 /// <summary>Lists a user's groups, ordered by the user's <c>state</c> and then by join
         /// time.</summary>
-/// <param name="state"><c>state</c> filters by the user's state. <c>none</c> selects all states
-        /// except <c>banned</c>.</param>
+/// <param name="state"><c>state</c> filters by the user's state. null selects all states except
+        /// <c>Banned</c>.</param>
 /// <param name="limit">Page size; the default and maximum is 100.</param>
-/// <param name="cursor"><c>next</c> from the previous page, or null.</param>
+/// <param name="cursor"><c>Next</c> from the previous page, or null.</param>
 /// <param name="user">Defaults to the caller; anyone may name any user.</param>
         public Task<GroupPlacesReply> PlacesAsync(GroupState? state = null, long? limit = null, byte[]? cursor = null, Guid? user = null, CancellationToken cancel = default) =>
             _sender.Send("group.places", 0x0B14, Mode.Read, w =>
@@ -3657,13 +3659,13 @@ namespace Throng
                 w.Field("reliable").Bool(reliable ?? false);
             }, static _ => true, null, cancel);
 
-/// <summary>Lists matches. Each entry's <c>size</c> is its current number of players.</summary>
+/// <summary>Lists matches. Each entry's <c>Size</c> is its current number of players.</summary>
 /// <param name="query">Optional label query.</param>
 /// <param name="open">If set, only open or only closed entries.</param>
 /// <param name="min">Minimum size.</param>
 /// <param name="max">Maximum size, or 0 for no upper bound.</param>
 /// <param name="limit">Page size; the default and maximum is 100.</param>
-/// <param name="cursor"><c>next</c> from the previous page, or null.</param>
+/// <param name="cursor"><c>Next</c> from the previous page, or null.</param>
 /// <param name="label">If set, the label must be exactly this.</param>
 /// <param name="authoritative"><c>authoritative</c> selects only authoritative or only relayed
         /// matches. If null, both are returned.</param>
@@ -3710,8 +3712,8 @@ namespace Throng
                 w.Field("id").Id(id);
             }, DirectoryEntry.Decode, null, cancel);
 
-/// <summary>Finds an open match or creates one, and reserves seats in it for 15 seconds.
-        /// <c>players</c> who have a seat get that match again. Join it next.</summary>
+/// <summary>Finds an open match or creates one, and reserves seats in it for 15 seconds. Players
+        /// who have a seat get that match again. Join it next.</summary>
 /// <param name="module">Name of the handler.</param>
 /// <param name="code">Players who give the same code meet; case and spaces do not count.</param>
 /// <param name="params">A JSON object for the handler, if the match is created.</param>
@@ -3845,14 +3847,14 @@ namespace Throng
                 w.Field("party").Party(party);
             }, PartyState.Decode, null, cancel);
 
-/// <summary>Lists parties that are not hidden. Each entry's <c>size</c> is the maximum number of
+/// <summary>Lists parties that are not hidden. Each entry's <c>Size</c> is the maximum number of
         /// members.</summary>
 /// <param name="query">Optional label query.</param>
 /// <param name="open">If set, only open or only closed entries.</param>
 /// <param name="min">Minimum size.</param>
 /// <param name="max">Maximum size, or 0 for no upper bound.</param>
 /// <param name="limit">Page size; the default and maximum is 100.</param>
-/// <param name="cursor"><c>next</c> from the previous page, or null.</param>
+/// <param name="cursor"><c>Next</c> from the previous page, or null.</param>
 /// <param name="label">If set, the label must be exactly this.</param>
 /// <param name="authoritative"><c>authoritative</c> selects only authoritative or only relayed
         /// matches. If null, both are returned.</param>
@@ -3967,7 +3969,7 @@ namespace Throng
 
 /// <summary>Asks for the matches of a player, the newest first.</summary>
 /// <param name="limit">Page size; the default and maximum is 50.</param>
-/// <param name="cursor"><c>next</c> from the previous page, or null.</param>
+/// <param name="cursor"><c>Next</c> from the previous page, or null.</param>
 /// <param name="user">Defaults to the caller; only a backend may name another user.</param>
         public Task<TurnListReply> ListAsync(long? limit = null, byte[]? cursor = null, Guid? user = null, CancellationToken cancel = default) =>
             _sender.Send("turn.list", 0x2105, Mode.Read, w =>
@@ -4001,7 +4003,7 @@ namespace Throng
 /// <param name="patience"><c>patience</c> is how long the ticket waits for <c>max</c> players
         /// before it accepts fewer. Zero means 15 seconds. A number of milliseconds.</param>
 /// <param name="wider"><c>wider</c> lists the queries that replace <c>query</c> over time, ordered
-        /// by <c>after</c>.</param>
+        /// by <c>After</c>.</param>
         public Task AddAsync(Guid id, string? query = null, string? properties = null, long? min = null, long? max = null, long? multiple = null, long? patience = null, IReadOnlyList<MatchmakerStage>? wider = null, CancellationToken cancel = default) =>
             _sender.Send("matchmaker.add", 0x2201, Mode.Numbered, w =>
             {
@@ -4032,7 +4034,7 @@ namespace Throng
 /// <param name="patience"><c>patience</c> is how long the ticket waits for <c>max</c> players
         /// before it accepts fewer. Zero means 15 seconds. A number of milliseconds.</param>
 /// <param name="wider"><c>wider</c> lists the queries that replace <c>query</c> over time, ordered
-        /// by <c>after</c>.</param>
+        /// by <c>After</c>.</param>
 /// <param name="neverAlone"><c>neverAlone</c> prevents a party that has <c>max</c> members from
         /// being matched on its own. Its ticket keeps waiting instead, as in Nakama.</param>
         public Task AddPartyAsync(Guid id, Guid party, string? query = null, string? properties = null, long? min = null, long? max = null, long? multiple = null, long? patience = null, IReadOnlyList<MatchmakerStage>? wider = null, bool? neverAlone = null, CancellationToken cancel = default) =>
@@ -4134,7 +4136,7 @@ namespace Throng
 /// <param name="query">A filter on the labels, such as +label.map:cave.</param>
 /// <param name="open">Only matches with a free seat.</param>
 /// <param name="limit">The page size; the default and maximum is 100.</param>
-/// <param name="cursor"><c>next</c> from the previous page, or null.</param>
+/// <param name="cursor"><c>Next</c> from the previous page, or null.</param>
         public Task<HostedPage> ListAsync(string? query = null, bool? open = null, long? limit = null, byte[]? cursor = null, CancellationToken cancel = default) =>
             _sender.Send("hosted.list", 0x2503, Mode.Read, w =>
             {
@@ -4313,7 +4315,7 @@ namespace Throng
 
 /// <summary>Lists the reports that a player has filed.</summary>
 /// <param name="limit">Page size; the default and maximum is 100.</param>
-/// <param name="cursor"><c>next</c> from the previous page, or null.</param>
+/// <param name="cursor"><c>Next</c> from the previous page, or null.</param>
 /// <param name="user">Defaults to the caller.</param>
         public Task<ReportSentReply> SentAsync(long? limit = null, byte[]? cursor = null, Guid? user = null, CancellationToken cancel = default) =>
             _sender.Send("report.sent", 0x3705, Mode.Read, w =>

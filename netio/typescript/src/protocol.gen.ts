@@ -402,8 +402,8 @@ function writeAccountRenameRequest(w: Writer, v: AccountRenameRequest): void {
 }
 
 /**
-* Holds a player's `id` with each social login provider. An `id` is empty if the provider is not
- * linked. As in Nakama, other players can see these IDs.
+* Holds a player's ID with each social login provider. An ID is empty if the provider is not linked.
+ * As in Nakama, other players can see these IDs.
  */
 export interface AccountSocialIds {
   apple: string;
@@ -527,7 +527,7 @@ function readAuthoritativePlayReply(r: Reader): AuthoritativePlayReply {
 }
 
 /**
-* Finds an open match or creates one, and reserves seats in it for 15 seconds. `players` who have a
+* Finds an open match or creates one, and reserves seats in it for 15 seconds. Players who have a
  * seat get that match again. Join it next.
  */
 export interface AuthoritativePlayRequest {
@@ -771,7 +771,7 @@ function writeChatInfoRequest(w: Writer, v: ChatInfoRequest): void {
 
 /**
 * Is a chat message. Its content is encoded as a string, as null if it was removed, or as a number
- * if the message is a `groupEvent`.
+ * if the message reports a group event.
  */
 export interface ChatMessage {
   /** The message's number in its channel, from 1 and without gaps. */
@@ -1175,7 +1175,7 @@ function readFriendCountReply(r: Reader): FriendCountReply {
   return value;
 }
 
-/** Asks how many relationships each user has, in any `state`. */
+/** Asks how many relationships each user has, in any state. */
 export interface FriendCountRequest {
   users: readonly string[];
 }
@@ -1344,7 +1344,7 @@ export interface Group {
   open: boolean;
   /** Member count, including admins and superadmins. */
   members: number;
-  /** Member limit; a value above 10000 acts as 10000. */
+  /** `maxMembers` is the member limit. A value above 10000 acts as 10000. */
   maxMembers: number;
   /** Creation time, in Unix microseconds. */
   created: number;
@@ -1404,7 +1404,7 @@ export interface GroupCreateRequest {
   /** A JSON object for the game's use; only a backend can set it. */
   metadata?: Json;
   open?: boolean;
-  /** Maximum member count; 0 means 100. */
+  /** `maxMembers` is the maximum member count; 0 means 100. */
   maxMembers?: number;
 }
 
@@ -1538,7 +1538,7 @@ function readGroupMembersReply(r: Reader): GroupMembersReply {
 /** Lists a group's members and join requests, ordered by `state` and then by join time. */
 export interface GroupMembersRequest {
   group: string;
-  /** Filter; `none` selects all states except `banned`. */
+  /** Filter; null selects all states except `banned`. */
   state?: GroupState | null;
   /** Page size; the default and maximum is 100. */
   limit?: number;
@@ -1611,7 +1611,7 @@ function readGroupPlacesReply(r: Reader): GroupPlacesReply {
 export interface GroupPlacesRequest {
   /** Defaults to the caller; anyone may name any user. */
   user?: string | null;
-  /** `state` filters by the user's state. `none` selects all states except `banned`. */
+  /** `state` filters by the user's state. null selects all states except `banned`. */
   state?: GroupState | null;
   /** Page size; the default and maximum is 100. */
   limit?: number;
@@ -1637,12 +1637,12 @@ export interface GroupRankRequest {
   group: string;
   users: readonly string[];
   /**
-* `state` is the new rank: `superadmin`, `admin` or `member`. If it is `none`, each member moves by
+* `state` is the new rank: `superadmin`, `admin` or `member`. If it is null, each member moves by
    * one rank, and the request is not idempotent.
    */
   state?: GroupRank | null;
   /**
-* `promote` sets the direction if `state` is `none`: true promotes, and false (the default) demotes.
+* `promote` sets the direction if `state` is null: true promotes, and false (the default) demotes.
    */
   promote?: boolean;
 }
@@ -1947,9 +1947,9 @@ export interface LeaderboardAroundRequest {
   period?: number;
   ownView?: boolean;
   /**
-* `extraAfter` decides where the extra record goes if `limit` is even. With a `limit` of 10, the
+* `extraBehind` decides where the extra record goes if `limit` is even. With a `limit` of 10, the
    * page has five records before the owner's and four after it by default, or four before and five
-   * after if `extraAfter` is set.
+   * after if `extraBehind` is set.
    */
   extraBehind?: boolean;
 }
@@ -2168,7 +2168,7 @@ export interface LeaderboardRecord {
   owner: string;
   score: Int64;
   subscore: Int64;
-  /** When the score was reached, in Unix microseconds. */
+  /** `stamp` is when the score was reached, in Unix microseconds. */
   stamp: number;
   /** Starts at 1. */
   rank: number;
@@ -2184,8 +2184,7 @@ export interface LeaderboardRecord {
   /** How often the record was written; 0 unless a `board.write` request has written it. */
   writes: number;
   /**
-* `extraAttempts` is the number of attempts granted to the owner beyond the tournament's
-   * `maxAttempts`.
+* `extraAttempts` is the number of attempts granted to the owner beyond the tournament's limit.
    */
   extraAttempts: number;
 }
@@ -2366,7 +2365,7 @@ export interface LeaderboardWriteRequest {
 * `metadata` is game-defined text, such as JSON. If it is empty, the record keeps its metadata.
    */
   metadata?: Json | null;
-  /** `override` makes the write use `operator` instead of the board's operator. */
+  /** If this is set, the write uses the given `operator` instead of the board's. */
   operator?: ScoreOperator | null;
 }
 
@@ -3036,7 +3035,7 @@ export interface PresenceChangedEvent {
   /** Number of visible presences. */
   count: number;
   joined: PresenceMember[];
-  /** Members who left; `was` holds their last status. */
+  /** Members who left; `previousStatus` holds their last status. */
   left: PresenceLeft[];
   /** Members who changed, with their new status. */
   updated: PresenceMember[];
@@ -3130,6 +3129,7 @@ export interface PresenceLeft {
   username: string;
   /** Optional and not unique. */
   displayName: string;
+  /** `previousStatus` is the previous status. It is set only in leave and update events. */
   previousStatus: string;
 }
 
@@ -3676,7 +3676,7 @@ function readSessionTrackReply(r: Reader): SessionTrackReply {
 }
 
 /**
-* Joins a stream or updates the session's status on it. If `hidden` is set, the status is encoded as
+* Joins a stream or updates the session's status on it. The status of a hidden session is encoded as
  * the boolean true. The Track operation accepts only streams that need no permission. The Enter
  * operation is slower and accepts any stream.
  */
@@ -3761,7 +3761,7 @@ function readStorageListReply(r: Reader): StorageListReply {
 
 /**
 * Lists the objects in a collection that the caller may read. One owner's objects are sorted by key.
- * If `public` is set, the owner is encoded as null.
+ * A listing of public objects encodes the owner as null.
  */
 export interface StorageListRequest {
   /** `collection` may be empty, which lists all of the owner's collections in order. */
@@ -3773,7 +3773,7 @@ export interface StorageListRequest {
   /** The `next` value of the previous reply; null for the first page. */
   cursor?: Uint8Array | null;
   /**
-* `hidden` extends a `public` listing with the non-public objects, which come last and are sorted by
+* `hidden` extends a public listing with the non-public objects, which come last and are sorted by
    * owner. It is ignored for players. The listing then scans all objects, so pages may be empty.
    */
   hidden?: boolean;
@@ -3960,7 +3960,7 @@ export interface Tournament {
   closes: number;
   /**
 * `reset` is when the next round begins or the tournament ends, or 0 for never. Pass it as the
-   * `period` of a read request to read this round.
+   * period of a read request to read this round.
    */
   reset: number;
 }
@@ -4866,7 +4866,7 @@ export class Operations {
 
   readonly presence = {
     /**
-* Joins a stream or updates the session's status on it. If `hidden` is set, the status is encoded as
+* Joins a stream or updates the session's status on it. The status of a hidden session is encoded as
      * the boolean true. The Track operation accepts only streams that need no permission. The Enter
      * operation is slower and accepts any stream.
      */
@@ -4971,7 +4971,7 @@ export class Operations {
       this.#send(STORAGE_DELETE, request, options, "storage"),
     /**
 * Lists the objects in a collection that the caller may read. One owner's objects are sorted by key.
-     * If `public` is set, the owner is encoded as null.
+     * A listing of public objects encodes the owner as null.
      */
     list: (request: StorageListRequest = {}, options?: CallOptions): Promise<StorageListReply> =>
       this.#send(STORAGE_LIST, request, options),
@@ -5017,7 +5017,7 @@ export class Operations {
     /** Asks for the friends of a user's friends. */
     ofFriends: (request: FriendOfFriendsRequest = {}, options?: CallOptions): Promise<FriendOfFriendsReply> =>
       this.#send(FRIEND_OF_FRIENDS, request, options),
-    /** Asks how many relationships each user has, in any `state`. */
+    /** Asks how many relationships each user has, in any state. */
     count: (request: FriendCountRequest, options?: CallOptions): Promise<FriendCountReply> =>
       this.#send(FRIEND_COUNT, request, options),
   };
@@ -5084,7 +5084,7 @@ export class Operations {
     get: (request: AuthoritativeGetRequest, options?: CallOptions): Promise<DirectoryEntry> =>
       this.#send(MATCH_GET, request, options),
     /**
-* Finds an open match or creates one, and reserves seats in it for 15 seconds. `players` who have a
+* Finds an open match or creates one, and reserves seats in it for 15 seconds. Players who have a
      * seat get that match again. Join it next.
      */
     play: (request: AuthoritativePlayRequest, options?: CallOptions): Promise<AuthoritativePlayReply> =>

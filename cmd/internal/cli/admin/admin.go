@@ -66,7 +66,6 @@ func New(backups ...*cobra.Command) *cobra.Command {
 	repairs := []*cobra.Command{
 		newCheckpoint(), damage.New(), period.New(), newRecover(), newRepairTime()}
 	cli.AddCommands(group, "Back up and recover", slices.Concat(backups, repairs)...)
-	group.AddCommand(newLua()) // hidden
 	exposed.AddCommands(group, gameHeading, admin.Routes)
 	return group
 }

@@ -26,20 +26,8 @@ node fails or does not respond within 30 seconds, all nodes keep the current
 modules and the command reports the cause. Calls in progress finish with the old
 modules. Stopped and new nodes get the new modules when they start.`
 
-// newLua returns the lua command, which is hidden because "throng script" replaces it.
-func newLua() *cobra.Command {
-	group := cli.Group("lua", "Show and reload modules (older form of 'throng script')",
-		"Show and reload the modules of all languages. Unlike 'throng script', these\n"+
-			"commands do not read throng.yaml.")
-	group.Hidden = true
-	group.Example = "  throng admin lua status\n  throng admin lua reload"
-	AddModuleCommands(group, "throng admin lua", false)
-	return group
-}
-
-// AddModuleCommands adds the status and reload commands to the group with the given command path.
-// If inProject is set, they also look for the node's address in config.ProjectFile.
-func AddModuleCommands(group *cobra.Command, path string, inProject bool) {
+// AddModuleCommands adds the status and reload commands to the group "throng script".
+func AddModuleCommands(group *cobra.Command) {
 	for method, cmd := range map[string]*cobra.Command{
 		http.MethodGet: {Use: "status", Short: "Show which version of the modules each node runs",
 			Long: "Show the cluster's current module version, and the version that each node " +
@@ -47,13 +35,13 @@ func AddModuleCommands(group *cobra.Command, path string, inProject bool) {
 		http.MethodPost: {Use: "reload", Short: "Deploy the modules in script_dir to all nodes",
 			Long: reloadHelp},
 	} {
-		cmd.Args, cmd.Example = cli.NoArgs, "  "+path+" "+cmd.Use
-		group.AddCommand(moduleCommand(method, cmd, inProject))
+		cmd.Args, cmd.Example = cli.NoArgs, "  throng script "+cmd.Use
+		group.AddCommand(moduleCommand(method, cmd))
 	}
 }
 
-func moduleCommand(method string, cmd *cobra.Command, inProject bool) *cobra.Command {
-	c := adminclient.Command{Client: adminclient.Client{InProject: inProject}}
+func moduleCommand(method string, cmd *cobra.Command) *cobra.Command {
+	c := adminclient.Command{Client: adminclient.Client{InProject: true}}
 	c.Join(cmd, func(cmd *cobra.Command, _ []string) error {
 		ctx, cancel := context.WithTimeout(cmd.Context(), admin.WriteTimeout)
 		defer cancel()

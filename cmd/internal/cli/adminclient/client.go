@@ -66,15 +66,9 @@ func (t *Client) AddFlags(flags *pflag.FlagSet) {
 		"`file` with the node's admin token or a named API key")
 }
 
-// AddAddr registers --http-addr and its alias --http.
+// AddAddr registers --http-addr.
 func (t *Client) AddAddr(flags *pflag.FlagSet) {
 	flags.StringVar(&t.Addr, "http-addr", "", "`host:port` of the node's HTTP port")
-	flags.SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
-		if name == "http" {
-			name = "http-addr"
-		}
-		return pflag.NormalizedName(name)
-	})
 }
 
 // Find takes the node's address and token file from the configuration, unless flags have set them.

@@ -178,7 +178,6 @@ type backupJSON struct {
 	File    string     `json:"file"`
 	Bytes   uint64     `json:"bytes"`
 	Created time.Time  `json:"created"` // when the snapshot was taken
-	Made    time.Time  `json:"made"`    // deprecated alias of Created
 	Version string     `json:"version"` // the program version that wrote the backup
 	Parts   []partJSON `json:"parts"`
 	Gaps    []gapJSON  `json:"missing_periods,omitempty"`
@@ -202,8 +201,7 @@ type partJSON struct {
 
 func printBackup(stdout io.Writer, output, file string, sum *backup.Summary) error {
 	created := time.UnixMicro(sum.Made).UTC()
-	out := backupJSON{File: file, Bytes: sum.Bytes, Created: created, Made: created,
-		Version: sum.Node.Version}
+	out := backupJSON{File: file, Bytes: sum.Bytes, Created: created, Version: sum.Node.Version}
 	for _, p := range sum.Parts {
 		row := partJSON{Part: p.Name(), Term: p.Term, Index: p.Index,
 			Bytes: p.Bytes, Rows: p.Rows}

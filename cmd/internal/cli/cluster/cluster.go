@@ -96,9 +96,8 @@ func New() *cobra.Command {
 	flags.StringVar(&o.dir, "dir", "data/cluster", "`directory` for the nodes' data, logs and keys")
 	flags.DurationVar(&o.revive, "revive", 5*time.Second,
 		"`time` to wait before restarting a node that exited")
-	flags.StringVar(&o.scriptDir, "script-dir", "", "`directory` of modules to run")
-	flags.StringVar(&o.scriptDir, "lua-dir", "", "the old name of --script-dir")
-	flags.Lookup("lua-dir").Hidden = true
+	flags.StringVar(&o.scriptDir, "script-dir", "",
+		"`directory` of Lua, TypeScript and JavaScript modules to run")
 	flags.StringVar(&o.configFile, "config", "", "YAML configuration `file` for all nodes")
 	o.database.Add(cmd)
 	flags.BoolVar(&o.noDatabase, "no-database", false, "run without a database")
@@ -221,7 +220,7 @@ func runCluster(ctx context.Context, stdout, stderr io.Writer, o *clusterOptions
 		return err
 	}
 	if o.scriptDir != "" { // an existing cluster keeps its old modules until a reload
-		if _, err := c.Nodes[0].Admin(ctx, "lua", "reload"); err != nil {
+		if _, err := c.Nodes[0].Script(ctx, "reload"); err != nil {
 			return process.Outcome(ctx, err)
 		}
 	}

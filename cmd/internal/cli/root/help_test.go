@@ -176,21 +176,27 @@ func TestCompletionIsListed(t *testing.T) {
 	}
 }
 
-func TestOlderLuaCommandsAreHidden(t *testing.T) {
-	for parent, sub := range map[string]string{"": "check", "admin": "reload"} {
-		shown, _ := lists(output(t, strings.Fields(parent+" --help")...), commandLine)
-		if slices.Contains(shown, "lua") {
-			t.Errorf("throng %s lists lua", parent)
+func TestSuggestions(t *testing.T) {
+	for args, want := range map[string]string{
+		"reload":                      "did you mean 'throng script reload'?",
+		"lua":                         "'throng script'",
+		"lua check modules":           "did you mean 'throng script check'?",
+		"lua test m --lua-env A=1":    "did you mean 'throng script test'?",
+		"typescript check":            "did you mean 'throng script check'?",
+		"admin lua":                   "'throng script'",
+		"admin lua reload":            "did you mean 'throng script reload'?",
+		"admin lua status -o json":    "did you mean 'throng script status'?",
+		"serve --lua-timeout 1s":      "did you mean --script-timeout?",
+		"serve --lua-dir=m":           "did you mean --script-dir?",
+		"cluster --lua-dir m":         "did you mean --script-dir?",
+		"script check --lua-env A=1":  "did you mean --script-env?",
+		"admin status --http nowhere": "did you mean --http-addr?",
+	} {
+		var stderr strings.Builder
+		code := Run("test", strings.Fields(args), io.Discard, &stderr)
+		if code != 2 || !strings.Contains(stderr.String(), want) {
+			t.Errorf("throng %s: exit code %d and %q, want 2 and %q", args, code, &stderr, want)
 		}
-		shown, _ = lists(output(t, strings.Fields(parent+" lua")...), commandLine)
-		if !slices.Contains(shown, sub) {
-			t.Errorf("throng %s lua lists only %q", parent, shown)
-		}
-	}
-	var stderr strings.Builder
-	Run("test", []string{"reload"}, io.Discard, &stderr)
-	if !strings.Contains(stderr.String(), "did you mean 'throng script reload'?") {
-		t.Errorf("the suggestion is %q", &stderr)
 	}
 }
 

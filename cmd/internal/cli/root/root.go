@@ -60,7 +60,7 @@ const aboutHeading = "Version, help and shell completion"
 func addCommands(root *cobra.Command, v versionInfo, init golang.InitModule) {
 	operators := admin.New(backup.New("throng admin"), backup.NewRestore("throng admin"))
 	scripts := script.New()
-	admin.AddModuleCommands(scripts, "throng script", true)
+	admin.AddModuleCommands(scripts)
 	scripts.AddCommand(admin.NewDeploy(script.Archive), admin.NewVersions(), admin.NewRollback())
 
 	cli.AddCommands(root, "Get started", demo.New(), script.NewInit(), serve.New(init))
@@ -75,7 +75,7 @@ func addCommands(root *cobra.Command, v versionInfo, init golang.InitModule) {
 	cli.AddCommands(root, aboutHeading, newVersion(v))
 	root.SetHelpCommandGroupID(aboutHeading)
 	root.SetCompletionCommandGroupID(aboutHeading)
-	root.AddCommand(script.NewLua(), newDescribe()) // hidden
+	root.AddCommand(newDescribe()) // hidden
 }
 
 // wrongFlag converts a flag parsing error to a usage error, and suggests a similar name for an
@@ -93,8 +93,10 @@ func wrongFlag(cmd *cobra.Command, err error) error {
 	if !errors.As(err, &unknown) {
 		return exit.AsUsage(err)
 	}
-	var names []string
-	cmd.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, f.Name) })
+	var names []config.Known
+	cmd.Flags().VisitAll(func(f *pflag.Flag) {
+		names = append(names, config.Known{Name: f.Name, Doc: f.Usage})
+	})
 	name := unknown.GetSpecifiedName()
 	if letters := unknown.GetSpecifiedShortnames(); len(letters) > 1 {
 		name, _, _ = strings.Cut(letters, "=") // a long flag written with one dash
@@ -103,7 +105,7 @@ func wrongFlag(cmd *cobra.Command, err error) error {
 	if hint != "" && keyFlags(cmd.Flags()) != nil && cmd.Flags().Lookup(name) == nil {
 		return exit.Usagef("%w: %s", err, hint)
 	}
-	if near := config.Nearest(name, names); near != "" {
+	if near := config.Suggest(name, names); near != "" {
 		return exit.Usagef("%w: did you mean --%s?", err, near)
 	}
 	return exit.AsUsage(err)

@@ -14,7 +14,7 @@ import (
 // it skips. An empty entrypoint means the configured one.
 func Archive(dir, entrypoint string, warnings io.Writer) ([]byte, error) {
 	t := target{entrypoint: cmp.Or(entrypoint, os.Getenv("THRONG_SCRIPT_ENTRYPOINT"))}
-	if err := t.find([]string{dir}, os.Environ()); err != nil {
+	if err := t.find([]string{dir}); err != nil {
 		return nil, err
 	}
 	if t.dir.File != "" {

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -45,7 +44,8 @@ type checkReport struct {
 	Error    string   `json:"error,omitempty"`
 }
 
-func newCheck(t *target) *cobra.Command {
+func newCheck() *cobra.Command {
+	t := new(target)
 	var strict bool
 	cmd := &cobra.Command{
 		Use: "check", Short: "Find mistakes in a module directory or file", Long: checkHelp,
@@ -58,7 +58,7 @@ func newCheck(t *target) *cobra.Command {
 			return err
 		}
 		r := checkReport{Modules: []string{}, Warnings: []string{}}
-		err := t.find(args, os.Environ())
+		err := t.find(args)
 		if err == nil {
 			err = t.check(cmd, &r)
 		}

@@ -17,7 +17,7 @@ import (
 func run(t *testing.T, line string) (stdout, all string, ok bool) {
 	var out, errs strings.Builder
 	root := &cobra.Command{SilenceUsage: true}
-	root.AddCommand(NewInit(), New(), NewLua())
+	root.AddCommand(NewInit(), New())
 	root.SetArgs(strings.Fields(line))
 	root.SetOut(&out)
 	root.SetErr(&errs)
@@ -55,7 +55,6 @@ func TestInit(t *testing.T) {
 		expect(t, "script test", true, "8 passed")
 		expect(t, "script test --run others modules/"+file, true, "1 passed")
 		expect(t, "script check modules/"+file, false, "is a test")
-		expect(t, "lua test", false, "want one directory")
 	}
 	expect(t, "init --lang rust", false, "want typescript, lua or go")
 }
@@ -174,13 +173,12 @@ func TestMixedProject(t *testing.T) {
 	})
 	expect(t, "script check --strict", true, "a, out/game.js")
 	expect(t, "script test --script-env B=flag", true, "2 passed")
-	expect(t, "script test m/tests/a.test.ts --lua-env B=flag -o json", true, `[{"file":"tests/a.test.ts","name":""}]`)
+	expect(t, "script test m/tests/a.test.ts --script-env B=flag -o json", true, `[{"file":"tests/a.test.ts","name":""}]`)
 	expect(t, "script test --run nothing --script-env B=flag", false, "no matching tests")
 	expect(t, "script test untested", false, "no matching tests")
 	expect(t, "script test untested", false, "jest.test.ts: not run")
 	expect(t, "script check untested/jest.test.ts", false, "has no InitModule")
 	expect(t, "script check nowhere -o json", false, `{"ok":false,`)
-	expect(t, "lua test m/a_test.lua", false, "FAIL") // throng.yaml is not read
 }
 
 func TestStrictAllowsClassesThatMayNeverBeSent(t *testing.T) {

@@ -1,13 +1,12 @@
 package script
 
 import (
-	"fmt"
 	"log/slog"
+	"os"
 	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
@@ -28,8 +27,6 @@ import (
 // A target holds what the check and test commands share: their flags, the configuration and the
 // modules' location.
 type target struct {
-	older bool // the command belongs to "throng lua"
-
 	env                            []string
 	configFile, entrypoint, output string
 	sqlURL                         string
@@ -41,34 +38,26 @@ type target struct {
 
 // declare adds the path argument and the shared flags to a command.
 func (t *target) declare(cmd *cobra.Command) {
-	const wantPath = "want one directory with modules, or one file"
-	flags, envFlag := cmd.Flags(), "script-env"
-	if t.older {
-		cmd.Use, cmd.Args, envFlag = cmd.Use+" PATH", cli.Args(1, wantPath), "lua-env"
-		cmd.Long = fmt.Sprintf("This is the older form of 'throng script %s'.", cmd.Name())
-		cmd.Example = fmt.Sprintf("  throng lua %s modules", cmd.Name())
-	} else {
-		cmd.Use, cmd.Args = cmd.Use+" [PATH]", cli.OptionalArg(wantPath)
-		flags.StringVar(&t.configFile, "config", "",
-			"YAML configuration `file` (default $THRONG_CONFIG, or throng.yaml)")
-		flags.StringVar(&t.entrypoint, "script-entrypoint", "",
-			"the `file` with InitModule, relative to the module directory")
-		flags.SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
-			return pflag.NormalizedName(strings.Replace(name, "lua-env", envFlag, 1))
-		})
-	}
-	flags.StringSliceVar(&t.env, envFlag, nil, "KEY=value `variables` for the context's env")
+	cmd.Use += " [PATH]"
+	cmd.Args = cli.OptionalArg("want one directory with modules, or one file")
+	flags := cmd.Flags()
+	flags.StringVar(&t.configFile, "config", "",
+		"YAML configuration `file` (default $THRONG_CONFIG, or throng.yaml)")
+	flags.StringVar(&t.entrypoint, "script-entrypoint", "",
+		"the `file` with InitModule, relative to the module directory")
+	flags.StringSliceVar(&t.env, "script-env", nil,
+		"KEY=value `variables` for context.env in Lua and JavaScript")
 	flags.StringVar(&t.sqlURL, "test-sql-url", "",
 		"`URL` of a PostgreSQL database that the modules' SQL may change")
 	cli.AddOutput(cmd, &t.output)
 }
 
 // find loads the configuration, and locates the modules that the optional argument names.
-func (t *target) find(args, environ []string) (err error) {
-	sources, path, project := new(config.Flags).Sources(environ), strings.Join(args, ""), "."
+func (t *target) find(args []string) (err error) {
+	sources, path, project := new(config.Flags).Sources(os.Environ()), strings.Join(args, ""), "."
 	if t.configFile != "" {
 		sources.File = t.configFile
-	} else if !t.older && sources.File == "" {
+	} else if sources.File == "" {
 		project = projectOf(path)
 		sources = sources.OrProject(project)
 	}
@@ -76,7 +65,7 @@ func (t *target) find(args, environ []string) (err error) {
 		return exit.AsUsage(err)
 	}
 	for _, pair := range t.env {
-		if !t.older && strings.Index(pair, "=") < 1 {
+		if strings.Index(pair, "=") < 1 {
 			return exit.Usagef("--script-env: want KEY=value")
 		}
 	}
@@ -85,9 +74,7 @@ func (t *target) find(args, environ []string) (err error) {
 	}
 	c := &t.config.Scripts
 	c.Env = append(c.Env, t.env...)
-	if t.older {
-		c.Dir = ""
-	} else if c.Dir != "" && !filepath.IsAbs(c.Dir) {
+	if c.Dir != "" && !filepath.IsAbs(c.Dir) {
 		c.Dir = filepath.Join(project, c.Dir)
 	}
 	if c.Dir != "" && (path == "" || sameFile(path, project)) {

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -30,7 +29,8 @@ hooks, advance the clock, run the matchmaker, and play matches tick by tick. A
 failure shows the file, line and function. Logs go to standard error. The exit
 code is 1 if a case fails or if there are no tests.`
 
-func newTest(t *target) *cobra.Command {
+func newTest() *cobra.Command {
+	t := new(target)
 	var only string
 	cmd := &cobra.Command{
 		Use: "test", Short: "Run the tests of the modules in a directory", Long: testHelp,
@@ -40,15 +40,11 @@ func newTest(t *target) *cobra.Command {
 	cmd.Flags().StringVar(&only, "run", "",
 		"run only the cases whose file or name matches this `regexp`")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		environ := os.Environ()
-		if t.older {
-			environ = nil // "throng lua test" always uses the default configuration
-		}
 		filter, err := regexp.Compile(only)
 		if err != nil {
 			return exit.Usagef("--run: %v", err)
 		}
-		if err := errors.Join(cli.CheckOutput(t.output), t.find(args, environ)); err != nil {
+		if err := errors.Join(cli.CheckOutput(t.output), t.find(args)); err != nil {
 			return err
 		}
 		return t.report(cmd, filter)

@@ -93,11 +93,7 @@ func showJSON(w io.Writer, c *config.Config) error {
 	var keys []shownKey
 	for _, k := range c.Keys() {
 		origin := c.Origin(k.Name).Of(k.Name)
-		for _, name := range []string{k.Name, k.OldName} { // tools may look up either name
-			if name != "" {
-				keys = append(keys, shownKey{name, k.Redacted(), origin, k.Default(), k.Reloadable})
-			}
-		}
+		keys = append(keys, shownKey{k.Name, k.Redacted(), origin, k.Default(), k.Reloadable})
 	}
 	return cli.PrintIndentedJSON(w, struct {
 		Keys []shownKey `json:"keys"`

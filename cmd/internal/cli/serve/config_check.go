@@ -147,7 +147,6 @@ func checkedJSON(w io.Writer, err error, services []node.ServiceResult) error {
 	return cli.PrintIndentedJSON(w, struct {
 		OK       bool                 `json:"ok"`
 		Errors   []checkedMistake     `json:"errors"`
-		Mistakes []checkedMistake     `json:"mistakes"` // deprecated alias of Errors
 		Services []node.ServiceResult `json:"services,omitempty"`
-	}{err == nil && servicesError(services) == nil, mistakes, mistakes, services})
+	}{err == nil && servicesError(services) == nil, mistakes, services})
 }

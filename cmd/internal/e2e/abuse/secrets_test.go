@@ -279,8 +279,8 @@ func (k *secretServer) run(env string, args ...string) string {
 // backUp checks that a backup contains the keys only when taken with --with-keys.
 func (k *secretServer) backUp() {
 	token, without := k.key("admin.token"), filepath.Join(k.base, "without")
-	k.run("", "backup", "--http", k.http, "--admin-token-file", token, without)
-	k.run("", "backup", "--http", k.http, "--admin-token-file", token, "--with-keys", k.key("backup"))
+	k.run("", "backup", "--http-addr", k.http, "--admin-token-file", token, without)
+	k.run("", "backup", "--http-addr", k.http, "--admin-token-file", token, "--with-keys", k.key("backup"))
 	k.run("", "backup", "verify", k.key("backup"))
 	if k.find(k.read(k.key("backup"))) == nil {
 		k.Error("a backup with keys holds none, or they are not found")
@@ -291,7 +291,7 @@ func (k *secretServer) backUp() {
 	k.checkFiles(restored)
 	k.run("", "restore", "--data-dir", filepath.Join(k.base, "keys", "restored"), k.key("backup"))
 	k.write(k.key("wrong.token"), k.drawKey("a wrong admin token"))
-	k.run("", "backup", "--http", k.http, "--admin-token-file", k.key("wrong.token"), without+"2")
+	k.run("", "backup", "--http-addr", k.http, "--admin-token-file", k.key("wrong.token"), without+"2")
 }
 
 // drawKey generates a secret in the server key's format and adds it to the secrets to search for.
@@ -327,7 +327,7 @@ func (k *secretServer) runCommands() {
 	}
 	k.run("THRONG_SERVER_KEY="+key, "config", "show")
 	k.run("", "serve", "--server-key="+key)
-	k.run("", "backup", "--http", k.http, "--admin-token-file", k.secret("admin.token"), "file")
+	k.run("", "backup", "--http-addr", k.http, "--admin-token-file", k.secret("admin.token"), "file")
 }
 
 // reload makes the server reload a configuration with invalid secret settings, and then one with new secrets.

@@ -21,13 +21,13 @@ import (
 // playing.
 func TestArena(t *testing.T) {
 	// Not parallel: other clusters would take the CPU time that the match and the browser need for 20 ticks a second.
-	program.Run(t, "lua", "test", example+"/arena/modules")
+	program.Run(t, "script", "test", example+"/arena/modules")
 	ctx, stop := context.WithTimeout(t.Context(), 3*program.Patience) // covers all the steps together
 	defer stop()
 	b, err := browser.Open(ctx, example, "")
 	needs.Met(t, err)
 	defer b.Close()
-	o := startCluster(t, "--lua-dir", example+"/arena/modules")
+	o := startCluster(t, "--script-dir", example+"/arena/modules")
 	program.Must(t, o.AwaitBalanced(ctx, 2)) // rebalancing later could move the match to another node
 	backend, err := o.Dial(ctx, 0, client.Options{})
 	program.Must(t, err)

@@ -56,7 +56,7 @@ func TestAuthoritative(t *testing.T) {
 	}
 	moved, flags := watchMoves(t)
 	// three shards, so each node leads one
-	o := startCluster(t, append(flags, "--lua-dir", dir, "--shards", "3")...)
+	o := startCluster(t, append(flags, "--script-dir", dir, "--shards", "3")...)
 	ctx, stop := context.WithTimeout(t.Context(), 2*program.Patience)
 	defer stop()
 	backend, err := o.Dial(ctx, 0, client.Options{})

@@ -57,8 +57,8 @@ func TestGuildCup(t *testing.T) {
 	dir := t.TempDir()
 	program.Must(t, os.CopyFS(dir, os.DirFS(example+"/guilds/modules")),
 		os.WriteFile(filepath.Join(dir, "brief.lua"), fmt.Appendf(nil, briefCup, web.URL), 0o600))
-	o := startCluster(t, "--database-url", postgres.Start(t).Empty(t), "--lua-dir", dir,
-		"--lua-http-hosts", "127.0.0.1")
+	o := startCluster(t, "--database-url", postgres.Start(t).Empty(t), "--script-dir", dir,
+		"--script-http-hosts", "127.0.0.1")
 	var nodes []string
 	for _, n := range o.Nodes {
 		nodes = append(nodes, "http://"+n.Place.Client)

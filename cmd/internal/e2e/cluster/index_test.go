@@ -23,7 +23,7 @@ func TestIndexesOnAllNodes(t *testing.T) {
 	program.Must(t, os.WriteFile(filepath.Join(dir, "index.lua"), []byte(`local nk = require("nakama")
 		nk.register_storage_index("levels", "saves", "", {"level"}, {}, 100)
 		nk.register_storage_index_filter("levels", function(_, o) return o.value.level > 0 end)`), 0o600))
-	o := startCluster(t, "--database-url", postgres.Start(t).Empty(t), "--lua-dir", dir)
+	o := startCluster(t, "--database-url", postgres.Start(t).Empty(t), "--script-dir", dir)
 	finds := func(c *client.Client, query string, want int) error {
 		page, err := c.FindObjects(ctx, index.FindRequest{Index: "levels", Query: query})
 		if err == nil && len(page.Objects) != want {

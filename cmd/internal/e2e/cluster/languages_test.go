@@ -33,11 +33,11 @@ func TestReloadOfBothLanguages(t *testing.T) {
 	o := startCluster(t, "--script-dir", dir)
 	o.allReturn("first")
 	save("second", "", "")
-	o.says(1, "node 3 runs version 2", "lua", "reload")
+	o.reloadSays(1, "node 3 runs version 2")
 	o.allReturn("second")
 	for _, broken := range [][2]string{{`error("no")`, ""}, {"", `throw new Error("no")`}, {"", "= ="}} {
 		save("third", broken[0], broken[1])
-		o.says(0, "nothing was reloaded", "lua", "reload")
+		o.reloadSays(0, "nothing was reloaded")
 		o.allReturn("second")
 	}
 	o.Nodes[2].Kill()

@@ -58,10 +58,10 @@ func TestModules(t *testing.T) {
 		program.Must(t, os.WriteFile(filepath.Join(dir, name), []byte(source), 0o600))
 	}
 	program.Must(t, os.CopyFS(dir, os.DirFS(example+"/modules")))
-	program.Run(t, "lua", "test", dir)
+	program.Run(t, "script", "test", dir)
 	write("stumble.lua", fmt.Sprintf(stumble, web.URL))
-	o := startCluster(t, "--database-url", postgres.Start(t).Empty(t), "--lua-dir", dir,
-		"--lua-http-hosts", "127.0.0.1")
+	o := startCluster(t, "--database-url", postgres.Start(t).Empty(t), "--script-dir", dir,
+		"--script-http-hosts", "127.0.0.1")
 	o.reloads(write)
 
 	ctx, stop := context.WithTimeout(t.Context(), 2*program.Patience)
@@ -101,9 +101,9 @@ func TestModules(t *testing.T) {
 func (o *testCluster) reloads(write func(name, source string)) {
 	const says = `require("nakama").register_rpc(function() return "new" end, "say")`
 	write("say.lua", says)
-	o.says(1, "node 3 runs version 2", "lua", "reload")
+	o.reloadSays(1, "node 3 runs version 2")
 	write("say.lua", says+" = = ")
-	o.says(0, "nothing was reloaded", "lua", "reload")
+	o.reloadSays(0, "nothing was reloaded")
 	o.Nodes[2].Kill()
 	o.reviveAll()
 	for node := range 3 {

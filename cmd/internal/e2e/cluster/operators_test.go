@@ -42,12 +42,24 @@ func (o *testCluster) scored(board string) *client.Client {
 func (o *testCluster) says(node int, want string, args ...string) {
 	o.Helper()
 	said, err := o.Nodes[node].Admin(o.Context(), args...)
+	o.wantOutput("admin "+strings.Join(args, " "), said, err, want)
+}
+
+// reloadSays is like says, for 'throng script reload'.
+func (o *testCluster) reloadSays(node int, want string) {
+	o.Helper()
+	said, err := o.Nodes[node].Script(o.Context(), "reload")
+	o.wantOutput("script reload", said, err, want)
+}
+
+func (o *testCluster) wantOutput(command string, said []byte, err error, want string) {
+	o.Helper()
 	text := string(said)
 	if err != nil {
 		text += err.Error()
 	}
 	if !strings.Contains(text, want) {
-		o.Errorf("admin %s: %.1500s, want %q", strings.Join(args, " "), text, want)
+		o.Errorf("%s: %.1500s, want %q", command, text, want)
 	}
 }
 

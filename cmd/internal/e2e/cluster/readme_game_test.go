@@ -64,7 +64,7 @@ func TestReadmeGame(t *testing.T) {
 	t.Log("Ada has her seat and her steps in a new tab")
 
 	write(filepath.Join(modules, "main.ts"), strings.Replace(code, "winner: null", `winner: "nobody"`, 1))
-	o.says(0, "node 3 runs version 2", "lua", "reload")
+	o.reloadSays(0, "node 3 runs version 2")
 	host := o.runsTheMatch()
 	o.Nodes[host].Kill()
 	t.Logf("deployed new code, and killed node %d, which ran the match", host+1)

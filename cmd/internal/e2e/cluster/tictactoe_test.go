@@ -25,9 +25,9 @@ import (
 // both players disconnect and the node that leads the match's shard is killed.
 func TestTicTacToe(t *testing.T) {
 	t.Parallel()
-	program.Run(t, "lua", "test", example+"/tictactoe/modules")
+	program.Run(t, "script", "test", example+"/tictactoe/modules")
 	o := startCluster(t, "--database-url", postgres.Start(t).Empty(t),
-		"--lua-dir", example+"/tictactoe/modules")
+		"--script-dir", example+"/tictactoe/modules")
 	g := &ticTacToe{testCluster: o}
 
 	bots, stop := g.bot()

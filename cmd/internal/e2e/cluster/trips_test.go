@@ -219,8 +219,8 @@ var tripCases = []tripCase{
 	writes(2, "friend.add", popular, func(f *fixture) error {
 		return f.player.AddFriends(f.ctx, friend.ChangeRequest{Users: []grid.ID{f.b}})
 	}),
-	writes(2, "friend.remove", befriended, `{"for":"$a","users":["$b"]}`),
-	writes(2, "friend.block", befriended, `{"for":"$a","users":["$b"]}`),
+	writes(2, "friend.remove", befriended, `{"user":"$a","users":["$b"]}`),
+	writes(2, "friend.block", befriended, `{"user":"$a","users":["$b"]}`),
 	reads(1, "friend.list", befriended, `{"user":"$b"}`),
 	reads(3, "friend.of_friends", befriended, `{"user":"$a"}`,
 		"the friends, their lists and the commit are separate steps"),

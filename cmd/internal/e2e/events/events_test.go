@@ -127,7 +127,7 @@ func TestEachFeatureTells(t *testing.T) {
 	program.Must(t, os.WriteFile(filepath.Join(modules, "pay.lua"), []byte(module), 0o600))
 	s := &story{T: t, file: filepath.Join(t.TempDir(), "events")}
 	var adminAddr string
-	s.addr, adminAddr = program.ServeHTTP(t, dir, "--events-file", s.file, "--lua-dir", modules)
+	s.addr, adminAddr = program.ServeHTTP(t, dir, "--events-file", s.file, "--script-dir", modules)
 	s.studio, s.ada, s.bob = program.DialBackend(t, s.addr, dir), s.player("ada"), s.player("bob")
 	s.want("account.created ada", "account.created bob", "session.started ada 00000000-0000-0000-",
 		"session.started bob", "session.started")

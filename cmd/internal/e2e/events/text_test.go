@@ -60,7 +60,7 @@ func TestOddText(t *testing.T) {
 	t.Run("running", func(t *testing.T) {
 		log := must(os.Create(in("log")))
 		defer log.Close()
-		both, _ := program.StartTo(t, log, in("data"), "--http-addr", "127.0.0.1:0", "--lua-dir", modules,
+		both, _ := program.StartTo(t, log, in("data"), "--http-addr", "127.0.0.1:0", "--script-dir", modules,
 			"--events-file", in("events"), "--events-url", receiver.URL, "--events-secret-file", in("secret"))
 		addr, admin, _ := strings.Cut(both, " http=")
 		backend := program.Caller{Addr: addr, APIKey: read("data/server.key")} // its trailing newline must be accepted

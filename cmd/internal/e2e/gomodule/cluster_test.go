@@ -137,7 +137,7 @@ func TestCluster(t *testing.T) {
 			if i > 0 {
 				continue
 			}
-			out, _ := n.Admin(ctx, "lua", "status", "-o", "json")
+			out, _ := n.Script(ctx, "status", "-o", "json")
 			if !strings.Contains(string(out), "node 2 runs another build, which does not have: match new in v2") {
 				t.Errorf("the builds are described as %s", out)
 			}

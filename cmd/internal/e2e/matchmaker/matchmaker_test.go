@@ -70,7 +70,7 @@ func (s *scenario) waits(c *client.Client) bool {
 }
 
 func TestMatchmaker(t *testing.T) {
-	addr := program.Serve(t, t.TempDir(), "--lua-dir", "testdata")
+	addr := program.Serve(t, t.TempDir(), "--script-dir", "testdata")
 	for mode, play := range map[string]func(*scenario){"party": aParty, "gone": closedClient, "resumed": resumedSession,
 		"blocks": blocks, "named": aNamedMatch, "broken": aBrokenHook, "close": anOverride, "hooked": hooks,
 		"many": aTicketThatLingers} {

@@ -52,14 +52,14 @@ func TestRunningJob(t *testing.T) {
 		}
 	}))
 	t.Cleanup(shop.Close)
-	flags := []string{"--lua-http-hosts", "127.0.0.1", "--lua-http-private"}
+	flags := []string{"--script-http-hosts", "127.0.0.1", "--script-http-private"}
 	pg, modules, file := postgres.StartLocal(t), t.TempDir(), filepath.Join(t.TempDir(), "today.throng")
 	program.Must(t, os.WriteFile(filepath.Join(modules, "payout.lua"), fmt.Appendf(nil, payout, shop.URL), 0o600))
 	var ada any
 	var dump string
 	step(t, "back up", func(t *testing.T) {
 		url := pg.Create(t)
-		s := serve(t, t.TempDir(), url, append(flags, "--lua-dir", modules)...)
+		s := serve(t, t.TempDir(), url, append(flags, "--script-dir", modules)...)
 		ada = s.Do(t, `function.call {"name":"play"}`)["payload"]
 		program.Eventually(t, "the job is half done", func() bool { return calls.Load() > 0 })
 		s.Admin(t, "backup", file)

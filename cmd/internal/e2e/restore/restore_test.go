@@ -64,7 +64,7 @@ func checkLobby(t *testing.T, s game.Server, want ...string) {
 	}
 }
 
-// TestWithDatabase backs up and restores a node that uses a database. The restored nodes have no lua_dir, so their
+// TestWithDatabase backs up and restores a node that uses a database. The restored nodes have no script_dir, so their
 // modules must come from the backup.
 func TestWithDatabase(t *testing.T) {
 	t.Parallel()
@@ -73,7 +73,7 @@ func TestWithDatabase(t *testing.T) {
 	var g *game.Game
 	var older string
 	step(t, "back up", func(t *testing.T) {
-		s := serve(t, dir, url, "--lua-dir", game.Modules)
+		s := serve(t, dir, url, "--script-dir", game.Modules)
 		g = game.Fill(t, s.Node, "game")
 		say(t, s, "first")
 		older = pg.Copy(t, url)
@@ -142,7 +142,7 @@ func TestLaterPlayers(t *testing.T) {
 	url, file := postgres.Start(t).Empty(t), filepath.Join(t.TempDir(), "today.throng")
 	var g *game.Game
 	step(t, "back up", func(t *testing.T) {
-		s := serve(t, t.TempDir(), url, "--lua-dir", game.Modules)
+		s := serve(t, t.TempDir(), url, "--script-dir", game.Modules)
 		s.Admin(t, "backup", file)
 		g = game.Fill(t, s.Node, "game")
 	})
@@ -156,11 +156,11 @@ func TestLaterPlayers(t *testing.T) {
 }
 
 // TestSingleNodeBecomesCluster backs up a single node that has no database, and restores it as a cluster that uses a
-// database. The backup's modules must take precedence over lua_dir.
+// database. The backup's modules must take precedence over script_dir.
 func TestSingleNodeBecomesCluster(t *testing.T) {
 	t.Parallel()
 	url, file := postgres.Start(t).Empty(t), filepath.Join(t.TempDir(), "today.throng")
-	old := serve(t, t.TempDir(), "", "--lua-dir", game.Modules)
+	old := serve(t, t.TempDir(), "", "--script-dir", game.Modules)
 	old.Admin(t, "backup", file+".blank")
 	g := game.Fill(t, old.Node, "game")
 	old.Admin(t, "backup", "--with-keys", file)
@@ -168,7 +168,7 @@ func TestSingleNodeBecomesCluster(t *testing.T) {
 	dir, peer := game.Restore(t, file), program.FreeAddr(t)
 	refused(t, dir, url, "throng records copy")
 	program.Run(t, "records", "copy", "--from", dir, "--to", url)
-	serve(t, dir, url, "--bootstrap", "--peer-addr", peer, "--lua-dir", t.TempDir())
+	serve(t, dir, url, "--bootstrap", "--peer-addr", peer, "--script-dir", t.TempDir())
 	second := serve(t, t.TempDir(), url, "--join", peer, "--peer-addr", "127.0.0.1:0",
 		"--cluster-secret-file", filepath.Join(dir, secret.Cluster.Base))
 	g.Check(t, game.Node{Addr: second.Addr, Key: old.Key})

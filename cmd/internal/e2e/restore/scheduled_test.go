@@ -59,7 +59,7 @@ func TestLostDisk(t *testing.T) {
 	var g *game.Game
 	var key string
 	step(t, "play", func(t *testing.T) {
-		s := serve(t, t.TempDir(), "", append(flags, "--lua-dir", game.Modules)...)
+		s := serve(t, t.TempDir(), "", append(flags, "--script-dir", game.Modules)...)
 		g, key = game.Fill(t, s.Node, "game"), s.Key
 		awaitBackup(t, s.HTTP)
 	})

@@ -23,7 +23,7 @@ func TestOntoSeveralNodes(t *testing.T) {
 	url := pg.Empty(t)
 	var g *game.Game
 	step(t, "back up", func(t *testing.T) {
-		s := serve(t, dir, url, "--lua-dir", game.Modules, "--shards", "4")
+		s := serve(t, dir, url, "--script-dir", game.Modules, "--shards", "4")
 		s.Admin(t, "backup", file+".blank")
 		early := game.Restore(t, file+".blank")
 		var refusal sync.WaitGroup // it takes seconds, so the test goes on meanwhile

@@ -51,7 +51,7 @@ func TestABackupOfALargeNode(t *testing.T) {
 		t.Logf("round %d, without: %v", round, before)
 		file := filepath.Join(dir, fmt.Sprint("backup-", round))
 		during := measureLarge(t, program.DialBackend(t, addr, data), server.Pid, func() {
-			program.Run(t, "backup", "--http", http, "--verify=false",
+			program.Run(t, "backup", "--http-addr", http, "--verify=false",
 				"--admin-token-file", filepath.Join(data, secret.Admin.Base), file)
 		})
 		info, err := os.Stat(file)

@@ -195,7 +195,7 @@ func backUpUnderLoad(
 	for i := range low {
 		low[i] = l.acked[i].Load()
 	}
-	taken = parts(t, "backup", "--http", http, "--admin-token-file", filepath.Join(data, secret.Admin.Base),
+	taken = parts(t, "backup", "--http-addr", http, "--admin-token-file", filepath.Join(data, secret.Admin.Base),
 		"--with-keys", file)
 	for i := range high {
 		high[i] = l.sent[i].Load()

@@ -61,7 +61,7 @@ func dumpedNode(t *testing.T) (data, file, restored string) {
 			n, known := program.Scrape(t, http).Values["throng_unarchived_messages"]
 			return known && n == 0
 		})
-		program.Run(t, "backup", "--http", http, "--admin-token-file", filepath.Join(data, secret.Admin.Base),
+		program.Run(t, "backup", "--http-addr", http, "--admin-token-file", filepath.Join(data, secret.Admin.Base),
 			"--with-keys", file)
 	})
 	program.Run(t, "restore", "--data-dir", restored, file)

@@ -130,7 +130,7 @@ func startModule(t *testing.T, source string, flags ...string) (addr string, stu
 	t.Helper()
 	dir, modules := t.TempDir(), t.TempDir()
 	program.Must(t, os.WriteFile(filepath.Join(modules, "module.lua"), []byte(source), 0o600))
-	addr, _ = program.Start(t, dir, append(flags, "--lua-dir", modules, "--session-requests-per-second", "0")...)
+	addr, _ = program.Start(t, dir, append(flags, "--script-dir", modules, "--session-requests-per-second", "0")...)
 	studio = program.DialBackend(t, addr, dir)
 	_, err := studio.CreateBoard(t.Context(), leaderboard.CreateRequest{Board: "arena"})
 	program.Must(t, err)
@@ -241,7 +241,7 @@ nk.register_rpc(function(context) return nk.json_encode(context) end, "context")
 
 // TestLoginHooks checks that HTTP and binary logins run the same hooks, and that the context identifies the caller.
 func TestLoginHooks(t *testing.T) {
-	addr, studio := startModule(t, tickets, "--lua-env", "REGION=eu,KEY=a=b")
+	addr, studio := startModule(t, tickets, "--script-env", "REGION=eu,KEY=a=b")
 	dial := func(id string) (*client.Client, error) {
 		return program.Dial(t.Context(), addr, client.Options{Credential: client.Custom(id)})
 	}

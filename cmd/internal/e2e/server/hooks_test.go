@@ -39,7 +39,7 @@ end, "WriteLeaderboardRecord")
 func TestHooks(t *testing.T) {
 	dir, modules := t.TempDir(), t.TempDir()
 	program.Must(t, os.WriteFile(filepath.Join(modules, "filters.lua"), []byte(filters), 0o600))
-	addr, _ := program.Start(t, dir, "--lua-dir", modules)
+	addr, _ := program.Start(t, dir, "--script-dir", modules)
 	studio := program.DialBackend(t, addr, dir)
 
 	bob, err := program.Dial(t.Context(), addr, client.Options{Credential: client.Custom("custom-bob")})

@@ -11,7 +11,7 @@ import (
 	"github.com/thronggrid/throng/bench/process/program"
 )
 
-// TestLuaCheck checks that throng lua check reports modules that would prevent a node from starting.
+// TestLuaCheck checks that throng script check reports modules that would prevent a node from starting.
 func TestLuaCheck(t *testing.T) {
 	for _, x := range []struct {
 		source string
@@ -33,14 +33,14 @@ func TestLuaCheck(t *testing.T) {
 	} {
 		dir := t.TempDir()
 		program.Must(t, os.WriteFile(filepath.Join(dir, "a.lua"), []byte(x.source), 0o600))
-		out, err := exec.Command("throng", "lua", "check", dir, "--lua-env", "K=v").CombinedOutput()
+		out, err := exec.Command("throng", "script", "check", dir, "--script-env", "K=v").CombinedOutput()
 		if (err == nil) != x.right || !strings.Contains(string(out), x.want) {
 			t.Errorf("%s: %s, %v; want %s", x.source, out, err, x.want)
 		}
 	}
 }
 
-// TestLuaPaths runs 'throng lua check' and 'throng lua test' on a directory, on single files and on invalid paths.
+// TestLuaPaths runs 'throng script check' and 'throng script test' on a directory, on single files and on invalid paths.
 func TestLuaPaths(t *testing.T) {
 	dir := t.TempDir()
 	program.Must(t, os.CopyFS(dir, fstest.MapFS{
@@ -65,7 +65,7 @@ func TestLuaPaths(t *testing.T) {
 		{"check nowhere", "nowhere: no such file or directory", false},
 		{"test shop/a_test.lua", "1 passed", true},
 	} {
-		cmd := exec.Command("throng", strings.Fields("lua "+x.args)...)
+		cmd := exec.Command("throng", strings.Fields("script "+x.args)...)
 		cmd.Dir = dir
 		if out, err := cmd.CombinedOutput(); (err == nil) != x.ok || !strings.Contains(string(out), x.want) {
 			t.Errorf("%s: %s, %v; want %s", x.args, out, err, x.want)

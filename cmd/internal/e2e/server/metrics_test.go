@@ -83,7 +83,7 @@ func TestIndexMetrics(t *testing.T) {
 	modules := t.TempDir()
 	program.Must(t, os.WriteFile(filepath.Join(modules, "a.lua"), []byte(
 		`require("nakama").register_storage_index("levels", "saves", "", {"level"}, {}, 10)`), 0o600))
-	_, addr := program.ServeHTTP(t, t.TempDir(), "--lua-dir", modules)
+	_, addr := program.ServeHTTP(t, t.TempDir(), "--script-dir", modules)
 	if _, is := program.Scrape(t, addr).Values[`throng_storage_index_entries{index="levels"}`]; !is {
 		t.Error("the index has no metrics")
 	}

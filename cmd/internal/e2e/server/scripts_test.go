@@ -33,7 +33,7 @@ func TestStreamsOfScripts(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(modules, "news.lua"), []byte(newsModule), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	addr, _ := program.Start(t, t.TempDir(), "--lua-dir", modules)
+	addr, _ := program.Start(t, t.TempDir(), "--script-dir", modules)
 	ann := openSocket(t, addr, "token="+program.Login(t, addr, "custom-ann"))
 	bob := openSocket(t, addr, "token="+program.Login(t, addr, "custom-bob"))
 	const stream = `{"stream":{"mode":123,"label":"news"}`

@@ -98,7 +98,7 @@ func TestStreamJoinTakesEffectAtOnce(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	addr, _ := program.Start(t, t.TempDir(), "--lua-dir", modules)
+	addr, _ := program.Start(t, t.TempDir(), "--script-dir", modules)
 	s := openSocket(t, addr, "token="+program.Login(t, addr, "custom-ann"))
 	for _, label := range []string{"a", "b", "c"} {
 		s.send(`{"rpc":{"id":"visit","payload":"` + label + `"}}`)

@@ -112,7 +112,7 @@ func (f fixture) removeEntry(t *testing.T) {
 
 func (f fixture) exportGroup(t *testing.T) {
 	id, members := grid.ID{8}, group.PageMax+2
-	f.backend(t, "group.create", `{"id":%q,"user":%q,"name":"Crowd","open":true,"most":200}`,
+	f.backend(t, "group.create", `{"id":%q,"user":%q,"name":"Crowd","open":true,"max_members":200}`,
 		id, newPlayer(t, f.Node, "founder"))
 	var last route.ID
 	for i := range members - 1 {

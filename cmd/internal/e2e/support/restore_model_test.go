@@ -169,7 +169,7 @@ func (m *restoreModel) changeAccount(p *modelPlayer, step int) {
 }
 
 func (m *restoreModel) changeRelation(p, other *modelPlayer) {
-	send := func(op string, by, to *modelPlayer) { m.backend(m.t, op, `{"for":%q,"users":[%q]}`, by.id, to.id) }
+	send := func(op string, by, to *modelPlayer) { m.backend(m.t, op, `{"user":%q,"users":[%q]}`, by.id, to.id) }
 	mine, theirs, friends := other.id.String(), p.id.String(), ""
 	blocked := p.decided["blocked "+mine]+other.decided["blocked "+theirs] != ""
 	switch n := m.IntN(5); {

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -26,11 +27,10 @@ func TestRollbackNamesRunningMatches(t *testing.T) {
 	}
 	startMatch()
 	program.Must(t, os.WriteFile(file, []byte(gracefulMatch+"\nvar bad = 1"), 0o600))
-	s.Admin(t, "lua", "reload")
+	runScript(t, s, "reload")
 	startMatch()
-	program.Run(t, "script", "rollback", "--http-addr", s.HTTP,
-		"--admin-token-file", filepath.Join(s.Dir, "admin.token"))
-	status := s.Admin(t, "lua", "status", "-o", "json")
+	runScript(t, s, "rollback")
+	status := runScript(t, s, "status", "-o", "json")
 	if strings.Count(status, `"match_id"`) != 1 || !strings.Contains(status, "(race, version 2)") {
 		t.Errorf("want only the match of version 2: %s", status)
 	}
@@ -62,8 +62,12 @@ func TestOperatorEndsTheMatchesOfAVersion(t *testing.T) {
 	}
 	startMatch()
 	write(gracefulMatch)
-	want("matches that still run version 1: 2", "lua", "reload")
-	want("were created at startup", "lua", "status", "-o", "json")
+	if said := runScript(t, s, "reload"); !strings.Contains(said, "matches that still run version 1: 2") {
+		t.Errorf("the reload does not count the old matches: %s", said)
+	}
+	if said := runScript(t, s, "status", "-o", "json"); !strings.Contains(said, "were created at startup") {
+		t.Errorf("the status does not name the matches of InitModule: %s", said)
+	}
 	startMatch()
 
 	first := list("--version", "1", "--limit", "1")
@@ -82,4 +86,10 @@ func TestOperatorEndsTheMatchesOfAVersion(t *testing.T) {
 	if rest := list("--version", "2").Matches; len(rest) != 0 {
 		t.Errorf("the match still runs: %v", rest)
 	}
+}
+
+// runScript runs a 'throng script' command against a server, and returns its output.
+func runScript(t *testing.T, s game.Server, args ...string) string {
+	t.Helper()
+	return string(program.Run(t, slices.Concat([]string{"script"}, args, s.AdminFlags())...))
 }

@@ -135,7 +135,7 @@ func (f fixture) directChat(t *testing.T) {
 	program.Must(t, err)
 	program.Must(t, errorOf(chat.Send(t.Context(), `{"text":"private words"}`)))
 	f.backend(t, "chat.send", `{"stream":%q,"content":"{\"text\":\"hello\"}"}`, channel)
-	f.backend(t, "friend.block", `{"for":%q,"users":[%q]}`, bob.id, ada.id)
+	f.backend(t, "friend.block", `{"user":%q,"users":[%q]}`, bob.id, ada.id)
 	ids := strings.Split(channel, ":")
 	history := fmt.Sprintf("/v2/channel/4.%s.%s.?limit=10", ids[1], ids[2])
 	contains(t, get(t, ada.http, history), "private words")
@@ -222,8 +222,8 @@ func (f fixture) importPlayer(t *testing.T) {
 	f.backend(t, "wallet.update", `{"changes":[{"user":%q,"amounts":{"gems":9007199254740993}}]}`, p.id)
 	f.backend(t, "storage.write", `{"objects":[{"collection":"a","key":"b","owner":%q,"value":"{\"z\":1,\"a\":\"<\"}",
 		"read":"all","write":"owner"}]}`, p.id)
-	f.backend(t, "friend.add", `{"for":%q,"users":[%q]}`, p.id, friend.id)
-	f.backend(t, "friend.add", `{"for":%q,"users":[%q]}`, friend.id, p.id)
+	f.backend(t, "friend.add", `{"user":%q,"users":[%q]}`, p.id, friend.id)
+	f.backend(t, "friend.add", `{"user":%q,"users":[%q]}`, friend.id, p.id)
 	f.backend(t, "group.create", `{"id":%q,"user":%q,"name":"Loyal","open":true}`, grid.ID{9}, friend.id)
 	f.backend(t, "group.join", `{"group":%q,"user":%q}`, grid.ID{9}, p.id)
 	program.Must(t, p.SetDisplayName(t.Context(), p.User(), "Regret"))
@@ -265,7 +265,7 @@ func (f fixture) oldNames(t *testing.T) {
 	}
 	program.Must(t, errorOf(rude.Submit(ctx, leaderboard.SubmitRequest{Board: "named", Score: 1})))
 	f.backend(t, "board.write", `{"board":"labelled","owner":%q,"username":"[clan] label","score":1}`, rude.id)
-	f.backend(t, "friend.add", `{"for":%q,"users":[%q]}`, rude.id, other.id)
+	f.backend(t, "friend.add", `{"user":%q,"users":[%q]}`, rude.id, other.id)
 	seen := func() string {
 		return get(t, other.http, "/v2/leaderboard/named?limit=1") + get(t, other.http, "/v2/notification?limit=9") +
 			get(t, other.http, "/v2/leaderboard/labelled?limit=1")

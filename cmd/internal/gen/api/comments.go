@@ -35,7 +35,7 @@ func (s *source) commentOf(op *grid.Op) string {
 }
 
 func (s *source) describeOp(op *grid.Op) string {
-	return capitalize(s.forBackends(packageOf(requestOf(op)), s.commentOf(op)))
+	return capitalize(s.forBackends(requestOf(op), s.commentOf(op)))
 }
 
 func requestOf(op *grid.Op) reflect.Type {
@@ -81,7 +81,7 @@ func (s *source) addComments(c jsonform.Comments, t reflect.Type) {
 		for f := range t.Fields() {
 			name := t.String() + "." + f.Name
 			if text := s.fields[name]; text != "" && f.IsExported() {
-				c[name] = s.forBackends(packageOf(t), text)
+				c[name] = s.forBackends(t, text)
 			}
 			s.addComments(c, f.Type)
 		}
@@ -94,6 +94,7 @@ var (
 	// onTheWire matches the description of a message's array layout in the binary protocol.
 	onTheWire = regexp.MustCompile(
 		`(:|\. Encoding:) \[[^.]*\](, (optionally followed by|encoded as in) \w+)?`)
+	oneWord = regexp.MustCompile(`^[A-Z][a-z]+$`)
 	nilWord = regexp.MustCompile(`\b[Nn]il\b`)
 	// bareSize matches a size limit whose unit appears only in the constant's name.
 	bareSize = regexp.MustCompile(`(BytesMax)($| of )`)
@@ -113,8 +114,10 @@ var (
 		" A nil owner encodes Public.", "", "; aliases the buffer that was decoded", "",
 		" Build each write with the Of function.", "", " Decode each reply with ReplyTo.", "",
 		", by the slot's clock", "", " by the slot's clock", "",
+		"If Hidden is set, the status", "The status of a hidden session",
+		"the setting that CreateRequest.Unranked made", "whether a board is ranked",
 		"PatienceDefault", "15 seconds",
-		"math.MinInt64", "-2^63", "Handler.Init", "the handler's `match_init`",
+		"math.MinInt64", "-2^63", "Handler.Init", "the handler's match_init",
 		"Info.Tournament", "`info.tournament`", "; see package query", "",
 		"PageReply", "reply", "last View", "last view", "set by Add", "set by the server",
 		"as in GetRequest", "as in `notification.get`",
@@ -123,26 +126,38 @@ var (
 )
 
 // forBackends is inWords for the JSON API, whose callers always act for a player.
-func (s *source) forBackends(pkg, comment string) string {
-	text := playerPhrases.Replace(s.inWords(pkg, comment))
+func (s *source) forBackends(t reflect.Type, comment string) string {
+	text := playerPhrases.Replace(s.inWords(t, comment, jsonform.NameOf))
 	return ownOrOthers.ReplaceAllString(text, "the id of the player to act for")
 }
 
-// inWords adapts a Go comment for users of other languages. It replaces limit constants with their
-// values and field names with their JSON names.
-func (s *source) inWords(pkg, comment string) string {
+// inWords adapts a Go comment about the struct t, or one of its fields, for users of other
+// languages. It replaces limit constants with their values, and Go fields with nameOf's names.
+func (s *source) inWords(
+	t reflect.Type, comment string, nameOf func(reflect.StructField) string,
+) string {
 	text := onTheWire.ReplaceAllString(strings.Join(strings.Fields(comment), " "), "")
 	text = nilWord.ReplaceAllString(goPhrases.Replace(text), "null")
 	text = bareSize.ReplaceAllString(text, "$1 bytes$2")
+	pkg := packageOf(t)
 	return goName.ReplaceAllStringFunc(text, func(name string) string {
 		if value, is := s.number(pkg, name); is && showsValue(name) {
 			return value
 		}
 		field := name[strings.LastIndex(name, ".")+1:]
-		if s.isField[pkg+field] || field == "Next" { // a reply type may be in another package
+		if f, found := s.findField(t, field); found {
+			return "`" + nameOf(f) + "`"
+		}
+		if public := s.jsonNames[pkg+name]; public != "" {
+			return public
+		}
+		// The comment may name a field of an unrelated struct. Quote it, so that the check of names
+		// reports it, unless it is an ordinary word.
+		isWord := name == "ID" || oneWord.MatchString(name) && strings.Contains(text, ". "+name+" ")
+		if s.isField[pkg+field] && !isWord {
 			return "`" + jsonform.Name(field) + "`"
 		}
-		return cmp.Or(s.jsonNames[pkg+name], name)
+		return name
 	})
 }
 

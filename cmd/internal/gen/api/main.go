@@ -9,12 +9,18 @@
 //
 // A message or a format with a hand-written encoder describes its wire form in its doc comment:
 //
-//	//protocol:wire board:string owner:id? | limit:number
+//	//protocol:wire Board:string Owner:id? | Limit:number own_view:bool
 //
-// The words are an array's fields, and may continue on further lines. A type with a ? can be nil,
-// and the fields after a | are optional. A format for a single value has one word: its type, which
-// may also rename the field. A map lists the fields of each entry. number=a,b names the values 0
-// and 1. docs/protocol.md has the types.
+// The words are an array's fields, and may continue on further lines. A name in upper case refers
+// to a Go field, which provides the public name and the comment. A name in lower case is an element
+// without a Go field. A type with a ? can be nil, and the fields after a | are optional. A format
+// for a single value has one word: its type, which may also rename the field. A map lists the
+// fields of each entry. number=a,b names the values 0 and 1. docs/protocol.md has the types.
+//
+// A field's public name is its Go name in snake case, unless it has a tag such as
+// name:"max_members". The tag protocol:"stamp" gives it another name in protocol.json, and so in
+// the game SDKs. Comments use Go names, which this command translates. It fails if a description
+// then names a field that its reader does not have.
 package main
 
 import (
@@ -38,6 +44,7 @@ func files() ([]generated.File, error) {
 	if err != nil {
 		return nil, err
 	}
+	all.addCounterparts(ops)
 	comments := all.comments(ops)
 	document, err := operations.Document(ops, comments)
 	if err != nil {
@@ -51,7 +58,8 @@ func files() ([]generated.File, error) {
 	out := json.NewEncoder(&description)
 	out.SetEscapeHTML(false)
 	out.SetIndent("", " ")
-	err = errors.Join(err, binary.err, pageErr, sdkErr, out.Encode(binary))
+	err = errors.Join(err, binary.err, pageErr, sdkErr, out.Encode(binary),
+		binary.checkNames(), checkOpenAPINames(document, ops))
 	return []generated.File{page,
 		{Path: "docs/reference/openapi.json", Text: document},
 		{Path: "docs/reference/protocol.json", Text: description.Bytes()},

@@ -136,9 +136,9 @@ func (p *protocol) addStruct(t reflect.Type) {
 	}
 }
 
-// wireName returns the name of a field of the struct t.
-func wireName(t reflect.Type, f reflect.StructField) string {
-	name := jsonform.PreferredName(t, f)
+// wireName returns the name of a field in the binary protocol's description.
+func wireName(f reflect.StructField) string {
+	name := cmp.Or(f.Tag.Get("protocol"), jsonform.NameOf(f))
 	if f.Type == reflect.TypeFor[time.Duration]() { // only JSON always counts in seconds
 		return strings.TrimSuffix(name, "_seconds")
 	}
@@ -146,7 +146,7 @@ func wireName(t reflect.Type, f reflect.StructField) string {
 }
 
 func (p *protocol) fieldOf(e grid.Element) field {
-	f := field{Name: wireName(e.Of, e.StructField), Type: p.typeOf(e.Type),
+	f := field{Name: wireName(e.StructField), Type: p.typeOf(e.Type),
 		Description: p.commentOf(e), Words: wordsOf(e), Hints: hintsOf(e),
 		Nullable: e.Has("nil") || e.Type.Kind() == reflect.Pointer}
 	switch {
@@ -171,11 +171,8 @@ func (p *protocol) commentOf(e grid.Element) string {
 
 // inWords adapts a comment about the struct t, or one of its fields, for authors of clients.
 func (p *protocol) inWords(t reflect.Type, comment string) string {
-	text := p.source.inWords(packageOf(t), comment)
-	for _, f := range reflect.VisibleFields(t) {
-		text = strings.ReplaceAll(text, "`"+jsonform.Name(f.Name)+"`", "`"+wireName(t, f)+"`")
-	}
-	return text
+	// The protocol's enums have no value for "none". Such a field is null instead.
+	return strings.ReplaceAll(p.source.inWords(t, comment, wireName), "`none`", "null")
 }
 
 // wordsOf returns the names of an enum's values, or nil.

@@ -8,6 +8,7 @@ import (
 	"go/types"
 	"io/fs"
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"strconv"
 	"strings"
@@ -27,13 +28,16 @@ type source struct {
 	directives map[string]map[string]string // the options of each type's codec:generate line
 	// wires holds the words of each wire directive, keyed by its type, or by formatKey.
 	wires map[string][]string
+	// counterparts holds the replies to each type of request, and the requests of each reply.
+	counterparts map[reflect.Type][]reflect.Type
 }
 
 func readSource(root string) (*source, error) {
 	s := &source{types: map[string]string{}, fields: map[string]string{}, ops: map[string]string{},
 		isField: map[string]bool{}, constants: map[string]ast.Expr{},
 		jsonNames: map[string]string{}, variables: map[string]string{}, funcs: map[string]string{},
-		directives: map[string]map[string]string{}, wires: map[string][]string{}}
+		directives: map[string]map[string]string{}, wires: map[string][]string{},
+		counterparts: map[reflect.Type][]reflect.Type{}}
 	root = filepath.Join(root, "grid")
 	err := filepath.WalkDir(root, func(p string, _ fs.DirEntry, err error) error {
 		if err != nil || !strings.HasSuffix(p, ".go") || strings.HasSuffix(p, "_test.go") ||

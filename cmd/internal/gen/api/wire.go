@@ -2,20 +2,19 @@ package main
 
 import (
 	"fmt"
+	"go/token"
 	"reflect"
 	"slices"
 	"strings"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/core/jsonform"
 )
 
 // wireDirective starts the comment lines that describe a hand-written encoding; see the package
 // comment.
 const wireDirective = "//protocol:wire "
 
-// wireFields returns the fields that a directive lists. They get the comments of the fields of t
-// with the same names. t may be nil.
+// wireFields returns the fields that a directive lists. Its Go names refer to t, which may be nil.
 func (p *protocol) wireFields(words []string, t reflect.Type) (all []field) {
 	var declared []grid.Element
 	if t != nil && t.Kind() == reflect.Struct {
@@ -28,18 +27,30 @@ func (p *protocol) wireFields(words []string, t reflect.Type) (all []field) {
 			continue
 		}
 		f := field{Optional: optional}
-		name, _, _ := strings.Cut(word, ":")
-		named := func(e grid.Element) bool { return jsonform.Name(e.Name) == name }
-		if i := slices.IndexFunc(declared, named); i >= 0 {
-			f.Description, f.Hints = p.commentOf(declared[i]), hintsOf(declared[i])
-			if format, _ := p.formatOf(declared[i]); format == "" {
-				f.Words = wordsOf(declared[i])
-			}
-		}
 		p.setWire(&f, word)
+		if token.IsExported(f.Name) {
+			p.describeAs(&f, declared)
+		}
 		all = append(all, f)
 	}
 	return all
+}
+
+// describeAs gives a directive's field the name, comment and hints of the Go field that it names.
+func (p *protocol) describeAs(f *field, declared []grid.Element) {
+	i := slices.IndexFunc(declared, func(e grid.Element) bool { return e.Name == f.Name })
+	if i < 0 {
+		p.err = fmt.Errorf("a %sline names %s, but its struct has no such field",
+			wireDirective, f.Name)
+		return
+	}
+	e := declared[i]
+	f.Name = wireName(e.StructField)
+	f.Description = p.commentOf(e)
+	f.Hints = hintsOf(e)
+	if format, _ := p.formatOf(e); format == "" && f.Words == nil {
+		f.Words = wordsOf(e)
+	}
 }
 
 // setWire applies a word of the form [NAME:]TYPE[?][=WORDS] to a field.

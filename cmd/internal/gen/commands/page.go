@@ -11,8 +11,6 @@ const head = `# Commands
 'throng' is a single binary that contains the server and its tools. This page lists its commands
 by task. Add '--help' to any of them for its description, flags and examples. 'throng serve' has a
 flag for every [configuration key](configuration.md), such as '--client-addr' for 'client_addr'.
-The older 'throng lua' and 'throng admin lua' [still work](compatibility.md), but the help does not
-list them.
 
 Every command writes its result to stdout, and logs and progress to stderr. '-o json'
 prints the result as JSON with stable field names. 'throng completion bash' (or zsh, fish,

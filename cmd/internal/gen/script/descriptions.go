@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/thronggrid/throng/cmd/internal/gen/generated"
 	"github.com/thronggrid/throng/grid/core/jsonform"
 	"github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/script/nk"
@@ -107,7 +108,7 @@ func describe(declared []nk.Family, source string) (all []family, _ error) {
 // derive describes the function of an exposed operation.
 func derive(o *jsonform.Operation) *function {
 	var parameters []string
-	for _, m := range o.Request.Fields() {
+	for _, m := range o.Request.Members {
 		// Every optional parameter accepts null anyway.
 		of := strings.TrimSuffix(m.TypeScript(nakama.CamelCase, true), " | null")
 		parameters = append(parameters, nakama.CamelCase(m.Name)+"?: "+of)
@@ -117,7 +118,8 @@ func derive(o *jsonform.Operation) *function {
 		result = o.Reply.TypeScript(nakama.CamelCase, false)
 	}
 	const note = "only in Throng"
+	summary := operations.Summary(o.Name, operations.Comments()[o.Name])
 	return &function{Signature: "(" + strings.Join(parameters, ", ") + "): " + result,
-		Doc:     operations.Summary(o.Name, operations.Comments()[o.Name]) + ".",
+		Doc:     generated.ReplaceNames(summary, nakama.CamelCase) + ".",
 		LuaNote: note, JavaScriptNote: note}
 }

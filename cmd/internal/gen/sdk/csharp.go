@@ -58,6 +58,7 @@ var codeSpan = regexp.MustCompile("`([^`]*)`")
 func (g *cSharp) doc(indent, tag, text string) {
 	if text != "" {
 		text = strings.NewReplacer("&#39;", "'", "&#34;", `"`).Replace(html.EscapeString(text))
+		text = spell(text, cSharpName)
 		g.wrapped(indent+"/// ", fmt.Sprintf("<%s>%s</%s>",
 			tag, codeSpan.ReplaceAllString(text, "<c>$1</c>"), strings.Fields(tag)[0]))
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -21,21 +20,13 @@ type gdScript struct {
 // gdName returns the addon's name for a field, a feature or a method.
 func gdName(name string, renamed map[string]string) string { return cmp.Or(renamed[name], name) }
 
-var capital = regexp.MustCompile(`[A-Z]`)
-
 // doc writes a comment for the editor's help, which uses BBCode.
 func (g *gdScript) doc(indent, text string) {
 	if text == "" {
 		return
 	}
 	text = strings.NewReplacer("[", "[lb]", "]", "[rb]").Replace(text)
-	text = codeSpan.ReplaceAllStringFunc(text, func(span string) string {
-		code := strings.Trim(span, "`")
-		if code != strings.ToUpper(code) {
-			code = strings.ToLower(capital.ReplaceAllString(code, "_$0"))
-		}
-		return "[code]" + code + "[/code]"
-	})
+	text = codeSpan.ReplaceAllString(spell(text, gdScriptName), "[code]$1[/code]")
 	g.wrapped(indent+"## ", text)
 }
 

@@ -46,3 +46,45 @@ func TestStructInBothDirections(t *testing.T) {
 		}
 	}
 }
+
+// describing returns a model whose request has a field with a description.
+func describing(text string) *model {
+	return &model{Operations: []operation{{Name: "a.find_all", Request: "a.Request", Reply: "a.Reply"}},
+		Structs: map[string]*structure{
+			"a.Request": {Fields: []*field{
+				{Name: "extra_behind", Type: "bool", Description: text},
+				{Name: "min", Type: "number"},
+				{Name: "sort", Type: "number", Words: []string{"best_first"}},
+				{Name: "names", Type: "names"}}},
+			"a.Reply": {Fields: []*field{{Name: "left_out", Type: "number"}, {Name: "text", Type: "content"}}}}}
+}
+
+func TestDescriptionOfMissingFieldIsAnError(t *testing.T) {
+	for name, missing := range map[string]bool{
+		"extra_behind": false, "left_out": false, "best_first": false, "a.find_all": false, "removed": false,
+		"extra_after": true, "a.other": true,
+		"names": true, "username": true, // players cannot send names
+		"text": true, // the SDKs have only its parts
+	} {
+		err := describing("See `" + name + "`.").resolve() // also reports the unused hints
+		if got := strings.Contains(err.Error(), "ARequest.extra_behind: the description names `"+name); got != missing {
+			t.Errorf("%s: reported is %t, want %t", name, got, missing)
+		}
+	}
+}
+
+func TestDescriptionsSpellNamesAsDeclared(t *testing.T) {
+	m := describing("`extra_behind` `min` `left_out` `best_first`")
+	_ = m.resolve() // reports the unused hints
+	for want, text := range map[string][]byte{
+		"`extraBehind` `min` `leftOut` `best_first`":   m.typeScript(),
+		"<c>extraBehind</c> <c>min</c> <c>LeftOut</c>": m.cSharp(),
+		"<c>BestFirst</c>": m.cSharp(),
+		"[code]extra_behind[/code] [code]minimum[/code]": m.gdAPI(),
+		"[code]BEST_FIRST[/code]":                        m.gdAPI(),
+	} {
+		if !strings.Contains(string(text), want) {
+			t.Errorf("%q is missing from\n%s", want, text)
+		}
+	}
+}

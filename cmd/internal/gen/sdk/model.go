@@ -29,7 +29,9 @@ type model struct {
 	used  []*structure        // sorted by name
 	enums map[string][]string // the words of each enum, by its name
 	hints map[string]bool     // the keys of hints.go that matched a field
-	err   error
+	// operationNames includes the operations that are only for backends.
+	operationNames map[string]bool
+	err            error
 }
 
 type operation struct {
@@ -73,6 +75,10 @@ func (m *model) read(path string) error {
 // resolve drops what players cannot use, and applies the hints to the rest.
 func (m *model) resolve() error {
 	m.enums, m.hints = map[string][]string{}, map[string]bool{}
+	m.operationNames = map[string]bool{}
+	for _, o := range m.Operations {
+		m.operationNames[o.Name] = true
+	}
 	m.Operations = slices.DeleteFunc(m.Operations, func(o operation) bool { return o.ServerOnly })
 	for _, o := range m.Operations {
 		m.use(o.Reply, false)
@@ -84,6 +90,7 @@ func (m *model) resolve() error {
 		m.Operations[i].Request = m.use(o.Request, true)
 	}
 	slices.SortFunc(m.used, func(a, b *structure) int { return cmp.Compare(a.name, b.name) })
+	m.resolveNames()
 	for _, key := range slices.Concat(
 		slices.Sorted(maps.Keys(defaults)), slices.Sorted(maps.Keys(types))) {
 		if !m.hints[key] {

@@ -21,11 +21,7 @@ func (s *source) wrapped(prefix, text string) {
 	s.line("%s", generated.Wrap(prefix+text, prefix))
 }
 
-var (
-	wordStart = regexp.MustCompile(`(^|[_.])[a-z]`)
-	// quotedName matches the name of a field or an operation in a comment.
-	quotedName = regexp.MustCompile("`[a-z_.]+`")
-)
+var wordStart = regexp.MustCompile(`(^|[_.])[a-z]`)
 
 // pascal converts a name such as "op_code" or "party.full" to PascalCase.
 func pascal(name string) string {
@@ -46,12 +42,11 @@ func camel(name string) string {
 // constantName converts a name such as "party.full" to PARTY_FULL.
 func constantName(name string) string { return strings.ToUpper(strings.ReplaceAll(name, ".", "_")) }
 
-// sentence turns a comment into a sentence, with the SDKs' spelling of names.
+// sentence turns a comment into a sentence.
 func sentence(text string) string {
 	if text == "" {
 		return ""
 	}
-	text = quotedName.ReplaceAllStringFunc(text, camel)
 	if 'a' <= text[0] && text[0] <= 'z' {
 		text = strings.ToUpper(text[:1]) + text[1:]
 	}

@@ -44,7 +44,8 @@ func quoted(words []string, separator string) string {
 }
 
 func (g *typeScript) doc(indent, text string) {
-	if text = strings.ReplaceAll(text, "*/", `*\/`); len(indent+text) > 93 {
+	text = strings.ReplaceAll(spell(text, typeScriptName), "*/", `*\/`)
+	if len(indent+text) > 93 {
 		g.line("%s/**", indent)
 		g.wrapped(indent+" * ", text)
 		g.line("%s */", indent)

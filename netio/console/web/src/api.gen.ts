@@ -279,12 +279,12 @@ export interface ChatMessage {
 
 export interface Checkpoint {
   number: number;
-  made: string;
+  created: string;
   age: number;
   bytes: number;
   interval: number;
   running: boolean;
-  took: number;
+  duration_seconds: number;
   written: number;
   encoded: number;
   error?: string | undefined;
@@ -303,11 +303,11 @@ export interface Cluster {
   problems: Problem[];
   counts: Counts;
   cluster: string;
-  asked: number;
-  alone: boolean;
+  responding_node: number;
+  single_node: boolean;
   level: number;
   replicas: number;
-  database_answers?: boolean | undefined;
+  database_reachable?: boolean | undefined;
   checkpoint_age?: number | undefined;
   admission?: Admission | undefined;
   reshard?: ReshardState | undefined;
@@ -322,7 +322,7 @@ export interface ClusterNode {
   state: string;
   since: string;
   incarnation: number;
-  answers: boolean;
+  reachable: boolean;
   silent_seconds?: number | undefined;
   zone: string;
   client_addr: string;
@@ -332,12 +332,12 @@ export interface ClusterNode {
   level_min: number;
   level_max: number;
   replicas: number;
-  leads: number;
+  shards_led: number;
   sessions: number;
-  drains: boolean;
+  draining: boolean;
   disk_full: boolean;
   memory_full: boolean;
-  database_away: boolean;
+  database_unavailable: boolean;
   keys?: Record<string, string[]> | undefined;
   public_url?: string | undefined;
 }
@@ -346,7 +346,7 @@ export interface ClusterReplica {
   node: number;
   voter: boolean;
   wanted: boolean;
-  answers: boolean;
+  reachable: boolean;
   applied: number;
   lag: number;
   digest?: string | undefined;
@@ -748,7 +748,7 @@ export interface HotRow {
   name: string;
   slot: number;
   requests: number;
-  over: number;
+  max_overcount: number;
 }
 
 export interface Identity {
@@ -920,10 +920,10 @@ export interface Loss {
   recoveries: number;
   pending: boolean;
   refusal: string;
-  asked: number;
+  responding_node: number;
   survivors: number[];
   lost: LostNode[];
-  unsure: boolean;
+  incomplete: boolean;
   groups: LostGroup[];
 }
 
@@ -1282,7 +1282,7 @@ export interface PlannedShard {
   slots_after: number;
   bytes_after: number;
   new: boolean;
-  ends: boolean;
+  removed: boolean;
 }
 
 export interface Player {
@@ -1367,7 +1367,7 @@ export interface Problem {
   status: string;
   check: string;
   text: string;
-  do: string;
+  remedy: string;
 }
 
 export interface Profile {

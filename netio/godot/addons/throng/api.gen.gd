@@ -227,8 +227,8 @@ class AccountIdentity:
 		return self
 
 
-## Holds a player's [code]id[/code] with each social login provider. An [code]id[/code] is empty if
-## the provider is not linked. As in Nakama, other players can see these IDs.
+## Holds a player's ID with each social login provider. An ID is empty if the provider is not
+## linked. As in Nakama, other players can see these IDs.
 class AccountSocialIds:
 	extends ThrongResult
 	var apple: String = ""
@@ -437,7 +437,7 @@ class ChatInfoReply:
 
 
 ## Is a chat message. Its content is encoded as a string, as null if it was removed, or as a number
-## if the message is a [code]group_event[/code].
+## if the message reports a group event.
 class ChatMessage:
 	extends ThrongResult
 ## The message's number in its channel, from 1 and without gaps.
@@ -730,7 +730,7 @@ class Group:
 	var open: bool = false
 ## Member count, including admins and superadmins.
 	var members: int = 0
-## Member limit; a value above 10000 acts as 10000.
+## [code]max_members[/code] is the member limit. A value above 10000 acts as 10000.
 	var max_members: int = 0
 ## Creation time, in Unix microseconds.
 	var created: int = 0
@@ -1065,7 +1065,7 @@ class LeaderboardRecord:
 	var owner: String = ""
 	var score: int = 0
 	var subscore: int = 0
-## When the score was reached, in Unix microseconds.
+## [code]stamp[/code] is when the score was reached, in Unix microseconds.
 	var stamp: int = 0
 ## Starts at 1.
 	var rank: int = 0
@@ -1081,7 +1081,7 @@ class LeaderboardRecord:
 ## How often the record was written; 0 unless a [code]board.write[/code] request has written it.
 	var writes: int = 0
 ## [code]extra_attempts[/code] is the number of attempts granted to the owner beyond the
-	## tournament's [code]max_attempts[/code].
+	## tournament's limit.
 	var extra_attempts: int = 0
 
 	func _read(r: Reader) -> LeaderboardRecord:
@@ -1611,7 +1611,7 @@ class PresenceChangedEvent:
 ## Number of visible presences.
 	var count: int = 0
 	var joined: Array[PresenceMember] = []
-## Members who left; [code]was[/code] holds their last status.
+## Members who left; [code]previous_status[/code] holds their last status.
 	var left: Array[PresenceLeft] = []
 ## Members who changed, with their new status.
 	var updated: Array[PresenceMember] = []
@@ -1691,6 +1691,7 @@ class PresenceLeft:
 	var username: String = ""
 ## Optional and not unique.
 	var display_name: String = ""
+## [code]previous_status[/code] is the previous status. It is set only in leave and update events.
 	var previous_status: String = ""
 
 	func _read(r: Reader) -> PresenceLeft:
@@ -2173,7 +2174,7 @@ class Tournament:
 ## Scores are accepted from [code]opens[/code] until just before [code]closes[/code].
 	var closes: int = 0
 ## [code]reset[/code] is when the next round begins or the tournament ends, or 0 for never. Pass it
-	## as the [code]period[/code] of a read request to read this round.
+	## as the period of a read request to read this round.
 	var reset: int = 0
 
 	func _read(r: Reader) -> Tournament:
@@ -2335,8 +2336,8 @@ class BoardOperations:
 		return reply
 
 ## Writes a score with Nakama's semantics and returns the record. It differs from a
-	## [code]board.submit[/code] request as follows: - [code]best[/code] keeps the better score and the
-	## better subscore independently. - [code]decr[/code] starts at 0 and never goes below 0. - Ties
+	## [code]board.submit[/code] request as follows: - [code]BEST[/code] keeps the better score and the
+	## better subscore independently. - [code]DECR[/code] starts at 0 and never goes below 0. - Ties
 	## are broken by owner id, in the board's sort order. Tied records from a [code]board.submit[/code]
 	## request rank first. - The record stores the owner's names, its creation time and the number of
 	## writes.
@@ -2348,7 +2349,7 @@ class BoardOperations:
 ## [code]metadata[/code] is game-defined text, such as JSON. If it is empty, the record keeps its
 	## metadata. It is null or JSON.
 	## [br][param operator]:
-## [code]override[/code] makes the write use [code]operator[/code] instead of the board's operator.
+## If this is set, the write uses the given [code]operator[/code] instead of the board's.
 	## [br][param owner]:
 ## Defaults to the caller; only a backend may name another.
 	func write(
@@ -2444,9 +2445,9 @@ class BoardOperations:
 	## [br][param period]:
 ## The period's end in Unix seconds, or 0 for the current period.
 	## [br][param extra_behind]:
-## [code]extra_after[/code] decides where the extra record goes if [code]limit[/code] is even. With
+## [code]extra_behind[/code] decides where the extra record goes if [code]limit[/code] is even. With
 	## a [code]limit[/code] of 10, the page has five records before the owner's and four after it by
-	## default, or four before and five after if [code]extra_after[/code] is set.
+	## default, or four before and five after if [code]extra_behind[/code] is set.
 	## [br][param owner]:
 ## Defaults to the caller.
 	func around(
@@ -2550,7 +2551,7 @@ class TournamentOperations:
 ## [code]metadata[/code] is game-defined text, such as JSON. If it is empty, the record keeps its
 	## metadata. It is null or JSON.
 	## [br][param operator]:
-## [code]override[/code] makes the write use [code]operator[/code] instead of the board's operator.
+## If this is set, the write uses the given [code]operator[/code] instead of the board's.
 	## [br][param owner]:
 ## Defaults to the caller; only a backend may name another.
 	func write(
@@ -2759,9 +2760,9 @@ class PresenceOperations:
 	func _init(sender: Sender) -> void:
 		_sender = sender
 
-## Joins a stream or updates the session's status on it. If [code]hidden[/code] is set, the status
-	## is encoded as the boolean true. The Track operation accepts only streams that need no
-	## permission. The Enter operation is slower and accepts any stream.
+## Joins a stream or updates the session's status on it. The status of a hidden session is encoded
+	## as the boolean true. The Track operation accepts only streams that need no permission. The Enter
+	## operation is slower and accepts any stream.
 	## [br][param stream]:
 ## The stream key.
 	## [br][param status]:
@@ -3297,7 +3298,7 @@ class StorageOperations:
 		return reply
 
 ## Lists the objects in a collection that the caller may read. One owner's objects are sorted by
-	## key. If [code]public[/code] is set, the owner is encoded as null.
+	## key. A listing of public objects encodes the owner as null.
 	## [br][param collection]:
 ## [code]collection[/code] may be empty, which lists all of the owner's collections in order.
 	## [br][param limit]:
@@ -3305,9 +3306,9 @@ class StorageOperations:
 	## [br][param cursor]:
 ## The [code]next[/code] value of the previous reply; null for the first page.
 	## [br][param hidden]:
-## [code]hidden[/code] extends a [code]public[/code] listing with the non-public objects, which come
-	## last and are sorted by owner. It is ignored for players. The listing then scans all objects, so
-	## pages may be empty.
+## [code]hidden[/code] extends a public listing with the non-public objects, which come last and are
+	## sorted by owner. It is ignored for players. The listing then scans all objects, so pages may be
+	## empty.
 	## [br][param by_permission]:
 ## [code]by_permission[/code] orders one owner's objects by read permission (none, owner, all) and
 	## then by key. Very large collections are listed by key alone. Use the same value for every page.
@@ -3757,7 +3758,7 @@ class FriendOperations:
 		await _sender.send("friend.of_friends", 0x0A05, Sender.Mode.READ, w, reply, "", cancel)
 		return reply
 
-## Asks how many relationships each user has, in any [code]state[/code].
+## Asks how many relationships each user has, in any state.
 	func count(
 		users: PackedStringArray,
 		cancel: ThrongCancel = null,
@@ -3787,7 +3788,7 @@ class GroupOperations:
 	## [br][param metadata]:
 ## A JSON object for the game's use; only a backend can set it.
 	## [br][param max_members]:
-## Maximum member count; 0 means 100.
+## [code]max_members[/code] is the maximum member count; 0 means 100.
 	## [br][param id]:
 ## [code]id[/code] is a random id for the new group. A retry with the same id returns the existing
 	## group. If [code]id[/code] is zero the server generates one, and a retry fails because the name
@@ -4007,12 +4008,12 @@ class GroupOperations:
 ## Promotes or demotes members. If neither [code]state[/code] nor [code]promote[/code] is set, each
 	## member is demoted by one rank.
 	## [br][param state]:
-## [code]state[/code] is the new rank: [code]superadmin[/code], [code]admin[/code] or
-	## [code]member[/code]. If it is [code]none[/code], each member moves by one rank, and the request
-	## is not idempotent.
+## [code]state[/code] is the new rank: [code]SUPERADMIN[/code], [code]ADMIN[/code] or
+	## [code]MEMBER[/code]. If it is null, each member moves by one rank, and the request is not
+	## idempotent.
 	## [br][param promote]:
-## [code]promote[/code] sets the direction if [code]state[/code] is [code]none[/code]: true
-	## promotes, and false (the default) demotes.
+## [code]promote[/code] sets the direction if [code]state[/code] is null: true promotes, and false
+	## (the default) demotes.
 	## [br][param idempotent]:
 ## Lets the addon resend the request if its reply is lost.
 	func rank(
@@ -4110,7 +4111,7 @@ class GroupOperations:
 
 ## Lists a group's members and join requests, ordered by [code]state[/code] and then by join time.
 	## [br][param state]:
-## Filter; [code]none[/code] selects all states except [code]banned[/code].
+## Filter; null selects all states except [code]BANNED[/code].
 	## [br][param limit]:
 ## Page size; the default and maximum is 100.
 	## [br][param cursor]:
@@ -4141,8 +4142,8 @@ class GroupOperations:
 
 ## Lists a user's groups, ordered by the user's [code]state[/code] and then by join time.
 	## [br][param state]:
-## [code]state[/code] filters by the user's state. [code]none[/code] selects all states except
-	## [code]banned[/code].
+## [code]state[/code] filters by the user's state. null selects all states except
+	## [code]BANNED[/code].
 	## [br][param limit]:
 ## Page size; the default and maximum is 100.
 	## [br][param cursor]:
@@ -4334,8 +4335,8 @@ class MatchOperations:
 		await _sender.send("match.get", 0x2004, Sender.Mode.READ, w, reply, "", cancel)
 		return reply
 
-## Finds an open match or creates one, and reserves seats in it for 15 seconds. [code]players[/code]
-	## who have a seat get that match again. Join it next.
+## Finds an open match or creates one, and reserves seats in it for 15 seconds. Players who have a
+	## seat get that match again. Join it next.
 	## [br][param module]:
 ## Name of the handler.
 	## [br][param code]:
@@ -4843,16 +4844,16 @@ class MatchmakerOperations:
 	## [br][param properties]:
 ## [code]properties[/code] is an optional JSON object of strings and numbers.
 	## [br][param minimum]:
-## [code]min[/code] and [code]max[/code] limit the total number of players in the match, from 2 to
-	## 256. The default is 2.
+## [code]minimum[/code] and [code]maximum[/code] limit the total number of players in the match,
+	## from 2 to 256. The default is 2.
 	## [br][param maximum]:
 ## The default is 2.
 	## [br][param multiple]:
-## If [code]multiple[/code] is set, the player count, [code]min[/code] and [code]max[/code] must be
-	## multiples of it.
+## If [code]multiple[/code] is set, the player count, [code]minimum[/code] and [code]maximum[/code]
+	## must be multiples of it.
 	## [br][param patience]:
-## [code]patience[/code] is how long the ticket waits for [code]max[/code] players before it accepts
-	## fewer. Zero means 15 seconds. A number of milliseconds.
+## [code]patience[/code] is how long the ticket waits for [code]maximum[/code] players before it
+	## accepts fewer. Zero means 15 seconds. A number of milliseconds.
 	## [br][param wider]:
 ## [code]wider[/code] lists the queries that replace [code]query[/code] over time, ordered by
 	## [code]after[/code].
@@ -4894,22 +4895,22 @@ class MatchmakerOperations:
 	## [br][param properties]:
 ## [code]properties[/code] is an optional JSON object of strings and numbers.
 	## [br][param minimum]:
-## [code]min[/code] and [code]max[/code] limit the total number of players in the match, from 2 to
-	## 256. The default is 2.
+## [code]minimum[/code] and [code]maximum[/code] limit the total number of players in the match,
+	## from 2 to 256. The default is 2.
 	## [br][param maximum]:
 ## The default is 2.
 	## [br][param multiple]:
-## If [code]multiple[/code] is set, the player count, [code]min[/code] and [code]max[/code] must be
-	## multiples of it.
+## If [code]multiple[/code] is set, the player count, [code]minimum[/code] and [code]maximum[/code]
+	## must be multiples of it.
 	## [br][param patience]:
-## [code]patience[/code] is how long the ticket waits for [code]max[/code] players before it accepts
-	## fewer. Zero means 15 seconds. A number of milliseconds.
+## [code]patience[/code] is how long the ticket waits for [code]maximum[/code] players before it
+	## accepts fewer. Zero means 15 seconds. A number of milliseconds.
 	## [br][param wider]:
 ## [code]wider[/code] lists the queries that replace [code]query[/code] over time, ordered by
 	## [code]after[/code].
 	## [br][param never_alone]:
-## [code]never_alone[/code] prevents a party that has [code]max[/code] members from being matched on
-	## its own. Its ticket keeps waiting instead, as in Nakama.
+## [code]never_alone[/code] prevents a party that has [code]maximum[/code] members from being
+	## matched on its own. Its ticket keeps waiting instead, as in Nakama.
 	func add_party(
 		id: String,
 		party: String,

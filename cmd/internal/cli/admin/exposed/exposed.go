@@ -87,7 +87,7 @@ func newCommand(r *route.Route, feature, verb string) *cobra.Command {
 	comments := operations.Comments()
 	cmd := &cobra.Command{Use: verb, Short: r.Doc, Long: cmp.Or(comments[r.Name], r.Doc),
 		Example: "  throng admin " + feature + " " + verb}
-	for i, m := range r.Operation.Request.Fields() {
+	for i, m := range r.Operation.Request.Members {
 		what := strings.NewReplacer("string", "text", "object", "JSON", "array", "JSON").
 			Replace(m.Schema["type"].(string))
 		fallback := m.Name
@@ -114,7 +114,7 @@ func newCommand(r *route.Route, feature, verb string) *cobra.Command {
 // send calls a route with the request that the command's flags describe.
 func send(cmd *cobra.Command, t *adminclient.Client, r *route.Route) (json.RawMessage, error) {
 	tree, query := map[string]any{}, url.Values{}
-	for _, m := range r.Operation.Request.Fields() {
+	for _, m := range r.Operation.Request.Members {
 		flag := cmd.Flags().Lookup(dashed(m.Name))
 		if !flag.Changed {
 			continue
@@ -149,10 +149,10 @@ func printReply(w io.Writer, f *jsonform.Form, reply json.RawMessage) {
 	comments := operations.Comments()
 	var values map[string]json.RawMessage
 	_ = json.Unmarshal(reply, &values) // a member that is missing is printed as "-"
-	if len(f.Fields()) == 0 {
+	if len(f.Members) == 0 {
 		fmt.Fprintln(w, "done")
 	}
-	for _, m := range f.Fields() {
+	for _, m := range f.Members {
 		if m.Items == nil || m.Items.Members == nil {
 			fmt.Fprintf(w, "%s\t%s\n", m.Name, cell(comments[m.Field], values[m.Name]))
 			continue
@@ -169,7 +169,7 @@ func printReply(w io.Writer, f *jsonform.Form, reply json.RawMessage) {
 
 func printRow(w io.Writer, f *jsonform.Form, cellOf func(name, field string) string) {
 	var cells []string
-	for _, m := range f.Fields() {
+	for _, m := range f.Members {
 		cells = append(cells, cellOf(m.Name, m.Field))
 	}
 	fmt.Fprintln(w, strings.Join(cells, "\t"))

@@ -12,7 +12,7 @@ export function NodeMap({ cluster }: { cluster: Cluster }) {
   const { nodes = [], shards = [], meta } = cluster;
   const cells = (shard: ClusterShard, color?: string) =>
     nodes.map((node) => (
-      <td key={node.node} data-down={!node.answers}>
+      <td key={node.node} data-down={!node.reachable}>
         <Replica shard={shard} node={node.node} color={color} />
       </td>
     ));
@@ -60,16 +60,16 @@ const Name = ({ children }: { children: string }) => (
 );
 
 function NodeHeading({ node, cluster }: { node: ClusterNode; cluster: Cluster }) {
-  const load = node.drains
+  const load = node.draining
     ? `${plural(node.replicas, "replica")} left`
-    : node.answers && plural(node.sessions, "connection");
+    : node.reachable && plural(node.sessions, "connection");
   return (
-    <th scope="col" data-down={!node.answers}>
+    <th scope="col" data-down={!node.reachable}>
       <Group gap={8} wrap="nowrap">
         <Server size={15} />
         <Name>{`Node ${node.node}`}</Name>
         <NodeState node={node} />
-        <Box ml="auto">{!cluster.alone && <NodeActions node={node} cluster={cluster} />}</Box>
+        <Box ml="auto">{!cluster.single_node && <NodeActions node={node} cluster={cluster} />}</Box>
       </Group>
       {[node.zone || node.client_addr, load].filter(Boolean).join(" · ")}
     </th>
@@ -97,7 +97,7 @@ function ShardHeading({ shard }: { shard: ClusterShard }) {
 function roleOf(replica: ClusterReplica, leader: number) {
   if (replica.node === leader) return "Leader";
   if (!replica.voter && replica.wanted) return "Copying";
-  if (!replica.answers) return "Offline";
+  if (!replica.reachable) return "Offline";
   if (!replica.voter) return "Non-voting";
   return replica.wanted ? "Follower" : "Leaving";
 }

@@ -34,10 +34,10 @@ function Backups() {
   return (
     <Page title="Backups" description="Copies of the game's data, made while the server keeps running.">
       <Loaded query={cluster}>
-        {({ database_answers }) => (
+        {({ database_reachable }) => (
           <>
-            <BackupFile hasDatabase={database_answers !== undefined} />
-            {database_answers !== undefined ? (
+            <BackupFile hasDatabase={database_reachable !== undefined} />
+            {database_reachable !== undefined ? (
               <Checkpoints />
             ) : (
               <Panel title="Checkpoints">

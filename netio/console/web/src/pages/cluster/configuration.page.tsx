@@ -84,7 +84,7 @@ function Configuration() {
           ]}
         />
         {nodes.length > 1 && (
-          <SelectFilter param="node" label="Node" fallback={String(cluster?.asked)} options={nodes} />
+          <SelectFilter param="node" label="Node" fallback={String(cluster?.responding_node)} options={nodes} />
         )}
       </Group>
       <Loaded query={config}>{({ settings }) => <Sections settings={settings.filter(matches)} />}</Loaded>

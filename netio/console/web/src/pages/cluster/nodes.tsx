@@ -50,7 +50,7 @@ export function NodeActions({ node: { node, drains, state }, cluster }: { node: 
 }
 
 export function TransferLeader({ shard }: { shard: ClusterShard }) {
-  const followers = shard.replicas.filter((r) => r.voter && r.answers && r.node !== shard.leader);
+  const followers = shard.replicas.filter((r) => r.voter && r.reachable && r.node !== shard.leader);
   return (
     <Action
       label="Change leader"

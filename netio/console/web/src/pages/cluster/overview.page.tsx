@@ -101,7 +101,7 @@ function Figures({ now, cluster }: { now?: TrafficPoint; cluster?: Cluster }) {
       />
       <Stat
         label="Nodes up"
-        value={cluster && `${nodes.filter((n) => n.answers).length} of ${nodes.length}`}
+        value={cluster && `${nodes.filter((n) => n.reachable).length} of ${nodes.length}`}
         hint={cluster && `${cluster.counts.shards_led} of ${plural(cluster.counts.shards, "shard")} serving`}
       />
     </SimpleGrid>
@@ -146,7 +146,7 @@ function Nodes({ cluster }: { cluster: Cluster }) {
         { title: "Version", value: (n) => n.version },
         { title: "Connections", value: (n) => n.sessions, numeric: true },
         { title: "Replicas", value: (n) => n.replicas, numeric: true },
-        { title: "Shards led", value: (n) => n.leads, numeric: true },
+        { title: "Shards led", value: (n) => n.shards_led, numeric: true },
       ]}
     />
   );

@@ -20,9 +20,9 @@ export function Health({ cluster }: { cluster: Cluster }) {
 export function NodeState({ node }: { node: ClusterNode }) {
   if (node.state === "dead") return <Badge color="red">Dead</Badge>;
   if (node.state === "left") return <Badge color="gray">Stopped</Badge>;
-  if (!node.answers) return <Badge color="red">Unreachable</Badge>;
+  if (!node.reachable) return <Badge color="red">Unreachable</Badge>;
   if (node.state === "joining") return <Badge>Joining</Badge>;
-  if (node.drains) return <Badge color="orange">{node.replicas > 0 ? "Draining" : "Drained"}</Badge>;
+  if (node.draining) return <Badge color="orange">{node.replicas > 0 ? "Draining" : "Drained"}</Badge>;
   return <Badge color="teal">Live</Badge>;
 }
 
@@ -43,7 +43,7 @@ export function Problems({ cluster }: { cluster: Cluster }) {
           <Text span inherit fw={600}>
             {sentence(problem.text)}
           </Text>{" "}
-          {sentence(problem.do)}
+          {sentence(problem.remedy)}
         </Text>
       ))}
     </Alert>
