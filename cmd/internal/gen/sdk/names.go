@@ -40,7 +40,9 @@ func (m *model) resolveNames() {
 
 // markNames marks the names in a description, which may be those of any struct in the scope.
 func (m *model) markNames(where, text string, scope []*structure) string {
-	exists := func(name string) bool { return m.operationNames[name] || m.kindOf(name, scope) != "" }
+	exists := func(name string) bool {
+		return m.operationNames[name] || m.kindOf(name, scope) != ""
+	}
 	m.err = errors.Join(m.err, generated.CheckNames(where, text, exists))
 	return generated.ReplaceNames(text, func(name string) string {
 		if m.operationNames[name] {
@@ -54,8 +56,8 @@ func (m *model) markNames(where, text string, scope []*structure) string {
 	})
 }
 
-// kindOf looks a name up in some structs, and then in the structs inside them. It returns "" if none
-// has the name.
+// kindOf looks a name up in some structs, and then in the structs inside them. It returns "" if
+// none has the name.
 func (m *model) kindOf(name string, structs []*structure) string {
 	var inner []*structure
 	for _, s := range structs {

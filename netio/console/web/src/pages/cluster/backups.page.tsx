@@ -108,13 +108,13 @@ function BackupFile({ hasDatabase }: { hasDatabase: boolean }) {
   );
 }
 
-function facts({ number, made, age, bytes, interval, running }: Checkpoint) {
+function facts({ number, created, age, bytes, interval, running }: Checkpoint) {
   return {
     Latest: `${number ? `Checkpoint ${number}` : "None yet"}${running ? " (the next one is being written)" : ""}`,
     ...(number > 0 && {
       Taken: (
         <>
-          <Time value={made} /> ({formatDuration(Math.round(age))} ago)
+          <Time value={created} /> ({formatDuration(Math.round(age))} ago)
         </>
       ),
       Size: formatBytes(bytes),

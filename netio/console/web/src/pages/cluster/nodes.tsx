@@ -1,11 +1,11 @@
 import { api, type Cluster, type ClusterNode, type ClusterShard } from "../../api.gen";
 import { Action, ActionMenu, DataTable, field, formatBytes } from "../../ui";
 
-export function NodeActions({ node: { node, drains, state }, cluster }: { node: ClusterNode; cluster: Cluster }) {
+export function NodeActions({ node: { node, draining, state }, cluster }: { node: ClusterNode; cluster: Cluster }) {
   const sizeOf = (shard: number) => formatBytes(cluster.shards?.find((s) => s.shard === shard)?.bytes ?? 0);
   return (
     <ActionMenu label={`Actions for node ${node}`}>
-      {drains ? (
+      {draining ? (
         <Action
           label="Undo drain"
           right={api.nodeDrain.scope}

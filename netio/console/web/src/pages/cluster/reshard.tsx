@@ -30,7 +30,7 @@ function PlanTable({ plan }: { plan: Plan }) {
             render: (s) => (
               <>
                 Shard {s.shard} {s.new && <Badge>New</Badge>}
-                {s.ends && <Badge color="red">Removed</Badge>}
+                {s.removed && <Badge color="red">Removed</Badge>}
               </>
             ),
           },
