@@ -3,6 +3,7 @@ package servertest_test
 import (
 	"context"
 	"database/sql"
+	"math/rand/v2"
 	"testing"
 	"time"
 
@@ -17,7 +18,7 @@ import (
 	"github.com/thronggrid/throng/netio/client"
 )
 
-// This file uses everything that release 785f81a77 offers to Go modules beyond nakama-common. Only add to it.
+// This file uses everything that release 0.7.0 offers to Go modules beyond nakama-common.
 
 type (
 	initModule = func(context.Context, runtime.Logger, *sql.DB, runtime.NakamaModule, runtime.Initializer) error
@@ -51,6 +52,29 @@ type (
 	lockDispatcher interface{ MatchLock(bool) error }
 	seater         interface {
 		MatchPlay(context.Context, string, []string, string, map[string]any) (string, error)
+	}
+	codeSeater interface {
+		MatchPlayExisting(context.Context, string, []string, string) (string, error)
+		MatchPlayNewCode(context.Context, string, []string, map[string]any) (string, string, error)
+	}
+
+	state struct{}
+	match = golang.Match[state]
+
+	matchMethods interface {
+		Players() []*golang.Player
+		Player(id string) *golang.Player
+		Code() string
+		Elapsed() time.Duration
+		Send(name string, data any)
+		SendTo(name string, data any, to ...*golang.Player)
+		Answer(result any)
+		After(delay time.Duration, timer string, data any)
+		Cancel(timer string)
+		Lock(locked bool)
+		Kick(*golang.Player)
+		SetLabel(label any)
+		End(result any)
 	}
 
 	initializer interface {
@@ -112,15 +136,64 @@ var (
 	_ lockDispatcher        = golang.LockDispatcher(nil)
 	_ golang.Seater         = seater(nil)
 	_ seater                = golang.Seater(nil)
+	_ golang.CodeSeater     = codeSeater(nil)
+	_ codeSeater            = golang.CodeSeater(nil)
 
 	_ func(runtime.MatchData) (golang.Message, error)                       = golang.ReadMessage
 	_ func(runtime.MatchDispatcher, string, any, ...runtime.Presence) error = golang.SendMessage
+	_ func(runtime.MatchDispatcher, []runtime.Presence, string, any) error  = golang.SendMessageTo
 	_ func(runtime.MatchDispatcher, runtime.Presence, string, error) error  = golang.RejectMessage
 
 	_                                 = golang.Message{Name: "", Error: ""}
 	_ func(golang.Message, any) error = golang.Message.Decode
 	_ func(golang.Message) []byte     = golang.Message.JSON
+
+	_ func(runtime.Initializer, string, golang.Definition[state]) error = golang.Serve[state]
+	_ func(runtime.Initializer, string, golang.Definition[state]) error = golang.DefineMatch[state]
+	_ matchMethods                                                      = new(match)
 )
+
+// The aliases must name exactly these types.
+var (
+	_ *golang.Context = new(context.Context)
+	_ *golang.Logger  = new(runtime.Logger)
+	_ *golang.Nakama  = new(runtime.NakamaModule)
+)
+
+var _ = golang.Player{ID: "", Name: "", Away: false}
+
+var _ = match{
+	ID:      "",
+	State:   new(state),
+	Context: context.Context(nil),
+	Log:     runtime.Logger(nil),
+	DB:      new(sql.DB),
+	Nakama:  runtime.NakamaModule(nil),
+	Rand:    new(rand.Rand),
+}
+
+var _ = golang.Definition[state]{
+	State:         func(map[string]any) *state { return nil },
+	Restore:       func(*match) {},
+	Accept:        func(*match, *golang.Player, map[string]string) error { return nil },
+	Join:          func(*match, *golang.Player, map[string]string) error { return nil },
+	Leave:         func(*match, *golang.Player) {},
+	Away:          func(*match, *golang.Player) {},
+	Back:          func(*match, *golang.Player) {},
+	Ended:         func(*match, string) error { return nil },
+	Messages:      map[string]func(*match, *golang.Player, golang.Message) error{},
+	Timers:        map[string]func(*match, golang.Message){},
+	Tick:          func(*match, float64) {},
+	Signal:        func(*match, string) string { return "" },
+	Share:         func(*state) map[string]any { return nil },
+	ShareWith:     func(*state, *golang.Player) map[string]any { return nil },
+	MaxPlayers:    int(0),
+	TickRate:      int(0),
+	ShareRate:     int(0),
+	ShareDecimals: new(int),
+	Durable:       false,
+	Checkpoint:    time.Second,
+}
 
 // Modules reach Throng's own methods by type assertions, so a changed signature would not stop them from compiling.
 func TestReleasedExtensions(t *testing.T) {
@@ -139,6 +212,9 @@ func TestReleasedExtensions(t *testing.T) {
 	}
 	if _, ok := s.Nakama.(seater); !ok {
 		t.Error("nk has lost MatchPlay")
+	}
+	if _, ok := s.Nakama.(codeSeater); !ok {
+		t.Error("nk has lost MatchPlayExisting or MatchPlayNewCode")
 	}
 	if _, ok := s.Nakama.(striper); !ok {
 		t.Error("nk has lost LeaderboardCreateStriped or TournamentCreateStriped")

@@ -36,7 +36,6 @@ var long = map[string]string{
 	"grid/notification/codec_gen.go":         "generated: all codecs of the package",
 	"grid/authoritative/codec_gen.go append": "generated: a saved match has many lists",
 	"grid/authoritative/codec_gen.go decode": "generated: a saved match has many lists",
-	"netio/client/released_test.go":          "generated: one line for each name in the released SDKs",
 }
 
 func checkFileSize(t *tree) []finding {

@@ -22,7 +22,7 @@ var gate = []suite{{
 		cmd/internal/cli/... cmd/internal/config cmd/internal/importer/spool cmd/internal/lint
 		cmd/internal/logging cmd/internal/network cmd/internal/node cmd/internal/secret
 		cmd/internal/spelling cmd/internal/suite/... cmd/internal/e2e/develop cmd/internal/e2e/page
-		cmd/internal/e2e/play cmd/internal/e2e/storage cmd/internal/gen/released
+		cmd/internal/e2e/play cmd/internal/e2e/storage cmd/internal/goapi
 		cmd/internal/languages`)}},
 }, {
 	name:  "postgres",
