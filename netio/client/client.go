@@ -49,7 +49,7 @@ type Client struct {
 
 		session grid.SessionID
 		resume  wire.ResumeToken
-		trace   uint64 // the connection's trace id, or 0
+		trace   uint64 // the connection's trace id
 		// time of the server's last rollback, from the latest handshake
 		setBackAt  int64
 		streams    map[string]*Stream    // joined and joining streams, by key
@@ -146,14 +146,11 @@ func (c *Client) Session() grid.SessionID {
 }
 
 // Trace returns the hexadecimal trace id that identifies the current connection in the server's
-// log, or "" if the server sent none. A request's trace id (fault.Error.Trace) starts with the id
-// of the connection that carried the reply.
+// log. A request's trace id (fault.Error.Trace) starts with the id of the connection that carried
+// the reply.
 func (c *Client) Trace() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.mu.trace == 0 {
-		return ""
-	}
 	return wire.TraceText(c.mu.trace)
 }
 
@@ -379,9 +376,7 @@ func (c *Client) refused(w *window, k *call, f wire.Frame, now time.Time) {
 		e.Unknown = k.mayChange()
 	}
 	e.Message = methods.Replace(e.Message)
-	if c.mu.trace != 0 {
-		e.Trace = wire.RequestTrace(c.mu.trace, f.ID)
-	}
+	e.Trace = wire.RequestTrace(c.mu.trace, f.ID)
 	k.inFlight = false
 	again := e.Retry
 	switch {

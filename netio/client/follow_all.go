@@ -16,8 +16,7 @@ import (
 // them, and a client can have 1,000. The server forgets these follows when the connection ends, so
 // the client repeats them after each reconnect. A call that fails adds no follows.
 //
-// FollowAll calls Follow for each user instead if the cluster is below feature level 3, or if a
-// script has a hook on following or unfollowing.
+// FollowAll calls Follow for each user instead if a script has a hook on following or unfollowing.
 func (c *Client) FollowAll(ctx context.Context, users []grid.ID) ([]*Stream, error) {
 	all, err := c.followUnlogged(ctx, users)
 	if fault.CodeOf(err) != fault.Unimplemented {
@@ -94,7 +93,7 @@ func (s *Stream) onFollowReply(err error) {
 	case s.err != nil || !s.unlogged:
 	case err == nil:
 		s.on = true
-	case s.on && fault.CodeOf(err) == fault.Unimplemented: // the server no longer supports it
+	case s.on && fault.CodeOf(err) == fault.Unimplemented: // the game has added a hook
 		s.unlogged = false
 		s.joinLater()
 	default:

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	gridcall "github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/grid/session"
@@ -27,11 +28,10 @@ func (n *node) awaitFollows(t *testing.T, want int) {
 	}
 }
 
-// TestFollowAllAfterReconnect checks that status changes still arrive after a reconnect, even if the server no longer
-// supports presence.follow.
+// TestFollowAllAfterReconnect checks that status changes still arrive after a reconnect, even if a new hook rules out
+// presence.follow.
 func TestFollowAllAfterReconnect(t *testing.T) {
 	n, ctx := startNode(t, "127.0.0.1:0"), within(t)
-	n.shards.level.Store(3)
 	ann, line := onLine(t, n, "player-ann")
 	bob := connect(t, n.addr, Custom("player-bob"))
 	own := must[*Stream](t)(bob.TrackStatus(ctx, "idle"))
@@ -59,16 +59,19 @@ func TestFollowAllAfterReconnect(t *testing.T) {
 	line.cut(false)
 	changes("resumed")
 	n.awaitFollows(t, 110)
-	n.shards.level.Store(2)
+	hook := func(*grid.Caller, []byte) *gridcall.Hook { return new(gridcall.Hook) }
+	hooks := map[grid.Kind]func(*grid.Caller, []byte) *gridcall.Hook{session.KindTrack: hook}
+	if err := n.calls.SetHooks(gridcall.Hooks{Ops: hooks}); err != nil {
+		t.Fatal(err)
+	}
 	line.cut(false)
-	changes("older server")
+	changes("hooked")
 	must[[]*Stream](t)(ann.FollowAll(ctx, manyUsers(1)))
 	n.awaitFollows(t, 0)
 }
 
 func TestFailedFollowAllAddsNoFollows(t *testing.T) {
 	n, ctx := startNode(t, "127.0.0.1:0"), within(t)
-	n.shards.level.Store(3)
 	ann := connect(t, n.addr, Custom("player-ann"))
 	must[[]*Stream](t)(ann.FollowAll(ctx, []grid.ID{{1}}))
 	for last, want := range map[grid.ID]fault.Code{

@@ -128,7 +128,7 @@ func (s *Stream) addCall(k *matchCall) error {
 		return fault.New(fault.FailedPrecondition, "%s", fault.Of(ended).Message)
 	case s.calls == nil:
 		return fault.New(fault.FailedPrecondition, "this match does not answer calls: "+
-			"it needs a handler from defineMatch, on a current server")
+			"it needs a handler from defineMatch")
 	case len(s.calls.waiting) >= named.CallsMax:
 		e := fault.New(fault.ResourceExhausted, "%d calls are waiting for the match",
 			named.CallsMax)

@@ -2,7 +2,6 @@ package client
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"crypto/rand"
 	"sync"
@@ -88,16 +87,17 @@ type memory struct {
 	// restores counts restores from backup. Each restore starts a new incarnation of the node.
 	restores uint64
 	applied  int
-	level    atomic.Uint64 // the feature level, if a test sets one
 	queue    chan func()
 	tokens   *credential.Tokens
 	pushes   atomic.Pointer[func(*grid.Effects)]
 	records  record.Store
 }
 
+const openLevel = uint64(len(grid.FeatureLevels))
+
 func (m *memory) services() grid.Services {
 	return grid.Services{Records: m.records, Clock: clock.Real(), Gateways: gateways{m},
-		FeatureLevel: func() uint64 { return cmp.Or(m.level.Load(), 3) }}
+		FeatureLevel: func() uint64 { return openLevel }}
 }
 
 // gateways forwards pushes to the clients of the single test node.
@@ -218,7 +218,7 @@ func (m *memory) apply(refs []grid.Ref, commands []slot.Command) *grid.Outcomes 
 }
 
 func (m *memory) do(effects *grid.Effects, c *slot.Command, out []byte) []byte {
-	return m.slot(c.Slot).Apply(&grid.Turn{Effects: effects, FeatureLevel: max(2, m.level.Load())}, m.clock, c, out)
+	return m.slot(c.Slot).Apply(&grid.Turn{Effects: effects, FeatureLevel: openLevel}, m.clock, c, out)
 }
 
 // deliver immediately applies the messages that a slot has queued for other slots.

@@ -19,8 +19,8 @@ const OnlineMax = 1000
 // sees every user with a session. A player sees only users who are visible on their own status
 // stream (see TrackStatus). A disconnected user stays online until the session ends.
 //
-// Online normally sends one request per 100 users. With an older server, or at a level other than
-// grid.Leader, it sends one request per user. Each request counts towards a player's rate limits.
+// Online normally sends one request per 100 users. At a level other than grid.Leader, it sends one
+// request per user. Each request counts towards a player's rate limits.
 func (c *Client) Online(
 	ctx context.Context, users []grid.ID, o ...ReadOption,
 ) (online []grid.ID, err error) {
@@ -33,11 +33,9 @@ func (c *Client) Online(
 			"grid.UserID(\"custom\", id) for a player who logged in with Custom(id)", i)
 	}
 	var read call
-	if read.ask(o); read.level == grid.Leader {
-		online, err = c.onlineOf(ctx, users)
-		if fault.CodeOf(err) != fault.Unimplemented {
-			return online, err
-		}
+	read.ask(o)
+	if read.level == grid.Leader {
+		return c.onlineOf(ctx, users)
 	}
 	return c.onlineEach(ctx, users, o)
 }

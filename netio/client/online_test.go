@@ -15,12 +15,7 @@ import (
 // For a player, Online reports only users who publish a status. For a backend, it reports every user with a session.
 func TestOnline(t *testing.T) {
 	for name, start := range map[string]func(*netio.Options){
-		"this server": func(*netio.Options) {},
-		"an older server": func(o *netio.Options) {
-			o.Ops = slices.DeleteFunc(slices.Clone(o.Ops), func(op grid.Op) bool {
-				return op.Kind == session.KindOnline
-			})
-		},
+		"long frames":  func(*netio.Options) {},
 		"short frames": func(o *netio.Options) { o.FrameBytesMax = wire.HelloBytesMax },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -29,12 +24,12 @@ func TestOnline(t *testing.T) {
 			o := netio.Options{Addr: "127.0.0.1:0", Loops: 1, Shards: m, Calls: calls, Ops: calls.Ops(),
 				ServerKey: testKey, ConnectionsMax: 10, Limits: &netio.Limits{}}
 			start(&o)
-			testOnline(t, serveOptions(t, m, o), name != "an older server")
+			testOnline(t, serveOptions(t, m, o))
 		})
 	}
 }
 
-func testOnline(t *testing.T, n *node, many bool) {
+func testOnline(t *testing.T, n *node) {
 	ann, bob := connect(t, n.addr, Custom("player-ann")), connect(t, n.addr, Custom("player-bob"))
 	ctx := within(t)
 	must[*Stream](t)(ann.TrackStatus(ctx, "in a match"))
@@ -70,9 +65,9 @@ func testOnline(t *testing.T, n *node, many bool) {
 	if got, err := bob.Online(ctx, users); err != nil || len(got) != 0 {
 		t.Errorf("after she has left: %v, %v", got, err)
 	}
-	if got := slices.ContainsFunc(n.calls.Telemetry.Totals().Replies, func(r telemetry.ReplyCount) bool {
+	if !slices.ContainsFunc(n.calls.Telemetry.Totals().Replies, func(r telemetry.ReplyCount) bool {
 		return r.Name == session.Online.Name && r.Code == fault.OK && r.Count > 0
-	}); got != many {
-		t.Errorf("asked for many at a time: %v", got)
+	}) {
+		t.Error("no request asked for many users at a time")
 	}
 }

@@ -240,7 +240,7 @@ func TestRefusedRetry(t *testing.T) {
 		"permission":    {promote, fault.Error{Code: fault.PermissionDenied}, true},
 		"hook":          {promote, *grid.ErrRefused, true},
 		"limit":         {promote, fault.Error{Code: fault.ResourceExhausted}, true},
-		"older node":    {promote, fault.Error{Code: fault.Unimplemented}, true},
+		"unimplemented": {promote, fault.Error{Code: fault.Unimplemented}, true},
 		"several steps": {accept, fault.Error{Code: fault.NotFound}, true},
 		"no request id": {leave, fault.Error{Code: fault.NotFound}, true},
 		"read":          {read, fault.Error{Code: fault.PermissionDenied}, false},

@@ -50,12 +50,7 @@ func (c *Client) SeatPlayers(ctx context.Context, r authoritative.PlayRequest) (
 func (c *Client) ReserveSeats(
 	ctx context.Context, r authoritative.PlayRequest,
 ) (authoritative.PlayReply, error) {
-	reply, err := do(ctx, c, &authoritative.Play, &r)
-	if err == nil && (r.Existing || r.NewCode) && reply.Code == "" {
-		err = fault.New(fault.Unimplemented,
-			"the server is too old for Existing and NewCode: upgrade it")
-	}
-	return reply, err
+	return do(ctx, c, &authoritative.Play, &r)
 }
 
 // Code returns the code with which others join, in upper case, if Play has found the match by one.

@@ -9,7 +9,7 @@ import (
 // also makes each joined chat room check its own messages. The caller holds mu.
 func (c *Client) checkRollback(w *wire.Welcome) (setBack bool) {
 	setBack = c.mu.stats.Connects > 1 && w.SetBackAt != 0 && w.SetBackAt != c.mu.setBackAt
-	if w.SetBackAt != 0 { // older nodes do not send this field
+	if w.SetBackAt != 0 { // another node may not know of the rollback
 		c.mu.setBackAt = w.SetBackAt
 	}
 	for _, s := range c.mu.streams {

@@ -46,8 +46,6 @@ namespace Throng
                 var seat = await Match.PlayAsync(name, code, json, party: party, cancel: cancel,
                     existing: creation == Creation.Never ? true : null,
                     newCode: creation == Creation.NewCode ? true : null);
-                if (creation != Creation.IfNeeded && string.IsNullOrEmpty(seat.Code))
-                    throw new ThrongException(ErrorCode.Unimplemented, "the server is too old for this: upgrade it");
                 try
                 {
                     var match = await TakeSeat(seat.Id, options, cancel);

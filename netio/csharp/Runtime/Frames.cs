@@ -84,13 +84,13 @@ namespace Throng
 
         public Welcome(Reader r)
         {
-            var n = r.Array(9);
+            var n = r.Array(11);
             r.Skip(1); // the version
             (User, RequestsMax, FrameBytesMax) = (r.Id(), Math.Max(r.Number(), 1), r.Number());
             r.Skip(1); // the server's name
             (Session, Resume, Resumed, Streams) = (r.Session(), r.Bytes(), r.Bool(), r.List(static r => r.Stream()));
-            if (n > 9) r.Skip(1); // tokens, for a kind of login that this SDK does not use
-            (Trace, SetBackAt) = (n > 10 ? r.Session() : 0, n > 11 ? r.Number() : 0);
+            r.Skip(1); // tokens, for a kind of login that this SDK does not use
+            (Trace, SetBackAt) = (r.Session(), n > 11 ? r.Number() : 0);
         }
     }
 }

@@ -223,7 +223,7 @@ namespace Throng
         private static ThrongException Refusal(SessionRefused r) => new((ErrorCode)r.Code, r.Message)
         { Reason = r.Reason == "" ? null : r.Reason, Result = r.Result == "" ? null : r.Result };
 
-        /// <summary>Returns null if the session was not removed, or the server is too old to know.</summary>
+        /// <summary>Returns null if the session was not removed.</summary>
         private async Task<ThrongException?> ReadEnding()
         {
             try { return Refusal(await Client.Own.Presence.EndingAsync(Stream, _joinedIn, Stop)); }

@@ -55,7 +55,7 @@ namespace Throng
 
         public void Joined(AuthoritativeJoinReply reply)
         {
-            _offered |= reply.Calls; // during an upgrade, an older gateway omits it
+            _offered = reply.Calls;
             _shares = reply.Shares;
         }
 
@@ -64,7 +64,7 @@ namespace Throng
             if (cancel.IsCancellationRequested) throw new RequestCanceledException(false, cancel);
             if (!_offered)
                 throw new ThrongException(ErrorCode.FailedPrecondition,
-                    "this match does not answer calls: it needs a handler from defineMatch, on a current server");
+                    "this match does not answer calls: it needs a handler from defineMatch");
             if (_waiting.Count >= CallsMax)
                 throw new ThrongException(ErrorCode.ResourceExhausted, $"{CallsMax} calls are waiting for the match")
                 { RetryAfter = TimeSpan.FromSeconds(1) };

@@ -29,7 +29,7 @@ namespace Throng
         private readonly HashSet<Guid> _stale = new();
         private readonly Alarm _retry = new();
         private bool _running;
-        private bool _tracks; // the server has no presence.follow, so each status is entered as a hidden stream
+        private bool _tracks; // a hook of the game rules out presence.follow, so each status is a hidden stream
 
         public Statuses(Client client) => _client = client;
 

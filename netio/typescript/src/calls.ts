@@ -62,13 +62,13 @@ export class Calls {
   ) {}
 
   joined(reply: { calls: boolean; shares: boolean }): void {
-    this.offered ||= reply.calls; // during an upgrade, an older gateway omits it
+    this.offered = reply.calls;
     this.shares = reply.shares;
   }
 
   add(name: string, message: Uint8Array, signal?: AbortSignal): Promise<unknown> {
     if (!this.offered) {
-      const why = "this match does not answer calls: it needs a handler from defineMatch, on a current server";
+      const why = "this match does not answer calls: it needs a handler from defineMatch";
       throw new ThrongError("FAILED_PRECONDITION", why);
     }
     if (this.waiting.length >= CALLS_MAX) {

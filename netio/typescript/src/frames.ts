@@ -79,13 +79,13 @@ export interface Welcome {
 }
 
 export function readWelcome(r: Reader): Welcome {
-  const n = r.array(9);
+  const n = r.array(11);
   r.skip(1); // the version
   const head = { userId: r.id(), requestsMax: Math.max(r.number(), 1), frameBytesMax: r.number() };
   r.skip(1); // the server's name
   const session = { sessionId: r.session(), resume: r.bytes(), resumed: r.bool(), streams: r.list(() => r.stream()) };
-  if (n > 9) r.skip(1); // tokens, for a kind of login that this SDK does not use
-  return { ...head, ...session, trace: n > 10 ? toHex(r.bytes()) : "", setBackAt: n > 11 ? r.number() : 0 };
+  r.skip(1); // tokens, for a kind of login that this SDK does not use
+  return { ...head, ...session, trace: toHex(r.bytes()), setBackAt: n > 11 ? r.number() : 0 };
 }
 
 export function readError(r: Reader, trace = ""): ThrongError {

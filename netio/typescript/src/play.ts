@@ -1,4 +1,4 @@
-import { ThrongError, toError } from "./errors.ts";
+import { toError } from "./errors.ts";
 import { Match, type PlayOptions } from "./match.ts";
 import type { Session } from "./session.ts";
 import { checkNames } from "./values.ts";
@@ -13,8 +13,6 @@ export async function play(session: Session, module: string, given: PlayOptions 
   const request = { module, code, params: options, party, existing: create === false || undefined, newCode };
   for (let tries = 1; ; tries++) {
     const seat = await session.api.match.play(request, { signal: given.signal });
-    if ((request.existing || newCode) && !seat.code)
-      throw new ThrongError("UNIMPLEMENTED", "the server is too old for create and newCode: upgrade it");
     const joined = session.streams.get(`match:${seat.id}`) as Match | undefined;
     const match = joined ?? new Match(session, `match:${seat.id}`, { ...rest, metadata: options } as object);
     match.code = seat.code;

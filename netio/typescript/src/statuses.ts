@@ -31,7 +31,7 @@ export class Statuses {
   private readonly stale = new Set<string>();
   private readonly retry = new Alarm();
   private running = false;
-  private tracks = false; // the server has no presence.follow, so each status is entered as a hidden stream
+  private tracks = false; // a hook of the game rules out presence.follow, so each status is a hidden stream
 
   constructor(private readonly session: Session) {}
 

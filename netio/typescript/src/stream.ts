@@ -230,7 +230,7 @@ export class Stream<E extends StreamEvents & Record<keyof E, unknown[]> = Stream
   private readEnding(session?: string): Promise<ThrongError | undefined> {
     return this.session.internal.presence.ending({ stream: this.stream, session }, this.own).then(refusal, (error) => {
       if (this.closed || transient(toError(error))) throw error;
-      return undefined; // there is none, or the server is too old to know
+      return undefined; // there is none
     });
   }
 

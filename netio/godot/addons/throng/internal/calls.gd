@@ -52,14 +52,14 @@ func _init(send: Callable) -> void:
 
 func joined(requests: Requests, reply: ThrongApi.AuthoritativeJoinReply) -> void:
 	_requests = requests
-	_offered = _offered or reply.calls # during an upgrade, an older gateway omits it
+	_offered = reply.calls
 	_shares = reply.shares
 
 
 func perform(name: String, message: PackedByteArray, cancel: ThrongCancel) -> ThrongValue:
 	if not _offered:
 		var why := "this match does not answer calls: it needs a handler from defineMatch"
-		return failure(ThrongError.new(ThrongError.Code.FAILED_PRECONDITION, why + ", on a current server"))
+		return failure(ThrongError.new(ThrongError.Code.FAILED_PRECONDITION, why))
 	if _waiting.size() >= CALLS_MAX:
 		var text := "%d calls are waiting for the match" % CALLS_MAX
 		var refusal := ThrongError.new(ThrongError.Code.RESOURCE_EXHAUSTED, text)

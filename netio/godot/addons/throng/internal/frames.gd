@@ -74,7 +74,7 @@ class Welcome:
 	var set_back_at := 0
 
 	func read(r: Reader) -> void:
-		var n := r.array(9)
+		var n := r.array(11)
 		r.skip(1) # the version
 		user = r.id()
 		requests_max = maxi(r.number(), 1)
@@ -85,9 +85,8 @@ class Welcome:
 		resumed = r.boolean()
 		for _i in r.array():
 			streams.append(r.stream())
-		if n > 10:
-			r.skip(1) # tokens, for a kind of login that the addon does not use
-			trace = r.bytes().hex_encode()
+		r.skip(1) # tokens, for a kind of login that the addon does not use
+		trace = r.bytes().hex_encode()
 		if n > 11:
 			set_back_at = r.number()
 

@@ -84,7 +84,7 @@ func _receive_unlinked(session: String, message: PackedByteArray) -> void:
 	var token := Link.token_of(message)
 	if kind == Link.Kind.CLOSE:
 		return
-	if kind != Link.Kind.HELLO and kind != Link.Kind.HELLO_0:
+	if kind != Link.Kind.HELLO:
 		var cause := Link.Cause.RESTARTED if inherited.has(session) else Link.Cause.DISCONNECTED
 		_answer(session, Link.close(token, cause))
 	elif Link.version_of(message) != Link.VERSION:

@@ -14,10 +14,9 @@ extends RefCounted
 # The token tells this pair of peers from earlier ones with the same sessions. A batch with the
 # serial 0 only acknowledges. Any other one is acknowledged in turn, even if it is empty.
 #
-# Version 0 used the kinds 0 to 3. Its host answers every other kind with a close, whose version
-# is 0. So hello and close must keep their layout, for all versions to refuse each other.
+# Hello and close must keep their kinds and layout, so that different versions can refuse each other.
 
-enum Kind { HELLO_0 = 0, CLOSE = 3, HELLO, BATCH, BATCH_AFTER_GAP }
+enum Kind { CLOSE = 3, HELLO, BATCH, BATCH_AFTER_GAP }
 enum Cause { DISCONNECTED, REFUSED, VERSION, RESTARTED }
 # A PIECE is followed by the rest of its packet. WELCOME, ADD and REMOVE come only from the host.
 enum Type { UNRELIABLE, ORDERED, RELIABLE, PIECE, WELCOME, ADD, REMOVE }

@@ -79,9 +79,6 @@ static func play(api: ThrongApi.Operations, session: Session, r: Request) -> Thr
 		)
 		if seat.error:
 			return failure(seat.error)
-		if (r.existing or r.new_code) and not seat.code:
-			var text := "the server is too old for this: upgrade it"
-			return failure(ThrongError.new(ThrongError.Code.UNIMPLEMENTED, text))
 		game = session.streams.get("match:" + seat.id)
 		if game:
 			game.code = seat.code
