@@ -14,8 +14,10 @@ import (
 	"github.com/thronggrid/throng/bench/process/program"
 )
 
-func TestAbsences(t *testing.T) {
-	runScenarios(t, sdks, []scenario{
+func TestAbsences(t *testing.T) { testAbsences(t, sdks) }
+
+func testAbsences(t *testing.T, with []sdk) {
+	runScenarios(t, with, []scenario{
 		{"restart", sdks, restart},
 		{"restart without the session", sdks, restartWithoutSession},
 		{"repeated request", sdks, repeatedRequest},
@@ -67,7 +69,7 @@ func restart(t *testing.T, d *driver, s *server) {
 
 	p := d.logIn(t, l, s.addr)
 	p.gets(old.do("session"), "session")
-	if d.command != nil {
+	if d.isForGames() {
 		p.gets(match+" "+party, "restored")
 	}
 	p.do("join", "match", match, "")

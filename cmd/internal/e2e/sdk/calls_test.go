@@ -40,12 +40,14 @@ func (c callTable) awaitCount(n int) {
 	c.witness.until(fmt.Sprintf(`{"count":%d}`, n), "shared")
 }
 
-func TestCalls(t *testing.T) {
+func TestCalls(t *testing.T) { testCalls(t, sdks) }
+
+func testCalls(t *testing.T, with []sdk) {
 	dir := t.TempDir()
 	addr := program.Serve(t, dir, "--script-dir", "testdata/calls", "--script-timeout", "1m",
 		"--session-grace", "10m", "--log-level", "error")
 	s := &server{addr: addr, backend: program.DialBackend(t, addr, dir)}
-	each(t, sdks, func(t *testing.T, d *driver) {
+	each(t, with, func(t *testing.T, d *driver) {
 		for name, scenario := range map[string]func(callTable){
 			"answers": callAnswers, "rejections": callRejections, "order": callOrder, "too many": tooManyCalls,
 			"lost answer": lostAnswer, "overdue answer": overdueAnswer, "offline": offlineCall,
@@ -62,7 +64,7 @@ func TestCalls(t *testing.T) {
 			})
 		}
 		t.Run("no calls", func(t *testing.T) { testMatchesWithoutCalls(t, d, addr) })
-		if d.name != "go" { // its time limit is the context's
+		if d.isForGames() { // in Go, the time limit is the context's
 			t.Run("time limit", func(t *testing.T) { testCallTimesOut(t, d, addr) })
 		}
 	})

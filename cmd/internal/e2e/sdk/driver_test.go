@@ -47,8 +47,11 @@ const (
 type sdk struct {
 	name, scheme string
 	build        func() error
-	command      []string // nil for the Go SDK, whose driver runs in this process
+	command      []string // nil for the current Go SDK, whose driver runs in this process
 }
+
+// isForGames reports whether s is one of the SDKs for game engines and browsers, whose drivers have more commands.
+func (s sdk) isForGames() bool { return s.name != "go" }
 
 var (
 	buildTypeScript = sync.OnceValue(func() error { return run(typeScriptDir, "npm", "run", "--silent", "build") })

@@ -16,8 +16,10 @@ import (
 	"github.com/thronggrid/throng/netio/client"
 )
 
-func TestFailures(t *testing.T) {
-	runScenarios(t, sdks, []scenario{
+func TestFailures(t *testing.T) { testFailures(t, sdks) }
+
+func testFailures(t *testing.T, with []sdk) {
+	runScenarios(t, with, []scenario{
 		{"resumed session", sdks, resumedSession},
 		{"lost replies", sdks, lostReplies},
 		{"lost session", sdks, lostSession},

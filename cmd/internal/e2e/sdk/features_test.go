@@ -47,18 +47,17 @@ func runScenarios(t *testing.T, with []sdk, all []scenario) {
 	s.backend = program.DialBackend(t, s.addr, dir)
 	each(t, with, func(t *testing.T, d *driver) {
 		for _, c := range all {
-			if len(c.sdks) == len(sdks) || d.command != nil {
+			if len(c.sdks) == len(sdks) || d.isForGames() {
 				t.Run(c.name, func(t *testing.T) { c.run(t, d, s) })
 			}
 		}
 	})
 }
 
-func TestFeatures(t *testing.T) { runScenarios(t, sdks, releasedFeatures()) }
+func TestFeatures(t *testing.T) { testFeatures(t, sdks) }
 
-// releasedFeatures lists the scenarios that the SDKs of the last release pass too.
-func releasedFeatures() []scenario {
-	return []scenario{
+func testFeatures(t *testing.T, with []sdk) {
+	runScenarios(t, with, []scenario{
 		{"logins", sdks, logins},
 		{"logins over HTTP", gameSDKs, httpLogins},
 		{"storage and scores", sdks, storageAndScores},
@@ -75,7 +74,7 @@ func releasedFeatures() []scenario {
 		{"purchases", gameSDKs, purchases},
 		{"profiles", gameSDKs, profiles},
 		{"default fields", gameSDKs, defaultFields},
-	}
+	})
 }
 
 func signedJWT(t *testing.T, subject string, life time.Duration) string {

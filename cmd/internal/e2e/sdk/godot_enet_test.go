@@ -32,8 +32,7 @@ func peersProject(t *testing.T) string {
 		return godotDir
 	}
 	dir := program.Released(t, program.LastRelease, "netio/godot")
-	program.Must(t, run(godotDir, "cp", "-r", "test/peers", dir+"/test"),
-		run(dir, "rm", "test/peers/rules.gd", "test/peers/rooms.gd"), importProject(dir))
+	program.Must(t, run(godotDir, "cp", "-r", "test/peers", dir+"/test"), importProject(dir))
 	return dir
 }
 
@@ -128,31 +127,28 @@ func TestGodotTraffic(t *testing.T) {
 	}
 }
 
-// TestGodotVersionsRefuseEachOther has a player with the addon of 785f81a77 meet one with the current addon.
+// TestGodotVersionsRefuseEachOther has a player with the current addon meet one whose peers have a later protocol.
 func TestGodotVersionsRefuseEachOther(t *testing.T) {
 	t.Parallel()
-	const directLinks = 6 // the feature level of the last release whose guests sent to each other directly
+	godot.ready(t)
+	dir := t.TempDir()
+	program.Must(t, run(godotDir, "cp", "-r", "addons", "test", "project.godot", dir),
+		run(dir, "sed", "-i", "s/^const VERSION := .*/const VERSION := 255/", "addons/throng/internal/peer_link.gd"))
 	addr := program.Serve(t, t.TempDir(), "--log-level", "error")
-	released := godotIn(program.Released(t, directLinks, "netio/godot")).start(t)
-	current := godot.start(t)
-	refuse := func(host, guest *player, code, want string) {
+	current, later := godot.start(t), godotIn(dir).start(t)
+	refuse := func(host, guest *player, hostAge, guestAge string) {
 		name := unique()
 		host.do("join", "named", name, "")
 		host.gets("1", "peer")
 		guest.do("join", "named", name, "")
-		if got := guest.start("peer").fails(code, false); !strings.Contains(got.Message, want) {
+		got := guest.start("peer").fails("FAILED_PRECONDITION", false)
+		if want := "has " + hostAge + " Throng addon"; !strings.Contains(got.Message, want) {
 			t.Errorf("got %q, want %q", got.Message, want)
 		}
 		host.sees("peer connected")
+		host.sees("error the player with the session "+guest.do("session"),
+			" was refused, because its game has "+guestAge+" Throng addon")
 	}
-	refuse(released.connect(t, addr), current.connect(t, addr), "FAILED_PRECONDITION", "has an older Throng addon")
-	host, guest := current.connect(t, addr), released.connect(t, addr)
-	refuse(host, guest, "ABORTED", "the host has refused")
-	host.sees("error the player with the session "+guest.do("session"),
-		" was refused, because its game has an older Throng addon")
-
-	// Players who all have the old addon still play on the current server.
-	peers := connectPeers(released.connect(t, addr), released.connect(t, addr))
-	peers[1].world("blob", 5)
-	peers[0].sees("blob 2 5 true", " 4611686018427387905 🎮")
+	refuse(current.connect(t, addr), later.connect(t, addr), "an older", "a newer")
+	refuse(later.connect(t, addr), current.connect(t, addr), "a newer", "an older")
 }

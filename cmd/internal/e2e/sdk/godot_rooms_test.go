@@ -12,8 +12,12 @@ import (
 func TestGodotRooms(t *testing.T) {
 	t.Parallel()
 	godot.ready(t)
+	testGodotRooms(t, godotDir)
+}
+
+func testGodotRooms(t *testing.T, project string) {
 	addr := program.Serve(t, t.TempDir(), "--log-level", "error", "--session-grace", "10m")
-	if out := runPeers(t, godotDir, []string{addr}, func(string) {}, "rooms.gd"); out != "0 failed\n" {
+	if out := runPeers(t, project, []string{addr}, func(string) {}, "rooms.gd"); out != "0 failed\n" {
 		t.Error(out)
 	}
 }

@@ -11,7 +11,9 @@ import (
 	"github.com/thronggrid/throng/netio/social/socialtest"
 )
 
-func TestSocialLogins(t *testing.T) {
+func TestSocialLogins(t *testing.T) { testSocialLogins(t, gameSDKs) }
+
+func testSocialLogins(t *testing.T, with []sdk) {
 	const app = socialtest.App
 	providers, dir := socialtest.New(t), t.TempDir()
 	secret := writeFile(t, dir, "secret", socialtest.Secret)
@@ -40,7 +42,7 @@ func TestSocialLogins(t *testing.T) {
 			return fmt.Sprintln(p.PlayerID, p.BundleID, p.Timestamp, p.Salt, p.Signature, p.KeyURL, "")
 		},
 	}
-	each(t, gameSDKs, func(t *testing.T, d *driver) {
+	each(t, with, func(t *testing.T, d *driver) {
 		for provider, credential := range credentials {
 			t.Run(provider, func(t *testing.T) {
 				p, name := d.logIn(t, login{apiKey: "defaultkey"}, addr), unique()
@@ -69,9 +71,11 @@ func TestSocialLogins(t *testing.T) {
 }
 
 // A client that stays connected renews its tokens by itself, after a login and after a start with stored tokens.
-func TestTokensAreRenewed(t *testing.T) {
+func TestTokensAreRenewed(t *testing.T) { testTokensAreRenewed(t, gameSDKs) }
+
+func testTokensAreRenewed(t *testing.T, with []sdk) {
 	addr := program.Serve(t, t.TempDir(), "--log-level", "error", "--session-token-life", "1m")
-	each(t, gameSDKs, func(t *testing.T, d *driver) {
+	each(t, with, func(t *testing.T, d *driver) {
 		first := d.logIn(t, login{apiKey: "defaultkey"}, addr)
 		token, refresh, _ := strings.Cut(first.do("tokens"), " ")
 		for _, p := range []*player{first, d.logIn(t, login{provider: "token", secret: token, second: refresh}, addr)} {

@@ -8,8 +8,10 @@ import (
 )
 
 // TestMaintenance closes and opens the game, and then raises its minimum version. The drivers send version 1.5.
-func TestMaintenance(t *testing.T) {
-	each(t, sdks, func(t *testing.T, d *driver) {
+func TestMaintenance(t *testing.T) { testMaintenance(t, sdks) }
+
+func testMaintenance(t *testing.T, with []sdk) {
+	each(t, with, func(t *testing.T, d *driver) {
 		s := game.Serve(t, "throng", t.TempDir())
 		logins := []login{{}, {provider: "email", secret: "ann@example.com", second: "long enough",
 			apiKey: "defaultkey"}}
@@ -31,7 +33,7 @@ func TestMaintenance(t *testing.T) {
 		refused("game.closed", "Back soon. (Expected end:")
 		s.Admin(t, "maintenance", "open")
 		p.sees("state ", "reconnecting", "connected")
-		if p.do("say", "back"); d.command == nil {
+		if p.do("say", "back"); !d.isForGames() {
 			p.sees("notification ", "Back soon.")
 		} else {
 			p.sees("maintenance ", "Back soon.", "over")

@@ -29,4 +29,4 @@ func onMono(mode string) []sdk {
 }
 
 // TestMono runs a part of the suite on Mono. "make test-mono" runs all of it.
-func TestMono(t *testing.T) { runScenarios(t, onMono("jit")[:1], releasedFeatures()) }
+func TestMono(t *testing.T) { testFeatures(t, onMono("jit")[:1]) }

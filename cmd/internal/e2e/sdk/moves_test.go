@@ -46,10 +46,12 @@ var (
 )
 
 // TestMoves has the players of all SDKs follow their match. The scenarios share a cluster, and the last one breaks it.
-func TestMoves(t *testing.T) {
+func TestMoves(t *testing.T) { testMoves(t, sdks) }
+
+func testMoves(t *testing.T, with []sdk) {
 	t.Parallel()
 	c := startDirect(t)
-	drivers := c.startDrivers(t, sdks)
+	drivers := c.startDrivers(t, with)
 	for kind, authoritative := range matchKinds {
 		for name, plan := range slowMoves {
 			t.Run(fmt.Sprintf("%s with a %s", kind, name), func(t *testing.T) {
@@ -108,19 +110,6 @@ func testUnreachable(t *testing.T, c *moveCluster, drivers []*driver, step moveS
 	for i, k := range talkUntil(t, c, drivers, talkOptions{authoritative: true}, plan, haveTried) {
 		if k.moves() > 0 {
 			t.Errorf("%s: %d players have left their node", drivers[i].name, k.moves())
-		}
-	}
-}
-
-// testNeverAskedToMove checks that some SDKs get no offer, in the time in which the Go SDK's later players move.
-func testNeverAskedToMove(t *testing.T, all []sdk) {
-	t.Parallel()
-	c := startDirect(t)
-	drivers := c.startDrivers(t, append(slices.Clone(all), sdks[0]))
-	done := func(k *talk) bool { return k.players[0].d.name != sdks[0].name || haveMoved(k) }
-	for i, k := range talkUntil(t, c, drivers, talkOptions{}, nil, done)[:len(all)] {
-		if k.offers() > 0 {
-			t.Errorf("%s has got %d offers", drivers[i].name, k.offers())
 		}
 	}
 }

@@ -22,9 +22,9 @@ func (p *player) shares(rang int, players ...*player) {
 		func() string { return fmt.Sprintf("the state is %s, want %s", p.do("shared"), want) })
 }
 
-func TestPlay(t *testing.T) { runPlayScenarios(t, sdks) }
+func TestPlay(t *testing.T) { testPlay(t, sdks) }
 
-func runPlayScenarios(t *testing.T, with []sdk) {
+func testPlay(t *testing.T, with []sdk) {
 	addr := program.Serve(t, t.TempDir(), "--script-dir", "testdata/play", "--script-timeout", "1m",
 		"--log-level", "error")
 	each(t, with, func(t *testing.T, d *driver) {
@@ -53,10 +53,12 @@ func runPlayScenarios(t *testing.T, with []sdk) {
 	})
 }
 
-func TestNewAndExistingCodes(t *testing.T) {
+func TestNewAndExistingCodes(t *testing.T) { testNewAndExistingCodes(t, sdks) }
+
+func testNewAndExistingCodes(t *testing.T, with []sdk) {
 	addr := program.Serve(t, t.TempDir(), "--script-dir", "testdata/play", "--script-timeout", "1m",
 		"--log-level", "error")
-	each(t, sdks, func(t *testing.T, d *driver) {
+	each(t, with, func(t *testing.T, d *driver) {
 		ada, bo := d.connect(t, addr), d.connect(t, addr)
 		f := bo.start("join", "playExisting", "js", unique()).fails("NOT_FOUND", false)
 		if f.Reason != "match.unknown_code" {
@@ -76,8 +78,10 @@ func TestNewAndExistingCodes(t *testing.T) {
 
 // TestWaitingPlayerIsMoved checks that play lets the server move a player. An unused reservation separates two players,
 // and only one of them has joined through play.
-func TestWaitingPlayerIsMoved(t *testing.T) {
-	each(t, sdks, func(t *testing.T, d *driver) {
+func TestWaitingPlayerIsMoved(t *testing.T) { testWaitingPlayerIsMoved(t, sdks) }
+
+func testWaitingPlayerIsMoved(t *testing.T, with []sdk) {
+	each(t, with, func(t *testing.T, d *driver) {
 		dir := t.TempDir()
 		addr := program.Serve(t, dir, "--script-dir", "testdata/play", "--script-timeout", "1m", "--log-level", "error")
 		backend := program.DialBackend(t, addr, dir)

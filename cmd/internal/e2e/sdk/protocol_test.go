@@ -32,7 +32,7 @@ func TestMockServer(t *testing.T) {
 		} {
 			t.Run(name, func(t *testing.T) { run(t, d) })
 		}
-		if d.command != nil {
+		if d.isForGames() {
 			t.Run("order of writes", func(t *testing.T) { orderOfWrites(t, d) })
 			t.Run("bounded queue", func(t *testing.T) { boundedQueue(t, d) })
 			t.Run("sleep", func(t *testing.T) { sleep(t, d) })

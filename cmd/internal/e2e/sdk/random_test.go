@@ -57,7 +57,7 @@ func randomJoins(t *testing.T, d *driver, s *server) {
 			}
 			time.Sleep(time.Duration(random.IntN(5000)) * time.Microsecond)
 			r.cut()
-			if time.Sleep(50 * time.Millisecond); d.command != nil {
+			if time.Sleep(50 * time.Millisecond); d.isForGames() {
 				p.do("wake", "") // skips the growing pause
 			}
 		}

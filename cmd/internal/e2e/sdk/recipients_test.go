@@ -7,9 +7,11 @@ import (
 )
 
 // The Go SDK's own tests cover its empty lists.
-func TestAnEmptyListOfRecipientsReachesNobody(t *testing.T) {
+func TestAnEmptyListOfRecipientsReachesNobody(t *testing.T) { testNoRecipients(t, gameSDKs) }
+
+func testNoRecipients(t *testing.T, with []sdk) {
 	addr := program.Serve(t, t.TempDir(), "--log-level", "error")
-	each(t, gameSDKs, func(t *testing.T, d *driver) {
+	each(t, with, func(t *testing.T, d *driver) {
 		sender, other := d.connect(t, addr), d.connect(t, addr)
 		other.do("join", "match", sender.do("join", "match", "", ""), "")
 		sender.gets("true", "sendToNobody", "match", "1", "private")

@@ -1,58 +1,109 @@
 package sdk_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/thronggrid/throng/bench/process/program"
 )
 
-// TestReleasedSDKs builds the game SDKs of the last release. Their whole API must still exist in the current SDKs, and
-// they must work with the current server, as a game does that players have already installed.
+// TestReleasedSDKs builds the four SDKs of the last release. They must work with the current server, as a game does
+// that players have already installed, and their whole API must still exist in the current SDKs. Package
+// cmd/internal/goapi checks the API of the Go SDK.
 func TestReleasedSDKs(t *testing.T) {
 	t.Parallel()
-	ts := program.Released(t, program.LastRelease, "netio/typescript")
-	cs := program.Released(t, program.LastRelease, "netio/csharp")
-	gd := program.Released(t, program.LastRelease, "netio/godot")
+	root := program.Released(t, program.LastRelease, "")
+	ts, cs, gd := root+"/netio/typescript", root+"/netio/csharp", root+"/netio/godot"
 	built := cs + "/.build/bin/Driver/release_net8.0/"
 	program.Must(t, os.Symlink(filepath.Join(program.Root(t), "netio/typescript/node_modules"), ts+"/node_modules"))
-	buildTS := sync.OnceValue(func() error {
-		// TypeScript 7 requires rootDir, which a release's tsconfig.json may not set.
-		return run(ts, "npm", "run", "--silent", "build", "--", "--noCheck", "--rootDir", "src")
-	})
+	buildTS := sync.OnceValue(func() error { return run(ts, "npm", "run", "--silent", "build") })
 	buildCS := sync.OnceValue(func() error {
 		return run(cs, "dotnet", "build", "Conformance~", "-c", "Release", "--disable-build-servers",
 			"-p:RunAnalyzers=false")
 	})
+	addon := godotIn(gd)
 	released := []sdk{
+		goSDKIn(root),
 		{"typescript", "ws://", buildTS, []string{"node", ts + "/test/driver.js"}},
 		{"csharp", "tcp://", buildCS, []string{"dotnet", built + "Driver.dll", "main-thread"}},
-		godotIn(gd),
+		addon,
 	}
+	forGames := released[1:]
 
-	checkAPI := func(t *testing.T, d *driver, _ *server) {
-		switch d.name {
-		case "typescript":
-			program.Must(t, buildTypeScript(), run(typeScriptDir, "node", "test/released.js", ts))
-		case "csharp":
-			program.Must(t, buildCSharp(), run("", "dotnet", cSharpDriver, "check-released", built+"Throng.dll"))
-		default:
-			checkGodotAPI(t, gd)
-		}
+	for name, test := range map[string]func(*testing.T, []sdk){
+		"features": testFeatures, "absences": testAbsences, "failures": testFailures, "maintenance": testMaintenance,
+		"play": testPlay, "codes": testNewAndExistingCodes, "reseating": testWaitingPlayerIsMoved,
+		"calls": testCalls, "moves": testMoves, "shared state": testSharedState, "slow link": testSlowLink,
+	} {
+		t.Run(name, func(t *testing.T) { test(t, released) })
 	}
-	t.Run("features", func(t *testing.T) {
-		runScenarios(t, released, append(releasedFeatures(),
-			scenario{"restart", sdks, restart},
-			scenario{"seats", sdks, absentSeats},
-			scenario{"API", gameSDKs, checkAPI},
-		))
+	for name, test := range map[string]func(*testing.T, []sdk){
+		"social logins": testSocialLogins, "tokens": testTokensAreRenewed, "no recipients": testNoRecipients,
+	} {
+		t.Run(name, func(t *testing.T) { test(t, forGames) })
+	}
+	t.Run("rooms", func(t *testing.T) {
+		t.Parallel()
+		addon.ready(t)
+		testGodotRooms(t, gd)
 	})
-	t.Run("play", func(t *testing.T) { runPlayScenarios(t, released) })
-	t.Run("moves", func(t *testing.T) { testNeverAskedToMove(t, released) })
+	t.Run("peers of both addons", func(t *testing.T) { testMixedPeers(t, addon) })
+	t.Run("upgrade", func(t *testing.T) { testUpgradeUnderPlay(t, root, released) })
+	t.Run("API", func(t *testing.T) {
+		t.Parallel()
+		for _, s := range forGames {
+			s.ready(t)
+		}
+		program.Must(t, buildTypeScript(), run(typeScriptDir, "node", "test/released.js", ts))
+		program.Must(t, buildCSharp(), run("", "dotnet", cSharpDriver, "check-released", built+"Throng.dll"))
+		checkGodotAPI(t, gd)
+	})
+}
+
+// goSDKIn returns the Go SDK of another source tree. That tree's driver runs as a program, as the other SDKs' do.
+func goSDKIn(root string) sdk {
+	dir := root + "/cmd/internal/e2e/sdk"
+	build := sync.OnceValue(func() error {
+		if err := run("", "cp", "testdata/driver/stdio_test.go", dir); err != nil {
+			return err
+		}
+		cmd := command(dir, "go", "test", "-c", "-vet=off", "-o", "driver", "go_driver_test.go", "stdio_test.go")
+		cmd.Env = program.BuildEnv()
+		if out, err := cmd.CombinedOutput(); err != nil {
+			return fmt.Errorf("build the Go driver: %w\n%s", err, out)
+		}
+		return nil
+	})
+	// The command starts with env, because ready looks for its program before it builds.
+	return sdk{"go", "", build, []string{"env", dir + "/driver"}}
+}
+
+// testMixedPeers has players with the released and the current addon play in one match, with a host of each kind.
+func testMixedPeers(t *testing.T, released sdk) {
+	t.Parallel()
+	addr := program.Serve(t, t.TempDir(), "--log-level", "error", "--session-grace", "10m")
+	drivers := []*driver{released.start(t), godot.start(t)}
+	for _, d := range drivers {
+		name := unique()
+		peers := []*player{d.connect(t, addr), drivers[0].connect(t, addr), drivers[1].connect(t, addr)}
+		for i, p := range peers {
+			p.do("join", "named", name, "")
+			p.gets(fmt.Sprint(i+1), "peer")
+		}
+		for _, p := range peers {
+			p.await(func() bool { return len(p.events("peer connected")) == len(peers)-1 },
+				func() string { return "some peers are missing" })
+		}
+		finish := play(peers, 1)
+		time.Sleep(time.Second)
+		finish()
+	}
 }
 
 // checkGodotAPI fails if the current addon has lost part of the API of the addon in another project.

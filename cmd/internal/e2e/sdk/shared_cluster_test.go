@@ -133,7 +133,9 @@ func startWithGoModule(t *testing.T, modules string) *process.Cluster {
 // TestSharedState has a match in each server language share random values with changing teams. Meanwhile frames are
 // dropped, connections are cut, and nodes are killed. Every copy that an SDK reports must be one that its player was
 // given, and no connection may carry another team's marker.
-func TestSharedState(t *testing.T) {
+func TestSharedState(t *testing.T) { testSharedState(t, sdks) }
+
+func testSharedState(t *testing.T, with []sdk) {
 	t.Parallel()
 	ctx, r := t.Context(), rand.New(rand.NewPCG(*sharedSeed, 0))
 	cluster := startWithGoModule(t, "testdata/shared")
@@ -145,7 +147,7 @@ func TestSharedState(t *testing.T) {
 		m.id, err = backend.StartMatch(ctx, authoritative.CreateRequest{Module: languages[i]})
 		program.Must(t, err)
 	}
-	for _, s := range sdks {
+	for _, s := range with {
 		d := s.start(t)
 		for _, m := range tables {
 			v, addrs := &viewer{views: []string{"{}"}}, []string{}

@@ -91,7 +91,7 @@ func TestSharedFrames(t *testing.T) {
 			m.push(share.OpBinary, []byte("mine"))
 			m.sees("match data ", "-3 mine")
 		})
-		if d.command != nil {
+		if d.isForGames() {
 			t.Run("callbacks", func(t *testing.T) { sharedCallbacks(joinMock(t, d, true)) })
 			t.Run("interpolation", func(t *testing.T) { interpolation(t, joinMock(t, d, true)) })
 			t.Run("fuzz", func(t *testing.T) { fuzzFrames(t, joinMock(t, d, true)) })

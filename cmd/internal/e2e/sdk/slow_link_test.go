@@ -92,11 +92,13 @@ func carry(to, from net.Conn, note func(data []byte, wait time.Duration)) {
 	to.Close()
 }
 
-func TestSlowLink(t *testing.T) {
+func TestSlowLink(t *testing.T) { testSlowLink(t, sdks) }
+
+func testSlowLink(t *testing.T, with []sdk) {
 	dir := t.TempDir()
 	addr := program.Serve(t, dir, "--script-dir", "testdata/shared", "--script-timeout", "1m", "--log-level", "error")
 	backend := program.DialBackend(t, addr, dir)
-	each(t, sdks, func(t *testing.T, d *driver) {
+	each(t, with, func(t *testing.T, d *driver) {
 		join := func(t *testing.T, sizes string) (_ *slowLink, end func()) {
 			id, err := backend.StartMatch(t.Context(), authoritative.CreateRequest{Module: "churn", Params: sizes})
 			program.Must(t, err)
