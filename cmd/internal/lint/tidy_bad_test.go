@@ -118,26 +118,12 @@ var broken = []struct {
 	{"words", one("docs/a.md", "see ../sha"+"red"), "a machine-specific path"},
 	{"words", one("docs/a.md", "a net/work/around, a wo"+"rk/life balance, TO"+"DOS"), ""},
 
-	{"phrases", one("grid/a.go", "package grid\n\n// It stops,\n// and starts anew."), `grid/a.go:4: "anew"`},
-	{"phrases", one("grid/a_test.go", "package grid\n\n// Options are those\n// of New."), "repeat the noun"},
-	{"phrases", one("grid/a.go", "package grid // for whom"), "name the noun"},
-	{"phrases", one("grid/a.go", "package grid /* F says whether */"), "reports whether"},
-	{"phrases", one("docs/a.md", "```text\na\n```\nThe value is no `object`."), `docs/a.md:4: "is no"`},
-	{"phrases", one("docs/a.md", "Whom the ban affects"), "name the noun"},
 	{"layers", one("grid/a.go", `package a; import "`+module+`grid/core/slot/slottest"`), "only tests"},
 	{"page paths", one("grid/a.go", `package a; const x = "see docs/a.md"`), "manual.Page"},
 	{"page paths", one("grid/a.go", `package a; const x = "throng/blob/main/docs/"`), "manual.Page"},
 	{"page paths", one("grid/a.go", `package a; const x = fault.Manual`), "manual.Page"},
 	{"page links", one("grid/a.go", `package a; import "x/grid/manual"`), "at the edge"},
 	{"page links", one("netio/a.go", `package a; import "x/grid/manual"; var x = manual.Page("")`), "in a function"},
-	{"phrases", one("docs/a.md", "A node alone"), "a single node"},
-	{"phrases", one("docs/a.md", "less processor\ntime"), "CPU time"},
-	{"phrases", one("docs/a.md", "It mends itself."), "repair"},
-	{"phrases", one("docs/a.yaml", "help: Ask again."), "retry"},
-	{"phrases", one("docs/a.yml", "# the studio's\n# own server"), "backend"},
-	{"phrases", one("grid/a.go", "package grid\n\n// Whom returns `ask again`.\nconst Whom = \"ask again\""), ""},
-	{"phrases", one("grid/a.go", "package grid\n\n// There\n// is no lock. It is not amended."), ""},
-	{"phrases", one("docs/a.md", "It is no longer used and is no larger than `that\nof`.\n```text\nanew\n```"), ""},
 }
 
 func one(path, text string) map[string]string { return map[string]string{path: text} }

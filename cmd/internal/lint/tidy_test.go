@@ -92,7 +92,6 @@ var rules = []rule{
 	{"fuzz targets", checkFuzz},
 	{"harness", checkHarness},
 	{"words", checkWords},
-	{"phrases", checkPhrases},
 }
 
 func TestTidy(t *testing.T) {

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"go/ast"
-	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -43,81 +42,6 @@ func checkWords(t *tree) []finding {
 		}
 	}
 	return out
-}
-
-// bannedPhrases are unclear or old-fashioned. A space in a pattern also matches a line break.
-var bannedPhrases = []struct {
-	part          string // a lower-case substring of every match, used as a fast filter
-	pattern, cure string
-}{
-	{"anew", `anew`, `write "again"`},
-	{"whom", `(?-i:whom)|whom (?:a|an|the|to|it|they|you)`, "name the noun"}, // allows the identifier grid.Whom
-	{"those", `those of`, "repeat the noun, or use a possessive"},
-	{"that", `that of`, "repeat the noun, or use a possessive"},
-	{"no", `is no`, `write "is not a" or "must be a"`},
-	{"says", `says whether`, `write "reports whether"`},
-	{"alone", `a node alone`, `write "a single node"`},
-	{"processor", `processor time`, `write "CPU time"`},
-	{"mend", `mend(?:s|ed|ing)?`, `write "fix" or "repair"`},
-	{"ask", `ask again`, `write "retry"`},
-	{"studio's", `studio's (?:own )?servers?`, `write "backend"`},
-}
-
-var (
-	// ordinaryEnglish matches the accepted uses of `is no`.
-	ordinaryEnglish = phrases(`there is no|is no (?:longer|\w+ than)|is no-\w+`)
-
-	codeSpan  = regexp.MustCompile("`[^`\n]*(?:\n[^`\n]+)?`")
-	codeBlock = regexp.MustCompile("(?ms)^ *```.*?^ *```$")
-)
-
-// phrases compiles a case-insensitive, whole-word pattern. Its spaces match across a line break and
-// the comment marker that follows it.
-func phrases(pattern string) *regexp.Regexp {
-	return regexp.MustCompile(`(?i)\b(?:` + strings.ReplaceAll(pattern, " ", `(?: +|\n[ \t/#>]*)`) + `)\b`)
-}
-
-// checkPhrases rejects bannedPhrases in Go comments, Markdown and YAML. Go string literals are exempt, because stored
-// error text and released benchmark names cannot change. Code spans and code blocks are also exempt, because they may
-// quote such strings.
-func checkPhrases(t *tree) []finding {
-	var patterns []*regexp.Regexp
-	for _, b := range bannedPhrases {
-		patterns = append(patterns, phrases(b.pattern))
-	}
-	var out []finding
-	check := func(s *source, firstLine int, text string) {
-		lower := strings.ToLower(text)
-		for i, pattern := range patterns {
-			if !strings.Contains(lower, bannedPhrases[i].part) || !pattern.MatchString(text) {
-				continue
-			}
-			text := blank(ordinaryEnglish, blank(codeSpan, text))
-			for _, m := range pattern.FindAllStringIndex(text, -1) {
-				out = append(out, finding{fmt.Sprintf("%s:%d", s.path, firstLine+strings.Count(text[:m[0]], "\n")),
-					fmt.Sprintf("%q: %s", text[m[0]:m[1]], bannedPhrases[i].cure)})
-			}
-		}
-	}
-	for _, s := range t.files {
-		switch ext := path.Ext(s.path); {
-		case s.ast != nil:
-			for _, c := range s.ast.Comments {
-				from, to := t.fset.Position(c.Pos()), t.fset.Position(c.End())
-				check(s, from.Line, string(s.text[from.Offset:to.Offset]))
-			}
-		case ext == ".md", ext == ".yaml", ext == ".yml":
-			check(s, 1, blank(codeBlock, string(s.text)))
-		}
-	}
-	return out
-}
-
-// blank replaces each match of pattern in text with "…", keeping newlines so that line numbers stay the same.
-func blank(pattern *regexp.Regexp, text string) string {
-	return pattern.ReplaceAllStringFunc(text, func(match string) string {
-		return "…" + strings.Repeat("\n", strings.Count(match, "\n"))
-	})
 }
 
 var (

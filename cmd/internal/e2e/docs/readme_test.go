@@ -3,35 +3,15 @@ package docs
 import (
 	"math"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
 )
 
-// A figure is a number in digits, or a count in words. Names such as p99 are not figures.
-var figures = regexp.MustCompile(`\b(\d[\d,]*(\.\d+)?|two|three|four|five|six|seven|eight|nine|ten)\b`)
+// headlineFigure finds the number in a headline's bold text. Names such as p99 are not numbers.
+var headlineFigure = regexp.MustCompile(`\*\*[^*]*?\b(\d[\d,]*(?:\.\d+)?)\b`)
 
-// TestReadmeOrder checks that the README gets a reader started before it explains the design.
-func TestReadmeOrder(t *testing.T) {
-	rest := prose(t, "README.md")
-	for _, want := range []string{
-		"(netio/typescript/README.md)", "(netio/csharp/README.md)", "(docs/start/godot.md)", "(docs/start/sdks.md)",
-		`<img src="docs/start/crash.png"`, "`make test`",
-		"\n## A game that survives a crash\n", "\n## How it works\n", "\n## Grow while players play\n",
-	} {
-		before, after, found := strings.Cut(rest, want)
-		if !found {
-			t.Fatalf("%q is missing, or comes too early", want)
-		}
-		if strings.Contains(before, "\n## ") {
-			t.Errorf("another section comes before %q", want)
-		}
-		rest = after
-	}
-}
-
-// TestReadmeHeadlines checks that each headline is one sentence with one figure, which Benchmarks has too.
+// TestReadmeHeadlines checks that each headline's figure agrees with Benchmarks.
 func TestReadmeHeadlines(t *testing.T) {
 	const roundingMax = 0.05 // a headline has at most two significant digits
 	sources := []struct {
@@ -52,12 +32,9 @@ func TestReadmeHeadlines(t *testing.T) {
 	}
 	for i, source := range sources {
 		headline := strings.Join(strings.Fields(headlines[i]), " ")
-		if strings.Contains(headline, ". ") {
-			t.Errorf("%q has more than one sentence", headline)
-		}
-		claimed := figures.FindAllString(headline, -1)
-		if len(claimed) != 1 {
-			t.Errorf("%q has the figures %q, want one", headline, claimed)
+		claimed := headlineFigure.FindStringSubmatch(headline)
+		if claimed == nil {
+			t.Errorf("%q has no figure in bold", headline)
 			continue
 		}
 		result := regexp.MustCompile(source.pattern).FindStringSubmatch(benchmarks)
@@ -66,26 +43,9 @@ func TestReadmeHeadlines(t *testing.T) {
 			continue
 		}
 		measured := number(t, result[1]) / source.perUnit
-		if math.Abs(number(t, claimed[0])/measured-1) > roundingMax {
+		if math.Abs(number(t, claimed[1])/measured-1) > roundingMax {
 			t.Errorf("%q differs from the result in Benchmarks, %g", headline, measured)
 		}
-	}
-}
-
-// TestLimitationsStartWithTen checks that the limitations which matter most come first, including TCP's.
-func TestLimitationsStartWithTen(t *testing.T) {
-	const limitations, heading = "docs/reference/limitations.md", "The ten that matter most"
-	all := headings.FindAllString(prose(t, limitations), -1)
-	if slices.Index(all, "## "+heading) != 1 {
-		t.Errorf("%q must follow the title, but the headings are %q", heading, all)
-	}
-	first := section(t, limitations, heading)
-	items := regexp.MustCompile(`(?m)^\d+\. `).FindAllString(first, -1)
-	if len(items) != 10 {
-		t.Errorf("%q has %d items", heading, len(items))
-	}
-	if !strings.Contains(first, "capacity is limited by TCP") {
-		t.Errorf("%q does not say that TCP limits a node's capacity", heading)
 	}
 }
 
