@@ -69,8 +69,7 @@ func TestDocsLinks(t *testing.T) {
 // TestDocsPaths checks that the pages which code, alerts and deployment files name exist.
 func TestDocsPaths(t *testing.T) {
 	path := regexp.MustCompile(`\bdocs/[\w/-]+\.md\b(#[\w-]+)?`)
-	named := map[string]string{"docs/operate/full-disk.md": "the help of release d3e51e44",
-		"docs/operate/ceilings.md": "the alerts of release 94fec2e8"}
+	named := map[string]string{}
 	for _, dir := range []string{"bench", "cmd", "docs/deploy", "durable", "grid", "js", "lua", "netio", "shard"} {
 		err := fs.WalkDir(os.DirFS(root), dir, func(name string, d fs.DirEntry, err error) error {
 			switch {
@@ -108,8 +107,7 @@ func TestDocsPaths(t *testing.T) {
 // TestDocsIndex checks that docs/README.md links to every page.
 func TestDocsIndex(t *testing.T) {
 	const index = "docs/README.md"
-	named := map[string]bool{index: true, "docs/plan.md": true,
-		"docs/operate/full-disk.md": true, "docs/operate/ceilings.md": true} // these only redirect
+	named := map[string]bool{index: true, "docs/plan.md": true}
 	for _, m := range links.FindAllStringSubmatch(prose(t, index), -1) {
 		if m[2] == "" { // the site's navigation has only the links to whole pages
 			named[filepath.Join("docs", m[1])] = true

@@ -49,7 +49,5 @@ export function sidebar(pages: string[]): Item[] {
     return { text, collapsed: false, items: lines.flatMap(line) };
   });
   const first = place(`[](../README.md) [](README.md) ${introduction}`);
-  // TestDocsIndex allows only redirecting pages in docs to be missing from the index.
-  const others = [...unplaced].filter((page) => !page.startsWith("docs/"));
-  return [{ items: [...first, ...others.map(item)] }, ...sections];
+  return [{ items: [...first, ...[...unplaced].map(item)] }, ...sections];
 }
