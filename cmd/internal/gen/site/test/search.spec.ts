@@ -25,6 +25,7 @@ const firstResults = {
   "migrate from nakama": "docs/operate/migrate",
   tls: "docs/operate/proxy",
   upgrade: "docs/operate/upgrade",
+  changelog: "CHANGELOG",
   "rotating secrets": "docs/operate/secrets",
   kubernetes: "docs/deploy/kubernetes",
   "error codes": "docs/reference/errors",
