@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
-	"math"
 	"net/http"
 	"strings"
 	"time"
@@ -78,7 +77,6 @@ func New(o Options) (*Server, error) {
 		Social: o.Social, Context: s.callContext, Now: o.Calls.Now,
 		WallClock: o.Now, Stores: o.Stores, Tasks: o.Tasks, Unranked: o.Unranked,
 		GameLogins: o.GameLogins}
-	s.service.Level = func() uint64 { return math.MaxUint64 }
 	if o.BackendJWT != nil {
 		s.service.VerifyExternal = o.BackendJWT.Verify
 	}

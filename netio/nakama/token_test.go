@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
 )
 

@@ -88,7 +88,7 @@ func (s *Stores) Verify(ctx context.Context, r *purchase.Receipt) ([]purchase.Pu
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	all, err := s.session(r.Store, r.Credentials).verify(ctx, r)
-	if _, repeated := purchase.SharedIDs(all); err == nil && repeated {
+	if err == nil && purchase.HasRepeats(all) {
 		s.warn(r.Store, "a receipt lists the same product of an order twice", errRepeated)
 	}
 	s.count(r.Store, func(x *Stats) { x.Receipts.add(err) })

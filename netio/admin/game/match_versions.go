@@ -3,7 +3,6 @@ package game
 import (
 	"cmp"
 
-	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/admin/route"
 )
@@ -100,5 +99,5 @@ func endMatch(c *route.Call, name string) error {
 	if err != nil {
 		return err
 	}
-	return authoritative.Stop(c, route.Service[MatchHosts](c).Hosts, id)
+	return route.Service[MatchHosts](c).Hosts.Stop(c, id)
 }

@@ -104,7 +104,6 @@ func Nakama[R any](c *Call, name string, user grid.ID, request any) (reply R, er
 		return reply, err
 	}
 	env := nakama.ScriptEnv{Calls: c.Calls, Now: clock.Nanos()}
-	env.Level = func() uint64 { return ^uint64(0) }
 	out, err := m.Run(c, env, grid.Caller{User: user, Server: user == grid.ID{}}, q)
 	if err != nil {
 		return reply, err

@@ -53,10 +53,9 @@ const deliveriesTurn = 192
 const deliveryOverhead = 256
 
 // TrackFollows starts the node's follow.Tracker, which runs until ctx ends. Call it before the
-// first connection or push. See follow.New for moved.
+// first connection or push.
 func (f *FanOut) TrackFollows(ctx context.Context, shards grid.Shards, loops int) {
-	moved := func() bool { return true }
-	f.Follows = follow.New(shards.Open, followGateway{f}, loops, clock.Real(), moved)
+	f.Follows = follow.New(shards.Open, followGateway{f}, loops, clock.Real())
 	f.background.Go(func() { f.Follows.Run(ctx) })
 }
 
