@@ -26,6 +26,4 @@ type Grant struct {
 
 // ErrRevoked rejects a credential or a connection whose Grant the account does not accept.
 var ErrRevoked = fault.Define(fault.Unauthenticated, "session.revoked",
-	"the token was revoked because the player logged out, or logged in elsewhere: log in again").
-	Formerly("the token is of a login that is over, because the player has logged out, or " +
-		"in elsewhere: log in again")
+	"the token was revoked because the player logged out, or logged in elsewhere: log in again")

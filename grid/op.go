@@ -219,9 +219,7 @@ var (
 // ErrReused rejects a write whose request id belongs to a different write.
 var ErrReused = fault.Define(fault.InvalidArgument, "request.reused",
 	"this request number was used for another request of the same client: use the next number, "+
-		"or start over with a new nonce").
-	Formerly("this request number was used for another request of the same client: count on, " +
-		"or begin anew with another nonce")
+		"or start over with a new nonce")
 
 // MarkOf returns the fingerprint of a request: a hash of the fields that the client sent.
 func MarkOf(fields []byte) uint32 { return uint32(xxhash.Sum64(fields)) }

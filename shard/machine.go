@@ -116,6 +116,9 @@ func (m *Machine) applyRun(index uint64, at int64, results Results) (err error) 
 func (m *Machine) setLevel(level uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	if m.level < fixedErrorsLevel && level >= forgetErrorsLevel {
+		m.forgetErrorTexts()
+	}
 	m.level = level
 }
 

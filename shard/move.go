@@ -19,13 +19,10 @@ var (
 	errNotHere = fault.New(fault.FailedPrecondition, "the shard does not serve the slot")
 	errHere    = fault.New(fault.FailedPrecondition, "the shard serves the slot")
 
-	errStaleMove = fault.Define(fault.Aborted, "move.stale", "the move has ended or restarted").
-			Formerly("another move of the slot has begun since, or this one has ended")
-	errPartGap = fault.Define(fault.FailedPrecondition, "move.gap", "a part is out of order").
-			Formerly("a part comes before another one")
-	errParts = fault.Define(fault.FailedPrecondition, "move.mismatch",
-		"the slot's data is incomplete or corrupt").
-		Formerly("the parts that came are not those that were sent")
+	errStaleMove = fault.Define(fault.Aborted, "move.stale", "the move has ended or restarted")
+	errPartGap   = fault.Define(fault.FailedPrecondition, "move.gap", "a part is out of order")
+	errParts     = fault.Define(fault.FailedPrecondition, "move.mismatch",
+		"the slot's data is incomplete or corrupt")
 )
 
 // ErrMoving is returned by queries for a slot that has moved, or is about to move, to another
@@ -116,7 +113,7 @@ func (m *Machine) applyMove(c *slot.Command, out []byte) []byte {
 		err = m.stepMove(c.Kind, &b, x, p)
 	}
 	if err != nil {
-		e := fault.Of(err).AtLevel(m.turn.FeatureLevel)
+		e := fault.Of(err)
 		out = e.Append(append(out, byte(e.Code)))
 	} else {
 		out = pack.AppendArray(append(out, byte(fault.OK)), 0)

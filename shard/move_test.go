@@ -69,22 +69,6 @@ func TestASlotThatMovesIsAsOneThatStays(t *testing.T) {
 	})
 }
 
-// Until the upgrade is finalised, a replica must fail a step exactly as earlier releases do.
-func TestMoveErrorsFollowTheFeatureLevel(t *testing.T) {
-	for level, want := range map[uint64]*fault.Error{
-		3: fault.New(fault.FailedPrecondition, "a part comes before another one"), 4: errPartGap,
-	} {
-		e, o := Entry{Level: level, At: 1, Count: 1}, outcomes{}
-		c := slot.Command{Kind: slot.KindMovePart, Body: (&slot.Move{Epoch: 2, Number: 1}).Append(nil)}
-		if err := errors.Join(e.Decode(c.Append(e.AppendHead(nil))), NewMachine().Apply(1, &e, &o, nil)); err != nil {
-			t.Fatal(err)
-		}
-		if !bytes.Equal(o.all[0][1:], want.Append(nil)) {
-			t.Errorf("level %d: got %q, want %v", level, o.all[0], want)
-		}
-	}
-}
-
 // run executes a command at a machine, and returns the outcome.
 func (w *moving) run(t *rapid.T, m *Machine, c slot.Command, effects *grid.Effects) []byte {
 	if c.Slot == 0 {

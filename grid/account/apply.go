@@ -66,8 +66,7 @@ var (
 	errLast = fault.New(fault.PermissionDenied,
 		"Cannot unlink last account identifier. Check profile exists and is not last link.")
 	errLate = fault.Define(fault.Aborted, "account.reservation_expired",
-		"the reservation of the username or identity expired: retry").
-		Formerly("it was reserved too long ago: ask again")
+		"the reservation of the username or identity expired: retry")
 	errRace = fault.New(fault.Aborted,
 		"the account was made, or linked, at the same time: log in again")
 	errFull = fault.New(fault.ResourceExhausted, "a slot has %d accounts, names or identities: "+

@@ -9,8 +9,7 @@ import (
 )
 
 var errDeleted = fault.Define(fault.Unauthenticated, "account.deleted",
-	"this token's account was deleted: log in again to get a new token").
-	Formerly("the account of this token was deleted: log in with an id, and get another")
+	"this token's account was deleted: log in again to get a new token")
 
 // Enter returns the user id, username and display name for a new or resumed session. It fails if
 // the account is banned or deleted. It implements grid.Users.

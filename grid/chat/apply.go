@@ -14,8 +14,7 @@ import (
 const retryArchive = time.Second
 
 var errNote = fault.Define(fault.PermissionDenied, "chat.system_message",
-	"players cannot change a group's system messages").
-	Formerly("this says what happened in the group: players cannot change it")
+	"players cannot change a group's system messages")
 
 var errArchiveBehind = &fault.Error{Code: fault.ResourceExhausted, Retry: retryArchive,
 	Message: "the room waits for its archive, which lags behind: do it again in a moment"}

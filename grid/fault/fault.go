@@ -69,7 +69,6 @@ type Error struct {
 	// Setting names the configuration key whose limit the request exceeded, or is NoSetting for a
 	// fixed limit. The node logs such errors. It is not sent.
 	Setting string
-	former  string // the message that earlier releases have for this error, if it differs
 }
 
 // New returns an error with a code and a formatted message.

@@ -1,7 +1,6 @@
 package fault_test
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"testing"
@@ -11,17 +10,13 @@ import (
 )
 
 func TestIdentity(t *testing.T) {
-	full := fault.Define(fault.ResourceExhausted, "party.full", "the party is full").Formerly("no room")
-	released := fault.New(fault.ResourceExhausted, "no room")
-	if got, want := full.AtLevel(3).Append(nil), released.Append(nil); !bytes.Equal(got, want) {
-		t.Errorf("at level 3 the error is stored as %q, want %q", got, want)
-	}
+	full := fault.Define(fault.ResourceExhausted, "party.full", "the party is full")
 	for sent, want := range map[*fault.Error]bool{
-		full.AtLevel(4): true,
-		released:        true,
+		full: true,
+		fault.New(fault.ResourceExhausted, "the party is full"):                            true,
 		fault.Define(fault.ResourceExhausted, "party.full", "reworded by a later release"): true,
 		fault.Define(fault.ResourceExhausted, "room.full", "the party is full"):            false,
-		fault.New(fault.InvalidArgument, "no room"):                                        false,
+		fault.New(fault.InvalidArgument, "the party is full"):                              false,
 		fault.New(fault.ResourceExhausted, "another"):                                      false,
 	} {
 		received := fmt.Errorf("join: %w", fault.Read(new(pack.NewCursor(sent.Append(nil)))))

@@ -9,23 +9,19 @@ import (
 
 var (
 	errNoTicket = fault.Define(fault.NotFound, "matchmaker.no_ticket",
-		"this session has no such waiting ticket: it was matched or removed").
-		Formerly("this session waits by no such ticket: it was matched, or has ended")
+		"this session has no such waiting ticket: it was matched or removed")
 	errFull = fault.Define(fault.ResourceExhausted, "matchmaker.full",
-		"the matchmaker is full: add the ticket later").
-		Formerly("as many tickets wait as the matchmaker holds: add this one later")
+		"the matchmaker is full: add the ticket later")
 	errMatched = fault.Define(fault.FailedPrecondition, "matchmaker.unconfirmed",
 		"a player was matched, and has not confirmed that: see matchmaker.get")
 	errElsewhere = fault.Define(fault.FailedPrecondition, "matchmaker.newer_session",
-		"a player has tickets in a newer session: remove those tickets first").
-		Formerly("a player waits in a later session: remove those tickets first")
+		"a player has tickets in a newer session: remove those tickets first")
 )
 
 func tooMany(most int) error {
 	return fault.Define(fault.ResourceExhausted, "matchmaker.too_many",
 		"a player has reached the limit of %d tickets: remove one first (the server's %s)",
-		most, grid.TicketsBound.Key()).
-		Formerly("a player has 3 tickets, the most there may be: remove one first")
+		most, grid.TicketsBound.Key())
 }
 
 var commands = grid.Handlers[*pool]{

@@ -12,24 +12,18 @@ import (
 
 var (
 	errExists = fault.Define(fault.AlreadyExists, "party.exists",
-		"a party with this id already exists: choose another id").
-		Formerly("there is a party with this id: draw another one")
+		"a party with this id already exists: choose another id")
 	errNotFound = fault.Define(fault.NotFound, "party.not_found",
-		"the party does not exist or has ended").
-		Formerly("there is no such party: it has ended, or its id is another one")
+		"the party does not exist or has ended")
 	errNotLeader = fault.New(fault.PermissionDenied, "only the party's leader may do that")
 	errFull      = fault.Define(fault.ResourceExhausted, "party.full",
-		"the party is full").
-		Formerly("the party is full: the most members are what it was made with")
+		"the party is full")
 	errNoMember = fault.Define(fault.FailedPrecondition, "party.not_member",
-		"this session is not in the party and has not asked to join: see party.get").
-		Formerly("this session is not in the party, and does not ask to be: see party.get")
+		"this session is not in the party and has not asked to join: see party.get")
 	errNoRequest = fault.New(fault.FailedPrecondition,
 		"this session does not ask to join the party: see party.get")
 	errSelf = fault.Define(fault.InvalidArgument, "party.removes_leader",
-		"the party's leader cannot be removed: use party.leave or party.close").
-		Formerly("this is the party's leader, who can leave it, or end it: party.leave, " +
-			"party.close")
+		"the party's leader cannot be removed: use party.leave or party.close")
 )
 
 var commands = grid.Handlers[*Parties]{

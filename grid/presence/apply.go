@@ -86,7 +86,6 @@ func (s *Streams) join(t *grid.Turn, x stream, r *EnterRequest) {
 		err = came(t, r, false)
 	}
 	if err != nil {
-		err = err.AtLevel(t.FeatureLevel) // the outbox is part of the replicated state
 		d := DroppedRequest{r.User, r.Session, r.Key, err.Code, err.Message}
 		t.Outbox.Send(grid.SlotOf(r.User[:]), KindDropped, appendDroppedRequest(nil, d))
 		return

@@ -13,9 +13,7 @@ import (
 var (
 	errNotBound = fault.Define(fault.FailedPrecondition, "session.not_bound",
 		"the session has ended or moved to another connection: reconnect, with the resume token "+
-			"if you have one").
-		Formerly("the session has ended, or is another connection's: connect again, with the " +
-			"resume token if you have one")
+			"if you have one")
 	errNotHidden = fault.New(fault.FailedPrecondition, "presences can be hidden once the upgrade "+
 		"is ended: throng admin finalise")
 )

@@ -13,19 +13,14 @@ import (
 
 var (
 	errDead = fault.Define(fault.Aborted, "session.gateway_dead",
-		"the cluster has declared this connection's server dead: reconnect").
-		Formerly("the server that this connection was made to has been given up since: connect " +
-			"again")
+		"the cluster has declared this connection's server dead: reconnect")
 	errUserFull = fault.Define(fault.ResourceExhausted, "session.too_many",
 		"the user has too many connections: close one of them, or end its session with "+
-			"session.end").
-		Formerly("the user has as many connections as one may: close one of them, or end its " +
-			"session with session.end")
+			"session.end")
 	errSlotFull = &fault.Error{Code: fault.ResourceExhausted, Retry: time.Minute,
 		Message: "too many sessions share this user's slot: connect again in a minute"}
 	errUnknown = fault.Define(fault.NotFound, "session.not_found",
-		"the resume token is invalid or has expired: open a new session").
-		Formerly("the resume token is not, or no longer, that of a session: open another one")
+		"the resume token is invalid or has expired: open a new session")
 )
 
 func (s *Sessions) open(t *grid.Turn, body, out []byte) ([]byte, error) {

@@ -11,9 +11,7 @@ import (
 var (
 	errSpent = fault.Define(fault.Unauthenticated, "session.token_used",
 		"the refresh token was used before: log in with other credentials, and keep the newest "+
-			"token").
-		Formerly("the refresh token was used before: each is good once, so log in with other " +
-			"credentials, and keep the newest token")
+			"token")
 	errExpired = fault.New(fault.Unauthenticated,
 		"the refresh token has expired: log in with other credentials")
 	errSpentUser = fault.New(fault.Unauthenticated,

@@ -58,9 +58,7 @@ func (s *Sessions) leaveOthers(t *grid.Turn, e entry, key []byte) entry {
 func (r *OpenRequest) EndsOthers() bool { return r.Single || r.Only&OnlySession != 0 }
 
 var errElsewhere = fault.Define(fault.FailedPrecondition, "session.elsewhere",
-	"the player has logged in elsewhere, or was logged out: log in again to continue here").
-	Formerly("the player has logged in elsewhere since, or was logged out: log in again if the " +
-		"player is to go on here")
+	"the player has logged in elsewhere, or was logged out: log in again to continue here")
 
 // endsLogins reports whether the request is a new login that revokes the user's other logins. A
 // session token continues its login, and would otherwise revoke itself.

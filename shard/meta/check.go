@@ -23,8 +23,7 @@ func (p *Profile) check() error {
 	case p.LevelMin > p.LevelMax:
 		return invalid("feature levels from %d to %d: there are none", p.LevelMin, p.LevelMax)
 	case p.DeadAfter <= 0:
-		return fault.Define(fault.InvalidArgument, "meta.no_dead_after", "dead_after must be set").
-			Formerly("the node does not say when to take it for dead: set dead_after")
+		return fault.Define(fault.InvalidArgument, "meta.no_dead_after", "dead_after must be set")
 	}
 	return nil
 }

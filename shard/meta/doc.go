@@ -30,8 +30,7 @@
 //	I5  Plan never takes away a shard's live majority, and it converges.
 //
 // The applier owns the Machine. Topology, Query and the function returned by Snapshot are safe for
-// concurrent use. Replicas must produce identical outcomes, so reword a command's error only with
-// fault.Error.Formerly.
+// concurrent use.
 //
 // The limits are NodesMax, NumberMax, shard.ShardsMax, ReplicasMax, AddressBytesMax, ZoneBytesMax
 // and KeyBytesMax.

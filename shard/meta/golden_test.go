@@ -10,8 +10,6 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/core/slot"
-	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/shard"
 )
 
@@ -131,19 +129,6 @@ func TestCommandsOfOtherReleases(t *testing.T) {
 	} {
 		if got, err := Decode(c.kind, []byte(c.body)); !reflect.DeepEqual(got, c.want) {
 			t.Errorf("%s: got %+v, %v, want %+v", c.name, got, err, c.want)
-		}
-	}
-}
-
-func TestErrorsFollowTheFeatureLevel(t *testing.T) {
-	c := slot.Command{Kind: KindJoin, Body: (&Join{Profile{Identity: Identity{1}, Peer: "p:1"}}).Append(nil)}
-	for level, want := range map[uint64]*fault.Error{
-		3: fault.New(fault.InvalidArgument, "the node does not say when to take it for dead: set dead_after"),
-		4: fault.Define(fault.InvalidArgument, "meta.no_dead_after", "dead_after must be set"),
-	} {
-		got := NewMachine(nil).apply(&shard.Entry{Level: level}, &c, nil)
-		if string(got[1:]) != string(want.Append(nil)) {
-			t.Errorf("level %d: got %q, want %v", level, got, want)
 		}
 	}
 }

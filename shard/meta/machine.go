@@ -67,7 +67,7 @@ func (m *Machine) apply(entry *shard.Entry, c *slot.Command, out []byte) []byte 
 		m.put(next)
 	}
 	if err != nil {
-		e := fault.Of(err).AtLevel(entry.Level)
+		e := fault.Of(err)
 		return e.Append(append(out, byte(e.Code)))
 	}
 	return reply.Append(append(out, byte(fault.OK)))

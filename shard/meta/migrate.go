@@ -135,8 +135,7 @@ func (c *Retire) apply(t *Topology, _ int64) (uint32, bool, error) {
 func (t *Topology) replaceTable(next *shard.Table) (uint32, bool, error) {
 	if next == nil {
 		return 0, false, fault.Define(fault.Aborted, "meta.stale_move",
-			"the slot's move has ended or restarted").
-			Formerly("this move of the slot is over, or has begun anew")
+			"the slot's move has ended or restarted")
 	}
 	t.Table = next
 	return 0, true, nil

@@ -58,7 +58,7 @@ func (s *Slot) Apply(t *grid.Turn, at int64, c *Command, out []byte) []byte {
 	o, prior, err := s.requests.admit(&c.ID, mark, s.stamp, t.FeatureLevel)
 	switch {
 	case err != nil:
-		return appendError(t, out, err)
+		return appendError(out, err)
 	case prior != nil:
 		return append(out, prior...)
 	}
@@ -84,7 +84,7 @@ func (s *Slot) execute(t *grid.Turn, c *Command, out []byte) (_ []byte, final bo
 	if e := (*grid.Redirect)(nil); errors.As(err, &e) {
 		return e.Append(append(out[:from], grid.StatusRedirect), &c.ID), false
 	}
-	return appendError(t, out[:from], err), fault.Of(err).Retry == 0
+	return appendError(out[:from], err), fault.Of(err).Retry == 0
 }
 
 func (s *Slot) dispatch(t *grid.Turn, c *Command, out []byte) ([]byte, error) {
@@ -149,8 +149,8 @@ const lacks = "this server does not know requests of kind"
 
 func unknownKind(kind grid.Kind) error { return grid.NoCommand(lacks, kind) }
 
-func appendError(t *grid.Turn, out []byte, err error) []byte {
-	e := fault.Of(err).AtLevel(t.FeatureLevel)
+func appendError(out []byte, err error) []byte {
+	e := fault.Of(err)
 	return e.Append(append(out, byte(e.Code)))
 }
 

@@ -64,8 +64,7 @@ func (s *Jobs) Sizes() (jobs, schedules grid.Size) {
 
 // errLost is returned to a runner whose job has finished or was taken over by another runner.
 var errLost = fault.Define(fault.FailedPrecondition, "job.lost",
-	"the job has finished, or another node has taken it over").
-	Formerly("the job is done, or another node does it")
+	"the job has finished, or another node has taken it over")
 
 var commands = grid.Handlers[*Jobs]{
 	kindPlan:  grid.Action((*Jobs).setPlan),

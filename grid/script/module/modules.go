@@ -113,8 +113,7 @@ func (s *Modules) Sizes() (versions, _ grid.Size) {
 var (
 	errBusy = fault.New(fault.Aborted, "another reload is under way: wait until it has ended")
 	errGone = fault.Define(fault.Aborted, "module.gone",
-		"this version of the modules is neither staged nor active").
-		Formerly("this version of the modules is neither staged nor in force")
+		"this version of the modules is neither staged nor active")
 )
 
 var commands = grid.Handlers[*Modules]{
