@@ -109,7 +109,7 @@ sim-preempted: ## Run the simulation on Go's ordinary runtime and all CPUs; a fa
 stress: ## Repeat the test RUN of package PKG under CPU load
 	@RUN='$(value RUN)' .ci/stress
 
-checks = $(addprefix check-,format sizes vet systems staticcheck rules modules generated scripts console site sdks godot)
+checks = $(addprefix check-,format sizes vet fix systems staticcheck rules modules generated scripts console site sdks godot)
 .PHONY: check $(checks)
 check: $(checks) ## Run the linters and the house rules, and check that generated files are current
 
@@ -120,6 +120,8 @@ check-sizes:
 		[ -z "$$big" ] || { echo "files over 1 MiB do not belong in Git:"; echo "$$big"; exit 1; }
 check-vet:
 	$(shared) go vet "$$LESS_GC" ./...
+check-fix:
+	$(shared) go fix -diff "$$LESS_GC" ./...
 check-systems:
 	$(shared) GOGC=400 GOMEMLIMIT=4GiB go run ./cmd/internal/gen/systems
 check-staticcheck:

@@ -22,7 +22,7 @@ import (
 )
 
 // waitLevel is the feature level from which turn deadlines and reward callbacks wait.
-const waitLevel = max(job.HoldLevel, turn.PauseLevel)
+const waitLevel = 6
 
 // The limits of the settings.
 const (

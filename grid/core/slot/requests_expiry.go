@@ -18,7 +18,7 @@ const (
 )
 
 // ExpiryDue returns the logical time at which the slot needs a KindDue command to free expired
-// request ids, or math.MaxInt64 if it has none. The caller must ignore it below expiryLevel.
+// request ids, or math.MaxInt64 if it has none.
 func (s *Slot) ExpiryDue() int64 {
 	t, due := &s.requests, int64(math.MaxInt64)
 	if t.oldest != 0 {

@@ -28,9 +28,21 @@ var release = flag.Bool("release", false, "record the level that was just marked
 type use struct {
 	level uint64
 	what  string
-	at    string // the position of code; empty for a declaration
 	cure  string // empty if a new one needs no level
+	file  string // empty for a declaration
+	line  int
+	how   usage
 }
+
+// usage is what code does with a feature level.
+type usage int
+
+const (
+	declares    usage = iota // stores it, as in Op.Since
+	replays                  // compares it with a command's level
+	decides                  // compares it with something else, or passes it on
+	asksCluster              // passes it to a function such as AtLevel
+)
 
 func (u use) String() string { return fmt.Sprintf("%d %s", u.level, u.what) }
 
@@ -127,7 +139,7 @@ func declared(all []grid.Feature, commands []grid.Op, tables []*record.Table) (u
 func compare(recorded []string, uses []use) (problems []string) {
 	had, places := map[string]int{}, map[string][]string{}
 	for _, u := range uses {
-		places[u.String()] = append(places[u.String()], u.at)
+		places[u.String()] = append(places[u.String()], fmt.Sprint(u.file, ":", u.line))
 	}
 	for _, line := range recorded {
 		if had[line]++; places[line] == nil && strings.Fields(line)[1] != "code" {
@@ -142,7 +154,7 @@ func compare(recorded []string, uses []use) (problems []string) {
 			continue
 		}
 		text := fmt.Sprintf("%s is new, but level %d is not open: "+u.cure, u.what, u.level, open)
-		if u.at != "" {
+		if u.file != "" {
 			text += fmt.Sprintf("\nThe release has %d of these: %s", had[u.String()], strings.Join(at, " "))
 		}
 		problems = append(problems, text)
@@ -184,31 +196,32 @@ func TestNewDeclarationsAreFound(t *testing.T) {
 	}
 }
 
+// usesIn returns the uses in a small source tree, whose file grid/b/b.go has the given statements.
+func usesIn(t *testing.T, code string) []use {
+	return mentioned(t, fstest.MapFS{
+		"grid/a/a.go": {Data: []byte("package a\nconst OldLevel, Three = 4, 3\nvar Feature = F{Since: 2}")},
+		"grid/b/b.go": {Data: []byte(`package b; import "` + module + `grid/a"; var _ = t.FeatureLevel < a.OldLevel` +
+			"\nfunc f() {\n" + strings.ReplaceAll(code, "OPEN", fmt.Sprint(open)) + "\n}")},
+	})
+}
+
 func TestNewCodeIsFound(t *testing.T) {
-	list := func(code string) []use {
-		return mentioned(t, fstest.MapFS{
-			"grid/a/a.go": {Data: []byte("package a\nconst OldLevel, Three = 4, 3\nvar Feature = F{Since: 2}")},
-			"grid/b/b.go": {Data: []byte(`package b; import "` + module + `grid/a"; var _ = s.AtLevel(a.OldLevel)` +
-				"\nfunc f() {\n" + strings.ReplaceAll(code, "OPEN", fmt.Sprint(open)) + "\n}")},
-		})
-	}
-	recorded := linesOf(list(""))
+	recorded := linesOf(usesIn(t, ""))
 	for code, allowed := range map[string]bool{
-		"const newLevel = 4":                             false,
-		"const newLevel = uint64(a.Three)":               false,
-		"_ = t.FeatureLevel >= 4":                        false,
-		"_ = a.Three < c.Level()":                        false,
-		"_ = Op{Since: 4}":                               false,
-		"op.Since = 4":                                   false,
-		"s.RequireLevel(4, x)":                           false,
-		"s.AtLevel(a.OldLevel)":                          false,
-		"s.AtLevel(a.Feature.Since)":                     false,
-		"check(a.OldLevel)":                              false,
-		"const newLevel = OPEN; s.AtLevel(newLevel)":     true,
-		"_ = len(x) > a.Three":                           true,
-		"s.AtLevel(a.OldLevel) // released level: mutes": true,
+		"const newLevel = 4":                         false,
+		"const newLevel = uint64(a.Three)":           false,
+		"_ = t.FeatureLevel >= 4":                    false,
+		"_ = a.Three < c.Level()":                    false,
+		"_ = Op{Since: 4}":                           false,
+		"op.Since = 4":                               false,
+		"s.RequireLevel(4, x)":                       false,
+		"s.AtLevel(a.OldLevel)":                      false,
+		"s.AtLevel(a.Feature.Since)":                 false,
+		"check(a.OldLevel)":                          false,
+		"const newLevel = OPEN; s.AtLevel(newLevel)": true,
+		"_ = len(x) > a.Three":                       true,
 	} {
-		if got := compare(recorded, list(code)); (got == nil) != allowed {
+		if got := compare(recorded, usesIn(t, code)); (got == nil) != allowed {
 			t.Errorf("%s: %q", code, got)
 		}
 	}

@@ -9,23 +9,16 @@ import (
 	"io/fs"
 	"path"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
 )
 
-const (
-	module = "github.com/thronggrid/throng/"
-	// excuse starts a comment that lets its own line and the next one name a released level.
-	excuse   = "// released level: "
-	codeCure = "use a constant that is %d. If the code only tests for something that was released at that level, " +
-		"say what in a comment: " + excuse + "WHAT"
-)
+const module = "github.com/thronggrid/throng/"
 
 var (
 	// levelName matches the names of the constants, variables, fields and functions that hold a feature level.
-	levelName = regexp.MustCompile(`([lL]evel|\bSince|\blevelMigrations)(\(\))?$`)
+	levelName = regexp.MustCompile(`([lL]evel|\.LevelMax|\bSince|\blevelMigrations)(\.Load)?(\(\))?$`)
 	// unscanned matches the folders that have no server code.
 	unscanned = regexp.MustCompile(`^(bench|docs|data|cmd/internal/(e2e|gen)|durable/internal/conform)$` +
 		`|(^|/)(\.\w+|node_modules|testdata|templates|\w+test)$`)
@@ -117,23 +110,16 @@ func (s source) value(e ast.Expr) uint64 {
 }
 
 func (s source) uses(fset *token.FileSet) (uses []use) {
-	var excused []int
-	for _, group := range s.Comments {
-		if slices.ContainsFunc(group.List, func(c *ast.Comment) bool { return strings.HasPrefix(c.Text, excuse) }) {
-			line := fset.Position(group.End()).Line
-			excused = append(excused, line, line+1)
-		}
-	}
 	seen := map[ast.Node]bool{}
 	// pair notes e if it is a constant, and is compared with, stored in or passed to a name for a level.
-	pair := func(kind string, name, e ast.Expr) {
+	pair := func(kind string, name, e ast.Expr, how usage) {
 		if seen[e] || !levelName.MatchString(types.ExprString(name)) {
 			return
 		}
 		seen[e] = true
-		if n, at := s.value(e), fset.Position(e.Pos()); n != 0 && n <= open+1 && !slices.Contains(excused, at.Line) {
-			uses = append(uses, use{n, fmt.Sprintf("%s in %s: %s", kind, s.dir, types.ExprString(e)),
-				fmt.Sprint(at.Filename, ":", at.Line), codeCure})
+		if n, at := s.value(e), fset.Position(e.Pos()); n != 0 && n <= open+1 {
+			uses = append(uses, use{level: n, what: fmt.Sprintf("%s in %s: %s", kind, s.dir, types.ExprString(e)),
+				cure: "use a constant that is %d", file: at.Filename, line: at.Line, how: how})
 		}
 	}
 	for n := range ast.Preorder(s.File) {
@@ -141,33 +127,41 @@ func (s source) uses(fset *token.FileSet) (uses []use) {
 		case *ast.ValueSpec:
 			for i, e := range n.Values {
 				if s.value(n.Names[i]) != 0 {
-					pair("constant", n.Names[i], n.Names[i])
+					pair("constant", n.Names[i], n.Names[i], declares)
 				} else if n.Type == nil {
-					pair("code", n.Names[i], e)
+					pair("code", n.Names[i], e, declares)
 				}
 			}
 		case *ast.BinaryExpr:
 			if n.Op.Precedence() == token.EQL.Precedence() {
-				pair("code", n.X, n.Y)
-				pair("code", n.Y, n.X)
+				pair("code", n.X, n.Y, comparisonWith(n.X))
+				pair("code", n.Y, n.X, comparisonWith(n.Y))
 			}
 		case *ast.KeyValueExpr:
 			seen[n.Key] = true
-			pair("code", n.Key, n.Value)
+			pair("code", n.Key, n.Value, declares)
 		case *ast.AssignStmt:
 			for i, e := range n.Rhs {
-				pair("code", n.Lhs[i], e)
+				pair("code", n.Lhs[i], e, declares)
 			}
 		case *ast.CallExpr:
 			if len(n.Args) > 0 {
-				pair("code", n.Fun, n.Args[0])
+				pair("code", n.Fun, n.Args[0], asksCluster)
 			}
 		case *ast.SelectorExpr:
 			seen[n.Sel] = true
-			pair("code", n, n)
+			pair("code", n, n, decides)
 		case *ast.Ident:
-			pair("code", n, n)
+			pair("code", n, n, decides)
 		}
 	}
 	return uses
+}
+
+// comparisonWith tells Turn.FeatureLevel, which is a command's level, from any other value.
+func comparisonWith(level ast.Expr) usage {
+	if field, ok := level.(*ast.SelectorExpr); ok && field.Sel.Name == "FeatureLevel" {
+		return replays
+	}
+	return decides
 }

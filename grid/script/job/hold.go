@@ -2,8 +2,8 @@ package job
 
 import "github.com/thronggrid/throng/grid"
 
-// HoldLevel is the feature level from which reward callbacks wait while the game is closed.
-const HoldLevel = 6
+// holdLevel is the feature level from which reward callbacks wait while the game is closed.
+const holdLevel = 6
 
 // holdCommand holds the reward callbacks from a time on, or releases them if the time is 0.
 //
@@ -11,7 +11,7 @@ const HoldLevel = 6
 type holdCommand struct{ from int64 }
 
 // HoldRewards keeps the jobs of leaderboards and tournaments in the queue, from a time in Unix
-// microseconds. If the time is 0, it releases them. Any slot's Apply may call it from HoldLevel on.
+// microseconds. If the time is 0, it releases them. Any slot's Apply may call it from holdLevel on.
 func HoldRewards(t *grid.Turn, from int64) {
 	t.Outbox.Send(home(), kindHold, appendHoldCommand(nil, holdCommand{from}))
 }

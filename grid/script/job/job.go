@@ -37,7 +37,7 @@ var Feature = grid.Feature{
 		{Kind: kindNote, Name: "job.note", Write: true, Idempotent: true},
 		{Kind: kindEnd, Name: "job.end", Write: true, Idempotent: true, Frees: true},
 		{Kind: kindHold, Name: "job.hold", Write: true, Idempotent: true, Frees: true,
-			Since: HoldLevel},
+			Since: holdLevel},
 	},
 	State:  grid.StateOf(New, Decode),
 	Things: [2]string{"jobs", "schedules"},
