@@ -8,7 +8,8 @@ import (
 
 // message is a typical request on a Nakama socket.
 var message = []byte(`{"cid":"17","channel_message_send":{"channel_id":"2...lobby","content":"{\"text\":\"hello\"}"},` +
-	`"user_ids":["3bba2a60-2e1f-5158-bc46-d12c023a70c2","b59fc885-94da-5d60-9d87-e2b594d280d6"],"score":4711,"open":true}`)
+	`"user_ids":["3bba2a60-2e1f-5158-bc46-d12c023a70c2","b59fc885-94da-5d60-9d87-e2b594d280d6"],` +
+	`"score":4711,"open":true}`)
 
 // standardDecoder returns a function that resets one decoder to the message, with the rules of encoding/json. Reusing
 // the decoder is the best case for the standard package, which then does not allocate.

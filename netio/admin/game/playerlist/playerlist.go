@@ -126,7 +126,8 @@ func (c *column) read(in *sheet.Reader) Row {
 }
 
 func idOf(cell string) grid.ID {
-	id, err := grid.ParseUUID(trim(strings.Trim(trim(cell), `="'`))) // a spreadsheet may write ="text"
+	// A spreadsheet may write ="text".
+	id, err := grid.ParseUUID(trim(strings.Trim(trim(cell), `="'`)))
 	if err != nil {
 		return grid.ID{}
 	}
