@@ -20,7 +20,8 @@ func TestCheckHost(t *testing.T) {
 
 // TestSuggestsKeyForAnotherSubject checks names whose first word only the key's description has.
 func TestSuggestsKeyForAnotherSubject(t *testing.T) {
-	keys := map[string]string{"postgresql_url": "database_url", "typescript_dir": "script_dir"}
+	keys := map[string]string{"postgresql_url": "database_url", "typescript_dir": "script_dir",
+		"clients_addr": "client_addr"} // a typing error wins
 	for end := range strings.FieldsSeq("dir timeout job_timeout instructions_max memory_max http_hosts http_private env") {
 		keys["lua_"+end] = "script_" + end
 	}

@@ -58,6 +58,9 @@ func nestedKeys(section string, mapping *yaml.Node) string {
 	return " has nested keys, but all keys are flat: remove the indentation"
 }
 
+// typoEditsMax is the number of letters by which an obvious typing error differs from a name.
+const typoEditsMax = 2
+
 // Known is a valid key or flag.
 type Known struct {
 	Name string
@@ -72,8 +75,8 @@ func plainName(name string) string {
 // Suggest returns the known name that a user may have meant by an unknown one, or "".
 //
 // A user who guesses a name often gets its end right, and calls the subject by another word, as in
-// postgresql_url for database_url. So Suggest prefers the shortest name that has the same end, and
-// whose description mentions the first word. Otherwise it assumes a typing error; see Nearest.
+// postgresql_url for database_url. So unless the name looks like a typing error, Suggest prefers
+// the shortest name that has the same end, and whose description mentions the first word.
 func Suggest(name string, known []Known) string {
 	subject, end, _ := strings.Cut(plainName(name), "_")
 	var names, sameEnd []string
@@ -83,8 +86,10 @@ func Suggest(name string, known []Known) string {
 			sameEnd = append(sameEnd, k.Name)
 		}
 	}
-	if len(sameEnd) == 0 {
-		return Nearest(name, names)
+	nearest := Nearest(name, names)
+	isTypo := nearest != "" && distance(plainName(name), plainName(nearest)) <= typoEditsMax
+	if isTypo || len(sameEnd) == 0 {
+		return nearest
 	}
 	return slices.MinFunc(sameEnd, func(a, b string) int { return len(a) - len(b) })
 }
