@@ -94,9 +94,9 @@ func Suggest(name string, known []Known) string {
 	return slices.MinFunc(sameEnd, func(a, b string) int { return len(a) - len(b) })
 }
 
-// Nearest suggests a correction for a misspelled name. It returns the closest candidate by edit
-// distance or, if none is close, the first candidate that starts with the name. It returns "" if
-// neither exists. It ignores case and treats "-", "." and "_" as equal.
+// Nearest suggests a correction for a misspelled name. It prefers a candidate that differs by one
+// letter, then the first that starts with the name, then the closest by edit distance. It returns
+// "" if none is close. It ignores case and treats "-", "." and "_" as equal.
 func Nearest(name string, names []string) string {
 	if name == "" || len(name) > NameBytesMax {
 		return ""
@@ -108,10 +108,11 @@ func Nearest(name string, names []string) string {
 			best, least = candidate, d
 		}
 	}
-	if i := slices.IndexFunc(names, func(candidate string) bool {
+	completed := slices.IndexFunc(names, func(candidate string) bool {
 		return strings.HasPrefix(plainName(candidate), name+"_")
-	}); best == "" && i >= 0 {
-		return names[i]
+	})
+	if completed >= 0 && least > 1 {
+		return names[completed]
 	}
 	return best
 }
