@@ -1,12 +1,11 @@
 package cli
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
-
-	"github.com/thronggrid/throng/cmd/internal/spelling"
 )
 
 // suggestCommands returns the paths of the commands that a user may have meant, best first. The
@@ -41,11 +40,17 @@ func suggestCommands(cmd *cobra.Command, args []string) (paths []string) {
 	return paths
 }
 
-// groupsAbout returns the top-level groups whose help mentions a word in its first paragraph.
+// properNoun matches a capitalised word inside a sentence, with the character before its space.
+var properNoun = regexp.MustCompile(`[^.]\s[A-Z]\w*`)
+
+// groupsAbout returns the top-level groups whose help has a word as a proper noun in its first
+// paragraph. Ordinary words, such as "show", occur in the help of unrelated groups.
 func groupsAbout(root *cobra.Command, word string) (groups []*cobra.Command) {
 	for _, c := range root.Commands() {
 		summary, _, _ := strings.Cut(c.Long, "\n\n")
-		if c.HasAvailableSubCommands() && spelling.Mentions(summary, word) {
+		isWord := func(match string) bool { return strings.EqualFold(match[2:], word) }
+		nouns := properNoun.FindAllString(summary, -1)
+		if c.HasAvailableSubCommands() && slices.ContainsFunc(nouns, isWord) {
 			groups = append(groups, c)
 		}
 	}

@@ -22,7 +22,8 @@ func TestCheckHost(t *testing.T) {
 func TestSuggestsKeyForAnotherSubject(t *testing.T) {
 	keys := map[string]string{"postgresql_url": "database_url", "typescript_dir": "script_dir",
 		"clients_addr": "client_addr"} // a typing error wins
-	for end := range strings.FieldsSeq("dir timeout job_timeout instructions_max memory_max http_hosts http_private env") {
+	const ends = "dir timeout job_timeout instructions_max memory_max http_hosts http_private env"
+	for end := range strings.FieldsSeq(ends) {
 		keys["lua_"+end] = "script_" + end
 	}
 	for name, want := range keys {

@@ -105,8 +105,9 @@ type step struct {
 func (s step) String() string { return fmt.Sprintf("\n%d: %s: %q", s.by, s.request, s.why) }
 
 // backendVerbs has the operation of each verb, and the fields of its request.
-var backendVerbs = map[string]string{"add": `add {`, "kick": `kick {`, "ban": `ban {`, "promote": `rank {"promote":true,`,
-	"demote": `rank {`, "to superadmin": `rank {"state":"superadmin",`, "to admin": `rank {"state":"admin",`,
+var backendVerbs = map[string]string{"add": `add {`, "kick": `kick {`, "ban": `ban {`,
+	"promote": `rank {"promote":true,`,
+	"demote":  `rank {`, "to superadmin": `rank {"state":"superadmin",`, "to admin": `rank {"state":"admin",`,
 	"to member": `rank {"state":"member",`}
 
 func (m *model) randomStep(random *rand.Rand) step {

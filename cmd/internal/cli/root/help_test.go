@@ -182,6 +182,7 @@ func TestSuggestions(t *testing.T) {
 		"lua":                         "'throng script'",
 		"lua check modules":           "did you mean 'throng script check'?",
 		"lua test m --lua-env A=1":    "did you mean 'throng script test'?",
+		"admin show":                  "'throng admin wallet show'?", // and not the groups whose help says "show"
 		"typescript check":            "did you mean 'throng script check'?",
 		"admin lua":                   "'throng script'",
 		"admin lua reload":            "did you mean 'throng script reload'?",

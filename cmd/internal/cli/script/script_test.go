@@ -173,7 +173,8 @@ func TestMixedProject(t *testing.T) {
 	})
 	expect(t, "script check --strict", true, "a, out/game.js")
 	expect(t, "script test --script-env B=flag", true, "2 passed")
-	expect(t, "script test m/tests/a.test.ts --script-env B=flag -o json", true, `[{"file":"tests/a.test.ts","name":""}]`)
+	expect(t, "script test m/tests/a.test.ts --script-env B=flag -o json", true,
+		`[{"file":"tests/a.test.ts","name":""}]`)
 	expect(t, "script test --run nothing --script-env B=flag", false, "no matching tests")
 	expect(t, "script test untested", false, "no matching tests")
 	expect(t, "script test untested", false, "jest.test.ts: not run")

@@ -40,7 +40,7 @@ func TestLuaCheck(t *testing.T) {
 	}
 }
 
-// TestLuaPaths runs 'throng script check' and 'throng script test' on a directory, on single files and on invalid paths.
+// TestLuaPaths runs 'throng script check' and 'test' on a directory, on single files and on invalid paths.
 func TestLuaPaths(t *testing.T) {
 	dir := t.TempDir()
 	program.Must(t, os.CopyFS(dir, fstest.MapFS{

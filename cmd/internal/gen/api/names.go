@@ -13,7 +13,7 @@ import (
 )
 
 // A description may name the fields of its own struct, and of the structs inside that. It may also
-// name those of the other message of an operation, as a request's cursor names the reply's next.
+// name a field of an operation's other message, as a request's cursor names the reply's next.
 // This file finds those fields in the Go types, and checks the names in the finished references.
 
 // addCounterparts records which replies answer each type of request, and the reverse.

@@ -26,7 +26,7 @@ type testServer struct {
 func startServer(t *testing.T, flags ...string) *testServer {
 	dir := t.TempDir()
 	addr, http := program.ServeHTTP(t, dir, append(flags, "--session-requests-per-second", "0",
-		"--script-dir", "testdata", "--session-grace", "1h")...) // keeps earlier fixtures' sessions from expiring mid-test
+		"--script-dir", "testdata", "--session-grace", "1h")...) // keeps earlier fixtures' sessions from expiring
 	v := &testServer{addr: addr, admin: func(t *testing.T, args ...string) {
 		program.Run(t, append([]string{"admin"}, append(args, "--http-addr", http,
 			"--admin-token-file", filepath.Join(dir, secret.Admin.Base))...)...)

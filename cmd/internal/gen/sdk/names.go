@@ -38,7 +38,7 @@ func (m *model) resolveNames() {
 	}
 }
 
-// markNames marks the names in a description, which may be those of any struct in the scope.
+// markNames marks the names in a description, which may belong to any struct in the scope.
 func (m *model) markNames(where, text string, scope []*structure) string {
 	exists := func(name string) bool {
 		return m.operationNames[name] || m.kindOf(name, scope) != ""
