@@ -8,7 +8,7 @@ var SetRanks = grid.Operation[*RanksRequest, RanksReply]{Decode: decodeRanksRepl
 	Kind: KindRanks, Name: "board.ranks", Write: true, ServerOnly: true, Since: editLevel,
 	Scope: "boards.manage", Expose: grid.SDK}}
 
-// RanksRequest changes the setting that CreateRequest.Unranked made.
+// RanksRequest changes whether a board is ranked.
 //
 //codec:generate request command read=.read
 type RanksRequest struct {

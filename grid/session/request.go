@@ -74,8 +74,8 @@ type ListRequest struct {
 	After grid.SessionID `codec:"nil"`
 }
 
-// TrackRequest joins a stream or updates the session's status on it: [stream, status]. If Hidden is
-// set, the status is encoded as the boolean true. The Track operation accepts only streams that
+// TrackRequest joins a stream or updates the session's status on it: [stream, status]. The status
+// of a hidden session is encoded as the boolean true. The Track operation accepts only streams that
 // need no permission. The Enter operation is slower and accepts any stream.
 //
 //codec:generate request

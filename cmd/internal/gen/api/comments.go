@@ -114,8 +114,6 @@ var (
 		" A nil owner encodes Public.", "", "; aliases the buffer that was decoded", "",
 		" Build each write with the Of function.", "", " Decode each reply with ReplyTo.", "",
 		", by the slot's clock", "", " by the slot's clock", "",
-		"If Hidden is set, the status", "The status of a hidden session",
-		"the setting that CreateRequest.Unranked made", "whether a board is ranked",
 		"PatienceDefault", "15 seconds",
 		"math.MinInt64", "-2^63", "Handler.Init", "the handler's match_init",
 		"Info.Tournament", "`info.tournament`", "; see package query", "",
