@@ -8,6 +8,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/gridtest"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
 )
 
 // in returns simulated slots that have synchronised clocks and hold the given number of accounts. It also returns a
@@ -198,7 +199,7 @@ func TestTokens(t *testing.T) {
 type overloaded struct{ grid.Calls }
 
 func (overloaded) Query(context.Context, grid.Slot, grid.Kind, []byte) ([]byte, error) {
-	return nil, fault.New(fault.Unimplemented, "there is no import")
+	return pack.AppendBytes(pack.AppendArray(nil, 1), nil), nil // no move from Nakama is under way
 }
 func (overloaded) Random([]byte)                        {}
 func (overloaded) Compute(context.Context, func()) bool { return false }

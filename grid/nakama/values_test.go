@@ -7,7 +7,7 @@ import (
 
 func TestNormalize(t *testing.T) {
 	// Normalizing this JSON adds a space after each comma, which would exceed the metadata size limit.
-	long := `{"a":[` + strings.Repeat("1,", 2040) + `1]}`
+	long := `{"a":[` + strings.Repeat("1,", 7000) + `1]}`
 	for given, want := range map[string]string{
 		`{}`:               `{}`,
 		`{"map":"forest"}`: `{"map": "forest"}`,

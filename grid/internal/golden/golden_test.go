@@ -94,7 +94,7 @@ func TestGolden(t *testing.T) {
 }
 
 // TestComplete checks that the recording contains every operation, command and table that testdata/declared.txt
-// lists, and that each of them still exists. The list has those of feature level 3, for which the scenes were written.
+// lists, and that each of them still exists. The list is from feature level 3, for which the scenes were written.
 func TestComplete(t *testing.T) {
 	var declared []string
 	for _, op := range slices.Concat(slot.Ops(new(grid.Services)), slot.Commands()) {

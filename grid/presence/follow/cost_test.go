@@ -58,9 +58,10 @@ func (c *crowd) change() {
 	user := userN(int(c.stamp) * 7919 % c.players)
 	status := "in level 2, and winning"[:10+c.stamp/int64(c.players)%13]
 	c.key = grid.StatusKey(c.key[:0], user)
-	b := pack.AppendBool(pack.AppendInt(pack.AppendArray(c.body[:0], 3), c.stamp), true)
+	b := pack.AppendBool(pack.AppendInt(pack.AppendArray(c.body[:0], 4), c.stamp), true)
 	b = pack.AppendBytes(grid.AppendSession(pack.AppendArray(b, 4), 1), user[:])
-	c.body = pack.AppendString(pack.AppendString(b, status), "a username")
+	b = pack.AppendString(pack.AppendString(b, status), "a username")
+	c.body = pack.AppendBool(b, true) // from the user's slot
 	c.HandlePush(c.key, nil, presence.KindStatusChange, c.body)
 	c.run()
 }

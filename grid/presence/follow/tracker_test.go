@@ -266,7 +266,8 @@ func TestRereadsArePaced(t *testing.T) {
 	}
 	w.tick()
 	w.tick() // no replies arrive
-	if w.follow(0, userN(1)); len(w.replies) != rereadsMax+1 || w.flushPaidAt > w.micros+queryCost.Microseconds() {
+	w.follow(0, userN(30*rereadsMax)) // not cached
+	if len(w.replies) != rereadsMax+1 || w.flushPaidAt > w.micros+queryCost.Microseconds() {
 		t.Errorf("%d queries are in flight, want %d; the debt ends at %d", len(w.replies), rereadsMax+1, w.flushPaidAt)
 	}
 	w.converge()
