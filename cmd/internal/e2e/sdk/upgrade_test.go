@@ -177,7 +177,8 @@ func (u *upgrade) checkEndings() {
 		if want := (wallet.Amounts{"moves": p.moves.Load(), "coins": p.moves.Load()}); !maps.Equal(got, want) {
 			u.Errorf("%s: the wallet has %v, want %v", p.d.name, got, want)
 		}
-		u.Logf("%s: %d moves, %d reconnects, wallet %v", p.d.name, p.moves.Load(), len(p.events("state connected")), got)
+		reconnects := len(p.events("state connected"))
+		u.Logf("%s: %d moves, %d reconnects, wallet %v", p.d.name, p.moves.Load(), reconnects, got)
 	}
 	u.compareReplicas()
 }
