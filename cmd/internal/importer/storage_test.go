@@ -10,8 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/cmd/internal/importer/importtest"
@@ -49,10 +48,15 @@ func TestStorageKeepsObjects(t *testing.T) {
 	program.Must(t, err)
 }
 
+// binaryID is encoded as Nakama's UUID type is.
+type binaryID [16]byte
+
+func (id binaryID) MarshalBinary() ([]byte, error) { return id[:], nil }
+
 // storageCursor has the name and the fields of Nakama's cursor.
 type storageCursor struct {
 	Key    string
-	UserID uuid.UUID
+	UserID binaryID
 	Read   int32
 }
 
@@ -72,7 +76,7 @@ func TestStorageOrderAndOldCursors(t *testing.T) {
 		{false, false, storageCursor{Key: "0"}, "fbdace"},
 		{false, false, storageCursor{Key: "b", Read: 1}, "dace"},
 		{true, false, storageCursor{Key: "a", Read: 2}, "ce"},
-		{true, false, storageCursor{Key: "a", Read: 2, UserID: uuid.Max}, "ce"},
+		{true, false, storageCursor{Key: "a", Read: 2, UserID: binaryID(uuid.Max())}, "ce"},
 		{true, true, storageCursor{Key: "b", Read: 1}, "aced"},
 		{true, true, storageCursor{Key: "c", Read: 2}, "e"},
 	} {
