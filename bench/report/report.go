@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 )
 
 // Report is the outcome of one benchmark.
@@ -198,7 +198,7 @@ func (r *Report) WriteJSON(w io.Writer) error {
 	e.SetIndent("", "  ")
 	err := e.Encode(r)
 	if err == nil {
-		_, err = w.Write(jsontext.Printable(text.Bytes()))
+		_, err = w.Write(jsonscan.Printable(text.Bytes()))
 	}
 	if err != nil {
 		return fmt.Errorf("write the report: %w", err)

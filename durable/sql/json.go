@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
@@ -28,7 +28,7 @@ func fromJSON(text []byte) ([]byte, error) {
 
 // parser converts JSON to msgpack. With encoding/json, reading a row would take twice as long.
 type parser struct {
-	tokens jsontext.Tokens
+	tokens jsonscan.Tokens
 	bad    bool
 }
 
@@ -52,7 +52,7 @@ func (p *parser) value(b, token []byte, depth int) []byte {
 		return p.object(b, depth)
 	case '[':
 		start, n := len(b), 0
-		for token := p.next(); !jsontext.Closes(token); token = p.next() {
+		for token := p.next(); !jsonscan.Closes(token); token = p.next() {
 			b, n = p.value(b, token, depth+1), n+1
 		}
 		return slices.Insert(b, start, pack.AppendArray(nil, n)...)
@@ -76,7 +76,7 @@ func (p *parser) text(token []byte) string {
 	if token[0] == '"' && bytes.IndexByte(token, '\\') < 0 {
 		return pack.View(token[1 : len(token)-1])
 	}
-	text, err := jsontext.Text(token)
+	text, err := jsonscan.Text(token)
 	p.bad = p.bad || err != nil
 	return text
 }
@@ -90,7 +90,7 @@ type member struct {
 func (p *parser) object(b []byte, depth int) []byte {
 	start := len(b)
 	all := make([]member, 0, 8)
-	for key := p.next(); !jsontext.Closes(key); key = p.next() {
+	for key := p.next(); !jsonscan.Closes(key); key = p.next() {
 		name, from := p.text(key), len(b)
 		b = p.value(pack.AppendString(b, name), p.next(), depth+1)
 		all = append(all, member{name, from, len(b)})

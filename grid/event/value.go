@@ -9,7 +9,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 )
 
 // Value is the value of an event field. It is a struct instead of an interface to avoid
@@ -67,7 +67,7 @@ func Map[V string | int64](m map[string]V) Value {
 		return Value{sort: asItIs, text: "{}"}
 	}
 	b, _ := json.Marshal(withValidNames(m)) // cannot fail for these types
-	return Value{sort: asItIs, text: string(jsontext.Printable(b))}
+	return Value{sort: asItIs, text: string(jsonscan.Printable(b))}
 }
 
 // withValidNames replaces invalid UTF-8 in the names of m. Names that would become equal are
@@ -133,8 +133,8 @@ func appendText(b []byte, s string) []byte {
 		switch {
 		case r == '"' || r == '\\':
 			b = append(b, '\\', byte(r))
-		case (r < ' ' || r > '~') && jsontext.Unsafe(r):
-			b = jsontext.AppendEscape(b, r)
+		case (r < ' ' || r > '~') && jsonscan.Unsafe(r):
+			b = jsonscan.AppendEscape(b, r)
 		default:
 			b = utf8.AppendRune(b, r)
 		}

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/internal/query"
 	"github.com/thronggrid/throng/grid/pack"
@@ -179,7 +179,7 @@ func (t *Ticket) checkTexts() error {
 // does not allocate for typical input.
 func checkProperties(text string) error {
 	n, fits := 0, true
-	if text == "" || jsontext.Plain(text, func(_, value string) {
+	if text == "" || jsonscan.Plain(text, func(_, value string) {
 		n++
 		// A plain number with fewer than 300 digits always fits in a float64.
 		fits = fits && n <= PropertiesMax && (value[0] == '"' || len(value) < 300)
@@ -191,9 +191,9 @@ func checkProperties(text string) error {
 		return invalid("properties must be a JSON object, got %.64q", text)
 	}
 	n = 0
-	for name, rest := jsontext.Next(b[1:]); name != nil; name, rest = jsontext.Next(rest) {
+	for name, rest := jsonscan.Next(b[1:]); name != nil; name, rest = jsonscan.Next(rest) {
 		var value []byte
-		if value, rest = jsontext.Next(rest); value[0] != '"' {
+		if value, rest = jsonscan.Next(rest); value[0] != '"' {
 			if _, err := strconv.ParseFloat(string(value), 64); err != nil {
 				return invalid("properties must be strings or numbers, got %.64q", text)
 			}

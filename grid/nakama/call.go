@@ -12,7 +12,7 @@ import (
 	"github.com/thronggrid/throng/grid/account/signin"
 	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/call"
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 	"github.com/thronggrid/throng/grid/core/rate"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/maintenance"
@@ -107,7 +107,7 @@ func (m *Method) Serve(
 		return nil, err
 	}
 	if hook.Before != nil {
-		hadLoneSurrogate := jsontext.HasLoneSurrogate(encoded)
+		hadLoneSurrogate := jsonscan.HasLoneSurrogate(encoded)
 		if encoded, err = hook.Before(c.Context(), new(c.CallerWithPeer()), encoded); err != nil {
 			return nil, err
 		}

@@ -13,7 +13,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/storage"
 )
@@ -97,9 +97,9 @@ func (e notStringError) locate(body []byte) error {
 
 // checkStrings checks that each value of a JSON object is a string or null.
 func checkStrings(object []byte) error {
-	for key, rest := jsontext.Next(object[1:]); key != nil; key, rest = jsontext.Next(rest) {
+	for key, rest := jsonscan.Next(object[1:]); key != nil; key, rest = jsonscan.Next(rest) {
 		var value []byte
-		if value, rest = jsontext.Next(rest); value[0] != '"' && value[0] != 'n' {
+		if value, rest = jsonscan.Next(rest); value[0] != '"' && value[0] != 'n' {
 			return notStringError(value)
 		}
 	}
@@ -112,9 +112,9 @@ func decodeObject(b []byte, fields []Field, v reflect.Value, body string) error 
 		return errNotObject
 	}
 	seen := make([]int, 0, 16)
-	for key, rest := jsontext.Next(b[1:]); key != nil; key, rest = jsontext.Next(rest) {
+	for key, rest := jsonscan.Next(b[1:]); key != nil; key, rest = jsonscan.Next(rest) {
 		var value []byte
-		value, rest = jsontext.Next(rest)
+		value, rest = jsonscan.Next(rest)
 		i := findField(fields, key)
 		if i < 0 || fields[i].hookOnly {
 			continue
@@ -140,7 +140,7 @@ func decodeObject(b []byte, fields []Field, v reflect.Value, body string) error 
 func findField(fields []Field, key []byte) int {
 	name := key[1 : len(key)-1]
 	if bytes.IndexByte(name, '\\') >= 0 {
-		text, _ := jsontext.Text(key) // keys in valid JSON are strings
+		text, _ := jsonscan.Text(key) // keys in valid JSON are strings
 		name = []byte(text)
 	}
 	for i := range fields {
@@ -161,7 +161,7 @@ func decodeValue(b []byte, fields []Field, v reflect.Value) (err error) {
 	}
 	switch target := v.Addr().Interface().(type) {
 	case *string:
-		*target, err = jsontext.Text(b)
+		*target, err = jsonscan.Text(b)
 		return err
 	case *Object:
 		if b[0] != '{' {
@@ -198,7 +198,7 @@ func decodeObjects(b []byte, fields []Field, v reflect.Value) error {
 	if b[0] != '[' {
 		return errors.New("want a JSON array")
 	}
-	for item, rest := jsontext.Next(b[1:]); item != nil; item, rest = jsontext.Next(rest) {
+	for item, rest := jsonscan.Next(b[1:]); item != nil; item, rest = jsonscan.Next(rest) {
 		n := v.Len()
 		if n == storage.ChangedObjectsMax {
 			return listError(n)
@@ -218,7 +218,7 @@ func decodeInt(b []byte) (int64, error) {
 	const exactMax = 1 << 53 // a float64 cannot represent all larger integers
 	text := string(b)
 	if b[0] == '"' {
-		text, _ = jsontext.Text(b) // cannot fail, because the JSON was validated
+		text, _ = jsonscan.Text(b) // cannot fail, because the JSON was validated
 	}
 	if n, err := strconv.ParseInt(text, 10, 64); err == nil {
 		return n, nil

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 )
 
 var errNotUnicode = errors.New("text is not valid Unicode")
@@ -20,15 +20,15 @@ func (f *Field) checkUnicode(value []byte) error {
 	if f.Fields != nil { // each nested field has been checked
 		return nil
 	}
-	if jsontext.HasLoneSurrogate(value) {
+	if jsonscan.HasLoneSurrogate(value) {
 		return errNotUnicode
 	}
 	if !f.exact {
 		return nil
 	}
-	tokens := jsontext.Tokens(value)
+	tokens := jsonscan.Tokens(value)
 	for token := tokens.Next(); token != nil; token = tokens.Next() {
-		if token[0] == '"' && strings.ContainsRune(jsontext.Unquote(token), utf8.RuneError) {
+		if token[0] == '"' && strings.ContainsRune(jsonscan.Unquote(token), utf8.RuneError) {
 			return errNotUnicode
 		}
 	}

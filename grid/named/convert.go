@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"unicode/utf8"
 
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
@@ -21,27 +21,27 @@ var (
 )
 
 // appendPacked converts the JSON value that starts with a token to MessagePack.
-func appendPacked(b []byte, rest *jsontext.Tokens, token []byte, depth int) ([]byte, error) {
+func appendPacked(b []byte, rest *jsonscan.Tokens, token []byte, depth int) ([]byte, error) {
 	switch token[0] {
 	case 'n':
 		return pack.AppendNil(b), nil
 	case 't', 'f':
 		return pack.AppendBool(b, token[0] == 't'), nil
 	case '"':
-		return pack.AppendString(b, jsontext.Unquote(token)), nil
+		return pack.AppendString(b, jsonscan.Unquote(token)), nil
 	case '[', '{':
 		return appendMembers(b, rest, token[0], depth)
 	}
 	return appendNumber(b, pack.View(token))
 }
 
-func appendMembers(b []byte, rest *jsontext.Tokens, bracket byte, depth int) ([]byte, error) {
+func appendMembers(b []byte, rest *jsonscan.Tokens, bracket byte, depth int) ([]byte, error) {
 	if depth == 0 {
 		return nil, errDepth
 	}
 	var members []byte
 	count := 0
-	for token := rest.Next(); !jsontext.Closes(token); token = rest.Next() {
+	for token := rest.Next(); !jsonscan.Closes(token); token = rest.Next() {
 		var err error
 		members, err = appendPacked(members, rest, token, depth-1)
 		if err != nil {
@@ -111,7 +111,7 @@ func (c *converter) text() {
 	if !utf8.Valid(text) {
 		c.fail(errText)
 	}
-	c.out = jsontext.AppendMarshaled(c.out, pack.View(text))
+	c.out = jsonscan.AppendMarshaled(c.out, pack.View(text))
 }
 
 func (c *converter) float() {

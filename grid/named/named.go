@@ -22,7 +22,7 @@ import (
 
 	"github.com/vmihailenco/msgpack/v5"
 
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
@@ -108,10 +108,10 @@ func (m Message) JSON() []byte { return m.text }
 
 // AppendJSON appends the whole message in the format of Nakama's SDKs.
 func (m Message) AppendJSON(b []byte) []byte {
-	b = jsontext.AppendMarshaled(append(b, '['), m.Name)
+	b = jsonscan.AppendMarshaled(append(b, '['), m.Name)
 	b = append(append(b, ','), m.text...)
 	if m.Error != "" {
-		b = jsontext.AppendMarshaled(append(b, ','), m.Error)
+		b = jsonscan.AppendMarshaled(append(b, ','), m.Error)
 	}
 	return append(b, ']')
 }
@@ -153,7 +153,7 @@ func Encode(name string, v any) ([]byte, error) {
 
 // EncodeJSON returns the data of a message whose value is given as valid JSON.
 func EncodeJSON(name string, text []byte) ([]byte, error) {
-	tokens := jsontext.Tokens(text)
+	tokens := jsonscan.Tokens(text)
 	data, err := appendPacked(begin(name, 2), &tokens, tokens.Next(), DepthMax)
 	return data, cmp.Or(checkName(name), err)
 }
@@ -183,6 +183,6 @@ func fromJSON(text []byte) ([]byte, error) {
 	if !json.Valid(text) {
 		return nil, fmt.Errorf("malformed message: %w", json.Unmarshal(text, new(any)))
 	}
-	tokens := jsontext.Tokens(text)
+	tokens := jsonscan.Tokens(text)
 	return appendPacked(nil, &tokens, tokens.Next(), DepthMax+1)
 }

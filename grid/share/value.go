@@ -6,7 +6,7 @@ import (
 	"math"
 	"strconv"
 
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
@@ -120,7 +120,7 @@ func (v value) appendJSON(b []byte, scale float64) []byte {
 		return strconv.AppendFloat(b, x, format, -1, 64)
 	case opText:
 		text, _ := cutText(v[1:])
-		return jsontext.AppendMarshaled(b, pack.View(text))
+		return jsonscan.AppendMarshaled(b, pack.View(text))
 	case opObject:
 		b = append(b, '{')
 		for m := range v.members {
@@ -140,5 +140,5 @@ func appendJSONKey(b, key []byte) []byte {
 	if b[len(b)-1] != '{' {
 		b = append(b, ',')
 	}
-	return append(jsontext.AppendMarshaled(b, pack.View(key)), ':')
+	return append(jsonscan.AppendMarshaled(b, pack.View(key)), ':')
 }

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"unicode/utf8"
 
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
@@ -192,11 +192,11 @@ func (w *Writer) End() {
 
 // JSON writes the value of valid JSON text.
 func (w *Writer) JSON(text []byte) {
-	tokens := jsontext.Tokens(text)
+	tokens := jsonscan.Tokens(text)
 	w.token(&tokens, tokens.Next())
 }
 
-func (w *Writer) token(rest *jsontext.Tokens, token []byte) {
+func (w *Writer) token(rest *jsonscan.Tokens, token []byte) {
 	switch token[0] {
 	case 'n':
 		w.Null()
@@ -208,7 +208,7 @@ func (w *Writer) token(rest *jsontext.Tokens, token []byte) {
 		w.Object(nil)
 		w.CheckKeys()
 		for w.OK() {
-			if token = rest.Next(); jsontext.Closes(token) || !w.Key(unquote(token)) {
+			if token = rest.Next(); jsonscan.Closes(token) || !w.Key(unquote(token)) {
 				break
 			}
 			w.token(rest, rest.Next())
@@ -217,7 +217,7 @@ func (w *Writer) token(rest *jsontext.Tokens, token []byte) {
 	case '[':
 		w.Array(nil)
 		for i := 0; w.Index(i); i++ {
-			if token = rest.Next(); jsontext.Closes(token) {
+			if token = rest.Next(); jsonscan.Closes(token) {
 				break
 			}
 			w.token(rest, token)
@@ -237,5 +237,5 @@ func unquote(token []byte) string {
 	if bytes.IndexByte(token, '\\') < 0 {
 		return pack.View(token[1 : len(token)-1])
 	}
-	return jsontext.Unquote(token)
+	return jsonscan.Unquote(token)
 }

@@ -11,7 +11,7 @@ import (
 
 	"github.com/dop251/goja"
 
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/script/nk"
 	"github.com/thronggrid/throng/js/sandbox"
@@ -110,7 +110,7 @@ func (e *encoder) quote(text string) {
 	if len(text) > len(buffer) {
 		e.marshal(text, len(text))
 	} else {
-		e.write(pack.View(jsontext.AppendMarshaled(buffer[:0], text)))
+		e.write(pack.View(jsonscan.AppendMarshaled(buffer[:0], text)))
 	}
 }
 

@@ -6,13 +6,13 @@ import (
 
 	"github.com/dop251/goja"
 
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 )
 
 // JSONReader converts valid JSON to JavaScript values, several times faster than goja's parser.
 type JSONReader struct {
 	Runtime *goja.Runtime
-	Tokens  jsontext.Tokens
+	Tokens  jsonscan.Tokens
 	Spend   func(steps int) // charges the work to the script; may be nil
 }
 
@@ -21,7 +21,7 @@ func (r *JSONReader) Read(levels int) goja.Value { return r.value(r.next(), leve
 
 func (r *JSONReader) next() []byte {
 	token := r.Tokens.Next()
-	if r.Spend != nil && !jsontext.Closes(token) {
+	if r.Spend != nil && !jsonscan.Closes(token) {
 		r.Spend(1 + len(token)/16)
 	}
 	return token
@@ -30,7 +30,7 @@ func (r *JSONReader) next() []byte {
 func (r *JSONReader) value(token []byte, levels int) goja.Value {
 	switch first := token[0]; {
 	case first == '"':
-		return r.Runtime.ToValue(jsontext.Unquote(token))
+		return r.Runtime.ToValue(jsonscan.Unquote(token))
 	case first == 'n':
 		return goja.Null()
 	case first == 't' || first == 'f':
@@ -44,7 +44,7 @@ func (r *JSONReader) value(token []byte, levels int) goja.Value {
 		return r.object(levels - 1)
 	}
 	elements := make([]any, 0, 8)
-	for token = r.next(); !jsontext.Closes(token); token = r.next() {
+	for token = r.next(); !jsonscan.Closes(token); token = r.next() {
 		v := r.value(token, levels-1)
 		if v == nil {
 			return nil
@@ -56,13 +56,13 @@ func (r *JSONReader) value(token []byte, levels int) goja.Value {
 
 func (r *JSONReader) object(levels int) goja.Value {
 	o := r.Runtime.NewObject()
-	for name := r.next(); !jsontext.Closes(name); name = r.next() {
+	for name := r.next(); !jsonscan.Closes(name); name = r.next() {
 		v := r.Read(levels)
 		if v == nil {
 			return nil
 		}
 		// Unlike an assignment, this cannot run the setter of "__proto__".
-		_ = o.DefineDataProperty(jsontext.Unquote(name), v,
+		_ = o.DefineDataProperty(jsonscan.Unquote(name), v,
 			goja.FLAG_TRUE, goja.FLAG_TRUE, goja.FLAG_TRUE)
 	}
 	return o

@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"net/http"
 
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/manual"
 )
@@ -45,7 +45,7 @@ func answer(w http.ResponseWriter, status int, body any) {
 	}
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(status)
-	_, _ = w.Write(append(jsontext.Printable(text), '\n'))
+	_, _ = w.Write(append(jsonscan.Printable(text), '\n'))
 }
 
 // statusOf returns the HTTP status for an error code.

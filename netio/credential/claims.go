@@ -10,7 +10,7 @@ import (
 
 	"github.com/golang-jwt/jwt/v5"
 
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 )
 
 // claims holds the standard JWT claims. They are parsed by hand, because encoding/json accepts
@@ -45,15 +45,15 @@ func (c *claims) UnmarshalJSON(b []byte) error { return members(b, c.read) }
 func (c *claims) read(name string, value []byte) (err error) {
 	switch name {
 	case "iss":
-		c.Issuer, err = jsontext.Text(value)
+		c.Issuer, err = jsonscan.Text(value)
 	case "aud":
 		err = json.Unmarshal(value, &c.Audience)
 	case "sub":
-		c.Subject, err = jsontext.Text(value)
+		c.Subject, err = jsonscan.Text(value)
 	case "typ":
-		c.Type, err = jsontext.Text(value)
+		c.Type, err = jsonscan.Text(value)
 	case "jti":
-		c.ID, err = jsontext.Text(value)
+		c.ID, err = jsonscan.Text(value)
 	case "iat":
 		c.IssuedAt, err = readDate(value)
 	case "nbf":

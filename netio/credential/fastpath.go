@@ -14,7 +14,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 )
 
 // claimSet is a set of JWT claims that can be decoded from JSON and validated.
@@ -81,7 +81,7 @@ func scanLogin(payload string, now int64) (g Login, ok bool) {
 	if rest, found := strings.CutPrefix(s.rest, `,"vrs":`); found {
 		end := strings.IndexByte(rest, '}') + 1
 		g.Vars, s.rest = make(map[string]string), rest[end:]
-		s.require(jsontext.Plain(rest[:end], func(name, value string) {
+		s.require(jsonscan.Plain(rest[:end], func(name, value string) {
 			s.require(value[0] == '"')
 			g.Vars[name] = strings.Trim(value, `"`)
 		}))

@@ -8,7 +8,7 @@ import (
 	"uuid"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/wire"
 )
@@ -175,11 +175,11 @@ func (c *loginClaims) UnmarshalJSON(b []byte) error {
 	return members(b, func(name string, value []byte) (err error) {
 		switch name {
 		case "tid":
-			c.Login, err = jsontext.Text(value)
+			c.Login, err = jsonscan.Text(value)
 		case "uid":
-			c.User, err = jsontext.Text(value)
+			c.User, err = jsonscan.Text(value)
 		case "usn":
-			c.Username, err = jsontext.Text(value)
+			c.Username, err = jsonscan.Text(value)
 		case "vrs":
 			err = json.Unmarshal(value, &c.Vars)
 		case "ver":

@@ -7,7 +7,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 )
 
 // Matches issues and verifies match tokens, which let players join the match that the matchmaker
@@ -55,7 +55,7 @@ func (c *matchClaims) UnmarshalJSON(b []byte) error {
 		if name != "mid" {
 			return c.read(name, value)
 		}
-		if c.Match, err = jsontext.Text(value); err != nil {
+		if c.Match, err = jsonscan.Text(value); err != nil {
 			return fmt.Errorf("the claim %s: %w", name, err)
 		}
 		return nil

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"unicode/utf8"
 
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 )
 
 // TokenBytesMax is the longest token. It leaves room for other headers in a WebSocket upgrade. A
@@ -37,7 +37,7 @@ func members(b []byte, f func(name string, value []byte) error) error {
 		if key == nil || key[0] != '"' || value == nil {
 			return errNoObject
 		}
-		name, err := jsontext.Text(key)
+		name, err := jsonscan.Text(key)
 		switch {
 		case err != nil:
 			return err
@@ -56,7 +56,7 @@ func members(b []byte, f func(name string, value []byte) error) error {
 
 // tokenAfter returns the next key or value, or nil unless exactly the given separator precedes it.
 func tokenAfter(mark string, b []byte) (token, rest []byte) {
-	token, rest = jsontext.Next(b)
+	token, rest = jsonscan.Next(b)
 	if string(bytes.TrimSpace(b[:len(b)-len(rest)-len(token)])) != mark {
 		return nil, nil
 	}

@@ -11,7 +11,7 @@ import (
 	"time"
 	"unicode/utf16"
 
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 )
 
 // encode returns the claims as JSON, in buf if they fit. No encoding suits all of Nakama's SDKs:
@@ -94,9 +94,9 @@ func alignStrings(payload []byte) (out []byte) {
 			return append(out, payload...)
 		}
 		out, payload = append(out, payload[:start]...), payload[start:]
-		_, rest := jsontext.Next(payload)
+		_, rest := jsonscan.Next(payload)
 		if bytes.HasPrefix(rest, []byte(`:"`)) {
-			_, rest = jsontext.Next(rest)
+			_, rest = jsonscan.Next(rest)
 		}
 		member := payload[:len(payload)-len(rest)]
 		for spaces := range 3 {

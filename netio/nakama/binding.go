@@ -11,7 +11,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/thronggrid/throng/grid/core/call"
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 	"github.com/thronggrid/throng/grid/fault"
 	api "github.com/thronggrid/throng/grid/nakama"
 )
@@ -68,7 +68,7 @@ func (b *binding) serveBody(q *request, hook *call.Hook, body []byte) (reply any
 	}
 	if err != nil {
 		// Nakama ignores whatever follows the JSON, such as the zero byte that ends a C string.
-		if value, rest := jsontext.Next(body); value != nil && len(rest) > 0 {
+		if value, rest := jsonscan.Next(body); value != nil && len(rest) > 0 {
 			return b.serveBody(q, hook, body[:len(body)-len(rest)])
 		}
 		return nil, err

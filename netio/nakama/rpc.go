@@ -10,7 +10,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 	"github.com/thronggrid/throng/grid/fault"
 	api "github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/script/function"
@@ -129,7 +129,7 @@ func (q *request) payload(raw bool) (text string, err error) {
 		// Replace invalid UTF-8, as encoding/json does.
 		b = bytes.Map(func(r rune) rune { return r }, b)
 	}
-	return jsontext.Text(b)
+	return jsonscan.Text(b)
 }
 
 // failRPC writes an error response in the format that Nakama uses for RPCs.

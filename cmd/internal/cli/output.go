@@ -12,7 +12,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 )
 
 // NewTable returns a writer that aligns tab-separated cells. The caller must call Flush.
@@ -64,7 +64,7 @@ func printJSON(w io.Writer, value any, indent string) error {
 	if err := e.Encode(value); err != nil {
 		return err
 	}
-	_, err := w.Write(jsontext.Printable(text.Bytes()))
+	_, err := w.Write(jsonscan.Printable(text.Bytes()))
 	return err
 }
 

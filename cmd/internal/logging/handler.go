@@ -8,7 +8,7 @@ import (
 	"os"
 	"time"
 
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 )
 
 // Handler returns a slog.Handler that writes to the queue. The format "auto" selects text on a
@@ -49,7 +49,7 @@ func handlerTo(w io.Writer, level slog.Leveler, text bool) slog.Handler {
 type printable struct{ io.Writer }
 
 func (p printable) Write(record []byte) (int, error) {
-	_, err := p.Writer.Write(jsontext.Printable(record))
+	_, err := p.Writer.Write(jsonscan.Printable(record))
 	return len(record), err
 }
 

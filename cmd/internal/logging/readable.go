@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 )
 
 // Readable is the format of a developer's server. It is like "auto", but on a terminal it prints an
@@ -56,6 +56,6 @@ func (h readable) Handle(ctx context.Context, r slog.Record) error {
 	}
 	// Indenting all lines keeps a player's text from looking like another record.
 	text = strings.ReplaceAll(text, "\n", "\n  ") + "\n"
-	_, err := h.out.Write(jsontext.Printable([]byte(text)))
+	_, err := h.out.Write(jsonscan.Printable([]byte(text)))
 	return err
 }

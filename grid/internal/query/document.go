@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 )
 
 // Document is an immutable set of named values to match queries against.
@@ -51,11 +51,11 @@ func decoded(name, content string) (d Document) {
 }
 
 // plain is Flatten's fast path for flat objects, which avoids the allocations of encoding/json. See
-// jsontext.Plain.
+// jsonscan.Plain.
 func plain(name, content string) (d Document, is bool) {
 	d.values = make([]value, 0, strings.Count(content, `":`))
 	fits := true
-	is = jsontext.Plain(content, func(key, v string) {
+	is = jsonscan.Plain(content, func(key, v string) {
 		if key = name + "." + key; v[0] == '"' {
 			d.addText(key, v[1:len(v)-1])
 		} else if n, is := numberOf(v); is {

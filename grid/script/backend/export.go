@@ -11,7 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/chat"
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 	"github.com/thronggrid/throng/grid/core/walk"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/friend"
@@ -65,7 +65,7 @@ func (c Client) ExportAccount(ctx context.Context, user grid.ID, limit int) (_ [
 		}
 	}
 	data, err := json.Marshal(export)
-	return jsontext.Printable(data), err
+	return jsonscan.Printable(data), err
 }
 
 // exportList fetches one page of one section of an account export, such as the friend list.

@@ -12,7 +12,7 @@ import (
 
 	lua "github.com/yuin/gopher-lua"
 
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 	"github.com/thronggrid/throng/lua/sandbox"
 )
 
@@ -71,7 +71,7 @@ func syntaxError(text []byte) error {
 
 // reader converts valid JSON in one pass.
 type reader struct {
-	rest          jsontext.Tokens
+	rest          jsonscan.Tokens
 	budget        Budget
 	values, bytes int // values decoded so far, and their estimated memory
 	// pending is a stack with the contents of the open arrays and objects, so that each table can
@@ -92,7 +92,7 @@ func (d *reader) read(l *lua.LState, token []byte, depth int) (lua.LValue, error
 	case '{', '[':
 		return d.table(l, first == '{', depth+1)
 	case '"':
-		return lua.LString(jsontext.Unquote(token)), nil
+		return lua.LString(jsonscan.Unquote(token)), nil
 	case 'n':
 		return lua.LNil, nil
 	case 't', 'f':
@@ -118,9 +118,9 @@ func (d *reader) table(l *lua.LState, isObject bool, depth int) (lua.LValue, err
 		d.bytes += arrayBytes
 	}
 	from := len(d.pending)
-	for i, token := 1, d.rest.Next(); !jsontext.Closes(token); i, token = i+1, d.rest.Next() {
+	for i, token := 1, d.rest.Next(); !jsonscan.Closes(token); i, token = i+1, d.rest.Next() {
 		if isObject {
-			d.pending = append(d.pending, lua.LString(jsontext.Unquote(token)))
+			d.pending = append(d.pending, lua.LString(jsonscan.Unquote(token)))
 			token, d.bytes = d.rest.Next(), d.bytes+memberBytes
 		} else if i == lua.MaxArrayIndex { // beyond this index, gopher-lua reports a wrong length
 			return nil, fmt.Errorf("an array has more than %d elements", i-1)

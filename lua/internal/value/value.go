@@ -13,7 +13,7 @@ import (
 
 	lua "github.com/yuin/gopher-lua"
 
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 )
 
 // depthMax limits nesting, which also catches cyclic tables.
@@ -49,7 +49,7 @@ func (w *writer) write(v lua.LValue, depth int) error {
 	case lua.LNumber:
 		return w.number(float64(v))
 	case lua.LString:
-		w.b = jsontext.AppendMarshaled(w.b, string(v))
+		w.b = jsonscan.AppendMarshaled(w.b, string(v))
 	case *lua.LTable:
 		if depth == depthMax {
 			return errDepth
@@ -117,7 +117,7 @@ func (w *writer) object(t *lua.LTable, depth int) error {
 		if i > 0 {
 			w.b = append(w.b, ',')
 		}
-		w.b = append(jsontext.AppendMarshaled(w.b, m.key), ':')
+		w.b = append(jsonscan.AppendMarshaled(w.b, m.key), ':')
 		if err := w.write(m.value, depth); err != nil {
 			return err
 		}

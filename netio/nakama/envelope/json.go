@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 )
 
 // openJSON parses a JSON envelope. It scans the members by hand, because decoding into a map would
@@ -23,12 +23,12 @@ func openJSON(b []byte) (e opened, err error) {
 	cid := []byte("null")
 	for {
 		name, value := []byte(nil), []byte(nil)
-		if name, b = jsontext.Next(b); name == nil {
-			e.cid, err = jsontext.Text(cid)
+		if name, b = jsonscan.Next(b); name == nil {
+			e.cid, err = jsonscan.Text(cid)
 			return e, err
 		}
-		value, b = jsontext.Next(b)
-		text, _ := jsontext.Text(name) // names are always strings
+		value, b = jsonscan.Next(b)
+		text, _ := jsonscan.Text(name) // names are always strings
 		if text == "cid" {
 			cid = value
 			continue

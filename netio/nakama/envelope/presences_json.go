@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 	api "github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/nakama/alias"
 	"github.com/thronggrid/throng/grid/pack"
@@ -29,20 +29,20 @@ func appendField(b []byte, name, value string) []byte {
 	if value == "" {
 		return b
 	}
-	return jsontext.AppendMarshaled(append(appendComma(b), name...), value)
+	return jsonscan.AppendMarshaled(append(appendComma(b), name...), value)
 }
 
 // appendWho appends the fields of a who to an object that it leaves open.
 func appendWho(b []byte, m *presence.Member) []byte {
 	b = appendID(append(appendComma(b), `{"user_id":"`...), m.User)
 	b = appendID(append(b, `","session_id":"`...), alias.OfSession(m.Session))
-	b = jsontext.AppendMarshaled(append(b, `","username":`...), m.Username)
+	b = jsonscan.AppendMarshaled(append(b, `","username":`...), m.Username)
 	return appendField(b, `"display_name":`, m.DisplayName)
 }
 
 // appendStatus appends a statusPresence.
 func appendStatus(b []byte, m *presence.Member, status string) []byte {
-	return append(jsontext.AppendMarshaled(append(appendWho(b, m), `,"status":`...), status), '}')
+	return append(jsonscan.AppendMarshaled(append(appendWho(b, m), `,"status":`...), status), '}')
 }
 
 // appendMember appends a member of a channel.

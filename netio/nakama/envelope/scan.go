@@ -6,7 +6,7 @@ import (
 )
 
 // scan is an allocation-free parser for the JSON that SDKs usually send. It fails on anything else,
-// such as non-ASCII strings, and the caller falls back to encoding/json. Package jsontext is
+// such as non-ASCII strings, and the caller falls back to encoding/json. Package jsonscan is
 // not an option, because it needs valid JSON, and validating takes longer than this whole scan.
 type scan struct {
 	text   []byte

@@ -4,7 +4,7 @@ import (
 	"reflect"
 	"strings"
 
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 )
 
 // A client message with an unknown field is rejected, because the field is usually a typo such as
@@ -35,15 +35,15 @@ func unknown(message string, body []byte) (name string, found bool) {
 	}
 	fields, rest := known[message], body[1:]
 	for {
-		member, value := jsontext.Next(rest)
+		member, value := jsonscan.Next(rest)
 		if member == nil {
 			return "", false
 		}
 		if !fields[string(member[1:len(member)-1])] {
-			if name, _ = jsontext.Text(member); !fields[name] {
+			if name, _ = jsonscan.Text(member); !fields[name] {
 				return name, true
 			}
 		}
-		_, rest = jsontext.Next(value)
+		_, rest = jsonscan.Next(value)
 	}
 }

@@ -12,7 +12,7 @@ import (
 
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/durable/disk"
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 )
 
 // field is a named output value. A nil value is omitted from JSON and is an empty cell in a table.
@@ -164,7 +164,7 @@ func (o *printer) object(of string, fields []field) {
 		fmt.Fprintf(&b, ",%q:%s", f.name, value)
 	}
 	b.WriteString("}\n")
-	_, err := o.w.Write(jsontext.Printable(b.Bytes()))
+	_, err := o.w.Write(jsonscan.Printable(b.Bytes()))
 	o.note(err)
 }
 

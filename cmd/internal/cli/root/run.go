@@ -15,7 +15,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/cmd/internal/logging"
 	"github.com/thronggrid/throng/golang"
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 	"github.com/thronggrid/throng/grid/manual"
 )
 
@@ -39,7 +39,7 @@ func RunWith(init golang.InitModule, version string, args []string, stdout, stde
 	defer flush(cmd.OutOrStdout())
 	if err != nil {
 		message := redactArgs(err.Error(), args)
-		fmt.Fprintf(stderr, "throng: %s\n", jsontext.Printable([]byte(message)))
+		fmt.Fprintf(stderr, "throng: %s\n", jsonscan.Printable([]byte(message)))
 	}
 	if exit.IsUsage(err) {
 		fmt.Fprintf(stderr, "See '%s --help'.\n", cmd.CommandPath())

@@ -10,7 +10,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/purchase"
@@ -97,7 +97,7 @@ type document struct {
 
 func (w *document) write(b []byte) {
 	if w.err == nil {
-		_, w.err = w.to.Write(jsontext.Printable(b))
+		_, w.err = w.to.Write(jsonscan.Printable(b))
 	}
 }
 

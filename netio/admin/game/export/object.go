@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 	"github.com/thronggrid/throng/grid/storage"
 )
 
@@ -31,7 +31,7 @@ func newObject(x *storage.Object) Object {
 	o := Object{x.Collection, x.Key, json.RawMessage(x.Value), time.UnixMicro(x.Created).UTC(),
 		time.UnixMicro(x.Updated).UTC(), x.Read.Words()[x.Read], x.Write.Words()[x.Write],
 		x.Version, nil}
-	if written, _ := marshal(o.Value); string(jsontext.Printable(written)) != x.Value {
+	if written, _ := marshal(o.Value); string(jsonscan.Printable(written)) != x.Value {
 		o.Exact = o.Value
 	}
 	return o

@@ -11,7 +11,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
-	"github.com/thronggrid/throng/grid/core/jsontext"
+	"github.com/thronggrid/throng/grid/core/jsonscan"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/admin/game"
 )
@@ -50,7 +50,7 @@ func newGet() *cobra.Command {
 		Long:    "Print a storage object's value. With -o json, add its version and permissions.",
 		Example: "  throng admin storage get inventory backpack --user ann > backpack.json"}
 	return objectCommand(cmd, func(w io.Writer, o game.StoredObject) {
-		fmt.Fprintf(w, "%s\n", jsontext.Printable([]byte(o.Value)))
+		fmt.Fprintf(w, "%s\n", jsonscan.Printable([]byte(o.Value)))
 	}, func(t *adminclient.Client, name *game.ObjectName) (game.StoredObject, error) {
 		return adminclient.Send(cmd.Context(), t, game.GetObject, name)
 	})

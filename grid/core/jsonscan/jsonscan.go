@@ -1,10 +1,10 @@
-// Package jsontext scans JSON that is known to be valid, without allocating. It does not validate:
+// Package jsonscan scans JSON that is known to be valid, without allocating. It does not validate:
 // invalid JSON gives meaningless tokens or an early end.
 //
 // The standard encoding/json/jsontext validates the text again, and needs a decoder for each
 // document. Even with a reused decoder, it takes twice as long to find an object's members, and 1.7
 // times as long to read all tokens (see bench_test.go).
-package jsontext
+package jsonscan
 
 import (
 	"bytes"
