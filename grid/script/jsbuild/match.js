@@ -22,8 +22,8 @@ class ThrongMatch {
     this.nk = nk;
     this.state = state;
     this.players = new Map();
-    // The seats and timers are current only in a checkpoint.
-    this._ = { time: 0, seats: new Map(), timers: [], applicant: null };
+    // Seats and timers are current only in a checkpoint. Rollbacks know files by the checksum of this code too.
+    this._ = { time: 0, seats: new Map(), timers: [], applicant: null, tickedAt: Date.now(), failures: new Map() };
   }
 
   get code() {
