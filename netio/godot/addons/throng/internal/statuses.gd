@@ -20,6 +20,7 @@ var _internal: ThrongApi.Operations
 var _stale: Dictionary[String, bool] = {}
 var _retry := Alarm.new()
 var _running := false
+var _tracks := false # a hook of the game rules out presence.follow, so each status is a stream
 
 
 class Followed:
@@ -56,6 +57,8 @@ func follow(ids: PackedStringArray) -> ThrongError:
 func unfollow(ids: PackedStringArray) -> ThrongError:
 	for id in ids:
 		users.erase(Ids.parse(id))
+	if _tracks:
+		return await _untrack(ids)
 	for from in range(0, ids.size(), USERS_MAX):
 		var error := await _send("presence.unfollow", Frames.UNFOLLOW, ids.slice(from, from + USERS_MAX))
 		if error:
@@ -98,8 +101,29 @@ func _send(name: String, kind: int, ids: PackedStringArray) -> ThrongError:
 	return reply.error
 
 
+func _start_following(ids: PackedStringArray) -> ThrongError:
+	if not _tracks:
+		var error := await _send("presence.follow", Frames.FOLLOW, ids)
+		if not error or error.code != ThrongError.Code.UNIMPLEMENTED:
+			return error
+		_tracks = true
+	for user in ids:
+		var reply := await _internal.presence.track("status:" + user, "", true)
+		if reply.error:
+			return reply.error
+	return null
+
+
+func _untrack(ids: PackedStringArray) -> ThrongError:
+	for user in ids:
+		var reply := await _internal.presence.untrack("status:" + user)
+		if reply.error:
+			return reply.error
+	return null
+
+
 func _subscribe(ids: PackedStringArray) -> ThrongError:
-	var error := await _send("presence.follow", Frames.FOLLOW, ids)
+	var error := await _start_following(ids)
 	if error:
 		return error
 	var versions: Dictionary[String, int] = {}
