@@ -139,7 +139,7 @@ func TestTimeoutNamesTheWaitingLine(t *testing.T) {
 }
 
 func TestContext(t *testing.T) {
-	by := &grid.Caller{User: grid.ID{1}, Names: grid.Names{Username: "ann"}, Peer: &grid.Peer{Addr: "127.0.0.1:5",
+	by := &grid.Caller{User: grid.ID{1}, Username: "ann", Peer: &grid.Peer{Addr: "127.0.0.1:5",
 		Expires: 9, Vars: map[string]string{"a_b": "c"}, Header: map[string][]string{"X-Y": {"z"}}}}
 	w := start(t, rpc(`ctx.traceId = ctx.traceId.length; return JSON.stringify(ctx)`))
 	got, _ := w.Runtime.Call(t.Context(), by, "f", "", "q_r=1")

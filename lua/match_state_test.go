@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/thronggrid/throng/grid/authoritative"
-	"github.com/thronggrid/throng/grid/match"
 )
 
 // TestMatchStateKeepsServerValues saves a match state that holds the dispatcher, the context and the nakama module.
@@ -64,7 +63,7 @@ func TestMatchSeesRenamedSender(t *testing.T) {
 	h, _ := open()
 	_, _ = h.Init(nil)
 	for _, name := range []string{"before", "after"} {
-		_ = h.Loop(0, []authoritative.Input{{DataEvent: match.DataEvent{Session: 7, Username: name}}})
+		_ = h.Loop(0, []authoritative.Input{{Session: 7, Username: name}})
 		if got, err := h.Signal(1, ""); got != name {
 			t.Errorf("%q, %v, want %s", got, err, name)
 		}

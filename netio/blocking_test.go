@@ -21,7 +21,7 @@ func (r *measureRequest) Append(b []byte) []byte { return pack.AppendString(b, r
 
 // measure is a fake operation that returns the length of a string.
 var measure = grid.Operation[*measureRequest, int64]{
-	Op: grid.Op{Kind: 0x0531, Name: "fake.measure"},
+	Kind: 0x0531, Name: "fake.measure",
 	Decode: func(in *pack.Cursor) (int64, error) {
 		in.Array()
 		return in.Int(), in.Done()

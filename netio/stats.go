@@ -59,8 +59,8 @@ func (s *Server) Stats() Stats {
 		LastLimitedIP: all.LastLimitedIP(),
 		OverLimit:     all.OverLimit.Load(),
 		Panics:        all.Panics.Load(),
-	}
-	t.Totals = s.calls.Telemetry.Totals()
+
+		Totals: s.calls.Telemetry.Totals()}
 	t.HTTPRequests, t.HTTPBytes = s.conns.HTTPUsage()
 	t.Moves = s.sessions.MoveStats()
 	fan := s.fan.Stats()

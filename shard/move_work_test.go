@@ -62,7 +62,7 @@ func (s *largeSlot) addAccounts(count int) {
 	for i := range count {
 		user := entrant(i)
 		name := fmt.Sprintf("P%x", user[4:8])
-		x := account.Account{User: user, Names: grid.Names{Username: name, DisplayName: name}}
+		x := account.Account{User: user, Username: name, DisplayName: name}
 		x.ImportItems(1, 0, func(set *bulk.Set, key, value []byte) {
 			if set != account.ImportedAccounts {
 				return
@@ -80,7 +80,7 @@ func (s *largeSlot) addAccounts(count int) {
 // addBacklog sends chat messages of 1,000 bytes, which are never archived.
 func (s *largeSlot) addBacklog(messages int) {
 	r := chat.SendRequest{Key: string(grid.AppendKey(nil, grid.StreamRoom, "room")), Content: strings.Repeat("x", 1000)}
-	who := grid.Caller{User: entrant(1), Server: true, Address: grid.Address{Session: 1}}
+	who := grid.Caller{User: entrant(1), Server: true, Session: 1}
 	in := pack.NewCursor(r.Append(nil))
 	_, command, err := chat.Ops(struct{ grid.Archive }{})[0].Prepare(&who, &in, r.Fields(), nil)
 	if err != nil {

@@ -159,7 +159,7 @@ func TestSelection(t *testing.T) {
 			t.Errorf("%+v: %v", s, err)
 		}
 	}
-	if err := (&Selection{Own: Own{TLS: true}}).Check(); err == nil {
+	if err := (&Selection{TLS: true}).Check(); err == nil {
 		t.Error("--tls is taken for a server of the benchmark's own")
 	}
 	key := filepath.Join(t.TempDir(), "k")

@@ -72,7 +72,7 @@ func (v *visitor) part(r *Reader, sum *Summary) (err error) {
 			err = v.secret(secrets[i])
 		}
 	}
-	if corrupt := new(CorruptionError); errors.As(err, &corrupt) {
+	if corrupt, ok := errors.AsType[*CorruptionError](err); ok {
 		detail := fmt.Sprintf("%s (in part %q)", corrupt.Detail, at.Name())
 		return &CorruptionError{corrupt.File, detail}
 	}

@@ -212,7 +212,7 @@ func (u *upload) verifySome(at grid.Slot, w *written) error {
 
 // encode splits a slot's state into chunks, and stores them together with their index.
 func (e *slotEncoder) encode(s State) (*written, error) {
-	now := &written{section: section{version: s.Version()}}
+	now := &written{version: s.Version()}
 	e.current = &now.section
 	to := pack.NewSectionEncoder(e)
 	to.UseExtender(e)

@@ -8,7 +8,6 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/thronggrid/throng/durable/pgserver"
-	"github.com/thronggrid/throng/grid/script/gamesql"
 )
 
 // Check runs a statement as a script would, and describes the database. Its error is for operators,
@@ -35,9 +34,9 @@ func (d *Database) Check(ctx context.Context, throngURL string) (found string, e
 	if _, ended := conn.Exec(ctx, "ROLLBACK"); err != nil || ended != nil {
 		return "", cmp.Or(err, ended)
 	}
-	a := attempt{database: d, conn: conn.Conn(), Statement: gamesql.Statement{WantsRows: true,
+	a := attempt{database: d, conn: conn.Conn(), WantsRows: true,
 		Text: "SELECT current_schema()::text, current_setting('transaction_read_only'), " +
-			"has_schema_privilege(current_schema(), 'CREATE')"}}
+			"has_schema_privilege(current_schema(), 'CREATE')"}
 	if err := a.run(ctx); err != nil {
 		return "", err
 	}

@@ -61,12 +61,13 @@ func (x *tx) refuseAppend() error {
 // queueAppend queues the buffered Append, which includes the transaction's row in throng_commits.
 func (x *tx) queueAppend(b *pgx.Batch, c *connState) {
 	a, p := x.appended, parameters{c.id, c.number, *x.store.owner.Load()}
-	conditions := p.absent(a.Table, a.Row.Key)
+	var conditions strings.Builder
+	conditions.WriteString(p.absent(a.Table, a.Row.Key))
 	for _, r := range a.Absent {
-		conditions += " AND " + p.absent(r.Table, r.Key)
+		conditions.WriteString(" AND " + p.absent(r.Table, r.Key))
 	}
 	statement := fmt.Sprintf(appendRow, p.insert(x.shapes.of[a.Counters], a.Counter, ""),
-		conditions, strings.Join(names(a.Counters.Key), ", "), quote(a.Last), quote(a.Count),
+		conditions.String(), strings.Join(names(a.Counters.Key), ", "), quote(a.Last), quote(a.Count),
 		a.CountMax, p.insert(x.shapes.of[a.Table], a.Row, a.Number))
 	b.Queue(statement, p...).Exec(func(result pgconn.CommandTag) error {
 		x.needs.noAppend = result.RowsAffected() == 0

@@ -100,7 +100,7 @@ func requireWritable(ctx context.Context, c *pgconn.PgConn) error {
 func parseURL(url string) (*pgxpool.Config, error) {
 	c, err := pgxpool.ParseConfig(url)
 	if err != nil {
-		if e := (*pgconn.ParseConfigError)(nil); errors.As(err, &e) {
+		if e, ok := errors.AsType[*pgconn.ParseConfigError](err); ok {
 			e.ConnString = "the URL" // pgx may fail to redact the password in a malformed URL
 		}
 		return nil, fmt.Errorf("the address of the database: %w", err)

@@ -131,8 +131,8 @@ func (x *tx) pageRead(read *record.Read) *pageRead {
 		return nil
 	}
 	from, _, args := s.source(r, &b)
-	p := &pageRead{query: query{args: args, into: newTarget(s, s.columns)},
-		pager: pager{limit: r.Limit}, id: s.pageID(r, &b)}
+	p := &pageRead{args: args, into: newTarget(s, s.columns),
+		limit: r.Limit, id: s.pageID(r, &b)}
 	table := " FROM " + quote(s.Name)
 	columns, joins := "", ""
 	for i, j := range read.Joins {

@@ -109,7 +109,7 @@ func load(ctx context.Context, to record.Store, t *record.Table) (p *progress, e
 			return err
 		}
 		c := row.Columns
-		p = &progress{Copied: Copied{Table: t.Name, Rows: c[1].Uint()}, state: c[0].Uint(),
+		p = &progress{Table: t.Name, Rows: c[1].Uint(), state: c[0].Uint(),
 			after: c[3].Bytes(), stage: c[4].Uint()}
 		copy(p.Digest[:], c[2].Bytes())
 		return nil
@@ -138,7 +138,7 @@ func (o *Options) begin(ctx context.Context, t *record.Table) (*progress, error)
 	if err == nil && len(first.Rows) > 0 {
 		err = errRows
 	}
-	return &progress{Copied: Copied{Table: t.Name}, state: o.State}, err
+	return &progress{Table: t.Name, state: o.State}, err
 }
 
 // copy copies the rows of a table that have not been copied yet.

@@ -22,9 +22,9 @@ func (c *call) groupCreate(
 ) *api.Group {
 	expect(name != "", "expects group name not be empty")
 	expect(maxCount >= 1, "expects max_count to be >= 1")
-	r := group.CreateRequest{User: idOf(userID, "user"), Name: name, Open: open, Most: maxCount}
-	r.Texts = group.Texts{Language: lang, Description: description, AvatarURL: avatar,
-		Metadata: objectOf(metadata)}
+	r := group.CreateRequest{User: idOf(userID, "user"), Name: name, Open: open, Most: maxCount,
+		Texts: group.Texts{Language: lang, Description: description, AvatarURL: avatar,
+			Metadata: objectOf(metadata)}}
 	return toGroup(new(ok(c.api.CreateGroup(c.ctx, &r, optionalID(creatorID, "creator")))))
 }
 

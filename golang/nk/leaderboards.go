@@ -5,7 +5,6 @@ import (
 
 	"github.com/heroiclabs/nakama-common/api"
 
-	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/nakama/alias"
@@ -69,7 +68,7 @@ func writeRequest(
 	id, owner, username string, score, subscore int64, metadata map[string]any, operator *int,
 ) *leaderboard.WriteRequest {
 	r := &leaderboard.WriteRequest{Board: boardID(id), Owner: idOf(owner, "owner").OrSystem(),
-		Names: grid.Names{Username: username}, Score: score, Subscore: subscore,
+		Username: username, Score: score, Subscore: subscore,
 		Metadata: objectOf(metadata)}
 	if operator != nil && *operator != 0 { // Nakama numbers the operators from 1
 		r.Override, r.Operator = true, leaderboard.Operator(between("operator", *operator, 0, 4)-1)

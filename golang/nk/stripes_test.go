@@ -57,8 +57,8 @@ func newWorld(t *testing.T) *world {
 	w := &world{Module: New(nil), t: t, shards: slottest.New()}
 	w.shards.SetTime(noon * 1e6)
 	w.calls.Calls = w.shards.Client(w.shards.Timed)
-	w.Attach(Node{Host: &script.Host{Node: backend.Node{Calls: &w.calls, Clock: clock.Real(),
-		Log: slog.New(slog.NewTextHandler(&w.log, nil))}}})
+	w.Attach(Node{Host: &script.Host{Calls: &w.calls, Clock: clock.Real(),
+		Log: slog.New(slog.NewTextHandler(&w.log, nil))}})
 	return w
 }
 
@@ -143,7 +143,7 @@ func TestStripedTournamentFollowsAccounts(t *testing.T) {
 		slottest.Must(t, w.UsersBanId(ctx, []string{users[1].String()}))
 		run(w, account.Delete, &account.DeleteRequest{User: users[2]})
 		slottest.Must(t, leaderboard.Rename(ctx, &w.calls,
-			leaderboard.Renaming{Owner: users[3], Names: grid.Names{Username: "renamed"}}))
+			leaderboard.Renaming{Owner: users[3], Username: "renamed"}))
 
 		records, _, _, _, err := w.TournamentRecordsList(ctx, "b", nil, 10, "", 0)
 		slottest.Must(t, err)

@@ -6,7 +6,6 @@ import (
 	"github.com/heroiclabs/nakama-common/api"
 	"github.com/heroiclabs/nakama-common/runtime"
 
-	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/nakama/alias"
 	"github.com/thronggrid/throng/grid/tournament"
@@ -58,7 +57,7 @@ func (c *call) tournamentAddAttempt(id, owner string, count int) {
 
 func (c *call) tournamentJoin(id, owner, username string) {
 	do(c, leaderboard.Join, &leaderboard.JoinRequest{Board: c.tournamentID(id),
-		Owner: idOf(owner, "owner").OrSystem(), Names: grid.Names{Username: username}})
+		Owner: idOf(owner, "owner").OrSystem(), Username: username})
 }
 
 func (c *call) tournamentsGetId(ids []string) []*api.Tournament {

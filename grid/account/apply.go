@@ -159,7 +159,7 @@ func (a *Accounts) create(t *grid.Turn, b, out []byte) ([]byte, error) {
 	if err := a.take(t, r.user, r.handle, r.until); err != nil {
 		return out, err
 	}
-	x := &Account{User: r.user, Names: grid.Names{Username: string(r.handle[1:])},
+	x := &Account{User: r.user, Username: string(r.handle[1:]),
 		Created: t.Stamp / 1_000_000, Version: FirstVersion,
 		Identities: []Identity{r.identity}, Secret: r.secret}
 	if t.FeatureLevel >= exactCreationLevel {

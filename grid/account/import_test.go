@@ -12,7 +12,7 @@ import (
 // FuzzImport checks that whatever an import stores in a slot can be restored from a snapshot, and that a refused item
 // changes nothing.
 func FuzzImport(f *testing.F) {
-	x := Account{User: grid.ID{1}, Names: grid.Names{Username: strings.Repeat("é", 128)},
+	x := Account{User: grid.ID{1}, Username: strings.Repeat("é", 128),
 		Identities: ids[:2], Verified: 7}
 	x.ImportItems(1_000_001, 2, func(_ *bulk.Set, key, value []byte) { f.Add(key, value) })
 	key, value := TombstoneItem(x.User)
@@ -41,7 +41,7 @@ func FuzzImport(f *testing.F) {
 
 func TestLateRehashKeepsANewPassword(t *testing.T) {
 	a, user := New(), grid.ID{1}
-	a.setAccount(new(grid.Turn), &Account{User: user, Names: grid.Names{Username: "ann"}, Secret: []byte("$new")})
+	a.setAccount(new(grid.Turn), &Account{User: user, Username: "ann", Secret: []byte("$new")})
 	r := body{user: user, secret: append(passwordID([]byte("$old")), make([]byte, hashBytes)...)}
 	_, err := a.Apply(new(grid.Turn), kindRehash, r.append(nil), nil)
 	if got := a.account(user).Secret; err != nil || string(got) != "$new" {

@@ -21,50 +21,50 @@ const (
 // The account operations. Players can use those that are not ServerOnly on their own account.
 var (
 	Find = grid.Operation[*FindRequest, FindReply]{
-		Op: grid.Op{Kind: KindFindAccount, Name: "account.find",
-			// The reply has device and custom ids, which are enough to log in as the player.
-			Scope: "players.read players.export"}, Decode: decodeFindReply}
+		Kind: KindFindAccount, Name: "account.find",
+		// The reply has device and custom ids, which are enough to log in as the player.
+		Scope: "players.read players.export", Decode: decodeFindReply}
 	Search = grid.Operation[*SearchRequest, SearchReply]{
-		Op:     grid.Op{Kind: KindSearchAccounts, Name: "account.search", ServerOnly: true},
+		Kind: KindSearchAccounts, Name: "account.search", ServerOnly: true,
 		Decode: decodeSearchReply}
 	Ban = grid.Operation[*BanRequest, Done]{
-		Op:     grid.Op{Kind: KindBanAccount, Name: "account.ban", Changes: true, ServerOnly: true},
+		Kind: KindBanAccount, Name: "account.ban", Changes: true, ServerOnly: true,
 		Decode: decodeDone}
 	Shadow = grid.Operation[*ShadowRequest, Done]{
-		Op: grid.Op{Kind: KindShadowAccount, Name: "account.shadow", Changes: true,
-			ServerOnly: true},
-		Decode: decodeDone}
+		Kind: KindShadowAccount, Name: "account.shadow", Changes: true,
+		ServerOnly: true,
+		Decode:     decodeDone}
 	// Mute stops a player's chat for a while, or lifts a mute.
 	Mute = grid.Operation[*MuteRequest, Done]{
-		Op: grid.Op{Kind: KindMuteAccount, Name: "account.mute", Changes: true, ServerOnly: true,
-			Expose: grid.Script | grid.SDK},
+		Kind: KindMuteAccount, Name: "account.mute", Changes: true, ServerOnly: true,
+		Expose: grid.Script | grid.SDK,
 		Decode: decodeDone}
 	// MoveLogin moves a login from one account to another.
 	MoveLogin = grid.Operation[*MoveLoginRequest, MoveLoginReply]{
-		Op: grid.Op{Kind: KindMoveLogin, Name: "account.move_login", Changes: true,
-			ServerOnly: true, Scope: "players.link", Expose: grid.Script | grid.SDK},
+		Kind: KindMoveLogin, Name: "account.move_login", Changes: true,
+		ServerOnly: true, Scope: "players.link", Expose: grid.Script | grid.SDK,
 		Decode: decodeMoveLoginReply}
 	Delete = grid.Operation[*DeleteRequest, Done]{
-		Op: grid.Op{Kind: KindDeleteAccount, Name: "account.delete", Changes: true,
-			Scope: "players.delete"},
+		Kind: KindDeleteAccount, Name: "account.delete", Changes: true,
+		Scope:  "players.delete",
 		Decode: decodeDone}
 	LogoutAll = grid.Operation[*LogoutRequest, Done]{
-		Op:     grid.Op{Kind: KindLogoutAll, Name: "account.logout", Changes: true},
+		Kind: KindLogoutAll, Name: "account.logout", Changes: true,
 		Decode: decodeDone}
 	// Rename changes a user's username.
 	Rename = grid.Operation[*RenameRequest, Done]{
-		Op:     grid.Op{Kind: KindRenameAccount, Name: "account.rename", Changes: true},
+		Kind: KindRenameAccount, Name: "account.rename", Changes: true,
 		Decode: decodeDone}
 	// DisplayName changes a user's display name.
 	DisplayName = grid.Operation[*RenameRequest, Done]{
-		Op:     grid.Op{Kind: KindDisplayName, Name: "account.display_name", Changes: true},
+		Kind: KindDisplayName, Name: "account.display_name", Changes: true,
 		Decode: decodeDone}
 	Link = grid.Operation[*LinkRequest, Done]{
-		Op: grid.Op{Kind: KindLinkAccount, Name: "account.link", Changes: true,
-			Scope: "players.link"},
+		Kind: KindLinkAccount, Name: "account.link", Changes: true,
+		Scope:  "players.link",
 		Decode: decodeDone}
 	Unlink = grid.Operation[*UnlinkRequest, Done]{
-		Op:     grid.Op{Kind: KindUnlinkAccount, Name: "account.unlink", Changes: true},
+		Kind: KindUnlinkAccount, Name: "account.unlink", Changes: true,
 		Decode: decodeDone}
 )
 

@@ -195,7 +195,7 @@ func (a *Accounts) recreate(t *grid.Turn, r claim) error {
 	} else if isNew {
 		a.setOwner(own, nobody) // by default, the account would own the identity behind its id
 	}
-	x := &Account{User: r.user, Names: grid.Names{Username: string(r.handle[1:])}}
+	x := &Account{User: r.user, Username: string(r.handle[1:])}
 	x.setCreation(-t.Stamp)
 	x.endLogins(t.Stamp)
 	a.setAccount(t, x)

@@ -39,7 +39,7 @@ func TestSearchAgainstScan(t *testing.T) {
 				a.setRow(new(grid.Turn), user, "")
 			} else {
 				a.setAccount(new(grid.Turn),
-					&Account{User: user, Names: grid.Names{Username: name(1), DisplayName: name(0)}})
+					&Account{User: user, Username: name(1), DisplayName: name(0)})
 			}
 			if step == 60 {
 				clone = a.Clone()
@@ -71,7 +71,7 @@ func crowdedSlot(users int) *Accounts {
 	a := New()
 	for i := range users {
 		user := grid.UserID(Custom, fmt.Sprint(i))
-		a.setAccount(new(grid.Turn), &Account{User: user, Names: grid.Names{Username: LettersOf(user)}})
+		a.setAccount(new(grid.Turn), &Account{User: user, Username: LettersOf(user)})
 	}
 	return a
 }

@@ -16,8 +16,8 @@ import (
 
 // resumablePlayer returns a player in the match, whose session can be resumed.
 func (w *world) resumablePlayer(name string, id grid.ID) grid.Caller {
-	c := grid.Caller{User: grid.UserID("test", name), Names: grid.Names{Username: name},
-		Address: grid.Address{Origin: grid.OriginOf(2, 1), Conn: 7}}
+	c := grid.Caller{User: grid.UserID("test", name), Username: name,
+		Origin: grid.OriginOf(2, 1), Conn: 7}
 	in := pack.NewCursor(w.shards.Command(w, grid.SlotOf(c.User[:]), session.KindOpen,
 		&session.OpenRequest{User: c.User, Origin: c.Origin, Conn: c.Conn, Secret: session.Secret{1}}))
 	opened, _ := session.DecodeOpenReply(&in)

@@ -43,20 +43,20 @@ const unknownCommandPrefix = "authoritative matches have no command"
 // The client operations on authoritative matches.
 var (
 	Create = grid.Operation[*CreateRequest, CreateReply]{
-		Op: grid.Op{Kind: KindCreate, Name: "match.create", Changes: true, Once: true,
-			ServerOnly: true},
-		Decode: decodeCreateReply}
+		Kind: KindCreate, Name: "match.create", Changes: true, Once: true,
+		ServerOnly: true,
+		Decode:     decodeCreateReply}
 	Join = grid.Operation[*JoinRequest, JoinReply]{
-		Op:     grid.Op{Kind: KindJoin, Name: "match.join", Changes: true, OfSession: true},
+		Kind: KindJoin, Name: "match.join", Changes: true, OfSession: true,
 		Decode: decodeJoinReply}
 	Signal = grid.Operation[*SignalRequest, SignalReply]{
-		Op: grid.Op{Kind: KindSignal, Name: "match.signal", Changes: true, Once: true,
-			ServerOnly: true},
-		Decode: decodeSignalReply}
+		Kind: KindSignal, Name: "match.signal", Changes: true, Once: true,
+		ServerOnly: true,
+		Decode:     decodeSignalReply}
 	Get = grid.Operation[*GetRequest, directory.Entry]{
-		Op: grid.Op{Kind: KindGet, Name: "match.get"}, Decode: directory.DecodeEntry}
+		Kind: KindGet, Name: "match.get", Decode: directory.DecodeEntry}
 	Play = grid.Operation[*PlayRequest, PlayReply]{
-		Op:     grid.Op{Kind: KindPlay, Name: "match.play", Changes: true, Since: lobby.Level},
+		Kind: KindPlay, Name: "match.play", Changes: true, Since: lobby.Level,
 		Decode: decodePlayReply}
 )
 

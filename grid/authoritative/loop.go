@@ -78,13 +78,13 @@ var errNotOwner = errors.New("this node no longer owns the match")
 func newLoop(h *Host, r record) *loop {
 	key := match.Key(r.ID)
 	return &loop{host: h, key: key, slot: grid.SlotOf(key), record: r,
-		inbox: inbox{wake: make(chan struct{}, 1), countMax: int64(h.InputsMax)}, players: players{
-			present: map[grid.SessionID]Player{}, expected: map[grid.SessionID]arrival{},
-			kicked: map[grid.SessionID]Player{}, replaced: map[grid.SessionID]bool{},
-			displaced: map[grid.SessionID]Player{}},
-		sharing: sharing{paced: map[grid.SessionID]bool{}},
-		absences: absences{awaySince: map[grid.SessionID]int64{},
-			applied: map[grid.SessionID]Applicant{}}}
+		inbox:   inbox{wake: make(chan struct{}, 1), countMax: int64(h.InputsMax)},
+		present: map[grid.SessionID]Player{}, expected: map[grid.SessionID]arrival{},
+		kicked: map[grid.SessionID]Player{}, replaced: map[grid.SessionID]bool{},
+		displaced: map[grid.SessionID]Player{},
+		paced:     map[grid.SessionID]bool{},
+		awaySince: map[grid.SessionID]int64{},
+		applied:   map[grid.SessionID]Applicant{}}
 }
 
 // run calls begin to initialize the match. It then runs ticks and serves requests until the match

@@ -87,8 +87,8 @@ type guest struct {
 }
 
 func (w *world) guest(name string) *guest {
-	c := grid.Caller{User: grid.UserID("test", name), Names: grid.Names{Username: name},
-		Address: grid.Address{Origin: grid.OriginOf(2, 1), Conn: 7}}
+	c := grid.Caller{User: grid.UserID("test", name), Username: name,
+		Origin: grid.OriginOf(2, 1), Conn: 7}
 	in := pack.NewCursor(w.shards.Command(w, grid.SlotOf(c.User[:]), session.KindOpen,
 		&session.OpenRequest{User: c.User, Origin: c.Origin, Conn: c.Conn, Secret: session.Secret{1}}))
 	opened, _ := session.DecodeOpenReply(&in)
@@ -323,7 +323,7 @@ func TestPartyAvoidsARefusingMatchTogether(t *testing.T) {
 		w.startGames(2)
 		ada, bo, team := w.guest("ada"), w.guest("bo"), grid.ID{7}
 		_, errCreate := call.Do(w.Context(), w.calls, ada.Caller, party.Create,
-			&party.SettingsRequest{Party: team, Settings: party.Settings{Open: true, Size: 2}})
+			&party.SettingsRequest{Party: team, Open: true, Size: 2})
 		_, errJoin := call.Do(w.Context(), w.calls, bo.Caller, party.Join, &party.Request{Party: team})
 		w.pass(0)
 		_, err := ada.try(authoritative.PlayRequest{Module: "table5", Party: team})

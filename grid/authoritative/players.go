@@ -155,7 +155,7 @@ func (l *loop) hasEnded(p Player) bool {
 func (l *loop) isSuperseded(p Player) bool {
 	ctx, cancel := context.WithTimeout(l.host.ctx, readTimeout)
 	defer cancel()
-	user := grid.Caller{User: p.User, Address: grid.Address{Session: p.Session}}
+	user := grid.Caller{User: p.User, Session: p.Session}
 	ending, err := call.Do(ctx, l.host.slots(), user, session.GetEnding,
 		&session.EndingRequest{Key: string(l.key), Session: p.Session})
 	return err == nil && ending.Reason == session.Superseded.Err().Reason

@@ -4,7 +4,6 @@ import (
 	"cmp"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/directory"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
@@ -167,7 +166,7 @@ func (h *Host) create(
 		return false, fault.New(fault.ResourceExhausted,
 			"the node has reached the limit of %d matches; add nodes", MatchesPerNodeMax)
 	}
-	r := record{Entry: directory.Entry{ID: id, Open: true, Module: q.Module},
+	r := record{ID: id, Open: true, Module: q.Module,
 		host: h.Cluster.Self(), lobby: lobby}
 	return h.start(r, func(l *loop) error {
 		err := l.create([]byte(q.Params))

@@ -11,7 +11,6 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/gridtest"
-	"github.com/thronggrid/throng/grid/directory"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
@@ -23,8 +22,8 @@ type nowhere struct{}
 func (nowhere) Send(grid.Slot, grid.Kind, []byte) {}
 
 func sample(n byte) *change {
-	return &change{record{Entry: directory.Entry{ID: match.NewID(match.Authoritative, grid.ID{n}), Rate: 10,
-		Module: "m"}, host: 1, checkpoint: []byte("first")}, []Player{{5, grid.ID{1}, "ann"}},
+	return &change{record{ID: match.NewID(match.Authoritative, grid.ID{n}), Rate: 10,
+		Module: "m", host: 1, checkpoint: []byte("first")}, []Player{{5, grid.ID{1}, "ann"}},
 		session.Ending{}, seats{}, false}
 }
 

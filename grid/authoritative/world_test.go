@@ -158,8 +158,8 @@ func (w *world) signal(id grid.ID, data string) (string, error) {
 
 // player opens a session for the named user, and returns a caller with that session.
 func (w *world) player(name string) grid.Caller {
-	c := grid.Caller{User: grid.UserID("test", name), Names: grid.Names{Username: name},
-		Address: grid.Address{Origin: grid.OriginOf(2, 1), Conn: 1}}
+	c := grid.Caller{User: grid.UserID("test", name), Username: name,
+		Origin: grid.OriginOf(2, 1), Conn: 1}
 	in := pack.NewCursor(w.shards.Command(w, grid.SlotOf(c.User[:]), session.KindOpen,
 		&session.OpenRequest{User: c.User, Origin: c.Origin, Conn: c.Conn}))
 	opened, err := session.DecodeOpenReply(&in)

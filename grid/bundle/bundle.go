@@ -27,8 +27,8 @@ const KindWrite grid.Kind = 0x1201
 
 // Write executes several writes atomically.
 var Write = grid.Operation[*Request, Reply]{
-	Op: grid.Op{Kind: KindWrite, Name: "bundle.write", Write: true, ServerOnly: true,
-		Scope: "players.write storage.write wallets.write"},
+	Kind: KindWrite, Name: "bundle.write", Write: true, ServerOnly: true,
+	Scope:  "players.write storage.write wallets.write",
 	Decode: decodeReply,
 }
 

@@ -35,7 +35,7 @@ func info(t testing.TB, c *Channels, a grid.Archive, key string) InfoReply {
 
 func TestWhoMaySend(t *testing.T) {
 	c := New()
-	outside := grid.Caller{User: person(13), Address: grid.Address{Session: 13}}
+	outside := grid.Caller{User: person(13), Session: 13}
 	_, err := do(c, nil, &outside, KindSend, 1, &SendRequest{lobby, "x"}, DecodeSendReply)
 	same(t, "outside", 0, 0, err, fault.FailedPrecondition)
 	if !strings.Contains(err.Error(), "join it") || c.Len() != 0 {

@@ -15,7 +15,7 @@ import (
 )
 
 var (
-	server = grid.Caller{User: person(1 << 40), Server: true, Address: grid.Address{Session: 999}}
+	server = grid.Caller{User: person(1 << 40), Server: true, Session: 999}
 	player = caller(1)
 )
 
@@ -28,7 +28,7 @@ func person(i int) (id grid.ID) {
 
 // caller returns test player i, whose session id is also i.
 func caller(i int) grid.Caller {
-	return grid.Caller{User: person(i), Address: grid.Address{Session: grid.SessionID(i)}}
+	return grid.Caller{User: person(i), Session: grid.SessionID(i)}
 }
 
 func roomKey(name string) string { return string(grid.AppendKey(nil, grid.StreamRoom, name)) }

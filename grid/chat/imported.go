@@ -15,7 +15,7 @@ import (
 
 // Find returns the number of a message that was imported from Nakama, given its original id.
 var Find = grid.Operation[*FindRequest, FindReply]{
-	Op: grid.Op{Kind: KindFind, Name: "chat.find"}, Decode: decodeFindReply}
+	Kind: KindFind, Name: "chat.find", Decode: decodeFindReply}
 
 // FindRequest identifies an imported message.
 //

@@ -39,7 +39,7 @@ func Speaker(player grid.ID, names grid.Names) grid.Caller {
 		player = grid.ServersUser()
 	}
 	return grid.Caller{User: player, Server: true, Names: names,
-		Address: grid.Address{Session: noSession}}
+		Session: noSession}
 }
 
 // NoteCommand returns the body of a KindSend command that posts a system message, such as "user

@@ -18,7 +18,7 @@ import (
 func TestReaderOnALossyNetwork(t *testing.T) { rapid.Check(t, follow) }
 
 func follow(t *rapid.T) {
-	w := wire{content: content{channels: New(), versions: map[uint64][]Message{}, void: map[uint64]bool{}},
+	w := wire{channels: New(), versions: map[uint64][]Message{}, void: map[uint64]bool{},
 		has: map[uint64]Message{}, given: map[int64]bool{}}
 	w.lossy = rapid.Bool().Draw(t, "changes are lost")
 	if rapid.Bool().Draw(t, "archive") {

@@ -27,7 +27,7 @@ const (
 
 var goldenMessage = Message{Seq: 300, Time: 1_700_000_000_000_000, Revision: 2,
 	Sender:  grid.ID{0x00, 0x11, 0x22, 0x33, 0x44, 0x55, 0x66, 0x77, 0x88, 0x99, 0xaa, 0xbb, 0xcc, 0xdd, 0xee, 0xff},
-	Session: 0xabc, Content: "hi", Names: grid.Names{Username: "Ada", DisplayName: "A"}, Changed: 7}
+	Session: 0xabc, Content: "hi", Username: "Ada", DisplayName: "A", Changed: 7}
 
 // TestGoldenReplies pins the wire format of replies. The samples include unknown trailing fields wherever these are
 // allowed.

@@ -14,7 +14,7 @@ import (
 // Sent lists the stored messages that one user has sent, across all channels. It requires the
 // server key.
 var Sent = grid.Operation[*walk.Request, SentReply]{
-	Op: grid.Op{Kind: KindSent, Name: "chat.sent", ServerOnly: true}, Decode: decodeSentReply}
+	Kind: KindSent, Name: "chat.sent", ServerOnly: true, Decode: decodeSentReply}
 
 // SentReply is a page of a user's messages. A message that changes during pagination may appear
 // twice.

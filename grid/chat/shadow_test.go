@@ -103,7 +103,7 @@ func TestLevelOneHasNoShadowedFlag(t *testing.T) {
 // affected.
 func TestOrdinaryPagesAreNotCopied(t *testing.T) {
 	m := Message{Seq: 1, Time: 1, Sender: person(1), Session: 1, Content: "x", Changed: 2,
-		Names: grid.Names{Username: "ann", DisplayName: "Ann"}}
+		Username: "ann", DisplayName: "Ann"}
 	rows := slices.Repeat([][]byte{m.encode()}, HistoryMessagesMax)
 	v := viewer{user: person(2)}
 	if n := testing.AllocsPerRun(10, func() { _, _ = v.seeAll(rows) }); n != 0 {

@@ -15,7 +15,7 @@ import (
 // TestFormat pins the snapshot format, so that existing files stay readable.
 func TestFormat(t *testing.T) {
 	c := New()
-	me := grid.Caller{User: goldenMessage.Sender, Server: true, Address: grid.Address{Session: 0xabc}}
+	me := grid.Caller{User: goldenMessage.Sender, Server: true, Session: 0xabc}
 	if _, err := do(c, newMemArchive(), &me, KindSend, 7, &SendRequest{lobby, "hi"}, DecodeSendReply); err != nil {
 		t.Fatal(err)
 	}

@@ -26,16 +26,16 @@ var (
 	// Block blocks players.
 	Block = changing(KindBlock, "friend.block")
 	List  = grid.Operation[*ListRequest, ListReply]{
-		Op: grid.Op{Kind: KindList, Name: "friend.list"}, Decode: decodeListReply}
+		Kind: KindList, Name: "friend.list", Decode: decodeListReply}
 	OfFriends = grid.Operation[*OfFriendsRequest, OfFriendsReply]{
-		Op: grid.Op{Kind: KindOfFriends, Name: "friend.of_friends"}, Decode: decodeOfFriendsReply}
+		Kind: KindOfFriends, Name: "friend.of_friends", Decode: decodeOfFriendsReply}
 	Count = grid.Operation[*CountRequest, CountReply]{
-		Op: grid.Op{Kind: KindCount, Name: "friend.count"}, Decode: decodeCountReply}
+		Kind: KindCount, Name: "friend.count", Decode: decodeCountReply}
 )
 
 func changing(kind grid.Kind, name string) grid.Operation[*ChangeRequest, ChangeReply] {
 	return grid.Operation[*ChangeRequest, ChangeReply]{
-		Op: grid.Op{Kind: kind, Name: name, Changes: true}, Decode: decodeChangeReply}
+		Kind: kind, Name: name, Changes: true, Decode: decodeChangeReply}
 }
 
 // Feature registers friends with a node.

@@ -53,17 +53,17 @@ const (
 
 var (
 	// Send sends a gift to all players, or to a list.
-	Send = grid.Operation[*SendRequest, Gift]{Decode: decodeGift, Op: grid.Op{
+	Send = grid.Operation[*SendRequest, Gift]{Decode: decodeGift,
 		Kind: KindSend, Name: "gift.send", Changes: true, ServerOnly: true,
-		Expose: grid.Script | grid.SDK}}
+		Expose: grid.Script | grid.SDK}
 	// List lists the gifts, newest first.
-	List = grid.Operation[*ListRequest, ListReply]{Decode: decodeListReply, Op: grid.Op{
+	List = grid.Operation[*ListRequest, ListReply]{Decode: decodeListReply,
 		Kind: KindList, Name: "gift.list", ServerOnly: true,
-		Expose: grid.Script | grid.SDK | grid.Admin}}
+		Expose: grid.Script | grid.SDK | grid.Admin}
 	// Stop ends a gift. Players who have received it keep it.
-	Stop = grid.Operation[*StopRequest, Gift]{Decode: decodeGift, Op: grid.Op{
+	Stop = grid.Operation[*StopRequest, Gift]{Decode: decodeGift,
 		Kind: KindStop, Name: "gift.stop", Changes: true, ServerOnly: true,
-		Expose: grid.Script | grid.SDK | grid.Admin}}
+		Expose: grid.Script | grid.SDK | grid.Admin}
 )
 
 // Feature declares the gifts.

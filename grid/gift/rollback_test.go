@@ -174,7 +174,7 @@ func TestRollbackStopsOnlyMarkedGifts(t *testing.T) {
 	slottest.Equal(t, len(listed), 1)
 	unaware.Await(t.Context(), ann.User)
 	w.receives(ann, "5 older good old staff native")
-	slottest.Equal(t, w.find(grid.Writes{Source: grid.Source{Version: bad.Version}}), "start bad old late")
+	slottest.Equal(t, w.find(grid.Writes{Version: bad.Version}), "start bad old late")
 
 	_, err := w.trySend(restored, "bad", 1)
 	slottest.Equal(t, fault.CodeOf(err), fault.AlreadyExists)

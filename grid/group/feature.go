@@ -26,43 +26,43 @@ const (
 // The operations that change groups.
 var (
 	Create = grid.Operation[*CreateRequest, CreateReply]{
-		Op:     grid.Op{Kind: KindCreate, Name: "group.create", Changes: true},
+		Kind: KindCreate, Name: "group.create", Changes: true,
 		Decode: decodeCreateReply}
 	Update = grid.Operation[*UpdateRequest, Done]{
-		Op: grid.Op{Kind: KindUpdate, Name: "group.update", Changes: true}, Decode: decodeDone}
+		Kind: KindUpdate, Name: "group.update", Changes: true, Decode: decodeDone}
 	Delete = grid.Operation[*DeleteRequest, DeleteReply]{
-		Op:     grid.Op{Kind: KindDelete, Name: "group.delete", Changes: true},
+		Kind: KindDelete, Name: "group.delete", Changes: true,
 		Decode: decodeDeleteReply}
 	// Join joins an open group, or requests to join a closed one.
 	Join = grid.Operation[*OneRequest, Done]{
-		Op: grid.Op{Kind: KindJoin, Name: "group.join", Changes: true}, Decode: decodeDone}
+		Kind: KindJoin, Name: "group.join", Changes: true, Decode: decodeDone}
 	// Leave lets a user leave a group.
 	Leave = grid.Operation[*OneRequest, Done]{
-		Op: grid.Op{Kind: KindLeave, Name: "group.leave", Changes: true}, Decode: decodeDone}
+		Kind: KindLeave, Name: "group.leave", Changes: true, Decode: decodeDone}
 	// Add adds users to a group, whether or not they have asked to join.
 	Add = grid.Operation[*UsersRequest, Done]{
-		Op: grid.Op{Kind: KindAdd, Name: "group.add", Changes: true}, Decode: decodeDone}
+		Kind: KindAdd, Name: "group.add", Changes: true, Decode: decodeDone}
 	// Kick removes users from a group. It also declines join requests and lifts bans.
 	Kick = grid.Operation[*UsersRequest, Done]{
-		Op: grid.Op{Kind: KindKick, Name: "group.kick", Changes: true}, Decode: decodeDone}
+		Kind: KindKick, Name: "group.kick", Changes: true, Decode: decodeDone}
 	// Ban removes users from a group and prevents them from rejoining.
 	Ban = grid.Operation[*UsersRequest, Done]{
-		Op: grid.Op{Kind: KindBan, Name: "group.ban", Changes: true}, Decode: decodeDone}
+		Kind: KindBan, Name: "group.ban", Changes: true, Decode: decodeDone}
 	Rank = grid.Operation[*RankRequest, Done]{
-		Op:     grid.Op{Kind: KindRank, Name: "group.rank", Changes: true, Once: true},
+		Kind: KindRank, Name: "group.rank", Changes: true, Once: true,
 		Decode: decodeDone}
 )
 
 // The operations that read groups.
 var (
 	List = grid.Operation[*ListRequest, ListReply]{
-		Op: grid.Op{Kind: KindList, Name: "group.list"}, Decode: decodeListReply}
+		Kind: KindList, Name: "group.list", Decode: decodeListReply}
 	Get = grid.Operation[*GetRequest, ListReply]{
-		Op: grid.Op{Kind: KindGet, Name: "group.get"}, Decode: decodeListReply}
+		Kind: KindGet, Name: "group.get", Decode: decodeListReply}
 	ListMembers = grid.Operation[*MembersRequest, MembersReply]{
-		Op: grid.Op{Kind: KindMembers, Name: "group.members"}, Decode: decodeMembersReply}
+		Kind: KindMembers, Name: "group.members", Decode: decodeMembersReply}
 	Places = grid.Operation[*PlacesRequest, PlacesReply]{
-		Op: grid.Op{Kind: KindPlaces, Name: "group.places"}, Decode: decodePlacesReply}
+		Kind: KindPlaces, Name: "group.places", Decode: decodePlacesReply}
 )
 
 // Feature registers groups with a node.

@@ -12,7 +12,7 @@ import (
 )
 
 var sample = stored{Group{ID: grid.ID{1}, Creator: grid.ID{2}, Name: "Owls", Open: true, Members: 3, Most: 9,
-	Texts: Texts{Description: "by night", Language: "no", Metadata: "{}"}, Created: 4, Updated: 5}, 6, 7, false}
+	Description: "by night", Language: "no", Metadata: "{}", Created: 4, Updated: 5}, 6, 7, false}
 
 // reread checks that a decodable request survives an encoding round trip.
 func reread[Q grid.Request](

@@ -47,7 +47,7 @@ func TestFullGroup(t *testing.T) {
 		t.Fatal(err)
 	}
 	calls := new(taker)
-	s := &service{Services: grid.Services{Records: store, Calls: calls, Clock: clock.Real()}}
+	s := &service{Records: store, Calls: calls, Clock: clock.Real()}
 	g := sample
 	g.Members, g.Most, g.requests, g.banned = MembersMax, 2*MembersMax, RequestsMax, BannedMax
 	fill := func(from, n int, state State) {
@@ -96,8 +96,8 @@ func TestGroupsOfUser(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &service{Services: grid.Services{Records: store, Calls: new(taker), Clock: clock.Real()}}
-	ann := &grid.Caller{User: grid.ID{1}, Names: grid.Names{Username: "ann"}}
+	s := &service{Records: store, Calls: new(taker), Clock: clock.Real()}
+	ann := &grid.Caller{User: grid.ID{1}, Username: "ann"}
 	var last Group
 	create := func(i int) error {
 		r, err := s.create(t.Context(), ann, &CreateRequest{Name: fmt.Sprint("group ", i)})

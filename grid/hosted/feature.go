@@ -36,28 +36,28 @@ const unknownCommand = "hosted matches have no command"
 
 // The client operations on hosted matches.
 var (
-	Create = grid.Operation[*CreateRequest, Listing]{Decode: decodeListing, Op: grid.Op{
+	Create = grid.Operation[*CreateRequest, Listing]{Decode: decodeListing,
 		Kind: KindCreate, Name: "hosted.create", Changes: true, OfSession: true,
-		Priority: grid.NewMatch, Expose: grid.SDK}}
-	Find = grid.Operation[*FindRequest, Listing]{Decode: decodeListing, Op: grid.Op{
-		Kind: KindFind, Name: "hosted.find", Expose: grid.SDK}}
-	List = grid.Operation[*ListRequest, Page]{Decode: decodePage, Op: grid.Op{
-		Kind: KindList, Name: "hosted.list", Priority: grid.NewMatch, Expose: grid.SDK}}
-	Get = grid.Operation[*Request, Host]{Decode: DecodeHost, Op: grid.Op{
-		Kind: KindGet, Name: "hosted.get", Expose: grid.SDK}}
-	Store = grid.Operation[*StoreRequest, struct{}]{Decode: grid.DecodeNothing, Op: grid.Op{
-		Kind: KindStore, Name: "hosted.store", Write: true, OfSession: true, Expose: grid.SDK}}
-	Load = grid.Operation[*Request, Snapshot]{Decode: decodeSnapshot, Op: grid.Op{
-		Kind: KindLoad, Name: "hosted.load", OfSession: true, Expose: grid.SDK}}
-	Approve = grid.Operation[*ApproveRequest, struct{}]{Decode: grid.DecodeNothing, Op: grid.Op{
+		Priority: grid.NewMatch, Expose: grid.SDK}
+	Find = grid.Operation[*FindRequest, Listing]{Decode: decodeListing,
+		Kind: KindFind, Name: "hosted.find", Expose: grid.SDK}
+	List = grid.Operation[*ListRequest, Page]{Decode: decodePage,
+		Kind: KindList, Name: "hosted.list", Priority: grid.NewMatch, Expose: grid.SDK}
+	Get = grid.Operation[*Request, Host]{Decode: DecodeHost,
+		Kind: KindGet, Name: "hosted.get", Expose: grid.SDK}
+	Store = grid.Operation[*StoreRequest, struct{}]{Decode: grid.DecodeNothing,
+		Kind: KindStore, Name: "hosted.store", Write: true, OfSession: true, Expose: grid.SDK}
+	Load = grid.Operation[*Request, Snapshot]{Decode: decodeSnapshot,
+		Kind: KindLoad, Name: "hosted.load", OfSession: true, Expose: grid.SDK}
+	Approve = grid.Operation[*ApproveRequest, struct{}]{Decode: grid.DecodeNothing,
 		Kind: KindApprove, Name: "hosted.approve", Write: true,
-		Priority: grid.Essential, Expose: grid.SDK}}
-	Remove = grid.Operation[*RemoveRequest, struct{}]{Decode: grid.DecodeNothing, Op: grid.Op{
+		Priority: grid.Essential, Expose: grid.SDK}
+	Remove = grid.Operation[*RemoveRequest, struct{}]{Decode: grid.DecodeNothing,
 		Kind: KindRemove, Name: "hosted.remove", Write: true, Frees: true,
-		Priority: grid.Essential, Expose: grid.SDK}}
-	Close = grid.Operation[*Request, struct{}]{Decode: grid.DecodeNothing, Op: grid.Op{
+		Priority: grid.Essential, Expose: grid.SDK}
+	Close = grid.Operation[*Request, struct{}]{Decode: grid.DecodeNothing,
 		Kind: KindClose, Name: "hosted.close", Write: true, Frees: true,
-		Priority: grid.Essential, Expose: grid.SDK}}
+		Priority: grid.Essential, Expose: grid.SDK}
 )
 
 // Feature registers hosted matches with a node.

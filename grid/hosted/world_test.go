@@ -68,7 +68,7 @@ func (w *world) player(name string) *grid.Caller {
 
 func (w *world) connect(user grid.ID, at grid.Origin) *grid.Caller {
 	w.conns++
-	c := &grid.Caller{User: user, Address: grid.Address{Origin: at, Conn: w.conns}}
+	c := &grid.Caller{User: user, Origin: at, Conn: w.conns}
 	reply := w.Command(w.t, grid.SlotOf(user[:]), session.KindOpen,
 		&session.OpenRequest{User: user, Origin: at, Conn: c.Conn, Secret: secret})
 	c.Session = gridtest.Whole(reply, session.DecodeOpenReply).Session

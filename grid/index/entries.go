@@ -11,7 +11,7 @@ type entries struct {
 }
 
 func newEntries() *entries {
-	return &entries{tree: tree{root: new(node)}, byID: make(map[entryID]*entry)}
+	return &entries{root: new(node), byID: make(map[entryID]*entry)}
 }
 
 // put adds an object to the index. If the index is then over its limits, put evicts the oldest

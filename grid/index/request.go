@@ -14,7 +14,7 @@ const KindFind grid.Kind = 0x1601
 
 // Find searches a storage index.
 var Find = grid.Operation[*FindRequest, storage.ListReply]{
-	Op:     grid.Op{Kind: KindFind, Name: "index.find", ServerOnly: true},
+	Kind: KindFind, Name: "index.find", ServerOnly: true,
 	Decode: storage.List.Decode,
 }
 

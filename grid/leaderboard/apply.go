@@ -30,7 +30,7 @@ func (b *Boards) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte, 
 		b.hashCursors = b.hashCursors || t.FeatureLevel >= 2
 		return reply, nil
 	}
-	if redirect := (*grid.Redirect)(nil); errors.As(err, &redirect) {
+	if redirect, ok := errors.AsType[*grid.Redirect](err); ok {
 		return out, redirect
 	}
 	return out, fault.Of(err)

@@ -16,9 +16,9 @@ const editLevel = 4
 const stripedNotice = 60
 
 // Edit corrects a tournament's texts, or moves its end. Its scores stay.
-var Edit = grid.Operation[*EditRequest, EditReply]{Decode: decodeEditReply, Op: grid.Op{
+var Edit = grid.Operation[*EditRequest, EditReply]{Decode: decodeEditReply,
 	Kind: KindEdit, Name: "tournament.edit", Write: true, ServerOnly: true, Since: editLevel,
-	Scope: "tournaments.write", Expose: grid.Script | grid.SDK | grid.Admin}}
+	Scope: "tournaments.write", Expose: grid.Script | grid.SDK | grid.Admin}
 
 // EditRequest changes the fields that it sets.
 //

@@ -39,7 +39,7 @@ func TestEachResetEmitsOneEvent(t *testing.T) {
 		}
 	}
 	const hour = 3600 * second
-	ada := grid.Caller{User: grid.ID{1}, Shadowed: true, Names: grid.Names{Username: "ada"}}
+	ada := grid.Caller{User: grid.ID{1}, Shadowed: true, Username: "ada"}
 	do(grid.Caller{Server: true}, KindCreate, &CreateRequest{Board: "b", Schedule: "@hourly"})
 	for i, first := range []func(){
 		func() {},

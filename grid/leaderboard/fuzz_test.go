@@ -41,7 +41,7 @@ func sample(t testing.TB) (*Boards, int64) {
 	}
 	stamp++
 	written := WriteRequest{Board: "rüben", Owner: person(7), Score: 99,
-		Names: grid.Names{Username: "ann", DisplayName: "Ann"}}
+		Username: "ann", DisplayName: "Ann"}
 	if _, err := do(b, &server, KindWrite, stamp, &written, DecodeWriteReply); err != nil {
 		t.Fatal(err)
 	}
@@ -111,7 +111,7 @@ func requests() map[grid.Kind]request {
 		KindSubmit: &SubmitRequest{"arena", person(2), 7, -1 << 40, "a note"},
 		KindRemove: &RemoveRequest{"rüben", person(1)},
 		KindWrite: &WriteRequest{Board: "arena", Owner: person(2), Score: 7, Subscore: 3, Metadata: "a note",
-			Override: true, Operator: Incr, Names: grid.Names{Username: "ann", DisplayName: "Ann"}},
+			Override: true, Operator: Incr, Username: "ann", DisplayName: "Ann"},
 		KindJoin:        &JoinRequest{"cup", person(2), grid.Names{Username: "bo"}},
 		KindAttempt:     &WriteRequest{Board: "cup", Owner: person(1), Score: 7},
 		KindAddAttempts: &AttemptsRequest{"cup", person(1), -1},
@@ -146,14 +146,14 @@ func seed(f *testing.F, write bool) {
 		f.Add(uint16(KindInfo), name)
 		write := SubmitRequest{Board: key, Owner: person(1), Score: 5}
 		f.Add(uint16(KindSubmit), write.appendBody(nil, sender{server: true, fresh: true}))
-		f.Add(uint16(KindSubmit), write.appendBody(nil, sender{Names: grid.Names{Username: "ann", DisplayName: "Ann"}}))
+		f.Add(uint16(KindSubmit), write.appendBody(nil, sender{Username: "ann", DisplayName: "Ann"}))
 		f.Add(uint16(KindSubmit), write.appendBody(nil, sender{nameless: true, asked: true}))
 		tally := tallyRequest{key: key, places: []ranking.Record{{Owner: person(1)}, {Score: 9}}}
 		f.Add(uint16(kindTally), tally.Append([]byte{0x93}))
 	}
 	f.Add(uint16(KindJoin), (&WriteRequest{Board: "cup", Owner: person(2)}).appendBody(nil, sender{}))
 	o := &slots{}
-	x := board{name: "other", born: 77, settings: settings{stripes: 2}}
+	x := board{name: "other", born: 77, stripes: 2}
 	x.createStripes(o)
 	f.Add(uint16(kindStripe), o.messages[0].body)
 }

@@ -99,7 +99,7 @@ func randomCommand(random *rand.Rand, step int) func(*Boards) {
 		return apply(kindPlace, appendPlaceCommand(nil, placeCommand{owner, n%2 == 0}))
 	case n < 28:
 		r := Renaming{Owner: owner, Was: []string{"", "name0", "name1"}[random.IntN(3)],
-			Names: grid.Names{Username: fmt.Sprint("name", n%3)}}
+			Username: fmt.Sprint("name", n%3)}
 		return apply(kindRename, appendRenames(nil, renames{[]Renaming{r}}))
 	case n < 31:
 		return func(b *Boards) { b.DeleteUser(gapTurn(step), owner) }

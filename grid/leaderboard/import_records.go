@@ -184,7 +184,7 @@ func (x *board) importRecord(p *period, r *ImportedRecord) {
 	}
 	o := p.set.Insert(&ranking.Record{Owner: r.Owner, Score: x.sort.key(r.Score),
 		Sub: x.sort.key(r.Subscore), Stamp: x.tie(&r.Owner)})
-	p.replaceDetail(o, ranking.Detail{Names: grid.Names{Username: r.Username}, Created: r.Created,
+	p.replaceDetail(o, ranking.Detail{Username: r.Username, Created: r.Created,
 		Updated: r.Updated, Writes: uint32(r.Writes), Extra: int32(r.Attempts - x.attempts())})
 	if r.Metadata != "" {
 		p.setMetadata(&r.Owner, r.Metadata)

@@ -35,9 +35,9 @@ func errKeep(seconds int64) error {
 
 // SetKeep changes how long a board or tournament keeps its past periods. It deletes older ones at
 // once, including those that were imported.
-var SetKeep = grid.Operation[*KeepRequest, KeepReply]{Decode: decodeKeepReply, Op: grid.Op{
+var SetKeep = grid.Operation[*KeepRequest, KeepReply]{Decode: decodeKeepReply,
 	Kind: KindKeep, Name: "board.keep", Write: true, Frees: true, ServerOnly: true,
-	Since: keepLevel, Scope: "boards.manage", Expose: grid.Script | grid.SDK}}
+	Since: keepLevel, Scope: "boards.manage", Expose: grid.Script | grid.SDK}
 
 // KeepRequest changes how long a board keeps its past periods.
 //

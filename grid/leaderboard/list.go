@@ -20,7 +20,7 @@ const boardsListed = 100
 
 // List lists all boards. It requires the server key.
 var List = grid.Operation[*ListRequest, ListReply]{
-	Op: grid.Op{Kind: KindList, Name: "board.list", ServerOnly: true}, Decode: DecodeListReply}
+	Kind: KindList, Name: "board.list", ServerOnly: true, Decode: DecodeListReply}
 
 // ListRequest asks for boards in order of their names.
 //

@@ -14,7 +14,7 @@ import (
 // Owned lists one owner's records on all boards, in current and retained periods. It requires the
 // server key.
 var Owned = grid.Operation[*walk.Request, OwnedReply]{
-	Op: grid.Op{Kind: KindOwned, Name: "board.owned", ServerOnly: true}, Decode: decodeOwnedReply}
+	Kind: KindOwned, Name: "board.owned", ServerOnly: true, Decode: decodeOwnedReply}
 
 // OwnedReply is a page of one owner's records.
 //

@@ -90,7 +90,7 @@ func TestNamesOfRandomOwners(t *testing.T) {
 		redirects   int
 	}{{user, "", "ada", 2}, {group, "", "", 2}, {group, "", "", 0}, {neighbour, "guild", "guild", 0}} {
 		s.redirects = 0
-		r := &WriteRequest{Board: "weekly", Owner: c.owner, Names: grid.Names{Username: c.given}}
+		r := &WriteRequest{Board: "weekly", Owner: c.owner, Username: c.given}
 		got, err := do(s, &server, KindWrite, int64(2+i), r, DecodeWriteReply)
 		if err != nil || got.Record.Username != c.want || s.redirects != c.redirects {
 			t.Errorf("%+v: got %+v, %v after %d redirects", c, got.Record, err, s.redirects)

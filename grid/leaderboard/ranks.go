@@ -4,9 +4,9 @@ import "github.com/thronggrid/throng/grid"
 
 // SetRanks enables or disables the ranks of a board or tournament. Its records keep their order.
 // A Create that is repeated afterwards must have the new setting.
-var SetRanks = grid.Operation[*RanksRequest, RanksReply]{Decode: decodeRanksReply, Op: grid.Op{
+var SetRanks = grid.Operation[*RanksRequest, RanksReply]{Decode: decodeRanksReply,
 	Kind: KindRanks, Name: "board.ranks", Write: true, ServerOnly: true, Since: editLevel,
-	Scope: "boards.manage", Expose: grid.SDK}}
+	Scope: "boards.manage", Expose: grid.SDK}
 
 // RanksRequest changes whether a board is ranked.
 //

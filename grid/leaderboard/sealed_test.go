@@ -11,7 +11,6 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/gridtest"
 	"github.com/thronggrid/throng/grid/core/segment"
-	"github.com/thronggrid/throng/grid/core/walk"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -23,7 +22,7 @@ func history(t testing.TB, periods, players int) *Boards {
 		&CreateRequest{Board: "b", Schedule: "* * * * *", Keep: KeepForever})
 	for p := range periods {
 		for i := 0; i < players && err == nil; i++ {
-			c := grid.Caller{User: person(i), Names: grid.Names{Username: fmt.Sprint("player", i)}}
+			c := grid.Caller{User: person(i), Username: fmt.Sprint("player", i)}
 			r := WriteRequest{Board: "b", Score: int64(i * (p + 3) % 500)}
 			if i%7 == 0 {
 				r.Metadata = fmt.Sprintf(`{"n":%d}`, i)
@@ -147,8 +146,8 @@ func TestSealedPeriodsChangeNoResult(t *testing.T) {
 			page := gridtest.Whole(got, DecodePageReply)
 			cursor = [][]byte{page.Next, page.Previous}[step%2]
 		}
-		a, _ := warm.owned(ownedQuery{Request: walk.Request{User: owner}})
-		if b, _ := cold.owned(ownedQuery{Request: walk.Request{User: owner}}); fmt.Sprint(a) != fmt.Sprint(b) {
+		a, _ := warm.owned(ownedQuery{User: owner})
+		if b, _ := cold.owned(ownedQuery{User: owner}); fmt.Sprint(a) != fmt.Sprint(b) {
 			t.Fatalf("step %d: the records of %v differ", step, owner)
 		}
 	}

@@ -40,7 +40,7 @@ func (s *scene) seenBy(i int) host {
 
 // actor returns the caller for player i, and the same caller without a shadow ban.
 func actor(i int) (c, plain grid.Caller) {
-	plain = grid.Caller{User: person(i), Names: grid.Names{Username: fmt.Sprint("player ", i)}}
+	plain = grid.Caller{User: person(i), Username: fmt.Sprint("player ", i)}
 	c = plain
 	c.Shadowed = i < shadows
 	return c, plain
@@ -200,7 +200,7 @@ func TestWritesFollowShadowBan(t *testing.T) {
 			t.Fatal(err)
 		}
 		s.deliver(2)
-		free := grid.Caller{User: ada, Names: grid.Names{Username: "ada"}}
+		free := grid.Caller{User: ada, Username: "ada"}
 		shadowed := free
 		shadowed.Shadowed = true
 		for i, x := range []struct {
@@ -233,7 +233,7 @@ func TestWritesFollowShadowBan(t *testing.T) {
 				t.Errorf("%d stripes, write %d: the owner sees %+v, %v", stripes, i, own, err)
 			}
 		}
-		named := WriteRequest{Board: "b", Owner: zoe, Score: 1, Names: grid.Names{Username: "zoe"}}
+		named := WriteRequest{Board: "b", Owner: zoe, Score: 1, Username: "zoe"}
 		if _, err := s.write(&server, KindWrite, 30, &named); err != nil {
 			t.Fatal(err)
 		}

@@ -11,22 +11,22 @@ import (
 // The write operations on tournaments. Ordinary boards reject them.
 var (
 	Join = grid.Operation[*JoinRequest, JoinReply]{
-		Op:     grid.Op{Kind: KindJoin, Name: "tournament.join", Write: true, Since: 2},
+		Kind: KindJoin, Name: "tournament.join", Write: true, Since: 2,
 		Decode: decodeJoinReply}
 	// Attempt writes a score to a tournament. Each accepted write uses one attempt, even if the
 	// score does not improve.
 	Attempt = grid.Operation[*WriteRequest, WriteReply]{
-		Op:     grid.Op{Kind: KindAttempt, Name: "tournament.write", Write: true, Since: 2},
+		Kind: KindAttempt, Name: "tournament.write", Write: true, Since: 2,
 		Decode: DecodeWriteReply}
 	AddAttempts = grid.Operation[*AttemptsRequest, AttemptsReply]{
-		Op: grid.Op{Kind: KindAddAttempts, Name: "tournament.add_attempts", Write: true, Since: 2,
-			ServerOnly: true},
-		Decode: decodeAttemptsReply}
+		Kind: KindAddAttempts, Name: "tournament.add_attempts", Write: true, Since: 2,
+		ServerOnly: true,
+		Decode:     decodeAttemptsReply}
 	// Withdraw removes a record from a tournament. If attempts are limited, players cannot remove
 	// their record once they have used an attempt.
 	Withdraw = grid.Operation[*RemoveRequest, RemoveReply]{
-		Op: grid.Op{Kind: KindWithdraw, Name: "tournament.remove", Write: true, Since: 2,
-			Frees: true},
+		Kind: KindWithdraw, Name: "tournament.remove", Write: true, Since: 2,
+		Frees:  true,
 		Decode: DecodeRemoveReply}
 )
 

@@ -140,7 +140,7 @@ func (c *contest) step(dice *rand.Rand) {
 	}
 	n := dice.IntN(5)
 	owner := person(n)
-	by := grid.Caller{User: owner, Names: grid.Names{Username: "p"}, Shadowed: n == 0}
+	by := grid.Caller{User: owner, Username: "p", Shadowed: n == 0}
 	e, counted := c.entrants[owner], c.rules.MaxAttempts > 0
 	var want error
 	switch dice.IntN(10) {
@@ -166,7 +166,7 @@ func (c *contest) step(dice *rand.Rand) {
 		}
 		c.send(by, KindWithdraw, &RemoveRequest{"cup", owner}, want)
 	case 4:
-		want = (&board{name: "cup", settings: settings{options: options{rules: &c.rules}}}).errWrongBoardType()
+		want = (&board{name: "cup", rules: &c.rules}).errWrongBoardType()
 		c.send(by, KindSubmit, &SubmitRequest{Board: "cup"}, want)
 		c.send(server, KindWrite, &WriteRequest{Board: "cup", Owner: owner}, want)
 		c.send(by, KindRemove, &RemoveRequest{Board: "cup"}, want)

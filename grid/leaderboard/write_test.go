@@ -155,7 +155,7 @@ func (m *modelBoard) tied(a, b Record) int {
 
 // TestNamesOfPlayers checks that a player's record gets the username and display name from the player's session.
 func TestNamesOfPlayers(t *testing.T) {
-	ann := grid.Caller{User: person(1), Names: grid.Names{Username: "ann", DisplayName: "Ann"}}
+	ann := grid.Caller{User: person(1), Username: "ann", DisplayName: "Ann"}
 	for _, c := range []struct {
 		caller grid.Caller
 		says   grid.Names

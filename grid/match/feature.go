@@ -22,8 +22,8 @@ const (
 
 // Send sends data to the sessions in a match or party.
 var Send = grid.Operation[*SendRequest, struct{}]{
-	Op: grid.Op{Kind: KindSend, Name: "match.send", Relay: KindData, Selects: true, OfStream: true,
-		Once: true, Since: 2},
+	Kind: KindSend, Name: "match.send", Relay: KindData, Selects: true, OfStream: true,
+	Once: true, Since: 2,
 	Decode: grid.DecodeNothing,
 }
 

@@ -12,7 +12,7 @@ import (
 
 // List lists matches. Each entry's Size is its current number of players.
 var List = grid.Operation[*directory.Search, directory.Page]{
-	Op:     grid.Op{Kind: KindList, Name: "match.list", Priority: grid.NewMatch},
+	Kind: KindList, Name: "match.list", Priority: grid.NewMatch,
 	Decode: directory.DecodePage}
 
 // Narrow adds Nakama's label and maximum size filters to a search. An empty label means no label

@@ -11,8 +11,8 @@ import (
 )
 
 var (
-	caller = grid.Caller{User: grid.ID{1}, Names: grid.Names{Username: "ann", DisplayName: "Ann"},
-		Address: grid.Address{Session: 7}}
+	caller = grid.Caller{User: grid.ID{1}, Username: "ann", DisplayName: "Ann",
+		Session: 7}
 	aMatch = string(grid.AppendKey(nil, grid.StreamMatch, make([]byte, 16)))
 	aParty = string(grid.AppendKey(nil, grid.StreamParty, make([]byte, 16)))
 )

@@ -47,26 +47,26 @@ const (
 var (
 	// Add adds a ticket for the caller's session.
 	Add = grid.Operation[*Ticket, struct{}]{Decode: grid.DecodeNothing,
-		Op: grid.Op{Kind: KindAdd, Name: "matchmaker.add", Write: true, OfSession: true,
-			Lingers: true, Priority: grid.NewMatch}}
+		Kind: KindAdd, Name: "matchmaker.add", Write: true, OfSession: true,
+		Lingers: true, Priority: grid.NewMatch}
 	// AddParty adds one ticket for all members of a party that the caller leads.
 	AddParty = grid.Operation[*PartyRequest, struct{}]{Decode: grid.DecodeNothing,
-		Op: grid.Op{Kind: KindAddParty, Name: "matchmaker.add_party", Changes: true,
-			OfSession: true, Priority: grid.NewMatch}}
+		Kind: KindAddParty, Name: "matchmaker.add_party", Changes: true,
+		OfSession: true, Priority: grid.NewMatch}
 	// Remove cancels one of the caller's tickets. If it succeeds, the ticket will not be matched.
 	Remove = grid.Operation[*TicketRequest, struct{}]{Decode: grid.DecodeNothing,
-		Op: grid.Op{Kind: KindRemove, Name: "matchmaker.remove", Write: true, OfSession: true,
-			Frees: true, Lingers: true, Priority: grid.Essential}}
+		Kind: KindRemove, Name: "matchmaker.remove", Write: true, OfSession: true,
+		Frees: true, Lingers: true, Priority: grid.Essential}
 	// Get returns the caller's waiting tickets and unconfirmed match.
 	Get = grid.Operation[*Request, Status]{Decode: decodeStatus,
-		Op: grid.Op{Kind: KindGet, Name: "matchmaker.get", OfSession: true}}
+		Kind: KindGet, Name: "matchmaker.get", OfSession: true}
 	// Confirm acknowledges that the caller has received the match found for a ticket.
 	Confirm = grid.Operation[*TicketRequest, struct{}]{Decode: grid.DecodeNothing,
-		Op: grid.Op{Kind: KindConfirm, Name: "matchmaker.confirm", Write: true, Idempotent: true,
-			OfSession: true, Frees: true, Lingers: true, Receipt: true}}
+		Kind: KindConfirm, Name: "matchmaker.confirm", Write: true, Idempotent: true,
+		OfSession: true, Frees: true, Lingers: true, Receipt: true}
 	// GetStats returns the number of waiting tickets and recent wait times.
 	GetStats = grid.Operation[*Request, Stats]{Decode: decodeStats,
-		Op: grid.Op{Kind: KindStats, Name: "matchmaker.stats"}}
+		Kind: KindStats, Name: "matchmaker.stats"}
 )
 
 // unknownCommandPrefix is the prefix of the error for an unknown command.

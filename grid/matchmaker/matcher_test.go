@@ -182,9 +182,9 @@ func TestASearchReadsLittle(t *testing.T) {
 	x := newIndex(sizes{ownListsMin: 2})
 	more := []string{"", "+properties.map:a", "+properties.ping:<9", "-properties.mode:m*"}
 	for i := range 40_000 {
-		x.add(&entry{number: int64(1 + i), Ticket: Ticket{
+		x.add(&entry{number: int64(1 + i),
 			Properties: fmt.Sprintf(`{"mode":"m%d","skill":%d,"ping":9}`, i/4%10, i/40),
-			Query:      "+properties.mode:m3 +properties.skill:>=500 +properties.skill:<=519 " + more[i%4]}}, 0)
+			Query:      "+properties.mode:m3 +properties.skill:>=500 +properties.skill:<=519 " + more[i%4]}, 0)
 	}
 	tried, s := 0, scan{index: &x, seed: x.tickets[1+4*5003]}
 	if s.each(candidatesMin, func(*waiter) bool { tried++; return true }); tried != 19 || s.looked != 20 {
@@ -206,7 +206,7 @@ func TestACrowdOfOneShapeHidesNoOther(t *testing.T) {
 		add(2+i, Ticket{Query: "+properties.rare:a"})
 	}
 	x.widen(first, 2*time.Second.Microseconds())
-	s := search{scan: scan{index: &x}, want: 1}
+	s := search{index: &x, want: 1}
 	if got := s.find(add(999, Ticket{Properties: `{"rare":"a"}`})); len(got) != 1 || got[0][1] != first {
 		t.Errorf("the groups are %v", got)
 	}
@@ -274,7 +274,7 @@ func TestNewTicketsGoFirst(t *testing.T) {
 	w := newWorld(t)
 	for i := range int64(2 * roundStepsMax / seedSteps) {
 		w.pool.enter(&entry{number: 1 + i, members: []Member{memberOf(9)},
-			Ticket: Ticket{Min: 2, Max: 2, Query: "+a:b"}})
+			Min: 2, Max: 2, Query: "+a:b"})
 	}
 	w.add(of(2, 2), 1)
 	w.add(of(2, 2), 2)

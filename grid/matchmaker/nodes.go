@@ -84,8 +84,8 @@ func (m *Matcher) gatherByNode(ctx context.Context, groups [][]*waiter) {
 		return
 	}
 	g := gathering{groups: groups, nodes: m.nodesOf(ctx, playersOf(groups...)),
-		unplaced: map[uint32][]groupPlace{}}
-	g.index = &m.index
+		unplaced: map[uint32][]groupPlace{},
+		index:    &m.index}
 	for i, group := range groups {
 		for j := range group {
 			g.noteUnplaced(groupPlace{i, j})

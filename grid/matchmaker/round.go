@@ -66,8 +66,8 @@ func (m *Matcher) round(ctx context.Context) (more bool, _ error) {
 // searchDue runs the scheduled searches, and returns groups of tickets that could form matches. If
 // choice is set, the groups are candidates for Hooks.Override and may overlap.
 func (m *Matcher) searchDue(choice bool) (groups [][]*waiter, more bool) {
-	s := search{now: m.Clock.Micros(), busy: make(map[grid.ID]bool), want: 1}
-	s.index = &m.index
+	s := search{now: m.Clock.Micros(), busy: make(map[grid.ID]bool), want: 1,
+		index: &m.index}
 	if choice {
 		s.want = ChoicesMax
 	}

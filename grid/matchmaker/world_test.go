@@ -154,7 +154,7 @@ func memberOf(session grid.SessionID) Member {
 }
 
 func callerOf(session grid.SessionID) *grid.Caller {
-	return &grid.Caller{User: memberOf(session).User, Address: grid.Address{Session: session, Origin: 1}}
+	return &grid.Caller{User: memberOf(session).User, Session: session, Origin: 1}
 }
 
 func partyOf(leader grid.SessionID) grid.ID { return grid.ID{byte(leader), 2} }

@@ -30,17 +30,17 @@ const (
 
 var (
 	// Add adds a note to an account.
-	Add = grid.Operation[*AddRequest, Done]{Decode: decodeDone, Op: grid.Op{
+	Add = grid.Operation[*AddRequest, Done]{Decode: decodeDone,
 		Kind: KindAdd, Name: "note.add", Changes: true, ServerOnly: true,
-		Expose: grid.Script | grid.SDK}}
+		Expose: grid.Script | grid.SDK}
 	// List lists the notes on an account, newest first.
-	List = grid.Operation[*ListRequest, ListReply]{Decode: decodeListReply, Op: grid.Op{
+	List = grid.Operation[*ListRequest, ListReply]{Decode: decodeListReply,
 		Kind: KindList, Name: "note.list", ServerOnly: true,
-		Expose: grid.Script | grid.SDK | grid.Admin}}
+		Expose: grid.Script | grid.SDK | grid.Admin}
 	// Remove deletes a note.
-	Remove = grid.Operation[*RemoveRequest, Done]{Decode: decodeDone, Op: grid.Op{
+	Remove = grid.Operation[*RemoveRequest, Done]{Decode: decodeDone,
 		Kind: KindRemove, Name: "note.remove", Changes: true, ServerOnly: true,
-		Expose: grid.Script | grid.SDK | grid.Admin}}
+		Expose: grid.Script | grid.SDK | grid.Admin}
 )
 
 // Feature declares the notes.

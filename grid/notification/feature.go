@@ -20,22 +20,22 @@ const (
 // The client operations on notifications. Players can access only their own notifications.
 var (
 	List = grid.Operation[*ListRequest, ListReply]{
-		Op: grid.Op{Kind: KindList, Name: "notification.list"}, Decode: decodeListReply}
+		Kind: KindList, Name: "notification.list", Decode: decodeListReply}
 	Delete = grid.Operation[*DeleteRequest, DeleteReply]{
-		Op:     grid.Op{Kind: KindDelete, Name: "notification.delete", Write: true, Frees: true},
+		Kind: KindDelete, Name: "notification.delete", Write: true, Frees: true,
 		Decode: decodeDeleteReply}
 	Send = grid.Operation[*SendRequest, SendReply]{
-		Op:     grid.Op{Kind: KindSend, Name: "notification.send", Changes: true, ServerOnly: true},
+		Kind: KindSend, Name: "notification.send", Changes: true, ServerOnly: true,
 		Decode: decodeSendReply}
 	Get = grid.Operation[*GetRequest, GetReply]{
-		Op:     grid.Op{Kind: KindGet, Name: "notification.get", ServerOnly: true},
+		Kind: KindGet, Name: "notification.get", ServerOnly: true,
 		Decode: decodeGetReply}
 	Edit = grid.Operation[*EditRequest, EditReply]{
-		Op:     grid.Op{Kind: KindEdit, Name: "notification.edit", Write: true, ServerOnly: true},
+		Kind: KindEdit, Name: "notification.edit", Write: true, ServerOnly: true,
 		Decode: decodeEditReply}
 	Withdraw = grid.Operation[*WithdrawRequest, WithdrawReply]{
-		Op: grid.Op{Kind: KindWithdraw, Name: "notification.withdraw", Write: true, Frees: true,
-			ServerOnly: true, Since: 3},
+		Kind: KindWithdraw, Name: "notification.withdraw", Write: true, Frees: true,
+		ServerOnly: true, Since: 3,
 		Decode: decodeWithdrawReply}
 )
 

@@ -9,40 +9,40 @@ import (
 var (
 	// Create creates a party that the caller leads.
 	Create = grid.Operation[*SettingsRequest, struct{}]{
-		Op:     grid.Op{Kind: KindCreate, Name: "party.create", Write: true, OfSession: true},
+		Kind: KindCreate, Name: "party.create", Write: true, OfSession: true,
 		Decode: grid.DecodeNothing}
 	// Join joins an open party, or asks the leader of a closed one.
 	Join = grid.Operation[*Request, JoinReply]{
-		Op:     grid.Op{Kind: KindJoin, Name: "party.join", Changes: true, OfSession: true},
+		Kind: KindJoin, Name: "party.join", Changes: true, OfSession: true,
 		Decode: decodeJoinReply}
 	// Leave leaves a party, or withdraws a join request.
 	Leave = grid.Operation[*Request, struct{}]{
-		Op: grid.Op{Kind: KindLeave, Name: "party.leave", Write: true, Idempotent: true,
-			OfSession: true, Frees: true, Priority: grid.Essential}, Decode: grid.DecodeNothing}
+		Kind: KindLeave, Name: "party.leave", Write: true, Idempotent: true,
+		OfSession: true, Frees: true, Priority: grid.Essential, Decode: grid.DecodeNothing}
 	// Accept approves a join request.
 	Accept = grid.Operation[*MemberRequest, struct{}]{
-		Op:     grid.Op{Kind: KindAccept, Name: "party.accept", Changes: true},
+		Kind: KindAccept, Name: "party.accept", Changes: true,
 		Decode: grid.DecodeNothing}
 	// Remove takes a member out, or declines a request to join.
 	Remove = grid.Operation[*MemberRequest, struct{}]{
-		Op:     grid.Op{Kind: KindRemove, Name: "party.remove", Write: true, Frees: true},
+		Kind: KindRemove, Name: "party.remove", Write: true, Frees: true,
 		Decode: grid.DecodeNothing}
 	// Promote makes a member the leader.
 	Promote = grid.Operation[*MemberRequest, struct{}]{
-		Op:     grid.Op{Kind: KindPromote, Name: "party.promote", Write: true},
+		Kind: KindPromote, Name: "party.promote", Write: true,
 		Decode: grid.DecodeNothing}
 	// Update changes a party's settings, except for its size.
 	Update = grid.Operation[*SettingsRequest, struct{}]{
-		Op:     grid.Op{Kind: KindUpdate, Name: "party.update", Write: true},
+		Kind: KindUpdate, Name: "party.update", Write: true,
 		Decode: grid.DecodeNothing}
 	// Close ends a party.
 	Close = grid.Operation[*Request, struct{}]{
-		Op: grid.Op{Kind: KindClose, Name: "party.close", Write: true, Frees: true,
-			Priority: grid.Essential}, Decode: grid.DecodeNothing}
+		Kind: KindClose, Name: "party.close", Write: true, Frees: true,
+		Priority: grid.Essential, Decode: grid.DecodeNothing}
 	// Get asks for a party, with its members.
 	Get = grid.Operation[*Request, Party]{
-		Op: grid.Op{Kind: KindGet, Name: "party.get"}, Decode: Decode}
+		Kind: KindGet, Name: "party.get", Decode: Decode}
 	// List lists parties that are not hidden. Each entry's Size is the maximum number of members.
 	List = grid.Operation[*directory.Search, directory.Page]{
-		Op: grid.Op{Kind: KindList, Name: "party.list"}, Decode: directory.DecodePage}
+		Kind: KindList, Name: "party.list", Decode: directory.DecodePage}
 )

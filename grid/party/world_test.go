@@ -16,8 +16,8 @@ func partyID(i int) grid.ID { return grid.ID{0xaa, 15: byte(i + 1)} }
 // caller returns the caller for test session i.
 func caller(i int) *grid.Caller {
 	user := grid.ID{1, 15: byte(i + 1)}
-	return &grid.Caller{User: user, Names: grid.Names{Username: string(rune('a' + i))}, Address: grid.Address{
-		Session: grid.SessionIDOf(int64(i+1), grid.SlotOf(user[:])), Origin: grid.OriginOf(1, 1), Conn: uint64(i)}}
+	return &grid.Caller{User: user, Username: string(rune('a' + i)),
+		Session: grid.SessionIDOf(int64(i+1), grid.SlotOf(user[:])), Origin: grid.OriginOf(1, 1), Conn: uint64(i)}
 }
 
 func sessionOf(i int) grid.SessionID { return caller(i).Session }

@@ -26,7 +26,7 @@ type bench struct {
 
 func newBench() *bench {
 	x := &bench{streams: New(), turn: grid.Turn{Effects: new(grid.Effects), FeatureLevel: 2}}
-	x.enter = EnterRequest{Origin: grid.OriginOf(1, 1), HasStatus: true, Names: grid.Names{Username: "AdaLovelace"}}
+	x.enter = EnterRequest{Origin: grid.OriginOf(1, 1), HasStatus: true, Username: "AdaLovelace"}
 	return x
 }
 

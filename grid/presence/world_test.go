@@ -64,7 +64,7 @@ type sent struct {
 }
 
 func newTurn() *turn {
-	t := &turn{Turn: grid.Turn{Slot: 7, Stamp: 1, Effects: new(grid.Effects), FeatureLevel: 2}}
+	t := &turn{Slot: 7, Stamp: 1, Effects: new(grid.Effects), FeatureLevel: 2}
 	t.Outbox = t
 	return t
 }

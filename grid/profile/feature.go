@@ -17,13 +17,13 @@ const (
 // The operations that read and update profiles.
 var (
 	Get = grid.Operation[*GetRequest, GetReply]{
-		Op: grid.Op{Kind: KindGet, Name: "profile.get"}, Decode: decodeGetReply}
+		Kind: KindGet, Name: "profile.get", Decode: decodeGetReply}
 	Update = grid.Operation[*UpdateRequest, UpdateReply]{
-		Op:     grid.Op{Kind: KindUpdate, Name: "profile.update", Write: true},
+		Kind: KindUpdate, Name: "profile.update", Write: true,
 		Decode: decodeUpdateReply}
 	// Merge sets keys of a player's metadata atomically, and keeps the other keys.
 	Merge = grid.Operation[*MergeRequest, MergeReply]{Decode: decodeMergeReply,
-		Op: grid.Op{Kind: KindMerge, Name: "profile.merge", Write: true, ServerOnly: true}}
+		Kind: KindMerge, Name: "profile.merge", Write: true, ServerOnly: true}
 )
 
 // Feature declares the profile feature.

@@ -36,7 +36,7 @@ func (w *world) login(name string) grid.Caller {
 	w.Helper()
 	accounts := account.Client{Calls: w.calls}
 	x, _, err := accounts.Login(w.Context(), account.Registration{
-		Identity: account.Identity{Provider: "custom", ID: name}, Name: name}, true)
+		Provider: "custom", ID: name, Name: name}, true)
 	if err != nil {
 		w.Fatal(err)
 	}
@@ -62,8 +62,8 @@ func (w *world) get(r profile.GetRequest) []profile.User {
 // profile by user id and by username.
 func TestProfile(t *testing.T) {
 	w := newWorld(t)
-	want := profile.User{ID: w.ann.User, Names: grid.Names{Username: "ann"}, Created: 5_000_000,
-		Profile: profile.Profile{Language: "en", Metadata: "{}"}}
+	want := profile.User{ID: w.ann.User, Username: "ann", Created: 5_000_000,
+		Language: "en", Metadata: "{}"}
 	check := func() {
 		t.Helper()
 		for _, r := range []profile.GetRequest{

@@ -16,13 +16,13 @@ const (
 // The purchase operations, which are only for backends and scripts.
 var (
 	Record = grid.Operation[*RecordRequest, RecordReply]{
-		Op:     grid.Op{Kind: KindRecord, Name: "purchase.record", Write: true, ServerOnly: true},
+		Kind: KindRecord, Name: "purchase.record", Write: true, ServerOnly: true,
 		Decode: decodeRecordReply}
 	List = grid.Operation[*ListRequest, ListReply]{
-		Op:     grid.Op{Kind: KindList, Name: "purchase.list", ServerOnly: true},
+		Kind: KindList, Name: "purchase.list", ServerOnly: true,
 		Decode: decodeListReply}
 	Deliver = grid.Operation[*DeliverRequest, struct{}]{
-		Op:     grid.Op{Kind: KindDeliver, Name: "purchase.deliver", Write: true, ServerOnly: true},
+		Kind: KindDeliver, Name: "purchase.deliver", Write: true, ServerOnly: true,
 		Decode: grid.DecodeNothing}
 )
 

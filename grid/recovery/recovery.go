@@ -57,24 +57,24 @@ const everywhere = grid.Script | grid.SDK | grid.Function
 
 var (
 	// SendReset e-mails a code that resets a password.
-	SendReset = grid.Operation[*SendResetRequest, Done]{Decode: decodeDone, Op: grid.Op{
+	SendReset = grid.Operation[*SendResetRequest, Done]{Decode: decodeDone,
 		Kind: KindSendReset, Name: "recovery.send_reset", Changes: true, Once: true,
-		Expose: everywhere | grid.Guest | grid.Admin}}
+		Expose: everywhere | grid.Guest | grid.Admin}
 	// Reset sets a new password, and ends all of the account's sessions and tokens.
-	Reset = grid.Operation[*ResetRequest, Done]{Decode: decodeDone, Op: grid.Op{
+	Reset = grid.Operation[*ResetRequest, Done]{Decode: decodeDone,
 		Kind: KindReset, Name: "recovery.reset", Changes: true, Once: true,
-		Expose: everywhere | grid.Guest}}
+		Expose: everywhere | grid.Guest}
 	// Reclaim resets a password, and lists or removes the account's other logins.
-	Reclaim = grid.Operation[*ReclaimRequest, ReclaimReply]{Decode: decodeReclaimReply, Op: grid.Op{
+	Reclaim = grid.Operation[*ReclaimRequest, ReclaimReply]{Decode: decodeReclaimReply,
 		Kind: KindReclaim, Name: "recovery.reclaim", Changes: true, Once: true,
-		Since: grid.GrantLevel, Expose: everywhere | grid.Guest}}
+		Since: grid.GrantLevel, Expose: everywhere | grid.Guest}
 	// SendVerification e-mails a code that verifies the account's address.
 	SendVerification = grid.Operation[*SendVerificationRequest, Done]{Decode: decodeDone,
-		Op: grid.Op{Kind: KindSendVerification, Name: "recovery.send_verification", Changes: true,
-			Once: true, Expose: everywhere | grid.Admin}}
+		Kind: KindSendVerification, Name: "recovery.send_verification", Changes: true,
+		Once: true, Expose: everywhere | grid.Admin}
 	// Verify marks the account's address as verified.
-	Verify = grid.Operation[*VerifyRequest, Done]{Decode: decodeDone, Op: grid.Op{
-		Kind: KindVerify, Name: "recovery.verify", Changes: true, Once: true, Expose: everywhere}}
+	Verify = grid.Operation[*VerifyRequest, Done]{Decode: decodeDone,
+		Kind: KindVerify, Name: "recovery.verify", Changes: true, Once: true, Expose: everywhere}
 )
 
 // Feature declares account recovery.

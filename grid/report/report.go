@@ -54,22 +54,22 @@ const forStaff = grid.Script | grid.SDK | grid.Admin
 
 var (
 	// Create reports a player or a chat message.
-	Create = grid.Operation[*CreateRequest, Done]{Decode: decodeDone, Op: grid.Op{
+	Create = grid.Operation[*CreateRequest, Done]{Decode: decodeDone,
 		Kind: KindCreate, Name: "report.create", Changes: true,
-		Expose: grid.Script | grid.SDK | grid.Function}}
+		Expose: grid.Script | grid.SDK | grid.Function}
 	// Queue lists the players with open reports.
-	Queue = grid.Operation[*QueueRequest, QueueReply]{Decode: decodeQueueReply, Op: grid.Op{
-		Kind: KindQueue, Name: "report.queue", ServerOnly: true, Expose: forStaff}}
+	Queue = grid.Operation[*QueueRequest, QueueReply]{Decode: decodeQueueReply,
+		Kind: KindQueue, Name: "report.queue", ServerOnly: true, Expose: forStaff}
 	// List lists the reports about a player.
-	List = grid.Operation[*ListRequest, ListReply]{Decode: decodeListReply, Op: grid.Op{
-		Kind: KindList, Name: "report.list", ServerOnly: true, Expose: forStaff}}
+	List = grid.Operation[*ListRequest, ListReply]{Decode: decodeListReply,
+		Kind: KindList, Name: "report.list", ServerOnly: true, Expose: forStaff}
 	// Close closes the reports about a player.
-	Close = grid.Operation[*CloseRequest, Done]{Decode: decodeDone, Op: grid.Op{
+	Close = grid.Operation[*CloseRequest, Done]{Decode: decodeDone,
 		Kind: KindClose, Name: "report.close", Changes: true, ServerOnly: true,
-		Expose: grid.Script | grid.SDK}}
+		Expose: grid.Script | grid.SDK}
 	// Sent lists the reports that a player has filed.
-	Sent = grid.Operation[*SentRequest, SentReply]{Decode: decodeSentReply, Op: grid.Op{
-		Kind: KindSent, Name: "report.sent", Expose: grid.SDK | grid.Function | grid.Export}}
+	Sent = grid.Operation[*SentRequest, SentReply]{Decode: decodeSentReply,
+		Kind: KindSent, Name: "report.sent", Expose: grid.SDK | grid.Function | grid.Export}
 )
 
 var reportCreated = event.NewType("report.created", "user number reporter reason",

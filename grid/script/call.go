@@ -47,7 +47,7 @@ type invocation struct {
 }
 
 func (r *Runtime) newInvocation(k nk.Key, by *grid.Caller) *invocation {
-	c := &invocation{Call: Call{Key: k, Caller: by, Limits: r.options.Limits},
+	c := &invocation{Key: k, Caller: by, Limits: r.options.Limits,
 		runtime: r, handler: r.handlers[k]}
 	// Only requests have a trace id, as on Nakama. A repeated job must see the same values.
 	if k.Mode == nk.Before || k.Mode == nk.After {

@@ -167,6 +167,6 @@ func LeaveReason(p authoritative.Leaver) int {
 // ApplicantCaller converts a player who is trying to join a match to a grid.Caller, for use in the
 // script's context argument.
 func ApplicantCaller(who *authoritative.Applicant) *grid.Caller {
-	return &grid.Caller{User: who.User, Names: grid.Names{Username: who.Username},
-		Peer: &who.Peer, Address: grid.Address{Session: who.Session}}
+	return &grid.Caller{User: who.User, Username: who.Username,
+		Peer: &who.Peer, Session: who.Session}
 }

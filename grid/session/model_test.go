@@ -389,7 +389,7 @@ func (p *play) crowd() {
 		p.model.sent, p.model.pushed = nil, nil
 		p.openAs(&r)
 		end := EndRequest{Session: grid.SessionIDOf(p.stamp, here), User: user}
-		p.endAs(&grid.Caller{Server: true, User: person(9), Address: grid.Address{Session: 5}}, &end)
+		p.endAs(&grid.Caller{Server: true, User: person(9), Session: 5}, &end)
 	}
 	p.model.sent, p.model.pushed = nil, nil
 	streams := rapid.SampledFrom([]int{0, 0, StreamsMax - 3}).Draw(p.draws, "streams")
@@ -565,7 +565,7 @@ func (p *play) untrackOne() {
 	is, code := p.model.get(x.user, x.id), fault.OK
 	body := func() []byte {
 		_, body, err := prepare(&grid.Caller{User: x.user, Server: true,
-			Address: grid.Address{Session: x.id, Origin: x.origin, Conn: x.conn}}, KindUntrack, &UntrackRequest{key})
+			Session: x.id, Origin: x.origin, Conn: x.conn}, KindUntrack, &UntrackRequest{key})
 		if err != nil {
 			p.draws.Fatal(err)
 		}

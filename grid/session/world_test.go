@@ -199,7 +199,7 @@ func prepare(c *grid.Caller, kind grid.Kind, r message) (key, body []byte, err e
 
 // caller returns the Caller for a session's connection.
 func caller(user grid.ID, id grid.SessionID, o grid.Origin, conn uint64) *grid.Caller {
-	return &grid.Caller{User: user, Address: grid.Address{Session: id, Origin: o, Conn: conn}}
+	return &grid.Caller{User: user, Session: id, Origin: o, Conn: conn}
 }
 
 // open opens a session or fails the test.

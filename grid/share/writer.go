@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"strconv"
+	"strings"
 	"unicode/utf8"
 
 	"github.com/thronggrid/throng/grid/core/jsonscan"
@@ -58,16 +59,17 @@ func (w *Writer) Warn(format string, args ...any) {
 func (w *Writer) HasWarned() bool { return w.warning != nil }
 
 func (w *Writer) describe(format string, args []any) error {
-	path := w.name
+	var path strings.Builder
+	path.WriteString(w.name)
 	for _, c := range w.open {
 		if w.out[c.start] == opArray {
-			path += fmt.Sprintf("[%d]", c.key)
+			fmt.Fprintf(&path, "[%d]", c.key)
 		} else if c.key > 0 {
 			key, _ := cutText(w.out[c.key:])
-			path += fmt.Sprintf(".%.64s", key)
+			fmt.Fprintf(&path, ".%.64s", key)
 		}
 	}
-	return fmt.Errorf("%.500s%s", path, fmt.Sprintf(format, args...))
+	return fmt.Errorf("%.500s%s", path.String(), fmt.Sprintf(format, args...))
 }
 
 func (w *Writer) fits(more int) bool {

@@ -37,13 +37,13 @@ var Feature = grid.Feature{
 // The operations that write, read, delete and list storage objects.
 var (
 	Write = grid.Operation[*WriteRequest, WriteReply]{
-		Op:     grid.Op{Kind: KindWrite, Name: "storage.write", Write: true},
+		Kind: KindWrite, Name: "storage.write", Write: true,
 		Decode: decodeWriteReply}
 	Read = grid.Operation[*ReadRequest, ReadReply]{
-		Op: grid.Op{Kind: KindRead, Name: "storage.read"}, Decode: decodeReadReply}
+		Kind: KindRead, Name: "storage.read", Decode: decodeReadReply}
 	Delete = grid.Operation[*DeleteRequest, DeleteReply]{
-		Op:     grid.Op{Kind: KindDelete, Name: "storage.delete", Write: true, Frees: true},
+		Kind: KindDelete, Name: "storage.delete", Write: true, Frees: true,
 		Decode: decodeDeleteReply}
 	List = grid.Operation[*ListRequest, ListReply]{
-		Op: grid.Op{Kind: KindList, Name: "storage.list"}, Decode: decodeListReply}
+		Kind: KindList, Name: "storage.list", Decode: decodeListReply}
 )

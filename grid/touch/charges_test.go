@@ -32,12 +32,12 @@ func TestBought(t *testing.T) {
 				charges = append(charges, Charge{grid.Source{Function: "buy", Version: 2}, at})
 			} else if event != '.' {
 				index[event] = len(all)
-				all = append(all, Touch{Target: Target{Key: string(event)}, Function: "buy", Version: 2,
+				all = append(all, Touch{Key: string(event), Function: "buy", Version: 2,
 					First: at, Last: at})
 			}
 		}
-		all = append(all, Touch{Target: Target{Key: "other version"}, Function: "buy", Version: 1, Last: 1e9},
-			Touch{Target: Target{Board: "a score"}, Function: "buy", Version: 2, Last: 1e9})
+		all = append(all, Touch{Key: "other version", Function: "buy", Version: 1, Last: 1e9},
+			Touch{Board: "a score", Function: "buy", Version: 2, Last: 1e9})
 		var got strings.Builder
 		for _, goods := range Bought(all, charges) {
 			for _, g := range goods {

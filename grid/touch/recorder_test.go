@@ -78,8 +78,8 @@ func (w *world) gaps(r *Recorder, want ...Cause) []Gap {
 var ann = grid.ID{1}
 
 func save(key string, version uint64) *Write {
-	return &Write{Owner: ann, Target: Target{Collection: "saves", Key: key},
-		Source: grid.Source{Function: "save", Version: version}}
+	return &Write{Owner: ann, Collection: "saves", Key: key,
+		Function: "save", Version: version}
 }
 
 func TestRepeatedWritesShareARow(t *testing.T) {

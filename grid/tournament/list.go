@@ -24,7 +24,7 @@ const NoEnd = -1
 // List lists tournaments by start time. Ties are ordered by descending end time (endless
 // tournaments last), then by category and name.
 var List = grid.Operation[*ListRequest, Page]{
-	Op: grid.Op{Kind: KindList, Name: "tournament.list"}, Decode: decodePage}
+	Kind: KindList, Name: "tournament.list", Decode: decodePage}
 
 // ListRequest asks for tournaments. Times are seconds since 1970.
 //

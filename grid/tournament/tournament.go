@@ -35,7 +35,7 @@ var Feature = grid.Feature{
 
 // Get returns a tournament's current status.
 var Get = grid.Operation[*GetRequest, Tournament]{
-	Op: grid.Op{Kind: KindGet, Name: "tournament.get"}, Decode: decodeTournament}
+	Kind: KindGet, Name: "tournament.get", Decode: decodeTournament}
 
 // GetRequest asks for a tournament's status, by the name of its leaderboard.
 //

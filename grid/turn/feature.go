@@ -42,23 +42,23 @@ const (
 // The client operations on turn-based matches. All are safe to retry.
 var (
 	Create = grid.Operation[*CreateRequest, CreateReply]{
-		Op:     grid.Op{Kind: KindCreate, Name: "turn.create", Changes: true, ServerOnly: true},
+		Kind: KindCreate, Name: "turn.create", Changes: true, ServerOnly: true,
 		Decode: decodeCreateReply}
 	Play = grid.Operation[*PlayRequest, View]{
-		Op:     grid.Op{Kind: KindPlay, Name: "turn.play", Changes: true, Priority: grid.Essential},
+		Kind: KindPlay, Name: "turn.play", Changes: true, Priority: grid.Essential,
 		Decode: DecodeView}
 	// Leave removes a player from a match.
 	Leave = grid.Operation[*Request, struct{}]{
-		Op: grid.Op{Kind: KindLeave, Name: "turn.leave", Changes: true}, Decode: grid.DecodeNothing}
+		Kind: KindLeave, Name: "turn.leave", Changes: true, Decode: grid.DecodeNothing}
 	// Get returns a player's view of a match.
 	Get = grid.Operation[*Request, View]{
-		Op: grid.Op{Kind: KindGet, Name: "turn.get"}, Decode: DecodeView}
+		Kind: KindGet, Name: "turn.get", Decode: DecodeView}
 	List = grid.Operation[*ListRequest, ListReply]{
-		Op: grid.Op{Kind: KindList, Name: "turn.list"}, Decode: decodeListReply}
+		Kind: KindList, Name: "turn.list", Decode: decodeListReply}
 	// Settle handles a match's timeouts, deleted accounts and unsent notifications. A job calls it
 	// automatically. The request's User may be omitted.
 	Settle = grid.Operation[*Request, struct{}]{
-		Op:     grid.Op{Kind: KindSettle, Name: "turn.settle", Changes: true, ServerOnly: true},
+		Kind: KindSettle, Name: "turn.settle", Changes: true, ServerOnly: true,
 		Decode: grid.DecodeNothing}
 )
 

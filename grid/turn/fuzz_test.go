@@ -20,7 +20,7 @@ func at(stamp int64) *grid.Turn { return &grid.Turn{Stamp: stamp, FeatureLevel: 
 func sample() (*Matches, *Match, step) {
 	s, players := New(), []grid.ID{{1}, {2}}
 	x := step{match: match.NewID(match.TurnBased, grid.ID{}), game: "g", players: players,
-		Outcome: Outcome{State: []byte("state"), Next: players[:1], Views: []string{"1", "2"}}}
+		State: []byte("state"), Next: players[:1], Views: []string{"1", "2"}}
 	if _, err := s.Apply(at(1), kindStep, x.append(nil), nil); err != nil {
 		panic(err)
 	}

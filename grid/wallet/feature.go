@@ -22,20 +22,20 @@ const (
 // The wallet operations. Players can use only Get, on their own wallet.
 var (
 	Get = grid.Operation[*GetRequest, GetReply]{
-		Op: grid.Op{Kind: KindGet, Name: "wallet.get"}, Decode: decodeGetReply}
+		Kind: KindGet, Name: "wallet.get", Decode: decodeGetReply}
 	Update = grid.Operation[*UpdateRequest, UpdateReply]{
-		Op:     grid.Op{Kind: KindUpdate, Name: "wallet.update", Write: true, ServerOnly: true},
+		Kind: KindUpdate, Name: "wallet.update", Write: true, ServerOnly: true,
 		Decode: decodeUpdateReply}
 	Ledger = grid.Operation[*LedgerRequest, LedgerReply]{
-		Op:     grid.Op{Kind: KindLedger, Name: "wallet.ledger", ServerOnly: true},
+		Kind: KindLedger, Name: "wallet.ledger", ServerOnly: true,
 		Decode: decodeLedgerReply}
 	Annotate = grid.Operation[*AnnotateRequest, AnnotateReply]{
-		Op:     grid.Op{Kind: KindAnnotate, Name: "wallet.annotate", Write: true, ServerOnly: true},
+		Kind: KindAnnotate, Name: "wallet.annotate", Write: true, ServerOnly: true,
 		Decode: decodeAnnotateReply}
 	// RemoveEntry deletes a ledger entry, and leaves the balances as they are.
 	RemoveEntry = grid.Operation[*RemoveEntryRequest, RemoveEntryReply]{
-		Op: grid.Op{Kind: KindRemoveEntry, Name: "wallet.remove_entry", Write: true,
-			ServerOnly: true, Expose: grid.Admin | grid.SDK},
+		Kind: KindRemoveEntry, Name: "wallet.remove_entry", Write: true,
+		ServerOnly: true, Expose: grid.Admin | grid.SDK,
 		Decode: decodeRemoveEntryReply}
 )
 

@@ -40,10 +40,10 @@ func TestReversalModel(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		first, err := wallet.Rule{Writes: grid.Writes{Source: second}}.Apply(t.Context(), &s, user, false)
+		first, err := wallet.Rule{Source: second}.Apply(t.Context(), &s, user, false)
 		slottest.Must(t, err)
 		has += first.Change["coins"]
-		reversal := wallet.Rule{Writes: grid.Writes{Source: bad}}
+		reversal := wallet.Rule{Source: bad}
 		if instead != 0 {
 			reversal.Instead = wallet.Amounts{"coins": instead}
 		}
@@ -88,7 +88,7 @@ func TestReversalTakesNoMore(t *testing.T) {
 			slottest.Must(t, err)
 			by.Source = grid.Source{Function: "daily", Version: 2}
 		}
-		r := wallet.Rule{Writes: grid.Writes{Source: by.Source}, Instead: coins(10)}
+		r := wallet.Rule{Source: by.Source, Instead: coins(10)}
 		if done, err := r.Apply(t.Context(), &s, grid.ID{1}, false); err != nil || done.Change["coins"] != -c.taken {
 			t.Errorf("%s: %+v, %v", name, done, err)
 		}

@@ -49,7 +49,7 @@ func TestEarlierRulesStayValid(t *testing.T) {
 	ann := e.users[0]
 	apply := func(function string, instead wallet.Amounts, want int64) {
 		t.Helper()
-		rule := wallet.Rule{Writes: grid.Writes{Source: grid.Source{Function: function, Version: 2}}, Instead: instead}
+		rule := wallet.Rule{Function: function, Version: 2, Instead: instead}
 		if _, err := rule.Apply(t.Context(), &e.services, ann, false); err != nil || e.balance(ann) != want {
 			t.Fatalf("%s %v: %d coins, %v; want %d", function, instead, e.balance(ann), err, want)
 		}
@@ -71,7 +71,7 @@ func TestEarlierRulesStayValid(t *testing.T) {
 
 // correct applies a rule for version 2 to the first player, and returns its effect.
 func (e *economy) correct(function string, instead wallet.Amounts) wallet.Reversed {
-	rule := wallet.Rule{Writes: grid.Writes{Source: grid.Source{Function: function, Version: 2}}, Instead: instead}
+	rule := wallet.Rule{Function: function, Version: 2, Instead: instead}
 	done, err := rule.Apply(e.Context(), &e.services, e.users[0], false)
 	slottest.Must(e.T, err)
 	return done

@@ -103,8 +103,8 @@ func Walk(tree *ast.Program, visit func(node any, children func())) {
 				walk(v.Index(i))
 			}
 		case reflect.Struct:
-			for i := range v.NumField() {
-				walk(v.Field(i))
+			for _, field := range v.Fields() {
+				walk(field)
 			}
 		}
 	}

@@ -44,7 +44,7 @@ func TestParties(t *testing.T) {
 	for i, label := range []string{`{"map": "cave"}`, `{"map": "hill"}`} {
 		c := w.Connect(grid.UserID("custom", label), uint64(1+i))
 		_, err := call.Do(t.Context(), w.Calls, *c, party.Create, &party.SettingsRequest{Party: grid.ID{byte(1 + i)},
-			Settings: party.Settings{Open: true, Size: 4, Label: label}})
+			Open: true, Size: 4, Label: label})
 		if err != nil {
 			t.Fatal(err)
 		}

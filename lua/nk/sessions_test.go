@@ -20,7 +20,7 @@ func TestDisconnect(t *testing.T) {
 	`})
 	accounts := account.Client{Calls: w.Calls}
 	x, _, err := accounts.Login(t.Context(), account.Registration{
-		Identity: account.Identity{Provider: account.Custom, ID: "ann-0001"}}, true)
+		Provider: account.Custom, ID: "ann-0001"}, true)
 	if err != nil {
 		t.Fatal(err)
 	}

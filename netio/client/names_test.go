@@ -17,7 +17,7 @@ func TestNames(t *testing.T) {
 	ctx, accounts := within(t), account.Client{Calls: n.calls}
 	for id, name := range map[string]string{"player-ada": "Ada", "player-bob": "Bob"} {
 		_, _, err := accounts.Login(ctx, account.Registration{
-			Identity: account.Identity{Provider: "custom", ID: id}, Name: name}, true)
+			Provider: "custom", ID: id, Name: name}, true)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -98,7 +98,7 @@ func TestNameOfAnother(t *testing.T) {
 	ctx, studio := within(t), connect(t, n.addr, ServerKey(testKey))
 	accounts := account.Client{Calls: n.calls}
 	_, _, err := accounts.Login(ctx, account.Registration{
-		Identity: account.Identity{Provider: "custom", ID: "player-ada"}, Name: "Ada"}, true)
+		Provider: "custom", ID: "player-ada", Name: "Ada"}, true)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -27,7 +27,7 @@ func NewMatches(k Keys, now func() time.Time) *Matches {
 // Issue returns a token for joining the given match.
 func (m *Matches) Issue(match grid.ID, until time.Time) (string, error) {
 	return m.keys.sign(&matchClaims{
-		claims: claims{ExpiresAt: jwt.NewNumericDate(until)}, Match: match.String()})
+		ExpiresAt: jwt.NewNumericDate(until), Match: match.String()})
 }
 
 // Match returns the id of the match that a token is for.

@@ -159,11 +159,10 @@ func (t *Tokens) sign(token Token, kind string, now, until time.Time) (string, e
 		claims
 		Login string            `json:"tid,omitempty"`
 		Vars  map[string]string `json:"vrs,omitempty"`
-	}{Vars: token.Vars, claims: claims{
+	}{Vars: token.Vars,
 		Issuer: self, Audience: jwt.ClaimStrings{self}, Subject: token.User.String(), Type: kind,
 		ID:       base64.RawURLEncoding.EncodeToString(token.ID[:]),
-		IssuedAt: jwt.NewNumericDate(now), ExpiresAt: jwt.NewNumericDate(until),
-	}}
+		IssuedAt: jwt.NewNumericDate(now), ExpiresAt: jwt.NewNumericDate(until)}
 	if token.Grant.Login != (grid.ID{}) {
 		c.Login = token.Grant.Login.String()
 	}

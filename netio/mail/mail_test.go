@@ -53,7 +53,7 @@ func TestPlayersTextStaysText(t *testing.T) {
 	for _, scheme := range []string{"smtp", "smtps"} {
 		server := mailtest.Start(t, scheme)
 		l, _ := templates.Render(&grid.Mail{Purpose: "reset", Language: "pt_BR", To: "ann@example.com", Code: "42",
-			Names: grid.Names{DisplayName: name}})
+			DisplayName: name})
 		if err := connect(t, server).send(t.Context(), l); err != nil {
 			t.Fatal(err)
 		}
@@ -71,7 +71,7 @@ func TestPlayersTextStaysText(t *testing.T) {
 }
 
 func TestFailures(t *testing.T) {
-	server, l := mailtest.Start(t, "smtp"), &Letter{Mail: grid.Mail{To: "ann@example.com"}, Subject: "a", Body: "b"}
+	server, l := mailtest.Start(t, "smtp"), &Letter{To: "ann@example.com", Subject: "a", Body: "b"}
 	untrusted, wrong := connect(t, server), connect(t, server)
 	untrusted.Roots, wrong.Password = x509.NewCertPool(), "wrong"
 	for want, s := range map[string]*SMTP{"certificate": untrusted, "535": wrong} {
@@ -165,7 +165,7 @@ func TestAddressesAndLogins(t *testing.T) {
 			"a..b.@docomo.test": `<"a..b."@docomo.test>`, `"a..b"@docomo.test`: `<"a..b"@docomo.test>`,
 			"o'a+%s@a_b.test": "<o'a+%s@a_b.test>", "jörg@müller.test": "<jörg@xn--mller-kva.test>",
 		} {
-			err := connect(t, server).send(t.Context(), &Letter{Mail: grid.Mail{To: to}, Subject: "a", Body: "b"})
+			err := connect(t, server).send(t.Context(), &Letter{To: to, Subject: "a", Body: "b"})
 			if !utf8 && !isASCII(want) && strings.Contains(fmt.Sprint(err), "SMTPUTF8") {
 				continue
 			} else if err != nil {

@@ -70,8 +70,8 @@ func (t *Templates) add(dir fs.FS, file string) error {
 		return err
 	}
 	sample := grid.Mail{Purpose: purpose, Language: language, To: "ada@example.com",
-		Code: "0000-1111-2222", Minutes: int(recovery.CodeLife.Minutes())}
-	sample.Username = "ada"
+		Code: "0000-1111-2222", Minutes: int(recovery.CodeLife.Minutes()),
+		Username: "ada"}
 	for _, sample.DisplayName = range []string{"", "Ada"} {
 		for _, sample.Logins = range []string{"", "device"} {
 			if _, err := t.Render(&sample); err != nil {
@@ -131,8 +131,8 @@ func flatten(list *parse.ListNode) {
 			b.Pipe.Cmds = append(b.Pipe.Cmds, &parse.CommandNode{NodeType: parse.NodeCommand,
 				Args: []parse.Node{parse.NewIdentifier("nonzero")}})
 		}
-		list.Nodes = append(list.Nodes, &parse.IfNode{BranchNode: parse.BranchNode{
-			NodeType: parse.NodeIf, Pipe: b.Pipe, List: both, ElseList: both}})
+		list.Nodes = append(list.Nodes, &parse.IfNode{
+			NodeType: parse.NodeIf, Pipe: b.Pipe, List: both, ElseList: both})
 	}
 }
 

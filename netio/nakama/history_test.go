@@ -42,7 +42,7 @@ func TestHistoryIsWhole(test *testing.T) {
 		w := newWorld(test)
 		token, _ := w.login("custom-ann", "ann")
 		r := &reader{w, token}
-		server := grid.Caller{User: grid.ID{1}, Server: true, Address: grid.Address{Session: 1}}
+		server := grid.Caller{User: grid.ID{1}, Server: true, Session: 1}
 		key := string(grid.AppendKey(nil, grid.StreamRoom, channel))
 		var there []string // each message's content, or "" once removed
 		say := func(n int) {

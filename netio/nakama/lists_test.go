@@ -15,7 +15,7 @@ import (
 func (l *league) session(name string) grid.Caller {
 	l.Helper()
 	c := grid.Caller{User: grid.UserID("custom", "custom-"+name),
-		Address: grid.Address{Origin: l.shards.Origin(), Conn: 1}}
+		Origin: l.shards.Origin(), Conn: 1}
 	open := &sessions.OpenRequest{User: c.User, Origin: c.Origin, Conn: c.Conn}
 	in := pack.NewCursor(l.shards.Command(l, grid.SlotOf(c.User[:]), sessions.KindOpen, open))
 	opened, err := sessions.DecodeOpenReply(&in)

@@ -33,7 +33,7 @@ func (s *Server) login(handle handler) handler {
 			answer, err = handle(q)
 		}
 		r := telemetry.Request{Class: telemetry.Hello,
-			Ref: grid.Ref{Kind: kindLogin, Slot: telemetry.NoSlot, Came: q.received}}
+			Kind: kindLogin, Slot: telemetry.NoSlot, Came: q.received}
 		if err != nil {
 			s.recorder.Failures.Add(1)
 		}

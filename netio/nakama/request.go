@@ -34,8 +34,8 @@ type request struct {
 
 func (s *Server) newRequest(w http.ResponseWriter, r *http.Request) *request {
 	q := &request{Request: r, w: w, bodyBytesMax: int64(s.options.BodyBytesMax),
-		Call: api.Call{Service: &s.service, Calls: s.options.Calls,
-			Peer: grid.Peer{Addr: r.RemoteAddr, Header: r.Header}}}
+		Service: &s.service, Calls: s.options.Calls,
+		Peer: grid.Peer{Addr: r.RemoteAddr, Header: r.Header}}
 	if q.Rules = s.options.Gate.Rules(); q.Rules != nil && r.URL != nil && r.URL.RawQuery != "" {
 		q.GameVersion = r.URL.Query().Get(maintenance.VersionVariable)
 	}
@@ -83,7 +83,7 @@ func bodyError(err error) error {
 	if _, ok := errors.AsType[*http.MaxBytesError](err); ok {
 		return api.ErrTooLarge
 	}
-	if e := (*fault.Error)(nil); errors.As(err, &e) {
+	if e, ok := errors.AsType[*fault.Error](err); ok {
 		return e
 	}
 	return fault.New(fault.InvalidArgument, "cannot read the body: %v", err)

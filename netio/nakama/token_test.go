@@ -12,7 +12,7 @@ import (
 func TestToken(t *testing.T) {
 	w := newWorld(t)
 	x, _, err := w.service.Accounts.Login(t.Context(), account.Registration{
-		Identity: account.Identity{Provider: account.Custom, ID: "player-0001"}}, true)
+		Provider: account.Custom, ID: "player-0001"}, true)
 	if err != nil {
 		t.Fatal(err)
 	}

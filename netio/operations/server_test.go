@@ -41,18 +41,18 @@ func newWorld(t testing.TB) *world {
 	id := grid.ID{15: 7}
 	names := []string{"$id", `"` + id.String() + `"`, "@id", id.String()}
 	for _, name := range []string{"ann", "bob", "eve"} {
-		r := account.Registration{Identity: account.Identity{Provider: account.Custom, ID: "custom-" + name},
+		r := account.Registration{Provider: account.Custom, ID: "custom-" + name,
 			Name: name}
 		x, _, err := (&account.Client{Calls: calls}).Login(t.Context(), r, true)
 		must(x, err)
-		c := grid.Caller{User: x.User, Address: grid.Address{Origin: shards.Origin(), Conn: 1}}
+		c := grid.Caller{User: x.User, Origin: shards.Origin(), Conn: 1}
 		in := pack.NewCursor(shards.Command(t, grid.SlotOf(c.User[:]), session.KindOpen,
 			&session.OpenRequest{User: c.User, Origin: c.Origin, Conn: c.Conn}))
 		opened, err := session.DecodeOpenReply(&in)
 		must(opened, err)
 		if c.Session = opened.Session; name == "ann" {
 			must(call.Do(t.Context(), calls, c, party.Create,
-				&party.SettingsRequest{Party: id, Settings: party.Settings{Size: 4}}))
+				&party.SettingsRequest{Party: id, Size: 4}))
 		} else {
 			must(call.Do(t.Context(), calls, c, party.Join, &party.Request{Party: id}))
 		}

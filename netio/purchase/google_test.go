@@ -167,7 +167,7 @@ func (w *world) acknowledgements(path string) int {
 func TestGoogleAcknowledgesWhatCanBeReceived(t *testing.T) {
 	w := newWorld(t)
 	player, _, err := (&account.Client{Calls: w.client.Calls}).Login(t.Context(),
-		account.Registration{Identity: account.Identity{Provider: "device", ID: "0123456789"}}, true)
+		account.Registration{Provider: "device", ID: "0123456789"}, true)
 	if err != nil {
 		t.Fatal(err)
 	}

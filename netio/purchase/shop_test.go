@@ -21,7 +21,7 @@ type shop struct {
 }
 
 func (w *world) openShop(code int) *shop {
-	s := &shop{world: w, Provider: purchase.Provider{Name: fmt.Sprint("shop", code), Code: code, Endpoint: "id"}}
+	s := &shop{world: w, Name: fmt.Sprint("shop", code), Code: code, Endpoint: "id"}
 	s.Provider.Verify = func(context.Context, *purchase.Receipt) (all []purchase.Purchase, err error) {
 		all = slices.Clone(s.reports)
 		for i := range all {

@@ -127,7 +127,7 @@ func sign(keys [][]byte, id, timestamp string, body []byte) string {
 }
 
 func withoutURL(err error) error {
-	if e := (*url.Error)(nil); errors.As(err, &e) {
+	if e, ok := errors.AsType[*url.Error](err); ok {
 		err = e.Err
 	}
 	return fmt.Errorf("post to the webhook: %w", err)

@@ -16,7 +16,7 @@ import (
 func accountVectors(w *world) goldens {
 	all, alice, accounts := goldens{}, w.alice.User, account.Client{Calls: calls{world: w}}
 	_, _, err := accounts.Login(w.Context(), account.Registration{
-		Identity: account.Identity{Provider: ProviderCustom, ID: "player-0001"}, Name: "alice"}, true)
+		Provider: ProviderCustom, ID: "player-0001", Name: "alice"}, true)
 	if err != nil {
 		w.Fatal(err)
 	}

@@ -58,7 +58,7 @@ func authoritativeVectors(w *world) goldens {
 func playVectors(w *world) goldens {
 	all, team := goldens{}, grid.ID{0: 0x70, 15: 0x03}
 	w.serve(&w.alice, writeOf(party.KindCreate, 1, 1, 1,
-		&party.SettingsRequest{Party: team, Settings: party.Settings{Size: 2}}))
+		&party.SettingsRequest{Party: team, Size: 2}))
 	w.ask(all, "match_play", "seats for a party", &w.alice, readOf(authoritative.KindPlay, grid.Leader, 84,
 		&authoritative.PlayRequest{Module: "arena", Code: "KJ4Q", Params: `{"map":"ice"}`, Party: team}),
 		names("module", "code", "params", "party", "users", "except"), names("id", "code"))

@@ -69,7 +69,7 @@ func writeVectors(w *world) goldens {
 	w.apply([]byte("arena"), leaderboard.KindCreate, &leaderboard.CreateRequest{Board: "arena"})
 	write := &leaderboard.WriteRequest{Board: "arena", Owner: w.bob.User, Score: 90, Metadata: `{"map":"fjord"}`,
 		Override: true, Operator: leaderboard.Incr,
-		Names: grid.Names{Username: "bob", DisplayName: "Bob"}}
+		Username: "bob", DisplayName: "Bob"}
 	w.ask(all, "board_write", "a score that counts as in Nakama", &w.server,
 		writeOf(leaderboard.KindWrite, 17, 5, 5, write), names("seq", "low", "board", "owner", "score", "subscore",
 			"metadata", "operator", "names"), names("record", "end"))

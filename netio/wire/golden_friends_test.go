@@ -39,8 +39,8 @@ func friendVectors(w *world) goldens {
 	all := goldens{}
 	accounts := account.Client{Calls: calls{world: w}}
 	for _, r := range []account.Registration{
-		{Identity: account.Identity{Provider: ProviderCustom, ID: "player-0001"}, Name: "Ada"},
-		{Identity: account.Identity{Provider: ProviderDevice, ID: "a-device-0001"}, Name: "a-device-0001"}} {
+		{Provider: ProviderCustom, ID: "player-0001", Name: "Ada"},
+		{Provider: ProviderDevice, ID: "a-device-0001", Name: "a-device-0001"}} {
 		if _, _, err := accounts.Login(w.Context(), r, true); err != nil {
 			w.Fatal(err)
 		}

@@ -10,8 +10,8 @@ import (
 func groupVectors(w *world) goldens {
 	accounts := account.Client{Calls: calls{world: w}}
 	for _, r := range []account.Registration{
-		{Identity: account.Identity{Provider: ProviderCustom, ID: "player-0001"}, Name: "alice"},
-		{Identity: account.Identity{Provider: ProviderDevice, ID: "a-device-0001"}, Name: "bob"},
+		{Provider: ProviderCustom, ID: "player-0001", Name: "alice"},
+		{Provider: ProviderDevice, ID: "a-device-0001", Name: "bob"},
 	} {
 		if _, _, err := accounts.Login(w.Context(), r, true); err != nil {
 			w.Fatal(err)
@@ -25,7 +25,7 @@ func groupVectors(w *world) goldens {
 	of := &group.UsersRequest{Group: id, Users: []grid.ID{w.bob.User}}
 
 	ask("group_create", "a player creates a closed group", &w.alice, group.KindCreate,
-		&group.CreateRequest{ID: id, Name: "Owls", Texts: group.Texts{Language: "no"}, Most: 50},
+		&group.CreateRequest{ID: id, Name: "Owls", Language: "no", Most: 50},
 		names("id", "user", "name", "description", "language", "avatar_url", "metadata", "open", "most"),
 		names("group"))
 	ask("group_update", "a superadmin describes a group", &w.alice, group.KindUpdate,

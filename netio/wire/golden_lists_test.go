@@ -14,7 +14,7 @@ func listVectors(w *world) goldens {
 	all := goldens{}
 	id, open := grid.ID{0: 0x9a, 15: 0x01}, true
 	w.serve(&w.alice, writeOf(party.KindCreate, 60, 1, 1, &party.SettingsRequest{Party: id,
-		Settings: party.Settings{Open: true, Size: 4, Label: `{"map":"cave"}`}}))
+		Open: true, Size: 4, Label: `{"map":"cave"}`}))
 	w.serve(&w.alice, readOf(session.KindEnter, grid.Leader, 61,
 		&session.TrackRequest{Key: string(grid.AppendKey(nil, grid.StreamMatch, id[:]))}))
 	request := names("query", "open", "min", "max", "limit", "cursor", "label", "authoritative", "empty")

@@ -13,7 +13,7 @@ func nameVectors(w *world) goldens {
 	all := goldens{}
 	accounts := account.Client{Calls: calls{world: w}}
 	x, _, err := accounts.Login(w.Context(), account.Registration{
-		Identity: account.Identity{Provider: ProviderCustom, ID: "player-0003"}, Name: "Zoë"}, true)
+		Provider: ProviderCustom, ID: "player-0003", Name: "Zoë"}, true)
 	if err == nil {
 		err = accounts.SetDisplayName(w.Context(), x.User, "Zoë 🎮")
 	}

@@ -9,7 +9,7 @@ import (
 func shadowVectors(w *world) goldens {
 	all, accounts := goldens{}, account.Client{Calls: calls{world: w}}
 	x, _, err := accounts.Login(w.Context(), account.Registration{
-		Identity: account.Identity{Provider: ProviderCustom, ID: "player-0002"}, Name: "eve"}, true)
+		Provider: ProviderCustom, ID: "player-0002", Name: "eve"}, true)
 	if err != nil {
 		w.Fatal(err)
 	}

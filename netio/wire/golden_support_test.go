@@ -28,7 +28,7 @@ func supportVectors(w *world) goldens {
 	accounts := account.Client{Calls: calls{world: w}}
 	phone := account.Identity{Provider: ProviderDevice, ID: "a-device-0001"}
 	for _, r := range []account.Registration{
-		{Identity: account.Identity{Provider: ProviderCustom, ID: "player-0001"}, Name: "alice"},
+		{Provider: ProviderCustom, ID: "player-0001", Name: "alice"},
 		{Identity: phone, Name: "bob"}} {
 		if _, _, err := accounts.Login(w.Context(), r, true); err != nil {
 			w.Fatal(err)

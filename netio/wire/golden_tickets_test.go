@@ -28,7 +28,7 @@ func ticketVectors(w *world) goldens {
 
 	id := grid.ID{0: 0x9a, 15: 0x01}
 	w.serve(&w.alice, writeOf(party.KindCreate, 1, 3, 3,
-		&party.SettingsRequest{Party: id, Settings: party.Settings{Open: true, Size: 2}}))
+		&party.SettingsRequest{Party: id, Open: true, Size: 2}))
 	w.serve(&w.bob, readOf(party.KindJoin, grid.Leader, 1, &party.Request{Party: id}))
 	t.Max = 2
 	w.ask(all, "matchmaker_add_party", "the leader of a party has it wait", &w.alice,

@@ -118,7 +118,7 @@ func (calls) Compute(_ context.Context, run func()) bool {
 
 // open opens a session, as a gateway does.
 func (w *world) open(user grid.ID, conn uint64) grid.Caller {
-	c := grid.Caller{User: user, Address: grid.Address{Origin: grid.OriginOf(1, 1), Conn: conn}}
+	c := grid.Caller{User: user, Origin: grid.OriginOf(1, 1), Conn: conn}
 	r := session.OpenRequest{User: user, Origin: c.Origin, Conn: conn}
 	in := pack.NewCursor(w.apply(user[:], session.KindOpen, &r))
 	opened, err := session.DecodeOpenReply(&in)

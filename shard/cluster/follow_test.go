@@ -53,7 +53,7 @@ func testNode(t *testing.T, fs vfs.FS) *Node {
 func TestAnOldTopologyForgetsNobody(t *testing.T) {
 	n := testNode(t, vfs.NewMem())
 	node := func(number uint32, peer string) meta.Node {
-		return meta.Node{Number: number, State: meta.Live, Profile: meta.Profile{Peer: peer}}
+		return meta.Node{Number: number, State: meta.Live, Peer: peer}
 	}
 	n.self.peers = []peer.Node{{Number: 1, Address: "a"}, {Number: 3, Address: "c"}}
 	old := &meta.Topology{Level: 1, Version: 4, Nodes: []meta.Node{node(1, "was"), node(2, "b"), node(4, "d")}}
@@ -79,7 +79,7 @@ func TestALeaderThatNobodyHadHeardOf(t *testing.T) {
 	n := testNode(t, vfs.NewMem())
 	n.liveness.registered.Store(true)
 	before := &meta.Topology{Level: 1, Version: 6, Nodes: []meta.Node{
-		{Number: 1, State: meta.Live, Profile: meta.Profile{Peer: "a"}}, {Number: 2, State: meta.Live}}}
+		{Number: 1, State: meta.Live, Peer: "a"}, {Number: 2, State: meta.Live}}}
 	if err := n.applyTopology(before); err != nil {
 		t.Fatal(err)
 	}
@@ -168,7 +168,7 @@ func TestLeaveAsksUntilSomebodyLeads(t *testing.T) {
 // A wiped node rejoins at the same address with a new number. Peers must stop dialing the old number there.
 func TestNodesOf(t *testing.T) {
 	at := func(number uint32, address string, s meta.State) meta.Node {
-		return meta.Node{Number: number, Profile: meta.Profile{Peer: address}, State: s}
+		return meta.Node{Number: number, Peer: address, State: s}
 	}
 	got := nodesOf(&meta.Topology{Nodes: []meta.Node{at(1, "a:1", meta.Dead),
 		at(2, "b:1", meta.Dead), at(3, "c:1", meta.Live), at(4, "a:1", meta.Joining)}}, 3)

@@ -17,7 +17,7 @@ func TestANodeIsReadyWhenItsReplicasAre(t *testing.T) {
 	n.liveness.registered.Store(true)
 	topology := func(voters ...uint32) *meta.Topology {
 		return &meta.Topology{Keys: meta.Keys{Server: []byte("key")},
-			Shards: []meta.Shard{{Replicas: voters, Configuration: meta.Configuration{Voters: voters}}}}
+			Shards: []meta.Shard{{Replicas: voters, Voters: voters}}}
 	}
 	n.host.SetTable(shard.NewTable(1))
 	if err := n.host.Start(0, []uint32{1, 2, 3}); err != nil {

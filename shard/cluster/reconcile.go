@@ -80,9 +80,9 @@ type world struct {
 func (n *Node) world(t *meta.Topology, now int64) world {
 	by, from := n.heartbeats.all()
 	from = max(from, n.host.LeaseSince(host.MetaGroup)) // see vacancy.go
-	w := world{terms: make(map[int]uint64), World: meta.World{
+	w := world{terms: make(map[int]uint64),
 		Now: now, Began: from, Unfit: n.unfit,
-		Seen: make(map[uint32]int64), Leaders: make(map[int]uint32)}}
+		Seen: make(map[uint32]int64), Leaders: make(map[int]uint32)}
 	for node, s := range by {
 		w.Seen[node] = s.at
 		if s.heartbeat.crowded {

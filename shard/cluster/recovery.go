@@ -205,7 +205,7 @@ func (n *Node) awaitSurvivors() error {
 	for {
 		errs := n.askEach(context.Background(), missing, message, joinTimeout,
 			func(peer.Node, []byte) error { return nil })
-		for i := len(missing) - 1; i >= 0; i-- {
+		for i, m := range slices.Backward(missing) {
 			switch err := errs[i]; {
 			case err == nil:
 				missing = slices.Delete(missing, i, i+1)
@@ -214,8 +214,8 @@ func (n *Node) awaitSurvivors() error {
 				return err
 			case n.liveness.logged.first(err.Error()):
 				n.log.Warn("the recovery is waiting for a surviving node",
-					"node", missing[i].Number,
-					"address", missing[i].Address, "error", err)
+					"node", m.Number,
+					"address", m.Address, "error", err)
 			}
 		}
 		if len(missing) == 0 {

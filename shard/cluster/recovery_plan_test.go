@@ -55,7 +55,7 @@ func TestTheBestReplicaGoesOn(t *testing.T) {
 		known  uint64
 		want   bool
 	}{{3, 8, true}, {3, 9, false}, {1, 0, false}, {0, 0, false}} {
-		s := &meta.Shard{Replicas: []uint32{3}, Configuration: meta.Configuration{Term: c.known}}
+		s := &meta.Shard{Replicas: []uint32{3}, Term: c.known}
 		if is := me.recoveredHere(c.number, s); is != c.want {
 			t.Errorf("node 2 has shard %d, known in term %d: %v", c.number, c.known, is)
 		}

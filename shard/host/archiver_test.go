@@ -109,7 +109,7 @@ func (s *fakeArchive) count(t testing.TB, room int) uint64 {
 // sendBody returns the body of a server's message to a room.
 func sendBody(room int, content string) []byte {
 	r := chat.SendRequest{Key: roomKey(room), Content: content}
-	who := grid.Caller{User: userOf(1), Server: true, Address: grid.Address{Session: 1}}
+	who := grid.Caller{User: userOf(1), Server: true, Session: 1}
 	in := pack.NewCursor(r.Append(nil))
 	_, b, err := chat.Ops(&fakeArchive{})[0].Prepare(&who, &in, r.Fields(), nil)
 	if err != nil {

@@ -108,7 +108,7 @@ func (c *counters) applied(b *batch, t *tally, took, now int64) {
 
 // failed records that all commands of a batch are answered with one error.
 func (c *counters) failed(b *batch, err error) {
-	if e := (*fault.Error)(nil); errors.As(err, &e) && e.Unknown {
+	if e, ok := errors.AsType[*fault.Error](err); ok && e.Unknown {
 		c.unknown.Add(uint64(b.count))
 		return
 	}

@@ -96,14 +96,14 @@ func (c *Cut) Clone() (all []Cloned, err error) {
 				x.term = metas[0].Term
 			}
 		}
-		all = append(all, Cloned{Number: x.group.number, Machine: x.machine, Shard: backup.Shard{
+		all = append(all, Cloned{Number: x.group.number, Machine: x.machine,
 			Term: x.term, Index: x.machine.Applied(), Encode: func(w io.Writer) (uint64, error) {
 				err := x.group.suspendDamaged(x.machine, catchUpWait, c.pause)
 				if err != nil {
 					return 0, err
 				}
 				return x.machine.EncodeDigest(w, c.pause, nil)
-			}}})
+			}})
 	}
 	return all, nil
 }

@@ -76,7 +76,7 @@ func (s *testSession) slot() grid.Slot { return grid.SlotOf(s.user[:]) }
 // prepared converts a client request from this session into a command body.
 func (s *testSession) prepared(kind grid.Kind, n int, add func([]byte) []byte) []byte {
 	s.t.Helper()
-	who := grid.Caller{User: s.user, Address: grid.Address{Session: s.id, Origin: s.origin, Conn: s.conn}}
+	who := grid.Caller{User: s.user, Session: s.id, Origin: s.origin, Conn: s.conn}
 	in := pack.NewCursor(add(nil))
 	for _, op := range session.Ops() {
 		if op.Kind == kind {

@@ -51,8 +51,8 @@ func TestAReplicaThatHasJustStartedDoesNotStand(t *testing.T) {
 		defer c.close()
 		g, leader := c.start(1, 1, 2, 3).Group(0), c.join(2, 0)
 		from, to := servers(2)[0], servers(1)[0]
-		ahead := raft.AppendEntriesRequest{Term: 2, PrevLogEntry: 9, PrevLogTerm: 2, RPCHeader: raft.RPCHeader{
-			ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(from.ID), Addr: []byte(from.Address)}}
+		ahead := raft.AppendEntriesRequest{Term: 2, PrevLogEntry: 9, PrevLogTerm: 2,
+			ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(from.ID), Addr: []byte(from.Address)}
 		var answer raft.AppendEntriesResponse
 		if err := leader.AppendEntries(to.ID, to.Address, &ahead, &answer); err != nil || answer.Success {
 			t.Fatalf("%+v, %v", answer, err)

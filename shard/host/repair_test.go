@@ -90,7 +90,7 @@ func withOnePeriod(t *testing.T, f func(*onePeriod)) {
 func TestDropWaitsForADurableCopy(t *testing.T) {
 	withOnePeriod(t, func(r *onePeriod) {
 		r.must(leaderboard.Rename(context.Background(), r.calls,
-			leaderboard.Renaming{Owner: grid.ID{1}, Names: grid.Names{Username: "renamed"}}))
+			leaderboard.Renaming{Owner: grid.ID{1}, Username: "renamed"}))
 		time.Sleep(time.Second)
 		old := r.hosts[r.b].Group(0).machine.Segments()[0].Info().Name
 		r.seal(r.b, 8*day)

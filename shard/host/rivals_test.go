@@ -49,8 +49,8 @@ func TestNoElectionStartsWhileARivalStands(t *testing.T) {
 
 		time.Sleep(defaultHeartbeat + time.Millisecond) // the node votes from now on
 		from, to := servers(2)[0], servers(1)[0]
-		request := raft.RequestPreVoteRequest{Term: term + 1, RPCHeader: raft.RPCHeader{
-			ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(from.ID), Addr: []byte(from.Address)}}
+		request := raft.RequestPreVoteRequest{Term: term + 1,
+			ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(from.ID), Addr: []byte(from.Address)}
 		err := rival.(raft.WithPreVote).RequestPreVote(to.ID, to.Address, &request, new(raft.RequestPreVoteResponse))
 		if err != nil {
 			t.Fatal(err)

@@ -177,7 +177,7 @@ func (n *agedNode) renameInHistory(periods, crowd int) (names []string, bytes in
 	}
 	n.disk.watching.Store(true)
 	n.must(leaderboard.Rename(n.t.Context(), n.calls,
-		leaderboard.Renaming{Owner: grid.ID{1}, Names: grid.Names{Username: "renamed"}}))
+		leaderboard.Renaming{Owner: grid.ID{1}, Username: "renamed"}))
 	return names, bytes
 }
 
@@ -248,7 +248,7 @@ func TestReplacedFileGoesAfterAMissedCollection(t *testing.T) {
 				t.Fatalf("the period is in %d files", len(old))
 			}
 			n.must(leaderboard.Rename(n.t.Context(), n.calls,
-				leaderboard.Renaming{Owner: grid.ID{1}, Names: grid.Names{Username: "renamed"}}))
+				leaderboard.Renaming{Owner: grid.ID{1}, Username: "renamed"}))
 			n.pass(2*day, 6) // the commands expire now, because that takes a snapshot too
 			n.missedTrims.Store(missed)
 			n.pass(5*day, 4)

@@ -53,8 +53,8 @@ func TestEntriesBehindASnapshotComeTwice(t *testing.T) {
 	// would after missing more replies.
 	for i, before := range []uint64{snapshotEnds, snapshotEnds, snapshotEnds - 2, 0} {
 		args := &raft.AppendEntriesRequest{
-			RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, Addr: []byte("leader")},
-			Term:      term, PrevLogEntry: before, PrevLogTerm: term,
+			ProtocolVersion: raft.ProtocolVersionMax, Addr: []byte("leader"),
+			Term: term, PrevLogEntry: before, PrevLogTerm: term,
 		}
 		for index := before + 1; index <= snapshotEnds+2; index++ {
 			args.Entries = append(args.Entries, &raft.Log{Index: index, Term: term})

@@ -19,8 +19,8 @@ func TestAVoteIsOneDurableCommit(t *testing.T) {
 		for _, candidate := range []string{"node-7", "node-8"} {
 			answer := make(chan raft.RPCResponse, 1)
 			g.trans.hand(raft.RPC{RespChan: answer, Command: &raft.RequestVoteRequest{
-				RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, Addr: []byte(candidate)},
-				Term:      term, LastLogTerm: term, LeadershipTransfer: true}})
+				ProtocolVersion: raft.ProtocolVersionMax, Addr: []byte(candidate),
+				Term: term, LastLogTerm: term, LeadershipTransfer: true}})
 			granted := (<-answer).Response.(*raft.RequestVoteResponse).Granted
 			if granted != (candidate == "node-7") {
 				t.Errorf("the vote for %s is %v", candidate, granted)

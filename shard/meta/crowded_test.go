@@ -19,7 +19,7 @@ func TestReplicaThatDoesNotFitGoesElsewhereIfItIsNeeded(t *testing.T) {
 		"the copy goes well": {Node{State: Dead}, nil, nil},
 	} {
 		top := &Topology{Replicas: 3, Shards: []Shard{{Replicas: []uint32{1, 2, 4},
-			Configuration: Configuration{Index: 1, Voters: []uint32{1, 2, 3}, Learners: []uint32{4}}}}}
+			Index: 1, Voters: []uint32{1, 2, 3}, Learners: []uint32{4}}}}
 		for n := range uint32(5) {
 			top.Nodes = append(top.Nodes, Node{Number: n + 1, State: Live})
 		}

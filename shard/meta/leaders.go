@@ -57,12 +57,7 @@ func (l *leaders) rebalance() bool {
 	slices.SortFunc(heavy, func(a, b uint32) int {
 		return cmp.Or(cmp.Compare(l.load[b], l.load[a]), cmp.Compare(a, b))
 	})
-	for _, from := range heavy {
-		if l.rebalanceOne(from) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(heavy, l.rebalanceOne)
 }
 
 // step is one leadership transfer in a chain. It names a shard and the node that gives it up.

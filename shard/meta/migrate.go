@@ -126,7 +126,7 @@ func (c *Retire) apply(t *Topology, _ int64) (uint32, bool, error) {
 	case !s.Leaving || t.Table.Uses(c.Shard):
 		return 0, false, refused("shard %d is not to end, or serves slots yet", c.Shard)
 	}
-	*s = Shard{Placed: t.Version, Configuration: Configuration{Term: s.Term, Index: s.Index}}
+	*s = Shard{Placed: t.Version, Term: s.Term, Index: s.Index}
 	return 0, true, nil
 }
 

@@ -112,7 +112,7 @@ func TestPeriodsAreCompared(t *testing.T) {
 		var all records
 		for i, username := range []string{"ann", "bob"} {
 			r := leaderboard.Record{Owner: grid.ID{byte(i + 1)}, Rank: i + 1, Score: int64(9 - i),
-				Names: grid.Names{Username: username}}
+				Username: username}
 			all = append(all, r)
 			x := &periodPlayer{id: r.Owner, name: username, scores: map[int64]int64{end: r.Score}}
 			p.players = append(p.players, x)

@@ -65,7 +65,7 @@ func newGroupLoad(ctx context.Context, w *world) (g *groupLoad, err error) {
 func (g *groupLoad) add(who string, i int, user grid.ID, stay stay, reorders bool) {
 	g.groupUsers = append(g.groupUsers, &groupUser{
 		who: fmt.Sprintf("%s %d", who, i), user: user, stay: stay,
-		reorders: reorders, inbox: inbox{received: map[int]bool{}}})
+		reorders: reorders, received: map[int]bool{}})
 }
 
 func (g *groupLoad) say(ctx context.Context) error {

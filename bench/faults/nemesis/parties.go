@@ -52,7 +52,7 @@ func newPartyLoad(ctx context.Context, w *world) (b *partyLoad, err error) {
 }
 
 func (b *partyLoad) add(who string, i int) *partyUser {
-	c := &partyUser{who: fmt.Sprintf("%s %d", who, i), inbox: inbox{received: map[int]bool{}}}
+	c := &partyUser{who: fmt.Sprintf("%s %d", who, i), received: map[int]bool{}}
 	b.users = append(b.users, c)
 	return c
 }

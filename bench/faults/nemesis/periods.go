@@ -113,7 +113,7 @@ func (p *periodLoad) fillPeriod(ctx context.Context, number int) error {
 		x := p.players[i]
 		score := int64(number*periodPlayers + i + 1)
 		reply, err := p.backend.WriteScore(ctx, leaderboard.WriteRequest{Board: periodsBoard,
-			Owner: x.id, Score: score, Metadata: x.metadata, Names: grid.Names{Username: x.name}})
+			Owner: x.id, Score: score, Metadata: x.metadata, Username: x.name})
 		x.scores[reply.End] = score
 		return err
 	})

@@ -9,7 +9,7 @@ import (
 // A simulated group member reads the number in each chat message, in Throng's and in Nakama's format. It counts
 // messages that arrive twice or out of order.
 func TestGroupUserReceives(t *testing.T) {
-	m := &groupUser{inbox: inbox{received: map[int]bool{}}, since: map[int]bool{}}
+	m := &groupUser{received: map[int]bool{}, since: map[int]bool{}}
 	for _, text := range []string{`{"n":1}`, `{"channel_message":{"content":"{\"n\":2}"}}`,
 		`{"channel_presence_event":{"room_name":"n"}}`, "", `{"n":4}`} {
 		m.receive(text)
@@ -33,7 +33,7 @@ func TestGroupUserReceives(t *testing.T) {
 // A simulated party member distinguishes data messages from leader changes. It detects duplicate messages, but accepts
 // messages in any order.
 func TestPartyUserReceives(t *testing.T) {
-	c := &partyUser{inbox: inbox{received: map[int]bool{}}}
+	c := &partyUser{received: map[int]bool{}}
 	for _, code := range []int64{2, 0, 0, 1} {
 		c.receive(code, 0)
 	}

@@ -29,7 +29,7 @@ func TestOneUnservedRequestFails(t *testing.T) {
 	for last, least := range map[error]float64{nil: 100, refusal: 50, errBacklog: 50} {
 		b, all := newBench(), new(tally)
 		for i, err := range []error{nil, nil, nil, last} {
-			all.add(outcome{request: request{serial: int64(i)}, err: err})
+			all.add(outcome{serial: int64(i), err: err})
 		}
 		if b.checkServed("served", all); b.OK != (last == nil) || b.leastServed(all) != least {
 			t.Errorf("%v: %+v, %g%% served", last, b.Checks, b.leastServed(all))

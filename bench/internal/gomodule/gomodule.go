@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"runtime/debug"
 	"slices"
+	"strings"
 
 	"github.com/thronggrid/throng/bench/runner"
 )
@@ -55,14 +56,15 @@ func Plugin(ctx context.Context, r *runner.Runner, nakama, dir string) error {
 	if err != nil {
 		return err
 	}
-	mod := "module bench\ngo 1.27\n"
+	var mod strings.Builder
+	mod.WriteString("module bench\ngo 1.27\n")
 	for _, m := range info.Deps {
 		if m.Path == "github.com/heroiclabs/nakama-common" ||
 			m.Path == "google.golang.org/protobuf" {
-			mod += fmt.Sprintf("require %s %s\n", m.Path, m.Version)
+			fmt.Fprintf(&mod, "require %s %s\n", m.Path, m.Version)
 		}
 	}
-	if err := os.WriteFile(filepath.Join(filepath.Dir(file), "go.mod"), []byte(mod),
+	if err := os.WriteFile(filepath.Join(filepath.Dir(file), "go.mod"), []byte(mod.String()),
 		0o644); err != nil {
 		return err
 	}

@@ -144,11 +144,11 @@ type ledger struct{ next []uint64 }
 // receive reports whether text contains a chat message. It returns an error if that message is not
 // the next one expected from its sender.
 func (l *ledger) receive(text []byte) (is bool, err error) {
-	i := bytes.Index(text, []byte(senderWord))
-	if i < 0 {
+	_, after, ok := bytes.Cut(text, []byte(senderWord))
+	if !ok {
 		return false, nil
 	}
-	sender, rest := number(text[i+len(senderWord):])
+	sender, rest := number(after)
 	if !bytes.HasPrefix(rest, []byte(messageWord)) || sender >= uint64(len(l.next)) {
 		return false, fmt.Errorf("message from an unknown sender: %.300q", text)
 	}

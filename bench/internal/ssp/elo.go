@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 )
 
 func (p *parser) elo(rest []byte) {
@@ -117,18 +118,19 @@ func (p *parser) settle(year int) {
 // drop rejects a year's ratings after they were parsed. It rebuilds their text to list them in
 // File.Refused.
 func (p *parser) drop(g *group, why string) {
-	text := strconv.Itoa(g.year) + ":"
+	var text strings.Builder
+	text.WriteString(strconv.Itoa(g.year) + ":")
 	for i, v := range p.values[g.from:g.to] {
 		if i > 0 {
-			text += ","
+			text.WriteString(",")
 		}
 		if v == 0 {
-			text += "?"
+			text.WriteString("?")
 		} else {
-			text += strconv.Itoa(v)
+			text.WriteString(strconv.Itoa(v))
 		}
 	}
-	p.refuse(g.line, text, why)
+	p.refuse(g.line, text.String(), why)
 	g.to = g.from
 }
 

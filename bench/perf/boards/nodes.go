@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/thronggrid/throng/bench/load"
@@ -107,7 +108,7 @@ const (
 
 // checkReplicas checks that every node's replicas of the leaderboards match their leaders.
 func (b *replicated) checkReplicas(ctx context.Context) error {
-	differ := ""
+	var differ strings.Builder
 	for i, node := range b.Servers {
 		// Dial only this node, so that the client cannot fail over to another one.
 		c, err := node.Dial(ctx, client.Options{})
@@ -119,12 +120,12 @@ func (b *replicated) checkReplicas(ctx context.Context) error {
 			if rank, err := b.compare(ctx, c, name); err != nil {
 				return fmt.Errorf("compare the replicas of %s: %w", name, err)
 			} else if rank > 0 {
-				differ += fmt.Sprintf("; on node %d %s differs at rank %d", i+1, name, rank)
+				fmt.Fprintf(&differ, "; on node %d %s differs at rank %d", i+1, name, rank)
 			}
 		}
 	}
-	b.Check("all replicas are alike", differ == "", "%d pages of %d boards on %d nodes%s",
-		samePages, len(b.names), len(b.Servers), differ)
+	b.Check("all replicas are alike", differ.String() == "", "%d pages of %d boards on %d nodes%s",
+		samePages, len(b.names), len(b.Servers), differ.String())
 	return nil
 }
 

@@ -95,7 +95,7 @@ func TestTheCountDecides(t *testing.T) {
 func measured(ops, pushes int64, took time.Duration) *load.Measured {
 	h := hdrhistogram.New(1, 60_000_000, 2)
 	h.RecordValues(took.Microseconds(), ops)
-	return &load.Measured{Stats: load.Stats{Ops: ops, Pushes: pushes, Elapsed: time.Second, Latency: h}}
+	return &load.Measured{Ops: ops, Pushes: pushes, Elapsed: time.Second, Latency: h}
 }
 
 func TestTargets(t *testing.T) {

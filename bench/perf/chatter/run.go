@@ -37,9 +37,9 @@ const (
 // Defaults returns the default options. Latency is measured at half the throughput target.
 func Defaults() Options {
 	return Options{
-		Nodes:  1,
-		Timing: runner.Timing{Seconds: 20, Warm: time.Second},
-		Rate:   22_500, Fills: 5, Members: Crowd,
+		Nodes:   1,
+		Seconds: 20, Warm: time.Second,
+		Rate: 22_500, Fills: 5, Members: Crowd,
 	}
 }
 

@@ -3,6 +3,7 @@ package chatter
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/thronggrid/throng/bench/internal/readback"
 	"github.com/thronggrid/throng/bench/load"
@@ -66,15 +67,15 @@ func (t *transcript) fail(format string, args ...any) {
 // noteHistories checks that the rooms' histories hold as many messages as were acknowledged. It
 // returns the number of messages read.
 func noteHistories(r *report.Report, read []transcript, sent int64) (n int64) {
-	examples := ""
+	var examples strings.Builder
 	for i := range read {
 		n += int64(read[i].count)
 		if err := read[i].wrong; err != nil {
-			examples += "; " + err.Error()
+			examples.WriteString("; " + err.Error())
 		}
 	}
 	r.Check("every message is in its room's history, once and in order",
-		n == sent && examples == "",
-		"%d messages were acknowledged, %d read%s", sent, n, examples)
+		n == sent && examples.String() == "",
+		"%d messages were acknowledged, %d read%s", sent, n, examples.String())
 	return n
 }

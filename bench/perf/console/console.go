@@ -29,7 +29,7 @@ type Route struct {
 // Defaults returns the options of a full run, except for Routes.
 func Defaults() *Options {
 	return &Options{Accounts: 1_000_000, Nodes: 1,
-		Timing: runner.Timing{Warm: time.Second, Seconds: 6}}
+		Warm: time.Second, Seconds: 6}
 }
 
 // bench is the state of one run.

@@ -24,7 +24,7 @@ const ConnsMax = 100
 // Defaults returns the default options.
 func Defaults() Options {
 	return Options{Conns: 50,
-		Timing: runner.Timing{Seconds: 10, Warm: 2 * time.Second}}
+		Seconds: 10, Warm: 2 * time.Second}
 }
 
 // board names the leaderboard. It keeps each player's best score, which is Nakama's default.

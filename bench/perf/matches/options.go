@@ -63,5 +63,5 @@ const (
 // Defaults returns the default options.
 func Defaults() Options {
 	return Options{Nodes: 1, Matches: 50, Rate: 20,
-		Timing: runner.Timing{Seconds: 10, Warm: 2 * time.Second}}
+		Seconds: 10, Warm: 2 * time.Second}
 }

@@ -33,8 +33,8 @@ const SessionsMin = 100
 
 // Defaults returns the default options. The caller must set Sockets.
 func Defaults() Options {
-	return Options{Seconds: 60, Machine: 1, Machines: 1, Game: Game{APIKey: player.APIKey,
-		Sessions: 5000, Friends: 20, RoomSize: 10, Active: 1.25, Stay: 20 * time.Minute}}
+	return Options{Seconds: 60, Machine: 1, Machines: 1, APIKey: player.APIKey,
+		Sessions: 5000, Friends: 20, RoomSize: 10, Active: 1.25, Stay: 20 * time.Minute}
 }
 
 const (

@@ -65,7 +65,7 @@ func TestVerifyFindsLostWrites(t *testing.T) {
 		o := smallOptions()
 		b, err := o.start(ctx, r)
 		program.Must(t, err)
-		w := &worker{ctx: ctx, stats: newStats(), assignment: assignment{Game: b.Game}}
+		w := &worker{ctx: ctx, stats: newStats(), Game: b.Game}
 		w.dialers = append(w.dialers, b.dial)
 		s := w.newSession()
 		w.welcome(s, time.Now())

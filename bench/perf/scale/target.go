@@ -30,7 +30,7 @@ func (t *Target) dialers(ctx context.Context) (all []player.Dialer, err error) {
 		dialer, err := openTunnels(ctx, t.Addrs[0])
 		return []player.Dialer{dialer}, err
 	}
-	server := process.Selection{Own: process.Own{TLS: t.TLS}, TLSCAFile: t.TLSCAFile}
+	server := process.Selection{TLS: t.TLS, TLSCAFile: t.TLSCAFile}
 	config, err := server.TLSConfig()
 	for _, addr := range t.Addrs {
 		all = append(all, player.TCP(addr, config))

@@ -42,7 +42,7 @@ type Options struct {
 // Defaults returns the default options.
 func Defaults() Options {
 	return Options{Conns: 50,
-		Timing: runner.Timing{Seconds: 10, Warm: 2 * time.Second}, Rounds: 9}
+		Seconds: 10, Warm: 2 * time.Second, Rounds: 9}
 }
 
 // Run runs the benchmark. It is a runner.Func.

@@ -34,7 +34,7 @@ const (
 // Defaults returns the default options.
 func Defaults() Options {
 	return Options{Conns: 50, Depth: 16,
-		Timing: runner.Timing{Seconds: 10, Warm: 2 * time.Second}, Accounts: 1_000_000}
+		Seconds: 10, Warm: 2 * time.Second, Accounts: 1_000_000}
 }
 
 const (

@@ -38,7 +38,7 @@ const (
 // Defaults returns the default options.
 func Defaults() Options {
 	return Options{Nodes: 1, Tickets: 100_000, Rate: 1000, Players: 10_008,
-		Timing: runner.Timing{Seconds: 20, Warm: 5 * time.Second}}
+		Seconds: 20, Warm: 5 * time.Second}
 }
 
 // Connections returns the number of connections that a run opens at once.

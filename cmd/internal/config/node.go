@@ -35,7 +35,7 @@ func (n *Node) keys() []Key {
 	return []Key{{
 		Name:  "data_dir",
 		Doc:   "`directory` for the node's data",
-		value: &path{text: text{at: &n.DataDir, def: "./data", check: CheckDir}},
+		value: &path{at: &n.DataDir, def: "./data", check: CheckDir},
 	}, {
 		Name:  "shards",
 		Doc:   "initial `number` of shards; change it later with 'throng admin reshard'",

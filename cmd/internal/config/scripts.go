@@ -33,12 +33,12 @@ func (s *Scripts) keys() []Key {
 		Name: "script_dir",
 		Doc: "`directory` of Lua, TypeScript and JavaScript modules; a cluster keeps its " +
 			"current modules until they are reloaded",
-		value: &path{text: text{at: &s.Dir, check: checkPath}},
+		value: &path{at: &s.Dir, check: checkPath},
 	}, {
 		Name: "script_entrypoint",
 		Doc: "`path` of the JavaScript or TypeScript file that defines InitModule, relative to " +
 			"script_dir, such as build/index.js (default: found automatically)",
-		value: &path{text: text{at: &s.Entrypoint}},
+		value: &path{at: &s.Entrypoint},
 	}, {
 		Name: "script_timeout",
 		Doc: "maximum `time` for a call of a Lua, JavaScript or Go function or hook, including " +

@@ -45,15 +45,15 @@ func NakamaFlagHint(name string) string { return nakama.Hint(name, Origin{}.spel
 // nestedKeys returns the error text for a key whose value is a mapping. If that is a section of
 // Nakama's configuration, the text has a line of advice for each key.
 func nestedKeys(section string, mapping *yaml.Node) string {
-	var hints string
+	var hints strings.Builder
 	for i := 0; i < min(len(mapping.Content), 2*listedMax); i += 2 {
 		name := section + "." + mapping.Content[i].Value
 		if hint := nakama.Hint(name, Origin{Source: FromFile}.spell); hint != "" {
-			hints += "\n    " + hint
+			hints.WriteString("\n    " + hint)
 		}
 	}
 	if nakama.IsSection(section) {
-		return ": " + nakama.Hint(section, nil) + hints
+		return ": " + nakama.Hint(section, nil) + hints.String()
 	}
 	return " has nested keys, but all keys are flat: remove the indentation"
 }

@@ -57,7 +57,7 @@ func (x *run) eachCandidate(ctx context.Context, p *plan, f func(candidate) erro
 	manifest := x.storedManifest(ctx, p)
 	old := nextEntry(manifest)
 	takeOld := func() candidate {
-		c := candidate{entry: entry{key: old.key, size: old.size},
+		c := candidate{key: old.key, size: old.size,
 			expected: [2]uint64{old.wanted, old.wanted}}
 		if x.state.Writing {
 			c.expected[1] = old.stored

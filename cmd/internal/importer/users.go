@@ -3,6 +3,7 @@ package importer
 import (
 	"cmp"
 	"fmt"
+	"strings"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
@@ -40,16 +41,17 @@ type sourceUser struct {
 
 func readUsers(r *Reader) error {
 	var u sourceUser
-	columns := `id, username, display_name, avatar_url, lang_tag, location, timezone, metadata,
-		password, create_time, update_time, verify_time, disable_time, devices, providers`
+	var columns strings.Builder
+	columns.WriteString(`id, username, display_name, avatar_url, lang_tag, location, timezone, metadata,
+		password, create_time, update_time, verify_time, disable_time, devices, providers`)
 	dest := []any{&u.id, &u.name, &u.displayName, &u.avatar, &u.language, &u.location, &u.timezone,
 		&u.metadata, &u.password, &u.created, &u.updated, &u.verified, &u.banned, &u.devices,
 		&u.providers}
 	for i, c := range loginColumns {
-		columns += ", " + r.Column("users", c.name, "''")
+		columns.WriteString(", " + r.Column("users", c.name, "''"))
 		dest = append(dest, &u.logins[i])
 	}
-	err := r.Each(`select `+columns+` from users left join (
+	err := r.Each(`select `+columns.String()+` from users left join (
 		select user_id, array_agg(id::text) as devices,
 			array_agg(`+r.deviceProvider()+`) as providers
 		from user_device group by user_id
@@ -75,7 +77,7 @@ func (u *sourceUser) putAccount(r *Reader) {
 	// the account, a player with a default profile needs no profile row.
 	x := account.Account{User: u.id, Renamed: int64(u.updated / 1e6),
 		Verified: int64(u.verified / 1e6),
-		Names:    grid.Names{Username: string(u.name), DisplayName: string(u.displayName)}}
+		Username: string(u.name), DisplayName: string(u.displayName)}
 	for i, id := range u.logins {
 		// An address keeps its capitals. Nakama cannot log in with such an address either, and
 		// another player may have the lower-case form.
@@ -132,12 +134,13 @@ func noteLargeJSON(r *Reader, id grid.ID, j JSON, limit int) {
 
 // noteDeviceSettings reports the devices that have values in columns that only SQL can access.
 func noteDeviceSettings(r *Reader) error {
-	used := r.Column("user_device", "preferences", "'{}'") + "::text <> '{}'"
+	var used strings.Builder
+	used.WriteString(r.Column("user_device", "preferences", "'{}'") + "::text <> '{}'")
 	for _, service := range []string{"amazon", "android", "huawei", "ios", "web"} {
-		used += " or " + r.Column("user_device", "push_token_"+service, "''") + " <> ''"
+		used.WriteString(" or " + r.Column("user_device", "push_token_"+service, "''") + " <> ''")
 	}
 	var user grid.ID
-	return r.Each(`select user_id from user_device where `+used, []any{&user}, func() error {
+	return r.Each(`select user_id from user_device where `+used.String(), []any{&user}, func() error {
 		r.Note(userLabel(user), "a device's push tokens and preferences are not imported",
 			"copy them to a storage object if the game uses them")
 		return nil

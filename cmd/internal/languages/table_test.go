@@ -170,8 +170,8 @@ func (x *table) setAway(session string, away bool) {
 
 func (x *table) queue(session string, opCode int64, data string) {
 	p := x.player(session)
-	x.inputs = append(x.inputs, authoritative.Input{DataEvent: match.DataEvent{Session: p.Session, Sender: p.User,
-		Username: p.Username, OpCode: opCode, Data: []byte(data)}})
+	x.inputs = append(x.inputs, authoritative.Input{Session: p.Session, Sender: p.User,
+		Username: p.Username, OpCode: opCode, Data: []byte(data)})
 }
 
 // say runs a tick with the given messages, which are JSON.

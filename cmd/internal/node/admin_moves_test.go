@@ -7,7 +7,6 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/netio/admin"
 	"github.com/thronggrid/throng/shard"
-	"github.com/thronggrid/throng/shard/assembly"
 	"github.com/thronggrid/throng/shard/meta"
 )
 
@@ -36,7 +35,7 @@ func TestProgressOfAllNodes(t *testing.T) {
 	table, moves := swapOneSlot()
 	table = table.Reshard(1, 0, moves)
 	report := func(number int, bytes int64, speed float64) movesReport {
-		return movesReport{MoveProgress: assembly.MoveProgress{Shards: []int{number}, Bytes: bytes, Speed: speed}}
+		return movesReport{Shards: []int{number}, Bytes: bytes, Speed: speed}
 	}
 	first, failing := report(0, 600, 100), report(1, 50, 5)
 	failing.Failing = &admin.FailingMove{Slot: 4}

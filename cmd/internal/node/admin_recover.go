@@ -50,7 +50,7 @@ func lossOf(l *cluster.Loss) *admin.Loss {
 		Lost: []admin.LostNode{}, Groups: []admin.LostGroup{}}
 	if l.Refusal != nil {
 		out.Refusal = l.Refusal.Error()
-		if f := new(fault.Error); errors.As(l.Refusal, &f) {
+		if f, ok := errors.AsType[*fault.Error](l.Refusal); ok {
 			out.Refusal = f.Message
 		}
 	}

@@ -44,7 +44,7 @@ func TestClusterOf(t *testing.T) {
 		Table: shard.NewTable(1),
 		Nodes: []meta.Node{{Number: 1, State: meta.Live}, {Number: 2, State: meta.Live}, {Number: 3, State: meta.Dead}},
 		Shards: []meta.Shard{{Replicas: []uint32{1, 3},
-			Configuration: meta.Configuration{Voters: []uint32{1, 2, 3}}}},
+			Voters: []uint32{1, 2, 3}}},
 		Meta: meta.Configuration{Voters: []uint32{1}}}
 	c := clusterOf(&cluster.Survey{Topology: topology, Self: 1, Nodes: map[uint32]*cluster.NodeStatus{
 		1: {Answered: true, Silent: -1, Version: "v1", Sessions: 4,

@@ -23,7 +23,7 @@ func TestLogOverload(t *testing.T) {
 		want string
 	}{
 		"nothing": {netio.Stats{PushesLost: 10, SlowReaders: 3, Rejected: 5, Displaced: 2,
-			Pushes: 9, Totals: telemetry.Totals{Failures: 4, Throttled: 8}, Floods: 1}, ""},
+			Pushes: 9, Failures: 4, Throttled: 8, Floods: 1}, ""},
 		"pushes": {netio.Stats{PushesLost: 14, SlowReaders: 3, Rejected: 5, Displaced: 2,
 			Totals: throttled(8), Floods: 1},
 			"pushes_dropped=4 closed_for_not_reading=0 turned_away=0"},

@@ -103,8 +103,8 @@ func openBucket(location string, c clock.Clock) (*bucket, error) {
 	b := &bucket{url: *u, clock: c, prefix: strings.TrimLeft(path.Clean("/"+u.Path)+"/", "/")}
 	b.client, err = minio.NewCore(endpoint.Host, &minio.Options{Secure: endpoint.Scheme == "https",
 		Region: region, MaxRetries: requestTries, Creds: credentials.New(&keys{
-			Chain: credentials.Chain{Providers: []credentials.Provider{
-				&credentials.EnvAWS{}, &credentials.FileAWSCredentials{}}},
+			Providers: []credentials.Provider{
+				&credentials.EnvAWS{}, &credentials.FileAWSCredentials{}},
 			role: roleFor(endpoint, region, os.Getenv)})})
 	return b, err
 }

@@ -58,7 +58,7 @@ func (f *fixed) RetrieveWithCredContext(*credentials.CredContext) (credentials.V
 
 func TestOrderOfCredentials(t *testing.T) {
 	pair := func(id, secret string) *fixed {
-		return &fixed{Static: credentials.Static{Value: credentials.Value{AccessKeyID: id, SecretAccessKey: secret}}}
+		return &fixed{AccessKeyID: id, SecretAccessKey: secret}
 	}
 	role := credentials.New(pair("role", "s"))
 	for _, c := range []struct {

@@ -83,7 +83,7 @@ func TestDelete(t *testing.T) {
 	calls, ctx := slottest.New().Client(), t.Context()
 	accounts := account.Client{Calls: calls}
 	x, _, err := accounts.Login(ctx, account.Registration{
-		Identity: account.Identity{Provider: "custom", ID: "ann"}}, true)
+		Provider: "custom", ID: "ann"}, true)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -116,7 +116,7 @@ func TestLogoutAll(t *testing.T) {
 	calls, ctx := slottest.New().Client(), t.Context()
 	accounts := account.Client{Calls: calls}
 	x, _, err := accounts.Login(ctx, account.Registration{
-		Identity: account.Identity{Provider: "custom", ID: "ann"}}, true)
+		Provider: "custom", ID: "ann"}, true)
 	if err != nil {
 		t.Fatal(err)
 	}

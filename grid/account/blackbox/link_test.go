@@ -24,7 +24,7 @@ func newDesk(t *testing.T) *desk {
 		studio: grid.Caller{User: grid.ID{9}, Server: true}}
 	for name, c := range map[string]*grid.Caller{"ann": &d.ann, "bob": &d.bob} {
 		x, _, err := d.accounts.Login(t.Context(), account.Registration{
-			Identity: account.Identity{Provider: account.Custom, ID: "custom-" + name}, Name: name}, true)
+			Provider: account.Custom, ID: "custom-" + name, Name: name}, true)
 		if err != nil {
 			t.Fatal(err)
 		}

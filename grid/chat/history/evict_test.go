@@ -22,8 +22,8 @@ import (
 
 var (
 	lobby   = string(grid.AppendKey(nil, grid.StreamRoom, "lobby"))
-	ada     = grid.Caller{User: grid.ID{1}, Address: grid.Address{Session: 1}}
-	bob     = grid.Caller{User: grid.ID{2}, Address: grid.Address{Session: 2}, Shadowed: true}
+	ada     = grid.Caller{User: grid.ID{1}, Session: 1}
+	bob     = grid.Caller{User: grid.ID{2}, Session: 2, Shadowed: true}
 	backend = chat.Speaker(grid.ID{}, grid.Names{})
 )
 

@@ -186,7 +186,7 @@ func run(t *testing.T, c *chat.Channels, a grid.Archive, kind grid.Kind, fields 
 			continue
 		}
 		in := pack.NewCursor(fields)
-		who := grid.Caller{User: grid.UserID("custom", "x"), Address: grid.Address{Session: 1}}
+		who := grid.Caller{User: grid.UserID("custom", "x"), Session: 1}
 		_, body, err := op.Prepare(&who, &in, n, nil)
 		if err != nil {
 			t.Fatal(err)

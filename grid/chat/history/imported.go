@@ -119,7 +119,7 @@ func lookUp(r record.Reader, all []importedMessage) error {
 
 // Find returns the number of an imported message, or 0. It implements chat.Finder.
 func (a *Archive) Find(ctx context.Context, key string, id grid.ID) (uint64, error) {
-	one := []importedMessage{{channel: key, Message: chat.Message{ImportedID: id}}}
+	one := []importedMessage{{channel: key, ImportedID: id}}
 	err := a.store.View(ctx, func(r record.Reader) error { return lookUp(r, one) })
 	if err != nil || one[0].stored == nil {
 		return 0, err

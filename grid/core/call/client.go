@@ -171,7 +171,7 @@ func (c *Client) call(
 	ctx context.Context, caller grid.Caller, kind grid.Kind, q asked,
 ) ([]byte, error) {
 	r := &telemetry.Request{Class: c.Telemetry.ClassOf(kind),
-		Ref: grid.Ref{Kind: kind, Slot: telemetry.NoSlot, Came: c.Now()}}
+		Kind: kind, Slot: telemetry.NoSlot, Came: c.Now()}
 	if r.Class == telemetry.Write {
 		c.recorder.Writes.Add(1)
 	} else {
@@ -203,7 +203,7 @@ func (c *Client) Serve(
 	q.fields = in.Rest()
 	caller.Heard = true
 	ctx = withOwner(ctx, &caller)
-	return c.run(ctx, &caller, &telemetry.Request{Ref: grid.Ref{Kind: kind}}, q)
+	return c.run(ctx, &caller, &telemetry.Request{Kind: kind}, q)
 }
 
 // asked is an encoded request with n fields. The request id is used to deduplicate retries, and is
@@ -338,7 +338,7 @@ func (c *Client) command(
 	ctx context.Context, op *grid.Op, slot grid.Slot, id grid.RequestID, body []byte,
 ) ([]byte, error) {
 	op.Write = true
-	r := &telemetry.Request{Ref: grid.Ref{Slot: slot}} // not recorded in metrics
+	r := &telemetry.Request{Slot: slot} // not recorded in metrics
 	return c.ask(ctx, op, r, id, body)
 }
 

@@ -25,7 +25,7 @@ func OfOperation(op grid.Op, of func(reflect.Type) (*Form, error)) (o *Operation
 		t.Reply.Kind() != reflect.Struct:
 		err = errors.New("its request must be a pointer to a struct, and its reply a struct")
 	default:
-		o = &Operation{Operation: grid.Operation[grid.Request, any]{Op: op, Decode: t.Decode}}
+		o = &Operation{Op: op, Decode: t.Decode}
 		if o.Request, err = of(t.Request.Elem()); err == nil {
 			o.Reply, err = of(t.Reply)
 		}

@@ -110,7 +110,7 @@ func (s *Slot) send(t *testing.T, room string, user grid.ID) {
 	n := in.Array()
 	for _, op := range chat.Ops(nil) {
 		if op.Kind == chat.KindSend {
-			_, body, err := op.Prepare(&grid.Caller{User: user, Server: true, Address: grid.Address{Session: 1}},
+			_, body, err := op.Prepare(&grid.Caller{User: user, Server: true, Session: 1},
 				&in, n, nil)
 			if err != nil {
 				t.Fatal(err)

@@ -81,7 +81,7 @@ func (s *Slot) execute(t *grid.Turn, c *Command, out []byte) (_ []byte, final bo
 	if err == nil {
 		return out, true
 	}
-	if e := (*grid.Redirect)(nil); errors.As(err, &e) {
+	if e, ok := errors.AsType[*grid.Redirect](err); ok {
 		return e.Append(append(out[:from], grid.StatusRedirect), &c.ID), false
 	}
 	return appendError(out[:from], err), fault.Of(err).Retry == 0

@@ -39,7 +39,7 @@ var longName = strings.Repeat("l", grid.StreamNameBytesMax)
 
 // Command.Subject must return the same key that Prepare used to route the command.
 func TestSubject(t *testing.T) {
-	caller := grid.Caller{User: grid.ID{1}, Server: true, Address: grid.Address{Session: 9}}
+	caller := grid.Caller{User: grid.ID{1}, Server: true, Session: 9}
 	room := func(b []byte) []byte { return grid.AppendStream(b, grid.AppendKey(nil, grid.StreamRoom, longName)) }
 	number := func(b []byte) []byte { return pack.AppendUint(b, 1) }
 	text := func(b []byte) []byte { return pack.AppendString(b, "hi") }

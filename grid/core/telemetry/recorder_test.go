@@ -16,7 +16,7 @@ func TestWritten(t *testing.T) {
 	const hour = int64(time.Hour)
 	all := New(Options{})
 	answer := func(came int64, c Class) Request {
-		return Request{Ref: grid.Ref{Came: came}, Class: c}
+		return Request{Came: came, Class: c}
 	}
 	for _, c := range []*Recorder{all.NewRecorder(), all.NewRecorder()} {
 		c.Written([]Request{answer(2*hour, Read), answer(2*hour, Read), answer(2*hour, Write),
@@ -42,7 +42,7 @@ func TestAnswered(t *testing.T) {
 		0x0101: {fault.OK, fault.OK, fault.NotFound}, 0x0002: {fault.OK}, 0x7777: {fault.Unimplemented, 200},
 	} {
 		for _, code := range codes {
-			c.Answered(&Request{Ref: grid.Ref{Kind: kind}}, code)
+			c.Answered(&Request{Kind: kind}, code)
 		}
 	}
 	want := []ReplyCount{

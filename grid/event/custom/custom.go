@@ -33,8 +33,8 @@ const KindPublish grid.Kind = 0x1501
 // Publish adds an event to the event stream. It replies without waiting for the disk or the
 // receiver.
 var Publish = grid.Operation[*Request, Reply]{
-	Op: grid.Op{Kind: KindPublish, Name: "event.publish", Changes: true,
-		Scope: "events.write"},
+	Kind: KindPublish, Name: "event.publish", Changes: true,
+	Scope:  "events.write",
 	Decode: func(in *pack.Cursor) (Reply, error) { return Reply{}, in.End(in.Fields(0)) },
 }
 

@@ -65,7 +65,7 @@ func TestMayJoinAParty(t *testing.T) {
 	ann, bob, cat, team := p.all[0], p.all[1], p.all[2], &party.Request{Party: grid.ID{7}}
 	_, blocks := call.Do(t.Context(), p.calls, bob, friend.Block, &friend.ChangeRequest{Users: []grid.ID{cat.User}})
 	_, creates := call.Do(t.Context(), p.calls, ann, party.Create,
-		&party.SettingsRequest{Party: team.Party, Settings: party.Settings{Size: 3}})
+		&party.SettingsRequest{Party: team.Party, Size: 3})
 	_, one := call.Do(t.Context(), p.calls, bob, party.Join, team)
 	_, other := call.Do(t.Context(), p.calls, cat, party.Join, team)
 	accept := func(c grid.Caller) error {

@@ -35,7 +35,7 @@ func newPlayersOn(t testing.TB, shards *slottest.Shards, names ...string) *playe
 	for _, name := range names {
 		accounts := account.Client{Calls: p.calls}
 		x, _, err := accounts.Login(t.Context(), account.Registration{
-			Identity: account.Identity{Provider: "custom", ID: name}, Name: name}, true)
+			Provider: "custom", ID: name, Name: name}, true)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -156,7 +156,7 @@ func TestRefusals(t *testing.T) {
 		{create(bob, group.CreateRequest{Name: "x", ID: owls}), fault.AlreadyExists, "another group has this id"},
 		{create(bob, group.CreateRequest{Name: "x", Most: -1}), fault.InvalidArgument, "max count must be >= 1"},
 		{create(bob, group.CreateRequest{Name: long}), fault.InvalidArgument, "256 characters"},
-		{create(bob, group.CreateRequest{Name: "x", Texts: group.Texts{Metadata: "{}"}}),
+		{create(bob, group.CreateRequest{Name: "x", Metadata: "{}"}),
 			fault.PermissionDenied, "metadata"},
 		{create(bob, group.CreateRequest{Name: "x", User: ann.User}), fault.PermissionDenied, "about another user"},
 		{create(w.backend, group.CreateRequest{Name: "x", User: grid.ID{7}}), fault.InvalidArgument, "users not found"},

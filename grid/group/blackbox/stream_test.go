@@ -22,7 +22,7 @@ func TestStream(t *testing.T) {
 	login := func(name string, conn uint64) grid.Caller {
 		t.Helper()
 		x, _, err := accounts.Login(t.Context(), account.Registration{
-			Identity: account.Identity{Provider: account.Custom, ID: name}, Name: name}, true)
+			Provider: account.Custom, ID: name, Name: name}, true)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -33,7 +33,7 @@ func TestStream(t *testing.T) {
 			t.Fatal(err)
 		}
 		return grid.Caller{User: x.User, Names: x.Names,
-			Address: grid.Address{Session: r.Session, Origin: open.Origin, Conn: conn}}
+			Session: r.Session, Origin: open.Origin, Conn: conn}
 	}
 	ann, bob := login("player-ann", 1), login("player-bob", 2)
 	created, err := call.Do(t.Context(), calls, ann, group.Create, &group.CreateRequest{Name: "Owls"})

@@ -73,7 +73,7 @@ func newWorld(t failer, players int) *world {
 	for i := range players {
 		name := fmt.Sprint("player-", i)
 		x, _, err := accounts.Login(context.Background(), account.Registration{
-			Identity: account.Identity{Provider: account.Custom, ID: name}, Name: name}, true)
+			Provider: account.Custom, ID: name, Name: name}, true)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -65,7 +65,7 @@ func (g *game) compete(board string) {
 	do(g, dan, leaderboard.Write, &leaderboard.WriteRequest{Board: board, Score: 40, Subscore: 41})
 	do(g, server, leaderboard.Write, &leaderboard.WriteRequest{Board: board, Owner: bob.User, Score: 22, Subscore: 23,
 		Metadata: `{"m":2}`, Override: true, Operator: leaderboard.Set,
-		Names: grid.Names{Username: "bob", DisplayName: "B."}})
+		Username: "bob", DisplayName: "B."})
 	do(g, server, account.Shadow, &account.ShadowRequest{User: dan.User, Shadowed: true})
 	dan.Shadowed = true
 	do(g, dan, leaderboard.Submit, &leaderboard.SubmitRequest{Board: board, Score: 42})

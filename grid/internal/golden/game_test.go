@@ -73,7 +73,7 @@ func (g *game) join(name, displayName string, node uint32) grid.Caller {
 func (g *game) open(r session.OpenRequest) grid.Caller {
 	reply := send(g, "session.open", r.User, session.KindOpen, &r, session.DecodeOpenReply)
 	return grid.Caller{User: r.User, Server: r.Server, Names: reply.Names, Shadowed: reply.Shadowed,
-		Address: grid.Address{Session: reply.Session, Origin: r.Origin, Conn: r.Conn}}
+		Session: reply.Session, Origin: r.Origin, Conn: r.Conn}
 }
 
 func secret(name string) session.Secret { return session.SecretOf([]byte(name)) }

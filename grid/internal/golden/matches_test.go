@@ -66,7 +66,7 @@ func playMatchmaker(g *game) {
 	g.step("has_seat").ok(g.services.HasSeat(g.ctx, ann.User, match.Key(id(0xb0))))
 
 	p := id(0xb6)
-	do(g, ann, party.Create, &party.SettingsRequest{Party: p, Settings: party.Settings{Open: true, Size: 4}})
+	do(g, ann, party.Create, &party.SettingsRequest{Party: p, Open: true, Size: 4})
 	do(g, bob, party.Join, &party.Request{Party: p})
 	do(g, ann, matchmaker.AddParty, &matchmaker.PartyRequest{Ticket: *ticket(0xb7, 2), Party: p, NeverAlone: true})
 	refuse(g, bob, matchmaker.AddParty, &matchmaker.PartyRequest{Ticket: *ticket(0xb8, 3), Party: p})

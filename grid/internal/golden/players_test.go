@@ -76,7 +76,7 @@ func playAccounts(g *game) {
 
 func playAccountImports(g *game) {
 	// The account takes a username and a login from existing players.
-	x := account.Account{User: id(0x21), Names: grid.Names{Username: "dan", DisplayName: "Imported"},
+	x := account.Account{User: id(0x21), Username: "dan", DisplayName: "Imported",
 		Identities: []account.Identity{{Provider: account.Email, ID: "old@example.com"},
 			{Provider: account.Custom, ID: "cat-custom"}},
 		Secret:  []byte("$2a$04$abcdefghijklmnopqrstuuFkqCYl1sZhFcdBXBznR1I2LdekaY3XO"),
@@ -168,7 +168,7 @@ func playSessions(g *game) {
 	g.snapshot()
 	g.pass(time.Minute)
 
-	do(g, cat, party.Create, &party.SettingsRequest{Party: id(0x34), Settings: party.Settings{Size: 2}})
+	do(g, cat, party.Create, &party.SettingsRequest{Party: id(0x34), Size: 2})
 	next := g.open(session.OpenRequest{User: cat.User, Origin: grid.OriginOf(2, 7), Conn: 7, Secret: secret("5")})
 	send(g, "session.release", cat.User, session.KindRelease,
 		&session.ReleaseRequest{User: cat.User, Origin: next.Origin,
@@ -229,7 +229,7 @@ func playSlots(g *game) {
 	do(g, ann, session.Track, &session.TrackRequest{Key: room("lobby")})
 	g.step("slot.settle").ok(g.calls.Repeat(g.ctx, at, slot.KindSettle, slot.AppendSettle(nil, uint64(g.Micros()-2e6))))
 
-	settings := party.SettingsRequest{Party: id(0x51), Settings: party.Settings{Size: 2}}
+	settings := party.SettingsRequest{Party: id(0x51), Size: 2}
 	create := func(seq, low uint64, mark uint32) ([]byte, error) {
 		return g.calls.CallNumbered(g.ctx, ann, party.KindCreate, &settings,
 			grid.RequestID{Client: id(0x52), Seq: seq, Low: low, Mark: mark})

@@ -27,11 +27,11 @@ func playParties(g *game) {
 	p := id(0x61)
 	member := func(c grid.Caller) *party.MemberRequest { return &party.MemberRequest{Party: p, Session: c.Session} }
 	do(g, ann, party.Create,
-		&party.SettingsRequest{Party: p, Settings: party.Settings{Size: 3, Label: `{"mode":"duel"}`}})
-	refuse(g, bob, party.Create, &party.SettingsRequest{Party: p, Settings: party.Settings{Size: 2}})
-	refuse(g, bob, party.Create, &party.SettingsRequest{Party: id(0x62), Settings: party.Settings{Size: 1 << 20}})
+		&party.SettingsRequest{Party: p, Size: 3, Label: `{"mode":"duel"}`})
+	refuse(g, bob, party.Create, &party.SettingsRequest{Party: p, Size: 2})
+	refuse(g, bob, party.Create, &party.SettingsRequest{Party: id(0x62), Size: 1 << 20})
 	g.calls.SetStateLimits(grid.Limits{grid.StreamsPerSessionBound: 40})
-	do(g, dan, party.Create, &party.SettingsRequest{Party: id(0x62), Settings: party.Settings{Hidden: true, Size: 1}})
+	do(g, dan, party.Create, &party.SettingsRequest{Party: id(0x62), Hidden: true, Size: 1})
 	refuse(g, bob, party.Join, &party.Request{Party: id(0x62)})
 	do(g, bob, party.Join, &party.Request{Party: p})
 	do(g, bob, party.Join, &party.Request{Party: p})
@@ -48,7 +48,7 @@ func playParties(g *game) {
 	refuse(g, ann, party.Remove, member(cat))
 	refuse(g, ann, party.Remove, member(ann))
 	do(g, ann, party.Update,
-		&party.SettingsRequest{Party: p, Settings: party.Settings{Open: true, Label: `{"mode":"team"}`}})
+		&party.SettingsRequest{Party: p, Open: true, Label: `{"mode":"team"}`})
 	do(g, cat, party.Join, &party.Request{Party: p})
 	do(g, dan, party.List, &directory.Search{Query: "+label.mode:team", Open: new(true), Min: 1, Max: 4, Limit: 5,
 		Cursor: make([]byte, 16), Label: new(`{"mode":"team"}`), Authoritative: new(false)})
@@ -150,7 +150,7 @@ func playChatArchive(g *game) {
 	g.importItems(history.Imported,
 		g.item(history.ImportedItem(old,
 			&chat.Message{Time: 1_700_000_001e6, Sender: ann.User, Session: 1, Content: "old",
-				Names: grid.Names{Username: "oldann"}, Changed: 1_700_000_002e6, ImportedID: id(0x71)})),
+				Username: "oldann", Changed: 1_700_000_002e6, ImportedID: id(0x71)})),
 		g.item(history.ImportedItem(old, &chat.Message{Time: 1_700_000_003e6, Sender: bob.User, Session: 1,
 			Note: chat.NoteJoined, ImportedID: id(0x72)})))
 	do(g, ann, chat.Find, &chat.FindRequest{Key: old, ImportedID: id(0x72)})

@@ -109,7 +109,7 @@ func detailOf(r *Record) Detail {
 	if r.Stamp%3 != 0 {
 		return Detail{}
 	}
-	return Detail{Names: grid.Names{Username: r.Owner.String()}, Created: uint32(r.Score), Writes: uint32(r.Stamp + 1)}
+	return Detail{Username: r.Owner.String(), Created: uint32(r.Score), Writes: uint32(r.Stamp + 1)}
 }
 
 // lineOf returns a test record with its optional fields, for Builder.Add.

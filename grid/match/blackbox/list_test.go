@@ -20,7 +20,7 @@ func TestList(t *testing.T) {
 	play := func(id grid.ID, players int) (all []grid.Caller) {
 		t.Helper()
 		for i := range players {
-			c := grid.Caller{User: grid.ID{id[0], 15: byte(i + 1)}, Address: grid.Address{Origin: 1, Conn: 1}}
+			c := grid.Caller{User: grid.ID{id[0], 15: byte(i + 1)}, Origin: 1, Conn: 1}
 			open := session.OpenRequest{User: c.User, Origin: c.Origin, Conn: c.Conn}
 			in := pack.NewCursor(shards.Command(t, grid.SlotOf(c.User[:]), session.KindOpen, &open))
 			opened, err := session.DecodeOpenReply(&in)

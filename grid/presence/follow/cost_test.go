@@ -33,8 +33,8 @@ func (c *crowd) Send([]uint64, []byte, grid.Audience, grid.Kind, []byte) { c.eve
 func (c *crowd) Read(_ grid.Slot, _ grid.Level, _ grid.Kind, body, out []byte) ([]byte, error) {
 	in := pack.NewCursor(body)
 	in.Array()
-	m := presence.Member{Session: 1, User: grid.ID(in.Bytes()[1:]), Status: "in level 1"}
-	m.Username = "a username"
+	m := presence.Member{Session: 1, User: grid.ID(in.Bytes()[1:]), Status: "in level 1",
+		Username: "a username"}
 	return appendList(pack.AppendInt(pack.AppendArray(out, 2), 0), []presence.Member{m}), nil
 }
 

@@ -45,7 +45,7 @@ func (s *shared) share(limit int) int { return limit / s.count }
 // Run is called. The open argument is grid.Shards.Open.
 func New(open func(grid.Deliver) grid.ShardClient, g Gateway, loops int, c clock.Clock) *Tracker {
 	partitions := striped.Count(loops)
-	t := &Tracker{shared: shared{open: open, gateway: g, clock: c, count: partitions}}
+	t := &Tracker{open: open, gateway: g, clock: c, count: partitions}
 	for range partitions {
 		t.partitions = append(t.partitions, newPartition(&t.shared))
 	}

@@ -136,7 +136,7 @@ func (w *world) set(user grid.ID, session grid.SessionID, status string) {
 	w.stamp++
 	e := new(grid.Effects)
 	r := presence.EnterRequest{Key: grid.StatusKey(nil, user), Session: session, User: user, Origin: 1,
-		Status: []byte(status), HasStatus: true, Hidden: status == "", Names: grid.Names{Username: "a username"}}
+		Status: []byte(status), HasStatus: true, Hidden: status == "", Username: "a username"}
 	turn := &grid.Turn{Slot: grid.SlotOfStream(r.Key, !w.formerSlot), Stamp: w.stamp, FeatureLevel: 3, Effects: e}
 	body := r.Append(pack.AppendArray(nil, r.Fields()))
 	if _, err := w.streams.Apply(turn, presence.KindEnter, body, nil); err != nil {

@@ -22,8 +22,8 @@ func (a *API) Authenticate(
 	ctx context.Context, provider, id, name string, create bool,
 ) (l Login, err error) {
 	if proof, ok := signin.OIDC(a.node.Social, provider, id); ok {
-		o := signin.LoginOptions{Username: name, Create: create}
-		o.Email = true
+		o := signin.LoginOptions{Username: name, Create: create,
+			Email: true}
 		return a.AuthenticateSocial(ctx, proof, o)
 	}
 	r := account.Registration{Name: name}

@@ -9,7 +9,7 @@ import (
 
 func TestMessagesAreListedOnce(t *testing.T) {
 	m := func(channel string, n uint64) chat.SentMessage {
-		return chat.SentMessage{Key: channel, Message: chat.Message{Seq: n}}
+		return chat.SentMessage{Key: channel, Seq: n}
 	}
 	listed := ListedMessages{}
 	got := listed.Add([]chat.SentMessage{m("a", 2)})

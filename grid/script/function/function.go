@@ -23,8 +23,8 @@ const KindCall grid.Kind = 0x0F01
 
 // Call calls an RPC function. The function may have had effects even if no reply arrives.
 var Call = grid.Operation[*Request, Reply]{
-	Op: grid.Op{Kind: KindCall, Name: "function.call", Changes: true, Once: true,
-		Scope: "functions.call"}, Decode: decodeReply}
+	Kind: KindCall, Name: "function.call", Changes: true, Once: true,
+	Scope: "functions.call", Decode: decodeReply}
 
 // Request is a call to an RPC function, encoded as [name, payload, query].
 //

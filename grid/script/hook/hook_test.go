@@ -170,8 +170,8 @@ func TestChange(t *testing.T) {
 			&match.SendRequest{Key: game, OpCode: 1, Data: []byte("a"), To: []grid.SessionID{5, 6}},
 			&match.SendRequest{Key: game, OpCode: 2, Data: []byte("b"), To: []grid.SessionID{5}}},
 		{"PartyCreate", party.KindCreate, `t.party_create.max_size = 4`,
-			&party.SettingsRequest{Party: bob, Settings: party.Settings{Size: 9, Label: "a"}},
-			&party.SettingsRequest{Party: bob, Settings: party.Settings{Size: 4, Label: "a"}}},
+			&party.SettingsRequest{Party: bob, Size: 9, Label: "a"},
+			&party.SettingsRequest{Party: bob, Size: 4, Label: "a"}},
 		{"WriteStorageObjects", storage.KindWrite, `t.objects[1].permission_write = 0 t.objects[2] = nil`,
 			&storage.WriteRequest{Objects: []storage.Object{
 				{Collection: "a", Key: "b", Read: storage.ByNone}, {Key: "c"}}},

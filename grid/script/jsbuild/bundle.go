@@ -150,15 +150,16 @@ func (b *builder) load(a api.OnLoadArgs, exposeInit bool) (api.OnLoadResult, err
 
 // enumsModule returns a module that exports the enums of nkruntime in every style of import.
 func enumsModule() string {
-	code := "export * as nkruntime from 'nkruntime'; export * as default from 'nkruntime'\n"
+	var code strings.Builder
+	code.WriteString("export * as nkruntime from 'nkruntime'; export * as default from 'nkruntime'\n")
 	for _, enum := range nkruntime.Enums {
-		code += "export enum " + enum.Name + " {"
+		code.WriteString("export enum " + enum.Name + " {")
 		for _, m := range enum.Members {
-			code += fmt.Sprintf("%s = %#v,", m.Name, m.Value)
+			fmt.Fprintf(&code, "%s = %#v,", m.Name, m.Value)
 		}
-		code += "}\n"
+		code.WriteString("}\n")
 	}
-	return code
+	return code.String()
 }
 
 // provide resolves the imports that match the filter to a built-in module.

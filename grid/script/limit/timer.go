@@ -199,9 +199,9 @@ type Usage struct {
 
 // Usage returns how the call has spent its time so far.
 func (t *Timer) Usage() Usage {
-	u := Usage{Excused: t.excused}
-	u.Queued = t.queued
-	u.Waiting = t.waited + t.inBudgets
+	u := Usage{Excused: t.excused,
+		Queued:  t.queued,
+		Waiting: t.waited + t.inBudgets}
 	if t.long {
 		// This includes the turns of other functions, so a function gets fewer places when it has
 		// to share the CPU.

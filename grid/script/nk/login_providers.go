@@ -32,8 +32,8 @@ func (c Call) gameCredential(n int) signin.Credential {
 func authenticateWithProvider(c Call) {
 	proof := c.gameCredential(1)
 	c.expect(c.OptString(3, "") == "", 3, "expects no user id, because Throng chooses it")
-	o := signin.LoginOptions{Username: c.newUsername(4), Create: c.OptBool(5, true)}
-	o.Friends = true
+	o := signin.LoginOptions{Username: c.newUsername(4), Create: c.OptBool(5, true),
+		Friends: true}
 	c.returnLogin(c.api.AuthenticateSocial(c.CallContext(), proof, o))
 }
 

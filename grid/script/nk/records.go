@@ -36,7 +36,7 @@ func (c Call) owner(n int) grid.ID { return c.id(n, "owner ID").OrSystem() }
 // writeRequest reads the arguments that leaderboard and tournament writes have in common.
 func (c Call) writeRequest(board string) *leaderboard.WriteRequest {
 	return &leaderboard.WriteRequest{Board: board, Owner: c.owner(2),
-		Names: grid.Names{Username: c.OptString(3, "")}, Score: c.score(4),
+		Username: c.OptString(3, ""), Score: c.score(4),
 		Subscore: c.score(5), Metadata: c.tableJSON(6)}
 }
 

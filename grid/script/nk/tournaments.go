@@ -3,7 +3,6 @@ package nk
 import (
 	"strings"
 
-	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/nakama/alias"
 	"github.com/thronggrid/throng/grid/tournament"
@@ -80,7 +79,7 @@ func tournamentRanksDisable(c Call) {
 func tournamentJoin(c Call) {
 	must(c, "error joining tournament", leaderboard.Join, &leaderboard.JoinRequest{
 		Board: c.tournamentID(), Owner: c.id(2, "user ID").OrSystem(),
-		Names: grid.Names{Username: c.OptString(3, "")}})
+		Username: c.OptString(3, "")})
 }
 
 // nk.tournament_add_attempt(id: string, ownerId: string, count: number): void - Changes how many

@@ -155,7 +155,7 @@ func (a *Audit) Check(f nk.Function, source string) (written nk.Writes) {
 
 // Found returns the kinds of writes that the searches for a source find.
 func (a *Audit) Found(source string) (found nk.Writes) {
-	ctx, filter := a.t.Context(), grid.Writes{Source: grid.Source{Function: source}}
+	ctx, filter := a.t.Context(), grid.Writes{Function: source}
 	ledger, err := tables.Scan(ctx, a.services.Records, wallet.Entries,
 		record.Range{Limit: record.RowsMax})
 	a.must(err)

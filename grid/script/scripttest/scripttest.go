@@ -121,5 +121,5 @@ func (w *World) Connect(user grid.ID, conn uint64) *grid.Caller {
 		w.Fatal(err)
 	}
 	return &grid.Caller{User: user, Names: r.Names,
-		Address: grid.Address{Session: r.Session, Origin: open.Origin, Conn: conn}}
+		Session: r.Session, Origin: open.Origin, Conn: conn}
 }

@@ -23,7 +23,7 @@ func connected(t *testing.T, shards *slottest.Shards, user grid.ID) grid.Caller 
 	if err != nil {
 		t.Fatal(err)
 	}
-	return grid.Caller{User: user, Address: grid.Address{Session: welcome.Session, Conn: 5}}
+	return grid.Caller{User: user, Session: welcome.Session, Conn: 5}
 }
 
 // TestEnter checks that entering a group's stream needs permission. A session that is kicked just after passing the

@@ -26,7 +26,7 @@ func TestOnline(t *testing.T) {
 		}
 		have = append(have, user)
 		by := session.OpenRequest{User: user, Origin: shards.Origin(), Conn: uint64(i)}
-		c := grid.Caller{User: user, Address: grid.Address{Origin: by.Origin, Conn: by.Conn}}
+		c := grid.Caller{User: user, Origin: by.Origin, Conn: by.Conn}
 		in := pack.NewCursor(shards.Command(t, grid.SlotOf(user[:]), session.KindOpen, &by))
 		opened, err := session.DecodeOpenReply(&in)
 		if err != nil {

@@ -33,8 +33,8 @@ func TestCredentialsExpire(t *testing.T) {
 	start := time.Unix(1e9, 0)
 	at, w := start, httptest.NewRecorder()
 	c := &route.Call{Context: t.Context(), Request: httptest.NewRequest("GET", "/", nil), Writer: w,
-		Env: route.Env{Calls: local{state: staff.Feature.State.New()},
-			Services: []any{&Service{now: func() time.Time { return at }}}}}
+		Calls:    local{state: staff.Feature.State.New()},
+		Services: []any{&Service{now: func() time.Time { return at }}}}
 	expires := func(life time.Duration, text string, use func() error) {
 		t.Helper()
 		if all, _ := staff.List(c, c.Calls, "", "", 100); strings.Contains(fmt.Sprint(all), text[len(text)-16:]) {

@@ -93,11 +93,11 @@ func timeOfSeconds(seconds int64) time.Time {
 }
 
 func boardOf(name string, info *leaderboard.InfoReply) Board {
-	b := Board{Current: BoardPeriod{int(info.End), info.Records}, BoardSettings: BoardSettings{
+	b := Board{Current: BoardPeriod{int(info.End), info.Records},
 		BoardRequest: BoardRequest{name}, Sort: info.Sort.String(),
 		Operator: info.Operator.String(), Authoritative: info.Authoritative,
 		Schedule: info.Schedule, KeepSeconds: new(int(info.Keep.Seconds())),
-		Stripes: info.Stripes, Metadata: info.Metadata}}
+		Stripes: info.Stripes, Metadata: info.Metadata}
 	if r := info.Tournament; r != nil {
 		b.Tournament = &TournamentRules{Title: r.Title, Description: r.Description,
 			Start: timeOfSeconds(r.Start), End: timeOfSeconds(r.End), Category: r.Category,

@@ -46,7 +46,7 @@ type WriteFilter struct {
 }
 
 func (f *WriteFilter) writes() (w grid.Writes, err error) {
-	w = grid.Writes{Source: grid.Source{Function: f.Function, Version: uint64(f.Version)},
+	w = grid.Writes{Function: f.Function, Version: uint64(f.Version),
 		From: max(f.From.UnixMicro(), 0), To: max(f.To.UnixMicro(), 0)}
 	if f.Version < 0 || !f.To.IsZero() && w.To <= w.From {
 		err = invalid("the version must not be negative, and the end must be after the start")

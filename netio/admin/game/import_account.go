@@ -102,7 +102,7 @@ func (r *restorer) recreate(s account.Sanctions) error {
 	if len(r.Identities) > 0 {
 		first = account.Identity(r.Identities[0])
 	}
-	x := &account.Account{Names: grid.Names{Username: r.Username}}
+	x := &account.Account{Username: r.Username}
 	create := func() error {
 		return accounts(r.Call).Restore(r, r.user, x.Username, first, s, r.BanReason)
 	}

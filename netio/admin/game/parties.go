@@ -51,7 +51,7 @@ func participant(m party.Member) Participant { return Participant{route.ID(m.Use
 
 // partyCaller is a backend with a placeholder session, which the operations on parties require.
 var partyCaller = grid.Caller{User: grid.ServersUser(), Server: true,
-	Address: grid.Address{Session: 1}}
+	Session: 1}
 
 func listParties(c *route.Call, q *PartiesRequest) (PartyList, error) {
 	keys, cursor, err := keyPage(q.Page, "", func(r walk.KeyRange) ([]string, error) {

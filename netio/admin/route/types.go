@@ -94,8 +94,8 @@ func FieldsOf(t reflect.Type) (all []Field) {
 func replaceNils(v reflect.Value) {
 	switch t := v.Type(); {
 	case t.Kind() == reflect.Struct:
-		for i := range v.NumField() {
-			replaceNils(v.Field(i))
+		for _, field := range v.Fields() {
+			replaceNils(field)
 		}
 	case !v.CanSet():
 	case t.Kind() == reflect.Pointer && !v.IsNil():

@@ -21,8 +21,8 @@ func (l *Loop) named(k *Client, r *session.BoundReply) {
 	if !r.Untold {
 		return
 	}
-	q := session.KnowsRequest{Name: r.Username, Shadowed: r.Shadowed, MutedUntil: r.MutedUntil}
-	q.ConfirmRequest = l.binding(k)
+	q := session.KnowsRequest{Name: r.Username, Shadowed: r.Shadowed, MutedUntil: r.MutedUntil,
+		ConfirmRequest: l.binding(k)}
 	l.nameAcknowledged(k, l.command(k.Number(), &k.User, session.KindKnows, &q))
 }
 

@@ -110,7 +110,7 @@ func (m *channelJoin) answered(s *Socket, in *pack.Cursor, r *reply) ([]*call, b
 	others := slices.DeleteFunc(m.there,
 		func(p presence.Member) bool { return !m.again && p.Session == s.session })
 	self := presence.Member{Session: s.session, User: s.User, Status: m.status(),
-		Names: grid.Names{Username: s.Username}}
+		Username: s.Username}
 	if s.writesDirectly() {
 		r.direct = func(b []byte) ([]byte, error) {
 			return appendChannel(b, m.key, others, &self), nil

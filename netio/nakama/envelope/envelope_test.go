@@ -103,7 +103,7 @@ func TestLostPush(t *testing.T) {
 func TestPushes(t *testing.T) {
 	user := grid.ID{15: 1}
 	who := presence.Member{Session: 0x0102, User: user, Status: "ready",
-		Names: grid.Names{Username: "Ada", DisplayName: "Ådå"}}
+		Username: "Ada", DisplayName: "Ådå"}
 	lobby, status := grid.AppendKey(nil, grid.StreamCustom, "lobby"), grid.StatusKey(nil, user)
 	const someone = `{"user_id":"00000000-0000-0000-0000-000000000001",` +
 		`"session_id":"00000000-0000-0000-0000-000000000102","username":"Ada","display_name":"Ådå"}`

@@ -3,23 +3,21 @@ package envelope
 import (
 	"reflect"
 	"testing"
-
-	api "github.com/thronggrid/throng/grid/nakama"
 )
 
 func TestOtherSpellings(t *testing.T) {
 	for text, want := range map[string]message{
-		`{"party_create":{"max_size":4.0},"ping":null}`: &partyCreate{PartyCreate: api.PartyCreate{Size: 4}},
+		`{"party_create":{"max_size":4.0},"ping":null}`: &partyCreate{Size: 4},
 		`{"party_create":{"max_size":4.5}}`:             nil,
 		`{"party_create":{"max_size":"NaN"}}`:           nil,
 		`{"party_data_send":{"op_code":"1e1","data":"-_8"}}`: &partyData{
-			PartyDataSend: api.PartyDataSend{OpCode: 10, Data: []byte{0xfb, 0xff}}},
+			OpCode: 10, Data: []byte{0xfb, 0xff}},
 		`{"match_data_send":{"op_code":"9007199254740993","data":"YQ"}}`: &dataMessage{
-			MatchDataSend: api.MatchDataSend{OpCode: 1<<53 + 1, Data: []byte("a")}},
+			OpCode: 1<<53 + 1, Data: []byte("a")},
 		`{"matchmaker_add":{"count_multiple":"2","numeric_properties":{"a":"1.5"}}}`: &ticketAdd{
-			TicketAdd: api.TicketAdd{Multiple: new(2), Numbers: map[string]float64{"a": 1.5}}},
+			Multiple: new(2), Numbers: map[string]float64{"a": 1.5}},
 		`{"matchJoin":{"metadata":{"teamName":"red"},"matchId":"x"}}`: &matchJoin{
-			MatchJoin: api.MatchJoin{ID: "x", Metadata: map[string]string{"teamName": "red"}}},
+			ID: "x", Metadata: map[string]string{"teamName": "red"}},
 	} {
 		e, err := JSON.open([]byte(text))
 		if got, refusal := JSON.read(&e); err != nil || !reflect.DeepEqual(got, want) {

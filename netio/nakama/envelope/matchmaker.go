@@ -106,8 +106,8 @@ type partyTicketAdd struct {
 
 func (m *partyTicketAdd) begin(*Socket) (_ *call, f *failure) {
 	r := matchmaker.PartyRequest{NeverAlone: true}
-	add := ticketAdd{TicketAdd: api.TicketAdd{Min: m.Min, Max: m.Max, Query: m.Query,
-		Texts: m.Texts, Numbers: m.Numbers, Multiple: m.Multiple}}
+	add := ticketAdd{Min: m.Min, Max: m.Max, Query: m.Query,
+		Texts: m.Texts, Numbers: m.Numbers, Multiple: m.Multiple}
 	if r.Ticket, f = add.ticket(); f == nil {
 		r.Party, f = partyOf(m.ID)
 	}

@@ -9,7 +9,6 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/thronggrid/throng/grid"
-	api "github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/netio/wire"
@@ -66,7 +65,7 @@ func TestDirectJSON(t *testing.T) {
 		return presence.Member{Session: grid.SessionID(rapid.IntRange(1, 3).Draw(t, "session")),
 			User:   grid.ID{1, 15: rapid.Byte().Draw(t, "user")},
 			Status: text.Draw(t, "status"), Was: text.Draw(t, "was"),
-			Names: grid.Names{Username: text.Draw(t, "username"), DisplayName: text.Draw(t, "display name")}}
+			Username: text.Draw(t, "username"), DisplayName: text.Draw(t, "display name")}
 	}), 0, 3)
 	keys := rapid.SampledFrom([]string{string(grid.StatusKey(nil, grid.ID{1})), groupKey(grid.ID{2}),
 		matchKey(grid.ID{3}), string(grid.AppendKey(nil, grid.StreamRoom, `a "room"`)),
@@ -81,8 +80,8 @@ func TestDirectJSON(t *testing.T) {
 		replies := func(h *hooking) []byte { // with a hook running, the socket builds the structs
 			s := &Socket{User: grid.ID{9}, Username: "me", session: 2, hooking: h}
 			got := replyTo(nil, s, cid, &statusFollow{found: true}, followReply(a, b, c))
-			join := &channelJoin{ChannelJoin: api.ChannelJoin{Persistence: &keeps},
-				entry: entry{key: key, again: again, asked: true}}
+			join := &channelJoin{Persistence: &keeps,
+				key: key, again: again, asked: true}
 			return replyTo(got, s, cid, join, listReply(nil, a))
 		}
 		if got, want := replies(nil), replies(new(hooking)); !bytes.Equal(got, want) {
@@ -105,7 +104,7 @@ func TestAllocationsForPresences(t *testing.T) {
 	var all []presence.Member
 	for i := range 30 {
 		all = append(all, presence.Member{Session: grid.SessionID(i + 1), User: grid.ID{1, byte(i)}, Status: "playing",
-			Names: grid.Names{Username: fmt.Sprint("player", i)}})
+			Username: fmt.Sprint("player", i)})
 	}
 	lobby := string(grid.AppendKey(nil, grid.StreamRoom, "lobby"))
 	status := changedFrame(string(grid.StatusKey(nil, grid.ID{1})), all, all, all)

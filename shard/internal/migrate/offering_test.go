@@ -38,9 +38,9 @@ func TestOneBadReplicaDoesNotBurdenAnOffer(t *testing.T) {
 			n.table.Store(n.Table().WithPace(shard.Pace{Rate: rate}))
 			move := n.Table().Migrations()[0]
 			replicas := &targets{left: rate * seconds, delay: delay}
-			m := &Mover{Options: Options{Host: n, Clock: clock.Real(), Files: replicas}, ctx: t.Context(),
+			m := &Mover{Host: n, Clock: clock.Real(), Files: replicas, ctx: t.Context(),
 				copied: map[grid.Slot]int64{}}
-			files := shard.SlotFiles{Move: shard.Move{Slot: move.Slot, Epoch: move.Epoch},
+			files := shard.SlotFiles{Slot: move.Slot, Epoch: move.Epoch,
 				Files: []segment.Info{{Size: replicas.left}}}
 			b := &batch{Mover: m, from: n.Table().Shard(move.Slot), files: map[grid.Slot]slotFiles{}}
 			o := offering{batch: b, to: move.To, slots: []shard.SlotFiles{files}, isDone: isComplete,

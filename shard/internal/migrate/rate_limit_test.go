@@ -11,7 +11,7 @@ import (
 // TestARateThatIsRaisedCounts checks that raising the rate limit shortens a wait incurred at the old rate.
 func TestARateThatIsRaisedCounts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		m := &Mover{Options: Options{Clock: clock.Real()}}
+		m := &Mover{Clock: clock.Real()}
 		if wait := m.debt(1<<20, 1); wait != 0 {
 			t.Errorf("the first bytes wait for %v", wait)
 		}

@@ -36,7 +36,7 @@ func (m *inboxModel) remove(id grid.ID) {
 
 // announce sends notifications while faults are injected, and then checks each recipient's inbox.
 func (w *world) announce() {
-	a := &announcer{slotCalls: slotCalls{client: w.newClient(97, newNumbers(97))}}
+	a := &announcer{client: w.newClient(97, newNumbers(97))}
 	services := w.services(a.client)
 	services.Calls = a
 	for _, op := range notification.Feature.Ops(services) {

@@ -100,7 +100,7 @@ func (c *client) do(in input, level grid.Level) (output, fate) {
 // writeScore adds to a score, as clients of the HTTP API do. That always changes the record.
 func (c *client) writeScore(in input) (output, fate) {
 	a, fate := c.write(leaderboard.KindWrite, &leaderboard.WriteRequest{
-		Board: writtenBoard, Owner: ownerID(in.owner), Score: in.score, Names: grid.Names{Username: "ann"}})
+		Board: writtenBoard, Owner: ownerID(in.owner), Score: in.score, Username: "ann"})
 	if fate != done {
 		return output{}, fate
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -57,13 +58,14 @@ func verdictOf(c *admin.Cluster, digests bool) *verdict {
 	}
 	v.add(c, "slots", uint64(n.Served), uint64(n.Slots),
 		fmt.Sprintf("%d of %d are served", n.Served, n.Slots), "leaders", "meta")
-	there := fmt.Sprintf("%d of %d are present", n.Present, n.Wanted)
+	var there strings.Builder
+	fmt.Fprintf(&there, "%d of %d are present", n.Present, n.Wanted)
 	for _, p := range c.Problems {
 		if p.Check == "copies" {
-			there += "; " + p.Text
+			there.WriteString("; " + p.Text)
 		}
 	}
-	v.add(c, "replicas", uint64(n.Present), uint64(n.Wanted), there, "replicas", "nodes", "copies")
+	v.add(c, "replicas", uint64(n.Present), uint64(n.Wanted), there.String(), "replicas", "nodes", "copies")
 	v.add(c, "lag", lag, 0, fmt.Sprintf("at most %d entries", lag), "lag")
 	if digests {
 		v.add(c, "digests", differ, 0, fmt.Sprintf("%d shards have mismatched replicas",

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -103,20 +104,21 @@ func printMoves(w io.Writer, m *admin.Moves) error {
 		_, err := fmt.Fprintln(w, "no migration is in progress")
 		return err
 	}
-	line := fmt.Sprintf("%d of %d slots have moved", m.Planned-m.Left, m.Planned)
+	var line strings.Builder
+	fmt.Fprintf(&line, "%d of %d slots have moved", m.Planned-m.Left, m.Planned)
 	if m.BytesLeft != nil {
-		line += fmt.Sprintf(", %s to go", mib(*m.BytesLeft))
+		fmt.Fprintf(&line, ", %s to go", mib(*m.BytesLeft))
 	}
 	switch {
 	case m.Paused:
-		line += ", paused: 'throng admin resume' continues the migration"
+		line.WriteString(", paused: 'throng admin resume' continues the migration")
 	case m.SecondsLeft != nil:
-		line += fmt.Sprintf(", about %s left", time.Duration(*m.SecondsLeft)*time.Second)
+		fmt.Fprintf(&line, ", about %s left", time.Duration(*m.SecondsLeft)*time.Second)
 	}
 	for _, f := range m.Failing {
-		line += fmt.Sprintf("\n  %s; %s", f, f.Do)
+		fmt.Fprintf(&line, "\n  %s; %s", f, f.Do)
 	}
-	_, err := fmt.Fprintln(w, line)
+	_, err := fmt.Fprintln(w, line.String())
 	return err
 }
 

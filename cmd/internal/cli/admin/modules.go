@@ -41,7 +41,7 @@ func AddModuleCommands(group *cobra.Command) {
 }
 
 func moduleCommand(method string, cmd *cobra.Command) *cobra.Command {
-	c := adminclient.Command{Client: adminclient.Client{InProject: true}}
+	c := adminclient.Command{InProject: true}
 	c.Join(cmd, func(cmd *cobra.Command, _ []string) error {
 		ctx, cancel := context.WithTimeout(cmd.Context(), admin.WriteTimeout)
 		defer cancel()
@@ -74,7 +74,7 @@ func NewDeploy(
 		Args: cli.Args(1, "want one directory with modules")}
 	entrypoint := cmd.Flags().String("script-entrypoint", "",
 		"the `file` with InitModule (default $THRONG_SCRIPT_ENTRYPOINT)")
-	c := adminclient.Command{Client: adminclient.Client{InProject: true}}
+	c := adminclient.Command{InProject: true}
 	c.Join(cmd, func(cmd *cobra.Command, args []string) error {
 		archive, err := build(args[0], *entrypoint, cmd.ErrOrStderr())
 		if err != nil {
@@ -96,7 +96,7 @@ func NewVersions() *cobra.Command {
 		Long: "List each deploy of the modules, newest first. A rollback can return to the\n" +
 			"five most recent sets of files besides the active one.",
 		Example: "  throng script versions", Args: cli.NoArgs}
-	c := adminclient.Command{Client: adminclient.Client{InProject: true}}
+	c := adminclient.Command{InProject: true}
 	c.Join(cmd, func(cmd *cobra.Command, _ []string) error {
 		r, err := adminclient.Send(cmd.Context(), &c.Client, admin.ListModuleVersions,
 			&route.Empty{})
@@ -137,7 +137,7 @@ func NewRollback() *cobra.Command {
 	cmd := &cobra.Command{Use: "rollback [VERSION]", Short: "Return to earlier modules",
 		Long: rollbackHelp, Example: "  throng script rollback\n  throng script rollback 6",
 		Args: cli.OptionalArg("want one version")}
-	c := adminclient.Command{Client: adminclient.Client{InProject: true}}
+	c := adminclient.Command{InProject: true}
 	c.Join(cmd, func(cmd *cobra.Command, args []string) error {
 		var q admin.RollbackRequest
 		if len(args) > 0 {

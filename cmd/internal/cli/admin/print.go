@@ -69,16 +69,17 @@ func databaseText(c *admin.Cluster) string {
 
 // nodeCounts formats the number of nodes per state, such as "2 live, 1 dead".
 func nodeCounts(n *admin.Counts) string {
-	out := fmt.Sprintf("%d live", n.Live)
+	var out strings.Builder
+	fmt.Fprintf(&out, "%d live", n.Live)
 	for _, more := range []struct {
 		count int
 		state string
 	}{{n.Joining, "joining"}, {n.Left, "left"}, {n.Dead, "dead"}} {
 		if more.count > 0 {
-			out += fmt.Sprintf(", %d %s", more.count, more.state)
+			fmt.Fprintf(&out, ", %d %s", more.count, more.state)
 		}
 	}
-	return out
+	return out.String()
 }
 
 func printNodes(w io.Writer, c *admin.Cluster) error {

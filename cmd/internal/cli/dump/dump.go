@@ -136,8 +136,8 @@ func (f *options) run(cmd *cobra.Command, path string) error {
 	bar := progress.New(cmd.ErrOrStderr(), "reading")
 	defer bar.Clear()
 	d := &dumper{options: *f, fs: vfs.Default, bar: bar,
-		printer: printer{w: clearingWriter{cmd.OutOrStdout(), bar}, json: f.output == "json",
-			damagesMax: f.limit}}
+		w: clearingWriter{cmd.OutOrStdout(), bar}, json: f.output == "json",
+		damagesMax: f.limit}
 	what, err := find(path)
 	if err == nil {
 		err = d.checkFlags(what)
@@ -166,7 +166,7 @@ func (d *dumper) checkFlags(what *dumpable) error {
 // readError handles a read error. It returns I/O errors, which end the command. Any other error is
 // reported as damage, and the dump continues.
 func (d *dumper) readError(err error) error {
-	if io := (*fs.PathError)(nil); errors.As(err, &io) {
+	if io, ok := errors.AsType[*fs.PathError](err); ok {
 		return err
 	}
 	d.damaged(err)

@@ -18,7 +18,6 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
 	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/cmd/internal/datadir"
-	"github.com/thronggrid/throng/cmd/internal/gobuild"
 	"github.com/thronggrid/throng/cmd/internal/logging"
 	"github.com/thronggrid/throng/cmd/internal/node"
 	"github.com/thronggrid/throng/golang"
@@ -177,7 +176,7 @@ func run(
 			return err
 		} else if dir != "" {
 			r := &rebuilder{stdout: stdout,
-				Options: gobuild.Options{Dir: dir, Version: o.Version, Log: stderr}}
+				Dir: dir, Version: o.Version, Log: stderr}
 			return r.run(ctx)
 		} else if c.Scripts.Dir == "" {
 			return exit.Usagef(

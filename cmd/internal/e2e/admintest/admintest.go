@@ -92,7 +92,7 @@ func (n *Node) Audited(t *testing.T, result, search string) audit.Entry {
 	var page auditlog.AuditPage
 	program.Eventually(t, "the audit log has "+result+": "+search, func() bool {
 		page, _ = Send(t, n.Token, auditlog.List, &auditlog.AuditRequest{
-			AuditFilter: auditlog.AuditFilter{Search: search, Result: result}})
+			Search: search, Result: result})
 		return len(page.Entries) > 0
 	})
 	return page.Entries[0]

@@ -99,7 +99,7 @@ func TestExplorerNeedsEveryScope(t *testing.T) {
 	}
 	program.Eventually(t, "every audit entry has a result", func() bool {
 		return len(admintest.Must(t, n.Token, auditlog.List,
-			&auditlog.AuditRequest{AuditFilter: auditlog.AuditFilter{Result: audit.Unknown}}).Entries) == 0
+			&auditlog.AuditRequest{Result: audit.Unknown}).Entries) == 0
 	})
 	admintest.Expect(t, 400, n.Token, develop.CallEndpoint, &develop.EndpointCall{Endpoint: "GetAccount"})
 	admintest.Expect(t, 404, n.Token, develop.CallEndpoint, &develop.EndpointCall{Endpoint: "sql.exec"})

@@ -10,7 +10,6 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/e2e/admintest"
 	"github.com/thronggrid/throng/netio/admin"
 	"github.com/thronggrid/throng/netio/admin/develop"
-	"github.com/thronggrid/throng/netio/admin/route"
 )
 
 func TestStatisticsAndLogsCoverAllNodes(t *testing.T) {
@@ -25,7 +24,7 @@ func TestStatisticsAndLogsCoverAllNodes(t *testing.T) {
 		call(t, n.Token, backend, "rpc/echo", "hello", 200, "")
 		call(t, n.Token, backend, "rpc/fail", n.ClientAddr, 401, "")
 	}
-	q := &develop.FunctionsRequest{Sort: "calls", NameFilter: develop.NameFilter{Page: route.Page{Limit: 1}}}
+	q := &develop.FunctionsRequest{Sort: "calls", Limit: 1}
 	page := admintest.Must(t, first, develop.ListFunctions, q)
 	if f := page.Functions[0]; f.Name != "echo" || f.Calls != 3 || f.Errors != 0 || f.Seconds == 0 {
 		t.Errorf("first page: %+v", page)
@@ -35,7 +34,7 @@ func TestStatisticsAndLogsCoverAllNodes(t *testing.T) {
 	if f := page.Functions[0]; f.Errors != 3 || !strings.Contains(f.LastError.Text, nodes[2].ClientAddr) {
 		t.Errorf("second page: %+v", page)
 	}
-	tail := &develop.LogsRequest{LogFilter: develop.LogFilter{Query: "hello"}}
+	tail := &develop.LogsRequest{Query: "hello"}
 	for i, want := range []int{3, 0} { // a position is valid on every node
 		logs := admintest.Must(t, nodes[i].Token, develop.ReadLogs, tail)
 		if tail.After = logs.Position; len(logs.Lines) != want {

@@ -21,7 +21,7 @@ import (
 var team = grid.ID{7}
 
 func (w *world) createParty(c grid.Caller, open bool) {
-	must(w, c, party.Create, &party.SettingsRequest{Party: team, Settings: party.Settings{Open: open, Size: 4}})
+	must(w, c, party.Create, &party.SettingsRequest{Party: team, Open: open, Size: 4})
 }
 
 func (w *world) joinParty(c grid.Caller) fault.Code {

@@ -73,7 +73,7 @@ func (w *world) connect(name string) grid.Caller { return w.connectAt(name, 1, s
 
 func (w *world) connectAt(name string, node uint32, secret session.Secret) grid.Caller {
 	x, _, err := w.accounts.Login(w.Context(),
-		account.Registration{Identity: account.Identity{Provider: "custom", ID: "player-" + name}, Name: name}, true)
+		account.Registration{Provider: "custom", ID: "player-" + name, Name: name}, true)
 	w.check(err)
 	w.conns++
 	open := session.OpenRequest{User: x.User, Origin: grid.OriginOf(node, 1), Conn: w.conns, Secret: secret}
@@ -81,7 +81,7 @@ func (w *world) connectAt(name string, node uint32, secret session.Secret) grid.
 	r, err := session.DecodeOpenReply(&in)
 	w.check(err)
 	return grid.Caller{User: x.User, Names: x.Names,
-		Address: grid.Address{Session: r.Session, Origin: open.Origin, Conn: open.Conn}}
+		Session: r.Session, Origin: open.Origin, Conn: open.Conn}
 }
 
 // startMatcher starts the matchmaker. It returns a map that collects the usernames on the tickets which the matchmaker

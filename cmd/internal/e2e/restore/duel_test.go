@@ -62,7 +62,7 @@ func startDuelGame(t *testing.T) *duelGame {
 	writeDuelVersion(t, modules, 1)
 	cluster := program.StartCluster(t, program.Options{Database: postgres.Start(t).Empty(t), Modules: modules,
 		Flags: []string{"--script-timeout", "1m"}})
-	g := &duelGame{incident: incident{T: t, cluster: cluster, random: rand.New(rand.NewPCG(1, 0))}, version: 1}
+	g := &duelGame{T: t, cluster: cluster, random: rand.New(rand.NewPCG(1, 0)), version: 1}
 	for i := range duelists {
 		p := &duelist{name: fmt.Sprint("duelist-", i), actual: counts{}, forgiven: counts{}, paidFor: counts{},
 			right:     holdings{Wallet: counts{"coins": 0, "gems": 0}, Items: counts{"potion": 0, "arrow": 0}},

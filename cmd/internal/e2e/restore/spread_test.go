@@ -53,7 +53,7 @@ func TestOntoSeveralNodes(t *testing.T) {
 		spreadRefused(t, first, url, "start the node again to retry")
 		_, err = conn.Exec(t.Context(), "ALTER TABLE misplaced RENAME TO checkpoint_chunks")
 		program.Must(t, err, c.StartTogether(t.Context()))
-		s := game.Server{Node: game.Node{Addr: c.Nodes[2].Addr, Key: c.Key}, HTTP: c.Nodes[2].Place.HTTP}
+		s := game.Server{Addr: c.Nodes[2].Addr, Key: c.Key, HTTP: c.Nodes[2].Place.HTTP}
 		g.Check(t, s.Node)
 		checkLobby(t, s, "before", "after")
 		g.Finish(t, s.Node)

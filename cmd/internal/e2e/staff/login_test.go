@@ -50,7 +50,7 @@ func TestSessionsEnd(t *testing.T) {
 		t.Errorf("the cookie is %q", cookie)
 	}
 	login(t, 200, second, "bob", "")
-	change := access.SetPasswordRequest{Proof: access.Proof{Password: "wrong"}, NewPassword: "another long password"}
+	change := access.SetPasswordRequest{Password: "wrong", NewPassword: "another long password"}
 	admintest.Expect(t, 400, bob, access.SetPassword, &change)
 	change.Password = admintest.Password
 	admintest.Must(t, bob, access.SetPassword, &change)

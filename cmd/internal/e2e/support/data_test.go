@@ -33,7 +33,7 @@ func (f fixture) wallet(t *testing.T) {
 	expect(t, change(200, "a", "", huge), huge) // only the idempotency key identifies this retry
 	expect(t, change(200, "b", "", huge), 2*huge)
 
-	q := game.PlayerPageRequest{User: id, Page: route.Page{Limit: 1}}
+	q := game.PlayerPageRequest{User: id, Limit: 1}
 	q.Cursor = admintest.Must(t, f.staff, game.ListLedger, &q).Cursor
 	page := admintest.Must(t, f.staff, game.ListLedger, &q)
 	expect(t, page.Entries[0].Metadata+page.Cursor, "{}")
@@ -57,7 +57,7 @@ func (f fixture) storage(t *testing.T) {
 	admintest.Expect(t, 404, f.staff, game.WriteObject, &create)
 	create.Owner, create.Collection = route.ID{}, "bags"
 	admintest.Must(t, f.staff, game.WriteObject, &create)
-	q := game.CollectionsRequest{Prefix: "ba", Page: route.Page{Limit: 1}}
+	q := game.CollectionsRequest{Prefix: "ba", Limit: 1}
 	for _, want := range []string{"bag", "bags"} {
 		page := admintest.Must(t, f.staff, game.ListCollections, &q)
 		expect(t, page.Collections[0], want)

@@ -119,8 +119,8 @@ func (f fixture) fillBoards(t *testing.T) {
 		_, err := backend.CreateBoard(t.Context(), create)
 		program.Must(t, err, call.Each(b.players, func(i int) error {
 			r := leaderboard.WriteRequest{Board: b.name, Owner: grid.ID{1, byte(i), byte(i >> 8)}, Score: int64(i),
-				Metadata: fmt.Sprintf(`{"x":"%s"}`, strings.Repeat("x", b.metadataBytes))}
-			r.Username = "somebody"
+				Metadata: fmt.Sprintf(`{"x":"%s"}`, strings.Repeat("x", b.metadataBytes)),
+				Username: "somebody"}
 			_, err := backend.WriteScore(t.Context(), r)
 			return err
 		}))

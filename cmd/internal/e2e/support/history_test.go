@@ -127,7 +127,7 @@ func TestEveryActionIsInTheHistory(t *testing.T) {
 func history(t *testing.T, c program.Caller, id route.ID) (all []game.StaffAction) {
 	program.Eventually(t, "the results are stored", func() bool {
 		all = admintest.Must(t, c, game.PlayerHistory,
-			&game.PlayerPageRequest{User: id, Page: route.Page{Limit: route.PageMax}}).Actions
+			&game.PlayerPageRequest{User: id, Limit: route.PageMax}).Actions
 		return len(all) == 0 || all[0].Result != "unknown"
 	})
 	return all
@@ -144,7 +144,7 @@ func (f fixture) busyPlayer(t *testing.T) (route.ID, *strings.Replacer) {
 	f.backend(t, "report.create", `{"user":%q,"reason":"spam"}`, ann.id)
 	f.backend(t, "purchase.record", `{"purchases":[{"transaction":"t1","user":%q}]}`, ann.id)
 	empty := admintest.Must(t, f.Token, game.WriteObject,
-		&game.WriteObjectRequest{ObjectName: game.ObjectName{Collection: "a", Key: "b"}, Value: "{}"})
+		&game.WriteObjectRequest{Collection: "a", Key: "b", Value: "{}"})
 	list := fmt.Appendf(nil, "collection,key,user_id,value,permission_read,permission_write\na,b,%v,{},1,1", ann.id)
 	return ann.id, strings.NewReplacer("$u", fmt.Sprintf(`"user_id":%q`, ann.id), "$ann", ann.id.String(),
 		"$bob", bob.String(), "$party", p.ID().String(), "$session", fmt.Sprint(uint64(ann.Session())),
@@ -187,7 +187,7 @@ func TestNoPageBypassesAScope(t *testing.T) {
 	program.Must(t, errorOf(direct.Send(t.Context(), `{"a":"private words"}`)), errorOf(direct.Send(t.Context(), "{}")),
 		bob.ReportCreate(t.Context(), report.CreateRequest{Channel: channel, Message: "1", Reason: "threat"}))
 	admintest.Must(t, mo, game.RemoveMessage,
-		&game.MessageRequest{ChannelRequest: game.ChannelRequest{Channel: channel}, Seq: 2})
+		&game.MessageRequest{Channel: channel, Seq: 2})
 	for _, not := range []string{"", "!"} {
 		for path, secret := range map[string]string{"report/list?user": "private words",
 			"players/export?user_id": "private words", "sessions?user_id": channel, "players/history?user_id": channel,

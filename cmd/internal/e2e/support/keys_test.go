@@ -29,7 +29,7 @@ func TestModerationKeyCannotLogInAsAPlayer(t *testing.T) {
 
 	for status, c := range map[int]program.Caller{403: key, 200: n.Key(t, "logins", route.PlayersLink)} {
 		admintest.Expect(t, status, c, game.LinkLogin, &game.AddLoginRequest{
-			PlayerLoginRequest: game.PlayerLoginRequest{User: id, Provider: "device", ID: strings.Repeat("a", 16)}})
+			User: id, Provider: "device", ID: strings.Repeat("a", 16)})
 		body := fmt.Sprintf(`{"user": "%v", "identity": {"provider": "device", "id": "another-device"}}`, id)
 		expect(t, c.At(n.ClientAddr).Do(t, "POST", "/v2/op/account.link", body).Status, status)
 	}

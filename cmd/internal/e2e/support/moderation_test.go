@@ -83,7 +83,7 @@ func (f fixture) scores(t *testing.T) {
 	for i, b := range all {
 		b.Board = fmt.Sprint("b", i)
 		admintest.Must(t, f.Token, game.CreateBoard, &b)
-		q := game.SetScoreRequest{ScoreRequest: game.ScoreRequest{BoardRequest: b.BoardRequest, Owner: id},
+		q := game.SetScoreRequest{BoardRequest: b.BoardRequest, Owner: id,
 			Subscore: new(route.Int64(7)), Metadata: hugeValue}
 		admintest.Expect(t, 400, f.staff, game.SetScore, &q)
 		for _, score := range []route.Int64{1<<63 - 1, -5, huge} {
@@ -97,7 +97,7 @@ func (f fixture) scores(t *testing.T) {
 		q.Period = new(1000)
 		admintest.Expect(t, 404, f.staff, game.SetScore, &q)
 	}
-	q := game.PlayerPageRequest{User: id, Page: route.Page{Limit: 3}}
+	q := game.PlayerPageRequest{User: id, Limit: 3}
 	q.Cursor = admintest.Must(t, f.staff, game.PlayerScores, &q).Cursor
 	rest := admintest.Must(t, f.staff, game.PlayerScores, &q)
 	expect(t, rest.Scores[0].Board+rest.Cursor, "b3")
@@ -121,7 +121,7 @@ func (f fixture) stripes(t *testing.T) {
 	b := board("striped")
 	admintest.Must(t, f.Token, game.CreateBoard, &game.BoardSettings{BoardRequest: b, Stripes: 4})
 	for i := range byte(9) {
-		q := game.SetScoreRequest{ScoreRequest: game.ScoreRequest{BoardRequest: b, Owner: route.ID{1, i}},
+		q := game.SetScoreRequest{BoardRequest: b, Owner: route.ID{1, i},
 			Score: new(route.Int64(100))}
 		program.Eventually(t, "the stripe exists", func() bool {
 			_, r := admintest.Send(t, f.staff, game.SetScore, &q)
@@ -132,7 +132,7 @@ func (f fixture) stripes(t *testing.T) {
 			admintest.Must(t, f.staff, game.RemoveScore, &q.ScoreRequest)
 		}
 	}
-	q, got := game.ScoresRequest{BoardRequest: b, Page: route.Page{Limit: 3}}, ""
+	q, got := game.ScoresRequest{BoardRequest: b, Limit: 3}, ""
 	for range 2 {
 		page := admintest.Must(t, f.staff, game.ListScores, &q)
 		for _, s := range page.Scores {
@@ -160,7 +160,7 @@ func (f fixture) groups(t *testing.T) {
 		{other, "superadmin", 200}, {founder, "none", 200},
 	} {
 		admintest.Expect(t, step.status, f.staff, game.SetGroupRole,
-			&game.GroupRoleRequest{GroupRequest: g, PlayerRequest: game.PlayerRequest{User: step.who}, Role: step.role})
+			&game.GroupRoleRequest{GroupRequest: g, User: step.who, Role: step.role})
 	}
 	members := admintest.Must(t, f.staff, game.ListMembers, &game.MembersRequest{GroupRequest: g}).Memberships
 	expect(t, fmt.Sprintln(len(members), members[0].Name, members[0].Role), "1 gwen superadmin\n")
@@ -184,7 +184,7 @@ func (f fixture) chat(t *testing.T) {
 		f.backend(t, "chat.send", `{"stream":%q,"content":"hi"}`, channel)
 	}
 	titles := func(kind, prefix string) (all string) {
-		for q := (game.ChannelsRequest{Kind: kind, Prefix: prefix, Page: route.Page{Limit: 1}}); ; {
+		for q := (game.ChannelsRequest{Kind: kind, Prefix: prefix, Limit: 1}); ; {
 			page := admintest.Must(t, f.staff, game.ListChannels, &q)
 			for _, c := range page.Channels {
 				all += c.Title + ";"

@@ -72,7 +72,7 @@ func expect[T comparable](t *testing.T, got, want T) {
 // found returns all results of a search, which it fetches one name at a time.
 func found(t *testing.T, c program.Caller, text string) (results string) {
 	t.Helper()
-	q := game.PlayerSearchRequest{Query: text, Page: route.Page{Limit: 1}}
+	q := game.PlayerSearchRequest{Query: text, Limit: 1}
 	for {
 		page := admintest.Must(t, c, game.SearchPlayers, &q)
 		for _, p := range page.Players {
@@ -90,7 +90,7 @@ func (f fixture) search(t *testing.T) {
 	newPlayer(t, f.Node, "phone-of-zora") // poses as Zora's device
 	for _, l := range [][3]string{{"device", "phone-of-zora"}, {"email", "z@example.com", "new password"}} {
 		admintest.Must(t, f.staff, game.LinkLogin, &game.AddLoginRequest{Password: l[2],
-			PlayerLoginRequest: game.PlayerLoginRequest{User: id, Provider: l[0], ID: l[1]}})
+			User: id, Provider: l[0], ID: l[1]})
 	}
 	for text, want := range map[string]string{
 		"ZO": "zoe by name;Zora by name;phone-of-zora by name;", " Z@Example.com ": "Zora by email;",
@@ -102,7 +102,7 @@ func (f fixture) search(t *testing.T) {
 		expect(t, found(t, f.staff, text), want)
 	}
 	expect(t, f.Audited(t, audit.OK, "player.link Zora email").Details, "provider=email player=Zora change=address")
-	admintest.Expect(t, 400, f.staff, game.SearchPlayers, &game.PlayerSearchRequest{Page: route.Page{Cursor: "?"}})
+	admintest.Expect(t, 400, f.staff, game.SearchPlayers, &game.PlayerSearchRequest{Cursor: "?"})
 }
 
 func (f fixture) socialIDs(t *testing.T) {
@@ -136,7 +136,7 @@ func (f fixture) account(t *testing.T) {
 	last := game.PlayerLoginRequest{User: id, Provider: "custom", ID: "custom-ada"}
 	admintest.Expect(t, 400, f.staff, game.UnlinkLogin, &last)
 	admintest.Must(t, f.staff, game.LinkLogin, &game.AddLoginRequest{
-		PlayerLoginRequest: game.PlayerLoginRequest{User: id, Provider: "device", ID: "phone-of-ada"}})
+		User: id, Provider: "device", ID: "phone-of-ada"})
 	for c, want := range map[program.Caller]string{
 		f.staff:                         "[{custom custom-ada} {device phone-of-ada}]",
 		f.Staff(t, "vic", route.Viewer): "[{custom } {device }]",
@@ -148,7 +148,7 @@ func (f fixture) account(t *testing.T) {
 }
 
 func (f fixture) sessions(t *testing.T) {
-	q := game.PlayerPageRequest{User: newPlayer(t, f.Node, "sue"), Page: route.Page{Limit: 1}}
+	q := game.PlayerPageRequest{User: newPlayer(t, f.Node, "sue"), Limit: 1}
 	program.Must(t, logIn(t, f.Node, "sue"), logIn(t, f.Node, "sue"))
 	first := admintest.Must(t, f.staff, game.ListSessions, &q)
 	q.Cursor = first.Cursor

@@ -151,7 +151,7 @@ func (m *restoreModel) changeAccount(p *modelPlayer, step int) {
 		p.decide("username", text)
 	case 4:
 		admintest.Must(t, m.staff, game.LinkLogin, &game.AddLoginRequest{Password: "a password",
-			PlayerLoginRequest: game.PlayerLoginRequest{User: p.id, Provider: "email", ID: text + "@example.com"}})
+			User: p.id, Provider: "email", ID: text + "@example.com"})
 		p.decide("address", text+"@example.com")
 	case 5:
 		q := game.PlayerLoginRequest{User: p.id, Provider: "device", ID: p.id.String()}

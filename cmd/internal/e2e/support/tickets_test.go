@@ -145,7 +145,7 @@ func (f fixture) directChat(t *testing.T) {
 	expect(t, builtIn(t, ada.http, "report.create", "%s", request), "200 {}")
 
 	admintest.Must(t, f.staff, game.LinkLogin, &game.AddLoginRequest{Password: "a password",
-		PlayerLoginRequest: game.PlayerLoginRequest{User: bob.id, Provider: "email", ID: "bob@example.com"}})
+		User: bob.id, Provider: "email", ID: "bob@example.com"})
 	observer := f.Staff(t, "otto", route.Observer)
 	for path, secret := range map[string]string{
 		"/admin/messages?channel=" + channel:                      "private words",
@@ -210,7 +210,7 @@ func (f fixture) moveLogin(t *testing.T) {
 	for _, step := range [][2]string{{"MOVER@example.com", "password"}, {"thief@example.com", "address"}} {
 		address, change := step[0], step[1]
 		admintest.Must(t, f.staff, game.LinkLogin, &game.AddLoginRequest{Password: "a password",
-			PlayerLoginRequest: game.PlayerLoginRequest{User: veteran.id, Provider: "email", ID: address}})
+			User: veteran.id, Provider: "email", ID: address})
 		f.Audited(t, audit.OK, veteran.id.String()+" change="+change)
 	}
 }
@@ -298,7 +298,7 @@ func (f fixture) editTournament(t *testing.T) {
 		admintest.Must(t, f.staff, game.CreateTournament,
 			&game.BoardSettings{BoardRequest: board(name), Stripes: stripes,
 				Tournament: &game.TournamentRules{Title: "Typo", End: end}})
-		score := game.SetScoreRequest{ScoreRequest: game.ScoreRequest{BoardRequest: board(name), Owner: p.id},
+		score := game.SetScoreRequest{BoardRequest: board(name), Owner: p.id,
 			Score: new(route.Int64(2369))}
 		admintest.Must(t, f.staff, game.SetScore, &score)
 		f.run(t, "tournament edit --end 5 --board "+name, 2, "must end in the future")

@@ -22,7 +22,7 @@ func TestRow(t *testing.T) {
 		guild
 		columns, doc string
 	}{
-		{guild{Details: Details{Motto: []byte("m")}}, `["" 0 0 0 0 1]`,
+		{guild{Motto: []byte("m")}, `["" 0 0 0 0 1]`,
 			"\x84\xa5title\xa0\xa5motto\xc4\x01m\xa5since\x00\xa5owner\xc0"},
 		{guild{ID: grid.ID{1}, Open: true, Size: 2, Wins: [2]int64{3, -4}, Rank: 5,
 			Owner: grid.ID{15: 6}, Title: "Owls"},

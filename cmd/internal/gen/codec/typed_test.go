@@ -11,7 +11,7 @@ import (
 )
 
 var (
-	add         = grid.Operation[*addRequest, addReply]{Op: grid.Op{Kind: 0x7001, Write: true}}
+	add         = grid.Operation[*addRequest, addReply]{Kind: 0x7001, Write: true}
 	errNegative = fault.New(fault.InvalidArgument, "negative")
 )
 

@@ -71,9 +71,10 @@ func textOf(e ast.Expr) (text string) {
 }
 
 func (t *table) definedPart() string {
-	text := "| reason | code | message |\n| --- | --- | --- |\n"
+	var text strings.Builder
+	text.WriteString("| reason | code | message |\n| --- | --- | --- |\n")
 	for _, d := range t.Defined {
-		text += fmt.Sprintf("| `%s` | %s | %s |\n", d.Reason, d.Code, d.Message)
+		fmt.Fprintf(&text, "| `%s` | %s | %s |\n", d.Reason, d.Code, d.Message)
 	}
-	return text
+	return text.String()
 }

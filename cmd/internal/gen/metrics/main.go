@@ -16,12 +16,13 @@ import (
 func main() { generated.Main("metrics", files) }
 
 func files() ([]generated.File, error) {
-	table := "| metric and labels | type | description |\n| --- | --- | --- |\n"
+	var table strings.Builder
+	table.WriteString("| metric and labels | type | description |\n| --- | --- | --- |\n")
 	for _, m := range node.Metrics() {
 		series := strings.TrimSuffix(m.Name+"{"+strings.Join(m.Labels, ", ")+"}", "{}")
-		table += fmt.Sprintf("| `%s` | %s | %s |\n", series, m.Type, m.Help)
+		fmt.Fprintf(&table, "| `%s` | %s | %s |\n", series, m.Type, m.Help)
 	}
 	page, err := generated.Page("docs/reference/metrics.md",
-		generated.Part{What: "metrics", Text: table})
+		generated.Part{What: "metrics", Text: table.String()})
 	return []generated.File{page}, err
 }

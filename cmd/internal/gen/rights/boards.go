@@ -77,7 +77,7 @@ func scores() []rule {
 	write := func(board func(*fixture) string, username string) *request {
 		return ask(leaderboard.Write, func(s *fixture) *leaderboard.WriteRequest {
 			return &leaderboard.WriteRequest{Board: board(s), Owner: s.user, Score: 9,
-				Names: grid.Names{Username: username}}
+				Username: username}
 		})
 	}
 	remove := func(board func(*fixture) string) *request {

@@ -38,7 +38,7 @@ func (v *testServer) fixture(t *testing.T) *liveFixture {
 		return v.set
 	}
 	v.fixtures++
-	s := &liveFixture{fixture: fixture{name: fmt.Sprint("ann", v.fixtures), key: v.key}}
+	s := &liveFixture{name: fmt.Sprint("ann", v.fixtures), key: v.key}
 	ann, bob := v.player(t, s.name), v.player(t, fmt.Sprint("bob", v.fixtures))
 	s.callers = map[caller]*actor{own: ann, other: bob, backend: v.act(t, wire.ProviderServer, v.key)}
 	var err error
@@ -156,7 +156,7 @@ func (s *liveFixture) createParties(t *testing.T) {
 		return ask(o, func(*fixture) *party.SettingsRequest {
 			label := map[byte]string{partyOfEve: s.name}[which]
 			return &party.SettingsRequest{
-				Party: s.party(which), Settings: party.Settings{Open: open, Size: 8, Label: label}}
+				Party: s.party(which), Open: open, Size: 8, Label: label}
 		})
 	}
 	do(ann, set(party.Create, partyOfPlayer, true))

@@ -37,7 +37,7 @@ func parties() []rule {
 	) *request {
 		return ask(o, func(s *fixture) *party.SettingsRequest {
 			return &party.SettingsRequest{
-				Party: s.party(which), Settings: party.Settings{Label: "new"}}
+				Party: s.party(which), Label: "new"}
 		})
 	}
 	onMember := func(

@@ -29,13 +29,13 @@ func visit(t *testing.T, s *slottest.Shards, accounts *account.Client, i byte) g
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := grid.Caller{User: x.User, Names: x.Names, Address: grid.Address{Origin: s.Origin(), Conn: uint64(i)}}
+	c := grid.Caller{User: x.User, Names: x.Names, Origin: s.Origin(), Conn: uint64(i)}
 	c.Session = gridtest.Whole(s.Command(t, grid.SlotOf(c.User[:]), session.KindOpen, &session.OpenRequest{
 		User: c.User, Origin: c.Origin, Conn: c.Conn, Spend: grid.ID{i}, SpendUntil: 60 * minute,
 		Secret: session.Secret{i},
 	}), session.DecodeOpenReply).Session
 	_, founded := call.Do(ctx, accounts.Calls, c, party.Create,
-		&party.SettingsRequest{Party: grid.ID{i}, Settings: party.Settings{Open: true, Size: 4}})
+		&party.SettingsRequest{Party: grid.ID{i}, Open: true, Size: 4})
 	_, queued := call.Do(ctx, accounts.Calls, c, matchmaker.Add, &matchmaker.Ticket{ID: grid.ID{i}, Min: 2, Max: 2})
 	if err := errors.Join(founded, queued, accounts.Rename(ctx, c.User, fmt.Sprint("player-", i))); err != nil {
 		t.Fatal(err)

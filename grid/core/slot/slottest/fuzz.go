@@ -45,7 +45,7 @@ func Player() grid.ID { return grid.UserID(account.Email, "player@example.com") 
 func SignUp(t testing.TB, calls grid.Calls, name string) grid.Caller {
 	t.Helper()
 	x, _, err := (&account.Client{Calls: calls}).Login(t.Context(), account.Registration{Name: name,
-		Identity: account.Identity{Provider: account.Email, ID: name + "@example.com"}}, true)
+		Provider: account.Email, ID: name + "@example.com"}, true)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -126,7 +126,7 @@ func (w *world) login(i byte) *account.Account {
 
 func (w *world) connect(i byte) grid.Caller {
 	x := w.login(i)
-	c := grid.Caller{User: x.User, Names: x.Names, Address: grid.Address{Origin: w.Origin(), Conn: uint64(i)}}
+	c := grid.Caller{User: x.User, Names: x.Names, Origin: w.Origin(), Conn: uint64(i)}
 	c.Session = gridtest.Whole(w.Command(w.t, grid.SlotOf(c.User[:]), session.KindOpen, &session.OpenRequest{
 		User: c.User, Origin: c.Origin, Conn: c.Conn, Secret: session.Secret{i}}), session.DecodeOpenReply).Session
 	return c
@@ -135,7 +135,7 @@ func (w *world) connect(i byte) grid.Caller {
 func (w *world) count(category string) int64 { return w.Sizes().Of(category).Count }
 
 func owner(i byte) grid.Caller {
-	return grid.Caller{User: grid.ID{i}, Names: grid.Names{Username: fmt.Sprint("player", i)}}
+	return grid.Caller{User: grid.ID{i}, Username: fmt.Sprint("player", i)}
 }
 
 func (w *world) page(c grid.Caller, board string) []lb.Record {
@@ -450,12 +450,12 @@ func TestRewindLeavesNoTimerInTheFuture(t *testing.T) {
 	w := newWorld(t)
 	leader, guest := w.connect(1), w.connect(2)
 	w.goTo(jump)
-	do(w, leader, party.Create, &party.SettingsRequest{Party: grid.ID{1}, Settings: party.Settings{Size: 4}})
+	do(w, leader, party.Create, &party.SettingsRequest{Party: grid.ID{1}, Size: 4})
 	do(w, guest, party.Join, &party.Request{Party: grid.ID{1}})
 	Must(t, w.accounts.Rename(t.Context(), guest.User, "guest")) // reserves the former name
 	w.detach(guest, time.Minute)
 	lost := w.connect(3)
-	do(w, lost, party.Create, &party.SettingsRequest{Party: grid.ID{2}, Settings: party.Settings{Size: 4}})
+	do(w, lost, party.Create, &party.SettingsRequest{Party: grid.ID{2}, Size: 4})
 	w.detach(lost, 0)
 	w.goTo(jump + time.Second) // leaves a right to rejoin
 	_, err := module.Client{Calls: w.calls}.Stage(t.Context(), []byte("scripts"))

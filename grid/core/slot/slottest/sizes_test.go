@@ -21,7 +21,7 @@ func TestLargerValuesNeedLevel3(t *testing.T) {
 	)
 	name, large, user := strings.Repeat("😀", 128), strings.Repeat("x", 4097), grid.ID{1}
 	room := string(grid.AppendKey(nil, grid.StreamRoom, "hall"))
-	server := grid.Caller{Server: true, User: user, Address: grid.Address{Session: 1}}
+	server := grid.Caller{Server: true, User: user, Session: 1}
 	for _, level := range []uint64{2, 3} {
 		shards := slottest.New()
 		shards.SetLevel(level)

@@ -68,17 +68,18 @@ func subcommand(parent *cobra.Command, name string) *cobra.Command {
 // summary describes a feature with the summaries of its commands, which come from the comments on
 // its operations. If they are too long together, it names the commands instead.
 func summary(feature string, commands []*cobra.Command) string {
-	joined := commands[0].Short
+	var joined strings.Builder
+	joined.WriteString(commands[0].Short)
 	names := commands[0].Name()
 	for _, cmd := range commands[1:] {
 		first, size := utf8.DecodeRuneInString(cmd.Short)
-		joined += "; " + string(unicode.ToLower(first)) + cmd.Short[size:]
+		joined.WriteString("; " + string(unicode.ToLower(first)) + cmd.Short[size:])
 		names += ", " + cmd.Name()
 	}
-	if len(commands) > 1 && len(joined) > summaryBytesMax {
+	if len(commands) > 1 && len(joined.String()) > summaryBytesMax {
 		return fmt.Sprintf("Manage %s (%s)", feature, names)
 	}
-	return joined
+	return joined.String()
 }
 
 func dashed(name string) string { return strings.ReplaceAll(name, "_", "-") }

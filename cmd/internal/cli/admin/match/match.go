@@ -145,7 +145,7 @@ func newSignal() *cobra.Command {
 	return adminclient.NewCommand(cmd, func(
 		cmd *cobra.Command, t *adminclient.Client, args []string,
 	) (game.MatchSignalReply, error) {
-		q := game.MatchSignalRequest{MatchRequest: game.MatchRequest{Match: args[0]}, Data: args[1]}
+		q := game.MatchSignalRequest{Match: args[0], Data: args[1]}
 		return adminclient.Send(cmd.Context(), t, game.SignalMatch, &q)
 	}, func(w io.Writer, r game.MatchSignalReply) { fmt.Fprintln(w, cli.Plain(r.Data)) })
 }

@@ -119,7 +119,7 @@ func (s *settler) choose(ctx context.Context, ids []string) (chosen []game.LiveM
 }
 
 func (s *settler) listAll(ctx context.Context) (all []game.LiveMatch, _ error) {
-	q := game.MatchesRequest{Unsettled: true, Page: route.Page{Limit: route.PageMax}}
+	q := game.MatchesRequest{Unsettled: true, Limit: route.PageMax}
 	for {
 		page, err := adminclient.Send(ctx, &s.Client, game.ListMatches, &q)
 		all = append(all, page.Matches...)

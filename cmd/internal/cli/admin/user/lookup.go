@@ -21,7 +21,7 @@ func lookUp(
 	p, err := adminclient.Send(ctx, t, game.FindPlayer, &game.FindPlayerRequest{
 		User: route.ID(r.User), Username: r.Name, Provider: r.Identity.Provider, ID: r.Identity.ID})
 	found := account.FindReply{User: grid.ID(p.User), Created: p.Created.UnixMicro(),
-		Names:  grid.Names{Username: p.Username, DisplayName: p.DisplayName},
+		Username: p.Username, DisplayName: p.DisplayName,
 		Banned: p.Banned, BanReason: p.BanReason, BanUntil: max(p.BanUntil.UnixMicro(), 0),
 		Shadowed: p.Shadowed, MutedUntil: max(p.MutedUntil.UnixMicro(), 0),
 		Verified: max(p.Verified.UnixMicro(), 0)}

@@ -113,7 +113,7 @@ func (o *command) find(cmd *cobra.Command, text string) (*account.FindReply, err
 // Find looks up the player that a command-line argument identifies. A user id need not have an
 // account.
 func Find(cmd *cobra.Command, c adminclient.Client, text string) (*account.FindReply, error) {
-	o := command{Command: adminclient.Command{Client: c}, leftovers: true}
+	o := command{Client: c, leftovers: true}
 	return o.find(cmd, text)
 }
 

@@ -78,13 +78,14 @@ func run(files, flags []string, keysDir string, stdout, stderr io.Writer) error 
 			return err
 		}
 	}
-	text := c.to.ChangedYAML()
+	var text strings.Builder
+	text.WriteString(c.to.ChangedYAML())
 	notes := section("Dropped", c.dropped) + section("Review", c.review)
 	fmt.Fprint(stderr, notes)
 	for line := range strings.Lines(notes) {
-		text += strings.TrimSpace("# "+line) + "\n"
+		text.WriteString(strings.TrimSpace("# "+line) + "\n")
 	}
-	_, err = io.WriteString(stdout, text)
+	_, err = io.WriteString(stdout, text.String())
 	return err
 }
 
