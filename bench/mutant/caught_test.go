@@ -118,6 +118,7 @@ var otherCatches = []catch{
 	{"readagain", "grid/script/job/blackbox", "TestExactlyOnce", `coins, want|were paid, want|too much is taken`},
 	{"onehostunwatched", "durable/dbhistory", "TestNameMovesWhileConnectionsStay", `until the node reports a second`},
 	{"anyprotocol", "netio", "TestMixedRoom", `a member that speaks .* was sent`},
+	{"newestlevel", "cmd/internal/e2e/upgrade", "TestReleasedData/format-[1-6]/replay", `replays differently`},
 }
 
 func TestEveryBugHasATest(t *testing.T) {

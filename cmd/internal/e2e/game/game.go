@@ -177,7 +177,7 @@ func (g *Game) compare(t testing.TB, n Node, reads map[string]string) {
 
 func (g *Game) awaitText(t testing.TB, n Node, call, text string) Reply {
 	t.Helper()
-	return n.awaitText(t, g.expand(call), g.expand(text))
+	return n.AwaitText(t, g.expand(call), g.expand(text))
 }
 
 // includes reports whether the JSON value got equals want. It ignores extra object fields in got,

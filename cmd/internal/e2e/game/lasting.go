@@ -41,8 +41,8 @@ const retentionDays = "36500"
 
 // WriteLasting writes the kinds of data that feature level 6 has added: a login and a purchase of
 // the game's own providers, a corrected reversal, touches, retention rules, a rolled-back deploy
-// and matches of defineMatch. The server must run version 1 of Modules.
-func WriteLasting(t testing.TB, s Server) *Lasting {
+// and matches of defineMatch, with any further ones. The server must run version 1 of Modules.
+func WriteLasting(t testing.TB, s Server, more ...Table) *Lasting {
 	t.Helper()
 	l := &Lasting{Member: logInMember(t, s.Node), Replies: map[string]Reply{}}
 	l.call(t, s.Node, "buy")
@@ -65,10 +65,10 @@ func WriteLasting(t testing.TB, s Server) *Lasting {
 		"wallet.ledger": "reverses:",
 	} {
 		call := fmt.Sprintf(`%s {"user":%q}`, operation, l.Member)
-		l.Replies[call] = s.awaitText(t, call, text)
+		l.Replies[call] = s.AwaitText(t, call, text)
 	}
 	large := Table{Handler: "typescript_table", Code: "large", Padding: 600 << 10} // it needs two parts
-	l.Tables = StartTables(t, s.Node, large)
+	l.Tables = StartTables(t, s.Node, append(more, large)...)
 	return l
 }
 
@@ -78,9 +78,7 @@ func (l *Lasting) Finish(t testing.TB, s Server) {
 	t.Helper()
 	l.Tables.AwaitAway(t, s.Node)
 	l.Tables.Finish(t, s.Node)
-	for call, want := range l.Replies {
-		s.await(t, call, want, func(r Reply) bool { return includes(r, want) })
-	}
+	s.AwaitReplies(t, l.Replies)
 	// If this version builds the TypeScript differently, its start has added a deploy.
 	log := deploys(t, s).Versions
 	earlier := log[max(0, len(log)-len(l.Deploys.Versions)):]
@@ -95,7 +93,7 @@ func (l *Lasting) Finish(t testing.TB, s Server) {
 	}
 	l.call(t, s.Node, "buy") // the same order, which must not pay again
 	reverseBonus(t, s, "--withdraw")
-	s.awaitText(t, fmt.Sprintf(`wallet.get {"user":%q}`, l.Member), "[coins:100 gems:500]")
+	s.AwaitText(t, fmt.Sprintf(`wallet.get {"user":%q}`, l.Member), "[coins:100 gems:500]")
 }
 
 func (l *Lasting) call(t testing.TB, n Node, function string) {

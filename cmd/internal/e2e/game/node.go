@@ -19,12 +19,13 @@ type Reply = map[string]any
 // Do runs a call of the form "operation {json}" and returns the reply. An error fails the test.
 func (n Node) Do(t testing.TB, call string) Reply {
 	t.Helper()
-	reply, err := n.try(call)
+	reply, err := n.Try(call)
 	program.Must(t, err)
 	return reply
 }
 
-func (n Node) try(call string) (Reply, error) {
+// Try is like Do, but returns the error.
+func (n Node) Try(call string) (Reply, error) {
 	name, body, _ := strings.Cut(call, " ")
 	return n.post("/v2/op/"+name, n.Key, body)
 }
@@ -34,7 +35,7 @@ func (n Node) try(call string) (Reply, error) {
 func (n Node) await(t testing.TB, call string, want any, right func(Reply) bool) (reply Reply) {
 	t.Helper()
 	program.Await(t, call+" has the right reply", func() (err error) {
-		reply, err = n.try(call)
+		reply, err = n.Try(call)
 		if err != nil || !right(reply) {
 			return fmt.Errorf("got %v, %v\nwant %v", reply, err, want)
 		}
@@ -43,7 +44,16 @@ func (n Node) await(t testing.TB, call string, want any, right func(Reply) bool)
 	return reply
 }
 
-func (n Node) awaitText(t testing.TB, call, text string) Reply {
+// AwaitReplies repeats each read call until it gets the given reply. It ignores additional fields.
+func (n Node) AwaitReplies(t testing.TB, replies map[string]Reply) {
+	t.Helper()
+	for call, want := range replies {
+		n.await(t, call, want, func(r Reply) bool { return includes(r, want) })
+	}
+}
+
+// AwaitText repeats a read call until its reply contains the text.
+func (n Node) AwaitText(t testing.TB, call, text string) Reply {
 	t.Helper()
 	return n.await(t, call, text, func(r Reply) bool { return strings.Contains(fmt.Sprint(r), text) })
 }

@@ -1,20 +1,29 @@
 package upgrade_test
 
 import (
+	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/klauspost/compress/zstd"
+
+	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/cmd/internal/e2e/game"
+	"github.com/thronggrid/throng/cmd/internal/node/offline"
 	"github.com/thronggrid/throng/cmd/internal/secret"
+	"github.com/thronggrid/throng/durable/backup"
 	"github.com/thronggrid/throng/durable/recordtest/postgres"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/chat"
@@ -24,183 +33,320 @@ import (
 	"github.com/thronggrid/throng/netio/wire"
 )
 
-// kept holds the durable data that clients can read from a server.
-type kept struct {
-	Boards map[string]keptBoard
-	Rooms  map[string][]chat.Message
-	Tokens wire.Tokens
-	User   grid.ID // the user that the tokens were issued to
-
-	Lasting *game.Lasting // nil before format 6
-}
-
-type keptBoard struct {
-	Info    leaderboard.InfoReply
-	Records map[int64][]leaderboard.Record // keyed by the end time of the board's period
-}
-
-// TestReleasedData checks that data stored by earlier versions is read back unchanged. For each data format, it reads a
-// killed node's data directory and a backup. Both are in testdata/released.
+// TestReleasedData checks that the data of every release opens, migrates and reads as it did. See
+// testdata/released/README.txt.
 func TestReleasedData(t *testing.T) {
 	t.Parallel()
-	if *releasedMake {
-		makeReleased(t)
-	}
-	for _, level := range grid.FeatureLevels[:program.LastRelease] {
-		t.Run(fmt.Sprint("format-", level.Number), func(t *testing.T) {
-			t.Parallel()
-			checkReleased(t, archiveOf(level.Number))
-		})
-	}
+	pg := postgres.StartLocal(t)
+	forEachRelease(t, func(t *testing.T, level int) {
+		for name, check := range map[string]func(*testing.T, released){
+			"replay":     checkReplay,
+			"node":       checkNode,
+			"backup":     checkBackup,
+			"cluster":    func(t *testing.T, r released) { checkCluster(t, r, pg) },
+			"checkpoint": func(t *testing.T, r released) { checkCheckpoint(t, r, pg) },
+		} {
+			t.Run(name, func(t *testing.T) { check(t, unpackReleased(t, level)) })
+		}
+	})
 }
 
 // TestReleasedBackupsOntoTwoNodes restores the same backups with --restore-nodes.
 func TestReleasedBackupsOntoTwoNodes(t *testing.T) {
 	t.Parallel()
 	pg := postgres.Start(t)
-	for _, level := range grid.FeatureLevels[:program.LastRelease] {
-		t.Run(fmt.Sprint("format-", level.Number), func(t *testing.T) {
+	forEachRelease(t, func(t *testing.T, level int) {
+		r := unpackReleased(t, level)
+		c, _ := game.Spread(t, r.path("backup.throng"), 2, "--database-url", pg.Empty(t), game.KeepSeats)
+		program.Must(t, c.StartTogether(t.Context()))
+		s := serverOf(c, 1)
+		r.Node.check(t, s)
+		r.Node.finish(t, s)
+	})
+}
+
+func forEachRelease(t *testing.T, test func(t *testing.T, level int)) {
+	for level := 1; level <= program.LastRelease; level++ {
+		t.Run(fmt.Sprint("format-", level), func(t *testing.T) {
 			t.Parallel()
-			dir, want := unpackReleased(t, archiveOf(level.Number))
-			c, _ := game.Spread(t, filepath.Join(dir, "backup.throng"), 2, "--database-url", pg.Empty(t),
-				game.KeepSeats)
-			program.Must(t, c.StartTogether(t.Context()))
-			checkKept(t, c.Nodes[1].Addr, filepath.Dir(c.KeyFile()), &want)
-			if want.Lasting != nil {
-				want.Lasting.Tables.Finish(t, game.Node{Addr: c.Nodes[1].Addr, Key: c.Key})
-			}
+			test(t, level)
 		})
 	}
 }
 
-func archiveOf(format uint64) string {
-	return fmt.Sprintf("testdata/released/format-%d.tar.gz", format)
+// checkReplay compares this version's replay of logs with the release's own, before any migration.
+func checkReplay(t *testing.T, r released) {
+	checkRules(t, r.level)
+	file, err := os.Open(r.path("replayed.throng"))
+	program.Must(t, err)
+	defer file.Close()
+	stream, err := offline.Backup(t.Context(), r.path("node"), program.Version, false, func(err error) { t.Error(err) })
+	program.Must(t, err)
+	defer stream.Close()
+	got, want := shardsOf(t, stream), shardsOf(t, file)
+	if len(got) != len(want) {
+		t.Fatalf("the node has %d shards, want %d", len(got), len(want))
+	}
+	for i := range want {
+		compareReplays(t, r.level, fmt.Sprint("the node's shard ", i), got[i], want[i])
+	}
 }
 
-// unpackReleased returns the directory with an archive's files, and the data that clients read from that release.
-func unpackReleased(t *testing.T, archive string) (dir string, want kept) {
-	t.Helper()
-	dir = t.TempDir()
-	unpack := exec.Command("tar", "-xzf", archive, "-C", dir)
-	if out, err := unpack.CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
+func shardsOf(t *testing.T, file io.Reader) (shards []replayed) {
+	in, err := backup.NewReader(file, "the backup")
+	program.Must(t, err)
+	for {
+		err := in.Next()
+		if errors.Is(err, io.EOF) {
+			return shards
+		}
+		program.Must(t, err)
+		part, err := io.ReadAll(in)
+		program.Must(t, err)
+		if in.Part().Kind == backup.KindShard {
+			shards = append(shards, replayed{Snapshot: part})
+		}
 	}
-	text, err := os.ReadFile(filepath.Join(dir, "seen.json"))
+}
+
+func checkNode(t *testing.T, r released) {
+	checkDirectory(t, r, r.path("node"), r.flags()...)
+}
+
+// checkBackup starts the restored node without script_dir, because a backup includes the modules.
+func checkBackup(t *testing.T, r released) {
+	checkDirectory(t, r, game.Restore(t, r.path("backup.throng")), game.KeepSeats)
+}
+
+func checkDirectory(t *testing.T, r released, dir string, flags ...string) {
+	s := game.ServeKillable(t, "throng", dir, flags...)
+	s.Admin(t, "finalise")
+	r.Node.check(t, s)
+	s.Kill(t)
+	s = game.Serve(t, "throng", dir, flags...)
+	r.Node.check(t, s)
+	r.Node.checkTokens(t, s)
+	r.Node.finish(t, s)
+}
+
+func checkCluster(t *testing.T, r released, pg *postgres.Local) {
+	c := r.cluster(t, r.database(t, pg))
+	program.Must(t, c.StartTogether(t.Context()), c.Ready(t.Context()))
+	serverOf(c, 0).Admin(t, "finalise")
+	r.Cluster.check(t, serverOf(c, 1))
+	c.Kill()
+	program.Must(t, c.StartTogether(t.Context()), c.Ready(t.Context()))
+	s := serverOf(c, 2)
+	r.Cluster.check(t, s)
+	r.Cluster.checkTokens(t, s)
+	r.Cluster.finish(t, s)
+	program.Await(t, "the replicas are equal", func() error {
+		_, err := c.Nodes[0].Admin(t.Context(), "verify")
+		return err
+	})
+}
+
+// checkCheckpoint restores the cluster from its database alone.
+func checkCheckpoint(t *testing.T, r released, pg *postgres.Local) {
+	if r.level == 1 {
+		return // the first release had no database
+	}
+	s := game.Serve(t, "throng", t.TempDir(), "--restore", "--database-url", r.database(t, pg), game.KeepSeats)
+	s.Admin(t, "finalise")
+	r.Cluster.check(t, s)
+}
+
+// released is an unpacked copy of a release's archive.
+type released struct {
+	Node    seen // also in the backup
+	Cluster seen // also in the checkpoint
+	level   int
+	dir     string
+}
+
+func archiveFile(level int) string { return fmt.Sprintf("testdata/released/format-%d.tar.zst", level) }
+
+func decompress(t *testing.T, file string) io.Reader {
+	t.Helper()
+	compressed, err := os.ReadFile(file)
+	program.Must(t, err)
+	plain, err := zstd.NewReader(bytes.NewReader(compressed), zstd.WithDecoderConcurrency(1))
+	program.Must(t, err)
+	t.Cleanup(plain.Close)
+	return plain
+}
+
+func unpackReleased(t *testing.T, level int) released {
+	t.Helper()
+	r := released{level: level, dir: t.TempDir()}
+	unpack := exec.Command("tar", "-xf", "-", "-C", r.dir)
+	unpack.Stdin = decompress(t, archiveFile(level))
+	output(t, unpack)
+	text, err := os.ReadFile(r.path("seen.json"))
+	program.Must(t, err)
+	program.Must(t, json.Unmarshal(text, &r))
+	return r
+}
+
+// output runs a command, which must succeed, and returns its standard output.
+func output(t *testing.T, cmd *exec.Cmd) []byte {
+	t.Helper()
+	var stderr bytes.Buffer
+	cmd.Stderr = &stderr
+	out, err := cmd.Output()
 	if err != nil {
-		t.Fatal(err)
+		t.Fatalf("%v: %v\n%.2000s%s", cmd, err, out, &stderr)
 	}
-	if err := json.Unmarshal(text, &want); err != nil {
-		t.Fatal(err)
-	}
-	return dir, want
+	return out
 }
 
-// checkKept compares a server's data with want. The directory has its server key.
-func checkKept(t *testing.T, addr, dir string, want *kept) {
+// path returns the path of a file in the archive. "node" is the single node's data directory.
+func (r released) path(name string) string { return filepath.Join(r.dir, name) }
+
+// flags returns the flags with which this version serves the archive's data directories.
+func (r released) flags() []string {
+	if r.level == 1 {
+		return []string{game.KeepSeats}
+	}
+	return []string{game.KeepSeats, "--script-dir", r.path("modules")}
+}
+
+// database loads the cluster's database, and returns its URL. It is empty for the first release.
+func (r released) database(t *testing.T, pg *postgres.Local) string {
 	t.Helper()
-	got := readAll(t, addr, dir, slices.Collect(maps.Keys(want.Boards)))
-	got.Tokens = want.Tokens
-	got.User = want.User
-	got.Lasting = want.Lasting
-	for room, all := range got.Rooms {
-		for i := range min(len(all), len(want.Rooms[room])) {
-			if want.Rooms[room][i].Changed == 0 { // this version may set it when it replays an older log
-				all[i].Changed = 0
+	url := pg.Create(t)
+	if r.level > 1 {
+		output(t, exec.Command("psql", "-X", "--set=ON_ERROR_STOP=1", "-1", "--file", r.path("database.sql"), url))
+	}
+	return url
+}
+
+// cluster prepares the archive's three nodes to run this version. Start them with StartTogether.
+func (r released) cluster(t *testing.T, database string) *process.Cluster {
+	t.Helper()
+	flags := r.flags()
+	if r.level > 1 {
+		flags = append(flags, "--database-url", database)
+	}
+	places := []process.Place{program.FreePlace(t), program.FreePlace(t), program.FreePlace(t)}
+	return r.clusterOf(t, program.Path(t), places, flags)
+}
+
+func (r released) clusterOf(t *testing.T, throng string, places []process.Place, flags []string) *process.Cluster {
+	t.Helper()
+	c, err := process.NewCluster(t.Context(), process.ClusterOptions{
+		Program: throng, Dir: r.path("cluster"), Logs: t.TempDir(), Places: places, Args: flags})
+	program.Must(t, err)
+	t.Cleanup(func() {
+		c.Kill()
+		for _, n := range c.Nodes {
+			if t.Failed() {
+				t.Logf("the log of node %d ends with:\n%s", n.Number(), n.LogTail())
 			}
 		}
-	}
-	if !reflect.DeepEqual(&got, want) {
-		a, _ := json.Marshal(got)
-		b, _ := json.Marshal(want)
-		t.Errorf("%s has\n%s\nwant\n%s", filepath.Base(dir), a, b)
-	}
+	})
+	return c
 }
 
-func checkReleased(t *testing.T, archive string) {
+// serverOf returns a running node of a cluster. Its Dir has only the keys.
+func serverOf(c *process.Cluster, index int) game.Server {
+	n := c.Nodes[index]
+	return game.Server{Node: game.Node{Addr: n.Addr, Key: n.Key}, Dir: filepath.Dir(c.KeyFile()), HTTP: n.Place.HTTP}
+}
+
+// seen is what clients have read from a release before it was killed.
+type seen struct {
+	Boards  map[string]seenBoard
+	Rooms   map[string][]chat.Message
+	Replies map[string]game.Reply // by read call
+	Outputs map[string]string     // by the arguments of throng admin: a text that it must print
+	Tokens  wire.Tokens
+	User    grid.ID       // the user that the tokens were issued to
+	Lasting *game.Lasting // nil before format 6
+}
+
+type seenBoard struct {
+	Info    leaderboard.InfoReply
+	Records map[int64][]leaderboard.Record // keyed by the end time of the board's period
+}
+
+// check compares a server's data with what the release had. It changes nothing, so it can be repeated.
+func (want *seen) check(t *testing.T, s game.Server) {
 	t.Helper()
-	dir, want := unpackReleased(t, archive)
-	restored := filepath.Join(dir, "restored")
-	program.Run(t, "restore", "--data-dir", restored, filepath.Join(dir, "backup.throng"))
-	t.Run("backup", func(t *testing.T) {
-		t.Parallel()
-		checkServer(t, game.Serve(t, "throng", restored, game.KeepSeats), &want)
-	})
-	t.Run("data directory", func(t *testing.T) {
-		t.Parallel()
-		flags := []string{game.KeepSeats}
-		if want.Lasting != nil { // unlike a restored node, a restarted one needs its modules
-			flags = append(flags, "--script-dir", filepath.Join(dir, "modules"))
+	boards, rooms := readBoardsAndRooms(t, s, slices.Collect(maps.Keys(want.Boards)))
+	for name, board := range want.Boards {
+		if !reflect.DeepEqual(boards[name], board) {
+			t.Errorf("the board %s has\n%.3000s\nwant\n%.3000s", name, fmt.Sprint(boards[name]), fmt.Sprint(board))
 		}
-		checkServer(t, game.Serve(t, "throng", filepath.Join(dir, "data"), flags...), &want)
-	})
+	}
+	if !reflect.DeepEqual(rooms, want.Rooms) {
+		t.Errorf("the rooms have\n%v\nwant\n%v", rooms, want.Rooms)
+	}
+	s.AwaitReplies(t, want.Replies)
+	for args, text := range want.Outputs {
+		if got := s.Admin(t, strings.Fields(args)...); !strings.Contains(got, text) {
+			t.Errorf("throng admin %s does not print %q:\n%s", args, text, got)
+		}
+	}
 }
 
-func checkServer(t *testing.T, s game.Server, want *kept) {
+// finish uses the data, and plays the running matches to their end. After that, check fails.
+func (want *seen) finish(t *testing.T, s game.Server) {
 	t.Helper()
-	checkKept(t, s.Addr, s.Dir, want)
-	keys, err := os.ReadFile(filepath.Join(s.Dir, secret.TokenKeys))
-	program.Must(t, err)
-	checkReleasedTokens(t, string(keys), want)
 	if want.Lasting != nil {
 		want.Lasting.Finish(t, s)
 	}
 }
 
-// checkReleasedTokens checks that old tokens are accepted, with the clock set to before their expiry.
-func checkReleasedTokens(t *testing.T, text string, want *kept) {
+// checkTokens checks that the server's keys accept the old tokens, with the clock set to before their expiry.
+func (want *seen) checkTokens(t *testing.T, s game.Server) {
 	t.Helper()
-	keys, err := credential.ParseKeys(text)
-	if err != nil {
-		t.Fatal(err)
-	}
+	text, err := os.ReadFile(filepath.Join(s.Dir, secret.TokenKeys))
+	program.Must(t, err)
+	keys, err := credential.ParseKeys(string(text))
+	program.Must(t, err)
 	then := want.Tokens.SessionUntil.Add(-time.Minute)
 	tokens, err := credential.New(credential.Options{Keys: keys, Now: func() time.Time { return then }})
-	if err != nil {
-		t.Fatal(err)
-	}
-	user, err := tokens.Session(want.Tokens.Session)
-	refresh, err2 := tokens.Refresh(want.Tokens.Refresh)
-	if err != nil || err2 != nil || user.User != want.User || refresh.User != want.User {
-		t.Errorf("tokens of %v are of %v (%v) and %v (%v)", want.User, user, err, refresh.User, err2)
+	program.Must(t, err)
+	session, sessionErr := tokens.Session(want.Tokens.Session)
+	refresh, refreshErr := tokens.Refresh(want.Tokens.Refresh)
+	program.Must(t, sessionErr, refreshErr)
+	if session.User != want.User || refresh.User != want.User {
+		t.Errorf("the tokens of %v belong to %v and %v", want.User, session.User, refresh.User)
 	}
 }
 
-// readAll reads a server's rooms and the given boards.
-func readAll(t *testing.T, addr, dir string, boards []string) kept {
+// readBoardsAndRooms uses the Go SDK, because the first release has no HTTP API.
+func readBoardsAndRooms(t *testing.T, s game.Server, names []string) (map[string]seenBoard, map[string][]chat.Message) {
 	t.Helper()
-	s := kept{Boards: map[string]keptBoard{}, Rooms: map[string][]chat.Message{}}
-	c := program.DialBackend(t, addr, dir)
-	for _, board := range boards {
-		s.Boards[board] = readBoard(t, c, board)
+	c := program.DialBackend(t, s.Addr, s.Dir)
+	defer c.Close()
+	boards, rooms := map[string]seenBoard{}, map[string][]chat.Message{}
+	for _, name := range names {
+		boards[name] = readBoard(t, c, name)
 	}
 	for _, name := range []string{"lobby", "quiet"} {
 		room, err := c.Join(t.Context(), name, client.JoinOptions{})
-		if err != nil {
-			t.Fatal(err)
-		}
+		program.Must(t, err)
 		for from := uint64(1); ; {
 			page, err := room.History(t.Context(), from, chat.HistoryMessagesMax, false)
-			if err != nil {
-				t.Fatal(err)
-			}
+			program.Must(t, err)
 			if len(page.Messages) == 0 {
 				break
 			}
-			s.Rooms[name] = append(s.Rooms[name], page.Messages...)
+			rooms[name] = append(rooms[name], page.Messages...)
 			from = page.Messages[len(page.Messages)-1].Seq + 1
 		}
 	}
-	return s
+	return boards, rooms
 }
 
-func readBoard(t *testing.T, c *client.Client, board string) keptBoard {
+func readBoard(t *testing.T, c *client.Client, board string) seenBoard {
 	t.Helper()
 	info, err := c.BoardInfo(t.Context(), leaderboard.InfoRequest{Board: board})
-	if err != nil {
-		t.Fatal(err)
-	}
+	program.Must(t, err)
 	info.End = 0 // ignore the end of the current period, which depends on when the test runs
-	b := keptBoard{info, map[int64][]leaderboard.Record{}}
+	b := seenBoard{info, map[int64][]leaderboard.Record{}}
 	for _, p := range append(info.Periods, leaderboard.Period{Records: info.Records}) {
 		page, err := c.Page(t.Context(), leaderboard.PageRequest{
 			Board: board, Rank: 1, Limit: leaderboard.PageRecordsMax, Period: p.End})
