@@ -67,9 +67,9 @@ func (w *Writer) Metrics(r *metrics.Registry) {
 		w = new(Writer)
 	}
 	r.Counter("throng_checkpoint_encoded_bytes_total", "Bytes of state that this node encoded for "+
-		"checkpoints, from feature level 3.", w.encoded.Load())
+		"checkpoints.", w.encoded.Load())
 	r.Counter("throng_checkpoint_written_bytes_total", "Bytes of changed state that this node "+
-		"wrote to checkpoints, from feature level 3.", w.stored.Load())
+		"wrote to checkpoints.", w.stored.Load())
 }
 
 // Write stores the changed chunks of the given slots. Each slot must be passed to exactly one node

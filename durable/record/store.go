@@ -161,7 +161,7 @@ func refused(err error) error { return diskError(err, false) }
 func unknown(err error) error { return diskError(err, true) }
 
 func diskError(err error, unknown bool) error {
-	if f, ok := errors.AsType[*fault.Error](err); ok {
+	if _, ok := errors.AsType[*fault.Error](err); ok {
 		return err
 	}
 	return fmt.Errorf("%w: %w", &fault.Error{

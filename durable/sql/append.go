@@ -67,7 +67,8 @@ func (x *tx) queueAppend(b *pgx.Batch, c *connState) {
 		conditions.WriteString(" AND " + p.absent(r.Table, r.Key))
 	}
 	statement := fmt.Sprintf(appendRow, p.insert(x.shapes.of[a.Counters], a.Counter, ""),
-		conditions.String(), strings.Join(names(a.Counters.Key), ", "), quote(a.Last), quote(a.Count),
+		conditions.String(), strings.Join(names(a.Counters.Key), ", "), quote(a.Last),
+		quote(a.Count),
 		a.CountMax, p.insert(x.shapes.of[a.Table], a.Row, a.Number))
 	b.Queue(statement, p...).Exec(func(result pgconn.CommandTag) error {
 		x.needs.noAppend = result.RowsAffected() == 0

@@ -42,8 +42,9 @@ type sourceUser struct {
 func readUsers(r *Reader) error {
 	var u sourceUser
 	var columns strings.Builder
-	columns.WriteString(`id, username, display_name, avatar_url, lang_tag, location, timezone, metadata,
-		password, create_time, update_time, verify_time, disable_time, devices, providers`)
+	columns.WriteString(`id, username, display_name, avatar_url, lang_tag, location, timezone,
+		metadata, password, create_time, update_time, verify_time, disable_time, devices,
+		providers`)
 	dest := []any{&u.id, &u.name, &u.displayName, &u.avatar, &u.language, &u.location, &u.timezone,
 		&u.metadata, &u.password, &u.created, &u.updated, &u.verified, &u.banned, &u.devices,
 		&u.providers}
@@ -140,7 +141,8 @@ func noteDeviceSettings(r *Reader) error {
 		used.WriteString(" or " + r.Column("user_device", "push_token_"+service, "''") + " <> ''")
 	}
 	var user grid.ID
-	return r.Each(`select user_id from user_device where `+used.String(), []any{&user}, func() error {
+	query := `select user_id from user_device where ` + used.String()
+	return r.Each(query, []any{&user}, func() error {
 		r.Note(userLabel(user), "a device's push tokens and preferences are not imported",
 			"copy them to a storage object if the game uses them")
 		return nil

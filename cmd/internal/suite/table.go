@@ -48,7 +48,7 @@ var gate = []suite{{
 	needs: list("postgres"),
 	parts: []part{{
 		packages: list("cmd/internal/e2e/upgrade"),
-		tests:    list("TestReleasedData TestLastRelease"),
+		tests:    list("TestReleasedData TestMigration TestLastRelease"),
 	}},
 }, {
 	name:  "race-core",
@@ -135,7 +135,7 @@ var suites = []suite{{
 		cmd/internal/cli/backup cmd/internal/cli/importer`),
 }, {
 	name:    "deploy",
-	summary: "The upgrade from the first release, the image, and the chart on Kubernetes",
+	summary: "Nodes and backups of older releases, the image, and the chart on Kubernetes",
 	needs:   list("postgres pgbouncer minio ip kubernetes helm"),
 	parts:   []part{{packages: list("cmd/internal/e2e/deploy cmd/internal/e2e/upgrade")}},
 	subjects: list(`

@@ -151,7 +151,8 @@ func (b *builder) load(a api.OnLoadArgs, exposeInit bool) (api.OnLoadResult, err
 // enumsModule returns a module that exports the enums of nkruntime in every style of import.
 func enumsModule() string {
 	var code strings.Builder
-	code.WriteString("export * as nkruntime from 'nkruntime'; export * as default from 'nkruntime'\n")
+	code.WriteString("export * as nkruntime from 'nkruntime'; " +
+		"export * as default from 'nkruntime'\n")
 	for _, enum := range nkruntime.Enums {
 		code.WriteString("export enum " + enum.Name + " {")
 		for _, m := range enum.Members {

@@ -65,7 +65,8 @@ func verdictOf(c *admin.Cluster, digests bool) *verdict {
 			there.WriteString("; " + p.Text)
 		}
 	}
-	v.add(c, "replicas", uint64(n.Present), uint64(n.Wanted), there.String(), "replicas", "nodes", "copies")
+	v.add(c, "replicas", uint64(n.Present), uint64(n.Wanted), there.String(),
+		"replicas", "nodes", "copies")
 	v.add(c, "lag", lag, 0, fmt.Sprintf("at most %d entries", lag), "lag")
 	if digests {
 		v.add(c, "digests", differ, 0, fmt.Sprintf("%d shards have mismatched replicas",

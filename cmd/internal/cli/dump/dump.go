@@ -166,7 +166,7 @@ func (d *dumper) checkFlags(what *dumpable) error {
 // readError handles a read error. It returns I/O errors, which end the command. Any other error is
 // reported as damage, and the dump continues.
 func (d *dumper) readError(err error) error {
-	if io, ok := errors.AsType[*fs.PathError](err); ok {
+	if _, ok := errors.AsType[*fs.PathError](err); ok {
 		return err
 	}
 	d.damaged(err)

@@ -21,11 +21,11 @@ type Lasting struct {
 	Tables  Tables
 	Member  string           // the id of a player who logs in with the game's own provider
 	Replies map[string]Reply // by read call
-	Deploys deployLog
+	Deploys DeployLog
 }
 
-// deployLog is the part of the output of "throng script versions" that a later deploy leaves as it is.
-type deployLog struct {
+// DeployLog is the part of the output of "throng script versions" that a later deploy leaves as it is.
+type DeployLog struct {
 	Versions []deploy // newest first
 }
 
@@ -56,7 +56,7 @@ func WriteLasting(t testing.TB, s Server, more ...Table) *Lasting {
 	program.Must(t, os.WriteFile(filepath.Join(mistake, "mistake.lua"), []byte("return {}"), 0o600))
 	s.run(t, "script", "deploy", mistake)
 	s.run(t, "script", "rollback")
-	l.Deploys = deploys(t, s)
+	l.Deploys = Deploys(t, s)
 
 	for operation, text := range map[string]string{
 		"account.find":  "game-guild",
@@ -80,7 +80,7 @@ func (l *Lasting) Finish(t testing.TB, s Server) {
 	l.Tables.Finish(t, s.Node)
 	s.AwaitReplies(t, l.Replies)
 	// If this version builds the TypeScript differently, its start has added a deploy.
-	log := deploys(t, s).Versions
+	log := Deploys(t, s).Versions
 	earlier := log[max(0, len(log)-len(l.Deploys.Versions)):]
 	if !slices.Equal(earlier, l.Deploys.Versions) {
 		t.Errorf("the deploys are %v, want %v at the end", log, l.Deploys.Versions)
@@ -118,7 +118,8 @@ func reverseBonus(t testing.TB, s Server, rule ...string) {
 	s.Admin(t, append([]string{"damage", "reverse", "--function", "bonus", "--version", "1"}, rule...)...)
 }
 
-func deploys(t testing.TB, s Server) (list deployLog) {
+// Deploys returns a server's log of deploys.
+func Deploys(t testing.TB, s Server) (list DeployLog) {
 	t.Helper()
 	program.Must(t, json.Unmarshal([]byte(s.run(t, "script", "versions", "-o", "json")), &list))
 	return list

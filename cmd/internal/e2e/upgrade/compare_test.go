@@ -12,14 +12,31 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/thronggrid/throng/bench/process/program"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/shard"
 )
+
+// fixedErrorsLevel is the first level whose errors have reasons. Before it, some of those errors had other texts.
+const fixedErrorsLevel = 4
+
+func hasReason(outcome []byte) bool {
+	if outcome[0] == byte(fault.OK) || outcome[0] >= shard.StatusMoving {
+		return false
+	}
+	e, err := fault.Decode(new(pack.NewCursor(outcome[1:])))
+	return err == nil && e.Reason != ""
+}
 
 // compareReplays reports the first difference between this version's replay of a log and a release's.
 func compareReplays(t *testing.T, level int, name string, got, want replayed) {
 	t.Helper()
 	gotLines, wantLines := describe(t, got), describe(t, want)
+	for i := range min(len(got.Outcomes), len(want.Outcomes)) {
+		if level < fixedErrorsLevel && got.Outcomes[i][0] == want.Outcomes[i][0] && hasReason(got.Outcomes[i]) {
+			wantLines[i] = gotLines[i]
+		}
+	}
 	for i := range min(len(gotLines), len(wantLines)) {
 		if gotLines[i] != wantLines[i] {
 			t.Errorf("%s replays differently at level %d:\n%.1000s\nthe release has\n%.1000s",
@@ -42,15 +59,26 @@ func describe(t *testing.T, r replayed) (lines []string) {
 	return append(lines, fmt.Sprintf("topology %q, large state of %d bytes", r.Topology, r.LargeBytes), "end")
 }
 
-// describeSnapshot loads a shard's snapshot and encodes it again, so that only the state matters, and not its format.
-func describeSnapshot(t *testing.T, snapshot []byte) (lines []string) {
+func loadSnapshot(t *testing.T, snapshot []byte) *shard.Machine {
 	t.Helper()
 	machine := shard.NewMachine()
-	defer machine.Close()
+	t.Cleanup(machine.Close)
 	_, err := machine.Decode(bytes.NewReader(snapshot))
 	program.Must(t, err)
+	return machine
+}
+
+// describeSnapshot loads a shard's snapshot and encodes it again, so that only the state matters, and not its format.
+// In between it raises the level, as a migration does, which drops the texts of old errors.
+func describeSnapshot(t *testing.T, snapshot []byte) (lines []string) {
+	t.Helper()
+	machine := loadSnapshot(t, snapshot)
+	lines = append(lines, fmt.Sprint("level ", machine.Level()))
+	var raise shard.Entry
+	program.Must(t, raise.Decode((&shard.Entry{Level: shard.Level()}).AppendHead(nil)))
+	program.Must(t, machine.Apply(machine.Applied(), &raise, new(replayed), nil))
 	var encoded bytes.Buffer
-	_, err = machine.Clone().Encode(&encoded)
+	_, err := machine.Clone().Encode(&encoded)
 	program.Must(t, err)
 	plain, err := zstd.NewReader(&encoded, zstd.WithDecoderConcurrency(1))
 	program.Must(t, err)

@@ -32,8 +32,6 @@ import (
 
 var releasedMake = flag.Bool("released.make", false, "let TestMakeReleased write the files in testdata/released")
 
-// unoptimisedRelease is a build flag that compiles a release faster.
-const unoptimisedRelease = "-gcflags=github.com/thronggrid/throng/...=-dwarf=false -N -l"
 
 // TestMakeReleased builds the releases, and writes their files. Select them with -run.
 func TestMakeReleased(t *testing.T) {
@@ -43,11 +41,7 @@ func TestMakeReleased(t *testing.T) {
 	forEachRelease(t, func(t *testing.T, level int) {
 		source := program.Released(t, level, "")
 		t.Run("rules", func(t *testing.T) { makeRules(t, level, source) })
-		t.Run("archive", func(t *testing.T) {
-			throng, err := program.Build(source, program.Link, unoptimisedRelease)
-			program.Must(t, err)
-			makeArchive(t, level, throng)
-		})
+		t.Run("archive", func(t *testing.T) { makeArchive(t, level, olderRelease(t, level)) })
 	})
 }
 

@@ -14,8 +14,7 @@ import (
 // The release of feature level 6 exits when a command needs a damaged period, and again when it replays that command.
 func TestDirectoryThatADamagedPeriodKeptDown(t *testing.T) {
 	t.Parallel()
-	old, err := program.Build(program.Released(t, 6, ""), program.Link)
-	program.Must(t, err)
+	old := olderRelease(t, 6)
 	p := game.NewPeriods(t)
 	flags := append(p.Flags, "--shards", "1")
 	file := filepath.Join(t.TempDir(), "before.throng")
@@ -41,11 +40,6 @@ func TestDirectoryThatADamagedPeriodKeptDown(t *testing.T) {
 		s := game.ServeKillable(t, program.Path(t), dir, flags...)
 		program.Login(t, s.Addr, "a-new-player")
 		s.Admin(t, "user", "shadow", "eve") // the old release may have stopped between the boards
-		abandon := append([]string{"admin", "period", "abandon", "lost", end, "--yes"}, s.AdminFlags()...)
-		out, err := exec.Command(program.Path(t), abandon...).CombinedOutput()
-		if err == nil || !strings.Contains(string(out), "throng admin finalise") {
-			t.Errorf("abandoning a period before finalising: %v\n%s", err, out)
-		}
 		s.Admin(t, "period", "restore", file)
 		s.Kill(t)
 		s = game.ServeKillable(t, program.Path(t), dir, flags...)

@@ -15,12 +15,12 @@ func lastRelease(t *testing.T) string {
 	return path
 }
 
-// firstRelease builds the first release's throng. It shares no package of Throng with another build, so it is compiled
+// olderRelease builds the release of a feature level. It shares few packages with another build, so it is compiled
 // without optimisation, which is faster.
-func firstRelease(t *testing.T) string {
+func olderRelease(t *testing.T, level int) string {
 	t.Helper()
 	const unoptimised = "-gcflags=github.com/thronggrid/throng/...=-dwarf=false -N -l"
-	path, err := program.Build(program.Released(t, 1, ""), program.Link, unoptimised)
+	path, err := program.Build(program.Released(t, level, ""), program.Link, unoptimised)
 	program.Must(t, err)
 	return path
 }

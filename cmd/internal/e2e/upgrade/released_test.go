@@ -140,10 +140,7 @@ func checkCluster(t *testing.T, r released, pg *postgres.Local) {
 	r.Cluster.check(t, s)
 	r.Cluster.checkTokens(t, s)
 	r.Cluster.finish(t, s)
-	program.Await(t, "the replicas are equal", func() error {
-		_, err := c.Nodes[0].Admin(t.Context(), "verify")
-		return err
-	})
+	awaitEqualReplicas(t, c)
 }
 
 // checkCheckpoint restores the cluster from its database alone.
