@@ -142,9 +142,7 @@ func (m *Machine) apply(at int64, c *slot.Command, out []byte) []byte {
 	out = p.slot.Apply(&m.turn, at, c, out)
 	p.due = p.slot.Due()
 	p.expiry = p.slot.ExpiryDue()
-	if p.upgrade || m.level < grid.StatusLevel {
-		p.upgrade = p.slot.NeedsUpgrade()
-	}
+	p.upgrade = p.slot.NeedsUpgrade()
 	m.lowerDue(p.dueAt())
 	return out
 }

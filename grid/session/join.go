@@ -140,7 +140,7 @@ func (s *Sessions) leaveFor(t *grid.Turn, r leaveBody) (JoinReply, error) {
 		return JoinReply{}, err
 	}
 	left, why := 0, Ending{}
-	if grid.StreamKind(r.key[0]) == grid.StreamMatch && t.FeatureLevel >= grid.AwayLevel {
+	if grid.StreamKind(r.key[0]) == grid.StreamMatch {
 		why.Cause = Kicked
 	}
 	for _, e := range all {

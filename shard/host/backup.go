@@ -33,7 +33,8 @@ type Records interface {
 func (h *Host) Backup(
 	ctx context.Context, w io.Writer, o BackupOptions,
 ) (sum backup.Summary, err error) {
-	if !h.leads() {
+	// Before a migration, the shards cannot detach the sessions of the last run. A restore does.
+	if !h.leads() && !h.onlyReplays() {
 		return sum, fault.New(fault.Unavailable,
 			"this node does not serve all shards; retry when it is ready")
 	}

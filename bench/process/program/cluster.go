@@ -19,6 +19,9 @@ type Options struct {
 	Binary    string   // defaults to Path
 	Limits    bool     // keeps the server's default rate limits
 	Faults    bool     // enables Node.SetFaults
+
+	Dir    string          // has the keys and data directories; defaults to an empty one
+	Places []process.Place // replaces Nodes; defaults to free addresses
 }
 
 // StartCluster runs a cluster until the test ends. It returns when all nodes are ready and, with
@@ -45,12 +48,13 @@ func NewCluster(t testing.TB, o Options) *process.Cluster {
 		Must(t, err)
 		flags = append(flags, "--script-dir", dir)
 	}
-	places := make([]process.Place, cmp.Or(o.Nodes, 3))
-	for i := range places {
-		places[i] = FreePlace(t)
+	if o.Places == nil {
+		for range cmp.Or(o.Nodes, 3) {
+			o.Places = append(o.Places, FreePlace(t))
+		}
 	}
 	c, err := process.NewCluster(t.Context(), process.ClusterOptions{
-		Program: o.Binary, Dir: t.TempDir(), Logs: t.TempDir(), Places: places,
+		Program: o.Binary, Dir: cmp.Or(o.Dir, t.TempDir()), Logs: t.TempDir(), Places: o.Places,
 		Args: flags, Found: o.Bootstrap, Limits: o.Limits, Faults: o.Faults,
 	})
 	Must(t, err)

@@ -75,7 +75,7 @@ func (s *Slot) rewind(t *grid.Turn, at int64) {
 	// Message numbers must keep rising, also past those that KindSettle has reported.
 	s.outbox.last = max(s.outbox.last, uint64(s.stamp))
 	s.stamp, t.Stamp = at, at
-	s.outbox.begin(at, t.FeatureLevel)
+	s.outbox.now = at
 	s.versions.stamp, s.versions.touched = -1, allFeatures
 	s.requests.rewind(at)
 	for _, f := range s.states {

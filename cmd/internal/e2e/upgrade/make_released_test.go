@@ -17,7 +17,6 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
-	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/cmd/internal/e2e/game"
 	"github.com/thronggrid/throng/durable/recordtest/postgres"
@@ -139,21 +138,20 @@ func (m *maker) makeCluster(flags []string) {
 	var database string
 	if m.level > 1 {
 		database = postgres.StartLocal(m).Create(m)
-		flags = append(slices.Clone(flags), "--database-url", database)
 	}
+	o := program.Options{Binary: m.throng, Dir: m.path("cluster"), Database: database}
 	// A node dials the stored addresses until it learns the new ones, so no other test may listen on them.
-	var places []process.Place
 	for node := range 3 {
 		place := program.FreePlace(m)
 		place.Peer = strings.Replace(place.Peer, "127.0.0.1", fmt.Sprintf("127.77.%d.%d", m.level, node+1), 1)
-		places = append(places, place)
+		o.Places = append(o.Places, place)
 	}
-	c := m.clusterOf(m.T, m.throng, places, slices.Concat(flags, frequentSnapshots))
-	program.Must(m, c.Start(m.Context()))
+	o.Flags = slices.Concat(flags, frequentSnapshots)
+	c := program.StartCluster(m, o)
 	m.playEarly(serverOf(c, 0), &m.Cluster, c.Nodes[0].Dir())
 	c.Kill()
-	c = m.clusterOf(m.T, m.throng, places, flags)
-	program.Must(m, c.Start(m.Context()))
+	o.Flags = flags
+	c = program.StartCluster(m, o)
 	m.playLate(serverOf(c, 1), &m.Cluster)
 	if database == "" {
 		c.Kill()
@@ -185,7 +183,7 @@ var releasedBoards = []leaderboard.CreateRequest{
 
 // playEarly writes the data that ends up in snapshots. It waits up to a minute for a board's reset.
 func (m *maker) playEarly(s game.Server, into *seen, dataDir string) {
-	*into = seen{Replies: map[string]game.Reply{}, Outputs: map[string]string{}}
+	*into = seen{Replies: map[string]game.Reply{}, Texts: map[string]string{}, Outputs: map[string]string{}}
 	backend := program.DialBackend(m, s.Addr, s.Dir)
 	defer backend.Close()
 	for _, board := range releasedBoards {
@@ -205,8 +203,8 @@ func (m *maker) playEarly(s game.Server, into *seen, dataDir string) {
 		}
 	}
 	program.Must(m, batch.Do(m.Context()))
-	m.playScript(s, into, "early")
 	m.playSockets(s, into, 300) // more than the 256 messages that a room keeps in memory
+	m.playScript(s, into, "early")
 	program.Eventually(m, "the large board has reset, and its period is in a file", func() bool {
 		files, _ := filepath.Glob(filepath.Join(dataDir, "segments", "*", "*"))
 		current, err := backend.BoardInfo(m.Context(), leaderboard.InfoRequest{Board: largeBoard})
@@ -220,8 +218,8 @@ func (m *maker) playLate(s game.Server, into *seen) {
 		m.run(s, "admin", "reshard", "--slots", "0-99", "--to", "1", "--yes")
 		m.run(s, "admin", "watch")
 	}
-	m.playScript(s, into, "late")
 	m.playSockets(s, into, 10)
+	m.playScript(s, into, "late")
 	s.AwaitArchive(m)
 	var names []string
 	for _, board := range releasedBoards {
@@ -266,7 +264,8 @@ func renameFields(value any) {
 
 // playScript runs play.txt, which explains its lines.
 func (m *maker) playScript(s game.Server, into *seen, name string) {
-	variables := map[string]string{"name": name, "group": grid.UserID("group", name).String()}
+	variables := map[string]string{"name": name, "group": grid.UserID("group", name).String(),
+		"connected": into.User.String()}
 	for _, line := range readLines(m.T, "testdata/released/play.txt") {
 		words := strings.SplitN(line, " ", 3)
 		since, err := strconv.Atoi(words[0])
@@ -289,8 +288,14 @@ func (m *maker) playScript(s game.Server, into *seen, name string) {
 			if reply, err := s.Try(call); !strings.Contains(fmt.Sprint(err), "status 4") {
 				m.Fatalf("%.200s was not refused: %v, %v", call, reply, err)
 			}
+		case "try":
+			reply, err := s.Try(call)
+			m.Log(call, reply, err)
 		case "read":
 			into.Replies[call] = s.AwaitText(m, call, text)
+		case "find":
+			s.AwaitText(m, call, text)
+			into.Texts[call] = text
 		case "admin":
 			m.run(s, strings.Fields("admin "+call)...)
 			if text != "" {

@@ -128,6 +128,8 @@ func killAtLine(t *testing.T, args []string, text string, delay time.Duration) {
 	select {
 	case <-seen:
 		time.Sleep(delay)
+	case <-time.After(program.Patience):
+		t.Fatalf("the node has not logged %q", text)
 	case <-child.Done():
 		t.Fatalf("the node has ended before it logged %q: %v", text, child.Wait())
 	}

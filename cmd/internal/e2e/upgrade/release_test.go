@@ -15,12 +15,14 @@ func lastRelease(t *testing.T) string {
 	return path
 }
 
+// unoptimisedRelease is a build flag that compiles a release faster.
+const unoptimisedRelease = "-gcflags=github.com/thronggrid/throng/...=-dwarf=false -N -l"
+
 // olderRelease builds the release of a feature level. It shares few packages with another build, so it is compiled
 // without optimisation, which is faster.
 func olderRelease(t *testing.T, level int) string {
 	t.Helper()
-	const unoptimised = "-gcflags=github.com/thronggrid/throng/...=-dwarf=false -N -l"
-	path, err := program.Build(program.Released(t, level, ""), program.Link, unoptimised)
+	path, err := program.Build(program.Released(t, level, ""), program.Link, unoptimisedRelease)
 	program.Must(t, err)
 	return path
 }

@@ -221,28 +221,11 @@ func (r released) database(t *testing.T, pg *postgres.Local) string {
 // cluster prepares the archive's three nodes to run this version. Start them with StartTogether.
 func (r released) cluster(t *testing.T, database string) *process.Cluster {
 	t.Helper()
-	flags := r.flags()
+	o := program.Options{Dir: r.path("cluster"), Flags: append(r.flags(), "--ballast-bytes", "1MiB")}
 	if r.level > 1 {
-		flags = append(flags, "--database-url", database)
+		o.Database = database
 	}
-	places := []process.Place{program.FreePlace(t), program.FreePlace(t), program.FreePlace(t)}
-	return r.clusterOf(t, program.Path(t), places, flags)
-}
-
-func (r released) clusterOf(t *testing.T, throng string, places []process.Place, flags []string) *process.Cluster {
-	t.Helper()
-	c, err := process.NewCluster(t.Context(), process.ClusterOptions{
-		Program: throng, Dir: r.path("cluster"), Logs: t.TempDir(), Places: places, Args: flags})
-	program.Must(t, err)
-	t.Cleanup(func() {
-		c.Kill()
-		for _, n := range c.Nodes {
-			if t.Failed() {
-				t.Logf("the log of node %d ends with:\n%s", n.Number(), n.LogTail())
-			}
-		}
-	})
-	return c
+	return program.NewCluster(t, o)
 }
 
 // serverOf returns a running node of a cluster. Its Dir has only the keys.
@@ -256,6 +239,7 @@ type seen struct {
 	Boards  map[string]seenBoard
 	Rooms   map[string][]chat.Message
 	Replies map[string]game.Reply // by read call
+	Texts   map[string]string     // by read call: a text that its reply must contain
 	Outputs map[string]string     // by the arguments of throng admin: a text that it must print
 	Tokens  wire.Tokens
 	User    grid.ID       // the user that the tokens were issued to
@@ -280,6 +264,9 @@ func (want *seen) check(t *testing.T, s game.Server) {
 		t.Errorf("the rooms have\n%v\nwant\n%v", rooms, want.Rooms)
 	}
 	s.AwaitReplies(t, want.Replies)
+	for call, text := range want.Texts {
+		s.AwaitText(t, call, text)
+	}
 	for args, text := range want.Outputs {
 		if got := s.Admin(t, strings.Fields(args)...); !strings.Contains(got, text) {
 			t.Errorf("throng admin %s does not print %q:\n%s", args, text, got)

@@ -607,7 +607,6 @@ groups:
 none:
   - grid/event/custom.PropertiesBytesMax
   - grid/matchmaker.PropertiesBytesMax
-  - grid/matchmaker.MatchBytesMax
   - grid/storage.ReplacedBytesMax
   - grid/wallet.CurrenciesMax
   - grid/leaderboard.RenamesMax
