@@ -32,8 +32,7 @@ func (o *runOnce) run(l *glua.LState, fn *glua.LFunction) {
 	case failure == nil:
 	case !o.loaded && usedNil.MatchString(failure.String()):
 		// The function may have used a variable that is not defined yet, so retry it when all
-		// modules have loaded. Such code worked in earlier releases, which ran run_once functions
-		// last.
+		// modules have loaded.
 		o.log.Warn("a module's run_once function failed, and is retried when all "+
 			"modules have loaded", "error", failure.String())
 		o.postponed = append(o.postponed, fn)

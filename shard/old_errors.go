@@ -2,7 +2,8 @@ package shard
 
 // Slots store the errors of refused commands, to answer retries. Below fixedErrorsLevel, some had
 // other texts than today. A replica that loads such an error from a snapshot would therefore differ
-// from one that replays its command, so the migration drops the texts on all of them.
+// from one that replays its command, so the migration drops the texts on all of them. Data that
+// an earlier release has raised is left alone, because its errors expired within minutes of that.
 const (
 	fixedErrorsLevel  = 4
 	forgetErrorsLevel = 8

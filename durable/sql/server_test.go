@@ -247,7 +247,7 @@ func testRestrictedRole(t *testing.T, server *postgres.Server) {
 	mustOpen(t, url, testLevel, hot)
 	s := mustOpen(t, url+"&user=node", testLevel, hot)
 	exercise(t, s)
-	must(t, errors.Join(s.Prepare(t.Context(), 1), check(t, url+"&user=node")))
+	must(t, errors.Join(s.Prepare(t.Context(), 1, 1), check(t, url+"&user=node")))
 	psql(t, url, "REVOKE UPDATE ON hot FROM node")
 	wantError(t, check(t, url+"&user=node"), "permission denied for table hot")
 }
@@ -298,7 +298,7 @@ func testEncodings(t *testing.T, server *postgres.Server) {
 	for _, url := range urls {
 		s, err := open(t, url, testLevel, hot)
 		wantError(t, err, "UTF8")
-		wantError(t, s.Prepare(t.Context(), 1), "UTF8")
+		wantError(t, s.Prepare(t.Context(), 1, 1), "UTF8")
 		if n := psql(t, url, countTables); n != "0" {
 			t.Errorf("%s tables were created in %s", n, url)
 		}
@@ -344,7 +344,7 @@ func testTakenNames(t *testing.T, server *postgres.Server) {
 		before := psql(t, url, "CREATE "+foreign, countTables)
 		s, err := open(t, url, testLevel, hot, indexed)
 		wantError(t, err, strings.Fields(foreign)[1]+": ")
-		wantError(t, s.Prepare(t.Context(), 1), "do not belong to Throng")
+		wantError(t, s.Prepare(t.Context(), 1, 1), "do not belong to Throng")
 		if after := psql(t, url, countTables); after != before {
 			t.Errorf("%s: there were %s tables, and now there are %s", foreign, before, after)
 		}

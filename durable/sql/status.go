@@ -61,14 +61,14 @@ func (s *Store) find(ctx context.Context, value any, query string, arguments ...
 	return err
 }
 
-// Prepare creates and migrates tables like Raise, but does not take ownership of the database. If a
-// cluster already owns the database, the level argument is ignored, because only that cluster knows
-// its feature level. Prepare then uses the highest level implied by the stored table versions.
-func (s *Store) Prepare(ctx context.Context, level uint64) error {
-	return s.retryMigration(ctx, func() error { return s.prepare(ctx, level) })
+// Prepare creates and migrates tables like Raise, but does not take ownership of the database. An
+// unused database gets the newest level. One that a cluster owns gets the lowest level at which
+// that cluster can serve, or a higher one if the stored table versions imply it.
+func (s *Store) Prepare(ctx context.Context, lowest, newest uint64) error {
+	return s.retryMigration(ctx, func() error { return s.prepare(ctx, lowest, newest) })
 }
 
-func (s *Store) prepare(ctx context.Context, level uint64) error {
+func (s *Store) prepare(ctx context.Context, lowest, newest uint64) error {
 	if err := s.makeBase(ctx); err != nil {
 		return err
 	}
@@ -76,8 +76,9 @@ func (s *Store) prepare(ctx context.Context, level uint64) error {
 	if err != nil {
 		return err
 	}
+	level := newest
 	if is.Cluster != (grid.ID{}) {
-		level = is.level(s.options.Tables)
+		level = max(lowest, is.level(s.options.Tables))
 	}
 	for _, t := range s.options.Tables {
 		if _, err := s.migrate(ctx, t, t.VersionAt(level)); err != nil {
@@ -122,10 +123,8 @@ func (s *Store) Heartbeat(ctx context.Context) error {
 	})
 	switch {
 	case err == nil && done.RowsAffected() == 0:
-		// Another cluster has taken over the database. Copy the new owner's ID to
-		// throng_owner_copies, because the new owner may run an older release that does not update
-		// that table.
-		return errors.Join(errUnusable, s.copyOwner(ctx))
+		// Another cluster has taken over the database.
+		return errUnusable
 	case err != nil && classify(err) != conflict: // ignore a conflict with another node's heartbeat
 		return err
 	}

@@ -13,7 +13,7 @@ import (
 )
 
 // TestPrepare checks that Prepare creates the tables without taking ownership of the database. Once a cluster owns the
-// database, Prepare must not migrate tables beyond that cluster's feature level.
+// database, Prepare must not migrate tables beyond the lowest level at which that cluster can serve.
 func TestPrepare(t *testing.T) {
 	table := func(name string) *record.Table {
 		return &record.Table{Name: name, Key: []record.Column{{Name: "n", Type: record.TypeUint}}}
@@ -41,7 +41,7 @@ func TestPrepare(t *testing.T) {
 	s := open(first, second)
 	check(s, grid.ID{}, 0, 0)
 	for range 2 {
-		if err := s.Prepare(t.Context(), 2); err != nil {
+		if err := s.Prepare(t.Context(), 1, 2); err != nil {
 			t.Fatal(err)
 		}
 		check(s, grid.ID{}, 1, 1)
@@ -49,10 +49,10 @@ func TestPrepare(t *testing.T) {
 	mustOpen(t, url, 2, first, second)
 	check(s, grid.ID{1}, 1, 1)
 	s = open(first, grown)
-	if err := s.Prepare(t.Context(), 3); err != nil {
+	if err := s.Prepare(t.Context(), 1, 3); err != nil {
 		t.Fatal(err)
 	}
 	check(s, grid.ID{1}, 1, 1)
-	mustOpen(t, url, 3, grown)
+	must(t, s.Prepare(t.Context(), 3, 4)) // a node with a restricted role could not add the column
 	check(s, grid.ID{1}, 1, 2)
 }

@@ -23,8 +23,8 @@ func (c *call) groupCreate(
 	expect(name != "", "expects group name not be empty")
 	expect(maxCount >= 1, "expects max_count to be >= 1")
 	r := group.CreateRequest{User: idOf(userID, "user"), Name: name, Open: open, Most: maxCount,
-		Texts: group.Texts{Language: lang, Description: description, AvatarURL: avatar,
-			Metadata: objectOf(metadata)}}
+		Language: lang, Description: description, AvatarURL: avatar,
+		Metadata: objectOf(metadata)}
 	return toGroup(new(ok(c.api.CreateGroup(c.ctx, &r, optionalID(creatorID, "creator")))))
 }
 

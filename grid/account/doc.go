@@ -7,7 +7,7 @@
 //	Client.Get, Named, Of  look up an account by user id, username or identity
 //	Client.Some            returns random users
 //	Client.Logout, EndOthers, Ban, Delete
-//	Client.Confirm, Recreate   verify an address, reset a password, undo a deletion
+//	Client.Confirm, Restore    verify an address, reset a password, undo a deletion
 //	Client.HashPassword, Authenticate
 //
 // # Identities and user ids
@@ -88,7 +88,7 @@
 //	I1  No two accounts have the same name, or the same identity, at any time.
 //	I2  When no messages are in flight, a handle's slot knows its owner.
 //	I3  A user id never passes to another player, and at most one login reports creating it.
-//	    Only Recreate brings a deleted account back.
+//	    Only Restore brings a deleted account back.
 //	I4  A command that fails has changed nothing and sent nothing.
 //	I5  A clone never changes.
 //	I6  A name released by a connected user is unavailable to others for ReservedFor, and

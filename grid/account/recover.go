@@ -166,17 +166,8 @@ func (a *Accounts) takeIdentity(t *grid.Turn, x *Account, r body) error {
 	return nil
 }
 
-// Recreate creates a deleted account again, with the same user id but no logins. Its former tokens
+// recreate creates a deleted account again, with the same user id but no logins. Its former tokens
 // stay revoked. The identity, which may be zero, is the account's first login before the deletion.
-func (c *Client) Recreate(ctx context.Context, user grid.ID, name string, first Identity) error {
-	if err := checkStoredName(name); err != nil {
-		return err
-	}
-	_, err := c.reserve(ctx, kindRecreate,
-		&body{user: user, handle: nameHandle(name), identity: first})
-	return err
-}
-
 func (a *Accounts) recreate(t *grid.Turn, r claim) error {
 	switch {
 	case r.handle[0] != aName || r.user == grid.SystemUser || grid.SlotOf(r.user[:]) != t.Slot:

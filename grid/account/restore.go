@@ -25,7 +25,7 @@ func (x *Account) Sanctions() Sanctions {
 	return Sanctions{x.Banned, x.Shadowed, x.BanUntil, x.MutedUntil}
 }
 
-// Restore is Recreate for an account with sanctions, which never exists without them.
+// Restore creates a deleted account again, together with its sanctions; see Accounts.recreate.
 func (c *Client) Restore(
 	ctx context.Context, user grid.ID, name string, first Identity, s Sanctions, banReason string,
 ) error {

@@ -98,8 +98,7 @@ type historyQuery struct {
 	limit    int `codec:"limit"`
 	backward bool
 	archive  bool // the cluster has an archive
-	// Nodes at feature level 1 omit the viewer, because that level has no shadow bans.
-	viewer `codec:"viewer"`
+	viewer   `codec:"viewer"`
 }
 
 // infoQuery asks a slot for a channel's oldest and latest message numbers.

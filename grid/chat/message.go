@@ -34,7 +34,7 @@ type Message struct {
 	Removed    bool // the content was permanently removed
 	grid.Names      // the sender's names at the time of sending
 	// Changed is when the content was last edited, in Unix microseconds. It is 0 if the message was
-	// never edited, or was edited at feature level 1.
+	// never edited, or the time was not recorded.
 	Changed int64
 	// Shadowed is set if the sender was shadow-banned. Other players then see a removed message
 	// without a sender. Only backends see this flag.

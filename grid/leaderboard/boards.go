@@ -89,7 +89,7 @@ func (b *Boards) lookup(key string, out []byte) (*board, []byte, error) {
 		return x, out, nil
 	}
 	if ok {
-		out = pack.AppendInt(pack.AppendArray(out, partFields+1), x.born)
+		out = pack.AppendInt(pack.AppendArray(out, partFields), x.born)
 		out = pack.AppendUint(out, uint64(x.stripes))
 		out = pack.AppendUint(out, uint64(x.sort))
 		out = pack.AppendInt(out, x.now.end)
@@ -104,9 +104,9 @@ func (b *Boards) lookup(key string, out []byte) (*board, []byte, error) {
 	return nil, out, noBoard(key)
 }
 
-// partFields is the number of required fields in the description of a striped board that a slot
-// returns to gateways. Nodes at feature level 1 send only these fields.
-const partFields = 4
+// partFields is the number of fields in the description of a striped board that a slot returns to
+// gateways.
+const partFields = 5
 
 // boardHash returns the hash of the board's name to include in cursors. It returns 0 if the
 // slot has run no command since feature level 1.

@@ -127,7 +127,7 @@ func (s *scatter) open(name string, end int64, part []byte, read forReader) (*ga
 	if in.Err() != nil || n < partFields || root.of < 2 || root.of > StripesMax {
 		return nil, fault.New(fault.Internal, "board %q returned an invalid stripe layout", name)
 	}
-	if n > partFields && in.Bool() {
+	if in.Bool() {
 		g.boardHash = hashName(name)
 	}
 	if end != 0 {

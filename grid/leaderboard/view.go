@@ -189,8 +189,7 @@ func appendQueryHeader(b []byte, fields int, reader *grid.ID) []byte {
 
 // appendAsOwner encodes a backend's query with an extra flag, which asks for the board as the
 // record's owner sees it. A backend reads on the player's behalf, so the player's record must
-// appear even under a shadow ban. The flag is a trailing field, so that nodes at feature level 1
-// ignore it.
+// appear even under a shadow ban.
 func (r *AroundRequest) appendAsOwner(b []byte) []byte {
 	b = pack.AppendString(pack.AppendArray(b, max(r.Fields(), aroundFields+1)), r.Board)
 	b = pack.AppendInt(appendLimit(grid.AppendWhom(b, r.Owner), r.Limit), r.Period)

@@ -33,7 +33,7 @@ var errAPIOff = fault.New(fault.Unauthenticated, "The HTTP API of this server is
 	"api_key in its configuration, restart it, and use that key as the server key in your game.")
 
 func (n *Node) openAPI(
-	ctx context.Context, calls *call.Client, gateways grid.Gateways, level func() uint64,
+	ctx context.Context, calls *call.Client, gateways grid.Gateways,
 ) (_ *api, err error) {
 	c := n.config
 	a := &api{log: n.log,

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"io"
 	"log/slog"
-	"math"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -31,7 +30,7 @@ func apiNode(t *testing.T, c *config.Config, shards *slottest.Shards, log io.Wri
 	n := &Node{config: c, log: slog.New(slog.NewTextHandler(log, nil))}
 	program.Must(t, n.readSecrets(), n.openSharedKeys())
 	calls := shards.Client()
-	a, err := n.openAPI(t.Context(), calls, nil, func() uint64 { return math.MaxUint64 })
+	a, err := n.openAPI(t.Context(), calls, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -224,7 +224,7 @@ func (n *Node) serveClients(ctx context.Context, s *grid.Services) (err error) {
 	n.matches.Connect(n.calls)
 	n.stores.Connect(&purchase.Backlog{Services: s}, n.scripts.PurchaseCallback)
 	n.stores.SetProviders(n.scripts.PurchaseProviders)
-	if n.api, err = n.openAPI(ctx, n.calls, s.Gateways, n.level); err != nil {
+	if n.api, err = n.openAPI(ctx, n.calls, s.Gateways); err != nil {
 		return err
 	}
 	edge.HTTP, edge.Detect, edge.Logins = n.api, n.api.Detect, n.api.Logins()

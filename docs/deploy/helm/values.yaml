@@ -1,7 +1,7 @@
 # https://github.com/thronggrid/throng/blob/main/docs/deploy/kubernetes.md explains how to install, upgrade and resize the cluster.
 
 # The image that `make image` builds, as you named it in your registry. A new image restarts the
-# pods one at a time. To upgrade from a release before 0.7.0, delete all pods while Helm waits.
+# pods one at a time. To skip a release, delete all pods while Helm waits.
 image: throng:latest
 imagePullPolicy: IfNotPresent
 imagePullSecrets: []

@@ -158,17 +158,28 @@ func (s *Store) Save(
 	return err
 }
 
-// Replace is like Save, for a name that an earlier or interrupted call may have used.
-func (s *Store) Replace(
-	ctx context.Context, name string,
-	write func(context.Context, io.Writer) error, verify func(io.Reader) error,
-) error {
-	err := cmp.Or(s.abort(ctx, name+unfinished), s.abort(ctx, name+verified),
-		s.Remove(ctx, Entry{Name: name, Unfinished: true}))
+// Discard removes the backups whose names begin with a prefix, including unfinished ones.
+func (s *Store) Discard(ctx context.Context, prefix string) error {
+	var names []string
+	err := s.call(ctx, "list", "", func(ctx context.Context, progress func()) error {
+		return s.files.list(ctx, func(name string, _ int64) {
+			progress()
+			if strings.HasPrefix(name, prefix) {
+				names = append(names, name)
+			}
+		})
+	})
 	if err != nil {
 		return err
 	}
-	return s.Save(ctx, name, write, verify)
+	slices.Sort(names) // a backup goes before its markers, or an unfinished one could look finished
+	for _, name := range names {
+		if backup, isMarker := strings.CutSuffix(name, unfinished); isMarker {
+			err = cmp.Or(err, s.abort(ctx, backup))
+		}
+		err = cmp.Or(err, s.remove(ctx, name))
+	}
+	return err
 }
 
 func (s *Store) put(

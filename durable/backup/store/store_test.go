@@ -123,6 +123,16 @@ func testStore(t *testing.T, s *Store, leave func(name string), left func(name s
 	}
 }
 
+func TestDiscardRemovesOnlyThePrefix(t *testing.T) {
+	dir := t.TempDir()
+	for _, name := range []string{"a-1.throng", "a-2.throng.partial", "a-2.throng.unfinished", "b-1.throng"} {
+		program.Must(t, os.WriteFile(filepath.Join(dir, name), nil, 0o600))
+	}
+	s := open(t, dir)
+	program.Must(t, s.Discard(t.Context(), "a-"))
+	wantFiles(t, s, "b-1.throng")
+}
+
 func TestDirectory(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "new")
 	testStore(t, open(t, dir),

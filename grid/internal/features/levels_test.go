@@ -135,14 +135,17 @@ func declared(all []grid.Feature, commands []grid.Op, tables []*record.Table) (u
 	return uses
 }
 
-// compare describes each use that changes a released level. Code may be deleted, or moved within its package.
+// compare describes each use that changes a released level. Code and constants may be deleted, or moved
+// within their package. TestReleasedData notices if a log needs them.
 func compare(recorded []string, uses []use) (problems []string) {
 	had, places := map[string]int{}, map[string][]string{}
 	for _, u := range uses {
 		places[u.String()] = append(places[u.String()], fmt.Sprint(u.file, ":", u.line))
 	}
 	for _, line := range recorded {
-		if had[line]++; places[line] == nil && strings.Fields(line)[1] != "code" {
+		had[line]++
+		kind := strings.Fields(line)[1]
+		if places[line] == nil && kind != "code" && kind != "constant" {
 			problems = append(problems, fmt.Sprintf("%q is released, but has changed or is gone: restore it, and make "+
 				"the change at level %d, with a new constant, operation or record.Version", line, open))
 		}

@@ -25,8 +25,8 @@ func Cursor(text string) (cursor []byte, is bool) {
 	return b, b != nil
 }
 
-// Leaderboard cursors are prefixed with a hash of the board's name and the period's end. Without
-// the hash, a cluster below feature level 2 would accept a cursor that belongs to another board.
+// Leaderboard cursors are prefixed with a hash of the board's name and the period's end, so that
+// a cursor of another board or period is refused.
 
 // appendPlaceHash appends the hash that identifies a board and period.
 func appendPlaceHash(b []byte, board string, expiry int64) []byte {

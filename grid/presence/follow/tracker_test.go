@@ -265,7 +265,7 @@ func TestRereadsArePaced(t *testing.T) {
 		}
 	}
 	w.tick()
-	w.tick() // no replies arrive
+	w.tick()                          // no replies arrive
 	w.follow(0, userN(30*rereadsMax)) // not cached
 	if len(w.replies) != rereadsMax+1 || w.flushPaidAt > w.micros+queryCost.Microseconds() {
 		t.Errorf("%d queries are in flight, want %d; the debt ends at %d", len(w.replies), rereadsMax+1, w.flushPaidAt)

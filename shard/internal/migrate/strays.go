@@ -10,8 +10,8 @@ import (
 )
 
 // strayPeriod is the interval between searches for strays (see shard.Machine.Strays). A search
-// visits all slots, so it must not follow each step. It is repeated because older nodes can leave
-// new strays until the last one is upgraded.
+// visits all slots, so it must not follow each step. It is repeated because a stray can be
+// removed only once its slot's owner serves the slot.
 const strayPeriod = 10 * time.Second
 
 var errMisrouted = errors.New("the slot's last move sent its data here instead of to the owner")

@@ -38,10 +38,12 @@ The exit code is 0 if all tables exist, and 1 otherwise. An older version is not
 an error: the table is migrated when the feature level is raised (see 'throng
 admin finalise').`
 
-const migrateUpHelp = `Create any missing record tables, as the first node does when it starts.
+const migrateUpHelp = `Create any missing record tables, and migrate those of older releases, as
+the first node does when it starts.
 
 A database belongs to the first cluster that uses it; this command does not
-claim it. It is safe to repeat, even while nodes are running.`
+claim it. It is safe to repeat, even while nodes of this release or the last one
+are running. With an older release, stop the nodes and back up the database first.`
 
 // Flag is the --database-url flag.
 type Flag struct{ URL string }
@@ -77,7 +79,7 @@ func NewMigrate() *cobra.Command {
 		migrateCommand("status", "List the record tables in a database", migrateStatusHelp, nil),
 		migrateCommand("up", "Create the record tables in a database", migrateUpHelp,
 			func(ctx context.Context, db *sql.Store) error {
-				return db.Prepare(ctx, shard.Level())
+				return db.Prepare(ctx, shard.ServedLevel, shard.Level())
 			}))
 	return group
 }

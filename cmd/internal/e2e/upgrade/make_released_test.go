@@ -31,7 +31,6 @@ import (
 
 var releasedMake = flag.Bool("released.make", false, "let TestMakeReleased write the files in testdata/released")
 
-
 // TestMakeReleased builds the releases, and writes their files. Select them with -run.
 func TestMakeReleased(t *testing.T) {
 	if !*releasedMake {

@@ -231,7 +231,7 @@ func (r released) cluster(t *testing.T, database string) *process.Cluster {
 // serverOf returns a running node of a cluster. Its Dir has only the keys.
 func serverOf(c *process.Cluster, index int) game.Server {
 	n := c.Nodes[index]
-	return game.Server{Node: game.Node{Addr: n.Addr, Key: n.Key}, Dir: filepath.Dir(c.KeyFile()), HTTP: n.Place.HTTP}
+	return game.Server{Addr: n.Addr, Key: n.Key, Dir: filepath.Dir(c.KeyFile()), HTTP: n.Place.HTTP}
 }
 
 // seen is what clients have read from a release before it was killed.

@@ -70,14 +70,15 @@ func subcommand(parent *cobra.Command, name string) *cobra.Command {
 func summary(feature string, commands []*cobra.Command) string {
 	var joined strings.Builder
 	joined.WriteString(commands[0].Short)
-	names := commands[0].Name()
+	var names strings.Builder
+	names.WriteString(commands[0].Name())
 	for _, cmd := range commands[1:] {
 		first, size := utf8.DecodeRuneInString(cmd.Short)
 		joined.WriteString("; " + string(unicode.ToLower(first)) + cmd.Short[size:])
-		names += ", " + cmd.Name()
+		names.WriteString(", " + cmd.Name())
 	}
 	if len(commands) > 1 && len(joined.String()) > summaryBytesMax {
-		return fmt.Sprintf("Manage %s (%s)", feature, names)
+		return fmt.Sprintf("Manage %s (%s)", feature, names.String())
 	}
 	return joined.String()
 }
