@@ -34,8 +34,8 @@ type pageEntry struct {
 	upgrade bool
 }
 
-// dueAt returns when the slot's next timer expires. An upgrade and the expiry of request ids count as
-// timers.
+// dueAt returns when the slot's next timer expires. An upgrade and the expiry of request ids count
+// as timers.
 func (e *pageEntry) dueAt() int64 {
 	if e.upgrade {
 		return 0

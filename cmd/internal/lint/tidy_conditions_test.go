@@ -15,15 +15,15 @@ var hardCode = regexp.MustCompile(`^(shard|durable|grid/authoritative|grid/walle
 var stillMixed = strings.Fields(`
 	durable/backup/store/s3.go durable/backup/store/s3_transfer.go durable/checkpoint/scheduler.go
 	durable/checkpoint/tree.go durable/gamedb/errors.go durable/gamedb/guard.go durable/pgserver/settings.go
-	durable/record/scan.go durable/spool/deliver.go durable/sql/failure.go durable/sql/latency.go
+	durable/record/scan.go durable/spool/deliver.go durable/sql/failure.go
 	durable/sql/lock.go durable/sql/migrate.go durable/sql/preflight.go durable/sql/preload.go
 	durable/sql/read_batch.go durable/sql/run.go durable/sql/scan.go durable/sql/tx.go durable/wal/commit.go
 	grid/wallet/amounts.go grid/wallet/import.go shard/assembly/exited.go shard/cluster/clocks.go
 	shard/cluster/fitness.go shard/cluster/recovery_plan.go shard/cluster/secrets.go shard/cluster/slow_disk.go
-	shard/cluster/stalls.go shard/cluster/transfers.go shard/host/batcher.go shard/host/dropped.go
+	shard/cluster/transfers.go shard/host/batcher.go shard/host/dropped.go
 	shard/host/evictor.go shard/host/health.go shard/host/queue.go shard/host/tail.go shard/internal/fitness/view.go
 	shard/internal/raftnet/failover.go shard/memory/cgroup.go shard/meta/apply.go shard/meta/check.go
-	shard/meta/reshard.go shard/peer/mesh/ask.go shard/peer/mesh/link.go shard/peer/mesh/options.go
+	shard/meta/reshard.go shard/peer/mesh/ask.go shard/peer/mesh/options.go
 	shard/peer/mesh/redial.go shard/peer/peertest/peertest.go shard/restore.go shard/router/leaders.go
 	shard/router/retry.go shard/router/router.go
 `)

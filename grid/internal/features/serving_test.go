@@ -23,7 +23,8 @@ func TestOldLevelsAreOnlyReplayed(t *testing.T) {
 		t.Error(problem)
 	}
 	for _, listed := range replayFiles {
-		if !slices.ContainsFunc(uses, func(u use) bool { return u.how == decides && strings.HasPrefix(u.file, listed) }) {
+		decidesThere := func(u use) bool { return u.how == decides && strings.HasPrefix(u.file, listed) }
+		if !slices.ContainsFunc(uses, decidesThere) {
 			t.Errorf("remove %s from replayFiles: it no longer decides by a feature level", listed)
 		}
 	}
@@ -32,12 +33,12 @@ func TestOldLevelsAreOnlyReplayed(t *testing.T) {
 // servingChecks describes each use of a released level outside replay and migrations.
 func servingChecks(uses []use, replayFiles []string) (problems []string) {
 	for _, u := range uses {
-		isListed := slices.ContainsFunc(replayFiles, func(listed string) bool { return strings.HasPrefix(u.file, listed) })
+		isListed := slices.ContainsFunc(replayFiles, func(file string) bool { return strings.HasPrefix(u.file, file) })
 		serves := u.how == asksCluster || u.how == decides && !isListed
 		if serves && u.level < open {
-			problems = append(problems, fmt.Sprintf("%s:%d: a node that serves always has level %d, so delete this check "+
-				"and its old branch. In Apply, compare Turn.FeatureLevel. If the file replays or migrates old data in "+
-				"another way, add it to replayFiles", u.file, u.line, u.level))
+			problems = append(problems, fmt.Sprintf("%s:%d: a node that serves always has level %d, so delete "+
+				"this check and its old branch. In Apply, compare Turn.FeatureLevel. If the file replays or migrates "+
+				"old data in another way, add it to replayFiles", u.file, u.line, u.level))
 		}
 	}
 	return problems

@@ -162,7 +162,8 @@ func verdictOf(r *peer.Refusal, now int64) *verdict {
 // It returns other errors unchanged.
 func explainVersion(err error) error {
 	if v, ok := errors.AsType[errVersion](err); ok {
-		return refuse(peer.BadVersion, "%v: stop all nodes, and start them with the newer release", v)
+		return refuse(peer.BadVersion,
+			"%v: stop all nodes, and start them with the newer release", v)
 	}
 	return err
 }

@@ -169,7 +169,9 @@ func migrationOfKilledCluster(t *testing.T, pg *postgres.Local) {
 		var starting sync.WaitGroup
 		starting.Go(func() { _ = c.StartTogether(ctx) })
 		program.Eventually(t, "a node has logged "+step, func() bool {
-			return slices.ContainsFunc(c.Nodes, func(n *process.Node) bool { return strings.Contains(n.LogTail(), step) })
+			return slices.ContainsFunc(c.Nodes, func(n *process.Node) bool {
+				return strings.Contains(n.LogTail(), step)
+			})
 		})
 		kill()
 		starting.Wait()
