@@ -121,7 +121,11 @@ func BenchmarkScan(b *testing.B) {
 }
 
 // BenchmarkArchive stores chat messages; an op is a message.
-func BenchmarkArchive(b *testing.B) { conform.BenchArchive(b, openBench(b, history.Table)) }
+func BenchmarkArchive(b *testing.B) {
+	s := openBench(b, history.Table)
+	must(b, s.Raise(history.Table.Versions[0].Level))
+	conform.BenchArchive(b, s)
+}
 
 // BenchmarkGet looks up random existing and missing keys in a table of 300,000 rows.
 func BenchmarkGet(b *testing.B) {

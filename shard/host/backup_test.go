@@ -28,6 +28,7 @@ import (
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/session"
+	"github.com/thronggrid/throng/shard"
 )
 
 // openNode opens a data directory's shards and record tables. The shards archive to those tables.
@@ -40,6 +41,9 @@ func openNode(t testing.TB, fs vfs.FS) (*Host, *records.Store) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = store.Close() })
+	if err := store.Raise(shard.Level()); err != nil {
+		t.Fatal(err)
+	}
 	h := openShards(t, fs, 4, func(o *Options) {
 		o.Archive = history.New(store)
 		o.LogBytesMax = 64 << 10

@@ -9,6 +9,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/shard"
+	"github.com/thronggrid/throng/shard/host"
 	"github.com/thronggrid/throng/shard/meta"
 	"github.com/thronggrid/throng/shard/peer"
 )
@@ -16,7 +17,7 @@ import (
 // Data below shard.ServedLevel is migrated before the node serves:
 //
 //  1. The shards replay their logs by the old rules, and take no new commands.
-//  2. The cluster waits until each node runs this release, or has been declared dead.
+//  2. The cluster waits until each node runs this release, or is stopped and declared dead.
 //  3. Its leader saves and verifies a backup.
 //  4. One command of the meta group raises the level. Until then, the old release can still start.
 //  5. Each node migrates the record tables, which it does at every start.
@@ -76,7 +77,7 @@ func (m *migration) attempt(ctx context.Context) error {
 		return err
 	}
 	if !m.core.Cluster.Leads() {
-		return fault.New(fault.Unavailable, "waiting for the cluster's leader to save a backup")
+		return m.waitForLeader()
 	}
 	// The shards of an unfinished restore are incomplete, and its checkpoint is their backup.
 	if !m.saved && !m.core.Restoring() {
@@ -92,7 +93,16 @@ func (m *migration) attempt(ctx context.Context) error {
 	return nil
 }
 
-// checkNodes returns an error unless every node runs this release or is dead.
+func (m *migration) waitForLeader() error {
+	leader := m.core.Shards.Leader(host.MetaGroup)
+	if leader == 0 {
+		return fault.New(fault.Unavailable, "waiting for a majority of the nodes")
+	}
+	return fault.New(fault.Unavailable, "waiting for node %d to save a backup; its log has details",
+		leader)
+}
+
+// checkNodes returns an error unless every node runs this release, or is dead and stopped.
 func (m *migration) checkNodes() error {
 	if m.mesh != nil {
 		for _, p := range m.mesh.Stats().Peers {
@@ -102,6 +112,11 @@ func (m *migration) checkNodes() error {
 					"finalised. Either start that release here again, run 'throng admin finalise' "+
 					"and then upgrade one node at a time, or stop all nodes and start them with "+
 					"the new binary", p.Node)
+			}
+			// Such a node is soon declared dead, but its operator may mean to go back to it.
+			if r := m.mesh.Refusal(p.Node); r != nil && r.Reason == peer.BadLevel {
+				return fault.New(fault.Unavailable, "waiting until node %d is stopped, because it "+
+					"still runs an older release", p.Node)
 			}
 		}
 	}

@@ -50,7 +50,8 @@ func (m *migration) saveBackup(ctx context.Context) error {
 			return err
 		})
 	if disk.IsFull(err) {
-		err = fmt.Errorf("%w; free disk space, or set backup_url to another disk or a bucket", err)
+		// Not wrapped, or the start would add its own advice for a full disk.
+		err = fmt.Errorf("%v; free disk space, or set backup_url to another disk or a bucket", err)
 	}
 	if err != nil {
 		return fmt.Errorf("nothing was changed, because its backup has failed: %w", err)

@@ -9,6 +9,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/gridtest"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
+	"github.com/thronggrid/throng/grid/record/memory"
 )
 
 // releasedMessages returns the chat table as releases before feature level 3 define it.
@@ -41,8 +42,8 @@ func (a *chatArchive) open(level uint64, tables ...*record.Table) {
 	a.Archive = history.New(&a.store).(*history.Archive)
 }
 
-// say archives n messages from a user.
-func (a *chatArchive) say(user byte, n int) {
+// messages returns the next n messages from a user.
+func (a *chatArchive) messages(user byte, n int) []grid.ArchiveRow {
 	rows := make([]grid.ArchiveRow, n)
 	for i := range rows {
 		a.last++
@@ -53,7 +54,33 @@ func (a *chatArchive) say(user byte, n int) {
 		in.Skip()
 		rows[i] = grid.ArchiveRow{Key: e.Key, Seq: a.last, Message: in.Raw()}
 	}
-	a.must(history.New(a.store.Store).Store(rows))
+	return rows
+}
+
+// say archives n messages from a user.
+func (a *chatArchive) say(user byte, n int) {
+	a.must(history.New(a.store.Store).Store(a.messages(user, n)))
+}
+
+// sayUnindexed stores up to record.RowsMax messages from a user without the sender column.
+func (a *chatArchive) sayUnindexed(table *record.Table, user byte, n int) {
+	current, err := memory.New(history.Table, history.Revisions)
+	a.must(err)
+	a.must(history.New(current).Store(a.messages(user, n)))
+	var page record.Page
+	a.must(current.View(a.Context(), func(r record.Reader) (err error) {
+		page, err = r.Scan(history.Table, record.Range{Limit: n})
+		return err
+	}))
+	a.must(a.store.Update(a.Context(), func(tx record.Tx) error {
+		for _, row := range page.Rows {
+			old := &record.Row{Key: row.Key, Columns: row.Columns[:1], Doc: row.Doc}
+			if err := tx.Put(table, old); err != nil {
+				return err
+			}
+		}
+		return nil
+	}))
 }
 
 // expect checks the number of a user's messages.
@@ -73,16 +100,12 @@ func (a *chatArchive) expect(user byte, want int) {
 // user's messages must then read only that user's rows.
 func senders(t *testing.T, reopen Reopen) {
 	a := &chatArchive{T: t, reopen: reopen}
-	a.open(2, releasedMessages())
-	a.open(2, history.Table, history.Revisions)
-	a.say(1, 1200)
-	a.say(2, 5)
-	a.say(3, 5)
-	a.say(4, 5)
-	a.must(a.DeleteUser(t.Context(), grid.ID{3}))
-	a.expect(2, 5)
-	a.expect(3, 0)
-	a.open(2, releasedMessages()) // a rollback is still possible
+	released := releasedMessages()
+	a.open(2, released)
+	a.sayUnindexed(released, 1, 600)
+	a.sayUnindexed(released, 1, 600)
+	a.sayUnindexed(released, 2, 5)
+	a.sayUnindexed(released, 4, 5)
 
 	a.open(3, history.Table, history.Revisions)
 	a.must(a.DeleteUser(t.Context(), grid.ID{4})) // before anything has filled in the index

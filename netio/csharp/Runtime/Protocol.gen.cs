@@ -614,7 +614,7 @@ namespace Throng
 /// <summary>Optional and not unique.</summary>
         public string DisplayName { get; internal set; } = "";
 /// <summary><c>Changed</c> is when the content was last edited, in Unix microseconds. It is 0 if
-        /// the message was never edited, or was edited at feature level 1.</summary>
+        /// the message was never edited, or the time was not recorded.</summary>
         public long Changed { get; internal set; } = 0;
 /// <summary><c>Shadowed</c> is set if the sender was shadow-banned. Other players then see a
         /// removed message without a sender. Only backends see this flag.</summary>

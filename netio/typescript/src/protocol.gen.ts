@@ -799,7 +799,7 @@ export interface ChatMessage {
   displayName: string;
   /**
 * `changed` is when the content was last edited, in Unix microseconds. It is 0 if the message was
-   * never edited, or was edited at feature level 1.
+   * never edited, or the time was not recorded.
    */
   changed: number;
   /**

@@ -284,6 +284,33 @@ func TestOlderRelease(t *testing.T) {
 			t.Errorf("the old node: %v", err)
 		}
 	})
+	t.Run("holds up the migration while it runs", func(t *testing.T) {
+		r := unpackReleased(t, level)
+		c := r.cluster(t, r.database(t, postgres.StartLocal(t)))
+		c.Nodes[2].Use(old)
+		ctx, stop := context.WithCancel(t.Context())
+		defer stop()
+		go func() { _ = c.Nodes[2].Start(ctx) }() // it never becomes ready
+		started := make(chan error, 2)
+		for _, n := range c.Nodes[:2] {
+			go func() { started <- n.Start(t.Context()) }()
+		}
+		program.Eventually(t, "the old node is declared dead", func() bool {
+			nodes, _ := c.Nodes[0].Admin(t.Context(), "nodes", "-o", "json")
+			return strings.Contains(string(nodes), `"dead"`)
+		})
+		select {
+		case err := <-started:
+			t.Fatalf("a node has not waited for the old one: %v", err)
+		case <-time.After(3 * time.Second):
+		}
+		if files := backupsOf(c); len(files) > 0 {
+			t.Fatalf("the migration has begun: %v", files)
+		}
+		stop()
+		program.Must(t, <-started, <-started)
+		r.Cluster.check(t, serverOf(c, 0))
+	})
 	t.Run("starts after a failed migration", func(t *testing.T) {
 		r := unpackReleased(t, level)
 		program.Refused(t, append(r.flags(), "--data-dir", r.path("node"), "--disk-free-min", "1000TiB")...)

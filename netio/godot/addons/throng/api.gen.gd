@@ -461,7 +461,7 @@ class ChatMessage:
 ## Optional and not unique.
 	var display_name: String = ""
 ## [code]changed[/code] is when the content was last edited, in Unix microseconds. It is 0 if the
-	## message was never edited, or was edited at feature level 1.
+	## message was never edited, or the time was not recorded.
 	var changed: int = 0
 ## [code]shadowed[/code] is set if the sender was shadow-banned. Other players then see a removed
 	## message without a sender. Only backends see this flag.
