@@ -43,6 +43,7 @@ func (d *deliverer) run(ctx context.Context) {
 	d.early = map[string]bool{}
 	for last := false; ctx.Err() == nil; {
 		in, at, found := d.next()
+		d.sendDirect(ctx, at)
 		if !found {
 			d.oldest.Store(0)
 			if last {
@@ -66,16 +67,17 @@ func (d *deliverer) run(ctx context.Context) {
 	}
 }
 
-// next returns the oldest segment file with undelivered records, and the position of the first such
-// record. It deletes fully delivered segments, except the newest, which the writer may still append
-// to.
+// next returns the oldest segment file with undelivered records, and the position up to which all
+// records are delivered. It deletes fully delivered segments, except the newest, which the writer
+// may still append to.
 func (d *deliverer) next() (in segment, at int64, found bool) {
 	k := &d.disk
 	for {
 		k.Lock()
 		if len(k.segments) == 0 {
+			at = k.mark
 			k.Unlock()
-			return in, 0, false
+			return in, at, false
 		}
 		in = k.segments[0]
 		k.mark = max(k.mark, in.from)
@@ -181,6 +183,9 @@ func (d *deliverer) deliver(ctx context.Context, end int64) bool {
 			if d.isolate(ctx); len(d.lines) == 0 {
 				break
 			}
+			d.sendDirect(ctx, anywhere)
+		} else {
+			d.delayDirect(err)
 		}
 		wait := pause/2 + time.Duration(d.o.Random(int64(pause/2))) // randomize the backoff
 		var asked interface{ RetryAfter() time.Duration }

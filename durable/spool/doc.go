@@ -4,6 +4,7 @@
 //	Take       copies lines into memory without blocking
 //	write      appends them to the newest segment file and syncs once a second
 //	deliver    sends lines until they are accepted, then saves its position
+//	Send       delivers lines that are stored elsewhere, in their turn (direct.go)
 //
 // # Files
 //

@@ -151,6 +151,7 @@ func (d *deliverer) confirm(ctx context.Context, lines [][]byte) (left [][]byte)
 			return nil
 		}
 		d.o.Logger.Error("rejected events cannot be set aside, so later ones wait", "error", err)
+		d.sendDirect(ctx, anywhere)
 		if !d.pause(pauseLongest) {
 			return lines
 		}

@@ -61,6 +61,7 @@ type Spool struct {
 	in struct {
 		sync.Mutex
 		lines  []byte
+		direct []*direct // calls of Send that follow these lines
 		closed bool
 	}
 	disk struct {
@@ -68,6 +69,7 @@ type Spool struct {
 		segments []segment // the oldest first
 		mark     int64     // position of the first undelivered record
 		end      int64     // position at which the next record will be written
+		direct   []*direct // calls of Send, ordered by their positions
 	}
 	came, wrote chan struct{} // wake the writer and the deliverer
 	closing     chan struct{} // closed by Close
@@ -146,12 +148,8 @@ func (s *Spool) Stats() Stats {
 	return st
 }
 
-// Metrics adds the spool's metrics to r.
-func (s *Spool) Metrics(r *metrics.Registry) {
-	var st Stats
-	if s != nil {
-		st = s.Stats()
-	}
+// Metrics adds the statistics to r.
+func (st Stats) Metrics(r *metrics.Registry) {
 	r.Counter("throng_events_emitted_total", "Events emitted for the webhook or file.", st.Emitted)
 	r.Counter("throng_events_delivered_total",
 		"Events delivered, including events buffered before the node started.", st.Delivered)

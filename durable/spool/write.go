@@ -84,8 +84,8 @@ func (w *writer) run() {
 // writeAll writes all buffered lines to disk.
 func (w *writer) writeAll() {
 	w.in.Lock()
-	all := w.in.lines
-	w.in.lines = w.spare[:0]
+	all, calls := w.in.lines, w.in.direct
+	w.in.lines, w.in.direct = w.spare[:0], nil
 	w.in.Unlock()
 	w.spare = all
 	if cap(all) > spareBytesMax {
@@ -103,6 +103,7 @@ func (w *writer) writeAll() {
 		}
 		all = all[n:]
 	}
+	w.passDirect(calls)
 }
 
 // write appends lines to the current segment file, as one checksummed record.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account/deletions"
 	"github.com/thronggrid/throng/grid/account/renames"
 	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/fault"
@@ -287,10 +288,10 @@ func unlink(t *grid.Turn, x *Account, at int) {
 	x.Identities = slices.Delete(x.Identities, at, at+1)
 }
 
-func (a *Accounts) delete(t *grid.Turn, x *Account, _ body) error {
+func (a *Accounts) delete(t *grid.Turn, x *Account, r body) error {
 	a.remove(t, x)
 	a.rememberDeletion(t, x.User)
-	t.Events().Add(accountDeleted, event.ID(x.User))
+	deletions.Announce(t, x.User, r.receivers)
 	return nil
 }
 

@@ -2,6 +2,7 @@ package account
 
 import (
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/fault"
 )
 
@@ -19,6 +20,8 @@ type body struct {
 	// grant is the authority of the player who asks for the change. It is checked again when the
 	// command is applied, so that a request in flight cannot undo a password reset.
 	grant grid.Grant `codec:"omitempty"`
+	// receivers are the destinations of the event that reports a deletion.
+	receivers event.Receivers `codec:"omitempty"`
 }
 
 func (r *body) validate() error {

@@ -6,7 +6,9 @@ import (
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account/deletions"
 	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -15,7 +17,9 @@ import (
 // players.
 type Client struct {
 	Calls grid.Calls
-	drawn drawn
+	// Events names the receivers for which Delete keeps its event. It may be nil.
+	Events *event.Stream
+	drawn  drawn
 }
 
 // Get returns a user's account. The error is NOT_FOUND if there is none.
@@ -215,7 +219,8 @@ func (c *Client) Shadow(ctx context.Context, user grid.ID, shadowed bool) error 
 
 // Delete deletes an account and ends its sessions. It leaves the user's other data in place.
 func (c *Client) Delete(ctx context.Context, user grid.ID) error {
-	return c.change(ctx, KindRemove, &body{user: user})
+	to := c.Events.Receivers(deletions.Event)
+	return c.change(ctx, KindRemove, &body{user: user, receivers: to})
 }
 
 // reserve gives a user the username or identity in r.handle, in two steps. First it reserves

@@ -7,6 +7,7 @@ import (
 	"math"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
@@ -18,6 +19,9 @@ func (r *body) append(b []byte) []byte {
 	}
 	if r.grant != (grid.Grant{}) {
 		n = 9
+	}
+	if r.receivers != 0 {
+		n = 10
 	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.user[:])
@@ -45,6 +49,9 @@ func (r *body) append(b []byte) []byte {
 			b = pack.AppendNil(b)
 		}
 		b = pack.AppendBool(b, r.grant.Refresh)
+	}
+	if n > 9 {
+		b = pack.AppendUint(b, uint64(r.receivers))
 	}
 	return b
 }
@@ -85,6 +92,10 @@ func decodeBody(in *pack.Cursor) (r body, err error) {
 			if err = in.End(more2); err != nil {
 				return r, err
 			}
+			if more >= 1 {
+				more -= 1
+				r.receivers = event.Receivers(min(in.Uint(), math.MaxUint8))
+			}
 		}
 	}
 	if err = in.End(more); err != nil {
@@ -114,6 +125,9 @@ func appendClaim(b []byte, r claim) []byte {
 	if r.body.grant != (grid.Grant{}) {
 		n = 9
 	}
+	if r.body.receivers != 0 {
+		n = 10
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.body.user[:])
 	b = pack.AppendBytes(b, []byte(r.body.handle))
@@ -140,6 +154,9 @@ func appendClaim(b []byte, r claim) []byte {
 			b = pack.AppendNil(b)
 		}
 		b = pack.AppendBool(b, r.body.grant.Refresh)
+	}
+	if n > 9 {
+		b = pack.AppendUint(b, uint64(r.body.receivers))
 	}
 	return b
 }
@@ -179,6 +196,10 @@ func decodeClaim(in *pack.Cursor) (r claim, err error) {
 			r.body.grant.Refresh = in.Bool()
 			if err = in.End(more2); err != nil {
 				return r, err
+			}
+			if more >= 1 {
+				more -= 1
+				r.body.receivers = event.Receivers(min(in.Uint(), math.MaxUint8))
 			}
 		}
 	}
@@ -930,6 +951,9 @@ func (r *sanctionCommand) append(b []byte) []byte {
 	if r.body.grant != (grid.Grant{}) {
 		n = 12
 	}
+	if r.body.receivers != 0 {
+		n = 13
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.id[:])
 	b = pack.AppendUint(b, uint64(r.kind))
@@ -959,6 +983,9 @@ func (r *sanctionCommand) append(b []byte) []byte {
 			b = pack.AppendNil(b)
 		}
 		b = pack.AppendBool(b, r.body.grant.Refresh)
+	}
+	if n > 12 {
+		b = pack.AppendUint(b, uint64(r.body.receivers))
 	}
 	return b
 }
@@ -1003,6 +1030,10 @@ func decodeSanctionCommand(in *pack.Cursor) (r sanctionCommand, err error) {
 			r.body.grant.Refresh = in.Bool()
 			if err = in.End(more2); err != nil {
 				return r, err
+			}
+			if more >= 1 {
+				more -= 1
+				r.body.receivers = event.Receivers(min(in.Uint(), math.MaxUint8))
 			}
 		}
 	}

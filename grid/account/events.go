@@ -1,6 +1,9 @@
 package account
 
-import "github.com/thronggrid/throng/grid/event"
+import (
+	"github.com/thronggrid/throng/grid/account/deletions"
+	"github.com/thronggrid/throng/grid/event"
+)
 
 // The account event types. Events never include a device id, custom id or e-mail address, because
 // players log in with these.
@@ -20,8 +23,7 @@ var (
 	accountMuted    = event.NewType("account.muted", "user muted", "a mute was set, or has ended")
 	accountVerified = event.NewType("account.verified", "user",
 		"the player has entered a code that was sent to the account's e-mail address")
-	accountDeleted = event.NewType("account.deleted", "user", "an account was deleted")
 
 	events = []*event.Type{accountCreated, accountRenamed, accountLinked, accountUnlinked,
-		accountBanned, accountShadowed, accountMuted, accountVerified, accountDeleted}
+		accountBanned, accountShadowed, accountMuted, accountVerified, deletions.Event}
 )

@@ -8,7 +8,9 @@ import (
 	"strings"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account/deletions"
 	"github.com/thronggrid/throng/grid/core/bulk"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
@@ -129,7 +131,32 @@ func readItems(ctx context.Context, s *grid.Services, keys [][]byte) ([][]byte, 
 	})
 }
 
+// deleteWithEvents deletes the accounts that the items remove, if a receiver must learn of that.
+// kindImport would delete them silently.
+func deleteWithEvents(ctx context.Context, s *grid.Services, items []bulk.Item) error {
+	if s.Events.Receivers(deletions.Event) == 0 {
+		return nil
+	}
+	accounts := Client{Calls: s.Calls, Events: s.Events}
+	for _, encoded := range items {
+		if len(encoded.Value) > 0 {
+			continue
+		}
+		item, err := parseItem(encoded.Key, nil)
+		if err == nil && item.kind == anAccount {
+			err = accounts.Delete(ctx, item.user)
+		}
+		if err != nil && fault.CodeOf(err) != fault.NotFound {
+			return err
+		}
+	}
+	return nil
+}
+
 func writeItems(ctx context.Context, s *grid.Services, items []bulk.Item) error {
+	if err := deleteWithEvents(ctx, s, items); err != nil {
+		return err
+	}
 	key := func(i int) []byte { return items[i].Key }
 	return bulk.BySlot(len(items), key, func(slot grid.Slot, from, to int) error {
 		body := pack.AppendArray(nil, 2*(to-from))

@@ -70,7 +70,7 @@ var (
 
 // operations returns the account operations with their handlers.
 func operations(s grid.Services) []grid.Op {
-	of := handlers{Client: &Client{Calls: s.Calls}, services: s,
+	of := handlers{Client: &Client{Calls: s.Calls, Events: s.Events}, services: s,
 		deletions: make(chan struct{}, deletionsMax)}
 	return []grid.Op{
 		Find.ServedBy(readFind, of.find, appendFindReply),

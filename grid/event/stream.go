@@ -8,7 +8,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/clock"
 )
 
-// Options configures NewStream. All fields except Patterns are required.
+// Options configures NewStream. All fields except Patterns and FeatureLevel are required.
 type Options struct {
 	Types    []*Type  // every known event type
 	Patterns []string // types to emit (see Type.Matches); empty means all
@@ -17,6 +17,10 @@ type Options struct {
 	Take   func(lines []byte)
 	Clock  clock.Clock
 	Random func([]byte) // fills in random bytes
+	// Receivers are the destinations for which kept events are stored.
+	Receivers Receivers
+	// FeatureLevel returns the feature level in force. If it is nil, the level is the highest.
+	FeatureLevel func() uint64
 }
 
 // Stream is a node's event stream.
@@ -27,6 +31,8 @@ type Stream struct {
 	// batches that have no slot.
 	start string
 	count atomic.Uint64
+	// lastKept is the time of the latest kept event, in Unix microseconds.
+	lastKept atomic.Int64
 }
 
 // NewStream returns a Stream that emits the event types selected by o.Patterns.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/thronggrid/throng/grid/event"
+	"github.com/thronggrid/throng/grid/record"
 )
 
 var (
@@ -15,11 +16,11 @@ var (
 		"a subscription was recorded, or its owner, product, expiry time or refund changed")
 )
 
-// emitEvent emits an event if p is new or differs from its old state in a field that events have.
-func (p *Purchase) emitEvent(to *event.Batch, old *Purchase) {
+// keepEvent stores an event if p is new or differs from its old state in a field that events have.
+func (p *Purchase) keepEvent(tx record.Tx, old *Purchase) error {
 	if old != nil && old.User == p.User && old.Product == p.Product &&
 		old.Expires == p.Expires && old.Refunded == p.Refunded {
-		return
+		return nil
 	}
 	store := cmp.Or(p.Provider, p.Store.String())
 	t, values := purchaseChanged, []event.Value{event.ID(p.User), event.Text(store),
@@ -28,7 +29,5 @@ func (p *Purchase) emitEvent(to *event.Batch, old *Purchase) {
 	if p.Subscription {
 		t, values = subscriptionChanged, append(values, event.Time(p.Expires))
 	}
-	if to.Wants(t) {
-		to.Add(t, values...)
-	}
+	return event.Keep(tx, t, values...)
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/record"
@@ -112,6 +111,8 @@ func save(tx record.Tx, now int64, p *Purchase, onlyNew bool) error {
 		}
 	}
 	p.Updated = now
-	p.emitEvent(event.Of(tx), old)
+	if err := p.keepEvent(tx, old); err != nil {
+		return err
+	}
 	return tx.Put(tableOf(p.Subscription), p.Row())
 }

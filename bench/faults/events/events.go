@@ -1,6 +1,9 @@
 // Package events checks the event stream under load. Players write at a steady rate while a local
 // webhook receiver is up, then down, then up again. Every acknowledged write must produce an event
 // with a single ID, in a correctly signed batch.
+//
+// Then nodes are killed and lose their buffers, while the receiver is down. No event about a
+// deleted account or a purchase may be lost.
 package events
 
 import (
@@ -23,17 +26,19 @@ const (
 
 // Options configures the benchmark.
 type Options struct {
-	Nodes   int
-	Players int
-	Rate    int           // total writes per second
-	Seconds float64       // duration of the phases before and after the outage
-	Away    time.Duration // duration of the receiver's outage
+	Nodes    int
+	Players  int
+	Rate     int           // total writes per second
+	Seconds  float64       // duration of the phases before and after the outage
+	Away     time.Duration // duration of the receiver's outage
+	Kills    int           // how often a node is killed
+	Database bool          // keep the record tables in PostgreSQL
 }
 
 // Defaults returns the default options.
 func Defaults() Options {
 	return Options{
-		Nodes: 1, Players: 200, Rate: 4000, Seconds: 15, Away: time.Minute}
+		Nodes: 1, Players: 200, Rate: 4000, Seconds: 15, Away: time.Minute, Kills: 4}
 }
 
 // Run runs the benchmark. It is a runner.Func.
@@ -48,6 +53,13 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) error {
 		return err
 	}
 	args := []string{"--events-url", hook.url, "--events-secret-file", secret}
+	if o.Database {
+		db, err := r.StartPostgres(ctx)
+		if err != nil {
+			return err
+		}
+		args = append(args, "--database-url", db.URL())
+	}
 	if o.Nodes == 1 {
 		err = r.Start(ctx, args...)
 	} else {
@@ -85,6 +97,35 @@ func measure(ctx context.Context, o *Options, hook *receiver, r *runner.Runner) 
 	if err != nil {
 		return err
 	}
-	hook.conclude(r.Report, len(acknowledged), missing, back)
+	r.Metric("back until caught up", hook.caughtUp(back).Seconds(), "s")
+	if o.Kills > 0 {
+		r.Players.Close()
+		kept, lost, err := measureKills(ctx, o, hook, r)
+		if err != nil {
+			return err
+		}
+		acknowledged = append(acknowledged, kept...)
+		missing = append(missing, lost...)
+	}
+	hook.conclude(r.Report, len(acknowledged), missing)
 	return nil
 }
+
+// measureKills returns the deletions and purchases that were made while nodes were killed, and
+// those whose event never came.
+func measureKills(
+	ctx context.Context, o *Options, hook *receiver, r *runner.Runner,
+) (acknowledged, missing []write, err error) {
+	k := &killer{Runner: r, purchases: o.hasTables()}
+	hook.setAway(true)
+	if err := k.run(ctx, o.Kills); err != nil {
+		return nil, nil, fmt.Errorf("kill nodes: %w", err)
+	}
+	hook.setAway(false)
+	r.Metric("deletions and purchases during kills", float64(len(k.writes)), "")
+	missing, err = hook.await(ctx, k.writes)
+	return k.writes, missing, err
+}
+
+// hasTables reports whether the servers have record tables, which a cluster keeps in a database.
+func (o *Options) hasTables() bool { return o.Nodes == 1 || o.Database }

@@ -41,7 +41,7 @@ type crowd struct {
 func connectPlayers(ctx context.Context, o *Options, r *runner.Runner) (*crowd, error) {
 	c := &crowd{types: []string{"board.scored", "chat.sent", "custom.player"},
 		every: time.Duration(o.Players) * time.Second / time.Duration(o.Rate)}
-	if o.Nodes == 1 { // storage needs a database, which this benchmark's clusters lack
+	if o.hasTables() {
 		c.types = append(c.types, "storage.written")
 	}
 	err := r.Server.CreateBoardsWith(ctx, leaderboard.Best, board)

@@ -119,6 +119,7 @@ func (h *receiver) note(text []byte) error {
 		Data                          struct {
 			Owner, Sender, User, Content, Name, Key string
 			Score                                   int64
+			Refunded                                bool
 		}
 	}
 	if err := json.Unmarshal(text, &e); err != nil {
@@ -140,7 +141,14 @@ func (h *receiver) note(text []byte) error {
 	d := &e.Data
 	number, _ := strconv.ParseInt(cmp.Or(d.Content, d.Name, d.Key), 10, 64)
 	w := write{e.Type, cmp.Or(d.Owner, d.Sender, d.User), cmp.Or(number, d.Score)}
-	if w.number == 0 {
+	switch {
+	case e.Type == accountDeleted:
+		w.number = deleted
+	case e.Type == purchaseChanged && d.Refunded:
+		w.number = refunded
+	case e.Type == purchaseChanged:
+		w.number = bought
+	case w.number == 0:
 		return nil // ignore events that no write caused, such as session events
 	}
 	if other, again := h.found[w]; again {
@@ -172,14 +180,20 @@ func (h *receiver) await(ctx context.Context, all []write) (missing []write, err
 	return missing, ctx.Err()
 }
 
-func (h *receiver) conclude(r *report.Report, writes int, missing []write, back time.Time) {
+// caughtUp returns how long after the end of the outage events still arrived late.
+func (h *receiver) caughtUp(back time.Time) time.Duration {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return max(0, h.late.Sub(back))
+}
+
+func (h *receiver) conclude(r *report.Report, writes int, missing []write) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	r.Metric("acknowledged writes", float64(writes), "")
 	r.Metric("events", float64(len(h.byID)), "")
 	r.Metric("events that came again", float64(h.repeated), "")
 	r.Metric("attempts while away", float64(h.refused), "")
-	r.Metric("back until caught up", max(0, h.late.Sub(back).Seconds()), "s")
 	example := ""
 	if len(missing) > 0 {
 		example = fmt.Sprintf("; first missing: %v", missing[0])

@@ -41,7 +41,7 @@ func TestChecksCanFail(t *testing.T) {
 			missing = []write{{"board.scored", "ada", 3}}
 		}
 		r := report.New("events")
-		if h.conclude(r, 2, missing, time.Now()); r.OK != c.ok {
+		if h.conclude(r, 2, missing); r.OK != c.ok {
 			t.Errorf("%s: %+v", name, r.Checks)
 		}
 	}

@@ -26,9 +26,10 @@ func (n *Node) Import(ctx context.Context, request []byte) ([]byte, error) {
 }
 
 // ImportServices returns the services that an import writes through. Their record store publishes
-// no events.
+// no events, so an import reports only the accounts that it deletes.
 func (n *Node) ImportServices() *grid.Services {
-	s := &grid.Services{Calls: n.calls, Clock: n.clock, FeatureLevel: n.level}
+	s := &grid.Services{Calls: n.calls, Clock: n.clock, FeatureLevel: n.level,
+		Events: n.events.stream}
 	switch {
 	case n.database != nil:
 		s.Records = n.database

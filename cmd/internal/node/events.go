@@ -8,6 +8,7 @@ import (
 	"fmt"
 	mathrand "math/rand/v2"
 	"path/filepath"
+	"sync/atomic"
 
 	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/cmd/internal/datadir"
@@ -20,20 +21,29 @@ import (
 	"github.com/thronggrid/throng/netio/webhook"
 )
 
-// The names of the event destinations.
-const toWebhook, toFile = "webhook", "file"
+// receiverName returns the name of one receiver in directories, logs and metrics.
+func receiverName(to event.Receivers) string {
+	if to == event.Webhook {
+		return "webhook"
+	}
+	return "file"
+}
+
+const allReceivers = event.Webhook | event.File
 
 // events is a node's event stream. The zero value is a disabled stream.
 type events struct {
-	stream  *event.Stream
-	outlets []outlet
-	webhook *webhook.Sender // nil if events_url is unset
+	stream    *event.Stream
+	receivers event.Receivers // the configured ones
+	outlets   []outlet
+	relays    atomic.Pointer[relays] // nil until the node serves
+	webhook   *webhook.Sender        // nil if events_url is unset
 }
 
 // outlet is an event destination. Each has its own buffer, so an unavailable one does not delay the
 // others.
 type outlet struct {
-	name string // used for the buffer directory, logs and metrics
+	receiver event.Receivers
 	*spool.Spool
 }
 
@@ -41,7 +51,8 @@ type outlet struct {
 // locked and before the shards start.
 func (n *Node) openEvents() error {
 	c, e := &n.config.Events, &n.events
-	open := func(name string, deliver func(context.Context, []byte) error) error {
+	open := func(to event.Receivers, deliver func(context.Context, []byte) error) error {
+		name := receiverName(to)
 		dir := filepath.Join(n.config.Node.DataDir, datadir.Events, name)
 		var repaired []byte // reused, because a spool delivers one batch at a time
 		send := func(ctx context.Context, lines []byte) error {
@@ -55,7 +66,8 @@ func (n *Node) openEvents() error {
 		if err != nil {
 			return fmt.Errorf("open the event buffer: %w", err)
 		}
-		e.outlets = append(e.outlets, outlet{name, s})
+		e.outlets = append(e.outlets, outlet{to, s})
+		e.receivers |= to
 		return nil
 	}
 	if c.URL != "" {
@@ -65,7 +77,7 @@ func (n *Node) openEvents() error {
 		}
 		n.secrets.eventKeys = nonEmpty(keys...)
 		e.webhook = webhook.New(c.URL, "throng/"+n.version, keys)
-		if err := open(toWebhook, e.webhook.Send); err != nil {
+		if err := open(event.Webhook, e.webhook.Send); err != nil {
 			return err
 		}
 	}
@@ -74,14 +86,15 @@ func (n *Node) openEvents() error {
 		if err := f.Append(nil); err != nil {
 			return fmt.Errorf("write to events_file: %w", err)
 		}
-		err := open(toFile, func(_ context.Context, lines []byte) error { return f.Append(lines) })
-		if err != nil {
+		write := func(_ context.Context, lines []byte) error { return f.Append(lines) }
+		if err := open(event.File, write); err != nil {
 			return err
 		}
 	}
 	if len(e.outlets) > 0 {
 		e.stream = event.NewStream(event.Options{Types: slot.Events(), Patterns: c.Types,
-			Take: e.take, Clock: n.clock, Random: func(b []byte) { rand.Read(b) }})
+			Take: e.take, Clock: n.clock, Random: func(b []byte) { rand.Read(b) },
+			Receivers: e.receivers, FeatureLevel: n.level})
 		n.core.Shards.UseEvents(e.stream)
 	}
 	return nil
@@ -145,8 +158,19 @@ func (e *events) take(lines []byte) {
 // metrics adds the metrics of the destinations to r. Unconfigured ones report zeros, so that one
 // dashboard fits all nodes.
 func (e *events) metrics(r *metrics.Registry) {
-	for _, to := range append([]outlet{{name: toWebhook}, {name: toFile}}, e.outlets...) {
-		to.Metrics(r.With("to", to.name))
+	for to := range allReceivers.All() {
+		var stats spool.Stats
+		for _, o := range e.outlets {
+			if o.receiver == to {
+				stats = o.Stats()
+			}
+		}
+		kept, age := e.relays.Load().waiting(to)
+		stats.Age = max(stats.Age, age)
+		labelled := r.With("to", receiverName(to))
+		stats.Metrics(labelled)
+		labelled.Gauge("throng_events_kept", "Events about deleted accounts and purchases that wait "+
+			"in the cluster, counted up to 500 of each. Every node reports the same events.", kept)
 	}
 }
 

@@ -270,6 +270,7 @@ func (n *Node) startBackground(s grid.Services) {
 		n.background.Go(func() { n.expireRows(ctx, s.Records) })
 		n.background.Go(func() { n.touches.Run(ctx, n.log) })
 	}
+	n.startRelays(ctx, s.Records)
 	for _, t := range n.tasks {
 		if t.Run != nil {
 			n.background.Go(func() { t.Run(ctx, n.core.Router.Origin()) })

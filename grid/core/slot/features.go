@@ -141,9 +141,9 @@ func Pushes() (all []grid.PushType) {
 	return all
 }
 
-// Tables returns the record tables of all features and of packages commit and outbox.
+// Tables returns the record tables of all features and of packages commit, outbox and event.
 func Tables() []*record.Table {
-	all := append(slices.Clip(commit.Tables), recordoutbox.Table)
+	all := append(slices.Clip(commit.Tables), recordoutbox.Table, event.Table)
 	for i := range features.All {
 		all = append(all, features.All[i].Tables...)
 	}

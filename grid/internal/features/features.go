@@ -4,6 +4,7 @@ package features
 import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
+	"github.com/thronggrid/throng/grid/account/deletions"
 	"github.com/thronggrid/throng/grid/account/renames"
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/bundle"
@@ -88,4 +89,5 @@ var All = []grid.Feature{
 	lobby.Feature,
 	touch.Feature,
 	hosted.Feature,
+	deletions.Feature,
 }

@@ -76,8 +76,12 @@ const eventsHelp = `Check the event stream during a webhook outage. Players writ
 objects and custom events while a webhook on 127.0.0.1 is up, unavailable and up
 again. Every acknowledged write must produce an event with a valid signature,
 and an event that is delivered again must keep its ID. The report shows write
-latency for each phase. A cluster runs without a database here, so it writes no
-objects. Takes a minute and a half.`
+latency for each phase.
+
+Then nodes are killed and lose their buffers, while the webhook is unavailable.
+The last node of a cluster never returns. Every deleted account, purchase and
+refund must still produce its event. Without --database, a cluster has no
+objects or purchases. Takes two minutes.`
 
 func newEvents() *cobra.Command {
 	o := events.Defaults()
@@ -87,6 +91,8 @@ func newEvents() *cobra.Command {
 	c.intFlag(&o.Players, "players", 1, events.PlayersMax, "`number` of players")
 	c.intFlag(&o.Rate, "rate", 1, unlimited, "total `number` of writes per second")
 	c.Flags().DurationVar(&o.Away, "away", o.Away, "`time` that the webhook is unavailable")
+	c.intFlag(&o.Kills, "kills", 0, unlimited, "`number` of times that a node is killed")
+	c.Flags().BoolVar(&o.Database, "database", false, "start PostgreSQL for the record tables")
 	c.secondsFlag(&o.Seconds, "`seconds` of writes before the outage, and again after it")
 	c.reject("--away must be positive", func() bool { return o.Away <= 0 })
 	c.reject("--rate must be at least --players", func() bool { return o.Rate < o.Players })

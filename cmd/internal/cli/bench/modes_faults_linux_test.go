@@ -39,9 +39,12 @@ func connectionFaultModes() []mode {
 	loaded := []string{"there was load"}
 	acknowledged := []string{"messages acknowledged"}
 	return []mode{{
-		name: "events", args: events, checks: 3, verify: eventForEachWrite,
+		name: "events", args: events + " --kills 2", checks: 3, verify: eventForEachWrite,
 	}, {
-		name: "events cluster", args: events + " --nodes 3", checks: 3, verify: eventForEachWrite,
+		name: "events cluster", args: events + " --nodes 3 --kills 3", checks: 3, verify: eventForEachWrite,
+	}, {
+		name: "events database", args: events + " --nodes 3 --kills 3 --database", setUp: with(postgresInstalled),
+		checks: 3, verify: eventForEachWrite,
 	}, {
 		name: "resume", args: resume + " --sessions 20 --rate 200", timed: loaded, measured: acknowledged,
 		verify: func(x *trial) {

@@ -613,6 +613,7 @@ none:
   - grid/leaderboard/ranking.JournalRecordsMin
   - grid/core/segment.FileBytesMin
   - grid/account/renames.PageMax
+  - grid/event/relay.PageMax
   - grid/chat.KeepBytesMax
   - grid/profile.MetadataBytesMax
   - grid/wallet.MetadataBytesMax
