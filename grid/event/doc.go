@@ -24,6 +24,6 @@
 //
 // # Concurrency, failure and limits
 //
-// A Stream is safe for concurrent use, but a Batch is not. Only Keep can block or fail. The consumer
-// drops other events when it is full. Each feature's own limits bound the size of its events.
+// A Stream is safe for concurrent use, but a Batch is not. Only Keep can block or fail. The
+// consumer drops other events when it is full. Each feature's own limits bound their size.
 package event

@@ -1,6 +1,7 @@
 package event
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/binary"
 	"encoding/hex"
@@ -43,7 +44,7 @@ type Key struct {
 
 // Compare returns -1, 0 or 1 if k is before, equal to or after other.
 func (k Key) Compare(other Key) int {
-	return cmp.Or(cmp.Compare(k.Time, other.Time), cmp.Compare(string(k.ID[:]), string(other.ID[:])))
+	return cmp.Or(cmp.Compare(k.Time, other.Time), bytes.Compare(k.ID[:], other.ID[:]))
 }
 
 // Kept is an event that is stored with its change until a receiver has accepted it.

@@ -169,8 +169,8 @@ func (e *events) metrics(r *metrics.Registry) {
 		stats.Age = max(stats.Age, age)
 		labelled := r.With("to", receiverName(to))
 		stats.Metrics(labelled)
-		labelled.Gauge("throng_events_kept", "Events about deleted accounts and purchases that wait "+
-			"in the cluster, counted up to 500 of each. Every node reports the same events.", kept)
+		labelled.Gauge("throng_events_kept", "Events about deleted accounts and purchases that "+
+			"wait in the whole cluster, counted up to 500 of each.", kept)
 	}
 }
 

@@ -19,7 +19,7 @@ const (
 	rowMemoryBytes = 64
 )
 
-// state is the queue in its slot. It is no grid.RewoundState: its times identify events that may
+// state is the queue in its slot. It is not a grid.RewoundState: its times identify events that may
 // already have been sent, and nothing depends on their order.
 type state struct{ rows btree.Set[string] }
 

@@ -66,7 +66,8 @@ func newWorld(t *testing.T, to event.Receivers, types ...string) *world {
 	var stream *event.Stream
 	if to != 0 {
 		stream = event.NewStream(event.Options{Types: slot.Events(), Patterns: types, Receivers: to,
-			Take: func([]byte) { w.buffered.Add(1) }, Clock: clock.Real(), Random: random, FeatureLevel: w.shards.Level})
+			Take: func([]byte) { w.buffered.Add(1) }, Clock: clock.Real(), Random: random,
+			FeatureLevel: w.shards.Level})
 	}
 	records := stream.Over(faultyStore{w.shards.Records(), &w.fault})
 	services := grid.Services{Records: records, Events: stream, Clock: clock.Real(), FeatureLevel: w.shards.Level}
