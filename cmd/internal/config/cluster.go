@@ -73,14 +73,14 @@ func (k *Cluster) keys() []Key {
 		value: &text{at: &k.Zone, check: checkZone},
 	}, {
 		Name: "cluster_secret_file",
-		Doc: "`file` with the secret shared by all nodes of a cluster (default " +
-			"<data_dir>/cluster.secret, generated on bootstrap; none if peer_tls_cert_file is " +
-			"set)",
+		Doc: "`file` with the secret that protects the traffic between nodes (default " +
+			"<data_dir>/cluster.secret, generated on bootstrap; none if peer_tls_ca_file is set)",
 		Secret: true,
 		value:  file(&k.SecretFile),
 	}, {
-		Name:  "peer_tls_cert_file",
-		Doc:   "PEM `file` with this node's certificate; enables mutual TLS between nodes",
+		Name: "peer_tls_cert_file",
+		Doc: "PEM `file` with this node's certificate from your own CA; traffic between nodes " +
+			"is encrypted without it too",
 		value: file(&k.TLSCertFile),
 	}, {
 		Name:   "peer_tls_key_file",
@@ -88,8 +88,9 @@ func (k *Cluster) keys() []Key {
 		Secret: true,
 		value:  file(&k.TLSKeyFile),
 	}, {
-		Name:  "peer_tls_ca_file",
-		Doc:   "`file` with the CA certificates that sign the nodes' certificates",
+		Name: "peer_tls_ca_file",
+		Doc: "`file` with CA certificates; other nodes must then have a certificate that one of " +
+			"them has signed",
 		value: file(&k.TLSCAFile),
 	}, {
 		Name: "dead_after",
@@ -142,9 +143,12 @@ func (k *Cluster) check(c *Config) (wrong Mistakes) {
 		wrong = append(wrong, k.checkAdvertised(c)...)
 	}
 	hasCert := k.TLSCertFile != ""
-	if (k.TLSKeyFile != "") != hasCert || (k.TLSCAFile != "") != hasCert {
+	if (k.TLSKeyFile != "") != hasCert {
 		wrong = append(wrong, c.mistake("peer_tls_cert_file",
-			", peer_tls_key_file and peer_tls_ca_file must be set together"))
+			" and peer_tls_key_file must be set together"))
+	} else if k.TLSCAFile != "" && !hasCert {
+		wrong = append(wrong, c.mistake("peer_tls_ca_file",
+			" needs peer_tls_cert_file and peer_tls_key_file"))
 	}
 	return wrong
 }

@@ -42,7 +42,7 @@ func (c *Config) CheckPeering(lookup Lookup) Mistakes {
 }
 
 func (c *Config) exposedToPeers(lookup Lookup) Mistakes {
-	if c.Cluster.TLSCertFile != "" { // with peer TLS, no cluster secret is generated
+	if c.Cluster.TLSCAFile != "" { // with required certificates, no cluster secret is generated
 		return nil
 	}
 	return c.exposed("peer_addr", c.Cluster.PeerAddr, lookup, "cluster_secret_file")

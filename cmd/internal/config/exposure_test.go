@@ -87,6 +87,8 @@ func TestPeering(t *testing.T) {
 		"a secret of the start's own": {[]Setting{{"peer_addr", ":7402"}, {"advertise_peer_addr", "lan:7402"}},
 			[]string{"secrets: set --cluster-secret-file"}},
 		"certificates": {append(tls, Setting{"peer_addr", "lan:7402"}), nil},
+		"certificates that are not required": {append(tls[:2:2], Setting{"peer_addr", "lan:7402"}),
+			[]string{"secrets: set --cluster-secret-file"}},
 		"nowhere": {append(tls, Setting{"peer_addr", ":7402"}),
 			[]string{"connect to: set --advertise-peer-addr"}},
 	} {

@@ -39,19 +39,27 @@ func (n *Node) openPeers(ctx context.Context, h *host.Host) (peer.Peers, error) 
 	if err := n.checkJoins(); err != nil {
 		return nil, err
 	}
-	if err := n.openMesh(h.Incarnation()); err != nil {
+	if err := n.openMesh(h); err != nil {
 		return nil, err
 	}
 	return n.mesh, nil
 }
 
-// openMesh opens the peer port. The incarnation is the number of times this node has started.
-func (n *Node) openMesh(incarnation uint64) error {
+// openMesh opens the peer port.
+func (n *Node) openMesh(h *host.Host) error {
 	c := &n.config.Cluster
 	if err := checkFree("serve other nodes", "peer_addr", c.PeerAddr); err != nil {
 		return err
 	}
-	tls, authorities, err := peerTLS(c)
+	certificates, authorities, err := peerTLS(c)
+	if err != nil {
+		return err
+	}
+	if c.TLSCertFile != "" && c.TLSCAFile == "" {
+		n.log.Warn("other nodes need no certificate to connect: set peer_tls_ca_file once all " +
+			"nodes have one")
+	}
+	level, err := n.levelForPeers(h)
 	if err != nil {
 		return err
 	}
@@ -59,12 +67,12 @@ func (n *Node) openMesh(incarnation uint64) error {
 	if err != nil {
 		return err
 	}
-	n.secrets.notePeers(secret, extra, tls, authorities)
+	n.secrets.notePeers(secret, extra, certificates, authorities)
 	n.mesh, err = mesh.Open(mesh.Options{
 		Network: network.TCP{}, Random: func(b []byte) { rand.Read(b) }, Clock: n.clock,
-		Logger: n.log, Listen: c.PeerAddr, Address: c.AdvertisePeer, Incarnation: incarnation,
-		LevelMin: shard.ServedLevel, LevelMax: shard.Level(),
-		Secret: secret, ExtraSecret: extra, TLS: tls,
+		Logger: n.log, Listen: c.PeerAddr, Address: c.AdvertisePeer, Incarnation: h.Incarnation(),
+		LevelMin: shard.ServedLevel, LevelMax: shard.Level(), Level: level,
+		Secret: secret, ExtraSecret: extra, Certificates: certificates,
 	})
 	if err != nil {
 		return fmt.Errorf("serve other nodes: %w", err)
@@ -73,14 +81,14 @@ func (n *Node) openMesh(incarnation uint64) error {
 }
 
 // clusterSecrets reads the cluster secret and, during a rotation, the second secret. Only a
-// bootstrapping node generates a missing secret. With peer TLS, a secret is used only if its file
-// is configured.
+// bootstrapping node generates a missing secret. If peers must have certificates, a secret is used
+// only if its file is configured.
 func clusterSecrets(
 	log *slog.Logger, c *config.Config, known bool,
 ) (first, extra []byte, err error) {
 	var text string
 	switch {
-	case c.Cluster.SecretFile == "" && c.Cluster.TLSCertFile != "":
+	case c.Cluster.SecretFile == "" && c.Cluster.TLSCAFile != "":
 		return nil, nil, nil
 	case c.Cluster.SecretFile == "" && (known || len(c.Cluster.Join) > 0):
 		text, err = secret.Cluster.ReadAll(secret.Cluster.In("", c.Node.DataDir))

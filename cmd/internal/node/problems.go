@@ -59,10 +59,6 @@ func (n *Node) problems() (all []cluster.Problem) {
 // caller holds n.lifecycle.
 func (n *Node) noteNextStart(configErr error) {
 	p := &cluster.Problem{Check: checkNextStart}
-	var peerErr error
-	if n.secrets.peerTLS != nil {
-		peerErr = verifyOwn(n.secrets.peerTLS)
-	}
 	switch {
 	case configErr != nil: // its text may quote a secret
 		p.Text = "would not start again, because its configuration is invalid"
@@ -70,7 +66,7 @@ func (n *Node) noteNextStart(configErr error) {
 	case n.secrets.stale.Load():
 		p.Text = "may not start again, because it cannot load a key or certificate"
 		p.Remedy = "correct the file that its log names"
-	case peerErr != nil:
+	case verifyOwn(n.secrets.peerTLS) != nil:
 		p.Text = "cannot make new peer connections, because its certificate is expired or untrusted"
 		p.Remedy = "renew peer_tls_cert_file, and check peer_tls_ca_file"
 	case n.clientTLS != nil && n.now().After(n.clientTLS.now.Load().Leaf.NotAfter):

@@ -3,7 +3,6 @@ package node
 import (
 	"crypto/hmac"
 	"crypto/sha256"
-	"crypto/tls"
 	"encoding/hex"
 	"maps"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"github.com/thronggrid/throng/netio/credential"
 	"github.com/thronggrid/throng/netio/purchase"
 	"github.com/thronggrid/throng/shard/cluster"
+	"github.com/thronggrid/throng/shard/peer/mesh"
 )
 
 // secrets holds the keys and tokens that a node has loaded. Only the atomic fields are safe for
@@ -26,7 +26,7 @@ type secrets struct {
 	// These values are kept only to detect changes on reload and mismatches between nodes.
 	jwtKeys, eventKeys, clusterKeys, peerCAs, peerCert []string
 
-	peerTLS *tls.Config // nil without TLS between nodes
+	peerTLS *mesh.Certificates // nil without peer_tls_cert_file
 	files   fileWatch
 
 	stores       purchase.Settings
@@ -75,10 +75,10 @@ func serverKeyFile(c *config.Config) string {
 	return secret.Server.In(c.Node.ServerKeyFile, c.Node.DataDir)
 }
 
-func (s *secrets) notePeers(first, extra []byte, t *tls.Config, authorities []string) {
+func (s *secrets) notePeers(first, extra []byte, t *mesh.Certificates, authorities []string) {
 	s.clusterKeys, s.peerCAs = nonEmpty(first, extra), authorities
 	if t != nil {
-		s.peerCert, s.peerTLS = nonEmpty(t.Certificates[0].Certificate...), t
+		s.peerCert, s.peerTLS = nonEmpty(t.Own.Certificate...), t
 	}
 }
 

@@ -111,10 +111,8 @@ func (n *Node) reloadPeerCredentials(c *config.Config) error {
 	if err != nil {
 		return err
 	}
-	if tls != nil {
-		if err := verifyOwn(tls); err != nil && verifyOwn(n.secrets.peerTLS) == nil {
-			return fmt.Errorf("verify --peer-tls-cert-file with --peer-tls-ca-file: %w", err)
-		}
+	if err := verifyOwn(tls); err != nil && verifyOwn(n.secrets.peerTLS) == nil {
+		return fmt.Errorf("verify --peer-tls-cert-file with --peer-tls-ca-file: %w", err)
 	}
 	first, extra, err := clusterSecrets(n.log, c, true)
 	if err != nil {

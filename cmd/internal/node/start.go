@@ -301,6 +301,7 @@ func (n *Node) startBackground(s grid.Services) {
 	n.background.Go(func() { n.recordTraffic(ctx) })
 	if n.clustered {
 		n.background.Go(func() { n.watchStanding(ctx) })
+		n.background.Go(func() { n.storeEncrypted(ctx) })
 	}
 	n.background.Go(func() { n.watchHealth(ctx) })
 	n.background.Go(func() { n.logProblems(ctx) })

@@ -15,6 +15,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/cmd/internal/spelling"
 	"github.com/thronggrid/throng/grid/core/metrics"
+	"github.com/thronggrid/throng/shard/peer/mesh"
 )
 
 // clientTLS holds the client port's reloadable certificate.
@@ -69,8 +70,8 @@ func (t *clientTLS) config() *tls.Config {
 	}
 }
 
-// peerTLS returns the TLS configuration between nodes and its CA certificates, or nil without TLS.
-func peerTLS(c *config.Cluster) (_ *tls.Config, authorities []string, err error) {
+// peerTLS returns the studio's own certificates for peers, if any, and lists the CA certificates.
+func peerTLS(c *config.Cluster) (_ *mesh.Certificates, authorities []string, err error) {
 	if c.TLSCertFile == "" {
 		return nil, nil, nil
 	}
@@ -78,6 +79,9 @@ func peerTLS(c *config.Cluster) (_ *tls.Config, authorities []string, err error)
 		"--peer-tls-key-file", c.TLSKeyFile)
 	if err != nil {
 		return nil, nil, err
+	}
+	if c.TLSCAFile == "" {
+		return &mesh.Certificates{Own: own}, nil, nil
 	}
 	bundle, err := readPEM("--peer-tls-ca-file", c.TLSCAFile)
 	if err != nil {
@@ -100,16 +104,16 @@ func peerTLS(c *config.Cluster) (_ *tls.Config, authorities []string, err error)
 			break
 		}
 	}
-	return &tls.Config{
-		Certificates: []tls.Certificate{own}, RootCAs: signers, ClientCAs: signers,
-		ClientAuth: tls.RequireAndVerifyClientCert, MinVersion: tls.VersionTLS13,
-	}, authorities, nil
+	return &mesh.Certificates{Own: own, Authorities: signers}, authorities, nil
 }
 
 // verifyOwn returns an error unless a node with the same CA file would accept this node.
-func verifyOwn(t *tls.Config) error {
-	o := x509.VerifyOptions{Roots: t.RootCAs, Intermediates: x509.NewCertPool()}
-	own := &t.Certificates[0]
+func verifyOwn(t *mesh.Certificates) error {
+	if t == nil || t.Authorities == nil {
+		return nil
+	}
+	o := x509.VerifyOptions{Roots: t.Authorities, Intermediates: x509.NewCertPool()}
+	own := &t.Own
 	for _, cert := range parseCertificates(nonEmpty(own.Certificate[1:]...)) {
 		o.Intermediates.AddCert(cert)
 	}

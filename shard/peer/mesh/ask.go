@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/shard/internal/chans"
@@ -31,8 +30,8 @@ func (m *Mesh) Ask(address string, c peer.Channel, body []byte, done peer.Done) 
 
 func (m *Mesh) ask(address string, c peer.Channel, body []byte) (answer []byte, err error) {
 	anybody := func(*hello) *peer.Refusal { return nil }
-	err = m.dialFor(address, anybody, func(stream net.Conn) (err error) {
-		answer, err = askOver(stream, c, body)
+	err = m.dialFor(address, anybody, func(s *stream) (err error) {
+		answer, err = askOver(s, c, body)
 		return err
 	})
 	return answer, err
@@ -41,7 +40,16 @@ func (m *Mesh) ask(address string, c peer.Channel, body []byte) (answer []byte, 
 // dialFor opens a temporary connection to an address. The check callback may refuse the peer during
 // the handshake. The use callback then receives the connection, and must finish within askMax.
 func (m *Mesh) dialFor(
-	address string, check func(*hello) *peer.Refusal, use func(net.Conn) error,
+	address string, check func(*hello) *peer.Refusal, use func(*stream) error,
+) error {
+	return m.withFallback(func(secure securer) error {
+		return m.dialOnce(address, secure, check, use)
+	})
+}
+
+// dialOnce makes one of the attempts of dialFor.
+func (m *Mesh) dialOnce(
+	address string, secure securer, check func(*hello) *peer.Refusal, use func(*stream) error,
 ) error {
 	ctx, cancel := context.WithCancel(m.life)
 	defer cancel()
@@ -61,9 +69,10 @@ func (m *Mesh) dialFor(
 	stop := context.AfterFunc(ctx, func() { raw.Close() })
 	defer stop()
 	limit = m.o.Clock.AfterFunc(handshakeMax, cancel)
-	stream, err := m.secure(ctx, raw, address)
+	g := m.newHandshake(raw, address)
+	err = secure(ctx, g)
 	if err == nil {
-		g := &handshake{stream: stream, raw: raw, us: m.newHello(forAsk), dialed: address}
+		g.us = m.newHello(forAsk)
 		err = m.dialHandshake(g, check)
 	}
 	limit.Stop()
@@ -78,7 +87,7 @@ func (m *Mesh) dialFor(
 		return fmt.Errorf("%w: %w", peer.ErrUnreachable, err)
 	}
 	defer m.o.Clock.AfterFunc(askMax, cancel).Stop()
-	return use(stream)
+	return use(g.stream)
 }
 
 // verify checks that we can dial a peer that has dialed us, and logs a warning if we cannot.
@@ -97,7 +106,7 @@ func (m *Mesh) verify(n *node, them *hello) {
 				return wrongNode(n.number, h)
 			}
 			return nil
-		}, func(net.Conn) error { return nil })
+		}, func(*stream) error { return nil })
 		if err == nil {
 			n.answered(address, them.instance)
 		} else if m.life.Err() == nil {
@@ -109,14 +118,13 @@ func (m *Mesh) verify(n *node, them *hello) {
 }
 
 // askOver sends one request over an established connection and waits for the reply.
-func askOver(stream net.Conn, c peer.Channel, body []byte) ([]byte, error) {
+func askOver(s *stream, c peer.Channel, body []byte) ([]byte, error) {
 	var box outbox
 	box.add(head{frameType: frameCall, channel: c, call: 1}, body)
-	bufs := box.pieces(nil)
-	if _, err := bufs.WriteTo(stream); err != nil {
+	if err := s.writeAll(box.pieces(nil)); err != nil {
 		return nil, fmt.Errorf("%w: %w", peer.ErrLost, err)
 	}
-	h, answer, err := readFrame(stream)
+	h, answer, err := readFrame(s)
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("%w: %w", peer.ErrLost, err)
@@ -201,8 +209,7 @@ func (m *Mesh) serveAsk(ctx context.Context, cancel func(), g *handshake, verdic
 func (m *Mesh) replyTo(g *handshake, h head, body []byte) {
 	var box outbox
 	box.add(h, body)
-	bufs := box.pieces(nil)
-	if _, err := bufs.WriteTo(g.stream); err == nil {
+	if err := g.stream.writeAll(box.pieces(nil)); err == nil {
 		g.stream.Read(make([]byte, 1))
 	}
 }

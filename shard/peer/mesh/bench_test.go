@@ -21,7 +21,12 @@ func BenchmarkCall(b *testing.B) {
 }
 
 // BenchmarkTell measures the throughput of 100-byte one-way messages over loopback.
-func BenchmarkTell(b *testing.B) {
+func BenchmarkTell(b *testing.B) { benchTell(b, 100) }
+
+// BenchmarkTellLarge is BenchmarkTell with bodies that are too large to be copied into the queue.
+func BenchmarkTellLarge(b *testing.B) { benchTell(b, 2*copyMax) }
+
+func benchTell(b *testing.B, size int) {
 	all := make(chan struct{}, 1)
 	arrived := 0
 	m := benchPair(b, func(_ grid.Origin, _ []byte, answer func([]byte)) {
@@ -30,7 +35,7 @@ func BenchmarkTell(b *testing.B) {
 			all <- struct{}{}
 		}
 	})
-	body := make([]byte, 100)
+	body := make([]byte, size)
 	b.SetBytes(int64(len(body)))
 	b.ReportAllocs()
 	sent := 0

@@ -3,7 +3,6 @@ package mesh
 import (
 	"context"
 	"errors"
-	"net"
 )
 
 // errCrossed means that our dial was abandoned because the peer connected to us in the meantime.
@@ -13,7 +12,7 @@ var errCrossed = errors.New("the other node has dialled meanwhile")
 var errSlow = errors.New("the node did not answer in time")
 
 // dial connects to the peer, and stores the connection for the link's goroutine to read next.
-func (l *link) dial() error {
+func (l *link) dial(secure securer) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	l.mu.Lock()
@@ -33,7 +32,7 @@ func (l *link) dial() error {
 	raw, err := l.mesh.o.Network.Dial(ctx, address)
 	limit.Stop()
 	if err == nil {
-		if err = l.agree(ctx, cancel, raw, address); err != nil {
+		if err = l.agree(ctx, cancel, l.mesh.newHandshake(raw, address), secure); err != nil {
 			raw.Close()
 		}
 	}
@@ -45,16 +44,18 @@ func (l *link) dial() error {
 
 // agree runs the handshake on a connection that this node dialed. On success, the link starts using
 // the connection.
-func (l *link) agree(ctx context.Context, cancel func(), raw net.Conn, address string) error {
-	stop := context.AfterFunc(ctx, func() { raw.Close() })
+func (l *link) agree(ctx context.Context, cancel func(), g *handshake, secure securer) error {
+	stop := context.AfterFunc(ctx, func() { g.raw.Close() })
 	defer stop()
 	limit := l.mesh.o.Clock.AfterFunc(l.redial.timeout(), cancel)
-	defer limit.Stop()
-	stream, err := l.mesh.secure(ctx, raw, address)
+	err := secure(ctx, g)
+	limit.Stop()
 	if err != nil {
 		return err
 	}
-	g := &handshake{stream: stream, raw: raw, us: l.mesh.newHello(l.purpose), dialed: address}
+	// The hellos get their own time, so that TLS does not lower the latency that a link may have.
+	defer l.mesh.o.Clock.AfterFunc(l.redial.timeout(), cancel).Stop()
+	g.us = l.mesh.newHello(l.purpose)
 	l.mu.Lock()
 	if l.mu.next != nil || ctx.Err() != nil {
 		l.mu.Unlock()

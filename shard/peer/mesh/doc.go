@@ -1,4 +1,4 @@
-// Package mesh implements peer.Peers over TCP, optionally with mutual TLS.
+// Package mesh implements peer.Peers over TCP and TLS 1.3.
 //
 // Each pair of nodes has two links (link.go). One carries all channels except Snapshot. The other
 // carries snapshots, is dialed on demand and closes after 30 idle seconds. Each link has a
@@ -8,15 +8,19 @@
 // # Handshake
 //
 //	dialer                         acceptor
+//	   | <----------- TLS -----------> |  encrypts all that follows
 //	   | hello ----------------------> |  node number, purpose, nonce
 //	   | <---------------------- hello |
 //	   | verdict, proof -------------> |  accepted, or the reason for refusal
 //	   | <------------- verdict, proof |
 //
-// A proof is an HMAC-SHA256 of the sender's role, both hellos and the verdict, keyed with the
-// cluster secret, so it cannot be replayed or reflected. The acceptor sends its proof only if the
-// dialer's is valid. Later traffic is neither encrypted nor signed, so use TLS on untrusted
-// networks.
+// A proof is an HMAC-SHA256 of the sender's role, both hellos and the verdict. Its key is derived
+// with HKDF from the cluster secret and the TLS session, so the proofs authenticate both ends of
+// that session, and cannot be replayed, reflected or relayed. The acceptor sends its proof only if
+// the dialer's is valid, and sends nothing else that depends on the secret. If
+// Options.Certificates has authorities, TLS also verifies the peer's certificate.
+//
+// The only exception is a node of release 0.7.0 during a rolling upgrade (plaintext.go).
 //
 // Both nodes dial. If they do so simultaneously, the connection dialed by the lower node number
 // wins. The lower node refuses an incoming connection with peer.Crossed in two cases: its own
@@ -65,6 +69,8 @@
 //	I4  No message is exchanged before both sides have authenticated.
 //	I5  Gone is reported only if the peer closed the connection and its port then refused
 //	    a new one.
+//	I6  A message is sent in plain text only below EncryptedLevel, and only to a peer that has
+//	    proved with the secret that it runs 0.7.0.
 //
 // # Failures
 //
@@ -77,6 +83,7 @@
 //
 //	link.mu    the link's current connection
 //	conn.mu    queued frames and pending calls
+//	socket.mu  encrypted bytes that wait for the end of a batch; no lock is taken under it
 //	redial     owned by the link's goroutine
 //	conn.ping  owned by the keepalive timer
 //

@@ -3,6 +3,7 @@ package mesh
 import (
 	"crypto/tls"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"strings"
@@ -25,8 +26,8 @@ func explain(err error) *peer.Refusal {
 	case errors.Is(err, errGarbage):
 		return refuse(peer.NoNode, "%v: %s", errGarbage, usePeerAddr)
 	case errors.Is(err, io.EOF), errors.Is(err, syscall.ECONNRESET), errors.Is(err, syscall.EPIPE):
-		return refuse(peer.NoNode, "the remote process closed the connection: %s, "+
-			"and give peer_tls_… to all nodes or to none", usePeerAddr)
+		return refuse(peer.NoNode, "the remote process closed the connection: %s "+
+			"that runs this release", usePeerAddr)
 	}
 	return nil
 }
@@ -37,33 +38,36 @@ func unresponsive() *peer.Refusal {
 		"that is running and has already joined", usePeerAddr)
 }
 
-// explainTLS converts a certificate or TLS configuration error into a peer.Refusal, and returns
-// other errors unchanged. It matches on text because crypto/tls does not export most error types.
+// explainTLS converts a certificate error into a peer.Refusal, and another violation of TLS into
+// errGarbage. It returns other errors unchanged. It matches on text because crypto/tls does not
+// export most error types.
 func explainTLS(err error) error {
 	if err == nil {
 		return nil
 	}
-	if errors.As(err, new(tls.RecordHeaderError)) {
-		return tlsMismatch()
+	unverified, ok := errors.AsType[*tls.CertificateVerificationError](err)
+	if ok && unverified.UnverifiedCertificates[0].Subject.CommonName == placeholderName {
+		return missingCertificate()
 	}
 	said, theirs := strings.CutPrefix(err.Error(), "remote error: tls: ")
 	if !theirs && !strings.HasPrefix(said, "tls: ") {
 		return err
 	}
-	r := refuse(peer.BadCertificate, "certificate verification between the nodes failed (%s): "+
-		"give each node a certificate signed by an authority in the others' `peer_tls_ca_file`",
-		strings.TrimPrefix(said, "tls: "))
+	if !strings.Contains(said, "certificate") {
+		return fmt.Errorf("%w: %w", errGarbage, err)
+	}
+	r := refuse(peer.BadCertificate, "certificate verification between the nodes failed (%s): %s",
+		strings.TrimPrefix(said, "tls: "), giveCertificates)
 	r.ByPeer = theirs
 	return r
 }
 
-// tlsByte is the first byte of a TLS connection.
-const tlsByte = 0x16
+// giveCertificates is the advice for every connection that is refused because of a certificate.
+const giveCertificates = "give each node a certificate signed by an authority in the others' " +
+	"`peer_tls_ca_file`"
 
-// tlsMismatch returns the error for a connection on which only one of the nodes uses TLS.
-func tlsMismatch() *peer.Refusal {
-	return refuse(peer.BadCertificate, "one node speaks TLS and the other does not: give "+
-		"`peer_tls_cert_file`, `peer_tls_key_file` and `peer_tls_ca_file` to all nodes or to none")
+func missingCertificate() *peer.Refusal {
+	return refuse(peer.BadCertificate, "the other node has no certificate: %s", giveCertificates)
 }
 
 // ownAddress reports whether a dialed connection leads to this node's own listener. The handshake

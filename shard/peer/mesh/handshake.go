@@ -1,7 +1,6 @@
 package mesh
 
 import (
-	"context"
 	"crypto/tls"
 	"errors"
 	"net"
@@ -13,13 +12,24 @@ import (
 
 // A handshake holds a connection, both nodes' hello messages, and the measured clock offset.
 type handshake struct {
-	stream net.Conn // used for I/O; either the raw connection or its TLS wrapper
+	stream *stream  // used for I/O
 	raw    net.Conn // the underlying connection, used for Close
 	us     hello
 	them   hello
 	dialed string // the address that we dialled, or "" for an incoming connection
 
+	// credentials stay the same for the whole handshake. Otherwise a reload could combine an
+	// unverified certificate with an empty secret.
+	credentials *credentials
+	isPlainText bool // see plaintext.go
+
 	offset, roundTrip time.Duration // how far the peer's clock is ahead, ± roundTrip/2
+}
+
+// newHandshake prepares the handshake on a new connection. dialed is "" for an incoming one.
+func (m *Mesh) newHandshake(raw net.Conn, dialed string) *handshake {
+	return &handshake{stream: newStream(raw), raw: raw, dialed: dialed,
+		credentials: m.credentials.Load()}
 }
 
 // id returns the connection's ID, which is the same on both nodes.
@@ -39,23 +49,13 @@ func (m *Mesh) newHello(p purpose) hello {
 	return h
 }
 
-// secure wraps a connection in TLS if TLS is configured. Cancelling ctx aborts the TLS handshake.
-func (m *Mesh) secure(ctx context.Context, raw net.Conn, address string) (net.Conn, error) {
-	config := m.credentials.Load().tls
-	if config == nil {
-		return raw, nil
+// proofKeys returns the keys for the proofs, one for each cluster secret. It needs the peer's
+// hello.
+func (g *handshake) proofKeys() ([][]byte, error) {
+	if g.isPlainText || g.them.versionMax < versionTLS {
+		return g.oldProofKeys()
 	}
-	var c *tls.Conn
-	if address == "" {
-		c = tls.Server(raw, config)
-	} else {
-		if config.ServerName == "" {
-			config = config.Clone()
-			config.ServerName, _, _ = net.SplitHostPort(address)
-		}
-		c = tls.Client(raw, config)
-	}
-	return c, explainTLS(c.HandshakeContext(ctx))
+	return g.credentials.sessionKeys(g.stream.Conn.(*tls.Conn))
 }
 
 // dialHandshake runs the dialler's side of the handshake. The nodes exchange hello messages and
@@ -76,6 +76,10 @@ func (m *Mesh) dialHandshake(g *handshake, check func(*hello) *peer.Refusal) err
 		return explainVersion(explainTLS(err))
 	}
 	g.measure(sent, clock.System(m.o.Clock), g.them.clock)
+	keys, err := g.proofKeys()
+	if err != nil {
+		return err
+	}
 	refusal := m.checkCompatible(g)
 	if refusal == nil && g.them.purpose != g.us.purpose {
 		return errGarbage
@@ -84,11 +88,10 @@ func (m *Mesh) dialHandshake(g *handshake, check func(*hello) *peer.Refusal) err
 		refusal = check(&g.them)
 	}
 	ours := verdictOf(refusal, clock.System(m.o.Clock))
-	secret := m.credentials.Load().secrets[0]
-	if _, err = g.stream.Write(ours.encode(secret, dialler, hellos, true)); err != nil {
+	if _, err = g.stream.Write(ours.encode(keys[0], dialler, hellos, true)); err != nil {
 		return err
 	}
-	theirs, proven, err := readVerdict(g.stream, accepter, hellos, secret)
+	theirs, proven, err := readVerdict(g.stream, accepter, hellos, keys[0])
 	switch {
 	case err != nil:
 		return err
@@ -125,7 +128,11 @@ func (m *Mesh) acceptHandshake(g *handshake) (
 	if _, err = g.stream.Write(hellos[1]); err != nil {
 		return nil, nil, err
 	}
-	theirs, proven, err := readVerdict(g.stream, dialler, hellos, m.credentials.Load().secrets...)
+	keys, err := g.proofKeys()
+	if err != nil {
+		return nil, nil, err
+	}
+	theirs, proven, err := readVerdict(g.stream, dialler, hellos, keys...)
 	if err != nil {
 		return nil, nil, err
 	}

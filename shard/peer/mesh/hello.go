@@ -13,7 +13,8 @@ import (
 // The supported versions of the protocol between nodes.
 const (
 	versionMin = 1
-	versionMax = 1
+	versionTLS = 2 // always uses TLS, and binds the proofs to its session
+	versionMax = versionTLS
 )
 
 const (
@@ -90,7 +91,7 @@ func (e errVersion) Error() string {
 }
 
 // readHello reads the peer's first handshake message, and also returns the raw bytes. It fails with
-// errGarbage, an errVersion, an I/O error, or a peer.Refusal if only the peer uses TLS.
+// errGarbage, an errVersion or an I/O error.
 func readHello(r io.Reader) (hello, []byte, error) {
 	raw := make([]byte, prefaceBytes, prefaceBytes+helloMax)
 	if _, err := io.ReadFull(r, raw); err != nil {
@@ -112,9 +113,6 @@ func readHello(r io.Reader) (hello, []byte, error) {
 // returns the length of the rest of the message.
 func decodePreface(b []byte) (int, error) {
 	if !bytes.Equal(b[:len(magic)], []byte(magic)) {
-		if b[0] == tlsByte {
-			return 0, tlsMismatch()
-		}
 		return 0, errGarbage
 	}
 	low, high, size := b[4], b[5], int(binary.BigEndian.Uint16(b[6:]))

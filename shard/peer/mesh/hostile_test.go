@@ -68,7 +68,7 @@ func TestOtherVersion(t *testing.T) {
 	defer c.Close()
 	c.Write([]byte("ThPr\x07\x09\x00\x60"))
 	got, _ := readAll(c)
-	if len(got) < prefaceBytes || !bytes.Equal(got[:6], []byte("ThPr\x01\x01")) {
+	if len(got) < prefaceBytes || !bytes.Equal(got[:6], []byte("ThPr\x01\x02")) {
 		t.Errorf("the answer is %q", got)
 	}
 }
@@ -185,8 +185,8 @@ func TestRestart(t *testing.T) {
 	})
 }
 
-// certificates returns a TLS configuration for nodes on loopback. Each call creates a new certificate authority.
-func certificates(t *testing.T) *tls.Config {
+// certificates returns certificates for nodes on loopback. Each call creates a new certificate authority.
+func certificates(t *testing.T) *Certificates {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -206,27 +206,27 @@ func certificates(t *testing.T) *tls.Config {
 	}
 	pool := x509.NewCertPool()
 	pool.AddCert(authority)
-	return &tls.Config{MinVersion: tls.VersionTLS13, RootCAs: pool, ClientCAs: pool,
-		ClientAuth:   tls.RequireAndVerifyClientCert,
-		Certificates: []tls.Certificate{{Certificate: [][]byte{der}, PrivateKey: key}}}
+	return &Certificates{Own: tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key}, Authorities: pool}
 }
 
-// TestTLS checks that nodes with mutual TLS need no cluster secret. A peer with a missing or untrusted certificate must
-// be refused.
+// TestTLS checks that nodes with certificates need no cluster secret. A peer with a missing or untrusted certificate
+// must be refused.
 func TestTLS(t *testing.T) {
 	ours, others := certificates(t), certificates(t)
-	m, events := pair(t, func(o *Options) { o.TLS, o.Secret = ours, nil })
+	m, events := pair(t, func(o *Options) { o.Certificates, o.Secret = ours, nil })
 	for _, body := range []string{"", "x", string(make([]byte, 1<<20))} {
 		if got := call(m[0], 2, peer.Snapshot, body); got != (outcome{"echo " + body, nil}) {
 			t.Errorf("a call of %d bytes over TLS: %v", len(body), got.err)
 		}
 	}
-	other := others.Clone()
-	other.RootCAs = ours.RootCAs // the outsider trusts our CA, but we do not trust its CA
+	others.Authorities = ours.Authorities // the outsider trusts our CA, but we do not trust its CA
 	naked := options(3)
-	for name, config := range map[string]*tls.Config{"other authority": other, "no TLS": nil} {
+	for name, config := range map[string]*Certificates{"other authority": others, "no certificate": nil} {
 		o := naked
-		o.TLS = config
+		o.Certificates = config
+		if config != nil {
+			o.Secret = nil // so that only the certificate is wrong
+		}
 		outside := open(t, o)
 		outside.Start()
 		if got := ask(outside, m[0].Address(), peer.Members, "x"); !errors.Is(got.err, peer.ErrUnreachable) &&
@@ -246,15 +246,16 @@ func TestTLS(t *testing.T) {
 // TestOptions checks that invalid options are rejected with advice.
 func TestOptions(t *testing.T) {
 	for name, change := range map[string]func(*Options){
-		"no clock":      func(o *Options) { o.Clock = nil },
-		"short secret":  func(o *Options) { o.Secret = []byte("short") },
-		"no secret":     func(o *Options) { o.Secret = nil },
-		"one-sided TLS": func(o *Options) { o.TLS = &tls.Config{} },
-		"levels":        func(o *Options) { o.LevelMin = 6 },
-		"number":        func(o *Options) { o.Number = numberMax + 1 },
-		"address":       func(o *Options) { o.Address = string(make([]byte, AddressBytesMax+1)) },
-		"queue":         func(o *Options) { o.QueueBytesMax = -1 },
-		"listen":        func(o *Options) { o.Listen = "nowhere" },
+		"no clock":          func(o *Options) { o.Clock = nil },
+		"short secret":      func(o *Options) { o.Secret = []byte("short") },
+		"no secret":         func(o *Options) { o.Secret = nil },
+		"no certificate":    func(o *Options) { o.Certificates = &Certificates{} },
+		"nothing to verify": func(o *Options) { o.Secret, o.Certificates = nil, &Certificates{Own: certificates(t).Own} },
+		"levels":            func(o *Options) { o.LevelMin = 6 },
+		"number":            func(o *Options) { o.Number = numberMax + 1 },
+		"address":           func(o *Options) { o.Address = string(make([]byte, AddressBytesMax+1)) },
+		"queue":             func(o *Options) { o.QueueBytesMax = -1 },
+		"listen":            func(o *Options) { o.Listen = "nowhere" },
 	} {
 		o := options(1)
 		change(&o)

@@ -53,6 +53,8 @@ func (l *link) keepalive(now int64, late bool) {
 		c.ping.messages, c.ping.used = n, now
 	}
 	switch {
+	case !l.mesh.mayCarryMessages(c.handshake):
+		c.shut(errPlainText)
 	case after(now, lastRead, peer.SilenceMax):
 		c.shut(errSilent)
 	case writing != 0 && after(now, writing, peer.SilenceMax):

@@ -266,7 +266,7 @@ func TestRefusals(t *testing.T) {
 		"behind":  {func(o *Options) { o.Clock = offsetClock{o.Clock, -600 * time.Millisecond} }, peer.BadClock, "NTP"},
 		"level":   {func(o *Options) { o.LevelMin, o.LevelMax = 6, 7 }, peer.BadLevel, "stop all nodes"},
 		"unknown": {func(o *Options) { o.Number = 3 }, peer.UnknownNode, "not in the topology"},
-		"TLS":     {func(o *Options) { o.TLS = ours }, peer.BadCertificate, "speaks TLS and the other does not"},
+		"TLS":     {func(o *Options) { o.Certificates = ours }, peer.BadCertificate, "peer_tls_ca_file"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			bubble(t, func(t *testing.T, n *memory) {
@@ -275,6 +275,7 @@ func TestRefusals(t *testing.T) {
 				var events [2]*seen
 				for i := range m {
 					o := memoryOptions(n, uint32(i+1))
+					o.Network = buffered{n}
 					if i == 1 {
 						test.change(&o)
 					}
@@ -317,7 +318,7 @@ func TestNoNode(t *testing.T) {
 			other := otherService(t, n, func(net.Conn) {})
 			a.SetNodes([]peer.Node{{Number: 2, Address: "other:1"}})
 			time.Sleep(after)
-			if got := a.Stats().Peers[0].Failure; !strings.Contains(got, "peer_tls_") {
+			if got := a.Stats().Peers[0].Failure; !strings.Contains(got, "peer_addr") {
 				t.Errorf("the node is not reached because %q", got)
 			}
 			other.Close()

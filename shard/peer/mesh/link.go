@@ -142,7 +142,7 @@ func (l *link) nextConn() *conn {
 		case c != nil:
 			return c
 		case dial:
-			if err := l.dial(); err != nil {
+			if err := l.mesh.withFallback(l.dial); err != nil {
 				l.fail(err)
 			}
 		default:

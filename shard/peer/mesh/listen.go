@@ -54,7 +54,7 @@ func (m *Mesh) receive(raw net.Conn) {
 	defer cancel()
 	stop := context.AfterFunc(ctx, func() { raw.Close() })
 	limit := m.o.Clock.AfterFunc(handshakeMax, cancel)
-	g := &handshake{raw: raw}
+	g := m.newHandshake(raw, "")
 	verdict, refusal, err := m.shakeHands(ctx, g, stop)
 	limit.Stop()
 	m.shaking.Add(-1)
@@ -83,7 +83,7 @@ func (m *Mesh) shakeHands(ctx context.Context, g *handshake, stop func() bool) (
 	verdict []byte, refusal *peer.Refusal, err error,
 ) {
 	var seal func(*peer.Refusal) []byte
-	if g.stream, err = m.secure(ctx, g.raw, ""); err == nil {
+	if err = g.acceptTLS(ctx); err == nil {
 		seal, refusal, err = m.acceptHandshake(g)
 	}
 	if errors.As(err, &refusal) {
@@ -138,7 +138,8 @@ func (m *Mesh) refuseInbound(g *handshake, r *peer.Refusal) {
 	}
 	m.failed.Add(1)
 	n := m.node(g.them.number)
-	if n != nil && g.them.purpose != forAsk && r.Reason != peer.BadSecret {
+	isAuthentic := r.Reason != peer.BadSecret && r.Reason != peer.BadCertificate
+	if n != nil && g.them.purpose != forAsk && isAuthentic {
 		n.refused(r)
 		return
 	}

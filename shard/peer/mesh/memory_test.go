@@ -2,6 +2,7 @@ package mesh
 
 import (
 	"context"
+	"io"
 	"net"
 	"sync"
 	"testing"
@@ -197,6 +198,24 @@ func (c *memoryConn) setDeaf(deaf bool) {
 	c.read.Broadcast()
 }
 
+// buffered is a memory network on which both sides can write at once, as they do when TLS rejects a dialler.
+type buffered struct{ *memory }
+
+func (n buffered) Dial(ctx context.Context, address string) (net.Conn, error) {
+	c, err := n.memory.Dial(ctx, address)
+	if err != nil {
+		return nil, err
+	}
+	near, far := net.Pipe()
+	for _, way := range [][2]net.Conn{{c, far}, {far, c}} {
+		go func() {
+			defer way[0].Close()
+			io.Copy(way[0], way[1])
+		}()
+	}
+	return near, nil
+}
+
 // offsetClock is a clock that is skewed by a fixed offset.
 type offsetClock struct {
 	clock.Clock
@@ -218,7 +237,7 @@ func memoryOptions(n *memory, number uint32) Options {
 	return o
 }
 
-// otherService listens at other:1 as a process that is not a node. It reads a hello, calls react, and closes the
+// otherService listens at other:1 as a process that is not a node. It reads once, calls react, and closes the
 // connection.
 func otherService(t *testing.T, n *memory, react func(net.Conn)) net.Listener {
 	other, err := n.Listen("other:1")
@@ -231,7 +250,7 @@ func otherService(t *testing.T, n *memory, react func(net.Conn)) net.Listener {
 			if err != nil {
 				return
 			}
-			c.Read(make([]byte, 1<<10))
+			c.Read(make([]byte, readBytes))
 			react(c)
 			c.Close()
 		}

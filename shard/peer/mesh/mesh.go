@@ -54,8 +54,12 @@ func Open(o Options) (*Mesh, error) {
 	if err := o.validate(); err != nil {
 		return nil, err
 	}
+	credentials, err := o.credentials()
+	if err != nil {
+		return nil, err
+	}
 	m := &Mesh{o: o}
-	m.credentials.Store(o.credentials())
+	m.credentials.Store(credentials)
 	var b [8]byte
 	o.Random(b[:])
 	m.instance = binary.BigEndian.Uint64(b[:])
@@ -64,7 +68,6 @@ func Open(o Options) (*Mesh, error) {
 	m.mu.leaving = map[uint32]*node{}
 	m.life, m.end = context.WithCancel(context.Background())
 	if o.Listen != "" {
-		var err error
 		if m.listener, err = o.Network.Listen(o.Listen); err != nil {
 			return nil, fmt.Errorf("listen for other nodes at %s: %w", o.Listen, err)
 		}

@@ -3,7 +3,6 @@ package mesh
 import (
 	"cmp"
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -26,8 +25,8 @@ type Network interface {
 	Dial(ctx context.Context, address string) (net.Conn, error)
 }
 
-// Options configures a Mesh. Network, Random, Clock and Logger are required, and so is at least one
-// of Secret and TLS.
+// Options configures a Mesh. Network, Random, Clock and Logger are required, and so is Secret or
+// Certificates.Authorities.
 type Options struct {
 	Network Network
 	// Random fills a buffer with cryptographically secure random bytes. It must be safe for
@@ -50,16 +49,18 @@ type Options struct {
 	// LevelMax is the highest feature level that this node knows. It refuses nodes that do not know
 	// LevelMin.
 	LevelMin, LevelMax uint64
+	// Level returns the cluster's feature level, or 0 while this node does not know it. Below
+	// EncryptedLevel, nodes of 0.7.0 may connect in plain text. If Level is nil, they never may.
+	Level func() uint64
 
 	// Secret is the shared secret with which nodes authenticate each other. It must have at least
-	// SecretBytesMin bytes, but may be empty if TLS is set.
+	// SecretBytesMin bytes, but may be empty if peers must have certificates.
 	Secret []byte
 	// ExtraSecret is a second secret that incoming connections may use while the secret is being
 	// rotated.
 	ExtraSecret []byte
-	// TLS, if set, encrypts all connections. It is used both to dial and to accept, so it needs a
-	// certificate, RootCAs, ClientCAs and RequireAndVerifyClientCert.
-	TLS *tls.Config
+	// Certificates is optional. Connections are encrypted with or without it.
+	Certificates *Certificates
 
 	// QueueBytesMax limits the send queue of each connection. The default is 32 MiB.
 	QueueBytesMax int
@@ -99,10 +100,10 @@ func (o *Options) validate() error {
 	switch {
 	case o.Network == nil || o.Random == nil || o.Clock == nil || o.Logger == nil:
 		return errors.New("mesh: Network, Random, Clock and Logger must be given")
-	case o.TLS == nil && len(o.Secret) < SecretBytesMin:
+	case !o.Certificates.required() && len(o.Secret) < SecretBytesMin:
 		return fmt.Errorf("mesh: the cluster secret has %d bytes, at least %d are needed: "+
-			"make one with `head -c 32 /dev/urandom | base64` and give it to all nodes, "+
-			"or use mutual TLS", len(o.Secret), SecretBytesMin)
+			"make one with `head -c 32 /dev/urandom | base64` and give it to all nodes",
+			len(o.Secret), SecretBytesMin)
 	case len(o.Secret) > 0 && len(o.Secret) < SecretBytesMin:
 		return fmt.Errorf("mesh: the cluster secret has %d bytes, at least %d are needed",
 			len(o.Secret), SecretBytesMin)
@@ -118,10 +119,8 @@ func (o *Options) validate() error {
 	case o.LevelMin > o.LevelMax:
 		return fmt.Errorf("mesh: the lowest feature level, %d, is above the highest, %d",
 			o.LevelMin, o.LevelMax)
-	case o.TLS != nil && (o.TLS.ClientAuth != tls.RequireAndVerifyClientCert ||
-		len(o.TLS.Certificates) == 0 && o.TLS.GetCertificate == nil):
-		return errors.New("mesh: TLS between nodes is mutual: give a certificate and " +
-			"RequireAndVerifyClientCert")
+	case o.Certificates != nil && len(o.Certificates.Own.Certificate) == 0:
+		return errors.New("mesh: Certificates.Own must be given")
 	case o.QueueBytesMax < 0:
 		return fmt.Errorf("mesh: QueueBytesMax is %d but must not be negative", o.QueueBytesMax)
 	}

@@ -87,6 +87,8 @@ func (m *Mesh) checkCompatible(g *handshake) *peer.Refusal {
 			us.number, us.incarnation, them.incarnation)
 	case them.levelMax < m.o.LevelMin:
 		return tooOld(them, m.o.LevelMin)
+	case !m.mayCarryMessages(g):
+		return plainTextRefused(them)
 	case !clock.Agree(g.offset, g.roundTrip/2):
 		return refuse(peer.BadClock, "the clocks of node %d and node %d are %v apart, at most %v "+
 			"are allowed: synchronize them with NTP or chrony", us.number, them.number,
@@ -123,7 +125,7 @@ func wrongNode(want uint32, h *hello) *peer.Refusal {
 
 func wrongSecret() *peer.Refusal {
 	return refuse(peer.BadSecret, "the cluster secrets differ: give all nodes the same "+
-		"`cluster_secret_file`, or use TLS and omit it on all nodes")
+		"`cluster_secret_file`, or use certificates and omit it on all nodes")
 }
 
 func stale(h *hello, seen uint64) *peer.Refusal {

@@ -31,7 +31,7 @@ type verdict struct {
 	reason peer.Reason // why the connection is refused, or 0 if it is accepted
 	clock  int64       // the sender's time, in Unix microseconds
 	text   string
-	key    []byte // the cluster secret that matched this message's HMAC, once received
+	key    []byte // the key that matched this message's HMAC, once received
 }
 
 // encode serializes the verdict and appends its HMAC. If proven is false, the peer has failed to

@@ -69,15 +69,9 @@ func (c *conn) flush(bufs net.Buffers) error {
 
 // put writes the buffers, and records the start time so that the keepalive can detect a stuck
 // write.
-func (c *conn) put(bufs net.Buffers) (err error) {
+func (c *conn) put(bufs net.Buffers) error {
 	c.writing.Store(c.link.mesh.o.Clock.Micros())
-	if len(bufs) == 1 {
-		if len(bufs[0]) > 0 {
-			_, err = c.handshake.stream.Write(bufs[0])
-		}
-	} else {
-		_, err = bufs.WriteTo(c.handshake.stream)
-	}
+	err := c.handshake.stream.writeAll(bufs)
 	c.writing.Store(0)
 	return err
 }

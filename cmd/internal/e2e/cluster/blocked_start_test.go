@@ -22,13 +22,13 @@ func TestAStartSaysWhatItWaitsFor(t *testing.T) {
 	found := []string{"--peer-addr", places[0].Peer, "--bootstrap"}
 	args := []string{"--http-addr", places[1].HTTP, "--peer-addr", places[1].Peer,
 		"--cluster-secret-file", filepath.Join(first, secret.Cluster.Base)}
-	t.Run("another TLS", func(t *testing.T) {
+	t.Run("only one has a certificate", func(t *testing.T) {
 		program.Serve(t, first, found...)
 		t.Run("it joins", func(t *testing.T) {
 			program.Serve(t, dir, append([]string{"--join", places[0].Peer}, args...)...)
 		})
 		waits(t, places[1].HTTP, dir, append(program.PeerCertificate(t), args...),
-			"node 1 ("+places[0].Peer+") is unreachable: the remote process closed the connection", "give peer_tls_")
+			"node 1 ("+places[0].Peer+") is unreachable: ", "peer_tls_ca_file")
 	})
 	t.Run("the majority is gone", func(t *testing.T) {
 		waits(t, places[1].HTTP, dir, args, "majority of its nodes",

@@ -222,3 +222,16 @@ func TestRefusedOldCopy(t *testing.T) {
 		}
 	}
 }
+
+// TestChangeToOwnCertificates takes a node through the steps in docs/operate/secrets.md, beside one that is halfway.
+func TestChangeToOwnCertificates(t *testing.T) {
+	t.Parallel()
+	flags := program.PeerCertificate(t)
+	own := []string{flags[0], flags[1], flags[4], flags[5]} // without the CA file
+	first := newFirstNode(t, own...)
+	dir := t.TempDir()
+	args := []string{"--join", first.at.Peer, "--peer-addr", program.FreeAddr(t), "--cluster-secret-file", first.secret}
+	for i, step := range [][]string{nil, own, flags} {
+		t.Run(fmt.Sprint("step ", i), func(t *testing.T) { program.Serve(t, dir, append(step, args...)...) })
+	}
+}
