@@ -259,6 +259,20 @@ func (g *Group) takeSnapshot() {
 	}
 }
 
+// SnapshotMeta saves the local replica of the meta group, so that the next start knows the current
+// topology before it reaches any other node. It does nothing if that replica is not running.
+func (h *Host) SnapshotMeta() error {
+	g := h.Group(MetaGroup)
+	if g == nil {
+		return nil
+	}
+	err := g.raft.Load().Snapshot().Error()
+	if errors.Is(err, raft.ErrNothingNewToSnapshot) {
+		return nil
+	}
+	return err
+}
+
 // refuseAll makes the group reject new requests and wakes the requests that are waiting.
 func (g *Group) refuseAll() {
 	close(g.stop)

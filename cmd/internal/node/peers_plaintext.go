@@ -30,13 +30,20 @@ func (n *Node) storeEncrypted(ctx context.Context) {
 	if stored, _ := n.core.Shards.Setting(encryptedSetting); stored != nil {
 		return
 	}
+	mayHaveBeenOld := n.wasMember || n.level() < mesh.EncryptedLevel
 	for n.level() < mesh.EncryptedLevel {
 		if ctx.Err() != nil {
 			return
 		}
 		clock.Wait(n.clock, time.Second, ctx.Done()) // a node that stops checks once more
 	}
-	if err := n.core.Shards.PutSetting(encryptedSetting, []byte{1}); err != nil {
+	err := n.core.Shards.PutSetting(encryptedSetting, []byte{1})
+	if err == nil && mayHaveBeenOld {
+		// If 0.7.0 is started here again, no peer will talk to it. It exits once it finds the level
+		// in a snapshot, and would otherwise keep waiting.
+		err = n.core.Shards.SnapshotMeta()
+	}
+	if err != nil {
 		n.log.Warn("cannot record that the upgrade is finalised", "error", err)
 	}
 }

@@ -126,6 +126,7 @@ func TestUpgradeFromPlainText(t *testing.T) {
 		t.Error("nodes send logins in plain text after the upgrade")
 	}
 
+	(&upgrade{T: t, cluster: c}).refuses(old)
 	late, err := c.Add(program.FreePlace(t))
 	program.Must(t, err)
 	if err := late.Start(t.Context()); !strings.Contains(fmt.Sprint(err), "run the version") {
